@@ -1,7 +1,6 @@
 package practice
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -140,14 +139,6 @@ func (n *network) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, n.program, append(args, "--config", n.path(localnet.Visitor+".toml"))...)
 	cmd.Env = environment()
 	return cmd
-}
-
-// run executes a command, whose output appears only in the error.
-func (n *network) run(ctx context.Context, args ...string) error {
-	if out, err := n.command(ctx, args...).CombinedOutput(); err != nil {
-		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w\n%s", err, strings.TrimSpace(string(out))))
-	}
-	return nil
 }
 
 // environment is the user's without the program's settings, which may name real keys and stores. Those for a slow or

@@ -106,7 +106,7 @@ func (n *network) start(ctx context.Context) error {
 
 func (n *network) ready(ctx context.Context, s service) bool {
 	if s.name != localnet.Documents {
-		return n.run(ctx, "status", "--wait", "--api", s.APIListen) == nil
+		return n.command(ctx, "status", "--wait", "--api", s.APIListen).Run() == nil
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.Documents+"/healthz", nil)
 	if err != nil {

@@ -1,11 +1,13 @@
 package practice
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
 	"strings"
 
+	"carbonledger/cli/exit"
 	"carbonledger/cli/localnet"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
@@ -43,8 +45,23 @@ func (n *network) runStep(ctx context.Context, s step) error {
 		}
 		args = append(args, proven)
 	}
-	return n.run(ctx, args...)
+	for attempt := 1; ; attempt++ {
+		var receipts, messages strings.Builder
+		cmd := n.command(ctx, args...)
+		cmd.Stdout, cmd.Stderr = &receipts, &messages
+		err := cmd.Run()
+		if err == nil {
+			return nil
+		}
+		// --resend covers a submission. A step can also fail before that, in a read from a stalled validator.
+		withoutEffect := cmd.ProcessState.ExitCode() == exit.Failed && receipts.Len() == 0
+		if !withoutEffect || attempt == stepAttempts {
+			return cmp.Or(context.Cause(ctx), fmt.Errorf("%w\n%s", err, strings.TrimSpace(messages.String()+receipts.String())))
+		}
+	}
 }
+
+const stepAttempts = 10
 
 // newKey writes a key without a passphrase, and returns its proof for a party.
 func (n *network) newKey(ctx context.Context, name, party string) (string, error) {

@@ -3,17 +3,7 @@
 from . import api, tx
 from ._book import Book
 from ._client import Client
-from ._errors import (
-    ApiError,
-    Error,
-    FileError,
-    LaterRelease,
-    OutcomeUnknown,
-    ProofError,
-    Rejected,
-    Unavailable,
-    reason_name,
-)
+from ._errors import ApiError, Error, FileError, OutcomeUnknown, ProofError, Rejected, Unavailable, reason_name
 from ._genesis import Genesis
 from ._keys import Key, Signer
 from ._money import fen, yuan
@@ -29,7 +19,6 @@ __all__ = [
     "FileError",
     "Genesis",
     "Key",
-    "LaterRelease",
     "OutcomeUnknown",
     "Policy",
     "Proof",

@@ -28,10 +28,6 @@ class ProofError(Error):
     """A proof or a policy is invalid."""
 
 
-class LaterRelease(ProofError):
-    """A proof is genuine, but only a later release of this package can read its entry."""
-
-
 class Unavailable(Error):
     """No validator answered in time, or none could prove its identity."""
 
