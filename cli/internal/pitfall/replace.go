@@ -3,6 +3,7 @@ package pitfall
 import (
 	"fmt"
 
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -34,7 +35,17 @@ func Replacements(operations []tx.Operation) (all []Warning) {
 	for _, op := range unwrap(operations) {
 		o := op.GetSetProtocolVersion()
 		old, known := superseded[o.GetVersion()]
-		if !known || o.From == 0 {
+		if o.GetFrom() == 0 || !known && o.Version <= rule.ProtocolVersion {
+			continue
+		}
+		if !known {
+			all = append(all, Warning{Outcome: Text{
+				fmt.Sprintf("This release lacks protocol version %d, so its validators, audits and document service stop.", o.Version),
+				fmt.Sprintf("本版本不支持协议版本%d，其验证节点、审计和文件服务将停止。", o.Version),
+			}, Remedy: Text{
+				"The upgrade guide of the release that has this version lists the programs to replace first.",
+				"须先更换的程序见支持该协议版本的新版升级指南。",
+			}})
 			continue
 		}
 		all = append(all, Warning{Outcome: Text{

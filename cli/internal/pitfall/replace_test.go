@@ -30,7 +30,10 @@ func TestEachActivationNamesTheReleaseToReplace(t *testing.T) {
 			}
 		}
 	}
-	for _, operations := range [][]tx.Operation{set(3, 0), set(rule.ProtocolVersion+1, 2027_03_01), {{}}} {
+	if all := Replacements(set(rule.ProtocolVersion+1, 2027_03_01)); len(all) != 1 {
+		t.Errorf("a version that this release lacks has the warnings %v", all)
+	}
+	for _, operations := range [][]tx.Operation{set(3, 0), {{}}} {
 		if all := Replacements(operations); all != nil {
 			t.Errorf("%v has the warnings %v", operations, all)
 		}
