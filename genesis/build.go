@@ -232,12 +232,15 @@ func SectorNames(p *tx.Party) string {
 	return strings.Join(names, ",")
 }
 
-// SectorName is the sector's name in a document; "" for none.
+// SectorName is the sector's name in a document; "" for none, and the number for one of a later release.
 func SectorName(s tx.Sector) string {
 	for name, sector := range sectors {
 		if sector == s {
 			return name
 		}
+	}
+	if _, known := tx.Sector_name[int32(s)]; !known {
+		return s.String()
 	}
 	return ""
 }

@@ -209,7 +209,8 @@ func syntaxError(content []byte, err error) error {
 }
 
 func unknownField(line int, key []string) error {
-	return &Error{Line: line, Field: fieldName(key), What: "there is no such field: remove it, or see the names in docs/operators/deploy.md"}
+	return &Error{Line: line, Field: fieldName(key), What: "there is no such field: remove it, or see the names in " +
+		"docs/operators/deploy.md; if the network already runs with this document, install a later release instead"}
 }
 
 // Error is what is wrong with a document.

@@ -19,9 +19,9 @@ var ErrLaterRelease = errors.New("it appears to have been written by a later rel
 // or a rejection reason that this release does not know. It also looks into the messages that bytes fields hold.
 func HasUnknownParts(m gogoproto.Message, raw []byte) bool { return scan(m, raw).unknown }
 
-// Known reports whether this release knows the operations, with their enumeration values and all that they prepare.
-// An unknown operation decodes as an empty one.
-func Known(operations ...Operation) bool {
+// KnownOperations reports whether this release knows the operations, with their enumeration values and all that they
+// prepare. An unknown operation decodes as an empty one.
+func KnownOperations(operations ...Operation) bool {
 	all := &Prepare{Operations: operations}
 	raw, err := all.Marshal()
 	return err == nil && !HasUnknownParts(all, raw)

@@ -28,8 +28,11 @@ type Registered struct {
 	done   []tx.Done
 }
 
-var errLater = fmt.Errorf("the receipt is genuine, but this program cannot write or check a certificate's text for it; %w",
-	tx.ErrLaterRelease)
+var errLater = fmt.Errorf("the receipt is genuine, but this program can neither write a certificate for it "+
+	"nor tell whether a page's text is true; %w", tx.ErrLaterRelease)
+
+// File is the receipt's file.
+func (r *Registered) File() []byte { return r.file }
 
 // Outcome is what the ledger decided.
 func (r *Registered) Outcome() *tx.Receipt { return r.Proven.Record.Receipt }
@@ -44,8 +47,11 @@ func (s Sources) certify(p *proof.Policy, form int) (*Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	if main.Proven.Later || form > newestForm {
+	if main.Proven.Later {
 		return &Certificate{Main: main}, errLater
+	}
+	if form > newestForm { // nothing signs the number of the form
+		return &Certificate{Main: main}, fmt.Errorf("the page names the unknown form %d: it is altered, or %w", form, tx.ErrLaterRelease)
 	}
 	if main.Proven.Extract != nil && form < formV2 { // that page could not say that it shows only a part
 		return nil, errCertificateText
@@ -77,8 +83,11 @@ func verifyRegistered(file, leaf []byte, p *proof.Policy) (*Registered, error) {
 		return &Registered{file, r.Index, proof.Hash(e.Leaf), proven, e.ChainId, e.Done()}, nil
 	}
 	d, err := tx.ReadTransaction(proven.Record.Transaction)
-	if err != nil {
+	if err != nil && proven.Later {
 		return nil, errLater
+	}
+	if err != nil || len(d.Transaction.Signatures) == 0 {
+		return nil, fmt.Errorf("the transaction of entry %d is unsigned, or breaks this release's format", r.Index)
 	}
 	if d.Body.Party != out.Party || d.Body.Reference != out.Reference || len(out.Id) != len(tx.ID{}) {
 		return nil, fmt.Errorf("entry %d of the log has the outcome of another transaction than its own", r.Index)

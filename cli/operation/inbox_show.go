@@ -204,6 +204,8 @@ func nextStep(r *inbox.Request, p *inbox.Progress) string {
 	awaited := slices.DeleteFunc(r.Awaited(), func(party string) bool { return party == p.Party })
 	next, others := p.Party, strings.Join(awaited, ", ")
 	switch {
+	case r.Series.CheckKnown() != nil:
+		return "only a later release can sign or submit it: install one"
 	case p.Refusal == nil && others != "":
 		return others + `; the ledger needs no more signatures, so "inbox submit" can book it now`
 	case p.Refusal == nil:

@@ -77,7 +77,7 @@ func (l *looking) prepared(id tx.ID) (p tx.Prepared, err error) {
 
 // same refuses what does not have the id, or cannot be shown in full.
 func (l *looking) same(id tx.ID, p *tx.Prepared) error {
-	if !tx.Known(p.Operations...) {
+	if !tx.KnownOperations(p.Operations...) {
 		return cosigning.ErrLater
 	}
 	is, err := tx.BodyID(l.f.Hash, p.Body(l.f.ChainID))

@@ -179,7 +179,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
-	if !tx.Known(slices.Concat(lists...)...) { // they can repeat an order or a record of a later release
+	if !tx.KnownOperations(slices.Concat(lists...)...) { // they can repeat an order or a record of a later release
 		return cosigning.ErrLater
 	}
 	slips := s.checkSeries(cmd, &f, s.Flags.Party, slices.Concat(lists...))

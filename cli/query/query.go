@@ -5,6 +5,7 @@ package query
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 
@@ -377,8 +378,8 @@ func (q *querying) transaction() *cobra.Command {
 			return r, nil
 		}
 		d, err := tx.ReadTransaction(got.Transaction)
-		if err != nil {
-			return output.Record{}, fmt.Errorf("the node sent an invalid transaction, or one that needs a later release: %w", exit.NotRejected(err))
+		if err != nil || len(d.Transaction.Signatures) == 0 {
+			return output.Record{}, errors.New("the node sent an invalid transaction, or one that needs a later release")
 		}
 		if out != "" {
 			if err := durable.Create(out, got.Transaction, 0o644); err != nil {

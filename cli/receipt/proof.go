@@ -307,10 +307,13 @@ func ofTransaction(record *tx.OutcomeRecord) (*tx.Decoded, error) {
 		return nil, nil
 	}
 	d, err := tx.ReadTransaction(record.Transaction)
-	if err != nil {
+	switch {
+	case err != nil && tx.HasUnknownParts(new(tx.Transaction), record.Transaction):
 		return nil, fmt.Errorf("the entry is genuine, but this program cannot read its transaction; %w", tx.ErrLaterRelease)
-	}
-	if len(d.Transaction.Signatures) == 0 {
+	case err != nil:
+		return nil, fmt.Errorf("the transaction in the record breaks this release's format (%v): "+
+			"try a later release, which may allow this", err)
+	case len(d.Transaction.Signatures) == 0:
 		return nil, errors.New("the transaction in the record has no signature")
 	}
 	if d.Body.Party != r.Party || d.Body.Reference != r.Reference {
@@ -348,9 +351,10 @@ func signedBy(verifier *tx.Verifier, genesis tx.Domain, r *tx.OutcomeRecord, d *
 
 // signaturesChecked says whether outcomes had what it takes to check them.
 func signaturesChecked(g *access.Flags, later bool) string {
-	if g.Genesis == "" {
+	switch {
+	case g.Genesis == "":
 		return "not checked: give --genesis"
-	} else if later {
+	case later:
 		return "checked, except for signatures in parts of a later release"
 	}
 	return "checked"

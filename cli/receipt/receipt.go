@@ -120,8 +120,9 @@ func transactionID(g *access.Flags, ctx context.Context, c *api.Client, s string
 	if err != nil {
 		return id, err
 	}
-	if id, err = tx.TransactionID(d, raw); err != nil {
+	t, err := tx.ReadTransaction(raw)
+	if err != nil {
 		return id, exit.Usage(fmt.Errorf("%s: %w", s, err))
 	}
-	return id, nil
+	return t.ID(d), nil
 }

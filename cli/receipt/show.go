@@ -2,7 +2,6 @@ package receipt
 
 import (
 	"fmt"
-	"slices"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
@@ -84,8 +83,8 @@ func showFile(path string, f *tx.Founding) (output.Record, error) {
 		r.Add("signatures", "none yet: add them with \"carbonledger cosign\"")
 	case f == nil:
 		r.Add("signatures", "not verified: give --genesis FILE")
-	case slices.ContainsFunc(d.Transaction.Signatures, func(s tx.Signature) bool { return s.Key.Validate() != nil }):
-		r.Add("signatures", "not all verified: one has a scheme of a later release")
+	case tx.HasUnknownParts(&d.Transaction, raw):
+		r.Add("signatures", "verified, except for any in parts that a later release wrote")
 	default:
 		r.Add("signatures", "good on the chain of the genesis document")
 	}

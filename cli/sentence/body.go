@@ -15,7 +15,7 @@ import (
 // ControlTotal is the control total of several operations: nobody adds forty lines up. It is
 // empty where they have no amounts.
 func ControlTotal(operations []tx.Operation) []string {
-	if !tx.Known(operations...) { // it may have amounts too
+	if !tx.KnownOperations(operations...) { // it may have amounts too
 		return nil
 	}
 	var t, f big.Int

@@ -57,7 +57,7 @@ var ruleNamed = func() map[string]state.Rule {
 
 // Describe says what an operation asks for: a sentence, and lines of detail.
 func (w Wording) Describe(op *tx.Operation, party string) []string {
-	if op.GetPrepare() == nil && !tx.Known(*op) {
+	if op.GetPrepare() == nil && !tx.KnownOperations(*op) {
 		return []string{w.later(op)}
 	}
 	if lines := w.byHand(op, party); lines != nil {

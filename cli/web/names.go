@@ -5,15 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"reflect"
-	"strings"
 	"time"
 
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/state"
-	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -46,19 +43,6 @@ func (v *view) OperationNames() (string, error) {
 		names[r.Operation] = v.T(name.ZH, name.EN)
 	}
 	content, err := json.Marshal(names)
-	return string(content), err
-}
-
-// RecordKinds returns what the records of each key range hold as JSON, for the Verify page's script.
-func (v *view) RecordKinds() (string, error) {
-	kinds := map[byte]map[string]any{}
-	for _, r := range rule.Records() {
-		kinds[r.Range] = map[string]any{"numbers": len(strings.Fields(r.Numbers))}
-		if r.Message != nil {
-			kinds[r.Range]["message"] = reflect.TypeOf(r.Message()).Elem().Name()
-		}
-	}
-	content, err := json.Marshal(kinds)
 	return string(content), err
 }
 

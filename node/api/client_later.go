@@ -9,7 +9,7 @@ import (
 )
 
 // markLater keeps the decoding of an answer from hiding that operations had unknown fields. It ends their list with an
-// empty operation, which is also what an unknown operation decodes as, so that tx.Known is false in both cases.
+// empty operation, which is also what an unknown operation decodes as, so that tx.KnownOperations is false in both cases.
 func markLater(answer any, data []byte) {
 	const eventOperations, listPrepared, preparedOperations, transactionExtract = 7, 2, 3, 4
 	switch m := answer.(type) {
@@ -23,7 +23,7 @@ func markLater(answer any, data []byte) {
 		}
 	case *GetTransactionResponse:
 		for _, raw := range fieldValues(data, transactionExtract) {
-			known := !slices.ContainsFunc(m.Extract.Done(), func(o tx.Done) bool { return !tx.Known(*o.Operation) })
+			known := !slices.ContainsFunc(m.Extract.Done(), func(o tx.Done) bool { return !tx.KnownOperations(*o.Operation) })
 			if known && tx.HasUnknownParts(m.Extract, raw) {
 				m.Extract.Operations = append(m.Extract.Operations, tx.ExtractedOperation{})
 			}
@@ -33,7 +33,7 @@ func markLater(answer any, data []byte) {
 
 func marked(operations []tx.Operation, encoded [][]byte) []tx.Operation {
 	later := slices.ContainsFunc(encoded, func(raw []byte) bool { return tx.HasUnknownParts(new(tx.Operation), raw) })
-	if later && tx.Known(operations...) {
+	if later && tx.KnownOperations(operations...) {
 		return append(operations, tx.Operation{})
 	}
 	return operations

@@ -118,7 +118,7 @@ func (c *Client) blocksOf(ctx context.Context, n *node, next, to *uint64, follow
 
 // EachEvent hands over the events behind a number, each once and in order, from whichever node answers:
 // those for everybody, or a party's own. It goes on with new ones, or ends with the newest.
-// An empty operation in an event stands for what a later release wrote: see tx.Known.
+// An empty operation in an event stands for what a later release wrote: see tx.KnownOperations.
 func (c *Client) EachEvent(ctx context.Context, in *EventsRequest, f func(*Event) error) error {
 	next := in.After
 	err := c.progress(ctx, !in.Once, func(ctx context.Context, n *node) (bool, error) {

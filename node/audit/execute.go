@@ -31,7 +31,8 @@ func (a *auditor) execute(ctx context.Context, log Log, since, size uint64) erro
 		}
 		if version := a.ledger.Head().ProtocolVersion; c.err != nil && version > ProtocolVersion {
 			return fmt.Errorf("audit: the log continues in protocol version %d: %w", version, state.ErrVersion)
-		} else if c.err != nil {
+		}
+		if c.err != nil {
 			return c.err
 		}
 		if a.o.Progress != nil {

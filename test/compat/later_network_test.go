@@ -63,6 +63,9 @@ type later struct {
 func (l later) checkCommands() {
 	file := l.file("later.tx")
 	must(l.T, os.WriteFile(file, l.signed, 0o600))
+	if r := l.CLI.Run("receipt", file); accusing.MatchString(r.Output()) || r.Code == 2 {
+		l.T.Errorf("receipt cannot look the file up:\n%s", r.Output())
+	}
 	for _, c := range []struct {
 		party, key, line string
 		code             int
@@ -102,7 +105,8 @@ func (l later) checkQueries() {
 		if party == "" {
 			party = "auditor"
 		}
-		if r := l.as(party, party, append(strings.Fields(m[3]), "--api", l.api)...); r.Code > 1 && r.Code != 5 || strings.Contains(r.Stderr, "panic") {
+		r := l.as(party, party, append(strings.Fields(m[3]), "--api", l.api)...)
+		if !slices.Contains([]int{0, 1, 5}, r.Code) || accusing.MatchString(r.Stderr) {
 			l.T.Errorf("%s ended with %d:\n%.2000s", line, r.Code, r.Output())
 		}
 	}

@@ -71,7 +71,7 @@ func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("proof: the extract of entry %d %w", e.GetIndex(), err)
 	}
-	return e, signers, unreadable(unread)
+	return e, signers, unreadable(record, unread)
 }
 
 // extractSigners verifies the signatures of an extract. Its errors continue a sentence about the extract.

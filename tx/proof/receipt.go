@@ -73,12 +73,15 @@ func IsLater(record []byte) bool {
 	return tx.HasUnknownParts(new(tx.OutcomeRecord), record)
 }
 
-// unreadable turns an error in decoding proven bytes into tx.ErrLaterRelease, because they are not forged.
-func unreadable(err error) error {
-	if err == nil {
+// unreadable explains an error in decoding a record whose hashes and signatures hold.
+func unreadable(record []byte, err error) error {
+	switch {
+	case err == nil:
 		return nil
+	case IsLater(record):
+		return fmt.Errorf("the entry is genuine, but this program cannot read it; %w", tx.ErrLaterRelease)
 	}
-	return fmt.Errorf("the entry is genuine, but this program cannot read it (%v); %w", err, tx.ErrLaterRelease)
+	return fmt.Errorf("%w: the validators signed it, so try a later release, which may allow this", err)
 }
 
 // orLater ends an error about bytes that no hash or signature covers, where damage looks like a later format.
@@ -101,7 +104,7 @@ func (r *Receipt) Verify(p *Policy) (*Proven, error) {
 	}
 	record, err := tx.ReadRecord(r.Record)
 	if err != nil {
-		return nil, unreadable(err)
+		return nil, unreadable(r.Record, err)
 	}
 	later := IsLater(r.Record)
 	switch {

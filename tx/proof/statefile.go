@@ -302,8 +302,11 @@ func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 	for i, extract := range out.Extracts {
 		if extract != nil {
 			out.Records[i] = extract.Record()
-		} else if out.Records[i], err = tx.ReadRecord(s.Entries[i].Record); err != nil {
-			return nil, fmt.Errorf("proof: entry %d of the statement: %w", out.Before+uint64(i)+1, unreadable(err))
+			continue
+		}
+		record := s.Entries[i].Record
+		if out.Records[i], err = tx.ReadRecord(record); err != nil {
+			return nil, fmt.Errorf("proof: entry %d of the statement: %w", out.Before+uint64(i)+1, unreadable(record, err))
 		}
 	}
 	return out, nil

@@ -77,7 +77,7 @@ var ErrLater = fmt.Errorf("this program cannot show all of the transaction, so i
 	tx.ErrLaterRelease)
 
 // ReadLater returns a transaction that has parts of a later release, if its signatures hold, and otherwise nil.
-// tx.Known is false for its operations.
+// tx.KnownOperations is false for its operations.
 func ReadLater(d tx.Domain, raw []byte) *tx.Decoded {
 	if !tx.HasUnknownParts(new(tx.Transaction), raw) {
 		return nil
@@ -86,7 +86,7 @@ func ReadLater(d tx.Domain, raw []byte) *tx.Decoded {
 	if err != nil || tx.NewVerifier(d).VerifySignatures(t) != nil {
 		return nil
 	}
-	if tx.Known(t.Body.Operations...) {
+	if tx.KnownOperations(t.Body.Operations...) {
 		t.Body.Operations = append(t.Body.Operations, tx.Operation{})
 	}
 	return t

@@ -59,6 +59,9 @@ func serveProof(v *visit) *page.Page {
 		return v.notFound()
 	}
 	c, err := v.certify(id[:])
+	if errors.Is(err, tx.ErrLaterRelease) && c != nil && bytes.Equal(c.Main.Outcome().Id, id[:]) {
+		return v.sendFile(fmt.Sprintf("proof-%d.tlog-proof", c.Main.Index), c.Main.File(), nil) // it proves the same
+	}
 	if v.fail(err); err != nil {
 		return nil
 	}

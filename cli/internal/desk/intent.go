@@ -54,6 +54,9 @@ func (v *visit) entry(path string) (e entry) {
 type intent map[string][]string
 
 func intentOf(operations []tx.Operation, entered entry) intent {
+	if !tx.KnownOperations(operations...) { // what cannot be read equals nothing
+		return intent{}
+	}
 	operations = principal(operations)
 	if o, ok := listedOrderOf(operations); ok {
 		variant := ""

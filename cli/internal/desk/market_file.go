@@ -124,7 +124,7 @@ func (v *visit) carriedOrder() (order tx.SignedOrder, o tx.OrderBody, ok bool) {
 		ok = o.Unmarshal(order.Body) == nil && tx.ValidReference(o.Reference)
 	}
 	switch {
-	case tx.HasUnknownParts(&order, raw) && order.Body != nil:
+	case tx.HasUnknownParts(new(tx.OrderBody), order.Body) && o.Unmarshal(order.Body) == nil:
 		v.fail(cosigning.ErrLater)
 	case !ok || o.Quantity <= 0 || o.LimitPrice <= 0:
 		v.in.Fail(orderFileField, "这不是申报文件，请选择同事签署后下载的文件。", "This is not an order file. Choose the one that your colleague signed.")

@@ -71,7 +71,7 @@ func (v *visit) lookUpPrepared(from *origin, field, party string, operations []t
 			v.in.Fail(field, "该业务已被复核、撤回或已过期。", "This has been approved or withdrawn already, or it has lapsed.")
 			return
 		}
-		if !tx.Known(found[0].Operations...) {
+		if !tx.KnownOperations(found[0].Operations...) {
 			v.fail(cosigning.ErrLater)
 			return
 		}

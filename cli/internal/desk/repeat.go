@@ -116,7 +116,7 @@ func (v *visit) bookedTwin(d *draft.Draft, asked intent, known *lookup) (t twin)
 		if !e.Accepted || e.GetReceipt().GetParty() != d.Parts[0].Body.Party {
 			return
 		}
-		done := slices.DeleteFunc(e.Operations, func(op tx.Operation) bool { return isApproval(op) || op.Operation == nil })
+		done := slices.DeleteFunc(e.Operations, isApproval)
 		n := asked.shared(intentOf(done, entry{}))
 		if n > 0 {
 			n = asked.shared(intentOf(known.inEffect(done), entry{}))

@@ -32,7 +32,8 @@ func submitSignFile(v *visit) {
 	if errors.Is(err, tx.ErrLaterRelease) {
 		v.fail(err)
 		return
-	} else if err != nil {
+	}
+	if err != nil {
 		v.in.Fail(requestField, "%v不是本网络的会签文件，或已损坏。请对方重新发送。",
 			"%v is damaged, or is not a file to sign on this network. Ask for it again.", file.Name)
 		return

@@ -150,6 +150,8 @@ func (v *visit) myStep(r *request) string {
 // nextText says what an open request waits for.
 func (v *visit) nextText(r *request) string {
 	switch {
+	case !tx.KnownOperations(r.content.Operations()...):
+		return v.T("须用较新版本签署：请升级工作台", "Only a later release can sign it: upgrade the desk")
 	case r.content.Undelivered():
 		return v.T("尚未送达，请重新发送", "Not delivered: send it again")
 	case r.content.Delivered:

@@ -1,21 +1,10 @@
 // The page on which a visitor drops a file.
-import { learn, policy, included, record, stateFile, statement, putsOf, decode, read, isLater, genuine } from './verify.js';
+import { learn, policy, included, record, stateFile, statement, decode, read, isLater, genuine } from './verify.js';
 import { hex, unhex, Wrong, Later } from './bytes.js';
 import { t, say, account, tonnes, day, outcome, tookNoEffect, directory, render } from './answer.js';
 
 const place = document.getElementById('check'), result = document.getElementById('result'), drop = document.querySelector('.drop');
 const utf8 = new TextDecoder();
-
-const recordKinds = JSON.parse(place.dataset.records);
-
-/**
- * Reports whether a record of the state is of an unknown range, or has unknown fields or numbers.
- * @type {(put: [key: Uint8Array, value: Uint8Array]) => boolean}
- */
-function laterRecord([key, value]) {
-  const kind = recordKinds[key[0]];
-  return !kind || (kind.message ? isLater(kind.message, value) : kind.numbers > 0 && value.length > 8 * kind.numbers);
-}
 
 const node = (name, text, ...children) => {
   const n = document.createElement(name);
@@ -51,7 +40,7 @@ const facts = rows => {
 async function receipt(file, p) {
   const at = await included(file, p), part = at.extract;
   const { entry, body, signatures } = part ? { entry: part, body: { chain_id: part.chain_id, operations: part.operations.map(o => o.operation) } }
-    : await genuine(() => record(at.raw, at.index, unhex(place.dataset.genesis), at.later));
+    : await genuine(at.later, () => record(at.raw, at.index, unhex(place.dataset.genesis), at.later));
   const r = entry.receipt;
   const rows = [[t('登记号', 'Registration number'), at.index]];
   if (r) {
@@ -100,16 +89,12 @@ function numbers(value, all = new Set()) {
 }
 const number = /\d+(?:,\d{3})*(?:\.\d+)?/g;
 
-/** A certificate: its receipt is checked, and what its tables say is compared with it. */
-export async function certificate(page, p) {
-  const doc = new DOMParser().parseFromString(page.replaceAll('<br>', '<br> '), 'text/html'), own = doc.getElementById('tlog-proof');
-  if (!own) throw new Wrong('页面中没有回执', 'this page contains no receipt');
-  const found = await receipt(new TextEncoder().encode(own.textContent), p), { r, at } = found;
-  if (found.later || /certificate\/v(?![12]$)/.test(doc.querySelector('meta[name=generator]')?.content)) {
-    const says = t(say`证明的文字未经核对，请以此为准：其回执真实，${found.proven}。`,
-      say`The certificate's text was NOT checked. Rely only on this: its receipt is genuine, and ${found.proven}.`);
-    return { ...found, says, later: true, noEffect: true };
-  }
+/**
+ * Throws if the tables or the numbers of a certificate differ from its verified receipt.
+ * @type {(page: string, doc: Document, found: Record<string, any>) => void}
+ */
+function compareText(page, doc, found) {
+  const { r, at } = found;
   const cells = [...doc.querySelectorAll('table')[0]?.querySelectorAll('td') ?? []].map(c => c.textContent);
   const want = r ? [at.index, hex(r.id), found.body.chain_id, r.height, null, r.party, r.reference] : [];
   want.forEach((value, i) => {
@@ -123,6 +108,33 @@ export async function certificate(page, p) {
     }
   }
   if (page.includes('class="result"') && r && (r.reason !== 0) !== /Result: REJECTED/.test(doc.body.textContent)) throw new Wrong('证明所称结果与回执不符', 'the outcome on the certificate does not match its receipt');
+}
+
+/**
+ * Answers for a certificate that only a later release can check. A difference may be forgery, or a part unknown here.
+ * @type {(page: string, doc: Document, found: Record<string, any>) => Record<string, any>}
+ */
+function uncheckedCertificate(page, doc, found) {
+  const says = t(say`证明的文字未经核对：它可能已被改动，或由较新版本写入。请只以下列内容为准：其回执真实，${found.proven}。`,
+    ["The certificate's text was NOT checked: it may be altered, or from a later release. ",
+      ...say`Rely only on this and the details below: its receipt is genuine, and ${found.proven}.`]);
+  try {
+    compareText(page, doc, found);
+  } catch (e) {
+    if (!(e instanceof Wrong)) throw e;
+    says.push(t(` 警告：${e.zh}`, ` WARNING: ${e.en}`));
+  }
+  return { ...found, says, noEffect: true, unchecked: true };
+}
+
+/** A certificate: its receipt is checked, and what its tables say is compared with it. */
+export async function certificate(page, p) {
+  const doc = new DOMParser().parseFromString(page.replaceAll('<br>', '<br> '), 'text/html'), own = doc.getElementById('tlog-proof');
+  if (!own) throw new Wrong('页面中没有回执', 'this page contains no receipt');
+  const found = await receipt(new TextEncoder().encode(own.textContent), p);
+  const form = /certificate\/v([1-9][0-9]{0,3})$/.exec(doc.querySelector('meta[name=generator]')?.content)?.[1];
+  if (found.later || Number(form) > 2) return uncheckedCertificate(page, doc, found);
+  compareText(page, doc, found);
   found.says = t(say`证明所附回执真实：${found.proven}。`, say`The certificate's receipt is valid: ${found.proven}.`);
   found.notes.push(t('以回执内容为准；证明中的其余文字可用下方按钮逐字核对。', "The receipt is authoritative. Use the button below to check the rest of the certificate's text."));
   return { ...found, page };
@@ -183,8 +195,9 @@ const tidy = text => new TextEncoder().encode(text.trim().split('\n').map(line =
 async function judge(text) {
   const file = tidy(text), p = await policy(document.getElementById('policy').value), begin = utf8.decode(file.subarray(0, 64));
   if (begin.startsWith('carbonledger/state-proof@')) {
-    const s = await stateFile(file, p), later = s.at.later || laterRecord([s.key, s.value ?? new Uint8Array()]);
-    if (s.key[0] === 0x58 && s.value) return { later, ...retirement(await genuine(() => read('SerialRange', s.value, later))) };
+    const s = await stateFile(file, p), retired = s.key[0] === 0x58 && s.value;
+    const later = s.at.later || (retired ? isLater('SerialRange', s.value) : s.key[0] === 6 && s.value?.length > 64);
+    if (retired) return { later, ...retirement(read('SerialRange', s.value, later)) };
     const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day || '-']];
     if (s.key[0] === 6 && s.value?.length >= 48) {
       const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记持仓', 'registry holding'), t('交易持仓', 'trading holding'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
@@ -201,7 +214,7 @@ async function judge(text) {
     const until = s.to.root.day ? day(s.to.root.day) : t('账本高度', 'height ') + s.to.root.height;
     const says = t(say`${account(s.party)}截至${until}的这份对账单真实且完整。`,
       say`This statement of ${account(s.party)} up to ${until} is valid and complete.`);
-    const later = s.records.some(r => r.later || putsOf(r.puts).some(laterRecord));
+    const later = s.records.some(r => r.later);
     return { says, later, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length], [t('此前笔数', 'Earlier transactions'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
   }
   if (begin.startsWith('<')) return certificate(text, p);
@@ -232,12 +245,13 @@ async function check(file) {
     answer[0].classList.toggle('void', Boolean(found.noEffect));
     answer.splice(1, 0, caveat());
     if (found.later) {
-      answer.splice(1, 0, node('p', t('该文件由较新版本写入，其中部分内容本页无法显示。请用较新版本查看全部内容。',
-        'It was written by a later release, and has parts that this page cannot show. Use a later release to see all of it.')));
+      answer.splice(1, 0, node('p', t('该文件似由较新版本写入，其中部分内容本页无法显示。请用较新版本查看全部内容。',
+        'It appears to have been written by a later release, and has parts that this page cannot show. Use a later release to see all of it.')));
     }
-    result.className = 'good';
+    result.className = found.unchecked ? '' : 'good';
     result.replaceChildren(...answer, ...(found.notes ?? []).map(note => Object.assign(node('p', note), { className: 'tools' })),
       node('details', null, node('summary', t('详细信息', 'Details')), facts(found.rows)), ...found.page ? [wordByWord(found.page)] : []);
+    result.querySelector('details').open = Boolean(found.unchecked);
   } catch (e) {
     const verdict = e instanceof Later ? t('未能核验', 'Not checked') : t('核验未通过', 'Verification failed');
     result.className = e instanceof Later ? '' : 'bad';

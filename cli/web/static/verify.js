@@ -14,16 +14,17 @@ const form = (ok, en) => { if (!ok) throw new Malformed('记录的格式不符�
 const formUnless = later => later ? () => {} : form;
 
 /**
- * Decodes bytes whose hashes and signatures hold. If that fails, they are still not forged.
- * @type {<T>(read: () => T | Promise<T>) => Promise<T>}
+ * Decodes bytes whose hashes and signatures hold. If a later release wrote them, a failure does not mean forgery.
+ * @type {<T>(later: boolean, read: () => T | Promise<T>) => Promise<T>}
  */
-export async function genuine(read) {
+export async function genuine(later, read) {
   try {
     return await read();
   } catch (e) {
     if (!(e instanceof Malformed)) throw e;
-    throw new Later(`记录真实，但本页无法读取（${e.en}）。它可能由较新版本写入：请用较新版本核验`,
-      `the entry is genuine, but this page cannot read it (${e.en}). It appears to have been written by a later release: use one`);
+    throw later ? new Later('记录真实，但本页无法读取。它似由较新版本写入：请用较新版本核验',
+      'the entry is genuine, but this page cannot read it. It appears to have been written by a later release: use one')
+      : new Wrong(`${e.zh}：该记录已由验证节点签署，请试用较新版本`, `${e.en}: the validators signed it, so try a later release`);
   }
 }
 
@@ -448,7 +449,7 @@ async function extract(raw, index, p) {
     }
     throw e;
   });
-  const e = await genuine(() => read('Extract', signed.extract, later)), r = e.receipt, root = e.state_root;
+  const e = await genuine(later, () => read('Extract', signed.extract, later)), r = e.receipt, root = e.state_root;
   form(e.index === index && e.leaf.length === 32, 'the extract belongs to another entry');
   form((!r || r.index === index && r.height === e.height && r.id.length === 32) &&
     (!root || root.height + 1n === e.height && root.root.length === 32), 'malformed extract');
@@ -572,25 +573,9 @@ export async function stateFile(file, p) {
   need(lines.length === 3 && lines[0] === 'carbonledger/state-proof@v1' && lines[1].startsWith('key ') && lines[2].startsWith('proof '),
     '本页无法读取状态证明' + orLater.zh, 'this page cannot read the state proof' + orLater.en);
   const key = base64(lines[1].slice(4)), proof = base64(lines[2].slice(6)), at = await included(file.subarray(split + 2), p);
-  const root = (at.extract ?? await genuine(() => shape(at.raw, at.index, at.later))).state_root;
+  const root = (at.extract ?? await genuine(at.later, () => shape(at.raw, at.index, at.later))).state_root;
   state(root, 'the entry has no state root');
   return { key, value: await proven(root.root, proof, key), root, at };
-}
-
-/**
- * Splits the puts of a statement's entry (5).
- * @type {(b: Uint8Array) => Array<[key: Uint8Array, value: Uint8Array]>}
- */
-export function putsOf(b) {
-  const all = [];
-  let at = 0;
-  const next = () => {
-    const [size, start] = uvarint(b, at);
-    at = start + Number(size);
-    return b.subarray(start, at);
-  };
-  while (at < b.length) all.push([next(), next()]);
-  return all;
 }
 
 /** A party's statement: every transaction that touched it between two days. */
@@ -615,10 +600,10 @@ export async function statement(file, p) {
     const raw = base64(e.record), puts = base64(e.puts);
     const part = isExtract(raw) ? await extract(raw, BigInt(e.index), to.at.checkpoint.policy) : null;
     bad(!part || part.party === s.party, 'an extract belongs to another party');
-    records.push({ index: BigInt(e.index), entry: part, raw, puts, later: part ? part.later : isLater('OutcomeRecord', raw) });
+    records.push({ index: BigInt(e.index), entry: part, raw, later: part ? part.later : isLater('OutcomeRecord', raw) });
     head = await sha('carbonledger/statement/v1\0', head, eight(e.index), part ? part.leaf : await sha(0, raw), await sha(puts));
   }
   bad(to.count === from.count + BigInt(records.length) && same(head, to.head), 'the entries do not match the opening and closing proofs');
-  for (const r of records) r.entry ??= await genuine(() => read('OutcomeRecord', r.raw, r.later));
+  for (const r of records) r.entry ??= await genuine(r.later, () => read('OutcomeRecord', r.raw, r.later));
   return { party: s.party, before: from.count, records, from, to };
 }

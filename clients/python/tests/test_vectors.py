@@ -8,7 +8,18 @@ from typing import Any
 
 import pytest
 
-from carbonledger import Genesis, Key, Policy, Proof, ProofError, Transaction, _wire, reason_name, tx
+from carbonledger import (
+    Genesis,
+    Key,
+    Policy,
+    Proof,
+    ProofError,
+    Transaction,
+    _wire,
+    has_unknown_parts,
+    reason_name,
+    tx,
+)
 from carbonledger._note import Checkpoint
 from carbonledger._receipt import proven_entry, verify_inclusion
 from network import REPOSITORY
@@ -133,3 +144,5 @@ def test_nobody_signs_what_a_later_release_wrote(case: Any) -> None:
     assert isinstance(entry, tx.OutcomeRecord)
     with pytest.raises(ValueError, match="later release"):
         Transaction(LATER_GENESIS, entry.transaction)
+    (operation,) = tx.Body.FromString(tx.Transaction.FromString(entry.transaction).body).operations
+    assert has_unknown_parts(operation) == ("operations" in case["name"])

@@ -18,6 +18,9 @@ import (
 
 // dryRun asks the ledger what it would answer with this key's signature added, and sets the draft's route or refusal.
 func (s *Store) dryRun(ctx context.Context, d *Draft) error {
+	if err := d.series().CheckKnown(); err != nil { // every draft passes here before it can be signed
+		return err
+	}
 	for i := range d.Parts {
 		if err := s.signDry(&d.Parts[i]); err != nil {
 			return err
@@ -31,9 +34,6 @@ var passing = []tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, t
 
 // assess sets a draft's route or refusal by the dry-run signatures that it has. It drops other people's void ones.
 func (s *Store) assess(ctx context.Context, d *Draft) error {
-	if err := d.series().CheckKnown(); err != nil { // no draft is signed or sent without passing here
-		return err
-	}
 	d.Route, d.Refusal, d.Obstacle = Send, nil, nil
 	if d.IsRecovery() {
 		d.Route = Circulate

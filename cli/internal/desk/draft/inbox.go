@@ -79,6 +79,9 @@ func (s *Store) deliver(d *Draft, choice Choice) error {
 // Submit books what Of returned, without a signature of this key. With unchecked it also does so if the signatures
 // allow no dry run. The inbox keeps the transactions, so no pending file is needed.
 func (s *Store) Submit(ctx context.Context, d *Draft, unchecked bool) error {
+	if err := d.series().CheckKnown(); err != nil {
+		return err
+	}
 	s.signing.Lock()
 	defer s.signing.Unlock()
 	d.ID, d.Created, d.Signed, d.Delivered, d.awaited = newID(), time.Now(), time.Now(), true, nil

@@ -32,7 +32,8 @@ func (s *Store) Read(content []byte) (Draft, error) {
 	parts, err := s.readRequest(content)
 	if errors.Is(err, tx.ErrLaterRelease) {
 		return Draft{}, err
-	} else if err != nil {
+	}
+	if err != nil {
 		return Draft{}, fmt.Errorf("%w (%v)", ErrNotARequest, err)
 	}
 	return Draft{Parts: parts, Parties: cosigning.Parties(content)}, nil

@@ -13,8 +13,9 @@ import (
 
 // Verb says what an operation does. Opposite decisions have different verbs. In English it starts in lower case.
 func Verb(l page.Language, op *tx.Operation) string {
-	if op.GetPrepare() == nil && !tx.Known(*op) {
-		return l.T("较新版本写入的业务，本程序无法完整显示：请升级", "an operation that this program does not know, written by a later release: upgrade")
+	if op.GetPrepare() == nil && !tx.KnownOperations(*op) {
+		return l.T("本程序无法显示的业务或细节（由较新版本写入，请升级）",
+			"an operation or detail that this program does not know (written by a later release: upgrade)")
 	}
 	answer := func(field string, value bool) string {
 		return strings.ToLower(form.Answer(op.Name(), field, value).In(l))

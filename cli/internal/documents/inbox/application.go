@@ -46,7 +46,8 @@ func (s SignedForm) Read(d tx.Domain) (f Form, id tx.ID, err error) {
 	v, err := tx.NewVerifier(d).EnterDry(s.Signed)
 	if err != nil && tx.HasUnknownParts(new(tx.Transaction), s.Signed) {
 		return f, id, fmt.Errorf("this program cannot read the application; %w", tx.ErrLaterRelease)
-	} else if err != nil { // not wrapped: it is no rejection by the ledger
+	}
+	if err != nil { // not wrapped: it is no rejection by the ledger
 		return f, id, fmt.Errorf("the application is invalid: %v: each key must be proven for this account and network", err)
 	}
 	all := v.Body().Operations

@@ -128,7 +128,8 @@ func (c Client) request(ctx context.Context, id tx.ID, path string, in any) (r *
 		return nil, err
 	}
 	r.Series, err = ReadSeries(c.Domain, r.Parts)
-	if err != nil && !errors.Is(err, tx.ErrLaterRelease) || r.Series.ID() != id || !r.describes(id) || !r.consistent() {
+	readable := err == nil || errors.Is(err, tx.ErrLaterRelease)
+	if !readable || r.Series.ID() != id || !r.describes(id) || !r.consistent() {
 		return nil, ErrAltered
 	}
 	r.From = cmp.Or(r.From, r.Series.Sender()) // an earlier service leaves it out

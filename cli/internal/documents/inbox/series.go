@@ -43,8 +43,8 @@ func ReadSeries(d tx.Domain, parts []cosigning.Part) (Series, error) {
 			return nil, fmt.Errorf("transaction %d repeats the reference %s: leave it out", i+1, t.Body.Reference)
 		}
 		s = append(s, t)
-		if t.Body.Party != s.Sender() || !sameKeys(t.Signed.Signatures, s[0].Signed.Signatures) ||
-			!sameKeys(t.Dry, s[0].Dry) && s.CheckKnown() == nil {
+		sameDry := sameKeys(t.Dry, s[0].Dry) || s.CheckKnown() != nil // those of a later release are left out
+		if t.Body.Party != s.Sender() || !sameKeys(t.Signed.Signatures, s[0].Signed.Signatures) || !sameDry {
 			return nil, fmt.Errorf("transaction %d has another party or other signers than the first: send it separately", i+1)
 		}
 		if size += len(t.Signed.Body); size > MaxSeriesBytes {
@@ -56,7 +56,7 @@ func ReadSeries(d tx.Domain, parts []cosigning.Part) (Series, error) {
 
 // CheckKnown returns cosigning.ErrLater unless this program can show all of the series.
 func (s Series) CheckKnown() error {
-	if slices.ContainsFunc(s, func(t Transaction) bool { return !tx.Known(t.Body.Operations...) }) {
+	if slices.ContainsFunc(s, func(t Transaction) bool { return !tx.KnownOperations(t.Body.Operations...) }) {
 		return cosigning.ErrLater
 	}
 	return nil

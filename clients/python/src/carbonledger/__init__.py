@@ -10,6 +10,7 @@ from ._money import fen, yuan
 from ._policy import Policy
 from ._receipt import Proof
 from ._transaction import Transaction
+from ._wire import has_unknown_parts
 
 __all__ = [
     "ApiError",
@@ -29,6 +30,7 @@ __all__ = [
     "Unavailable",
     "api",
     "fen",
+    "has_unknown_parts",
     "reason_name",
     "tx",
     "yuan",

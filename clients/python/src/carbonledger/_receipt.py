@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Self
 
 from . import _transaction, _wire, tx
-from ._errors import LaterRelease, ProofError
+from ._errors import ProofError
 from ._files import StrPath, read_bytes, read_text
 from ._genesis import Genesis
 from ._note import Checkpoint, NoteKey, require, sha256, unbase64, verify
@@ -93,11 +93,11 @@ def verify_inclusion(leaf: bytes, index: int, size: int, path: Sequence[bytes], 
 
 
 def _genuine(cls: type[_wire.M], data: bytes) -> _wire.M:
-    """Decodes bytes whose hashes and signatures hold. If that fails, they are still not forged."""
+    """Decodes bytes whose hashes and signatures hold."""
     try:
         return _wire.read(cls, data)
     except ValueError as error:
-        raise LaterRelease(f"the entry is genuine, but cannot be read ({error}): install a later release") from error
+        raise ProofError(f"{error}: the validators signed it, so try a later release") from error
 
 
 def _outcome(record: bytes, index: int) -> tx.OutcomeRecord:

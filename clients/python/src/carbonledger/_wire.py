@@ -77,7 +77,7 @@ def read(cls: type[M], data: bytes) -> M:
         message = cls.FromString(data)
     except DecodeError as error:
         raise ValueError(f"the bytes are not a valid {cls.__name__}") from error
-    if not _has_unknown_parts(message) and encode(message) != data:
+    if not has_unknown_parts(message) and encode(message) != data:
         raise ValueError(f"the {cls.__name__} is not canonically encoded")
     return message
 
@@ -106,19 +106,20 @@ def _known_names(value: Any, message: Any) -> Any:
 def is_later(cls: type[Message], data: bytes) -> bool:
     """Whether an encoded message has a field, an enumeration value, an operation or a reason that is unknown here."""
     try:
-        return _has_unknown_parts(cls.FromString(data))
+        return has_unknown_parts(cls.FromString(data))
     except DecodeError:
         return False
 
 
-def _has_unknown_parts(message: Message) -> bool:
+def has_unknown_parts(message: Message) -> bool:
+    """Whether a later release gave a message parts that this package cannot show. Ask this before you approve it."""
     name = message.DESCRIPTOR.name
     if len(UnknownFieldSet(message)) or (name == "Operation" and not message.ListFields()):
         return True
     for field, value in message.ListFields():
         place = f"{name}.{field.name}"
         if field.message_type:
-            unknown = any(map(_has_unknown_parts, [value] if isinstance(value, Message) else value))
+            unknown = any(map(has_unknown_parts, [value] if isinstance(value, Message) else value))
         elif field.enum_type:
             unknown = not set([value] if isinstance(value, int) else value) <= set(field.enum_type.values_by_number)
         elif place in _EMBEDDED:
