@@ -58,10 +58,11 @@ func (n *network) runStep(ctx context.Context, s step) error {
 		if !withoutEffect || attempt == stepAttempts {
 			return cmp.Or(context.Cause(ctx), fmt.Errorf("%w\n%s", err, strings.TrimSpace(messages.String()+receipts.String())))
 		}
+		_ = n.command(ctx, "status", "--wait", "--timeout", "1m").Run() // the next attempt reports a failure
 	}
 }
 
-const stepAttempts = 10
+const stepAttempts = 5
 
 // newKey writes a key without a passphrase, and returns its proof for a party.
 func (n *network) newKey(ctx context.Context, name, party string) (string, error) {

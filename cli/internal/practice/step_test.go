@@ -22,7 +22,7 @@ func TestOnlyAStepWithoutEffectIsRepeated(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		n := &network{dir: dir, program: filepath.Join(dir, "program")}
-		if err := os.WriteFile(n.program, []byte("#!/bin/sh\necho >>\"$0.runs\"\n"+c.script), 0o700); err != nil {
+		if err := os.WriteFile(n.program, []byte("#!/bin/sh\n[ $1 = status ] && exit\necho >>\"$0.runs\"\n"+c.script), 0o700); err != nil {
 			t.Fatal(err)
 		}
 		err := n.runStep(t.Context(), step{Run: "deposit"})
