@@ -73,8 +73,9 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 		f.Fields = append(f.Fields, to)
 		button("address", "发送", "Send")
 	}
+	known := tx.KnownOperations(r.content.Operations()...)
 	switch {
-	case r.complete() && !slices.Contains(v.nextParties(r), v.self.Id):
+	case !known, r.complete() && !slices.Contains(v.nextParties(r), v.self.Id):
 	case v.signedByMe(r):
 	case v.maySign(r):
 		button("approve", "核对并签名", "Review and approve")
@@ -85,13 +86,13 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 	if r.complete() && r.progress.Refusal != nil {
 		p.Add(v.heldMessage(r.progress.Refusal, r.unbooked()))
 	}
-	if r.untried() {
+	if known && r.untried() {
 		f.Fields = append(f.Fields, page.Field{Name: "unchecked", Control: page.Checkbox,
 			Label: v.T("所有人均已签名，不经试运行直接提交", "Everybody has signed: submit without a dry run"),
 			Hint: v.T("如仍缺少签名，账本将拒绝，所有人须重新签署。",
 				"If a signature is missing, it is rejected and everybody must sign again.")})
 	}
-	if r.complete() || r.untried() {
+	if known && (r.complete() || r.untried()) {
 		button("submit", "提交登记", "Submit")
 	}
 	own := r.from == v.self.Id && v.signedByMe(r)

@@ -46,7 +46,7 @@ async function receipt(file, p) {
   if (r) {
     rows.push([t('结果', 'Outcome'), r.reason ? t('已拒绝，原因代码 ', 'REJECTED, reason ') + r.reason : t('已接受并登记', 'accepted')],
       [t('提交方', 'Party'), r.party], [t('业务流水号', 'Reference'), r.reference], [t('账本时间', 'Ledger time'), when(r.time)],
-      [t('区块高度', 'Height'), r.height], [t('账本交易标识', 'Transaction ID'), hex(r.id)], [t('操作', 'Operations'), shown(body.operations)]);
+      [t('区块高度', 'Height'), r.height], [t('账本交易标识', 'Transaction ID'), hex(r.id)], [t('操作（金额以分计）', 'Operations (money in fen)'), shown(body.operations)]);
   }
   if (part) rows.push([t('摘录对象', 'Extract for'), part.party], [t('摘录签署方', 'Extract signed by'), part.signers.join(', ')]);
   rows.push([t('联署方', 'Cosigned by'), at.checkpoint.cosigned.map(c => c.name).join(', ')]);
@@ -122,7 +122,7 @@ function uncheckedCertificate(page, doc, found) {
     compareText(page, doc, found);
   } catch (e) {
     if (!(e instanceof Wrong)) throw e;
-    says.push(t(` 警告：${e.zh}`, ` WARNING: ${e.en}`));
+    says.unshift(t(`警告：${e.zh}。`, `WARNING: ${e.en}. `));
   }
   return { ...found, says, noEffect: true, unchecked: true };
 }
