@@ -41,7 +41,8 @@ func showProof(path string, begin []byte) (r output.Record, ok bool, err error) 
 		}
 		says, err := k.says(textfile.Tidy(file))
 		if err != nil {
-			return r, true, exit.With(exit.Failed, fmt.Errorf("%s begins as %s, and is damaged or needs a later release: %w", path, k.what, exit.NotRejected(err)))
+			return r, true, fmt.Errorf("%s begins as %s, and is damaged or needs a later release: %w",
+				path, k.what, exit.NotRejected(err))
 		}
 		r.Title = "file"
 		r.Add("file", path)

@@ -66,8 +66,8 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 		if later[i] && !g.JSON {
 			operations = append(operations, "(later release)")
 		}
-		t.Row(p.Before+uint64(i)+1, s.Entries[i].Index, receipt.Time, receipt.Party, receipt.Reference, output.List(operations), receipt.Reason.String(),
-			output.List(allowances), output.List(ccer), money)
+		t.Row(p.Before+uint64(i)+1, s.Entries[i].Index, receipt.Time, receipt.Party, receipt.Reference,
+			output.List(operations), receipt.Reason.String(), output.List(allowances), output.List(ccer), money)
 	}
 	r.Add("ids_and_signatures", signaturesChecked(g, slices.Contains(later, true)))
 	if n := len(slices.DeleteFunc(slices.Clone(p.Extracts), func(e *tx.Extract) bool { return e == nil })); n > 0 {

@@ -26,7 +26,8 @@ func TestEntryOfALaterVersion(t *testing.T) {
 			set.Known = append(set.Known, known)
 		}
 		if activated {
-			extend(t, ledger, [][]byte{h.sign(t, "ministry", "v", tx.Operation{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: set}})})
+			activation := tx.Operation{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: set}}
+			extend(t, ledger, [][]byte{h.sign(t, "ministry", "v", activation)})
 		}
 		extend(t, ledger, nil)
 		head := ledger.Head()

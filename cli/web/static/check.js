@@ -46,7 +46,8 @@ async function receipt(file, p) {
   if (r) {
     rows.push([t('结果', 'Outcome'), r.reason ? t('已拒绝，原因代码 ', 'REJECTED, reason ') + r.reason : t('已接受并登记', 'accepted')],
       [t('提交方', 'Party'), r.party], [t('业务流水号', 'Reference'), r.reference], [t('账本时间', 'Ledger time'), when(r.time)],
-      [t('区块高度', 'Height'), r.height], [t('账本交易标识', 'Transaction ID'), hex(r.id)], [t('操作（金额以分计）', 'Operations (money in fen)'), shown(body.operations)]);
+      [t('区块高度', 'Height'), r.height], [t('账本交易标识', 'Transaction ID'), hex(r.id)],
+      [t('操作（金额以分计）', 'Operations (money in fen)'), shown(body.operations)]);
   }
   if (part) rows.push([t('摘录对象', 'Extract for'), part.party], [t('摘录签署方', 'Extract signed by'), part.signers.join(', ')]);
   rows.push([t('联署方', 'Cosigned by'), at.checkpoint.cosigned.map(c => c.name).join(', ')]);
@@ -215,7 +216,9 @@ async function judge(text) {
     const says = t(say`${account(s.party)}截至${until}的这份对账单真实且完整。`,
       say`This statement of ${account(s.party)} up to ${until} is valid and complete.`);
     const later = s.records.some(r => r.later);
-    return { says, later, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length], [t('此前笔数', 'Earlier transactions'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
+    return { says, later, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length],
+      [t('此前笔数', 'Earlier transactions'), s.before],
+      s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
   }
   if (begin.startsWith('<')) return certificate(text, p);
   return receipt(file, p);

@@ -251,7 +251,8 @@ export async function record(raw, index, genesis, later = false) {
     form(!r.reason && 0n < c.index && c.index < index && at < body.operations.length && prepared.party === r.party, 'invalid reference to a prepared transaction');
     const approve = body.operations[at].approve;
     form(approve && same(approve.prepared, await sha('carbonledger/tx/v1\0', genesis, c.body)), 'the executed transaction differs from the approved one');
-    formUnless(later)(prepared.operations.length === 1 && prepared.operations[0].prepare && prepared.salt.length === 16, 'the executed transaction is not a prepared transaction');
+    formUnless(later)(prepared.operations.length === 1 && prepared.operations[0].prepare && prepared.salt.length === 16,
+      'the executed transaction is not a prepared transaction');
     form(at > before, 'prepared transactions were executed out of order');
     before = at;
   }
