@@ -7,6 +7,7 @@ package link
 
 import (
 	"io"
+	"math/rand/v2"
 	"net"
 	"slices"
 	"sync"
@@ -32,8 +33,68 @@ type Network struct {
 	OnError func(error)
 
 	isolated atomic.Pointer[string]
-	mu       sync.Mutex
-	members  []Member
+	jitter   atomic.Int64
+
+	mu          sync.Mutex
+	members     []Member
+	connections map[*connection]bool
+	// rejected is the advertised address of the member whose connections are reset.
+	rejected string
+}
+
+// connection joins two members through a socket to each.
+type connection struct {
+	from, to  Member
+	near, far net.Conn
+}
+
+// resetIfOf sends a TCP reset to both members if one of them has this advertised address.
+func (c *connection) resetIfOf(address string) bool {
+	if address == "" || address != c.from.Advertised && address != c.to.Advertised {
+		return false
+	}
+	sockets := []net.Conn{c.near, c.far}
+	for _, socket := range sockets {
+		_ = socket.(*net.TCPConn).SetLinger(0) // fails if the connection has just ended
+	}
+	for _, socket := range sockets {
+		_ = socket.Close()
+	}
+	return true
+}
+
+// SetJitter adds a random delay of up to most to each direction between sites. Bytes stay in order.
+func (n *Network) SetJitter(most time.Duration) { n.jitter.Store(int64(most)) }
+
+// Reject resets the open and the new connections of the member with this advertised address, as a firewall does.
+// An empty address admits new connections again.
+func (n *Network) Reject(advertised string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.rejected = advertised
+	for c := range n.connections {
+		c.resetIfOf(advertised)
+	}
+}
+
+// admit registers a connection, unless it is rejected.
+func (n *Network) admit(c *connection) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if c.resetIfOf(n.rejected) {
+		return false
+	}
+	if n.connections == nil {
+		n.connections = map[*connection]bool{}
+	}
+	n.connections[c] = true
+	return true
+}
+
+func (n *Network) forget(c *connection) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	delete(n.connections, c)
 }
 
 // Cut silently drops all traffic between a site and the others, including what is in transit. An empty name ends the cut.
@@ -77,6 +138,11 @@ func (n *Network) carry(near net.Conn, to Member) {
 	if from == nil {
 		return
 	}
+	c := &connection{from: *from, to: to, near: near, far: far}
+	if !n.admit(c) {
+		return
+	}
+	defer n.forget(c)
 	ended := make(chan error, 2)
 	go func() { ended <- n.pass(far, near, from.Site, to.Site) }()
 	go func() { ended <- n.pass(near, far, to.Site, from.Site) }()
@@ -103,7 +169,7 @@ func (n *Network) pass(to io.Writer, from io.Reader, fromSite, toSite string) er
 	}
 	defer timer.file.Close()
 	inTransit := make(chan segment, 1024)
-	go read(from, inTransit)
+	go n.read(from, inTransit)
 	defer func() {
 		for range inTransit { // unblocks the reader
 		}
@@ -122,14 +188,14 @@ func (n *Network) pass(to io.Writer, from io.Reader, fromSite, toSite string) er
 	return nil
 }
 
-func read(from io.Reader, inTransit chan<- segment) {
+// read also queues the read that fails, so that the end of a connection is delayed like its bytes.
+func (n *Network) read(from io.Reader, inTransit chan<- segment) {
 	defer close(inTransit)
 	buffer := make([]byte, 32<<10)
 	for {
-		n, err := from.Read(buffer)
-		if n > 0 {
-			inTransit <- segment{slices.Clone(buffer[:n]), time.Now().Add(oneWay)}
-		}
+		count, err := from.Read(buffer)
+		delay := oneWay + time.Duration(rand.Int64N(n.jitter.Load()+1))
+		inTransit <- segment{slices.Clone(buffer[:count]), time.Now().Add(delay)}
 		if err != nil {
 			return
 		}

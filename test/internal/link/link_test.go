@@ -3,16 +3,18 @@
 package link
 
 import (
+	"errors"
 	"io"
 	"net"
 	"os"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 )
 
 // dialEcho connects this process, as a member in Wuhan, to an echo server at a site.
-func dialEcho(t testing.TB, site string) net.Conn {
+func dialEcho(t testing.TB, site string) (*Network, net.Conn) {
 	server, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	t.Cleanup(func() { _ = server.Close() })
@@ -29,7 +31,7 @@ func dialEcho(t testing.TB, site string) net.Conn {
 	conn, err := net.Dial("tcp", proxy.(net.Listener).Addr().String())
 	must(t, err)
 	t.Cleanup(func() { _ = conn.Close() })
-	return conn
+	return n, conn
 }
 
 func roundTrip(t testing.TB, conn net.Conn) time.Duration {
@@ -42,11 +44,46 @@ func roundTrip(t testing.TB, conn net.Conn) time.Duration {
 	return time.Since(began)
 }
 
+func TestJitterKeepsOrder(t *testing.T) {
+	n, conn := dialEcho(t, "Beijing")
+	n.SetJitter(20 * time.Millisecond)
+	const sent = "abcdefghijklmnopqrstuvwxyz"
+	for _, letter := range []byte(sent) {
+		_, err := conn.Write([]byte{letter})
+		must(t, err)
+		time.Sleep(time.Millisecond) // so that each letter is a segment
+	}
+	got := make([]byte, len(sent))
+	_, err := io.ReadFull(conn, got)
+	must(t, err)
+	if string(got) != sent {
+		t.Errorf("the echo is %q", got)
+	}
+}
+
+func TestReject(t *testing.T) {
+	n, open := dialEcho(t, "Beijing")
+	roundTrip(t, open)
+	n.Reject("127.0.0.1:0")
+	_, err := open.Read(make([]byte, 1))
+	if !errors.Is(err, syscall.ECONNRESET) {
+		t.Errorf("an open connection is not reset: %v", err)
+	}
+	later, err := net.Dial("tcp", open.RemoteAddr().String())
+	if err == nil {
+		defer later.Close()
+		_, err = later.Read(make([]byte, 1))
+	}
+	if !errors.Is(err, syscall.ECONNRESET) {
+		t.Errorf("a new connection is not reset: %v", err)
+	}
+}
+
 // BenchmarkRoundTrip shows how exact the delay is on this machine, within a site and between two.
 func BenchmarkRoundTrip(b *testing.B) {
 	for _, site := range []string{"Wuhan", "Beijing"} {
 		b.Run("Wuhan-"+site, func(b *testing.B) {
-			conn := dialEcho(b, site)
+			_, conn := dialEcho(b, site)
 			var took []time.Duration
 			for b.Loop() {
 				took = append(took, roundTrip(b, conn))
