@@ -3,6 +3,7 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -16,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/consensus"
 	"carbonledger/test/internal/link"
 	"carbonledger/test/process"
 	"carbonledger/tx"
@@ -53,13 +55,23 @@ func start(t *testing.T, o process.Options) *network {
 // found is start without starting the validators.
 func found(t *testing.T, o process.Options) *network {
 	t.Helper()
-	links := &link.Network{OnError: func(err error) { t.Errorf("link between sites: %v", err) }}
+	links := newLinks(t)
 	n := &network{links: links, random: rand.New(rand.NewPCG(*seed, 0))}
 	o.OnAdd = func(v *validator) { connect(t, links, v) }
-	o.Lease, o.Env = *lease, []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase}
+	o.Lease = cmp.Or(*lease, o.Lease)
+	o.Env = []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase}
 	n.Network = process.Found(t, o)
 	n.readPolicy()
 	return n
+}
+
+func newLinks(t *testing.T) *link.Network {
+	return &link.Network{OnError: func(err error) { t.Errorf("link between sites: %v", err) }}
+}
+
+// defaultTiming returns the options of validators with the timing that they have in production.
+func defaultTiming(sites []string) process.Options {
+	return process.Options{Sites: sites, Lease: consensus.DefaultTiming.Lease, NodeFlags: []string{"--profile", "wan"}, AnyLeader: true}
 }
 
 // connect gives a validator's peer port to the links until the test ends, and moves the validator to another port.

@@ -15,6 +15,8 @@ import (
 	"go.uber.org/zap"
 )
 
+const etcdServer = "go.etcd.io/etcd/server/v3"
+
 // valueSize is about the size of a signed transfer.
 const valueSize = 200
 
@@ -41,7 +43,7 @@ type etcdMember struct {
 
 // startEtcd starts the members. If they are proxied, the caller must forward their advertised addresses.
 func startEtcd(ctx context.Context, c *cluster, count int, proxied bool) ([]etcdMember, error) {
-	program, err := build(ctx, c.dir, ".", "go.etcd.io/etcd/server/v3")
+	program, err := build(ctx, c.dir, ".", etcdServer)
 	if err != nil {
 		return nil, err
 	}

@@ -37,6 +37,7 @@ type options struct {
 	settings
 	rounds                 int
 	rows, curves, baseline string
+	outages                outageOptions
 }
 
 // errAbsent marks a measurement that this machine cannot take.
@@ -60,6 +61,8 @@ Relative paths start in test/peers.
   go run -C test/peers . --quick
   go run -C test/peers . --quick --baseline /tmp/carbonledger-old
   go run -C test/peers . --rows etcd
+  go run -C test/peers . --outages
+  go run -C test/peers . --outages --times 2 --systems carbonledger --events 'power|kill'
   go run -C test/peers . --curves "$PWD/docs/performance"
 
 `
@@ -73,6 +76,7 @@ func main() {
 	flag.StringVar(&o.program, "program", "", "measure this `binary` instead of building the checkout without cgo")
 	flag.StringVar(&o.baseline, "baseline", "", "also measure this carbonledger `binary`, in turn with the program")
 	flag.StringVar(&o.archive, "archive", "", "keep the log of the emission year in this `directory`, and reuse it; the baseline writes it")
+	o.outages.register()
 	quick := flag.Bool("quick", false, "measure the main rows; sets --rounds=3, --length=3s and --rows unless they are given")
 	flag.Usage = func() {
 		fmt.Fprint(flag.CommandLine.Output(), usage)
@@ -112,6 +116,9 @@ func run(ctx context.Context, o options) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	if err := o.prepare(ctx, scratch); err != nil {
 		return err
+	}
+	if o.outages.wanted {
+		return o.outages.measure(ctx, o.program, scratch)
 	}
 	t := newTable(only, o)
 	if t.needs(emissionAudit) {
