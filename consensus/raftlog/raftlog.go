@@ -289,15 +289,25 @@ func (s *Store) sync(b *pebble.Batch) error {
 }
 
 // Set stores a value durably.
-func (s *Store) Set(key, value []byte) error {
+func (s *Store) Set(key, value []byte) error { return s.set([2][]byte{key, value}) }
+
+// SetBoth is SetUint64 and Set in one write: a crash keeps both or neither.
+func (s *Store) SetBoth(numberKey []byte, number uint64, key, value []byte) error {
+	return s.set([2][]byte{numberKey, binary.BigEndian.AppendUint64(nil, number)}, [2][]byte{key, value})
+}
+
+// set stores pairs of a key and a value.
+func (s *Store) set(pairs ...[2][]byte) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	b := s.db.NewBatch()
-	if err := b.Set(stableKey(key), value, nil); err != nil {
-		return errors.Join(fmt.Errorf("raftlog: prepare %q: %w", key, err), b.Close())
+	for _, pair := range pairs {
+		if err := b.Set(stableKey(pair[0]), pair[1], nil); err != nil {
+			return errors.Join(fmt.Errorf("raftlog: prepare %q: %w", pair[0], err), b.Close())
+		}
 	}
 	if err := s.sync(b); err != nil {
-		return fmt.Errorf("raftlog: store %q: %w", key, err)
+		return fmt.Errorf("raftlog: store %q: %w", pairs[0][0], err)
 	}
 	return nil
 }
