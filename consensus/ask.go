@@ -4,19 +4,20 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"net"
 	"strings"
 	"time"
 
+	"carbonledger/consensus/internal/streampool"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
 )
 
-// question is what one validator asks another, one a stream, as a line of JSON.
+// question is what one validator asks another, as a line of JSON.
 type question struct {
 	// Seen asks for the last report of the server with this id, whose report of today
 	// is Report.
@@ -38,6 +39,9 @@ type question struct {
 	Vitals bool `json:"vitals,omitempty"`
 	// Refusal asks why the peer refused the last snapshot of the one who asks.
 	Refusal bool `json:"refusal,omitempty"`
+	// Standing asks whether the peer has lost the leader, and Position for its part in a round of reads.
+	Standing bool `json:"standing,omitempty"`
+	Position bool `json:"position,omitempty"`
 }
 
 type answer struct {
@@ -47,16 +51,21 @@ type answer struct {
 	Keys  [][]byte        `json:"keys,omitempty"`
 	// Signature of a snapshot's label.
 	Signature []byte `json:"signature,omitempty"`
-	// Term of an entry, 0 where it is not known.
-	Term uint64 `json:"term,omitempty"`
+	// Term of an entry, 0 where it is not known, and the evidence that the entry is committed.
+	Term    uint64  `json:"term,omitempty"`
+	Holding holding `json:"holding,omitzero"`
 	// Validators as the ledger lists them at Height.
 	Validators []tx.Validator `json:"validators,omitempty"`
 	Height     uint64         `json:"height,omitempty"`
-	// Vitals and Refusal answer the questions of these names.
-	Vitals  vitals           `json:"vitals,omitzero"`
-	Refusal *snapshotRefusal `json:"refusal,omitempty"`
+	// These answer the questions of the same names.
+	Standing *standing        `json:"standing,omitempty"`
+	Position *readAnswer      `json:"position,omitempty"`
+	Vitals   vitals           `json:"vitals,omitzero"`
+	Refusal  *snapshotRefusal `json:"refusal,omitempty"`
 	// Missing says why the question has no answer here.
 	Missing string `json:"missing,omitempty"`
+	// More: the stream takes another question. An earlier release closes it.
+	More bool `json:"more,omitempty"`
 }
 
 const (
@@ -68,40 +77,110 @@ const (
 	maxAnswerBytes   = 4 << 20
 )
 
+func newAskStreams(n *Node) *streampool.Pool {
+	return streampool.New(func(ctx context.Context, peer string) (net.Conn, error) {
+		conn, err := n.cfg.Network.Dial(ctx, peer, askStream)
+		if err != nil {
+			return nil, err
+		}
+		return tie(n.ctx, conn), nil
+	}, 0)
+}
+
 // ask puts one question to a peer.
-func (n *Node) ask(ctx context.Context, to string, q question, a *answer) error {
+func (n *Node) ask(ctx context.Context, to string, q question, a *answer) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	conn, err := n.cfg.Network.Dial(ctx, to, askStream)
-	if err != nil {
-		return fmt.Errorf("consensus: ask %s: %w", to, err)
+	conn, _ := n.askStreams.Take(to)
+	if conn == nil {
+		if conn, err = n.askStreams.Dial(ctx, to); err != nil {
+			return fmt.Errorf("consensus: ask %s: %w", to, err)
+		}
 	}
-	defer conn.Close()
-	deadline, _ := ctx.Deadline()
-	_ = conn.SetDeadline(deadline)
-	stop := context.AfterFunc(ctx, func() { conn.Close() })
-	defer stop()
+	keep := context.AfterFunc(ctx, func() {
+		_ = conn.SetDeadline(time.Now())
+		conn.Close()
+	})
 	if err := json.NewEncoder(conn).Encode(q); err != nil {
 		return fmt.Errorf("consensus: ask %s: %w", to, err)
 	}
-	if err := json.NewDecoder(io.LimitReader(conn, maxAnswerBytes)).Decode(a); err != nil {
+	if err := readLine(conn, maxAnswerBytes, a); err != nil {
 		return fmt.Errorf("consensus: answer of %s: %w", to, err)
+	}
+	if a.More && keep() {
+		n.askStreams.Put(conn)
 	}
 	return nil
 }
 
+// readLine decodes a line of JSON, after which the sender waits.
+func readLine(from io.Reader, limit int64, v any) error {
+	line, err := bufio.NewReader(io.LimitReader(from, limit)).ReadBytes('\n')
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(line, v)
+}
+
+// asking returns a function for poll that puts a question to any validator, this one included.
+func (n *Node) asking(ctx context.Context, q question) func(to string, a *answer) error {
+	return func(to string, a *answer) error {
+		if to != n.cfg.Name {
+			return n.ask(ctx, to, q, a)
+		}
+		*a = n.answer(to, q)
+		return nil
+	}
+}
+
+// poll asks servers at the same time, and yields their answers as they arrive, until ctx ends. It skips failures.
+func poll(ctx context.Context, servers []raft.Server, ask func(to string, a *answer) error) iter.Seq2[raft.Server, answer] {
+	type reply struct {
+		from raft.Server
+		answer
+		err error
+	}
+	return func(yield func(raft.Server, answer) bool) {
+		replies := make(chan reply, len(servers))
+		for _, s := range servers {
+			go func() {
+				r := reply{from: s}
+				r.err = ask(string(s.Address), &r.answer)
+				replies <- r
+			}()
+		}
+		for range servers {
+			select {
+			case r := <-replies:
+				if r.err == nil && !yield(r.from, r.answer) {
+					return
+				}
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}
+
+// answerQuestions serves an ask stream, one question at a time.
 func (n *Node) answerQuestions(conn net.Conn) {
 	defer conn.Close()
-	var q question
-	err := n.readRequest(conn, func() error {
-		line, err := bufio.NewReader(io.LimitReader(conn, maxQuestionBytes)).ReadBytes('\n')
-		return errors.Join(err, json.Unmarshal(line, &q))
-	})
-	if err != nil {
-		return
+	from := bufio.NewReader(conn)
+	for {
+		var q question
+		if n.readRequest(conn, func() error { return readLine(from, maxQuestionBytes, &q) }) != nil {
+			return
+		}
+		a := n.answer(conn.RemoteAddr().String(), q)
+		a.More = true
+		_ = conn.SetWriteDeadline(time.Now().Add(askTimeout))
+		if json.NewEncoder(conn).Encode(a) != nil {
+			return
+		}
+		if _, err := from.Peek(1); err != nil {
+			return
+		}
 	}
-	_ = conn.SetDeadline(time.Now().Add(askTimeout))
-	_ = json.NewEncoder(conn).Encode(n.answer(conn.RemoteAddr().String(), q))
 }
 
 func (n *Node) answer(from string, q question) (a answer) {
@@ -136,6 +215,16 @@ func (n *Node) answer(from string, q question) (a answer) {
 		a.Keys = n.cfg.Keeper.PublicKeys()
 	case q.Entry != 0:
 		a.Term, _ = n.termOf(q.Entry)
+		a.Holding = holdingOf(n, q.Entry)
+	case q.Standing:
+		if _, banned := n.gate.banOf(from); !banned {
+			a.Standing = n.failover.standing(n.ctx)
+		}
+	case q.Position:
+		var err error
+		if a.Position, err = n.reads.answer(); err != nil {
+			a.Missing = err.Error()
+		}
 	case q.Validators:
 		var err error
 		if a.Height, a.Validators, err = n.listedAt(); err != nil {

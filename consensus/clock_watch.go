@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -122,7 +123,8 @@ func (n *Node) judgeStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
 	}
 	if off < 0 {
 		if n.isNew(m, e) && n.majorityAgrees(func(p *peer) bool { return n.timeOf(p).Sub(stamp) > maxAge }) {
-			return untimely{fmt.Sprintf("its new block %d is stamped %v behind the voters' time", e.Index, off.Abs().Round(time.Second))}
+			what := fmt.Sprintf("its new block %d is stamped %v behind the voters' time", e.Index, off.Abs().Round(time.Second))
+			return n.gate.late.refusal(m.Term, n.cfg.Timing.Lease, what)
 		}
 		return nil
 	}
@@ -134,6 +136,24 @@ func (n *Node) judgeStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
 		return untimely{what}
 	}
 	return fmt.Errorf("%s, and too few peers are reachable to know whose clock is wrong", what)
+}
+
+// lateBlocks tells a leader that keeps sending old blocks from a request that waited in a broken link.
+type lateBlocks struct {
+	term        uint64
+	first, last time.Time
+}
+
+// refusal blames the leader's clock only once such blocks have come for half a lease.
+func (l *lateBlocks) refusal(term uint64, lease time.Duration, what string) error {
+	if term != l.term || time.Since(l.last) > 2*lease {
+		l.term, l.first = term, time.Now()
+	}
+	l.last = time.Now()
+	if l.last.Sub(l.first) < lease/2 {
+		return errors.New(what)
+	}
+	return untimely{what}
 }
 
 // executedByOthers is the newest entry that a majority has executed without this node. It is in the ledger, whatever

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"carbonledger/state"
@@ -106,8 +107,8 @@ func (n *Node) tally(ctx context.Context, height uint64, own tx.ID) (winner []by
 func (n *Node) diverged(ctx context.Context, height uint64, friend string) {
 	n.stopProposing()
 	if n.Leads() {
-		if err := n.settled(n.raft.LeadershipTransfer()); err != nil {
-			n.cfg.Logger.Error("consensus: hand over", "error", err)
+		if others := n.fasterMajority(ctx, math.MaxInt64, true); others != nil {
+			n.handover.urgent(others, ErrDiverged.Error())
 		}
 	}
 	d := n.firstDifference(ctx, height, friend)

@@ -23,24 +23,14 @@ const (
 	whenExecuted
 )
 
-// spareStreams to the leader are opened ahead of need.
-const spareStreams = 4
-
-func (n *Node) prepareForwarding() {
-	if leader := n.leader(); leader != "" && leader != n.cfg.Name {
-		n.transport.forwardStreams.Fill(n.ctx, leader, spareStreams)
-	}
-}
-
 // forward sends the same bytes to the leader. With counts, this node counts the signed hashes.
 func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts bool) ([]tx.Receipt, error) {
 	conn, err := n.streamToLeader(ctx, leader, counts)
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
-	asking, cancel := context.WithCancel(ctx)
+	asking, cancel := n.untilReplaced(ctx, leader, n.cfg.Timing.Lease/4) // one that handed over does answer
 	defer cancel()
-	defer n.whenReplaced(leader, cancel)()
 	keep := context.AfterFunc(asking, func() { conn.Close() })
 	code, list, err := exchange(conn, raws)
 	if err != nil {
@@ -73,13 +63,17 @@ func (n *Node) majorityReachable() bool {
 // streamToLeader prefers an open forward stream. A leader that has fallen silent is dialled instead: if that fails,
 // the caller knows that nothing was submitted.
 func (n *Node) streamToLeader(ctx context.Context, leader string, counts bool) (net.Conn, error) {
+	serves := false
 	if counts && time.Since(n.raft.LastContact()) < n.cfg.Timing.Lease/2 {
-		switch s, serves := n.transport.forwardStreams.Take(leader); {
-		case s != nil:
+		var s *streampool.Stream
+		if s, serves = n.transport.forwardStreams.Take(leader); s != nil {
 			return s, nil
-		case serves:
-			return n.transport.forwardStreams.Dial(ctx, leader)
 		}
+	}
+	ctx, stop := n.untilReplaced(ctx, leader, 0)
+	defer stop()
+	if serves {
+		return n.transport.forwardStreams.Dial(ctx, leader)
 	}
 	return n.dial(ctx, leader, submitStream)
 }
@@ -100,21 +94,6 @@ func newestHeight(receipts []tx.Receipt) (height uint64) {
 		height = max(height, receipts[i].Height)
 	}
 	return height
-}
-
-// whenReplaced calls f soon after another validator has taken a leader's place, unless it is stopped first. A leader
-// that hangs never answers what was forwarded to it.
-func (n *Node) whenReplaced(leader string, f func()) (stop func()) {
-	ctx, cancel := context.WithCancel(n.ctx)
-	late := time.AfterFunc(n.cfg.Timing.Lease, func() {
-		for ; ctx.Err() == nil; pause(ctx, n.cfg.Timing.Lease/8) {
-			if now := n.leader(); now != "" && now != leader {
-				f()
-				return
-			}
-		}
-	})
-	return func() { late.Stop(); cancel() }
 }
 
 // confirm hands on a leader's receipts only as the ledger here has them: this node's word

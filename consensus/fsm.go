@@ -174,6 +174,29 @@ func restoreIfBehind(s *stores, snapshots raft.SnapshotStore, id string) error {
 	return s.restoreContent(head, from)
 }
 
+// lastBlock is the index of the last block in the log up to an entry, or of the last executed block if that is later.
+// The ledger sees only blocks, and not Raft's own entries.
+func (n *Node) lastBlock(upTo uint64) (uint64, error) {
+	executed := n.Ledger().AppliedIndex()
+	for index := upTo; index > executed; index-- {
+		var e raft.Log
+		err := n.cfg.Log.GetLog(index, &e)
+		if errors.Is(err, raft.ErrLogNotFound) && index <= n.raft.AppliedIndex() { // a snapshot has the rest
+			return n.Ledger().AppliedIndex(), nil
+		}
+		if err != nil || e.Type == raft.LogCommand {
+			return index, err
+		}
+	}
+	return executed, nil
+}
+
+// executedUpTo reports whether the ledger has executed every block in the log up to an entry.
+func (n *Node) executedUpTo(entry uint64) bool {
+	last, err := n.lastBlock(entry)
+	return err == nil && n.Ledger().IndexKnown() && last <= n.Ledger().AppliedIndex()
+}
+
 // afterApply tells everyone who waits that blocks were executed.
 func (n *Node) afterApply(applied []state.Applied, took time.Duration) {
 	transactions, rejected := 0, []tx.Reason(nil)

@@ -28,6 +28,7 @@ type gate struct {
 	// handling has room for the message that is being handled.
 	handling chan struct{}
 	held     held
+	late     lateBlocks
 
 	mu sync.Mutex
 	// bans are of those who sent what no honest leader sends.
@@ -130,6 +131,41 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 	}
 }
 
+// mayStand says why this node must not stand for election.
+func (g *gate) mayStand() error {
+	if g.n.stall.yielded.Load() {
+		return stalledError{}
+	}
+	if g.n.stoppedProposing.Load() != nil {
+		return ErrStopping
+	}
+	return nil
+}
+
+// stand makes Raft stand for election without a pre-vote, if the term is still the given one and the condition holds.
+func (g *gate) stand(ctx context.Context, term uint64, still func() bool) {
+	select {
+	case g.handling <- struct{}{}:
+		defer func() { <-g.handling }()
+	case <-ctx.Done():
+		return
+	}
+	if g.mayStand() != nil || g.n.raft.CurrentTerm() != term || !still() {
+		return
+	}
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
+	commands := []any{&raft.TimeoutNowRequest{RPCHeader: header}}
+	if g.n.raft.State() == raft.Candidate { // Raft's timer fired first, and a candidate ignores TimeoutNow
+		commands = slices.Insert(commands, 0, any(&raft.AppendEntriesRequest{RPCHeader: header, Term: term}))
+	}
+	for _, command := range commands {
+		select {
+		case g.passed <- raft.RPC{Command: command, RespChan: make(chan raft.RPCResponse, 1)}:
+		case <-ctx.Done():
+		}
+	}
+}
+
 // refuse notes why a validator is not heard, in the log once a minute. In a conflict the
 // others are asked which history is theirs: with a majority against it this replica stops.
 func (g *gate) refuse(from string, why error) {
@@ -142,7 +178,7 @@ func (g *gate) refuse(from string, why error) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	now := time.Now()
+	now, before := time.Now(), g.bans[from]
 	if _, lies := why.(lie); lies || conflicts {
 		g.bans[from] = ban{since: now}
 	} else if _, clock := why.(untimely); clock && !g.bans[from].holds() {
@@ -151,9 +187,9 @@ func (g *gate) refuse(from string, why error) {
 	if conflicts {
 		g.conflict = &c
 	}
-	if now.Sub(g.logged[from]) >= time.Minute {
+	if banned := g.bans[from].holds(); banned && !before.holds() || now.Sub(g.logged[from]) >= time.Minute {
 		g.logged[from] = now
-		g.n.cfg.Logger.Warn("consensus: message refused", "from", from, "because", why)
+		g.n.cfg.Logger.Warn("consensus: message refused", "from", from, "because", why, "banned", banned)
 	}
 }
 
@@ -202,10 +238,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 		if leader := g.n.leader(); from != leader {
 			return false, fmt.Errorf("%s is not the leader and cannot transfer leadership", from)
 		}
-		if g.n.stall.yielded.Load() {
-			return false, stalledError{}
-		}
-		return false, nil
+		return false, g.mayStand()
 	}
 	header, ok := rpc.Command.(raft.WithRPCHeader)
 	if !ok {
@@ -294,8 +327,7 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 	return false, nil
 }
 
-// replaces refuses an entry in the place of one that was executed here, or may have been
-// just before a power cut, or that this term's leader has sent. Where it was another who
+// replaces refuses an entry in the place of one that is known to be committed, or that this term's leader has sent. Where it was another who
 // sent it, one of the two lies, and the others know which.
 func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint64) error {
 	n := g.n
@@ -312,45 +344,27 @@ func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint
 		}
 		return conflict{e.Index, e.Term, ours.Term}
 	}
-	if e.Index <= executed || n.majorityHas(e.Index, ours.Term) {
+	if e.Index <= executed || g.final(e.Index, ours.Term) {
 		return conflict{e.Index, e.Term, ours.Term}
 	}
 	return nil
 }
 
-// majorityHas asks the voters whether more than half of them, this one among them, have an
-// entry. What had a receipt is such a one; after a power cut nobody knows more of it than
-// that.
-func (n *Node) majorityHas(entry, term uint64) bool {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.Timing.Lease/2)
-	defer cancel()
-	voters := n.voters()
-	has := make(chan bool, len(voters))
-	for _, v := range voters {
-		go func() {
-			var a answer
-			has <- v.Name == n.cfg.Name || n.ask(ctx, v.Name, question{Entry: entry}, &a) == nil && a.Term == term
-		}()
-	}
-	count := 0
-	for range voters {
-		if <-has {
-			count++
-		}
-	}
-	return count > len(voters)/2
-}
-
 // hold lets through only the entries before a configuration that the ledger here does
-// not account for: the block that does may be among them, and not be executed yet. Where
-// nothing is executed any more, there is no such block.
+// not account for: the block that does may be among them, and not be executed yet. There is no such block
+// only if all before the configuration are executed.
 func (g *gate) hold(m *raft.AppendEntriesRequest, from int) (bool, error) {
 	lease, executed := g.n.cfg.Timing.Lease, g.n.memory.mine().Executed
 	if now := (held{m.Entries[from].Index, executed, g.held.since}); now != g.held || g.n.executing.Load() {
 		now.since = time.Now()
 		g.held = now
 	}
-	if time.Since(g.held.since) > 10*lease {
+	previous := m.PrevLogTerm
+	if from > 0 {
+		previous = m.Entries[from-1].Term
+	}
+	ours, _ := g.n.termOf(g.held.entry - 1)
+	if time.Since(g.held.since) > 10*lease && ours == previous && g.n.executedUpTo(g.held.entry-1) {
 		return false, lie{fmt.Sprintf("the configuration of voters in entry %d does not follow from the ledger", g.held.entry)}
 	}
 	if from == 0 {

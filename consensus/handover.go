@@ -1,6 +1,9 @@
 package consensus
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -8,162 +11,113 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// HandOver moves the leadership from this node to a voter. It returns when Raft
-// has moved it, or an error where this node does not lead or the voter is too
-// far behind.
-func (n *Node) HandOver(to string) error {
-	v, ok := n.validator(to)
-	r := n.running()
-	if !ok || r == nil {
-		return fmt.Errorf("consensus: hand over to %q: no such validator, or this node has not started", to)
+// handover moves the leadership to another voter, for every reason. Raft's own transfer is not used: it refuses writes
+// while the target catches up, needs the main loop, and can stay "in progress" for good (hashicorp/raft#696).
+//
+// All it sends is TimeoutNow, which starts an ordinary election, so safety does not depend on it. Each wait is bounded,
+// and the only state is the hold on new blocks, which ends with the call.
+type handover struct {
+	n *Node
+	// turn is held by the one planned handover that is under way.
+	turn chan struct{}
+}
+
+// HandOver moves the leadership from this node to a voter, and returns when that voter leads. It fails if this node
+// does not lead, or the voter does not keep up. Writes pause for about three round trips.
+func (n *Node) HandOver(to string) error { return n.handover.planned(n.ctx, to) }
+
+// planned hands over once the target has the whole log. It takes four leases at most.
+func (h *handover) planned(ctx context.Context, name string) error {
+	select {
+	case h.turn <- struct{}{}:
+		defer func() { <-h.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
 	}
-	s, now := server(v), r.GetConfiguration()
-	if err := now.Error(); err != nil {
-		return fmt.Errorf("consensus: hand over to %s: %w", to, err)
-	}
-	// Raft would have it stand for election, which ends this leader's term for nothing.
-	if !slices.ContainsFunc(now.Configuration().Servers, func(h raft.Server) bool { return h.ID == s.ID && h.Suffrage == raft.Voter }) {
-		return fmt.Errorf("consensus: hand over to %s: it has no vote yet", to)
-	}
-	if err := n.settled(r.LeadershipTransferToServer(s.ID, s.Address)); err != nil {
-		return fmt.Errorf("consensus: hand over to %s: %w", to, err)
+	if err := h.transfer(ctx, name); err != nil {
+		return fmt.Errorf("consensus: hand over to %s: %w", name, err)
 	}
 	return nil
 }
 
-// SetUnfit says why this node should not lead, for a reason that consensus does not
-// see; empty where there is none any more.
-func (n *Node) SetUnfit(why string) { n.unfit.Store(&why) }
-
-func (n *Node) unfitness() string {
-	if why := n.unfit.Load(); why != nil {
-		return *why
+func (h *handover) transfer(ctx context.Context, name string) error {
+	n := h.n
+	if !n.Leads() {
+		return raft.ErrNotLeader
 	}
-	return ""
+	term, lease, followers := n.raft.CurrentTerm(), n.cfg.Timing.Lease, &n.transport.followers
+	voters := n.otherVoters()
+	i := slices.IndexFunc(voters, func(s raft.Server) bool { return string(s.Address) == name })
+	if i < 0 {
+		return errors.New("it has no vote yet, or is not another validator")
+	}
+	to, began := voters[i], time.Now()
+	deposed := func() bool { return n.raft.CurrentTerm() != term || !n.Leads() }
+	within := func(entries uint64) bool { return followers.storedIn(to.Address, term)+entries >= n.raft.LastIndex() }
+	keepsUp := func() bool { return within(maxInFlight) && followers.reachable(to.Address, time.Since(began)) }
+	if !waitUntil(ctx, lease, func() bool { return deposed() || keepsUp() }) {
+		return errors.New("it does not answer, or is too far behind")
+	}
+
+	defer n.pace.hold()()
+	waitUntil(ctx, lease, n.pace.idle) // so that the blocks in flight get their receipts here
+	if !waitUntil(ctx, lease/2, func() bool { return deposed() || within(0) }) {
+		return errors.New("it has not stored the last entry")
+	}
+	if deposed() {
+		return raft.ErrLeadershipLost
+	}
+	ctx, cancel := context.WithTimeout(ctx, lease)
+	defer cancel()
+	if err := h.callElection(ctx, to); err != nil {
+		return err
+	}
+	if !waitUntil(ctx, lease, func() bool { return n.leader() == name }) {
+		return errors.New("it has not won the election")
+	}
+	return nil
 }
 
-// unfitToLead is what this node reports, so that no leader hands over to it.
-func (n *Node) unfitToLead() bool {
-	return n.diskFull() != nil || n.unfitness() != "" || n.stalledLately()
+// urgent hands over to the standby with the longest log. It waits neither for that log nor for Raft's main loop, which
+// may hang. The caller has stopped proposing; if this fails, the followers replace the leader.
+func (h *handover) urgent(among []standby, why string) {
+	n := h.n
+	pause(n.ctx, n.stallUnit()/10) // entries on their way may still change who has the longest log
+	stored := n.transport.followers.stored
+	to := slices.MaxFunc(among, func(a, b standby) int {
+		return cmp.Or(cmp.Compare(stored(a.Address), stored(b.Address)),
+			cmp.Compare(n.preference(a.Server, a.Unfit), n.preference(b.Server, b.Unfit)))
+	})
+	ctx, cancel := context.WithTimeout(n.ctx, n.stallUnit())
+	defer cancel()
+	err := h.callElection(ctx, to.Server)
+	n.cfg.Logger.Warn("consensus: handing over leadership", "to", string(to.Address), "because", why)
+	if err != nil {
+		n.cfg.Logger.Warn("consensus: hand over", "error", err)
+	}
 }
 
-// successor names a voter that should lead instead of this leader, and why: this one's disk
-// is full or slow, its clock is wrong, its log is damaged (SetUnfit, by node/publish), or a
-// voter of the primary site can lead. A leader that differs from the others (divergence.go),
-// stalls (stall.go) or shuts down (node.go) hands over too. The name is empty where there is no reason, or
-// nobody better. Were the choice Raft's, two leaders that are both unfit would hand over to
-// each other for ever.
-func (n *Node) successor(inOffice time.Duration) (to, why string) {
-	if full := n.diskFull(); full != nil {
-		why = full.Error()
-	} else if n.signerDown() {
-		why = "its signer failed"
-	} else if off := n.clockStatus().Offset; off.Abs() > maxClockOffset {
-		why = fmt.Sprintf("its clock is %v off network time", off)
-	} else {
-		why = n.unfitness()
+// callElection makes a voter stand at once.
+func (h *handover) callElection(ctx context.Context, to raft.Server) error {
+	n, sent := h.n, make(chan error, 1)
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.cfg.serverID()), Addr: []byte(n.cfg.Name)}
+	go func() { // it ends with the transport
+		sent <- n.transport.TimeoutNow(to.ID, to.Address, &raft.TimeoutNowRequest{RPCHeader: header}, new(raft.TimeoutNowResponse))
+	}()
+	select {
+	case err := <-sent:
+		return err
+	case <-ctx.Done():
+		return fmt.Errorf("it does not answer: %w", ctx.Err())
 	}
-	if why != "" {
-		for _, fit := range []struct {
-			site string
-			slow bool
-		}{{n.cfg.PrimarySite, false}, {"", false}, {"", true}} {
-			if to = n.fitVoter(fit.site, fit.slow); to != "" {
-				break
-			}
-		}
-		return to, why
-	}
-	if why = n.slowDisk(); why != "" {
-		if to = n.fitVoter("", false); to != "" {
-			n.slow.handedOver = time.Now()
-		}
-		return to, why
-	}
-	me, listed := n.validator(n.cfg.Name)
-	if n.cfg.PrimarySite == "" || inOffice < 10*n.cfg.Timing.Lease || !listed || me.Site == n.cfg.PrimarySite {
-		return "", ""
-	}
-	return n.fitVoter(n.cfg.PrimarySite, false), "a voter of the primary site can lead"
 }
 
-// slow is since when this leader's disk is slow, and when it last handed over for that.
-type slow struct{ since, handedOver time.Time }
-
-const (
-	// A disk is slow if a write takes this long, and this many times as long as is usual.
-	slowSync, slowTimes = 40 * time.Millisecond, 4
-	// slowPatience is how long a leader looks at its slow disk, slowPause how long it
-	// stays in office after it has handed over for one.
-	slowPatience, slowPause = 3 * time.Second, time.Minute
-)
-
-// slowDisk says why this leader should hand over because of its disk, "" where it should not.
-// Each block waits for the leader's disk; of the other disks it waits for the fastest majority only.
-func (n *Node) slowDisk() string {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	own, usual := n.syncs.usual(), n.usualSync()
-	switch {
-	case !isSlow(own, usual):
-		n.slow.since = time.Time{}
-	case n.slow.since.IsZero():
-		n.slow.since = time.Now()
-	case time.Since(n.slow.since) >= slowPatience && time.Since(n.slow.handedOver) >= slowPause:
-		return fmt.Sprintf("its disk takes %v for a write, the others' %v", own.Round(time.Millisecond), usual.Round(time.Millisecond))
-	}
-	return ""
-}
-
-func isSlow(sync, usual time.Duration) bool {
-	return usual > 0 && sync > slowSync && sync > slowTimes*usual
-}
-
-// usualSync is the median of how long the voters' disks take, of the two in the middle the
-// shorter; 0 where fewer than a majority tell. Callers hold the agreement's lock.
-func (n *Node) usualSync() time.Duration {
-	var all []time.Duration
-	voters := n.voters()
-	for _, v := range voters {
-		took := n.syncs.usual()
-		if p := n.agreement.peers[v.Name]; v.Name != n.cfg.Name {
-			if p == nil || !n.fresh(p) {
-				continue
-			}
-			took = p.sync
-		}
-		if took > 0 {
-			all = append(all, took)
+// waitUntil polls a condition for a limited time, and reports whether it came true.
+func waitUntil(ctx context.Context, limit time.Duration, holds func() bool) bool {
+	for began := time.Now(); !holds(); {
+		if time.Since(began) >= limit || !pause(ctx, 2*time.Millisecond) {
+			return false
 		}
 	}
-	if len(all) <= len(voters)/2 {
-		return 0
-	}
-	slices.Sort(all)
-	return all[(len(all)-1)/2]
+	return true
 }
-
-// fitVoter is a voter, of the given site if one is given, that could lead: it is heard
-// and level, its disk has room and is not slow, unless that is allowed, and its clock
-// agrees with the others'.
-func (n *Node) fitVoter(site string, slow bool) string {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	usual := n.usualSync()
-	for _, v := range n.voters() {
-		p := n.agreement.peers[v.Name]
-		if _, banned := n.gate.banOf(v.Name); banned || v.Name == n.cfg.Name || p == nil || site != "" && v.Site != site {
-			continue
-		}
-		// After a restart a voter replays its log, from below the height that it had agreed on.
-		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= n.agreement.own.Height
-		if level && n.fresh(p) && !p.unfit && n.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
-			return v.Name
-		}
-	}
-	return ""
-}
-
-// fresh says whether a peer was heard within two leases. Callers hold the
-// agreement's lock.
-func (n *Node) fresh(p *peer) bool { return time.Since(p.heard) < 2*n.cfg.Timing.Lease }

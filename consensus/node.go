@@ -7,8 +7,8 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
-	"time"
 
+	"carbonledger/consensus/internal/streampool"
 	"carbonledger/internal/allowance"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -26,6 +26,14 @@ type Node struct {
 	memory    *memory
 	agreement *agreement
 	gate      *gate
+	pace      *pace
+	handover  *handover
+	failover  *failover
+	reads     *currentReads
+	// leaderChanges follows Raft.
+	leaderChanges leaderChanges
+	// askStreams stay open between questions.
+	askStreams *streampool.Pool
 	// requests that peers have unfinished here, and their streams to Raft.
 	requests, streams limited.Turns
 	// arriving are snapshots, one of each.
@@ -124,6 +132,8 @@ func Start(cfg Config) (*Node, error) {
 		started:        make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
 	}
 	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
+	n.pace, n.handover = newPace(), &handover{n: n, turn: make(chan struct{}, 1)}
+	n.failover, n.reads, n.askStreams = newFailover(n), newCurrentReads(n), newAskStreams(n)
 	n.requests.Most, n.streams.Most, n.arriving.Most = maxUnfinished, maxUnfinished, 1
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.initStages()
@@ -218,6 +228,7 @@ func (n *Node) listen() error {
 				begun := n.run(func(ctx context.Context) {
 					stop := context.AfterFunc(ctx, func() { conn.Close() })
 					defer stop()
+					defer n.failover.opened(conn.RemoteAddr().String())()
 					handle(conn)
 				})
 				if !begun {
@@ -256,7 +267,7 @@ func (n *Node) takePart(ctx context.Context) {
 		n.fail(err)
 		return
 	}
-	log := &watchedLog{n.cfg.Log, n}
+	log := &watchedLog{Log: n.cfg.Log, n: n}
 	// Raft reads each of the newest entries several times, and each read would copy a block.
 	newest, err := raft.NewLogCache(2*maxInFlight, log)
 	if err != nil {
@@ -268,11 +279,13 @@ func (n *Node) takePart(ctx context.Context) {
 		n.fail(fmt.Errorf("consensus: start Raft: %w", err))
 		return
 	}
+	r.RegisterObserver(raft.NewObserver(nil, false, n.leaderChanges.observe))
 	n.raft = r
 	close(n.started)
 	n.run(n.followOffice)
 	n.run(n.upkeep)
 	n.run(n.watchProgress)
+	n.run(n.failover.run)
 	n.run(n.scrubSnapshots)
 }
 
@@ -369,10 +382,10 @@ func (n *Node) fail(err error) {
 // Shutdown hands over leadership, lets no more in and stops. The ledger's last
 // writes need not reach the disk: the Raft log replays them.
 func (n *Node) Shutdown(ctx context.Context) error {
-	n.stopProposing()
-	if r := n.running(); r != nil && r.State() == raft.Leader && n.Err() == nil && ctx.Err() == nil {
-		n.leave(ctx, r)
+	if n.Leads() && n.Err() == nil && ctx.Err() == nil {
+		n.leave(ctx)
 	}
+	n.stopProposing()
 	n.fail(ErrStopping)
 	// Everyone who waits for Raft ends while Raft still runs: what it finds in
 	// its queues when it ends it never answers.
@@ -384,14 +397,19 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// leave hands over leadership, and gives up with ctx.
-func (n *Node) leave(ctx context.Context, r *raft.Raft) {
-	moved := make(chan struct{})
-	go func() { defer close(moved); _ = n.settled(r.LeadershipTransfer()) }()
-	select {
-	case <-moved:
-	case <-ctx.Done():
-	case <-time.After(5 * time.Second):
+// leave hands over leadership, and gives up with ctx. If it fails, the followers notice the closed connections.
+func (n *Node) leave(ctx context.Context) {
+	to := n.fittestVoter()
+	for _, s := range n.otherVoters() {
+		if to == "" && n.transport.followers.reachable(s.Address, n.cfg.Timing.Lease) {
+			to = string(s.Address)
+		}
+	}
+	if !n.transport.followers.reachable(raft.ServerAddress(to), n.cfg.Timing.Lease) {
+		return
+	}
+	if err := n.handover.planned(ctx, to); err != nil {
+		n.cfg.Logger.Warn("consensus: hand over", "error", err)
 	}
 }
 

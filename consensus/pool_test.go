@@ -227,7 +227,7 @@ func TestPoolRefusedBlock(t *testing.T) {
 	if split.block != second || next.block != second {
 		t.Fatalf("parts: %v", second)
 	}
-	p.fail(second, outcome(raft.ErrLeadershipTransferInProgress))
+	p.fail(second, outcome(raft.ErrNotLeader))
 	if !errors.Is(split.err, ErrUnknownOutcome) || !errors.Is(next.err, ErrNoLeader) {
 		t.Errorf("the request over two blocks: %v; the one in the refused block: %v", split.err, next.err)
 	}
@@ -242,7 +242,7 @@ func TestPoolRefusedBlock(t *testing.T) {
 
 func TestOutcome(t *testing.T) {
 	for err, want := range map[error]error{
-		raft.ErrLeadershipTransferInProgress: ErrNoLeader, raft.ErrNotLeader: ErrNoLeader,
+		raft.ErrNotLeader:      ErrNoLeader,
 		raft.ErrLeadershipLost: ErrUnknownOutcome, raft.ErrRaftShutdown: ErrUnknownOutcome, errHalted: ErrUnknownOutcome, errNotApplied: ErrUnknownOutcome,
 	} {
 		if got := outcome(err); got != want {

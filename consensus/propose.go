@@ -66,8 +66,7 @@ func (n *Node) holdOffice(ctx context.Context) (again bool) {
 	}
 }
 
-// keepLeading leads until the office ends. Raft refuses blocks while it hands
-// over; where that fails this node is still the leader, without news of it.
+// keepLeading leads until the office ends. It tries again after a failed block, or while there is no network time.
 func (n *Node) keepLeading(ctx context.Context) {
 	for ctx.Err() == nil && n.stoppedProposing.Load() == nil {
 		n.lead(ctx)
@@ -81,7 +80,11 @@ func (n *Node) keepLeading(ctx context.Context) {
 // takeOffice reports whether this leader can propose. It needs network time, and first executes everything that
 // earlier leaders committed, so that the head stamped into blocks is its own.
 func (n *Node) takeOffice(ctx context.Context) bool {
-	if !n.updateClock() || n.settled(n.raft.Barrier(0)) != nil {
+	if !n.updateClock() {
+		return false
+	}
+	// After a handover there is usually nothing left to execute, and a barrier would cost two round trips.
+	if !n.executedUpTo(n.raft.LastIndex()) && n.settled(n.raft.Barrier(0)) != nil {
 		return false
 	}
 	n.updateClock() // the executed blocks may break a tie between clocks
@@ -99,7 +102,8 @@ func (n *Node) lead(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	flights := make(chan flight, maxInFlight)
 	landed := make(chan struct{})
-	pace := newPace()
+	pace := n.pace
+	defer pace.clear()
 	go func() { defer close(landed); n.land(ctx, cancel, flights, pace) }()
 	defer func() { cancel(); close(flights); <-landed }()
 	idle := time.NewTicker(max(n.cfg.Timing.Idle/4, time.Millisecond))
@@ -279,7 +283,7 @@ func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-ch
 // outcome of a block that Raft answered with an error: nothing happened where
 // Raft refused it before it wrote it to its log.
 func outcome(err error) error {
-	if errors.Is(err, raft.ErrLeadershipTransferInProgress) || errors.Is(err, raft.ErrNotLeader) {
+	if errors.Is(err, raft.ErrNotLeader) {
 		return ErrNoLeader
 	}
 	return ErrUnknownOutcome
@@ -309,6 +313,8 @@ const (
 type pace struct {
 	mu    sync.Mutex
 	onWay int
+	// held is set while a handover allows no new block.
+	held bool
 	// trip is the shortest time lately in which a majority executed a block alike, and next
 	// the shortest since a moment: it takes the place of trip.
 	trip, next time.Duration
@@ -324,11 +330,31 @@ func newPace() *pace { return &pace{landed: make(chan struct{}, 1), since: time.
 func (p *pace) begin(manyDue bool) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.onWay >= maxInFlight || !manyDue && p.onWay >= 2+int(p.trip/aBlock) {
+	if p.held || p.onWay >= maxInFlight || !manyDue && p.onWay >= 2+int(p.trip/aBlock) {
 		return false
 	}
 	p.onWay++
 	return true
+}
+
+// hold gives out no place until the returned function is called.
+func (p *pace) hold() (resume func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.held = true
+	return func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.held = false
+		nudge(p.landed)
+	}
+}
+
+// clear gives back the places of the blocks that failed.
+func (p *pace) clear() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.onWay = 0
 }
 
 // idle reports whether no place is taken.
@@ -366,8 +392,5 @@ func (p *pace) end(took time.Duration) {
 	if time.Since(p.since) > shortTrips {
 		p.next, p.since = 0, time.Now()
 	}
-	select {
-	case p.landed <- struct{}{}:
-	default:
-	}
+	nudge(p.landed)
 }

@@ -92,6 +92,13 @@ func (a *agreement) peer(name string) *peer {
 	return p
 }
 
+// silence is how long ago a peer's last report came.
+func (a *agreement) silence(name string) time.Duration {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return time.Since(a.peer(name).heard)
+}
+
 // wake tells everyone who waits that something moved. Callers hold the lock.
 func (a *agreement) wake() {
 	close(a.changed)

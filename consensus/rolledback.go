@@ -29,12 +29,15 @@ func before(s *tx.Stored, term, entry uint64) bool {
 // acknowledged is missing in it.
 type memory struct {
 	log Log
+	// saving keeps the writes of the saved state in order.
+	saving chan struct{}
 
 	mu    sync.Mutex
 	known map[raft.ServerID]tx.Attestation
 	dirty bool
 	// own is what this node itself has stored.
-	own tx.Stored
+	own  tx.Stored
+	ends termEnds
 	// starts are the newest that the peers let take part, and those after it: the
 	// peers may have been told of each.
 	starts []start
@@ -56,12 +59,13 @@ var memoryKey = []byte("carbonledger/seen")
 type saved struct {
 	Known map[raft.ServerID]tx.Attestation `json:"known"`
 	// Executed is the newest entry that this node had executed.
-	Executed uint64 `json:"executed"`
+	Executed uint64   `json:"executed"`
+	Ends     termEnds `json:"term_ends,omitempty"`
 }
 
 // newMemory reads what was seen before, and counts this start.
 func newMemory(log Log) (*memory, error) {
-	m := &memory{log: log}
+	m := &memory{log: log, saving: make(chan struct{}, 1)}
 	b, err := log.Get(memoryKey)
 	if err != nil && !absent(err) {
 		return nil, fmt.Errorf("consensus: read the persisted peer state: %w", err)
@@ -72,7 +76,7 @@ func newMemory(log Log) (*memory, error) {
 			return nil, fmt.Errorf("consensus: read the persisted peer state: %w", err)
 		}
 	}
-	m.known, m.own.Executed = s.Known, s.Executed
+	m.known, m.own.Executed, m.ends = s.Known, s.Executed, s.Ends
 	if m.own.Start, err = countBoot(log); err != nil {
 		return nil, err
 	}
@@ -114,20 +118,39 @@ func (m *memory) remember(id raft.ServerID, a tx.Attestation) {
 	m.known[id], m.dirty = a, true
 }
 
-// wrote, entered and executed note what this node stores and executes; mine is all of
-// it.
-func (m *memory) wrote(term, index uint64) {
+// wrote and executed note what this node stores and executes; mine is all of it. office is the term of a leader
+// whose log had the entry.
+func (m *memory) wrote(term, index, office uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if before(&m.own, term, index) {
-		m.own.EntryTerm, m.own.Entry, m.own.Office = term, index, m.own.Term
+		m.own.EntryTerm, m.own.Entry, m.own.Office = term, index, office
 	}
 }
 
-func (m *memory) entered(term uint64) {
+// enter stores a new term, along with how far this node got in the old one (finality.go).
+func (m *memory) enter(term uint64, snapshots raft.SnapshotStore) error {
+	lastTerm, last, err := lastEntry(m.log, snapshots)
+	if err != nil {
+		return err
+	}
+	m.mu.Lock()
+	m.ends = m.ends.with(termEnd{lastTerm, last}, m.own.Term, m.own.Executed)
+	m.mu.Unlock()
+	if err := m.saveBy(func(key, value []byte) error { return setBoth(m.log, termKey, term, key, value) }); err != nil {
+		return err
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.own.Term = term
+	return nil
+}
+
+// termEnds includes the current term, given the end of the log.
+func (m *memory) termEnds(last termEnd) (_ termEnds, executed uint64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.ends.with(last, m.own.Term, m.own.Executed), m.own.Executed
 }
 
 func (m *memory) executed(index uint64) {
@@ -148,15 +171,23 @@ func (m *memory) mine() tx.Stored {
 // save: the other peers still know it.
 func (m *memory) save() error {
 	m.mu.Lock()
-	if !m.dirty {
-		m.mu.Unlock()
+	dirty := m.dirty
+	m.mu.Unlock()
+	if !dirty {
 		return nil
 	}
-	b, err := json.Marshal(saved{m.known, m.own.Executed})
+	return m.saveBy(m.log.Set)
+}
+
+func (m *memory) saveBy(set func(key, value []byte) error) error {
+	m.saving <- struct{}{}
+	defer func() { <-m.saving }()
+	m.mu.Lock()
+	b, err := json.Marshal(saved{m.known, m.own.Executed, m.ends})
 	m.dirty = false
 	m.mu.Unlock()
 	if err == nil {
-		err = m.log.Set(memoryKey, b)
+		err = set(memoryKey, b)
 	}
 	if err != nil {
 		return fmt.Errorf("consensus: save the persisted peer state: %w", err)
@@ -257,7 +288,7 @@ func (n *Node) recall(ctx context.Context) error {
 	if applied := n.Ledger().AppliedIndex(); applied > index {
 		return n.lostMemory(fmt.Sprintf("its Raft log ends at entry %d, its state has executed entry %d", index, applied))
 	}
-	n.memory.wrote(term, index)
+	n.memory.wrote(term, index, term) // the leader of the current term may not have it
 	n.memory.executed(n.Ledger().AppliedIndex())
 	if err := n.attest(); err != nil {
 		return err

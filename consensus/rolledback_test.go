@@ -1,8 +1,10 @@
 package consensus
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
@@ -139,9 +141,9 @@ func TestMemory(t *testing.T) {
 	if got, _ := m.of(id); !got.Equal(&cut) {
 		t.Errorf("seen %+v, want %+v", got, cut)
 	}
-	m.wrote(5, 50)
-	m.entered(8)
-	m.wrote(4, 70) // behind what it has
+	m.wrote(5, 50, 6)
+	must(t, m.enter(8, raft.NewInmemSnapshotStore()))
+	m.wrote(4, 70, 8) // behind what it has
 	m.executed(30)
 	if own := m.mine(); own.Start != 2 || own.Run == first.Run || own.Term != 8 || own.EntryTerm != 5 || own.Entry != 50 || own.Office != 6 || own.Executed != 40 {
 		t.Errorf("the second start: %+v", own)
@@ -235,4 +237,30 @@ func TestLastEntry(t *testing.T) {
 	must(t, log.StoreLog(&raft.Log{Index: 8, Term: 4}))
 	want(4, 8)
 	must(t, log.Close())
+}
+
+// TestVoteIsOneWrite: no crash leaves a new term beside the previous candidate.
+func TestVoteIsOneWrite(t *testing.T) {
+	fs := vfs.NewCrashableMem()
+	writes := 0
+	store, err := raftlog.Open("log", raftlog.Options{FS: fs, Synced: func(time.Duration) { writes++ }})
+	must(t, err)
+	log := &watchedLog{Log: store, n: member(t, 1, 0)}
+	afterCrash := func() string {
+		kept, err := raftlog.Open("log", raftlog.Options{FS: fs.CrashClone(vfs.CrashCloneCfg{})})
+		must(t, err)
+		term, err1 := kept.GetUint64(voteTermKey)
+		candidate, err2 := kept.Get(voteKey)
+		must(t, err1, err2, kept.Close())
+		return fmt.Sprintf("%d %s", term, candidate)
+	}
+	must(t, log.SetUint64(voteTermKey, 4), log.Set(voteKey, []byte("n2")), log.SetUint64(voteTermKey, 5))
+	if got := afterCrash(); got != "4 n2" {
+		t.Errorf("between the halves of a vote: %q", got)
+	}
+	must(t, log.Set(voteKey, []byte("n3")))
+	if got := afterCrash(); got != "5 n3" || writes != 2 {
+		t.Errorf("after two votes: %q in %d writes", got, writes)
+	}
+	must(t, store.Close())
 }

@@ -1,10 +1,8 @@
 package consensus
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -121,7 +119,8 @@ func (n *Node) tryYield(ctx context.Context, h holdup) bool {
 	}
 	led := n.Leads()
 	if n.setStall(h.cause, true); led {
-		n.run(func(context.Context) { n.callElection(others, h) })
+		why := fmt.Sprintf("%s has taken %v", h.cause, h.step.Round(time.Millisecond))
+		n.run(func(context.Context) { n.handover.urgent(others, why) })
 	}
 	return true
 }
@@ -157,51 +156,14 @@ type standby struct {
 func (n *Node) fasterMajority(ctx context.Context, step time.Duration, withRecovering bool) (faster []standby) {
 	ctx, cancel := context.WithTimeout(ctx, n.stallUnit())
 	defer cancel()
-	voters := slices.DeleteFunc(slices.Clone(n.raft.GetConfiguration().Configuration().Servers),
-		func(s raft.Server) bool { return s.Suffrage != raft.Voter })
-	answers := make(chan standby, len(voters))
-	for _, v := range voters {
-		go func() {
-			var a answer
-			if v.ID == n.cfg.serverID() || n.ask(ctx, string(v.Address), question{Vitals: true}, &a) != nil {
-				a.Vitals.Unable = true
-			}
-			answers <- standby{v, a.Vitals}
-		}()
-	}
-	for range voters {
-		if s := <-answers; !s.Unable && s.Step < step/slowTimes && (withRecovering || !s.Recovering) {
-			faster = append(faster, s)
+	voters := n.raftVoters()
+	for s, a := range poll(ctx, n.otherVoters(), n.asking(ctx, question{Vitals: true})) {
+		if v := a.Vitals; !v.Unable && v.Step < step/slowTimes && (withRecovering || !v.Recovering) {
+			faster = append(faster, standby{s, v})
 		}
 		if len(faster) > len(voters)/2 {
 			return faster
 		}
 	}
 	return nil
-}
-
-// callElection asks the best standby to stand for election now. Raft's own transfer needs the main loop, which may be
-// what hangs. If this fails, the missing heartbeats cause an election.
-func (n *Node) callElection(among []standby, h holdup) {
-	rank := func(s standby) int {
-		if s.Unfit {
-			return 0
-		}
-		if v, _ := n.validator(string(s.Address)); v.Site != n.cfg.PrimarySite {
-			return 1
-		}
-		return 2
-	}
-	pause(n.ctx, n.stallUnit()/10) // entries on their way may still change who has the longest log
-	stored := n.transport.followers.stored
-	to := slices.MaxFunc(among, func(a, b standby) int {
-		return cmp.Or(cmp.Compare(stored(a.Address), stored(b.Address)), cmp.Compare(rank(a), rank(b)))
-	})
-	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.cfg.serverID()), Addr: []byte(n.cfg.Name)}
-	err := n.transport.TimeoutNow(to.ID, to.Address, &raft.TimeoutNowRequest{RPCHeader: header}, new(raft.TimeoutNowResponse))
-	n.cfg.Logger.Warn("consensus: handing over leadership", "to", string(to.Address),
-		"because", fmt.Sprintf("%s has taken %v", h.cause, h.step.Round(time.Millisecond)))
-	if err != nil {
-		n.cfg.Logger.Warn("consensus: hand over", "error", err)
-	}
 }

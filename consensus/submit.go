@@ -36,6 +36,7 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 	}
 	unknown := false
 	for {
+		newLeader := n.leaderChanges.next()
 		receipts, err := n.submitOnce(ctx, raws, unknown)
 		if err == nil {
 			return receipts, nil
@@ -46,6 +47,10 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 		unknown = unknown || errors.Is(err, ErrUnknownOutcome)
 		if !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrOneSite) && !unknown {
 			return nil, err
+		}
+		retry := nextAttempt(ctx)
+		if retry == nil {
+			newLeader = nil
 		}
 		select {
 		case <-ctx.Done():
@@ -58,7 +63,8 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 				return nil, fmt.Errorf("consensus: %w: the node stopped", ErrUnknownOutcome)
 			}
 			return nil, ErrStopping
-		case <-nextAttempt(ctx):
+		case <-newLeader:
+		case <-retry:
 			// The same bytes again are always safe: the first receipt answers.
 		}
 	}

@@ -151,7 +151,12 @@ func TestUnreadSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		kept, err := snapshots.Open(vfs.NewMem(), "snapshots")
 		must(t, err)
-		to := newTransport(&Node{cfg: Config{Network: deafPeers{}, Snapshots: kept, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler)}})
+		n := &Node{
+			ctx: t.Context(),
+			cfg: Config{Network: deafPeers{}, Snapshots: kept, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler)},
+		}
+		n.askStreams = newAskStreams(n)
+		to := newTransport(n)
 		defer to.Close()
 		began := time.Now()
 		err = to.InstallSnapshot("n2", "n2", &raft.InstallSnapshotRequest{Size: 1 << 30}, &raft.InstallSnapshotResponse{}, bytes.NewReader(make([]byte, 1<<20)))

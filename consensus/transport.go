@@ -45,6 +45,8 @@ const rpcTimeout = 10 * time.Second
 // (hashicorp/raft#695), does nothing. Snapshots are sent no faster than
 // the limit, because heartbeats share the connection.
 //
+// A failed request for entries is repeated here (retry.go).
+//
 // A node that has yielded (stall.go) sends no heartbeats, entries or requests for votes.
 //
 // Entries for a follower that keeps up go through our own pipeline (pipeline.go), whose frames are filtered too.
@@ -63,7 +65,7 @@ type transport struct {
 	// pipelines has the current *pipeline of each raft.ServerAddress.
 	pipelines sync.Map
 
-	appendStreams, forwardStreams *streampool.Pool
+	raftStreams, appendStreams, forwardStreams *streampool.Pool
 
 	mu sync.Mutex
 	// trips are how long the last heartbeat to each peer took.
@@ -74,12 +76,37 @@ func newTransport(n *Node) *transport {
 	ctx, cancel := context.WithCancel(context.Background())
 	t := &transport{
 		ctx: ctx, hangUp: cancel, n: n, trips: map[raft.ServerAddress]time.Duration{},
-		NetworkTransport: newNetworkTransport(&n.cfg, &dialer{newOneStream(n.cfg.Name, nil), n.cfg.Network, ctx}),
-		limit:            rate.NewLimiter(rate.Limit(n.cfg.SnapshotBytesPerSecond), 256<<10),
+		limit: rate.NewLimiter(rate.Limit(n.cfg.SnapshotBytesPerSecond), 256<<10),
 	}
+	t.NetworkTransport = newNetworkTransport(&n.cfg, &dialer{newOneStream(n.cfg.Name, nil), t})
 	t.commits = raftcommit.New(t.sendNotice, n.serversIn)
-	t.appendStreams, t.forwardStreams = t.newPool(appendStream), t.newPool(forwardStream)
+	t.raftStreams, t.appendStreams, t.forwardStreams = t.newPool(raftStream), t.newPool(appendStream), t.newPool(forwardStream)
 	return t
+}
+
+// spareStreams for forwarding are opened ahead of need.
+const spareStreams = 4
+
+// prepareStreams opens the streams that the next election and its winner need, because each takes a round trip. On a
+// follower it closes Raft's own spare streams: Raft would not notice that a peer has restarted since, and does not
+// repeat a request for a vote.
+func (t *transport) prepareStreams() {
+	n := t.n
+	follows := n.raft.State() == raft.Follower
+	if follows {
+		t.CloseStreams()
+	}
+	for _, s := range n.otherVoters() {
+		peer := string(s.Address)
+		if peer != n.leader() && n.agreement.silence(peer) > n.cfg.Timing.Lease {
+			continue
+		}
+		t.forwardStreams.Fill(t.ctx, peer, spareStreams)
+		if follows && n.isVoter() {
+			t.raftStreams.Fill(t.ctx, peer, 2)
+			t.appendStreams.Fill(t.ctx, peer, 1)
+		}
+	}
 }
 
 func (t *transport) newPool(stream string) *streampool.Pool {
@@ -120,9 +147,11 @@ func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
 // AppendEntries sends entries in as many messages as their bytes need. Raft bounds only their
 // number: were that small enough for full blocks, a validator would catch up slowly with small ones.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if isHeartbeat(args) {
+		return t.appendPart(id, target, args, resp)
+	}
 	for _, part := range splitAppend(args) {
-		*resp = raft.AppendEntriesResponse{}
-		if err := t.appendPart(id, target, part, resp); err != nil || !resp.Success {
+		if err := t.newRetry(id, target, args.RPCHeader, args.Term).send(*part, resp); err != nil || !resp.Success {
 			return err
 		}
 	}
@@ -158,6 +187,9 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 	if t.n.stall.yielded.Load() {
 		return stalledError{}
 	}
+	if t.outlived(args) {
+		return raft.ErrLeadershipLost
+	}
 	began := time.Now()
 	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
 	if t.appended(id, target, args, resp, err); err != nil {
@@ -169,6 +201,12 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 		t.mu.Unlock()
 	}
 	return t.answered(id, target, args.Term, resp.Term)
+}
+
+// outlived reports whether a request's term is over here. Raft's sender may then have read it from a log that another
+// leader has rewritten, and a follower would take that for a protocol violation.
+func (t *transport) outlived(m *raft.AppendEntriesRequest) bool {
+	return t.n.memory.mine().Term != m.Term
 }
 
 // appended records the outcome of a request to append entries.
@@ -230,6 +268,10 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	}
 	if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, &limitedReader{t.ctx, data, t.limit}); err != nil {
 		t.n.transferFailed(t.ctx, string(target), name)
+		if snapshot, ok := data.(io.Closer); ok { // an open one could not be removed while the follower is away
+			_ = snapshot.Close() // Raft closes it again
+		}
+		t.newRetry(id, target, args.RPCHeader, args.Term).awaitFollower() // so that Raft counts one failure
 		return err
 	}
 	t.n.refusals.overcome(string(target))
@@ -306,21 +348,25 @@ func (r *limitedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// dialer lets Raft dial peers by name. Its streams end with its context.
+// dialer lets Raft dial peers by name. Its streams end with the transport.
 type dialer struct {
 	*oneStream
-	network Network
-	ctx     context.Context
+	t *transport
 }
 
-func (d *dialer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(d.ctx, timeout)
+// Dial gives up sooner than Raft asks: a dial that began while the link was down may not notice that it is back.
+func (d *dialer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error) {
+	t := d.t
+	if s, _ := t.raftStreams.Take(string(to)); s != nil {
+		return s, nil
+	}
+	ctx, cancel := context.WithTimeout(t.ctx, t.n.stallUnit())
 	defer cancel()
-	c, err := d.network.Dial(ctx, string(to), raftStream)
+	c, err := t.n.cfg.Network.Dial(ctx, string(to), raftStream)
 	if err != nil {
 		return nil, err
 	}
-	return tie(d.ctx, c), nil
+	return tie(t.ctx, c), nil
 }
 
 // tie makes a stream end with a context.

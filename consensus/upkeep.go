@@ -42,9 +42,9 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.acquaint(ctx)
 		n.dismiss()
 		n.watchLeaders()
+		n.transport.prepareStreams()
 		if !n.Leads() {
 			office = time.Time{}
-			n.prepareForwarding()
 			continue
 		}
 		if office.IsZero() {
@@ -58,6 +58,7 @@ func (n *Node) upkeep(ctx context.Context) {
 			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
 			if err := n.HandOver(to); err != nil {
 				n.cfg.Logger.Warn("consensus: hand over", "error", err)
+				office = time.Now() // the primary site can wait, and each attempt may pause writes
 			}
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/hashicorp/raft"
 )
 
 // reloadValidators reads the list from the ledger, and tells the network and
@@ -90,6 +92,21 @@ func (n *Node) validator(name string) (tx.Validator, bool) {
 }
 
 func (n *Node) voters() []tx.Validator { return votersOf(n.Validators()) }
+
+// raftVoters are the voters in Raft's latest configuration, by which it counts majorities.
+func (n *Node) raftVoters() []raft.Server {
+	r := n.running()
+	if r == nil {
+		return nil
+	}
+	servers := slices.Clone(r.GetConfiguration().Configuration().Servers)
+	return slices.DeleteFunc(servers, func(s raft.Server) bool { return s.Suffrage != raft.Voter })
+}
+
+// otherVoters are raftVoters without this node.
+func (n *Node) otherVoters() []raft.Server {
+	return slices.DeleteFunc(n.raftVoters(), func(s raft.Server) bool { return s.ID == n.cfg.serverID() })
+}
 
 func votersOf(all []tx.Validator) []tx.Validator {
 	return slices.DeleteFunc(slices.Clone(all), func(v tx.Validator) bool { return !v.Voter })

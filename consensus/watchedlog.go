@@ -19,22 +19,30 @@ import (
 type watchedLog struct {
 	Log
 	n *Node
+	// voteTerm waits for the second half of a vote. Only Raft's main loop uses it.
+	voteTerm uint64
 }
 
 var errHalted = errors.New("consensus: the Raft log failed; Raft has stopped")
 
-// termKey is the one under which Raft stores its current term.
-var termKey = []byte("CurrentTerm")
+// Raft stores its current term and its last vote under these keys.
+var termKey, voteTermKey, voteKey = []byte("CurrentTerm"), []byte("LastVoteTerm"), []byte("LastVoteCand")
 
 func (l *watchedLog) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
 func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
+	// After a power cut a follower takes a configuration only from a leader that knows its block to be committed.
+	if slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogConfiguration }) {
+		if err := l.measured(l.n.memory.save); err != nil {
+			return err
+		}
+	}
 	began := time.Now()
 	err := l.measured(func() error { return l.Log.StoreLogs(entries) })
 	l.n.syncs.took(time.Since(began))
 	if err == nil && len(entries) > 0 {
 		last := entries[len(entries)-1]
-		l.n.memory.wrote(last.Term, last.Index)
+		l.n.memory.wrote(last.Term, last.Index, l.n.memory.mine().Term)
 		l.n.terms.stored(entries)
 	}
 	return err
@@ -115,19 +123,43 @@ func (l *watchedLog) DeleteRange(from, to uint64) error {
 	return l.measured(func() error { return l.Log.DeleteRange(from, to) })
 }
 
+// Set stores both halves of a vote in one write. After a crash between two, this node would seem to have voted for the
+// previous candidate in the new term, and would confirm that without comparing logs (hashicorp/raft#661).
 func (l *watchedLog) Set(key, value []byte) error {
+	if bytes.Equal(key, voteKey) {
+		return l.measured(func() error { return setBoth(l.Log, voteTermKey, l.voteTerm, key, value) })
+	}
 	return l.measured(func() error { return l.Log.Set(key, value) })
 }
 
 // SetUint64 does not return where it fails: Raft would panic.
 func (l *watchedLog) SetUint64(key []byte, value uint64) error {
-	if err := l.measured(func() error { return l.Log.SetUint64(key, value) }); err != nil {
+	write := func() error { return l.Log.SetUint64(key, value) }
+	switch {
+	case bytes.Equal(key, voteTermKey):
+		l.voteTerm = value
+		return nil
+	case bytes.Equal(key, termKey) && value > l.n.memory.mine().Term:
+		write = func() error { return l.n.memory.enter(value, l.n.cfg.Snapshots) }
+	}
+	if l.measured(write) != nil {
 		l.halt()
 	}
-	if bytes.Equal(key, termKey) {
-		l.n.memory.entered(value)
-	}
 	return nil
+}
+
+// setBoth stores a number and a value in one write. A log that cannot do so gets the value first, which is harmless
+// without its number.
+func setBoth(log Log, numberKey []byte, number uint64, key, value []byte) error {
+	if atOnce, ok := log.(interface {
+		SetBoth(numberKey []byte, number uint64, key, value []byte) error
+	}); ok {
+		return atOnce.SetBoth(numberKey, number, key, value)
+	}
+	if err := log.Set(key, value); err != nil {
+		return err
+	}
+	return log.SetUint64(numberKey, number)
 }
 
 // GetLog does not return where the disk fails: Raft would panic.
@@ -176,6 +208,8 @@ type followers struct {
 type follower struct {
 	// has is the last entry that it has stored, or will have once a snapshot has arrived; 0 while that is not known.
 	has uint64
+	// term is that of the request that showed it; 0 for a snapshot.
+	term uint64
 	// replied is the time of its last reply; zero after a request that failed.
 	replied time.Time
 	// receiving is set while a snapshot is on its way.
@@ -203,14 +237,16 @@ func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesReque
 		}
 		one.replied = time.Now()
 		if last := m.PrevLogEntry + uint64(len(m.Entries)); reply.Success && last > 0 {
-			one.has = last
+			one.has, one.term = last, m.Term
 		}
 	})
 }
 
 // sending notes that a snapshot is on its way, until the returned function is called.
 func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequest) (done func()) {
-	f.update(name, func(one *follower) { one.has, one.receiving, one.snapshotBytes = m.LastLogIndex, true, uint64(m.Size) })
+	f.update(name, func(one *follower) {
+		one.has, one.term, one.receiving, one.snapshotBytes = m.LastLogIndex, 0, true, uint64(m.Size)
+	})
 	return func() { f.update(name, func(one *follower) { one.receiving = false }) }
 }
 
@@ -219,6 +255,16 @@ func (f *followers) stored(name raft.ServerAddress) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.all[name].has
+}
+
+// storedIn is the last entry that a follower has acknowledged to the leader of a term.
+func (f *followers) storedIn(name raft.ServerAddress, term uint64) uint64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if one := f.all[name]; one.term == term {
+		return one.has
+	}
+	return 0
 }
 
 // reachable reports whether a follower's last request succeeded, within the given time.

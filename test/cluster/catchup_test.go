@@ -243,6 +243,7 @@ func TestChangeOfVotersKeepsTheLog(t *testing.T) {
 			c.join("n1", "n4", "Beijing")
 			c.Level(4)
 			c.Stop("n3")
+			time.Sleep(time.Second) // the request that the leader repeats has none of the next blocks
 			c.accepts("n1", c.Sign("ministry", "swap", removeValidator("n2"), setValidator(c.Validator("n4", "Beijing", 1, true))))
 			c.pays("n1", given, 3)
 			time.Sleep(5 * time.Second)
@@ -259,7 +260,7 @@ func TestChangeOfVotersKeepsTheLog(t *testing.T) {
 	}
 }
 
-// TestFollowerAheadOfItsReplies: the follower has stored entries and cut them off again, while all its replies were lost.
+// TestFollowerAheadOfItsReplies: the follower has stored entries and cut them off again, while its replies were lost.
 func TestFollowerAheadOfItsReplies(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -267,8 +268,14 @@ func TestFollowerAheadOfItsReplies(t *testing.T) {
 		c.must(c.Lead("n1"))
 		given := c.pays("n1", nil, 2)
 		c.Level(2)
-		c.Wire.LoseReplies(func(r Reply) bool { return r.From == "n3" && r.Stream == raftStream })
+		c.Stop("n3")
 		given = c.pays("n1", given, 8)
+		_, last := c.LogRange("n1")
+		c.Start("n3")
+		c.Wire.LoseReplies(func(r Reply) bool {
+			_, stored := c.LogRange("n3")
+			return r.From == "n3" && r.Stream == raftStream && stored == last
+		})
 		c.Level(10)
 		c.must(c.Nodes["n3"].Snapshot())
 		c.Wire.LoseReplies(nil)

@@ -145,6 +145,11 @@ func (l lateLog) Set(key, value []byte) error {
 	return l.Store.Set(key, value)
 }
 
+func (l lateLog) SetBoth(numberKey []byte, number uint64, key, value []byte) error {
+	l.n.writing.wait()
+	return l.Store.SetBoth(numberKey, number, key, value)
+}
+
 // delay is a duration in nanoseconds. Lowering it releases the calls that wait.
 type delay struct{ atomic.Int64 }
 

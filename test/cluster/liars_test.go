@@ -40,7 +40,7 @@ func (c *Cluster) Liar(name string) *Liar {
 	c.must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	liar := &Liar{Name: name, c: c, ctx: ctx, end: cancel, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: dialer{l, c.Wire.At(name), ctx}, MaxRPCsInFlight: 1, Timeout: 5 * time.Second, Logger: hclog.NewNullLogger(),
+		Stream: dialer{l, c.Wire.At(name), ctx}, MaxPool: 3, MaxRPCsInFlight: 1, Timeout: 5 * time.Second, Logger: hclog.NewNullLogger(),
 	})}
 	c.t.Cleanup(liar.Leave)
 	return liar

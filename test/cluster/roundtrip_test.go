@@ -145,8 +145,8 @@ func TestClosedStreamIsNotUsed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := spread(t, "WSB", nil)
 		c.pay("n2", "before")
-		c.Crash("n1")
 		c.Crash("n3")
+		c.Crash("n1")
 		synctest.Wait()
 		if _, err := c.Submit("n2", c.Sign("bank", "after", deposit(1))); !errors.Is(err, consensus.ErrNoLeader) {
 			t.Error(err)

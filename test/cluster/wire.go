@@ -19,6 +19,7 @@ type Wire struct {
 	mu        sync.Mutex
 	listeners map[string]map[string]*listener
 	cut       map[[2]string]bool
+	silent    map[string]bool
 	open      map[*conn]bool
 	// admits says whom a node lets in; a node that is not in it lets in all.
 	admits map[string]map[string]bool
@@ -47,7 +48,10 @@ func (w *Wire) LoseReplies(lose func(Reply) bool) {
 
 // NewWire makes a wire that connects everyone.
 func NewWire() *Wire {
-	return &Wire{listeners: map[string]map[string]*listener{}, cut: map[[2]string]bool{}, open: map[*conn]bool{}, admits: map[string]map[string]bool{}, limits: map[string]map[string]bool{}, mute: map[string]bool{}}
+	return &Wire{
+		listeners: map[string]map[string]*listener{}, cut: map[[2]string]bool{}, silent: map[string]bool{}, open: map[*conn]bool{},
+		admits: map[string]map[string]bool{}, limits: map[string]map[string]bool{}, mute: map[string]bool{},
+	}
 }
 
 // At is the wire as the node of this name sees it.
@@ -62,6 +66,18 @@ func (w *Wire) Cut(a string, others ...string) {
 	w.mu.Unlock()
 	w.hangUp(func(c *conn) bool { return w.cut[[2]string{c.local, c.remote}] })
 }
+
+// Silence drops all that the named nodes send or are sent, until Heal. Unlike Cut, it breaks no stream.
+func (w *Wire) Silence(names ...string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, name := range names {
+		w.silent[name] = true
+	}
+}
+
+// drops is called with the lock held.
+func (w *Wire) drops(a, b string) bool { return w.silent[a] || w.silent[b] }
 
 // Mute holds up, or lets through again, all streams of a name, as a peer does
 // that is too slow for them.
@@ -128,9 +144,11 @@ func (w *Wire) Leave(name string) {
 
 // Heal connects everyone again.
 func (w *Wire) Heal() {
+	w.hangUp(func(c *conn) bool { return w.drops(c.local, c.remote) }) // they may have lost bytes
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	clear(w.cut)
+	clear(w.silent)
 }
 
 type port struct {
@@ -160,7 +178,7 @@ func (p port) Dial(ctx context.Context, to, name string) (net.Conn, error) {
 		w.mu.Unlock()
 		return nil, fmt.Errorf("cluster: %s and %s do not admit each other", p.name, to)
 	}
-	if w.cut[[2]string{p.name, to}] || w.mute[kindOf(name)] {
+	if w.cut[[2]string{p.name, to}] || w.drops(p.name, to) || w.mute[kindOf(name)] {
 		w.mu.Unlock()
 		// A cut line says nothing: the caller finds out when its time is up.
 		<-ctx.Done()
@@ -247,6 +265,12 @@ func (c *conn) Read(p []byte) (int, error) {
 }
 
 func (c *conn) Write(p []byte) (int, error) {
+	c.wire.mu.Lock()
+	dropped := c.wire.drops(c.local, c.remote) && c.wire.open[c]
+	c.wire.mu.Unlock()
+	if dropped {
+		return len(p), nil
+	}
 	if request := c.request.Swap(0); request != 0 {
 		reply := Reply{From: c.local, To: c.remote, Stream: c.stream, Snapshot: c.stream == "raft" && request-1 == installSnapshot}
 		c.wire.mu.Lock()

@@ -1,0 +1,184 @@
+package consensus
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// failover starts an election as soon as a majority has lost the leader: after one lease of silence, or at once if
+// its connections were reset. Raft's own timers take one to three leases, and remain as the fallback.
+//
+// It only makes Raft stand sooner, so safety does not depend on it. But such an election has no pre-vote, and would
+// depose a live leader. The poll takes the pre-vote's place: a majority must have lost the leader, and have no longer
+// log. A voter stands this way once for each loss.
+type failover struct {
+	n       *Node
+	started time.Time
+	// reset wakes run.
+	reset chan struct{}
+
+	mu sync.Mutex
+	// streams counts the open streams from each peer.
+	streams map[string]int
+	// broken is the last contact with a leader whose streams have all ended since.
+	broken time.Time
+}
+
+// standing is a voter's answer to the poll. An earlier release sends none.
+type standing struct {
+	Lost bool   `json:"lost,omitempty"`
+	Term uint64 `json:"term"`
+	// Entry and EntryTerm are the end of its log.
+	Entry     uint64 `json:"entry"`
+	EntryTerm uint64 `json:"entry_term"`
+	Unfit     bool   `json:"unfit,omitempty"`
+
+	server raft.Server
+}
+
+func (s standing) compareLog(other standing) int {
+	return cmp.Or(cmp.Compare(s.EntryTerm, other.EntryTerm), cmp.Compare(s.Entry, other.Entry))
+}
+
+func newFailover(n *Node) *failover {
+	return &failover{n: n, started: time.Now(), reset: make(chan struct{}, 1), streams: map[string]int{}}
+}
+
+// opened counts a peer's stream until the returned function is called.
+func (f *failover) opened(peer string) (closed func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.streams[peer]++
+	return func() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.streams[peer]--
+		if f.streams[peer] == 0 && peer == f.n.leader() {
+			f.broken = f.contact()
+			nudge(f.reset)
+		}
+	}
+}
+
+// contact is when this node last accepted a leader's request, granted a vote, or led.
+func (f *failover) contact() time.Time {
+	if last := f.n.raft.LastContact(); last.After(f.started) {
+		return last
+	}
+	return f.started
+}
+
+// untilLost is the time until the leader counts as lost here; 0 or less if it does.
+func (f *failover) untilLost() time.Duration {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch contact, lease := f.contact(), f.n.cfg.Timing.Lease; {
+	case f.n.raft.State() == raft.Leader:
+		return lease
+	case contact.Equal(f.broken):
+		return 0
+	default:
+		return lease - time.Since(contact)
+	}
+}
+
+// standing waits up to half a lease for the loss, because the voters notice it at slightly different times. It
+// returns nil if this node cannot vote.
+func (f *failover) standing(ctx context.Context) *standing {
+	n := f.n
+	if n.running() == nil || n.Err() != nil {
+		return nil
+	}
+	waitUntil(ctx, n.cfg.Timing.Lease/2, func() bool { return f.untilLost() <= 0 || n.raft.State() == raft.Leader })
+	term, entry, err := lastEntry(n.cfg.Log, n.cfg.Snapshots)
+	if err != nil {
+		return nil
+	}
+	return &standing{Lost: f.untilLost() <= 0, Term: n.raft.CurrentTerm(), Entry: entry, EntryTerm: term, Unfit: n.unfitToLead()}
+}
+
+// run polls a quarter of a lease ahead of the loss, so that the answers are on their way when it happens.
+func (f *failover) run(ctx context.Context) {
+	lease := f.n.cfg.Timing.Lease
+	for tried := (time.Time{}); ctx.Err() == nil; {
+		contact, wait := f.contact(), f.untilLost()-lease/4
+		if contact.Equal(tried) {
+			wait = lease / 2
+		}
+		if wait <= 0 {
+			tried = contact
+			f.replaceLeader(ctx, contact)
+			continue
+		}
+		select {
+		case <-ctx.Done():
+		case <-f.reset:
+		case <-time.After(wait):
+		}
+	}
+}
+
+// replaceLeader polls until this node stands, or has contact again, or Raft's timers have taken over. Each voter that
+// is better placed gets a quarter of a lease to stand first.
+func (f *failover) replaceLeader(ctx context.Context, contact time.Time) {
+	n, lease := f.n, f.n.cfg.Timing.Lease
+	ctx, cancel := context.WithTimeout(ctx, 3*lease)
+	defer cancel()
+	for waited := 0; ctx.Err() == nil && f.contact().Equal(contact); {
+		term := n.raft.CurrentTerm()
+		switch rank := f.poll(ctx, term); {
+		case rank < 0:
+			pause(ctx, lease/20)
+		case rank > waited:
+			waited++
+			pause(ctx, lease/4)
+		default:
+			n.gate.stand(ctx, term, func() bool { return f.untilLost() <= 0 })
+			return
+		}
+	}
+}
+
+// poll returns how many voters are better placed than this one, or -1 if it must not stand.
+func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
+	n, lease := f.n, f.n.cfg.Timing.Lease
+	ctx, cancel := context.WithTimeout(ctx, 3*lease/4)
+	defer cancel()
+	voters, leader := n.raftVoters(), n.leader()
+	own := slices.IndexFunc(voters, func(s raft.Server) bool { return s.ID == n.cfg.serverID() })
+	if own < 0 {
+		return -1
+	}
+	// Those that failed along with the leader would hold up the poll.
+	heard := slices.DeleteFunc(n.otherVoters(), func(s raft.Server) bool {
+		return string(s.Address) == leader || n.agreement.silence(string(s.Address)) > lease/2
+	})
+	var all []standing
+	for s, a := range poll(ctx, append(heard, voters[own]), n.asking(ctx, question{Standing: true})) {
+		if a.Standing != nil && a.Standing.Lost && a.Standing.Term <= term {
+			a.Standing.server = s
+			all = append(all, *a.Standing)
+		}
+	}
+	return slices.IndexFunc(f.ranking(all, len(voters)), func(s standing) bool { return s.server == voters[own] })
+}
+
+// ranking lists those that a majority of the voters would elect, the best placed first.
+func (f *failover) ranking(all []standing, voters int) (electable []standing) {
+	slices.SortFunc(all, standing.compareLog)
+	for _, s := range all {
+		if len(all) > voters/2 && s.compareLog(all[voters/2]) >= 0 {
+			electable = append(electable, s)
+		}
+	}
+	preference := func(s standing) int { return f.n.preference(s.server, s.Unfit) }
+	slices.SortFunc(electable, func(a, b standing) int {
+		return cmp.Or(cmp.Compare(preference(b), preference(a)), b.compareLog(a), cmp.Compare(a.server.ID, b.server.ID))
+	})
+	return electable
+}

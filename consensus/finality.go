@@ -1,0 +1,83 @@
+package consensus
+
+import (
+	"context"
+	"slices"
+	"sort"
+)
+
+// After a power cut no validator may remember that the last entries were committed, and a Byzantine one could speak
+// first and replace them. Yet an honest leader may replace even an entry that a majority has (Raft paper, Figure 8).
+// Only Raft's commit rule tells the two apart: an entry is final if a majority stored it, or an entry after it, during
+// the term of that entry. So each validator records how far it got in each term, and the message filter asks them.
+
+// termEnd is the last entry of a term that this node stored during that term.
+type termEnd struct {
+	Term  uint64 `json:"term"`
+	Entry uint64 `json:"entry"`
+}
+
+// termEnds are those of the terms that are over, and whose entries were not all executed then.
+type termEnds []termEnd
+
+// maxTermEnds bounds them. The oldest stay, so that a liar cannot push them out.
+const maxTermEnds = 64
+
+// with adds the end of the log, if that is of the current term.
+func (t termEnds) with(last termEnd, current, executed uint64) termEnds {
+	t = slices.DeleteFunc(slices.Clone(t), func(e termEnd) bool { return e.Entry <= executed })
+	if last.Term == current && last.Entry > executed && len(t) < maxTermEnds {
+		t = append(t, last)
+	}
+	return t
+}
+
+// holding is a validator's evidence on an entry. An earlier release sends none.
+type holding struct {
+	Executed bool `json:"executed,omitempty"`
+	// During lists the terms in which it stored this entry, or one after it, from the leader that wrote it.
+	During []uint64 `json:"during,omitempty"`
+}
+
+func holdingOf(n *Node, entry uint64) holding {
+	term, last, err := lastEntry(n.cfg.Log, n.cfg.Snapshots)
+	ends, executed := n.memory.termEnds(termEnd{term, last})
+	h := holding{Executed: entry <= executed}
+	if err != nil || h.Executed {
+		return h
+	}
+	for _, end := range ends {
+		// The log may have lost some or all entries of that term since. Its terms never decrease.
+		count := min(end.Entry, last) + 1 - min(entry, end.Entry+1, last+1)
+		_, found := sort.Find(int(count), func(i int) int {
+			at, _ := n.termOf(entry + uint64(i))
+			return int(end.Term - at)
+		})
+		if found {
+			h.During = append(h.During, end.Term)
+		}
+	}
+	return h
+}
+
+// final reports whether the voters prove that an entry is committed.
+func (g *gate) final(entry, term uint64) bool {
+	n := g.n
+	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.Timing.Lease/2)
+	defer cancel()
+	voters, executed, most, during := n.raftVoters(), 0, 0, map[uint64]int{}
+	for _, a := range poll(ctx, voters, n.asking(ctx, question{Entry: entry})) {
+		if a.Term != term {
+			continue
+		}
+		if a.Holding.Executed { // one voter's word is no proof, but it counts for every term
+			executed++
+			continue
+		}
+		for _, t := range slices.Compact(slices.Sorted(slices.Values(a.Holding.During))) {
+			during[t]++
+			most = max(most, during[t])
+		}
+	}
+	return executed+most > len(voters)/2
+}

@@ -1,0 +1,63 @@
+package consensus
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// retry repeats a leader's failed request to one follower. After a failure Raft would pause for up to ten seconds, even
+// if the follower is back sooner. It does not pause if the call blocks instead.
+//
+// To the follower a repetition is a duplicated message, which Raft tolerates. The entries are still the leader's,
+// because a log does not change under its leader, and no request is sent once the term is over.
+type retry struct {
+	t      *transport
+	id     raft.ServerID
+	target raft.ServerAddress
+	// heartbeat probes the follower, so that large requests are sent only to one that answers.
+	heartbeat raft.AppendEntriesRequest
+	pause     time.Duration
+}
+
+func (t *transport) newRetry(id raft.ServerID, target raft.ServerAddress, header raft.RPCHeader, term uint64) *retry {
+	return &retry{t: t, id: id, target: target, heartbeat: raft.AppendEntriesRequest{RPCHeader: header, Term: term}}
+}
+
+// awaitFollower returns true once the follower answers again, and false once Raft no longer replicates to it.
+func (r *retry) awaitFollower() bool {
+	for {
+		r.pause = min(max(2*r.pause, 5*time.Millisecond), r.t.n.cfg.Timing.Lease/4)
+		if !pause(r.t.ctx, r.pause) || !r.wanted() {
+			return false
+		}
+		if r.t.appendPart(r.id, r.target, &r.heartbeat, new(raft.AppendEntriesResponse)) == nil {
+			return true
+		}
+	}
+}
+
+func (r *retry) wanted() bool {
+	member := slices.ContainsFunc(r.t.n.serversIn(r.heartbeat.Term), func(s raft.Server) bool { return s.ID == r.id })
+	return member && r.t.n.raft.State() == raft.Leader
+}
+
+// send returns an error only if Raft no longer replicates to the follower.
+func (r *retry) send(request raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	for {
+		*resp = raft.AppendEntriesResponse{}
+		err := r.t.appendPart(r.id, r.target, &request, resp)
+		if err == nil || !r.awaitFollower() {
+			return err
+		}
+		// The follower's filter needs today's commit index to accept an old block, or a configuration. After a restart
+		// Raft has forgotten the commits that this node had executed.
+		request.LeaderCommitIndex = max(r.t.n.raft.CommitIndex(), r.t.n.memory.mine().Executed)
+	}
+}
+
+// isHeartbeat reports whether a request comes from Raft's heartbeat loop, which pauses for half a lease at most.
+func isHeartbeat(m *raft.AppendEntriesRequest) bool {
+	return m.PrevLogEntry == 0 && len(m.Entries) == 0
+}

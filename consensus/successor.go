@@ -1,0 +1,155 @@
+package consensus
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// SetUnfit says why this node should not lead, for a reason that consensus does not
+// see; empty where there is none any more.
+func (n *Node) SetUnfit(why string) { n.unfit.Store(&why) }
+
+func (n *Node) unfitness() string {
+	if why := n.unfit.Load(); why != nil {
+		return *why
+	}
+	return ""
+}
+
+// unfitToLead is what this node reports, so that no leader hands over to it.
+func (n *Node) unfitToLead() bool {
+	return n.diskFull() != nil || n.unfitness() != "" || n.stalledLately() || n.stoppedProposing.Load() != nil
+}
+
+// preference is higher for a voter that should rather lead.
+func (n *Node) preference(s raft.Server, unfit bool) int {
+	switch v, _ := n.known(string(s.Address)); {
+	case unfit:
+		return 0
+	case v.Site != n.cfg.PrimarySite:
+		return 1
+	}
+	return 2
+}
+
+// successor names a voter that should lead instead of this leader, and why: this one's disk
+// is full or slow, its clock is wrong, its log is damaged (SetUnfit, by node/publish), or a
+// voter of the primary site can lead. A leader that differs from the others (divergence.go),
+// stalls (stall.go) or shuts down (node.go) hands over too. The name is empty where there is no reason, or
+// nobody better. Were the choice Raft's, two leaders that are both unfit would hand over to
+// each other for ever.
+func (n *Node) successor(inOffice time.Duration) (to, why string) {
+	if full := n.diskFull(); full != nil {
+		why = full.Error()
+	} else if n.signerDown() {
+		why = "its signer failed"
+	} else if off := n.clockStatus().Offset; off.Abs() > maxClockOffset {
+		why = fmt.Sprintf("its clock is %v off network time", off)
+	} else {
+		why = n.unfitness()
+	}
+	if why != "" {
+		return n.fittestVoter(), why
+	}
+	if why = n.slowDisk(); why != "" {
+		if to = n.fitVoter("", false); to != "" {
+			n.slow.handedOver = time.Now()
+		}
+		return to, why
+	}
+	me, listed := n.validator(n.cfg.Name)
+	if n.cfg.PrimarySite == "" || inOffice < 10*n.cfg.Timing.Lease || !listed || me.Site == n.cfg.PrimarySite {
+		return "", ""
+	}
+	return n.fitVoter(n.cfg.PrimarySite, false), "a voter of the primary site can lead"
+}
+
+// slow is since when this leader's disk is slow, and when it last handed over for that.
+type slow struct{ since, handedOver time.Time }
+
+const (
+	// A disk is slow if a write takes this long, and this many times as long as is usual.
+	slowSync, slowTimes = 40 * time.Millisecond, 4
+	// slowPatience is how long a leader looks at its slow disk, slowPause how long it
+	// stays in office after it has handed over for one.
+	slowPatience, slowPause = 3 * time.Second, time.Minute
+)
+
+// slowDisk says why this leader should hand over because of its disk, "" where it should not.
+// Each block waits for the leader's disk; of the other disks it waits for the fastest majority only.
+func (n *Node) slowDisk() string {
+	n.agreement.mu.Lock()
+	defer n.agreement.mu.Unlock()
+	own, usual := n.syncs.usual(), n.usualSync()
+	switch {
+	case !isSlow(own, usual):
+		n.slow.since = time.Time{}
+	case n.slow.since.IsZero():
+		n.slow.since = time.Now()
+	case time.Since(n.slow.since) >= slowPatience && time.Since(n.slow.handedOver) >= slowPause:
+		return fmt.Sprintf("its disk takes %v for a write, the others' %v", own.Round(time.Millisecond), usual.Round(time.Millisecond))
+	}
+	return ""
+}
+
+func isSlow(sync, usual time.Duration) bool {
+	return usual > 0 && sync > slowSync && sync > slowTimes*usual
+}
+
+// usualSync is the median of how long the voters' disks take, of the two in the middle the
+// shorter; 0 where fewer than a majority tell. Callers hold the agreement's lock.
+func (n *Node) usualSync() time.Duration {
+	var all []time.Duration
+	voters := n.voters()
+	for _, v := range voters {
+		took := n.syncs.usual()
+		if p := n.agreement.peers[v.Name]; v.Name != n.cfg.Name {
+			if p == nil || !n.fresh(p) {
+				continue
+			}
+			took = p.sync
+		}
+		if took > 0 {
+			all = append(all, took)
+		}
+	}
+	if len(all) <= len(voters)/2 {
+		return 0
+	}
+	slices.Sort(all)
+	return all[(len(all)-1)/2]
+}
+
+// fittestVoter is the voter that should follow a leader that must go; empty if none is fit.
+func (n *Node) fittestVoter() string {
+	return cmp.Or(n.fitVoter(n.cfg.PrimarySite, false), n.fitVoter("", false), n.fitVoter("", true))
+}
+
+// fitVoter is a voter, of the given site if one is given, that could lead: it is heard
+// and level, its disk has room and is not slow, unless that is allowed, and its clock
+// agrees with the others'.
+func (n *Node) fitVoter(site string, slow bool) string {
+	n.agreement.mu.Lock()
+	defer n.agreement.mu.Unlock()
+	usual := n.usualSync()
+	for _, v := range n.voters() {
+		p := n.agreement.peers[v.Name]
+		if _, banned := n.gate.banOf(v.Name); banned || v.Name == n.cfg.Name || p == nil || site != "" && v.Site != site {
+			continue
+		}
+		// After a restart a voter replays its log, from below the height that it had agreed on.
+		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= n.agreement.own.Height
+		if level && n.fresh(p) && !p.unfit && n.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
+			return v.Name
+		}
+	}
+	return ""
+}
+
+// fresh says whether a peer was heard within two leases. Callers hold the
+// agreement's lock.
+func (n *Node) fresh(p *peer) bool { return time.Since(p.heard) < 2*n.cfg.Timing.Lease }
