@@ -80,6 +80,10 @@ type ClientConfig struct {
 	// AllowStale accepts answers from a node that is not current (no quorum, catching up) when no other node is.
 	// Without it such a read fails with an error for which IsNotCurrent is true. See also WithStaleReads.
 	AllowStale bool
+	// Linearizable makes every read see all receipts that any client got before it began. That costs each query a round
+	// trip between validators, unless WithConfirmation shares one. AllowStale and WithStaleReads turn it off. While a
+	// network has validators of release 0e068f1e or earlier, it may have no effect.
+	Linearizable bool
 	// OnProblem, if set, is called with the node's address and its problem before a stale answer is returned.
 	// Concurrent reads call it concurrently.
 	OnProblem func(address, problem string)

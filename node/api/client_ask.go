@@ -86,6 +86,7 @@ func (c *Client) ask(ctx context.Context, method string, signed bool, in gogopro
 			try, cancel := context.WithTimeout(try, limit)
 			defer cancel()
 			err = n.conn.Invoke(try, method, in, out, grpc.Header(&header), grpc.Trailer(&trailer))
+			keepConfirmation(ctx, trailer)
 			if err == nil && right != nil {
 				err = right()
 			}

@@ -18,6 +18,9 @@
 // header carbonledger-problem-bin. Submissions, Status and the diagnostic methods
 // (ListRefoundings, ListAttestations, CompareReplica, ListReads) are never refused for this.
 //
+// A current node may still be a few blocks behind. A request with the metadata "carbonledger-linearizable: true"
+// sees every receipt from before it: see ClientConfig.Linearizable.
+//
 // # Rights
 //
 // One table, rights, says which role may read what of each method: its own records,

@@ -124,8 +124,10 @@ func (s *Server) Handler() http.Handler {
 	})
 }
 
-// normalizeQuery refuses a query from which URL.Query would silently drop a filter, and turns the parameter
-// allow_stale into the equivalent header.
+var readOptions = map[string]string{asjson.AllowStale: metadataAllowStale, asjson.Linearizable: metadataLinearizable}
+
+// normalizeQuery refuses a query from which URL.Query would silently drop a filter, and turns the parameters
+// allow_stale and linearizable into the equivalent headers.
 func normalizeQuery(r *http.Request) (*http.Request, error) {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
@@ -136,17 +138,19 @@ func normalizeQuery(r *http.Request) (*http.Request, error) {
 			return nil, badRequest("%s is given %d times", name, len(values))
 		}
 	}
-	if !query.Has(asjson.AllowStale) {
-		return r, nil
+	for name, header := range readOptions {
+		if !query.Has(name) {
+			continue
+		}
+		on, err := strconv.ParseBool(query.Get(name))
+		if err != nil {
+			return nil, badRequest("%s %q: use true or false", name, query.Get(name))
+		}
+		query.Del(name)
+		r = r.Clone(r.Context())
+		r.URL.RawQuery = query.Encode()
+		r.Header.Set(header, strconv.FormatBool(on))
 	}
-	allow, err := strconv.ParseBool(query.Get(asjson.AllowStale))
-	if err != nil {
-		return nil, badRequest("%s %q: use true or false", asjson.AllowStale, query.Get(asjson.AllowStale))
-	}
-	query.Del(asjson.AllowStale)
-	r = r.Clone(r.Context())
-	r.URL.RawQuery = query.Encode()
-	r.Header.Set(metadataAllowStale, strconv.FormatBool(allow))
 	return r, nil
 }
 
@@ -366,7 +370,7 @@ func (h *heard) add(to *metadata.MD, md metadata.MD) error {
 
 // requestMetadata are the HTTP headers that handlers see as gRPC metadata.
 var requestMetadata = []string{metadataParty, metadataKey, metadataTime, metadataSignature, metadataToken, metadataAllowStale,
-	metadataExtractPages, voterchain.Header}
+	metadataLinearizable, metadataConfirmed, metadataExtractPages, voterchain.Header}
 
 // inGRPC gives an HTTP request the context of a gRPC call, with its peer and metadata.
 func inGRPC(r *http.Request, h *heard) context.Context {

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"path"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -100,9 +99,9 @@ func IsNotCurrent(err error) bool {
 	return info != nil && info.Reason == reasonNotCurrent
 }
 
-// mustBeCurrent reports whether a call needs a current node.
+// mustBeCurrent reports whether a call needs a current node. Of two contradictory options, the stricter one counts.
 func mustBeCurrent(ctx context.Context, method string) bool {
-	return needsCurrent(method) && !slices.Contains(metadata.ValueFromIncomingContext(ctx, metadataAllowStale), "true")
+	return needsCurrent(method) && (asksFor(ctx, metadataLinearizable) || !asksFor(ctx, metadataAllowStale))
 }
 
 // awaitCurrent waits at most for limit until the node serves, and reports whether it does.
@@ -122,32 +121,31 @@ func (s *Server) awaitCurrent(ctx context.Context, limit time.Duration) bool {
 	return false
 }
 
-// requireCurrent refuses a call unless the node serves, now or within currentWait.
-func (s *Server) requireCurrent(ctx context.Context) error {
-	if s.problem.Load().text == "" {
-		return nil
-	}
+// requireCurrent refuses a call unless the node serves, now or within currentWait, and confirms a linearizable one.
+func (s *Server) requireCurrent(ctx context.Context, who holder) error {
 	waiting, cancel := bounded(ctx)
 	defer cancel()
-	if s.awaitCurrent(waiting, currentWait) {
-		return nil
+	if !s.awaitCurrent(waiting, currentWait) {
+		if text := s.problemFor(ctx); text != "" {
+			return s.endedOr(ctx, notCurrent(text))
+		}
 	}
-	if text := s.problemFor(ctx); text != "" {
-		return s.endedOr(ctx, notCurrent(text))
-	}
-	return nil
+	return s.confirm(ctx, who)
 }
 
 // currentUnary refuses a read that needs a current node, and marks a stale answer.
 func (s *Server) currentUnary(ctx context.Context, in any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-	if !mustBeCurrent(ctx, info.FullMethod) {
+	linearizable, serves := asksFor(ctx, metadataLinearizable), s.problem.Load().text == ""
+	// Status has the height and the time that commands act on. A node that does not serve still answers it.
+	confirmsStatus := linearizable && serves && info.FullMethod == fullName("Status")
+	if !mustBeCurrent(ctx, info.FullMethod) && !confirmsStatus {
 		// Afterwards, because the node may catch up while the query waits for a height.
 		defer s.mark(ctx, info.FullMethod)
 		return next(ctx, in)
 	}
-	if c := callOf(ctx); s.problem.Load().text != "" {
+	if c := callOf(ctx); linearizable || !serves {
 		c.rest() // waiting reads must not keep Status and Submit out
-		if err := s.requireCurrent(ctx); err != nil {
+		if err := s.requireCurrent(ctx, c.who); err != nil {
 			return nil, err
 		}
 		if err := c.work(ctx); err != nil {
@@ -163,7 +161,7 @@ func (s *Server) whileCurrent(ctx context.Context, method string) (context.Conte
 	if !mustBeCurrent(ctx, method) {
 		return ctx, func() {}, nil
 	}
-	if err := s.requireCurrent(ctx); err != nil {
+	if err := s.requireCurrent(ctx, s.callerOf(ctx)); err != nil {
 		return nil, nil, err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -225,10 +223,13 @@ func (c *Client) allowsStale(ctx context.Context) bool {
 
 // consistency adds the caller's choice to a request.
 func (c *Client) consistency(ctx context.Context) context.Context {
-	if !c.allowsStale(ctx) {
-		return ctx
+	switch {
+	case c.allowsStale(ctx):
+		return metadata.AppendToOutgoingContext(ctx, metadataAllowStale, "true")
+	case c.cfg.Linearizable:
+		return askLinearizable(ctx)
 	}
-	return metadata.AppendToOutgoingContext(ctx, metadataAllowStale, "true")
+	return ctx
 }
 
 // hear handles the mark of a stale answer, and returns the call's error. The caller is not told about an answer that

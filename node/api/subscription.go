@@ -156,12 +156,13 @@ func (s *Server) readChunk(ctx context.Context, sub *subscription, replay *repla
 }
 
 // lagNotice is how long a node may lag, or be cut off, without knowing it.
-func (s *Server) lagNotice() time.Duration {
-	const leases = 3
+func (s *Server) lagNotice() time.Duration { return 3 * s.lease() }
+
+func (s *Server) lease() time.Duration {
 	if b, ok := s.backend.(interface{ Lease() time.Duration }); ok {
-		return leases * b.Lease()
+		return b.Lease()
 	}
-	return leases * time.Second
+	return time.Second
 }
 
 // awaitCursor handles a cursor beyond the end of this node's stream. It may come from a node that is ahead, so it is

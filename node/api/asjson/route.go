@@ -7,6 +7,9 @@ type Route struct{ Path, Method string }
 // AllowStale is the query parameter with which a read accepts stale data. Every route takes it.
 const AllowStale = "allow_stale"
 
+// Linearizable is the query parameter with which a read asks to see every earlier receipt. Every route takes it.
+const Linearizable = "linearizable"
+
 // Routes are all of them, in the order of openapi.json.
 var Routes = []Route{
 	{"/v1/status", "Status"}, {"/v1/validators", "ListValidators"}, {"/v1/attestations", "ListAttestations"}, {"/v1/refoundings", "ListRefoundings"}, {"/v1/drills", "ListDrills"},

@@ -120,6 +120,11 @@ var allowStale = object{
 	"description": "Accept data from a node that is not current. Such an answer has the header Carbonledger-Problem.",
 }
 
+var linearizable = object{
+	"name": asjson.Linearizable, "in": "query", "schema": object{"type": "boolean"},
+	"description": "See every receipt from before this request, at the cost of a round trip between validators.",
+}
+
 var pathFields = regexp.MustCompile(`\{(\w+)\}`)
 
 func (d *document) paths(methods map[string]protoreflect.MethodDescriptor) (object, error) {
@@ -148,7 +153,7 @@ func (d *document) paths(methods map[string]protoreflect.MethodDescriptor) (obje
 			}
 			parameters = append(parameters, p)
 		}
-		parameters = append(parameters, allowStale)
+		parameters = append(parameters, allowStale, linearizable)
 		all[r.Path] = object{"get": object{
 			"operationId": lower(r.Method), "tags": []string{"read"}, "description": said(m), "parameters": parameters, "responses": d.responses(m, "application/json"),
 		}}
@@ -175,7 +180,7 @@ func (d *document) paths(methods map[string]protoreflect.MethodDescriptor) (obje
 			{"name": "party", "in": "query", "schema": object{"type": "string"}},
 			{"name": "after", "in": "query", "schema": object{"type": "string", "format": "uint64"}},
 			{"name": "once", "in": "query", "schema": object{"type": "boolean"}},
-			allowStale,
+			allowStale, linearizable,
 			{"name": "Last-Event-ID", "in": "header", "description": "In place of after: browsers send it when they come back.", "schema": object{"type": "string", "format": "uint64"}},
 		},
 		"responses": d.responses(events, "text/event-stream"),
@@ -193,7 +198,7 @@ func (d *document) paths(methods map[string]protoreflect.MethodDescriptor) (obje
 			"parameters": append(party, []object{
 				{"name": "after", "in": "query", "schema": number},
 				{"name": "once", "in": "query", "schema": object{"type": "boolean"}},
-				allowStale,
+				allowStale, linearizable,
 				{"name": "Last-Event-ID", "in": "header", "description": "Replaces after. Browsers send it when they reconnect.", "schema": number},
 			}...),
 			"responses": d.responses(m, "text/event-stream"),
