@@ -43,6 +43,7 @@ class Fake(ThreadingHTTPServer):
         self.paths: list[str] = []
         self.bodies: list[bytes] = []
         self.tokens: list[str] = []
+        self.linearizable: list[str] = []
         threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
 
 
@@ -58,6 +59,7 @@ class Handler(BaseHTTPRequestHandler):
         fake.paths.append(self.path)
         fake.bodies.append(body)
         fake.tokens.append(self.headers.get("Authorization", ""))
+        fake.linearizable.append(self.headers.get("Carbonledger-Linearizable", ""))
         step = fake.script.pop(0) if fake.script else DROP
         self.wfile.write(step(body) if callable(step) else step)
 

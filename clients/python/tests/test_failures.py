@@ -91,6 +91,17 @@ def test_paging_survives_empty_and_truncated_pages(fake: Fake, client: Client) -
     assert [(r.cursor, r.min_height) for r in requests] == [("", 7), ("next", 9), ("next", 9)]
 
 
+@pytest.mark.parametrize(("linearizable", "header"), [(False, ""), (True, "true")])
+def test_linearizable_reads(fake: Fake, linearizable: bool, header: str) -> None:
+    fake.script = [answer(api.ListMoneyResponse()), stream(1), stream(1)]
+    with Client(GENESIS, fake.url, "firm", KEY, linearizable=linearizable) as client:
+        client.call(api.ListMoney)
+        list(client.market_feed(once=True))
+        list(client.order_events(once=True))
+    assert fake.linearizable == [header] * 3
+    assert [bool(token) for token in fake.tokens] == [True, False, True]
+
+
 def test_call_gives_up(fake: Fake) -> None:
     with pytest.raises(Unavailable, match="no validator is available"):
         Client(GENESIS, fake.url, timeout=0.1).call(api.ListMoney)

@@ -34,6 +34,8 @@ class Client:
         addresses: The validators' http-listen addresses, each as URL or NAME=URL.
         party, signer: Who signs and reads. Without them, only public data is readable.
         sites: This network's public sites. If given, book and market_feed use their relays instead of validators.
+        linearizable: Every read from a validator sees all receipts that any client got before it. That costs each
+            one a round trip between validators.
         pending: A directory, for this client alone, that keeps unanswered transactions across restarts.
         timeout: Seconds for which a call is retried.
         attempt_timeout: Seconds to wait for one validator before trying the next.
@@ -49,6 +51,7 @@ class Client:
         signer: Signer | None = None,
         *,
         sites: str | Sequence[str] = (),
+        linearizable: bool = False,
         pending: StrPath | None = None,
         timeout: float = 30.0,
         attempt_timeout: float = 5.0,
@@ -72,6 +75,8 @@ class Client:
         self._market = connect(sites, b"") if sites else self._cluster
         self._tokens = Tokens(genesis, party, signer) if signer else None
         self._pending = Pending(genesis, pending)
+        # A header, because earlier releases refuse an unknown query parameter.
+        self._consistency = {"Carbonledger-Linearizable": "true"} if linearizable else {}
         self._lock = threading.Lock()
         self._height = 0
 
@@ -173,7 +178,7 @@ class Client:
 
         With `once`, it ends at the validator's newest event. A validator that is quiet for `silence` seconds is left.
         """
-        return self._market.follow(tx.MarketEvent, "/v1/market/feed", {}, dict, after, once, silence)
+        return self._market.follow(tx.MarketEvent, "/v1/market/feed", {}, self._consistency.copy, after, once, silence)
 
     def order_events(
         self, after: int = 0, *, once: bool = False, silence: float = _SILENCE
@@ -221,7 +226,7 @@ class Client:
         return response
 
     def _headers(self) -> dict[str, str]:
-        return self._tokens.headers() if self._tokens else {}
+        return self._consistency | (self._tokens.headers() if self._tokens else {})
 
     def _saw(self, height: int) -> None:
         with self._lock:
