@@ -3,6 +3,7 @@ package cli_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"carbonledger/cli/clitest"
 	"carbonledger/internal/longtest"
@@ -38,4 +39,28 @@ func TestOldAnswersSaySo(t *testing.T) {
 		t.Errorf("status has a column for it, and says %s", r.Err)
 	}
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+}
+
+// TestCommandsConfirmOnce: a command's reads are linearizable by default, and share one confirmation.
+func TestCommandsConfirmOnce(t *testing.T) {
+	s := clitest.NewSolo(t)
+	for command, want := range map[string]int64{
+		"query parties --all --limit 1":                  1,
+		"query parties --all --limit 1 --allow-stale":    0,
+		"deposit --to entity-1 --yuan 1 --yes --dry-run": 1,
+		"deposit --to entity-1 --yuan 1 --yes":           1,
+		"status":                                         0,
+	} {
+		args := strings.Fields(command)
+		if args[0] == "deposit" {
+			args = append(args, "--pending", t.TempDir())
+		}
+		s.Confirmations.Store(0)
+		began := time.Now()
+		r := clitest.Run(s.As("bank", args...)...)
+		renewals := int64(time.Since(began) / time.Second)
+		if got := s.Confirmations.Load(); r.Code != 0 || got < want || got > want*(1+renewals) {
+			t.Errorf("%s: %d confirmations, want %d: %+v", command, got, want, r)
+		}
+	}
 }

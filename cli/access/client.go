@@ -78,7 +78,10 @@ func (g *Flags) Client(cmd *cobra.Command, a Identity) (*api.Client, error) {
 
 // ClientConfig is that of Client, for who asks each node alone.
 func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, error) {
-	c := api.ClientConfig{Addresses: g.API, AllowStale: g.allowStale, OnProblem: g.warnOf(cmd), OnAlarm: g.alarmOf(cmd), Tokens: &g.tokens}
+	c := api.ClientConfig{
+		Addresses: g.API, AllowStale: g.allowStale, Linearizable: true,
+		OnProblem: g.warnOf(cmd), OnAlarm: g.alarmOf(cmd), Tokens: &g.tokens,
+	}
 	var err error
 	if c.Trust, err = g.APITrust(cmd, g.API); err != nil {
 		return c, err
@@ -198,9 +201,10 @@ func (g *Flags) alarmOf(cmd *cobra.Command) func(address, alarm string) {
 	}
 }
 
-// Patience is the time that --timeout gives.
+// Patience is the time that --timeout gives. The reads within it share the command's confirmation, so a server must
+// not use it for its requests.
 func (g *Flags) Patience(cmd *cobra.Command) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(cmd.Context(), g.Timeout)
+	return context.WithTimeout(api.WithConfirmation(cmd.Context(), &g.confirmation), g.Timeout)
 }
 
 // Ask runs f with a client and --timeout.

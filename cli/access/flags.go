@@ -38,8 +38,9 @@ type Flags struct {
 
 	// keys are those that are open, by their files.
 	keys map[string]tx.PrivateKey
-	// tokens is shared by all clients of a command.
-	tokens api.TokenCache
+	// tokens and confirmation are shared by all clients of a command.
+	tokens       api.TokenCache
+	confirmation api.Confirmation
 
 	// warned holds the addresses of nodes that were said not to serve.
 	warned sync.Map
@@ -59,7 +60,7 @@ func (g *Flags) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&g.Key, "key", "", "`FILE` with the party's private key, or signer:NAME for a key of --signer")
 	f.StringVar(&g.Signer, SignerFlag, "", "`PROGRAM`, with its arguments, that holds keys and signs with them, such as carbonledger-pkcs11")
 	f.Duration(signerTimeoutFlag, 0, "how long --signer may take for a signature (default 1m; for a validator 2s)")
-	f.BoolVar(&g.allowStale, "allow-stale", false, "if no node is current (no quorum, catching up), read possibly outdated data, with a warning")
+	f.BoolVar(&g.allowStale, "allow-stale", false, "read without confirming that the node is up to date; if no node is current (no quorum, catching up), read anyway, with a warning")
 	f.BoolVar(&g.JSON, "json", false, "print JSON")
 	f.DurationVar(&g.Timeout, "timeout", 30*time.Second, "how long to keep trying")
 }

@@ -41,6 +41,8 @@ type Solo struct {
 	ReadLog *readlog.Log
 	Now     atomic.Pointer[time.Time] // of the read log; nil: the clock's
 	Domain  tx.Domain
+	// Confirmations counts the round trips that linearizable reads would have cost in a network.
+	Confirmations atomic.Int64
 
 	mu      sync.Mutex
 	Submits int   // requests that made a block
@@ -172,6 +174,15 @@ func (s *Solo) WaitHeight(ctx context.Context, height uint64) error {
 	<-ctx.Done()
 	return fmt.Errorf("wait for height %d: %w", height, ctx.Err())
 }
+
+// WaitCurrent only counts, because the only replica is never behind.
+func (s *Solo) WaitCurrent(context.Context) error {
+	s.Confirmations.Add(1)
+	return nil
+}
+
+// Height is that of the newest block.
+func (s *Solo) Height() uint64 { return s.Ledger.Head().Height }
 
 // WaitSites: one site is all that this ledger asks for.
 func (s *Solo) WaitSites(context.Context, uint64) error { return nil }

@@ -90,6 +90,7 @@ func replicas(g *access.Flags, cmd *cobra.Command, f *tx.Founding, args []string
 			if err != nil {
 				return nil, closers, err
 			}
+			config.Linearizable = false // each replica is compared as it is
 			c = &config
 		}
 		c.Addresses = []string{name}

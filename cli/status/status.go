@@ -262,6 +262,7 @@ func warnUnsigned(w io.Writer, answers []nodeAnswer) {
 
 // Of is what one node says of itself and its peers.
 func Of(ctx context.Context, one api.ClientConfig) (*api.StatusResponse, error) {
+	one.Linearizable = false // the node must answer without its peers
 	c, err := api.NewClient(one)
 	if err != nil {
 		return nil, err

@@ -20,6 +20,7 @@ import (
 	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fdlimit"
 	"carbonledger/internal/forwarded"
+	"carbonledger/node/api"
 	"carbonledger/node/remote"
 	"carbonledger/node/secure"
 	"carbonledger/tx/proof"
@@ -79,7 +80,12 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 					return err
 				}
 			}
-			if s.Client, err = g.Client(cmd, access.Anonymous); err != nil {
+			config, err := g.ClientConfig(cmd, access.Anonymous)
+			if err != nil {
+				return err
+			}
+			config.Linearizable = false // visitors share cached answers, which no confirmation would keep current
+			if s.Client, err = api.NewClient(config); err != nil {
 				return err
 			}
 			ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, os.Interrupt)

@@ -141,6 +141,7 @@ func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 		}
 	}
 	reading := c.Client
+	reading.Linearizable = true
 	if c.KeyFile != "" {
 		reading.Tokens = nil // only a device must be spared a signature for each query
 	}
@@ -191,10 +192,16 @@ func (d *Desk) lockable() bool { return d.config.KeyFile != "" || d.config.onDev
 // holder lets an open page notice that another person has unlocked the desk.
 func (d *Desk) holder() string { return checkcode.OfKey(d.config.Client.Key.Public()) }
 
+// requestContext bounds the queries of one request, which share one confirmation that the node is up to date.
+func (d *Desk) requestContext(r *http.Request) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(api.WithConfirmation(r.Context(), new(api.Confirmation)), d.config.Timeout)
+}
+
 // serveHeight tells live pages whether to reload. It needs no signature, so it does not occupy a hardware key.
 func (d *Desk) serveHeight(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), d.config.Timeout)
 	defer cancel()
+	ctx, _ = api.WithStaleReads(ctx) // the next poll sees what this one misses
 	head, err := d.client.Head(ctx)
 	if err != nil {
 		http.Error(w, "no node answers", http.StatusServiceUnavailable)

@@ -152,7 +152,7 @@ func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Languag
 	status := http.StatusOK
 	step := func(do func(*visit)) {
 		var cancel context.CancelFunc
-		v.ctx, cancel = context.WithTimeout(r.Context(), d.config.Timeout)
+		v.ctx, cancel = d.requestContext(r)
 		defer cancel()
 		if v.err == nil && !v.answered {
 			do(v)

@@ -66,7 +66,7 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 		}
 	}
 	var cancel context.CancelFunc
-	v.ctx, cancel = context.WithTimeout(r.Context(), d.config.Timeout)
+	v.ctx, cancel = d.requestContext(r)
 	defer cancel()
 	if !v.recall() || s != nil && !s.offline {
 		v.loadSelf()

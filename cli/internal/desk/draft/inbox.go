@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -69,7 +70,7 @@ func (s *Store) deliver(d *Draft, choice Choice) error {
 	}
 	chosen, held := d.Route == Unchecked, d.Held() // a person who signs for later has not asked to book it now
 	d.adopt(r)
-	err = s.assess(context.Background(), d)
+	err = s.assess(api.WithConfirmation(context.Background(), new(api.Confirmation)), d)
 	if d.Refusal != nil || d.Route == Unchecked && !chosen || (held && d.Route == Send || r.State != inbox.Open) && d.State != Answered {
 		d.Route, d.Obstacle, d.Refusal = Circulate, d.Refusal, nil
 	}

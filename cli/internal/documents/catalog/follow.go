@@ -79,7 +79,7 @@ func (f *Follower) Run(ctx context.Context) {
 	var reported time.Time
 	for ctx.Err() == nil {
 		r := f.next.Swap(&round{done: make(chan struct{})})
-		r.err = f.catchUp(ctx)
+		r.err = f.catchUp(api.WithConfirmation(ctx, new(api.Confirmation)))
 		was := f.Current.Swap(r.err == nil)
 		close(r.done)
 		pause := idleInterval

@@ -52,7 +52,7 @@ listed. So are unmatched files, which no current record names, such as earlier v
 		if err != nil {
 			return err
 		}
-		ctx, cancel := context.WithTimeout(cmd.Context(), g.Timeout)
+		ctx, cancel := g.Patience(cmd)
 		defer cancel()
 		if err := errors.Join(readYear(ctx, client, &y), client.Close()); err != nil {
 			return err

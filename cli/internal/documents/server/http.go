@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/service"
+	"carbonledger/node/api"
 )
 
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -30,9 +31,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (s *Server) handle(pattern string, handler func(http.ResponseWriter, *http.Request) error) {
 	s.mux.HandleFunc(pattern, func(raw http.ResponseWriter, r *http.Request) {
 		w := &response{ResponseWriter: raw, control: http.NewResponseController(raw)}
+		// This also copies the request, so that its body can be replaced: net/http inspects that of the original.
+		r = r.WithContext(api.WithConfirmation(r.Context(), new(api.Confirmation)))
 		if r.ContentLength != 0 {
 			_ = w.control.SetReadDeadline(time.Now().Add(stallTimeout)) // also for a body that only net/http reads
-			r = r.WithContext(r.Context())                              // net/http inspects the body of its own copy
 			r.Body = &requestBody{r.Body, w.control, time.Now().Add(stallTimeout)}
 		}
 		err := s.requests.run(s.address(r), func() error { return handler(w, r) })

@@ -137,7 +137,7 @@ func (s *Server) connect(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	c.Ledger.AllowStale = false // access and expiry depend on current answers
+	c.Ledger.AllowStale, c.Ledger.Linearizable = false, true // access and expiry depend on current answers
 	if s.ledger, err = api.NewClient(c.Ledger); err != nil {
 		return err
 	}
