@@ -67,6 +67,10 @@ func (b *backend) WaitSites(ctx context.Context, height uint64) error {
 	return b.n.consensus.WaitSites(ctx, height)
 }
 
+func (b *backend) WaitCurrent(ctx context.Context) error { return b.n.consensus.WaitCurrent(ctx) }
+
+func (b *backend) Height() uint64 { return b.n.consensus.Ledger().Head().Height }
+
 // Lease tells the API how soon the node notices that it is cut off.
 func (b *backend) Lease() time.Duration {
 	timing, _ := b.n.config.timing() // checked when the node started

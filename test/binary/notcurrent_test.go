@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 
 	"carbonledger/node/api"
@@ -40,4 +41,29 @@ func TestRestartWithoutQuorum(t *testing.T) {
 	n.Launch(n.Validators[1])
 	n.AwaitServing()
 	as("bank", "query", "money", "entity-1").Want(0, "123.45")
+}
+
+// TestLaggingFollowerSeesAReceipt: a follower gets a read while it is paused, and has missed the payment before it.
+func TestLaggingFollowerSeesAReceipt(t *testing.T) {
+	t.Parallel()
+	n := process.Start(t, three())
+	follower := n.Others(n.Leader())[0]
+	c, err := api.NewClient(api.ClientConfig{Addresses: []string{follower.API}, Linearizable: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	for range 5 {
+		n.Pause(follower)
+		receipt := n.Commit(n.Sign("bank", process.Deposit("entity-1", 100)))[0]
+		var read sync.WaitGroup
+		read.Go(func() {
+			out, err := c.GetParty(t.Context(), &api.GetPartyRequest{Id: "entity-1"})
+			if err != nil || out.Height < receipt.Height {
+				t.Errorf("read at height %d after a receipt of height %d: %v", out.GetHeight(), receipt.Height, err)
+			}
+		})
+		n.Resume(follower)
+		read.Wait()
+	}
 }
