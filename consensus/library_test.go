@@ -162,7 +162,7 @@ var libraryHabits = []struct {
 		name: "configuration is published late",
 		habit: "GetConfiguration shows a change only after its entry is stored, so the entry can be sent first. " +
 			"It shows it before the commit and before the next entry is stored, and does not wait for the main loop.",
-		usedBy: "lastCommand in raftcommit; serversIn in transport.go; stall.go",
+		usedBy: "lastCommand in raftcommit; serversIn in transport.go; handover.go",
 		check: func(r *raftRig) {
 			r.lead()
 			servers := func() int { return len(r.GetConfiguration().Configuration().Servers) }
@@ -237,6 +237,19 @@ var libraryHabits = []struct {
 			tries := r.seen("send b")
 			gap := tries[len(tries)-1].at.Sub(tries[len(tries)-2].at)
 			r.want(gap > 10*time.Second && gap < 11*time.Second, "the last pause was %v", gap)
+		},
+	},
+	{
+		name:   "heartbeats hardly back off",
+		habit:  "After failed heartbeats the sender pauses for half a lease at most, plus the usual interval.",
+		usedBy: "isHeartbeat in retry.go, which leaves heartbeats to Raft",
+		check: func(r *raftRig) {
+			r.lead()
+			r.fail("heartbeat b")
+			r.pass(15 * time.Second)
+			tries := r.seen("heartbeat b")
+			gap := tries[len(tries)-1].at.Sub(tries[len(tries)-2].at)
+			r.want(gap <= rigLease/2+rigLease/5, "the last pause was %v", gap)
 		},
 	},
 	{
@@ -442,7 +455,7 @@ var libraryHabits = []struct {
 		name: "TimeoutNow skips the pre-vote",
 		habit: "TimeoutNow makes a follower stand at once, without a pre-vote, and mark its requests as a transfer. " +
 			"The request needs only the protocol version: Raft checks neither its sender nor a term.",
-		usedBy: "handover.go, failover.go; judge in gate.go",
+		usedBy: "handover.go; stand and judge in gate.go",
 		check: func(r *raftRig) {
 			r.start()
 			r.mustAccept(rigAppend(2, 0, 0, 0))
@@ -473,7 +486,7 @@ var libraryHabits = []struct {
 		name: "TimeoutNow does not restart a candidate",
 		habit: "TimeoutNow starts no election on a candidate. After it, an append of the current term no longer makes " +
 			"that candidate a follower.",
-		usedBy: "failover.go, which must send the append first",
+		usedBy: "stand in gate.go, which must send the append first",
 		check: func(r *raftRig) {
 			r.fail("pre-vote")
 			r.start()
@@ -488,7 +501,7 @@ var libraryHabits = []struct {
 		name: "empty append ends a candidacy",
 		habit: "An empty append of the current term without a leader's address makes a pre-vote candidate a follower " +
 			"that knows no leader. TimeoutNow then starts an election.",
-		usedBy: "failover.go",
+		usedBy: "stand in gate.go",
 		check: func(r *raftRig) {
 			r.fail("pre-vote")
 			r.start()
@@ -502,7 +515,7 @@ var libraryHabits = []struct {
 	{
 		name:   "empty append and TimeoutNow depose a leader",
 		habit:  "The same append makes a leader of that term a follower. TimeoutNow makes a leader stand again.",
-		usedBy: "failover.go, which must send neither to a node that has won meanwhile",
+		usedBy: "stand in gate.go, where a win just before these requests costs another election",
 		check: func(r *raftRig) {
 			r.lead()
 			r.timeoutNow()
@@ -542,20 +555,24 @@ var libraryHabits = []struct {
 		},
 	},
 	{
-		name:   "leader observations",
-		habit:  "An observer gets a LeaderObservation at each change of the known leader, also to none, and at no other time.",
-		usedBy: "failover.go, handover.go",
+		name: "leader observations",
+		habit: "An observer's filter gets a LeaderObservation at each change of the known leader, also to none, once " +
+			"Leader shows it. The observer needs no channel.",
+		usedBy: "leader.go",
 		check: func(r *raftRig) {
 			r.start()
-			observed := make(chan raft.Observation, 100)
-			r.RegisterObserver(raft.NewObserver(observed, false, nil))
+			observed := make(chan raft.ServerID, 100)
+			r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
+				if change, ok := o.Data.(raft.LeaderObservation); ok && change.LeaderAddr == o.Raft.Leader() {
+					observed <- change.LeaderID
+				}
+				return false
+			}))
 			want := func(want ...raft.ServerID) {
 				r.t.Helper()
 				var got []raft.ServerID
 				for len(observed) > 0 {
-					if o, ok := (<-observed).Data.(raft.LeaderObservation); ok {
-						got = append(got, o.LeaderID)
-					}
+					got = append(got, <-observed)
 				}
 				r.want(slices.Equal(got, want), "observed the leaders %q, want %q", got, want)
 			}
@@ -569,6 +586,24 @@ var libraryHabits = []struct {
 			r.fail("heartbeat", "send", "pre-vote")
 			r.pass(3 * rigLease)
 			want("")
+		},
+	},
+	{
+		name:   "leadership ends before the term",
+		habit:  "State stops showing Leader before a later term is stored, and so before CurrentTerm shows that term.",
+		usedBy: "answer in current.go; wanted in retry.go",
+		check: func(r *raftRig) {
+			vote := rigVote(5)
+			vote.LeadershipTransfer = true
+			r.start()
+			for _, request := range []any{rigAppend(3, 0, 0, 0), vote} {
+				r.timeoutNow()
+				r.want(r.State() == raft.Leader, "the state is %v", r.State())
+				release := r.hold("set CurrentTerm")
+				r.post(request, nil)
+				r.want(r.State() == raft.Follower, "still %v while %T stores a later term", r.State(), request)
+				release()
+			}
 		},
 	},
 	{
