@@ -1,6 +1,9 @@
 // Package campaign breaks real networks. The validators are processes, and reach each other through links that delay
 // traffic and can be cut. Clients record every answer, which is then compared with the survivors' disks.
 //
+// No test may end with a ban or a divergence, and TestFaults and TestStalls bound the time without a receipt: see
+// invariants_test.go. With -duration or -fault, TestFaults has a primary site.
+//
 // The tests run only with -long or -run. Flags repeat or prolong them; docs/design/reliability.md has the results:
 //
 //	go test ./test/campaign -long

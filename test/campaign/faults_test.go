@@ -20,6 +20,9 @@ import (
 var (
 	long = flag.Duration("duration", 0, "inject faults in any order for so long, instead of a few once")
 	only = flag.String("fault", "", "inject only the faults whose name contains this text")
+
+	faultsPrimary = flag.String("primary-site", primarySite,
+		"primary site of TestFaults with -duration or -fault, or none if empty")
 )
 
 // fault breaks a network under load and mends it again.
@@ -57,6 +60,19 @@ var faults = append([]fault{
 			n.Start(v)
 		}
 	}},
+	{"the leader's site is down for 15 s", false, func(n *network, _ *load) {
+		site := n.At(n.Leader().Site)
+		n.Kill(site...)
+		process.HoldFault(longAbsence)
+		n.Start(site...)
+	}},
+	{"a firewall rejects a validator for 15 s", false, func(n *network, _ *load) {
+		n.links.Reject(process.Loopback(n.shuffled()[0].PeerPort))
+		process.HoldFault(longAbsence)
+		n.links.Reject("")
+	}},
+	{"a voter restarts as a new term begins", false, plain((*network).restartInNewTerm)},
+	{"a deposed leader restarts as it learns of the new term", false, (*network).restartDeposedLeader},
 	{"two of three sites are lost for ever", true, plain((*network).loseMajority)},
 	{"a disk is lost, another validator takes its place", true, func(n *network, _ *load) {
 		lost := n.Validators[0] // the oldest: after a refounding the one that went on
@@ -76,7 +92,46 @@ func plain(do func(*network)) func(*network, *load) { return func(n *network, _ 
 func (n *network) powerCut(all ...*validator) {
 	n.Kill(all...)
 	process.HoldFault(away / 4)
-	n.Start(all...)
+	n.restart(all...)
+}
+
+// restart is Start for validators without which there may be no majority. It notes when there is one again.
+func (n *network) restart(all ...*validator) {
+	n.T.Helper()
+	hadMajority := len(n.Active()) > len(n.Validators)/2
+	n.Launch(all...)
+	if !hadMajority {
+		for _, v := range all {
+			n.status(v)
+		}
+		n.majoritySince = time.Now()
+	}
+	n.AwaitServing(all...)
+}
+
+// restartInNewTerm kills the leader, and then a voter as soon as it has stored the next term. Whether the term's first
+// entries reach that voter before is a race, which only the simulation in test/cluster controls.
+func (n *network) restartInNewTerm() {
+	leader := n.Leader()
+	followers := n.Others(leader)
+	voter := followers[n.random.IntN(len(followers))]
+	term := n.status(leader).Term
+	n.Kill(leader)
+	n.awaitTermAfter(voter, term)
+	n.Kill(voter)
+	n.Start(voter, leader)
+}
+
+// restartDeposedLeader cuts the leader's site off under load, so that it keeps entries which the next leader replaces.
+func (n *network) restartDeposedLeader(l *load) {
+	old := n.Leader()
+	term := n.status(old).Term
+	n.links.Cut(old.Site)
+	l.awaitReceipts(1, n.Others(n.At(old.Site)...)...)
+	n.links.Cut("")
+	n.awaitTermAfter(old, term)
+	n.Stop(old)
+	n.Start(old)
 }
 
 // loseMajority goes on from a validator at one site, and fills the others with new ones.
@@ -86,7 +141,7 @@ func (n *network) loseMajority() {
 	n.Kill(n.Validators...)
 	n.apply(n.plan(left), left)
 	n.Forget(lost...)
-	n.Start(left)
+	n.restart(left)
 	for _, v := range lost {
 		fresh := n.admit(v.Site)
 		n.Start(fresh)
@@ -106,7 +161,11 @@ type score struct {
 // log is audited.
 func TestFaults(t *testing.T) {
 	t.Parallel()
-	n := start(t, process.Options{Sites: process.FiveSites(), AnyLeader: true})
+	o := process.Options{Sites: process.FiveSites(), AnyLeader: true}
+	if *long > 0 || *only != "" { // waiting for the leadership to return would add ten leases to each short fault
+		o.PrimarySite = *faultsPrimary
+	}
+	n := start(t, o)
 	t.Logf("seed %d", *seed)
 	scores := map[string]*score{}
 	play := func(f fault) {
@@ -160,6 +219,7 @@ func (n *network) endure(f fault, s *score) {
 	l.settle()
 	s.times++
 	s.gaps = append(s.gaps, l.longest(began))
+	n.wantReceiptsInTime(l, began)
 	n.AwaitSame()
 	n.audited()
 

@@ -76,7 +76,7 @@ func (n *network) stopMajority() {
 	stopped := n.shuffled()[:3]
 	n.Stop(stopped...)
 	process.HoldFault(away / 2)
-	n.Start(stopped...)
+	n.restart(stopped...)
 }
 
 func (n *network) leaveFiles() {
@@ -109,7 +109,7 @@ func (n *network) hurryRestarts() {
 func (n *network) showUnusedPlan() {
 	n.Kill(n.Validators...)
 	unused := n.planOnly(n.shuffled()[0])
-	n.Start(n.Validators...)
+	n.restart(n.Validators...)
 	n.commits()
 	// Both commands may fail. What counts is that the ledger goes on.
 	n.CLI.Run(n.asking(n.Validators, "query", "parameters", "--refounding", unused.file, "--timeout", "10s")...)

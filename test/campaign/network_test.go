@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/node/api"
 	"carbonledger/test/internal/link"
 	"carbonledger/test/process"
 	"carbonledger/tx"
@@ -36,12 +37,17 @@ type network struct {
 	*process.Network
 	links  *link.Network
 	random *rand.Rand
+	lease  time.Duration
 	// policy is that of the log. Clients read it while it changes.
 	policy atomic.Pointer[proof.Policy]
 	// refoundings are those that clients know of.
 	refoundings []refounding
 	// plans counts the signed refoundings, and admitted the validators that joined.
 	plans, admitted int
+	// added includes the validators that have left.
+	added []*validator
+	// majoritySince is when restart last brought a majority back.
+	majoritySince time.Time
 }
 
 // start founds a network whose validators reach each other through delayed links, and waits until they serve.
@@ -57,10 +63,15 @@ func found(t *testing.T, o process.Options) *network {
 	t.Helper()
 	links := newLinks(t)
 	n := &network{links: links, random: rand.New(rand.NewPCG(*seed, 0))}
-	o.OnAdd = func(v *validator) { connect(t, links, v) }
+	o.OnAdd = func(v *validator) {
+		connect(t, links, v)
+		n.added = append(n.added, v)
+	}
 	o.Lease = cmp.Or(*lease, o.Lease)
+	n.lease = cmp.Or(o.Lease, process.LongLease)
 	o.Env = []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase}
 	n.Network = process.Found(t, o)
+	t.Cleanup(n.wantNoAccusation) // runs before the harness ends the validators
 	n.readPolicy()
 	return n
 }
@@ -118,6 +129,17 @@ func (n *network) takes(at *validator) {
 	if got[0].Reason != tx.Accepted {
 		n.T.Fatalf("%s rejects a deposit: %v", at.Name, got[0].Rejection())
 	}
+}
+
+// status waits until a validator answers.
+func (n *network) status(v *validator) *api.StatusResponse {
+	n.T.Helper()
+	return n.AwaitStatus(v, "answers", func(*api.StatusResponse) bool { return true })
+}
+
+func (n *network) awaitTermAfter(v *validator, term uint64) {
+	n.T.Helper()
+	n.AwaitStatus(v, "enters a new term", func(s *api.StatusResponse) bool { return s.Term > term })
 }
 
 // command runs the program, which must succeed, and returns what it printed.

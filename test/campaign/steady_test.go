@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"carbonledger/node/api"
 	"carbonledger/test/process"
 )
 
@@ -48,7 +47,7 @@ func wantSameTerm(t *testing.T, disturb func(context.Context, *network, *validat
 	leader := n.Leader()
 	followers := n.Others(leader)
 	follower := followers[n.random.IntN(len(followers))]
-	term := n.term(leader)
+	term := n.status(leader).Term
 	load := n.StartLoad(n.Others(follower)...)
 	ctx, cancel := context.WithTimeout(t.Context(), *steadyFor)
 	defer cancel()
@@ -57,14 +56,9 @@ func wantSameTerm(t *testing.T, disturb func(context.Context, *network, *validat
 	t.Logf("%d receipts in %v", len(load.Stop()), *steadyFor)
 	n.AwaitServing()
 	for _, v := range n.Validators {
-		now := n.term(v)
+		now := n.status(v).Term
 		if now != term {
 			t.Errorf("%s led term %d, and %s is now in term %d", leader.Name, term, v.Name, now)
 		}
 	}
-}
-
-func (n *network) term(v *validator) uint64 {
-	n.T.Helper()
-	return n.AwaitStatus(v, "answers", func(*api.StatusResponse) bool { return true }).Term
 }
