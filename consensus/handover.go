@@ -60,7 +60,8 @@ func (h *handover) transfer(ctx context.Context, name string) error {
 	}
 
 	defer n.pace.hold()()
-	waitUntil(ctx, lease, n.pace.idle) // so that the blocks in flight get their receipts here
+	// The blocks in flight get their receipts here, unless this node was removed and gets no more reports.
+	waitUntil(ctx, lease, func() bool { return n.pace.idle() || !n.isVoter() })
 	if !waitUntil(ctx, lease/2, func() bool { return deposed() || within(0) }) {
 		return errors.New("it has not stored the last entry")
 	}

@@ -15,7 +15,9 @@ import (
 type schedule struct {
 	seed   uint64
 	voters int
-	steps  []step
+	// primarySite is empty for none.
+	primarySite string
+	steps       []step
 }
 
 // action is the kind of a step.
@@ -24,6 +26,10 @@ type action string
 const (
 	crashVoter       action = "crash a voter"
 	restartValidator action = "restart a validator"
+	stopForAWhile    action = "stop a voter for a while"
+	cutForAWhile     action = "cut a voter off for a while"
+	silenceForAWhile action = "silence a voter for a while"
+	restartInNewTerm action = "restart the leader between a new term and its entries"
 	admitStarted     action = "admit and start a non-voter"
 	admitStopped     action = "admit a non-voter"
 	cutPower         action = "cut the power"
@@ -41,7 +47,7 @@ type step struct {
 	// target is unused by a power cut and by changes.
 	target  target
 	changes []change
-	// length is that of a power cut, or of a clock's step.
+	// length is that of a power cut, of an absence, or of a clock's step.
 	length, pause time.Duration
 	// via is the order in which clients try the running voters.
 	via      []string
@@ -53,6 +59,8 @@ type target struct {
 	// order lists existing validators. The target is the first that qualifies when the step runs: which ones are
 	// members depends on the changes that the cluster accepted.
 	order []string
+	// leader narrows them to the one that leads.
+	leader bool
 	// newcomer and site describe a new validator instead.
 	newcomer, site string
 }
@@ -79,6 +87,7 @@ var (
 	actions = slices.Concat(
 		slices.Repeat([]action{crashVoter}, 8),
 		slices.Repeat([]action{restartValidator, cutPower, changeAtOnce, changeInBatch, changePrepared}, 4),
+		slices.Repeat([]action{stopForAWhile, cutForAWhile, silenceForAWhile, restartInNewTerm, restartInNewTerm}, 3),
 		[]action{admitStarted, admitStarted, admitStarted, admitStopped},
 		slices.Repeat([]action{stepClock, stepClock, stepClock, freezeClock}, 3),
 		[]action{cutPower, cutPower, repairClocks},
@@ -94,6 +103,7 @@ var (
 func drawSchedule(seed uint64, steps int) schedule {
 	random := rand.New(rand.NewPCG(seed, 2))
 	s := schedule{seed: seed, voters: []int{3, 5, 3, 1, 4, 2}[seed%6]}
+	s.primarySite = []string{"", "Wuhan", "Wuhan", "Beijing"}[random.IntN(4)]
 	var names []string
 	newName := func() string {
 		names = append(names, fmt.Sprint("n", len(names)+1))
@@ -119,6 +129,11 @@ func drawSchedule(seed uint64, steps int) schedule {
 		switch next.action {
 		case cutPower:
 			next.length = outageLengths[random.IntN(len(outageLengths))]
+		case stopForAWhile, cutForAWhile, silenceForAWhile:
+			next.target = target{order: shuffled(), leader: random.IntN(2) == 0}
+			next.length = time.Duration(15+random.IntN(10)) * time.Second
+		case restartInNewTerm:
+			next.target = target{order: shuffled(), leader: true}
 		case stepClock:
 			next.target = drawTarget(false)
 			next.length = clockSteps[random.IntN(len(clockSteps))] * time.Duration(1-2*random.IntN(2))
@@ -157,7 +172,7 @@ func (s schedule) replyLosses() func(Reply) bool {
 
 func (s schedule) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "seed %d, %d voters", s.seed, s.voters)
+	fmt.Fprintf(&b, "seed %d, %d voters, primary site %q", s.seed, s.voters, s.primarySite)
 	for i, step := range s.steps {
 		fmt.Fprintf(&b, "\n%3d. %s%s", i+1, step.action, step.target)
 		if step.length != 0 {
@@ -175,6 +190,8 @@ func (t target) String() string {
 	switch {
 	case t.newcomer != "":
 		return fmt.Sprintf(" (%s in %s)", t.newcomer, t.site)
+	case t.leader:
+		return " (the leader)"
 	case t.order != nil:
 		return fmt.Sprintf(" (first of %v)", t.order)
 	}

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"log/slog"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -41,10 +43,23 @@ type simulation struct {
 	// trades counts the accepted takings, and worst is the greatest error in a receipt's time.
 	trades int
 	worst  time.Duration
+	// longest is the longest wait for a receipt.
+	longest time.Duration
+	history history
+	// repeats are due at the end of the step.
+	repeats []func()
+	// isolated is the voter that is cut off, and unheard the one whose replies to Raft are all lost.
+	isolated string
+	unheard  atomic.Pointer[string]
 }
+
+// receiptBound is the longest wait for a receipt while a majority of voters is connected, in virtual time. It allows
+// for the simulation's lost replies, which can spoil several elections in a row.
+var receiptBound = 12 * consensus.LoopbackTiming.Lease
 
 // TestSimulation: whatever the ministry asks for while voters are down, replies are lost and a minority of clocks is
 // wrong, the validators that were running go on committing, no receipt is lost, and each receipt has the real time.
+// Nobody is accused, and payments and current reads are linearizable.
 // To search beyond the seeds that CI runs:
 //
 //	go test ./test/cluster -run 'TestSimulation$' -timeout 2h -first-seed $RANDOM -seeds 500
@@ -62,17 +77,32 @@ func TestSimulation(t *testing.T) {
 						plan.seed, len(plan.steps))
 				}
 			}()
-			log := slog.New(slog.NewTextHandler(&logs, &slog.HandlerOptions{Level: slog.LevelDebug})) // Raft's level
-			synctest.Test(t, func(t *testing.T) { simulate(t, plan, log) })
+			synctest.Test(t, func(t *testing.T) { simulate(t, plan, &logs) })
 		})
 	}
 }
 
-func simulate(t *testing.T, plan schedule, log *slog.Logger) {
+// TestStaleReadsAreNotLinearizable shows that the simulation's check can fail.
+func TestStaleReadsAreNotLinearizable(t *testing.T) {
+	t.Parallel()
+	all := []string{"n1", "n2", "n3"}
+	away := step{action: cutForAWhile, target: target{order: all, leader: true}, via: all}
+	synctest.Test(t, func(t *testing.T) {
+		if simulate(t, schedule{voters: 3, steps: []step{away}}, io.Discard) {
+			t.Error("Porcupine accepts a stale read at a leader that is cut off")
+		}
+	})
+}
+
+// simulate returns whether the history would be linearizable with stale reads too.
+func simulate(t *testing.T, plan schedule, logs io.Writer) (evenIfStale bool) {
+	accused := new(accusations)
+	defer accused.expectNone(t)
+	log := slog.New(slog.NewTextHandler(io.MultiWriter(logs, accused), &slog.HandlerOptions{Level: slog.LevelDebug})) // Raft's level
 	s := &simulation{log: log, tradingDay: marketDay}
 	time.Sleep(time.Until(time.UnixMilli(int64(marketDay.At(10 * 60)))))
 	s.Cluster = New(t, Options{
-		Voters: plan.voters, Entities: 3, NoConservation: true, Seed: plan.seed,
+		Voters: plan.voters, Entities: 3, NoConservation: true, Seed: plan.seed, PrimarySite: plan.primarySite,
 		SnapshotLogBytes: 4 << 10, TrailingLogs: 4, Logger: log,
 		Found: func(f *tx.Founding) { threeSites(f); matchOnLedger(f) },
 		configure: func(c *consensus.Config) {
@@ -83,15 +113,25 @@ func simulate(t *testing.T, plan schedule, log *slog.Logger) {
 	})
 	s.bringForward()
 	time.Sleep(time.Second) // the first day opens in a later block
-	s.Wire.LoseReplies(plan.replyLosses())
+	s.history.initial, _ = balanceAt(s.furthest().Node)
+	lost := plan.replyLosses()
+	s.Wire.LoseReplies(func(r Reply) bool {
+		unheard := s.unheard.Load()
+		return lost(r) || unheard != nil && r.From == *unheard && r.Stream == raftStream
+	})
 	for i, step := range plan.steps {
 		s.logf("step %d: %s", i+1, step.action)
 		s.play(step)
 	}
 	s.Wire.LoseReplies(nil)
 	s.verify()
-	t.Logf("%d receipts, %d trades, %d changes, %d refused; times at most %v off",
-		len(s.acknowledged), s.trades, s.changed, s.refused, s.worst)
+	linearizable, evenIfStale := s.history.linearizable()
+	if !linearizable || len(s.history.current) == 0 {
+		t.Errorf("the history of %d payments and %d current reads is not linearizable, or has no reads", len(s.history.payments), len(s.history.current))
+	}
+	t.Logf("%d receipts, %d trades, %d changes, %d refused; times at most %v off; longest wait %v; %d current reads; stale reads pass: %v",
+		len(s.acknowledged), s.trades, s.changed, s.refused, s.worst, s.longest, len(s.history.current), evenIfStale)
+	return evenIfStale
 }
 
 func (s *simulation) play(step step) {
@@ -99,6 +139,10 @@ func (s *simulation) play(step step) {
 	switch step.action {
 	case crashVoter:
 		s.crashVoter(step.target)
+	case stopForAWhile, cutForAWhile, silenceForAWhile:
+		s.absence(step)
+	case restartInNewTerm:
+		s.restartInNewTerm(step)
 	case restartValidator:
 		s.restart(step.target)
 	case admitStarted, admitStopped:
@@ -114,9 +158,16 @@ func (s *simulation) play(step step) {
 		s.repairClocks()
 	}
 	time.Sleep(step.pause)
+	if v, ok := s.first(step.via, s.up); ok {
+		s.payAside(v.Name)
+	}
 	for range step.payments {
 		s.commit()
 	}
+	for _, repeat := range s.repeats {
+		repeat()
+	}
+	s.repeats = nil
 	s.trade()
 }
 
@@ -161,18 +212,40 @@ func (s *simulation) runningVoter(v tx.Validator) bool { return v.Voter && s.up(
 
 func (s *simulation) up(v tx.Validator) bool { return s.Nodes[v.Name] != nil && s.Nodes[v.Name].Up }
 
-// submit repeats a request at running voters until it has receipts or is refused, as a client does.
+// submit is for changes of the validators, which the leader may hold while it asks the voters.
 func (s *simulation) submit(raws ...[]byte) ([]tx.Receipt, error) {
+	s.t.Helper()
+	return s.repeat(10*time.Second, raws)
+}
+
+// book submits any other transaction, whose receipt must come within receiptBound.
+func (s *simulation) book(raw []byte) tx.Receipt {
+	s.t.Helper()
+	began := time.Now()
+	receipts, err := s.repeat(receiptBound/4, [][]byte{raw}) // a validator that has just been removed does not answer
+	s.must(err)
+	took := time.Since(began)
+	if took > receiptBound {
+		s.logf("late receipt")
+		s.t.Errorf("a receipt took %v, want at most %v", took, receiptBound)
+	}
+	s.longest = max(s.longest, took)
+	s.acknowledged = append(s.acknowledged, receipts[0])
+	return receipts[0]
+}
+
+// repeat tries one running voter after the other until a request has receipts or is refused, as a client does.
+func (s *simulation) repeat(patience time.Duration, raws [][]byte) ([]tx.Receipt, error) {
 	s.t.Helper()
 	var err error
 	for began := time.Now(); time.Since(began) < 5*time.Minute; time.Sleep(100 * time.Millisecond) {
-		at, ok := s.first(s.via, s.runningVoter)
+		at, ok := s.first(s.via, func(v tx.Validator) bool { return s.runningVoter(v) && v.Name != s.isolated })
 		if !ok {
 			break
 		}
 		next := slices.Index(s.via, at.Name) + 1
 		s.via = slices.Concat(s.via[next:], s.via[:next])
-		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		var receipts []tx.Receipt
 		receipts, err = s.Nodes[at.Name].Submit(ctx, raws)
 		if cancel(); err == nil || errors.As(err, new(*consensus.Refused)) {
@@ -191,9 +264,10 @@ func (s *simulation) submit(raws ...[]byte) ([]tx.Receipt, error) {
 
 func (s *simulation) commit() {
 	s.t.Helper()
-	receipts, err := s.submit(s.Sign("bank", s.reference(), deposit(1)))
-	s.must(err)
-	s.acknowledged = append(s.acknowledged, receipts[0])
+	end := s.history.beginPayment()
+	s.readEverywhere()
+	end(s.book(s.Sign("bank", s.reference(), payObserved())))
+	s.readEverywhere()
 	time.Sleep(100 * time.Millisecond)
 }
 
@@ -233,19 +307,9 @@ func (s *simulation) settle() {
 
 // crashVoter crashes a voter if a majority keeps running.
 func (s *simulation) crashVoter(t target) {
-	s.settle()
-	voters, running := 0, 0
-	for _, v := range s.listed() {
-		if v.Voter {
-			voters++
-		}
-		if s.runningVoter(v) {
-			running++
-		}
-	}
-	if v, ok := s.first(t.order, s.runningVoter); ok && running-1 > voters/2 {
-		s.logf("crash %s", v.Name)
-		s.Crash(v.Name)
+	if name, ok := s.dispensable(t); ok {
+		s.logf("crash %s", name)
+		s.Crash(name)
 	}
 }
 

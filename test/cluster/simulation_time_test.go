@@ -66,12 +66,10 @@ func matchOnLedger(f *tx.Founding) {
 // accepted submits one operation, which must be accepted.
 func (s *simulation) accepted(party string, message any) {
 	s.t.Helper()
-	receipts, err := s.submit(s.Sign(party, s.reference(), marketOperations(message)...))
-	s.must(err)
-	if no := receipts[0].Rejection(); no != nil {
+	receipt := s.book(s.Sign(party, s.reference(), marketOperations(message)...))
+	if no := receipt.Rejection(); no != nil {
 		s.t.Fatalf("%T: %v", message, no)
 	}
-	s.acknowledged = append(s.acknowledged, receipts[0])
 }
 
 func (s *simulation) query(f func(*state.View) error) {
