@@ -4,12 +4,10 @@ package campaign
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -29,8 +27,8 @@ var (
 const (
 	// probeInterval is the time between two writes of the client that measures an outage.
 	probeInterval = 20 * time.Millisecond
-	// margin is how long that client writes before and after an event.
-	margin = 500 * time.Millisecond
+	// margin is how many of its writes are acknowledged before an event, and after it.
+	margin = 25
 	// longAbsence lets hashicorp/raft's pause between failed appends grow to its maximum of 10 s.
 	longAbsence = 15 * time.Second
 
@@ -243,7 +241,7 @@ func observe(t *testing.T, c cluster, member int, event func(*probe)) outage {
 	p := &probe{connect: func(member int) write { return c.writer(ctx, member) }}
 	p.moveTo(member)
 	clients.Go(func() { p.run(ctx) })
-	p.awaitAcknowledged(t)
+	p.awaitAcknowledged(t, 1)
 	var longestRequest time.Duration
 	lastRequest, disconnect := context.WithCancel(t.Context()) // outlasts ctx, so that every request is completed
 	defer disconnect()
@@ -251,13 +249,12 @@ func observe(t *testing.T, c cluster, member int, event func(*probe)) outage {
 	if request != nil {
 		clients.Go(func() { longestRequest = repeatRequest(ctx, t, request) })
 	}
-	time.Sleep(margin + rand.N(margin/2)) // the event has no fixed place between two heartbeats
+	p.awaitAcknowledged(t, margin+rand.N(margin/2)) // the event has no fixed place between two heartbeats
 	began := time.Now()
 	event(p)
-	p.awaitAcknowledged(t)
-	time.Sleep(margin)
+	p.awaitAcknowledged(t, margin)
 	ended := time.Now()
-	p.awaitAcknowledged(t)
+	p.awaitAcknowledged(t, 1)
 	cancel()
 	clients.Wait()
 	return outage{wait: longestWait(p.writes, began, ended), request: longestRequest}
@@ -307,14 +304,20 @@ func (p *probe) run(ctx context.Context) {
 	})
 }
 
-// awaitAcknowledged waits until a write that is submitted from now on is acknowledged.
-func (p *probe) awaitAcknowledged(t *testing.T) {
+// awaitAcknowledged waits until count writes that are submitted from now on are acknowledged.
+func (p *probe) awaitAcknowledged(t *testing.T, count int) {
 	since := time.Now()
-	process.Until(t, "a new write is acknowledged", func() error {
+	process.Until(t, "new writes are acknowledged", func() error {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if !slices.ContainsFunc(p.writes, func(w span) bool { return w.submitted.After(since) }) {
-			return errors.New("none so far")
+		have := 0
+		for _, w := range p.writes {
+			if w.submitted.After(since) {
+				have++
+			}
+		}
+		if have < count {
+			return fmt.Errorf("%d of %d", have, count)
 		}
 		return nil
 	})

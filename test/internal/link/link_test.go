@@ -3,6 +3,8 @@
 package link
 
 import (
+	"bytes"
+	"crypto/rand"
 	"errors"
 	"io"
 	"net"
@@ -47,17 +49,15 @@ func roundTrip(t testing.TB, conn net.Conn) time.Duration {
 func TestJitterKeepsOrder(t *testing.T) {
 	n, conn := dialEcho(t, "Beijing")
 	n.SetJitter(20 * time.Millisecond)
-	const sent = "abcdefghijklmnopqrstuvwxyz"
-	for _, letter := range []byte(sent) {
-		_, err := conn.Write([]byte{letter})
-		must(t, err)
-		time.Sleep(time.Millisecond) // so that each letter is a segment
-	}
-	got := make([]byte, len(sent))
-	_, err := io.ReadFull(conn, got)
+	sent := make([]byte, 1<<20) // at least 32 segments
+	_, _ = rand.Read(sent)
+	_, err := conn.Write(sent)
 	must(t, err)
-	if string(got) != sent {
-		t.Errorf("the echo is %q", got)
+	got := make([]byte, len(sent))
+	_, err = io.ReadFull(conn, got)
+	must(t, err)
+	if !bytes.Equal(got, sent) {
+		t.Error("the echo differs")
 	}
 }
 
