@@ -60,8 +60,7 @@ func (h *handover) transfer(ctx context.Context, name string) error {
 	}
 
 	defer n.pace.hold()()
-	// The blocks in flight get their receipts here, unless this node was removed and gets no more reports.
-	waitUntil(ctx, lease, func() bool { return n.pace.idle() || !n.isVoter() })
+	waitUntil(ctx, lease, n.pace.allExecuted) // otherwise their outcome would be unknown here
 	if !waitUntil(ctx, lease/2, func() bool { return deposed() || within(0) }) {
 		return errors.New("it has not stored the last entry")
 	}

@@ -282,6 +282,7 @@ func (n *Node) takePart(ctx context.Context) {
 	r.RegisterObserver(raft.NewObserver(nil, false, n.leaderChanges.observe))
 	n.raft = r
 	close(n.started)
+	n.transport.prepareStreams()
 	n.run(n.followOffice)
 	n.run(n.upkeep)
 	n.run(n.watchProgress)

@@ -98,7 +98,6 @@ func (n *Node) lead(ctx context.Context) {
 	}
 	n.cfg.Logger.Debug("consensus: leads", "node", n.cfg.Name, "height", n.Ledger().Head().Height)
 	n.pool.open()
-	defer n.pool.shut(ErrNoLeader)
 	ctx, cancel := context.WithCancel(ctx)
 	flights := make(chan flight, maxInFlight)
 	landed := make(chan struct{})
@@ -106,6 +105,7 @@ func (n *Node) lead(ctx context.Context) {
 	defer pace.clear()
 	go func() { defer close(landed); n.land(ctx, cancel, flights, pace) }()
 	defer func() { cancel(); close(flights); <-landed }()
+	defer n.pool.shut(ErrNoLeader)
 	idle := time.NewTicker(max(n.cfg.Timing.Idle/4, time.Millisecond))
 	defer idle.Stop()
 	last, behind := time.Now().Add(-n.cfg.Timing.Idle/4), time.Time{}
@@ -257,15 +257,20 @@ func (n *Node) awaitExecution(f flight, future raft.ApplyFuture) error {
 	}
 	f.block.addWithheld(f.applied, n.cfg.Founding.ScriptClock)
 	n.pool.executed(f.block, f.applied)
+	n.pace.blockExecuted()
 	return nil
 }
 
 // land waits for the blocks in order and answers their requests: with receipts
 // only when a majority executed the block alike.
 func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-chan flight, pace *pace) {
+	// After a handover, the reports on the last blocks are still on their way.
+	agreeing, giveUp := context.WithCancel(n.ctx)
+	defer giveUp()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(n.cfg.Timing.Lease/8, giveUp) })()
 	for f := range flights {
 		err := <-f.executed
-		if err == nil && n.waitAgreed(ctx, f.applied.Height) != nil {
+		if err == nil && n.waitAgreed(agreeing, f.applied.Height) != nil {
 			err = ErrUnknownOutcome
 		}
 		if err != nil {
@@ -313,6 +318,8 @@ const (
 type pace struct {
 	mu    sync.Mutex
 	onWay int
+	// executed are those of them that this node has executed.
+	executed int
 	// held is set while a handover allows no new block.
 	held bool
 	// trip is the shortest time lately in which a majority executed a block alike, and next
@@ -354,7 +361,20 @@ func (p *pace) hold() (resume func()) {
 func (p *pace) clear() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.onWay = 0
+	p.onWay, p.executed = 0, 0
+}
+
+func (p *pace) blockExecuted() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.executed++
+}
+
+// allExecuted reports whether the blocks in flight wait only for the others' reports.
+func (p *pace) allExecuted() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.executed == p.onWay
 }
 
 // idle reports whether no place is taken.
@@ -383,6 +403,7 @@ func (p *pace) end(took time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.onWay--
+	p.executed--
 	if took > 0 && (p.next == 0 || took < p.next) {
 		p.next = took
 	}

@@ -46,6 +46,8 @@ type peer struct {
 	backlog uint64
 	// streams counts its open streams that have delivered a report.
 	streams int
+	// returned is closed, and reset to nil, when another such stream opens.
+	returned chan struct{}
 	// refuted is when a majority last decided against it.
 	refuted time.Time
 }
@@ -322,10 +324,23 @@ func (n *Node) reportTo(ctx context.Context, name string) {
 				conn.Close()
 			}
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(n.cfg.Timing.Lease / 4):
-		}
+		n.agreement.awaitReturn(ctx, name, n.cfg.Timing.Lease/4)
+	}
+}
+
+// awaitReturn pauses before another attempt to reach a peer, but not beyond the moment at which that peer connects.
+func (a *agreement) awaitReturn(ctx context.Context, name string, limit time.Duration) {
+	a.mu.Lock()
+	p := a.peer(name)
+	if p.returned == nil {
+		p.returned = make(chan struct{})
+	}
+	returned := p.returned
+	a.mu.Unlock()
+	select {
+	case <-ctx.Done():
+	case <-returned:
+	case <-time.After(limit):
 	}
 }
 
@@ -420,6 +435,9 @@ func (n *Node) hearReports(conn net.Conn) {
 	n.agreement.addStreams(name, 1)
 	defer n.agreement.addStreams(name, -1)
 	defer n.verifyDeferred()
+	if n.running() != nil {
+		n.transport.prepareStreams()
+	}
 	for next() {
 	}
 }
@@ -427,7 +445,12 @@ func (n *Node) hearReports(conn net.Conn) {
 func (a *agreement) addStreams(name string, delta int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.peer(name).streams += delta
+	p := a.peer(name)
+	p.streams += delta
+	if delta > 0 && p.returned != nil {
+		close(p.returned)
+		p.returned = nil
+	}
 }
 
 // Attestations are those of the newest height that a majority of voters has

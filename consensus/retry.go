@@ -29,7 +29,8 @@ func (t *transport) newRetry(id raft.ServerID, target raft.ServerAddress, header
 func (r *retry) awaitFollower() bool {
 	for {
 		r.pause = min(max(2*r.pause, 5*time.Millisecond), r.t.n.cfg.Timing.Lease/4)
-		if !pause(r.t.ctx, r.pause) || !r.wanted() {
+		r.t.n.agreement.awaitReturn(r.t.ctx, string(r.target), r.pause)
+		if r.t.ctx.Err() != nil || !r.wanted() {
 			return false
 		}
 		if r.t.appendPart(r.id, r.target, &r.heartbeat, new(raft.AppendEntriesResponse)) == nil {

@@ -116,7 +116,7 @@ func (t *transport) newPool(stream string) *streampool.Pool {
 			return nil, err
 		}
 		return tie(t.ctx, conn), nil
-	}, t.n.cfg.Timing.Lease)
+	}, t.n.cfg.Timing.Lease/4)
 }
 
 // serversIn is Raft's latest configuration, or nil if the term is over.
