@@ -56,7 +56,7 @@ type Log interface {
 
 // Timing holds the durations that an operator may tune.
 type Timing struct {
-	// Lease is the heartbeat, election and leader lease time-out in one. It
+	// Lease is how long a leader may be silent before it is replaced. It
 	// must exceed the longest stall of a follower's main loop (slowest log
 	// write plus a full queue of blocks), because heartbeats are answered
 	// there: see docs/adr/001.

@@ -122,25 +122,31 @@ func (c *currentReads) run(round *readRound) {
 	round.leader, round.err = c.confirmLeader()
 }
 
+// confirmLeader believes only the leader that this node follows: any other voter could claim to lead.
 func (c *currentReads) confirmLeader() (readAnswer, error) {
-	n, known := c.n, c.n.leader()
-	ctx, stop := n.untilReplaced(n.ctx, known, 0)
+	n, name := c.n, c.n.leader()
+	if name == "" {
+		return readAnswer{}, errUnconfirmed
+	}
+	ctx, stop := n.untilReplaced(n.ctx, name, 0)
 	defer stop()
+	var leader readAnswer
 	var all []readAnswer
 	for s, a := range poll(ctx, n.raftVoters(), c.ask) {
+		leads, older := string(s.Address) == name, a.Position == nil && a.Missing == ""
 		switch {
+		case older && leads:
+			return readAnswer{}, nil
+		case older:
+			all = append(all, readAnswer{ID: s.ID}) // it does not object
 		case a.Position != nil && a.Position.ID == s.ID:
 			all = append(all, *a.Position)
-		case a.Position != nil || a.Missing != "":
-		case string(s.Address) == known:
-			return readAnswer{}, nil
-		default:
-			all = append(all, readAnswer{ID: s.ID}) // an earlier release does not object
-		}
-		for _, leader := range all {
-			if leader.confirmedBy(all) {
-				return leader, nil
+			if leads {
+				leader = *a.Position
 			}
+		}
+		if leader.confirmedBy(all) {
+			return leader, nil
 		}
 	}
 	return readAnswer{}, errUnconfirmed

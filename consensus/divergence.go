@@ -38,7 +38,7 @@ func (n *Node) settle(ctx context.Context, height uint64) {
 		var winner []byte
 		var friend string
 		if err == nil { // else a restore is replacing the ledger
-			winner, friend = n.tally(ctx, height, own)
+			winner, friend = n.tally(ctx, height)
 		}
 		switch {
 		case winner == nil:
@@ -67,35 +67,14 @@ func (n *Node) settle(ctx context.Context, height uint64) {
 
 // tally asks all voters at once and counts their hashes at a height. It returns
 // the majority's as soon as there is one, else nil, and a peer that has it.
-func (n *Node) tally(ctx context.Context, height uint64, own tx.ID) (winner []byte, friend string) {
+func (n *Node) tally(ctx context.Context, height uint64) (winner []byte, friend string) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	type vote struct {
-		name string
-		hash []byte
-	}
-	voters, count := n.voters(), map[string]int{}
-	votes := make(chan vote, len(voters))
-	for _, v := range voters {
-		if v.Name == n.cfg.Name {
-			votes <- vote{hash: own[:]}
-			continue
-		}
-		go func() {
-			var a answer
-			if err := n.ask(ctx, v.Name, question{Hash: &height}, &a); err != nil {
-				a.Hash = nil
-			}
-			votes <- vote{v.Name, a.Hash}
-		}()
-	}
-	for range voters {
-		v := <-votes
-		if v.hash == nil {
-			continue
-		}
-		if count[string(v.hash)]++; count[string(v.hash)] > len(voters)/2 {
-			return v.hash, v.name
+	voters, count := servers(n.voters()), map[string]int{}
+	for s, a := range poll(ctx, voters, n.asking(ctx, question{Hash: &height})) {
+		count[string(a.Hash)]++
+		if a.Hash != nil && count[string(a.Hash)] > len(voters)/2 {
+			return a.Hash, string(s.Address)
 		}
 	}
 	return nil, ""

@@ -12,4 +12,6 @@
 // ErrOverloaded, ErrDiskFull and a Refused mean that nothing happened. ErrUnknownOutcome means that the
 // transactions may or may not be on the ledger: sending the same bytes again
 // tells which, and is always safe.
+//
+// A read of the ledger may trail the other replicas. After WaitCurrent, it sees every earlier receipt.
 package consensus

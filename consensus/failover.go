@@ -15,7 +15,7 @@ import (
 //
 // It only makes Raft stand sooner, so safety does not depend on it. But such an election has no pre-vote, and would
 // depose a live leader. The poll takes the pre-vote's place: a majority must have lost the leader, and have no longer
-// log. A voter stands this way once for each loss.
+// log. A voter stands this way once a lease at most.
 type failover struct {
 	n       *Node
 	started time.Time
@@ -87,14 +87,18 @@ func (f *failover) untilLost() time.Duration {
 	}
 }
 
-// standing waits up to half a lease for the loss, because the voters notice it at slightly different times. It
-// returns nil if this node cannot vote.
+// standing waits for a loss that is near, because the voters notice it at slightly different times. It returns nil if
+// this node cannot vote.
 func (f *failover) standing(ctx context.Context) *standing {
 	n := f.n
 	if n.running() == nil || n.Err() != nil {
 		return nil
 	}
-	waitUntil(ctx, n.cfg.Timing.Lease/2, func() bool { return f.untilLost() <= 0 || n.raft.State() == raft.Leader })
+	wait := f.untilLost()
+	if wait > n.cfg.Timing.Lease/2 {
+		wait = n.cfg.Timing.Lease / 20 // a reset may be on its way
+	}
+	pause(ctx, wait)
 	term, entry, err := lastEntry(n.cfg.Log, n.cfg.Snapshots)
 	if err != nil {
 		return nil
@@ -129,8 +133,8 @@ func (f *failover) replaceLeader(ctx context.Context, contact time.Time) {
 	n, lease := f.n, f.n.cfg.Timing.Lease
 	ctx, cancel := context.WithTimeout(ctx, 3*lease)
 	defer cancel()
-	for waited := 0; ctx.Err() == nil && f.contact().Equal(contact); {
-		term := n.raft.CurrentTerm()
+	term := n.raft.CurrentTerm()
+	for waited := 0; ctx.Err() == nil && f.contact().Equal(contact) && n.raft.CurrentTerm() == term; {
 		switch rank := f.poll(ctx, term); {
 		case rank < 0:
 			pause(ctx, lease/20)

@@ -20,13 +20,10 @@ type termEnd struct {
 // termEnds are those of the terms that are over, and whose entries were not all executed then.
 type termEnds []termEnd
 
-// maxTermEnds bounds them. The oldest stay, so that a liar cannot push them out.
-const maxTermEnds = 64
-
 // with adds the end of the log, if that is of the current term.
 func (t termEnds) with(last termEnd, current, executed uint64) termEnds {
 	t = slices.DeleteFunc(slices.Clone(t), func(e termEnd) bool { return e.Entry <= executed })
-	if last.Term == current && last.Entry > executed && len(t) < maxTermEnds {
+	if last.Term == current && last.Entry > executed {
 		t = append(t, last)
 	}
 	return t
@@ -35,7 +32,7 @@ func (t termEnds) with(last termEnd, current, executed uint64) termEnds {
 // holding is a validator's evidence on an entry. An earlier release sends none.
 type holding struct {
 	Executed bool `json:"executed,omitempty"`
-	// During lists the terms in which it stored this entry, or one after it, from the leader that wrote it.
+	// During lists each term T in which it stored an entry of term T that is this one, or follows it.
 	During []uint64 `json:"during,omitempty"`
 }
 

@@ -155,7 +155,8 @@ func (g *gate) stand(ctx context.Context, term uint64, still func() bool) {
 	}
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
 	commands := []any{&raft.TimeoutNowRequest{RPCHeader: header}}
-	if g.n.raft.State() == raft.Candidate { // Raft's timer fired first, and a candidate ignores TimeoutNow
+	// A candidate, whose timer fired first, ignores TimeoutNow. An empty append makes it a follower again.
+	if g.n.raft.State() == raft.Candidate {
 		commands = slices.Insert(commands, 0, any(&raft.AppendEntriesRequest{RPCHeader: header, Term: term}))
 	}
 	for _, command := range commands {
@@ -286,6 +287,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 	n := g.n
 	executed, term := max(n.memory.mine().Executed, n.raft.CommitIndex()), m.PrevLogTerm
+	replacing := false // if one entry may be replaced, so may those after it
 	for i, e := range m.Entries {
 		if e == nil || e.Index != m.PrevLogEntry+1+uint64(i) || e.Term < term {
 			return false, lie{fmt.Sprintf("its entries do not follow entry %d of term %d", m.PrevLogEntry, m.PrevLogTerm)}
@@ -294,8 +296,10 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 			return false, fmt.Errorf("its message of term %d has an entry of term %d", m.Term, e.Term)
 		}
 		term = e.Term
-		if err := g.replaces(m, e, executed); err != nil {
-			return false, err
+		if !replacing {
+			if replacing, err = g.replaces(m, e, executed); err != nil {
+				return false, err
+			}
 		}
 		if len(e.Data) > tx.MaxBlockBytes || len(e.Extensions) > 0 {
 			return false, lie{fmt.Sprintf("its entry %d of %d bytes cannot be forwarded", e.Index, len(e.Data))}
@@ -327,27 +331,27 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 	return false, nil
 }
 
-// replaces refuses an entry in the place of one that is known to be committed, or that this term's leader has sent. Where it was another who
-// sent it, one of the two lies, and the others know which.
-func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint64) error {
+// replaces reports whether an entry takes the place of another. It refuses that if the other is known to be committed,
+// or came from this term's leader. Where it was another who sent it, one of the two lies, and the others know which.
+func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint64) (bool, error) {
 	n := g.n
 	if e.Index > n.raft.LastIndex() {
-		return nil
+		return false, nil
 	}
 	var ours raft.Log
 	if n.cfg.Log.GetLog(e.Index, &ours) != nil || ours.Term == e.Term {
-		return nil // Raft skips it, or cannot compare it
+		return false, nil // Raft skips it, or cannot compare it
 	}
 	if own := n.memory.mine(); own.Office == m.Term && own.Entry >= e.Index {
 		if g.sentBy() == string(m.Addr) {
-			return lie{fmt.Sprintf("it retracts its own entry %d", e.Index)}
+			return true, lie{fmt.Sprintf("it retracts its own entry %d", e.Index)}
 		}
-		return conflict{e.Index, e.Term, ours.Term}
+		return true, conflict{e.Index, e.Term, ours.Term}
 	}
 	if e.Index <= executed || g.final(e.Index, ours.Term) {
-		return conflict{e.Index, e.Term, ours.Term}
+		return true, conflict{e.Index, e.Term, ours.Term}
 	}
-	return nil
+	return true, nil
 }
 
 // hold lets through only the entries before a configuration that the ledger here does
@@ -389,10 +393,7 @@ func (n *Node) votes(name string, id raft.ServerID) bool {
 	if slices.ContainsFunc(n.Validators(), votes) || slices.ContainsFunc(n.introduced(), votes) {
 		return true
 	}
-	r := n.running()
-	return r != nil && slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s raft.Server) bool {
-		return s.ID == id && s.Address == raft.ServerAddress(name) && s.Suffrage == raft.Voter
-	})
+	return slices.Contains(n.raftVoters(), raft.Server{Suffrage: raft.Voter, ID: id, Address: raft.ServerAddress(name)})
 }
 
 // termsPerSecond is how fast terms may rise. Elections need a few; a liar that calls for

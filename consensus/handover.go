@@ -26,7 +26,7 @@ type handover struct {
 // does not lead, or the voter does not keep up. Writes pause for about three round trips.
 func (n *Node) HandOver(to string) error { return n.handover.planned(n.ctx, to) }
 
-// planned hands over once the target has the whole log. It takes four leases at most.
+// planned hands over once the target has the whole log, and logs a failure. It takes four leases at most.
 func (h *handover) planned(ctx context.Context, name string) error {
 	select {
 	case h.turn <- struct{}{}:
@@ -35,6 +35,7 @@ func (h *handover) planned(ctx context.Context, name string) error {
 		return ctx.Err()
 	}
 	if err := h.transfer(ctx, name); err != nil {
+		h.n.cfg.Logger.Warn("consensus: hand over", "to", name, "error", err)
 		return fmt.Errorf("consensus: hand over to %s: %w", name, err)
 	}
 	return nil

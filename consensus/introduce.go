@@ -218,24 +218,13 @@ func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated st
 	if r := n.cfg.Refounding; r != nil && own <= r.Kept.Height {
 		voters = votersOf(r.Validators) // the ledger here lists those that were lost
 	}
-	answers := make(chan answer, len(voters))
-	for _, v := range voters {
-		go func() {
-			var a answer
-			if v.Name == n.cfg.Name || n.ask(ctx, v.Name, question{Validators: true}, &a) != nil {
-				a = answer{}
-			}
-			answers <- a
-		}()
-	}
 	type vote struct {
 		validator tx.Validator
 		count     int
 	}
 	var votes []vote
-	for range voters {
-		a := <-answers
-		if a.Height <= own {
+	for s, a := range poll(ctx, servers(voters), n.asking(ctx, question{Validators: true})) {
+		if a.Height <= own || string(s.Address) == n.cfg.Name {
 			continue
 		}
 		for i, v := range a.Validators {

@@ -22,14 +22,10 @@ const settledBlocks = 4096
 // changeMembership moves Raft's configuration one step towards the ledger's list of validators.
 func (n *Node) changeMembership() {
 	have, lease := n.raft.GetConfiguration().Configuration().Servers, n.cfg.Timing.Lease
-	var want []raft.Server
-	for _, v := range n.Validators() {
-		want = append(want, server(v))
-	}
 	running := func(s raft.Server) bool {
 		return s.ID == n.cfg.serverID() || n.transport.followers.reachable(s.Address, lease)
 	}
-	step, ok := nextStep(have, want, n.cfg.serverID(), running)
+	step, ok := nextStep(have, servers(n.Validators()), n.cfg.serverID(), running)
 	// A removed voter must execute its removal in order to sign it.
 	if !ok || step.action == remove && running(step.Server) && n.cfg.Keeper != nil && n.cfg.Keeper.Signing() {
 		return
@@ -45,9 +41,7 @@ func (n *Node) changeMembership() {
 	case remove:
 		n.logChange(n.raft.RemoveServer(step.ID, 0, lease))
 	case handOver:
-		if err := n.HandOver(string(step.Address)); err != nil {
-			n.cfg.Logger.Warn("consensus: hand over", "error", err)
-		}
+		_ = n.HandOver(string(step.Address)) // upkeep tries again
 	}
 }
 

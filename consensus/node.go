@@ -329,6 +329,13 @@ func server(v tx.Validator) raft.Server {
 	return s
 }
 
+func servers(validators []tx.Validator) (all []raft.Server) {
+	for _, v := range validators {
+		all = append(all, server(v))
+	}
+	return all
+}
+
 // Ledger is the live ledger. A restore may close it under its reader, whose
 // next read then asks for it again.
 func (n *Node) Ledger() *state.Ledger { return n.stores.ledger() }
@@ -406,11 +413,8 @@ func (n *Node) leave(ctx context.Context) {
 			to = string(s.Address)
 		}
 	}
-	if !n.transport.followers.reachable(raft.ServerAddress(to), n.cfg.Timing.Lease) {
-		return
-	}
-	if err := n.handover.planned(ctx, to); err != nil {
-		n.cfg.Logger.Warn("consensus: hand over", "error", err)
+	if n.transport.followers.reachable(raft.ServerAddress(to), n.cfg.Timing.Lease) {
+		_ = n.handover.planned(ctx, to)
 	}
 }
 

@@ -137,7 +137,8 @@ func (m *memory) enter(term uint64, snapshots raft.SnapshotStore) error {
 	m.mu.Lock()
 	m.ends = m.ends.with(termEnd{lastTerm, last}, m.own.Term, m.own.Executed)
 	m.mu.Unlock()
-	if err := m.saveBy(func(key, value []byte) error { return setBoth(m.log, termKey, term, key, value) }); err != nil {
+	withTerm := func(key, value []byte) error { return setBoth(m.log, termKey, term, key, value) }
+	if err := m.saveBy(withTerm, true); err != nil {
 		return err
 	}
 	m.mu.Lock()
@@ -169,20 +170,16 @@ func (m *memory) mine() tx.Stored {
 
 // save writes what changed. A crash loses at most what was seen since the last
 // save: the other peers still know it.
-func (m *memory) save() error {
-	m.mu.Lock()
-	dirty := m.dirty
-	m.mu.Unlock()
-	if !dirty {
-		return nil
-	}
-	return m.saveBy(m.log.Set)
-}
+func (m *memory) save() error { return m.saveBy(m.log.Set, false) }
 
-func (m *memory) saveBy(set func(key, value []byte) error) error {
+func (m *memory) saveBy(set func(key, value []byte) error, evenIfUnchanged bool) error {
 	m.saving <- struct{}{}
 	defer func() { <-m.saving }()
 	m.mu.Lock()
+	if !m.dirty && !evenIfUnchanged {
+		m.mu.Unlock()
+		return nil
+	}
 	b, err := json.Marshal(saved{m.known, m.own.Executed, m.ends})
 	m.dirty = false
 	m.mu.Unlock()

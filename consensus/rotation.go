@@ -94,19 +94,9 @@ func (n *Node) heldKeys(ctx context.Context, validators []tx.Validator) map[stri
 	ctx, cancel := context.WithTimeout(ctx, reportWait/2)
 	defer cancel()
 	held := map[string][][]byte{n.cfg.Name: n.cfg.Keeper.PublicKeys()}
-	var mu sync.Mutex
-	var asked sync.WaitGroup
-	for _, v := range validators {
-		asked.Go(func() {
-			var a answer
-			if v.Name != n.cfg.Name && n.ask(ctx, v.Name, question{Keys: true}, &a) == nil {
-				mu.Lock()
-				defer mu.Unlock()
-				held[v.Name] = a.Keys
-			}
-		})
+	for s, a := range poll(ctx, servers(validators), n.asking(ctx, question{Keys: true})) {
+		held[string(s.Address)] = a.Keys
 	}
-	asked.Wait()
 	return held
 }
 

@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"carbonledger/tx"
-
-	"github.com/hashicorp/raft"
 )
 
 // Where the ledger asks for it (the parameter sites.acknowledged), nobody is told what only
@@ -27,23 +25,17 @@ var ErrOneSite = errors.New("no voter of a second site answers")
 // majoritySite is the site that has a majority of the votes by itself; empty for none. Raft's
 // configuration counts, by which blocks are committed: the ledger's list may be ahead of it.
 func (n *Node) majoritySite() string {
-	var servers []raft.Server
-	if r := n.running(); r != nil {
-		servers = r.GetConfiguration().Configuration().Servers
-	} else {
-		for _, v := range n.voters() {
-			servers = append(servers, server(v))
-		}
+	voters := n.raftVoters()
+	if n.running() == nil {
+		voters = servers(n.voters())
 	}
-	votes, at := 0, map[string]int{}
-	for _, s := range servers {
-		if s.Suffrage == raft.Voter {
-			v, _ := n.known(string(s.Address))
-			votes, at[v.Site] = votes+1, at[v.Site]+1
-		}
+	at := map[string]int{}
+	for _, s := range voters {
+		v, _ := n.known(string(s.Address))
+		at[v.Site]++
 	}
 	for site, count := range at {
-		if count > votes/2 {
+		if count > len(voters)/2 {
 			return site
 		}
 	}

@@ -295,7 +295,7 @@ func (t *transport) answered(id raft.ServerID, from raft.ServerAddress, asked, t
 }
 
 // admitRaftStream counts a peer's stream until end is called. An honest peer has one each for its pipeline, single
-// requests, heartbeats, commits, votes and a snapshot.
+// requests, heartbeats, commits, votes and a snapshot, and three spare ones.
 func (n *Node) admitRaftStream(from string) (end func(), ok bool) {
 	if end, ok = n.streams.Take(from); !ok {
 		n.gate.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))

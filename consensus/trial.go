@@ -150,6 +150,7 @@ func (n *Node) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Verified
 // another validator may run a corrected program. Reads go on.
 func (n *Node) yieldAfterPanic(ctx context.Context) {
 	n.pool.shut(errDueWork)
+	n.pace.release() // the handover waits for the blocks in flight, and this is none
 	if pause(ctx, stuckLeases*n.cfg.Timing.Lease) {
 		// Raft's own choice would pass the office back and forth between two validators.
 		voters := n.voters()

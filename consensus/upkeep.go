@@ -56,8 +56,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.changeMembership()
 		if to, why := n.successor(time.Since(office)); to != "" {
 			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
-			if err := n.HandOver(to); err != nil {
-				n.cfg.Logger.Warn("consensus: hand over", "error", err)
+			if n.HandOver(to) != nil {
 				office = time.Now() // the primary site can wait, and each attempt may pause writes
 			}
 		}

@@ -31,7 +31,8 @@ var termKey, voteTermKey, voteKey = []byte("CurrentTerm"), []byte("LastVoteTerm"
 func (l *watchedLog) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
 func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
-	// After a power cut a follower takes a configuration only from a leader that knows its block to be committed.
+	// Save the executed index first. After a power cut, a follower takes a configuration only from a leader that knows
+	// its block to be committed.
 	if slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogConfiguration }) {
 		if err := l.measured(l.n.memory.save); err != nil {
 			return err

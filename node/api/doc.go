@@ -19,7 +19,7 @@
 // (ListRefoundings, ListAttestations, CompareReplica, ListReads) are never refused for this.
 //
 // A current node may still be a few blocks behind. A request with the metadata "carbonledger-linearizable: true"
-// sees every receipt from before it: see ClientConfig.Linearizable.
+// sees every receipt from before it, or is refused, even if it is for Status: see ClientConfig.Linearizable.
 //
 // # Rights
 //

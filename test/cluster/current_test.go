@@ -113,3 +113,20 @@ func TestCurrentReadOutlastsTheLeader(t *testing.T) {
 		}
 	})
 }
+
+// Only the leader's word on its log counts.
+func TestCurrentReadIgnoresAFollowerThatClaimsToLead(t *testing.T) {
+	t.Parallel()
+	for _, block := range []uint64{0, 1 << 60} {
+		synctest.Test(t, func(t *testing.T) {
+			c := acrossSites(t, Options{})
+			liar, id := c.scripted("n4"), string(c.Header("n4").ID)
+			liar.AnswerQuestions(map[string]any{"position": map[string]any{"id": id, "term": 1 << 30, "voters": []string{id}, "block": block}})
+			c.Nodes["n3"].Storing.Store(int64(lease / 4))
+			booked := c.pay("n1", "unseen")
+			if seen, err := c.currentHeight("n3", lease); err != nil || seen < booked.Height {
+				t.Errorf("n3 shows height %d after a receipt of height %d (%v)", seen, booked.Height, err)
+			}
+		})
+	}
+}

@@ -169,3 +169,35 @@ func TestConfigurationBehindAnUnexecutedBlockIsNoViolation(t *testing.T) {
 		c.expectTerm("n2", last+2, term)
 	})
 }
+
+// A committed entry stays, also after a restart in a later term, and after a liar's abandoned entries of many terms.
+func TestCommittedEntryStays(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
+		c.must(c.Lead("n1"))
+		c.Level(c.pay("n1", "before").Height)
+		_, last := c.LogRange("n2")
+		term, honest := c.Nodes["n1"].Status().Term, []string{"n2", "n3"}
+		c.Wire.Cut("n2", "n3")
+		liar := c.scripted("n1")
+		liar.AnswerQuestions(map[string]any{})
+		for i := range 140 {
+			term++
+			liar.lead(honest[i%2], term, last, last, noop(term), noop(term))
+		}
+		term++
+		for _, name := range honest {
+			liar.lead(name, term, last, last, noop(term)) // nobody is told of its commit
+			liar.lead(name, term+1, last, last)
+		}
+		for _, name := range honest {
+			c.Crash(name)
+			c.Start(name)
+		}
+		for _, name := range honest {
+			liar.lead(name, term+9, last, last, noop(term+5))
+			c.expectTerm(name, last+1, term)
+		}
+	})
+}

@@ -40,7 +40,7 @@ func (c *Cluster) Liar(name string) *Liar {
 	c.must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	liar := &Liar{Name: name, c: c, ctx: ctx, end: cancel, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: dialer{l, c.Wire.At(name), ctx}, MaxPool: 3, MaxRPCsInFlight: 1, Timeout: 5 * time.Second, Logger: hclog.NewNullLogger(),
+		Stream: dialer{l, c.Wire.At(name), ctx}, MaxRPCsInFlight: 1, Timeout: 5 * time.Second, Logger: hclog.NewNullLogger(),
 	})}
 	c.t.Cleanup(liar.Leave)
 	return liar
@@ -125,6 +125,12 @@ func (l *Liar) RunRaft() *raft.Raft {
 	c.must(err)
 	kept, err := snapshots.Open(n.FS, "snapshots")
 	c.must(err)
+	for _, name := range c.Names { // without a lasting stream, it would seem to be reset after each request
+		if name != l.Name && c.Nodes[name].Up {
+			_, err := c.Wire.At(l.Name).Dial(l.ctx, name, raftStream)
+			c.must(err)
+		}
+	}
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(c.Header(l.Name).ID)
 	lease := consensus.LoopbackTiming.Lease

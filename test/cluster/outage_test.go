@@ -227,6 +227,10 @@ func TestBestPlacedVoterStands(t *testing.T) {
 		want    string
 	}{
 		"of the primary site": {func(*Cluster) {}, "n5"},
+		"even if it is a candidate already": {func(c *Cluster) {
+			c.Wire.Cut("n1", "n5")
+			c.await("n5 is a candidate", func() bool { return c.Nodes["n5"].Status().Role == "Candidate" })
+		}, "n5"},
 		"not one that is unfit": {func(c *Cluster) {
 			for _, name := range []string{"n2", "n3", "n5"} {
 				c.Nodes[name].SetUnfit("a test says so")
