@@ -142,7 +142,7 @@ func (g *gate) mayStand() error {
 	return nil
 }
 
-// stand makes Raft stand for election without a pre-vote, if the term is still the given one and the condition holds.
+// stand makes Raft stand for election in the term after the given one, without a pre-vote, if the condition still holds.
 func (g *gate) stand(ctx context.Context, term uint64, still func() bool) {
 	select {
 	case g.handling <- struct{}{}:
@@ -150,13 +150,13 @@ func (g *gate) stand(ctx context.Context, term uint64, still func() bool) {
 	case <-ctx.Done():
 		return
 	}
-	if g.mayStand() != nil || g.n.raft.CurrentTerm() != term || !still() {
+	if g.mayStand() != nil || g.n.raft.CurrentTerm() > term || !still() {
 		return
 	}
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
 	commands := []any{&raft.TimeoutNowRequest{RPCHeader: header}}
-	// A candidate, whose timer fired first, ignores TimeoutNow. An empty append makes it a follower again.
-	if g.n.raft.State() == raft.Candidate {
+	// An empty append makes Raft a follower in that term. A candidate, whose timer fired first, would ignore TimeoutNow.
+	if g.n.raft.State() != raft.Follower {
 		commands = slices.Insert(commands, 0, any(&raft.AppendEntriesRequest{RPCHeader: header, Term: term}))
 	}
 	for _, command := range commands {

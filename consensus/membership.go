@@ -37,6 +37,7 @@ func (n *Node) changeMembership() {
 	case addVoter:
 		n.logChange(n.raft.AddVoter(step.ID, step.Address, 0, lease))
 	case demote:
+		n.transport.demoted.Store(step.ID, true)
 		n.logChange(n.raft.DemoteVoter(step.ID, 0, lease))
 	case remove:
 		n.logChange(n.raft.RemoveServer(step.ID, 0, lease))

@@ -20,9 +20,10 @@ func (n *Node) unfitness() string {
 	return ""
 }
 
-// unfitToLead is what this node reports, so that no leader hands over to it.
+// unfitToLead is what this node reports, so that no leader hands over to it. Without a majority it would not win.
 func (n *Node) unfitToLead() bool {
-	return n.diskFull() != nil || n.unfitness() != "" || n.stalledLately() || n.stoppedProposing.Load() != nil
+	return n.diskFull() != nil || n.unfitness() != "" || n.stalledLately() || n.stoppedProposing.Load() != nil ||
+		!n.majorityAgrees(func(*peer) bool { return true })
 }
 
 // preference is higher for a voter that should rather lead.

@@ -64,6 +64,8 @@ type transport struct {
 	commits   *raftcommit.Notifier
 	// pipelines has the current *pipeline of each raft.ServerAddress.
 	pipelines sync.Map
+	// demoted has the raft.ServerID of each voter that this node has demoted, until its higher term is believed once.
+	demoted sync.Map
 
 	raftStreams, appendStreams, forwardStreams *streampool.Pool
 
@@ -286,6 +288,10 @@ func (t *transport) answered(id raft.ServerID, from raft.ServerAddress, asked, t
 	}
 	err := t.n.believes(string(from), term)
 	if !t.n.votes(string(from), id) {
+		// It may have entered that term just before it lost its vote, and would never follow this one.
+		if _, ok := t.demoted.LoadAndDelete(id); ok && err == nil {
+			t.n.run(func(ctx context.Context) { t.n.gate.stand(ctx, term, t.n.Leads) })
+		}
 		err = fmt.Errorf("%s has no vote, and answers with the higher term %d", from, term)
 	}
 	if err != nil {

@@ -275,18 +275,23 @@ func Of(ctx context.Context, one api.ClientConfig) (*api.StatusResponse, error) 
 func newestAnswer(answers []nodeAnswer) *api.StatusResponse {
 	var best *api.StatusResponse
 	for _, a := range answers {
-		if a.err != nil {
-			continue
-		}
-		order := 1
-		if best != nil {
-			order = cmp.Or(cmp.Compare(a.status.Term, best.Term), cmp.Compare(a.status.Head.Height, best.Head.Height))
-		}
-		if order > 0 {
+		if a.err == nil && KnowsMore(a.status, best) {
 			best = a.status
 		}
 	}
 	return best
+}
+
+// KnowsMore reports whether a node has a newer view of the network than another, which may be nil. A term counts only
+// if the node knows its leader: one that is cut off may have entered a later term alone.
+func KnowsMore(s, other *api.StatusResponse) bool {
+	term := func(s *api.StatusResponse) uint64 {
+		if s.Leader == "" {
+			return 0
+		}
+		return s.Term
+	}
+	return other == nil || cmp.Or(cmp.Compare(term(s), term(other)), cmp.Compare(s.Head.Height, other.Head.Height)) > 0
 }
 
 // problems of a node: why it does not serve, what is wrong with its log, and whether it

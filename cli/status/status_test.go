@@ -81,3 +81,14 @@ func TestVerdict(t *testing.T) {
 		t.Error("one of three nodes sees a critical site")
 	}
 }
+
+// A validator that stood for election while it was cut off has the highest term, and an old ledger.
+func TestNewestAnswerIsNotAStrandedCandidate(t *testing.T) {
+	answers := fiveAnswers("")
+	stranded := *answers[0].status
+	stranded.Term, stranded.Leader = stranded.Term+1, ""
+	answers[0].status = &stranded
+	if newestAnswer(answers) == &stranded {
+		t.Error("the network is shown as a validator without a leader sees it")
+	}
+}

@@ -34,14 +34,18 @@ type confirmingBackend interface {
 	Height() uint64
 }
 
-func asksFor(ctx context.Context, option string) bool {
-	return slices.Contains(metadata.ValueFromIncomingContext(ctx, option), "true")
+// wantsLinearizable takes a value that it does not understand for a yes: a no would give a stale answer unnoticed.
+func wantsLinearizable(ctx context.Context) bool {
+	return slices.ContainsFunc(metadata.ValueFromIncomingContext(ctx, metadataLinearizable), func(value string) bool {
+		wanted, err := strconv.ParseBool(value)
+		return wanted || err != nil
+	})
 }
 
 // confirm makes a read linearizable if it asks for that. The caller must hold no place among the requests in progress.
 func (s *Server) confirm(ctx context.Context, who holder) error {
 	b, replicated := s.backend.(confirmingBackend)
-	if !replicated || !asksFor(ctx, metadataLinearizable) {
+	if !replicated || !wantsLinearizable(ctx) {
 		return nil
 	}
 	if earlier := metadata.ValueFromIncomingContext(ctx, metadataConfirmed); len(earlier) == 1 {

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"path"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -101,7 +102,8 @@ func IsNotCurrent(err error) bool {
 
 // mustBeCurrent reports whether a call needs a current node. Of two contradictory options, the stricter one counts.
 func mustBeCurrent(ctx context.Context, method string) bool {
-	return needsCurrent(method) && (asksFor(ctx, metadataLinearizable) || !asksFor(ctx, metadataAllowStale))
+	allowsStale := slices.Contains(metadata.ValueFromIncomingContext(ctx, metadataAllowStale), "true")
+	return needsCurrent(method) && (wantsLinearizable(ctx) || !allowsStale)
 }
 
 // awaitCurrent waits at most for limit until the node serves, and reports whether it does.
@@ -135,7 +137,7 @@ func (s *Server) requireCurrent(ctx context.Context, who holder) error {
 
 // currentUnary refuses a read that needs a current node, and marks a stale answer.
 func (s *Server) currentUnary(ctx context.Context, in any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-	linearizable, serves := asksFor(ctx, metadataLinearizable), s.problem.Load().text == ""
+	linearizable, serves := wantsLinearizable(ctx), s.problem.Load().text == ""
 	// Status has the height and the time that commands act on. A node that does not serve still answers it.
 	confirmsStatus := linearizable && serves && info.FullMethod == fullName("Status")
 	if !mustBeCurrent(ctx, info.FullMethod) && !confirmsStatus {

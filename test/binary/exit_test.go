@@ -62,6 +62,7 @@ func TestOutcomeUnknown(t *testing.T) {
 	followers, client := n.Others(leader), process.Runner{T: t, Dir: dir}
 	typed := n.PartyArgs([]*process.Validator{leader}, "registry", issue(n, "--to", "entity-2", "--instrument", "CEA23", "--tonnes", "7",
 		"--document", "unknown", "--yes", "--timeout", "3s", "--pending", dir, "--expiry", "2h")...)
+	typed = append(typed, "--allow-stale") // otherwise its reads fail, and it submits nothing
 	var r process.Result
 	storeWithoutQuorum(n, func() { r = client.Run(typed...) })
 	r.Want(4)

@@ -284,3 +284,40 @@ func TestMinorityDeposesNoLeader(t *testing.T) {
 		})
 	}
 }
+
+// A voter that cannot reach a majority would depose the leader, and then lose its election.
+func TestNoHandoverToAVoterWithoutQuorum(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := acrossSites(t, Options{PrimarySite: "Beijing"})
+		term := c.Nodes["n1"].Status().Term
+		c.Wire.Cut("n5", "n2", "n3", "n4")
+		time.Sleep(15 * lease)
+		if now := c.Nodes["n1"].Status().Term; now != term {
+			t.Errorf("the term went from %d to %d", term, now)
+		}
+	})
+}
+
+// A non-voter's higher term is not believed. It must not strand a validator that entered the term as a voter.
+func TestVoterDemotedInALaterTermCatchesUp(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := acrossSites(t, Options{})
+		term := c.Nodes["n1"].Status().Term
+		go func() { _ = c.Nodes["n1"].HandOver("n5") }()
+		c.Wire.Cut("n5", "n2", "n3", "n4")
+		c.Nodes["n5"].writing.Store(int64(hop)) // it is cut off before it has asked for votes
+		c.await("n5 stands", func() bool { return c.Nodes["n5"].Status().Role == "Candidate" })
+		c.Wire.Cut("n5", "n1")
+		c.accepts("n1", c.Sign("ministry", "demote", setValidator(c.Validator("n5", "Beijing", 1, false))))
+		time.Sleep(3 * lease)
+		if ours, its := c.Nodes["n1"].Status().Term, c.Nodes["n5"].Status().Term; ours != term || its != term+1 {
+			t.Fatalf("after term %d, the leader is in %d and n5 in %d", term, ours, its)
+		}
+		c.expectWait(lease/2, "n3", "n5 returns", func() {
+			c.Wire.Heal()
+			c.awaitReady("n5")
+		})
+	})
+}

@@ -80,9 +80,8 @@ func showNetwork(v *visit) *page.Page {
 	nodes, backups := v.survey()
 	var newest *api.StatusResponse
 	for _, n := range nodes {
-		if s := n.status; n.err == nil &&
-			(newest == nil || cmp.Or(cmp.Compare(s.Term, newest.Term), cmp.Compare(s.Head.Height, newest.Head.Height)) > 0) {
-			newest = s
+		if n.err == nil && status.KnowsMore(n.status, newest) {
+			newest = n.status
 		}
 	}
 	alarms := &page.Tasks{Title: v.T("告警", "Alarms"), Empty: v.T("没有告警。", "There are no alarms."),
