@@ -20,7 +20,8 @@ import (
 func (n *Node) dispute(name string, height uint64) {
 	n.cfg.Logger.Error("consensus: replicas differ", "peer", name, "height", height)
 	if n.agreement.disputed == 0 {
-		n.agreement.disputed, n.agreement.disputedFrom = height, n.gate.sentBy()
+		n.agreement.disputed = height
+		_, n.agreement.disputedFrom = n.gate.sentBy()
 		n.run(func(ctx context.Context) { n.settle(ctx, height) })
 	}
 }

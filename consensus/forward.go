@@ -43,6 +43,9 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts
 	if err == nil {
 		receipts, err = n.confirm(ctx, leader, raws, receipts)
 	}
+	if _, undisputed := n.AgreedHeight(); err == nil && !undisputed { // these are this replica's receipts
+		return nil, fmt.Errorf("%w (replicas differ)", ErrUnknownOutcome)
+	}
 	if err != nil || !counts {
 		return receipts, err
 	}

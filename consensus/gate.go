@@ -34,9 +34,9 @@ type gate struct {
 	// bans are of those who sent what no honest leader sends.
 	bans   map[string]ban
 	logged map[string]time.Time
-	// sender is who sent the newest entries, conflict the newest that there was.
-	sender   string
-	conflict *conflict
+	// sender is who sent the newest entries and blockSender the newest block; conflict is the newest that there was.
+	sender, blockSender string
+	conflict            *conflict
 }
 
 // held is a configuration that waits for the ledger here to account for it.
@@ -107,7 +107,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 	}
 	answer, refused := make(chan raft.RPCResponse, 1), func() {}
 	if m, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && len(m.Entries) > 0 {
-		refused = g.credit(from)
+		refused = g.credit(from, m.Entries)
 		defer g.n.coverStaleTail(m.Entries[0].Index)()
 	}
 	select {
@@ -207,23 +207,26 @@ func (g *gate) parted() string {
 
 // credit notes who sent the newest entries, before Raft stores them; the function returned
 // takes it back.
-func (g *gate) credit(from string) (refused func()) {
+func (g *gate) credit(from string, entries []*raft.Log) (refused func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	sender, conflict := g.sender, g.conflict
+	sender, blockSender, conflict := g.sender, g.blockSender, g.conflict
 	g.sender, g.conflict = from, nil
+	if slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogCommand }) {
+		g.blockSender = from
+	}
 	return func() {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.sender, g.conflict = sender, conflict
+		g.sender, g.blockSender, g.conflict = sender, blockSender, conflict
 	}
 }
 
-// sentBy is who sent the newest entries that this node did not make itself.
-func (g *gate) sentBy() string {
+// sentBy is who sent the newest entries, and the newest block, that this node did not make itself.
+func (g *gate) sentBy() (entries, block string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.sender
+	return g.sender, g.blockSender
 }
 
 // judge says why a message is not to be heard. It may hold back the end of the entries,
@@ -264,6 +267,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 			return false, err
 		}
 		if m.Term < g.n.memory.mine().Term { // Raft says so, and does nothing else
+			m.Entries = nil // they were not checked
 			return false, nil
 		}
 		adjoins, err := g.n.skipCut(m)
@@ -343,7 +347,7 @@ func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint
 		return false, nil // Raft skips it, or cannot compare it
 	}
 	if own := n.memory.mine(); own.Office == m.Term && own.Entry >= e.Index {
-		if g.sentBy() == string(m.Addr) {
+		if sender, _ := g.sentBy(); sender == string(m.Addr) {
 			return true, lie{fmt.Sprintf("it retracts its own entry %d", e.Index)}
 		}
 		return true, conflict{e.Index, e.Term, ours.Term}

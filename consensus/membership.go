@@ -31,13 +31,15 @@ func (n *Node) changeMembership() {
 		return
 	}
 	n.cfg.Logger.Info("consensus: changing Raft's configuration", "action", step.action, "id", step.ID)
+	if step.Suffrage == raft.Voter && (step.action == demote || step.action == remove) {
+		n.transport.demoted.Store(step.ID, true)
+	}
 	switch step.action {
 	case addNonvoter:
 		n.logChange(n.raft.AddNonvoter(step.ID, step.Address, 0, lease))
 	case addVoter:
 		n.logChange(n.raft.AddVoter(step.ID, step.Address, 0, lease))
 	case demote:
-		n.transport.demoted.Store(step.ID, true)
 		n.logChange(n.raft.DemoteVoter(step.ID, 0, lease))
 	case remove:
 		n.logChange(n.raft.RemoveServer(step.ID, 0, lease))

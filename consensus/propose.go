@@ -83,8 +83,10 @@ func (n *Node) takeOffice(ctx context.Context) bool {
 	if !n.updateClock() {
 		return false
 	}
-	// After a handover there is usually nothing left to execute, and a barrier would cost two round trips.
-	if !n.executedUpTo(n.raft.LastIndex()) && n.settled(n.raft.Barrier(0)) != nil {
+	// After a handover there is usually nothing left to execute, and waiting would cost two round trips. The barrier is
+	// written anyway, because a node that has restarted can take no snapshot before such an entry.
+	barrier := n.raft.Barrier(0)
+	if !n.executedUpTo(n.raft.LastIndex()) && n.settled(barrier) != nil {
 		return false
 	}
 	n.updateClock() // the executed blocks may break a tie between clocks

@@ -63,7 +63,7 @@ type agreement struct {
 	// disputed is a height at which replicas differ and no majority is known
 	// yet: nothing is acknowledged meanwhile.
 	disputed uint64
-	// disputedFrom sent the newest entries when that began; empty where this node led.
+	// disputedFrom sent the newest block when that began; empty where this node led.
 	disputedFrom string
 	// leaders are the names by which validators follow different leaders, since when.
 	leaders string

@@ -152,7 +152,7 @@ func TestUnreadSnapshot(t *testing.T) {
 		kept, err := snapshots.Open(vfs.NewMem(), "snapshots")
 		must(t, err)
 		n := &Node{
-			ctx: t.Context(),
+			ctx: t.Context(), agreement: newAgreement(),
 			cfg: Config{Network: deafPeers{}, Snapshots: kept, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler)},
 		}
 		n.askStreams = newAskStreams(n)

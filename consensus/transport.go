@@ -47,8 +47,6 @@ const rpcTimeout = 10 * time.Second
 //
 // A failed request for entries is repeated here (retry.go).
 //
-// A node that has yielded (stall.go) sends no heartbeats, entries or requests for votes.
-//
 // Entries for a follower that keeps up go through our own pipeline (pipeline.go), whose frames are filtered too.
 //
 // Its streams end with hangUp; Raft would wait at its end for those that carry a
@@ -64,7 +62,7 @@ type transport struct {
 	commits   *raftcommit.Notifier
 	// pipelines has the current *pipeline of each raft.ServerAddress.
 	pipelines sync.Map
-	// demoted has the raft.ServerID of each voter that this node has demoted, until its higher term is believed once.
+	// demoted has the raft.ServerID of each voter whose vote this node has taken, until its higher term is believed once.
 	demoted sync.Map
 
 	raftStreams, appendStreams, forwardStreams *streampool.Pool
@@ -186,7 +184,7 @@ func atOnce(entries []*raft.Log) int {
 
 // appendPart counts an answer only as far as its sender may say it.
 func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	if t.n.stall.yielded.Load() {
+	if t.silenced() {
 		return stalledError{}
 	}
 	if t.outlived(args) {
@@ -204,6 +202,10 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 	}
 	return t.answered(id, target, args.Term, resp.Term)
 }
+
+// silenced reports whether this node has yielded (stall.go) or failed. It then sends no heartbeats, entries or requests
+// for votes, so that the others replace it even if its handover fails.
+func (t *transport) silenced() bool { return t.n.stall.yielded.Load() || t.n.Err() != nil }
 
 // outlived reports whether a request's term is over here. Raft's sender may then have read it from a log that another
 // leader has rewritten, and a follower would take that for a protocol violation.
@@ -230,7 +232,7 @@ func (t *transport) roundTrip() (longest time.Duration) {
 
 // RequestVote is as appendPart.
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	if t.n.stall.yielded.Load() {
+	if t.silenced() {
 		return stalledError{}
 	}
 	if err := t.NetworkTransport.RequestVote(id, target, args, resp); err != nil {
@@ -241,7 +243,7 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 
 // RequestPreVote is as appendPart.
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	if t.n.stall.yielded.Load() {
+	if t.silenced() {
 		return stalledError{}
 	}
 	if err := t.NetworkTransport.RequestPreVote(id, target, args, resp); err != nil {
@@ -253,10 +255,11 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 // InstallSnapshot sends a snapshot within the rate limit, unless the follower has its last entry already. That is so
 // after a lost reply, and a follower of an earlier release would refuse the snapshot for ever.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	if t.n.stall.yielded.Load() {
+	if t.silenced() {
 		return stalledError{}
 	}
-	defer t.followers.sending(target, args)()
+	sent := t.followers.sending(target, args)
+	defer sent()
 	name := t.n.snapshotName()
 	var has answer
 	if t.n.ask(t.ctx, string(target), question{Entry: args.LastLogIndex}, &has) == nil && has.Term == args.LastLogTerm {
@@ -270,7 +273,8 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	}
 	if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, &limitedReader{t.ctx, data, t.limit}); err != nil {
 		t.n.transferFailed(t.ctx, string(target), name)
-		if snapshot, ok := data.(io.Closer); ok { // an open one could not be removed while the follower is away
+		sent() // neither the log nor the snapshot is kept while the follower is away
+		if snapshot, ok := data.(io.Closer); ok {
 			_ = snapshot.Close() // Raft closes it again
 		}
 		t.newRetry(id, target, args.RPCHeader, args.Term).awaitFollower() // so that Raft counts one failure

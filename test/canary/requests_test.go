@@ -35,7 +35,7 @@ var samples = map[string]sample{
 	// Paging, and filters that only shorten an answer.
 	"cursor": unset, "limit": unset, "min_height": unset, "after": unset, "at_time": unset, "from": unset, "to": unset,
 	"role": unset, "state": unset, "standing": unset, "reader": unset, "follow": unset, "known": unset, "keys": unset,
-	"applied": unset, "behind": unset, "wanted": unset, "allow_stale": unset,
+	"applied": unset, "behind": unset, "wanted": unset, "allow_stale": unset, "linearizable": unset,
 }
 
 // foundSince are methods that can succeed only from a protocol version on.

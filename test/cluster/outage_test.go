@@ -302,6 +302,11 @@ func TestNoHandoverToAVoterWithoutQuorum(t *testing.T) {
 // A non-voter's higher term is not believed. It must not strand a validator that entered the term as a voter.
 func TestVoterDemotedInALaterTermCatchesUp(t *testing.T) {
 	t.Parallel()
+	t.Run("demoted", func(t *testing.T) { strandInALaterTerm(t, false) })
+	t.Run("removed and admitted again", func(t *testing.T) { strandInALaterTerm(t, true) })
+}
+
+func strandInALaterTerm(t *testing.T, removed bool) {
 	synctest.Test(t, func(t *testing.T) {
 		c := acrossSites(t, Options{})
 		term := c.Nodes["n1"].Status().Term
@@ -310,6 +315,10 @@ func TestVoterDemotedInALaterTermCatchesUp(t *testing.T) {
 		c.Nodes["n5"].writing.Store(int64(hop)) // it is cut off before it has asked for votes
 		c.await("n5 stands", func() bool { return c.Nodes["n5"].Status().Role == "Candidate" })
 		c.Wire.Cut("n5", "n1")
+		if removed {
+			c.accepts("n1", c.Sign("ministry", "remove", removeValidator("n5")))
+			time.Sleep(3 * lease)
+		}
 		c.accepts("n1", c.Sign("ministry", "demote", setValidator(c.Validator("n5", "Beijing", 1, false))))
 		time.Sleep(3 * lease)
 		if ours, its := c.Nodes["n1"].Status().Term, c.Nodes["n5"].Status().Term; ours != term || its != term+1 {
