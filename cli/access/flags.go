@@ -60,7 +60,8 @@ func (g *Flags) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&g.Key, "key", "", "`FILE` with the party's private key, or signer:NAME for a key of --signer")
 	f.StringVar(&g.Signer, SignerFlag, "", "`PROGRAM`, with its arguments, that holds keys and signs with them, such as carbonledger-pkcs11")
 	f.Duration(signerTimeoutFlag, 0, "how long --signer may take for a signature (default 1m; for a validator 2s)")
-	f.BoolVar(&g.allowStale, "allow-stale", false, "read without confirming that the node is up to date; if no node is current (no quorum, catching up), read anyway, with a warning")
+	f.BoolVar(&g.allowStale, "allow-stale", false, "read without confirming that the node is up to date; "+
+		"if no node is current (no quorum, catching up), read anyway, with a warning")
 	f.BoolVar(&g.JSON, "json", false, "print JSON")
 	f.DurationVar(&g.Timeout, "timeout", 30*time.Second, "how long to keep trying")
 }

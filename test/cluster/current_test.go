@@ -121,7 +121,8 @@ func TestCurrentReadIgnoresAFollowerThatClaimsToLead(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			c := acrossSites(t, Options{})
 			liar, id := c.scripted("n4"), string(c.Header("n4").ID)
-			liar.AnswerQuestions(map[string]any{"position": map[string]any{"id": id, "term": 1 << 30, "voters": []string{id}, "block": block}})
+			claim := map[string]any{"id": id, "term": 1 << 30, "voters": []string{id}, "block": block}
+			liar.AnswerQuestions(map[string]any{"position": claim})
 			c.Nodes["n3"].Storing.Store(int64(lease / 4))
 			booked := c.pay("n1", "unseen")
 			if seen, err := c.currentHeight("n3", lease); err != nil || seen < booked.Height {

@@ -150,10 +150,13 @@ func TestConfigurationBehindAnUnexecutedBlockIsNoViolation(t *testing.T) {
 		c.must(c.Nodes["n2"].log.GetLog(1, &first))
 		c.Add("n4", 1)
 		servers := raft.DecodeConfiguration(first.Data)
-		servers.Servers = append(servers.Servers, raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(c.Header("n4").ID), Address: "n4"})
+		newcomer := raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(c.Header("n4").ID), Address: "n4"}
+		servers.Servers = append(servers.Servers, newcomer)
 		admission := c.Sign("ministry", "admit", setValidator(c.Validator("n4", "Beijing", 1, false)))
 		head := c.Nodes["n2"].Ledger().Head()
-		block, err := (&tx.Block{Proposer: "n1", AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: [][]byte{admission}}).Marshal()
+		block, err := (&tx.Block{
+			Proposer: "n1", AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: [][]byte{admission},
+		}).Marshal()
 		c.must(err)
 		leader := c.scripted("n1")
 		send := func(commit uint64) {

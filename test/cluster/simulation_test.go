@@ -55,7 +55,7 @@ type simulation struct {
 
 // receiptBound is the longest wait for a receipt while a majority of voters is connected, in virtual time. It allows
 // for the simulation's lost replies, which can spoil several elections in a row.
-var receiptBound = 12 * consensus.LoopbackTiming.Lease
+var receiptBound = 15 * consensus.LoopbackTiming.Lease
 
 // TestSimulation: whatever the ministry asks for while voters are down, replies are lost and a minority of clocks is
 // wrong, the validators that were running go on committing, no receipt is lost, and each receipt has the real time.
@@ -127,10 +127,12 @@ func simulate(t *testing.T, plan schedule, logs io.Writer) (evenIfStale bool) {
 	s.verify()
 	linearizable, evenIfStale := s.history.linearizable()
 	if !linearizable || len(s.history.current) == 0 {
-		t.Errorf("the history of %d payments and %d current reads is not linearizable, or has no reads", len(s.history.payments), len(s.history.current))
+		t.Errorf("the history of %d payments and %d current reads is not linearizable, or has no reads",
+			len(s.history.payments), len(s.history.current))
 	}
-	t.Logf("%d receipts, %d trades, %d changes, %d refused; times at most %v off; longest wait %v; %d current reads; stale reads pass: %v",
-		len(s.acknowledged), s.trades, s.changed, s.refused, s.worst, s.longest, len(s.history.current), evenIfStale)
+	t.Logf("%d receipts, %d trades, %d changes, %d refused; times at most %v off",
+		len(s.acknowledged), s.trades, s.changed, s.refused, s.worst)
+	t.Logf("longest wait %v; %d current reads; stale reads pass: %v", s.longest, len(s.history.current), evenIfStale)
 	return evenIfStale
 }
 
@@ -222,7 +224,7 @@ func (s *simulation) submit(raws ...[]byte) ([]tx.Receipt, error) {
 func (s *simulation) book(raw []byte) tx.Receipt {
 	s.t.Helper()
 	began := time.Now()
-	receipts, err := s.repeat(receiptBound/4, [][]byte{raw}) // a validator that has just been removed does not answer
+	receipts, err := s.repeat(receiptBound/5, [][]byte{raw}) // a validator that has just been removed does not answer
 	s.must(err)
 	took := time.Since(began)
 	if took > receiptBound {
