@@ -171,6 +171,7 @@ func TestFailedHandoverLeavesNothingBehind(t *testing.T) {
 		term := leader.Status().Term
 		c.expectWait(lease/2, "n5", "the target is silent", func() {
 			c.Wire.Silence("n3")
+			time.Sleep(2 * hop) // a reply that is still on its way would pass for a sign of life
 			failures := make([]error, 3)
 			var attempts sync.WaitGroup
 			for i := range failures {
