@@ -60,6 +60,8 @@ type Warning struct {
 	Subject string
 	// Critical means that the harm has begun, or that it is imminent or certain.
 	Critical bool
+	// Advisory means that there is still time, or that the network can do without. It does not fail a check.
+	Advisory bool
 	// Text states the condition, and Remedy what to do. Each can be shown without the other.
 	Text, Remedy string
 }
