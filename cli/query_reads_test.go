@@ -52,15 +52,6 @@ func TestReads(t *testing.T) {
 	clitest.MustFail(t, exit.BadUsage, "is after --to", s.As("entity-1", "reads", "--from", day, "--to", "2024-01-02")...)
 }
 
-// awaitBreaks waits until the chain of who read what is found broken.
-func awaitBreaks(s *clitest.Solo) {
-	for deadline := time.Now().Add(10 * time.Second); len(s.ReadBreaks()) == 0; time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			s.T.Fatal("nothing is found broken")
-		}
-	}
-}
-
 // TestReadsNameWhoIsMissing: a validator that does not answer, or whose record was changed,
 // may have shown more.
 func TestReadsNameWhoIsMissing(t *testing.T) {
@@ -94,6 +85,5 @@ func TestReadsNameWhoIsMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.OpenReads()
-	awaitBreaks(s)
-	clitest.MustFail(t, exit.Failed, "wuhan-1 finds its own record broken: ", s.As("auditor", "reads", "--entity", "entity-1")...)
+	clitest.MustFail(t, exit.Failed, "wuhan-1 has a gap in its read log: ", s.As("auditor", "reads", "--entity", "entity-1")...)
 }

@@ -85,6 +85,8 @@ func (b *backend) Reads(from, to tx.Day, cursor string, take func(api.Read) bool
 
 func (b *backend) ReadBreaks() []string { return b.n.reads.Breaks() }
 
+func (b *backend) ReadGaps(from, to tx.Day) []string { return b.n.reads.Gaps(from, to) }
+
 func (b *backend) Attestations() []tx.Attestation { return b.n.consensus.Attestations() }
 
 func (b *backend) Status() api.StatusResponse {

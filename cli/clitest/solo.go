@@ -295,6 +295,8 @@ func (s *Solo) Reads(from, to tx.Day, cursor string, take func(api.Read) bool) (
 
 func (s *Solo) ReadBreaks() []string { return s.readLog().Breaks() }
 
+func (s *Solo) ReadGaps(from, to tx.Day) []string { return s.readLog().Gaps(from, to) }
+
 func (s *Solo) readLog() *readlog.Log {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -42,8 +42,9 @@ company in it, and is marked as such.
 The ministry, auditors and the registry can query any party, others only themselves. Days
 follow the validators' clocks in UTC+8, also on a network with a script clock.
 
-Name all validators in --api. The exit code is 1 if one did not answer or found its read log
-altered. The result may then be incomplete.`,
+Name all validators in --api. The exit code is 1 if a read of the period may be missing: a
+validator did not answer, one of that time has been removed since, or a part of a read log
+was changed, was lost or has expired. The reads that were found are still shown.`,
 		Example: `  carbonledger reads --entity plant --day 2026-12-16 --party auditor --key auditor.key --genesis genesis.toml
   carbonledger reads --reader hubei --from 2026-12-01 --to 2026-12-16 --party ministry --key ministry.key`,
 		Args: cobra.NoArgs,
@@ -110,6 +111,7 @@ type readsOf struct {
 	address, node string
 	reads         []api.Read
 	breaks        []string
+	former        []string
 	err           error
 }
 
@@ -141,7 +143,7 @@ func (r *readsOf) ask(ctx context.Context, config api.ClientConfig, q *readsQuer
 		if err != nil {
 			return api.Page{}, err
 		}
-		r.node, r.breaks, r.reads = out.Node, out.Breaks, append(r.reads, out.Reads...)
+		r.node, r.breaks, r.former, r.reads = out.Node, out.Breaks, out.Former, append(r.reads, out.Reads...)
 		return api.Page{Cursor: out.Cursor, Complete: out.Cursor == ""}, nil
 	})
 	return errors.Join(err, c.Close())
@@ -150,16 +152,16 @@ func (r *readsOf) ask(ctx context.Context, config api.ClientConfig, q *readsQuer
 // missing says of which validators it is not known whom they showed what. Where nobody
 // answered that is the error.
 func (f foundReads) missing(ctx context.Context, config api.ClientConfig) (why []string, err error) {
-	answered := map[string]bool{}
+	answered, former := map[string]bool{}, []string{}
 	for i := range f {
 		switch r := &f[i]; {
 		case r.err != nil:
 			err = errors.Join(err, r.err)
 			why = append(why, r.address+" did not answer: "+exit.FirstLine(r.err))
 		default:
-			answered[r.node] = true
+			answered[r.node], former = true, append(former, r.former...)
 			for _, where := range r.breaks {
-				why = append(why, r.node+" finds its own record broken: "+where)
+				why = append(why, r.node+" has a gap in its read log: "+where)
 			}
 		}
 	}
@@ -182,6 +184,12 @@ func (f foundReads) missing(ctx context.Context, config api.ClientConfig) (why [
 	}
 	if len(silent) > 0 {
 		why = append(why, "no answer came from "+strings.Join(silent, ", ")+": give the addresses of all validators with --api")
+	}
+	slices.Sort(former)
+	for _, name := range slices.Compact(former) {
+		if !answered[name] {
+			why = append(why, name+" was a validator in this period, and is gone: ask its operator for its read log")
+		}
 	}
 	return why, nil
 }
@@ -228,7 +236,11 @@ func (f foundReads) print(ctx context.Context, cmd *cobra.Command, g *access.Fla
 	if err := t.PrintRows(cmd.OutOrStdout()); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s reads from %s to %s\n", amount.Grouped(int64(len(all))), q.from, q.to)
+	count := fmt.Sprintf("%s reads from %s to %s", amount.Grouped(int64(len(all))), q.from, q.to)
+	if len(unknown) > 0 {
+		count += " were found, and the record has gaps"
+	}
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), count)
 	return err
 }
 

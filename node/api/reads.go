@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"carbonledger/internal/readwork"
@@ -27,7 +28,10 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 		if err != nil {
 			return nil, err
 		}
-		out := &ListReadsResponse{Node: s.cfg.Name, Height: h, Breaks: s.backend.ReadBreaks()}
+		out := &ListReadsResponse{Node: s.cfg.Name, Height: h}
+		if out.Former, err = formerValidators(v, in.From, in.To); err != nil {
+			return nil, err
+		}
 		next, err := s.backend.Reads(in.From, in.To, after, func(r Read) bool {
 			who.failed = first(who.failed, readwork.FromContext(ctx).Spend(priceReadLogLine))
 			covers := true
@@ -41,9 +45,56 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 			}
 			return len(out.Reads) < limit && who.failed == nil && !readwork.FromContext(ctx).PageFull()
 		})
-		out.Cursor = seal(list, next)
+		out.Cursor, out.Breaks = seal(list, next), s.backend.ReadBreaks()
+		if log, ok := s.backend.(interface{ ReadGaps(_, _ tx.Day) []string }); ok {
+			out.Breaks = log.ReadGaps(in.From, in.To)
+		}
 		return out, err
 	})
+}
+
+// formerValidators names those that were validators in a period, and have since been removed or replaced.
+func formerValidators(v View, from, to tx.Day) (names []string, err error) {
+	history, ok := v.(interface {
+		ValidatorsSince(height uint64) ([][]tx.Validator, error)
+	})
+	if !ok {
+		return nil, nil
+	}
+	start, end := from.Start()-1, to.Next().Start()-1
+	if v.Head().Chain.ScriptClock { // its dates say nothing about the days of a read log
+		start, end = v.Founded()-1, v.Head().Time
+	}
+	if end < v.Founded() {
+		return nil, nil
+	}
+	since := func(at tx.Instant) (_ [][]tx.Validator, err error) {
+		var height uint64
+		if at >= v.Founded() {
+			if height, err = v.HeightAt(at); err != nil {
+				return nil, err
+			}
+		}
+		return history.ValidatorsSince(height)
+	}
+	lists, e1 := since(start)
+	later, e2 := since(end)
+	if err := first(e1, e2); err != nil {
+		return nil, err
+	}
+	current := map[string]string{}
+	for _, validator := range lists[len(lists)-1] {
+		current[validator.Name] = string(validator.IncarnationSha256)
+	}
+	for _, old := range slices.Concat(lists[:len(lists)-len(later)+1]...) {
+		if incarnation, kept := current[old.Name]; !kept {
+			names = append(names, old.Name)
+		} else if incarnation != string(old.IncarnationSha256) {
+			names = append(names, "an earlier "+old.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
 }
 
 // covers reports whether the party is the subject, or one of those in the list that was read.

@@ -2,8 +2,6 @@ package readlog
 
 import (
 	"bufio"
-	"bytes"
-	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -33,91 +31,12 @@ func decode(b []byte) (Read, []byte, error) {
 	return Read{tx.Instant(at.UnixMilli()), e.Reader, e.Key, e.Method, e.Subject, e.Height, e.Allowed}, previous, err
 }
 
-// mostBreaks bounds what is told of a log that is broken everywhere.
-const mostBreaks = 20
-
-// check walks over all lines that were there when the log was opened, and tells where one
-// is not what the next one says.
-func (l *Log) check() {
-	l.mu.Lock()
-	end := l.last
-	l.mu.Unlock()
-	days, err := l.segments()
-	if err != nil {
-		l.broken(err.Error())
-		return
-	}
-	var last []byte // nothing is known of what stood before the first file
-	for _, day := range days {
-		if last, err = l.checkDay(day, last, end); err != nil {
-			l.broken(err.Error())
-		}
-		if bytes.Equal(last, end[:]) {
-			return
-		}
-	}
-}
-
-// checkDay returns the hash of the day's last line, at most that of end.
-func (l *Log) checkDay(day segment, last []byte, end [sha256.Size]byte) ([]byte, error) {
-	f, err := os.Open(l.path(day))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil // its time was over
-	}
-	if err != nil {
-		return last, err
-	}
-	defer f.Close()
-	r := bufio.NewReader(f)
-	for number := 1; ; number++ {
-		b, err := r.ReadBytes('\n')
-		if errors.Is(err, io.EOF) {
-			return last, nil
-		}
-		if err != nil {
-			return last, fmt.Errorf("%s: %w", day, err)
-		}
-		select {
-		case <-l.stop:
-			return end[:], nil
-		default:
-		}
-		_, previous, err := decode(b)
-		switch {
-		case err != nil:
-			l.broken(fmt.Sprintf("%s, line %d is no line of a read log", day, number))
-		case last != nil && !bytes.Equal(previous, last):
-			l.broken(fmt.Sprintf("%s, line %d does not follow what stands before it: that was changed, or lines are missing", day, number))
-		}
-		sum := sha256.Sum256(b)
-		if last = sum[:]; sum == end {
-			return last, nil
-		}
-	}
-}
-
-func (l *Log) broken(where string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.breaks) < mostBreaks {
-		l.breaks = append(l.breaks, where)
-		l.c.Logger.Error("readlog: the chain is broken", "where", where)
-	}
-}
-
-// Breaks are the places where the chain was found broken since Open.
-func (l *Log) Breaks() []string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return slices.Clone(l.breaks)
-}
-
 // pageBytes bounds what one call of Reads looks at.
 const pageBytes = 16 << 20
 
 // Reads hands over the lines of the days from … to, from a cursor on that an earlier call
 // returned, until take has enough or a page was looked at; next is "" at the end. A line
-// that cannot be read is passed over: Breaks has it.
+// that cannot be read is passed over: Gaps reports it.
 func (l *Log) Reads(from, to tx.Day, cursor string, take func(Read) (more bool)) (next string, err error) {
 	first, offset := segment{day: from}, int64(0)
 	if cursor != "" {

@@ -2,8 +2,9 @@
 //
 // A read is one line of JSON in the file of its day. Each line begins with the SHA-256 of
 // the one before, also over the end of a file, so that a line that is changed, or missing
-// in between, shows. It is no proof against the node's operator, who can cut off the end,
-// write all of it anew, or read the own disk without any line.
+// in between, shows. A manifest beside the directory records where each file ends, so that
+// a deleted or shortened file shows too. Neither is proof against the node's operator, who
+// can rewrite both, or read the disk without any line.
 package readlog
 
 import (
@@ -75,19 +76,21 @@ type Config struct {
 type Log struct {
 	c Config
 
-	mu      sync.Mutex
-	file    *os.File // of segment; nil before the first line since Open
-	segment segment  // the last of the chain
-	size    int64    // of the file's whole lines
-	last    [sha256.Size]byte
-	at      tx.Instant // of the last line
-	dirty   bool
-	failed  error // of the disk: nothing is written after it
-	minute  int64
-	said    map[Read]bool // of this minute, without time and height
-	hour    int64
-	lines   map[string]int // of this hour, by reader
-	breaks  []string
+	// checking is held while a file is verified.
+	checking sync.Mutex
+
+	mu           sync.Mutex
+	files        []*file  // in the order of the chain
+	file         *os.File // the newest; nil before the first line since Open
+	manifestSize int64
+	expired      tx.Day     // the last day that is no longer kept
+	at           tx.Instant // of the last line
+	dirty        bool
+	failed       error // of the disk: nothing is written after it
+	minute       int64
+	said         map[Read]bool // of this minute, without time and height
+	hour         int64
+	lines        map[string]int // of this hour, by reader
 
 	stop chan struct{}
 	work sync.WaitGroup
@@ -101,28 +104,11 @@ func Open(c Config) (*Log, error) {
 		return nil, fmt.Errorf("readlog: %w", err)
 	}
 	l := &Log{c: c, said: map[Read]bool{}, lines: map[string]int{}, stop: make(chan struct{})}
-	all, err := l.segments()
-	if err != nil {
+	if err := l.load(); err != nil {
 		return nil, err
 	}
-	if len(all) > 0 {
-		l.segment = all[len(all)-1]
-	}
-	for i := len(all) - 1; i >= 0; i-- {
-		last, err := l.mend(all[i])
-		if err != nil {
-			return nil, err
-		}
-		if last != nil {
-			l.last = sha256.Sum256(last)
-			if r, _, err := decode(last); err == nil {
-				l.at = r.Time
-			}
-			break
-		}
-	}
 	l.work.Go(l.sync)
-	l.work.Go(l.check)
+	l.work.Go(l.watch)
 	return l, nil
 }
 
@@ -172,7 +158,8 @@ func (l *Log) Note(r Read) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.c.Now()
-	if minute := now.Unix() / 60; minute != l.minute {
+	intact := l.intact()
+	if minute := now.Unix() / 60; minute != l.minute || !intact {
 		l.minute, l.said = minute, map[Read]bool{}
 	}
 	same := r
@@ -189,7 +176,7 @@ func (l *Log) Note(r Read) error {
 	if r.Time = tx.Instant(now.UnixMilli()); l.at-r.Time <= maxStepBack {
 		r.Time = max(r.Time, l.at)
 	}
-	if err := l.write(r); err != nil {
+	if err := l.write(r, intact); err != nil {
 		return err
 	}
 	l.said[same] = true
@@ -197,8 +184,21 @@ func (l *Log) Note(r Read) error {
 	return nil
 }
 
-// write wants the mutex held.
-func (l *Log) write(r Read) error {
+// intact reports whether the newest file has the size that was written, and is the one that is open.
+func (l *Log) intact() bool {
+	f := l.newest()
+	if !l.observe(f) || f.info.Size() != f.size {
+		return false
+	}
+	if l.file == nil {
+		return true
+	}
+	open, err := l.file.Stat()
+	return err == nil && os.SameFile(open, f.info)
+}
+
+// write wants the mutex held. It leaves a file that is not intact as it is, so the gap stays until that is restored.
+func (l *Log) write(r Read, intact bool) error {
 	if l.failed != nil {
 		return l.failed
 	}
@@ -207,47 +207,59 @@ func (l *Log) write(r Read) error {
 			return err
 		}
 	}
-	if s := l.segment.next(r.Time.Day()); l.file == nil || s != l.segment {
+	s := l.newest().next(r.Time.Day())
+	if s == l.newest().segment && !intact {
+		s.series++
+	}
+	if l.file == nil || s != l.newest().segment {
 		if err := l.open(s); err != nil {
-			return err
+			return fmt.Errorf("readlog: %w", err)
 		}
 	}
-	b, err := json.Marshal(line{hex.EncodeToString(l.last[:]), r.Time.String(), r.Reader, r.Key, r.Method, r.Subject, r.Height, r.Allowed})
+	f := l.newest()
+	b, err := json.Marshal(line{hex.EncodeToString(f.last[:]), r.Time.String(), r.Reader, r.Key, r.Method, r.Subject, r.Height, r.Allowed})
 	if err != nil {
 		return fmt.Errorf("readlog: %w", err)
 	}
 	b = append(b, '\n')
 	if _, err := l.file.Write(b); err != nil {
 		// Half a line would break the chain.
-		if cut := l.file.Truncate(l.size); cut != nil {
+		if cut := l.file.Truncate(f.size); cut != nil {
 			l.failed = fmt.Errorf("readlog: %s is damaged: %w", l.file.Name(), errors.Join(err, cut))
 		}
 		return fmt.Errorf("readlog: %w", err)
 	}
-	l.last, l.at, l.size, l.dirty = sha256.Sum256(b), r.Time, l.size+int64(len(b)), true
+	f.last, f.size, l.at, l.dirty = sha256.Sum256(b), f.size+int64(len(b)), r.Time, true
+	f.info, err = l.file.Stat() // this change needs no new check
+	if err := errors.Join(err, l.updateManifest()); err != nil {
+		return fmt.Errorf("readlog: %w", err)
+	}
 	return nil
 }
 
 // open begins, or goes on with, the file of a day, and removes those that are too old.
 func (l *Log) open(s segment) error {
-	f, err := os.OpenFile(l.path(s), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		return fmt.Errorf("readlog: %w", err)
-	}
-	info, err := f.Stat()
-	if err == nil {
-		err = durable.SyncDirectory(l.c.Dir)
-	}
-	if err != nil {
-		return errors.Join(fmt.Errorf("readlog: %w", err), f.Close())
-	}
 	if l.file != nil {
 		if err := errors.Join(l.file.Sync(), l.file.Close()); err != nil {
 			l.c.Logger.Error("readlog: the end of a day may be missing", "error", err)
 		}
+		l.file = nil
 	}
-	l.file, l.segment, l.size = f, s, info.Size()
-	return l.removeExpired()
+	if err := os.MkdirAll(l.c.Dir, 0o700); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(l.path(s), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	if s != l.newest().segment {
+		l.files = append(l.files, &file{segment: s, last: l.newest().last})
+	}
+	if err := errors.Join(durable.SyncDirectory(l.c.Dir), l.removeExpired()); err != nil {
+		return errors.Join(err, f.Close())
+	}
+	l.file = f
+	return nil
 }
 
 // sync brings the lines to the disk. After an error the system may have dropped them, and
@@ -265,7 +277,7 @@ func (l *Log) sync() {
 		f, dirty := l.file, l.dirty
 		l.dirty = false
 		l.mu.Unlock()
-		if !dirty {
+		if !dirty || f == nil {
 			continue
 		}
 		if err := f.Sync(); err != nil && !errors.Is(err, os.ErrClosed) { // a new day synced it

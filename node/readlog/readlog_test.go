@@ -110,7 +110,7 @@ func TestLinesOfDays(t *testing.T) {
 	}
 }
 
-// TestChangedLinesShow, also when a whole day is gone.
+// TestChangedLinesShow in the log of an earlier release, which has no manifest.
 func TestChangedLinesShow(t *testing.T) {
 	first, second := "2026-12-16.jsonl", "2026-12-17.jsonl"
 	for name, c := range map[string]struct {
@@ -137,6 +137,7 @@ func TestChangedLinesShow(t *testing.T) {
 				at.Time = at.Add(24 * time.Hour)
 			}
 			closed(t, l)
+			must(t, os.Remove(l.manifestPath()))
 			path := filepath.Join(dir, c.file)
 			if c.change == nil {
 				if err := os.Remove(path); err != nil {

@@ -16,13 +16,24 @@ const (
 	confirmingFiles = 14
 )
 
-// removeExpired deletes the oldest files. It only ever shortens the chain at its start, so the rest still verifies.
+// removeExpired saves the manifest without the oldest files, and then deletes them. It only ever shortens the chain at
+// its start, so the rest still verifies.
 func (l *Log) removeExpired() error {
-	all, err := l.segments()
-	if err != nil {
+	var all []segment
+	for _, f := range l.files {
+		all = append(all, f.segment)
+	}
+	expired := all[:countExpired(all)]
+	for _, s := range expired {
+		if s.day < l.newest().day { // a later one was dated by a wrong clock
+			l.expired = max(l.expired, s.day)
+		}
+	}
+	l.files = l.files[len(expired):]
+	if err := l.saveManifest(); err != nil {
 		return err
 	}
-	for _, s := range all[:countExpired(all)] {
+	for _, s := range expired {
 		if err := os.Remove(l.path(s)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			l.c.Logger.Error("readlog: cannot delete an expired file", "error", err)
 			break

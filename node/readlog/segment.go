@@ -2,7 +2,9 @@ package readlog
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,7 +16,7 @@ import (
 
 // segment identifies one file of the log. The chain runs through the files by series, and within a series by day.
 type segment struct {
-	// series counts how often the clock has gone back to an earlier day.
+	// series counts how often the clock has gone back to an earlier day, or the newest file was found altered.
 	series uint64
 	day    tx.Day
 }
@@ -56,7 +58,7 @@ func (l *Log) path(s segment) string { return filepath.Join(l.c.Dir, s.String()+
 // segments lists the log's files in the order of the chain.
 func (l *Log) segments() (all []segment, err error) {
 	entries, err := os.ReadDir(l.c.Dir)
-	if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("readlog: %w", err)
 	}
 	for _, e := range entries {
