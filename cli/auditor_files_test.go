@@ -87,7 +87,7 @@ func TestFilesOfAService(t *testing.T) {
 	t.Parallel()
 	y, tables := newFiledYear(t), filepath.Join(t.TempDir(), "tables")
 	audit := y.audit(y.service, "--dir", t.TempDir()) // later runs resume, and must still cover the whole log
-	y.expect("auditor", audit, exit.Failed, `"files_equal":5,`, "firms/entity-1/2025 findings: photo.jpg (from region", "1 missing, 0 damaged")
+	y.expect("auditor", audit, 0, `"files_equal":5,`, "firms/entity-1/2025 findings: photo.jpg (from region", `"files_verdict":"passed"`)
 	y.uploadPhoto()
 	y.expect("auditor", audit, 0, `"files_equal":6,`)
 	withoutDraft := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -118,16 +118,28 @@ func TestFilesOfAService(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	y.expect("auditor", audit, exit.Failed, `"files_damaged":["firms/entity-1/2025 evidence/unit-1/01: `+january, "0 missing, 1 damaged")
+	y.expect("auditor", audit, exit.Failed, `"files_damaged":["firms/entity-1/2025 evidence/unit-1/01: `+january, "1 lost or changed")
 
 	dishonest := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "plan") }))
 	defer dishonest.Close()
-	y.expect("auditor", y.audit(dishonest.URL), exit.Failed, `"files_equal":1,`, "5 damaged")
+	y.expect("auditor", y.audit(dishonest.URL), exit.Failed, `"files_equal":1,`, "5 lost or changed")
 	validator := httptest.NewServer(y.Server.Handler())
 	defer validator.Close()
 	y.expect("auditor", y.audit(validator.URL), exit.Failed, "not a document service", "check --files")
 	y.stop()
-	y.expect("auditor", audit, exit.Failed, "could not be compared", "unavailable", "check --files")
+	tables = t.TempDir()
+	y.expect("auditor", append(audit, "--export", tables), exit.Failed,
+		"could not be compared", "unavailable", "check --files", `"files_verdict":"not checked"`, "transactions.csv")
+	requireStates(t, tables, "not checked", 6)
+}
+
+// requireStates counts the rows of the exported comparison that have a state.
+func requireStates(t *testing.T, tables, state string, want int) {
+	t.Helper()
+	table, err := os.ReadFile(filepath.Join(tables, "files.csv"))
+	if rows := strings.ReplaceAll(string(table), "\r", ""); strings.Count(rows, ","+state+"\n") != want {
+		t.Errorf("want %d files that are %s: %v\n%s", want, state, err, rows)
+	}
 }
 
 func TestFilesOfAProject(t *testing.T) {
@@ -147,6 +159,9 @@ func TestFilesOfAProject(t *testing.T) {
 	}
 	changed := put(t, dir, documents.FileName(&files[0].Ref, nil), "changed")
 	y.expect("auditor", y.audit(root), exit.Failed, changed+" differs", "000002: report-1 ")
+	renamed := filepath.Join(dir, "final version.pdf")
+	must(t, os.Rename(changed, renamed))
+	y.expect("auditor", y.audit(root), exit.Failed, renamed+" differs", `"files_verdict":"failed"`)
 }
 
 func TestFilesOfADirectory(t *testing.T) {
@@ -161,8 +176,12 @@ func TestFilesOfADirectory(t *testing.T) {
 	dir := filepath.Join(root, "firms", "entity-1", "2025")
 	verify := []string{"documents", "verify", dir, "--entity", "entity-1", "--year", "2025"}
 	const clean = `,"files_damaged":null,"files_not_supplied":null`
-	y.expect("auditor", y.audit(root), 0, `"files_equal":6`+clean, `"files_not_on_ledger":null`)
-	y.expect("auditor", y.audit(filepath.Join(root, "firms")), 0, `"files_equal":5`+clean)
+	y.expect("auditor", y.audit(root), 0, `"files_equal":6`+clean, `"files_not_on_ledger":null`, `"files_verdict":"passed"`)
+	y.expect("auditor", y.audit(filepath.Join(root, "firms")), 0, `"files_equal":5,`, "notices: annex.txt", `"files_verdict":"not checked"`)
+	withoutCompany, tables := t.TempDir(), t.TempDir()
+	must(t, os.CopyFS(filepath.Join(withoutCompany, "notices"), os.DirFS(filepath.Join(root, "notices"))))
+	y.expect("auditor", y.audit(withoutCompany, "--export", tables), 0, "entity-1/2025: plan.txt", `"files_verdict":"not checked"`)
+	requireStates(t, tables, "not supplied", 4)
 	y.expect("auditor", y.audit(dir, "--files-entity", "entity-1", "--files-year", "2025"), 0, `"files_equal":5`+clean)
 	y.expect("auditor", y.audit(dir), exit.Failed, "holds no file that is on the ledger")
 	y.expect("auditor", y.audit(dir, "--files-entity", "plant", "--files-year", "2025"), exit.Failed, "no such company")
@@ -184,5 +203,7 @@ func TestFilesOfADirectory(t *testing.T) {
 
 	put(t, dir, january, "draft") // an earlier version must not pass for the current one
 	y.expect("verifier", append(verify, "--partial"), exit.Failed, january+" differs")
-	y.expect("auditor", y.audit(root), exit.Failed, january+" differs")
+	tables = t.TempDir()
+	y.expect("auditor", y.audit(root, "--export", tables), exit.Failed, january+" differs", "transactions.csv")
+	requireStates(t, tables, "changed", 1)
 }

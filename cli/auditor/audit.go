@@ -58,10 +58,11 @@ Open the workbook in Excel, not the CSV files: from CSV, Excel keeps only 15 dig
 credit code. --sample 25 --seed TEXT adds reproducible samples. --position DIR writes the
 opening position for another ledger; no trading day may be open and no application pending.
 
---files DIR compares the files under DIR/COMPANY/YEAR, DIR/projects/NUMBER, DIR/notices,
-DIR/penalties and DIR/methodologies with their hashes in the log. It fails if one differs,
-and lists those that are missing on either side. --files URL downloads and hashes every
-file that the log names from a document service, and also fails if one is missing.
+--files DIR compares every file that the log names with DIR/COMPANY/YEAR, DIR/projects/NUMBER,
+DIR/notices, DIR/penalties and DIR/methodologies. It fails if one differs, and lists those
+that are missing on either side. --files URL downloads and hashes them from a document
+service. It fails if one is changed or lost, or if the service cannot rule that out. Files
+that were never uploaded are only listed. --export adds the result as the table "files".
 
 --report writes a report in Chinese and English (.html), or as JSON or text (.json, .txt).
 The file is replaced after every round of --follow. If the audit finds a difference, the
@@ -120,7 +121,7 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	}
 	defer a.files.index.remove()
 	o := audit.Options{Founding: f, Policy: policy, Refounding: r.Operation(), Dir: a.dir, Save: a.save}
-	o.Finished = a.files.before(cmd, a.tables.finished(cmd))
+	o.Finished = a.files.before(cmd, &a.tables)
 	if a.follow == 0 {
 		return a.once(cmd, g, logs, o, false)
 	}

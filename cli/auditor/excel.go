@@ -30,6 +30,8 @@ type exporting struct {
 	seed   string
 	// position gets what another register opens with.
 	position string
+	// compared produces the rows of --files; nil for none.
+	compared func(take func(export.ComparedFile) error) error
 	// wrote is set once the tables are there.
 	wrote *export.Result
 }
@@ -91,7 +93,7 @@ func (e *exporting) finished(cmd *cobra.Command) func(*audit.View) error {
 		defer bar.End()
 		wrote, err := export.Write(cmd.Context(), v, e.dir, export.Options{
 			CSV: slices.Contains(e.formats, "csv"), Parquet: slices.Contains(e.formats, "parquet"), Excel: slices.Contains(e.formats, "xlsx"),
-			Sample: e.sample, Seed: e.seed,
+			Sample: e.sample, Seed: e.seed, Compared: e.compared,
 			Words: sentence.Figures.Briefly,
 			Progress: func(table string, done, of uint64) {
 				bar.Describe("export " + table)

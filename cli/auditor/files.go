@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"carbonledger/cli/access"
@@ -14,6 +15,7 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/audit"
+	"carbonledger/node/export"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -27,7 +29,9 @@ type evidenceFiles struct {
 	// service is nil if source is a directory.
 	service *documents.Client
 	index   fileIndex
-	// found is nil until a comparison has run to its end.
+	// dirs are the directory's folders, with their paths.
+	dirs map[fileref.Folder][]string
+	// found is nil until the log's files are listed.
 	found *fileFindings
 	// failure is why this round's comparison failed or did not run to its end.
 	failure error
@@ -57,14 +61,6 @@ func (s fileSelection) single() fileref.Folder {
 		return fileref.FirmYear(s.entity, s.year)
 	}
 	return ""
-}
-
-type fileFindings struct {
-	equal int
-	// absent and superseded are on the ledger but were not supplied, and unknown the other way round.
-	absent, superseded, unknown, damaged, withheld output.Lines
-	// unlisted counts the findings beyond maxListed.
-	unlisted int
 }
 
 func (e *evidenceFiles) flags(f *pflag.FlagSet) {
@@ -111,46 +107,46 @@ func (e *evidenceFiles) connect(cmd *cobra.Command, g *access.Flags, from *Sourc
 	return err
 }
 
-// before returns a function that compares the files, and then calls next if that is not nil.
-func (e *evidenceFiles) before(cmd *cobra.Command, next func(*audit.View) error) func(*audit.View) error {
+// before returns a function that compares the files and then exports the tables, whatever the comparison found.
+func (e *evidenceFiles) before(cmd *cobra.Command, tables *exporting) func(*audit.View) error {
+	next := tables.finished(cmd)
 	if e.source == "" {
 		return next
 	}
 	return func(v *audit.View) error {
-		err := e.index.extend(cmd.Context(), v, e.only)
-		switch {
-		case err != nil:
-		case e.service != nil:
-			err = e.compareService(cmd)
-		default:
-			err = e.compareDirectory(cmd.Context(), v)
+		e.failure = e.compare(cmd, v)
+		if next == nil || cmd.Context().Err() != nil {
+			return e.failure
 		}
-		if e.failure = err; err != nil || next == nil {
-			return err
+		if e.found != nil {
+			tables.compared = func(take func(export.ComparedFile) error) error { return e.rows(v, take) }
 		}
-		return next(v)
+		return errors.Join(e.failure, next(v))
 	}
 }
 
 // add puts the findings of this round into a result or report.
 func (e *evidenceFiles) add(r *output.Record) {
+	f := e.found
+	if f != nil || e.failure != nil {
+		r.Add("files_verdict", e.verdict())
+	}
 	if e.failure != nil {
 		r.Add("files_failure", e.failure.Error())
 	}
-	f := e.found
-	if f == nil {
+	if f == nil || !f.ended {
 		return
 	}
 	r.Add("files_equal", f.equal)
-	r.Add("files_damaged", f.damaged)
-	r.Add("files_not_supplied", f.absent)
-	r.Add("files_superseded_not_supplied", f.superseded)
+	r.Add("files_damaged", f.damaged())
+	r.Add("files_not_supplied", slices.Concat(f.lines[fileNotSupplied], f.lines[fileNotUploaded]))
+	r.Add("files_superseded_not_supplied", f.lines[fileSuperseded])
 	if e.service == nil {
 		r.Add("files_not_on_ledger", f.unknown)
 		return
 	}
-	r.Add("files_withheld", f.withheld)
-	if f.unlisted > 0 {
-		r.Add("files_not_listed", f.unlisted)
-	}
+	r.Add("files_withheld", f.lines[fileWithheld])
+	r.Add("files_not_checked", f.lines[fileNotChecked])
+	r.Add("files_written_off", f.lines[fileWrittenOff])
+	r.AddJSON("files_not_listed", 0) // a released key; no list is cut
 }

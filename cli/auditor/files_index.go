@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"carbonledger/cli/internal/documents/compare"
 	"carbonledger/internal/fileref"
@@ -100,3 +101,38 @@ func (x *fileIndex) read(folder fileref.Folder) (all []compare.File, err error) 
 }
 
 func (x *fileIndex) remove() { _ = os.RemoveAll(x.dir) }
+
+// filed returns every file that a folder's records have ever named.
+func (e *evidenceFiles) filed(v *audit.View, folder fileref.Folder) ([]compare.File, error) {
+	all, err := e.index.read(folder)
+	if err != nil || folder.Public() {
+		return all, err
+	}
+	y, err := currentYear(v, folder)
+	key := func(f compare.File) [3]string { return [3]string{f.Record, f.Name, f.SHA256} }
+	newest, current, logged := y.Files(), map[[3]string]bool{}, map[string]bool{}
+	for _, f := range newest {
+		current[key(f)] = true
+	}
+	for i, f := range all {
+		all[i].Superseded, logged[f.SHA256] = !current[key(f)], true
+	}
+	// The service takes no report that only an opening position names, but a directory may have it.
+	return append(all, slices.DeleteFunc(newest, func(f compare.File) bool { return logged[f.SHA256] || e.service != nil })...), err
+}
+
+func enrolled(v *audit.View, folder fileref.Folder) bool {
+	y, err := currentYear(v, folder)
+	return err == nil && y.Records != nil
+}
+
+func currentYear(v *audit.View, folder fileref.Folder) (y compare.Year, _ error) {
+	const everything = 1 << 20
+	var errs [4]error
+	y.Firm, y.Year = folder.Firm()
+	y.Records, errs[0] = v.EmissionYear(y.Year, y.Firm)
+	y.Evidence, _, _, errs[1] = v.Evidence(y.Year, y.Firm, "", 0, "", everything)
+	y.Findings, _, _, errs[2] = v.Findings(y.Year, y.Firm, "", false, "", everything)
+	y.Results, _, _, errs[3] = v.Verifications(y.Year, y.Firm, "", everything)
+	return y, errors.Join(errs[:]...)
+}

@@ -282,6 +282,9 @@ func newReportPage(r output.Record, script bool) *reportPage {
 	} else if failure, ok := value["files_failure"]; ok {
 		p.Outcome, p.Verdict, p.Failure = "failed", filesFailed, output.Cell(failure)
 	}
+	if verdict == "passed" && value["files_verdict"] == "not checked" {
+		p.Verdict = filesNotChecked
+	}
 	for _, s := range reportSections {
 		if s.passed && verdict != "passed" {
 			continue

@@ -17,6 +17,8 @@ var reportVerdicts = map[string][2]reportWords{
 
 var filesFailed = reportWords{"日志审计通过，文件比对未通过", "LOG PASSED, FILE COMPARISON FAILED"}
 
+var filesNotChecked = reportWords{"日志审计通过，部分文件未能核对", "LOG PASSED, FILES NOT CHECKED"}
+
 // auditProves says what an audit proves and what it does not, in the words of
 // docs/auditors/audit.md.
 var auditProves = []reportWords{
@@ -45,8 +47,8 @@ var reportSections = []struct {
 }{
 	{id: "first", title: reportWords{"首个差异", "The first difference"}, names: []string{"difference"}},
 	{id: "files", title: reportWords{"文件比对", "File comparison"}, names: []string{
-		"files_equal", "files_damaged", "files_not_supplied", "files_superseded_not_supplied", "files_not_on_ledger", "files_withheld",
-		"files_not_listed",
+		"files_verdict", "files_equal", "files_damaged", "files_not_supplied", "files_superseded_not_supplied", "files_not_on_ledger", "files_withheld",
+		"files_not_checked", "files_written_off",
 	}},
 	{id: "market", title: reportWords{"各年度市场情况", "The market by year"}, names: []string{"trading", "obligations"}},
 	{id: "recovery", title: reportWords{"灾难恢复演练", "Recovery drills"}, note: reportWords{
@@ -89,7 +91,8 @@ var reportNames = map[string]reportWords{
 
 	"files_equal": {"一致", "Equal"}, "files_damaged": {"损坏", "Damaged"}, "files_not_supplied": {"未提供", "Not supplied"},
 	"files_superseded_not_supplied": {"已被替换且未提供", "Superseded and not supplied"}, "files_withheld": {"拒绝提供", "Withheld"},
-	"files_not_on_ledger": {"账本未记载", "Not on the ledger"}, "files_not_listed": {"未列出的其他问题", "Further findings, not listed"},
+	"files_not_on_ledger": {"账本未记载", "Not on the ledger"}, "files_not_checked": {"未能核对", "Not checked"},
+	"files_verdict": {"比对结论", "Result"}, "files_written_off": {"运营方已核销", "Written off by the operator"},
 
 	"chain": {"链", "Chain"}, "genesis_hash": {"创世文件SHA-256", "SHA-256 of the genesis document"}, "clock": {"时钟", "Clock"},
 	"origin": {"日志名称", "Log (origin)"}, "logs": {"所给日志", "Logs that were given"}, "log": {"所审计的日志", "Log that was audited"},

@@ -24,6 +24,8 @@ type Options struct {
 	Seed   string
 	// Words says what an operation of a party asks for; nil for tables without words.
 	Words func(o *tx.Operation, party string) string
+	// Compared produces the table "files", and is called twice; nil for no such table.
+	Compared func(take func(ComparedFile) error) error
 	// Progress is told how many of a table's rows are written; nil for silence.
 	Progress func(table string, done, of uint64)
 }
@@ -84,7 +86,7 @@ func Write(ctx context.Context, v *state.View, dir string, o Options) (r Result,
 	}
 	for _, write := range []func() error{
 		e.trades, e.holdings, e.money, e.lookAtCorrections, e.obligations, e.transactions, e.exceptions, e.samples, e.parties,
-		e.emissionTables, e.ccer, e.corrections, e.supplements, e.credits, e.cuts, e.about,
+		e.emissionTables, e.ccer, e.corrections, e.supplements, e.credits, e.cuts, e.comparedFiles, e.about,
 	} {
 		if err := write(); err != nil {
 			return r, err

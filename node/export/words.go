@@ -3,7 +3,7 @@ package export
 // titles are the tables' names for people, in the workbook.
 var titles = map[string]string{
 	"about": "说明", "parties": "账户", "trades": "成交", "holdings": "配额持有", "money": "资金", "obligations": "清缴", "transactions": "交易记录",
-	"exceptions": "重点关注", "sample_trades": "成交抽样", "sample_transactions": "记录抽样",
+	"exceptions": "重点关注", "sample_trades": "成交抽样", "sample_transactions": "记录抽样", "files": "文件比对",
 }
 
 // headings are the columns' names for people: the workbook shows them above ours.
@@ -29,4 +29,6 @@ var headings = map[string]string{
 	"id": "交易标识", "keys": "签名公钥",
 
 	"kind": "类别", "pick": "抽样序号", "seed": "抽样种子", "population": "总体数量", "sha256": "SHA-256",
+
+	"folder": "文件夹", "file_name": "文件名",
 }

@@ -435,6 +435,16 @@ groups:
           description: "{{ $labels.instance }} has lost {{ $value }} files."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentslost"
 
+      # A new catalog first has to list the stores.
+      - alert: CarbonledgerDocumentsUnchecked
+        expr: carbonledger_documents_unchecked_files > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: Files are absent, and no record says whether they were uploaded.
+          description: "{{ $labels.instance }} may have lost {{ $value }} files."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentsunchecked"
+
       - alert: CarbonledgerDocumentsUnreplicated
         expr: carbonledger_documents_unreplicated_files > 0
         for: 1h

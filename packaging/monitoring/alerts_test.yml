@@ -709,6 +709,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="CarbonledgerDocumentsLost", severity="critical"}', value: 1}
 
+  - name: files are absent, and the record of uploads is lost
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_documents_unchecked_files{job="documents-carbonledger", instance="wuhan"}'
+        values: 0x1 3x20
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDocumentsUnchecked", severity="critical"}', value: 1}
+
   - name: some files are in only one of two stores
     interval: 1m
     input_series:

@@ -199,6 +199,11 @@ func (s *site) destroyedStore() {
 	s.must(os.RemoveAll(s.data), os.RemoveAll(s.store.Dir))
 	s.restart(s.T)
 	s.fetchYear("verifier")
+	// The record that entity-2 never uploaded two files was lost with the catalog.
+	s.as("registry", "documents check --uploaded-only --json").Want(1, `"missing":0,`, `"unchecked":2,`)
+	s.awaitMetric("unchecked_files 2")
+	s.put("entity-2", s.read(s.filed, "plan.txt"), 200)
+	s.put("entity-2", "unknown", 200)
 	s.as("registry", "documents check --uploaded-only").Must()
 }
 
@@ -236,7 +241,6 @@ func (s *site) refiledMonth() {
 	s.CLI.Run("emission", "template", sheet, "--sector", "power", "--year", "2025", "--example").Must()
 	s.does("entity-2", "emission file facilities", sheet)
 	s.does("entity-2", "emission file plan", sheet, "--file", filepath.Join(dir, "plan.txt"))
-	s.put("entity-2", "unknown", 200) // see readers
 	template := s.read(sheet)
 	file := func(as, content, flags string) {
 		s.must(os.WriteFile(sheet, []byte(strings.ReplaceAll(template, name, as)), 0o600))
@@ -282,7 +286,7 @@ func (s *site) expiry() {
 	s.service.Kill()
 	s.must(os.RemoveAll(s.data)) // an empty catalog must not make named files expire
 	s.restart(s.T, "--expire-after", "1ms")
-	s.as("auditor", "documents check --uploaded-only").Must()
+	s.as("auditor", "documents check --uploaded-only --json").Want(1, `"missing":0,`, `"unchecked":1,`) // see refiledMonth
 	s.request(firm, http.MethodGet, "/v1/uploads/entity-1/"+hash("never named"), "", 404)
 	s.fetchYear("verifier")
 }

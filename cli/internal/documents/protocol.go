@@ -105,8 +105,10 @@ const (
 	Damaged = "damaged"
 	// Unrepaired files have a good copy, but not in every store.
 	Unrepaired = "unrepaired"
-	// Unchecked files could not be read, because a store is unavailable.
-	Unchecked = "unchecked"
+	// Unchecked files could not be read because a store is unavailable, or are absent and were named before the record
+	// of uploads began. The operator can accept that nothing is known about the latter, which are then WrittenOff.
+	Unchecked  = "unchecked"
+	WrittenOff = "written off"
 )
 
 // CheckEvent is one line of the answer to a check. Lines without a file or a summary show progress.
@@ -125,4 +127,6 @@ type CheckSummary struct {
 	Results map[string]int `json:"results"`
 	// Errors are faults of whole stores, or why the check ended early.
 	Errors []string `json:"errors"`
+	// RecordedSince is when the service's record of uploads began.
+	RecordedSince string `json:"recorded_since,omitempty"`
 }

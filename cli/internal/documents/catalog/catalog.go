@@ -1,5 +1,5 @@
-// Package catalog indexes the files that the ledger names and those that were uploaded. It is a cache: the log and the
-// stores are enough to build it again.
+// Package catalog indexes the files that the ledger names and those that were uploaded. The log and the stores are
+// enough to build it again, except for the record that a file was uploaded which the stores have lost.
 package catalog
 
 import (
@@ -29,6 +29,8 @@ const (
 	versions    = fromLog + "version/" // FOLDER/RECORD: the index of a replaceable record's newest version
 	stores      = "store/"             // NAME: true
 	uploads     = "upload/"            // PARTY/SHA256: an Upload
+	unknown     = "unknown/"           // PARTY/SHA256: true, if it was named before the record of uploads began
+	keyRecord   = "record"
 	keyCheck    = "check"
 
 	// beyond sorts after any UTF-8 text.
@@ -43,6 +45,7 @@ type Catalog struct {
 	usage  map[string]int64
 	totals Totals
 	check  Check
+	record Record
 }
 
 type quietLogger struct{ pebble.Logger }
@@ -62,6 +65,7 @@ func Open(dir string) (*Catalog, error) {
 	if err == nil {
 		c.check, _, err = get[Check](c, keyCheck)
 		err = errors.Join(err, scan(c, uploads, "", func(id string, u Upload) error { c.count(id, u, 1); return nil }))
+		err = errors.Join(err, c.openRecord(dir))
 		if err == nil {
 			return c, nil
 		}

@@ -128,8 +128,11 @@ func (f *Follower) catchUp(ctx context.Context) error {
 		if err == nil {
 			err = f.catalog.Append(page)
 		}
-		if err != nil || page.Next == page.LogSize {
+		if err != nil {
 			return err
+		}
+		if page.Next == page.LogSize {
+			return f.catalog.beginRecord()
 		}
 	}
 }

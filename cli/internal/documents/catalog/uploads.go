@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -16,8 +17,8 @@ type Upload struct {
 	Lost bool `json:",omitempty"`
 }
 
-// Totals count all uploads.
-type Totals struct{ Files, Bytes, Lost int64 }
+// Totals count all uploads. Unknown counts the absent files that were named before the record of uploads began.
+type Totals struct{ Files, Bytes, Lost, Unknown int64 }
 
 // Charge is what a file takes of a quota. The minimum bounds the number of a party's files.
 func Charge(size int64) int64 { return max(size, 64<<10) }
@@ -46,7 +47,7 @@ func (c *Catalog) SetUpload(id string, u *Upload) error {
 	case u == nil:
 		err = c.db.Delete([]byte(uploads+id), pebble.NoSync)
 	default:
-		err = put(c.db, uploads+id, u)
+		err = errors.Join(put(c.db, uploads+id, u), c.clearUnknown(id))
 	}
 	if err == nil && found {
 		c.count(id, old, -1)

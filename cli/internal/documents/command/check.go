@@ -26,7 +26,8 @@ func newCheck(g *access.Flags) *cobra.Command {
 		Short: "Find and repair missing or damaged files that you may read (any party)",
 		Long: `Make the service verify every copy of the files that records name, and replace missing or
 damaged copies from the other store. The command lists the files that were not intact. Its
-exit code is 1 if any remain, or if a store is unavailable.
+exit code is 1 if any remain, or if a store is unavailable. An absent file that was named
+before the service's record of uploads began is unchecked, and fails also with --uploaded-only.
 
 The registry, the ministry and auditors may check everything, which also refills a store
 that was destroyed. Others name a company or a project whose files they may read.`,
@@ -66,10 +67,12 @@ that was destroyed. Others name a company or a project whose files they may read
 			for _, r := range results {
 				n := last.Summary.Results[r.name]
 				summary.Add(strings.ReplaceAll(r.name, " ", "_"), n)
-				if n > 0 && r.remedy != "" && !(uploadedOnly && r.name == documents.NotUploaded) {
+				accepted := r.name == documents.NotUploaded || r.name == documents.WrittenOff
+				if n > 0 && r.remedy != "" && !(uploadedOnly && accepted) {
 					failures = append(failures, fmt.Errorf("%d %s: %s", n, r.name, r.remedy))
 				}
 			}
+			summary.Add("recorded_since", last.Summary.RecordedSince)
 			summary.AddJSON("errors", last.Summary.Errors)
 			for _, text := range last.Summary.Errors {
 				failures = append(failures, errors.New(text))
@@ -93,7 +96,9 @@ var results = []struct{ name, remedy string }{
 	{documents.Missing, restoreRemedy},
 	{documents.Damaged, restoreRemedy},
 	{documents.Unrepaired, "only one store has a good copy: bring the other back, and check again"},
-	{documents.Unchecked, "bring the store back, and check again"},
+	{documents.Unchecked, "if a store is unavailable, bring it back. Otherwise these files are absent, and older than the record " +
+		"of uploads: " + restoreRemedy + `, or give the time in "recorded since" to "documents serve --write-off"`},
+	{documents.WrittenOff, restoreRemedy},
 }
 
 // maxServable bounds the rows for files that still have a good copy: after the loss of a store, that is every file.

@@ -101,6 +101,8 @@ from other machines must use TLS: give a certificate, or use a reverse proxy.`,
 	f.DurationVar(&c.ExpireAfter, "expire-after", server.DefaultExpireAfter, "delete an upload that no record names after this time")
 	f.DurationVar(&c.CheckEvery, "check-every", 7*24*time.Hour, "verify and repair all files at this interval; 0 for never")
 	f.StringSliceVar(&c.Withhold, "withhold", nil, "`SHA256` of files that are kept but not served to the public")
+	f.StringVar(&c.WriteOff, "write-off", "",
+		"accept that absent files may have been lost before this `TIME`, which \"documents check\" prints as \"recorded since\"")
 	f.StringSliceVar(&s.proxies, "trusted-proxy", nil, "`ADDRESSES` or CIDR ranges of reverse proxies whose X-Forwarded-For is trusted")
 	f.String(access.PassphraseFlag, "", "`FILE` with the passphrase of the key file")
 	f.BoolVar(&s.stopWithStdin, "stop-with-stdin", false, "stop when standard input is closed")

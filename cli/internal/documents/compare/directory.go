@@ -31,8 +31,10 @@ type File struct {
 // Result is the comparison of a directory with the files of one folder.
 type Result struct {
 	Equal int
-	// Differing has a sentence for each file that has a filed name but other content.
+	// Differing has a sentence for each file that has the name or the place of a filed one, but other content.
 	Differing []string
+	// Found and Changed hold the hashes of the filed ones that are there, and that such a file stands for.
+	Found, Changed map[string]bool
 	// Absent are on the ledger but not in the directory.
 	Absent []File
 	// Unknown are the paths of files that the ledger does not name. Links and devices are among them, and are not read.
@@ -41,8 +43,8 @@ type Result struct {
 
 // Directory hashes every file below dir. Names on the ledger are users' text, so they are compared and never opened.
 func Directory(ctx context.Context, dir string, filed []File) (Result, error) {
-	var r Result
-	known, found := newCatalog(filed), map[string]bool{}
+	r, known := Result{Found: map[string]bool{}, Changed: map[string]bool{}}, newCatalog(filed)
+	var unmatched []local
 	names := make([]string, len(filed))
 	for i := range filed {
 		names[i] = filepath.Base(filed[i].Name)
@@ -60,21 +62,62 @@ func Directory(ctx context.Context, dir string, filed []File) (Result, error) {
 		if err = errors.Join(hashErr, err); err != nil {
 			return err
 		}
-		want := known.expected(filepath.ToSlash(relative), sum)
-		switch {
-		case len(want) > 0 && !slices.Contains(want, sum):
-			r.Differing = append(r.Differing, fmt.Sprintf("%s differs from the file on the ledger: its SHA-256 is %s, the ledger has %s",
-				printable(file), sum, want[len(want)-1]))
-		case slices.Contains(known.byPrefix[sum[:documents.PrefixDigits]], sum):
-			r.Equal++
-			found[sum] = true
+		l := local{file, filepath.ToSlash(relative), sum}
+		switch want := known.expected(l.relative, sum); {
+		case len(want) > 0 && !slices.Contains(want, sum), !slices.Contains(known.byPrefix[sum[:documents.PrefixDigits]], sum):
+			unmatched = append(unmatched, l)
 		default:
-			r.Unknown = append(r.Unknown, printable(file))
+			r.Equal++
+			r.Found[sum] = true
 		}
 		return nil
 	})
-	r.Absent = slices.DeleteFunc(slices.Clone(filed), func(f File) bool { return found[f.SHA256] })
+	r.Absent = slices.DeleteFunc(slices.Clone(filed), func(f File) bool { return r.Found[f.SHA256] })
+	for _, l := range unmatched {
+		r.explain(l, known.expected(l.relative, l.sum))
+	}
 	return r, err
+}
+
+// local is a file in the directory.
+type local struct{ path, relative, sum string }
+
+// explain decides whether a file that matches nothing is a changed one. want are the hashes that its name claims.
+func (r *Result) explain(l local, want []string) {
+	advice := ""
+	if len(want) == 0 {
+		want, advice = r.replacedBy(l), ", which is absent: if this is another file, move it out of the directory"
+	}
+	if len(want) == 0 {
+		r.Unknown = append(r.Unknown, printable(l.path))
+		return
+	}
+	sum := want[len(want)-1]
+	if i := slices.IndexFunc(want, func(s string) bool { return !r.Found[s] }); i >= 0 {
+		sum = want[i]
+	}
+	r.Changed[sum] = true
+	r.Differing = append(r.Differing, fmt.Sprintf("%s differs from the file on the ledger: its SHA-256 is %s, the ledger has %s%s",
+		printable(l.path), l.sum, sum, advice))
+}
+
+// replacedBy returns the absent files that a file of an unknown name may stand for: those of the record in whose
+// directory it lies, or else public ones that have no name on the ledger, such as a CCER report.
+func (r *Result) replacedBy(l local) []string {
+	var inRecord, nameless []string
+	for _, f := range r.Absent {
+		switch {
+		case f.Superseded:
+		case documents.RecordPath(f.Record) == path.Dir(l.relative):
+			inRecord = append(inRecord, f.SHA256)
+		case f.Name == "" && f.Folder.Public():
+			nameless = append(nameless, f.SHA256)
+		}
+	}
+	if inRecord != nil {
+		return inRecord
+	}
+	return nameless
 }
 
 // printable quotes a path that could forge a line of the result: the sender of the files chose it.

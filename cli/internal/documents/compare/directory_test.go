@@ -15,7 +15,7 @@ import (
 func sumOf(content string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(content))) }
 
 func file(record, name, content string, superseded bool) File {
-	return File{fileref.Ref{Record: record, Name: name, SHA256: sumOf(content)}, superseded}
+	return File{fileref.Ref{Folder: "firms/plant/2025", Record: record, Name: name, SHA256: sumOf(content)}, superseded}
 }
 
 func TestDirectory(t *testing.T) {
@@ -44,6 +44,8 @@ func TestDirectory(t *testing.T) {
 		{"evidence/u/01/lab." + sumOf("draft")[:8] + ".pdf", "draft", equal},
 		{"evidence/u/01/lab." + sumOf("draft")[:8] + ".pdf", "changed", differs},
 		{"evidence/u/03/lab.pdf", "March draft", equal},
+		{"verification/renamed.pdf", "changed", differs},
+		{"evidence/u/02/renamed.pdf", "changed", differs},
 		{"report/a_b.pdf", "changed", differs},
 		{"verification/verification-" + sumOf("opinion")[:8] + ".txt", "opinion", equal},
 		{"verification/verification-" + sumOf("opinion")[:8] + ".txt", "changed", differs},
@@ -56,6 +58,22 @@ func TestDirectory(t *testing.T) {
 		r, err := Directory(t.Context(), dir, filed)
 		if err != nil || [3]int{r.Equal, len(r.Differing), len(r.Unknown)} != c.want || len(r.Absent) != len(filed)-r.Equal {
 			t.Errorf("%s with %q: %+v, %v", c.path, c.content, r, err)
+		}
+	}
+}
+
+func TestChangedReportUnderAnotherName(t *testing.T) {
+	filed := []File{{Ref: fileref.Ref{Folder: "projects/1", Record: "report-1", SHA256: sumOf("report")}}}
+	for content, changed := range map[string]bool{"report": false, "changed": true} {
+		dir := t.TempDir()
+		for name, content := range map[string]string{"final.pdf": content, "notes.txt": "notes"} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		r, err := Directory(t.Context(), dir, filed)
+		if err != nil || len(r.Differing) > 0 != changed || r.Changed[sumOf("report")] != changed {
+			t.Errorf("%s: %+v, %v", content, r, err)
 		}
 	}
 }

@@ -38,6 +38,8 @@ func Start(t testing.TB, ledger api.ClientConfig, options ...func(*server.Config
 	if err != nil {
 		t.Fatal(err)
 	}
+	// A listing waits for the first scan of the log, with which the record of uploads begins.
+	s.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/v1/folders/notices", nil))
 	web := httptest.NewServer(s)
 	stop := sync.OnceFunc(func() {
 		web.CloseClientConnections()

@@ -56,6 +56,7 @@ func (s *Server) record(id string, h store.Health, failure error) error {
 
 // result classifies a file of which no good copy was found.
 func (s *Server) result(mentions []documents.File, failure error) string {
+	unknown := slices.ContainsFunc(mentions, func(f documents.File) bool { return s.catalog.Unknown(catalog.ID(&f.Ref)) })
 	switch {
 	case errors.Is(failure, store.ErrDamaged):
 		return documents.Damaged
@@ -63,10 +64,18 @@ func (s *Server) result(mentions []documents.File, failure error) string {
 		return documents.Unchecked
 	case s.known(mentions):
 		return documents.Missing
+	case unknown && s.writtenOff():
+		return documents.WrittenOff
+	case unknown:
+		return documents.Unchecked
 	case slices.ContainsFunc(mentions, func(f documents.File) bool { return !f.Superseded }):
 		return documents.NotUploaded
 	}
 	return documents.Superseded
+}
+
+func (s *Server) writtenOff() bool {
+	return s.config.WriteOff != "" && s.config.WriteOff == s.catalog.Since()
 }
 
 // checkFile returns the result for one hash in one folder, and the fault behind Unrepaired or Unchecked.
@@ -80,10 +89,7 @@ func (s *Server) checkFile(ctx context.Context, mentions []documents.File) (resu
 	}
 	switch {
 	case best.Copies == 0:
-		if result = s.result(mentions, failure); result != documents.Unchecked {
-			failure = nil
-		}
-		return result, failure
+		return s.result(mentions, failure), onlyFault(failure)
 	case best.Copies < len(s.stores.Replicas):
 		return documents.Unrepaired, failure
 	case best.Restored > 0:
@@ -143,6 +149,7 @@ func (r *report) progress(summary *documents.CheckSummary) {
 
 // check verifies and repairs named files, with memory that does not grow with their number.
 func (s *Server) check(ctx context.Context, in scope, r *report) {
+	r.summary.RecordedSince = s.catalog.Since()
 	var workers errgroup.Group
 	workers.SetLimit(parallelFiles)
 	err := s.catalog.Each(in.prefix, "", func(mentions []documents.File) error {

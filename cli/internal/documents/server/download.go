@@ -72,6 +72,8 @@ func candidates(mentions []documents.File) []documents.File {
 	return slices.CompactFunc(slices.Clone(mentions), func(a, b documents.File) bool { return a.Sender == b.Sender })
 }
 
+const unknownUpload = "the document service lacks this file, and does not know whether it was ever uploaded: ask %s to upload it"
+
 func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, mentions []documents.File) error {
 	if strings.Contains(r.Header.Get("Range"), ",") { // each range would be a request to the store
 		r.Header.Del("Range")
@@ -105,6 +107,11 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 	case documents.Missing, documents.Damaged:
 		return documents.Errorf(http.StatusGone, "LOST",
 			"the stored file is missing or damaged: notify the operator of the document service, or ask %s to upload it again", sender)
+	case documents.WrittenOff:
+		return documents.Errorf(http.StatusNotFound, "WRITTEN_OFF", unknownUpload, sender)
+	}
+	if errors.Is(failure, fs.ErrNotExist) {
+		return documents.Errorf(http.StatusNotFound, "UPLOAD_UNKNOWN", unknownUpload, sender)
 	}
 	return failure
 }

@@ -52,9 +52,14 @@ var (
 	storedFiles = prometheus.NewDesc("carbonledger_documents_files", "Uploaded files.", nil, nil)
 	storedBytes = prometheus.NewDesc("carbonledger_documents_bytes", "Bytes of one copy of all uploaded files.", nil, nil)
 	lostFiles   = prometheus.NewDesc("carbonledger_documents_lost_files",
-		"Uploaded files that a record names, and of which no store has a good copy.", nil, nil)
+		"Uploaded files that a record names, and of which no store has a good copy. "+
+			"Absent instead of 0 while files are unchecked or no store is available.", nil, nil)
+	uncheckedFiles = prometheus.NewDesc("carbonledger_documents_unchecked_files",
+		"Files that no store has, and that were named before the record of uploads began. They may be lost.", nil, nil)
+	writtenOffFiles = prometheus.NewDesc("carbonledger_documents_written_off_files",
+		"Unchecked files that the operator has written off.", nil, nil)
 	notUploaded = prometheus.NewDesc("carbonledger_documents_not_uploaded_files",
-		"Files that a record names and nobody had uploaded at the last full check.", nil, nil)
+		"Files that a record names and nobody had uploaded at the last full check. Absent before the first.", nil, nil)
 	lastCheck = prometheus.NewDesc("carbonledger_documents_last_check_timestamp_seconds",
 		"When the last full check ended, in seconds since 1970; 0 before the first.", nil, nil)
 	storeUp   = prometheus.NewDesc("carbonledger_documents_store_up", "1 if a store is available.", []string{"store"}, nil)
@@ -71,12 +76,22 @@ func (g gauges) Collect(to chan<- prometheus.Metric) {
 	set := func(d *prometheus.Desc, value int64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), labels...)
 	}
+	begun := g.catalog.Since() != "" // before the totals, which are complete by then
 	totals, check := g.catalog.Totals(), g.catalog.LastCheck()
 	set(ledgerUp, oneIf(g.follower.Current.Load()))
 	set(storedFiles, totals.Files)
 	set(storedBytes, totals.Bytes)
-	set(lostFiles, totals.Lost)
-	set(notUploaded, int64(check.NotUploaded))
+	writtenOff := totals.Unknown * oneIf(g.writtenOff())
+	if begun {
+		set(uncheckedFiles, totals.Unknown-writtenOff)
+		set(writtenOffFiles, writtenOff)
+	}
+	if totals.Lost > 0 || begun && totals.Unknown == writtenOff && g.stores.Readable() == nil {
+		set(lostFiles, totals.Lost)
+	}
+	if !check.Ended.IsZero() {
+		set(notUploaded, int64(check.NotUploaded))
+	}
 	set(lastCheck, max(0, check.Ended.Unix()))
 	for _, r := range g.stores.Replicas {
 		name := strings.ToValidUTF8(r.Name(), "?")

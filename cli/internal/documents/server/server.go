@@ -51,6 +51,8 @@ type Config struct {
 	CheckEvery time.Duration
 	// Withhold lists hashes that are not served to the public.
 	Withhold []string
+	// WriteOff accepts the gap before one record of uploads, which it names by its start.
+	WriteOff string
 	Proxies  forwarded.Proxies
 	Inbox    service.Options
 	Logger   *slog.Logger

@@ -116,7 +116,7 @@ func (s *Server) receive(ctx context.Context, id string, body io.Reader, length 
 			if copies < len(s.stores.Replicas) {
 				s.metrics.unreplicated.Inc()
 			}
-			return errors.Join(err, s.catalog.SetUpload(id, &catalog.Upload{Size: length}))
+			return errors.Join(err, s.catalog.SetUpload(id, &catalog.Upload{Size: length}), s.catalog.Sync())
 		})
 	})
 	if errors.Is(err, store.ErrDamaged) {
