@@ -30,7 +30,7 @@ func newConfigCommand(c *configuration) *cobra.Command {
 Prints every effective setting with its source (flag, environment or file), and a
 summary of the genesis document. If the file has settings for "node", also checks
 that a node could start with them: addresses, profile, lease, certificate and data
-directory. Settings for "documents serve" are checked too, without contacting a store.`,
+directory, and that a voter has the log's key. Settings for "documents serve" are checked too, without contacting a store.`,
 		Example: "  sudo carbonledger config check /etc/carbonledger/node.toml\n  carbonledger config check --genesis genesis.toml",
 		Args:    cobra.MaximumNArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
@@ -146,7 +146,15 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	if n.Data == "" {
 		return c.Genesis, nil
 	}
-	return cmp.Or(c.Genesis, filepath.Join(n.Data, "genesis.toml")), n.CheckFiles()
+	if err := n.CheckFiles(); err != nil {
+		return "", err
+	}
+	document = cmp.Or(c.Genesis, filepath.Join(n.Data, "genesis.toml"))
+	d, err := genesis.Read(document)
+	if err != nil {
+		return "", err
+	}
+	return document, n.CheckLogKey(new(d.Founding()))
 }
 
 // checkValues tries every setting on each command that has the flag: one of

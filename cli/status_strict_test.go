@@ -16,7 +16,7 @@ func TestCheckAndWarningsAboutBusiness(t *testing.T) {
 	var kinds atomic.Value
 	kinds.Store("")
 	address := serveUnsteady(t, s, func(_ int64, status *api.StatusResponse) {
-		status.CriticalSites = nil
+		makeRedundant(status)
 		for kind := range strings.FieldsSeq(kinds.Load().(string)) {
 			status.Warnings = append(status.Warnings, api.Warning{Kind: kind, Critical: true, Text: "about " + kind, Remedy: "act"})
 		}

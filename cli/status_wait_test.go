@@ -3,6 +3,7 @@ package cli_test
 import (
 	"context"
 	"errors"
+	"net"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -25,6 +26,15 @@ func (u *unsteady) Status() api.StatusResponse {
 	s := u.Solo.Status()
 	u.change(u.answers.Add(1), &s)
 	return s
+}
+
+// makeRedundant gives a status three sound voters.
+func makeRedundant(s *api.StatusResponse) {
+	s.CriticalSites = nil
+	s.Peers = []api.PeerStatus{
+		{Name: "beijing-1", Site: "Beijing", Voter: true, Reachable: true, Agrees: true},
+		{Name: "shanghai-1", Site: "Shanghai", Voter: true, Reachable: true, Agrees: true},
+	}
 }
 
 // serveBackend returns the address of a server that runs until the test ends.
@@ -58,7 +68,7 @@ func TestCheckAsksAgainAfterANodeFailed(t *testing.T) {
 	s := clitest.NewSolo(t)
 	address := serveUnsteady(t, s, func(answer int64, status *api.StatusResponse) {
 		if answer == 1 {
-			status.CriticalSites = nil
+			makeRedundant(status)
 		}
 	})
 	clitest.MustFail(t, exit.Failed, "Wuhan must not fail now", "status", "--check", "--api", address+",127.0.0.1:1",
@@ -70,7 +80,8 @@ func TestWaitReportsTheAnswerItWaitedFor(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	address := serveUnsteady(t, s, func(answer int64, status *api.StatusResponse) {
-		status.Serving, status.CriticalSites = answer%2 == 0, nil
+		makeRedundant(status)
+		status.Serving = answer%2 == 0
 	})
 	data := filepath.Join(s.Dir, "nodes", "wuhan-1")
 	for _, test := range []struct {
@@ -94,4 +105,28 @@ func TestWaitReportsTheCauseAfterItsTimeout(t *testing.T) {
 	s := clitest.NewSolo(t)
 	clitest.MustFail(t, exit.Failed, "Wuhan must not fail now", "status", "--wait", "--check", "--timeout", "5s",
 		"--api", s.Address, "--data", filepath.Join(s.Dir, "nodes", "wuhan-1"), "--genesis", s.Genesis)
+}
+
+// A node that never answers uses up --timeout with the first request, so there must be no second one.
+func TestWaitKeepsItsTimeout(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	counted := make(chan int)
+	go func() {
+		connections := 0
+		for conn, err := silent.Accept(); err == nil; conn, err = silent.Accept() {
+			defer conn.Close()
+			connections++
+		}
+		counted <- connections
+	}()
+	clitest.MustFail(t, exit.Failed, "no node of --api is ready", "status", "--wait", "--timeout", "500ms", "--api", silent.Addr().String())
+	silent.Close()
+	if connections := <-counted; connections > 1 {
+		t.Errorf("the command asked %d times", connections)
+	}
 }

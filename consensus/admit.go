@@ -268,7 +268,7 @@ func (n *Node) submitHere(ctx context.Context, raws [][]byte, when answerTime) (
 	}
 	// Keys and protocol versions are checked at ledger time, which is still in the past.
 	if n.catchingUp(n.clock.now()) {
-		return nil, fmt.Errorf("%w (ledger time is catching up after an outage)", ErrNoLeader)
+		return nil, errLedgerTime
 	}
 	e, err := n.enter(raws)
 	if err != nil {

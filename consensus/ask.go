@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/consensus/internal/streampool"
+	"carbonledger/internal/warning"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -42,6 +43,8 @@ type question struct {
 	// Standing asks whether the peer has lost the leader, and Position for its part in a round of reads.
 	Standing bool `json:"standing,omitempty"`
 	Position bool `json:"position,omitempty"`
+	// Health asks for the peer's warnings.
+	Health Depth `json:"health,omitempty"`
 }
 
 type answer struct {
@@ -61,6 +64,7 @@ type answer struct {
 	Standing *standing        `json:"standing,omitempty"`
 	Position *readAnswer      `json:"position,omitempty"`
 	Vitals   vitals           `json:"vitals,omitzero"`
+	Health   *warning.Report  `json:"health,omitempty"`
 	Refusal  *snapshotRefusal `json:"refusal,omitempty"`
 	// Missing says why the question has no answer here.
 	Missing string `json:"missing,omitempty"`
@@ -202,6 +206,8 @@ func (n *Node) answer(from string, q question) (a answer) {
 		}
 	case q.Vitals:
 		a.Vitals = n.vitalsFor(from)
+	case q.Health != Local:
+		a.Health = n.healthReport(q.Health)
 	case q.Refusal:
 		a.Refusal = n.refusals.tell(from)
 	case q.Hash != nil:

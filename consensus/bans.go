@@ -4,8 +4,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
+
+	"carbonledger/internal/warning"
 )
 
 // distrust is how long a validator is ignored after a protocol violation, and at most for its clock.
@@ -42,14 +43,13 @@ func (g *gate) Distrusted() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(g.bans)), func(name string) bool { return !g.bans[name].holds() })
 }
 
-// describeBans names the ignored validators for an operator; it is empty if there are none.
-func (g *gate) describeBans() string {
-	var all []string
+// warnings name the ignored validators.
+func (g *gate) warnings() (all []warning.Warning) {
 	for _, name := range g.Distrusted() {
 		b, _ := g.banOf(name)
-		all = append(all, b.describe(name)+" (see the log); check that machine")
+		all = append(all, warning.About(warning.KindIgnored, name, g.n.cfg.Name+" "+b.describe(name)+" (see its log)")...)
 	}
-	return strings.Join(all, "; ")
+	return all
 }
 
 // pardon ends the clock bans of the validators that agree. Each ban lasts long enough for an election.

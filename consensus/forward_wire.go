@@ -62,6 +62,8 @@ func encodeAnswer(receipts []tx.Receipt, err error) (code byte, list [][]byte) {
 		code = codeOverloaded
 	case errors.Is(err, ErrDiskFull):
 		code = codeDiskFull
+	case errors.As(err, new(unavailable)):
+		code, list = codeNoLeader, [][]byte{[]byte(err.Error())}
 	case errors.Is(err, ErrNoLeader):
 		code = codeNoLeader
 	default:
@@ -80,6 +82,8 @@ func decodeAnswer(code byte, list [][]byte, want int) ([]tx.Receipt, error) {
 			}
 		}
 		return receipts, nil
+	case code == codeNoLeader && len(list) == 1:
+		return nil, unavailable(fmt.Sprintf("the leader refuses: %.200s", list[0]))
 	case code == codeNoLeader:
 		return nil, ErrNoLeader
 	case code == codeDiskFull:

@@ -134,7 +134,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 // mayStand says why this node must not stand for election.
 func (g *gate) mayStand() error {
 	if g.n.stall.yielded.Load() {
-		return stalledError{}
+		return errStalled
 	}
 	if g.n.stoppedProposing.Load() != nil {
 		return ErrStopping

@@ -67,6 +67,7 @@ func (n *Node) list(all []tx.Validator) {
 	defer n.listing.Unlock()
 	if old := n.validators.Load(); old != nil {
 		n.former, n.leaving = unlisted(append(n.former, *old...), all), unlisted(append(n.leaving, *old...), all)
+		n.noteDelisted(*old, all)
 	}
 	n.validators.Store(&all)
 	n.tellValidators()
@@ -93,7 +94,14 @@ func (n *Node) recallFormer() error {
 	n.listing.Lock()
 	defer n.listing.Unlock()
 	n.former = unlisted(slices.Concat(lists...), n.Validators())
+	n.noteDelisted(slices.Concat(lists...), n.Validators())
 	return nil
+}
+
+// noteDelisted tells a validator that was removed from one that is not admitted yet. Callers hold listing.
+func (n *Node) noteDelisted(earlier, now []tx.Validator) {
+	self := func(v tx.Validator) bool { return server(v).ID == n.cfg.serverID() }
+	n.delisted.Store(!slices.ContainsFunc(now, self) && (n.delisted.Load() || slices.ContainsFunc(earlier, self)))
 }
 
 // dismiss admits the former validators that Raft's configuration has, and no others. A configuration that a new

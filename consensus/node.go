@@ -89,6 +89,13 @@ type Node struct {
 	superseded atomic.Pointer[string]
 	disk       atomic.Pointer[error]
 	unfit      atomic.Pointer[string]
+	examiner   atomic.Pointer[Examiner]
+	// dueWorkPanics is the height of the last block that this node could not propose, because its due work panicked.
+	dueWorkPanics atomic.Uint64
+	// idleLeader: this node leads, and has been refusing transactions for a lease.
+	idleLeader atomic.Bool
+	// delisted: the ledger here has removed this validator.
+	delisted atomic.Bool
 	// snapshotting: one snapshot is enough at a time.
 	snapshotting atomic.Bool
 	// resigning is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.

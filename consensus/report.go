@@ -48,6 +48,8 @@ type peer struct {
 	streams int
 	// returned is closed, and reset to nil, when another such stream opens.
 	returned chan struct{}
+	// refuses: it does not admit this node.
+	refuses bool
 	// refuted is when a majority last decided against it.
 	refuted time.Time
 }
@@ -319,7 +321,11 @@ func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
 func (n *Node) reportTo(ctx context.Context, name string) {
 	for ctx.Err() == nil {
 		if !n.signerDown() {
-			if conn, err := n.dial(ctx, name, reportStream); err == nil {
+			conn, err := n.dial(ctx, name, reportStream)
+			n.agreement.mu.Lock()
+			n.agreement.peer(name).refuses = notAdmitted(err)
+			n.agreement.mu.Unlock()
+			if err == nil {
 				n.reportOver(ctx, conn)
 				conn.Close()
 			}

@@ -345,9 +345,7 @@ func (n *Node) notYet(missing, refused, voters int, last string) string {
 	switch self, listed := n.validator(n.cfg.Name); {
 	case refused > 0 && listed && string(self.NodeKey) != string(n.cfg.Key.Public().Key):
 		return `has a new node key: peers refuse it until the ministry sets its new line ("carbonledger validator set")`
-	case refused > voters/2 && listed:
-		return fmt.Sprintf("was removed while it was down: %d of %d voters refuse it: stop it; %s", refused, voters, afterRemoval)
-	case refused > voters/2:
+	case refused > voters/2 && !listed:
 		return fmt.Sprintf("is not admitted: %d of %d voters refuse it until the ministry lists it (\"carbonledger validator set\")%s", refused, voters, n.whoLeft())
 	}
 	validators := "validators"

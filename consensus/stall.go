@@ -56,19 +56,13 @@ func (n *Node) setStall(cause string, yielded bool) {
 	}
 }
 
-// stalledError refuses work while this node has yielded. Like ErrNoLeader, it means that nothing happened.
-type stalledError struct{}
-
-func (stalledError) Error() string        { return "this node is stalled: use another one" }
-func (stalledError) Is(target error) bool { return target == ErrNoLeader }
-
 // untilYield returns a context for a submission, which also ends when this node yields.
 func (n *Node) untilYield(ctx context.Context) (context.Context, context.CancelFunc) {
 	n.stall.submitted.Store(true)
 	n.stall.mu.Lock()
 	defer n.stall.mu.Unlock()
 	ctx, cancel := context.WithCancelCause(ctx)
-	stop := context.AfterFunc(n.stall.active, func() { cancel(stalledError{}) })
+	stop := context.AfterFunc(n.stall.active, func() { cancel(errStalled) })
 	return ctx, func() { stop(); cancel(nil) }
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"carbonledger/internal/warning"
 	"carbonledger/tx"
 	"carbonledger/tx/quorum"
 )
@@ -46,6 +47,11 @@ type Status struct {
 	Stalled string
 	// SnapshotProblem describes a damaged snapshot, or one that this node or a peer refused; it is empty if there is none.
 	SnapshotProblem string
+
+	members []quorum.Member
+	removed bool
+	// concerns do not keep this node from serving.
+	concerns []warning.Warning
 }
 
 // PeerStatus is what a node knows of another validator.
@@ -63,7 +69,10 @@ type PeerStatus struct {
 }
 
 // Status of this node now.
-func (n *Node) Status() Status {
+func (n *Node) Status() Status { return n.status(nil) }
+
+// status counts the silent validators as unreachable, although they reported a moment ago.
+func (n *Node) status(silent []string) Status {
 	s := Status{Name: n.cfg.Name, Known: n.knows, Role: "Starting", LogBytes: n.cfg.Log.Bytes(), Pool: n.pool.size(), AppliedIndex: n.Ledger().AppliedIndex()}
 	if me, ok := n.validator(n.cfg.Name); ok {
 		s.Site, s.Voter = me.Site, me.Voter
@@ -92,25 +101,53 @@ func (n *Node) Status() Status {
 			continue
 		}
 		p := n.agreement.peer(v.Name)
-		heard[v.Name] = n.fresh(p)
+		heard[v.Name] = n.fresh(p) && !slices.Contains(silent, v.Name)
 		up[v.Name] = heard[v.Name] && p.streams > 0
 		s.Peers = append(s.Peers, PeerStatus{
 			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height, Agrees: p.differs == 0,
 			Known: p.known, ClockOffset: n.peerOffset(p),
 		})
 	}
-	s.Problem = n.trouble(s, heard)
+	removal := n.removal()
+	s.removed, s.Problem = removal != "", cmp.Or(removal, n.trouble(s, heard))
 	s.Serving = s.Problem == ""
-	if n.agreement.served = s.Serving; s.Serving {
-		s.Problem = n.concern()
+	if len(silent) == 0 {
+		n.agreement.served = s.Serving
 	}
-	if bans := n.gate.describeBans(); bans != "" {
-		s.Problem = strings.TrimPrefix(s.Problem+"; "+bans, "; ")
+	s.concerns = n.gate.warnings()
+	if s.Serving {
+		s.concerns = append(s.concerns, warning.About(warning.KindTwoLeaders, s.Name, n.concern())...)
 	}
-	s.SitesAcknowledged = n.askedSites.Load()
-	losses := quorum.Bearable(n.members(up), int(s.SitesAcknowledged))
-	s.SurvivableSites, s.CriticalSites = losses.Sites, losses.Critical
+	for _, w := range s.concerns {
+		s.Problem = strings.TrimPrefix(s.Problem+"; "+strings.TrimPrefix(w.String(), w.Subject+": "), "; ")
+	}
+	s.SitesAcknowledged, s.members = n.askedSites.Load(), n.members(up)
+	s.SurvivableSites, s.CriticalSites = warning.Losses(s.members, int(s.SitesAcknowledged), s.concerns)
 	return s
+}
+
+// removal says how this validator knows that it was removed; it is empty if it was not. Callers hold the agreement's lock.
+func (n *Node) removal() string {
+	if n.delisted.Load() {
+		return "was removed from the ledger's list of validators: stop it; " + afterRemoval
+	}
+	self, listed := n.validator(n.cfg.Name)
+	voters, refused := n.voters(), 0
+	for _, v := range voters {
+		if n.agreement.peer(v.Name).refuses {
+			refused++
+		}
+	}
+	if listed && refused > len(voters)/2 && string(self.NodeKey) == string(n.cfg.Key.Public().Key) {
+		return fmt.Sprintf("was removed while it was down: %d of %d voters refuse it: stop it; %s", refused, len(voters), afterRemoval)
+	}
+	return ""
+}
+
+func (n *Node) isRemoved() bool {
+	n.agreement.mu.Lock()
+	defer n.agreement.mu.Unlock()
+	return n.removal() != ""
 }
 
 // members are the validators as their votes count now. A peer that is catching up, or follows no leader, could not
@@ -121,7 +158,9 @@ func (n *Node) members(up map[string]bool) (all []quorum.Member) {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
 		if p := n.agreement.peer(v.Name); v.Name != n.cfg.Name {
 			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.leader() != ""
+			m.CannotLead = p.unfit
 		} else {
+			m.CannotLead = n.unfitness() != ""
 			m.Behind = own+maxLag < n.reached() || n.stall.yielded.Load()
 		}
 		all = append(all, m)
@@ -153,7 +192,7 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 	_, listed := n.validator(n.cfg.Name)
 	switch full := n.diskFull(); {
 	case alive <= len(voters)/2 && !listed:
-		return fmt.Sprintf("is not on the ledger's list of height %d: it was removed, or is not admitted yet; once removed, stop it; %s", n.agreement.own.Height, afterRemoval)
+		return fmt.Sprintf("is not on the ledger's list of height %d: it is not admitted yet, or has not caught up", n.agreement.own.Height)
 	case alive <= len(voters)/2:
 		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(n.whoLeads(), n.needsIntroduction()))
 	case s.Leader == "":

@@ -10,6 +10,18 @@ import (
 	"carbonledger/tx"
 )
 
+// unavailable is a cause for which a node takes no transactions. Like ErrNoLeader, it means that nothing happened.
+type unavailable string
+
+func (u unavailable) Error() string      { return string(u) }
+func (unavailable) Is(target error) bool { return target == ErrNoLeader }
+
+const (
+	errStalled    = unavailable("this node is stalled: use another one")
+	errRemoved    = unavailable("this validator was removed from the network: use the address of another one")
+	errLedgerTime = unavailable("ledger time is catching up after an outage: try again")
+)
+
 // Submit commits transactions in the given order and returns a receipt for
 // each. It works on any node, and goes on through changes of leader until ctx
 // is done. Its errors are a *Refused or *Later (nothing happened), ErrNoLeader,
@@ -23,7 +35,10 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 		return nil, err
 	}
 	if n.stall.yielded.Load() && !n.signerDown() {
-		return nil, stalledError{}
+		return nil, errStalled
+	}
+	if n.delisted.Load() {
+		return nil, errRemoved
 	}
 	ctx, cancel := n.untilYield(ctx)
 	defer cancel()
@@ -35,6 +50,7 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 		defer func() { n.noteRefusal(large, err) }()
 	}
 	unknown := false
+	var cause unavailable // it outlasts the changes of leader that it brings about
 	for {
 		newLeader := n.leaderChanges.next()
 		receipts, err := n.submitOnce(ctx, raws, unknown)
@@ -44,9 +60,13 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 		if _, partly := err.(partlyExecuted); partly && !unknown {
 			return nil, err
 		}
+		errors.As(err, &cause)
 		unknown = unknown || errors.Is(err, ErrUnknownOutcome)
 		if !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrOneSite) && !unknown {
 			return nil, err
+		}
+		if !unknown && n.isRemoved() {
+			return nil, errRemoved
 		}
 		retry := nextAttempt(ctx)
 		if retry == nil {
@@ -56,6 +76,11 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 		case <-ctx.Done():
 			if unknown {
 				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(n.lacksSite(), n.unanswered(context.Cause(ctx))))
+			}
+			if cause != "" {
+				err = cause
+			} else if err == ErrNoLeader && !n.majorityAgrees(func(*peer) bool { return true }) {
+				err = fmt.Errorf("no majority of voters is reachable: %w", err)
 			}
 			return nil, fmt.Errorf("consensus: %w", err)
 		case <-n.done:

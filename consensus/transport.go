@@ -185,7 +185,7 @@ func atOnce(entries []*raft.Log) int {
 // appendPart counts an answer only as far as its sender may say it.
 func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if t.silenced() {
-		return stalledError{}
+		return errStalled
 	}
 	if t.outlived(args) {
 		return raft.ErrLeadershipLost
@@ -233,7 +233,7 @@ func (t *transport) roundTrip() (longest time.Duration) {
 // RequestVote is as appendPart.
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	if t.silenced() {
-		return stalledError{}
+		return errStalled
 	}
 	if err := t.NetworkTransport.RequestVote(id, target, args, resp); err != nil {
 		return err
@@ -244,7 +244,7 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 // RequestPreVote is as appendPart.
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	if t.silenced() {
-		return stalledError{}
+		return errStalled
 	}
 	if err := t.NetworkTransport.RequestPreVote(id, target, args, resp); err != nil {
 		return err
@@ -256,7 +256,7 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 // after a lost reply, and a follower of an earlier release would refuse the snapshot for ever.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	if t.silenced() {
-		return stalledError{}
+		return errStalled
 	}
 	sent := t.followers.sending(target, args)
 	defer sent()

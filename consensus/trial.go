@@ -3,7 +3,6 @@ package consensus
 import (
 	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"sort"
@@ -33,7 +32,7 @@ const (
 
 var (
 	errTryAlone = errors.New("the block must be tried again when no other is in flight")
-	errDueWork  = fmt.Errorf("%w (due work panics, so the ledger waits for a corrected program)", ErrNoLeader)
+	errDueWork  = unavailable("due work panics, so the ledger waits for a corrected program")
 )
 
 // trials belongs to the goroutine that proposes blocks.
@@ -118,6 +117,7 @@ func (n *Node) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone
 		// The shortest beginning of the block that panics ends with the cause.
 		count := sort.Search(len(rest), func(count int) bool { return try(rest[:count]) != nil })
 		if count == 0 {
+			n.dueWorkPanics.Store(n.Ledger().Head().Height + 1)
 			return errDueWork
 		}
 		b.withhold(rest[count-1], 0)

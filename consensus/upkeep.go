@@ -12,7 +12,7 @@ import (
 func (n *Node) upkeep(ctx context.Context) {
 	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
 	defer tick.Stop()
-	office, saved := time.Time{}, time.Now()
+	office, saved, open := time.Time{}, time.Now(), time.Now()
 	var still standstill
 	for {
 		select {
@@ -43,6 +43,10 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.dismiss()
 		n.watchLeaders()
 		n.transport.prepareStreams()
+		if !n.Leads() || n.pool.refusal() == nil {
+			open = time.Now()
+		}
+		n.idleLeader.Store(time.Since(open) > n.cfg.Timing.Lease)
 		if !n.Leads() {
 			office = time.Time{}
 			continue

@@ -89,8 +89,14 @@ func (b *backend) ReadGaps(from, to tx.Day) []string { return b.n.reads.Gaps(fro
 
 func (b *backend) Attestations() []tx.Attestation { return b.n.consensus.Attestations() }
 
-func (b *backend) Status() api.StatusResponse {
-	s := b.n.consensus.Status()
+func (b *backend) Status() api.StatusResponse { return b.status(context.Background(), consensus.Local) }
+
+func (b *backend) Probe(ctx context.Context) api.StatusResponse {
+	return b.status(ctx, consensus.Probe)
+}
+
+func (b *backend) status(ctx context.Context, depth consensus.Depth) api.StatusResponse {
+	s := b.n.consensus.Health(ctx, depth)
 	head := b.n.consensus.Ledger().Head()
 	newest := head.Height
 	for _, p := range s.Peers {
@@ -107,7 +113,7 @@ func (b *backend) Status() api.StatusResponse {
 	}
 	r.Log = b.n.logStatus()
 	r.Drills = b.n.drills()
-	r.Warnings = apiWarnings(b.n.warnings(&s))
+	r.Warnings, r.Advisories = apiWarnings(s.All)
 	if alarm := b.n.forkAlarm(); alarm != "" {
 		r.Problem = strings.TrimSuffix(alarm+"; "+r.Problem, "; ")
 	}

@@ -4,14 +4,49 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
+	"slices"
 
+	"carbonledger/genesis"
 	"carbonledger/internal/voterchain"
+	"carbonledger/internal/warning"
+	"carbonledger/node/datadir"
 	"carbonledger/node/internal/chainkeeper"
 	"carbonledger/node/internal/rostertls"
 	"carbonledger/tx"
+	"carbonledger/tx/limited"
 )
+
+// chainFile is the signed list of validators in a data directory, once that list has changed.
+const chainFile = "validators.json"
+
+// CheckLogKey fails if the data directory is that of a voter, as far as its files tell, and lacks the log's current
+// key. Such a node starts, but cannot lead.
+func (c *Config) CheckLogKey(f *tx.Founding) error {
+	self, err := datadir.ReadLine(c.Data)
+	if err != nil || f.LogOrigin == "" {
+		return err
+	}
+	refounding, err := genesis.ReadRefounding(datadir.RefoundingFile(c.Data), f.Hash)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	first := voterchain.Beginning(f, refounding.Operation())
+	validators, key := first.Validators, first.LogKey
+	if b, err := limited.ReadFile(filepath.Join(c.Data, chainFile), voterchain.MaxRosterBytes); err == nil {
+		if r, err := voterchain.ParseRoster(b); err == nil && r.Origin == refounding.At(*f).LogOrigin {
+			validators, key = r.Validators, r.Chain.Last().LogKey
+		}
+	}
+	votes := slices.ContainsFunc(validators, func(v tx.Validator) bool { return v.Name == self.Name && v.Voter })
+	if votes && !datadir.HasLogKey(c.Data, key[:]) {
+		return errors.New(warning.NoLogKey(self.Name)[0].String())
+	}
+	return nil
+}
 
 // openChain prepares the validator chain, and adds the signed list of validators to TLS handshakes.
 func (n *Node) openChain(f *tx.Founding) {
@@ -22,7 +57,7 @@ func (n *Node) openChain(f *tx.Founding) {
 	n.chain = chainkeeper.New(chainkeeper.Config{
 		Self: n.dir.Validator(), Origin: cmp.Or(n.refounding.At(*f).LogOrigin, fmt.Sprintf("%x", n.network(f))),
 		Beginning: voterchain.Beginning(f, n.refounding.Operation()), Keys: keys,
-		File: filepath.Join(n.dir.Path(), "validators.json"), Gossip: n.host.Gossip, Logger: n.log,
+		File: filepath.Join(n.dir.Path(), chainFile), Gossip: n.host.Gossip, Logger: n.log,
 	})
 	plain := n.certificate
 	n.certificate = func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {

@@ -42,6 +42,7 @@ func (n *Node) checkBooks() error {
 	if err := errors.Join(err, v.Close()); err != nil {
 		return err
 	}
+	n.unbalanced.Store(int64(len(c.Breaks)))
 	n.metrics.breaks.Set(float64(len(c.Breaks)))
 	n.metrics.booksHeight.Set(float64(c.Height))
 	if len(c.Breaks) > 0 {

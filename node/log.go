@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"time"
 
+	"carbonledger/consensus"
+	"carbonledger/internal/warning"
 	"carbonledger/node/api"
 	"carbonledger/node/publish"
 	"carbonledger/tx"
@@ -60,6 +62,7 @@ func (n *Node) prepareHTTP() {
 		log = n.publisher.Handler(n.api.ReadEntries)
 	}
 	n.http = n.api.HTTPServer(log)
+	n.http.Handler = n.healthRoutes(n.http.Handler)
 }
 
 func (n *Node) serveHTTP() {
@@ -109,6 +112,28 @@ func (n *Node) logStatus() (s api.LogStatus) {
 	return s
 }
 
+// awaitCheckpoint waits for a checkpoint of a size. If one is overdue, its error has the validators' reason.
+func (n *Node) awaitCheckpoint(ctx context.Context, size uint64) error {
+	usual := 2 * publish.DefaultTiming.Interval
+	if deadline, ok := ctx.Deadline(); ok {
+		usual = min(usual, time.Until(deadline)/2)
+	}
+	due, cancel := context.WithTimeout(ctx, usual)
+	defer cancel()
+	var warnings []warning.Warning
+	if n.publisher.Wait(due, size) != nil && n.surveying.TryLock() {
+		warnings = n.consensus.Health(ctx, consensus.Survey).All
+		n.surveying.Unlock()
+	}
+	err := n.publisher.Wait(ctx, size)
+	for _, w := range warnings {
+		if err != nil && w.Kind == warning.KindNoReceipts {
+			return fmt.Errorf("%s; ask again when its operators have repaired that (%w)", w.Text, err)
+		}
+	}
+	return err
+}
+
 // Proof shows an entry's place in the log under the newest checkpoint.
 func (b *backend) Proof(ctx context.Context, index uint64) (*proof.Receipt, error) {
 	p := b.n.publisher
@@ -116,7 +141,7 @@ func (b *backend) Proof(ctx context.Context, index uint64) (*proof.Receipt, erro
 		return nil, errors.New("this network publishes no log")
 	}
 	// The current voters sign extracts, so the checkpoint must be theirs too.
-	if err := p.Wait(ctx, max(index+1, b.n.chain.Chain().Last().Size)); err != nil {
+	if err := b.n.awaitCheckpoint(ctx, max(index+1, b.n.chain.Chain().Last().Size)); err != nil {
 		return nil, fmt.Errorf("no checkpoint covers the entry %d yet: %w", index, err)
 	}
 	// First the checkpoint: a view has all that was published before it.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"path/filepath"
@@ -80,7 +81,7 @@ var (
 	descLag     = prometheus.NewDesc("carbonledger_peer_lag_blocks", "Blocks by which a validator trails the newest height known.", []string{"peer"}, nil)
 	descReach   = prometheus.NewDesc("carbonledger_peer_reachable", "1 while a validator is reachable.", []string{"peer"}, nil)
 	descAgrees  = prometheus.NewDesc("carbonledger_peer_agrees", "0 once a validator has reported a running hash that differs from this node's.", []string{"peer"}, nil)
-	descSites   = prometheus.NewDesc("carbonledger_critical_sites", "Sites whose loss would stop the ledger now, including the site of any single validator whose loss would.", nil, nil)
+	descSites   = prometheus.NewDesc("carbonledger_critical_sites", "Sites whose loss would stop proven receipts now, including the site of any single validator whose loss would.", nil, nil)
 	descPool    = prometheus.NewDesc("carbonledger_pool_transactions", "Transactions that wait for a block.", nil, nil)
 	descLog     = prometheus.NewDesc("carbonledger_raft_log_bytes", "Size of the entries in the Raft log.", nil, nil)
 	descLogDisk = prometheus.NewDesc("carbonledger_raft_log_disk_bytes", "Disk space used by the Raft log.", nil, nil)
@@ -108,6 +109,7 @@ func (c statusCollector) Describe(to chan<- *prometheus.Desc) {
 		descLeader, descServing, descTerm, descHeight, descIndex, descLag, descReach, descAgrees, descSites, descPool,
 		descLog, descLogDisk, descState, descSnap, descSnapAt, descDisk, descBuild, descMember,
 		descSize, descPublished, descTrouble, descFrom, descArchive, descRepaired, descDiffering, descDrill, descOverdue,
+		descWarnings, descClockOffset, descLedgerLag,
 	} {
 		to <- d
 	}
@@ -117,7 +119,8 @@ func (c statusCollector) Collect(to chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
-	s := c.n.consensus.Status()
+	s := c.n.consensus.Health(context.Background(), consensus.Survey)
+	collectWarnings(to, &s)
 	height := c.n.consensus.Ledger().Head().Height
 	newest := height
 	for _, p := range s.Peers {

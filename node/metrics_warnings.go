@@ -1,17 +1,17 @@
 package node
 
 import (
+	"slices"
+
+	"carbonledger/consensus"
 	"carbonledger/internal/warning"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// warningCollector counts the warnings when it is scraped. The metrics page has no access control, so it omits their texts.
-type warningCollector struct{ n *Node }
-
 var (
 	descWarnings = prometheus.NewDesc("carbonledger_warnings",
-		"Warnings of a foreseeable stop, by kind and by severity: warning or critical. The status has their texts.",
+		"Warnings by or about this validator, by kind and by severity: warning or critical. The status has their texts.",
 		[]string{"kind", "severity"}, nil)
 	descClockOffset = prometheus.NewDesc("carbonledger_clock_offset_seconds",
 		"This machine's clock minus network time; 0 on a script clock.", nil, nil)
@@ -20,22 +20,20 @@ var (
 		nil, nil)
 )
 
-func (warningCollector) Describe(to chan<- *prometheus.Desc) {
-	to <- descWarnings
-	to <- descClockOffset
-	to <- descLedgerLag
-}
-
-func (c warningCollector) Collect(to chan<- prometheus.Metric) {
-	s, out := c.n.consensus.Status(), gauges(to)
+// collectWarnings counts the warnings by and about this validator. The metrics page has no access control, so it omits
+// their texts.
+func collectWarnings(out gauges, s *consensus.Health) {
 	out.set(descClockOffset, s.Clock.Offset.Seconds())
 	out.set(descLedgerLag, s.Clock.LedgerLag.Seconds())
 	counts := map[warning.Warning]float64{}
 	for _, kind := range warning.Kinds() {
 		counts[warning.Warning{Kind: kind}], counts[warning.Warning{Kind: kind, Critical: true}] = 0, 0
 	}
-	for _, w := range c.n.warnings(&s) {
-		counts[warning.Warning{Kind: w.Kind, Critical: w.Critical}]++
+	for _, w := range s.All {
+		key := warning.Warning{Kind: w.Kind, Critical: w.Critical}
+		if _, known := counts[key]; known && (w.Subject == s.Name || slices.ContainsFunc(s.Own, w.Same)) {
+			counts[key]++
+		}
 	}
 	for w, count := range counts {
 		out.set(descWarnings, count, w.Kind, w.Severity())

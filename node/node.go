@@ -7,7 +7,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"log"
 	"log/slog"
 	"net"
 	"net/http"
@@ -36,8 +35,6 @@ import (
 	"carbonledger/state"
 	"carbonledger/state/disk"
 	"carbonledger/tx"
-
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
 // Node is a validator that runs.
@@ -73,6 +70,12 @@ type Node struct {
 	hearing    sync.Mutex
 	recovery   recoveryState
 	bugs       bugState
+	// unbalanced counts the sums that did not balance when the books were last added up.
+	unbalanced atomic.Int64
+	// surveying lets clients cause only one survey of the validators at a time.
+	surveying sync.Mutex
+	// serving is set while the API accepts reads.
+	serving atomic.Bool
 
 	// failed is closed when the node cannot go on; failure then says why.
 	failed   chan struct{}
@@ -180,6 +183,7 @@ func (n *Node) open(ctx context.Context) (err error) {
 		return err
 	}
 	err = n.startPublisher(&founding)
+	n.consensus.SetExaminer(examiner{n})
 	n.prepareHTTP()
 	return err
 }
@@ -331,39 +335,6 @@ func (n *Node) introduction(f *tx.Founding, list *[]tx.Validator) (func([]tx.Val
 	}, nil
 }
 
-// openPages listens for the Prometheus page.
-func (n *Node) openPages() (err error) {
-	n.metrics.registry.MustRegister(statusCollector{n}, ledgerCollector{n}, warningCollector{n})
-	n.metrics.registry.MustRegister(n.api.Collectors()...)
-	if n.config.MetricsListen == "" {
-		return nil
-	}
-	if n.pageListener, err = listen("--metrics-listen", n.config.MetricsListen, n.certificate); err != nil {
-		return err
-	}
-	n.pageListener = fdlimit.Listener(n.pageListener, fdlimit.MetricsConnections())
-	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{}))
-	n.pages = &http.Server{
-		Handler: mux, ErrorLog: n.strangersLog(),
-		ReadTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 30 * time.Second,
-	}
-	return nil
-}
-
-// strangersLog is where net/http writes what is wrong with connections: anybody makes
-// as many as they like.
-func (n *Node) strangersLog() *log.Logger { return slog.NewLogLogger(n.log.Handler(), slog.LevelDebug) }
-
-func (n *Node) servePages() {
-	if n.pages == nil {
-		return
-	}
-	if err := n.pages.Serve(n.pageListener); !errors.Is(err, http.ErrServerClosed) {
-		n.log.Error("node: the metrics server stopped", "error", err)
-	}
-}
-
 func (n *Node) run(f func()) { n.work.Go(f) }
 
 // servingEvery is how often it is renewed what health checks and queries say of the node.
@@ -392,6 +363,7 @@ func (n *Node) watch() {
 				served()
 			}
 			n.api.SetProblem(s.Problem)
+			n.serving.Store(s.Serving)
 		}
 	}
 }
@@ -439,6 +411,7 @@ func (n *Node) MetricsAddress() string {
 func (n *Node) Stop(ctx context.Context) error {
 	close(n.stopping)
 	n.api.SetProblem("stopping")
+	n.serving.Store(false)
 	done := make(chan error, 1)
 	go func() {
 		drained, cancel := context.WithTimeout(ctx, drainTime)

@@ -1,8 +1,11 @@
 package node
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
 	"carbonledger/consensus"
 	"carbonledger/internal/warning"
@@ -10,11 +13,27 @@ import (
 	"carbonledger/tx"
 )
 
-// warnings lists the foreseeable stops. The status, the metrics and the log all derive from it.
-func (n *Node) warnings(s *consensus.Status) []warning.Warning {
+// examiner adds the rest of the node to the health that consensus reports. The status, the metrics and the log all
+// derive from that one list.
+type examiner struct{ *Node }
+
+func (n examiner) Probe(ctx context.Context) {
+	if n.publisher != nil {
+		n.publisher.Probe(ctx)
+	}
+}
+
+func (n examiner) Warnings(s *consensus.Status) []warning.Warning {
 	head := n.consensus.Ledger().Head()
 	all := slices.Concat(n.bugWarnings(), clockWarnings(s), programWarnings(s, &head),
-		warning.Stalled(s.Name, s.Stalled), warning.Snapshot(s.Name, s.SnapshotProblem))
+		warning.About(warning.KindFork, s.Name, n.forkAlarm()),
+		warning.About(warning.KindReadLog, s.Name, strings.Join(n.reads.Breaks(), "; ")))
+	if breaks := n.unbalanced.Load(); breaks > 0 {
+		all = append(all, warning.About(warning.KindUnbalanced, s.Name, fmt.Sprintf("%d sums of the books do not balance", breaks))...)
+	}
+	if n.publisher != nil {
+		all = append(all, n.publisher.Warnings(s.Voter)...)
+	}
 	if s.Serving { // otherwise this replica may be out of date
 		market, err := n.marketWarnings()
 		if err != nil {
@@ -22,7 +41,6 @@ func (n *Node) warnings(s *consensus.Status) []warning.Warning {
 		}
 		all = slices.Concat(all, market, n.chain.Warnings(head.Time))
 	}
-	warning.Sort(all)
 	return all
 }
 
@@ -64,9 +82,13 @@ func (n *Node) marketWarnings() ([]warning.Warning, error) {
 	return append(all, warning.Calendar(head.Day, missing)...), nil
 }
 
-func apiWarnings(all []warning.Warning) (out []api.Warning) {
+func apiWarnings(all []warning.Warning) (warnings, advisories []api.Warning) {
 	for _, w := range all {
-		out = append(out, api.Warning{Kind: w.Kind, Subject: w.Subject, Critical: w.Critical, Text: w.Text, Remedy: w.Remedy})
+		to := &warnings
+		if w.Advisory { // the check of an earlier release fails on every entry of the other list
+			to = &advisories
+		}
+		*to = append(*to, api.Warning{Kind: w.Kind, Subject: w.Subject, Critical: w.Critical, Text: w.Text, Remedy: w.Remedy})
 	}
-	return out
+	return warnings, advisories
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"carbonledger/consensus"
 	"carbonledger/internal/warning"
 )
 
@@ -28,10 +29,17 @@ func (n *Node) watchWarnings() {
 			return
 		case now := <-tick.C:
 			n.checkBugFile()
-			s := n.consensus.Status()
-			log.update(n.warnings(&s), s.Serving, now)
+			h := n.consensus.Health(context.Background(), consensus.Local)
+			log.update(slices.DeleteFunc(h.Own, loggedElsewhere), h.Serving, now)
 		}
 	}
+}
+
+// loggedElsewhere are the kinds that come and go in planned work. Their causes have log lines of their own.
+func loggedElsewhere(w warning.Warning) bool {
+	return slices.Contains([]string{
+		warning.KindNotReady, warning.KindRemoved, warning.KindUnreachable, warning.KindMembership, warning.KindNoReceipts,
+	}, w.Kind)
 }
 
 // warningLog writes one line when a warning appears, changes or clears.

@@ -28,11 +28,11 @@ func TestCheckSeesAnActivationWithoutAMajority(t *testing.T) {
 		for i := 1; i < len(c.known); i++ {
 			name := fmt.Sprint("v", i)
 			s.Peers = append(s.Peers, api.PeerStatus{
-				Name: name, Site: name, Voter: true, Reachable: true, Known: tx.KnownVersion{Version: c.known[i]},
+				Name: name, Site: name, Voter: true, Reachable: true, Agrees: true, Known: tx.KnownVersion{Version: c.known[i]},
 			})
 		}
 		err := verdict([]nodeAnswer{{status: s}}, true)
-		next := nextStep(s, warningsOf(s)...)
+		next := nextStep(s, assess([]nodeAnswer{{status: s}}))
 		if (err != nil) != (c.want != "") || !strings.Contains(fmt.Sprint(err), c.want) || strings.HasPrefix(next, "upgrade v") != (err != nil) {
 			t.Errorf("programs %v before version %d: %v; next %q; want %q", c.known, c.next, err, next, c.want)
 		}

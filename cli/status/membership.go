@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/health"
 	"carbonledger/cli/output"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/warning"
@@ -42,7 +44,7 @@ func newMembershipPlanCommand(g *access.Flags) *cobra.Command {
 stopping the ledger: now, and after validators are added, removed or given a vote.
 It changes nothing. A validator that is down now counts as down; an added one counts as
 up, and has no vote unless --vote names it. The exit code is 1 if a site that may fail
-before may not fail afterwards, unless --yes confirms that this is intended.
+before may not fail afterwards, or if no node is ready to tell, unless you give --yes.
 
 It asks the nodes of --api as "carbonledger status" does: validators with --data DIR,
 the ministry and auditors with --party, --key and --genesis.`,
@@ -61,6 +63,9 @@ the ministry and auditors with --party, --key and --genesis.`,
 			}
 			if err := printPlan(cmd.OutOrStdout(), g.JSON, before, after, sites, p.changes()); err != nil {
 				return err
+			}
+			if p.changes() && !s.Serving && !yes {
+				return fmt.Errorf("not checked: %s is not ready, and may be wrong about the others; ask one that is, or give --yes", s.Node)
 			}
 			if worse := quorum.NewlyCritical(before, after, sites); len(worse) > 0 && !yes {
 				return fmt.Errorf("%s; give --yes if that is intended", stopsWith(worse))
@@ -106,23 +111,8 @@ func Newest(g *access.Flags, cmd *cobra.Command, who api.ClientConfig) (*api.Sta
 	return s, nil
 }
 
-// Members are the validators in the words of one node.
-func Members(s *api.StatusResponse) (all []quorum.Member) {
-	if s.Site != "" { // else it is on no list
-		all = append(all, quorum.Member{Name: s.Node, Site: s.Site, Voter: s.Voter, Up: true})
-	}
-	for _, p := range s.Peers {
-		if p.Name != s.Node {
-			all = append(all, quorum.Member{Name: p.Name, Site: p.Site, Voter: p.Voter, Up: p.Reachable, Behind: p.Lag > levelBlocks})
-		}
-	}
-	slices.SortFunc(all, func(a, b quorum.Member) int { return strings.Compare(a.Name, b.Name) })
-	return all
-}
-
-// levelBlocks is by how many blocks a validator may trail that gets a vote: it is as far
-// within a moment.
-const levelBlocks = 100
+// Members are the validators according to one node, as they count for a proven receipt.
+func Members(s *api.StatusResponse) []quorum.Member { return health.Members(s) }
 
 func (p planned) changes() bool { return len(p.add)+len(p.remove)+len(p.vote) > 0 }
 
@@ -167,7 +157,7 @@ func WithValidator(all []quorum.Member, v tx.Validator) []quorum.Member {
 	m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: true}
 	all = slices.Clone(all)
 	if i := slices.IndexFunc(all, func(m quorum.Member) bool { return m.Name == v.Name }); i >= 0 {
-		m.Up, m.Behind = all[i].Up, all[i].Behind
+		m.Up, m.Behind, m.CannotLead = all[i].Up, all[i].Behind, all[i].CannotLead
 		all[i] = m
 		return all
 	}
@@ -269,19 +259,20 @@ func stepText(s quorum.Step) string {
 }
 
 // nextStep is what status advises: first the remedy for a critical warning, then missing votes, then other warnings.
-// What else is wrong with a node has its own line.
-func nextStep(s *api.StatusResponse, warnings ...warning.Warning) string {
-	step := quorum.Next(Members(s), int(s.SitesAcknowledged))
-	switch {
-	case len(warnings) > 0 && (warnings[0].Critical || step.Do != quorum.Start):
-		return warnings[0].Remedy
-	case step.Do == quorum.Start:
-	case len(s.MembershipPending) > 0:
-		return "wait until the change of validators is done"
-	case step.Do == quorum.Nothing && len(s.CriticalSites) > 0:
+func nextStep(s *api.StatusResponse, n health.Network) string {
+	step := quorum.Next(warning.Weigh(Members(s), n.Warnings), int(s.SitesAcknowledged))
+	for _, w := range n.Warnings {
+		switch {
+		case w.Kind == warning.KindRemoved && w.Subject == s.Node:
+		case step.Do == quorum.Start && (w.Advisory || !w.Critical):
+			continue
+		case w.Kind == warning.KindNotReady && strings.Contains(w.Text, "catching up"):
+			return fmt.Sprintf("wait until %s has caught up", w.Subject)
+		}
+		return cmp.Or(w.Remedy, "fix the problem of "+w.Subject)
+	}
+	if step.Do == quorum.Nothing && len(n.Critical) > 0 {
 		return "wait until every voter has caught up"
-	case step.Do == quorum.Nothing && s.Problem != "":
-		return fmt.Sprintf("fix the problem of %s", s.Node)
 	}
 	return stepText(step)
 }

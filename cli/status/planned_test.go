@@ -13,6 +13,7 @@ import (
 // TestPlanned: what becomes critical, in the layout of the guides.
 func TestPlanned(t *testing.T) {
 	s := fiveAnswers("")[0].status
+	s.Problem = ""
 	for i := range s.Peers {
 		s.Peers[i].Reachable, s.Peers[i].Lag = true, 0
 	}
@@ -48,22 +49,26 @@ func TestPlanned(t *testing.T) {
 	}
 }
 
-// TestNextStep: what is wrong beside votes is not called nothing.
+// TestNextStep: what is wrong beside votes is not called nothing, also by a node of an earlier release.
 func TestNextStep(t *testing.T) {
-	s := withoutLag(fiveAnswers(""))[0].status
-	if got := nextStep(s); got != "start beijing-4" {
-		t.Error(got)
-	}
-	s.Peers[4].Reachable = true
-	if got := nextStep(s); got != "wait until every voter has caught up" {
-		t.Error(got)
-	}
-	s.CriticalSites = nil
-	if got := nextStep(s); got != "fix the problem of wuhan-0" {
-		t.Error(got)
-	}
-	s.MembershipPending = []string{"beijing-4 has no vote yet"}
-	if got := nextStep(s); got != "wait until the change of validators is done" {
-		t.Error(got)
+	answers := withoutLag(fiveAnswers(""))[:1]
+	s := answers[0].status
+	for _, step := range []struct {
+		change func()
+		want   string
+	}{
+		{func() {}, `compare the replicas with "carbonledger diverge"`},
+		{func() { s.Log.ComparedDiffering = nil }, "start beijing-4"},
+		{func() { s.Peers[4].Reachable = true }, "check the links between the sites"},
+		{func() { s.Problem = "" }, "replace the disk of wuhan-0"},
+		{func() { s.Log.Repaired = 0 }, "wait until every voter has caught up"},
+		{func() { s.CriticalSites = nil }, "nothing"},
+		{func() { s.MembershipPending = []string{"beijing-4 has no vote yet"} }, "wait until the change of validators is done"},
+		{func() { s.MembershipPending, s.Log.Problem = nil, "it lacks the log's key" }, "fix the problem of wuhan-0"},
+	} {
+		step.change()
+		if got := nextStep(s, assess(answers)); got != step.want || (got == "nothing") && verdict(answers, true) != nil {
+			t.Errorf("next is %q, want %q; the check says %v", got, step.want, verdict(answers, true))
+		}
 	}
 }

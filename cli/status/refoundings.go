@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
-	"carbonledger/cli/access"
 	"carbonledger/genesis"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -15,33 +13,24 @@ import (
 
 // forks compares the refoundings of the nodes of --api by identity. It returns an error if two differ under one
 // number, or if a node has seen that. Each node is shown the other side, so that it raises its own alarm.
-func forks(ctx context.Context, g *access.Flags, who api.ClientConfig, answers []nodeAnswer) error {
-	ctx, cancel := context.WithTimeout(ctx, g.Timeout)
-	defer cancel()
-	lists := make([]*api.ListRefoundingsResponse, len(answers))
-	var asking sync.WaitGroup
-	for i := range answers {
-		if answers[i].err == nil {
-			asking.Go(func() { lists[i] = listRefoundings(ctx, who, g.API[i], &api.ListRefoundingsRequest{}) })
-		}
-	}
-	asking.Wait()
+func forks(ctx context.Context, who api.ClientConfig, answers []nodeAnswer) error {
 	var found error
-	for i, a := range lists {
-		for k, b := range lists[:i] {
-			if a == nil || b == nil || !bytes.Equal(answers[i].status.Head.Chain.GenesisHash, answers[k].status.Head.Chain.GenesisHash) {
+	for i, one := range answers {
+		for _, other := range answers[:i] {
+			a, b := one.refoundings, other.refoundings
+			if a == nil || b == nil || anotherNetwork(one.status, other.status) != "" {
 				continue
 			}
 			if text := firstDifference(b.Refoundings, a.Refoundings); text != "" {
-				found = fmt.Errorf("ALARM: %s and %s: %s", g.API[k], g.API[i], text)
-				listRefoundings(ctx, who, g.API[i], &api.ListRefoundingsRequest{Known: b.Newest, Applied: b.Applied})
-				listRefoundings(ctx, who, g.API[k], &api.ListRefoundingsRequest{Known: a.Newest, Applied: a.Applied})
+				found = fmt.Errorf("ALARM: %s and %s: %s", other.address, one.address, text)
+				listRefoundings(ctx, who, one.address, &api.ListRefoundingsRequest{Known: b.Newest, Applied: b.Applied})
+				listRefoundings(ctx, who, other.address, &api.ListRefoundingsRequest{Known: a.Newest, Applied: a.Applied})
 			}
 		}
 	}
-	for i, list := range lists {
-		if found == nil && list != nil && len(list.Conflict) > 0 {
-			found = fmt.Errorf("ALARM: %s: %w", g.API[i], reportedFork(list, answers[i].status.Head.Chain.GenesisHash))
+	for _, one := range answers {
+		if list := one.refoundings; found == nil && list != nil && len(list.Conflict) > 0 {
+			found = fmt.Errorf("ALARM: %s: %w", one.address, reportedFork(list, one.status.Head.Chain.GenesisHash))
 		}
 	}
 	return found

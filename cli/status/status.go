@@ -16,14 +16,13 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/health"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
 	"carbonledger/genesis"
-	"carbonledger/internal/warning"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
-	"carbonledger/tx/quorum"
 
 	"github.com/spf13/cobra"
 )
@@ -35,12 +34,12 @@ type nodeAnswer struct {
 	err     error
 	// unsigned is why the node refused the signature, if it was then asked without one.
 	unsigned error
+	// refoundings is nil if the node did not list them.
+	refoundings *api.ListRefoundingsResponse
 }
 
 // short reports whether the node told only what everybody may know.
 func (a *nodeAnswer) short() bool { return a.err == nil && a.status.Node == "" }
-
-func (a nodeAnswer) serves() bool { return a.err == nil && a.status.Serving }
 
 func NewCommand(g *access.Flags) *cobra.Command {
 	var data string
@@ -54,12 +53,10 @@ can be lost now. For an unreachable validator the height is the last one it repo
 or ? if that is unknown. The exit code is 0 if any node is ready, else 1; --wait waits
 for that, up to --timeout.
 
-With --check the exit code is also 1 if the loss of one more validator or site would stop
-the ledger, if no node reports it, or if a node warns of a danger to the network:
-clock_jump, ledger_time_ahead, ledger_time_behind, clock_offset, old_programs,
-unsigned_change, unlisted_key, stalled, snapshot or rule_panic. Warnings about business,
-unreconciled_day and missing_calendar, are printed, and fail only with --strict. --ignore
-exempts kinds of warning.
+With --check the exit code is 0 only if payments get proven receipts now, would still get
+them without any one validator or site, and no warning concerns the network. Each node asks
+all validators, and the leader publishes a checkpoint as a test. Warnings about business fail
+only with --strict, and advisory ones never. --ignore exempts kinds of warning.
 
 With --watch the answers are shown again when they change, until Ctrl-C: in place at a
 terminal, else as new lines.
@@ -82,12 +79,11 @@ with --party, --key and --genesis.`,
 			if err := checkIgnored(ignored, check); err != nil {
 				return err
 			}
-			exempt := exemptKinds(ignored, strict)
+			exempt := health.Exempt(ignored, strict)
 			who, err := g.ClientConfig(cmd, access.Anonymous)
 			if err != nil {
 				return err
 			}
-			ready := wait && await(g, cmd, who, false) != nil
 			if err := watch(g, cmd, data, &who); err != nil {
 				// How the network stands matters most when something is wrong.
 				fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s: showing public information only\n", exit.Message(err))
@@ -95,20 +91,19 @@ with --party, --key and --genesis.`,
 			if again {
 				return showAgain(g, cmd, who, details)
 			}
+			ctx, cancel := g.Patience(cmd)
+			defer cancel()
 			var answers []nodeAnswer
-			if ready || wait && check {
-				answers = await(g, cmd, who, check, exempt...)
-			}
-			if answers == nil {
-				ctx, cancel := g.Patience(cmd)
-				defer cancel()
+			if wait {
+				answers = await(ctx, g, who, check, exempt)
+			} else {
 				answers = askAll(g, ctx, who)
 			}
 			warnUnsigned(cmd.ErrOrStderr(), answers)
 			if err := printStatus(cmd.OutOrStdout(), answers, g.JSON, details, terminal.Of(cmd.OutOrStdout()) != nil); err != nil {
 				return err
 			}
-			return errors.Join(forks(cmd.Context(), g, who, answers), withDivergence(cmd, data, verdict(answers, check, exempt...)))
+			return errors.Join(forks(ctx, who, answers), withDivergence(cmd, data, verdict(answers, check, exempt...)))
 		},
 	}
 	cmd.Flags().BoolVar(&wait, "wait", false, "wait until a node is ready; with --check, until the check passes")
@@ -123,65 +118,21 @@ with --party, --key and --genesis.`,
 	return cmd
 }
 
-// await asks until the verdict is good, and returns those answers. It returns nil after --timeout.
-func await(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, check bool, ignored ...string) []nodeAnswer {
-	ctx, cancel := g.Patience(cmd)
-	defer cancel()
-	for {
-		// A round that the timeout cut short may lack the answer that fails the check.
-		if answers := askAll(g, ctx, who); ctx.Err() == nil && verdict(answers, check, ignored...) == nil {
-			return answers
-		}
+// await asks until the verdict is good or ctx ends. A round that the end cut short may lack the answer that fails the
+// check, so the one before it counts.
+func await(ctx context.Context, g *access.Flags, who api.ClientConfig, check bool, exempt []string) []nodeAnswer {
+	answers := askAll(g, ctx, who)
+	for verdict(answers, check, exempt...) != nil {
 		select {
 		case <-ctx.Done():
-			return nil
+			return answers
 		case <-time.After(200 * time.Millisecond):
 		}
-	}
-}
-
-// verdict is what the exit code says. Where the loss of one validator would stop the
-// register, that of its site would too: the critical sites tell both. One node that sees
-// a critical site is enough for an alarm, and silence is no good news.
-func verdict(answers []nodeAnswer, check bool, ignored ...string) error {
-	if !slices.ContainsFunc(answers, nodeAnswer.serves) {
-		return errors.New("no node of --api is ready")
-	}
-	if err := warningVerdict(answers, ignored); check && err != nil {
-		return err
-	}
-	told := false
-	for _, a := range answers {
-		if !check || !a.serves() || a.short() {
-			continue
-		}
-		told = true
-		if critical := criticalSites(a.status, answers); len(critical) > 0 {
-			return fmt.Errorf("one more loss would stop the ledger: %s must not fail now, according to %s", strings.Join(critical, " or "), a.status.Node)
+		if newer := askAll(g, ctx, who); ctx.Err() == nil {
+			answers = newer
 		}
 	}
-	if check && !told {
-		return errors.New("no node reports whether one more loss would stop the ledger: ask as a validator with --data, or as the ministry or an auditor with --party, --key and --genesis")
-	}
-	return nil
-}
-
-// criticalSites are those that a node reports. If it reports none, the count is repeated without the voters that lag or
-// say themselves that they are not ready: a node of an earlier release counts every voter that it can reach.
-func criticalSites(s *api.StatusResponse, answers []nodeAnswer) []string {
-	if len(s.CriticalSites) > 0 {
-		return s.CriticalSites
-	}
-	members := Members(s)
-	for i, m := range members {
-		members[i].Behind = m.Behind || slices.ContainsFunc(answers, func(a nodeAnswer) bool {
-			return a.err == nil && a.status.Node == m.Name && !a.status.Serving && anotherNetwork(a.status, s) == ""
-		})
-	}
-	if !slices.ContainsFunc(members, func(m quorum.Member) bool { return m.Behind }) {
-		return nil
-	}
-	return quorum.Bearable(members, int(s.SitesAcknowledged)).Critical
+	return answers
 }
 
 // watch signs as the party of --party and --key, or as the validator of a data directory, if
@@ -244,10 +195,13 @@ func askAll(g *access.Flags, ctx context.Context, who api.ClientConfig) []nodeAn
 func askOne(ctx context.Context, who api.ClientConfig, address string) nodeAnswer {
 	a := nodeAnswer{address: address}
 	who.Addresses = []string{address}
-	a.status, a.err = Of(ctx, who)
+	a.status, a.err = Of(api.WithProbe(ctx), who)
 	if who.Key != nil && api.NotSigned(a.err) {
 		a.unsigned, who.Key = a.err, nil
 		a.status, a.err = Of(ctx, who)
+	}
+	if a.err == nil {
+		a.refoundings = listRefoundings(ctx, who, address, &api.ListRefoundingsRequest{})
 	}
 	return a
 }
@@ -294,24 +248,6 @@ func KnowsMore(s, other *api.StatusResponse) bool {
 	return other == nil || cmp.Or(cmp.Compare(term(s), term(other)), cmp.Compare(s.Head.Height, other.Head.Height)) > 0
 }
 
-// problems of a node: why it does not serve, what is wrong with its log, and whether it
-// is of another network than the node that is shown for all.
-func problems(s, shown *api.StatusResponse) string {
-	var all []string
-	if other := anotherNetwork(s, shown); other != "" {
-		all = append(all, other)
-	}
-	if s.Problem != "" {
-		all = append(all, s.Problem)
-	}
-	if s.Log.Problem != "" && len(all) > 0 {
-		all = append(all, "log: "+s.Log.Problem)
-	} else if s.Log.Problem != "" {
-		all = append(all, s.Log.Problem)
-	}
-	return strings.Join(all, "; ")
-}
-
 // anotherNetwork names a node's network if it is not that of the other one.
 func anotherNetwork(s, shown *api.StatusResponse) string {
 	own := s.Head.Chain
@@ -321,8 +257,8 @@ func anotherNetwork(s, shown *api.StatusResponse) string {
 	return fmt.Sprintf("another network: %s, genesis %.4x…", own.ChainId, own.GenesisHash)
 }
 
-// networkRecord is the network in the words of one node. The warnings of all nodes bear on the next step.
-func networkRecord(s *api.StatusResponse, warnings []warning.Warning) output.Record {
+// networkRecord is the network in the words of one node, with the judgement of all.
+func networkRecord(s *api.StatusResponse, n health.Network) output.Record {
 	r := output.Record{Title: "network"}
 	r.Add("chain", s.Head.Chain.ChainId)
 	r.Add("genesis_hash", s.Head.Chain.GenesisHash)
@@ -350,12 +286,12 @@ func networkRecord(s *api.StatusResponse, warnings []warning.Warning) output.Rec
 	if s.Node == "" {
 		return r
 	}
-	r.Add("survivable_sites", output.List(s.SurvivableSites))
-	r.Add("critical_sites", output.List(s.CriticalSites))
+	r.Add("survivable_sites", output.List(n.Survivable))
+	r.Add("critical_sites", output.List(n.Critical))
 	if len(s.MembershipPending) > 0 {
 		r.Add("membership_pending", output.Lines(s.MembershipPending))
 	}
-	r.Add("next", nextStep(s, warnings...))
+	r.Add("next", nextStep(s, n))
 	r.Add("drills", drillStandings(s.Drills))
 	r.Add("seen_by", s.Node)
 	return r
@@ -365,10 +301,10 @@ func printStatusJSON(to io.Writer, answers []nodeAnswer) error {
 	r := output.Record{Title: "status"}
 	newest := newestAnswer(answers)
 	if newest != nil {
-		warnings := networkWarnings(answers)
-		network := networkRecord(newest, warnings)
+		n := assess(answers)
+		network := networkRecord(newest, n)
 		if newest.Node != "" {
-			network.Add("warnings", warningRecords(warnings))
+			network.Add("warnings", warningRecords(n.Warnings))
 		}
 		r.Add("network", network)
 	}
@@ -411,7 +347,7 @@ func addNode(n *output.Record, s, newest *api.StatusResponse) {
 		problem = strings.TrimSuffix(other+"; "+s.Problem, "; ")
 	}
 	n.Add("problem", problem)
-	n.Add("warnings", warningRecords(warningsOf(s)))
+	n.Add("warnings", warningRecords(health.Warnings(s)))
 	n.Add("pool", s.Pool)
 	n.Add("version", s.Version)
 	n.Add("log_bytes", s.LogBytes)

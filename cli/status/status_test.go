@@ -71,7 +71,8 @@ func withoutLag(answers []nodeAnswer) []nodeAnswer {
 func TestVerdict(t *testing.T) {
 	well := withoutLag(fiveAnswers(""))[:3]
 	for i := range well {
-		well[i].status.CriticalSites = nil
+		s := well[i].status
+		s.CriticalSites, s.Problem, s.Log, s.Peers[4].Reachable = nil, "", api.LogStatus{}, true
 	}
 	if err := verdict(well, true); err != nil {
 		t.Errorf("nothing is critical: %v", err)

@@ -44,9 +44,9 @@ func printStatus(to io.Writer, answers []nodeAnswer, asJSON, details, atTerminal
 }
 
 func writeStatus(to *strings.Builder, answers []nodeAnswer, details bool) error {
-	newest, warnings := newestAnswer(answers), networkWarnings(answers)
+	newest, n := newestAnswer(answers), assess(answers)
 	if newest != nil {
-		network := networkRecord(newest, warnings)
+		network := networkRecord(newest, n)
 		if !details {
 			network = withoutSeldom(network)
 		}
@@ -99,15 +99,17 @@ func writeStatus(to *strings.Builder, answers []nodeAnswer, details bool) error 
 	for _, a := range answers {
 		printRemarks(to, a, newest)
 	}
-	for _, w := range warnings {
+	for _, w := range n.Warnings {
 		note := ""
-		if warning.Concerns(w.Kind) == warning.ConcernsBusiness {
+		if w.Advisory {
+			note = " (advisory)"
+		} else if warning.Concerns(w.Kind) == warning.ConcernsBusiness {
 			note = " (business: fails only --strict)"
 		}
 		fmt.Fprintf(to, "%s: %s%s\n", w.Severity(), w, note)
 	}
-	if newest != nil && newest.Node != "" && newest.Serving {
-		fmt.Fprintln(to, safety(criticalSites(newest, answers)))
+	if n.Detailed {
+		fmt.Fprintln(to, safety(n))
 	}
 	if everybody {
 		fmt.Fprintln(to, "This is public information only. Validators see more with --data DIR, the ministry and auditors with --party, --key and --genesis.")
@@ -132,14 +134,6 @@ func withoutSeldom(all output.Record) (r output.Record) {
 		}
 	}
 	return r
-}
-
-// safety says in the last line, where people look, what may fail now.
-func safety(critical []string) string {
-	if len(critical) == 0 {
-		return "Any one site may fail now without stopping the ledger."
-	}
-	return fmt.Sprintf("One more loss would stop the ledger: %s must not fail now.", strings.Join(critical, " or "))
 }
 
 // whyNot is a failed question in a few words, without gRPC's.
@@ -172,7 +166,7 @@ func printDetails(to io.Writer, answers []nodeAnswer) error {
 	return nil
 }
 
-// printRemarks says in sentences what is wrong with a node, or unusual.
+// printRemarks says why a node did not answer, or what is unusual about it.
 func printRemarks(to io.Writer, a nodeAnswer, newest *api.StatusResponse) {
 	if a.err != nil {
 		fmt.Fprintf(to, "%s: %s\n", a.address, whyNot(a.err))
@@ -182,21 +176,11 @@ func printRemarks(to io.Writer, a nodeAnswer, newest *api.StatusResponse) {
 	if a.short() {
 		name = a.address
 	}
-	if problem := problems(a.status, newest); problem != "" {
-		fmt.Fprintf(to, "%s: %s\n", name, problem)
+	if other := anotherNetwork(a.status, newest); other != "" {
+		fmt.Fprintf(to, "%s: %s\n", name, other)
 	}
-	l := &a.status.Log
-	if l.Repaired > 0 {
-		fmt.Fprintf(to, "%s: %d log records were corrupt on disk and were repaired: replace the disk\n", name, l.Repaired)
-	}
-	if len(l.ComparedDiffering) > 0 {
-		fmt.Fprintf(to, "%s: its state at height %d differs from that of %s\n", name, l.ComparedHeight, strings.Join(l.ComparedDiffering, ", "))
-	}
-	if l.Archive != "" {
+	if l := &a.status.Log; l.Archive != "" {
 		fmt.Fprintf(to, "%s: entries from %d, older ones at %s\n", name, l.EntriesFrom, l.Archive)
-	}
-	if l.ArchiveProblem != "" {
-		fmt.Fprintf(to, "%s: log pruning is paused: %s\n", name, l.ArchiveProblem)
 	}
 }
 

@@ -6,68 +6,45 @@ import (
 	"strings"
 
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/health"
 	"carbonledger/cli/output"
 	"carbonledger/internal/warning"
 	"carbonledger/node/api"
 )
 
-// warningsOf are the warnings of one node. A node of an earlier release reports none, but its status shows old programs.
-func warningsOf(s *api.StatusResponse) (all []warning.Warning) {
-	for _, w := range s.Warnings {
-		all = append(all, warning.Warning{Kind: w.Kind, Subject: w.Subject, Critical: w.Critical, Text: w.Text, Remedy: w.Remedy})
-	}
-	if len(all) > 0 {
-		return all
-	}
-	var programs []warning.Program
-	for _, p := range Programs(s) {
-		programs = append(programs, warning.Program{Validator: p.Name, Voter: p.Voter, Version: p.Known.Version})
-	}
-	return warning.OldPrograms(&s.Head, programs)
-}
-
-// networkWarnings merges the warnings of the nodes that are ready, or of all if none is. Each condition appears once,
-// critical ones first. What a node says about its own machine counts even if it is not ready.
-func networkWarnings(answers []nodeAnswer) (merged []warning.Warning) {
-	anyReady := slices.ContainsFunc(answers, nodeAnswer.serves)
-	var all []warning.Warning
+// assess judges the network by the nodes that answered. Those of another network are left out.
+func assess(answers []nodeAnswer) health.Network {
+	var all []*api.StatusResponse
+	newest := newestAnswer(answers)
 	for _, a := range answers {
-		if a.err != nil {
-			continue
-		}
-		for _, w := range warningsOf(a.status) {
-			if a.serves() || !anyReady || w.Kind == warning.KindStalled || w.Kind == warning.KindSnapshot {
-				all = append(all, w)
-			}
+		if a.err == nil && anotherNetwork(a.status, newest) == "" {
+			all = append(all, a.status)
 		}
 	}
-	warning.Sort(all)
-	for _, w := range all {
-		if !slices.ContainsFunc(merged, w.Same) {
-			merged = append(merged, w)
-		}
-	}
-	return merged
+	return health.Assess(all)
 }
 
-// warningVerdict fails with the first warning that is not of an ignored kind.
-func warningVerdict(answers []nodeAnswer, ignored []string) error {
-	for _, w := range networkWarnings(answers) {
-		if warning.Concerns(w.Kind) == warning.ConcernsUnknown {
-			return fmt.Errorf("%s; this program does not know the kind %q: check with the release that the node runs", w, w.Kind)
-		}
-		if !slices.Contains(ignored, w.Kind) {
-			return fmt.Errorf("%s; to check everything else, add --ignore %s", w, w.Kind)
-		}
+// verdict is what the exit code says.
+func verdict(answers []nodeAnswer, check bool, exempt ...string) error {
+	n := assess(answers)
+	if n.Ready && !check {
+		return nil
 	}
-	return nil
+	return n.Check(exempt)
 }
 
-// exemptKinds are the kinds of warning that do not fail --check.
-func exemptKinds(ignored []string, strict bool) []string {
-	return slices.DeleteFunc(warning.Kinds(), func(kind string) bool {
-		return !slices.Contains(ignored, kind) && (strict || warning.Concerns(kind) != warning.ConcernsBusiness)
-	})
+// safety is the last line, where people look. It promises a site's loss only if --check passes without --ignore.
+func safety(n health.Network) string {
+	failing := n.Failing(health.Exempt(nil, false))
+	switch {
+	case warning.Has(failing, warning.KindNoReceipts):
+		return "Payments get no proven receipt now."
+	case len(n.Critical) > 0:
+		return fmt.Sprintf("One more loss would stop the ledger: %s must not fail now.", strings.Join(n.Critical, " or "))
+	case len(failing) > 0:
+		return fmt.Sprintf("Do not stop a site before you have dealt with the warning %s.", failing[0].Kind)
+	}
+	return "Any one site may fail now without stopping the ledger."
 }
 
 func checkIgnored(kinds []string, check bool) error {
@@ -92,6 +69,7 @@ func warningRecords(all []warning.Warning) []output.Record {
 		r.Add("text", w.Text)
 		r.Add("remedy", w.Remedy)
 		r.Add("concerns", warning.Concerns(w.Kind))
+		r.Add("advisory", w.Advisory)
 		records = append(records, r)
 	}
 	return records

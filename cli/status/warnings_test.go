@@ -17,10 +17,10 @@ func TestWarningsOfSeveralNodes(t *testing.T) {
 	catchingUp := node("c", false, api.Warning{Kind: "ledger_time_behind", Text: "behind"})
 	answers := []nodeAnswer{node("a", true, offset("3.1s")), node("b", true, offset("3.2s"), calendar), catchingUp}
 
-	if got := networkWarnings(answers); len(got) != 2 || got[0].Text != "no calendar" || got[1].Text != "3.1s" {
+	if got := assess(answers).Warnings; len(got) != 2 || got[0].Text != "no calendar" || got[1].Text != "3.1s" {
 		t.Errorf("merged: %v", got)
 	}
-	if got := networkWarnings([]nodeAnswer{catchingUp}); len(got) != 1 {
+	if got := assess([]nodeAnswer{catchingUp}).Warnings; len(got) != 1 {
 		t.Errorf("with no node ready: %v", got)
 	}
 	if err := verdict(answers, false); err != nil {

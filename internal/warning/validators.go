@@ -24,3 +24,14 @@ func UnlistedKey(validator string) Warning {
 		Remedy: `have the ministry run "validator set" with the line in the file "validator" of its data directory; keep its old keys until then`,
 	}
 }
+
+// Pending warns of the steps that Raft has yet to take after a change of validators. Until then it counts other votes.
+func Pending(steps []string) []Warning {
+	if len(steps) == 0 {
+		return nil
+	}
+	return []Warning{{
+		Kind: KindMembership, Text: "a change of validators is not complete: " + strings.Join(steps, ", "),
+		Remedy: "wait until the change of validators is done",
+	}}
+}

@@ -1,8 +1,12 @@
-// Package warning decides when a stop of the ledger or the market is foreseeable, and words the warning. A node derives
-// its status, log lines and metrics from one list of warnings. Nothing here affects the ledger or a node's readiness.
+// Package warning words what is wrong with a network or soon will be, and decides which sites may fail. The status,
+// its check, log lines, metrics and the desk all derive from one list of warnings. Nothing here affects the ledger or a
+// node's readiness.
 package warning
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // The kinds of warning. They appear in JSON, metrics and flags, so they never change.
 const (
@@ -19,6 +23,23 @@ const (
 	KindUnlistedKey    = "unlisted_key"
 	KindStalled        = "stalled"
 	KindSnapshot       = "snapshot"
+
+	KindFork        = "fork"
+	KindDiffer      = "replicas_differ"
+	KindUnbalanced  = "conservation_broken"
+	KindNoReceipts  = "no_receipts"
+	KindLogKey      = "missing_log_key"
+	KindLog         = "log_trouble"
+	KindIgnored     = "ignored_peer"
+	KindTwoLeaders  = "two_leaders"
+	KindMembership  = "membership_change"
+	KindRemoved     = "removed"
+	KindNotReady    = "not_ready"
+	KindUnreachable = "unreachable"
+	KindLink        = "broken_link"
+	KindRepaired    = "log_repaired"
+	KindArchive     = "archive_trouble"
+	KindReadLog     = "read_log_gap"
 )
 
 // Kinds lists all kinds, causes before their effects.
@@ -28,6 +49,8 @@ func Kinds() []string {
 		KindClockJump, KindLedgerAhead, KindLedgerBehind, KindClockOffset, KindOldPrograms, KindDay, KindCalendar,
 		KindUnsignedChange, KindUnlistedKey,
 		KindStalled, KindSnapshot,
+		KindFork, KindDiffer, KindUnbalanced, KindLogKey, KindLog, KindIgnored, KindTwoLeaders, KindMembership,
+		KindRemoved, KindNotReady, KindUnreachable, KindLink, KindRepaired, KindArchive, KindReadLog, KindNoReceipts,
 	}
 }
 
@@ -43,11 +66,10 @@ const (
 
 // Concerns classifies a kind of warning.
 func Concerns(kind string) string {
-	switch kind {
-	case KindDay, KindCalendar:
+	switch {
+	case kind == KindDay, kind == KindCalendar:
 		return ConcernsBusiness
-	case KindPanic, KindClockJump, KindLedgerAhead, KindLedgerBehind, KindClockOffset, KindOldPrograms,
-		KindUnsignedChange, KindUnlistedKey, KindStalled, KindSnapshot:
+	case slices.Contains(Kinds(), kind):
 		return ConcernsNetwork
 	}
 	return ConcernsUnknown
@@ -62,12 +84,13 @@ type Warning struct {
 	Critical bool
 	// Advisory means that there is still time, or that the network can do without. It does not fail a check.
 	Advisory bool
-	// Text states the condition, and Remedy what to do. Each can be shown without the other.
+	// Text states the condition, and Remedy what to do. Each can be shown without the other. Remedy is empty if Text
+	// has it.
 	Text, Remedy string
 }
 
 // String is the condition followed by the remedy.
-func (w Warning) String() string { return w.Text + ": " + w.Remedy }
+func (w Warning) String() string { return strings.TrimSuffix(w.Text+": "+w.Remedy, ": ") }
 
 // Severity is "critical" or "warning".
 func (w Warning) Severity() string {
@@ -80,15 +103,16 @@ func (w Warning) Severity() string {
 // Same reports whether two warnings are about the same condition.
 func (w Warning) Same(other Warning) bool { return w.Kind == other.Kind && w.Subject == other.Subject }
 
-// Sort puts critical warnings first, and keeps the order otherwise.
+// Sort puts critical warnings first and advisory ones last, and keeps the order otherwise.
 func Sort(all []Warning) {
-	slices.SortStableFunc(all, func(a, b Warning) int {
+	rank := func(w Warning) int {
 		switch {
-		case a.Critical == b.Critical:
+		case w.Advisory:
+			return 2
+		case w.Critical:
 			return 0
-		case a.Critical:
-			return -1
 		}
 		return 1
-	})
+	}
+	slices.SortStableFunc(all, func(a, b Warning) int { return rank(a) - rank(b) })
 }

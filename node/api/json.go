@@ -370,7 +370,7 @@ func (h *heard) add(to *metadata.MD, md metadata.MD) error {
 
 // requestMetadata are the HTTP headers that handlers see as gRPC metadata.
 var requestMetadata = []string{metadataParty, metadataKey, metadataTime, metadataSignature, metadataToken, metadataAllowStale,
-	metadataLinearizable, metadataConfirmed, metadataExtractPages, voterchain.Header}
+	metadataLinearizable, metadataConfirmed, metadataProbe, metadataExtractPages, voterchain.Header}
 
 // inGRPC gives an HTTP request the context of a gRPC call, with its peer and metadata.
 func inGRPC(r *http.Request, h *heard) context.Context {

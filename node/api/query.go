@@ -357,13 +357,17 @@ func (s service) Status(ctx context.Context, in *StatusRequest) (*StatusResponse
 	case err != nil || who == nil:
 		return public, err
 	case who.operator:
-		return &r, nil
+		return s.fullStatus(ctx, &r), nil
 	}
-	return look(ctx, s.Server, 0, func(v View, _ uint64) (*StatusResponse, error) {
+	out, err := look(ctx, s.Server, 0, func(v View, _ uint64) (*StatusResponse, error) {
 		a, err := who.access(v, "Status")
 		if err != nil || a.reach != all {
 			return public, err
 		}
 		return &r, nil
 	})
+	if err != nil || out == public {
+		return out, err
+	}
+	return s.fullStatus(ctx, &r), nil
 }

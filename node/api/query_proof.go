@@ -47,6 +47,8 @@ const proofWait = 10 * time.Second
 func (s *Server) prove(ctx context.Context, index uint64, e *tx.Extract) (*proof.Receipt, error) {
 	waiting, cancel := context.WithTimeout(ctx, proofWait)
 	defer cancel()
+	waiting, release := bounded(waiting)
+	defer release()
 	r, err := s.proofWithExtract(waiting, index, e)
 	if err == nil {
 		r.Checkpoint = readableCheckpoint(ctx, r.Checkpoint)

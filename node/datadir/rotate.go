@@ -26,6 +26,19 @@ const (
 // ExtraKeys returns the replaced cosigning keys, and the keys of AddLogKey.
 func (d *Dir) ExtraKeys() []tx.PrivateKey { return slices.Clone(d.extraKeys) }
 
+// HasLogKey reports whether a directory has the file of a log key. It needs no passphrase.
+func HasLogKey(dir string, public []byte) bool {
+	files := []string{OriginKeyFile(dir)}
+	entries, _ := os.ReadDir(filepath.Join(dir, logKeysDir)) // there is none before the first rotation
+	for _, e := range entries {
+		files = append(files, filepath.Join(dir, logKeysDir, e.Name()))
+	}
+	return slices.ContainsFunc(files, func(file string) bool {
+		key, err := keyfile.ReadPublic(file)
+		return err == nil && bytes.Equal(key.Key, public)
+	})
+}
+
 func (d *Dir) readExtraKeys(passphrase string, signer keyfile.Signer) error {
 	for _, sub := range []string{logKeysDir, oldKeysDir} {
 		entries, err := os.ReadDir(filepath.Join(d.path, sub))

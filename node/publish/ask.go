@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strings"
 	"sync"
 	"time"
 
@@ -297,13 +298,15 @@ func (p *Publisher) collect(c proof.Checkpoint, validators []tx.Validator, sites
 	}
 	// Once enough have signed, the others get a moment longer, no more.
 	var enough <-chan time.Time
-	var missing, refusals error
+	var missing error
+	refusals := map[string]string{}
+	defer p.noteRefusals(refusals)
 	for range validators {
 		select {
 		case got := <-votes:
 			if got.err != nil {
-				if missing = errors.Join(missing, got.err); !errors.Is(got.err, errSilent) {
-					refusals = errors.Join(refusals, got.err)
+				if missing = errors.Join(missing, got.err); !errors.Is(got.err, errSilent) && got.of.Voter {
+					refusals[got.of.Name] = strings.TrimPrefix(got.err.Error(), got.of.Name+": ")
 				}
 				continue
 			}
@@ -323,10 +326,13 @@ func (p *Publisher) collect(c proof.Checkpoint, validators []tx.Validator, sites
 	if len(at) < sites {
 		return nil, errors.Join(fmt.Errorf("publish: size %d is cosigned at one site, sites.acknowledged asks for two", c.Size), missing)
 	}
-	if refusals != nil {
-		p.c.Logger.Warn("publish: not everybody cosigned", "size", c.Size, "because", refusals)
-	}
 	return lines, nil
+}
+
+func (p *Publisher) noteRefusals(refusals map[string]string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.refusals = refusals
 }
 
 func (p *Publisher) cosignatureOf(ctx context.Context, c proof.Checkpoint, v tx.Validator) ([]byte, error) {

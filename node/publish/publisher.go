@@ -130,6 +130,13 @@ type Publisher struct {
 	changed chan struct{}
 	// alarm asks the scrub for a pass at once.
 	alarm chan struct{}
+
+	// refusals are those of the voters in this leader's last round.
+	refusals map[string]string
+	// probes has a value while probed, which the next round closes, is not nil.
+	probes, probed chan struct{}
+	// overdue is a round that a probe gave up on.
+	overdue chan struct{}
 }
 
 // published is a checkpoint that counts, since when.
@@ -162,7 +169,7 @@ func Start(c Config) (*Publisher, error) {
 	if p.extracts, err = c.Network.Listen(extractStream); err != nil {
 		return nil, errors.Join(fmt.Errorf("publish: %w", err), l.Close())
 	}
-	p.extracting = make(chan struct{}, extractRounds)
+	p.extracting, p.probes = make(chan struct{}, extractRounds), make(chan struct{}, 1)
 	hasKey := c.originSigner() != nil
 	p.mu.Lock()
 	p.fitness()
@@ -274,6 +281,10 @@ func (p *Publisher) run(hadKey bool) {
 		case <-p.ctx.Done():
 			return
 		case <-tick.C:
+		case <-p.probes:
+			time.Sleep(p.c.Timing.Interval / 10) // bounds the rate, and lets the probes of one check share the round
+			p.answerProbes()
+			continue
 		}
 		if _, known := p.signer.told(); !known {
 			p.recall()
@@ -285,12 +296,20 @@ func (p *Publisher) run(hadKey bool) {
 			p.mu.Unlock()
 		}
 		p.takeWaiting()
-		if !p.c.Leads() {
-			continue
-		}
-		if err := p.round(); err != nil && p.ctx.Err() == nil && p.trouble(err.Error()) {
-			p.c.Logger.Warn("publish: no new checkpoint", "because", err)
-		}
+		p.lead(false)
+	}
+}
+
+// lead is the leader's round. With force it publishes a checkpoint even if the log has not grown.
+func (p *Publisher) lead(force bool) {
+	if !p.c.Leads() {
+		return
+	}
+	p.mu.Lock()
+	force = force || p.problem != "" || len(p.refusals) > 0 // so that a warning ends with its cause
+	p.mu.Unlock()
+	if err := p.round(force); err != nil && p.ctx.Err() == nil && p.trouble(err.Error()) {
+		p.c.Logger.Warn("publish: no new checkpoint", "because", err)
 	}
 }
 
@@ -307,7 +326,7 @@ func (p *Publisher) trouble(why string) bool {
 }
 
 // due is the checkpoint that should be published now; false for none.
-func (p *Publisher) due(v *state.View) (c proof.Checkpoint, due bool, err error) {
+func (p *Publisher) due(v *state.View, force bool) (c proof.Checkpoint, due bool, err error) {
 	height, alike := p.c.Agreed()
 	if !alike {
 		return c, false, nil
@@ -321,7 +340,7 @@ func (p *Publisher) due(v *state.View) (c proof.Checkpoint, due bool, err error)
 		return c, false, err
 	}
 	newest := p.latest()
-	if c.Size < newest.Size || c.Size == newest.Size && p.c.Now().Sub(newest.at) < p.c.Timing.Heartbeat {
+	if c.Size < newest.Size || c.Size == newest.Size && !force && p.c.Now().Sub(newest.at) < p.c.Timing.Heartbeat {
 		return c, false, nil
 	}
 	c.Root, err = proof.Root(c.Size, v.Nodes)
@@ -329,7 +348,7 @@ func (p *Publisher) due(v *state.View) (c proof.Checkpoint, due bool, err error)
 }
 
 // round publishes one checkpoint if it is due: the leader's part.
-func (p *Publisher) round() error {
+func (p *Publisher) round(force bool) error {
 	if p.contradicted() || p.c.originSigner() == nil {
 		return nil
 	}
@@ -341,7 +360,7 @@ func (p *Publisher) round() error {
 		return err
 	}
 	defer v.Close()
-	c, due, err := p.due(v)
+	c, due, err := p.due(v, force)
 	if err != nil || !due {
 		return err
 	}

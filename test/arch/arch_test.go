@@ -155,6 +155,7 @@ var mayImport = map[string][]string{
 	"cli/internal/emissionyear": {"state/edition", "state/formula", "tx"},
 
 	"cli/access":            {"cli/exit", "cli/output", "cli/terminal", "genesis", "node/api", "node/datadir", "node/remote", "node/secure", "tx/..."},
+	"cli/internal/health":   {"node/api", "tx/quorum"},
 	"cli/status":            command("cli/access", "genesis", "node/api", "node/datadir"),
 	"cli/operation":         command("state/rule", "state", "cli/access", "cli/position", "cli/status", "genesis", "node/api/...", "node/secure"),
 	"cli/auditor":           command("cli/access", "cli/heap", "cli/position", "node", "node/api", "node/audit", "node/bucket", "node/export", "node/remote", "node/secure"),

@@ -77,7 +77,7 @@ func withBugs(t *testing.T, routineTrials bool, test func(*testing.T, *buggy)) {
 		buggyChains.Store(chain, b)
 		b.Cluster = New(t, Options{
 			Voters: 3, Entities: 2,
-			Found: func(f *tx.Founding) { f.ChainID, f.ProtocolVersion = chain, rule.ProtocolVersion },
+			Found: func(f *tx.Founding) { threeSites(f); f.ChainID, f.ProtocolVersion = chain, rule.ProtocolVersion },
 			configure: func(c *consensus.Config) {
 				c.NoRoutineTrials, c.BugKnown = !routineTrials, b.known.Load
 				c.OnPanic = func(err error) { r, _ := errors.AsType[*bug.Report](err); b.report.Store(r) }
@@ -191,8 +191,11 @@ func TestDueWorkThatPanicsIsNotProposed(t *testing.T) {
 		b.pay("n1", "before")
 		b.dueAt.Store(time.Now().Add(time.Second).UnixMilli())
 		time.Sleep(2 * time.Second)
-		if _, err := b.Submit("n1", b.Sign("bank", "during", deposit(1))); !errors.Is(err, consensus.ErrNoLeader) {
-			t.Fatalf("a write while due work panics: %v", err)
+		for _, at := range b.Names {
+			_, err := b.Submit(at, b.Sign("bank", "during", deposit(1)))
+			if !errors.Is(err, consensus.ErrNoLeader) || !strings.Contains(err.Error(), "due work panics") {
+				t.Fatalf("a write at %s while due work panics: %v", at, err)
+			}
 		}
 		if r := b.report.Load(); !r.KeptOut || r.Phase != bug.DueWork || r.Transaction != nil {
 			t.Errorf("the report is %v", r)
@@ -200,6 +203,9 @@ func TestDueWorkThatPanicsIsNotProposed(t *testing.T) {
 		led := map[string]bool{}
 		for range 40 {
 			led[b.Leader()] = true
+			if h := b.Nodes["n2"].Health(t.Context(), consensus.Probe); h.Serving && len(h.SurvivableSites) > 0 {
+				t.Errorf("%v may fail while every block is refused: %q", h.SurvivableSites, h.All)
+			}
 			time.Sleep(time.Second)
 		}
 		if len(led) != 3 {
@@ -207,6 +213,7 @@ func TestDueWorkThatPanicsIsNotProposed(t *testing.T) {
 		}
 		b.corrected.Store(true)
 		b.pay("n2", "during")
+		b.await("no warning", func() bool { return len(b.Nodes["n2"].Health(t.Context(), consensus.Probe).All) == 0 })
 	})
 }
 

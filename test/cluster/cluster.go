@@ -51,6 +51,8 @@ type Options struct {
 	signers bool
 	// configure changes each node's configuration. It may be nil.
 	configure func(*consensus.Config)
+	// beside starts what runs with each node, and returns how to stop it. It may be nil.
+	beside func(*Cluster, *Node) (stop func())
 }
 
 // Cluster is a network under test. Its methods are not safe for concurrent
@@ -103,6 +105,8 @@ type Node struct {
 
 	log       *raftlog.Store
 	snapshots *snapshots.Store
+	// stopBeside ends what Options.beside started.
+	stopBeside func()
 }
 
 // ErrBroken is how the disk of a broken node fails.
@@ -233,16 +237,19 @@ func (c *Cluster) Start(name string) {
 	}
 }
 
-// TryStart runs a node on its disk.
-func (c *Cluster) TryStart(name string) error {
-	n := c.Nodes[name]
+func (c *Cluster) logger(name string) *slog.Logger {
 	logger := c.options.Logger
 	if logger == nil && os.Getenv("CLUSTER_LOG") != "" {
 		logger = slog.New(slog.NewTextHandler(os.Stderr, nil))
 	} else if logger == nil {
 		logger = slog.New(slog.DiscardHandler)
 	}
-	logger = logger.With("node", name)
+	return logger.With("node", name)
+}
+
+// TryStart runs a node on its disk.
+func (c *Cluster) TryStart(name string) error {
+	n, logger := c.Nodes[name], c.logger(name)
 	disk := n.disk()
 	log, err := raftlog.Open("raftlog", raftlog.Options{FS: disk, Logger: logger})
 	if err != nil {
@@ -276,6 +283,10 @@ func (c *Cluster) TryStart(name string) error {
 		return errors.Join(err, log.Close())
 	}
 	n.Node, n.log, n.snapshots, n.Up = node, log, kept, true
+	n.stopBeside = func() {}
+	if c.options.beside != nil {
+		n.stopBeside = c.options.beside(c, n)
+	}
 	c.t.Cleanup(func() {
 		if n.Node == node && n.Up {
 			c.Stop(name)
@@ -296,6 +307,7 @@ func (c *Cluster) Stop(name string) {
 	c.t.Helper()
 	n := c.Nodes[name]
 	n.Up = false
+	n.stopBeside()
 	if err := errors.Join(n.Shutdown(context.Background()), n.log.Close()); err != nil && !n.Broken.Load() {
 		c.t.Errorf("stop %s: %v", name, err)
 	}
@@ -312,6 +324,7 @@ func (c *Cluster) Crash(name string) {
 	// first, or the node could acknowledge what that disk does not have.
 	c.Wire.Cut(name, c.Names...)
 	after := n.FS.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: c.random})
+	n.stopBeside()
 	_ = errors.Join(n.Shutdown(expired()), n.log.Close())
 	c.Wire.Leave(name)
 	c.Wire.join(name, c.Names...)

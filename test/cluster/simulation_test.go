@@ -17,6 +17,7 @@ import (
 
 	"carbonledger/consensus"
 	"carbonledger/tx"
+	"carbonledger/tx/quorum"
 )
 
 var (
@@ -28,7 +29,7 @@ var (
 // simulation plays a schedule on a cluster. Raft's timeouts and the order of goroutines are not seeded, so a failure
 // may need several runs to repeat.
 type simulation struct {
-	*Cluster
+	*promises
 	// log has the simulation's actions between the nodes' own lines.
 	log *slog.Logger
 	// via is that of the current step.
@@ -59,7 +60,8 @@ var receiptBound = 15 * consensus.LoopbackTiming.Lease
 
 // TestSimulation: whatever the ministry asks for while voters are down, replies are lost and a minority of clocks is
 // wrong, the validators that were running go on committing, no receipt is lost, and each receipt has the real time.
-// Nobody is accused, and payments and current reads are linearizable.
+// Nobody is accused, and payments and current reads are linearizable. Whenever the check passes, a payment gets a
+// proven receipt, also without a site.
 // To search beyond the seeds that CI runs:
 //
 //	go test ./test/cluster -run 'TestSimulation$' -timeout 2h -first-seed $RANDOM -seeds 500
@@ -101,7 +103,7 @@ func simulate(t *testing.T, plan schedule, logs io.Writer) (evenIfStale bool) {
 	log := slog.New(slog.NewTextHandler(io.MultiWriter(logs, accused), &slog.HandlerOptions{Level: slog.LevelDebug})) // Raft's level
 	s := &simulation{log: log, tradingDay: marketDay}
 	time.Sleep(time.Until(time.UnixMilli(int64(marketDay.At(10 * 60)))))
-	s.Cluster = New(t, Options{
+	s.promises = newPromises(t, Options{
 		Voters: plan.voters, Entities: 3, NoConservation: true, Seed: plan.seed, PrimarySite: plan.primarySite,
 		SnapshotLogBytes: 4 << 10, TrailingLogs: 4, Logger: log,
 		Found: func(f *tx.Founding) { threeSites(f); matchOnLedger(f) },
@@ -132,6 +134,7 @@ func simulate(t *testing.T, plan schedule, logs io.Writer) (evenIfStale bool) {
 	}
 	t.Logf("%d receipts, %d trades, %d changes, %d refused; times at most %v off",
 		len(s.acknowledged), s.trades, s.changed, s.refused, s.worst)
+	t.Logf("%d checks passed", s.passed)
 	t.Logf("longest wait %v; %d current reads; stale reads pass: %v", s.longest, len(s.history.current), evenIfStale)
 	return evenIfStale
 }
@@ -160,6 +163,7 @@ func (s *simulation) play(step step) {
 		s.repairClocks()
 	}
 	time.Sleep(step.pause)
+	s.tryCheck()
 	if v, ok := s.first(step.via, s.up); ok {
 		s.payAside(v.Name)
 	}
@@ -171,6 +175,14 @@ func (s *simulation) play(step step) {
 	}
 	s.repeats = nil
 	s.trade()
+}
+
+// tryCheck does what the check promises at the step's first running validator. Wrong clocks fail the real check.
+func (s *simulation) tryCheck() {
+	wrongClock := slices.ContainsFunc(s.running(), func(name string) bool { return s.Nodes[name].clockIsWrong() })
+	if v, ok := s.first(s.via, s.up); ok && !wrongClock && s.try(v.Name, s.start) {
+		s.logf("the check passed at %s, and kept its promise", v.Name)
+	}
 }
 
 func (s *simulation) logf(format string, args ...any) {
@@ -431,6 +443,18 @@ func (s *simulation) change(how action, changes []change) {
 	}
 }
 
+// awaitNoWarning waits until nothing but the layout of the voters could fail the check.
+func (s *simulation) awaitNoWarning(at string) {
+	s.await("the check has no warning", func() bool {
+		h, _ := s.check(at)
+		members := make([]quorum.Member, len(s.listed()))
+		for i, v := range s.listed() {
+			members[i] = quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: true}
+		}
+		return len(h.All) == 0 && slices.Equal(h.CriticalSites, quorum.Bearable(members, 1).Critical)
+	})
+}
+
 // verify starts every member, and checks that all reach the same state with every acknowledged payment in it.
 func (s *simulation) verify() {
 	var members []string
@@ -442,6 +466,8 @@ func (s *simulation) verify() {
 	s.settle()
 	s.commit()
 	s.Level(1, members...)
+	s.repairClocks()
+	s.awaitNoWarning(members[0])
 	view, err := s.Nodes[members[0]].Ledger().View()
 	s.must(err)
 	defer view.Close()

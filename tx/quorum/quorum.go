@@ -14,6 +14,8 @@ type Member struct {
 	Up         bool
 	// Behind: it is up, and has not caught up yet, so its vote cannot be relied on.
 	Behind bool
+	// CannotLead: its vote counts, but with it as the leader there would be no proven receipts.
+	CannotLead bool
 }
 
 // Losses are what may be lost now, and what may not.
@@ -30,16 +32,16 @@ type Losses struct {
 }
 
 // Bearable is what the members can lose without a stop: more than half of the voters must be
-// up, at as many sites as must have what is acknowledged, which is one or two. Names are in
-// order.
+// up, at as many sites as must have what is acknowledged, which is one or two, and one of them
+// must be able to lead. Names are in order.
 func Bearable(all []Member, sites int) (l Losses) {
 	type count struct {
-		votes, up int
-		there     bool // it has something to lose
+		votes, up, leaders int
+		there              bool // it has something to lose
 	}
 	named := names(all)
 	counts := make([]count, len(named))
-	voters, up, largest := 0, 0, 0
+	voters, up, largest, leaders := 0, 0, 0, 0
 	for _, m := range all {
 		c := &counts[slices.Index(named, m.Site)]
 		c.there = c.there || m.Up
@@ -51,18 +53,25 @@ func Bearable(all []Member, sites int) (l Losses) {
 			up++
 			c.up++
 			largest = max(largest, c.up)
+			if !m.CannotLead {
+				leaders++
+				c.leaders++
+			}
 		}
 	}
 	goesOn := func(lost ...string) bool {
-		left, at := 0, 0
+		left, at, led := 0, 0, false
 		for i, c := range counts {
 			if c.up > 0 && !slices.Contains(lost, named[i]) {
-				left, at = left+c.up, at+1
+				left, at, led = left+c.up, at+1, led || c.leaders > 0
 			}
 		}
-		return left > voters/2 && at >= sites
+		return left > voters/2 && at >= sites && led
 	}
 	l.Voters = up - (voters/2 + 1)
+	if up > 0 {
+		l.Voters = min(l.Voters, leaders-1)
+	}
 	if sites > 1 && up > 0 { // the largest site must not be all that is left
 		l.Voters = min(l.Voters, up-largest-1)
 	}

@@ -12,7 +12,9 @@ import (
 
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/health"
 	"carbonledger/cli/status"
+	"carbonledger/internal/warning"
 	"carbonledger/node/api"
 	"carbonledger/tx/proof"
 )
@@ -44,7 +46,7 @@ func (v *visit) survey() ([]nodeReport, []backupReport) {
 			one := config.Client
 			one.Addresses = []string{address}
 			n := nodeReport{address: address}
-			if n.status, n.err = status.Of(ctx, one); n.err == nil &&
+			if n.status, n.err = status.Of(api.WithProbe(ctx), one); n.err == nil &&
 				!bytes.Equal(n.status.Head.Chain.GenesisHash, config.Founding.Hash[:]) {
 				n.err = errOtherNetwork
 			}
@@ -79,13 +81,19 @@ func checkpointSize(ctx context.Context, b Backup) (uint64, error) {
 func showNetwork(v *visit) *page.Page {
 	nodes, backups := v.survey()
 	var newest *api.StatusResponse
+	var answers []*api.StatusResponse
 	for _, n := range nodes {
-		if n.err == nil && status.KnowsMore(n.status, newest) {
+		if n.err != nil {
+			continue
+		}
+		answers = append(answers, n.status)
+		if status.KnowsMore(n.status, newest) {
 			newest = n.status
 		}
 	}
+	network := health.Assess(answers)
 	alarms := &page.Tasks{Title: v.T("告警", "Alarms"), Empty: v.T("没有告警。", "There are no alarms."),
-		Items: v.alarms(nodes, backups, newest)}
+		Items: v.alarms(nodes, backups, newest, network)}
 	live := &page.Live{ID: "network"}
 	switch {
 	case newest == nil:
@@ -96,7 +104,7 @@ func showNetwork(v *visit) *page.Page {
 	default:
 		v.head = newest.Head
 		live.Blocks = []page.Block{
-			v.safety(newest, nodes), alarms, v.sitesTable(newest), v.validatorsTable(newest),
+			v.safety(network), alarms, v.sitesTable(newest, network), v.validatorsTable(newest),
 			v.backupsTable(nodes, backups, newest), v.drillsTable(newest),
 		}
 	}
@@ -120,34 +128,43 @@ func (v *visit) networkActions() (buttons page.Buttons) {
 	return buttons
 }
 
-// safety says whether the ledger runs, and what may fail now. One node that sees a critical site is enough for an alarm.
-func (v *visit) safety(newest *api.StatusResponse, nodes []nodeReport) *page.Message {
-	serving, critical := false, newest.CriticalSites
-	for _, n := range nodes {
-		if n.err == nil && n.status.Serving {
-			serving, critical = true, slices.Concat(critical, n.status.CriticalSites)
-		}
+// safety says whether the ledger runs, and what may fail now.
+func (v *visit) safety(n health.Network) *page.Message {
+	m := &page.Message{Tone: page.Bad}
+	switch {
+	case !n.Ready:
+		m.Title = v.T("账本已停止受理：没有就绪的节点。", "The ledger has stopped: no node is ready.")
+	case warning.Has(n.Warnings, warning.KindNoReceipts):
+		m.Title = v.T("交易目前得不到带证明的回执。", "Payments get no proven receipt now.")
+	case len(n.Critical) > 0:
+		m.Title = v.T("再有一处故障，账本就会停止：%v不能再出故障。",
+			"One more loss would stop the ledger: %v must not fail now.", strings.Join(n.Critical, v.T("、", " or ")))
+	case n.Check(health.Exempt(nil, false)) != nil:
+		m.Title = v.T("请先处理告警，再停止任何站点。", "Do not stop a site before you have dealt with the alarms.")
+	default:
+		m.Tone, m.Title = page.Good, v.T("任一站点故障，账本都能继续运行。", "Any one site may fail now without stopping the ledger.")
 	}
-	slices.Sort(critical)
-	switch critical = slices.Compact(critical); {
-	case !serving:
-		return &page.Message{Tone: page.Bad,
-			Title: v.T("账本已停止受理：没有就绪的节点。", "The ledger has stopped: no node is ready.")}
-	case len(critical) > 0:
-		return &page.Message{Tone: page.Bad, Title: v.T("再有一处故障，账本就会停止：%v不能再出故障。",
-			"One more loss would stop the ledger: %v must not fail now.", strings.Join(critical, v.T("、", " or ")))}
-	}
-	return &page.Message{Tone: page.Good,
-		Title: v.T("任一站点故障，账本都能继续运行。", "Any one site may fail now without stopping the ledger.")}
+	return m
+}
+
+// alarmTitles name the kinds of warning that are about one validator, in Chinese and English.
+var alarmTitles = map[string][2]string{
+	warning.KindNotReady:    {"%v未就绪", "%v is not ready"},
+	warning.KindRemoved:     {"%v已被移除", "%v was removed"},
+	warning.KindUnreachable: {"%v无法连接", "%v is unreachable"},
+	warning.KindNoReceipts:  {"%v不出具回执或证明", "%v issues no receipts or proofs"},
+	warning.KindLogKey:      {"%v缺少日志密钥", "%v lacks the log key"},
+	warning.KindLog:         {"%v的日志发布异常", "%v has a problem with the log"},
+	warning.KindRepaired:    {"%v修复了损坏的记录，请更换磁盘", "%v repaired corrupt records: replace its disk"},
+	warning.KindDiffer:      {"%v的状态与其他节点不一致", "The state of %v differs from that of others"},
+	warning.KindArchive:     {"%v无法使用其归档", "%v cannot use its archive"},
 }
 
 // alarms are what needs an operator. Their details are the nodes' own English words.
-func (v *visit) alarms(nodes []nodeReport, backups []backupReport, newest *api.StatusResponse) (all []page.Task) {
-	add := func(raised bool, detail, zh, en string, values ...any) {
-		if raised {
-			all = append(all, page.Task{Link: page.Link{Text: v.T(zh, en, values...)}, Detail: detail,
-				Status: v.T("告警", "Alarm"), Tone: page.Bad})
-		}
+func (v *visit) alarms(nodes []nodeReport, backups []backupReport, newest *api.StatusResponse, n health.Network) (all []page.Task) {
+	add := func(detail, zh, en string, values ...any) {
+		all = append(all, page.Task{Link: page.Link{Text: v.T(zh, en, values...)}, Detail: detail,
+			Status: v.T("告警", "Alarm"), Tone: page.Bad})
 	}
 	for _, n := range nodes {
 		if n.err != nil {
@@ -155,34 +172,25 @@ func (v *visit) alarms(nodes []nodeReport, backups []backupReport, newest *api.S
 			if api.IsUnavailable(n.err) {
 				detail = v.T("请检查该节点的供电、网络和进程。技术信息：%v", "Check its power, network and process. Technical detail: %v", detail)
 			}
-			add(true, detail, "%v没有应答", "%v does not answer", n.address)
-			continue
+			add(detail, "%v没有应答", "%v does not answer", n.address)
 		}
-		s, name := n.status, cmp.Or(n.status.Node, n.address)
-		add(!s.Serving, s.Problem, "%v未就绪", "%v is not ready", name)
-		add(s.Log.Problem != "", s.Log.Problem, "%v的日志发布异常", "%v has a problem with the log", name)
-		add(s.Log.Repaired > 0, "", "%v修复了%v条损坏的记录，请更换磁盘",
-			"%v repaired %v corrupt records: replace its disk", name, s.Log.Repaired)
-		add(len(s.Log.ComparedDiffering) > 0, strings.Join(s.Log.ComparedDiffering, ", "), "%v的状态与其他节点不一致",
-			"The state of %v differs from that of others", name)
-		add(s.Log.ArchiveProblem != "", s.Log.ArchiveProblem, "%v无法使用其归档", "%v cannot use its archive", name)
 	}
 	for _, b := range backups {
 		if b.err != nil {
-			add(true, exit.FirstLine(b.err), "无法读取备份%v", "The backup %v cannot be read", b.name)
+			add(exit.FirstLine(b.err), "无法读取备份%v", "The backup %v cannot be read", b.name)
 		}
 	}
-	for _, p := range newest.GetPeers() {
-		add(!p.Reachable, "", "%v（%v）无法连接", "%v in %v is unreachable", p.Name, p.Site)
-		add(p.Reachable && !p.Agrees, "", "%v的哈希与本节点不一致", "%v reports a different hash", p.Name)
-	}
-	add(len(newest.GetMembershipPending()) > 0, strings.Join(newest.GetMembershipPending(), "; "), "节点变更尚未完成",
-		"A change of validators is not complete")
-	for _, w := range newest.GetWarnings() {
-		add(true, w.Text+": "+w.Remedy, "运行预警", "Warning of a foreseeable stop")
+	for _, w := range n.Warnings {
+		if title, ok := alarmTitles[w.Kind]; ok {
+			add(w.String(), title[0], title[1], w.Subject)
+		} else {
+			add(w.String(), "运行预警", "Warning of a foreseeable stop")
+		}
 	}
 	for _, d := range newest.GetDrills() {
-		add(d.Overdue, "", "演练已逾期：%v", "A drill is overdue: %v", v.Term(d.Kind))
+		if d.Overdue {
+			add("", "演练已逾期：%v", "A drill is overdue: %v", v.Term(d.Kind))
+		}
 	}
 	return all
 }
@@ -198,7 +206,7 @@ func members(s *api.StatusResponse) []api.PeerStatus {
 	return all
 }
 
-func (v *visit) sitesTable(s *api.StatusResponse) *page.Table {
+func (v *visit) sitesTable(s *api.StatusResponse, n health.Network) *page.Table {
 	t := v.table(text("站点", "Sites"), text("站点|若此站点故障|在线投票节点|投票节点", "Site|If it fails|Voters up|Voters"))
 	for all := members(s); len(all) > 0; {
 		site, up, voters := all[0].Site, 0, 0
@@ -210,9 +218,9 @@ func (v *visit) sitesTable(s *api.StatusResponse) *page.Table {
 			}
 		}
 		outcome := page.Cell{Text: page.None}
-		if slices.Contains(s.CriticalSites, site) {
+		if slices.Contains(n.Critical, site) {
 			outcome = page.Tag(v.T("账本停止", "The ledger stops"), page.Bad)
-		} else if slices.Contains(s.SurvivableSites, site) {
+		} else if slices.Contains(n.Survivable, site) {
 			outcome = page.Tag(v.T("账本继续运行", "The ledger goes on"), page.Good)
 		}
 		t.Row(site, outcome, up, voters)

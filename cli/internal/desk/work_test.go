@@ -304,7 +304,7 @@ func TestOperatorsPage(t *testing.T) {
 	config.Client.Party, config.Client.Key, config.PendingDir = "wuhan-1", &key, ""
 	config.Backups = []desk.Backup{audit.Directory(n.Publish()), audit.Directory(t.TempDir())}
 	p := sit(t, config)
-	contains(t, p.get("en/").text(), "Wuhan must not fail now", "shanghai-1 in Shanghai is unreachable", "cannot be read",
+	contains(t, p.get("en/").text(), "Wuhan must not fail now", "shanghai-1 is unreachable", "cannot be read",
 		"Beijing The ledger goes on", "beijing-1 Up 2 7", "Recovery drills")
 	if out := p.get("en/actions"); out.status != http.StatusNotFound {
 		t.Errorf("a validator has actions: %d", out.status)

@@ -1,0 +1,151 @@
+package consensus
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"carbonledger/internal/warning"
+	"carbonledger/tx"
+)
+
+// Health is a node's status with everything that is known to be wrong. Its sites count proven receipts, not only votes.
+type Health struct {
+	Status
+	// Own are this validator's warnings, and All those of every validator that was asked.
+	Own, All []warning.Warning
+}
+
+// Depth says how much Health examines.
+type Depth int
+
+const (
+	// Local asks nobody.
+	Local Depth = iota
+	// Survey asks every reachable validator for its warnings. One that does not answer counts as unreachable.
+	Survey
+	// Probe is a Survey before which the leader publishes a checkpoint, so that cosigners and witnesses are tried.
+	Probe
+)
+
+const (
+	// probeTime leaves a leader the time to answer within askTimeout.
+	probeTime = askTimeout * 3 / 4
+	// A peer's report is cut to these limits.
+	maxPeerWarnings, maxWarningBytes = 64, 2 << 10
+)
+
+// Examiner adds what consensus does not see to a validator's Health.
+type Examiner interface {
+	// Probe returns when the leader has tried to publish a checkpoint, or ctx ends.
+	Probe(ctx context.Context)
+	Warnings(*Status) []warning.Warning
+}
+
+// SetExaminer completes the warnings from now on.
+func (n *Node) SetExaminer(e Examiner) { n.examiner.Store(&e) }
+
+// Health examines this validator and, by depth, the others. It takes a round trip or two, and two seconds at most.
+func (n *Node) Health(ctx context.Context, depth Depth) Health {
+	var probing sync.WaitGroup
+	if depth == Probe {
+		probing.Go(func() { n.probe(ctx) })
+	}
+	var reports []warning.Report
+	var silent []string
+	if depth != Local {
+		reports, silent = n.survey(ctx, depth)
+	}
+	probing.Wait()
+	h := Health{Status: n.status(silent)}
+	h.Own = n.warnings(&h.Status)
+	h.All = warning.Merge(slices.Insert(reports, 0, warning.Report{Validator: h.Name, Ready: h.Serving, Warnings: h.Own}))
+	if slices.ContainsFunc(h.All, func(w warning.Warning) bool {
+		return h.Serving && w.Subject == h.Leader && (w.Kind == warning.KindNotReady || w.Kind == warning.KindUnreachable)
+	}) {
+		h.All = slices.Concat(warning.About(warning.KindNoReceipts, h.Leader, "it leads, but is not ready or does not answer"), h.All)
+	}
+	h.SurvivableSites, h.CriticalSites = warning.Losses(h.members, int(h.SitesAcknowledged), h.All)
+	return h
+}
+
+func (n *Node) probe(ctx context.Context) {
+	if e := n.examiner.Load(); e != nil && n.Leads() {
+		ctx, cancel := context.WithTimeout(ctx, probeTime)
+		defer cancel()
+		(*e).Probe(ctx)
+	}
+}
+
+// survey returns the reports of the reachable peers, and the names of those that did not answer.
+func (n *Node) survey(ctx context.Context, depth Depth) (reports []warning.Report, silent []string) {
+	for _, p := range n.Status().Peers {
+		if p.Reachable {
+			silent = append(silent, p.Name)
+		}
+	}
+	asked := slices.DeleteFunc(slices.Clone(n.Validators()), func(v tx.Validator) bool { return !slices.Contains(silent, v.Name) })
+	for s, a := range poll(ctx, servers(asked), n.asking(ctx, question{Health: depth})) {
+		name := string(s.Address)
+		silent = slices.DeleteFunc(silent, func(other string) bool { return other == name })
+		if r := a.Health; r != nil { // an earlier release sends none
+			r.Validator, r.Warnings = name, r.Warnings[:min(len(r.Warnings), maxPeerWarnings)]
+			r.Warnings = slices.DeleteFunc(r.Warnings, func(w warning.Warning) bool {
+				return len(w.Kind)+len(w.Subject)+len(w.Text)+len(w.Remedy) > maxWarningBytes
+			})
+			reports = append(reports, *r)
+		}
+	}
+	slices.SortFunc(reports, func(a, b warning.Report) int { return strings.Compare(a.Validator, b.Validator) })
+	return reports, silent
+}
+
+// healthReport answers a peer's survey.
+func (n *Node) healthReport(depth Depth) *warning.Report {
+	if depth == Probe {
+		n.probe(n.ctx)
+	}
+	s := n.Status()
+	return &warning.Report{Ready: s.Serving, Warnings: n.warnings(&s)}
+}
+
+// warnings are this validator's own, the most urgent first.
+func (n *Node) warnings(s *Status) []warning.Warning {
+	all := slices.Concat(warning.Stalled(s.Name, s.Stalled), warning.About(warning.KindSnapshot, s.Name, s.SnapshotProblem), s.concerns)
+	switch {
+	case s.removed:
+		all = append(all, warning.About(warning.KindRemoved, s.Name, s.Problem)...)
+	case !s.Serving:
+		all = append(all, warning.About(warning.KindNotReady, s.Name, s.Problem)...)
+	default:
+		all = append(all, warning.About(warning.KindNoReceipts, s.Name, n.refusesBlocks())...)
+		all = append(all, warning.Pending(s.Pending)...)
+	}
+	for _, p := range s.Peers {
+		if !s.removed { // its peers refuse it
+			all = append(all, warning.Peer(s.Name, p.Name, p.Reachable, p.Agrees)...)
+		}
+	}
+	if e := n.examiner.Load(); e != nil {
+		all = append(all, (*e).Warnings(s)...)
+	}
+	warning.Sort(all)
+	return all
+}
+
+// refusesBlocks says why this node proposes no transactions although it leads, or would not if it led.
+func (n *Node) refusesBlocks() string {
+	switch {
+	case n.dueWorkPanics.Load() > n.Ledger().Head().Height:
+		return errDueWork.Error()
+	case !n.Leads():
+		return ""
+	case n.catchingUp(n.clock.now()):
+		return errLedgerTime.Error()
+	case n.idleLeader.Load():
+		return fmt.Sprintf("it leads, but has accepted no transaction for over %v", n.cfg.Timing.Lease)
+	}
+	return ""
+}

@@ -1,0 +1,80 @@
+package warning
+
+import (
+	"slices"
+
+	"carbonledger/tx/quorum"
+)
+
+// Report is what one validator warns of.
+type Report struct {
+	Validator string
+	Ready     bool
+	Warnings  []Warning
+}
+
+// Merge lists each condition once, the most urgent first. While any validator is ready, one that is not may be out of
+// date, and counts only for what it says about itself.
+func Merge(reports []Report) (merged []Warning) {
+	ready := map[string]bool{}
+	for _, r := range reports {
+		if r.Ready {
+			ready[r.Validator] = true
+		}
+	}
+	var all []Warning
+	for _, r := range reports {
+		for _, w := range r.Warnings {
+			switch {
+			case !r.Ready && len(ready) > 0 && w.Subject != r.Validator:
+			case w.Kind == KindUnreachable && ready[w.Subject]:
+				all = append(all, About(KindLink, r.Validator, "cannot reach "+w.Subject+", which is ready")...)
+			default:
+				all = append(all, w)
+			}
+		}
+	}
+	Sort(all)
+	for _, w := range all {
+		if !slices.ContainsFunc(merged, w.Same) {
+			merged = append(merged, w)
+		}
+	}
+	return merged
+}
+
+// Weigh returns the members as they count for a proven receipt, which needs a majority's votes, signed hashes and
+// cosignatures, and a leader with the log key that reaches them all.
+func Weigh(members []quorum.Member, all []Warning) []quorum.Member {
+	members = slices.Clone(members)
+	for _, w := range all {
+		i := slices.IndexFunc(members, func(m quorum.Member) bool { return m.Name == w.Subject })
+		if i < 0 {
+			continue
+		}
+		switch w.Kind {
+		case KindUnreachable:
+			members[i].Up = false
+		case KindNotReady, KindRemoved, KindLog, KindFork, KindIgnored:
+			members[i].Behind = true
+		case KindLogKey, KindLink:
+			members[i].CannotLead = true
+		}
+	}
+	return members
+}
+
+// Losses are the sites without which payments would, and would not, get proven receipts. No loss is survivable while
+// there are no receipts.
+func Losses(members []quorum.Member, sites int, all []Warning) (survivable, critical []string) {
+	l := quorum.Bearable(Weigh(members, all), sites)
+	if Has(all, KindNoReceipts) {
+		return nil, l.Critical
+	}
+	return l.Sites, l.Critical
+}
+
+// Has reports whether there is a warning of a kind.
+func Has(all []Warning, kind string) bool {
+	return slices.ContainsFunc(all, func(w Warning) bool { return w.Kind == kind })
+}

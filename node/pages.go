@@ -1,0 +1,78 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"carbonledger/internal/fdlimit"
+
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+)
+
+// openPages listens for the Prometheus page.
+func (n *Node) openPages() (err error) {
+	n.metrics.registry.MustRegister(statusCollector{n}, ledgerCollector{n})
+	n.metrics.registry.MustRegister(n.api.Collectors()...)
+	if n.config.MetricsListen == "" {
+		return nil
+	}
+	if n.pageListener, err = listen("--metrics-listen", n.config.MetricsListen, n.certificate); err != nil {
+		return err
+	}
+	n.pageListener = fdlimit.Listener(n.pageListener, fdlimit.MetricsConnections())
+	mux := http.NewServeMux()
+	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{}))
+	n.pages = &http.Server{
+		Handler: n.healthRoutes(mux), ErrorLog: n.strangersLog(),
+		ReadTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 30 * time.Second,
+	}
+	return nil
+}
+
+// strangersLog is where net/http writes what is wrong with connections: anybody makes
+// as many as they like.
+func (n *Node) strangersLog() *log.Logger { return slog.NewLogLogger(n.log.Handler(), slog.LevelDebug) }
+
+func (n *Node) servePages() {
+	if n.pages == nil {
+		return
+	}
+	if err := n.pages.Serve(n.pageListener); !errors.Is(err, http.ErrServerClosed) {
+		n.log.Error("node: the metrics server stopped", "error", err)
+	}
+}
+
+// healthRoutes answers /healthz and /readyz, and passes other requests on. Anybody may ask, so it names no cause. No
+// limit of the API applies: a load balancer must not drop a validator because its clients are busy.
+func (n *Node) healthRoutes(rest http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var ok bool
+		switch r.URL.Path {
+		case "/healthz":
+			ok = n.Err() == nil && n.consensus.Err() == nil
+		case "/readyz":
+			ok = n.ready(r.Context())
+		default:
+			rest.ServeHTTP(w, r)
+			return
+		}
+		w.Header().Set("Cache-Control", "no-store")
+		if !ok {
+			http.Error(w, `not ready: see "carbonledger status"`, http.StatusServiceUnavailable)
+			return
+		}
+		fmt.Fprintln(w, "ok")
+	})
+}
+
+// ready confirms with a majority that this validator has every receipt, as a linearizable read does.
+func (n *Node) ready(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, 2*(&backend{n}).Lease())
+	defer cancel()
+	return n.serving.Load() && n.consensus.WaitCurrent(ctx) == nil
+}
