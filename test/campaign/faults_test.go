@@ -43,14 +43,14 @@ var faults = append([]fault{
 	{"a site is cut off", false, func(n *network, l *load) {
 		site := n.Leader().Site
 		n.links.Cut(site)
-		process.HoldFault(away)
+		n.hold(away)
 		l.awaitReceipts(1, n.Others(n.At(site)...)...)
 		n.links.Cut("")
 	}},
 	{"the leader stands still", false, func(n *network, l *load) {
 		leader := n.Leader()
 		n.Pause(leader)
-		process.HoldFault(away)
+		n.hold(away)
 		l.awaitReceipts(1, n.Others(leader)...)
 		n.Resume(leader)
 	}},
@@ -63,7 +63,7 @@ var faults = append([]fault{
 	{"the leader's site is down for 15 s", false, func(n *network, _ *load) {
 		site := n.At(n.Leader().Site)
 		n.Kill(site...)
-		process.HoldFault(longAbsence)
+		n.hold(longAbsence)
 		n.Start(site...)
 	}},
 	{"a firewall rejects a validator for 15 s", false, func(n *network, _ *load) {
@@ -91,7 +91,7 @@ func plain(do func(*network)) func(*network, *load) { return func(n *network, _ 
 
 func (n *network) powerCut(all ...*validator) {
 	n.Kill(all...)
-	process.HoldFault(away / 4)
+	n.hold(away / 4)
 	n.restart(all...)
 }
 
@@ -223,10 +223,11 @@ func (n *network) endure(f fault, s *score) {
 	n.AwaitSame()
 	n.audited()
 
-	// The disk of any of them has all that anybody was told.
-	checked := n.shuffled()[0]
-	n.Kill(checked)
-	ledger := n.left(checked)
+	// The check keeps its promise, and the disk of any validator has all that anybody was told.
+	site := n.At(n.awaitCheck())
+	n.Kill(site...)
+	n.proves()
+	ledger := n.left(site[n.random.IntN(len(site))])
 	l.facts = slices.DeleteFunc(l.facts, func(f fact) bool { return f.void(n.refoundings) })
 	for kind, c := range l.compare(ledger) {
 		s.told, s.lost = s.told+c.told, s.lost+c.lost
@@ -235,7 +236,7 @@ func (n *network) endure(f fault, s *score) {
 		}
 	}
 	booked := l.booked(ledger)
-	n.Start(checked)
+	n.Start(site...)
 	if after := n.money(); after != before+booked {
 		n.T.Errorf("%s: %d payments of one fen were booked, and the money went from %d to %d fen", f.name, booked, before, after)
 	}
