@@ -29,6 +29,28 @@ groups:
           description: "No validator of {{ $labels.job }} is known to accept transactions."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgernoquorum"
 
+      - alert: CarbonledgerNoReceipts
+        expr: max by (job) (carbonledger_warnings{kind="no_receipts"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Validators are ready, but payments get no receipt, or no proof.
+          description: "The leader of {{ $labels.job }} refuses transactions or publishes no checkpoint. The status says why."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgernoreceipts"
+
+      # The kinds of warning that no other rule covers.
+      - alert: CarbonledgerWarning
+        expr: |
+          max by (job, kind) (carbonledger_warnings{
+            kind=~"fork|log_trouble|ignored_peer|two_leaders|membership_change|broken_link|removed|read_log_gap"
+          }) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The status has a warning that needs an operator.
+          description: "{{ $labels.job }} has the warning {{ $labels.kind }}. The status gives its remedy."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerwarning"
+
       # A rolling restart never stops two voters at once.
       - alert: CarbonledgerSiteLost
         expr: |

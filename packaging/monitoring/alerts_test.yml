@@ -583,6 +583,36 @@ tests:
         exp_samples:
           - {labels: '{alertname="CarbonledgerSnapshotTrouble", severity="warning"}', value: 1}
 
+  - name: no_receipts, while the leadership moves on
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="no_receipts", severity="critical"}'
+        values: 0 0 1 0 1 0
+      - series: 'carbonledger_warnings{job="carbonledger", instance="beijing-1", kind="no_receipts", severity="critical"}'
+        values: 0 0 0 1 0 1
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerNoReceipts", severity="critical"}', value: 1}
+
+  - name: broken_link
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="broken_link", severity="warning"}'
+        values: 0x1 1x8
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerWarning", severity="warning"}', value: 1}
+
   - name: rule_panic
     interval: 1m
     input_series:
