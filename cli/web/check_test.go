@@ -122,12 +122,12 @@ func TestCheckPage(t *testing.T) {
 		if certificate, err = os.ReadFile(page); err != nil {
 			t.Fatal(err)
 		}
-		if class, text := says(certificate); class != "good" {
+		if class, text := says(certificate); class != "" || !strings.Contains(text, "its receipt is genuine") {
 			t.Errorf("the certificate of entry %d: %s: %s", i+1, class, text)
 		}
 	}
 	for name, saved := range asSaved(t, certificate) {
-		if class, text := says(saved); class != "good" {
+		if class, text := says(saved); class != "" || !strings.Contains(text, "its receipt is genuine") {
 			t.Errorf("a certificate %s: %s: %s", name, class, text)
 		}
 	}

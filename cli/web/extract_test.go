@@ -69,7 +69,7 @@ func TestBrowserVerifiesExtracts(t *testing.T) {
 	url := site(t, s)
 	for _, c := range []struct{ file, class, text string }{
 		{receipt, "good", "Extract for"},
-		{string(certificate), "good", "77700"},
+		{string(certificate), "unchecked", "77700"},
 		{holding, "good", "pledged 200"},
 		{fetch("statement", "entity-1"), "good", "entity-1"},
 		{changed(func(e *tx.SignedExtract) { e.Signatures = nil }), "bad", "too few"},

@@ -128,7 +128,7 @@ function uncheckedCertificate(page, doc, found) {
   return { ...found, says, noEffect: true, unchecked: true };
 }
 
-/** A certificate: its receipt is checked, and what its tables say is compared with it. */
+/** Verifies a certificate's receipt. The text stays unchecked: compareText finds only some forgeries. */
 export async function certificate(page, p) {
   const doc = new DOMParser().parseFromString(page.replaceAll('<br>', '<br> '), 'text/html'), own = doc.getElementById('tlog-proof');
   if (!own) throw new Wrong('页面中没有回执', 'this page contains no receipt');
@@ -136,22 +136,28 @@ export async function certificate(page, p) {
   const form = /certificate\/v([1-9][0-9]{0,3})$/.exec(doc.querySelector('meta[name=generator]')?.content)?.[1];
   if (found.later || Number(form) > 2) return uncheckedCertificate(page, doc, found);
   compareText(page, doc, found);
-  found.says = t(say`证明所附回执真实：${found.proven}。`, say`The certificate's receipt is valid: ${found.proven}.`);
-  found.notes.push(t('以回执内容为准；证明中的其余文字可用下方按钮逐字核对。', "The receipt is authoritative. Use the button below to check the rest of the certificate's text."));
-  return { ...found, page };
+  const says = t(say`证明的文字尚未核对。逐字核对之前，请只以下列内容为准：其回执真实，${found.proven}。`,
+    ["The certificate's text is NOT checked yet. Until every word is compared, ",
+      ...say`rely only on this and the details below: its receipt is genuine, and ${found.proven}.`]);
+  return { ...found, says, unchecked: true, page: page.trim() + '\n\n' }; // every form ends with an empty line
 }
 
-/** A button by which a visitor sends a certificate to this site, which reads it word by word. */
-function wordByWord(page) {
+/** Returns a button that has the site compare the whole text of a certificate with its receipt. */
+function wordByWord(found) {
   const button = node('button', t('逐字核对（将证明发送至本站，不留存）', 'Compare every word (sends the certificate to this site, which does not store it)'));
   button.id = 'words';
   button.addEventListener('click', async () => {
     button.disabled = true;
-    const { problem } = await (await fetch(new URL('../verify/certificate', import.meta.url), { method: 'POST', body: page })).json();
-    if (problem) result.className = 'bad';
-    button.replaceWith(node('p', problem ? t('文字与回执不符：', 'The text does not match the receipt: ') + problem : t('全部文字与回执一致。', 'The whole text matches the receipt.')));
+    const { problem } = await fetch(new URL('../verify/certificate', import.meta.url), { method: 'POST', body: found.page })
+      .then(answer => answer.ok ? answer.json() : {}).catch(() => ({}));
+    if (!button.isConnected) return; // the page shows another file by now
+    if (problem) return refuse(new Wrong('文字与回执不符：' + problem, 'The text does not match the receipt: ' + problem));
+    if (problem !== '') return show({ ...found, retry: t('本站未能核对，请重试。', 'The site could not compare it. Try again.') });
+    const says = t(say`证明真实，全部文字与回执一致：${found.proven}。`,
+      say`This certificate is valid. The whole text matches its receipt: ${found.proven}.`);
+    return show({ ...found, says, unchecked: false, page: null });
   });
-  return button;
+  return node('p', null, button, ' ', found.retry ?? '');
 }
 
 /**
@@ -212,9 +218,11 @@ async function judge(text) {
   }
   if (begin.startsWith('{')) {
     const s = await statement(file, p);
-    const until = s.to.root.day ? day(s.to.root.day) : t('账本高度', 'height ') + s.to.root.height;
-    const says = t(say`${account(s.party)}截至${until}的这份对账单真实且完整。`,
-      say`This statement of ${account(s.party)} up to ${until} is valid and complete.`);
+    const end = ({ root }) => root.day ? t(day(root.day) + '日终', 'the close of ' + day(root.day))
+      : t('账本高度', 'height ') + root.height;
+    const since = s.from.root ? end(s.from) : t('账本起始', 'the start of the ledger');
+    const says = t(say`${account(s.party)}自${since}至${end(s.to)}的这份对账单真实且完整。`,
+      say`This statement of ${account(s.party)} from ${since} up to ${end(s.to)} is valid and complete.`);
     const later = s.records.some(r => r.later);
     return { says, later, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length],
       [t('此前笔数', 'Earlier transactions'), s.before],
@@ -237,28 +245,39 @@ function caveat() {
   return note;
 }
 
+/** Shows what a genuine file proves. It is green only if all of the file was checked. */
+async function show(found) {
+  const answer = render(found.says, isOwnLog() ? await directory : new Map());
+  answer[0].classList.toggle('void', Boolean(found.noEffect));
+  answer.splice(1, 0, caveat());
+  if (found.later) {
+    answer.splice(1, 0, node('p', t('该文件似由较新版本写入，其中部分内容本页无法显示。请用较新版本查看全部内容。',
+      'It appears to have been written by a later release, and has parts that this page cannot show. Use a later release to see all of it.')));
+  }
+  if (found.page && isOwnLog()) answer.splice(1, 0, wordByWord(found));
+  result.className = found.unchecked ? '' : 'good';
+  result.replaceChildren(...answer, ...(found.notes ?? []).map(note => Object.assign(node('p', note), { className: 'tools' })),
+    node('details', null, node('summary', t('详细信息', 'Details')), facts(found.rows)));
+  result.querySelector('details').open = Boolean(found.unchecked);
+}
+
+function refuse(e) {
+  const verdict = e instanceof Later ? t('未能核验', 'Not checked') : t('核验未通过', 'Verification failed');
+  result.className = e instanceof Later ? '' : 'bad';
+  result.replaceChildren(node('strong', verdict), node('p', e instanceof Wrong ? t(e.zh, e.en) : String(e)));
+}
+
 async function check(file) {
   if (!file) return;
+  const waiting = node('p', t('正在核验…', 'Verifying…')); // a later file replaces it
   result.className = '';
-  result.replaceChildren(node('p', t('正在核验…', 'Verifying…')));
+  result.replaceChildren(waiting);
   try {
     if (file.size > 64 << 20) throw new Wrong('文件太大', 'this file is too large');
-    const found = await judge(textOf(new Uint8Array(await file.arrayBuffer())));
-    const answer = render(found.says, isOwnLog() ? await directory : new Map());
-    answer[0].classList.toggle('void', Boolean(found.noEffect));
-    answer.splice(1, 0, caveat());
-    if (found.later) {
-      answer.splice(1, 0, node('p', t('该文件似由较新版本写入，其中部分内容本页无法显示。请用较新版本查看全部内容。',
-        'It appears to have been written by a later release, and has parts that this page cannot show. Use a later release to see all of it.')));
-    }
-    result.className = found.unchecked ? '' : 'good';
-    result.replaceChildren(...answer, ...(found.notes ?? []).map(note => Object.assign(node('p', note), { className: 'tools' })),
-      node('details', null, node('summary', t('详细信息', 'Details')), facts(found.rows)), ...found.page ? [wordByWord(found.page)] : []);
-    result.querySelector('details').open = Boolean(found.unchecked);
+    const [found] = await Promise.all([judge(textOf(new Uint8Array(await file.arrayBuffer()))), directory]);
+    if (waiting.isConnected) await show(found);
   } catch (e) {
-    const verdict = e instanceof Later ? t('未能核验', 'Not checked') : t('核验未通过', 'Verification failed');
-    result.className = e instanceof Later ? '' : 'bad';
-    result.replaceChildren(node('strong', verdict), node('p', e instanceof Wrong ? t(e.zh, e.en) : String(e)));
+    if (waiting.isConnected) refuse(e);
   }
 }
 
