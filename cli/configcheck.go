@@ -154,7 +154,8 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	if err != nil {
 		return "", err
 	}
-	return document, n.CheckLogKey(new(d.Founding()))
+	f := d.Founding()
+	return document, errors.Join(n.CheckIdentity(&f), n.CheckLogKey(&f))
 }
 
 // checkValues tries every setting on each command that has the flag: one of

@@ -139,7 +139,8 @@ func (n *Node) open(ctx context.Context) (err error) {
 		return err
 	}
 	founding := document.Founding()
-	if err := n.checkIdentity(&founding); err != nil {
+	stored, _ := filetree.Entries(n.dir.RaftLog()) // opening the log reports an error
+	if err := n.config.checkIdentity(&founding, n.dir.Validator(), len(stored) == 0); err != nil {
 		return err
 	}
 	if err := n.readRefounding(&founding); err != nil {
@@ -186,20 +187,6 @@ func (n *Node) open(ctx context.Context) (err error) {
 	n.consensus.SetExaminer(examiner{n})
 	n.prepareHTTP()
 	return err
-}
-
-// checkIdentity refuses a data directory that is not the one which genesis
-// names: its incarnation is another's, or its node key before the first start. Later, keys can be rotated.
-func (n *Node) checkIdentity(f *tx.Founding) error {
-	incarnation := sha256Of(n.dir.Incarnation())
-	stored, _ := filetree.Entries(n.dir.RaftLog()) // opening the log reports an error
-	for _, v := range f.Validators {
-		otherKey := len(stored) == 0 && string(v.NodeKey) != string(n.nodeKey().Public().Key)
-		if v.Name == n.dir.Name() && (otherKey || string(v.IncarnationSha256) != string(incarnation[:])) {
-			return fmt.Errorf("node: genesis names the validator %s with a node key or incarnation that differs from that in %s: use the data directory of that line, or a genesis made with this one's line; after a lost disk make a directory with a new name and have it admitted", v.Name, n.config.Data)
-		}
-	}
-	return nil
 }
 
 func sha256Of(b [32]byte) [32]byte { return sha256.Sum256(b[:]) }

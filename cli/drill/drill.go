@@ -29,6 +29,8 @@ func NewCommand(g *access.Flags) *cobra.Command {
 type drilling struct {
 	operation.Signing
 	document string
+	// unchecked names what rpo_records leaves out, if anything.
+	unchecked string
 }
 
 func (d *drilling) addFlags(cmd *cobra.Command) {
@@ -63,6 +65,9 @@ func (d *drilling) tell(cmd *cobra.Command, o *tx.RecordDrill) error {
 	}
 	r.Add("rto_ms", o.RTOMillis)
 	r.Add("rpo_records", o.RPORecords)
+	if d.unchecked != "" {
+		r.Add("unchecked", d.unchecked)
+	}
 	r.Add("checkpoint", o.Checkpoint)
 	r.Add("record", drillCommand(o))
 	if err := r.Print(cmd.OutOrStdout(), d.Flags.JSON); err != nil || !d.signs() {

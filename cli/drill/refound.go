@@ -143,6 +143,8 @@ func (d *refoundDrill) measure(cmd *cobra.Command, source string) (err error) {
 		if err := audit.BeginsWith(cmd.Context(), b.live, after, kept.LogSize, proof.Hash(kept.Root)); err != nil {
 			return err
 		}
+	} else {
+		d.unchecked = "the live log, so the RPO leaves out what SOURCE lacks: give --log"
 	}
 	lasted(o, took, b.founding.ScriptClock, plan.Chosen.Head.Time)
 	return d.tell(cmd, o)

@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -145,8 +147,9 @@ func newDayReconcileCommand(g *access.Flags) *cobra.Command {
 		Use:   "reconcile DAY",
 		Short: "Compare the exchange's and the bank's totals with the ledger's (registry)",
 		Long: `Compare the statements of exchange and bank of the last closed day with the
-ledger's totals. The breaks are recorded ("query settlement" shows them); with none
-the next day may open.`,
+ledger's totals. The ledger accepts the comparison even if they differ, and the command
+then warns. The breaks are recorded ("query settlement" shows them); with none the next
+day may open.`,
 		Example: "  carbonledger day reconcile 2024-01-02" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
@@ -154,4 +157,19 @@ the next day may open.`,
 		day, err := parse.Day(args[0])
 		return tx.Operation{Operation: &tx.Operation_Reconcile{Reconcile: &tx.Reconcile{Day: day}}}, err
 	})
+}
+
+// warnOfBreaks reports the differences that accepted reconciliations found. Their receipt does not show them.
+func warnOfBreaks(ctx context.Context, cmd *cobra.Command, c *api.Client, height uint64, operations []tx.Operation) {
+	for _, o := range operations {
+		if o.GetReconcile() == nil {
+			continue
+		}
+		day := o.GetReconcile().Day
+		if out, err := c.GetSettlement(ctx, &api.GetSettlementRequest{Day: day, MinHeight: height}); err != nil {
+			notify(cmd, `carbonledger: warning: could not read whether %s is reconciled: see "query settlement": %v`, day, err)
+		} else if breaks := out.Settlement.Breaks; len(breaks) > 0 {
+			notify(cmd, "carbonledger: warning: %s is NOT reconciled: %s", day, strings.Join(breaks, "; "))
+		}
+	}
 }

@@ -168,6 +168,9 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 	if reference := orderOf(t.raw); reference != "" && s.wait && !s.Flags.JSON && receipts[0].Reason == tx.Accepted {
 		showOrder(ctx, cmd, c, &receipts[0], reference)
 	}
+	if d, failed := tx.Decode(t.raw); failed == nil && s.wait && receipts[0].Reason == tx.Accepted {
+		warnOfBreaks(ctx, cmd, c, receipts[0].Height, slices.Concat(d.Body.Operations, s.approved))
+	}
 	if s.prepare && !s.Flags.JSON && receipts[0].Reason == tx.Accepted {
 		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  it waits for another person of %s: carbonledger approve %s\n", receipts[0].Party, t.id)
 		err = errors.Join(err, said)

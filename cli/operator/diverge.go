@@ -73,6 +73,7 @@ func replicas(g *access.Flags, cmd *cobra.Command, f *tx.Founding, args []string
 		return nil, nil, exit.Usage(fmt.Errorf("%s and %s are the same replica: give two", args[0], args[1]))
 	}
 	var c *api.ClientConfig
+	var previous string // the name of the running validator that was opened before
 	for _, name := range args {
 		if info, err := os.Stat(name); err == nil && info.IsDir() {
 			d, err := diverge.Open(name, *f)
@@ -107,6 +108,14 @@ func replicas(g *access.Flags, cmd *cobra.Command, f *tx.Founding, args []string
 		if err := access.SameChain(ctx, client, f); err != nil {
 			return nil, closers, fmt.Errorf("%s: %w", name, err)
 		}
+		status, err := client.Status(ctx, &api.StatusRequest{})
+		if err != nil {
+			return nil, closers, fmt.Errorf("%s: %w", name, err)
+		}
+		if previous != "" && status.Node == previous {
+			return nil, closers, exit.Usage(fmt.Errorf("%s and %s are both %s: give two validators", args[0], name, previous))
+		}
+		previous = status.Node
 	}
 	return all, closers, nil
 }

@@ -1,6 +1,7 @@
 package receipt
 
 import (
+	"errors"
 	"fmt"
 	"io"
 
@@ -55,7 +56,8 @@ includes the application. Give a record that is too long for the receipt with --
 			}
 			check, err := outcomes(g, made.Main.Proven.Checkpoint.Origin)
 			if err == nil {
-				err = check(made.Main.Proven.Record, made.Main.Proven.Extract)
+				proven := made.Main.Proven
+				err = errors.Join(check(proven.Record, proven.Extract), stands(g, made.Main.Index, proven.Checkpoint))
 			}
 			if err != nil {
 				return fmt.Errorf("no certificate: %w", err)

@@ -146,7 +146,7 @@ it or check its certificate's text. Otherwise it is 1, and the first failed chec
 				return err
 			}
 			unchecked := err // the text of a later release's certificate
-			if err := errors.Join(sameTransaction(g, proven, transaction), stands(g, index, proven)); err != nil {
+			if err := errors.Join(sameTransaction(g, proven, transaction), stands(g, index, proven.Checkpoint)); err != nil {
 				return err
 			}
 			check, err := outcomes(g, proven.Checkpoint.Origin)
@@ -214,14 +214,15 @@ func readReceipt(path, leaf string) (*proof.Receipt, error) {
 	return r, nil
 }
 
-// stands says whether a receipt still counts: what a log had above the end that a later
-// refounding kept is void, although all signatures hold.
-func stands(g *access.Flags, index uint64, p *proof.Proven) error {
+// stands returns an error if evidence rests on an entry that a later refounding did not keep. Such evidence is void,
+// although all its signatures hold.
+func stands(g *access.Flags, index uint64, c proof.Checkpoint) error {
 	r, err := g.Refounded()
-	if err != nil || r == nil || index < r.Kept.LogSize || !proof.Succeeds(r.LogOrigin, p.Checkpoint.Origin) {
+	if err != nil || r == nil || index < r.Kept.LogSize || !proof.Succeeds(r.LogOrigin, c.Origin) {
 		return err
 	}
-	return fmt.Errorf("this receipt is void: refounding %d (%s) kept %d entries of the log, and this one has number %d: send the transaction again, the same file", r.Number, r.Document, r.Kept.LogSize, index)
+	return fmt.Errorf("this receipt is void: refounding %d (%s) kept %d entries of the log, and this one has number %d: "+
+		"send the transaction again, the same file; fetch a proof or a statement again", r.Number, r.Document, r.Kept.LogSize, index)
 }
 
 // sameTransaction compares a record with the signed bytes in a file, if there is

@@ -128,6 +128,9 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 				return Unreadable("state proof", args[0], err)
 			}
 			proven, err := s.Verify(p)
+			if err == nil {
+				err = stands(g, proven.Index, proven.Checkpoint)
+			}
 			if err != nil {
 				return inFile(args[0], err)
 			}
@@ -430,6 +433,9 @@ invalid entry is printed.`,
 				return Unreadable("statement", args[0], err)
 			}
 			proven, err := s.Verify(p)
+			if err == nil {
+				err = stands(g, proven.To.Index, proven.To.Checkpoint)
+			}
 			if err != nil {
 				return inFile(args[0], err)
 			}

@@ -63,8 +63,13 @@ func showFile(path string, f *tx.Founding) (output.Record, error) {
 			r.Add("chain", body.ChainId)
 			r.Add("order", sentence.Words.Order(&body))
 			r.Add("signed_by", o.Signature.Key.String())
-			noteLater(&r, tx.HasUnknownParts(&o, raw))
-			return r, nil
+			// The verifier checks an order's signatures as part of the operation that registers it.
+			register := tx.Operation{Operation: &tx.Operation_RegisterOrder{RegisterOrder: &tx.RegisterOrder{Order: o}}}
+			later := tx.HasUnknownParts(&o, raw)
+			verdict, err := verifySignatures(path, &tx.Decoded{Body: tx.Body{Operations: []tx.Operation{register}}}, f, later)
+			r.Add("signatures", verdict)
+			noteLater(&r, later)
+			return r, err
 		}
 		if shown, is, damaged := showProof(path, raw); is {
 			return shown, damaged
@@ -72,24 +77,30 @@ func showFile(path string, f *tx.Founding) (output.Record, error) {
 		return r, exit.With(exit.Failed, fmt.Errorf("%s holds neither a transaction, an order nor a proof: %w", path, err))
 	}
 	r.Add("chain", d.Body.ChainId)
+	verdict, err := verifySignatures(path, d, f, tx.HasUnknownParts(&d.Transaction, raw))
 	if f != nil {
-		if err := tx.NewVerifier(f.Hash).VerifySignatures(d); err != nil {
-			return r, exit.With(exit.Failed, fmt.Errorf("%s, on chain %s with genesis %s: %w", path, f.ChainID, f.Hash, err))
-		}
 		r.Add("transaction", d.ID(f.Hash).String())
 	}
-	switch {
-	case len(d.Transaction.Signatures) == 0:
-		r.Add("signatures", "none yet: add them with \"carbonledger cosign\"")
-	case f == nil:
-		r.Add("signatures", "not verified: give --genesis FILE")
-	case tx.HasUnknownParts(&d.Transaction, raw):
-		r.Add("signatures", "verified, except for any in parts that a later release wrote")
-	default:
-		r.Add("signatures", "good on the chain of the genesis document")
+	if len(d.Transaction.Signatures) == 0 {
+		verdict = "none yet: add them with \"carbonledger cosign\""
 	}
+	r.Add("signatures", verdict)
 	AddTransaction(&r, d, sentence.Words)
-	return r, nil
+	return r, err
+}
+
+// verifySignatures verifies the signatures in a file if the genesis document is known, and says what it has checked.
+func verifySignatures(path string, d *tx.Decoded, f *tx.Founding, later bool) (string, error) {
+	if f == nil {
+		return "not verified: give --genesis FILE", nil
+	}
+	if err := tx.NewVerifier(f.Hash).VerifySignatures(d); err != nil {
+		return "", exit.With(exit.Failed, fmt.Errorf("%s, on chain %s with genesis %s: %w", path, f.ChainID, f.Hash, err))
+	}
+	if later {
+		return "verified, except for any in parts that a later release wrote", nil
+	}
+	return "good on the chain of the genesis document", nil
 }
 
 // AddTransaction shows a transaction's frame and what it asks for.

@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
+	"os"
 	"path/filepath"
 
 	"carbonledger/tx"
@@ -47,6 +48,17 @@ func SecretFile(dir string) string {
 		return filepath.Join(dir, tlsKeyFile)
 	}
 	return NodeKeyFile(dir)
+}
+
+// CheckKeys returns an error if a file that identifies the validator is missing, or a key file is unreadable.
+// It needs no passphrase, and the directory may be in use.
+func CheckKeys(dir string) error {
+	_, err := os.Stat(filepath.Join(dir, incarnationFile))
+	for _, file := range []string{nodeKeyFile, cosignKeyFile, tlsKeyFile} {
+		_, unreadable := keyfile.Protected(filepath.Join(dir, file))
+		err = errors.Join(err, unreadable)
+	}
+	return err
 }
 
 // CheckPassphrase returns an error unless passphrase opens the directory's key files.

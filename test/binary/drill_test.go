@@ -134,7 +134,10 @@ func TestDrillRefound(t *testing.T) {
 		return append([]string{"drill", "refound", source, "--genesis", n.Genesis}, more...)
 	}
 	log := []string{"--log", "http://" + n.Validators[0].HTTP, "--policy", n.Path("policy.txt")}
-	process.Run(t, words(archive, log...)...).Want(0, "rpo records  1\n", "carbonledger drill record --kind refound")
+	compared := process.Run(t, words(archive, log...)...).Want(0, "rpo records  1\n", "carbonledger drill record --kind refound")
+	if strings.Contains(compared.Stdout, "unchecked") {
+		t.Errorf("the live log was compared:\n%s", compared.Stdout)
+	}
 	process.Run(t, words(archive)...).Want(2, "give --policy")
 	stopped := n.Others(n.Leader(), n.Validators[0])[0] // the drill reads the first one's log
 	rest := n.Others(stopped)
@@ -220,7 +223,8 @@ func TestDrillAsksNoWitness(t *testing.T) {
 	for len(asked) > 0 {
 		<-asked
 	}
-	process.Run(t, "drill", "refound", n.Validators[0].Dir, "--genesis", n.Genesis).Want(0, "rpo records  0\n")
+	process.Run(t, "drill", "refound", n.Validators[0].Dir, "--genesis", n.Genesis).
+		Want(0, "rpo records  0\n", "unchecked    the live log")
 	if len(asked) > 0 {
 		t.Errorf("the drill asked the register's witness:\n%s", <-asked)
 	}
