@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/internal/longtest"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -154,4 +155,19 @@ func TestConfigCheckReadsTheDataDirectory(t *testing.T) {
 			}
 		})
 	}
+}
+
+// unbalanced is a view whose accounts do not add up.
+type unbalanced struct{ api.View }
+
+func (unbalanced) Conservation() (tx.Conservation, error) {
+	return tx.Conservation{Breaks: []string{"CEA22: 1 t too many"}}, nil
+}
+
+func TestConservationFailsForABreak(t *testing.T) {
+	s := clitest.NewSolo(t)
+	clitest.MustRun(t, "query", "conservation", "--api", s.Address)
+	s.Set(func() { s.Lies = func(v api.View) api.View { return unbalanced{v} } })
+	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	clitest.MustFail(t, exit.Failed, "the accounts do not add up", "query", "conservation", "--api", s.Address)
 }
