@@ -30,6 +30,8 @@ type auditing struct {
 	files     evidenceFiles
 	// report is a file that gets the report.
 	report string
+	// known are files with checkpoints or receipts.
+	known []string
 }
 
 func NewAuditCommand(g *access.Flags) *cobra.Command {
@@ -52,6 +54,11 @@ monitor until it finds a difference, and retries when no log can be read. If eve
 is shorter than what was already verified, the audit fails after ten seconds, or with
 --follow in the third such round.
 
+Every audit hashes all files of each copy, and names one that is damaged or missing. Only
+a resumed audit of a validator skips old entries: see "read from" and "executed from" in
+the result. --known gives a receipt or a checkpoint from elsewhere, so that a first audit
+also notices a log that was rolled back or has forked.
+
 --export DIR writes DIR/carbonledger.xlsx, with sheets for trades, holdings, money,
 obligations, transactions, accounts and exceptions, and the same tables as CSV files.
 Open the workbook in Excel, not the CSV files: from CSV, Excel keeps only 15 digits of a
@@ -70,7 +77,8 @@ report describes it. If no log could be read, the file is left as it is.
 
 The exit code is 1 at the first difference, whose entry, height and transaction are
 printed. It is also 1 if the checkpoint does not satisfy the policy, if every log lacks
-what was already verified, or if the results of a passed audit could not be saved.`,
+what was already verified, or if the results of a passed audit could not be saved.
+It is 5, with the verdict "not checked", if the log needs a later release.`,
 		Example: `  carbonledger audit https://wuhan:7091 https://shanghai:7091 --ca ca.pem --genesis genesis.toml --policy policy.txt --token-file token --dir audit/
   carbonledger audit copy/ --genesis genesis.toml --policy policy.txt --report audit.html
   carbonledger audit copy/ --genesis genesis.toml --policy policy.txt --export year --sample 25 --seed 2024`,
@@ -83,6 +91,7 @@ what was already verified, or if the results of a passed audit could not be save
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	f.StringVar(&a.dir, "dir", "", "directory that keeps the verified state, from which the next audit resumes")
 	f.StringVar(&a.save, "save", "", "keep a copy of the log in this directory")
+	f.StringArrayVar(&a.known, "known", nil, "`FILE` with a receipt or a checkpoint that the log must continue; may be repeated")
 	f.DurationVar(&a.follow, "follow", 0, "run continuously and poll for new entries at this interval")
 	a.tables.flags(f)
 	a.files.flags(f)
@@ -121,6 +130,9 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	}
 	defer a.files.index.remove()
 	o := audit.Options{Founding: f, Policy: policy, Refounding: r.Operation(), Dir: a.dir, Save: a.save}
+	if o.Known, err = readKnown(a.known); err != nil {
+		return err
+	}
 	o.Finished = a.files.before(cmd, &a.tables)
 	if a.follow == 0 {
 		return a.once(cmd, g, logs, o, false)

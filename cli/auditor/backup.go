@@ -93,6 +93,10 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 				}
 				// A problem is reported once, not at each attempt.
 				switch {
+				case done.Unverified != nil && err.Error() != said:
+					said = err.Error()
+					fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s gets new entries, but is not known to restore the ledger: %s\n",
+						done.To, exit.Message(err))
 				case err != nil && err.Error() != said:
 					said = err.Error()
 					fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s stays at size %d: %s\n", done.To, done.Size, exit.Message(err))

@@ -7,7 +7,26 @@ import (
 	"os"
 
 	"carbonledger/cli/exit"
+	"carbonledger/internal/textfile"
+	"carbonledger/node/audit"
+	"carbonledger/tx/proof"
 )
+
+// readKnown reads the files of --known. One that is not a receipt is taken as a checkpoint, which the audit verifies.
+func readKnown(paths []string) (all []audit.Known, err error) {
+	for _, path := range paths {
+		b, err := textfile.ReadFile(path, proof.MaxReceiptBytes)
+		if err != nil {
+			return nil, fmt.Errorf("--known: %w", err)
+		}
+		known := audit.Known{Name: path, Checkpoint: textfile.Tidy(b)}
+		if r, err := proof.ParseReceipt(known.Checkpoint); err == nil {
+			known.Checkpoint = r.Checkpoint
+		}
+		all = append(all, known)
+	}
+	return all, nil
+}
 
 // copyOfLog checks that an argument which is no URL is a directory.
 func copyOfLog(name string) error {

@@ -18,6 +18,8 @@ func addReport(r *output.Record, a *audit.Report) {
 	r.Add("ledger_time", a.Time)
 	r.Add("size", a.Size)
 	r.Add("root", a.Root)
+	r.Add("read_from", a.ReadFrom)
+	r.Add("executed_from", a.Resumed)
 	r.Add("since_size", a.Since)
 	if a.Resumed > a.Since { // an audit was broken off there
 		r.Add("resumed_size", a.Resumed)
@@ -38,6 +40,10 @@ func addReport(r *output.Record, a *audit.Report) {
 	r.Add("log", a.Log)
 	r.Add("cosigned_by", output.List(Cosigners(a.Cosigned)))
 	r.Add("compared_with", output.List(a.Compared))
+	r.Add("hashed_copies", output.List(a.Hashed))
+	if len(a.Unchecked) > 0 {
+		r.Add("not_checked", output.List(a.Unchecked))
+	}
 	sizes := []output.Record{}
 	for _, s := range a.Sizes {
 		one := output.Record{}

@@ -57,6 +57,8 @@ func newFinding(report *audit.Report, err error, began time.Time, took time.Dura
 		f.Failed = err
 	case errors.As(err, new(*audit.KeepError)):
 		f.kept = err
+	case errors.As(err, new(*audit.DamageError)), errors.Is(err, tx.ErrLaterRelease):
+		f.Failed = err
 	default:
 		return nil, false
 	}
@@ -67,7 +69,9 @@ func newFinding(report *audit.Report, err error, began time.Time, took time.Dura
 func (f *finding) record(asJSON bool) output.Record {
 	r := output.Record{Title: "audit"}
 	verdict := "passed"
-	if f.Failed != nil {
+	if errors.Is(f.Failed, tx.ErrLaterRelease) {
+		verdict = "not checked"
+	} else if f.Failed != nil {
 		verdict = "failed"
 	}
 	r.Add("verdict", verdict)
@@ -277,6 +281,10 @@ func newReportPage(r output.Record, script bool) *reportPage {
 		p.Until = at.Day().String()
 	}
 	p.Verdict, p.Meaning = reportVerdicts[verdict][0], reportVerdicts[verdict][1]
+	if from, _ := value["executed_from"].(uint64); verdict == "passed" && from > 1 {
+		p.Meaning.Chinese = fmt.Sprintf(resumedMeaning.Chinese, value["read_from"], from)
+		p.Meaning.English = fmt.Sprintf(resumedMeaning.English, value["read_from"], from)
+	}
 	if failure, ok := value["failure"]; ok {
 		p.Failure = output.Cell(failure)
 	} else if failure, ok := value["files_failure"]; ok {

@@ -13,6 +13,17 @@ var reportVerdicts = map[string][2]reportWords{
 		"审计止于首个错误，如下所示。请保存本报告、日志副本以及证据，并向其他节点索取日志比对。",
 		"The audit ended at the first discrepancy, shown below. Keep this report, the copy of the log and the evidence, and compare with the log of another node.",
 	}},
+	"not checked": {{"审计未完成", "NOT CHECKED"}, {
+		"日志启用了本程序不支持的协议版本，其后的条目未经核对，可能正确也可能有误。请用更新的程序版本重新审计。",
+		"The log continues in a protocol version that this program does not have. The entries from there on may be right or wrong. Audit again with a later release.",
+	}},
+}
+
+// resumedMeaning replaces the meaning of "passed" for a resumed audit. It takes the first entry read, and the first executed.
+var resumedMeaning = reportWords{
+	"本次审计接续同一目录中的此前审计：自第%d号条目起读取日志，自第%d号条目起重新执行。所读条目和各检查点均与已审计的历史一致，检查点满足验证策略。更早的条目系此前执行。",
+	"This audit resumed an earlier one in the same directory. It read the log from entry %d, and executed it from entry %d. " +
+		"What it read and every checkpoint match the audited history, and the checkpoint satisfies the policy. Earlier entries were executed before.",
 }
 
 var filesFailed = reportWords{"日志审计通过，文件比对未通过", "LOG PASSED, FILE COMPARISON FAILED"}
@@ -67,13 +78,13 @@ var reportSections = []struct {
 		"These counts begin at the size at which this audit began; earlier entries were audited before, in the same directory. " +
 			"If it continued an interrupted audit, the entries that were already compared are not counted. " +
 			"If it failed, the counts end before the difference.",
-	}, names: []string{"since_size", "resumed_size", "blocks", "transactions", "signatures", "accepted", "rejected", "rejections"}},
+	}, names: []string{"read_from", "executed_from", "since_size", "resumed_size", "blocks", "transactions", "signatures", "accepted", "rejected", "rejections"}},
 	{id: "audited", annex: true, title: reportWords{"审计对象", "What was audited"}, note: reportWords{
 		"条目数、根哈希、高度、运行哈希和账本时间均为审计人自己的账本所得，止于最后一个已比对的区块。区块之后的运行哈希由下一区块载明，故最后一个区块对状态的影响尚未比对。",
 		"Size, root, height, running hash and ledger time are of the auditor's own ledger, after the last block that was compared. " +
 			"The running hash after a block is stated by the next block, so the effects of the last one on the state are not compared yet.",
 	}, names: []string{
-		"chain", "genesis_hash", "clock", "origin", "logs", "log", "compared_with", "checkpoints", "logs_not_used", "evidence", "size", "root", "height", "effects_up_to", "hash", "ledger_time"}},
+		"chain", "genesis_hash", "clock", "origin", "logs", "log", "compared_with", "hashed_copies", "not_checked", "checkpoints", "logs_not_used", "evidence", "size", "root", "height", "effects_up_to", "hash", "ledger_time"}},
 	{id: "signed", annex: true, title: reportWords{"检查点与联署", "Checkpoint and cosignatures"}, names: []string{"cosignatures", "checkpoint"}},
 	{id: "rule", annex: true, title: reportWords{"验证策略", "Policy"}, names: []string{"policy", "policy_text"}},
 	{id: "made", annex: true, title: reportWords{"审计本身", "The audit itself"}, names: []string{"began", "milliseconds", "program", "go", "protocol_version"}},
@@ -100,6 +111,8 @@ var reportNames = map[string]reportWords{
 	"effects_up_to": {"状态影响已比对至高度", "Effects compared up to height"},
 	"hash":          {"运行哈希", "Running hash"}, "ledger_time": {"账本时间（UTC+8）", "Ledger time (UTC+8)"},
 
+	"hashed_copies": {"已逐文件核对哈希的副本", "Copies hashed in full"}, "not_checked": {"缺失或未核对的日终检查点", "Days' checkpoints absent or not checked"},
+	"read_from": {"读取的起始条目", "Read from entry"}, "executed_from": {"执行的起始条目", "Executed from entry"},
 	"since_size": {"起始条目数", "Began at size"}, "resumed_size": {"续行条目数", "Resumed at size"}, "blocks": {"区块", "Blocks"}, "transactions": {"账本交易", "Transactions"},
 	"signatures": {"已验证签名", "Signatures verified"}, "accepted": {"已接受", "Accepted"}, "rejected": {"不予接受", "Rejected"},
 	"rejections": {"不予接受的原因", "Rejections by reason"}, "reason": {"原因", "Reason"}, "count": {"数量", "Count"},

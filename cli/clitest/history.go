@@ -15,9 +15,9 @@ import (
 )
 
 // Traded is a network on which a little happened in every table.
-func Traded(t *testing.T) *Solo {
+func Traded(t *testing.T, flags ...string) *Solo {
 	t.Helper()
-	s := NewSolo(t, "--parameter", "obligation.deadline.2023=2024-12-31")
+	s := NewSolo(t, append(flags, "--parameter", "obligation.deadline.2023=2024-12-31")...)
 	dir := t.TempDir()
 	buy, sell := filepath.Join(dir, "buy.order"), filepath.Join(dir, "sell.order")
 	report := TextFile(t, "report")
@@ -98,11 +98,14 @@ func (s *Solo) Lie(dir string, change func(*tx.OutcomeRecord)) {
 	change(last)
 	entries[len(entries)-1], err = last.Marshal()
 	must(s.T, err)
-	tree, bundle := proof.NewTree(), []byte(nil)
+	tree := proof.NewTree()
+	var bundle, leaves []byte
 	for _, e := range entries {
-		tree.Append(proof.LeafHash(e), func(uint, uint64, proof.Hash) {})
-		bundle = proof.AppendEntry(bundle, e)
+		leaf := proof.LeafHash(e)
+		tree.Append(leaf, func(uint, uint64, proof.Hash) {})
+		bundle, leaves = proof.AppendEntry(bundle, e), append(leaves, leaf[:]...)
 	}
+	must(s.T, os.WriteFile(filepath.Join(dir, proof.Tile{Width: len(entries)}.Path()), leaves, 0o600))
 	must(s.T, os.WriteFile(path, bundle, 0o600))
 	s.sign(dir, proof.Checkpoint{Origin: "carbonledger.test/script-test", Size: tree.Size(), Root: tree.Root()})
 }

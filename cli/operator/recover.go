@@ -18,6 +18,7 @@ import (
 	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
+	"carbonledger/node/publish"
 	"carbonledger/node/recovery"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -88,7 +89,7 @@ time. Stop ALL validators first. If they have moved entries to an archive, name 
 		RunE: func(cmd *cobra.Command, args []string) error { return p.run(cmd, g, args) },
 	}
 	f := cmd.Flags()
-	f.StringArrayVar(&p.receipts, "receipt", nil, "`FILE` with a receipt whose entry must be kept; may be repeated")
+	f.StringArrayVar(&p.receipts, "receipt", nil, "`FILE` with a receipt whose entry must be kept, or with a checkpoint; may be repeated")
 	f.StringArrayVar(&p.lines, "validators", nil, "line of a new validator (\"init node\") to admit without a vote, or @FILE with lines; may be repeated")
 	f.StringVar(&p.logKey, "log-key", "", "new public key of the log, as ed25519:…")
 	f.StringVar(&p.Document, "document", "", "reference number of the decision to recover")
@@ -219,8 +220,15 @@ func (p *planning) readSources(g *access.Flags, cmd *cobra.Command, args []strin
 			return err
 		}
 		p.Archives = archivesOf(cmd, all)
+		founders, err := proof.ParsePolicy(publish.PolicyText(p.Founding.LogOrigin, p.Founding.LogKey, p.Founding.Validators))
+		if err != nil {
+			return fmt.Errorf("the genesis document names no log to compare %s with: %w", logs[0], err)
+		}
 		for _, l := range all {
-			note, err := audit.Log.Get(l, cmd.Context(), proof.CheckpointPath)
+			note, err := audit.Intact(cmd.Context(), l, founders)
+			if errors.As(err, new(*audit.DamageError)) {
+				return fmt.Errorf("%w; or give only its file %s, with --receipt", err, proof.CheckpointPath)
+			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", l.Name(), err)
 			}
@@ -233,6 +241,9 @@ func (p *planning) readSources(g *access.Flags, cmd *cobra.Command, args []strin
 			return err
 		}
 		r, err := proof.ParseReceipt(textfile.Tidy(b))
+		if origin := p.Founding.LogOrigin; err != nil && origin != "" && strings.HasPrefix(string(b), origin) {
+			r, err = &proof.Receipt{Checkpoint: textfile.Tidy(b)}, nil
+		}
 		if err != nil {
 			return receipt.Unreadable("receipt", path, err)
 		}

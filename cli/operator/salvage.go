@@ -72,6 +72,9 @@ func (s *salvaging) run(cmd *cobra.Command, g *access.Flags, dir string) (err er
 		if err != nil {
 			return err
 		}
+		if _, err := audit.Intact(cmd.Context(), logs[0], policy); err != nil {
+			return err
+		}
 		newest, err := audit.Newest(cmd.Context(), logs[0], policy)
 		if err != nil {
 			return err

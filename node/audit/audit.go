@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"carbonledger/state"
@@ -40,6 +41,8 @@ type Options struct {
 	// AtLeast is a size that the log must have: that of a receipt. The audit waits
 	// for a checkpoint of it.
 	AtLeast uint64
+	// Known are checkpoints that the log must continue, so that a first audit notices a rollback or a fork.
+	Known []Known
 	// Patience is how long it waits for that, and for what an earlier audit in the
 	// directory found already; 0 is ten seconds.
 	Patience time.Duration
@@ -80,6 +83,11 @@ type Report struct {
 	Signatures   uint64
 	Accepted     uint64
 	Rejected     []ReasonCount
+	// ReadFrom is the first entry that this audit read. It is 0 unless the audit resumed on a validator's log.
+	ReadFrom uint64
+	// Hashed are the copies of which every file was hashed, and Unchecked their days' checkpoints that are absent, or
+	// not valid by the policy.
+	Hashed, Unchecked []string
 	// Conservation is nil where the audit ended before the accounts were added up.
 	Conservation *tx.Conservation
 	// Trading and Obligations are the market's own sums of each year that has any.
@@ -178,6 +186,11 @@ type auditor struct {
 	ledger   *state.Ledger
 	report   *Report
 	rejected map[tx.Reason]uint64
+	// verified is the checkpoint of the earlier audit, and known are those of Options.Known.
+	verified proof.Checkpoint
+	known    []head
+	// unread are the errors of the logs that gave a checkpoint, but not their files.
+	unread []error
 	// end is the newest block that was executed and compared.
 	end tx.Head
 	// records of the block that is being put together, and blocks that wait for
@@ -209,8 +222,8 @@ const LedgerDir = "ledger"
 // Run audits the first of the logs that has the most, and compares the
 // checkpoints of the others with it; another one takes its place where it cannot be
 // read. Its error is a *Difference for the first thing that is wrong, wraps
-// ErrNotCounted or ErrBehind, is a *ReadError where no log can be read, a *KeepError, or
-// a failure of this machine.
+// ErrNotCounted, ErrBehind or tx.ErrLaterRelease, is a *DamageError for a file that a copy lacks,
+// a *ReadError where no log can be read, a *KeepError, or a failure of this machine.
 func Run(ctx context.Context, logs []Log, o Options) (report *Report, err error) {
 	if o.Save != "" {
 		if err := writable(o.Save); err != nil {
@@ -231,6 +244,9 @@ func Run(ctx context.Context, logs []Log, o Options) (report *Report, err error)
 		return nil, fmt.Errorf("audit: make a directory for the ledger: %w", err)
 	}
 	defer func() {
+		if errors.Is(err, state.ErrVersion) {
+			err = fmt.Errorf("%w; the rest is not checked: %w", err, tx.ErrLaterRelease)
+		}
 		if kept && state.Damaged(err) {
 			err = fmt.Errorf("%w; once the disk is good, remove %s: the next audit makes it anew", err, filepath.Join(o.Dir, LedgerDir))
 		}
@@ -246,9 +262,9 @@ func Run(ctx context.Context, logs []Log, o Options) (report *Report, err error)
 	a.end = ledger.Head()
 	err = a.run(ctx, logs)
 	a.finish()
-	var d *Difference
-	if errors.As(err, &d) {
-		// What was executed of a lie is no beginning for the next audit.
+	unchanged := ledger.Head().Height == a.report.Height && a.report.Root == fmt.Sprintf("%x", a.verified.Root)
+	if errors.As(err, new(*Difference)) && !unchanged {
+		// What was executed of a wrong history is no beginning for the next audit.
 		return a.report, errors.Join(err, ledger.Close(), os.RemoveAll(filepath.Join(o.Dir, LedgerDir)))
 	}
 	if kept {
@@ -275,8 +291,19 @@ func (a *auditor) run(ctx context.Context, logs []Log) error {
 		return err
 	}
 	a.report.Since = max(1, min(a.report.Resumed, earlier.Size))
-	heads, err := a.heads(ctx, logs, max(a.o.AtLeast, a.report.Resumed, earlier.Size))
+	a.verified, earlier.log = earlier.Checkpoint, ownLog{name: "the log of the earlier audit"}
+	if err := a.openKnown(); err != nil {
+		return err
+	}
+	least := slices.MaxFunc(append(a.known, earlier), bySize).Size
+	heads, err := a.heads(ctx, logs, max(a.o.AtLeast, a.report.Resumed, least))
 	if err != nil {
+		return err
+	}
+	if err := a.hashCopies(ctx, heads); err != nil {
+		return err
+	}
+	if err := a.compareKept(ctx, heads, earlier); err != nil {
 		return err
 	}
 	best, err := a.follow(ctx, heads)
@@ -286,7 +313,7 @@ func (a *auditor) run(ctx context.Context, logs []Log) error {
 	if err := a.conclude(ctx, heads, best, earlier); err != nil {
 		return err
 	}
-	return a.keep(heads[best])
+	return a.keep(ctx, heads[best])
 }
 
 // earlier is the newest checkpoint that an audit in the directory verified, of size 0
@@ -312,16 +339,19 @@ func (a *auditor) earlier() (h head, err error) {
 // follow executes what the best log has, or the next best where it cannot be read, and
 // says which it was.
 func (a *auditor) follow(ctx context.Context, heads []head) (best int, err error) {
-	var failed []error
 	for {
 		if best = bestOf(heads); best < 0 {
-			return best, oneLine(failed)
+			return best, oneLine(a.unread)
 		}
 		h := &heads[best]
 		a.report.Log, a.report.Checkpoint, a.report.Cosigned = h.log.Name(), h.note, h.cosigned
 		since, err := a.size()
 		if err != nil {
 			return best, err
+		}
+		a.report.ReadFrom = 0
+		if !isCopy(h.log) && a.report.Resumed > 1 {
+			a.report.ReadFrom = a.report.Resumed
 		}
 		// Of a log that holds the founding alone, that entry is read.
 		if h.Size <= since && since > 1 {
@@ -337,9 +367,7 @@ func (a *auditor) follow(ctx context.Context, heads []head) (best int, err error
 		case !errors.As(err, &unread) || ctx.Err() != nil:
 			return best, err
 		}
-		h.unread = true
-		a.report.Unused = append(a.report.Unused, unread.Error())
-		failed = append(failed, err)
+		a.giveUp(h, err)
 		a.records, a.entries, a.waiting = nil, nil, nil
 	}
 }
@@ -352,6 +380,9 @@ func (a *auditor) evidence(heads []head) error {
 		return fmt.Errorf("audit: %w", err)
 	}
 	for i := range heads {
+		if heads[i].note == nil {
+			continue
+		}
 		if err := replacePrivate(filepath.Join(dir, fmt.Sprintf("checkpoint-%d-%d", heads[i].Size, i)), heads[i].note); err != nil {
 			return err
 		}
@@ -387,7 +418,7 @@ func (a *auditor) conclude(ctx context.Context, heads []head, best int, earlier 
 			return fmt.Errorf("audit: %w", err)
 		}
 		if root != c.Root {
-			return &Difference{Entry: c.Size - 1, Transaction: -1, What: fmt.Sprintf("%s signed root %x at size %d, re-execution gives %x: another history", name, c.Root, c.Size, root)}
+			return &Difference{Entry: c.Size - 1, Transaction: -1, What: fmt.Sprintf("%v: %s signed root %x at size %d, re-execution gives %x: another history", ErrFork, name, c.Root, c.Size, root)}
 		}
 		return nil
 	}
@@ -398,21 +429,17 @@ func (a *auditor) conclude(ctx context.Context, heads []head, best int, earlier 
 		if err := check(heads[i].log.Name(), heads[i].Checkpoint); err != nil {
 			return errors.Join(err, a.evidence(heads))
 		}
-		if i != best {
+		if i != best && !(heads[i].unread && isCopy(heads[i].log)) {
 			a.report.Compared = append(a.report.Compared, heads[i].log.Name())
 		}
 	}
-	if earlier.Size > 0 {
-		if err := check("the log of the earlier audit", earlier.Checkpoint); err != nil {
-			return errors.Join(err, a.evidence(append(heads, earlier)))
+	for _, k := range append(a.known, earlier) {
+		if k.Size == 0 {
+			continue
 		}
-	}
-	if err := a.compareTiles(ctx, v, &heads[best]); err != nil {
-		var d *Difference
-		if errors.As(err, &d) {
-			err = errors.Join(err, a.evidence(heads))
+		if err := check(k.log.Name(), k.Checkpoint); err != nil {
+			return errors.Join(err, a.evidence(append(heads, k)))
 		}
-		return err
 	}
 	c, err := v.Conservation()
 	if err != nil {

@@ -4,38 +4,57 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 
 	"carbonledger/tx/proof"
 )
 
-// fileError: a file of a log is not the one that the log's checkpoint signs.
-type fileError struct {
-	tile proof.Tile
-	log  Log
-	why  error
+// DamageError reports a file of a log that is missing, or is not the one that the log's checkpoint signs.
+type DamageError struct {
+	Log, Path string
+	// entry is the first one that the damage affects.
+	entry uint64
+	why   error
 }
 
-func (e *fileError) Error() string {
-	return fmt.Sprintf("audit: %s of %s: %v", e.tile.Path(), e.log.Name(), e.why)
+func (e *DamageError) Error() string { return "audit: " + e.describe() }
+
+// Unwrap is the cause.
+func (e *DamageError) Unwrap() error { return e.why }
+
+func (e *DamageError) describe() string {
+	state := "damaged"
+	if errors.Is(e.why, fs.ErrNotExist) {
+		state = "missing"
+	}
+	return fmt.Sprintf("%s of %s is %s: %v; the signed history may be right: take it from another copy", e.Path, e.Log, state, e.why)
 }
 
-// blockBundles is more than the bundles over which a block can reach.
-const blockBundles = 16
+func damagedTile(log Log, t proof.Tile, why error) error {
+	first := t.Index * proof.TileWidth << (t.Level * proof.TileHeight)
+	return &DamageError{Log: log.Name(), Path: t.Path(), entry: first, why: why}
+}
 
-// blame says of a difference whether a file is damaged: then its entries are not those that
-// the checkpoint signs, and say nothing of the history. It looks at the block behind the entry
-// that differs. What cannot be read tells nothing.
+// finding is the damage as the result of an audit. Changed content is a Difference; a missing file is not.
+func (e *DamageError) finding() error {
+	if errors.Is(e.why, fs.ErrNotExist) {
+		return e
+	}
+	return &Difference{Entry: e.entry, Transaction: -1, What: e.describe()}
+}
+
+// blockBundles is more than the bundles over which two blocks can reach.
+const blockBundles = 32
+
+// blame names the file if a difference comes from entries that the checkpoint does not sign: they say nothing about
+// the history. It reads the block that differs and the next one. What cannot be read changes nothing.
 func (d *Difference) blame(ctx context.Context, h *head) {
-	r := &round{f: &Follower{}, log: h.log, to: *h, hashes: map[proof.Tile][]proof.Hash{}}
-	err := r.readEdge(ctx)
-	if err == nil {
-		err = r.readUpper(ctx)
+	t, err := openTree(ctx, *h, h.log)
+	first := d.Entry / proof.TileWidth
+	for i := first; err == nil && i < first+blockBundles && i*proof.TileWidth < h.Size; i++ {
+		_, err = t.bundle(ctx, i, discard)
 	}
-	for i := d.Entry / proof.TileWidth; err == nil && i < d.Entry/proof.TileWidth+blockBundles && i*proof.TileWidth < h.Size; i++ {
-		_, _, _, err = r.bundle(ctx, i)
-	}
-	var damaged *fileError
-	if errors.As(err, &damaged) {
-		d.What = fmt.Sprintf("%s of %s is damaged, or somebody changed it: %v; the signed history may be right: take that file from another copy", damaged.tile.Path(), damaged.log.Name(), damaged.why)
+	if damage, ok := errors.AsType[*DamageError](err); ok {
+		d.What = damage.describe()
 	}
 }

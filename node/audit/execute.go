@@ -235,6 +235,9 @@ func (a *auditor) flush(blocks []block) error {
 
 // compare checks a block's entries against those that re-execution left.
 func (a *auditor) compare(v *state.View, b *block, re *state.Applied) error {
+	if err := a.compareEffects(v, b); err != nil {
+		return err
+	}
 	first := 0 // the position of the first transaction
 	if b.records[0].Work != nil {
 		first = 1
@@ -307,6 +310,9 @@ func differs(said, re *tx.OutcomeRecord) string {
 	switch {
 	case !bytes.Equal(said.PreviousHash, re.PreviousHash):
 		return fmt.Sprintf("the running hash before it is said to be %x, re-execution gives %x", said.PreviousHash, re.PreviousHash)
+	case !said.StateRoot.Equal(re.StateRoot):
+		return fmt.Sprintf(`the state root after block %d is said to be %x, re-execution gives %x: see "carbonledger diverge"`,
+			re.Height-1, said.StateRoot.GetRoot(), re.StateRoot.GetRoot())
 	case said.Receipt == nil || re.Receipt == nil:
 		return "the block has a transaction where re-execution leaves none, or none where it leaves one"
 	case said.Receipt.Reason != re.Receipt.Reason:

@@ -11,8 +11,6 @@ import (
 
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
-
-	"golang.org/x/sync/errgroup"
 )
 
 // Store keeps a copy of a log: a directory, or a bucket.
@@ -44,6 +42,8 @@ type Follower struct {
 	// policy also knows the changes of validators in the copy, so that replaced keys cannot extend it.
 	policy *proof.Policy
 	have   head
+	// published is the newest checkpoint that was sent to the store, which may have arrived although the call failed.
+	published proof.Checkpoint
 	// opened is set while have is known to be the store's checkpoint.
 	opened bool
 	// untidy is set if an interrupted round may have left partial versions of any tile.
@@ -52,6 +52,7 @@ type Follower struct {
 	tidied uint64
 	// lacking are closed days whose checkpoints no log has kept yet.
 	lacking []tx.Day
+	scrub   scrubber
 }
 
 // Followed is how far a copy is.
@@ -61,30 +62,53 @@ type Followed struct {
 	Size, Added uint64
 	// Warning tells why superseded partial tiles could not be removed. The copy is complete all the same.
 	Warning error
+	// Unverified is set, and is also the round's error, if the copy has all new entries but its older files are damaged,
+	// unreadable or not hashed yet.
+	Unverified error
 }
 
-// Round copies what is new since the last one. After an error the copy is still complete up to its checkpoint: try
-// again.
+// Round copies what is new since the last one. Without an error the copy is up to date, and was intact when it was
+// last hashed. After an error, try again. New entries are also added to a damaged copy, because after a disaster they
+// may exist nowhere else.
 func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
 	done.To, done.Size = f.To.Name(), f.have.Size
+	if f.scrub.isDue() {
+		f.opened = false // a pass covers the checkpoint too
+	}
 	if err := f.open(ctx); err != nil {
 		return done, err
 	}
-	done.Size = f.have.Size
 	f.updatePolicy()
+	if f.scrub.isDue() {
+		f.scrub.start(ctx, f.have, f.policy)
+	}
+	unverified := f.scrub.result()
+	done, err = f.advance(ctx)
+	if err != nil {
+		return done, errors.Join(unverified, err)
+	}
+	done.Unverified = unverified
+	return done, unverified
+}
+
+// advance copies what the logs have beyond the store's checkpoint.
+func (f *Follower) advance(ctx context.Context) (done Followed, err error) {
+	done.To, done.Size = f.To.Name(), f.have.Size
 	newest, err := f.newest(ctx)
 	if err == nil && newest.Size <= f.have.Size && newest.Origin != f.have.Origin && f.have.Size > 0 {
 		err = beyondKept(f.To.Name(), newest.Origin) // the new log includes the refounding, so it is longer than what was kept
 	}
-	if err != nil || newest.Size <= f.have.Size {
+	if err != nil {
 		return done, err
+	}
+	if newest.Size <= f.have.Size {
+		return done, f.current(ctx, newest)
 	}
 	var failed error
 	// First the log that answered, then those that may have what it lacks.
 	others := slices.DeleteFunc(slices.Clone(f.Logs), func(l Log) bool { return l == newest.log })
 	for _, log := range append([]Log{newest.log}, others...) {
-		r := &round{f: f, log: log, to: newest, hashes: map[proof.Tile][]proof.Hash{}}
-		err := r.copy(ctx)
+		err := f.copy(ctx, newest, log)
 		if ctx.Err() != nil {
 			return done, ctx.Err()
 		}
@@ -96,16 +120,25 @@ func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
 		if f.replaced(ctx) {
 			return done, fmt.Errorf("audit: %s changed during the copy: the next round reads it again", f.To.Name())
 		}
+		f.published = newest.Checkpoint
 		if err := f.To.Publish(ctx, newest.note); err != nil {
-			f.opened = false // only the reply may be lost: the next round reads the checkpoint again
+			f.opened, f.untidy = false, true // only the reply may be lost: the next round reads the checkpoint again
 			return done, err
 		}
 		done.Added, done.Size = newest.Size-f.have.Size, newest.Size
-		f.have = newest
+		f.have, f.have.log = newest, f.To
 		done.Warning = f.tidy(ctx)
 		return done, nil
 	}
 	return done, failed
+}
+
+// current checks a copy that the logs have nothing to add to: an audit must accept its checkpoint.
+func (f *Follower) current(ctx context.Context, newest head) error {
+	if _, _, err := f.policy.Open(f.have.note); err != nil && f.have.Size > 0 {
+		return fmt.Errorf("audit: %s: %w: %w", f.To.Name(), ErrNotCounted, err)
+	}
+	return sameHistory(ctx, newest, f.have)
 }
 
 // tidy removes the partial versions of tiles that have become full; readers of an older checkpoint take the full
@@ -138,37 +171,37 @@ func (f *Follower) open(ctx context.Context) error {
 	if f.opened && !f.replaced(ctx) {
 		return nil
 	}
+	f.opened = false
 	if store, ok := f.To.(preparer); ok {
 		if err := store.Prepare(ctx); err != nil {
 			return err
 		}
 	}
 	note, err := f.To.Get(ctx, proof.CheckpointPath)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		f.have = head{}
-	case err != nil:
-		return err
-	default:
-		c, err := unsigned(note)
-		if err != nil {
-			return fmt.Errorf("audit: %s of %s is damaged: %w", proof.CheckpointPath, f.To.Name(), err)
-		}
-		if c.Origin != f.Policy.Origin() && !proof.Succeeds(f.Policy.Origin(), c.Origin) {
-			return fmt.Errorf("audit: %s has a copy of the log %q, not of %q: give another place", f.To.Name(), c.Origin, f.Policy.Origin())
-		}
-		f.have = head{Checkpoint: c, note: note}
+	var found head
+	if err == nil {
+		found, err = keptHead(f.To, note, f.Policy)
 	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if proof.Succeeds(found.Origin, f.Policy.Origin()) {
+		return fmt.Errorf("audit: %s has a copy of the log %q, not of %q: give another place", f.To.Name(), found.Origin, f.Policy.Origin())
+	}
+	if f.policy == nil || found.Checkpoint != f.have.Checkpoint && found.Checkpoint != f.published {
+		f.scrub, f.untidy = scrubber{last: pass{err: errNotHashed}}, true // this follower did not write it
+	}
+	f.have = found
 	if f.tidied == 0 {
 		f.tidied = f.have.Size
 	}
-	f.opened, f.untidy = true, true
+	f.opened = true
 	return nil
 }
 
 func (f *Follower) updatePolicy() {
 	f.policy = f.Policy
-	if updated, err := f.Policy.Updated(f.have.note); err == nil { // a damaged checkpoint is replaced by the next one
+	if updated, err := f.Policy.Updated(f.have.note); err == nil {
 		f.policy = updated
 	}
 }
@@ -230,247 +263,54 @@ func askLog(ctx context.Context, policy *proof.Policy, log Log) (h head, err err
 	return h, nil
 }
 
-// round copies from one log what lies between two checkpoints.
-type round struct {
-	f   *Follower
-	log Log
-	to  head
-	// hashes are those of tiles that lead to the root: of all that are not full, and of
-	// full ones above the leaves.
-	hashes map[proof.Tile][]proof.Hash
-	days   []tx.Day
-}
-
-// copy stores everything but the checkpoint.
-func (r *round) copy(ctx context.Context) error {
-	if err := r.readEdge(ctx); err != nil {
-		return err
-	}
-	if err := r.readUpper(ctx); err != nil {
-		return err
-	}
-	if err := r.continues(ctx); err != nil {
-		return err
-	}
-	if err := r.copyEntries(ctx); err != nil {
-		return err
-	}
-	for t, hashes := range r.hashes {
-		if t.Level == 0 {
-			continue // stored with its entries
-		}
-		if err := r.f.To.Create(ctx, t.Path(), joinHashes(hashes)); err != nil {
-			return err
-		}
-	}
-	return r.copyDays(ctx)
-}
-
-// tile reads a tile of hashes.
-func (r *round) tile(ctx context.Context, t proof.Tile) ([]proof.Hash, error) {
-	b, err := tileOf(ctx, r.log, t)
-	if err != nil {
-		return nil, err
-	}
-	hashes, err := proof.SplitTile(b, t.Width)
-	if err != nil {
-		return nil, r.wrong(t, err)
-	}
-	return hashes, nil
-}
-
-func (r *round) wrong(t proof.Tile, why error) error { return &fileError{t, r.log, why} }
-
-var errLeadsElsewhere = errors.New("its hashes do not lead to the root of the checkpoint")
-
-// readEdge reads the tiles that are not full, of which the root is made.
-func (r *round) readEdge(ctx context.Context) error {
-	for level, size := uint(0), r.to.Size; size > 0; level, size = level+1, size/proof.TileWidth {
-		if size%proof.TileWidth == 0 {
-			continue
-		}
-		t := proof.Tile{Level: level, Index: size / proof.TileWidth, Width: int(size % proof.TileWidth)}
-		hashes, err := r.tile(ctx, t)
-		if err != nil {
-			return err
-		}
-		r.hashes[t] = hashes
-	}
-	root, err := proof.Root(r.to.Size, r.nodes)
-	if err != nil {
-		return fmt.Errorf("audit: %w", err)
-	}
-	if root != r.to.Root {
-		return fmt.Errorf("audit: the tiles of %s lead to root %x at size %d, the checkpoint of %s has %x", r.log.Name(), root, r.to.Size, r.to.log.Name(), r.to.Root)
-	}
-	return nil
-}
-
-// readUpper reads the full tiles above the leaves that are new, from the top, and compares
-// each with its hash in the tile above.
-func (r *round) readUpper(ctx context.Context) error {
-	all := proof.TilesOf(r.f.have.Size, r.to.Size)
-	slices.Reverse(all)
-	for _, t := range all {
-		if t.Entries || t.Level == 0 || t.Width < proof.TileWidth {
-			continue
-		}
-		hashes, err := r.tile(ctx, t)
-		if err != nil {
-			return err
-		}
-		if err := r.leads(t, hashes); err != nil {
-			return err
-		}
-		r.hashes[t] = hashes
-	}
-	return nil
-}
-
-// leads is an error unless a full tile's hash stands in the tile above.
-func (r *round) leads(t proof.Tile, hashes []proof.Hash) error {
-	above, err := r.nodes((t.Level+1)*proof.TileHeight, t.Index, 1)
+// copy stores everything up to a checkpoint, but not the checkpoint itself.
+func (f *Follower) copy(ctx context.Context, to head, from Log) error {
+	t, err := openTree(ctx, to, from)
 	if err != nil {
 		return err
 	}
-	if above[0] != proof.Fold(hashes) {
-		return r.wrong(t, errLeadsElsewhere)
+	if err := t.continues(ctx, f.have); err != nil {
+		return err
 	}
-	return nil
-}
-
-// nodes gives hashes of tiles that were read, as package proof asks for them.
-func (r *round) nodes(level uint, first uint64, count int) ([]proof.Hash, error) {
-	tileLevel, index, at := level/proof.TileHeight, first/proof.TileWidth, first%proof.TileWidth
-	width := min(proof.TileWidth, r.to.Size>>level-index*proof.TileWidth)
-	t := proof.Tile{Level: tileLevel, Index: index, Width: int(width)}
-	hashes, ok := r.hashes[t]
-	if !ok || at+uint64(count) > uint64(len(hashes)) {
-		return nil, fmt.Errorf("audit: the tile %s was not read", t.Path())
-	}
-	return hashes[at : at+uint64(count)], nil
-}
-
-// continues is an error unless the tree begins with the one of the store's checkpoint.
-func (r *round) continues(ctx context.Context) error {
-	have := r.f.have
-	if have.Size == 0 {
-		return nil
-	}
-	if last := (proof.Tile{Index: have.Size / proof.TileWidth, Width: proof.TileWidth}); have.Size%proof.TileWidth != 0 && (last.Index+1)*proof.TileWidth <= r.to.Size {
-		hashes, err := r.tile(ctx, last) // the store's last leaves, in a tile that is full by now
-		if err == nil {
-			err = r.leads(last, hashes)
-		}
-		if err != nil {
-			return err
-		}
-		r.hashes[last] = hashes
-	}
-	root, err := proof.Root(have.Size, r.nodes)
+	added, err := t.walk(ctx, f.have.Size, func(at proof.Tile, b []byte) error { return f.To.Create(ctx, at.Path(), b) })
 	if err != nil {
-		return fmt.Errorf("audit: %w", err)
+		return err
 	}
-	if root == have.Root {
-		return nil
+	// The checkpoints that a pass has missed are tried once: no log may have them any more.
+	for _, day := range f.scrub.last.unchecked {
+		_, _ = f.copyDay(ctx, t, day)
 	}
-	if have.Origin != r.f.Policy.Origin() {
-		return beyondKept(r.f.To.Name(), r.f.Policy.Origin())
-	}
-	if !signed(r.f.policy, have.note) {
-		return fmt.Errorf("audit: the checkpoint of size %d in %s is damaged: it is not the one that the log signed: give another place, or remove it", have.Size, r.f.To.Name())
-	}
-	return fmt.Errorf("audit: the copy in %s has root %x at size %d, what %s signed has %x there: another history; keep both as evidence", r.f.To.Name(), have.Root, have.Size, r.to.log.Name(), root)
-}
-
-// copyEntries compares leaf tiles and bundles with the root, and stores them.
-func (r *round) copyEntries(ctx context.Context) error {
-	first, end := r.f.have.Size/proof.TileWidth, (r.to.Size+proof.TileWidth-1)/proof.TileWidth
-	for at := first; at < end; at += atOnce {
-		var got [atOnce][]tx.Day
-		all, ctx := errgroup.WithContext(ctx)
-		for i := range min(atOnce, end-at) {
-			all.Go(func() (err error) {
-				got[i], err = r.copyBundle(ctx, at+i)
-				return err
-			})
-		}
-		if err := all.Wait(); err != nil {
-			return err
-		}
-		for i := range min(atOnce, end-at) {
-			r.days = append(r.days, got[i]...)
-		}
-	}
-	return nil
-}
-
-// copyBundle stores 256 entries, and says which days were closed in them.
-func (r *round) copyBundle(ctx context.Context, index uint64) (days []tx.Day, err error) {
-	leaves, bundle, days, err := r.bundle(ctx, index)
-	if err != nil {
-		return nil, err
-	}
-	width := len(leaves)
-	if err := r.f.To.Create(ctx, proof.Tile{Index: index, Width: width}.Path(), joinHashes(leaves)); err != nil {
-		return nil, err
-	}
-	return days, r.f.To.Create(ctx, proof.Tile{Entries: true, Index: index, Width: width}.Path(), bundle)
-}
-
-// bundle reads 256 entries and their leaves, and compares both with the root.
-func (r *round) bundle(ctx context.Context, index uint64) (leaves []proof.Hash, bundle []byte, days []tx.Day, err error) {
-	width := int(min(proof.TileWidth, r.to.Size-index*proof.TileWidth))
-	leafTile, bundleTile := proof.Tile{Index: index, Width: width}, proof.Tile{Entries: true, Index: index, Width: width}
-	leaves, known := r.hashes[leafTile]
-	if !known {
-		if leaves, err = r.tile(ctx, leafTile); err == nil {
-			err = r.leads(leafTile, leaves)
-		}
-		if err != nil {
-			return nil, nil, nil, err
-		}
-	}
-	if bundle, err = tileOf(ctx, r.log, bundleTile); err != nil {
-		return nil, nil, nil, err
-	}
-	if _, days, err = readBundle(bundleTile, bundle, leaves); err != nil {
-		return nil, nil, nil, r.wrong(bundleTile, err)
-	}
-	return leaves, bundle, days, nil
-}
-
-// copyDays adds the checkpoints that were kept for closed days. A log has one some seconds
-// after the close: until then the day is asked for again.
-func (r *round) copyDays(ctx context.Context) error {
+	f.scrub.last.unchecked = nil
+	// A log has a day's checkpoint some seconds after the close: until then it is requested again.
 	var lacking []tx.Day
-	for _, day := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.f.lacking, r.days)))) {
-		name := proof.KeptCheckpointPath(day)
-		b, err := r.log.Get(ctx, name)
-		if ctx.Err() != nil {
-			return ctx.Err()
+	for _, day := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.lacking, added.days)))) {
+		copied, err := f.copyDay(ctx, t, day)
+		if err != nil {
+			return err
 		}
-		if c, _, counts := r.f.policy.Open(b); err != nil || counts != nil || c.Size > r.to.Size {
+		if !copied {
 			lacking = append(lacking, day)
-			continue
-		}
-		if err := r.f.To.Create(ctx, name, b); err != nil {
-			// Validators may keep different checkpoints for one day, and an interrupted round may have stored one.
-			stored, _ := r.f.To.Get(ctx, name)
-			if c, _, counts := r.f.policy.Open(stored); counts != nil || c.Size > r.to.Size {
-				return err
-			}
 		}
 	}
-	r.f.lacking = lacking
+	f.lacking = lacking
 	return nil
 }
 
-func joinHashes(all []proof.Hash) (b []byte) {
-	for _, h := range all {
-		b = append(b, h[:]...)
+// copyDay adds the checkpoint that was kept for a closed day, if the log has a valid one.
+func (f *Follower) copyDay(ctx context.Context, t *tree, day tx.Day) (copied bool, err error) {
+	name := proof.KeptCheckpointPath(day)
+	b, _ := t.from.Get(ctx, name)
+	if valid, _ := t.checkDay(ctx, t.from, day, b, f.policy); !valid {
+		return false, ctx.Err()
 	}
-	return b
+	if err := f.To.Create(ctx, name, b); err != nil {
+		// Validators may keep different checkpoints for one day, and an interrupted round may have stored one.
+		b, _ = f.To.Get(ctx, name)
+		if valid, _ := t.checkDay(ctx, f.To, day, b, f.policy); !valid {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // FollowEvery runs rounds until ctx is done, and tells each result.

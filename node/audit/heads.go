@@ -1,11 +1,10 @@
 package audit
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -112,37 +111,11 @@ func bestOf(all []head) int {
 	return best
 }
 
-// compareTiles compares the tiles of hashes of a directory or a bucket with the auditor's
-// tree, as far as its entries were read: receipts are made from them. Of a server they are not
-// fetched: whoever makes a receipt from one is told.
-func (a *auditor) compareTiles(ctx context.Context, v *View, h *head) error {
-	switch h.log.(type) {
-	case Directory, Store:
-	default:
-		return nil
-	}
-	all := slices.DeleteFunc(proof.TilesOf(a.report.Since, h.Size), func(t proof.Tile) bool { return t.Entries })
-	for some := range slices.Chunk(all, atOnce) {
-		var said [atOnce][]byte
-		var errs [atOnce]error
-		var asked sync.WaitGroup
-		for i, t := range some {
-			asked.Go(func() { said[i], errs[i] = tileOf(ctx, h.log, t) })
-		}
-		asked.Wait()
-		for i, t := range some {
-			if errs[i] != nil {
-				return &ReadError{errs[i]}
-			}
-			own, err := v.Tile(t)
-			if err != nil {
-				return fmt.Errorf("audit: %w", err)
-			}
-			if !bytes.Equal(said[i], own) {
-				first := t.Index * proof.TileWidth << (t.Level * proof.TileHeight)
-				return &Difference{Entry: first, Transaction: -1, What: fmt.Sprintf("%s of %s is not the tile of hashes that its entries give", t.Path(), h.log.Name())}
-			}
-		}
-	}
-	return nil
+func bySize(a, b head) int { return cmp.Compare(a.Size, b.Size) }
+
+// giveUp notes that a log gave its checkpoint, but not its files.
+func (a *auditor) giveUp(h *head, err error) {
+	h.unread = true
+	a.unread = append(a.unread, err)
+	a.report.Unused = append(a.report.Unused, err.Error())
 }

@@ -43,7 +43,7 @@ func TestEntryOfALaterVersion(t *testing.T) {
 
 		_, err = audit.Run(t.Context(), []audit.Log{h}, audit.Options{Founding: h.f, Policy: policy(t), Dir: t.TempDir()})
 		_, differs := errors.AsType[*audit.Difference](err)
-		if differs == activated || errors.Is(err, state.ErrVersion) != activated {
+		if differs == activated || errors.Is(err, state.ErrVersion) != activated || errors.Is(err, tx.ErrLaterRelease) != activated {
 			t.Errorf("activated is %t, and the audit returns %v", activated, err)
 		}
 	}

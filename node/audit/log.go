@@ -105,10 +105,6 @@ func bundle(ctx context.Context, log Log, t proof.Tile) ([][]byte, error) {
 	if err != nil {
 		return nil, &ReadError{err}
 	}
-	return split(log, t, b)
-}
-
-func split(log Log, t proof.Tile, b []byte) ([][]byte, error) {
 	entries, err := proof.SplitBundle(b, t.Width)
 	if err != nil {
 		return nil, &Difference{Entry: t.Index * proof.TileWidth, Transaction: -1, What: fmt.Sprintf("%s of %s: %v", t.Path(), log.Name(), err)}
@@ -133,15 +129,18 @@ func tileOf(ctx context.Context, log Log, t proof.Tile) ([]byte, error) {
 	if fullErr != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+	if errors.Is(fullErr, fs.ErrNotExist) && stored(log) {
+		return nil, damagedTile(log, t, err)
+	}
 	if fullErr != nil {
 		return nil, fmt.Errorf("%w: its checkpoint covers that file: take it from another copy of the log", err)
 	}
 	if !t.Entries {
 		return whole[:min(len(whole), t.Width*len(proof.Hash{}))], nil
 	}
-	entries, err := split(log, full, whole)
+	entries, err := proof.SplitBundle(whole, full.Width)
 	if err != nil {
-		return nil, err
+		return nil, damagedTile(log, full, err)
 	}
 	b = nil
 	for _, entry := range entries[:t.Width] {

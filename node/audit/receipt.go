@@ -111,7 +111,7 @@ func BeginsWith(ctx context.Context, log Log, c proof.Checkpoint, size uint64, r
 		return err
 	}
 	if err := proof.VerifyConsistency(size, c.Size, path, root, c.Root); err != nil {
-		return fmt.Errorf("audit: the copy has another history than %s: its root at size %d is %x: keep both, and call the auditors: %w", log.Name(), size, root, err)
+		return fmt.Errorf("audit: the log has forked: the copy has another history than %s: its root at size %d is %x: keep both, and call the auditors: %w", log.Name(), size, root, err)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"errors"
 	"fmt"
 
 	"carbonledger/tx"
@@ -47,8 +48,10 @@ func (a *auditor) sameLog() error {
 		v.Head().Height, a.o.Dir, r.Number, r.Kept.Height)
 }
 
+var errBeyondKept = errors.New("has more than the refounding kept")
+
 // beyondKept is the error for a copy of the log with entries that a refounding dropped.
 func beyondKept(place, origin string) error {
-	return fmt.Errorf("audit: the copy in %s has more than the refounding kept, after which the log is %s: "+
-		"keep it as evidence, and give another place", place, origin)
+	return fmt.Errorf("audit: the copy in %s %w, after which the log is %s: keep it as evidence, and give another place",
+		place, errBeyondKept, origin)
 }

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"carbonledger/node/audit"
 	"carbonledger/node/remote"
 	"carbonledger/state"
 	"carbonledger/tx/proof"
@@ -20,10 +21,6 @@ const stays = 2048
 // fetchTime bounds the fetch of a file from the archive.
 const fetchTime = time.Minute
 
-// validatorHeader is in every answer of a validator's log: that is no archive, since
-// two validators that took each other for one would drop what only the other had.
-const validatorHeader = "Carbonledger-Validator"
-
 // ReadArchive reads a file of the archive at an address.
 type ReadArchive func(ctx context.Context, address, path string) ([]byte, error)
 
@@ -35,7 +32,8 @@ func WebArchive(transport http.RoundTripper, own, tokenFile string) ReadArchive 
 	client := &http.Client{Transport: transport, Timeout: fetchTime, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	return func(ctx context.Context, address, path string) ([]byte, error) {
 		from := &remote.Log{URL: address, Client: client, Check: func(got *http.Response) error {
-			if name := got.Header.Get(validatorHeader); name != "" {
+			// Two validators that took each other for an archive would drop what only the other had.
+			if name := got.Header.Get(remote.ValidatorHeader); name != "" {
 				return fmt.Errorf("%s is the validator %s, which may drop entries itself: give the URL of an archive", address, name)
 			}
 			return nil
@@ -120,6 +118,8 @@ type archiveSeen struct {
 	ledger          *state.Ledger
 	began           time.Time
 	first, to, size uint64
+	// intact is set once all files of the archive were hashed.
+	intact bool
 }
 
 // seenFor is for how many looks at the archive what was compared counts: an archive
@@ -157,7 +157,43 @@ func (p *Publisher) dropArchived() (uint64, error) {
 			return 0, fmt.Errorf("%s/%s: %w", p.c.Archive, t.Path(), err)
 		}
 	}
+	if !done.intact {
+		if err := p.verifyArchive(ledger); err != nil {
+			return 0, err
+		}
+		done.intact = true
+	}
 	return to, ledger.DropEntries(to, p.c.Archive)
+}
+
+// verifyArchive hashes the whole archive: a restore needs more of it than the bundles that are about to be dropped.
+func (p *Publisher) verifyArchive(ledger *state.Ledger) error {
+	v, err := ledger.View()
+	if err != nil {
+		return err
+	}
+	policy, _, err := p.policy(v)
+	if err := errors.Join(err, v.Close()); err != nil {
+		return err
+	}
+	archive := archiveLog{p.c.Archive, p.c.ReadArchive}
+	signed, err := archive.Get(p.ctx, proof.CheckpointPath)
+	if err == nil {
+		_, err = audit.VerifyCopy(p.ctx, archive, signed, policy)
+	}
+	return err
+}
+
+// archiveLog is an archive as an audit.Log.
+type archiveLog struct {
+	address string
+	read    ReadArchive
+}
+
+func (l archiveLog) Name() string { return l.address }
+
+func (l archiveLog) Get(ctx context.Context, path string) ([]byte, error) {
+	return l.read(ctx, l.address, path)
 }
 
 // droppable is the range of entries that this node need not keep if the archive

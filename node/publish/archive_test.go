@@ -69,6 +69,30 @@ func archiveOf(t *testing.T, l *state.Ledger) *archive {
 	return a
 }
 
+// TestDamagedArchiveKeepsEntries: nothing is dropped while any file of the archive is damaged, even one that holds no
+// entry that would be dropped.
+func TestDamagedArchiveKeepsEntries(t *testing.T) {
+	longtest.Slow(t)
+	synctest.Test(t, func(t *testing.T) {
+		l := logOf(t, 2400)
+		a, p := archiveOf(t, l), publisherOf(t, l)
+		p.c.Archive, p.c.LogKey = "https://archive.test", ed25519.NewKeyFromSeed(make([]byte, 32)).Public().(ed25519.PublicKey)
+		p.c.Timing.Archive = time.Hour
+		p.c.ReadArchive = WebArchive(a, "", "")
+		for _, tile := range proof.TilesOf(0, viewOf(t, l).LogSize()) {
+			file := a.files[tile.Path()]
+			file[len(file)/2] ^= 1
+			if to, err := p.dropArchived(); err == nil || to != 0 || !strings.Contains(err.Error(), tile.Path()) {
+				t.Fatalf("%s is damaged: dropped up to %d, %v", tile.Path(), to, err)
+			}
+			file[len(file)/2] ^= 1
+		}
+		if to, err := p.dropArchived(); err != nil || to != proof.TileWidth {
+			t.Errorf("an intact archive: dropped up to %d, %v", to, err)
+		}
+	})
+}
+
 // TestArchiveGoesOn: a fetch that fails is tried again; if it fails for good, the
 // next pass goes on where that one ended. What was compared counts no more after a day,
 // or once the archive was found to differ, became shorter, or the ledger here was replaced.
@@ -126,8 +150,8 @@ func TestArchiveGoesOn(t *testing.T) {
 			if from, url := p.archived(); from != 1024 || url != p.c.Archive {
 				t.Errorf("%s: entries begin with %d, older ones are at %q", test.what, from, url)
 			}
-			if a.served[first] != test.served {
-				t.Errorf("%s: the first bundle was fetched %d times, want %d", test.what, a.served[first], test.served)
+			if want := test.served + 1; a.served[first] != want { // once more when the whole archive is hashed
+				t.Errorf("%s: the first bundle was fetched %d times, want %d", test.what, a.served[first], want)
 			}
 		})
 	}

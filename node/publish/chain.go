@@ -34,16 +34,22 @@ func (p *Publisher) chain(v *state.View) (voterchain.Chain, error) {
 
 // open verifies a checkpoint against the voters of its time.
 func (p *Publisher) open(v *state.View, signed []byte) (c proof.Checkpoint, cosigned []proof.Cosignature, by voterchain.Set, err error) {
-	chain, err := p.chain(v)
-	if err != nil {
-		return c, nil, by, err
-	}
-	policy, err := proof.ParsePolicy(policytext.Of(p.c.Origin, chain))
+	policy, chain, err := p.policy(v)
 	if err != nil {
 		return c, nil, by, err
 	}
 	c, cosigned, err = policy.Open(signed)
 	return c, cosigned, chain.At(c.Size), err
+}
+
+// policy accepts the checkpoints of all validator sets that the ledger has had.
+func (p *Publisher) policy(v *state.View) (*proof.Policy, voterchain.Chain, error) {
+	chain, err := p.chain(v)
+	if err != nil {
+		return nil, nil, err
+	}
+	policy, err := proof.ParsePolicy(policytext.Of(p.c.Origin, chain))
+	return policy, chain, err
 }
 
 // sign adds the log's own signature: the one place that does, and only over

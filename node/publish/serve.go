@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"carbonledger/internal/checkpointhttp"
+	"carbonledger/node/remote"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -21,7 +22,7 @@ import (
 func (p *Publisher) Handler(open func(ctx context.Context, authorization string) (refused string, err error)) http.Handler {
 	mux := http.NewServeMux()
 	named := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(validatorHeader, p.c.Name)
+		w.Header().Set(remote.ValidatorHeader, p.c.Name)
 		mux.ServeHTTP(w, r)
 	})
 	mux.HandleFunc("GET /"+proof.CheckpointPath, func(w http.ResponseWriter, r *http.Request) {

@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/internal/textfile"
@@ -35,7 +36,15 @@ type Log struct {
 	Check func(*http.Response) error
 	// OnResult, if not nil, is called with the outcome of each Get that was not cancelled.
 	OnResult func(path string, err error)
+
+	validator atomic.Bool
 }
+
+// ValidatorHeader is in every answer of a validator's log, and has the validator's name.
+const ValidatorHeader = "Carbonledger-Validator"
+
+// IsValidator reports whether the last checkpoint came from a validator, and not from a server of static files.
+func (l *Log) IsValidator() bool { return l.validator.Load() }
 
 // Always is one and the same token.
 func Always(token string) func() (string, error) {
@@ -100,6 +109,9 @@ func (l *Log) get(ctx context.Context, path string) (b []byte, again bool, err e
 		return nil, got == nil && ctx.Err() == nil && !os.IsTimeout(err) && !permanent(err), fmt.Errorf("remote: %w%s", err, remedy(err))
 	}
 	defer got.Body.Close()
+	if path == proof.CheckpointPath {
+		l.validator.Store(got.Header.Get(ValidatorHeader) != "")
+	}
 	if l.Check != nil {
 		if err := l.Check(got); err != nil {
 			return nil, false, err

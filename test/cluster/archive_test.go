@@ -297,8 +297,9 @@ func (l *logs) damagedArchives(dir string) {
 				if intoErr == nil || !strings.Contains(intoErr.Error(), "is damaged") || strings.Contains(intoErr.Error(), "another history") {
 					l.t.Errorf("%s %s: %v", name, what, intoErr)
 				}
-			case older || name == proof.CheckpointPath: // of no use to the present one; or replaced
-			case name == proof.KeptCheckpointPath(20240101):
+			case older: // of no use to the present one
+			case name == proof.CheckpointPath && what == "flipped": // it may only lack a cosignature then, and is replaced
+			case name == proof.KeptCheckpointPath(20240101) && what == "flipped" && fromErr == nil: // likewise, and is left out
 				if r := l.archived(l.t.TempDir(), 20240102, audit.Directory(dir)); !slices.Equal(r.Lacking, []tx.Day{20240101}) {
 					l.t.Errorf("%s %s: %+v", name, what, r)
 				}
