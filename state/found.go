@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"carbonledger/state/governance"
+	"carbonledger/state/internal/renewal"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -40,6 +41,9 @@ func (l *Ledger) found() (err error) {
 		if n := governance.CheckSites(x, &l.chain.Parameters[i]); n != nil {
 			return fmt.Errorf("state: genesis: parameter %q asks for voters at more sites than there are: %w", governance.ParameterSites, n)
 		}
+	}
+	if n := renewal.Check(x, renewal.Governors(x)); n != nil && x.Version >= renewal.Since {
+		return fmt.Errorf("state: genesis: nobody could renew the keys that have valid_until: %w", n)
 	}
 	x.Set(x.At([]byte{rule.RangeFacts}), x.Facts.Encode(nil))
 	writes := x.Written()

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/state/internal/outage"
+	"carbonledger/state/internal/renewal"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -26,6 +27,7 @@ import (
 //  5. The expiry has not passed.
 //  6. Each operation, in order: opening position, role, right of the
 //     signing keys, number of persons, its rule. From version 3 on, they are cut off at the limit of work.
+//  7. From version 4 on, the governing parties can still renew their keys.
 
 // run executes one transaction of a block, with what the block has recorded so
 // far, and answers with its receipt and whether that is a record of this block.
@@ -169,5 +171,9 @@ func operations(x *rule.Tx, body *tx.Body) *tx.Rejection {
 			return n
 		}
 	}
-	return nil
+	n := renewal.CheckTransaction(x)
+	if n != nil {
+		n.Operation = uint32(x.Op)
+	}
+	return n
 }

@@ -50,7 +50,7 @@ func (a asked) note(s *script, block []byte, receipts []tx.Receipt) {
 				if p := o.GetPrepare(); p != nil {
 					s.prepared[string(receipts[i].Id)] = p.Operations
 				}
-			case receipts[i].Operation == uint32(k):
+			case receipts[i].Operation == uint32(k) && !strings.HasSuffix(receipts[i].Subject, state.UndatedOnly): // of the frame
 				a.count(refuser(s, o, receipts[i].Subject), receipts[i].Reason)
 			}
 		}
@@ -279,7 +279,7 @@ func document() string {
 	say("%s", effectsSection())
 	say("%s", changesSection())
 	say("## Before any operation\n\nEvery transaction passes these checks, in this order. " +
-		"A rejection by the last two is recorded and uses up the reference. Earlier rejections leave no record.\n\n" +
+		"A rejection by the last three is recorded and uses up the reference. Earlier rejections leave no record.\n\n" +
 		"| Check | Reasons |\n|---|---|")
 	for _, f := range []struct {
 		what    string
@@ -293,6 +293,7 @@ func document() string {
 		{"reference", []tx.Reason{tx.ReferenceReused}},
 		{"expiry", []tx.Reason{tx.Expired}},
 		{"work of the transaction", []tx.Reason{tx.WorkLimit}},
+		{"after the last operation, from version 4 on: [governing keys stay renewable](institutions/accounts.md#keys-that-expire)", []tx.Reason{tx.TooFewPersons}},
 	} {
 		var names []string
 		for _, r := range f.reasons {

@@ -16,6 +16,7 @@ import (
 	"carbonledger/state/internal/outage"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/internal/product"
+	"carbonledger/state/internal/renewal"
 	"carbonledger/state/internal/supplement"
 	"carbonledger/state/market"
 	"carbonledger/state/notice"
@@ -40,6 +41,9 @@ type (
 // ProtocolVersion is the newest rule set that this program knows.
 const ProtocolVersion = rule.ProtocolVersion
 
+// UndatedOnly ends the subject of a rejection that counts only keys without an end date.
+const UndatedOnly = renewal.UndatedOnly
+
 // Rules is the table of what may be asked, by number of the operation.
 func Rules() []Rule { return rule.Rules() }
 
@@ -63,5 +67,5 @@ func Describe(key, value []byte) (name, parts, text string) { return rule.Descri
 func init() {
 	rule.Declare(ledgerSubject, book.Subject, governance.Subject, party.Subject, account.Subject, holding.Subject, market.Subject, compliance.Subject, ccer.Subject,
 		emission.Subject, notice.Subject, outage.Subject, places.Subject, backlog.Subject, locks.Subject, correction.Subject, supplement.Subject,
-		product.Subject)
+		product.Subject, renewal.Subject)
 }

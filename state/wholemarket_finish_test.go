@@ -69,6 +69,7 @@ func (r *simRun) finish() {
 			}
 		}
 		if w.closeDay(); len(w.openBusiness()) == 0 {
+			w.outliveKeys()
 			return
 		}
 	}

@@ -104,6 +104,7 @@ func (r *simRun) generate(seed uint64) {
 			w.leave()
 		}
 	}
+	w.dateGovernors()
 }
 
 func simBusinessDay(from tx.Day, gap int) tx.Day {

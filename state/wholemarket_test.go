@@ -7,6 +7,7 @@ package state_test
 //	trading, compliance, emission, ccer, changes     the actions and the open business of each area
 //	exchange, fees, streams                          the CCER book; the checks of fees and of order events
 //	run, snapshot, books, invariants                 playing a step, and the checks after each block
+//	lapse                                            dated keys of the governing parties, and their end
 //	finish, shrink                                   the closing driver; reducing a failed history
 //	coverage, planted                                evidence that the histories go deep, and that each check can fail
 

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	rangeParty     byte = 0x02
+	RangeParty     byte = 0x02
 	rangeKey       byte = 0x03
 	RangeReference byte = 0x04
 	RangeReceipt   byte = 0x05
@@ -18,7 +18,7 @@ const (
 )
 
 var accountRecords = []Record{
-	{Range: rangeParty, Name: "party", Key: "party", Owner: "party", Past: KeptAndProven, Message: A[tx.Party]},
+	{Range: RangeParty, Name: "party", Key: "party", Owner: "party", Past: KeptAndProven, Message: A[tx.Party]},
 	{Range: rangeKey, Name: "key", Key: "bytes", Value: "the key's owner and rights"}, // scheme, public key
 	{Range: RangeReference, Name: "reference", Key: "party reference", Value: "transaction id"},
 	{Range: RangeReceipt, Name: "receipt", Key: "id", Numbers: "index"}, // of the log's entry with it
@@ -134,7 +134,7 @@ func (x *Tx) account(id string) *cachedAccount {
 }
 
 func (x *Tx) readAccount(id string) *cachedAccount {
-	c := x.at(KeyOf1(x.Key(), rangeParty, id))
+	c := x.at(KeyOf1(x.Key(), RangeParty, id))
 	if !c.Exists() {
 		return &noAccount
 	}
@@ -267,12 +267,12 @@ func (x *Tx) PutParty(p *tx.Party) {
 		x.Asker = accountOf(p)
 	}
 	x.Accounts.Dirty = true
-	x.SetMessage(x.At(KeyOf1(x.Key(), rangeParty, p.Id)), p)
+	x.SetMessage(x.At(KeyOf1(x.Key(), RangeParty, p.Id)), p)
 }
 
 func (x *Tx) Party(id string) tx.Party {
 	var p tx.Party
-	Decode(x.At(KeyOf1(x.Key(), rangeParty, id)).Value, &p)
+	Decode(x.At(KeyOf1(x.Key(), RangeParty, id)).Value, &p)
 	return p
 }
 

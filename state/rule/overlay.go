@@ -182,7 +182,7 @@ func (o *Overlay) Fresh(key []byte) *Cell {
 
 // read copies a record into the arena, nil where there is none.
 func (o *Overlay) read(key []byte) []byte {
-	keep := key[0] != rangeParty && key[0] != rangeKey // the accountCache has those
+	keep := key[0] != RangeParty && key[0] != rangeKey // the accountCache has those
 	o.asked = append(o.asked[:0], key...)
 	b, ok, err := o.Store.Read(o.found[:0], o.asked, keep)
 	if err != nil {
@@ -232,6 +232,20 @@ func (o *Overlay) rollBack() {
 		u.Cell.Value, u.Cell.dirty = u.value, u.dirty
 	}
 	o.Begin()
+}
+
+// AsBefore calls read with the records as they were when the transaction began. read must not write.
+func (o *Overlay) AsBefore(read func()) {
+	swap := func(u *undo) { u.Cell.Value, u.value = u.value, u.Cell.Value }
+	for i := range slices.Backward(o.Undo) {
+		swap(&o.Undo[i])
+	}
+	defer func() { // read may be cut off
+		for i := range o.Undo {
+			swap(&o.Undo[i])
+		}
+	}()
+	read()
 }
 
 // Written are the block's writes in key order.

@@ -84,6 +84,26 @@ func (x *Tx) Strictest(a *Account) int {
 	return x.guarded(n, effects, a)
 }
 
+// PersonsToRenew is how many persons an institution needs to change its own keys and to recover those of others, today
+// or under a parameter that is set for a later day. It omits what guarded adds, which falls as keys end.
+func (x *Tx) PersonsToRenew(a *Account) (n int) {
+	if x.Parameter(parameterOnePerson, MaxInstant.Day()) != "on" {
+		n = 2
+	}
+	for _, r := range tableOfRules {
+		if r.Operation != "RecoverKeys" && (!MayEverAsk(r, a.Role) || r.RolesSince[a.Role] >= effect.Since) {
+			continue
+		}
+		n = max(n, x.persons(r, a))
+		for _, v := range DecodeParameters(x.At(KeyOf1(x.Key(), RangeParameter, r.personsParameter)).Value) {
+			if later, _ := ParsePersons(v.Value); v.From > x.Today() {
+				n = max(n, later)
+			}
+		}
+	}
+	return n
+}
+
 // MayEverAsk: a role asks for the operations that the table gives it or everybody.
 // An approval counts with what it approves.
 func MayEverAsk(r *Rule, role tx.Role) bool {
@@ -242,8 +262,12 @@ func (x *Tx) usableKeys(keys []tx.KeyRecord) (able []KeyFacts) {
 
 // countPersons is how many persons can sign together with these keys, up to most.
 func (x *Tx) countPersons(keys []tx.KeyRecord, most int) int {
-	able := x.usableKeys(keys)
-	for most > 0 && x.enoughPersons(able, tx.RightPrepare, most) != nil {
+	return x.PersonsAmong(x.usableKeys(keys), tx.RightPrepare, most)
+}
+
+// PersonsAmong is how many persons can sign together, up to most, if the first one needs one of the given rights.
+func (x *Tx) PersonsAmong(keys []KeyFacts, rights tx.Right, most int) int {
+	for most > 0 && x.enoughPersons(keys, rights, most) != nil {
 		most--
 	}
 	return most

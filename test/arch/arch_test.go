@@ -56,6 +56,7 @@ var mayImport = map[string][]string{
 	"state/notice":                 {"tx", "state/rule", "state/internal/effect", "state/internal/wayout", "state/internal/attachment"},
 	"node/api/notices":             {"node/api", "state/notice", "tx"},
 	"state/market":                 {"tx", "state/rule", "state/book", "state/party", "state/compliance", "state/internal/outage", "state/internal/backlog", "state/internal/locks", "state/internal/orderindex", "state/internal/meter", "state/internal/places", "state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/correction", "state/internal/product", "state/internal/asset"},
+	"state/internal/renewal":       {"tx", "state/rule", "state/party", "state/internal/meter"},
 	"state/internal/backlog":       {"state/rule"},
 	"state/internal/orderindex":    {},
 	"state/internal/product":       {"tx", "state/rule", "state/book", "state/internal/meter"},
@@ -139,6 +140,8 @@ var mayImport = map[string][]string{
 	"cli/internal/documents/command": command("cli/access", "cli/heap", "cli/auditor", "cli/local", "node/api/...", "node/bucket", "node/datadir", "node/secure"),
 	"cli/internal/documents":         {"cli/access", "cli/exit", "node/api", "node/secure", "tx"},
 
+	"cli/internal/expiry": {"node/remote", "node/secure", "tx"},
+
 	"cli/internal/attachment": {"cli/access", "cli/exit", "cli/terminal", "tx"},
 
 	"cli/internal/cosigning":               {"tx"},
@@ -216,7 +219,7 @@ var onlyHome = map[string][]string{
 	"github.com/spf13/":                       {"cli/...", "cmd/..."},
 	"filippo.io/age":                          {"tx/keyfile"},
 	"github.com/pelletier/go-toml":            {"genesis", "cli", "cli/operator", "cli/scenario", "cli/internal/practice", "internal/tomlfile"},
-	"github.com/prometheus/client_golang":     {"node", "node/api", "cli/internal/backupmetrics", "cli/internal/documents/server"},
+	"github.com/prometheus/client_golang":     {"node", "node/api", "cli/internal/backupmetrics", "cli/internal/expiry", "cli/web", "cli/internal/documents/server"},
 	"github.com/transparency-dev/":            {"tx/proof"},
 	"golang.org/x/mod/sumdb/note":             {"tx/proof", "node/audit"},
 	"github.com/schollz/progressbar":          {"cli/terminal", "cli/operation"},

@@ -221,6 +221,7 @@ func (m *model) play(raw []byte, height uint64, position uint32) place {
 	}
 	m.used[reference] = v.ID()
 	m.undo = m.undo[:0]
+	before := m.renewal()
 	if m.body.Expiry != 0 && m.body.Expiry < m.now {
 		p.verdict = refuse(tx.Expired, int64(m.body.Expiry), int64(m.now))
 	}
@@ -231,6 +232,11 @@ func (m *model) play(raw []byte, height uint64, position uint32) place {
 		m.at = i
 		if p.verdict = m.operation(&m.body.Operations[i]); p.verdict != fine {
 			p.verdict.operation = uint32(i)
+		}
+	}
+	if p.verdict == fine {
+		if p.verdict = m.staysRenewable(before); p.verdict != fine {
+			p.verdict.operation = uint32(m.at)
 		}
 	}
 	if p.verdict != fine {

@@ -30,7 +30,7 @@ var partyKinds = []kind{
 	{7, (*workload).changeAccount, false}, {5, (*workload).restrict, false}, {2, (*workload).merge, false}, {2, (*workload).closeAccount, false},
 	{5, (*workload).prepare, false}, {7, (*workload).approve, false}, {2, (*workload).withdrawPrepared, false}, {4, (*workload).setParameter, false}, {2, (*workload).clock, false},
 	{2, (*workload).governance, false}, {2, (*workload).setGroup, false}, {3, (*workload).setKeyLimit, false},
-	{3, (*workload).setKeyRights, false},
+	{3, (*workload).setKeyRights, false}, {2, (*workload).dateKey, false},
 }
 
 // party is an account.

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"carbonledger/tx"
@@ -108,6 +109,18 @@ func (w *workload) revokeKey() request {
 		return w.addKey()
 	}
 	return ask(p, &tx.RevokeKey{Key: w.keys[k.text].Public()})
+}
+
+// dateKey replaces a governing party's key with one that ends, but only long after the history.
+func (w *workload) dateKey() request {
+	p := pick(w, "ministry", "ministry", "registry", "exchange", "auditor")
+	undated := slices.DeleteFunc(w.m.keysOf(w.m.parties[p]), func(k key) bool { return k.revoked || k.until != 0 || !w.holds(k.text) })
+	if len(undated) == 0 || len(w.m.parties[p].keys) > 20 {
+		return w.addKey()
+	}
+	k := w.newKey(p)
+	k.Person, k.Rights, k.ValidFrom, k.ValidUntil = "", 0, 0, w.m.now+100*365*day
+	return ask(p, &tx.AddKey{Key: k}, &tx.RevokeKey{Key: w.keys[pick(w, undated...).text].Public()})
 }
 
 func (w *workload) setPolicy() request {

@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/term"
 	"carbonledger/cli/outcome"
 	"carbonledger/node/api"
+	"carbonledger/state"
 	"carbonledger/tx"
 )
 
@@ -110,6 +111,10 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	case tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid:
 		say("请联系本单位的密钥管理员。", "Ask whoever manages your institution's keys.")
 	case tx.TooFewPersons, tx.LastKey:
+		if strings.HasSuffix(no.Subject, state.UndatedOnly) {
+			say("该单位须先添加长期有效的密钥。", "The account first needs further keys without an end date.")
+			break
+		}
 		say("该单位须先添加具有“复核”权限的人员。", `The account first needs a further person with the right "approve".`)
 	case tx.CancellationUsed:
 		say("此注销编号已经用过。如是另一笔注销，请换一个编号。", "This number is taken. For another retirement, enter a new one.")
