@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/expiry"
 	"carbonledger/cli/operator"
 	"carbonledger/cli/output"
 	"carbonledger/genesis"
@@ -30,7 +31,8 @@ func newConfigCommand(c *configuration) *cobra.Command {
 Prints every effective setting with its source (flag, environment or file), and a
 summary of the genesis document. If the file has settings for "node", also checks
 that a node could start with them: addresses, profile, lease, certificate and data
-directory, and that a voter has the log's key. Settings for "documents serve" are checked too, without contacting a store.`,
+directory, and that a voter has the log's key. Settings for "documents serve" are checked too, without contacting a store.
+A tls-cert whose chain has expired fails the check; from 60 days before, it gets a warning.`,
 		Example: "  sudo carbonledger config check /etc/carbonledger/node.toml\n  carbonledger config check --genesis genesis.toml",
 		Args:    cobra.MaximumNArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
@@ -81,6 +83,9 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 	}
 	document, err := c.checkNode(cmd.Root(), checked)
 	if err != nil {
+		return err
+	}
+	if err := expiry.CheckCertificate(c.value("tls-cert"), c.value("tls-key"), cmd.ErrOrStderr()); err != nil {
 		return err
 	}
 	if c.Signer != "" {

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"crypto/tls"
 	"fmt"
 	"os"
 
@@ -29,11 +28,6 @@ func (c *configuration) checkDocuments() (*pflag.FlagSet, error) {
 	} {
 		if err := step(); err != nil {
 			return nil, exit.Usage(fmt.Errorf("configuration of the document service: %w", err))
-		}
-	}
-	if cert := c.value("tls-cert"); cert != "" {
-		if _, err := tls.LoadX509KeyPair(cert, c.value("tls-key")); err != nil {
-			return nil, fmt.Errorf("tls-cert and tls-key: %w", err)
 		}
 	}
 	return serve.Flags(), nil

@@ -70,6 +70,7 @@ type Node struct {
 	hearing    sync.Mutex
 	recovery   recoveryState
 	bugs       bugState
+	governors  governorWatch
 	// unbalanced counts the sums that did not balance when the books were last added up.
 	unbalanced atomic.Int64
 	// surveying lets clients cause only one survey of the validators at a time.

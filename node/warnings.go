@@ -41,6 +41,7 @@ func (n examiner) Warnings(s *consensus.Status) []warning.Warning {
 		}
 		all = slices.Concat(all, market, n.chain.Warnings(head.Time))
 	}
+	all = append(all, n.expiryWarnings(s.Name, s.Serving)...)
 	return all
 }
 

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/backupmetrics"
+	"carbonledger/cli/internal/expiry"
 	"carbonledger/cli/internal/service"
 	"carbonledger/cli/output"
 	"carbonledger/node/audit"
@@ -70,6 +71,7 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 		defer stop()
 	}
 	var all sync.WaitGroup
+	all.Go(func() { from.watchExpiry(ctx, expiry.NewWatcher(log, metrics.Registry()), g.Party, logs) })
 	var mu sync.Mutex // one line at a time
 	for i, store := range stores {
 		f := &audit.Follower{Policy: policy, Logs: logs, To: store}

@@ -21,6 +21,10 @@ import (
 type Source struct {
 	Policy string // a file, as --policy names it
 	Token  string // a file, as --token-file names it
+
+	// key is that of --key once it has been opened, and tokenFor signs with it.
+	key      tx.PrivateKey
+	tokenFor func(method string) func() (string, error)
 }
 
 // token gives the token that opens a method of the API: that of --token-file, which is
@@ -40,9 +44,11 @@ func (from *Source) token(cmd *cobra.Command, g *access.Flags, method string) (f
 	}
 	key, err := access.OpenKey(cmd, g.Key)
 	var tokens api.TokenCache
-	return func() (string, error) {
-		return tokens.Token(cmd.Context(), f.Hash, g.Party, key, method)
-	}, err
+	from.key = key
+	from.tokenFor = func(method string) func() (string, error) {
+		return func() (string, error) { return tokens.Token(cmd.Context(), f.Hash, g.Party, key, method) }
+	}
+	return from.tokenFor(method), err
 }
 
 // Logs are the arguments: URLs, and directories.

@@ -18,6 +18,8 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/expiry"
+	"carbonledger/cli/internal/service"
 	"carbonledger/internal/fdlimit"
 	"carbonledger/internal/forwarded"
 	"carbonledger/node/api"
@@ -25,12 +27,14 @@ import (
 	"carbonledger/node/secure"
 	"carbonledger/tx/proof"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/spf13/cobra"
 )
 
 // NewCommand makes the command that serves the public site.
 func NewCommand(g *access.Flags) *cobra.Command {
-	var listen, cert, key, publicURL string
+	var listen, metrics, cert, key, publicURL string
 	var logs, proxies, publicAPI, publicDocuments []string
 	cmd := &cobra.Command{
 		Use:   "web",
@@ -90,11 +94,12 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 			}
 			ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, os.Interrupt)
 			defer cancel()
-			return errors.Join(s.run(ctx, cmd, log, listen, cert, key), s.Client.Close())
+			return errors.Join(s.run(ctx, cmd, log, listen, metrics, cert, key), s.Client.Close())
 		},
 	}
 	f := cmd.Flags()
 	f.StringVar(&listen, "listen", "127.0.0.1:8080", "host:port of the site")
+	f.StringVar(&metrics, "site-metrics-listen", "", "`HOST:PORT` of a Prometheus page with the certificate's end date, in plain HTTP")
 	f.StringSliceVar(&logs, "log", nil, "`URL` or NAME=URL of the transparency log (a node's --http-listen); of several, the first that answers is used")
 	f.StringSliceVar(&proxies, "trusted-proxy", nil,
 		"IP `ADDRESS` or CIDR range of a reverse proxy whose X-Forwarded-For header names the client, for the market feed's limits")
@@ -139,7 +144,15 @@ func openLogs(g *access.Flags, args []string, log *slog.Logger) ([]*remote.Log, 
 	return logs, nil
 }
 
-func (s *Site) run(ctx context.Context, cmd *cobra.Command, log *slog.Logger, listen, cert, key string) error {
+func (s *Site) run(ctx context.Context, cmd *cobra.Command, log *slog.Logger, listen, metrics, cert, key string) error {
+	registry := prometheus.NewRegistry()
+	if metrics != "" {
+		stop, err := service.ServeMetrics(metrics, promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
+		if err != nil {
+			return fmt.Errorf("--site-metrics-listen: %w", err)
+		}
+		defer stop()
+	}
 	server := NewServer(s.Handler())
 	server.ErrorLog = slog.NewLogLogger(log.Handler(), slog.LevelWarn)
 	if cert != "" {
@@ -147,6 +160,7 @@ func (s *Site) run(ctx context.Context, cmd *cobra.Command, log *slog.Logger, li
 		if err != nil {
 			return err
 		}
+		go expiry.NewWatcher(log, registry).Watch(ctx, expiry.Certificate("the public site", certificate))
 		server.TLSConfig = &tls.Config{GetCertificate: certificate, MinVersion: tls.VersionTLS12}
 	}
 	l, err := net.Listen("tcp", listen)

@@ -40,6 +40,11 @@ const (
 	KindRepaired    = "log_repaired"
 	KindArchive     = "archive_trouble"
 	KindReadLog     = "read_log_gap"
+
+	KindKeyExpiry         = "key_expiry"
+	KindCertificateExpiry = "certificate_expiry"
+	KindTokenExpiry       = "token_expiry"
+	KindNoRenewal         = "no_key_renewal"
 )
 
 // Kinds lists all kinds, causes before their effects.
@@ -51,6 +56,7 @@ func Kinds() []string {
 		KindStalled, KindSnapshot,
 		KindFork, KindDiffer, KindUnbalanced, KindLogKey, KindLog, KindIgnored, KindTwoLeaders, KindMembership,
 		KindRemoved, KindNotReady, KindUnreachable, KindLink, KindRepaired, KindArchive, KindReadLog, KindNoReceipts,
+		KindKeyExpiry, KindCertificateExpiry, KindTokenExpiry, KindNoRenewal,
 	}
 }
 

@@ -3,6 +3,7 @@ package secure
 import (
 	"bytes"
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"log/slog"
 	"os"
@@ -20,6 +21,17 @@ type CertificateFunc = func(*tls.ClientHelloInfo) (*tls.Certificate, error)
 // Fixed always returns the same certificate.
 func Fixed(certificate *tls.Certificate) CertificateFunc {
 	return func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificate, nil }
+}
+
+// NotAfter returns when the first certificate of the current chain expires.
+func NotAfter(certificate CertificateFunc) (first time.Time) {
+	pair, _ := certificate(&tls.ClientHelloInfo{}) // a reload that fails keeps the previous pair
+	for _, der := range pair.Certificate {
+		if c, err := x509.ParseCertificate(der); err == nil && (first.IsZero() || c.NotAfter.Before(first)) {
+			first = c.NotAfter
+		}
+	}
+	return first
 }
 
 // reloadEvery is the shortest time between two reads of the files.

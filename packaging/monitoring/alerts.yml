@@ -3,6 +3,7 @@
 #
 # The rules take one Prometheus job to be one network, and expect the job's name to begin with "carbonledger".
 # The name of a backup's job begins with "backup-carbonledger", and that of the document service with "documents-carbonledger".
+# The public site's begins with "site-carbonledger".
 groups:
   - name: carbonledger
     rules:
@@ -411,6 +412,34 @@ groups:
           summary: This year has no calendar, or next year's is not set by 25 December.
           description: "{{ $labels.job }} treats holidays as trading days, or will within a week."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgercalendarmissing"
+
+      # Validators, the backup, the document service and the site all report their end dates in this metric.
+      - alert: CarbonledgerExpiry
+        expr: max by (job, kind) (carbonledger_warnings{kind=~".*_expiry", severity!="critical"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A key or certificate expires within 60 days.
+          description: "{{ $labels.job }} reports {{ $labels.kind }}. Its status or log says what expires, and when."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerexpiry"
+
+      - alert: CarbonledgerExpiry
+        expr: max by (job, kind) (carbonledger_warnings{kind=~".*_expiry", severity="critical"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A key or certificate that is needed expires within 14 days, or a token within 10 minutes, or it has expired.
+          description: "{{ $labels.job }} reports {{ $labels.kind }}. Its status or log says what expires, and when."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerexpiry"
+
+      - alert: CarbonledgerNoKeyRenewal
+        expr: max by (job) (carbonledger_warnings{kind="no_key_renewal"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The governing parties have too few keys without an end date.
+          description: "Nobody can govern {{ $labels.job }} if its dated keys expire."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgernokeyrenewal"
 
       - alert: CarbonledgerDocumentsDown
         expr: up{job=~"documents-carbonledger.*"} == 0

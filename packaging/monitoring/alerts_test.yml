@@ -655,6 +655,48 @@ tests:
         exp_samples:
           - {labels: '{alertname="CarbonledgerCalendarMissing", severity="critical"}', value: 1}
 
+  - name: the site's certificate expires within 60 days
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="site-carbonledger", instance="wuhan-1", kind="certificate_expiry", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerExpiry", severity="warning"}', value: 1}
+
+  - name: the backup's key expires within 14 days
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="backup-carbonledger", instance="wuhan-1", kind="key_expiry", severity="critical"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerExpiry", severity="critical"}', value: 1}
+
+  - name: no_key_renewal
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="no_key_renewal", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerNoKeyRenewal", severity="warning"}', value: 1}
+
   - name: ledger time trails only on a validator that is catching up
     interval: 1m
     input_series:

@@ -31,3 +31,8 @@ scrape_configs:
   - job_name: documents-carbonledger
     static_configs:
       - targets: ["10.0.1.8:7083"]
+
+  # The public site, if it has its own certificate and site-metrics-listen.
+  # - job_name: site-carbonledger
+  #   static_configs:
+  #     - targets: ["10.0.9.2:7084"]

@@ -144,13 +144,18 @@ func TestTLSWithoutCertificates(t *testing.T) {
 // certificate makes a self-signed one for this machine.
 func certificate(t *testing.T) (certFile, keyFile string) {
 	t.Helper()
+	return certificateUntil(t, time.Now().AddDate(1, 0, 0))
+}
+
+func certificateUntil(t *testing.T, end time.Time) (certFile, keyFile string) {
+	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "wuhan-1"},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: end,
 		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1), net.ParseIP(outerHost(t))}, IsCA: true, BasicConstraintsValid: true,
 		KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}

@@ -39,6 +39,9 @@ func (m *Metrics) Succeeded(to string, size uint64) {
 	m.success.WithLabelValues(to).SetToCurrentTime()
 }
 
+// Registry takes further metrics for the same page.
+func (m *Metrics) Registry() prometheus.Registerer { return m.registry }
+
 // Serve answers GET /metrics in plain HTTP until stop is called.
 func (m *Metrics) Serve(address string) (stop func() error, err error) {
 	return service.ServeMetrics(address, promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{}))

@@ -6,6 +6,7 @@ import (
 	"carbonledger/cli/internal/checkcode"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/warning"
 	"carbonledger/tx"
 )
 
@@ -65,7 +66,7 @@ func (v *visit) holderOf(k *tx.KeyRecord) string {
 }
 
 func (v *visit) expiresSoon(k *tx.KeyRecord) bool {
-	return k.RevokedHeight == 0 && v.head.Time <= k.ValidUntil && k.ValidUntil < v.head.Time+soon*dayLength
+	return k.RevokedHeight == 0 && v.head.Time <= k.ValidUntil && warning.Expiry(v.head.Time, warning.End{At: k.ValidUntil}) != nil
 }
 
 func (v *visit) keyStatus(k *tx.KeyRecord) page.Cell {

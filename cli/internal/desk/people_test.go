@@ -33,11 +33,11 @@ func TestLifeOfAColleaguesKey(t *testing.T) {
 	} {
 		contains(t, manager.post("en/people/invite", fields...).text(), want)
 	}
-	check := manager.propose("en/people/invite", append(request, "trade", "yes", "Tonnes", "1,000", "until", "2024-01-20")...)
+	check := manager.propose("en/people/invite", append(request, "trade", "yes", "Tonnes", "1,000", "until", "2024-02-20")...)
 	manager.doesNotSee(check, "Person not known")
 	manager.post(check.path)
 	contains(t, trader.get("en/").text(), "Your account is ready")
-	contains(t, people().text(), "王芳 Expires 2024-01-20 Trade, view "+request[3], "王芳 1,000 t")
+	contains(t, people().text(), "王芳 Expires 2024-02-20 Trade, view "+request[3], "王芳 1,000 t")
 	contains(t, manager.get("en/").text(), "Replace a key before it expires")
 	contains(t, manager.post("en/people/invite", request...).text(), "already added")
 
@@ -53,7 +53,7 @@ func TestLifeOfAColleaguesKey(t *testing.T) {
 
 	_, request = n.joiner("replace", "entity-1", "王 芳")
 	contains(t, manager.post("en/people/invite", request...).text(), "replace the key on their page")
-	contains(t, manager.post(page+"/replace", append(request, "until", "2024-01-20")...).text(), "expires on the same day")
+	contains(t, manager.post(page+"/replace", append(request, "until", "2024-02-20")...).text(), "expires on the same day")
 	manager.sign(page+"/replace", request...)
 	contains(t, people().text(), "王芳 Valid Prepare, view "+request[3], "王芳 Revoked", "王芳 2,000 t")
 	contains(t, trader.get("en/").text(), "Your key may not read")

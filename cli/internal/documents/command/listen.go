@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents/server"
+	"carbonledger/cli/internal/expiry"
 	"carbonledger/cli/internal/service"
 	"carbonledger/internal/fdlimit"
 	"carbonledger/node/secure"
@@ -56,6 +57,7 @@ func (l *listeners) serve(cmd *cobra.Command, log *slog.Logger, s *server.Server
 		if err != nil {
 			return err
 		}
+		go s.Expiry.Watch(cmd.Context(), expiry.Certificate("the document service", certificate))
 		scheme, listener = "https", tls.NewListener(listener, &tls.Config{GetCertificate: certificate, MinVersion: tls.VersionTLS12})
 	}
 	if l.metrics != "" {

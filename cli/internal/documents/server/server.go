@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/inbox/service"
 	"carbonledger/cli/internal/documents/store"
+	"carbonledger/cli/internal/expiry"
 	"carbonledger/internal/forwarded"
 	"carbonledger/node/api"
 )
@@ -60,6 +61,9 @@ type Config struct {
 
 // Server is an http.Handler.
 type Server struct {
+	// Expiry watches the service's key, and takes the end dates that only the caller knows.
+	Expiry *expiry.Watcher
+
 	config   Config
 	log      *slog.Logger
 	mux      *http.ServeMux
@@ -103,6 +107,7 @@ func New(ctx context.Context, c Config) (*Server, error) {
 	}
 	s.follower = catalog.NewFollower(s.catalog, s.ledger, c.Archive, s.log)
 	s.metrics = newMetrics(s)
+	s.Expiry = expiry.NewWatcher(s.log, s.metrics.registry)
 
 	s.handle("GET /healthz", s.health)
 	s.handle("PUT /v1/uploads/{party}/{sha256}", s.upload)
@@ -118,6 +123,7 @@ func New(ctx context.Context, c Config) (*Server, error) {
 	})
 
 	s.background.Go(func() { s.follower.Run(ctx) })
+	s.background.Go(func() { s.Expiry.Watch(ctx, expiry.Key("the document service", s.keyEnd)) })
 	s.schedule(ctx)
 	return s, nil
 }

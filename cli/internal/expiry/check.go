@@ -1,0 +1,33 @@
+package expiry
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"time"
+
+	"carbonledger/internal/warning"
+	"carbonledger/node/secure"
+	"carbonledger/tx"
+)
+
+// CheckCertificate loads a certificate, if there is one, and prints its warning. It fails only once the
+// certificate has expired, so that an earlier warning keeps nobody from a restart.
+func CheckCertificate(file, key string, stderr io.Writer) error {
+	if file == "" {
+		return nil
+	}
+	certificate, err := secure.Reloading(file, key, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return fmt.Errorf("tls-cert and tls-key: %w", err)
+	}
+	now, end := tx.Instant(time.Now().UnixMilli()), warning.CertificateEnd(file, secure.NotAfter(certificate))
+	for _, w := range warning.Expiry(now, end) {
+		if end.At < now {
+			return errors.New(w.String())
+		}
+		fmt.Fprintln(stderr, "carbonledger: warning:", w)
+	}
+	return nil
+}

@@ -1,0 +1,71 @@
+package expiry
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"strconv"
+	"strings"
+	"time"
+
+	"carbonledger/internal/warning"
+	"carbonledger/node/remote"
+	"carbonledger/node/secure"
+	"carbonledger/tx"
+)
+
+// Source reads an end date.
+type Source func(context.Context) (warning.End, error)
+
+// Certificate follows the chain that a service presents.
+func Certificate(service string, certificate secure.CertificateFunc) Source {
+	return func(context.Context) (warning.End, error) {
+		return warning.CertificateEnd(service, secure.NotAfter(certificate)), nil
+	}
+}
+
+// readKeyEvery is long, because each read adds a line to the read log.
+const readKeyEvery = time.Hour
+
+// ErrKeyNotShown means that a party's record, as a validator returned it, lacks the service's key.
+var ErrKeyNotShown = errors.New("the party's record does not show the key")
+
+// Key follows the key with which a service reads the ledger. read returns its last instant.
+func Key(service string, read func(context.Context) (tx.Instant, error)) Source {
+	end := warning.End{
+		Kind: warning.KindKeyExpiry, What: "the key of " + service, Stops: "it from reading the ledger",
+		Remedy: `add a new key with "key add", and restart the service with it`,
+	}
+	var next time.Time
+	return func(ctx context.Context) (warning.End, error) {
+		if time.Now().Before(next) {
+			return end, nil
+		}
+		at, err := read(ctx)
+		if err == nil {
+			end.At, next = at, time.Now().Add(readKeyEvery)
+		}
+		return end, err
+	}
+}
+
+// Token follows a file with a token. It does not verify the token, since a service may have no genesis document.
+func Token(path string) Source {
+	return func(context.Context) (warning.End, error) {
+		token, err := remote.ReadToken(path)
+		if err != nil {
+			return warning.End{}, err
+		}
+		encoded, _, _ := strings.Cut(token, ".")
+		claims, _ := base64.RawURLEncoding.DecodeString(encoded)
+		fields := strings.Split(string(claims), "\n") // party, key, end, methods
+		if len(fields) != 4 {
+			return warning.End{}, errors.New(path + " holds a token of another program")
+		}
+		until, err := strconv.ParseInt(fields[2], 10, 64)
+		return warning.End{
+			Kind: warning.KindTokenExpiry, At: tx.Instant(until), What: "the token in " + path, Stops: "the reading of log entries",
+			Remedy: `write a new one with "carbonledger token", which needs no restart`,
+		}, err
+	}
+}

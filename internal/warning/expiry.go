@@ -1,0 +1,66 @@
+package warning
+
+import (
+	"fmt"
+	"time"
+
+	"carbonledger/tx"
+)
+
+const (
+	// expiryNotice is how long before its end a key or certificate gets a warning.
+	expiryNotice = 60 * 24 * time.Hour
+	// expiryCritical is how long before its end that warning is critical, if the end would stop work.
+	expiryCritical = 14 * 24 * time.Hour
+	// tokenNotice replaces both for a token, which lasts a day at most and is renewed by a timer.
+	tokenNotice = 10 * time.Minute
+)
+
+// End is the end date of a key, certificate or token.
+type End struct {
+	Kind, Subject string
+	// At is the last instant at which it is valid; 0 if it never ends.
+	At tx.Instant
+	// What names it. Stops is what cannot be done without it; empty if the network can do without.
+	What, Stops, Remedy string
+}
+
+// Expiry warns of an end that is near or has passed. Every program uses it for everything that has an end date.
+func Expiry(now tx.Instant, e End) []Warning {
+	notice, critical := expiryNotice, expiryCritical
+	if e.Kind == KindTokenExpiry {
+		notice, critical = tokenNotice, tokenNotice
+	}
+	left := int64(e.At - now) // in milliseconds, because a Duration overflows within the range of dates
+	if e.At == 0 || left > notice.Milliseconds() {
+		return nil
+	}
+	w := Warning{Kind: e.Kind, Subject: e.Subject, Text: fmt.Sprintf("%s expires at %s", e.What, e.At), Remedy: e.Remedy}
+	if left < 0 {
+		w.Text = fmt.Sprintf("%s expired at %s", e.What, e.At)
+	}
+	if e.Stops != "" {
+		w.Text += ", which stops " + e.Stops
+	}
+	w.Critical = e.Stops != "" && left <= critical.Milliseconds()
+	w.Advisory = !w.Critical
+	return []Warning{w}
+}
+
+// CertificateEnd describes the end of the certificate chain that a program serves.
+func CertificateEnd(owner string, notAfter time.Time) End {
+	return End{
+		Kind: KindCertificateExpiry, Subject: owner, At: tx.Instant(notAfter.UnixMilli()),
+		What: "a certificate in the TLS chain of " + owner, Stops: "clients from connecting",
+		Remedy: "replace the files of tls-cert and tls-key, which needs no restart",
+	}
+}
+
+// NoRenewal warns of a network that nobody could govern once its dated keys have ended. Expiry reports when that is.
+func NoRenewal() Warning {
+	return Warning{
+		Kind: KindNoRenewal, Advisory: true,
+		Text:   "once the governing parties' dated keys have expired, too few keys remain to renew them",
+		Remedy: `give enough persons of the ministry keys without an end date, with "key add"`,
+	}
+}

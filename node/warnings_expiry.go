@@ -1,0 +1,97 @@
+package node
+
+import (
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"carbonledger/genesis"
+	"carbonledger/internal/warning"
+	"carbonledger/node/secure"
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// expiryWarnings cover this node's certificate, and the governing parties' keys if the replica is current.
+func (n *Node) expiryWarnings(name string, current bool) []warning.Warning {
+	certificate := warning.CertificateEnd(name, secure.NotAfter(n.certificate))
+	all := warning.Expiry(tx.Instant(time.Now().UnixMilli()), certificate)
+	if !current {
+		return all
+	}
+	keys, err := n.governors.warnings(n.consensus.Ledger())
+	if err != nil {
+		n.log.Debug("cannot read the governing parties' keys", "error", err) // the node reports a damaged store by itself
+	}
+	return append(all, keys...)
+}
+
+// searchGovernorsEvery limits the search through all accounts. From protocol version 4 on, a new governing party is
+// known at once without it.
+const searchGovernorsEvery = 15 * time.Second
+
+// governorWatch remembers which parties govern, so that a status request reads only their records.
+type governorWatch struct {
+	mu       sync.Mutex
+	ids      []string
+	searched time.Time
+}
+
+func (g *governorWatch) warnings(l *state.Ledger) (_ []warning.Warning, err error) {
+	v, err := l.LogView() // a full view would flush the store's buffer
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, v.Close()) }()
+	ids, err := g.parties(v)
+	if err != nil {
+		return nil, err
+	}
+	o, err := v.KeyOutlook(ids)
+	if err != nil {
+		return nil, err
+	}
+	return keyWarnings(v.Head().Time, o), nil
+}
+
+func (g *governorWatch) parties(v *state.View) (_ []string, err error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if time.Since(g.searched) >= searchGovernorsEvery {
+		if g.ids, err = v.GoverningParties(); err == nil {
+			g.searched = time.Now()
+		}
+	}
+	return g.ids, err
+}
+
+// keyWarnings gives each party's most urgent end. Operators may not read a party's keys, so it names no person and no key.
+func keyWarnings(now tx.Instant, o state.KeyOutlook) (all []warning.Warning) {
+	var stopping, harmless []warning.Warning
+	for _, k := range o.Ends {
+		e := warning.End{
+			Kind: warning.KindKeyExpiry, Subject: k.Party, At: k.At, What: "a key of " + k.Party,
+			Remedy: `find it with "query party", add its successor with "key add", and revoke it`,
+		}
+		if k.At < now {
+			e.Remedy = `replace the party's keys with "key recover"`
+		}
+		switch {
+		case k.StopsRole:
+			e.Stops = "every change and recovery that the " + genesis.RoleName(k.Role) + " must sign"
+			stopping = append(stopping, warning.Expiry(now, e)...)
+		case k.StopsParty || k.At >= now:
+			harmless = append(harmless, warning.Expiry(now, e)...)
+		}
+	}
+	for _, w := range append(stopping, harmless...) {
+		if !slices.ContainsFunc(all, w.Same) {
+			all = append(all, w)
+		}
+	}
+	if !o.Renewable {
+		all = append(all, warning.NoRenewal())
+	}
+	return all
+}
