@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 
@@ -164,15 +165,13 @@ func operations(x *rule.Tx, body *tx.Body) *tx.Rejection {
 	if body.Expiry != 0 && body.Expiry < x.Facts.Time {
 		return rule.Counted(tx.Expired, "", body.Expiry, x.Facts.Time)
 	}
-	for i := range body.Operations {
+	var n *tx.Rejection
+	for i := 0; i < len(body.Operations) && n == nil; i++ {
 		x.Op = i
-		if n := x.Operation(&body.Operations[i]); n != nil {
-			n.Operation = uint32(i)
-			return n
-		}
+		n = x.Operation(&body.Operations[i])
 	}
-	n := renewal.CheckTransaction(x)
-	if n != nil {
+	// The last check also follows a refusal, so that operations never cost less for being rolled back.
+	if n = cmp.Or(n, renewal.CheckTransaction(x)); n != nil {
 		n.Operation = uint32(x.Op)
 	}
 	return n

@@ -119,11 +119,13 @@ func CheckTransaction(x *rule.Tx) *tx.Rejection {
 
 // noteGoverningWrites reports whether the transaction wrote a parameter or the record of a governing party.
 func noteGoverningWrites(x *rule.Tx) (wrote bool) {
+	previous := "" // a batch often writes one party's record many times
 	for _, u := range x.Undo {
-		switch key := u.Cell.Key; key[0] {
-		case rule.RangeParameter:
+		switch key := u.Cell.Key; {
+		case key[0] == rule.RangeParameter:
 			wrote = true
-		case rule.RangeParty:
+		case key[0] == rule.RangeParty && key != previous:
+			previous = key
 			wrote = noteGovernor(x, key[1:]) || wrote
 		}
 	}
