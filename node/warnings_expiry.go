@@ -72,10 +72,10 @@ func keyWarnings(now tx.Instant, o state.KeyOutlook) (all []warning.Warning) {
 	for _, k := range o.Ends {
 		e := warning.End{
 			Kind: warning.KindKeyExpiry, Subject: k.Party, At: k.At, What: "a key of " + k.Party,
-			Remedy: `find it with "query party", add its successor with "key add", and revoke it`,
+			Remedy: "have " + k.Party + ` replace its expiring key, which "query party" shows, with "key add" and "key revoke"`,
 		}
 		if k.At < now {
-			e.Remedy = `replace the party's keys with "key recover"`
+			e.Remedy = "give " + k.Party + ` new keys with "key recover"`
 		}
 		switch {
 		case k.StopsRole:

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -82,4 +83,28 @@ func TestGenesisNeedsRenewableKeys(t *testing.T) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
+}
+
+// BenchmarkKeyOutlook measures what a status request pays, and the search that runs four times a minute.
+func BenchmarkKeyOutlook(b *testing.B) {
+	s := newScript(b)
+	defer s.close()
+	for i := range 3700 {
+		id := fmt.Sprint("firm", i)
+		driver.AddParty(&s.f, tx.OpenAccount{Id: id, Role: tx.CCERParticipant, Name: id}, s.key(id))
+	}
+	s.f.ProtocolVersion = state.ProtocolVersion
+	s.open()
+	v := simMust(s.ledger.LogView())
+	defer v.Close()
+	b.Run("outlook", func(b *testing.B) {
+		for b.Loop() {
+			simMust(v.KeyOutlook(nil))
+		}
+	})
+	b.Run("search", func(b *testing.B) {
+		for b.Loop() {
+			simMust(v.GoverningParties())
+		}
+	})
 }

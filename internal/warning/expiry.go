@@ -52,7 +52,7 @@ func CertificateEnd(owner string, notAfter time.Time) End {
 	return End{
 		Kind: KindCertificateExpiry, Subject: owner, At: tx.Instant(notAfter.UnixMilli()),
 		What: "a certificate in the TLS chain of " + owner, Stops: "clients from connecting",
-		Remedy: "replace the files of tls-cert and tls-key, which needs no restart",
+		Remedy: "replace the tls-cert and tls-key files of " + owner + ", which needs no restart",
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,11 +60,14 @@ func TestEndDatesAreReported(t *testing.T) {
 	tls := []string{"--tls-cert", cert, "--tls-key", key}
 	v.Flags = tls
 	n.Start(v)
-	n.As("auditor", "status").Want(0, "a certificate in the TLS chain of wuhan-1 expires at")
+	n.As("auditor", "status", "--check").Want(1, "a certificate in the TLS chain of wuhan-1 expires at", "--ignore certificate_expiry")
 	awaitCritical(t, v.Metrics, "certificate_expiry")
 
 	viewer := []string{"--genesis", n.Genesis, "--party", "auditor", "--key", addDatedKey(n, "Services", "view", 10)}
-	n.As("auditor", "status").Want(0, "a key of auditor expires at")
+	spare := n.As("auditor", "status", "--check", "--ignore", "certificate_expiry")
+	if !strings.Contains(spare.Stdout, "a key of auditor expires at") || strings.Contains(spare.Stderr, "key_expiry") {
+		t.Errorf("a key that governance does not need must warn, and not fail the check: %s", spare.Output())
+	}
 	awaitMetric(t, v.Metrics, `carbonledger_warnings\{.*kind="key_expiry".*severity="critical"\} 0`)
 
 	backup, documents, site := process.FreeAddress(t), process.FreeAddress(t), process.FreeAddress(t)
@@ -91,7 +95,7 @@ func TestEndDatesAreReported(t *testing.T) {
 	first, second := addDatedKey(n, "Li", "prepare,approve", 5), addDatedKey(n, "Wang", "prepare,approve", 5)
 	n.CLI.Run("key", "revoke", n.CLI.Run("keys", "show", n.KeyFile("auditor")).Must().Text(), "--yes",
 		"--api", v.API, "--genesis", n.Genesis, "--party", "auditor", "--key", first, "--cosign", second).Must()
-	n.As("ministry", "status").Want(0, "which stops every change and recovery that the auditor must sign")
+	n.As("ministry", "status", "--check").Want(1, "every change and recovery that the auditor must sign", "--ignore key_expiry")
 	awaitCritical(t, v.Metrics, "key_expiry")
 }
 

@@ -22,7 +22,7 @@ func CheckCertificate(file, key string, stderr io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("tls-cert and tls-key: %w", err)
 	}
-	now, end := tx.Instant(time.Now().UnixMilli()), warning.CertificateEnd(file, secure.NotAfter(certificate))
+	now, end := tx.Instant(time.Now().UnixMilli()), warning.CertificateEnd("this configuration", secure.NotAfter(certificate))
 	for _, w := range warning.Expiry(now, end) {
 		if end.At < now {
 			return errors.New(w.String())
