@@ -161,7 +161,8 @@ func TestFilesOfAProject(t *testing.T) {
 	y.expect("auditor", y.audit(root), exit.Failed, changed+" differs", "000002: report-1 ")
 	renamed := filepath.Join(dir, "final version.pdf")
 	must(t, os.Rename(changed, renamed))
-	y.expect("auditor", y.audit(root), exit.Failed, renamed+" differs", `"files_verdict":"failed"`)
+	y.expect("auditor", y.audit(root), exit.Failed, renamed+" differs", `"files_verdict":"failed"`,
+		`{"verdict":"failed"`, `"log_verdict":"passed"`)
 }
 
 func TestFilesOfADirectory(t *testing.T) {

@@ -133,6 +133,10 @@ func (e *evidenceFiles) add(r *output.Record) {
 	}
 	if e.failure != nil {
 		r.Add("files_failure", e.failure.Error())
+		if i := slices.Index(r.Names, "verdict"); r.Values[i] == "passed" { // the first word must agree with the exit code
+			r.Values[i] = e.verdict()
+			r.Add("log_verdict", "passed")
+		}
 	}
 	if f == nil || !f.ended {
 		return

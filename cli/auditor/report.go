@@ -1,6 +1,7 @@
 package auditor
 
 import (
+	"cmp"
 	"bytes"
 	_ "embed"
 	"encoding/json"
@@ -205,7 +206,7 @@ func writeReport(path string, r output.Record, script bool) error {
 func printReport(to io.Writer, r output.Record) error {
 	value := r.ByName()
 	head := output.Record{}
-	for _, name := range []string{"verdict", "failure", "files_failure"} {
+	for _, name := range []string{"verdict", "log_verdict", "failure", "files_failure"} {
 		if v, ok := value[name]; ok {
 			head.Add(name, v)
 		}
@@ -275,7 +276,7 @@ type reportColumn struct {
 
 func newReportPage(r output.Record, script bool) *reportPage {
 	value := r.ByName()
-	verdict := output.Cell(value["verdict"])
+	verdict := output.Cell(cmp.Or(value["log_verdict"], value["verdict"]))
 	p := &reportPage{Form: reportForm, Chain: output.Cell(value["chain"]), Outcome: verdict, Script: script, Proves: auditProves}
 	if at, ok := value["ledger_time"].(tx.Instant); ok && at > 0 {
 		p.Until = at.Day().String()

@@ -138,6 +138,7 @@ func addProblems(r *output.Record, result *series.Result) {
 		counts[p.Kind] = result.Counts[p.Kind]
 	}
 	r.Add("passed", result.Passed())
+	r.Add("sums_confirmed", result.Confirms())
 	r.Add("rows", result.Rows)
 	r.Add("interval_seconds", int64(result.Interval/time.Second))
 	r.Add("problems", problems)

@@ -131,8 +131,10 @@ func (o *origin) checkChosen(r *series.Report) (_ *series.Result, found bool, _ 
 
 func (v *visit) seriesMessage(result *series.Result, lines []bilingual.Text) *page.Message {
 	m := &page.Message{Tone: page.Bad, Title: v.phrase(result.Summary())}
-	if result.Passed() {
+	if result.Confirms() {
 		m.Tone = page.Good
+	} else if result.Passed() {
+		m.Tone = page.Waiting
 	}
 	for _, line := range lines {
 		m.Lines = append(m.Lines, v.phrase(line))

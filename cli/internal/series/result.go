@@ -94,6 +94,11 @@ func (r *Result) note(text bilingual.Text) {
 // Passed reports whether there is no problem.
 func (r *Result) Passed() bool { return len(r.Problems) == 0 }
 
+// Confirms reports whether the series passed, and every sum of the report was compared with it.
+func (r *Result) Confirms() bool {
+	return r.Passed() && len(r.Sums) > 0 && !slices.ContainsFunc(r.Sums, func(s Sum) bool { return s.Difference == "" })
+}
+
 // Summary is the result in a few words.
 func (r *Result) Summary() bilingual.Text {
 	count := 0
@@ -107,7 +112,7 @@ func (r *Result) Summary() bilingual.Text {
 		return bilingual.New("监测数据序列有%d个问题", "the sensor series has %d problems", count)
 	case !slices.ContainsFunc(r.Sums, func(s Sum) bool { return s.Difference != "" }):
 		return bilingual.New("监测数据序列完整，但未核对任何合计", "the sensor series is complete, but no sum was compared")
-	case slices.ContainsFunc(r.Sums, func(s Sum) bool { return s.Difference == "" }):
+	case !r.Confirms():
 		return bilingual.New("监测数据序列仅印证了报告的部分合计，其余未核对",
 			"the sensor series confirms only some of the report's sums, and the others were not checked")
 	}
