@@ -100,13 +100,16 @@ func writeStatus(to *strings.Builder, answers []nodeAnswer, details bool) error 
 		printRemarks(to, a, newest)
 	}
 	for _, w := range n.Warnings {
-		note := ""
-		if w.Advisory {
-			note = " (advisory)"
-		} else if warning.Concerns(w.Kind) == warning.ConcernsBusiness {
-			note = " (business: fails only --strict)"
+		switch {
+		case w.Kind == warning.KindNotReady, w.Kind == warning.KindRemoved: // they explain the table
+			fmt.Fprintln(to, w.Text)
+		case w.Advisory:
+			fmt.Fprintf(to, "%s: %s (advisory)\n", w.Severity(), w)
+		case warning.Concerns(w.Kind) == warning.ConcernsBusiness:
+			fmt.Fprintf(to, "%s: %s (business: fails only --strict)\n", w.Severity(), w)
+		default:
+			fmt.Fprintf(to, "%s: %s\n", w.Severity(), w)
 		}
-		fmt.Fprintf(to, "%s: %s%s\n", w.Severity(), w, note)
 	}
 	if n.Detailed {
 		fmt.Fprintln(to, safety(n))

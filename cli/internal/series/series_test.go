@@ -276,3 +276,16 @@ func BenchmarkYearOfMinutes(b *testing.B) {
 		expect(b, r, file, "its sums match")
 	}
 }
+
+func TestOnlyComparedSumsAreConfirmed(t *testing.T) {
+	for want, r := range map[string]Result{
+		"true":          {Sums: []Sum{{Difference: "0"}}},
+		"false no sums": {},
+		"false one":     {Sums: []Sum{{Difference: "0"}, {}}},
+		"false problem": {Sums: []Sum{{Difference: "0"}}, Problems: []Problem{{}}},
+	} {
+		if r.Confirms() != (want == "true") {
+			t.Errorf("Confirms is not %s", want)
+		}
+	}
+}
