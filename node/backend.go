@@ -87,6 +87,8 @@ func (b *backend) ReadBreaks() []string { return b.n.reads.Breaks() }
 
 func (b *backend) ReadGaps(from, to tx.Day) []string { return b.n.reads.Gaps(from, to) }
 
+func (b *backend) HasHeard(v tx.Validator) bool { return b.n.consensus.HasHeard(v) }
+
 func (b *backend) Attestations() []tx.Attestation { return b.n.consensus.Attestations() }
 
 func (b *backend) Status() api.StatusResponse { return b.status(context.Background(), consensus.Local) }

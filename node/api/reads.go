@@ -29,7 +29,7 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 			return nil, err
 		}
 		out := &ListReadsResponse{Node: s.cfg.Name, Height: h}
-		if out.Former, err = formerValidators(v, in.From, in.To); err != nil {
+		if out.Former, err = s.formerValidators(v, in.From, in.To); err != nil {
 			return nil, err
 		}
 		next, err := s.backend.Reads(in.From, in.To, after, func(r Read) bool {
@@ -53,8 +53,9 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 	})
 }
 
-// formerValidators names those that were validators in a period, and have since been removed or replaced.
-func formerValidators(v View, from, to tx.Day) (names []string, err error) {
+// formerValidators names those that were validators in a period, and have since been removed or replaced. A
+// non-voter that never ran answered no read, and is left out.
+func (s service) formerValidators(v View, from, to tx.Day) (names []string, err error) {
 	history, ok := v.(interface {
 		ValidatorsSince(height uint64) ([][]tx.Validator, error)
 	})
@@ -86,7 +87,11 @@ func formerValidators(v View, from, to tx.Day) (names []string, err error) {
 	for _, validator := range lists[len(lists)-1] {
 		current[validator.Name] = string(validator.IncarnationSha256)
 	}
+	peers, remembers := s.backend.(interface{ HasHeard(tx.Validator) bool })
 	for _, old := range slices.Concat(lists[:len(lists)-len(later)+1]...) {
+		if remembers && !old.Voter && !peers.HasHeard(old) {
+			continue
+		}
 		if incarnation, kept := current[old.Name]; !kept {
 			names = append(names, old.Name)
 		} else if incarnation != string(old.IncarnationSha256) {

@@ -119,6 +119,8 @@ func TestHealthRoutesAndRemoval(t *testing.T) {
 		n.Stop(gone)
 	}
 
+	n.As("entity-1", "reads").Want(1, gone.Name+" was a validator in this period")
+
 	// Frozen peers still count as reachable for two leases. Neither readiness nor the check may rely on that.
 	awaitCheckAt(n, last, 0)
 	n.Pause(n.Others(last)...)
