@@ -90,7 +90,11 @@ func (x *Tx) PersonsToRenew(a *Account) (n int) {
 	if x.Parameter(parameterOnePerson, MaxInstant.Day()) != "on" {
 		n = 2
 	}
+	const since = 4 // an earlier ledger is judged as it will be after the activation
 	for _, r := range tableOfRules {
+		if r.Since > max(x.Version, since) {
+			continue
+		}
 		if r.Operation != "RecoverKeys" && (!MayEverAsk(r, a.Role) || r.RolesSince[a.Role] >= effect.Since) {
 			continue
 		}

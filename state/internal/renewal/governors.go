@@ -43,7 +43,8 @@ func noteGovernor(x *rule.Tx, id string) bool {
 	return true
 }
 
-// Signers counts the persons of a governing party who can sign together with the keys that counts accepts, up to most.
+// Signers counts the persons of a governing party who can sign together, up to most. It uses only the keys for which
+// counts is true.
 func Signers(x *rule.Tx, p *tx.Party, most int, counts func(*tx.KeyRecord) bool) int {
 	var keys []rule.KeyFacts
 	for i := range p.Keys {
