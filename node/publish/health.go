@@ -4,9 +4,13 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"carbonledger/internal/warning"
 )
+
+// maxSigning is how long a round may lack the signatures that it needs before that is a warning. It is shorter than a probe.
+const maxSigning = 1200 * time.Millisecond
 
 // Probe makes a leader try to publish a checkpoint now, and waits for that, so that Warnings is current on a quiet
 // network too. Concurrent probes share a round.
@@ -22,9 +26,6 @@ func (p *Publisher) Probe(ctx context.Context) {
 	case <-done:
 	case <-p.ctx.Done():
 	case <-ctx.Done():
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.overdue = done
 	}
 }
 
@@ -37,14 +38,11 @@ func (p *Publisher) answerProbes() {
 	close(done)
 }
 
-// late reports whether a round that a probe gave up on is still not over. Callers hold the lock.
-func (p *Publisher) late() bool {
-	select {
-	case <-p.overdue:
-		return false
-	default:
-		return p.overdue != nil
-	}
+// await notes since when a round has lacked signatures that it needs; the zero time if it lacks none.
+func (p *Publisher) await(since time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.awaiting = since
 }
 
 // Warnings lists what keeps this validator from cosigning or publishing, and on the leader what the last round found.
@@ -81,7 +79,7 @@ func (p *Publisher) Warnings(voter bool) []warning.Warning {
 	case why != "":
 	case !hasKey:
 		why = "it lacks the log's key"
-	case p.late():
+	case !p.awaiting.IsZero() && time.Since(p.awaiting) > maxSigning:
 		why = "the cosigners or witnesses have not answered in time"
 	default:
 		return all

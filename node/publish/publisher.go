@@ -133,10 +133,9 @@ type Publisher struct {
 
 	// refusals are those of the voters in this leader's last round.
 	refusals map[string]string
-	// probes has a value while probed, which the next round closes, is not nil.
+	// probes asks for a round, and that round closes probed. probed is nil while no probe waits.
 	probes, probed chan struct{}
-	// overdue is a round that a probe gave up on.
-	overdue chan struct{}
+	awaiting       time.Time
 }
 
 // published is a checkpoint that counts, since when.
@@ -372,6 +371,8 @@ func (p *Publisher) round(force bool) error {
 	if err != nil {
 		return err
 	}
+	p.await(time.Now())
+	defer p.await(time.Time{})
 	lines, err := p.collect(c, validators, sites)
 	if err != nil {
 		return err

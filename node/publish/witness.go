@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"carbonledger/state"
 	"carbonledger/tx/proof"
@@ -60,6 +61,9 @@ func (p *Publisher) witnessed(v *state.View, c proof.Checkpoint, signed []byte) 
 	}
 	have, refusals := 0, error(nil)
 	for range all {
+		if have >= need { // the others can delay the checkpoint, but not prevent it
+			p.await(time.Time{})
+		}
 		if r := <-replies; r.err != nil {
 			refusals = errors.Join(refusals, r.err)
 		} else {

@@ -4,10 +4,15 @@ package binary
 
 import (
 	"crypto/ed25519"
+	"errors"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"carbonledger/node/datadir"
 	"carbonledger/test/process"
@@ -77,22 +82,45 @@ func TestCheckCountsTheLogKey(t *testing.T) {
 	})
 }
 
-// TestCheckTriesTheWitnesses: on a quiet network nothing else would notice before the next payment.
+// startWitness cosigns every checkpoint, or never answers. It also returns its entry in log.witnesses.
+func startWitness(t *testing.T, name string, frozen bool) (*httptest.Server, string) {
+	public, key, _ := ed25519.GenerateKey(nil)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		if frozen {
+			<-r.Context().Done()
+			return
+		}
+		parts := strings.Split(string(body), "\n\n") // the consistency proof, the checkpoint and its signatures
+		c, err := proof.ParseCheckpoint(parts[1] + "\n")
+		line, err2 := c.CosignWith(name, key, uint64(time.Now().Unix()))
+		if err := errors.Join(err, err2); err != nil {
+			t.Error(err)
+		}
+		_, _ = w.Write(line)
+	}))
+	t.Cleanup(server.Close)
+	return server, name + " " + proof.CosignerVKey(name, public) + " " + server.URL
+}
+
+// TestCheckTriesTheWitnesses: a witness that is not needed may hang, but the last one must not fail.
 func TestCheckTriesTheWitnesses(t *testing.T) {
 	t.Parallel()
 	n := process.Start(t, three())
+	honest, listed := startWitness(t, "honest", false)
+	_, spare := startWitness(t, "frozen", true)
+	n.Does("ministry", "parameter", "set", "log.witnesses", "1 "+listed+", "+spare, "--from", n.AwaitSame().Day.String())
 	awaitCheckAt(n, n.Validators[1], 0, "Any one site may fail now")
-	key := proof.CosignerVKey("witness.example", ed25519.NewKeyFromSeed(make([]byte, 32)).Public().(ed25519.PublicKey))
-	n.Does("ministry", "parameter", "set", "log.witnesses", "1 witness.example "+key+" http://"+process.Loopback(process.Ports(t, 1)),
-		"--from", n.AwaitSame().Day.String())
-	r := n.As("auditor", "status", "--check").Want(1, "0 of 1 witnesses cosigned", "Payments get no proven receipt now.")
+
+	honest.Close()
+	r := awaitCheckAt(n, n.Validators[1], 1, "witnesses", "Payments get no proven receipt now.")
 	if sites := r.Field("survivable sites"); sites != "-" {
 		t.Errorf("survivable sites: %s", sites)
 	}
 	file := n.Path("payment.tx")
 	n.As("bank", "deposit", "--to", "entity-1", "--yuan", "1", "--yes", "--out", file).Must()
 	n.As("bank", "submit", file).Must()
-	n.As("bank", "receipt", "get", file, "--out", n.Path("payment.proof"), "--timeout", "6s").Want(1, "witnesses cosigned")
+	n.As("bank", "receipt", "get", file, "--out", n.Path("payment.proof"), "--timeout", "6s").Want(1, "publish no checkpoints now")
 }
 
 func TestHealthRoutesAndRemoval(t *testing.T) {
