@@ -160,7 +160,7 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 		return "", err
 	}
 	f := d.Founding()
-	return document, errors.Join(n.CheckIdentity(&f), n.CheckLogKey(&f))
+	return document, n.CheckIdentity(&f)
 }
 
 // checkValues tries every setting on each command that has the flag: one of

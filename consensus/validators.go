@@ -82,8 +82,8 @@ func (n *Node) listedAt() (uint64, []tx.Validator, error) {
 // Validators are those that the ledger lists.
 func (n *Node) Validators() []tx.Validator { return *n.validators.Load() }
 
-// HasHeard reports whether this node has ever had a report from a validator, also from one that was removed since.
-func (n *Node) HasHeard(v tx.Validator) bool {
+// HasReportFrom reports whether this node has ever had a report from a validator, also from one that was removed since.
+func (n *Node) HasReportFrom(v tx.Validator) bool {
 	_, heard := n.memory.of(server(v).ID)
 	return heard
 }

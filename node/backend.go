@@ -87,11 +87,15 @@ func (b *backend) ReadBreaks() []string { return b.n.reads.Breaks() }
 
 func (b *backend) ReadGaps(from, to tx.Day) []string { return b.n.reads.Gaps(from, to) }
 
-func (b *backend) HasHeard(v tx.Validator) bool { return b.n.consensus.HasHeard(v) }
+func (b *backend) HasReportFrom(v tx.Validator) bool { return b.n.consensus.HasReportFrom(v) }
 
 func (b *backend) Attestations() []tx.Attestation { return b.n.consensus.Attestations() }
 
 func (b *backend) Status() api.StatusResponse { return b.status(context.Background(), consensus.Local) }
+
+func (b *backend) Summary() api.StatusResponse {
+	return api.StatusResponse{Serving: b.n.consensus.Status().Serving, Head: b.n.consensus.Ledger().Head()}
+}
 
 func (b *backend) Probe(ctx context.Context) api.StatusResponse {
 	return b.status(ctx, consensus.Probe)

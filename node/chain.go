@@ -23,12 +23,11 @@ import (
 // chainFile is the signed list of validators in a data directory, once that list has changed.
 const chainFile = "validators.json"
 
-// CheckLogKey fails if the data directory is that of a voter, as far as its files tell, and lacks the log's current
+// checkLogKey fails if the data directory is that of a voter, as far as its files tell, and lacks the log's current
 // key. Such a node starts, but cannot lead.
-func (c *Config) CheckLogKey(f *tx.Founding) error {
-	self, err := datadir.ReadLine(c.Data)
-	if err != nil || f.LogOrigin == "" {
-		return err
+func (c *Config) checkLogKey(f *tx.Founding, self tx.Validator) error {
+	if f.LogOrigin == "" {
+		return nil
 	}
 	refounding, err := genesis.ReadRefounding(datadir.RefoundingFile(c.Data), f.Hash)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -112,7 +112,7 @@ func (n *Node) logStatus() (s api.LogStatus) {
 	return s
 }
 
-// awaitCheckpoint waits for a checkpoint of a size. If one is overdue, its error has the validators' reason.
+// awaitCheckpoint waits for a checkpoint of a size. If one is overdue, its error says whether the validators know of a fault.
 func (n *Node) awaitCheckpoint(ctx context.Context, size uint64) error {
 	usual := 2 * publish.DefaultTiming.Interval
 	if deadline, ok := ctx.Deadline(); ok {
@@ -126,10 +126,8 @@ func (n *Node) awaitCheckpoint(ctx context.Context, size uint64) error {
 		n.surveying.Unlock()
 	}
 	err := n.publisher.Wait(ctx, size)
-	for _, w := range warnings {
-		if err != nil && w.Kind == warning.KindNoReceipts {
-			return fmt.Errorf("%s; ask again when its operators have repaired that (%w)", w.Text, err)
-		}
+	if err != nil && warning.Has(warnings, warning.KindNoReceipts) { // its text is for operators
+		return fmt.Errorf("the validators publish no checkpoints now: ask again when their operators have repaired that (%w)", err)
 	}
 	return err
 }

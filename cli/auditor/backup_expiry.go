@@ -13,17 +13,16 @@ import (
 	"carbonledger/tx"
 )
 
-// watchExpiry follows the end of the token or key with which Logs has opened the logs, until ctx ends.
+// watchExpiry follows the end of the key with which Logs has opened the logs, until ctx ends.
 func (from *Source) watchExpiry(ctx context.Context, w *expiry.Watcher, party string, logs []audit.Log) {
 	if from.Token != "" {
-		w.Watch(ctx, expiry.Token(from.Token))
-		return
+		return // the validators warn of the auditor's key that signed it
 	}
 	w.Watch(ctx, expiry.Key("the backup", func(ctx context.Context) (end tx.Instant, err error) {
 		err = errors.New("no log is read with a key")
 		for _, log := range logs {
 			if validator, ok := log.(*remote.Log); ok && validator.Token != nil && err != nil {
-				end, err = from.readKeyEnd(ctx, *validator, party)
+				end, err = from.readKeyEnd(ctx, validator, party)
 			}
 		}
 		return end, err
@@ -31,8 +30,8 @@ func (from *Source) watchExpiry(ctx context.Context, w *expiry.Watcher, party st
 }
 
 // readKeyEnd uses the JSON API, which a validator serves at the address of its log.
-func (from *Source) readKeyEnd(ctx context.Context, validator remote.Log, party string) (tx.Instant, error) {
-	validator.Token = from.tokenFor("GetParty")
+func (from *Source) readKeyEnd(ctx context.Context, log *remote.Log, party string) (tx.Instant, error) {
+	validator := &remote.Log{URL: log.URL, Client: log.Client, Check: log.Check, Token: from.tokenFor("GetParty")}
 	text, err := validator.Get(ctx, "v1/parties/"+url.PathEscape(party))
 	if err != nil {
 		return 0, err

@@ -1,8 +1,8 @@
 package auditor
 
 import (
-	"cmp"
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/json"
 	"errors"

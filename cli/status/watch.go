@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// watchEvery is short enough to see an election, and costs a node next to nothing.
+	// watchEvery is short enough to see an election. Each round costs the network a checkpoint.
 	watchEvery = 2 * time.Second
 	// watchPatience bounds a round: a node that hangs must not hide how the others stand.
 	watchPatience = 3 * time.Second

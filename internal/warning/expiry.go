@@ -12,11 +12,9 @@ const (
 	expiryNotice = 60 * 24 * time.Hour
 	// expiryCritical is how long before its end that warning is critical, if the end would stop work.
 	expiryCritical = 14 * 24 * time.Hour
-	// tokenNotice replaces both for a token, which lasts a day at most and is renewed by a timer.
-	tokenNotice = 10 * time.Minute
 )
 
-// End is the end date of a key, certificate or token.
+// End is the end date of a key or certificate.
 type End struct {
 	Kind, Subject string
 	// At is the last instant at which it is valid; 0 if it never ends.
@@ -25,14 +23,10 @@ type End struct {
 	What, Stops, Remedy string
 }
 
-// Expiry warns of an end that is near or has passed. Every program uses it for everything that has an end date.
+// Expiry warns of an end that is near or has passed. Every program uses it.
 func Expiry(now tx.Instant, e End) []Warning {
-	notice, critical := expiryNotice, expiryCritical
-	if e.Kind == KindTokenExpiry {
-		notice, critical = tokenNotice, tokenNotice
-	}
 	left := int64(e.At - now) // in milliseconds, because a Duration overflows within the range of dates
-	if e.At == 0 || left > notice.Milliseconds() {
+	if e.At == 0 || left > expiryNotice.Milliseconds() {
 		return nil
 	}
 	w := Warning{Kind: e.Kind, Subject: e.Subject, Text: fmt.Sprintf("%s expires at %s", e.What, e.At), Remedy: e.Remedy}
@@ -42,7 +36,7 @@ func Expiry(now tx.Instant, e End) []Warning {
 	if e.Stops != "" {
 		w.Text += ", which stops " + e.Stops
 	}
-	w.Critical = e.Stops != "" && left <= critical.Milliseconds()
+	w.Critical = e.Stops != "" && left <= expiryCritical.Milliseconds()
 	w.Advisory = !w.Critical
 	return []Warning{w}
 }

@@ -26,8 +26,6 @@ func TestExpiry(t *testing.T) {
 		{KindKeyExpiry, "work", now - 1, "critical: it expired"},
 		{KindKeyExpiry, "", now + day, "advisory: it expires"},
 		{KindKeyExpiry, "", now - day, "advisory: it expired"},
-		{KindTokenExpiry, "work", now + 11*minute, ""},
-		{KindTokenExpiry, "work", now + 10*minute, "critical: it expires"},
 	} {
 		got := ""
 		for _, w := range Expiry(now, End{Kind: c.kind, At: c.at, What: "it", Stops: c.stops}) {

@@ -43,7 +43,6 @@ const (
 
 	KindKeyExpiry         = "key_expiry"
 	KindCertificateExpiry = "certificate_expiry"
-	KindTokenExpiry       = "token_expiry"
 	KindNoRenewal         = "no_key_renewal"
 )
 
@@ -56,7 +55,7 @@ func Kinds() []string {
 		KindStalled, KindSnapshot,
 		KindFork, KindDiffer, KindUnbalanced, KindLogKey, KindLog, KindIgnored, KindTwoLeaders, KindMembership,
 		KindRemoved, KindNotReady, KindUnreachable, KindLink, KindRepaired, KindArchive, KindReadLog, KindNoReceipts,
-		KindKeyExpiry, KindCertificateExpiry, KindTokenExpiry, KindNoRenewal,
+		KindKeyExpiry, KindCertificateExpiry, KindNoRenewal,
 	}
 }
 

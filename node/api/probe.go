@@ -12,6 +12,8 @@ const metadataProbe = "carbonledger-probe"
 
 // probingBackend is a Backend with peers.
 type probingBackend interface {
+	// Summary is the public part of Status, which costs much less.
+	Summary() StatusResponse
 	// Probe is Status with the warnings of every validator, after the leader has tried to publish a checkpoint.
 	Probe(context.Context) StatusResponse
 }
@@ -22,11 +24,18 @@ func WithProbe(ctx context.Context) context.Context {
 	return metadata.AppendToOutgoingContext(ctx, metadataProbe, "true")
 }
 
-// fullStatus replaces the node's own status by a probed one, if the request asks for that.
-func (s *Server) fullStatus(ctx context.Context, own *StatusResponse) *StatusResponse {
+// status returns the whole status, probed if the request asks for that, or only its public part.
+func (s *Server) status(ctx context.Context, whole bool) *StatusResponse {
 	b, ok := s.backend.(probingBackend)
-	if !ok || !slices.Contains(metadata.ValueFromIncomingContext(ctx, metadataProbe), "true") {
-		return own
+	switch {
+	case ok && !whole:
+		return new(b.Summary())
+	case ok && slices.Contains(metadata.ValueFromIncomingContext(ctx, metadataProbe), "true"):
+		return new(b.Probe(ctx))
 	}
-	return new(b.Probe(ctx))
+	r := s.backend.Status()
+	if !whole {
+		r = StatusResponse{Head: r.Head, Serving: r.Serving}
+	}
+	return &r
 }

@@ -350,24 +350,19 @@ func (s service) ListAttestations(context.Context, *ListAttestationsRequest) (*L
 
 // Status needs no view for its operator: a node that cannot show its state still says why.
 func (s service) Status(ctx context.Context, in *StatusRequest) (*StatusResponse, error) {
-	r := s.backend.Status()
-	public := &StatusResponse{Head: r.Head, Serving: r.Serving}
 	who, err := s.readerOf(ctx, fullName("Status"), in)
-	switch {
-	case err != nil || who == nil:
-		return public, err
-	case who.operator:
-		return s.fullStatus(ctx, &r), nil
+	if err != nil {
+		return nil, err
 	}
-	out, err := look(ctx, s.Server, 0, func(v View, _ uint64) (*StatusResponse, error) {
+	if who == nil || who.operator {
+		return s.status(ctx, who != nil), nil
+	}
+	whole, err := look(ctx, s.Server, 0, func(v View, _ uint64) (*bool, error) {
 		a, err := who.access(v, "Status")
-		if err != nil || a.reach != all {
-			return public, err
-		}
-		return &r, nil
+		return new(err == nil && a.reach == all), err
 	})
-	if err != nil || out == public {
-		return out, err
+	if err != nil {
+		return nil, err
 	}
-	return s.fullStatus(ctx, &r), nil
+	return s.status(ctx, *whole), nil
 }

@@ -87,9 +87,9 @@ func (s service) formerValidators(v View, from, to tx.Day) (names []string, err 
 	for _, validator := range lists[len(lists)-1] {
 		current[validator.Name] = string(validator.IncarnationSha256)
 	}
-	peers, remembers := s.backend.(interface{ HasHeard(tx.Validator) bool })
+	peers, remembers := s.backend.(interface{ HasReportFrom(tx.Validator) bool })
 	for _, old := range slices.Concat(lists[:len(lists)-len(later)+1]...) {
-		if remembers && !old.Voter && !peers.HasHeard(old) {
+		if remembers && !old.Voter && !peers.HasReportFrom(old) {
 			continue
 		}
 		if incarnation, kept := current[old.Name]; !kept {

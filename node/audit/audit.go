@@ -418,7 +418,8 @@ func (a *auditor) conclude(ctx context.Context, heads []head, best int, earlier 
 			return fmt.Errorf("audit: %w", err)
 		}
 		if root != c.Root {
-			return &Difference{Entry: c.Size - 1, Transaction: -1, What: fmt.Sprintf("%v: %s signed root %x at size %d, re-execution gives %x: another history", ErrFork, name, c.Root, c.Size, root)}
+			what := fmt.Sprintf("%v: %s signed root %x at size %d, re-execution gives %x: another history", ErrFork, name, c.Root, c.Size, root)
+			return &Difference{Entry: c.Size - 1, Transaction: -1, What: what}
 		}
 		return nil
 	}

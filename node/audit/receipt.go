@@ -45,16 +45,11 @@ func Receipt(ctx context.Context, log Log, index uint64) (*proof.Receipt, error)
 // nodesOf reads the tree of a log of this size from its tiles. What they lead to is for the
 // caller to check.
 func nodesOf(ctx context.Context, log Log, size uint64) proof.Nodes {
+	t := &tree{head: head{Checkpoint: proof.Checkpoint{Size: size}}, from: log}
 	return func(level uint, first uint64, count int) ([]proof.Hash, error) {
-		t := proof.Tile{Level: level / proof.TileHeight, Index: first / proof.TileWidth}
-		t.Width = int(min(proof.TileWidth, size>>level-t.Index*proof.TileWidth))
-		b, err := tileOf(ctx, log, t)
+		all, err := t.read(ctx, t.tileAt(level/proof.TileHeight, first/proof.TileWidth))
 		if err != nil {
 			return nil, err
-		}
-		all, err := proof.SplitTile(b, t.Width)
-		if err != nil {
-			return nil, fmt.Errorf("audit: %s of %s: %w", t.Path(), log.Name(), err)
 		}
 		first %= proof.TileWidth
 		return all[first : first+uint64(count)], nil
@@ -106,12 +101,14 @@ func BeginsWith(ctx context.Context, log Log, c proof.Checkpoint, size uint64, r
 	if size > c.Size {
 		return fmt.Errorf("audit: %s ends with size %d, before the size %d of the copy: ask a log that is as far", log.Name(), c.Size, size)
 	}
-	path, err := proof.Consistency(size, c.Size, nodesOf(ctx, log, c.Size))
+	t, err := openTree(ctx, head{Checkpoint: c, log: log}, log)
 	if err != nil {
 		return err
 	}
-	if err := proof.VerifyConsistency(size, c.Size, path, root, c.Root); err != nil {
-		return fmt.Errorf("audit: the log has forked: the copy has another history than %s: its root at size %d is %x: keep both, and call the auditors: %w", log.Name(), size, root, err)
+	own, err := t.rootAt(ctx, size)
+	if err != nil || own == root {
+		return err
 	}
-	return nil
+	return fmt.Errorf("audit: %w: the copy has another history than %s: its root at size %d is %x: keep both, and call the auditors",
+		ErrFork, log.Name(), size, root)
 }

@@ -428,7 +428,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: A key or certificate that is needed expires within 14 days, or a token within 10 minutes, or it has expired.
+          summary: A key or certificate that is needed expires within 14 days, or has expired.
           description: "{{ $labels.job }} reports {{ $labels.kind }}. Its status or log says what expires, and when."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerexpiry"
 

@@ -2,14 +2,10 @@ package expiry
 
 import (
 	"context"
-	"encoding/base64"
 	"errors"
-	"strconv"
-	"strings"
 	"time"
 
 	"carbonledger/internal/warning"
-	"carbonledger/node/remote"
 	"carbonledger/node/secure"
 	"carbonledger/tx"
 )
@@ -46,26 +42,5 @@ func Key(service string, read func(context.Context) (tx.Instant, error)) Source 
 			end.At, next = at, time.Now().Add(readKeyEvery)
 		}
 		return end, err
-	}
-}
-
-// Token follows a file with a token. It does not verify the token, since a service may have no genesis document.
-func Token(path string) Source {
-	return func(context.Context) (warning.End, error) {
-		token, err := remote.ReadToken(path)
-		if err != nil {
-			return warning.End{}, err
-		}
-		encoded, _, _ := strings.Cut(token, ".")
-		claims, _ := base64.RawURLEncoding.DecodeString(encoded)
-		fields := strings.Split(string(claims), "\n") // party, key, end, methods
-		if len(fields) != 4 {
-			return warning.End{}, errors.New(path + " holds a token of another program")
-		}
-		until, err := strconv.ParseInt(fields[2], 10, 64)
-		return warning.End{
-			Kind: warning.KindTokenExpiry, At: tx.Instant(until), What: "the token in " + path, Stops: "the reading of log entries",
-			Remedy: `write a new one with "carbonledger token", which needs no restart`,
-		}, err
 	}
 }

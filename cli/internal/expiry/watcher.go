@@ -1,4 +1,4 @@
-// Package expiry reports the end dates of a service's certificate, key and token in its log and its metrics.
+// Package expiry reports the end dates of a service's certificate and key in its log and its metrics.
 package expiry
 
 import (
@@ -27,7 +27,7 @@ func NewWatcher(log *slog.Logger, r prometheus.Registerer) *Watcher {
 		log: log,
 		ends: promauto.With(r).NewGaugeVec(prometheus.GaugeOpts{
 			Name: "carbonledger_expiry_timestamp_seconds",
-			Help: "When the service's certificate, key or token expires, in seconds since 1970; 0 for never, absent while unknown.",
+			Help: "When the service's certificate or key expires, in seconds since 1970; 0 for never, absent while unknown.",
 		}, []string{"kind"}),
 		warnings: promauto.With(r).NewGaugeVec(prometheus.GaugeOpts{
 			Name: "carbonledger_warnings",

@@ -2,11 +2,8 @@ package expiry
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -59,21 +56,16 @@ func TestKeyIsReportedOncePerChange(t *testing.T) {
 	})
 }
 
-func TestRenewedTokenClearsItsWarning(t *testing.T) {
+func TestRenewalClearsTheWarning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		path := filepath.Join(t.TempDir(), "token")
-		renew := func() {
-			key, err1 := tx.GenerateKey(tx.Ed25519, rand.Reader)
-			token, err2 := tx.NewToken(tx.Domain{}, "auditor", key, tx.Instant(time.Now().Add(time.Hour).UnixMilli()), "Blocks")
-			if err := errors.Join(err1, err2, os.WriteFile(path, []byte(token), 0o600)); err != nil {
-				t.Fatal(err)
+		began := time.Now()
+		after := watch(t, Key("the backup", func(context.Context) (tx.Instant, error) {
+			if time.Since(began) > time.Minute {
+				return 0, nil
 			}
-		}
-		renew()
-		after := watch(t, Token(path))
-		after(45*time.Minute, "", "")
-		after(10*time.Minute, "critical", "expires at")
-		renew()
-		after(time.Minute, "", "warning cleared")
+			return tx.Instant(began.Add(24 * time.Hour).UnixMilli()), nil
+		}))
+		after(0, "critical", "expires at")
+		after(2*readKeyEvery, "", "warning cleared")
 	})
 }

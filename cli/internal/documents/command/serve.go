@@ -16,7 +16,6 @@ import (
 	"carbonledger/cli/heap"
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/internal/documents/store"
-	"carbonledger/cli/internal/expiry"
 	"carbonledger/cli/internal/service"
 	"carbonledger/cli/local"
 	"carbonledger/internal/forwarded"
@@ -76,9 +75,6 @@ from other machines must use TLS: give a certificate, or use a reverse proxy.`,
 				}
 				return err
 			}, service.Signer, service.Disk)
-			if err == nil && s.archiveToken != "" {
-				go running.Expiry.Watch(ctx, expiry.Token(s.archiveToken))
-			}
 			if err == nil {
 				err = errors.Join(s.listeners.serve(cmd, log, running), running.Close())
 			}

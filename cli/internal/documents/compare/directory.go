@@ -33,7 +33,7 @@ type Result struct {
 	Equal int
 	// Differing has a sentence for each file that has the name or the place of a filed one, but other content.
 	Differing []string
-	// Found and Changed hold the hashes of the filed ones that are there, and that such a file stands for.
+	// Found has the ledger's hash of each file that is there, and Changed that of each file that differs.
 	Found, Changed map[string]bool
 	// Absent are on the ledger but not in the directory.
 	Absent []File
