@@ -9,6 +9,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -52,6 +53,9 @@ func (l *Log) Gaps(from, to tx.Day) []string {
 
 // gaps needs the mutex.
 func (l *Log) gaps(from, to tx.Day) (all []string) {
+	if l.lost > l.expired && from <= l.lost {
+		all = append(all, fmt.Sprintf("%s was missing or damaged, so lines up to %s may be lost", filepath.Base(l.manifestPath()), l.lost))
+	}
 	for _, f := range l.files {
 		if f.day < from {
 			continue

@@ -129,12 +129,12 @@ func TestExpiryIsAGapOnlyForItsDays(t *testing.T) {
 	daily(t, l, c, 1, oneDay)
 	must(t, os.Remove(l.path(segment{day: 20260601}))) // this gap expires too
 	daily(t, l, c, 199, oneDay)
-	for _, manifest := range []string{"kept", "damaged", "deleted"} {
+	for _, manifest := range []string{"kept", "of the earlier release"} {
 		closed(t, l)
-		if manifest == "damaged" {
-			must(t, os.WriteFile(l.manifestPath(), []byte("\x00\x00\n2026-12-17 12 ab\n"), 0o600))
-		} else if manifest == "deleted" {
-			must(t, os.Remove(l.manifestPath()))
+		if manifest != "kept" { // that release has only the directory
+			moved := filepath.Join(t.TempDir(), "reads")
+			must(t, os.Rename(dir, moved))
+			dir = moved
 		}
 		l = open(t, dir, c)
 		expired, kept := l.Gaps(20260619, 20260619), l.Gaps(20260620, 20261231)
@@ -143,6 +143,65 @@ func TestExpiryIsAGapOnlyForItsDays(t *testing.T) {
 		}
 	}
 	closed(t, l)
+}
+
+func TestDamagedManifestIsAGapUntilRestored(t *testing.T) {
+	for name, damage := range map[string]func(string) error{
+		"deleted":      os.Remove,
+		"emptied":      func(path string) error { return os.Truncate(path, 0) },
+		"torn":         func(path string) error { return os.Truncate(path, 30) },
+		"only a head":  rewrite(func(b []byte) []byte { return b[:bytes.IndexByte(b, '\n')+1] }),
+		"no head":      rewrite(func(b []byte) []byte { return b[bytes.IndexByte(b, '\n')+1:] }),
+		"no last line": rewrite(func(b []byte) []byte { return b[:bytes.LastIndexByte(b[:len(b)-1], '\n')+1] }),
+		"changed":      rewrite(func(b []byte) []byte { return bytes.Replace(b, []byte("12-18"), []byte("12-1X"), 1) }),
+	} {
+		for _, withFiles := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, " ", withFiles), func(t *testing.T) {
+				l, c := filled(t)
+				closed(t, l)
+				backup, err := os.ReadFile(l.manifestPath())
+				must(t, err)
+				must(t, damage(l.manifestPath()))
+				if withFiles {
+					must(t, os.RemoveAll(l.c.Dir))
+				}
+				for range 2 { // neither a later start nor later lines hide the gap
+					l = open(t, l.c.Dir, c)
+					c.Time = c.Add(oneDay)
+					note(t, l, c, "next")
+					last, later := l.Gaps(days[2], days[2]), l.Gaps(days[2]+1, lastDay)
+					if len(last) == 0 || len(l.Breaks()) == 0 || len(later) > 0 {
+						t.Errorf("the last day: %q; later: %q; breaks: %q", last, later, l.Breaks())
+					}
+					closed(t, l)
+				}
+				must(t, os.WriteFile(l.manifestPath(), backup, 0o600))
+				l = open(t, l.c.Dir, c)
+				if gaps := l.Gaps(0, lastDay); len(gaps) > 0 != withFiles {
+					t.Errorf("restored: %q", gaps)
+				}
+				closed(t, l)
+			})
+		}
+	}
+}
+
+func TestGapOfALostManifestExpires(t *testing.T) {
+	l, c := filled(t)
+	closed(t, l)
+	must(t, os.Remove(l.manifestPath()))
+	closed(t, open(t, l.c.Dir, c)) // this start writes no line
+	c.Time = c.Add(oneDay)
+	l = open(t, l.c.Dir, c)
+	defer closed(t, l)
+	daily(t, l, c, keptDays, oneDay)
+	if len(l.Breaks()) != 1 || len(l.Gaps(days[2]+1, lastDay)) > 0 {
+		t.Errorf("on the last day: %q", l.Breaks())
+	}
+	daily(t, l, c, 1, oneDay)
+	if len(l.Breaks()) > 0 {
+		t.Errorf("after the last day: %q", l.Breaks())
+	}
 }
 
 func TestBreaksNoticeAChangeWithoutAQuery(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/tx"
 	"carbonledger/tx/durable"
 )
 
@@ -34,34 +35,43 @@ func (l *Log) manifestPath() string {
 	return filepath.Join(filepath.Dir(l.c.Dir), "manifest-"+filepath.Base(l.c.Dir))
 }
 
-// readManifest skips damaged lines. Their files are then taken as they are found.
-func (l *Log) readManifest() error {
+// markerPath is an empty file that distinguishes a deleted manifest from the data of a release that wrote none.
+func (l *Log) markerPath() string { return l.manifestPath() + ".written" }
+
+// manifestHead is the first line. The number of files shows a manifest that was cut between two lines.
+const manifestHead = "expired %d lost %d files %d\n"
+
+// readManifest reports whether the manifest is whole, or was never written. It skips damaged lines.
+func (l *Log) readManifest() (whole bool, err error) {
 	text, err := os.ReadFile(l.manifestPath())
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("readlog: %w", err)
+	if errors.Is(err, fs.ErrNotExist) {
+		_, err = os.Stat(l.markerPath())
+		return errors.Is(err, fs.ErrNotExist), nil
+	} else if err != nil {
+		return false, fmt.Errorf("readlog: %w", err)
 	}
+	files := -1
 	for line := range strings.Lines(string(text)) {
-		if _, err := fmt.Sscanf(line, "expired %d\n", &l.expired); err == nil {
+		if _, err := fmt.Sscanf(line, manifestHead, &l.expired, &l.lost, &files); err == nil {
 			continue
 		}
 		var name string
 		var last []byte
 		f, named := &file{}, false
 		_, err := fmt.Sscanf(line, "%s %d %x\n", &name, &f.size, &last)
-		if f.segment, named = parseSegment(name); err != nil || !named || copy(f.last[:], last) != sha256.Size {
-			l.c.Logger.Warn("readlog: a line of the manifest is damaged", "file", l.manifestPath())
-			continue
+		if f.segment, named = parseSegment(name); err == nil && named && copy(f.last[:], last) == sha256.Size {
+			l.files = append(l.files, f)
 		}
-		l.files = append(l.files, f)
 	}
-	return nil
+	return len(l.files) == files, nil
 }
 
 // load lists the files of the manifest and of the directory. It adopts lines that the manifest lacks: those of an
 // earlier release, or the last ones before a crash.
 func (l *Log) load() error {
 	found, err := l.segments()
-	if err = errors.Join(err, l.readManifest()); err != nil {
+	whole, manifestErr := l.readManifest()
+	if err = errors.Join(err, manifestErr); err != nil {
 		return err
 	}
 	for _, s := range found {
@@ -86,7 +96,9 @@ func (l *Log) load() error {
 			f.size, f.last, adopted = f.info.Size(), sha256.Sum256(last), true
 		}
 	}
-	if !adopted {
+	if !whole {
+		l.lost = max(l.lost, l.newest().day, tx.Instant(l.c.Now().UnixMilli()).Day())
+	} else if !adopted {
 		return nil
 	}
 	if err := l.saveManifest(); err != nil { // a full disk must not prevent the start
@@ -97,12 +109,15 @@ func (l *Log) load() error {
 
 // saveManifest replaces the manifest. It needs the mutex.
 func (l *Log) saveManifest() error {
-	text := fmt.Appendf(nil, "expired %d\n", l.expired)
+	text := fmt.Appendf(nil, manifestHead, l.expired, l.lost, len(l.files))
 	for _, f := range l.files {
 		text = append(text, f.record()...)
 	}
 	l.manifestSize = int64(len(text))
-	return durable.Replace(l.manifestPath(), text, 0o600)
+	if err := durable.Replace(l.manifestPath(), text, 0o600); err != nil {
+		return err
+	}
+	return os.WriteFile(l.markerPath(), nil, 0o600)
 }
 
 // updateManifest overwrites the newest file's record. It needs no sync: after a power cut, a record that is behind is

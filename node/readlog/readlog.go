@@ -84,6 +84,7 @@ type Log struct {
 	file         *os.File // the newest; nil before the first line since Open
 	manifestSize int64
 	expired      tx.Day     // the last day that is no longer kept
+	lost         tx.Day     // the last day for which a lost or damaged manifest cannot vouch
 	at           tx.Instant // of the last line
 	dirty        bool
 	failed       error // of the disk: nothing is written after it

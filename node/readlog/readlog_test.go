@@ -138,6 +138,7 @@ func TestChangedLinesShow(t *testing.T) {
 			}
 			closed(t, l)
 			must(t, os.Remove(l.manifestPath()))
+			must(t, os.Remove(l.markerPath())) // as the earlier release leaves it
 			path := filepath.Join(dir, c.file)
 			if c.change == nil {
 				if err := os.Remove(path); err != nil {
