@@ -21,6 +21,7 @@ import (
 type machine struct {
 	*fixture
 	data, writeOff string
+	withhold       []string
 }
 
 func (m *machine) restart() {
@@ -29,7 +30,7 @@ func (m *machine) restart() {
 	}
 	m.start(func(c *server.Config) {
 		c.Data, c.Stores = m.data, []store.Backend{store.Directory(filepath.Join(m.data, "files"))}
-		c.WriteOff = m.writeOff
+		c.WriteOff, c.Withhold = m.writeOff, m.withhold
 	})
 }
 
@@ -69,6 +70,7 @@ func TestLostFilesNeverPass(t *testing.T) {
 		"everything":            {[]string{"."}, nil, "not checked", "not checked"},
 		"catalog and one file":  {[]string{"catalog", newFile}, nil, "not checked", "not checked"},
 		"catalog and old store": {[]string{"catalog"}, []string{"files"}, "not checked", "not checked"},
+		"write-ahead log":       {[]string{"catalog/*.log", newFile}, nil, "not checked", "not checked"},
 		"old machine":           {nil, []string{"."}, "not checked", "not checked"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -87,7 +89,11 @@ func TestLostFilesNeverPass(t *testing.T) {
 			m.file("new")
 			m.service.Stop()
 			for _, path := range append(c.deleted, c.restored...) {
-				m.must(os.RemoveAll(filepath.Join(m.data, path)))
+				matches, err := filepath.Glob(filepath.Join(m.data, path))
+				m.must(err)
+				for _, match := range matches {
+					m.must(os.RemoveAll(match))
+				}
 			}
 			for _, path := range c.restored {
 				m.must(os.CopyFS(filepath.Join(m.data, path), os.DirFS(filepath.Join(backup, path))))
@@ -112,6 +118,20 @@ func TestLostFilesNeverPass(t *testing.T) {
 			contains(t, string(table), "new.txt,registry,"+hash("new")+","+c.state)
 		})
 	}
+}
+
+func TestWithholdingHidesNoLoss(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	m := &machine{fixture: newFixture(t), data: t.TempDir(), withhold: []string{hash("mistake")}}
+	m.restart()
+	m.file("mistake")
+	contains(t, clitest.MustRun(t, m.audit()...), `"files_withheld":["notices`)
+	stored := filepath.Join(m.data, "files/uploads/registry", hash("mistake"))
+	m.must(os.Remove(stored))
+	clitest.MustFail(t, exit.Failed, "1 lost or changed", m.audit()...)
+	m.must(os.WriteFile(stored, []byte("mistakE"), 0o600))
+	clitest.MustFail(t, exit.Failed, "1 lost or changed", m.audit()...)
 }
 
 func TestWaysOutOfNotChecked(t *testing.T) {

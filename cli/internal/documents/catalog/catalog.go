@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"sync"
 	"time"
@@ -31,6 +32,7 @@ const (
 	uploads     = "upload/"            // PARTY/SHA256: an Upload
 	unknown     = "unknown/"           // PARTY/SHA256: true, if it was named before the record of uploads began
 	keyRecord   = "record"
+	keySyncs    = "syncs"
 	keyCheck    = "check"
 
 	// beyond sorts after any UTF-8 text.
@@ -46,6 +48,11 @@ type Catalog struct {
 	totals Totals
 	check  Check
 	record Record
+
+	// syncs counts the calls of Sync. A copy in syncsFile, outside the database, shows if that has lost writes.
+	syncing   sync.Mutex
+	syncs     uint64
+	syncsFile string
 }
 
 type quietLogger struct{ pebble.Logger }
@@ -61,7 +68,7 @@ func Open(dir string) (*Catalog, error) {
 	if durable.InUse(err) {
 		return nil, fmt.Errorf("another process uses %s: give each instance its own --data", dir)
 	}
-	c := &Catalog{db: db, usage: map[string]int64{}}
+	c := &Catalog{db: db, usage: map[string]int64{}, syncsFile: filepath.Clean(dir) + "-syncs"}
 	if err == nil {
 		c.check, _, err = get[Check](c, keyCheck)
 		err = errors.Join(err, scan(c, uploads, "", func(id string, u Upload) error { c.count(id, u, 1); return nil }))
@@ -75,7 +82,7 @@ func Open(dir string) (*Catalog, error) {
 }
 
 // Close releases the directory.
-func (c *Catalog) Close() error { return c.db.Close() }
+func (c *Catalog) Close() error { return errors.Join(c.Sync(), c.db.Close()) }
 
 func get[T any](c *Catalog, key string) (value T, found bool, err error) {
 	raw, closer, err := c.db.Get([]byte(key))

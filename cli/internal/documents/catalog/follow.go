@@ -132,9 +132,20 @@ func (f *Follower) catchUp(ctx context.Context) error {
 			return err
 		}
 		if page.Next == page.LogSize {
-			return f.catalog.beginRecord()
+			return f.beginRecord(ctx)
 		}
 	}
+}
+
+func (f *Follower) beginRecord(ctx context.Context) error {
+	if f.catalog.Since() != "" {
+		return nil
+	}
+	status, err := f.ledger.Status(ctx, &api.StatusRequest{})
+	if err != nil {
+		return err
+	}
+	return f.catalog.beginRecord(status.Head.Chain.ScriptClock)
 }
 
 func (f *Follower) nextPage(ctx context.Context) (*filedata.ScanFilesResponse, error) {

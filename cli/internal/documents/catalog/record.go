@@ -2,7 +2,11 @@ package catalog
 
 import (
 	"errors"
+	"os"
+	"strconv"
 	"time"
+
+	"carbonledger/cli/internal/documents"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -13,22 +17,27 @@ type Record struct {
 	Since time.Time
 	// Created is the creation time of the catalog's directory, which a copy does not keep; 0 if the system has none.
 	Created int64
+	// Inherited is set if an earlier release has kept it since Created.
+	Inherited bool
 }
 
-// openRecord starts a new record in a new catalog, and in a copy, which may lack any later upload.
+// openRecord starts a new record in a new catalog, in a copy, and in one that has lost writes. These may lack uploads.
 func (c *Catalog) openRecord(dir string) error {
 	stored, found, err := get[Record](c, keyRecord)
 	at, positionErr := c.Position()
-	err = errors.Join(err, positionErr, scan(c, unknown, "", func(string, bool) error { c.totals.Unknown++; return nil }))
+	syncs, _, syncsErr := get[uint64](c, keySyncs)
+	err = errors.Join(err, positionErr, syncsErr, scan(c, unknown, "", func(string, bool) error { c.totals.Unknown++; return nil }))
 	if err != nil {
 		return err
 	}
-	c.record = Record{Created: creationTime(dir)}
-	switch {
-	case !found && at.Next > 0: // an earlier release has kept it
-		c.record.Since = time.Now()
+	c.record, c.syncs = Record{Created: creationTime(dir)}, syncs
+	text, _ := os.ReadFile(c.syncsFile) // a crash may leave it absent, empty or behind, but never ahead
+	switch synced, _ := strconv.ParseUint(string(text), 10, 64); {
+	case synced > syncs: // writes were lost
+	case !found:
+		c.record.Inherited = at.Next > 0 && c.record.Created != 0
 	case stored.Created == c.record.Created || stored.Created == 0 || c.record.Created == 0:
-		c.record.Since = stored.Since
+		c.record.Since, c.record.Inherited = stored.Since, stored.Inherited && c.record.Created != 0
 	}
 	return errors.Join(put(c.db, keyRecord, c.record), c.Sync())
 }
@@ -43,18 +52,25 @@ func (c *Catalog) Since() string {
 	return c.record.Since.UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-// beginRecord is called at the end of the log. The first time, it marks as unknown each file that is already named and
-// has no recorded upload. Of a file that is first named later, the record knows whether it was uploaded.
-func (c *Catalog) beginRecord() error {
-	if c.Since() != "" {
-		return nil
+// beginRecord is called once, at the end of the log. It marks as unknown each file that was named before the record
+// began and has no recorded upload. Of a file that is first named later, the record knows whether it was uploaded.
+func (c *Catalog) beginRecord(scriptClock bool) error {
+	since := time.Now()
+	if c.record.Inherited {
+		since = time.Unix(0, c.record.Created)
 	}
-	if err := scan(c, named, "", func(id string, _ bool) error { return c.markUnknown(id) }); err != nil {
+	err := scan(c, mentions, "", func(_ string, file documents.File) error {
+		if c.record.Inherited && (scriptClock || int64(file.Time) >= since.UnixMilli()) { // script times are not comparable
+			return nil
+		}
+		return c.markUnknown(ID(&file.Ref))
+	})
+	if err != nil {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.record.Since = time.Now()
+	c.record.Since = since
 	return errors.Join(put(c.db, keyRecord, c.record), c.Sync())
 }
 
@@ -88,4 +104,13 @@ func (c *Catalog) marked(id string) bool {
 func (c *Catalog) Unknown(id string) bool { return c.Since() == "" || c.marked(id) }
 
 // Sync makes all changes durable.
-func (c *Catalog) Sync() error { return c.db.LogData(nil, pebble.Sync) }
+func (c *Catalog) Sync() error {
+	c.syncing.Lock()
+	defer c.syncing.Unlock()
+	c.syncs++
+	text := strconv.AppendUint(nil, c.syncs, 10)
+	if err := c.db.Set([]byte(keySyncs), text, pebble.Sync); err != nil {
+		return err
+	}
+	return os.WriteFile(c.syncsFile, text, 0o600)
+}

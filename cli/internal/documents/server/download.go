@@ -26,9 +26,6 @@ func (s *Server) download(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return s.inFolder(r, folder, func(reader string) error {
-		if folder.Public() && slices.Contains(s.config.Withhold, sum) {
-			return documents.Errorf(http.StatusUnavailableForLegalReasons, "WITHHELD", "the operator of the document service withholds this file")
-		}
 		send := func() error {
 			var mentions []documents.File
 			if err := s.catalog.Each(dir+sum+"/", "", func(group []documents.File) error { mentions = group; return nil }); err != nil {
@@ -74,6 +71,7 @@ func candidates(mentions []documents.File) []documents.File {
 
 const unknownUpload = "the document service lacks this file, and does not know whether it was ever uploaded: ask %s to upload it"
 
+// send serves a file to a party, or to the public if reader is empty.
 func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, mentions []documents.File) error {
 	if strings.Contains(r.Header.Get("Range"), ",") { // each range would be a request to the store
 		r.Header.Del("Range")
@@ -89,6 +87,8 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 		defer content.Close()
 		if reader != "" {
 			s.log.Info("file read", "by", reader, "folder", file.Folder, "sha256", file.SHA256)
+		} else if slices.Contains(s.config.Withhold, file.SHA256) { // after the read, so that it hides no loss
+			return documents.Errorf(http.StatusUnavailableForLegalReasons, "WITHHELD", "the operator of the document service withholds this file")
 		}
 		if err = attach(w, r, &file.Ref, content); content.Fallback && s.stores.Complete() == nil {
 			_ = http.NewResponseController(w).Flush()
