@@ -17,6 +17,7 @@ import (
 	"carbonledger/genesis"
 	"carbonledger/internal/textfile"
 	"carbonledger/node"
+	"carbonledger/node/datadir"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -30,9 +31,10 @@ func newConfigCommand(c *configuration) *cobra.Command {
 		Long: `Check a configuration file: FILE, the one named by --config, or ./carbonledger.toml.
 Prints every effective setting with its source (flag, environment or file), and a
 summary of the genesis document. If the file has settings for "node", also checks
-that a node could start with them: addresses, profile, lease, certificate and data
-directory, and that a voter has the log's key. Settings for "documents serve" are checked too, without contacting a store.
-A tls-cert whose chain has expired fails the check; from 60 days before, it gets a warning.`,
+the form of its addresses, the profile, the lease and the certificate, that the files of the data
+directory belong together, and that a voter has the log's key. It opens no port and decrypts no key.
+Settings for "documents serve" are checked too, without contacting a store. A tls-cert that is not
+valid now fails the check; from 60 days before its end, it gets a warning.`,
 		Example: "  sudo carbonledger config check /etc/carbonledger/node.toml\n  carbonledger config check --genesis genesis.toml",
 		Args:    cobra.MaximumNArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
@@ -153,6 +155,9 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	}
 	if err := n.CheckFiles(); err != nil {
 		return "", err
+	}
+	if protected, _ := datadir.Protected(n.Data); protected { // CheckIdentity reports an unreadable key
+		fmt.Fprintln(root.ErrOrStderr(), "carbonledger: note: the passphrase of the keys was not tried")
 	}
 	document = cmp.Or(c.Genesis, filepath.Join(n.Data, "genesis.toml"))
 	d, err := genesis.Read(document)

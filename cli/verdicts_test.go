@@ -126,14 +126,25 @@ func TestReconcileReportsBreaks(t *testing.T) {
 func TestConfigCheckReadsTheDataDirectory(t *testing.T) {
 	longtest.Slow(t)
 	other := clitest.NewOffline(t)
+	foreign := func(file string) func(string) error {
+		return func(data string) error {
+			content, err := os.ReadFile(filepath.Join(other.Dir, "nodes", "wuhan-1", file))
+			if err != nil {
+				return err
+			}
+			return os.WriteFile(filepath.Join(data, file), content, 0o600)
+		}
+	}
 	for name, c := range map[string]struct {
 		damage func(data string) error
 		want   string
 	}{
-		"healthy":     {func(string) error { return nil }, ""},
-		"node key":    {func(data string) error { return os.Remove(filepath.Join(data, "node.key")) }, "node.key"},
-		"cosign key":  {func(data string) error { return os.Truncate(filepath.Join(data, "cosign.key"), 20) }, "cosign.key"},
-		"incarnation": {func(data string) error { return os.Remove(filepath.Join(data, "incarnation")) }, "incarnation"},
+		"healthy":             {func(string) error { return nil }, ""},
+		"node key":            {func(data string) error { return os.Remove(filepath.Join(data, "node.key")) }, "node.key"},
+		"cosign key":          {func(data string) error { return os.Truncate(filepath.Join(data, "cosign.key"), 20) }, "cosign.key"},
+		"incarnation":         {func(data string) error { return os.Remove(filepath.Join(data, "incarnation")) }, "incarnation"},
+		"another node key":    {foreign("node.key"), "node.key is not the key"},
+		"another incarnation": {foreign("incarnation"), "incarnation does not fit"},
 		"another genesis": {func(data string) error {
 			document, err := os.ReadFile(other.Genesis)
 			if err != nil {

@@ -115,7 +115,7 @@ func (n *Node) healthReport(depth Depth) *warning.Report {
 func (n *Node) warnings(s *Status) []warning.Warning {
 	all := slices.Concat(warning.Stalled(s.Name, s.Stalled), warning.About(warning.KindSnapshot, s.Name, s.SnapshotProblem), s.concerns)
 	switch {
-	case s.removed:
+	case s.Removed:
 		all = append(all, warning.About(warning.KindRemoved, s.Name, s.Problem)...)
 	case !s.Serving:
 		all = append(all, warning.About(warning.KindNotReady, s.Name, s.Problem)...)
@@ -124,7 +124,7 @@ func (n *Node) warnings(s *Status) []warning.Warning {
 		all = append(all, warning.Pending(s.Pending)...)
 	}
 	for _, p := range s.Peers {
-		if !s.removed { // its peers refuse it
+		if !s.Removed { // its peers refuse it
 			all = append(all, warning.Peer(s.Name, p.Name, p.Reachable, p.Agrees)...)
 		}
 	}

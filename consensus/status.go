@@ -47,9 +47,10 @@ type Status struct {
 	Stalled string
 	// SnapshotProblem describes a damaged snapshot, or one that this node or a peer refused; it is empty if there is none.
 	SnapshotProblem string
+	// Removed: this validator was one of the network, and is not any more.
+	Removed bool
 
 	members []quorum.Member
-	removed bool
 	// concerns do not keep this node from serving.
 	concerns []warning.Warning
 }
@@ -109,7 +110,7 @@ func (n *Node) status(silent []string) Status {
 		})
 	}
 	removal := n.removal()
-	s.removed, s.Problem = removal != "", cmp.Or(removal, n.trouble(s, heard))
+	s.Removed, s.Problem = removal != "", cmp.Or(removal, n.trouble(s, heard))
 	s.Serving = s.Problem == ""
 	if len(silent) == 0 {
 		n.agreement.served = s.Serving

@@ -14,7 +14,7 @@ func (c *Config) CheckIdentity(f *tx.Founding) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(datadir.CheckKeys(c.Data), c.checkIdentity(f, self, false), c.checkLogKey(f, self))
+	return errors.Join(datadir.CheckKeys(c.Data, self), c.checkIdentity(f, self, false), c.checkLogKey(f, self))
 }
 
 // checkIdentity refuses a data directory that is not the one which genesis

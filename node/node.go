@@ -350,6 +350,9 @@ func (n *Node) watch() {
 				s.Problem = "" // it is for operators
 				served()
 			}
+			if s.Removed {
+				s.Problem = api.ProblemRemoved
+			}
 			n.api.SetProblem(s.Problem)
 			n.serving.Store(s.Serving)
 		}

@@ -15,8 +15,8 @@ import (
 
 // expiryWarnings cover this node's certificate, and the governing parties' keys if the replica is current.
 func (n *Node) expiryWarnings(name string, current bool) []warning.Warning {
-	certificate := warning.CertificateEnd(name, secure.NotAfter(n.certificate))
-	all := warning.Expiry(tx.Instant(time.Now().UnixMilli()), certificate)
+	from, until := secure.Validity(n.certificate)
+	all := warning.Expiry(tx.Instant(time.Now().UnixMilli()), warning.CertificateEnd(name, from, until))
 	if !current {
 		return all
 	}

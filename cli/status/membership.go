@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/health"
 	"carbonledger/cli/output"
+	"carbonledger/cli/terminal"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/warning"
 	"carbonledger/node/api"
@@ -44,7 +45,7 @@ func newMembershipPlanCommand(g *access.Flags) *cobra.Command {
 stopping the ledger: now, and after validators are added, removed or given a vote.
 It changes nothing. A validator that is down now counts as down; an added one counts as
 up, and has no vote unless --vote names it. The exit code is 1 if a site that may fail
-before may not fail afterwards, or if no node is ready to tell, unless you give --yes.
+before may not fail afterwards, or if the ledger does not work now, unless you give --yes.
 
 It asks the nodes of --api as "carbonledger status" does: validators with --data DIR,
 the ministry and auditors with --party, --key and --genesis.`,
@@ -61,11 +62,19 @@ the ministry and auditors with --party, --key and --genesis.`,
 			if err != nil {
 				return exit.Usage(err)
 			}
-			if err := printPlan(cmd.OutOrStdout(), g.JSON, before, after, sites, p.changes()); err != nil {
+			n, next := health.Assess([]*api.StatusResponse{s}), stepText(quorum.Next(after, sites))
+			failing := n.Failing(health.Exempt(nil, false))
+			for _, w := range failing {
+				fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s\n", terminal.Visible(w.String()))
+			}
+			if len(failing) > 0 && !p.changes() {
+				next = nextStep(s, n)
+			}
+			if err := printPlan(cmd.OutOrStdout(), g.JSON, before, after, sites, p.changes(), next); err != nil {
 				return err
 			}
-			if p.changes() && !s.Serving && !yes {
-				return fmt.Errorf("not checked: %s is not ready, and may be wrong about the others; ask one that is, or give --yes", s.Node)
+			if p.changes() && !yes && (!s.Serving || warning.Has(failing, warning.KindNoReceipts)) {
+				return fmt.Errorf("not checked: %s is not ready, or sees no proven receipts; repair that first, or give --yes", s.Node)
 			}
 			if worse := quorum.NewlyCritical(before, after, sites); len(worse) > 0 && !yes {
 				return fmt.Errorf("%s; give --yes if that is intended", stopsWith(worse))
@@ -183,13 +192,13 @@ func stopsWith(critical []string) string {
 	return fmt.Sprintf("afterwards one more loss would stop the ledger: %s must not fail then", strings.Join(critical, " or "))
 }
 
-func printPlan(to io.Writer, asJSON bool, before, after []quorum.Member, sites int, changes bool) error {
+func printPlan(to io.Writer, asJSON bool, before, after []quorum.Member, sites int, changes bool, next string) error {
 	now, then := lossesRecord(before, sites), lossesRecord(after, sites)
 	if asJSON {
 		r := output.Record{Title: "plan"}
 		r.Add("before", now)
 		r.Add("after", then)
-		r.Add("next", stepText(quorum.Next(after, sites)))
+		r.Add("next", next)
 		return r.Print(to, true)
 	}
 	w := output.NewAligner(to)
@@ -208,7 +217,7 @@ func printPlan(to io.Writer, asJSON bool, before, after []quorum.Member, sites i
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(to, "\nnext: %s\n", stepText(quorum.Next(after, sites)))
+	_, err := fmt.Fprintf(to, "\nnext: %s\n", next)
 	return err
 }
 

@@ -37,7 +37,7 @@ func verdict(answers []nodeAnswer, check bool, exempt ...string) error {
 func safety(n health.Network) string {
 	failing := n.Failing(health.Exempt(nil, false))
 	switch {
-	case warning.Has(failing, warning.KindNoReceipts):
+	case warning.Has(n.Warnings, warning.KindNoReceipts):
 		return "Payments get no proven receipt now."
 	case len(n.Critical) > 0:
 		return fmt.Sprintf("One more loss would stop the ledger: %s must not fail now.", strings.Join(n.Critical, " or "))

@@ -19,12 +19,18 @@ type End struct {
 	Kind, Subject string
 	// At is the last instant at which it is valid; 0 if it never ends.
 	At tx.Instant
+	// From is the first such instant, if it has one.
+	From tx.Instant
 	// What names it. Stops is what cannot be done without it; empty if the network can do without.
 	What, Stops, Remedy string
 }
 
-// Expiry warns of an end that is near or has passed. Every program uses it.
+// Expiry warns of an end that is near or has passed, and of a beginning that has not come. Every program uses it.
 func Expiry(now tx.Instant, e End) []Warning {
+	if e.From > now {
+		text := fmt.Sprintf("%s is not valid before %s, which stops %s", e.What, e.From, e.Stops)
+		return []Warning{{Kind: e.Kind, Subject: e.Subject, Critical: true, Text: text, Remedy: e.Remedy}}
+	}
 	left := int64(e.At - now) // in milliseconds, because a Duration overflows within the range of dates
 	if e.At == 0 || left > expiryNotice.Milliseconds() {
 		return nil
@@ -42,9 +48,9 @@ func Expiry(now tx.Instant, e End) []Warning {
 }
 
 // CertificateEnd describes the end of the certificate chain that a program serves.
-func CertificateEnd(owner string, notAfter time.Time) End {
+func CertificateEnd(owner string, from, until time.Time) End {
 	return End{
-		Kind: KindCertificateExpiry, Subject: owner, At: tx.Instant(notAfter.UnixMilli()),
+		Kind: KindCertificateExpiry, Subject: owner, From: tx.Instant(from.UnixMilli()), At: tx.Instant(until.UnixMilli()),
 		What: "a certificate in the TLS chain of " + owner, Stops: "clients from connecting",
 		Remedy: "replace the tls-cert and tls-key files of " + owner + ", which needs no restart",
 	}

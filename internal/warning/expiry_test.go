@@ -4,6 +4,7 @@ import (
 	"math"
 	"strings"
 	"testing"
+	"time"
 
 	"carbonledger/tx"
 )
@@ -34,5 +35,16 @@ func TestExpiry(t *testing.T) {
 		if !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%+v: got %q", c, got)
 		}
+	}
+}
+
+func TestCertificateThatIsNotValidYet(t *testing.T) {
+	now := time.Now()
+	end := CertificateEnd("a", now.Add(time.Hour), now.AddDate(1, 0, 0))
+	if got := Expiry(tx.Instant(now.UnixMilli()), end); len(got) != 1 || !got[0].Critical || got[0].Advisory {
+		t.Errorf("before its beginning: %+v", got)
+	}
+	if got := Expiry(end.From, end); got != nil {
+		t.Errorf("at its beginning: %+v", got)
 	}
 }

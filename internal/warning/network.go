@@ -44,9 +44,13 @@ func Merge(reports []Report) (merged []Warning) {
 }
 
 // Weigh returns the members as they count for a proven receipt, which needs a majority's votes, signed hashes and
-// cosignatures, and a leader with the log key that reaches them all.
+// cosignatures, and a leader with the log key that reaches them all. While there are no receipts, nobody counts as such a
+// leader, so that every site is critical.
 func Weigh(members []quorum.Member, all []Warning) []quorum.Member {
 	members = slices.Clone(members)
+	for i := range members {
+		members[i].CannotLead = members[i].CannotLead || Has(all, KindNoReceipts)
+	}
 	for _, w := range all {
 		i := slices.IndexFunc(members, func(m quorum.Member) bool { return m.Name == w.Subject })
 		if i < 0 {
@@ -64,13 +68,9 @@ func Weigh(members []quorum.Member, all []Warning) []quorum.Member {
 	return members
 }
 
-// Losses are the sites without which payments would, and would not, get proven receipts. No loss is survivable while
-// there are no receipts.
+// Losses are the sites without which payments would, and would not, get proven receipts.
 func Losses(members []quorum.Member, sites int, all []Warning) (survivable, critical []string) {
 	l := quorum.Bearable(Weigh(members, all), sites)
-	if Has(all, KindNoReceipts) {
-		return nil, l.Critical
-	}
 	return l.Sites, l.Critical
 }
 

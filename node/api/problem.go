@@ -4,6 +4,7 @@ import (
 	"context"
 	"path"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -37,6 +38,9 @@ var diagnostic = map[string]bool{"ListRefoundings": true, "ListAttestations": tr
 func needsCurrent(method string) bool {
 	return ours(method) && !unmarked[path.Base(method)] && !diagnostic[path.Base(method)]
 }
+
+// ProblemRemoved is the problem of a removed validator. Unlike the others it is public, and does not pass.
+const ProblemRemoved = "it was removed from the network: use the address of another validator"
 
 // problem is why the node does not serve; text is empty while it does.
 type problem struct {
@@ -73,7 +77,7 @@ func (s *Server) problemFor(ctx context.Context) string {
 	if why == "" {
 		return ""
 	}
-	if c := callOf(ctx); c == nil || !c.known {
+	if c := callOf(ctx); why != ProblemRemoved && (c == nil || !c.known) {
 		return s.notServing()
 	}
 	return oneLine(s.notServing() + ": " + why) // many clients refuse long headers
@@ -87,11 +91,11 @@ func (s *Server) mark(ctx context.Context, method string) {
 }
 
 func notCurrent(problem string) error {
-	return failure{
-		code: codes.Unavailable, reason: reasonNotCurrent, retry: 200 * time.Millisecond,
-		text: problem + "; its data may be out of date: try again, query another node, " +
-			"or accept stale data with --allow-stale (HTTP: allow_stale=true)",
-	}.err()
+	if !strings.HasSuffix(problem, ProblemRemoved) {
+		problem += "; its data may be out of date: try again, query another node, " +
+			"or accept stale data with --allow-stale (HTTP: allow_stale=true)"
+	}
+	return failure{code: codes.Unavailable, reason: reasonNotCurrent, retry: 200 * time.Millisecond, text: problem}.err()
 }
 
 // IsNotCurrent reports whether a read failed because the node's data may be out of date.

@@ -263,14 +263,23 @@ func writeAt(f *os.File, s string) error {
 	return err
 }
 
-func (d *Dir) readIdentity(passphrase string, signer keyfile.Signer) error {
-	b, err := os.ReadFile(filepath.Join(d.path, incarnationFile))
+func readIncarnation(dir string, v tx.Validator) ([]byte, error) {
+	path := filepath.Join(dir, incarnationFile)
+	b, err := os.ReadFile(path)
 	if err != nil {
-		return fmt.Errorf("datadir: %w", err)
+		return nil, fmt.Errorf("datadir: %w", err)
 	}
-	sum := sha256.Sum256(b)
-	if len(b) != 32 || string(sum[:]) != string(d.validator.IncarnationSha256) {
-		return fmt.Errorf("datadir: %s does not fit the public line beside it: restore both, or make a new directory with init node and have it admitted", filepath.Join(d.path, incarnationFile))
+	if sum := sha256.Sum256(b); len(b) != 32 || string(sum[:]) != string(v.IncarnationSha256) {
+		return nil, fmt.Errorf("datadir: %s does not fit the public line beside it: restore both, "+
+			"or make a new directory with init node and have it admitted", path)
+	}
+	return b, nil
+}
+
+func (d *Dir) readIdentity(passphrase string, signer keyfile.Signer) error {
+	b, err := readIncarnation(d.path, d.validator)
+	if err != nil {
+		return err
 	}
 	copy(d.incarnation[:], b)
 	for _, k := range []struct {
@@ -284,7 +293,7 @@ func (d *Dir) readIdentity(passphrase string, signer keyfile.Signer) error {
 			return err
 		}
 		if string(key.Public().Key) != string(k.public) {
-			return fmt.Errorf("datadir: %s is not the key of the public line beside it: restore it, or repeat an interrupted rotation", path)
+			return notOwnKey(path)
 		}
 		*k.into = key
 	}

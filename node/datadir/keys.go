@@ -5,7 +5,7 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
-	"os"
+	"fmt"
 	"path/filepath"
 
 	"carbonledger/tx"
@@ -50,15 +50,28 @@ func SecretFile(dir string) string {
 	return NodeKeyFile(dir)
 }
 
-// CheckKeys returns an error if a file that identifies the validator is missing, or a key file is unreadable.
+// CheckKeys returns an error if a file that identifies a validator is missing, unreadable or another validator's.
 // It needs no passphrase, and the directory may be in use.
-func CheckKeys(dir string) error {
-	_, err := os.Stat(filepath.Join(dir, incarnationFile))
-	for _, file := range []string{nodeKeyFile, cosignKeyFile, tlsKeyFile} {
-		_, unreadable := keyfile.Protected(filepath.Join(dir, file))
-		err = errors.Join(err, unreadable)
+func CheckKeys(dir string, v tx.Validator) error {
+	if _, err := readIncarnation(dir, v); err != nil {
+		return err
 	}
+	for file, want := range map[string][]byte{nodeKeyFile: v.NodeKey, cosignKeyFile: v.CosignKey} {
+		path := filepath.Join(dir, file)
+		key, err := keyfile.ReadPublic(path)
+		if err != nil {
+			return err
+		}
+		if !bytes.Equal(key.Key, want) {
+			return notOwnKey(path)
+		}
+	}
+	_, err := keyfile.Protected(filepath.Join(dir, tlsKeyFile))
 	return err
+}
+
+func notOwnKey(path string) error {
+	return fmt.Errorf("datadir: %s is not the key of the public line beside it: restore it, or repeat an interrupted rotation", path)
 }
 
 // CheckPassphrase returns an error unless passphrase opens the directory's key files.

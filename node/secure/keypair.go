@@ -23,15 +23,19 @@ func Fixed(certificate *tls.Certificate) CertificateFunc {
 	return func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificate, nil }
 }
 
-// NotAfter returns when the first certificate of the current chain expires.
-func NotAfter(certificate CertificateFunc) (first time.Time) {
+// Validity returns the period in which every certificate of the current chain is valid.
+func Validity(certificate CertificateFunc) (from, until time.Time) {
 	pair, _ := certificate(&tls.ClientHelloInfo{}) // a reload that fails keeps the previous pair
 	for _, der := range pair.Certificate {
-		if c, err := x509.ParseCertificate(der); err == nil && (first.IsZero() || c.NotAfter.Before(first)) {
-			first = c.NotAfter
+		c, err := x509.ParseCertificate(der)
+		if err == nil && c.NotBefore.After(from) {
+			from = c.NotBefore
+		}
+		if err == nil && (until.IsZero() || c.NotAfter.Before(until)) {
+			until = c.NotAfter
 		}
 	}
-	return first
+	return from, until
 }
 
 // reloadEvery is the shortest time between two reads of the files.

@@ -117,6 +117,11 @@ func TestCheckTriesTheWitnesses(t *testing.T) {
 	if sites := r.Field("survivable sites"); sites != "-" {
 		t.Errorf("survivable sites: %s", sites)
 	}
+	n.As("auditor", "status", "--check", "--ignore", "no_receipts").Want(1)
+	plan := n.As("auditor", "membership", "plan", "--remove", "beijing-1").Want(1, "witnesses")
+	if sites := strings.Fields(plan.Field("survivable sites")); sites[0] != "-" {
+		t.Errorf("the plan's survivable sites: %s", sites)
+	}
 	file := n.Path("payment.tx")
 	n.As("bank", "deposit", "--to", "entity-1", "--yuan", "1", "--yes", "--out", file).Must()
 	n.As("bank", "submit", file).Must()
@@ -144,6 +149,7 @@ func TestHealthRoutesAndRemoval(t *testing.T) {
 		r = n.AsAt(at, "bank", "deposit", "--to", "entity-1", "--yuan", "1", "--yes", "--timeout", "2s")
 		r.Want(max(r.Code, 1), "this validator was removed")
 		awaitRoute(n, gone, "/readyz", false)
+		n.CLI.Run("query", "instruments", "--api", gone.API, "--timeout", "1s").Want(1, "removed from the network: use the address of another")
 		n.Stop(gone)
 	}
 

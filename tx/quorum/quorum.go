@@ -68,10 +68,7 @@ func Bearable(all []Member, sites int) (l Losses) {
 		}
 		return left > voters/2 && at >= sites && led
 	}
-	l.Voters = up - (voters/2 + 1)
-	if up > 0 {
-		l.Voters = min(l.Voters, leaders-1)
-	}
+	l.Voters = min(up-(voters/2+1), max(leaders-1, 0))
 	if sites > 1 && up > 0 { // the largest site must not be all that is left
 		l.Voters = min(l.Voters, up-largest-1)
 	}

@@ -12,8 +12,8 @@ import (
 	"carbonledger/tx"
 )
 
-// CheckCertificate loads a certificate, if there is one, and prints its warning. It fails only once the
-// certificate has expired, so that an earlier warning keeps nobody from a restart.
+// CheckCertificate loads a certificate, if there is one, and prints its warning. It fails only if the
+// certificate is not valid now, so that an earlier warning keeps nobody from a restart.
 func CheckCertificate(file, key string, stderr io.Writer) error {
 	if file == "" {
 		return nil
@@ -22,9 +22,10 @@ func CheckCertificate(file, key string, stderr io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("tls-cert and tls-key: %w", err)
 	}
-	now, end := tx.Instant(time.Now().UnixMilli()), warning.CertificateEnd("this configuration", secure.NotAfter(certificate))
+	from, until := secure.Validity(certificate)
+	now, end := tx.Instant(time.Now().UnixMilli()), warning.CertificateEnd("this configuration", from, until)
 	for _, w := range warning.Expiry(now, end) {
-		if end.At < now {
+		if end.At < now || end.From > now {
 			return errors.New(w.String())
 		}
 		fmt.Fprintln(stderr, "carbonledger: warning:", w)

@@ -16,7 +16,8 @@ type Source func(context.Context) (warning.End, error)
 // Certificate follows the chain that a service presents.
 func Certificate(service string, certificate secure.CertificateFunc) Source {
 	return func(context.Context) (warning.End, error) {
-		return warning.CertificateEnd(service, secure.NotAfter(certificate)), nil
+		from, until := secure.Validity(certificate)
+		return warning.CertificateEnd(service, from, until), nil
 	}
 }
 

@@ -65,6 +65,9 @@ func (n Network) Check(exempt []string) error {
 		return errors.New("no node reports whether one more loss would stop the ledger: " +
 			"ask as a validator with --data, or as the ministry or an auditor with --party, --key and --genesis")
 	}
+	if i := slices.IndexFunc(n.Warnings, func(w warning.Warning) bool { return w.Kind == warning.KindNoReceipts }); i >= 0 {
+		return fmt.Errorf("payments get no proven receipt: %s", n.Warnings[i]) // no exemption can make that pass
+	}
 	var reasons []error
 	if failing := n.Failing(exempt); len(failing) > 0 {
 		w, hint := failing[0], "to check everything else, add --ignore "+failing[0].Kind
