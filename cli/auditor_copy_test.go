@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -27,6 +28,8 @@ import (
 )
 
 const keptDay = "checkpoints/2024-01-02"
+
+var verdictPassed = regexp.MustCompile(`(?m)^verdict +passed`)
 
 func noErrors(t *testing.T, errs ...error) {
 	t.Helper()
@@ -122,14 +125,15 @@ func TestDamagedCopies(t *testing.T) {
 	}
 	commands := []struct {
 		name string
-		// passesWithoutCheckpoint: to a writer that is an interrupted first run, and it is only one of two logs to compare.
+		// passesWithoutCheckpoint: to a writer that is an interrupted first run.
 		passesWithoutCheckpoint bool
 		run                     func() (string, bool)
 	}{
 		{"audit", false, func() (string, bool) { return run("audit", backup) }},
 		{"resumed audit", false, func() (string, bool) { return run("audit", backup, "--dir", state) }},
 		{"resumed audit of a web server", false, func() (string, bool) { return run("audit", web, "--dir", state) }},
-		{"audit of two copies", true, func() (string, bool) { return run("audit", live, backup, "--dir", liveState) }},
+		{"audit of two copies", false, func() (string, bool) { return run("audit", live, backup, "--dir", liveState) }},
+		{"audit of a copy and a web server", false, func() (string, bool) { return run("audit", live, web, "--dir", liveState) }},
 		{"audit --save", true, func() (string, bool) { return run("audit", live, "--dir", liveState, "--save", backup) }},
 		{"archive from it", false, func() (string, bool) { return run("archive", backup, t.TempDir(), "--until", "2024-01-02") }},
 		{"archive into it", true, func() (string, bool) { return run("archive", live, backup, "--until", "2024-01-02") }},
@@ -170,7 +174,7 @@ func TestDamagedCopies(t *testing.T) {
 				if content != nil {
 					noErrors(t, os.WriteFile(path, content, 0o600))
 				}
-				if out, ok := c.run(); ok || !strings.Contains(out, name) {
+				if out, ok := c.run(); ok || !strings.Contains(out, name) || verdictPassed.MatchString(out) {
 					t.Errorf("%s, %s %s: passed is %t: %.300s", c.name, name, fault, ok, out[max(0, len(out)-300):])
 				}
 			}
@@ -203,7 +207,7 @@ func TestDamagedCopies(t *testing.T) {
 }
 
 // TestOptionalFilesOfACopy: a copy need not have the checkpoints of closed days, and one without a checkpoint is an
-// interrupted first run. An audit names what is absent, and a backup adds it.
+// interrupted first run. An audit names an absent day, and a writer adds what is absent.
 func TestOptionalFilesOfACopy(t *testing.T) {
 	longtest.Slow(t)
 	s := clitest.Traded(t)
@@ -215,9 +219,21 @@ func TestOptionalFilesOfACopy(t *testing.T) {
 		depositMany(t, s, 1)
 		live := withKeptDay(t, s)
 		noErrors(t, os.Remove(filepath.Join(backup, name)))
-		out := clitest.MustRun(t, "audit", live, backup, "--genesis", s.Genesis, "--policy", policyFile)
-		if !strings.Contains(out, backup+"/"+name) && !strings.Contains(out, "it has no file "+name) {
-			t.Errorf("%s is not named:\n%s", name, out)
+		flags := []string{"--genesis", s.Genesis, "--policy", policyFile}
+		if name == keptDay {
+			if out := clitest.MustRun(t, append([]string{"audit", live, backup}, flags...)...); !strings.Contains(out, backup+"/"+name) {
+				t.Errorf("%s is not named:\n%s", name, out)
+			}
+		} else {
+			for _, writer := range [][]string{{"audit", live, "--save", backup}, {"archive", live, backup, "--until", "2024-01-02"}} {
+				for _, warnings := range []int{1, 0} {
+					r := clitest.Run(append(writer, flags...)...)
+					if r.Code != exit.Done || strings.Count(r.Err, "has tiles but no checkpoint") != warnings {
+						t.Errorf("%s: want %d warnings: %+v", writer[0], warnings, r)
+					}
+				}
+				noErrors(t, os.Remove(filepath.Join(backup, name)))
+			}
 		}
 		to, err := audit.NewDirectory(backup)
 		noErrors(t, err)
@@ -314,4 +330,100 @@ func TestWrongDefault(t *testing.T) {
 		t.Errorf("exit code %d: %s", r.Code, r.Err)
 	}
 	t.Log(r.Err)
+}
+
+// TestForkedCopies: a fork is called a fork, whichever side is longer, and no verdict says "passed" beside it.
+func TestForkedCopies(t *testing.T) {
+	longtest.Slow(t)
+	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
+	s := clitest.Traded(t)
+	base := s.Publish()
+	depositMany(t, s, 1)
+	current, fork := s.Publish(), s.Publish()
+	s.Lie(fork, func(r *tx.OutcomeRecord) { r.Head.Proposer = "another" })
+	depositMany(t, s, 1)
+	later := s.Publish()
+	given := func(words ...string) []string {
+		return append(words, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"))
+	}
+	const forked = "the log has forked"
+
+	old, _ := clitest.InitNode(t, "spare", "Wuhan")
+	clitest.MustRun(t, given("rebuild", base, "--data", old)...)
+	plan := func(sources ...string) []string {
+		return append([]string{"recover", "plan", "--genesis", s.Genesis, "--document", "D", "--off", "lost", "--accept-loss",
+			"--log-key", clitest.PublicKey(t, tx.Ed25519), "--out", filepath.Join(t.TempDir(), "plan.tx")}, sources...)
+	}
+	forkNote, _ := checkpointOf(t, fork)
+	currentNote, _ := checkpointOf(t, current)
+	clitest.MustRun(t, plan(old, current, later, "--receipt", currentNote)...)
+	astray, _ := clitest.InitNode(t, "spare", "Wuhan")
+	clitest.MustRun(t, given("rebuild", fork, "--data", astray)...)
+	for _, words := range [][]string{
+		plan(old, fork, later),
+		plan(old, later, "--receipt", forkNote),
+		plan(old, "--receipt", currentNote, "--receipt", forkNote),
+		plan(astray, later),
+		given("drill", "restore", later, "--log", fork),
+		given("drill", "refound", later, "--log", fork),
+		given("audit", later, "--save", fork),
+	} {
+		if r := clitest.Run(words...); r.Code != exit.Failed || !strings.Contains(r.Err, forked) || strings.Contains(r.Out, "passed") {
+			t.Errorf("%q: exit code %d: %.100s %s", words, r.Code, r.Out, r.Err)
+		}
+	}
+	clitest.MustFail(t, exit.Failed, "ask a log that is as far", given("drill", "restore", later, "--log", current)...)
+}
+
+// TestReportAgreesWithExitCode: the report of an audit that exits with 1 does not begin with "passed".
+func TestReportAgreesWithExitCode(t *testing.T) {
+	longtest.Slow(t)
+	s := clitest.NewSolo(t)
+	s.Does("exchange", "day", "open", "2024-01-02") // so that no position can be exported
+	log, damaged, state := s.Publish(), s.Publish(), t.TempDir()
+	noErrors(t, os.RemoveAll(filepath.Join(damaged, "tile")))
+	flags := []string{"--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"), "--dir", state}
+	clitest.MustRun(t, append([]string{"audit", log}, flags...)...)
+	for _, c := range []struct {
+		words      []string
+		logVerdict any
+		shown      string
+	}{
+		{[]string{"audit", log, "--save", damaged}, "passed", "LOG PASSED, RESULTS NOT SAVED"},
+		{[]string{"audit", log, "--position", t.TempDir()}, "passed", "LOG PASSED, RESULTS NOT SAVED"},
+		{[]string{"audit", t.TempDir()}, nil, "is missing"}, // the copy was emptied; this error also ends a monitor
+	} {
+		report := filepath.Join(t.TempDir(), "report.html")
+		r := clitest.Run(slices.Concat(c.words, flags, []string{"--json", "--report", report})...)
+		var said map[string]any
+		_ = json.Unmarshal([]byte(r.Out), &said)
+		page, _ := os.ReadFile(report)
+		if r.Code != exit.Failed || said["verdict"] != "failed" || said["log_verdict"] != c.logVerdict || !strings.Contains(string(page), c.shown) {
+			t.Errorf("%q: exit code %d: %.100s %s", c.words, r.Code, r.Out, r.Err)
+		}
+	}
+	if r := clitest.Run(append([]string{"audit", log, "--known", clitest.TextFile(t, "\n")}, flags...)...); !strings.Contains(r.Err, "is empty") {
+		t.Errorf("an empty file for --known: %s", r.Err)
+	}
+}
+
+// TestWithheldEntries: a server that refuses to show entries is not used, and is not called damaged.
+func TestWithheldEntries(t *testing.T) {
+	longtest.Slow(t)
+	s := clitest.Traded(t)
+	log := s.Publish()
+	for status, want := range map[int]int{http.StatusUnauthorized: exit.Done, http.StatusForbidden: exit.Done, http.StatusNotFound: exit.Failed} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if strings.HasPrefix(r.URL.Path, "/tile/entries/") {
+				w.WriteHeader(status)
+				return
+			}
+			http.FileServer(http.Dir(log)).ServeHTTP(w, r)
+		}))
+		r := clitest.Run("audit", log, server.URL, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"))
+		server.Close()
+		if r.Code != want || !strings.Contains(r.Out+r.Err, "tile/entries/000") {
+			t.Errorf("status %d: %+v", status, r)
+		}
+	}
 }

@@ -167,7 +167,7 @@ func TestAuditUnread(t *testing.T) {
 }
 
 // TestAuditKeeps: where a copy or a report cannot be is said before the audit, and what
-// fails after it does not take its verdict.
+// fails after it fails the verdict.
 func TestAuditKeeps(t *testing.T) {
 	longtest.Slow(t)
 	s := clitest.Traded(t)
@@ -196,7 +196,7 @@ func TestAuditKeeps(t *testing.T) {
 	report := filepath.Join(t.TempDir(), "report.txt")
 	r := clitest.Run(append(words, "--save", saved, "--report", report)...)
 	text, err := os.ReadFile(report)
-	if err != nil || r.Code != exit.Failed || !strings.Contains(r.Out, "verdict        passed") || !strings.Contains(r.Err, "the audit passed, but") || !strings.Contains(string(text), "passed") {
+	if err != nil || r.Code != exit.Failed || !strings.Contains(r.Out, "verdict        failed") || verdictPassed.Match(text) {
 		t.Errorf("a copy of another network: %+v %v\n%s", r, err, text)
 	}
 }

@@ -59,6 +59,7 @@ publishes the archive must require one too.`,
 				return err
 			}
 			o.Dir = args[len(args)-1]
+			warnIncomplete(cmd, o.Dir)
 			bar := terminal.NewProgress(cmd, "archive")
 			o.Progress = bar.Set
 			report, err := audit.Archive(cmd.Context(), logs, o)

@@ -133,6 +133,7 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	if o.Known, err = readKnown(a.known); err != nil {
 		return err
 	}
+	warnIncomplete(cmd, a.save)
 	o.Finished = a.files.before(cmd, &a.tables)
 	if a.follow == 0 {
 		return a.once(cmd, g, logs, o, false)
@@ -198,16 +199,17 @@ func (a *auditing) once(cmd *cobra.Command, g *access.Flags, logs []audit.Log, o
 	if !made {
 		return err
 	}
-	err = errors.Join(f.Failed, f.kept)
 	if a.report != "" {
 		whole := f.Whole(logs, o.Policy)
 		a.files.add(&whole)
-		err = errors.Join(err, writeReport(a.report, whole, report.ScriptClock))
+		f.addUnsaved(&whole)
+		f.kept = errors.Join(f.kept, writeReport(a.report, whole, report.ScriptClock))
 	}
 	r := f.record(g.JSON)
 	a.files.add(&r)
+	f.addUnsaved(&r)
 	a.tables.add(&r)
-	return errors.Join(r.Print(cmd.OutOrStdout(), g.JSON), err)
+	return errors.Join(r.Print(cmd.OutOrStdout(), g.JSON), f.Failed, f.kept)
 }
 
 // Run audits and shows how far it is.

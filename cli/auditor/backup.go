@@ -56,6 +56,7 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 		if err != nil {
 			return err
 		}
+		warnIncomplete(cmd, to)
 		stores = append(stores, store)
 	}
 	metrics := backupmetrics.New(b.to)

@@ -1,6 +1,7 @@
 package auditor
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +11,8 @@ import (
 	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
 	"carbonledger/tx/proof"
+
+	"github.com/spf13/cobra"
 )
 
 // readKnown reads the files of --known. One that is not a receipt is taken as a checkpoint, which the audit verifies.
@@ -20,6 +23,9 @@ func readKnown(paths []string) (all []audit.Known, err error) {
 			return nil, fmt.Errorf("--known: %w", err)
 		}
 		known := audit.Known{Name: path, Checkpoint: textfile.Tidy(b)}
+		if len(bytes.TrimSpace(known.Checkpoint)) == 0 {
+			return nil, fmt.Errorf("--known: %s is empty: give a file with a receipt or a checkpoint", path)
+		}
 		if r, err := proof.ParseReceipt(known.Checkpoint); err == nil {
 			known.Checkpoint = r.Checkpoint
 		}
@@ -40,4 +46,12 @@ func copyOfLog(name string) error {
 		return exit.Usage(fmt.Errorf("%s is neither a directory nor the http:// or https:// URL of a log", name))
 	}
 	return nil
+}
+
+// warnIncomplete tells whoever writes into a directory that the copy in it has lost its checkpoint, or never had one.
+func warnIncomplete(cmd *cobra.Command, dir string) {
+	if _, err := audit.Directory(dir).Get(cmd.Context(), proof.CheckpointPath); dir != "" && errors.As(err, new(*audit.DamageError)) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s has tiles but no checkpoint: "+
+			"its files are compared with the log, and the copy is completed\n", dir)
+	}
 }

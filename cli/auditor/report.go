@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"time"
 
 	"carbonledger/cli/amount"
@@ -50,14 +51,19 @@ type finding struct {
 // audit could not be made.
 func newFinding(report *audit.Report, err error, began time.Time, took time.Duration) (*finding, bool) {
 	f := &finding{report: report, began: began, took: took}
+	var unsaved *audit.KeepError
 	switch {
 	case err == nil:
 	case errors.As(err, &f.difference):
 		f.Failed = fmt.Errorf("audit: the history is wrong at %w", err)
 	case errors.Is(err, audit.ErrNotCounted), errors.Is(err, audit.ErrBehind):
 		f.Failed = err
-	case errors.As(err, new(*audit.KeepError)):
+	case errors.As(err, &unsaved) && errors.Is(err, audit.ErrFork): // the copy of --save contradicts the log
+		f.Failed = unsaved.Unwrap()
+	case unsaved != nil:
 		f.kept = err
+	case errors.As(err, new(*audit.ReadError)):
+		return nil, false
 	case errors.As(err, new(*audit.DamageError)), errors.Is(err, tx.ErrLaterRelease):
 		f.Failed = err
 	default:
@@ -82,6 +88,15 @@ func (f *finding) record(asJSON bool) output.Record {
 		r.Add("difference", differenceRecord(f.difference))
 	}
 	return r
+}
+
+// addUnsaved changes a verdict that is still "passed" if the results could not be saved: it must agree with the exit code.
+func (f *finding) addUnsaved(r *output.Record) {
+	if i := slices.Index(r.Names, "verdict"); f.kept != nil && r.Values[i] == "passed" {
+		r.Values[i] = "failed"
+		r.Add("log_verdict", "passed")
+		r.Add("save_failure", f.kept.Error())
+	}
 }
 
 // Whole is what a report's file holds: what is printed, and all that a reader
@@ -206,7 +221,7 @@ func writeReport(path string, r output.Record, script bool) error {
 func printReport(to io.Writer, r output.Record) error {
 	value := r.ByName()
 	head := output.Record{}
-	for _, name := range []string{"verdict", "log_verdict", "failure", "files_failure"} {
+	for _, name := range []string{"verdict", "log_verdict", "failure", "files_failure", "save_failure"} {
 		if v, ok := value[name]; ok {
 			head.Add(name, v)
 		}
@@ -290,8 +305,10 @@ func newReportPage(r output.Record, script bool) *reportPage {
 		p.Failure = output.Cell(failure)
 	} else if failure, ok := value["files_failure"]; ok {
 		p.Outcome, p.Verdict, p.Failure = "failed", filesFailed, output.Cell(failure)
+	} else if failure, ok := value["save_failure"]; ok {
+		p.Outcome, p.Verdict, p.Failure = "failed", notSaved, output.Cell(failure)
 	}
-	if verdict == "passed" && value["files_verdict"] == "not checked" {
+	if verdict == "passed" && value["files_verdict"] == "not checked" && value["save_failure"] == nil {
 		p.Verdict = filesNotChecked
 	}
 	for _, s := range reportSections {

@@ -28,6 +28,8 @@ var resumedMeaning = reportWords{
 
 var filesFailed = reportWords{"日志审计通过，文件比对未通过", "LOG PASSED, FILE COMPARISON FAILED"}
 
+var notSaved = reportWords{"日志审计通过，结果未能保存", "LOG PASSED, RESULTS NOT SAVED"}
+
 var filesNotChecked = reportWords{"日志审计通过，部分文件未能核对", "LOG PASSED, FILES NOT CHECKED"}
 
 // auditProves says what an audit proves and what it does not, in the words of

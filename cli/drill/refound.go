@@ -136,11 +136,8 @@ func (d *refoundDrill) measure(cmd *cobra.Command, source string) (err error) {
 	o := &tx.RecordDrill{Kind: tx.RefoundDrill, RTOMillis: uint64(took.Milliseconds()), Checkpoint: max(b.size, kept.LogSize)}
 	o.RPORecords = o.Checkpoint - kept.LogSize
 	if b.live != nil {
-		after, err := audit.Newest(cmd.Context(), b.live, b.policy)
-		if err != nil {
-			return err
-		}
-		if err := audit.BeginsWith(cmd.Context(), b.live, after, kept.LogSize, proof.Hash(kept.Root)); err != nil {
+		restored := proof.Checkpoint{Size: kept.LogSize, Root: proof.Hash(kept.Root)}
+		if _, err := compareLive(cmd.Context(), b.live, b.copied, b.policy, restored); err != nil {
 			return err
 		}
 	} else {

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"context"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -95,11 +96,8 @@ func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
 	if err != nil || len(root) != len(proof.Hash{}) {
 		return fmt.Errorf("the copy's root is %q", report.Root)
 	}
-	after, err := audit.Newest(cmd.Context(), live, policy)
+	after, err := compareLive(cmd.Context(), live, copied, policy, proof.Checkpoint{Size: report.Size, Root: proof.Hash(root)})
 	if err != nil {
-		return err
-	}
-	if err := audit.BeginsWith(cmd.Context(), live, after, report.Size, proof.Hash(root)); err != nil {
 		return err
 	}
 	o := &tx.RecordDrill{
@@ -116,4 +114,19 @@ func brokenCopy(copied audit.Log, err error) error {
 		return fmt.Errorf("%s is broken: %w", copied.Name(), err)
 	}
 	return err
+}
+
+// compareLive returns the live log's checkpoint, which must continue what was restored. If it is shorter, the tiles of
+// the copy tell a fork from a lag. copied is nil if the source was a data directory.
+func compareLive(ctx context.Context, live, copied audit.Log, p *proof.Policy, restored proof.Checkpoint) (proof.Checkpoint, error) {
+	c, err := audit.Newest(ctx, live, p)
+	if err != nil {
+		return c, err
+	}
+	if copied != nil && c.Size < restored.Size {
+		if err := audit.BeginsWith(ctx, copied, restored, c.Size, c.Root); err != nil {
+			return c, fmt.Errorf("compare with %s: %w", live.Name(), err)
+		}
+	}
+	return c, audit.BeginsWith(ctx, live, c, restored.Size, restored.Root)
 }

@@ -226,13 +226,16 @@ func (p *planning) readSources(g *access.Flags, cmd *cobra.Command, args []strin
 		}
 		for _, l := range all {
 			note, err := audit.Intact(cmd.Context(), l, founders)
-			if errors.As(err, new(*audit.DamageError)) {
+			if note != nil && errors.As(err, new(*audit.DamageError)) {
 				return fmt.Errorf("%w; or give only its file %s, with --receipt", err, proof.CheckpointPath)
 			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", l.Name(), err)
 			}
-			p.Shown = append(p.Shown, recovery.Shown{Name: l.Name(), Note: note})
+			beginsWith := func(own, earlier proof.Checkpoint) error {
+				return audit.BeginsWith(cmd.Context(), l, own, earlier.Size, earlier.Root)
+			}
+			p.Shown = append(p.Shown, recovery.Shown{Name: l.Name(), Note: note, BeginsWith: beginsWith})
 		}
 	}
 	for _, path := range p.receipts {

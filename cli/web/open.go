@@ -237,7 +237,12 @@ func (s *Site) log(ctx context.Context, a *asked) (any, error) {
 // handOn gives a browser what the log shows to everybody: the checkpoint, and hashes of the tree.
 func (s *Site) handOn(w http.ResponseWriter, r *http.Request) {
 	path := r.PathValue("path")
-	if t, ok := proof.ParseTile(path); path != proof.CheckpointPath && (!ok || t.Entries) {
+	t, ok := proof.ParseTile(path)
+	if ok && t.Entries { // not 404, which an audit takes for a damaged copy
+		http.Error(w, "the entries are confidential", http.StatusForbidden)
+		return
+	}
+	if !ok && path != proof.CheckpointPath {
 		s.refuse(w, r, languages[0], errNoPage)
 		return
 	}

@@ -53,6 +53,8 @@ type Follower struct {
 	// lacking are closed days whose checkpoints no log has kept yet.
 	lacking []tx.Day
 	scrub   scrubber
+	// behindSince is when every log was first found shorter than the copy; zero while one is not.
+	behindSince time.Time
 }
 
 // Followed is how far a copy is.
@@ -94,15 +96,28 @@ func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
 // advance copies what the logs have beyond the store's checkpoint.
 func (f *Follower) advance(ctx context.Context) (done Followed, err error) {
 	done.To, done.Size = f.To.Name(), f.have.Size
-	newest, err := f.newest(ctx)
-	if err == nil && newest.Size <= f.have.Size && newest.Origin != f.have.Origin && f.have.Size > 0 {
-		err = beyondKept(f.To.Name(), newest.Origin) // the new log includes the refounding, so it is longer than what was kept
-	}
-	if err != nil {
+	heads, err := f.heads(ctx)
+	if len(heads) == 0 {
 		return done, err
 	}
+	newest := slices.MaxFunc(heads, bySize)
+	if newest.Size <= f.have.Size && newest.Origin != f.have.Origin && f.have.Size > 0 {
+		return done, beyondKept(f.To.Name(), newest.Origin) // the new log includes the refounding, so it is longer than what was kept
+	}
+	longest := slices.MaxFunc([]head{f.have, newest}, bySize)
+	for _, h := range heads {
+		// A log whose tiles cannot be read does not stop the copy: another may have them.
+		if err := sameHistory(ctx, h, longest); errors.Is(err, ErrFork) || err != nil && newest.Size <= f.have.Size {
+			return done, err
+		}
+	}
+	if newest.Size >= f.have.Size {
+		f.behindSince = time.Time{}
+	} else if f.behindSince.IsZero() {
+		f.behindSince = time.Now()
+	}
 	if newest.Size <= f.have.Size {
-		return done, f.current(ctx, newest)
+		return done, f.current(newest)
 	}
 	var failed error
 	// First the log that answered, then those that may have what it lacks.
@@ -133,12 +148,16 @@ func (f *Follower) advance(ctx context.Context) (done Followed, err error) {
 	return done, failed
 }
 
-// current checks a copy that the logs have nothing to add to: an audit must accept its checkpoint.
-func (f *Follower) current(ctx context.Context, newest head) error {
+// current checks a copy that the logs have nothing to add to: an audit must accept its checkpoint, and the logs
+// may trail it only for a moment.
+func (f *Follower) current(newest head) error {
 	if _, _, err := f.policy.Open(f.have.note); err != nil && f.have.Size > 0 {
 		return fmt.Errorf("audit: %s: %w: %w", f.To.Name(), ErrNotCounted, err)
 	}
-	return sameHistory(ctx, newest, f.have)
+	if newest.Size < f.have.Size && time.Since(f.behindSince) > defaultPatience {
+		return fmt.Errorf("audit: %w: they lag, or were rolled back: keep the copy, and check the validators", ErrBehind)
+	}
+	return nil
 }
 
 // tidy removes the partial versions of tiles that have become full; readers of an older checkpoint take the full
@@ -209,9 +228,9 @@ func (f *Follower) updatePolicy() {
 // grace is how long the slower logs are waited for, once one has answered: they may have more.
 const grace = 100 * time.Millisecond
 
-// newest is the largest checkpoint that counts, of all logs that answer in time: one that is
+// heads are the checkpoints that count, of all logs that answer in time: one that is
 // down must not hold up the copy. It is an error if no log has one.
-func (f *Follower) newest(ctx context.Context) (best head, err error) {
+func (f *Follower) heads(ctx context.Context) (all []head, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type answer struct {
@@ -234,22 +253,20 @@ func (f *Follower) newest(ctx context.Context) (best head, err error) {
 				failed = append(failed, a.err)
 				continue
 			}
-			if best.log == nil || a.Size > best.Size {
-				best = a.head
-			}
+			all = append(all, a.head)
 			if late == nil {
 				late = time.After(grace)
 			}
 		case <-late:
-			return best, nil
+			return all, nil
 		}
 	}
-	if best.log != nil {
-		return best, nil
+	if all != nil {
+		return all, nil
 	}
 	// In a fixed order, so that the caller recognises a problem that it has reported already.
 	slices.SortFunc(failed, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
-	return best, errors.Join(failed...)
+	return nil, errors.Join(failed...)
 }
 
 func askLog(ctx context.Context, policy *proof.Policy, log Log) (h head, err error) {

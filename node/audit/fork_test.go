@@ -159,3 +159,37 @@ func TestRunningBackupNoticesDamage(t *testing.T) {
 		})
 	}
 }
+
+// TestBackupComparesAllSources: a fork is reported also if another source is longer, wherever the copy ends.
+func TestBackupComparesAllSources(t *testing.T) {
+	longtest.Slow(t)
+	short, fork, longer := deposits(t, 2, 1), deposits(t, 4, 2), deposits(t, 6, 1)
+	for _, start := range []audit.Log{nil, short, longer} {
+		dir := t.TempDir()
+		synctest.Test(t, func(t *testing.T) {
+			to, err := audit.NewDirectory(dir)
+			must(t, err)
+			f := &audit.Follower{Policy: policy(t), To: to}
+			round := func(logs ...audit.Log) error {
+				f.Logs = logs
+				_, err := f.Round(t.Context())
+				synctest.Wait()
+				return err
+			}
+			if start != nil {
+				must(t, round(start))
+			}
+			if err := round(fork, longer); !errors.Is(err, audit.ErrFork) {
+				t.Errorf("a copy of %v: %v", start, err)
+			}
+			for range 2 { // a source may trail for a moment, and later again
+				must(t, round(short, longer), round(short))
+				time.Sleep(time.Minute)
+			}
+			if err := round(short); !errors.Is(err, audit.ErrBehind) {
+				t.Errorf("a source that stays behind: %v", err)
+			}
+			must(t, round(longer))
+		})
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"sync"
 	"time"
 
@@ -81,10 +82,24 @@ func (a *auditor) ask(ctx context.Context, logs []Log) (all []head, err error) {
 		all = append(all, head{Checkpoint: c, log: log, note: notes[i], cosigned: cosigned})
 		a.report.Sizes = append(a.report.Sizes, LogSize{log.Name(), c.Size})
 	}
+	for i, log := range logs {
+		// Alone, a copy without a checkpoint may be a first run that a monitor waits for, unless it was audited before.
+		if errors.Is(errs[i], fs.ErrNotExist) &&
+			(len(all) > 0 && hasTiles(ctx, log, errs[i]) || len(all) == 0 && a.verified.Size > 0 && stored(log)) {
+			return nil, &DamageError{Log: log.Name(), Path: proof.CheckpointPath, why: fs.ErrNotExist}
+		}
+	}
 	if len(all) == 0 {
 		return nil, oneLine(failed)
 	}
 	return all, nil
+}
+
+// hasTiles reports whether a copy whose checkpoint was not found has tiles. Only a directory can be listed: any other
+// copy is asked for its first full tile.
+func hasTiles(ctx context.Context, log Log, notFound error) bool {
+	_, err := log.Get(ctx, proof.Tile{Width: proof.TileWidth}.Path())
+	return errors.As(notFound, new(*DamageError)) || err == nil && isCopy(log)
 }
 
 // oneLine is the error of all logs.

@@ -33,6 +33,9 @@ func (d Directory) Name() string { return string(d) }
 func (d Directory) Get(_ context.Context, path string) ([]byte, error) {
 	b, err := readFile(filepath.Join(string(d), filepath.FromSlash(path)))
 	if path == proof.CheckpointPath && errors.Is(err, fs.ErrNotExist) {
+		if _, noTiles := os.Stat(filepath.Join(string(d), "tile")); noTiles == nil {
+			return nil, &DamageError{Log: d.Name(), Path: path, why: fs.ErrNotExist}
+		}
 		return nil, fmt.Errorf("audit: %s is not a copy of a log: it has no file %s: %w", d, path, fs.ErrNotExist)
 	}
 	return b, err
@@ -129,7 +132,7 @@ func tileOf(ctx context.Context, log Log, t proof.Tile) ([]byte, error) {
 	if fullErr != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	if errors.Is(fullErr, fs.ErrNotExist) && stored(log) {
+	if errors.Is(fullErr, fs.ErrNotExist) && isCopy(log) {
 		return nil, damagedTile(log, t, err)
 	}
 	if fullErr != nil {

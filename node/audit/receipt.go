@@ -109,6 +109,6 @@ func BeginsWith(ctx context.Context, log Log, c proof.Checkpoint, size uint64, r
 	if err != nil || own == root {
 		return err
 	}
-	return fmt.Errorf("audit: %w: the copy has another history than %s: its root at size %d is %x: keep both, and call the auditors",
-		ErrFork, log.Name(), size, root)
+	return fmt.Errorf("audit: %w: %s has another history than the one with root %x at size %d: keep both, and call the auditors",
+		ErrFork, log.Name(), root, size)
 }

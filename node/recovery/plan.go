@@ -50,6 +50,8 @@ type Planning struct {
 type Shown struct {
 	Name string
 	Note []byte
+	// BeginsWith checks that the log of this checkpoint begins with an earlier tree. It is nil if there are no tiles.
+	BeginsWith func(own, earlier proof.Checkpoint) error
 }
 
 // Found is what a data directory has.
@@ -141,7 +143,7 @@ func NewPlan(p Planning) (plan *Plan, err error) {
 				}
 			}
 			if usable {
-				shown = append(shown, Shown{dir, note})
+				shown = append(shown, Shown{Name: dir, Note: note})
 			}
 		} else if !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("recovery: %w", err)
@@ -327,6 +329,7 @@ func (p *Plan) weigh(by *Planning, all []*opened, shown []Shown) error {
 	if err := oneAge(all); err != nil {
 		return err
 	}
+	var histories []history
 	for _, s := range shown {
 		counted := false
 		for _, o := range all {
@@ -337,7 +340,7 @@ func (p *Plan) weigh(by *Planning, all []*opened, shown []Shown) error {
 			if !ok {
 				continue
 			}
-			counted = true
+			counted, histories = true, append(histories, history{s, c})
 			if c.Size > p.Certain {
 				p.Certain, p.CertainBy = c.Size, s.Name
 			}
@@ -347,7 +350,7 @@ func (p *Plan) weigh(by *Planning, all []*opened, shown []Shown) error {
 					return err
 				}
 				if !same {
-					return fmt.Errorf("recovery: %s has another history than %s, which voters signed at size %d: keep both for the auditors, and leave out the one that is wrong", other.Path, s.Name, c.Size)
+					return forked(other.Path, history{s, c})
 				}
 			}
 			break
@@ -372,6 +375,9 @@ func (p *Plan) weigh(by *Planning, all []*opened, shown []Shown) error {
 			cmp.Compare(a.LogSize, b.LogSize)) // with the same blocks, the one that knows more of their outcomes
 	})
 	p.Chosen = best.Found
+	if err := oneHistory(best.Found, histories); err != nil {
+		return err
+	}
 	if size := best.mostEntries(); p.Certain > size {
 		if p.LostEntries = p.Certain - size; !by.AcceptLoss {
 			return fmt.Errorf("recovery: %s was shown %d entries, and no directory has more than %d: make a node of a copy that has them (\"carbonledger rebuild\") and give that; if nobody has one, %d published entries are lost: --accept-loss",
