@@ -17,7 +17,7 @@ func TestMembershipPlan(t *testing.T) {
 	ask := func(more ...string) []string {
 		return append([]string{"membership", "plan", "--api", s.Address, "--data", data, "--genesis", s.Genesis}, more...)
 	}
-	// One of three voters is heard: with the two others gone it decides alone.
+	// One voter decides alone, with or without the non-voters.
 	out := clitest.MustRun(t, ask("--remove", "shanghai-1", "--remove", "shanghai-2")...)
 	for _, want := range []string{"BEFORE", "AFTER", "voters up ", "next: add a validator at another site"} {
 		if !strings.Contains(out, want) {
