@@ -70,16 +70,10 @@ func (g *governorWatch) parties(v *state.View) (_ []string, err error) {
 func keyWarnings(now tx.Instant, o state.KeyOutlook) (all []warning.Warning) {
 	var stopping, harmless []warning.Warning
 	for _, k := range o.Ends {
-		e := warning.End{
-			Kind: warning.KindKeyExpiry, Subject: k.Party, At: k.At, What: "a key of " + k.Party,
-			Remedy: "have " + k.Party + ` replace its expiring key, which "query party" shows, with "key add" and "key revoke"`,
-		}
-		if k.At < now {
-			e.Remedy = "give " + k.Party + ` new keys with "key recover"`
-		}
+		e := describeKeyEnd(now, k)
 		switch {
 		case k.StopsRole:
-			e.Stops = "every change and recovery that the " + genesis.RoleName(k.Role) + " must sign"
+			e.Stops = "some or all of what the " + genesis.RoleName(k.Role) + " must sign, under present or scheduled parameters"
 			stopping = append(stopping, warning.Expiry(now, e)...)
 		case k.StopsParty || k.At >= now:
 			harmless = append(harmless, warning.Expiry(now, e)...)
@@ -94,4 +88,21 @@ func keyWarnings(now tx.Instant, o state.KeyOutlook) (all []warning.Warning) {
 		all = append(all, warning.NoRenewal())
 	}
 	return all
+}
+
+func describeKeyEnd(now tx.Instant, k state.KeyEnd) warning.End {
+	e := warning.End{Kind: warning.KindKeyExpiry, Subject: k.Party, At: k.At, What: "a key of " + k.Party}
+	switch {
+	case k.Recovery != 0:
+		e.What = "a recovery of the keys of " + k.Party + " is pending, and one of its keys"
+		e.Remedy = "wait until " + k.Recovery.String() + ", when the recovery takes effect; another one would restart the wait"
+		if k.At >= now {
+			e.Remedy = "if the keys were not lost, have " + k.Party + ` stop the recovery with "key keep"; otherwise ` + e.Remedy
+		}
+	case k.At < now:
+		e.Remedy = "have " + k.Party + ` add keys with "key add"; if too few of its persons can sign that, use "key recover"`
+	default:
+		e.Remedy = "have " + k.Party + ` replace its expiring key, which "query party" shows, with "key add" and "key revoke"`
+	}
+	return e
 }

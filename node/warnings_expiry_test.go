@@ -40,3 +40,29 @@ func TestKeyWarnings(t *testing.T) {
 		t.Errorf("without renewal: %v", all)
 	}
 }
+
+func TestKeyWarningsGiveTheRightRemedy(t *testing.T) {
+	const day = 86_400_000
+	now := tx.Day(2026_11_02).Start()
+	for name, c := range map[string]struct {
+		end       state.KeyEnd
+		want, not []string
+	}{
+		"a key that will end": {state.KeyEnd{At: now + day}, []string{`"key add"`}, []string{"recover", "keep"}},
+		"too few persons": {state.KeyEnd{At: now - day, StopsParty: true, StopsRole: true},
+			[]string{`"key add"`, `"key recover"`}, []string{"every", "pending"}},
+		"a recovery of expired keys": {state.KeyEnd{At: now - day, StopsParty: true, StopsRole: true, Recovery: now + day},
+			[]string{"pending", "wait until 2026-11-03"}, []string{`"key recover"`, `"key keep"`}},
+		"a recovery of valid keys": {state.KeyEnd{At: now + day - 1, Recovery: now + day},
+			[]string{"pending", "2026-11-03", `"key keep"`}, []string{`"key add"`}},
+	} {
+		c.end.Party, c.end.Role = "ministry", tx.Ministry
+		w := keyWarnings(now, state.KeyOutlook{Ends: []state.KeyEnd{c.end}, Renewable: true})[0]
+		got := w.Text + "; " + w.Remedy
+		for i, words := range append(c.want, c.not...) {
+			if strings.Contains(got, words) != (i < len(c.want)) {
+				t.Errorf("%s: wrong about %s: %s", name, words, got)
+			}
+		}
+	}
+}

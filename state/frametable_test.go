@@ -197,7 +197,7 @@ func showTooManyKeys(t *testing.T, all asked) {
 	registry, ministry := s.two(tx.Registry), s.two(tx.Ministry)
 	open := func(want tx.Reason, n int) {
 		s.send(want, &tx.Body{Party: roleParty(tx.Ministry), Operations: []tx.Operation{op(&tx.Operation_OpenAccount{OpenAccount: &tx.OpenAccount{
-			Id: "many", Role: tx.Auditor, Name: "many keys", Keys: many("many", 0, n),
+			Id: "many", Role: tx.Court, Name: "many keys", Keys: many("many", 0, n),
 		}})}}, ministry...)
 	}
 	add := func(want tx.Reason, n int) {

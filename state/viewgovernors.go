@@ -37,6 +37,8 @@ type KeyEnd struct {
 	// StopsParty means that the party then has too few persons to govern or to sign a recovery, and StopsRole that
 	// every party of its role has. For an end that has passed, they describe the present.
 	StopsParty, StopsRole bool
+	// Recovery is when a pending recovery of the party's keys takes effect; 0 if there is none.
+	Recovery tx.Instant
 }
 
 // KeyOutlook examines the governing parties that the rules know, and those given. A LogView suffices.
@@ -52,13 +54,18 @@ func (v *View) KeyOutlook(governors []string) (o KeyOutlook, err error) {
 		}
 	}
 	for _, g := range all {
+		var recovery tx.Instant
+		if g.Recovery != nil && g.Recovery.From > x.Facts.Time {
+			recovery = g.Recovery.From
+		}
 		for _, k := range g.Keys {
 			if k.RevokedHeight != 0 || k.ValidUntil == 0 {
 				continue
 			}
 			then := max(min(k.ValidUntil, rule.MaxInstant)+1, x.Facts.Time)
 			standsIn := func(other governor) bool { return other.Role == g.Role && other.canSign(x, then) }
-			o.Ends = append(o.Ends, KeyEnd{g.Id, g.Role, k.ValidUntil, !g.canSign(x, then), !slices.ContainsFunc(all, standsIn)})
+			stopsRole := !slices.ContainsFunc(all, standsIn)
+			o.Ends = append(o.Ends, KeyEnd{g.Id, g.Role, k.ValidUntil, !g.canSign(x, then), stopsRole, recovery})
 		}
 	}
 	slices.SortStableFunc(o.Ends, func(a, b KeyEnd) int {
@@ -76,11 +83,19 @@ type governor struct {
 	need int
 }
 
+// personsToGovern also counts parameters that are set for a later day.
 func personsToGovern(x *rule.Tx, a *rule.Account) int {
 	if a.Role == tx.Exchange { // it does not sign a forced recovery
 		return x.PersonsToRenew(a)
 	}
-	return max(x.PersonsToRenew(a), x.Needed(rule.Named["Refound"], a))
+	n := max(x.PersonsToRenew(a), x.Needed(rule.Named["Refound"], a))
+	parameter := x.At(rule.KeyOf1(x.Key(), rule.RangeParameter, rule.ParameterPersons+"Refound"))
+	for _, v := range rule.DecodeParameters(parameter.Value) {
+		if later, _ := rule.ParsePersons(v.Value); v.From > x.Today() {
+			n = max(n, later)
+		}
+	}
+	return n
 }
 
 func (g *governor) canSign(x *rule.Tx, at tx.Instant) bool {

@@ -32,7 +32,12 @@ func TestKeyOutlook(t *testing.T) {
 		"a second auditor": {auditor + "ministry b: account id=other role=auditor keys=o1,o2", "auditor 10 party, auditor 20 party"},
 		"a closed account": {auditor + "registry b: close party=auditor doc=d", ""},
 		"a policy":         {"registry a: add-key key=k::::@10 ; policy operation=Refound n=3", "registry 10 party role"},
-		"past ends":        {auditor + "timekeeper b: clock day=20240301", "auditor 20 party role, auditor 10 party role"},
+		"a later parameter": {"registry a: add-key key=k::::@10\nministry b: add-key key=m ; parameter name=persons.Refound value=3 from=20240110",
+			"registry 10 party role"},
+		"a pending recovery": {"ministry a: account id=auditor role=auditor keys=a1,a2\n" +
+			"registry b with=exchange beside=a1,a2: recover-keys party=ministry doc=d keys=m1,m2",
+			"ministry 13 recovery 14, ministry 13 recovery 14"},
+		"past ends": {auditor + "timekeeper b: clock day=20240301", "auditor 20 party role, auditor 10 party role"},
 		"a dead end": {auditor + ministry,
 			"auditor 10 party role, auditor 20 party role, ministry 30 party role, ministry 30 party role, not renewable"},
 		"a ministry that others can recover": {"ministry a: account id=auditor role=auditor keys=a1,a2\n" + ministry,
@@ -50,6 +55,9 @@ func TestKeyOutlook(t *testing.T) {
 			o := simMust(v.KeyOutlook(simMust(v.GoverningParties())))
 			for _, e := range o.Ends {
 				stops := map[bool]string{true: " party"}[e.StopsParty] + map[bool]string{true: " role"}[e.StopsRole]
+				if e.Recovery != 0 {
+					stops += fmt.Sprint(" recovery ", int64((e.Recovery-v.Founded())/rule.DayLength))
+				}
 				got = append(got, fmt.Sprintf("%s %d%s", e.Party, (e.At-v.Founded())/rule.DayLength, stops))
 			}
 			if !o.Renewable {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/renewal"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -138,6 +139,9 @@ func CheckUSCC(x *rule.Tx, id string, role tx.Role, uscc string) *tx.Rejection {
 // checkKeys checks the keys that a party is to have from the beginning, or after
 // all others, of which there were so many, are revoked.
 func checkKeys(x *rule.Tx, a *rule.Account, keys []tx.ProvenKey, had int) *tx.Rejection {
+	if !renewal.CountsOldKeys(x, a.Role) {
+		had = 0
+	}
 	switch {
 	case len(keys) == 0:
 		return rule.About(tx.LastKey, a.Id)

@@ -114,7 +114,8 @@ func putKey(x *rule.Tx, k *tx.PublicKey, party string, r *tx.KeyRecord) {
 	x.Set(x.At(rule.PublicKeyKey(x.Key(), k)), f.Encode())
 }
 
-// MaxKeys is how many keys a party has in all its time: its record holds each.
+// MaxKeys is how many keys a party has in all its time: its record holds each. Only a recovery of a governing party
+// may exceed it.
 const MaxKeys = 64
 
 // addKey lets one more key act for the asking party.

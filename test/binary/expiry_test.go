@@ -95,7 +95,7 @@ func TestEndDatesAreReported(t *testing.T) {
 	first, second := addDatedKey(n, "Li", "prepare,approve", 5), addDatedKey(n, "Wang", "prepare,approve", 5)
 	n.CLI.Run("key", "revoke", n.CLI.Run("keys", "show", n.KeyFile("auditor")).Must().Text(), "--yes",
 		"--api", v.API, "--genesis", n.Genesis, "--party", "auditor", "--key", first, "--cosign", second).Must()
-	n.As("ministry", "status", "--check").Want(1, "every change and recovery that the auditor must sign", "--ignore key_expiry")
+	n.As("ministry", "status", "--check").Want(1, "some or all of what the auditor must sign", "--ignore key_expiry")
 	awaitCritical(t, v.Metrics, "key_expiry")
 }
 

@@ -25,8 +25,8 @@ func (m *model) recoverMinistry(p party, o *tx.RecoverKeys) verdict {
 		}
 	}
 	keep, left := m.kept(p)
-	if len(left.keys)+len(o.Keys) > 64 {
-		return refuse(tx.TooManyKeys, 64, int64(len(left.keys)+len(o.Keys)))
+	if n := m.keysAfterRecovery(left, len(o.Keys)); n > 64 {
+		return refuse(tx.TooManyKeys, 64, int64(n))
 	}
 	if v := m.newKeys(p, o.Keys); v != fine {
 		return v

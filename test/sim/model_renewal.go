@@ -24,7 +24,6 @@ func (m *model) renewal() (r renewal) {
 		return renewal{possible: true}
 	}
 	r.best = [4][2]int{{0, 99}, {0, 99}, {0, 99}, {0, 99}}
-	room := false
 	for _, p := range m.parties {
 		role := slices.Index(governing, p.role)
 		if role < 0 || p.closed {
@@ -34,10 +33,17 @@ func (m *model) renewal() (r renewal) {
 		if have := min(need, m.lastingPersons(p)); need-have < r.lack(role) {
 			r.best[role] = [2]int{have, need}
 		}
-		room = room || p.role == tx.Ministry && len(p.keys)+need <= 64
 	}
-	r.possible = r.lack(0) == 0 || room && r.lack(1)+r.lack(2)+r.lack(3) == 0
+	r.possible = r.lack(0) == 0 || r.lack(1)+r.lack(2)+r.lack(3) == 0
 	return r
+}
+
+// keysAfterRecovery is what counts towards the limit of 64 keys.
+func (m *model) keysAfterRecovery(p party, added int) int {
+	if m.founding.ProtocolVersion >= 4 && slices.Contains(governing, p.role) {
+		return added
+	}
+	return len(p.keys) + added
 }
 
 // needToRenew is the most that one of the party's own operations or a recovery needs, from today on.
@@ -102,9 +108,6 @@ func (m *model) staysRenewable(before renewal) verdict {
 		if after.lack(role) > before.lack(role) {
 			return short(0)
 		}
-	}
-	if before.possible {
-		return short(0)
 	}
 	return fine
 }

@@ -5,7 +5,6 @@ package renewal
 import (
 	"slices"
 
-	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,6 +15,12 @@ const Since = 4
 // UndatedOnly ends the subject of that rule's rejection.
 const UndatedOnly = ", counting only keys without an end date: add such keys first"
 
+// CountsOldKeys reports whether a party's earlier keys count towards the limit of keys in a recovery. Those of a governing
+// party do not, or a full record would be a dead end.
+func CountsOldKeys(x *rule.Tx, role tx.Role) bool {
+	return x.Version < Since || !slices.Contains(GoverningRoles[:], role)
+}
+
 // reserve is how many persons of a party can still sign once every dated key has ended, and how many must.
 type reserve struct {
 	party      string // empty if the role has no open account
@@ -25,23 +30,19 @@ type reserve struct {
 func (r reserve) missing() int { return r.need - r.have }
 
 // reserves holds the best reserve of each of GoverningRoles.
-type reserves struct {
-	roles [len(GoverningRoles)]reserve
-	// room means that the ministry's record can take the keys of a recovery.
-	room bool
-}
+type reserves [len(GoverningRoles)]reserve
 
 // renewable reports whether all keys can still be replaced once every dated key has ended. The ministry can do that
 // alone: it recovers a registry's keys, and together they recover all others. Without it, a registry, an exchange and an
 // auditor must first recover the ministry's keys.
 func (r *reserves) renewable() bool {
 	short := func(one reserve) bool { return one.missing() > 0 }
-	return !short(r.roles[0]) || r.room && !slices.ContainsFunc(r.roles[1:], short)
+	return !short(r[0]) || !slices.ContainsFunc(r[1:], short)
 }
 
 func reservesOf(x *rule.Tx, governors []string) (r reserves) {
-	for i := range r.roles {
-		r.roles[i].need = rule.MaxPersons + 1
+	for i := range r {
+		r[i].need = rule.MaxPersons + 1
 	}
 	for _, id := range governors {
 		a, ok := x.Account(id)
@@ -50,10 +51,9 @@ func reservesOf(x *rule.Tx, governors []string) (r reserves) {
 		}
 		p, need := x.Party(id), x.PersonsToRenew(&a)
 		one := reserve{id, undatedSigners(x, &p, need), need}
-		if best := &r.roles[slices.Index(GoverningRoles[:], a.Role)]; one.missing() < best.missing() {
+		if best := &r[slices.Index(GoverningRoles[:], a.Role)]; one.missing() < best.missing() {
 			*best = one
 		}
-		r.room = r.room || a.Role == tx.Ministry && len(p.Keys)+need <= party.MaxKeys
 		if r.renewable() {
 			break
 		}
@@ -84,8 +84,8 @@ func (r reserve) rejection() *tx.Rejection {
 // Check says what the ministry lacks, if the given governing parties could not renew their keys once every
 // dated key has ended.
 func Check(x *rule.Tx, governors []string) *tx.Rejection {
-	if r := reservesOf(x, governors); !r.renewable() && r.roles[0].party != "" {
-		return r.roles[0].rejection()
+	if r := reservesOf(x, governors); !r.renewable() && r[0].party != "" {
+		return r[0].rejection()
 	}
 	return nil
 }
@@ -103,16 +103,15 @@ func CheckTransaction(x *rule.Tx) *tx.Rejection {
 	}
 	var before reserves
 	x.AsBefore(func() { before = reservesOf(x, governors) })
-	for i, role := range after.roles {
-		if role.missing() > before.roles[i].missing() {
-			if role.party == "" { // its last account was closed
-				role = after.roles[0]
-			}
-			return role.rejection()
+	for i, role := range after {
+		if role.missing() <= before[i].missing() {
+			continue
 		}
-	}
-	if before.renewable() { // the ministry's record has filled up
-		return after.roles[0].rejection()
+		if role.party == "" {
+			role = after[0]
+			role.party = before[i].party + " is the last account of its role, and closing it leaves renewal to " + role.party
+		}
+		return role.rejection()
 	}
 	return nil
 }
