@@ -144,6 +144,7 @@ func TestConfigCheckReadsTheDataDirectory(t *testing.T) {
 		"cosign key":          {func(data string) error { return os.Truncate(filepath.Join(data, "cosign.key"), 20) }, "cosign.key"},
 		"incarnation":         {func(data string) error { return os.Remove(filepath.Join(data, "incarnation")) }, "incarnation"},
 		"another node key":    {foreign("node.key"), "node.key is not the key"},
+		"another TLS key":     {foreign("tls.key"), "tls.key is not the key"},
 		"another incarnation": {foreign("incarnation"), "incarnation does not fit"},
 		"another genesis": {func(data string) error {
 			document, err := os.ReadFile(other.Genesis)

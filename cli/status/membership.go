@@ -45,7 +45,8 @@ func newMembershipPlanCommand(g *access.Flags) *cobra.Command {
 stopping the ledger: now, and after validators are added, removed or given a vote.
 It changes nothing. A validator that is down now counts as down; an added one counts as
 up, and has no vote unless --vote names it. The exit code is 1 if a site that may fail
-before may not fail afterwards, or if the ledger does not work now, unless you give --yes.
+before may not fail afterwards, or if you plan a change while the ledger does not work,
+unless you give --yes.
 
 It asks the nodes of --api as "carbonledger status" does: validators with --data DIR,
 the ministry and auditors with --party, --key and --genesis.`,

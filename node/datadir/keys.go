@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 
 	"carbonledger/tx"
@@ -66,7 +67,14 @@ func CheckKeys(dir string, v tx.Validator) error {
 			return notOwnKey(path)
 		}
 	}
-	_, err := keyfile.Protected(filepath.Join(dir, tlsKeyFile))
+	path := filepath.Join(dir, tlsKeyFile)
+	if _, err := keyfile.Protected(path); err != nil {
+		return err
+	}
+	content, err := os.ReadFile(path)
+	if err == nil && !bytes.Contains(content, []byte(tlsPublic(&v))) { // its public part is not encrypted
+		return notOwnKey(path)
+	}
 	return err
 }
 

@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -9,12 +10,15 @@ import (
 	"carbonledger/internal/warning"
 )
 
-// maxSigning is how long a round may lack the signatures that it needs before that is a warning. It is shorter than a probe.
-const maxSigning = 1200 * time.Millisecond
+// maxSigning is how long a round may lack the signatures that it needs before that is a warning. It is shorter than
+// what a probe leaves of its time for the round.
+const maxSigning = time.Second
 
 // Probe makes a leader try to publish a checkpoint now, and waits for that, so that Warnings is current on a quiet
 // network too. Concurrent probes share a round.
 func (p *Publisher) Probe(ctx context.Context) {
+	p.probing.Add(1)
+	defer p.probing.Add(-1)
 	p.mu.Lock()
 	if p.probed == nil {
 		p.probed = make(chan struct{})
@@ -36,6 +40,20 @@ func (p *Publisher) answerProbes() {
 	p.mu.Unlock()
 	p.lead(true)
 	close(done)
+}
+
+// endForProbe ends the wait for witnesses that are not needed, soon after a probe has begun to wait for the round.
+func (p *Publisher) endForProbe(ctx context.Context, end func()) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(p.c.Timing.Interval / 4):
+		}
+		if p.probing.Load() > 0 {
+			end()
+		}
+	}
 }
 
 // await notes since when a round has lacked signatures that it needs; the zero time if it lacks none.
@@ -74,15 +92,14 @@ func (p *Publisher) Warnings(voter bool) []warning.Warning {
 	for _, peer := range slices.Sorted(maps.Keys(p.refusals)) {
 		all = append(all, warning.About(warning.KindLog, peer, "it does not cosign: "+p.refusals[peer])...)
 	}
+	if !p.awaiting.IsZero() && time.Since(p.awaiting) > maxSigning {
+		slow := "its cosigners or witnesses have not answered within a second, so it is not known whether receipts get proofs"
+		all = append(all, warning.About(warning.KindSlowSigners, name, slow)...)
+	}
 	why := p.problem
-	switch {
-	case why != "":
-	case !hasKey:
-		why = "it lacks the log's key"
-	case !p.awaiting.IsZero() && time.Since(p.awaiting) > maxSigning:
-		why = "the cosigners or witnesses have not answered in time"
-	default:
+	if why == "" && hasKey {
 		return all
 	}
+	why = cmp.Or(why, "it lacks the log's key")
 	return append(all, warning.About(warning.KindNoReceipts, name, "it publishes no checkpoint, so new receipts have no proof: "+why)...)
 }

@@ -14,6 +14,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/internal/voterchain"
@@ -136,6 +137,8 @@ type Publisher struct {
 	// probes asks for a round, and that round closes probed. probed is nil while no probe waits.
 	probes, probed chan struct{}
 	awaiting       time.Time
+	// probing counts the probes that wait.
+	probing atomic.Int32
 }
 
 // published is a checkpoint that counts, since when.

@@ -63,6 +63,7 @@ func (p *Publisher) witnessed(v *state.View, c proof.Checkpoint, signed []byte) 
 	for range all {
 		if have >= need { // the others can delay the checkpoint, but not prevent it
 			p.await(time.Time{})
+			go p.endForProbe(ctx, cancel)
 		}
 		if r := <-replies; r.err != nil {
 			refusals = errors.Join(refusals, r.err)

@@ -113,6 +113,7 @@ func TestCheckTriesTheWitnesses(t *testing.T) {
 	awaitCheckAt(n, n.Validators[1], 0, "Any one site may fail now")
 
 	honest.Close()
+	n.As("auditor", "status", "--check").Want(1)
 	r := awaitCheckAt(n, n.Validators[1], 1, "witnesses", "Payments get no proven receipt now.")
 	if sites := r.Field("survivable sites"); sites != "-" {
 		t.Errorf("survivable sites: %s", sites)

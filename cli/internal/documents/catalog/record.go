@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/tx/durable"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -31,9 +32,9 @@ func (c *Catalog) openRecord(dir string) error {
 		return err
 	}
 	c.record, c.syncs = Record{Created: creationTime(dir)}, syncs
-	text, _ := os.ReadFile(c.syncsFile) // a crash may leave it absent, empty or behind, but never ahead
-	switch synced, _ := strconv.ParseUint(string(text), 10, 64); {
-	case synced > syncs: // writes were lost
+	text, _ := os.ReadFile(c.syncsFile) // a crash may leave it behind, but never ahead
+	switch synced, unreadable := strconv.ParseUint(string(text), 10, 64); {
+	case synced > syncs, unreadable != nil && found: // writes were lost, or may have been
 	case !found:
 		c.record.Inherited = at.Next > 0 && c.record.Created != 0
 	case stored.Created == c.record.Created || stored.Created == 0 || c.record.Created == 0:
@@ -112,5 +113,5 @@ func (c *Catalog) Sync() error {
 	if err := c.db.Set([]byte(keySyncs), text, pebble.Sync); err != nil {
 		return err
 	}
-	return os.WriteFile(c.syncsFile, text, 0o600)
+	return durable.Replace(c.syncsFile, text, 0o600)
 }

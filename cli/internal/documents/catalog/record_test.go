@@ -67,6 +67,9 @@ func TestLostWritesBeginANewRecord(t *testing.T) {
 		"power cut": os.Truncate,
 		"deleted":   func(log string, _ int64) error { return os.Remove(log) },
 		"cut":       func(log string, acknowledged int64) error { return os.Truncate(log, acknowledged-20) },
+		"deleted with the counter": func(log string, _ int64) error {
+			return errors.Join(os.Remove(log), os.Remove(filepath.Dir(log)+"-syncs"))
+		},
 		"changed": func(log string, _ int64) error {
 			content, err := os.ReadFile(log)
 			content[30]++
