@@ -26,12 +26,12 @@ const (
 	Local Depth = iota
 	// Survey asks every reachable validator for its warnings. One that does not answer counts as unreachable.
 	Survey
-	// Probe is a Survey before which the leader publishes a checkpoint, so that cosigners and witnesses are tried.
+	// Probe is a Survey before which each validator tries its links, and the leader publishes a checkpoint.
 	Probe
 )
 
 const (
-	// probeTime leaves a leader the time to answer within askTimeout.
+	// probeTime leaves a peer the time to answer within askTimeout.
 	probeTime = askTimeout * 3 / 4
 	// A peer's report is cut to these limits.
 	maxPeerWarnings, maxWarningBytes = 64, 2 << 10
@@ -49,18 +49,18 @@ func (n *Node) SetExaminer(e Examiner) { n.examiner.Store(&e) }
 
 // Health examines this validator and, by depth, the others. It takes a round trip or two, and two seconds at most.
 func (n *Node) Health(ctx context.Context, depth Depth) Health {
-	var probing sync.WaitGroup
-	if depth == Probe {
-		probing.Go(func() { n.probe(ctx) })
-	}
 	var reports []warning.Report
 	var silent []string
+	leader := n.leader()
 	if depth != Local {
-		reports, silent = n.survey(ctx, depth)
+		reports, silent = n.survey(ctx, depth, depth == Probe)
 	}
-	probing.Wait()
 	h := Health{Status: n.status(silent)}
 	h.Own = n.warnings(&h.Status)
+	if depth == Probe && h.Serving && h.Leader != leader {
+		untried := "it became the leader during the check, so its cosigners and witnesses were not tried"
+		h.Own = append(h.Own, warning.About(warning.KindUnchecked, h.Leader, untried)...)
+	}
 	h.All = warning.Merge(slices.Insert(reports, 0, warning.Report{Validator: h.Name, Ready: h.Serving, Warnings: h.Own}))
 	if slices.ContainsFunc(h.All, func(w warning.Warning) bool {
 		return h.Serving && w.Subject == h.Leader && (w.Kind == warning.KindNotReady || w.Kind == warning.KindUnreachable)
@@ -79,8 +79,14 @@ func (n *Node) probe(ctx context.Context) {
 	}
 }
 
-// survey returns the reports of the reachable peers, and the names of those that did not answer.
-func (n *Node) survey(ctx context.Context, depth Depth) (reports []warning.Report, silent []string) {
+// survey returns the reports of the reachable peers, and the names of those that did not answer. At the depth Local they
+// answer without a report. With probe, this node probes meanwhile.
+func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []warning.Report, silent []string) {
+	var probing sync.WaitGroup
+	defer probing.Wait()
+	if probe {
+		probing.Go(func() { n.probe(ctx) })
+	}
 	for _, p := range n.Status().Peers {
 		if p.Reachable {
 			silent = append(silent, p.Name)
@@ -104,10 +110,13 @@ func (n *Node) survey(ctx context.Context, depth Depth) (reports []warning.Repor
 
 // healthReport answers a peer's survey.
 func (n *Node) healthReport(depth Depth) *warning.Report {
+	var silent []string
 	if depth == Probe {
-		n.probe(n.ctx)
+		ctx, cancel := context.WithTimeout(n.ctx, probeTime)
+		defer cancel()
+		_, silent = n.survey(ctx, Local, true)
 	}
-	s := n.Status()
+	s := n.status(silent)
 	return &warning.Report{Ready: s.Serving, Warnings: n.warnings(&s)}
 }
 

@@ -61,8 +61,12 @@ func Weigh(members []quorum.Member, all []Warning) []quorum.Member {
 			members[i].Up = false
 		case KindNotReady, KindRemoved, KindLog, KindFork, KindIgnored:
 			members[i].Behind = true
-		case KindLogKey, KindLink:
+		case KindLogKey:
 			members[i].CannotLead = true
+		case KindLink:
+			members[i].CannotLead = true
+			// It could stay the leader with the votes of those that do not cosign.
+			members[i].Behind = members[i].Behind || Has(all, KindLog)
 		}
 	}
 	return members
@@ -71,6 +75,9 @@ func Weigh(members []quorum.Member, all []Warning) []quorum.Member {
 // Losses are the sites without which payments would, and would not, get proven receipts.
 func Losses(members []quorum.Member, sites int, all []Warning) (survivable, critical []string) {
 	l := quorum.Bearable(Weigh(members, all), sites)
+	if Has(all, KindUnchecked) { // it is not known who would cosign
+		return nil, l.Critical
+	}
 	return l.Sites, l.Critical
 }
 

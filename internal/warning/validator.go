@@ -24,7 +24,7 @@ var problems = map[string]Warning{
 	KindUnbalanced:  {Critical: true, Remedy: "stop issuing, audit the log, and compare the replicas"},
 	KindNoReceipts:  {Critical: true, Remedy: "remove the cause; the log of NAME has the details"},
 	KindLog:         {},
-	KindSlowSigners: {Remedy: "check again; if this lasts, check the witnesses and the links from NAME"},
+	KindUnchecked:   {Remedy: "check again; if this lasts, check the witnesses and the links from NAME"},
 	KindIgnored:     {Remedy: "check the machine of NAME"},
 	KindTwoLeaders:  {Remedy: "check the links between the sites"},
 	KindRemoved:     {Advisory: true, Remedy: "stop NAME, and remove its address from every client's settings"},

@@ -28,7 +28,7 @@ const (
 	KindDiffer      = "replicas_differ"
 	KindUnbalanced  = "conservation_broken"
 	KindNoReceipts  = "no_receipts"
-	KindSlowSigners = "slow_signatures"
+	KindUnchecked   = "signatures_unchecked"
 	KindLogKey      = "missing_log_key"
 	KindLog         = "log_trouble"
 	KindIgnored     = "ignored_peer"
@@ -54,7 +54,7 @@ func Kinds() []string {
 		KindClockJump, KindLedgerAhead, KindLedgerBehind, KindClockOffset, KindOldPrograms, KindDay, KindCalendar,
 		KindUnsignedChange, KindUnlistedKey,
 		KindStalled, KindSnapshot,
-		KindFork, KindDiffer, KindUnbalanced, KindLogKey, KindLog, KindSlowSigners, KindIgnored, KindTwoLeaders, KindMembership,
+		KindFork, KindDiffer, KindUnbalanced, KindLogKey, KindLog, KindUnchecked, KindIgnored, KindTwoLeaders, KindMembership,
 		KindRemoved, KindNotReady, KindUnreachable, KindLink, KindRepaired, KindArchive, KindReadLog, KindNoReceipts,
 		KindKeyExpiry, KindCertificateExpiry, KindNoRenewal,
 	}

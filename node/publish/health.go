@@ -94,7 +94,7 @@ func (p *Publisher) Warnings(voter bool) []warning.Warning {
 	}
 	if !p.awaiting.IsZero() && time.Since(p.awaiting) > maxSigning {
 		slow := "its cosigners or witnesses have not answered within a second, so it is not known whether receipts get proofs"
-		all = append(all, warning.About(warning.KindSlowSigners, name, slow)...)
+		all = append(all, warning.About(warning.KindUnchecked, name, slow)...)
 	}
 	why := p.problem
 	if why == "" && hasKey {

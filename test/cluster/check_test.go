@@ -283,6 +283,9 @@ func TestCheckNamesTheCause(t *testing.T) {
 			p.awaitPass("n1")
 			p.must(p.Lead("n1"))
 			repair := fault.do(p, "n3", "n2")
+			if _, passes := p.check("n1"); passes {
+				t.Errorf("%s: the check passes in the first moment", fault.name)
+			}
 			time.Sleep(3 * time.Second)
 			h, passes := p.check("n1")
 			named := slices.ContainsFunc(h.All, func(w warning.Warning) bool { return w.Kind == want[fault.name].kind && w.Subject == "n3" })

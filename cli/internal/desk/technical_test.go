@@ -134,6 +134,7 @@ type mixedPrograms struct{ *clitest.Solo }
 
 func (m mixedPrograms) Status() api.StatusResponse {
 	s := m.Solo.Status()
+	s.Peers[1].Voter, s.Peers[2].Voter = true, true
 	s.Known, s.Peers[1].Known = tx.KnownVersion{Validator: "wuhan-1", Version: 3}, tx.KnownVersion{Validator: "shanghai-1", Version: 3}
 	return s
 }
