@@ -321,7 +321,7 @@ func TestWrongDefault(t *testing.T) {
 	released := vat.Default
 	t.Cleanup(func() { vat.Default = released })
 	vat.Default = "9/100"
-	s := clitest.Traded(t, "--parameter", "fee.allowance.buy=1/100")
+	s := clitest.TradedWith(t, "--parameter", "fee.allowance.buy=1/100")
 	words := []string{"audit", s.Publish(), "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt")}
 	clitest.MustRun(t, words...)
 	vat.Default = released

@@ -31,7 +31,7 @@ func (from *Source) watchExpiry(ctx context.Context, w *expiry.Watcher, party st
 
 // readKeyEnd uses the JSON API, which a validator serves at the address of its log.
 func (from *Source) readKeyEnd(ctx context.Context, log *remote.Log, party string) (tx.Instant, error) {
-	validator := &remote.Log{URL: log.URL, Client: log.Client, Check: log.Check, Token: from.tokenFor("GetParty")}
+	validator := &remote.Log{URL: log.URL, Client: log.Client, Check: log.Check, Token: from.signer.tokenFor("GetParty")}
 	text, err := validator.Get(ctx, "v1/parties/"+url.PathEscape(party))
 	if err != nil {
 		return 0, err
@@ -46,7 +46,7 @@ func (from *Source) readKeyEnd(ctx context.Context, log *remote.Log, party strin
 	}
 	err = json.Unmarshal(text, &answer)
 	for _, k := range answer.Party.Keys {
-		if bytes.Equal(k.Key.Key, from.key.Public().Key) {
+		if bytes.Equal(k.Key.Key, from.signer.key.Public().Key) {
 			return tx.Instant(k.ValidUntil), err
 		}
 	}

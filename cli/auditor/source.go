@@ -22,7 +22,12 @@ type Source struct {
 	Policy string // a file, as --policy names it
 	Token  string // a file, as --token-file names it
 
-	// key is that of --key once it has been opened, and tokenFor signs with it.
+	// signer is nil until --key has been opened.
+	signer *tokenSigner
+}
+
+// tokenSigner makes tokens with a key.
+type tokenSigner struct {
 	key      tx.PrivateKey
 	tokenFor func(method string) func() (string, error)
 }
@@ -44,11 +49,10 @@ func (from *Source) token(cmd *cobra.Command, g *access.Flags, method string) (f
 	}
 	key, err := access.OpenKey(cmd, g.Key)
 	var tokens api.TokenCache
-	from.key = key
-	from.tokenFor = func(method string) func() (string, error) {
+	from.signer = &tokenSigner{key, func(method string) func() (string, error) {
 		return func() (string, error) { return tokens.Token(cmd.Context(), f.Hash, g.Party, key, method) }
-	}
-	return from.tokenFor(method), err
+	}}
+	return from.signer.tokenFor(method), err
 }
 
 // Logs are the arguments: URLs, and directories.
