@@ -47,7 +47,8 @@ func depositMany(t *testing.T, s *clitest.Solo, count int) {
 	deposit := tx.Operation{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: "entity-1", Amount: 1}}}
 	var raws [][]byte
 	for i := range count {
-		body := &tx.Body{ChainId: "script-test", Party: "bank", Reference: fmt.Sprint("many-", s.Height(), "-", i), Operations: []tx.Operation{deposit}}
+		body := &tx.Body{ChainId: "script-test", Party: "bank", Reference: fmt.Sprint("many-", s.Height(), "-", i),
+			Operations: []tx.Operation{deposit}}
 		raw, err := tx.NewTransaction(s.Domain, body, first, second)
 		noErrors(t, err)
 		raws = append(raws, raw)
@@ -263,7 +264,8 @@ func TestResumedReport(t *testing.T) {
 		{second, true, 0, size},
 	} {
 		report := filepath.Join(t.TempDir(), "report.html")
-		flags := []string{"--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"), "--dir", t.TempDir(), "--report", report, "--json"}
+		flags := []string{"--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"),
+			"--dir", t.TempDir(), "--report", report, "--json"}
 		if c.resumed {
 			clitest.MustRun(t, append([]string{"audit", first}, flags...)...)
 		}
@@ -306,7 +308,8 @@ func TestKnownEvidence(t *testing.T) {
 		clitest.MustRun(t, words(later, known)...)
 		clitest.MustFail(t, exit.Failed, "has forked", words(fork, known)...)
 		// With --follow the audit waits less for a log that lags.
-		clitest.MustFail(t, exit.Failed, "was rolled back", slices.Concat(words(older, known), []string{"--follow", "10ms", "--dir", t.TempDir()})...)
+		clitest.MustFail(t, exit.Failed, "was rolled back",
+			slices.Concat(words(older, known), []string{"--follow", "10ms", "--dir", t.TempDir()})...)
 	}
 	clitest.MustFail(t, exit.Failed, "has forked", words(later, clitest.LastReceipt(t, fork))...)
 	forged := clitest.TextFile(t, strings.Replace(string(note), "\n4\n", "\n3\n", 1))
@@ -398,11 +401,13 @@ func TestReportAgreesWithExitCode(t *testing.T) {
 		var said map[string]any
 		_ = json.Unmarshal([]byte(r.Out), &said)
 		page, _ := os.ReadFile(report)
-		if r.Code != exit.Failed || said["verdict"] != "failed" || said["log_verdict"] != c.logVerdict || !strings.Contains(string(page), c.shown) {
+		if r.Code != exit.Failed || said["verdict"] != "failed" || said["log_verdict"] != c.logVerdict ||
+			!strings.Contains(string(page), c.shown) {
 			t.Errorf("%q: exit code %d: %.100s %s", c.words, r.Code, r.Out, r.Err)
 		}
 	}
-	if r := clitest.Run(append([]string{"audit", log, "--known", clitest.TextFile(t, "\n")}, flags...)...); !strings.Contains(r.Err, "is empty") {
+	if r := clitest.Run(append([]string{"audit", log, "--known",
+		clitest.TextFile(t, "\n")}, flags...)...); !strings.Contains(r.Err, "is empty") {
 		t.Errorf("an empty file for --known: %s", r.Err)
 	}
 }
@@ -412,7 +417,8 @@ func TestWithheldEntries(t *testing.T) {
 	longtest.Slow(t)
 	s := clitest.Traded(t)
 	log := s.Publish()
-	for status, want := range map[int]int{http.StatusUnauthorized: exit.Done, http.StatusForbidden: exit.Done, http.StatusNotFound: exit.Failed} {
+	for status, want := range map[int]int{http.StatusUnauthorized: exit.Done, http.StatusForbidden: exit.Done,
+		http.StatusNotFound: exit.Failed} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if strings.HasPrefix(r.URL.Path, "/tile/entries/") {
 				w.WriteHeader(status)

@@ -16,7 +16,8 @@ func TestCheck(t *testing.T) {
 	s := clitest.NewSolo(t)
 	data := filepath.Join(s.Dir, "nodes", "wuhan-1")
 	clitest.MustRun(t, "status", "--api", s.Address, "--data", data, "--genesis", s.Genesis)
-	clitest.MustFail(t, exit.Failed, "one more loss would stop the ledger: Wuhan must not fail now", "status", "--check", "--api", s.Address, "--data", data, "--genesis", s.Genesis)
+	clitest.MustFail(t, exit.Failed, "one more loss would stop the ledger: Wuhan must not fail now",
+		"status", "--check", "--api", s.Address, "--data", data, "--genesis", s.Genesis)
 	clitest.MustFail(t, exit.Failed, "no node reports whether", "status", "--check", "--api", s.Address)
 }
 
@@ -29,7 +30,8 @@ func TestStatus(t *testing.T) {
 			t.Errorf("status lacks %q:\n%s", want, out)
 		}
 	}
-	for _, want := range []string{`beijing-1 +Beijing +no +yes +7 +2 +yes\n`, `shanghai-1 +Shanghai +no +no +9 +\? +\?\n`, `shanghai-2 +Shanghai +no +no +4 +\? +no\n`} {
+	for _, want := range []string{`beijing-1 +Beijing +no +yes +7 +2 +yes\n`,
+		`shanghai-1 +Shanghai +no +no +9 +\? +\?\n`, `shanghai-2 +Shanghai +no +no +4 +\? +no\n`} {
 		if !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("status lacks %q:\n%s", want, out)
 		}

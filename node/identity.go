@@ -23,7 +23,9 @@ func (c *Config) checkIdentity(f *tx.Founding, self tx.Validator, firstStart boo
 	for _, v := range f.Validators {
 		otherKey := firstStart && string(v.NodeKey) != string(self.NodeKey)
 		if v.Name == self.Name && (otherKey || string(v.IncarnationSha256) != string(self.IncarnationSha256)) {
-			return fmt.Errorf("node: genesis names the validator %s with a node key or incarnation that differs from that in %s: use the data directory of that line, or a genesis made with this one's line; after a lost disk make a directory with a new name and have it admitted", v.Name, c.Data)
+			return fmt.Errorf("node: genesis names the validator %s with a node key or incarnation that differs from that in %s: "+
+				"use the data directory of that line, or a genesis made with this one's line; "+
+				"after a lost disk make a directory with a new name and have it admitted", v.Name, c.Data)
 		}
 	}
 	return nil

@@ -81,7 +81,8 @@ var (
 	descLag     = prometheus.NewDesc("carbonledger_peer_lag_blocks", "Blocks by which a validator trails the newest height known.", []string{"peer"}, nil)
 	descReach   = prometheus.NewDesc("carbonledger_peer_reachable", "1 while a validator is reachable.", []string{"peer"}, nil)
 	descAgrees  = prometheus.NewDesc("carbonledger_peer_agrees", "0 once a validator has reported a running hash that differs from this node's.", []string{"peer"}, nil)
-	descSites   = prometheus.NewDesc("carbonledger_critical_sites", "Sites whose loss would stop proven receipts now, including the site of any single validator whose loss would.", nil, nil)
+	descSites   = prometheus.NewDesc("carbonledger_critical_sites",
+		"Sites whose loss would stop proven receipts now, including the site of any single validator whose loss would.", nil, nil)
 	descPool    = prometheus.NewDesc("carbonledger_pool_transactions", "Transactions that wait for a block.", nil, nil)
 	descLog     = prometheus.NewDesc("carbonledger_raft_log_bytes", "Size of the entries in the Raft log.", nil, nil)
 	descLogDisk = prometheus.NewDesc("carbonledger_raft_log_disk_bytes", "Disk space used by the Raft log.", nil, nil)

@@ -293,7 +293,8 @@ func document() string {
 		{"reference", []tx.Reason{tx.ReferenceReused}},
 		{"expiry", []tx.Reason{tx.Expired}},
 		{"work of the transaction", []tx.Reason{tx.WorkLimit}},
-		{"after the last operation, from version 4 on: [governing keys stay renewable](institutions/accounts.md#keys-that-expire)", []tx.Reason{tx.TooFewPersons}},
+		{"after the last operation, from version 4 on: [governing keys stay renewable](institutions/accounts.md#keys-that-expire)",
+			[]tx.Reason{tx.TooFewPersons}},
 	} {
 		var names []string
 		for _, r := range f.reasons {

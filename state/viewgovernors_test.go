@@ -32,7 +32,8 @@ func TestKeyOutlook(t *testing.T) {
 		"a second auditor": {auditor + "ministry b: account id=other role=auditor keys=o1,o2", "auditor 10 party, auditor 20 party"},
 		"a closed account": {auditor + "registry b: close party=auditor doc=d", ""},
 		"a policy":         {"registry a: add-key key=k::::@10 ; policy operation=Refound n=3", "registry 10 party role"},
-		"a later parameter": {"registry a: add-key key=k::::@10\nministry b: add-key key=m ; parameter name=persons.Refound value=3 from=20240110",
+		"a later parameter": {"registry a: add-key key=k::::@10\n" +
+			"ministry b: add-key key=m ; parameter name=persons.Refound value=3 from=20240110",
 			"registry 10 party role"},
 		"a pending recovery": {"ministry a: account id=auditor role=auditor keys=a1,a2\n" +
 			"registry b with=exchange beside=a1,a2: recover-keys party=ministry doc=d keys=m1,m2",

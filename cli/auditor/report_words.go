@@ -15,7 +15,8 @@ var reportVerdicts = map[string][2]reportWords{
 	}},
 	"not checked": {{"审计未完成", "NOT CHECKED"}, {
 		"日志启用了本程序不支持的协议版本，其后的条目未经核对，可能正确也可能有误。请用更新的程序版本重新审计。",
-		"The log continues in a protocol version that this program does not have. The entries from there on may be right or wrong. Audit again with a later release.",
+		"The log continues in a protocol version that this program does not have. " +
+			"The entries from there on may be right or wrong. Audit again with a later release.",
 	}},
 }
 
@@ -23,7 +24,8 @@ var reportVerdicts = map[string][2]reportWords{
 var resumedMeaning = reportWords{
 	"本次审计接续同一目录中的此前审计：自第%d号条目起读取日志，自第%d号条目起重新执行。所读条目和各检查点均与已审计的历史一致，检查点满足验证策略。更早的条目系此前执行。",
 	"This audit resumed an earlier one in the same directory. It read the log from entry %d, and executed it from entry %d. " +
-		"What it read and every checkpoint match the audited history, and the checkpoint satisfies the policy. Earlier entries were executed before.",
+		"What it read and every checkpoint match the audited history, and the checkpoint satisfies the policy. " +
+		"Earlier entries were executed before.",
 }
 
 var filesFailed = reportWords{"日志审计通过，文件比对未通过", "LOG PASSED, FILE COMPARISON FAILED"}
@@ -60,7 +62,8 @@ var reportSections = []struct {
 }{
 	{id: "first", title: reportWords{"首个差异", "The first difference"}, names: []string{"difference"}},
 	{id: "files", title: reportWords{"文件比对", "File comparison"}, names: []string{
-		"files_verdict", "files_equal", "files_damaged", "files_not_supplied", "files_superseded_not_supplied", "files_not_on_ledger", "files_withheld",
+		"files_verdict", "files_equal", "files_damaged", "files_not_supplied",
+		"files_superseded_not_supplied", "files_not_on_ledger", "files_withheld",
 		"files_not_checked", "files_written_off",
 	}},
 	{id: "market", title: reportWords{"各年度市场情况", "The market by year"}, names: []string{"trading", "obligations"}},
@@ -80,13 +83,15 @@ var reportSections = []struct {
 		"These counts begin at the size at which this audit began; earlier entries were audited before, in the same directory. " +
 			"If it continued an interrupted audit, the entries that were already compared are not counted. " +
 			"If it failed, the counts end before the difference.",
-	}, names: []string{"read_from", "executed_from", "since_size", "resumed_size", "blocks", "transactions", "signatures", "accepted", "rejected", "rejections"}},
+	}, names: []string{"read_from", "executed_from", "since_size", "resumed_size",
+		"blocks", "transactions", "signatures", "accepted", "rejected", "rejections"}},
 	{id: "audited", annex: true, title: reportWords{"审计对象", "What was audited"}, note: reportWords{
 		"条目数、根哈希、高度、运行哈希和账本时间均为审计人自己的账本所得，止于最后一个已比对的区块。区块之后的运行哈希由下一区块载明，故最后一个区块对状态的影响尚未比对。",
 		"Size, root, height, running hash and ledger time are of the auditor's own ledger, after the last block that was compared. " +
 			"The running hash after a block is stated by the next block, so the effects of the last one on the state are not compared yet.",
 	}, names: []string{
-		"chain", "genesis_hash", "clock", "origin", "logs", "log", "compared_with", "hashed_copies", "not_checked", "checkpoints", "logs_not_used", "evidence", "size", "root", "height", "effects_up_to", "hash", "ledger_time"}},
+		"chain", "genesis_hash", "clock", "origin", "logs", "log", "compared_with", "hashed_copies", "not_checked",
+		"checkpoints", "logs_not_used", "evidence", "size", "root", "height", "effects_up_to", "hash", "ledger_time"}},
 	{id: "signed", annex: true, title: reportWords{"检查点与联署", "Checkpoint and cosignatures"}, names: []string{"cosignatures", "checkpoint"}},
 	{id: "rule", annex: true, title: reportWords{"验证策略", "Policy"}, names: []string{"policy", "policy_text"}},
 	{id: "made", annex: true, title: reportWords{"审计本身", "The audit itself"}, names: []string{"began", "milliseconds", "program", "go", "protocol_version"}},

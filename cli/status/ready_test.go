@@ -27,7 +27,8 @@ func TestCheckCountsReadyVoters(t *testing.T) {
 			}}},
 			{status: &api.StatusResponse{Node: "beijing-1", Site: "Beijing", Voter: true, Serving: test.ready, Problem: problem}},
 		}
-		answers[1].status.Peers = []api.PeerStatus{answers[0].status.Peers[0], {Name: "wuhan-1", Site: "Wuhan", Voter: true, Reachable: true, Agrees: true}}
+		answers[1].status.Peers = []api.PeerStatus{answers[0].status.Peers[0],
+			{Name: "wuhan-1", Site: "Wuhan", Voter: true, Reachable: true, Agrees: true}}
 		if err := verdict(answers, true); (err != nil) != test.alarm {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -45,7 +45,8 @@ func addDatedKey(n *process.Network, name, rights string, days int) string {
 	file := filepath.Join(n.T.TempDir(), name+".key")
 	n.CLI.Run("keys", "new", file, "--work-factor", "2").Must()
 	proven := n.CLI.Run("keys", "prove", file, "--party", "auditor", "--genesis", n.Genesis).Must().Text()
-	n.Does("auditor", "key", "add", proven, "--person", name, "--rights", rights, "--until", time.Now().AddDate(0, 0, days).Format(time.DateOnly))
+	n.Does("auditor", "key", "add", proven, "--person", name, "--rights", rights,
+		"--until", time.Now().AddDate(0, 0, days).Format(time.DateOnly))
 	return file
 }
 
