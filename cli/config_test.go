@@ -125,6 +125,7 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 		"metrics-listen = '127.0.0.1:port'":                          "--metrics-listen",
 		"archive = 'http://192.0.2.1'\narchive-token-file = 'token'": "unencrypted",
 		"tls-cert = 'cert.pem'":                                      "belong together",
+		"backup = 'https://192.0.2.1/backup'":                        "neither a directory nor a bucket",
 		"min-free-disk = 'much'":                                     "min-free-disk",
 	} {
 		file := clitest.TextFile(t, good+settings+"\n")

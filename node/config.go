@@ -62,6 +62,8 @@ type Config struct {
 	// entries that were found there are dropped here; empty: all are kept. ArchiveTokenFile
 	// holds a token for the entries of a URL; empty for none.
 	Archive, ArchiveTokenFile string
+	// Backup is the directory or bucket of the registry backup, which the node only reads; empty for none.
+	Backup string
 	// Profile is "wan" or "loopback": see consensus.Timing.
 	Profile string
 	// Lease, if not 0, replaces the profile's: for disks whose writes stall
@@ -134,6 +136,11 @@ func (c *Config) Check() error {
 	if _, err := forwarded.Parse(c.TrustedProxies); err != nil {
 		return fmt.Errorf("node: --trusted-proxy: %w", err)
 	}
+	if strings.Contains(c.Backup, "://") {
+		if err := bucket.Check(c.Backup); err != nil {
+			return fmt.Errorf("node: --backup is neither a directory nor a bucket: %w", err)
+		}
+	}
 	return c.checkArchive()
 }
 
@@ -175,6 +182,9 @@ func (c *Config) CheckFiles() error {
 		if _, err := bucket.Open(c.Archive, nil); err != nil {
 			return fmt.Errorf("node: --archive: %w", err)
 		}
+	}
+	if _, err := c.openBackup(); err != nil {
+		return err
 	}
 	if c.Data == "" {
 		return errors.New("node: no data directory: give --data, as made by \"carbonledger init node\"")

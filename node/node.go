@@ -25,6 +25,7 @@ import (
 	"carbonledger/internal/fdlimit"
 	"carbonledger/internal/signer"
 	"carbonledger/node/api"
+	"carbonledger/node/audit"
 	"carbonledger/node/datadir"
 	"carbonledger/node/internal/chainkeeper"
 	"carbonledger/node/internal/filetree"
@@ -44,6 +45,8 @@ type Node struct {
 
 	dir   *datadir.Dir
 	reads *readlog.Log
+	// backup is the root of the registry backup; nil for none.
+	backup audit.Log
 	// signer is nil if all keys are files.
 	signer *signer.Program
 	// certificate is what everybody sees who asks this node.
@@ -151,6 +154,9 @@ func (n *Node) open(ctx context.Context) (err error) {
 		return err
 	}
 	if n.certificate, err = n.config.certificate(n.dir.Certificate()); err != nil {
+		return err
+	}
+	if n.backup, err = n.config.openBackup(); err != nil {
 		return err
 	}
 	n.openChain(&founding)

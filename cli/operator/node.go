@@ -104,6 +104,7 @@ func AddNodeFlags(f *pflag.FlagSet, c *node.Config) {
 	f.StringSliceVar(&c.TrustedProxies, "trusted-proxy", nil, "IP `ADDRESS` or CIDR range of a reverse proxy whose X-Forwarded-For header names the client; limits then apply to each client")
 	f.StringVar(&c.Archive, "archive", "", "`URL` of an archive of the log, or s3://HOST/BUCKET/PREFIX: the node deletes entries that the archive holds (see \"carbonledger archive\"); empty: keep all")
 	f.StringVar(&c.ArchiveTokenFile, "archive-token-file", "", "`FILE` with a token for the archive's entries")
+	f.StringVar(&c.Backup, "backup", "", "`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, from which the node answers for lost validators and voided transactions; empty for none")
 	f.StringVar(&c.Profile, "profile", "wan", "timing of the network: wan, or loopback for one machine")
 	f.DurationVar(&c.Lease, "lease", 0, "leader lease, overriding the profile, for slow disks; must be the same on every validator")
 	f.StringVar(&c.PrimarySite, "primary-site", "", "site that should hold the leader when it can")
