@@ -36,6 +36,10 @@ With --follow it runs as a continuous backup: it keeps each directory or bucket 
 up to date with the latest checkpoint. It can be stopped and restarted at any time, and
 ignores SIGHUP. "audit" and "rebuild" read such a copy as they read a log.
 
+Each destination of --private-to gets a registry backup: the genesis document, the log,
+the validators' read logs, and the files and the inbox of the document service. Never
+serve it. Every command that reads a copy of the log also takes a registry backup.
+
 A bucket is s3://HOST/BUCKET/PREFIX, optionally followed by ?style=path|virtual and
 &region=REGION. Its keys come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 
@@ -48,18 +52,20 @@ publishes the archive must require one too.`,
 			if cmd.Flags().Changed("follow") {
 				return b.run(cmd, g, from, args)
 			}
-			if len(args) < 2 || len(b.to) > 0 || o.Until == 0 {
+			if len(args) < 2 || len(b.to)+len(b.privateTo) > 0 || o.Until == 0 {
 				return exit.Usage(errors.New("name the logs, then the directory, and the day with --until; or give --follow and --to"))
 			}
 			logs, err := from.Logs(cmd, g, args[:len(args)-1])
 			if err != nil {
 				return err
 			}
-			if o.Policy, err = ReadPolicy(from.Policy); err != nil {
+			if o.Policy, err = from.policy(g); err != nil {
 				return err
 			}
 			o.Dir = args[len(args)-1]
-			warnIncomplete(cmd, o.Dir)
+			if err := checkTarget(cmd, o.Dir); err != nil {
+				return err
+			}
 			bar := terminal.NewProgress(cmd, "archive")
 			o.Progress = bar.Set
 			report, err := audit.Archive(cmd.Context(), logs, o)
@@ -73,13 +79,14 @@ publishes the archive must require one too.`,
 	}
 	f := cmd.Flags()
 	f.Var(amount.DayFlag(&o.Until), "until", "the archive ends with the newest closed day that is not after this `DATE`")
-	f.StringVar(&from.Policy, "policy", "", "file with the log's policy, which \"init\" wrote (tlog-policy)")
+	f.StringVar(&from.Policy, "policy", "", policyUsage)
 	f.StringVar(&from.Token, "token-file", "", "file with a token for the entries; without one --party signs with --key")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	f.DurationVar(&b.every, "follow", 0, "run continuously and poll for new entries at this interval, such as 5s")
 	f.StringArrayVar(&b.to, "to", nil, "with --follow: `DIR` or s3://HOST/BUCKET/PREFIX for a copy; repeat it")
-	f.StringVar(&b.metrics, "backup-metrics-listen", "", "with --follow: host:port of the backup's Prometheus page, in plain HTTP; empty for none")
-	_ = cmd.MarkFlagRequired("policy")
+	f.StringArrayVar(&b.privateTo, "private-to", nil,
+		"with --follow: private `DIR` or s3://HOST/BUCKET/PREFIX for a backup of the whole registry; repeat it")
+	f.StringVar(&b.metricsAddress, "backup-metrics-listen", "", "with --follow: host:port of the backup's Prometheus page, in plain HTTP; empty for none")
 	return cmd
 }
 

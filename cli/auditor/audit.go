@@ -86,7 +86,7 @@ It is 5, with the verdict "not checked", if the log needs a later release.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return exit.Ended(cmd, a.dir, a.run(cmd, g, args)) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&a.Policy, "policy", "", "file with the log's policy, which \"init\" wrote (tlog-policy)")
+	f.StringVar(&a.Policy, "policy", "", policyUsage)
 	f.StringVar(&a.Token, "token-file", "", "file with a token for the entries; without one --party signs with --key")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	f.StringVar(&a.dir, "dir", "", "directory that keeps the verified state, from which the next audit resumes")
@@ -96,7 +96,6 @@ It is 5, with the verdict "not checked", if the log needs a later release.`,
 	a.tables.flags(f)
 	a.files.flags(f)
 	f.StringVar(&a.report, "report", "", "write a report into this `FILE`, in the format of its extension: .html, .json or .txt")
-	_ = cmd.MarkFlagRequired("policy")
 	_ = cmd.MarkFlagFilename("report", "html", "json", "txt")
 	return cmd
 }
@@ -133,7 +132,9 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	if o.Known, err = readKnown(a.known); err != nil {
 		return err
 	}
-	warnIncomplete(cmd, a.save)
+	if err := checkTarget(cmd, a.save); err != nil {
+		return err
+	}
 	o.Finished = a.files.before(cmd, &a.tables)
 	if a.follow == 0 {
 		return a.once(cmd, g, logs, o, false)

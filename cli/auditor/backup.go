@@ -1,9 +1,11 @@
 package auditor
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -21,9 +23,13 @@ import (
 // backup keeps copies of a log, each on its own: a slow place holds up no other.
 type backup struct {
 	every time.Duration
-	to    []string
+	// to get the log, and privateTo every part of the registry.
+	to, privateTo []string
 	// metrics is the address of the Prometheus page, or empty.
-	metrics string
+	metricsAddress string
+	metrics        *backupmetrics.Metrics
+	// printing keeps lines apart.
+	printing sync.Mutex
 }
 
 // shortestBackup is how often logs may be asked. Checkpoints are a second apart: who asks
@@ -34,8 +40,9 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 	if b.every < shortestBackup {
 		return exit.Usage(fmt.Errorf("--follow %s: give at least %s", b.every, shortestBackup))
 	}
-	if len(b.to) == 0 {
-		return exit.Usage(errors.New("--follow needs a place for the copy: give --to DIR or --to s3://HOST/BUCKET/PREFIX"))
+	if len(b.to)+len(b.privateTo) == 0 {
+		return exit.Usage(errors.New("--follow needs a place for the copy: give --to DIR or --to s3://HOST/BUCKET/PREFIX " +
+			"for the log, or --private-to for the whole registry"))
 	}
 	ctx, log := cmd.Context(), access.AsService(cmd, slog.LevelInfo, g.JSON)
 	var logs []audit.Log
@@ -46,24 +53,23 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 	if err != nil {
 		return backupNotStarted(ctx, err)
 	}
-	policy, err := ReadPolicy(from.Policy)
+	policy, err := from.policy(g)
 	if err != nil {
 		return err
 	}
-	var stores []audit.Store
-	for _, to := range b.to {
-		store, err := openDestination(g, to)
-		if err != nil {
-			return err
-		}
-		warnIncomplete(cmd, to)
-		stores = append(stores, store)
+	parts, err := b.parts(cmd, g, from, logs)
+	if err != nil {
+		return err
 	}
-	metrics := backupmetrics.New(b.to)
-	if b.metrics != "" {
+	destinations, err := b.destinations(cmd, g)
+	if err != nil {
+		return err
+	}
+	b.metrics = backupmetrics.New(slices.Concat(b.to, b.privateTo))
+	if b.metricsAddress != "" {
 		var stop func() error
 		err := service.Await(ctx, log, func() (err error) {
-			stop, err = metrics.Serve(b.metrics)
+			stop, err = b.metrics.Serve(b.metricsAddress)
 			return err
 		}, service.Address)
 		if err != nil {
@@ -72,46 +78,96 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 		defer stop()
 	}
 	var all sync.WaitGroup
-	all.Go(func() { from.watchExpiry(ctx, expiry.NewWatcher(log, metrics.Registry()), g.Party, logs) })
-	var mu sync.Mutex // one line at a time
-	for i, store := range stores {
-		f := &audit.Follower{Policy: policy, Logs: logs, To: store}
-		said, warned := "", false
-		all.Go(func() {
-			if f.To == nil {
-				if f.To = awaitDirectory(ctx, log, b.to[i]); f.To == nil {
-					return
-				}
+	all.Go(func() { from.watchExpiry(ctx, expiry.NewWatcher(log, b.metrics.Registry()), g.Party, logs) })
+	for _, p := range parts {
+		b.metrics.SetConfigured(p.name, p.start != nil && len(b.privateTo) > 0)
+		if p.start == nil && len(b.privateTo) > 0 {
+			log.Warn("a part of the registry is not backed up", "part", p.name, "needs", p.needs)
+		}
+	}
+	for _, d := range destinations {
+		all.Go(func() { b.followLog(cmd, g, log, d, &audit.Follower{Policy: policy, Logs: logs, To: d.log}) })
+		for _, p := range parts {
+			if d.private != nil && p.start != nil {
+				all.Go(func() { b.followPart(ctx, log, d, p) })
 			}
-			f.FollowEvery(ctx, b.every, func(done audit.Followed, err error) {
-				mu.Lock()
-				defer mu.Unlock()
-				if err == nil {
-					metrics.Succeeded(b.to[i], done.Size)
-				}
-				if done.Warning != nil && !warned {
-					warned = true
-					fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s is complete, but keeps superseded partial tiles: %s\n",
-						done.To, exit.Message(done.Warning))
-				}
-				// A problem is reported once, not at each attempt.
-				switch {
-				case done.Unverified != nil && err.Error() != said:
-					said = err.Error()
-					fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s gets new entries, but is not known to restore the ledger: %s\n",
-						done.To, exit.Message(err))
-				case err != nil && err.Error() != said:
-					said = err.Error()
-					fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s stays at size %d: %s\n", done.To, done.Size, exit.Message(err))
-				case err == nil && (done.Added > 0 || said != ""):
-					said = ""
-					b.tell(cmd, g.JSON, done)
-				}
-			})
-		})
+		}
 	}
 	all.Wait()
 	return nil // Ctrl-C is how it ends
+}
+
+// repeat runs rounds on a destination and reports each result, until ctx ends.
+func (b *backup) repeat(ctx context.Context, d *destination, next round, report func(error)) {
+	for tick := time.Tick(b.every); ; {
+		err := d.claim(ctx)
+		if err == nil {
+			err = next(ctx)
+		}
+		if ctx.Err() != nil {
+			return
+		}
+		b.printing.Lock()
+		report(err)
+		b.printing.Unlock()
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick:
+		}
+	}
+}
+
+func (b *backup) followPart(ctx context.Context, log *slog.Logger, d *destination, p part) {
+	succeeded, said := b.metrics.Part(d.name, p.name), "not started"
+	b.repeat(ctx, d, p.start(d.private), func(err error) {
+		if err == nil {
+			succeeded()
+		}
+		switch {
+		case fmt.Sprint(err) == said: // a result is reported once, not at each round
+		case err == nil:
+			log.Info("part is up to date", "part", p.name, "to", d.name)
+		default:
+			log.Error("part is not up to date", "part", p.name, "to", d.name, "error", err)
+		}
+		said = fmt.Sprint(err)
+	})
+}
+
+func (b *backup) followLog(cmd *cobra.Command, g *access.Flags, log *slog.Logger, d *destination, f *audit.Follower) {
+	done, said, warned := audit.Followed{To: d.logAddress}, "", false
+	b.repeat(cmd.Context(), d, func(ctx context.Context) (err error) {
+		if f.To == nil {
+			if f.To, err = awaitDestination(ctx, g, log, d.logAddress); f.To == nil {
+				return err
+			}
+		}
+		done, err = f.Round(ctx)
+		return err
+	}, func(err error) {
+		if err == nil {
+			b.metrics.Succeeded(d.name, done.Size)
+		}
+		if done.Warning != nil && !warned {
+			warned = true
+			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s is complete, but keeps superseded partial tiles: %s\n",
+				done.To, exit.Message(done.Warning))
+		}
+		// A problem is reported once, not at each attempt.
+		switch {
+		case err != nil && errors.Is(err, done.Unverified) && err.Error() != said:
+			said = err.Error()
+			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s gets new entries, but is not known to restore the ledger: %s\n",
+				done.To, exit.Message(err))
+		case err != nil && err.Error() != said:
+			said = err.Error()
+			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s stays at size %d: %s\n", done.To, done.Size, exit.Message(err))
+		case err == nil && (done.Added > 0 || said != ""):
+			said = ""
+			b.tell(cmd, g.JSON, done)
+		}
+	})
 }
 
 // tell prints a line for each step.

@@ -44,12 +44,17 @@ func openDirectory(dir string) (audit.Store, error) {
 	return audit.NewDirectory(dir)
 }
 
-// awaitDirectory waits for a directory's disk. It may return nil if ctx ends first.
-func awaitDirectory(ctx context.Context, log *slog.Logger, dir string) (store audit.Store) {
-	// Any other fault is reported by the rounds, which go on trying.
-	_ = service.Await(ctx, log, func() (err error) {
-		store, err = openDirectory(dir)
+// awaitDestination opens a bucket, or waits for a directory's disk. A store that comes with an error can be tried.
+func awaitDestination(ctx context.Context, g *access.Flags, log *slog.Logger, to string) (store audit.Store, err error) {
+	if strings.HasPrefix(to, bucket.Scheme) {
+		if store, err = openBucket(g, to); err != nil {
+			return nil, err
+		}
+		return store, nil
+	}
+	err = service.Await(ctx, log, func() (err error) {
+		store, err = openDirectory(to)
 		return err
 	}, service.Disk)
-	return store
+	return store, err
 }

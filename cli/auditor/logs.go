@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 
 	"carbonledger/cli/exit"
+	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
 	"carbonledger/tx/proof"
@@ -48,10 +50,21 @@ func copyOfLog(name string) error {
 	return nil
 }
 
-// warnIncomplete tells whoever writes into a directory that the copy in it has lost its checkpoint, or never had one.
-func warnIncomplete(cmd *cobra.Command, dir string) {
+// isBackup reports whether a directory is the root of a registry backup.
+func isBackup(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, backuplayout.Marker))
+	return dir != "" && err == nil
+}
+
+// checkTarget refuses to write a copy of the log into a registry backup. It warns if the copy in the directory has lost
+// its checkpoint, or never had one.
+func checkTarget(cmd *cobra.Command, dir string) error {
+	if isBackup(dir) {
+		return exit.Usage(fmt.Errorf("%s is a registry backup: continue it with --private-to, or use another directory", dir))
+	}
 	if _, err := audit.Directory(dir).Get(cmd.Context(), proof.CheckpointPath); dir != "" && errors.As(err, new(*audit.DamageError)) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s has tiles but no checkpoint: "+
 			"its files are compared with the log, and the copy is completed\n", dir)
 	}
+	return nil
 }

@@ -70,10 +70,9 @@ the entry, height and transaction, exits with 1 and creates no node state.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&data, "data", "", "data directory of the node, which \"init node\" made")
-	f.StringVar(&a.Policy, "policy", "", "file with the log's policy, which \"init\" wrote (tlog-policy)")
+	f.StringVar(&a.Policy, "policy", "", policyUsage)
 	f.StringVar(&a.Token, "token-file", "", "file with a token for the entries; without one --party signs with --key")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	_ = cmd.MarkFlagRequired("data")
-	_ = cmd.MarkFlagRequired("policy")
 	return cmd
 }

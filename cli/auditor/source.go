@@ -1,12 +1,16 @@
 package auditor
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/backuplayout"
+	"carbonledger/internal/policytext"
 	"carbonledger/internal/textfile"
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/api"
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
@@ -55,7 +59,7 @@ func (from *Source) token(cmd *cobra.Command, g *access.Flags, method string) (f
 	return from.signer.tokenFor(method), err
 }
 
-// Logs are the arguments: URLs, and directories.
+// Logs opens URLs, directories and buckets. A registry backup stands for its copy of the log.
 func (from *Source) Logs(cmd *cobra.Command, g *access.Flags, args []string) (all []audit.Log, err error) {
 	client, urls, err := g.LogClient(args, from.Token != "")
 	if err != nil {
@@ -87,6 +91,9 @@ func (from *Source) Logs(cmd *cobra.Command, g *access.Flags, args []string) (al
 		if err := copyOfLog(s); err != nil {
 			return nil, err
 		}
+		if isBackup(s) {
+			s = backuplayout.Join(s, backuplayout.Log)
+		}
 		all = append(all, audit.Directory(s))
 	}
 	return all, nil
@@ -95,11 +102,39 @@ func (from *Source) Logs(cmd *cobra.Command, g *access.Flags, args []string) (al
 // Given is what an audit takes for given, and the logs that it looks at.
 func (from *Source) Given(cmd *cobra.Command, g *access.Flags, args []string) (f tx.Founding, p *proof.Policy, logs []audit.Log, err error) {
 	if f, err = g.Founding(); err == nil {
-		if p, err = ReadPolicy(from.Policy); err == nil {
+		if p, err = from.policy(g); err == nil {
 			logs, err = from.Logs(cmd, g, args)
 		}
 	}
 	return f, p, logs, err
+}
+
+const policyUsage = "file with the log's policy (tlog-policy); by default that of the genesis document, or of --refounding"
+
+// policy is that of --policy, or else a majority of the first validators of the genesis document or of --refounding.
+func (from *Source) policy(g *access.Flags) (*proof.Policy, error) {
+	if from.Policy != "" {
+		return ReadPolicy(from.Policy)
+	}
+	if g.Genesis == "" {
+		return nil, exit.Usage(errors.New("give --policy FILE or --genesis FILE: either names the keys that sign the log"))
+	}
+	f, err := g.Founding()
+	if err != nil {
+		return nil, err
+	}
+	r, err := g.Refounded()
+	if err != nil {
+		return nil, err
+	}
+	origin := f.LogOrigin
+	if r != nil {
+		origin = r.Operation().LogOrigin
+	}
+	if origin == "" {
+		return nil, exit.Usage(errors.New("the genesis document names no log: give --policy FILE"))
+	}
+	return proof.ParsePolicy(policytext.Of(origin, voterchain.Chain{voterchain.Beginning(&f, r.Operation()).Set()}))
 }
 
 // Cosigners names those of a checkpoint.

@@ -33,6 +33,8 @@ type Bucket struct {
 	at            location
 	client        *minio.Client
 	virtual       atomic.Bool
+	// backup is set once Get has found the prefix to be the root of a registry backup.
+	backup atomic.Bool
 
 	probing sync.Mutex
 	// conditions is what the probe found; nil before it has succeeded.
@@ -155,7 +157,7 @@ func (b *Bucket) send(request func() error) error {
 
 // Get reads a file of a log. Its error wraps fs.ErrNotExist if there is none.
 func (b *Bucket) Get(ctx context.Context, name string) ([]byte, error) {
-	o, err := b.find(ctx, name)
+	o, err := b.findInLog(ctx, name)
 	if name == proof.CheckpointPath && (err == nil || errors.Is(err, fs.ErrNotExist)) {
 		b.mu.Lock()
 		b.checkpoint = &o

@@ -50,7 +50,7 @@ func (b *Bucket) Stat(ctx context.Context, name string) (Object, error) {
 // List returns the files below a directory. Unless it is recursive, it returns each subdirectory in place of its
 // files, with a key that ends in a slash.
 func (b *Bucket) List(ctx context.Context, dir string, recursive bool) (all []Object, err error) {
-	options := minio.ListObjectsOptions{Prefix: b.key(dir) + "/", Recursive: recursive}
+	options := minio.ListObjectsOptions{Prefix: strings.TrimPrefix(b.key(dir)+"/", "./"), Recursive: recursive}
 	err = b.send(func() error {
 		all = nil
 		for info := range b.client.ListObjectsIter(ctx, b.at.name, options) {

@@ -33,6 +33,9 @@ func (b *Bucket) Prepare(ctx context.Context) error {
 	if b.conditions.Load() != nil {
 		return nil
 	}
+	if b.isBackup(ctx) {
+		return fmt.Errorf("bucket: %s is a registry backup: continue it with --private-to, or use another prefix", b.base)
+	}
 	c, err := b.probe(ctx)
 	if err != nil {
 		return b.explain(probeName, needWrite, err)

@@ -284,6 +284,24 @@ groups:
           description: "The copy in {{ $labels.to }} does not advance."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerbackupstalled"
 
+      - alert: CarbonledgerBackupPartStalled
+        expr: time() - carbonledger_backup_part_success_timestamp_seconds > 300
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A part of a registry backup has not been up to date for five minutes.
+          description: "The part {{ $labels.part }} of {{ $labels.to }} does not advance."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerbackuppartstalled"
+
+      - alert: CarbonledgerBackupIncomplete
+        expr: max by (part) (carbonledger_backup_part_configured) == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: No backup holds a part of the registry.
+          description: "No backup is configured to copy the part {{ $labels.part }}."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerbackupincomplete"
+
       - alert: CarbonledgerBackupDown
         expr: up{job=~"backup-carbonledger.*"} == 0
         for: 5m

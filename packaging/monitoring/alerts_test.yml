@@ -381,6 +381,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="CarbonledgerBackupStalled"}', value: 1}
 
+  - name: one part of a backup stalls, and another is not configured
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_backup_part_success_timestamp_seconds{instance="backup", to="/backup", part="reads"}'
+        values: 0+60x10 600x70
+      - series: 'carbonledger_backup_part_configured{instance="backup", part="reads"}'
+        values: 1x80
+      - series: 'carbonledger_backup_part_configured{instance="log-only", part="reads"}'
+        values: 0x80
+      - series: 'carbonledger_backup_part_configured{instance="backup", part="files"}'
+        values: 0x80
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 19m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerBackupPartStalled"}', value: 1}
+          - {labels: '{alertname="CarbonledgerBackupIncomplete"}', value: 1}
+
   - name: a backup is down
     interval: 1m
     input_series:

@@ -122,16 +122,17 @@ func (s *serveFlags) check(g *access.Flags) (err error) {
 	}
 	places := map[string]bool{}
 	for _, address := range s.stores() {
-		place, err := placeOf(address)
-		if err != nil {
-			return err
+		if strings.Contains(address, "://") {
+			if err := bucket.Check(address); err != nil {
+				return err
+			}
 		}
 		for _, disposable := range []string{"spool", "catalog"} {
-			if inside, err := filepath.Rel(resolve(filepath.Join(c.Data, disposable)), place); err == nil && filepath.IsLocal(inside) {
+			if store.Within(address, filepath.Join(c.Data, disposable)) {
 				return fmt.Errorf("%s is in the service's %s, which may be deleted: use another directory", address, disposable)
 			}
 		}
-		places[place] = true
+		places[store.Place(address)] = true
 	}
 	for i, sum := range c.Withhold {
 		if c.Withhold[i] = strings.ToLower(sum); !store.IsHash(c.Withhold[i]) {
@@ -162,34 +163,16 @@ func (s *serveFlags) stores() []string {
 	return all
 }
 
-// placeOf returns a text that is equal for two addresses of one store.
-func placeOf(address string) (string, error) {
-	if !strings.Contains(address, "://") {
-		return resolve(address), nil
-	}
-	place, _, _ := strings.Cut(address, "?")
-	return strings.TrimRight(place, "/"), bucket.Check(address)
-}
-
 func (s *serveFlags) openStores(g *access.Flags) error {
 	trust, err := g.Trust(false)
 	for _, address := range s.stores() {
-		var backend store.Backend = store.Directory(address)
-		if err == nil && strings.Contains(address, "://") {
-			backend, err = bucket.Open(address, trust.Authorities)
+		var backend store.Backend
+		if err == nil {
+			backend, err = store.At(address, trust.Authorities)
 		}
 		s.config.Stores = append(s.config.Stores, backend)
 	}
 	return err
-}
-
-// resolve makes a path absolute, and follows the symbolic links in the part of it that exists.
-func resolve(path string) string {
-	path, _ = filepath.Abs(path)
-	if target, err := filepath.EvalSymlinks(path); err == nil || path == filepath.Dir(path) {
-		return target
-	}
-	return filepath.Join(resolve(filepath.Dir(path)), filepath.Base(path))
 }
 
 func (s *serveFlags) connect(cmd *cobra.Command, g *access.Flags) (err error) {

@@ -155,7 +155,7 @@ func (r *Replica) loadMarker(ctx context.Context, create bool) (found []byte, _ 
 	}
 	r.log.Info("initializing a store", "store", r.Name())
 	marker = fmt.Appendf(marker, "id %s\n", rand.Text())
-	return marker, r.Backend.Put(ctx, markerKey, section(marker))
+	return marker, r.Backend.Put(ctx, markerKey, Section(marker))
 }
 
 // put checks the marker first, so that nothing is written to the mount point of a volume that has gone.
@@ -169,6 +169,7 @@ func (r *Replica) put(ctx context.Context, key string, content *io.SectionReader
 	return r.failed(r.Put(ctx, key, content))
 }
 
-func section(content []byte) *io.SectionReader {
+// Section returns bytes in the form that Put takes.
+func Section(content []byte) *io.SectionReader {
 	return io.NewSectionReader(bytes.NewReader(content), 0, int64(len(content)))
 }

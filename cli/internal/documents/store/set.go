@@ -127,7 +127,7 @@ func (s *Set) Put(ctx context.Context, key string, content *io.SectionReader) (i
 // PutBytes stores a small file in a directory, under its hash.
 func (s *Set) PutBytes(ctx context.Context, dir string, content []byte) (key string, err error) {
 	key = fmt.Sprintf("%s/%x", dir, sha256.Sum256(content))
-	_, err = s.Put(ctx, key, section(content))
+	_, err = s.Put(ctx, key, Section(content))
 	return key, err
 }
 

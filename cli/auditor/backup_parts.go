@@ -1,0 +1,119 @@
+package auditor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/documents/store"
+	"carbonledger/cli/internal/privatebackup"
+	"carbonledger/internal/backuplayout"
+	"carbonledger/node/audit"
+	"carbonledger/tx/limited"
+
+	"github.com/spf13/cobra"
+)
+
+// part is what a registry backup holds besides the log. Each part of each destination advances on its own.
+type part struct {
+	name string
+	// start returns the rounds for one destination. It is nil if the part is not configured, and needs says what it lacks.
+	start func(to *privatebackup.Backup) round
+	needs string
+}
+
+// round copies what is new. It returns nil only if the destination is then up to date.
+type round func(context.Context) error
+
+// parts prepares the sources of the parts.
+func (b *backup) parts(cmd *cobra.Command, g *access.Flags, from *Source, logs []audit.Log) ([]part, error) {
+	return []part{
+		{name: "files", needs: "--documents"},
+		{name: "inbox", needs: "--documents"},
+	}, nil
+}
+
+// destination is a place that the backup writes.
+type destination struct {
+	name string
+	// logAddress is that of the copy of the log. log is nil until it is opened.
+	logAddress string
+	log        audit.Store
+	// private is nil for a destination of --to, which has only the log.
+	private *privatebackup.Backup
+	genesis []byte
+}
+
+// claim is called before anything is written.
+func (d *destination) claim(ctx context.Context) error {
+	if d.private == nil {
+		return nil
+	}
+	return d.private.Claim(ctx, d.genesis)
+}
+
+// firstClaim is how long the start waits for a private destination. The rounds go on trying.
+const firstClaim = 5 * time.Second
+
+// destinations refuses those that could expose a private part.
+func (b *backup) destinations(cmd *cobra.Command, g *access.Flags) (all []*destination, err error) {
+	for i, private := range b.privateTo {
+		for _, other := range slices.Concat(b.to, b.privateTo[:i]) {
+			if store.Within(private, other) || store.Within(other, private) {
+				return nil, exit.Usage(fmt.Errorf("--private-to %s overlaps the destination %s: use a separate place", private, other))
+			}
+		}
+		d, err := openPrivate(cmd.Context(), g, private)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, d)
+	}
+	for _, to := range b.to {
+		if err := checkTarget(cmd, to); err != nil {
+			return nil, err
+		}
+		log, err := openDestination(g, to)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, &destination{name: to, logAddress: to, log: log})
+	}
+	return all, nil
+}
+
+func openPrivate(ctx context.Context, g *access.Flags, address string) (d *destination, err error) {
+	if _, err := g.Founding(); err != nil {
+		return nil, err
+	}
+	d = &destination{name: address, logAddress: backuplayout.Join(address, backuplayout.Log)}
+	if d.genesis, err = limited.ReadFile(g.Genesis, privatebackup.MaxGenesis); err != nil {
+		return nil, err
+	}
+	if d.private, err = OpenBackup(g, address); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, firstClaim)
+	defer cancel()
+	if err := d.claim(ctx); errors.Is(err, privatebackup.ErrRefused) {
+		return nil, exit.Usage(err)
+	}
+	return d, nil
+}
+
+// OpenBackup opens a registry backup, with the authorities of --ca. It sends no request.
+func OpenBackup(g *access.Flags, address string) (*privatebackup.Backup, error) {
+	trust, err := g.Trust(false)
+	if err != nil {
+		return nil, err
+	}
+	b, err := privatebackup.Open(address, trust.Authorities)
+	if err != nil {
+		return nil, exit.Usage(err)
+	}
+	return b, nil
+}

@@ -1,0 +1,140 @@
+// Package privatebackup writes and reads the root of a registry backup, whose parts internal/backuplayout names.
+package privatebackup
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"carbonledger/cli/internal/documents/store"
+	"carbonledger/cli/internal/service"
+	"carbonledger/internal/backuplayout"
+	"carbonledger/tx"
+	"carbonledger/tx/proof"
+)
+
+// ErrRefused reports a place that must not be used as this network's backup.
+var ErrRefused = errors.New("name this network's registry backup, or an empty private directory or prefix for a new one")
+
+// MaxGenesis bounds the genesis document.
+const MaxGenesis = 64 << 20
+
+// Backup is a directory or a bucket's prefix. It is safe for concurrent use.
+type Backup struct {
+	// Root has the keys of all parts.
+	Root store.Backend
+
+	authorities *x509.CertPool
+	mu          sync.Mutex
+	// claimed is when Claim last compared the genesis document.
+	claimed time.Time
+}
+
+// Open sends no request. authorities is nil for the system's CAs.
+func Open(address string, authorities *x509.CertPool) (*Backup, error) {
+	root, err := store.At(address, authorities)
+	return &Backup{Root: root, authorities: authorities}, err
+}
+
+// Read returns a file that is no larger than a genesis document.
+func (b *Backup) Read(ctx context.Context, key string) ([]byte, error) {
+	body, err := b.Root.Open(ctx, key, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	return io.ReadAll(io.LimitReader(body, MaxGenesis))
+}
+
+func marker(network tx.Domain) []byte { return fmt.Appendf(nil, "format 1\nnetwork %x\n", network[:]) }
+
+// Check compares the marker with a network. Its error wraps fs.ErrNotExist if there is no marker.
+func (b *Backup) Check(ctx context.Context, network tx.Domain) error {
+	found, err := b.Read(ctx, backuplayout.Marker)
+	if err == nil && !bytes.Equal(found, marker(network)) {
+		return fmt.Errorf("%s belongs to another network or format, or its file %s or the genesis document is damaged: %w",
+			b.Root.Name(), backuplayout.Marker, ErrRefused)
+	}
+	return err
+}
+
+// Claim must succeed before each round of a writer. The first time, it turns an empty place into a backup. It keeps the
+// genesis document intact.
+func (b *Backup) Claim(ctx context.Context, genesis []byte) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	network := sha256.Sum256(genesis)
+	if b.claimed.IsZero() {
+		if err := b.checkOutsideLog(ctx); err != nil {
+			return err
+		}
+	}
+	err := b.Check(ctx, network)
+	switch missing := errors.Is(err, fs.ErrNotExist); {
+	case missing && b.claimed.IsZero():
+		err = b.create(ctx, network)
+	case missing:
+		err = fmt.Errorf("its file %s has disappeared: mount its volume, or empty it and restart the backup", backuplayout.Marker)
+	}
+	if err != nil || time.Since(b.claimed) < time.Minute {
+		return err
+	}
+	if found, _ := b.Read(ctx, backuplayout.Genesis); !bytes.Equal(found, genesis) {
+		if err := b.Root.Put(ctx, backuplayout.Genesis, store.Section(genesis)); err != nil {
+			return err
+		}
+	}
+	b.claimed = time.Now()
+	return nil
+}
+
+func (b *Backup) create(ctx context.Context, network tx.Domain) error {
+	found, err := b.Root.List(ctx, ".", false)
+	if err != nil {
+		return err
+	}
+	for _, o := range found {
+		if name := path.Base(o.Key); !slices.Contains([]string{".", "lost+found", "tmp"}, name) {
+			return fmt.Errorf("%s has %s, but no file %s: %w", b.Root.Name(), name, backuplayout.Marker, ErrRefused)
+		}
+	}
+	if dir, ok := b.Root.(store.Directory); ok {
+		if err := service.CheckMounted(string(dir)); err != nil {
+			return err
+		}
+		_ = os.Chmod(string(dir), 0o700) // it may be absent or another user's; all that is created in it is private
+	}
+	return b.Root.Put(ctx, backuplayout.Marker, store.Section(marker(network)))
+}
+
+// checkOutsideLog refuses a place below a copy of a log, which may be served. It skips parents that it may not read.
+func (b *Backup) checkOutsideLog(ctx context.Context) error {
+	place := store.Place(b.Root.Name())
+	_, options, _ := strings.Cut(b.Root.Name(), "?")
+	for end := strings.LastIndex(place, "/"); end > 0; end = strings.LastIndex(place, "/") {
+		place = place[:end]
+		address := place
+		if strings.Contains(place, "://") {
+			address += "?" + options
+		}
+		parent, err := store.At(address, b.authorities)
+		if err != nil {
+			break // above the bucket
+		}
+		if _, err := parent.Stat(ctx, proof.CheckpointPath); err == nil {
+			return fmt.Errorf("%s lies in %s, which is a copy of a log: %w", b.Root.Name(), place, ErrRefused)
+		}
+	}
+	return ctx.Err()
+}
