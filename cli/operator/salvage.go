@@ -3,16 +3,19 @@ package operator
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
+	"carbonledger/cli/exit"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/output"
 	"carbonledger/genesis"
 	"carbonledger/node/audit"
+	"carbonledger/node/datadir"
 	"carbonledger/node/export"
 	"carbonledger/node/recovery"
 	"carbonledger/tx/durable"
@@ -23,18 +26,20 @@ import (
 
 // salvaging writes what only a disk has.
 type salvaging struct {
-	refounded, out, log string
-	today               auditor.Source
+	refounded, out, log, backup string
+	today                       auditor.Source
 }
 
 func newRecoverSalvageCommand(g *access.Flags) *cobra.Command {
 	s := &salvaging{}
 	cmd := &cobra.Command{
-		Use:   "salvage DIR",
-		Short: "Extract the transactions that only a disk found after a refounding has (operator)",
+		Use:   "salvage [DIR]",
+		Short: "Extract the transactions that a refounding voided, from a disk or a backup (operator)",
 		Long: `Write the transactions that a data directory has and the refounding did not keep, each
 as the signed file that its party made. DIR is a lost validator's directory, or one from
-the abandoned side of a fork. It is not changed.
+the abandoned side of a fork. It can also be a copy of the log or a registry backup, in
+a directory or a bucket, before or after the backup has followed the refounding. Without
+DIR it is --backup. It is not changed.
 
 Give every party its own files (…-PARTY.tx). Submitting one that was already resent is
 safe: the ledger returns the first receipt and executes nothing twice.
@@ -45,14 +50,15 @@ no, it is unknown whether the party got a receipt.
 If the disk diverged before the kept height, give the current log, or a copy, as --log.`,
 		Example: `  carbonledger recover salvage /mnt/found --refounded refound.tx --out found/ --genesis genesis.toml
   carbonledger submit found/`,
-		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error { return s.run(cmd, g, args[0]) },
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return s.run(cmd, g, append(args, s.backup)[0]) },
 	}
 	f := cmd.Flags()
 	f.StringVar(&s.refounded, "refounded", "", "`FILE` with the refounding that was applied without this disk")
 	f.StringVar(&s.out, "out", "", "new directory `FILES`, on a disk with room for a copy of DIR")
 	f.StringVar(&s.log, "log", "", "`URL` of today's log at any validator, or a directory with a copy")
 	f.StringVar(&s.today.Policy, "policy", "", "file with the policy of today's log, for --log")
+	f.StringVar(&s.backup, "backup", "", "`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, which is read if no argument is given")
 	cmd.MarkFlagsRequiredTogether("log", "policy")
 	_ = cmd.MarkFlagRequired("refounded")
 	_ = cmd.MarkFlagRequired("out")
@@ -60,6 +66,9 @@ If the disk diverged before the kept height, give the current log, or a copy, as
 }
 
 func (s *salvaging) run(cmd *cobra.Command, g *access.Flags, dir string) (err error) {
+	if dir == "" {
+		return exit.Usage(errors.New("give a data directory, a copy of the log or a backup, as the argument or as --backup"))
+	}
 	r := recovery.Salvaging{Dir: dir}
 	if r.Founding, err = g.Founding(); err != nil {
 		return err
@@ -86,7 +95,7 @@ func (s *salvaging) run(cmd *cobra.Command, g *access.Flags, dir string) (err er
 	if err := os.Mkdir(s.out, 0o700); err != nil {
 		return fmt.Errorf("--out must be a new directory: %w", err)
 	}
-	found, err := s.copied(&r)
+	found, err := s.read(cmd, g, &r)
 	if err != nil {
 		return errors.Join(err, os.Remove(s.out))
 	}
@@ -114,8 +123,15 @@ func (s *salvaging) run(cmd *cobra.Command, g *access.Flags, dir string) (err er
 	return out.Print(cmd.OutOrStdout(), g.JSON)
 }
 
-// copied reads the disk in a copy that is gone afterwards.
-func (s *salvaging) copied(r *recovery.Salvaging) (found *recovery.Salvage, err error) {
+// read reads a copy of the log in place, and a data directory in a temporary copy.
+func (s *salvaging) read(cmd *cobra.Command, g *access.Flags, r *recovery.Salvaging) (found *recovery.Salvage, err error) {
+	if _, err := os.Stat(datadir.StateDir(r.Dir)); errors.Is(err, fs.ErrNotExist) {
+		logs, err := s.today.Logs(cmd, g, []string{r.Dir})
+		if err != nil {
+			return nil, err
+		}
+		return r.SalvageCopy(cmd.Context(), logs[0])
+	}
 	if r.Work, err = os.MkdirTemp(s.out, "copy-"); err != nil {
 		return nil, err
 	}

@@ -113,13 +113,17 @@ func (t *tree) tile(ctx context.Context, at proof.Tile) ([]proof.Hash, error) {
 
 // rootAt returns the root that the log had at a size up to that of the checkpoint.
 func (t *tree) rootAt(ctx context.Context, size uint64) (proof.Hash, error) {
-	return proof.Root(size, func(level uint, first uint64, count int) ([]proof.Hash, error) {
+	return proof.Root(size, t.nodes(ctx))
+}
+
+func (t *tree) nodes(ctx context.Context) proof.Nodes {
+	return func(level uint, first uint64, count int) ([]proof.Hash, error) {
 		hashes, err := t.tile(ctx, t.tileAt(level/proof.TileHeight, first/proof.TileWidth))
 		if err != nil {
 			return nil, err
 		}
 		return hashes[first%proof.TileWidth:][:count], nil
-	})
+	}
 }
 
 // contents is what callers need to know about a range of entries.

@@ -2,12 +2,16 @@ package recovery
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 
 	"carbonledger/genesis"
+	"carbonledger/node/audit"
 	"carbonledger/node/datadir"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -88,6 +92,42 @@ func (s *Salvaging) Salvage() (found *Salvage, err error) {
 	})
 }
 
+// SalvageCopy is Salvage for a copy of the log, which Dir only names. It reads the branch that the copy keeps as voided
+// by the recovery, or else the copy's own history.
+func (s *Salvaging) SalvageCopy(ctx context.Context, log audit.Log) (*Salvage, error) {
+	branch, err := audit.OpenBranch(ctx, log, s.Refounding.Number)
+	if err != nil {
+		return nil, err
+	}
+	kept := s.Refounding.Kept
+	found := &Salvage{Since: kept.LogSize}
+	if s.Shared != nil {
+		found.Since, err = s.Shared(branch.Size, branch.Nodes(ctx))
+	} else if branch.Size < kept.LogSize {
+		err = s.lacksKept()
+	} else if root, unread := proof.Root(kept.LogSize, branch.Nodes(ctx)); !bytes.Equal(root[:], kept.Root) {
+		err = cmp.Or(unread, s.lacksKept())
+	}
+	if err != nil {
+		return nil, err
+	}
+	verifier := tx.NewVerifier(s.Founding.Hash)
+	return found, branch.Records(ctx, found.Since, func(r *tx.OutcomeRecord) error {
+		if r.Receipt == nil {
+			return nil
+		}
+		if bytes.Equal(r.Receipt.Id, s.Refounding.ID[:]) {
+			return fmt.Errorf("recovery: %s has followed refounding %d, and held nothing that it voided", s.Dir, s.Refounding.Number)
+		}
+		return found.take(r, verifier, math.MaxUint64)
+	})
+}
+
+func (s *Salvaging) lacksKept() error {
+	return fmt.Errorf("recovery: %s does not contain the end of the kept history at height %d: "+
+		"give --log, so that the current log can show where they part", s.Dir, s.Refounding.Kept.Height)
+}
+
 // since is the first entry that the register may lack.
 func (s *Salvaging) since(v *state.View) (uint64, error) {
 	known, err := v.Refoundings()
@@ -109,7 +149,7 @@ func (s *Salvaging) since(v *state.View) (uint64, error) {
 		return 0, err
 	}
 	if !ok || !bytes.Equal(b.Hash, kept.Hash) {
-		return 0, fmt.Errorf("recovery: %s does not contain the end of the kept history at height %d: give --log, so that the current log can show where they part", s.Dir, kept.Height)
+		return 0, s.lacksKept()
 	}
 	return kept.LogSize, nil
 }

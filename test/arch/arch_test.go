@@ -102,7 +102,7 @@ var mayImport = map[string][]string{
 	"node/audit":                {"state", "tx", "tx/limited", "tx/durable", "tx/proof", "node/remote"},
 	"node/export":               {"state", "state/ccer", "tx", "tx/durable", "genesis"},
 	"node/diverge":              {"consensus", "state", "tx", "tx/proof", "node/api", "node/datadir"},
-	"node/recovery":             {"consensus", "consensus/raftlog", "consensus/snapshots", "genesis", "node/datadir", "node/publish", "state", "state/rule", "tx", "tx/durable", "tx/keyfile", "tx/proof"},
+	"node/recovery":             {"consensus", "consensus/raftlog", "consensus/snapshots", "genesis", "node/audit", "node/datadir", "node/publish", "state", "state/rule", "tx", "tx/durable", "tx/keyfile", "tx/proof"},
 	"node":                      {"tx/...", "state/...", "consensus/...", "p2p", "genesis", "node/..."},
 
 	"cli/internal/docgen/pages": {"node/api/...", "tx"},

@@ -1,0 +1,72 @@
+package audit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"carbonledger/tx"
+	"carbonledger/tx/proof"
+)
+
+// voidedLog is the branch that a copy keeps in a directory voided/N. The files that the branch shares with the
+// continued log are not repeated there.
+type voidedLog struct {
+	copy Log
+	dir  string
+}
+
+func voided(log Log, number any) voidedLog { return voidedLog{log, fmt.Sprintf("voided/%v/", number)} }
+
+func (l voidedLog) Name() string { return l.dir + " of " + l.copy.Name() }
+
+func (l voidedLog) Get(ctx context.Context, path string) ([]byte, error) {
+	b, err := l.copy.Get(ctx, l.dir+path)
+	if !absent(ctx, l.copy, err) {
+		return b, err
+	}
+	if path == proof.CheckpointPath {
+		return nil, fs.ErrNotExist
+	}
+	return l.copy.Get(ctx, path)
+}
+
+// Branch is the history that a copy of the log holds under one checkpoint. Whatever it returns hashes to that
+// checkpoint's root. Nothing is executed.
+type Branch struct {
+	proof.Checkpoint
+	// Note is the signed checkpoint. The caller decides whether its signatures are enough.
+	Note []byte
+	tree *tree
+}
+
+// OpenBranch opens the branch that a copy keeps as voided by the forced recovery of this number. If the copy keeps
+// none, or the number is 0, it opens the copy's current history.
+func OpenBranch(ctx context.Context, log Log, recovery uint32) (*Branch, error) {
+	h := head{log: voided(log, recovery)}
+	err := fs.ErrNotExist
+	if recovery > 0 {
+		h.note, err = h.log.Get(ctx, proof.CheckpointPath)
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		h.log = log
+		h.note, err = log.Get(ctx, proof.CheckpointPath)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if h.Checkpoint, err = unsigned(h.note); err != nil {
+		return nil, &DamageError{Log: h.log.Name(), Path: proof.CheckpointPath, why: err}
+	}
+	t, err := openTree(ctx, h, h.log)
+	return &Branch{h.Checkpoint, h.note, t}, err
+}
+
+// Nodes reads the branch's Merkle tree.
+func (b *Branch) Nodes(ctx context.Context) proof.Nodes { return b.tree.nodes(ctx) }
+
+// Records passes the branch's records from an index on to take.
+func (b *Branch) Records(ctx context.Context, from uint64, take func(*tx.OutcomeRecord) error) error {
+	return Records(ctx, b.tree.from, b.Checkpoint, from, take)
+}
