@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -16,6 +17,7 @@ import (
 	"carbonledger/node/datadir"
 	"carbonledger/node/internal/chainkeeper"
 	"carbonledger/node/internal/rostertls"
+	"carbonledger/node/secure"
 	"carbonledger/tx"
 	"carbonledger/tx/limited"
 )
@@ -47,7 +49,7 @@ func (c *Config) checkLogKey(f *tx.Founding, self tx.Validator) error {
 	return nil
 }
 
-// openChain prepares the validator chain, and adds the signed list of validators to TLS handshakes.
+// openChain prepares the validator chain, and adds the pinned key and the signed list of validators to TLS handshakes.
 func (n *Node) openChain(f *tx.Founding) {
 	keys := append(n.dir.ExtraKeys(), n.dir.Keys().Cosign)
 	if key := n.dir.Keys().Origin; key.Signer() != nil {
@@ -64,8 +66,22 @@ func (n *Node) openChain(f *tx.Founding) {
 		if err != nil {
 			return nil, err
 		}
+		if n.config.TLSCert != "" && secure.WantsPinnedKey(hello, c, func() []tx.Validator { return n.pinnedAs(f) }) {
+			c = n.dir.Certificate()
+		}
 		return rostertls.Append(hello, c, n.chain.Wrapped()), nil
 	}
+}
+
+// pinnedAs returns the descriptors by which release 0e068f1e recognizes this node's TLS key from the genesis document.
+// That release follows no forced recovery.
+func (n *Node) pinnedAs(f *tx.Founding) []tx.Validator {
+	all := slices.Clone(f.Validators)
+	if n.refounding == nil {
+		all = append(all, n.consensus.Validators()...)
+	}
+	own := n.dir.Validator().TlsKeySha256
+	return slices.DeleteFunc(all, func(v tx.Validator) bool { return !bytes.Equal(v.TlsKeySha256, own) })
 }
 
 func (n *Node) keepChain() {

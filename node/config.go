@@ -42,7 +42,7 @@ type Config struct {
 	// APIListen is host:port of the gRPC service.
 	APIListen string
 	// TLSCert and TLSKey are PEM files with a certificate of an authority, for those who
-	// do not know the validators' own keys; empty: the node shows its own. Renewed files
+	// do not know the validators' own keys; empty: the node shows its own to all. Renewed files
 	// take effect without a restart.
 	TLSCert, TLSKey string
 	// MetricsListen is host:port of the Prometheus page; empty for none.

@@ -95,7 +95,7 @@ func AddNodeFlags(f *pflag.FlagSet, c *node.Config) {
 	f.StringVar(&c.Introduce, "introduce", "", "`FILE` with an introduction (signed validator-set update), for a node whose own list is out of date (see \"carbonledger introduction\")")
 	f.StringArrayVar(&c.P2PListen, "p2p-listen", nil, "multiaddr to listen on for peers (default: the address of init node)")
 	f.StringVar(&c.APIListen, "api-listen", "127.0.0.1:7071", "host:port of the API; connections from other machines must use TLS")
-	f.StringVar(&c.TLSCert, "tls-cert", "", "PEM `FILE` with a CA-issued certificate (default: the node's self-signed one, which the genesis document pins)")
+	f.StringVar(&c.TLSCert, "tls-cert", "", "PEM `FILE` with a CA-issued certificate, for clients that do not know the node's own key from the genesis document")
 	f.StringVar(&c.TLSKey, "tls-key", "", "PEM `FILE` with the certificate's key")
 	f.StringVar(&c.MetricsListen, "metrics-listen", "", "host:port of the Prometheus page; empty for none")
 	f.StringVar(&c.HTTPListen, "http-listen", "", "host:port of JSON and the transparency log, for browsers, scripts and auditors; empty for none")

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -392,24 +393,34 @@ func (n *node) credentials(t *secure.Trust, endpoint string) credentials.Transpo
 	if t.Plaintext(endpoint) {
 		return insecure.NewCredentials()
 	}
-	config := t.Client(endpoint)
-	config.NextProtos = slices.DeleteFunc(config.NextProtos, func(p string) bool { return p == "http/1.1" }) // gRPC adds h2
-	return &judging{credentials.NewTLS(config), n}
+	return &judging{credentials.NewTLS(t.Client(endpoint)), n, t, endpoint}
 }
 
 // judging notes why a node was not believed: of an error in a handshake gRPC keeps only
 // the text, and tries on.
 type judging struct {
 	credentials.TransportCredentials
-	node *node
+	node     *node
+	trust    *secure.Trust
+	endpoint string
 }
 
 func (j *judging) Clone() credentials.TransportCredentials {
-	return &judging{j.TransportCredentials.Clone(), j.node}
+	return j.node.credentials(j.trust, j.endpoint)
 }
 
-func (j *judging) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	c, info, err := j.TransportCredentials.ClientHandshake(ctx, authority, raw)
+func (j *judging) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (c net.Conn, info credentials.AuthInfo, err error) {
+	err = j.trust.Connect(j.endpoint, func(config *tls.Config) (err error) {
+		if raw == nil { // a refused handshake has closed it
+			if raw, err = j.node.dial(ctx, j.node.address); err != nil {
+				return err
+			}
+		}
+		config.NextProtos = slices.DeleteFunc(config.NextProtos, func(p string) bool { return p == "http/1.1" }) // gRPC adds h2
+		c, info, err = credentials.NewTLS(config).ClientHandshake(ctx, authority, raw)
+		raw = nil
+		return err
+	})
 	if why := secure.Distrust(j.node.address, err); why != nil {
 		j.node.distrust.Store(&why)
 	} else {

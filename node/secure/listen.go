@@ -36,7 +36,7 @@ func (l *listener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if a, ok := c.RemoteAddr().(*net.TCPAddr); ok && a.IP.IsLoopback() {
+	if isLocal(c) {
 		return &local{Conn: c, config: l.config}, nil
 	}
 	return tls.Server(c, l.config), nil

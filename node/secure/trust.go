@@ -84,26 +84,33 @@ func (t *Trust) Client(endpoint string) *tls.Config {
 // Dial opens a TLS connection over DialTCP, for http.Transport.DialTLSContext. named are the
 // endpoints that name a validator.
 func (t *Trust) Dial(named []string) func(ctx context.Context, network, address string) (net.Conn, error) {
-	return func(ctx context.Context, _, address string) (net.Conn, error) {
+	return func(ctx context.Context, _, address string) (conn net.Conn, err error) {
 		endpoint := address
 		if i := slices.IndexFunc(named, func(e string) bool { _, at := Endpoint(e); return at == address }); i >= 0 {
 			endpoint = named[i]
 		}
-		c := t.Client(endpoint)
-		c.MinVersion = tls.VersionTLS12 // archives are on anybody's web server
-		raw, err := DialTCP(ctx, address)
-		if err != nil {
-			return nil, err
-		}
-		ctx, cancel := context.WithTimeout(ctx, dialTime)
-		defer cancel()
-		conn := tls.Client(raw, c)
-		if err := conn.HandshakeContext(ctx); err != nil {
-			_ = raw.Close()
-			return nil, err
-		}
-		return conn, nil
+		err = t.Connect(endpoint, func(c *tls.Config) (err error) {
+			conn, err = dialTLS(ctx, address, c)
+			return err
+		})
+		return conn, err
 	}
+}
+
+func dialTLS(ctx context.Context, address string, c *tls.Config) (net.Conn, error) {
+	c.MinVersion = tls.VersionTLS12 // archives are on anybody's web server
+	raw, err := DialTCP(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, dialTime)
+	defer cancel()
+	conn := tls.Client(raw, c)
+	if err := conn.HandshakeContext(ctx); err != nil {
+		_ = raw.Close()
+		return nil, err
+	}
+	return conn, nil
 }
 
 // judge lets pass the key of the validator that is expected, and what an authority

@@ -190,7 +190,9 @@ func TestTLSWithAnAuthority(t *testing.T) {
 	for _, address := range []string{v.API, outer(v.API)} {
 		process.Run(t, "status", "--api", address, "--ca", cert).Want(0)
 		process.Run(t, "status", "--api", address, "--ca", foreign).Want(1, "no authority vouches for")
-		process.Run(t, "status", "--api", address, "--ca", foreign, "--genesis", n.Genesis).Want(1, "TLS key of nobody that is known")
+		process.Run(t, "status", "--api", "wuhan-1="+address, "--ca", foreign, "--genesis", n.Genesis).Want(0)
+		process.Run(t, "status", "--api", "other="+address, "--ca", foreign, "--genesis", n.Genesis).Want(1, "no validator other is known")
+		process.Run(t, "status", "--api", address, "--ca", cert, "--genesis", n.Genesis).Want(0)
 		process.Run(t, "status", "--api", address, "--tls").Want(1, "no authority vouches for")
 	}
 	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1", "--ca", cert).Want(0, "accepted at height ")

@@ -1,8 +1,10 @@
 """The client against real validators."""
 
+import hashlib
 import signal
 import ssl
 import sys
+import tomllib
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
@@ -131,6 +133,29 @@ def test_tls(net: Network) -> None:
     ):
         with pytest.raises(Unavailable, match="TLS key is not the expected"):
             client.call(api.ListMoney)
+
+
+def test_tls_with_a_private_ca(net: Network, tmp_path: Path) -> None:
+    request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout t.key -out t.pem -subj /CN=ledger"
+    run("openssl", *request.split(), "-addext", "subjectAltName=IP:127.0.0.1", cwd=tmp_path)
+    run("carbonledger", "init", "--all", "1", "--dir", "net", cwd=tmp_path)
+    config = tmp_path / "net/wuhan-1.toml"
+    tls = [f"--tls-cert={tmp_path}/t.pem", f"--tls-key={tmp_path}/t.key"]
+    net.start("private-ca", "carbonledger", "node", "--config", config, *tls)
+    run("carbonledger", "status", "--wait", "--config", config)
+    genesis = Genesis.read(tmp_path / "net/genesis.toml")
+    url = "https://" + tomllib.loads(config.read_text())["http-listen"]
+    run("openssl", "pkey", "-in", "t.key", "-pubout", "-outform", "DER", "-out", "t.der", cwd=tmp_path)
+    issued = hashlib.sha256((tmp_path / "t.der").read_bytes()).hexdigest()
+    for client in (
+        Client(genesis, url),
+        Client(genesis, url, tls_pins={"wuhan-1": issued}),
+        Client(genesis, f"unknown={url}", ssl_context=ssl.create_default_context(cafile=tmp_path / "t.pem")),
+    ):
+        with client:
+            assert client.call(api.ListValidators).validators[0].name == "wuhan-1"
+    with Client(genesis, f"unknown={url}") as client, pytest.raises(Unavailable, match="TLS key is not the expected"):
+        client.call(api.Status)
 
 
 def test_genesis_with_other_line_endings(net: Network, tmp_path: Path) -> None:

@@ -22,6 +22,8 @@ from ._errors import ApiError
 from ._genesis import Genesis
 
 _IDLE_SECONDS = 10
+# The first ALPN offer asks a validator for its own key. The second gets that of its tls-cert, which may be pinned too.
+_PINNED_OFFERS = (["carbonledger-pinned-key/1", "http/1.1"], ["http/1.1"])
 
 
 class Broken(Exception):
@@ -108,8 +110,9 @@ class Endpoint:
         try:
             if not self._secure:
                 return self._open(timeout, None)
-            if self._pins and (pinned := self._open_pinned(timeout)):
-                return pinned
+            for protocols in _PINNED_OFFERS if self._pins else ():
+                if pinned := self._open_pinned(timeout, protocols):
+                    return pinned
             self._tls = self._tls or ssl.create_default_context()
             return self._open(timeout, self._tls)
         except ssl.SSLCertVerificationError as error:
@@ -120,10 +123,11 @@ class Endpoint:
         except OSError as error:
             raise NotSent(str(error)) from error
 
-    def _open_pinned(self, timeout: float) -> HTTPConnection | None:
+    def _open_pinned(self, timeout: float, protocols: list[str]) -> HTTPConnection | None:
         # A validator's own certificate is self-signed. The handshake proves possession of the key, which is pinned.
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        context.set_alpn_protocols(protocols)
         connection = self._open(timeout, context)
         certificate = cast(ssl.SSLSocket, connection.sock).getpeercert(binary_form=True)
         with suppress(ValueError, UnsupportedAlgorithm, x509.InvalidVersion):
