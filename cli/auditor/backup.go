@@ -149,6 +149,10 @@ func (b *backup) followLog(cmd *cobra.Command, g *access.Flags, log *slog.Logger
 		if err == nil {
 			b.metrics.Succeeded(d.name, done.Size)
 		}
+		if done.Recovery != "" {
+			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s %s\n", done.To, done.Recovery)
+			done.Recovery = ""
+		}
 		if done.Warning != nil && !warned {
 			warned = true
 			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s is complete, but keeps superseded partial tiles: %s\n",

@@ -142,6 +142,11 @@ func (t *tree) checkDay(ctx context.Context, log Log, day tx.Day, checkpoint []b
 		if err != nil || root == c.Root {
 			return valid && err == nil, err
 		}
+		if proof.Succeeds(t.Origin, c.Origin) {
+			if void, err := hasVoided(ctx, log, c.Origin); void || err != nil {
+				return false, err
+			}
+		}
 		if valid {
 			return false, forked(head{Checkpoint: c, log: log}, t.head, root)
 		}

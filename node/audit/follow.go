@@ -55,6 +55,10 @@ type Follower struct {
 	scrub   scrubber
 	// behindSince is when every log was first found shorter than the copy; zero while one is not.
 	behindSince time.Time
+	// ended is set if the copy keeps the log of policy as a voided branch, but has no checkpoint of the next log yet.
+	ended bool
+	// news describes the step across a forced recovery until a round has returned it.
+	news string
 }
 
 // Followed is how far a copy is.
@@ -67,6 +71,8 @@ type Followed struct {
 	// Unverified is set, and is also the round's error, if the copy has all new entries but its older files are damaged,
 	// unreadable or not hashed yet.
 	Unverified error
+	// Recovery is set in the one round that takes the copy across a forced recovery, and says what happened.
+	Recovery string
 }
 
 // Round copies what is new since the last one. Without an error the copy is up to date, and was intact when it was
@@ -80,12 +86,18 @@ func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
 	if err := f.open(ctx); err != nil {
 		return done, err
 	}
-	f.updatePolicy()
+	f.updatePolicy(f.have.note)
 	if f.scrub.isDue() {
 		f.scrub.start(ctx, f.have, f.policy)
 	}
 	unverified := f.scrub.result()
 	done, err = f.advance(ctx)
+	if f.news != "" && f.have.Origin == f.published.Origin {
+		done.Recovery, f.news = f.news, ""
+		f.scrub = scrubber{last: pass{err: errNotHashed}} // an earlier pass was about the old branch
+		f.scrub.start(ctx, f.have, f.policy)
+		unverified = f.scrub.result()
+	}
 	if err != nil {
 		return done, errors.Join(unverified, err)
 	}
@@ -100,30 +112,36 @@ func (f *Follower) advance(ctx context.Context) (done Followed, err error) {
 	if len(heads) == 0 {
 		return done, err
 	}
-	newest := slices.MaxFunc(heads, bySize)
-	if newest.Size <= f.have.Size && newest.Origin != f.have.Origin && f.have.Size > 0 {
-		return done, beyondKept(f.To.Name(), newest.Origin) // the new log includes the refounding, so it is longer than what was kept
+	for _, later := range slices.Clone(heads) { // validators from before a recovery do not count, however long their log is
+		heads = slices.DeleteFunc(heads, func(h head) bool { return proof.Succeeds(later.Origin, h.Origin) })
 	}
-	longest := slices.MaxFunc([]head{f.have, newest}, bySize)
+	newest := slices.MaxFunc(heads, bySize)
+	have := f.have
+	crosses := proof.Succeeds(newest.Origin, have.Origin)
+	if crosses {
+		have = head{} // cross finds out how much of the copy continues
+		f.updatePolicy(newest.note)
+	}
+	longest := slices.MaxFunc([]head{have, newest}, bySize)
 	for _, h := range heads {
 		// A log whose tiles cannot be read does not stop the copy: another may have them.
-		if err := sameHistory(ctx, h, longest); errors.Is(err, ErrFork) || err != nil && newest.Size <= f.have.Size {
+		if err := sameHistory(ctx, h, longest); errors.Is(err, ErrFork) || err != nil && newest.Size <= have.Size {
 			return done, err
 		}
 	}
-	if newest.Size >= f.have.Size {
+	if newest.Size >= have.Size {
 		f.behindSince = time.Time{}
 	} else if f.behindSince.IsZero() {
 		f.behindSince = time.Now()
 	}
-	if newest.Size <= f.have.Size {
+	if newest.Size <= have.Size {
 		return done, f.current(newest)
 	}
 	var failed error
 	// First the log that answered, then those that may have what it lacks.
 	others := slices.DeleteFunc(slices.Clone(f.Logs), func(l Log) bool { return l == newest.log })
 	for _, log := range append([]Log{newest.log}, others...) {
-		err := f.copy(ctx, newest, log)
+		shared, err := f.copy(ctx, newest, log)
 		if ctx.Err() != nil {
 			return done, ctx.Err()
 		}
@@ -135,13 +153,16 @@ func (f *Follower) advance(ctx context.Context) (done Followed, err error) {
 		if f.replaced(ctx) {
 			return done, fmt.Errorf("audit: %s changed during the copy: the next round reads it again", f.To.Name())
 		}
+		if crosses {
+			f.news = f.notice(newest.Origin, shared)
+		}
 		f.published = newest.Checkpoint
 		if err := f.To.Publish(ctx, newest.note); err != nil {
 			f.opened, f.untidy = false, true // only the reply may be lost: the next round reads the checkpoint again
 			return done, err
 		}
-		done.Added, done.Size = newest.Size-f.have.Size, newest.Size
-		f.have, f.have.log = newest, f.To
+		done.Added, done.Size = newest.Size-shared, newest.Size
+		f.have, f.have.log, f.ended = newest, f.To, false
 		done.Warning = f.tidy(ctx)
 		return done, nil
 	}
@@ -204,13 +225,18 @@ func (f *Follower) open(ctx context.Context) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if proof.Succeeds(found.Origin, f.Policy.Origin()) {
-		return fmt.Errorf("audit: %s has a copy of the log %q, not of %q: give another place", f.To.Name(), found.Origin, f.Policy.Origin())
-	}
 	if f.policy == nil || found.Checkpoint != f.have.Checkpoint && found.Checkpoint != f.published {
 		f.scrub, f.untidy = scrubber{last: pass{err: errNotHashed}}, true // this follower did not write it
 	}
 	f.have = found
+	f.updatePolicy(found.note)
+	if proof.Succeeds(found.Origin, f.policy.Origin()) {
+		return fmt.Errorf("audit: %s has a copy of the log %q, which follows a forced recovery of %q that the policy does not accept: "+
+			`give the current policy ("carbonledger query policy"), or another place`, f.To.Name(), found.Origin, f.policy.Origin())
+	}
+	if f.ended, err = hasVoided(ctx, f.To, f.policy.Origin()); err != nil {
+		return err
+	}
 	if f.tidied == 0 {
 		f.tidied = f.have.Size
 	}
@@ -218,9 +244,9 @@ func (f *Follower) open(ctx context.Context) error {
 	return nil
 }
 
-func (f *Follower) updatePolicy() {
+func (f *Follower) updatePolicy(note []byte) {
 	f.policy = f.Policy
-	if updated, err := f.Policy.Updated(f.have.note); err == nil {
+	if updated, err := f.Policy.Updated(note); err == nil {
 		f.policy = updated
 	}
 }
@@ -237,10 +263,13 @@ func (f *Follower) heads(ctx context.Context) (all []head, err error) {
 		head
 		err error
 	}
-	answers, policy := make(chan answer, len(f.Logs)), f.policy
+	answers, policy, ended := make(chan answer, len(f.Logs)), f.policy, f.ended
 	for _, log := range f.Logs {
 		go func() {
 			h, err := askLog(ctx, policy, log)
+			if err == nil && ended && h.Origin == policy.Origin() {
+				err = fmt.Errorf("audit: a forced recovery has ended the log of %s: give the current validators", log.Name())
+			}
 			answers <- answer{h, err}
 		}()
 	}
@@ -280,18 +309,24 @@ func askLog(ctx context.Context, policy *proof.Policy, log Log) (h head, err err
 	return h, nil
 }
 
-// copy stores everything up to a checkpoint, but not the checkpoint itself.
-func (f *Follower) copy(ctx context.Context, to head, from Log) error {
+// copy stores everything up to a checkpoint, but not the checkpoint itself. It returns how many of those entries the
+// copy had before.
+func (f *Follower) copy(ctx context.Context, to head, from Log) (shared uint64, err error) {
 	t, err := openTree(ctx, to, from)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	if err := t.continues(ctx, f.have); err != nil {
-		return err
+	if proof.Succeeds(t.Origin, f.have.Origin) {
+		shared, err = f.cross(ctx, t)
+	} else {
+		shared, err = f.have.Size, t.continues(ctx, f.have)
 	}
-	added, err := t.walk(ctx, f.have.Size, func(at proof.Tile, b []byte) error { return f.To.Create(ctx, at.Path(), b) })
 	if err != nil {
-		return err
+		return 0, err
+	}
+	added, err := t.walk(ctx, shared, f.writer(ctx, t))
+	if err != nil {
+		return 0, err
 	}
 	// The checkpoints that a pass has missed are tried once: no log may have them any more.
 	for _, day := range f.scrub.last.unchecked {
@@ -303,14 +338,14 @@ func (f *Follower) copy(ctx context.Context, to head, from Log) error {
 	for _, day := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.lacking, added.days)))) {
 		copied, err := f.copyDay(ctx, t, day)
 		if err != nil {
-			return err
+			return 0, err
 		}
 		if !copied {
 			lacking = append(lacking, day)
 		}
 	}
 	f.lacking = lacking
-	return nil
+	return shared, nil
 }
 
 // copyDay adds the checkpoint that was kept for a closed day, if the log has a valid one.
@@ -322,9 +357,10 @@ func (f *Follower) copyDay(ctx context.Context, t *tree, day tx.Day) (copied boo
 	}
 	if err := f.To.Create(ctx, name, b); err != nil {
 		// Validators may keep different checkpoints for one day, and an interrupted round may have stored one.
-		b, _ = f.To.Get(ctx, name)
-		if valid, _ := t.checkDay(ctx, f.To, day, b, f.policy); !valid {
-			return false, err
+		stored, _ := f.To.Get(ctx, name)
+		if valid, _ := t.checkDay(ctx, f.To, day, stored, f.policy); !valid {
+			err = f.replace(ctx, t, name, b, err)
+			return err == nil, err
 		}
 	}
 	return true, nil

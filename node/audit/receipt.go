@@ -72,27 +72,27 @@ func Newest(ctx context.Context, log Log, p *proof.Policy) (proof.Checkpoint, er
 // Shared is how many entries a log under this checkpoint and another tree have in common, from
 // the founding on.
 func Shared(ctx context.Context, log Log, c proof.Checkpoint, size uint64, of proof.Nodes) (uint64, error) {
-	theirs, failed := nodesOf(ctx, log, c.Size), error(nil)
-	n := uint64(sort.Search(int(min(size, c.Size)), func(i int) bool { // the first entry that differs
+	t, err := openTree(ctx, head{Checkpoint: c, log: log}, log)
+	if err != nil {
+		return 0, err
+	}
+	return t.shared(ctx, size, of)
+}
+
+func (t *tree) shared(ctx context.Context, size uint64, of proof.Nodes) (_ uint64, failed error) {
+	n := sort.Search(int(min(size, t.Size)), func(i int) bool { // the first entry that differs
 		if failed != nil {
 			return true
 		}
 		ours, err := proof.Root(uint64(i)+1, of)
-		root, err2 := proof.Root(uint64(i)+1, theirs)
+		root, err2 := t.rootAt(ctx, uint64(i)+1)
 		failed = errors.Join(err, err2)
 		return ours != root
-	}))
-	if failed != nil {
-		return 0, failed
+	})
+	if failed == nil && n == 0 {
+		return 0, fmt.Errorf("audit: %s is the log of another network", t.from.Name())
 	}
-	if n == 0 {
-		return 0, fmt.Errorf("audit: %s is the log of another network", log.Name())
-	}
-	root, err := proof.Root(n, of)
-	if err != nil {
-		return 0, err
-	}
-	return n, BeginsWith(ctx, log, c, n, root)
+	return uint64(n), failed
 }
 
 // BeginsWith checks that a log under this checkpoint begins with a tree of this size and

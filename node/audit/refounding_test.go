@@ -35,7 +35,8 @@ func TestBlockOfARefounding(t *testing.T) {
 }
 
 // TestArchiveBeyondTheKeptHistory: a copy with entries that a refounding dropped is named as that, whether it is longer
-// or shorter than the new log. It is not called damaged, which would invite its removal.
+// or shorter than the new log. It is not called damaged, which would invite its removal. A continuous backup
+// sets such entries aside.
 func TestArchiveBeyondTheKeptHistory(t *testing.T) {
 	const origin, day = "log.test/chain/2", tx.Day(20240102)
 	h, other := long(t, 700), honest(t)
@@ -58,7 +59,13 @@ func TestArchiveBeyondTheKeptHistory(t *testing.T) {
 		to, err := audit.NewDirectory(old.Name())
 		must(t, err)
 		_, followErr := (&audit.Follower{Policy: p, To: to, Logs: []audit.Log{log}}).Round(t.Context())
-		for _, err := range []error{archiveErr, followErr} {
+		refusals := []error{archiveErr}
+		if old == longer { // the new log only repeats a part of the copy, so it includes no refounding
+			refusals = append(refusals, followErr)
+		} else {
+			must(t, followErr)
+		}
+		for _, err := range refusals {
 			if err == nil || !strings.Contains(err.Error(), "has more than the refounding kept") {
 				t.Errorf("a copy beyond the kept history: %v", err)
 			}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -49,6 +50,16 @@ func (k *kept) Tidy(_ context.Context, full proof.Tile) error {
 }
 
 func (k *kept) Publish(_ context.Context, note []byte) error { return k.to.publish(note) }
+
+func (k *kept) Put(_ context.Context, path string, content *io.SectionReader) error {
+	b, err := io.ReadAll(content)
+	if err != nil {
+		return err
+	}
+	return k.to.commit(path, b)
+}
+
+func (k *kept) Delete(_ context.Context, path string) error { return os.Remove(k.to.path(path)) }
 
 // writable makes a directory and a file in it, which is gone again: whoever wants
 // something kept is told that it cannot be before the work.
@@ -101,17 +112,22 @@ func (s *static) replace(name string, content []byte) error {
 // publish writes the checkpoint, after everything that it covers is on the disk. A
 // crash before the end leaves the older one, or none, and files that the next run
 // finds right.
-func (s *static) publish(signed []byte) error {
+func (s *static) publish(signed []byte) error { return s.commit(proof.CheckpointPath, signed) }
+
+// commit replaces a file after all earlier ones are on the disk.
+func (s *static) commit(name string, content []byte) error {
 	if err := s.sync(); err != nil {
 		return err
 	}
-	if err := s.replace(proof.CheckpointPath, signed); err != nil {
+	if err := s.replace(name, content); err != nil {
 		return err
 	}
 	return s.sync()
 }
 
 func (s *static) sync() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	for dir := range s.touched {
 		if err := durable.SyncDirectory(dir); err != nil {
 			return fmt.Errorf("audit: %w", err)

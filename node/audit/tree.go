@@ -22,6 +22,8 @@ type tree struct {
 	from Log
 	// proven maps a proof.Tile to its hashes, for partial tiles and those above the leaves.
 	proven sync.Map
+	// edge has the partial tiles.
+	edge []proof.Tile
 	// progress, if not nil, is called with the number of entries that walk has read.
 	progress func(entry, size uint64)
 }
@@ -29,7 +31,6 @@ type tree struct {
 // openTree reads the partial tiles, from which the root is computed.
 func openTree(ctx context.Context, h head, from Log) (*tree, error) {
 	t := &tree{head: h, from: from}
-	var edge []proof.Tile
 	for level, size := uint(0), h.Size; size > 0; level, size = level+1, size/proof.TileWidth {
 		if size%proof.TileWidth == 0 {
 			continue
@@ -40,14 +41,14 @@ func openTree(ctx context.Context, h head, from Log) (*tree, error) {
 			return nil, err
 		}
 		t.proven.Store(at, hashes)
-		edge = append(edge, at)
+		t.edge = append(t.edge, at)
 	}
 	root, err := t.rootAt(ctx, h.Size)
 	if err != nil || root == h.Root {
 		return t, err
 	}
 	why := fmt.Errorf("the tiles lead to root %x at size %d, the checkpoint of %s has %x", root, h.Size, h.log.Name(), h.Root)
-	for _, at := range edge {
+	for _, at := range t.edge {
 		if t.contradicted(ctx, at) {
 			return nil, damagedTile(from, at, why)
 		}
@@ -198,6 +199,11 @@ func (t *tree) walk(ctx context.Context, from uint64, visit visitor) (all conten
 			}
 		}
 	}
+	return all, t.walkUpper(ctx, tiles, visit)
+}
+
+// walkUpper passes to visit those of the tiles that are above the leaves.
+func (t *tree) walkUpper(ctx context.Context, tiles []proof.Tile, visit visitor) error {
 	for _, at := range tiles {
 		if at.Level == 0 {
 			continue // visited with its entries
@@ -207,10 +213,10 @@ func (t *tree) walk(ctx context.Context, from uint64, visit visitor) (all conten
 			err = visit(at, joinHashes(hashes))
 		}
 		if err != nil {
-			return all, err
+			return err
 		}
 	}
-	return all, nil
+	return nil
 }
 
 func joinHashes(all []proof.Hash) (b []byte) {

@@ -162,5 +162,8 @@ func TestGoBackBeforeAJump(t *testing.T) {
 	run(append(verify, path("dropped.proof"))...).Want(1, "this receipt is void")
 	backup := n.CLI.Spawn("backup", "archive", "http://"+on.HTTP, "--follow", "500ms", "--to", path("copy"),
 		"--policy", path("policy-2.txt"), "--token-file", n.Path("keys", "auditor.token"))
-	backup.AwaitLog("has more than the refounding kept")
+	backup.AwaitLog("voided entries are kept in voided/1/")
+	run(append([]string{"audit", path("copy")}, after...)...).Want(0, "passed")
+	run("recover", "salvage", path("copy"), "--refounded", path("signed.tx"), "--out", path("found")).
+		Want(0, "written           1\n", "refused           1\n", "dropped/1")
 }
