@@ -11,13 +11,11 @@ import (
 	"strings"
 
 	"carbonledger/internal/textfile"
+	"carbonledger/internal/voterchain"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
 	"carbonledger/tx/limited"
 )
-
-// appliedTag separates the proof of application from everything else that node and log keys sign.
-const appliedTag = "carbonledger/applied/v1\x00"
 
 // maxAppliedFileBytes leaves room for line ends around the hexadecimal signature.
 const maxAppliedFileBytes = 1 << 10
@@ -26,7 +24,7 @@ const maxAppliedFileBytes = 1 << 10
 // file of its own so that the refounding stays a plain transaction, which every release can read.
 func AppliedFile(refounding string) string { return refounding + ".applied" }
 
-func (r *Refounding) appliedMessage() []byte { return append([]byte(appliedTag), r.ID[:]...) }
+func (r *Refounding) appliedMessage() []byte { return voterchain.AppliedMessage(r.ID) }
 
 // provers are the keys that can prove the application: the new log key, which every later validator
 // holds, and the node keys of the validators that the refounding names.

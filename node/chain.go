@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"slices"
 
 	"carbonledger/genesis"
@@ -19,11 +18,7 @@ import (
 	"carbonledger/node/internal/rostertls"
 	"carbonledger/node/secure"
 	"carbonledger/tx"
-	"carbonledger/tx/limited"
 )
-
-// chainFile is the signed list of validators in a data directory, once that list has changed.
-const chainFile = "validators.json"
 
 // checkLogKey fails if the data directory is that of a voter, as far as its files tell, and lacks the log's current
 // key. Such a node starts, but cannot lead.
@@ -37,10 +32,9 @@ func (c *Config) checkLogKey(f *tx.Founding, self tx.Validator) error {
 	}
 	first := voterchain.Beginning(f, refounding.Operation())
 	validators, key := first.Validators, first.LogKey
-	if b, err := limited.ReadFile(filepath.Join(c.Data, chainFile), voterchain.MaxRosterBytes); err == nil {
-		if r, err := voterchain.ParseRoster(b); err == nil && r.Origin == refounding.At(*f).LogOrigin {
-			validators, key = r.Validators, r.Chain.Last().LogKey
-		}
+	stored, _ := chainkeeper.Read(c.Data) // a running node restores what is damaged
+	if r := stored.Roster; r != nil && r.Origin == refounding.At(*f).LogOrigin {
+		validators, key = r.Validators, r.Chain.Last().LogKey
 	}
 	votes := slices.ContainsFunc(validators, func(v tx.Validator) bool { return v.Name == self.Name && v.Voter })
 	if votes && !datadir.HasLogKey(c.Data, key[:]) {
@@ -55,10 +49,14 @@ func (n *Node) openChain(f *tx.Founding) {
 	if key := n.dir.Keys().Origin; key.Signer() != nil {
 		keys = append(keys, key)
 	}
+	refoundings := 0
+	if n.refounding != nil && f.LogOrigin != "" {
+		refoundings = int(n.refounding.Number)
+	}
 	n.chain = chainkeeper.New(chainkeeper.Config{
 		Self: n.dir.Validator(), Origin: cmp.Or(n.refounding.At(*f).LogOrigin, fmt.Sprintf("%x", n.network(f))),
-		Beginning: voterchain.Beginning(f, n.refounding.Operation()), Keys: keys,
-		File: filepath.Join(n.dir.Path(), chainFile), Gossip: n.host.Gossip, Logger: n.log,
+		HasLog: f.LogOrigin != "", Beginning: voterchain.Beginning(f, n.refounding.Operation()), Refoundings: refoundings,
+		Keys: keys, Dir: n.dir.Path(), Gossip: n.host.Gossip, Logger: n.log,
 	})
 	plain := n.certificate
 	n.certificate = func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -96,3 +94,8 @@ func (n *Node) keepChain() {
 
 // ValidatorChain returns the encoded chain.
 func (b *backend) ValidatorChain() []byte { return b.n.chain.Chain().Encode() }
+
+// RecoveryLinks returns the encoded links across forced recoveries, and the encoded history of their possible signers.
+func (b *backend) RecoveryLinks() (links, signers []byte) {
+	return b.n.chain.Links().Encode(), b.n.chain.Attested().Encode()
+}

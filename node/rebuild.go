@@ -25,7 +25,7 @@ type RebuildConfig struct {
 	Data     string
 	Founding tx.Founding
 	Policy   *proof.Policy
-	// Refounding is the newest one of the register, nil where there was none.
+	// Refounding is the newest one of the register. It may be nil if the archive's checkpoint proves it.
 	Refounding *genesis.Refounding
 	// Archive is a log in static form.
 	Archive audit.Log
@@ -59,6 +59,9 @@ func Rebuild(ctx context.Context, c RebuildConfig) (report *audit.Report, err er
 	work := filepath.Join(d.Path(), "rebuild")
 	if err := os.RemoveAll(filepath.Join(work, rebuilt)); err != nil {
 		return nil, fmt.Errorf("node: %w", err)
+	}
+	if !c.Policy.RequiresConsent() {
+		c.Refounding = provenRefounding(ctx, c.Archive, &c.Founding, c.Refounding)
 	}
 	report, err = audit.Run(ctx, []audit.Log{c.Archive}, audit.Options{Founding: c.Founding, Policy: c.Policy, Refounding: c.Refounding.Operation(), Dir: work, Progress: c.Progress})
 	if err != nil {

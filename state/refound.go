@@ -265,7 +265,7 @@ func (v *View) PlanRefounding(o *tx.Refound, at tx.Instant) (signers []Refoundin
 	if n := cmp.Or(rule.ValidDocument(o.Document), checkRefounding(x, o), checkSuccessors(x, o.Validators)); n != nil {
 		return nil, n
 	}
-	for _, role := range []tx.Role{tx.Ministry, tx.Registry, tx.Auditor} {
+	for _, role := range refoundingRoles {
 		parties, _, _, err := v.Parties(role, "", "", maxSigningParties)
 		if err != nil {
 			return nil, err
@@ -289,15 +289,7 @@ func (v *View) PlanRefounding(o *tx.Refound, at tx.Instant) (signers []Refoundin
 
 // canSignRefounding checks whether all valid keys of a party together meet its policy for a refounding.
 func canSignRefounding(x *rule.Tx, p *tx.Party) (persons int, n *tx.Rejection) {
-	var keys []tx.PublicKey
-	for i := range p.Keys {
-		keys = append(keys, p.Keys[i].Key)
-	}
-	keys = slices.DeleteFunc(keys, func(key tx.PublicKey) bool {
-		k, ok := x.KeyOwner(&key)
-		return !ok || k.Revoked != 0 || !k.Valid(x.Facts.Time)
-	})
-	if n := admitBy(x, x.Chain.ChainID, p.Id, keys); n != nil {
+	if n := admitBy(x, x.Chain.ChainID, p.Id, validKeys(x, p)); n != nil {
 		return 0, n
 	}
 	r := rule.Named["Refound"]

@@ -80,7 +80,7 @@ func (g *Flags) Client(cmd *cobra.Command, a Identity) (*api.Client, error) {
 func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, error) {
 	c := api.ClientConfig{
 		Addresses: g.API, AllowStale: g.allowStale, Linearizable: true,
-		OnProblem: g.warnOf(cmd), OnAlarm: g.alarmOf(cmd), Tokens: &g.tokens,
+		OnProblem: g.warnOf(cmd), OnAlarm: g.alarmOf(cmd), OnRefounded: g.noteOf(cmd), Tokens: &g.tokens,
 	}
 	var err error
 	if c.Trust, err = g.APITrust(cmd, g.API); err != nil {
@@ -197,6 +197,16 @@ func (g *Flags) alarmOf(cmd *cobra.Command) func(address, alarm string) {
 	return func(address, alarm string) {
 		if _, said := g.warned.LoadOrStore("alarm "+address, true); !said {
 			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: ALARM: %s: %s\n", address, terminal.Visible(alarm))
+		}
+	}
+}
+
+// noteOf reports a forced recovery once.
+func (g *Flags) noteOf(cmd *cobra.Command) func(number uint32, keptHeight uint64) {
+	return func(number uint32, keptHeight uint64) {
+		if _, said := g.warned.LoadOrStore(fmt.Sprint("refounding ", number), true); !said {
+			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: note: the ledger continues after forced recovery %d: "+
+				"receipts from before it are void above height %d\n", number, keptHeight)
 		}
 	}
 }

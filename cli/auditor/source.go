@@ -109,13 +109,28 @@ func (from *Source) Given(cmd *cobra.Command, g *access.Flags, args []string) (f
 	return f, p, logs, err
 }
 
-const policyUsage = "file with the log's policy (tlog-policy); by default that of the genesis document, or of --refounding"
+const policyUsage = "file with the log's policy (tlog-policy); by default that of the genesis document"
 
-// policy is that of --policy, or else a majority of the first validators of the genesis document or of --refounding.
-func (from *Source) policy(g *access.Flags) (*proof.Policy, error) {
-	if from.Policy != "" {
-		return ReadPolicy(from.Policy)
+func (from *Source) policy(g *access.Flags) (*proof.Policy, error) { return PolicyOf(g, from.Policy) }
+
+// PolicyOf returns the policy in a file, or without one that of the genesis document. It accepts --refounding.
+func PolicyOf(g *access.Flags, path string) (p *proof.Policy, err error) {
+	r, err := g.Refounded()
+	if err != nil {
+		return nil, err
 	}
+	if path != "" {
+		p, err = ReadPolicy(path)
+	} else {
+		p, err = foundingPolicy(g)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p.Accept(r.Operation())
+}
+
+func foundingPolicy(g *access.Flags) (*proof.Policy, error) {
 	if g.Genesis == "" {
 		return nil, exit.Usage(errors.New("give --policy FILE or --genesis FILE: either names the keys that sign the log"))
 	}
@@ -123,18 +138,10 @@ func (from *Source) policy(g *access.Flags) (*proof.Policy, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := g.Refounded()
-	if err != nil {
-		return nil, err
-	}
-	origin := f.LogOrigin
-	if r != nil {
-		origin = r.Operation().LogOrigin
-	}
-	if origin == "" {
+	if f.LogOrigin == "" {
 		return nil, exit.Usage(errors.New("the genesis document names no log: give --policy FILE"))
 	}
-	return proof.ParsePolicy(policytext.Of(origin, voterchain.Chain{voterchain.Beginning(&f, r.Operation()).Set()}))
+	return proof.ParsePolicy(policytext.Majority(f.LogOrigin, f.LogKey, voterchain.VotersOf(f.Validators)))
 }
 
 // Cosigners names those of a checkpoint.

@@ -42,7 +42,7 @@ func (o *options) config(cmd *cobra.Command, g *access.Flags) (c desk.Config, er
 		err = errors.Join(o.withProfiles(cmd, g, &c), o.setPending(&c))
 	}
 	if err == nil && o.policy != "" {
-		c.Policy, err = auditor.ReadPolicy(o.policy)
+		c.Policy, err = auditor.PolicyOf(g, o.policy)
 	}
 	if err != nil {
 		return c, err

@@ -284,6 +284,11 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 		signers = append(signers, fmt.Sprintf("%s: %d persons of %s", strings.ToLower(strings.TrimPrefix(s.Role.String(), "ROLE_")), s.Persons, s.Party))
 	}
 	r.Add("signers", signers)
+	if p.Unlinked == "" {
+		r.Add("clients", "follow with the genesis document alone")
+	} else {
+		r.Add("clients", "need --refounding and the new policy: "+p.Unlinked)
+	}
 	r.Add("valid_until", p.Expiry)
 	r.Add("refounding", out)
 	sources := []output.Record{}

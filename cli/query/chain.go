@@ -25,6 +25,11 @@ type history struct {
 	page   api.Page
 	// refound is the last refounding according to the node, or nil.
 	refound *tx.Refound
+	// ended has a link for each refounding, and linked tells whether they lead from genesis to refound.
+	ended  voterchain.Links
+	linked bool
+	// signers are the recent keys that can sign a refounding.
+	signers voterchain.SignerHistory
 	// verified is the number of sets that follow from genesis, or from the last refounding.
 	verified int
 }
@@ -51,8 +56,29 @@ func readHistory(ctx context.Context, c *api.Client, f *tx.Founding, minHeight u
 	} else if !h.chain[0].SameKeys(first) {
 		return h, errors.New("the node's validator chain does not begin with this network's validators: check --genesis, or ask another node")
 	}
+	if h.ended, err = voterchain.DecodeLinks(out.Recoveries); err != nil || len(h.ended) > 0 && len(h.ended) != len(since.Refoundings) {
+		return h, errors.New("the node's list of recoveries is damaged or not current: ask again, or ask another node")
+	}
+	founders := voterchain.Chain{voterchain.Beginning(f, nil).Set()}
+	if all, err := h.ended.Follow(f.LogOrigin, h.origin, func(c voterchain.Chain, i int) bool { return i == 0 && c.Agrees(founders) }); err == nil {
+		h.linked = all[len(all)-1].Equal(h.refound)
+	}
+	h.signers = voterchain.DecodeSignerHistory(out.RecoverySigners)
 	_, h.verified, err = h.chain.Follow(h.origin, func(i int) bool { return i == 0 && h.chain[0].SameKeys(first) })
 	return h, err
+}
+
+// policy returns the text of the policy. Once the keys that can sign a recovery have changed, it excludes the old ones.
+func (h *history) policy(consent bool) string {
+	text, follow := policytext.Of(h.origin, h.chain, h.ended...), voterchain.FollowPolicyPrefix
+	if consent {
+		return text + "# A forced recovery counts only if it is given with --refounding.\n" + follow + "never\n"
+	}
+	if len(h.signers) < 2 {
+		return text
+	}
+	return text + fmt.Sprintf("# A forced recovery that keeps fewer entries counts only if it is given with --refounding.\n%s%d\n",
+		follow, h.signers.Since(h.origin, h.chain.Last()))
 }
 
 // Policy is the one of today's validators, for a network whose genesis document names a log. It also lists the earlier
@@ -62,7 +88,7 @@ func Policy(ctx context.Context, c *api.Client, f *tx.Founding, minHeight uint64
 	if err != nil {
 		return "", err
 	}
-	return policytext.Of(h.origin, h.chain), nil
+	return h.policy(false), nil
 }
 
 // history reads the chain, and warns of what rests on the node's word alone.
@@ -81,7 +107,7 @@ func (q *querying) history(ctx context.Context, cmd *cobra.Command, c *api.Clien
 	if h, err = readHistory(ctx, c, &f, minHeight); err != nil {
 		return h, err
 	}
-	if h.refound != nil && (accepted == nil || !h.refound.Equal(accepted.Operation())) {
+	if h.refound != nil && !h.linked && (accepted == nil || !h.refound.Equal(accepted.Operation())) {
 		h.verified = 0
 		cmd.PrintErrf("carbonledger: warning: give refounding %d with --refounding to verify these validators\n", h.refound.Number)
 	} else if h.verified < len(h.chain) {
@@ -94,17 +120,18 @@ func (q *querying) policy() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "policy", Short: "The policy file for verifying receipts and proofs (anyone)", Args: cobra.NoArgs,
 		Long: `Print the policy (tlog-policy) under which a checkpoint is valid if more than half of the
-voters cosigned it. It lists the earlier voters too, so it verifies receipts of any date.
-The changes since genesis, or since --refounding, are verified; a warning says if
-one is not signed.`,
+voters cosigned it. It lists the earlier voters too, so it verifies receipts of any date,
+and calls those void that a forced recovery did not keep. The changes and recoveries since
+genesis, or since --refounding, are verified; a warning says if one is not proven.`,
 	}
+	consent := cmd.Flags().Bool("require-consent", false, "write a policy that follows a later forced recovery only with --refounding")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return q.g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
 			h, err := q.history(ctx, cmd, c, q.minHeight)
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprint(cmd.OutOrStdout(), policytext.Of(h.origin, h.chain))
+			_, err = fmt.Fprint(cmd.OutOrStdout(), h.policy(*consent))
 			return err
 		})
 	}

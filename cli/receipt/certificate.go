@@ -36,7 +36,7 @@ includes the application. Give a record that is too long for the receipt with --
 		Example: "  carbonledger receipt certificate decision.tlog-proof --policy policy.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := auditor.ReadPolicy(policy)
+			p, err := auditor.PolicyOf(g, policy)
 			if err != nil {
 				return err
 			}
@@ -57,7 +57,7 @@ includes the application. Give a record that is too long for the receipt with --
 			check, err := outcomes(g, made.Main.Proven.Checkpoint.Origin)
 			if err == nil {
 				proven := made.Main.Proven
-				err = errors.Join(check(proven.Record, proven.Extract), stands(g, made.Main.Index, proven.Checkpoint))
+				err = errors.Join(check(proven.Record, proven.Extract), stands(cmd, g, p, made.Main.Index, proven.Checkpoint))
 			}
 			if err != nil {
 				return fmt.Errorf("no certificate: %w", err)
@@ -83,7 +83,6 @@ includes the application. Give a record that is too long for the receipt with --
 	f.StringVar(&policy, "policy", "", "`FILE` with the policy: which log, and who must have cosigned")
 	f.StringVar(&out, "out", "certificate.html", "new `FILE` for the certificate")
 	f.StringVar(&leaf, "leaf", "", "`FILE` with the record, if the receipt does not contain it")
-	_ = cmd.MarkFlagRequired("policy")
 	return cmd
 }
 

@@ -128,13 +128,16 @@ signatures, and that the log is the one in the genesis document. Without it, you
 cosigners for these, and the output says so. An extract has no transaction; the signatures
 of more than half of the policy's validators are verified instead.
 
+A receipt whose entry a forced recovery did not keep is void. Only a policy from after that
+recovery ("query policy"), or --refounding, can tell.
+
 The exit code is 0 if the receipt is valid, whatever its outcome, also if a later release wrote
 parts that are not shown. It is 5 if the receipt is genuine, but only a later release can read
 it or check its certificate's text. Otherwise it is 1, and the first failed check is printed.`,
 		Example: "  carbonledger receipt verify r.tlog-proof --policy policy.txt --tx surrender.tx",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := auditor.ReadPolicy(policy)
+			p, err := auditor.PolicyOf(g, policy)
 			if err != nil {
 				return err
 			}
@@ -146,7 +149,7 @@ it or check its certificate's text. Otherwise it is 1, and the first failed chec
 				return err
 			}
 			unchecked := err // the text of a later release's certificate
-			if err := errors.Join(sameTransaction(g, proven, transaction), stands(g, index, proven.Checkpoint)); err != nil {
+			if err := errors.Join(sameTransaction(g, proven, transaction), stands(cmd, g, p, index, proven.Checkpoint)); err != nil {
 				return err
 			}
 			check, err := outcomes(g, proven.Checkpoint.Origin)
@@ -160,10 +163,9 @@ it or check its certificate's text. Otherwise it is 1, and the first failed chec
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&policy, "policy", "", "file with the log's policy (tlog-policy)")
+	f.StringVar(&policy, "policy", "", policyUsage)
 	f.StringVar(&leaf, "leaf", "", "file with the outcome, if the receipt does not contain it")
 	f.StringVar(&transaction, "tx", "", "file with the signed transaction that the receipt must belong to")
-	_ = cmd.MarkFlagRequired("policy")
 	return cmd
 }
 
@@ -214,15 +216,21 @@ func readReceipt(path, leaf string) (*proof.Receipt, error) {
 	return r, nil
 }
 
-// stands returns an error if evidence rests on an entry that a later refounding did not keep. Such evidence is void,
-// although all its signatures hold.
-func stands(g *access.Flags, index uint64, c proof.Checkpoint) error {
+const policyUsage = "file with the log's policy (tlog-policy); by default that of --genesis"
+
+// stands says if verified evidence is from after a forced recovery that the policy followed. It returns an error if
+// --refounding did not keep the entry, which a policy that follows no changes cannot tell.
+func stands(cmd *cobra.Command, g *access.Flags, p *proof.Policy, index uint64, c proof.Checkpoint) error {
+	if proof.Succeeds(c.Origin, p.Origin()) {
+		cmd.PrintErrf("carbonledger: note: the policy followed a forced recovery to the log %s; "+
+			"\"carbonledger query policy\" prints one that also recognizes the receipts which it made void\n", c.Origin)
+	}
 	r, err := g.Refounded()
 	if err != nil || r == nil || index < r.Kept.LogSize || !proof.Succeeds(r.LogOrigin, c.Origin) {
 		return err
 	}
-	return fmt.Errorf("this receipt is void: refounding %d (%s) kept %d entries of the log, and this one has number %d: "+
-		"send the transaction again, the same file; fetch a proof or a statement again", r.Number, r.Document, r.Kept.LogSize, index)
+	return fmt.Errorf("this receipt %w: refounding %d (%s) kept %d entries of the log, and this one has number %d: "+
+		"send the transaction again, the same file; fetch a proof or a statement again", proof.ErrVoid, r.Number, r.Document, r.Kept.LogSize, index)
 }
 
 // sameTransaction compares a record with the signed bytes in a file, if there is

@@ -115,7 +115,7 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 		Example: "  carbonledger prove verify holding.proof --policy policy.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := auditor.ReadPolicy(policy)
+			p, err := auditor.PolicyOf(g, policy)
 			if err != nil {
 				return err
 			}
@@ -129,7 +129,7 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 			}
 			proven, err := s.Verify(p)
 			if err == nil {
-				err = stands(g, proven.Index, proven.Checkpoint)
+				err = stands(cmd, g, p, proven.Index, proven.Checkpoint)
 			}
 			if err != nil {
 				return inFile(args[0], err)
@@ -137,8 +137,7 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 			return printStateProven(cmd, g.JSON, proven)
 		},
 	}
-	cmd.Flags().StringVar(&policy, "policy", "", "file with the log's policy (tlog-policy)")
-	_ = cmd.MarkFlagRequired("policy")
+	cmd.Flags().StringVar(&policy, "policy", "", policyUsage)
 	return cmd
 }
 
@@ -420,7 +419,7 @@ invalid entry is printed.`,
 		Example: "  carbonledger statement verify plant.statement --policy policy.txt --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := auditor.ReadPolicy(policy)
+			p, err := auditor.PolicyOf(g, policy)
 			if err != nil {
 				return err
 			}
@@ -434,7 +433,7 @@ invalid entry is printed.`,
 			}
 			proven, err := s.Verify(p)
 			if err == nil {
-				err = stands(g, proven.To.Index, proven.To.Checkpoint)
+				err = stands(cmd, g, p, proven.To.Index, proven.To.Checkpoint)
 			}
 			if err != nil {
 				return inFile(args[0], err)
@@ -451,7 +450,6 @@ invalid entry is printed.`,
 			return printStatement(cmd, g, s, proven)
 		},
 	}
-	cmd.Flags().StringVar(&policy, "policy", "", "file with the log's policy (tlog-policy)")
-	_ = cmd.MarkFlagRequired("policy")
+	cmd.Flags().StringVar(&policy, "policy", "", policyUsage)
 	return cmd
 }

@@ -8,13 +8,10 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// Write leaves out a validator chain that would make an earlier release refuse the checkpoint.
+// Write leaves out the attached lines that would make an earlier release refuse the checkpoint.
 func Write(w http.ResponseWriter, r *http.Request, signed []byte) {
 	if len(signed) > proof.MaxCheckpointBytes {
-		w.Header().Add("Vary", voterchain.Header)
-		if r.Header.Get(voterchain.Header) == "" {
-			signed, _ = voterchain.Cut(signed)
-		}
+		w.Header().Set("Vary", voterchain.Header)
 	}
-	_, _ = w.Write(signed)
+	_, _ = w.Write(voterchain.Readable(signed, r.Header.Get(voterchain.Header), proof.MaxCheckpointBytes))
 }

@@ -15,12 +15,19 @@ func Majority(origin string, logKey []byte, voters []voterchain.Voter) string {
 	return proof.WritePolicy(proof.OriginVKey(origin, logKey), names, keys, len(names)/2+1)
 }
 
-// Of returns the policy of a chain's last set, which also accepts the earlier sets for their periods.
-func Of(origin string, chain voterchain.Chain) string {
+// Of returns the policy of a chain's last set, which also accepts the earlier sets for their periods, and those of the
+// logs that forced recoveries have ended for the entries that were kept.
+func Of(origin string, chain voterchain.Chain, ended ...voterchain.Link) string {
 	last := chain.Last()
 	text := Majority(origin, last.LogKey[:], last.Voters)
-	if len(chain) == 1 || chain.Encode() == nil {
+	if len(chain) == 1 && len(ended) == 0 || chain.Encode() == nil {
 		return text
 	}
-	return text + "# Earlier validators, for the receipts of their time. Delete the next line to stop trusting their keys.\n" + chain.PolicyLine()
+	text += "# Earlier validators, for the receipts of their time. Delete the next line to stop trusting their keys.\n" + chain.PolicyLine()
+	earlier := "# The validators before each forced recovery. Receipts of entries that it did not keep are void.\n" +
+		voterchain.Links(ended).PolicyLine()
+	if len(ended) == 0 || len(text)+len(earlier) > proof.MaxPolicyBytes {
+		return text
+	}
+	return text + earlier
 }

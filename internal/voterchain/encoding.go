@@ -14,8 +14,6 @@ import (
 
 const (
 	name = "carbonledger/validator-chain/v1"
-	// notePrefix makes the chain look like the signature of an unknown key, which readers of signed notes ignore.
-	notePrefix = "— " + name + " "
 	// PolicyPrefix begins the comment in which a policy lists its earlier sets.
 	PolicyPrefix = "# " + name + " "
 
@@ -159,19 +157,11 @@ func (c Chain) PolicyLine() string {
 
 // Attach returns a signed checkpoint with the chain as its last line. A chain without changes adds nothing.
 func (c Chain) Attach(note []byte) []byte {
-	b := c.Encode()
-	if len(c) < 2 || b == nil {
+	if len(c) < 2 {
 		return note
 	}
-	return slices.Concat(note, []byte(notePrefix), base64.StdEncoding.AppendEncode(nil, b), []byte("\n"))
+	return attachLine(note, name, c.Encode())
 }
 
 // Cut separates a signed checkpoint from the text of its chain, which is empty if it has none.
-func Cut(note []byte) (bare []byte, chain string) {
-	before, rest, _ := bytes.Cut(note, []byte("\n"+notePrefix))
-	line, after, found := bytes.Cut(rest, []byte("\n"))
-	if !found || len(line) == 0 {
-		return note, ""
-	}
-	return slices.Concat(before, []byte("\n"), after), string(line)
-}
+func Cut(note []byte) (bare []byte, chain string) { return cutLine(note, name) }

@@ -28,6 +28,9 @@ type Roster struct {
 	// a TLS key that the reader knows to be withdrawn.
 	Replaces   [][]byte   `json:"replaces"`
 	Signatures Signatures `json:"signatures"`
+	// Links are encoded Links, and Attested is an encoded SignerHistory. They have signatures of their own.
+	Links    []byte `json:"recoveries,omitempty"`
+	Attested []byte `json:"recovery_signers,omitempty"`
 }
 
 // MarshalJSON writes the encoded chain in base64.
@@ -69,13 +72,20 @@ func (r *Roster) Message() []byte {
 }
 
 // Succeeds returns an error unless the roster is a later list of the network that had the trusted validators.
-// origin, unless it is empty, excludes the changes that a forced recovery has dropped.
+// origin, unless it is empty, is their log: the roster must be of that log, or prove the forced recoveries since.
 func (r *Roster) Succeeds(origin string, trusted []tx.Validator) error {
-	if origin != "" && r.Origin != origin {
-		return fmt.Errorf("it is of the log %q, not %q; after a forced recovery give --refounding", r.Origin, origin)
-	}
 	voters := VotersOf(trusted)
-	_, to, err := r.Chain.Follow(r.Origin, func(i int) bool { return slices.Equal(r.Chain[i].Voters, voters) })
+	starts := func(c Chain, i int) bool { return slices.Equal(c[i].Voters, voters) }
+	recovered := origin != "" && r.Origin != origin
+	if recovered {
+		links, _ := DecodeLinks(r.Links) // without any, Follow fails
+		all, err := links.Follow(origin, r.Origin, starts)
+		if err != nil {
+			return fmt.Errorf("it is of the log %q, not %q: %w; after a forced recovery give --refounding", r.Origin, origin, err)
+		}
+		starts = all[len(all)-1].Begins
+	}
+	_, to, err := r.Chain.Follow(r.Origin, func(i int) bool { return starts(r.Chain, i) })
 	switch {
 	case err != nil:
 		return err
@@ -85,7 +95,8 @@ func (r *Roster) Succeeds(origin string, trusted []tx.Validator) error {
 		return fmt.Errorf("the change of validators at log size %d is not signed by a majority of the previous voters", r.Chain[to].Size)
 	}
 	hash := listHash(trusted)
-	if slices.Equal(r.Chain.Last().Voters, voters) && !slices.ContainsFunc(r.Replaces, func(h []byte) bool { return slices.Equal(h, hash) }) {
+	replaces := slices.ContainsFunc(r.Replaces, func(h []byte) bool { return slices.Equal(h, hash) })
+	if slices.Equal(r.Chain.Last().Voters, voters) && !replaces && !recovered {
 		return errors.New("it is not newer than the trusted list")
 	}
 	signed, err := r.Chain.Last().signed(r.Message(), r.Signatures)

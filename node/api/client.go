@@ -25,6 +25,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/secure"
 	"carbonledger/tx"
 )
@@ -78,6 +79,8 @@ type ClientConfig struct {
 	// OnAlarm, if set, is called when a node reports, or is found to be part of, a fork: two different refoundings
 	// with one number.
 	OnAlarm func(address, alarm string)
+	// OnRefounded, if set, is called when the client learns of a forced recovery that Refounding does not name.
+	OnRefounded func(number uint32, keptHeight uint64)
 	// AllowStale accepts answers from a node that is not current (no quorum, catching up) when no other node is.
 	// Without it such a read fails with an error for which IsNotCurrent is true. See also WithStaleReads.
 	AllowStale bool
@@ -149,7 +152,7 @@ func NewClient(c ClientConfig) (*Client, error) {
 				MinConnectTimeout: 2 * time.Second,
 			}),
 			grpc.WithDisableServiceConfig(),
-			grpc.WithUserAgent(userAgent),
+			grpc.WithUserAgent(userAgent+" "+voterchain.ReadsAll),
 			// With a window that adapts itself, each answer costs both sides a ping.
 			grpc.WithStaticStreamWindowSize(connectionBytes), grpc.WithStaticConnWindowSize(connectionBytes),
 		)

@@ -84,12 +84,15 @@ func (a *access) readsWhole(index uint64, entry []byte, onlyPublic bool) (bool, 
 	return err == nil && e.Accepted && !secret, err
 }
 
-// readableCheckpoint leaves out a validator chain that would make a client of an earlier release refuse the checkpoint.
+// readableCheckpoint leaves out the attached lines that would make a client of an earlier release refuse the checkpoint.
 func readableCheckpoint(ctx context.Context, signed []byte) []byte {
-	if len(signed) > proof.MaxCheckpointBytes && !sent(ctx, "user-agent", userAgent) && !sent(ctx, voterchain.Header, "1") {
-		signed, _ = voterchain.Cut(signed)
+	header := ""
+	if sent(ctx, "user-agent", userAgent+" "+voterchain.ReadsAll) || sent(ctx, voterchain.Header, voterchain.ReadsAll) {
+		header = voterchain.ReadsAll
+	} else if sent(ctx, "user-agent", userAgent) || sent(ctx, voterchain.Header, "1") {
+		header = "1"
 	}
-	return signed
+	return voterchain.Readable(signed, header, proof.MaxCheckpointBytes)
 }
 
 func sent(ctx context.Context, name, prefix string) bool {

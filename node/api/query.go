@@ -326,6 +326,9 @@ func (s service) ListValidators(ctx context.Context, in *ListValidatorsRequest) 
 		if keeper, ok := s.backend.(interface{ ValidatorChain() []byte }); ok && in.WithChain {
 			out.Chain = keeper.ValidatorChain()
 		}
+		if keeper, ok := s.backend.(interface{ RecoveryLinks() (_, _ []byte) }); ok && in.WithChain {
+			out.Recoveries, out.RecoverySigners = keeper.RecoveryLinks()
+		}
 		return out, err
 	})
 }

@@ -296,6 +296,9 @@ func (c *Client) aged(ctx context.Context, n *node, trailer metadata.MD, err err
 		return err
 	}
 	c.age.Store(next)
+	if c.cfg.OnRefounded != nil {
+		c.cfg.OnRefounded(number, keptSince(number-1, out))
+	}
 	if known == nil {
 		return err
 	}

@@ -19,14 +19,17 @@ func refounds(records []*tx.OutcomeRecord) bool {
 // sameLog compares what the auditor takes for given. Where the register went on by a
 // refounding, what was verified here before may be more than was kept: that is no lie of
 // today's log, and no beginning for this audit.
-func (a *auditor) sameLog() error {
+func (a *auditor) sameLog() (err error) {
+	if a.o.Policy, err = a.o.Policy.RequireConsent().Accept(a.o.Refounding); err != nil {
+		return err
+	}
 	name, of := a.o.Founding.LogOrigin, "the genesis document"
 	r := a.o.Refounding
 	if r != nil {
 		name, of = r.LogOrigin, "the refounding"
 	}
 	if name == "" || name != a.o.Policy.Origin() {
-		return fmt.Errorf("audit: %s names the log %q, the policy %q: after a refounding give both its file (--refounding; \"carbonledger query refoundings --out FILE\") and the new policy (--policy; \"carbonledger query policy\")", of, name, a.o.Policy.Origin())
+		return fmt.Errorf("audit: %s names the log %q, the policy %q: after a refounding accept it with its file (--refounding; \"carbonledger query refoundings --out FILE\"), or get the new policy too (--policy; \"carbonledger query policy\")", of, name, a.o.Policy.Origin())
 	}
 	v, err := a.ledger.View()
 	if err != nil {

@@ -21,6 +21,12 @@ type keeper interface {
 	LogSigner() crypto.Signer
 }
 
+// recoveryKeeper is a keeper that also has the proofs of forced recoveries.
+type recoveryKeeper interface {
+	Links() voterchain.Links
+	Attested() voterchain.SignerHistory
+}
+
 // chain returns the voter sets up to a view or beyond. Without a keeper, today's voters count for all sizes.
 func (p *Publisher) chain(v *state.View) (voterchain.Chain, error) {
 	if p.c.Keeper != nil {
@@ -94,6 +100,9 @@ func (p *Publisher) withChain(signed []byte) []byte {
 	c, err := claimed(signed)
 	if p.c.Keeper == nil || err != nil || c.Origin != p.c.Origin {
 		return signed
+	}
+	if k, ok := p.c.Keeper.(recoveryKeeper); ok {
+		signed = k.Links().Attach(signed)
 	}
 	return p.c.Keeper.Chain().Until(c.Size).Attach(signed)
 }

@@ -400,7 +400,7 @@ func (p *Publisher) take(signed []byte) {
 		return
 	}
 	defer v.Close()
-	signed, _ = voterchain.Cut(signed)
+	signed = voterchain.Bare(signed)
 	c, cosigned, voters, err := p.open(v, signed)
 	if ahead, _ := claimed(signed); err != nil && ahead.Size > v.LogSize() {
 		p.mu.Lock()

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"carbonledger/internal/checkpointhttp"
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/remote"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -30,6 +31,10 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 		if signed == nil {
 			http.Error(w, "no checkpoint is published yet", http.StatusNotFound)
 			return
+		}
+		w.Header().Add("Vary", voterchain.Header)
+		if k, ok := p.c.Keeper.(recoveryKeeper); ok && r.Header.Get(voterchain.Header) == voterchain.ReadsAll {
+			signed = k.Attested().Attach(signed) // so that a copy alone can prove a recovery
 		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("Cache-Control", "no-cache")

@@ -165,7 +165,14 @@ func (a *Application) make(d *datadir.Dir, r *genesis.Refounding) (err error) {
 			a.Data, head.Height, head.Hash, r.Kept.Height, r.Kept.Hash), s.close())
 	}
 	a.Step("write the refounding")
-	if err := a.write(s, work, r); err != nil {
+	link, err := newLinking(s.Ledger(), &a.Founding, a.Data, nil)
+	if err == nil {
+		err = a.write(s, work, r)
+	}
+	if err == nil {
+		err = link.write(work, r, d.Keys())
+	}
+	if err != nil {
 		return errors.Join(err, s.close())
 	}
 	if err := s.close(); err != nil {

@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"carbonledger/genesis"
+	"carbonledger/node/internal/chainkeeper"
 	"carbonledger/node/internal/filetree"
 	"carbonledger/tx/durable"
 )
@@ -18,9 +19,9 @@ import (
 var (
 	ended = []string{
 		"checkpoint", "evidence", "superseded.tx", genesis.AppliedFile("superseded.tx"),
-		"conflict.tx", genesis.AppliedFile("conflict.tx"), genesis.AppliedFile("refounding.tx"),
+		"conflict.tx", genesis.AppliedFile("conflict.tx"), genesis.AppliedFile("refounding.tx"), chainkeeper.SignersFile,
 	}
-	replaced = []string{stateDir, raftDir, snapshotsDir, "signer", "origin.key", "refounding.tx"}
+	replaced = []string{stateDir, raftDir, snapshotsDir, "signer", "origin.key", chainkeeper.LinksFile, "refounding.tx"}
 )
 
 // checkLayout refuses, before anything is changed, a directory in which install could not finish.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/genesis"
+	"carbonledger/internal/policytext"
 	"carbonledger/internal/voterchain"
 	"carbonledger/node/datadir"
 	"carbonledger/node/publish"
@@ -90,6 +91,10 @@ type Plan struct {
 	Expiry  tx.Instant
 	// Dropped is nil unless the plan goes back to an earlier block. Chosen then describes the kept part.
 	Dropped *Dropped
+	// Unlinked says why clients will need the refounding's file. It is empty if the genesis document will be enough.
+	Unlinked string
+	// ended has the validators of the logs up to this recovery.
+	ended voterchain.Links
 }
 
 // opened is a directory that is being compared.
@@ -162,6 +167,11 @@ func NewPlan(p Planning) (plan *Plan, err error) {
 	if err := plan.draft(&p); err != nil {
 		return nil, err
 	}
+	link, err := newLinking(chosen.survivor.Ledger(), &p.Founding, chosen.Path, nil)
+	if err != nil {
+		return nil, err
+	}
+	plan.Unlinked, plan.ended = link.obstacle(), link.links
 	return plan, plan.check(&p, chosen.survivor.Ledger())
 }
 
@@ -425,7 +435,7 @@ func (p *Plan) draft(by *Planning) error {
 
 // Policy says when a checkpoint counts from now on, until more validators vote.
 func (p *Plan) Policy() string {
-	return publish.PolicyText(p.Refound.LogOrigin, p.Refound.LogKey, p.Refound.Validators)
+	return policytext.Of(p.Refound.LogOrigin, voterchain.Chain{voterchain.Recovery{Refound: p.Refound}.First()}, p.ended...)
 }
 
 // IsDirectory says whether a path is a validator's data directory.

@@ -93,7 +93,7 @@ func (l *Log) get(ctx context.Context, path string) (b []byte, again bool, err e
 	if r.URL.Hostname() == "" {
 		return nil, false, fmt.Errorf("remote: the URL %s names no host", l.URL)
 	}
-	r.Header.Set(voterchain.Header, "1")
+	r.Header.Set(voterchain.Header, voterchain.ReadsAll)
 	if l.Token != nil {
 		token, err := l.Token()
 		if err != nil {

@@ -24,7 +24,8 @@ func (t *Trust) updated(shown []*x509.Certificate) (*Trust, error) {
 	if err != nil {
 		return t, fmt.Errorf("the server's list of validators was ignored: %w", err)
 	}
-	return &Trust{Validators: r.Validators, removed: r.Removed}, nil
+	// A roster does not list the validators that a forced recovery dropped.
+	return &Trust{Validators: r.Validators, removed: slices.Concat(r.Removed, t.Validators)}, nil
 }
 
 // expected are the validators that may answer at an endpoint. That of a removed validator passes to the validators of

@@ -26,6 +26,7 @@ type Policy struct {
 	witnessKeys map[string]string
 	logKey      voterchain.Key
 	follows     succession
+	lineage     lineage
 }
 
 type group struct {
@@ -47,10 +48,12 @@ func ParsePolicy(text string) (*Policy, error) {
 	}
 	p := &Policy{text: text, witnesses: map[string]note.Verifier{}, groups: map[string]group{}, members: map[string]bool{}, keys: map[string]bool{}}
 	p.witnessKeys = map[string]string{}
-	var history []string
+	comments := map[string][]string{}
 	for i, line := range strings.Split(text, "\n") {
-		if chain, ok := strings.CutPrefix(line, voterchain.PolicyPrefix); ok {
-			history = append(history, strings.Trim(chain, " \t"))
+		for _, prefix := range []string{voterchain.PolicyPrefix, voterchain.LinksPolicyPrefix, voterchain.FollowPolicyPrefix} {
+			if value, ok := strings.CutPrefix(line, prefix); ok {
+				comments[prefix] = append(comments[prefix], strings.Trim(value, " \t"))
+			}
 		}
 		words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
@@ -63,7 +66,10 @@ func ParsePolicy(text string) (*Policy, error) {
 	if p.log == nil || p.quorum == "" {
 		return nil, fmt.Errorf("proof: a policy has a line \"log\" and a line \"quorum\"")
 	}
-	if err := p.readSuccession(history); err != nil {
+	if err := p.readSuccession(comments[voterchain.PolicyPrefix]); err != nil {
+		return nil, err
+	}
+	if err := p.readLineage(comments[voterchain.LinksPolicyPrefix], comments[voterchain.FollowPolicyPrefix]); err != nil {
 		return nil, err
 	}
 	return p, nil
@@ -193,7 +199,8 @@ var ErrLacking = errors.New("lacks cosignatures")
 // one of a known key that does not hold, or a second one of it, is an error.
 //
 // A policy that asks for a majority of its validators follows the signed changes of validators
-// that the checkpoint carries, and then needs a majority of the validators of that time.
+// that the checkpoint carries, and then needs a majority of the validators of that time. It also follows proven forced
+// recoveries, so the checkpoint may be of a later log. One of an earlier log is ErrSuperseded.
 func (p *Policy) Open(checkpoint []byte) (Checkpoint, []Cosignature, error) {
 	_, c, all, err := p.resolve(checkpoint)
 	return c, all, err

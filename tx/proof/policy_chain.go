@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"maps"
@@ -65,11 +66,43 @@ func (p *Policy) Pinned() *Policy {
 }
 
 // Updated returns a policy that also knows the signed changes of validators in a checkpoint. It refuses what replaced
-// validators sign beyond the end of their period. A program that keeps reading a log should keep the result.
-func (p *Policy) Updated(checkpoint []byte) (*Policy, error) {
+// validators sign beyond the end of their period. After a forced recovery it is the policy of the new log. A program
+// that keeps reading a log should keep the result.
+func (p *Policy) Updated(checkpoint []byte) (_ *Policy, err error) {
+	if p, err = p.forOrigin(claimed(checkpoint).Origin, checkpoint); err != nil {
+		return nil, err
+	}
 	_, chain := voterchain.Cut(checkpoint)
-	updated, _, err := p.withChain(chain)
-	return updated, err
+	if p, _, err = p.withChain(chain); err != nil {
+		return nil, err
+	}
+	return p.withSigners(checkpoint), nil
+}
+
+// claimed reads a checkpoint without verifying it. It is zero if the text is malformed.
+func claimed(checkpoint []byte) Checkpoint {
+	text, _, _ := bytes.Cut(checkpoint, []byte("\n\n"))
+	c, err := ParseCheckpoint(string(text) + "\n")
+	if err != nil {
+		return Checkpoint{}
+	}
+	return c
+}
+
+// forOrigin follows the forced recoveries that lie between the policy and a checkpoint.
+func (p *Policy) forOrigin(origin string, checkpoint []byte) (*Policy, error) {
+	switch {
+	case Succeeds(origin, p.Origin()):
+		return p.across(origin, checkpoint)
+	case Succeeds(p.Origin(), origin):
+		return nil, fmt.Errorf("proof: the checkpoint is of the log %q, the policy of %q: %w", origin, p.Origin(), ErrSuperseded)
+	}
+	return p, nil
+}
+
+// endsAt reports whether set i of a chain is the newest that the policy knows.
+func (s succession) endsAt(c voterchain.Chain, i int) bool {
+	return i == len(s.chain)-1 || s.chain == nil && c[i].SameKeys(s.own)
 }
 
 // withChain is Updated for the text of a chain. If the policy cannot follow all of it, hint says why.
@@ -92,9 +125,7 @@ func (p *Policy) withChain(text string) (updated *Policy, hint string, err error
 	if len(chain) <= len(known.chain) {
 		return p, "", nil
 	}
-	from, to, err := chain.Follow(p.Origin(), func(i int) bool {
-		return i == len(known.chain)-1 || known.chain == nil && chain[i].SameKeys(known.own)
-	})
+	from, to, err := chain.Follow(p.Origin(), func(i int) bool { return known.endsAt(chain, i) })
 	switch {
 	case err != nil:
 		return nil, "", fmt.Errorf("proof: the checkpoint: %w", err)
@@ -115,10 +146,12 @@ func (p *Policy) withChain(text string) (updated *Policy, hint string, err error
 
 // resolve is Open. It also returns the pinned policy of the validators that signed.
 func (p *Policy) resolve(checkpoint []byte) (signers *Policy, c Checkpoint, all []Cosignature, err error) {
-	bare, chain := voterchain.Cut(checkpoint)
-	text, _, _ := strings.Cut(string(bare), "\n\n")
-	claimed, err := ParseCheckpoint(text + "\n")
-	if err != nil || claimed.Origin != p.Origin() {
+	_, chain := voterchain.Cut(checkpoint)
+	bare, claimed := voterchain.Bare(checkpoint), claimed(checkpoint)
+	if p, err = p.forOrigin(claimed.Origin, checkpoint); err != nil {
+		return nil, c, nil, err
+	}
+	if claimed.Origin != p.Origin() {
 		c, all, err = p.openPinned(bare) // says what is wrong
 		return p, c, all, err
 	}
@@ -154,7 +187,7 @@ func (p *Policy) forSize(size uint64) (policies []*Policy, err error) {
 	}
 	i := max(len(trusted.Until(size))-1, 0)
 	for _, set := range trusted[i:min(i+2, len(trusted))] {
-		policy, err := p.forSet(set)
+		policy, err := p.forSet(p.Origin(), set)
 		if err != nil {
 			return nil, fmt.Errorf("proof: the validators from log size %d on: %w", set.Size, err)
 		}
@@ -164,7 +197,7 @@ func (p *Policy) forSize(size uint64) (policies []*Policy, err error) {
 }
 
 // forSet returns a pinned policy with another set's log key and validators, and the same external witnesses.
-func (p *Policy) forSet(set voterchain.Set) (q *Policy, err error) {
+func (p *Policy) forSet(origin string, set voterchain.Set) (q *Policy, err error) {
 	q = p.Pinned()
 	q.witnesses, q.witnessKeys, q.groups = maps.Clone(p.witnesses), maps.Clone(p.witnessKeys), maps.Clone(p.groups)
 	for _, name := range p.groups[p.follows.group].members {
@@ -173,12 +206,12 @@ func (p *Policy) forSet(set voterchain.Set) (q *Policy, err error) {
 	validators := group{need: set.Majority()}
 	for _, v := range set.Voters {
 		name := "validator " + v.Name // no name in a policy's text has a space
-		if q.witnesses[name], q.witnessKeys[name], err = cosigner(CosignerVKey(CosignerName(p.Origin(), v.Name), v.Key[:])); err != nil {
+		if q.witnesses[name], q.witnessKeys[name], err = cosigner(CosignerVKey(CosignerName(origin, v.Name), v.Key[:])); err != nil {
 			return nil, err
 		}
 		validators.members = append(validators.members, name)
 	}
 	q.groups[p.follows.group] = validators
-	q.log, err = note.NewVerifier(OriginVKey(p.Origin(), set.LogKey[:]))
+	q.log, err = note.NewVerifier(OriginVKey(origin, set.LogKey[:]))
 	return q, err
 }

@@ -2,6 +2,7 @@ package proof
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 
 	"carbonledger/tx"
@@ -87,8 +88,22 @@ func unreadable(record []byte, err error) error {
 // orLater ends an error about bytes that no hash or signature covers, where damage looks like a later format.
 const orLater = ": the file is damaged, or it needs a later release"
 
-// Verify checks everything that a policy asks for, offline.
+// Verify checks everything that a policy asks for, offline. If the policy knows of a later forced recovery that did not
+// keep the entry, the error wraps ErrVoid.
 func (r *Receipt) Verify(p *Policy) (*Proven, error) {
+	p, kept := p.forEvidence(r.Checkpoint)
+	proven, err := r.verify(p)
+	switch {
+	case errors.Is(err, ErrSuperseded):
+		return nil, fmt.Errorf(`%w, and the policy does not list its validators: "carbonledger query policy" prints one for any date`, err)
+	case (err == nil || errors.Is(err, tx.ErrLaterRelease)) && r.Index >= kept:
+		return nil, fmt.Errorf("this receipt %w: a forced recovery kept %d entries of the log, and this one has number %d: "+
+			"send the transaction again, the same file; fetch a proof or a statement again", ErrVoid, kept, r.Index)
+	}
+	return proven, err
+}
+
+func (r *Receipt) verify(p *Policy) (*Proven, error) {
 	if len(r.Record) == 0 {
 		return nil, fmt.Errorf("proof: the receipt does not hold its record: give the file with it")
 	}

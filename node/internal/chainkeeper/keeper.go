@@ -3,11 +3,9 @@
 package chainkeeper
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
-	"io/fs"
 	"log/slog"
 	"maps"
 	"slices"
@@ -19,8 +17,6 @@ import (
 	"carbonledger/node/internal/rostertls"
 	"carbonledger/state"
 	"carbonledger/tx"
-	"carbonledger/tx/durable"
-	"carbonledger/tx/limited"
 )
 
 const (
@@ -37,11 +33,14 @@ type Config struct {
 	Self tx.Validator
 	// Origin is the log's name, or another name of the network if it has no log.
 	Origin    string
+	HasLog    bool
 	Beginning voterchain.Period
+	// Refoundings is the number of the forced recovery with which Beginning starts, or 0.
+	Refoundings int
 	// Keys are the cosigning keys and log keys that this validator holds. The ledger selects among them.
 	Keys []tx.PrivateKey
-	// File stores the signatures. If it is lost, peers supply them again.
-	File   string
+	// Dir is the data directory, which stores the signatures. If they are lost, peers supply them again.
+	Dir    string
 	Gossip func(ctx context.Context, peer string) error
 	Logger *slog.Logger
 }
@@ -54,6 +53,10 @@ type Keeper struct {
 	// upgraded has the names of the peers that have answered an exchange.
 	upgraded sync.Map
 
+	// attesting is a lock for which callers can stop waiting.
+	attesting chan struct{}
+	observed  observation
+
 	mu sync.Mutex
 	// ledger is nil before Attach.
 	ledger     func() *state.Ledger
@@ -65,22 +68,26 @@ type Keeper struct {
 	stored *voterchain.Roster
 	// ahead is a verified roster that the ledger has not reached.
 	ahead *voterchain.Roster
-	// changed is when own was last replaced, and revision counts all changes of own and ahead.
+	// history has the recovery signers that the local ledger has had.
+	history voterchain.SignerHistory
+	// links and refoundings are nil until the ledger has reached Beginning. storedLinks are those of the file.
+	links       voterchain.Links
+	refoundings []tx.Refounding
+	storedLinks []byte
+	// changed is when own was last replaced, and revision counts all changes that peers should learn at once.
 	changed  time.Time
 	revision int
 }
 
 // New reads the stored signatures.
 func New(c Config) *Keeper {
-	k := &Keeper{c: c, periods: []voterchain.Period{c.Beginning}}
+	k := &Keeper{c: c, periods: []voterchain.Period{c.Beginning}, attesting: make(chan struct{}, 1)}
 	k.own = voterchain.NewRoster(c.Origin, k.periods)
-	b, err := limited.ReadFile(c.File, voterchain.MaxRosterBytes)
-	if err == nil {
-		k.stored, err = voterchain.ParseRoster(b)
+	stored, err := Read(c.Dir)
+	if err != nil {
+		c.Logger.Warn("cannot read the validator chain; it will be restored from the peers", "dir", c.Dir, "error", err)
 	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.Logger.Warn("cannot read the validator chain; it will be restored from the peers", "file", c.File, "error", err)
-	}
+	k.stored, k.storedLinks, k.history = stored.Roster, stored.Links, stored.Attested
 	if k.stored != nil && k.stored.Origin != c.Origin { // from before a forced recovery
 		k.stored = nil
 	}
@@ -109,7 +116,7 @@ func (k *Keeper) sync() {
 		return // a snapshot is replacing the ledger
 	}
 	later, err := v.PeriodsAfter(last)
-	if err = errors.Join(err, v.Close()); err != nil {
+	if err = errors.Join(err, k.readLinks(v), v.Close()); err != nil {
 		k.c.Logger.Debug("cannot read the changes of validators", "error", err) // the scrub reports a damaged store
 		return
 	}
@@ -175,7 +182,9 @@ func (k *Keeper) Wrapped() []byte {
 func (k *Keeper) Document() []byte {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	b, _ := json.Marshal(k.own) // it has no value that JSON lacks
+	r := *k.own
+	r.Links, r.Attested = k.links.Offered(), k.history.Encode()
+	b, _ := json.Marshal(r) // it has no value that JSON lacks
 	return b
 }
 
@@ -189,6 +198,8 @@ func (k *Keeper) Receive(document []byte) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.merge(theirs)
+	k.mergeLinks(theirs.Links)
+	k.mergeAttested(voterchain.DecodeSignerHistory(theirs.Attested))
 	known := k.own
 	if k.ahead != nil {
 		known = k.ahead
@@ -219,8 +230,17 @@ func (k *Keeper) Run(ctx context.Context) {
 	var exchanges sync.WaitGroup
 	defer exchanges.Wait()
 	var busy sync.Map // peers with an exchange in progress
-	var saved []byte
-	defer func() { k.save(saved) }()
+	saved := map[string][]byte{}
+	defer k.save(saved)
+	exchanges.Go(func() { // apart from the loop, because a signer can hang
+		for ticks := time.Tick(attestEvery); ctx.Err() == nil; {
+			k.attest()
+			select {
+			case <-ctx.Done():
+			case <-ticks:
+			}
+		}
+	})
 	seen, pause, due := -1, tick, time.Now()
 	for ticks := time.Tick(tick); ; {
 		k.sync()
@@ -246,7 +266,7 @@ func (k *Keeper) Run(ctx context.Context) {
 				})
 			}
 			k.wrap()
-			saved = k.save(saved)
+			k.save(saved)
 			due, pause = time.Now().Add(pause), min(2*pause, slowestGossip)
 		}
 		select {
@@ -260,10 +280,11 @@ func (k *Keeper) Run(ctx context.Context) {
 func (k *Keeper) wrap() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	newest := k.own
+	newest := *k.own
 	if k.ahead != nil {
-		newest = k.ahead
+		newest = *k.ahead
 	}
+	newest.Links, newest.Attested = k.links.Offered(), nil
 	if len(newest.Signatures) < newest.Chain.Last().Majority() {
 		return
 	}
@@ -279,21 +300,4 @@ func (k *Keeper) wrap() {
 		return
 	}
 	k.wrapped.Store(&b)
-}
-
-// save writes the roster if it differs from what was last saved, and returns what is saved now.
-func (k *Keeper) save(saved []byte) []byte {
-	k.mu.Lock()
-	// The file may hold the only copy of signatures whose blocks have yet to be replayed.
-	skip := len(k.periods) == 1 || k.stored != nil && len(k.stored.Chain) > len(k.own.Chain)
-	k.mu.Unlock()
-	b := k.Document()
-	if skip || bytes.Equal(b, saved) {
-		return saved
-	}
-	if err := durable.Replace(k.c.File, b, 0o600); err != nil {
-		k.c.Logger.Error("cannot store the validator chain", "error", err)
-		return saved
-	}
-	return b
 }

@@ -24,8 +24,8 @@ type statement struct {
 
 // unsigned returns the statements that lack a majority. The caller holds mu.
 func (k *Keeper) unsigned() []statement {
-	if len(k.periods) == 1 {
-		return nil // everybody knows the first validators
+	if len(k.periods) == 1 && k.links == nil {
+		return nil // everybody knows the founding validators
 	}
 	r := k.own
 	all := []statement{{0, r.Size, r.Message(), r.Chain.Last(), r.Signatures}}
