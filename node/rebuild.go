@@ -31,6 +31,8 @@ type RebuildConfig struct {
 	Archive audit.Log
 	// Progress is told how far it is; nil for silence.
 	Progress func(entry, size uint64)
+	// Finished, if not nil, gets the rebuilt ledger before it is installed.
+	Finished func(*audit.View) error
 }
 
 // Rebuild re-executes an archive, as an audit does, into a data directory: a node
@@ -63,7 +65,10 @@ func Rebuild(ctx context.Context, c RebuildConfig) (report *audit.Report, err er
 	if !c.Policy.RequiresConsent() {
 		c.Refounding = provenRefounding(ctx, c.Archive, &c.Founding, c.Refounding)
 	}
-	report, err = audit.Run(ctx, []audit.Log{c.Archive}, audit.Options{Founding: c.Founding, Policy: c.Policy, Refounding: c.Refounding.Operation(), Dir: work, Progress: c.Progress})
+	report, err = audit.Run(ctx, []audit.Log{c.Archive}, audit.Options{
+		Founding: c.Founding, Policy: c.Policy, Refounding: c.Refounding.Operation(), Dir: work,
+		Progress: c.Progress, Finished: c.Finished,
+	})
 	if err != nil {
 		return report, err
 	}

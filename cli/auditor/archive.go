@@ -38,7 +38,8 @@ ignores SIGHUP. "audit" and "rebuild" read such a copy as they read a log.
 
 Each destination of --private-to gets a registry backup: the genesis document, the log,
 the validators' read logs, and the files and the inbox of the document service. Never
-serve it. Every command that reads a copy of the log also takes a registry backup.
+serve it. For files and inbox, give --export-token-file, and every instance of the service
+with --documents. Every command that reads a copy of the log also takes a registry backup.
 
 A bucket is s3://HOST/BUCKET/PREFIX, optionally followed by ?style=path|virtual and
 &region=REGION. Its keys come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
@@ -86,6 +87,7 @@ publishes the archive must require one too.`,
 	f.StringArrayVar(&b.to, "to", nil, "with --follow: `DIR` or s3://HOST/BUCKET/PREFIX for a copy; repeat it")
 	f.StringArrayVar(&b.privateTo, "private-to", nil,
 		"with --follow: private `DIR` or s3://HOST/BUCKET/PREFIX for a backup of the whole registry; repeat it")
+	f.StringVar(&b.exportToken, "export-token-file", "", "with --private-to: `FILE` with the secret that opens the stores of --documents")
 	f.StringVar(&b.metricsAddress, "backup-metrics-listen", "", "with --follow: host:port of the backup's Prometheus page, in plain HTTP; empty for none")
 	return cmd
 }

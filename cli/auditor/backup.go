@@ -25,7 +25,9 @@ type backup struct {
 	every time.Duration
 	// to get the log, and privateTo every part of the registry.
 	to, privateTo []string
-	// metrics is the address of the Prometheus page, or empty.
+	// exportToken is the file with the secret of the document service.
+	exportToken string
+	// metricsAddress is that of the Prometheus page, or empty.
 	metricsAddress string
 	metrics        *backupmetrics.Metrics
 	// printing keeps lines apart.

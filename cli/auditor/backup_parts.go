@@ -9,10 +9,13 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/documents"
+	stored "carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/internal/backuplayout"
 	"carbonledger/node/audit"
+	"carbonledger/tx"
 	"carbonledger/tx/limited"
 
 	"github.com/spf13/cobra"
@@ -31,10 +34,40 @@ type round func(context.Context) error
 
 // parts prepares the sources of the parts.
 func (b *backup) parts(cmd *cobra.Command, g *access.Flags, from *Source, logs []audit.Log) ([]part, error) {
+	service, network, err := b.exportClient(g)
+	if err != nil {
+		return nil, err
+	}
+	objects := func(name, area string) part {
+		p := part{name: name, needs: "--documents and --export-token-file"}
+		if service != nil {
+			p.start = func(to *privatebackup.Backup) round {
+				return (&stored.Copier{Service: service, Network: network, Root: to.Root, Area: area}).Round
+			}
+		}
+		return p
+	}
 	return []part{
-		{name: "files", needs: "--documents"},
-		{name: "inbox", needs: "--documents"},
+		objects("files", stored.Uploads),
+		objects("inbox", stored.Inbox),
 	}, nil
+}
+
+// exportClient returns no client if the document service is not to be copied.
+func (b *backup) exportClient(g *access.Flags) (service *documents.Client, network tx.Domain, err error) {
+	if b.exportToken == "" || len(g.Documents) == 0 || len(b.privateTo) == 0 {
+		return nil, network, nil
+	}
+	token, err := stored.ReadToken(b.exportToken)
+	if err != nil {
+		return nil, network, exit.Usage(err)
+	}
+	if service, err = documents.Dial(g, "--documents", g.Documents, true); err != nil {
+		return nil, network, err
+	}
+	service.Token = func(context.Context) (string, error) { return token, nil }
+	f, err := g.Founding()
+	return service, f.Hash, err
 }
 
 // destination is a place that the backup writes.

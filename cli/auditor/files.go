@@ -26,9 +26,10 @@ import (
 type evidenceFiles struct {
 	source string
 	only   fileSelection
-	// service is nil if source is a directory.
-	service *documents.Client
-	index   fileIndex
+	// service and restored are nil if source is a directory.
+	service  *documents.Client
+	restored *restoredArea
+	index    fileIndex
 	// dirs are the directory's folders, with their paths.
 	dirs map[fileref.Folder][]string
 	// found is nil until the log's files are listed.
@@ -69,6 +70,9 @@ func (e *evidenceFiles) flags(f *pflag.FlagSet) {
 	f.Var(amount.YearFlag(&e.only.year), "files-year", "restrict --files to this data year")
 	f.Var(amount.ProjectFlag(&e.only.project), "files-project", "restrict --files to this CCER project")
 }
+
+// directory reports whether the source knows nothing about uploads.
+func (e *evidenceFiles) directory() bool { return e.service == nil && e.restored == nil }
 
 func (e *evidenceFiles) remote() bool { return strings.Contains(e.source, "://") }
 
@@ -133,7 +137,7 @@ func (e *evidenceFiles) add(r *output.Record) {
 	}
 	if e.failure != nil {
 		r.Add("files_failure", e.failure.Error())
-		if i := slices.Index(r.Names, "verdict"); r.Values[i] == "passed" { // the first word must agree with the exit code
+		if i := slices.Index(r.Names, "verdict"); i >= 0 && r.Values[i] == "passed" { // the first word must agree with the exit code
 			r.Values[i] = e.verdict()
 			r.Add("log_verdict", "passed")
 		}
@@ -145,7 +149,7 @@ func (e *evidenceFiles) add(r *output.Record) {
 	r.Add("files_damaged", f.damaged())
 	r.Add("files_not_supplied", slices.Concat(f.lines[fileNotSupplied], f.lines[fileNotUploaded]))
 	r.Add("files_superseded_not_supplied", f.lines[fileSuperseded])
-	if e.service == nil {
+	if e.directory() {
 		r.Add("files_not_on_ledger", f.unknown)
 		return
 	}

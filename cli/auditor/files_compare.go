@@ -59,8 +59,10 @@ func (e *evidenceFiles) compare(cmd *cobra.Command, v *audit.View) error {
 	}
 	e.found = &fileFindings{states: map[fileref.Folder][]fileState{}}
 	examine := e.download
-	if e.service == nil {
+	if e.directory() {
 		e.dirs, examine = e.layout(), e.read
+	} else if e.restored != nil {
+		examine = e.lookUp
 	}
 	folders := e.folders()
 	if len(folders) == 0 && e.only != (fileSelection{}) {
@@ -107,7 +109,7 @@ func (e *evidenceFiles) note(folder fileref.Folder, filed []compare.File, states
 		}
 		f.states[folder] = append(f.states[folder], state)
 		f.count[state]++
-		if e.service == nil && (state == fileNotSupplied || state == fileChanged) { // read has listed the changed copy
+		if e.directory() && (state == fileNotSupplied || state == fileChanged) { // read has listed the changed copy
 			state, line = fileNotSupplied, e.dirOf(folder)+": "+cmp.Or(file.Name, file.Record+" "+file.SHA256)
 		}
 		if state != fileEqual && !listed[line] {
@@ -131,15 +133,20 @@ func (f *fileFindings) damaged() output.Lines {
 // conclude returns why a comparison that ran to its end gives exit code 1.
 func (e *evidenceFiles) conclude() error {
 	switch f, damaged := e.found, e.found.damaged(); {
-	case len(damaged) > 0 && e.service == nil:
+	case len(damaged) > 0 && e.directory():
 		return errors.New(damaged[0])
+	case len(damaged) > 0 && e.restored != nil:
+		return fmt.Errorf("the backup has no good copy of %d named files, such as %s", len(damaged), damaged[0])
+	case f.count[fileNotChecked] > 0 && e.restored != nil:
+		return fmt.Errorf("the backup lacks %d named files, and does not know whether they were uploaded, such as %s: "+
+			"check that it copies the document service", f.count[fileNotChecked], f.lines[fileNotChecked][0])
 	case len(damaged) > 0:
 		return fmt.Errorf(`the document service did not deliver every file (%d lost or changed): ask its operator to run "documents check"`,
 			len(damaged))
 	case f.count[fileNotChecked] > 0:
 		return fmt.Errorf("%d files were not checked: the document service lacks them, and does not know whether they were uploaded: "+
 			`ask its operator to run "documents check"`, f.count[fileNotChecked])
-	case f.equal == 0 && e.service == nil:
+	case f.equal == 0 && e.directory():
 		return fmt.Errorf("--files %s holds no file that is on the ledger: put a company's files under COMPANY/YEAR/, "+
 			"and a project's under projects/NUMBER/", e.source)
 	}
@@ -149,10 +156,10 @@ func (e *evidenceFiles) conclude() error {
 // verdict is "passed" only if no file that may exist was left unseen.
 func (e *evidenceFiles) verdict() string {
 	switch f := e.found; {
-	case f != nil && len(f.damaged()) > 0:
+	case f != nil && len(f.damaged()) > 0, e.restored != nil && e.restored.failure != nil:
 		return "failed"
 	case e.failure != nil, f.count[fileNotSupplied]+f.count[fileWithheld]+f.count[fileWrittenOff] > 0,
-		e.service == nil && f.count[fileSuperseded] > 0:
+		e.directory() && f.count[fileSuperseded] > 0:
 		return "not checked"
 	}
 	return "passed"

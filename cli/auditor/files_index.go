@@ -25,6 +25,9 @@ type fileIndex struct {
 	counters fileref.Counters
 	// size is the number of log entries that were read.
 	size uint64
+	// late, if not nil, gets the hashes that the entries from lateFrom on name.
+	late     map[string]bool
+	lateFrom uint64
 }
 
 // extend reads the entries that are new since the last call. After an error the index can only be removed.
@@ -43,6 +46,9 @@ func (x *fileIndex) extend(ctx context.Context, v *audit.View, only fileSelectio
 			// The files of one operation share a folder.
 			if refs := fileref.Named(receipt.Party, operation, x.counters); failed == nil && len(refs) > 0 && only.has(refs[0].Folder) {
 				failed = x.append(refs[0].Folder, refs)
+				for i := 0; x.late != nil && index >= x.lateFrom && i < len(refs); i++ {
+					x.late[refs[i].SHA256] = true
+				}
 			}
 		})
 		if err = errors.Join(err, failed); err != nil {
@@ -118,7 +124,7 @@ func (e *evidenceFiles) filed(v *audit.View, folder fileref.Folder) ([]compare.F
 		all[i].Superseded, logged[f.SHA256] = !current[key(f)], true
 	}
 	// The service takes no report that only an opening position names, but a directory may have it.
-	return append(all, slices.DeleteFunc(newest, func(f compare.File) bool { return logged[f.SHA256] || e.service != nil })...), err
+	return append(all, slices.DeleteFunc(newest, func(f compare.File) bool { return logged[f.SHA256] || !e.directory() })...), err
 }
 
 func enrolled(v *audit.View, folder fileref.Folder) bool {

@@ -2,6 +2,7 @@
 package drill
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strconv"
@@ -31,6 +32,10 @@ type drilling struct {
 	document string
 	// unchecked names what rpo_records leaves out, if anything.
 	unchecked string
+	// found has further results. failure, or an RPO that was not compared, keeps the drill from being recorded.
+	found      output.Record
+	failure    error
+	uncompared bool
 }
 
 func (d *drilling) addFlags(cmd *cobra.Command) {
@@ -64,11 +69,19 @@ func (d *drilling) tell(cmd *cobra.Command, o *tx.RecordDrill) error {
 		r.Add("site", o.Site)
 	}
 	r.Add("rto_ms", o.RTOMillis)
-	r.Add("rpo_records", o.RPORecords)
+	if d.uncompared {
+		r.Add("rpo_records", "not compared")
+	} else {
+		r.Add("rpo_records", o.RPORecords)
+	}
 	if d.unchecked != "" {
 		r.Add("unchecked", d.unchecked)
 	}
 	r.Add("checkpoint", o.Checkpoint)
+	r.Names, r.Values = append(r.Names, d.found.Names...), append(r.Values, d.found.Values...)
+	if d.uncompared || d.failure != nil {
+		return errors.Join(r.Print(cmd.OutOrStdout(), d.Flags.JSON), d.failure)
+	}
 	r.Add("record", drillCommand(o))
 	if err := r.Print(cmd.OutOrStdout(), d.Flags.JSON); err != nil || !d.signs() {
 		return err

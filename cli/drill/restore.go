@@ -23,60 +23,73 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// restoreDrill rebuilds the ledger from a copy, and throws it away.
+// restoreDrill restores what a backup holds, and throws it away.
 type restoreDrill struct{ copyDrill }
 
 func newDrillRestoreCommand(g *access.Flags) *cobra.Command {
 	d := &restoreDrill{copyDrill{drilling: drilling{Signing: operation.Signing{Flags: g}}}}
 	cmd := &cobra.Command{
 		Use:   "restore SOURCE",
-		Short: "Rebuild the ledger from a copy, and measure it (ministry, auditor, operator)",
-		Long: `Rebuild a node from SOURCE, a directory, a URL or s3://HOST/BUCKET/PREFIX with a copy of
-the log, as "carbonledger rebuild" does after a disaster. The live ledger is not touched,
-and the scratch directory is removed.
+		Short: "Restore the registry from a backup, and measure it (ministry, auditor, operator)",
+		Long: `Restore SOURCE into a scratch directory, as after a disaster, and remove it again. The live
+ledger is not touched. From a registry backup, the drill rebuilds the ledger, restores the
+files and the inbox, looks for every file that the ledger names, and verifies the read logs.
+It needs nothing else: without --genesis it takes the backup's, and prints its hash. From a
+directory, URL or bucket with only a copy of the log, it rebuilds only the ledger.
 
 RTO is how long that took. RPO is how many records the live log, --log, had
 beyond the copy when the drill began. The copy must be the beginning of that log.
-Exit code 1, with the file's name, if the copy is damaged.
+Exit code 1, with the file's name, if the copy is damaged or a file may be lost.
 
-With --party and --key the drill is recorded on the ledger. Without them the command
-that does it is printed.`,
-		Example: `  carbonledger drill restore backup/ --log https://wuhan:7091 --genesis genesis.toml --policy policy.txt
+With --log, --party and --key the drill is recorded on the ledger. With --log alone the
+command that does it is printed. Without --log the RPO is "not compared".`,
+		Example: `  carbonledger drill restore /srv/backup
   carbonledger drill restore s3://s3.example/ledger/log --log https://wuhan:7091 --policy policy.txt --document DR-2026-1 --out drill.tx \
     --cosign registry-2.key` + operation.AsRegistry,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return d.measure(cmd, args[0]) },
 	}
 	d.addFlags(cmd)
-	_ = cmd.MarkFlagRequired("log")
-	_ = cmd.MarkFlagRequired("policy")
 	return cmd
 }
 
 func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
-	if d.signs() {
-		if err := d.ready(cmd); err != nil {
-			return err
-		}
-	}
-	f, policy, logs, err := d.from.Given(cmd, d.Flags, []string{source, d.live})
-	if err != nil {
-		return err
-	}
-	copied, live := logs[0], logs[1]
-	refounding, err := d.Flags.Refounded()
-	if err != nil {
-		return err
-	}
-	before, err := audit.Newest(cmd.Context(), live, policy)
-	if err != nil {
-		return err
+	if d.uncompared = d.live == ""; d.uncompared && d.signs() && d.document != "" {
+		return exit.Usage(errors.New("a drill is recorded with its RPO, which needs the live log: give --log"))
 	}
 	scratch, err := d.scratch()
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	backup, err := d.openBackup(cmd.Context(), source, scratch)
+	if err != nil {
+		return err
+	}
+	names := []string{source}
+	if !d.uncompared {
+		names = append(names, d.live)
+		if d.signs() {
+			if err := d.ready(cmd); err != nil {
+				return err
+			}
+		}
+	}
+	f, policy, logs, err := d.from.Given(cmd, d.Flags, names)
+	if err != nil {
+		return err
+	}
+	copied := logs[0]
+	refounding, err := d.Flags.Refounded()
+	if err != nil {
+		return err
+	}
+	var before proof.Checkpoint
+	if !d.uncompared {
+		if before, err = audit.Newest(cmd.Context(), logs[1], policy); err != nil {
+			return err
+		}
+	}
 
 	began := time.Now()
 	data := filepath.Join(scratch, "node")
@@ -86,7 +99,14 @@ func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
 	}
 	bar := terminal.NewProgress(cmd, "drill")
 	defer bar.End()
-	report, err := node.Rebuild(cmd.Context(), node.RebuildConfig{Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: copied, Progress: bar.Set})
+	report, err := node.Rebuild(cmd.Context(), node.RebuildConfig{
+		Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: copied, Progress: bar.Set,
+		Finished: func(v *audit.View) error {
+			bar.End()
+			d.restoreParts(cmd, backup, scratch, v)
+			return cmd.Context().Err()
+		},
+	})
 	took := time.Since(began)
 	bar.End()
 	if err != nil {
@@ -96,9 +116,15 @@ func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
 	if err != nil || len(root) != len(proof.Hash{}) {
 		return fmt.Errorf("the copy's root is %q", report.Root)
 	}
-	after, err := compareLive(cmd.Context(), live, copied, policy, proof.Checkpoint{Size: report.Size, Root: proof.Hash(root)})
-	if err != nil {
-		return err
+	after := proof.Checkpoint{Size: report.Size, Root: proof.Hash(root)}
+	if !d.uncompared {
+		if after, err = compareLive(cmd.Context(), logs[1], copied, policy, after); err != nil {
+			return err
+		}
+	}
+	d.found.Add("newest_entry", report.Time)
+	if !report.ScriptClock {
+		d.found.Add("newest_entry_age_ms", began.UnixMilli()-int64(report.Time))
 	}
 	o := &tx.RecordDrill{
 		Kind: tx.RestoreDrill, RTOMillis: uint64(took.Milliseconds()), RPORecords: before.Size - min(before.Size, report.Size), Checkpoint: after.Size,

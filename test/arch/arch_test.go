@@ -136,6 +136,7 @@ var mayImport = map[string][]string{
 
 	"node/api/filedata":              {"node/api", "tx", "tx/proof"},
 	"cli/internal/documents/store":   {"node/bucket", "state/disk", "tx/..."},
+	"cli/internal/documents/backup":  {"node/remote", "tx"},
 	"cli/internal/documents/catalog": {"node/api/...", "state/rule", "tx/..."},
 	"cli/internal/documents/server":  {"node/api/...", "state/disk", "tx/..."},
 	"cli/internal/documents/command": command("cli/access", "cli/heap", "cli/auditor", "cli/local", "node/api/...", "node/bucket", "node/datadir", "node/secure"),

@@ -104,6 +104,27 @@ func (c *Catalog) marked(id string) bool {
 // Unknown reports whether an upload that is not recorded may still have happened.
 func (c *Catalog) Unknown(id string) bool { return c.Since() == "" || c.marked(id) }
 
+// Unknowns returns the files that may have been uploaded without a record, each with the last log entry that names it.
+func (c *Catalog) Unknowns() (map[string]uint64, error) {
+	all := map[string]uint64{}
+	if c.Totals().Unknown == 0 {
+		return all, nil
+	}
+	return all, scan(c, mentions, "", func(_ string, file documents.File) error {
+		if id := ID(&file.Ref); c.marked(id) {
+			all[id] = max(all[id], file.Index)
+		}
+		return nil
+	})
+}
+
+// SetNotUploaded records that one of them is known not to have been uploaded.
+func (c *Catalog) SetNotUploaded(id string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.clearUnknown(id)
+}
+
 // Sync makes all changes durable.
 func (c *Catalog) Sync() error {
 	c.syncing.Lock()

@@ -64,6 +64,11 @@ func (c *Catalog) Uploads(party string) (map[string]Upload, error) {
 	return all, scan(c, uploads+party+"/", "", func(sum string, u Upload) error { all[party+"/"+sum] = u; return nil })
 }
 
+// EachUpload calls f with the ID of every upload.
+func (c *Catalog) EachUpload(f func(id string)) error {
+	return scan(c, uploads, "", func(id string, _ Upload) error { f(id); return nil })
+}
+
 // Reserve adds bytes to a party's usage until release is called. It returns the usage without them.
 func (c *Catalog) Reserve(party string, bytes int64) (used int64, release func()) {
 	add := func(n int64) int64 {

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
+	"carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/service"
@@ -32,6 +33,7 @@ type serveFlags struct {
 	listeners              listeners
 	store, mirror, archive string
 	archiveToken           string
+	backup, exportToken    string
 	proxies                []string
 	stopWithStdin          bool
 }
@@ -46,7 +48,10 @@ carry signature requests and account applications. Validators do not depend on t
 
 It reads the ledger with a key of the registry or of an auditor, which needs only the right
 to view. With --mirror, an upload is acknowledged once both stores have it. Connections
-from other machines must use TLS: give a certificate, or use a reverse proxy.`,
+from other machines must use TLS: give a certificate, or use a reverse proxy.
+
+With --backup, the service fills empty or incomplete stores from the registry backup, and
+serves meanwhile. --export-token-file lets "archive --private-to" write that backup.`,
 		Example: `  carbonledger documents serve --data documents --mirror s3://s3.example.org/documents \
     --genesis genesis.toml --party registry --key documents.key`,
 		Args: cobra.NoArgs,
@@ -94,6 +99,8 @@ from other machines must use TLS: give a certificate, or use a reverse proxy.`,
 	f.IntVar(&c.MinCopies, "min-copies", 0, "acknowledge an upload once `N` stores have it: 1 continues without the other store (default: all)")
 	f.StringVar(&s.archive, "archive", "", "`URL`, directory or bucket with a copy of the log, if the validators have dropped old entries")
 	f.StringVar(&s.archiveToken, "archive-token-file", "", "`FILE` with a token for --archive")
+	f.StringVar(&s.backup, "backup", "", "`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, from which the stores are filled")
+	f.StringVar(&s.exportToken, "export-token-file", "", "`FILE` with the secret with which the registry backup reads the stores")
 	f.Var((*byteSize)(&c.MaxFile), "max-file", "largest `SIZE` of a file, up to 5GiB")
 	f.Var((*byteSize)(&c.Quota), "quota", "total `SIZE` of one party's files")
 	f.IntVar(&c.MaxRequests, "max-requests", server.DefaultMaxRequests,
@@ -131,6 +138,9 @@ func (s *serveFlags) check(g *access.Flags) (err error) {
 			if store.Within(address, filepath.Join(c.Data, disposable)) {
 				return fmt.Errorf("%s is in the service's %s, which may be deleted: use another directory", address, disposable)
 			}
+		}
+		if s.backup != "" && (store.Within(address, s.backup) || store.Within(s.backup, address)) {
+			return fmt.Errorf("%s overlaps --backup, which the service must not change: use another place", address)
 		}
 		places[store.Place(address)] = true
 	}
@@ -171,6 +181,12 @@ func (s *serveFlags) openStores(g *access.Flags) error {
 			backend, err = store.At(address, trust.Authorities)
 		}
 		s.config.Stores = append(s.config.Stores, backend)
+	}
+	if err == nil && s.backup != "" {
+		s.config.Backup, err = auditor.OpenBackup(g, s.backup)
+	}
+	if err == nil && s.exportToken != "" {
+		s.config.ExportToken, err = backup.ReadToken(s.exportToken)
 	}
 	return err
 }

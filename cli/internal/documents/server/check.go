@@ -34,6 +34,10 @@ func (s *Server) repair(ctx context.Context, id string) (h store.Health, err err
 		h, err = s.stores.Repair(ctx, keyOf(id))
 		return s.record(id, h, err)
 	})
+	if h.Copies == 0 && s.restorer.refill(ctx, id, err) {
+		h, err = s.stores.Repair(ctx, keyOf(id))
+		h.Restored = h.Copies
+	}
 	return h, err
 }
 
@@ -228,6 +232,9 @@ func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) error {
 		var beat sync.WaitGroup
 		beating, stop := context.WithCancel(ctx)
 		beat.Go(func() { every(beating, time.Second/2, func() { out.progress(nil) }) })
+		if in == (scope{}) {
+			s.restorer.run(ctx)
+		}
 		out.fail(s.stores.Probe(ctx, in == scope{})...)
 		s.check(ctx, in, out)
 		stop()

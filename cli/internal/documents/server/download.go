@@ -80,6 +80,9 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 	for _, file := range candidates(mentions) {
 		id := catalog.ID(&file.Ref)
 		content, err := s.stores.Read(r.Context(), keyOf(id), r.Header.Get("Range") != "" || r.Method == http.MethodHead)
+		if s.restorer.refill(r.Context(), id, err) {
+			content, err = s.stores.Read(r.Context(), keyOf(id), false)
+		}
 		if err != nil {
 			failure = store.Worse(failure, s.record(id, store.Health{}, err))
 			continue

@@ -13,7 +13,7 @@ import (
 func (s *Server) addInbox() {
 	s.inbox = service.New(service.Config{
 		Stores: s.stores, Ledger: s.ledger, Domain: s.config.Ledger.Domain, Authenticate: s.authenticate, Address: s.address,
-		Admit: s.posts.run, Logger: s.log, Options: s.config.Inbox,
+		Admit: s.posts.run, Logger: s.log, Options: s.config.Inbox, FirstWritten: s.restorer.firstWritten,
 	})
 	s.handle("GET "+inbox.RequestsPath+"/{id}/files/{sha256}", s.downloadRequested)
 	for pattern, handler := range s.inbox.Routes() {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/store"
 
@@ -53,6 +53,8 @@ func (s *Server) schedule(ctx context.Context) {
 			due, retry = now, time.Now().Add(retryInterval)
 		}
 	})
+
+	s.background.Go(func() { s.restorer.keepTrying(ctx) })
 
 	var tried time.Time
 	repeat(func() {
@@ -110,7 +112,7 @@ func (s *Server) sweepInbox(ctx context.Context) error {
 
 // onlyFault drops the errors that concern one file. A check reports those.
 func onlyFault(err error) error {
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, store.ErrDamaged) {
+	if backup.Lost(err) {
 		return nil
 	}
 	return err

@@ -13,10 +13,12 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/inbox/service"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/expiry"
+	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/internal/forwarded"
 	"carbonledger/node/api"
 )
@@ -41,6 +43,10 @@ type Config struct {
 	Ledger api.ClientConfig
 	// Archive has the log entries that the validators have dropped; nil for none.
 	Archive catalog.Archive
+	// Backup is read to fill the stores; nil for none.
+	Backup *privatebackup.Backup
+	// ExportToken opens the export to the registry backup; empty for none.
+	ExportToken string
 
 	// MaxFile and Quota are the bytes of one file and of all files of a party.
 	MaxFile, Quota int64
@@ -73,6 +79,7 @@ type Server struct {
 	spool    *store.Spool
 	stores   *store.Set
 	inbox    *service.Service
+	restorer restorer
 	// ledger reads with the service's key. relay has none, and carries the tokens of callers.
 	ledger, relay *api.Client
 
@@ -106,6 +113,7 @@ func New(ctx context.Context, c Config) (*Server, error) {
 		return nil, errors.Join(err, s.Close())
 	}
 	s.follower = catalog.NewFollower(s.catalog, s.ledger, c.Archive, s.log)
+	s.restorer.Server = s
 	s.metrics = newMetrics(s)
 	s.Expiry = expiry.NewWatcher(s.log, s.metrics.registry)
 
@@ -116,6 +124,7 @@ func New(ctx context.Context, c Config) (*Server, error) {
 	s.handle("GET /v1/files/{file...}", s.download)
 	s.handle("GET /v1/folders/{folder...}", s.list)
 	s.handle("POST /v1/check", s.serveCheck)
+	s.handle("GET "+backup.ExportPath+"{key...}", s.export)
 	s.addInbox()
 	s.handle("/", func(_ http.ResponseWriter, r *http.Request) error {
 		return documents.Errorf(http.StatusNotFound, "NO_ROUTE",

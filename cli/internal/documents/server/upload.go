@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/store"
 
@@ -15,7 +16,7 @@ import (
 )
 
 // uploadsDir holds PARTY/SHA256 in each store.
-const uploadsDir = "uploads"
+const uploadsDir = backup.Uploads
 
 func keyOf(id string) string { return uploadsDir + "/" + id }
 

@@ -151,7 +151,7 @@ func (r *Replica) loadMarker(ctx context.Context, create bool) (found []byte, _ 
 		return nil, fmt.Errorf("%s: %w", r.Name(), errBadMarker)
 	case !create:
 		return nil, fmt.Errorf(`%s has disappeared: mount its volume; if it was destroyed, restore a backup, `+
-			`or run "carbonledger documents check" to fill it from the other store`, r.Name())
+			`or run "carbonledger documents check" to fill it from the other store or from --backup`, r.Name())
 	}
 	r.log.Info("initializing a store", "store", r.Name())
 	marker = fmt.Appendf(marker, "id %s\n", rand.Text())

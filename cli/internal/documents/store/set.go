@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"carbonledger/tx"
 )
@@ -47,7 +48,8 @@ type Set struct {
 	// Repairs counts the copies that were restored.
 	Repairs atomic.Int64
 	// Behind is set when a copy is known to be absent. Whoever compares the stores clears it.
-	Behind atomic.Bool
+	Behind  atomic.Bool
+	Journal Journal
 
 	config Config
 	recent recentlyVerified
@@ -96,6 +98,13 @@ func (s *Set) Probe(ctx context.Context, recreate bool) []error {
 	})
 }
 
+// Recreate initializes the stores again if all of them were destroyed. The caller must be able to fill them.
+func (s *Set) Recreate(ctx context.Context) {
+	if len(s.Probe(ctx, false)) == len(s.Replicas) {
+		s.each(func(r *Replica) error { return r.probe(ctx, true) })
+	}
+}
+
 // Writable returns a fault if too few stores are available for a write.
 func (s *Set) Writable() error { return s.enough(s.config.MinCopies, s.each((*Replica).Err)) }
 
@@ -121,7 +130,18 @@ func (s *Set) Put(ctx context.Context, key string, content *io.SectionReader) (i
 	if len(faults) > 0 {
 		s.Behind.Store(true)
 	}
+	if len(faults) < len(s.Replicas) {
+		s.Journal.add(Object{Key: key, Size: content.Size(), Modified: time.Now()})
+	}
 	return len(s.Replicas) - len(faults), s.enough(s.config.MinCopies, faults)
+}
+
+// Receive verifies content against its key, and writes it.
+func (s *Set) Receive(ctx context.Context, key string, from io.Reader, size int64) error {
+	return s.config.Spool.Receive(key, from, size, func(content *io.SectionReader) error {
+		_, err := s.Put(ctx, key, content)
+		return err
+	})
 }
 
 // PutBytes stores a small file in a directory, under its hash.

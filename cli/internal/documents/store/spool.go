@@ -15,6 +15,7 @@ import (
 const spoolReserve = 32 << 20
 
 // Spool is a local directory for files in transit. Stores only receive complete and verified files from it.
+// The zero value uses the system's temporary directory.
 type Spool struct {
 	dir      string
 	reserved atomic.Int64

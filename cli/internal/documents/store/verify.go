@@ -27,6 +27,17 @@ func verify(key string, from io.Reader, to io.Writer) (int64, error) {
 	return n, err
 }
 
+// Verify hashes an object. Its error is ErrDamaged, or that of the backend.
+func Verify(ctx context.Context, b Backend, key string) error {
+	body, err := b.Open(ctx, key, 0)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	_, err = verify(key, body, io.Discard)
+	return err
+}
+
 // verify reads a whole copy. Its error is fs.ErrNotExist, ErrDamaged or a *Fault.
 func (r *Replica) verify(ctx context.Context, key string, to io.Writer) (int64, error) {
 	if err := r.Err(); err != nil {

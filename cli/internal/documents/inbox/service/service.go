@@ -30,8 +30,10 @@ type Config struct {
 	// Address names the network that a request comes from.
 	Address func(*http.Request) string
 	// Admit calls f unless the party has too many postings in memory.
-	Admit  func(party string, f func() error) error
-	Logger *slog.Logger
+	Admit func(party string, f func() error) error
+	// FirstWritten corrects the time of an object that was restored. It may be nil.
+	FirstWritten func(store.Object) time.Time
+	Logger       *slog.Logger
 	Options
 }
 

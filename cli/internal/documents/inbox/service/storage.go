@@ -156,12 +156,34 @@ func (s *Service) leave(ctx context.Context, id, dir string) {
 
 func idOf(o store.Object) string { return path.Base(path.Dir(o.Key)) }
 
+// Expired reports whether an object of this age is no longer kept.
+func Expired(key string, age time.Duration) bool {
+	return age > retention || age > day && strings.HasPrefix(key, indexAddress+"/")
+}
+
+// RestoreRank orders the objects of one item: bodies, events, index entries. It is 0 for a key outside the inbox.
+func RestoreRank(key string) int {
+	switch {
+	case strings.HasPrefix(key, dirBodies+"/"):
+		return 1
+	case strings.HasPrefix(key, dirRequests+"/"), strings.HasPrefix(key, dirApplications+"/"):
+		return 2
+	case strings.HasPrefix(key, root+"/"):
+		return 3
+	}
+	return 0
+}
+
 // Maintain deletes what is no longer kept, and frees the places of applications that have ended.
 func (s *Service) Maintain(ctx context.Context) error {
 	all, err := s.Stores.List(ctx, root)
 	for i := 0; err == nil && i < len(all); i++ {
-		switch o, age := all[i], s.Now().Sub(all[i].Modified); {
-		case age > retention, age > day && strings.HasPrefix(o.Key, indexAddress+"/"):
+		o := all[i]
+		if s.FirstWritten != nil {
+			o.Modified = s.FirstWritten(o)
+		}
+		switch {
+		case Expired(o.Key, s.Now().Sub(o.Modified)):
 			err = s.Stores.Delete(ctx, o.Key)
 		case strings.HasPrefix(o.Key, indexWaiting+"/"):
 			_, err = s.loadApplication(ctx, idOf(o))

@@ -1,0 +1,122 @@
+package auditor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"time"
+
+	"carbonledger/cli/internal/documents"
+	stored "carbonledger/cli/internal/documents/backup"
+	"carbonledger/cli/internal/documents/compare"
+	"carbonledger/cli/internal/documents/inbox/service"
+	"carbonledger/cli/internal/documents/store"
+	"carbonledger/cli/internal/privatebackup"
+	"carbonledger/cli/output"
+	"carbonledger/internal/fileref"
+	"carbonledger/node/audit"
+
+	"github.com/spf13/cobra"
+)
+
+// restoredArea is what the document service would have after it has filled an empty store from a backup.
+type restoredArea struct {
+	*stored.Area
+	stores *store.Set
+	// count is the number of restored objects, and failure the first fault in the files of the backup.
+	count   int
+	failure error
+}
+
+func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *store.Set) (a *restoredArea, err error) {
+	a = &restoredArea{stores: to}
+	if a.Area, err = stored.ReadArea(ctx, b.Root, name); err != nil {
+		return nil, err
+	}
+	var entries []stored.Entry
+	for key, e := range a.Entries {
+		if name == stored.Uploads && e.Absent == "" || name == stored.Inbox && !service.Expired(key, time.Since(e.Time)) {
+			entries = append(entries, e)
+		}
+	}
+	lost, err := stored.Restore(ctx, entries, func(ctx context.Context, e stored.Entry) error {
+		_, err := stored.Fetch(ctx, b.Root, e.Key, to)
+		return err
+	})
+	a.count, a.failure = len(entries)-len(lost), a.Damage
+	if len(lost) > 0 {
+		a.failure = fmt.Errorf("%d objects are missing or damaged, such as %w", len(lost), lost[0])
+	}
+	return a, err
+}
+
+// absentStates are those of a file for which the inventory has an entry, and the restored store no copy.
+var absentStates = map[string]fileState{
+	"": fileLost, documents.Missing: fileLost, documents.Unchecked: fileNotChecked, documents.WrittenOff: fileWrittenOff,
+}
+
+// lookUp returns the states of a folder's files by hash. As in the service, the upload of any of a hash's senders will do.
+func (e *evidenceFiles) lookUp(ctx context.Context, _ fileref.Folder, filed []compare.File) (map[string]fileState, error) {
+	states := map[string]fileState{}
+	for _, file := range filed {
+		key := stored.Uploads + "/" + file.Sender + "/" + file.SHA256
+		entry, listed := e.restored.Entries[key]
+		switch old, seen := states[file.SHA256]; {
+		case old == fileEqual:
+		case e.restored.stores.Has(ctx, key):
+			states[file.SHA256] = fileEqual
+			e.found.equal++
+		case listed && old != fileLost:
+			states[file.SHA256] = absentStates[entry.Absent]
+		case seen:
+		case e.index.late[file.SHA256]:
+			states[file.SHA256] = fileNotChecked
+		default:
+			states[file.SHA256] = fileNotUploaded
+		}
+	}
+	return states, ctx.Err()
+}
+
+// RestoreDocuments restores the files and the inbox of a backup into a directory, and looks for every file that the
+// ledger names. It adds the findings to a result, and returns why they fail a drill.
+func RestoreDocuments(cmd *cobra.Command, b *privatebackup.Backup, dir string, v *audit.View, r *output.Record) error {
+	ctx := cmd.Context()
+	spool, err := store.NewSpool(filepath.Join(dir, "spool"))
+	if err != nil {
+		return err
+	}
+	stores, err := store.Open(ctx, store.Config{
+		Backends: []store.Backend{store.Directory(filepath.Join(dir, "files"))}, Spool: spool, Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		return err
+	}
+	inbox, err := restoreArea(ctx, b, stored.Inbox, stores)
+	if err != nil {
+		return err
+	}
+	files, err := restoreArea(ctx, b, stored.Uploads, stores)
+	if err != nil {
+		return err
+	}
+	e := &evidenceFiles{restored: files, index: fileIndex{lateFrom: files.LogSize, late: map[string]bool{}}}
+	defer e.index.remove()
+	e.failure = e.compare(cmd, v)
+	if files.Damage != nil && inbox.Damage != nil && len(files.Entries)+len(inbox.Entries) == 0 { // it copies no service
+		r.Add("files_verdict", "not checked")
+		r.Add("inbox_verdict", "not checked")
+		return e.failure
+	}
+	e.failure = errors.Join(e.failure, files.failure)
+	e.add(r)
+	if inbox.failure != nil {
+		r.Add("inbox_verdict", "failed")
+		return errors.Join(e.failure, inbox.failure)
+	}
+	r.Add("inbox_verdict", "passed")
+	r.Add("inbox_objects", inbox.count)
+	return e.failure
+}
