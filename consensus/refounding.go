@@ -62,7 +62,7 @@ func OpenSurvivorWhile(c Config, wanted func(head tx.Head, block []byte) bool) (
 		return nil, err
 	}
 	s.term, s.executed = max(s.entryTerm, entered), s.Ledger().Head().Height
-	if err := s.execute(wanted); err != nil {
+	if err := s.ExecuteWhile(wanted); err != nil {
 		return nil, err
 	}
 	if l := s.Ledger(); !l.IndexKnown() { // made from an archive: no Raft log knows its blocks
@@ -72,7 +72,8 @@ func OpenSurvivorWhile(c Config, wanted func(head tx.Head, block []byte) bool) (
 	return s, errors.Join(err, failed)
 }
 
-func (s *Survivor) execute(wanted func(tx.Head, []byte) bool) error {
+// ExecuteWhile executes the blocks of the Raft log that the ledger lacks. See OpenSurvivorWhile for wanted.
+func (s *Survivor) ExecuteWhile(wanted func(tx.Head, []byte) bool) error {
 	first, err1 := s.c.Log.FirstIndex()
 	last, err2 := s.c.Log.LastIndex()
 	if err := errors.Join(err1, err2); err != nil {
@@ -121,7 +122,7 @@ func (s *Survivor) Ledger() *state.Ledger { return s.stores.ledger() }
 // be made anew.
 func (s *Survivor) Refound(raw []byte, log Log, store *snapshots.Store) error {
 	l := s.Ledger()
-	s.index++
+	s.index = max(s.index, l.AppliedIndex()) + 1 // blocks from a copy of the log have no Raft entry
 	r, err := l.Refound(s.index, s.c.Name, tx.Instant(s.c.Now().UnixMilli()), raw)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -10,19 +11,15 @@ import (
 	"time"
 
 	"carbonledger/cli/access"
-	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/heap"
+	"carbonledger/cli/internal/asowner"
 	"carbonledger/cli/output"
-	"carbonledger/cli/receipt"
 	"carbonledger/cli/terminal"
-	"carbonledger/internal/textfile"
-	"carbonledger/node/audit"
-	"carbonledger/node/bucket"
-	"carbonledger/node/publish"
+	"carbonledger/node/datadir"
 	"carbonledger/node/recovery"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
-	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
 )
@@ -32,15 +29,15 @@ func NewRecoverCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recover",
 		Short: "Force a recovery after a majority of the validators is permanently lost",
-		Long: `Continue the ledger after a majority of its validators is destroyed. This forced
-recovery is called a refounding. One surviving validator continues with everything
-it has; all others join with new data directories.
+		Long: `Continue the ledger after a majority of its validators is destroyed, or all of them.
+This forced recovery is called a refounding. One validator continues with everything
+that the survivors and the backup have; all others join with new data directories.
 
 Use it only if the lost validators will never run again. If they may come back, wait:
 nothing is lost then. The runbook is docs/operators/disaster-recovery.md.
 It also describes "recover plan --before", which goes back to an earlier block.
 
-  carbonledger recover plan DIR…      find the longest history; change nothing
+  carbonledger recover plan           find the longest history, and write the plan
   carbonledger cosign refound.tx      ministry, registry and an auditor sign
   carbonledger recover apply FILE     on the validator that continues
   carbonledger recover join FILE      on each new validator
@@ -57,48 +54,57 @@ type planning struct {
 	receipts, lines     []string
 	logKey, out, policy string
 	before, save        string
-	source              auditor.Source
-	// receiptEntries are the registration numbers of the receipts.
-	receiptEntries []uint64
+	data                string
+	copies              copySources
+	// restored is the genesis document's file, if it was taken from a backup.
+	restored string
 }
 
 func newRecoverPlanCommand(g *access.Flags) *cobra.Command {
 	p := &planning{}
 	cmd := &cobra.Command{
-		Use:   "plan DIR… [URL|COPY…]",
+		Use:   "plan [DIR…] [COPY…]",
 		Short: "Find the longest surviving history and write an unsigned refounding for it (operator)",
-		Long: `Read the data directories of stopped validators and compare them with what has been
-published: logs (a URL), archives and copies (a directory, or s3://…), and receipts.
-Print what would be kept and who must sign, and write the unsigned refounding. Nothing
-else is changed. A plan that the ledger would refuse is not written.
+		Long: `Find the longest verified history in the data directories of stopped validators and
+in copies of the log: registry backups, archives and logs (a directory, s3://… or a URL).
+Print what would be kept, what is void, from when on nothing is known and who must sign,
+and write the unsigned refounding. A plan that the ledger would refuse is not written.
+
+Without a DIR the command reads --data. It always reads --backup and --archive. The
+validator's configuration sets all three. If the backup cannot be read, the command
+fails: give --backup "" to plan without it. Without any copy, "entries lost" is
+"not compared". A source from before the newest refounding is never continued.
+
+A directory that is behind takes the missing entries from the copies. They are executed
+once, and wait in refounding-planned inside it for "recover apply". If no validator is
+left, run "init node" first. If the genesis document's file does not exist, it is
+restored from a registry backup: compare its hash.
 
 Make ONE plan, over all surviving directories. Two plans that are both applied fork
 the ledger. A plan has no effect until it is applied, and expires after --valid-for.
 
-If no validator is left, first build one from a copy: "init node", then "rebuild".
-
 --before goes back to an earlier block, after a jump of ledger time or a block that
 crashes the validators. That block and all later ones are dropped without being executed,
 and the plan lists their transactions. A time names the first block with a later ledger
-time. Stop ALL validators first. If they have moved entries to an archive, name it too.`,
-		Example: `  carbonledger keys new origin-2.key
-  sudo carbonledger recover plan /var/lib/carbonledger/data /mnt/archive --genesis genesis.toml \
-    --log-key "$(carbonledger keys show origin-2.key)" --policy policy-2.txt \
+time. Stop ALL validators first.`,
+		Example: `  carbonledger keys new origin-2.key >origin-2.pub
+  sudo carbonledger recover plan --config /etc/carbonledger/node.toml --log-key "$(cat origin-2.pub)" \
     --document MEE-2026-41 --off "both machine rooms burnt down" --out refound.tx`,
-		Args: cobra.MinimumNArgs(1),
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return p.run(cmd, g, args) },
 	}
 	f := cmd.Flags()
+	p.copies.addFlags(cmd)
+	f.StringVar(&p.data, "data", "", "data directory `DIR` to read if the arguments name none")
 	f.StringArrayVar(&p.receipts, "receipt", nil, "`FILE` with a receipt whose entry must be kept, or with a checkpoint; may be repeated")
 	f.StringArrayVar(&p.lines, "validators", nil, "line of a new validator (\"init node\") to admit without a vote, or @FILE with lines; may be repeated")
 	f.StringVar(&p.logKey, "log-key", "", "new public key of the log, as ed25519:…")
 	f.StringVar(&p.Document, "document", "", "reference number of the decision to recover")
 	f.StringVar(&p.Off, "off", "", "what ensures that the lost validators stay off")
-	f.BoolVar(&p.AcceptLoss, "accept-loss", false, "plan even if published entries are in none of the directories")
+	f.BoolVar(&p.AcceptLoss, "accept-loss", false, "plan even if published entries are in no directory and no copy")
 	f.DurationVar(&p.ValidFor, "valid-for", recovery.DefaultValidity, "how long the plan can be applied")
 	f.StringVar(&p.before, "before", "", "drop the block at this `HEIGHT` and all later ones; or give a time, to drop the blocks after it")
-	f.StringVar(&p.save, "save", "", "with --before: new directory `DIR` for the dropped transactions, as files to submit again")
-	f.StringVar(&p.source.Token, "token-file", "", "file with a token for the entries of an archive; without one --party signs with --key")
+	f.StringVar(&p.save, "save", "", "new directory `DIR` for the void transactions, as files to submit again")
 	f.StringVar(&p.out, "out", "refound.tx", "new `FILE` for the refounding")
 	f.StringVar(&p.policy, "policy", "", "new `FILE` for the log's policy after the refounding")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
@@ -117,7 +123,21 @@ func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err 
 	if err := p.parseBefore(cmd); err != nil {
 		return err
 	}
-	if p.Founding, err = foundingOf(g, args[0]); err != nil {
+	if err := p.sortArguments(args); err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil && p.restored != "" { // the backup may have been the wrong one
+			err = errors.Join(err, os.Remove(p.restored))
+		}
+	}()
+	if err := p.restoreGenesis(cmd, g, cmp.Or(g.Genesis, datadir.GenesisFile(p.Directories[0]))); err != nil {
+		return err
+	}
+	if p.Founding, err = foundingOf(g, p.Directories[0]); err != nil {
+		return err
+	}
+	if p.Refounding, err = g.Refounded(); err != nil {
 		return err
 	}
 	if p.logKey != "" {
@@ -137,9 +157,13 @@ func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err 
 			return err
 		}
 	}
-	if err := p.readSources(g, cmd, args); err != nil {
+	if err := p.readCopies(cmd, g); err != nil {
 		return err
 	}
+	if err := p.readReceipts(); err != nil {
+		return err
+	}
+	heap.CollectRarely()
 	bar := terminal.NewProgress(cmd, "recover")
 	defer bar.End()
 	p.Progress = bar.Describe
@@ -147,6 +171,12 @@ func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err 
 	bar.End()
 	if err != nil {
 		return err
+	}
+	if err := asowner.Give(plan.Chosen.Path, recovery.PlannedDir); err != nil {
+		return err
+	}
+	for _, err := range plan.Unread {
+		warnUnread(cmd, err)
 	}
 	if err := p.checkReceiptsKept(plan); err != nil {
 		return err
@@ -156,13 +186,13 @@ func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err 
 	}
 	p.warnOfCut(cmd, plan)
 	for _, f := range plan.Found {
-		if r := f.RetiredBy; r != nil {
+		if r := f.RetiredBy; r != nil && f.EndedBy == 0 {
 			voter, _ := r.Voter()
 			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s has retired on refounding %d (%s), which continues on %s. If that validator or a successor still runs, this plan forks the ledger\n",
 				f.Path, r.Number, terminal.Visible(r.Document), terminal.Visible(voter.Name))
 		}
 	}
-	return printPlan(g, cmd, plan, p.out)
+	return printPlan(g, cmd, plan, p)
 }
 
 // checkOutputs fails before the directories are read, which can take minutes.
@@ -195,7 +225,7 @@ func (p *planning) write(plan *recovery.Plan) error {
 	if p.save == "" {
 		return nil
 	}
-	if err = saveDropped(p.save, plan.Dropped); err != nil {
+	if err = saveDropped(p.save, plan.NotKept()); err != nil {
 		if err = errors.Join(err, os.Remove(p.out)); p.policy != "" {
 			err = errors.Join(err, os.Remove(p.policy))
 		}
@@ -203,60 +233,27 @@ func (p *planning) write(plan *recovery.Plan) error {
 	return err
 }
 
-// readSources sorts what the arguments name: validators' directories, and logs, of which the
-// checkpoint counts.
-func (p *planning) readSources(g *access.Flags, cmd *cobra.Command, args []string) error {
-	var logs []string
+// sortArguments tells data directories from copies of the log.
+func (p *planning) sortArguments(args []string) error {
 	for _, a := range args {
-		if !strings.Contains(a, "://") && !strings.HasPrefix(a, bucket.Scheme) && recovery.IsDirectory(a) {
+		if !strings.Contains(a, "://") && recovery.IsDirectory(a) {
 			p.Directories = append(p.Directories, a)
 		} else {
-			logs = append(logs, a)
+			p.copies.named = append(p.copies.named, a)
 		}
 	}
-	if len(logs) > 0 {
-		all, err := p.source.Logs(cmd, g, logs)
-		if err != nil {
-			return err
-		}
-		p.Archives = archivesOf(cmd, all)
-		founders, err := proof.ParsePolicy(publish.PolicyText(p.Founding.LogOrigin, p.Founding.LogKey, p.Founding.Validators))
-		if err != nil {
-			return fmt.Errorf("the genesis document names no log to compare %s with: %w", logs[0], err)
-		}
-		for _, l := range all {
-			note, err := audit.Intact(cmd.Context(), l, founders)
-			if note != nil && errors.As(err, new(*audit.DamageError)) {
-				return fmt.Errorf("%w; or give only its file %s, with --receipt", err, proof.CheckpointPath)
-			}
-			if err != nil {
-				return fmt.Errorf("%s: %w", l.Name(), err)
-			}
-			beginsWith := func(own, earlier proof.Checkpoint) error {
-				return audit.BeginsWith(cmd.Context(), l, own, earlier.Size, earlier.Root)
-			}
-			p.Shown = append(p.Shown, recovery.Shown{Name: l.Name(), Note: note, BeginsWith: beginsWith})
-		}
+	if len(p.Directories) > 0 {
+		return nil
 	}
-	for _, path := range p.receipts {
-		b, err := textfile.ReadFile(path, proof.MaxReceiptBytes)
-		if err != nil {
-			return err
-		}
-		r, err := proof.ParseReceipt(textfile.Tidy(b))
-		if origin := p.Founding.LogOrigin; err != nil && origin != "" && strings.HasPrefix(string(b), origin) {
-			r, err = &proof.Receipt{Checkpoint: textfile.Tidy(b)}, nil
-		}
-		if err != nil {
-			return receipt.Unreadable("receipt", path, err)
-		}
-		p.Shown = append(p.Shown, recovery.Shown{Name: path, Note: r.Checkpoint})
-		p.receiptEntries = append(p.receiptEntries, r.Index)
+	if p.data == "" {
+		return errors.New(`no data directory given: name one, or give --config; if none is left, create one with "carbonledger init node"`)
 	}
-	return nil
+	p.Directories = []string{p.data}
+	_, err := datadir.ReadLine(p.data)
+	return err
 }
 
-func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string) error {
+func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, by *planning) error {
 	r := output.Record{Title: "plan"}
 	r.Add("goes_on", p.Chosen.Validator.Name+" in "+p.Chosen.Path)
 	r.Add("kept_height", p.Refound.Kept.Height)
@@ -264,11 +261,13 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 	r.Add("kept_for_certain", p.Certain)
 	r.Add("shown_by", p.CertainBy)
 	r.Add("ledger_time", p.Chosen.Head.Time)
-	r.Add("entries_lost", p.LostEntries)
+	r.Add("entries_from_copies", p.Taken)
+	addComparison(&r, p, g.JSON)
 	r.Add("blocks_lost_at_least", p.LostBlocks)
 	if p.Dropped != nil {
 		addDroppedTotals(&r, p)
 	}
+	r.Add("transactions_void", len(p.NotKept()))
 	var lost, replaced []string
 	for _, name := range p.Refound.Lost {
 		if slices.ContainsFunc(p.Found, func(f recovery.Found) bool { return f.Validator.Name == name }) {
@@ -290,7 +289,13 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 		r.Add("clients", "need --refounding and the new policy: "+p.Unlinked)
 	}
 	r.Add("valid_until", p.Expiry)
-	r.Add("refounding", out)
+	r.Add("refounding", by.out)
+	if by.restored != "" {
+		r.Add("genesis_restored", by.restored)
+		r.Add("genesis_hash", by.Founding.Hash.String())
+	}
+	apply := applyCommand(cmd, p, by)
+	r.AddJSON("apply", apply)
 	sources := []output.Record{}
 	for i := range p.Found {
 		f, one := &p.Found[i], output.Record{}
@@ -302,18 +307,80 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 		one.Add("log_term", f.Term)
 		one.Add("heard_of_height", f.Seen)
 		one.Add("of", f.SeenOf)
+		one.Add("before_refounding", f.EndedBy)
 		sources = append(sources, one)
 	}
 	r.Add("sources", sources)
-	missing := fmt.Sprintf("What only the lost validators had is missing: at most what came after %s.", p.Chosen.Head.Time)
+	missing := ""
 	if p.Dropped != nil {
-		r.Add("dropped", droppedRows(p.Dropped))
-		missing = fmt.Sprintf("This plan DROPS HISTORY: everything after height %d, at %s.", p.Chosen.Head.Height, p.Chosen.Head.Time)
+		r.Add("dropped", droppedRows(p.Dropped.Transactions))
+		missing = fmt.Sprintf("This plan DROPS HISTORY: everything after height %d, at %s.\n", p.Chosen.Head.Height, p.Chosen.Head.Time)
 	}
+	r.Add("void", droppedRows(p.Void))
 	if err := r.Print(cmd.OutOrStdout(), g.JSON); err != nil || g.JSON {
 		return err
 	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\nNothing has changed yet. %s\nNow the ministry, the registry and an auditor check it with \"carbonledger show\" and sign:\n\n  carbonledger cosign %s --out signed.tx --key ministry.key --cosign ministry-2.key\n",
-		missing, terminal.ShellLine([]string{out}))
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), `
+Nothing has changed yet. Nothing is known from entry %d on, after %s: what only the lost validators had is missing.
+%sNow the ministry, the registry and an auditor check it with "carbonledger show" and sign:
+
+  carbonledger cosign %s --out signed.tx --key ministry.key --cosign ministry-2.key
+
+Then, on the machine of %s, with the file of the log's new key:
+
+  %s
+`, p.UnknownFrom, p.UnknownAfter, missing, terminal.ShellLine([]string{by.out}), p.Chosen.Validator.Name, apply)
 	return err
+}
+
+// addComparison states the loss. People see a bare 0 only if a copy of the current log reaches the end of the history.
+func addComparison(r *output.Record, p *recovery.Plan, asJSON bool) {
+	var reached uint64
+	with := output.Lines{}
+	for _, c := range p.Compared {
+		line := fmt.Sprintf("%s: %d entries", c.Name, c.Size)
+		switch {
+		case c.EndedBy > 0:
+			line += fmt.Sprintf(", from before refounding %d and not continued", c.EndedBy)
+		case c.Copy:
+			reached = max(reached, c.Size)
+		default:
+			line += ", only a checkpoint"
+		}
+		with = append(with, line)
+	}
+	var lost any = p.LostEntries
+	switch {
+	case asJSON || p.LostEntries > 0:
+	case reached == 0:
+		lost = "not compared"
+	case reached < p.UnknownFrom:
+		lost = fmt.Sprintf("0 of the first %d; no copy has the later ones", reached)
+	}
+	r.Add("entries_lost", lost)
+	r.AddJSON("compared", reached > 0)
+	r.AddJSON("compared_entries", reached)
+	r.Add("compared_with", with)
+	r.Add("unknown_from_entry", p.UnknownFrom)
+	r.Add("unknown_after", p.UnknownAfter)
+}
+
+// applyCommand gives "recover apply" the sources of the plan.
+func applyCommand(cmd *cobra.Command, p *recovery.Plan, by *planning) string {
+	words := []string{"carbonledger", "recover", "apply", "signed.tx", "--data", p.Chosen.Path}
+	if by.LogKey != nil {
+		words = append(words, "--log-key", fmt.Sprintf("origin-%d.key", p.Refound.Number+1))
+	}
+	for _, name := range []string{"config", "genesis", "backup", "archive", "archive-token-file", "token-file", "ca", "party", "key"} {
+		if f := cmd.Flag(name); f.Changed {
+			words = append(words, "--"+name, f.Value.String())
+		}
+	}
+	for _, name := range by.copies.named {
+		words = append(words, "--log", name)
+	}
+	if p.LostEntries > 0 {
+		words = append(words, "--accept-loss")
+	}
+	return terminal.ShellLine(words)
 }

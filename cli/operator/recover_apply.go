@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 
 	"carbonledger/cli/access"
-	"carbonledger/cli/auditor"
+	"carbonledger/cli/heap"
 	"carbonledger/cli/internal/asowner"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
@@ -83,8 +83,8 @@ const startAsUsual = "start the validator with its usual configuration: systemct
 
 func newRecoverApplyCommand(g *access.Flags) *cobra.Command {
 	var t recoveryTarget
-	var logs []string
-	var source auditor.Source
+	var a recovery.Application
+	var copies copySources
 	cmd := &cobra.Command{
 		Use:   "apply FILE",
 		Short: "Apply a signed refounding to the data directory that continues (operator)",
@@ -96,12 +96,13 @@ If the command is interrupted, run it again; no node starts in the directory unt
 has finished. Stores that are symbolic links or mount points stay where they are. Run
 as root, the command acts as the user who owns the directory.
 
-A plan that was made with --before rebuilds the kept state from the log, which takes
-about as long as an audit. If the validator has moved entries to an archive, give --log.`,
+Entries that the directory lacks come from what the plan left there, or else from
+--backup, --archive and --log. The command refuses if one of these copies has gained
+entries since the plan, and warns of one that it cannot read. A plan that was made with
+--before may rebuild the kept state, which takes about as long as an audit.`,
 		Example: "  sudo carbonledger recover apply signed.tx --config /etc/carbonledger/node.toml --log-key origin-2.key",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			var a recovery.Application
 			if a.Founding, err = foundingOf(g, t.data); err != nil {
 				return err
 			}
@@ -114,13 +115,8 @@ about as long as an audit. If the validator has moved entries to an archive, giv
 			if a.Signer, err = t.signer(cmd); err != nil {
 				return err
 			}
-			if len(logs) > 0 {
-				all, err := source.Logs(cmd, g, logs)
-				if err != nil {
-					return err
-				}
-				a.Archives = archivesOf(cmd, all)
-			}
+			copies.giveTo(cmd, g, &a)
+			heap.CollectRarely()
 			bar := terminal.NewProgress(cmd, "recover")
 			defer bar.End()
 			a.Step = bar.Describe
@@ -145,8 +141,9 @@ about as long as an audit. If the validator has moved entries to an archive, giv
 		},
 	}
 	t.addFlags(cmd, "data directory `DIR` of the validator that continues")
-	cmd.Flags().StringArrayVar(&logs, "log", nil, "`URL` or directory of an archive with the entries that the validator has deleted; may be repeated")
-	cmd.Flags().StringVar(&source.Token, "token-file", "", "file with a token for the entries of --log; without one --party signs with --key")
+	copies.addFlags(cmd)
+	cmd.Flags().StringArrayVar(&copies.named, "log", nil, "`URL` or directory of a further copy of the log; may be repeated")
+	cmd.Flags().BoolVar(&a.AcceptLoss, "accept-loss", false, "apply even if a copy has entries that are not in the plan; they become void")
 	return cmd
 }
 

@@ -13,7 +13,6 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
-	"carbonledger/node/audit"
 	"carbonledger/node/recovery"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -24,9 +23,6 @@ import (
 // parseBefore reads --before, which is a height or a time.
 func (p *planning) parseBefore(cmd *cobra.Command) (err error) {
 	if !cmd.Flags().Changed("before") { // an empty shell variable must not plan to keep everything
-		if p.save != "" {
-			return exit.Usage(errors.New("--save writes the transactions that a plan drops: give --before, or leave it out"))
-		}
 		return nil
 	}
 	if height, err := strconv.ParseUint(p.before, 10, 64); err == nil {
@@ -41,19 +37,13 @@ func (p *planning) parseBefore(cmd *cobra.Command) (err error) {
 	return nil
 }
 
-func archivesOf(cmd *cobra.Command, logs []audit.Log) (all []recovery.Archive) {
-	for _, l := range logs {
-		all = append(all, func(path string) ([]byte, error) { return l.Get(cmd.Context(), path) })
-	}
-	return all
-}
-
 // checkReceiptsKept refuses to drop an entry that --receipt asks to keep.
 func (p *planning) checkReceiptsKept(plan *recovery.Plan) error {
-	for i, index := range p.receiptEntries {
-		if size := plan.Refound.Kept.LogSize; plan.Dropped != nil && index >= size {
+	for i, c := range plan.Compared {
+		r, size := p.Shown[i].Receipt, plan.Refound.Kept.LogSize
+		if plan.Dropped != nil && r != nil && c.EndedBy == 0 && r.Index >= size {
 			return fmt.Errorf("the entry of %s would be dropped: it has number %d, and the plan keeps %d entries: "+
-				"give a later --before, or leave out the receipt", p.receipts[i], index, size)
+				"give a later --before, or leave out the receipt", c.Name, r.Index, size)
 		}
 	}
 	return nil
@@ -89,10 +79,10 @@ func addDroppedTotals(r *output.Record, p *recovery.Plan) {
 	r.Add("rejections_dropped", p.Dropped.Rejected)
 }
 
-func droppedRows(d *recovery.Dropped) []output.Record {
+func droppedRows(all []recovery.DroppedTransaction) []output.Record {
 	rows := []output.Record{}
-	for i := range d.Transactions {
-		t, row := &d.Transactions[i], output.Record{}
+	for i := range all {
+		t, row := &all[i], output.Record{}
 		outcome := "unknown"
 		if t.Accepted {
 			outcome = "accepted"
@@ -115,12 +105,12 @@ func droppedRows(d *recovery.Dropped) []output.Record {
 
 // saveDropped writes the dropped transactions as "recover salvage" does. Those with an unknown outcome go into a
 // subdirectory, which "submit" does not read: one may have been rejected, or may be what crashed the validators.
-func saveDropped(dir string, d *recovery.Dropped) error {
+func saveDropped(dir string, all []recovery.DroppedTransaction) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return fmt.Errorf("--save must be a new directory: %w", err)
 	}
-	for i := range d.Transactions {
-		t, to := &d.Transactions[i], dir
+	for i := range all {
+		t, to := &all[i], dir
 		if t.Membership {
 			continue
 		}

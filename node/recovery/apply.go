@@ -14,7 +14,6 @@ import (
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/genesis"
-	"carbonledger/internal/cut"
 	"carbonledger/node/datadir"
 	"carbonledger/node/internal/filetree"
 	"carbonledger/tx"
@@ -39,6 +38,10 @@ type Application struct {
 	Signer keyfile.Signer
 	// Archives supply the entries that the directory has deleted. Only a refounding that drops blocks reads them.
 	Archives []Archive
+	// Shown are the copies of the log. They supply the kept entries that the directory lacks.
+	Shown []Shown
+	// AcceptLoss applies the refounding even if a copy has entries that the plan did not know.
+	AcceptLoss bool
 }
 
 // The directories of an application, below the data directory: the new stores while they are
@@ -156,16 +159,16 @@ func (a *Application) make(d *datadir.Dir, r *genesis.Refounding) (err error) {
 	if err := errors.Join(os.RemoveAll(work), os.MkdirAll(copied, 0o700)); err != nil {
 		return fmt.Errorf("recovery: %w", err)
 	}
-	s, err := a.openKept(d, copied, r)
+	histories, err := historiesOf(&a.Founding, a.Shown)
 	if err != nil {
 		return err
 	}
-	if head := s.Ledger().Head(); head.Height != r.Kept.Height || !bytes.Equal(head.Hash, r.Kept.Hash) {
-		return errors.Join(fmt.Errorf("recovery: %s ends at height %d with hash %x, the refounding keeps height %d with hash %x: apply it where that is, or make a new plan",
-			a.Data, head.Height, head.Hash, r.Kept.Height, r.Kept.Hash), s.close())
+	s, err := a.openKept(d, copied, r, histories)
+	if err != nil {
+		return err
 	}
 	a.Step("write the refounding")
-	link, err := newLinking(s.Ledger(), &a.Founding, a.Data, nil)
+	link, err := newLinking(s.Ledger(), &a.Founding, a.Data, append(notesOf(histories), plannedNotes(a.Data)...))
 	if err == nil {
 		err = a.write(s, work, r)
 	}
@@ -186,37 +189,6 @@ func (a *Application) make(d *datadir.Dir, r *genesis.Refounding) (err error) {
 		return fmt.Errorf("recovery: %w", err)
 	}
 	return nil
-}
-
-// openKept opens a copy of the directory with the history that the refounding keeps. It drops blocks only if the
-// signers saw that, and only as many as they saw.
-func (a *Application) openKept(d *datadir.Dir, work string, r *genesis.Refounding) (*survivor, error) {
-	t, err := tx.Decode(r.Raw)
-	if err != nil {
-		return nil, fmt.Errorf("recovery: %w", err)
-	}
-	a.Step("execute the Raft log")
-	extent, drops := cut.Of(&t.Body)
-	if !drops {
-		return openSurvivor(a.Data, work, a.Founding, d.Validator(), d.Keys().Node)
-	}
-	b, err := newBoundary(a.Founding, r.Kept.Height+1, 0)
-	if err != nil {
-		return nil, err
-	}
-	s, err := openSurvivorUntil(a.Data, work, a.Founding, d.Validator(), d.Keys().Node, b)
-	if err != nil {
-		return nil, err
-	}
-	if end, _ := b.end(s.Ledger().Head()); end != r.Kept.Height+extent.Blocks {
-		return nil, errors.Join(fmt.Errorf("recovery: %s ends at height %d, but the signers agreed to drop heights %d to %d: "+
-			"keep all validators stopped, and make a new plan", a.Data, end, r.Kept.Height+1, r.Kept.Height+extent.Blocks), s.close())
-	}
-	a.Step(rebuildStep(r.Kept.Height))
-	if s, err = s.rewind(r.Kept.Height, a.Archives); err != nil {
-		return nil, errors.Join(err, s.close())
-	}
-	return s, nil
 }
 
 // write makes the new stores and files, all but the state, which is the survivor's.
@@ -252,7 +224,7 @@ func (a *Application) write(s *survivor, work string, r *genesis.Refounding) err
 // done removes what is left of the work. A crash between its steps: the next call finds the
 // refounding in its place, and comes here again.
 func (a *Application) done() error {
-	for _, name := range []string{makingDir, madeDir, filepath.Base(datadir.BegunFile(a.Data))} {
+	for _, name := range []string{makingDir, madeDir, PlannedDir, filepath.Base(datadir.BegunFile(a.Data))} {
 		if path := filepath.Join(a.Data, name); there(path) {
 			a.Step("remove " + name)
 			if err := errors.Join(os.RemoveAll(path), durable.SyncDirectory(a.Data)); err != nil {

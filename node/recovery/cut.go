@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -20,11 +21,13 @@ type boundary struct {
 	tail []tailBlock
 }
 
-// tailBlock is a block of the Raft log that the directory's stored state does not include.
+// tailBlock is a block of the Raft log, or of a copy, that the directory's stored state does not include.
 type tailBlock struct {
 	height       uint64
 	time         tx.Instant
 	transactions [][]byte
+	// records has the outcomes if the block is from a copy.
+	records []*tx.OutcomeRecord
 }
 
 // newBoundary returns nil if neither a height nor a time is given.
@@ -37,6 +40,14 @@ func newBoundary(f tx.Founding, height uint64, time tx.Instant) (*boundary, erro
 	}
 	chain, err := rule.NewChain(f)
 	return &boundary{height: height, time: time, chain: chain}, err
+}
+
+// wanted is executes, or nil if there is no boundary.
+func (b *boundary) wanted() func(tx.Head, []byte) bool {
+	if b == nil {
+		return nil
+	}
+	return b.executes
 }
 
 // executes decides about the next block of the Raft log. A script clock's time is known only after execution, so a
@@ -64,8 +75,8 @@ func (b *boundary) end(executed tx.Head) (uint64, tx.Instant) {
 
 // tailEntries is the most entries that the tail can have added to the log: due work, and one for each transaction.
 func (b *boundary) tailEntries() (n uint64) {
-	for i := range b.tail {
-		n += 1 + uint64(len(b.tail[i].transactions))
+	for _, block := range b.tail {
+		n += uint64(cmp.Or(len(block.records), 1+len(block.transactions)))
 	}
 	return n
 }

@@ -43,13 +43,11 @@ func (p *Plan) goBack(by *Planning, o *opened) error {
 	if err != nil {
 		return err
 	}
-	if by.Progress != nil {
-		by.Progress(rebuildStep(height))
-	}
+	by.Progress(rebuildStep(height))
 	if o.survivor, err = o.survivor.rewind(height, by.Archives); err != nil {
 		return err
 	}
-	latest := o.validators
+	latest, executed := o.validators, o.LogSize
 	if err := o.describe(&by.Founding); err != nil {
 		return err
 	}
@@ -59,6 +57,7 @@ func (p *Plan) goBack(by *Planning, o *opened) error {
 		}
 	}
 	p.Certain = min(p.Certain, o.LogSize)
+	p.Taken -= min(p.Taken, executed-o.LogSize)
 	return nil
 }
 
@@ -107,6 +106,14 @@ func (d *Dropped) addExecuted(r *tx.OutcomeRecord, verifier *tx.Verifier) error 
 func (d *Dropped) addTail(v *state.View, tail []tailBlock, verifier *tx.Verifier) error {
 	seen := map[tx.ID]bool{}
 	for _, block := range tail {
+		for _, r := range block.records {
+			if err := d.addExecuted(r, verifier); err != nil {
+				return err
+			}
+			if r.Receipt != nil {
+				seen[tx.ID(r.Receipt.Id)] = true
+			}
+		}
 		for _, raw := range block.transactions {
 			verified, err := verifier.Verify(raw)
 			if err != nil || seen[verified.ID()] {

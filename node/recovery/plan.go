@@ -2,12 +2,9 @@ package recovery
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -15,7 +12,6 @@ import (
 	"carbonledger/internal/policytext"
 	"carbonledger/internal/voterchain"
 	"carbonledger/node/datadir"
-	"carbonledger/node/publish"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -24,16 +20,18 @@ import (
 // Planning says of what a plan is made.
 type Planning struct {
 	Founding tx.Founding
-	// Directories of validators that do not run, and of nodes that "rebuild" made.
+	// Directories of validators that do not run, and new ones, into which a copy can be restored.
 	Directories []string
 	// Shown are checkpoints that people were shown: of archives, copies, logs and receipts.
 	Shown []Shown
+	// Refounding, if not nil, is an earlier one. Once it is proven to be applied, no history from before it continues.
+	Refounding *genesis.Refounding
 	// Validators that come to the one that goes on, as non-voters.
 	Validators []tx.Validator
 	// Document, Off and LogKey are those of the refounding.
 	Document, Off string
 	LogKey        []byte
-	// AcceptLoss plans also where published entries are missing in all directories.
+	// AcceptLoss plans also where published entries are missing in all sources.
 	AcceptLoss bool
 	// ValidFor is how long the plan can be applied; 0 means DefaultValidity.
 	ValidFor time.Duration
@@ -53,6 +51,19 @@ type Shown struct {
 	Note []byte
 	// BeginsWith checks that the log of this checkpoint begins with an earlier tree. It is nil if there are no tiles.
 	BeginsWith func(own, earlier proof.Checkpoint) error
+	// Receipt is the one that Note is from, or nil.
+	Receipt *proof.Receipt
+	// records reads the entries of a Copy. It is nil for other sources.
+	records func(own proof.Checkpoint, from uint64, take func(*tx.OutcomeRecord) error) error
+}
+
+// Compared is a copy or a receipt with which a plan was compared.
+type Compared struct {
+	Name string
+	Size uint64
+	Copy bool
+	// EndedBy is the number of the refounding that ended its log, or 0.
+	EndedBy int
 }
 
 // Found is what a data directory has.
@@ -69,6 +80,8 @@ type Found struct {
 	SeenOf string
 	// RetiredBy is the refounding on which this validator retired, nil if it has not.
 	RetiredBy *genesis.Refounding
+	// EndedBy is the number of the refounding that the directory is from before, or 0. It is then not continued.
+	EndedBy int
 	// validators and refoundings that its ledger has.
 	validators  []tx.Validator
 	refoundings []tx.Refounding
@@ -95,6 +108,17 @@ type Plan struct {
 	Unlinked string
 	// ended has the validators of the logs up to this recovery.
 	ended voterchain.Links
+	// Void are the other transactions that a source has and the kept history lacks.
+	Void []DroppedTransaction
+	// Compared has an element for each of Planning.Shown.
+	Compared []Compared
+	// Unread says which copies could not be read to their end.
+	Unread []error
+	// Taken is how many entries the chosen directory takes from copies.
+	Taken uint64
+	// UnknownFrom is the first entry, and UnknownAfter the ledger time, beyond the blocks of all sources.
+	UnknownFrom  uint64
+	UnknownAfter tx.Instant
 }
 
 // opened is a directory that is being compared.
@@ -103,7 +127,13 @@ type opened struct {
 	survivor *survivor
 	// boundary is nil unless blocks are to be dropped.
 	boundary *boundary
-	close    func() error
+	// stored is the tree of the blocks that the validator had executed itself. tail are those of only its Raft log,
+	// and abandoned is the same if the history that continues is another one.
+	stored          proof.Checkpoint
+	tail, abandoned []tailBlock
+	// keep, if not nil, are checkpoints that close leaves for Apply, with the ledger.
+	keep  [][]byte
+	close func() error
 }
 
 // mostEntries is the size of the directory's log, or an upper bound if some of its blocks were not executed.
@@ -114,12 +144,15 @@ func (o *opened) mostEntries() uint64 {
 	return o.LogSize + o.boundary.tailEntries()
 }
 
-// NewPlan reads the directories and finds the longest history that contains everything that
-// people were shown. It changes nothing. Sources that contradict each other are an error
-// that names them.
+// NewPlan reads the directories and copies, and finds the longest history of the newest refounding that contains
+// everything that people were shown. Sources that contradict each other are an error that names them. It changes
+// nothing, but leaves PlannedDir in the chosen directory if Apply needs what other sources have.
 func NewPlan(p Planning) (plan *Plan, err error) {
 	if len(p.Directories) == 0 {
-		return nil, errors.New("recovery: no data directory given: if only an archive is left, build one from it first (\"carbonledger init node\", then \"carbonledger rebuild\")")
+		return nil, errors.New("recovery: no data directory given: if none is left, create one with \"carbonledger init node\", and name it")
+	}
+	if p.Progress == nil {
+		p.Progress = func(string) {}
 	}
 	var all []*opened
 	defer func() {
@@ -130,58 +163,54 @@ func NewPlan(p Planning) (plan *Plan, err error) {
 	if err := separateStores(p.Directories); err != nil {
 		return nil, err
 	}
-	shown := slices.Clone(p.Shown)
 	for _, dir := range p.Directories {
-		if p.Progress != nil {
-			p.Progress(dir)
-		}
+		p.Progress(dir)
 		o, err := p.open(dir)
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, o)
-		if note, err := os.ReadFile(filepath.Join(dir, "checkpoint")); err == nil {
-			usable := len(note) > 0                    // a power cut can empty it
-			if usable && o.mostEntries() > o.LogSize { // its voters may be named in blocks that were not executed
-				if _, usable, err = o.counts(&p.Founding, note); err != nil {
-					return nil, err
-				}
-			}
-			if usable {
-				shown = append(shown, Shown{Name: dir, Note: note})
-			}
-		} else if !errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("recovery: %w", err)
-		}
 	}
 	plan = &Plan{}
-	if err := plan.weigh(&p, all, shown); err != nil {
+	chosen, histories, err := plan.weigh(&p, all)
+	if err != nil {
 		return nil, err
 	}
-	chosen := all[slices.IndexFunc(all, func(o *opened) bool { return o.Found == plan.Chosen })]
 	if chosen.boundary != nil {
 		if err := plan.goBack(&p, chosen); err != nil {
 			return nil, err
 		}
 	}
+	if err := plan.listVoid(&p, chosen, all, histories); err != nil {
+		return nil, err
+	}
 	if err := plan.draft(&p); err != nil {
 		return nil, err
 	}
-	link, err := newLinking(chosen.survivor.Ledger(), &p.Founding, chosen.Path, nil)
-	if err != nil {
+	if err := plan.check(&p, chosen.survivor.Ledger()); err != nil {
+		return nil, err
+	}
+	notes := notesOf(histories)
+	link, err1 := newLinking(chosen.survivor.Ledger(), &p.Founding, chosen.Path, notes)
+	alone, err2 := newLinking(chosen.survivor.Ledger(), &p.Founding, chosen.Path, nil)
+	if err := errors.Join(err1, err2); err != nil {
 		return nil, err
 	}
 	plan.Unlinked, plan.ended = link.obstacle(), link.links
-	return plan, plan.check(&p, chosen.survivor.Ledger())
+	if plan.Taken == 0 && plan.Unlinked == alone.obstacle() {
+		return plan, nil
+	}
+	chosen.keep = notes
+	return plan, chosen.survivor.Ledger().MarkRebuilt()
 }
 
-// open is read for a directory whose lock the caller does not hold.
+// open is readStored for a directory whose lock the caller does not hold.
 func (p *Planning) open(dir string) (*opened, error) {
 	lock, err := datadir.Inspect(dir)
 	if err != nil {
 		return nil, err
 	}
-	o, err := p.read(dir)
+	o, err := p.readStored(dir)
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
@@ -191,12 +220,20 @@ func (p *Planning) open(dir string) (*opened, error) {
 }
 
 // read executes, in a copy, everything that a directory has and the plan may keep.
-func (p *Planning) read(dir string) (_ *opened, err error) {
-	v, err := datadir.ReadLine(dir)
+func (p *Planning) read(dir string) (*opened, error) {
+	o, err := p.readStored(dir)
 	if err != nil {
 		return nil, err
 	}
-	b, err := newBoundary(p.Founding, p.BeforeHeight, p.BeforeTime)
+	if err := o.execute(p); err != nil {
+		return nil, errors.Join(err, o.close())
+	}
+	return o, nil
+}
+
+// readStored opens a copy of a directory, and executes nothing: an earlier refounding may have dropped its blocks.
+func (p *Planning) readStored(dir string) (_ *opened, err error) {
+	v, err := datadir.ReadLine(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -208,12 +245,18 @@ func (p *Planning) read(dir string) (_ *opened, err error) {
 		return nil, fmt.Errorf("recovery: %w", err)
 	}
 	clean := func() error { return os.RemoveAll(work) }
-	s, err := openSurvivorUntil(dir, work, p.Founding, v, tx.PrivateKey{}, b)
+	s, tail, err := openStored(dir, work, configOf(p.Founding, v, tx.PrivateKey{}))
 	if err != nil {
 		return nil, errors.Join(err, clean())
 	}
-	o := &opened{Found: &Found{Path: dir, Validator: v}, survivor: s, boundary: b}
-	o.close = func() error { return errors.Join(o.survivor.close(), clean()) }
+	o := &opened{Found: &Found{Path: dir, Validator: v}, survivor: s, tail: tail}
+	o.close = func() error {
+		err := o.survivor.close()
+		if err == nil && o.keep != nil {
+			_ = o.survivor.keepPlanned(o.keep) // without it, Apply executes the copies itself
+		}
+		return errors.Join(err, clean())
+	}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, o.close())
@@ -226,14 +269,39 @@ func (p *Planning) read(dir string) (_ *opened, err error) {
 	if err := o.describe(&p.Founding); err != nil {
 		return nil, err
 	}
-	if b != nil && len(b.tail) > 0 {
-		height, time := b.end(o.Head)
-		o.Head = tx.Head{Height: height, Time: time}
-	}
+	o.stored = o.end()
 	if r, err := genesis.ReadRefounding(datadir.SupersededFile(dir), p.Founding.Hash); err == nil && int(r.Number) > len(o.refoundings) {
 		o.RetiredBy = r // an unreadable file is no reason to block a recovery
 	}
 	return o, nil
+}
+
+// execute executes the blocks of the Raft log that the plan may keep.
+func (o *opened) execute(p *Planning) (err error) {
+	if o.boundary, err = newBoundary(p.Founding, p.BeforeHeight, p.BeforeTime); err != nil {
+		return err
+	}
+	if err := o.survivor.ExecuteWhile(o.boundary.wanted()); err != nil {
+		return fmt.Errorf("recovery: read what %s has: %w", o.Path, err)
+	}
+	return o.describeAll(&p.Founding)
+}
+
+// describeAll is describe with the head of the last block, executed or not.
+func (o *opened) describeAll(f *tx.Founding) error {
+	err := o.describe(f)
+	if b := o.boundary; b != nil && len(b.tail) > 0 {
+		height, time := b.end(o.Head)
+		o.Head = tx.Head{Height: height, Time: time}
+	}
+	return err
+}
+
+// end is the tree of the directory's log.
+func (f *Found) end() proof.Checkpoint {
+	c := proof.Checkpoint{Size: f.LogSize}
+	copy(c.Root[:], f.Root)
+	return c
 }
 
 // describe fills in what the ledger has.
@@ -276,130 +344,6 @@ func (f *Found) periods(view *state.View, of *tx.Founding) ([]voterchain.Period,
 	}
 	later, err := view.PeriodsAfter(first)
 	return append([]voterchain.Period{first}, later...), err
-}
-
-// counts reads a checkpoint that counted for the voters of some time, as a directory knows
-// them; false where it counts for none.
-func (o *opened) counts(of *tx.Founding, note []byte) (c proof.Checkpoint, ok bool, err error) {
-	view, err := o.survivor.Ledger().View()
-	if err != nil {
-		return c, false, err
-	}
-	defer view.Close()
-	periods, err := o.periods(view, of)
-	if err != nil {
-		return c, false, err
-	}
-	origin, _ := o.log(of)
-	for _, p := range periods {
-		policy, err := proof.ParsePolicy(publish.PolicyText(origin, p.LogKey[:], p.Validators))
-		if err != nil {
-			return c, false, err
-		}
-		if c, _, err = policy.Open(note); err == nil {
-			return c, true, nil
-		}
-	}
-	return c, false, nil
-}
-
-// contains says whether a directory's log begins with what a checkpoint says; true where the
-// log is shorter than that.
-func (o *opened) contains(c proof.Checkpoint) (bool, error) {
-	if c.Size == 0 || c.Size > o.LogSize {
-		return true, nil
-	}
-	view, err := o.survivor.Ledger().View()
-	if err != nil {
-		return false, err
-	}
-	defer view.Close()
-	root, err := proof.Root(c.Size, view.Nodes)
-	return root == c.Root, err
-}
-
-// oneAge refuses directories that the register has gone on without, and two registers.
-func oneAge(all []*opened) error {
-	newest := slices.MaxFunc(all, func(a, b *opened) int { return cmp.Compare(len(a.refoundings), len(b.refoundings)) })
-	for _, o := range all {
-		for i := range newest.refoundings {
-			switch {
-			case i >= len(o.refoundings):
-				return fmt.Errorf("recovery: %s is from before refounding %d, which %s has: leave it out, and see \"carbonledger recover salvage\" for what only it has", o.Path, i+1, newest.Path)
-			case !bytes.Equal(o.refoundings[i].Id, newest.refoundings[i].Id):
-				return fmt.Errorf("recovery: %s and %s follow two different refoundings %d: the ledger has forked: keep both for the auditors, and leave out the one that is wrong", o.Path, newest.Path, i+1)
-			}
-		}
-	}
-	return nil
-}
-
-// weigh compares what was found with what people were shown, and chooses.
-func (p *Plan) weigh(by *Planning, all []*opened, shown []Shown) error {
-	if err := oneAge(all); err != nil {
-		return err
-	}
-	var histories []history
-	for _, s := range shown {
-		counted := false
-		for _, o := range all {
-			c, ok, err := o.counts(&by.Founding, s.Note)
-			if err != nil {
-				return err
-			}
-			if !ok {
-				continue
-			}
-			counted, histories = true, append(histories, history{s, c})
-			if c.Size > p.Certain {
-				p.Certain, p.CertainBy = c.Size, s.Name
-			}
-			for _, other := range all {
-				same, err := other.contains(c)
-				if err != nil {
-					return err
-				}
-				if !same {
-					return forked(other.Path, history{s, c})
-				}
-			}
-			break
-		}
-		if !counted && by.Founding.LogOrigin != "" {
-			return fmt.Errorf("recovery: the checkpoint of %s was not cosigned by any past set of voters: leave it out, or find out whose it is", s.Name)
-		}
-	}
-	for _, o := range all {
-		p.Found = append(p.Found, *o.Found)
-	}
-	// Among those that have all of it Raft's own order decides: the greater term, then the
-	// longer log. A rebuilt node has no term, and no entry that was not published.
-	best := slices.MaxFunc(all, func(a, b *opened) int {
-		enough := func(o *opened) int {
-			if o.mostEntries() >= p.Certain {
-				return 1
-			}
-			return 0
-		}
-		return cmp.Or(cmp.Compare(enough(a), enough(b)), cmp.Compare(a.Term, b.Term), cmp.Compare(a.Head.Height, b.Head.Height),
-			cmp.Compare(a.LogSize, b.LogSize)) // with the same blocks, the one that knows more of their outcomes
-	})
-	p.Chosen = best.Found
-	if err := oneHistory(best.Found, histories); err != nil {
-		return err
-	}
-	if size := best.mostEntries(); p.Certain > size {
-		if p.LostEntries = p.Certain - size; !by.AcceptLoss {
-			return fmt.Errorf("recovery: %s was shown %d entries, and no directory has more than %d: make a node of a copy that has them (\"carbonledger rebuild\") and give that; if nobody has one, %d published entries are lost: --accept-loss",
-				p.CertainBy, p.Certain, size, p.LostEntries)
-		}
-	}
-	for _, o := range all {
-		if o.Seen > best.Head.Height {
-			p.LostBlocks = max(p.LostBlocks, o.Seen-best.Head.Height)
-		}
-	}
-	return nil
 }
 
 // draft writes the refounding.

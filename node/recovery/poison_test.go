@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 
 	"carbonledger/internal/bug"
@@ -10,11 +11,13 @@ import (
 	"carbonledger/tx"
 )
 
+var poisonedLater atomic.Bool
+
 func init() {
 	deposit := rule.Named["Deposit"]
 	run := deposit.Run
 	deposit.Run = func(x *rule.Tx, o *tx.Operation) *tx.Rejection {
-		if o.GetDeposit().Party == "poison" {
+		if to := o.GetDeposit().Party; to == "poison" || to == "poison-later" && poisonedLater.Load() {
 			panic("planted")
 		}
 		return run(x, o)
@@ -41,4 +44,21 @@ func TestGoBackBeforeAPoisonedBlock(t *testing.T) {
 		t.Errorf("keeps %+v, drops %+v", p.Refound.Kept, p.Dropped)
 	}
 	must(t, s.apply(p, ""))
+}
+
+// TestPoisonedBlockOfACopy: validators with a corrected program have published a block that crashes this one.
+func TestPoisonedBlockOfACopy(t *testing.T) {
+	t.Parallel()
+	lost := newStopped(t, state.ProtocolVersion).pay("kept")
+	lost.add(1, tx.Block{Stamp: lost.f.Start, Transactions: lost.deposit("bad", "poison-later")})
+	backup := []Shown{lost.pay("later").publish()}
+	poisonedLater.Store(true)
+	defer poisonedLater.Store(false)
+	s := lost.fresh()
+	_, err := s.planWith(1, Planning{Shown: backup})
+	wantError(t, err, "--before 2")
+	p, err := s.planWith(1, Planning{Shown: backup, BeforeHeight: 2})
+	must(t, err)
+	wantVoid(t, p, "later")
+	s.applies(s.signed(p, backup...), "kept")
 }

@@ -41,6 +41,7 @@ func (s *survivor) rewind(height uint64, archives []Archive) (*survivor, error) 
 	if err != nil {
 		return s, fmt.Errorf("recovery: open the rebuilt ledger: %w", err)
 	}
+	kept.source, kept.unread = s.source, s.unread
 	return kept, s.close()
 }
 
@@ -80,10 +81,12 @@ func (s *survivor) rebuild(store string, height uint64, archives []Archive) (err
 
 // replay joins the records of the log into blocks and executes them.
 type replay struct {
-	ledger  *state.Ledger
-	records []*tx.OutcomeRecord
-	batch   []state.Entry
-	bytes   int
+	ledger *state.Ledger
+	// boundary, if not nil, takes the blocks that are not to be executed.
+	boundary *boundary
+	records  []*tx.OutcomeRecord
+	batch    []state.Entry
+	bytes    int
 }
 
 func (r *replay) add(record *tx.OutcomeRecord) error {
@@ -100,15 +103,27 @@ func (r *replay) add(record *tx.OutcomeRecord) error {
 }
 
 func (r *replay) endBlock() error {
-	entry := state.Entry{Index: r.records[0].Height}
-	block, ok, err := tx.JoinBlock(r.records)
+	var raw []byte
+	records := r.records
+	r.records = nil
+	block, ok, err := tx.JoinBlock(records)
 	if ok { // otherwise Raft delivered bytes that were no block, and no bytes have the same effect
-		entry.Block, err = block.Marshal()
+		raw, err = block.Marshal()
 	}
 	if err != nil {
-		return fmt.Errorf("recovery: read block %d from the log: %w", entry.Index, err)
+		return fmt.Errorf("recovery: read block %d from the log: %w", records[0].Height, err)
 	}
-	r.records, r.batch, r.bytes = nil, append(r.batch, entry), r.bytes+len(entry.Block)
+	if b := r.boundary; b != nil && records[0].Height >= b.height {
+		if err := r.execute(); err != nil {
+			return err
+		}
+		if !b.executes(r.ledger.Head(), raw) {
+			b.tail[len(b.tail)-1].records = records
+			return nil
+		}
+	}
+	r.batch = append(r.batch, state.Entry{Index: r.ledger.AppliedIndex() + uint64(len(r.batch)) + 1, Block: raw})
+	r.bytes += len(raw)
 	return nil
 }
 
@@ -129,8 +144,7 @@ func copyDayCheckpoints(from *state.View, to *state.Ledger, size uint64) error {
 		if err != nil {
 			return err
 		}
-		text, _, _ := bytes.Cut(note, []byte("\n\n"))
-		if c, err := proof.ParseCheckpoint(string(text) + "\n"); err != nil || c.Size > size {
+		if c, err := claimed(note); err != nil || c.Size > size {
 			continue // none was kept, or it covers dropped entries
 		}
 		if err := to.KeepCheckpoint(e.Day, note); err != nil {

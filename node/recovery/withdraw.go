@@ -74,7 +74,7 @@ func Withdraw(f tx.Founding, data string, raw []byte) (w Withdrawal, err error) 
 	if w.Abandoned {
 		err = errors.Join(err, (&Application{Data: data}).giveUp())
 	}
-	if err = errors.Join(err, durable.SyncDirectory(data)); err != nil {
+	if err = errors.Join(err, os.RemoveAll(filepath.Join(data, PlannedDir)), durable.SyncDirectory(data)); err != nil {
 		return w, fmt.Errorf("recovery: %w", err)
 	}
 	return w, nil

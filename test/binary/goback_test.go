@@ -107,7 +107,6 @@ func TestGoBackBeforeAJump(t *testing.T) {
 	plan("--before", "1").Want(2, "keeps no block")
 	plan("--before", "soon").Want(2, "a height or a time")
 	plan("--before", "9999").Want(1, "ends at height")
-	plan("--save", path("dropped")).Want(2, "give --before")
 	planned := plan("--before", lastRight, "--receipt", path("kept.proof"), "--save", path("dropped")).
 		Want(0, "dropped/1", "record a deposit of 20.00")
 	keptHeight, _ := strconv.ParseUint(planned.Field("kept height"), 10, 64)

@@ -59,7 +59,7 @@ func TestRefoundingRefused(t *testing.T) {
 	n.Start(on)
 	n.takes(on)
 	n.Kill(on)
-	n.refuses("is from before refounding 1", plan(on.Dir, wuhan.Dir)...)
+	contains(t, n.command(plan(wuhan.Dir, on.Dir, "--json")...), `"goes_on":"`+on.Name, `"before_refounding":1`)
 	if _, err := os.Stat(filepath.Join(on.Dir, "before-refounding-1", "state")); err != nil {
 		t.Error("the old stores are gone:", err)
 	}

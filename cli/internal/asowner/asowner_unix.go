@@ -42,6 +42,26 @@ func Do(dir string, f func() error) (err error) {
 	return err
 }
 
+// Give hands a subdirectory that root has made, if it exists, to the owner of dir. It follows no link out of dir.
+func Give(dir, name string) error {
+	info, err := os.Stat(dir)
+	if err != nil || os.Geteuid() != 0 {
+		return err
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	owner := info.Sys().(*syscall.Stat_t)
+	return fs.WalkDir(root.FS(), name, func(path string, _ fs.DirEntry, err error) error {
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		return errors.Join(err, root.Lchown(path, int(owner.Uid), int(owner.Gid)))
+	})
+}
+
 // maxGroups is the smallest limit of setgroups among the supported systems.
 const maxGroups = 16
 

@@ -1,0 +1,166 @@
+package cli_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"carbonledger/cli/clitest"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/localnet"
+	"carbonledger/internal/backuplayout"
+	"carbonledger/internal/longtest"
+	"carbonledger/tx"
+)
+
+// disaster is a network of which a machine with a configuration file is left.
+type disaster struct {
+	*clitest.Solo
+	data, logKey string
+}
+
+// newDisaster gives the machine a data directory with the ledger as it is now, or an empty one.
+func newDisaster(t *testing.T, s *clitest.Solo, survives bool) *disaster {
+	d := &disaster{Solo: s, data: filepath.Join(t.TempDir(), "data"), logKey: filepath.Join(t.TempDir(), "origin-2.key")}
+	secret := clitest.TextFile(t, "right and long\n")
+	clitest.MustRun(t, "keys", "new", d.logKey, "--passphrase-file", secret, "--work-factor", "2")
+	clitest.MustRun(t, "init", "node", "--dir", d.data, "--name", "spare", "--site", "Wuhan", "--p2p", "/dns4/spare/tcp/7070",
+		"--passphrase-file", secret, "--work-factor", "2", "--genesis", "not-there-yet.toml")
+	if survives {
+		clitest.MustRun(t, "rebuild", s.Publish(), "--data", d.data, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"))
+	}
+	return d
+}
+
+// config writes a configuration with these keys and values, besides the data directory and its passphrase.
+func (d *disaster) config(pairs ...string) string {
+	text := fmt.Sprintf("data = '%s'\npassphrase-file = '%s'\n", d.data, clitest.TextFile(d.T, "right and long\n"))
+	for i := 0; i < len(pairs); i += 2 {
+		text += fmt.Sprintf("%s = '%s'\n", pairs[i], pairs[i+1])
+	}
+	return clitest.TextFile(d.T, text)
+}
+
+func (d *disaster) plan(config string, more ...string) []string {
+	public := strings.TrimSpace(clitest.MustRun(d.T, "keys", "show", d.logKey))
+	return append([]string{"recover", "plan", "--config", config, "--document", "D", "--off", "lost", "--log-key", public,
+		"--out", filepath.Join(d.T.TempDir(), "plan.tx")}, more...)
+}
+
+type plannedRecovery struct {
+	KeptEntries uint64 `json:"kept_entries"`
+	EntriesLost uint64 `json:"entries_lost"`
+	Compared    bool
+	UnknownFrom uint64 `json:"unknown_from_entry"`
+	GenesisHash string `json:"genesis_hash"`
+	Refounding  string
+	Apply       string
+}
+
+func (d *disaster) planned(config string, more ...string) (p plannedRecovery) {
+	d.T.Helper()
+	noErrors(d.T, json.Unmarshal([]byte(clitest.MustRun(d.T, d.plan(config, append(more, "--json")...)...)), &p))
+	return p
+}
+
+// apply signs a plan, and returns the command that the plan printed.
+func (d *disaster) apply(p plannedRecovery) []string {
+	signed := filepath.Join(d.T.TempDir(), "signed.tx")
+	cosign := []string{"cosign", p.Refounding, "--out", signed, "--yes", "--genesis", d.Genesis, "--key", localnet.PartyKeyPath(d.Dir, "ministry")}
+	for _, person := range []string{"ministry-2", "registry", "registry-2", "auditor", "auditor-2"} {
+		cosign = append(cosign, "--cosign", localnet.PartyKeyPath(d.Dir, person))
+	}
+	clitest.MustRun(d.T, cosign...)
+	return strings.Fields(strings.NewReplacer("signed.tx", signed, "origin-2.key", d.logKey).Replace(p.Apply))[1:]
+}
+
+func (d *disaster) size() uint64 {
+	v, err := d.Ledger.View()
+	noErrors(d.T, err)
+	defer v.Close()
+	return v.LogSize()
+}
+
+// TestRecoveryTakesWhatTheBackupHas: the backup has five acknowledged transactions that the survivor lacks.
+func TestRecoveryTakesWhatTheBackupHas(t *testing.T) {
+	longtest.Slow(t)
+	s := clitest.NewSolo(t)
+	depositMany(t, s, 2)
+	d, stale := newDisaster(t, s, true), s.Publish()
+	behind := d.size()
+	depositMany(t, s, 5)
+	backup := s.Publish()
+	for _, key := range []string{"archive", "backup"} {
+		p := d.planned(d.config("genesis", s.Genesis, key, backup), d.data)
+		if p.KeptEntries != d.size() || p.EntriesLost != 0 || !p.Compared || p.UnknownFrom != d.size() {
+			t.Fatalf("the %s has %d entries: %+v", key, d.size(), p)
+		}
+	}
+
+	plain, missing := d.config("genesis", s.Genesis), filepath.Join(t.TempDir(), "unmounted")
+	unreadable := d.config("genesis", s.Genesis, "backup", missing)
+	clitest.MustFail(t, exit.Failed, `--backup ""`, d.plan(unreadable)...)
+	notCompared := regexp.MustCompile(`entries lost +not compared\n`)
+	for warning, words := range map[string][]string{
+		"":      d.plan(unreadable, "--backup", ""),
+		missing: d.plan(d.config("genesis", s.Genesis, "archive", missing)),
+	} {
+		if r := clitest.Run(words...); r.Code != exit.Done || !notCompared.MatchString(r.Out) || !strings.Contains(r.Err, warning) {
+			t.Errorf("%q: %+v", words, r)
+		}
+	}
+	if p := d.planned(plain, "--receipt", clitest.LastReceipt(t, stale)); p.Compared || p.KeptEntries != behind {
+		t.Errorf("with only a receipt: %+v", p)
+	}
+
+	// A damaged copy does no harm beside a whole one.
+	damaged := s.Publish()
+	noErrors(t, os.RemoveAll(filepath.Join(damaged, "tile", "entries")))
+	if p := d.planned(plain, damaged, stale, backup); p.KeptEntries != d.size() {
+		t.Errorf("with a damaged copy: %+v", p)
+	}
+	clitest.MustFail(t, exit.Failed, "5 published entries are lost", d.plan(plain, damaged, stale)...)
+
+	// The backup grows after the plan.
+	apply := d.apply(d.planned(d.config("genesis", s.Genesis, "backup", backup)))
+	depositMany(t, s, 1)
+	noErrors(t, os.RemoveAll(backup), os.Rename(s.Publish(), backup))
+	clitest.MustFail(t, exit.Failed, "make a new plan", apply...)
+	apply = d.apply(d.planned(plain, backup))
+	clitest.MustRun(t, apply...)
+	clitest.MustRun(t, apply...)
+	next := d.planned(plain, "--log-key", clitest.PublicKey(t, tx.Ed25519), stale)
+	if next.KeptEntries != d.size()+1 || next.Compared {
+		t.Errorf("the ledger had %d entries before the recovery, and now: %+v", d.size(), next)
+	}
+}
+
+// TestRecoveryFromOnlyABackup: not even the genesis document is left.
+func TestRecoveryFromOnlyABackup(t *testing.T) {
+	longtest.Slow(t)
+	s := clitest.NewSolo(t)
+	depositMany(t, s, 3)
+	document, err := os.ReadFile(s.Genesis)
+	backup := t.TempDir()
+	noErrors(t, err, os.Rename(s.Publish(), filepath.Join(backup, backuplayout.Log)),
+		os.WriteFile(filepath.Join(backup, backuplayout.Genesis), document, 0o600),
+		os.WriteFile(filepath.Join(backup, backuplayout.Marker), nil, 0o600))
+	for _, configured := range []bool{false, true} {
+		d := newDisaster(t, s, false)
+		clitest.MustFail(t, exit.Failed, "has no ledger", d.plan(d.config("genesis", s.Genesis))...)
+		file, config := filepath.Join(d.data, "genesis.toml"), d.config("backup", backup)
+		if configured {
+			file = filepath.Join(t.TempDir(), "genesis.toml")
+			config = d.config("backup", backup, "genesis", file)
+		}
+		p := d.planned(config)
+		if restored, err := os.ReadFile(file); string(restored) != string(document) || p.GenesisHash != s.Domain.String() || p.KeptEntries != d.size() {
+			t.Fatalf("%+v: %v", p, err)
+		}
+		clitest.MustRun(t, d.apply(p)...)
+	}
+}

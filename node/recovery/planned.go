@@ -1,0 +1,64 @@
+package recovery
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"carbonledger/node/internal/filetree"
+	"carbonledger/tx"
+)
+
+// PlannedDir, in a data directory, keeps for Apply what a plan has from other sources: the state that it has executed,
+// and their checkpoints, which hold the signatures for the link of the validator chain.
+const PlannedDir = "refounding-planned"
+
+// keepPlanned moves the state of a survivor that is closed to PlannedDir of the directory that it was read from.
+func (s *survivor) keepPlanned(notes [][]byte) error {
+	planned, next := filepath.Join(s.source, PlannedDir), filepath.Join(s.dir, PlannedDir)
+	_ = os.Rename(planned, next+".old") // of an earlier plan, if there was one
+	err := errors.Join(os.Mkdir(next, 0o700), os.Rename(filepath.Join(s.dir, stateDir), filepath.Join(next, stateDir)))
+	for i, note := range notes {
+		err = errors.Join(err, os.WriteFile(filepath.Join(next, fmt.Sprint("checkpoint-", i)), note, 0o600))
+	}
+	if err := errors.Join(err, filetree.Sync(next)); err != nil {
+		return err
+	}
+	return os.Rename(next, planned)
+}
+
+// openPlanned returns a copy of the state in PlannedDir if it is the kept one and continues what the survivor has
+// committed, or else nil.
+func (s *survivor) openPlanned(kept *tx.Kept) *survivor {
+	planned, err := openSurvivorUntil(filepath.Join(s.source, PlannedDir), filepath.Join(s.dir, PlannedDir), s.config, nil)
+	if err != nil {
+		return nil
+	}
+	committed, _, err := s.Ledger().HashAt(s.Executed())
+	if err == nil && planned.has(s.Executed(), committed[:]) && planned.has(kept.Height, kept.Hash) && planned.Executed() == kept.Height {
+		return planned
+	}
+	_ = planned.close() // it is not used
+	return nil
+}
+
+func notesOf(histories []history) (notes [][]byte) {
+	for _, h := range histories {
+		notes = append(notes, h.Note)
+	}
+	return notes
+}
+
+// plannedNotes reads the checkpoints in PlannedDir.
+func plannedNotes(data string) (notes [][]byte) {
+	dir := os.DirFS(filepath.Join(data, PlannedDir))
+	names, _ := fs.Glob(dir, "checkpoint-*") // the pattern is valid
+	for _, name := range names {
+		if note, err := fs.ReadFile(dir, name); err == nil {
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}
