@@ -50,6 +50,7 @@ func (b *backup) parts(cmd *cobra.Command, g *access.Flags, from *Source, logs [
 	return []part{
 		objects("files", stored.Uploads),
 		objects("inbox", stored.Inbox),
+		from.readsPart(logs),
 	}, nil
 }
 

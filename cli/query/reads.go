@@ -26,6 +26,9 @@ import (
 type readsQuery struct {
 	entity, reader string
 	from, to       tx.Day
+	// backup asks for the reads of all logs but those that have answered.
+	backup   bool
+	answered []string
 }
 
 func NewReadsCommand(g *access.Flags) *cobra.Command {
@@ -43,8 +46,9 @@ The ministry, auditors and the registry can query any party, others only themsel
 follow the validators' clocks in UTC+8, also on a network with a script clock.
 
 Name all validators in --api. The exit code is 1 if a read of the period may be missing: a
-validator did not answer, one of that time has been removed since, or a part of a read log
-was changed, was lost or has expired. The reads that were found are still shown.`,
+validator did not answer, one of that time is gone and the backup lacks some of its reads,
+or a part of a read log was changed, was lost or has expired. The reads that were found are
+still shown. Validators that were started with --backup answer for those that are gone.`,
 		Example: `  carbonledger reads --entity plant --day 2026-12-16 --party auditor --key auditor.key --genesis genesis.toml
   carbonledger reads --reader hubei --from 2026-12-01 --to 2026-12-16 --party ministry --key ministry.key`,
 		Args: cobra.NoArgs,
@@ -61,11 +65,12 @@ was changed, was lost or has expired. The reads that were found are still shown.
 			ctx, cancel := g.Patience(cmd)
 			defer cancel()
 			found := askReads(ctx, config, &q)
-			unknown, err := found.missing(ctx, config)
+			restored := found.askBackups(ctx, config, &q)
+			unknown, err := found.missing(ctx, config, restored)
 			if err != nil {
 				return err
 			}
-			if err := found.print(ctx, cmd, g, config, &q, unknown); err != nil {
+			if err := append(found, restored...).print(ctx, cmd, g, config, &q, unknown); err != nil {
 				return err
 			}
 			if len(unknown) > 0 {
@@ -108,11 +113,18 @@ func readsDays(day, from, to string) (first, last tx.Day, err error) {
 
 // readsOf is what one validator wrote down.
 type readsOf struct {
-	address, node string
-	reads         []api.Read
-	breaks        []string
-	former        []string
-	err           error
+	address string
+	// last is the validator's last page.
+	last  *api.ListReadsResponse
+	reads []shown
+	gaps  []string
+	err   error
+}
+
+// shown is a read with the validator that answered it.
+type shown struct {
+	api.Read
+	node string
 }
 
 type foundReads []readsOf
@@ -133,17 +145,40 @@ func askReads(ctx context.Context, config api.ClientConfig, q *readsQuery) found
 	return found
 }
 
+// askBackups asks the validators that have a backup for what the answers lack.
+func (f foundReads) askBackups(ctx context.Context, config api.ClientConfig, q *readsQuery) foundReads {
+	rest := *q
+	rest.backup, config.Addresses = true, nil
+	for _, r := range f {
+		if r.err == nil && r.last.Backup {
+			config.Addresses = append(config.Addresses, r.address)
+		}
+		if r.err == nil && len(r.last.Breaks) == 0 {
+			rest.answered = append(rest.answered, r.last.Log)
+		}
+	}
+	return askReads(ctx, config, &rest)
+}
+
 func (r *readsOf) ask(ctx context.Context, config api.ClientConfig, q *readsQuery) error {
 	c, err := api.NewClient(config)
 	if err != nil {
 		return err
 	}
 	err = paging.Each(func(cursor string) (api.Page, error) {
-		out, err := c.ListReads(ctx, &api.ListReadsRequest{Party: q.entity, Reader: q.reader, From: q.from, To: q.to, Cursor: cursor})
+		out, err := c.ListReads(ctx, &api.ListReadsRequest{
+			Party: q.entity, Reader: q.reader, From: q.from, To: q.to, Cursor: cursor, Backup: q.backup, Answered: q.answered,
+		})
 		if err != nil {
 			return api.Page{}, err
 		}
-		r.node, r.breaks, r.former, r.reads = out.Node, out.Breaks, out.Former, append(r.reads, out.Reads...)
+		r.last = out
+		for _, read := range out.Reads {
+			r.reads = append(r.reads, shown{read, out.Node})
+		}
+		for _, where := range out.Breaks {
+			r.gaps = append(r.gaps, out.Node+" has a gap in its read log: "+where)
+		}
 		return api.Page{Cursor: out.Cursor, Complete: out.Cursor == ""}, nil
 	})
 	return errors.Join(err, c.Close())
@@ -151,7 +186,7 @@ func (r *readsOf) ask(ctx context.Context, config api.ClientConfig, q *readsQuer
 
 // missing says of which validators it is not known whom they showed what. Where nobody
 // answered that is the error.
-func (f foundReads) missing(ctx context.Context, config api.ClientConfig) (why []string, err error) {
+func (f foundReads) missing(ctx context.Context, config api.ClientConfig, restored foundReads) (why []string, err error) {
 	answered, former := map[string]bool{}, []string{}
 	for i := range f {
 		switch r := &f[i]; {
@@ -159,10 +194,7 @@ func (f foundReads) missing(ctx context.Context, config api.ClientConfig) (why [
 			err = errors.Join(err, r.err)
 			why = append(why, r.address+" did not answer: "+exit.FirstLine(r.err))
 		default:
-			answered[r.node], former = true, append(former, r.former...)
-			for _, where := range r.breaks {
-				why = append(why, r.node+" has a gap in its read log: "+where)
-			}
+			answered[r.last.Node], former, why = true, append(former, r.last.Former...), append(why, r.gaps...)
 		}
 	}
 	if len(answered) == 0 {
@@ -185,13 +217,30 @@ func (f foundReads) missing(ctx context.Context, config api.ClientConfig) (why [
 	if len(silent) > 0 {
 		why = append(why, "no answer came from "+strings.Join(silent, ", ")+": give the addresses of all validators with --api")
 	}
+	// A backup accounts for each former validator that its node knows: with the reads, or with a gap.
+	restored = slices.DeleteFunc(slices.Clone(restored), func(r readsOf) bool { return r.err != nil || !r.last.Backup })
+	if len(restored) > 0 {
+		best := slices.MinFunc(restored, func(a, b readsOf) int { return len(a.gaps) - len(b.gaps) })
+		former = slices.DeleteFunc(former, func(name string) bool { return slices.Contains(best.last.Former, name) })
+		why = append(why, best.gaps...)
+	}
 	slices.Sort(former)
-	for _, name := range slices.Compact(former) {
+	for _, name := range former {
 		if !answered[name] {
 			why = append(why, name+" was a validator in this period, and is gone: ask its operator for its read log")
 		}
 	}
-	return why, nil
+	return distinct(why), nil
+}
+
+// distinct removes repetitions, and keeps the order.
+func distinct[T comparable](all []T) []T {
+	seen := map[T]bool{}
+	return slices.DeleteFunc(all, func(one T) bool {
+		repeated := seen[one]
+		seen[one] = true
+		return repeated
+	})
 }
 
 // print shows all reads in the order of their times, with the names of the readers.
@@ -200,16 +249,11 @@ func (f foundReads) print(ctx context.Context, cmd *cobra.Command, g *access.Fla
 	if err != nil {
 		return err
 	}
-	type shown struct {
-		api.Read
-		node string
-	}
 	var all []shown
 	for i := range f {
-		for _, r := range f[i].reads {
-			all = append(all, shown{r, f[i].node})
-		}
+		all = append(all, f[i].reads...)
 	}
+	all = distinct(all) // a backup repeats what a validator, or another backup, has
 	slices.SortStableFunc(all, func(a, b shown) int { return cmp.Compare(a.Time, b.Time) })
 	t := output.Table{Columns: []string{"time", "reader", "name", "person", "method", "data_of", "allowed", "validator", "height", "key"}}
 	records := []output.Record{}

@@ -5,16 +5,32 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/internal/readbackup"
 	"carbonledger/internal/readwork"
 	"carbonledger/tx"
 )
 
 const priceReadLogLine = 3 * readwork.Unit
 
+// readArchive is a Backend that takes part in the backup of read logs.
+type readArchive interface {
+	// ReadLog returns the ID of the node's log, and whether the node has a backup to read.
+	ReadLog() (id string, backup bool)
+	CopyReads(cursor string) ([]byte, error)
+	BackupReads(context.Context, readbackup.Query) (readbackup.Answer, []Read)
+}
+
 // ListReads answers who read a party's data here. A list of a region, or of all, that
 // somebody read counts as read about everybody in it.
 func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListReadsResponse, error) {
 	const list = "ListReads"
+	archive, archived := s.backend.(readArchive)
+	if !archived && (in.Copy || in.Backup) {
+		return nil, badRequest("this node has no backup of its read log")
+	}
+	if in.Copy {
+		return s.copyReads(ctx, in, archive)
+	}
 	limit, e1 := wantLimit(in.Limit)
 	after, e2 := open(list, in.Cursor)
 	if err := first(mayName("party", in.Party, maxPartyBytes), mayName("reader", in.Reader, maxPartyBytes), wantDay("from", in.From), wantDay("to", in.To), e1, e2); err != nil {
@@ -29,10 +45,11 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 			return nil, err
 		}
 		out := &ListReadsResponse{Node: s.cfg.Name, Height: h}
-		if out.Former, err = s.formerValidators(v, in.From, in.To); err != nil {
+		q := readbackup.Query{From: in.From, To: in.To, Answered: in.Answered, Cursor: after}
+		if out.Former, err = s.formerValidators(v, &q); err != nil {
 			return nil, err
 		}
-		next, err := s.backend.Reads(in.From, in.To, after, func(r Read) bool {
+		take := func(r Read) bool {
 			who.failed = first(who.failed, readwork.FromContext(ctx).Spend(priceReadLogLine))
 			covers := true
 			if party != "" {
@@ -44,7 +61,23 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 				out.Reads = append(out.Reads, r)
 			}
 			return len(out.Reads) < limit && who.failed == nil && !readwork.FromContext(ctx).PageFull()
-		})
+		}
+		if in.Backup {
+			// First, so that a trial run with a small limit ends before it reads the backup.
+			if err := readwork.FromContext(ctx).Spend(readwork.Small); err != nil {
+				return nil, err
+			}
+			page, reads := archive.BackupReads(ctx, q)
+			for _, r := range reads {
+				take(r)
+			}
+			out.Backup, out.Node, out.Breaks, out.Cursor = page.Readable, page.Validator, page.Gaps, seal(list, page.Next)
+			return out, nil
+		}
+		if archived {
+			out.Log, out.Backup = archive.ReadLog()
+		}
+		next, err := s.backend.Reads(in.From, in.To, after, take)
 		out.Cursor, out.Breaks = seal(list, next), s.backend.ReadBreaks()
 		if log, ok := s.backend.(interface{ ReadGaps(_, _ tx.Day) []string }); ok {
 			out.Breaks = log.ReadGaps(in.From, in.To)
@@ -53,16 +86,29 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 	})
 }
 
-// formerValidators names those that were validators in a period, and have since been removed or replaced. A
-// non-voter that never ran answered no read, and is left out.
-func (s service) formerValidators(v View, from, to tx.Day) (names []string, err error) {
+// copyReads gives the node's whole read log, page by page, to a reader that may query all of it.
+func (s service) copyReads(ctx context.Context, in *ListReadsRequest, from readArchive) (*ListReadsResponse, error) {
+	return read(ctx, s.Server, in, 0, func(v View, h uint64, who *access) (out *ListReadsResponse, err error) {
+		who.method, who.subject = readbackup.Method, who.about("")
+		if who.reach != all {
+			return nil, who.denied(v, "%s may not copy the read log", who.party)
+		}
+		out = &ListReadsResponse{Node: s.cfg.Name, Height: h}
+		out.Copy, err = from.CopyReads(in.Cursor)
+		return out, err
+	})
+}
+
+// formerValidators names those that were validators in q's period, and have since been removed or replaced, and sets
+// q's Current and Former. A non-voter that never ran answered no read, and is left out.
+func (s service) formerValidators(v View, q *readbackup.Query) (names []string, err error) {
 	history, ok := v.(interface {
 		ValidatorsSince(height uint64) ([][]tx.Validator, error)
 	})
 	if !ok {
 		return nil, nil
 	}
-	start, end := from.Start()-1, to.Next().Start()-1
+	start, end := q.From.Start()-1, q.To.Next().Start()-1
 	if v.Head().Chain.ScriptClock { // its dates say nothing about the days of a read log
 		start, end = v.Founded()-1, v.Head().Time
 	}
@@ -80,22 +126,35 @@ func (s service) formerValidators(v View, from, to tx.Day) (names []string, err 
 	}
 	lists, e1 := since(start)
 	later, e2 := since(end)
-	if err := first(e1, e2); err != nil {
+	refoundings, e3 := v.Refoundings()
+	if err := first(e1, e2, e3); err != nil {
 		return nil, err
 	}
+	// Those who knew whether a non-voter ran may have been lost in a forced recovery.
+	remembered := lists
+	if len(refoundings) > 0 {
+		if remembered, err = history.ValidatorsSince(refoundings[len(refoundings)-1].Height); err != nil {
+			return nil, err
+		}
+	}
+	q.Current = readbackup.IDs(lists[len(lists)-1])
 	current := map[string]string{}
 	for _, validator := range lists[len(lists)-1] {
 		current[validator.Name] = string(validator.IncarnationSha256)
 	}
 	peers, remembers := s.backend.(interface{ HasReportFrom(tx.Validator) bool })
-	for _, old := range slices.Concat(lists[:len(lists)-len(later)+1]...) {
-		if remembers && !old.Voter && !peers.HasReportFrom(old) {
-			continue
-		}
-		if incarnation, kept := current[old.Name]; !kept {
+	for i, list := range lists[:len(lists)-len(later)+1] {
+		for _, old := range list {
+			incarnation, kept := current[old.Name]
+			neverRan := remembers && !old.Voter && i >= len(lists)-len(remembered) && !peers.HasReportFrom(old)
+			if neverRan || kept && incarnation == string(old.IncarnationSha256) {
+				continue
+			}
+			q.Former = append(q.Former, readbackup.ID(old))
+			if kept {
+				old.Name = "an earlier " + old.Name
+			}
 			names = append(names, old.Name)
-		} else if incarnation != string(old.IncarnationSha256) {
-			names = append(names, "an earlier "+old.Name)
 		}
 	}
 	slices.Sort(names)

@@ -19,6 +19,7 @@ import (
 	"sync"
 	"time"
 
+	"carbonledger/internal/readbackup"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
 )
@@ -89,7 +90,9 @@ type Log struct {
 	dirty        bool
 	failed       error // of the disk: nothing is written after it
 	minute       int64
-	said         map[Read]bool // of this minute, without time and height
+	said         map[Read]bool   // of this minute, without time and height
+	copied       map[Read]tx.Day // when each copy of the log was last noted
+	closed       bool            // see Copy
 	hour         int64
 	lines        map[string]int // of this hour, by reader
 
@@ -104,7 +107,7 @@ func Open(c Config) (*Log, error) {
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("readlog: %w", err)
 	}
-	l := &Log{c: c, said: map[Read]bool{}, lines: map[string]int{}, stop: make(chan struct{})}
+	l := &Log{c: c, said: map[Read]bool{}, copied: map[Read]tx.Day{}, lines: map[string]int{}, stop: make(chan struct{})}
 	if err := l.load(); err != nil {
 		return nil, err
 	}
@@ -158,6 +161,9 @@ func (e tooMany) Busy() {}
 func (l *Log) Note(r Read) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.closed && r.Method != "ListReads" && r.Method != readbackup.Method {
+		return errClosed{}
+	}
 	now := l.c.Now()
 	intact := l.intact()
 	if minute := now.Unix() / 60; minute != l.minute || !intact {
@@ -165,7 +171,8 @@ func (l *Log) Note(r Read) error {
 	}
 	same := r
 	same.Time, same.Height = 0, 0
-	if l.said[same] {
+	today := tx.Instant(now.UnixMilli()).Day()
+	if l.said[same] || intact && l.copied[same] == today {
 		return nil
 	}
 	if hour := now.Unix() / 3600; hour != l.hour {
@@ -181,6 +188,9 @@ func (l *Log) Note(r Read) error {
 		return err
 	}
 	l.said[same] = true
+	if r.Method == readbackup.Method {
+		l.copied[same] = today
+	}
 	l.lines[r.Reader]++
 	return nil
 }

@@ -1,0 +1,121 @@
+//go:build unix
+
+package binary
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"carbonledger/test/process"
+	"carbonledger/tx"
+)
+
+// companyReads runs a company's "reads" from yesterday on, and counts the ministry's reads at each validator.
+func companyReads(n *process.Network, at ...*process.Validator) (process.Result, map[string]int) {
+	n.T.Helper()
+	from := tx.Instant(time.Now().Add(-24 * time.Hour).UnixMilli()).Day().String()
+	r, count := n.AsAt(at, "entity-1", "reads", "--from", from, "--reader", "ministry", "--json"), map[string]int{}
+	for _, read := range r.JSON()["reads"].([]any) {
+		if read := read.(map[string]any); read["data_of"] == "entity-1" {
+			count[read["validator"].(string)]++
+		}
+	}
+	return r, count
+}
+
+// awaitCopied waits until the backup's files of a validator have a text.
+func awaitCopied(t *testing.T, backup string, v *process.Validator, pattern, text string) {
+	t.Helper()
+	process.Until(t, "the backup has "+text+" of "+v.Name, func() error {
+		files, _ := filepath.Glob(filepath.Join(backup, "reads", v.Name, "*", pattern))
+		for _, file := range files {
+			if content, _ := os.ReadFile(file); strings.Contains(string(content), text) {
+				return nil
+			}
+		}
+		return fmt.Errorf("not in %v", files)
+	})
+}
+
+// One validator is removed in good order, and later another is lost in a forced recovery.
+func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
+	t.Parallel()
+	backup, o := t.TempDir(), three()
+	o.NodeFlags = append(o.NodeFlags, "--backup", backup)
+	n := process.Start(t, o)
+	survivor := n.Leader()
+	removed, lost := n.Others(survivor)[0], n.Others(survivor)[1]
+	follow := func(to, token string, all ...*process.Validator) *process.Process {
+		args := []string{"archive", "--follow", "500ms", "--private-to", to, "--genesis", n.Genesis, "--token-file", token}
+		for _, v := range all {
+			args = append(args, "http://"+v.HTTP)
+		}
+		return n.CLI.Spawn("backup", args...)
+	}
+	token, limited, unused := n.Path("keys", "auditor.token"), filepath.Join(t.TempDir(), "token"), t.TempDir()
+	if err := os.WriteFile(limited, []byte(n.As("auditor", "token", "--method", "Blocks").Must().Stdout), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	whole, partial := follow(backup, token, n.Validators...), follow(t.TempDir(), token, survivor, lost)
+	refused := follow(unused, limited, n.Validators...)
+	whole.AwaitLog(`"part is up to date" part=reads`)
+	partial.AwaitLog("[" + removed.Name + "/")
+	refused.AwaitLog("a token that also opens ListReads")
+	partial.Stop()
+	refused.Stop()
+	if _, err := os.Stat(filepath.Join(unused, "reads")); err == nil || strings.Contains(partial.Log(), `"part is up to date" part=reads`) {
+		t.Errorf("a limited token got read logs, or a backup without %s was up to date:\n%s", removed.Name, partial.Log())
+	}
+
+	for _, v := range n.Validators {
+		n.AsAt([]*process.Validator{v}, "ministry", "query", "holdings", "entity-1").Must()
+		awaitCopied(t, backup, v, "*/*.jsonl", "ListHoldings")
+	}
+	want := func(code int, at []*process.Validator, texts ...string) {
+		t.Helper()
+		r, count := companyReads(n, at...)
+		if r.Want(code, texts...); count[survivor.Name] != 1 || count[removed.Name] != 1 || count[lost.Name] != 1 {
+			t.Errorf("reads by validator: %v", count)
+		}
+	}
+	want(0, n.Validators)
+	want(1, n.Others(lost), "no answer came from "+lost.Name)
+
+	n.Remove(removed)
+	awaitCopied(t, backup, removed, "index", `"Ended":true`)
+	n.AsAt([]*process.Validator{removed}, "ministry", "query", "money", "entity-1", "--allow-stale", "--timeout", "1s").Want(1, "was removed")
+	want(0, append(n.Others(), removed))
+	n.Stop(removed)
+	want(0, n.Validators)
+
+	n.Kill(lost, survivor)
+	whole.Stop()
+	r := refound(n, survivor)
+	want(1, r.on, lost.Name+" has a gap in its read log: it is gone, and nothing is known of its reads from 20")
+
+	if err := os.RemoveAll(backup); err != nil {
+		t.Fatal(err)
+	}
+	answer, _ := companyReads(n, survivor)
+	answer.Want(1, removed.Name+" was a validator", lost.Name+" was a validator")
+}
+
+// The survivor was cut off and never heard from the non-voter, which the others had started.
+func TestNonVoterLostInARecoveryIsAFormerValidator(t *testing.T) {
+	t.Parallel()
+	n := process.Start(t, three())
+	survivor := n.Others(n.Leader())[0]
+	added := n.Admit("chengdu-1", "Chengdu")
+	n.AwaitSame()
+	n.Stop(survivor)
+	n.Start(added)
+	n.AsAt([]*process.Validator{added}, "ministry", "query", "holdings", "entity-1").Must()
+	n.Kill(n.Others(survivor)...)
+	refound(n, survivor)
+	r, _ := companyReads(n, survivor)
+	r.Want(1, "chengdu-1 was a validator", n.Others(survivor)[0].Name+" was a validator")
+}
