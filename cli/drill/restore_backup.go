@@ -57,7 +57,7 @@ func (d *restoreDrill) restoreParts(cmd *cobra.Command, b *privatebackup.Backup,
 		return
 	}
 	d.failure = auditor.RestoreDocuments(cmd, b, scratch, v, &d.found)
-	d.found.Add("reads_verdict", "not checked")
+	d.failure = errors.Join(d.failure, d.checkReads(cmd.Context(), b, v))
 	switch {
 	case slices.Contains(d.found.Values, "failed"):
 		d.found.Add("verdict", "failed")

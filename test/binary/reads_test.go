@@ -41,6 +41,13 @@ func awaitCopied(t *testing.T, backup string, v *process.Validator, pattern, tex
 	})
 }
 
+func move(t *testing.T, from, to string) {
+	t.Helper()
+	if err := os.Rename(from, to); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // One validator is removed in good order, and later another is lost in a forced recovery.
 func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
 	t.Parallel()
@@ -57,7 +64,7 @@ func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
 		return n.CLI.Spawn("backup", args...)
 	}
 	token, limited, unused := n.Path("keys", "auditor.token"), filepath.Join(t.TempDir(), "token"), t.TempDir()
-	if err := os.WriteFile(limited, []byte(n.As("auditor", "token", "--method", "Blocks").Must().Stdout), 0o600); err != nil {
+	if err := os.WriteFile(limited, []byte(n.As("auditor", "token", "--methods", "Blocks").Must().Stdout), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	whole, partial := follow(backup, token, n.Validators...), follow(t.TempDir(), token, survivor, lost)
@@ -94,6 +101,15 @@ func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
 
 	n.Kill(lost, survivor)
 	whole.Stop()
+	drill := func() process.Result { return process.Run(t, "drill", "restore", backup, "--json") }
+	drill().Want(0, `"reads_verdict":"passed"`)
+	for _, pattern := range []string{"logs", removed.Name + "/*/*/*.jsonl"} {
+		files, _ := filepath.Glob(filepath.Join(backup, "reads", pattern))
+		aside := filepath.Join(t.TempDir(), "aside")
+		move(t, files[0], aside)
+		drill().Want(1, `"reads_verdict":"failed"`, filepath.Base(files[0]))
+		move(t, aside, files[0])
+	}
 	r := refound(n, survivor)
 	want(1, r.on, lost.Name+" has a gap in its read log: it is gone, and nothing is known of its reads from 20")
 

@@ -293,7 +293,7 @@ func TestEveryFailedWriteIsRepeated(t *testing.T) {
 func TestEveryDamagedFileIsFound(t *testing.T) {
 	longtest.Slow(t)
 	w := newWorld(t)
-	w.read(1800)
+	w.read(3000)
 	w.removed = true
 	w.copy()
 	files := 0

@@ -1,0 +1,36 @@
+package drill
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"carbonledger/cli/internal/privatebackup"
+	"carbonledger/cli/output"
+	"carbonledger/internal/backuplayout"
+	"carbonledger/internal/readbackup"
+	"carbonledger/node/audit"
+)
+
+// checkReads verifies the backup's read logs, which validators read in place. They pass only if every validator of the
+// restored ledger has one that was once copied to its end.
+func (d *restoreDrill) checkReads(ctx context.Context, b *privatebackup.Backup, v *audit.View) error {
+	logs, err := readbackup.Verify(ctx, b.Read)
+	if found, failed := b.Root.List(ctx, backuplayout.Reads, false); failed == nil && len(found) == 0 {
+		err = nil // it never copied any
+	}
+	validators, failed := v.Validators()
+	if err = errors.Join(err, failed); err != nil {
+		d.found.Add("reads_verdict", "failed")
+		return fmt.Errorf("the backup's read logs: %w", err)
+	}
+	lacking := slices.DeleteFunc(readbackup.IDs(validators), func(id string) bool { return logs[id] != nil && logs[id].Until != 0 })
+	if len(lacking) > 0 {
+		d.found.Add("reads_verdict", "not checked")
+		d.found.Add("reads_not_copied", output.List(lacking))
+	} else {
+		d.found.Add("reads_verdict", "passed")
+	}
+	return nil
+}
