@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"maps"
 	"net/http"
@@ -23,8 +24,11 @@ import (
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/privatebackup"
+	"carbonledger/genesis"
 	"carbonledger/internal/fileref"
 	"carbonledger/internal/longtest"
+	"carbonledger/internal/readbackup"
+	"carbonledger/tx"
 )
 
 const exportToken = "0123456789abcdef0123456789abcdef"
@@ -58,6 +62,20 @@ func (r *registry) backUp() {
 		"--documents", r.service.URL, "--export-token-file", clitest.TextFile(r.T, exportToken))
 	printed.await(r.T, "/log: ", `"part is up to date" part=files`, `"part is up to date" part=inbox`)
 	stop()
+	// This validator has no HTTP API from which its read log could be copied.
+	document, err := genesis.Read(r.Genesis)
+	r.must(err)
+	id, day, lines := readbackup.ID(document.Founding().Validators[0]), tx.Day(20000), []byte("{}\n")
+	list, listErr := readbackup.Encode([]string{id})
+	index, err := readbackup.Encode(readbackup.Index{
+		Until: 1, Days: map[tx.Day]readbackup.Day{day: {Size: int64(len(lines)), CRC: crc32.ChecksumIEEE(lines)}},
+	})
+	r.must(listErr, err)
+	for key, content := range map[string][]byte{
+		readbackup.ListKey: list, readbackup.IndexKey(id): index, readbackup.PartKey(id, day, 0): lines,
+	} {
+		r.must(store.Directory(r.dest).Put(r.T.Context(), key, store.Section(content)))
+	}
 }
 
 func (r *registry) copier(area string, instances ...string) *backup.Copier {
@@ -244,7 +262,7 @@ func TestBackupDeletesOnlyWhatHasExpired(t *testing.T) {
 			t.Errorf("%+v: %d inbox objects and %d uploads", step, got, uploads)
 		}
 	}
-	contains(t, clitest.MustRun(t, "drill", "restore", r.dest, "--json"), `"files_verdict":"passed"`)
+	contains(t, clitest.MustRun(t, "drill", "restore", r.dest, "--json"), `"verdict":"passed"`)
 }
 
 func TestServiceFillsItsStoresFromTheBackup(t *testing.T) {
@@ -340,7 +358,7 @@ func TestDrillOnDamagedBackups(t *testing.T) {
 			r.must(os.WriteFile(path, content, 0o600))
 		}
 	}
-	for _, dir := range []string{"documents", "documents/uploads", "documents/inbox", "log"} {
+	for _, dir := range []string{"documents", "documents/uploads", "documents/inbox", "log", "reads"} {
 		r.must(os.Rename(filepath.Join(r.dest, dir), r.dest+"/aside"))
 		if ran := clitest.Run(drill...); ran.Code != exit.Failed {
 			t.Errorf("without %s: %+v", dir, ran)
@@ -350,7 +368,7 @@ func TestDrillOnDamagedBackups(t *testing.T) {
 	out := clitest.MustRun(t, drill...)
 	for _, want := range []string{
 		`"rpo_records":"not compared"`, `"files_verdict":"passed"`, `"files_equal":1`, `"files_not_supplied":["notices`,
-		`"inbox_verdict":"passed"`, "the backup itself", fmt.Sprintf("%x", r.Domain[:]), `"newest_entry"`,
+		`"inbox_verdict":"passed"`, `"verdict":"passed"`, "the backup itself", fmt.Sprintf("%x", r.Domain[:]), `"newest_entry"`,
 	} {
 		contains(t, out, want)
 	}

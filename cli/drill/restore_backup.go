@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/auditor"
+	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/internal/backuplayout"
 	"carbonledger/node/audit"
@@ -28,7 +29,9 @@ func (d *restoreDrill) openBackup(ctx context.Context, source, scratch string) (
 	if err != nil {
 		return nil, err
 	}
-	if _, err := b.Root.Stat(ctx, backuplayout.Marker); err != nil {
+	if _, err := b.Root.Stat(ctx, backuplayout.Marker); err != nil && d.Flags.Genesis == "" {
+		return nil, exit.Usage(fmt.Errorf("%s cannot be read as a registry backup: %w; for a copy of the log, give --genesis", source, err))
+	} else if err != nil {
 		return nil, nil // reading the log reports any fault
 	}
 	document, err := b.Read(ctx, backuplayout.Genesis)

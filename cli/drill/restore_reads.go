@@ -18,7 +18,8 @@ import (
 func (d *restoreDrill) checkReads(ctx context.Context, b *privatebackup.Backup, v *audit.View) error {
 	logs, err := readbackup.Verify(ctx, b.Read)
 	if found, failed := b.Root.List(ctx, backuplayout.Reads, false); failed == nil && len(found) == 0 {
-		err = nil // it never copied any
+		d.found.Add("reads_verdict", "not checked")
+		return errors.New("the backup has no read logs: let it copy from the validators themselves")
 	}
 	validators, failed := v.Validators()
 	if err = errors.Join(err, failed); err != nil {
