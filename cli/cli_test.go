@@ -35,7 +35,7 @@ func TestUsageErrors(t *testing.T) {
 		{"this data is confidential", []string{"query", "holdings"}},
 		{"no such file", []string{"receipt", "abc"}},
 		{"invalid argument \"soon\"", []string{"status", "--timeout", "soon"}},
-		{"\"policy\" not set", []string{"audit", "copy"}},
+		{"give --genesis", []string{"audit", "copy"}},
 	} {
 		clitest.MustFail(t, exit.BadUsage, c.want, c.args...)
 	}

@@ -122,9 +122,11 @@ func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
 			return err
 		}
 	}
-	d.found.Add("newest_entry", report.Time)
-	if !report.ScriptClock {
-		d.found.Add("newest_entry_age_ms", began.UnixMilli()-int64(report.Time))
+	if backup != nil || d.uncompared { // longer names would shift the released columns
+		d.found.Add("newest_entry", report.Time)
+		if !report.ScriptClock {
+			d.found.Add("newest_entry_age_ms", began.UnixMilli()-int64(report.Time))
+		}
 	}
 	o := &tx.RecordDrill{
 		Kind: tx.RestoreDrill, RTOMillis: uint64(took.Milliseconds()), RPORecords: before.Size - min(before.Size, report.Size), Checkpoint: after.Size,

@@ -77,7 +77,7 @@ func TestRebuild(t *testing.T) {
 			flip(t, b, -20)
 		}
 		rebuild(n, fresh, spoiled).Want(1, "the archive is wrong at entry")
-		process.Run(t, "rebuild", archive, "--data", fresh.Dir).Want(2, "policy")
+		process.Run(t, "rebuild", archive, "--data", fresh.Dir).Want(2, "give --genesis")
 		rebuild(n, fresh, filepath.Join(archive, "nowhere")).Want(1)
 		if _, err := os.Stat(filepath.Join(fresh.Dir, "state")); err == nil {
 			t.Error("a refused rebuild leaves a state")
