@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/privatebackup"
-	"carbonledger/cli/output"
 	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/readbackup"
 	"carbonledger/node/audit"
@@ -26,12 +25,11 @@ func (d *restoreDrill) checkReads(ctx context.Context, b *privatebackup.Backup, 
 		d.found.Add("reads_verdict", "failed")
 		return fmt.Errorf("the backup's read logs: %w", err)
 	}
-	lacking := slices.DeleteFunc(readbackup.IDs(validators), func(id string) bool { return logs[id] != nil && logs[id].Until != 0 })
-	if len(lacking) > 0 {
+	copied := func(id string) bool { return logs[id] != nil && logs[id].Until != 0 }
+	if lacking := slices.DeleteFunc(readbackup.IDs(validators), copied); len(lacking) > 0 {
 		d.found.Add("reads_verdict", "not checked")
-		d.found.Add("reads_not_copied", output.List(lacking))
-	} else {
-		d.found.Add("reads_verdict", "passed")
+		return fmt.Errorf("the backup lacks the read logs %v: give it the address of every validator", lacking)
 	}
+	d.found.Add("reads_verdict", "passed")
 	return nil
 }

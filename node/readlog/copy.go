@@ -14,15 +14,15 @@ import (
 	"carbonledger/tx"
 )
 
-// errClosed refuses a read that could be missing from the backup's final copy.
-type errClosed struct{}
+// logClosed refuses a read that could be missing from the backup's final copy.
+type logClosed struct{}
 
-func (errClosed) Error() string {
+func (logClosed) Error() string {
 	return "this validator was removed and its read log is closed: stop using it"
 }
 
 // Busy has the client ask another node.
-func (errClosed) Busy() {}
+func (logClosed) Busy() {}
 
 // Copy returns the lines after a cursor of an earlier page, in the order of the chain. It passes over lost lines, which
 // the chain shows. If the validator was removed, the log is closed: Note then accepts only queries of the log itself.

@@ -162,7 +162,7 @@ func (l *Log) Note(r Read) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed && r.Method != "ListReads" && r.Method != readbackup.Method {
-		return errClosed{}
+		return logClosed{}
 	}
 	now := l.c.Now()
 	intact := l.intact()

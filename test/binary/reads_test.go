@@ -63,16 +63,19 @@ func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
 		}
 		return n.CLI.Spawn("backup", args...)
 	}
-	token, limited, unused := n.Path("keys", "auditor.token"), filepath.Join(t.TempDir(), "token"), t.TempDir()
+	token, limited := n.Path("keys", "auditor.token"), filepath.Join(t.TempDir(), "token")
+	unused, incomplete := t.TempDir(), t.TempDir()
 	if err := os.WriteFile(limited, []byte(n.As("auditor", "token", "--methods", "Blocks").Must().Stdout), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	whole, partial := follow(backup, token, n.Validators...), follow(t.TempDir(), token, survivor, lost)
+	whole, partial := follow(backup, token, n.Validators...), follow(incomplete, token, survivor, lost)
 	refused := follow(unused, limited, n.Validators...)
 	whole.AwaitLog(`"part is up to date" part=reads`)
 	partial.AwaitLog("[" + removed.Name + "/")
 	refused.AwaitLog("a token that also opens ListReads")
+	partial.AwaitLog("of them new")
 	partial.Stop()
+	process.Run(t, "drill", "restore", incomplete).Want(1, "lacks the read logs ["+removed.Name)
 	refused.Stop()
 	if _, err := os.Stat(filepath.Join(unused, "reads")); err == nil || strings.Contains(partial.Log(), `"part is up to date" part=reads`) {
 		t.Errorf("a limited token got read logs, or a backup without %s was up to date:\n%s", removed.Name, partial.Log())

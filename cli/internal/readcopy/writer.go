@@ -57,7 +57,8 @@ func (w writer) index(ctx context.Context, id string) (*readbackup.Index, error)
 	}
 	found, err := w.to.Root.List(ctx, path.Dir(key), false)
 	if err != nil || len(found) > 0 {
-		return nil, errors.Join(err, fmt.Errorf("%s is missing: restore it, or move its directory away to copy the log again", key))
+		lost := fmt.Errorf("%s is missing: restore it, or move its directory away to copy the log again", key)
+		return nil, errors.Join(err, lost)
 	}
 	return x, w.save(ctx, key, x)
 }
