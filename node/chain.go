@@ -95,7 +95,7 @@ func (n *Node) keepChain() {
 // ValidatorChain returns the encoded chain.
 func (b *backend) ValidatorChain() []byte { return b.n.chain.Chain().Encode() }
 
-// RecoveryLinks returns the encoded links across forced recoveries, and the encoded history of their possible signers.
-func (b *backend) RecoveryLinks() (links, signers []byte) {
-	return b.n.chain.Links().Encode(), b.n.chain.Attested().Encode()
+// RecoveryLinks returns the encoded links across forced recoveries, and when the signers of the next one last changed.
+func (b *backend) RecoveryLinks() (links []byte, signersSince uint64) {
+	return b.n.chain.Links().Encode(), b.n.chain.SignersSince()
 }

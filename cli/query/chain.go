@@ -28,8 +28,8 @@ type history struct {
 	// ended has a link for each refounding, and linked tells whether they lead from genesis to refound.
 	ended  voterchain.Links
 	linked bool
-	// signers are the recent keys that can sign a refounding.
-	signers voterchain.SignerHistory
+	// signersSince is the log size at which the keys that can sign a refounding last changed, or 0.
+	signersSince uint64
 	// verified is the number of sets that follow from genesis, or from the last refounding.
 	verified int
 }
@@ -63,7 +63,7 @@ func readHistory(ctx context.Context, c *api.Client, f *tx.Founding, minHeight u
 	if all, err := h.ended.Follow(f.LogOrigin, h.origin, func(c voterchain.Chain, i int) bool { return i == 0 && c.Agrees(founders) }); err == nil {
 		h.linked = all[len(all)-1].Equal(h.refound)
 	}
-	h.signers = voterchain.DecodeSignerHistory(out.RecoverySigners)
+	h.signersSince = out.RecoverySignersSince
 	_, h.verified, err = h.chain.Follow(h.origin, func(i int) bool { return i == 0 && h.chain[0].SameKeys(first) })
 	return h, err
 }
@@ -74,11 +74,11 @@ func (h *history) policy(consent bool) string {
 	if consent {
 		return text + "# A forced recovery counts only if it is given with --refounding.\n" + follow + "never\n"
 	}
-	if len(h.signers) < 2 {
+	if h.signersSince == 0 {
 		return text
 	}
 	return text + fmt.Sprintf("# A forced recovery that keeps fewer entries counts only if it is given with --refounding.\n%s%d\n",
-		follow, h.signers.Since(h.origin, h.chain.Last()))
+		follow, h.signersSince)
 }
 
 // Policy is the one of today's validators, for a network whose genesis document names a log. It also lists the earlier

@@ -326,8 +326,8 @@ func (s service) ListValidators(ctx context.Context, in *ListValidatorsRequest) 
 		if keeper, ok := s.backend.(interface{ ValidatorChain() []byte }); ok && in.WithChain {
 			out.Chain = keeper.ValidatorChain()
 		}
-		if keeper, ok := s.backend.(interface{ RecoveryLinks() (_, _ []byte) }); ok && in.WithChain {
-			out.Recoveries, out.RecoverySigners = keeper.RecoveryLinks()
+		if keeper, ok := s.backend.(interface{ RecoveryLinks() ([]byte, uint64) }); ok && in.WithChain {
+			out.Recoveries, out.RecoverySignersSince = keeper.RecoveryLinks()
 		}
 		return out, err
 	})

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"carbonledger/internal/voterchain"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -115,7 +117,7 @@ func (f *Follower) advance(ctx context.Context) (done Followed, err error) {
 	for _, later := range slices.Clone(heads) { // validators from before a recovery do not count, however long their log is
 		heads = slices.DeleteFunc(heads, func(h head) bool { return proof.Succeeds(later.Origin, h.Origin) })
 	}
-	newest := slices.MaxFunc(heads, bySize)
+	newest := slices.MaxFunc(heads, func(a, b head) int { return cmp.Or(bySize(a, b), cmp.Compare(a.attesters(), b.attesters())) })
 	have := f.have
 	crosses := proof.Succeeds(newest.Origin, have.Origin)
 	if crosses {
@@ -134,7 +136,8 @@ func (f *Follower) advance(ctx context.Context) (done Followed, err error) {
 	} else if f.behindSince.IsZero() {
 		f.behindSince = time.Now()
 	}
-	if newest.Size <= have.Size {
+	// The attestations of a change of keys can follow its checkpoint by a second.
+	if newest.Size < have.Size || newest.Size == have.Size && newest.attesters() <= have.attesters() {
 		return done, f.current(newest)
 	}
 	var failed error
@@ -167,6 +170,17 @@ func (f *Follower) advance(ctx context.Context) (done Followed, err error) {
 		return done, nil
 	}
 	return done, failed
+}
+
+// attesters counts the voters that attest the recovery signers at a checkpoint. A recovery from a copy can be proven to
+// clients only if they are a majority. The proof verifies their signatures.
+func (h head) attesters() (n int) {
+	for _, t := range voterchain.SignersOf(h.note) {
+		if slices.ContainsFunc(t.By, func(a voterchain.Attestation) bool { return a.Covers(h.Size) }) {
+			n = max(n, len(t.By))
+		}
+	}
+	return n
 }
 
 // current checks a copy that the logs have nothing to add to: an audit must accept its checkpoint, and the logs

@@ -36,6 +36,14 @@ func (k *Keeper) Attested() voterchain.SignerHistory {
 	return slices.Clone(k.history)
 }
 
+// SignersSince returns the log size at which the recovery signers last changed, or 0 if no change is known.
+func (k *Keeper) SignersSince() uint64 {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	changed := k.history[:max(len(k.history)-1, 0)]
+	return changed.Since(k.c.Origin, k.own.Chain.Last())
+}
+
 // attest reads the ledger's recovery signers, and signs for them if this validator votes.
 func (k *Keeper) attest() {
 	k.mu.Lock()
