@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"carbonledger/internal/bug"
 	"carbonledger/node/audit"
@@ -23,6 +24,11 @@ func Copy(ctx context.Context, log audit.Log, note []byte) Shown {
 		},
 		records: func(own proof.Checkpoint, from uint64, take func(*tx.OutcomeRecord) error) error {
 			return audit.Records(ctx, log, own, from, take)
+		},
+		voidedBy: func(number int) bool {
+			dir := fmt.Sprint("voided/", number)
+			_, err := log.Get(ctx, dir+"/"+proof.CheckpointPath)
+			return err == nil || strings.HasSuffix(filepath.ToSlash(filepath.Clean(log.Name())), dir)
 		},
 	}
 }

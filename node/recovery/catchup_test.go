@@ -79,6 +79,7 @@ func (s *stopped) publish() Shown {
 			must(s.t, err, os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, b, 0o600))
 		}
 	})
+	must(s.t, os.WriteFile(filepath.Join(dir, proof.CheckpointPath), note, 0o600))
 	return Copy(s.t.Context(), audit.Directory(dir), note)
 }
 
@@ -198,6 +199,19 @@ func TestCopiesThatAreRefused(t *testing.T) {
 	wantError(t, err, "not cosigned")
 	if there(filepath.Join(s.dir, PlannedDir)) {
 		t.Error("a refused plan leaves its state")
+	}
+}
+
+// TestVoidedBranchIsNotRevived: the branch is named itself, or its copy was interrupted while it followed the recovery.
+func TestVoidedBranchIsNotRevived(t *testing.T) {
+	t.Parallel()
+	s := newStopped(t, state.ProtocolVersion).pay("a")
+	interrupted := s.publish()
+	branch := filepath.Join(interrupted.Name, "voided", "1")
+	must(t, copyTree(s.publish().Name, branch))
+	for _, source := range []Shown{interrupted, Copy(t.Context(), audit.Directory(branch+"/"), interrupted.Note)} {
+		_, err := s.fresh().planWith(1, Planning{Shown: []Shown{source}})
+		wantError(t, err, "follows refounding 1")
 	}
 }
 

@@ -55,6 +55,8 @@ type Shown struct {
 	Receipt *proof.Receipt
 	// records reads the entries of a Copy. It is nil for other sources.
 	records func(own proof.Checkpoint, from uint64, take func(*tx.OutcomeRecord) error) error
+	// voidedBy reports whether a Copy is, or has begun to keep, the branch that the refounding of this number voided.
+	voidedBy func(number int) bool
 }
 
 // Compared is a copy or a receipt with which a plan was compared.

@@ -78,6 +78,9 @@ func (p *Planning) newest(all []*opened, given []history) (number int, source st
 		}
 	}
 	for _, h := range given {
+		if h.voidedBy != nil && h.voidedBy(h.refoundings+1) {
+			h.refoundings++
+		}
 		if h.refoundings > number {
 			number, source = h.refoundings, h.Name
 		}
