@@ -372,7 +372,7 @@ func applyCommand(cmd *cobra.Command, p *recovery.Plan, by *planning) string {
 		words = append(words, "--log-key", fmt.Sprintf("origin-%d.key", p.Refound.Number+1))
 	}
 	for _, name := range []string{"config", "genesis", "backup", "archive", "archive-token-file", "token-file", "ca", "party", "key"} {
-		if f := cmd.Flag(name); f.Changed {
+		if f := cmd.Flag(name); f.Changed || name == "genesis" { // it may be that of another directory
 			words = append(words, "--"+name, f.Value.String())
 		}
 	}
