@@ -143,7 +143,7 @@ entries since the plan, and warns of one that it cannot read. A plan that was ma
 	t.addFlags(cmd, "data directory `DIR` of the validator that continues")
 	copies.addFlags(cmd)
 	cmd.Flags().StringArrayVar(&copies.named, "log", nil, "`URL` or directory of a further copy of the log; may be repeated")
-	cmd.Flags().BoolVar(&a.AcceptLoss, "accept-loss", false, "apply even if a copy has entries that are not in the plan; they become void")
+	cmd.Flags().BoolVar(&a.AcceptLoss, "accept-loss", false, "apply even if that voids entries of a copy that are not in the plan")
 	return cmd
 }
 

@@ -38,7 +38,8 @@ func (a *Application) openKept(d *datadir.Dir, work string, r *genesis.Refoundin
 	}
 	if head := s.Ledger().Head(); err == nil && (head.Height != r.Kept.Height || !s.has(r.Kept.Height, r.Kept.Hash)) {
 		err = fmt.Errorf("recovery: %s ends at height %d with hash %x, the refounding keeps height %d with hash %x: "+
-			"apply it where that is, give a copy that has it (--log), or make a new plan", a.Data, head.Height, head.Hash, r.Kept.Height, r.Kept.Hash)
+			"apply it where that is, give a copy that has it (--log), or make a new plan",
+			a.Data, head.Height, head.Hash, r.Kept.Height, r.Kept.Hash)
 		err = errors.Join(err, errors.Join(s.unread...))
 	}
 	for i := 0; err == nil && i < len(histories); i++ {

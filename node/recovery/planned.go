@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -37,7 +38,7 @@ func (s *survivor) openPlanned(kept *tx.Kept) *survivor {
 		return nil
 	}
 	committed, _, err := s.Ledger().HashAt(s.Executed())
-	if err == nil && planned.has(s.Executed(), committed[:]) && planned.has(kept.Height, kept.Hash) && planned.Executed() == kept.Height {
+	if err == nil && planned.has(s.Executed(), committed[:]) && bytes.Equal(planned.Ledger().Head().Hash, kept.Hash) {
 		return planned
 	}
 	_ = planned.close() // it is not used

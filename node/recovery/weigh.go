@@ -28,7 +28,8 @@ func (p *Plan) weigh(by *Planning, all []*opened) (*opened, []history, error) {
 	}
 	if len(current) == 0 {
 		return nil, nil, fmt.Errorf("recovery: %s is from before refounding %d, which %s has, and is not continued: "+
-			"name a directory that has it, or a new one (\"carbonledger init node\") and a copy that has it", all[0].Path, newest, knownBy)
+			"name a directory that has it, or a new one (\"carbonledger init node\") and a copy that has it",
+			all[0].Path, newest, knownBy)
 	}
 	for _, o := range all {
 		p.Found = append(p.Found, *o.Found)
@@ -45,10 +46,10 @@ func (p *Plan) weigh(by *Planning, all []*opened) (*opened, []history, error) {
 	}
 	switch {
 	case len(best.refoundings) < newest:
-		return nil, nil, errors.Join(append(p.Unread, fmt.Errorf("recovery: %s follows refounding %d, which the plan would not keep: "+
-			"name a copy that has it, and give no --before that drops it", knownBy, newest))...)
+		return nil, nil, p.lacks("recovery: %s follows refounding %d, which the plan would not keep: "+
+			"name a copy that has it, and give no --before that drops it", knownBy, newest)
 	case best.Head.Height == 0 && !best.lists(best.Validator):
-		return nil, nil, errors.Join(append(p.Unread, fmt.Errorf("recovery: %s has no ledger: name a copy of the log, or give --backup", best.Path))...)
+		return nil, nil, p.lacks("recovery: %s has no ledger: name a copy of the log, or give --backup", best.Path)
 	}
 	if err := p.compareDirectories(by, best, all); err != nil {
 		return nil, nil, err
@@ -224,9 +225,14 @@ func (p *Plan) compareShown(by *Planning, best *opened, histories []history) err
 	if p.LostEntries = max(p.Certain, size) - size; p.LostEntries == 0 || by.AcceptLoss {
 		return nil
 	}
-	return errors.Join(append(p.Unread, fmt.Errorf("recovery: %s was shown %d entries, and no directory has more than %d with what the copies add: "+
-		"name a copy that has them, which needs no \"carbonledger rebuild\"; if nobody has one, %d published entries are lost: --accept-loss",
-		p.CertainBy, p.Certain, size, p.LostEntries))...)
+	return p.lacks("recovery: %s was shown %d entries, and no directory has more than %d with what the copies add: "+
+		"name a copy that has them, which needs no \"carbonledger rebuild\"; "+
+		"if nobody has one, %d published entries are lost: --accept-loss", p.CertainBy, p.Certain, size, p.LostEntries)
+}
+
+// lacks is an error about missing entries, after those of the copies that could not be read.
+func (p *Plan) lacks(format string, args ...any) error {
+	return errors.Join(errors.Join(p.Unread...), fmt.Errorf(format, args...))
 }
 
 // counts reports whether a checkpoint is cosigned by voters that the directory's ledger had at a size from since on.
