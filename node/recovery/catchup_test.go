@@ -302,7 +302,22 @@ func TestSecondRecovery(t *testing.T) {
 	backup := s.clone().pay("again").publish()
 	copies := Planning{Shown: []Shown{stoppedBackup, backup}}
 
-	_, err := old.planWith(2, copies)
+	// An old receipt is no obstacle, and its transaction is listed.
+	receipt := &proof.Receipt{Index: 5, Checkpoint: old.publish().Note}
+	old.ledger(func(l *state.Ledger) {
+		v, err := l.View()
+		must(t, err)
+		receipt.Path, err = proof.Inclusion(receipt.Index, v.LogSize(), v.Nodes)
+		must(t, err, v.Entries(5, 6, func(_ uint64, entry []byte) error {
+			receipt.Record = slices.Clone(entry)
+			return nil
+		}), v.Close())
+	})
+	p, err := s.planWith(2, Planning{Shown: []Shown{{Name: "receipt", Note: receipt.Checkpoint, Receipt: receipt}}})
+	must(t, err)
+	wantVoid(t, p, "z")
+
+	_, err = old.planWith(2, copies)
 	wantError(t, err, "is from before refounding 1")
 	first, err := genesis.ReadRefounding(datadir.RefoundingFile(s.dir), s.f.Hash)
 	must(t, err)
