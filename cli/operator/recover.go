@@ -35,7 +35,7 @@ that the survivors and the backup have; all others join with new data directorie
 
 Use it only if the lost validators will never run again. If they may come back, wait:
 nothing is lost then. The runbook is docs/operators/disaster-recovery.md.
-It also describes "recover plan --before", which goes back to an earlier block.
+recovery-cases.md describes "recover plan --before", which goes back to an earlier block.
 
   carbonledger recover plan           find the longest history, and write the plan
   carbonledger cosign refound.tx      ministry, registry and an auditor sign
