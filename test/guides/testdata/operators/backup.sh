@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 #- before: carbonledger audit backup-a
-t_await test -e backup-a/checkpoint -a -e backup-b/checkpoint
+t_await test -e backup-a/log/checkpoint -a -e backup-b/checkpoint
 
 #- before: $logs --until 2026-12-31
 t_await carbonledger archive "http://$(t_setting wuhan-1 http-listen)" --until 2026-12-31 --policy net/policy.txt --token-file net/keys/auditor.token first
