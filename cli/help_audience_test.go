@@ -115,7 +115,7 @@ var readMethods = map[string]string{
 	"query order-events": "OrderEvents", "query orders": "ListOrders", "query own-offers": "ListOwnOffers",
 	"query penalty": "GetPenalty", "query pledges": "ListPledges", "query prepared": "ListPrepared",
 	"query reduction-holdings": "ListReductionHoldings", "query risks": "ListRisks", "query trades": "ListTrades",
-	"query transaction": "GetTransaction",
+	"query transaction": "GetTransaction", "query voided": "ListVoided",
 
 	"emission status": "ListEmissionProgress", "emission evidence": "ListEvidence", "emission findings": "ListFindings",
 	"emission report": "GetEmissionYear", "emission why": "GetEmissionYear", "emission impact": "ListEmissionResults",

@@ -37,7 +37,7 @@ var helpGroups = map[string][]struct{ title, commands string }{
 		{"Trading results", "bulletin bulletins settlement totals volumes"},
 		{`CCER (projects and reports are under "carbonledger ccer")`, "ccer reduction-holdings reductions cancellations"},
 		{"Rules and announcements", "parameters instruments calendar notice notices corrections"},
-		{"Transactions", "receipt transaction prepared block"},
+		{"Transactions", "receipt transaction prepared block voided"},
 		{"The network", "validators voters policy conservation outages drills refoundings"},
 	},
 	"carbonledger emission": {

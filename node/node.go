@@ -47,6 +47,7 @@ type Node struct {
 	reads *readlog.Log
 	// backup is the root of the registry backup; nil for none.
 	backup audit.Log
+	voided *voidedImport
 	// signer is nil if all keys are files.
 	signer *signer.Program
 	// certificate is what everybody sees who asks this node.
@@ -114,6 +115,7 @@ func StartContext(ctx context.Context, c Config) (*Node, error) {
 	n.run(n.keepChain)
 	n.run(n.watchRefounding)
 	n.run(n.watchWarnings)
+	n.run(n.importVoided)
 	n.run(n.serveSnapshotRequests)
 	n.run(func() { n.watchBooks(conservationEvery) })
 	n.run(n.servePages)
@@ -159,6 +161,7 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if n.backup, err = n.config.openBackup(); err != nil {
 		return err
 	}
+	n.voided = n.newVoidedImport(founding)
 	n.openChain(&founding)
 	n.api, err = api.NewServer(api.Config{
 		Name: n.dir.Name(), NodeKey: n.nodeKey().Public().Key, Listen: n.config.APIListen, Certificate: n.dir.Certificate(), Logger: n.log,

@@ -82,7 +82,7 @@ its entries needs an auditor's token. Check the result with "receipt verify".`,
 				}
 				got, err := c.GetProof(ctx, &api.GetProofRequest{Id: id[:]})
 				if err != nil {
-					return err
+					return explainVoid(ctx, c, id, err)
 				}
 				return to.write(cmd, got.Receipt, got.Record)
 			})

@@ -51,7 +51,7 @@ file again with "carbonledger submit" also returns it.`,
 					return err
 				}
 				if !out.Found {
-					return notSeen(cmd, g, id, out.Height)
+					return explainVoid(ctx, c, id, notSeen(cmd, g, id, out.Height))
 				}
 				operation.Answered(cmd, args[0], id)
 				if out.Receipt == nil {

@@ -105,6 +105,9 @@ func Register(m Module) {
 // Modules returns the registered modules.
 func Modules() []Module { return slices.Clone(modules) }
 
+// Backend is for a module that needs more of the node than a view.
+func (s *Server) Backend() Backend { return s.backend }
+
 // Request is a query that can wait for a height.
 type Request interface {
 	gogoproto.Message

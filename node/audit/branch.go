@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"strings"
 
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -19,10 +20,20 @@ type voidedLog struct {
 
 func voided(log Log, number any) voidedLog { return voidedLog{log, fmt.Sprintf("voided/%v/", number)} }
 
+// within moves a path into a directory of the copy. Entries stay below tile/entries/, because a web server that serves
+// the copy requires a token only there.
+func within(dir, path string) string {
+	const entries = "tile/entries/"
+	if bundle, ok := strings.CutPrefix(path, entries); ok {
+		return entries + dir + bundle
+	}
+	return dir + path
+}
+
 func (l voidedLog) Name() string { return l.dir + " of " + l.copy.Name() }
 
 func (l voidedLog) Get(ctx context.Context, path string) ([]byte, error) {
-	b, err := l.copy.Get(ctx, l.dir+path)
+	b, err := l.copy.Get(ctx, within(l.dir, path))
 	if !absent(ctx, l.copy, err) {
 		return b, err
 	}
@@ -65,6 +76,11 @@ func OpenBranch(ctx context.Context, log Log, recovery uint32) (*Branch, error) 
 
 // Nodes reads the branch's Merkle tree.
 func (b *Branch) Nodes(ctx context.Context) proof.Nodes { return b.tree.nodes(ctx) }
+
+// Shared is how many entries the branch has in common with another tree of a size.
+func (b *Branch) Shared(ctx context.Context, size uint64, of proof.Nodes) (uint64, error) {
+	return b.tree.shared(ctx, size, of)
+}
 
 // Records passes the branch's records from an index on to take.
 func (b *Branch) Records(ctx context.Context, from uint64, take func(*tx.OutcomeRecord) error) error {

@@ -114,6 +114,9 @@ var errOtherLog = errors.New("it names another log")
 // have is not valid, but no error: validators, witnesses and the log's key change.
 func openKept(checkpoint []byte, p *proof.Policy) (c proof.Checkpoint, valid bool, err error) {
 	c, err = unsigned(checkpoint)
+	if earlier, _ := p.Earlier(c.Origin); earlier != nil {
+		p = earlier
+	}
 	if err != nil || proof.Succeeds(p.Origin(), c.Origin) || proof.Succeeds(c.Origin, p.Origin()) {
 		return c, false, err
 	}

@@ -90,7 +90,7 @@ func (f *Follower) notice(next string, shared uint64) string {
 // keepBranch copies the files that the old branch does not share with the new one, except its checkpoint. It returns
 // the paths of the day checkpoints among them.
 func (f *Follower) keepBranch(ctx context.Context, old *tree, shared uint64, branch voidedLog) (days []string, err error) {
-	keep := func(at proof.Tile, b []byte) error { return f.To.Create(ctx, branch.dir+at.Path(), b) }
+	keep := func(at proof.Tile, b []byte) error { return f.To.Create(ctx, within(branch.dir, at.Path()), b) }
 	held, err := old.walk(ctx, shared, keep)
 	if err != nil {
 		return nil, err
@@ -129,7 +129,8 @@ func (f *Follower) replace(ctx context.Context, t *tree, name string, content []
 	if err != nil || bytes.Equal(old, content) {
 		return refusal
 	}
-	if err := f.To.Create(ctx, fmt.Sprintf("voided/replaced/%s.%.8x", name, sha256.Sum256(old)), old); err != nil {
+	evidence := within("voided/replaced/", fmt.Sprintf("%s.%.8x", name, sha256.Sum256(old)))
+	if err := f.To.Create(ctx, evidence, old); err != nil {
 		return err
 	}
 	return store.Put(ctx, name, whole(content))

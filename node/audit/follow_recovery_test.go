@@ -258,6 +258,11 @@ func TestFollowAcrossARecovery(t *testing.T) {
 				if len(notices) != 1 || !strings.Contains(notices[0], want) {
 					t.Errorf("notices %q, want one with %q", notices, want)
 				}
+				for path, b := range memory.files {
+					if bytes.Contains(b, old.entries[c.old-1]) && !strings.HasPrefix(path, "tile/entries/") {
+						t.Errorf("%s has entries, where a web server requires no token", path)
+					}
+				}
 				if _, err := os.Stat(filepath.Join(to.Name(), "voided")); kind == "directory" && (err == nil) != (c.old > c.kept) {
 					t.Errorf("the directory voided: %v", err)
 				}

@@ -92,6 +92,8 @@ var mayImport = map[string][]string{
 	"node/api/asjson":           {},
 	"node/api/openapi":          {"node/api", "node/api/asjson", "node/api/modules", "tx"},
 	"node/api/corrections":      {"node/api", "tx"},
+	"node/api/voided":           {"node/api", "tx"},
+	"node/internal/voidlist":    {"tx", "tx/durable"},
 	"node/api/groups":           {"node/api", "tx"},
 	"node/api/marketdata":       {"node/api", "tx"},
 	"node/api/modules":          {"node/api/...", "state"},

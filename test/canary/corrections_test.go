@@ -6,6 +6,7 @@ import "carbonledger/tx"
 
 func init() {
 	samples["kind"], samples["subject"], samples["ListPartyCorrections.id"] = unset, unset, unset
+	samples["ListVoided.id"] = unset
 	samples["PreviewCorrections.transaction"] = func(n *network, _ string) []any { return append([]any{nil}, n.probes...) }
 	steps = append(steps, step{3, func(n *network) {
 		adjustment := func(document, reason string) *tx.IssueAllowances {

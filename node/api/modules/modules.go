@@ -9,6 +9,7 @@ import (
 	"carbonledger/node/api/groups"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/node/api/notices"
+	_ "carbonledger/node/api/voided" // its view is api.View
 	"carbonledger/state"
 )
 

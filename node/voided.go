@@ -1,0 +1,127 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"carbonledger/internal/backuplayout"
+	"carbonledger/internal/policytext"
+	"carbonledger/internal/voterchain"
+	"carbonledger/node/audit"
+	"carbonledger/node/internal/voidlist"
+	"carbonledger/state"
+	"carbonledger/tx"
+	"carbonledger/tx/proof"
+)
+
+// voidedImport copies voided transactions from copies of the log into the data directory, so that no query waits for
+// a remote store.
+type voidedImport struct {
+	data     string
+	founding tx.Founding
+	view     func() (*state.View, error)
+	// sources are the copies, by the names of their settings.
+	sources map[string]audit.Log
+	// imported has the checkpoint that was last read for each recovery and source.
+	imported map[string]proof.Checkpoint
+}
+
+func (n *Node) newVoidedImport(founding tx.Founding) *voidedImport {
+	c, sources := &n.config, map[string]audit.Log{}
+	if c.Backup != "" {
+		sources["backup"], _ = (&Config{Backup: backuplayout.Join(c.Backup, backuplayout.Log)}).openBackup() // open has checked it
+	}
+	if c.Archive != "" {
+		sources["archive"] = archiveLog{c.Archive, newArchives(c)}
+	}
+	view := func() (*state.View, error) { return n.consensus.Ledger().View() }
+	return &voidedImport{n.dir.Path(), founding, view, sources, map[string]proof.Checkpoint{}}
+}
+
+func (b *backend) Voided(recovery []byte) ([]voidlist.File, []string) {
+	return voidlist.Files(b.n.dir.Path(), recovery), slices.Sorted(maps.Keys(b.n.voided.sources))
+}
+
+// importVoided reads the sources again and again, because a backup may become reachable or follow a recovery at any time.
+func (n *Node) importVoided() {
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() { <-n.stopping; cancel() }()
+	said := map[string]string{}
+	for pause := time.Second; ; pause = min(2*pause, time.Minute) {
+		for source, log := range n.voided.sources {
+			err := n.voided.read(ctx, source, log)
+			if err != nil && ctx.Err() == nil && err.Error() != said[source] {
+				n.log.Warn("node: cannot read voided transactions", "source", source, "error", err)
+			}
+			said[source] = fmt.Sprint(err)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+	}
+}
+
+func (i *voidedImport) read(ctx context.Context, source string, log audit.Log) (failed error) {
+	v, err := i.view()
+	if err != nil {
+		return err
+	}
+	recoveries, err := v.Refoundings()
+	failed = errors.Join(err, v.Close())
+	var before *tx.Refound
+	for _, r := range recoveries {
+		failed = errors.Join(failed, i.readBranch(ctx, source, log, before, r))
+		before = &r.Refound
+	}
+	return failed
+}
+
+// readBranch imports what a copy holds of the log that a recovery ended. That log began with the recovery before.
+func (i *voidedImport) readBranch(ctx context.Context, source string, log audit.Log, before *tx.Refound, r tx.Refounding) error {
+	branch, err := audit.OpenBranch(ctx, log, r.Refound.Number)
+	if err != nil {
+		return err
+	}
+	origin := cmp.Or(before.GetLogOrigin(), i.founding.LogOrigin)
+	key, from := fmt.Sprint(r.Refound.Number, source), branch.Size
+	ended := branch.Origin == origin
+	if last, ok := i.imported[key]; ok && (last == branch.Checkpoint || !ended) {
+		return nil
+	}
+	if ended {
+		if from, err = i.shared(ctx, branch, before); err != nil {
+			return err
+		}
+	}
+	err = voidlist.Write(i.data, r.Id, source, func(take func(*tx.OutcomeRecord) error) error {
+		return branch.Records(ctx, from, take)
+	})
+	if err == nil {
+		i.imported[key] = branch.Checkpoint
+	}
+	return err
+}
+
+// shared verifies a branch's signatures, and returns how many of its entries the ledger has too.
+func (i *voidedImport) shared(ctx context.Context, branch *audit.Branch, before *tx.Refound) (uint64, error) {
+	policy, err := proof.ParsePolicy(policytext.Of(branch.Origin, voterchain.Chain{voterchain.Beginning(&i.founding, before).Set()}))
+	if err != nil {
+		return 0, err
+	}
+	if _, _, err := policy.Open(branch.Note); err != nil {
+		return 0, err
+	}
+	v, err := i.view()
+	if err != nil {
+		return 0, err
+	}
+	defer v.Close()
+	return branch.Shared(ctx, v.LogSize(), v.Nodes)
+}
