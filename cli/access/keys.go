@@ -12,6 +12,7 @@ import (
 	"carbonledger/genesis"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
+	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
 )
@@ -84,7 +85,8 @@ func printKey(cmd *cobra.Command, g *Flags, file, public string) error {
 }
 
 func newKeysShowCommand(g *Flags) *cobra.Command {
-	return &cobra.Command{
+	var origin string
+	cmd := &cobra.Command{
 		Use:   "show FILE",
 		Short: "Print the public key of a key file, without its passphrase (anyone)",
 		Args:  cobra.ExactArgs(1),
@@ -93,9 +95,17 @@ func newKeysShowCommand(g *Flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return printKey(cmd, g, args[0], public.String())
+			if origin == "" {
+				return printKey(cmd, g, args[0], public.String())
+			}
+			if public.Scheme != tx.Ed25519 {
+				return exit.Usage(fmt.Errorf("--log-origin: a log's key is Ed25519, and %s is not: make another key", args[0]))
+			}
+			return printKey(cmd, g, args[0], proof.OriginVKey(origin, public.Key))
 		},
 	}
+	cmd.Flags().StringVar(&origin, "log-origin", "", "print it as a witness needs it: as the verifier key of the log with this `NAME`")
+	return cmd
 }
 
 func newKeysProveCommand(g *Flags) *cobra.Command {

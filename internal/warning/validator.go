@@ -34,6 +34,7 @@ var problems = map[string]Warning{
 	KindRepaired:    {Advisory: true, Remedy: "replace the disk of NAME"},
 	KindArchive:     {Advisory: true, Remedy: "check the archive of NAME"},
 	KindReadLog:     {Advisory: true, Remedy: "find out who changed the read log of NAME"},
+	KindWitness:     {Advisory: true, Remedy: "send that key to the operator of the witness"},
 	KindLogKey: {
 		Remedy: `put origin.key into the data directory of NAME, or install a rotated key with "carbonledger init log-key", and restart it`,
 	},

@@ -41,6 +41,7 @@ const (
 	KindRepaired    = "log_repaired"
 	KindArchive     = "archive_trouble"
 	KindReadLog     = "read_log_gap"
+	KindWitness     = "witness_lacks_key"
 
 	KindKeyExpiry         = "key_expiry"
 	KindCertificateExpiry = "certificate_expiry"
@@ -56,7 +57,7 @@ func Kinds() []string {
 		KindStalled, KindSnapshot,
 		KindFork, KindDiffer, KindUnbalanced, KindLogKey, KindLog, KindUnchecked, KindIgnored, KindTwoLeaders, KindMembership,
 		KindRemoved, KindNotReady, KindUnreachable, KindLink, KindRepaired, KindArchive, KindReadLog, KindNoReceipts,
-		KindKeyExpiry, KindCertificateExpiry, KindNoRenewal,
+		KindKeyExpiry, KindCertificateExpiry, KindNoRenewal, KindWitness,
 	}
 }
 

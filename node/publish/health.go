@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"carbonledger/internal/warning"
@@ -92,6 +93,7 @@ func (p *Publisher) Warnings(voter bool) []warning.Warning {
 	for _, peer := range slices.Sorted(maps.Keys(p.refusals)) {
 		all = append(all, warning.About(warning.KindLog, peer, "it does not cosign: "+p.refusals[peer])...)
 	}
+	all = append(all, warning.About(warning.KindWitness, name, strings.Join(p.unaware, "; "))...)
 	if !p.awaiting.IsZero() && time.Since(p.awaiting) > maxSigning {
 		slow := "its cosigners or witnesses have not answered within a second, so it is not known whether receipts get proofs"
 		all = append(all, warning.About(warning.KindUnchecked, name, slow)...)

@@ -134,6 +134,8 @@ type Publisher struct {
 
 	// refusals are those of the voters in this leader's last round.
 	refusals map[string]string
+	// unaware describes the witnesses that did not know the log in this leader's last round.
+	unaware []string
 	// probes asks for a round, and that round closes probed. probed is nil while no probe waits.
 	probes, probed chan struct{}
 	awaiting       time.Time

@@ -3,11 +3,13 @@ package publish
 import (
 	"bytes"
 	"context"
+	"crypto/ed25519"
 	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -38,9 +40,18 @@ func (p *Publisher) witnesses(v *state.View) ([]proof.Witness, int, error) {
 // errContradicted: a witness holds a history that this log does not continue.
 var errContradicted = errors.New("a witness refused: it has seen another history of this log")
 
+var errUnknownLog = errors.New("the witness may not know the log's key")
+
 // witnessed asks the witnesses for their cosignatures and adds them. Too few is
 // an error, and nothing is published; a contradiction stops publication for good.
 func (p *Publisher) witnessed(v *state.View, c proof.Checkpoint, signed []byte) ([]byte, error) {
+	var unaware []string
+	defer func() {
+		slices.Sort(unaware)
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.unaware = unaware
+	}()
 	all, need, err := p.witnesses(v)
 	if err != nil || len(all) == 0 {
 		return signed, err
@@ -67,6 +78,9 @@ func (p *Publisher) witnessed(v *state.View, c proof.Checkpoint, signed []byte) 
 		}
 		if r := <-replies; r.err != nil {
 			refusals = errors.Join(refusals, r.err)
+			if errors.Is(r.err, errUnknownLog) {
+				unaware = append(unaware, r.err.Error())
+			}
 		} else {
 			signed, have = append(signed, r.line...), have+1
 		}
@@ -111,8 +125,13 @@ func (p *Publisher) witness(ctx context.Context, v *state.View, w proof.Witness,
 		case status == http.StatusUnprocessableEntity:
 			return nil, fmt.Errorf("%s: %w: %s", w.Name, errContradicted, strings.TrimSpace(string(body)))
 		default:
-			// 404 and 403, or 500 of some: it does not know the log's origin or key.
-			return nil, fmt.Errorf("%s: %s answers %d to a checkpoint of %s: %s", w.Name, w.URL, status, c.Origin, strings.TrimSpace(string(body)))
+			err := fmt.Errorf("%s: %s answers %d %q to a checkpoint of %s", w.Name, w.URL, status, bytes.TrimSpace(body), c.Origin)
+			// The protocol answers 404 or 403 for an unknown origin or key, and omniwitness 500.
+			unknown := status == http.StatusNotFound || status == http.StatusForbidden || status == http.StatusInternalServerError
+			if key := p.c.originSigner(); unknown && key != nil {
+				err = fmt.Errorf("%w: %w %s", err, errUnknownLog, proof.OriginVKey(c.Origin, key.Public().(ed25519.PublicKey)))
+			}
+			return nil, err
 		}
 	}
 	return nil, fmt.Errorf("%s: its size changes while it is asked", w.Name)

@@ -159,7 +159,7 @@ func (w *witness) file(name string) string { return filepath.Join(w.dir, name) }
 func (w *witness) url() string { return "http://" + w.address }
 
 // start runs it until the test ends. It polls nobody.
-func (w *witness) start(t *testing.T, logs ...witnessed) {
+func (w *witness) start(t *testing.T, logs ...witnessed) *process.Process {
 	t.Helper()
 	yaml := "Logs:\n"
 	for _, l := range logs {
@@ -169,6 +169,7 @@ func (w *witness) start(t *testing.T, logs ...witnessed) {
 	p := process.Runner{T: t, Program: buildTool(t, omniwitnessTool)}.Spawn("witness", "--listen", w.address, "--metrics_listen", "",
 		"--private_key_path", w.file("sec"), "--db_file", w.file("db"), "--additional_logs", w.file("logs.yaml"))
 	awaitListening(t, p, w.address)
+	return p
 }
 
 // awaitListening waits until a server accepts connections. It fails at once if the server ends.
