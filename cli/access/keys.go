@@ -104,7 +104,7 @@ func newKeysShowCommand(g *Flags) *cobra.Command {
 			return printKey(cmd, g, args[0], proof.OriginVKey(origin, public.Key))
 		},
 	}
-	cmd.Flags().StringVar(&origin, "log-origin", "", "print it as a witness needs it: as the verifier key of the log with this `NAME`")
+	cmd.Flags().StringVar(&origin, "log-origin", "", "print it in the form that a witness needs for the log with this `NAME`")
 	return cmd
 }
 

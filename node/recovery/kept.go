@@ -34,7 +34,7 @@ func (a *Application) openKept(d *datadir.Dir, work string, r *genesis.Refoundin
 	if !s.has(r.Kept.Height, r.Kept.Hash) {
 		s, err = a.takeKept(s, r, copiesOf(histories, int(r.Number)-1))
 	} else if drops {
-		s, err = a.drop(s, b, r.Kept.Height, last)
+		s, err = a.drop(s, b, r, last)
 	}
 	if head := s.Ledger().Head(); err == nil && (head.Height != r.Kept.Height || !s.has(r.Kept.Height, r.Kept.Hash)) {
 		err = fmt.Errorf("recovery: %s ends at height %d with hash %x, the refounding keeps height %d with hash %x: "+
@@ -48,6 +48,7 @@ func (a *Application) openKept(d *datadir.Dir, work string, r *genesis.Refoundin
 	if err != nil {
 		return nil, errors.Join(err, s.close())
 	}
+	a.saveVoided(copiesOf(histories, int(r.Number)-1), r)
 	return s, nil
 }
 
@@ -65,10 +66,14 @@ func (a *Application) takeKept(s *survivor, r *genesis.Refounding, copies []hist
 }
 
 // drop goes back to the kept height, unless the directory has blocks after the last one that the signers saw.
-func (a *Application) drop(s *survivor, b *boundary, kept, last uint64) (*survivor, error) {
+func (a *Application) drop(s *survivor, b *boundary, r *genesis.Refounding, last uint64) (*survivor, error) {
+	kept := r.Kept.Height
 	if end, _ := b.end(s.Ledger().Head()); end > last {
 		return s, fmt.Errorf("recovery: %s ends at height %d, but the signers agreed to drop heights %d to %d: "+
 			"keep all validators stopped, and make a new plan", a.Data, end, kept+1, last)
+	}
+	if err := a.saveDropped(s, b, r); err != nil {
+		return s, fmt.Errorf("recovery: keep the dropped transactions: %w", err)
 	}
 	a.Step(rebuildStep(kept))
 	return s.rewind(kept, a.Archives)

@@ -43,7 +43,7 @@ groups:
       - alert: CarbonledgerWarning
         expr: |
           max by (job, kind) (carbonledger_warnings{
-            kind=~"fork|log_trouble|ignored_peer|two_leaders|membership_change|broken_link|removed|read_log_gap"
+            kind=~"fork|log_trouble|ignored_peer|two_leaders|membership_change|broken_link|removed|read_log_gap|witness_lacks_key"
           }) > 0
         for: 5m
         labels: {severity: warning}

@@ -171,7 +171,7 @@ var mayImport = map[string][]string{
 	"cli/ccer":              command("cli/access", "cli/ccerview", "cli/operation", "cli/query", "node/api/...", "state/formula", "state/methodology"),
 	"cli/ccerdemo":          command("cli/ccerview", "cli/localnet", "cli/scenario", "node/api/...", "state/formula"),
 	"cli/certificate":       command("state", "state/rule"),
-	"cli/receipt":           command("cli/access", "cli/ccerview", "cli/auditor", "cli/certificate", "cli/operation", "node/api", "node/audit", "state", "state/rule"),
+	"cli/receipt":           command("cli/access", "cli/ccerview", "cli/auditor", "cli/certificate", "cli/operation", "node/api", "node/api/voided", "node/audit", "state", "state/rule"),
 	"cli/query":             command("state/rule", "cli/access", "cli/ccerview", "cli/auditor", "cli/receipt", "genesis", "node/api/...", "node/publish"),
 	"cli/drill":             command("cli/access", "cli/auditor", "cli/local", "cli/operation", "cli/status", "node", "node/api", "node/audit", "node/datadir", "node/recovery"),
 	"cli/emission":          command("cli/access", "cli/operation", "node/api/...", "state/edition", "state/formula"),

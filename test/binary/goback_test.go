@@ -141,6 +141,8 @@ func TestGoBackBeforeAJump(t *testing.T) {
 	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "300", "--expiry", "2h")
 	n.As("auditor", "query", "money", "entity-1").Want(0, "301.00")
 
+	n.As("bank", "query", "voided").Want(0, "apply", "dropped/1  ", "accepted", "rejected")
+
 	// The two old validators are a majority of the old cluster. They retire, and change nothing here.
 	for _, v := range others {
 		n.CLI.Spawn(v.Name, v.Args()...).AwaitLog("retired")

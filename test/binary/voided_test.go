@@ -6,8 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -50,13 +53,43 @@ func TestVoidedTransactions(t *testing.T) {
 	backup.AwaitLog(fmt.Sprintf(": %d entries", last.Index+1))
 	n.Stop(v)
 	must(os.RemoveAll(v.Dir), os.Rename(n.Path("survivor"), v.Dir))
-	v.Flags = append(v.Flags, "--backup", n.Path("mounted"))
+	must(os.CopyFS(n.Path("old"), os.DirFS(n.Path("backup", "log"))), os.CopyFS(n.Path("stopped"), os.DirFS(n.Path("old"))))
+	web := httptest.NewServer(http.FileServer(http.Dir(n.Path("mounted", "log"))))
+	defer web.Close()
+	v.Flags = append(v.Flags, "--backup", n.Path("mounted"), "--archive", web.URL)
 	r := refound(n, v)
 
 	backup.AwaitLog("voided entries are kept in voided/1/")
 	run("audit", n.Path("backup"), "--policy", r.policy, "--refounding", r.signed).Want(0, "passed")
 	run("recover", "salvage", "--backup", n.Path("backup"), "--refounded", r.signed, "--out", n.Path("found")).
 		Want(0, "written           302\n", "refused           1\n")
+
+	assemble := exec.Command("sh", "-ec", "cp -a backup/log evidence; cp -a evidence/voided/1/. evidence/; "+
+		"cp -a evidence/tile/entries/voided/1/. evidence/tile/entries/") // as the manual says
+	assemble.Dir = n.Dir
+	must(assemble.Run())
+	if size := run("audit", n.Path("evidence")).Want(0, "passed").Field("size"); size != fmt.Sprint(last.Index+1) {
+		t.Errorf("the voided log has %s entries", size)
+	}
+	run("rebuild", n.Path("backup"), "--data", n.NewValidator("wuhan-2", "Wuhan").Dir).Must()
+	n.Forget(n.Validator("wuhan-2"))
+
+	// A stopped backup continues too. The old, longer log neither keeps it from that nor revives the voided branch.
+	policy, err := os.ReadFile(n.Path("policy.txt"))
+	must(err, os.WriteFile(n.Path("consent.txt"), append(policy, "# carbonledger/follow-recoveries/v1 never\n"...), 0o600))
+	restart := func(want string, args ...string) {
+		t.Helper()
+		p := n.CLI.Spawn("stopped", append([]string{"archive", "--follow", "500ms", "--to", n.Path("stopped"), "--genesis", n.Genesis,
+			"--token-file", n.Path("keys", "auditor.token")}, args...)...)
+		p.AwaitLog(want)
+		p.Stop()
+	}
+	restart("--refounding", "http://"+v.HTTP, "--policy", n.Path("consent.txt"))
+	restart("kept in voided/1/", "http://"+v.HTTP, n.Path("old"))
+	restart("a forced recovery has ended that log", n.Path("old"))
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	restart("of them new", n.Path("old"), "http://"+v.HTTP, "--policy", n.Path("consent.txt"), "--refounding", r.signed)
+	run("audit", n.Path("stopped"), "--refounding", r.signed).Want(0, "passed")
 
 	type answer struct {
 		Recoveries []struct {
@@ -73,7 +106,7 @@ func TestVoidedTransactions(t *testing.T) {
 		}
 		return a
 	}
-	if a := ask("bank"); len(a.Transactions) != 0 || fmt.Sprint(a.Recoveries[0].Sources, a.Recoveries[0].Unread) != "[] [backup]" ||
+	if a := ask("bank"); len(a.Transactions) != 0 || fmt.Sprint(a.Recoveries[0].Sources, a.Recoveries[0].Unread) != "[] [archive backup]" ||
 		a.Recoveries[0].Height >= last.Height {
 		t.Errorf("without the backup: %+v", a)
 	}
@@ -95,7 +128,9 @@ func TestVoidedTransactions(t *testing.T) {
 	if out := n.As("entity-2", "query", "voided", "bank"); out.Err() == nil || !strings.Contains(out.Stderr, "may not read") {
 		t.Errorf("another party's list:\n%s", out.Output())
 	}
-	n.As("entity-1", "reads").Want(0, "ministry", "ListVoided")
+	if out := n.As("entity-1", "reads").Stdout; !regexp.MustCompile(`ministry .* ListVoided`).MatchString(out) {
+		t.Errorf("the read log lacks the ministry's read:\n%s", out)
+	}
 	n.As("bank", "receipt", lost).Want(4, "is void: forced recovery 1")
 	if out := n.As("bank", "receipt", "get", lost); out.Err() == nil || !strings.Contains(out.Stderr, "is void") {
 		t.Errorf("the proof of a voided transaction:\n%s", out.Output())
@@ -118,7 +153,7 @@ func TestVoidedTransactions(t *testing.T) {
 
 	ask("bank", "--save", n.Path("again"))
 	run("submit", n.Path("again"), "--api", v.API).Must()
-	n.As("auditor", "query", "money").Want(0, "7,001.00", "300.00")
+	n.As("auditor", "query", "money").Want(0, "7,002.00", "300.00")
 	for _, one := range ask("bank").Transactions {
 		if (one.Outcome == "accepted") != (one.Booked == "accepted") {
 			t.Fatalf("after submitting again: %+v", one)

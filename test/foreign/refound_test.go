@@ -126,3 +126,36 @@ func (l live) sameRegister(before process.Result, shown map[string]tx.Receipt) {
 	}
 	l.WantReceipts(slices.Collect(maps.Values(shown)))
 }
+
+// goBack recovers a network of one validator from an earlier height, with a new log key.
+func (l live) goBack(kept uint64, logKey string) {
+	l.T.Helper()
+	run := func(args ...string) string { return strings.TrimSpace(l.run(append(args, "--genesis", l.Genesis)...)) }
+	v := l.Validators[0]
+	l.Stop(v)
+	run("recover", "plan", v.Dir, "--document", "D-1", "--off", "stopped", "--log-key", run("keys", "show", logKey),
+		"--before", fmt.Sprint(kept+1), "--out", l.Path("plan.tx"))
+	cosign := []string{"cosign", l.Path("plan.tx"), "--out", l.Path("signed.tx"), "--yes", "--key", l.KeyFile("ministry")}
+	for _, person := range []string{"ministry-2", "registry", "registry-2", "auditor", "auditor-2"} {
+		cosign = append(cosign, "--cosign", l.KeyFile(person))
+	}
+	run(cosign...)
+	run("recover", "apply", l.Path("signed.tx"), "--data", v.Dir, "--log-key", logKey)
+	l.Start(v)
+}
+
+// TestVoidedBranchInS3: a running backup keeps the voided branch in its bucket, and continues there past the old size.
+func TestVoidedBranchInS3(t *testing.T) {
+	s := newS3(t)
+	l := startLive(t, process.Options{Sites: []string{"Wuhan"}, InitFlags: scriptClock(), Env: append(s.env(), passphrase)})
+	backup := l.follow("500ms", s.address("copy"))
+	kept := l.publish(3).Height
+	backup.awaitCopy(s.open("copy"), l.publish(300).Index)
+	l.run("keys", "new", l.Path("origin-2.key"), "--work-factor=10")
+	l.goBack(kept, l.Path("origin-2.key"))
+	backup.awaitCopy(s.open("copy"), l.publish(400).Index)
+	backup.end()
+	l.CLI.Run("audit", s.address("copy"), "--genesis", l.Genesis, "--refounding", l.Path("signed.tx")).Want(0, "passed")
+	l.CLI.Run("recover", "salvage", s.address("copy"), "--genesis", l.Genesis, "--refounded", l.Path("signed.tx"), "--out", l.Path("found")).
+		Want(0, "written           300\n")
+}

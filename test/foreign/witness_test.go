@@ -21,26 +21,15 @@ func TestWitnessesAfterARecovery(t *testing.T) {
 				Sites: []string{"Wuhan"}, InitFlags: scriptClock("--parameter", witnesses), Env: []string{passphrase},
 			})}
 			v, spare := l.Validators[0], l.Path("spare.key")
-			run := func(args ...string) string { return strings.TrimSpace(l.run(append(args, "--genesis", l.Genesis)...)) }
-			public := run("keys", "new", spare, "--work-factor=10")
+			l.run("keys", "new", spare, "--work-factor=10")
 			old, next := witnessed{l.Founding.LogOrigin, l.vkey()}, witnessed{origin: l.Founding.LogOrigin + "/2"}
-			next.vkey = run("keys", "show", spare, "--log-origin", next.origin)
+			next.vkey = strings.TrimSpace(l.run("keys", "show", spare, "--log-origin", next.origin))
 			prepared.start(t, old, next)
 			unprepared := late.start(t, old)
 			l.Start(v)
 			kept := l.publish(3).Height
 			l.publish(20)
-			l.Stop(v)
-
-			run("recover", "plan", v.Dir, "--document", "D-1", "--off", "stopped", "--log-key", public, "--before", fmt.Sprint(kept+1),
-				"--out", l.Path("plan.tx"))
-			cosign := []string{"cosign", l.Path("plan.tx"), "--out", l.Path("signed.tx"), "--yes", "--key", l.KeyFile("ministry")}
-			for _, person := range []string{"ministry-2", "registry", "registry-2", "auditor", "auditor-2"} {
-				cosign = append(cosign, "--cosign", l.KeyFile(person))
-			}
-			run(cosign...)
-			run("recover", "apply", l.Path("signed.tx"), "--data", v.Dir, "--log-key", spare)
-			l.Start(v)
+			l.goBack(kept, spare)
 			cosigned := func(w *witness) bool { return strings.Contains(checkpointOf(v), "\n— "+w.name+" ") }
 			status := func() process.Result { return l.CLI.Run("status", "--api", v.API, "--data", v.Dir, "--genesis", l.Genesis) }
 			last := l.deposits(1)

@@ -285,7 +285,7 @@ func (m *VoidedTransaction) GetBooked() string {
 // VoidedCoverage says how far the list reaches. Later transactions, up to the recovery, may be void without being listed.
 type VoidedCoverage struct {
 	Recovery uint32 `protobuf:"varint,1,opt,name=recovery,proto3" json:"recovery,omitempty"`
-	// Those that were read: "apply" (the validator to which the recovery was applied), "backup" and "archive".
+	// Those that were read: "apply" and "copy" (the directory and the copies of "recover apply"), "backup" and "archive".
 	Sources []string `protobuf:"bytes,2,rep,name=sources,proto3" json:"sources,omitempty"`
 	// Those that are configured and could not be read yet.
 	Unread []string `protobuf:"bytes,3,rep,name=unread,proto3" json:"unread,omitempty"`
