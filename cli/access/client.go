@@ -206,7 +206,7 @@ func (g *Flags) noteOf(cmd *cobra.Command) func(number uint32, keptHeight uint64
 	return func(number uint32, keptHeight uint64) {
 		if _, said := g.warned.LoadOrStore(fmt.Sprint("refounding ", number), true); !said {
 			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: note: the ledger continues after forced recovery %d: "+
-				"receipts from before it are void above height %d\n", number, keptHeight)
+				"receipts from before it are void above height %d; see \"carbonledger query voided\"\n", number, keptHeight)
 		}
 	}
 }
