@@ -210,11 +210,11 @@ func (n *flooded) fieldValues() map[string][]any {
 	values := map[string][]any{}
 	for fields, tried := range map[string][]any{
 		// Zero is the most expensive: the first and largest page.
-		"Cursor Limit MinHeight After Last Behind Keys Wanted Known Applied AtTime Report Edition Table": nil,
-		"Party Entity Applicant Beneficiary Owner Reader":                                                {"e0", "e2"},
-		"Group Code Methodology Batch Cancellation Facility Reference Session Kind Subject":              {"none"},
-		"Day From To Until InForce":                                     {floodDay},
-		"Late Registered Open Uncancelled ByBatch Block Walk WithChain": {true},
+		"Cursor Limit MinHeight After Last Behind Keys Wanted Known Applied AtTime Report Edition Table Answered": nil,
+		"Party Entity Applicant Beneficiary Owner Reader":                                                         {"e0", "e2"},
+		"Group Code Methodology Batch Cancellation Facility Reference Session Kind Subject":                       {"none"},
+		"Day From To Until InForce": {floodDay},
+		"Late Registered Open Uncancelled ByBatch Block Walk WithChain Backup Copy": {true},
 
 		"Height AtHeight":                     {n.receipt.Height - 1},
 		"Project Number Minutes Month Serial": {tx.ProjectNumber(1), uint32(1), int64(1), "2024-01"},
