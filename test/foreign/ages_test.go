@@ -6,7 +6,9 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -14,10 +16,14 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/voterchain"
+	"carbonledger/node/remote"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 	"carbonledger/tx/proof"
+
+	"golang.org/x/mod/sumdb/note"
 )
 
 // TestVerifierAcrossRefounding: who knows only docs/format.md follows a log from one age to the
@@ -44,6 +50,13 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 	later := l.publish(1)
 	l.Audit(l.Validators, "--policy", in("policy.txt"), "--refounding", in("signed.tx"), "--save", in("copy")).Must()
 	l.run("receipt", "get", fmt.Sprint(later.Index), "--log", in("copy"), "--genesis", l.Genesis, "--refounding", in("signed.tx"), "--out", in("later.tlog-proof"))
+	served := process.Await(t, "a checkpoint with attested signers", func() ([]byte, error) {
+		note, err := (&remote.Log{URL: logURL(survivor), Client: http.DefaultClient}).Get(t.Context(), proof.CheckpointPath)
+		if err == nil && voterchain.SignersOf(note) == nil {
+			err = errors.New("it has none yet")
+		}
+		return note, err
+	})
 	l.Stop(survivor)
 
 	verify := func(log, policy string, more ...string) (string, error) {
@@ -64,8 +77,13 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 	}
 	out, err = verify(in("copy"), in("policy.txt"), "--receipt", in("void.tlog-proof"))
 	refuses("a void receipt", "the receipt is void", out, err)
-	out, err = verify(in("copy"), l.Path("policy.txt"))
-	refuses("the policy of the first age", "no checkpoint of this log", out, err)
+	if out, err = verify(in("copy"), l.Path("policy.txt"), "--receipt", in("later.tlog-proof")); err != nil {
+		t.Errorf("the policy of the first age does not follow the link: %v %s", err, out)
+	}
+	writeToolFile(t, in("never.txt"), []byte(l.read("policy.txt")+"# carbonledger/follow-recoveries/v1 never\n"))
+	out, err = verify(in("copy"), in("never.txt"))
+	refuses("a policy that requires consent", "does not follow this recovery", out, err)
+	wantThirdPartyReads(t, in("policy.txt"), in("later.tlog-proof"), served)
 	out, err = python(t, "verify.py", "--genesis", l.Founding.Hash.String(), "--log", in("copy"), "--policy", in("policy.txt"))
 	refuses("a refounding whose signers nobody can know", "give the genesis document", out, err)
 
@@ -98,6 +116,31 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 		} else if err != nil || !strings.HasPrefix(out, "OK log of size") { // or the forger would prove nothing
 			t.Errorf("%s: %v %s", c.what, err, out)
 		}
+	}
+}
+
+// wantThirdPartyReads checks that readers which know no attached line accept a receipt and a checkpoint that have them.
+func wantThirdPartyReads(t *testing.T, policyFile, receiptFile string, checkpoint []byte) {
+	t.Helper()
+	file, errReceipt := os.ReadFile(receiptFile)
+	policy, errPolicy := os.ReadFile(policyFile)
+	r, err := proof.ParseReceipt(file)
+	if err := errors.Join(errReceipt, errPolicy, err); err != nil {
+		t.Fatal(err)
+	}
+	if links, _ := voterchain.LinksOf(r.Checkpoint); len(links) != 1 {
+		t.Fatalf("the receipt has no link:\n%s", file)
+	}
+	writeToolFile(t, receiptFile+".leaf", r.Record)
+	if out, err := verifyReceipt(t, policyFile, receiptFile+".leaf", receiptFile); err != nil {
+		t.Errorf("a third party's verifier refuses a receipt with a link: %v %s", err, out)
+	}
+	key, err := note.NewVerifier(regexp.MustCompile(`(?m)^log (\S+)`).FindStringSubmatch(string(policy))[1])
+	if err == nil {
+		_, err = note.Open(checkpoint, note.VerifierList(key))
+	}
+	if err != nil {
+		t.Errorf("package note refuses a checkpoint with all lines: %v", err)
 	}
 }
 

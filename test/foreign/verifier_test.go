@@ -42,7 +42,7 @@ func TestVectorsInPython(t *testing.T) {
 	if err != nil || m == nil {
 		t.Fatalf("%v %s", err, out)
 	}
-	for i, atLeast := range []int{305, 279} {
+	for i, atLeast := range []int{529, 357} {
 		if n, err := strconv.Atoi(m[i+1]); err != nil || n < atLeast {
 			t.Errorf("only %s were checked: %s", m[i+1], out)
 		}

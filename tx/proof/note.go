@@ -90,7 +90,7 @@ func Succeeds(newer, older string) bool {
 	}
 	a, n := split(newer)
 	b, m := split(older)
-	return n > m && (a == b || a == older)
+	return n > m && a == b || n > 1 && a == older // the first name may end with a number too
 }
 
 // CosignerName is the key name of a validator of a log.

@@ -61,7 +61,7 @@ func (p *Policy) readSuccession(history []string) (err error) {
 // Pinned returns a policy that accepts only the keys in its own log and witness lines.
 func (p *Policy) Pinned() *Policy {
 	pinned := *p
-	pinned.follows = succession{}
+	pinned.follows, pinned.lineage.ended = succession{}, nil
 	return &pinned
 }
 
@@ -81,7 +81,7 @@ func (p *Policy) Updated(checkpoint []byte) (_ *Policy, err error) {
 
 // claimed reads a checkpoint without verifying it. It is zero if the text is malformed.
 func claimed(checkpoint []byte) Checkpoint {
-	text, _, _ := bytes.Cut(checkpoint, []byte("\n\n"))
+	text, _, _ := bytes.Cut(voterchain.Bare(checkpoint), []byte("\n\n"))
 	c, err := ParseCheckpoint(string(text) + "\n")
 	if err != nil {
 		return Checkpoint{}

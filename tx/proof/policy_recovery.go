@@ -60,7 +60,7 @@ func (p *Policy) readLineage(earlier, follow []string) (err error) {
 		return nil
 	}
 	damaged := errors.New(`proof: the policy's recoveries line is damaged: get the policy again with "carbonledger query policy"`)
-	b, errText := base64.StdEncoding.DecodeString(earlier[0])
+	b, errText := base64.StdEncoding.Strict().DecodeString(earlier[0])
 	links, err := voterchain.DecodeLinks(b)
 	origins := links.Origins(p.Origin())
 	if errText != nil || err != nil || len(earlier) > 1 || origins[len(links)] != p.Origin() {

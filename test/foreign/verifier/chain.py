@@ -30,6 +30,8 @@ class Succession(NamedTuple):
     group: str  # the one that has the policy's validators
     own: VoterSet
     history: list[VoterSet]
+    ended: tuple[list[VoterSet], ...] = ()  # the chains of earlier logs
+    least_kept: int = 0
 
 
 class Policy(NamedTuple):
@@ -40,8 +42,11 @@ class Policy(NamedTuple):
 
 
 def decode(text: str) -> list[VoterSet]:
+    return decode_bytes(unbase64(text))
+
+
+def decode_bytes(raw: bytes) -> list[VoterSet]:
     """Read a chain from its one valid encoding, without verifying signatures."""
-    raw = unbase64(text)
     sets: list[VoterSet] = []
     stream = io.BytesIO(raw)
     def valid(ok: object) -> None: need(ok, "the validator chain is malformed")
@@ -94,9 +99,9 @@ def succession(policy: Policy, text: str) -> Succession | None:
     return Succession(group, own, history)
 
 
-def cut(note: bytes) -> tuple[bytes, str]:
-    """Separate a signed checkpoint from the text of its chain, which is empty if it has none."""
-    before, _, rest = note.partition(f"\n— {TAG} ".encode())
+def cut(note: bytes, tag: str = TAG) -> tuple[bytes, str]:
+    """Separate a signed checkpoint from the text of an attached line, which is empty if it has none."""
+    before, _, rest = note.partition(f"\n— {tag} ".encode())
     line, newline, after = rest.partition(b"\n")
     return (before + newline + after, line.decode("latin-1")) if line and newline else (note, "")
 
@@ -113,8 +118,8 @@ def signed(origin: str, sets: list[VoterSet], i: int) -> bool:
 def trusted(policy: Policy, sets: list[VoterSet]) -> list[VoterSet]:
     """The last unbroken run of trusted sets."""
     assert policy.follows
-    _, own, history = policy.follows
-    need(all(a.body == b.body for a, b in zip(sets, history)),
+    own, history = policy.follows.own, policy.follows.history
+    need(all(a.size == b.size and a.same_keys(b) for a, b in zip(sets, history)),
          "the checkpoint's validator chain contradicts the policy's")
     if len(sets) <= len(history):
         return history

@@ -211,6 +211,20 @@ def validators(v: dict) -> None:
         holds(f"{c['name']} ({c['policy']})", outcome(check, c))
     refuses("validators", check, v.pop("refused"))
 
+def recoveries(v: dict) -> None:
+    policies = v.pop("policies")
+    verifiers = {"checkpoint": lambda text, p: verify.checkpoint(text.encode(), p), "statement": state.statement,
+                 "receipt": lambda text, p: verify.included(text.encode(), None, p),
+                 "state proof": lambda text, p: state.file(text.encode(), p)}
+    def verdict(c: dict) -> str:
+        try:
+            verifiers[c["kind"]](c["file"], verify.read_policy(policies[c["policy"]]))
+        except ValueError as e:
+            return "void" if "is void" in str(e) else "invalid"
+        return "valid"
+    for c in v.pop("cases"):
+        holds(f"{c['name']} ({c['policy']})", verdict(c) == c["verdict"].replace("consent", "invalid"))
+
 def later(v: dict) -> None:
     policy, genesis, _ = verify.read_policy(v.pop("policy")), hexed(v.pop("genesis_hash")), v.pop("chain_id")
     verifiers = {"receipt": lambda text: verify.receipt(text.encode(), None, [policy], genesis, None, None),
@@ -223,7 +237,7 @@ def later(v: dict) -> None:
             refuses("changed", lambda c: check(c["file"].replace(*c["change"], 1)), [c] if c["later"] else [])
 
 KNOWN = {"signed-messages.json": messages, "records.json": records, "log.json": log, "state.json": states, "validators.json": validators,
-         "later.json": later}
+         "recoveries.json": recoveries, "later.json": later}
 for name in sorted(os.listdir(DIR)):
     if name == "README.md":
         continue

@@ -5,7 +5,7 @@ for the size of blocks, and other copies. Ed25519
 is verified without the cofactor, which agrees with ZIP-215 on all that is honest.
 A log that a refounding crosses needs the genesis document itself, not only its hash."""
 import argparse, base64, hashlib, os, re, sys
-import chain, ed25519, sm2
+import chain, ed25519, recovery, sm2
 from wire import ENUMS, decode, is_later, need, shows, unbase64
 from wire import read as read_message
 
@@ -229,11 +229,24 @@ def read_policy(text):
             quorum = w[1]
     need(logkey and quorum, "a policy without log or quorum")
     policy = chain.Policy(logkey, names, quorum)
-    return policy._replace(follows=chain.succession(policy, text))
+    return recovery.with_lineage(policy._replace(follows=chain.succession(policy, text)), text)
+
+def signed_recovery(raw: bytes, genesis: bytes) -> tuple:
+    later = is_later("Transaction", raw)
+    transaction_id, body = transaction(raw, genesis, later)
+    keys = [s["key"] for s in read_message("Transaction", raw, later)["signatures"]]
+    return transaction_id, body["operations"], {bytes([k["scheme"]]) + k["key"] for k in keys if k["scheme"] in (1, 2)}
+
+def origin_of(note: bytes) -> str:
+    return note.partition(b"\n")[0].decode(errors="surrogateescape")
 
 def checkpoint(note: bytes, policy: chain.Policy) -> tuple[int, bytes, chain.Policy]:
     """Return a checkpoint's size and root, and the policy with the validators of its time."""
     note, line = chain.cut(note)
+    note, links = chain.cut(note, recovery.LINKS)
+    note, _ = chain.cut(note, recovery.SIGNERS)
+    if origin_of(note) != policy.log[0]:
+        policy = recovery.follow(policy, origin_of(note), links, signed_recovery)
     size, failures = re.match(re.escape(policy.log[0].encode()) + rb"\n([0-9]{1,20})\n", note), []
     for signers in chain.candidates(policy, line, int(size[1])) if size else [policy]:
         try:
@@ -326,12 +339,14 @@ def included(file, leaf, policy):  # (8)
         raw = unbase64(lines.pop(0)[6:])
         need(0 < len(raw) <= 49146 and leaf is None, "a record that cannot stand in a receipt, or two")
     need(raw and lines and re.fullmatch("index (0|[1-9][0-9]{0,18})", lines[0]), "no record, or no index")
+    policy, kept = recovery.for_evidence(policy, origin_of(note))
     size, root, signers = checkpoint(note, policy)
     index, path, h = int(lines[0][6:]), [unbase64(s) for s in lines[1:]], sha(b"\0" + raw)
     if e := extract(raw, index, signers):
         h = e["leaf"]
     need(index < size and len(path) <= 63 and all(len(p) == 32 for p in path), "a path without form")
     need(lead(index, size, h, path) == root, "the path does not lead to the checkpoint's root")
+    need(index < kept, f"the receipt is void: a forced recovery kept {kept} entries, and this is number {index}")
     return index, size, raw, signers
 
 def receipt(file, leaf, policies, genesis, ages, entries):  # (8), and in a log of several ages (10)
@@ -344,7 +359,7 @@ def receipt(file, leaf, policies, genesis, ages, entries):  # (8), and in a log 
     if is_later("SignedExtract" if e else "OutcomeRecord", raw):
         print("NOTE written by a later release")
     if ages and entries:
-        end = ages.end(ages.of(policy, signers))
+        end = ages.end(ages.of(signers, policy))
         need(index < end, f"the receipt is void: the refounding behind {name} kept {end} entries, and this is number {index}")
         need(sha(b"\0" + entries[index]) == e["leaf"] if e else entries[index] == raw, "the log has another entry in the receipt's place")
     return index, size
