@@ -172,3 +172,15 @@ def test_book_ignores_what_is_not_its_own() -> None:
     assert book.suspended
     with pytest.raises(ValueError, match="does not follow 6"):
         book.apply(tx.MarketEvent(number=8))
+
+
+def test_a_validator_from_before_a_recovery_is_skipped(fake: Fake) -> None:
+    def at(height: int, headers: str = "") -> bytes:
+        return response(api.GetReceiptResponse(height=height).SerializeToString(), "application/proto", 200, headers)
+
+    recovered = "Trailer-Carbonledger-Refounding: 1\r\n"
+    fake.script = [at(90), at(7, recovered), DROP, at(8, recovered)]
+    with Client(GENESIS, [fake.url, f"{fake.url}/retired"]) as client:
+        assert [client.call(api.GetReceipt).height for _ in range(3)] == [90, 7, 8]
+    assert [api.GetReceiptRequest.FromString(body).min_height for body in fake.bodies] == [0, 90, 7, 7]
+    assert not any("retired" in path for path in fake.paths)

@@ -1,5 +1,6 @@
 """The published vectors in testdata/vectors."""
 
+import base64
 import html
 import json
 import re
@@ -7,6 +8,7 @@ from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
 import pytest
+from cryptography.exceptions import UnsupportedAlgorithm
 
 from carbonledger import (
     Genesis,
@@ -15,6 +17,9 @@ from carbonledger import (
     Proof,
     ProofError,
     Transaction,
+    VoidReceipt,
+    _recovery,
+    _sm2,
     _wire,
     has_unknown_parts,
     reason_name,
@@ -24,9 +29,9 @@ from carbonledger._note import Checkpoint
 from carbonledger._receipt import proven_entry, verify_inclusion
 from network import REPOSITORY
 
-SIGNED, LOG, VALIDATORS, LATER = (
+SIGNED, LOG, VALIDATORS, RECOVERIES, LATER = (
     json.loads((REPOSITORY / f"testdata/vectors/{name}.json").read_bytes())
-    for name in ("signed-messages", "log", "validators", "later")
+    for name in ("signed-messages", "log", "validators", "recoveries", "later")
 )
 POLICY = Policy.parse(LOG["policy"])
 unhex = bytes.fromhex
@@ -99,6 +104,70 @@ def test_validator_changes_and_extracts(case: Any) -> None:
             policy.verify(Checkpoint(case["file"]))
         else:
             proven_entry(Proof(case["file"].encode()), policy)
+
+
+def verdict(case: Any) -> str:
+    try:
+        policy = Policy.parse(RECOVERIES["policies"][case["policy"]])
+        if case["kind"] == "checkpoint":
+            policy.verify(Checkpoint(case["file"]))
+        else:
+            proven_entry(Proof(case["file"].encode()), policy)
+    except VoidReceipt:
+        return "void"
+    except ProofError as error:
+        return str(error)
+    return "valid"
+
+
+def recovery_case(name: str) -> Any:
+    return next(case for case in RECOVERIES["cases"] if case["name"] == name)
+
+
+@each([case for case in RECOVERIES["cases"] if case["kind"] in ("checkpoint", "receipt")])
+def test_recoveries(case: Any) -> None:
+    got = verdict(case)
+    if case["verdict"] == "consent":
+        assert "if you accept a forced recovery" in got
+    else:
+        assert (got if got in ("valid", "void") else "invalid") == case["verdict"], got
+
+
+def test_a_recovery_is_announced_once(caplog: pytest.LogCaptureFixture) -> None:
+    _recovery.announce.cache_clear()
+    assert verdict(recovery_case("old voters sign the new log")) != "valid" and not caplog.messages
+    assert [verdict(recovery_case("a receipt after one recovery")) for _ in range(2)] == ["valid"] * 2
+    assert len(caplog.messages) == 1 and "forced recovery 1" in caplog.text
+
+
+def test_every_byte_of_a_link_counts() -> None:
+    case = recovery_case("links before a signature")
+    text = Checkpoint(case["file"]).links
+    data = base64.b64decode(text)
+    for i, byte in enumerate(data):
+        changed = base64.b64encode(data[:i] + bytes([byte ^ 1 << i % 8]) + data[i + 1 :]).decode()
+        assert "forced recovery" in verdict(case | {"file": case["file"].replace(text, changed)}), i
+
+
+@each(SIGNED["sm2_transactions"])
+def test_sm2(case: Any) -> None:
+    signed = tx.Transaction.FromString(unhex(case["transaction"]))
+    message = Genesis(unhex(SIGNED["genesis_hash"]), "").message("tx", signed.body)
+    key, signature = next((s.key.key, s.signature) for s in signed.signatures if s.key.scheme == tx.KeyScheme.SM2)
+    assert _sm2.is_valid(key, signature, message)
+    assert not _sm2.is_valid(key, signature, message + b"x")
+    for wrong in b"", bytes([key[0] ^ 1]) + key[1:], b"\4" + key[1:], b"\2" + b"\xff" * 32:
+        assert not _sm2.is_valid(wrong, signature, message)
+    for wrong in b"", bytes(64), b"\xff" * 64, signature[:32] + b"\0" + signature[32:]:
+        assert not _sm2.is_valid(key, wrong, message)
+
+
+def test_sm2_without_sm3(monkeypatch: pytest.MonkeyPatch) -> None:
+    def unsupported(_: object) -> None:
+        raise UnsupportedAlgorithm("sm3")
+
+    monkeypatch.setattr(_sm2, "Hash", unsupported)
+    assert "cannot check an SM2 signature" in verdict(recovery_case("an SM2 key"))
 
 
 def test_every_byte_of_a_receipt_counts() -> None:

@@ -3,7 +3,17 @@
 from . import api, tx
 from ._book import Book
 from ._client import Client
-from ._errors import ApiError, Error, FileError, OutcomeUnknown, ProofError, Rejected, Unavailable, reason_name
+from ._errors import (
+    ApiError,
+    Error,
+    FileError,
+    OutcomeUnknown,
+    ProofError,
+    Rejected,
+    Unavailable,
+    VoidReceipt,
+    reason_name,
+)
 from ._genesis import Genesis
 from ._keys import Key, Signer
 from ._money import fen, yuan
@@ -28,6 +38,7 @@ __all__ = [
     "Signer",
     "Transaction",
     "Unavailable",
+    "VoidReceipt",
     "api",
     "fen",
     "has_unknown_parts",

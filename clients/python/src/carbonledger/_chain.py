@@ -5,7 +5,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ._note import CHAIN, require, sha256, unbase64, verify
+from ._note import CHAIN, require, sha256, verify
 
 Voter = tuple[str, bytes]  # name and cosigning key
 _MALFORMED = "the validator chain is malformed"
@@ -54,8 +54,7 @@ class _Reader(io.BytesIO):
         return VoterSet(size, log_key, voters, body, signatures)
 
 
-def decode(text: str) -> list[VoterSet]:
-    data = unbase64(text)
+def decode(data: bytes) -> list[VoterSet]:
     require(0 < len(data) <= 48_000, _MALFORMED)
     reader, sets = _Reader(data), [VoterSet(0, b"", ())]
     while reader.tell() < len(data):
@@ -65,9 +64,9 @@ def decode(text: str) -> list[VoterSet]:
 
 def trusted(origin: str, own: VoterSet, history: Sequence[VoterSet], shown: Sequence[VoterSet]) -> list[VoterSet]:
     """Returns the last unbroken run of sets that follow from a policy's own set, or from its history if it has one."""
-    agrees = all(a.body == b.body for a, b in zip(history, shown, strict=False))
+    agrees = all(a.size == b.size and a.has_keys_of(b) for a, b in zip(history, shown, strict=False))
     require(agrees, "the checkpoint's validator chain contradicts the policy's")
-    sets = [*history, *shown[len(history) :]]
+    sets = [*shown, *history[len(shown) :]]
     start, end = 0, len(history)
     for i in range(end, len(sets)):
         connected = 0 < end == i

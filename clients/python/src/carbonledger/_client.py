@@ -18,8 +18,10 @@ from ._errors import ApiError, OutcomeUnknown, Rejected, Unavailable, reason_nam
 from ._files import StrPath
 from ._genesis import Genesis
 from ._keys import Signer, Tokens
+from ._note import READS_ALL
 from ._pending import Pending
-from ._receipt import Proof
+from ._policy import Policy
+from ._receipt import Proof, origin_of, require_kept
 from ._transaction import Transaction
 from ._wire import Fields, Item, ListMethod, M, Method
 
@@ -41,6 +43,7 @@ class Client:
         attempt_timeout: Seconds to wait for one validator before trying the next.
         tls_pins: The hexadecimal tls_key_sha256 by validator name, for keys newer than the genesis document.
         ssl_context: Verifies certificates whose key is not pinned. The default trusts the system's CAs.
+        follow_recoveries: Also trusts the TLS keys that a proven forced recovery names.
     """
 
     def __init__(
@@ -57,6 +60,7 @@ class Client:
         attempt_timeout: float = 5.0,
         tls_pins: Mapping[str, str] | None = None,
         ssl_context: ssl.SSLContext | None = None,
+        follow_recoveries: bool = True,
     ) -> None:
         if not addresses:
             raise ValueError("give the address of at least one validator")
@@ -67,7 +71,7 @@ class Client:
 
         def connect(urls: str | Sequence[str], genesis_hash: bytes) -> Cluster:
             urls = urls.split(",") if isinstance(urls, str) else urls
-            endpoints = [Endpoint(url, genesis, tls_pins or {}, ssl_context) for url in urls]
+            endpoints = [Endpoint(url, genesis, tls_pins or {}, ssl_context, follow_recoveries) for url in urls]
             return Cluster(endpoints, genesis_hash, timeout, attempt_timeout)
 
         self.genesis, self.party, self._signer = genesis, party, signer
@@ -78,7 +82,7 @@ class Client:
         # A header, because earlier releases refuse an unknown query parameter.
         self._consistency = {"Carbonledger-Linearizable": "true"} if linearizable else {}
         self._lock = threading.Lock()
-        self._height = 0
+        self._seen = 0, 0  # the number of forced recoveries, and the height
 
     def close(self) -> None:
         """Closes all connections. Streams end, also in other threads."""
@@ -206,31 +210,52 @@ class Client:
         answer = self.call(api.GetProof, id=transaction_id)
         return Proof(answer.receipt, answer.record)
 
+    def verify(self, proof: Proof, transaction_id: bytes, policy: Policy | None = None) -> tx.Receipt:
+        """Like Proof.verify, but also asks a validator whether a later forced recovery has made the receipt void."""
+        receipt, origin = proof.verify(self.genesis, transaction_id, policy), self.genesis.log_origin
+        for recovery in self.call(api.ListRefoundings).refoundings:
+            if origin == origin_of(proof):
+                require_kept(receipt.index, recovery.refound.kept.log_size)
+            origin = recovery.refound.log_origin
+        return receipt
+
     def _query(self, method: Method[..., M], request: Any) -> M:
-        if hasattr(request, "min_height"):
-            request.min_height = max(request.min_height, self._height)
+        asked = getattr(request, "min_height", None)
+
+        def with_height() -> Any:
+            if asked is not None:
+                request.min_height = max(asked, self._height)
+            return request
+
         if isinstance(request, api.GetBookRequest) and self._market is not self._cluster:
-            query = urlencode({field.name: v for field, v in request.ListFields() if field.name != "instrument"})
+            query = urlencode({field.name: v for field, v in with_height().ListFields() if field.name != "instrument"})
             path = f"/v1/market/book/{quote(request.instrument, safe='')}?{query}"
             return self._market.call(partial(get, path, method.response))
-        body = request.SerializeToString()
 
         def attempt(endpoint: Endpoint, timeout: float) -> M:
             if isinstance(request, api.GetProofRequest):  # it lacks min_height, so wait for the height separately
                 wait = api.GetReceiptRequest(id=request.id, min_height=self._height).SerializeToString()
                 post(endpoint, api.GetReceipt.path, wait, api.GetReceiptResponse, {}, timeout)
-            return post(endpoint, method.path, body, method.response, self._headers(), timeout)
+            return post(
+                endpoint, method.path, with_height().SerializeToString(), method.response, self._headers(), timeout
+            )
 
         response = self._cluster.call(attempt)
         self._saw(getattr(getattr(response, "page", response), "height", 0))
         return response
 
     def _headers(self) -> dict[str, str]:
-        return self._consistency | (self._tokens.headers() if self._tokens else {})
+        return READS_ALL | self._consistency | (self._tokens.headers() if self._tokens else {})
 
     def _saw(self, height: int) -> None:
         with self._lock:
-            self._height = max(self._height, height)
+            self._seen = max(self._seen, (self._cluster.recovery, height))
+
+    @property
+    def _height(self) -> int:
+        """The newest height that this client has seen. One from before a forced recovery may no longer exist."""
+        recovery, height = self._seen
+        return height if recovery == self._cluster.recovery else 0
 
 
 def _refusal(transaction: Transaction, error: ApiError) -> tx.Receipt:

@@ -15,6 +15,7 @@ from google.protobuf.message import DecodeError
 from . import api, tx
 from ._endpoint import Broken, Endpoint, NotSent, Untrusted
 from ._errors import ApiError, Unavailable
+from ._recovery import announce
 from ._wire import M, from_json
 
 T = TypeVar("T")
@@ -34,6 +35,11 @@ class Cluster:
         self._identified: set[Endpoint] = set()
         self._closed = threading.Event()
 
+    @property
+    def recovery(self) -> int:
+        """The number of the newest forced recovery that a validator has reported."""
+        return max(endpoint.recovery for endpoint in self._endpoints)
+
     def close(self) -> None:
         self._closed.set()
         for endpoint in self._endpoints:
@@ -46,7 +52,9 @@ class Cluster:
             try:
                 self._identify(endpoint, min(self._attempt, retries.left()))
                 result = attempt(endpoint, min(self._attempt, retries.left()))
+                self._check_recovery(endpoint)
             except (Broken, ApiError) as error:
+                self._forget(endpoint, error)
                 retries.failed(endpoint, error)
                 self._current = retries.next()
             else:
@@ -84,6 +92,7 @@ class Cluster:
                     return
                 raise Broken("it ended the stream")
             except (Broken, ApiError) as error:
+                self._forget(endpoint, error)
                 retries.failed(endpoint, error)
         if once:
             raise Unavailable("the client was closed during a replay")
@@ -105,7 +114,18 @@ class Cluster:
                 f"its genesis document has the SHA-256 {theirs.hex()}, and yours {self._genesis_hash.hex()}:"
                 " check the address, or copy the original again (line endings count too)"
             )
+        self._check_recovery(endpoint)
         self._identified.add(endpoint)
+
+    def _forget(self, endpoint: Endpoint, error: Exception) -> None:
+        if isinstance(error, Broken):  # it may return after a forced recovery, which Status reports
+            self._identified.discard(endpoint)
+
+    def _check_recovery(self, endpoint: Endpoint) -> None:
+        if endpoint.recovery < self.recovery:
+            raise Broken(f"the ledger continued without it after forced recovery {self.recovery}")
+        if endpoint.recovery:
+            announce(endpoint.recovery)
 
 
 class _Retries:

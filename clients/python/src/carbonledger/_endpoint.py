@@ -8,8 +8,8 @@ import socket
 import ssl
 import threading
 import time
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from typing import cast
 from urllib.parse import urlsplit
@@ -18,10 +18,13 @@ from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from ._errors import ApiError
-from ._genesis import Genesis
+from ._errors import ApiError, ProofError
+from ._genesis import Genesis, host_of
+from ._note import READS_ALL, Checkpoint
+from ._policy import Policy
 
 _IDLE_SECONDS = 10
+_MAX_CHECKPOINT_BYTES = 160 << 10
 # The first ALPN offer asks a validator for its own key. The second gets that of its tls-cert, which may be pinned too.
 _PINNED_OFFERS = (["carbonledger-pinned-key/1", "http/1.1"], ["http/1.1"])
 
@@ -41,19 +44,20 @@ class Untrusted(NotSent):
 class Endpoint:
     """A validator at URL or NAME=URL, with a pool of connections."""
 
-    def __init__(self, address: str, genesis: Genesis, pins: Mapping[str, str], tls: ssl.SSLContext | None) -> None:
+    def __init__(
+        self, address: str, genesis: Genesis, pins: Mapping[str, str], tls: ssl.SSLContext | None, follows: bool
+    ) -> None:
         match = re.fullmatch(r"(?:([^=:/]+)=)?(https?://[^\s?#@,]+)", address.strip())
         if not match or not (url := urlsplit(match[2])).hostname:
             raise ValueError(f"{address!r} is not an address: write https://HOST:PORT or NAME=https://HOST:PORT")
-        name, self.url = match.groups()
+        self._name, self.url = match.groups()
         self._secure, self._host, self._prefix = url.scheme == "https", url.hostname, url.path.rstrip("/")
         self._port = url.port or (443 if self._secure else 80)
         if not self._secure and not _is_loopback(self._host):
             raise ValueError(f"{self.url} would send tokens unencrypted to another machine: use https://")
-        known = {v.name: v.tls_key_sha256.hex() for v in genesis.validators} | dict(pins)
-        expected = [name] if name else [self._host, *(v.name for v in genesis.validators if v.host == self._host)]
-        self._pins = {known[n].lower() for n in expected if n in known}
-        self._tls = tls
+        self._genesis, self._given_pins, self._tls, self._follows = genesis, dict(pins), tls, follows
+        self._pins = self._pins_among([(v.name, v.host, v.tls_key_sha256) for v in genesis.validators])
+        self.recovery = 0  # the number of the newest forced recovery that the validator has reported
         self._lock = threading.Lock()
         self._idle: list[tuple[float, HTTPConnection]] = []
         self._busy: set[socket.socket] = set()
@@ -74,6 +78,8 @@ class Endpoint:
             sock.settimeout(timeout)
             connection.request("GET" if body is None else "POST", self._prefix + path, body, headers)
             with connection.getresponse() as response:
+                if (number := response.getheader("Trailer-Carbonledger-Refounding", "")).isdecimal():
+                    self.recovery = int(number)
                 if response.status != 200:
                     raise _refusal(response)
                 yield response
@@ -106,7 +112,25 @@ class Endpoint:
                 self._idle.pop(0)[1].close()
             return self._idle.pop()[1] if self._idle else None
 
-    def _connect(self, timeout: float) -> HTTPConnection:
+    def _pins_among(self, validators: Sequence[tuple[str, str, bytes]]) -> set[str]:
+        """Selects the TLS keys for this address, from the name, host and key of each validator."""
+        known = {name: key.hex() for name, _, key in validators} | self._given_pins
+        at_host = [self._host, *(name for name, host, _ in validators if host == self._host)]
+        return {known[name].lower() for name in ([self._name] if self._name else at_host) if name in known}
+
+    def _follow_recoveries(self, timeout: float) -> bool:
+        """Pins the keys that the last forced recovery names, if links prove it, and reports whether there are any."""
+        with suppress(OSError, HTTPException, ProofError, UnicodeError, IndexError):
+            with closing(self._open(timeout, _unverified(_PINNED_OFFERS[0]))) as connection:
+                connection.request("GET", f"{self._prefix}/checkpoint", None, READS_ALL)
+                checkpoint = Checkpoint(connection.getresponse().read(_MAX_CHECKPOINT_BYTES).decode())
+            listed = Policy.from_genesis(self._genesis).last_recovery(checkpoint).validators
+            pins = self._pins_among([(v.name, host_of(v.address), v.tls_key_sha256) for v in listed])
+            self._pins = pins or self._pins
+            return bool(pins)
+        return False
+
+    def _connect(self, timeout: float, again: bool = False) -> HTTPConnection:
         try:
             if not self._secure:
                 return self._open(timeout, None)
@@ -116,6 +140,8 @@ class Endpoint:
             self._tls = self._tls or ssl.create_default_context()
             return self._open(timeout, self._tls)
         except ssl.SSLCertVerificationError as error:
+            if self._follows and not again and self._follow_recoveries(timeout):
+                return self._connect(timeout, again=True)
             raise Untrusted(
                 f"its TLS key is not the expected validator's, and no trusted CA certifies it ({error.verify_message}):"
                 " write the address as NAME=URL, and pass tls_pins for a new key or ssl_context for a private CA"
@@ -125,10 +151,7 @@ class Endpoint:
 
     def _open_pinned(self, timeout: float, protocols: list[str]) -> HTTPConnection | None:
         # A validator's own certificate is self-signed. The handshake proves possession of the key, which is pinned.
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        context.set_alpn_protocols(protocols)
-        connection = self._open(timeout, context)
+        connection = self._open(timeout, _unverified(protocols))
         certificate = cast(ssl.SSLSocket, connection.sock).getpeercert(binary_form=True)
         with suppress(ValueError, UnsupportedAlgorithm, x509.InvalidVersion):
             key = x509.load_der_x509_certificate(certificate or b"").public_key()
@@ -147,6 +170,13 @@ class Endpoint:
         connection.auto_open = 0  # a silent reconnect would skip the check of the pin
         connection.connect()
         return connection
+
+
+def _unverified(protocols: list[str]) -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context.set_alpn_protocols(protocols)
+    return context
 
 
 def _is_loopback(host: str) -> bool:

@@ -28,6 +28,10 @@ class ProofError(Error):
     """A proof or a policy is invalid."""
 
 
+class VoidReceipt(ProofError):
+    """A receipt is genuine, but a forced recovery did not keep its entry. Submit the same transaction again."""
+
+
 class Unavailable(Error):
     """No validator answered in time, or none could prove its identity."""
 

@@ -41,7 +41,7 @@ class Genesis:
             validators = tuple(
                 Validator(
                     name=v["name"],
-                    host=v["address"].split("/")[2].lower(),
+                    host=host_of(v["address"]),
                     voter=v.get("voter", True),
                     cosign_key=_key(v["cosign_key"]),
                     tls_key_sha256=_key(v["tls_key_sha256"]),
@@ -58,6 +58,10 @@ class Genesis:
     def message(self, tag: str, content: bytes) -> bytes:
         """Returns what a key signs for a tag such as "tx", "order" or "key" (docs/format.md, section 1)."""
         return f"carbonledger/{tag}/v1\0".encode() + self.hash + content
+
+
+def host_of(multiaddress: str) -> str:
+    return multiaddress.split("/")[2].lower()
 
 
 def _key(text: str) -> bytes:

@@ -13,6 +13,8 @@ from ._errors import ProofError
 
 LOG, COSIGNER = b"\x01", b"\x04"
 CHAIN = "carbonledger/validator-chain/v1"
+LINKS = "carbonledger/recoveries/v1"
+READS_ALL = {"Carbonledger-Validator-Chain": "1,recoveries"}  # otherwise a long checkpoint comes without these lines
 _CHECKPOINT = re.compile(r"(([^\0-\x1f]+)\n(0|[1-9][0-9]{0,19})\n(\S{44})\n)\n((?:— [^\0- +]+ [!-~]+\n){1,100})")
 
 
@@ -34,11 +36,22 @@ def unbase64(text: str, *, canonical: bool = True) -> bytes:
     return data
 
 
-def verify(key: bytes, signature: bytes, message: bytes, signer: str) -> None:
+def is_valid(key: bytes, signature: bytes, message: bytes) -> bool:
     try:
         Ed25519PublicKey.from_public_bytes(key).verify(signature, message)
-    except InvalidSignature:
-        raise ProofError(f"the signature of {signer} is invalid") from None
+    except (InvalidSignature, ValueError):
+        return False
+    return True
+
+
+def verify(key: bytes, signature: bytes, message: bytes, signer: str) -> None:
+    require(is_valid(key, signature, message), f"the signature of {signer} is invalid")
+
+
+def _cut(note: str, name: str) -> tuple[str, str]:
+    """Separates a checkpoint from the text of an attached line, which is empty if it has none."""
+    line = re.search(f"(?<=\n)— {name} (.+)\n", note)
+    return (note[: line.start()] + note[line.end() :], line[1]) if line else (note, "")
 
 
 @dataclass(frozen=True)
@@ -66,9 +79,9 @@ class Checkpoint:
     """A parsed checkpoint, not yet verified."""
 
     def __init__(self, note: str) -> None:
-        self.chain: str | None = None
-        if line := re.search(f"(?<=\n)— {CHAIN} (.*)\n", note):
-            self.chain, note = line[1], note[: line.start()] + note[line.end() :]
+        note, self.chain = _cut(note, CHAIN)
+        note, self.links = _cut(note, LINKS)
+        note, _ = _cut(note, "carbonledger/recovery-signers/v1")
         match = _CHECKPOINT.fullmatch(note)
         if not match or len(note.encode()) > 16_384:
             raise ProofError("the checkpoint is malformed")

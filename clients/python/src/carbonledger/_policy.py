@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from . import _chain
+from . import _chain, _recovery, tx
 from ._errors import FileError, ProofError
 from ._files import StrPath, read_text
 from ._genesis import Genesis
-from ._note import CHAIN, COSIGNER, LOG, Checkpoint, NoteKey, require
+from ._note import CHAIN, COSIGNER, LINKS, LOG, Checkpoint, NoteKey, require, unbase64
 
 _MAX_BYTES = 65_536
+_NEVER = (1 << 64) - 1
 _KEYWORDS = {"log", "witness", "group", "quorum", "any", "all", "none"}
 
 
@@ -43,12 +44,14 @@ class Group:
 
 @dataclass(frozen=True)
 class Policy:
-    """A c2sp.org/tlog-policy. One that asks for a majority of the validators follows their signed changes."""
+    """A c2sp.org/tlog-policy. One that asks for a majority of the validators follows changes and recoveries."""
 
     log: NoteKey
     witnesses: frozenset[NoteKey]
     quorum: Group
     history: tuple[_chain.VoterSet, ...] = ()
+    ended: tuple[tuple[_chain.VoterSet, ...], ...] = ()  # the chain of each earlier log
+    least_kept: int = 0  # it follows no recovery that keeps fewer entries
 
     @staticmethod
     def from_genesis(genesis: Genesis) -> Policy:
@@ -76,13 +79,16 @@ class Policy:
                 raise ProofError(f"line {number}: {error}") from None
         if parser.log is None or parser.quorum is None:
             raise ProofError("a policy needs a log line and a quorum line")
-        policy = Policy(parser.log, frozenset(parser.witnesses), parser.quorum)
-        chains = re.findall(f"^# {CHAIN} (.*)", text, re.MULTILINE)
-        if not chains or not policy._follows():
+        least = _comment(text, "carbonledger/follow-recoveries/v1", "0").replace("never", str(_NEVER))
+        require(re.fullmatch("[0-9]{1,20}", least) and int(least) <= _NEVER, 'follow-recoveries is a size or "never"')
+        policy = Policy(parser.log, frozenset(parser.witnesses), parser.quorum, least_kept=int(least))
+        if f"\n# {CHAIN} " not in f"\n{text}" or not policy._follows():
             return policy
-        history = _chain.decode(chains[0].strip())
-        require(len(chains) == 1 and history[-1].has_keys_of(policy._own()), "the chain is not of the policy's keys")
-        return replace(policy, history=tuple(history))
+        history = _chain.decode(unbase64(_comment(text, CHAIN)))
+        require(history[-1].has_keys_of(policy._own()), "the chain is not of the policy's keys")
+        ended = tuple(tuple(link.chain) for link in _recovery.decode(_comment(text, LINKS)))
+        require(all(ended) and _recovery.origins(policy.log.name, len(ended)), "the recoveries line lacks a chain")
+        return replace(policy, history=tuple(history), ended=ended)
 
     @property
     def validators(self) -> dict[str, NoteKey]:
@@ -91,11 +97,11 @@ class Policy:
 
     def verify(self, checkpoint: Checkpoint) -> Policy:
         """Verifies a checkpoint, and returns this policy with the validators of the checkpoint's time."""
-        require(
-            checkpoint.origin == self.log.name,
-            f"the checkpoint is of the log {checkpoint.origin!r}, not {self.log.name!r}:"
-            " after a refounding, pass the policy of the receipt's time",
-        )
+        if checkpoint.origin != self.log.name:
+            refound = self.last_recovery(checkpoint)
+            signers = self._for_log(checkpoint.origin, [_recovery.first_set(refound)]).verify(checkpoint)
+            _recovery.announce(refound.number)
+            return signers
         first, *later = self._candidates(checkpoint) or [self]
         try:
             return first._count(checkpoint)
@@ -104,6 +110,38 @@ class Policy:
                 with suppress(ProofError):
                     return candidate._count(checkpoint)
             raise
+
+    def last_recovery(self, checkpoint: Checkpoint) -> tx.Refound:
+        """Follows the links of a later log's checkpoint, and returns the recovery with which that log begins."""
+        try:
+            links = _recovery.decode(checkpoint.links)
+            names = _recovery.origins(checkpoint.origin, len(links))
+            require(self.log.name in names[:-1], "no proof of a forced recovery leads there")
+            require(self._follows() and self.least_kept < _NEVER, "the policy follows no forced recovery")
+            own, history = self._own(), self.history
+            for i in range(names.index(self.log.name), len(links)):
+                refound = links[i].verify(names[i], own, history)
+                require(refound.log_origin == names[i + 1], "a forced recovery names another log")
+                require(refound.kept.log_size >= self.least_kept, "the policy knows later signers of recoveries")
+                own = _recovery.first_set(refound)
+                history = (own,)
+            return refound
+        except ProofError as error:
+            raise ProofError(
+                f"the checkpoint is of the log {checkpoint.origin!r}, not {self.log.name!r} ({error}):"
+                ' if you accept a forced recovery, pass the policy from "carbonledger query policy"'
+            ) from None
+
+    def for_evidence(self, origin: str) -> tuple[Policy, int]:
+        """Returns the policy for a log of any date, and the number of its entries that count."""
+        names, chains = _recovery.origins(self.log.name, len(self.ended)), [*self.ended, self.history]
+        if origin not in names[:-1]:
+            return self, _NEVER
+        i = names.index(origin)
+        return self._for_log(origin, chains[i]), chains[i + 1][0].size - 1
+
+    def _for_log(self, origin: str, chain: Sequence[_chain.VoterSet]) -> Policy:
+        return replace(self._with(origin, chain[-1]), history=tuple(chain))
 
     def _count(self, checkpoint: Checkpoint) -> Policy:
         require(checkpoint.signed_by(self.log), "the checkpoint lacks the log's signature")
@@ -120,16 +158,22 @@ class Policy:
     def _candidates(self, checkpoint: Checkpoint) -> list[Policy]:
         if not self._follows():
             return []
-        shown = [] if checkpoint.chain is None else _chain.decode(checkpoint.chain)
+        shown = _chain.decode(unbase64(checkpoint.chain)) if checkpoint.chain else []
         run = _chain.trusted(self.log.name, self._own(), self.history, shown)
         at = max((i for i, s in enumerate(run) if s.size <= checkpoint.size), default=0)
-        return [self._with(s) for s in run[at : at + 2]]
+        return [self._with(self.log.name, s) for s in run[at : at + 2]]
 
-    def _with(self, voters: _chain.VoterSet) -> Policy:
+    def _with(self, origin: str, voters: _chain.VoterSet) -> Policy:
         old = set(self.validators.values())
-        new = {NoteKey(f"{self.log.name}/{name}", COSIGNER, key) for name, key in voters.voters}
+        new = {NoteKey(f"{origin}/{name}", COSIGNER, key) for name, key in voters.voters}
         quorum = self.quorum.substitute(Group.majority(old), Group.majority(new))
-        return Policy(replace(self.log, key=voters.log_key), (self.witnesses - old) | new, quorum)
+        return Policy(NoteKey(origin, LOG, voters.log_key), (self.witnesses - old) | new, quorum)
+
+
+def _comment(policy: str, name: str, default: str = "") -> str:
+    found: list[str] = re.findall(f"^# {name} (.*)", policy, re.MULTILINE)
+    require(len(found) <= 1, f"the line {name} is repeated")
+    return found[0].strip(" \t") if found else default
 
 
 class _Parser:

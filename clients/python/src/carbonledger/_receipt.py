@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Self
 
 from . import _transaction, _wire, tx
-from ._errors import ProofError
+from ._errors import ProofError, VoidReceipt
 from ._files import StrPath, read_bytes, read_text
 from ._genesis import Genesis
 from ._note import Checkpoint, NoteKey, require, sha256, unbase64, verify
@@ -70,6 +70,7 @@ def _parse(proof: Proof) -> tuple[re.Match[str], bytes]:
 def proven_entry(proof: Proof, policy: Policy) -> tx.OutcomeRecord | tx.Extract:
     match, record = _parse(proof)
     index, checkpoint = int(match[2]), Checkpoint(match[4])
+    policy, kept = policy.for_evidence(checkpoint.origin)
     policy = policy.verify(checkpoint)
     extract = _extract(record, index, policy) if record.startswith(_EXTRACT_PREFIX) else None
     leaf = extract.leaf if extract else sha256(b"\0", record)
@@ -77,7 +78,20 @@ def proven_entry(proof: Proof, policy: Policy) -> tx.OutcomeRecord | tx.Extract:
     entry = extract or _outcome(record, index)
     if entry.HasField("receipt"):
         require((entry.receipt.index, entry.receipt.height) == (index, entry.height), "the receipt is of another entry")
+    require_kept(index, kept)
     return entry
+
+
+def origin_of(proof: Proof) -> str:
+    return Checkpoint(_parse(proof)[0][4]).origin
+
+
+def require_kept(index: int, kept: int) -> None:
+    if index >= kept:
+        raise VoidReceipt(
+            f"the receipt is void: a forced recovery kept {kept} entries of the log, and this one has number {index}:"
+            " submit the same transaction again"
+        )
 
 
 def verify_inclusion(leaf: bytes, index: int, size: int, path: Sequence[bytes], root: bytes) -> None:
