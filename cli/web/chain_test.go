@@ -19,13 +19,13 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// chainVectors returns the policies and the genuine files of validators.json, by name.
-func chainVectors(t *testing.T) (policies, files map[string]string) {
+// chainVectors returns the policies and the files of validators.json (the genuine ones) or recoveries.json, by name.
+func chainVectors(t *testing.T, name string) (policies, files map[string]string) {
 	var vectors struct {
-		Policies map[string]string
-		Accepted []struct{ Name, File string }
+		Policies        map[string]string
+		Accepted, Cases []struct{ Name, File string }
 	}
-	raw, err := os.ReadFile("../../testdata/vectors/validators.json")
+	raw, err := os.ReadFile("../../testdata/vectors/" + name)
 	if err == nil {
 		err = json.Unmarshal(raw, &vectors)
 	}
@@ -33,7 +33,7 @@ func chainVectors(t *testing.T) (policies, files map[string]string) {
 		t.Fatal(err)
 	}
 	files = map[string]string{}
-	for _, v := range vectors.Accepted {
+	for _, v := range append(vectors.Accepted, vectors.Cases...) {
 		files[v.Name] = v.File
 	}
 	return vectors.Policies, files
@@ -44,7 +44,7 @@ func TestPageExplainsValidatorChanges(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
 	ctx, url := browsertest.Start(t), site(t, clitest.NewSolo(t))
-	policies, files := chainVectors(t)
+	policies, files := chainVectors(t, "validators.json")
 	for _, c := range []struct {
 		file, policy string
 		ok           bool
@@ -66,7 +66,7 @@ func TestPageExplainsValidatorChanges(t *testing.T) {
 func TestMemoryFollowsValidatorChanges(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	policies, files := chainVectors(t)
+	policies, files := chainVectors(t, "validators.json")
 	mux := http.NewServeMux()
 	mux.Handle("/static/", http.FileServer(http.Dir(".")))
 	mux.HandleFunc("/log/checkpoint", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, files["with the witness"]) })

@@ -35,7 +35,7 @@ func TestVerifier(t *testing.T) {
 		t.Fatal(err)
 	}
 	files := map[string]json.RawMessage{}
-	for _, name := range []string{"signed-messages.json", "records.json", "log.json", "state.json", "validators.json"} {
+	for _, name := range []string{"signed-messages.json", "records.json", "log.json", "state.json", "validators.json", "recoveries.json"} {
 		if files[name], err = os.ReadFile("../../testdata/vectors/" + name); err != nil {
 			t.Fatal(err)
 		}

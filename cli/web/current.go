@@ -11,10 +11,10 @@ import (
 // checkEvery is how often the site checks that some node is current.
 const checkEvery = 2 * time.Second
 
-// watchNodes keeps Site.behind up to date until ctx ends. A cached page needs no node, so without this check it would
-// pass for current during an outage.
+// watchNodes keeps Site.behind up to date until ctx ends, or the client learns of a forced recovery. A cached page needs
+// no node, so without this check it would pass for current during an outage.
 func (s *Site) watchNodes(ctx context.Context) {
-	for {
+	for known := s.Client.Refounding(); known == s.Client.Refounding(); {
 		select {
 		case <-ctx.Done():
 			return
@@ -25,6 +25,20 @@ func (s *Site) watchNodes(ctx context.Context) {
 		cancel()
 		s.behind.Store(err != nil)
 	}
+}
+
+// forget drops all that the site has cached, because a forced recovery may have made it void.
+func (s *Site) forget() {
+	s.height.Store(0)
+	s.kept.mu.Lock()
+	s.kept.all = nil
+	s.kept.mu.Unlock()
+	s.known.Lock()
+	s.known.all = nil
+	s.known.Unlock()
+	s.names.mu.Lock()
+	s.names.body = nil
+	s.names.mu.Unlock()
 }
 
 // staleSlot is the place for the warning in pages/layout.html.

@@ -196,6 +196,7 @@ type logPage struct {
 	Cosigned   []string
 	Why        string
 	Address    string
+	Recovered  bool
 	Validators []tx.Validator
 	*verifyPage
 }
@@ -206,7 +207,7 @@ func (s *Site) log(ctx context.Context, a *asked) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.Validators = out.Validators
+	p.Validators, p.Recovered = out.Validators, s.Client.Refounding() > 0
 	if p.verifyPage, err = s.proofs(ctx); err != nil || p.Policy == "" {
 		return p, err
 	}

@@ -102,9 +102,18 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 // many visitors look. When it returns, the relay of the market feed ends too.
 func (s *Site) Follow(ctx context.Context) {
 	defer s.marketRelay().Close()
-	var watcher sync.WaitGroup
-	defer watcher.Wait()
-	watcher.Go(func() { s.watchNodes(ctx) })
+	for ctx.Err() == nil {
+		history, end := context.WithCancel(ctx)
+		var follower sync.WaitGroup
+		follower.Go(func() { s.followHeight(history) })
+		s.watchNodes(ctx)
+		end()
+		follower.Wait()
+		s.forget()
+	}
+}
+
+func (s *Site) followHeight(ctx context.Context) {
 	for ctx.Err() == nil {
 		out, err := s.Client.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: s.height.Load() + 1})
 		if err == nil {

@@ -54,7 +54,12 @@ func (v *visit) explainError(err error) (int, *page.Message) {
 	}
 	no, rejected := errors.AsType[*tx.Rejection](err)
 	_, signerFailed := errors.AsType[*draft.SignerError](err)
+	recovery, recovered := errors.AsType[*api.RefoundedError](err)
 	switch {
+	case recovered:
+		return say(http.StatusConflict, v.T("账本已经过强制恢复", "The ledger continues after a forced recovery"),
+			v.T("此前在账本高度%v之后登记的业务均已作废。请刷新本页，并核对最近的业务。",
+				"What had been booked above height %v is void. Reload this page, and check your recent business.", recovery.Kept))
 	case errors.Is(err, errNoPage):
 		return http.StatusNotFound,
 			&page.Message{Title: v.T("没有这个页面，或您的角色不使用此页。", "There is no such page for your role.")}

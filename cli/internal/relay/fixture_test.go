@@ -29,6 +29,7 @@ type feedState struct {
 	// down fails queries and replays. stalled holds the live stream back.
 	down, stalled           bool
 	streams, replays, books int
+	refounding              uint32
 }
 
 // fixture is a relay between a fake upstream and an HTTP client, connected by pipes without buffers.
@@ -51,6 +52,8 @@ func (f *fixture) update(change func(*feedState)) feedState {
 }
 
 func (f *fixture) now() feedState { return f.update(func(*feedState) {}) }
+
+func (f *fixture) Refounding() uint32 { return f.now().refounding }
 
 func (f *fixture) grow(size uint64) { f.update(func(s *feedState) { s.size = size }) }
 

@@ -123,6 +123,16 @@ func TestOutage(t *testing.T) {
 	})
 }
 
+// A validator that was cut off from the site may continue at once, and reach the same event number.
+func TestRecoveryWithoutOutage(t *testing.T) {
+	withRelay(t, 5, func(f *fixture) {
+		r := f.get("feed").wantEvents(1, 5)
+		f.update(func(s *feedState) { s.refounding, s.instrument = 1, "recovered" })
+		r.wantEnd()
+		f.get("feed?after=4&once").want(200, "recovered")
+	})
+}
+
 func TestStalledUpstreamAbortsReplay(t *testing.T) {
 	withRelay(t, 5, func(f *fixture) {
 		f.get("feed?once").wantEvents(1, 5).wantEnd()

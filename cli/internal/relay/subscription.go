@@ -18,8 +18,8 @@ const (
 	outageTimeout = 15 * time.Second
 )
 
-// subscription is the upstream stream with its events. An outage ends it and its readers' streams. The next one starts
-// empty, because a forced recovery may have replaced the newest events.
+// subscription is the upstream stream with its events. An outage or a recovery ends it and its readers' streams. The next
+// one starts empty, because a forced recovery may have replaced the newest events.
 type subscription struct {
 	ctx      context.Context
 	upstream Upstream
@@ -69,8 +69,12 @@ func (r *Relay) start(position uint64) *subscription {
 func (r *Relay) watch(s *subscription) error {
 	confirmed := time.Now()
 	seen, _ := s.buffer.newest()
+	refounding := r.upstream.Refounding()
 	for sleep(s.ctx, checkInterval) == nil {
 		position, err := r.position(s.ctx)
+		if r.upstream.Refounding() != refounding {
+			return errors.New("a forced recovery may have replaced the newest events")
+		}
 		if newest, _ := s.buffer.newest(); newest > seen || err == nil && position == newest {
 			seen, confirmed = newest, time.Now()
 		} else if time.Since(confirmed) >= outageTimeout {

@@ -14,11 +14,13 @@ type Upstream interface {
 	Follow(ctx context.Context, in *marketdata.MarketFeedRequest, take func(*tx.MarketEvent) error) error
 	ListBooks(context.Context, *marketdata.ListBooksRequest) (*marketdata.ListBooksResponse, error)
 	GetBook(context.Context, *marketdata.GetBookRequest) (*marketdata.GetBookResponse, error)
+	// Refounding is the number of the newest forced recovery that a query has revealed.
+	Refounding() uint32
 }
 
 // Validators is the Upstream of a client, which fails over between its validators. It does not fill short pages, so a
 // snapshot costs the work of one page and has one feed position.
-type Validators struct{ Client *api.Client }
+type Validators struct{ *api.Client }
 
 // Follow implements Upstream.
 func (v Validators) Follow(ctx context.Context, in *marketdata.MarketFeedRequest, take func(*tx.MarketEvent) error) error {

@@ -8,6 +8,8 @@ export class Wrong extends Error {
 export class Malformed extends Wrong {}
 /** Genuine evidence that only a later release can read. */
 export class Later extends Wrong {}
+/** Genuine evidence of an entry that a forced recovery did not keep. */
+export class Void extends Wrong {}
 export const need = (ok, zh, en) => { if (!ok) throw new Wrong(zh, en); };
 
 export const text = new TextEncoder();

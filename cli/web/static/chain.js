@@ -8,24 +8,25 @@ import { need, bytes, same, hex, sha, number, base64, ed25519 } from './bytes.js
  * @typedef {{logKey: Uint8Array, voters: Voter[]}} Keys
  * @typedef {Keys & {size: bigint, body: Uint8Array, signatures: Array<[number, Uint8Array]>}} VoterSet
  * @typedef {{group: string, own: Keys, history: VoterSet[]}} Succession
- * @typedef {{log: Key, names: Map<string, Key | Group>, quorum: string, follows?: Succession | null}} Policy
+ * @typedef {{log: Key, names: Map<string, Key | Group>, quorum: string, follows?: Succession | null,
+ *   lineage?: import('./recovery.js').Lineage}} Policy
  * @typedef {{zh: string, en: string}} Hint
  */
 
 const tag = 'carbonledger/validator-chain/v1', maxBytes = 48000;
-const majority = voters => Math.floor(voters.length / 2) + 1;
+export const majority = voters => Math.floor(voters.length / 2) + 1;
 const sameVoter = (a, b) => a.name === b.name && same(a.key, b.key);
 const sameKeys = (a, b) => same(a.logKey, b.logKey) && a.voters.length === b.voters.length &&
   a.voters.every(v => b.voters.some(w => sameVoter(v, w)));
 
 /**
  * Decodes a chain from its one valid encoding. It verifies no signature.
- * @param {string} text base64
+ * @param {Uint8Array} raw
  * @returns {VoterSet[]}
  */
-function decode(text) {
+export function decode(raw) {
   const valid = ok => need(ok, '验证节点变更链的格式有误', 'the validator chain is malformed');
-  const raw = base64(text), sets = [];
+  const sets = [];
   valid(raw.length > 0 && raw.length <= maxBytes);
   let at = 0;
   const take = n => { valid(at + n <= raw.length); return raw.subarray(at, at += n); };
@@ -53,6 +54,10 @@ function decode(text) {
   return sets;
 }
 
+/** @type {(policy: string, name: string) => string[]} the values of a policy's comments with a name */
+export const comments = (policy, name) => policy.split('\n').filter(line => line.startsWith(`# ${name} `))
+  .map(line => line.slice(`# ${name} `.length).replace(/^[ \t]+|[ \t]+$/g, ''));
+
 /**
  * Decides whether a policy follows changes: only if it asks for a simple majority of its validators.
  * @param {Policy} p
@@ -68,8 +73,7 @@ export function succession(p, text) {
   });
   if (!group) return null;
   const own = { logKey: p.log.key, voters: validators.map(([, k]) => ({ name: k.name.slice(prefix.length), key: k.key })) };
-  const comment = `# ${tag} `, lines = text.split('\n').filter(line => line.startsWith(comment));
-  const history = lines.length ? decode(lines[0].slice(comment.length).replace(/^[ \t]+|[ \t]+$/g, '')) : [];
+  const lines = comments(text, tag), history = lines.length ? decode(base64(lines[0])) : [];
   need(!lines.length || lines.length === 1 && sameKeys(history.at(-1), own),
     '验证策略中的变更链重复，或与其验证节点不符：请重新获取策略',
     "the policy's validator-chain line is repeated or does not end with its validators: get the policy again");
@@ -77,14 +81,15 @@ export function succession(p, text) {
 }
 
 /**
- * Separates a signed checkpoint from its chain.
+ * Separates a signed checkpoint from an attached line.
  * @param {string} note
- * @returns {{bare: string, chain: string}} chain is empty if there is none
+ * @param {string} [name] the line's, by default that of the chain
+ * @returns {[string, string]} the rest, and the line's text, which is empty if there is none
  */
-export function cut(note) {
-  const marker = `\n— ${tag} `, start = note.indexOf(marker), end = note.indexOf('\n', start + 1);
-  if (start < 0 || end <= start + marker.length) return { bare: note, chain: '' };
-  return { bare: note.slice(0, start) + note.slice(end), chain: note.slice(start + marker.length, end) };
+export function cut(note, name = tag) {
+  const marker = `\n— ${name} `, start = note.indexOf(marker), end = note.indexOf('\n', start + 1);
+  if (start < 0 || end <= start + marker.length) return [note, ''];
+  return [note.slice(0, start) + note.slice(end), note.slice(start + marker.length, end)];
 }
 
 /**
@@ -110,12 +115,12 @@ async function signed(origin, sets, i) {
  * @param {VoterSet[]} sets the checkpoint's
  * @returns {Promise<{run: VoterSet[], hint?: Hint}>} hint says why the run ends before the chain does
  */
-async function trusted(p, sets) {
+export async function trusted(p, sets) {
   const { own, history } = p.follows;
-  need(sets.slice(0, history.length).every((s, i) => same(s.body, history[i].body)),
+  need(sets.slice(0, history.length).every((s, i) => s.size === history[i].size && sameKeys(s, history[i])),
     '检查点的验证节点变更链与验证策略矛盾：系伪造，或属于另一个网络',
     "the checkpoint's validator chain contradicts the policy's: it is forged, or belongs to another network");
-  if (sets.length <= history.length) return { run: history };
+  if (sets.length < history.length) return { run: history };
   let from = 0, to = history.length;
   for (let i = to; i < sets.length; i++) {
     if (i > 0 && to === i && await signed(p.log.name, sets, i)) to++;
@@ -134,16 +139,17 @@ async function trusted(p, sets) {
  * Puts a set's log key and voters in place of the policy's. External witnesses stay.
  * @param {Policy} p one that follows changes
  * @param {VoterSet} set
+ * @param {string} [origin] of the set's log
  * @returns {Promise<Policy>} p itself if it has these keys
  */
-async function withSet(p, set) {
-  if (sameKeys(set, p.follows.own)) return p;
+export async function withSet(p, set, origin = p.log.name) {
+  if (origin === p.log.name && sameKeys(set, p.follows.own)) return p;
   const keyOf = async (name, kind, key) => ({ name, key, log: kind === 1, id: hex((await sha(name, '\n', kind, key)).subarray(0, 4)) });
   const names = new Map(p.names), of = set.voters.map(v => `validator ${v.name}`); // no name in a policy has a space
   for (const member of names.get(p.follows.group).of) names.delete(member);
-  for (const [i, v] of set.voters.entries()) names.set(of[i], await keyOf(`${p.log.name}/${v.name}`, 4, v.key));
+  for (const [i, v] of set.voters.entries()) names.set(of[i], await keyOf(`${origin}/${v.name}`, 4, v.key));
   names.set(p.follows.group, { k: majority(of), of });
-  return { log: await keyOf(p.log.name, 1, set.logKey), names, quorum: p.quorum };
+  return { log: await keyOf(origin, 1, set.logKey), names, quorum: p.quorum };
 }
 
 /**
@@ -161,6 +167,6 @@ export async function candidates(p, chain, size) {
     };
     return { policies: [p], hint: chain ? hint : undefined };
   }
-  const { run, hint } = await trusted(p, chain ? decode(chain) : []), i = Math.max(run.findLastIndex(s => s.size <= size), 0);
+  const { run, hint } = await trusted(p, chain ? decode(base64(chain)) : []), i = Math.max(run.findLastIndex(s => s.size <= size), 0);
   return { policies: run.length ? await Promise.all(run.slice(i, i + 2).map(set => withSet(p, set))) : [p], hint };
 }

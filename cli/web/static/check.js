@@ -1,6 +1,6 @@
 // The page on which a visitor drops a file.
 import { learn, policy, included, record, stateFile, statement, decode, read, isLater, genuine } from './verify.js';
-import { hex, unhex, Wrong, Later } from './bytes.js';
+import { hex, unhex, Wrong, Later, Void } from './bytes.js';
 import { t, say, account, tonnes, day, outcome, tookNoEffect, directory, render } from './answer.js';
 
 const place = document.getElementById('check'), result = document.getElementById('result'), drop = document.querySelector('.drop');
@@ -51,7 +51,7 @@ async function receipt(file, p) {
   }
   if (part) rows.push([t('摘录对象', 'Extract for'), part.party], [t('摘录签署方', 'Extract signed by'), part.signers.join(', ')]);
   rows.push([t('联署方', 'Cosigned by'), at.checkpoint.cosigned.map(c => c.name).join(', ')]);
-  if (at.checkpoint.policy !== p) {
+  if (at.checkpoint.policy !== p && at.kept === undefined && !at.checkpoint.recoveries.length) {
     rows.push([t('验证节点变更', 'Validator changes'), t('签署所用的密钥与策略所列不同，二者由验证节点变更链衔接。',
       'The signing keys differ from those in the policy. The validator chain links the two.')]);
   }
@@ -101,7 +101,7 @@ function compareText(page, doc, found) {
   want.forEach((value, i) => {
     if (value !== null && cells[i] !== String(value)) throw new Wrong(`证明文字与回执不符：“${cells[i]}”应为“${value}”`, `the certificate shows "${cells[i]}", but its receipt has "${value}"`);
   });
-  const known = numbers({ record: found.entry, body: found.body, signatures: found.signatures, at: { ...at, checkpoint: { ...at.checkpoint, policy: null } }, since: '2017' /* the year of the old CCER */ });
+  const known = numbers({ record: found.entry, body: found.body, signatures: found.signatures, at: { ...at, kept: null, checkpoint: { ...at.checkpoint, policy: null, recoveries: null } }, since: '2017' /* the year of the old CCER */ });
   const sums = found.body?.operations.some(o => o.bring_forward_page); // of a page's rows, which are too many to be shown
   for (const cell of sums ? [] : doc.querySelectorAll('td, p bdi')) {
     for (const n of cell.textContent.replaceAll(/ed25519:|SHA-256/g, ' ').match(number) ?? []) {
@@ -204,16 +204,16 @@ async function judge(text) {
   if (begin.startsWith('carbonledger/state-proof@')) {
     const s = await stateFile(file, p), retired = s.key[0] === 0x58 && s.value;
     const later = s.at.later || (retired ? isLater('SerialRange', s.value) : s.key[0] === 6 && s.value?.length > 64);
-    if (retired) return { later, ...retirement(read('SerialRange', s.value, later)) };
+    if (retired) return { later, at: s.at, ...retirement(read('SerialRange', s.value, later)) };
     const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day || '-']];
     if (s.key[0] === 6 && s.value?.length >= 48) {
       const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记持仓', 'registry holding'), t('交易持仓', 'trading holding'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
       rows[1] = [t('持仓（吨）', 'Holding (t)'), names.map((n, i) => `${n} ${v.getBigInt64(8 * i)}`).join(', ')];
       const [holder, instrument] = utf8.decode(s.key.subarray(1)).split('\0');
-      return { rows, later, says: t(say`状态证明有效：它载明${account(holder)}在账本高度${s.root.height}的${instrument}持仓。`,
+      return { rows, later, at: s.at, says: t(say`状态证明有效：它载明${account(holder)}在账本高度${s.root.height}的${instrument}持仓。`,
         say`This state proof is valid: it shows the ${instrument} holding of ${account(holder)} at height ${s.root.height}.`) };
     }
-    return { rows, later, says: t(say`状态证明有效：在账本高度${s.root.height}，该记录${s.value ? '存在' : '不存在'}。`,
+    return { rows, later, at: s.at, says: t(say`状态证明有效：在账本高度${s.root.height}，该记录${s.value ? '存在' : '不存在'}。`,
       say`This state proof is valid: the record ${s.value ? 'exists' : 'does NOT exist'} at height ${s.root.height}.`) };
   }
   if (begin.startsWith('{')) {
@@ -224,7 +224,7 @@ async function judge(text) {
     const says = t(say`${account(s.party)}自${since}至${end(s.to)}的这份对账单真实且完整。`,
       say`This statement of ${account(s.party)} from ${since} up to ${end(s.to)} is valid and complete.`);
     const later = s.records.some(r => r.later);
-    return { says, later, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length],
+    return { says, later, at: s.to.at, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length],
       [t('此前笔数', 'Earlier transactions'), s.before],
       s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
   }
@@ -245,11 +245,20 @@ function caveat() {
   return note;
 }
 
+/** @type {(at: Record<string, any>) => HTMLElement[]} says which forced recoveries lie between a file and the policy */
+function recoveryNotes({ kept, checkpoint }) {
+  const notes = checkpoint.recoveries.map(({ number, kept }) => t(
+    `已凭文件所附的证明跟随第${number}次强制恢复。此前的回执，账本高度超过${kept.height}的均已作废。`,
+    `The policy followed forced recovery ${number}, which the file proves. Earlier receipts are void above height ${kept.height}.`));
+  if (kept !== undefined) notes.push(t('此后发生过强制恢复，该记录已被保留。', 'A later forced recovery kept this entry.'));
+  return notes.map(note => node('p', note));
+}
+
 /** Shows what a genuine file proves. It is green only if all of the file was checked. */
 async function show(found) {
   const answer = render(found.says, isOwnLog() ? await directory : new Map());
   answer[0].classList.toggle('void', Boolean(found.noEffect));
-  answer.splice(1, 0, caveat());
+  answer.splice(1, 0, ...recoveryNotes(found.at), caveat());
   if (found.later) {
     answer.splice(1, 0, node('p', t('该文件似由较新版本写入，其中部分内容本页无法显示。请用较新版本查看全部内容。',
       'It appears to have been written by a later release, and has parts that this page cannot show. Use a later release to see all of it.')));
@@ -262,8 +271,9 @@ async function show(found) {
 }
 
 function refuse(e) {
-  const verdict = e instanceof Later ? t('未能核验', 'Not checked') : t('核验未通过', 'Verification failed');
-  result.className = e instanceof Later ? '' : 'bad';
+  const [kind, verdict] = e instanceof Later ? ['', t('未能核验', 'Not checked')]
+    : e instanceof Void ? ['voided', t('已作废', 'Void')] : ['bad', t('核验未通过', 'Verification failed')];
+  result.className = kind;
   result.replaceChildren(node('strong', verdict), node('p', e instanceof Wrong ? t(e.zh, e.en) : String(e)));
 }
 

@@ -1,6 +1,6 @@
 // Remembers in this browser what the log was, and checks at each visit that it has only grown since. A site
 // that shows this visitor another history is found out.
-import { policy, checkpoint, growth, consistent, hex, unhex, Wrong } from './verify.js';
+import { learn, policy, checkpoint, growth, consistent, hex, unhex, Wrong } from './verify.js';
 
 const zh = document.documentElement.lang.startsWith('zh');
 const t = (chinese, english) => zh ? chinese : english;
@@ -37,11 +37,11 @@ function say(kind, text, more) {
 }
 
 /**
- * Reports whether signed changes lead from a remembered policy to the keys and the quorum of the site's.
+ * Reports whether proofs lead from a remembered policy to the keys and the quorum of the site's.
  * @param {string} remembered
  * @param {string} note
  * @param {import('./chain.js').Policy} current
- * @returns {Promise<boolean>}
+ * @returns {Promise<{leads: boolean, kept?: bigint}>} kept is set if they cross a forced recovery
  */
 async function leadsTo(remembered, note, current) {
   const rule = (p, name) => {
@@ -50,15 +50,17 @@ async function leadsTo(remembered, note, current) {
   };
   const keys = p => hex(p.log.key) + rule(p, p.quorum);
   try {
-    return keys((await checkpoint(new TextEncoder().encode(note), await policy(remembered))).policy) === keys(current);
+    learn(await (await fetch(new URL('schema.json', import.meta.url))).json());
+    const reached = await checkpoint(new TextEncoder().encode(note), await policy(remembered));
+    return { leads: keys(reached.policy) === keys(current), kept: reached.recoveries[0]?.kept.log_size };
   } catch (e) {
-    if (e instanceof Wrong) return false;
+    if (e instanceof Wrong) return { leads: false };
     throw e;
   }
 }
 
 async function look() {
-  const request = { cache: 'no-store', headers: { 'Carbonledger-Validator-Chain': '1' } };
+  const request = { cache: 'no-store', headers: { 'Carbonledger-Validator-Chain': '1,recoveries' } };
   const note = await (await fetch(new URL('../log/checkpoint', import.meta.url), request)).text(), own = place.dataset.policy;
   const current = await policy(own), now = await checkpoint(new TextEncoder().encode(note), current), before = JSON.parse(localStorage.getItem(name) ?? 'null');
   const keep = () => localStorage.setItem(name, JSON.stringify({ size: String(now.size), root: hex(now.root), note, policy: own, day: new Date().toISOString().slice(0, 10) }));
@@ -69,13 +71,19 @@ async function look() {
   }
   const old = BigInt(before.size), [low, high] = old <= now.size ? [old, now.size] : [now.size, old];
   const [first, second] = old <= now.size ? [unhex(before.root), now.root] : [now.root, unhex(before.root)];
+  const { leads, kept } = before.policy === own ? { leads: true } : await leadsTo(before.policy, note, current);
+  const changed = leads ? '' : t('验证策略自那时起有变更，请向其他来源核实。', ' The verification policy has changed since then: confirm it with another source.');
+  if (kept < old) {
+    keep();
+    return say('', t(`强制恢复已获证明：本浏览器所记日志的 ${old} 条中，只保留了前 ${kept} 条，其余已作废。现已记住新的日志（${size} 条）。`,
+      `A proven forced recovery kept ${kept} of the ${old} entries that this browser remembers. The others are void. It now remembers the new log: ${size} entries.`) + changed);
+  }
   if (old > now.size) {
     return say('', t(`这份日志比本浏览器记住的（${old} 条）短：该节点落后，请稍后再试。`, `This log is shorter than the one that this browser remembers (${old} entries): the node is behind. Try again later.`));
   }
   if (!await consistent(low, high, low === high ? [] : await growth(node(Number(high)), Number(low), Number(high)), first, second)) {
     return say('bad', t('日志已被篡改：它不是本浏览器所记日志的延续。请保存以下两个检查点，并交给审计方。', 'THE LOG WAS CHANGED: it does not extend the one that this browser remembers. Keep both checkpoints, and show them to an auditor.'), before.note + '\n' + note);
   }
-  const changed = before.policy !== own && !await leadsTo(before.policy, note, current) ? t('验证策略自那时起有变更，请向其他来源核实。', ' The verification policy has changed since then: confirm it with another source.') : '';
   keep();
   say('good', t(`本浏览器已核对：自 ${before.day} 起日志只增不改，从 ${old.toLocaleString('en')} 条到 ${size} 条。`, `This browser checked that since ${before.day} the log has only grown, from ${old.toLocaleString('en')} to ${size} entries.`) + changed);
 }

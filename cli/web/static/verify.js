@@ -1,9 +1,10 @@
 // Verifies the ledger's files offline, in the browser: receipts, state proofs
 // and statements. docs/format.md specifies every step; the numbers in brackets are its sections.
-import { Wrong, Malformed, Later, need, text, bytes, same, compare, hex, unhex, sha, eight, number, base64, utf8, ed25519 } from './bytes.js';
+import { Wrong, Malformed, Later, Void, need, text, bytes, same, compare, hex, unhex, sha, eight, number, base64, utf8, ed25519 } from './bytes.js';
 import { succession, cut, candidates } from './chain.js';
+import { lineage, follow, forEvidence, linksTag, signersTag } from './recovery.js';
 
-export { Wrong, hex, unhex };
+export { Wrong, Void, hex, unhex };
 
 const form = (ok, en) => { if (!ok) throw new Malformed('记录的格式不符合规定（' + en + '）', en); };
 
@@ -297,7 +298,8 @@ export async function policy(s) {
     }
   }
   bad(log && quorum, 'the policy lacks a log or quorum line');
-  return { log, names, quorum, follows: succession({ log, names, quorum }, s) };
+  const p = { log, names, quorum, follows: succession({ log, names, quorum }, s) };
+  return { ...p, lineage: lineage(p, s) };
 }
 
 const lastIndex = (b, ...what) => {
@@ -311,17 +313,18 @@ const lastIndex = (b, ...what) => {
  * Verifies a checkpoint against the validators of its time.
  * @param {Uint8Array} note
  * @param {Policy} p
- * @returns {Promise<{size: bigint, root: Uint8Array, cosigned: Array<{name: string, at: bigint}>, policy: Policy}>}
- *   policy has these validators; it is p unless the validator chain led to others
+ * @returns {Promise<{size: bigint, root: Uint8Array, cosigned: Array<{name: string, at: bigint}>, policy: Policy,
+ *   recoveries: Array<Record<string, any>>}>} policy has these validators; it is p unless changes or recoveries led to others
  */
 export async function checkpoint(note, p) {
-  const { bare, chain } = cut(utf8(note)), [origin, size] = bare.split('\n', 2);
-  const ours = origin === p.log.name && /^[0-9]{1,20}$/.test(size);
-  const { policies, hint } = ours ? await candidates(p, chain, BigInt(size)) : { policies: [p] };
+  const [unchained, chain] = cut(utf8(note)), [unlinked, links] = cut(unchained, linksTag), [bare] = cut(unlinked, signersTag);
+  const [origin, size] = bare.split('\n', 2), open = (raw, genesis) => transaction(raw, genesis, isLater('Transaction', raw));
+  const { policy: own, recoveries } = origin === p.log.name ? { policy: p, recoveries: [] } : await follow(p, origin, links, open);
+  const { policies, hint } = /^[0-9]{1,20}$/.test(size) ? await candidates(own, chain, BigInt(size)) : { policies: [own] };
   let first;
   for (const policy of policies) {
     try {
-      return { ...await pinnedCheckpoint(bytes(bare), policy), policy };
+      return { ...await pinnedCheckpoint(bytes(bare), policy), policy, recoveries };
     } catch (e) {
       if (!(e instanceof Wrong)) throw e;
       first ??= e;
@@ -337,7 +340,6 @@ async function pinnedCheckpoint(note, p) {
   const bad = (ok, en) => need(ok, '检查点格式有误（' + en + '）', en);
   bad(note.length <= 16384 && !note.some(c => c < 32 && c !== 10) && note.at(-1) === 10 && split >= 0 && split < note.length - 2, 'the checkpoint is not a valid signed note');
   const signed = note.subarray(0, split + 1), three = utf8(signed).split('\n'), lines = utf8(note.subarray(split + 2, -1)).split('\n');
-  need(three[0] === p.log.name, '检查点属于另一份日志：' + three[0], 'the checkpoint belongs to another log: ' + three[0]);
   bad(three.length === 4 && /^(0|[1-9][0-9]{0,19})$/.test(three[1]) && BigInt(three[1]) < 1n << 64n && lines.length <= 100, 'malformed checkpoint');
   const root = base64(three[2]), wanted = new Map(), signers = new Map();
   for (const key of [p.log, ...p.names.values()]) if (key.key) wanted.set(key.name + key.id, key);
@@ -475,7 +477,7 @@ async function extractSigners(signed, p) {
   return [...signers].map(k => k.name);
 }
 
-/** A receipt's place in the log (8). If it holds an extract, that is verified too. */
+/** A receipt's place in the log (8). If it holds an extract, that is verified too. kept is set if a recovery has ended its log. */
 export async function included(file, p, leaf = null) {
   need(file.length <= 163840, '文件超过 163,840 字节', 'the receipt exceeds 163,840 bytes');
   let split = -1;
@@ -489,13 +491,19 @@ export async function included(file, p, leaf = null) {
   }
   need(raw, '记录过长，未载于回执：请用命令行并附上记录文件（--leaf）', 'the record is too long for the receipt: use the command line, and pass the record with --leaf');
   form(lines.length && /^index (0|[1-9][0-9]{0,18})$/.test(lines[0]), 'the index line is missing or malformed');
-  const c = await checkpoint(file.subarray(split + 2), p);
+  const note = file.subarray(split + 2), { policy: ofLog, kept } = await forEvidence(p, utf8(note).split('\n', 1)[0]);
+  const c = await checkpoint(note, ofLog);
   const index = BigInt(lines[0].slice(6)), path = lines.slice(1).map(s => base64(s));
   const part = isExtract(raw) ? await extract(raw, index, c.policy) : null, hash = part ? part.leaf : await sha(0, raw);
   form(index < c.size && path.length <= 63 && path.every(x => x.length === 32), 'malformed inclusion proof');
   const root = await lead(index, c.size, hash, path);
   need(root && same(root, c.root), '记录不在日志中：包含证明与检查点的根哈希不符', "the record is not in the log: the inclusion proof does not match the checkpoint's root");
-  return { index, raw, leaf: hash, checkpoint: c, extract: part, later: part ? part.later : isLater('OutcomeRecord', raw) };
+  if (kept !== undefined && index >= kept) {
+    throw new Void(`文件真实，但其记录（登记号${index}）未被保留：强制恢复只保留到登记号${kept - 1n}为止。请重新提交同一笔账本交易，或重新获取证明、对账单。`,
+      `The file is genuine, but its entry (number ${index}) was not kept: a forced recovery kept the log only up to number ${kept - 1n}. ` +
+      'Submit the same transaction again, or fetch a new proof or statement.');
+  }
+  return { index, raw, leaf: hash, checkpoint: c, kept, extract: part, later: part ? part.later : isLater('OutcomeRecord', raw) };
 }
 
 // State proofs (9).

@@ -157,5 +157,13 @@ async (files) => {
   const verify = async x => verifiers[x.kind](text.encode(x.file), await v.policy(changes.policies[x.policy]));
   for (const x of changes.accepted) await takes(`${x.name} (${x.policy})`, () => verify(x));
   await refuses('validators', changes.refused, verify);
+
+  const recoveries = files['recoveries.json'], kinds = { ...verifiers, 'state proof': v.stateFile };
+  for (const x of recoveries.cases) {
+    const verdict = await v.policy(recoveries.policies[x.policy]).then(p => kinds[x.kind](text.encode(x.file), p)).then(() => 'valid',
+      e => e instanceof v.Void ? 'void' : !(e instanceof v.Wrong) ? e.stack : x.verdict === 'consent' && /If you accept/.test(e.en) ? 'consent' : 'invalid');
+    count[x.verdict === 'valid' ? 'taken' : 'refused']++;
+    if (verdict !== x.verdict) wrong.push(`${x.name} (${x.policy}): ${verdict}`);
+  }
   return { wrong, taken: count.taken, refused: count.refused };
 }
