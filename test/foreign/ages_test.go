@@ -3,6 +3,7 @@
 package foreign
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/binary"
@@ -39,6 +40,7 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 	l.saveReceipt(kept, in("kept.tlog-proof"))
 	// Shanghai survives, and misses the last transactions.
 	survivor := l.Validators[1]
+	attestedCheckpoint(t, survivor, third, 2)
 	l.Stop(survivor)
 	l.AwaitServing()
 	l.saveReceipt(l.publish(2), in("void.tlog-proof"))
@@ -50,13 +52,7 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 	later := l.publish(1)
 	l.Audit(l.Validators, "--policy", in("policy.txt"), "--refounding", in("signed.tx"), "--save", in("copy")).Must()
 	l.run("receipt", "get", fmt.Sprint(later.Index), "--log", in("copy"), "--genesis", l.Genesis, "--refounding", in("signed.tx"), "--out", in("later.tlog-proof"))
-	served := process.Await(t, "a checkpoint with attested signers", func() ([]byte, error) {
-		note, err := (&remote.Log{URL: logURL(survivor), Client: http.DefaultClient}).Get(t.Context(), proof.CheckpointPath)
-		if err == nil && voterchain.SignersOf(note) == nil {
-			err = errors.New("it has none yet")
-		}
-		return note, err
-	})
+	served := attestedCheckpoint(t, survivor, third, 1)
 	l.Stop(survivor)
 
 	verify := func(log, policy string, more ...string) (string, error) {
@@ -117,6 +113,20 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 			t.Errorf("%s: %v %s", c.what, err, out)
 		}
 	}
+}
+
+// attestedCheckpoint waits for a checkpoint in which a number of voters attest that a key can sign a recovery.
+func attestedCheckpoint(t *testing.T, v *process.Validator, key tx.PrivateKey, voters int) []byte {
+	t.Helper()
+	return process.Await(t, "a checkpoint with attested signers", func() ([]byte, error) {
+		signed, err := (&remote.Log{URL: logURL(v), Client: http.DefaultClient}).Get(t.Context(), proof.CheckpointPath)
+		for _, attested := range voterchain.SignersOf(signed) {
+			if bytes.Contains(attested.Signers, key.Public().Key) && len(attested.By) >= voters {
+				return signed, nil
+			}
+		}
+		return nil, errors.Join(err, errors.New("too few voters have attested the key"))
+	})
 }
 
 // wantThirdPartyReads checks that readers which know no attached line accept a receipt and a checkpoint that have them.

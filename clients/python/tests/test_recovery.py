@@ -5,7 +5,7 @@ import urllib.request
 import pytest
 
 from carbonledger import Client, Policy, Proof, Unavailable, VoidReceipt, _recovery, api, tx
-from carbonledger._note import READS_ALL
+from carbonledger._note import READS_ALL, _cut, unbase64
 from network import Network, run, unique, wait_for
 
 PERSONS = [f"{party}{second}" for party in ("ministry", "registry", "auditor") for second in ("", "-2")]
@@ -42,7 +42,8 @@ def test_a_running_client_crosses_a_recovery(
 
     def is_attested() -> bool:
         with urllib.request.urlopen(urllib.request.Request(f"{net.urls[survivor]}/checkpoint", None, READS_ALL)) as r:
-            return b"recovery-signers" in r.read()
+            _, history = _cut(r.read().decode(), "carbonledger/recovery-signers/v1")
+        return any(len(attestations) >= 2 * 112 for attestations in _recovery._fields(unbase64(history))[1::2])
 
     before, kept = balance(), pay(1)
     net.converge()
