@@ -21,8 +21,8 @@ func TestLinksAgreeWithTheLedger(t *testing.T) {
 	parties := []string{"ministry", "registry", "auditor"}
 	lines := []string{"ministry o1: account id=auditor role=auditor keys=auditor,auditor/2"}
 	for _, party := range parties {
-		// Two keys of one person with different rights, an approver, a reader, a revoked key, and one that is not yet valid.
-		for i, key := range []string{"3:1:Third", "4:2:Third", "5:2:Fifth", "6:16:Sixth", "7::Seventh", "8::Eighth:9000000"} {
+		// Two keys of one person with different rights, two approvers, a reader, a revoked key, and one that is not yet valid.
+		for i, key := range []string{"3:1:Third", "4:2:Third", "5:2:Fifth", "6:16:Sixth", "7::Seventh", "8::Eighth:9000000", "9:2:Ninth"} {
 			lines = append(lines, fmt.Sprintf("%s k%d: add-key key=%[1]s/%[3]s", party, i, key))
 		}
 		lines = append(lines, fmt.Sprintf("%s r: revoke-key key=%[1]s/7", party))
@@ -58,10 +58,10 @@ func TestLinksAgreeWithTheLedger(t *testing.T) {
 
 	for _, party := range parties {
 		verdicts := map[bool]int{}
-		for subset := range 1 << 8 {
+		for subset := range 1 << 9 {
 			signers := slices.DeleteFunc([]string{"ministry", "ministry/2", "ministry/5", "registry", "registry/2", "auditor", "auditor/2"},
 				func(name string) bool { return strings.HasPrefix(name, party) })
-			for i, suffix := range []string{"", "/2", "/3", "/4", "/5", "/6", "/7", "/8"} {
+			for i, suffix := range []string{"", "/2", "/3", "/4", "/5", "/6", "/7", "/8", "/9"} {
 				if subset>>i&1 == 1 {
 					signers = append(signers, party+suffix)
 				}

@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/internal/textfile"
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/api"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
@@ -226,8 +227,16 @@ func stands(cmd *cobra.Command, g *access.Flags, p *proof.Policy, index uint64, 
 			"\"carbonledger query policy\" prints one that also recognizes the receipts which it made void\n", c.Origin)
 	}
 	r, err := g.Refounded()
-	if err != nil || r == nil || index < r.Kept.LogSize || !proof.Succeeds(r.LogOrigin, c.Origin) {
+	if err != nil || r == nil || !proof.Succeeds(r.LogOrigin, c.Origin) {
 		return err
+	}
+	if index < r.Kept.LogSize {
+		previous := voterchain.Origin(strings.TrimSuffix(r.LogOrigin, voterchain.Origin("", int(r.Number))), int(r.Number)-1)
+		if known, _ := p.Earlier(previous); known == nil && previous != c.Origin {
+			cmd.PrintErrf("carbonledger: warning: not checked whether a recovery before refounding %d made this void: "+
+				"give the policy that \"carbonledger query policy\" prints\n", r.Number)
+		}
+		return nil
 	}
 	return fmt.Errorf("this receipt %w: refounding %d (%s) kept %d entries of the log, and this one has number %d: "+
 		"send the transaction again, the same file; fetch a proof or a statement again", proof.ErrVoid, r.Number, r.Document, r.Kept.LogSize, index)

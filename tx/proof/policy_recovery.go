@@ -45,6 +45,8 @@ type lineage struct {
 type endedLog struct {
 	policy *Policy
 	kept   uint64
+	// by names the recovery.
+	by string
 }
 
 // readLineage reads the comments about recoveries, each of which may stand once.
@@ -75,7 +77,7 @@ func (p *Policy) readLineage(earlier, follow []string) (err error) {
 		if err != nil {
 			return damaged
 		}
-		p.lineage.ended = append(p.lineage.ended, endedLog{old, next[0].Size - 1})
+		p.lineage.ended = append(p.lineage.ended, endedLog{old, next[0].Size - 1, fmt.Sprint("refounding ", i+1)})
 		next = link.Chain
 	}
 	return nil
@@ -115,7 +117,7 @@ func (p *Policy) continued(r *tx.Refound, chain voterchain.Chain) (*Policy, erro
 	if err != nil {
 		return nil, fmt.Errorf("proof: the validators of refounding %d: %w", r.Number, err)
 	}
-	q.lineage.ended = append(slices.Clip(p.lineage.ended), endedLog{p, r.Kept.LogSize})
+	q.lineage.ended = append(slices.Clip(p.lineage.ended), endedLog{p, r.Kept.LogSize, fmt.Sprintf("refounding %d (%s)", r.Number, r.Document)})
 	if q.lineage.followed = p.lineage.followed; p.RequiresConsent() {
 		q.lineage.leastKept = never
 	}
@@ -187,17 +189,17 @@ func (p *Policy) Earlier(origin string) (policy *Policy, kept uint64) {
 	return nil, 0
 }
 
-// forEvidence returns the policy for the log of a checkpoint of any date, and the number of its entries that count.
-func (p *Policy) forEvidence(checkpoint []byte) (policy *Policy, kept uint64) {
-	origin := claimed(checkpoint).Origin
-	if earlier, kept := p.Earlier(origin); earlier != nil {
-		return earlier, kept
-	}
-	// Accept may have skipped that log, which the checkpoint's own links can lead to.
-	for _, e := range slices.Backward(p.lineage.ended) {
+// forEvidence returns the log of a checkpoint of any date. All entries of the current log are kept.
+func (p *Policy) forEvidence(checkpoint []byte) endedLog {
+	origin, found := claimed(checkpoint).Origin, endedLog{policy: p, kept: math.MaxUint64}
+	for _, e := range p.lineage.ended {
+		if e.policy.Origin() == origin {
+			return e
+		}
+		// Accept may have skipped that log, which the checkpoint's own links can lead to.
 		if Succeeds(p.Origin(), origin) && Succeeds(origin, e.policy.Origin()) {
-			return e.policy, e.kept
+			found = e
 		}
 	}
-	return p, math.MaxUint64
+	return found
 }

@@ -91,14 +91,14 @@ const orLater = ": the file is damaged, or it needs a later release"
 // Verify checks everything that a policy asks for, offline. If the policy knows of a later forced recovery that did not
 // keep the entry, the error wraps ErrVoid.
 func (r *Receipt) Verify(p *Policy) (*Proven, error) {
-	p, kept := p.forEvidence(r.Checkpoint)
-	proven, err := r.verify(p)
+	log := p.forEvidence(r.Checkpoint)
+	proven, err := r.verify(log.policy)
 	switch {
 	case errors.Is(err, ErrSuperseded):
 		return nil, fmt.Errorf(`%w, and the policy does not list its validators: "carbonledger query policy" prints one for any date`, err)
-	case (err == nil || errors.Is(err, tx.ErrLaterRelease)) && r.Index >= kept:
-		return nil, fmt.Errorf("this receipt %w: a forced recovery kept %d entries of the log, and this one has number %d: "+
-			"send the transaction again, the same file; fetch a proof or a statement again", ErrVoid, kept, r.Index)
+	case (err == nil || errors.Is(err, tx.ErrLaterRelease)) && r.Index >= log.kept:
+		return nil, fmt.Errorf("this receipt %w: %s kept %d entries of the log, and this one has number %d: "+
+			"send the transaction again, the same file; fetch a proof or a statement again", ErrVoid, log.by, log.kept, r.Index)
 	}
 	return proven, err
 }

@@ -284,7 +284,7 @@ func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 	if out.To = to; size != out.Before+uint64(len(s.Entries)) {
 		return nil, fmt.Errorf("proof: the statement of %s has %d entries, the file holds those from %d to %d", s.Party, size, out.Before+1, out.Before+uint64(len(s.Entries)))
 	}
-	p, _ = p.forEvidence(last.Checkpoint)
+	p = p.forEvidence(last.Checkpoint).policy
 	if p, _, _, err = p.resolve(last.Checkpoint); err != nil { // its validators signed the extracts
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 var notProse = regexp.MustCompile("(?s)```.*?```|`[^`]+`|\\]\\([^)]*\\)|\\| Write \\| Not \\|.*")
 
 // aboutProofs matches the pages for implementers, in which a verifier is a program that checks proofs.
-var aboutProofs = regexp.MustCompile(`format\.md|ARCHITECTURE|extending|vectors|adr.0(09|17|25|60)`)
+var aboutProofs = regexp.MustCompile(`format\.md|ARCHITECTURE|extending|vectors|adr.0(09|17|25|60|78)`)
 
 func TestTheManualUsesNoRejectedSynonym(t *testing.T) {
 	for _, pattern := range []string{"*.md", "*/*.md", "*/*/*.md"} {
