@@ -201,16 +201,6 @@ func (g *Flags) alarmOf(cmd *cobra.Command) func(address, alarm string) {
 	}
 }
 
-// noteOf reports a forced recovery once.
-func (g *Flags) noteOf(cmd *cobra.Command) func(number uint32, keptHeight uint64) {
-	return func(number uint32, keptHeight uint64) {
-		if _, said := g.warned.LoadOrStore(fmt.Sprint("refounding ", number), true); !said {
-			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: note: the ledger continues after forced recovery %d: "+
-				"receipts from before it are void above height %d; see \"carbonledger query voided\"\n", number, keptHeight)
-		}
-	}
-}
-
 // Patience is the time that --timeout gives. The reads within it share the command's confirmation, so a server must
 // not use it for its requests.
 func (g *Flags) Patience(cmd *cobra.Command) (context.Context, context.CancelFunc) {

@@ -6,7 +6,6 @@ import (
 	"io"
 
 	"carbonledger/cli/access"
-	"carbonledger/cli/auditor"
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
@@ -36,7 +35,7 @@ includes the application. Give a record that is too long for the receipt with --
 		Example: "  carbonledger receipt certificate decision.tlog-proof --policy policy.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := auditor.PolicyOf(g, policy)
+			p, err := policyOf(cmd, g, policy)
 			if err != nil {
 				return err
 			}

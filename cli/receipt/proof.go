@@ -138,7 +138,7 @@ it or check its certificate's text. Otherwise it is 1, and the first failed chec
 		Example: "  carbonledger receipt verify r.tlog-proof --policy policy.txt --tx surrender.tx",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := auditor.PolicyOf(g, policy)
+			p, err := policyOf(cmd, g, policy)
 			if err != nil {
 				return err
 			}
@@ -218,6 +218,15 @@ func readReceipt(path, leaf string) (*proof.Receipt, error) {
 }
 
 const policyUsage = "file with the log's policy (tlog-policy); by default that of --genesis"
+
+// policyOf returns the policy for evidence, and warns of a refounding that may only have been signed.
+func policyOf(cmd *cobra.Command, g *access.Flags, path string) (*proof.Policy, error) {
+	if r, _ := g.Refounded(); r != nil && r.Applied == nil { // PolicyOf reports an error
+		cmd.PrintErrln("carbonledger: warning: --refounding has no proof of application beside it: " +
+			"if that plan was signed but never applied, leave it out, because it makes nothing void")
+	}
+	return auditor.PolicyOf(g, path)
+}
 
 // stands says if verified evidence is from after a forced recovery that the policy followed. It returns an error if
 // --refounding did not keep the entry, which a policy that follows no changes cannot tell.

@@ -115,7 +115,7 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 		Example: "  carbonledger prove verify holding.proof --policy policy.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := auditor.PolicyOf(g, policy)
+			p, err := policyOf(cmd, g, policy)
 			if err != nil {
 				return err
 			}
@@ -419,7 +419,7 @@ invalid entry is printed.`,
 		Example: "  carbonledger statement verify plant.statement --policy policy.txt --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, err := auditor.PolicyOf(g, policy)
+			p, err := policyOf(cmd, g, policy)
 			if err != nil {
 				return err
 			}
