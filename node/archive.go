@@ -49,15 +49,3 @@ func (a *archives) bucket(address string) (b *bucket.Bucket, err error) {
 	}
 	return b, err
 }
-
-// archiveLog is the archive at an address as an audit.Log.
-type archiveLog struct {
-	address  string
-	archives *archives
-}
-
-func (l archiveLog) Name() string { return l.address }
-
-func (l archiveLog) Get(ctx context.Context, path string) ([]byte, error) {
-	return l.archives.read(ctx, l.address, path)
-}

@@ -183,8 +183,10 @@ func (c *Config) CheckFiles() error {
 			return fmt.Errorf("node: --archive: %w", err)
 		}
 	}
-	if _, err := c.openBackup(); err != nil {
-		return err
+	if strings.HasPrefix(c.Backup, bucket.Scheme) {
+		if _, err := bucket.Open(c.Backup, nil); err != nil {
+			return fmt.Errorf("node: --backup: %w", err)
+		}
 	}
 	if c.Data == "" {
 		return errors.New("node: no data directory: give --data, as made by \"carbonledger init node\"")

@@ -20,12 +20,12 @@ import (
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/genesis"
+	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/bug"
 	"carbonledger/internal/clockconfirm"
 	"carbonledger/internal/fdlimit"
 	"carbonledger/internal/signer"
 	"carbonledger/node/api"
-	"carbonledger/node/audit"
 	"carbonledger/node/datadir"
 	"carbonledger/node/internal/chainkeeper"
 	"carbonledger/node/internal/filetree"
@@ -45,9 +45,9 @@ type Node struct {
 
 	dir   *datadir.Dir
 	reads *readlog.Log
-	// backup is the root of the registry backup; nil for none.
-	backup audit.Log
-	voided *voidedImport
+	// backupReads has the read logs of the registry backup; nil for none.
+	backupReads *fileSource
+	voided      *voidedImport
 	// signer is nil if all keys are files.
 	signer *signer.Program
 	// certificate is what everybody sees who asks this node.
@@ -158,9 +158,7 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if n.certificate, err = n.config.certificate(n.dir.Certificate()); err != nil {
 		return err
 	}
-	if n.backup, err = n.config.openBackup(); err != nil {
-		return err
-	}
+	n.backupReads = n.config.backupPart(backuplayout.Reads)
 	n.voided = n.newVoidedImport(founding)
 	n.openChain(&founding)
 	n.api, err = api.NewServer(api.Config{

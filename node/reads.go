@@ -3,9 +3,10 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"io/fs"
+	"strings"
 	"time"
 
+	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/readbackup"
 	"carbonledger/node/api"
 	"carbonledger/node/readlog"
@@ -14,11 +15,8 @@ import (
 // backupTime bounds the reads from the backup for one answer. A client's first attempt lasts 3 seconds.
 const backupTime = 2500 * time.Millisecond
 
-// backupFetches bounds the goroutines that a hung file system can hold.
-var backupFetches = make(chan struct{}, 64)
-
 func (b *backend) ReadLog() (id string, backup bool) {
-	return readbackup.ID(b.n.dir.Validator()), b.n.backup != nil
+	return readbackup.ID(b.n.dir.Validator()), b.n.backupReads != nil
 }
 
 func (b *backend) CopyReads(cursor string) ([]byte, error) {
@@ -37,34 +35,11 @@ func (b *backend) CopyReads(cursor string) ([]byte, error) {
 func (b *backend) BackupReads(ctx context.Context, q readbackup.Query) (page readbackup.Answer, reads []api.Read) {
 	ctx, cancel := context.WithTimeout(ctx, backupTime)
 	defer cancel()
-	page = readbackup.Read(ctx, b.n.fetchBackup, q)
+	page = readbackup.Read(ctx, func(ctx context.Context, key string) ([]byte, error) {
+		return b.n.backupReads.Get(ctx, strings.TrimPrefix(key, backuplayout.Reads+"/"))
+	}, q)
 	for _, r := range readlog.Parse(page.Lines) {
 		reads = append(reads, api.Read(r))
 	}
 	return page, reads
-}
-
-// fetchBackup returns when ctx ends, also if a file system ignores it.
-func (n *Node) fetchBackup(ctx context.Context, key string) ([]byte, error) {
-	if n.backup == nil {
-		return nil, fs.ErrNotExist
-	}
-	var content []byte
-	done := make(chan error, 1)
-	select {
-	case backupFetches <- struct{}{}:
-		go func() {
-			var err error
-			content, err = n.backup.Get(ctx, key)
-			<-backupFetches
-			done <- err
-		}()
-	case <-ctx.Done():
-	}
-	select {
-	case err := <-done:
-		return content, err
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
 }

@@ -34,10 +34,10 @@ type voidedImport struct {
 func (n *Node) newVoidedImport(founding tx.Founding) *voidedImport {
 	c, sources := &n.config, map[string]audit.Log{}
 	if c.Backup != "" {
-		sources["backup"], _ = (&Config{Backup: backuplayout.Join(c.Backup, backuplayout.Log)}).openBackup() // open has checked it
+		sources["backup"] = c.backupPart(backuplayout.Log)
 	}
 	if c.Archive != "" {
-		sources["archive"] = archiveLog{c.Archive, newArchives(c)}
+		sources["archive"] = c.fileSource(c.Archive)
 	}
 	view := func() (*state.View, error) { return n.consensus.Ledger().View() }
 	return &voidedImport{n.dir.Path(), founding, view, sources, map[string]proof.Checkpoint{}}
