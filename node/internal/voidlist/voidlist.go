@@ -96,7 +96,7 @@ func (f File) Read(offset int64, take func(r *tx.OutcomeRecord, offset int64) bo
 		}
 		var r tx.OutcomeRecord
 		b, err := base64.StdEncoding.DecodeString(lines.Text())
-		if err != nil || r.Unmarshal(b) != nil || r.Receipt == nil {
+		if err != nil || r.Unmarshal(b) != nil || len(r.Receipt.GetId()) != len(tx.ID{}) {
 			return fmt.Errorf("%s is damaged at byte %d: remove it and restart the validator", f.Path, at)
 		}
 		if !take(&r, at) {

@@ -13,7 +13,8 @@ func write(data string, recovery byte, source string, count uint64, failure erro
 	return Write(data, []byte{recovery}, source, func(take func(*tx.OutcomeRecord) error) error {
 		err := take(&tx.OutcomeRecord{}) // a block without a transaction
 		for height := uint64(1); height <= count; height++ {
-			r := &tx.OutcomeRecord{Transaction: []byte("a\nb"), Receipt: &tx.Receipt{Height: height, Time: tx.Instant(height * 10)}}
+			receipt := &tx.Receipt{Id: make([]byte, len(tx.ID{})), Height: height, Time: tx.Instant(height * 10)}
+			r := &tx.OutcomeRecord{Transaction: []byte("a\nb"), Receipt: receipt}
 			err = errors.Join(err, take(r))
 		}
 		return errors.Join(err, failure)
@@ -67,5 +68,19 @@ func TestEveryOffset(t *testing.T) {
 		if got := read(offset); !slices.Equal(got, want) {
 			t.Errorf("from %d: records at %v, want %v", offset, got, want)
 		}
+	}
+}
+
+// TestRecordWithoutID: a reader converts the ID to an array, which would panic.
+func TestRecordWithoutID(t *testing.T) {
+	data := t.TempDir()
+	err := Write(data, []byte{1}, "copy", func(take func(*tx.OutcomeRecord) error) error {
+		return take(&tx.OutcomeRecord{Receipt: &tx.Receipt{Height: 1}})
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if Files(data, []byte{1})[0].Read(0, func(*tx.OutcomeRecord, int64) bool { return true }) == nil {
+		t.Error("the record is not reported as damaged")
 	}
 }
