@@ -11,11 +11,11 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/txfiles"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/node/recovery"
 	"carbonledger/tx"
-	"carbonledger/tx/durable"
 
 	"github.com/spf13/cobra"
 )
@@ -103,8 +103,7 @@ func droppedRows(all []recovery.DroppedTransaction) []output.Record {
 	return rows
 }
 
-// saveDropped writes the dropped transactions as "recover salvage" does. Those with an unknown outcome go into a
-// subdirectory, which "submit" does not read: one may have been rejected, or may be what crashed the validators.
+// saveDropped writes the transactions that may be submitted again.
 func saveDropped(dir string, all []recovery.DroppedTransaction) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return fmt.Errorf("--save must be a new directory: %w", err)
@@ -115,13 +114,9 @@ func saveDropped(dir string, all []recovery.DroppedTransaction) error {
 			continue
 		}
 		if !t.Accepted {
-			to = filepath.Join(dir, "unknown")
+			to = filepath.Join(dir, txfiles.Unknown)
 		}
-		err := os.MkdirAll(to, 0o700)
-		if err == nil {
-			err = durable.Create(filepath.Join(to, salvagedName(i+1, t.Body.Party)), t.Raw, 0o600)
-		}
-		if err != nil {
+		if _, err := txfiles.Save(to, i+1, t.Body.Party, t.Raw); err != nil {
 			return errors.Join(err, os.RemoveAll(dir))
 		}
 	}

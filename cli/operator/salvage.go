@@ -5,20 +5,17 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
-	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
-	"carbonledger/cli/operation"
+	"carbonledger/cli/internal/txfiles"
 	"carbonledger/cli/output"
 	"carbonledger/genesis"
 	"carbonledger/node/audit"
 	"carbonledger/node/datadir"
 	"carbonledger/node/export"
 	"carbonledger/node/recovery"
-	"carbonledger/tx/durable"
 	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
@@ -102,8 +99,8 @@ func (s *salvaging) run(cmd *cobra.Command, g *access.Flags, dir string) (err er
 	rows := []output.Record{}
 	for i := range found.Transactions {
 		t, row := &found.Transactions[i], output.Record{}
-		file := filepath.Join(s.out, salvagedName(i+1, t.Body.Party))
-		if err := durable.Create(file, t.Raw, 0o600); err != nil {
+		file, err := txfiles.Save(s.out, i+1, t.Body.Party, t.Raw)
+		if err != nil {
 			return err
 		}
 		row.Add("file", file)
@@ -137,19 +134,4 @@ func (s *salvaging) read(cmd *cobra.Command, g *access.Flags, r *recovery.Salvag
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(r.Work)) }()
 	return r.Salvage()
-}
-
-// salvagedName names the files so that "submit" sends them in their original order.
-func salvagedName(number int, party string) string {
-	return fmt.Sprintf("%06d-%s%s", number, plainName(party), operation.FileSuffix)
-}
-
-// plainName is a party's id as a part of a file's name, whatever a forged disk says.
-func plainName(id string) string {
-	return strings.Map(func(c rune) rune {
-		if c == '-' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' {
-			return c
-		}
-		return '_'
-	}, id[:min(len(id), 24)])
 }

@@ -12,10 +12,10 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/paging"
+	"carbonledger/cli/internal/txfiles"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/voided"
-	"carbonledger/tx/durable"
 
 	"github.com/spf13/cobra"
 )
@@ -37,11 +37,14 @@ the same transaction in today's ledger, if it was submitted again.
 
 The list is not complete: a transaction sent between UNKNOWN AFTER and the recovery may be
 void although no source has it. Check those with "carbonledger receipt", or by submitting
-your journal again. The exit code is 1 if a validator did not answer.`,
+your journal again. The exit code is 1 if a validator did not answer.
+
+--save puts those whose outcome is unknown into DIR/unknown, which "submit DIR" does not read.`,
 		Example: `  carbonledger query voided --save voided --genesis genesis.toml --party bank --key bank.key
   carbonledger submit voided`,
 	}
-	save := cmd.Flags().String("save", "", "new directory `DIR` for those that were not rejected and not booked again, as files to submit")
+	save := cmd.Flags().String("save", "",
+		"new directory `DIR` for those that were not rejected and not booked again, as files to submit")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		config, err := q.g.ClientConfig(cmd, access.Named)
 		if err != nil {
@@ -135,7 +138,11 @@ func (a *voidedAnswers) print(cmd *cobra.Command, asJSON bool, save string) erro
 		if save == "" || t.Outcome == "rejected" || t.Booked != "" {
 			continue
 		}
-		if err := durable.Create(filepath.Join(save, fmt.Sprintf("%06d-%.8x.tx", i+1, t.Id)), t.Transaction, 0o600); err != nil {
+		to := save
+		if t.Outcome == "unknown" {
+			to = filepath.Join(save, txfiles.Unknown)
+		}
+		if _, err := txfiles.Save(to, i+1, t.Party, t.Transaction); err != nil {
 			return err
 		}
 	}

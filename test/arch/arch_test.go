@@ -125,6 +125,7 @@ var mayImport = map[string][]string{
 	"cli/internal/taking":   {"cli/internal/paging", "node/api/...", "tx"},
 	"cli/internal/paging":   {"node/api"},
 	"cli/internal/resend":   {"node/api", "tx"},
+	"cli/internal/txfiles":  {"cli/operation", "tx/durable"},
 	"cli/internal/readcopy": {"node/remote", "tx"},
 	"cli/internal/relay":    {"node/api/...", "tx"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api/...", "tx"},
