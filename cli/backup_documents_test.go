@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/cli/access"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
@@ -88,7 +89,7 @@ func (r *registry) copier(area string, instances ...string) *backup.Copier {
 // replace starts a service with a new catalog, and by default a new store, that reads the backup.
 func (r *registry) replace(options ...func(*server.Config)) {
 	r.service.Stop()
-	b, err := privatebackup.Open(r.dest, nil)
+	b, err := privatebackup.Open(&access.Flags{}, r.dest)
 	r.must(err)
 	r.start(append(options, exporting, func(c *server.Config) { c.Backup = b })...)
 }

@@ -147,8 +147,11 @@ func TestRecoveryFromOnlyABackup(t *testing.T) {
 	document, err := os.ReadFile(s.Genesis)
 	backup := t.TempDir()
 	noErrors(t, err, os.Rename(s.Publish(), filepath.Join(backup, backuplayout.Log)),
-		os.WriteFile(filepath.Join(backup, backuplayout.Genesis), document, 0o600),
-		os.WriteFile(filepath.Join(backup, backuplayout.Marker), nil, 0o600))
+		os.WriteFile(filepath.Join(backup, backuplayout.Genesis), append(document, '\n'), 0o600),
+		os.WriteFile(filepath.Join(backup, backuplayout.Marker), fmt.Appendf(nil, "format 1\nnetwork %x\n", s.Domain[:]), 0o600))
+	altered := newDisaster(t, s, false)
+	clitest.MustFail(t, exit.Failed, "the genesis document is damaged", altered.plan(altered.config("backup", backup))...)
+	noErrors(t, os.WriteFile(filepath.Join(backup, backuplayout.Genesis), document, 0o600))
 	for _, configured := range []bool{false, true} {
 		d := newDisaster(t, s, false)
 		clitest.MustFail(t, exit.Failed, "has no ledger", d.plan(d.config("genesis", s.Genesis))...)

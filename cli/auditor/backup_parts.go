@@ -128,7 +128,7 @@ func openPrivate(ctx context.Context, g *access.Flags, address string) (d *desti
 	if d.genesis, err = limited.ReadFile(g.Genesis, privatebackup.MaxGenesis); err != nil {
 		return nil, err
 	}
-	if d.private, err = OpenBackup(g, address); err != nil {
+	if d.private, err = privatebackup.Open(g, address); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, firstClaim)
@@ -137,17 +137,4 @@ func openPrivate(ctx context.Context, g *access.Flags, address string) (d *desti
 		return nil, exit.Usage(err)
 	}
 	return d, nil
-}
-
-// OpenBackup opens a registry backup, with the authorities of --ca. It sends no request.
-func OpenBackup(g *access.Flags, address string) (*privatebackup.Backup, error) {
-	trust, err := g.Trust(false)
-	if err != nil {
-		return nil, err
-	}
-	b, err := privatebackup.Open(address, trust.Authorities)
-	if err != nil {
-		return nil, exit.Usage(err)
-	}
-	return b, nil
 }

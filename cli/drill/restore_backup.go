@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
@@ -22,23 +21,13 @@ import (
 
 // openBackup returns nil if the source is only a copy of the log. Without --genesis it takes the backup's document.
 func (d *restoreDrill) openBackup(ctx context.Context, source, scratch string) (*privatebackup.Backup, error) {
-	if strings.Contains(source, "://") && !strings.HasPrefix(source, "s3://") {
-		return nil, nil
-	}
-	b, err := auditor.OpenBackup(d.Flags, source)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := b.Root.Stat(ctx, backuplayout.Marker); err != nil && d.Flags.Genesis == "" {
-		return nil, exit.Usage(fmt.Errorf("%s cannot be read as a registry backup: %w; for a copy of the log, give --genesis", source, err))
-	} else if err != nil {
+	b, document, err := privatebackup.Find(ctx, d.Flags, source)
+	switch notFound := errors.Is(err, privatebackup.ErrNotFound); {
+	case notFound && d.Flags.Genesis == "":
+		return nil, exit.Usage(fmt.Errorf("%w; for a copy of the log, give --genesis", err))
+	case notFound:
 		return nil, nil // reading the log reports any fault
-	}
-	document, err := b.Read(ctx, backuplayout.Genesis)
-	if err == nil {
-		err = b.Check(ctx, sha256.Sum256(document))
-	}
-	if err != nil {
+	case err != nil:
 		return nil, err
 	}
 	if d.Flags.Genesis == "" {

@@ -10,11 +10,10 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
+	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/cli/receipt"
-	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
-	"carbonledger/node/bucket"
 	"carbonledger/node/publish"
 	"carbonledger/node/recovery"
 	"carbonledger/tx/durable"
@@ -155,28 +154,25 @@ func (p *planning) readReceipts() error {
 }
 
 // restoreGenesis creates the genesis document's file from the first registry backup, unless the file exists.
-func (p *planning) restoreGenesis(cmd *cobra.Command, g *access.Flags, file string) (err error) {
+func (p *planning) restoreGenesis(cmd *cobra.Command, g *access.Flags, file string) error {
 	if _, err := os.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
+	var unread error
 	for _, name := range p.copies.names() {
-		var root audit.Log = audit.Directory(name)
-		if strings.HasPrefix(name, bucket.Scheme) {
-			if root, err = p.copies.open(cmd, g, name); err != nil {
-				return err
-			}
-		}
-		document, err := root.Get(cmd.Context(), backuplayout.Genesis)
-		if errors.Is(err, fs.ErrNotExist) {
+		_, document, err := privatebackup.Find(cmd.Context(), g, name)
+		if err != nil {
+			unread = errors.Join(unread, err)
 			continue
-		} else if err != nil {
-			return fmt.Errorf("read the genesis document of %s: %w; or give --genesis", name, err)
 		}
 		if err := durable.Create(file, document, 0o644); err != nil {
 			return err
 		}
 		g.Genesis, p.restored = file, file
 		return os.Chmod(file, 0o644) // the validator's user must read it, whatever the umask
+	}
+	if unread != nil {
+		return fmt.Errorf("%s does not exist, and no backup supplies it: %w; or give --genesis", file, unread)
 	}
 	return nil
 }

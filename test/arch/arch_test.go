@@ -140,6 +140,7 @@ var mayImport = map[string][]string{
 
 	"node/api/filedata":              {"node/api", "tx", "tx/proof"},
 	"cli/internal/documents/store":   {"node/bucket", "state/disk", "tx/..."},
+	"cli/internal/privatebackup":     {"cli/access", "cli/exit", "tx/..."},
 	"cli/internal/documents/backup":  {"node/remote", "tx"},
 	"cli/internal/documents/catalog": {"node/api/...", "state/rule", "tx/..."},
 	"cli/internal/documents/server":  {"node/api/...", "state/disk", "tx/..."},

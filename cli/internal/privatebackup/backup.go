@@ -17,6 +17,8 @@ import (
 	"sync"
 	"time"
 
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/service"
 	"carbonledger/internal/backuplayout"
@@ -26,6 +28,9 @@ import (
 
 // ErrRefused reports a place that must not be used as this network's backup.
 var ErrRefused = errors.New("name this network's registry backup, or an empty private directory or prefix for a new one")
+
+// ErrNotFound reports a place without a readable marker. It may be a copy of the log.
+var ErrNotFound = errors.New("cannot be read as a registry backup")
 
 // MaxGenesis bounds the genesis document.
 const MaxGenesis = 64 << 20
@@ -41,10 +46,34 @@ type Backup struct {
 	claimed time.Time
 }
 
-// Open sends no request. authorities is nil for the system's CAs.
-func Open(address string, authorities *x509.CertPool) (*Backup, error) {
-	root, err := store.At(address, authorities)
-	return &Backup{Root: root, authorities: authorities}, err
+// Open sends no request. A bucket is reached with the authorities of --ca.
+func Open(g *access.Flags, address string) (*Backup, error) {
+	trust, err := g.Trust(false)
+	if err != nil {
+		return nil, err
+	}
+	root, err := store.At(address, trust.Authorities)
+	if err != nil {
+		return nil, exit.Usage(err)
+	}
+	return &Backup{Root: root, authorities: trust.Authorities}, nil
+}
+
+// Find opens an existing backup, and returns its genesis document once that has the hash in the marker.
+func Find(ctx context.Context, g *access.Flags, address string) (b *Backup, genesis []byte, err error) {
+	if strings.Contains(address, "://") && !strings.HasPrefix(address, "s3://") { // a backup is never served
+		return nil, nil, fmt.Errorf("%s %w", address, ErrNotFound)
+	}
+	if b, err = Open(g, address); err != nil {
+		return nil, nil, err
+	}
+	if _, err := b.Root.Stat(ctx, backuplayout.Marker); err != nil {
+		return nil, nil, fmt.Errorf("%s %w: %w", address, ErrNotFound, err)
+	}
+	if genesis, err = b.Read(ctx, backuplayout.Genesis); err != nil {
+		return nil, nil, err
+	}
+	return b, genesis, b.Check(ctx, sha256.Sum256(genesis))
 }
 
 // Read returns a file that is no larger than a genesis document.

@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/internal/documents/store"
+	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/cli/internal/service"
 	"carbonledger/cli/local"
 	"carbonledger/internal/forwarded"
@@ -183,7 +184,7 @@ func (s *serveFlags) openStores(g *access.Flags) error {
 		s.config.Stores = append(s.config.Stores, backend)
 	}
 	if err == nil && s.backup != "" {
-		s.config.Backup, err = auditor.OpenBackup(g, s.backup)
+		s.config.Backup, err = privatebackup.Open(g, s.backup)
 	}
 	if err == nil && s.exportToken != "" {
 		s.config.ExportToken, err = backup.ReadToken(s.exportToken)
