@@ -5,7 +5,6 @@ import (
 
 	"carbonledger/genesis"
 	"carbonledger/internal/policytext"
-	"carbonledger/internal/voterchain"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -18,7 +17,7 @@ func provenRefounding(ctx context.Context, log audit.Log, f *tx.Founding, known 
 	if err != nil {
 		return known
 	}
-	p, err := proof.ParsePolicy(policytext.Majority(f.LogOrigin, f.LogKey, voterchain.VotersOf(f.Validators)))
+	p, err := policytext.Initial(f, nil)
 	if err == nil {
 		p, err = p.Accept(known.Operation())
 	}

@@ -11,7 +11,6 @@ import (
 
 	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/policytext"
-	"carbonledger/internal/voterchain"
 	"carbonledger/node/audit"
 	"carbonledger/node/internal/voidlist"
 	"carbonledger/state"
@@ -111,7 +110,7 @@ func (i *voidedImport) readBranch(ctx context.Context, source string, log audit.
 
 // shared verifies a branch's signatures, and returns how many of its entries the ledger has too.
 func (i *voidedImport) shared(ctx context.Context, branch *audit.Branch, before *tx.Refound) (uint64, error) {
-	policy, err := proof.ParsePolicy(policytext.Of(branch.Origin, voterchain.Chain{voterchain.Beginning(&i.founding, before).Set()}))
+	policy, err := policytext.Initial(&i.founding, before)
 	if err != nil {
 		return 0, err
 	}

@@ -10,7 +10,6 @@ import (
 	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/policytext"
 	"carbonledger/internal/textfile"
-	"carbonledger/internal/voterchain"
 	"carbonledger/node/api"
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
@@ -102,7 +101,7 @@ func (from *Source) Logs(cmd *cobra.Command, g *access.Flags, args []string) (al
 // Given is what an audit takes for given, and the logs that it looks at.
 func (from *Source) Given(cmd *cobra.Command, g *access.Flags, args []string) (f tx.Founding, p *proof.Policy, logs []audit.Log, err error) {
 	if f, err = g.Founding(); err == nil {
-		if p, err = from.policy(g); err == nil {
+		if p, err = PolicyOf(g, from.Policy); err == nil {
 			logs, err = from.Logs(cmd, g, args)
 		}
 	}
@@ -110,8 +109,6 @@ func (from *Source) Given(cmd *cobra.Command, g *access.Flags, args []string) (f
 }
 
 const policyUsage = "file with the log's policy (tlog-policy); by default that of the genesis document"
-
-func (from *Source) policy(g *access.Flags) (*proof.Policy, error) { return PolicyOf(g, from.Policy) }
 
 // PolicyOf returns the policy in a file, or without one that of the genesis document. It accepts --refounding.
 func PolicyOf(g *access.Flags, path string) (p *proof.Policy, err error) {
@@ -141,7 +138,7 @@ func foundingPolicy(g *access.Flags) (*proof.Policy, error) {
 	if f.LogOrigin == "" {
 		return nil, exit.Usage(errors.New("the genesis document names no log: give --policy FILE"))
 	}
-	return proof.ParsePolicy(policytext.Majority(f.LogOrigin, f.LogKey, voterchain.VotersOf(f.Validators)))
+	return policytext.Initial(&f, nil)
 }
 
 // Cosigners names those of a checkpoint.

@@ -83,9 +83,6 @@ func (d *refoundDrill) look(cmd *cobra.Command, source string) (b before, err er
 		b.founding, err = d.Flags.Founding()
 		return b, err
 	}
-	if d.from.Policy == "" {
-		return b, exit.Usage(errors.New("give --policy: it lists the keys that must sign the log"))
-	}
 	f, policy, logs, err := d.from.Given(cmd, d.Flags, names)
 	if err != nil {
 		return b, err

@@ -12,9 +12,9 @@ import (
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/cli/receipt"
+	"carbonledger/internal/policytext"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
-	"carbonledger/node/publish"
 	"carbonledger/node/recovery"
 	"carbonledger/tx/durable"
 	"carbonledger/tx/proof"
@@ -119,7 +119,7 @@ func (p *planning) readCopy(cmd *cobra.Command, g *access.Flags, name string) er
 	if err != nil {
 		return err
 	}
-	founders, err := proof.ParsePolicy(publish.PolicyText(p.Founding.LogOrigin, p.Founding.LogKey, p.Founding.Validators))
+	founders, err := policytext.Initial(&p.Founding, nil)
 	if err != nil {
 		return fmt.Errorf("the genesis document names no log to compare %s with: %w", name, err)
 	}

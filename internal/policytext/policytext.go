@@ -1,8 +1,12 @@
-// Package policytext writes the default policy of a log.
+// Package policytext writes the default policy of a log, and reads a checkpoint for which there is no policy yet.
 package policytext
 
 import (
+	"bytes"
+	"cmp"
+
 	"carbonledger/internal/voterchain"
+	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
 
@@ -23,11 +27,24 @@ func Of(origin string, chain voterchain.Chain, ended ...voterchain.Link) string 
 	if len(chain) == 1 && len(ended) == 0 || chain.Encode() == nil {
 		return text
 	}
-	text += "# Earlier validators, for the receipts of their time. Delete the next line to stop trusting their keys.\n" + chain.PolicyLine()
+	text += "# Earlier validators, for the receipts of their time. Delete the next line to stop trusting their keys.\n" +
+		chain.PolicyLine()
 	earlier := "# The validators before each forced recovery. Receipts of entries that it did not keep are void.\n" +
 		voterchain.Links(ended).PolicyLine()
 	if len(ended) == 0 || len(text)+len(earlier) > proof.MaxPolicyBytes {
 		return text
 	}
 	return text + earlier
+}
+
+// Initial returns the policy with which the log after a forced recovery begins, or the founding log if r is nil.
+func Initial(f *tx.Founding, r *tx.Refound) (*proof.Policy, error) {
+	first := voterchain.Chain{voterchain.Beginning(f, r).Set()}
+	return proof.ParsePolicy(Of(cmp.Or(r.GetLogOrigin(), f.LogOrigin), first))
+}
+
+// Claimed reads a checkpoint without verifying it.
+func Claimed(note []byte) (proof.Checkpoint, error) {
+	text, _, _ := bytes.Cut(note, []byte("\n\n"))
+	return proof.ParseCheckpoint(string(text) + "\n")
 }

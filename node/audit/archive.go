@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -10,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"carbonledger/internal/policytext"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -153,7 +153,7 @@ func (a *archiver) find(ctx context.Context) error {
 			}
 			c, cosigned, err := a.o.Policy.Open(b)
 			if err != nil {
-				if then, _ := unsigned(b); proof.Succeeds(a.o.Policy.Origin(), then.Origin) {
+				if then, _ := policytext.Claimed(b); proof.Succeeds(a.o.Policy.Origin(), then.Origin) {
 					err = fmt.Errorf("%s was closed before a refounding: give the policy of then, or wait until the next day is closed", day)
 				}
 				unused(log, fmt.Errorf("audit: %s of %s: %w: %w", proof.KeptCheckpointPath(day), log.Name(), ErrNotCounted, err))
@@ -173,13 +173,6 @@ func (a *archiver) find(ctx context.Context) error {
 		return fmt.Errorf("%w; not asked: %w", err, failed)
 	}
 	return err
-}
-
-// unsigned is what a checkpoint of the archive says. Its validators may be those of
-// another time: that it is a beginning of what today's signed is enough.
-func unsigned(note []byte) (proof.Checkpoint, error) {
-	text, _, _ := bytes.Cut(note, []byte("\n\n"))
-	return proof.ParseCheckpoint(string(text) + "\n")
 }
 
 // Name is that of the log that gave the checkpoint.

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"time"
 
+	"carbonledger/internal/policytext"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -327,7 +328,7 @@ func (a *auditor) earlier() (h head, err error) {
 	if err == nil {
 		h.Checkpoint, h.cosigned, err = a.o.Policy.Open(h.note)
 	}
-	if old, bad := unsigned(h.note); err != nil && bad == nil && proof.Succeeds(a.o.Policy.Origin(), old.Origin) {
+	if old, bad := policytext.Claimed(h.note); err != nil && bad == nil && proof.Succeeds(a.o.Policy.Origin(), old.Origin) {
 		return head{Checkpoint: old, note: h.note}, nil // from before the refounding, with other keys
 	}
 	if err != nil && !errors.Is(err, proof.ErrLacking) {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"strings"
 
+	"carbonledger/internal/policytext"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -67,7 +68,7 @@ func OpenBranch(ctx context.Context, log Log, recovery uint32) (*Branch, error) 
 	if err != nil {
 		return nil, err
 	}
-	if h.Checkpoint, err = unsigned(h.note); err != nil {
+	if h.Checkpoint, err = policytext.Claimed(h.note); err != nil {
 		return nil, &DamageError{Log: h.log.Name(), Path: proof.CheckpointPath, why: err}
 	}
 	t, err := openTree(ctx, h, h.log)

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"carbonledger/internal/policytext"
 	"carbonledger/node/remote"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -113,7 +114,7 @@ var errOtherLog = errors.New("it names another log")
 // openKept reads a checkpoint that was stored some time ago. One that is signed with keys which the policy does not
 // have is not valid, but no error: validators, witnesses and the log's key change.
 func openKept(checkpoint []byte, p *proof.Policy) (c proof.Checkpoint, valid bool, err error) {
-	c, err = unsigned(checkpoint)
+	c, err = policytext.Claimed(checkpoint)
 	if earlier, _ := p.Earlier(c.Origin); earlier != nil {
 		p = earlier
 	}

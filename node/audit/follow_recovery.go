@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"path"
 
+	"carbonledger/internal/policytext"
 	"carbonledger/tx/proof"
 )
 
@@ -98,7 +99,7 @@ func (f *Follower) keepBranch(ctx context.Context, old *tree, shared uint64, bra
 	for _, day := range held.days {
 		name := proof.KeptCheckpointPath(day)
 		b, err := branch.Get(ctx, name)
-		if c, _ := unsigned(b); c.Origin == old.Origin && c.Size > shared {
+		if c, _ := policytext.Claimed(b); c.Origin == old.Origin && c.Size > shared {
 			days, err = append(days, name), f.To.Create(ctx, branch.dir+name, b)
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -140,7 +141,7 @@ func (f *Follower) replace(ctx context.Context, t *tree, name string, content []
 func hasVoided(ctx context.Context, log Log, origin string) (bool, error) {
 	for _, number := range []string{"1", path.Base(origin)} {
 		note, err := voided(log, number).Get(ctx, proof.CheckpointPath)
-		if c, _ := unsigned(note); c.Origin == origin || err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if c, _ := policytext.Claimed(note); c.Origin == origin || err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err == nil, err
 		}
 	}

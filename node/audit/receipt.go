@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sort"
 
+	"carbonledger/internal/policytext"
 	"carbonledger/tx/proof"
 )
 
@@ -17,7 +18,7 @@ func Receipt(ctx context.Context, log Log, index uint64) (*proof.Receipt, error)
 	if err != nil {
 		return nil, err
 	}
-	c, err := unsigned(signed)
+	c, err := policytext.Claimed(signed)
 	if err != nil {
 		return nil, fmt.Errorf("audit: the checkpoint of %s: %w", log.Name(), err)
 	}

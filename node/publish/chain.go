@@ -1,7 +1,6 @@
 package publish
 
 import (
-	"bytes"
 	"crypto"
 	"crypto/ed25519"
 	"io"
@@ -97,7 +96,7 @@ func PolicyText(origin string, key ed25519.PublicKey, validators []tx.Validator)
 
 // withChain attaches the chain when a checkpoint is read, so that one from before a late signature gets it too.
 func (p *Publisher) withChain(signed []byte) []byte {
-	c, err := claimed(signed)
+	c, err := policytext.Claimed(signed)
 	if p.c.Keeper == nil || err != nil || c.Origin != p.c.Origin {
 		return signed
 	}
@@ -105,12 +104,6 @@ func (p *Publisher) withChain(signed []byte) []byte {
 		signed = k.Links().Attach(signed)
 	}
 	return p.c.Keeper.Chain().Until(c.Size).Attach(signed)
-}
-
-// claimed reads a checkpoint without verifying it.
-func claimed(signed []byte) (proof.Checkpoint, error) {
-	text, _, _ := bytes.Cut(signed, []byte("\n\n"))
-	return proof.ParseCheckpoint(string(text) + "\n")
 }
 
 // listedKey signs with whichever cosigning key the ledger lists at the time.

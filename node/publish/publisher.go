@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"carbonledger/internal/policytext"
 	"carbonledger/internal/voterchain"
 	"carbonledger/state"
 	"carbonledger/tx/proof"
@@ -404,7 +405,7 @@ func (p *Publisher) take(signed []byte) {
 	defer v.Close()
 	signed = voterchain.Bare(signed)
 	c, cosigned, voters, err := p.open(v, signed)
-	if ahead, _ := claimed(signed); err != nil && ahead.Size > v.LogSize() {
+	if ahead, _ := policytext.Claimed(signed); err != nil && ahead.Size > v.LogSize() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if p.waiting.Size == 0 { // its voters may be in the missing entries; a verified one has priority

@@ -1,11 +1,11 @@
 package recovery
 
 import (
-	"bytes"
 	"fmt"
 	"strconv"
 	"strings"
 
+	"carbonledger/internal/policytext"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -26,7 +26,7 @@ func historiesOf(f *tx.Founding, shown []Shown) (all []history, err error) {
 	}
 	for _, s := range shown {
 		h := history{Shown: s}
-		if h.end, err = claimed(s.Note); err != nil {
+		if h.end, err = policytext.Claimed(s.Note); err != nil {
 			return nil, uncounted(h)
 		}
 		if suffix, ok := strings.CutPrefix(h.end.Origin, f.LogOrigin+"/"); ok {
@@ -36,12 +36,6 @@ func historiesOf(f *tx.Founding, shown []Shown) (all []history, err error) {
 		all = append(all, h)
 	}
 	return all, nil
-}
-
-// claimed reads a checkpoint without verifying it.
-func claimed(note []byte) (proof.Checkpoint, error) {
-	text, _, _ := bytes.Cut(note, []byte("\n\n"))
-	return proof.ParseCheckpoint(string(text) + "\n")
 }
 
 func uncounted(h history) error {

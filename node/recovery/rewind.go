@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/policytext"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -144,7 +145,7 @@ func copyDayCheckpoints(from *state.View, to *state.Ledger, size uint64) error {
 		if err != nil {
 			return err
 		}
-		if c, err := claimed(note); err != nil || c.Size > size {
+		if c, err := policytext.Claimed(note); err != nil || c.Size > size {
 			continue // none was kept, or it covers dropped entries
 		}
 		if err := to.KeepCheckpoint(e.Day, note); err != nil {

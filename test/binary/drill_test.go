@@ -134,11 +134,11 @@ func TestDrillRefound(t *testing.T) {
 		return append([]string{"drill", "refound", source, "--genesis", n.Genesis}, more...)
 	}
 	log := []string{"--log", "http://" + n.Validators[0].HTTP, "--policy", n.Path("policy.txt")}
-	compared := process.Run(t, words(archive, log...)...).Want(0, "rpo records  1\n", "carbonledger drill record --kind refound")
+	// Without --policy the drill takes that of the genesis document.
+	compared := process.Run(t, words(archive, log[:2]...)...).Want(0, "rpo records  1\n", "carbonledger drill record --kind refound")
 	if strings.Contains(compared.Stdout, "unchecked") {
 		t.Errorf("the live log was compared:\n%s", compared.Stdout)
 	}
-	process.Run(t, words(archive)...).Want(2, "give --policy")
 	stopped := n.Others(n.Leader(), n.Validators[0])[0] // the drill reads the first one's log
 	rest := n.Others(stopped)
 	process.Run(t, words(stopped.Dir)...).Want(1, "is in use by process")
