@@ -100,7 +100,7 @@ func (i *voidedImport) readBranch(ctx context.Context, source string, log audit.
 		}
 	}
 	err = voidlist.Write(i.data, r.Id, source, func(take func(*tx.OutcomeRecord) error) error {
-		return branch.Records(ctx, from, take)
+		return audit.Records(ctx, branch.Log, branch.Checkpoint, from, take)
 	})
 	if err == nil {
 		i.imported[key] = branch.Checkpoint
@@ -122,5 +122,5 @@ func (i *voidedImport) shared(ctx context.Context, branch *audit.Branch, before 
 		return 0, err
 	}
 	defer v.Close()
-	return branch.Shared(ctx, v.LogSize(), v.Nodes)
+	return audit.Shared(ctx, branch.Log, branch.Checkpoint, v.LogSize(), v.Nodes)
 }

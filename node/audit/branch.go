@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"carbonledger/internal/policytext"
-	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
 
@@ -44,12 +43,13 @@ func (l voidedLog) Get(ctx context.Context, path string) ([]byte, error) {
 	return l.copy.Get(ctx, path)
 }
 
-// Branch is the history that a copy of the log holds under one checkpoint. Whatever it returns hashes to that
-// checkpoint's root. Nothing is executed.
+// Branch is the history that a copy of the log holds under one checkpoint.
 type Branch struct {
 	proof.Checkpoint
 	// Note is the signed checkpoint. The caller decides whether its signatures are enough.
 	Note []byte
+	// Log has the branch's files, for Records and Shared.
+	Log  Log
 	tree *tree
 }
 
@@ -72,18 +72,8 @@ func OpenBranch(ctx context.Context, log Log, recovery uint32) (*Branch, error) 
 		return nil, &DamageError{Log: h.log.Name(), Path: proof.CheckpointPath, why: err}
 	}
 	t, err := openTree(ctx, h, h.log)
-	return &Branch{h.Checkpoint, h.note, t}, err
+	return &Branch{h.Checkpoint, h.note, h.log, t}, err
 }
 
-// Nodes reads the branch's Merkle tree.
+// Nodes reads the branch's Merkle tree. Whatever it returns hashes to the checkpoint's root.
 func (b *Branch) Nodes(ctx context.Context) proof.Nodes { return b.tree.nodes(ctx) }
-
-// Shared is how many entries the branch has in common with another tree of a size.
-func (b *Branch) Shared(ctx context.Context, size uint64, of proof.Nodes) (uint64, error) {
-	return b.tree.shared(ctx, size, of)
-}
-
-// Records passes the branch's records from an index on to take.
-func (b *Branch) Records(ctx context.Context, from uint64, take func(*tx.OutcomeRecord) error) error {
-	return Records(ctx, b.tree.from, b.Checkpoint, from, take)
-}

@@ -18,7 +18,7 @@ func TestBranchRecords(t *testing.T) {
 		b, err := audit.OpenBranch(t.Context(), log, 1)
 		must(t, err)
 		next = from
-		err = b.Records(t.Context(), from, func(r *tx.OutcomeRecord) error {
+		err = audit.Records(t.Context(), b.Log, b.Checkpoint, from, func(r *tx.OutcomeRecord) error {
 			if encoded, _ := r.Marshal(); !bytes.Equal(encoded, h.entries[next]) {
 				t.Errorf("from %d: record %d differs", from, next)
 			}

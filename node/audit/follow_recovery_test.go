@@ -211,7 +211,7 @@ func wantBranch(t *testing.T, to audit.Log, number uint32, log *madeLog) {
 	b, err := audit.OpenBranch(t.Context(), to, number)
 	must(t, err)
 	count := 0
-	must(t, b.Records(t.Context(), 0, func(*tx.OutcomeRecord) error {
+	must(t, audit.Records(t.Context(), b.Log, b.Checkpoint, 0, func(*tx.OutcomeRecord) error {
 		count++
 		return nil
 	}))

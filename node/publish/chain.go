@@ -12,16 +12,12 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// keeper knows the history of the voters and of the log key, and which of a validator's keys are in force.
+// keeper knows the history of the voters, the log key and forced recoveries, and which of a validator's keys are in force.
 type keeper interface {
 	Chain() voterchain.Chain
 	Signing() bool
 	CosignSigner() crypto.Signer
 	LogSigner() crypto.Signer
-}
-
-// recoveryKeeper is a keeper that also has the proofs of forced recoveries.
-type recoveryKeeper interface {
 	Links() voterchain.Links
 	Attested() voterchain.SignerHistory
 }
@@ -100,9 +96,7 @@ func (p *Publisher) withChain(signed []byte) []byte {
 	if p.c.Keeper == nil || err != nil || c.Origin != p.c.Origin {
 		return signed
 	}
-	if k, ok := p.c.Keeper.(recoveryKeeper); ok {
-		signed = k.Links().Attach(signed)
-	}
+	signed = p.c.Keeper.Links().Attach(signed)
 	return p.c.Keeper.Chain().Until(c.Size).Attach(signed)
 }
 

@@ -112,7 +112,7 @@ func (s *Salvaging) SalvageCopy(ctx context.Context, log audit.Log) (*Salvage, e
 		return nil, err
 	}
 	verifier := tx.NewVerifier(s.Founding.Hash)
-	return found, branch.Records(ctx, found.Since, func(r *tx.OutcomeRecord) error {
+	return found, audit.Records(ctx, branch.Log, branch.Checkpoint, found.Since, func(r *tx.OutcomeRecord) error {
 		if r.Receipt == nil {
 			return nil
 		}
