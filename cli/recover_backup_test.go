@@ -70,7 +70,8 @@ func (d *disaster) planned(config string, more ...string) (p plannedRecovery) {
 // apply signs a plan, and returns the command that the plan printed.
 func (d *disaster) apply(p plannedRecovery) []string {
 	signed := filepath.Join(d.T.TempDir(), "signed.tx")
-	cosign := []string{"cosign", p.Refounding, "--out", signed, "--yes", "--genesis", d.Genesis, "--key", localnet.PartyKeyPath(d.Dir, "ministry")}
+	cosign := []string{"cosign", p.Refounding, "--out", signed, "--yes", "--genesis", d.Genesis,
+		"--key", localnet.PartyKeyPath(d.Dir, "ministry")}
 	for _, person := range []string{"ministry-2", "registry", "registry-2", "auditor", "auditor-2"} {
 		cosign = append(cosign, "--cosign", localnet.PartyKeyPath(d.Dir, person))
 	}
@@ -161,7 +162,8 @@ func TestRecoveryFromOnlyABackup(t *testing.T) {
 			config = d.config("backup", backup, "genesis", file)
 		}
 		p := d.planned(config)
-		if restored, err := os.ReadFile(file); string(restored) != string(document) || p.GenesisHash != s.Domain.String() || p.KeptEntries != d.size() {
+		restored, err := os.ReadFile(file)
+		if string(restored) != string(document) || p.GenesisHash != s.Domain.String() || p.KeptEntries != d.size() {
 			t.Fatalf("%+v: %v", p, err)
 		}
 		clitest.MustRun(t, d.apply(p)...)

@@ -15,10 +15,12 @@ import (
 // backupTime bounds the reads from the backup for one answer. A client's first attempt lasts 3 seconds.
 const backupTime = 2500 * time.Millisecond
 
+// ReadLog returns the ID of the node's read log, and whether the node has a backup to read.
 func (b *backend) ReadLog() (id string, backup bool) {
 	return readbackup.ID(b.n.dir.Validator()), b.n.backupReads != nil
 }
 
+// CopyReads returns the encoded readbackup.Page after a cursor.
 func (b *backend) CopyReads(cursor string) ([]byte, error) {
 	status := b.n.consensus.Status()
 	p, err := b.n.reads.Copy(cursor, status.Removed)
@@ -32,6 +34,7 @@ func (b *backend) CopyReads(cursor string) ([]byte, error) {
 	return json.Marshal(p)
 }
 
+// BackupReads returns a page of the backup's read logs.
 func (b *backend) BackupReads(ctx context.Context, q readbackup.Query) (page readbackup.Answer, reads []api.Read) {
 	ctx, cancel := context.WithTimeout(ctx, backupTime)
 	defer cancel()

@@ -25,7 +25,7 @@ type RebuildConfig struct {
 	Data     string
 	Founding tx.Founding
 	Policy   *proof.Policy
-	// Refounding is the newest one of the register. It may be nil if the archive's checkpoint proves it.
+	// Refounding is the newest one of the ledger. It may be nil if the archive's checkpoint proves it.
 	Refounding *genesis.Refounding
 	// Archive is a log in static form.
 	Archive audit.Log

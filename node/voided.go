@@ -42,6 +42,7 @@ func (n *Node) newVoidedImport(founding tx.Founding) *voidedImport {
 	return &voidedImport{n.dir.Path(), founding, view, sources, map[string]proof.Checkpoint{}}
 }
 
+// Voided returns the lists of a recovery, and the sources that are configured.
 func (b *backend) Voided(recovery []byte) ([]voidlist.File, []string) {
 	return voidlist.Files(b.n.dir.Path(), recovery), slices.Sorted(maps.Keys(b.n.voided.sources))
 }
@@ -50,14 +51,14 @@ func (b *backend) Voided(recovery []byte) ([]voidlist.File, []string) {
 func (n *Node) importVoided() {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() { <-n.stopping; cancel() }()
-	said := map[string]string{}
+	reported := map[string]string{}
 	for pause := time.Second; ; pause = min(2*pause, time.Minute) {
 		for source, log := range n.voided.sources {
 			err := n.voided.read(ctx, source, log)
-			if err != nil && ctx.Err() == nil && err.Error() != said[source] {
+			if err != nil && ctx.Err() == nil && err.Error() != reported[source] {
 				n.log.Warn("node: cannot read voided transactions", "source", source, "error", err)
 			}
-			said[source] = fmt.Sprint(err)
+			reported[source] = fmt.Sprint(err)
 		}
 		select {
 		case <-ctx.Done():

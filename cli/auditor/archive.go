@@ -87,8 +87,10 @@ publishes the archive must require one too.`,
 	f.StringArrayVar(&b.to, "to", nil, "with --follow: `DIR` or s3://HOST/BUCKET/PREFIX for a copy; repeat it")
 	f.StringArrayVar(&b.privateTo, "private-to", nil,
 		"with --follow: private `DIR` or s3://HOST/BUCKET/PREFIX for a backup of the whole registry; repeat it")
-	f.StringVar(&b.exportToken, "export-token-file", "", "with --private-to: `FILE` with the secret that opens the stores of --documents")
-	f.StringVar(&b.metricsAddress, "backup-metrics-listen", "", "with --follow: host:port of the backup's Prometheus page, in plain HTTP; empty for none")
+	f.StringVar(&b.exportToken, "export-token-file", "",
+		"with --private-to: `FILE` with the secret that opens the stores of --documents")
+	f.StringVar(&b.metricsAddress, "backup-metrics-listen", "",
+		"with --follow: host:port of the backup's Prometheus page, in plain HTTP; empty for none")
 	return cmd
 }
 

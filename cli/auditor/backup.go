@@ -121,24 +121,24 @@ func (b *backup) repeat(ctx context.Context, d *destination, next round, report 
 }
 
 func (b *backup) followPart(ctx context.Context, log *slog.Logger, d *destination, p part) {
-	succeeded, said := b.metrics.Part(d.name, p.name), "not started"
+	succeeded, reported := b.metrics.Part(d.name, p.name), "not started"
 	b.repeat(ctx, d, p.start(d.private), func(err error) {
 		if err == nil {
 			succeeded()
 		}
 		switch {
-		case fmt.Sprint(err) == said: // a result is reported once, not at each round
+		case fmt.Sprint(err) == reported: // a result is reported once, not at each round
 		case err == nil:
 			log.Info("part is up to date", "part", p.name, "to", d.name)
 		default:
 			log.Error("part is not up to date", "part", p.name, "to", d.name, "error", err)
 		}
-		said = fmt.Sprint(err)
+		reported = fmt.Sprint(err)
 	})
 }
 
 func (b *backup) followLog(cmd *cobra.Command, g *access.Flags, log *slog.Logger, d *destination, f *audit.Follower) {
-	done, said, warned := audit.Followed{To: d.logAddress}, "", false
+	done, reported, warned := audit.Followed{To: d.logAddress}, "", false
 	b.repeat(cmd.Context(), d, func(ctx context.Context) (err error) {
 		if f.To == nil {
 			if f.To, err = awaitDestination(ctx, g, log, d.logAddress); f.To == nil {
@@ -162,15 +162,15 @@ func (b *backup) followLog(cmd *cobra.Command, g *access.Flags, log *slog.Logger
 		}
 		// A problem is reported once, not at each attempt.
 		switch {
-		case err != nil && errors.Is(err, done.Unverified) && err.Error() != said:
-			said = err.Error()
+		case err != nil && errors.Is(err, done.Unverified) && err.Error() != reported:
+			reported = err.Error()
 			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s gets new entries, but is not known to restore the ledger: %s\n",
 				done.To, exit.Message(err))
-		case err != nil && err.Error() != said:
-			said = err.Error()
+		case err != nil && err.Error() != reported:
+			reported = err.Error()
 			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: %s stays at size %d: %s\n", done.To, done.Size, exit.Message(err))
-		case err == nil && (done.Added > 0 || said != ""):
-			said = ""
+		case err == nil && (done.Added > 0 || reported != ""):
+			reported = ""
 			b.tell(cmd, g.JSON, done)
 		}
 	})

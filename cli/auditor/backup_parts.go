@@ -24,7 +24,7 @@ import (
 // part is what a registry backup holds besides the log. Each part of each destination advances on its own.
 type part struct {
 	name string
-	// start returns the rounds for one destination. It is nil if the part is not configured, and needs says what it lacks.
+	// start returns the rounds for one destination. It is nil if the part is not configured, and needs names what it lacks.
 	start func(to *privatebackup.Backup) round
 	needs string
 }

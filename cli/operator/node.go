@@ -95,7 +95,8 @@ func AddNodeFlags(f *pflag.FlagSet, c *node.Config) {
 	f.StringVar(&c.Introduce, "introduce", "", "`FILE` with an introduction (signed validator-set update), for a node whose own list is out of date (see \"carbonledger introduction\")")
 	f.StringArrayVar(&c.P2PListen, "p2p-listen", nil, "multiaddr to listen on for peers (default: the address of init node)")
 	f.StringVar(&c.APIListen, "api-listen", "127.0.0.1:7071", "host:port of the API; connections from other machines must use TLS")
-	f.StringVar(&c.TLSCert, "tls-cert", "", "PEM `FILE` with a CA-issued certificate, for clients that do not know the node's own key from the genesis document")
+	f.StringVar(&c.TLSCert, "tls-cert", "",
+		"PEM `FILE` with a CA-issued certificate, for clients that do not know the node's own key from the genesis document")
 	f.StringVar(&c.TLSKey, "tls-key", "", "PEM `FILE` with the certificate's key")
 	f.StringVar(&c.MetricsListen, "metrics-listen", "", "host:port of the Prometheus page; empty for none")
 	f.StringVar(&c.HTTPListen, "http-listen", "", "host:port of JSON and the transparency log, for browsers, scripts and auditors; empty for none")
@@ -104,7 +105,9 @@ func AddNodeFlags(f *pflag.FlagSet, c *node.Config) {
 	f.StringSliceVar(&c.TrustedProxies, "trusted-proxy", nil, "IP `ADDRESS` or CIDR range of a reverse proxy whose X-Forwarded-For header names the client; limits then apply to each client")
 	f.StringVar(&c.Archive, "archive", "", "`URL` of an archive of the log, or s3://HOST/BUCKET/PREFIX: the node deletes entries that the archive holds (see \"carbonledger archive\"); empty: keep all")
 	f.StringVar(&c.ArchiveTokenFile, "archive-token-file", "", "`FILE` with a token for the archive's entries")
-	f.StringVar(&c.Backup, "backup", "", "`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, from which the node answers for lost validators and voided transactions; empty for none")
+	f.StringVar(&c.Backup, "backup", "",
+		"`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, "+
+			"from which the node answers for lost validators and voided transactions; empty for none")
 	f.StringVar(&c.Profile, "profile", "wan", "timing of the network: wan, or loopback for one machine")
 	f.DurationVar(&c.Lease, "lease", 0, "leader lease, overriding the profile, for slow disks; must be the same on every validator")
 	f.StringVar(&c.PrimarySite, "primary-site", "", "site that should hold the leader when it can")

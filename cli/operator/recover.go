@@ -233,7 +233,7 @@ func (p *planning) write(plan *recovery.Plan) error {
 	return err
 }
 
-// sortArguments tells data directories from copies of the log.
+// sortArguments separates data directories from copies of the log.
 func (p *planning) sortArguments(args []string) error {
 	for _, a := range args {
 		if !strings.Contains(a, "://") && recovery.IsDirectory(a) {
@@ -246,7 +246,8 @@ func (p *planning) sortArguments(args []string) error {
 		return nil
 	}
 	if p.data == "" {
-		return errors.New(`no data directory given: name one, or give --config; if none is left, create one with "carbonledger init node"`)
+		return errors.New(`no data directory given: name one, or give --config; ` +
+			`if none is left, create one with "carbonledger init node"`)
 	}
 	p.Directories = []string{p.data}
 	_, err := datadir.ReadLine(p.data)
@@ -314,7 +315,8 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, by *planni
 	missing := ""
 	if p.Dropped != nil {
 		r.Add("dropped", droppedRows(p.Dropped.Transactions))
-		missing = fmt.Sprintf("This plan DROPS HISTORY: everything after height %d, at %s.\n", p.Chosen.Head.Height, p.Chosen.Head.Time)
+		missing = fmt.Sprintf("This plan DROPS HISTORY: everything after height %d, at %s.\n",
+			p.Chosen.Head.Height, p.Chosen.Head.Time)
 	}
 	r.Add("void", droppedRows(p.Void))
 	if err := r.Print(cmd.OutOrStdout(), g.JSON); err != nil || g.JSON {
@@ -371,7 +373,8 @@ func applyCommand(cmd *cobra.Command, p *recovery.Plan, by *planning) string {
 	if by.LogKey != nil {
 		words = append(words, "--log-key", fmt.Sprintf("origin-%d.key", p.Refound.Number+1))
 	}
-	for _, name := range []string{"config", "genesis", "backup", "archive", "archive-token-file", "token-file", "ca", "party", "key"} {
+	repeated := []string{"config", "genesis", "backup", "archive", "archive-token-file", "token-file", "ca", "party", "key"}
+	for _, name := range repeated {
 		if f := cmd.Flag(name); f.Changed || name == "genesis" { // it may be that of another directory
 			words = append(words, "--"+name, f.Value.String())
 		}

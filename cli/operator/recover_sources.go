@@ -34,7 +34,8 @@ func (c *copySources) addFlags(cmd *cobra.Command) {
 	f.StringVar(&c.backup, "backup", "", "`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup; empty for none")
 	f.StringVar(&c.archive, "archive", "", "`URL` or s3://HOST/BUCKET/PREFIX of the validator's archive; empty for none")
 	f.StringVar(&c.ofNode.Token, "archive-token-file", "", "`FILE` with a token for the entries of --archive")
-	f.StringVar(&c.source.Token, "token-file", "", "file with a token for the entries of other copies; without one --party signs with --key")
+	f.StringVar(&c.source.Token, "token-file", "",
+		"file with a token for the entries of other copies; without one --party signs with --key")
 }
 
 // names lists each copy once.

@@ -55,7 +55,8 @@ If the disk diverged before the kept height, give the current log, or a copy, as
 	f.StringVar(&s.out, "out", "", "new directory `FILES`, on a disk with room for a copy of DIR")
 	f.StringVar(&s.log, "log", "", "`URL` of today's log at any validator, or a directory with a copy")
 	f.StringVar(&s.today.Policy, "policy", "", "file with the policy of today's log, for --log")
-	f.StringVar(&s.backup, "backup", "", "`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, which is read if no argument is given")
+	f.StringVar(&s.backup, "backup", "",
+		"`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, which is read if no argument is given")
 	cmd.MarkFlagsRequiredTogether("log", "policy")
 	_ = cmd.MarkFlagRequired("refounded")
 	_ = cmd.MarkFlagRequired("out")

@@ -25,7 +25,7 @@ type history struct {
 	page   api.Page
 	// refound is the last refounding according to the node, or nil.
 	refound *tx.Refound
-	// ended has a link for each refounding, and linked tells whether they lead from genesis to refound.
+	// ended has a link for each refounding, and linked reports whether they lead from genesis to refound.
 	ended  voterchain.Links
 	linked bool
 	// signersSince is the log size at which the keys that can sign a refounding last changed, or 0.
@@ -56,11 +56,13 @@ func readHistory(ctx context.Context, c *api.Client, f *tx.Founding, minHeight u
 	} else if !h.chain[0].SameKeys(first) {
 		return h, errors.New("the node's validator chain does not begin with this network's validators: check --genesis, or ask another node")
 	}
-	if h.ended, err = voterchain.DecodeLinks(out.Recoveries); err != nil || len(h.ended) > 0 && len(h.ended) != len(since.Refoundings) {
+	h.ended, err = voterchain.DecodeLinks(out.Recoveries)
+	if err != nil || len(h.ended) > 0 && len(h.ended) != len(since.Refoundings) {
 		return h, errors.New("the node's list of recoveries is damaged or not current: ask again, or ask another node")
 	}
 	founders := voterchain.Chain{voterchain.Beginning(f, nil).Set()}
-	if all, err := h.ended.Follow(f.LogOrigin, h.origin, func(c voterchain.Chain, i int) bool { return i == 0 && c.Agrees(founders) }); err == nil {
+	trusted := func(c voterchain.Chain, i int) bool { return i == 0 && c.Agrees(founders) }
+	if all, err := h.ended.Follow(f.LogOrigin, h.origin, trusted); err == nil {
 		h.linked = all[len(all)-1].Equal(h.refound)
 	}
 	h.signersSince = out.RecoverySignersSince
@@ -124,7 +126,8 @@ voters cosigned it. It lists the earlier voters too, so it verifies receipts of 
 and calls those void that a forced recovery did not keep. The changes and recoveries since
 genesis, or since --refounding, are verified; a warning says if one is not proven.`,
 	}
-	consent := cmd.Flags().Bool("require-consent", false, "write a policy that follows a later forced recovery only with --refounding")
+	consent := cmd.Flags().Bool("require-consent", false,
+		"write a policy that follows a later forced recovery only with --refounding")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return q.g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
 			h, err := q.history(ctx, cmd, c, q.minHeight)

@@ -228,8 +228,8 @@ func policyOf(cmd *cobra.Command, g *access.Flags, path string) (*proof.Policy, 
 	return auditor.PolicyOf(g, path)
 }
 
-// stands says if verified evidence is from after a forced recovery that the policy followed. It returns an error if
-// --refounding did not keep the entry, which a policy that follows no changes cannot tell.
+// stands prints a note if verified evidence is from after a forced recovery that the policy followed. It returns an
+// error if --refounding did not keep the entry, which a policy that follows no changes cannot detect.
 func stands(cmd *cobra.Command, g *access.Flags, p *proof.Policy, index uint64, c proof.Checkpoint) error {
 	if proof.Succeeds(c.Origin, p.Origin()) {
 		cmd.PrintErrf("carbonledger: note: the policy followed a forced recovery to the log %s; "+
@@ -248,7 +248,8 @@ func stands(cmd *cobra.Command, g *access.Flags, p *proof.Policy, index uint64, 
 		return nil
 	}
 	return fmt.Errorf("this receipt %w: refounding %d (%s) kept %d entries of the log, and this one has number %d: "+
-		"send the transaction again, the same file; fetch a proof or a statement again", proof.ErrVoid, r.Number, r.Document, r.Kept.LogSize, index)
+		"send the transaction again, the same file; fetch a proof or a statement again",
+		proof.ErrVoid, r.Number, r.Document, r.Kept.LogSize, index)
 }
 
 // sameTransaction compares a record with the signed bytes in a file, if there is

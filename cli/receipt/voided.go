@@ -23,5 +23,6 @@ func explainVoid(ctx context.Context, c *api.Client, id tx.ID, missing error) er
 	if len(found) == 0 || found[0].Booked != "" {
 		return missing
 	}
-	return fmt.Errorf(`the transaction is void: forced recovery %d did not keep it ("carbonledger query voided"): %w`, found[0].Recovery, missing)
+	return fmt.Errorf(`the transaction is void: forced recovery %d did not keep it ("carbonledger query voided"): %w`,
+		found[0].Recovery, missing)
 }

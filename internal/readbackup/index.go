@@ -1,7 +1,7 @@
 // Package readbackup defines the read logs in a registry backup, and reads them.
 //
 // Each data directory's log is below reads/VALIDATOR/INCARNATION. A day's lines are stored in parts, which are named
-// by their offset. Only the last part of a day is rewritten, and it only grows. An index says what belongs to the copy.
+// by their offset. Only the last part of a day is rewritten, and it only grows. An index lists what belongs to the copy.
 package readbackup
 
 import (

@@ -66,7 +66,7 @@ type Query struct {
 	Cursor                    string
 }
 
-// Answer is a page of one validator's lines. Gaps say why some may be missing. Next is empty at the end.
+// Answer is a page of one validator's lines. Gaps explain why some may be missing. Next is empty at the end.
 type Answer struct {
 	Readable  bool
 	Validator string

@@ -412,7 +412,8 @@ func (j *judging) Clone() credentials.TransportCredentials {
 	return j.node.credentials(j.trust, j.endpoint)
 }
 
-func (j *judging) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (c net.Conn, info credentials.AuthInfo, err error) {
+func (j *judging) ClientHandshake(ctx context.Context, authority string, raw net.Conn,
+) (c net.Conn, info credentials.AuthInfo, err error) {
 	err = j.trust.Connect(j.endpoint, func(config *tls.Config) (err error) {
 		if raw == nil { // a refused handshake has closed it
 			if raw, err = j.node.dial(ctx, j.node.address); err != nil {

@@ -73,7 +73,7 @@ type Followed struct {
 	// Unverified is set, and is also the round's error, if the copy has all new entries but its older files are damaged,
 	// unreadable or not hashed yet.
 	Unverified error
-	// Recovery is set in the one round that takes the copy across a forced recovery, and says what happened.
+	// Recovery is set in the one round that takes the copy across a forced recovery, and describes what happened.
 	Recovery string
 }
 

@@ -84,8 +84,8 @@ func (f *Follower) notice(next string, shared uint64) string {
 	if shared == f.have.Size {
 		return text + "it held nothing that was voided"
 	}
-	return text + fmt.Sprintf(`%d voided entries are kept in %s, from which "carbonledger recover salvage" extracts the transactions`,
-		f.have.Size-shared, f.branch(next).dir)
+	return text + fmt.Sprintf(`%d voided entries are kept in %s, `+
+		`from which "carbonledger recover salvage" extracts the transactions`, f.have.Size-shared, f.branch(next).dir)
 }
 
 // keepBranch copies the files that the old branch does not share with the new one, except its checkpoint. It returns

@@ -29,7 +29,9 @@ func (a *auditor) sameLog() (err error) {
 		name, of = r.LogOrigin, "the refounding"
 	}
 	if name == "" || name != a.o.Policy.Origin() {
-		return fmt.Errorf("audit: %s names the log %q, the policy %q: after a refounding accept it with its file (--refounding; \"carbonledger query refoundings --out FILE\"), or get the new policy too (--policy; \"carbonledger query policy\")", of, name, a.o.Policy.Origin())
+		return fmt.Errorf(`audit: %s names the log %q, the policy %q: after a refounding accept it with its file `+
+			`(--refounding; "carbonledger query refoundings --out FILE"), `+
+			`or get the new policy too (--policy; "carbonledger query policy")`, of, name, a.o.Policy.Origin())
 	}
 	v, err := a.ledger.View()
 	if err != nil {

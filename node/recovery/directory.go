@@ -40,7 +40,7 @@ type survivor struct {
 	// dir holds the copies of the stores of source, and config is the validator's without its stores.
 	dir, source string
 	config      consensus.Config
-	// unread says which copies of the log could not be read to their end.
+	// unread has the errors of the copies of the log that could not be read to their end.
 	unread []error
 }
 

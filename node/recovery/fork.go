@@ -43,8 +43,8 @@ func uncounted(h history) error {
 	if h.refoundings > 0 {
 		cause = fmt.Sprintf(" (if it follows another refounding %d, the log has forked)", h.refoundings)
 	}
-	return fmt.Errorf("recovery: the checkpoint of %s was not cosigned by any past set of voters%s: leave it out, or find out whose it is",
-		h.Name, cause)
+	return fmt.Errorf("recovery: the checkpoint of %s was not cosigned by any past set of voters%s: "+
+		"leave it out, or find out whose it is", h.Name, cause)
 }
 
 func forked(name string, signed history) error {

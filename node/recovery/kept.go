@@ -82,8 +82,8 @@ func (a *Application) drop(s *survivor, b *boundary, r *genesis.Refounding, last
 // checkCopy refuses to void what a copy has gained since the plan, whose last block has this height.
 func (a *Application) checkCopy(s *survivor, c history, r *genesis.Refounding, last uint64) error {
 	if c.refoundings >= int(r.Number) {
-		return fmt.Errorf("recovery: %s already follows a refounding %d, and a second one would fork the ledger: make a new plan with it",
-			c.Name, r.Number)
+		return fmt.Errorf("recovery: %s already follows a refounding %d, and a second one would fork the ledger: "+
+			"make a new plan with it", c.Name, r.Number)
 	}
 	if c.records == nil || c.refoundings < int(r.Number)-1 || a.AcceptLoss {
 		return nil

@@ -102,14 +102,15 @@ func (l *linking) signed(chain voterchain.Chain) bool {
 func (l *linking) majority(own ...voterchain.Attestation) (by []voterchain.Attestation) {
 	link := l.links[len(l.links)-1]
 	for _, a := range append(own, link.By...) {
-		if len(by) < link.Chain.Last().Majority() && !slices.ContainsFunc(by, func(b voterchain.Attestation) bool { return b.Key == a.Key }) {
+		repeated := slices.ContainsFunc(by, func(b voterchain.Attestation) bool { return b.Key == a.Key })
+		if len(by) < link.Chain.Last().Majority() && !repeated {
 			by = append(by, a)
 		}
 	}
 	return by
 }
 
-// obstacle says why clients will not follow the recovery from the genesis document. It is empty if they will.
+// obstacle returns why clients will not follow the recovery from the genesis document. It is empty if they will.
 func (l *linking) obstacle() string {
 	var own []voterchain.Attestation
 	if l.self != nil {

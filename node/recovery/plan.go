@@ -106,7 +106,7 @@ type Plan struct {
 	Expiry  tx.Instant
 	// Dropped is nil unless the plan goes back to an earlier block. Chosen then describes the kept part.
 	Dropped *Dropped
-	// Unlinked says why clients will need the refounding's file. It is empty if the genesis document will be enough.
+	// Unlinked is why clients will need the refounding's file. It is empty if the genesis document will be enough.
 	Unlinked string
 	// ended has the validators of the logs up to this recovery.
 	ended voterchain.Links
@@ -114,7 +114,7 @@ type Plan struct {
 	Void []DroppedTransaction
 	// Compared has an element for each of Planning.Shown.
 	Compared []Compared
-	// Unread says which copies could not be read to their end.
+	// Unread has the errors of the copies that could not be read to their end.
 	Unread []error
 	// Taken is how many entries the chosen directory takes from copies.
 	Taken uint64
@@ -151,7 +151,8 @@ func (o *opened) mostEntries() uint64 {
 // nothing, but leaves PlannedDir in the chosen directory if Apply needs what other sources have.
 func NewPlan(p Planning) (plan *Plan, err error) {
 	if len(p.Directories) == 0 {
-		return nil, errors.New("recovery: no data directory given: if none is left, create one with \"carbonledger init node\", and name it")
+		return nil, errors.New("recovery: no data directory given: if none is left, " +
+			"create one with \"carbonledger init node\", and name it")
 	}
 	if p.Progress == nil {
 		p.Progress = func(string) {}

@@ -8,7 +8,7 @@ import (
 	"carbonledger/tx"
 )
 
-// saveDropped keeps the transactions of the directory's dropped blocks, so that the validator can tell their parties.
+// saveDropped keeps the transactions of the directory's dropped blocks, so that the validator can list them.
 func (a *Application) saveDropped(s *survivor, b *boundary, r *genesis.Refounding) error {
 	v, err := s.Ledger().View()
 	if err != nil {

@@ -263,7 +263,7 @@ func (o *opened) counts(of *tx.Founding, h history, since uint64) (bool, error) 
 	return false, nil
 }
 
-// contains says whether a directory's log begins with what a checkpoint says; true where the log is shorter than that,
+// contains reports whether a directory's log begins with a checkpoint's tree. It is true if the log is shorter than that,
 // or the network publishes none.
 func (o *opened) contains(c proof.Checkpoint) (bool, error) {
 	if c.Size == 0 || c.Size > o.LogSize || o.Root == nil {

@@ -100,7 +100,8 @@ serves meanwhile. --export-token-file lets "archive --private-to" write that bac
 	f.IntVar(&c.MinCopies, "min-copies", 0, "acknowledge an upload once `N` stores have it: 1 continues without the other store (default: all)")
 	f.StringVar(&s.archive, "archive", "", "`URL`, directory or bucket with a copy of the log, if the validators have dropped old entries")
 	f.StringVar(&s.archiveToken, "archive-token-file", "", "`FILE` with a token for --archive")
-	f.StringVar(&s.backup, "backup", "", "`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, from which the stores are filled")
+	f.StringVar(&s.backup, "backup", "",
+		"`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, from which the stores are filled")
 	f.StringVar(&s.exportToken, "export-token-file", "", "`FILE` with the secret with which the registry backup reads the stores")
 	f.Var((*byteSize)(&c.MaxFile), "max-file", "largest `SIZE` of a file, up to 5GiB")
 	f.Var((*byteSize)(&c.Quota), "quota", "total `SIZE` of one party's files")

@@ -77,7 +77,9 @@ func (r *restorer) lacking(ctx context.Context, name string) (a *backup.Area, en
 	return a, entries, nil
 }
 
-func (r *restorer) copy(ctx context.Context, area string, entries []backup.Entry, fetch func(context.Context, backup.Entry) error) error {
+func (r *restorer) copy(ctx context.Context, area string, entries []backup.Entry,
+	fetch func(context.Context, backup.Entry) error,
+) error {
 	lost, err := backup.Restore(ctx, entries, fetch)
 	if len(lost) > 0 {
 		r.log.Error("the backup lacks a good copy of some objects", "area", area, "objects", len(lost), "first", lost[0])
@@ -119,7 +121,7 @@ func (r *restorer) firstWritten(o store.Object) time.Time {
 
 func idOf(e backup.Entry) string { return strings.TrimPrefix(e.Key, uploadsDir+"/") }
 
-// restoreUploads first records what the backup knows, so that no request is told that a lost file was not uploaded.
+// restoreUploads first records what the backup knows, so that no reply calls a lost file not uploaded.
 func (r *restorer) restoreUploads(ctx context.Context) error {
 	if err := r.follower.Sync(ctx); err != nil {
 		return err
