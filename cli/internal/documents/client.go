@@ -38,6 +38,8 @@ type Request struct {
 	Anonymous bool
 	// Download allows for the time in which the service verifies a file before it answers.
 	Download bool
+	// AwaitLedger keeps trying while the service reads the ledger or cannot reach it.
+	AwaitLedger bool
 }
 
 // Do returns a successful response, whose body the caller closes. If no instance answers, the error is Unavailable.
@@ -53,7 +55,7 @@ func (c *Client) Do(ctx context.Context, r Request) (response *http.Response, er
 				err = failure
 			}
 			refusal, _ := errors.AsType[*Error](failure)
-			busy = busy || refusal.Reason == "BUSY"
+			busy = busy || refusal.Reason == "BUSY" || r.AwaitLedger && refusal.Reason == "LEDGER_UNAVAILABLE"
 		}
 		if !busy || time.Now().After(deadline) {
 			return nil, err

@@ -50,7 +50,8 @@ that was destroyed. Others name a company or a project whose files they may read
 				}
 				query.Set("folder", string(folder))
 			}
-			response, err := c.Do(cmd.Context(), documents.Request{Method: http.MethodPost, Path: "/v1/check?" + query.Encode()})
+			request := documents.Request{Method: http.MethodPost, Path: "/v1/check?" + query.Encode(), AwaitLedger: true}
+			response, err := c.Do(cmd.Context(), request)
 			if err != nil {
 				return err
 			}
