@@ -3,9 +3,9 @@
 for t_name in shanghai-1 shanghai-2; do
   t_await t_prints "$t_name: no quorum" carbonledger status
 done
-#- before: --policy policy-2.txt
+#- before: audit http://127.0.0.1:7112
 # The newest checkpoint may still be one from before the last vote.
-t_await carbonledger audit http://127.0.0.1:7112 --policy policy-2.txt --refounding refounding.tx --party auditor --key net/keys/auditor.key
+t_await carbonledger audit http://127.0.0.1:7112 --policy net/policy.txt --refounding refounding.tx --party auditor --key net/keys/auditor.key
 #- before: mv net net-recovered
 t_crash wuhan-3 wuhan-4
 rm net/wuhan-*.pid
