@@ -39,7 +39,8 @@ The list is not complete: a transaction sent between UNKNOWN AFTER and the recov
 void although no source has it. Check those with "carbonledger receipt", or by submitting
 your journal again. The exit code is 1 if a validator did not answer.
 
---save puts those whose outcome is unknown into DIR/unknown, which "submit DIR" does not read.`,
+--save leaves out changes of the validators, and puts those whose outcome is unknown into
+DIR/unknown, which "submit DIR" does not read.`,
 		Example: `  carbonledger query voided --save voided --genesis genesis.toml --party bank --key bank.key
   carbonledger submit voided`,
 	}
@@ -135,7 +136,7 @@ func (a *voidedAnswers) print(cmd *cobra.Command, asJSON bool, save string) erro
 		row.Add("booked", t.Booked)
 		row.Add("id", t.Id)
 		rows = append(rows, row)
-		if save == "" || t.Outcome == "rejected" || t.Booked != "" {
+		if save == "" || t.Outcome == "rejected" || t.Booked != "" || t.Membership {
 			continue
 		}
 		to := save

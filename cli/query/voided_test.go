@@ -13,13 +13,14 @@ import (
 )
 
 // TestSavedVoidedTransactions: "submit DIR" must not send one that was never executed, which may be what crashed the
-// validators.
+// validators, or one that changes the validators.
 func TestSavedVoidedTransactions(t *testing.T) {
 	var a voidedAnswers
 	for _, outcome := range []string{"accepted", "unknown", "rejected"} {
 		a.transactions = append(a.transactions,
 			voided.VoidedTransaction{Party: "bank", Outcome: outcome, Transaction: []byte(outcome)},
-			voided.VoidedTransaction{Party: "bank", Outcome: outcome, Transaction: []byte("booked"), Booked: "accepted"})
+			voided.VoidedTransaction{Party: "bank", Outcome: outcome, Transaction: []byte("booked"), Booked: "accepted"},
+			voided.VoidedTransaction{Party: "registry", Outcome: outcome, Transaction: []byte("removal"), Membership: true})
 	}
 	cmd, dir := &cobra.Command{}, filepath.Join(t.TempDir(), "voided")
 	cmd.SetOut(io.Discard)

@@ -2,8 +2,8 @@ package recovery
 
 import (
 	"fmt"
-	"slices"
 
+	"carbonledger/node/internal/voidlist"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -138,7 +138,7 @@ func (d *Dropped) add(r *tx.OutcomeRecord, verified tx.Verified, t DroppedTransa
 	if t.Done, err = r.Done(&t.Body); err != nil {
 		return err
 	}
-	t.Membership = slices.ContainsFunc(t.Done, func(o tx.Done) bool { return aboutValidators(o.Operation) })
+	t.Membership = voidlist.Membership(t.Done)
 	d.Transactions = append(d.Transactions, t)
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"carbonledger/genesis"
 	"carbonledger/node/audit"
 	"carbonledger/node/datadir"
+	"carbonledger/node/internal/voidlist"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -169,21 +170,10 @@ func (f *Salvage) take(r *tx.OutcomeRecord, verifier *tx.Verifier, executed uint
 	if err != nil {
 		return fmt.Errorf("recovery: entry %d: %w", r.Receipt.Index, err)
 	}
-	for _, o := range done {
-		if aboutValidators(o.Operation) {
-			f.Membership++
-			return nil
-		}
+	if voidlist.Membership(done) {
+		f.Membership++
+		return nil
 	}
 	f.Transactions = append(f.Transactions, Salvaged{Raw: r.Transaction, Body: *body, Executed: r.Height <= executed})
 	return nil
-}
-
-func aboutValidators(o *tx.Operation) bool {
-	for i := range o.GetPrepare().GetOperations() {
-		if aboutValidators(&o.GetPrepare().Operations[i]) {
-			return true
-		}
-	}
-	return o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetRefound() != nil || o.GetSetLogKey() != nil
 }

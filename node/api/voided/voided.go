@@ -113,7 +113,7 @@ func readPage(ctx context.Context, v api.View, in *ListVoidedRequest, lists []li
 			meter.AddItem(len(r.Transaction))
 			t := VoidedTransaction{
 				Recovery: l.recovery, Height: was.Height, Time: was.Time, Id: was.Id, Party: was.Party, Reference: was.Reference,
-				Outcome: outcome(was), Transaction: r.Transaction,
+				Outcome: outcome(was), Transaction: r.Transaction, Membership: membership(r),
 			}
 			now, booked, failed := v.Receipt(tx.ID(was.Id))
 			if booked {
@@ -128,6 +128,16 @@ func readPage(ctx context.Context, v api.View, in *ListVoidedRequest, lists []li
 		offset = 0
 	}
 	return found, next, err
+}
+
+// membership is false for a transaction that cannot be decoded, which no ledger executes.
+func membership(r *tx.OutcomeRecord) bool {
+	t, err := tx.Decode(r.Transaction)
+	if err != nil {
+		return false
+	}
+	done, _ := r.Done(&t.Body)
+	return voidlist.Membership(done)
 }
 
 func outcome(r *tx.Receipt) string {
