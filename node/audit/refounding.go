@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"carbonledger/tx"
+	"carbonledger/tx/proof"
 )
 
 // refounds says whether a block holds an accepted refounding and nothing else.
@@ -29,9 +30,13 @@ func (a *auditor) sameLog() (err error) {
 		name, of = r.LogOrigin, "the refounding"
 	}
 	if name == "" || name != a.o.Policy.Origin() {
-		return fmt.Errorf(`audit: %s names the log %q, the policy %q: after a refounding accept it with its file `+
-			`(--refounding; "carbonledger query refoundings --out FILE"), `+
-			`or get the new policy too (--policy; "carbonledger query policy")`, of, name, a.o.Policy.Origin())
+		remedy := "check --genesis and --policy"
+		if proof.Succeeds(a.o.Policy.Origin(), name) {
+			remedy = `accept the newest forced recovery with its file (--refounding; "carbonledger query refoundings --out FILE")`
+		} else if proof.Succeeds(name, a.o.Policy.Origin()) {
+			remedy = `give the policy of the new log (--policy; "carbonledger query policy")`
+		}
+		return fmt.Errorf("audit: %s names the log %q, the policy %q: %s", of, name, a.o.Policy.Origin(), remedy)
 	}
 	v, err := a.ledger.View()
 	if err != nil {

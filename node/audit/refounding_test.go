@@ -75,3 +75,31 @@ func TestArchiveBeyondTheKeptHistory(t *testing.T) {
 	_, err = audit.Archive(t.Context(), []audit.Log{log}, audit.ArchiveOptions{Policy: p, Until: day, Dir: kept.Name()})
 	must(t, err)
 }
+
+func TestRemedyForAPolicyOfAnotherLog(t *testing.T) {
+	h := honest(t)
+	public := func(name string) ed25519.PublicKey { return logKey(name).Public().(ed25519.PublicKey) }
+	first := &tx.Refound{Number: 1, LogOrigin: h.f.LogOrigin + "/2"}
+	for _, c := range []struct {
+		origin    string
+		given     *tx.Refound
+		want, not string
+	}{
+		{h.f.LogOrigin + "/2", nil, "--refounding", "--policy"},
+		{h.f.LogOrigin + "/3", first, "--refounding", "--policy"},
+		{h.f.LogOrigin, first, "query policy", "--refounding"},
+		{"another.test/chain", nil, "check --genesis and --policy", "--refounding"},
+	} {
+		// One of two is no majority, so the policy follows no recovery by itself.
+		names, voters := []string{"n1", "n2"}, []string{}
+		for _, name := range names {
+			voters = append(voters, proof.CosignerVKey(proof.CosignerName(c.origin, name), public(name)))
+		}
+		p, err := proof.ParsePolicy(proof.WritePolicy(proof.OriginVKey(c.origin, public("log")), names, voters, 1))
+		must(t, err)
+		_, err = audit.Run(t.Context(), []audit.Log{h}, audit.Options{Founding: h.f, Policy: p, Dir: t.TempDir(), Refounding: c.given})
+		if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), c.not) {
+			t.Errorf("a policy of %s: %v", c.origin, err)
+		}
+	}
+}
