@@ -61,7 +61,7 @@ func Verify(ctx context.Context, get Get) (map[string]*Index, error) {
 type Query struct {
 	From, To tx.Day
 	// Current are the IDs of the ledger's validators, and Former those of its other validators of the period. Answered
-	// are those that have answered without a gap.
+	// are those that have answered without a gap. "NAME/" in Former stands for a log of that name that is in neither list.
 	Current, Former, Answered []string
 	Cursor                    string
 }
@@ -84,6 +84,12 @@ func Read(ctx context.Context, get Get, q Query) (a Answer) {
 	_, _ = fmt.Sscan(q.Cursor, &at.id, &at.day, &at.offset, &at.crc) // the first cursor is empty, and some are only an ID
 	var ids []string
 	a.Readable = get.Load(ctx, ListKey, &ids) == nil
+	q.Former = slices.Clone(q.Former)
+	for _, id := range ids {
+		if i := slices.Index(q.Former, path.Dir(id)+"/"); i >= 0 && !slices.Contains(q.Current, id) && !slices.Contains(q.Former, id) {
+			q.Former[i] = id
+		}
+	}
 	ids = slices.Compact(slices.Sorted(slices.Values(append(ids, q.Former...))))
 	i, found := slices.BinarySearch(ids, at.id)
 	if !a.Readable || i == len(ids) {

@@ -115,17 +115,17 @@ func (s service) formerValidators(v View, q *readbackup.Query) (names []string, 
 	if end < v.Founded() {
 		return nil, nil
 	}
-	since := func(at tx.Instant) (_ [][]tx.Validator, err error) {
-		var height uint64
+	since := func(at tx.Instant) (height uint64, lists [][]tx.Validator, err error) {
 		if at >= v.Founded() {
 			if height, err = v.HeightAt(at); err != nil {
-				return nil, err
+				return 0, nil, err
 			}
 		}
-		return history.ValidatorsSince(height)
+		lists, err = history.ValidatorsSince(height)
+		return height, lists, err
 	}
-	lists, e1 := since(start)
-	later, e2 := since(end)
+	from, lists, e1 := since(start)
+	to, later, e2 := since(end)
 	refoundings, e3 := v.Refoundings()
 	if err := first(e1, e2, e3); err != nil {
 		return nil, err
@@ -142,6 +142,12 @@ func (s service) formerValidators(v View, q *readbackup.Query) (names []string, 
 	for _, validator := range lists[len(lists)-1] {
 		current[validator.Name] = string(validator.IncarnationSha256)
 	}
+	add := func(name, id string) {
+		if _, kept := current[name]; kept {
+			name = "an earlier " + name
+		}
+		names, q.Former = append(names, name), append(q.Former, id)
+	}
 	peers, remembers := s.backend.(interface{ HasReportFrom(tx.Validator) bool })
 	for i, list := range lists[:len(lists)-len(later)+1] {
 		for _, old := range list {
@@ -150,11 +156,22 @@ func (s service) formerValidators(v View, q *readbackup.Query) (names []string, 
 			if neverRan || kept && incarnation == string(old.IncarnationSha256) {
 				continue
 			}
-			q.Former = append(q.Former, readbackup.ID(old))
-			if kept {
-				old.Name = "an earlier " + old.Name
+			add(old.Name, readbackup.ID(old))
+		}
+	}
+	// Of a validator that was admitted in a dropped branch, the ledger has only the name.
+	for _, r := range refoundings {
+		if to < r.Refound.Kept.Height || from >= r.Height {
+			continue
+		}
+		kept, err := history.ValidatorsSince(r.Refound.Kept.Height)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range r.Refound.Lost {
+			if !slices.ContainsFunc(kept[0], func(old tx.Validator) bool { return old.Name == name }) {
+				add(name, name+"/")
 			}
-			names = append(names, old.Name)
 		}
 	}
 	slices.Sort(names)
