@@ -77,6 +77,7 @@ func (r *registry) backUp() {
 	} {
 		r.must(store.Directory(r.dest).Put(r.T.Context(), key, store.Section(content)))
 	}
+	r.completeUntil("reads", time.Now())
 }
 
 func (r *registry) copier(area string, instances ...string) *backup.Copier {
@@ -221,6 +222,9 @@ func TestBackupRepairsItself(t *testing.T) {
 		r.must(r.copier(backup.Uploads).Round(t.Context()), r.copier(backup.Inbox).Round(t.Context()))
 	}
 	for name, content := range filesIn(t, r.dest+"/documents") {
+		if strings.HasSuffix(name, ".until") { // the program writes these, not the copier
+			continue
+		}
 		for fault, apply := range fileFaults {
 			r.must(apply(filepath.Join(r.dest, "documents", name), content))
 			round()

@@ -99,12 +99,22 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 	return nil // Ctrl-C is how it ends
 }
 
-// repeat runs rounds on a destination and reports each result, until ctx ends.
-func (b *backup) repeat(ctx context.Context, d *destination, next round, report func(error)) {
+// recordEvery limits how often a registry backup records that a part is up to date.
+const recordEvery = 10 * time.Second
+
+// repeat runs a part's rounds on a destination and reports each result, until ctx ends.
+func (b *backup) repeat(ctx context.Context, d *destination, part string, next round, report func(error)) {
+	var recorded time.Time
 	for tick := time.Tick(b.every); ; {
+		began := time.Now()
 		err := d.claim(ctx)
 		if err == nil {
 			err = next(ctx)
+		}
+		if err == nil && d.private != nil && began.Sub(recorded) >= recordEvery {
+			if err = d.private.SetUntil(ctx, part, began); err == nil {
+				recorded = began
+			}
 		}
 		if ctx.Err() != nil {
 			return
@@ -122,7 +132,7 @@ func (b *backup) repeat(ctx context.Context, d *destination, next round, report 
 
 func (b *backup) followPart(ctx context.Context, log *slog.Logger, d *destination, p part) {
 	succeeded, reported := b.metrics.Part(d.name, p.name), "not started"
-	b.repeat(ctx, d, p.start(d.private), func(err error) {
+	b.repeat(ctx, d, p.name, p.start(d.private), func(err error) {
 		if err == nil {
 			succeeded()
 		}
@@ -139,7 +149,7 @@ func (b *backup) followPart(ctx context.Context, log *slog.Logger, d *destinatio
 
 func (b *backup) followLog(cmd *cobra.Command, g *access.Flags, log *slog.Logger, d *destination, f *audit.Follower) {
 	done, reported, warned := audit.Followed{To: d.logAddress}, "", false
-	b.repeat(cmd.Context(), d, func(ctx context.Context) (err error) {
+	b.repeat(cmd.Context(), d, "log", func(ctx context.Context) (err error) {
 		if f.To == nil {
 			if f.To, err = awaitDestination(ctx, g, log, d.logAddress); f.To == nil {
 				return err

@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/audit"
+	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
 )
@@ -50,6 +51,20 @@ func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *
 		a.failure = fmt.Errorf("%d objects are missing or damaged, such as %w", len(lost), lost[0])
 	}
 	return a, err
+}
+
+// checkRequests fails for an open request whose transactions the backup lacks. The inventory does not list those that
+// the service lost before they were copied.
+func (a *restoredArea) checkRequests(ctx context.Context, b *privatebackup.Backup, v *audit.View) error {
+	return service.EachOpen(ctx, a.stores, func(id, bodies string, last tx.ID) error {
+		if _, decided, err := v.Receipt(last); err != nil || decided || a.stores.Has(ctx, bodies) {
+			return err
+		}
+		if _, err := stored.Fetch(ctx, b.Root, bodies, a.stores); err != nil { // a running backup may have added them
+			return fmt.Errorf("the open request %s cannot be loaded: %w: ask its sender to withdraw it and send a new one", id, err)
+		}
+		return nil
+	})
 }
 
 // absentStates are those of a file for which the inventory has an entry, and the restored store no copy.
@@ -112,6 +127,9 @@ func RestoreDocuments(cmd *cobra.Command, b *privatebackup.Backup, dir string, v
 	}
 	e.failure = errors.Join(e.failure, files.failure)
 	e.add(r)
+	if inbox.failure == nil {
+		inbox.failure = inbox.checkRequests(ctx, b, v)
+	}
 	if inbox.failure != nil {
 		r.Add("inbox_verdict", "failed")
 		return errors.Join(e.failure, inbox.failure)

@@ -134,7 +134,7 @@ func (d *refoundDrill) measure(cmd *cobra.Command, source string) (err error) {
 	o.RPORecords = o.Checkpoint - kept.LogSize
 	if b.live != nil {
 		restored := proof.Checkpoint{Size: kept.LogSize, Root: proof.Hash(kept.Root)}
-		if _, err := compareLive(cmd.Context(), b.live, b.copied, b.policy, restored); err != nil {
+		if _, err := compareLive(cmd.Context(), b.live, b.copied, b.policy, restored, int(plan.Refound.Number)-1); err != nil {
 			return err
 		}
 	} else {

@@ -39,7 +39,8 @@ directory, URL or bucket with only a copy of the log, it rebuilds only the ledge
 
 RTO is how long that took. RPO is how many records the live log, --log, had
 beyond the copy when the drill began. The copy must be the beginning of that log.
-Exit code 1, with the file's name, if the copy is damaged or a file may be lost.
+Exit code 1, with the file's name, if the copy is damaged or a file may be lost, and if
+the files, the inbox or the read logs trail the log by more than 15 minutes.
 
 With --log, --party and --key the drill is recorded on the ledger. With --log alone the
 command that does it is printed. Without --log the RPO is "not compared".`,
@@ -118,7 +119,7 @@ func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
 	}
 	after := proof.Checkpoint{Size: report.Size, Root: proof.Hash(root)}
 	if !d.uncompared {
-		if after, err = compareLive(cmd.Context(), logs[1], copied, policy, after); err != nil {
+		if after, err = compareLive(cmd.Context(), logs[1], copied, policy, after, len(report.Refoundings)); err != nil {
 			return err
 		}
 	}
@@ -145,11 +146,26 @@ func brokenCopy(copied audit.Log, err error) error {
 }
 
 // compareLive returns the live log's checkpoint, which must continue what was restored. If it is shorter, the tiles of
-// the copy tell a fork from a lag. copied is nil if the source was a data directory.
-func compareLive(ctx context.Context, live, copied audit.Log, p *proof.Policy, restored proof.Checkpoint) (proof.Checkpoint, error) {
+// the copy tell a fork from a lag. copied is nil if the source was a data directory. followed counts the forced
+// recoveries in what was restored.
+func compareLive(ctx context.Context, live, copied audit.Log, p *proof.Policy, restored proof.Checkpoint, followed int) (proof.Checkpoint, error) {
 	c, err := audit.Newest(ctx, live, p)
 	if err != nil {
 		return c, err
+	}
+	signed, err := live.Get(ctx, proof.CheckpointPath)
+	if err == nil {
+		p, err = p.Updated(signed)
+	}
+	if err != nil {
+		return c, err
+	}
+	for _, r := range p.Recoveries() {
+		if int(r.Number) > followed && r.KeptSize < restored.Size {
+			return c, fmt.Errorf("the source is from before forced recovery %d of %s, which kept only %d of its %d entries: "+
+				`let the backup follow that recovery ("archive --follow", with --refounding if it asks for it), and repeat the drill`,
+				r.Number, live.Name(), r.KeptSize, restored.Size)
+		}
 	}
 	if copied != nil && c.Size < restored.Size {
 		if err := audit.BeginsWith(ctx, copied, restored, c.Size, c.Root); err != nil {

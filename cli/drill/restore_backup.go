@@ -49,7 +49,7 @@ func (d *restoreDrill) restoreParts(cmd *cobra.Command, b *privatebackup.Backup,
 		return
 	}
 	d.failure = auditor.RestoreDocuments(cmd, b, scratch, v, &d.found)
-	d.failure = errors.Join(d.failure, d.checkReads(cmd.Context(), b, v))
+	d.failure = errors.Join(d.failure, d.checkReads(cmd.Context(), b, v), d.checkLag(cmd.Context(), b, v))
 	switch {
 	case slices.Contains(d.found.Values, "failed"):
 		d.found.Add("verdict", "failed")

@@ -17,6 +17,11 @@ const (
 	Reads = "reads"
 )
 
+// Until has, for each part, the file with the time until which it is complete.
+var Until = map[string]string{
+	"log": "log.until", "files": Documents + "/files.until", "inbox": Documents + "/inbox.until", "reads": Reads + "/all.until",
+}
+
 // Join returns the address of a part of the backup at a directory or an s3:// address, which may end with options.
 func Join(backup, part string) string {
 	options := ""

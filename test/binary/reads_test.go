@@ -3,6 +3,7 @@
 package binary
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/readbackup"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 )
@@ -137,4 +139,43 @@ func TestNonVoterLostInARecoveryIsAFormerValidator(t *testing.T) {
 	refound(n, survivor)
 	r, _ := companyReads(n, survivor)
 	r.Want(1, "chengdu-1 was a validator", n.Others(survivor)[0].Name+" was a validator")
+}
+
+// The recovery drops the admission of a validator that has answered a read. A copy of the log still has that branch.
+func TestVerdictsAboutADroppedBranch(t *testing.T) {
+	t.Parallel()
+	backup := t.TempDir()
+	n := process.Start(t, one())
+	survivor := n.Leader()
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	kept, early, late := n.AwaitSame().Height, n.Path("early"), n.Path("late")
+	n.AwaitAudited(kept, n.Validators, "--save", early)
+	added := n.Admit("chengdu-1", "Chengdu")
+	n.Start(added)
+	n.AsAt([]*process.Validator{added}, "ministry", "query", "holdings", "entity-1").Must()
+	n.AwaitAudited(n.AwaitSame().Height, []*process.Validator{survivor}, "--save", late)
+	n.Kill(n.Validators...)
+	n.Forget(n.Others(survivor)...)
+	survivor.Flags = append(survivor.Flags, "--backup", backup)
+	r := refound(n, survivor, "--before", fmt.Sprint(kept+1))
+
+	answer, _ := companyReads(n, survivor)
+	answer.Want(1, "chengdu-1 was a validator")
+	// This backup can be read, and never copied that validator.
+	list, err := readbackup.Encode([]string{})
+	if err := errors.Join(err, os.Mkdir(backup+"/reads", 0o700), os.WriteFile(backup+"/reads/logs", list, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	answer, _ = companyReads(n, survivor)
+	answer.Want(1, "chengdu-1 has a gap in its read log: it is gone")
+	n.AsAt(r.on, "entity-1", "reads", "--from", "2020-01-01", "--to", "2020-01-02").Must()
+
+	n.AwaitAudited(kept+1, r.on, "--refounding", r.signed)
+	for _, kind := range []string{"restore", "refound"} {
+		drill := func(source string) process.Result {
+			return process.Run(t, "drill", kind, source, "--log", "http://"+survivor.HTTP, "--genesis", n.Genesis, "--policy", n.Path("policy.txt"))
+		}
+		drill(late).Want(1, "is from before forced recovery 1")
+		drill(early).Must()
+	}
 }

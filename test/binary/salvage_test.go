@@ -27,7 +27,7 @@ type refounded struct {
 }
 
 // refound lets the register go on from what a validator has that does not run.
-func refound(n *process.Network, v *process.Validator) refounded {
+func refound(n *process.Network, v *process.Validator, planFlags ...string) refounded {
 	n.T.Helper()
 	dir := n.T.TempDir()
 	plan, r := filepath.Join(dir, "refound.tx"), refounded{n, []*process.Validator{v}, filepath.Join(dir, "signed.tx"), filepath.Join(dir, "policy.txt")}
@@ -38,7 +38,10 @@ func refound(n *process.Network, v *process.Validator) refounded {
 	if err != nil {
 		n.T.Fatal(err)
 	}
-	process.Run(n.T, "recover", "plan", v.Dir, "--genesis", n.Genesis, "--log-key", key.Public().String(), "--document", "D-1", "--off", "burnt", "--out", plan, "--policy", r.policy).Must()
+	process.Run(n.T, append([]string{
+		"recover", "plan", v.Dir, "--genesis", n.Genesis, "--log-key", key.Public().String(), "--document", "D-1", "--off", "burnt",
+		"--out", plan, "--policy", r.policy,
+	}, planFlags...)...).Must()
 	cosign := []string{"cosign", plan, "--genesis", n.Genesis, "--out", r.signed, "--key", n.KeyFile("ministry"), "--yes"}
 	for _, name := range []string{"ministry-2", "registry", "registry-2", "auditor", "auditor-2"} {
 		cosign = append(cosign, "--cosign", n.KeyFile(name))

@@ -22,6 +22,7 @@ import (
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/service"
 	"carbonledger/internal/backuplayout"
+	"carbonledger/internal/readbackup"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -84,6 +85,21 @@ func (b *Backup) Read(ctx context.Context, key string) ([]byte, error) {
 	}
 	defer body.Close()
 	return io.ReadAll(io.LimitReader(body, MaxGenesis))
+}
+
+// Until returns when a part's last recorded round that succeeded began.
+func (b *Backup) Until(ctx context.Context, part string) (until tx.Instant, err error) {
+	err = readbackup.Get(b.Read).Load(ctx, backuplayout.Until[part], &until)
+	return until, err
+}
+
+// SetUntil records such a round.
+func (b *Backup) SetUntil(ctx context.Context, part string, began time.Time) error {
+	content, err := readbackup.Encode(tx.Instant(began.UnixMilli()))
+	if err != nil {
+		return err
+	}
+	return b.Root.Put(ctx, backuplayout.Until[part], store.Section(content))
 }
 
 func marker(network tx.Domain) []byte { return fmt.Appendf(nil, "format 1\nnetwork %x\n", network[:]) }

@@ -155,7 +155,7 @@ func (c *Copier) list(ctx context.Context, instance string) (lines []Line, end L
 func (c *Copier) add(line Line) {
 	old := c.area.Entries[line.Key]
 	switch {
-	case line.Absent == "" && !c.area.Held[line.Key]:
+	case (line.Absent == "" || line.Absent == documents.Missing) && !c.area.Held[line.Key]:
 		c.wanted[line.Key] = time.Time{}
 		line.Absent = documents.Missing // until it is copied
 	case line.Index == 0:
@@ -229,8 +229,6 @@ func (c *Copier) copyWanted(ctx context.Context) error {
 			delete(c.wanted, e.Key)
 		case status == http.StatusNotFound && e.Absent != "" && c.Area == Inbox: // it was deleted after the listing
 			c.forget(e.Key)
-		case status == http.StatusNotFound && e.Absent != "":
-			delete(c.wanted, e.Key)
 		case status == http.StatusNotFound, status == http.StatusGone, Lost(err):
 			c.wanted[e.Key] = time.Now().Add(retryPause)
 		default:
@@ -240,7 +238,8 @@ func (c *Copier) copyWanted(ctx context.Context) error {
 	})
 	if err == nil && len(c.wanted) > 0 {
 		err = fmt.Errorf("%d objects are missing or damaged, and the document service has no good copy, such as %s: "+
-			`run "carbonledger documents check"`, len(c.wanted), slices.Min(slices.Collect(maps.Keys(c.wanted))))
+			`run "carbonledger documents check", and have the files uploaded again; if nobody can, see "Repair a copy" in backup.md`,
+			len(c.wanted), slices.Min(slices.Collect(maps.Keys(c.wanted))))
 	}
 	return err
 }

@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"log/slog"
 	"net/http"
+	"path"
 	"slices"
+	"time"
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -88,6 +92,22 @@ func (s *Service) loadRequest(ctx context.Context, id, reader string) (*request,
 	return q, s.followLedger(ctx, q)
 }
 
+// EachOpen calls f for each request in the stores that is neither closed nor expired, with the key of its bodies and
+// its last transaction. Only the ledger knows whether that was booked.
+func EachOpen(ctx context.Context, stores *store.Set, f func(id, bodies string, last tx.ID) error) error {
+	s := &Service{Config: Config{Stores: stores, Logger: slog.Default(), Options: Options{Now: time.Now}}}
+	requests, faults := stores.Entries(ctx, dirRequests, false)
+	for dir := range requests {
+		h, err := s.load(ctx, dirRequests, path.Base(dir))
+		if h != nil && h.State == inbox.Open {
+			q := h.creation.Request
+			err = f(h.ID, q.Bodies, tx.ID(q.IDs[len(q.IDs)-1]))
+		}
+		faults = append(faults, err)
+	}
+	return errors.Join(faults...)
+}
+
 // followLedger lets the ledger's outcome replace the state, whoever submitted the transactions.
 func (s *Service) followLedger(ctx context.Context, q *request) error {
 	ctx, cancel := context.WithTimeout(ctx, documents.LedgerTimeout)
@@ -135,9 +155,13 @@ func (s *Service) answer(ctx context.Context, id, reader string) (*inbox.Request
 		return nil, err
 	}
 	var bodies [][]byte
-	if err := s.get(ctx, q.Bodies, &bodies); errors.Is(err, fs.ErrNotExist) {
+	switch err := s.get(ctx, q.Bodies, &bodies); {
+	case errors.Is(err, fs.ErrNotExist) && s.now() < after(q.Created, retention-day):
+		return nil, documents.Errorf(http.StatusNotFound, "NOT_FOUND", "the inbox has lost the transactions of this request, "+
+			"which is %s: ask the service's operator to restore them, or the sender to withdraw it and send a new one", q.State)
+	case errors.Is(err, fs.ErrNotExist):
 		return nil, notFound("transactions of this request any more")
-	} else if err != nil {
+	case err != nil:
 		return nil, err
 	}
 	series, signers, err := q.assemble(bodies)
