@@ -168,4 +168,37 @@ func TestRecoveryFromOnlyABackup(t *testing.T) {
 		}
 		clitest.MustRun(t, d.apply(p)...)
 	}
+
+	noErrors(t, os.Remove(filepath.Join(backup, backuplayout.Marker)))
+	d := newDisaster(t, s, false)
+	log := filepath.Join(backup, backuplayout.Log)
+	clitest.MustFail(t, exit.Failed, "give "+log, d.plan(d.config("genesis", s.Genesis, "backup", backup))...)
+	if p := d.planned(d.config("genesis", s.Genesis, "backup", log)); p.KeptEntries != d.size() {
+		t.Errorf("without the marker: %+v", p)
+	}
+}
+
+// TestRecoveryPlannedInACopy: the plan is made on another machine, which alone can read the backup.
+func TestRecoveryPlannedInACopy(t *testing.T) {
+	longtest.Slow(t)
+	s := clitest.NewSolo(t)
+	here := newDisaster(t, s, false)
+	depositMany(t, s, 2)
+	there, copied := newDisaster(t, s, true), filepath.Join(t.TempDir(), "copy")
+	noErrors(t, os.CopyFS(copied, os.DirFS(there.data)))
+	depositMany(t, s, 1)
+	config, backup := here.config("genesis", s.Genesis), s.Publish()
+	left := filepath.Join(copied, "refounding-planned")
+	if text := clitest.MustRun(t, here.plan(config, here.data, copied, backup)...); !strings.Contains(text, left) {
+		t.Errorf("the plan does not name %s:\n%s", left, text)
+	}
+	p := here.planned(config, here.data, copied, backup)
+	if want := "carbonledger recover apply signed.tx --config /etc/carbonledger/node.toml --log-key origin-2.key"; p.Apply != want {
+		t.Fatalf("the plan prints %q, want %q", p.Apply, want)
+	}
+	p.Apply = strings.Replace(p.Apply, "/etc/carbonledger/node.toml", there.config("genesis", s.Genesis), 1)
+	apply := here.apply(p)
+	clitest.MustFail(t, exit.Failed, "refounding-planned", apply...)
+	noErrors(t, os.CopyFS(filepath.Join(there.data, "refounding-planned"), os.DirFS(left)))
+	clitest.MustRun(t, apply...)
 }

@@ -73,7 +73,8 @@ and write the unsigned refounding. A plan that the ledger would refuse is not wr
 Without a DIR the command reads --data. It always reads --backup and --archive. The
 validator's configuration sets all three. If the backup cannot be read, the command
 fails: give --backup "" to plan without it. Without any copy, "entries lost" is
-"not compared". A source from before the newest refounding is never continued.
+"not compared". What an applied refounding voided is never continued. If no source has
+the log after it, the plan executes it again from a retired directory or --refounding.
 
 A directory that is behind takes the missing entries from the copies. They are executed
 once, and wait in refounding-planned inside it for "recover apply". If no validator is
@@ -284,6 +285,12 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, by *planni
 		signers = append(signers, fmt.Sprintf("%s: %d persons of %s", strings.ToLower(strings.TrimPrefix(s.Role.String(), "ROLE_")), s.Persons, s.Party))
 	}
 	r.Add("signers", signers)
+	if n := len(p.Resumed); n > 0 {
+		lost := p.Resumed[n-1]
+		voter, _ := lost.Voter()
+		r.Add("lost_log", fmt.Sprintf("nothing is known of the log after refounding %d (%s), which continued on %s: "+
+			"if that validator or a successor still exists, plan with it", lost.Number, lost.Document, voter.Name))
+	}
 	if p.Unlinked == "" {
 		r.Add("clients", "follow with the genesis document alone")
 	} else {
@@ -319,6 +326,15 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, by *planni
 			p.Chosen.Head.Height, p.Chosen.Head.Time)
 	}
 	r.Add("void", droppedRows(p.Void))
+	carry := ""
+	if by.inCopy(p) {
+		carry = fmt.Sprintf("\n%s is not this machine's data directory. Never apply in a copy: "+
+			"use that validator's own configuration.\n", p.Chosen.Path)
+		if left := filepath.Join(p.Chosen.Path, recovery.PlannedDir); p.Left {
+			carry += fmt.Sprintf("First copy %s into its data directory, for the same owner.\n", left)
+			r.AddJSON("copy_before_apply", left)
+		}
+	}
 	if err := r.Print(cmd.OutOrStdout(), g.JSON); err != nil || g.JSON {
 		return err
 	}
@@ -331,7 +347,7 @@ Nothing has changed yet. Nothing is known from entry %d on, after %s: what only 
 Then, on the machine of %s, with the file of the log's new key:
 
   %s
-`, p.UnknownFrom, p.UnknownAfter, missing, terminal.ShellLine([]string{by.out}), p.Chosen.Validator.Name, apply)
+%s`, p.UnknownFrom, p.UnknownAfter, missing, terminal.ShellLine([]string{by.out}), p.Chosen.Validator.Name, apply, carry)
 	return err
 }
 
@@ -367,19 +383,30 @@ func addComparison(r *output.Record, p *recovery.Plan, asJSON bool) {
 	r.Add("unknown_after", p.UnknownAfter)
 }
 
-// applyCommand gives "recover apply" the sources of the plan.
+// inCopy reports whether the plan has chosen another directory than this machine's own.
+func (p *planning) inCopy(plan *recovery.Plan) bool {
+	own, _ := os.Stat(p.data)
+	chosen, _ := os.Stat(plan.Chosen.Path)
+	return p.data != "" && !os.SameFile(own, chosen)
+}
+
+// applyCommand gives "recover apply" the sources of the plan, unless it runs on another machine.
 func applyCommand(cmd *cobra.Command, p *recovery.Plan, by *planning) string {
 	words := []string{"carbonledger", "recover", "apply", "signed.tx", "--data", p.Chosen.Path}
+	flags := []string{"config", "genesis", "backup", "archive", "archive-token-file", "token-file", "ca", "party", "key"}
+	logs := by.copies.named
+	if by.inCopy(p) {
+		words, flags, logs = append(words[:4], "--config", "/etc/carbonledger/node.toml"), nil, nil
+	}
 	if by.LogKey != nil {
 		words = append(words, "--log-key", fmt.Sprintf("origin-%d.key", p.Refound.Number+1))
 	}
-	repeated := []string{"config", "genesis", "backup", "archive", "archive-token-file", "token-file", "ca", "party", "key"}
-	for _, name := range repeated {
+	for _, name := range flags {
 		if f := cmd.Flag(name); f.Changed || name == "genesis" { // it may be that of another directory
 			words = append(words, "--"+name, f.Value.String())
 		}
 	}
-	for _, name := range by.copies.named {
+	for _, name := range logs {
 		words = append(words, "--log", name)
 	}
 	if p.LostEntries > 0 {

@@ -115,6 +115,7 @@ entries since the plan, and warns of one that it cannot read. A plan that was ma
 			if a.Signer, err = t.signer(cmd); err != nil {
 				return err
 			}
+			a.Earlier, _ = g.Refounded() // it is rarely needed, and a configuration may name a file that is written later
 			copies.giveTo(cmd, g, &a)
 			heap.CollectRarely()
 			bar := terminal.NewProgress(cmd, "recover")

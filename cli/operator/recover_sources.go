@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/cli/receipt"
+	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/policytext"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
@@ -60,6 +61,14 @@ func (c *copySources) open(cmd *cobra.Command, g *access.Flags, name string) (au
 	return logs[0], nil
 }
 
+func (c *copySources) hasCheckpoint(cmd *cobra.Command, g *access.Flags, name string) bool {
+	log, err := c.open(cmd, g, name)
+	if err == nil {
+		_, err = log.Get(cmd.Context(), proof.CheckpointPath)
+	}
+	return err == nil
+}
+
 func warnUnread(cmd *cobra.Command, err error) {
 	fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: a copy could not be read, and may hold further entries: %v\n", err)
 }
@@ -91,6 +100,9 @@ func (p *planning) readCopies(cmd *cobra.Command, g *access.Flags) error {
 	whole := false
 	for _, name := range p.copies.names() {
 		err := p.readCopy(cmd, g, name)
+		if inner := backuplayout.Join(name, backuplayout.Log); errors.Is(err, fs.ErrNotExist) && p.copies.hasCheckpoint(cmd, g, inner) {
+			err = fmt.Errorf("%s has a log but no file %s: give %s in its place", name, backuplayout.Marker, inner)
+		}
 		isDamage := errors.As(err, new(*audit.DamageError))
 		if err != nil && name == p.copies.backup {
 			err = fmt.Errorf(`the backup %s: %w; to plan without it, give --backup ""`, name, err)

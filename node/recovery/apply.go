@@ -40,6 +40,8 @@ type Application struct {
 	Archives []Archive
 	// Shown are the copies of the log. They supply the kept entries that the directory lacks.
 	Shown []Shown
+	// Earlier, if not nil, is a refounding that the plan executed again because no source has its log.
+	Earlier *genesis.Refounding
 	// AcceptLoss applies the refounding even if a copy has entries that the plan did not know.
 	AcceptLoss bool
 }

@@ -106,6 +106,10 @@ type Plan struct {
 	Expiry  tx.Instant
 	// Dropped is nil unless the plan goes back to an earlier block. Chosen then describes the kept part.
 	Dropped *Dropped
+	// Resumed are the applied refoundings of whose logs no source has anything. The plan executes them again.
+	Resumed []*genesis.Refounding
+	// Left is set if PlannedDir in the chosen directory has what Apply needs from other sources.
+	Left bool
 	// Unlinked is why clients will need the refounding's file. It is empty if the genesis document will be enough.
 	Unlinked string
 	// ended has the validators of the logs up to this recovery.
@@ -133,8 +137,10 @@ type opened struct {
 	// and abandoned is the same if the history that continues is another one.
 	stored          proof.Checkpoint
 	tail, abandoned []tailBlock
-	// keep, if not nil, are checkpoints that close leaves for Apply, with the ledger.
-	keep  [][]byte
+	// cut has what the ledger held beyond the end that a resumed refounding kept.
+	cut Dropped
+	// keep, if not nil, is called by close, to leave the ledger for Apply.
+	keep  func() error
 	close func() error
 }
 
@@ -200,10 +206,11 @@ func NewPlan(p Planning) (plan *Plan, err error) {
 		return nil, err
 	}
 	plan.Unlinked, plan.ended = link.obstacle(), link.links
-	if plan.Taken == 0 && plan.Unlinked == alone.obstacle() {
+	if plan.Left = plan.Taken > 0 || plan.Resumed != nil || plan.Unlinked != alone.obstacle(); !plan.Left {
 		return plan, nil
 	}
-	chosen.keep = notes
+	resumed := plan.Resumed
+	chosen.keep = func() error { return chosen.survivor.keepPlanned(notes, resumed) }
 	return plan, chosen.survivor.Ledger().MarkRebuilt()
 }
 
@@ -256,7 +263,7 @@ func (p *Planning) readStored(dir string) (_ *opened, err error) {
 	o.close = func() error {
 		err := o.survivor.close()
 		if err == nil && o.keep != nil {
-			_ = o.survivor.keepPlanned(o.keep) // without it, Apply executes the copies itself
+			_ = o.keep() // without it, Apply executes the copies itself
 		}
 		return errors.Join(err, clean())
 	}

@@ -18,7 +18,7 @@ func (p *Plan) listVoid(by *Planning, chosen *opened, all []*opened, histories [
 		return err
 	}
 	defer kept.Close()
-	var found Dropped
+	found := chosen.cut
 	verifier := chosen.survivor.config.Verifier
 	take := func(r *tx.OutcomeRecord) error { return found.addExecuted(r, verifier) }
 	for _, h := range histories {

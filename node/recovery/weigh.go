@@ -21,28 +21,49 @@ func (p *Plan) weigh(by *Planning, all []*opened) (*opened, []history, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	newest, knownBy := by.newest(all, given)
-	current, own, err := by.current(all, newest)
+	signed := signedRefoundings(&by.Founding, by.Refounding, by.Directories, given)
+	logged, loggedBy := newestLog(all, given)
+	newest, knownBy := newestKnown(logged, loggedBy, given, signed)
+	if p.Resumed, err = lostLogs(signed, logged, newest, knownBy); err != nil {
+		return nil, nil, err
+	}
+	reading := *by
+	if p.Resumed != nil {
+		reading.BeforeHeight, reading.BeforeTime = p.Resumed[0].Kept.Height+1, 0
+	}
+	current, own, err := reading.current(all, logged)
 	if err != nil {
 		return nil, nil, err
 	}
 	if len(current) == 0 {
 		return nil, nil, fmt.Errorf("recovery: %s is from before refounding %d, which %s has, and is not continued: "+
 			"name a directory that has it, or a new one (\"carbonledger init node\") and a copy that has it",
-			all[0].Path, newest, knownBy)
+			all[0].Path, logged, loggedBy)
 	}
 	for _, o := range all {
 		p.Found = append(p.Found, *o.Found)
 	}
-	histories := slices.Concat(given, own)
-	best, err := choose(current, histories, newest)
+	histories, copies := slices.Concat(given, own), copiesOf(given, logged)
+	if p.Resumed != nil {
+		kept := p.Resumed[0].Kept
+		lacks := func(o *opened) bool { return !o.survivor.has(kept.Height, kept.Hash) }
+		if whole := slices.DeleteFunc(slices.Clone(current), lacks); len(whole) > 0 {
+			current, copies = whole, nil
+		}
+		histories = given // a directory's own checkpoint may be cosigned by voters of the voided branch
+	}
+	best, err := choose(current, histories, logged)
 	if err != nil {
 		return nil, nil, err
 	}
 	p.Chosen = best.Found
-	copies := copiesOf(given, newest)
 	if err := p.takeCopies(by, best, copies); err != nil {
 		return nil, nil, err
+	}
+	if p.Resumed != nil {
+		if err := p.resume(by, best, all); err != nil {
+			return nil, nil, err
+		}
 	}
 	switch {
 	case len(best.refoundings) < newest:
@@ -51,7 +72,7 @@ func (p *Plan) weigh(by *Planning, all []*opened) (*opened, []history, error) {
 	case best.Head.Height == 0 && !best.lists(best.Validator):
 		return nil, nil, p.lacks("recovery: %s has no ledger: name a copy of the log, or give --backup", best.Path)
 	}
-	if err := p.compareDirectories(by, best, all); err != nil {
+	if err := p.compareDirectories(signed, best, all); err != nil {
 		return nil, nil, err
 	}
 	if err := p.compareShown(by, best, histories); err != nil {
@@ -71,13 +92,23 @@ func (p *Plan) weigh(by *Planning, all []*opened) (*opened, []history, error) {
 	return best, histories, nil
 }
 
-// newest returns the number of the newest refounding that a source claims, and that source.
-func (p *Planning) newest(all []*opened, given []history) (number int, source string) {
+// newestLog returns the number of the newest refounding whose log a directory or a copy has, and that source.
+func newestLog(all []*opened, given []history) (number int, source string) {
 	for _, o := range all {
 		if len(o.refoundings) > number {
 			number, source = len(o.refoundings), o.Path
 		}
 	}
+	for _, h := range given {
+		if h.records != nil && h.refoundings > number {
+			number, source = h.refoundings, h.Name
+		}
+	}
+	return number, source
+}
+
+// newestKnown raises the result of newestLog to the newest refounding that any source shows to have been applied.
+func newestKnown(number int, source string, given []history, signed []signedRefounding) (int, string) {
 	for _, h := range given {
 		if h.voidedBy != nil && h.voidedBy(h.refoundings+1) {
 			h.refoundings++
@@ -86,8 +117,10 @@ func (p *Planning) newest(all []*opened, given []history) (number int, source st
 			number, source = h.refoundings, h.Name
 		}
 	}
-	if r := p.Refounding; r != nil && r.Applied != nil && int(r.Number) > number {
-		return int(r.Number), "--refounding"
+	for _, r := range signed {
+		if r.Applied != nil && int(r.Number) > number {
+			number, source = int(r.Number), r.source
+		}
 	}
 	return number, source
 }
@@ -162,11 +195,13 @@ func (p *Plan) takeCopies(by *Planning, o *opened, copies []history) (err error)
 }
 
 // compareDirectories refuses two ledgers, and finds the Raft logs whose ends are not continued.
-func (p *Plan) compareDirectories(by *Planning, best *opened, all []*opened) error {
+func (p *Plan) compareDirectories(signed []signedRefounding, best *opened, all []*opened) error {
 	const twice = "recovery: %s and %s follow two different refoundings %d: the ledger has forked: " +
 		"keep both for the auditors, and leave out the one that is wrong"
-	if r := by.Refounding; r != nil && r.Applied != nil && r.Number > 0 && !bytes.Equal(best.refoundings[r.Number-1].Id, r.ID[:]) {
-		return fmt.Errorf(twice, "--refounding", best.Path, r.Number)
+	for _, r := range signed {
+		if r.Applied != nil && !bytes.Equal(best.refoundings[r.Number-1].Id, r.ID[:]) {
+			return fmt.Errorf(twice, r.source, best.Path, r.Number)
+		}
 	}
 	for _, o := range all {
 		for i := range o.refoundings {
@@ -210,7 +245,8 @@ func (p *Plan) compareShown(by *Planning, best *opened, histories []history) err
 		if h.refoundings < len(best.refoundings) {
 			continue
 		}
-		if same, err := best.contains(h.end); err != nil || !same {
+		// A refounding that is executed again has another time, and so another entry, than it had in its lost log.
+		if same, err := best.contains(h.end); err != nil || !same && p.Resumed == nil {
 			return cmp.Or(err, forked(best.Path, h))
 		}
 		current = append(current, h)

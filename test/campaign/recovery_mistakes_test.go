@@ -185,7 +185,11 @@ func TestRecoveryRetiredValidatorFirst(t *testing.T) {
 	// It holds proof, so it cannot be reinstated. But the ledger can be recovered from it if its successor is lost.
 	n.Kill(old, on)
 	n.refuses("holds proof", "recover", "withdraw", datadir.SupersededFile(old.Dir), "--data", old.Dir, "--genesis", n.Genesis)
-	n.apply(n.planOnly(old), old)
+	second := n.plan(old)
+	if second.Number != 2 {
+		t.Errorf("the plan makes refounding %d, although the directory proves that refounding 1 was applied", second.Number)
+	}
+	n.apply(second, old)
 	n.Start(old)
 	n.takes(old)
 }
