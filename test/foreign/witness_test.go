@@ -31,7 +31,9 @@ func TestWitnessesAfterARecovery(t *testing.T) {
 			l.publish(20)
 			l.goBack(kept, spare)
 			cosigned := func(w *witness) bool { return strings.Contains(checkpointOf(v), "\n— "+w.name+" ") }
-			status := func() process.Result { return l.CLI.Run("status", "--api", v.API, "--data", v.Dir, "--genesis", l.Genesis) }
+			status := func() process.Result {
+				return l.CLI.Run("status", "--api", v.API, "--data", v.Dir, "--genesis", l.Genesis)
+			}
 			last := l.deposits(1)
 			if need == 1 {
 				l.awaitEntry(last.Index)
