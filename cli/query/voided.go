@@ -148,6 +148,7 @@ func (a *voidedAnswers) print(cmd *cobra.Command, asJSON bool, save string) erro
 		}
 	}
 	out := output.Record{Title: "voided"}
+	out.Add("listed", len(rows))
 	out.Add("note", "transactions between a recovery's UNKNOWN AFTER and the recovery may be void without being listed")
 	out.Add("recoveries", a.coverage)
 	out.Add("transactions", rows)

@@ -19,7 +19,7 @@ type keeper interface {
 	CosignSigner() crypto.Signer
 	LogSigner() crypto.Signer
 	Links() voterchain.Links
-	Attested() voterchain.SignerHistory
+	Attested(published uint64) voterchain.SignerHistory
 }
 
 // chain returns the voter sets up to a view or beyond. Without a keeper, today's voters count for all sizes.

@@ -27,14 +27,14 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 		mux.ServeHTTP(w, r)
 	})
 	mux.HandleFunc("GET /"+proof.CheckpointPath, func(w http.ResponseWriter, r *http.Request) {
-		_, signed := p.Newest()
+		c, signed := p.Newest()
 		if signed == nil {
 			http.Error(w, "no checkpoint is published yet", http.StatusNotFound)
 			return
 		}
 		w.Header().Add("Vary", voterchain.Header)
 		if k := p.c.Keeper; k != nil && r.Header.Get(voterchain.Header) == voterchain.ReadsAll {
-			signed = k.Attested().Attach(signed) // so that a copy alone can prove a recovery
+			signed = k.Attested(c.Size).Attach(signed) // so that a copy alone can prove a recovery
 		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("Cache-Control", "no-cache")

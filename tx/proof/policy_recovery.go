@@ -117,7 +117,8 @@ func (p *Policy) continued(r *tx.Refound, chain voterchain.Chain) (*Policy, erro
 	if err != nil {
 		return nil, fmt.Errorf("proof: the validators of refounding %d: %w", r.Number, err)
 	}
-	q.lineage.ended = append(slices.Clip(p.lineage.ended), endedLog{p, r.Kept.LogSize, fmt.Sprintf("refounding %d (%s)", r.Number, r.Document)})
+	ended := endedLog{p, r.Kept.LogSize, fmt.Sprintf("refounding %d (%s)", r.Number, r.Document)}
+	q.lineage.ended = append(slices.Clip(p.lineage.ended), ended)
 	if q.lineage.followed = p.lineage.followed; p.RequiresConsent() {
 		q.lineage.leastKept = never
 	}
@@ -127,7 +128,8 @@ func (p *Policy) continued(r *tx.Refound, chain voterchain.Chain) (*Policy, erro
 // across returns the policy for a later log, if the checkpoint has links that lead there.
 func (p *Policy) across(origin string, checkpoint []byte) (*Policy, error) {
 	refuse := func(why error) error {
-		return fmt.Errorf("proof: the checkpoint is of the log %q, which follows a forced recovery of %q: %w: %w", origin, p.Origin(), why, ErrConsent)
+		return fmt.Errorf("proof: the checkpoint is of the log %q, which follows a forced recovery of %q: %w: %w",
+			origin, p.Origin(), why, ErrConsent)
 	}
 	known := p.follows
 	if known.group == "" {

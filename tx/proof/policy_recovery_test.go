@@ -112,7 +112,9 @@ func TestConsent(t *testing.T) {
 	skipped := must(genesis.Accept(&two))
 	c.want("a kept receipt of a skipped log", skipped, c.file(19, c.note(1, 23, "log2 q r")), isValid)
 	c.want("a void receipt of a skipped log", skipped, c.file(20, c.note(1, 23, "log2 q r")), isVoid)
-	for name, p := range map[string]*Policy{"the same log": c.policy("second"), "a later log": c.policy("current"), "strict": c.policy("all founders")} {
+	for name, p := range map[string]*Policy{
+		"the same log": c.policy("second"), "a later log": c.policy("current"), "strict": c.policy("all founders"),
+	} {
 		for _, r := range []*tx.Refound{nil, &one} {
 			if must(p.Accept(r)) != p {
 				t.Errorf("%s: Accept changed the policy", name)

@@ -28,9 +28,12 @@ type observation struct {
 	searchedSize uint64
 }
 
-// Attested returns who can sign a forced recovery. A voter's own attestation covers all that it has published.
-func (k *Keeper) Attested() voterchain.SignerHistory {
-	k.attest()
+// Attested returns who can sign a forced recovery. A voter first extends its attestation to a published size. It
+// tries that once for each size, because anybody can ask.
+func (k *Keeper) Attested(published uint64) voterchain.SignerHistory {
+	if k.attempted.Load() < published {
+		k.attest()
+	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return slices.Clone(k.history)
@@ -59,6 +62,7 @@ func (k *Keeper) attest() {
 		return
 	}
 	signers, size, err := k.observe(ledger())
+	defer k.attempted.Store(max(k.attempted.Load(), k.observed.size))
 	if err == nil && signers != nil {
 		err = k.attestTo(signers, size)
 	}

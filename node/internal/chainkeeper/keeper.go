@@ -56,6 +56,8 @@ type Keeper struct {
 	// attesting is a lock for which callers can stop waiting.
 	attesting chan struct{}
 	observed  observation
+	// attempted is the greatest log size that attest has tried.
+	attempted atomic.Uint64
 
 	mu sync.Mutex
 	// ledger is nil before Attach.

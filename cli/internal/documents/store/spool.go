@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -31,8 +32,9 @@ func NewSpool(dir string) (*Spool, error) {
 func (s *Spool) Receive(key string, from io.Reader, size int64, use func(*io.SectionReader) error) error {
 	need := spoolReserve + s.reserved.Add(2*size) // the default store is on this disk too
 	defer s.reserved.Add(-2 * size)
-	if free, err := disk.Free(s.dir); err == nil && free < uint64(need) {
-		return &Fault{"spool", fmt.Errorf("%s has %d bytes free and needs %d: %w", s.dir, free, need, syscall.ENOSPC)}
+	dir := cmp.Or(s.dir, os.TempDir())
+	if free, err := disk.Free(dir); err == nil && free < uint64(need) {
+		return &Fault{"spool", fmt.Errorf("%s has %d bytes free and needs %d: %w", dir, free, need, syscall.ENOSPC)}
 	}
 	f, err := os.CreateTemp(s.dir, "")
 	if err != nil {
