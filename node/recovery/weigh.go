@@ -65,11 +65,12 @@ func (p *Plan) weigh(by *Planning, all []*opened) (*opened, []history, error) {
 			return nil, nil, err
 		}
 	}
+	founders := Found{validators: by.Founding.Validators} // a drill's validator is not in the ledger
 	switch {
 	case len(best.refoundings) < newest:
 		return nil, nil, p.lacks("recovery: %s follows refounding %d, which the plan would not keep: "+
 			"name a copy that has it, and give no --before that drops it", knownBy, newest)
-	case best.Head.Height == 0 && !best.lists(best.Validator):
+	case best.Head.Height == 0 && !founders.lists(best.Validator):
 		return nil, nil, p.lacks("recovery: %s has no ledger: name a copy of the log, or give --backup", best.Path)
 	}
 	if err := p.compareDirectories(signed, best, all); err != nil {
