@@ -167,7 +167,8 @@ func (r *readsOf) ask(ctx context.Context, config api.ClientConfig, q *readsQuer
 	}
 	err = paging.Each(func(cursor string) (api.Page, error) {
 		out, err := c.ListReads(ctx, &api.ListReadsRequest{
-			Party: q.entity, Reader: q.reader, From: q.from, To: q.to, Cursor: cursor, Backup: q.backup, Answered: q.answered,
+			Party: q.entity, Reader: q.reader, From: q.from, To: q.to, Cursor: cursor,
+			Backup: q.backup, Answered: strings.Join(q.answered, " "),
 		})
 		if err != nil {
 			return api.Page{}, err

@@ -45,7 +45,7 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 			return nil, err
 		}
 		out := &ListReadsResponse{Node: s.cfg.Name, Height: h}
-		q := readbackup.Query{From: in.From, To: in.To, Answered: in.Answered, Cursor: after}
+		q := readbackup.Query{From: in.From, To: in.To, Answered: strings.Fields(in.Answered), Cursor: after}
 		if out.Former, err = s.formerValidators(v, &q); err != nil {
 			return nil, err
 		}
