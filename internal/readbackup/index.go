@@ -23,7 +23,7 @@ const PartBytes = 128 << 10
 const Method = "copy"
 
 // ListKey is the file with the IDs of all copied logs.
-const ListKey = backuplayout.Reads + "/logs"
+const ListKey = backuplayout.Reads + "/logs.list"
 
 // ID names the read log of one data directory.
 func ID(v tx.Validator) string { return fmt.Sprintf("%s/%.8x", v.Name, v.IncarnationSha256) }

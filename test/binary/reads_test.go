@@ -108,7 +108,7 @@ func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
 	whole.Stop()
 	drill := func() process.Result { return process.Run(t, "drill", "restore", backup, "--json") }
 	drill().Want(0, `"reads_verdict":"passed"`)
-	for _, pattern := range []string{"logs", removed.Name + "/*/*/*.jsonl"} {
+	for _, pattern := range []string{"logs.list", removed.Name + "/*/*/*.jsonl"} {
 		files, _ := filepath.Glob(filepath.Join(backup, "reads", pattern))
 		aside := filepath.Join(t.TempDir(), "aside")
 		move(t, files[0], aside)
@@ -163,7 +163,7 @@ func TestVerdictsAboutADroppedBranch(t *testing.T) {
 	answer.Want(1, "chengdu-1 was a validator")
 	// This backup can be read, and never copied that validator.
 	list, err := readbackup.Encode([]string{})
-	if err := errors.Join(err, os.Mkdir(backup+"/reads", 0o700), os.WriteFile(backup+"/reads/logs", list, 0o600)); err != nil {
+	if err := errors.Join(err, os.Mkdir(backup+"/reads", 0o700), os.WriteFile(backup+"/reads/logs.list", list, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	answer, _ = companyReads(n, survivor)
