@@ -169,9 +169,12 @@ func TestRecoveryFromOnlyABackup(t *testing.T) {
 		clitest.MustRun(t, d.apply(p)...)
 	}
 
-	noErrors(t, os.Remove(filepath.Join(backup, backuplayout.Marker)))
 	d := newDisaster(t, s, false)
 	log := filepath.Join(backup, backuplayout.Log)
+	entries := filepath.Join(log, "tile", "entries")
+	noErrors(t, os.Rename(entries, entries+".away"))
+	clitest.MustFail(t, exit.Failed, "tile/entries/000", d.plan(d.config("genesis", s.Genesis, "backup", backup))...)
+	noErrors(t, os.Rename(entries+".away", entries), os.Remove(filepath.Join(backup, backuplayout.Marker)))
 	clitest.MustFail(t, exit.Failed, "give "+log, d.plan(d.config("genesis", s.Genesis, "backup", backup))...)
 	if p := d.planned(d.config("genesis", s.Genesis, "backup", log)); p.KeptEntries != d.size() {
 		t.Errorf("without the marker: %+v", p)

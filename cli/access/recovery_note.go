@@ -14,7 +14,7 @@ import (
 // noteOf reports a forced recovery once to each party that uses a genesis document.
 func (g *Flags) noteOf(cmd *cobra.Command) func(number uint32, keptHeight uint64) {
 	return func(number uint32, keptHeight uint64) {
-		note := fmt.Sprintf(`the ledger continues after forced recovery %d: receipts from before it are void above height %d; `+
+		note := fmt.Sprintf(`the ledger continues after forced recovery %d: earlier receipts above height %d may be void; `+
 			`see "carbonledger query voided"`, number, keptHeight)
 		if _, said := g.warned.LoadOrStore(note, true); !said && !g.notedBefore(note) {
 			fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note:", note)

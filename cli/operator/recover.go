@@ -103,6 +103,7 @@ time. Stop ALL validators first.`,
 	f.StringVar(&p.Document, "document", "", "reference number of the decision to recover")
 	f.StringVar(&p.Off, "off", "", "what ensures that the lost validators stay off")
 	f.BoolVar(&p.AcceptLoss, "accept-loss", false, "plan even if published entries are in no directory and no copy")
+	f.BoolVar(&p.WasApplied, "was-applied", false, "state that --refounding was applied, if its proof is lost")
 	f.DurationVar(&p.ValidFor, "valid-for", recovery.DefaultValidity, "how long the plan can be applied")
 	f.StringVar(&p.before, "before", "", "drop the block at this `HEIGHT` and all later ones; or give a time, to drop the blocks after it")
 	f.StringVar(&p.save, "save", "", "new directory `DIR` for the void transactions, as files to submit again")
@@ -342,8 +343,9 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, by *planni
 Nothing has changed yet. Nothing is known from entry %d on, after %s: what only the lost validators had is missing.
 %sNow the ministry, the registry and an auditor check it with "carbonledger show" and sign:
 
-  carbonledger cosign %s --out signed.tx --key ministry.key --cosign ministry-2.key
+  carbonledger cosign %s --out one.tx --genesis genesis.toml --key ministry.key --cosign ministry-2.key
 
+Each passes its result to the next, and the last writes signed.tx.
 Then, on the machine of %s, with the file of the log's new key:
 
   %s

@@ -100,10 +100,10 @@ func (p *planning) readCopies(cmd *cobra.Command, g *access.Flags) error {
 	whole := false
 	for _, name := range p.copies.names() {
 		err := p.readCopy(cmd, g, name)
-		if inner := backuplayout.Join(name, backuplayout.Log); errors.Is(err, fs.ErrNotExist) && p.copies.hasCheckpoint(cmd, g, inner) {
+		isDamage, inner := errors.As(err, new(*audit.DamageError)), backuplayout.Join(name, backuplayout.Log)
+		if !isDamage && errors.Is(err, fs.ErrNotExist) && p.copies.hasCheckpoint(cmd, g, inner) {
 			err = fmt.Errorf("%s has a log but no file %s: give %s in its place", name, backuplayout.Marker, inner)
 		}
-		isDamage := errors.As(err, new(*audit.DamageError))
 		if err != nil && name == p.copies.backup {
 			err = fmt.Errorf(`the backup %s: %w; to plan without it, give --backup ""`, name, err)
 		}

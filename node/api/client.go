@@ -79,7 +79,8 @@ type ClientConfig struct {
 	// OnAlarm, if set, is called when a node reports, or is found to be part of, a fork: two different refoundings
 	// with one number.
 	OnAlarm func(address, alarm string)
-	// OnRefounded, if set, is called when the client learns of a forced recovery that Refounding does not name.
+	// OnRefounded, if set, is called when the client learns of a forced recovery that Refounding does not name. No
+	// recovery has voided anything up to keptHeight.
 	OnRefounded func(number uint32, keptHeight uint64)
 	// AllowStale accepts answers from a node that is not current (no quorum, catching up) when no other node is.
 	// Without it such a read fails with an error for which IsNotCurrent is true. See also WithStaleReads.

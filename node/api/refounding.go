@@ -297,7 +297,7 @@ func (c *Client) aged(ctx context.Context, n *node, trailer metadata.MD, err err
 	}
 	c.age.Store(next)
 	if c.cfg.OnRefounded != nil {
-		c.cfg.OnRefounded(number, keptSince(number-1, out))
+		c.cfg.OnRefounded(number, keptSince(0, out))
 	}
 	if known == nil {
 		return err

@@ -26,6 +26,8 @@ type Planning struct {
 	Shown []Shown
 	// Refounding, if not nil, is an earlier one. Once it is proven to be applied, no history from before it continues.
 	Refounding *genesis.Refounding
+	// WasApplied is the operator's word for that, in place of the proof.
+	WasApplied bool
 	// Validators that come to the one that goes on, as non-voters.
 	Validators []tx.Validator
 	// Document, Off and LogKey are those of the refounding.
@@ -381,6 +383,15 @@ func (p *Plan) draft(by *Planning) error {
 	for _, v := range chosen.validators {
 		if !slices.ContainsFunc(r.Validators, func(n tx.Validator) bool { return n.Name == v.Name }) {
 			r.Lost = append(r.Lost, v.Name)
+		}
+	}
+	for _, t := range p.NotKept() { // one that a void block admitted has a read log too
+		for _, done := range t.Done {
+			o := done.Operation.GetSetValidator()
+			stays := func(v tx.Validator) bool { return v.Name == o.Validator.Name }
+			if o != nil && !slices.Contains(r.Lost, o.Validator.Name) && !slices.ContainsFunc(r.Validators, stays) {
+				r.Lost = append(r.Lost, o.Validator.Name)
+			}
 		}
 	}
 	p.Refound = r

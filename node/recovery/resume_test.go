@@ -52,7 +52,8 @@ func TestRecoveryAfterALostLog(t *testing.T) {
 	t.Parallel()
 	l := newLostLog(t)
 	retired := func(s *stopped) *stopped { return s.clone().holding(datadir.SupersededFile, l.first) }
-	backup := []Shown{l.backup}
+	backup, unproven := []Shown{l.backup}, *l.first
+	unproven.Applied = nil
 	for name, c := range map[string]struct {
 		on   func() *stopped
 		by   Planning
@@ -62,6 +63,7 @@ func TestRecoveryAfterALostLog(t *testing.T) {
 		"retired ahead":  {func() *stopped { return retired(l.ahead) }, Planning{}, "void bad?"},
 		"retired behind": {func() *stopped { return retired(l.behind) }, Planning{Shown: backup}, "void"},
 		"joined":         {func() *stopped { return l.exact.fresh().holding(datadir.RefoundingFile, l.first) }, Planning{Shown: backup}, "void"},
+		"asserted":       {l.ahead.clone, Planning{Refounding: &unproven, WasApplied: true, Shown: backup}, "void bad?"},
 		"flag":           {l.ahead.clone, Planning{Refounding: l.first, Shown: []Shown{l.backup, l.begun}}, "void bad?"},
 	} {
 		for _, planned := range []bool{true, false} {
@@ -100,6 +102,8 @@ func TestLostLogRefusals(t *testing.T) {
 	if must(t, err); p.Refound.Number != 1 || p.Chosen.RetiredBy == nil {
 		t.Errorf("a retirement without proof: %+v", p)
 	}
+	_, err = l.ahead.planWith(2, Planning{Refounding: &unproven})
+	wantError(t, err, "--was-applied")
 	_, err = l.behind.planWith(2, Planning{Refounding: l.first})
 	wantError(t, err, "refounding 1 kept height 2")
 	_, err = l.exact.planWith(2, Planning{Shown: []Shown{l.grown}})

@@ -24,6 +24,13 @@ func (p *Plan) weigh(by *Planning, all []*opened) (*opened, []history, error) {
 	signed := signedRefoundings(&by.Founding, by.Refounding, by.Directories, given)
 	logged, loggedBy := newestLog(all, given)
 	newest, knownBy := newestKnown(logged, loggedBy, given, signed)
+	if r := by.Refounding; r != nil && int(r.Number) > newest {
+		if !by.WasApplied {
+			return nil, nil, fmt.Errorf("recovery: --refounding names refounding %d, and no source proves that it was applied: "+
+				"if it was, add --was-applied, or what it voided would count again; if it was only signed, leave it out", r.Number)
+		}
+		newest, knownBy = int(r.Number), "--refounding"
+	}
 	if p.Resumed, err = lostLogs(signed, logged, newest, knownBy); err != nil {
 		return nil, nil, err
 	}

@@ -154,6 +154,7 @@ func TestVerdictsAboutADroppedBranch(t *testing.T) {
 	n.Start(added)
 	n.AsAt([]*process.Validator{added}, "ministry", "query", "holdings", "entity-1").Must()
 	n.AwaitAudited(n.AwaitSame().Height, []*process.Validator{survivor}, "--save", late)
+	n.Does("ministry", "validator", "remove", added.Name) // the recovery drops this too
 	n.Kill(n.Validators...)
 	n.Forget(n.Others(survivor)...)
 	survivor.Flags = append(survivor.Flags, "--backup", backup)
