@@ -125,6 +125,10 @@ func TestLostLogRefusals(t *testing.T) {
 	rival.applies(rival.signed(p), "a b")
 	_, err = rival.planWith(2, Planning{}, l.behind.holding(datadir.SupersededFile, l.first))
 	wantError(t, err, "the ledger has forked")
+	_, err = rival.planWith(2, Planning{Refounding: &unproven, WasApplied: true})
+	wantError(t, err, "the ledger has forked")
+	_, err = l.exact.planWith(1, Planning{WasApplied: true})
+	wantError(t, err, "needs --refounding")
 }
 
 // TestExpiredRefoundingIsExecutedAgain makes refounding 1 in a bubble, whose clock is in the year 2000.

@@ -21,15 +21,20 @@ func (p *Plan) weigh(by *Planning, all []*opened) (*opened, []history, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	signed := signedRefoundings(&by.Founding, by.Refounding, by.Directories, given)
+	named := by.Refounding
+	if by.WasApplied && named == nil {
+		return nil, nil, errors.New("recovery: --was-applied needs --refounding with the signed file of that recovery")
+	}
+	if by.WasApplied {
+		named = new(*named)
+		named.Applied = []byte{} // the operator's word counts as a proof in this plan, and is not stored
+	}
+	signed := signedRefoundings(&by.Founding, named, by.Directories, given)
 	logged, loggedBy := newestLog(all, given)
 	newest, knownBy := newestKnown(logged, loggedBy, given, signed)
-	if r := by.Refounding; r != nil && int(r.Number) > newest {
-		if !by.WasApplied {
-			return nil, nil, fmt.Errorf("recovery: --refounding names refounding %d, and no source proves that it was applied: "+
-				"if it was, add --was-applied, or what it voided would count again; if it was only signed, leave it out", r.Number)
-		}
-		newest, knownBy = int(r.Number), "--refounding"
+	if named != nil && int(named.Number) > newest {
+		return nil, nil, fmt.Errorf("recovery: --refounding, or that setting, names refounding %d, and no source proves that it was applied: "+
+			"if it was, add --was-applied, or what it voided would count again; if it was only signed, leave it out", named.Number)
 	}
 	if p.Resumed, err = lostLogs(signed, logged, newest, knownBy); err != nil {
 		return nil, nil, err

@@ -326,9 +326,12 @@ func (d *deployment) wantClientsToWork() {
 	t := d.T
 	payment := fmt.Sprint("payment-", d.recoveries, ".tx")
 	d.does("bank", "deposit", "--to", "entity-1", "--yuan", "1", "--out", payment)
-	paid := d.as("bank", "submit", payment).Want(0, "accepted")
-	if note := fmt.Sprint("note: the ledger continues after forced recovery ", d.recoveries); strings.Count(paid.Stderr, note) != 1 {
-		t.Errorf("the client does not say once %q:\n%s", note, paid.Output())
+	d.as("bank", "submit", payment).Want(0, "accepted")
+	note := fmt.Sprint("note: the ledger continues after forced recovery ", d.recoveries)
+	for _, notes := range []int{1, 0} { // in the company's first command, and not again
+		if money := d.as("entity-1", "query", "money").Must(); strings.Count(money.Stderr, note) != notes {
+			t.Errorf("want %q %d times:\n%s", note, notes, money.Output())
+		}
 	}
 	d.validProofs = append(d.validProofs, d.prove(payment))
 	policy := d.validators[0].work("policy-2.txt")
