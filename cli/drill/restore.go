@@ -148,7 +148,9 @@ func brokenCopy(copied audit.Log, err error) error {
 // compareLive returns the live log's checkpoint, which must continue what was restored. If it is shorter, the tiles of
 // the copy tell a fork from a lag. copied is nil if the source was a data directory. followed counts the forced
 // recoveries in what was restored.
-func compareLive(ctx context.Context, live, copied audit.Log, p *proof.Policy, restored proof.Checkpoint, followed int) (proof.Checkpoint, error) {
+func compareLive(
+	ctx context.Context, live, copied audit.Log, p *proof.Policy, restored proof.Checkpoint, followed int,
+) (proof.Checkpoint, error) {
 	c, err := audit.Newest(ctx, live, p)
 	if err != nil {
 		return c, err
