@@ -12,12 +12,16 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// keeper knows the history of the voters, the log key and forced recoveries, and which of a validator's keys are in force.
+// keeper knows the history of the voters and of the log key, and which of a validator's keys are in force.
 type keeper interface {
 	Chain() voterchain.Chain
 	Signing() bool
 	CosignSigner() crypto.Signer
 	LogSigner() crypto.Signer
+}
+
+// recoveryKeeper has the proofs of forced recoveries. Config has released keeper, which therefore cannot gain methods.
+type recoveryKeeper interface {
 	Links() voterchain.Links
 	Attested(published uint64) voterchain.SignerHistory
 }
@@ -96,7 +100,9 @@ func (p *Publisher) withChain(signed []byte) []byte {
 	if p.c.Keeper == nil || err != nil || c.Origin != p.c.Origin {
 		return signed
 	}
-	signed = p.c.Keeper.Links().Attach(signed)
+	if k, ok := p.c.Keeper.(recoveryKeeper); ok {
+		signed = k.Links().Attach(signed)
+	}
 	return p.c.Keeper.Chain().Until(c.Size).Attach(signed)
 }
 

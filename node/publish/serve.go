@@ -33,7 +33,7 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 			return
 		}
 		w.Header().Add("Vary", voterchain.Header)
-		if k := p.c.Keeper; k != nil && r.Header.Get(voterchain.Header) == voterchain.ReadsAll {
+		if k, ok := p.c.Keeper.(recoveryKeeper); ok && r.Header.Get(voterchain.Header) == voterchain.ReadsAll {
 			signed = k.Attested(c.Size).Attach(signed) // so that a copy alone can prove a recovery
 		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
