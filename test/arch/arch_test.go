@@ -93,6 +93,7 @@ var mayImport = map[string][]string{
 	"node/api/openapi":          {"node/api", "node/api/asjson", "node/api/modules", "tx"},
 	"node/api/corrections":      {"node/api", "tx"},
 	"node/api/voided":           {"node/api", "tx"},
+	"node/api/preview":          {"node/api", "tx", "internal/..."},
 	"node/internal/voidlist":    {"tx", "tx/durable"},
 	"node/api/groups":           {"node/api", "tx"},
 	"node/api/marketdata":       {"node/api", "tx"},
