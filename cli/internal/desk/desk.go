@@ -22,6 +22,7 @@ import (
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/netfile"
 	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 	"carbonledger/tx/proof"
@@ -156,6 +157,9 @@ func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 		Role: func(ctx context.Context) (tx.Role, error) {
 			out, err := client.GetParty(ctx, &api.GetPartyRequest{Id: c.Client.Party})
 			return out.GetParty().Role, err
+		},
+		Preview: func(ctx context.Context, in *preview.PreviewRequest) (*preview.PreviewResponse, error) {
+			return preview.Ask(ctx, client, in)
 		},
 		Dir: c.PendingDir, Timeout: c.Timeout,
 		Version: func(ctx context.Context) (uint32, error) {

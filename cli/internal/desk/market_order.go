@@ -8,6 +8,7 @@ import (
 	"sort"
 	"strings"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
@@ -254,7 +255,8 @@ func (t *ticket) parts(r taking.Reach, tonnes tx.Tonnes) []tx.Pick {
 // learnFromTrial runs a plan dry, to find what only the ledger knows. It reports whether to plan again.
 func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 	v := t.v
-	no, needsSigners, err := v.desk.drafts.Trial(v.ctx, operations)
+	answer, no, err := v.desk.drafts.Trial(v.ctx, operations...)
+	needsSigners := len(answer.Missing) > 0 || no != nil && cosigning.LacksSigners(no)
 	switch v.fail(err); {
 	case needsSigners && !t.later:
 		t.later = true

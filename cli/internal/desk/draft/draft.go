@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/yearparts"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -53,6 +54,9 @@ type Draft struct {
 	State State
 	// Parts are the transactions, in order. Most drafts have one.
 	Parts []Part
+	// Preview is what the ledger expects once everybody has signed, and after the booking what it did. It is nil
+	// only for a draft that has had no dry run.
+	Preview *preview.PreviewResponse
 	// Refusal is why the dry run failed. Its Operation counts through all parts. Such a draft cannot be signed.
 	Refusal *tx.Rejection
 	// Obstacle is the dry run's answer if the draft circulates: who is missing, or why it cannot be booked for now.

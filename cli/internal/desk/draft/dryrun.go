@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -33,7 +34,15 @@ func (s *Store) dryRun(ctx context.Context, d *Draft) error {
 var passing = []tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, tx.NotYetTraded, tx.CarryOverNotOpen}
 
 // assess sets a draft's route or refusal by the dry-run signatures that it has. It drops other people's void ones.
-func (s *Store) assess(ctx context.Context, d *Draft) error {
+func (s *Store) assess(ctx context.Context, d *Draft) (err error) {
+	d.Preview = new(preview.PreviewResponse)
+	if err = s.route(ctx, d); err == nil && !d.IsRecovery() && d.Refusal == nil {
+		d.Preview, err = s.preview(ctx, d)
+	}
+	return err
+}
+
+func (s *Store) route(ctx context.Context, d *Draft) error {
 	d.Route, d.Refusal, d.Obstacle = Send, nil, nil
 	if d.IsRecovery() {
 		d.Route = Circulate
@@ -65,7 +74,7 @@ func (s *Store) assess(ctx context.Context, d *Draft) error {
 		case no == nil, continues && no.Reason == tx.WorkLimit:
 		case void >= 0 && len(dry) > 1 && !dry[void].Key.Equal(new(s.Key.Public())):
 			d.dropSigner(dry[void].Key)
-			return s.assess(ctx, d)
+			return s.route(ctx, d)
 		case cosigning.LacksSigners(no), d.Inbox && slices.Contains(passing, no.Reason):
 			d.Route, d.Obstacle = Circulate, cmp.Or(d.Obstacle, d.locate(i, no))
 		default:

@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -149,5 +150,9 @@ func (s *Store) send(d *Draft) error {
 	}
 	d.State = Answered
 	_ = s.discard(d.Parts) // a file that stays is offered again after a restart, and gets the same receipt
+	var err error
+	if d.Preview, err = s.preview(context.Background(), d); err != nil { // the receipts matter more than their figures
+		d.Preview = new(preview.PreviewResponse)
+	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -25,6 +26,8 @@ type Config struct {
 	ChainID string
 	Party   string
 	Key     tx.PrivateKey
+	// Preview asks the ledger what transactions would do, or did.
+	Preview func(context.Context, *preview.PreviewRequest) (*preview.PreviewResponse, error)
 	// Version returns the ledger's protocol version.
 	Version func(context.Context) (uint32, error)
 	// Role returns the role of Party.
