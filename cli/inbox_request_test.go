@@ -13,6 +13,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/internal/longtest"
@@ -259,4 +260,28 @@ func TestSignersReadNamedFiles(t *testing.T) {
 	w.equal(len(paths), 1)
 	w.do("verifier", "inbox withdraw", id)
 	w.fails(exit.Failed, "1 of 1 files", "region", get, id, "--out", t.TempDir())
+}
+
+func TestRequestKeepsItsFirstHeight(t *testing.T) {
+	longtest.Slow(t)
+	w := newWorld(t)
+	for _, first := range []uint64{7, 0} { // a client of an earlier release sends none
+		body := &tx.Body{ChainId: "c", Party: "registry", Reference: fmt.Sprint("height-", first), Operations: []tx.Operation{
+			{Operation: &tx.Operation_ChangeAccount{ChangeAccount: &tx.ChangeAccount{Party: "entity-1", Name: "New"}}}}}
+		raw, err := tx.NewTransaction(w.Domain, body, w.key("registry"))
+		w.must(err)
+		series, err := inbox.ReadSeries(w.Domain, []cosigning.Part{{Signed: raw}})
+		w.must(err)
+		_, err = w.client("registry").Post(t.Context(), series, inbox.Envelope{Height: first})
+		w.must(err)
+		w.must(series.Sign(w.Domain, w.key("registry-2")))
+		r, err := w.instance().client("registry").Post(t.Context(), series, inbox.Envelope{Height: 9})
+		w.must(err)
+		w.equal(len(r.Signers), 2)
+		w.equal(r.Height, first)
+		file, err := r.File()
+		w.must(err)
+		w.equal(cosigning.Height(file), first)
+		w.equal(cosigning.Height(raw), uint64(0))
+	}
 }

@@ -33,6 +33,8 @@ type file struct {
 	Transactions []Part `json:"transactions"`
 	// Parties has the party of each signing key, which the ledger tells only to that party. It is not signed.
 	Parties map[string]string `json:"parties,omitempty"`
+	// Height is that of the ledger when the request was made; 0 if it is unknown. It is not signed.
+	Height uint64 `json:"height,omitempty"`
 }
 
 const (
@@ -43,9 +45,9 @@ const (
 	MaxFileBytes = 200 * tx.MaxTransactionBytes
 )
 
-// Encode returns a request file. parties may name the party of each key.
-func Encode(parts []Part, parties map[string]string) ([]byte, error) {
-	content, err := json.MarshalIndent(file{format, parts, parties}, "", "  ")
+// Encode returns a request file. parties may name the party of each key, and height may be 0.
+func Encode(parts []Part, parties map[string]string, height uint64) ([]byte, error) {
+	content, err := json.MarshalIndent(file{format, parts, parties, height}, "", "  ")
 	return append(content, '\n'), err
 }
 
@@ -93,10 +95,14 @@ func ReadLater(d tx.Domain, raw []byte) *tx.Decoded {
 }
 
 // Parties returns what a request file claims about the parties of its keys.
-func Parties(content []byte) map[string]string {
-	var f file
+func Parties(content []byte) map[string]string { return claims(content).Parties }
+
+// Height returns the height at which a request file claims to have been made, or 0.
+func Height(content []byte) uint64 { return claims(content).Height }
+
+func claims(content []byte) (f file) {
 	_ = json.Unmarshal(textfile.DecodeIfText(content), &f) // a binary transaction claims nothing
-	return f.Parties
+	return f
 }
 
 // LacksSigners reports whether further signatures can overcome a rejection.

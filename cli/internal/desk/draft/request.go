@@ -22,7 +22,7 @@ func (d *Draft) Export() (name string, content []byte, err error) {
 	}
 	parts, err := d.series().Parts()
 	if err == nil {
-		content, err = cosigning.Encode(parts, d.Parties)
+		content, err = cosigning.Encode(parts, d.Parties, 0)
 	}
 	return name + ".request.json", content, err
 }

@@ -68,6 +68,8 @@ type Envelope struct {
 	Note string   `json:"note,omitempty"`
 	// Fingerprint is optional. The service refuses a new request while an open one of its sender has the same.
 	Fingerprint string `json:"fingerprint,omitempty"`
+	// Height is that of the ledger when the request was made; 0 if it is unknown. Only the first posting sets it.
+	Height uint64 `json:"height,omitempty"`
 }
 
 // Posting creates a request, or adds signatures and addressees to the one with the same transactions.
@@ -123,7 +125,7 @@ func (r *Request) Parties() map[string]string {
 }
 
 // File returns the request as a file for a desk.
-func (r *Request) File() ([]byte, error) { return cosigning.Encode(r.Parts, r.Parties()) }
+func (r *Request) File() ([]byte, error) { return cosigning.Encode(r.Parts, r.Parties(), r.Height) }
 
 // FilesRoute is where the files that an open request names are, by their hashes.
 func FilesRoute(id tx.ID) string { return RequestsPath + "/" + id.String() + "/files" }

@@ -71,6 +71,7 @@ func (s *Service) newRequest(ctx context.Context, caller documents.Caller, serie
 		return nil, documents.Denied("the transaction belongs to %s: ask that party to send it to %s", series.Sender(), sender)
 	}
 	q = &request{Status: inbox.Status{ID: series.ID().String(), State: inbox.Open}, sender: sender}
+	q.Height = in.Height
 	if q.Note, err = cleanText("note", in.Note); err != nil {
 		return nil, err
 	}

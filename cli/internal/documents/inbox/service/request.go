@@ -27,6 +27,7 @@ type header struct {
 	Expiry      tx.Instant `json:"expiry,omitempty"`
 	Note        string     `json:"note,omitempty"`
 	Fingerprint string     `json:"fingerprint,omitempty"`
+	Height      uint64     `json:"height,omitempty"`
 	// Applications are the IDs of those whose accounts the request opens.
 	Applications []string `json:"applications,omitempty"`
 }
@@ -174,7 +175,7 @@ func (s *Service) answer(ctx context.Context, id, reader string) (*inbox.Request
 		}
 	}
 	out := &inbox.Request{Status: q.Status, From: q.sender, Signers: signers, Accepted: q.accepted}
-	out.To, out.Note = q.to, q.Note
+	out.To, out.Note, out.Height = q.to, q.Note, q.Height
 	if reader == q.sender {
 		out.Applications = q.Applications
 	}
