@@ -261,7 +261,7 @@ func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 
 // submitHere answers what is on the ledger with its first receipts, and puts the
 // rest into blocks: this node is the leader.
-func (n *Node) submitHere(ctx context.Context, raws [][]byte, when answerTime) (_ []tx.Receipt, err error) {
+func (n *Node) submitHere(ctx context.Context, raws [][]byte, when answerTime) (_ []Answer, err error) {
 	// A new leader has not executed its log yet: it would call a stranger whom that makes known.
 	if err := n.pool.refusal(); err != nil {
 		return nil, err
@@ -282,7 +282,7 @@ func (n *Node) submitHere(ctx context.Context, raws [][]byte, when answerTime) (
 }
 
 // submitEntered is submitHere for a request that has passed enter.
-func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) ([]tx.Receipt, error) {
+func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) ([]Answer, error) {
 	foreseen, err := n.admit(e)
 	if err != nil {
 		return nil, err
@@ -313,12 +313,14 @@ func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) 
 	} else if err != nil {
 		return nil, err
 	}
-	receipts := make([]tx.Receipt, len(foreseen))
+	receipts := make([]Answer, len(foreseen))
 	for i, v := range e.verified {
 		if first := foreseen[i].First; first != nil {
-			receipts[i] = *first
+			receipts[i] = Answer{*first, BookingFound}
+		} else if k := itemOf[v.ID()]; at[k] == i {
+			receipts[i] = fresh[k]
 		} else {
-			receipts[i] = fresh[itemOf[v.ID()]]
+			receipts[i] = Answer{fresh[k].Receipt, BookingFound}
 		}
 	}
 	return receipts, nil
@@ -337,7 +339,7 @@ func (n *Node) newItem(v tx.Verified, t state.Terms, newSender bool) item {
 
 // propose puts transactions into blocks and waits for their receipts. With a *Later, it returns those of the
 // transactions that ran before the quota was used up.
-func (n *Node) propose(ctx context.Context, items []item, when answerTime) ([]tx.Receipt, error) {
+func (n *Node) propose(ctx context.Context, items []item, when answerTime) ([]Answer, error) {
 	if len(items) == 0 {
 		return nil, nil
 	}
@@ -352,7 +354,7 @@ func (n *Node) propose(ctx context.Context, items []item, when answerTime) ([]tx
 	if err != nil {
 		return nil, err
 	}
-	var executed <-chan []tx.Receipt
+	var executed <-chan []Answer
 	if when == whenExecuted {
 		executed = n.pool.watch(r)
 	}

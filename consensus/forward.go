@@ -24,7 +24,7 @@ const (
 )
 
 // forward sends the same bytes to the leader. With counts, this node counts the signed hashes.
-func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts bool) ([]tx.Receipt, error) {
+func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts bool) ([]Answer, error) {
 	conn, err := n.streamToLeader(ctx, leader, counts)
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
@@ -92,7 +92,7 @@ func exchange(conn net.Conn, raws [][]byte) (code byte, list [][]byte, err error
 	return code, list, err
 }
 
-func newestHeight(receipts []tx.Receipt) (height uint64) {
+func newestHeight(receipts []Answer) (height uint64) {
 	for i := range receipts {
 		height = max(height, receipts[i].Height)
 	}
@@ -101,7 +101,7 @@ func newestHeight(receipts []tx.Receipt) (height uint64) {
 
 // confirm hands on a leader's receipts only as the ledger here has them: this node's word
 // is worth no less than its own. What leaves no record only says that nothing happened.
-func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receipts []tx.Receipt) ([]tx.Receipt, error) {
+func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receipts []Answer) ([]Answer, error) {
 	newest := newestHeight(receipts)
 	if n.WaitHeight(ctx, newest) != nil {
 		return nil, fmt.Errorf("%w (%s reports height %d, which this node has not reached)", ErrUnknownOutcome, leader, newest)
@@ -124,7 +124,7 @@ func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receip
 			if own.Work == 0 { // the quick look-up leaves the usage out
 				own.Work, own.Stored, own.Orders = receipts[i].Work, receipts[i].Stored, receipts[i].Orders
 			}
-			receipts[i] = own
+			receipts[i].Receipt = own
 		}
 	}
 	return receipts, nil
@@ -176,7 +176,7 @@ func (n *Node) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.R
 	return next
 }
 
-func (n *Node) submitForOther(ctx context.Context, raws [][]byte, when answerTime) ([]tx.Receipt, error) {
+func (n *Node) submitForOther(ctx context.Context, raws [][]byte, when answerTime) ([]Answer, error) {
 	if n.leader() != n.cfg.Name || n.signerDown() { // it is about to hand over
 		return nil, ErrNoLeader
 	}

@@ -2,10 +2,12 @@ package consensus
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,7 +29,11 @@ const (
 	codePartlyExecuted // earlier releases read it as codeUnknown
 )
 
-func encodeAnswer(receipts []tx.Receipt, err error) (code byte, list [][]byte) {
+// bookingTag precedes the byte of a Booking at the start of an encoded receipt. It is the tag of the varint field 2047,
+// which earlier releases skip and do not send.
+var bookingTag = []byte{0xf8, 0x7f}
+
+func encodeAnswer(receipts []Answer, err error) (code byte, list [][]byte) {
 	var refused *Refused
 	var later *Later
 	switch {
@@ -38,7 +44,7 @@ func encodeAnswer(receipts []tx.Receipt, err error) (code byte, list [][]byte) {
 			if err != nil {
 				panic(fmt.Sprintf("consensus: encode a receipt: %v", err))
 			}
-			list = append(list, b)
+			list = append(list, slices.Concat(bookingTag, []byte{byte(receipts[i].Booking)}, b))
 		}
 	case errors.As(err, &refused):
 		code = codeRejected
@@ -72,13 +78,16 @@ func encodeAnswer(receipts []tx.Receipt, err error) (code byte, list [][]byte) {
 	return code, list
 }
 
-func decodeAnswer(code byte, list [][]byte, want int) ([]tx.Receipt, error) {
+func decodeAnswer(code byte, list [][]byte, want int) ([]Answer, error) {
 	switch {
 	case code == codeReceipts && len(list) == want:
-		receipts := make([]tx.Receipt, want)
+		receipts := make([]Answer, want)
 		for i := range list {
 			if err := receipts[i].Unmarshal(list[i]); err != nil {
 				return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
+			}
+			if rest, tagged := bytes.CutPrefix(list[i], bookingTag); tagged && Booking(rest[0]) <= BookingFound {
+				receipts[i].Booking = Booking(rest[0])
 			}
 		}
 		return receipts, nil

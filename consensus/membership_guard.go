@@ -46,13 +46,13 @@ func (n *Node) membershipTransactions(all []tx.Verified) (found map[int]tx.Verif
 
 // submitMembership submits a request that concerns the membership. Such requests go one at a time, and each keeps
 // its turn until its outcome is known, also if its caller gives up: the next check must see what it did.
-func (n *Node) submitMembership(ctx context.Context, e *entering) ([]tx.Receipt, error) {
+func (n *Node) submitMembership(ctx context.Context, e *entering) ([]Answer, error) {
 	select {
 	case n.membershipTurn <- struct{}{}:
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%w (another change of validators is in progress)", ErrOverloaded)
 	}
-	var receipts []tx.Receipt
+	var receipts []Answer
 	done := make(chan error, 1)
 	begun := n.run(func(life context.Context) {
 		defer func() { <-n.membershipTurn }()

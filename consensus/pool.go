@@ -41,7 +41,7 @@ func bytesOf(items []item) (size int) {
 // back, so a request is in at most one block in flight.
 type request struct {
 	items    []item
-	receipts []tx.Receipt
+	receipts []Answer
 	queue    *queue
 	// The items before answered have receipts, and those from there to taken are in block.
 	taken, answered int
@@ -49,7 +49,7 @@ type request struct {
 	err             error
 	done            chan struct{}
 	// executed is nil unless the request is watched.
-	executed chan []tx.Receipt
+	executed chan []Answer
 }
 
 // lane names a queue. A party's protective requests have their own, so that they do not wait behind its others.
@@ -116,7 +116,7 @@ func (p *pool) add(items []item) (*request, error) {
 	if !known {
 		p.waiting[l], p.turns = q, append(p.turns, q)
 	}
-	r := &request{items: items, queue: q, receipts: make([]tx.Receipt, len(items)), done: make(chan struct{})}
+	r := &request{items: items, queue: q, receipts: make([]Answer, len(items)), done: make(chan struct{})}
 	q.requests = append(q.requests, r)
 	p.count(q, size)
 	p.wake()
@@ -126,10 +126,10 @@ func (p *pool) add(items []item) (*request, error) {
 func (p *pool) count(q *queue, bytes int) { q.bytes, p.bytes = q.bytes+bytes, p.bytes+bytes }
 
 // watch returns a channel for a request's receipts, before a majority has confirmed them.
-func (p *pool) watch(r *request) <-chan []tx.Receipt {
+func (p *pool) watch(r *request) <-chan []Answer {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	r.executed = make(chan []tx.Receipt, 1)
+	r.executed = make(chan []Answer, 1)
 	return r.executed
 }
 
@@ -137,16 +137,16 @@ func (p *pool) watch(r *request) <-chan []tx.Receipt {
 func (p *pool) executed(b *proposal, applied *state.Applied) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	gathered := map[*request][]tx.Receipt{}
+	answers, gathered := answersOf(applied), map[*request][]Answer{}
 	for i, at := range b.positions {
 		r := at.request
 		if r.executed == nil || r.taken < len(r.items) || applied.Receipts[i].Reason == tx.BlockFull {
 			continue
 		}
 		if gathered[r] == nil {
-			gathered[r] = append(make([]tx.Receipt, 0, len(r.items)), r.receipts[:r.answered]...)
+			gathered[r] = append(make([]Answer, 0, len(r.items)), r.receipts[:r.answered]...)
 		}
-		if gathered[r] = append(gathered[r], applied.Receipts[i]); len(gathered[r]) == len(r.items) {
+		if gathered[r] = append(gathered[r], answers[i]); len(gathered[r]) == len(r.items) {
 			r.executed <- gathered[r]
 			r.executed = nil
 		}
@@ -157,7 +157,7 @@ func (p *pool) executed(b *proposal, applied *state.Applied) {
 func (p *pool) answer(b *proposal, applied *state.Applied) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	var newest uint64
+	answers := answersOf(applied)
 	for i, at := range b.positions {
 		r, it, receipt := at.request, &at.request.items[at.index], &applied.Receipts[i]
 		switch {
@@ -168,14 +168,13 @@ func (p *pool) answer(b *proposal, applied *state.Applied) {
 		case at.index != r.answered: // a repetition behind a transaction that waits again
 			continue
 		case receipt.Index == 0: // it left no record, and costs its size
-		case receipt.Height == applied.Height && receipt.Index > newest:
-			newest = receipt.Index
+		case answers[i].Booking == BookingNew:
 			p.estimator.learn(it, receipt)
 			p.quotas.settle(it, receipt)
 		default: // another request had the same transaction
 			p.quotas.refund(r.items[at.index : at.index+1])
 		}
-		r.receipts[at.index] = *receipt
+		r.receipts[at.index] = answers[i]
 		r.answered++
 	}
 	p.land(b, nil)

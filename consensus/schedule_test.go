@@ -96,7 +96,7 @@ func TestRequestsKeepTheirOrderThroughFullBlocks(t *testing.T) {
 	for m.step() {
 	}
 	for _, r := range all {
-		inOrder := slices.IsSortedFunc(r.receipts, func(a, b tx.Receipt) int { return int(a.Index) - int(b.Index) })
+		inOrder := slices.IsSortedFunc(r.receipts, func(a, b Answer) int { return int(a.Index) - int(b.Index) })
 		if !r.ended() || r.err != nil || !inOrder || r.receipts[0].Index == 0 {
 			t.Fatalf("ended: %v, error: %v, receipts: %v", r.ended(), r.err, r.receipts)
 		}

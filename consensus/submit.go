@@ -27,7 +27,16 @@ const (
 // is done. Its errors are a *Refused or *Later (nothing happened), ErrNoLeader,
 // ErrOneSite, ErrOverloaded, ErrDiskFull and ErrStopping (nothing happened), or
 // ErrUnknownOutcome. That wraps a *Later if a quota ran out partway.
-func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err error) {
+func (n *Node) Submit(ctx context.Context, raws [][]byte) (receipts []tx.Receipt, err error) {
+	answers, err := n.SubmitDetailed(ctx, raws)
+	for i := range answers {
+		receipts = append(receipts, answers[i].Receipt)
+	}
+	return receipts, err
+}
+
+// SubmitDetailed is Submit, and also says whether this call booked each transaction or found it booked.
+func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, err error) {
 	if len(raws) == 0 {
 		return nil, nil
 	}
@@ -49,12 +58,15 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 		}
 		defer func() { n.noteRefusal(large, err) }()
 	}
-	unknown := false
+	arrival, unknown := n.Ledger().Head().Height, false
 	var cause unavailable // it outlasts the changes of leader that it brings about
 	for {
 		newLeader := n.leaderChanges.next()
 		receipts, err := n.submitOnce(ctx, raws, unknown)
 		if err == nil {
+			for i := range receipts {
+				receipts[i].settle(arrival, unknown)
+			}
 			return receipts, nil
 		}
 		if _, partly := err.(partlyExecuted); partly && !unknown {
@@ -133,7 +145,7 @@ func nextAttempt(ctx context.Context) <-chan time.Time {
 	return time.After(retryAfter)
 }
 
-func (n *Node) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]tx.Receipt, error) {
+func (n *Node) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]Answer, error) {
 	if full := n.diskFull(); full != nil {
 		return nil, full
 	}

@@ -165,3 +165,28 @@ func TestUnreadSnapshot(t *testing.T) {
 		}
 	})
 }
+
+// Release 0e068f1e sends plain receipts, and decodes each piece of an answer as one.
+func TestBookingOnTheWire(t *testing.T) {
+	receipt := tx.Receipt{Height: 7, Index: 9, Party: "bank"}
+	plain, err := receipt.Marshal()
+	must(t, err)
+	for _, booking := range []Booking{BookingUnknown, BookingNew, BookingFound} {
+		code, list := encodeAnswer([]Answer{{receipt, booking}}, nil)
+		var older tx.Receipt
+		must(t, older.Unmarshal(list[0]))
+		if again, _ := older.Marshal(); !bytes.Equal(again, plain) {
+			t.Errorf("an older follower reads %v", older)
+		}
+		got, err := decodeAnswer(code, append(list, plain), 2)
+		must(t, err)
+		if got[0].Booking != booking || got[1].Booking != BookingUnknown || got[0].Index != 9 {
+			t.Errorf("sent %v: %+v", booking, got)
+		}
+	}
+	fromOlderLeader := Answer{Receipt: receipt}
+	fromOlderLeader.settle(7, false)
+	if fromOlderLeader.Booking != BookingFound {
+		t.Errorf("a receipt that the follower had already: %v", fromOlderLeader.Booking)
+	}
+}

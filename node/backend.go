@@ -19,11 +19,20 @@ import (
 type backend struct{ n *Node }
 
 func (b *backend) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
-	receipts, err := b.n.consensus.Submit(ctx, raws)
+	out, err := b.SubmitDetailed(ctx, raws)
+	return out.GetReceipts(), err
+}
+
+func (b *backend) SubmitDetailed(ctx context.Context, raws [][]byte) (*api.SubmitResponse, error) {
+	answers, err := b.n.consensus.SubmitDetailed(ctx, raws)
 	var later *consensus.Later
 	switch {
 	case err == nil:
-		return receipts, nil
+		out := &api.SubmitResponse{Receipts: make([]tx.Receipt, len(answers)), Bookings: make([]api.Booking, len(answers))}
+		for i := range answers {
+			out.Receipts[i], out.Bookings[i] = answers[i].Receipt, api.Booking(answers[i].Booking)
+		}
+		return out, nil
 	case errors.Is(err, consensus.ErrUnknownOutcome):
 		return nil, fmt.Errorf("%w (%w)", api.ErrUnknownOutcome, err)
 	case errors.Is(err, consensus.ErrOverloaded), errors.Is(err, consensus.ErrDiskFull), errors.Is(err, tx.ErrSigner),

@@ -67,7 +67,7 @@ type queued struct {
 }
 
 type mergedResult struct {
-	receipts []tx.Receipt
+	receipts []Answer
 	err      error
 }
 
@@ -77,7 +77,16 @@ type mergedResult struct {
 //
 // Concurrent calls are merged into few requests, so share one Client among goroutines. Each caller gets its own receipts
 // and its own error. See ClientConfig.NoMerging.
-func (c *Client) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
+func (c *Client) Submit(ctx context.Context, raws [][]byte) (receipts []tx.Receipt, err error) {
+	answers, err := c.SubmitDetailed(ctx, raws)
+	for i := range answers {
+		receipts = append(receipts, answers[i].Receipt)
+	}
+	return receipts, err
+}
+
+// SubmitDetailed is Submit for a caller that must know whether it booked a transaction or found it booked.
+func (c *Client) SubmitDetailed(ctx context.Context, raws [][]byte) ([]Answer, error) {
 	ctx, cancel := patient(ctx, patience)
 	defer cancel()
 	size := 0
@@ -120,13 +129,16 @@ func hurried(ctx context.Context) bool {
 
 // submitAgain submits alone after a merged call failed, because the cause may be another caller's transaction.
 // Submission is idempotent, so this also finds the receipts if the merged call had an effect.
-func (c *Client) submitAgain(ctx context.Context, raws [][]byte, mergedErr error) ([]tx.Receipt, error) {
+func (c *Client) submitAgain(ctx context.Context, raws [][]byte, mergedErr error) ([]Answer, error) {
 	if hurried(ctx) && errors.Is(mergedErr, ErrWithoutEffect) && status.Code(mergedErr) == codes.Unavailable {
 		return nil, mergedErr // no node takes anything, and an attempt that times out would make the outcome unknown
 	}
 	receipts, err := c.submit(ctx, raws, nil)
 	if errors.Is(err, ErrWithoutEffect) && errors.Is(mergedErr, ErrUnknownOutcome) {
 		return nil, mergedErr
+	}
+	for i := range receipts {
+		receipts[i].Retried = receipts[i].Retried || errors.Is(mergedErr, ErrUnknownOutcome)
 	}
 	return receipts, err
 }

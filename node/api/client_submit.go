@@ -19,7 +19,7 @@ import (
 )
 
 // submit sends one request until ctx ends. The merged request of several callers goes to each node at most once.
-func (c *Client) submit(ctx context.Context, raws [][]byte, callers []*queued) ([]tx.Receipt, error) {
+func (c *Client) submit(ctx context.Context, raws [][]byte, callers []*queued) ([]Answer, error) {
 	rounds := min(len(callers), 1)
 	in := &SubmitRequest{Transactions: raws}
 	var out *SubmitResponse
@@ -55,7 +55,14 @@ func (c *Client) submit(ctx context.Context, raws [][]byte, callers []*queued) (
 	switch {
 	case err == nil:
 		c.saw(out.Receipts...)
-		return out.Receipts, nil
+		answers := make([]Answer, len(out.Receipts))
+		for i := range answers {
+			answers[i] = Answer{Receipt: out.Receipts[i], Retried: unknown}
+			if i < len(out.Bookings) {
+				answers[i].reported = out.Bookings[i]
+			}
+		}
+		return answers, nil
 	case unknown:
 		return nil, unknownOutcome{err}
 	}

@@ -28,12 +28,25 @@ func (s service) Submit(ctx context.Context, in *SubmitRequest) (*SubmitResponse
 	}
 	ctx, cancel := bounded(ctx)
 	defer cancel()
-	receipts, err := s.backend.Submit(ctx, in.Transactions)
+	out, err := s.submitDetailed(ctx, in.Transactions)
 	if err != nil {
 		return nil, submitFailure(err)
 	}
-	s.withholdFromSenders(ctx, receipts)
-	return &SubmitResponse{Receipts: receipts}, nil
+	s.withholdFromSenders(ctx, out.Receipts)
+	return out, nil
+}
+
+// detailedBackend is a Backend that knows which request booked a transaction.
+type detailedBackend interface {
+	SubmitDetailed(ctx context.Context, raws [][]byte) (*SubmitResponse, error)
+}
+
+func (s service) submitDetailed(ctx context.Context, raws [][]byte) (*SubmitResponse, error) {
+	if b, ok := s.backend.(detailedBackend); ok {
+		return b.SubmitDetailed(ctx, raws)
+	}
+	receipts, err := s.backend.Submit(ctx, raws)
+	return &SubmitResponse{Receipts: receipts, Bookings: make([]Booking, len(receipts))}, err
 }
 
 func wantTransactions(in *SubmitRequest) error {
@@ -177,13 +190,13 @@ func (s service) submitEach(ctx context.Context, all []*SubmitRequest, answer fu
 	}
 	switch no := refusalOf(err); {
 	case err == nil:
-		receipts := out.Receipts
+		receipts, bookings := out.Receipts, out.Bookings
 		for _, in := range all {
 			n := len(in.Transactions)
-			if err := answer(in, &SubmitResponse{Receipts: receipts[:n:n]}); err != nil {
+			if err := answer(in, &SubmitResponse{Receipts: receipts[:n:n], Bookings: bookings[:n:n]}); err != nil {
 				return err
 			}
-			receipts = receipts[n:]
+			receipts, bookings = receipts[n:], bookings[n:]
 		}
 		return nil
 	case len(all) > 1 && (no != nil || status.Code(err) == codes.InvalidArgument || status.Code(err) == codes.ResourceExhausted):
