@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"html"
 	"html/template"
+	"strings"
 
-	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
+	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -152,11 +153,16 @@ func rejectionShown(out *tx.Receipt) *certificateRejection {
 	}
 	r := &certificateRejection{
 		Operation: no.Operation + 1, Name: no.Reason.String(), Text: bilingual{no.Reason.TextChinese(), no.Reason.Text()},
-		Subject: no.Subject, Numbers: outcome.Numbers(no),
+		Subject: no.Subject,
 	}
-	if r.Numbers != "" {
-		m := outcome.MeasureOf(no)
-		r.Have, r.Want = m.Show(no.Have), m.Show(no.Want)
+	if no.Have != 0 || no.Want != 0 {
+		// Issued certificates are compared with this text, so it keeps the first release's choice of unit and template.
+		unit, said := no.Reason.Numbers()
+		if unit == tx.InTonnes && (no.Subject == "fen" || no.Subject == "price" || strings.Contains(no.Subject, "money of ")) {
+			unit = tx.InFen
+		}
+		r.Numbers = refusal.Fill(said, unit, no).String()
+		r.Have, r.Want = refusal.Show(unit, no.Have).String(), refusal.Show(unit, no.Want).String()
 	}
 	if len(out.FirstId) > 0 {
 		r.First = fmt.Sprintf("%x", out.FirstId)

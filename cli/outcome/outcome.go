@@ -11,6 +11,8 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/output"
+	"carbonledger/internal/bilingual"
+	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 )
 
@@ -19,62 +21,31 @@ type Measure string
 
 // MeasureOf is that of Have and Want.
 func MeasureOf(r *tx.Rejection) Measure {
-	unit, _ := r.Reason.Numbers()
-	switch money := r.Subject == "fen" || r.Subject == "price" || strings.Contains(r.Subject, "money of "); {
-	case unit == tx.InTonnes && money:
-		return tx.InFen
-	case unit == "":
-		return "count"
-	}
+	unit, _ := refusal.Wording(r)
 	return Measure(unit)
 }
 
 // Show is a number with its unit.
-func (m Measure) Show(n int64) string {
-	switch m {
-	case tx.InTonnes:
-		return amount.Tonnes(tx.Tonnes(n))
-	case tx.InFen:
-		return amount.Yuan(tx.Fen(n))
-	case tx.InDays:
-		return tx.Day(n).String()
-	case tx.InYears:
-		return fmt.Sprint(n)
-	case tx.InInstants:
-		return tx.Instant(n).String()
-	}
-	return amount.Grouped(n)
-}
+func (m Measure) Show(n int64) string { return refusal.Show(string(m), n).String() }
 
 // Numbers says what was short or over, and by how much; empty where the reason
 // has no numbers.
-func Numbers(r *tx.Rejection) string {
-	if r.Have == 0 && r.Want == 0 {
-		return ""
-	}
-	m := MeasureOf(r)
-	_, said := r.Reason.Numbers()
-	return strings.NewReplacer("{have}", m.Show(r.Have), "{want}", m.Show(r.Want), "{most}", m.Show(max(r.Have, r.Want)),
-		"{more}", m.Show(r.Want-r.Have), "{less}", m.Show(r.Have-r.Want)).Replace(said)
-}
+func Numbers(r *tx.Rejection) string { return refusal.Numbers(r).String() }
 
 // Rejection is the ledger's no in words.
-func Rejection(r *tx.Rejection) string {
-	s := fmt.Sprintf("%s (%s)", r.Reason.Text(), r.Reason)
-	var about []string
-	if r.Subject != "" {
-		about = append(about, r.Subject)
+func Rejection(r *tx.Rejection) string { return explain(r).String() }
+
+// explain adds the command line's remedy to a rejection's sentence.
+func explain(r *tx.Rejection) bilingual.Text {
+	text := refusal.Sentence(r)
+	if r.Reason == tx.MissingSecondPerson && r.Want != 0 {
+		text = bilingual.New("%v：请加上--cosign FILE，或用--prepare制单后交他人复核",
+			"%v: add --cosign FILE, or --prepare it for the others", text)
 	}
-	if n := Numbers(r); n != "" {
-		about = append(about, n)
+	if chinese, english := remedy.For(r); english != "" {
+		return bilingual.New("%v；%v", "%v; %v", text, bilingual.Pair(chinese, english))
 	}
-	if len(about) > 0 {
-		s += "; operation " + fmt.Sprint(r.Operation+1) + ": " + strings.Join(about, ": ")
-	}
-	if _, advice := remedy.For(r); advice != "" {
-		s += "; " + advice
-	}
-	return s
+	return text
 }
 
 // Line is a receipt in one line.
@@ -158,6 +129,7 @@ func Record(r *tx.Receipt) output.Record {
 			rec.Add("unit", string(MeasureOf(no)))
 		}
 		rec.Add("explanation", Rejection(no))
+		rec.Add("explanation_zh", explain(no).Chinese())
 	}
 	if len(r.FirstId) > 0 {
 		rec.Add("first_id", r.FirstId)

@@ -15,7 +15,9 @@ func (s service) Check(ctx context.Context, in *CheckRequest) (*CheckResponse, e
 		if err == nil {
 			err = who.dryRun(&receipt, in.Transaction)
 		}
-		return &CheckResponse{Height: h, Receipt: receipt}, err
+		out := &CheckResponse{Height: h, Receipt: receipt}
+		out.Explanation, out.ExplanationChinese = explain(receipt.Rejection())
+		return out, err
 	})
 }
 

@@ -124,6 +124,7 @@ func refused(r *tx.Rejection, text string) error {
 		"operation": strconv.FormatUint(uint64(r.Operation), 10), "reason_number": strconv.FormatUint(uint64(r.Reason), 10),
 		"have": strconv.FormatInt(r.Have, 10), "want": strconv.FormatInt(r.Want, 10),
 	}
+	m["explanation"], m["explanation_chinese"] = explain(r)
 	if r.Subject != "" && utf8.ValidString(r.Subject) {
 		m["subject"] = r.Subject
 	}

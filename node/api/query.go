@@ -44,6 +44,7 @@ func (s service) GetReceipt(ctx context.Context, in *GetReceiptRequest) (*GetRec
 		if whole {
 			out.Receipt, who.subject = &r, who.about(r.Party)
 			err = first(err, who.withhold(&r))
+			out.Explanation, out.ExplanationChinese = explain(r.Rejection())
 		}
 		return out, err
 	})

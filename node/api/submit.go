@@ -33,7 +33,7 @@ func (s service) Submit(ctx context.Context, in *SubmitRequest) (*SubmitResponse
 		return nil, submitFailure(err)
 	}
 	s.withholdFromSenders(ctx, out.Receipts)
-	return out, nil
+	return explained(out), nil
 }
 
 // detailedBackend is a Backend that knows which request booked a transaction.
@@ -169,7 +169,7 @@ func (s service) answerAll(stream Ledger_SubmitStreamServer, q *submissions, all
 	defer c.rest()
 	return s.submitEach(stream.Context(), all, func(in *SubmitRequest, out *SubmitResponse) error {
 		q.room.Release(weight(in))
-		return stream.Send(out)
+		return stream.Send(explained(out))
 	})
 }
 

@@ -2,14 +2,12 @@ package desk
 
 import (
 	"cmp"
-	"regexp"
-	"strconv"
 	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/internal/term"
-	"carbonledger/cli/outcome"
+	"carbonledger/internal/refusal"
 	"carbonledger/node/api"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -25,23 +23,6 @@ var plainReasons = map[tx.Reason]string{
 	tx.PriceOutOfLimit:     "The price is outside today's range",
 }
 
-// awaitedSteps translates what a trading day waits for. These words are hashed into receipts, so they never change.
-var awaitedSteps = map[string]string{
-	"its settlement":                                "完成交收",
-	"the exchange to open it":                       "交易机构开市",
-	"the first units or money":                      "首笔配额或资金到账",
-	"the registry to reconcile it":                  "注册登记机构日终对账",
-	"the totals of the exchange":                    "交易机构报送对账单",
-	"the totals of the bank":                        "结算银行报送对账单",
-	"the totals of the exchange and the bank":       "交易机构和结算银行报送对账单",
-	"corrected totals of the exchange":              "交易机构更正对账单",
-	"corrected totals of the bank":                  "结算银行更正对账单",
-	"corrected totals of the exchange and the bank": "交易机构和结算银行更正对账单",
-}
-
-// inPrepared starts the subject of a refused approval.
-var inPrepared = regexp.MustCompile(`^prepared operation (\d+)(: )?`)
-
 // explainRejection words the ledger's no, and says what helps. The operations are those that the rejection counts.
 func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *page.Message {
 	m := &page.Message{Tone: page.Bad,
@@ -56,16 +37,14 @@ func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *p
 			m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", i+1))
 		}
 	}
-	no = new(*no)
-	if at := inPrepared.FindStringSubmatch(no.Subject); at != nil { // remedies depend on the rest
-		if no.Subject = no.Subject[len(at[0]):]; at[1] != "0" {
-			i, _ := strconv.Atoi(at[1])
-			m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", i+1))
-		}
+	no, item := refusal.Inner(no)
+	if item > 1 {
+		m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", item))
 	}
-	subject := no.Subject
-	if day, step, _ := strings.Cut(subject, " waits for "); awaitedSteps[step] != "" {
-		subject, m.Lines = day, append(m.Lines, v.T("交易日%v尚待%v。", "The trading day %v waits for %v.", day, v.T(awaitedSteps[step], step)))
+	subject := v.T(refusal.Subject(no).Chinese(), no.Subject)
+	if day, _, waits := strings.Cut(no.Subject, " waits for "); waits {
+		m.Lines = append(m.Lines, v.T("%v。", "The trading day %v.", subject))
+		subject = day
 	}
 	v.addRemedy(m, no, op)
 	m.Lines = append(m.Lines,
@@ -167,46 +146,9 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	}
 }
 
-// chineseNumbers translates the sentences of tx.Reason.Numbers.
-var chineseNumbers = map[string]string{
-	"the limit is {have} units of work, it needs about {want} or more": "工作量上限为{have}，约需{want}或更多",
-
-	"there were {have}, asked for {want}: short by {more}":    "可用{have}，需要{want}，还差{more}",
-	"at most {have}, asked for {want}: {more} too much":       "上限为{have}，本次为{want}，超出{more}",
-	"at least {have}, asked for {want}: {less} too little":    "下限为{have}，本次为{want}，还差{less}",
-	"verified are {have}, asked for {want}":                   "经核查为{have}，本次为{want}",
-	"the best price is {have}, asked for {want}":              "当前最优价为{have}，本次报价为{want}",
-	"the order has {have}, asked for {want}":                  "该申报为{have}，本次为{want}",
-	"the limit is {have}":                                     "限额为{have}",
-	"{have} of {want} persons":                                "需要{want}人，现有{have}人",
-	"{have} of {want} working days have passed":               "须满{want}个工作日，已过{have}个",
-	"the deadline is {have}, today is {want}":                 "截止日为{have}，今天是{want}",
-	"its last day was {have}, today is {want}":                "最后一日为{have}，今天是{want}",
-	"possible from {have}, today is {want}":                   "自{have}起方可办理，今天是{want}",
-	"{have} are covered, asked for {want}: {less} too little": "已清缴{have}，本次为{want}，还差{less}",
-}
-
 func (v *visit) rejectionNumbers(no *tx.Rejection) string {
-	if no.Have == 0 && no.Want == 0 {
-		return ""
+	if numbers := refusal.Numbers(no); numbers.String() != "" {
+		return term.Capitalize(v.T(numbers.Chinese()+"。", numbers.String()+"."))
 	}
-	_, english := no.Reason.Numbers()
-	english, _, _ = strings.Cut(english, " signed: add --") // flags are of no use here
-	chinese, ok := chineseNumbers[english]
-	if !ok {
-		chinese = "账本上为{have}，本次为{want}"
-	}
-	show := func(n int64) string {
-		switch measure := outcome.MeasureOf(no); measure {
-		case tx.InTonnes:
-			return v.Show(tx.Tonnes(n))
-		case tx.InFen:
-			return v.Show(tx.Fen(n))
-		default:
-			return measure.Show(n)
-		}
-	}
-	return term.Capitalize(strings.NewReplacer("{have}", show(no.Have), "{want}", show(no.Want), "{most}",
-		show(max(no.Have, no.Want)),
-		"{more}", show(no.Want-no.Have), "{less}", show(no.Have-no.Want)).Replace(v.T(chinese+"。", english+".")))
+	return ""
 }

@@ -4,6 +4,7 @@ package remedy
 import (
 	"strings"
 
+	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 )
 
@@ -111,6 +112,7 @@ var bySubject = []struct {
 
 // For returns the remedy for a rejection as a clause in both languages, or empty strings if it knows none.
 func For(no *tx.Rejection) (chinese, english string) {
+	no, _ = refusal.Inner(no)
 	for _, r := range bySubject {
 		if no.Reason == r.reason && strings.Contains(no.Subject, r.subject) {
 			return r.chinese, r.english
@@ -121,9 +123,6 @@ func For(no *tx.Rejection) (chinese, english string) {
 	}
 	if no.Reason == tx.BadParameterValue {
 		return forValue(no.Subject)
-	}
-	if no.Reason == tx.DayOpen && no.Have != 0 {
-		return "最早可自" + tx.Day(no.Have).String() + "起生效", "the earliest day for this is " + tx.Day(no.Have).String()
 	}
 	text, ok := openLimits[no.Subject]
 	if !ok || no.Reason != tx.TooMany {
