@@ -186,7 +186,7 @@ func haveIsBelow(template string) (below, claims bool) {
 	for part, below := range map[string]bool{
 		"{more}": true, "{have} of {want}": true, "expired after {have}": true, "needs {want}": true, "day was {have}": true,
 		"ends on {want}": true, "{less}": false, "at least {have}": false, "possible from": false, "until {have}": false,
-		"day is {have}, today": false, "be after {have}": false, "earliest is {have}": false, "at {have} or later": false,
+		"day is {have}, today": false, "be after {have}": false, "the earliest ": false, "at {have} or later": false,
 	} {
 		if strings.Contains(template, part) {
 			return below, true
