@@ -64,6 +64,8 @@ type work struct {
 	rejection []error
 	// used is the work of executing it.
 	used meter.Work
+	// written are its changes of records with figures.
+	written []written
 	// phase and running, the position of a transaction, say how far execution has come if it panics.
 	phase   string
 	running int
@@ -75,6 +77,7 @@ type changes struct {
 	outcomes []outcome
 	trace    []byte
 	history  []byte
+	written  []written
 	next     position
 }
 
@@ -139,6 +142,7 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 			record(nil, nil)
 			records[0].Work = work
 			touch(x, "")
+			w.written = changesOf(w.written, x, now.size)
 			trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
 		}
 		w.used = x.Meter.Used()
@@ -151,6 +155,7 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 			if w.used += x.Meter.Used(); recorded {
 				record(raw, r)
 				touch(x, r.Party)
+				w.written = changesOf(w.written, x, r.Index)
 				trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
 			}
 		}
@@ -273,6 +278,9 @@ func (l *Ledger) fill(b *pebble.Batch, c *changes) error {
 		local = append(local, rule.Put{Key: rule.HeightKey(rule.LocalUsage, h), Value: encodeUsage(c.outcomes)})
 	}
 	if err := setAll(b, c.writes); err != nil {
+		return err
+	}
+	if err := l.keepReplaced(b, h, c.written); err != nil {
 		return err
 	}
 	room := make([]byte, 0, 128)

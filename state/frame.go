@@ -57,7 +57,7 @@ func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int,
 		refuse(&r, rule.No(tx.BlockFull))
 		return r, false
 	}
-	if n := admit(x, v); n != nil {
+	if n := b.admits(x, v); n != nil {
 		refuse(&r, n)
 		return r, false
 	}
@@ -98,14 +98,19 @@ func refuse(r *tx.Receipt, n *tx.Rejection) {
 
 // unverified answers a transaction whose encoding or signatures do not hold.
 func unverified(x *rule.Tx, r *tx.Receipt, verifyError error, raw []byte) {
-	var n *tx.Rejection
-	if !errors.As(verifyError, &n) {
-		panic(rule.Failure{Err: verifyError})
-	}
-	refuse(r, n)
+	refuse(r, rejectionOf(verifyError))
 	if id, err := tx.TransactionID(x.Chain.Hash, raw); err == nil {
 		r.Id = id[:]
 	}
+}
+
+// rejectionOf returns the rejection in an error of verification. Any other error is a failure of this machine.
+func rejectionOf(err error) *tx.Rejection {
+	n, is := errors.AsType[*tx.Rejection](err)
+	if !is {
+		panic(rule.Failure{Err: err})
+	}
+	return n
 }
 
 // checkVersion is the version gate. A program that does not know an operation, field or enumeration value cannot

@@ -84,6 +84,7 @@ type Ledger struct {
 	proven      proven
 	endedOffers endedOffers
 	ahead       ahead
+	recent      recentChanges
 
 	// publish makes a batch and the position that it leaves one step for those
 	// who open a view. It is held while the disk works; mu never is, so that a
@@ -332,7 +333,8 @@ func (l *Ledger) applyOne(w *work) (a Applied, err error) {
 		height: l.now.height + 1, hash: hash, size: l.now.size + uint64(len(c.outcomes)), history: l.now.history + uint64(len(l.x.History)),
 		index: w.entry.Index, facts: l.x.Facts, chain: l.x.Chain, accounts: l.x.Accounts.Changes, noRoot: !endsEpoch(l.x),
 	}
-	c.history, c.next = l.x.History, next
+	c.history, c.written, c.next = l.x.History, w.written, next
+	l.recent.add(l.now.size, next.size, w.written)
 	if err := l.commit(&c); err != nil {
 		return a, err
 	}

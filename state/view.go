@@ -82,11 +82,6 @@ func (v *View) Source() rule.Source {
 }
 
 func (r *reader) source(x *rule.Tx) rule.Source {
-	must := func(err error) {
-		if err != nil {
-			panic(rule.Failure{Err: err})
-		}
-	}
 	return rule.Source{
 		Tx: x,
 		Scan: func(prefix, from []byte, yield func(value []byte) bool) {
@@ -285,10 +280,15 @@ func (v *View) Check(raw []byte) (tx.Receipt, error) {
 
 func (v *View) verifyDryRun(g *tx.Glimpse, raw []byte) (tx.Verified, error) {
 	verified, err := v.ledger.verifier.EnterDry(raw)
-	if err != nil { // the signatures were checked, but the engine counts only valid ones
-		meterOf(v.store).Add(readwork.Work(priceSignatureSM2) * readwork.Work(len(g.Signers)+len(raw)/bytesPerSignature))
+	if err != nil {
+		meterOf(v.store).Add(readwork.Work(failedVerificationWork(g, raw)))
 	}
 	return verified, err
+}
+
+// failedVerificationWork bounds the work of signatures that did not hold. The engine counts only valid ones.
+func failedVerificationWork(g *tx.Glimpse, raw []byte) meter.Work {
+	return priceSignatureSM2 * meter.Work(len(g.Signers)+len(raw)/bytesPerSignature)
 }
 
 const (

@@ -49,6 +49,15 @@ func verificationWork(v tx.Verified) meter.Work {
 type budget struct {
 	// perTransaction is the limit of each, and left what remains for executing them.
 	perTransaction, left meter.Work
+	// admit replaces the check of the signing keys in a preview. It is nil in a block.
+	admit func() *tx.Rejection
+}
+
+func (b *budget) admits(x *rule.Tx, v tx.Verified) *tx.Rejection {
+	if b.admit != nil {
+		return b.admit()
+	}
+	return admit(x, v)
 }
 
 // blockBudget charges the verification of all transactions first, because it precedes the execution of any.

@@ -18,8 +18,7 @@ func (a *access) overseeMarket() error {
 	if err != nil {
 		return broken(err)
 	}
-	exchange := p.Role == tx.Exchange || p.Role == tx.CCERExchange
-	if granted == ownMarket && !exchange || granted == custody && p.Role != tx.CCERRegistry {
+	if !overseer(granted, p.Role) {
 		return nil
 	}
 	view, ok := a.view.(marketView)
@@ -29,11 +28,19 @@ func (a *access) overseeMarket() error {
 		}
 		return nil
 	}
-	a.reach, a.oversees = own, func(instrument string) bool {
-		return (instrument == "" || a.view.HasInstrument(instrument)) == (p.Role == tx.Exchange)
-	}
+	a.reach, a.oversees = own, func(instrument string) bool { return inMarketOf(a.view, p.Role, instrument) }
 	view.AlsoInstruments(a.oversees)
 	return nil
+}
+
+// overseer reports whether a reach gives a role every party's records of its own market.
+func overseer(r reach, role tx.Role) bool {
+	return r&ownMarket != 0 && (role == tx.Exchange || role == tx.CCERExchange) || r&custody != 0 && role == tx.CCERRegistry
+}
+
+// inMarketOf reports whether an instrument belongs to an overseer's market. The empty one stands for all allowances.
+func inMarketOf(v View, role tx.Role, instrument string) bool {
+	return (instrument == "" || v.HasInstrument(instrument)) == (role == tx.Exchange)
 }
 
 // seesOrder reports whether an order of a party that may has admitted is in the reader's market.

@@ -4,21 +4,18 @@ import (
 	"context"
 	"slices"
 
+	"carbonledger/internal/correcting"
 	"carbonledger/node/api"
-	"carbonledger/tx"
 )
-
-// supervised are the kinds whose confidential parts follow the right to read holdings. Any other kind, such as a payment
-// or a bidding application, follows the party's statement, which its province and its successor do not read.
-var supervised = []string{"emissions", "allocation", "allocation-cut", "surrender", "facility", "month"}
 
 // disclose removes the changes that the reader may not see, and reports whether it may see the rest.
 func disclose(ctx context.Context, v View, r *record) bool {
-	if readsTransactions(ctx, r.Party) || slices.Contains(supervised, r.Kind) && readsHoldings(ctx, v, r.Party) {
-		return true
-	}
-	r.Changes = slices.DeleteFunc(r.Changes, func(c tx.ValueChange) bool { return c.Confidential })
-	return r.Public || readsTransactions(ctx, r.Sender)
+	return correcting.Disclose(r, func(method, party string) bool {
+		if method == "ListHoldings" {
+			return readsHoldings(ctx, v, party)
+		}
+		return api.MayRead(ctx, method, party, nil)
+	})
 }
 
 func readsTransactions(ctx context.Context, party string) bool {

@@ -9,6 +9,7 @@ import (
 	"carbonledger/node/api/groups"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/node/api/notices"
+	"carbonledger/node/api/preview"
 	_ "carbonledger/node/api/voided" // its view is api.View
 	"carbonledger/state"
 )
@@ -22,4 +23,5 @@ var (
 	_ groups.View      = (*state.View)(nil)
 	_ marketdata.View  = (*state.View)(nil)
 	_ notices.View     = (*state.View)(nil)
+	_ preview.View     = (*state.View)(nil)
 )

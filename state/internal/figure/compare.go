@@ -1,0 +1,164 @@
+package figure
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	gogoproto "github.com/cosmos/gogoproto/proto"
+
+	"carbonledger/internal/correcting"
+	"carbonledger/internal/previewing"
+	"carbonledger/state/emission"
+	"carbonledger/state/internal/merger"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// Change is a record before and after. An empty value means that the record does not exist.
+type Change struct {
+	Key           string
+	Before, After []byte
+}
+
+// Viewer shows one reader its part of the records.
+type Viewer struct {
+	Reader previewing.Reader
+	// Ledger has the present relations between parties.
+	Ledger *rule.Tx
+	// Disclosed are the parties whose confidential records the reader was found to read, with repetitions.
+	Disclosed []string
+}
+
+// Reads reports whether the reader may know all that a rule can learn from a record.
+func (v *Viewer) Reads(key string, value []byte) bool {
+	return v.admits(audience{method: Of(key).method}, Change{Key: key, After: value})
+}
+
+// admits reports whether the reader belongs to the audience of something in a record.
+func (v *Viewer) admits(a audience, c Change) bool {
+	if a.method == public {
+		return true
+	}
+	parties, instrument := subjectsOf(c)
+	for _, party := range parties {
+		whole, part := v.Reader.Reads(cmp.Or(a.method, everything), party, instrument)
+		if whole && (a.method != "" || v.ReadsAll()) || part && a.partial || v.isDelegate(a.method, c.Key, party) {
+			v.Disclosed = append(v.Disclosed, party)
+			return true
+		}
+	}
+	return false
+}
+
+// ReadsAll reports whether the reader may read every record.
+func (v *Viewer) ReadsAll() bool {
+	whole, _ := v.Reader.Reads(everything, "", "")
+	return whole
+}
+
+// isDelegate reports whether the reader works on the emission data of a company's year, as its verification body does.
+func (v *Viewer) isDelegate(method, key, company string) bool {
+	if method != emissionData || v.Reader.Party() == "" {
+		return false
+	}
+	own, _ := v.Reader.Reads(method, v.Reader.Party(), "")
+	year, _ := strconv.Atoi(keyPart(key, "year"))
+	return own && emission.IsDelegate(v.Ledger, tx.Year(year), company, v.Reader.Party())
+}
+
+// subjectsOf returns the parties that a record is about, and its instrument. The party "" stands for none.
+func subjectsOf(c Change) (parties []string, instrument string) {
+	declared, value := &Of(c.Key).record, c.After
+	if len(value) == 0 {
+		value = c.Before
+	}
+	parties, instrument = []string{keyPart(c.Key, "party", "entity", "applicant")}, keyPart(c.Key, "instrument", "batch")
+	if declared.Message == nil || len(value) == 0 {
+		return parties, instrument
+	}
+	m := declared.Message()
+	named, hasInstrument := m.(interface{ GetInstrument() string })
+	if hasInstrument || declared.Parties != nil {
+		rule.Decode(value, m)
+	}
+	if hasInstrument {
+		instrument = named.GetInstrument()
+	}
+	if declared.Parties != nil {
+		parties = declared.Parties(m)
+	}
+	return parties, instrument
+}
+
+// Figures returns the figures that differ between two values of a record, as far as the reader may read them.
+func (v *Viewer) Figures(c Change) (all []previewing.Figure) {
+	k := Of(c.Key)
+	if k.list == nil {
+		return nil
+	}
+	list := func(value []byte) []entry {
+		s := sheet{key: c.Key, facts: v.Ledger.Facts, newest: c.After, audience: audience{method: k.method}}
+		k.list(&s, value)
+		return s.entries
+	}
+	admitted := map[audience]bool{}
+	add := func(e entry, before, after string) {
+		if _, asked := admitted[e.audience]; !asked {
+			admitted[e.audience] = v.admits(e.audience, c)
+		}
+		if admitted[e.audience] {
+			all = append(all, previewing.Figure{
+				Kind: k.name, Name: e.name, Party: e.party, Subject: e.subject, Label: e.english, LabelChinese: e.chinese,
+				Unit: e.unit, Before: before, After: after,
+			})
+		}
+	}
+	gone := list(c.Before)
+	for _, e := range list(c.After) {
+		i := slices.IndexFunc(gone, func(o entry) bool {
+			return o.name == e.name && o.subject == e.subject && o.english == e.english
+		})
+		switch {
+		case i < 0 && !e.zero:
+			add(e, "", e.value)
+		case i >= 0 && gone[i].value != e.value:
+			add(e, gone[i].value, e.value)
+		}
+		if i >= 0 {
+			gone = slices.Delete(gone, i, i+1)
+		}
+	}
+	for _, e := range gone {
+		if !e.zero {
+			add(e, e.value, "")
+		}
+	}
+	return all
+}
+
+// Record returns a change as a whole record, if answers have those of its kind and the reader may read it.
+func (v *Viewer) Record(c Change) (r previewing.Record, ok bool) {
+	k := Of(c.Key)
+	if !k.whole || len(c.After) == 0 {
+		return r, false
+	}
+	m := k.record.Message()
+	r = previewing.Record{Type: gogoproto.MessageName(m.(gogoproto.Message)), Before: c.Before, After: c.After}
+	correction, is := m.(*tx.CorrectionRecord)
+	if !is {
+		return r, v.admits(audience{method: k.method}, c)
+	}
+	rule.Decode(c.After, correction)
+	correction.Number = 0 // it would count other parties' confidential corrections
+	ok = correcting.Disclose(correction, func(method, party string) bool {
+		whole, _ := v.Reader.Reads(method, party, "")
+		if whole || method == holdings && slices.Contains(merger.Origins(v.Ledger, v.Reader.Party()), party) {
+			v.Disclosed = append(v.Disclosed, party)
+			return true
+		}
+		return false
+	})
+	r.After = rule.Encode(nil, correction)
+	return r, ok
+}

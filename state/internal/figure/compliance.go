@@ -1,0 +1,58 @@
+package figure
+
+import (
+	"cmp"
+
+	"carbonledger/tx"
+)
+
+var complianceKinds = map[string]Kind{
+	"obligation": {name: "obligation", method: public, list: message(func(s *sheet, o *tx.Obligation) {
+		s.aboutYear(o.Entity, o.Year)
+		covered := o.Surrendered + o.Offset
+		s.add("due", "%v应清缴量", "Due for %v", o.Due)
+		s.add("covered", "%v已清缴量", "Surrendered for %v", covered)
+		s.add("submitted", "%v待审核清缴量", "In undecided applications for %v", o.Submitted)
+		s.add("open", "%v尚须申请清缴", "Still to surrender for %v", o.Due-covered-o.Deducted-o.Submitted)
+		s.add("forced", "%v强制清缴量", "Taken by force for %v", o.Forced)
+		s.add("deducted", "%v核减量", "Deducted from a later allocation for %v", o.Deducted)
+	})},
+	"detail of an obligation": {name: "obligation", method: public, list: message(func(s *sheet, d *tx.ObligationDetail) {
+		var supplements tx.Tonnes
+		for _, part := range d.Supplements {
+			supplements += part.Tonnes
+		}
+		s.aboutYear(d.Entity, d.Year)
+		s.add("supplements", "%v补缴量", "Supplements due with %v", supplements)
+		s.add("credited", "%v以结余抵缴量", "Covered by a credit for %v", d.Credited)
+	})},
+	"credit": {name: "obligation", method: "ListObligationCredits", list: message(func(s *sheet, c *tx.ObligationCredit) {
+		s.party = c.Entity
+		s.add("credit", "可抵缴结余", "Unused credit", c.Tonnes)
+	})},
+	"verification": {name: "emissions", method: public, list: message(func(s *sheet, v *tx.Verification) {
+		s.aboutYear(v.Entity, v.Year)
+		s.add("verified", "%v核查排放量", "Verified emissions for %v", v.Tonnes)
+	})},
+	"allocation": {name: "allocation", method: public, list: message(func(s *sheet, a *tx.Allocation) {
+		s.about(a.Entity, "%v", "%v", a.Instrument)
+		allocated := cmp.Or(a.FinalTonnes, a.PreTonnes)
+		s.add("allocated", "%v预分配或核定量", "%v allocated", allocated)
+		s.add("adjusted", "%v调整后分配量", "%v allocated, with adjustments", allocated+a.Adjusted)
+		s.add("set_off", "%v抵扣未清缴量", "%v set off against a shortfall", a.SetOff)
+		s.add("at_region", "%v省级账户代持量", "%v held by the province", a.AtRegion)
+	})},
+	"cut of an allocation": {name: "allocation", method: holdings, list: message(func(s *sheet, c *tx.AllocationCut) {
+		s.aboutYear(c.Entity, c.Year)
+		s.add("withheld", "%v已核减配额", "Withheld by the cut for %v", c.Withheld)
+		s.method = public
+		s.add("cut", "%v配额核减比例（%）", "Cut of the allocation for %v (%)", c.Percent)
+	})},
+	"application": {name: "application", method: "ListApplications", list: message(func(s *sheet, a *tx.Application) {
+		s.about(a.Applicant, "申请%v", "application %v", a.Application)
+		s.add("tonnes", "%v的数量", "Tonnes of %v", a.Tonnes)
+		s.add("state", "%v的状态", "Status of %v", a.State)
+	})},
+}
+
+func (s *sheet) aboutYear(party string, year tx.Year) { s.about(party, "%v年度", "%v", year) }

@@ -1,0 +1,50 @@
+package figure
+
+import (
+	"maps"
+	"strings"
+)
+
+// The queries whose read rights apply to several kinds.
+const (
+	everything   = "GetTransaction"
+	holdings     = "ListHoldings"
+	credits      = "ListReductionHoldings"
+	emissionData = "GetEmissionYear"
+)
+
+// withoutFigures names the other records that a reader may know, by the query that says who. A preview needs this to
+// tell whether its result follows from what the reader may read. A record that is missing here is confidential.
+var withoutFigures = map[string]string{
+	// Public queries show these, or they only count and index what is public.
+	public: `key; facts; unified social credit code; governing parties; log key; opening position; drill;
+		supply; money supply; supply of CCER; year; corrected obligation; part of an obligation; part of an allocation;
+		origins of a successor; merged firm; search for early mergers; public correction; corrections;
+		edition page; editions of a year; firms of a sector; firm of a sector; methodology; fields of a body;
+		highest number of a CCER project; project of a facility; next project of a facility; compensation by project;
+		comment on a file; comments of a party on a file; issue of a product; message of a certificate centre;
+		cancellation; serial range; serial range by beneficiary; CCER bulletin; bulletin; last close;
+		notice; number of notices; document number of a notice; allocation tables of a year;
+		unfinished market job; settlement in progress; scheduled sessions; market event; market feed;
+		outage; number of outages, and catch-up`,
+	holdings: `holding brought forward; holding at the end of a year; net sales; document; deduction; carried over;
+		surrendered of a vintage; pledges and freezes to lift`,
+	credits:      `CCER of all batches`,
+	emissionData: `data year of a firm; summary of a month; partial verification; confirmed intensities`,
+	everything: `money brought forward; use of a key limit; open things of a party; last changes of a key's rights;
+		prepared transaction; last CCER trades; open and filled CCER orders of a day`,
+}
+
+// declarations returns the kinds by the names of their records.
+func declarations() map[string]Kind {
+	all := map[string]Kind{}
+	for method, names := range withoutFigures {
+		for name := range strings.SplitSeq(names, ";") {
+			all[strings.TrimSpace(name)] = Kind{method: method}
+		}
+	}
+	for _, kinds := range []map[string]Kind{accountKinds, assetKinds, complianceKinds, emissionKinds, marketKinds, ccerKinds} {
+		maps.Copy(all, kinds)
+	}
+	return all
+}

@@ -1,0 +1,73 @@
+package figure
+
+import (
+	"cmp"
+
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var marketKinds = map[string]Kind{
+	// Trades have no figures: they would name the owner of an order that was never taken.
+	"order":           {name: "order", method: "ListOrders", Transient: true, list: message(order)},
+	"bidding session": {name: "session", method: "GetSession", list: message(session)},
+	"settlement": {name: "settlement", method: public, whole: true, list: message(func(s *sheet, d *tx.DaySettlement) {
+		s.about("", "%v", "%v", d.Day)
+		s.add("reconciled", "%v对账一致", "Statements for %v agree", d.Reconciled)
+		s.add("differences", "%v对账差异项数", "Differences in the statements for %v", int64(len(d.Breaks)))
+		s.add("stated_tonnes", "交易机构报送的%v成交量", "Tonnes that the exchange states for %v", d.Exchange.GetTonnes())
+		s.add("stated_amount", "交易机构报送的%v成交额", "Amount that the exchange states for %v", d.Exchange.GetAmount())
+		s.add("stated_money", "结算银行报送的%v资金总额", "Money that the bank states for %v", d.Bank.GetMoney())
+	})},
+	"instrument": {name: "instrument", method: public, list: message(func(s *sheet, i *tx.CreateInstrument) {
+		s.about("", "%v", "%v", i.Instrument)
+		s.add("price", "%v参考价", "Reference price of %v", i.Price)
+		s.add("from", "%v首个交易日", "First trading day of %v", i.From)
+	})},
+	"suspension": {name: "market", method: public, list: func(s *sheet, value []byte) {
+		s.subject = s.key[1:]
+		s.chineseTitle, s.englishTitle = cmp.Or(s.subject, "全部品种"), cmp.Or(s.subject, "the whole market")
+		s.add("suspended", "%v暂停交易", "Suspension of %v", rule.Number(value) != 0)
+	}},
+	"extension of hours": {name: "market", method: public, list: func(s *sheet, value []byte) {
+		var from, until int64
+		rule.Numbers(value, &from, &until)
+		_, day, _ := rule.Describe([]byte(s.key), nil)
+		s.about("", "%v", "%v", day)
+		if until != 0 {
+			s.add("extended_until", "%v交易延长至", "Extended hours on %v", tx.Minute(until).String())
+		}
+	}},
+}
+
+func order(s *sheet, o *tx.OrderRecord) {
+	chinese, english, open := "买入", "buy", o.Quantity-o.Filled
+	if o.Side == tx.Sell {
+		chinese, english = "卖出", "sell"
+	}
+	if o.State != tx.OrderOpen {
+		open = 0
+	}
+	s.party, s.subject = o.Party, o.Reference
+	s.chineseTitle = chinese + o.Instrument + "（每吨" + o.LimitPrice.String() + "元）"
+	s.englishTitle = english + " " + o.Instrument + " at " + o.LimitPrice.String()
+	s.add("open", "%v的未成交量", "Open of the order to %v", open)
+	s.add("filled", "%v的已成交量", "Filled of the order to %v", o.Filled)
+}
+
+func session(s *sheet, b *tx.BiddingSession) {
+	if b.Day != 0 { // then it is public, but its seller is not
+		s.method = public
+	}
+	s.about("", "场次%v", "session %v", b.Session)
+	s.add("state", "%v的状态", "Status of %v", b.State)
+	s.add("tonnes", "%v的数量", "Tonnes of %v", b.Tonnes)
+	s.add("floor", "%v的底价", "Floor price of %v", b.Floor)
+	s.addIfSet("ceiling", "%v的最高限价", "Highest price of %v", b.Ceiling)
+	s.add("mode", "%v的竞价方式", "Pricing of %v", b.Mode)
+	s.add("day", "%v的日期", "Day of %v", b.Day)
+	if b.Until != 0 {
+		s.add("hours", "%v的时段", "Hours of %v", b.From.String()+"–"+b.Until.String())
+	}
+	s.add("sold", "%v的成交量", "Sold in %v", b.Sold)
+}

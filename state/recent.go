@@ -1,0 +1,141 @@
+package state
+
+import (
+	"encoding/binary"
+	"slices"
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"carbonledger/state/internal/figure"
+	"carbonledger/state/rule"
+)
+
+// A validator remembers two things about changed records, for previews. Neither reaches a hash.
+//
+//   - In memory, what each of its newest transactions changed. Receipts show that.
+//   - In the store, the value that a block replaced, for the records with figures whose past the ledger does not keep.
+//     A request from an earlier height is compared with those.
+
+// written is a change that an entry of the log made.
+type written struct {
+	index uint64
+	figure.Change
+}
+
+// changesOf appends what the running transaction has changed in records with figures, in the order of the first writes.
+func changesOf(all []written, x *rule.Tx, index uint64) []written {
+	first := len(all)
+	cells := make([]*rule.Cell, 0, 16)
+	for _, u := range x.Undo {
+		if c := u.Cell; !c.Touched && figure.Of(c.Key).Shown() {
+			c.Touched = true
+			cells, all = append(cells, c), append(all, written{index, figure.Change{Key: c.Key, After: c.Value}})
+		}
+	}
+	x.AsBefore(func() {
+		for i, c := range cells {
+			all[first+i].Before, c.Touched = c.Value, false
+		}
+	})
+	return all
+}
+
+// recentBytes bounds the memory of recentChanges: about 20,000 transfers.
+const recentBytes = 24 << 20
+
+// recentChanges has the changes of the newest blocks.
+type recentChanges struct {
+	mu     sync.Mutex
+	blocks []recentBlock
+	bytes  int
+}
+
+// recentBlock covers the log's entries from first to before end.
+type recentBlock struct {
+	first, end uint64
+	changes    []written
+	bytes      int
+}
+
+func (r *recentChanges) add(first, end uint64, changes []written) {
+	const overhead = 256 // the values share their memory with others of the block
+	b := recentBlock{first, end, changes, overhead * int(end-first)}
+	for _, c := range changes {
+		b.bytes += overhead + len(c.Before) + len(c.After)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.blocks, r.bytes = append(r.blocks, b), r.bytes+b.bytes
+	for len(r.blocks) > 1 && r.bytes > recentBytes {
+		r.bytes -= r.blocks[0].bytes
+		r.blocks[0] = recentBlock{}
+		r.blocks = r.blocks[1:]
+	}
+}
+
+// of returns the changes of an entry of the log. known is false if they are no longer here.
+func (r *recentChanges) of(index uint64) (changes []written, known bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, b := range slices.Backward(r.blocks) {
+		if b.first <= index && index < b.end {
+			return slices.DeleteFunc(slices.Clone(b.changes), func(c written) bool { return c.index != index }), true
+		}
+	}
+	return nil, false
+}
+
+// localReplaced is the local range of replaced values: a key's length, the key and a height lead to the value before
+// that block. The range's own key has the heights between which none is missing, because earlier releases write none.
+const localReplaced byte = 0x8f
+
+func replacedPrefix(key string) []byte {
+	return append(binary.AppendUvarint([]byte{localReplaced}, uint64(len(key))), key...)
+}
+
+// replacedSpan returns the heights from which, and up to which, a store has all replaced values.
+func replacedSpan(store taped) (from, to uint64, err error) {
+	b, err := getFrom(store, []byte{localReplaced})
+	var first, last int64
+	rule.Numbers(b, &first, &last)
+	return uint64(first), uint64(last), err
+}
+
+// keepReplaced adds the values that a block replaces to its batch.
+func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []written) error {
+	from, to, err := replacedSpan(l.db)
+	if to != height-1 {
+		from = height - 1
+	}
+	for _, c := range slices.Backward(changes) { // of several changes of one record, the first stays
+		if err == nil && !rule.Versioned(c.Key[0]) && !figure.Of(c.Key).Transient {
+			err = b.Set(binary.BigEndian.AppendUint64(replacedPrefix(c.Key), height), c.Before, nil)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return b.Set([]byte{localReplaced}, rule.AppendNumbers(nil, int64(from), int64(height)), nil)
+}
+
+// valueAt returns the value that a record with figures had after a height, and the one that it has now.
+func (v *View) valueAt(key string, height uint64) (c figure.Change, err error) {
+	stored, err := getFrom(v.store, []byte(key))
+	if err != nil {
+		return c, err
+	}
+	c.Key = key
+	c.After, _ = rule.Split(key[0], stored)
+	if rule.Versioned(key[0]) {
+		c.Before, _, _, err = v.version([]byte(key), stored, height)
+		return c, err
+	}
+	c.Before = c.After
+	prefix := replacedPrefix(key)
+	err = scanStored(v.store, prefix, binary.BigEndian.AppendUint64(slices.Clip(prefix), height+1), func(_, value []byte) bool {
+		c.Before = slices.Clone(value)
+		return false
+	})
+	return c, err
+}
