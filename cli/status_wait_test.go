@@ -38,7 +38,9 @@ func makeRedundant(s *api.StatusResponse) {
 }
 
 // serveBackend returns the address of a server that runs until the test ends.
-func serveBackend(t *testing.T, node api.Backend) string {
+func serveBackend(t *testing.T, node api.Backend) string { return startBackend(t, node).Address() }
+
+func startBackend(t *testing.T, node api.Backend) *api.Server {
 	server, err := api.NewServer(api.Config{Listen: "127.0.0.1:0", Name: "wuhan-1"}, node)
 	if err != nil {
 		t.Fatal(err)
@@ -50,7 +52,7 @@ func serveBackend(t *testing.T, node api.Backend) string {
 			t.Error(err)
 		}
 	})
-	return server.Address()
+	return server
 }
 
 func serveUnsteady(t *testing.T, s *clitest.Solo, change func(int64, *api.StatusResponse)) string {

@@ -10,7 +10,6 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/internal/corrected"
-	"carbonledger/cli/outcome"
 	"carbonledger/cli/terminal"
 	"carbonledger/internal/correcting"
 	"carbonledger/internal/correctiontext"
@@ -99,15 +98,16 @@ func (s *Signing) recorded(cmd *cobra.Command, t *signed, r *tx.Receipt) (record
 }
 
 // printReceipt prints a receipt with the corrections that were recorded, unless the preview has just shown the same.
-func (s *Signing) printReceipt(cmd *cobra.Command, t *signed, r *tx.Receipt) error {
+func (s *Signing) printReceipt(cmd *cobra.Command, t *signed, a *answer) error {
+	r := &a.Receipt
 	if s.Flags.JSON {
-		out := outcome.Record(r)
+		out := a.record()
 		if records, _ := s.recorded(cmd, t, r); len(records) > 0 {
 			out.Add("corrections", corrected.JSON(records))
 		}
 		return out.Print(cmd.OutOrStdout(), true)
 	}
-	err := outcome.Print(cmd.OutOrStdout(), r, false)
+	err := a.print(cmd.OutOrStdout())
 	switch records, ok := s.recorded(cmd, t, r); {
 	case !ok || sameConsequences(records, t.preview):
 	case len(records) == 0:

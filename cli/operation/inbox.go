@@ -198,7 +198,9 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 	if err := r.Series.CheckKnown(); err != nil {
 		return err
 	}
-	var receipts []tx.Receipt
+	var receipts []*answer
+	var failure error
+	again := in.cmd.Name() == "submit" // that command continues an earlier attempt
 	for r.State == inbox.Open {
 		p, err := in.try(r)
 		if err == nil && p.Refusal != nil && !force {
@@ -208,10 +210,14 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 			}
 			return errors.Join(in.print(r, &p, receipts), err)
 		}
-		var answers []tx.Receipt
+		var answers []api.Answer
+		var before uint64
 		if err == nil {
 			ctx, cancel := in.Flags.Patience(in.cmd)
-			answers, err = in.ledger.Submit(ctx, [][]byte{p.Raw})
+			if !again {
+				before = heightNow(ctx, in.ledger)
+			}
+			answers, err = in.ledger.SubmitDetailed(ctx, [][]byte{p.Raw})
 			cancel()
 		}
 		if err != nil {
@@ -221,8 +227,10 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 			}
 			return err
 		}
-		receipts = append(receipts, answers...)
-		if err := outcome.Error(&answers[0]); err != nil {
+		answers[0].Retried = answers[0].Retried || again
+		a := judge(in.Flags, in.cmd, p.Raw, &answers[0], before)
+		receipts, failure = append(receipts, a), errors.Join(failure, a.failure)
+		if err := outcome.Error(&a.Receipt); err != nil {
 			if answers[0].Index > 0 {
 				r.State = inbox.Rejected
 			}
@@ -232,7 +240,7 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 			r.State = inbox.Booked
 		}
 	}
-	return in.print(r, nil, receipts)
+	return errors.Join(in.print(r, nil, receipts), failure)
 }
 
 func (in *inboxSession) try(r *inbox.Request) (inbox.Progress, error) {

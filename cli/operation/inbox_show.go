@@ -110,7 +110,7 @@ func (in *inboxSession) show(r *inbox.Request) error {
 }
 
 // print writes a request. p may be nil.
-func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []tx.Receipt) error {
+func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []*answer) error {
 	out := statusRecord("request", r.Status)
 	out.Add("from", r.From)
 	out.Add("to", output.List(r.To))
@@ -143,7 +143,7 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []tx
 	var lines output.Lines
 	var records []output.Record
 	for i := range receipts {
-		lines, records = append(lines, outcome.Line(&receipts[i])), append(records, outcome.Record(&receipts[i]))
+		lines, records = append(lines, receipts[i].line()), append(records, receipts[i].record())
 	}
 	if len(receipts) > 0 {
 		out.Add("outcome", lines)

@@ -22,7 +22,7 @@ type journalEntry struct {
 	State string `json:"state"`
 	ID    string `json:"id"`
 	File  string `json:"file"`
-	// The rest is the receipt's.
+	// The rest is the receipt's. Before the receipt, Height is the ledger's when the transaction was sent, or 0.
 	Height uint64    `json:"height,omitempty"`
 	Reason tx.Reason `json:"reason_number,omitempty"`
 	Text   string    `json:"outcome,omitempty"`
@@ -49,7 +49,9 @@ type journal struct {
 	// receipts by transaction id.
 	receipts map[string]journalEntry
 	// sent are those without a receipt that may have had an effect.
-	sent   map[string]bool
+	sent map[string]bool
+	// before is the ledger's height before their first attempt, where it is known.
+	before map[string]uint64
 	height uint64
 }
 
@@ -59,7 +61,7 @@ func openJournal(path string) (*journal, error) {
 	if err != nil {
 		return nil, fmt.Errorf("journal: %w", err)
 	}
-	j := &journal{file: f, receipts: map[string]journalEntry{}, sent: map[string]bool{}}
+	j := &journal{file: f, receipts: map[string]journalEntry{}, sent: map[string]bool{}, before: map[string]uint64{}}
 	if err := j.load(); err != nil {
 		return nil, errors.Join(fmt.Errorf("journal: %s: %w", path, err), f.Close())
 	}
@@ -132,6 +134,9 @@ func (j *journal) mend(whole int64, torn string) error {
 func (j *journal) note(e journalEntry) {
 	switch {
 	case e.State == entrySent:
+		if !j.sent[e.ID] {
+			j.before[e.ID] = e.Height
+		}
 		j.sent[e.ID] = true
 	case e.State == entryWithdrawn, e.Reason == tx.RuleFailed: // a corrected program can still execute it
 		delete(j.sent, e.ID)
@@ -145,6 +150,7 @@ func (j *journal) note(e journalEntry) {
 // recount forgets receipts that a later refounding made void, or that came from the other side of a fork: what had them is sent
 // again. It returns how many.
 func (j *journal) recount(refoundings []tx.Refounding) (void int) {
+	clear(j.before) // a refounding uses heights again
 	j.height = 0
 	for id, e := range j.receipts {
 		for i := range refoundings {

@@ -142,17 +142,21 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 	if err := durable.Replace(t.file, t.raw, 0o644); err != nil {
 		return fmt.Errorf("keep the signed transaction until its receipt arrives (see --pending): %w", err)
 	}
+	before := uint64(0)
+	if !t.again {
+		before = heightNow(ctx, c)
+	}
 	if !s.wait {
 		short, cancel := context.WithTimeout(ctx, handOver)
 		defer cancel()
 		ctx = short
 	}
-	var receipts []tx.Receipt
+	var answers []api.Answer
 	var err error
 	if s.resend && s.wait {
-		receipts, err = resend.Submit(cmd.Context(), c, [][]byte{t.raw}, s.Flags.Timeout)
+		answers, err = resend.Submit(cmd.Context(), c, [][]byte{t.raw}, s.Flags.Timeout)
 	} else {
-		receipts, err = c.Submit(ctx, [][]byte{t.raw})
+		answers, err = c.SubmitDetailed(ctx, [][]byte{t.raw})
 	}
 	if err != nil && t.again || errors.Is(err, api.ErrUnknownOutcome) {
 		return unknown(s.Flags, err, []string{t.file}, "--again")
@@ -164,22 +168,24 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 	if err != nil {
 		return err
 	}
-	err = s.printReceipt(cmd, t, &receipts[0])
-	if reference := orderOf(t.raw); reference != "" && s.wait && !s.Flags.JSON && receipts[0].Reason == tx.Accepted {
-		showOrder(ctx, cmd, c, &receipts[0], reference)
+	answers[0].Retried = answers[0].Retried || t.again
+	a := judge(s.Flags, cmd, t.raw, &answers[0], before)
+	err = s.printReceipt(cmd, t, a)
+	if reference := orderOf(t.raw); reference != "" && s.wait && !s.Flags.JSON && a.Reason == tx.Accepted {
+		showOrder(ctx, cmd, c, &a.Receipt, reference)
 	}
-	if d, failed := tx.Decode(t.raw); failed == nil && s.wait && receipts[0].Reason == tx.Accepted {
-		warnOfBreaks(ctx, cmd, c, receipts[0].Height, slices.Concat(d.Body.Operations, s.approved))
+	if d, failed := tx.Decode(t.raw); failed == nil && s.wait && a.Reason == tx.Accepted {
+		warnOfBreaks(ctx, cmd, c, a.Height, slices.Concat(d.Body.Operations, s.approved))
 	}
-	if s.prepare && !s.Flags.JSON && receipts[0].Reason == tx.Accepted {
-		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  it waits for another person of %s: carbonledger approve %s\n", receipts[0].Party, t.id)
+	if s.prepare && !s.Flags.JSON && a.Reason == tx.Accepted {
+		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  it waits for another person of %s: carbonledger approve %s\n", a.Party, t.id)
 		err = errors.Join(err, said)
 	}
-	suggestSigners(cmd, &receipts[0])
-	if marketClosed(&receipts[0]) {
+	suggestSigners(cmd, &a.Receipt)
+	if marketClosed(&a.Receipt) {
 		explainClosedMarket(cmd, c)
 	}
-	return errors.Join(err, outcome.Error(&receipts[0]))
+	return errors.Join(err, a.failure, outcome.Error(&a.Receipt))
 }
 
 // unknown is the error of a submission whose outcome nobody told.

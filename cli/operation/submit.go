@@ -56,7 +56,9 @@ is always safe: the ledger answers with the first receipt.
 With --journal, every file is recorded on disk before it is sent, and so is its receipt.
 After a failure, the same command resumes: files that have a receipt are not sent again.
 
-Exit code 3 if the ledger rejected any of them, 4 if the outcome of any is unknown.`,
+Exit code 3 if the ledger rejected any of them, 4 if the outcome of any is unknown.
+Exit code 1 if a withdrawal of all orders was booked earlier, unless its sender's
+--party, --key and --genesis show that no order is open.`,
 		Example: "  carbonledger submit signed/ --journal issue-2024.journal --api wuhan:7071,shanghai:7071 --ca ca.pem",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -264,6 +266,8 @@ type sending struct {
 	last     tx.Reason
 	// closed is set once a transaction was rejected because the market is closed.
 	closed bool
+	// failure is that of withdrawals that were booked earlier.
+	failure error
 	// files is set once an accepted transaction names files for a document service.
 	files bool
 }
@@ -315,7 +319,7 @@ func (r *sending) all(ctx context.Context, all []signed) error {
 		}
 		rest = rest[n:]
 	}
-	return r.finish()
+	return errors.Join(r.finish(), r.failure)
 }
 
 // sentBefore says that one of these may be on the ledger although this run did
@@ -339,25 +343,39 @@ func batchOf(all []signed) int {
 // batch notes, sends, and notes what came back. A crash before the second note
 // leaves entries without receipt: they are sent again, which is safe.
 func (r *sending) batch(ctx context.Context, all []signed) error {
-	raws, notes := make([][]byte, len(all)), make([]journalEntry, len(all))
+	try, cancel := context.WithTimeout(ctx, r.s.g.Timeout)
+	defer cancel()
+	var height uint64
+	if !r.s.again {
+		height = heightNow(try, r.client)
+	}
+	raws, notes, retried := make([][]byte, len(all)), make([]journalEntry, len(all)), make([]bool, len(all))
 	for i := range all {
-		raws[i] = all[i].raw
-		notes[i] = journalEntry{State: entrySent, ID: all[i].id.String(), File: all[i].file}
+		raws[i], retried[i] = all[i].raw, r.sentBefore(all[i:i+1])
+		notes[i] = journalEntry{State: entrySent, ID: all[i].id.String(), File: all[i].file, Height: height}
 	}
 	if r.journal != nil {
 		if err := r.journal.add(notes...); err != nil {
 			return err
 		}
 	}
-	try, cancel := context.WithTimeout(ctx, r.s.g.Timeout)
-	defer cancel()
-	receipts, err := r.client.Submit(try, raws)
+	receipts, err := r.client.SubmitDetailed(try, raws)
 	if err != nil {
 		return err
 	}
+	answers := make([]*answer, len(all))
 	for i := range receipts {
+		receipts[i].Retried = receipts[i].Retried || retried[i]
+		if r.journal != nil {
+			height = r.journal.before[notes[i].ID]
+		}
+		a := judge(r.s.g, r.cmd, raws[i], &receipts[i], height)
+		answers[i] = a
 		notes[i].Refounding, notes[i].RefoundingID = r.client.Refounding(), r.client.RefoundingID()
-		notes[i].State, notes[i].Height, notes[i].Reason, notes[i].Text = entryReceipt, receipts[i].Height, receipts[i].Reason, outcome.Line(&receipts[i])
+		notes[i].State, notes[i].Height, notes[i].Reason, notes[i].Text = entryReceipt, a.Height, a.Reason, a.line()
+		if a.failure != nil { // so that the next run checks again
+			notes[i].State = entryWithdrawn
+		}
 	}
 	var unnoted error
 	if r.journal != nil {
@@ -367,7 +385,7 @@ func (r *sending) batch(ctx context.Context, all []signed) error {
 	}
 	for i := range receipts {
 		Answered(r.cmd, all[i].file, all[i].id)
-		if err := r.show(&all[i], &receipts[i]); err != nil {
+		if err := r.show(&all[i], answers[i]); err != nil {
 			return err
 		}
 	}
@@ -387,20 +405,22 @@ func (r *sending) count(reason tx.Reason) {
 	}
 }
 
-func (r *sending) show(t *signed, receipt *tx.Receipt) error {
+func (r *sending) show(t *signed, a *answer) error {
+	receipt := &a.Receipt
+	r.failure = errors.Join(r.failure, a.failure)
 	r.count(receipt.Reason)
 	r.closed = r.closed || marketClosed(receipt)
 	r.files = r.files || len(r.s.g.Documents) > 0 && receipt.Reason == tx.Accepted && namesFiles(t.raw)
 	to := r.cmd.OutOrStdout()
 	switch {
 	case r.s.g.JSON:
-		rec := outcome.Record(receipt)
+		rec := a.record()
 		rec.Add("file", t.file)
 		return rec.Print(to, true)
 	case !r.several:
-		return outcome.Print(to, receipt, false)
+		return a.print(to)
 	}
-	_, err := fmt.Fprintf(to, "%s: %s\n", t.file, outcome.Line(receipt))
+	_, err := fmt.Fprintf(to, "%s: %s\n", t.file, a.line())
 	return err
 }
 

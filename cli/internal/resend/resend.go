@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"carbonledger/node/api"
-	"carbonledger/tx"
 )
 
 const (
@@ -15,17 +14,20 @@ const (
 	pause    = 100 * time.Millisecond
 )
 
-// Submit is api.Client.Submit with up to five attempts, each of which lasts at most timeout. It sends the same bytes
+// Submit is api.Client.SubmitDetailed with up to five attempts, each of which lasts at most timeout. It sends the same bytes
 // again after an unknown outcome, or if no validator took them in time. The ledger books them once.
-func Submit(ctx context.Context, c *api.Client, raws [][]byte, timeout time.Duration) ([]tx.Receipt, error) {
+func Submit(ctx context.Context, c *api.Client, raws [][]byte, timeout time.Duration) ([]api.Answer, error) {
 	var failure error
 	for range attempts {
 		attempt, cancel := context.WithTimeout(ctx, timeout)
-		receipts, err := c.Submit(attempt, raws)
+		answers, err := c.SubmitDetailed(attempt, raws)
 		timedOut := attempt.Err() != nil || errors.Is(err, context.DeadlineExceeded)
 		cancel()
 		if err == nil {
-			return receipts, nil
+			for i := range answers {
+				answers[i].Retried = answers[i].Retried || errors.Is(failure, api.ErrUnknownOutcome)
+			}
+			return answers, nil
 		}
 		// An attempt without effect says nothing about an earlier one.
 		if errors.Is(err, api.ErrUnknownOutcome) || !errors.Is(failure, api.ErrUnknownOutcome) {
