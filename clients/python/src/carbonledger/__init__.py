@@ -18,6 +18,7 @@ from ._genesis import Genesis
 from ._keys import Key, Signer
 from ._money import fen, yuan
 from ._policy import Policy
+from ._preview import Figure, Preview
 from ._receipt import Proof
 from ._transaction import Transaction
 from ._wire import has_unknown_parts
@@ -27,11 +28,13 @@ __all__ = [
     "Book",
     "Client",
     "Error",
+    "Figure",
     "FileError",
     "Genesis",
     "Key",
     "OutcomeUnknown",
     "Policy",
+    "Preview",
     "Proof",
     "ProofError",
     "Rejected",

@@ -21,8 +21,9 @@ from ._keys import Signer, Tokens
 from ._note import READS_ALL
 from ._pending import Pending
 from ._policy import Policy
+from ._preview import Preview
 from ._receipt import Proof, origin_of, require_kept
-from ._transaction import Transaction
+from ._transaction import Transaction, dry_run, unsigned
 from ._wire import Fields, Item, ListMethod, M, Method
 
 _SILENCE = 20.0  # validators send a heartbeat every 15 seconds
@@ -99,10 +100,36 @@ class Client:
         self, reference: str, *operations: Message, cosigners: Sequence[Signer] = (), expiry: int = 0
     ) -> Transaction:
         """Signs operations that succeed or fail together. A party uses each reference (idempotency key) once."""
-        if self._signer is None:
-            raise ValueError("this client cannot sign: create it with a party and a signer")
-        signers = [self._signer, *cosigners]
+        signers = self._signers(cosigners)
         return Transaction.sign(self.genesis, self.party, reference, operations, signers, expiry=expiry)
+
+    def check(
+        self,
+        request: str | Transaction,
+        *operations: Message,
+        cosigners: Sequence[Signer] = (),
+        expiry: int = 0,
+        since_height: int = 0,
+    ) -> Preview:
+        """Returns what a transaction would do once everybody has signed. It signs only for a dry run.
+
+        Pass the arguments of `sign`, or only a transaction that others began.
+        """
+        signers = self._signers(cosigners)
+        if isinstance(request, str):
+            data = unsigned(self.genesis, self.party, request, operations, signers[0], expiry)
+            request = Transaction(self.genesis, data)
+        elif not isinstance(request, Transaction) or operations or expiry:
+            raise TypeError("check takes a reference and operations, or only a Transaction")
+        try:
+            part = dry_run(request, signers)
+            return Preview(self.call(api.Preview, parts=[part], since_height=since_height), bool(part.signed))
+        except ApiError as error:
+            if error.status not in (404, 501):
+                raise
+        english = "this validator's release has no previews: ask another validator, or have it upgraded"
+        chinese = "此验证节点的版本不支持预览：请改用其他验证节点，或请其升级"
+        return Preview(api.PreviewResponse(explanation=english, explanation_chinese=chinese))
 
     def submit(self, transaction: Transaction) -> tx.Receipt:
         """Returns the receipt of acceptance, or raises Rejected or OutcomeUnknown. Repeating it is always safe."""
@@ -113,11 +140,11 @@ class Client:
         request = api.SubmitRequest(transactions=[transaction.data]).SerializeToString()
         in_doubt = not self._pending.add(transaction)
 
-        def attempt(endpoint: Endpoint, timeout: float) -> tx.Receipt:
+        def attempt(endpoint: Endpoint, timeout: float) -> api.SubmitResponse:
             nonlocal in_doubt
             doubted_before, in_doubt = in_doubt, True
             try:
-                receipts = post(endpoint, api.Submit.path, request, api.SubmitResponse, {}, timeout).receipts
+                answer = post(endpoint, api.Submit.path, request, api.SubmitResponse, {}, timeout)
             except NotSent:
                 in_doubt = doubted_before
                 raise
@@ -125,23 +152,27 @@ class Client:
                 # A refusal before consensus, such as for a revoked key, says nothing about an earlier attempt.
                 refusal = _refusal(transaction, error)
                 if refusal.reason and (not doubted_before or refusal.reason < _FIRST_STATEFUL_REASON):
-                    return refusal
+                    english, chinese = (error.metadata.get(k, "") for k in ("explanation", "explanation_chinese"))
+                    return api.SubmitResponse(
+                        receipts=[refusal], explanations=[english], explanations_chinese=[chinese]
+                    )
                 in_doubt = doubted_before or error.reason not in ("OVERLOADED", "NOT_DONE", "STOPPING")
                 raise
-            if [r.id for r in receipts] != [transaction.id]:
+            if [r.id for r in answer.receipts] != [transaction.id]:
                 raise Broken("it did not return this transaction's receipt")
-            if (reason := reason_name(receipts[0].reason)) in ("LEDGER_TIME_BEHIND", "BLOCK_FULL"):
+            if (reason := reason_name(answer.receipts[0].reason)) in ("LEDGER_TIME_BEHIND", "BLOCK_FULL"):
                 raise Broken(reason)
-            return receipts[0]
+            return answer
 
         try:
-            receipt = self._cluster.call(attempt)
+            answer = self._cluster.call(attempt)
         except (Unavailable, ApiError) as error:
             raise OutcomeUnknown(transaction, str(error)) from error
         self._pending.remove(transaction)
+        receipt = answer.receipts[0]
         self._saw(receipt.height)
         if receipt.reason:
-            raise Rejected(receipt)
+            raise Rejected(receipt, *answer.explanations[:1], *answer.explanations_chinese[:1])
         return receipt
 
     def pending(self) -> list[Transaction]:
@@ -243,6 +274,11 @@ class Client:
         response = self._cluster.call(attempt)
         self._saw(getattr(getattr(response, "page", response), "height", 0))
         return response
+
+    def _signers(self, cosigners: Sequence[Signer]) -> list[Signer]:
+        if self._signer is None:
+            raise ValueError("this client cannot sign: create it with a party and a signer")
+        return [self._signer, *cosigners]
 
     def _headers(self) -> dict[str, str]:
         return READS_ALL | self._consistency | (self._tokens.headers() if self._tokens else {})

@@ -51,15 +51,16 @@ class ApiError(Error):
 class Rejected(Error):
     """The ledger rejected a transaction. Match on reason, such as INSUFFICIENT_HOLDING."""
 
-    def __init__(self, receipt: tx.Receipt) -> None:
+    def __init__(self, receipt: tx.Receipt, explanation: str = "", explanation_chinese: str = "") -> None:
         super().__init__(receipt)
+        self.explanation, self.explanation_chinese = explanation, explanation_chinese  # empty from an older validator
         self.receipt, self.reason = receipt, reason_name(receipt.reason)
 
     def __str__(self) -> str:
         r = self.receipt
         _, meaning = REASONS.get(r.reason, ("", "a validator explains this reason at /v1/reasons"))
-        figures = f"the ledger has {r.have}, the transaction {r.want}" if r.have or r.want else ""
-        return f"{self.reason}: " + "; ".join(filter(None, [meaning, r.subject, figures]))
+        figures = f"raw figures: have={r.have}, want={r.want}" if r.have or r.want else ""
+        return f"{self.reason}: " + (self.explanation or "; ".join(filter(None, [meaning, r.subject, figures])))
 
 
 class OutcomeUnknown(Error):

@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from google.protobuf.message import Message
 
-from . import _keys, _wire, tx
+from . import _keys, _wire, api, tx
 from ._errors import FileError
 from ._files import StrPath, read_bytes
 from ._genesis import Genesis
@@ -45,18 +45,9 @@ class Transaction:
         expiry: int = 0,
     ) -> Self:
         """Signs operations such as tx.PlaceOrder. The expiry is in milliseconds of ledger time; 0 is never."""
-        _check_reference(reference, "the transaction")
         if not signers:
             raise ValueError("a transaction needs at least one signer")
-        body = tx.Body(
-            chain_id=genesis.chain_id,
-            party=party,
-            reference=reference,
-            expiry=expiry,
-            operations=[_wrap(operation) for operation in operations],
-            salt=_keys.salt(signers[0], genesis, party, reference),
-        )
-        return cls(genesis, _wire.encode(tx.Transaction(body=_wire.encode(body)))).cosign(*signers)
+        return cls(genesis, unsigned(genesis, party, reference, operations, signers[0], expiry)).cosign(*signers)
 
     @classmethod
     def read(cls, genesis: Genesis, path: StrPath) -> Self:
@@ -67,12 +58,7 @@ class Transaction:
 
     def cosign(self, *signers: _keys.Signer) -> Self:
         """Returns a copy with further signatures and the same id. A key that has signed already is skipped."""
-        signed = tx.Transaction.FromString(self.data)
-        for signer in signers:
-            if all(s.key != signer.public_key for s in signed.signatures):
-                signature = _keys.signature(signer, self.genesis.message("tx", signed.body))
-                signed.signatures.append(tx.Signature(key=signer.public_key, signature=signature))
-        return type(self)(self.genesis, _wire.encode(signed))
+        return type(self)(self.genesis, _signed(self.genesis, "tx", tx.Transaction.FromString(self.data), signers))
 
     @property
     def body(self) -> tx.Body:
@@ -84,6 +70,39 @@ class Transaction:
 
     def __repr__(self) -> str:
         return f"<Transaction {self.body.reference} {self.id.hex()}>"
+
+
+def unsigned(
+    genesis: Genesis, party: str, reference: str, operations: Sequence[Message], signer: _keys.Signer, expiry: int
+) -> bytes:
+    _check_reference(reference, "the transaction")
+    body = tx.Body(
+        chain_id=genesis.chain_id,
+        party=party,
+        reference=reference,
+        expiry=expiry,
+        operations=[_wrap(operation) for operation in operations],
+        salt=_keys.salt(signer, genesis, party, reference),
+    )
+    return _wire.encode(tx.Transaction(body=_wire.encode(body)))
+
+
+def dry_run(transaction: Transaction, signers: Sequence[_keys.Signer]) -> api.Part:
+    """Signs for a dry run only. The signers' real signatures are left out, so that the validator cannot book it."""
+    signed = tx.Transaction.FromString(transaction.data)
+    others = [s for s in signed.signatures if all(s.key != signer.public_key for signer in signers)]
+    return api.Part(
+        dry_run=_signed(transaction.genesis, "dry", tx.Transaction(body=signed.body), signers),
+        signed=_wire.encode(tx.Transaction(body=signed.body, signatures=others)) if others else b"",
+    )
+
+
+def _signed(genesis: Genesis, tag: str, signed: tx.Transaction, signers: Sequence[_keys.Signer]) -> bytes:
+    for signer in signers:
+        if all(s.key != signer.public_key for s in signed.signatures):
+            signature = _keys.signature(signer, genesis.message(tag, signed.body))
+            signed.signatures.append(tx.Signature(key=signer.public_key, signature=signature))
+    return _wire.encode(signed)
 
 
 def transaction_id(genesis: Genesis, data: bytes) -> bytes:
