@@ -105,7 +105,7 @@ func replacedSpan(store taped) (from, to uint64, err error) {
 // keepReplaced adds the values that a block replaces to its batch.
 func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []written) error {
 	from, to, err := replacedSpan(l.db)
-	if to != height-1 {
+	if height > 0 && to != height-1 {
 		from = height - 1
 	}
 	for _, c := range slices.Backward(changes) { // of several changes of one record, the first stays

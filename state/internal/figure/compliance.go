@@ -12,6 +12,7 @@ var complianceKinds = map[string]Kind{
 		covered := o.Surrendered + o.Offset
 		s.add("due", "%v应清缴量", "Due for %v", o.Due)
 		s.add("covered", "%v已清缴量", "Surrendered for %v", covered)
+		s.add("uncovered", "%v未清缴量", "Not yet covered for %v", o.Due-covered-o.Deducted)
 		s.add("submitted", "%v待审核清缴量", "In undecided applications for %v", o.Submitted)
 		s.add("open", "%v尚须申请清缴", "Still to surrender for %v", o.Due-covered-o.Deducted-o.Submitted)
 		s.add("forced", "%v强制清缴量", "Taken by force for %v", o.Forced)
