@@ -1,6 +1,13 @@
 package state
 
-import "carbonledger/tx"
+import (
+	"bytes"
+	"errors"
+
+	"carbonledger/state/internal/figure"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
 
 // CheckBooked is Check for a transaction that is signed to be booked.
 func (v *View) CheckBooked(raw []byte) (tx.Receipt, error) {
@@ -50,23 +57,22 @@ func (s watchedStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	return value, ok, err
 }
 
-// PreviewLast executes the beginning of a block, and previews the last of its transactions for the sender.
-func (v *View) PreviewLast(raws [][]byte, at tx.Instant) []tx.CorrectionRecord {
-	x := newTx(v.at.chain, v.store, v.at.facts)
-	x.Height, x.LogSize = v.at.height+1, v.at.size
-	stored, inBlock := x.ReceiptAt, map[uint64]tx.Receipt{}
-	x.ReceiptAt = func(index uint64) tx.Receipt {
-		if index < v.at.size {
-			return stored(index)
+// ShownRecords returns all records that have figures, by key.
+func (v *View) ShownRecords() (map[string][]byte, error) {
+	all := map[string][]byte{}
+	var err error
+	for _, r := range rule.Records() {
+		if figure.Of(string([]byte{r.Range})).Shown() {
+			for key, value := range v.unfiltered().each([]byte{r.Range}, &err) {
+				all[string([]byte{r.Range})+string(key)] = bytes.Clone(value)
+			}
 		}
-		return inBlock[index]
 	}
-	runDueWork(x, advanceTime(x, at))
-	for i, raw := range raws[:len(raws)-1] {
-		verified, err := v.ledger.verifier.Verify(raw)
-		inBlock[v.at.size+uint64(i)], _ = run(x, verified, err, raw, i, at, dryRunBudget())
-	}
-	x.Verified, _ = v.ledger.verifier.Verify(raws[len(raws)-1])
-	x.Asker, _ = x.Account(x.Verified.Body().Party)
-	return (&preview{v: v, x: x, signer: x.Asker, byRole: map[tx.Role][]string{}}).run()
+	return all, err
+}
+
+// ForgetReplaced makes the ledger look as if a release that keeps no replaced values had executed its blocks.
+func (l *Ledger) ForgetReplaced() error {
+	b := l.db.NewBatch()
+	return errors.Join(b.Delete([]byte{localReplaced}, nil), l.db.CommitWithTapes(b))
 }

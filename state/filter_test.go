@@ -42,7 +42,7 @@ var wholeLists = strings.Fields(`
 	Evidence AllocationCuts`)
 
 // notLists return a slice of messages, but do not list records.
-var notLists = strings.Fields("Compare Suspects Preview PreviewCorrections PreviewLast Encumbered")
+var notLists = strings.Fields("Compare Suspects Preview PreviewCorrections ShownRecords Encumbered")
 
 // TestListsFilter calls every list of a view with and without Only, after each block of some rule scripts.
 func TestListsFilter(t *testing.T) {

@@ -407,7 +407,7 @@ func TestRules(t *testing.T) {
 			t.Logf("since= stands for protocol version %d or later", version)
 			runRules(t, path, rewriteGolden() && version == 1, func(t *testing.T, d *datadriven.TestData) string {
 				s.t = t
-				return s.runAndPreview(d)
+				return s.run(d)
 			})
 			s.close()
 			for r := range s.reasons {
