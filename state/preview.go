@@ -59,6 +59,8 @@ var (
 		"this needs more work than a preview may use: preview fewer operations at a time")
 	noteForgotten = bilingual.Pair("此验证节点已不再保留这笔登记的前后数值：请查看对账单",
 		"this validator no longer has the figures of this booking: see the statement")
+	noteContinues = bilingual.Pair("业务量较大，其余部分在随后的区块中办理，未计入所列数值",
+		"the ledger does the rest of this in the following blocks, which the figures leave out")
 	noteLockedMoney = bilingual.Pair("预览不检查资金是否被申报锁定：取得回执后再付款",
 		"a preview does not check whether orders lock the money: pay out only after the receipt")
 )
@@ -111,10 +113,11 @@ func (s *series) add(i int, part previewing.Part) {
 		if a.receipt.Reason == tx.WorkLimit && (s.cutOffEarly() || s.ledger.Version < WorkLimitsSince) {
 			s.exhausted = true
 		}
-		s.withheld = (s.restricted || s.restricts(a, t)) && s.readsConfidential(t)
 		return a
 	}
-	a := s.complete(run(nil), t.signers, run)
+	a := s.complete(run, func(a *attempt) bool {
+		return (s.restricted || s.restricts(a, t)) && s.readsConfidential(t)
+	})
 	if s.restricted && s.withheld {
 		asSigned = &s.AsSigned // this part began on the result of assumed signatures
 	}
@@ -131,6 +134,11 @@ func (s *series) add(i int, part previewing.Part) {
 	if a.receipt.Reason == tx.Accepted {
 		s.changes, s.Orders = changesOf(s.changes, a.x, 0), append(s.Orders, a.x.Orders...)
 		s.keep(a.x)
+		for _, u := range a.x.Undo {
+			if figure.Unfinished(u.Cell.Key, u.Cell.Value) {
+				s.Note = noteContinues
+			}
+		}
 	}
 }
 

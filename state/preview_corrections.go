@@ -24,6 +24,9 @@ func (v *View) PreviewCorrections(raw []byte, reads func(party string) bool) (al
 	if err != nil || p.ledger.Version < correction.Since {
 		return nil, err
 	}
+	if len(raw) == 0 {
+		return nil, rule.No(tx.Malformed)
+	}
 	t, n := p.admit(previewing.Part{DryRun: raw})
 	if n != nil {
 		return nil, n
@@ -47,7 +50,7 @@ func (v *View) PreviewCorrections(raw []byte, reads func(party string) bool) (al
 					p.within(a, func() *tx.Rejection { return a.x.Operation(&o) })
 				})
 			}
-			a := p.complete(run(nil), nil, run)
+			a := p.complete(run, func(*attempt) bool { return false })
 			if a.receipt.Reason == tx.WorkLimit {
 				p.exhausted = true
 			}

@@ -147,7 +147,8 @@ func (p *preview) admit(part previewing.Part) (t partial, n *tx.Rejection) {
 				keys = append(keys, k)
 			}
 		}
-		if n := admitBy(p.ledger, g.ChainID, g.Party, keys); n != nil && n.Reason != tx.NotSignedByParty {
+		n := admitBy(p.ledger, g.ChainID, g.Party, keys)
+		if n != nil && n.Reason != tx.NotSignedByParty && !p.isBooked(given.raw) { // it may have revoked its own keys
 			return t, n
 		}
 		verified, err := given.verify(given.raw)
@@ -163,6 +164,16 @@ func (p *preview) admit(part previewing.Part) (t partial, n *tx.Rejection) {
 	}
 	t.signers = slices.Concat(p.ledger.Own, p.ledger.Others)
 	return t, nil
+}
+
+func (p *preview) isBooked(raw []byte) bool {
+	id, err := tx.TransactionID(p.ledger.Chain.Hash, raw)
+	if err != nil {
+		return false
+	}
+	_, booked, err := p.v.Receipt(id)
+	must(err)
+	return booked
 }
 
 // enter verifies a transaction with real signatures that comes from outside.
@@ -214,12 +225,20 @@ func (p *preview) execute(a *attempt, t partial) {
 	b := &budget{perTransaction: p.perTransaction, left: meter.Unlimited, admit: func() *tx.Rejection {
 		n := admit(a.x, t.Verified)
 		a.sign(p.sender, t.signers)
+		// Signatures count towards the limit of work, also those that the transaction does not have yet.
+		absent := len(a.x.Own) + len(a.x.Others) - len(t.Signers())
+		a.x.Meter.Add(meter.Work(absent) * signatureWork(len(t.Raw())))
 		if n != nil && n.Reason == tx.NotSignedByParty && len(a.x.Own) > 0 {
 			return nil
 		}
 		return n
 	}}
 	a.receipt, _ = run(a.x, t.Verified, nil, t.Raw(), 0, a.x.Facts.Time, b)
+}
+
+// signatureWork is what one more Ed25519 signature adds to the verification of a transaction of so many bytes.
+func signatureWork(size int) meter.Work {
+	return meter.Signature + priceTransactionByte*bytesPerSignature + priceSignedByte*meter.Work(size)
 }
 
 // waiting returns what an operation of an accepted transaction has prepared or approved, unless it is carried out.

@@ -29,24 +29,25 @@ type attempt struct {
 	approvers []rule.KeyFacts
 }
 
-// complete repeats a refused attempt with more stand-ins, and returns the last one that got further. signers are the
-// keys that did sign.
-func (p *preview) complete(a *attempt, signers []rule.KeyFacts, run func([]standIn) *attempt) *attempt {
-	for progress := true; progress && lacksSigner(&a.receipt) && !p.stopped(); {
+// complete makes attempts with more and more stand-ins, and returns the last one that got further. It stops
+// before an attempt whose result the reader may not get.
+func (p *preview) complete(run func([]standIn) *attempt, withholds func(*attempt) bool) *attempt {
+	a := run(nil)
+	p.withheld = withholds(a)
+	for progress := true; progress && !p.stopped(); {
 		progress = false
-		options := p.options(a, signers)
-		for i, more := range options {
-			next := run(slices.Concat(a.standIns, more))
+		for _, standIns := range p.options(a) {
+			next := run(standIns)
+			if !p.exhausted && refusalOf(&next.receipt) == refusalOf(&a.receipt) {
+				continue
+			}
+			p.withheld = withholds(next)
 			if p.stopped() {
-				a.standIns = next.standIns // the refusal that asked for them was not confidential
+				a.standIns = standIns // the refusal that asked for them was not confidential
 				return a
 			}
-			unfit := more[0].role != tx.RoleUnspecified && i+1 < len(options) &&
-				bareSubject(&next.receipt) == more[0].Party && !lacksSigner(&next.receipt)
-			if !unfit && refusalOf(&next.receipt) != refusalOf(&a.receipt) {
-				a, progress = next, true
-				break
-			}
+			a, progress = next, true
+			break
 		}
 	}
 	return a
@@ -54,12 +55,6 @@ func (p *preview) complete(a *attempt, signers []rule.KeyFacts, run func([]stand
 
 func refusalOf(r *tx.Receipt) tx.Rejection {
 	return tx.Rejection{Reason: r.Reason, Operation: r.Operation, Subject: r.Subject, Have: r.Have, Want: r.Want}
-}
-
-func lacksSigner(r *tx.Receipt) bool {
-	return slices.Contains([]tx.Reason{
-		tx.NotSignedByParty, tx.MissingRight, tx.MissingSecondPerson, tx.SamePerson, tx.MissingCosignature,
-	}, r.Reason)
 }
 
 // inPrepared begins the subject of a refused approval.
@@ -73,37 +68,43 @@ func bareSubject(r *tx.Receipt) string {
 	return r.Subject
 }
 
-// options returns the ways in which more stand-ins might overcome a refusal, the most likely first.
-func (p *preview) options(a *attempt, signers []rule.KeyFacts) (all [][]standIn) {
-	subject := bareSubject(&a.receipt)
-	present := []string{p.sender}
-	for _, k := range signers {
-		present = append(present, k.Party)
-	}
-	for _, s := range a.standIns {
-		present = append(present, s.Party)
-	}
-	offer := func(role tx.Role, persons int, parties ...string) {
+// options returns the sets of stand-ins that might overcome an attempt's refusal, the most likely first.
+func (p *preview) options(a *attempt) (all [][]standIn) {
+	offer := func(earlier []standIn, role tx.Role, persons int, parties ...string) {
 		for _, party := range parties {
-			more := p.standInsOf(party, role, persons, a.standIns)
-			if more != nil && !slices.ContainsFunc(all, func(o []standIn) bool { return o[0].Party == party }) {
-				all = append(all, more)
+			if more := p.standInsOf(party, role, persons, earlier); more != nil {
+				all = append(all, slices.Concat(earlier, more))
 			}
 		}
 	}
+	subject := strings.TrimPrefix(bareSubject(&a.receipt), "key limit: a signer of ")
 	role := tx.Role(tx.Role_value[subject])
-	switch {
-	case a.receipt.Reason == tx.MissingCosignature && role != tx.RoleUnspecified:
-		offer(role, 1, p.partiesOf(role)...)
-	case a.receipt.Reason == tx.MissingCosignature, slices.Contains(present, subject):
-		offer(0, 1, subject)
-	default: // the refusal does not say whose person is missing
-		offer(0, 1, present...)
-	}
-	if a.receipt.Reason == tx.MissingRight { // the registry can grant a right that no signer has
-		for _, party := range p.partiesOf(tx.Registry) {
-			registry, _ := p.ledger.Account(party)
-			offer(tx.Registry, p.ledger.Strictest(&registry), party)
+	_, isParty := p.ledger.Account(subject)
+	ofSubject := func(s standIn) bool { return s.Party == subject }
+	switch reason := a.receipt.Reason; {
+	case reason == tx.MissingCosignature && role != tx.RoleUnspecified:
+		offer(a.standIns, role, 1, p.partiesOf(role)...)
+	case isParty && (reason == tx.NotSignedByParty || reason == tx.MissingCosignature || reason == tx.MissingSecondPerson):
+		offer(a.standIns, 0, 1, subject)
+	case reason == tx.MissingSecondPerson || reason == tx.SamePerson || reason == tx.MissingRight:
+		present := []string{p.sender} // the refusal does not say whose person is missing
+		for _, k := range a.x.Others {
+			if !slices.Contains(present, k.Party) {
+				present = append(present, k.Party)
+			}
+		}
+		offer(a.standIns, 0, 1, present...)
+		if reason == tx.MissingRight { // the registry can grant a right that no signer has
+			for _, party := range p.partiesOf(tx.Registry) {
+				registry, _ := p.ledger.Account(party)
+				offer(a.standIns, tx.Registry, p.ledger.Strictest(&registry), party)
+			}
+		}
+	default: // the rule may refuse the party that stands for a role, such as a body that is banned
+		if i := slices.IndexFunc(a.standIns, ofSubject); i >= 0 && a.standIns[i].role != tx.RoleUnspecified {
+			role = a.standIns[i].role
+			later := p.partiesOf(role)[slices.Index(p.partiesOf(role), subject)+1:]
+			offer(slices.DeleteFunc(slices.Clone(a.standIns), ofSubject), role, 1, later...)
 		}
 	}
 	return all
@@ -148,17 +149,18 @@ func (p *preview) usableKeys(party string) (keys []rule.KeyFacts) {
 	return keys
 }
 
-// partiesOf returns the open accounts that can sign for a role. If the reader has that role, it is the only one.
+// partiesOf returns the open accounts that can sign for a role. The reader comes first.
 func (p *preview) partiesOf(role tx.Role) []string {
-	if reader, _ := p.ledger.Account(p.viewer.Reader.Party()); reader.Role == role {
-		return []string{reader.Id}
-	}
 	if _, searched := p.byRole[role]; !searched {
 		p.byRole[role] = nil
 		p.v.Source().Public().Scan([]byte{rule.RangeParty}, nil, func(value []byte) bool {
 			var a tx.Party
 			rule.Decode(value, &a)
-			if a.Role == role && a.ClosedHeight == 0 {
+			switch {
+			case a.Role != role || a.ClosedHeight != 0:
+			case a.Id == p.viewer.Reader.Party():
+				p.byRole[role] = slices.Insert(p.byRole[role], 0, a.Id)
+			default:
 				p.byRole[role] = append(p.byRole[role], a.Id)
 			}
 			return true

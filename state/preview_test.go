@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/correcting"
 	"carbonledger/internal/correctiontext"
 	"carbonledger/internal/longtest"
 	"carbonledger/internal/previewing"
@@ -19,7 +20,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// everybody reads all records. A party reads its own, and the public ones.
+// readsAll reads every record. readsOwn reads those of one party, and the public ones.
 type (
 	readsAll struct{}
 	readsOwn string
@@ -55,7 +56,8 @@ func (s *script) predict(l *state.Ledger, raw []byte) *prediction {
 	}
 	p := &prediction{raw: raw, whole: ask(raw, readsAll{})}
 	p.first = p.whole
-	if p.decoded, _ = tx.Decode(raw); p.decoded == nil {
+	p.decoded, _ = tx.Decode(raw)
+	if p.decoded == nil {
 		return p
 	}
 	t, body := p.decoded.Transaction, &p.decoded.Body
@@ -67,7 +69,7 @@ func (s *script) predict(l *state.Ledger, raw []byte) *prediction {
 		p.first = ask(raw, readsAll{})
 	}
 	p.own = ask(raw, readsOwn(body.Party))
-	if key, known := s.keys[s.names[t.Signatures[0].Key.String()]]; known && len(p.first.Records) > 0 {
+	if key, known := s.keys[strings.TrimPrefix(s.names[t.Signatures[0].Key.String()], "key:")]; known && len(p.first.Records) > 0 {
 		p.corrections, _ = v.PreviewCorrections(simMust(tx.NewDryRun(s.f.Hash, body, key)), func(string) bool { return true })
 	}
 	return p
@@ -104,6 +106,10 @@ func (p *prediction) compare(l *state.Ledger, r *tx.Receipt) string {
 		return fmt.Sprintf("as signed it would be %s, but it is %s", verdictOf(&p.whole.AsSigned), verdictOf(r))
 	case p.whole.Booked || p.waits() || p.decoded == nil || slices.Contains(aboutSignatures, r.Reason):
 		return ""
+	case r.Reason == tx.BodyWroteReports && slices.ContainsFunc(p.first.Missing, func(m previewing.Signer) bool {
+		return m.Role == tx.VerificationBody
+	}):
+		return "" // another body could have signed
 	case !p.first.Checked || verdictOf(p.first.Rejection) != verdictOf(r):
 		return fmt.Sprintf("the first signer reads %s %s, but it is %s", verdictOf(p.first.Rejection), p.first.Note, verdictOf(r))
 	case r.Reason != tx.Accepted:
@@ -121,14 +127,21 @@ func (p *prediction) compare(l *state.Ledger, r *tx.Receipt) string {
 	}
 	more := 0
 	for _, m := range p.first.Missing {
-		if more += int(m.Persons); m.TooFewPersons {
+		more += int(m.Persons)
+		if m.TooFewPersons {
 			return fmt.Sprintf("%v has enough persons", m)
 		}
 	}
-	if others := len(p.decoded.Transaction.Signatures) - 1; more > others {
+	// A new key for one of the signers does without the ministry, and a preview cannot know who will sign.
+	if others := len(p.decoded.Transaction.Signatures) - 1; more > others && p.decoded.Body.Operations[0].GetAddKey() == nil {
 		return fmt.Sprintf("%v are missing, but %d more signatures were enough", p.first.Missing, others)
 	}
 	return p.compareCorrections(booked) + p.compareOwn()
+}
+
+// ignoresLocks reports whether the sender is a bank, and was told that its preview ignores locked money.
+func (p *prediction) ignoresLocks() bool {
+	return strings.Contains(p.own.Note.String(), "orders lock the money")
 }
 
 // compareOwn checks that the sender gets the verdict unless another party must sign, and its part of the figures.
@@ -140,10 +153,10 @@ func (p *prediction) compareOwn() string {
 		}
 		return ""
 	}
-	if (p.own.Rejection == nil) != (p.first.Rejection == nil) || p.own.Note != (previewing.Result{}).Note {
-		if p.first.Rejection == nil || p.first.Rejection.Reason == tx.InsufficientMoney || p.own.Rejection == nil && p.own.Note.String() != "" {
-			return "" // the bank's preview ignores locked money, and says so
-		}
+	if p.ignoresLocks() {
+		return ""
+	}
+	if (p.own.Rejection == nil) != (p.first.Rejection == nil) {
 		return fmt.Sprintf("the sender reads %s, but it is %s", verdictOf(p.own.Rejection), verdictOf(p.first.Rejection))
 	}
 	for _, f := range p.own.Changes {
@@ -179,6 +192,11 @@ func (p *prediction) compareCorrections(booked *previewing.Result) string {
 		if !slices.ContainsFunc(p.first.Records, func(o previewing.Record) bool { return bytes.Equal(o.After, record.After) }) {
 			return fmt.Sprintf("the preview lacks the correction %v", &r)
 		}
+		// PreviewCorrections skips the other operations of a transaction, and ignores locked money.
+		skipped := func(o tx.Operation) bool { return o.GetApprove() == nil && !correcting.Possible(o) }
+		if ops := p.decoded.Body.Operations; len(ops) > 1 && slices.ContainsFunc(ops, skipped) || p.ignoresLocks() && r.Kind == "deposit" {
+			continue
+		}
 		r.Number, r.Height, r.Transaction = 0, 0, nil
 		if !slices.ContainsFunc(p.corrections, func(o tx.CorrectionRecord) bool { return o.Equal(&r) }) {
 			return fmt.Sprintf("it records %v, but PreviewCorrections has %v: see internal/correcting", &r, p.corrections)
@@ -210,11 +228,13 @@ func (s *script) bookAlone(d *datadriven.TestData, raw []byte, seen *previewCove
 		return
 	}
 	if id := p.decoded.Body.Operations[0].GetApprove().GetPrepared(); !p.waits() && id != nil && bytes.Equal(id, seen.preparedID) {
-		if seen.approvals++; !slices.Equal(seen.prepared.Changes, p.first.Changes) || seen.prepared.Rejection != nil {
+		seen.approvals++
+		if !slices.Equal(seen.prepared.Changes, p.first.Changes) || seen.prepared.Rejection != nil {
 			s.t.Errorf("%s: %s: it was prepared with\n%v\nbut it changes\n%v", d.Pos, r.Reference, seen.prepared, p.first.Changes)
 		}
 	}
-	if seen.preparedID, seen.prepared = r.Id, p.first; p.waits() {
+	seen.preparedID, seen.prepared = r.Id, p.first
+	if p.waits() {
 		return
 	}
 	v := simMust(s.ledger.View())
@@ -238,7 +258,9 @@ func (s *script) bookAlone(d *datadriven.TestData, raw []byte, seen *previewCove
 		previewed = append(previewed, fmt.Sprint(f))
 		seen.note(s.t, f)
 	}
-	if slices.Sort(stored); !slices.Equal(stored, slices.Sorted(slices.Values(previewed))) {
+	slices.Sort(stored)
+	slices.Sort(previewed)
+	if !slices.Equal(stored, previewed) {
 		s.t.Errorf("%s: %s: the preview has\n%v\nbut the store changes\n%v", d.Pos, r.Reference, previewed, stored)
 	}
 	for _, o := range p.decoded.Body.Operations {
@@ -274,7 +296,8 @@ func (c *previewCoverage) note(t testing.TB, f previewing.Figure) {
 }
 
 // withoutFigures are the operations that write no record with figures. What they add stands in the operation itself.
-var withoutFigures = strings.Fields(``)
+var withoutFigures = strings.Fields(`BringForward WithdrawPrepared TakeStateRoot RecordDrill PublishNotice
+	SummarizeMonth VerifyFacility`)
 
 // TestPreviewsOfRuleScripts plays every rule script with one transaction in each block, so that each can be previewed.
 func TestPreviewsOfRuleScripts(t *testing.T) {

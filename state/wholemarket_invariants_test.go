@@ -23,6 +23,17 @@ var simInvariants = []struct {
 	{"stale", (*simRun).checkNothingStale},
 	{"reads", (*simRun).checkReadGrounds},
 	{"work", (*simRun).checkWork},
+	{"preview", (*simRun).checkPreview},
+}
+
+// checkPreview compares a transaction's booking with what its first signer was shown.
+func (r *simRun) checkPreview() {
+	if r.predicted == nil {
+		return
+	}
+	if difference := r.predicted.compare(r.script.ledger, &r.receipt); difference != "" {
+		r.failf("%s", r.script.anonymous(difference))
+	}
 }
 
 // whyBarred says why a party may not trade an instrument on a side, or returns "".

@@ -49,6 +49,7 @@ type simRun struct {
 	steps       []simStep
 	generated   int            // steps before the closing driver began
 	receipt     tx.Receipt     // the newest
+	predicted   *prediction    // of the newest block's transaction
 	reads       map[string]int // bytes by key, of the running block
 	keys        [256][]string  // of the snapshot's lists, by range
 	busyBlocks  int            // consecutive blocks that left time-driven work undone
@@ -125,7 +126,10 @@ func (r *simRun) apply(block *tx.Block) {
 	if s.index++; block.Stamp == 0 { // as the script counts
 		s.index++
 	}
-	r.reads, r.previous = map[string]int{}, r.simSnapshot
+	r.reads, r.previous, r.predicted = map[string]int{}, r.simSnapshot, nil
+	if len(block.Transactions) == 1 && block.Stamp == 0 && r.selects("preview") {
+		r.predicted = s.predict(s.ledger, block.Transactions[0])
+	}
 	applied := simMust(applyOrPanic(s.ledger, []state.Entry{{Index: s.index, Block: simMust(block.Marshal())}}))[0]
 	trace, _, err := s.ledger.Trace(applied.Height)
 	s.must(err)

@@ -1,6 +1,7 @@
 package figure
 
 import (
+	"encoding/hex"
 	"fmt"
 	"strings"
 
@@ -22,6 +23,9 @@ var accountKinds = map[string]Kind{
 		s.add("closed", "%v休市日", "Closed days of %v", strings.Trim(fmt.Sprint(c.Closed), "[]"))
 		s.add("working", "%v调休工作日", "Working weekends of %v", strings.Trim(fmt.Sprint(c.Working), "[]"))
 	})},
+	"log key": {name: "log", method: public, list: func(s *sheet, value []byte) {
+		s.add("key", "日志公钥", "Key of the log", hex.EncodeToString(value))
+	}},
 	"validators": {name: "validator", method: public, list: func(s *sheet, value []byte) {
 		for _, v := range rule.DecodeValidators(value) {
 			s.about("", "验证节点%v", "validator %v", v.Name)

@@ -1,6 +1,12 @@
 package figure
 
-import "carbonledger/tx"
+import (
+	"crypto/sha256"
+	"encoding/hex"
+
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
 
 var ccerKinds = map[string]Kind{
 	"CCER project": {name: "project", method: public, list: message(func(s *sheet, p *tx.Project) {
@@ -17,6 +23,14 @@ var ccerKinds = map[string]Kind{
 	})},
 	"project file":             {name: "project-file", method: public, whole: true, list: message(projectFile)},
 	"values of a project file": {method: public, whole: true},
+	"methodology": {name: "methodology", method: public, list: message(func(s *sheet, m *tx.Methodology) {
+		s.about("", "方法学%v %v", "methodology %v %v", m.Terms.Code, m.Terms.Version)
+		s.add("published", "%v的发布日", "Publication of %v", m.Published)
+		if m.Terms.Limits != nil {
+			sum := sha256.Sum256(rule.Encode(nil, m.Terms.Limits))
+			s.add("limits", "%v的限值（指纹）", "Limits of %v (fingerprint)", hex.EncodeToString(sum[:4]))
+		}
+	})},
 	"batch of CCER": {name: "batch", method: public, list: message(func(s *sheet, r *tx.Reduction) {
 		s.about("", "%v", "%v", r.Batch)
 		s.add("registered", "%v登记总量", "%v registered in all", r.Tonnes)

@@ -3,6 +3,7 @@ package figure
 import (
 	"cmp"
 
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -27,6 +28,11 @@ var complianceKinds = map[string]Kind{
 		s.add("supplements", "%v补缴量", "Supplements due with %v", supplements)
 		s.add("credited", "%v以结余抵缴量", "Covered by a credit for %v", d.Credited)
 	})},
+	"year": {name: "year", method: public, list: func(s *sheet, value []byte) {
+		_, year, _ := rule.Describe([]byte(s.key), nil)
+		s.about("", "%v年度", "%v", year)
+		s.add("closed", "%v的关闭日", "Closing of the year %v", tx.Day(rule.Number(value[:min(len(value), 8)])))
+	}},
 	"credit": {name: "obligation", method: "ListObligationCredits", list: message(func(s *sheet, c *tx.ObligationCredit) {
 		s.party = c.Entity
 		s.add("credit", "可抵缴结余", "Unused credit", c.Tonnes)

@@ -2,6 +2,7 @@ package figure
 
 import (
 	"fmt"
+	"strings"
 
 	"carbonledger/state/edition"
 	"carbonledger/state/rule"
@@ -11,6 +12,7 @@ import (
 var emissionKinds = map[string]Kind{
 	"edition": {name: "edition", method: public, list: message(func(s *sheet, e *tx.Edition) {
 		s.about("", "%v年度第%v版核算规则", "edition %[2]v of %[1]v", e.Year, e.Number)
+		s.add("announced", "%v的页数", "Pages of %v", int64(len(e.PageSha256)))
 		s.add("pages", "%v已登记页数", "Booked pages of %v", e.PagesReceived)
 	})},
 	"enrolment": {name: "enrolment", method: public, list: message(func(s *sheet, e *tx.Enrolment) {
@@ -22,6 +24,14 @@ var emissionKinds = map[string]Kind{
 			s.subject = fmt.Sprint(e.Year, " ", sector)
 			s.add("sector", "%v行业", "Sector for %v", sector)
 		}
+	})},
+	"data year of a firm": {name: "facility", method: emissionData, list: message(func(s *sheet, y *tx.FirmYear) {
+		var ids []string
+		for _, f := range y.Facilities {
+			ids = append(ids, f.Facility)
+		}
+		s.aboutYear(y.Entity, y.Year)
+		s.add("declared", "%v生产设施", "Facilities in %v", strings.Join(ids, ", "))
 	})},
 	"facility": {name: "facility", method: emissionData, list: message(func(s *sheet, f *tx.Facility) {
 		s.about(f.Entity, "%v年度设施%v", "facility %[2]v in %[1]v", f.Year, f.Id)

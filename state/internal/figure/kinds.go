@@ -17,10 +17,10 @@ const (
 // tell whether its result follows from what the reader may read. A record that is missing here is confidential.
 var withoutFigures = map[string]string{
 	// Public queries show these, or they only count and index what is public.
-	public: `key; facts; unified social credit code; governing parties; log key; opening position; drill;
-		supply; money supply; supply of CCER; year; corrected obligation; part of an obligation; part of an allocation;
+	public: `key; facts; unified social credit code; governing parties; opening position; drill;
+		supply; money supply; supply of CCER; corrected obligation; part of an obligation; part of an allocation;
 		origins of a successor; merged firm; search for early mergers; public correction; corrections;
-		edition page; editions of a year; firms of a sector; firm of a sector; methodology; fields of a body;
+		edition page; editions of a year; firms of a sector; firm of a sector; fields of a body;
 		highest number of a CCER project; project of a facility; next project of a facility; compensation by project;
 		comment on a file; comments of a party on a file; issue of a product; message of a certificate centre;
 		cancellation; serial range; serial range by beneficiary; CCER bulletin; bulletin; last close;
@@ -30,7 +30,7 @@ var withoutFigures = map[string]string{
 	holdings: `holding brought forward; holding at the end of a year; net sales; document; deduction; carried over;
 		surrendered of a vintage; pledges and freezes to lift`,
 	credits:      `CCER of all batches`,
-	emissionData: `data year of a firm; summary of a month; partial verification; confirmed intensities`,
+	emissionData: `summary of a month; partial verification; confirmed intensities`,
 	everything: `money brought forward; use of a key limit; open things of a party; last changes of a key's rights;
 		prepared transaction; last CCER trades; open and filled CCER orders of a day`,
 }

@@ -40,6 +40,11 @@ var marketKinds = map[string]Kind{
 	}},
 }
 
+// Unfinished reports whether a record says that work goes on in the following blocks.
+func Unfinished(key string, value []byte) bool {
+	return Of(key).record.Name == "unfinished market job" && len(value) > 0
+}
+
 func order(s *sheet, o *tx.OrderRecord) {
 	chinese, english, open := "买入", "buy", o.Quantity-o.Filled
 	if o.Side == tx.Sell {
@@ -69,5 +74,6 @@ func session(s *sheet, b *tx.BiddingSession) {
 	if b.Until != 0 {
 		s.add("hours", "%v的时段", "Hours of %v", b.From.String()+"–"+b.Until.String())
 	}
+	s.add("over", "%v已结束", "End of %v", b.Concluded)
 	s.add("sold", "%v的成交量", "Sold in %v", b.Sold)
 }
