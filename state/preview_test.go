@@ -2,6 +2,7 @@ package state_test
 
 import (
 	"bytes"
+	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -48,11 +49,11 @@ func preview(l *state.Ledger, raw []byte, reader previewing.Reader) *previewing.
 }
 
 // predict previews a transaction. The first signature is that of the sender's first key, if it has one.
-func (s *script) predict(l *state.Ledger, raw []byte) *prediction {
+func (s *script) predict(l *state.Ledger, raw []byte, since uint64) *prediction {
 	v := simMust(l.View())
 	defer v.Close()
 	ask := func(raw []byte, reader previewing.Reader) *previewing.Result {
-		return simMust(v.Preview([]previewing.Part{{Signed: raw}}, 0, reader))
+		return simMust(v.Preview([]previewing.Part{{Signed: raw}}, since, reader))
 	}
 	p := &prediction{raw: raw, whole: ask(raw, readsAll{})}
 	p.first = p.whole
@@ -219,7 +220,12 @@ func (s *script) bookAlone(d *datadriven.TestData, raw []byte, seen *previewCove
 		}
 		apply()
 	}
-	p, before := s.predict(s.ledger, raw), s.shownRecords()
+	earlier, since := seen.records, seen.height
+	p, before := s.predict(s.ledger, raw, since), s.shownRecords()
+	seen.records, seen.height = before, s.ledger.Head().Height
+	if since > 0 && p.first.Checked && !p.first.Booked {
+		s.checkOutdated(d, p.first, since, s.differences(earlier, before), seen)
+	}
 	r := &apply(raw)[0]
 	if difference := p.compare(s.ledger, r); difference != "" {
 		s.t.Errorf("%s: %s %s: %s", d.Pos, r.Party, r.Reference, s.anonymous(difference))
@@ -237,35 +243,64 @@ func (s *script) bookAlone(d *datadriven.TestData, raw []byte, seen *previewCove
 	if p.waits() {
 		return
 	}
-	v := simMust(s.ledger.View())
-	defer v.Close()
-	viewer, after := figure.Viewer{Reader: readsAll{}, Ledger: v.Source().Tx}, s.shownRecords()
-	var stored []string
-	for key := range before {
-		if _, stays := after[key]; !stays {
-			after[key] = nil
-		}
-	}
-	for key, value := range after {
-		if !bytes.Equal(value, before[key]) {
-			for _, f := range viewer.Figures(figure.Change{Key: key, Before: before[key], After: value}) {
-				stored = append(stored, fmt.Sprint(f))
-			}
-		}
-	}
-	var previewed []string
-	for _, f := range p.first.Changes {
-		previewed = append(previewed, fmt.Sprint(f))
-		seen.note(s.t, f)
-	}
-	slices.Sort(stored)
-	slices.Sort(previewed)
+	stored, previewed := s.differences(before, s.shownRecords()), sortedFigures(slices.Clone(p.first.Changes))
 	if !slices.Equal(stored, previewed) {
 		s.t.Errorf("%s: %s: the preview has\n%v\nbut the store changes\n%v", d.Pos, r.Reference, previewed, stored)
+	}
+	for _, f := range previewed {
+		checkLabels(s.t, f)
 	}
 	for _, o := range p.decoded.Body.Operations {
 		seen.operations[o.Name()] = seen.operations[o.Name()] || len(previewed)+len(p.first.Records) > 0
 	}
+}
+
+// checkOutdated compares a preview's outdated figures with all that have changed since a height.
+func (s *script) checkOutdated(d *datadriven.TestData, p *previewing.Result, since uint64, changed []previewing.Figure,
+	seen *previewCoverage,
+) {
+	if p.Since != since {
+		s.t.Errorf("%s: compared with the height %d, want %d", d.Pos, p.Since, since)
+	}
+	for _, f := range p.Outdated {
+		if !slices.Contains(changed, f) {
+			s.t.Errorf("%s: %v has not changed like that: %v", d.Pos, f, changed)
+		}
+	}
+	for _, f := range changed {
+		replaced := slices.ContainsFunc(p.Changes, func(c previewing.Figure) bool {
+			return c.Kind == f.Kind && c.Party == f.Party && c.Subject == f.Subject && c.Label == f.Label
+		})
+		if replaced && f.Kind != "order" {
+			seen.outdated[f.Kind] = true
+			if !slices.Contains(p.Outdated, f) {
+				s.t.Errorf("%s: it replaces %v, which has changed, but only %v are outdated", d.Pos, f, p.Outdated)
+			}
+		}
+	}
+}
+
+// differences returns the figures that differ between two sets of records.
+func (s *script) differences(before, after map[string][]byte) (all []previewing.Figure) {
+	v := simMust(s.ledger.View())
+	defer v.Close()
+	viewer := figure.Viewer{Reader: readsAll{}, Ledger: v.Source().Tx}
+	for key, value := range after {
+		if !bytes.Equal(value, before[key]) {
+			all = append(all, viewer.Figures(figure.Change{Key: key, Before: before[key], After: value})...)
+		}
+	}
+	for key, value := range before {
+		if _, stays := after[key]; !stays {
+			all = append(all, viewer.Figures(figure.Change{Key: key, Before: value})...)
+		}
+	}
+	return sortedFigures(all)
+}
+
+func sortedFigures(all []previewing.Figure) []previewing.Figure {
+	slices.SortFunc(all, func(a, b previewing.Figure) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+	return all
 }
 
 func (s *script) shownRecords() map[string][]byte {
@@ -282,9 +317,13 @@ type previewCoverage struct {
 	prepared   *previewing.Result
 	preparedID []byte
 	approvals  int
+	// records are those before the last transaction, at a height. outdated has the kinds that were reported so.
+	records  map[string][]byte
+	height   uint64
+	outdated map[string]bool
 }
 
-func (c *previewCoverage) note(t testing.TB, f previewing.Figure) {
+func checkLabels(t testing.TB, f previewing.Figure) {
 	all := f.Label + f.LabelChinese
 	if f.Kind == "" || f.Label == f.LabelChinese || strings.Contains(all, "%v") || strings.Contains(all, "%!") {
 		t.Errorf("%v is not labelled", f)
@@ -302,11 +341,11 @@ var withoutFigures = strings.Fields(`BringForward WithdrawPrepared TakeStateRoot
 // TestPreviewsOfRuleScripts plays every rule script with one transaction in each block, so that each can be previewed.
 func TestPreviewsOfRuleScripts(t *testing.T) {
 	longtest.Slow(t)
-	seen := &previewCoverage{operations: map[string]bool{}}
+	seen := &previewCoverage{operations: map[string]bool{}, outdated: map[string]bool{}}
 	datadriven.Walk(t, "testdata/rules", func(t *testing.T, path string) {
 		for version := uint32(1); version <= state.ProtocolVersion; {
 			s := newScript(t)
-			s.asked, s.version = asked{}, version
+			s.asked, s.version, seen.height = asked{}, version, 0
 			playRules(t, path, func(t *testing.T, d *datadriven.TestData) string {
 				s.t = t
 				s.playAlone(d, seen)
@@ -324,7 +363,10 @@ func TestPreviewsOfRuleScripts(t *testing.T) {
 			t.Errorf("%s has figures: %t; see state/internal/figure, and withoutFigures", r.Operation, shown)
 		}
 	}
-	t.Logf("%d operations, %d approvals", len(seen.operations), seen.approvals)
+	if !strings.Contains(flag.Lookup("test.run").Value.String(), "/") &&
+		(len(seen.operations) < 140 || seen.approvals < 10 || len(seen.outdated) < 20) {
+		t.Errorf("only %d operations, %d approvals and the outdated kinds %v", len(seen.operations), seen.approvals, seen.outdated)
+	}
 }
 
 // playAlone is run, but it books the transactions of a block one by one.
@@ -333,6 +375,10 @@ func (s *script) playAlone(d *datadriven.TestData, seen *previewCoverage) {
 		s.open()
 	}
 	switch {
+	case d.Cmd == "found":
+		seen.height = 0
+		s.run(d)
+		return
 	case slices.Contains([]string{"show", "readers", "firm"}, d.Cmd):
 		return
 	case d.Cmd == "edition":

@@ -128,7 +128,7 @@ func (r *simRun) apply(block *tx.Block) {
 	}
 	r.reads, r.previous, r.predicted = map[string]int{}, r.simSnapshot, nil
 	if len(block.Transactions) == 1 && block.Stamp == 0 && r.selects("preview") {
-		r.predicted = s.predict(s.ledger, block.Transactions[0])
+		r.predicted = s.predict(s.ledger, block.Transactions[0], 0)
 	}
 	applied := simMust(applyOrPanic(s.ledger, []state.Entry{{Index: s.index, Block: simMust(block.Marshal())}}))[0]
 	trace, _, err := s.ledger.Trace(applied.Height)

@@ -2,10 +2,9 @@ package figure
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strconv"
-
-	gogoproto "github.com/cosmos/gogoproto/proto"
 
 	"carbonledger/internal/correcting"
 	"carbonledger/internal/previewing"
@@ -144,7 +143,7 @@ func (v *Viewer) Record(c Change) (r previewing.Record, ok bool) {
 		return r, false
 	}
 	m := k.record.Message()
-	r = previewing.Record{Type: gogoproto.MessageName(m.(gogoproto.Message)), Before: c.Before, After: c.After}
+	r = previewing.Record{Type: "carbonledger.tx.v1." + reflect.TypeOf(m).Elem().Name(), Before: c.Before, After: c.After}
 	correction, is := m.(*tx.CorrectionRecord)
 	if !is {
 		return r, v.admits(audience{method: k.method}, c)

@@ -84,7 +84,7 @@ type sheet struct {
 
 // about names the record. The titles are formats for the parts of the subject.
 func (s *sheet) about(party, chinese, english string, subject ...any) {
-	s.party, s.subject = party, strings.TrimSpace(fmt.Sprintln(subject...))
+	s.party, s.subject = party, strings.TrimSuffix(fmt.Sprintln(subject...), "\n")
 	s.chineseTitle, s.englishTitle = fmt.Sprintf(chinese, subject...), fmt.Sprintf(english, subject...)
 }
 
@@ -148,7 +148,7 @@ func message[M any, P interface {
 func keyPart(key string, names ...string) string {
 	_, text, _ := rule.Describe([]byte(key), nil)
 	parts := strings.Split(text, " ")
-	for i, name := range strings.Fields(Of(key).record.Key) {
+	for i, name := range strings.Split(Of(key).record.Key, " ") {
 		if i < len(parts) && slices.Contains(names, name) {
 			return parts[i]
 		}

@@ -40,7 +40,7 @@ func declarations() map[string]Kind {
 	all := map[string]Kind{}
 	for method, names := range withoutFigures {
 		for name := range strings.SplitSeq(names, ";") {
-			all[strings.TrimSpace(name)] = Kind{method: method}
+			all[strings.Trim(name, " \t\n")] = Kind{method: method}
 		}
 	}
 	for _, kinds := range []map[string]Kind{accountKinds, assetKinds, complianceKinds, emissionKinds, marketKinds, ccerKinds} {
