@@ -1,6 +1,7 @@
 """The client against a scripted server."""
 
 import base64
+import socket
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -13,8 +14,10 @@ from carbonledger import (
     Client,
     FileError,
     Key,
+    NotSubmitted,
     OutcomeUnknown,
     Rejected,
+    RepeatedWithdrawal,
     Transaction,
     Unavailable,
     api,
@@ -184,3 +187,64 @@ def test_a_validator_from_before_a_recovery_is_skipped(fake: Fake) -> None:
         assert [client.call(api.GetReceipt).height for _ in range(3)] == [90, 7, 8]
     assert [api.GetReceiptRequest.FromString(body).min_height for body in fake.bodies] == [0, 90, 7, 7]
     assert not any("retired" in path for path in fake.paths)
+
+
+def booked(booking: api.Booking) -> bytes:
+    return answer(api.SubmitResponse(receipts=[tx.Receipt(id=SIGNED.id, height=7, index=9)], bookings=[booking]))
+
+
+def open_orders(count: int, height: int = 8) -> bytes:
+    return answer(api.ListOpenOrdersResponse(page=api.Page(height=height), orders=[tx.OrderRecord()] * count))
+
+
+def test_own_retry_is_no_repeat(fake: Fake, client: Client, caplog: pytest.LogCaptureFixture) -> None:
+    fake.script = [DROP, booked(api.Booking.FOUND), open_orders(1)]
+    assert client.submit_detailed(SIGNED).booking == api.Booking.UNKNOWN
+    assert "orders are open" in caplog.text and fake.linearizable[-1] == "true"
+    # The client has now seen the booking's height, so no retry can make the booking its own.
+    fake.script = [DROP, REVOKED, booked(api.Booking.FOUND), open_orders(1)]
+    with pytest.raises(OutcomeUnknown):
+        client.submit(SIGNED)
+    with pytest.raises(RepeatedWithdrawal, match="orders are open"):
+        client.submit(SIGNED)
+
+
+def test_height_after_the_first_attempt_decides_nothing(fake: Fake, client: Client) -> None:
+    fake.script = [DROP, REVOKED, open_orders(0), booked(api.Booking.FOUND), open_orders(1)]
+    with pytest.raises(OutcomeUnknown):
+        client.submit(SIGNED)
+    client.call(api.ListOpenOrders)
+    assert client.submit_detailed(SIGNED).booking == api.Booking.UNKNOWN
+
+
+def test_repeat_at_an_older_validator(fake: Fake, client: Client) -> None:
+    older = answer(api.SubmitResponse(receipts=[tx.Receipt(id=SIGNED.id, height=7, index=9)]))
+    fake.script = [older, open_orders(0), older, open_orders(0), older, failure(403, "READ_NO_RIGHT")]
+    assert [client.submit_detailed(SIGNED).booking for _ in range(2)] == [api.Booking.UNKNOWN, api.Booking.FOUND]
+    with pytest.raises(RepeatedWithdrawal, match="not checked"):
+        client.submit(SIGNED)
+
+
+def test_not_submitted_is_not_unknown(fake: Fake, client: Client, tmp_path: Path) -> None:
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        with pytest.raises(NotSubmitted):
+            Client(GENESIS, f"http://127.0.0.1:{closed.getsockname()[1]}", timeout=0.1).submit(SIGNED)
+    for _ in range(2):
+        fake.script = [OVER_QUOTA]
+        with pytest.raises(NotSubmitted, match="was not submitted") as caught:
+            client.submit(SIGNED)
+        assert isinstance(caught.value, OutcomeUnknown) and "unknown" not in str(caught.value)
+    assert client.pending() == [SIGNED]
+    client.discard(SIGNED)
+    assert not client.pending() and not list(tmp_path.iterdir())
+
+
+def test_unknown_is_not_unsubmitted(fake: Fake, client: Client, tmp_path: Path) -> None:
+    fake.script = [DROP, OVER_QUOTA, OVER_QUOTA]
+    for restarted in False, True:
+        sender = Client(GENESIS, fake.url, pending=tmp_path) if restarted else client
+        with pytest.raises(OutcomeUnknown, match="is unknown") as caught:
+            sender.submit(SIGNED)
+        assert not isinstance(caught.value, NotSubmitted)
+        assert "scripted" not in str(caught.value), "the validator's text says that nothing was submitted"

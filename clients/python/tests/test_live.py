@@ -21,6 +21,7 @@ from carbonledger import (
     Proof,
     ProofError,
     Rejected,
+    RepeatedWithdrawal,
     Transaction,
     Unavailable,
     api,
@@ -271,3 +272,33 @@ def test_proofs_before_and_after_a_validator_change(own_net: Network) -> None:
     net.cli(f"receipt get {receipt.id.hex()} --out saved", "bank")
     saved = Proof.read(net.dir / "saved")
     assert saved.verify(net.genesis, receipt.id, Policy.read(net.dir / "policy.txt")).index == receipt.index
+
+
+def test_repeated_withdrawal(own_net: Network) -> None:
+    firm, exchange = own_net.client("entity-1"), own_net.client("exchange")
+    removal = tx.RemoveAllOrders(all_traders=True, document="D")
+    stops = {
+        firm: firm.sign("stop", tx.WithdrawAllOrders()),
+        exchange: exchange.sign("stop", removal, cosigners=[own_net.key("exchange-2")]),
+    }
+    for client, stop in stops.items():
+        first, second = client.submit_detailed(stop), client.submit_detailed(stop)
+        assert (first.booking, second.booking) == (api.Booking.NEW, api.Booking.FOUND)
+        assert first.receipt == second.receipt == client.submit(stop)
+        with pytest.raises(RepeatedWithdrawal, match="not checked"):
+            own_net.client("auditor").submit(stop)
+    submit(own_net.client("entity-1"), place(SELL, 7600, 1))
+    for client, stop in stops.items():
+        with pytest.raises(RepeatedWithdrawal, match="orders are open.*new reference") as caught:
+            client.submit(stop)
+        assert caught.value.receipt.id == stop.id and not client.pending()
+
+
+def test_another_transaction_cancels_one_in_doubt(net: Network) -> None:
+    firm = net.client("entity-1")
+    order = place(SELL, 7600, 1)
+    late = firm.sign(unique(), order)
+    with pytest.raises(Rejected, match="UNKNOWN_ORDER"):
+        firm.submit(firm.sign(late.body.reference, tx.WithdrawOrder(reference=order.reference)))
+    with pytest.raises(Rejected, match="REFERENCE_REUSED"):
+        firm.submit(late)

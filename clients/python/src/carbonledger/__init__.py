@@ -2,14 +2,16 @@
 
 from . import api, tx
 from ._book import Book
-from ._client import Client
+from ._client import Answer, Client
 from ._errors import (
     ApiError,
     Error,
     FileError,
+    NotSubmitted,
     OutcomeUnknown,
     ProofError,
     Rejected,
+    RepeatedWithdrawal,
     Unavailable,
     VoidReceipt,
     reason_name,
@@ -24,6 +26,7 @@ from ._transaction import Transaction
 from ._wire import has_unknown_parts
 
 __all__ = [
+    "Answer",
     "ApiError",
     "Book",
     "Client",
@@ -32,12 +35,14 @@ __all__ = [
     "FileError",
     "Genesis",
     "Key",
+    "NotSubmitted",
     "OutcomeUnknown",
     "Policy",
     "Preview",
     "Proof",
     "ProofError",
     "Rejected",
+    "RepeatedWithdrawal",
     "Signer",
     "Transaction",
     "Unavailable",

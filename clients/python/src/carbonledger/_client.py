@@ -1,9 +1,11 @@
 """The client."""
 
+import logging
 import ssl
 import threading
 from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import closing
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, Self
 from urllib.parse import quote, urlencode
@@ -14,7 +16,7 @@ from . import api, tx
 from ._book import Book
 from ._cluster import Cluster, get, post
 from ._endpoint import Broken, Endpoint, NotSent
-from ._errors import ApiError, OutcomeUnknown, Rejected, Unavailable, reason_name
+from ._errors import ApiError, NotSubmitted, OutcomeUnknown, Rejected, RepeatedWithdrawal, Unavailable, reason_name
 from ._files import StrPath
 from ._genesis import Genesis
 from ._keys import Signer, Tokens
@@ -28,6 +30,15 @@ from ._wire import Fields, Item, ListMethod, M, Method
 
 _SILENCE = 20.0  # validators send a heartbeat every 15 seconds
 _FIRST_STATEFUL_REASON = 20  # lower reasons depend only on the transaction's bytes
+_LINEARIZABLE = {"Carbonledger-Linearizable": "true"}  # a header, because earlier releases refuse an unknown parameter
+
+
+@dataclass(frozen=True)
+class Answer:
+    """A receipt of acceptance, and whether the caller booked the transaction or found it booked."""
+
+    receipt: tx.Receipt
+    booking: api.Booking
 
 
 class Client:
@@ -80,8 +91,7 @@ class Client:
         self._market = connect(sites, b"") if sites else self._cluster
         self._tokens = Tokens(genesis, party, signer) if signer else None
         self._pending = Pending(genesis, pending)
-        # A header, because earlier releases refuse an unknown query parameter.
-        self._consistency = {"Carbonledger-Linearizable": "true"} if linearizable else {}
+        self._consistency = _LINEARIZABLE if linearizable else {}
         self._lock = threading.Lock()
         self._seen = 0, 0  # the number of forced recoveries, and the height
 
@@ -133,16 +143,21 @@ class Client:
 
     def submit(self, transaction: Transaction) -> tx.Receipt:
         """Returns the receipt of acceptance, or raises Rejected or OutcomeUnknown. Repeating it is always safe."""
+        return self.submit_detailed(transaction).receipt
+
+    def submit_detailed(self, transaction: Transaction) -> Answer:
+        """Like submit, and also says whether the transaction was booked now. Both can raise RepeatedWithdrawal."""
         if not isinstance(transaction, Transaction):
             raise TypeError("submit takes a signed transaction: pass client.sign(reference, operation)")
         if transaction.genesis.hash != self.genesis.hash:
             raise ValueError("the transaction was signed for another genesis document")
         request = api.SubmitRequest(transactions=[transaction.data]).SerializeToString()
-        in_doubt = not self._pending.add(transaction)
+        entry = self._pending.add(transaction, self._seen)
+        retried, in_doubt = entry.doubts > 1, False  # in_doubt: an attempt of this call may have arrived
 
         def attempt(endpoint: Endpoint, timeout: float) -> api.SubmitResponse:
-            nonlocal in_doubt
-            doubted_before, in_doubt = in_doubt, True
+            nonlocal in_doubt, retried
+            doubted_before, in_doubt, retried = in_doubt, True, retried or in_doubt
             try:
                 answer = post(endpoint, api.Submit.path, request, api.SubmitResponse, {}, timeout)
             except NotSent:
@@ -151,7 +166,7 @@ class Client:
             except ApiError as error:
                 # A refusal before consensus, such as for a revoked key, says nothing about an earlier attempt.
                 refusal = _refusal(transaction, error)
-                if refusal.reason and (not doubted_before or refusal.reason < _FIRST_STATEFUL_REASON):
+                if refusal.reason and (not retried or refusal.reason < _FIRST_STATEFUL_REASON):
                     english, chinese = (error.metadata.get(k, "") for k in ("explanation", "explanation_chinese"))
                     return api.SubmitResponse(
                         receipts=[refusal], explanations=[english], explanations_chinese=[chinese]
@@ -167,13 +182,54 @@ class Client:
         try:
             answer = self._cluster.call(attempt)
         except (Unavailable, ApiError) as error:
-            raise OutcomeUnknown(transaction, str(error)) from error
+            if not in_doubt and self._pending.unsent(entry):
+                raise NotSubmitted(transaction, str(error)) from error
+            # Not the error's text, which may say that its own attempt submitted nothing.
+            last = getattr(error, "reason", "") or "no validator is available"
+            raise OutcomeUnknown(transaction, f"an attempt may have arrived; then: {last}") from error
         self._pending.remove(transaction)
         receipt = answer.receipts[0]
         self._saw(receipt.height)
         if receipt.reason:
             raise Rejected(receipt, *answer.explanations[:1], *answer.explanations_chinese[:1])
-        return receipt
+        booking = api.Booking(next((b for b in answer.bookings if b in list(api.Booking)), 0))
+        if booking != api.Booking.NEW and receipt.index:
+            if entry.seen >= (self._cluster.recovery, receipt.height):
+                booking = api.Booking.FOUND
+            elif retried:  # what it found may be its own booking
+                booking = api.Booking.UNKNOWN
+            self._check_withdrawals(transaction, receipt, booking == api.Booking.FOUND)
+        return Answer(receipt, booking)
+
+    def _check_withdrawals(self, transaction: Transaction, receipt: tx.Receipt, found: bool) -> None:
+        """Looks for orders that a withdrawal of all orders would cover if it were new. An exchange sees its market."""
+        body = transaction.body
+        for operation in body.operations:
+            if operation.HasField("withdraw_all_orders"):
+                cause = self._open_orders(body.party, body.party)
+            elif operation.HasField("remove_all_orders"):
+                cause = self._open_orders(body.party, operation.remove_all_orders.party)
+            else:
+                continue
+            if cause and found:
+                raise RepeatedWithdrawal(receipt, cause)
+            if cause:
+                logging.getLogger("carbonledger").warning("%s may be an old booking: %s", body.reference, cause)
+
+    def _open_orders(self, sender: str, trader: str) -> str:
+        if sender != self.party:
+            return f"open orders were not checked, because this client is not that of {sender}"
+        request = api.ListOpenOrdersRequest(party=trader, limit=1)
+        try:
+            while not (out := self._query(api.ListOpenOrders, request, _LINEARIZABLE)).orders and out.page.cursor:
+                request.cursor = out.page.cursor
+        except (Unavailable, ApiError) as error:
+            return f"open orders were not checked ({error})"
+        return "orders are open" if out.orders else ""
+
+    def discard(self, transaction: Transaction) -> None:
+        """Removes a transaction from `pending`. That cancels it only after NotSubmitted."""
+        self._pending.remove(transaction)
 
     def pending(self) -> list[Transaction]:
         """Returns the submitted transactions without a known outcome, oldest first. Submit them again."""
@@ -250,7 +306,7 @@ class Client:
             origin = recovery.refound.log_origin
         return receipt
 
-    def _query(self, method: Method[..., M], request: Any) -> M:
+    def _query(self, method: Method[..., M], request: Any, headers: dict[str, str] | None = None) -> M:
         asked = getattr(request, "min_height", None)
 
         def with_height() -> Any:
@@ -267,9 +323,8 @@ class Client:
             if isinstance(request, api.GetProofRequest):  # it lacks min_height, so wait for the height separately
                 wait = api.GetReceiptRequest(id=request.id, min_height=self._height).SerializeToString()
                 post(endpoint, api.GetReceipt.path, wait, api.GetReceiptResponse, {}, timeout)
-            return post(
-                endpoint, method.path, with_height().SerializeToString(), method.response, self._headers(), timeout
-            )
+            body = with_height().SerializeToString()
+            return post(endpoint, method.path, body, method.response, self._headers() | (headers or {}), timeout)
 
         response = self._cluster.call(attempt)
         self._saw(getattr(getattr(response, "page", response), "height", 0))

@@ -73,3 +73,22 @@ class OutcomeUnknown(Error):
     def __str__(self) -> str:
         reference = self.transaction.body.reference
         return f"the outcome of {reference} is unknown ({self.args[1]}): submit the same transaction again"
+
+
+class NotSubmitted(OutcomeUnknown):
+    """No attempt has arrived. It is an OutcomeUnknown for programs that predate it, and the transaction is pending."""
+
+    def __str__(self) -> str:
+        return f"{self.transaction.body.reference} was not submitted ({self.args[1]}): submit it again, or discard it"
+
+
+class RepeatedWithdrawal(Error):
+    """A withdrawal of all orders only got its old receipt, and orders are open or could not be checked."""
+
+    def __init__(self, receipt: tx.Receipt, cause: str) -> None:
+        super().__init__(receipt, cause)
+        self.receipt = receipt
+
+    def __str__(self) -> str:
+        remedy = "to end the orders, sign it again with a new reference"
+        return f"{self.receipt.reference} was booked earlier, and withdrew nothing now: {self.args[1]}; {remedy}"
