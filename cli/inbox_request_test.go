@@ -148,6 +148,7 @@ func TestSeriesResumesAfterRefusalAndOutage(t *testing.T) {
 	w.fails(exit.Unknown, "inbox submit "+id, "bank", "inbox submit --timeout 2s", id)
 	w.Set(func() { w.Lost = nil })
 	w.equal(w.do("bank", "inbox submit", id).Booked, 2)
+	w.contains(clitest.MustRun(t, w.line("bank/bank-2", sign, id)...), `"booking":"found"`)
 }
 
 func TestOfflineSignerAndDeskFile(t *testing.T) {

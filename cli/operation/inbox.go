@@ -98,7 +98,7 @@ func (s *Signing) commandOnOpen(cmd *cobra.Command, run func(*inboxSession, *inb
 		case r.State == inbox.Open:
 			return run(in, r)
 		case r.State == inbox.Booked:
-			return in.show(r)
+			return in.print(r, nil, in.earlierReceipt(r))
 		default:
 			return errors.Join(in.show(r), fmt.Errorf("the request is %s: %s must send a new one", r.State, r.From))
 		}

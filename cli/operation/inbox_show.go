@@ -228,3 +228,14 @@ func nextStep(r *inbox.Request, p *inbox.Progress) string {
 	}
 	return next
 }
+
+// earlierReceipt is the last receipt of a booked request, if a node shows it to this party.
+func (in *inboxSession) earlierReceipt(r *inbox.Request) []*answer {
+	ctx, cancel := in.Flags.Patience(in.cmd)
+	defer cancel()
+	out, err := in.ledger.GetReceipt(ctx, &api.GetReceiptRequest{Id: r.Series[len(r.Series)-1].ID[:]})
+	if err != nil || out.Receipt == nil {
+		return nil
+	}
+	return []*answer{{Answer: &api.Answer{Receipt: *out.Receipt}, booking: api.BookingFound}}
+}
