@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/outcome"
@@ -51,7 +52,8 @@ func judge(g *access.Flags, cmd *cobra.Command, raw []byte, received *api.Answer
 	}
 	const remedy = "to end the orders, sign it again with a new --reference"
 	if cause != nil && a.booking == api.BookingFound {
-		a.failure = fmt.Errorf("%s was booked earlier, at %s, and withdrew nothing now: %v; %s", a.Reference, a.Time, cause, remedy)
+		a.failure = fmt.Errorf("%s was booked earlier, at %s, and withdrew nothing now: %v; %s",
+			a.Reference, a.Time, cause, remedy)
 	} else if a.ordersOpen == "yes" {
 		notify(cmd, "carbonledger: warning: %v after %s; %s", cause, a.Reference, remedy)
 	}
@@ -64,7 +66,8 @@ func openOrders(g *access.Flags, cmd *cobra.Command, sender, trader string) (ope
 	err := fmt.Errorf("give --party, --key and --genesis of %s", sender)
 	if g.Party == sender {
 		err = g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) (err error) {
-			out, err = marketdata.NewTradingClient(c.Conn()).ListOpenOrders(ctx, &marketdata.ListOpenOrdersRequest{Party: trader, Limit: 1})
+			in := &marketdata.ListOpenOrdersRequest{Party: trader, Limit: 1}
+			out, err = marketdata.NewTradingClient(c.Conn()).ListOpenOrders(ctx, in)
 			return err
 		})
 	}
@@ -109,7 +112,7 @@ func (a *answer) print(to io.Writer) error {
 
 func (a *answer) record() output.Record {
 	rec := outcome.Record(&a.Receipt)
-	rec.Add("booking", map[api.Booking]string{api.BookingUnknown: "unknown", api.BookingNew: "new", api.BookingFound: "found"}[a.booking])
+	rec.Add("booking", strings.ToLower(strings.TrimPrefix(a.booking.String(), "BOOKING_")))
 	if a.ordersOpen != "" {
 		rec.Add("orders_open", a.ordersOpen)
 	}
