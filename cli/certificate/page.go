@@ -158,7 +158,8 @@ func rejectionShown(out *tx.Receipt) *certificateRejection {
 	if no.Have != 0 || no.Want != 0 {
 		// Issued certificates are compared with this text, so it keeps the first release's choice of unit and template.
 		unit, said := no.Reason.Numbers()
-		if unit == tx.InTonnes && (no.Subject == "fen" || no.Subject == "price" || strings.Contains(no.Subject, "money of ")) {
+		money := no.Subject == "fen" || no.Subject == "price" || strings.Contains(no.Subject, "money of ")
+		if unit == tx.InTonnes && money {
 			unit = tx.InFen
 		}
 		r.Numbers = refusal.Fill(said, unit, no).String()

@@ -24,14 +24,16 @@ func TestSentence(t *testing.T) {
 		{no(tx.InsufficientHolding, "CEA22 of e1", 500, 1800),
 			"CEA22 of e1: there were 500 t, asked for 1,800 t: short by 1,300 t", "e1的CEA22：可用500吨，需要1,800吨，还差1,300吨"},
 		{no(tx.InsufficientMoney, "prepared operation 1: money of mill", 5, 125050),
-			"item 2 of the prepared transaction: money of mill: there were 0.05 yuan, asked for 1,250.50 yuan: short by 1,250.45 yuan",
+			"item 2 of the prepared transaction: money of mill: " +
+				"there were 0.05 yuan, asked for 1,250.50 yuan: short by 1,250.45 yuan",
 			"待复核交易的第2项：“mill”的资金：可用0.05元，需要1,250.50元，还差1,250.45元"},
 		{no(tx.WrongRole, "prepared operation 0: ", 0, 0), "item 1 of the prepared transaction", "待复核交易的第1项"},
 		{no(tx.InsufficientHolding, "CEA22 of e1", 0, 0), "CEA22 of e1", "e1的CEA22"}, // the figures were withheld
 		{no(tx.Expired, "", noon, noon+1000),
 			"it expired after 2024-01-02T12:00:00.000+08:00, the ledger's time was 2024-01-02T12:00:01.000+08:00",
 			"有效期至2024-01-02T12:00:00.000+08:00，账本时间为2024-01-02T12:00:01.000+08:00"},
-		{no(tx.RootTooSoon, "", noon, noon-1), "the earliest is 2024-01-02T12:00:00.000+08:00", "最早为2024-01-02T12:00:00.000+08:00"},
+		{no(tx.RootTooSoon, "", noon, noon-1),
+			"the earliest is 2024-01-02T12:00:00.000+08:00", "最早为2024-01-02T12:00:00.000+08:00"},
 		{no(tx.CarryOverTooLate, "", 20260610, 20260611),
 			"the deadline is 2026-06-10, today is 2026-06-11", "截止日为2026-06-10，今天是2026-06-11"},
 		{no(tx.MonthNotOver, "u1", 20260105, 20260131),
@@ -58,7 +60,8 @@ func TestSentence(t *testing.T) {
 			t.Errorf("got  %s\nwant %s", got.Chinese(), want)
 		}
 	}
-	if got := Sentence(&tx.Rejection{Reason: tx.WrongRole, Operation: 2}).String(); !strings.HasSuffix(got, "; operation 3") {
+	third := &tx.Rejection{Reason: tx.WrongRole, Operation: 2}
+	if got := Sentence(third).String(); !strings.HasSuffix(got, "; operation 3") {
 		t.Errorf("the operation is missing: %s", got)
 	}
 	if got := Sentence(nil); got.String() != "" || got.Chinese() != "" {
@@ -79,17 +82,20 @@ var (
 func faults(no *tx.Rejection) (all []string) {
 	inner, _ := Inner(no)
 	numbers, sentence := Numbers(no), Sentence(no)
-	if (numbers.Chinese() == "") != (no.Have == 0 && no.Want == 0) || (numbers.String() == "") != (numbers.Chinese() == "") {
+	if (numbers.Chinese() == "") != (no.Have == 0 && no.Want == 0) ||
+		(numbers.String() == "") != (numbers.Chinese() == "") {
 		all = append(all, "a language lacks the figures")
 	}
 	if !strings.HasPrefix(sentence.String(), no.Reason.Text()) || !strings.HasSuffix(sentence.String(), numbers.String()) ||
-		!strings.HasPrefix(sentence.Chinese(), no.Reason.TextChinese()) || !strings.HasSuffix(sentence.Chinese(), numbers.Chinese()) {
+		!strings.HasPrefix(sentence.Chinese(), no.Reason.TextChinese()) ||
+		!strings.HasSuffix(sentence.Chinese(), numbers.Chinese()) {
 		all = append(all, "the sentence lacks a part")
 	}
 	if placeholder.MatchString(numbers.String()+numbers.Chinese()) || strings.Contains(sentence.Chinese(), "%!") {
 		all = append(all, "a placeholder or a flag")
 	}
-	if word.MatchString(quoted.ReplaceAllString(Subject(inner).Chinese(), "")) || regexp.MustCompile(`[a-z]`).MatchString(numbers.Chinese()) {
+	if word.MatchString(quoted.ReplaceAllString(Subject(inner).Chinese(), "")) ||
+		regexp.MustCompile(`[a-z]`).MatchString(numbers.Chinese()) {
 		all = append(all, "English in the Chinese text")
 	}
 	return all
@@ -184,7 +190,8 @@ var comparisons = []tx.Reason{
 // haveIsBelow returns the order of the figures that a template claims, if it claims one.
 func haveIsBelow(template string) (below, claims bool) {
 	for part, below := range map[string]bool{
-		"{more}": true, "{have} of {want}": true, "expired after {have}": true, "needs {want}": true, "day was {have}": true,
+		"{more}": true, "{have} of {want}": true, "expired after {have}": true, "needs {want}": true,
+		"day was {have}": true,
 		"ends on {want}": true, "{less}": false, "at least {have}": false, "possible from": false, "until {have}": false,
 		"day is {have}, today": false, "be after {have}": false, "the earliest ": false, "at {have} or later": false,
 	} {

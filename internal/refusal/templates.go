@@ -33,7 +33,8 @@ var corrections = []correction{
 	correct("", "", "the vintage is {have}, the year {want}", tx.VintageNotUsable, tx.VintageNotCarried),
 	correct("", "", "the earliest day for this is {have}", tx.DateInPast, tx.DayOpen),
 	correct("", "", "possible from {have}, today is {want}", tx.CarryOverNotOpen),
-	correct("", "", "the deadline is {have}, today is {want}", tx.DeadlineNotPassed, tx.CarryOverTooLate, tx.ReductionTooOld),
+	correct("", "", "the deadline is {have}, today is {want}",
+		tx.DeadlineNotPassed, tx.CarryOverTooLate, tx.ReductionTooOld),
 	correct("", "", "it expired after {have}, the ledger's time was {want}", tx.PreparedLapsed),
 	correct("", tx.InInstants, "the earliest is {have}", tx.RootTooSoon),
 }

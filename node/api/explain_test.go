@@ -87,14 +87,17 @@ func TestStreamAndErrorsExplainRefusals(t *testing.T) {
 		names := func(text, reason string) bool {
 			return strings.Contains(text, reason) && (text == "") == (reason == "")
 		}
-		if err != nil || !slices.EqualFunc(out.Explanations, want, names) || !slices.EqualFunc(out.ExplanationsChinese, want, names) {
+		if err != nil || !slices.EqualFunc(out.Explanations, want, names) ||
+			!slices.EqualFunc(out.ExplanationsChinese, want, names) {
 			t.Errorf("want %q: %v, %v", want, out, err)
 		}
 	}
 	body := `{"transactions":["` + base64.StdEncoding.EncodeToString(make([]byte, 60001)) + `"]}`
 	_, problem := overHTTP(t, s)("POST", "/carbonledger.api.v1.Ledger/Submit", body)
 	details, _ := problem["metadata"].(map[string]any)
-	for key, want := range map[string]string{"explanation": "at most 60,000, asked for 60,001", "explanation_chinese": "本次为60,001"} {
+	for key, want := range map[string]string{
+		"explanation": "at most 60,000, asked for 60,001", "explanation_chinese": "本次为60,001",
+	} {
 		if got, _ := details[key].(string); !strings.Contains(got, want) {
 			t.Errorf("%s of %v", key, problem)
 		}
