@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/paging"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
@@ -25,8 +26,9 @@ func newApproveCommand(g *access.Flags) *cobra.Command {
 		Use:   "approve [ID|FILE]…",
 		Short: "Approve a transaction that a colleague prepared (any party)",
 		Long: `Approve a transaction that another person of your party stored with --prepare. It is
-displayed first, and nothing is signed unless its hash matches the ID. It takes effect
-with the last required approval. Without an ID, lists what is waiting for you.
+displayed first, with the ledger's preview and the records that have changed since, and
+nothing is signed unless its hash matches the ID. It takes effect with the last required
+approval. Without an ID, lists what is waiting for you.
 
 To approve offline (--out), give the signed FILE that prepared the transaction.
 "query transaction ID --out FILE" fetches it.`,
@@ -188,6 +190,9 @@ func (l *looking) list(cmd *cobra.Command, g *access.Flags, p *tx.Prepared) erro
 	r.Add("operations", append(operations, sentence.ControlTotal(p.Operations)...))
 	r.Add("signed_by", signedText(p, signers))
 	r.Add("until", p.Lapses)
+	if refusal := previewed.RefusalOfPrepared(l.ctx, cmd, g, l.c, p); refusal != "" {
+		r.Add("refusal", refusal)
+	}
 	if err := r.Print(cmd.OutOrStdout(), g.JSON); err != nil || g.JSON {
 		return err
 	}

@@ -4,11 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
+	"carbonledger/cli/internal/cosigning"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
 	"carbonledger/tx"
@@ -35,6 +37,9 @@ func NewCosignCommandWithPreview(g *access.Flags, preview Preview) *cobra.Comman
 file. The signer is another person of the same party, or of a party that must agree,
 such as the province of an allocation. The transaction's ID does not change. An unsigned
 file, such as that of "recover plan", gets its first signature this way.
+
+With --api, and --party if you are not of the sender, it first shows the ledger's preview,
+and which records have changed since the file was made.
 
 An approval contains only an ID, so give the transaction that it approves with --prepared.
 To collect signatures without files, see "inbox".`,
@@ -85,7 +90,9 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 	for _, k := range signers {
 		names = append(names, k.String())
 	}
-	keys, err := s.review(cmd, &f, names, body)
+	keys, err := s.review(cmd, &f, names, func(keys ...tx.PrivateKey) *previewed.Answer {
+		return s.askPreview(cmd, &f, inbox.Series{{Body: body, Signed: t}}, cosigning.HeightOf(body.Reference), keys...)
+	}, body)
 	if err != nil {
 		return err
 	}
@@ -104,7 +111,8 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 
 // review displays and checks transactions of one party that others have begun, and returns the keys once the signer
 // has confirmed.
-func (s *Signing) review(cmd *cobra.Command, f *tx.Founding, signers []string, bodies ...*tx.Body) ([]tx.PrivateKey, error) {
+func (s *Signing) review(cmd *cobra.Command, f *tx.Founding, signers []string, ask previewFunc, bodies ...*tx.Body,
+) ([]tx.PrivateKey, error) {
 	var operations []tx.Operation
 	for _, b := range bodies {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(b, f.Hash.String())))
@@ -118,7 +126,10 @@ func (s *Signing) review(cmd *cobra.Command, f *tx.Founding, signers []string, b
 	if err := s.showPreviews(cmd, f, effective); err != nil {
 		return nil, err
 	}
-	s.previewConsequences(cmd, f, bodies...)
+	if err := s.showPreview(cmd, f, ask); err != nil {
+		return nil, err
+	}
+	s.outdated = s.shown.Since()
 	notifyPublic(cmd, attachment.Sources{}.Named(bodies[0].Party, effective))
 	if s.summary != "" {
 		notify(cmd, "%s", s.summary)
@@ -135,15 +146,12 @@ func (s *Signing) showPreviews(cmd *cobra.Command, f *tx.Founding, operations []
 	if s.preview == nil {
 		return nil
 	}
-	online := sync.OnceValue(func() error {
-		if s.offline(cmd) || s.Flags.Party == "" {
+	online := func() error {
+		if s.Flags.Party == "" {
 			return errors.New("give --api and --party to ask a node")
 		}
-		if s.head(cmd, f) == nil {
-			return errors.New("no node of this network answered: check --api")
-		}
-		return nil
-	})
+		return s.reachable(cmd, f)
+	}
 	for _, outer := range operations {
 		for _, o := range slices.Concat([]tx.Operation{outer}, outer.GetPrepare().GetOperations()) {
 			if err := s.preview(cmd, &o, online); err != nil {

@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/outcome"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -170,7 +173,22 @@ func (in *inboxSession) reviewRequest(r *inbox.Request) ([]tx.PrivateKey, error)
 	}
 	in.summary = strings.Join(notes, "\n")
 	in.requestFiles = inbox.FilesRoute(r.Series.ID())
-	return in.review(in.cmd, &in.founding, signerLines(r, nil), bodies...)
+	ask := func(keys ...tx.PrivateKey) *previewed.Answer { return in.previewRequest(r, keys...) }
+	return in.review(in.cmd, &in.founding, signerLines(r, nil), ask, bodies...)
+}
+
+// previewRequest previews the transactions that are not booked yet, without the signatures that are void.
+func (in *inboxSession) previewRequest(r *inbox.Request, keys ...tx.PrivateKey) *previewed.Answer {
+	rest := r.Series[r.Accepted:]
+	for {
+		answer := in.askPreview(in.cmd, &in.founding, rest, r.Height, keys...)
+		signatures := rest[0].Signed.Signatures
+		void := cosigning.Void(answer.Rejected(), signatures)
+		if void < 0 {
+			return answer
+		}
+		rest = rest.Without(signatures[void].Key)
+	}
 }
 
 func newInboxSubmitCommand(g *access.Flags) *cobra.Command {
@@ -201,6 +219,8 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 	var receipts []*answer
 	var failure error
 	again := in.cmd.Name() == "submit" // that command continues an earlier attempt
+	first := r.Accepted
+	defer func() { in.showBooked(in.cmd, &in.founding, r.Series[first:r.Accepted]) }()
 	for r.State == inbox.Open {
 		p, err := in.try(r)
 		if err == nil && p.Refusal != nil && !force {
@@ -236,6 +256,8 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 			}
 			return errors.Join(in.print(r, nil, receipts), err)
 		}
+		in.bookedAt = answers[0].Height
+		warnOfBreaks(in.cmd, in.ledger, in.bookedAt, slices.Concat(r.Series[r.Accepted].Body.Operations, in.approved))
 		if r.Accepted++; r.Accepted == len(r.Series) {
 			r.State = inbox.Booked
 		}

@@ -52,14 +52,6 @@ func (s *Signing) reachInbox(cmd *cobra.Command) error {
 	return err
 }
 
-// suggestSigners says how to collect the signatures that a rejected transaction lacks. An order file cannot be sent.
-func suggestSigners(cmd *cobra.Command, r *tx.Receipt) {
-	if no := r.Rejection(); no != nil && cosigning.LacksSigners(no) && no.Reason != tx.NotSignedByParty &&
-		!strings.Contains(no.Subject, "a signer of ") {
-		notify(cmd, "carbonledger: note: add further keys with --cosign KEY, or ask for signatures with --send-to PARTY (your own for colleagues)")
-	}
-}
-
 // absentFiles returns a warning for each file of an open request that the service does not hold. It skips those that
 // this command has read, whose upload it has reported.
 func (in *inboxSession) absentFiles(r *inbox.Request) (warnings []string) {
@@ -112,13 +104,14 @@ func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed
 			}
 			sum.Write(id[:])
 		}
-		return in.dispatch(series, keys, hex.EncodeToString(sum.Sum(nil)))
+		return in.dispatch(series, keys, inbox.Envelope{Fingerprint: hex.EncodeToString(sum.Sum(nil)), Height: s.knownHead.GetHeight()})
 	})
 }
 
 // dispatch posts a series, with dry-run signatures by those of the keys that have signed it.
-func (in *inboxSession) dispatch(series inbox.Series, keys []tx.PrivateKey, fingerprint string) error {
-	e, resolver := inbox.Envelope{Note: in.note, Fingerprint: fingerprint}, in.resolver(in.cmd, &in.founding)
+func (in *inboxSession) dispatch(series inbox.Series, keys []tx.PrivateKey, e inbox.Envelope) error {
+	e.Note = in.note
+	resolver := in.resolver(in.cmd, &in.founding)
 	for _, typed := range in.sendTo {
 		party, err := resolver.ID(strings.TrimSpace(typed))
 		if err != nil {
@@ -137,7 +130,7 @@ func (in *inboxSession) dispatch(series inbox.Series, keys []tx.PrivateKey, fing
 	for _, warning := range in.absentFiles(r) {
 		notify(in.cmd, "%s", warning)
 	}
-	return in.show(r)
+	return in.showWithPreview(r)
 }
 
 func (in *inboxSession) post(series inbox.Series, e inbox.Envelope) (*inbox.Request, error) {
@@ -164,7 +157,7 @@ This command adds no signature that can be booked, and submits nothing.`,
 	cmd.Flags().StringVar(&s.note, "note", "", "message for the signers of a new request: "+reasonUsage)
 	return inboxCommand(cmd, cobra.MinimumNArgs(1), func(args []string) error {
 		return s.withInbox(cmd, func(in *inboxSession) error {
-			series, err := in.readSeries(args)
+			series, height, err := in.readSeries(args)
 			if err != nil {
 				return err
 			}
@@ -175,42 +168,42 @@ This command adds no signature that can be booked, and submits nothing.`,
 			if err != nil {
 				return err
 			}
-			return in.dispatch(series, keys, "")
+			return in.dispatch(series, keys, inbox.Envelope{Height: height})
 		})
 	})
 }
 
-// readSeries reads files, or the request that an ID names.
-func (in *inboxSession) readSeries(args []string) (inbox.Series, error) {
+// readSeries reads files, or the request that an ID names. It also returns the height at which the files were made.
+func (in *inboxSession) readSeries(args []string) (_ inbox.Series, height uint64, _ error) {
 	if _, err := os.Stat(args[0]); err != nil && len(args) == 1 && inbox.IsPrefix(args[0]) {
 		id, err := in.Resolve(in.cmd.Context(), inbox.RequestsPath, args[0])
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		r, err := in.Get(in.cmd.Context(), id)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
-		return r.Series, nil
+		return r.Series, 0, nil
 	}
 	var all []cosigning.Part
 	for _, path := range args {
 		content, err := limited.ReadFile(path, cosigning.MaxFileBytes)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		parts, err := cosigning.Decode(content)
 		if err != nil {
-			return nil, exit.Usage(fmt.Errorf("nothing was sent: %s: %w", path, err))
+			return nil, 0, exit.Usage(fmt.Errorf("nothing was sent: %s: %w", path, err))
 		}
 		if _, err := inbox.ReadSeries(in.Domain, parts); err != nil {
-			return nil, exit.Usage(fmt.Errorf("nothing was sent: %s: %w%s", path, err, savedAsText(parts[0].Signed)))
+			return nil, 0, exit.Usage(fmt.Errorf("nothing was sent: %s: %w%s", path, err, savedAsText(parts[0].Signed)))
 		}
-		all = append(all, parts...)
+		all, height = append(all, parts...), cmp.Or(height, cosigning.Height(content))
 	}
 	series, err := inbox.ReadSeries(in.Domain, all)
 	if err != nil {
-		return nil, exit.Usage(fmt.Errorf("nothing was sent: %w", err))
+		return nil, 0, exit.Usage(fmt.Errorf("nothing was sent: %w", err))
 	}
-	return series, nil
+	return series, height, nil
 }

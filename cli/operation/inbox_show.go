@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
@@ -58,8 +59,9 @@ func newInboxShowCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show ID",
 		Short: "Show a request, who has signed and who is next (any party)",
-		Long: `Show all operations of a request, who has signed and who is next. --out also saves an
-open request for "cosign" or, if the name ends in .json, for a desk.`,
+		Long: `Show all operations of a request, who has signed and who is next, with the ledger's
+preview and the records that have changed since it was made. --out also saves an open
+request for "cosign" or, if the name ends in .json, for a desk.`,
 		Example: "  carbonledger inbox show 3f60…" + asParty("hubei"),
 	}
 	cmd.Flags().StringVar(&s.out, "out", "", "new `FILE` for the transaction; several go to FILE.1, FILE.2 and so on")
@@ -71,9 +73,18 @@ open request for "cosign" or, if the name ends in .json, for a desk.`,
 		if err != nil {
 			return err
 		}
-		in.unabridged = true
-		return in.show(r)
+		in.unabridged, s.out = true, "" // this command asks a node in any case
+		return in.showWithPreview(r)
 	})
+}
+
+// showWithPreview is show for a command that has printed no preview before.
+func (in *inboxSession) showWithPreview(r *inbox.Request) error {
+	if r.State == inbox.Open && in.shown == nil {
+		in.shown = in.previewRequest(r)
+		defer printLines(in.cmd, slices.Concat(in.shown.Lines(), in.shown.Since()))
+	}
+	return in.show(r)
 }
 
 func (s *Signing) saveRequest(r *inbox.Request) error {
@@ -132,13 +143,17 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []*a
 		signers[i] = output.Record{Names: []string{"party", "person", "key", "time"}, Values: []any{s.Party, s.Person, s.Key, s.Time}}
 	}
 	out.AddJSON("signers", signers)
+	refusal := in.refusal(r, p)
 	if p != nil && r.State == inbox.Open {
-		out.Add("next", nextStep(r, p))
+		out.Add("next", nextStep(r, p, refusal != ""))
 		out.AddJSON("next_party", p.Party)
 		out.AddJSON("ready", p.Refusal == nil)
 	}
-	if p != nil && p.Refusal != nil && (!p.Incomplete || r.State == inbox.Rejected && p.Untried == 0) {
-		out.Add("refusal", outcome.Rejection(p.Refusal))
+	if refusal != "" {
+		out.Add("refusal", refusal)
+	}
+	if in.unabridged && in.shown != nil {
+		out.AddJSON("preview", in.shown.Record())
 	}
 	var lines output.Lines
 	var records []output.Record
@@ -150,6 +165,23 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []*a
 		out.AddJSON("receipts", records)
 	}
 	return out.Print(in.cmd.OutOrStdout(), in.Flags.JSON)
+}
+
+// refusal says why the ledger has refused a request, or would even with all signatures. It is empty if no cause is known.
+func (in *inboxSession) refusal(r *inbox.Request, p *inbox.Progress) string {
+	switch {
+	case p == nil:
+		return ""
+	case p.Refusal != nil && r.State == inbox.Rejected && (!p.Incomplete || p.Untried == 0):
+		return outcome.Rejection(p.Refusal)
+	case r.State != inbox.Open:
+		return ""
+	case p.Refusal != nil && !p.Incomplete:
+		return previewed.Refusal(p.Refusal)
+	case in.shown != nil:
+		return in.shown.Refusal()
+	}
+	return in.previewRequest(r).Refusal()
 }
 
 func statusRecord(kind string, s inbox.Status) output.Record {
@@ -200,18 +232,18 @@ func signerLines(r *inbox.Request, p *inbox.Progress) output.Lines {
 }
 
 // nextStep says what an open request waits for.
-func nextStep(r *inbox.Request, p *inbox.Progress) string {
+func nextStep(r *inbox.Request, p *inbox.Progress, refused bool) string {
 	awaited := slices.DeleteFunc(r.Awaited(), func(party string) bool { return party == p.Party })
 	next, others := p.Party, strings.Join(awaited, ", ")
 	switch {
 	case r.Series.CheckKnown() != nil:
 		return "only a later release can sign or submit it: install one"
+	case refused:
+		return "remove the cause of the refusal, or withdraw the request"
 	case p.Refusal == nil && others != "":
 		return others + `; the ledger needs no more signatures, so "inbox submit" can book it now`
 	case p.Refusal == nil:
 		return `"inbox submit": the ledger needs no more signatures`
-	case !p.Incomplete:
-		return "remove the cause of the refusal, or withdraw the request"
 	case p.Untried > 0:
 		next = `unknown, because a dry run cannot count signatures from a .tx file; once all have signed, "inbox submit --force"`
 	case p.Role != tx.RoleUnspecified:

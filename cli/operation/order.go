@@ -160,7 +160,9 @@ day may open.`,
 }
 
 // warnOfBreaks reports the differences that accepted reconciliations found. Their receipt does not show them.
-func warnOfBreaks(ctx context.Context, cmd *cobra.Command, c *api.Client, height uint64, operations []tx.Operation) {
+func warnOfBreaks(cmd *cobra.Command, c *api.Client, height uint64, operations []tx.Operation) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), hintTimeout)
+	defer cancel()
 	for _, o := range operations {
 		if o.GetReconcile() == nil {
 			continue

@@ -3,6 +3,7 @@ package operation
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -55,17 +56,31 @@ func printWarnings(cmd *cobra.Command, title pitfall.Text, warnings []pitfall.Wa
 // offline reports whether the command must contact no node: it only writes a file, and none is named.
 func (s *Signing) offline(cmd *cobra.Command) bool { return s.out != "" && !cmd.Flags().Changed("api") }
 
-// head is nil unless a node of this network answers promptly.
+// reachable says why no node can be asked.
+func (s *Signing) reachable(cmd *cobra.Command, f *tx.Founding) error {
+	switch {
+	case s.offline(cmd):
+		return errors.New("give --api and --party to ask a node")
+	case s.bookedAt == 0 && s.head(cmd, f) == nil:
+		return errors.New("no node of this network answered: check --api")
+	}
+	return nil
+}
+
+// head is nil unless a node of this network answers promptly. It asks once.
 func (s *Signing) head(cmd *cobra.Command, f *tx.Founding) *tx.Head {
-	var head *tx.Head
-	err := s.Flags.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) (err error) {
+	if s.askedHead {
+		return s.knownHead
+	}
+	s.askedHead = true
+	_ = s.Flags.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
 		ctx, cancel := context.WithTimeout(ctx, hintTimeout)
 		defer cancel()
-		head, err = c.Head(ctx)
+		head, err := c.Head(ctx)
+		if err == nil && bytes.Equal(head.Chain.GenesisHash, f.Hash[:]) {
+			s.knownHead = head
+		}
 		return err
 	})
-	if err != nil || !bytes.Equal(head.Chain.GenesisHash, f.Hash[:]) {
-		return nil
-	}
-	return head
+	return s.knownHead
 }

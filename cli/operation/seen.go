@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"carbonledger/cli/access"
-	"carbonledger/cli/amount"
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
@@ -146,8 +145,7 @@ func flat(operations []tx.Operation) (all []*tx.Operation) {
 	return all
 }
 
-// beside is what the register says of parties and obligations that operations speak of.
-// It is a node's word, and no part of what is signed.
+// beside names the parties that operations refer to. It comes from a node, and is not signed.
 func (l *looking) beside(operations []tx.Operation) (string, error) {
 	var lines []string
 	for _, id := range partiesOf(flat(operations)) {
@@ -161,41 +159,10 @@ func (l *looking) beside(operations []tx.Operation) (string, error) {
 		}
 		lines = append(lines, fmt.Sprintf("%s is %s", id, strings.TrimSpace(out.Party.Name+" "+out.Party.USCC)))
 	}
-	covers, err := l.covers(flat(operations))
-	if err != nil || len(lines)+len(covers) == 0 {
-		return "", err
+	if len(lines) == 0 {
+		return "", nil
 	}
-	return "According to this node's ledger:\n  " + strings.Join(append(lines, covers...), "\n  ") + "\n", nil
-}
-
-// covers says how obligations stand once the applications are approved.
-func (l *looking) covers(operations []*tx.Operation) (lines []string, err error) {
-	type obligation struct {
-		entity string
-		year   tx.Year
-	}
-	var order []obligation
-	more := map[obligation]tx.Tonnes{}
-	for _, op := range operations {
-		if d := op.GetDecideApplication(); d != nil && d.Approved && d.Beneficiary != "" {
-			o := obligation{d.Beneficiary, d.Year}
-			if _, seen := more[o]; !seen {
-				order = append(order, o)
-			}
-			more[o] += d.Tonnes
-		}
-	}
-	for _, o := range order {
-		out, err := l.c.ListObligations(l.ctx, &api.ListObligationsRequest{Year: o.year, Entity: o.entity})
-		if err != nil {
-			return nil, err
-		}
-		for i := range out.Obligations {
-			d := &out.Obligations[i]
-			lines = append(lines, fmt.Sprintf("with this, %s of %s of %s for %d are covered", amount.Grouped(int64(d.Surrendered+d.Offset+more[o])), amount.Tonnes(d.Due), o.entity, o.year))
-		}
-	}
-	return lines, nil
+	return "According to this node's ledger:\n  " + strings.Join(lines, "\n  ") + "\n", nil
 }
 
 // partyFields hold the id of a party, in every operation that has one.

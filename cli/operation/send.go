@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/terminal"
 	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -27,8 +28,8 @@ import (
 // handOver is how long --wait=false waits.
 const handOver = time.Second
 
-// ask is --dry-run.
-func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t *signed) error {
+// ask is --dry-run, for the transaction with an index in its series.
+func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t *signed, index int) error {
 	out, err := c.Check(ctx, &api.CheckRequest{Transaction: t.raw})
 	if err != nil {
 		return err
@@ -40,13 +41,18 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 				"limit the transaction itself, so send it without --dry-run", state.MaxTransactionWork, status.Head.ProtocolVersion)
 		}
 	}
+	// Check does not try what is only prepared or approved, and knows nothing of the series.
+	if no := s.shown.Rejection; no != nil && r.Reason == tx.Accepted && int(s.shown.RejectedPart) == index {
+		r.Reason, r.Operation, r.Subject, r.Have, r.Want, r.Orders = no.Reason, no.Operation, no.Subject, no.Have, no.Want, nil
+	}
 	if s.Flags.JSON {
 		rec := outcome.Record(r)
 		rec.Add("dry_run", true)
 		rec.Add("checked_at_height", out.Height)
-		if len(t.preview) > 0 {
-			rec.Add("corrections", corrected.JSON(t.preview))
+		if records := t.preview.Corrections(); len(records) > 0 {
+			rec.Add("corrections", corrected.JSON(records))
 		}
+		rec.Add("preview", t.preview.Record())
 		err = rec.Print(cmd.OutOrStdout(), true)
 	} else if no := r.Rejection(); no != nil {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "would be rejected after height %d: %s\n", out.Height, outcome.Rejection(no))
@@ -56,11 +62,10 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	if !s.Flags.JSON && r.Work > 0 && err == nil {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "  work %s\n", outcome.Usage(r))
 	}
-	suggestSigners(cmd, r)
 	if marketClosed(r) {
 		explainClosedMarket(cmd, c)
 	}
-	if r.Reason == tx.Accepted && withdrawsMoney(t.raw) {
+	if r.Reason == tx.Accepted && s.shown.Verdict == preview.NotChecked && withdrawsMoney(t.raw) { // a preview says it
 		fmt.Fprintln(cmd.ErrOrStderr(), "A dry run does not check whether orders lock the money. Pay out only after the receipt.")
 	}
 	return errors.Join(err, outcome.Error(r))
@@ -170,18 +175,18 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 	}
 	answers[0].Retried = answers[0].Retried || t.again
 	a := judge(s.Flags, cmd, t.raw, &answers[0], before)
+	s.bookedAt = a.Height
 	err = s.printReceipt(cmd, t, a)
 	if reference := orderOf(t.raw); reference != "" && s.wait && !s.Flags.JSON && a.Reason == tx.Accepted {
 		showOrder(ctx, cmd, c, &a.Receipt, reference)
 	}
 	if d, failed := tx.Decode(t.raw); failed == nil && s.wait && a.Reason == tx.Accepted {
-		warnOfBreaks(ctx, cmd, c, a.Height, slices.Concat(d.Body.Operations, s.approved))
+		warnOfBreaks(cmd, c, a.Height, slices.Concat(d.Body.Operations, s.approved))
 	}
 	if s.prepare && !s.Flags.JSON && a.Reason == tx.Accepted {
 		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  it waits for another person of %s: carbonledger approve %s\n", a.Party, t.id)
 		err = errors.Join(err, said)
 	}
-	suggestSigners(cmd, &a.Receipt)
 	if marketClosed(&a.Receipt) {
 		explainClosedMarket(cmd, c)
 	}

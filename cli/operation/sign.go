@@ -2,8 +2,7 @@ package operation
 
 import (
 	"bufio"
-	"crypto/rand"
-	"encoding/hex"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -14,6 +13,8 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/cosigning"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
@@ -58,6 +59,15 @@ type Signing struct {
 	skipped int
 	// accepted counts the transactions that Run has seen accepted.
 	accepted int
+	// bookedAt is the height of the last receipt.
+	bookedAt uint64
+	// shown is the ledger's preview, once it has been printed.
+	shown *previewed.Answer
+	// outdated says what has changed since a request was made. It is shown last before the prompt.
+	outdated []string
+	// knownHead is nil if no node answered.
+	knownHead *tx.Head
+	askedHead bool
 }
 
 // AddFlags registers them.
@@ -65,7 +75,7 @@ func (s *Signing) AddFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&s.reference, "reference", "", "idempotency key: the party's own name for this transaction, not used before (default: random)")
 	f.StringVar(&s.expiry, "expiry", "", "ledger time after which it must not be booked, such as 2024-01-02T15:00:00+08:00, or 2h from now (default: never; 30 days with --send-to)")
-	f.StringVar(&s.out, "out", "", "only sign, into this new file; needs no network")
+	f.StringVar(&s.out, "out", "", "only sign, into this new file; needs no network, and shows a preview only with --api")
 	f.StringArrayVar(&s.cosign, "cosign", nil, personsUsage)
 	f.StringSliceVar(&s.sendTo, "send-to", nil, "ask colleagues and these `PARTIES` to sign in their inbox; name your own party for colleagues only")
 	f.StringVar(&s.note, "send-note", "", "message for the signers, with --send-to")
@@ -127,8 +137,8 @@ type signed struct {
 	file string
 	// again: it may be on the ledger already.
 	again bool
-	// preview has the corrections that were shown before signing.
-	preview []tx.CorrectionRecord
+	// preview is what a dry run prints as JSON.
+	preview *previewed.Answer
 }
 
 // Run shows, signs and sends one transaction for each list of operations, in
@@ -152,7 +162,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 			lists[i] = []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: lists[i]}}}}
 		}
 	}
-	bodies, err := s.bodies(&f, lists)
+	bodies, err := s.bodies(&f, lists, s.requestHeight(cmd, &f))
 	if err != nil {
 		return err
 	}
@@ -167,20 +177,29 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 			return err
 		}
 	}
+	var series inbox.Series
 	for _, b := range bodies {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(b, f.Hash.String())))
+		series = append(series, inbox.Transaction{Body: b})
 	}
-	previews := s.previewConsequences(cmd, &f, bodies...)
 	s.showWaysOut(cmd, &f, slices.Concat(lists...))
+	if !tx.KnownOperations(slices.Concat(lists...)...) { // they can repeat an order or a record of a later release
+		return cosigning.ErrLater
+	}
+	err = s.showPreview(cmd, &f, func(keys ...tx.PrivateKey) *previewed.Answer { return s.askPreview(cmd, &f, series, 0, keys...) })
+	if err != nil {
+		return err
+	}
+	if s.approved != nil {
+		s.outdated = s.shown.Since()
+	}
+	s.suggestSigners(cmd)
 	files, err := s.planUploads(cmd, slices.Concat(lists...))
 	if err != nil {
 		return err
 	}
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
-	}
-	if !tx.KnownOperations(slices.Concat(lists...)...) { // they can repeat an order or a record of a later release
-		return cosigning.ErrLater
 	}
 	slips := s.checkSeries(cmd, &f, s.Flags.Party, slices.Concat(lists...))
 	s.warnOfPitfalls(cmd, &f, s.Flags.Party, slices.Concat(lists...))
@@ -199,7 +218,10 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 		if all[i], err = s.sign(f.Hash, b, keys); err != nil {
 			return err
 		}
-		all[i].again, all[i].preview = again[i], previews[i]
+		all[i].again, all[i].preview = again[i], s.shown
+		if s.dryRun && s.Flags.JSON && len(all) > 1 { // each is checked and printed alone
+			all[i].preview = s.askPreview(cmd, &f, series[i:i+1], 0, keys...)
+		}
 	}
 	if s.requesting() {
 		return s.request(cmd, keys, all)
@@ -223,19 +245,20 @@ func (s *Signing) Check() error {
 	return s.checkRequest()
 }
 
-func (s *Signing) bodies(f *tx.Founding, lists [][]tx.Operation) ([]*tx.Body, error) {
+// requestHeight is the ledger's height if transactions will wait for other signers, and a node is asked. Otherwise it is 0.
+func (s *Signing) requestHeight(cmd *cobra.Command, f *tx.Founding) uint64 {
+	if s.out == "" && !s.requesting() || s.offline(cmd) {
+		return 0
+	}
+	return s.head(cmd, f).GetHeight()
+}
+
+func (s *Signing) bodies(f *tx.Founding, lists [][]tx.Operation, height uint64) ([]*tx.Body, error) {
 	expiry, err := parseExpiry(s.expiry, time.Now())
 	if err != nil {
 		return nil, exit.Usage(err)
 	}
-	reference := s.reference
-	if reference == "" {
-		var b [12]byte
-		if _, err := rand.Read(b[:]); err != nil {
-			return nil, fmt.Errorf("make a reference: %w", err)
-		}
-		reference = "cli-" + hex.EncodeToString(b[:])
-	}
+	reference := cmp.Or(s.reference, cosigning.NewReference(height))
 	var bodies []*tx.Body
 	for i, operations := range lists {
 		b := &tx.Body{ChainId: f.ChainID, Party: s.Flags.Party, Reference: reference, Expiry: expiry, Operations: operations}
@@ -379,13 +402,17 @@ func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey,
 		}
 		return err
 	}
+	if !s.dryRun && s.wait {
+		before := s.accepted
+		defer func() { s.showBooked(cmd, f, seriesOf(all[:s.accepted-before]...)) }()
+	}
 	for i := range all {
 		if i > 0 { // each transaction has the whole timeout
 			cancel()
 			ctx, cancel = s.Flags.Patience(cmd)
 		}
 		if s.dryRun {
-			err = s.ask(ctx, cmd, c, &all[i])
+			err = s.ask(ctx, cmd, c, &all[i], i)
 		} else {
 			err = s.submit(ctx, cmd, c, &all[i])
 		}

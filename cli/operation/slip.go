@@ -47,6 +47,7 @@ func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, ope
 			open = append(open, slip.Value)
 		}
 	}
+	printLines(cmd, s.outdated)
 	if len(open) == 0 || s.dryRun || slices.Contains(s.unusual, slips.Code()) {
 		return Confirm(cmd, s.Yes)
 	}

@@ -53,6 +53,9 @@ func NewSubmitCommand(g *access.Flags) *cobra.Command {
 each. For a directory, its *.tx files are sent in order of name. Sending a file again
 is always safe: the ledger answers with the first receipt.
 
+With --party, --key and --genesis, and up to 10 files, it also prints the figures that each
+has booked, and warns of records that had changed since the file was made.
+
 With --journal, every file is recorded on disk before it is sent, and so is its receipt.
 After a failure, the same command resumes: files that have a receipt are not sent again.
 
@@ -68,6 +71,7 @@ Exit code 1 if a withdrawal of all orders was booked earlier, unless its sender'
 	}
 	cmd.Flags().StringVar(&s.journal, "journal", "", "file that records what was sent and answered")
 	cmd.Flags().BoolVar(&s.again, "again", false, "the files were sent before: without a receipt their outcome stays unknown, exit code 4")
+	cmd.Flags().String(access.PassphraseFlag, "", "file with the passphrase of --key, which only reads the figures")
 	return cmd
 }
 
@@ -108,6 +112,7 @@ func (s *submission) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	run := newSending(cmd, s, c, j, len(all))
+	run.warnIfOutdated(all)
 	return run.all(cmd.Context(), all)
 }
 
@@ -270,6 +275,9 @@ type sending struct {
 	failure error
 	// files is set once an accepted transaction names files for a document service.
 	files bool
+	// reader asks for previews and booked figures. It is nil if none are shown.
+	reader   *Signing
+	founding tx.Founding
 }
 
 func newSending(cmd *cobra.Command, s *submission, c *api.Client, j *journal, n int) *sending {
@@ -388,6 +396,7 @@ func (r *sending) batch(ctx context.Context, all []signed) error {
 		if err := r.show(&all[i], answers[i]); err != nil {
 			return err
 		}
+		r.showEffects(&all[i], &answers[i].Receipt)
 	}
 	return unnoted
 }
@@ -449,6 +458,10 @@ func (r *sending) finish() error {
 			before = fmt.Sprintf("; %d of them before, by the journal", r.before)
 		}
 		fmt.Fprintf(r.cmd.ErrOrStderr(), "%d accepted, %d rejected%s\n", r.accepted, r.refused, before)
+	}
+	if r.reader == nil && r.accepted > 0 {
+		notify(r.cmd, "carbonledger: note: the records were not compared, and no figures are shown: for those, submit up to %d "+
+			"files (also again) with --party, --key and --genesis", mostExplained)
 	}
 	if r.files {
 		notify(r.cmd, "carbonledger: note: submit does not upload the files that transactions name. Unless that was done before, their sender runs:\n  %s",

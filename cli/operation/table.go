@@ -264,7 +264,7 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 	rows *[]bulk.Item,
 ) (more bool, err error) {
 	rest, no, err := bulk.Sift(t, *rows, func(operations []tx.Operation) (*tx.Rejection, error) {
-		bodies, err := (&Signing{Flags: s.Flags}).bodies(f, [][]tx.Operation{operations})
+		bodies, err := (&Signing{Flags: s.Flags}).bodies(f, [][]tx.Operation{operations}, 0)
 		if err != nil {
 			return nil, err
 		}
@@ -287,8 +287,7 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 		*rows = rest
 		return false, errTooMuchWork
 	case (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare || s.requesting()):
-		t.Notes = append(t.Notes, bilingual.New("尚待他人签署，各行已与账本比对，但未试运行",
-			"others have yet to sign, so the rows were compared with the ledger but not tried on it"))
+		// The preview tries the rows with the missing signatures.
 	default:
 		bulk.Refuse(rest, no, outcome.Numbers(no))
 	}

@@ -27,7 +27,8 @@ func printOrders(b *strings.Builder, orders []tx.ReceiptOrder) {
 	}
 }
 
-func orderRecords(orders []tx.ReceiptOrder) []output.Record {
+// OrderRecords returns orders and their fills as --json prints them.
+func OrderRecords(orders []tx.ReceiptOrder) []output.Record {
 	all := make([]output.Record, len(orders))
 	for i, o := range orders {
 		fills := make([]output.Record, len(o.Fills))

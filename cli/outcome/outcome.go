@@ -139,7 +139,7 @@ func Record(r *tx.Receipt) output.Record {
 		rec.Add("stored_bytes", r.Stored)
 	}
 	if len(r.Orders) > 0 {
-		rec.Add("orders", orderRecords(r.Orders))
+		rec.Add("orders", OrderRecords(r.Orders))
 	}
 	return rec
 }

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/node/api"
@@ -291,7 +292,7 @@ func (q *querying) prepared() *cobra.Command {
 		Use: "prepared [PARTY]", Args: cobra.MaximumNArgs(1),
 		Short: "Prepared transactions and their approvals (the party, registry, ministry, auditor)",
 	}
-	columns := []string{"id", "party", "state", "signers", "lapses", "operations"}
+	columns := []string{"id", "party", "state", "signers", "lapses", "operations", "refusal"}
 	return q.list(cmd, access.Named, "prepared", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListPrepared(ctx, &api.ListPreparedRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
 		if err != nil {
@@ -303,7 +304,8 @@ func (q *querying) prepared() *cobra.Command {
 			for k := range o.Operations {
 				operations = append(operations, sentence.Figures.Describe(&o.Operations[k], o.Party)...)
 			}
-			t.Row(o.Id, o.Party, choice.PreparedStates.Word(o.State), len(o.Signers), o.Lapses, operations)
+			t.Row(o.Id, o.Party, choice.PreparedStates.Word(o.State), len(o.Signers), o.Lapses, operations,
+				previewed.RefusalOfPrepared(ctx, cmd, q.g, c, o))
 		}
 		return out.Page, nil
 	})

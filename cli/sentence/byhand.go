@@ -242,7 +242,10 @@ func refounding(o *tx.Refound) (lines []string) {
 	for i := range o.Validators {
 		lines = append(lines, Figures.fill("{Name} in {Site} {Voter?goes on|follows}", &o.Validators[i], "")[0])
 	}
-	return append(lines, Figures.fill("removed as validators: {Lost}\nany of them that survived can rejoin with a new data directory\nwhat keeps the lost ones off: {Off}\nrefounding {Number}, decision {Document}, the log is now {LogOrigin}", o, "")...)
+	const rest = "removed as validators: {Lost}\nany of them that survived can rejoin with a new data directory\n" +
+		"what keeps the lost ones off: {Off}\nrefounding {Number}, decision {Document}, the log is now {LogOrigin}\n" +
+		"the log's new key: {LogKey}"
+	return append(lines, Figures.fill(rest, o, "")...)
 }
 
 func keyLines(keys []tx.ProvenKey) (lines []string) {

@@ -134,6 +134,7 @@ var mayImport = map[string][]string{
 	"cli/internal/relay":    {"node/api/...", "tx"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api/...", "tx"},
 
+	"cli/internal/previewed": {"cli/access", "cli/amount", "cli/outcome", "cli/output", "node/api/...", "tx"},
 	"cli/internal/corrected": {"cli/output", "node/api/...", "state/rule", "tx/..."},
 
 	"cli/internal/remedy":       {"state", "state/rule", "tx"},
@@ -156,7 +157,7 @@ var mayImport = map[string][]string{
 	"cli/internal/attachment": {"cli/access", "cli/exit", "cli/terminal", "tx"},
 
 	"cli/internal/cosigning":               {"tx"},
-	"cli/internal/documents/inbox":         {"node/api", "state", "tx"},
+	"cli/internal/documents/inbox":         {"node/api/...", "state", "tx"},
 	"cli/internal/documents/inbox/service": {"node/api", "state/party", "state/rule", "tx"},
 
 	"cli/internal/practice": command("cli/access", "cli/local", "cli/localnet", "cli/operator"),

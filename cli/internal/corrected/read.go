@@ -48,11 +48,11 @@ func OfParty(ctx context.Context, c *api.Client, in corrections.ListPartyCorrect
 		return out.GetCorrections(), out.GetPage(), err
 	})
 	slices.SortStableFunc(records, func(a, b tx.CorrectionRecord) int { return cmp.Compare(a.Height, b.Height) })
-	return withoutCopies(records), err
+	return WithoutCopies(records), err
 }
 
-// withoutCopies drops the copies of a record that the ledger keeps for the statements of further parties.
-func withoutCopies(records []tx.CorrectionRecord) []tx.CorrectionRecord {
+// WithoutCopies drops the copies of a record that the ledger keeps for the statements of further parties.
+func WithoutCopies(records []tx.CorrectionRecord) []tx.CorrectionRecord {
 	holder := map[string]string{}
 	return slices.DeleteFunc(records, func(r tx.CorrectionRecord) bool {
 		party := r.Party
@@ -77,7 +77,7 @@ func Preview(ctx context.Context, c *api.Client, dryRun []byte) ([]tx.Correction
 	if corrections.IsUnsupported(err) {
 		return nil, nil
 	}
-	return withoutCopies(out.GetCorrections()), err
+	return WithoutCopies(out.GetCorrections()), err
 }
 
 // Details returns the details of obligations. Zero values do not filter.

@@ -97,8 +97,13 @@ func ReadLater(d tx.Domain, raw []byte) *tx.Decoded {
 // Parties returns what a request file claims about the parties of its keys.
 func Parties(content []byte) map[string]string { return claims(content).Parties }
 
-// Height returns the height at which a request file claims to have been made, or 0.
-func Height(content []byte) uint64 { return claims(content).Height }
+// Height returns the height at which a request file or a binary transaction claims to have been made, or 0.
+func Height(content []byte) uint64 {
+	if t, err := tx.Decode(content); err == nil {
+		return HeightOf(t.Body.Reference)
+	}
+	return claims(content).Height
+}
 
 func claims(content []byte) (f file) {
 	_ = json.Unmarshal(textfile.DecodeIfText(content), &f) // a binary transaction claims nothing
@@ -129,4 +134,10 @@ func Void(no *tx.Rejection, signatures []tx.Signature) int {
 	}
 	key, _, _ := strings.Cut(no.Subject, " ")
 	return slices.IndexFunc(signatures, func(s tx.Signature) bool { return s.Key.String() == key })
+}
+
+// Temporary reports whether a rejection can end by itself while a request waits.
+func Temporary(no *tx.Rejection) bool {
+	return slices.Contains([]tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, tx.NotYetTraded, tx.CarryOverNotOpen},
+		no.Reason)
 }

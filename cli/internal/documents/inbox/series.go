@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/cosigning"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -164,6 +165,46 @@ func (s Series) Parts() (parts []cosigning.Part, err error) {
 		}
 	}
 	return parts, nil
+}
+
+// Without returns a copy without the signatures of a key.
+func (s Series) Without(key tx.PublicKey) Series {
+	s = slices.Clone(s)
+	for i, t := range s {
+		rest := slices.DeleteFunc(slices.Clone(t.Signed.Signatures), func(s tx.Signature) bool { return s.Key.Equal(&key) })
+		s[i].Signed.Signatures, s[i].Dry = rest, onlyBy(t.Dry, rest)
+	}
+	return s
+}
+
+// PreviewParts encodes the series for a preview, in which the keys sign only for a dry run. The series does not change.
+func (s Series) PreviewParts(d tx.Domain, keys ...tx.PrivateKey) (parts []preview.Part, err error) {
+	if len(s) > cosigning.MaxParts {
+		return nil, fmt.Errorf("a preview covers at most %d transactions", cosigning.MaxParts)
+	}
+	parts = make([]preview.Part, len(s))
+	for i, t := range s {
+		if parts[i], err = t.previewPart(d, keys); err != nil {
+			return nil, err
+		}
+	}
+	return parts, nil
+}
+
+func (t Transaction) previewPart(d tx.Domain, keys []tx.PrivateKey) (p preview.Part, err error) {
+	if len(t.Signed.Signatures) == 0 && len(keys) > 0 { // the first key may have to salt the body
+		p.DryRun, err = tx.NewDryRun(d, t.Body, keys...)
+		return p, err
+	}
+	for _, key := range keys {
+		if err := t.sign(&t.Dry, tx.NewDryRun, d, key); err != nil {
+			return p, err
+		}
+	}
+	if p.Signed, err = t.Signed.Marshal(); err == nil && len(t.Dry) > 0 {
+		p.DryRun, err = t.encode(t.Dry)
+	}
+	return p, err
 }
 
 // Files returns the files that the transactions name.

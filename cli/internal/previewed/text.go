@@ -1,0 +1,147 @@
+// Package previewed words the ledger's previews for the commands. It has no code for any operation.
+package previewed
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/internal/cosigning"
+	"carbonledger/cli/internal/term"
+	"carbonledger/cli/outcome"
+	"carbonledger/internal/correctiontext"
+	"carbonledger/node/api/preview"
+	"carbonledger/tx"
+)
+
+// Answer is the ledger's preview of transactions, or what it has booked for them.
+type Answer struct{ preview.PreviewResponse }
+
+// None returns the answer that stands for a missing preview.
+func None(cause string) *Answer { return &Answer{preview.PreviewResponse{Explanation: cause}} }
+
+// Lines returns the verdict, who must still sign, and the effects.
+func (a *Answer) Lines() (lines []string) {
+	explanation := strings.TrimSpace(a.Explanation + " " + a.ExplanationChinese)
+	switch {
+	case a.Verdict == preview.Rejected:
+		return []string{"carbonledger: warning: the ledger REFUSES this, whoever else signs: " + a.Refusal(),
+			"  无论何人再签署，账本现均不受理：" + a.ExplanationChinese}
+	case a.Verdict != preview.Accepted:
+		return append([]string{"carbonledger: note: there is no preview 无预览: " + explanation}, a.signers()...)
+	case a.Booked:
+		lines = []string{"This is booked already. 此业务已登记。"}
+	default:
+		lines = []string{fmt.Sprintf("Preview at height %d: the ledger accepts this once it is signed. 预览：签齐后账本将受理。", a.Height)}
+		if lines = append(lines, a.signers()...); len(a.Missing) == 0 {
+			lines = append(lines, "  Nobody else must sign. 无须他人再签署。")
+		}
+	}
+	if explanation != "" {
+		lines = append(lines, "  "+explanation)
+	}
+	for _, o := range a.Orders {
+		lines = append(lines, fmt.Sprintf("  order 申报 %s of %s: %s of %s traded",
+			o.Reference, o.Party, amount.Tonnes(o.Filled), amount.Tonnes(o.Filled+o.Remaining)))
+		for _, f := range o.Fills {
+			lines = append(lines, fmt.Sprintf("    fill 成交: %s at %s, fee %s", amount.Tonnes(f.Tonnes), f.Price, amount.Yuan(f.Fee)))
+		}
+	}
+	return append(lines, a.Effects()...)
+}
+
+func (a *Answer) signers() (lines []string) {
+	for _, s := range a.Missing {
+		who := s.Party
+		if role := term.Of(s.Role); who == "" {
+			who = "any " + role.EN + " 任一" + role.ZH
+		}
+		if s.Persons > 0 {
+			who += fmt.Sprintf(" (%d more 还需%[1]d人)", s.Persons)
+		}
+		if s.TooFewPersons {
+			who += ", which has TOO FEW persons with valid keys: add a key first 有效密钥的人数不足，请先添加密钥"
+		}
+		lines = append(lines, "  Must still sign 尚须签署: "+who)
+	}
+	return lines
+}
+
+// Effects returns the changed figures and the corrections. It is the same before and after a booking that goes as previewed.
+func (a *Answer) Effects() []string {
+	lines := figureLines(a.Changes)
+	if a.Omitted > 0 {
+		lines = append(lines, fmt.Sprintf("  %d further figures did not fit the answer. 另有%[1]d项未列出。", a.Omitted))
+	}
+	records := a.Corrections()
+	for i := range records {
+		records[i].Height = 0 // leaves out who recorded it and when
+	}
+	if len(records) > 0 {
+		lines = slices.Concat(lines, []string{"Consequences:"}, indented(correctiontext.English.Lines(records...)),
+			[]string{"后果："}, indented(correctiontext.Chinese.Lines(records...)))
+	}
+	return lines
+}
+
+func indented(lines []string) []string {
+	for i := range lines {
+		lines[i] = "  " + lines[i]
+	}
+	return lines
+}
+
+// Corrections returns the records of corrections.
+func (a *Answer) Corrections() (records []tx.CorrectionRecord) {
+	written, _ := preview.Written[tx.CorrectionRecord](&a.PreviewResponse) // a damaged one shows as far as it was read
+	for _, w := range written {
+		records = append(records, *w.After)
+	}
+	return corrected.WithoutCopies(records)
+}
+
+// Since says what has changed since an earlier request was made.
+func (a *Answer) Since() []string {
+	switch {
+	case a.Booked:
+		return nil
+	case a.SinceHeight == 0:
+		return []string{"carbonledger: note: it was not checked whether the records have changed since this request was made. " +
+			"未核对发起后相关记录是否变更。"}
+	case len(a.Outdated) == 0:
+		return nil
+	}
+	return append([]string{fmt.Sprintf("carbonledger: warning: OUTDATED REQUEST: these records have changed since it was made at "+
+		"height %d (then -> now), and it may undo that. 此请求发起后，以下记录已变更（当时 -> 现在），签署可能覆盖该变更。", a.SinceHeight)},
+		figureLines(a.Outdated)...)
+}
+
+// Rejected returns the rejection, or nil.
+func (a *Answer) Rejected() *tx.Rejection {
+	if a.Rejection == nil {
+		return nil
+	}
+	return a.Rejection.Rejection()
+}
+
+// Refusal words the rejection, and is empty if there is none.
+func (a *Answer) Refusal() string {
+	if a.Rejection == nil {
+		return ""
+	}
+	text := Refusal(a.Rejected())
+	if a.RejectedPart > 0 {
+		text = fmt.Sprintf("transaction %d: %s", a.RejectedPart+1, text)
+	}
+	return text
+}
+
+// Refusal words why a waiting request cannot be booked.
+func Refusal(no *tx.Rejection) string {
+	if cosigning.Temporary(no) {
+		return "not now: " + outcome.Rejection(no)
+	}
+	return outcome.Rejection(no)
+}

@@ -1,0 +1,148 @@
+package operation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/previewed"
+	"carbonledger/internal/correcting"
+	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+// previewFunc asks what transactions will do once these keys and all others have signed.
+type previewFunc func(keys ...tx.PrivateKey) *previewed.Answer
+
+// showPreview prints the preview before a signature. It fails only if the keys cannot be opened, so that nobody is asked
+// for a passphrase twice.
+func (s *Signing) showPreview(cmd *cobra.Command, f *tx.Founding, ask previewFunc) error {
+	var keys []tx.PrivateKey
+	if s.reachable(cmd, f) == nil {
+		var err error
+		if keys, err = s.Keys(cmd); err != nil {
+			return err
+		}
+	}
+	s.shown = ask(keys...)
+	printLines(cmd, s.shown.Lines())
+	return nil
+}
+
+// askPreview reads as --party, or else as the sender. The keys sign only for a dry run. since is the height at which
+// the transactions were made. After a failure, the answer says why there is no preview.
+func (s *Signing) askPreview(cmd *cobra.Command, f *tx.Founding, series inbox.Series, since uint64, keys ...tx.PrivateKey,
+) *previewed.Answer {
+	if slices.ContainsFunc(series[0].Body.Operations, func(o tx.Operation) bool { return o.GetRefound() != nil }) {
+		return previewed.None("no ledger can try a forced recovery 强制恢复无法在账本上试运行")
+	}
+	in := &preview.PreviewRequest{SinceHeight: since, MinHeight: s.bookedAt}
+	var out *preview.PreviewResponse
+	err := s.reachable(cmd, f)
+	if err == nil {
+		in.Parts, err = series.PreviewParts(f.Hash, keys...)
+	}
+	if err == nil {
+		out, err = s.sendPreview(cmd, f, cmp.Or(s.Flags.Party, series.Sender()), in)
+	}
+	if api.IsDenied(err) && s.Flags.Party == "" {
+		err = fmt.Errorf("%w: give --party with your own party", err)
+	}
+	if err != nil {
+		return previewed.None(exit.Message(err))
+	}
+	return &previewed.Answer{PreviewResponse: *out}
+}
+
+func (s *Signing) sendPreview(cmd *cobra.Command, f *tx.Founding, reader string, in *preview.PreviewRequest,
+) (*preview.PreviewResponse, error) {
+	config, e1 := s.Flags.ClientConfig(cmd, access.Anonymous)
+	key, e2 := s.Flags.OpenKey(cmd, s.Flags.Key)
+	if err := errors.Join(e1, e2); err != nil {
+		return nil, err
+	}
+	config.Party, config.Key, config.Domain = reader, &key, f.Hash
+	c, err := api.NewClient(config)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = c.Close() }()
+	ctx, cancel := s.Flags.Patience(cmd)
+	defer cancel()
+	if s.Yes && !s.dryRun { // a script goes on anyway
+		ctx, cancel = context.WithTimeout(ctx, hintTimeout)
+		defer cancel()
+	}
+	return preview.Ask(ctx, c, in)
+}
+
+// showBooked prints the figures of accepted transactions, unless the preview has just shown the same.
+func (s *Signing) showBooked(cmd *cobra.Command, f *tx.Founding, series inbox.Series) {
+	if len(series) == 0 {
+		return
+	}
+	shown := s.shown != nil && s.shown.Verdict == preview.Accepted
+	booked := s.askPreview(cmd, f, series, 0)
+	switch effects := booked.Effects(); {
+	case !booked.Booked || len(effects) == 0 && booked.Explanation != "":
+		notify(cmd, "carbonledger: note: the booked figures cannot be shown: %s", booked.Explanation)
+	case shown && slices.Equal(effects, s.shown.Effects()):
+	case len(effects) > 0:
+		printLines(cmd, append([]string{"Booked 已登记:"}, effects...))
+	case shown && len(s.shown.Missing) == 0: // else it waits for approvals
+		notify(cmd, "Unlike its preview, this changed no figure. 与预览不同，此业务未改变任何数值。")
+	}
+}
+
+// suggestSigners says how to collect the signatures that a transaction lacks, if it is about to be sent without them.
+func (s *Signing) suggestSigners(cmd *cobra.Command) {
+	if len(s.shown.Missing) > 0 && s.out == "" && !s.prepare && !s.requesting() && s.approved == nil {
+		notify(cmd, "carbonledger: note: add further keys with --cosign KEY, or ask for signatures with --send-to PARTY "+
+			"(your own for colleagues)")
+	}
+}
+
+func printLines(cmd *cobra.Command, lines []string) {
+	if len(lines) > 0 {
+		notify(cmd, "%s", strings.Join(lines, "\n"))
+	}
+}
+
+// seriesOf decodes transactions that this command has verified or signed.
+func seriesOf(all ...signed) (series inbox.Series) {
+	for _, t := range all {
+		if d, err := tx.Decode(t.raw); err == nil {
+			series = append(series, inbox.Transaction{Body: &d.Body, Signed: d.Transaction})
+		}
+	}
+	return series
+}
+
+// printReceipt prints a receipt. JSON also has the corrections that were recorded, which every validator keeps.
+func (s *Signing) printReceipt(cmd *cobra.Command, t *signed, a *answer) error {
+	if !s.Flags.JSON {
+		return a.print(cmd.OutOrStdout())
+	}
+	out := a.record()
+	operations := slices.Concat(seriesOf(*t)[0].Body.Operations, s.approved)
+	if a.Reason == tx.Accepted && !s.prepare && s.wait && slices.ContainsFunc(operations, correcting.Possible) {
+		_ = s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error { // the receipt stands
+			records, err := corrected.OfReceipt(ctx, c, &a.Receipt)
+			if len(records) > 0 {
+				out.Add("corrections", corrected.JSON(records))
+			}
+			return err
+		})
+	}
+	return out.Print(cmd.OutOrStdout(), true)
+}

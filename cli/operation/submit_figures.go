@@ -1,0 +1,40 @@
+package operation
+
+import (
+	"carbonledger/cli/internal/cosigning"
+	"carbonledger/tx"
+)
+
+// mostExplained is how many files submit shows figures for. Each costs two queries, which would slow a bulk submission.
+const mostExplained = 10
+
+// warnIfOutdated says what has changed since the files were made, if the command can read as a party.
+func (r *sending) warnIfOutdated(all []signed) {
+	g := r.s.g
+	f, err := g.Founding()
+	if err != nil || g.Party == "" || g.Key == "" || len(all) > mostExplained {
+		return
+	}
+	if _, err := g.OpenKey(r.cmd, g.Key); err != nil { // submitting needs no key
+		notify(r.cmd, "carbonledger: note: %v", err)
+		return
+	}
+	r.reader, r.founding = &Signing{Flags: g, Yes: true}, f
+	for _, t := range all {
+		series := seriesOf(t)
+		printLines(r.cmd, r.reader.askPreview(r.cmd, &f, series, cosigning.HeightOf(series[0].Body.Reference)).Since())
+	}
+}
+
+// showEffects prints what an accepted transaction has booked.
+func (r *sending) showEffects(t *signed, receipt *tx.Receipt) {
+	if receipt.Reason != tx.Accepted {
+		return
+	}
+	series := seriesOf(*t)
+	warnOfBreaks(r.cmd, r.client, receipt.Height, series[0].Body.Operations)
+	if r.reader != nil {
+		r.reader.bookedAt = receipt.Height
+		r.reader.showBooked(r.cmd, &r.founding, series)
+	}
+}
