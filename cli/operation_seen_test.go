@@ -154,7 +154,8 @@ func TestDecideSaysWhatItDecides(t *testing.T) {
 	sees := []string{
 		"approve the surrender of 400 t (four hundred tonnes) of CEA23 of entity-2 for its obligation of 2023 (application S-3): this cannot be undone",
 		"in all 3 operations, 900 t", "entity-1: Surrendered for 2023 2023年度已清缴量: 0 t -> 500 t",
-		"entity-1: Not yet covered for 2023 2023年度未清缴量: 500 t -> 0 t", "entity-2: Not yet covered for 2023 2023年度未清缴量: 500 t -> 100 t",
+		"entity-1: Not yet covered for 2023 2023年度未清缴量: 500 t -> 0 t",
+		"entity-2: Not yet covered for 2023 2023年度未清缴量: 500 t -> 100 t",
 	}
 	out := s.Does("region", "application", "decide", "entity-1/S-0", "entity-1/S-1", "entity-2/S-3", "--approve", "--prepare")
 	id := regexp.MustCompile(`approve ([0-9a-f]{64})`).FindStringSubmatch(out)[1]

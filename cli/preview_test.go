@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"regexp"
@@ -16,6 +17,7 @@ import (
 	"carbonledger/node/api"
 	"carbonledger/state"
 	"carbonledger/tx"
+	"carbonledger/tx/keyfile"
 )
 
 const (
@@ -99,7 +101,8 @@ func TestFirstSignerLearnsTheRefusal(t *testing.T) {
 	w.shows(r.Out, "MISSING_SECOND_PERSON")
 	w.shows(r.Err, previewPassed, figure, "--cosign KEY")
 	got := w.previewJSON("bank", wrong+" --dry-run")
-	w.equal(got.Reason+" "+got.Preview.Verdict+" "+got.Preview.Rejection.Reason, "MISSING_SECOND_PERSON REJECTED UNKNOWN_COUNTERPARTY")
+	w.equal(got.Reason+" "+got.Preview.Verdict+" "+got.Preview.Rejection.Reason,
+		"MISSING_SECOND_PERSON REJECTED UNKNOWN_COUNTERPARTY")
 	got = w.previewJSON("bank", right+" --dry-run")
 	w.equal(fmt.Sprint(got.Preview.Missing, got.Preview.Changes[0]), "[{bank}] {money balance entity-1 0 900}")
 
@@ -133,7 +136,7 @@ func TestSenderLearnsThatARequestCannotSucceed(t *testing.T) {
 		}
 	}
 	for _, list := range lists() {
-		w.lacks(list, "INSUFFICIENT")
+		w.lacks(list, "INSUFFICIENT", "not checked")
 	}
 	w.equal(w.do("bank", "inbox list").Next, "another person of bank")
 	w.Does("bank", "withdraw", "--from", "entity-1", "--yuan", "30")
@@ -161,7 +164,8 @@ func TestOlderRequestSaysWhatItUndoes(t *testing.T) {
 			"inbox sign " + request, "inbox sign " + sent, "approve " + prepared,
 			"cosign --out never.tx " + dir + "/1.tx", "cosign --out never.tx " + dir + "/saved.tx",
 		} {
-			shown, _, _ := strings.Cut(w.says(exit.BadUsage, "registry/registry-2", line).Err, "carbonledger: nothing was signed")
+			shown, _, _ := strings.Cut(w.says(exit.BadUsage, "registry/registry-2", line).Err,
+				"carbonledger: nothing was signed")
 			all = append(all, shown)
 		}
 		return append(all, w.says(exit.Done, "registry", "inbox show", request).Err)
@@ -179,7 +183,8 @@ func TestOlderRequestSaysWhatItUndoes(t *testing.T) {
 			t.Errorf("the change is not last before the question:\n%s", shown)
 		}
 	}
-	w.equal(fmt.Sprint(w.previewJSON("registry", "inbox show", request).Preview.Outdated), "[{account name entity-1 First Right}]")
+	w.equal(fmt.Sprint(w.previewJSON("registry", "inbox show", request).Preview.Outdated),
+		"[{account name entity-1 First Right}]")
 	w.shows(w.says(exit.Done, "registry/registry-2", "cosign --yes --out", dir+"/n.tx", dir+"/named.tx").Err, notCompared)
 	w.says(exit.Done, "registry/registry-2", "cosign --yes --out", dir+"/2.tx", dir+"/1.tx")
 	w.shows(w.says(exit.Done, "registry", "submit", dir+"/2.tx").Err, outdated, change, "Booked", `"Right" -> "Tpyo"`)
@@ -190,7 +195,8 @@ func TestIrreversibleOperationsShowTonnes(t *testing.T) {
 	w := newWorld(t, "--parameter", "obligation.deadline.2023=2024-01-31")
 	province := []string{"--cosign", w.keyFile("region"), "--cosign", w.keyFile("region-2")}
 	w.Does("registry", append(strings.Fields(issue), province...)...)
-	w.Does("verifier", "verification", "record", "--entity", "entity-1", "--year", "2023", "--tonnes", "500", "--report", strings.Repeat("ab", 32))
+	w.Does("verifier", "verification", "record", "--entity", "entity-1", "--year", "2023", "--tonnes", "500",
+		"--report", strings.Repeat("ab", 32))
 	w.Does("region", "obligation", "set", "--entity", "entity-1", "--year", "2023", "--tonnes", "500")
 	w.Does("timekeeper", "clock", "set", "2024-02-05T09:00:00+08:00")
 	for _, c := range []struct{ line, figure string }{
@@ -228,8 +234,12 @@ func TestDryRunOfATakingNamesItsFills(t *testing.T) {
 	}
 	clitest.RefuseShown(t, clitest.Run(take...).Err, "Booked", "warning", "note")
 
+	m.does("entity-1", "order place CEA23 sell 5 --price 85.00 --prepare")
+	waiting := clitest.MustRun(t, m.As("entity-1", "query", "prepared", "entity-1", "--json")...)
+	clitest.RequireShown(t, waiting, `"state":"waiting"`, `"refusal":""`)
 	m.does("timekeeper", "clock set 2024-01-02T16:00:00+08:00")
-	r := clitest.Run(m.As("entity-1", strings.Fields("order place CEA23 sell 1 --price 79.00 --yes --out "+t.TempDir()+"/1.tx")...)...)
+	late := strings.Fields("order place CEA23 sell 1 --price 79.00 --yes --out " + t.TempDir() + "/1.tx")
+	r := clitest.Run(m.As("entity-1", late...)...)
 	clitest.RequireShown(t, r.Err, previewRefused, "not now: ")
 }
 
@@ -270,6 +280,8 @@ func TestWithoutPreview(t *testing.T) {
 	w.shows(r.Err, noPreview, "this validator's release has no previews")
 	w.lacks(r.Err, previewPassed, previewRefused)
 	w.equal(w.previewJSON("bank", deposit, "--dry-run").Preview.Verdict, "NOT_CHECKED")
+	w.prepares("bank", deposit)
+	w.shows(w.says(exit.Done, "bank", "query prepared").Out, "not checked")
 	id := w.do("bank", deposit, "--send-to", "bank").Request
 	w.equal(w.do("bank", "inbox list").Next, "another person of bank")
 	w.shows(w.says(exit.Done, "bank/bank-2", sign, id).Err, noPreview, notCompared)
@@ -307,7 +319,8 @@ func TestTablePreviewIsASummary(t *testing.T) {
 	longtest.Slow(t)
 	w := newWorld(t)
 	table := workbook(t, openFirms(t, w.Solo, 12))
-	r := w.says(exit.Done, "registry", "issue --stage final --instrument CEA23 --document D-1 --yes --send-to region --table", table)
+	r := w.says(exit.Done, "registry",
+		"issue --stage final --instrument CEA23 --document D-1 --yes --send-to region --table", table)
 	w.shows(r.Err, "12 accounts in all 合计: CEA23 held CEA23持有量: 0 t -> 150,000 t")
 	w.lacks(r.Err, "firm-7: ")
 }
@@ -318,7 +331,8 @@ func TestEveryPathReportsBreaks(t *testing.T) {
 	const day, warning = "2024-01-02", "2024-01-02 is NOT reconciled: money"
 	w.Does("exchange", "day", "open", day)
 	w.Does("exchange", "day", "close", day)
-	w.Does("exchange", "day", "state", day, "--trades", "0", "--tonnes", "0", "--yuan", "0", "--tradable", "CEA22=0", "--tradable", "CEA23=0")
+	w.Does("exchange", "day", "state", day, "--trades", "0", "--tonnes", "0", "--yuan", "0",
+		"--tradable", "CEA22=0", "--tradable", "CEA23=0")
 	for _, money := range []string{"7", "0"} {
 		w.Does("bank", "day", "state", day, "--money", money)
 		id := w.do("registry", "day reconcile --yes --send-to registry", day).Request
@@ -328,4 +342,20 @@ func TestEveryPathReportsBreaks(t *testing.T) {
 			w.shows(w.says(exit.Done, "registry/registry-2", sign, id).Err, warning)
 		}
 	}
+}
+
+func TestPreviewNeedsThePassphraseOnce(t *testing.T) {
+	longtest.Slow(t)
+	w := newWorld(t)
+	w.must(keyfile.Write(w.keyFile("locked"), w.key("bank"), "a long passphrase", keyfile.Options{}))
+	// Like a terminal, a pipe gives the passphrase only once.
+	pipe, typed, err := os.Pipe()
+	w.must(err)
+	defer pipe.Close()
+	_, err = typed.WriteString("a long passphrase\n")
+	w.must(errors.Join(err, typed.Close()))
+	r := w.says(exit.Done, "bank/locked", deposit, "--cosign", w.keyFile("bank-2"), "--pending", t.TempDir(),
+		"--passphrase-file", fmt.Sprint("/dev/fd/", pipe.Fd()))
+	w.shows(r.Err, previewPassed)
+	w.lacks(r.Err, "note")
 }

@@ -11,7 +11,6 @@ import (
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/paging"
-	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
@@ -190,7 +189,7 @@ func (l *looking) list(cmd *cobra.Command, g *access.Flags, p *tx.Prepared) erro
 	r.Add("operations", append(operations, sentence.ControlTotal(p.Operations)...))
 	r.Add("signed_by", signedText(p, signers))
 	r.Add("until", p.Lapses)
-	if refusal := previewed.RefusalOfPrepared(l.ctx, cmd, g, l.c, p); refusal != "" {
+	if refusal := l.listed.Refusal(l.ctx, cmd, g, l.c, p); refusal != "" {
 		r.Add("refusal", refusal)
 	}
 	if err := r.Print(cmd.OutOrStdout(), g.JSON); err != nil || g.JSON {

@@ -104,7 +104,8 @@ func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed
 			}
 			sum.Write(id[:])
 		}
-		return in.dispatch(series, keys, inbox.Envelope{Fingerprint: hex.EncodeToString(sum.Sum(nil)), Height: s.knownHead.GetHeight()})
+		e := inbox.Envelope{Fingerprint: hex.EncodeToString(sum.Sum(nil)), Height: s.knownHead.GetHeight()}
+		return in.dispatch(series, keys, e)
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/paging"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -20,10 +21,11 @@ import (
 // looking reads what somebody must see before she signs. What a node says here is not
 // taken on trust: an id is recomputed, and a decision repeats what it decides.
 type looking struct {
-	ctx   context.Context
-	c     *api.Client
-	f     tx.Founding
-	party string
+	ctx    context.Context
+	c      *api.Client
+	f      tx.Founding
+	party  string
+	listed previewed.PreparedList
 }
 
 // look runs see, which reads as --party does.

@@ -43,7 +43,8 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	}
 	// Check does not try what is only prepared or approved, and knows nothing of the series.
 	if no := s.shown.Rejection; no != nil && r.Reason == tx.Accepted && int(s.shown.RejectedPart) == index {
-		r.Reason, r.Operation, r.Subject, r.Have, r.Want, r.Orders = no.Reason, no.Operation, no.Subject, no.Have, no.Want, nil
+		r.Reason, r.Operation, r.Subject, r.Have, r.Want = no.Reason, no.Operation, no.Subject, no.Have, no.Want
+		r.Orders = nil
 	}
 	if s.Flags.JSON {
 		rec := outcome.Record(r)

@@ -186,8 +186,8 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	if !tx.KnownOperations(slices.Concat(lists...)...) { // they can repeat an order or a record of a later release
 		return cosigning.ErrLater
 	}
-	err = s.showPreview(cmd, &f, func(keys ...tx.PrivateKey) *previewed.Answer { return s.askPreview(cmd, &f, series, 0, keys...) })
-	if err != nil {
+	ask := func(keys ...tx.PrivateKey) *previewed.Answer { return s.askPreview(cmd, &f, series, 0, keys...) }
+	if err := s.showPreview(cmd, &f, ask); err != nil {
 		return err
 	}
 	if s.approved != nil {

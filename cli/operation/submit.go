@@ -460,8 +460,8 @@ func (r *sending) finish() error {
 		fmt.Fprintf(r.cmd.ErrOrStderr(), "%d accepted, %d rejected%s\n", r.accepted, r.refused, before)
 	}
 	if r.reader == nil && r.accepted > 0 {
-		notify(r.cmd, "carbonledger: note: the records were not compared, and no figures are shown: for those, submit up to %d "+
-			"files (also again) with --party, --key and --genesis", mostExplained)
+		notify(r.cmd, "carbonledger: note: the records were not compared, and no figures are shown: for those, "+
+			"submit up to %d files (also again) with --party, --key and --genesis", mostExplained)
 	}
 	if r.files {
 		notify(r.cmd, "carbonledger: note: submit does not upload the files that transactions name. Unless that was done before, their sender runs:\n  %s",

@@ -293,6 +293,7 @@ func (q *querying) prepared() *cobra.Command {
 		Short: "Prepared transactions and their approvals (the party, registry, ministry, auditor)",
 	}
 	columns := []string{"id", "party", "state", "signers", "lapses", "operations", "refusal"}
+	var listed previewed.PreparedList
 	return q.list(cmd, access.Named, "prepared", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListPrepared(ctx, &api.ListPreparedRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
 		if err != nil {
@@ -305,7 +306,7 @@ func (q *querying) prepared() *cobra.Command {
 				operations = append(operations, sentence.Figures.Describe(&o.Operations[k], o.Party)...)
 			}
 			t.Row(o.Id, o.Party, choice.PreparedStates.Word(o.State), len(o.Signers), o.Lapses, operations,
-				previewed.RefusalOfPrepared(ctx, cmd, q.g, c, o))
+				listed.Refusal(ctx, cmd, q.g, c, o))
 		}
 		return out.Page, nil
 	})

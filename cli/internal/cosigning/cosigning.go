@@ -138,6 +138,6 @@ func Void(no *tx.Rejection, signatures []tx.Signature) int {
 
 // Temporary reports whether a rejection can end by itself while a request waits.
 func Temporary(no *tx.Rejection) bool {
-	return slices.Contains([]tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, tx.NotYetTraded, tx.CarryOverNotOpen},
-		no.Reason)
+	reasons := []tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, tx.NotYetTraded, tx.CarryOverNotOpen}
+	return slices.Contains(reasons, no.Reason)
 }

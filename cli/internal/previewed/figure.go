@@ -25,7 +25,8 @@ func figureLines(figures []preview.Figure) (lines []string) {
 		lines = append(lines, fmt.Sprintf("  %s: %s -> %s", name, value(before), value(after)))
 	}
 	if more := len(lines) - mostLines; more > 1 {
-		lines = append(lines[:mostLines], fmt.Sprintf(`  … and %d more: see --json with --dry-run or "inbox show" 另有%[1]d项`, more))
+		lines = append(lines[:mostLines],
+			fmt.Sprintf(`  … and %d more: see --json with --dry-run or "inbox show" 另有%[1]d项`, more))
 	}
 	return lines
 }
@@ -75,6 +76,7 @@ func total(group []preview.Figure) preview.Figure {
 		before, after = before+b, after+a
 	}
 	sum := group[0]
-	sum.Party, sum.Before, sum.After = fmt.Sprintf("%d accounts in all 合计", len(group)), fmt.Sprint(before), fmt.Sprint(after)
+	sum.Party = fmt.Sprintf("%d accounts in all 合计", len(group))
+	sum.Before, sum.After = fmt.Sprint(before), fmt.Sprint(after)
 	return sum
 }

@@ -12,20 +12,33 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// RefusalOfPrepared says why the ledger would refuse a waiting transaction of --party. It is empty if no cause is known.
-func RefusalOfPrepared(ctx context.Context, cmd *cobra.Command, g *access.Flags, c *api.Client, p *tx.Prepared) string {
+// mostTried bounds the previews of one list, each of which costs a signature and a query.
+const mostTried = 50
+
+// PreparedList tries the prepared transactions that one command lists.
+type PreparedList struct{ tried int }
+
+// Refusal says why the ledger would refuse a waiting transaction of --party, or that this was not checked. It is empty
+// for one that can succeed, and for all others.
+func (l *PreparedList) Refusal(ctx context.Context, cmd *cobra.Command, g *access.Flags, c *api.Client, p *tx.Prepared,
+) string {
+	const unknown = "not checked"
 	if p.State != tx.PreparedWaiting || p.Party != g.Party {
 		return ""
+	}
+	l.tried++
+	if l.tried > mostTried {
+		return unknown
 	}
 	f, e1 := g.Founding()
 	key, e2 := g.OpenKey(cmd, g.Key)
 	if e1 != nil || e2 != nil {
-		return ""
+		return unknown
 	}
 	body := &tx.Body{ChainId: f.ChainID, Party: p.Party, Reference: rand.Text(), Expiry: p.Lapses, Operations: p.Operations}
 	out, err := preview.Check(ctx, c, f.Hash, body, key)
-	if err != nil {
-		return ""
+	if err != nil || out.Verdict == preview.NotChecked {
+		return unknown
 	}
 	return (&Answer{*out}).Refusal()
 }

@@ -21,7 +21,8 @@ func (a *Answer) Record() (r output.Record) {
 	missing := []output.Record{}
 	for _, s := range a.Missing {
 		missing = append(missing, output.Record{
-			Names: []string{"party", "role", "persons", "too_few_persons"}, Values: []any{s.Party, s.Role, s.Persons, s.TooFewPersons},
+			Names:  []string{"party", "role", "persons", "too_few_persons"},
+			Values: []any{s.Party, s.Role, s.Persons, s.TooFewPersons},
 		})
 	}
 	r.Add("missing", missing)

@@ -34,7 +34,8 @@ func (a *Answer) Lines() (lines []string) {
 	case a.Booked:
 		lines = []string{"This is booked already. 此业务已登记。"}
 	default:
-		lines = []string{fmt.Sprintf("Preview at height %d: the ledger accepts this once it is signed. 预览：签齐后账本将受理。", a.Height)}
+		lines = []string{fmt.Sprintf("Preview at height %d: the ledger accepts this once it is signed. "+
+			"预览：签齐后账本将受理。", a.Height)}
 		if lines = append(lines, a.signers()...); len(a.Missing) == 0 {
 			lines = append(lines, "  Nobody else must sign. 无须他人再签署。")
 		}
@@ -46,7 +47,8 @@ func (a *Answer) Lines() (lines []string) {
 		lines = append(lines, fmt.Sprintf("  order 申报 %s of %s: %s of %s traded",
 			o.Reference, o.Party, amount.Tonnes(o.Filled), amount.Tonnes(o.Filled+o.Remaining)))
 		for _, f := range o.Fills {
-			lines = append(lines, fmt.Sprintf("    fill 成交: %s at %s, fee %s", amount.Tonnes(f.Tonnes), f.Price, amount.Yuan(f.Fee)))
+			lines = append(lines, fmt.Sprintf("    fill 成交: %s at %s, fee %s",
+				amount.Tonnes(f.Tonnes), f.Price, amount.Yuan(f.Fee)))
 		}
 	}
 	return append(lines, a.Effects()...)
@@ -108,13 +110,14 @@ func (a *Answer) Since() []string {
 	case a.Booked:
 		return nil
 	case a.SinceHeight == 0:
-		return []string{"carbonledger: note: it was not checked whether the records have changed since this request was made. " +
-			"未核对发起后相关记录是否变更。"}
+		return []string{"carbonledger: note: it was not checked whether the records have changed since this request " +
+			"was made. 未核对发起后相关记录是否变更。"}
 	case len(a.Outdated) == 0:
 		return nil
 	}
-	return append([]string{fmt.Sprintf("carbonledger: warning: OUTDATED REQUEST: these records have changed since it was made at "+
-		"height %d (then -> now), and it may undo that. 此请求发起后，以下记录已变更（当时 -> 现在），签署可能覆盖该变更。", a.SinceHeight)},
+	return append([]string{fmt.Sprintf("carbonledger: warning: OUTDATED REQUEST: these records have changed since it "+
+		"was made at height %d (then -> now), and it may undo that. "+
+		"此请求发起后，以下记录已变更（当时 -> 现在），签署可能覆盖该变更。", a.SinceHeight)},
 		figureLines(a.Outdated)...)
 }
 
