@@ -16,7 +16,7 @@ var accountKinds = map[string]Kind{
 		s.party = m.Party
 		s.add("group", "所属集团", "Corporate group", m.Group)
 	})},
-	"correction": {method: everything, whole: true},
+	"correction": {method: everything, whole: true, appended: true},
 	"parameter":  {name: "parameter", method: public, list: parameter},
 	"calendar": {name: "calendar", method: public, list: message(func(s *sheet, c *tx.SetCalendar) {
 		s.about("", "%v年", "%v", c.Year)

@@ -31,7 +31,7 @@ type Viewer struct {
 
 // Reads reports whether the reader may know all that a rule can learn from a record.
 func (v *Viewer) Reads(key string, value []byte) bool {
-	return v.admits(audience{method: Of(key).method}, Change{Key: key, After: value})
+	return Of(key).appended || v.admits(audience{method: Of(key).method}, Change{Key: key, After: value})
 }
 
 // admits reports whether the reader belongs to the audience of something in a record.

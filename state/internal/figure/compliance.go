@@ -55,6 +55,7 @@ var complianceKinds = map[string]Kind{
 		s.method = public
 		s.add("cut", "%v配额核减比例（%）", "Cut of the allocation for %v (%)", c.Percent)
 	})},
+	"lot": {appended: true},
 	"application": {name: "application", method: "ListApplications", list: message(func(s *sheet, a *tx.Application) {
 		s.about(a.Applicant, "申请%v", "application %v", a.Application)
 		s.add("tonnes", "%v的数量", "Tonnes of %v", a.Tonnes)

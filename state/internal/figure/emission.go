@@ -32,6 +32,7 @@ var emissionKinds = map[string]Kind{
 		}
 		s.aboutYear(y.Entity, y.Year)
 		s.add("declared", "%v生产设施", "Facilities in %v", strings.Join(ids, ", "))
+		s.add("verifications", "%v核查次数", "Verifications of %v", y.Verifications)
 	})},
 	"facility": {name: "facility", method: emissionData, list: message(func(s *sheet, f *tx.Facility) {
 		s.about(f.Entity, "%v年度设施%v", "facility %[2]v in %[1]v", f.Year, f.Id)

@@ -25,6 +25,8 @@ type Kind struct {
 	list func(s *sheet, value []byte)
 	// whole is set if answers also have the record itself.
 	whole bool
+	// appended records are only added under the next number. No rule reads one, so no result depends on them.
+	appended bool
 	// Transient records change too often for their earlier values to be kept.
 	Transient bool
 

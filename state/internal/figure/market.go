@@ -15,9 +15,9 @@ var marketKinds = map[string]Kind{
 		s.about("", "%v", "%v", d.Day)
 		s.add("reconciled", "%v对账一致", "Statements for %v agree", d.Reconciled)
 		s.add("differences", "%v对账差异项数", "Differences in the statements for %v", int64(len(d.Breaks)))
-		s.add("stated_tonnes", "交易机构报送的%v成交量", "Tonnes that the exchange states for %v", d.Exchange.GetTonnes())
-		s.add("stated_amount", "交易机构报送的%v成交额", "Amount that the exchange states for %v", d.Exchange.GetAmount())
-		s.add("stated_money", "结算银行报送的%v资金总额", "Money that the bank states for %v", d.Bank.GetMoney())
+		s.addIfSet("stated_tonnes", "交易机构报送的%v成交量", "Tonnes that the exchange states for %v", d.Exchange.GetTonnes())
+		s.addIfSet("stated_amount", "交易机构报送的%v成交额", "Amount that the exchange states for %v", d.Exchange.GetAmount())
+		s.addIfSet("stated_money", "结算银行报送的%v资金总额", "Money that the bank states for %v", d.Bank.GetMoney())
 	})},
 	"instrument": {name: "instrument", method: public, list: message(func(s *sheet, i *tx.CreateInstrument) {
 		s.about("", "%v", "%v", i.Instrument)
@@ -55,7 +55,7 @@ func order(s *sheet, o *tx.OrderRecord) {
 	}
 	s.party, s.subject = o.Party, o.Reference
 	s.chineseTitle = chinese + o.Instrument + "（每吨" + o.LimitPrice.String() + "元）"
-	s.englishTitle = english + " " + o.Instrument + " at " + o.LimitPrice.String()
+	s.englishTitle = english + " " + o.Instrument + " at " + o.LimitPrice.String() + " yuan"
 	s.add("open", "%v的未成交量", "Open of the order to %v", open)
 	s.add("filled", "%v的已成交量", "Filled of the order to %v", o.Filled)
 }
