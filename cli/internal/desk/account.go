@@ -144,8 +144,13 @@ func (v *visit) addOwnApplications(a *agenda) {
 
 // needless reports whether an application was for an obligation of which nothing is left to surrender.
 func (v *visit) needless(a *tx.Application) bool {
-	return a.Kind != tx.CancellationApplication && a.Kind != tx.CarryOverApplication &&
-		v.readBalance(balance{party: cmp.Or(a.Beneficiary, a.Applicant), measure: tonnesNotApplied, year: a.Year}) <= 0
+	if a.Kind == tx.CancellationApplication || a.Kind == tx.CarryOverApplication {
+		return false
+	}
+	in := &api.ListObligationsRequest{Year: a.Year, Entity: cmp.Or(a.Beneficiary, a.Applicant)}
+	out, err := v.desk.client.ListObligations(v.ctx, in)
+	v.failUnlessMissing(err)
+	return !slices.ContainsFunc(out.GetObligations(), func(o tx.Obligation) bool { return stillDue(&o) > o.Submitted })
 }
 
 func accountScreens() []*screen {

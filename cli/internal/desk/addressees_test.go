@@ -25,7 +25,7 @@ func TestRequestOnAClockAheadOfTheWall(t *testing.T) {
 	o := newOffice(newNetwork(t, "", "--start", "2090-03-01T08:00:00+08:00"))
 	p := o.seat("registry")
 	check := p.propose("en/actions/CreateInstrument", "Instrument", "CEA90", "Vintage", "2090", "Price", "70.00", "From", "2090-06-01")
-	contains(t, check.text(), "Other people must sign", "needs the signatures of the ")
+	contains(t, check.text(), "Other people must sign", "your colleagues; Ministry.")
 	contains(t, p.post(check.path).text(), "Expires 2090-03-31", "Deadline 2090-03-31")
 }
 

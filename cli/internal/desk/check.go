@@ -2,6 +2,7 @@ package desk
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"carbonledger/cli/internal/desk/draft"
@@ -62,7 +63,11 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	case d.Refusal != nil:
 		p.Title = v.T("账本不会受理此业务", "The ledger would reject this")
 		p.Lead = v.T("这只是试运行：没有签署或登记任何内容。", "This was only a dry run. Nothing was signed or booked.")
-		p.Add(v.explainRejection(d.Refusal, d.Operations()))
+		why := v.explainRejection(d.Refusal, effective(d))
+		if changed := v.changedBook(d, d.Refusal); changed != nil && d.Revised {
+			why, back.Text = changed, v.T("按最新盘口重新申报", "Get a new quote")
+		}
+		p.Add(why)
 	case d.Expired():
 		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("试运行已超过%v分钟，请返回后重新提交。",
 			"The dry run is more than %v minutes old. Go back and submit the form again.", int(draft.Lifetime.Minutes()))})
@@ -74,22 +79,40 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	default:
 		p.Add(v.routeMessage(d))
 	}
-	if back.Primary = true; d.Refusal != nil || d.Expired() {
+	p.Add(v.verdict(d)...)
+	back.Primary = true
+	if d.Refusal != nil || d.Expired() {
 		p.Add(v.summary(d)...)
 		p.Add(page.Buttons{back})
+		raiseWarnings(p)
 		return
 	}
-	figures, overdrawn := v.beforeAndAfter(d)
-	p.Add(v.summary(d, slices.Concat(figures, v.consequences(d), v.keyNotes(d), v.technicalNotes(d))...)...)
+	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signingButtons(d)}
+	if d.Revised {
+		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(topWarning{&page.Message{Tone: page.Waiting,
+			Title: v.T("签名页生成后账本已有变动，因此没有签名。请重新核对。",
+				"The ledger changed while this page was open, so nothing was signed. Check it again.")}}))
+		sign.Fields = []page.Field{heightField(d)}
+	}
+	p.Add(v.summary(d, slices.Concat(v.effects(d), v.keyNotes(d), v.technicalNotes(d))...)...)
 	p.Add(v.wayOut(d))
 	raiseWarnings(p)
 	checks, slips := v.seriesChecks(d)
-	p.Blocks = slices.Concat(v.obstacles(d, overdrawn), v.pitfalls(d), checks, p.Blocks)
-	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signingButtons(d)}
+	p.Blocks = slices.Concat(v.pitfalls(d), checks, p.Blocks)
 	v.addRepetition(p, sign, d)
 	v.addSlips(p, sign, d, slips)
 	v.addUploadRefusal(p, sign, d)
 	p.Add(sign)
+}
+
+// heightField returns, with a form, the height of the preview that its page has shown.
+func heightField(d *draft.Draft) page.Field {
+	return page.Field{Name: "height", Control: page.Hidden, Value: strconv.FormatUint(d.Preview.GetHeight(), 10)}
+}
+
+func (v *visit) shownHeight() uint64 {
+	height, _ := strconv.ParseUint(v.in.Values.Get("height"), 10, 64) // 0 confirms nothing
+	return height
 }
 
 // topWarning is a part of a summary that the signer must see first.

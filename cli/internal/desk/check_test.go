@@ -253,5 +253,10 @@ func TestSigningPageNamesRealIdentifiers(t *testing.T) {
 	for _, p := range state.Parameters() {
 		check(&tx.SetParameter{Name: family.Replace(p.Name), Value: p.Default})
 	}
-	check(&tx.SetPolicy{Operation: "Surrender", Persons: 2}, "业务 配额清缴申请", "须签署人数 账本规定的最低人数 2")
+	check(&tx.SetPolicy{Operation: "Surrender", Persons: 2}, "业务 配额清缴申请")
+	n.addKey("entity-1", "李伟", "all")
+	policy := mainText(d.PreviewPage("entity-1", page.Chinese, form.Wrap(&tx.SetPolicy{Operation: "Surrender", Persons: 2})))
+	contains(t, policy, "须签署人数：配额清缴申请 账本规定的最低人数 2")
+	policy, _, _ = strings.Cut(policy, "技术信息")
+	onlyChinese(t, "the figures of a policy", policy, "entity-1")
 }

@@ -71,7 +71,7 @@ func TestMarketSuspensionIsShownToTheExchange(t *testing.T) {
 	for _, version := range []uint32{1, 2, 3} {
 		n := wrap(t, clitest.NewSoloOn(t, version))
 		n.run("exchange day open 2024-01-02", "exchange trading suspend --document S")
-		p, colleague := n.person("exchange"), n.person("exchange-2")
+		p := n.person("exchange")
 		contains(t, p.get("zh/day").text(), "全部品种已暂停交易")
 		p.doesNotSee(p.get("zh/day"), "交易中")
 		contains(t, p.get("en/").text(), "Resume trading in all vintages", "Suspended")
@@ -80,8 +80,7 @@ func TestMarketSuspensionIsShownToTheExchange(t *testing.T) {
 		check := p.propose(resume, "Instrument", "CEA23", "Suspended", "no", "Document", "R")
 		contains(t, check.text(), hint)
 		if version >= 3 { // before, one person decides
-			p.post(check.path)
-			contains(t, colleague.approveAll().text(), "NOTHING_CHANGED", hint)
+			contains(t, check.text(), "The ledger would reject this", "NOTHING_CHANGED")
 		}
 
 		n.run("exchange trading suspend --instrument CEA22 --document S2", "exchange trading resume --document R2")

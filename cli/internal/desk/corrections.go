@@ -9,10 +9,12 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/internal/term"
 	"carbonledger/internal/correcting"
 	"carbonledger/internal/correctiontext"
 	"carbonledger/node/api/corrections"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -52,55 +54,40 @@ func (v *visit) correctionsTable(title page.Text, records []tx.CorrectionRecord)
 
 // consequences shows the corrections that a draft would record, or has recorded.
 func (v *visit) consequences(d *draft.Draft) []page.Block {
-	operations := d.Operations()
-	for _, prepared := range originOf(d).prepared {
-		operations = append(operations, prepared.GetOperations()...)
-	}
+	operations := effective(d)
 	if !v.hasCorrections() || !slices.ContainsFunc(operations, correcting.Possible) {
 		return nil
 	}
-	var all []tx.CorrectionRecord
-	for i := range d.Parts {
-		records, err := v.consequencesOf(&d.Parts[i], d.State == draft.Answered)
-		if err != nil && all == nil && !slices.ContainsFunc(operations, correcting.Stated) {
-			return nil // routine business, which seldom corrects anything
-		} else if err != nil {
-			_, m := v.explainError(err)
-			return []page.Block{&page.Message{Tone: page.Waiting, Lines: append([]string{m.Title}, m.Lines...),
-				Title: v.T("无法显示此业务的后果。", "The consequences cannot be shown.")}}
-		}
-		all = append(all, records...)
-	}
-	if len(all) == 0 && d.State == draft.Unsigned && d.Route != draft.Send && slices.ContainsFunc(effective(d), alwaysRecorded) {
-		return []page.Block{&page.Message{Tone: page.Bad,
-			Title: v.T("按现状，签齐后账本很可能拒绝此更正。", "As things stand, the ledger will probably refuse this correction."),
-			Lines: []string{v.T("试算没有得出任何后果。请核对原记录是否已被更正，以及须收回的资金是否可用。",
-				"Its preview has no result. Check that the entry has not been corrected meanwhile, and that any money to take back is free.")}}}
+	all, err := v.correctionsOf(d)
+	if err != nil && slices.ContainsFunc(operations, correcting.Stated) { // routine business seldom corrects anything
+		_, m := v.explainError(err)
+		return []page.Block{&page.Message{Tone: page.Waiting, Lines: append([]string{m.Title}, m.Lines...),
+			Title: v.T("无法显示此业务的后果。", "The consequences cannot be shown.")}}
 	} else if len(all) == 0 {
 		return nil
 	}
-	if d.State == draft.Answered {
+	if d.State == draft.Answered || d.Preview.GetBooked() {
 		return []page.Block{v.correctionsTable(text("已登记的后果", "Recorded consequences"), all)}
 	}
 	return []page.Block{v.correctionsTable(text("按账本现状计算的后果", "Consequences, as the ledger stands now"), all)}
 }
 
-func (v *visit) consequencesOf(p *draft.Part, answered bool) ([]tx.CorrectionRecord, error) {
-	if p.Receipt != nil {
-		return corrected.OfReceipt(v.ctx, v.desk.client, p.Receipt)
-	} else if answered {
-		return nil, nil
+// correctionsOf takes the records from a draft's preview. Booked ones, and those without a preview, need a query.
+func (v *visit) correctionsOf(d *draft.Draft) (all []tx.CorrectionRecord, err error) {
+	if d.State != draft.Answered && d.Preview.GetVerdict() != preview.NotChecked {
+		return (&previewed.Answer{PreviewResponse: *d.Preview}).Corrections(), nil
 	}
-	raw, err := v.desk.drafts.OwnDryRun(p)
-	if err != nil {
-		return nil, err
+	for i := 0; i < len(d.Parts) && err == nil; i++ {
+		var records []tx.CorrectionRecord
+		var raw []byte
+		if p := &d.Parts[i]; p.Receipt != nil {
+			records, err = corrected.OfReceipt(v.ctx, v.desk.client, p.Receipt)
+		} else if raw, err = p.DryRun(); err == nil && d.State != draft.Answered {
+			records, err = corrected.Preview(v.ctx, v.desk.client, raw)
+		}
+		all = append(all, records...)
 	}
-	return corrected.Preview(v.ctx, v.desk.client, raw)
-}
-
-// alwaysRecorded reports whether an operation leaves a record unless it is refused.
-func alwaysRecorded(op tx.Operation) bool {
-	return slices.Contains([]string{"CorrectPayment", "ReverseSurrender", "CorrectEmissions", "CorrectBalance", "AmendInstrument"}, op.Name())
+	return all, err
 }
 
 // correctionRecords returns what the desk may read of a party and of kinds, oldest first. Empty values do not filter.

@@ -154,7 +154,10 @@ func allocationEntries(v *visit, s entryScope) (all []bookedEntry) {
 }
 
 func (v *visit) adjustmentForm(firm, instrument string) entryForm {
-	allocated := tx.Tonnes(v.readBalance(balance{party: firm, measure: tonnesAdjusted, instrument: instrument}))
+	out, err := v.desk.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: firm, Instrument: instrument})
+	v.failUnlessMissing(err)
+	a := out.GetAllocation()
+	allocated := cmp.Or(a.FinalTonnes, a.PreTonnes) + a.Adjusted
 	o, ask := &tx.IssueAllowances{To: firm, Instrument: instrument, Stage: tx.Adjustment}, "Tonnes Document TableSha256"
 	if v.hasCorrections() {
 		ask += " Reason"

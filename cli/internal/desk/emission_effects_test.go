@@ -72,7 +72,7 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 		}
 	}
 	about := "?Entity=entity-1&Year=2025&Document=D-1"
-	contains(t, officer.post("zh/actions/ConfirmVerification"+about, "Tonnes", "2,355,346").text(), "是2,366,974吨，不是2,355,346吨")
+	contains(t, officer.post("zh/actions/ConfirmVerification"+about, "Tonnes", "2,355,346").text(), "账本上为2,366,974吨，本次为2,355,346吨")
 	bothSign(officer.propose("zh/actions/ConfirmVerification"+about, "Tonnes", "2,366,974吨"), effect...)
 	contains(t, officer.get(gridYear).html, "委托重新核查", "actions/CommissionBody?Entity=entity-1&amp;Year=2025")
 	signs(company, company.propose("zh/actions/FileObjection"+about, "Text", "皮带秤已校准"), effect...)

@@ -141,9 +141,9 @@ func TestGridKeepsNewerFilings(t *testing.T) {
 	newer := p.editGrid(grid, gridCell(12, coal), "102000")
 	p.post(newer.path)
 	contains(t, p.post(newer.path).text(), "没有重复提交")
-	contains(t, p.post(report.path).text(), "没有签名", "新的提交：unit-1，12月。")
+	contains(t, p.post(report.path).text(), "没有签名", "unit-1 2025年12月存证的版本：当时为1，现为2。")
 	refused := p.post(stale.path)
-	contains(t, refused.text(), "没有签名", "新的提交：unit-1，12月。")
+	contains(t, refused.text(), "没有签名", "unit-1 2025年12月存证的版本：当时为1，现为2。")
 	p.post(other.path)
 	links := p.links(refused)
 	back := links[slices.IndexFunc(links, func(l string) bool { return strings.Contains(l, "emissions/grid") })]
@@ -193,7 +193,7 @@ func TestGridReportAndVerification(t *testing.T) {
 		t.Errorf("the corrections are %v, want %v", got, want)
 	}
 	n.run("verifier emission verify entity-1 --year 2025 --file " + sheet + " --cosign " + n.keyPath("verifier-3") + " --corrections " + table)
-	contains(t, verifier.post(s.path).text(), "没有签名", "新的提交：核查结果。")
+	contains(t, verifier.post(s.path).text(), "没有签名", "2025年度核查次数（Entity 1）：当时为0，现为1。")
 	contains(t, verifier.get(path).html, `value="660"`, `value="铭牌"`)
 	contains(t, company.get(gridYear).text(), "660 原 600 铭牌")
 

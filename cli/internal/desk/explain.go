@@ -136,3 +136,29 @@ func (v *visit) closureText(p *tx.Party) string {
 
 // cause words an error in the reader's language, if it has one.
 func (v *visit) cause(err error) string { t := bilingual.Of(err); return v.T(t.Chinese(), t.String()) }
+
+// closedBy returns the account that an operation closes, if any.
+func closedBy(op *tx.Operation) string {
+	return cmp.Or(op.GetMergeAccounts().GetFrom(), op.GetCloseAccount().GetParty())
+}
+
+// openBusiness names the units that keep an account from being merged or closed.
+func (v *visit) openBusiness(party string) (lines []string) {
+	for _, h := range v.holdings(party) {
+		add := func(tonnes tx.Tonnes, zh, en string) {
+			if tonnes > 0 {
+				lines = append(lines, v.T("%v尚有%v%v%v，须先办结。", "%v has %v of %v %v, which must end first.",
+					v.name(party), tonnes, h.Instrument, text(zh, en)))
+			}
+		}
+		add(h.Pending, "在申请中", "in applications")
+		add(h.Locked, "被交易锁定", "in orders and trades")
+		add(h.Pledged, "已质押", "in pledges")
+		add(h.Frozen, "被冻结", "under freezes")
+	}
+	for _, h := range v.creditsOf(party) {
+		lines = append(lines, v.T("%v尚持有CCER %v（%v），须先转出或注销。",
+			"%v must first sell or retire its CCER: %v of %v.", v.name(party), h.Tonnes, h.Batch))
+	}
+	return lines
+}

@@ -1,18 +1,16 @@
 package desk
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"slices"
 	"time"
 
-	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
-	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -99,71 +97,30 @@ func withinOrderDay(expiry tx.Instant, operations []tx.Operation, first tx.Day) 
 	return expiry
 }
 
-// addressees returns the other parties that a draft must reach. A dry run names only the first one, and only once the
-// own party's people have signed. So the parties of actions that can need several are read from the operations.
+// missing returns who must still sign a draft. A province that starts the registry's transaction does not involve
+// another province, because a mistyped row would show that one the whole table.
+func (v *visit) missing(d *draft.Draft) []preview.Signer {
+	return slices.DeleteFunc(slices.Clone(d.Missing()), func(s preview.Signer) bool {
+		return v.is(tx.RegionDepartment) && d.Parts[0].Body.Party != v.self.Id && s.Party != v.self.Id &&
+			slices.Contains(v.candidates("", tx.RegionDepartment), s.Party)
+	})
+}
+
+// addressees returns the other parties that a draft must reach. Its page later offers to add any that it lacks.
 func (v *visit) addressees(d *draft.Draft) []string {
-	defer v.tolerate()() // the request's page offers to add whoever is missing
 	to := []string{d.Parts[0].Body.Party}
-	if asked := v.candidates(d.Obstacle); len(asked) == 1 {
-		to = append(to, asked[0])
-	}
-	for _, op := range d.Operations() {
-		switch o := form.Message(&op).Addr().Interface().(type) {
-		case *tx.IssueAllowances:
-			if v.is(tx.Registry) { // a province's mistyped row must not show its table to another province
-				to = append(to, v.account(cmp.Or(o.Beneficiary, o.To)).region)
-			}
-		case *tx.IssueTable:
-			for _, t := range v.drawnTables(o.Year, o.Table) {
-				to = append(to, t.Region)
-			}
-		case *tx.TransferByLaw:
-			to = append(to, v.consentsTo(o))
-		case *tx.ForceSurrender:
-			to = append(to, v.account(o.Entity).region)
-		case *tx.MergeAccounts:
-			to = append(to, v.account(o.From).region)
-		case *tx.RecoverKeys:
-			for _, p := range v.parties() {
-				if p.Role == tx.Ministry && p.Id != o.Party {
-					to = append(to, p.Id)
-				}
-			}
-		case *tx.RecordCCERTrade:
-			to = append(to, o.Seller, o.Buyer)
-		case *tx.ChangeAccount:
-			if o.Region != v.account(o.Party).region {
-				to = append(to, o.Region) // the dry run names the former province
-			}
+	for _, s := range v.missing(d) {
+		if asked := v.candidates(s.Party, s.Role); len(asked) == 1 {
+			to = append(to, asked[0])
 		}
 	}
 	slices.Sort(to)
 	return slices.DeleteFunc(slices.Compact(to), func(party string) bool { return party == "" || party == v.self.Id })
 }
 
-// consentsTo returns the province or court that signs a transfer with the registry, if any does.
-func (v *visit) consentsTo(o *tx.TransferByLaw) string {
-	switch o.Kind {
-	case tx.Release:
-		return v.account(o.To).region
-	case tx.Division:
-		return v.account(o.From).region
-	case tx.Judicial:
-		for _, f := range list(v, func(cursor string) ([]tx.FreezeRecord, api.Page, error) {
-			out, err := v.desk.client.ListFreezes(v.ctx, &api.ListFreezesRequest{Party: o.From, Cursor: cursor})
-			return out.GetFreezes(), out.GetPage(), err
-		}) {
-			if f.Document == o.Freeze {
-				return f.Court
-			}
-		}
-	}
-	return ""
-}
-
-// candidates returns the other parties that can give the signature that a dry run misses.
-func (v *visit) candidates(no *tx.Rejection) (ids []string) {
-	party, role := cosigning.Cosigner(no)
+// candidates returns the other parties that can give the signature of a party, or else of a role.
+func (v *visit) candidates(party string, role tx.Role) (ids []string) {
+	defer v.tolerate()()
 	if party != "" {
 		return []string{party}
 	}

@@ -346,6 +346,8 @@ func TestInboxOfflineSigners(t *testing.T) {
 	binary := writeFile(t, "3.tx", officer.get(below(request, "download")+"&format=tx").html)
 	o.command("registry", "registry-2", "cosign --yes --out "+file+" "+binary)
 	officer.post("en/review/file", "request-content", "@"+file)
+	contains(t, officer.get(request).text(), "ready to submit")
+	officer.desk.LosePreviews()
 	contains(t, officer.post(request, "do", "submit").text(), "Tick this box")
 	officer.post(request, "do", "submit", "unchecked", "yes")
 	contains(t, o.query("registry", "query holdings --json"), `"tonnes":200,`)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/previewing"
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/state"
@@ -31,9 +32,9 @@ type costlyReads struct {
 
 func (v *costlyReads) CountWork(m *readwork.Meter) { v.meter = m; v.View.CountWork(m) }
 
-func (v *costlyReads) Check(raw []byte) (tx.Receipt, error) {
+func (v *costlyReads) Preview(parts []previewing.Part, since uint64, r previewing.Reader) (*previewing.Result, error) {
 	v.meter.Add(1000 * readwork.PublicQuery)
-	return v.View.Check(raw)
+	return v.View.Preview(parts, since, r)
 }
 
 func TestReadAllowanceIsNotCalledQuota(t *testing.T) {
@@ -50,8 +51,9 @@ func TestReadAllowanceIsNotCalledQuota(t *testing.T) {
 // tooManyOrders is a view on which every dry run finds too many open orders.
 type tooManyOrders struct{ *state.View }
 
-func (tooManyOrders) Check([]byte) (tx.Receipt, error) {
-	return tx.Receipt{Party: "entity-1", Reason: tx.TooMany, Subject: "open.orders", Have: 3, Want: 4}, nil
+func (tooManyOrders) Preview([]previewing.Part, uint64, previewing.Reader) (*previewing.Result, error) {
+	no := tx.Receipt{Party: "entity-1", Reason: tx.TooMany, Subject: "open.orders", Have: 3, Want: 4}
+	return &previewing.Result{Checked: true, AsSigned: no, Rejection: &no}, nil
 }
 
 func TestOpenLimitNamesItsRemedy(t *testing.T) {
@@ -66,6 +68,10 @@ type cutOff struct{ *state.View }
 
 func (cutOff) Check([]byte) (tx.Receipt, error) {
 	return tx.Receipt{Party: "entity-1", Reason: tx.WorkLimit}, nil
+}
+
+func (cutOff) Preview([]previewing.Part, uint64, previewing.Reader) (*previewing.Result, error) {
+	return &previewing.Result{AsSigned: tx.Receipt{Party: "entity-1", Reason: tx.WorkLimit}}, nil
 }
 
 func TestDryRunThatIsCutOffStopsOnlyVersion3(t *testing.T) {

@@ -179,17 +179,3 @@ func (l *lookup) settlement(day tx.Day) tx.DaySettlement {
 func (l *lookup) trades(day tx.Day) []tx.TradeRecord {
 	return remembered(l, day, func() ([]tx.TradeRecord, error) { return l.v.ownTrades(day), nil })
 }
-
-// unsettled is what the sender has bought less what it has sold, in trades that wait for settlement.
-func (l *lookup) unsettled(instrument string) (net tx.Tonnes) {
-	for _, t := range l.trades(l.v.tradingDay()) {
-		switch {
-		case t.State != tx.TradeRecorded || t.Instrument != instrument:
-		case t.Buy.Party == l.party:
-			net += t.Tonnes
-		case t.Sell.Party == l.party:
-			net -= t.Tonnes
-		}
-	}
-	return net
-}

@@ -9,7 +9,7 @@ import (
 
 func TestFirstSignerIsWarnedOfWhatCannotPass(t *testing.T) {
 	t.Parallel()
-	const warning = "will probably refuse this"
+	const warning = willRefuse
 	n := shortFirm(t)
 	bank, registry := n.person("bank"), n.person("registry")
 	n.submit("bank", "bank bank-2", &tx.SetPolicy{Operation: "Withdraw", Persons: 2})
@@ -29,12 +29,13 @@ func TestFirstSignerIsWarnedOfWhatCannotPass(t *testing.T) {
 	n.run("ccer-registry ccer register WIND --project P --to entity-1 --tonnes 70 --document B")
 	contains(t, merger().text(), "70 t of WIND")
 
-	contains(t, bank.propose("en/people/policy", "topic", "Deposit", "persons", "3").text(), "needs 3 people")
+	contains(t, bank.propose("en/people/policy", "topic", "Deposit", "persons", "3").text(), warning, "2 of 3 persons")
 	contains(t, registry.propose("en/actions/TransferByLaw", "Kind", "1", "From", "entity-2", "To", "entity-1", "Instrument", "CEA23",
 		"Tonnes", "150,000", "Document", "D").text(), warning, "short by 50,000 t")
 	n.allocate("entity-2", "pre", "CEA23", "100")
 	contains(t, n.person("region").propose("en/allocation", "sheet-content", "@"+writeFile(t, "t.csv", "entity,tonnes\nentity-2,100\n"),
-		"instrument", "CEA23", "stage", "1", "document", "B").text(), warning, "Entity 2 has already received")
+		"instrument", "CEA23", "stage", "1", "document", "B").text(), "The ledger would reject this",
+		"ISSUED_BEFORE · CEA23 of entity-2")
 }
 
 func TestVerificationBodyWithTooFewPeople(t *testing.T) {
@@ -48,7 +49,7 @@ func TestVerificationBodyWithTooFewPeople(t *testing.T) {
 	}
 	p.doesNotSee(verify(), "Invite")
 	n.submit("verifier", "verifier verifier-2", &tx.RevokeKey{Key: n.key("verifier-3").Public()})
-	contains(t, verify().text(), "needs 3 people, and your account has 2")
+	contains(t, verify().text(), "must add 2 more signers", "Your account has 2 in all")
 }
 
 func TestWithdrawalOfLockedMoney(t *testing.T) {
@@ -57,7 +58,7 @@ func TestWithdrawalOfLockedMoney(t *testing.T) {
 	n.run("entity-1 order place CEA23 buy 2,000 --price 79.00")
 	bank := n.person("bank")
 	check := bank.propose("en/actions/Withdraw", "Party", "entity-1", "Amount", "1,200,000")
-	contains(t, check.text(), "Pay out only after")
+	contains(t, check.text(), "pay out only after")
 	refused := bank.post(check.path)
 	contains(t, refused.text(), "INSUFFICIENT_MONEY", "Do not pay")
 	bank.doesNotSee(refused, "Pay money in")
@@ -86,7 +87,11 @@ func TestHeldOrder(t *testing.T) {
 	check := colleague.propose(request, "do", "approve")
 	contains(t, check.text(), "Sign and keep for later")
 	o.run("exchange trading resume --document T-2")
-	contains(t, colleague.post(check.path).text(), "Your signature is stored", "ready to submit")
+	contains(t, colleague.post(check.path).text(), notSigned, "The dry run passed")
+	o.run("exchange trading suspend --document T-3")
+	colleague.sign(request, "do", "approve")
+	o.run("exchange trading resume --document T-4")
+	contains(t, colleague.get(request).text(), "ready to submit")
 
 	o.run("timekeeper clock set 2024-01-02T15:30:00+08:00")
 	contains(t, colleague.get(request).text(), "Expired", "trading day has closed")
@@ -103,7 +108,7 @@ func TestPreparedOrderThatIsAffordableBelowItsLimit(t *testing.T) {
 	o.run("bank withdraw --from entity-1 --yuan 1,171,000")
 	trader := o.person("entity-1")
 	check := trader.propose("en/market", purchase...)
-	trader.doesNotSee(check, "will probably refuse")
+	trader.doesNotSee(check, willRefuse)
 	contains(t, trader.post(check.path).text(), "approve it by 2024-01-02", "Deadline 2024-01-02")
 	o.run("timekeeper clock set 2024-01-02T15:30:00+08:00")
 	contains(t, trader.get("en/").text(), "trading day has closed")

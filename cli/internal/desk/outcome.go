@@ -217,20 +217,6 @@ func (o *achievement) business(op *tx.Operation) {
 	case *tx.SetParameter:
 		r := o.reader()
 		o.result("%v：自%v起为%v。", "%v: from %v on, %v.", r.Parameter(m.Name), m.From, r.ParameterValue(m.Name, m.Value))
-	case *tx.Deposit:
-		o.standing(balance{party: m.Party, measure: moneyHeld})
-	case *tx.Withdraw:
-		o.standing(balance{party: m.Party, measure: moneyHeld})
-	case *tx.MoveHolding:
-		o.standing(balance{party: o.party, measure: unitsInRegistry, instrument: m.Instrument})
-		o.standing(balance{party: o.party, measure: unitsInTrading, instrument: m.Instrument})
-	case *tx.IssueAllowances:
-		o.standing(balance{party: m.To, measure: unitsHeld, instrument: m.Instrument})
-	case *tx.AcceptBlock:
-		o.afterSettlement(m.Instrument)
-	case *tx.ForceSurrender:
-		o.standing(balance{party: m.Entity, measure: tonnesCovered, year: m.Year})
-		o.standing(balance{party: m.Entity, measure: tonnesNotApplied, year: m.Year})
 	case *tx.Reconcile:
 		o.reconciled(m.Day)
 	case *tx.ConcludeBidding:
@@ -250,29 +236,6 @@ func (o *achievement) decisions(done []tx.Operation) {
 	}
 }
 
-// standing states a balance, if the desk may read it.
-func (o *achievement) standing(b balance) {
-	var n int64
-	if l := o.v.Language; o.v.attempt(func() { n = o.v.readBalance(b) }) {
-		o.result("%v：%v现为%v。", "%[2]v (%[1]v): now %[3]v.", o.Account(b.party), b.name(l), b.cell(l, n).Text)
-	}
-}
-
-// afterSettlement states what the sender has once its trades are settled.
-func (o *achievement) afterSettlement(instrument string) {
-	units := balance{party: o.party, measure: unitsHeld, instrument: instrument}
-	if o.isCCER(instrument) {
-		units.measure = creditsHeld
-	}
-	var held, money int64
-	if o.v.attempt(func() {
-		held, money = o.v.readBalance(units), o.v.readBalance(balance{party: o.party, measure: moneySpendable})
-	}) {
-		o.result("交收后持有%v %v，可用资金%v。", "After settlement you hold %[2]v of %[1]v, and have %[3]v to spend.",
-			instrument, tx.Tonnes(held)+o.unsettled(instrument), tx.Fen(money))
-	}
-}
-
 func (o *achievement) applied(number string) {
 	o.call("申请已提交", "Application submitted")
 	o.linkScreen("account")
@@ -289,12 +252,10 @@ func (o *achievement) applied(number string) {
 	if a.Beneficiary != o.v.self.Id || a.Kind == tx.CarryOverApplication {
 		return
 	}
-	o.v.attempt(func() {
-		if left := o.v.readBalance(balance{party: o.party, measure: tonnesNotApplied, year: a.Year}); left > 0 {
-			o.step("%v年度还有%v须清缴。", "For %v, %v remain to be surrendered.", a.Year, tx.Tonnes(left))
-			o.linkScreen("surrender")
-		}
-	})
+	if due := o.obligationOf(o.party, a.Year); stillDue(&due) > due.Submitted {
+		o.step("%v年度还有%v须清缴。", "For %v, %v remain to be surrendered.", a.Year, stillDue(&due)-due.Submitted)
+		o.linkScreen("surrender")
+	}
 }
 
 func (o *achievement) reconciled(day tx.Day) {

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
@@ -56,7 +55,7 @@ func tradeAndSurrender(t *testing.T, look func(*person, shown, ...string) shown)
 		"entity-2 order place CEA23 sell 1,000 --price 79.00")
 	company, first, second := n.person("entity-1"), n.person("region"), n.person("region-2")
 	check := look(company, company.propose("zh/market", "instrument", "CEA23", "side", "buy", "tonnes", "1,500", "price", "79.00"),
-		"：东湖热电有限公司", "手续费 118.50元", "CEA23持有量 70,000吨 71,500吨",
+		"：东湖热电有限公司", "手续费 118.50元", "CEA23持有量（含待交收） 71,500吨 现为70,000吨",
 		"可用资金 1,250,000.00元 1,131,381.50元", "不可撤销")
 	look(company, company.post(check.path), "部分成交",
 		"已成交1,000吨，成交金额79,000.00元，手续费79.00元", "500吨已申报，尚未成交")
@@ -84,11 +83,10 @@ func tradeAndSurrender(t *testing.T, look func(*person, shown, ...string) shown)
 
 func TestUnreadableBalancesAreNotShownAsZero(t *testing.T) {
 	n := shortFirm(t)
-	body := tx.Body{Party: "bank", Operations: []tx.Operation{form.Wrap(&tx.Deposit{Party: "entity-1", Amount: 100})}}
-	contains(t, mainText(n.person("bank").desk.SigningPage("en", body)), "1,250,000.00 yuan 1,250,001.00 yuan")
-	body.Operations = append(body.Operations, form.Wrap(&tx.Freeze{Party: "entity-1", Instrument: "CEA23", Tonnes: 5}))
-	text := mainText(n.person("entity-2").desk.SigningPage("en", body))
-	if contains(t, text, "Amount 1.00 yuan"); strings.Contains(text, "Before and after") {
+	contains(t, n.person("bank").previewOf(&tx.Deposit{Party: "entity-1", Amount: 100}),
+		"1,250,000.00 yuan 1,250,001.00 yuan")
+	text := n.person("court").previewOf(&tx.Freeze{Party: "entity-1", Instrument: "CEA23", Tonnes: 5, Document: "F"})
+	if contains(t, text, "frozen under F"); strings.Contains(text, "registry holding") {
 		t.Errorf("the page has figures that its reader cannot know:\n%s", text)
 	}
 }

@@ -13,12 +13,10 @@ import (
 )
 
 // effective returns a draft's operations, with what it approves in place of each approval.
-func effective(d *draft.Draft) []tx.Operation { return carriedOut(d.Operations(), originOf(d)) }
-
-func carriedOut(asked []tx.Operation, from *origin) (operations []tx.Operation) {
-	for _, op := range asked {
+func effective(d *draft.Draft) (operations []tx.Operation) {
+	for _, op := range d.Operations() {
 		if id, ok := preparedID(&op); ok && op.GetApprove() != nil {
-			operations = append(operations, from.prepared[id].GetOperations()...)
+			operations = append(operations, originOf(d).prepared[id].GetOperations()...)
 		} else {
 			operations = append(operations, op)
 		}

@@ -21,8 +21,6 @@ type origin struct {
 	prepared map[tx.ID]*tx.Prepared
 	// uploads is nil unless the form had files for the document service.
 	uploads *uploads
-	// basis is checked at the moment of signing.
-	basis []changeCheck
 	// entered identifies the form's content.
 	entered entry
 	// proposed is set if this desk has made the transactions.
@@ -81,7 +79,6 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 		return
 	}
 	before, operations := v.inParts(v.withMoves(party, operations))
-	from.basis = append(from.basis, v.filingBasis(party, carriedOut(operations, from))...)
 	if v.err != nil || v.in.Failed() {
 		return
 	}

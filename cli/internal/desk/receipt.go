@@ -41,7 +41,8 @@ func (v *visit) describeReceipt(p *page.Page, d *draft.Draft) {
 		p.Add(v.confirmation(d)...)
 	}
 	p.Add(page.Heading(v.T("签署内容", "What was signed")))
-	if p.Add(v.summary(d, v.consequences(d)...)...); accepted > 0 {
+	p.Add(v.summary(d, v.effects(d)...)...)
+	if accepted > 0 {
 		p.Add(v.wayOut(d))
 	}
 	p.Add(receipts, page.PrintButton{})

@@ -11,6 +11,9 @@ import (
 	"carbonledger/tx"
 )
 
+// mostForecast bounds the operations for which one page queries the present state.
+const mostForecast = 100
+
 // referent is a record that an operation names only by its number. It is a node's word, and is not signed.
 type referent struct {
 	// title is empty if the operation refers to no record, and facts if the record cannot be read.

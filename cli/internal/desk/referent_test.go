@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"testing"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
@@ -21,8 +20,8 @@ func TestAcceptingABulkOfferShowsIt(t *testing.T) {
 		check := buyer.propose("zh/actions/AcceptBlock",
 			"Day", "2024-01-02", "Order", "1", "Instrument", "CEA23", "Price", "70", "Tonnes", "100,000")
 		const terms = "本方买卖方向 买入 对手方 "
-		contains(t, check.text(), terms+counterparty, "CEA23持有量 70,000吨 170,000吨", "8,250,000.00元 1,250,000.00元")
-		contains(t, buyer.post(check.path).text(), terms+"Entity 2", "交收后持有CEA23 170,000吨，可用资金1,250,000.00元")
+		contains(t, check.text(), terms+counterparty, "（含待交收） 170,000吨 现为70,000吨", "8,250,000.00元 1,250,000.00元")
+		contains(t, buyer.post(check.path).text(), terms+"Entity 2", "CEA23持有量（含待交收） 170,000吨 可用资金 1,250,000.00元")
 		contains(t, buyer.get("zh/account/statement").text(), "接受大宗协议报价 买入，CEA23，100,000吨")
 	}
 }
@@ -54,16 +53,19 @@ func TestSigningPagesShowTheRecordsTheyReferTo(t *testing.T) {
 		&tx.PlaceOrder{Reference: "O", Day: 20240102, Instrument: "CEA23", Side: tx.Buy, Price: 79_00, Tonnes: 100})
 	shows := func(party string, message any, parts ...string) {
 		t.Helper()
-		body := tx.Body{Party: party, Operations: []tx.Operation{form.Wrap(message)}}
-		contains(t, mainText(n.person(party).desk.SigningPage("en", body)), parts...)
+		contains(t, n.person(party).previewOf(message), parts...)
 	}
 	shows("entity-2", &tx.ReleasePledge{Registration: "P"}, "Release the pledge: Entity 1", "CEA23", "700 t 0 t", "loan")
 	shows("entity-1", &tx.WithdrawOrder{Reference: "O"}, "Side Buy", "1,242,100.00 yuan 1,250,000.00 yuan")
 	shows("entity-1", &tx.WithdrawAllOrders{}, "buy CEA23 at 79.00 yuan 100 t 0 t")
-	shows("exchange", &tx.RemoveOrder{Party: "entity-1", Reference: "O"}, ": Entity 1", "Side Buy", "100 t 0 t")
+	shows("exchange", &tx.RemoveOrder{Party: "entity-1", Reference: "O", Document: "R"}, ": Entity 1", "Side Buy",
+		"100 t 0 t")
 	shows("entity-1", &tx.WithdrawApplication{Application: "A"}, "Surrender for 2023", "Vintage CEA22 Quantity 10 t")
 	shows("entity-1", &tx.Bid{Session: "S", Price: 80_00, Tonnes: 5}, "Vintage CEA23 On offer 100,000 t", "2024-02-01")
-	shows("registry", &tx.ForceSurrender{Entity: "entity-1", Year: 2023}, "Due 85,000 t", "Surrendered for 2023 Entity 1 0 t 79,290 t")
+	n.submit("entity-1", "entity-1", &tx.WithdrawApplication{Application: "A"})
+	n.run("timekeeper clock set 2024-02-01T08:00:00+08:00")
+	shows("registry", &tx.ForceSurrender{Entity: "entity-1", Year: 2023, Document: "F"}, "Due 85,000 t",
+		"Surrendered for 2023 Entity 1 0 t 79,300 t")
 	contains(t, n.person("entity-2").get("en/account").html, "ReleasePledge?Registration=P")
 }
 
@@ -88,8 +90,8 @@ func TestHoldingCountsUnsettledTrades(t *testing.T) {
 	}
 	buyer := n.person("entity-1")
 	buyer.sign("zh/market", order("buy", "3,500")...)
-	contains(t, buyer.propose("zh/market", order("buy", "500")...).text(), "CEA23持有量（含待交收） 73,500吨 74,000吨")
-	contains(t, n.person("entity-2").propose("zh/market", order("sell", "500")...).text(), "（含待交收） 296,500吨 296,000吨")
+	contains(t, buyer.propose("zh/market", order("buy", "500")...).text(), "CEA23持有量（含待交收） 74,000吨 现为73,500吨")
+	contains(t, n.person("entity-2").propose("zh/market", order("sell", "500")...).text(), "（含待交收） 296,000吨 现为296,500吨")
 }
 
 func TestStatementUsesNamesAndSums(t *testing.T) {

@@ -73,9 +73,6 @@ func (v *visit) importDraft(d *draft.Draft, field string, from *origin) {
 	if !v.inspect(d, field, from) {
 		return
 	}
-	if from.basis = v.filingBasis(d.Parts[0].Body.Party, effective(d)); v.err != nil {
-		return
-	}
 	switch err := v.desk.drafts.Import(v.ctx, d); {
 	case err != nil:
 		v.fail(err)

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -37,6 +38,9 @@ func showRequest(v *visit) *page.Page {
 	if r.state == inbox.Booked && r.content.Parts[0].Body.Party == v.self.Id { // the earlier signers got no receipt
 		p.Add(v.confirmation(&r.content)...)
 	}
+	if r.state == inbox.Booked && r.stored != nil {
+		_ = v.desk.drafts.Inspect(v.ctx, &r.content) // the page works without the booking's figures
+	}
 	if !v.keyHas(^tx.RightView) {
 		f.Fields, f.Buttons = nil, nil
 	}
@@ -47,8 +51,14 @@ func showRequest(v *visit) *page.Page {
 	}
 	if slices.ContainsFunc(f.Buttons, func(b page.Button) bool { return b.Value == "submit" }) {
 		v.addRepetition(p, f, &r.content)
+		f.Fields = append(f.Fields, heightField(&r.content))
 	}
-	p.Add(v.summary(&r.content)...)
+	var effects []page.Block
+	if r.content.Preview != nil && !r.failed() {
+		effects = v.effects(&r.content)
+	}
+	p.Add(v.summary(&r.content, effects...)...)
+	raiseWarnings(p)
 	if r.state == inbox.Open && r.stored != nil {
 		v.offerFiles(p, r)
 	}
@@ -84,7 +94,11 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 			`Your key lacks the right "approve". A colleague who has it must sign.`)})
 	}
 	if r.complete() && r.progress.Refusal != nil {
+		r.content.Obstacle = r.progress.Refusal
 		p.Add(v.heldMessage(r.progress.Refusal, r.unbooked()))
+	}
+	if r.complete() || r.content.Preview.GetVerdict() != preview.NotChecked { // a signer's own dry run may get a preview
+		p.Add(v.verdict(&r.content)...)
 	}
 	if known && r.untried() {
 		f.Fields = append(f.Fields, page.Field{Name: "unchecked", Control: page.Checkbox,
@@ -237,9 +251,12 @@ func (v *visit) bookRequest(r *request) {
 		v.in.Fail("again", "没有提交。如确需再办理一笔，请勾选此项。", "Nothing was submitted. Tick this box if you do want a second one.")
 		return
 	}
-	switch err := v.desk.drafts.Submit(v.ctx, d, v.in.Values.Has("unchecked")); {
+	switch err := v.desk.drafts.Submit(v.ctx, d, v.in.Values.Has("unchecked"), v.shownHeight()); {
 	case err == nil:
 		v.redirect(v.link("check/" + d.ID))
+	case errors.Is(err, draft.ErrChanged):
+		v.in.Fail("", "页面打开后所涉数值已有变动，因此没有提交。请重新核对。",
+			"Figures changed while this page was open, so nothing was submitted. Check it again.")
 	case !errors.Is(err, draft.ErrNotReady):
 		v.fail(err)
 	case d.Route == draft.Unchecked:

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents/inbox"
@@ -16,23 +17,42 @@ import (
 	"carbonledger/tx"
 )
 
-// maxTries bounds the dry runs of one list. For further requests, who is next follows from who has signed.
+// maxTries bounds the dry runs and previews of one list. For further requests, who is next follows from who has signed.
 const maxTries = 50
 
-// try runs the open requests of the inbox dry, for as long as a page can afford it.
+// try runs open requests dry and previews them, for as long as a page can afford it.
 func (v *visit) try(w wait, requests ...*request) {
 	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/time.Duration(w))
 	defer cancel()
 	tries := 0
 	for _, r := range requests {
-		if r.stored != nil && (r.state == inbox.Open || r.state == inbox.Rejected) && tries < maxTries && ctx.Err() == nil {
+		switch {
+		case tries == maxTries || ctx.Err() != nil:
+			return
+		case r.stored != nil && (r.state == inbox.Open || r.state == inbox.Rejected):
 			tries++
+			_ = v.desk.drafts.Inspect(ctx, &r.content) // the list works without a preview
 			if p, err := r.stored.Try(ctx, v.desk.client); err == nil {
+				if p.Untried > 0 && p.Void == nil && r.content.AnsweredByPreview() { // which counts real signatures too
+					p.Refusal, p.Untried = r.content.Preview.AsSigned.Rejection(), 0
+					p.Incomplete = p.Refusal != nil && cosigning.LacksSigners(p.Refusal)
+				}
 				p.Incomplete = p.Incomplete || p.Refusal != nil && p.Refusal.Reason == tx.MissingRight
 				r.progress = &p
 			}
+		case r.prepared != nil && r.state == inbox.Open && r.signers[0].Equal(new(v.ownKey())):
+			tries++
+			r.content.Preview, _ = v.desk.drafts.InspectPrepared(ctx, r.prepared)
 		}
 	}
+}
+
+// doomed returns why the ledger would refuse an open request that still lacks signatures, or nil.
+func (r *request) doomed() *tx.Rejection {
+	if r.state != inbox.Open || r.complete() || r.progress != nil && len(r.progress.Void) > 0 {
+		return nil
+	}
+	return r.content.Foreseen()
 }
 
 // complete reports whether the dry run asks for no further signature. It may still refuse the request.
@@ -116,7 +136,8 @@ func (v *visit) nextParties(r *request) (next []string) {
 // unaddressed returns the parties of which one must sign, if the request has reached none of them.
 func (v *visit) unaddressed(r *request) []string {
 	if r.progress != nil {
-		if asked := v.candidates(r.progress.Refusal); !slices.ContainsFunc(asked, r.stored.Involves) && r.progress.Role != v.self.Role {
+		asked := v.candidates(cosigning.Cosigner(r.progress.Refusal))
+		if !slices.ContainsFunc(asked, r.stored.Involves) && r.progress.Role != v.self.Role {
 			return asked
 		}
 	}
@@ -130,6 +151,8 @@ func (v *visit) myStep(r *request) string {
 	case r.content.Undelivered():
 		return v.T("重新发送", "Send again")
 	case !v.keyHas(^tx.RightView):
+	case r.doomed() != nil && v.signedByMe(r):
+		return v.T("处理暂不能登记的业务", "Follow up")
 	case r.from == v.self.Id && len(v.unaddressed(r)) > 0:
 		return v.T("发送给会签单位", "Send to the next institution")
 	case r.complete() && r.progress.Refusal != nil:
@@ -158,6 +181,8 @@ func (v *visit) nextText(r *request) string {
 		return v.T("暂时无法查询", "Not known at the moment")
 	case r.isFile():
 		return v.T("收到会签文件的签署人", "Whoever gets the file")
+	case r.doomed() != nil:
+		return v.T("按现状会被拒绝：%v", "Would be refused: %v", v.explainRejection(r.doomed(), nil).Title)
 	case r.prepared != nil:
 		return v.T("本单位同事（共需%v人）", "A colleague (%v people needed)", r.prepared.Persons)
 	case r.complete() && r.progress.Refusal != nil:

@@ -171,6 +171,10 @@ func (v *visit) addInbox(a *agenda) {
 			}
 		} else if step := v.myStep(r); step != "" {
 			task.Text = v.T("%v：%v", "%v: %v", step, v.verb(&r.content))
+			if r.doomed() != nil {
+				task.Detail += " · " + v.nextText(r)
+				task.Status, task.Tone = v.T("无法办成", "Cannot succeed"), page.Bad
+			}
 			todo = append(todo, task)
 		} else if v.takesPart(r) {
 			task.Detail += v.T(" · 下一步：%v", " · Next: %v", v.nextText(r))

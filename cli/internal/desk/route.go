@@ -5,11 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents/inbox"
-	"carbonledger/tx"
+	"carbonledger/node/api/preview"
 )
 
 // routeMessage says what happens once a draft is signed.
@@ -21,11 +20,7 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 	case !d.Inbox || d.Route != draft.Circulate:
 		m := v.directRouteMessage(d)
 		if d.Route == draft.Circulate {
-			to := v.addressees(d)
-			for _, party := range to {
-				m.Lines = append(m.Lines, v.cosignerLine(v.name(party)))
-			}
-			m.Lines = append(m.Lines, v.cosignerLines(d, to)...)
+			m.Lines = append(m.Lines, v.T("还须签署：%v。", "It still needs the signatures of: %v.", v.missingText(d)))
 		}
 		if from := originOf(d); from.inboxDown && !from.proposed {
 			m.Tone, m.Lines = page.Waiting, append(m.Lines, v.T("文件服务暂时不可用，无法核实此业务是否已被退回或撤回。",
@@ -38,39 +33,46 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 	case d.Held():
 		return v.heldMessage(d.Obstacle, d.Operations())
 	}
-	m, to := &page.Message{Title: v.T("此业务须由同事复核。", "A colleague must approve this.")}, v.addressees(d)
-	if r != nil {
-		to = slices.Concat(to, r.stored.To, []string{r.from})
+	return &page.Message{Title: v.othersTitle(d), Lines: []string{v.joinSentences(
+		v.T("您签名后，它会出现在以下各方的工作台上：%v。", "Once you sign, it is in the inbox of: %v.", v.missingText(d)),
+		v.whenChecked(d))}}
+}
+
+func (v *visit) othersTitle(d *draft.Draft) string {
+	if v.missingText(d) == v.T("本单位同事", "your colleagues") {
+		return v.T("此业务须由同事复核。", "A colleague must approve this.")
 	}
+	return v.T("此业务还须其他人会签。", "Other people must sign this too.")
+}
+
+// missingText names who must sign after the desk's person: whom the ledger asks for, and whom the request waits for.
+func (v *visit) missingText(d *draft.Draft) string {
 	var names []string
-	// The dry run includes this signature, and checks the sender's own people first.
-	next, role := cosigning.Cosigner(d.Obstacle)
-	if no := d.Obstacle; no != nil && no.Reason == tx.MissingSecondPerson && slices.Contains(to, no.Subject) {
-		next = no.Subject
-	}
-	finished := ""
-	if sender := d.Parts[0].Body.Party; role != tx.RoleUnspecified || next != "" && next != sender {
-		finished = sender
-	}
-	if finished != v.self.Id {
-		names = append(names, v.T("本单位同事", "your colleagues"))
-	}
-	for _, party := range slices.Compact(slices.Sorted(slices.Values(to))) {
-		if party != v.self.Id && party != finished {
-			m.Title, names = v.T("此业务还须其他人会签。", "Other people must sign this too."), append(names, v.name(party))
+	for _, s := range v.missing(d) {
+		if s.Party == v.self.Id {
+			names = slices.Insert(names, 0, v.T("本单位同事", "your colleagues"))
+		} else if asked := v.candidates(s.Party, s.Role); len(asked) == 1 {
+			names = appendNew(names, v.name(asked[0]))
+		} else {
+			names = append(names, v.T("您随后选定的%v", "the %v that you choose next", v.Term(s.Role)))
 		}
 	}
-	if names == nil {
-		m.Title, names = v.T("此业务还须其他人会签。", "Other people must sign this too."),
-			[]string{v.T("您随后选定的单位", "the institution that you choose next")}
+	for _, party := range d.Awaited {
+		if party != v.self.Id {
+			names = appendNew(names, v.name(party))
+		}
 	}
-	m.Lines = []string{v.T("您签名后，它会出现在以下各方的工作台上：%v。最后一人签名时，账本才检查其内容并办理。",
-		"Once you sign, it is in the inbox of: %v. The ledger checks its content and carries it out when the last person signs.",
-		strings.Join(names, v.T("、", "; ")))}
-	if later := v.cosignerLines(d, to); len(later) > 0 {
-		m.Title, m.Lines = v.T("此业务还须其他人会签。", "Other people must sign this too."), append(m.Lines, later...)
+	return strings.Join(names, v.T("、", "; "))
+}
+
+// whenChecked says how far the ledger has checked a draft that others must still sign.
+func (v *visit) whenChecked(d *draft.Draft) string {
+	if d.Preview.GetVerdict() == preview.Accepted {
+		return v.T("按现状账本会受理，最后一人签名时办理。",
+			"As things stand, the ledger accepts it, and carries it out when the last person signs.")
 	}
-	return m
+	return v.T("最后一人签名时，账本会检查其内容；届时可能还须其他单位会签。",
+		"The ledger checks its content when the last person signs, and may ask for further signers.")
 }
 
 // directRouteMessage is routeMessage for a draft that will not wait in the inbox.
@@ -78,13 +80,13 @@ func (v *visit) directRouteMessage(d *draft.Draft) *page.Message {
 	switch d.Route {
 	case draft.Prepare:
 		return &page.Message{Title: v.T("此业务须由同事复核。", "A colleague must approve this."), Lines: []string{
-			v.T("您签名后，它会出现在同事的工作台上；复核时账本才检查其内容并办理。",
-				"Once you sign, it appears on your colleagues' desks. The ledger checks its content and carries it out when they approve."),
+			v.joinSentences(v.T("您签名后，它会出现在同事的工作台上。", "Once you sign, it appears on your colleagues' desks."),
+				v.whenChecked(d)),
 		}}
 	case draft.Circulate:
 		return &page.Message{Title: v.T("此业务还须其他人会签。", "Other people must sign this too."), Lines: []string{
-			v.T("您签名后会得到一个文件，请转交下一位签署人；最后一位签署人的工作台会试运行并提交。",
-				"Once you sign, you get a file to pass on. The last signer's desk tries it on the ledger and submits it."),
+			v.joinSentences(v.T("您签名后会得到一个文件，请转交下一位签署人。", "Once you sign, you get a file to pass on."),
+				v.whenChecked(d)),
 		}}
 	case draft.Unchecked:
 		return &page.Message{Tone: page.Waiting, Title: v.T("此文件由命令行签署，无法试运行。",
@@ -92,6 +94,9 @@ func (v *visit) directRouteMessage(d *draft.Draft) *page.Message {
 			v.T("仅当您是最后一位签署人时才提交：缺少签名会被拒绝，并须重新制作文件。",
 				"Submit it only if you are the last signer. With a signature missing it is rejected, and must be made again."),
 		}}
+	}
+	if len(d.Preview.GetMissing()) > 0 { // an approval that is not the last one
+		return &page.Message{Title: v.othersTitle(d), Lines: []string{v.whenChecked(d)}}
 	}
 	if v.statesDifference(d) {
 		return &page.Message{Tone: page.Waiting, Title: v.T("报送数与账本不符，尚未登记。请先核对下方的差额。",
@@ -129,7 +134,8 @@ func submitDraft(v *visit) {
 		v.redirect(v.link("review"))
 		return
 	}
-	choice := draft.Choice{Circulate: do == "circulate", Repeats: v.repeats, Inbox: v.inbox(patiently)}
+	choice := draft.Choice{Circulate: do == "circulate", Repeats: v.repeats, Inbox: v.inbox(patiently),
+		Confirmed: v.shownHeight()}
 	if ok && (d.State == draft.Unsigned || d.Undelivered()) {
 		r := v.requestOf(&d)
 		// A second click may find the request booked by the first, and gets the receipt.

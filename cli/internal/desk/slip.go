@@ -38,14 +38,11 @@ func (v *visit) addSlips(p *page.Page, sign *page.Form, d *draft.Draft, found pi
 }
 
 // slipsConfirmed reports whether the signer has confirmed the unusual values that the page showed, and no others have
-// appeared since. No confirmation makes up for an outdated draft.
+// appeared since.
 func (v *visit) slipsConfirmed(id string) bool {
 	d, ok := v.desk.drafts.Get(id)
 	if !ok || d.State != draft.Unsigned || d.Refusal != nil || d.Expired() {
 		return true
-	}
-	if !v.stillCurrent(&d) {
-		return false
 	}
 	shown := v.in.Values.Get("slips")
 	_, found := v.seriesChecks(&d)

@@ -154,5 +154,7 @@ func TestNetworkChangesNameTheirRisks(t *testing.T) {
 		"From 2024-02-01 without-shanghai-2 yes"}.agree(t, writeFile(t, "unused", "x"))
 	plan := p.propose("en/actions/SetProtocolVersion", "From", "2024-02-01", "without-shanghai-2", "yes")
 	contains(t, plan.text(), "release 4f746d7")
-	contains(t, p.propose("en/actions/RemoveValidator", "Name", "wuhan-1").text(), "Too few voters")
+	contains(t, p.propose("en/actions/RemoveValidator", "Name", "wuhan-1").text(), "LAST_VOTER")
+	removal := tx.Body{Party: "ministry", Operations: []tx.Operation{form.Wrap(&tx.RemoveValidator{Name: "wuhan-1"})}}
+	contains(t, mainText(p.desk.SigningPage("en", removal)), "Too few voters")
 }

@@ -114,7 +114,7 @@ func TestAllocationTableFromASpreadsheet(t *testing.T) {
 	}
 	last := n.person("registry-2")
 	contains(t, officer.get("en/").text(), "With other signers")
-	contains(t, last.sign("en/review/file", "request-content", "@"+file).text(), "CEA23 held (Entity 2): now 200 t")
+	contains(t, last.sign("en/review/file", "request-content", "@"+file).text(), "CEA23 held Entity 2 0 t 200 t")
 	contains(t, last.propose("en/review/file", "request-content", "@"+file).text(), "This was already signed", "Receipt")
 	if home := officer.get("en/").text(); strings.Contains(home, "With other signers") {
 		t.Errorf("a booked file still waits: %s", home)
@@ -131,6 +131,8 @@ func TestFileFromTheCommandLine(t *testing.T) {
 	clitest.MustRun(t, "deposit", "--to", "entity-1", "--yuan", "5", "--out", file, "--yes", "--genesis", n.Genesis, "--party",
 		"bank", "--key", n.keyPath("bank"))
 	p := n.person("bank-2")
+	contains(t, p.propose("en/review/file", "request-content", "@"+file).text(), "dry run passed", "0.00 yuan 5.00 yuan")
+	p.desk.LosePreviews()
 	check := p.propose("en/review/file", "request-content", "@"+file)
 	contains(t, check.text(), "allows no dry run", "5.00 yuan")
 	signed := p.save(p.post(check.path, "do", "circulate"))

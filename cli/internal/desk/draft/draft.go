@@ -29,8 +29,8 @@ const (
 	Prepare
 	// Circulate passes it on, in the inbox or as a file, because other people must sign the same transactions.
 	Circulate
-	// Unchecked is a file from the command line, whose signatures allow no dry run. The signer chooses between Send
-	// and Circulate.
+	// Unchecked is a file from the command line at a validator without previews, where its signatures allow no dry
+	// run. The signer chooses between Send and Circulate.
 	Unchecked
 )
 
@@ -57,6 +57,10 @@ type Draft struct {
 	// Preview is what the ledger expects once everybody has signed, and after the booking what it did. It is nil
 	// only for a draft that has had no dry run.
 	Preview *preview.PreviewResponse
+	// Height is that of the ledger when the request was made; 0 if it is unknown.
+	Height uint64
+	// Revised is set if an attempt to sign found the first preview outdated.
+	Revised bool
 	// Refusal is why the dry run failed. Its Operation counts through all parts. Such a draft cannot be signed.
 	Refusal *tx.Rejection
 	// Obstacle is the dry run's answer if the draft circulates: who is missing, or why it cannot be booked for now.
@@ -72,8 +76,8 @@ type Draft struct {
 	Created, Signed time.Time
 	// Note is whatever the caller attached.
 	Note any
-	// awaited are the addressees for which nobody has signed. The draft waits for them, even if the ledger would not.
-	awaited []string
+	// Awaited are the addressees for which nobody has signed. The draft waits for them, even if the ledger would not.
+	Awaited []string
 }
 
 // Part is one transaction of a draft.

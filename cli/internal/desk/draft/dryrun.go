@@ -30,27 +30,31 @@ func (s *Store) dryRun(ctx context.Context, d *Draft) error {
 	return s.assess(ctx, d)
 }
 
-// passing are the refusals that can end while a request waits in the inbox.
-var passing = []tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, tx.NotYetTraded, tx.CarryOverNotOpen}
-
-// assess sets a draft's route or refusal by the dry-run signatures that it has. It drops other people's void ones.
+// assess sets a draft's preview, and its route or refusal.
 func (s *Store) assess(ctx context.Context, d *Draft) (err error) {
-	d.Preview = new(preview.PreviewResponse)
-	if err = s.route(ctx, d); err == nil && !d.IsRecovery() && d.Refusal == nil {
-		d.Preview, err = s.preview(ctx, d)
-	}
-	return err
-}
-
-func (s *Store) route(ctx context.Context, d *Draft) error {
 	d.Route, d.Refusal, d.Obstacle = Send, nil, nil
 	if d.IsRecovery() {
 		d.Route = Circulate
 		return nil
 	}
-	if slices.ContainsFunc(d.Parts, func(p Part) bool {
-		return slices.ContainsFunc(p.signed.Signatures, func(s tx.Signature) bool { return !inbox.HasKey(p.dry, s.Key) })
-	}) {
+	if d.Preview, err = s.preview(ctx, d, d.Height); err != nil {
+		return err
+	}
+	if err := s.route(ctx, d); err != nil {
+		return err
+	}
+	waits := d.Route != Send || slices.ContainsFunc(d.Parts[0].Body.Operations, func(op tx.Operation) bool {
+		return op.GetPrepare() != nil || op.GetApprove() != nil
+	})
+	if no := d.Foreseen(); no != nil && d.Refusal == nil && d.State != Answered && !(waits && canPass(no)) {
+		d.Refusal = no
+	}
+	return nil
+}
+
+// route decides by the signatures that a draft has. It drops other people's void ones.
+func (s *Store) route(ctx context.Context, d *Draft) error {
+	if !d.AnsweredByPreview() && d.fromCommandLine() {
 		d.Route = Unchecked
 		return nil
 	}
@@ -60,9 +64,9 @@ func (s *Store) route(ctx context.Context, d *Draft) error {
 		if continues && yearparts.IsPart(d.Parts[i].Body.Operations) || i > 0 && isPage(d.Parts[i].Body.Operations) {
 			continue
 		}
-		no, err := s.check(ctx, &d.Parts[i])
-		dry := d.Parts[i].dry
-		switch void := cosigning.Void(no, dry); {
+		no, err := s.check(ctx, d, &d.Parts[i])
+		all := slices.Concat(d.Parts[i].dry, d.Parts[i].signed.Signatures)
+		switch void := cosigning.Void(no, all); {
 		case err != nil:
 			return err
 		case d.Parts[i].Receipt != nil:
@@ -72,20 +76,32 @@ func (s *Store) route(ctx context.Context, d *Draft) error {
 				return nil
 			}
 		case no == nil, continues && no.Reason == tx.WorkLimit:
-		case void >= 0 && len(dry) > 1 && !dry[void].Key.Equal(new(s.Key.Public())):
-			d.dropSigner(dry[void].Key)
-			return s.route(ctx, d)
-		case cosigning.LacksSigners(no), d.Inbox && slices.Contains(passing, no.Reason):
+		case void >= 0 && !all[void].Key.Equal(new(s.Key.Public())) && (d.State == Unsigned || len(d.Signers()) > 1):
+			d.dropSigner(all[void].Key)
+			return s.assess(ctx, d)
+		case cosigning.LacksSigners(no), d.Inbox && cosigning.Temporary(no):
 			d.Route, d.Obstacle = Circulate, cmp.Or(d.Obstacle, d.locate(i, no))
 		default:
 			d.Refusal = d.locate(i, no)
 			return nil
 		}
 	}
-	if slices.ContainsFunc(d.awaited, func(party string) bool { return party != s.Party }) {
+	if slices.ContainsFunc(d.Awaited, func(party string) bool { return party != s.Party }) {
 		d.Route = Circulate
 	}
 	return nil
+}
+
+// fromCommandLine reports whether a draft has a signature without its counterpart for a dry run.
+func (d *Draft) fromCommandLine() bool {
+	return slices.ContainsFunc(d.Parts, func(p Part) bool {
+		return slices.ContainsFunc(p.signed.Signatures, func(s tx.Signature) bool { return !inbox.HasKey(p.dry, s.Key) })
+	})
+}
+
+// AnsweredByPreview reports whether the preview has the dry run's answer too. That of an older validator has no height.
+func (d *Draft) AnsweredByPreview() bool {
+	return len(d.Parts) == 1 && (d.Preview.GetHeight() > 0 || d.Preview.GetVerdict() != preview.NotChecked)
 }
 
 // IsRecovery reports whether the draft is a forced recovery. No ledger can try or accept one: an operator applies its file.
@@ -124,31 +140,26 @@ func (s *Store) signDry(p *Part) error {
 	return err
 }
 
-// OwnDryRun returns a part as a dry run that only this key has signed.
-func (s *Store) OwnDryRun(p *Part) ([]byte, error) {
-	own := s.Key.Public()
-	if i := slices.IndexFunc(p.dry, func(s tx.Signature) bool { return s.Key.Equal(&own) }); i >= 0 {
-		return (&tx.Transaction{Body: p.signed.Body, Signatures: p.dry[i : i+1]}).Marshal()
-	}
-	raw, err := tx.NewDryRun(s.Domain, &p.Body, s.Key)
-	if err != nil {
-		return nil, &SignerError{err}
-	}
-	return raw, nil
+// DryRun returns the part with the signatures that are valid only for a dry run.
+func (p *Part) DryRun() ([]byte, error) {
+	return (&tx.Transaction{Body: p.signed.Body, Signatures: p.dry}).Marshal()
 }
 
-func (s *Store) check(ctx context.Context, p *Part) (*tx.Rejection, error) {
-	raw, err := (&tx.Transaction{Body: p.signed.Body, Signatures: p.dry}).Marshal()
-	if err != nil {
-		return nil, err
-	}
+// check returns the ledger's answer to the signatures that a part of a draft has.
+func (s *Store) check(ctx context.Context, d *Draft, p *Part) (*tx.Rejection, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
-	out, err := s.Ledger.Check(ctx, &api.CheckRequest{Transaction: raw})
-	if no, refused := errors.AsType[*tx.Rejection](err); refused {
-		return no, nil
-	} else if err != nil {
-		return nil, err
+	out := &api.CheckResponse{Height: d.Preview.Height, Receipt: d.Preview.AsSigned}
+	if !d.AnsweredByPreview() {
+		raw, err := p.DryRun()
+		if err == nil {
+			out, err = s.Ledger.Check(ctx, &api.CheckRequest{Transaction: raw})
+		}
+		if no, refused := errors.AsType[*tx.Rejection](err); refused {
+			return no, nil
+		} else if err != nil {
+			return nil, err
+		}
 	}
 	if r := &out.Receipt; r.Index > 0 && r.Height <= out.Height && bytes.Equal(r.Id, p.ID[:]) {
 		p.Receipt = r // somebody has submitted this file already

@@ -1,8 +1,10 @@
 package draft
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"carbonledger/cli/internal/cosigning"
@@ -22,7 +24,8 @@ func Of(r *inbox.Request) Draft {
 }
 
 func (d *Draft) adopt(r *inbox.Request) {
-	d.Parts, d.Parties, d.awaited = make([]Part, len(r.Series)), r.Parties(), r.Awaited()
+	d.Parts, d.Parties, d.Awaited = make([]Part, len(r.Series)), r.Parties(), r.Awaited()
+	d.Height = r.Height
 	for i, t := range r.Series {
 		d.Parts[i] = Part{Body: *t.Body, ID: t.ID, signed: t.Signed, dry: t.Dry}
 	}
@@ -52,7 +55,7 @@ func (d *Draft) Held() bool { return d.Obstacle != nil && !cosigning.LacksSigner
 
 // Post stores the draft's signatures in the inbox, and adds addressees.
 func (d *Draft) Post(ctx context.Context, c inbox.Client, to ...string) (*inbox.Request, error) {
-	return c.Post(ctx, d.series(), inbox.Envelope{To: to})
+	return c.Post(ctx, d.series(), inbox.Envelope{To: to, Height: d.Height})
 }
 
 // deliver posts a draft, and sets its route by all signatures that the inbox then has. The last signer posts too, so
@@ -78,20 +81,24 @@ func (s *Store) deliver(d *Draft, choice Choice) error {
 }
 
 // Submit books what Of returned, without a signature of this key. With unchecked it also does so if the signatures
-// allow no dry run. The inbox keeps the transactions, so no pending file is needed.
-func (s *Store) Submit(ctx context.Context, d *Draft, unchecked bool) error {
+// allow no dry run. shown is the height of the preview that the person saw. The inbox keeps the transactions, so no
+// pending file is needed.
+func (s *Store) Submit(ctx context.Context, d *Draft, unchecked bool, shown uint64) error {
 	if err := d.series().CheckKnown(); err != nil {
 		return err
 	}
 	s.signing.Lock()
 	defer s.signing.Unlock()
-	d.ID, d.Created, d.Signed, d.Delivered, d.awaited = newID(), time.Now(), time.Now(), true, nil
+	d.Height = cmp.Or(shown, d.Height)
+	d.ID, d.Created, d.Signed, d.Delivered, d.Awaited = newID(), time.Now(), time.Now(), true, nil
 	switch err := s.assess(ctx, d); {
 	case err != nil:
 		return err
 	case d.State == Answered:
 	case d.Refusal != nil || d.Route == Circulate || d.Route == Unchecked && !unchecked:
 		return ErrNotReady
+	case slices.ContainsFunc(d.Preview.GetOutdated(), IsBasis):
+		return ErrChanged
 	default:
 		d.State = Unconfirmed
 		d.Failure = s.send(d)

@@ -16,13 +16,13 @@ var ErrNotARequest = errors.New("not a signature request or signed transaction o
 // Export returns a circulating draft as a file. What came from the command line stays in that format.
 func (d *Draft) Export() (name string, content []byte, err error) {
 	name = fmt.Sprintf("%.8s-%d", d.Parts[0].ID.String(), len(d.Signers()))
-	if d.Route == Unchecked && len(d.Parts) == 1 || d.IsRecovery() {
+	if (d.Route == Unchecked || d.fromCommandLine()) && len(d.Parts) == 1 || d.IsRecovery() {
 		content, err = d.Parts[0].signed.Marshal()
 		return name + pendingSuffix, content, err
 	}
 	parts, err := d.series().Parts()
 	if err == nil {
-		content, err = cosigning.Encode(parts, d.Parties, 0)
+		content, err = cosigning.Encode(parts, d.Parties, d.Height)
 	}
 	return name + ".request.json", content, err
 }
@@ -36,7 +36,7 @@ func (s *Store) Read(content []byte) (Draft, error) {
 	if err != nil {
 		return Draft{}, fmt.Errorf("%w (%v)", ErrNotARequest, err)
 	}
-	return Draft{Parts: parts, Parties: cosigning.Parties(content)}, nil
+	return Draft{Parts: parts, Parties: cosigning.Parties(content), Height: cosigning.Height(content)}, nil
 }
 
 // Import adds what Read or Of returned to the store, and tries it in a dry run if it can.

@@ -37,12 +37,15 @@ type Choice struct {
 	To    []string
 	// Circulate chooses that route for an Unchecked draft.
 	Circulate bool
+	// Confirmed is the height of the preview that the page showed. Only a revised draft needs it.
+	Confirmed uint64
 	// InTime means that the signer confirmed before the draft expired, and an upload has delayed the signature.
 	InTime bool
 }
 
 // Sign signs a draft and takes it along its route, or sends an unconfirmed or undelivered one again. Once begun, it does
-// not depend on the caller staying. A failure to sign or send is not returned but kept in Draft.Failure.
+// not depend on the caller staying. A failure to sign or send is not returned but kept in Draft.Failure. A draft whose
+// preview is outdated is not signed, but revised.
 func (s *Store) Sign(id string, choice Choice) error {
 	s.signing.Lock()
 	defer s.signing.Unlock()
@@ -64,6 +67,13 @@ func (s *Store) Sign(id string, choice Choice) error {
 		return ErrRefused
 	case d.Expired() && !choice.InTime:
 		return ErrExpired
+	}
+	if err := s.stillCurrent(&d, choice.Confirmed); err != nil {
+		if d.Failure = nil; !errors.Is(err, ErrChanged) {
+			d.Failure = err
+		}
+		s.put(&d)
+		return nil
 	}
 	if choice.Repeats(&d) {
 		return ErrTwin
@@ -150,8 +160,8 @@ func (s *Store) send(d *Draft) error {
 	}
 	d.State = Answered
 	_ = s.discard(d.Parts) // a file that stays is offered again after a restart, and gets the same receipt
-	var err error
-	if d.Preview, err = s.preview(context.Background(), d); err != nil { // the receipts matter more than their figures
+
+	if s.Inspect(context.Background(), d) != nil { // the receipts matter more than their figures
 		d.Preview = new(preview.PreviewResponse)
 	}
 	return nil

@@ -51,6 +51,8 @@ type Store struct {
 	Config
 	// signing is held while a draft is signed or sent, so that a second click waits for the first and sees its result.
 	signing sync.Mutex
+	// probes has the Part with which each prepared transaction of this person is previewed, by its ID.
+	probes sync.Map
 
 	mu     sync.Mutex
 	drafts []*Draft // oldest first
@@ -94,6 +96,7 @@ func (s *Store) New(ctx context.Context, p Proposal) (Draft, error) {
 		err = s.reroute(ctx, &d, p, lists)
 	}
 	if err == nil {
+		d.Height = d.Preview.GetHeight()
 		s.put(&d)
 	}
 	return d, err

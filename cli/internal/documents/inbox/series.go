@@ -201,7 +201,10 @@ func (t Transaction) previewPart(d tx.Domain, keys []tx.PrivateKey) (p preview.P
 			return p, err
 		}
 	}
-	if p.Signed, err = t.Signed.Marshal(); err == nil && len(t.Dry) > 0 {
+	if len(t.Signed.Signatures) > 0 || len(t.Dry) == 0 {
+		p.Signed, err = t.Signed.Marshal()
+	}
+	if err == nil && len(t.Dry) > 0 {
 		p.DryRun, err = t.encode(t.Dry)
 	}
 	return p, err
