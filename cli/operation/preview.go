@@ -48,7 +48,7 @@ func (s *Signing) askPreview(cmd *cobra.Command, f *tx.Founding, series inbox.Se
 	}
 	in := &preview.PreviewRequest{SinceHeight: since, MinHeight: s.bookedAt}
 	var out *preview.PreviewResponse
-	err := s.reachable(cmd, f)
+	err := cmp.Or(series.CheckKnown(), s.reachable(cmd, f))
 	if err == nil {
 		in.Parts, err = series.PreviewParts(f.Hash, keys...)
 	}

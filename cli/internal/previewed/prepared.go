@@ -27,7 +27,7 @@ func (l *PreparedList) Refusal(ctx context.Context, cmd *cobra.Command, g *acces
 		return ""
 	}
 	l.tried++
-	if l.tried > mostTried {
+	if l.tried > mostTried || !tx.KnownOperations(p.Operations...) {
 		return unknown
 	}
 	f, e1 := g.Founding()
