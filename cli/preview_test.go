@@ -359,3 +359,20 @@ func TestPreviewNeedsThePassphraseOnce(t *testing.T) {
 	w.shows(r.Err, previewPassed)
 	w.lacks(r.Err, "note")
 }
+
+func TestCorrectionsAreShownWithAndWithoutPreview(t *testing.T) {
+	longtest.Slow(t)
+	w := newWorld(t)
+	w.Does("verifier", "verification", "record", "--entity", "entity-1", "--year", "2023", "--tonnes", "500",
+		"--report", strings.Repeat("ab", 32))
+	for i, times := range []int{1, 2} { // an earlier validator's receipt repeats them
+		line := fmt.Sprintf("verification record --entity entity-1 --year 2023 --tonnes %d --yes --report %s --cosign %s",
+			600+100*i, strings.Repeat("ab", 32), w.keyFile("verifier-2"))
+		w.shows(clitest.MustRun(t, w.line("verifier", line, "--dry-run")...), `"corrections":[{`)
+		shown := w.says(exit.Done, "verifier", line, "--pending", t.TempDir()).Err
+		_, consequences, _ := strings.Cut(shown, "Consequences:")
+		w.shows(consequences, fmt.Sprintf("%d t -> %d t", 500+100*i, 600+100*i), "后果")
+		w.equal(strings.Count(shown, "Consequences:"), times)
+		w.Set(func() { w.Lies = func(v api.View) api.View { return earlierRelease{v.(*state.View)} } })
+	}
+}

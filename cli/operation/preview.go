@@ -47,13 +47,13 @@ func (s *Signing) askPreview(cmd *cobra.Command, f *tx.Founding, series inbox.Se
 		return previewed.None("no ledger can try a forced recovery 强制恢复无法在账本上试运行")
 	}
 	in := &preview.PreviewRequest{SinceHeight: since, MinHeight: s.bookedAt}
-	var out *preview.PreviewResponse
+	var out *previewed.Answer
 	err := cmp.Or(series.CheckKnown(), s.reachable(cmd, f))
 	if err == nil {
 		in.Parts, err = series.PreviewParts(f.Hash, keys...)
 	}
 	if err == nil {
-		out, err = s.sendPreview(cmd, f, cmp.Or(s.Flags.Party, series.Sender()), in)
+		out, err = s.sendPreview(cmd, f, series, in)
 	}
 	if api.IsDenied(err) && s.Flags.Party == "" {
 		err = fmt.Errorf("%w: give --party with your own party", err)
@@ -61,17 +61,17 @@ func (s *Signing) askPreview(cmd *cobra.Command, f *tx.Founding, series inbox.Se
 	if err != nil {
 		return previewed.None(exit.Message(err))
 	}
-	return &previewed.Answer{PreviewResponse: *out}
+	return out
 }
 
-func (s *Signing) sendPreview(cmd *cobra.Command, f *tx.Founding, reader string, in *preview.PreviewRequest,
-) (*preview.PreviewResponse, error) {
+func (s *Signing) sendPreview(cmd *cobra.Command, f *tx.Founding, series inbox.Series, in *preview.PreviewRequest,
+) (*previewed.Answer, error) {
 	config, e1 := s.Flags.ClientConfig(cmd, access.Anonymous)
 	key, e2 := s.Flags.OpenKey(cmd, s.Flags.Key)
 	if err := errors.Join(e1, e2); err != nil {
 		return nil, err
 	}
-	config.Party, config.Key, config.Domain = reader, &key, f.Hash
+	config.Party, config.Key, config.Domain = cmp.Or(s.Flags.Party, series.Sender()), &key, f.Hash
 	c, err := api.NewClient(config)
 	if err != nil {
 		return nil, err
@@ -83,7 +83,22 @@ func (s *Signing) sendPreview(cmd *cobra.Command, f *tx.Founding, reader string,
 		ctx, cancel = context.WithTimeout(ctx, hintTimeout)
 		defer cancel()
 	}
-	return preview.Ask(ctx, c, in)
+	out, err := preview.Ask(ctx, c, in)
+	if err != nil {
+		return nil, err
+	}
+	answer := &previewed.Answer{PreviewResponse: *out}
+	for i, part := range in.Parts {
+		if out.Verdict == preview.NotChecked && len(part.DryRun) > 0 && s.mayCorrect(series[i].Body) {
+			records, _ := corrected.Preview(ctx, c, part.DryRun) // the answer says that there is no preview
+			answer.Consequences = append(answer.Consequences, records...)
+		}
+	}
+	return answer, nil
+}
+
+func (s *Signing) mayCorrect(b *tx.Body) bool {
+	return slices.ContainsFunc(slices.Concat(b.Operations, s.approved), correcting.Possible)
 }
 
 // showBooked prints the figures of accepted transactions, unless the preview has just shown the same.
@@ -128,21 +143,23 @@ func seriesOf(all ...signed) (series inbox.Series) {
 	return series
 }
 
-// printReceipt prints a receipt. JSON also has the corrections that were recorded, which every validator keeps.
+// printReceipt prints a receipt. It adds the recorded corrections to JSON, and where the validator may have no figures.
 func (s *Signing) printReceipt(cmd *cobra.Command, t *signed, a *answer) error {
+	var recorded previewed.Answer
+	wanted := s.Flags.JSON || s.shown.Verdict == preview.NotChecked
+	if wanted && a.Reason == tx.Accepted && !s.prepare && s.wait && s.mayCorrect(seriesOf(*t)[0].Body) {
+		_ = s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) (err error) { // the receipt stands
+			recorded.Consequences, err = corrected.OfReceipt(ctx, c, &a.Receipt)
+			return err
+		})
+	}
 	if !s.Flags.JSON {
+		defer printLines(cmd, recorded.Effects())
 		return a.print(cmd.OutOrStdout())
 	}
 	out := a.record()
-	operations := slices.Concat(seriesOf(*t)[0].Body.Operations, s.approved)
-	if a.Reason == tx.Accepted && !s.prepare && s.wait && slices.ContainsFunc(operations, correcting.Possible) {
-		_ = s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error { // the receipt stands
-			records, err := corrected.OfReceipt(ctx, c, &a.Receipt)
-			if len(records) > 0 {
-				out.Add("corrections", corrected.JSON(records))
-			}
-			return err
-		})
+	if len(recorded.Consequences) > 0 {
+		out.Add("corrections", corrected.JSON(recorded.Consequences))
 	}
 	return out.Print(cmd.OutOrStdout(), true)
 }

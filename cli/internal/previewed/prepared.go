@@ -40,5 +40,5 @@ func (l *PreparedList) Refusal(ctx context.Context, cmd *cobra.Command, g *acces
 	if err != nil || out.Verdict == preview.NotChecked {
 		return unknown
 	}
-	return (&Answer{*out}).Refusal()
+	return (&Answer{PreviewResponse: *out}).Refusal()
 }

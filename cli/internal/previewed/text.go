@@ -17,10 +17,16 @@ import (
 )
 
 // Answer is the ledger's preview of transactions, or what it has booked for them.
-type Answer struct{ preview.PreviewResponse }
+type Answer struct {
+	preview.PreviewResponse
+	// Consequences are the corrections that the ledger's older query gives where there is no preview.
+	Consequences []tx.CorrectionRecord
+}
 
 // None returns the answer that stands for a missing preview.
-func None(cause string) *Answer { return &Answer{preview.PreviewResponse{Explanation: cause}} }
+func None(cause string) *Answer {
+	return &Answer{PreviewResponse: preview.PreviewResponse{Explanation: cause}}
+}
 
 // Lines returns the verdict, who must still sign, and the effects.
 func (a *Answer) Lines() (lines []string) {
@@ -30,7 +36,8 @@ func (a *Answer) Lines() (lines []string) {
 		return []string{"carbonledger: warning: the ledger REFUSES this, whoever else signs: " + a.Refusal(),
 			"  无论何人再签署，账本现均不受理：" + a.ExplanationChinese}
 	case a.Verdict != preview.Accepted:
-		return append([]string{"carbonledger: note: there is no preview 无预览: " + explanation}, a.signers()...)
+		lines = []string{"carbonledger: note: there is no preview 无预览: " + explanation}
+		return slices.Concat(lines, a.signers(), a.Effects())
 	case a.Booked:
 		lines = []string{"This is booked already. 此业务已登记。"}
 	default:
@@ -101,7 +108,7 @@ func (a *Answer) Corrections() (records []tx.CorrectionRecord) {
 	for _, w := range written {
 		records = append(records, *w.After)
 	}
-	return corrected.WithoutCopies(records)
+	return append(corrected.WithoutCopies(records), a.Consequences...)
 }
 
 // Since says what has changed since an earlier request was made.
