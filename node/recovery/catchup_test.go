@@ -169,7 +169,8 @@ func TestLongestHistoryContinues(t *testing.T) {
 				s.t = t
 				p, err := s.planWith(1, Planning{Shown: []Shown{long, short}})
 				must(t, err)
-				if wantVoid(t, p, c.void); p.Taken != c.taken || p.LostEntries != 0 || p.UnknownFrom != p.Refound.Kept.LogSize {
+				wantVoid(t, p, c.void)
+				if p.Taken != c.taken || p.LostEntries != 0 || p.UnknownFrom != p.Refound.Kept.LogSize {
 					t.Errorf("%+v", p)
 				}
 				a := s.signed(p)
@@ -276,7 +277,8 @@ func TestGoBackWithACopy(t *testing.T) {
 		} {
 			p, err := s.planWith(1, by)
 			must(t, err)
-			if wantVoid(t, p, void); p.UnknownFrom != 5 || p.UnknownAfter < lost.f.Start+4000 {
+			wantVoid(t, p, void)
+			if p.UnknownFrom != 5 || p.UnknownAfter < lost.f.Start+4000 {
 				t.Errorf("nothing is known from entry %d on, after %s", p.UnknownFrom, p.UnknownAfter)
 			}
 			if by.BeforeTime != 0 {

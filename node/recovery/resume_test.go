@@ -72,7 +72,8 @@ func TestRecoveryAfterALostLog(t *testing.T) {
 				s.t = t
 				p, err := s.planWith(2, c.by)
 				must(t, err)
-				if wantVoid(t, p, c.void); p.Refound.Number != 2 || p.Refound.Kept.Height != 3 || p.LostEntries != 0 || p.Unlinked == "" {
+				wantVoid(t, p, c.void)
+				if p.Refound.Number != 2 || p.Refound.Kept.Height != 3 || p.LostEntries != 0 || p.Unlinked == "" {
 					t.Fatalf("%+v", p)
 				}
 				a := s.signed(p)
@@ -99,7 +100,8 @@ func TestLostLogRefusals(t *testing.T) {
 	unproven := *l.first
 	unproven.Applied = nil
 	p, err := l.ahead.clone().holding(datadir.SupersededFile, &unproven).planWith(1, Planning{BeforeHeight: 4})
-	if must(t, err); p.Refound.Number != 1 || p.Chosen.RetiredBy == nil {
+	must(t, err)
+	if p.Refound.Number != 1 || p.Chosen.RetiredBy == nil {
 		t.Errorf("a retirement without proof: %+v", p)
 	}
 	_, err = l.ahead.planWith(2, Planning{Refounding: &unproven})
@@ -115,7 +117,8 @@ func TestLostLogRefusals(t *testing.T) {
 	wantError(t, err, "1 published entries are lost")
 	by.AcceptLoss = true
 	p, err = l.exact.planWith(2, by, l.behind)
-	if must(t, err); p.LostEntries != 1 || p.Chosen.Path != l.exact.dir {
+	must(t, err)
+	if p.LostEntries != 1 || p.Chosen.Path != l.exact.dir {
 		t.Errorf("with a receipt of the lost log: %+v", p)
 	}
 
@@ -141,7 +144,8 @@ func TestExpiredRefoundingIsExecutedAgain(t *testing.T) {
 		must(t, copyTree(l.exact.holding(datadir.SupersededFile, l.first).dir, old.dir))
 	})
 	p, err := old.planWith(2, Planning{})
-	if must(t, err); p.Refound.Number != 2 {
+	must(t, err)
+	if p.Refound.Number != 2 {
 		t.Fatalf("%+v", p)
 	}
 	old.applies(old.signed(p), "a b")

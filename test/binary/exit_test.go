@@ -99,14 +99,14 @@ func TestOutcomeUnknown(t *testing.T) {
 		return r.Stdout, r.Err()
 	})
 	// So does the same command, which leaves nothing to send.
-	if r := client.Run(typed...).Want(0, "signed before"); r.Stdout != first {
+	if r := client.Run(typed...).Want(0, "signed before"); !strings.HasPrefix(r.Stdout, first+"  booked ") {
 		t.Errorf("typed again it gives\n%swant the first receipt\n%s", r.Stdout, first)
 	}
 	if err := os.WriteFile(files[0], signed, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if r := client.Shell(again).Want(0, "accepted at height "); r.Stdout != first {
+		if r := client.Shell(again).Want(0, "accepted at height "); !strings.HasPrefix(r.Stdout, first+"  booked ") {
 			t.Errorf("the printed command gives\n%swant the first receipt\n%s", r.Stdout, first)
 		}
 	}

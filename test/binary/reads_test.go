@@ -90,7 +90,8 @@ func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
 	want := func(code int, at []*process.Validator, texts ...string) {
 		t.Helper()
 		r, count := companyReads(n, at...)
-		if r.Want(code, texts...); count[survivor.Name] != 1 || count[removed.Name] != 1 || count[lost.Name] != 1 {
+		r.Want(code, texts...)
+		if count[survivor.Name] != 1 || count[removed.Name] != 1 || count[lost.Name] != 1 {
 			t.Errorf("reads by validator: %v", count)
 		}
 	}

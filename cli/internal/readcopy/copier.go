@@ -68,7 +68,8 @@ func (c *Copier) Round(ctx context.Context) error {
 		return errors.Join(err, errors.New("no validator that is ready has sent its read log"), errors.Join(faults...))
 	}
 	needed = slices.DeleteFunc(needed, func(id string) bool { return slices.Contains(complete, id) })
-	if slices.Sort(needed); len(needed) > 0 {
+	slices.Sort(needed)
+	if len(needed) > 0 {
 		lag := fmt.Errorf("the read logs %v are not up to date: give the address of every validator", slices.Compact(needed))
 		return errors.Join(err, lag, errors.Join(faults...))
 	}

@@ -307,7 +307,8 @@ func TestEveryDamagedFileIsFound(t *testing.T) {
 		flipped[len(whole)/3] ^= 1
 		lastLine := strings.LastIndexByte(string(whole[:len(whole)-1]), '\n') + 1
 		for i, damaged := range [][]byte{nil, {}, whole[:len(whole)/2], whole[:lastLine], flipped} {
-			if must(t, os.Remove(path)); damaged != nil {
+			must(t, os.Remove(path))
+			if damaged != nil {
 				must(t, os.WriteFile(path, damaged, 0o600))
 			}
 			if _, gaps := w.restored(w.today(), readbackup.Query{Former: []string{w.id}}); gaps == "" || w.verify() == nil {
@@ -317,7 +318,8 @@ func TestEveryDamagedFileIsFound(t *testing.T) {
 		}
 		return err
 	}))
-	if w.want(w.today(), ""); files < 5 {
+	w.want(w.today(), "")
+	if files < 5 {
 		t.Errorf("only %d files", files)
 	}
 }

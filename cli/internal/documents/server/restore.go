@@ -51,11 +51,13 @@ func (r *restorer) run(ctx context.Context) {
 	r.running.Lock()
 	defer r.running.Unlock()
 	err := r.config.Backup.Check(ctx, r.config.Ledger.Domain)
-	if r.down.Store(err != nil); err == nil {
+	r.down.Store(err != nil)
+	if err == nil {
 		r.stores.Recreate(ctx)
 		err = errors.Join(r.restoreInbox(ctx), r.restoreUploads(ctx))
 	}
-	if r.done.Store(err == nil); err != nil && ctx.Err() == nil {
+	r.done.Store(err == nil)
+	if err != nil && ctx.Err() == nil {
 		r.log.Error("cannot fill the stores from the backup", "backup", r.config.Backup.Root.Name(), "error", err)
 	}
 }
