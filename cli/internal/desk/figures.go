@@ -24,9 +24,13 @@ func (v *visit) effects(d *draft.Draft) []page.Block {
 	if p.Booked {
 		t.Columns[1] = v.T("办理前", "Before")
 	}
+	words := slices.ContainsFunc(p.Changes, func(f preview.Figure) bool { return f.Unit != "t" && f.Unit != "fen" })
 	for _, f := range v.ownFirst(p.Changes) {
-		name, before, after := known.figure(&f)
-		t.Row(name, before, after)
+		if name, before, after := known.figure(&f); words { // a column has one alignment
+			t.Row(name, before, after)
+		} else {
+			t.Row(name, page.Decimal(before), page.Decimal(after))
+		}
 	}
 	blocks := known.afterSettlement(p)
 	if t.Whole = len(t.Rows) <= mostFigures; len(t.Rows) > 0 {
@@ -55,14 +59,14 @@ func (v *visit) ownFirst(figures []preview.Figure) []preview.Figure {
 }
 
 // figure words a figure and its two values. The name has the party as its note, unless that is the own one.
-func (l *lookup) figure(f *preview.Figure) (name, before, after page.Cell) {
+func (l *lookup) figure(f *preview.Figure) (name page.Cell, before, after string) {
 	v, subject := l.v, f.Subject
 	switch {
 	case f.Unit == "parameter":
 		subject = l.reader().Parameter(subject)
 	case typedReference(subject) == "":
 		subject = ""
-	case f.Kind == "account": // a key without a person is named by itself
+	case f.Kind == "account" && strings.Contains(subject, ":"): // a key without a person is named by itself
 		subject = v.T("未具名人员", "an unnamed person")
 	}
 	name.Text = strings.TrimSpace(strings.Replace(v.T(f.LabelChinese, f.Label), f.Subject, subject, 1))
@@ -73,27 +77,27 @@ func (l *lookup) figure(f *preview.Figure) (name, before, after page.Cell) {
 	return name, l.figureValue(f, was), l.figureValue(f, is)
 }
 
-func (l *lookup) figureValue(f *preview.Figure, value any) page.Cell {
+func (l *lookup) figureValue(f *preview.Figure, value any) string {
 	v := l.v
 	switch x := value.(type) {
 	case nil:
 		if strings.HasPrefix(f.Name, "limit_") {
-			return page.Decimal(v.T("不限", "No limit"))
+			return v.T("不限", "No limit")
 		} else if f.Name == "persons" {
-			return page.Decimal(v.T("账本规定的最低人数", "The ledger's minimum"))
+			return v.T("账本规定的最低人数", "The ledger's minimum")
 		}
-		return page.Decimal("")
+		return page.None
 	case tx.Tonnes, tx.Fen, int64, tx.Day, tx.Instant:
-		return page.Decimal(v.Show(x))
+		return v.Show(x)
 	case tx.Right:
-		return page.Cell{Text: l.reader().Rights(uint32(x))}
+		return l.reader().Rights(uint32(x))
 	case string:
 		if f.Unit == "party" {
-			x = v.name(x)
+			return v.name(x)
 		} else if f.Unit == "parameter" {
-			x = l.reader().ParameterValue(f.Subject, x)
+			return l.reader().ParameterValue(f.Subject, x)
 		}
-		return page.Cell{Text: x}
+		return x
 	}
-	return page.Cell{Text: v.Label(value)}
+	return v.Label(value)
 }

@@ -56,7 +56,7 @@ func (v *visit) outdatedMessage(d *draft.Draft) *page.Message {
 		if name.Note != "" {
 			name.Text = v.T("%v（%v）", "%v (%v)", name.Text, name.Note)
 		}
-		m.Lines = append(m.Lines, v.T("%v：当时为%v，现为%v。", "%v: was %v, is now %v.", name.Text, then.Text, now.Text))
+		m.Lines = append(m.Lines, v.T("%v：当时为%v，现为%v。", "%v: was %v, is now %v.", name.Text, then, now))
 	}
 	if len(all) > most {
 		m.Lines = append(m.Lines, v.T("另有%v项数值未显示。", "%v more figures are not shown.", len(all)-most))
