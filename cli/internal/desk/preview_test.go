@@ -93,6 +93,8 @@ func TestMistypedRowReachesNoOtherProvince(t *testing.T) {
 	t.Parallel()
 	o := newOffice(shortFirm(t))
 	o.open(tx.RegionDepartment, "js", "Jiangsu")
+	contains(t, o.seat("registry").previewOf(&tx.ChangeAccount{Party: "entity-2", Region: "js", Document: "N"}),
+		"Province Entity 2 Region Jiangsu")
 	o.submit("registry", "registry registry-2 region region-2 js js-2",
 		&tx.ChangeAccount{Party: "entity-2", Region: "js", Document: "N"})
 	officer, issue := o.seat("region"), form.Wrap(&tx.IssueAllowances{
@@ -214,6 +216,7 @@ func TestEveryKindOfFigureIsShown(t *testing.T) {
 		"verifier verification record --entity entity-2 --year 2023 --tonnes 84,000 --report "+zeroHash,
 		"entity-1 order place CEA23 buy 100 --price 79.00",
 		"registry issue --stage pre --document P --to entity-2 --instrument CEA22 --tonnes 500 --table "+zeroHash+n.cosign("region"))
+	n.run("court freeze Z --holder entity-2 --instrument CEA22 --tonnes 500")
 	newKey, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
 	must(t, err)
 	proven, err := tx.ProveKey(n.Domain, "entity-1", newKey)
@@ -250,6 +253,8 @@ func TestEveryKindOfFigureIsShown(t *testing.T) {
 		{"registry",
 			&tx.IssueAllowances{To: "entity-2", Instrument: "CEA22", Tonnes: 600, Stage: tx.FinalAllocation, Document: "I",
 				TableSha256: make([]byte, 32)}, "CEA22 allocated Entity 2 500 t 600 t|with adjustments Entity 2 500 t 600 t"},
+		{"registry", &tx.IssueAllowances{To: "entity-2", Instrument: "CEA22", Tonnes: 100, Stage: tx.FinalAllocation,
+			Document: "I", TableSha256: make([]byte, 32)}, "CEA22 to hand back Entity 2 0 t 400 t"},
 		{"entity-2", &tx.PlaceOrder{Day: 20240102, Instrument: "CEA23", Side: tx.Sell, Price: 80_00, Tonnes: 100},
 			"Fees 8.00 yuan|You receive, after fees 7,992.00 yuan|unsettled trades 299,900 t Now 300,000 t|" +
 				"Money available 7,992.00 yuan Now 0.00 yuan|trading holding 200,000 t 199,900 t"},
