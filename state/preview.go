@@ -32,6 +32,8 @@ func (v *View) Preview(parts []previewing.Part, since uint64, reader previewing.
 		return nil, err
 	}
 	s := series{preview: p, since: since, references: map[string]bool{}}
+	account, _ := p.ledger.Account(reader.Party())
+	s.supervises = account.Role == tx.RegionDepartment || account.Role == tx.CCERRegistry
 	p.Booked = true
 	for i := 0; i < len(parts) && p.Rejection == nil && !p.stopped(); i++ {
 		s.add(i, parts[i])
@@ -75,6 +77,9 @@ type series struct {
 	// restricted is set from the first stand-in on that limits what the rules may read. So many reads were checked.
 	restricted bool
 	checked    int
+	// supervises is set for a reader that cosigns sanctions, which end orders that it may not read. A restricted attempt
+	// then leaves the orders out. locked is set once the rules have read a holding with locked units.
+	supervises, locked bool
 }
 
 // add previews the next part.
@@ -91,17 +96,20 @@ func (s *series) add(i int, part previewing.Part) {
 		return
 	}
 	s.references[t.Body().Reference] = true
+	s.store.hiddenReference = nil
+	if !s.readsSender() && !signedBy(t.signers, s.sender) {
+		s.store.hiddenReference = rule.KeyOf2(nil, rule.RangeReference, s.sender, t.Body().Reference)
+	}
 	if s.addBooked(i, t) {
 		return
 	}
 	if s.Booked { // the parts that are booked already are part of the present
 		s.Booked, s.changes, s.Orders, s.Note = false, nil, nil, bilingual.Text{}
 	}
-	readsSender, _ := s.viewer.Reader.Reads("GetTransaction", s.sender, "")
-	s.store.noReferences = !readsSender && !signedBy(t.signers, s.sender)
 	var asSigned *tx.Receipt
 	run := func(standIns []standIn) *attempt {
 		a := s.try(standIns, func(a *attempt) {
+			s.store.noSweeps = s.supervises && (s.restricted || s.restricts(a, t))
 			s.execute(a, t)
 			s.conceal(a)
 			asSigned = cmp.Or(asSigned, new(a.receipt))
@@ -125,7 +133,7 @@ func (s *series) add(i int, part previewing.Part) {
 	s.noteMissing(a.standIns, slices.Concat(t.signers, a.approvers))
 	s.conclude(i, *asSigned, a.receipt)
 	for _, o := range t.Body().Operations {
-		if id := o.GetApprove().GetPrepared(); len(id) == len(tx.ID{}) && s.since == 0 && readsSender {
+		if id := o.GetApprove().GetPrepared(); len(id) == len(tx.ID{}) && s.since == 0 && s.readsSender() {
 			r, _, err := s.v.Receipt(tx.ID(id))
 			must(err)
 			s.since = r.Height
@@ -142,6 +150,12 @@ func (s *series) add(i int, part previewing.Part) {
 	}
 }
 
+// readsSender reports whether the reader may read the sender's transactions.
+func (s *series) readsSender() bool {
+	whole, _ := s.viewer.Reader.Reads("GetTransaction", s.sender, "")
+	return whole
+}
+
 func must(err error) {
 	if err != nil {
 		panic(rule.Failure{Err: err})
@@ -155,7 +169,7 @@ func (p *preview) cutOffEarly() bool { return p.perTransaction < meter.PerTransa
 func (s *series) addBooked(i int, t partial) bool {
 	r, booked, err := s.v.Receipt(t.ID())
 	must(err)
-	if !booked {
+	if !booked || r.Reason != tx.Accepted && s.store.hiddenReference != nil { // the body alone gives no right to the reason
 		return false
 	}
 	s.conclude(i, r, r)
@@ -203,6 +217,9 @@ const accountEffects = effect.ChangeSigners | effect.ChangeAccount | effect.Clos
 // readsConfidential reports whether an attempt so far has read something that the reader may not read.
 func (s *series) readsConfidential(t partial) bool {
 	for _, outer := range t.Body().Operations {
+		if outer.GetApprove() != nil && !s.readsSender() {
+			return true
+		}
 		for _, o := range s.unwrap(outer) {
 			if rule.For(&o).Effects&accountEffects != 0 || o.GetRecoverKeys() != nil || o.GetStopRecovery() != nil {
 				return true
@@ -212,11 +229,13 @@ func (s *series) readsConfidential(t partial) bool {
 	for ; s.checked < len(s.store.read); s.checked++ {
 		key := s.store.read[s.checked]
 		s.spend(meter.Unit)
-		if !s.viewer.Reads(key, s.ledger.Uncharged([]byte(key))) {
+		value := s.ledger.Uncharged([]byte(key))
+		if !s.viewer.Reads(key, value) {
 			return true
 		}
+		s.locked = s.locked || figure.LocksUnits(key, value)
 	}
-	return false
+	return s.locked && s.store.skippedSweep // ending the orders could free units that the rule would take
 }
 
 // Limits of an answer.
@@ -229,13 +248,10 @@ const (
 
 // report adds the figures that the reader may read.
 func (s *series) report() {
-	if readsSender, _ := s.viewer.Reader.Reads("GetTransaction", s.sender, ""); !readsSender {
-		s.Orders = nil
-	}
 	if !s.Booked && s.Rejection != nil || s.Note == noteForgotten {
 		s.changes = nil
 	}
-	if !s.Booked && s.Rejection != nil {
+	if !s.Booked && s.Rejection != nil || !s.readsSender() {
 		s.Orders = nil
 	}
 	if !s.Booked && !s.viewer.ReadsAll() {
@@ -300,7 +316,10 @@ func (s *series) reportOutdated() {
 	if s.since == s.v.at.height || from <= s.since && to == s.v.at.height {
 		s.Since = s.since
 	}
-	compared := map[string]bool{}
+	compared, replaced := map[string]bool{}, map[[4]string]bool{}
+	for _, f := range s.Changes {
+		replaced[[4]string{f.Kind, f.Name, f.Party, f.Subject}] = true
+	}
 	for _, key := range s.store.read {
 		key = figure.Source(key)
 		if kind := figure.Of(key); !kind.Shown() || kind.Transient || compared[key] || s.since == s.v.at.height {
@@ -312,9 +331,7 @@ func (s *series) reportOutdated() {
 		figures := s.figures(c)
 		if key[0] == rule.RangeParty { // every rule reads accounts, so only what it replaces counts
 			figures = slices.DeleteFunc(figures, func(f previewing.Figure) bool {
-				return !slices.ContainsFunc(s.Changes, func(c previewing.Figure) bool {
-					return c.Party == f.Party && c.Name == f.Name && c.Subject == f.Subject && c.Kind == f.Kind
-				})
+				return !replaced[[4]string{f.Kind, f.Name, f.Party, f.Subject}]
 			})
 		}
 		s.Outdated = s.appendFigures(s.Outdated, figures)

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strconv"
@@ -87,11 +88,17 @@ type previewStore struct {
 	seen   map[string]bool
 	// read has the keys of seen, in order.
 	read []string
-	// noReferences hides which references are used.
-	noReferences bool
+	// hiddenReference is the key of the transaction's reference, if the reader may not learn which ones are used.
+	hiddenReference []byte
+	// With noSweeps the rules find no orders to end, whether a party has any or not. skippedSweep says that they looked.
+	noSweeps, skippedSweep bool
 }
 
 func (s *previewStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
+	if s.noSweeps && figure.OfSweep(string(key)) {
+		s.skippedSweep = true
+		return into, false, nil
+	}
 	if !s.seen[string(key)] {
 		s.seen[string(key)], s.read = true, append(s.read, string(key))
 	}
@@ -102,8 +109,11 @@ func (s *previewStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 }
 
 func (s *previewStore) Find(key []byte) ([]uint64, error) {
-	if s.noReferences && key[0] == rule.RangeReference {
+	if bytes.Equal(key, s.hiddenReference) {
 		return nil, nil
+	}
+	if s.hiddenReference != nil && key[0] == rule.RangeReference {
+		s.read = append(s.read, string(key))
 	}
 	return s.taped.Find(key)
 }

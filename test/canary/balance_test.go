@@ -58,6 +58,9 @@ func balanceOfOneFirm(n *network) {
 	if shown = append(shown, n.observe(anonymous).showing(anonymous, point)...); len(shown) > 0 {
 		n.t.Errorf("anybody reads one firm's intensity from %v", shown)
 	}
+	if n.version >= 3 {
+		previewsOfBalancePoint(n, point)
+	}
 	for reader, want := range map[string]string{
 		"ministry": point, partner: point, region: point, "city": "", peer: "", otherRegion: "", "exchange": "",
 	} {

@@ -5,7 +5,6 @@ package canary
 import (
 	"flag"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -29,6 +28,7 @@ func TestCanary(t *testing.T) {
 	version := uint32(*protocol)
 	t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 		n := start(t, version, 1)
+		n.previewing = true
 		for _, s := range slices.Concat(steps, laterSteps) {
 			if s.since <= version {
 				s.play(n)
@@ -37,6 +37,17 @@ func TestCanary(t *testing.T) {
 		closeHistory(n)
 		n.checkEveryOperationIsPlayed()
 		n.visitAsEveryRole()
+		n.previewing = false
+		if version >= 3 {
+			cosignersForesee(n)
+		}
+	})
+	t.Run("guessing", func(t *testing.T) {
+		t.Parallel()
+		if version < 3 {
+			t.Skip("it needs the operations of protocol version 3")
+		}
+		guessing(start(t, version, 1))
 	})
 	t.Run("open slot", func(t *testing.T) {
 		t.Parallel()
@@ -67,16 +78,13 @@ func (n *network) visitAsEveryRole() {
 	table, scanner := readRights(t), newScanner(t, n.figures)
 	succeeded, lastRefusal, found := map[string]bool{}, map[string]string{}, map[*figure]bool{}
 	var routes map[string]*route
-	for _, reader := range append(slices.Sorted(maps.Keys(n.parties)), anonymous, validator) {
-		if strings.HasPrefix(reader, "shell-") { // merged: their keys read nothing
-			continue
-		}
+	for _, reader := range n.readers() {
 		reported := map[string]bool{}
 		v := visit{n, reader, n.token(reader), func(endpoint, detail string, ok bool, answer []byte) {
 			if succeeded[endpoint] = succeeded[endpoint] || ok; !succeeded[endpoint] {
 				lastRefusal[endpoint] = fmt.Sprintf("%.200s: %.300q", detail, answer)
 			}
-			for _, f := range scanner.scan(answer) {
+			for _, f := range scanner.news(endpoint, detail, answer) {
 				found[f] = true
 				if !table.allows(n, reader, f) && !reported[endpoint+f.what] {
 					reported[endpoint+f.what] = true

@@ -158,6 +158,16 @@ func newScanner(t *testing.T, figures []*figure) *scanner {
 	return s
 }
 
+// news returns the figures in an answer. A preview may repeat those of the transaction that its reader has sent.
+func (s *scanner) news(endpoint, request string, answer []byte) []*figure {
+	found := s.scan(answer)
+	if len(found) == 0 || !strings.HasSuffix(endpoint, "Preview") {
+		return found
+	}
+	known := s.scan([]byte(request))
+	return slices.DeleteFunc(slices.Clone(found), func(f *figure) bool { return slices.Contains(known, f) })
+}
+
 // scan returns the figures in b, in any encoding that the program uses.
 func (s *scanner) scan(b []byte) []*figure {
 	sum := sha256.Sum256(b)

@@ -199,7 +199,8 @@ func trades(n *network) {
 	n.watch(int64(quantity), "order", "ListOrders")
 	withdrawn := n.text("withdrawn order", "ListOrders")
 	n.send("exchange", n.order(canary, "O-1", tx.Sell, quantity), n.order(canary, withdrawn, tx.Buy, 200_000),
-		n.order(peer, "O-1", tx.Sell, 200_000), n.order(partner, "O-1", tx.Buy, 3*large))
+		n.order(peer, "O-1", tx.Sell, 200_000), n.order(partner, "O-1", tx.Buy, 3*large),
+		n.order(canary, "O-2", tx.Sell, 200_000)) // so that the locked holding, which the province reads, is not one order
 	n.send(canary, &tx.WithdrawOrder{Reference: withdrawn})
 	trade := func(seller string, tonnes tx.Tonnes) *tx.RecordTrade {
 		return &tx.RecordTrade{

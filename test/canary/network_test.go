@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+
 	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
 	"carbonledger/node/api"
@@ -65,6 +67,12 @@ type network struct {
 	// documents is the URL of the document service once it runs, and uploads are the files in it.
 	documents string
 	uploads   []tx.FileDigest
+
+	table  rights
+	shared *grpc.ClientConn
+	tokens map[string]string
+	// previewing makes every role preview each transaction before it is sent.
+	previewing bool
 }
 
 type sentTransaction struct {
@@ -104,6 +112,7 @@ func parties(version uint32) []localnet.Party {
 // start founds a network of a protocol version and runs its validators until the test ends.
 func start(t *testing.T, version uint32, validators int) *network {
 	n := &network{t: t, version: version, parties: map[string]localnet.Party{}, played: map[string]bool{}}
+	n.table, n.tokens = readRights(t), map[string]string{}
 	all := parties(version)
 	must(t, localnet.NewKeys(all))
 	for _, p := range all {
@@ -182,6 +191,9 @@ func (n *network) commit(party string, keys []tx.PrivateKey, messages ...any) tx
 	for _, m := range messages {
 		op := operation(m)
 		body.Operations, n.played[op.Name()] = append(body.Operations, op), true
+	}
+	if n.previewing {
+		n.previewAsEveryRole(body, keys)
 	}
 	dry := body
 	dry.Reference += "-dry"

@@ -110,7 +110,7 @@ func (n *network) search(o observation, allowed func(question, *figure) bool) {
 	scanner, reported := newScanner(n.t, n.figures), map[string]bool{}
 	for q, answers := range o {
 		for _, answer := range answers {
-			for _, f := range scanner.scan(answer) {
+			for _, f := range scanner.news(q.method, q.request, answer) {
 				if key := q.reader + q.method + f.what; !allowed(q, f) && !reported[key] {
 					reported[key] = true
 					n.t.Errorf("%q reads the canary's %s from %s %.80s", q.reader, f.what, q.method, q.request)

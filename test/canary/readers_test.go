@@ -19,6 +19,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"testing"
 	"time"
 
 	"google.golang.org/grpc"
@@ -63,7 +64,7 @@ func (v visit) callMethods(conn *grpc.ClientConn, alsoJSON bool) {
 		}
 		path := fmt.Sprintf("/%s/%s", m.Parent().FullName(), m.Name())
 		for _, r := range v.requests(v.reader, string(m.Name()), fields) {
-			in := message(m.Input(), r)
+			in := message(v.t, m.Input(), r)
 			encoded, err := proto.Marshal(in)
 			asJSON, jsonErr := protojson.Marshal(in)
 			must(v.t, err, jsonErr)
@@ -75,13 +76,20 @@ func (v visit) callMethods(conn *grpc.ClientConn, alsoJSON bool) {
 	}
 }
 
-func message(of protoreflect.MessageDescriptor, r request) *dynamicpb.Message {
+func message(t testing.TB, of protoreflect.MessageDescriptor, r request) *dynamicpb.Message {
 	m := dynamicpb.NewMessage(of)
 	for name, sample := range r {
 		if sector, ok := sample.(tx.Sector); ok { // routes take its name
 			sample = int64(sector)
 		}
-		field, value := of.Fields().ByName(protoreflect.Name(name)), protoreflect.ValueOf(sample)
+		field := of.Fields().ByName(protoreflect.Name(name))
+		if nested, ok := sample.(interface{ Marshal() ([]byte, error) }); ok {
+			encoded, err := nested.Marshal()
+			converted := dynamicpb.NewMessage(field.Message())
+			must(t, err, proto.Unmarshal(encoded, converted))
+			sample = converted
+		}
+		value := protoreflect.ValueOf(sample)
 		switch field.Kind() {
 		case protoreflect.Int32Kind:
 			value = protoreflect.ValueOfInt32(int32(value.Int()))

@@ -54,7 +54,10 @@ func openSlot(n *network) {
 		n.send("exchange", &tx.RegisterOrder{Order: bid})
 	})
 	// These name a firm for its account, its obligation or the reader's own request.
-	directories := []string{"GetParty", "ListParties", "ListMoney", "ListObligations", "ListVerifications", "GetAllocation", "Events", "Check"}
+	directories := []string{
+		"GetParty", "ListParties", "ListMoney", "ListObligations", "ListVerifications", "GetAllocation", "Events", "Check",
+		"Preview",
+	}
 	for _, reader := range outsiders {
 		naming := seen.showing(reader, partner)
 		if reader != peer { // it has traded with the canary

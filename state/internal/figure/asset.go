@@ -62,6 +62,11 @@ func encumbrance(s *sheet, value []byte) {
 	s.add("locked", "%v交易锁定量", "%v locked in orders and trades", tx.Tonnes(locked))
 }
 
+// LocksUnits reports whether a record is a holding of which orders or trades lock a part.
+func LocksUnits(key string, value []byte) bool {
+	return key[0] == book.RangeHolding && book.DecodeHolding(value).Of[book.Locked] > 0
+}
+
 // LowersMoney reports whether a change takes money out of an account.
 func (c Change) LowersMoney() bool {
 	var before, after book.Money

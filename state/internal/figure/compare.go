@@ -10,6 +10,7 @@ import (
 	"carbonledger/internal/previewing"
 	"carbonledger/state/emission"
 	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -31,7 +32,21 @@ type Viewer struct {
 
 // Reads reports whether the reader may know all that a rule can learn from a record.
 func (v *Viewer) Reads(key string, value []byte) bool {
-	return Of(key).appended || v.admits(audience{method: Of(key).method}, Change{Key: key, After: value})
+	switch Of(key).record.Name {
+	case "balance point":
+		var p tx.BalancePoint
+		rule.Decode(value, &p)
+		firms, confidential := emission.ConfidentialBalance(v.Ledger, p.Year, p.Sector)
+		return !confidential || slices.ContainsFunc(firms, func(firm string) bool {
+			whole, _ := v.Reader.Reads(emissionData, firm, "")
+			return whole
+		})
+	case "open things of a party":
+		if kind := places.Kind(keyPart(key, "kind")); kind == places.Projects || kind == places.Reports {
+			return true // they count public records
+		}
+	}
+	return Of(key).appended || !OfSweep(key) && v.admits(audience{method: Of(key).method}, Change{Key: key, After: value})
 }
 
 // admits reports whether the reader belongs to the audience of something in a record.
@@ -43,7 +58,7 @@ func (v *Viewer) admits(a audience, c Change) bool {
 	for _, party := range parties {
 		whole, part := v.Reader.Reads(cmp.Or(a.method, everything), party, instrument)
 		if whole && (a.method != "" || v.ReadsAll()) || part && a.partial || v.isDelegate(a.method, c.Key, party) {
-			v.Disclosed = append(v.Disclosed, party)
+			v.Disclosed = append(v.Disclosed, parties[0], party) // a court's freeze also shows the holder's data
 			return true
 		}
 	}
@@ -72,7 +87,8 @@ func subjectsOf(c Change) (parties []string, instrument string) {
 	if len(value) == 0 {
 		value = c.Before
 	}
-	parties, instrument = []string{keyPart(c.Key, "party", "entity", "applicant")}, keyPart(c.Key, "instrument", "batch")
+	parties = []string{keyPart(c.Key, "party", "entity", "applicant", "region")}
+	instrument = keyPart(c.Key, "instrument", "batch")
 	if declared.Message == nil || len(value) == 0 {
 		return parties, instrument
 	}

@@ -16,21 +16,25 @@ const (
 // withoutFigures names the other records that a reader may know, by the query that says who. A preview needs this to
 // tell whether its result follows from what the reader may read. A record that is missing here is confidential.
 var withoutFigures = map[string]string{
-	// Public queries show these, or they only count and index what is public.
-	public: `key; facts; unified social credit code; governing parties; opening position; drill;
-		supply; money supply; supply of CCER; corrected obligation; part of an obligation; part of an allocation;
-		origins of a successor; merged firm; search for early mergers; public correction; corrections;
+	public: `unified social credit code; governing parties; drill; public correction;
+		money supply; supply of CCER; corrected obligation; part of an obligation; part of an allocation;
+		origins of a successor; merged firm; search for early mergers;
 		edition page; editions of a year; firms of a sector; firm of a sector; fields of a body;
 		highest number of a CCER project; project of a facility; next project of a facility; compensation by project;
 		comment on a file; comments of a party on a file; issue of a product; message of a certificate centre;
 		cancellation; serial range; serial range by beneficiary; CCER bulletin; bulletin; last close;
-		notice; number of notices; document number of a notice; allocation tables of a year;
+		notice; number of notices; document number of a notice;
 		unfinished market job; settlement in progress; scheduled sessions; market event; market feed;
-		outage; number of outages, and catch-up`,
-	holdings: `holding brought forward; holding at the end of a year; net sales; document; deduction; carried over;
+		outage; number of outages, and catch-up;` +
+		// These are not public, but no result reveals them. Rules read only the keys that have signed, and only count
+		// corrections. They reach the others, and a supply's sum of trading holdings, only through a confidential record.
+		`key; corrections; supply; history of a balance point; validity of a bidding application`,
+	holdings: `holding brought forward; holding at the end of a year; net sales; deduction; carried over;
 		surrendered of a vintage; pledges and freezes to lift`,
-	credits:      `CCER of all batches`,
-	emissionData: `summary of a month; partial verification; confirmed intensities`,
+	"ListFreezes": `document`, // the CCER registry reads those of CCER
+	"GetSession":  `locks adopted from version 2`,
+	credits:       `CCER of all batches`,
+	emissionData:  `summary of a month; partial verification; confirmed intensities; reports of a consultant`,
 	everything: `money brought forward; use of a key limit; open things of a party; last changes of a key's rights;
 		prepared transaction; last CCER trades; open and filled CCER orders of a day`,
 }

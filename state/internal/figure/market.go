@@ -2,13 +2,15 @@ package figure
 
 import (
 	"cmp"
+	"strings"
 
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
 var marketKinds = map[string]Kind{
-	// Trades have no figures: they would name the owner of an order that was never taken.
+	// Trades have no figures: they would name the owner of an order that was never taken. Sessions are not public here,
+	// because a preview that touches one shows whose it is.
 	"order":           {name: "order", method: "ListOrders", Transient: true, list: message(order)},
 	"bidding session": {name: "session", method: "GetSession", list: message(session)},
 	"settlement": {name: "settlement", method: public, whole: true, list: message(func(s *sheet, d *tx.DaySettlement) {
@@ -45,6 +47,13 @@ func Unfinished(key string, value []byte) bool {
 	return Of(key).record.Name == "unfinished market job" && len(value) > 0
 }
 
+// OfSweep reports whether a record serves to find and end a party's orders and sessions.
+func OfSweep(key string) bool {
+	name := Of(key).record.Name
+	return name == "index of a party's orders or sessions" || name == "end of a seller's applications of version 2" ||
+		name == "unfinished market job" && strings.Contains(key, "(sweep) ")
+}
+
 func order(s *sheet, o *tx.OrderRecord) {
 	chinese, english, open := "买入", "buy", o.Quantity-o.Filled
 	if o.Side == tx.Sell {
@@ -61,9 +70,6 @@ func order(s *sheet, o *tx.OrderRecord) {
 }
 
 func session(s *sheet, b *tx.BiddingSession) {
-	if b.Day != 0 { // then it is public, but its seller is not
-		s.method = public
-	}
 	s.about("", "场次%v", "session %v", b.Session)
 	s.add("state", "%v的状态", "Status of %v", b.State)
 	s.add("tonnes", "%v的数量", "Tonnes of %v", b.Tonnes)
