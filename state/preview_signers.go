@@ -36,19 +36,19 @@ func (p *preview) complete(run func([]standIn) *attempt, withholds func(*attempt
 	p.withheld = withholds(a)
 	for progress := true; progress && !p.stopped(); {
 		progress = false
-		for _, standIns := range p.options(a) {
+		p.options(a, func(standIns []standIn) (another bool) {
 			next := run(standIns)
 			if !p.exhausted && refusalOf(&next.receipt) == refusalOf(&a.receipt) {
-				continue
+				return true
 			}
 			p.withheld = withholds(next)
 			if p.stopped() {
 				a.standIns = standIns // the refusal that asked for them was not confidential
-				return a
+			} else {
+				a, progress = next, true
 			}
-			a, progress = next, true
-			break
-		}
+			return false
+		})
 	}
 	return a
 }
@@ -68,12 +68,14 @@ func bareSubject(r *tx.Receipt) string {
 	return r.Subject
 }
 
-// options returns the sets of stand-ins that might overcome an attempt's refusal, the most likely first.
-func (p *preview) options(a *attempt) (all [][]standIn) {
+// options yields the sets of stand-ins that might overcome an attempt's refusal, the most likely first. A role can have
+// thousands of parties, so each set is made when it is needed.
+func (p *preview) options(a *attempt, yield func([]standIn) bool) {
+	wanted := true
 	offer := func(earlier []standIn, role tx.Role, persons int, parties ...string) {
-		for _, party := range parties {
-			if more := p.standInsOf(party, role, persons, earlier); more != nil {
-				all = append(all, slices.Concat(earlier, more))
+		for i := 0; i < len(parties) && wanted; i++ {
+			if more := p.standInsOf(parties[i], role, persons, earlier); more != nil {
+				wanted = yield(slices.Concat(earlier, more))
 			}
 		}
 	}
@@ -107,7 +109,6 @@ func (p *preview) options(a *attempt) (all [][]standIn) {
 			offer(slices.DeleteFunc(slices.Clone(a.standIns), ofSubject), role, 1, later...)
 		}
 	}
-	return all
 }
 
 // standInsOf returns further persons of a party, or nil if it can have no more. If the reader may read the party's
@@ -119,10 +120,14 @@ func (p *preview) standInsOf(party string, role tx.Role, persons int, earlier []
 			have, role = have+1, s.role
 		}
 	}
-	if a, exists := p.ledger.Account(party); !exists || a.Closed || have >= rule.MaxPersons {
+	a, exists := p.ledger.Account(party)
+	if !exists || a.Closed || have >= rule.MaxPersons {
 		return nil
 	}
 	if p.readsKeys(party) {
+		if !a.Role.Institution() {
+			p.viewer.Disclosed = append(p.viewer.Disclosed, party)
+		}
 		rights = 0
 		for _, k := range p.usableKeys(party) {
 			rights |= k.Rights

@@ -3,6 +3,7 @@ package state
 import (
 	"encoding/binary"
 	"slices"
+	"sort"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -78,12 +79,16 @@ func (r *recentChanges) add(first, end uint64, changes []written) {
 func (r *recentChanges) of(index uint64) (changes []written, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, b := range slices.Backward(r.blocks) {
-		if b.first <= index && index < b.end {
-			return slices.DeleteFunc(slices.Clone(b.changes), func(c written) bool { return c.index != index }), true
+	i := sort.Search(len(r.blocks), func(i int) bool { return r.blocks[i].end > index })
+	if i == len(r.blocks) || r.blocks[i].first > index {
+		return nil, false
+	}
+	for _, c := range r.blocks[i].changes {
+		if c.index == index {
+			changes = append(changes, c)
 		}
 	}
-	return nil, false
+	return changes, true
 }
 
 // localReplaced is the local range of replaced values: a key's length, the key and a height lead to the value before

@@ -23,6 +23,7 @@ import (
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
+	"carbonledger/node/api/preview"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -225,6 +226,8 @@ func (n *flooded) fieldValues() map[string][]any {
 		"Instrument":                          {"CEA23"},
 		"Year":                                {floodDay.Year()},
 		"Transaction":                         {dryRun},
+		"Parts":                               {[]preview.Part{{DryRun: dryRun}}},
+		"SinceHeight":                         {uint64(1)},
 	} {
 		for field := range strings.FieldsSeq(fields) {
 			values[field] = tried
@@ -259,6 +262,7 @@ func everyRequest(t *testing.T, message reflect.Type, values map[string][]any) [
 // beyondOnePage are the queries that cannot stop at a cursor, with the work that they may take on the flooded ledger.
 var beyondOnePage = map[string]readwork.Work{
 	"Check": readwork.Long, "CheckConservation": readwork.Long, "ListAlerts": 6 * readwork.Long,
+	"Preview": previewLimit,
 }
 
 // TestFloodedQueries calls every method of every service with every combination of filters, as four kinds of reader.

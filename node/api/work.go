@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"fmt"
+	"path"
 	"runtime"
 	"time"
 
@@ -103,6 +104,7 @@ func (s *Server) meterUnary(ctx context.Context, in any, info *grpc.UnaryServerI
 		return !m.Exceeded()
 	}
 	_, dryRun := in.(interface{ GetTransaction() []byte })
+	dryRun = dryRun || path.Base(info.FullMethod) == "Preview"
 	if _, wait := c.payer(); wait > 0 || dryRun {
 		if within(readwork.Small) {
 			return out, err
