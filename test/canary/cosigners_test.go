@@ -94,7 +94,7 @@ func previewsOfBalancePoint(n *network, point string) {
 		Document: "T-2"})
 	n.foresees(region, "registry", n.issueOfTable(2))
 	for _, guess := range []string{point, "0.5"} {
-		body := draft("ministry", &tx.CorrectBalance{Year: dataYear, Sector: tx.Cement, Point: guess, Given: true,
+		body := draft("ministry", &tx.CorrectBalance{Year: dataYear, Sector: tx.Cement, Point: guess,
 			Document: "B", Reason: "r"})
 		out := n.preview(n.token(otherRegion), 1, n.dryRun(body, n.parties[otherRegion].Keys[0]))
 		if out.Verdict != preview.NotChecked {
