@@ -277,6 +277,7 @@ func (s *series) report() {
 		s.Note = noteLockedMoney
 	}
 	s.reportOutdated()
+	s.reportComputation(merged(s.changes))
 }
 
 // merged returns one change for each record, from its first value to its last.
