@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/bulk"
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/yearparts"
@@ -216,48 +217,26 @@ func (v *visit) tableToIssue(o *tx.IssueTable) *tx.AllocationTable {
 	return nil
 }
 
-func (v *visit) issuedRows(o *tx.IssueTable) []page.Block {
-	t := v.tableToIssue(o)
-	if t == nil {
-		return v.noResult(noSuchTable.In(v.Language))
-	}
-	rows := v.drawnRows(t)
-	rows.Title = v.drawnTableLink(t).Text + v.T("（吨）", " (tonnes)")
-	return []page.Block{rows}
-}
-
-// expectedRows shows what a table that is yet to be drawn up rests on and, after the pre-allocation, what the formulas give.
-func (v *visit) expectedRows(province string, o *tx.DrawTable) []page.Block {
-	note := page.Paragraph(v.T("编制分配表不发放配额。签发时，各签名人会看到账本计算的每一行。",
-		"Drawing up a table issues nothing. Those who sign its issue see each row as the ledger has computed it."))
-	destination := v.destinations(&tx.AllocationTable{Year: o.Year, Region: province})
-	if o.Stage == tx.PreAllocation {
-		t := v.table(text("预分配的依据（吨）", "Basis of the pre-allocation (tonnes)"),
-			text("单位|上年度核查排放量|发放至", "Company|Verified emissions of the year before|Issued to"))
-		verified := v.verifiedTonnes(o.Year - 1)
-		for _, entry := range o.Entries {
-			t.Row(v.name(entry.Entity), verified[entry.Entity], destination(entry))
-		}
-		return []page.Block{t, note}
-	}
-	e, points := v.edition(o.Year), v.balancePoints(o.Year)
-	results := list(v, func(cursor string) ([]tx.VerificationReport, api.Page, error) {
-		out, err := v.emissions().ListEmissionResults(v.ctx, &emissions.ListEmissionResultsRequest{Year: o.Year, Cursor: cursor})
-		return out.GetResults(), out.GetPage(), err
-	})
-	t := v.table(text("预计核定配额（吨）", "Expected allocation (tonnes)"),
-		text("单位|核定配额（核减前）|经核查排放量|发放至", "Company|Allocation, before any cut|Verified emissions|Issued to"))
-	for _, entry := range o.Entries {
-		name, to := v.name(entry.Entity), destination(entry)
-		if i := slices.IndexFunc(results, func(r tx.VerificationReport) bool { return r.Entity == entry.Entity }); i < 0 {
-			t.Row(name, page.Tag(v.T("核查结果尚未确认", "No confirmed result"), page.Bad), nil, to)
-		} else if tonnes, no := e.Allocate(results[i].Results, func(s tx.Sector) string { return points[s] }); no != nil {
-			t.Row(name, page.Tag(v.Term(no.Reason), page.Bad), results[i].Tonnes, to)
-		} else {
-			t.Row(name, tonnes, results[i].Tonnes, to)
+// tableEffects shows the rows of the tables that a draft issues or draws up.
+func (v *visit) tableEffects(d *draft.Draft) (blocks []page.Block) {
+	for _, op := range effective(d) {
+		if o := op.GetIssueTable(); o != nil {
+			t := v.tableToIssue(o)
+			if t == nil {
+				return v.noResult(noSuchTable.In(v.Language))
+			}
+			rows := v.drawnRows(t)
+			rows.Title = v.drawnTableLink(t).Text + v.T("（吨）", " (tonnes)")
+			blocks = append(blocks, rows)
 		}
 	}
-	return []page.Block{t, note}
+	for _, c := range written[tx.AllocationTable](v, d.Preview) {
+		if c.Before == nil {
+			blocks = append(blocks, v.drawnRows(c.After), page.Paragraph(v.T("编制分配表不发放配额，须另行签发。",
+				"Drawing up a table issues nothing. Its issue is signed separately.")))
+		}
+	}
+	return blocks
 }
 
 func (v *visit) balancePoints(year tx.Year) map[tx.Sector]string {

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -153,69 +154,31 @@ func (a *biddingAction) submit(v *visit) {
 			v.biddingKeepChanges(message, s)
 		}
 	}
-	if v.in.Failed() {
-		return
-	}
-	switch o := message.(type) {
-	case *tx.ScheduleBidding:
-		v.biddingCheckSlot(o.Day, o.From, o.Until)
-	case *tx.RescheduleBidding:
-		v.biddingCheckSlot(o.Day, o.From, o.Until)
-	case *tx.RescheduleAuction:
-		v.biddingCheckSlot(o.Day, o.From, o.Until)
-	}
-	v.biddingCheckAnnouncement(op.GetAnnounceAuction())
-	v.proposeFor(v.self.Id, []tx.Operation{op}, v.newOrigin())
-}
-
-// biddingCheckAnnouncement finds the common mistakes that the ledger would report only to the last of four signers.
-func (v *visit) biddingCheckAnnouncement(o *tx.AnnounceAuction) {
-	if o == nil {
-		return
-	}
-	if v.biddingSession(o.Session) != nil {
-		v.in.Fail("Session", "该编号已被使用。如非重复公告，请另选编号。", "This number is taken. For another auction, choose a new one.")
-	}
-	if least := parameterNumber[tx.Tonnes](v.parameters()["order.bidding.least"]); o.Tonnes < least {
-		v.in.Fail("Tonnes", "请至少填写%v。", "Enter at least %v.", least)
-	}
-	if first := v.biddingRulesOn(o.Day).firstSlot(v.head.Day); o.Day < first {
-		v.in.Fail("Day", "公告期不足，请填写%v或之后的交易日。", "The notice is too short. Enter %v or a later trading day.", first)
-	}
-	v.biddingCheckSlot(o.Day, o.From, o.Until)
-}
-
-func (v *visit) biddingCheckSlot(day tx.Day, from, until tx.Minute) {
-	if next := v.firstBusinessDay(max(day, v.head.Day)); next != day {
-		v.in.Fail("Day", "该日已过或不是交易日。下一个交易日为%v。", "This day is past, or no trading day. The next one is %v.", next)
-	}
-	if until <= from {
-		v.in.Fail("Until", "结束时间须晚于开始时间。", "The end must be after the start.")
-	}
-	if day == v.head.Day { // its hours may be extended
-		return
-	}
-	hours := v.biddingRulesOn(day).parameters["hours.bidding"]
-	periods, _ := rule.ParseHours(hours) // the ledger has checked the value
-	for _, p := range periods {
-		if p.From <= int(from) && int(until) <= p.To {
-			return
+	v.proposeWith(func(no *tx.Rejection) {
+		switch field := biddingRefusals[no.Reason]; {
+		case !v.in.Values.Has(cmp.Or(field, "Day")):
+		case field != "":
+			v.failRefused(field, no)
+		case no.Reason == tx.NotBusinessDay:
+			v.in.Fail("Day", "该日不是交易日。下一个交易日为%v。", "This is no trading day. The next one is %v.",
+				v.firstBusinessDay(typedSoFar[tx.Day](v, "Day")))
+		case no.Reason == tx.OutsideHours:
+			v.in.Fail("From", "时段须尚未结束，且在同一节交易时间内。", "The slot must not be over, and must lie within one period.")
 		}
-	}
-	v.in.Fail("From", "整个时段须在同一节交易时间内：%v。", "The whole slot must lie within one of these periods: %v.", hours)
+	}, message)
 }
 
-// biddingChange clears a value of an amendment that equals the present one, and otherwise replaces that.
-func biddingChange[T comparable](v *visit, field string, entered, present *T) {
-	var unchanged T
-	switch {
-	case *entered == *present:
-		*entered = unchanged
-	case *entered != unchanged:
-		*present = *entered
-	case strings.TrimSpace(v.in.Values.Get(field)) != "": // the ledger would read it as "unchanged"
-		v.in.Fail(field, "此项不能为零。", "This cannot be zero.")
+// biddingRefusals are shown at a field, whose hint says what is allowed.
+var biddingRefusals = map[tx.Reason]string{
+	tx.SessionExists: "Session", tx.BlockTooSmall: "Tonnes", tx.BiddingTooSoon: "Day", tx.NoticeTooShort: "Day",
+}
+
+// biddingChange clears a value of an amendment that equals the present one.
+func biddingChange[T comparable](v *visit, field string, entered *T, present T) {
+	if *entered == *new(T) && strings.TrimSpace(v.in.Values.Get(field)) != "" && *entered != present {
+		v.in.Fail(field, "此项不能为零。", "This cannot be zero.") // the ledger would read it as "unchanged"
 	}
+	clearIfSame(entered, present)
 }
 
 // biddingKeepChanges reduces a prefilled amendment to what differs from the session.
@@ -224,27 +187,18 @@ func (v *visit) biddingKeepChanges(message any, s *biddingSale) {
 		v.in.Fail("", "打开本页后，该场次已被变更。请对照下方的现行条件核对各项，再继续。",
 			"The session was amended after you opened this page. Compare each field with the present terms below, and continue.")
 	}
-	next := s.BiddingSession
 	shared := func(tonnes *tx.Tonnes, day *tx.Day, from, until *tx.Minute) {
-		biddingChange(v, "Tonnes", tonnes, &next.Tonnes)
-		biddingChange(v, "Day", day, &next.Day)
-		biddingChange(v, "From", from, &next.From)
-		biddingChange(v, "Until", until, &next.Until)
+		biddingChange(v, "Tonnes", tonnes, s.Tonnes)
+		biddingChange(v, "Day", day, s.Day)
+		biddingChange(v, "From", from, s.From)
+		biddingChange(v, "Until", until, s.Until)
 	}
 	switch o := message.(type) {
 	case *tx.AmendAuction:
 		shared(&o.Tonnes, &o.Day, &o.From, &o.Until)
-		biddingChange(v, "Reserve", &o.Reserve, &next.Floor)
+		biddingChange(v, "Reserve", &o.Reserve, s.Floor)
 	case *tx.AmendBidding:
 		shared(&o.Tonnes, &o.Day, &o.From, &o.Until)
-		biddingChange(v, "Mode", &o.Mode, &next.Mode)
-		next.LowFloor = o.LowFloor || s.LowFloor && !o.CloseFloor
-	}
-	switch {
-	case v.in.Failed():
-	case next.Equal(&s.BiddingSession):
-		v.in.Fail("", "所填内容与现行条件相同，请修改要变更的项目。", "These are the present terms. Change at least one of them.")
-	case s.in(biddingComing):
-		v.biddingCheckSlot(next.Day, next.From, next.Until)
+		biddingChange(v, "Mode", &o.Mode, s.Mode)
 	}
 }

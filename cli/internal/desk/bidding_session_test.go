@@ -37,13 +37,13 @@ func TestBiddingSessionFromApplicationToResult(t *testing.T) {
 	const schedule = "en/actions/ScheduleBidding?Session=S"
 	contains(t, exchange.get(schedule).text(), "2024-01-16 at the earliest")
 	contains(t, exchange.post(schedule, "Day", "2024-01-20", "From", "10:00", "Until", "10:30").text(), "The next one is 2024-01-22")
-	contains(t, exchange.propose(schedule, "Day", "2024-01-15", "From", "10:00", "Until", "10:30").text(), "BIDDING_TOO_SOON")
+	contains(t, exchange.post(schedule, "Day", "2024-01-15", "From", "10:00", "Until", "10:30").text(), "BIDDING_TOO_SOON")
 	contains(t, exchange.sign(schedule, "Day", "2024-01-16", "From", "10:00", "Until", "10:30").text(), "Go to session S")
 
 	const amend = "en/actions/AmendBidding?Session=S&Tonnes=120000&Document=T-1&Reason=holiday"
 	const shownTerms = "120000 2 20240116 600 630"
 	contains(t, exchange.get("en/actions/AmendBidding?Session=S").html, `value="120000"`, `value="2024-01-16"`, `value="10:30"`, shownTerms)
-	contains(t, exchange.post(amend).text(), "These are the present terms")
+	contains(t, exchange.post(amend).text(), "NOTHING_CHANGED")
 	contains(t, exchange.post(amend, "Tonnes", "0").text(), "cannot be zero")
 	contains(t, exchange.post(amend, "Day", "2024-01-20").text(), "The next one is 2024-01-22")
 	n.run("exchange bidding amend S --day 2024-02-01 --document T-0 --reason holiday")
@@ -64,7 +64,7 @@ func TestBiddingSessionFromApplicationToResult(t *testing.T) {
 
 	n.run("timekeeper clock set 2024-02-01T10:05:00+08:00")
 	contains(t, buyer.get("en/").text(), "Bid now: Session S")
-	contains(t, buyer.post(biddingPage, "tonnes", "1000", "price", "8").text(), "Bid at least")
+	contains(t, buyer.post(biddingPage, "tonnes", "1000", "price", "8").text(), "PRICE_OUT_OF_LIMIT")
 	buyer.sign(biddingPage, "tonnes", "1000", "price", "81.11")
 	buyer.sign(biddingPage, "tonnes", "2000", "price", "80")
 	contains(t, buyer.get(biddingPage).text(), "81.11 1,000 0 Sealed Withdraw")
@@ -110,11 +110,18 @@ func TestBiddingAgainAfterAnInterruptedAuction(t *testing.T) {
 	n.run("ministry auction announce S --instrument CEA23 --tonnes 100,000 --reserve 70 --document M"+biddingSlot+n.cosign("registry"),
 		"bank deposit --to entity-1 --yuan 9,000,000", "timekeeper clock set 2024-02-01T10:05:00+08:00")
 	ministry, buyer, bid := n.person("ministry"), n.person("entity-1"), []string{"tonnes", "20,000", "price", "75"}
-	contains(t, ministry.post("en/actions/AnnounceAuction?Session=S&Instrument=CEA23&Reserve=70&Document=M",
-		"Tonnes", "10", "Day", "2024-02-14", "From", "11:00", "Until", "13:30").text(),
-		"This number is taken", "Enter at least 100,000 t", "Enter 2024-02-15 or a later", "within one of these periods")
+	for says, terms := range map[string]string{
+		"SESSION_EXISTS":                 "Session=S&Tonnes=100000&Day=2024-03-01&Until=11:30",
+		"At least 100,000 t, asked":      "Session=T&Tonnes=10&Day=2024-03-01&Until=11:30",
+		"2024-02-15 at the earliest":     "Session=T&Tonnes=100000&Day=2024-02-14&Until=11:30",
+		"and must lie within one period": "Session=T&Tonnes=100000&Day=2024-03-01&Until=13:30",
+	} {
+		form := ministry.post("en/actions/AnnounceAuction?Instrument=CEA23&Reserve=70&Document=M&From=11:00&" + terms)
+		contains(t, form.text(), "There is a problem", says)
+	}
 	buyer.sign(buyer.get("en/actions/Bid?Session=S").path, bid...)
-	contains(t, buyer.post(biddingPage, bid...).text(), "You may still bid for 5,000 t. Enter less")
+	contains(t, buyer.get(biddingPage+"?tonnes=20000&price=75").text(), "You may still bid for 5,000 t. Enter less")
+	contains(t, buyer.post(biddingPage, bid...).text(), "The ledger would reject this", "5,000 t")
 	for _, suspend := range []bool{true, false} {
 		n.submit("exchange", "exchange exchange-2", &tx.SuspendTrading{Instrument: "CEA23", Suspended: suspend, Document: "X"})
 	}

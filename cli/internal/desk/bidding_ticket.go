@@ -6,9 +6,6 @@ import (
 	"carbonledger/tx"
 )
 
-// biddingClockLag is how far the time of an idle ledger can be behind.
-const biddingClockLag tx.Instant = 60_000
-
 func (v *visit) biddingTicket(s *biddingSale, c *biddingRules) *page.Form {
 	f := &page.Form{Title: v.T("出价", "Your bid"), Action: v.biddingLink(s.Session), Buttons: v.continueButton(),
 		Below: []page.Block{v.biddingTotal(s, c)}, Fields: []page.Field{
@@ -57,8 +54,6 @@ func (v *visit) biddingPriceProblem(s *biddingSale, price tx.Fen) string {
 
 func (v *visit) biddingSizeProblem(s *biddingSale, c *biddingRules, tonnes tx.Tonnes) string {
 	switch {
-	case tonnes <= 0:
-		return v.T("数量至少为1吨。", "Enter at least 1 tonne.")
 	case s.Auction:
 		if left := c.mayBid(s, v.biddingOwnBids(s)); tonnes > left {
 			return v.T("本单位尚可申报%v。请减少数量，或先撤回已有出价。", "You may still bid for %v. Enter less, or first withdraw a bid.", left)
@@ -83,13 +78,10 @@ func submitBiddingTicket(v *visit) {
 		v.notFound()
 		return
 	}
-	c := v.biddingRulesOn(s.Day)
-	if s.State != tx.SessionOpen || v.head.Time+biddingClockLag < s.Day.At(s.From) {
-		v.in.Fail("", "现在不能在此出价。%v", "You cannot bid here now. %v", v.biddingNext(s, c))
-		return
-	}
 	bid := &tx.Bid{Session: s.Session, Tonnes: form.Get[tx.Tonnes](v.in, "tonnes"), Price: form.Get[tx.Fen](v.in, "price")}
-	v.failOrderField("tonnes", v.biddingSizeProblem(s, c, bid.Tonnes))
-	v.failOrderField("price", v.biddingPriceProblem(s, bid.Price))
-	v.propose(bid)
+	v.proposeWith(func(no *tx.Rejection) {
+		if no.Reason == tx.OutsideHours {
+			v.in.Fail("", "现在不能在此出价。%v", "You cannot bid here now. %v", v.biddingNext(s, v.biddingRulesOn(s.Day)))
+		}
+	}, bid)
 }

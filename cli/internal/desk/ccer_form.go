@@ -100,11 +100,14 @@ func (a ccerAdapter) submit(v *visit) {
 	if a.read == nil || a.ofProject && f.file.Project == 0 { // the dry run reports an unknown project
 		a.read = (*ccerForm).readGenerated
 	}
-	if op := a.read(f); !f.calculates() {
-		from := v.newOrigin()
-		from.details = v.inputDetails()
-		v.proposeFor(v.self.Id, []tx.Operation{op}, from)
+	op := a.read(f)
+	if f.calculates() {
+		f.calculate(op)
+		return
 	}
+	from := v.newOrigin()
+	from.details, from.refused = v.inputDetails(), f.markRefusal
+	v.proposeFor(v.self.Id, []tx.Operation{op}, from)
 }
 
 // calculates reports whether the form was sent only to see its tonnes.

@@ -112,8 +112,12 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 		"Name=光热 Facility=F Region=js Grid=south Built=2020-01-01 "+
 			"CreditingFrom=2022-01-01 CreditingUntil=2032-01-01 Body=validator UnderAllowances=no "+
 			"fact-capacity_mw=100000 DesignSha256"+file)
-	contains(t, s.text(), "应选择：华东", "最长10年，首末两日均计入", "应在0.1至3,000兆瓦之间")
-	s = owner.ccerSend(s, "Grid=east CreditingUntil=2031-12-31 fact-capacity_mw=100000千瓦 fact-metered_alone=no")
+	contains(t, s.text(), "应在0.1至3,000兆瓦之间")
+	s = owner.ccerSend(s, "fact-capacity_mw=100000千瓦 fact-metered_alone=yes")
+	contains(t, s.text(), "最长10年，首末两日均计入")
+	s = owner.ccerSend(s, "CreditingUntil=2031-12-31")
+	contains(t, s.text(), "应选择：华东")
+	s = owner.ccerSend(s, "Grid=east fact-metered_alone=no")
 	contains(t, s.text(), "方法学要求：单独计量：是")
 	owner.ccerCosign(owner.ccerSend(s, "fact-metered_alone=yes"), "100 兆瓦")
 	n.run(ccerAfterDesign)
@@ -178,25 +182,27 @@ func TestCCERCorrectionsStartAtTheProject(t *testing.T) {
 	if text := s.text(); strings.Contains(text, "注销编号") || strings.Count(s.html, `type="radio"`) != 4 {
 		t.Errorf("the form asks for too much: %s", text)
 	}
-	contains(t, owner.ccerSend(s, "Tonnes=70000 Kind=1").text(), "最多可注销67,157吨", "请选择一项")
+	contains(t, owner.ccerSend(s, "Tonnes=70000 Kind=4").text(), "INSUFFICIENT_HOLDING", "可用67,157吨")
+	contains(t, owner.ccerSend(s, "Tonnes=7 Kind=1").text(), "BAD_CANCELLATION")
 	owner.ccerCosign(owner.ccerSend(s, "Tonnes=7 Kind=4"), "7吨")
 	contains(t, owner.ccerSend(s, "Tonnes=7 Kind=4").html, `name="again"`)
 
 	s = owner.ccerFollow(project, "更正项目信息")
-	contains(t, owner.ccerSend(s, why).text(), "所填内容与账本相同")
+	contains(t, owner.ccerSend(s, why).text(), "NOTHING_CHANGED")
 	contains(t, owner.ccerSend(s, "CreditingUntil=2023-12-30"+why).text(), "67,157吨 64,990吨")
 	s = owner.ccerFollow(project, "更正本期数据")
 	contains(t, s.html, `value="148000"`)
 	high := owner.ccerSend(s, "y2023-exported_mwh=280000"+why)
 	contains(t, high.text(), "须逐项接受疑点")
 	contains(t, owner.ccerSend(high, "accept-HIGH_OUTPUT=yes").text(), "67,157吨 131,395吨")
-	contains(t, owner.ccerSend(s, "do=calculate y2023-exported_mwh=140000").text(), "67,157 63,264 −3,893", "等量注销3,893吨")
+	contains(t, owner.ccerSend(s, "do=calculate y2023-exported_mwh=140000").text(), "67,157吨 63,264吨", "0吨 3,893吨")
 	owner.ccerCosign(owner.ccerSend(s, "y2023-exported_mwh=140000"+why), "67,157吨 63,264吨", body, registry)
 	contains(t, owner.ccerSend(s, "y2023-imported_mwh=1"+why).text(), "项目已被更正")
 	contains(t, province.get(project).text(), "待补偿 3,893吨", "更正记录", "抄表有误")
 
 	s = owner.ccerFollow("zh/", "等量注销CCER")
-	contains(t, owner.ccerSend(s, "Tonnes=4000 Kind=4").text(), "只需补偿3,893吨", "请选择一项")
+	contains(t, owner.ccerSend(s, "Tonnes=4000 Kind=6").text(), "MORE_THAN_OWED", "3,893吨")
+	contains(t, owner.ccerSend(s, "Tonnes=7 Kind=4").text(), "账本不会受理")
 	owner.ccerCosign(owner.ccerSend(s, "Tonnes=893 Kind=6"), "893吨")
 	do := func(button, changes, seen string, others ...*person) {
 		t.Helper()
@@ -271,7 +277,7 @@ func TestCCERPagesNameWhatIsSigned(t *testing.T) {
 
 	month := centre.get("zh/actions/ReportCertificates?Project=1&Month=2023-12")
 	contains(t, centre.ccerSend(month, "Message=G-2 CancelledMwh=0 FrozenMwh=61000000").text(),
-		"数值异常", "297,600兆瓦时", "已冻结绿证电量 0 61,000,000", "已售绿证电量 9,800兆瓦时")
+		"数值异常", "297,600兆瓦时", "冻结绿证（兆瓦时） 0 61,000,000", "已售绿证电量 9,800兆瓦时")
 	for sold, unusual := range map[string]bool{"288000": false, "288001": true} {
 		text := centre.ccerSend(month, "Message=G-2 Month=2023-11 SoldMwh="+sold).text()
 		if strings.Contains(text, "数值异常") != unusual || strings.Contains(text, "MWh") || strings.Contains(text, "原值") {

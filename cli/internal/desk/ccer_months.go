@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
-	"math"
 	"slices"
 	"strings"
 
@@ -17,11 +16,11 @@ import (
 
 // Green certificates, which the certificate centre reports for each month of a project.
 
-// ccerMonthsOf yields the months that a period touches, such as 2024-03, with their years.
-func ccerMonthsOf(from, until tx.Day) iter.Seq2[tx.Year, string] {
-	return func(yield func(tx.Year, string) bool) {
+// ccerMonthsOf yields the months that a period touches, such as 2024-03.
+func ccerMonthsOf(from, until tx.Day) iter.Seq[string] {
+	return func(yield func(string) bool) {
 		for month := from / 100; from.Valid() && month <= until/100; month++ {
-			if n := int(month % 100); n >= 1 && n <= 12 && !yield(tx.Year(month/100), fmt.Sprintf("%04d-%02d", int(month/100), n)) {
+			if n := int(month % 100); n >= 1 && n <= 12 && !yield(fmt.Sprintf("%04d-%02d", int(month/100), n)) {
 				return
 			}
 		}
@@ -36,31 +35,30 @@ func (c *ccerCase) statedMonths() map[string]tx.ReportCertificates {
 	return all
 }
 
-// certificates returns the MWh sold in each year of a period, and the months that are not reported.
-func (c *ccerCase) certificates(from, until tx.Day) (sold map[tx.Year]int64, missing []string) {
+// missingMonths returns the months of a period whose green certificates are not reported.
+func (c *ccerCase) missingMonths(from, until tx.Day) (missing []string) {
 	if c.terms.GetCertificateInput() == "" {
-		return nil, nil
+		return nil
 	}
 	last, _ := tx.ParseDay(c.parameters()["ccer.certificates.until"])
-	sold, stated := map[tx.Year]int64{}, c.statedMonths()
-	for year, month := range ccerMonthsOf(from, min(until, cmp.Or(last, until))) {
-		m, ok := stated[month]
-		if sold[year] += min(m.SoldMwh, math.MaxInt64-sold[year]); !ok {
+	stated := c.statedMonths()
+	for month := range ccerMonthsOf(from, min(until, cmp.Or(last, until))) {
+		if _, ok := stated[month]; !ok {
 			missing = append(missing, month)
 		}
 	}
-	return sold, missing
+	return missing
 }
 
 // awaitedMonths returns the months that are over, and for which one of the project's reports waits.
 func (c *ccerCase) awaitedMonths() []string {
 	reported := map[string]bool{}
 	for _, p := range c.project.Periods {
-		for _, month := range ccerMonthsOf(p.From, p.Until) {
+		for month := range ccerMonthsOf(p.From, p.Until) {
 			reported[month] = !strings.HasPrefix(c.head.Day.String(), month)
 		}
 	}
-	_, missing := c.certificates(c.project.Design.CreditingFrom, c.head.Day)
+	missing := c.missingMonths(c.project.Design.CreditingFrom, c.head.Day)
 	return slices.DeleteFunc(missing, func(month string) bool { return !reported[month] })
 }
 
@@ -147,7 +145,7 @@ func submitCCERMonths(v *visit) {
 func (f *ccerForm) showMonth() {
 	stated := f.statedMonths()
 	var months []page.Option
-	for _, month := range ccerMonthsOf(f.project.Design.CreditingFrom, min(f.project.Design.CreditingUntil, f.head.Day-100)) {
+	for month := range ccerMonthsOf(f.project.Design.CreditingFrom, min(f.project.Design.CreditingUntil, f.head.Day-100)) {
 		option := page.Option{Value: month, Label: month}
 		if _, ok := stated[month]; ok {
 			option.Label += f.T("（已报送，将被替换）", " (replaces what was reported)")
@@ -179,28 +177,4 @@ func (v *visit) ccerMonthTable(title page.Text, in ccerdata.ListCertificateMonth
 		t.Row(name, m.Stated.SoldMwh, m.Stated.FrozenMwh, m.Stated.CancelledMwh, m.Credited)
 	}
 	return t
-}
-
-// ccerReplacedMonths shows the figures that operations replace. Each project takes a query, so it covers the first ones.
-func (v *visit) ccerReplacedMonths(operations []tx.Operation) (blocks []page.Block) {
-	t := v.table(text("将被替换的绿证数据", "Figures that this replaces"),
-		text("月份|数据|原值（兆瓦时）|新值（兆瓦时）", "Month|Figure|Old (MWh)|New (MWh)"))
-	stated := map[tx.ProjectNumber]map[string]tx.ReportCertificates{}
-	for _, op := range operations {
-		o := op.GetReportCertificates()
-		if o == nil {
-			continue
-		}
-		if stated[o.Project] == nil && len(stated) < mostForecast {
-			stated[o.Project] = (&ccerCase{visit: v, project: tx.Project{Number: o.Project}}).statedMonths()
-		}
-		if old, ok := stated[o.Project][o.Month]; ok {
-			for i, pair := range [][2]int64{{old.SoldMwh, o.SoldMwh}, {old.FrozenMwh, o.FrozenMwh}, {old.CancelledMwh, o.CancelledMwh}} {
-				t.Row(page.Cell{Text: o.Month, Note: v.T("项目%v", "Project %v", o.Project)},
-					ccerMonthFields[i].label.In(v.Language), pair[0], pair[1])
-			}
-			blocks = []page.Block{t}
-		}
-	}
-	return blocks
 }

@@ -3,12 +3,9 @@ package desk
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
-	"carbonledger/state/ccer"
 	"carbonledger/tx"
 )
 
@@ -89,46 +86,10 @@ func (v *visit) ccerCrediting(m *tx.PublishMethodology) string {
 func (f *ccerForm) readDesign() tx.Operation {
 	op := f.readGenerated()
 	o := op.GetPublishProject()
-	if f.chosenTerms(); f.terms != nil {
-		if len(o.Facts) == 0 {
-			o.Facts, _ = f.readFacts()
-		}
-		f.checkDesign(o)
+	if f.chosenTerms(); f.terms != nil && len(o.Facts) == 0 {
+		o.Facts, _ = f.readFacts()
 	}
 	return op
-}
-
-// ccerGridsOf returns the grids of a design's province, or none if the ledger does not know them.
-func (v *visit) ccerGridsOf(d *tx.PublishProject) []string {
-	grids := strings.Fields(v.parameters()["ccer.grid."+d.Region])
-	if standard := signed.GridLabel(page.Chinese, d.Grid) != d.Grid; len(grids) == 0 && standard {
-		grids = ccer.DefaultGrids(d.Region, v.name(d.Region))
-	}
-	return grids
-}
-
-// checkDesign marks the fields for which the ledger would refuse a design. With several signers it does so only at the last.
-func (f *ccerForm) checkDesign(d *tx.PublishProject) {
-	switch grids := f.ccerGridsOf(d); {
-	case !f.usesGrid():
-	case d.Grid == "":
-		f.in.Undecided("Grid")
-	case f.head.ProtocolVersion >= 3 && len(grids) > 0 && !slices.Contains(grids, d.Grid):
-		f.in.Fail("Grid", "该省份的项目应选择：%v。", "A project in this province is on the grid: %v.",
-			text(signed.InChinese(strings.Join(grids, "或")), strings.Join(grids, " or ")))
-	}
-	if d.Built > f.head.Day {
-		f.in.Fail("Built", "开工日期不能晚于今天。", "Construction must have begun by today.")
-	}
-	if d.CreditingFrom < d.Built {
-		f.in.Fail("CreditingFrom", "计入期不能早于开工日期。", "Crediting cannot begin before construction.")
-	}
-	after := func(years uint32) tx.Day { return d.CreditingFrom + tx.Day(years)*1_00_00 }
-	if d.CreditingFrom != 0 && d.CreditingUntil != 0 && (d.CreditingUntil < d.CreditingFrom ||
-		f.terms.MostYears > 0 && d.CreditingUntil >= after(f.terms.MostYears) || d.CreditingUntil.Next() < after(f.terms.LeastYears)-1) {
-		f.in.Fail("CreditingUntil", "请核对计入期的首日和末日（%v，首末两日均计入）。",
-			"Check the first and the last day of the crediting period (%v, counting both days).", f.ccerCrediting(f.terms))
-	}
 }
 
 // readPeriod makes the entered period that of the file, and reports whether the project can have a report for it.
@@ -203,25 +164,6 @@ func (f *ccerForm) readReport() tx.Operation {
 	op := f.readGenerated()
 	if f.readPeriod() {
 		op.GetPublishReport().Years = f.readYears()
-		f.checkYears(&op, op.GetPublishReport().Years)
 	}
 	return op
-}
-
-// checkYears marks new values that the ledger would refuse, and answers the button that calculates.
-func (f *ccerForm) checkYears(op *tx.Operation, filed []tx.MonitoredYear) {
-	if len(filed) > 0 && !f.in.Failed() {
-		years, no := f.estimate(f.file.From, f.file.Until, filed).Compute()
-		if y := find(years, func(y tx.ComputedYear) bool { return y.Impossible != "" }); y.Year != 0 {
-			f.in.Fail("", "%v年：%v。请核对数值和单位。", "%v: %v. Check the values and their units.",
-				y.Year, f.ccerImpossible(f.terms, y.Impossible))
-		} else if no != nil {
-			f.in.Fail("", "%v", "%v", f.refusal(no))
-		}
-	}
-	if f.calculates() && !f.in.Failed() {
-		f.report = slices.Concat([]page.Block{&page.Message{Title: f.T("这只是试算，尚未签署任何内容。",
-			"This is only a calculation. Nothing is signed."),
-			Lines: form.Notes(f.Language, f.in.Notes)}}, f.ccerEffect(op))
-	}
 }

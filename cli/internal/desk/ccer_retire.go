@@ -8,7 +8,6 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/tx"
 )
 
@@ -78,20 +77,6 @@ func (f *ccerForm) readRetirement() tx.Operation {
 	// The number must be unique on the whole ledger, and others must not be able to take it first.
 	number := fmt.Sprintf("ZX-%d-%s", int32(f.head.Day), rand.Text()[:8])
 	m.FieldByName("Cancellation").SetString(cmp.Or(form.Optional[string](f.in, "Cancellation"), number))
-	batch, tonnes, owed := signed.Get[string](m, "Batch"), signed.Get[tx.Tonnes](m, "Tonnes"), f.ccerStanding(f.self.Id).Owed
-	if !slices.Contains(f.purposes(owed), signed.Get[tx.CancellationKind](m, "Kind")) {
-		f.in.Undecided("Kind")
-	}
-	if owed > 0 && tonnes > owed {
-		f.in.Fail("Tonnes", "只需补偿%v。", "You owe only %v.", owed)
-	}
-	var free tx.Tonnes
-	if f.attempt(func() {
-		free = find(f.ccerFree(f.self.Id), func(h tx.ReductionHolding) bool { return h.Batch == batch }).Tonnes
-	}) &&
-		batch != "" && tonnes > free {
-		f.in.Fail("Tonnes", "该批次最多可注销%v。", "You can retire at most %v of this batch.", free)
-	}
 	return op
 }
 

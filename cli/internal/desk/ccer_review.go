@@ -2,7 +2,9 @@ package desk
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 
 	"carbonledger/cli/internal/ccervalues"
@@ -61,17 +63,8 @@ func (f *ccerForm) readOpinion() tx.Operation {
 	o := op.GetAttestFile()
 	if f.file.Report != 0 {
 		o.Years = f.readYears()
-		f.checkYears(&op, o.Years)
 	} else if all, changed := f.readFacts(); len(changed) > 0 {
 		o.Facts = all
-	}
-	if o.Negative && len(o.Facts)+len(o.Years) > 0 {
-		f.in.Fail("Negative", "否定意见不能同时修改数值。请恢复原数值，或出具肯定意见。",
-			"A negative opinion cannot change values. Restore them, or give a positive opinion.")
-	}
-	if !o.Negative && f.file.Unanswered > 0 && !f.calculates() {
-		f.in.Fail("Negative", "业主答复全部公示意见后，才能出具肯定意见。",
-			"A positive opinion must wait until the owner has answered every comment.")
 	}
 	return op
 }
@@ -125,7 +118,9 @@ func (f *ccerForm) showReview() {
 		f.T("三级审核须由不同人员办理。", "Each review is by another person."))
 	if f.fix("Tonnes", 0); f.file.State == tx.FileReviewedTwice {
 		f.fix("Tonnes", int64(ccerTotal(f.years)))
-		f.addAcceptance(f.years)
+		for _, y := range f.years {
+			f.addAcceptance(y.Findings...)
+		}
 	}
 }
 
@@ -133,8 +128,8 @@ func (f *ccerForm) readReview() tx.Operation {
 	op := f.readGenerated()
 	if o := op.GetReviewFile(); o.Returned {
 		o.Tonnes = 0
-	} else if o.Review == uint32(len(signed.Reviews)) && o.Accept == "" {
-		o.Accept = f.readAcceptance(f.years)
+	} else if o.Accept == "" {
+		o.Accept = strings.Join(f.accepted(), ",")
 	}
 	return op
 }
@@ -142,27 +137,21 @@ func (f *ccerForm) readReview() tx.Operation {
 const ccerAcceptPrefix = "accept-"
 
 // addAcceptance adds a checkbox for each finding.
-func (f *ccerForm) addAcceptance(years []tx.ComputedYear) {
-	for _, y := range years {
-		for _, finding := range y.Findings {
-			if name := ccerAcceptPrefix + finding.Name; f.field(name).Name == "" {
-				f.form.Fields = append(f.form.Fields, page.Field{Name: name, Control: page.Checkbox,
-					Label: f.T("已核实并接受疑点：%v", "Accept the finding: %v", f.ccerCheckText(&finding))})
-			}
+func (f *ccerForm) addAcceptance(findings ...tx.MethodologyCheck) {
+	for _, finding := range findings {
+		if name := ccerAcceptPrefix + finding.Name; f.field(name).Name == "" {
+			f.form.Fields = append(f.form.Fields, page.Field{Name: name, Control: page.Checkbox,
+				Label: f.T("已核实并接受疑点：%v", "Accept the finding: %v", f.ccerCheckText(&finding))})
 		}
 	}
 }
 
-// readAcceptance returns the names of the findings, each of which must be ticked.
-func (f *ccerForm) readAcceptance(years []tx.ComputedYear) string {
-	var names []string
-	for _, y := range years {
-		for _, finding := range y.Findings {
-			if names = appendNew(names, finding.Name); !form.Optional[bool](f.in, ccerAcceptPrefix+finding.Name) {
-				f.in.Fail(ccerAcceptPrefix+finding.Name, "签发前须逐项接受疑点，并在所依据的文件中说明理由。",
-					"Tonnes are issued only if you accept this, and your document gives the reasons.")
-			}
+// accepted returns the names of the findings that are ticked.
+func (f *ccerForm) accepted() (names []string) {
+	for _, field := range slices.Sorted(maps.Keys(f.in.Values)) {
+		if name, ok := strings.CutPrefix(field, ccerAcceptPrefix); ok && typedSoFar[bool](f.visit, field) {
+			names = append(names, name)
 		}
 	}
-	return strings.Join(names, ",")
+	return names
 }

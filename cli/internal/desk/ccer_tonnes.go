@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"carbonledger/cli/ccerview"
-	"carbonledger/cli/internal/ccervalues"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/term"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -25,26 +25,17 @@ func ccerTotal(years []tx.ComputedYear) (sum tx.Tonnes) {
 	return sum
 }
 
-// estimate returns a report with today's grid factors, green certificates and losses.
-func (c *ccerCase) estimate(from, until tx.Day, years []tx.MonitoredYear) *ccervalues.Estimate {
-	e := &ccervalues.Estimate{Terms: c.terms, Design: &c.project.Design, From: from, Until: until, Years: years,
-		Factors: c.ccerGridFactors(), Limited: c.head.ProtocolVersion >= 3, Loss: c.project.Loss}
-	e.SoldMWh, _ = c.certificates(from, until)
-	return e
-}
-
-// ccerEffects shows every signer the tonnes of the reports that a draft publishes or endorses. The ledger previews corrections.
+// ccerEffects shows every signer the tonnes of the reports that a draft publishes or endorses.
 func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
 	if d.State != draft.Unsigned && d.State != draft.Circulating || d.Refusal != nil {
 		return nil
 	}
 	operations := effective(d)
-	v.attempt(func() { blocks = v.ccerReplacedMonths(operations) })
 	for _, op := range operations[:min(len(operations), mostForecast)] {
 		switch form.Message(&op).Addr().Interface().(type) {
 		case *tx.PublishReport, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile:
 			var effect []page.Block
-			if !v.attempt(func() { effect = v.ccerEffect(&op) }) {
+			if !v.attempt(func() { effect = v.ccerEffect(&op, d.Preview) }) {
 				effect = v.ccerUncomputed(v.T("未能读取账本，请刷新本页。", "The ledger could not be read. Reload this page."))
 			}
 			blocks = append(blocks, effect...)
@@ -58,26 +49,27 @@ func (v *visit) ccerUncomputed(cause string) []page.Block {
 		Title: v.T("未能计算减排量", "The tonnes could not be computed"), Lines: []string{cause}}}
 }
 
-func (v *visit) ccerEffect(op *tx.Operation) []page.Block {
+// ccerEffect shows the file that an operation is about. The tonnes of new values are those of the preview.
+func (v *visit) ccerEffect(op *tx.Operation, answer *preview.PreviewResponse) []page.Block {
 	m := form.Message(op)
 	c := v.ccerCaseOf(signed.Get[tx.ProjectNumber](m, "Project")).open(signed.Get[uint32](m, "Report"))
-	filed := signed.Get[[]tx.MonitoredYear](m, "Years")
 	switch o := op.GetPublishReport(); {
 	case c.file.Project == 0:
 		return nil
-	case op.GetCorrectProject() != nil:
-		return c.correctionEffect(op.GetCorrectProject())
-	case o != nil && o.From.Valid() && o.Until.Valid():
+	case o != nil:
 		c.file = tx.ProjectFile{From: o.From, Until: o.Until}
 	case c.file.Report == 0:
 		return append(c.changedFacts(op.GetAttestFile().GetFacts()),
 			&page.Fold{Label: v.T("已公示的项目信息", "The published design"), Blocks: []page.Block{c.designFacts()}})
-	case len(filed) == 0:
+	case len(op.GetAttestFile().GetYears()) == 0:
 		return c.fileResult()
 	}
-	years, no := c.estimate(c.file.From, c.file.Until, filed).Compute()
-	if no != nil {
-		return v.ccerUncomputed(c.refusal(no))
+	var years []tx.ComputedYear
+	for _, y := range written[tx.ComputedYear](v, answer) {
+		years = append(years, *y.After)
+	}
+	if years == nil {
+		return v.ccerUncomputed(v.T("账本未提供这些数值的预览。", "The ledger gave no preview of these values."))
 	}
 	return c.result(years, c.years)
 }
@@ -119,7 +111,7 @@ func (c *ccerCase) result(years, before []tx.ComputedYear) []page.Block {
 	if len(notes.Lines) > 0 {
 		blocks = append(blocks, notes)
 	}
-	if _, missing := c.certificates(c.file.From, c.file.Until); len(missing) > 0 {
+	if missing := c.missingMonths(c.file.From, c.file.Until); len(missing) > 0 {
 		obstacles.Lines = append(obstacles.Lines, c.T("绿证核发机构尚有%v未报送（最早为%v）。已售绿证的电量将在签发时扣除。",
 			"The certificate centre has yet to report %v, from %v. Electricity sold as green certificates is subtracted at the issue.",
 			c.count(len(missing), "%v个月", "1 month", "%v months"), missing[0]))
@@ -210,21 +202,6 @@ func (c *ccerCase) condition(name string) string {
 		return c.T("符合方法学文本规定的条件，由审定机构确认", term.Capitalize(found.Text))
 	}
 	return c.ccerImpossible(c.terms, name)
-}
-
-// refusal words why a methodology refuses facts or values.
-func (c *ccerCase) refusal(no *tx.Rejection) string {
-	switch name, _, _ := strings.Cut(no.Subject, ":"); {
-	case no.Reason == tx.ConditionNotMet || no.Reason == tx.ValueMissing && name != no.Subject:
-		return c.T("方法学要求：%v。请核对所填参数。", "The methodology requires: %v. Check the values.", c.condition(name))
-	case no.Reason == tx.ImpossibleValue:
-		return c.T("%v。请核对数值和单位。", "%v. Check the values and their units.", c.ccerImpossible(c.terms, no.Subject))
-	case no.Reason == tx.ValueMissing && (name == "om" || name == "bm"):
-		return c.T("该核算期的电网排放因子尚未发布，请联系生态环境部。",
-			"The period has no grid factors yet. Ask the ministry to publish them.")
-	}
-	return c.T("%v：%v。请核对所填数值。", "%v: %v. Check the values.", c.Label(no.Reason),
-		signed.StepLabel(c.Language, signed.InputLabel(c.Language, no.Subject)))
 }
 
 var ccerSlipCode = regexp.MustCompile(`^[A-Z_]+（(\d+年)）`)

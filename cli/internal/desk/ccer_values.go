@@ -20,7 +20,6 @@ import (
 	"carbonledger/cli/internal/term"
 	"carbonledger/internal/bilingual"
 	"carbonledger/internal/methodfile"
-	"carbonledger/state/methodology"
 	"carbonledger/tx"
 )
 
@@ -163,11 +162,6 @@ func (f *ccerForm) readFacts() (all, changed []tx.MonitoredValue) {
 			changed = append(changed, fact)
 		}
 	}
-	if m, no := methodology.Compile(f.terms); no == nil && !f.in.Failed() && (changed != nil || f.project.Number == 0) {
-		if no := m.CheckProject(all); no != nil {
-			f.in.Fail("", "%v", "%v", f.refusal(no))
-		}
-	}
 	return all, changed
 }
 
@@ -213,7 +207,7 @@ func (f *ccerForm) groups(present map[string]string) (all []ccerGroup) {
 
 // filedValues returns the file's present values by the names of their fields.
 func (f *ccerForm) filedValues() map[string]string {
-	filed, _ := ccervalues.Filed(f.terms, f.project.Design.Facts, f.years)
+	filed := ccervalues.Filed(f.terms, f.project.Design.Facts, f.years)
 	values := ccerFormValues(nil, filed)
 	for _, y := range f.years {
 		if y.ZeroBecause != "" || y.Impossible != "" { // the result hides the tonnes that were stated

@@ -22,7 +22,6 @@ func (v *visit) conflicts(d *draft.Draft) (blocks []page.Block) {
 		}
 	}
 	operations := effective(d)
-	add(v.futileSuspensions(operations))
 	add(v.crossedOrders(operations))
 	if own := v.claimsOf(operations); len(own.spent)+len(own.handedIn) > 0 {
 		var waiting []tx.Operation

@@ -50,7 +50,7 @@ func verifiedEntries(v *visit, s entryScope) (all []bookedEntry) {
 		e := bookedEntry{key: r.Entity, party: r.Entity, what: v.T("%v年度经核查的排放量", "Verified emissions of %v", s.year),
 			note: v.name(r.Verifier), value: r.Tonnes, records: s.recordsOf(r.Entity, s.year),
 			facts: page.Facts{{Label: v.T("应清缴", "Due"), Value: v.Show(o.Due)}, {Label: v.T("已清缴", "Surrendered"), Value: v.Show(covered(&o))}},
-			form:  func() entryForm { return v.verifiedForm(r, o.Due) }}
+			form:  func() entryForm { return v.verifiedForm(r) }}
 		if computed[r.Entity] {
 			e.obstacle = v.T("该单位的排放量由账本计算，须重新核查并确认。", "The ledger computes this result. It must be verified and confirmed again.")
 			e.elsewhere = page.Link{Text: v.T("打开排放数据", "Open the emission year"),
@@ -63,7 +63,7 @@ func verifiedEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func (v *visit) verifiedForm(r tx.Verification, due tx.Tonnes) entryForm {
+func (v *visit) verifiedForm(r tx.Verification) entryForm {
 	wording := []page.Field{v.rightTonnesField()}
 	if v.is(tx.VerificationBody) {
 		return entryForm{message: &tx.RecordVerification{Entity: r.Entity, Year: r.Year}, ask: "Tonnes ReportSha256", wording: wording,
@@ -73,13 +73,7 @@ func (v *visit) verifiedForm(r tx.Verification, due tx.Tonnes) entryForm {
 	o := &tx.CorrectEmissions{Entity: r.Entity, Year: r.Year}
 	return entryForm{message: o, ask: "Tonnes ReportSha256 Document Reason", wording: wording,
 		effect: v.T("应清缴量随之改变：增加的部分须补缴，多缴的部分退回或留作抵扣。须核查机构两人会签。",
-			"The obligation follows: more is a supplement, and an excess returns or becomes a credit. Two people of a verification body sign too."),
-		finish: func() []any {
-			if o.Tonnes < 0 || due == r.Tonnes { // otherwise the same result still corrects the obligation
-				checkRightValue(v, "Tonnes", o.Tonnes, r.Tonnes)
-			}
-			return []any{o}
-		}}
+			"The obligation follows: more is a supplement, and an excess returns or becomes a credit. Two people of a verification body sign too.")}
 }
 
 func reversible(a *tx.Application) bool {

@@ -203,6 +203,11 @@ func submitBookedEntry(v *visit) {
 		operations = append(operations, form.Wrap(m))
 	}
 	from, details, routed := v.newOrigin(), v.inputDetails(), v.routeIssues(operations...)
+	from.refused = func(no *tx.Rejection) {
+		if no.Reason == tx.NothingChanged {
+			v.failUnchanged("")
+		}
+	}
 	original, other := map[page.Language]page.Facts{v.Language: v.entryFacts(e)}, *v
 	other.Language = v.Other()
 	if same := other.findEntry(e.kind, e.scope, e.key); same != nil {

@@ -136,18 +136,11 @@ func instrumentEntries(v *visit, s entryScope) (all []bookedEntry) {
 		e.form = func() entryForm {
 			o := &tx.AmendInstrument{Instrument: l.Instrument}
 			var facts page.Facts
-			price := v.announcedPrice(l.Instrument)
-			if price != 0 {
+			if price := v.announcedPrice(l.Instrument); price != 0 {
 				facts = page.Facts{{Label: v.T("每吨价格", "Price per tonne"), Value: v.Show(price)}}
 			}
 			return entryForm{message: o, ask: "Price From Document Reason", facts: facts,
-				effect: v.T("只填写有误的一项即可。须生态环境部会签。", "Enter only what was wrong. The ministry signs too."),
-				finish: func() []any {
-					if (o.Price == 0 || o.Price == price) && (o.From == 0 || o.From == l.From) {
-						v.failUnchanged("Price")
-					}
-					return []any{o}
-				}}
+				effect: v.T("只填写有误的一项即可。须生态环境部会签。", "Enter only what was wrong. The ministry signs too.")}
 		}
 		all = append(all, e)
 	}

@@ -109,9 +109,6 @@ func (v *visit) paymentForm(p *bookedPayment) entryForm {
 				account.read(v)
 			}
 			if again.Party == "" || again.Party == p.party {
-				if !v.in.Failed() && (p.outstanding == 0 || o.Amount < 0) {
-					checkRightValue(v, "Amount", o.Amount, p.amount)
-				}
 				return []any{o}
 			}
 			if o.Amount <= 0 {

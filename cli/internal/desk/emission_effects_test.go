@@ -42,14 +42,14 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 	}
 	contains(t, company.postFolder("zh/emissions/file/evidence", filepath.Dir(sheet), "month", "8", "sheet-content",
 		"@"+editedCopy(t, sheet, ",8,fuels.bituminous.amount,104280", ",8,fuels.bituminous.amount,110000")).text(), "此前存证", "+11,62")
-	signs(company, company.propose("zh/emissions/file/report", "sheet-content", "@"+sheet, "document", "@"+sheet, "declared", "yes"),
-		"报告排放量 2,355,346吨")
+	report := company.propose("zh/emissions/file/report", "sheet-content", "@"+sheet, "document", "@"+sheet, "declared", "yes")
+	contains(t, signs(company, report, "报告排放量 2,355,346吨").text(), "登记号", "各设施排放量", "报告排放量 2,355,346吨")
 
 	verify := func(lines string) shown {
 		return verifier.post("zh/actions/SubmitVerification", "Entity", "entity-1", "Year", "2025", "File", "@"+sheet, "Corrections", lines)
 	}
 	for lines, says := range map[string]string{
-		"unit-1,8,烟煤燃料消耗量,110,000": "千位分隔符", "unit-9,8,供热量,1,盘点": `没有设施"unit-9"`,
+		"unit-1,8,烟煤燃料消耗量,110,000": "千位分隔符", "unit-9,8,供热量,1,盘点": "UNKNOWN_FACILITY · unit-9",
 		"unit-1,8,运行小时数,9000,盘点": "账本会拒绝", coalCorrection + "\n\nunit-1,8,煤,1,盘点": "第3行，C",
 		"unit-1,8,供热量,5,盘点":                 "触发以下规则 unit-1，8月：存在供热的机组",
 		"unit-1,0,facility.capacity,660,铭牌": "600兆瓦 660兆瓦 铭牌",
@@ -57,11 +57,14 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 		contains(t, verify(lines).text(), says)
 	}
 	effect := []string{"烟煤燃料消耗量 unit-1，8月 104,280吨 110,000吨 库存盘点", "全年合计 2,355,346 2,366,974 +11,628"}
-	signed := signs(verifier, verify(coalCorrection), effect...)
+	check := verify(coalCorrection)
+	verifier.doesNotSee(check, "未经账本预览")
+	signed := signs(verifier, check, effect...)
 	for _, next := range []*person{n.person("verifier-2"), n.person("verifier-3")} {
 		signed = signs(next, next.propose("zh/review/file", "request-content", "@"+verifier.save(signed)), effect...)
 		verifier = next
 	}
+	contains(t, signed.text(), append(effect, "登记号")...)
 	for _, p := range []*person{company, officer, verifier} {
 		for query, seen := range map[string][]string{
 			"": effect, "month=unit-1/8": {"104,280吨 核查更正：110,000吨（库存盘点）"},
@@ -79,11 +82,11 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 	bothSign(officer.propose("zh/actions/DecideObjection"+about, "Text", "证据不足", "Upheld", "no"),
 		append(effect, "皮带秤已校准", "2,366,974吨维持不变")...)
 	contains(t, company.get("zh/emissions?year=2025").text(), "异议不成立：证据不足")
-	bothSign(officer.propose("zh/actions/DrawTable"+about, "Stage", "2", "Entries", "entity-1"), "Entity 1 2,389,564 2,366,974")
+	bothSign(officer.propose("zh/actions/DrawTable"+about, "Stage", "2", "Entries", "entity-1"), "2,389,564 2,389,564 2,366,974")
 	signed = signs(officer, officer.propose("zh/allocation/2025/1"), "2,389,564 2,389,564 2,366,974")
 	contains(t, n.person("registry").propose("zh/review/file", "request-content", "@"+officer.save(signed)).text(), "2,389,564 2,389,564")
 
 	n.run("verifier verification record --entity entity-2 --year 2023 --tonnes 85,000 --report " + zeroHash)
 	contains(t, officer.propose("zh/actions/CorrectEmissions", "Entity", "entity-2", "Year", "2023", "Tonnes", "80000",
-		"ReportSha256", "@"+sheet, "Document", "K-1", "Reason", "复查").text(), "85,000 80,000 −5,000")
+		"ReportSha256", "@"+sheet, "Document", "K-1", "Reason", "复查").text(), "85,000吨 80,000吨")
 }

@@ -66,8 +66,11 @@ func showVerify(v *visit) *page.Page {
 }
 
 func (v *visit) rejectUnknownFacilities(y *companyYear, corrections []tx.ValueCorrection) {
-	if refusal := v.unknownFacility(y, corrections); refusal != "" {
-		v.in.Fail(sheetField, "%v", "%v", refusal)
+	for _, c := range corrections {
+		if y.facility(c.Facility) == nil {
+			v.in.Fail(sheetField, "该单位没有设施%v，请核对设施编号。",
+				"The company has no facility %v. Check its ID.", parse.Quote(c.Facility))
+		}
 	}
 }
 
@@ -149,9 +152,8 @@ func (e *gridEditor) proposeVerification(operation *form.Operation, corrections 
 	}
 	if len(e.problems) == 0 {
 		op.GetSubmitVerification().Corrections = corrections
-		v.rejectRefusedCorrections(op.GetSubmitVerification())
 		e.save()
-		v.proposeFor(v.self.Id, []tx.Operation{op}, v.newOrigin())
+		v.propose(op.GetSubmitVerification())
 	}
 }
 

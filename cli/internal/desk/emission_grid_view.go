@@ -39,7 +39,8 @@ func (v *visit) evidencePart(y *companyYear) (blocks []page.Block) {
 				v.loadFacility(y, c.Facility)
 			}
 		}
-		blocks = append(blocks, v.recordedVerification(y, &r, v.T("第%v次核查", "Verification %v", r.Number))...)
+		title := v.T("第%v次核查", "Verification %v", r.Number)
+		blocks = append(append(blocks, v.verificationRecord(y, &r, title)), v.verifiedValues(y, &r, title)...)
 	}
 	return append(blocks, v.findingsTable(findings, y.edition, false))
 }

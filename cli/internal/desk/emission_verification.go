@@ -13,8 +13,8 @@ import (
 	"carbonledger/tx"
 )
 
-// recordedVerification shows a verification on the ledger, with its corrections and any objection.
-func (v *visit) recordedVerification(y *companyYear, r *tx.VerificationReport, title string) []page.Block {
+// verificationRecord shows a verification's result and history, with any objection.
+func (v *visit) verificationRecord(y *companyYear, r *tx.VerificationReport, title string) *page.Table {
 	confirmed := v.T("尚未确认", "Not yet")
 	if r.Confirmed != 0 {
 		confirmed = v.T("%v，文号%v", "%v, by document %v", r.Confirmed, r.Document)
@@ -30,9 +30,14 @@ func (v *visit) recordedVerification(y *companyYear, r *tx.VerificationReport, t
 		t.Row(v.T("异议", "Objection"), objection)
 		t.Row(v.T("复核决定", "Decision"), v.objectionDecision(o))
 	}
-	blocks, e := []page.Block{t}, y.edition
+	return t
+}
+
+// verifiedValues shows what a verification corrects. The ledger keeps no corrected months, so they are computed here.
+func (v *visit) verifiedValues(y *companyYear, r *tx.VerificationReport, title string) (blocks []page.Block) {
+	e := y.edition
 	if y.large() {
-		return append(blocks, v.verificationDetails(y, r, nil, title)...)
+		return v.verificationDetails(y, r, nil, title)
 	}
 	if r.Edition != y.number {
 		if e, _ = v.numberedEdition(y.year, r.Edition); e == nil {

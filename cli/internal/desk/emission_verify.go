@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/emission"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/node/api"
@@ -47,19 +48,15 @@ func submitVerify(v *visit) {
 		chinese, english := v.readCorrections(o, typed)
 		from.details = func(v *visit) []page.Block { return v.sheetNotes(chinese, english) }
 	}
-	v.rejectRefusedCorrections(o)
 	v.proposeFor(v.self.Id, []tx.Operation{op}, from)
 }
 
-// rejectRefusedCorrections spares two more people a signature: no dry run can try the corrections before the third.
-func (v *visit) rejectRefusedCorrections(o *tx.SubmitVerification) {
-	if len(o.Corrections) == 0 || v.err != nil || v.in.Failed() {
-		return
-	}
-	if y := v.companyYear(o.Entity, o.Year); y == nil || y.Report == nil || y.large() {
-		v.err = nil // the page for signing shows the result, or why there is none
-	} else if _, _, refusal := v.verified(y, o); refusal != "" {
-		v.in.Fail(correctionsField, "%v", "%v", refusal)
+// explainCorrections words the cause for which a verification cannot be computed, with the values that a rule compares.
+func (v *visit) explainCorrections(o *tx.SubmitVerification) {
+	if y := v.companyYear(o.Entity, o.Year); y != nil {
+		if _, _, no := emissionyear.Verify(y.edition, y.number, y.annuals(), o.Corrections); no != nil {
+			v.in.Fail("", "%v", "%v", v.refusalText(y, no))
+		}
 	}
 }
 

@@ -113,6 +113,9 @@ func (v *visit) inParts(operations []tx.Operation) (before [][]tx.Operation, the
 			tables, err = yearparts.Tables(v.ctx, v.emissions(), o)
 		}
 		if no, refused := errors.AsType[*tx.Rejection](err); refused {
+			if o := op.GetSubmitVerification(); o != nil {
+				v.explainCorrections(o)
+			}
 			v.in.Fail("", "账本无法受理所填内容：%v（%v）。", "The ledger cannot accept this: %v (%v).",
 				v.Term(no.Reason), no.Subject)
 		} else {

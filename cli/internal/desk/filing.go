@@ -314,8 +314,10 @@ func (v *visit) proposeEvidence() {
 }
 
 // monthFiles shows where each month's files came from. The ledger gets their names without the folders.
+// It repeats the tonnes, because a filing can be too large for a preview.
 func (v *visit) monthFiles(checked []emission.CheckedMonth, paths map[string][]string) *page.Table {
-	t := v.table(text("各月佐证文件", "Evidence files by month"), text("设施与月份|所选文件", "Facility and month|Files chosen"))
+	t := v.table(text("各月佐证文件", "Evidence files by month"),
+		text("设施与月份|所选文件|排放量（吨）", "Facility and month|Files chosen|Emissions (t)"))
 	for _, m := range checked {
 		var all []string
 		for _, r := range m.Filing.Readings {
@@ -324,7 +326,7 @@ func (v *visit) monthFiles(checked []emission.CheckedMonth, paths map[string][]s
 			}
 		}
 		slices.Sort(all)
-		t.Row(v.monthName(m.Filing.Facility, m.Filing.Month), strings.Join(slices.Compact(all), v.T("、", ", ")))
+		t.Row(v.monthName(m.Filing.Facility, m.Filing.Month), strings.Join(slices.Compact(all), v.T("、", ", ")), m.Emissions)
 	}
 	return t
 }

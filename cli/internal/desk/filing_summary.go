@@ -9,7 +9,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/term"
-	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
 
@@ -55,12 +54,18 @@ func (v *visit) brokenMonthRules(checked []emission.CheckedMonth) []page.Block {
 	return []page.Block{t}
 }
 
-// signedGrids shows filings of one year as a grid for each facility, with the values that they replace. after has the
-// facilities with the filings applied.
-func (v *visit) signedGrids(y *companyYear, filings []*tx.FileEvidence, after map[string]*edition.Annual) (blocks []page.Block) {
+// signedGrids shows the filings among operations as a grid for each facility. y has the months that they replace, and
+// after the ledger's results.
+func (v *visit) signedGrids(y, after *companyYear, operations []tx.Operation) (blocks []page.Block) {
+	var filings []*tx.FileEvidence
 	signed, months := newGridValues(), map[string][]uint32{}
-	for _, o := range filings {
-		if slices.Contains(months[o.Facility], o.Month) { // a cell cannot show both
+	for _, op := range operations {
+		o := op.GetFileEvidence()
+		if o == nil {
+			continue
+		}
+		if filings = append(filings, o); o.Year != y.year || o.Origin != filings[0].Origin || y.facility(o.Facility) == nil ||
+			slices.Contains(months[o.Facility], o.Month) { // a cell cannot show both
 			return nil
 		}
 		signed.addMonth(o.Facility, o.Month, o.Readings)
@@ -92,7 +97,7 @@ func (v *visit) signedGrids(y *companyYear, filings []*tx.FileEvidence, after ma
 			grid.Title = v.T("改动的数值", "Changed values")
 		} else {
 			grid.Groups = append(grid.Groups, page.GridGroup{
-				Rows: v.tonnesRows(months[id], tonnesOfMonths(g.months), tonnesOfMonths(after[id].Months),
+				Rows: v.tonnesRows(months[id], tonnesOfMonths(g.months), tonnesOfMonths(after.grid(g.Facility).months),
 					v.T("本次存证排放量", "Emissions in this filing"))})
 		}
 		blocks = append(blocks, grid)

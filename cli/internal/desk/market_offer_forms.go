@@ -99,7 +99,6 @@ func (v *visit) addMeansToTrade(total *page.OrderTotal, l marketListing, side tx
 
 func showBulkTotal(v *visit) *page.Page { return v.totalPage(v.bulkTotal()) }
 
-// submitBulkOffer checks size and price itself, because a dry run does not if a second person must sign.
 func submitBulkOffer(v *visit) {
 	f := v.operationForm()
 	if f == nil {
@@ -108,10 +107,6 @@ func submitBulkOffer(v *visit) {
 	op := f.Read(v.in)
 	o := op.GetOfferBlock()
 	l := v.newMarketIndex().get(o.Instrument)
-	if l.Instrument != "" {
-		v.failOrderField("Tonnes", l.sizeProblem(v, v.parameters(), tx.BlockTrade, o.Tonnes))
-		v.failOrderField("Price", l.priceProblem(v, tx.BlockTrade, o.Price))
-	}
 	v.propose(append(v.bulkMove(l, o.Side, o.Tonnes, v.namedOffer("Answers").Answers), o)...)
 }
 

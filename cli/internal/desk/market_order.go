@@ -17,7 +17,6 @@ import (
 )
 
 // ticket turns a side, a quantity and a limit into operations that the ledger accepts, or says what can be done instead.
-// It checks the rules itself, because a dry run does not if a second person must sign.
 type ticket struct {
 	v          *visit
 	parameters map[string]string
@@ -26,8 +25,7 @@ type ticket struct {
 	want       tx.TakeBest
 	turns      marketTurns
 
-	held  tx.Holding
-	money tx.Fen
+	held tx.Holding
 	// own has the references of the party's open orders, by number.
 	own  map[int64]string
 	book taking.Book
@@ -63,6 +61,7 @@ func submitOrder(v *visit) {
 	if t.checkEntry(); t.failed() {
 		return
 	}
+	t.held = v.saleable(listing)
 	t.readBook()
 	const maxTrials = 8 // each can find one order of the own group
 	operations := t.plan()
@@ -111,24 +110,15 @@ func (t *ticket) failed() bool { return t.v.err != nil || t.v.in.Failed() }
 
 func (t *ticket) largest() tx.Tonnes { return t.listing.largest(t.parameters) }
 
-// checkEntry has the checks that do not depend on the book.
+// checkEntry checks what the ledger does not see, because the order is divided into several operations.
 func (t *ticket) checkEntry() {
-	v, owed := t.v, func(h tx.Holding) bool { return h.Receivable > 0 }
-	t.held, t.money = v.saleable(t.listing), spendable(v.ownMoney())
-	if state := v.marketState(t.parameters, &t.board, "listed"); !state.open {
-		v.failOrderField("", state.refusal(v))
-	}
+	v := t.v
 	if t.want.Side == tx.SideUnspecified {
 		v.in.Fail("side", "请选择买入或卖出。", "Choose whether to buy or sell.")
-	} else if t.want.Side == tx.Sell && !t.listing.ccer && slices.ContainsFunc(v.holdings(v.self.Id), owed) {
-		v.in.Fail("side", "退回多发的配额后方可卖出。", "You can sell once you have handed back what was allocated in excess.")
 	}
-	v.failOrderField("side", t.turns.problem(v, t.want.Side))
 	// The ledger never sees the limit of an order that only picks from the book, so it cannot refuse a mistyped one.
 	v.failOrderField("price", t.listing.priceProblem(v, tx.Listed, t.want.Price))
-	if t.want.Side == tx.Sell && t.want.Tonnes > available(&t.held) {
-		v.failOrderField("tonnes", v.saleLimit(t.held))
-	} else if t.want.Tonnes > t.largest() {
+	if t.want.Tonnes > t.largest() {
 		t.offer(t.largest(), t.bulkLinks()...)
 	}
 	v.failOrderField("tonnes", t.listing.sizeProblem(v, t.parameters, tx.Listed, t.want.Tonnes))
@@ -153,7 +143,6 @@ func (t *ticket) reach() taking.Reach { return t.book.Reach(*cmp.Or(t.takeable, 
 func (t *ticket) plan() (operations []tx.Operation) {
 	r, o := t.reach(), t.want
 	t.checkRest(r)
-	t.checkMoney(r)
 	total, place := o.Tonnes, o.Tonnes-r.Tonnes
 	canTakeBest := t.book.Version >= taking.BestSince
 	if t.later && r.Tonnes > 0 { // any new order within the limit would make the ledger refuse to place the rest
@@ -162,8 +151,8 @@ func (t *ticket) plan() (operations []tx.Operation) {
 		}
 	}
 	add := func(message any) { operations = append(operations, form.Wrap(message)) }
-	if o.Side == tx.Sell && total > t.held.TradingAvailable {
-		add(&tx.MoveHolding{Instrument: o.Instrument, Tonnes: total - t.held.TradingAvailable, To: tx.TradingAvailable})
+	if short := min(total-t.held.TradingAvailable, t.held.RegistryAvailable); o.Side == tx.Sell && short > 0 {
+		add(&tx.MoveHolding{Instrument: o.Instrument, Tonnes: short, To: tx.TradingAvailable})
 	}
 	switch {
 	case r.Tonnes == 0:
@@ -178,9 +167,9 @@ func (t *ticket) plan() (operations []tx.Operation) {
 	return operations
 }
 
-// checkRest checks that what cannot be taken can be placed.
+// checkRest checks that the rest of an order is not placed across orders that it could not take.
 func (t *ticket) checkRest(r taking.Reach) {
-	v, rest, least := t.v, t.want.Tonnes-r.Tonnes, t.listing.least(t.parameters, tx.Listed)
+	v, rest := t.v, t.want.Tonnes-r.Tonnes
 	var links []page.Link
 	switch {
 	case rest == 0:
@@ -201,13 +190,8 @@ func (t *ticket) checkRest(r taking.Reach) {
 			"一次摘牌涉及的价位和申报笔数有限，本次至多成交%v。请先办理这部分，再申报其余%v。",
 			"One order can reach only so many prices and orders of the book, which now have %v. Take these first, and then the other %v.",
 			r.Tonnes, rest)
-	case rest >= least:
-		return
-	case r.Tonnes == 0:
-		v.in.Fail("tonnes", "最小挂牌数量为%v。", "The smallest order that can be placed is %v.", least)
 	default:
-		v.in.Fail("tonnes", "盘口可成交%v，余量低于最小挂牌数量%v。请修改数量或限价。",
-			"The book has %v, and the rest is below the smallest order of %v. Change the quantity or the limit.", r.Tonnes, least)
+		return
 	}
 	t.offer(r.Tonnes, links...)
 }
@@ -216,17 +200,13 @@ func (v *visit) withdrawalLink(reference string) page.Link {
 	return page.Link{Text: v.T("撤销该申报", "Withdraw that order"), Href: v.action("WithdrawOrder", "Reference", reference)}
 }
 
-func (t *ticket) checkMoney(r taking.Reach) {
-	if t.failed() || t.want.Side != tx.Buy || t.cost(r, t.want.Tonnes) <= t.money {
-		return
-	}
-	if t.cost(r, t.want.Tonnes) == math.MaxInt64 {
-		t.v.failOrderField("tonnes", t.v.Show(totalTooLarge))
-	}
+// offerAffordable answers a purchase for which the money is not enough.
+func (t *ticket) offerAffordable() {
+	r, money := t.reach(), spendable(t.v.ownMoney())
 	t.v.in.Fail("tonnes", "资金不足：含手续费共需%v，可用%v。请通过结算银行入金，或减少数量。",
 		"There is not enough money: this needs %v with fees, and you have %v. Pay money in at the settlement bank, or lower the quantity.",
-		t.cost(r, t.want.Tonnes), t.money)
-	most := tx.Tonnes(sort.Search(int(t.want.Tonnes), func(n int) bool { return t.cost(r, tx.Tonnes(n+1)) > t.money }))
+		t.cost(r, t.want.Tonnes), money)
+	most := tx.Tonnes(sort.Search(int(t.want.Tonnes), func(n int) bool { return t.cost(r, tx.Tonnes(n+1)) > money }))
 	if most-r.Tonnes < t.listing.least(t.parameters, tx.Listed) {
 		most = min(most, r.Tonnes)
 	}
@@ -252,7 +232,7 @@ func (t *ticket) parts(r taking.Reach, tonnes tx.Tonnes) []tx.Pick {
 	return parts
 }
 
-// learnFromTrial runs a plan dry, to find what only the ledger knows. It reports whether to plan again.
+// learnFromTrial asks the ledger about a plan, and reports whether to plan again. Other refusals fail the form.
 func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 	v := t.v
 	answer, no, err := v.desk.drafts.Trial(v.ctx, operations...)
@@ -261,7 +241,7 @@ func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 	case needsSigners && !t.later:
 		t.later = true
 		return true
-	case no == nil:
+	case no == nil, cosigning.LacksSigners(no):
 	case no.Reason == tx.BookTooThin:
 		t.takeable = new(min(t.want.Tonnes, max(0, tx.Tonnes(no.Have))))
 		return true
@@ -277,6 +257,15 @@ func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 		}
 		v.in.Fail("tonnes", "受持仓限额限制，最多还可买入%v。", "Your holding limit leaves room for %v.", left)
 		t.offer(left)
+	case no.Reason == tx.InsufficientMoney:
+		t.offerAffordable()
+	case no.Reason == tx.InsufficientHolding:
+		v.failOrderField("tonnes", v.saleLimit(t.held))
+	case no.Reason == tx.OrderTooSmall:
+		v.failRefused("tonnes", no)
+		t.offer(t.reach().Tonnes)
+	default:
+		v.failRefused("", no)
 	}
 	return false
 }

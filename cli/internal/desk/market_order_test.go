@@ -75,9 +75,9 @@ func TestTicketKeepsToTheLimits(t *testing.T) {
 	n, buyer := eightPrices(t, 3, "fee.allowance.buy=1/100", "order.listed.least=10", "holding.over=9950")
 	contains(t, buyer.get("en/market?side=buy&tonnes=7000").html, `value="70.60"`)
 	buyer.cannotBuy("9,000", "78.00", "from 63.00 yuan to 77.00 yuan")
-	buyer.cannotBuy("5", "69.00", "The smallest order that can be placed is 10 t")
+	buyer.cannotBuy("5", "69.00", "ORDER_TOO_SMALL", "At least 10 t")
 	buyer.cannotBuy("100,000", "70.00", "Make a block offer for 100,000 t", "Buy 99,999 t instead")
-	buyer.cannotBuy("10,000", "70.00", "707,000.00 yuan with fees", "Buy 9,900 t instead")
+	buyer.cannotBuy("9,950", "70.00", "703,465.00 yuan with fees", "Buy 9,900 t instead")
 	buyer.cannotBuy("10,000", "65.00", "holding limit", "Buy 9,950 t instead")
 	var small []any
 	for i := range 101 {
@@ -119,7 +119,7 @@ func TestTicketShowsTheMarketsState(t *testing.T) {
 		if n.run(step[0]); strings.HasPrefix(step[1], "Open ") {
 			buyer.buys("10", "70.00", "Market "+step[1], "Buy CEA24 10 70.00")
 		} else {
-			buyer.cannotBuy("10", "70.00", "Market "+step[1], "You cannot order now")
+			buyer.cannotBuy("10", "70.00", "Market "+step[1], "Code: ")
 		}
 	}
 }
@@ -178,4 +178,15 @@ func TestPolicyOnPlacingAloneOnVersion2(t *testing.T) {
 	check = p.propose("en/market", "side", "buy", "tonnes", "1,500", "price", "70")
 	contains(t, check.text(), "The dry run passed", "does not place the rest")
 	p.doesNotSee(check, "colleague must")
+}
+
+// The first of two signers gets the same answers as one who signs alone.
+func TestTicketAsksTheLedgerForTheFirstSigner(t *testing.T) {
+	n, buyer := eightPrices(t, 3, "order.listed.least=10", "holding.over=9950")
+	n.addKey("entity-1", "entity-1+b", "all")
+	n.run("entity-1 policy set PlaceOrder --persons 2")
+	buyer.cannotBuy("5", "69.00", "ORDER_TOO_SMALL")
+	buyer.cannotBuy("10,000", "65.00", "holding limit", "Buy 9,950 t instead")
+	contains(t, buyer.post("en/market", "side", "sell", "tonnes", "20,001", "price", "75").text(), "You have 20,000 t to sell")
+	contains(t, buyer.propose("en/market", purchaseOf("100", "69.00")...).text(), "Check and sign")
 }

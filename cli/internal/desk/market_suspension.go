@@ -58,24 +58,23 @@ func (v *visit) addSuspensions(a *agenda) {
 	}
 }
 
-// futileSuspensions explains why a suspension or its end would change nothing.
+// futileSuspensions explains why the ledger finds that a suspension or its end changes nothing.
 func (v *visit) futileSuspensions(operations []tx.Operation) *page.Message {
-	m := &page.Message{Tone: page.Bad, Title: v.T("此业务不会改变交易状态。", "This does not change what can be traded.")}
+	m := &page.Message{}
 	if len(operations) != 1 || operations[0].GetSuspendTrading() == nil {
 		return m
 	}
 	o, suspended := operations[0].GetSuspendTrading(), v.suspensions()
-	switch found := slices.Contains(suspended, o.Instrument); {
+	switch {
 	case v.err != nil:
-	case o.Suspended && found:
-		m.Lines = []string{v.suspendedText(o.Instrument)}
 	case o.Suspended:
+		m.Lines = []string{v.suspendedText(o.Instrument)}
 	case o.Instrument != wholeMarket && slices.Contains(suspended, wholeMarket):
 		m.Lines = []string{v.T("全部品种已整体暂停，不能只恢复其中之一。请先逐个暂停仍须停牌的品种，再恢复全部品种。",
 			"The whole market is suspended, so one vintage cannot resume alone. "+
 				"Suspend each vintage that must stay closed, and then resume all.")}
 		m.Links = []page.Link{v.resumeLink(wholeMarket)}
-	case !found:
+	default:
 		m.Lines = []string{v.T("没有针对%v的暂停。单独暂停的品种须逐个恢复。",
 			"There is no suspension of %v. A vintage that was suspended by itself is resumed by itself.", v.suspendedName(o.Instrument))}
 		for _, instrument := range suspended {

@@ -113,7 +113,8 @@ func TestMarketOffersAreNegotiatedFromTheirRows(t *testing.T) {
 	sale := func(tonnes, price string) []string {
 		return withHiddenFields(seller.get("en/actions/OfferBlock"), "Instrument", "CEA23", "Side", "2", "Tonnes", tonnes, "Price", price)
 	}
-	contains(t, seller.post("en/actions/OfferBlock", sale("10", "790")...).text(), "needs at least 100,000 t", "Today the limit must be")
+	contains(t, seller.post("en/actions/OfferBlock", sale("10", "79")...).text(), "BLOCK_TOO_SMALL", "At least 100,000 t")
+	contains(t, seller.post("en/actions/OfferBlock", sale("100,000", "790")...).text(), "PRICE_OUT_OF_LIMIT")
 	contains(t, seller.sign("en/actions/OfferBlock", sale("100,000", "79")...).text(), "Move allowances Quantity 50,000 t")
 	contains(t, buyer.get(offers).text(), "79.00 100,000 7,900,000.00 Not disclosed before the trade Accept and buy Counter")
 	fund.doesNotSee(fund.get(offers), "CEA23")

@@ -176,32 +176,11 @@ func submitParameter(v *visit) {
 	default:
 		o.Name += form.Get[string](v.in, "of")
 	}
-	v.checkParameter(s, o)
-	v.propose(o)
-}
-
-// checkParameter finds now what the ledger would tell only the last signer.
-func (v *visit) checkParameter(s *setting.Setting, o *tx.SetParameter) {
-	network := tx.Founding{ProtocolVersion: v.head.ProtocolVersion, ScriptClock: v.desk.config.Founding.ScriptClock}
-	for _, listing := range v.instruments() {
-		network.Instruments = append(network.Instruments, tx.Instrument{Code: listing.Instrument})
-	}
-	switch wrongName, wrongValue := state.CheckParameter(&network, o.Name, o.Value); {
-	case wrongName != nil:
-		v.in.Fail("of", "此参数不适用于该项，请另选。", "The parameter does not apply to this. Choose another.")
-	case wrongValue != nil && s.Choices() != nil:
-		v.in.Fail("Value", "本网络不允许此取值，请另选。", "This network does not allow this value. Choose another.")
-	case wrongValue != nil:
-		v.in.Fail("Value", "账本不接受此取值。请填写%v。", "The ledger does not take this value. Enter %v.", s.Expected(v.Language))
-	}
-	earliest := v.head.Day
-	if v.head.OpenDay >= earliest {
-		earliest = v.head.OpenDay.Next()
-	}
-	if o.From < earliest && !(s.Rule.LastDay && v.head.ProtocolVersion >= 3) {
-		v.in.Fail("From", "已过去或已开市之日的规则不能再变更，最早可填%v。",
-			"The rules of a past day or an open trading day are fixed. Enter %v or later.", earliest)
-	}
+	v.proposeWith(func(no *tx.Rejection) {
+		if no.Reason == tx.BadParameterValue && s.Choices() == nil {
+			v.in.Fail("Value", "账本不接受此取值。请填写%v。", "The ledger does not take this value. Enter %v.", s.Expected(v.Language))
+		}
+	}, o)
 }
 
 // laterValues warns of planned values that will replace the one being set.

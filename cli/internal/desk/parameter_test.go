@@ -12,7 +12,8 @@ func TestParametersArePlannedAndCancelled(t *testing.T) {
 	first, second, company := n.person("ministry"), n.person("ministry-2"), n.person("entity-1")
 	const share = "zh/parameters?Name=offset.share"
 	contains(t, first.get(share).text(), "CCER抵销比例上限", "最多可用CCER抵销", "5%", "现行")
-	contains(t, first.post(share, "Value", "0.1", "From", "2023-01-01").text(), "须带%", "最早可填")
+	contains(t, first.post(share, "Value", "0.1", "From", "2024-03-01").text(), "账本不接受此取值", "须带%")
+	contains(t, first.post(share, "Value", "6%", "From", "2023-01-01").text(), "账本不会受理", "2024-01-0")
 	check := first.propose(share, "Value", "７。５％", "From", "2024-03-01")
 	contains(t, check.text(), "5% 7.5%")
 	first.post(check.path)

@@ -188,33 +188,22 @@ func showRevoke(v *visit, k *tx.KeyRecord) *page.Page {
 	if v.isMine(k) {
 		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("这是您正在使用的密钥。", "This is the key that you are using.")})
 	}
-	if !v.indispensable(k) {
-		p.Add(f, v.recoveryAdvice())
-		return p
-	}
-	m := &page.Message{Tone: page.Bad, Links: []page.Link{f.Back},
-		Title: v.T("本单位须保留%v名能签名的人员，因此此密钥只能更换，不能单独撤销。",
-			"This account must keep %v people who can sign, so this key can only be replaced.", v.keySigners(v.self))}
-	if v.mayAsk("WithdrawAllOrders") {
-		m.Links = append(m.Links, v.actionLink("WithdrawAllOrders"))
-	}
-	p.Add(m, v.recoveryAdvice())
+	p.Add(f, v.recoveryAdvice())
 	return p
 }
 
-// indispensable reports whether too few people would be left without a key. With one signer, the dry run says so.
-func (v *visit) indispensable(k *tx.KeyRecord) bool {
-	needed := v.keySigners(v.self)
-	return needed > 1 && v.signersWithout(k.Key) < needed
-}
-
 func submitRevoke(v *visit, k *tx.KeyRecord) {
-	if v.indispensable(k) {
-		return // the page says why
-	}
 	var messages []any
 	if v.mayAsk("WithdrawAllOrders") && form.Get[string](v.in, "orders") == "withdraw" {
 		messages = append(messages, &tx.WithdrawAllOrders{})
 	}
-	v.propose(append(messages, &tx.RevokeKey{Key: k.Key})...)
+	v.proposeWith(func(no *tx.Rejection) {
+		if no.Reason == tx.TooFewPersons || no.Reason == tx.LastKey {
+			v.in.Fail("", "本单位须保留%v名能签名的人员，因此此密钥只能更换，不能单独撤销。",
+				"This account must keep %v people who can sign, so this key can only be replaced.", v.keySigners(v.self))
+			if len(messages) > 0 {
+				v.report = append(v.report, page.Buttons{v.actionLink("WithdrawAllOrders")})
+			}
+		}
+	}, append(messages, &tx.RevokeKey{Key: k.Key})...)
 }

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"errors"
 	"net/url"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 )
 
@@ -23,6 +25,8 @@ type origin struct {
 	uploads *uploads
 	// entered identifies the form's content.
 	entered entry
+	// refused sees the ledger's refusal first. It fails the form if that is the better place to show it.
+	refused func(*tx.Rejection)
 	// proposed is set if this desk has made the transactions.
 	proposed bool
 	// takesOnly is set if the rest of an order is left out.
@@ -65,12 +69,17 @@ func (v *visit) newOrigin() *origin {
 
 // propose tries the messages of a form, such as a *tx.Surrender, and leads to the page on which they are signed. It does
 // nothing if the form has a mistake.
-func (v *visit) propose(messages ...any) {
+func (v *visit) propose(messages ...any) { v.proposeWith(nil, messages...) }
+
+// proposeWith is propose for a form that shows some refusals itself.
+func (v *visit) proposeWith(refused func(*tx.Rejection), messages ...any) {
 	operations := make([]tx.Operation, len(messages))
 	for i, m := range messages {
 		operations[i] = form.Wrap(m)
 	}
-	v.proposeFor(v.self.Id, operations, v.newOrigin())
+	from := v.newOrigin()
+	from.refused = refused
+	v.proposeFor(v.self.Id, operations, from)
 }
 
 // proposeFor is propose for operations that any party asks for.
@@ -90,7 +99,11 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 			from.inboxDown = err != nil
 			return v.requestExpiry(operations), v.hasInbox() && err == nil
 		}})
-	if from.uploads != nil && (err != nil || d.Refusal != nil) {
+	if no := cmp.Or(d.Refusal, d.Foreseen()); no != nil && from.refused != nil {
+		no, _ = refusal.Inner(no)
+		from.refused(no)
+	}
+	if from.uploads != nil && (err != nil || d.Refusal != nil || v.in.Failed()) {
 		from.uploads.release()
 	}
 	if no, malformed := errors.AsType[*tx.Rejection](err); malformed {
@@ -98,7 +111,13 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 			v.Term(no.Reason))
 		return
 	}
-	if v.fail(err); err == nil {
+	if v.fail(err); err == nil && !v.in.Failed() {
 		v.redirect(v.link("check/" + d.ID))
 	}
+}
+
+// failRefused shows the ledger's refusal at a field of the form.
+func (v *visit) failRefused(field string, no *tx.Rejection) {
+	m := v.explainRejection(no, nil)
+	v.in.Fail(field, "%v。%v", "%v. %v", m.Title, v.joinSentences(m.Lines...))
 }

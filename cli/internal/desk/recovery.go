@@ -29,22 +29,17 @@ func showRecovery(v *visit) *page.Page {
 
 func submitRecovery(v *visit) {
 	o := &tx.RecoverKeys{Document: form.Get[string](v.in, "document")}
-	people := map[string]bool{}
 	v.in.File(setupField) // there must be one
 	for _, upload := range v.in.Files[setupField] {
 		var key tx.ProvenKey
 		o.Party, key = v.readKeyRequest(upload, o.Party)
-		o.Keys, people[cmp.Or(parse.Key(key.Person), key.Key.String())] = append(o.Keys, key), true
+		o.Keys = append(o.Keys, key)
 	}
 	if v.in.Failed() {
 		return
 	}
 	out, err := v.desk.client.GetParty(v.ctx, &api.GetPartyRequest{Id: o.Party})
 	v.fail(err)
-	if needed := v.keySigners(out.GetParty()); len(people) < needed { // the ledger says so only to the last signer
-		v.in.Fail(setupField, "该单位须有至少%v人的密钥申请。",
-			"This account needs the key requests of at least %v people.", needed)
-	}
 	for i := range o.Keys { // limits follow the exact name
 		name := &o.Keys[i].Person
 		same := find(out.GetParty().Keys, func(k tx.KeyRecord) bool { return k.RevokedHeight == 0 && parse.Key(k.Person) == parse.Key(*name) })

@@ -218,9 +218,11 @@ func TestKeyWithoutTheRight(t *testing.T) {
 	n.addKey("entity-1", "entity-1+clerk", "prepare,view")
 	clerk := n.person("entity-1+clerk")
 	order := []string{"instrument", "CEA23", "side", "buy", "tonnes", "100", "price", "79.00"}
-	check := clerk.propose("en/market", order...)
+	contains(t, clerk.post("en/market", order...).text(), "There is a problem", `This needs the right "trade"`)
+	contains(t, clerk.post("zh/market", order...).text(), "此业务需要“交易”权限")
+	check := clerk.propose("en/actions/PlaceOrder",
+		"Day", "2024-01-02", "Instrument", "CEA23", "Side", "1", "Tonnes", "100", "Price", "79.00")
 	contains(t, check.text(), "The ledger would reject this", `This needs the right "trade"`)
-	contains(t, clerk.propose("zh/market", order...).text(), "此业务需要“交易”权限")
 	if strings.Contains(check.html, "<form") {
 		t.Error("a refused draft offers to be signed")
 	}
@@ -270,7 +272,7 @@ func TestMistakesInAForm(t *testing.T) {
 		"Vintage: This field is required")
 	contains(t, out.html, `value="kept"`, `aria-invalid="true"`)
 	contains(t, p.post("zh/actions/MoveHolding", "Tonnes", "很多").text(), "请填写整吨数", "此项必填")
-	contains(t, p.post("en/surrender", "year", "2023", "vintage-CEA22", "10,001").text(), "Enter 0 to 10,000 t")
+	contains(t, p.post("en/surrender", "year", "2023", "vintage-CEA22", "10,001").text(), "There were 10,000 t, asked for 10,001 t")
 	contains(t, p.post("en/surrender", "year", "2023").text(), "at least one vintage")
 	contains(t, p.propose("zh/actions/MoveHolding", "Instrument", "CEA22", "Tonnes", "1万", "To", "1").text(),
 		"可用0吨，需要10,000吨")

@@ -1,7 +1,6 @@
 package desk
 
 import (
-	"crypto/rand"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/table"
-	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -106,18 +104,12 @@ func (v *visit) proposeRows(party string, kind *bulk.Kind, flags map[string]stri
 
 // tryRows records every row that the ledger would refuse, where the draft's own dry run would stop at the first.
 func (v *visit) tryRows(t *table.Table, items []bulk.Item) {
-	c := &v.desk.config
 	try := func(operations []tx.Operation) (*tx.Rejection, error) {
-		body := &tx.Body{ChainId: c.Founding.ChainID, Party: v.self.Id, Reference: rand.Text(), Operations: operations}
-		raw, err := tx.NewDryRun(c.Founding.Hash, body, *c.Client.Key)
-		if err != nil {
-			return nil, err
+		_, no, err := v.desk.drafts.Trial(v.ctx, operations...)
+		if no != nil && no.Reason == tx.MissingRight { // the draft explains that
+			no = nil
 		}
-		out, err := v.desk.client.Check(v.ctx, &api.CheckRequest{Transaction: raw})
-		if err != nil || out.Receipt.Reason == tx.MissingRight { // the draft explains that
-			return nil, err
-		}
-		return out.Receipt.Rejection(), nil
+		return no, err
 	}
 	for _, group := range bulk.Transactions(items, bulk.MostRows) {
 		_, stop, err := bulk.Sift(t, group, try, v.rejectionNumbers)

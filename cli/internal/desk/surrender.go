@@ -145,18 +145,8 @@ func submitSurrender(v *visit) {
 		return
 	}
 	var surrenders []any
-	open := at.Tonnes + at.signing // the signing page warns of a repetition
-	rest := open
 	for _, h := range at.vintages {
-		field := vintageField(&h.Holding)
-		switch tonnes := form.Optional[tx.Tonnes](v.in, field); {
-		case tonnes == 0:
-		case tonnes > rest:
-			v.in.Fail(field, "合计超过了尚须清缴的%v。", "The total is more than the %v that are left to surrender.", open)
-		case tonnes < 0 || tonnes > available(&h.Holding):
-			v.in.Fail(field, "请填写0至%v。", "Enter 0 to %v.", available(&h.Holding))
-		default:
-			rest -= tonnes
+		if tonnes := form.Optional[tx.Tonnes](v.in, vintageField(&h.Holding)); tonnes != 0 {
 			surrenders = append(surrenders, &tx.Surrender{Instrument: h.Instrument, Tonnes: tonnes, Year: at.Year})
 		}
 	}

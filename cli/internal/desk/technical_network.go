@@ -130,9 +130,7 @@ func submitProtocol(v *visit) {
 		return
 	}
 	o := v.nextProtocol()
-	if o.From = form.Get[tx.Day](v.in, "From"); o.From <= v.head.Day {
-		v.in.Fail("From", "最早可填%v。", "Enter %v or later.", v.head.Day.Next())
-	}
+	o.From = form.Get[tx.Day](v.in, "From")
 	for _, name := range o.Without {
 		if !form.Optional[bool](v.in, "without-"+name) {
 			v.in.Fail("without-"+name, "请先更新%v的程序，或确认不等待它。", "Upgrade %v first, or agree to go on without it.", name)

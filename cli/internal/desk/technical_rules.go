@@ -12,7 +12,6 @@ import (
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/methodfile"
 	"carbonledger/state/edition"
-	"carbonledger/state/methodology"
 	"carbonledger/tx"
 )
 
@@ -142,9 +141,6 @@ func (v *visit) chosenDefinition() tx.PublishMethodology {
 			"This version has no definition. Choose another, or choose none and give a file that defines exactly one.")
 		return tx.PublishMethodology{}
 	}
-	if _, no := methodology.Compile(&terms); no != nil {
-		v.refuseSource(no)
-	}
 	return terms
 }
 
@@ -167,9 +163,7 @@ func submitMethodologyPublication(v *visit) {
 	}
 	var latest tx.Day
 	for _, m := range v.publishedDefinitions() {
-		if m.Code == o.Code && m.Version == o.Version {
-			v.in.Fail("methodology", "%v已经发布。修订后的定义须使用新的版本号。", "%v is already published. A revision needs a new version.", o.Version)
-		} else if m.Code == o.Code && m.From >= latest && form.Optional[bool](v.in, "replace") {
+		if m.Code == o.Code && m.From >= latest && form.Optional[bool](v.in, "replace") {
 			o.Replaces, latest = m.Version, m.From
 		}
 	}

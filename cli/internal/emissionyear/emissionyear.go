@@ -69,24 +69,6 @@ func (v *Verified) Broken(e *edition.Edition) (broken [13][]tx.RuleFlag) {
 	return broken
 }
 
-// Refile computes a month in place of what a facility's year has.
-func Refile(e *edition.Edition, in *edition.Annual, plan []tx.PlanItem, o *tx.FileEvidence, today tx.Day) *edition.Refusal {
-	computed, flags, no := e.Month(&edition.Filing{
-		Facility: in.Facility, Month: o.Month, Readings: o.Readings, Plan: plan, Filed: today,
-		Other: func(year tx.Year, month uint32) *tx.Evidence {
-			if year != o.Year {
-				return nil
-			}
-			return in.Months[month-1]
-		},
-	})
-	if no == nil {
-		in.Months[o.Month-1] = &tx.Evidence{Year: o.Year, Facility: o.Facility, Month: o.Month, Readings: o.Readings,
-			Computed: computed, Flags: flags}
-	}
-	return no
-}
-
 // Emission returns a month's exact tonnes, or nil.
 func Emission(month *tx.Evidence) *big.Rat {
 	if n, ok := formula.ParseNumber(edition.ValueOf(month.GetComputed(), "emission")); ok {
