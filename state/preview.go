@@ -1,16 +1,13 @@
 package state
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 
 	"carbonledger/internal/bilingual"
 	"carbonledger/internal/previewing"
-	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/figure"
 	"carbonledger/state/internal/meter"
-	"carbonledger/state/market"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -20,7 +17,8 @@ import (
 //
 // The reader's own colleagues are assumed freely once one of them has signed: the party could learn the same with Check.
 // With any other stand-in, the rules may read only what the reader may read. Otherwise the result is withheld. Whether
-// that happens depends only on the records before the first confidential one, so it reveals nothing either.
+// that happens depends only on the records before the first confidential one, so it reveals nothing either. asCosigner
+// is the one exception.
 func (v *View) Preview(parts []previewing.Part, since uint64, reader previewing.Reader) (_ *previewing.Result, err error) {
 	defer rule.Recover(&err)
 	size := 0
@@ -50,6 +48,9 @@ func (v *View) Preview(parts []previewing.Part, since uint64, reader previewing.
 		p.Checked = true
 		s.report()
 	}
+	if reader.Party() == "" && (p.Checked || p.withheld) {
+		p.Note, p.Since = noteAnonymous, 0
+	}
 	p.Disclosed = p.viewer.Disclosed
 	return &p.Result, nil
 }
@@ -57,6 +58,8 @@ func (v *View) Preview(parts []previewing.Part, since uint64, reader previewing.
 var (
 	noteWithheld = bilingual.Pair("结果取决于您无权查阅的记录：其他单位签齐后才能预览",
 		"the result depends on records that you may not read: it is shown once the other parties have signed")
+	noteAnonymous = bilingual.Pair("未使用具有查询权限的密钥，因此非公开的数值既不显示，也未核对是否变更",
+		"without a key that may view, confidential figures are neither shown nor compared")
 	noteTooLarge = bilingual.Pair("工作量超出预览的上限：请分批预览",
 		"this needs more work than a preview may use: preview fewer operations at a time")
 	noteForgotten = bilingual.Pair("此验证节点已不再保留这笔登记的前后数值：请查看对账单",
@@ -70,8 +73,11 @@ var (
 // series previews transactions in order.
 type series struct {
 	*preview
-	since      uint64
-	references map[string]bool
+	// since is the height that the request gives. made is the earliest one that the parts themselves name.
+	since, made uint64
+	references  map[string]bool
+	// asSigned is the answer to the first attempt of the newest part.
+	asSigned *tx.Receipt
 	// changes are those of all parts so far, in order. A record can occur several times.
 	changes []written
 	// restricted is set from the first stand-in on that limits what the rules may read. So many reads were checked.
@@ -80,6 +86,8 @@ type series struct {
 	// supervises is set for a reader that cosigns sanctions, which end orders that it may not read. A restricted attempt
 	// then leaves the orders out. locked is set once the rules have read a holding with locked units.
 	supervises, locked bool
+	// cosigns is set during asCosigner.
+	cosigns bool
 }
 
 // add previews the next part.
@@ -106,13 +114,39 @@ func (s *series) add(i int, part previewing.Part) {
 	if s.Booked { // the parts that are booked already are part of the present
 		s.Booked, s.changes, s.Orders, s.Note = false, nil, nil, bilingual.Text{}
 	}
-	var asSigned *tx.Receipt
-	run := func(standIns []standIn) *attempt {
+	s.asSigned = nil
+	a := s.complete(s.attempts(t), func(a *attempt) bool {
+		return (s.restricted || s.restricts(a, t)) && s.readsConfidential(t)
+	})
+	if s.restricted && s.withheld {
+		s.asSigned = &s.AsSigned // this part began on the result of assumed signatures
+	} else if s.withheld {
+		a = cmp.Or(s.asCosigner(t), a)
+	} else {
+		s.restricted = s.restricted || s.restricts(a, t)
+	}
+	s.noteMissing(a.standIns, slices.Concat(t.signers, a.approvers))
+	s.conclude(i, *s.asSigned, a.receipt)
+	s.noteHeight(t)
+	if a.receipt.Reason == tx.Accepted {
+		s.changes, s.Orders = changesOf(s.changes, a.x, 0), append(s.Orders, a.x.Orders...)
+		s.keep(a.x)
+		for _, u := range a.x.Undo {
+			if figure.Unfinished(u.Cell.Key, u.Cell.Value) {
+				s.Note = noteContinues
+			}
+		}
+	}
+}
+
+// attempts returns the function that tries a transaction with stand-ins.
+func (s *series) attempts(t partial) func([]standIn) *attempt {
+	return func(standIns []standIn) *attempt {
 		a := s.try(standIns, func(a *attempt) {
-			s.store.noSweeps = s.supervises && (s.restricted || s.restricts(a, t))
+			s.store.noSweeps = s.supervises && !s.cosigns && (s.restricted || s.restricts(a, t))
 			s.execute(a, t)
 			s.conceal(a)
-			asSigned = cmp.Or(asSigned, new(a.receipt))
+			s.asSigned = cmp.Or(s.asSigned, new(a.receipt))
 			if a.receipt.Reason == tx.Accepted {
 				s.within(a, func() *tx.Rejection { return s.carryOut(a, t) })
 				s.conceal(a)
@@ -122,31 +156,6 @@ func (s *series) add(i int, part previewing.Part) {
 			s.exhausted = true
 		}
 		return a
-	}
-	a := s.complete(run, func(a *attempt) bool {
-		return (s.restricted || s.restricts(a, t)) && s.readsConfidential(t)
-	})
-	if s.restricted && s.withheld {
-		asSigned = &s.AsSigned // this part began on the result of assumed signatures
-	}
-	s.restricted = s.restricted || s.restricts(a, t)
-	s.noteMissing(a.standIns, slices.Concat(t.signers, a.approvers))
-	s.conclude(i, *asSigned, a.receipt)
-	for _, o := range t.Body().Operations {
-		if id := o.GetApprove().GetPrepared(); len(id) == len(tx.ID{}) && s.since == 0 && s.readsSender() {
-			r, _, err := s.v.Receipt(tx.ID(id))
-			must(err)
-			s.since = r.Height
-		}
-	}
-	if a.receipt.Reason == tx.Accepted {
-		s.changes, s.Orders = changesOf(s.changes, a.x, 0), append(s.Orders, a.x.Orders...)
-		s.keep(a.x)
-		for _, u := range a.x.Undo {
-			if figure.Unfinished(u.Cell.Key, u.Cell.Value) {
-				s.Note = noteContinues
-			}
-		}
 	}
 }
 
@@ -191,150 +200,5 @@ func (s *series) conclude(i int, asSigned, complete tx.Receipt) {
 	}
 	if complete.Reason != tx.Accepted {
 		s.Rejection, s.RejectedPart = &complete, i
-	}
-}
-
-// conceal hides the orders that the sender may not read, as Check does.
-func (s *series) conceal(a *attempt) {
-	a.receipt.Orders = nil
-	if a.x.DryRun {
-		market.Data{X: a.x}.ConcealOrder(&a.receipt)
-	}
-}
-
-// restricts reports whether an attempt assumes a signature that the reader cannot get from its own colleagues.
-func (s *series) restricts(a *attempt, t partial) bool {
-	reader := s.viewer.Reader.Party()
-	return !s.viewer.ReadsAll() && slices.ContainsFunc(a.standIns, func(k standIn) bool {
-		return k.Party != reader || !signedBy(t.signers, reader)
-	})
-}
-
-// accountEffects are those of the operations whose rules read keys, policies or contacts. Others use only the public
-// part of an account.
-const accountEffects = effect.ChangeSigners | effect.ChangeAccount | effect.CloseAccount | effect.SetRules
-
-// readsConfidential reports whether an attempt so far has read something that the reader may not read.
-func (s *series) readsConfidential(t partial) bool {
-	for _, outer := range t.Body().Operations {
-		if outer.GetApprove() != nil && !s.readsSender() {
-			return true
-		}
-		for _, o := range s.unwrap(outer) {
-			if rule.For(&o).Effects&accountEffects != 0 || o.GetRecoverKeys() != nil || o.GetStopRecovery() != nil {
-				return true
-			}
-		}
-	}
-	for ; s.checked < len(s.store.read); s.checked++ {
-		key := s.store.read[s.checked]
-		s.spend(meter.Unit)
-		value := s.ledger.Uncharged([]byte(key))
-		if !s.viewer.Reads(key, value) {
-			return true
-		}
-		s.locked = s.locked || figure.LocksUnits(key, value)
-	}
-	return s.locked && s.store.skippedSweep // ending the orders could free units that the rule would take
-}
-
-// Limits of an answer.
-const (
-	maxPreviewFigures     = 4000
-	maxPreviewRecordBytes = 2 << 20
-	// priceComparison is for listing the figures of a record twice, besides its bytes.
-	priceComparison = 10 * meter.Unit
-)
-
-// report adds the figures that the reader may read.
-func (s *series) report() {
-	if !s.Booked && s.Rejection != nil || s.Note == noteForgotten {
-		s.changes = nil
-	}
-	if !s.Booked && s.Rejection != nil || !s.readsSender() {
-		s.Orders = nil
-	}
-	if !s.Booked && !s.viewer.ReadsAll() {
-		for i := range s.Orders {
-			s.Orders[i].Number = 0 // it would count the sealed bids
-		}
-	}
-	room := maxPreviewRecordBytes
-	for _, c := range merged(s.changes) {
-		s.Changes = s.appendFigures(s.Changes, s.figures(c))
-		r, shown := s.viewer.Record(c)
-		if size := len(r.Before) + len(r.After); shown && size <= room {
-			s.Records, room = append(s.Records, r), room-size
-		} else if shown {
-			s.Omitted++
-		}
-	}
-	if s.Booked {
-		return
-	}
-	if sender, _ := s.ledger.Account(s.sender); sender.Role == tx.SettlementBank && !s.viewer.ReadsAll() &&
-		slices.ContainsFunc(s.changes, written.LowersMoney) {
-		s.Note = noteLockedMoney
-	}
-	s.reportOutdated()
-	s.reportComputation(merged(s.changes))
-}
-
-// merged returns one change for each record, from its first value to its last.
-func merged(changes []written) (all []figure.Change) {
-	at := map[string]int{}
-	for _, c := range changes {
-		if i, earlier := at[c.Key]; earlier {
-			all[i].After = c.After
-		} else {
-			at[c.Key], all = len(all), append(all, c.Change)
-		}
-	}
-	return all
-}
-
-func (s *series) figures(c figure.Change) []previewing.Figure {
-	if bytes.Equal(c.Before, c.After) {
-		return nil
-	}
-	s.spend(priceComparison + 4*meter.ReadByte*meter.Work(len(c.Before)+len(c.After)))
-	return s.viewer.Figures(c)
-}
-
-func (s *series) appendFigures(all, more []previewing.Figure) []previewing.Figure {
-	room := min(len(more), maxPreviewFigures-len(all))
-	s.Omitted += len(more) - room
-	return append(all, more[:room]...)
-}
-
-// reportOutdated compares the records that the rules have read with what they were when the request was made.
-func (s *series) reportOutdated() {
-	if s.since == 0 || s.since > s.v.at.height {
-		return
-	}
-	from, to, err := replacedSpan(s.v.store)
-	must(err)
-	if s.since == s.v.at.height || from <= s.since && to == s.v.at.height {
-		s.Since = s.since
-	}
-	compared, replaced := map[string]bool{}, map[[4]string]bool{}
-	for _, f := range s.Changes {
-		replaced[[4]string{f.Kind, f.Name, f.Party, f.Subject}] = true
-	}
-	for _, key := range s.store.read {
-		key = figure.Source(key)
-		if kind := figure.Of(key); !kind.Shown() || kind.Transient || compared[key] || s.since == s.v.at.height {
-			continue
-		}
-		compared[key] = true
-		c, err := s.v.valueAt(key, s.since)
-		must(err)
-		figures := s.figures(c)
-		if key[0] == rule.RangeParty { // every rule reads accounts, so only what it replaces counts
-			figures = slices.DeleteFunc(figures, func(f previewing.Figure) bool {
-				return !replaced[[4]string{f.Kind, f.Name, f.Party, f.Subject}]
-			})
-		}
-		s.Outdated = s.appendFigures(s.Outdated, figures)
 	}
 }

@@ -100,10 +100,18 @@ func TestPreviewOfAnOlderRequest(t *testing.T) {
 	p.expect("1 of registry, group Right>Mispelt, outdated group First>Right", made, older)
 	p.expect("1 of registry, group Right>Mispelt, compared with 0", made+100, older)
 
+	// A later decision counts although the value is the same again, also where the ledger keeps the past itself.
+	made = p.book("registry r1: restrict party=e0 restriction=use doc=d1")
+	p.book("registry r2: restrict party=e0 restriction=none doc=d2", "registry g2: set-group party=e0 group=Other doc=d")
+	p.book("registry r3: restrict party=e0 restriction=use doc=d3", "registry g3: set-group party=e0 group=Right doc=d")
+	p.expect("1 of registry, group Right>Mispelt, outdated group Other>Right", made, older)
+	p.expect("1 of registry, restriction RESTRICTION_NO_USE>RESTRICTION_NONE, outdated restriction RESTRICTION_NONE>RESTRICTION_NO_USE",
+		made, "registry lift by=registry: restrict party=e0 restriction=none doc=d")
+
 	// Blocks that an earlier release has executed leave a gap.
 	p.must(p.ledger.ForgetReplaced())
 	later := p.book("registry last: set-group party=e2 group=Last doc=d")
-	p.expect("1 of registry, group Right>Mispelt, outdated group First>Right, compared with 0", made, older)
+	p.expect("1 of registry, group Right>Mispelt, outdated group Other>Right, compared with 0", made, older)
 	p.expect("1 of registry, group Right>Mispelt", later-1, older)
 }
 
@@ -114,5 +122,9 @@ func TestPreviewOfAnApproval(t *testing.T) {
 	p.book("bank d: deposit to=e0 fen=5")
 	p.expect("balance 5>95, outdated balance 0>5, compared with 1", 0, "bank a by=bank/2: approve prepared=id:p")
 	p.expect("part 0 SAME_PERSON, compared with 1", 0, "bank a by=bank: approve prepared=id:p")
+
+	// A file that was prepared late keeps the height of its reference.
+	p.book("bank cli-000000000000-h1 by=bank label=late: prepare [deposit to=e0 fen=90]")
+	p.expect("balance 5>95, outdated balance 0>5, compared with 1", 0, "bank a by=bank/2: approve prepared=id:late")
 	p.expect("1 of e0, too few", 0, "e0 p: prepare [withdraw-all-orders]")
 }

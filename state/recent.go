@@ -124,23 +124,32 @@ func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []written)
 	return b.Set([]byte{localReplaced}, rule.AppendNumbers(nil, int64(from), int64(height)), nil)
 }
 
-// valueAt returns the value that a record with figures had after a height, and the one that it has now.
-func (v *View) valueAt(key string, height uint64) (c figure.Change, err error) {
+// mostValuesBetween bounds the values that valuesSince returns after the first.
+const mostValuesBetween = 16
+
+// valuesSince returns the value that a record with figures had after a height, then some that it had in between, and
+// the one that it has now. Balances have none in between. A record that has not changed may have no earlier value.
+func (v *View) valuesSince(key string, height uint64) (earlier [][]byte, now []byte, err error) {
 	stored, err := getFrom(v.store, []byte(key))
 	if err != nil {
-		return c, err
+		return nil, nil, err
 	}
-	c.Key = key
-	c.After, _ = rule.Split(key[0], stored)
-	if rule.Versioned(key[0]) {
-		c.Before, _, _, err = v.version([]byte(key), stored, height)
-		return c, err
+	now, _ = rule.Split(key[0], stored)
+	if !rule.Versioned(key[0]) {
+		prefix := replacedPrefix(key)
+		from := binary.BigEndian.AppendUint64(slices.Clip(prefix), height+1)
+		err = scanStored(v.store, prefix, from, func(_, value []byte) bool {
+			earlier = append(earlier, slices.Clone(value))
+			return len(earlier) <= mostValuesBetween
+		})
+		return earlier, now, err
 	}
-	c.Before = c.After
-	prefix := replacedPrefix(key)
-	err = scanStored(v.store, prefix, binary.BigEndian.AppendUint64(slices.Clip(prefix), height+1), func(_, value []byte) bool {
-		c.Before = slices.Clone(value)
-		return false
-	})
-	return c, err
+	then, _, _, err := v.version([]byte(key), stored, height)
+	earlier = [][]byte{then}
+	for at := v.at.height; err == nil && at > height && len(earlier) <= mostValuesBetween && !figure.Of(key).Balance; {
+		var value []byte
+		value, at, _, err = v.version([]byte(key), stored, at)
+		earlier, at = append(earlier, value), max(at, 1)-1
+	}
+	return earlier, now, err
 }

@@ -8,7 +8,6 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
-	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/sentence"
@@ -91,7 +90,7 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 		names = append(names, k.String())
 	}
 	keys, err := s.review(cmd, &f, names, func(keys ...tx.PrivateKey) *previewed.Answer {
-		return s.askPreview(cmd, &f, inbox.Series{{Body: body, Signed: t}}, cosigning.HeightOf(body.Reference), keys...)
+		return s.askPreview(cmd, &f, inbox.Series{{Body: body, Signed: t}}, 0, keys...)
 	}, body)
 	if err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/previewing"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -258,7 +259,7 @@ func (s *Signing) bodies(f *tx.Founding, lists [][]tx.Operation, height uint64) 
 	if err != nil {
 		return nil, exit.Usage(err)
 	}
-	reference := cmp.Or(s.reference, cosigning.NewReference(height))
+	reference := cmp.Or(s.reference, previewing.NewReference(height))
 	var bodies []*tx.Body
 	for i, operations := range lists {
 		b := &tx.Body{ChainId: f.ChainID, Party: s.Flags.Party, Reference: reference, Expiry: expiry, Operations: operations}

@@ -1,7 +1,6 @@
 package operation
 
 import (
-	"carbonledger/cli/internal/cosigning"
 	"carbonledger/tx"
 )
 
@@ -22,7 +21,7 @@ func (r *sending) warnIfOutdated(all []signed) {
 	r.reader, r.founding = &Signing{Flags: g, Yes: true}, f
 	for _, t := range all {
 		series := seriesOf(t)
-		printLines(r.cmd, r.reader.askPreview(r.cmd, &f, series, cosigning.HeightOf(series[0].Body.Reference)).Since())
+		printLines(r.cmd, r.reader.askPreview(r.cmd, &f, series, 0).Since())
 	}
 }
 

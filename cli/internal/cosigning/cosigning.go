@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/internal/previewing"
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 )
@@ -100,7 +101,7 @@ func Parties(content []byte) map[string]string { return claims(content).Parties 
 // Height returns the height at which a request file or a binary transaction claims to have been made, or 0.
 func Height(content []byte) uint64 {
 	if t, err := tx.Decode(content); err == nil {
-		return HeightOf(t.Body.Reference)
+		return previewing.HeightOf(t.Body.Reference)
 	}
 	return claims(content).Height
 }

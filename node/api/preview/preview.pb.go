@@ -63,7 +63,8 @@ func (Verdict) EnumDescriptor() ([]byte, []int) {
 type PreviewRequest struct {
 	// From 1 to 300 transactions of one sender. Each runs on the result of those before it.
 	Parts []Part `protobuf:"bytes,1,rep,name=parts,proto3" json:"parts"`
-	// The height at which the request was made; 0 if it is unknown. An approval defaults to that of what it approves.
+	// The height at which the request was made. With 0, the validator takes it from a reference that a command made up,
+	// and for an approval from what it approves.
 	SinceHeight uint64 `protobuf:"varint,2,opt,name=since_height,json=sinceHeight,proto3" json:"since_height,omitempty"`
 	MinHeight   uint64 `protobuf:"varint,3,opt,name=min_height,json=minHeight,proto3" json:"min_height,omitempty"`
 }
@@ -198,6 +199,7 @@ type PreviewResponse struct {
 	// The figures that it changes, as far as the reader may read them.
 	Changes []Figure `protobuf:"bytes,11,rep,name=changes,proto3" json:"changes"`
 	// Figures that it replaces or depends on, and that have changed: before is the value at since_height, after is today's.
+	// If a replaced figure is the same again, before is a value that it had in between.
 	Outdated []Figure `protobuf:"bytes,12,rep,name=outdated,proto3" json:"outdated"`
 	// The height with which outdated was compared; 0 if nothing was compared.
 	SinceHeight uint64 `protobuf:"varint,13,opt,name=since_height,json=sinceHeight,proto3" json:"since_height,omitempty"`

@@ -7,11 +7,11 @@ import (
 )
 
 var assetKinds = map[string]Kind{
-	"holding":         {name: "holding", method: holdings, list: holding},
-	"money":           {name: "money", method: "ListMoney", list: money},
+	"holding":         {name: "holding", method: holdings, list: holding, Balance: true},
+	"money":           {name: "money", method: "ListMoney", list: money, Balance: true},
 	"receivable":      {name: "holding", method: holdings, list: tonnes("receivable", "%v应退回量", "%v to hand back")},
-	"CCER":            {name: "ccer", method: credits, list: tonnes("held", "%v持有量", "%v held")},
-	"encumbered CCER": {name: "ccer", method: "ListFreezes", list: encumbrance},
+	"CCER":            {name: "ccer", method: credits, list: tonnes("held", "%v持有量", "%v held"), Balance: true},
+	"encumbered CCER": {name: "ccer", method: "ListFreezes", list: encumbrance, Balance: true},
 	"freeze": {name: "freeze", method: "ListFreezes", list: message(func(s *sheet, f *tx.FreezeRecord) {
 		s.about(f.Party, "%v项下%v", "%[2]v frozen under %[1]v", f.Document, f.Instrument)
 		s.add("tonnes", "%v冻结量", "%v", f.Tonnes)

@@ -29,6 +29,8 @@ type Kind struct {
 	appended bool
 	// Transient records change too often for their earlier values to be kept.
 	Transient bool
+	// Balance is set for records that operations add to and take from, but never replace.
+	Balance bool
 
 	record rule.Record
 }

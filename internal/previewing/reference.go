@@ -1,4 +1,4 @@
-package cosigning
+package previewing
 
 import (
 	"crypto/rand"
