@@ -56,6 +56,8 @@ func (c CallerRights) Log(parties []string) {
 	slices.Sort(others)
 	others = slices.Compact(others)
 	switch {
+	case len(others) > 0 && c.role == tx.Court: // a company reads its log, and must not learn that a freeze is coming
+		a.subject = a.party
 	case len(others) == 1:
 		a.subject = others[0]
 	case len(others) > 1 && a.column == byRegion:

@@ -24,9 +24,20 @@ func cosignersForesee(n *network) {
 		&tx.CorrectEmissions{Entity: partner, Year: year, Tonnes: 80_000, ReportSha256: someHash, Document: "C-9",
 			Reason: "slip"})
 
-	// A merger also moves money and orders, so the province needs the registry's signatures.
+	// A merger also moves money and orders, so the province needs a signature of the registry.
 	n.openFirm("late", 98)
-	merger := n.dryRun(draft("registry", &tx.MergeAccounts{From: "late", To: peer, Document: "M-9"}),
+	merge := &tx.MergeAccounts{From: "late", To: peer, Document: "M-9"}
+	n.foresees(region+"+registry", "registry", merge)
+	for reader, signers := range map[string][]string{region: {region}, otherRegion: {otherRegion, region, "registry"}} {
+		var keys []tx.PrivateKey
+		for _, party := range signers {
+			keys = append(keys, n.parties[party].Keys[0])
+		}
+		if got := n.preview(n.token(reader), 0, n.dryRun(draft("registry", merge), keys...)); got.Verdict != preview.NotChecked {
+			n.t.Errorf("%s reads of a merger that %v have signed: %v", reader, signers, got)
+		}
+	}
+	merger := n.dryRun(draft("registry", merge),
 		append(n.parties["registry"].Keys, n.parties[region].Keys[0])...)
 	got := n.preview(n.token(region), 0, merger)
 	n.checkPart("a merger", region, got, n.preview(n.token("auditor"), 0, merger))

@@ -370,8 +370,9 @@ func checkReadLog(n *network) {
 		body         tx.Body
 		want         string
 	}{
-		{"a refused freeze", "court", freeze(canary, 1<<40), canary},
-		{"an accepted freeze", "court", freeze(partner, 1), partner},
+		{"a refused freeze", "court", freeze(canary, 1<<40), "court"}, // the company must not be warned
+		{"an accepted freeze", "court-local", draft("court-local",
+			&tx.Freeze{Party: partner, Instrument: instrument, Tonnes: 1, Document: "F"}), "court-local"},
 		{"a holding", region, draft(canary, &tx.MoveHolding{Instrument: instrument, Tonnes: 1, To: tx.TradingAvailable}),
 			canary},
 		{"the persons who must sign", region, draft(partner, toNobody), partner},

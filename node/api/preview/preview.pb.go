@@ -204,6 +204,7 @@ type PreviewResponse struct {
 	// The height with which outdated was compared; 0 if nothing was compared.
 	SinceHeight uint64 `protobuf:"varint,13,opt,name=since_height,json=sinceHeight,proto3" json:"since_height,omitempty"`
 	// The documents that it writes, such as a computed report or a correction, as far as the reader may read them.
+	// Before the booking, a single CCER report with new values also has its ComputedYear messages here.
 	Records []Record `protobuf:"bytes,14,rep,name=records,proto3" json:"records"`
 	// How many figures and records were left out because the answer is full.
 	Omitted uint32 `protobuf:"varint,15,opt,name=omitted,proto3" json:"omitted,omitempty"`

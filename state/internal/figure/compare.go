@@ -58,7 +58,7 @@ func (v *Viewer) admits(a audience, c Change) bool {
 	for _, party := range parties {
 		whole, part := v.Reader.Reads(cmp.Or(a.method, everything), party, instrument)
 		if whole && (a.method != "" || v.ReadsAll()) || part && a.partial || v.isDelegate(a.method, c.Key, party) {
-			v.Disclosed = append(v.Disclosed, parties[0], party) // a court's freeze also shows the holder's data
+			v.Disclosed = append(v.Disclosed, party)
 			return true
 		}
 	}
