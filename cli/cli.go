@@ -25,6 +25,7 @@ import (
 	"carbonledger/cli/internal/practice"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/operator"
+	"carbonledger/cli/outcome"
 	"carbonledger/cli/query"
 	"carbonledger/cli/receipt"
 	"carbonledger/cli/status"
@@ -72,6 +73,7 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 		code = exit.BadUsage
 	}
 	fmt.Fprintf(errOut, "carbonledger: %s\n", exit.Message(err))
+	fmt.Fprint(errOut, terminal.Visible(outcome.Sentences(err)))
 	reportPanic(err, errOut)
 	if code == exit.BadUsage {
 		fmt.Fprintln(errOut, "See \"carbonledger help\" or the command's --help.")

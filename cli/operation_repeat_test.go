@@ -120,8 +120,9 @@ func TestRepeatedFiles(t *testing.T) {
 	m.expect("entity-1", stopOrders+" --out DIR/stop", exit.Done)
 	m.expect("entity-1", placeOrder+" --out DIR/place", exit.Done)
 	m.expect("", "submit DIR/stop --json", exit.Done, `"booking":"new"`)
-	m.expect("", "submit DIR/stop --json", exit.Failed, `"orders_open":"unknown"`, "--party, --key and --genesis")
-	m.expect("auditor", "submit DIR/stop", exit.Failed, "not checked")
+	m.expect("", "submit DIR/stop --json", exit.Done, `"orders_open":"unknown"`, "--party, --key and --genesis")
+	m.expect("auditor", "submit DIR/stop", exit.Done, "accepted at height", bookedEarlier, "changed nothing",
+		"warning: open orders were not checked")
 	m.expect("entity-1", "submit DIR/stop", exit.Done, bookedEarlier)
 	m.expect("", "submit DIR/place --json", exit.Done, `"booking":"new"`)
 	m.expect("", "submit DIR/place", exit.Done, "accepted at height", bookedEarlier)
@@ -156,5 +157,65 @@ func TestOwnRetryIsNoRepeat(t *testing.T) {
 	m.expect("", "submit DIR/stop --again --json", exit.Done, `"booking":"unknown"`)
 	m.expect("", "submit DIR/stop --journal DIR/first --json", exit.Done, `"booking":"new"`)
 	interrupted("", "submit DIR/stop --journal DIR/second")
-	m.expect("", "submit DIR/stop --journal DIR/second --json", exit.Failed, `"booking":"found"`)
+	m.expect("", "submit DIR/stop --journal DIR/second --json", exit.Done, `"booking":"found"`)
+}
+
+func TestRepeatedDryRunAndJournal(t *testing.T) {
+	m := newRepeating(t, false)
+	m.expect("entity-1", stopOrders+" --dry-run", exit.Done, "would be accepted")
+	m.expect("entity-1", stopOrders+" --out DIR/stop", exit.Done)
+	const journal = "submit DIR/stop --journal DIR/journal"
+	m.expect("entity-1", journal, exit.Done)
+	clitest.RefuseShown(t, m.expect("entity-1", journal, exit.Done, "from the journal"), "warning")
+	clitest.RefuseShown(t, m.expect("entity-1", stopOrders+" --dry-run", exit.Done, bookedEarlier), "would be")
+	m.expect("entity-1", placeOrder+" --reference P", exit.Done)
+	clitest.RefuseShown(t, m.expect("entity-1", placeOrder+" --reference P --dry-run", exit.Done, bookedEarlier), "would be")
+	m.expect("entity-1", stopOrders+" --dry-run", exit.Failed, bookedEarlier, "orders are open")
+	m.expect("entity-1", stopOrders+" --dry-run --json", exit.Failed, `"booking":"found"`, `"orders_open":"yes"`)
+	m.expect("entity-1", journal, exit.Done, "from the journal", "warning: orders are open")
+}
+
+// newTradingWorld has a document service and an open market. place enters an order.
+func newTradingWorld(t *testing.T) (w world, place func()) {
+	longtest.Slow(t)
+	w = newWorld(t, "--parameter", "engine.day=ledger", "--parameter", "engine.listed=ledger")
+	w.Does("registry", append(strings.Fields(issue), "--cosign", w.keyFile("region"), "--cosign", w.keyFile("region-2"))...)
+	w.Does("timekeeper", "clock", "set", "2024-01-02T10:00:00+08:00")
+	m := market{w.Solo}
+	m.does("entity-1", "holding move --instrument CEA22 --tonnes 500 --to trading")
+	return w, func() { m.does("entity-1", "order place CEA22 sell 10 --price 79.00") }
+}
+
+const removeOrders = "order remove-all --trader entity-1 --document D --reference R --yes"
+
+func TestRepeatedRemovalInTheInbox(t *testing.T) {
+	w, place := newTradingWorld(t)
+	id := w.do("exchange", removeOrders, "--send-to", "exchange").Request
+	w.says(exit.Done, "exchange/exchange-2", sign, id)
+	repeats := []string{"inbox submit " + id, sign + " " + id}
+	for _, line := range repeats {
+		w.shows(w.says(exit.Done, "exchange", line).Out, bookedEarlier)
+	}
+	place()
+	for _, line := range repeats {
+		w.shows(w.says(exit.Failed, "exchange", line).Err, bookedEarlier, "orders are open")
+	}
+}
+
+func TestRepeatedPreparedRemoval(t *testing.T) {
+	w, place := newTradingWorld(t)
+	pending := " --pending " + t.TempDir()
+	place()
+	id := w.prepares("exchange", removeOrders)
+	w.equal(w.prepares("exchange", removeOrders), id)
+	prepare, approve := removeOrders+" --prepare"+pending, "approve --yes --reference A "+id+pending
+	w.says(exit.Done, "exchange/exchange-2", approve)
+	w.lacks(w.says(exit.Done, "exchange", prepare).Out, "waits")
+	w.shows(w.says(exit.Done, "exchange/exchange-2", approve).Out, bookedEarlier)
+	place()
+	r := w.says(exit.Failed, "exchange", prepare)
+	w.shows(r.Err, "orders are open")
+	w.lacks(r.Out, "waits")
+	w.shows(w.says(exit.Failed, "exchange/exchange-2", approve).Err, "orders are open")
+	w.says(exit.Rejected, "exchange/exchange-2", "approve --yes "+id+pending)
 }

@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/internal/longtest"
@@ -94,7 +96,8 @@ func TestFirstSignerLearnsTheRefusal(t *testing.T) {
 
 	r := w.says(exit.Rejected, "bank", wrong+" --dry-run")
 	w.shows(r.Out, "MISSING_SECOND_PERSON")
-	w.shows(r.Err, previewRefused, "UNKNOWN_COUNTERPARTY")
+	w.shows(r.Err, previewRefused, "rejected the transaction: UNKNOWN_COUNTERPARTY")
+	w.lacks(r.Err, "add further keys")
 	w.shows(w.says(exit.Rejected, "bank", wrong+" --dry-run --prepare").Out, "would be rejected", "UNKNOWN_COUNTERPARTY")
 	w.shows(w.says(exit.Done, "bank", right+" --dry-run --prepare").Out, "would be accepted")
 	r = w.says(exit.Rejected, "bank", right+" --dry-run")
@@ -281,7 +284,7 @@ func TestWithoutPreview(t *testing.T) {
 	w.lacks(r.Err, previewPassed, previewRefused)
 	w.equal(w.previewJSON("bank", deposit, "--dry-run").Preview.Verdict, "NOT_CHECKED")
 	w.prepares("bank", deposit)
-	w.shows(w.says(exit.Done, "bank", "query prepared").Out, "not checked")
+	w.shows(clitest.Run(w.line("bank", "query prepared")...).Out, `"refusal":"","refusal_checked":false`)
 	id := w.do("bank", deposit, "--send-to", "bank").Request
 	w.equal(w.do("bank", "inbox list").Next, "another person of bank")
 	w.shows(w.says(exit.Done, "bank/bank-2", sign, id).Err, noPreview, notCompared)
@@ -375,4 +378,68 @@ func TestCorrectionsAreShownWithAndWithoutPreview(t *testing.T) {
 		w.equal(strings.Count(shown, "Consequences:"), times)
 		w.Set(func() { w.Lies = func(v api.View) api.View { return earlierRelease{v.(*state.View)} } })
 	}
+}
+
+// outdatedSubmissions returns commands that each book a complete request over a newer record.
+func (w world) outdatedSubmissions() []string {
+	dir := w.T.TempDir()
+	rename := func(name string) string { return "account change entity-1 --yes --document D-1 --name " + name }
+	w.Does("registry", strings.Fields(rename("First"))...)
+	id := w.do("registry", rename("Old"), "--send-to", "registry").Request
+	w.do("registry/registry-2", sign, id, "--submit=false")
+	w.do("registry", rename("Older"), "--out", dir+"/1.tx", "--cosign", w.keyFile("registry-2"))
+	w.Does("registry", strings.Fields(rename("Right"))...)
+	return []string{"inbox submit " + id, "submit " + dir + "/1.tx"}
+}
+
+func TestSubmissionWarnsBeforeItBooks(t *testing.T) {
+	longtest.Slow(t)
+	w := newWorld(t)
+	lines := w.outdatedSubmissions()
+	for _, line := range lines {
+		w.shows(w.says(exit.Done, "registry", line).Err, outdated)
+	}
+	var both strings.Builder
+	cli.Run(append(strings.Fields(lines[1]), "--api", w.Address), nil, &both, &both)
+	before, _, _ := strings.Cut(both.String(), "accepted at height")
+	w.shows(before, "the records were not compared")
+}
+
+func TestMovedBalanceIsNoWarning(t *testing.T) {
+	longtest.Slow(t)
+	w := newWorld(t)
+	w.Does("bank", "deposit", "--to", "entity-2", "--yuan", "1") // height 0 stands for an unknown one
+	id := w.do("bank", "deposit --to entity-1 --yuan 9.00 --yes --send-to bank").Request
+	w.Does("bank", "deposit", "--to", "entity-1", "--yuan", "7")
+	shown := w.says(exit.Done, "bank/bank-2", sign, id).Err
+	w.shows(shown, "note: these balances have moved", "0.00 yuan -> 7.00 yuan")
+	w.lacks(shown, outdated)
+}
+
+func TestUncheckedPreparedHasNoRefusal(t *testing.T) {
+	longtest.Slow(t)
+	w := newWorld(t)
+	w.prepares("bank", "deposit --to entity-1 --yuan 9.00 --yes")
+	w.shows(clitest.Run(w.line("bank", "query prepared bank")...).Out, `"refusal":"","refusal_checked":true`)
+	w.shows(clitest.Run(w.line("auditor", "query prepared bank")...).Out, `"refusal":"","refusal_checked":false`)
+}
+
+// revoking refuses every transaction before consensus.
+type revoking struct{ *clitest.Solo }
+
+func (revoking) Submit(context.Context, [][]byte) ([]tx.Receipt, error) {
+	return nil, &tx.Rejection{Reason: tx.KeyRevoked}
+}
+
+func TestRefusalsAreSentences(t *testing.T) {
+	longtest.Slow(t)
+	w, file := newWorld(t), t.TempDir()+"/1.tx"
+	r := w.says(exit.Done, "region", "deposit --to entity-1 --yuan 9.00 --yes --out", file)
+	w.shows(r.Err, "region (province)", "region（省级主管部门）")
+	w.lacks(r.Err, "ROLE_REGION")
+	server := startBackend(t, revoking{w.Solo})
+	server.SetProblem("")
+	r = clitest.Run("submit", file, "--api", server.Address())
+	w.equal(r.Code, exit.Rejected)
+	w.shows(r.Err, tx.KeyRevoked.Text(), tx.KeyRevoked.TextChinese())
 }

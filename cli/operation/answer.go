@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"carbonledger/cli/access"
+	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
@@ -23,8 +25,10 @@ type answer struct {
 	booking api.Booking
 	// ordersOpen is yes, no or unknown for a withdrawal of all orders that may be an old one, and otherwise empty.
 	ordersOpen string
-	// failure is set for an old withdrawal that is no success.
+	// failure is set for an old withdrawal after which orders are open.
 	failure error
+	// prepared is the present record of what an old transaction prepared or approved, if it could be read.
+	prepared *tx.Prepared
 }
 
 // heightNow is the height for api.Answer.Booking. It is 0 unless a validator is current.
@@ -35,29 +39,74 @@ func heightNow(ctx context.Context, c *api.Client) uint64 {
 	return 0
 }
 
-// judge decides whether a receipt is an old one. before is the height before the first attempt, or 0.
-func judge(g *access.Flags, cmd *cobra.Command, raw []byte, received *api.Answer, before uint64) *answer {
+// judge decides whether the receipt of a series' last transaction is an old one. before is the height before the first
+// attempt, or 0.
+func judge(g *access.Flags, cmd *cobra.Command, series inbox.Series, received *api.Answer, before uint64) *answer {
 	a := &answer{Answer: received, booking: received.Booking(before)}
-	t, err := tx.Decode(raw)
-	if err != nil || a.Reason != tx.Accepted || a.booking == api.BookingNew {
+	if len(series) == 0 || a.Reason != tx.Accepted || a.booking == api.BookingNew {
 		return a
 	}
+	sender, reference := series.Sender(), series[len(series)-1].Body.Reference
 	var cause error
-	for _, o := range t.Body.Operations {
-		if o.GetWithdrawAllOrders() != nil && cause == nil {
-			a.ordersOpen, cause = openOrders(g, cmd, a.Party, a.Party)
-		} else if removal := o.GetRemoveAllOrders(); removal != nil && cause == nil {
-			a.ordersOpen, cause = openOrders(g, cmd, a.Party, removal.Party)
+	for _, o := range a.carriedOut(g, cmd, series) {
+		if o.GetWithdrawAllOrders() != nil && a.ordersOpen != "yes" {
+			a.ordersOpen, cause = openOrders(g, cmd, sender, sender)
+		} else if removal := o.GetRemoveAllOrders(); removal != nil && a.ordersOpen != "yes" {
+			a.ordersOpen, cause = openOrders(g, cmd, sender, removal.Party)
+		}
+		if a.ordersOpen == "unknown" {
+			break
 		}
 	}
-	const remedy = "to end the orders, sign it again with a new --reference"
-	if cause != nil && a.booking == api.BookingFound {
+	const remedy = "to end open orders, sign it again with a new --reference"
+	if a.ordersOpen == "yes" && a.booking == api.BookingFound {
 		a.failure = fmt.Errorf("%s was booked earlier, at %s, and withdrew nothing now: %v; %s",
-			a.Reference, a.Time, cause, remedy)
-	} else if a.ordersOpen == "yes" {
-		notify(cmd, "carbonledger: warning: %v after %s; %s", cause, a.Reference, remedy)
+			reference, a.Time, cause, remedy)
+	} else if cause != nil {
+		notify(cmd, "carbonledger: warning: %v after %s; %s", cause, reference, remedy)
 	}
 	return a
+}
+
+// carriedOut returns a series' operations, and those that it prepared or approved, unless they still wait or
+// were withdrawn.
+func (a *answer) carriedOut(g *access.Flags, cmd *cobra.Command, series inbox.Series) (all []tx.Operation) {
+	for _, t := range series {
+		for _, o := range t.Body.Operations {
+			id, inner := o.GetApprove().GetPrepared(), o.GetPrepare().GetOperations()
+			if inner != nil {
+				id = a.Id
+			}
+			if id != nil && g.Party == t.Body.Party {
+				_ = g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error { // the receipt stands
+					out, err := c.ListPrepared(ctx, &api.ListPreparedRequest{Party: g.Party, Id: id, MinHeight: a.Height})
+					if err == nil && len(out.Prepared) > 0 {
+						a.prepared = &out.Prepared[0]
+						inner = a.prepared.Operations
+						if a.prepared.State != tx.PreparedCarriedOut {
+							inner = nil
+						}
+					}
+					return err
+				})
+			}
+			all = append(append(all, o), inner...)
+		}
+	}
+	return all
+}
+
+// waiting says what has become of an accepted --prepare.
+func (a *answer) waiting() string {
+	switch p := a.prepared; {
+	case p != nil && p.State != tx.PreparedWaiting:
+		return "it is " + choice.PreparedStates.Word(p.State) + " already"
+	case a.booking != api.BookingFound:
+		return fmt.Sprintf("it waits for another person of %s: carbonledger approve %x", a.Party, a.Id)
+	case p != nil:
+		return fmt.Sprintf("its time for approval ends at %s: carbonledger approve %x", p.Lapses, a.Id)
+	}
+	return `"query prepared" shows whether it was approved`
 }
 
 // openOrders looks for orders of a trader, or of all, with the sender's rights: an exchange sees its own market.

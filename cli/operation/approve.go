@@ -189,9 +189,11 @@ func (l *looking) list(cmd *cobra.Command, g *access.Flags, p *tx.Prepared) erro
 	r.Add("operations", append(operations, sentence.ControlTotal(p.Operations)...))
 	r.Add("signed_by", signedText(p, signers))
 	r.Add("until", p.Lapses)
-	if refusal := l.listed.Refusal(l.ctx, cmd, g, l.c, p); refusal != "" {
+	refusal, checked := l.listed.Refusal(l.ctx, cmd, g, l.c, p)
+	if refusal != "" {
 		r.Add("refusal", refusal)
 	}
+	r.Add("refusal_checked", checked)
 	if err := r.Print(cmd.OutOrStdout(), g.JSON); err != nil || g.JSON {
 		return err
 	}

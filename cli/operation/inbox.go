@@ -101,7 +101,7 @@ func (s *Signing) commandOnOpen(cmd *cobra.Command, run func(*inboxSession, *inb
 		case r.State == inbox.Open:
 			return run(in, r)
 		case r.State == inbox.Booked:
-			return in.print(r, nil, in.earlierReceipt(r))
+			return in.showRepeated(r)
 		default:
 			return errors.Join(in.show(r), fmt.Errorf("the request is %s: %s must send a new one", r.State, r.From))
 		}
@@ -196,7 +196,8 @@ func newInboxSubmitCommand(g *access.Flags) *cobra.Command {
 		Use:   "submit ID",
 		Short: "Submit a request that has enough signatures (any party)",
 		Long: `Submit a request's transactions in order, each after a dry run. Use this after a timeout,
-or once the cause of a refusal is removed. Repeating it is safe.
+or once the cause of a refusal is removed. Repeating it is safe. It shows the preview first,
+and at a terminal it asks before it undoes newer records.
 
 A dry run cannot count signatures that came in a .tx file. --force submits in spite of
 it. If the ledger then rejects the transaction, everybody must sign a new one.`,
@@ -204,6 +205,11 @@ it. If the ledger then rejects the transaction, everybody must sign a new one.`,
 	}
 	force := cmd.Flags().Bool("force", false, "submit even if the dry run fails")
 	return (&Signing{Flags: g}).commandOnOpen(cmd, func(in *inboxSession, r *inbox.Request) error {
+		in.shown = in.previewRequest(r)
+		printLines(cmd, slices.Concat(in.shown.Lines(), in.shown.Since()))
+		if err := confirmOutdated(cmd, in.shown.Outdated); err != nil {
+			return err
+		}
 		if err := in.book(r, *force); err != nil || r.State == inbox.Booked {
 			return err
 		}
@@ -248,7 +254,7 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 			return err
 		}
 		answers[0].Retried = answers[0].Retried || again
-		a := judge(in.Flags, in.cmd, p.Raw, &answers[0], before)
+		a := judge(in.Flags, in.cmd, r.Series[r.Accepted:r.Accepted+1], &answers[0], before)
 		receipts, failure = append(receipts, a), errors.Join(failure, a.failure)
 		if err := outcome.Error(&a.Receipt); err != nil {
 			if answers[0].Index > 0 {

@@ -2,6 +2,7 @@ package operation
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -261,13 +262,16 @@ func nextStep(r *inbox.Request, p *inbox.Progress, refused bool) string {
 	return next
 }
 
-// earlierReceipt is the last receipt of a booked request, if a node shows it to this party.
-func (in *inboxSession) earlierReceipt(r *inbox.Request) []*answer {
+// showRepeated prints a booked request with its last receipt, if a node shows that to this party.
+func (in *inboxSession) showRepeated(r *inbox.Request) error {
 	ctx, cancel := in.Flags.Patience(in.cmd)
 	defer cancel()
-	out, err := in.ledger.GetReceipt(ctx, &api.GetReceiptRequest{Id: r.Series[len(r.Series)-1].ID[:]})
+	id := r.Series[len(r.Series)-1].ID[:]
+	out, err := in.ledger.GetReceipt(ctx, &api.GetReceiptRequest{Id: id})
 	if err != nil || out.Receipt == nil {
-		return nil
+		judge(in.Flags, in.cmd, r.Series, &api.Answer{Receipt: tx.Receipt{Id: id}}, 0) // it only warns
+		return in.print(r, nil, nil)
 	}
-	return []*answer{{Answer: &api.Answer{Receipt: *out.Receipt}, booking: api.BookingFound}}
+	a := judge(in.Flags, in.cmd, r.Series, &api.Answer{Receipt: *out.Receipt}, out.Receipt.Height)
+	return errors.Join(in.print(r, nil, []*answer{a}), a.failure)
 }

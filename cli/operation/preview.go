@@ -121,10 +121,22 @@ func (s *Signing) showBooked(cmd *cobra.Command, f *tx.Founding, series inbox.Se
 
 // suggestSigners says how to collect the signatures that a transaction lacks, if it is about to be sent without them.
 func (s *Signing) suggestSigners(cmd *cobra.Command) {
-	if len(s.shown.Missing) > 0 && s.out == "" && !s.prepare && !s.requesting() && s.approved == nil {
+	if len(s.shown.Missing) > 0 && s.shown.Verdict != preview.Rejected && s.out == "" && !s.prepare && !s.requesting() &&
+		s.approved == nil {
 		notify(cmd, "carbonledger: note: add further keys with --cosign KEY, or ask for signatures with --send-to PARTY "+
 			"(your own for colleagues)")
 	}
+}
+
+// confirmOutdated asks at a terminal before a complete request undoes newer records. A script goes on.
+func confirmOutdated(cmd *cobra.Command, outdated []preview.Figure) error {
+	if !slices.ContainsFunc(outdated, preview.IsBasis) {
+		return nil
+	}
+	if answer, asked := prompt(cmd, "Submit nevertheless? 是否仍要提交？ [y/N] "); asked && !agrees(answer) {
+		return errors.New("nothing was sent")
+	}
+	return nil
 }
 
 func printLines(cmd *cobra.Command, lines []string) {

@@ -46,8 +46,15 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 		r.Reason, r.Operation, r.Subject, r.Have, r.Want = no.Reason, no.Operation, no.Subject, no.Have, no.Want
 		r.Orders = nil
 	}
+	booked := &answer{}
+	if r.Index > 0 && r.Height <= out.Height {
+		booked = judge(s.Flags, cmd, seriesOf(*t), &api.Answer{Receipt: *r}, out.Height)
+	}
 	if s.Flags.JSON {
 		rec := outcome.Record(r)
+		if booked.Answer != nil {
+			rec = booked.record()
+		}
 		rec.Add("dry_run", true)
 		rec.Add("checked_at_height", out.Height)
 		if records := t.preview.Corrections(); len(records) > 0 {
@@ -55,12 +62,14 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 		}
 		rec.Add("preview", t.preview.Record())
 		err = rec.Print(cmd.OutOrStdout(), true)
+	} else if booked.Answer != nil {
+		err = booked.print(cmd.OutOrStdout())
 	} else if no := r.Rejection(); no != nil {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "would be rejected after height %d: %s\n", out.Height, outcome.Rejection(no))
 	} else {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "would be accepted after height %d; nothing was booked\n", out.Height)
 	}
-	if !s.Flags.JSON && r.Work > 0 && err == nil {
+	if !s.Flags.JSON && r.Work > 0 && booked.Answer == nil && err == nil {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "  work %s\n", outcome.Usage(r))
 	}
 	if marketClosed(r) {
@@ -69,7 +78,10 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	if r.Reason == tx.Accepted && s.shown.Verdict == preview.NotChecked && withdrawsMoney(t.raw) { // a preview says it
 		fmt.Fprintln(cmd.ErrOrStderr(), "A dry run does not check whether orders lock the money. Pay out only after the receipt.")
 	}
-	return errors.Join(err, outcome.Error(r))
+	if r.Reason != tx.Accepted && s.shown.Rejection != nil { // further signatures would not help
+		r = s.shown.Rejection
+	}
+	return errors.Join(err, booked.failure, outcome.Error(r))
 }
 
 func withdrawsMoney(raw []byte) bool {
@@ -175,7 +187,7 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 		return err
 	}
 	answers[0].Retried = answers[0].Retried || t.again
-	a := judge(s.Flags, cmd, t.raw, &answers[0], before)
+	a := judge(s.Flags, cmd, seriesOf(*t), &answers[0], before)
 	s.bookedAt = a.Height
 	err = s.printReceipt(cmd, t, a)
 	if reference := orderOf(t.raw); reference != "" && s.wait && !s.Flags.JSON && a.Reason == tx.Accepted {
@@ -185,7 +197,7 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 		warnOfBreaks(cmd, c, a.Height, slices.Concat(d.Body.Operations, s.approved))
 	}
 	if s.prepare && !s.Flags.JSON && a.Reason == tx.Accepted {
-		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  it waits for another person of %s: carbonledger approve %s\n", a.Party, t.id)
+		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  %s\n", a.waiting())
 		err = errors.Join(err, said)
 	}
 	if marketClosed(&a.Receipt) {

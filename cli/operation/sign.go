@@ -295,11 +295,13 @@ func Confirm(cmd *cobra.Command, yes bool) error {
 	if !asked {
 		return exit.Usage(errors.New("nothing was signed: there is no terminal to ask on; give --yes if the text above is correct"))
 	}
-	if answer != "y" && answer != "yes" && answer != "是" {
+	if !agrees(answer) {
 		return errors.New("nothing was signed")
 	}
 	return nil
 }
+
+func agrees(answer string) bool { return answer == "y" || answer == "yes" || answer == "是" }
 
 // prompt asks a question if there is a terminal. The answer is in lower case, and empty after an interrupt.
 func prompt(cmd *cobra.Command, question string) (answer string, asked bool) {

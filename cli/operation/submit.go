@@ -54,14 +54,15 @@ each. For a directory, its *.tx files are sent in order of name. Sending a file 
 is always safe: the ledger answers with the first receipt.
 
 With --party, --key and --genesis, and up to 10 files, it also prints the figures that each
-has booked, and warns of records that had changed since the file was made.
+has booked. Before it sends them, it warns of records that have changed since a file was
+made, and at a terminal it asks whether to go on.
 
 With --journal, every file is recorded on disk before it is sent, and so is its receipt.
 After a failure, the same command resumes: files that have a receipt are not sent again.
 
 Exit code 3 if the ledger rejected any of them, 4 if the outcome of any is unknown.
-Exit code 1 if a withdrawal of all orders was booked earlier, unless its sender's
---party, --key and --genesis show that no order is open.`,
+Exit code 1 if a withdrawal of all orders was booked earlier, and its sender's
+--party, --key and --genesis show that orders are open.`,
 		Example: "  carbonledger submit signed/ --journal issue-2024.journal --api wuhan:7071,shanghai:7071 --ca ca.pem",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -112,7 +113,9 @@ func (s *submission) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	run := newSending(cmd, s, c, j, len(all))
-	run.warnIfOutdated(all)
+	if err := confirmOutdated(cmd, run.warnIfOutdated(all)); err != nil {
+		return err
+	}
 	return run.all(cmd.Context(), all)
 }
 
@@ -377,7 +380,7 @@ func (r *sending) batch(ctx context.Context, all []signed) error {
 		if r.journal != nil {
 			height = r.journal.before[notes[i].ID]
 		}
-		a := judge(r.s.g, r.cmd, raws[i], &receipts[i], height)
+		a := judge(r.s.g, r.cmd, seriesOf(all[i]), &receipts[i], height)
 		answers[i] = a
 		notes[i].Refounding, notes[i].RefoundingID = r.client.Refounding(), r.client.RefoundingID()
 		notes[i].State, notes[i].Height, notes[i].Reason, notes[i].Text = entryReceipt, a.Height, a.Reason, a.line()
@@ -437,6 +440,7 @@ func (r *sending) show(t *signed, a *answer) error {
 func (r *sending) recall(t *signed, e journalEntry) error {
 	r.count(e.Reason)
 	r.before++
+	judge(r.s.g, r.cmd, seriesOf(*t), &api.Answer{Receipt: tx.Receipt{Id: t.id[:], Reason: e.Reason}}, 0) // it only warns
 	to := r.cmd.OutOrStdout()
 	if r.s.g.JSON {
 		return json.NewEncoder(to).Encode(map[string]any{
@@ -458,10 +462,6 @@ func (r *sending) finish() error {
 			before = fmt.Sprintf("; %d of them before, by the journal", r.before)
 		}
 		fmt.Fprintf(r.cmd.ErrOrStderr(), "%d accepted, %d rejected%s\n", r.accepted, r.refused, before)
-	}
-	if r.reader == nil && r.accepted > 0 {
-		notify(r.cmd, "carbonledger: note: the records were not compared, and no figures are shown: for those, "+
-			"submit up to %d files (also again) with --party, --key and --genesis", mostExplained)
 	}
 	if r.files {
 		notify(r.cmd, "carbonledger: note: submit does not upload the files that transactions name. Unless that was done before, their sender runs:\n  %s",

@@ -1,6 +1,9 @@
 package operation
 
 import (
+	"fmt"
+
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -8,21 +11,26 @@ import (
 const mostExplained = 10
 
 // warnIfOutdated says what has changed since the files were made, if the command can read as a party.
-func (r *sending) warnIfOutdated(all []signed) {
+func (r *sending) warnIfOutdated(all []signed) (outdated []preview.Figure) {
 	g := r.s.g
 	f, err := g.Founding()
 	if err != nil || g.Party == "" || g.Key == "" || len(all) > mostExplained {
-		return
+		err = fmt.Errorf("for those, submit up to %d files with --party, --key and --genesis", mostExplained)
+	} else {
+		_, err = g.OpenKey(r.cmd, g.Key)
 	}
-	if _, err := g.OpenKey(r.cmd, g.Key); err != nil { // submitting needs no key
-		notify(r.cmd, "carbonledger: note: %v", err)
-		return
+	if err != nil { // submitting needs no key
+		notify(r.cmd, "carbonledger: note: the records were not compared, and no figures are shown: %v", err)
+		return nil
 	}
 	r.reader, r.founding = &Signing{Flags: g, Yes: true}, f
 	for _, t := range all {
 		series := seriesOf(t)
-		printLines(r.cmd, r.reader.askPreview(r.cmd, &f, series, 0).Since())
+		answer := r.reader.askPreview(r.cmd, &f, series, 0)
+		printLines(r.cmd, answer.Since())
+		outdated = append(outdated, answer.Outdated...)
 	}
+	return outdated
 }
 
 // showEffects prints what an accepted transaction has booked.

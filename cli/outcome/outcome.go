@@ -3,6 +3,7 @@
 package outcome
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -46,6 +47,15 @@ func explain(r *tx.Rejection) bilingual.Text {
 		return bilingual.New("%v；%v", "%v; %v", text, bilingual.Pair(chinese, english))
 	}
 	return text
+}
+
+// Sentences words the error of a refusal that has no receipt, as a line in each language. It is empty for other errors.
+func Sentences(err error) string {
+	no, ok := errors.AsType[*tx.Rejection](err)
+	if !ok || exit.CodeOf(err) != exit.Rejected {
+		return ""
+	}
+	return fmt.Sprintf("  %s\n  %s\n", Rejection(no), explain(no).Chinese())
 }
 
 // Line is a receipt in one line.

@@ -292,7 +292,7 @@ func (q *querying) prepared() *cobra.Command {
 		Use: "prepared [PARTY]", Args: cobra.MaximumNArgs(1),
 		Short: "Prepared transactions and their approvals (the party, registry, ministry, auditor)",
 	}
-	columns := []string{"id", "party", "state", "signers", "lapses", "operations", "refusal"}
+	columns := []string{"id", "party", "state", "signers", "lapses", "operations", "refusal", "refusal_checked"}
 	var listed previewed.PreparedList
 	return q.list(cmd, access.Named, "prepared", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListPrepared(ctx, &api.ListPreparedRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -305,8 +305,8 @@ func (q *querying) prepared() *cobra.Command {
 			for k := range o.Operations {
 				operations = append(operations, sentence.Figures.Describe(&o.Operations[k], o.Party)...)
 			}
-			t.Row(o.Id, o.Party, choice.PreparedStates.Word(o.State), len(o.Signers), o.Lapses, operations,
-				listed.Refusal(ctx, cmd, q.g, c, o))
+			refusal, checked := listed.Refusal(ctx, cmd, q.g, c, o)
+			t.Row(o.Id, o.Party, choice.PreparedStates.Word(o.State), len(o.Signers), o.Lapses, operations, refusal, checked)
 		}
 		return out.Page, nil
 	})

@@ -5,14 +5,33 @@ import (
 	"regexp"
 
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/rolename"
 	"carbonledger/tx"
 )
 
 // Subject returns what a rejection is about. Subjects are hashed into receipts, so they stay English on the ledger.
 // The Chinese text translates the common ones, and quotes the rest.
 func Subject(no *tx.Rejection) bilingual.Text {
-	return bilingual.Pair(translate(no.Subject), no.Subject)
+	at := withRole.FindStringSubmatch(no.Subject)
+	if at == nil {
+		return bilingual.Pair(translate(no.Subject), no.Subject)
+	}
+	name, known := rolename.Of[tx.Role(tx.Role_value[at[1]])]
+	text := bilingual.Pair(name.ZH, name.EN)
+	if !known {
+		text = bilingual.Pair(at[1], at[1])
+	}
+	if at[2] != "" {
+		text = bilingual.New("%v（%v）", "%v (%v)", at[2], text)
+	}
+	if at[3] != "" {
+		text = bilingual.New("%v，品种%v", "%v for %v", text, at[3])
+	}
+	return text
 }
+
+// withRole matches a role, which a party and an instrument may follow.
+var withRole = regexp.MustCompile(`^(ROLE_\w+)(?: (\S+))?(?: for (\S+))?$`)
 
 var phrases = map[string]string{
 	"money": "资金", "fen": "金额", "price": "价格", "tonnes": "数量", "a signer": "签署人",

@@ -41,7 +41,7 @@ func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *p
 	if item > 1 {
 		m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", item))
 	}
-	subject := v.T(refusal.Subject(no).Chinese(), no.Subject)
+	subject := v.T(refusal.Subject(no).Chinese(), refusal.Subject(no).String())
 	if day, _, waits := strings.Cut(no.Subject, " waits for "); waits {
 		m.Lines = append(m.Lines, v.T("%v。", "The trading day %v.", subject))
 		subject = day

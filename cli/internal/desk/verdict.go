@@ -61,7 +61,7 @@ func (v *visit) outdatedMessage(d *draft.Draft) *page.Message {
 	if len(all) > most {
 		m.Lines = append(m.Lines, v.T("另有%v项数值未显示。", "%v more figures are not shown.", len(all)-most))
 	}
-	if slices.ContainsFunc(all, draft.IsBasis) {
+	if slices.ContainsFunc(all, preview.IsBasis) {
 		m.Tone, m.Lines = page.Bad, append(m.Lines, v.T("签名可能覆盖或忽略较新的数据，请先核对。",
 			"Signing may overwrite or overlook the newer data. Check them first."))
 	}

@@ -112,20 +112,32 @@ func (a *Answer) Corrections() (records []tx.CorrectionRecord) {
 }
 
 // Since says what has changed since an earlier request was made.
-func (a *Answer) Since() []string {
+func (a *Answer) Since() (lines []string) {
 	switch {
 	case a.Booked:
 		return nil
 	case a.SinceHeight == 0:
 		return []string{"carbonledger: note: it was not checked whether the records have changed since this request " +
 			"was made. 未核对发起后相关记录是否变更。"}
-	case len(a.Outdated) == 0:
-		return nil
 	}
-	return append([]string{fmt.Sprintf("carbonledger: warning: OUTDATED REQUEST: these records have changed since it "+
-		"was made at height %d (then -> now), and it may undo that. "+
-		"此请求发起后，以下记录已变更（当时 -> 现在），签署可能覆盖该变更。", a.SinceHeight)},
-		figureLines(a.Outdated)...)
+	var balances, bases []preview.Figure
+	for _, f := range a.Outdated {
+		if preview.IsBasis(f) {
+			bases = append(bases, f)
+		} else {
+			balances = append(balances, f)
+		}
+	}
+	if len(balances) > 0 {
+		lines = append([]string{"carbonledger: note: these balances have moved since this request was made (then -> now). " +
+			"此请求发起后，以下余额已变动（当时 -> 现在）。"}, figureLines(balances)...)
+	}
+	if len(bases) > 0 {
+		lines = append(lines, fmt.Sprintf("carbonledger: warning: OUTDATED REQUEST: these records have changed since it "+
+			"was made at height %d (then -> now), and it may undo that. "+
+			"此请求发起后，以下记录已变更（当时 -> 现在），签署可能覆盖该变更。", a.SinceHeight))
+	}
+	return append(lines, figureLines(bases)...)
 }
 
 // Rejected returns the rejection, or nil.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"carbonledger/internal/rolename"
 	"carbonledger/tx"
 )
 
@@ -76,6 +77,9 @@ func Lookup(value any) (Text, bool) {
 			return Text{"是", "yes"}, true
 		}
 		return Text{"否", "no"}, true
+	case tx.Role:
+		name, ok := rolename.Of[v]
+		return Text(name), ok
 	case tx.Right:
 		return rights(v)
 	case interface{ EnumDescriptor() ([]byte, []int) }:

@@ -8,13 +8,18 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/rolename"
 	"carbonledger/tx"
 )
 
 // The values come from the generated sources, so a new enumeration is found too. Reasons have their texts in tx.
 func TestEveryValueHasItsOwnName(t *testing.T) {
 	named, taken := map[string]bool{}, map[string]any{}
-	for _, names := range []map[any]Text{accounts, compliance, market, ccer, network} {
+	roles := map[any]Text{}
+	for role, name := range rolename.Of {
+		roles[role] = Text(name)
+	}
+	for _, names := range []map[any]Text{roles, accounts, compliance, market, ccer, network} {
 		for value := range names {
 			name := Of(value)
 			named[fmt.Sprintf("%T %d", value, value)] = name.ZH != "" && name.EN != ""
@@ -38,7 +43,7 @@ func TestEveryValueHasItsOwnName(t *testing.T) {
 				continue
 			}
 			if found++; !named["tx."+m[2]+" "+m[3]] {
-				t.Errorf("tx.%s has no name: add it to values.go", m[1])
+				t.Errorf("tx.%s has no name: add it to values.go, or a role to internal/rolename", m[1])
 			}
 		}
 	}

@@ -125,3 +125,9 @@ def test_figures_are_typed(unit: str, text: str, value: object, shown: str) -> N
         f"  changed since the request was made: firm: Label: none -> {shown}",
         "  and 2 more, which did not fit into the answer",
     ]
+
+
+def test_a_booked_transaction_is_not_true() -> None:
+    booked = Preview(api.PreviewResponse(verdict=api.Verdict.ACCEPTED, booked=True))
+    assert not booked and str(booked) == "was already accepted: submitting it again changes nothing"
+    assert Preview(api.PreviewResponse(verdict=api.Verdict.ACCEPTED))

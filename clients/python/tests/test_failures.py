@@ -217,12 +217,12 @@ def test_height_after_the_first_attempt_decides_nothing(fake: Fake, client: Clie
     assert client.submit_detailed(SIGNED).booking == api.Booking.UNKNOWN
 
 
-def test_repeat_at_an_older_validator(fake: Fake, client: Client) -> None:
+def test_repeat_at_an_older_validator(fake: Fake, client: Client, caplog: pytest.LogCaptureFixture) -> None:
     older = answer(api.SubmitResponse(receipts=[tx.Receipt(id=SIGNED.id, height=7, index=9)]))
     fake.script = [older, open_orders(0), older, open_orders(0), older, failure(403, "READ_NO_RIGHT")]
     assert [client.submit_detailed(SIGNED).booking for _ in range(2)] == [api.Booking.UNKNOWN, api.Booking.FOUND]
-    with pytest.raises(RepeatedWithdrawal, match="not checked"):
-        client.submit(SIGNED)
+    assert not caplog.text
+    assert client.submit(SIGNED).id == SIGNED.id and "open orders were not checked" in caplog.text
 
 
 def test_not_submitted_is_not_unknown(fake: Fake, client: Client, tmp_path: Path) -> None:

@@ -285,8 +285,7 @@ def test_repeated_withdrawal(own_net: Network) -> None:
         first, second = client.submit_detailed(stop), client.submit_detailed(stop)
         assert (first.booking, second.booking) == (api.Booking.NEW, api.Booking.FOUND)
         assert first.receipt == second.receipt == client.submit(stop)
-        with pytest.raises(RepeatedWithdrawal, match="not checked"):
-            own_net.client("auditor").submit(stop)
+        assert own_net.client("auditor").submit(stop).id == stop.id
     submit(own_net.client("entity-1"), place(SELL, 7600, 1))
     for client, stop in stops.items():
         with pytest.raises(RepeatedWithdrawal, match="orders are open.*new reference") as caught:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 	"strconv"
 
 	gogoproto "github.com/cosmos/gogoproto/proto"
@@ -70,6 +71,12 @@ func typed(unit, text string) any {
 		}
 	}
 	return text
+}
+
+// IsBasis reports whether a transaction may replace a figure or compute from it. The others are balances, which it
+// only adds to or takes from.
+func IsBasis(f Figure) bool {
+	return !slices.Contains([]string{"holding", "money", "ccer"}, f.Kind) && (f.Kind != "obligation" || f.Name == "due")
 }
 
 // Change is a record before and after. Before is nil if the record is new.

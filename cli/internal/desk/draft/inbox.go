@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
@@ -97,7 +98,7 @@ func (s *Store) Submit(ctx context.Context, d *Draft, unchecked bool, shown uint
 	case d.State == Answered:
 	case d.Refusal != nil || d.Route == Circulate || d.Route == Unchecked && !unchecked:
 		return ErrNotReady
-	case slices.ContainsFunc(d.Preview.GetOutdated(), IsBasis):
+	case slices.ContainsFunc(d.Preview.GetOutdated(), preview.IsBasis):
 		return ErrChanged
 	default:
 		d.State = Unconfirmed

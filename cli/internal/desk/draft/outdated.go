@@ -27,7 +27,8 @@ func (s *Store) stillCurrent(d *Draft, confirmed uint64) error {
 	if err != nil || now.Booked {
 		return err
 	}
-	if now.Verdict == shown.Verdict && !slices.ContainsFunc(now.Outdated, IsBasis) && maps.Equal(effect(now), effect(shown)) {
+	if now.Verdict == shown.Verdict && !slices.ContainsFunc(now.Outdated, preview.IsBasis) &&
+		maps.Equal(effect(now), effect(shown)) {
 		return nil
 	}
 	revised := d.clone()
@@ -42,12 +43,6 @@ func (s *Store) stillCurrent(d *Draft, confirmed uint64) error {
 	return ErrChanged
 }
 
-// IsBasis reports whether a transaction may replace a figure or compute from it. The others are balances, which it
-// only adds to or takes from.
-func IsBasis(f preview.Figure) bool {
-	return !slices.Contains([]string{"holding", "money", "ccer"}, f.Kind) && (f.Kind != "obligation" || f.Name == "due")
-}
-
 // effect returns what a preview changes: by how much for a balance, and with both values for other figures. It leaves
 // out times, and is nil if orders are involved: the book may change at any moment, and their limits protect the signer.
 func effect(p *preview.PreviewResponse) map[preview.Figure]bool {
@@ -56,7 +51,7 @@ func effect(p *preview.PreviewResponse) map[preview.Figure]bool {
 		if f.Kind == "order" {
 			return nil
 		}
-		if !IsBasis(f) {
+		if !preview.IsBasis(f) {
 			before, _ := strconv.ParseInt(f.Before, 10, 64) // no value counts as 0
 			after, _ := strconv.ParseInt(f.After, 10, 64)
 			f.Before, f.After = "", strconv.FormatInt(after-before, 10)

@@ -29,6 +29,7 @@ from ._transaction import Transaction, dry_run, unsigned
 from ._wire import Fields, Item, ListMethod, M, Method
 
 _SILENCE = 20.0  # validators send a heartbeat every 15 seconds
+_ORDERS_OPEN = "orders are open"
 _FIRST_STATEFUL_REASON = 20  # lower reasons depend only on the transaction's bytes
 _LINEARIZABLE = {"Carbonledger-Linearizable": "true"}  # a header, because earlier releases refuse an unknown parameter
 
@@ -211,10 +212,11 @@ class Client:
                 cause = self._open_orders(body.party, operation.remove_all_orders.party)
             else:
                 continue
-            if cause and found:
+            if cause == _ORDERS_OPEN and found:
                 raise RepeatedWithdrawal(receipt, cause)
             if cause:
-                logging.getLogger("carbonledger").warning("%s may be an old booking: %s", body.reference, cause)
+                old = "was booked earlier, and this call changed nothing" if found else "may be an old booking"
+                logging.getLogger("carbonledger").warning("%s %s: %s", body.reference, old, cause)
 
     def _open_orders(self, sender: str, trader: str) -> str:
         if sender != self.party:
@@ -225,7 +227,7 @@ class Client:
                 request.cursor = out.page.cursor
         except (Unavailable, ApiError) as error:
             return f"open orders were not checked ({error})"
-        return "orders are open" if out.orders else ""
+        return _ORDERS_OPEN if out.orders else ""
 
     def discard(self, transaction: Transaction) -> None:
         """Removes a transaction from `pending`. That cancels it only after NotSubmitted."""

@@ -83,7 +83,7 @@ class NotSubmitted(OutcomeUnknown):
 
 
 class RepeatedWithdrawal(Error):
-    """A withdrawal of all orders only got its old receipt, and orders are open or could not be checked."""
+    """A withdrawal of all orders only got its old receipt, and orders are open."""
 
     def __init__(self, receipt: tx.Receipt, cause: str) -> None:
         super().__init__(receipt, cause)

@@ -35,7 +35,7 @@ class Figure:
 
 
 class Preview:
-    """The result of Client.check. It is true only if the verdict is ACCEPTED."""
+    """The result of Client.check. It is true only if the verdict is ACCEPTED, and it is not booked yet."""
 
     def __init__(self, response: api.PreviewResponse, begun_earlier: bool = False) -> None:
         self._uncompared = begun_earlier and not response.since_height and not response.booked
@@ -46,13 +46,14 @@ class Preview:
         self.outdated = [_typed(figure) for figure in response.outdated]
 
     def __bool__(self) -> bool:
-        return self.verdict == api.Verdict.ACCEPTED
+        return self.verdict == api.Verdict.ACCEPTED and not self.response.booked
 
     def __str__(self) -> str:
         verdict = ("was already " if self.response.booked else "would be ") + self.verdict.name.lower()
         if self.verdict == api.Verdict.NOT_CHECKED:
             verdict = "no preview"
-        lines = [": ".join(filter(None, [verdict, self.explanation]))]
+        repeat = "submitting it again changes nothing" if self.response.booked else ""
+        lines = [": ".join(filter(None, [verdict, repeat, self.explanation]))]
         for signer in self.missing:
             who = signer.party or f"a party with the role {tx.Role(signer.role).name}"
             persons = f" ({signer.persons} more)" if signer.persons else ""
