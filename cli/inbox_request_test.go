@@ -267,8 +267,9 @@ func TestRequestKeepsItsFirstHeight(t *testing.T) {
 	longtest.Slow(t)
 	w := newWorld(t)
 	for _, first := range []uint64{7, 0} { // a client of an earlier release sends none
-		body := &tx.Body{ChainId: "c", Party: "registry", Reference: fmt.Sprint("height-", first), Operations: []tx.Operation{
-			{Operation: &tx.Operation_ChangeAccount{ChangeAccount: &tx.ChangeAccount{Party: "entity-1", Name: "New"}}}}}
+		body := &tx.Body{ChainId: "c", Party: "registry", Reference: fmt.Sprint("height-", first),
+			Operations: []tx.Operation{
+				{Operation: &tx.Operation_ChangeAccount{ChangeAccount: &tx.ChangeAccount{Party: "entity-1", Name: "New"}}}}}
 		raw, err := tx.NewTransaction(w.Domain, body, w.key("registry"))
 		w.must(err)
 		series, err := inbox.ReadSeries(w.Domain, []cosigning.Part{{Signed: raw}})

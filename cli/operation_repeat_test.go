@@ -32,7 +32,8 @@ func (d *detailed) SubmitDetailed(ctx context.Context, raws [][]byte) (*api.Subm
 	}
 	out := &api.SubmitResponse{Receipts: receipts}
 	for _, r := range receipts {
-		out.Bookings = append(out.Bookings, map[bool]api.Booking{true: api.BookingNew, false: api.BookingFound}[r.Height > before])
+		out.Bookings = append(out.Bookings,
+			map[bool]api.Booking{true: api.BookingNew, false: api.BookingFound}[r.Height > before])
 	}
 	return out, err
 }
@@ -126,8 +127,10 @@ func TestRepeatedFiles(t *testing.T) {
 	m.expect("entity-1", "submit DIR/stop", exit.Done, bookedEarlier)
 	m.expect("", "submit DIR/place --json", exit.Done, `"booking":"new"`)
 	m.expect("", "submit DIR/place", exit.Done, "accepted at height", bookedEarlier)
-	m.expect("entity-1", "submit DIR/stop DIR/place --journal DIR/journal", exit.Failed, "place: accepted", "orders are open")
-	m.expect("entity-1", "submit DIR/stop DIR/place --journal DIR/journal", exit.Failed, "from the journal", "orders are open")
+	m.expect("entity-1", "submit DIR/stop DIR/place --journal DIR/journal", exit.Failed, "place: accepted",
+		"orders are open")
+	m.expect("entity-1", "submit DIR/stop DIR/place --journal DIR/journal", exit.Failed, "from the journal",
+		"orders are open")
 }
 
 func TestOwnRetryIsNoRepeat(t *testing.T) {

@@ -37,7 +37,7 @@ func answersOf(applied *state.Applied) []Answer {
 	return answers
 }
 
-// settle corrects the leader's word with what this node knows: the ledger's height when the request arrived, and
+// settle corrects the leader's answer with what this node knows: the ledger's height when the request arrived, and
 // whether an earlier attempt of the request may have been booked.
 func (a *Answer) settle(arrival uint64, retried bool) {
 	switch {

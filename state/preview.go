@@ -80,7 +80,7 @@ type series struct {
 	asSigned *tx.Receipt
 	// changes are those of all parts so far, in order. A record can occur several times.
 	changes []written
-	// restricted is set from the first stand-in on that limits what the rules may read. So many reads were checked.
+	// restricted is set once a stand-in limits what the rules may read. checked counts the reads that were found allowed.
 	restricted bool
 	checked    int
 	// supervises is set for a reader that cosigns sanctions, which end orders that it may not read. A restricted attempt
@@ -152,7 +152,8 @@ func (s *series) attempts(t partial) func([]standIn) *attempt {
 				s.conceal(a)
 			}
 		})
-		if a.receipt.Reason == tx.WorkLimit && (s.cutOffEarly() || s.ledger.Version < WorkLimitsSince) {
+		if a.receipt.Reason == tx.WorkLimit &&
+			(s.perTransaction < meter.PerTransaction || s.ledger.Version < WorkLimitsSince) {
 			s.exhausted = true
 		}
 		return a
@@ -160,19 +161,13 @@ func (s *series) attempts(t partial) func([]standIn) *attempt {
 }
 
 // readsSender reports whether the reader may read the sender's transactions.
-func (s *series) readsSender() bool {
-	whole, _ := s.viewer.Reader.Reads("GetTransaction", s.sender, "")
-	return whole
-}
+func (s *series) readsSender() bool { return s.viewer.ReadsWhole("GetTransaction", s.sender) }
 
 func must(err error) {
 	if err != nil {
 		panic(rule.Failure{Err: err})
 	}
 }
-
-// cutOffEarly reports whether attempts have less work than a transaction has.
-func (p *preview) cutOffEarly() bool { return p.perTransaction < meter.PerTransaction }
 
 // addBooked adds a part that has a receipt, and reports whether it has one.
 func (s *series) addBooked(i int, t partial) bool {

@@ -54,7 +54,8 @@ func (v *View) PreviewCorrections(raw []byte, reads func(party string) bool) (al
 			if a.receipt.Reason == tx.WorkLimit {
 				p.exhausted = true
 			}
-			if a.receipt.Reason == tx.Accepted && slices.ContainsFunc(a.standIns, func(s standIn) bool { return s.Party == signer }) {
+			mustSign := slices.ContainsFunc(a.standIns, func(s standIn) bool { return s.Party == signer })
+			if a.receipt.Reason == tx.Accepted && mustSign {
 				all = append(all, correction.Written(a.x)...)
 				p.keep(a.x)
 			}

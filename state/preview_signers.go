@@ -124,7 +124,7 @@ func (p *preview) standInsOf(party string, role tx.Role, persons int, earlier []
 	if !exists || a.Closed || have >= rule.MaxPersons {
 		return nil
 	}
-	if p.readsKeys(party) {
+	if p.viewer.ReadsWhole("GetParty", party) {
 		if !a.Role.Institution() {
 			p.viewer.Disclosed = append(p.viewer.Disclosed, party)
 		}
@@ -134,14 +134,10 @@ func (p *preview) standInsOf(party string, role tx.Role, persons int, earlier []
 		}
 	}
 	for i := range persons {
-		more = append(more, standIn{rule.KeyFacts{Party: party, Person: "\x00" + strconv.Itoa(have+i), Rights: rights}, role})
+		key := rule.KeyFacts{Party: party, Person: "\x00" + strconv.Itoa(have+i), Rights: rights}
+		more = append(more, standIn{key, role})
 	}
 	return more
-}
-
-func (p *preview) readsKeys(party string) bool {
-	whole, _ := p.viewer.Reader.Reads("GetParty", party, "")
-	return whole
 }
 
 // usableKeys are a party's keys that can sign now or later.
@@ -190,7 +186,7 @@ func (p *preview) noteMissing(standIns []standIn, signed []rule.KeyFacts) {
 		if i < 0 {
 			i, p.Missing = len(p.Missing), append(p.Missing, missing)
 		}
-		if m := &p.Missing[i]; p.readsKeys(s.Party) {
+		if m := &p.Missing[i]; p.viewer.ReadsWhole("GetParty", s.Party) {
 			m.Persons = max(m.Persons, persons[s.Party])
 			m.TooFewPersons = m.Party != "" && p.personsLeft(s.Party, signed) < int(m.Persons)
 		}

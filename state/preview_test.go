@@ -70,8 +70,10 @@ func (s *script) predict(l *state.Ledger, raw []byte, since uint64) *prediction 
 		p.first = ask(raw, readsAll{})
 	}
 	p.own = ask(raw, readsOwn(body.Party))
-	if key, known := s.keys[strings.TrimPrefix(s.names[t.Signatures[0].Key.String()], "key:")]; known && len(p.first.Records) > 0 {
-		p.corrections, _ = v.PreviewCorrections(simMust(tx.NewDryRun(s.f.Hash, body, key)), func(string) bool { return true })
+	if key, known := s.keys[strings.TrimPrefix(s.names[t.Signatures[0].Key.String()], "key:")]; known &&
+		len(p.first.Records) > 0 {
+		p.corrections, _ = v.PreviewCorrections(simMust(tx.NewDryRun(s.f.Hash, body, key)),
+			func(string) bool { return true })
 	}
 	return p
 }
@@ -112,7 +114,8 @@ func (p *prediction) compare(l *state.Ledger, r *tx.Receipt) string {
 	}):
 		return "" // another body could have signed
 	case !p.first.Checked || verdictOf(p.first.Rejection) != verdictOf(r):
-		return fmt.Sprintf("the first signer reads %s %s, but it is %s", verdictOf(p.first.Rejection), p.first.Note, verdictOf(r))
+		return fmt.Sprintf("the first signer reads %s %s, but it is %s", verdictOf(p.first.Rejection), p.first.Note,
+			verdictOf(r))
 	case r.Reason != tx.Accepted:
 		return p.compareOwn()
 	}
@@ -123,8 +126,10 @@ func (p *prediction) compare(l *state.Ledger, r *tx.Receipt) string {
 	if fmt.Sprint(r.Orders) != fmt.Sprint(p.first.Orders) {
 		return fmt.Sprintf("the first signer reads the orders %v, but they are %v", p.first.Orders, r.Orders)
 	}
-	if (p.first.AsSigned.Reason == tx.Accepted) != (len(p.first.Missing) == 0) && p.decoded.Body.Operations[0].GetApprove() == nil {
-		return fmt.Sprintf("the first signature alone is %s, and %v are missing", verdictOf(&p.first.AsSigned), p.first.Missing)
+	if (p.first.AsSigned.Reason == tx.Accepted) != (len(p.first.Missing) == 0) &&
+		p.decoded.Body.Operations[0].GetApprove() == nil {
+		return fmt.Sprintf("the first signature alone is %s, and %v are missing", verdictOf(&p.first.AsSigned),
+			p.first.Missing)
 	}
 	more := 0
 	for _, m := range p.first.Missing {
@@ -134,13 +139,14 @@ func (p *prediction) compare(l *state.Ledger, r *tx.Receipt) string {
 		}
 	}
 	// A new key for one of the signers does without the ministry, and a preview cannot know who will sign.
-	if others := len(p.decoded.Transaction.Signatures) - 1; more > others && p.decoded.Body.Operations[0].GetAddKey() == nil {
+	if others := len(p.decoded.Transaction.Signatures) - 1; more > others &&
+		p.decoded.Body.Operations[0].GetAddKey() == nil {
 		return fmt.Sprintf("%v are missing, but %d more signatures were enough", p.first.Missing, others)
 	}
 	return p.compareCorrections(booked) + p.compareOwn()
 }
 
-// ignoresLocks reports whether the sender is a bank, and was told that its preview ignores locked money.
+// ignoresLocks reports whether the sender is a bank, whose preview notes that it ignores locked money.
 func (p *prediction) ignoresLocks() bool {
 	return strings.Contains(p.own.Note.String(), "orders lock the money")
 }
@@ -190,12 +196,14 @@ func (p *prediction) compareCorrections(booked *previewing.Result) string {
 				return fmt.Sprintf("add the name %q to internal/correctiontext/labels.go", c.Name)
 			}
 		}
-		if !slices.ContainsFunc(p.first.Records, func(o previewing.Record) bool { return bytes.Equal(o.After, record.After) }) {
+		if !slices.ContainsFunc(p.first.Records,
+			func(o previewing.Record) bool { return bytes.Equal(o.After, record.After) }) {
 			return fmt.Sprintf("the preview lacks the correction %v", &r)
 		}
 		// PreviewCorrections skips the other operations of a transaction, and ignores locked money.
 		skipped := func(o tx.Operation) bool { return o.GetApprove() == nil && !correcting.Possible(o) }
-		if ops := p.decoded.Body.Operations; len(ops) > 1 && slices.ContainsFunc(ops, skipped) || p.ignoresLocks() && r.Kind == "deposit" {
+		if ops := p.decoded.Body.Operations; len(ops) > 1 && slices.ContainsFunc(ops, skipped) ||
+			p.ignoresLocks() && r.Kind == "deposit" {
 			continue
 		}
 		r.Number, r.Height, r.Transaction = 0, 0, nil
@@ -233,10 +241,12 @@ func (s *script) bookAlone(d *datadriven.TestData, raw []byte, seen *previewCove
 	if r.Reason != tx.Accepted || p.whole.Booked || !p.whole.Checked {
 		return
 	}
-	if id := p.decoded.Body.Operations[0].GetApprove().GetPrepared(); !p.waits() && id != nil && bytes.Equal(id, seen.preparedID) {
+	if id := p.decoded.Body.Operations[0].GetApprove().GetPrepared(); !p.waits() && id != nil &&
+		bytes.Equal(id, seen.preparedID) {
 		seen.approvals++
 		if !slices.Equal(seen.prepared.Changes, p.first.Changes) || seen.prepared.Rejection != nil {
-			s.t.Errorf("%s: %s: it was prepared with\n%v\nbut it changes\n%v", d.Pos, r.Reference, seen.prepared, p.first.Changes)
+			s.t.Errorf("%s: %s: it was prepared with\n%v\nbut it changes\n%v", d.Pos, r.Reference, seen.prepared,
+				p.first.Changes)
 		}
 	}
 	seen.preparedID, seen.prepared = r.Id, p.first
@@ -359,13 +369,15 @@ func TestPreviewsOfRuleScripts(t *testing.T) {
 		}
 	})
 	for _, r := range rule.Rules() {
-		if shown, accepted := seen.operations[r.Operation]; accepted && shown == slices.Contains(withoutFigures, r.Operation) {
+		if shown, accepted := seen.operations[r.Operation]; accepted &&
+			shown == slices.Contains(withoutFigures, r.Operation) {
 			t.Errorf("%s has figures: %t; see state/internal/figure, and withoutFigures", r.Operation, shown)
 		}
 	}
 	if !strings.Contains(flag.Lookup("test.run").Value.String(), "/") &&
 		(len(seen.operations) < 140 || seen.approvals < 10 || len(seen.outdated) < 20) {
-		t.Errorf("only %d operations, %d approvals and the outdated kinds %v", len(seen.operations), seen.approvals, seen.outdated)
+		t.Errorf("only %d operations, %d approvals and the outdated kinds %v", len(seen.operations), seen.approvals,
+			seen.outdated)
 	}
 }
 

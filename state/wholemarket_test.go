@@ -30,8 +30,9 @@ var (
 	simSeeds     = flag.Uint64("seeds", simDefaultSeeds, "number of histories of TestWholeMarket")
 	simFirstSeed = flag.Uint64("first-seed", 1, "seed of its first history")
 	simProtocol  = flag.Uint("protocol", uint(state.ProtocolVersion), "its protocol version; version 2 has known faults")
-	simOnly      = flag.String("only", "", "its only check: cover, streams, sums, once, stale, reads, work, preview or dead-end")
-	simReplays   = flag.Int("shrink", 400, "most replays for shrinking its first failed history; 0 prints no script")
+	simOnly      = flag.String("only", "",
+		"its only check: cover, streams, sums, once, stale, reads, work, preview or dead-end")
+	simReplays = flag.Int("shrink", 400, "most replays for shrinking its first failed history; 0 prints no script")
 )
 
 func TestWholeMarket(t *testing.T) {

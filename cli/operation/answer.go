@@ -78,7 +78,7 @@ func (a *answer) carriedOut(g *access.Flags, cmd *cobra.Command, series inbox.Se
 				id = a.Id
 			}
 			if id != nil && g.Party == t.Body.Party {
-				_ = g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error { // the receipt stands
+				_ = g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error { // a failure is ignored
 					out, err := c.ListPrepared(ctx, &api.ListPreparedRequest{Party: g.Party, Id: id, MinHeight: a.Height})
 					if err == nil && len(out.Prepared) > 0 {
 						a.prepared = &out.Prepared[0]

@@ -160,7 +160,7 @@ func (s *Signing) printReceipt(cmd *cobra.Command, t *signed, a *answer) error {
 	var recorded previewed.Answer
 	wanted := s.Flags.JSON || s.shown.Verdict == preview.NotChecked
 	if wanted && a.Reason == tx.Accepted && !s.prepare && s.wait && s.mayCorrect(seriesOf(*t)[0].Body) {
-		_ = s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) (err error) { // the receipt stands
+		_ = s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) (err error) { // a failure is ignored
 			recorded.Consequences, err = corrected.OfReceipt(ctx, c, &a.Receipt)
 			return err
 		})

@@ -75,7 +75,7 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	if marketClosed(r) {
 		explainClosedMarket(cmd, c)
 	}
-	if r.Reason == tx.Accepted && s.shown.Verdict == preview.NotChecked && withdrawsMoney(t.raw) { // a preview says it
+	if r.Reason == tx.Accepted && s.shown.Verdict == preview.NotChecked && withdrawsMoney(t.raw) { // a preview has this note
 		fmt.Fprintln(cmd.ErrOrStderr(), "A dry run does not check whether orders lock the money. Pay out only after the receipt.")
 	}
 	if r.Reason != tx.Accepted && s.shown.Rejection != nil { // further signatures would not help

@@ -15,7 +15,6 @@ import (
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
-	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/internal/bilingual"
@@ -279,7 +278,7 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 			return nil, err
 		}
 		return out.Receipt.Rejection(), nil
-	}, outcome.Numbers)
+	})
 	switch {
 	case no == nil:
 		return t.Problems.Count < table.MaxProblems, err
@@ -289,7 +288,7 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 	case (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare || s.requesting()):
 		// The preview tries the rows with the missing signatures.
 	default:
-		bulk.Refuse(rest, no, outcome.Numbers(no))
+		bulk.Refuse(rest, no)
 	}
 	return false, nil
 }

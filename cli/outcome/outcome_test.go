@@ -31,7 +31,8 @@ func TestOutcome(t *testing.T) {
 			"operation 1: 2024-01-03: the ledger has 2024-01-02, the transaction 2024-01-03"},
 		{tx.Receipt{Height: 9, Reason: tx.Expired, Have: 1000, Want: 2000},
 			"it expired after 1970-01-01T08:00:01.000+08:00, the ledger's time was 1970-01-01T08:00:02.000+08:00"},
-		{tx.Receipt{Height: 9, Reason: tx.VintageNotUsable, Subject: "CEA23", Have: 2023, Want: 2022}, "the vintage is 2023, the year 2022"},
+		{tx.Receipt{Height: 9, Reason: tx.VintageNotUsable, Subject: "CEA23", Have: 2023, Want: 2022},
+			"the vintage is 2023, the year 2022"},
 		{tx.Receipt{Height: 9, Reason: tx.MissingSecondPerson, Have: 1, Want: 2},
 			"1 of 2 persons signed: add --cosign FILE, or --prepare it for the others"},
 		{tx.Receipt{Height: 9, Reason: tx.TooMany, Subject: "prepared operation 0: open.orders", Have: 3, Want: 4},
@@ -75,7 +76,8 @@ func TestPrintReceipt(t *testing.T) {
 	}
 	const wantJSON = `{"id":"01","accepted":false,"height":5,"position":0,"time":"1970-01-01T08:00:00.001+08:00","clock":"wall","party":"bank","reference":"W",` +
 		`"reason":"INSUFFICIENT_MONEY","reason_number":44,"text":"the money is too little","text_zh":"资金不足","operation":0,"subject":"money of mill","have":5,"want":7,"unit":"fen",` +
-		`"explanation":"the money is too little (INSUFFICIENT_MONEY); operation 1: money of mill: there were 0.05 yuan, asked for 0.07 yuan: short by 0.02 yuan",` +
+		`"explanation":"the money is too little (INSUFFICIENT_MONEY); operation 1: money of mill: ` +
+		`there were 0.05 yuan, asked for 0.07 yuan: short by 0.02 yuan",` +
 		`"explanation_zh":"资金不足（INSUFFICIENT_MONEY）；第1项操作：“mill”的资金：可用0.05元，需要0.07元，还差0.02元"}` + "\n"
 	if b.String() != wantJSON {
 		t.Errorf("got\n%s\nwant\n%s", b.String(), wantJSON)

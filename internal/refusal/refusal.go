@@ -1,4 +1,4 @@
-// Package refusal words the ledger's rejections in Chinese and English, with tonnes, yuan and dates. The API, the
+// Package refusal explains the ledger's rejections in Chinese and English, with tonnes, yuan and dates. The API, the
 // commands and the desk all use it, so its texts name no flag and no page.
 package refusal
 

@@ -33,7 +33,8 @@ func cosignersForesee(n *network) {
 		for _, party := range signers {
 			keys = append(keys, n.parties[party].Keys[0])
 		}
-		if got := n.preview(n.token(reader), 0, n.dryRun(draft("registry", merge), keys...)); got.Verdict != preview.NotChecked {
+		got := n.preview(n.token(reader), 0, n.dryRun(draft("registry", merge), keys...))
+		if got.Verdict != preview.NotChecked {
 			n.t.Errorf("%s reads of a merger that %v have signed: %v", reader, signers, got)
 		}
 	}

@@ -47,7 +47,8 @@ func TestAnswerSaysWhoBooked(t *testing.T) {
 		for _, at := range c.Names {
 			fresh, rejected := c.Sign("bank", at, deposit(1)), c.Sign("bank", "no-"+at, deposit(-1))
 			reused := c.Sign("bank", "old", deposit(2))
-			expect("a mixed request", at, [][]byte{fresh, old, fresh, rejected, reused}, bookedNow, found, found, bookedNow, undecided)
+			expect("a mixed request", at, [][]byte{fresh, old, fresh, rejected, reused}, bookedNow, found, found,
+				bookedNow, undecided)
 			expect("a recorded rejection again", at, [][]byte{rejected}, found)
 		}
 

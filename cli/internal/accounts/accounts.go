@@ -16,10 +16,7 @@ import (
 func List(ctx context.Context, c *api.Client) ([]tx.Party, error) {
 	return paging.All(func(cursor string) ([]tx.Party, api.Page, error) {
 		out, err := c.ListParties(ctx, &api.ListPartiesRequest{Cursor: cursor})
-		if err != nil {
-			return nil, api.Page{}, err
-		}
-		return out.Parties, out.Page, nil
+		return out.GetParties(), out.GetPage(), err
 	})
 }
 

@@ -100,10 +100,7 @@ func (r *reader) lots(instrument string) map[string]*tx.Lot {
 	key := func(l *tx.Lot) string { return lotKey(cmp.Or(l.Beneficiary, l.To), l.Instrument, l.Document).String() }
 	return indexed(r, "lots "+instrument, key, func(cursor string) ([]tx.Lot, api.Page, error) {
 		out, err := r.client.ListLots(r.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
-		if err != nil {
-			return nil, api.Page{}, err
-		}
-		return out.Lots, out.Page, nil
+		return out.GetLots(), out.GetPage(), err
 	})
 }
 
@@ -135,10 +132,7 @@ func (r *reader) verifications(year tx.Year) map[string]*tx.Verification {
 	key := func(v *tx.Verification) string { return v.Entity }
 	return indexed(r, fmt.Sprint("verifications ", year), key, func(cursor string) ([]tx.Verification, api.Page, error) {
 		out, err := r.client.ListVerifications(r.ctx, &api.ListVerificationsRequest{Year: year, Cursor: cursor})
-		if err != nil {
-			return nil, api.Page{}, err
-		}
-		return out.Verifications, out.Page, nil
+		return out.GetVerifications(), out.GetPage(), err
 	})
 }
 
@@ -168,10 +162,7 @@ func (r *reader) obligations(year tx.Year) map[string]*tx.Obligation {
 	key := func(o *tx.Obligation) string { return o.Entity }
 	return indexed(r, fmt.Sprint("obligations ", year), key, func(cursor string) ([]tx.Obligation, api.Page, error) {
 		out, err := r.client.ListObligations(r.ctx, &api.ListObligationsRequest{Year: year, Cursor: cursor})
-		if err != nil {
-			return nil, api.Page{}, err
-		}
-		return out.Obligations, out.Page, nil
+		return out.GetObligations(), out.GetPage(), err
 	})
 }
 
@@ -227,9 +218,6 @@ func (r *reader) applications() map[string]*tx.Application {
 	key := func(a *tx.Application) string { return a.Applicant + "/" + a.Application }
 	return indexed(r, "applications", key, func(cursor string) ([]tx.Application, api.Page, error) {
 		out, err := r.client.ListApplications(r.ctx, &api.ListApplicationsRequest{Cursor: cursor})
-		if err != nil {
-			return nil, api.Page{}, err
-		}
-		return out.Applications, out.Page, nil
+		return out.GetApplications(), out.GetPage(), err
 	})
 }

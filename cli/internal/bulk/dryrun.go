@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 )
 
@@ -17,23 +18,23 @@ var signerReasons = []tx.Reason{
 
 // Sift runs rows as one dry run, and again without each row that is refused, which it records in the table. It returns
 // the other rows, and stops at a refusal that concerns the signers or the amount of work.
-func Sift(t *table.Table, items []Item, try func([]tx.Operation) (*tx.Rejection, error), numbers func(*tx.Rejection) string,
+func Sift(t *table.Table, items []Item, try func([]tx.Operation) (*tx.Rejection, error),
 ) (rest []Item, stop *tx.Rejection, err error) {
 	for len(items) > 0 && t.Problems.Count < table.MaxProblems {
 		no, err := try(Operations(items))
 		if err != nil || no == nil || slices.Contains(signerReasons, no.Reason) || no.Reason == tx.WorkLimit && len(items) > 1 {
 			return items, no, err
 		}
-		items = Refuse(items, no, numbers(no))
+		items = Refuse(items, no)
 	}
 	return items, nil, nil
 }
 
 // Refuse records a refusal and its numbers as a problem of its row, and returns the other rows.
-func Refuse(items []Item, no *tx.Rejection, numbers string) []Item {
+func Refuse(items []Item, no *tx.Rejection) []Item {
 	text := bilingual.Pair(no.Reason.TextChinese(), fmt.Sprintf("%s (%s)", no.Reason.Text(), no.Reason))
-	for _, detail := range []string{no.Subject, numbers} {
-		if detail != "" {
+	for _, detail := range []bilingual.Text{refusal.Subject(no), refusal.Numbers(no)} {
+		if detail.String() != "" {
 			text = bilingual.New("%s：%s", "%s: %s", text, detail)
 		}
 	}

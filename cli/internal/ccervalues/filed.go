@@ -48,7 +48,8 @@ func unstated(y *tx.ComputedYear, name string) bool {
 
 // Named returns a year's values under the names that they have in a table.
 func Named(y *tx.MonitoredYear) []tx.MonitoredValue {
-	all, items := append(slices.Clone(y.Values), tx.MonitoredValue{Name: Tonnes, Value: fmt.Sprint(int64(y.Tonnes))}), map[string]int{}
+	all := append(slices.Clone(y.Values), tx.MonitoredValue{Name: Tonnes, Value: fmt.Sprint(int64(y.Tonnes))})
+	items := map[string]int{}
 	for _, item := range y.Items {
 		items[item.List]++
 		for _, v := range item.Values {

@@ -85,7 +85,8 @@ func clearIfSame[T comparable](value *T, present T) {
 func (f *ccerForm) readCorrection() tx.Operation {
 	if seen := f.in.Values.Get("seen"); seen != "" && seen != f.version() {
 		f.in.Fail("", "您打开页面后，项目已被更正。表中未改动的旧值会撤销那次更正，请对照项目页面逐项核对。",
-			"The project was corrected after you opened this page. The old values in this form would undo that: compare them with its page.")
+			"The project was corrected after you opened this page. The old values in this form would undo that: "+
+				"compare them with its page.")
 	}
 	f.omit("Years")
 	op, d := f.readGenerated(), &f.project.Design

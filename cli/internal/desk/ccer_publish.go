@@ -86,7 +86,8 @@ func (v *visit) ccerCrediting(m *tx.PublishMethodology) string {
 func (f *ccerForm) readDesign() tx.Operation {
 	op := f.readGenerated()
 	o := op.GetPublishProject()
-	if f.chosenTerms(); f.terms != nil && len(o.Facts) == 0 {
+	f.chosenTerms()
+	if f.terms != nil && len(o.Facts) == 0 {
 		o.Facts, _ = f.readFacts()
 	}
 	return op

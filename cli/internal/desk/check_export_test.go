@@ -29,7 +29,8 @@ func (s *Server) PreviewPage(party string, l page.Language, operations ...tx.Ope
 	d.serve(w, httptest.NewRequest(http.MethodGet, "/", nil), l, &screen{show: func(v *visit) *page.Page {
 		made, err := d.drafts.New(v.ctx, draft.Proposal{Party: party, Operations: operations,
 			Inbox: func() (tx.Instant, bool) { return 0, false }})
-		if v.fail(err); err != nil {
+		v.fail(err)
+		if err != nil {
 			return nil
 		}
 		return v.draftPage(made)

@@ -73,7 +73,8 @@ func (v *visit) verifiedForm(r tx.Verification) entryForm {
 	o := &tx.CorrectEmissions{Entity: r.Entity, Year: r.Year}
 	return entryForm{message: o, ask: "Tonnes ReportSha256 Document Reason", wording: wording,
 		effect: v.T("应清缴量随之改变：增加的部分须补缴，多缴的部分退回或留作抵扣。须核查机构两人会签。",
-			"The obligation follows: more is a supplement, and an excess returns or becomes a credit. Two people of a verification body sign too.")}
+			"The obligation follows: more is a supplement, and an excess returns or becomes a credit. "+
+				"Two people of a verification body sign too.")}
 }
 
 func reversible(a *tx.Application) bool {

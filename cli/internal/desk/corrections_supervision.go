@@ -135,7 +135,8 @@ func cutEntries(v *visit, s entryScope) (all []bookedEntry) {
 		e.form = func() entryForm {
 			o := &tx.CutAllocation{Entity: c.Entity, Year: c.Year, Decision: c.Decision}
 			return entryForm{message: o, ask: "Percent Document Reason",
-				effect: v.T("配额按新比例收回或退还。填0即取消核减。", "Allowances are taken or returned to match the new share. 0 lifts the cut.")}
+				effect: v.T("配额按新比例收回或退还。填0即取消核减。",
+					"Allowances are taken or returned to match the new share. 0 lifts the cut.")}
 		}
 		all = append(all, e)
 	}

@@ -14,7 +14,7 @@ import (
 	"carbonledger/tx"
 )
 
-// emissionEffects shows the tonnes that follow from a draft's operations but do not stand in them.
+// emissionEffects shows the tonnes that follow from a draft's operations but are not stated in them.
 func (v *visit) emissionEffects(d *draft.Draft) (blocks []page.Block) {
 	if d.Refusal != nil || d.State == draft.Unconfirmed { // nothing can be signed, and perhaps no node answers
 		return nil
@@ -205,13 +205,4 @@ func (v *visit) monthEffects(d *draft.Draft) []page.Block {
 		}
 	}
 	return slices.Concat(found.warning(v), v.signedGrids(y, after, effective(d)), []page.Block{t})
-}
-
-// verifiedTonnes are the public results of a year, by company.
-func (v *visit) verifiedTonnes(year tx.Year) map[string]tx.Tonnes {
-	all := map[string]tx.Tonnes{}
-	for _, r := range v.verificationsOf(year) {
-		all[r.Entity] = r.Tonnes
-	}
-	return all
 }

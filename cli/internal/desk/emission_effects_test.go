@@ -42,7 +42,8 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 	}
 	contains(t, company.postFolder("zh/emissions/file/evidence", filepath.Dir(sheet), "month", "8", "sheet-content",
 		"@"+editedCopy(t, sheet, ",8,fuels.bituminous.amount,104280", ",8,fuels.bituminous.amount,110000")).text(), "此前存证", "+11,62")
-	report := company.propose("zh/emissions/file/report", "sheet-content", "@"+sheet, "document", "@"+sheet, "declared", "yes")
+	report := company.propose("zh/emissions/file/report", "sheet-content", "@"+sheet, "document", "@"+sheet,
+		"declared", "yes")
 	contains(t, signs(company, report, "报告排放量 2,355,346吨").text(), "登记号", "各设施排放量", "报告排放量 2,355,346吨")
 
 	verify := func(lines string) shown {
@@ -75,14 +76,16 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 		}
 	}
 	about := "?Entity=entity-1&Year=2025&Document=D-1"
-	contains(t, officer.post("zh/actions/ConfirmVerification"+about, "Tonnes", "2,355,346").text(), "账本上为2,366,974吨，本次为2,355,346吨")
+	contains(t, officer.post("zh/actions/ConfirmVerification"+about, "Tonnes", "2,355,346").text(),
+		"账本上为2,366,974吨，本次为2,355,346吨")
 	bothSign(officer.propose("zh/actions/ConfirmVerification"+about, "Tonnes", "2,366,974吨"), effect...)
 	contains(t, officer.get(gridYear).html, "委托重新核查", "actions/CommissionBody?Entity=entity-1&amp;Year=2025")
 	signs(company, company.propose("zh/actions/FileObjection"+about, "Text", "皮带秤已校准"), effect...)
 	bothSign(officer.propose("zh/actions/DecideObjection"+about, "Text", "证据不足", "Upheld", "no"),
 		append(effect, "皮带秤已校准", "2,366,974吨维持不变")...)
 	contains(t, company.get("zh/emissions?year=2025").text(), "异议不成立：证据不足")
-	bothSign(officer.propose("zh/actions/DrawTable"+about, "Stage", "2", "Entries", "entity-1"), "2,389,564 2,389,564 2,366,974")
+	bothSign(officer.propose("zh/actions/DrawTable"+about, "Stage", "2", "Entries", "entity-1"),
+		"2,389,564 2,389,564 2,366,974")
 	signed = signs(officer, officer.propose("zh/allocation/2025/1"), "2,389,564 2,389,564 2,366,974")
 	contains(t, n.person("registry").propose("zh/review/file", "request-content", "@"+officer.save(signed)).text(), "2,389,564 2,389,564")
 

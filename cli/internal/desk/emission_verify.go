@@ -51,7 +51,7 @@ func submitVerify(v *visit) {
 	v.proposeFor(v.self.Id, []tx.Operation{op}, from)
 }
 
-// explainCorrections words the cause for which a verification cannot be computed, with the values that a rule compares.
+// explainCorrections reports why a verification cannot be computed, with the values that a rule compares.
 func (v *visit) explainCorrections(o *tx.SubmitVerification) {
 	if y := v.companyYear(o.Entity, o.Year); y != nil {
 		if _, _, no := emissionyear.Verify(y.edition, y.number, y.annuals(), o.Corrections); no != nil {

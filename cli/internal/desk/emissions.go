@@ -248,8 +248,8 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 	if v.failUnlessMissing(err); err != nil {
 		p.Add(page.Paragraph(v.T("该单位未列入本年度名录，无须在账本上存证。",
 			"The company is not enrolled for this year, so it files nothing on the ledger.")))
-		if tonnes, ok := v.verifiedTonnes(year)[firm]; ok {
-			p.Add(page.Figures{{Label: v.T("核查排放量", "Verified"), Value: v.Show(tonnes)}})
+		if r := find(v.verificationsOf(year), func(r tx.Verification) bool { return r.Entity == firm }); r.Entity != "" {
+			p.Add(page.Figures{{Label: v.T("核查排放量", "Verified"), Value: v.Show(r.Tonnes)}})
 			if v.mayAsk("CorrectEmissions") {
 				buttons = append(buttons, v.correctLink("emissions", firm, entryScope{party: firm, year: year}))
 			}

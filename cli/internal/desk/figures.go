@@ -58,7 +58,7 @@ func (v *visit) ownFirst(figures []preview.Figure) []preview.Figure {
 	})
 }
 
-// figure words a figure and its two values. The name has the party as its note, unless that is the own one.
+// figure formats a figure and its two values. The name has the party as its note, unless that is the own one.
 func (l *lookup) figure(f *preview.Figure) (name page.Cell, before, after string) {
 	v, subject := l.v, f.Subject
 	switch {

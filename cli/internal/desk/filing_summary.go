@@ -64,7 +64,8 @@ func (v *visit) signedGrids(y, after *companyYear, operations []tx.Operation) (b
 		if o == nil {
 			continue
 		}
-		if filings = append(filings, o); o.Year != y.year || o.Origin != filings[0].Origin || y.facility(o.Facility) == nil ||
+		filings = append(filings, o)
+		if o.Year != y.year || o.Origin != filings[0].Origin || y.facility(o.Facility) == nil ||
 			slices.Contains(months[o.Facility], o.Month) { // a cell cannot show both
 			return nil
 		}

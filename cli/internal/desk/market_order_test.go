@@ -187,6 +187,7 @@ func TestTicketAsksTheLedgerForTheFirstSigner(t *testing.T) {
 	n.run("entity-1 policy set PlaceOrder --persons 2")
 	buyer.cannotBuy("5", "69.00", "ORDER_TOO_SMALL")
 	buyer.cannotBuy("10,000", "65.00", "holding limit", "Buy 9,950 t instead")
-	contains(t, buyer.post("en/market", "side", "sell", "tonnes", "20,001", "price", "75").text(), "You have 20,000 t to sell")
+	contains(t, buyer.post("en/market", "side", "sell", "tonnes", "20,001", "price", "75").text(),
+		"You have 20,000 t to sell")
 	contains(t, buyer.propose("en/market", purchaseOf("100", "69.00")...).text(), "Check and sign")
 }

@@ -259,13 +259,13 @@ func (o *achievement) applied(number string) {
 }
 
 func (o *achievement) reconciled(day tx.Day) {
-	switch out, err := o.v.desk.client.GetSettlement(o.v.ctx, &api.GetSettlementRequest{Day: day}); {
-	case err != nil:
+	switch s := o.settlement(day); {
+	case s.Day == 0:
 		o.unread()
-	case out.Settlement.Reconciled:
+	case s.Reconciled:
 		o.result("%v对账一致，下一交易日可以开市。", "The statements for %v agree, so the next day can open.", day)
 	default:
-		o.result("%v对账不一致，差异%v项。", "The statements for %v do not agree. Differences: %v.", day, len(out.Settlement.Breaks))
+		o.result("%v对账不一致，差异%v项。", "The statements for %v do not agree. Differences: %v.", day, len(s.Breaks))
 		o.step("请交易机构或结算银行更正对账单，然后重新对账。",
 			"Have the exchange or the bank correct its statement, and reconcile again.")
 	}

@@ -86,7 +86,8 @@ func TestUnreadableBalancesAreNotShownAsZero(t *testing.T) {
 	contains(t, n.person("bank").previewOf(&tx.Deposit{Party: "entity-1", Amount: 100}),
 		"1,250,000.00 yuan 1,250,001.00 yuan")
 	text := n.person("court").previewOf(&tx.Freeze{Party: "entity-1", Instrument: "CEA23", Tonnes: 5, Document: "F"})
-	if contains(t, text, "frozen under F"); strings.Contains(text, "registry holding") {
+	contains(t, text, "frozen under F")
+	if strings.Contains(text, "registry holding") {
 		t.Errorf("the page has figures that its reader cannot know:\n%s", text)
 	}
 }

@@ -98,7 +98,8 @@ func TestLossOfOneOfTwoSigners(t *testing.T) {
 	p := n.person("entity-1")
 	_, request := n.joiner("replace", "entity-1", "王芳")
 	contains(t, p.propose(p.linkTo(p.get("en/people"), "entity-1&#43;second")+"/replace", request...).text(), "the old key itself must sign")
-	contains(t, n.person("registry").post("en/openings/recovery", append(request, "document", "R-1")...).text(), "TOO_FEW_PERSONS", "1 of 2 persons")
+	contains(t, n.person("registry").post("en/openings/recovery", append(request, "document", "R-1")...).text(),
+		"TOO_FEW_PERSONS", "1 of 2 persons")
 	revoke := p.post(p.linkTo(p.get("en/people"), "entity-1&#43;second")+"/revoke", "orders", "withdraw")
 	contains(t, revoke.text(), "must keep 2 people")
 	p.addressWith(revoke, "WithdrawAllOrders")

@@ -172,8 +172,8 @@ func (s *supply) addUnsigned(message any) {
 		s.carrying += tonnes
 		s.addCarryOver(o.Instrument, s.carryYear, tonnes)
 	default:
-		if order := s.v.termsOf(message); order.Side == tx.Buy && order.Day >= s.v.head.Day {
-			s.add(cover.Requested, s.vintage(order.Instrument), order.Tonnes)
+		if order := s.v.termsOf(message); order.side == tx.Buy && order.day >= s.v.head.Day {
+			s.add(cover.Requested, s.vintage(order.instrument), order.tonnes)
 		} else if instrument, tonnes := s.v.spends(message); tonnes > 0 {
 			s.add(cover.Committed, s.vintage(instrument), s.reserve(instrument, tonnes))
 		}

@@ -39,7 +39,8 @@ func TestFirstSignerGetsTheRefusal(t *testing.T) {
 	n := shortFirm(t)
 	bank, court := n.person("bank"), n.person("court")
 	unknown := bank.previewOf(&tx.Deposit{Party: "entity-9", Amount: 500})
-	if contains(t, unknown, "The ledger would reject this", "UNKNOWN_COUNTERPARTY"); strings.Contains(unknown, "Sign and") {
+	contains(t, unknown, "The ledger would reject this", "UNKNOWN_COUNTERPARTY")
+	if strings.Contains(unknown, "Sign and") {
 		t.Errorf("a deposit to an unknown account can be signed: %s", unknown)
 	}
 	contains(t, bank.previewOf(&tx.Deposit{Party: "entity-1", Amount: 500}), "the ledger accepts it", "Sign and")
@@ -100,7 +101,8 @@ func TestMistypedRowReachesNoOtherProvince(t *testing.T) {
 	officer, issue := o.seat("region"), form.Wrap(&tx.IssueAllowances{
 		To: "entity-2", Instrument: "CEA23", Tonnes: 1, Stage: tx.Adjustment, Document: "I", TableSha256: make([]byte, 32)})
 	page := mainText(officer.desk.PreviewPage("registry", "en", issue))
-	if contains(t, page, "Registry"); strings.Contains(page, "Jiangsu") {
+	contains(t, page, "Registry")
+	if strings.Contains(page, "Jiangsu") {
 		t.Errorf("the request would go to another province: %s", page)
 	}
 	contains(t, o.seat("registry").previewOf(issue.GetIssueAllowances()), "your colleagues; Jiangsu")
@@ -215,7 +217,8 @@ func TestEveryKindOfFigureIsShown(t *testing.T) {
 		"entity-1 surrender --instrument CEA22 --tonnes 10 --year 2023 --application A",
 		"verifier verification record --entity entity-2 --year 2023 --tonnes 84,000 --report "+zeroHash,
 		"entity-1 order place CEA23 buy 100 --price 79.00",
-		"registry issue --stage pre --document P --to entity-2 --instrument CEA22 --tonnes 500 --table "+zeroHash+n.cosign("region"))
+		"registry issue --stage pre --document P --to entity-2 --instrument CEA22 --tonnes 500 --table "+
+			zeroHash+n.cosign("region"))
 	n.run("court freeze Z --holder entity-2 --instrument CEA22 --tonnes 500")
 	newKey, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
 	must(t, err)
@@ -235,7 +238,8 @@ func TestEveryKindOfFigureIsShown(t *testing.T) {
 		{"entity-1", &tx.Pledge{Pledgee: "bank", Instrument: "CEA23", Tonnes: 7, Registration: "P", Condition: "loan"},
 			"CEA23 pledged 0 t 7 t"},
 		{"registry",
-			&tx.TransferByLaw{Kind: tx.Succession, From: "entity-2", To: "entity-1", Instrument: "CEA23", Tonnes: 9, Document: "T"},
+			&tx.TransferByLaw{Kind: tx.Succession, From: "entity-2", To: "entity-1", Instrument: "CEA23", Tonnes: 9,
+				Document: "T"},
 			"CEA23 held Entity 1 70,000 t 70,009 t|CEA23 held Entity 2 300,000 t 299,991 t"},
 		{"court", &tx.Freeze{Party: "entity-1", Instrument: "CEA23", Tonnes: 5, Document: "F"},
 			"CEA23 frozen under F Entity 1 – 5 t"},
@@ -252,7 +256,8 @@ func TestEveryKindOfFigureIsShown(t *testing.T) {
 		{"entity-1", &tx.WithdrawApplication{Application: "A"}, "84,990 t 85,000 t|registry holding 9,990 t 10,000 t"},
 		{"registry",
 			&tx.IssueAllowances{To: "entity-2", Instrument: "CEA22", Tonnes: 600, Stage: tx.FinalAllocation, Document: "I",
-				TableSha256: make([]byte, 32)}, "CEA22 allocated Entity 2 500 t 600 t|with adjustments Entity 2 500 t 600 t"},
+				TableSha256: make([]byte, 32)},
+			"CEA22 allocated Entity 2 500 t 600 t|with adjustments Entity 2 500 t 600 t"},
 		{"registry", &tx.IssueAllowances{To: "entity-2", Instrument: "CEA22", Tonnes: 100, Stage: tx.FinalAllocation,
 			Document: "I", TableSha256: make([]byte, 32)}, "CEA22 to hand back Entity 2 0 t 400 t"},
 		{"entity-2", &tx.PlaceOrder{Day: 20240102, Instrument: "CEA23", Side: tx.Sell, Price: 80_00, Tonnes: 100},
@@ -260,7 +265,8 @@ func TestEveryKindOfFigureIsShown(t *testing.T) {
 				"Money available 7,992.00 yuan Now 0.00 yuan|trading holding 200,000 t 199,900 t"},
 		{"entity-2", &tx.ChangeAccount{Party: "entity-2", Contact: "Ms Li", Document: "N"}, "Contact – Ms Li"},
 		{"registry",
-			&tx.ChangeAccount{Party: "entity-2", Name: "New Ltd", Sector: tx.Steel, USCC: "91350100M000100Y43", Document: "N"},
+			&tx.ChangeAccount{Party: "entity-2", Name: "New Ltd", Sector: tx.Steel, USCC: "91350100M000100Y43",
+				Document: "N"},
 			"Name Entity 2 Entity 2 New Ltd|Sector Entity 2 Power Steel|credit code Entity 2 91|91350100M000100Y43"},
 		{"registry", &tx.RestrictAccount{Party: "entity-2", Restriction: tx.NoTrading, Document: "R"},
 			"Restriction Entity 2 Unrestricted No trading"},

@@ -111,7 +111,8 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 			v.Term(no.Reason))
 		return
 	}
-	if v.fail(err); err == nil && !v.in.Failed() {
+	v.fail(err)
+	if err == nil && !v.in.Failed() {
 		v.redirect(v.link("check/" + d.ID))
 	}
 }

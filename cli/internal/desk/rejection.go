@@ -27,8 +27,8 @@ var plainReasons = map[tx.Reason]string{
 func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *page.Message {
 	m := &page.Message{Tone: page.Bad,
 		Title: cmp.Or(v.T("", plainReasons[no.Reason]), v.Label(no.Reason))}
-	if numbers := v.rejectionNumbers(no); numbers != "" {
-		m.Lines = append(m.Lines, numbers)
+	if numbers := refusal.Numbers(no); numbers.String() != "" {
+		m.Lines = append(m.Lines, v.T("%v。", "%v.", text(numbers.Chinese(), term.Capitalize(numbers.String()))))
 	}
 	op := &tx.Operation{}
 	if i := int(no.Operation); i < len(operations) {
@@ -141,11 +141,4 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 				page.Link{Text: v.T("查看并划转持仓", "See and move your holdings"), Href: v.link("account")})
 		}
 	}
-}
-
-func (v *visit) rejectionNumbers(no *tx.Rejection) string {
-	if numbers := refusal.Numbers(no); numbers.String() != "" {
-		return term.Capitalize(v.T(numbers.Chinese()+"。", numbers.String()+"."))
-	}
-	return ""
 }

@@ -272,7 +272,8 @@ func TestMistakesInAForm(t *testing.T) {
 		"Vintage: This field is required")
 	contains(t, out.html, `value="kept"`, `aria-invalid="true"`)
 	contains(t, p.post("zh/actions/MoveHolding", "Tonnes", "很多").text(), "请填写整吨数", "此项必填")
-	contains(t, p.post("en/surrender", "year", "2023", "vintage-CEA22", "10,001").text(), "There were 10,000 t, asked for 10,001 t")
+	contains(t, p.post("en/surrender", "year", "2023", "vintage-CEA22", "10,001").text(),
+		"There were 10,000 t, asked for 10,001 t")
 	contains(t, p.post("en/surrender", "year", "2023").text(), "at least one vintage")
 	contains(t, p.propose("zh/actions/MoveHolding", "Instrument", "CEA22", "Tonnes", "1万", "To", "1").text(),
 		"可用0吨，需要10,000吨")

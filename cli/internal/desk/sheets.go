@@ -112,7 +112,7 @@ func (v *visit) tryRows(t *table.Table, items []bulk.Item) {
 		return no, err
 	}
 	for _, group := range bulk.Transactions(items, bulk.MostRows) {
-		_, stop, err := bulk.Sift(t, group, try, v.rejectionNumbers)
+		_, stop, err := bulk.Sift(t, group, try)
 		if v.fail(err); err != nil || stop != nil {
 			return
 		}

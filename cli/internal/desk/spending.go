@@ -24,8 +24,8 @@ func (v *visit) spends(message any) (instrument string, tonnes tx.Tonnes) {
 	if o, ok := message.(*tx.ApplyBidding); ok {
 		return o.Instrument, o.Tonnes
 	}
-	if order := v.termsOf(message); order.Side == tx.Sell && order.Day >= v.head.Day {
-		return order.Instrument, order.Tonnes
+	if order := v.termsOf(message); order.side == tx.Sell && order.day >= v.head.Day {
+		return order.instrument, order.tonnes
 	}
 	return fromRegistry(message)
 }
@@ -50,38 +50,23 @@ func (v *visit) withMoves(party string, operations []tx.Operation) (all []tx.Ope
 	return append(all, operations...)
 }
 
-// orderTerms is what all kinds of orders have in common.
-type orderTerms struct {
-	Day        tx.Day
-	Instrument string
-	Side       tx.Side
-	Tonnes     tx.Tonnes
-}
-
-// termsOf returns the zero value if a message is not an order, or if its offer or session is gone.
-func (v *visit) termsOf(message any) (terms orderTerms) {
+// termsOf describes an order of any kind. It returns the zero value for other messages, or if the offer or session is gone.
+func (v *visit) termsOf(message any) (terms listedOrder) {
 	switch o := message.(type) {
-	case *tx.PlaceOrder:
-		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
-	case *tx.TakeBest:
-		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
+	case *tx.PlaceOrder, *tx.TakeBest, *tx.TakeOrders:
+		terms, _ = listedOrderOf([]tx.Operation{form.Wrap(o)})
 	case *tx.OfferBlock:
-		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
-	case *tx.TakeOrders:
-		terms = orderTerms{o.Day, o.Instrument, o.Side, 0}
-		for _, pick := range o.Picks {
-			terms.Tonnes += pick.Tonnes
-		}
+		return listedOrder{day: o.Day, instrument: o.Instrument, side: o.Side, tonnes: o.Tonnes}
 	case *tx.AcceptBlock:
 		for _, offer := range v.bulkOffers("") {
 			if offer.Order == o.Order {
-				return orderTerms{o.Day, o.Instrument, offer.Side.Opposite(), o.Tonnes}
+				return listedOrder{day: o.Day, instrument: o.Instrument, side: offer.Side.Opposite(), tonnes: o.Tonnes}
 			}
 		}
 	case *tx.Bid:
 		// Nothing has checked the session's name yet, so an error only means that the bid does not count.
 		if out, err := v.desk.client.GetSession(v.ctx, &api.GetSessionRequest{Session: o.Session}); err == nil {
-			return orderTerms{out.Session.Day, out.Session.Instrument, tx.Buy, o.Tonnes}
+			return listedOrder{day: out.Session.Day, instrument: out.Session.Instrument, side: tx.Buy, tonnes: o.Tonnes}
 		}
 	}
 	return terms

@@ -53,5 +53,6 @@ func TestRestBelowTheMinimumIsExplained(t *testing.T) {
 	t.Parallel()
 	n := shortFirm(t, "order.listed.least=100")
 	n.run("entity-2 order place CEA23 sell 950 --price 79.00")
-	contains(t, n.person("entity-1").post("en/market", "side", "buy", "tonnes", "1,000", "price", "80.00").text(), "ORDER_TOO_SMALL", "At least 100 t, asked for 50 t")
+	contains(t, n.person("entity-1").post("en/market", "side", "buy", "tonnes", "1,000", "price", "80.00").text(),
+		"ORDER_TOO_SMALL", "At least 100 t, asked for 50 t")
 }

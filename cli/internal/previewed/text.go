@@ -1,4 +1,4 @@
-// Package previewed words the ledger's previews for the commands. It has no code for any operation.
+// Package previewed formats the ledger's previews for the commands. It has no code for any operation.
 package previewed
 
 import (
@@ -23,7 +23,7 @@ type Answer struct {
 	Consequences []tx.CorrectionRecord
 }
 
-// None returns the answer that stands for a missing preview.
+// None returns an answer without a preview, with the cause as its explanation.
 func None(cause string) *Answer {
 	return &Answer{PreviewResponse: preview.PreviewResponse{Explanation: cause}}
 }
@@ -148,7 +148,7 @@ func (a *Answer) Rejected() *tx.Rejection {
 	return a.Rejection.Rejection()
 }
 
-// Refusal words the rejection, and is empty if there is none.
+// Refusal formats the rejection, and is empty if there is none.
 func (a *Answer) Refusal() string {
 	if a.Rejection == nil {
 		return ""
@@ -160,7 +160,7 @@ func (a *Answer) Refusal() string {
 	return text
 }
 
-// Refusal words why a waiting request cannot be booked.
+// Refusal explains why a waiting request cannot be booked.
 func Refusal(no *tx.Rejection) string {
 	if cosigning.Temporary(no) {
 		return "not now: " + outcome.Rejection(no)

@@ -37,10 +37,8 @@ func (v *Viewer) Reads(key string, value []byte) bool {
 		var p tx.BalancePoint
 		rule.Decode(value, &p)
 		firms, confidential := emission.ConfidentialBalance(v.Ledger, p.Year, p.Sector)
-		return !confidential || slices.ContainsFunc(firms, func(firm string) bool {
-			whole, _ := v.Reader.Reads(emissionData, firm, "")
-			return whole
-		})
+		return !confidential ||
+			slices.ContainsFunc(firms, func(firm string) bool { return v.ReadsWhole(emissionData, firm) })
 	case "open things of a party":
 		if kind := places.Kind(keyPart(key, "kind")); kind == places.Projects || kind == places.Reports {
 			return true // they count public records
@@ -66,8 +64,11 @@ func (v *Viewer) admits(a audience, c Change) bool {
 }
 
 // ReadsAll reports whether the reader may read every record.
-func (v *Viewer) ReadsAll() bool {
-	whole, _ := v.Reader.Reads(everything, "", "")
+func (v *Viewer) ReadsAll() bool { return v.ReadsWhole(everything, "") }
+
+// ReadsWhole reports whether the reader gets all that a method answers about a party.
+func (v *Viewer) ReadsWhole(method, party string) bool {
+	whole, _ := v.Reader.Reads(method, party, "")
 	return whole
 }
 
@@ -76,9 +77,8 @@ func (v *Viewer) isDelegate(method, key, company string) bool {
 	if method != emissionData || v.Reader.Party() == "" {
 		return false
 	}
-	own, _ := v.Reader.Reads(method, v.Reader.Party(), "")
 	year, _ := strconv.Atoi(keyPart(key, "year"))
-	return own && emission.IsDelegate(v.Ledger, tx.Year(year), company, v.Reader.Party())
+	return v.ReadsWhole(method, v.Reader.Party()) && emission.IsDelegate(v.Ledger, tx.Year(year), company, v.Reader.Party())
 }
 
 // subjectsOf returns the parties that a record is about, and its instrument. The party "" stands for none.
@@ -167,8 +167,8 @@ func (v *Viewer) Record(c Change) (r previewing.Record, ok bool) {
 	rule.Decode(c.After, correction)
 	correction.Number = 0 // it would count other parties' confidential corrections
 	ok = correcting.Disclose(correction, func(method, party string) bool {
-		whole, _ := v.Reader.Reads(method, party, "")
-		if whole || method == holdings && slices.Contains(merger.Origins(v.Ledger, v.Reader.Party()), party) {
+		if v.ReadsWhole(method, party) || method == holdings &&
+			slices.Contains(merger.Origins(v.Ledger, v.Reader.Party()), party) {
 			v.Disclosed = append(v.Disclosed, party)
 			return true
 		}

@@ -53,11 +53,7 @@ var emissionKinds = map[string]Kind{
 		s.add("answer", "%v的答复", "Answer to %v", f.Answer)
 		s.add("closed", "%v的关闭日", "Closing of %v", f.Closed)
 	})},
-	"emission report": {name: "report", method: emissionData, whole: true, list: message(func(s *sheet, r *tx.EmissionReport) {
-		s.aboutYear(r.Entity, r.Year)
-		s.add("tonnes", "%v报告排放量", "Reported emissions for %v", r.Tonnes)
-		s.add("version", "%v排放报告的版本", "Version of the report for %v", r.Version)
-	})},
+	"emission report":     {name: "report", method: emissionData, whole: true, list: message(report)},
 	"verification report": {name: "verification", method: emissionData, whole: true, list: message(verification)},
 	"balance point": {name: "balance-point", list: message(func(s *sheet, b *tx.BalancePoint) {
 		s.about("", "%v年度%v", "%[2]v in %[1]v", b.Year, b.Sector)
@@ -87,6 +83,12 @@ func Source(key string) string {
 		return string(append([]byte{rule.RangeOf[tx.Evidence]()}, key[1:]...))
 	}
 	return key
+}
+
+func report(s *sheet, r *tx.EmissionReport) {
+	s.aboutYear(r.Entity, r.Year)
+	s.add("tonnes", "%v报告排放量", "Reported emissions for %v", r.Tonnes)
+	s.add("version", "%v排放报告的版本", "Version of the report for %v", r.Version)
 }
 
 func verification(s *sheet, r *tx.VerificationReport) {

@@ -47,7 +47,8 @@ func declarations() map[string]Kind {
 			all[strings.Trim(name, " \t\n")] = Kind{method: method}
 		}
 	}
-	for _, kinds := range []map[string]Kind{accountKinds, assetKinds, complianceKinds, emissionKinds, marketKinds, ccerKinds} {
+	groups := []map[string]Kind{accountKinds, assetKinds, complianceKinds, emissionKinds, marketKinds, ccerKinds}
+	for _, kinds := range groups {
 		maps.Copy(all, kinds)
 	}
 	return all
