@@ -161,7 +161,8 @@ func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 		Preview: func(ctx context.Context, in *preview.PreviewRequest) (*preview.PreviewResponse, error) {
 			return preview.Ask(ctx, client, in)
 		},
-		Dir: c.PendingDir, Timeout: c.Timeout,
+		Final: func(d *draft.Draft, version uint32) bool { return len(finalOperations(d, version)) > 0 },
+		Dir:   c.PendingDir, Timeout: c.Timeout,
 		Version: func(ctx context.Context) (uint32, error) {
 			status, err := client.Status(ctx, &api.StatusRequest{})
 			return status.GetHead().ProtocolVersion, err

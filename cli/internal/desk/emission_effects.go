@@ -137,10 +137,18 @@ func (v *visit) verificationEffects(d *draft.Draft) (blocks []page.Block) {
 			return nil
 		}
 		if !r.Objection.Equal(c.Before.GetObjection()) {
-			blocks = append(blocks, v.objectionEffect(r))
+			m := v.objectionEffect(r)
+			if !d.Preview.Booked {
+				m.Title, m.Lines = v.T("登记后", "Once this is booked"), []string{m.Title}
+			}
+			blocks = append(blocks, m)
+		}
+		record := c.Before // a preview's dates and documents are not facts yet
+		if d.Preview.Booked {
+			record = r
 		}
 		if blocks = append(blocks, v.resultFigures(y, r)); c.Before != nil {
-			blocks = append(blocks, v.verificationRecord(y, r, name))
+			blocks = append(blocks, v.verificationRecord(y, record, name))
 		}
 		blocks = append(blocks, v.verifiedValues(y, r, name)...)
 	}

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/emissionname"
 	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
@@ -17,8 +19,10 @@ const mostFigures = 60
 // effects shows what a draft will do or has done, as far as the ledger lets the desk read it.
 func (v *visit) effects(d *draft.Draft) []page.Block {
 	p, known := d.Preview, v.newLookup(d)
-	if p.GetVerdict() != preview.Accepted || d.State == draft.Answered && !p.Booked {
+	if d.State == draft.Answered && (!p.GetBooked() || p.Verdict != preview.Accepted) {
 		return v.consequences(d)
+	} else if p.GetVerdict() != preview.Accepted {
+		return append(known.afterSettlement(p), v.consequences(d)...)
 	}
 	t := v.table(text("办理前后", "Before and after"), text("项目|现在|办理后", "Figure|Now|After"))
 	if p.Booked {
@@ -39,16 +43,22 @@ func (v *visit) effects(d *draft.Draft) []page.Block {
 	if p.Omitted > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("另有%v项数值未显示。", "%v more figures are not shown.", p.Omitted)))
 	}
-	if p.Explanation != "" {
+	if len(t.Rows) > 0 && slices.ContainsFunc(form.Accounts(known.operations), func(id string) bool { return id != v.self.Id }) {
+		blocks = append(blocks, page.Paragraph(v.T("其他单位的数值仅在您的查阅权限内显示。",
+			"Other accounts' figures are shown only as far as you may read them.")))
+	}
+	if p.Booked && p.Explanation != "" { // before that, it is in the verdict
 		blocks = append(blocks, page.Paragraph(v.explanation(p)))
 	}
 	return append(blocks, v.consequences(d)...)
 }
 
-// ownFirst groups figures by their party, and keeps the ledger's order within each.
+// ownFirst groups figures by their party, and keeps the ledger's order within each. Orders and sessions come last.
 func (v *visit) ownFirst(figures []preview.Figure) []preview.Figure {
 	group := func(f preview.Figure) string {
-		if f.Party == v.self.Id {
+		if f.Kind == "order" || f.Kind == "session" {
+			return "~"
+		} else if f.Party == v.self.Id {
 			return ""
 		}
 		return "/" + f.Party
@@ -96,6 +106,8 @@ func (l *lookup) figureValue(f *preview.Figure, value any) string {
 			return v.name(x)
 		} else if f.Unit == "parameter" {
 			return l.reader().ParameterValue(f.Subject, x)
+		} else if f.Name == "emission" {
+			return emissionname.Grouped(x)
 		}
 		return x
 	}

@@ -25,7 +25,7 @@ func TestFirstSignerIsWarnedOfWhatCannotPass(t *testing.T) {
 	contains(t, merger().text(), "Money Entity 2 0.00 yuan 1,250,000.00 yuan")
 	registry.doesNotSee(merger(), warning)
 	n.run("entity-1 surrender --instrument CEA22 --tonnes 5 --year 2023 --application S")
-	contains(t, merger().text(), warning, "5 t of CEA22 in applications")
+	contains(t, merger().text(), "The ledger would reject this", "5 t of CEA22 in applications")
 	n.run("ccer-registry ccer register WIND --project P --to entity-1 --tonnes 70 --document B")
 	contains(t, merger().text(), "70 t of WIND")
 

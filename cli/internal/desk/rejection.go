@@ -37,6 +37,9 @@ func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *p
 			m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", i+1))
 		}
 	}
+	if no.Reason == tx.BookTooThin && op.GetTakeBest().GetPartial() { // the ledger's text advises a partial fill
+		m.Title = v.T("该价格内没有可摘牌的申报", "The book has nothing for you at this price")
+	}
 	no, item := refusal.Inner(no)
 	if item > 1 {
 		m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", item))

@@ -67,7 +67,7 @@ func (v *visit) missingText(d *draft.Draft) string {
 
 // whenChecked says how far the ledger has checked a draft that others must still sign.
 func (v *visit) whenChecked(d *draft.Draft) string {
-	if d.Preview.GetVerdict() == preview.Accepted {
+	if d.Preview.GetVerdict() == preview.Accepted && d.Preview.Explanation == "" {
 		return v.T("按现状账本会受理，最后一人签名时办理。",
 			"As things stand, the ledger accepts it, and carries it out when the last person signs.")
 	}
@@ -101,6 +101,9 @@ func (v *visit) directRouteMessage(d *draft.Draft) *page.Message {
 	if v.statesDifference(d) {
 		return &page.Message{Tone: page.Waiting, Title: v.T("报送数与账本不符，尚未登记。请先核对下方的差额。",
 			"The stated totals do not match the ledger's. Nothing is booked yet: check the differences below first.")}
+	}
+	if d.Preview.GetVerdict() == preview.Accepted && d.Preview.Explanation != "" { // the verdict has the condition
+		return &page.Message{Title: v.T("尚未登记。请核对后签名。", "Nothing is booked until you sign.")}
 	}
 	return &page.Message{Tone: page.Good,
 		Title: v.T("试运行通过，尚未登记。请核对后签名。", "The dry run passed. Nothing is booked until you sign.")}

@@ -1,6 +1,9 @@
 package desk
 
 import (
+	"maps"
+	"slices"
+
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
@@ -8,22 +11,37 @@ import (
 	"carbonledger/tx"
 )
 
-// afterSettlement shows the fills of the own orders in a preview, and what the orders cost or bring once they have
-// traded in full and are settled. No rule computes that before the close.
+// outlay is what orders cost and bring. A sale counts negative.
+type outlay struct {
+	fees, paid tx.Fen
+	bought     map[string]tx.Tonnes
+}
+
+func (o *outlay) add(instrument string, side tx.Side, tonnes tx.Tonnes, sum orderSum) {
+	if side == tx.Sell {
+		tonnes, sum.amount = -tonnes, -sum.amount
+	}
+	o.fees, o.paid = o.fees+sum.fee, o.paid+sum.amount+sum.fee
+	o.bought[instrument] += tonnes
+}
+
+// afterSettlement shows the fills of the own orders in a preview, and what the orders cost or bring once they are
+// settled. No rule computes that before the close. The book may change before the booking, so the worst case that the
+// signature allows comes first, with or without a preview.
 func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Block) {
 	v := l.v
 	fills := v.table(text("即时成交", "Trades"), text("品种|数量（吨）|价格（元/吨）|手续费（元）",
 		"Product|Tonnes|Price (yuan/t)|Fee (yuan)"))
-	var instruments []string
-	var fees, paid, awaited tx.Fen // awaited is what the open part of sell orders will bring
-	bought := map[string]tx.Tonnes{}
+	now, worst := outlay{bought: map[string]tx.Tonnes{}}, outlay{bought: map[string]tx.Tonnes{}}
+	var awaited tx.Fen // what the open part of sell orders will bring
+	differs := false
 	for _, op := range l.operations {
-		order := find(p.Orders, func(o tx.ReceiptOrder) bool {
-			return op.OrderReference() != nil && o.Reference == *op.OrderReference() && o.Party == v.self.Id
-		})
-		if order.Filled+order.Remaining == 0 {
+		if op.OrderReference() == nil || l.party != v.self.Id {
 			continue
 		}
+		order := find(p.GetOrders(), func(o tx.ReceiptOrder) bool {
+			return o.Reference == *op.OrderReference() && o.Party == v.self.Id
+		})
 		m := form.Message(&op)
 		instrument, side := signed.Get[string](m, "Instrument"), signed.Get[tx.Side](m, "Side")
 		var session tx.BiddingSession
@@ -34,12 +52,17 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 			instrument, side = session.Instrument, tx.Buy
 		}
 		rate := marketListing{ccer: l.isCCER(instrument)}.feeRate(l.parameters(), side)
-		sum, _ := sumOrder(rate, tx.Pick{Tonnes: order.Remaining, Price: signed.Get[tx.Fen](m, "Price")})
+		limit := tx.Pick{Tonnes: signed.Get[tx.Tonnes](m, "Tonnes"), Price: signed.Get[tx.Fen](m, "Price")}
+		most, _ := sumOrder(rate, append(slices.Clone(op.GetTakeOrders().GetPicks()), limit)...)
+		for _, pick := range op.GetTakeOrders().GetPicks() {
+			limit.Tonnes += pick.Tonnes
+		}
+		sum, _ := sumOrder(rate, tx.Pick{Tonnes: order.Remaining, Price: limit.Price})
 		if session.Auction {
-			sum.fee = 0
+			sum.fee, most.fee = 0, 0
 		}
 		tonnes := order.Remaining
-		if !p.Booked { // or else the fills are among the unsettled trades
+		if !p.GetBooked() { // or else the fills are among the unsettled trades
 			tonnes += order.Filled
 		}
 		if side == tx.Sell {
@@ -50,50 +73,64 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 			sum.amount, sum.fee = sum.amount+amount, sum.fee+f.Fee
 			fills.Row(instrument, f.Tonnes, f.Price, f.Fee)
 		}
-		if side == tx.Sell {
-			tonnes, sum.amount = -tonnes, -sum.amount
+		if order.Filled+order.Remaining > 0 {
+			now.add(instrument, side, tonnes, sum)
 		}
-		fees, paid, instruments = fees+sum.fee, paid+sum.amount+sum.fee, appendNew(instruments, instrument)
-		bought[instrument] += tonnes
+		worst.add(instrument, side, limit.Tonnes, most)
+		differs = differs || !p.GetBooked() && most.amount != sum.amount
 	}
-	if instruments == nil {
-		return nil
+	title, paid, received := text("交收后", "After settlement"), text("含手续费共支付", "You pay, with fees"),
+		text("扣除手续费后收入", "You receive, after fees")
+	if differs {
+		title = text("交收后（按当前盘口）", "After settlement, as the book stands now")
+		blocks = append(blocks, page.Heading(v.T("交收后（按限价全部成交）", "After settlement, if all of it trades at your limit")),
+			l.outlayFacts(p, worst, awaited+now.paid-worst.paid, text("含手续费最多支付", "You pay at most, with fees"),
+				text("全部成交时扣除手续费后至少收入", "You receive at least, after fees")))
 	}
-	facts := page.Facts{{Label: v.T("手续费", "Fees"), Value: v.Show(fees)},
-		{Label: v.T("含手续费共支付", "You pay, with fees"), Value: v.Show(paid)}}
-	if paid < 0 {
-		facts[1] = page.Fact{Label: v.T("扣除手续费后收入", "You receive, after fees"), Value: v.Show(-paid)}
+	if len(now.bought) == 0 {
+		return blocks
+	}
+	blocks = append(blocks, page.Heading(v.Show(title)), l.outlayFacts(p, now, awaited, paid, received),
+		page.Paragraph(v.T("未成交部分按所列价格全部成交计算。", "This assumes that what stays open trades in full, at its price.")))
+	if len(fills.Rows) > 0 {
+		blocks = append(blocks, fills)
+	}
+	return blocks
+}
+
+// outlayFacts has an outlay, and the holdings and money that follow. further is the money that the preview leaves out.
+func (l *lookup) outlayFacts(p *preview.PreviewResponse, o outlay, further tx.Fen, paid, received page.Text) page.Facts {
+	v := l.v
+	facts := page.Facts{{Label: v.T("手续费", "Fees"), Value: v.Show(o.fees)}, {Label: v.Show(paid), Value: v.Show(o.paid)}}
+	if o.paid < 0 {
+		facts[1] = page.Fact{Label: v.Show(received), Value: v.Show(-o.paid)}
 	}
 	v.attempt(func() {
 		var standing page.Facts
 		add := func(label string, now, after any) {
 			fact := page.Fact{Label: label, Value: v.Show(after)}
-			if !p.Booked {
+			if !p.GetBooked() {
 				fact.Note = v.T("现为%v", "Now %v", now)
 			}
 			standing = append(standing, fact)
 		}
-		for _, instrument := range instruments {
+		for _, instrument := range slices.Sorted(maps.Keys(o.bought)) {
 			held := l.heldWithUnsettled(instrument)
-			add(v.T("%v持有量（含待交收）", "%v held, with unsettled trades", instrument), held, held+bought[instrument])
+			add(v.T("%v持有量（含待交收）", "%v held, with unsettled trades", instrument), held, held+o.bought[instrument])
 		}
 		money := spendable(v.ownMoney())
-		available := find(p.Changes, func(f preview.Figure) bool { return f.Name == "available" && f.Party == v.self.Id })
+		available := find(p.GetChanges(), func(f preview.Figure) bool { return f.Name == "available" && f.Party == v.self.Id })
 		_, after := available.Values()
 		left, changes := after.(tx.Fen)
-		if !changes || p.Booked {
+		if !changes || p.GetBooked() {
 			left = money
 		}
-		add(v.T("可用资金", "Money available"), money, left+awaited)
+		add(v.T("可用资金", "Money available"), money, left+further)
 		if v.err == nil {
 			facts = append(facts, standing...)
 		}
 	})
-	if len(fills.Rows) > 0 {
-		blocks = append(blocks, fills)
-	}
-	return append(blocks, page.Heading(v.T("交收后", "After settlement")), facts, page.Paragraph(
-		v.T("未成交部分按所列价格全部成交计算。", "This assumes that what stays open trades in full, at its price.")))
+	return facts
 }
 
 // heldWithUnsettled is what the own party holds once its trades so far are settled.

@@ -4,9 +4,12 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api/preview"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -17,8 +20,15 @@ func (v *visit) verdict(d *draft.Draft) (blocks []page.Block) {
 		return nil
 	}
 	warn := func(m *page.Message) { blocks = append(blocks, topWarning{m}) }
-	if len(p.Outdated) > 0 {
-		warn(v.outdatedMessage(d))
+	final := finalOperations(d, v.head.ProtocolVersion)
+	blind := d.Refusal == nil && p.Verdict == preview.NotChecked && len(final) > 0
+	if blind {
+		warn(v.unknownResult(d, final))
+	}
+	blocks = append(blocks, v.outdated(d, final)...)
+	if d.Refusal == nil && p.Verdict == preview.Accepted && p.Explanation != "" {
+		warn(&page.Message{Tone: page.Waiting, Lines: []string{v.explanation(p)},
+			Title: v.T("预览未发现问题，但并不完整。", "The preview found no obstacle, but it is incomplete.")})
 	}
 	if no := d.Foreseen(); no != nil && d.Refusal == nil && !d.Held() {
 		m := v.explainRejection(no, effective(d))
@@ -30,7 +40,7 @@ func (v *visit) verdict(d *draft.Draft) (blocks []page.Block) {
 		warn(m)
 	}
 	switch {
-	case d.Refusal != nil:
+	case d.Refusal != nil, blind:
 	case p.Verdict == preview.NotChecked:
 		blocks = append(blocks, &page.Message{Lines: []string{v.explanation(p)},
 			Title: v.T("没有预览：无法显示办理前后的数值。", "There is no preview, so no figures before and after are shown.")})
@@ -45,27 +55,73 @@ func (v *visit) explanation(p *preview.PreviewResponse) string {
 	return v.T("%v。", "%v.", text(p.ExplanationChinese, term.Capitalize(p.Explanation)))
 }
 
-// outdatedMessage lists the figures that have changed since a request was made.
-func (v *visit) outdatedMessage(d *draft.Draft) *page.Message {
-	const most = 12
-	m := &page.Message{Tone: page.Waiting,
-		Title: v.T("此业务发起后，所涉数值已有变动。", "Figures have changed since this request was made.")}
-	known, all := v.newLookup(d), v.ownFirst(d.Preview.Outdated)
-	for _, f := range all[:min(len(all), most)] {
-		name, then, now := known.figure(&f)
-		if name.Note != "" {
-			name.Text = v.T("%v（%v）", "%v (%v)", name.Text, name.Note)
+// finalOperations are those of a draft that nothing undoes, except the market's, whose terms are in their fields.
+func finalOperations(d *draft.Draft, version uint32) []tx.Operation {
+	return slices.DeleteFunc(slices.Clone(principal(effective(d))), func(op tx.Operation) bool {
+		r := rule.For(&op)
+		market := r.Right&tx.RightTrade != 0 || slices.Equal(r.Roles, rule.Exchange)
+		return market || len(r.WaysOut(max(version, r.Since))[0].By) > 0
+	})
+}
+
+// unknownResult stands in for the preview of what cannot be undone, with the holdings that are at stake.
+func (v *visit) unknownResult(d *draft.Draft, final []tx.Operation) *page.Message {
+	m := &page.Message{Tone: page.Bad, Lines: []string{v.explanation(d.Preview)},
+		Title: v.T("此业务办理后不可撤销，且无法预览其结果。", "This cannot be undone, and its result is not known: there is no preview.")}
+	parties := appendNew(form.Accounts(final), d.Parts[0].Body.Party)
+	for _, party := range parties[:min(len(parties), mostForecast)] {
+		holds := func(tonnes tx.Tonnes, product string) {
+			if tonnes > 0 {
+				m.Lines = append(m.Lines, v.T("%v现持有%v%v。", "%v now holds %v of %v.", v.name(party), tonnes, product))
+			}
 		}
-		m.Lines = append(m.Lines, v.T("%v：当时为%v，现为%v。", "%v: was %v, is now %v.", name.Text, then, now))
-	}
-	if len(all) > most {
-		m.Lines = append(m.Lines, v.T("另有%v项数值未显示。", "%v more figures are not shown.", len(all)-most))
-	}
-	if slices.ContainsFunc(all, preview.IsBasis) {
-		m.Tone, m.Lines = page.Bad, append(m.Lines, v.T("签名可能覆盖或忽略较新的数据，请先核对。",
-			"Signing may overwrite or overlook the newer data. Check them first."))
+		v.attempt(func() { // the reader may not be allowed to read them
+			for _, h := range v.holdings(party) {
+				holds(h.Tonnes, h.Instrument)
+			}
+		})
+		v.attempt(func() {
+			for _, h := range v.creditsOf(party) {
+				holds(h.Tonnes, h.Batch)
+			}
+		})
 	}
 	return m
+}
+
+// outdated warns of changed figures that a request replaces or computes from, and notes balances that have merely moved.
+func (v *visit) outdated(d *draft.Draft, final []tx.Operation) (blocks []page.Block) {
+	const most = 12
+	// One that names no tonnes, such as a merger, takes them from the balances.
+	computes := slices.ContainsFunc(final, func(op tx.Operation) bool {
+		return signed.Get[tx.Tonnes](form.Message(&op), "Tonnes") == 0
+	})
+	warning := &page.Message{Tone: page.Bad,
+		Title: v.T("此业务发起后，所涉数值已有变动。", "Figures have changed since this request was made.")}
+	note := &page.Message{Title: v.T("此业务发起后，余额有增减。", "Balances have moved since this request was made.")}
+	known := v.newLookup(d)
+	for _, f := range v.ownFirst(d.Preview.Outdated) {
+		m := note
+		if computes || preview.IsBasis(f) {
+			m = warning
+		}
+		name, then, now := known.figure(&f)
+		m.Lines = append(m.Lines, v.T("%v：当时为%v，现为%v。", "%v: was %v, is now %v.", name.Text+v.aside(name.Note), then, now))
+	}
+	for _, m := range []*page.Message{warning, note} {
+		if more := len(m.Lines) - most; more > 0 {
+			m.Lines = append(m.Lines[:most], v.T("另有%v项数值未显示。", "%v more figures are not shown.", more))
+		}
+	}
+	if warning.Lines != nil {
+		warning.Lines = append(warning.Lines, v.T("签名可能覆盖或忽略较新的数据，请先核对。",
+			"Signing may overwrite or overlook the newer data. Check them first."))
+		blocks = append(blocks, topWarning{warning})
+	}
+	if note.Lines != nil {
+		blocks = append(blocks, note)
+	}
+	return blocks
 }
 
 // tooFewPersons has no lines if each party has enough people for a draft.

@@ -63,10 +63,10 @@ func order(s *sheet, o *tx.OrderRecord) {
 		open = 0
 	}
 	s.party, s.subject = o.Party, o.Reference
-	s.chineseTitle = chinese + o.Instrument + "（每吨" + o.LimitPrice.String() + "元）"
-	s.englishTitle = english + " " + o.Instrument + " at " + o.LimitPrice.String() + " yuan"
-	s.add("open", "%v的未成交量", "Open of the order to %v", open)
-	s.add("filled", "%v的已成交量", "Filled of the order to %v", o.Filled)
+	s.chineseTitle = chinese + o.Instrument + "（每吨" + o.LimitPrice.String() + "元或更优）"
+	s.englishTitle = english + " " + o.Instrument + " at " + o.LimitPrice.String() + " yuan or better"
+	s.add("open", "%v的未成交量", "Still open: order to %v", open)
+	s.add("filled", "%v的已成交量", "Traded so far: order to %v", o.Filled)
 }
 
 func session(s *sheet, b *tx.BiddingSession) {
@@ -80,6 +80,6 @@ func session(s *sheet, b *tx.BiddingSession) {
 	if b.Until != 0 {
 		s.add("hours", "%v的时段", "Hours of %v", b.From.String()+"–"+b.Until.String())
 	}
-	s.add("over", "%v已结束", "End of %v", b.Concluded)
+	s.add("over", "%v已结束", "Concluded: %v", b.Concluded)
 	s.add("sold", "%v的成交量", "Sold in %v", b.Sold)
 }

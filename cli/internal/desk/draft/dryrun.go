@@ -46,9 +46,16 @@ func (s *Store) assess(ctx context.Context, d *Draft) (err error) {
 	waits := d.Route != Send || slices.ContainsFunc(d.Parts[0].Body.Operations, func(op tx.Operation) bool {
 		return op.GetPrepare() != nil || op.GetApprove() != nil
 	})
-	if no := d.Foreseen(); no != nil && d.Refusal == nil && d.State != Answered && !(waits && canPass(no)) {
-		d.Refusal = no
+	no := d.Foreseen()
+	if no == nil || d.Refusal != nil || d.State == Answered || waits && cosigning.Temporary(no) {
+		return nil
 	}
+	if waits && slices.Contains(curable, no.Reason) {
+		if version, err := s.Version(ctx); err != nil || !s.Final(d, version) {
+			return err
+		}
+	}
+	d.Refusal = no
 	return nil
 }
 

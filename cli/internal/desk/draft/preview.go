@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/node/api/preview"
@@ -78,11 +77,6 @@ var curable = []tx.Reason{
 	tx.NoObligation, tx.NoPreAllocation, tx.DeadlineNotPassed, tx.YearNotClosed, tx.CompensationNotDue,
 	tx.MonthNotOver, tx.MonthMissing, tx.NoReport, tx.FindingOpen, tx.ObjectionOpen,
 	tx.CommentsOpen, tx.CommentNotAnswered, tx.CertificatesMissing,
-}
-
-// canPass reports whether the cause of a rejection can end while a request waits for signatures.
-func canPass(no *tx.Rejection) bool {
-	return cosigning.Temporary(no) || slices.Contains(curable, no.Reason)
 }
 
 // Trial previews operations without keeping a draft or changing them. It also returns why the ledger would refuse

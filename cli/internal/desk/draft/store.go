@@ -30,6 +30,8 @@ type Config struct {
 	Preview func(context.Context, *preview.PreviewRequest) (*preview.PreviewResponse, error)
 	// Version returns the ledger's protocol version.
 	Version func(context.Context) (uint32, error)
+	// Final reports whether a draft must not be signed while the ledger would refuse it, in a protocol version.
+	Final func(d *Draft, version uint32) bool
 	// Role returns the role of Party.
 	Role func(context.Context) (tx.Role, error)
 	// Dir keeps signed transactions until their receipts arrive. Without it, nothing can be sent.
