@@ -11,6 +11,7 @@ import (
 	"carbonledger/state/internal/figure"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/renewal"
+	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -269,16 +270,6 @@ func waiting(x *rule.Tx, t partial, op int) *tx.Prepared {
 
 func preparedKey(id []byte) []byte { return append([]byte{rule.RangeOf[tx.Prepared]()}, id...) }
 
-// signersOf returns the keys that have signed a prepared transaction and can still act.
-func signersOf(x *rule.Tx, prepared *tx.Prepared) (keys []rule.KeyFacts) {
-	for i := range prepared.Signers {
-		if k, known := x.KeyOwner(&prepared.Signers[i]); known && k.Revoked == 0 && k.Valid(x.Facts.Time) {
-			keys = append(keys, k)
-		}
-	}
-	return keys
-}
-
 // carryOut continues an accepted attempt with the last approval of everything that it leaves waiting.
 func (p *preview) carryOut(a *attempt, t partial) (n *tx.Rejection) {
 	x, approved := a.x, slices.ContainsFunc(a.standIns, func(s standIn) bool { return s.Party == p.sender })
@@ -287,8 +278,9 @@ func (p *preview) carryOut(a *attempt, t partial) (n *tx.Rejection) {
 		if prepared == nil {
 			continue
 		}
-		a.approvers = append(a.approvers, signersOf(x, prepared)...)
-		a.sign(p.sender, slices.Concat(t.signers, signersOf(x, prepared)))
+		approvers := party.Approvers(x, prepared)
+		a.approvers = append(a.approvers, approvers...)
+		a.sign(p.sender, slices.Concat(t.signers, approvers))
 		if !approved {
 			n = rule.No(tx.MissingSecondPerson)
 		}

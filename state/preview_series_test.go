@@ -129,3 +129,14 @@ func TestPreviewOfAnApproval(t *testing.T) {
 	p.expect("balance 5>95, outdated balance 0>5, compared with 1", 0, "bank a by=bank/2: approve prepared=id:late")
 	p.expect("1 of e0, too few", 0, "e0 p: prepare [withdraw-all-orders]")
 }
+
+// A signature does not count with a right that its key has lost in between.
+func TestPreviewOfAnApprovalAfterChangedRights(t *testing.T) {
+	p := newPreviews(t)
+	const all = "bank,bank/2,b3,b4"
+	p.book("bank k: add-key key=b3:31:B3 ; add-key key=b4:31:B4",
+		"bank y by="+all+": set-policy operation=Deposit persons=3",
+		"bank p by=bank label=p: prepare [deposit to=e0 fen=90]")
+	p.book("bank r1 by="+all+": set-key-rights key=bank rights=16", "bank r2 by="+all+": set-key-rights key=bank rights=31")
+	p.expect("2 of bank, balance 0>90, compared with 1", 0, "bank a by=bank/2: approve prepared=id:p")
+}

@@ -120,7 +120,8 @@ func (n *flooded) heavyPreviews() []heavyPreview {
 }
 
 func (n *flooded) ask(c *api.Client, parts ...preview.Part) (*preview.PreviewResponse, error) {
-	return preview.Ask(n.tb.Context(), c, &preview.PreviewRequest{Parts: parts, SinceHeight: 1})
+	in := &preview.PreviewRequest{Parts: parts, SinceHeight: 1}
+	return preview.NewPreviewsClient(c.Conn()).Preview(n.tb.Context(), in)
 }
 
 func TestFloodedPreviews(t *testing.T) {

@@ -260,6 +260,12 @@ func addSigner(x *rule.Tx, p *tx.Prepared, key tx.PublicKey) {
 	}
 }
 
+// Approvers returns the keys that have signed a prepared transaction, with the rights that count for it.
+func Approvers(x *rule.Tx, p *tx.Prepared) []rule.KeyFacts {
+	keys, _ := acting(x, p)
+	return keys
+}
+
 // acting returns the signers that may act now, each with the rights that it has had ever since it signed. It also
 // returns the persons who signed with a key whose rights have not changed; the others may sign again.
 func acting(x *rule.Tx, p *tx.Prepared) (keys []rule.KeyFacts, signed []string) {

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/previewing"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -26,8 +27,14 @@ func Check(ctx context.Context, c *api.Client, d tx.Domain, body *tx.Body, keys 
 	return Ask(ctx, c, &PreviewRequest{Parts: []Part{{DryRun: raw}}})
 }
 
-// Ask sends a request. If the validator is older than this service, the verdict is NotChecked.
+// Ask sends a request. If that is too large, or the validator is older than this service, the verdict is NotChecked.
 func Ask(ctx context.Context, c *api.Client, in *PreviewRequest) (*PreviewResponse, error) {
+	if len(in.Parts) > previewing.MaxParts || in.Size() > api.DefaultMaxRequestBytes {
+		return &PreviewResponse{
+			Explanation:        "a preview takes at most 300 transactions and 4 MiB: preview fewer operations at a time",
+			ExplanationChinese: "预览最多接受300笔账本交易、4 MiB：请分批预览",
+		}, nil
+	}
 	out, err := NewPreviewsClient(c.Conn()).Preview(ctx, in)
 	if status.Code(err) == codes.Unimplemented {
 		return &PreviewResponse{

@@ -179,9 +179,6 @@ func (s Series) Without(key tx.PublicKey) Series {
 
 // PreviewParts encodes the series for a preview, in which the keys sign only for a dry run. The series does not change.
 func (s Series) PreviewParts(d tx.Domain, keys ...tx.PrivateKey) (parts []preview.Part, err error) {
-	if len(s) > cosigning.MaxParts {
-		return nil, fmt.Errorf("a preview covers at most %d transactions", cosigning.MaxParts)
-	}
 	parts = make([]preview.Part, len(s))
 	for i, t := range s {
 		if parts[i], err = t.previewPart(d, keys); err != nil {
