@@ -57,7 +57,7 @@ func TestSigningPagesShowTheRecordsTheyReferTo(t *testing.T) {
 	}
 	shows("entity-2", &tx.ReleasePledge{Registration: "P"}, "Release the pledge: Entity 1", "CEA23", "700 t 0 t", "loan")
 	shows("entity-1", &tx.WithdrawOrder{Reference: "O"}, "Side Buy", "1,242,100.00 yuan 1,250,000.00 yuan")
-	shows("entity-1", &tx.WithdrawAllOrders{}, "buy CEA23 at 79.00 yuan 100 t 0 t")
+	shows("entity-1", &tx.WithdrawAllOrders{}, "buy CEA23 at 79.00 yuan or better 100 t 0 t")
 	shows("exchange", &tx.RemoveOrder{Party: "entity-1", Reference: "O", Document: "R"}, ": Entity 1", "Side Buy",
 		"100 t 0 t")
 	shows("entity-1", &tx.WithdrawApplication{Application: "A"}, "Surrender for 2023", "Vintage CEA22 Quantity 10 t")
