@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"sync"
 	"testing"
 
@@ -101,7 +102,8 @@ func TestSalvage(t *testing.T) {
 	r.salvage(lost[0], out).Want(1, "--out must be a new directory")
 	r.salvage(survivor, filepath.Join(t.TempDir(), "f")).Want(1, "is in use by process")
 	again := process.Run(t, "submit", out, "--api", survivor.API, "--genesis", n.Genesis).Want(0, "accepted")
-	if twice := process.Run(t, "submit", out, "--api", survivor.API, "--genesis", n.Genesis); twice.Stdout != again.Stdout {
+	twice := process.Run(t, "submit", out, "--api", survivor.API, "--genesis", n.Genesis).Want(0, "booked earlier")
+	if regexp.MustCompile("; booked earlier.*").ReplaceAllString(twice.Stdout, "") != again.Stdout {
 		t.Errorf("submitted twice:\n%s%s\nfirst\n%s", twice.Stdout, twice.Stderr, again.Stdout)
 	}
 	n.AsAt(r.on, "auditor", "query", "money", "entity-1").Want(0, "21.00")
