@@ -43,7 +43,8 @@ func (v *visit) effects(d *draft.Draft) []page.Block {
 	if p.Omitted > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("另有%v项数值未显示。", "%v more figures are not shown.", p.Omitted)))
 	}
-	if len(t.Rows) > 0 && slices.ContainsFunc(form.Accounts(known.operations), func(id string) bool { return id != v.self.Id }) {
+	others := slices.ContainsFunc(form.Accounts(known.operations), func(id string) bool { return id != v.self.Id })
+	if others && len(t.Rows) > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("其他单位的数值仅在您的查阅权限内显示。",
 			"Other accounts' figures are shown only as far as you may read them.")))
 	}

@@ -119,7 +119,9 @@ func (l *lookup) outlayFacts(p *preview.PreviewResponse, o outlay, further tx.Fe
 			add(v.T("%v持有量（含待交收）", "%v held, with unsettled trades", instrument), held, held+o.bought[instrument])
 		}
 		money := spendable(v.ownMoney())
-		available := find(p.GetChanges(), func(f preview.Figure) bool { return f.Name == "available" && f.Party == v.self.Id })
+		available := find(p.GetChanges(), func(f preview.Figure) bool {
+			return f.Name == "available" && f.Party == v.self.Id
+		})
 		_, after := available.Values()
 		left, changes := after.(tx.Fen)
 		if !changes || p.GetBooked() {

@@ -1,6 +1,7 @@
 package desk_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -23,7 +24,8 @@ func TestTakingShowsItsWorstCase(t *testing.T) {
 	n.addKey("entity-1", "entity-1+li", "prepare,approve,trade,view")
 	n.run("entity-2 order place CEA23 sell 100 --price 79.00", "entity-1 order place CEA23 buy 100 --price 78.00")
 	seller := n.person("entity-2")
-	contains(t, seller.previewOf(&tx.TakeBest{Day: 20240102, Instrument: "CEA23", Side: tx.Sell, Price: 75_00, Tonnes: 100}),
+	contains(t, seller.previewOf(&tx.TakeBest{
+		Day: 20240102, Instrument: "CEA23", Side: tx.Sell, Price: 75_00, Tonnes: 100}),
 		"You receive at least, after fees 7,492.50", "You receive, after fees 7,792.20")
 	n.submit("entity-1", "entity-1", &tx.SetPolicy{Operation: "TakeOrders", Persons: 2})
 	o := newOffice(n)
@@ -57,14 +59,14 @@ func TestFinalActionIsNotSignedBlind(t *testing.T) {
 	registry.doesNotSee(check, unknownResult)
 	registry.post(check.path)
 	province := o.seat("region")
-	province.desk.LosePreviews()
+	o.run("entity-1 surrender --instrument CEA22 --tonnes 5 --year 2023 --application S") // the result is now withheld
 	check = province.propose(province.onlyRequest(), "do", "approve")
 	contains(t, check.firstMessage(), "bad", unknownResult)
 	contains(t, check.text(), "Entity 1 now holds 70,000 t of CEA23", "Entity 2 now holds 300,000 t of CEA23")
 
-	o.run("entity-1 surrender --instrument CEA22 --tonnes 5 --year 2023 --application S")
 	for _, message := range []any{merger, &tx.ForceSurrender{Entity: "entity-1", Year: 2023, Document: "F"}} {
-		if text := registry.previewOf(message); strings.Contains(text, "Sign and") || !strings.Contains(text, "would reject") {
+		text := registry.previewOf(message)
+		if strings.Contains(text, "Sign and") || !strings.Contains(text, "would reject") {
 			t.Errorf("%T can be signed without its tonnes: %s", message, text)
 		}
 	}
@@ -119,8 +121,26 @@ func TestMovedBalanceIsNoWarning(t *testing.T) {
 	n.run("bank deposit --to entity-1 --yuan 1")
 	colleague := n.person("bank-2")
 	check := colleague.propose(colleague.onlyRequest(), "do", "approve")
-	contains(t, check.text(), "Balances have moved", "was 1,250,000.00 yuan, is now 1,250,001.00 yuan", "as far as you may read")
+	contains(t, check.text(), "Balances have moved", "was 1,250,000.00 yuan, is now 1,250,001.00 yuan",
+		"as far as you may read")
 	if contains(t, check.firstMessage(), "good"); strings.Contains(check.text(), hasChanged) {
 		t.Errorf("a moved balance is a warning: %s", check.text())
+	}
+}
+
+func TestFiguresAreGroupedAndOrdersComeLast(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	n := shortFirm(t)
+	n.run("entity-1 order place CEA23 buy 100 --price 78.00")
+	text := n.person("entity-1").previewOf(&tx.WithdrawAllOrders{})
+	if _, rest, found := strings.Cut(text, "Still open: order"); !found || strings.Contains(rest, "Money") {
+		t.Errorf("the order is not the last figure: %s", text)
+	}
+	n, _ = filedMonths(t)
+	clerk := n.person("entity-1")
+	text = clerk.editGrid(clerk.get(gridForm), gridCell(11, coal), "102000").text()
+	if !regexp.MustCompile(`11月排放量（吨） \d+,\d{3}\S* \d+,\d{3}`).MatchString(text) {
+		t.Errorf("the month's emissions have no thousands separators: %s", text)
 	}
 }
