@@ -2,6 +2,7 @@ package operation
 
 import (
 	"fmt"
+	"slices"
 
 	"carbonledger/node/api/preview"
 	"carbonledger/tx"
@@ -12,6 +13,12 @@ const mostExplained = 10
 
 // warnIfOutdated says what has changed since the files were made, if the command can read as a party.
 func (r *sending) warnIfOutdated(all []signed) (outdated []preview.Figure) {
+	all = slices.DeleteFunc(slices.Clone(all), func(t signed) bool {
+		return r.journal != nil && r.journal.receipts[t.id.String()].State == entryReceipt
+	})
+	if len(all) == 0 {
+		return nil
+	}
 	g := r.s.g
 	f, err := g.Founding()
 	if err != nil || g.Party == "" || g.Key == "" || len(all) > mostExplained {
