@@ -78,7 +78,8 @@ func TestPrintReceipt(t *testing.T) {
 		`"reason":"INSUFFICIENT_MONEY","reason_number":44,"text":"the money is too little","text_zh":"资金不足","operation":0,"subject":"money of mill","have":5,"want":7,"unit":"fen",` +
 		`"explanation":"the money is too little (INSUFFICIENT_MONEY); operation 1: money of mill: ` +
 		`there were 0.05 yuan, asked for 0.07 yuan: short by 0.02 yuan",` +
-		`"explanation_zh":"资金不足（INSUFFICIENT_MONEY）；第1项操作：“mill”的资金：可用0.05元，需要0.07元，还差0.02元"}` + "\n"
+		`"explanation_zh":"资金不足（INSUFFICIENT_MONEY）；` +
+		`第1项操作：“mill”的资金：可用0.05元，需要0.07元，还差0.02元"}` + "\n"
 	if b.String() != wantJSON {
 		t.Errorf("got\n%s\nwant\n%s", b.String(), wantJSON)
 	}

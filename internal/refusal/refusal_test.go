@@ -49,7 +49,8 @@ func TestSentence(t *testing.T) {
 		{no(tx.MissingSecondPerson, "key limit: 350 t a day, 50 t left", 1, 2),
 			"key limit: 350 t a day, 50 t left: 1 of 2 persons signed", "个人限额：每日350吨，尚余50吨：需要2人，现有1人"},
 		{no(tx.DayNotOpen, "2024-01-02 waits for corrected totals of the exchange and the bank", 0, 0),
-			"2024-01-02 waits for corrected totals of the exchange and the bank", "交易日2024-01-02尚待交易机构和结算银行更正对账单"},
+			"2024-01-02 waits for corrected totals of the exchange and the bank",
+			"交易日2024-01-02尚待交易机构和结算银行更正对账单"},
 		{no(tx.BadValue, "100% {have} odd", 0, 0), "100% {have} odd", "“100% {have} odd”"},
 	} {
 		r, got := c.no.Reason, Sentence(c.no)

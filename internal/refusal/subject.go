@@ -40,7 +40,8 @@ var phrases = map[string]string{
 	"verification": "核查", "confirmed emissions": "经确认的排放量", "CCER projects": "CCER项目",
 
 	// What a trading day waits for.
-	"its settlement": "完成交收", "the exchange to open it": "交易机构开市", "the first units or money": "首笔配额或资金到账",
+	"its settlement": "完成交收", "the exchange to open it": "交易机构开市",
+	"the first units or money":     "首笔配额或资金到账",
 	"the registry to reconcile it": "注册登记机构日终对账",
 	"the exchange":                 "交易机构", "the bank": "结算银行", "the exchange and the bank": "交易机构和结算银行",
 }

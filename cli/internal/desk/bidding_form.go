@@ -163,7 +163,8 @@ func (a *biddingAction) submit(v *visit) {
 			v.in.Fail("Day", "该日不是交易日。下一个交易日为%v。", "This is no trading day. The next one is %v.",
 				v.firstBusinessDay(typedSoFar[tx.Day](v, "Day")))
 		case no.Reason == tx.OutsideHours:
-			v.in.Fail("From", "时段须尚未结束，且在同一节交易时间内。", "The slot must not be over, and must lie within one period.")
+			v.in.Fail("From", "时段须尚未结束，且在同一节交易时间内。",
+				"The slot must not be over, and must lie within one period.")
 		}
 	}, message)
 }

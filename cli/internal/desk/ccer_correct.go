@@ -58,7 +58,8 @@ func (f *ccerForm) unaccepted() (names []string) {
 
 // ledgerFindings are those that no methodology defines. A refusal has only their names.
 var ledgerFindings = []tx.MethodologyCheck{
-	{Name: "GRID_CHOSEN", ChineseText: "无法由省份确定区域电网，请核对并网协议", Text: "the province does not determine the grid"},
+	{Name: "GRID_CHOSEN", ChineseText: "无法由省份确定区域电网，请核对并网协议",
+		Text: "the province does not determine the grid"},
 	{Name: "NOT_STATED", ChineseText: "未填报扣减项（如无请填0）", Text: "deductions are left out (state 0 for none)"},
 	{Name: "NO_LIMITS", ChineseText: "该方法学尚未设定限值", Text: "the methodology has no limits yet"},
 }
@@ -84,7 +85,8 @@ func clearIfSame[T comparable](value *T, present T) {
 // readCorrection returns what differs from the ledger.
 func (f *ccerForm) readCorrection() tx.Operation {
 	if seen := f.in.Values.Get("seen"); seen != "" && seen != f.version() {
-		f.in.Fail("", "您打开页面后，项目已被更正。表中未改动的旧值会撤销那次更正，请对照项目页面逐项核对。",
+		f.in.Fail("", "您打开页面后，项目已被更正。"+
+			"表中未改动的旧值会撤销那次更正，请对照项目页面逐项核对。",
 			"The project was corrected after you opened this page. The old values in this form would undo that: "+
 				"compare them with its page.")
 	}

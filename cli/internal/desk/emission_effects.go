@@ -174,7 +174,8 @@ func (v *visit) estimatedVerification(o *tx.SubmitVerification) []page.Block {
 	for _, f := range verified {
 		r.Results = append(r.Results, f.Result)
 	}
-	note := page.Paragraph(v.T("以下结果由本工作台计算，未经账本预览。", "This desk has computed the following, without a preview."))
+	note := page.Paragraph(v.T("以下结果由本工作台计算，未经账本预览。",
+		"This desk has computed the following, without a preview."))
 	details := v.verificationDetails(y, r, verified, v.yearName(y.company, y.year))
 	return append([]page.Block{note, v.resultFigures(y, r)}, details...)
 }

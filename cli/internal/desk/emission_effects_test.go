@@ -44,7 +44,8 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 		"@"+editedCopy(t, sheet, ",8,fuels.bituminous.amount,104280", ",8,fuels.bituminous.amount,110000")).text(), "此前存证", "+11,62")
 	report := company.propose("zh/emissions/file/report", "sheet-content", "@"+sheet, "document", "@"+sheet,
 		"declared", "yes")
-	contains(t, signs(company, report, "报告排放量 2,355,346吨").text(), "登记号", "各设施排放量", "报告排放量 2,355,346吨")
+	contains(t, signs(company, report, "报告排放量 2,355,346吨").text(), "登记号",
+		"各设施排放量", "报告排放量 2,355,346吨")
 
 	verify := func(lines string) shown {
 		return verifier.post("zh/actions/SubmitVerification", "Entity", "entity-1", "Year", "2025", "File", "@"+sheet, "Corrections", lines)

@@ -91,7 +91,8 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 		return blocks
 	}
 	blocks = append(blocks, page.Heading(v.Show(title)), l.outlayFacts(p, now, awaited, paid, received),
-		page.Paragraph(v.T("未成交部分按所列价格全部成交计算。", "This assumes that what stays open trades in full, at its price.")))
+		page.Paragraph(v.T("未成交部分按所列价格全部成交计算。",
+			"This assumes that what stays open trades in full, at its price.")))
 	if len(fills.Rows) > 0 {
 		blocks = append(blocks, fills)
 	}

@@ -32,7 +32,8 @@ func (v *visit) verdict(d *draft.Draft) (blocks []page.Block) {
 	}
 	if no := d.Foreseen(); no != nil && d.Refusal == nil && !d.Held() {
 		m := v.explainRejection(no, effective(d))
-		m.Title = v.T("按现状，签齐后账本会拒绝此业务：%v", "As things stand, the ledger will refuse this once all have signed: %v",
+		m.Title = v.T("按现状，签齐后账本会拒绝此业务：%v",
+			"As things stand, the ledger will refuse this once all have signed: %v",
 			m.Title)
 		warn(m)
 	}
@@ -67,7 +68,8 @@ func finalOperations(d *draft.Draft, version uint32) []tx.Operation {
 // unknownResult stands in for the preview of what cannot be undone, with the holdings that are at stake.
 func (v *visit) unknownResult(d *draft.Draft, final []tx.Operation) *page.Message {
 	m := &page.Message{Tone: page.Bad, Lines: []string{v.explanation(d.Preview)},
-		Title: v.T("此业务办理后不可撤销，且无法预览其结果。", "This cannot be undone, and its result is not known: there is no preview.")}
+		Title: v.T("此业务办理后不可撤销，且无法预览其结果。",
+			"This cannot be undone, and its result is not known: there is no preview.")}
 	parties := appendNew(form.Accounts(final), d.Parts[0].Body.Party)
 	for _, party := range parties[:min(len(parties), mostForecast)] {
 		holds := func(tonnes tx.Tonnes, product string) {

@@ -43,7 +43,8 @@ func TestTakingShowsItsWorstCase(t *testing.T) {
 
 	empty := trader.previewOf(&tx.TakeBest{
 		Day: 20240102, Instrument: "CEA23", Side: tx.Buy, Price: 80_00, Tonnes: 10, Partial: true})
-	if contains(t, empty, willRefuse, "You pay at most, with fees 800.80"); strings.Contains(empty, "partial fill") {
+	contains(t, empty, willRefuse, "You pay at most, with fees 800.80")
+	if strings.Contains(empty, "partial fill") {
 		t.Errorf("the page advises what the order already does: %s", empty)
 	}
 	seller.doesNotSee(seller.propose("en/market", "instrument", "CEA23", "side", "sell", "tonnes", "5", "price", "81.00"),
@@ -123,7 +124,8 @@ func TestMovedBalanceIsNoWarning(t *testing.T) {
 	check := colleague.propose(colleague.onlyRequest(), "do", "approve")
 	contains(t, check.text(), "Balances have moved", "was 1,250,000.00 yuan, is now 1,250,001.00 yuan",
 		"as far as you may read")
-	if contains(t, check.firstMessage(), "good"); strings.Contains(check.text(), hasChanged) {
+	contains(t, check.firstMessage(), "good")
+	if strings.Contains(check.text(), hasChanged) {
 		t.Errorf("a moved balance is a warning: %s", check.text())
 	}
 }
