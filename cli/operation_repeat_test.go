@@ -176,6 +176,7 @@ func TestRepeatedDryRunAndJournal(t *testing.T) {
 	m.expect("entity-1", stopOrders+" --dry-run", exit.Failed, bookedEarlier, "orders are open")
 	m.expect("entity-1", stopOrders+" --dry-run --json", exit.Failed, `"booking":"found"`, `"orders_open":"yes"`)
 	m.expect("entity-1", journal, exit.Done, "from the journal", "warning: orders are open")
+	m.expect("entity-1", journal+" --json", exit.Done, `"orders_open":"yes"`)
 }
 
 // newTradingWorld has a document service and an open market. place enters an order.

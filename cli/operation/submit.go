@@ -440,13 +440,17 @@ func (r *sending) show(t *signed, a *answer) error {
 func (r *sending) recall(t *signed, e journalEntry) error {
 	r.count(e.Reason)
 	r.before++
-	judge(r.s.g, r.cmd, seriesOf(*t), &api.Answer{Receipt: tx.Receipt{Id: t.id[:], Reason: e.Reason}}, 0) // it only warns
+	a := judge(r.s.g, r.cmd, seriesOf(*t), &api.Answer{Receipt: tx.Receipt{Id: t.id[:], Reason: e.Reason}}, 0) // it only warns
 	to := r.cmd.OutOrStdout()
 	if r.s.g.JSON {
-		return json.NewEncoder(to).Encode(map[string]any{
+		record := map[string]any{
 			"id": e.ID, "accepted": e.Reason == tx.Accepted, "height": e.Height, "reason": e.Reason.String(),
 			"reason_number": uint32(e.Reason), "file": t.file, "from_journal": true,
-		})
+		}
+		if a.ordersOpen != "" {
+			record["orders_open"] = a.ordersOpen
+		}
+		return json.NewEncoder(to).Encode(record)
 	}
 	_, err := fmt.Fprintf(to, "%s: %s (from the journal)\n", t.file, e.Text)
 	return err

@@ -150,7 +150,7 @@ func onePerson(t *testing.T, n *process.Network) {
 	alone("ministry", "parameter", "set", "offset.share", "99/100", "--from", "2099-01-01").Want(3, missing)
 	alone("ministry", "validator", "remove", n.Validators[2].Name).Want(3, missing)
 	alone("registry", "key", "recover", "ministry", "--document", "D", "--proven", proven(n, "ministry"), "--cosign", n.KeyFile("registry-2"), "--cosign", n.KeyFile("ministry")).
-		Want(3, "MISSING_COSIGNATURE", "ROLE_EXCHANGE")
+		Want(3, "MISSING_COSIGNATURE", "operation 1: exchange")
 	n.As("ministry", "protocol", "set", "5", "--from", "2099-01-01", "--yes").Want(1, "do not know protocol version 5", n.Validators[0].Name+" (knows 4)")
 	// Who goes around the command is refused by the ledger.
 	raw, err := tx.NewTransaction(n.Founding.Hash, &tx.Body{ChainId: n.Founding.ChainID, Party: "ministry", Reference: "v2", Operations: []tx.Operation{

@@ -134,8 +134,8 @@ func (a *Answer) Since() (lines []string) {
 	}
 	if len(bases) > 0 {
 		lines = append(lines, fmt.Sprintf("carbonledger: warning: OUTDATED REQUEST: these records have changed since it "+
-			"was made at height %d (then -> now), and it may undo that. "+
-			"此请求发起后，以下记录已变更（当时 -> 现在），签署可能覆盖该变更。", a.SinceHeight))
+			"was made at height %d (earlier -> now), and it may undo that. "+
+			"此请求发起后，以下记录已变更（此前 -> 现在），签署可能覆盖该变更。", a.SinceHeight))
 	}
 	return append(lines, figureLines(bases)...)
 }
