@@ -370,9 +370,6 @@ func checkReadLog(n *network) {
 		body         tx.Body
 		want         string
 	}{
-		{"a refused freeze", "court", freeze(canary, 1<<40), "court"}, // the company must not be warned
-		{"an accepted freeze", "court-local", draft("court-local",
-			&tx.Freeze{Party: partner, Instrument: instrument, Tonnes: 1, Document: "F"}), "court-local"},
 		{"a holding", region, draft(canary, &tx.MoveHolding{Instrument: instrument, Tonnes: 1, To: tx.TradingAvailable}),
 			canary},
 		{"the persons who must sign", region, draft(partner, toNobody), partner},
@@ -387,6 +384,13 @@ func checkReadLog(n *network) {
 		if got := strings.Join(n.previewsRead(c.reader)[len(before):], " "); got != c.want {
 			n.t.Errorf("%s previews %s, and the read log names %q; want %q", c.reader, c.what, got, c.want)
 		}
+	}
+	// A company reads its own log, and must not be warned of a freeze, whether that is refused or accepted.
+	for _, body := range []tx.Body{freeze(canary, 1<<40), freeze(partner, 1)} {
+		n.preview(n.token("court"), 0, n.dryRun(body, n.parties["court"].Keys[0]))
+	}
+	if got := slices.Compact(n.previewsRead("court")); !slices.Equal(got, []string{"court"}) {
+		n.t.Errorf("the court's previews are logged under %q", got)
 	}
 }
 
