@@ -344,7 +344,7 @@ func checkLabels(t testing.TB, f previewing.Figure) {
 	}
 }
 
-// withoutFigures are the operations that write no record with figures. What they add stands in the operation itself.
+// withoutFigures are the operations that write no record with figures. The operation itself shows what they add.
 var withoutFigures = strings.Fields(`BringForward WithdrawPrepared TakeStateRoot RecordDrill PublishNotice
 	SummarizeMonth VerifyFacility`)
 

@@ -65,7 +65,7 @@ func finalOperations(d *draft.Draft, version uint32) []tx.Operation {
 	})
 }
 
-// unknownResult stands in for the preview of what cannot be undone, with the holdings that are at stake.
+// unknownResult replaces the preview of what cannot be undone, with the holdings that are at stake.
 func (v *visit) unknownResult(d *draft.Draft, final []tx.Operation) *page.Message {
 	m := &page.Message{Tone: page.Bad, Lines: []string{v.explanation(d.Preview)},
 		Title: v.T("此业务办理后不可撤销，且无法预览其结果。",
