@@ -91,10 +91,21 @@ func (h *Host) dial(ctx context.Context, to, name string) (network.Stream, error
 	return nil, last
 }
 
-// connect returns an open connection to a peer, dialing when there is none. A forced dial skips libp2p's back-off,
-// which would keep us from a restarted peer for 5 seconds and more.
+// dialWithoutBackoff skips libp2p's back-off, which would keep us from a restarted peer for 5 seconds and more.
+// network.WithForceDirectDial does that too, but such a dial panics in libp2p if the swarm closes meanwhile.
+func (h *Host) dialWithoutBackoff(ctx context.Context, m *member) (network.Conn, error) {
+	for {
+		h.swarm.Backoff().Clear(m.id)
+		c, err := h.swarm.DialPeer(ctx, m.id)
+		if !errors.Is(err, swarm.ErrDialBackoff) { // a concurrent dial that fails sets the back-off again
+			return c, err
+		}
+	}
+}
+
+// connect returns an open connection to a peer, dialing when there is none.
 func (h *Host) connect(ctx context.Context, m *member) (network.Conn, error) {
-	c, err := h.swarm.DialPeer(network.WithForceDirectDial(ctx, "no back-off"), m.id)
+	c, err := h.dialWithoutBackoff(ctx, m)
 	if err == nil {
 		return c, nil
 	}
