@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,12 +19,15 @@ import (
 
 // archive serves the files of a log, fails as often as it is told to, and counts.
 type archive struct {
+	mu     sync.Mutex // bundles are fetched concurrently
 	files  map[string][]byte
 	fails  map[string]int
 	served map[string]int
 }
 
 func (a *archive) RoundTrip(r *http.Request) (*http.Response, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	path := strings.TrimPrefix(r.URL.Path, "/")
 	got := &http.Response{StatusCode: http.StatusOK, Status: "200 OK", Header: http.Header{}, Body: io.NopCloser(bytes.NewReader(a.files[path])), Request: r}
 	if a.fails[path] > 0 {
