@@ -116,9 +116,10 @@ func (n *network) unguessed(secret string, outsiders []outsider, insiders string
 		}
 		return answers
 	}
-	before := ask()
+	var before, after map[question]*preview.PreviewResponse
+	n.atOneHeight(func() { before = ask() })
 	act()
-	after := ask()
+	n.atOneHeight(func() { after = ask() })
 	reported := map[int]bool{}
 	for q, was := range before {
 		g := guesses[q.guess]

@@ -73,6 +73,8 @@ type network struct {
 	tokens map[string]string
 	// previewing makes every role preview each transaction before it is sent.
 	previewing bool
+	// previewHeights has the height of each preview since atOneHeight began its last attempt.
+	previewHeights []uint64
 }
 
 type sentTransaction struct {

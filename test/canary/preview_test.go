@@ -93,7 +93,20 @@ func (n *network) preview(authorization string, since uint64, parts ...preview.P
 	n.t.Helper()
 	in, out := &preview.PreviewRequest{Parts: parts, SinceHeight: since}, &preview.PreviewResponse{}
 	n.invoke(authorization, "/carbonledger.api.preview.v1.Previews/Preview", in, out)
+	n.previewHeights = append(n.previewHeights, out.Height)
 	return out
+}
+
+// atOneHeight repeats read until all its previews are of one height, and so can be compared. A transaction can make work
+// due, such as the funding of a session, which gets a block of its own some time after the receipt.
+func (n *network) atOneHeight(read func()) {
+	for {
+		n.previewHeights = nil
+		read()
+		if slices.Min(n.previewHeights) == slices.Max(n.previewHeights) {
+			return
+		}
+	}
 }
 
 // readers are all who can sign a request, and the anonymous reader.
@@ -197,11 +210,16 @@ func (n *network) checkPart(what, reader string, got, whole *preview.PreviewResp
 func (n *network) previewAsEveryRole(body tx.Body, keys []tx.PrivateKey) {
 	what := fmt.Sprint(body.Operations[0].Name(), " of ", body.Party)
 	signed := n.dryRun(body, keys...)
-	whole := n.preview(n.bearer("auditor"), 1, signed)
+	answers := map[string]*preview.PreviewResponse{}
+	n.atOneHeight(func() {
+		for _, reader := range n.readers() {
+			answers[reader] = n.preview(n.bearer(reader), 1, signed)
+		}
+	})
+	whole := answers["auditor"]
 	traded := slices.ContainsFunc(whole.Orders, func(o tx.ReceiptOrder) bool { return len(o.Fills) > 0 })
 	for _, reader := range n.readers() {
-		token := n.bearer(reader)
-		got := n.preview(token, 1, signed)
+		token, got := n.bearer(reader), answers[reader]
 		if got.Verdict == preview.NotChecked && len(whole.Missing) > 0 { // it is prepared, and waits for another person
 			continue
 		}
