@@ -58,8 +58,8 @@ func (v *View) Preview(parts []previewing.Part, since uint64, reader previewing.
 var (
 	noteWithheld = bilingual.Pair("结果取决于您无权查阅的记录：其他单位签齐后才能预览",
 		"the result depends on records that you may not read: it is shown once the other parties have signed")
-	noteAnonymous = bilingual.Pair("未使用具有查询权限的密钥，因此非公开的数值既不显示，也未核对是否变更",
-		"without a key that may view, confidential figures are neither shown nor compared")
+	noteAnonymous = bilingual.Pair("非公开的数值既不显示，也未核对是否变更：请指明您所在的单位，并使用其具有查询权限的密钥",
+		"confidential figures are neither shown nor compared: name your own party, and use its key that may view")
 	noteTooLarge = bilingual.Pair("工作量超出预览的上限：请分批预览",
 		"this needs more work than a preview may use: preview fewer operations at a time")
 	noteForgotten = bilingual.Pair("此验证节点已不再保留这笔登记的前后数值：请查看对账单",

@@ -34,7 +34,7 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 		"Product|Tonnes|Price (yuan/t)|Fee (yuan)"))
 	now, worst := outlay{bought: map[string]tx.Tonnes{}}, outlay{bought: map[string]tx.Tonnes{}}
 	var awaited tx.Fen // what the open part of sell orders will bring
-	differs := false
+	differs, staysOpen := false, false
 	for _, op := range l.operations {
 		if op.OrderReference() == nil || l.party != v.self.Id {
 			continue
@@ -78,6 +78,7 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 		}
 		worst.add(instrument, side, limit.Tonnes, most)
 		differs = differs || !p.GetBooked() && most.amount != sum.amount
+		staysOpen = staysOpen || order.Remaining > 0
 	}
 	title, paid, received := text("交收后", "After settlement"), text("含手续费共支付", "You pay, with fees"),
 		text("扣除手续费后收入", "You receive, after fees")
@@ -90,9 +91,11 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 	if len(now.bought) == 0 {
 		return blocks
 	}
-	blocks = append(blocks, page.Heading(v.Show(title)), l.outlayFacts(p, now, awaited, paid, received),
-		page.Paragraph(v.T("未成交部分按所列价格全部成交计算。",
+	blocks = append(blocks, page.Heading(v.Show(title)), l.outlayFacts(p, now, awaited, paid, received))
+	if staysOpen {
+		blocks = append(blocks, page.Paragraph(v.T("未成交部分按所列价格全部成交计算。",
 			"This assumes that what stays open trades in full, at its price.")))
+	}
 	if len(fills.Rows) > 0 {
 		blocks = append(blocks, fills)
 	}

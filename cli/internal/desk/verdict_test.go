@@ -39,7 +39,7 @@ func TestTakingShowsItsWorstCase(t *testing.T) {
 		contains(t, s.text(), append(worst, "as the book stands", "You pay, with fees 7,907.90 yuan",
 			"Traded so far: order to buy CEA23 at 79.00 yuan or better")...)
 	}
-	colleague.doesNotSee(colleague.post(last.path), "at most, with fees")
+	colleague.doesNotSee(colleague.post(last.path), "at most, with fees", "what stays open")
 
 	empty := trader.previewOf(&tx.TakeBest{
 		Day: 20240102, Instrument: "CEA23", Side: tx.Buy, Price: 80_00, Tonnes: 10, Partial: true})
@@ -47,8 +47,9 @@ func TestTakingShowsItsWorstCase(t *testing.T) {
 	if strings.Contains(empty, "partial fill") {
 		t.Errorf("the page advises what the order already does: %s", empty)
 	}
-	seller.doesNotSee(seller.propose("en/market", "instrument", "CEA23", "side", "sell", "tonnes", "5", "price", "81.00"),
-		"at least, after fees", "as far as you may read")
+	resting := seller.propose("en/market", "instrument", "CEA23", "side", "sell", "tonnes", "5", "price", "81.00")
+	contains(t, resting.text(), "what stays open")
+	seller.doesNotSee(resting, "at least, after fees", "as far as you may read")
 }
 
 func TestFinalActionIsNotSignedBlind(t *testing.T) {
