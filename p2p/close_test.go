@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"net"
+	"regexp"
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -43,6 +45,8 @@ func TestCloseDuringDial(t *testing.T) {
 	}
 }
 
+var closeIsBlocked = regexp.MustCompile(`RWMutex\)\.Lock.*\n.*\n.*\(\*Swarm\)\.close`)
+
 // closeAtLookup closes a host while a dial looks up its transport for the nth time. It reports whether there was one.
 func closeAtLookup(t *testing.T, n int32) bool {
 	a, b := node(t, "a"), node(t, "b").asPeer()
@@ -56,8 +60,10 @@ func closeAtLookup(t *testing.T, n int32) bool {
 			return
 		}
 		go func() { closed <- a.Close() }()
-		<-a.swarm.Done()
-		time.Sleep(50 * time.Millisecond) // lets Close reach the lock of the transports
+		until(t, "Close waits for the lock of the transports", func() bool {
+			stacks := make([]byte, 1<<20)
+			return closeIsBlocked.Match(stacks[:runtime.Stack(stacks, true)])
+		})
 	}
 	if err := a.swarm.AddTransport(&pausingTransport{pause: pause}); err != nil {
 		t.Fatal(err)

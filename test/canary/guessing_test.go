@@ -67,6 +67,8 @@ func (n *network) answer(who outsider, body tx.Body) *preview.PreviewResponse {
 	out := n.preview(who.token, 1, part)
 	var checked api.CheckResponse
 	n.invoke(who.token, "/carbonledger.api.v1.Ledger/Check", &api.CheckRequest{Transaction: part.DryRun}, &checked)
+	n.previewHeights = append(n.previewHeights, checked.Height)
+	sameHeight := checked.Height == out.Height // or else atOneHeight repeats the question
 	out.Height, out.ExplanationChinese = 0, "" // it says what the English one says
 	for _, r := range []*tx.Receipt{&out.AsSigned, &checked.Receipt, out.Rejection} {
 		if r != nil {
@@ -76,7 +78,7 @@ func (n *network) answer(who outsider, body tx.Body) *preview.PreviewResponse {
 	if r := &checked.Receipt; r.Reason == tx.NotSignedByParty { // Check names neither, but both are in the request
 		r.Party, r.Reference = body.Party, body.Reference
 	}
-	if who.name != "auditor" && out.AsSigned.String() != checked.Receipt.String() {
+	if sameHeight && who.name != "auditor" && out.AsSigned.String() != checked.Receipt.String() {
 		n.t.Errorf("%s reads %v as signed, but Check answers %v", who.name, &out.AsSigned, &checked.Receipt)
 	}
 	if who.party == body.Party { // a sender has always read these, and they follow the size of other parties' records

@@ -100,13 +100,14 @@ func (n *network) preview(authorization string, since uint64, parts ...preview.P
 // atOneHeight repeats read until all its previews are of one height, and so can be compared. A transaction can make work
 // due, such as the funding of a session, which gets a block of its own some time after the receipt.
 func (n *network) atOneHeight(read func()) {
-	for {
+	for range 10 {
 		n.previewHeights = nil
 		read()
 		if slices.Min(n.previewHeights) == slices.Max(n.previewHeights) {
 			return
 		}
 	}
+	n.t.Fatal("the ledger keeps adding blocks")
 }
 
 // readers are all who can sign a request, and the anonymous reader.
