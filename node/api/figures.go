@@ -11,12 +11,13 @@ import (
 // "money of e01" or "CEA22 of e01". owner is empty for any other receipt.
 func thirdParty(r *tx.Receipt) (what, owner string) {
 	const of = " of "
-	i := strings.LastIndex(r.Subject, of)
+	subject := strings.Replace(r.Subject, " to take back from ", of, 1) // the words of a corrected payment
+	i := strings.LastIndex(subject, of)
 	if i < 0 || r.Have == 0 && r.Want == 0 {
 		return "", ""
 	}
-	what = r.Subject[:i]
-	if owner, _, _ = strings.Cut(r.Subject[i+len(of):], " "); owner == r.Party { // an explanation may follow the id
+	what = subject[:i]
+	if owner, _, _ = strings.Cut(subject[i+len(of):], " "); owner == r.Party { // an explanation may follow the id
 		return "", ""
 	}
 	if _, inner, prepared := strings.Cut(what, ": "); prepared { // "prepared operation 0: CEA22"

@@ -78,6 +78,12 @@ func openSlot(n *network) {
 
 	// What the bid locked stays confidential in refusals and at past heights.
 	n.refusedWith("bank", tx.InsufficientMoney, "money less its bid", "ListOrders", everything)
+	if n.version >= 3 {
+		correction := &tx.CorrectPayment{Party: canary, Recorded: 7, Amount: everything.Amount, Withdrawal: true,
+			Document: "V", Reason: "slip"}
+		correction.Original = n.send("bank", &tx.Withdraw{Party: canary, Amount: 7}).Reference
+		n.refusedWith("bank", tx.InsufficientMoney, "money that a correction can take", "ListOrders", correction)
+	}
 	money, err = n.client.ListMoney(n.t.Context(), &api.ListMoneyRequest{Party: canary})
 	must(n.t, err)
 	n.watch(int64(money.Money[0].Locked), "locked money", "ListOrders")
