@@ -49,7 +49,11 @@ func (v *View) Preview(parts []previewing.Part, since uint64, reader previewing.
 		s.report()
 	}
 	if reader.Party() == "" && (p.Checked || p.withheld) {
+		caveat := p.Note
 		p.Note, p.Since = noteAnonymous, 0
+		if p.Checked && caveat.String() != "" {
+			p.Note = bilingual.New("%v；%v", "%v; %v", caveat, noteAnonymous)
+		}
 	}
 	p.Disclosed = p.viewer.Disclosed
 	return &p.Result, nil
@@ -66,8 +70,9 @@ var (
 		"this validator no longer has the figures of this booking: see the statement")
 	noteContinues = bilingual.Pair("业务量较大，其余部分在随后的区块中办理，未计入所列数值",
 		"the ledger does the rest of this in the following blocks, which the figures leave out")
-	noteLockedMoney = bilingual.Pair("预览不检查资金是否被申报锁定：取得回执后再付款",
-		"a preview does not check whether orders lock the money: pay out only after the receipt")
+	noteLockedMoney = bilingual.Pair("预览不检查资金是否被申报锁定，实际可能被拒绝或少扣：取得回执后再付款",
+		"a preview does not check whether orders lock the money, so the ledger may refuse this or take less: "+
+			"pay out only after the receipt")
 )
 
 // series previews transactions in order.

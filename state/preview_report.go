@@ -33,8 +33,8 @@ func (s *series) report() {
 			s.Orders[i].Number = 0 // it would count the sealed bids
 		}
 	}
-	room := maxPreviewRecordBytes
-	for _, c := range merged(s.changes) {
+	room, changes := maxPreviewRecordBytes, merged(s.changes)
+	for _, c := range changes {
 		s.Changes = s.appendFigures(s.Changes, s.figures(c))
 		r, shown := s.viewer.Record(c)
 		if size := len(r.Before) + len(r.After); shown && size <= room {
@@ -51,7 +51,7 @@ func (s *series) report() {
 		s.Note = noteLockedMoney
 	}
 	s.reportOutdated()
-	s.reportComputation(merged(s.changes))
+	s.reportComputation(changes)
 }
 
 // merged returns one change for each record, from its first value to its last.

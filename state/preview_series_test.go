@@ -140,3 +140,18 @@ func TestPreviewOfAnApprovalAfterChangedRights(t *testing.T) {
 	p.book("bank r1 by="+all+": set-key-rights key=bank rights=16", "bank r2 by="+all+": set-key-rights key=bank rights=31")
 	p.expect("2 of bank, balance 0>90, compared with 1", 0, "bank a by=bank/2: approve prepared=id:p")
 }
+
+func TestAnonymousPreviewKeepsItsCaveat(t *testing.T) {
+	p := newPreviews(t)
+	p.book("bank in: deposit to=e0 fen=900")
+	raw := p.transaction(&datadriven.TestData{}, "bank out: withdraw party=e0 fen=400")
+	note := preview(p.ledger, raw, readsNothing{}).Note.String()
+	if !strings.Contains(note, "pay out only after") || !strings.Contains(note, "name your own party") {
+		t.Errorf("the note is %q", note)
+	}
+}
+
+type readsNothing struct{}
+
+func (readsNothing) Party() string                           { return "" }
+func (readsNothing) Reads(_, _, _ string) (whole, part bool) { return false, false }

@@ -253,7 +253,9 @@ func (s *script) bookAlone(d *datadriven.TestData, raw []byte, seen *previewCove
 	if p.waits() {
 		return
 	}
-	stored, previewed := s.differences(before, s.shownRecords()), sortedFigures(slices.Clone(p.first.Changes))
+	after := s.shownRecords()
+	s.checkReplacedFields(d.Pos, before, after)
+	stored, previewed := s.differences(before, after), sortedFigures(slices.Clone(p.first.Changes))
 	if !slices.Equal(stored, previewed) {
 		s.t.Errorf("%s: %s: the preview has\n%v\nbut the store changes\n%v", d.Pos, r.Reference, previewed, stored)
 	}

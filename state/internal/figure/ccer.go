@@ -1,8 +1,7 @@
 package figure
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
+	"fmt"
 
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -13,6 +12,7 @@ var ccerKinds = map[string]Kind{
 		s.about("", "项目%v", "project %v", p.Number)
 		s.add("name", "%v的名称", "Name of %v", p.Design.Name)
 		s.add("owner", "%v的业主", "Owner of %v", account(p.Owner))
+		s.add("design", "%v的设计（指纹）", "Design of %v (fingerprint)", fingerprint(&p.Design))
 		s.add("crediting_from", "%v的计入期首日", "First credited day of %v", p.Design.CreditingFrom)
 		s.add("crediting_until", "%v的计入期末日", "Last credited day of %v", p.Design.CreditingUntil)
 		s.add("registered", "%v的登记日", "Registration of %v", p.Registered)
@@ -22,13 +22,12 @@ var ccerKinds = map[string]Kind{
 		s.add("loss", "%v的待弥补损失", "Losses to make up for %v", p.Loss)
 	})},
 	"project file":             {name: "project-file", method: public, whole: true, list: message(projectFile)},
-	"values of a project file": {method: public, whole: true},
+	"values of a project file": {name: "project-file", method: public, whole: true, list: message(fileValues)},
 	"methodology": {name: "methodology", method: public, list: message(func(s *sheet, m *tx.Methodology) {
 		s.about("", "方法学%v %v", "methodology %v %v", m.Terms.Code, m.Terms.Version)
 		s.add("published", "%v的发布日", "Publication of %v", m.Published)
 		if m.Terms.Limits != nil {
-			sum := sha256.Sum256(rule.Encode(nil, m.Terms.Limits))
-			s.add("limits", "%v的限值（指纹）", "Limits of %v (fingerprint)", hex.EncodeToString(sum[:4]))
+			s.add("limits", "%v的限值（指纹）", "Limits of %v (fingerprint)", fingerprint(m.Terms.Limits))
 		}
 	})},
 	"batch of CCER": {name: "batch", method: public, list: message(func(s *sheet, r *tx.Reduction) {
@@ -65,6 +64,15 @@ var ccerKinds = map[string]Kind{
 	})},
 }
 
+func fileValues(s *sheet, v *tx.FileValues) {
+	var project tx.ProjectNumber
+	var report uint32
+	_, key, _ := rule.Describe([]byte(s.key), nil)
+	_, _ = fmt.Sscanf(key, "%d %d", &project, &report) // the key is two numbers
+	s.about("", "项目%v的减排量报告%v", "report %[2]v of project %[1]v", project, report)
+	s.add("values", "%v：监测数据（指纹）", "Values of %v (fingerprint)", fingerprint(&tx.FileValues{Years: v.Years}))
+}
+
 func projectFile(s *sheet, f *tx.ProjectFile) {
 	s.about("", "项目%v的减排量报告%v", "report %[2]v of project %[1]v", f.Project, f.Report)
 	if f.Report == 0 {
@@ -72,6 +80,7 @@ func projectFile(s *sheet, f *tx.ProjectFile) {
 	}
 	s.add("state", "%v：状态", "Status of %v", f.State)
 	s.add("tonnes", "%v：减排量", "Reduction in %v", f.Tonnes)
+	s.add("series", "%v：传感器数据（指纹）", "Sensor series of %v (fingerprint)", shortHash(f.Series.GetSha256()))
 	s.add("unanswered", "%v：未答复的意见", "Unanswered comments on %v", f.Unanswered)
 	s.add("reviews", "%v：审核次数", "Reviews of %v", int64(len(f.Reviews)))
 }

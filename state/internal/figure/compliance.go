@@ -40,6 +40,7 @@ var complianceKinds = map[string]Kind{
 	"verification": {name: "emissions", method: public, list: message(func(s *sheet, v *tx.Verification) {
 		s.aboutYear(v.Entity, v.Year)
 		s.add("verified", "%v核查排放量", "Verified emissions for %v", v.Tonnes)
+		s.add("report", "%v核查报告（指纹）", "Verification report for %v (fingerprint)", shortHash(v.ReportSha256))
 	})},
 	"allocation": {name: "allocation", method: public, list: message(func(s *sheet, a *tx.Allocation) {
 		s.about(a.Entity, "%v", "%v", a.Instrument)

@@ -1,6 +1,7 @@
 package figure
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -89,6 +90,9 @@ func report(s *sheet, r *tx.EmissionReport) {
 	s.aboutYear(r.Entity, r.Year)
 	s.add("tonnes", "%v报告排放量", "Reported emissions for %v", r.Tonnes)
 	s.add("version", "%v排放报告的版本", "Version of the report for %v", r.Version)
+	if c := r.WriterCorrection; c != nil {
+		s.add("writer", "%v排放报告更正后的编制单位", "Corrected writer of the report for %v", cmp.Or(c.Writer, r.Entity))
+	}
 }
 
 func verification(s *sheet, r *tx.VerificationReport) {

@@ -4,6 +4,8 @@ package figure
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"reflect"
 	"slices"
@@ -125,6 +127,19 @@ func (s *sheet) addIfSet(name, chinese, english string, value any) {
 	if !reflect.ValueOf(value).IsZero() {
 		s.add(name, chinese, english, value)
 	}
+}
+
+// shortHash is the beginning of a hash, or "" for none.
+func shortHash(sum []byte) string { return hex.EncodeToString(sum[:min(len(sum), 8)]) }
+
+// fingerprint represents values that are too many to list, so that a change of them is noticed. It is "" for none.
+func fingerprint(m rule.Message) string {
+	encoded := rule.Encode(nil, m)
+	if len(encoded) == 0 {
+		return ""
+	}
+	sum := sha256.Sum256(encoded)
+	return shortHash(sum[:])
 }
 
 var units = map[reflect.Type]string{

@@ -19,6 +19,9 @@ var marketKinds = map[string]Kind{
 		s.add("differences", "%v对账差异项数", "Differences in the statements for %v", int64(len(d.Breaks)))
 		s.addIfSet("stated_tonnes", "交易机构报送的%v成交量", "Tonnes that the exchange states for %v", d.Exchange.GetTonnes())
 		s.addIfSet("stated_amount", "交易机构报送的%v成交额", "Amount that the exchange states for %v", d.Exchange.GetAmount())
+		s.addIfSet("stated_trades", "交易机构报送的%v成交笔数", "Trades that the exchange states for %v", d.Exchange.GetTrades())
+		s.addIfSet("stated_holdings", "交易机构报送的%v交易持仓（指纹）", "Holdings that the exchange states for %v (fingerprint)",
+			fingerprint(&tx.StateTotals{Tradable: d.Exchange.GetTradable()}))
 		s.addIfSet("stated_money", "结算银行报送的%v资金总额", "Money that the bank states for %v", d.Bank.GetMoney())
 	})},
 	"instrument": {name: "instrument", method: public, list: message(func(s *sheet, i *tx.CreateInstrument) {
@@ -74,7 +77,10 @@ func session(s *sheet, b *tx.BiddingSession) {
 	s.add("state", "%v的状态", "Status of %v", b.State)
 	s.add("tonnes", "%v的数量", "Tonnes of %v", b.Tonnes)
 	s.add("floor", "%v的底价", "Floor price of %v", b.Floor)
-	s.addIfSet("ceiling", "%v的最高限价", "Highest price of %v", b.Ceiling)
+	s.add("low_floor", "%v的底价低于前收盘价", "Floor of %v below the previous close", b.LowFloor)
+	if !b.Auction {
+		s.addIfSet("ceiling", "%v的最高限价", "Highest price of %v", b.Ceiling)
+	}
 	s.add("mode", "%v的竞价方式", "Pricing of %v", b.Mode)
 	s.add("day", "%v的日期", "Day of %v", b.Day)
 	if b.Until != 0 {
