@@ -293,6 +293,22 @@ def test_repeated_withdrawal(own_net: Network) -> None:
         assert caught.value.receipt.id == stop.id and not client.pending()
 
 
+def test_repeated_withdrawal_of_two_persons(own_net: Network) -> None:
+    exchange = own_net.client("exchange")
+    removal = tx.Operation(remove_all_orders=tx.RemoveAllOrders(all_traders=True, document="D"))
+    prepared = exchange.sign("stop", tx.Prepare(operations=[removal]))
+    approval = Transaction.sign(
+        own_net.genesis, "exchange", "yes", [tx.Approve(prepared=prepared.id)], [own_net.key("exchange-2")]
+    )
+    submit(own_net.client("entity-1"), place(SELL, 7600, 1))
+    for transaction in (prepared, prepared, approval, approval):  # it waits, and then no order is open
+        exchange.submit(transaction)
+    submit(own_net.client("entity-1"), place(SELL, 7600, 1))
+    for transaction in (prepared, approval):
+        with pytest.raises(RepeatedWithdrawal):
+            exchange.submit(transaction)
+
+
 def test_another_transaction_cancels_one_in_doubt(net: Network) -> None:
     firm = net.client("entity-1")
     order = place(SELL, 7600, 1)

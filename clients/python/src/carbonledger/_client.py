@@ -205,7 +205,7 @@ class Client:
     def _check_withdrawals(self, transaction: Transaction, receipt: tx.Receipt, found: bool) -> None:
         """Looks for orders that a withdrawal of all orders would cover if it were new. An exchange sees its market."""
         body = transaction.body
-        for operation in body.operations:
+        for operation in self._carried_out(transaction):
             if operation.HasField("withdraw_all_orders"):
                 cause = self._open_orders(body.party, body.party)
             elif operation.HasField("remove_all_orders"):
@@ -217,6 +217,24 @@ class Client:
             if cause:
                 old = "was booked earlier, and this call changed nothing" if found else "may be an old booking"
                 logging.getLogger("carbonledger").warning("%s %s: %s", body.reference, old, cause)
+
+    def _carried_out(self, transaction: Transaction) -> Iterator[tx.Operation]:
+        """Yields a transaction's operations, and those that it prepared or approved if they have taken effect."""
+        body = transaction.body
+        for operation in body.operations:
+            prepared = transaction.id if operation.HasField("prepare") else operation.approve.prepared
+            if not prepared:
+                yield operation
+                continue
+            request = api.ListPreparedRequest(party=body.party, id=prepared)
+            try:
+                out = self._query(api.ListPrepared, request, _LINEARIZABLE)
+            except (Unavailable, ApiError) as error:
+                logging.getLogger("carbonledger").warning("%s may be an old booking: %s", body.reference, error)
+                continue
+            for record in out.prepared:
+                if record.state == tx.PreparedState.DONE:
+                    yield from record.operations
 
     def _open_orders(self, sender: str, trader: str) -> str:
         if sender != self.party:
