@@ -229,7 +229,7 @@ func TestDryRunOfATakingNamesItsFills(t *testing.T) {
 	m.does("entity-1", "order place CEA23 sell 3,000 --price 84.00")
 	take := m.As("entity-2", strings.Fields("order take CEA23 buy 5,000 --up-to 84.00 --yes --pending "+t.TempDir())...)
 	clitest.RequireShown(t, clitest.Run(append(take, "--dry-run")...).Err,
-		"5,000 t of 5,000 t traded", "3,000 t at 79.00", "2,000 t at 84.00")
+		"5,000 t traded, 0 t stay open", "3,000 t at 79.00", "2,000 t at 84.00")
 	var got previewJSON
 	if err := json.Unmarshal([]byte(clitest.MustRun(t, append(take, "--dry-run", "--json")...)), &got); err != nil ||
 		fmt.Sprint(got.Preview.Orders) != "[{[{79.00} {84.00}]}]" {
@@ -442,4 +442,47 @@ func TestRefusalsAreSentences(t *testing.T) {
 	r = clitest.Run("submit", file, "--api", server.Address())
 	w.equal(r.Code, exit.Rejected)
 	w.shows(r.Err, tx.KeyRevoked.Text(), tx.KeyRevoked.TextChinese())
+}
+
+func TestRequestsOfOneCommandReplaceEachOther(t *testing.T) {
+	longtest.Slow(t)
+	w, dir := newWorld(t), t.TempDir()
+	const warning = "several of these requests change the same figure"
+	var files, ids []string
+	for i, change := range []string{"entity-1 --name Old", "entity-1 --name New", "entity-2 --name Other"} {
+		line := "account change --yes --document D-1 " + change
+		files, ids = append(files, fmt.Sprint(dir, "/", i, ".tx")), append(ids, w.prepares("registry", line))
+		w.do("registry", line, "--out", files[i], "--cosign", w.keyFile("registry-2"))
+	}
+	w.lacks(w.says(exit.BadUsage, "registry/registry-2", "approve", ids[1:]...).Err, warning)
+	w.shows(w.says(exit.BadUsage, "registry/registry-2", "approve", ids[1], ids[0]).Err, warning, `-> "New"`, `-> "Old"`)
+	w.shows(w.says(exit.Done, "registry", "submit", files...).Err, warning)
+	w.shows(w.says(exit.Done, "registry", "submit", files[0]).Err, "Booked at 2024-")
+
+	const restrict = "account restrict entity-2 --yes --document D-2 --restriction "
+	lift, impose := w.prepares("registry", restrict+"none"), w.prepares("registry", restrict+"use")
+	w.shows(w.says(exit.Done, "registry/registry-2", "approve --yes --dry-run", impose, lift).Err, "request 2 has no result")
+}
+
+func TestMergerIsComputedFromMovedBalances(t *testing.T) {
+	longtest.Slow(t)
+	w := newWorld(t)
+	w.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	id := w.do("registry", "account merge --from entity-1 --to entity-2 --document D --yes --send-to region").Request
+	w.Does("bank", "deposit", "--to", "entity-1", "--yuan", "49")
+	w.shows(w.says(exit.Done, "registry/registry-2", sign, id).Err, outdated, "1.00 yuan -> 50.00 yuan")
+}
+
+func TestSignersLearnWhatIsMissing(t *testing.T) {
+	longtest.Slow(t)
+	w, dir := newWorld(t), t.TempDir()
+	w.Does("bank", "deposit", "--to", "entity-2", "--yuan", "1") // height 0 stands for an unknown one
+	w.do("bank", deposit, "--out", dir+"/half.tx")
+	w.shows(w.says(exit.Rejected, "bank", "submit", dir+"/half.tx").Err, "Must still sign 尚须签署: bank")
+	w.shows(w.says(exit.Done, "registry", issue, "--yes", "--prepare", "--pending", dir).Err, "--send-to PARTY")
+
+	const late = "only since it was stored"
+	w.lacks(w.says(exit.Done, "bank/bank-2", "approve --yes --dry-run", w.prepares("bank", deposit)).Err, late)
+	named := w.prepares("bank", deposit, "--reference", "P-1")
+	w.shows(w.says(exit.Done, "bank/bank-2", "approve --yes --dry-run", named).Err, late)
 }

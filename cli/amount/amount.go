@@ -5,11 +5,11 @@ package amount
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 
 	"github.com/spf13/pflag"
@@ -22,15 +22,7 @@ func Grouped(n int64) string { return tx.Grouped(n) }
 func Tonnes(t tx.Tonnes) string { return Grouped(int64(t)) + " t" }
 
 // Yuan is an amount such as 1,234.50 yuan.
-func Yuan(f tx.Fen) string {
-	s := f.String()
-	whole, fen, _ := strings.Cut(s, ".")
-	n, err := strconv.ParseInt(whole, 10, 64)
-	if err != nil || n == 0 {
-		return s + " yuan"
-	}
-	return Grouped(n) + "." + fen + " yuan"
-}
+func Yuan(f tx.Fen) string { return refusal.Show(tx.InFen, int64(f)).String() }
 
 // TonnesInWords shows figures and words, as a cheque does: a slip in one of
 // them is seen in the other.

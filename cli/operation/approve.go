@@ -10,11 +10,15 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/paging"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/previewing"
 	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -83,7 +87,29 @@ func (s *Signing) seePrepared(cmd *cobra.Command, l *looking, id tx.ID) error {
 func preparedText(id tx.ID, p *tx.Prepared, f tx.Founding) string {
 	b := p.Body(f.ChainID)
 	b.Operations = p.Operations
-	return fmt.Sprintf("Prepared as %s: %s", id, sentence.Words.DescribeBody(b, f.Hash.String()))
+	text := fmt.Sprintf("Prepared as %s: %s", id, sentence.Words.DescribeBody(b, f.Hash.String()))
+	if previewing.HeightOf(p.Reference) == 0 {
+		text += "  Changed records are reported only since it was stored, and it may be older. 仅核对其存入账本后的变更。\n"
+	}
+	return text
+}
+
+// conflictingApprovals previews each of a transaction's approvals alone, and warns if one may undo another.
+func (s *Signing) conflictingApprovals(cmd *cobra.Command, f *tx.Founding, body tx.Body) []string {
+	if len(body.Operations) == 1 || s.shown.Verdict != preview.Accepted {
+		return nil
+	}
+	if len(body.Operations) > mostExplained {
+		const note = "carbonledger: note: more than %d approvals are not compared with each other"
+		return []string{fmt.Sprintf(note, mostExplained)}
+	}
+	keys, _ := s.Keys(cmd) // the first preview has opened them
+	var answers []*previewed.Answer
+	for _, approval := range body.Operations {
+		body.Operations = []tx.Operation{approval}
+		answers = append(answers, s.askPreview(cmd, f, inbox.Series{{Body: &body}}, 0, keys...))
+	}
+	return previewed.Conflicts(answers)
 }
 
 func signedText(p *tx.Prepared, signers []string) string {

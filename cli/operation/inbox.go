@@ -207,7 +207,8 @@ it. If the ledger then rejects the transaction, everybody must sign a new one.`,
 	return (&Signing{Flags: g}).commandOnOpen(cmd, func(in *inboxSession, r *inbox.Request) error {
 		in.shown = in.previewRequest(r)
 		printLines(cmd, slices.Concat(in.shown.Lines(), in.shown.Since()))
-		if err := confirmOutdated(cmd, in.shown.Outdated); err != nil {
+		again := func(int) *previewed.Answer { return in.previewRequest(r) }
+		if err := confirmOutdated(cmd, []*previewed.Answer{in.shown}, again); err != nil {
 			return err
 		}
 		if err := in.book(r, *force); err != nil || r.State == inbox.Booked {

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/previewed"
+	"carbonledger/cli/internal/recourse"
 	"carbonledger/internal/correcting"
 	"carbonledger/node/api"
 	"carbonledger/node/api/preview"
@@ -34,6 +35,7 @@ func (s *Signing) showPreview(cmd *cobra.Command, f *tx.Founding, ask previewFun
 			return err
 		}
 	}
+	s.previewAgain = func() *previewed.Answer { return ask(keys...) }
 	s.shown = ask(keys...)
 	printLines(cmd, s.shown.Lines())
 	return nil
@@ -89,6 +91,10 @@ func (s *Signing) sendPreview(cmd *cobra.Command, f *tx.Founding, series inbox.S
 	}
 	answer := &previewed.Answer{PreviewResponse: *out}
 	for i, part := range in.Parts {
+		operations := slices.Concat(series[i].Body.Operations, s.approved)
+		if previewed.MovesAssets(out) && recourse.FromBalances(operations, s.head(cmd, f).GetProtocolVersion()) {
+			answer.FromBalances = true
+		}
 		if out.Verdict == preview.NotChecked && len(part.DryRun) > 0 && s.mayCorrect(series[i].Body) {
 			records, _ := corrected.Preview(ctx, c, part.DryRun) // the answer says that there is no preview
 			answer.Consequences = append(answer.Consequences, records...)
@@ -113,7 +119,7 @@ func (s *Signing) showBooked(cmd *cobra.Command, f *tx.Founding, series inbox.Se
 		notify(cmd, "carbonledger: note: the booked figures cannot be shown: %s", booked.Explanation)
 	case shown && slices.Equal(effects, s.shown.Effects()):
 	case len(effects) > 0:
-		printLines(cmd, append([]string{"Booked 已登记:"}, effects...))
+		printLines(cmd, append([]string{fmt.Sprintf("Booked at %s 已登记:", booked.AsSigned.Time)}, effects...))
 	case shown && len(s.shown.Missing) == 0: // else it waits for approvals
 		notify(cmd, "Unlike its preview, this changed no figure. 与预览不同，此业务未改变任何数值。")
 	}
@@ -121,20 +127,43 @@ func (s *Signing) showBooked(cmd *cobra.Command, f *tx.Founding, series inbox.Se
 
 // suggestSigners says how to collect the signatures that a transaction lacks, if it is about to be sent without them.
 func (s *Signing) suggestSigners(cmd *cobra.Command) {
-	if len(s.shown.Missing) > 0 && s.shown.Verdict != preview.Rejected && s.out == "" && !s.prepare && !s.requesting() &&
-		s.approved == nil {
+	lacks := slices.ContainsFunc(s.shown.Missing, func(m preview.Signer) bool {
+		return m.Party != s.Flags.Party || !s.prepare && s.approved == nil // only colleagues can approve
+	})
+	if lacks && s.shown.Verdict != preview.Rejected && s.out == "" && !s.requesting() {
 		notify(cmd, "carbonledger: note: add further keys with --cosign KEY, or ask for signatures with --send-to PARTY "+
 			"(your own for colleagues)")
 	}
 }
 
-// confirmOutdated asks at a terminal before a complete request undoes newer records. A script goes on.
-func confirmOutdated(cmd *cobra.Command, outdated []preview.Figure) error {
-	if !slices.ContainsFunc(outdated, preview.IsBasis) {
+var errLedgerChanged = errors.New("the ledger changed while the question was open, or no longer answers: " +
+	"run the command again to see the new preview")
+
+// confirmPreviewed asks whether to sign. A person may take long to answer, so it then checks that the preview still holds.
+func (s *Signing) confirmPreviewed(cmd *cobra.Command) error {
+	err := Confirm(cmd, s.Yes)
+	if err != nil || s.Yes || s.dryRun || s.shown == nil || s.shown.Height == 0 || s.shown.Holds(s.previewAgain()) {
+		return err
+	}
+	return fmt.Errorf("nothing was signed: %w", errLedgerChanged)
+}
+
+// confirmOutdated asks at a terminal before complete requests undo newer records. A script goes on.
+func confirmOutdated(cmd *cobra.Command, shown []*previewed.Answer, again func(i int) *previewed.Answer) error {
+	if !slices.ContainsFunc(shown, (*previewed.Answer).IsOutdated) {
 		return nil
 	}
-	if answer, asked := prompt(cmd, "Submit nevertheless? 是否仍要提交？ [y/N] "); asked && !agrees(answer) {
+	answer, asked := prompt(cmd, "Submit nevertheless? 是否仍要提交？ [y/N] ")
+	if !asked {
+		return nil
+	}
+	if !agrees(answer) {
 		return errors.New("nothing was sent")
+	}
+	for i := range shown {
+		if !shown[i].Holds(again(i)) {
+			return fmt.Errorf("nothing was sent: %w", errLedgerChanged)
+		}
 	}
 	return nil
 }

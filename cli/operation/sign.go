@@ -64,6 +64,8 @@ type Signing struct {
 	bookedAt uint64
 	// shown is the ledger's preview, once it has been printed.
 	shown *previewed.Answer
+	// previewAgain repeats the request for shown.
+	previewAgain func() *previewed.Answer
 	// outdated says what has changed since a request was made. It is shown last before the prompt.
 	outdated []string
 	// knownHead is nil if no node answered.
@@ -192,7 +194,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 		return err
 	}
 	if s.approved != nil {
-		s.outdated = s.shown.Since()
+		s.outdated = append(s.shown.Since(), s.conflictingApprovals(cmd, &f, *bodies[0])...)
 	}
 	s.suggestSigners(cmd)
 	files, err := s.planUploads(cmd, slices.Concat(lists...))
@@ -248,7 +250,7 @@ func (s *Signing) Check() error {
 
 // requestHeight is the ledger's height if transactions will wait for other signers, and a node is asked. Otherwise it is 0.
 func (s *Signing) requestHeight(cmd *cobra.Command, f *tx.Founding) uint64 {
-	if s.out == "" && !s.requesting() || s.offline(cmd) {
+	if s.out == "" && !s.requesting() && !s.prepare || s.offline(cmd) {
 		return 0
 	}
 	return s.head(cmd, f).GetHeight()

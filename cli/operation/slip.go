@@ -49,7 +49,7 @@ func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, ope
 	}
 	printLines(cmd, s.outdated)
 	if len(open) == 0 || s.dryRun || slices.Contains(s.unusual, slips.Code()) {
-		return Confirm(cmd, s.Yes)
+		return s.confirmPreviewed(cmd)
 	}
 	want, question := open[0], "Type the value again if it is right. 如确认无误，请再次输入该数值： "
 	if !slips.OnlyValues() {
@@ -61,7 +61,7 @@ func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, ope
 	}
 	if !s.Yes {
 		if answer, asked := prompt(cmd, question); asked && sameValue(answer, want) {
-			return Confirm(cmd, false)
+			return s.confirmPreviewed(cmd)
 		} else if asked {
 			return errors.New("nothing was signed")
 		}

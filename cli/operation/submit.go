@@ -113,7 +113,7 @@ func (s *submission) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	run := newSending(cmd, s, c, j, len(all))
-	if err := confirmOutdated(cmd, run.warnIfOutdated(all)); err != nil {
+	if err := run.review(all); err != nil {
 		return err
 	}
 	return run.all(cmd.Context(), all)

@@ -4,15 +4,16 @@ import (
 	"fmt"
 	"slices"
 
-	"carbonledger/node/api/preview"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/tx"
 )
 
 // mostExplained is how many files submit shows figures for. Each costs two queries, which would slow a bulk submission.
 const mostExplained = 10
 
-// warnIfOutdated says what has changed since the files were made, if the command can read as a party.
-func (r *sending) warnIfOutdated(all []signed) (outdated []preview.Figure) {
+// review says what has changed since the files were made, if the command can read as a party. It shows the preview of
+// only the first file, because the others may depend on it.
+func (r *sending) review(all []signed) error {
 	all = slices.DeleteFunc(slices.Clone(all), func(t signed) bool {
 		return r.journal != nil && r.journal.receipts[t.id.String()].State == entryReceipt
 	})
@@ -31,13 +32,17 @@ func (r *sending) warnIfOutdated(all []signed) (outdated []preview.Figure) {
 		return nil
 	}
 	r.reader, r.founding = &Signing{Flags: g, Yes: true}, f
-	for _, t := range all {
-		series := seriesOf(t)
-		answer := r.reader.askPreview(r.cmd, &f, series, 0)
-		printLines(r.cmd, answer.Since())
-		outdated = append(outdated, answer.Outdated...)
+	ask := func(i int) *previewed.Answer { return r.reader.askPreview(r.cmd, &f, seriesOf(all[i]), 0) }
+	answers := make([]*previewed.Answer, len(all))
+	for i := range all {
+		answers[i] = ask(i)
+		if i == 0 && !answers[i].Booked {
+			printLines(r.cmd, append([]string{all[i].file + ":"}, answers[i].Lines()...))
+		}
+		printLines(r.cmd, answers[i].Since())
 	}
-	return outdated
+	printLines(r.cmd, previewed.Conflicts(answers)) // no question: a correct batch can change one figure twice
+	return confirmOutdated(r.cmd, answers, ask)
 }
 
 // showEffects prints what an accepted transaction has booked.

@@ -46,6 +46,11 @@ func (v *visit) confirmation(d *draft.Draft) []page.Block {
 		o.result("账本已登记：%v。", "The ledger has carried this out: %v.", v.verbOf(done))
 	}
 	blocks := []page.Block{&page.Confirmation{Title: cmp.Or(o.title, v.T("已登记", "Booked")), Text: strings.Join(o.results, "\n")}}
+	if m := o.repetition(d, done); m != nil && m.Lines != nil {
+		blocks[0] = m // orders may be open, so nothing is confirmed
+	} else if m != nil {
+		blocks = append([]page.Block{m}, blocks...)
+	}
 	if o.steps != nil {
 		blocks = append(blocks, page.Heading(v.T("下一步", "What happens next")), page.Paragraph(strings.Join(o.steps, "\n")))
 	}

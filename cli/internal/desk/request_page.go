@@ -124,6 +124,9 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 // heldMessage explains why the ledger does not accept a request at the moment.
 func (v *visit) heldMessage(no *tx.Rejection, operations []tx.Operation) *page.Message {
 	m := v.explainRejection(no, operations)
+	if no.Reason == tx.ReferenceReused { // that never ends
+		return m
+	}
 	m.Tone, m.Title = page.Waiting, v.T("账本暂不受理：%v", "Refused for now: %v", m.Title)
 	m.Lines = slices.Insert(m.Lines, 0,
 		v.T("签名保留至签署期限。原因消除后，请在“复核与会签”中提交，无须重新签名。",

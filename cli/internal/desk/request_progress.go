@@ -186,7 +186,7 @@ func (v *visit) nextText(r *request) string {
 	case r.prepared != nil:
 		return v.T("本单位同事（共需%v人）", "A colleague (%v people needed)", r.prepared.Persons)
 	case r.complete() && r.progress.Refusal != nil:
-		return v.T("账本暂不受理：%v", "Refused for now: %v", v.explainRejection(r.progress.Refusal, nil).Title)
+		return v.heldMessage(r.progress.Refusal, nil).Title
 	case r.untried() && !r.complete():
 		return v.T("含命令行签名，须人工确认是否签齐", "Signed on the command line: check whether everybody has signed")
 	}

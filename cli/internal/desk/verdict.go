@@ -6,10 +6,10 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/previewed"
+	"carbonledger/cli/internal/recourse"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api/preview"
-	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -56,12 +56,10 @@ func (v *visit) explanation(p *preview.PreviewResponse) string {
 	return v.T("%v。", "%v.", text(p.ExplanationChinese, term.Capitalize(p.Explanation)))
 }
 
-// finalOperations are those of a draft that nothing undoes, except the market's, whose terms are in their fields.
+// finalOperations are those of a draft that nothing undoes.
 func finalOperations(d *draft.Draft, version uint32) []tx.Operation {
 	return slices.DeleteFunc(slices.Clone(principal(effective(d))), func(op tx.Operation) bool {
-		r := rule.For(&op)
-		market := r.Right&tx.RightTrade != 0 || slices.Equal(r.Roles, rule.Exchange)
-		return market || len(r.WaysOut(max(version, r.Since))[0].By) > 0
+		return !recourse.IsFinal(&op, version)
 	})
 }
 
@@ -94,10 +92,7 @@ func (v *visit) unknownResult(d *draft.Draft, final []tx.Operation) *page.Messag
 // outdated warns of changed figures that a request replaces or computes from, and notes balances that have merely moved.
 func (v *visit) outdated(d *draft.Draft, final []tx.Operation) (blocks []page.Block) {
 	const most = 12
-	// One that names no tonnes, such as a merger, takes them from the balances.
-	computes := slices.ContainsFunc(final, func(op tx.Operation) bool {
-		return signed.Get[tx.Tonnes](form.Message(&op), "Tonnes") == 0
-	})
+	computes := previewed.MovesAssets(d.Preview) && recourse.FromBalances(final, v.head.ProtocolVersion)
 	warning := &page.Message{Tone: page.Bad,
 		Title: v.T("此业务发起后，所涉数值已有变动。", "Figures have changed since this request was made.")}
 	note := &page.Message{Title: v.T("此业务发起后，余额有增减。", "Balances have moved since this request was made.")}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/cli/clitest"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
@@ -145,5 +146,27 @@ func TestFiguresAreGroupedAndOrdersComeLast(t *testing.T) {
 	text = clerk.editGrid(clerk.get(gridForm), gridCell(11, coal), "102000").text()
 	if !regexp.MustCompile(`11月排放量（吨） \d+,\d{3}\S* \d+,\d{3}`).MatchString(text) {
 		t.Errorf("the month's emissions have no thousands separators: %s", text)
+	}
+}
+
+func TestRepeatedWithdrawalIsNoSuccess(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	n := shortFirm(t)
+	const order, failure = "entity-1 order place CEA23 buy 7 --price 78.00", "withdrew nothing now"
+	n.run(order)
+	file := n.Signs("entity-1", "order", "withdraw-all")
+	p := n.person("entity-1")
+	open := func() shown { return p.propose("en/review/file", "request-content", "@"+file) }
+	check := open()
+	clitest.MustRun(t, "submit", file, "--api", n.Address)
+	receipt := p.post(check.path)
+	contains(t, receipt.text(), "Booked earlier", "This request changed nothing")
+	p.doesNotSee(receipt, failure)
+
+	n.run(order)
+	for _, s := range []shown{p.get(check.path), open()} {
+		contains(t, s.text(), failure, "Orders are open")
+		p.doesNotSee(s, "has carried this out")
 	}
 }

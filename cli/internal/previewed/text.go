@@ -21,6 +21,8 @@ type Answer struct {
 	preview.PreviewResponse
 	// Consequences are the corrections that the ledger's older query gives where there is no preview.
 	Consequences []tx.CorrectionRecord
+	// FromBalances is set if the amounts follow from balances, so that a moved one outdates the request.
+	FromBalances bool
 }
 
 // None returns an answer without a preview, with the cause as its explanation.
@@ -51,8 +53,8 @@ func (a *Answer) Lines() (lines []string) {
 		lines = append(lines, "  "+explanation)
 	}
 	for _, o := range a.Orders {
-		lines = append(lines, fmt.Sprintf("  order 申报 %s of %s: %s of %s traded",
-			o.Reference, o.Party, amount.Tonnes(o.Filled), amount.Tonnes(o.Filled+o.Remaining)))
+		lines = append(lines, fmt.Sprintf("  order 申报 %s of %s: %s traded, %s stay open",
+			o.Reference, o.Party, amount.Tonnes(o.Filled), amount.Tonnes(o.Remaining)))
 		for _, f := range o.Fills {
 			lines = append(lines, fmt.Sprintf("    fill 成交: %s at %s, fee %s",
 				amount.Tonnes(f.Tonnes), f.Price, amount.Yuan(f.Fee)))
@@ -122,7 +124,7 @@ func (a *Answer) Since() (lines []string) {
 	}
 	var balances, bases []preview.Figure
 	for _, f := range a.Outdated {
-		if preview.IsBasis(f) {
+		if a.isBasis(f) {
 			bases = append(bases, f)
 		} else {
 			balances = append(balances, f)
@@ -134,8 +136,8 @@ func (a *Answer) Since() (lines []string) {
 	}
 	if len(bases) > 0 {
 		lines = append(lines, fmt.Sprintf("carbonledger: warning: OUTDATED REQUEST: these records have changed since it "+
-			"was made at height %d (earlier -> now), and it may undo that. "+
-			"此请求发起后，以下记录已变更（此前 -> 现在），签署可能覆盖该变更。", a.SinceHeight))
+			"was made at height %d (earlier -> now), and it may undo or overlook that. "+
+			"此请求发起后，以下记录已变更（此前 -> 现在），签署可能覆盖或忽略该变更。", a.SinceHeight))
 	}
 	return append(lines, figureLines(bases)...)
 }

@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/yearparts"
+	"carbonledger/node/api"
 	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
@@ -85,6 +86,8 @@ type Part struct {
 	Body    tx.Body
 	ID      tx.ID
 	Receipt *tx.Receipt
+	// Booking says whether this draft booked the transaction or found it booked.
+	Booking api.Booking
 	// signed has the body's exact bytes, and the signatures so far.
 	signed tx.Transaction
 	// dry are signatures of the same keys that are valid only for a dry run.

@@ -169,7 +169,7 @@ func (s *Store) check(ctx context.Context, d *Draft, p *Part) (*tx.Rejection, er
 		}
 	}
 	if r := &out.Receipt; r.Index > 0 && r.Height <= out.Height && bytes.Equal(r.Id, p.ID[:]) {
-		p.Receipt = r // somebody has submitted this file already
+		p.Receipt, p.Booking = r, api.BookingFound // somebody has submitted this file already
 	}
 	if out.Receipt.Reason == tx.WorkLimit { // earlier protocol versions cut off only the dry run
 		if version, err := s.Version(ctx); err != nil || version < state.WorkLimitsSince {

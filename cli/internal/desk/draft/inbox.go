@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/node/api"
 	"carbonledger/node/api/preview"
 	"carbonledger/tx"
@@ -92,17 +93,22 @@ func (s *Store) Submit(ctx context.Context, d *Draft, unchecked bool, shown uint
 	defer s.signing.Unlock()
 	d.Height = cmp.Or(shown, d.Height)
 	d.ID, d.Created, d.Signed, d.Delivered, d.Awaited = newID(), time.Now(), time.Now(), true, nil
+	version, err := s.Version(ctx)
+	if err != nil {
+		return err
+	}
 	switch err := s.assess(ctx, d); {
 	case err != nil:
 		return err
 	case d.State == Answered:
 	case d.Refusal != nil || d.Route == Circulate || d.Route == Unchecked && !unchecked:
 		return ErrNotReady
-	case slices.ContainsFunc(d.Preview.GetOutdated(), preview.IsBasis):
+	case slices.ContainsFunc(d.Preview.GetOutdated(), preview.IsBasis),
+		len(d.Preview.GetOutdated()) > 0 && previewed.MovesAssets(d.Preview) && s.Final(d, version):
 		return ErrChanged
 	default:
 		d.State = Unconfirmed
-		d.Failure = s.send(d)
+		d.Failure = s.send(d, false)
 	}
 	s.put(d)
 	return nil

@@ -3,10 +3,9 @@ package draft
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
-	"strconv"
 
+	"carbonledger/cli/internal/previewed"
 	"carbonledger/node/api/preview"
 )
 
@@ -24,11 +23,14 @@ func (s *Store) stillCurrent(d *Draft, confirmed uint64) error {
 	}
 	ctx, shown := context.Background(), d.Preview
 	now, err := s.preview(ctx, d, shown.Height)
-	if err != nil || now.Booked {
+	if err != nil {
 		return err
 	}
-	if now.Verdict == shown.Verdict && !slices.ContainsFunc(now.Outdated, preview.IsBasis) &&
-		maps.Equal(effect(now), effect(shown)) {
+	if now.Booked { // somebody has submitted it while the page was open
+		d.Preview = now
+		return nil
+	}
+	if previewed.SameEffect(shown, now) && !slices.ContainsFunc(now.Outdated, preview.IsBasis) {
 		return nil
 	}
 	revised := d.clone()
@@ -41,24 +43,4 @@ func (s *Store) stillCurrent(d *Draft, confirmed uint64) error {
 	revised.Revised = true
 	*d = revised
 	return ErrChanged
-}
-
-// effect returns what a preview changes: by how much for a balance, and with both values for other figures. It leaves
-// out times, and is nil if orders are involved: the book may change at any moment, and their limits protect the signer.
-func effect(p *preview.PreviewResponse) map[preview.Figure]bool {
-	all := map[preview.Figure]bool{}
-	for _, f := range p.Changes {
-		if f.Kind == "order" {
-			return nil
-		}
-		if !preview.IsBasis(f) {
-			before, _ := strconv.ParseInt(f.Before, 10, 64) // no value counts as 0
-			after, _ := strconv.ParseInt(f.After, 10, 64)
-			f.Before, f.After = "", strconv.FormatInt(after-before, 10)
-		}
-		if f.Unit != "instant" {
-			all[f] = true
-		}
-	}
-	return all
 }

@@ -54,7 +54,7 @@ func (s *Store) Sign(id string, choice Choice) error {
 	case !ok:
 		return ErrUnknown
 	case d.State == Unconfirmed:
-		d.Failure = s.send(&d)
+		d.Failure = s.send(&d, true)
 		s.put(&d)
 		return nil
 	case d.Undelivered():
@@ -129,7 +129,7 @@ func (s *Store) forward(d *Draft, choice Choice) error {
 	}
 	d.State, d.Failure = Unconfirmed, nil
 	s.put(d)
-	err := s.send(d)
+	err := s.send(d, false)
 	if err != nil && d.Parts[0].Receipt == nil && !errors.Is(err, api.ErrUnknownOutcome) {
 		d.State = before
 		return errors.Join(err, s.discard(d.Parts))
@@ -137,8 +137,9 @@ func (s *Store) forward(d *Draft, choice Choice) error {
 	return err
 }
 
-// send submits the parts that have no receipt, up to the first rejection.
-func (s *Store) send(d *Draft) error {
+// send submits the parts that have no receipt, up to the first rejection. again says that an earlier attempt may have
+// arrived.
+func (s *Store) send(d *Draft, again bool) error {
 	for i := range d.Parts {
 		p := &d.Parts[i]
 		if p.Receipt != nil {
@@ -149,12 +150,18 @@ func (s *Store) send(d *Draft) error {
 			return err
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), s.Timeout)
-		receipts, err := s.Ledger.Submit(ctx, [][]byte{raw})
+		answers, err := s.Ledger.SubmitDetailed(ctx, [][]byte{raw})
 		cancel()
 		if err != nil {
 			return err
 		}
-		if p.Receipt = &receipts[0]; p.Receipt.Reason != tx.Accepted {
+		answer := &answers[0]
+		answer.Retried = answer.Retried || again
+		p.Receipt, p.Booking = &answer.Receipt, answer.Booking(0)
+		if d.Preview.GetBooked() {
+			p.Booking = api.BookingFound
+		}
+		if p.Receipt.Reason != tx.Accepted {
 			break
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // Ledger is the part of api.Client that drafts need.
 type Ledger interface {
 	Check(context.Context, *api.CheckRequest) (*api.CheckResponse, error)
-	Submit(context.Context, [][]byte) ([]tx.Receipt, error)
+	SubmitDetailed(context.Context, [][]byte) ([]api.Answer, error)
 }
 
 // Config says who signs, and for which network.
