@@ -4,7 +4,6 @@ package binary
 
 import (
 	"flag"
-	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -58,11 +57,7 @@ func TestDemoPictures(t *testing.T) {
 		t.Skip("needs -rewrite-pictures")
 	}
 	browser := browsertest.Start(t)
-	k := keepDemo(t, "2024-01", "--scenario", "2024")
-	for month := 2; month <= 12; month++ { // a busy machine needs more than one wait for the year
-		k.AwaitLog(fmt.Sprintf("2024-%02d", month))
-	}
-	k.AwaitLog("Bring a validator back")
+	k := keepDemo(t, "Bring a validator back", "--scenario", "2024")
 	lobby := regexp.MustCompile(`http://\S+/desks`).FindString(k.Log())
 	for _, tour := range pictureTours {
 		t.Run(tour.party, func(t *testing.T) {

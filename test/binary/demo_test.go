@@ -31,13 +31,25 @@ func smallScenario(t *testing.T) string {
 	return file
 }
 
+// longLease is the setting for validators that the program starts itself. With their own lease, a busy machine deposes
+// one leader after the other.
+var longLease = "CARBONLEDGER_LEASE=" + process.LongLease.String()
+
+// playTimeout bounds a command that starts a cluster and plays a whole scenario. Patience is meant for one step.
+const playTimeout = 5 * process.Patience
+
+// player runs such commands.
+func player(t *testing.T) process.Runner {
+	return process.Runner{T: t, Env: []string{longLease}, Timeout: playTimeout}
+}
+
 // TestDemoOfAnotherYear: a scenario file with other numbers plays, loses a site
 // and no transaction, and passes its audit; a figure that does not come out is
 // named.
 func TestDemoOfAnotherYear(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "demo")
-	r := process.Run(t, "demo", "--scenario", smallScenario(t), "--seed", "5", "--data", dir, "--json").Want(0).JSON()
+	r := player(t).Run("demo", "--scenario", smallScenario(t), "--seed", "5", "--data", dir, "--json").Want(0).JSON()
 	for name, want := range map[string]any{
 		"figures": 21.0, "figures_equal": 21.0, "transactions_lost": 0.0, "audit": "passed", "engine": "ledger",
 		// 48 entities, of which one is not allocated twice. In 2030 all goes through the provinces.
@@ -74,7 +86,7 @@ func TestDemoOfAnotherYear(t *testing.T) {
 		}
 	}
 	write(`trading_days = "39"`, `trading_days = "40"`)
-	out := process.Run(t, "demo", "--scenario", other, "--engine", "exchange").Want(1, "1 of 21 figures differ").Stdout
+	out := player(t).Run("demo", "--scenario", other, "--engine", "exchange").Want(1, "1 of 21 figures differ").Stdout
 	for line := range strings.Lines(out) {
 		if strings.Contains(line, "  trading days ") && !strings.HasSuffix(strings.TrimSpace(line), "no") {
 			t.Errorf("the row that differs says %q", line)
@@ -109,7 +121,7 @@ func keepDemo(t *testing.T, text string, flags ...string) *kept {
 			}
 		}
 	})
-	k.Process = process.Runner{T: t}.Spawn("demo", append([]string{"demo", "--keep", "--data", k.dir}, flags...)...)
+	k.Process = player(t).Spawn("demo", append([]string{"demo", "--keep", "--data", k.dir}, flags...)...)
 	k.AwaitLog(text)
 	return k
 }
@@ -186,7 +198,7 @@ func TestDemoKept(t *testing.T) {
 		}
 	}
 	cutFromPage(t, said)
-	// The demo chooses its own lease, so an election may be under way.
+	// Leadership may be returning to the primary site.
 	leader := process.Await(t, "a leader while any site may fail", func() (string, error) {
 		r := k.at(t, "auditor", "status", "--check")
 		if err := r.Err(); err != nil {
@@ -207,7 +219,7 @@ func TestDemoKept(t *testing.T) {
 	receipt := k.at(t, "bank", "deposit", "--to", "kee-01", "--yuan", "1.00", "--cosign", filepath.Join(k.dir, "keys", "bank-2.key"), "--yes", "--json").Want(0).JSON()
 	for i := range lost {
 		name := site + "-" + strconv.Itoa(i+1)
-		process.Runner{T: t}.Spawn(name, "node", "--config", filepath.Join(k.dir, name+".toml"))
+		player(t).Spawn(name, "node", "--config", filepath.Join(k.dir, name+".toml"))
 		api := configured(t, filepath.Join(k.dir, name+".toml"), "api-listen")
 		process.Until(t, name+" catches up", func() error {
 			return process.Run(t, "receipt", receipt["id"].(string), "--api", api, "--timeout", "1s").Err()

@@ -51,7 +51,8 @@ func atTerminal(t *testing.T, args ...string) *terminal {
 	if err := pty.Setsize(s.typed, &pty.Winsize{Rows: uint16(len(s.rows)), Cols: terminalColumns}); err != nil {
 		t.Fatal(err)
 	}
-	s.program.Dir, s.program.Env = s.dir, []string{"TERM=xterm", "HOME=" + s.dir, "TMPDIR=" + s.temporary}
+	s.program.Dir = s.dir
+	s.program.Env = []string{"TERM=xterm", "HOME=" + s.dir, "TMPDIR=" + s.temporary, longLease}
 	s.program.Stdin, s.program.Stdout, s.program.Stderr = s.tty, s.tty, s.tty
 	s.program.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	if err := s.program.Start(); err != nil {
@@ -158,7 +159,7 @@ func (s *terminal) String() string {
 // await waits for a text and returns the screen with it.
 func (s *terminal) await(t *testing.T, text string) (screen string) {
 	t.Helper()
-	return process.Await(t, "the screen shows "+text, func() (string, error) {
+	return process.AwaitWithin(t, playTimeout, "the screen shows "+text, func() (string, error) {
 		if screen := s.String(); strings.Contains(screen, text) {
 			return screen, nil
 		}

@@ -28,7 +28,7 @@ type Runner struct {
 	Dir string
 	// Env is added to PATH, HOME and TMPDIR. Nothing else is inherited from the test.
 	Env []string
-	// Timeout bounds Run and Shell. The default is Patience.
+	// Timeout bounds Run, Shell, and AwaitLog of a process from Spawn. The default is Patience.
 	Timeout time.Duration
 }
 

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
 	"carbonledger/cli/local"
 )
@@ -29,7 +30,9 @@ type Process struct {
 	command *exec.Cmd
 	// logStart is the size of the log before this process.
 	logStart int64
-	done     chan struct{}
+	// logTimeout bounds AwaitLog.
+	logTimeout time.Duration
+	done       chan struct{}
 	// exitExpected is set once the test has ended the process or waited for its end.
 	exitExpected, paused atomic.Bool
 }
@@ -60,7 +63,10 @@ func (r Runner) spawn(name, logFile string, args []string) *Process {
 	if err := errors.Join(seekErr, pipeErr, c.Start()); err != nil {
 		r.T.Fatalf("start %s: %v", name, err)
 	}
-	p := &Process{Name: name, logFile: logFile, t: r.T, command: c, logStart: start, done: make(chan struct{})}
+	p := &Process{
+		Name: name, logFile: logFile, t: r.T, command: c, logStart: start, logTimeout: cmp.Or(r.Timeout, Patience),
+		done: make(chan struct{}),
+	}
 	go func() {
 		defer close(p.done)
 		_ = c.Wait() // AwaitExit reports the exit code
@@ -130,15 +136,15 @@ func (p *Process) Tail() string {
 func (p *Process) AwaitLog(texts ...string) {
 	p.t.Helper()
 	for _, text := range texts {
-		Until(p.t, fmt.Sprintf("%s prints %q", p.Name, text), func() error {
+		AwaitWithin(p.t, p.logTimeout, fmt.Sprintf("%s prints %q", p.Name, text), func() (any, error) {
 			running := p.Running()
 			if strings.Contains(p.Log(), text) {
-				return nil
+				return nil, nil
 			}
 			if !running {
 				p.t.Fatalf("%s ended without printing %q:\n%s", p.Name, text, p.Tail())
 			}
-			return errors.New(p.Tail())
+			return nil, errors.New(p.Tail())
 		})
 	}
 }
