@@ -95,7 +95,10 @@ func TestListedTrading(t *testing.T) {
 	m.fails("entity-2", "order take CEA99 buy 10 --up-to 79.00", exit.Failed, "no instrument")
 	m.does("entity-2", "order take CEA23 buy 5,000 --up-to 84.00 --reference B-1", "order 4 (B-1) is filled: 5,000 t of 5,000 t")
 	m.does("timekeeper", "clock set 2024-01-02T13:06:00+08:00")
-	m.does("entity-2", "order take CEA23 buy 5,000 --up-to 84.00 --partial", "is filled: 1,000 t of 1,000 t")
+	const partial = "order take CEA23 buy 5,000 --up-to 84.00 --partial"
+	dry := clitest.Run(m.As("entity-2", strings.Fields(partial+" --dry-run")...)...)
+	m.contains(partial, dry.Err, []string{"only 1,000 t of the 5,000 t"})
+	m.does("entity-2", partial, "is filled: 1,000 t of 1,000 t")
 	m.does("exchange", "order remove S-3 --trader entity-1 --document T-1")
 
 	m.shows("", "tape --limit 1 --all", `"price":"79.00","tonnes":3000`, `"number":3`)
