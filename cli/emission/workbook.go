@@ -272,32 +272,20 @@ func (s *sheet) checkMonth(filing *tx.FileEvidence, onLedger *tx.EmissionYear, f
 		row := s.cells[place{filing.Facility, fmt.Sprint(filing.Month), r.Field}].Number
 		m.Cells = append(m.Cells, CheckedCell{Row: row, Path: r.Field, Field: field, Value: r.Value})
 	}
-	in := &edition.Filing{Month: filing.Month, Readings: filing.Readings, Plan: s.plan, Filed: today}
-	in.Other = func(year tx.Year, month uint32) *tx.Evidence {
-		for i := range slices.Backward(filed) {
-			if e := &filed[i]; e.Facility == filing.Facility && e.Year == year && e.Month == month {
-				return e
-			}
-		}
-		return nil
-	}
-	if earlier := in.Other(s.year, filing.Month); earlier != nil {
-		in.Filed = earlier.Filed
-	}
+	plan := s.plan
 	if onLedger.Plan != nil {
-		in.Plan = onLedger.Plan.Items
+		plan = onLedger.Plan.Items
 	}
 	var no *edition.Refusal
+	facility := &tx.Facility{Id: filing.Facility, Sector: declared.Sector, Values: declared.Values}
 	if i := slices.IndexFunc(onLedger.Facilities, func(f tx.Facility) bool { return f.Id == filing.Facility }); i >= 0 {
-		in.Facility = &onLedger.Facilities[i]
+		facility = &onLedger.Facilities[i]
 	} else {
-		in.Facility = &tx.Facility{Id: filing.Facility, Sector: declared.Sector, Values: declared.Values}
-		in.Facility.Computed, no = s.edition.Facility(declared.Sector, declared.Values)
+		facility.Computed, no = s.edition.Facility(declared.Sector, declared.Values)
 	}
-	evidence := tx.Evidence{Year: s.year, Facility: filing.Facility, Month: filing.Month,
-		Readings: filing.Readings, Filed: in.Filed}
+	var evidence tx.Evidence
 	if no == nil {
-		evidence.Computed, evidence.Flags, no = s.edition.Month(in)
+		_, evidence, no = emissionyear.Month(s.edition, facility, plan, filed, filing, today)
 	}
 	if m.Emissions = emissionOf(&evidence); no != nil {
 		m.addRefusal(s, no)

@@ -43,10 +43,13 @@ func (v *visit) correctionsTable(title page.Text, records []tx.CorrectionRecord)
 			if c.Name == "grid" {
 				before, after = signed.GridLabel(v.Language, before), signed.GridLabel(v.Language, after)
 			}
-			t.Row(entry, name, before, after)
-			if !v.in.Values.Has(downloadKey) {
-				entry = page.Cell{Text: page.Ditto}
+			if v.in.Values.Has(downloadKey) {
+				t.Row(entry, name, before, after)
+				continue
 			}
+			change := v.difference(preview.Figure{Unit: c.Unit, Before: c.Before, After: c.After})
+			t.Row(entry, name, before, page.Cell{Text: after, Note: change})
+			entry = page.Cell{Text: page.Ditto}
 		}
 	}
 	return t

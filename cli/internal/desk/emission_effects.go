@@ -118,14 +118,7 @@ func (v *visit) resultFigures(y *companyYear, r *tx.VerificationReport) page.Fig
 		figures = append(figures, page.Figure{Label: v.T("此前确认", "Confirmed before"), Value: v.Show(before)})
 	}
 	return append(figures, page.Figure{Label: v.T("核查排放量", "Verified"), Value: v.Show(r.Tonnes)},
-		page.Figure{Label: change, Value: v.tonnesChange(r.Tonnes - before)})
-}
-
-func (v *visit) tonnesChange(t tx.Tonnes) string {
-	if t > 0 {
-		return "+" + v.Show(t)
-	}
-	return v.Show(t)
+		page.Figure{Label: change, Value: withSign(v, r.Tonnes-before)})
 }
 
 // verificationEffects shows the verifications that a draft submits, confirms or disputes.
@@ -160,26 +153,6 @@ func (v *visit) verificationEffects(d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-// estimatedVerification computes a verification at the desk. That of a large company is too much work for a preview.
-func (v *visit) estimatedVerification(o *tx.SubmitVerification) []page.Block {
-	y := v.companyYear(o.Entity, o.Year)
-	if y == nil || y.Report == nil {
-		return nil
-	}
-	verified, sum, no := emissionyear.Verify(y.edition, y.number, y.annuals(), o.Corrections)
-	if no != nil {
-		return v.noResult(v.refusalText(y, no))
-	}
-	r := &tx.VerificationReport{Corrections: o.Corrections, Tonnes: sum}
-	for _, f := range verified {
-		r.Results = append(r.Results, f.Result)
-	}
-	note := page.Paragraph(v.T("以下结果由本工作台计算，未经账本预览。",
-		"This desk has computed the following, without a preview."))
-	details := v.verificationDetails(y, r, verified, v.yearName(y.company, y.year))
-	return append([]page.Block{note, v.resultFigures(y, r)}, details...)
-}
-
 func (v *visit) objectionEffect(r *tx.VerificationReport) *page.Message {
 	outcome := text("异议不成立：已确认的%v维持不变。", "Dismissed: the confirmed %v stand.")
 	if r.Objection.GetDecided() == 0 {
@@ -194,6 +167,9 @@ func (v *visit) objectionEffect(r *tx.VerificationReport) *page.Message {
 
 // monthEffects compares the months that a draft files with those that they replace. A form files one company's year.
 func (v *visit) monthEffects(d *draft.Draft) []page.Block {
+	if d.Preview.GetVerdict() == preview.NotChecked && d.State == draft.Unsigned {
+		return v.estimatedMonths(d)
+	}
 	months := written[tx.Evidence](v, d.Preview)
 	if len(months) == 0 {
 		return nil
@@ -202,6 +178,12 @@ func (v *visit) monthEffects(d *draft.Draft) []page.Block {
 	if y == nil {
 		return nil
 	}
+	return v.comparedMonths(y, months, effective(d))
+}
+
+// comparedMonths shows months beside those that they replace. y has no months yet.
+func (v *visit) comparedMonths(y *companyYear, months []preview.Change[tx.Evidence], operations []tx.Operation,
+) []page.Block {
 	t := v.table(text("各月排放量（吨）", "Emissions by month (t)"),
 		text("设施与月份|此前存证|本次存证|增减", "Facility and month|Filed before|This filing|Change"))
 	found, after := doubts{months: map[string][]string{}}, &companyYear{EmissionYear: y.EmissionYear}
@@ -213,5 +195,5 @@ func (v *visit) monthEffects(d *draft.Draft) []page.Block {
 			y.evidence = append(y.evidence, *c.Before)
 		}
 	}
-	return slices.Concat(found.warning(v), v.signedGrids(y, after, effective(d)), []page.Block{t})
+	return slices.Concat(found.warning(v), v.signedGrids(y, after, operations), []page.Block{t})
 }

@@ -3,6 +3,7 @@ package desk_test
 import (
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"carbonledger/internal/longtest"
@@ -23,6 +24,30 @@ func filedMonths(t *testing.T) (*network, string) {
 func (p *person) reviewed() shown {
 	id := regexp.MustCompile(`review\?id=\w+`).FindString(p.get("zh/review").html)
 	return p.propose("zh/"+id, "do", "approve")
+}
+
+// A filing can be too large for a preview. The desk then shows the same tables, and says who computed them.
+func TestMonthsWithoutAPreview(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	n, sheet := monthlyFolders(t)
+	n.run("entity-1 emission file month --month 1,2,3 " + sheet)
+	changed := editedCopy(t, sheet, ",8,heat,0,", ",8,heat,5,")
+	p := n.person("entity-1")
+	filings := p.gridOperations(p.postFolder("en/emissions/file/evidence", filepath.Dir(sheet), "month", "all",
+		"sheet-content", "@"+changed))
+	page := func() string { return mainText(p.desk.PreviewPage("entity-1", "en", filings...)) }
+	previewed := page()
+	tables := regexp.MustCompile(`unit-1 \(power\) by month .* unit-1, month 12 – 206,093`).FindString(previewed)
+	contains(t, tables, "month 3 194,315 194,315 0", "month 7 – 210,019")
+	const warning = "these will open findings unit-1, month 8: "
+	contains(t, previewed, warning)
+	const note = "This desk has computed the following"
+	if strings.Contains(previewed, note) {
+		t.Error("the ledger's preview is called the desk's")
+	}
+	p.desk.LosePreviews()
+	contains(t, page(), note, tables, warning)
 }
 
 func TestEverySignerSeesTheTonnes(t *testing.T) {
@@ -92,5 +117,5 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 
 	n.run("verifier verification record --entity entity-2 --year 2023 --tonnes 85,000 --report " + zeroHash)
 	contains(t, officer.propose("zh/actions/CorrectEmissions", "Entity", "entity-2", "Year", "2023", "Tonnes", "80000",
-		"ReportSha256", "@"+sheet, "Document", "K-1", "Reason", "复查").text(), "85,000吨 80,000吨")
+		"ReportSha256", "@"+sheet, "Document", "K-1", "Reason", "复查").text(), "85,000吨 80,000吨 −5,000吨")
 }

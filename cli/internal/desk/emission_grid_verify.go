@@ -176,7 +176,7 @@ func (e *gridEditor) verifyBlocks(verified *emissionyear.Verified) (blocks []pag
 		tonnes, blocks = tonnesOfMonths(verified.Corrected.Months), append([]page.Block{page.Figures{
 			{Label: v.T("%v报告排放量", "Reported for %v", g.Id), Value: v.Show(reported)},
 			{Label: v.T("核查排放量", "Verified"), Value: v.Show(verified.Result.Tonnes)},
-			{Label: v.T("较报告增减", "Change"), Value: v.tonnesChange(verified.Result.Tonnes - reported)},
+			{Label: v.T("较报告增减", "Change"), Value: withSign(v, verified.Result.Tonnes-reported)},
 		}}, v.brokenRules(y, []emissionyear.Verified{*verified})...)
 	}
 	grid.Groups = append(grid.Groups, page.GridGroup{Rows: append(

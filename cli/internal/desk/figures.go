@@ -24,17 +24,21 @@ func (v *visit) effects(d *draft.Draft) []page.Block {
 	} else if p.GetVerdict() != preview.Accepted {
 		return append(known.afterSettlement(p), v.consequences(d)...)
 	}
-	t := v.table(text("办理前后", "Before and after"), text("项目|现在|办理后", "Figure|Now|After"))
+	t := v.table(text("办理前后", "Before and after"), text("项目|现在|办理后|增减", "Figure|Now|After|Change"))
 	if p.Booked {
 		t.Columns[1] = v.T("办理前", "Before")
 	}
+	if !slices.ContainsFunc(p.Changes, func(f preview.Figure) bool { return v.difference(f) != "" }) {
+		t.Columns = t.Columns[:3]
+	}
 	words := slices.ContainsFunc(p.Changes, func(f preview.Figure) bool { return f.Unit != "t" && f.Unit != "fen" })
 	for _, f := range v.ownFirst(p.Changes) {
-		if name, before, after := known.figure(&f); words { // a column has one alignment
-			t.Row(name, before, after)
-		} else {
-			t.Row(name, page.Decimal(before), page.Decimal(after))
+		name, before, after := known.figure(&f)
+		row := []any{name, page.Decimal(before), page.Decimal(after), page.Decimal(v.difference(f))}
+		if words { // a column has one alignment
+			row[1], row[2] = before, after
 		}
+		t.Row(row[:len(t.Columns)]...)
 	}
 	blocks := known.afterSettlement(p)
 	if t.Whole = len(t.Rows) <= mostFigures; len(t.Rows) > 0 {
@@ -52,6 +56,30 @@ func (v *visit) effects(d *draft.Draft) []page.Block {
 		blocks = append(blocks, page.Paragraph(v.explanation(p)))
 	}
 	return append(blocks, v.consequences(d)...)
+}
+
+// difference is by how much a figure changes. It is empty unless both values are tonnes or money.
+func (v *visit) difference(f preview.Figure) string {
+	before, after := f.Values()
+	if before == nil || after == nil {
+		return ""
+	}
+	switch after := after.(type) {
+	case tx.Tonnes:
+		was, _ := before.(tx.Tonnes)
+		return withSign(v, after-was)
+	case tx.Fen:
+		was, _ := before.(tx.Fen)
+		return withSign(v, after-was)
+	}
+	return ""
+}
+
+func withSign[N tx.Tonnes | tx.Fen](v *visit, change N) string {
+	if change > 0 {
+		return "+" + v.Show(change)
+	}
+	return v.Show(change)
 }
 
 // ownFirst groups figures by their party, and keeps the ledger's order within each. Orders and sessions come last.

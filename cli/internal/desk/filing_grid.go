@@ -142,7 +142,7 @@ func (e *gridEditor) filingFigures(checked []emission.CheckedMonth) []page.Block
 	return []page.Block{page.Figures{
 		{Label: v.T("待提交月数", "Months to file"), Value: v.Show(len(checked)), Note: strings.Join(facilities, v.T("、", ", "))},
 		{Label: v.T("这些月份的排放量", "Their emissions"), Value: v.Show(after), Note: v.T("各月舍去小数后相加", "Each month rounded down")},
-		{Label: v.T("较已存证增减", "Change from the filed"), Value: v.tonnesChange(after - before)},
+		{Label: v.T("较已存证增减", "Change from the filed"), Value: withSign(v, after-before)},
 	}}
 }
 

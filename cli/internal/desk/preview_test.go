@@ -232,7 +232,7 @@ func TestEveryKindOfFigureIsShown(t *testing.T) {
 		figures string
 	}{
 		{"bank", &tx.Withdraw{Party: "entity-1", Amount: 100},
-			"Money Entity 1 1,250,000.00 yuan 1,249,999.00 yuan|only after the receipt"},
+			"Money Entity 1 1,250,000.00 yuan 1,249,999.00 yuan −1.00 yuan|only after the receipt"},
 		{"entity-1", &tx.MoveHolding{Instrument: "CEA23", Tonnes: 5, To: tx.TradingAvailable},
 			"registry holding 70,000 t 69,995 t|trading holding 0 t 5 t"},
 		{"entity-1", &tx.Pledge{Pledgee: "bank", Instrument: "CEA23", Tonnes: 7, Registration: "P", Condition: "loan"},

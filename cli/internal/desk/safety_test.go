@@ -88,7 +88,7 @@ func TestDoubleClickBooksOnce(t *testing.T) {
 	}
 	clicks.Wait()
 	all := strings.Join(answers, "\n")
-	if booked, repeated := strings.Count(all, "Before After CEA23 in the registry holding"),
+	if booked, repeated := strings.Count(all, "Before After Change CEA23 in the registry holding"),
 		strings.Count(all, "It was not sent twice"); booked != 8 || repeated != 7 {
 		t.Errorf("%d receipts, of which %d say that they are repeated:\n%s", booked, repeated, all)
 	}
@@ -155,7 +155,7 @@ func TestReceiptLostWhileSigning(t *testing.T) {
 	contains(t, p.propose("en/actions/MoveHolding", move...).text(), "You signed exactly the same")
 	for _, link := range p.links(home) {
 		if strings.HasPrefix(link, "en/check/") {
-			contains(t, p.post(link).text(), "Before After CEA23 in the registry holding")
+			contains(t, p.post(link).text(), "Before After Change CEA23 in the registry holding")
 		}
 	}
 	n.wantMoved(100)
@@ -208,7 +208,7 @@ func TestSigningDeviceFails(t *testing.T) {
 	contains(t, sit(t, config).get("zh/account").text(), "密钥未能签名")
 	n.wantMoved(0)
 	device.Set(t, signertest.Healthy)
-	contains(t, p.post(check.path).text(), "Before After CEA23 in the registry holding")
+	contains(t, p.post(check.path).text(), "Before After Change CEA23 in the registry holding")
 	n.wantMoved(100)
 }
 

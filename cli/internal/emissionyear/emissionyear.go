@@ -69,6 +69,30 @@ func (v *Verified) Broken(e *edition.Edition) (broken [13][]tx.RuleFlag) {
 	return broken
 }
 
+// Month computes a filing, and returns it with the month that it replaces, if any. filed has the months of its year and
+// of the year before, and of several versions the newest last.
+func Month(e *edition.Edition, facility *tx.Facility, plan []tx.PlanItem, filed []tx.Evidence, o *tx.FileEvidence,
+	today tx.Day,
+) (replaced *tx.Evidence, month tx.Evidence, no *edition.Refusal) {
+	other := func(year tx.Year, month uint32) *tx.Evidence {
+		for i := range slices.Backward(filed) {
+			if m := &filed[i]; m.Facility == o.Facility && m.Year == year && m.Month == month {
+				return m
+			}
+		}
+		return nil
+	}
+	month = tx.Evidence{Year: o.Year, Facility: o.Facility, Month: o.Month, Readings: o.Readings, Filed: today}
+	replaced = other(o.Year, o.Month)
+	if replaced != nil {
+		month.Filed = replaced.Filed
+	}
+	month.Computed, month.Flags, no = e.Month(&edition.Filing{
+		Facility: facility, Month: o.Month, Readings: o.Readings, Plan: plan, Filed: month.Filed, Other: other,
+	})
+	return replaced, month, no
+}
+
 // Emission returns a month's exact tonnes, or nil.
 func Emission(month *tx.Evidence) *big.Rat {
 	if n, ok := formula.ParseNumber(edition.ValueOf(month.GetComputed(), "emission")); ok {
