@@ -38,7 +38,7 @@ var longLease = "CARBONLEDGER_LEASE=" + process.LongLease.String()
 // playTimeout bounds a command that starts a cluster and plays a whole scenario. Patience is meant for one step.
 const playTimeout = 5 * process.Patience
 
-// player runs such commands.
+// player runs a demo, or a validator of one.
 func player(t *testing.T) process.Runner {
 	return process.Runner{T: t, Env: []string{longLease}, Timeout: playTimeout}
 }

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/creack/pty"
 	"golang.org/x/term"
@@ -159,7 +160,12 @@ func (s *terminal) String() string {
 // await waits for a text and returns the screen with it.
 func (s *terminal) await(t *testing.T, text string) (screen string) {
 	t.Helper()
-	return process.AwaitWithin(t, playTimeout, "the screen shows "+text, func() (string, error) {
+	return s.awaitWithin(t, process.Patience, text)
+}
+
+func (s *terminal) awaitWithin(t *testing.T, limit time.Duration, text string) (screen string) {
+	t.Helper()
+	return process.AwaitWithin(t, limit, "the screen shows "+text, func() (string, error) {
 		if screen := s.String(); strings.Contains(screen, text) {
 			return screen, nil
 		}
@@ -215,7 +221,7 @@ func masked(screen string) string {
 func TestDemoAtTerminal(t *testing.T) {
 	t.Parallel()
 	s := atTerminal(t, "demo", "--scenario", smallScenario(t))
-	screen := s.await(t, "s or b.        Quit: Ctrl-C")
+	screen := s.awaitWithin(t, playTimeout, "s or b.        Quit: Ctrl-C")
 	readme, err := os.ReadFile("../../README.md")
 	if err != nil {
 		t.Fatal(err)
