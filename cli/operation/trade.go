@@ -167,7 +167,7 @@ func (t *terms) planTaking(g *access.Flags, cmd *cobra.Command, limit tx.Fen, pa
 		err = fmt.Errorf("one taking can get only %s at %s or better: nothing was signed; add --partial to take them",
 			amount.Tonnes(plan.Tonnes), limit)
 	case plan.Tonnes < t.tonnes:
-		notify(cmd, "carbonledger: note: only %s of the %s are on offer at %s or better, so the order is for those",
+		notify(cmd, "carbonledger: note: one taking can get only %s of the %s at %s or better, so the order is for those",
 			amount.Tonnes(plan.Tonnes), amount.Tonnes(t.tonnes), limit)
 	}
 	return plan.Operation, err

@@ -25,7 +25,7 @@ func (v *visit) emissionEffects(d *draft.Draft) (blocks []page.Block) {
 		v.err = nil
 		if shown := show(d); v.err == nil {
 			blocks = append(blocks, shown...)
-		} else if d.State == draft.Unsigned {
+		} else if d.Signable() {
 			_, cause := v.explainError(v.err)
 			blocks = append(blocks, v.noResult(cause.Title)...)
 		}
@@ -146,7 +146,7 @@ func (v *visit) verificationEffects(d *draft.Draft) (blocks []page.Block) {
 		blocks = append(blocks, v.verifiedValues(y, r, name)...)
 	}
 	for _, op := range effective(d) {
-		if o := op.GetSubmitVerification(); o != nil && blocks == nil && d.State == draft.Unsigned {
+		if o := op.GetSubmitVerification(); o != nil && blocks == nil && d.Signable() {
 			return v.estimatedVerification(o)
 		}
 	}
@@ -167,7 +167,7 @@ func (v *visit) objectionEffect(r *tx.VerificationReport) *page.Message {
 
 // monthEffects compares the months that a draft files with those that they replace. A form files one company's year.
 func (v *visit) monthEffects(d *draft.Draft) []page.Block {
-	if d.Preview.GetVerdict() == preview.NotChecked && d.State == draft.Unsigned {
+	if d.Preview.GetVerdict() == preview.NotChecked && d.Signable() {
 		return v.estimatedMonths(d)
 	}
 	months := written[tx.Evidence](v, d.Preview)
@@ -181,7 +181,7 @@ func (v *visit) monthEffects(d *draft.Draft) []page.Block {
 	return v.comparedMonths(y, months, effective(d))
 }
 
-// comparedMonths shows months beside those that they replace. y has no months yet.
+// comparedMonths shows months beside those that they replace. It adds the latter to y, which must have no months.
 func (v *visit) comparedMonths(y *companyYear, months []preview.Change[tx.Evidence], operations []tx.Operation,
 ) []page.Block {
 	t := v.table(text("各月排放量（吨）", "Emissions by month (t)"),

@@ -50,6 +50,20 @@ func TestMonthsWithoutAPreview(t *testing.T) {
 	contains(t, page(), note, tables, warning)
 }
 
+// Only a request that can still be signed is compared with today's months.
+func TestBookedFilingGetsNoEstimate(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	n, sheet := monthlyFolders(t)
+	n.addKey("entity-1", "entity-1+clerk", "all")
+	n.run("entity-1 policy set FileEvidence --persons 2", "entity-1 emission file month --prepare --month 1 "+sheet)
+	p := n.person("entity-1+clerk")
+	request := p.onlyRequest()
+	contains(t, p.get(request).text(), "unit-1, month 1 – 204,130")
+	contains(t, p.approveAll().text(), "Receipt")
+	p.doesNotSee(p.get(request), "This desk has computed", "Filed before")
+}
+
 func TestEverySignerSeesTheTonnes(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()

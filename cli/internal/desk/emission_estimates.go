@@ -11,7 +11,7 @@ import (
 	"carbonledger/tx"
 )
 
-// A large company's filing or verification is too much work for a preview. The desk then evaluates the edition itself.
+// Without a preview, as when a large company's filing or verification is too much work, the desk evaluates the edition.
 
 func (v *visit) estimatedVerification(o *tx.SubmitVerification) []page.Block {
 	y := v.companyYear(o.Entity, o.Year)
@@ -43,8 +43,8 @@ func (v *visit) estimatedMonths(d *draft.Draft) []page.Block {
 			filings = append(filings, o)
 		}
 	}
-	otherYear := func(o *tx.FileEvidence) bool { return o.Year != filings[0].Year || o.Origin != filings[0].Origin }
-	if filings == nil || slices.ContainsFunc(filings, otherYear) {
+	unrelated := func(o *tx.FileEvidence) bool { return o.Year != filings[0].Year || o.Origin != filings[0].Origin }
+	if filings == nil || slices.ContainsFunc(filings, unrelated) {
 		return nil
 	}
 	y := v.yearWithoutMonths(cmp.Or(filings[0].Origin, d.Parts[0].Body.Party), filings[0].Year)

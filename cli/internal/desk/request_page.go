@@ -21,6 +21,7 @@ func showRequest(v *visit) *page.Page {
 		return nil
 	}
 	v.try(patiently, r)
+	r.content.Closed = r.state != inbox.Open
 	p := &page.Page{Caption: v.concerned(r), Title: v.requestTitle(r)}
 	if v.in.Values.Has("added") {
 		p.Add(&page.Message{Tone: page.Good, Title: v.T("文件中的签名已加入。", "The file's signatures were added.")})

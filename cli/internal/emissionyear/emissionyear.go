@@ -70,7 +70,7 @@ func (v *Verified) Broken(e *edition.Edition) (broken [13][]tx.RuleFlag) {
 }
 
 // Month computes a filing, and returns it with the month that it replaces, if any. filed has the months of its year and
-// of the year before, and of several versions the newest last.
+// of the year before. If a month occurs more than once, the last one counts.
 func Month(e *edition.Edition, facility *tx.Facility, plan []tx.PlanItem, filed []tx.Evidence, o *tx.FileEvidence,
 	today tx.Day,
 ) (replaced *tx.Evidence, month tx.Evidence, no *edition.Refusal) {

@@ -70,6 +70,8 @@ type Draft struct {
 	Inbox, Delivered bool
 	// Dismissed is set if the signer no longer waits for a circulating draft.
 	Dismissed bool
+	// Closed is set for the content of a request that is booked or has ended otherwise.
+	Closed bool
 	// Parties has the party of each signing key, according to the inbox or the file.
 	Parties map[string]string
 	// Failure is why the last attempt to sign or send ended without a receipt.
@@ -215,3 +217,6 @@ func readPart(domain tx.Domain, raw []byte) (Part, error) {
 }
 
 func (p *Part) signedBy(key tx.PublicKey) bool { return inbox.HasKey(p.signed.Signatures, key) }
+
+// Signable reports whether the draft is shown for a decision, and not as a record.
+func (d *Draft) Signable() bool { return d.State == Unsigned && !d.Closed }
