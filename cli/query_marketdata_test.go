@@ -118,6 +118,16 @@ func TestListedTrading(t *testing.T) {
 	m.shows("", "feed", `"number":1,`, `"phase":"open"`, `"level_tonnes":3000`, `"kind":"close","instrument":"CEA23","price":"81.50"`, `"phase":"settled"`)
 }
 
+func TestTakingCountsTheOrdersThatItCanReach(t *testing.T) {
+	longtest.Slow(t)
+	m := newMarket(t)
+	for range 101 {
+		m.does("entity-1", "order place CEA23 sell 10 --price 79.00")
+	}
+	m.fails("entity-2", "order take CEA23 buy 2,000 --up-to 79.00", exit.Failed, "only 1,000 t at 79.00")
+	m.does("entity-2", "order take CEA23 buy 1,000 --up-to 79.00", "is filled: 1,000 t of 1,000 t")
+}
+
 func TestBulkOffersAreShownToTheirParties(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()

@@ -50,15 +50,19 @@ func (s *search) take(order int64, price tx.Fen, tonnes tx.Tonnes) tx.Tonnes {
 	return tonnes
 }
 
-// Best plans a TakeBest of what the whole book has, apart from the taker's own orders.
+// mostFills is the number of orders after which the ledger ends a TakeBest.
+const mostFills = 100
+
+// Best plans a TakeBest of what it can reach in the book, apart from the taker's own orders.
 func Best(ctx context.Context, c *api.Client, want tx.TakeBest, own []tx.OrderRecord) (Plan, error) {
 	s := newSearch(want, own)
 	var status tx.BookStatus
+	fills := 0
 	err := paging.Each(func(cursor string) (api.Page, error) {
 		out, err := marketdata.NewTradingClient(c.Conn()).GetBook(ctx, &marketdata.GetBookRequest{Instrument: want.Instrument, Cursor: cursor})
 		for _, o := range out.GetOrders() {
-			if o.Side != want.Side {
-				s.take(o.Order, o.Price, o.Tonnes)
+			if o.Side != want.Side && fills < mostFills && s.take(o.Order, o.Price, o.Tonnes) > 0 {
+				fills++
 			}
 		}
 		if status = out.GetStatus(); err == nil && s.found == want.Tonnes {
