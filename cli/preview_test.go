@@ -462,6 +462,11 @@ func TestRequestsOfOneCommandReplaceEachOther(t *testing.T) {
 	const restrict = "account restrict entity-2 --yes --document D-2 --restriction "
 	lift, impose := w.prepares("registry", restrict+"none"), w.prepares("registry", restrict+"use")
 	w.shows(w.says(exit.Done, "registry/registry-2", "approve --yes --dry-run", impose, lift).Err, "request 2 has no result")
+
+	const set = "parameter set open.orders --yes --from 2024-06-03 "
+	w.Does("ministry", strings.Fields("parameter set open.orders --from 2024-06-03 500")...)
+	raise, restore := w.prepares("ministry", set+"800"), w.prepares("ministry", set+"500")
+	w.shows(w.says(exit.Done, "ministry/ministry-2", "approve --yes --dry-run", raise, restore).Err, "request 2 has no result")
 }
 
 func TestMergerIsComputedFromMovedBalances(t *testing.T) {

@@ -61,7 +61,9 @@ func Conflicts(answers []*Answer) (lines []string) {
 	var conflicting []preview.Figure
 	last := map[preview.Figure]preview.Figure{}
 	for i, a := range answers {
-		if len(answers) > 1 && !a.Booked && a.Verdict != preview.Accepted {
+		// A request that changes nothing today may restore a value that an earlier one changes.
+		noResult := a.Verdict != preview.Accepted || len(a.Changes) == 0 && len(last) > 0
+		if len(answers) > 1 && !a.Booked && noResult {
 			lines = append(lines, fmt.Sprintf("carbonledger: note: request %d has no result on its own, so it was not "+
 				"checked whether it undoes another. 第%[1]d项无法单独预览，未核对其是否覆盖其他请求。", i+1))
 		}
