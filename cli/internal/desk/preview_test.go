@@ -161,6 +161,21 @@ func TestOnlyAChangedEffectStopsTheSignature(t *testing.T) {
 	contains(t, company.post(order.path).text(), "Receipt")
 }
 
+// A receipt can be opened later, when holdings and fees are no longer those of its booking.
+func TestReceiptOfAnOrderForecastsNothing(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	company := n.person("entity-1")
+	check := company.propose("en/actions/PlaceOrder",
+		"Day", "2024-01-02", "Instrument", "CEA23", "Side", "1", "Price", "79", "Tonnes", "3,000")
+	contains(t, check.text(), "After settlement", "with unsettled trades 73,000 t")
+	contains(t, company.post(check.path).text(), "Receipt", "Your account now CEA23 held, with unsettled trades 70,000 t")
+	n.run("entity-2 order take CEA23 sell 3,000 --down-to 79")
+	receipt := company.get(check.path)
+	contains(t, receipt.text(), "Receipt", "with unsettled trades 73,000 t")
+	company.doesNotSee(receipt, "After settlement", "You pay")
+}
+
 func TestDeadRequestTellsItsSender(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
@@ -195,6 +210,7 @@ func TestOlderValidatorHasNoPreview(t *testing.T) {
 		"checks its content when the last person signs")
 	first.doesNotSee(check, "the ledger accepts it", "Before and after", willRefuse)
 	first.post(check.path)
+	contains(t, second.propose(second.onlyRequest(), "do", "approve").text(), "cannot check whether any figure")
 	contains(t, second.approveAll().text(), "Receipt")
 	o.wantMoney("1,250,500")
 

@@ -61,10 +61,6 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 		if session.Auction {
 			sum.fee, most.fee = 0, 0
 		}
-		tonnes := order.Remaining
-		if !p.GetBooked() { // or else the fills are among the unsettled trades
-			tonnes += order.Filled
-		}
 		if side == tx.Sell {
 			awaited += sum.amount - sum.fee
 		}
@@ -73,12 +69,19 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 			sum.amount, sum.fee = sum.amount+amount, sum.fee+f.Fee
 			fills.Row(instrument, f.Tonnes, f.Price, f.Fee)
 		}
-		if order.Filled+order.Remaining > 0 {
+		if tonnes := order.Filled + order.Remaining; tonnes > 0 {
 			now.add(instrument, side, tonnes, sum)
 		}
 		worst.add(instrument, side, limit.Tonnes, most)
-		differs = differs || !p.GetBooked() && most.amount != sum.amount
+		differs = differs || most.amount != sum.amount
 		staysOpen = staysOpen || order.Remaining > 0
+	}
+	var traded []page.Block
+	if len(fills.Rows) > 0 {
+		traded = append(traded, fills)
+	}
+	if p.GetBooked() {
+		return append(traded, l.presentPosition(slices.Sorted(maps.Keys(now.bought)))...)
 	}
 	title, paid, received := text("交收后", "After settlement"), text("含手续费共支付", "You pay, with fees"),
 		text("扣除手续费后收入", "You receive, after fees")
@@ -96,10 +99,27 @@ func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Bloc
 		blocks = append(blocks, page.Paragraph(v.T("未成交部分按所列价格全部成交计算。",
 			"This assumes that what stays open trades in full, at its price.")))
 	}
-	if len(fills.Rows) > 0 {
-		blocks = append(blocks, fills)
+	return append(blocks, traded...)
+}
+
+// presentPosition replaces the forecast on a receipt, which can be opened when the order and the fees have changed.
+func (l *lookup) presentPosition(instruments []string) []page.Block {
+	v := l.v
+	var facts page.Facts
+	read := func() {
+		for _, instrument := range instruments {
+			facts = append(facts, page.Fact{Label: v.heldLabel(instrument), Value: v.Show(l.heldWithUnsettled(instrument))})
+		}
+		facts = append(facts, page.Fact{Label: v.T("可用资金", "Money available"), Value: v.Show(spendable(v.ownMoney()))})
 	}
-	return blocks
+	if len(instruments) == 0 || !v.attempt(read) {
+		return nil
+	}
+	return []page.Block{page.Heading(v.T("账户现状", "Your account now")), facts}
+}
+
+func (v *visit) heldLabel(instrument string) string {
+	return v.T("%v持有量（含待交收）", "%v held, with unsettled trades", instrument)
 }
 
 // outlayFacts has an outlay, and the holdings and money that follow. further is the money that the preview leaves out.
@@ -112,15 +132,11 @@ func (l *lookup) outlayFacts(p *preview.PreviewResponse, o outlay, further tx.Fe
 	v.attempt(func() {
 		var standing page.Facts
 		add := func(label string, now, after any) {
-			fact := page.Fact{Label: label, Value: v.Show(after)}
-			if !p.GetBooked() {
-				fact.Note = v.T("现为%v", "Now %v", now)
-			}
-			standing = append(standing, fact)
+			standing = append(standing, page.Fact{Label: label, Value: v.Show(after), Note: v.T("现为%v", "Now %v", now)})
 		}
 		for _, instrument := range slices.Sorted(maps.Keys(o.bought)) {
 			held := l.heldWithUnsettled(instrument)
-			add(v.T("%v持有量（含待交收）", "%v held, with unsettled trades", instrument), held, held+o.bought[instrument])
+			add(v.heldLabel(instrument), held, held+o.bought[instrument])
 		}
 		money := spendable(v.ownMoney())
 		available := find(p.GetChanges(), func(f preview.Figure) bool {
@@ -128,7 +144,7 @@ func (l *lookup) outlayFacts(p *preview.PreviewResponse, o outlay, further tx.Fe
 		})
 		_, after := available.Values()
 		left, changes := after.(tx.Fen)
-		if !changes || p.GetBooked() {
+		if !changes {
 			left = money
 		}
 		add(v.T("可用资金", "Money available"), money, left+further)

@@ -40,12 +40,14 @@ func (v *visit) verdict(d *draft.Draft) (blocks []page.Block) {
 	if m := v.tooFewPersons(d); m.Lines != nil {
 		warn(m)
 	}
-	switch {
-	case d.Refusal != nil, blind:
-	case p.Verdict == preview.NotChecked:
+	if d.Refusal != nil {
+		return blocks
+	}
+	if p.Verdict == preview.NotChecked && !blind {
 		blocks = append(blocks, &page.Message{Lines: []string{v.explanation(p)},
-			Title: v.T("没有预览：无法显示办理前后的数值。", "There is no preview, so no figures before and after are shown.")})
-	case p.SinceHeight == 0 && p.Outdated == nil && len(allSigners(d)) > 0:
+			Title: v.T("没有预览：账本未给出办理前后的数值。", "There is no preview of the figures before and after.")})
+	}
+	if p.SinceHeight == 0 && p.Outdated == nil && len(allSigners(d)) > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("未能核对所涉数值在此业务发起后是否有变动。",
 			"The desk cannot check whether any figure has changed since this request was made.")))
 	}
@@ -103,7 +105,12 @@ func (v *visit) outdated(d *draft.Draft, final []tx.Operation) (blocks []page.Bl
 			m = warning
 		}
 		name, then, now := known.figure(&f)
-		m.Lines = append(m.Lines, v.T("%v：当时为%v，现为%v。", "%v: was %v, is now %v.", name.Text+v.aside(name.Note), then, now))
+		label := name.Text + v.aside(name.Note)
+		line := v.T("%v：当时为%v，现为%v。", "%v: was %v, is now %v.", label, then, now)
+		if f.Before == "" && f.After == "" { // see filedSince
+			line = v.T("%v。", "%v.", label)
+		}
+		m.Lines = append(m.Lines, line)
 	}
 	for _, m := range []*page.Message{warning, note} {
 		if more := len(m.Lines) - most; more > 0 {
