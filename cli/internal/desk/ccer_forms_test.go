@@ -196,7 +196,7 @@ func TestCCERCorrectionsStartAtTheProject(t *testing.T) {
 	contains(t, high.text(), "须逐项接受疑点")
 	contains(t, owner.ccerSend(high, "accept-HIGH_OUTPUT=yes").text(), "67,157吨 131,395吨 +64,238吨")
 	contains(t, owner.ccerSend(s, "do=calculate y2023-exported_mwh=140000").text(),
-		"67,157吨 63,264吨 −3,893吨", "0吨 3,893吨")
+		"67,157吨 63,264吨（−3,893吨）", "0吨 3,893吨")
 	owner.ccerCosign(owner.ccerSend(s, "y2023-exported_mwh=140000"+why), "67,157吨 63,264吨", body, registry)
 	contains(t, owner.ccerSend(s, "y2023-imported_mwh=1"+why).text(), "项目已被更正")
 	contains(t, province.get(project).text(), "待补偿 3,893吨", "更正记录", "抄表有误")

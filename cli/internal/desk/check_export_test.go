@@ -44,3 +44,15 @@ func (s *Server) LosePreviews() {
 		return &preview.PreviewResponse{Explanation: "this validator's release has no previews"}, nil
 	}
 }
+
+// ExceedPreviews gives the desk the answer for transactions that are too much work for a preview.
+func (s *Server) ExceedPreviews() {
+	ask := s.desks[""].drafts.Preview
+	s.desks[""].drafts.Preview = func(ctx context.Context, in *preview.PreviewRequest) (*preview.PreviewResponse, error) {
+		out, err := ask(ctx, in)
+		if err != nil || out.Booked {
+			return out, err
+		}
+		return &preview.PreviewResponse{Height: out.Height, AsSigned: out.AsSigned, Explanation: "too much work"}, nil
+	}
+}

@@ -48,7 +48,7 @@ func (v *visit) correctionsTable(title page.Text, records []tx.CorrectionRecord)
 				continue
 			}
 			change := v.difference(preview.Figure{Unit: c.Unit, Before: c.Before, After: c.After})
-			t.Row(entry, name, before, page.Cell{Text: after, Note: change})
+			t.Row(entry, name, before, after+v.aside(change))
 			entry = page.Cell{Text: page.Ditto}
 		}
 	}

@@ -161,6 +161,9 @@ func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 		Preview: func(ctx context.Context, in *preview.PreviewRequest) (*preview.PreviewResponse, error) {
 			return preview.Ask(ctx, client, in)
 		},
+		Outdated: func(ctx context.Context, d *draft.Draft, height uint64) ([]preview.Figure, error) {
+			return filedSince(ctx, client, d, height)
+		},
 		Final: func(d *draft.Draft, version uint32) bool { return len(finalOperations(d, version)) > 0 },
 		Dir:   c.PendingDir, Timeout: c.Timeout,
 		Version: func(ctx context.Context) (uint32, error) {

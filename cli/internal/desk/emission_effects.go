@@ -178,14 +178,19 @@ func (v *visit) monthEffects(d *draft.Draft) []page.Block {
 	if y == nil {
 		return nil
 	}
-	return v.comparedMonths(y, months, effective(d))
+	blocks := v.comparedMonths(text("各月排放量（吨）", "Emissions by month (t)"), y, months, effective(d))
+	if d.Preview.Omitted > 0 {
+		blocks = append(blocks, page.Paragraph(v.T("月份过多，此表可能不完整，请查看排放数据页面。",
+			"This table may lack some months, because there are so many. The company's year has them all.")))
+	}
+	return blocks
 }
 
 // comparedMonths shows months beside those that they replace. It adds the latter to y, which must have no months.
-func (v *visit) comparedMonths(y *companyYear, months []preview.Change[tx.Evidence], operations []tx.Operation,
+func (v *visit) comparedMonths(title page.Text, y *companyYear, months []preview.Change[tx.Evidence],
+	operations []tx.Operation,
 ) []page.Block {
-	t := v.table(text("各月排放量（吨）", "Emissions by month (t)"),
-		text("设施与月份|此前存证|本次存证|增减", "Facility and month|Filed before|This filing|Change"))
+	t := v.table(title, text("设施与月份|此前存证|本次存证|增减", "Facility and month|Filed before|This filing|Change"))
 	found, after := doubts{months: map[string][]string{}}, &companyYear{EmissionYear: y.EmissionYear}
 	for _, c := range months {
 		name := v.monthName(c.After.Facility, c.After.Month)

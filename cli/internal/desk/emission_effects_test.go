@@ -47,7 +47,35 @@ func TestMonthsWithoutAPreview(t *testing.T) {
 		t.Error("the ledger's preview is called the desk's")
 	}
 	p.desk.LosePreviews()
-	contains(t, page(), note, tables, warning)
+	contains(t, page(), note, warning, strings.Replace(tables, "by month (t)", "by month, as this desk computes them (t)", 1))
+}
+
+func TestFilingWithoutAPreviewKeepsNewerMonths(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	n, sheet := monthlyFolders(t)
+	n.addKey("entity-1", "entity-1+clerk", "all")
+	n.run("entity-1 policy set FileEvidence --persons 2")
+	o := newOffice(n)
+	first, second := o.seat("entity-1"), o.seat("entity-1+clerk")
+	first.desk.ExceedPreviews()
+	second.desk.ExceedPreviews()
+	file := func(month string) {
+		n.run("entity-1 emission file month --cosign " + n.keyPath("entity-1+clerk") + " --month " + month + " " + sheet)
+	}
+	check := first.postFolder("en/emissions/file/evidence", filepath.Dir(sheet), "month", "4", "sheet-content", "@"+sheet)
+	file("4")
+	stopped := first.post(check.path)
+	contains(t, stopped.text(), notSigned, "unit-1, month 4 of 2025 was filed since, as version 1 with 188,428 t")
+	file("5") // the request does not replace it
+	first.doesNotSee(first.confirm(stopped), notSigned)
+
+	request := second.onlyRequest()
+	check = second.propose(request, "do", "approve")
+	second.doesNotSee(check, "month 5 of 2025", "as version 2")
+	file("4")
+	contains(t, second.post(check.path).text(), notSigned, hasChanged, "as version 2")
+	contains(t, second.propose(request, "do", "approve").text(), hasChanged, "as version 2")
 }
 
 // Only a request that can still be signed is compared with today's months.

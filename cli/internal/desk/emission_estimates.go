@@ -71,5 +71,6 @@ func (v *visit) estimatedMonths(d *draft.Draft) []page.Block {
 		filed[o.Facility] = append(filed[o.Facility], month)
 		months = append(months, preview.Change[tx.Evidence]{Before: replaced, After: &month})
 	}
-	return append([]page.Block{v.estimateNote()}, v.comparedMonths(y, months, effective(d))...)
+	title := text("本工作台计算的各月排放量（吨）", "Emissions by month, as this desk computes them (t)")
+	return append([]page.Block{v.estimateNote()}, v.comparedMonths(title, y, months, effective(d))...)
 }

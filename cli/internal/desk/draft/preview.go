@@ -19,7 +19,11 @@ func (s *Store) preview(ctx context.Context, d *Draft, since uint64) (*preview.P
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
-	return s.Preview(ctx, &preview.PreviewRequest{Parts: parts, SinceHeight: since})
+	out, err := s.Preview(ctx, &preview.PreviewRequest{Parts: parts, SinceHeight: since})
+	if err == nil && out.Verdict == preview.NotChecked && since > 0 {
+		out.Outdated, err = s.Outdated(ctx, d, since)
+	}
+	return out, err
 }
 
 // Inspect sets the Preview of a request that this person has not asked to sign. It does not use the key.

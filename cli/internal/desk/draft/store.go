@@ -28,6 +28,8 @@ type Config struct {
 	Key     tx.PrivateKey
 	// Preview asks the ledger what transactions would do, or did.
 	Preview func(context.Context, *preview.PreviewRequest) (*preview.PreviewResponse, error)
+	// Outdated lists what a draft without a preview is known to depend on, and has changed after a height.
+	Outdated func(ctx context.Context, d *Draft, height uint64) ([]preview.Figure, error)
 	// Version returns the ledger's protocol version.
 	Version func(context.Context) (uint32, error)
 	// Final reports whether a draft must not be signed while the ledger would refuse it, in a protocol version.
