@@ -76,6 +76,7 @@ func TestFilingWithoutAPreviewKeepsNewerMonths(t *testing.T) {
 	file("4")
 	contains(t, second.post(check.path).text(), notSigned, hasChanged, "as version 2")
 	contains(t, second.propose(request, "do", "approve").text(), hasChanged, "as version 2")
+	contains(t, first.get(request).text(), hasChanged, "as version 2")
 }
 
 // Only a request that can still be signed is compared with today's months.

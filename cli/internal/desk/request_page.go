@@ -98,7 +98,9 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 		r.content.Obstacle = r.progress.Refusal
 		p.Add(v.heldMessage(r.progress.Refusal, r.unbooked()))
 	}
-	if r.complete() || r.content.Preview.GetVerdict() != preview.NotChecked { // a signer's own dry run may get a preview
+	// Without a result there is nothing to say yet, because a signer's own dry run may get one.
+	answer := r.content.Preview
+	if r.complete() || answer.GetVerdict() != preview.NotChecked || len(answer.GetOutdated()) > 0 {
 		p.Add(v.verdict(&r.content)...)
 	}
 	if known && r.untried() {
