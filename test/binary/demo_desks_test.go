@@ -4,6 +4,7 @@ package binary
 
 import (
 	"cmp"
+	"errors"
 	"html"
 	"io"
 	"mime"
@@ -14,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"carbonledger/test/process"
 )
 
 // deskVisitor is a browser without scripts, on one page at a time.
@@ -213,5 +216,13 @@ func TestDemoDesks(t *testing.T) {
 			v.load(http.MethodGet, link[1], "", "")
 		}
 	}
-	v.find("Any one site may fail now|must not fail now")
+	// The page gives no verdict while leadership returns to the primary site.
+	verdict := regexp.MustCompile("Any one site may fail now|must not fail now")
+	process.Until(t, "the operator learns which site may fail", func() error {
+		v.load(http.MethodGet, v.at.String(), "", "")
+		if !verdict.MatchString(v.page) {
+			return errors.New(v.content())
+		}
+		return nil
+	})
 }
