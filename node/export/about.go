@@ -12,8 +12,6 @@ type line struct {
 	Meaning string `parquet:"meaning"`
 }
 
-func (l line) cells() []any { return []any{l.Item, l.Value, l.Meaning} }
-
 // about writes which ledger the tables are of, how long they are, and how samples
 // were taken.
 func (e *export) about() error {

@@ -26,13 +26,6 @@ type holding struct {
 	BroughtForward    tx.Tonnes `parquet:"brought_forward"`
 }
 
-func (h holding) cells() []any {
-	return []any{
-		h.Party, h.Name, h.USCC, h.Province, h.Sector, h.Instrument, h.Tonnes, h.RegistryAvailable, h.TradingAvailable, h.Locked,
-		h.Pending, h.Pledged, h.Frozen, h.Receivable, h.BroughtForward,
-	}
-}
-
 // add sums what the ledger sums by instrument.
 func (h *holding) add(o *holding) {
 	h.Tonnes, h.BroughtForward = h.Tonnes+o.Tonnes, h.BroughtForward+o.BroughtForward
@@ -104,10 +97,6 @@ type account struct {
 	Locked         tx.Fen `parquet:"locked_yuan,decimal(2:18)"`
 	Proceeds       tx.Fen `parquet:"proceeds_yuan,decimal(2:18)"`
 	BroughtForward tx.Fen `parquet:"brought_forward_yuan,decimal(2:18)"`
-}
-
-func (a account) cells() []any {
-	return []any{a.Party, a.Name, a.USCC, a.Province, a.Sector, a.Amount, a.Locked, a.Proceeds, a.BroughtForward}
 }
 
 func (e *export) money() error {

@@ -41,13 +41,6 @@ type ccerProject struct {
 	Tonnes      tx.Tonnes `parquet:"tonnes"`
 }
 
-func (r ccerProject) cells() []any {
-	return []any{
-		r.Project, r.ProjectName, r.Owner, r.Methodology, r.Facility, r.Region, dayOf(r.Published),
-		dayOf(r.Registered), dayOf(r.Ended), r.Revoked, r.Tonnes,
-	}
-}
-
 func (e *export) ccerProjects(q ccer.Queries) error {
 	all := func(after string, limit int) ([]tx.Project, int, string, error) { return q.Projects(nil, after, limit) }
 	return writeList(e, "ccer_projects", all, func(v *tx.Project) ccerProject {
@@ -76,13 +69,6 @@ type ccerFile struct {
 	SHA256    string    `parquet:"sha256"`
 }
 
-func (r ccerFile) cells() []any {
-	return []any{
-		r.Project, r.Report, r.State, r.Owner, r.Body, dayOf(r.From), dayOf(r.Until), r.Tonnes,
-		dayOf(r.Published), dayOf(r.Attested), dayOf(r.Applied), dayOf(r.Concluded), r.SHA256,
-	}
-}
-
 func (e *export) ccerFiles(q ccer.Queries) error {
 	all := func(after string, limit int) ([]tx.ProjectFile, int, string, error) {
 		return q.Files(0, "", tx.NobodysTurn, false, after, limit)
@@ -105,12 +91,6 @@ type ccerIssue struct {
 	Tonnes      tx.Tonnes `parquet:"tonnes"`
 	Report      ordinal   `parquet:"report"`
 	Computed    bool      `parquet:"computed"`
-}
-
-func (r ccerIssue) cells() []any {
-	return []any{
-		dayOf(r.Day), r.Batch, r.FirstSerial, r.LastSerial, r.Tonnes, r.Report, r.Computed,
-	}
 }
 
 func (e *export) ccerIssues(q ccer.Queries) error {
@@ -138,13 +118,6 @@ type ccerRetirement struct {
 	Purpose      string    `parquet:"purpose"`
 }
 
-func (r ccerRetirement) cells() []any {
-	return []any{
-		dayOf(r.Day), r.Batch, r.FirstSerial, r.LastSerial, r.Tonnes, r.Cancellation, r.Owner, r.Kind,
-		r.Beneficiary, r.Purpose,
-	}
-}
-
 func (e *export) ccerRetirements(q ccer.Queries) error {
 	all := func(after string, limit int) ([]tx.SerialRange, int, string, error) {
 		return q.SerialRanges(0, "", "", after, limit)
@@ -165,12 +138,6 @@ type ccerBulletin struct {
 	ListedYuan   tx.Fen    `parquet:"listed_yuan,decimal(2:18)"`
 	BlockTonnes  tx.Tonnes `parquet:"block_tonnes"`
 	BlockYuan    tx.Fen    `parquet:"block_yuan,decimal(2:18)"`
-}
-
-func (r ccerBulletin) cells() []any {
-	return []any{
-		dayOf(r.Day), r.Batch, r.ListedTonnes, r.ListedYuan, r.BlockTonnes, r.BlockYuan,
-	}
 }
 
 func (e *export) ccerBulletins(q ccer.Queries) error {
@@ -203,10 +170,6 @@ type ccerHolding struct {
 	Locked  tx.Tonnes `parquet:"locked"`
 	Pledged tx.Tonnes `parquet:"pledged"`
 	Frozen  tx.Tonnes `parquet:"frozen"`
-}
-
-func (r ccerHolding) cells() []any {
-	return []any{r.Party, r.Name, r.Batch, r.Tonnes, r.Locked, r.Pledged, r.Frozen}
 }
 
 func (e *export) ccerHoldings() error {

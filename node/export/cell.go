@@ -1,6 +1,7 @@
 package export
 
 import (
+	"reflect"
 	"strconv"
 
 	"carbonledger/tx"
@@ -8,6 +9,29 @@ import (
 
 // ordinal numbers things: nobody adds it up, and it has no separators.
 type ordinal int64
+
+// cellsOf returns a row's values in the order of its columns. A nil pointer is an empty cell, and an *int32 is a date.
+func cellsOf(r row) []any {
+	return appendCells(nil, reflect.ValueOf(r))
+}
+
+func appendCells(cells []any, r reflect.Value) []any {
+	for i := range r.NumField() {
+		field := r.Field(i)
+		switch {
+		case field.Kind() == reflect.Struct: // embedded
+			cells = appendCells(cells, field)
+		case !field.CanInterface():
+		case field.Kind() == reflect.Pointer && field.IsNil():
+			cells = append(cells, nil)
+		case field.Type() == reflect.TypeFor[*int32]():
+			cells = append(cells, dayOf(int32(field.Elem().Int())))
+		default:
+			cells = append(cells, reflect.Indirect(field).Interface())
+		}
+	}
+	return cells
+}
 
 // texts are cells as CSV shows them. A cell is nil, a string, a bool, a number, or an
 // ordinal, tx.Tonnes, tx.Fen, tx.Day or tx.Instant: whoever writes it knows its form by
@@ -54,9 +78,6 @@ func dateOf(d tx.Day) *int32 {
 }
 
 // dayOf is the reverse of dateOf.
-func dayOf(date *int32) tx.Day {
-	if date == nil {
-		return 0
-	}
-	return (tx.Instant(*date) * 24 * 3_600_000).Day()
+func dayOf(date int32) tx.Day {
+	return (tx.Instant(date) * 24 * 3_600_000).Day()
 }

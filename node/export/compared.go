@@ -10,10 +10,6 @@ type ComparedFile struct {
 	State  string `parquet:"state,dict"`
 }
 
-func (f ComparedFile) cells() []any {
-	return []any{f.Folder, f.Record, f.Name, f.Sender, f.SHA256, f.State}
-}
-
 func (e *export) comparedFiles() error {
 	if e.o.Compared == nil {
 		return nil

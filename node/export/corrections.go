@@ -47,13 +47,6 @@ type correction struct {
 	ID               string  `parquet:"id"`
 }
 
-func (c correction) cells() []any {
-	return []any{
-		c.Number, c.Public, dayOf(c.Day), c.Kind, c.Party, c.Name, c.Entry, c.Year, c.BookedYear, c.Field, c.Meaning, c.Before,
-		c.After, c.Unit, c.Document, c.Grounds, c.OriginalDocument, c.OriginalHeight, c.Sender, c.Height, c.ID,
-	}
-}
-
 type supplement struct {
 	Party      string    `parquet:"party"`
 	Name       string    `parquet:"name"`
@@ -63,10 +56,6 @@ type supplement struct {
 	Open       tx.Tonnes `parquet:"open"`
 	Due        *int32    `parquet:"due_on,optional,date"`
 	Completed  *int32    `parquet:"completed,optional,date"`
-}
-
-func (s supplement) cells() []any {
-	return []any{s.Party, s.Name, s.Year, s.BookedYear, s.Tonnes, s.Open, dayOf(s.Due), dayOf(s.Completed)}
 }
 
 // credit explains how a year's surrendered tonnes differ from the units cancelled. Unused credit has the year 0.
@@ -81,10 +70,6 @@ type credit struct {
 	Unused              tx.Tonnes `parquet:"unused"`
 }
 
-func (c credit) cells() []any {
-	return []any{c.Party, c.Name, c.Year, c.Credited, c.Returned, c.SurrenderedToCredit, c.OffsetToCredit, c.Unused}
-}
-
 type cut struct {
 	Party    string    `parquet:"party"`
 	Name     string    `parquet:"name"`
@@ -93,10 +78,6 @@ type cut struct {
 	Withheld tx.Tonnes `parquet:"withheld"`
 	Decision string    `parquet:"decision"`
 	Document string    `parquet:"document"`
-}
-
-func (c cut) cells() []any {
-	return []any{c.Party, c.Name, c.Year, c.Percent, c.Withheld, c.Decision, c.Document}
 }
 
 type entityYear struct {
@@ -123,7 +104,7 @@ func (e *export) lookAtCorrections() error {
 		words := correctiontext.English
 		x := e.except(amended, r.Day, r.Party, "%s; %s", words.Title(r), strings.Join(append(words.Changes(r), words.Source(r)...), "; "))
 		if found {
-			x.RegistrationNumber = new(int64(receipt.Index))
+			x.RegistrationNumber = new(ordinal(receipt.Index))
 		}
 		return err
 	})

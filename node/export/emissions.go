@@ -33,12 +33,6 @@ type entity struct {
 	Ended    bool    `parquet:"ended"`
 	Document string  `parquet:"document"`
 	Body     string  `parquet:"body,dict"`
-
-	enrolled tx.Day
-}
-
-func (e entity) cells() []any {
-	return []any{e.Year, e.Party, e.Name, e.USCC, e.Region, e.City, e.Sector, e.enrolled, e.Ended, e.Document, e.Body}
 }
 
 // verifiedEmission is a firm's verified emissions of a year, typed or computed.
@@ -53,10 +47,6 @@ type verifiedEmission struct {
 	SHA256   string    `parquet:"sha256"`
 }
 
-func (v verifiedEmission) cells() []any {
-	return []any{v.Year, v.Party, v.Name, v.Province, v.Tonnes, v.Body, v.Computed, v.SHA256}
-}
-
 // evidence is a filed value of a month, or the month's computed emissions.
 type evidence struct {
 	Year     ordinal `parquet:"year"`
@@ -69,12 +59,6 @@ type evidence struct {
 	Meter    string  `parquet:"meter,dict"`
 	Files    string  `parquet:"files"`
 	Filed    *int32  `parquet:"filed,optional,date"`
-
-	filed tx.Day
-}
-
-func (e evidence) cells() []any {
-	return []any{e.Year, e.Party, e.Facility, e.Month, e.Field, e.Value, e.Origin, e.Meter, e.Files, e.filed}
 }
 
 type finding struct {
@@ -91,15 +75,6 @@ type finding struct {
 	Conclusion   string  `parquet:"conclusion"`
 	ReviewerFile string  `parquet:"reviewer_file"`
 	AnswerFiles  string  `parquet:"answer_files"`
-
-	raised, closed tx.Day
-}
-
-func (f finding) cells() []any {
-	return []any{
-		f.Year, f.Party, f.Finding, f.Facility, f.Month, f.RaisedBy, f.Text, f.raised, f.Answer, f.closed, f.Conclusion,
-		f.ReviewerFile, f.AnswerFiles,
-	}
 }
 
 // bodyRecord is a ban or an evaluation of a service body.
@@ -114,12 +89,6 @@ type bodyRecord struct {
 	Until    *int32  `parquet:"until,optional,date"`
 	By       string  `parquet:"by,dict"`
 	Document string  `parquet:"document"`
-
-	day, until tx.Day
-}
-
-func (b bodyRecord) cells() []any {
-	return []any{b.Body, b.Name, b.Kind, b.Record, b.Result, b.Year, b.day, b.until, b.By, b.Document}
 }
 
 type enforcement struct {
@@ -135,12 +104,6 @@ type enforcement struct {
 	State    string  `parquet:"state,dict"`
 	ClosedOn *int32  `parquet:"closed_on,optional,date"`
 	Files    string  `parquet:"files"`
-
-	due, closed tx.Day
-}
-
-func (e enforcement) cells() []any {
-	return []any{e.Party, e.Name, e.Year, e.Region, e.Document, e.Offence, e.Fine, e.Order, e.due, e.State, e.closed, e.Files}
 }
 
 // enumWord turns BAN_TERM_FIVE_YEARS into five-years.
@@ -194,7 +157,7 @@ func (e *export) entities() error {
 		return e.eachEnrolment(func(n *tx.Enrolment) error {
 			p := e.named[n.Entity]
 			enrolled[firmYear{n.Entity, n.Year}] = !n.Ended
-			return take(entity{ordinal(n.Year), n.Entity, p.Name, p.USCC, n.Region, n.City, p.Sector, dateOf(n.Day), n.Ended, n.Document, n.Body, n.Day})
+			return take(entity{ordinal(n.Year), n.Entity, p.Name, p.USCC, n.Region, n.City, p.Sector, dateOf(n.Day), n.Ended, n.Document, n.Body})
 		})
 	})
 	if err != nil || len(enrolled) == 0 {
@@ -246,7 +209,7 @@ func filesCell(files []tx.FileDigest) string {
 }
 
 func takeMonth(m *tx.Evidence, take func(evidence) error) error {
-	row := evidence{Year: ordinal(m.Year), Party: m.Entity, Facility: m.Facility, Month: ordinal(m.Month), Filed: dateOf(m.Filed), filed: m.Filed}
+	row := evidence{Year: ordinal(m.Year), Party: m.Entity, Facility: m.Facility, Month: ordinal(m.Month), Filed: dateOf(m.Filed)}
 	for _, r := range m.Readings {
 		row.Field, row.Value, row.Files = r.Field, r.Value, filesCell(r.Files)
 		if row.Origin, row.Meter = valueOf(r.Facts, "method"), valueOf(r.Facts, "meter"); row.Origin == "" {
@@ -267,7 +230,7 @@ func (e *export) findings() error {
 		}, func(f *tx.Finding) error {
 			return take(finding{
 				ordinal(f.Year), f.Entity, ordinal(f.Number), f.Facility, ordinal(f.Month), f.Rule + f.Reviewer, f.Text, dateOf(f.Raised),
-				f.Answer, dateOf(f.Closed), f.Conclusion, fileCell(f.ReviewerFile), filesCell(f.Files), f.Raised, f.Closed,
+				f.Answer, dateOf(f.Closed), f.Conclusion, fileCell(f.ReviewerFile), filesCell(f.Files),
 			})
 		})
 	})
@@ -278,7 +241,7 @@ func (e *export) bodies() error {
 		err := list[tx.BodyBan](e.v.BodyBans).each(func(b *tx.BodyBan) error {
 			return take(bodyRecord{
 				Body: b.Ban.Body, Name: b.Ban.Name, Kind: enumWord(b.Ban.Kind, "BODY_KIND_"), Record: "ban", Result: enumWord(b.Ban.Term, "BAN_TERM_"),
-				Year: ordinal(b.From.Year()), Day: dateOf(b.From), Until: dateOf(b.Until), Document: b.Ban.Document, day: b.From, until: b.Until,
+				Year: ordinal(b.From.Year()), Day: dateOf(b.From), Until: dateOf(b.Until), Document: b.Ban.Document,
 			})
 		})
 		if err != nil {
@@ -288,7 +251,7 @@ func (e *export) bodies() error {
 			o := &b.Evaluation
 			return take(bodyRecord{
 				Body: o.Body, Name: o.Name, Kind: enumWord(o.Kind, "BODY_KIND_"), Record: "evaluation", Result: enumWord(o.Grade, "BODY_GRADE_"),
-				Year: ordinal(o.Year), Day: dateOf(b.Day), By: b.By, Document: o.Document, day: b.Day,
+				Year: ordinal(o.Year), Day: dateOf(b.Day), By: b.By, Document: o.Document,
 			})
 		})
 	})
@@ -302,7 +265,7 @@ func (e *export) enforcement() error {
 			d := &n.Decision
 			return take(enforcement{
 				d.Entity, e.named[d.Entity].Name, ordinal(d.Year), n.Region, d.Document, enumWord(d.Offence, "OFFENCE_"), d.Fine, d.Order,
-				dateOf(d.Due), n.State(), dateOf(n.Closed), fileCell(d.File), d.Due, n.Closed,
+				dateOf(d.Due), n.State(), dateOf(n.Closed), fileCell(d.File),
 			})
 		})
 	})

@@ -15,21 +15,11 @@ type exception struct {
 	Kind string `parquet:"kind,dict"`
 	Day  *int32 `parquet:"day,optional,date"`
 	// RegistrationNumber of the transaction; none where it is about something else.
-	RegistrationNumber *int64 `parquet:"registration_number,optional"`
-	Party              string `parquet:"party"`
-	Name               string `parquet:"name"`
-	Province           string `parquet:"province,dict"`
-	What               string `parquet:"what"`
-
-	day tx.Day
-}
-
-func (x exception) cells() []any {
-	var number any
-	if x.RegistrationNumber != nil {
-		number = ordinal(*x.RegistrationNumber)
-	}
-	return []any{x.Kind, x.day, number, x.Party, x.Name, x.Province, x.What}
+	RegistrationNumber *ordinal `parquet:"registration_number,optional"`
+	Party              string   `parquet:"party"`
+	Name               string   `parquet:"name"`
+	Province           string   `parquet:"province,dict"`
+	What               string   `parquet:"what"`
 }
 
 // The kinds, in the order of the table.
@@ -108,7 +98,7 @@ func concerned(o *tx.Operation, asker string) string {
 func (e *export) except(kind string, day tx.Day, party, format string, a ...any) *exception {
 	p := e.named[party]
 	e.found[kind] = append(e.found[kind], exception{
-		Kind: kind, Day: dateOf(day), day: day, Party: party, Name: p.Name, Province: p.Province, What: fmt.Sprintf(format, a...),
+		Kind: kind, Day: dateOf(day), Party: party, Name: p.Name, Province: p.Province, What: fmt.Sprintf(format, a...),
 	})
 	return &e.found[kind][len(e.found[kind])-1]
 }
@@ -116,7 +106,7 @@ func (e *export) except(kind string, day tx.Day, party, format string, a ...any)
 // lookAtTransaction notes a refusal, and of what was accepted each kind of notable
 // operations once.
 func (e *export) lookAtTransaction(r *tx.Receipt, t *transaction, done []*tx.Operation) {
-	number, day := int64(r.Index), r.Time.Day()
+	number, day := ordinal(r.Index), r.Time.Day()
 	if r.Reason != tx.Accepted {
 		text := fmt.Sprintf("%s: %s", r.Reason, r.Reason.Text())
 		if r.Subject != "" {

@@ -74,11 +74,8 @@ type sink[R row] interface {
 	end() (uint64, error)
 }
 
-// row of a table. Its fields carry the columns' names and Parquet types.
-type row interface {
-	// cells are the columns' values, in order (see texts).
-	cells() []any
-}
+// row is a struct whose exported fields are a table's columns. Their tags carry the names and Parquet types.
+type row any
 
 // columns are the names of a row's columns, in order.
 func columns[R row]() []string {
@@ -113,7 +110,7 @@ func newCSV[R row](to io.Writer) (*csvSink[R], error) {
 
 func (s *csvSink[R]) write(rows []R) error {
 	for _, r := range rows {
-		if err := s.w.Write(texts(r.cells())); err != nil {
+		if err := s.w.Write(texts(cellsOf(r))); err != nil {
 			return err
 		}
 		s.rows++

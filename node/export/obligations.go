@@ -23,14 +23,6 @@ type obligation struct {
 	State       string    `parquet:"state,dict"`
 	// Completed is the day on which nothing was missing any more.
 	Completed *int32 `parquet:"completed,optional,date"`
-
-	completed tx.Day
-}
-
-func (o obligation) cells() []any {
-	return []any{
-		o.Party, o.Name, o.USCC, o.Province, o.Sector, o.Year, o.Due, o.Surrendered, o.Offset, o.Submitted, o.Forced, o.State, o.completed,
-	}
 }
 
 var obligationStates = map[tx.ObligationState]string{
@@ -52,7 +44,7 @@ func (e *export) obligations() error {
 				return take(obligation{
 					Party: o.Entity, Name: p.Name, USCC: p.USCC, Province: p.Province, Sector: p.Sector, Year: ordinal(o.Year),
 					Due: o.Due, Surrendered: o.Surrendered, Offset: o.Offset, Submitted: o.Submitted, Forced: o.Forced,
-					State: obligationStates[o.State], Completed: dateOf(o.Completed), completed: o.Completed,
+					State: obligationStates[o.State], Completed: dateOf(o.Completed),
 				})
 			})
 			if err != nil {

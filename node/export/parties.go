@@ -26,10 +26,6 @@ type party struct {
 	Successor string `parquet:"successor"`
 }
 
-func (p party) cells() []any {
-	return []any{p.Party, p.Name, p.USCC, p.Role, p.Province, p.Region, p.Sector, p.Restriction, p.Closed, p.Successor}
-}
-
 var restrictions = map[tx.Restriction]string{tx.NoTrading: "no trading", tx.NoUse: "only for its obligation"}
 
 // readParties reads the accounts, which all tables name.

@@ -52,21 +52,15 @@ type pick struct {
 	SHA256     string `parquet:"sha256"`
 }
 
-func (p pick) cells() []any { return []any{p.Pick, p.Seed, p.Population, p.SHA256} }
-
 type pickedTrade struct {
 	pick
 	trade
 }
 
-func (p pickedTrade) cells() []any { return append(p.pick.cells(), p.trade.cells()...) }
-
 type pickedTransaction struct {
 	pick
 	transaction
 }
-
-func (p pickedTransaction) cells() []any { return append(p.pick.cells(), p.transaction.cells()...) }
 
 // writeSample writes what was picked as a table of its own.
 func writeSample[R, P row](e *export, s *sampler[R], join func(pick, R) P) error {

@@ -33,15 +33,6 @@ type trade struct {
 	Market  string `parquet:"market,dict"`
 	SellFee tx.Fen `parquet:"sell_fee_yuan,decimal(2:18)"`
 	BuyFee  tx.Fen `parquet:"buy_fee_yuan,decimal(2:18)"`
-
-	day tx.Day
-}
-
-func (t trade) cells() []any {
-	return []any{
-		t.day, t.Number, t.Instrument, t.Method, t.Seller, t.SellerName, t.SellerProvince, t.Buyer, t.BuyerName, t.BuyerProvince,
-		t.Tonnes, t.Price, t.Amount, t.State, t.SellOrder, t.BuyOrder, t.Market, t.SellFee, t.BuyFee,
-	}
 }
 
 var (
@@ -52,7 +43,7 @@ var (
 func (e *export) trade(t *tx.TradeRecord) trade {
 	seller, buyer := e.named[t.Sell.Party], e.named[t.Buy.Party]
 	return trade{
-		Day: dateOf(t.Day), day: t.Day, Number: ordinal(t.Number), Instrument: t.Instrument, Method: methods[t.Kind],
+		Day: dateOf(t.Day), Number: ordinal(t.Number), Instrument: t.Instrument, Method: methods[t.Kind],
 		Seller: t.Sell.Party, SellerName: seller.Name, SellerProvince: seller.Province, Buyer: t.Buy.Party, BuyerName: buyer.Name, BuyerProvince: buyer.Province,
 		Tonnes: t.Tonnes, Price: t.Price, Amount: t.Amount, State: states[t.State], SellOrder: t.Sell.Reference, BuyOrder: t.Buy.Reference,
 		Market: e.market(t), SellFee: t.SellFee, BuyFee: t.BuyFee,

@@ -26,8 +26,8 @@ type transaction struct {
 	Want int64 `parquet:"want"`
 	// FailedOperation, from 0. None where it was accepted; meaningless where the
 	// reason is not an operation's.
-	FailedOperation *int64 `parquet:"failed_operation,optional"`
-	Reference       string `parquet:"reference"`
+	FailedOperation *ordinal `parquet:"failed_operation,optional"`
+	Reference       string   `parquet:"reference"`
 	// Operations by name, joined with "+"; neighbours that are the same are counted.
 	Operations string  `parquet:"operations,dict"`
 	Height     ordinal `parquet:"height"`
@@ -36,17 +36,6 @@ type transaction struct {
 	ID       string  `parquet:"id"`
 	// Keys that signed, joined with "+".
 	Keys string `parquet:"keys,dict"`
-}
-
-func (t transaction) cells() []any {
-	var failed any
-	if t.FailedOperation != nil {
-		failed = ordinal(*t.FailedOperation)
-	}
-	return []any{
-		t.RegistrationNumber, t.Time, t.Party, t.Name, t.What, t.Accepted, t.Reason, t.Subject, t.Have, t.Want, failed,
-		t.Reference, t.Operations, t.Height, t.Position, t.ID, t.Keys,
-	}
 }
 
 // transactions writes the log's entries that have a receipt. A bare block and the
@@ -100,8 +89,7 @@ func (e *export) transaction(r *tx.OutcomeRecord) (transaction, error) {
 		Accepted: o.Reason == tx.Accepted, Reason: o.Reason.String(), Subject: o.Subject, Have: o.Have, Want: o.Want, Keys: strings.Join(keys, "+"),
 	}
 	if !t.Accepted {
-		failed := int64(o.Operation)
-		t.FailedOperation = &failed
+		t.FailedOperation = new(ordinal(o.Operation))
 	}
 	e.lookAtTransaction(o, &t, done)
 	return t, nil

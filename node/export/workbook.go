@@ -190,7 +190,7 @@ func (s *sheetSink[R]) write(rows []R) error {
 				return err
 			}
 		}
-		if err := s.put(r.cells()); err != nil {
+		if err := s.put(cellsOf(r)); err != nil {
 			return err
 		}
 		s.rows++
@@ -241,7 +241,7 @@ func (s *sheetSink[R]) open(first []R) error {
 		widths[i] = max(width(headings[column]), len(column)) + 3 // the filter's button
 	}
 	for _, r := range first {
-		for i, c := range r.cells() {
+		for i, c := range cellsOf(r) {
 			_, _, n := value(c)
 			widths[i] = max(widths[i], n+3)
 		}
