@@ -251,6 +251,9 @@ func (s *script) rarer(d *datadriven.TestData, asker, verb string, a map[string]
 		}
 		o.Sector = sectorNamed(a["sector"])
 		o.Keys = s.provenAll(o.Id, a["keys"])
+		if o.Document = a["doc"]; a["files"] != "" {
+			setEmissionField(&o.Files, a["files"])
+		}
 		return op(&tx.Operation_OpenAccount{OpenAccount: o}), true
 	case "recover-keys":
 		o := &tx.RecoverKeys{Party: a["party"], Keys: s.provenAll(a["party"], a["keys"]), Document: a["doc"]}

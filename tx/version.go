@@ -40,6 +40,8 @@ var additions = map[string]uint32{
 	"PublishNotice.files": 3, "RecordEnforcement.file": 3, "PublishReport.series": 3,
 
 	"TakeBest": 3, "RemoveAllOrders": 3,
+
+	"OpenAccount.document": 4, "OpenAccount.files": 4,
 }
 
 // Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")

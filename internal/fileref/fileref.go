@@ -76,6 +76,9 @@ func Named(sender string, operation *tx.Operation, counters Counters) []Ref {
 	}
 	l, message := list{sender: sender}, reflect.ValueOf(operation.Operation).Elem().Field(0).Interface()
 	counters.open(operation)
+	if o := operation.GetOpenAccount(); o != nil {
+		l.add(Account(o.Id), "opening/"+o.Document, o.Files...)
+	}
 	l.emission(message)
 	l.public(message, counters)
 	return l.refs

@@ -199,6 +199,14 @@ func BadRequest(format string, a ...any) error { return badRequest(format, a...)
 // NotFound returns a NOT_FOUND error that names the height at which the record was missing.
 func NotFound(height uint64, format string, a ...any) error { return notFound(height, format, a...) }
 
+// Denied returns a PERMISSION_DENIED error, for a query that admits fewer readers than its Rights.
+func Denied(height uint64, format string, a ...any) error {
+	return failure{
+		code: codes.PermissionDenied, reason: reasonNoRight, metadata: atHeight(height),
+		text: fmt.Sprintf(format, a...) + fmt.Sprintf(" (at height %d)", height),
+	}.err()
+}
+
 // Delegation lets a reader whose scope is ScopeOwn also read the records of parties that it works on, such as the
 // firms that a verification body is commissioned for.
 type Delegation[V any] struct {

@@ -124,11 +124,7 @@ func signs(ctx context.Context) bool {
 }
 
 func (r reader) denied(v View, format string, a ...any) error {
-	h := v.Head().Height
-	return failure{
-		code: codes.PermissionDenied, reason: reasonNoRight, metadata: atHeight(h),
-		text: fmt.Sprintf(format, a...) + fmt.Sprintf(" (at height %d)", h),
-	}.err()
+	return Denied(v.Head().Height, format, a...)
 }
 
 // holds reports whether key may read for the party at a time.

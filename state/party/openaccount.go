@@ -3,6 +3,7 @@ package party
 import (
 	"slices"
 
+	"carbonledger/state/internal/attachment"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/renewal"
 	"carbonledger/state/internal/wayout"
@@ -15,17 +16,25 @@ var openAccountRules = []*rule.Rule{
 		Operation: "OpenAccount", Chinese: "开户", English: "opening of an account",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.CCERRegistry}, RolesSince: map[tx.Role]uint32{tx.CCERRegistry: 2},
 		Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
-		WayOut:      wayout.Correct("ChangeAccount RecoverKeys").Note("except for the ID and the role", "账户编号和角色除外"),
-		Effects:     effect.Unique,
-		Audience:    rule.Audience{Parties: "Id"},
-		Says:        "open the account {Id} for {\"Name\"} as {Role}[ in the region {Region}][, unified social credit code {USCC}][, sector {Sector}][, also {MoreSectors}]",
-		SaysChinese: "为{\"Name\"}开立账户{Id}（{Role}）[，地区{Region}][，统一社会信用代码{USCC}][，行业{Sector}][，另有{MoreSectors}]",
-		Source:      "Interim Regulations, Art. 5; GB 32100-2015 for the code",
+		WayOut:   wayout.Correct("ChangeAccount RecoverKeys").Note("except for the ID and the role", "账户编号和角色除外"),
+		Effects:  effect.Unique,
+		Audience: rule.Audience{Parties: "Id"},
+		Says: "open the account {Id} for {\"Name\"} as {Role}[ in the region {Region}][, unified social credit code {USCC}]" +
+			"[, sector {Sector}][, also {MoreSectors}][, by document {Document}]{Files}",
+		SaysChinese: "为{\"Name\"}开立账户{Id}（{Role}）[，地区{Region}][，统一社会信用代码{USCC}]" +
+			"[，行业{Sector}][，另有{MoreSectors}][，依据文件{Document}]",
+		Fields: map[string]rule.Field{
+			"Document": {Chinese: "文号", English: "Document", Optional: true},
+			"Files":    {Chinese: "开户证明材料", English: "Proof for the opening", Optional: true},
+		},
+		Source: "Interim Regulations, Art. 5; GB 32100-2015 for the code",
 		Promise: "Registers a party. One account serves for reporting, and for holding and trading allowances and CCER. Its keys " +
-			"must belong to enough persons to sign its operations.",
+			"must belong to enough persons to sign its operations. From version 4 on, it may name its proof: a document " +
+			"number and up to 10 files, which the account, its opener, the ministry and auditors can download.",
 		Reasons: []tx.Reason{
 			tx.RoleNotOpenable, tx.WrongRole, tx.RoleOff, tx.BadAccountID, tx.BadName, tx.AccountExists, tx.BadUSCC, tx.USCCInUse, tx.BadSector,
 			tx.LastKey, tx.TooManyKeys, tx.BadKey, tx.KeyInUse, tx.BadRights, tx.TooFewPersons, tx.UnknownRegion,
+			tx.BadDocument, tx.BadValue, tx.FileMissing,
 		},
 		Run: rule.By((*tx.Operation).GetOpenAccount, openAccount),
 	},
@@ -84,9 +93,23 @@ func openAccount(x *rule.Tx, o *tx.OpenAccount) *tx.Rejection {
 	if n := CheckRegion(x, o); n != nil {
 		return n
 	}
+	if n := checkProof(o); n != nil {
+		return n
+	}
 	// Past this point the account opens.
 	PutAccount(x, o)
 	return nil
+}
+
+// checkProof validates the optional proof of an opening. Before version 4, the version gate refuses both fields.
+func checkProof(o *tx.OpenAccount) *tx.Rejection {
+	if o.Document == "" && len(o.Files) == 0 {
+		return nil
+	}
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	return attachment.Check("proof", o.Files...)
 }
 
 // CheckAccount checks what genesis must keep to as well.

@@ -144,7 +144,7 @@ var mayImport = map[string][]string{
 
 	"cli/internal/pitfall": {"node/api/...", "state/ccer", "state/methodology", "state/rule", "tx"},
 
-	"node/api/filedata":              {"node/api", "tx", "tx/proof"},
+	"node/api/filedata":              {"node/api", "state/party", "tx", "tx/proof"},
 	"cli/internal/documents/store":   {"node/bucket", "state/disk", "tx/..."},
 	"cli/internal/privatebackup":     {"cli/access", "cli/exit", "tx/..."},
 	"cli/internal/documents/backup":  {"node/remote", "tx"},

@@ -13,6 +13,7 @@ import (
 	"carbonledger/internal/fileref"
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
+	"carbonledger/state/party"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -55,10 +56,19 @@ func (h handlers) AuthorizeFiles(ctx context.Context, in *AuthorizeFilesRequest)
 		return nil, err
 	}
 	delegation := api.Delegation[View]{Party: in.Party, Covers: func(v View, reader string) (bool, error) {
+		if in.Opening {
+			return readsOpening(v, reader, in.Party)
+		}
 		return v.IsEmissionDelegate(in.Year, in.Party, reader)
 	}}
 	return api.QueryDelegated(ctx, h.server, in, delegation, func(v View, height uint64, _ string) (*AuthorizeFilesResponse, error) {
 		reader, key := api.Caller(ctx)
+		if in.Opening { // the province and the registry read a company's other files, but not necessarily these
+			allowed, err := readsOpening(v, reader, in.Party)
+			if err != nil || !allowed {
+				return nil, cmp.Or(err, api.Denied(height, "%s may not read the proof for the opening of %s", reader, in.Party))
+			}
+		}
 		account, _, err := v.Party(reader)
 		out := &AuthorizeFilesResponse{Height: height, Reader: reader, Role: account.Role}
 		for i := range account.Keys {
@@ -68,6 +78,14 @@ func (h handlers) AuthorizeFiles(ctx context.Context, in *AuthorizeFilesRequest)
 		}
 		return out, err
 	})
+}
+
+// readsOpening reports whether the reader may download the proof on which an account was opened.
+func readsOpening(v View, reader, account string) (bool, error) {
+	who, _, readerErr := v.Party(reader)
+	opened, _, accountErr := v.Party(account)
+	roles := append(party.Openers(opened.Role), tx.Ministry, tx.Auditor)
+	return reader == account || slices.Contains(roles, who.Role), cmp.Or(readerErr, accountErr)
 }
 
 // priceEntryByte is the work of decoding one byte of a log entry.

@@ -21,11 +21,17 @@ func unauthenticated(cause string) error {
 
 // authenticate returns the party whose current key signed the request's token.
 func (s *Server) authenticate(r *http.Request) (documents.Caller, error) {
-	return s.authorize(r, "", 0)
+	return s.authorize(r, &filedata.AuthorizeFilesRequest{})
 }
 
-// authorize lets a validator decide, and log, whether the caller may read a party's files; its own if party is empty.
-func (s *Server) authorize(r *http.Request, party string, year tx.Year) (documents.Caller, error) {
+// accessTo is the question whether a caller may read a folder.
+func accessTo(folder fileref.Folder) *filedata.AuthorizeFilesRequest {
+	party, year := folder.Firm()
+	return &filedata.AuthorizeFilesRequest{Party: party, Year: year, Opening: folder.Opening()}
+}
+
+// authorize lets a validator decide, and log, whether the caller may read a party's files; its own if none is named.
+func (s *Server) authorize(r *http.Request, question *filedata.AuthorizeFilesRequest) (documents.Caller, error) {
 	text := documents.Bearer(r)
 	if text == "" {
 		return documents.Caller{}, unauthenticated("this request needs a token")
@@ -36,7 +42,7 @@ func (s *Server) authorize(r *http.Request, party string, year tx.Year) (documen
 	}
 	ctx, cancel := context.WithTimeout(filedata.WithToken(r.Context(), text), documents.LedgerTimeout)
 	defer cancel()
-	question := &filedata.AuthorizeFilesRequest{Party: cmp.Or(party, token.Party), Year: year}
+	question.Party = cmp.Or(question.Party, token.Party)
 	answer, err := filedata.NewFilesClient(s.relay.Conn()).AuthorizeFiles(ctx, question)
 	if err == nil {
 		writes := answer.Rights&^tx.RightView != 0 && slices.Contains(token.Methods, documents.TokenMethod)
@@ -65,8 +71,7 @@ func (s *Server) inFolder(r *http.Request, folder fileref.Folder, f func(reader 
 	if folder.Public() {
 		return s.anonymous.run(s.address(r), func() error { return f("") })
 	}
-	firm, year := folder.Firm()
-	caller, err := s.authorize(r, firm, year)
+	caller, err := s.authorize(r, accessTo(folder))
 	if err != nil {
 		return err
 	}

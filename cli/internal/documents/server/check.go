@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
+	"carbonledger/node/api/filedata"
 	"carbonledger/tx"
 
 	"golang.org/x/sync/errgroup"
@@ -193,7 +194,8 @@ func (s *Server) admitCheck(r *http.Request) (in scope, caller documents.Caller,
 	} else if firm != "" {
 		in.prefix = "firms/" + firm + "/"
 	}
-	if caller, err = s.authorize(r, firm, in.year); err == nil && in.prefix == "" && !readsAll(caller) {
+	caller, err = s.authorize(r, &filedata.AuthorizeFilesRequest{Party: firm, Year: in.year, Opening: folder.Opening()})
+	if err == nil && in.prefix == "" && !readsAll(caller) {
 		err = documents.Denied("only the registry, the ministry and auditors may check all files: name a company and a year, or a project")
 	}
 	return in, caller, err

@@ -38,8 +38,7 @@ func (s *Server) downloadRequested(w http.ResponseWriter, r *http.Request) error
 	}
 	ref, err := s.inbox.File(r.Context(), r.PathValue("id"), caller.Party, r.PathValue("sha256"))
 	if err == nil && !ref.Folder.Public() && caller.Party != ref.Sender {
-		firm, year := ref.Folder.Firm()
-		_, err = s.authorize(r, firm, year)
+		_, err = s.authorize(r, accessTo(ref.Folder))
 	}
 	if err != nil {
 		return err
