@@ -401,6 +401,9 @@ func (v *View) CloseHeight(height uint64) (uint64, error) {
 // obligation, or how its statement stood, in an epoch. They return the record's key and its proof.
 func (v *View) ProveHolding(epoch uint64, party, instrument string) (key, file []byte, err error) {
 	key = HoldingKey(party, instrument)
+	if !v.HasInstrument(instrument) { // a batch of CCER
+		key = rule.KeyOf2(nil, book.RangeReductionHeld, party, instrument)
+	}
 	file, _, err = v.ProveState(epoch, key)
 	return key, file, err
 }

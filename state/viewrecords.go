@@ -147,6 +147,21 @@ func (v *View) Reductions(after string, limit int) ([]tx.Reduction, int, string,
 	return records[tx.Reduction](v.public(), []byte{rule.RangeOf[tx.Reduction]()}, "", after, limit, nil)
 }
 
+// HasBatch reports whether a batch of CCER is registered.
+func (v *View) HasBatch(batch string) (bool, error) {
+	value, err := v.get(rule.KeyOf1(nil, rule.RangeOf[tx.Reduction](), batch))
+	return value != nil, err
+}
+
+// ReductionHoldingsAt is ReductionHoldings as of a height that the view has.
+func (v *View) ReductionHoldingsAt(height uint64, party, after string, limit int) ([]tx.ReductionHolding, int, string, error) {
+	p, err := v.At(height)
+	if err != nil {
+		return nil, notCounted, "", err
+	}
+	return p.ReductionHoldings(party, after, limit)
+}
+
 // Prepared lists prepared transactions by id, of one party and only that with the id
 // unless these are empty.
 func (v *View) Prepared(party, id, after string, limit int) ([]tx.Prepared, int, string, error) {

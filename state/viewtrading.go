@@ -97,9 +97,22 @@ func (v *View) OrderEvents(party string, after uint64, limit int) (all []tx.Orde
 }
 
 // Encumbered splits those of the holdings that have locked, pledged or frozen units.
-func (v *View) Encumbered(holdings []tx.ReductionHolding) (all []tx.Holding, err error) {
+func (v *View) Encumbered(holdings []tx.ReductionHolding) ([]tx.Holding, error) {
+	return v.EncumberedAt(v.at.height, holdings)
+}
+
+// EncumberedAt is Encumbered for the holdings of a height that the view has.
+func (v *View) EncumberedAt(height uint64, holdings []tx.ReductionHolding) (all []tx.Holding, err error) {
+	r := &v.reader
+	if height != v.at.height {
+		p, err := v.At(height)
+		if err != nil {
+			return nil, err
+		}
+		r = &p.reader
+	}
 	for _, held := range holdings {
-		value, getErr := v.get(rule.KeyOf2(nil, book.RangeEncumbrance, held.Party, held.Batch))
+		value, getErr := r.get(rule.KeyOf2(nil, book.RangeEncumbrance, held.Party, held.Batch))
 		err = errors.Join(err, getErr)
 		if h := book.DecodeBatchHolding(held.Tonnes, value); h.Of[book.RegistryAvailable] != held.Tonnes && v.shows(held.Party) {
 			all = append(all, tx.Holding{

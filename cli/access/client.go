@@ -91,6 +91,10 @@ func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, 
 	} else if r != nil {
 		c.Refounding, c.RefoundingApplied = r.Raw, r.Applied
 	}
+	if g.OnCopy() {
+		err = g.useCopy(cmd, &c)
+		return c, err
+	}
 	if a == Named || a == Known && g.Party != "" && g.Key != "" && g.Genesis != "" {
 		if g.Party == "" || g.Key == "" {
 			return c, exit.Usage(errors.New("this data is confidential: give --party, --key and --genesis"))

@@ -33,6 +33,8 @@ type Flags struct {
 	Signer  string
 	JSON    bool
 	Timeout time.Duration
+	// copyToken is the file with the token of an audited copy.
+	copyToken string
 	// allowStale accepts answers from nodes that are not current.
 	allowStale bool
 
@@ -60,6 +62,7 @@ func (g *Flags) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&g.Key, "key", "", "`FILE` with the party's private key, or signer:NAME for a key of --signer")
 	f.StringVar(&g.Signer, SignerFlag, "", "`PROGRAM`, with its arguments, that holds keys and signs with them, such as carbonledger-pkcs11")
 	f.Duration(signerTimeoutFlag, 0, "how long --signer may take for a signature (default 1m; for a validator 2s)")
+	f.StringVar(&g.copyToken, CopyTokenFlag, "", "`FILE` with the token of an audited copy, in place of --party and --key: see audit --serve")
 	f.BoolVar(&g.allowStale, "allow-stale", false, "read without confirming that the node is up to date; "+
 		"if no node is current (no quorum, catching up), read anyway, with a warning")
 	f.BoolVar(&g.JSON, "json", false, "print JSON")

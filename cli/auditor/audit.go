@@ -32,6 +32,10 @@ type auditing struct {
 	report string
 	// known are files with checkpoints or receipts.
 	known []string
+	// serve is the directory for the token and the configuration of the audited copy.
+	serve string
+	// last is what the newest audit found.
+	last *audit.Report
 }
 
 func NewAuditCommand(g *access.Flags) *cobra.Command {
@@ -71,6 +75,11 @@ that are missing on either side. --files URL downloads and hashes them from a do
 service. It fails if one is changed or lost, or if the service cannot rule that out. Files
 that were never uploaded are only listed. --export adds the result as the table "files".
 
+--serve DIR answers every query from the audited state, after the audit has passed and until
+Ctrl-C. It is read-only, listens on loopback, and needs no validator or key. Commands and the
+desk reach it with --config DIR/carbonledger.toml, and read as an auditor. If the log is a
+registry backup, its evidence files are served too.
+
 --report writes a report in Chinese and English (.html), or as JSON or text (.json, .txt).
 The file is replaced after every round of --follow. If the audit finds a difference, the
 report describes it. If no log could be read, the file is left as it is.
@@ -81,7 +90,8 @@ what was already verified, or if the results of a passed audit could not be save
 It is 5, with the verdict "not checked", if the log needs a later release.`,
 		Example: `  carbonledger audit https://wuhan:7091 https://shanghai:7091 --ca ca.pem --genesis genesis.toml --policy policy.txt --token-file token --dir audit/
   carbonledger audit copy/ --genesis genesis.toml --policy policy.txt --report audit.html
-  carbonledger audit copy/ --genesis genesis.toml --policy policy.txt --export year --sample 25 --seed 2024`,
+  carbonledger audit copy/ --genesis genesis.toml --policy policy.txt --export year --sample 25 --seed 2024
+  carbonledger audit backup/ --genesis genesis.toml --serve served`,
 		Args: someLogs,
 		RunE: func(cmd *cobra.Command, args []string) error { return exit.Ended(cmd, a.dir, a.run(cmd, g, args)) },
 	}
@@ -93,6 +103,7 @@ It is 5, with the verdict "not checked", if the log needs a later release.`,
 	f.StringVar(&a.save, "save", "", "keep a copy of the log in this directory")
 	f.StringArrayVar(&a.known, "known", nil, "`FILE` with a receipt or a checkpoint that the log must continue; may be repeated")
 	f.DurationVar(&a.follow, "follow", 0, "run continuously and poll for new entries at this interval")
+	f.StringVar(&a.serve, "serve", "", "serve the audited state read-only, and write the token and configuration for it into `DIR`")
 	a.tables.flags(f)
 	a.files.flags(f)
 	f.StringVar(&a.report, "report", "", "write a report into this `FILE`, in the format of its extension: .html, .json or .txt")
@@ -135,7 +146,13 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	if err := checkTarget(cmd, a.save); err != nil {
 		return err
 	}
+	if err := a.checkServe(); err != nil {
+		return err
+	}
 	o.Finished = a.files.before(cmd, &a.tables)
+	if a.serve != "" {
+		return a.auditAndServe(cmd, g, args, logs, o)
+	}
 	if a.follow == 0 {
 		return a.once(cmd, g, logs, o, false)
 	}
@@ -193,6 +210,7 @@ func (a *auditing) once(cmd *cobra.Command, g *access.Flags, logs []audit.Log, o
 	a.files.found, a.files.failure = nil, nil
 	began := time.Now()
 	report, err := Run(cmd, terminal.NewProgress(cmd, "audit"), logs, o)
+	a.last = report
 	if report == nil || errors.Is(err, context.Canceled) || patient && errors.Is(err, audit.ErrBehind) {
 		return err
 	}

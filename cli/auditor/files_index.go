@@ -30,6 +30,13 @@ type fileIndex struct {
 	lateFrom uint64
 }
 
+// indexLine has the files of one operation.
+type indexLine struct {
+	Index uint64
+	Time  tx.Instant
+	Refs  []fileref.Ref
+}
+
 // extend reads the entries that are new since the last call. After an error the index can only be removed.
 func (x *fileIndex) extend(ctx context.Context, v *audit.View, only fileSelection) (err error) {
 	if x.dir == "" {
@@ -45,7 +52,7 @@ func (x *fileIndex) extend(ctx context.Context, v *audit.View, only fileSelectio
 		err := fileref.InEntry(entry, func(receipt *tx.Receipt, operation *tx.Operation) {
 			// The files of one operation share a folder.
 			if refs := fileref.Named(receipt.Party, operation, x.counters); failed == nil && len(refs) > 0 && only.has(refs[0].Folder) {
-				failed = x.append(refs[0].Folder, refs)
+				failed = x.append(refs[0].Folder, indexLine{index, receipt.Time, refs})
 				for i := 0; x.late != nil && index >= x.lateFrom && i < len(refs); i++ {
 					x.late[refs[i].SHA256] = true
 				}
@@ -63,13 +70,13 @@ func (x *fileIndex) path(folder fileref.Folder) string {
 	return filepath.Join(x.dir, hex.EncodeToString([]byte(folder)))
 }
 
-func (x *fileIndex) append(folder fileref.Folder, refs []fileref.Ref) error {
+func (x *fileIndex) append(folder fileref.Folder, line indexLine) error {
 	f, err := os.OpenFile(x.path(folder), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
 	x.folders[folder] = true
-	return errors.Join(json.NewEncoder(f).Encode(refs), f.Close())
+	return errors.Join(json.NewEncoder(f).Encode(line), f.Close())
 }
 
 // read returns a folder's files in the order of the log, without repetitions.
@@ -84,14 +91,16 @@ func (x *fileIndex) read(folder fileref.Folder) (all []compare.File, err error) 
 	defer f.Close()
 	// These hold the last operation that named a file, and that replaced a record.
 	named, replaced := map[fileref.Ref]int{}, map[string]int{}
+	newest := map[fileref.Ref]indexLine{}
 	for lines, n := json.NewDecoder(f), 1; ; n++ {
-		var refs []fileref.Ref
-		if err := lines.Decode(&refs); errors.Is(err, io.EOF) {
+		var line indexLine
+		if err := lines.Decode(&line); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
 			return nil, err
 		}
-		for _, ref := range refs {
+		for _, ref := range line.Refs {
+			newest[ref] = line
 			if named[ref] == 0 {
 				all = append(all, compare.File{Ref: ref})
 			}
@@ -102,6 +111,7 @@ func (x *fileIndex) read(folder fileref.Folder) (all []compare.File, err error) 
 	}
 	for i, file := range all {
 		all[i].Superseded = named[file.Ref] < replaced[file.Record]
+		all[i].Index, all[i].Time = newest[file.Ref].Index, newest[file.Ref].Time
 	}
 	return all, nil
 }

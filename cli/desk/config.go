@@ -2,6 +2,7 @@ package desk
 
 import (
 	"cmp"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"carbonledger/cli/internal/netfile"
 	"carbonledger/cli/status"
 	"carbonledger/node/datadir"
+	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 
 	"github.com/spf13/cobra"
@@ -28,6 +30,8 @@ func (o *options) config(cmd *cobra.Command, g *access.Flags) (c desk.Config, er
 	switch {
 	case o.idle < 0:
 		err = exit.Usage(errors.New("--idle is negative: give a duration such as 15m, or 0 for never"))
+	case g.OnCopy():
+		err = asCopyReader(cmd, g, &c)
 	case g.Party != "" && g.Key != "":
 		err = errors.Join(o.asParty(cmd, g, &c), o.setPending(&c))
 	case o.data != "":
@@ -80,6 +84,21 @@ func (o *options) asParty(cmd *cobra.Command, g *access.Flags, c *desk.Config) (
 	}
 	c.Client.Party = g.Party
 	if c.Network, err = netfile.FromFlags(cmd, g); err == nil && len(g.Documents) > 0 {
+		c.Documents, err = documents.Connect(cmd, g)
+	}
+	return err
+}
+
+func asCopyReader(cmd *cobra.Command, g *access.Flags, c *desk.Config) (err error) {
+	if c.Founding, err = g.Founding(); err != nil {
+		return err
+	}
+	if c.Client, err = g.ClientConfig(cmd, access.Named); err != nil {
+		return err
+	}
+	key, err := tx.GenerateKey(tx.Ed25519, rand.Reader) // it only opens the desk: no ledger knows it
+	c.Client.Key = &key
+	if err == nil && len(g.Documents) > 0 {
 		c.Documents, err = documents.Connect(cmd, g)
 	}
 	return err

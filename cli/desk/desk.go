@@ -50,7 +50,8 @@ If its key is open at the start (--passphrase-file, --signer, or no passphrase),
 address lets one browser sign with it.
 
 With a validator's data directory (--data) in place of --party and --key, it shows the state
-of the network: sites, lag, backups, drills and alarms.`,
+of the network: sites, lag, backups, drills and alarms. With the configuration that
+"audit --serve" writes, it shows that audited copy read-only, and needs no key.`,
 		Example: `  carbonledger desk
   carbonledger desk --api wuhan:7071,shanghai:7071 --genesis genesis.toml --party plant --key plant.key
   sudo carbonledger desk --config /etc/carbonledger/node.toml --no-browser --backup /srv/backup`,

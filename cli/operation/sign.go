@@ -238,6 +238,8 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 // Check refuses flags with which nothing can be signed.
 func (s *Signing) Check() error {
 	switch {
+	case s.Flags.OnCopy():
+		return s.Flags.NotOnCopy("validator that takes transactions")
 	case s.Flags.Party == "":
 		return exit.Usage(errors.New("give --party ID: the party that submits"))
 	case s.Flags.Key == "":

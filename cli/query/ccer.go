@@ -2,12 +2,15 @@ package query
 
 import (
 	"context"
+	"errors"
+	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/cli/receipt"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -52,17 +55,31 @@ func (q *querying) reductions() *cobra.Command {
 const ccerReaders = "(the party, its province, registries, CCER exchange, ministry, auditor)"
 
 func (q *querying) ccer() *cobra.Command {
+	var at string
 	cmd := &cobra.Command{
 		Use: "ccer [PARTY]", Args: cobra.MaximumNArgs(1),
 		Short: "CCER holdings: free, locked, pledged, frozen " + ccerReaders,
 		Long: `List CCER holdings by party and batch, each with its total and its free, locked, pledged and frozen
 tonnes. "query reduction-holdings" lists the same holdings with only the total.`,
 	}
+	cmd.Flags().StringVar(&at, "at", "", "as of a height, or of the end of a day")
 	columns := []string{"party", "batch", "tonnes", "free", "locked", "pledged", "frozen"}
 	return q.list(cmd, access.Named, "holdings", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
-		out, err := c.ListReductionHoldings(ctx, &api.ListReductionHoldingsRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
+		w, err := receipt.ParseWhen("at", at)
 		if err != nil {
 			return api.Page{}, err
+		}
+		if err := w.Sure(ctx, q.g, c); err != nil {
+			return api.Page{}, err
+		}
+		out, err := c.ListReductionHoldings(ctx, &api.ListReductionHoldingsRequest{
+			Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight, AtHeight: w.Height, AtTime: w.Time,
+		})
+		if err != nil {
+			return api.Page{}, err
+		}
+		if at != "" && !out.Past {
+			return api.Page{}, errors.New("--at: this node runs an earlier release, which has only today's CCER: ask another one")
 		}
 		splits := map[[2]string]tx.Holding{}
 		for _, split := range out.Encumbered {
@@ -78,6 +95,16 @@ tonnes. "query reduction-holdings" lists the same holdings with only the total.`
 		t.Hide(len(out.Holdings), out.Page.Hidden, nil)
 		return out.Page, nil
 	})
+}
+
+// noteCCER tells whoever asks for past holdings that the allowances are not all, unless the party is known to have had no CCER.
+func noteCCER(ctx context.Context, cmd *cobra.Command, c *api.Client, party, at string, height uint64) {
+	out, err := c.ListReductionHoldings(ctx, &api.ListReductionHoldingsRequest{Party: party, Limit: 1, AtHeight: height})
+	if api.IsDenied(err) || err == nil && out.Past && len(out.Holdings) == 0 && out.Page.Complete {
+		return
+	}
+	command := strings.TrimSpace("query ccer " + party)
+	cmd.PrintErrf("carbonledger: note: these are only the allowances: \"%s --at %s\" lists the CCER\n", command, at)
 }
 
 func (q *querying) freezes() *cobra.Command {

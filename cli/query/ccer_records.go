@@ -319,7 +319,7 @@ who holds them, as far as that party may read holdings.`,
 		addRows(&r, "retirements", []string{"serials", "tonnes", "owner", "for", "obligation_year"}, ranges, func(s *tx.SerialRange) []any {
 			return []any{s.Serials(), s.Tonnes(), s.Owner, choice.CancelKinds.Word(s.Kind), int(s.Obligation)}
 		})
-		if err != nil || q.g.Party == "" {
+		if err != nil || q.g.Party == "" && !q.g.OnCopy() {
 			return r, err
 		}
 		holdings, err := paging.All(func(cursor string) (held []tx.ReductionHolding, _ api.Page, _ error) {

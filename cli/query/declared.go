@@ -41,11 +41,12 @@ var declaredSummaries = map[string]string{
 
 var snake = regexp.MustCompile("([a-z0-9])([A-Z])")
 
-// ofParty says whether a request asks for a page of a party's records, and for nothing else.
+// ofParty says whether a request asks for a page of a party's records, and for nothing else but a past height or time.
 func ofParty(request reflect.Type) bool {
 	_, party := request.FieldByName("Party")
 	_, cursor := request.FieldByName("Cursor")
-	return party && cursor && request.NumField() == 4
+	_, past := request.FieldByName("AtHeight")
+	return party && cursor && (request.NumField() == 4 || past && request.NumField() == 6)
 }
 
 func (q *querying) declared(call reflect.Method, name string) *cobra.Command {

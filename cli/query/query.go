@@ -318,6 +318,9 @@ func (q *querying) holdings() *cobra.Command {
 		for _, h := range out.Holdings {
 			t.Row(h.Party, h.Instrument, h.Tonnes, h.RegistryAvailable, h.TradingAvailable, h.Locked, h.Pending, h.Pledged, h.Frozen, h.Receivable, h.BroughtForward)
 		}
+		if at != "" && instrument == "" && p.cursor == "" {
+			noteCCER(ctx, cmd, c, optional(args, 0), at, out.Page.Height)
+		}
 		t.Hide(len(out.Holdings), out.Page.Hidden, map[string]string{"registry_available": "registry"})
 		return out.Page, nil
 	})

@@ -53,7 +53,10 @@ still shown. Validators that were started with --backup answer for those that ar
   carbonledger reads --reader hubei --from 2026-12-01 --to 2026-12-16 --party ministry --key ministry.key`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var err error
+			err := g.NotOnCopy("read log")
+			if err != nil {
+				return err
+			}
 			if q.from, q.to, err = readsDays(day, from, to); err != nil {
 				return err
 			}

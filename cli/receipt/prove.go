@@ -38,7 +38,8 @@ func newProveHoldingCommand(g *access.Flags) *cobra.Command {
 		Long: `Fetch the proof of what a party held: an ICS-23 proof against a state root, and the receipt
 of the log entry that records the root. It can be verified offline. --at DAY uses the last
 close of a business day up to the end of DAY. --at HEIGHT uses the last root up to that
-height, including those from "take-state-root".
+height, including those from "take-state-root". INSTRUMENT is a vintage or a batch of
+CCER. Of CCER the proof has the total, but does not say how much is pledged or frozen.
 
 It needs the key of the party, the registry, the ministry or an auditor. Only the last
 three get a proof that there was no holding, because it names the neighbouring records.
@@ -161,11 +162,16 @@ func printStateProven(cmd *cobra.Command, asJSON bool, p *proof.StateProven) err
 	party, instrument, holding := proof.HoldingKey(p.Key)
 	o, obligation, err := proof.DecodeObligation(p.Key, p.Value)
 	serials, _ := proof.DecodeSerialRange(p.Key, p.Value) // held has checked it
+	ccer, _ := proof.DecodeCCERHolding(p.Key, p.Value)
 	switch {
 	case err != nil:
 		return err
 	case serials != nil:
 		ccerview.AddSerialRange(&r, serials)
+	case ccer != nil:
+		r.Add("party", ccer.Party)
+		r.Add("instrument", ccer.Batch)
+		r.Add("tonnes", ccer.Tonnes)
 	case obligation:
 		r.Add("party", o.Entity)
 		r.Add("year", o.Year)

@@ -83,6 +83,11 @@ func held(root tx.StateRoot, key, value []byte) (string, error) {
 	if r, err := proof.DecodeSerialRange(key, value); r != nil || err != nil {
 		return retired(r), err
 	}
+	if h, err := proof.DecodeCCERHolding(key, value); err != nil {
+		return "", err
+	} else if h != nil {
+		return fmt.Sprintf("%s %s held %s of the CCER batch %s", at, h.Party, amount.Tonnes(h.Tonnes), h.Batch), nil
+	}
 	party, instrument, ok := proof.HoldingKey(key)
 	switch {
 	case !ok:

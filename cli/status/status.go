@@ -76,7 +76,7 @@ with --party, --key and --genesis.`,
 			return cobra.NoArgs(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := checkIgnored(ignored, check); err != nil {
+			if err := errors.Join(g.NotOnCopy("validators to report on"), checkIgnored(ignored, check)); err != nil {
 				return err
 			}
 			exempt := health.Exempt(ignored, strict)

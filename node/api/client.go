@@ -92,6 +92,11 @@ type ClientConfig struct {
 	// OnProblem, if set, is called with the node's address and its problem before a stale answer is returned.
 	// Concurrent reads call it concurrently.
 	OnProblem func(address, problem string)
+	// CopyToken is the token of an audited copy, which replaces Party and Key: see NewCopyServer. All addresses must
+	// then be loopback.
+	CopyToken string
+	// OnCopy, if set, is called for each answer of an audited copy, with the height and the time at which that ends.
+	OnCopy func(end string)
 	// NoMerging makes every Submit a request of its own, even if many run concurrently.
 	NoMerging bool
 }
@@ -142,6 +147,10 @@ func NewClient(c ClientConfig) (*Client, error) {
 	}
 	for _, endpoint := range c.Addresses {
 		_, address := secure.Endpoint(endpoint)
+		if host, _, _ := net.SplitHostPort(address); c.CopyToken != "" && !secure.IsLoopback(host) {
+			err := fmt.Errorf("api: %s is not a loopback address, so it must not get the token of an audited copy", address)
+			return nil, errors.Join(err, cl.Close())
+		}
 		n := &node{address: address}
 		conn, err := grpc.NewClient("passthrough:///"+address,
 			grpc.WithContextDialer(n.dial),
@@ -153,6 +162,7 @@ func NewClient(c ClientConfig) (*Client, error) {
 				MinConnectTimeout: 2 * time.Second,
 			}),
 			grpc.WithDisableServiceConfig(),
+			grpc.WithPerRPCCredentials(copyToken(c.CopyToken)),
 			grpc.WithUserAgent(userAgent+" "+voterchain.ReadsAll),
 			// With a window that adapts itself, each answer costs both sides a ping.
 			grpc.WithStaticStreamWindowSize(connectionBytes), grpc.WithStaticConnWindowSize(connectionBytes),

@@ -144,6 +144,11 @@ func callOf(ctx context.Context) *call {
 }
 
 func (d *door) enter(ctx context.Context) (*call, error) {
+	if d.copy != nil {
+		if err := d.copy.admitCall(ctx); err != nil {
+			return nil, err
+		}
+	}
 	from := d.callerOf(ctx)
 	if !d.calls.try(from, 1) {
 		return nil, crowded("requests")

@@ -43,6 +43,7 @@ const (
 	reasonClientTooOld     = "CLIENT_TOO_OLD"
 	reasonQueryTooLarge    = "QUERY_TOO_LARGE"
 	reasonVersionNotActive = "VERSION_NOT_ACTIVE"
+	reasonAuditedCopy      = "AUDITED_COPY"
 )
 
 // failure is a gRPC error in the making.
@@ -171,6 +172,8 @@ func viewFailure(ctx context.Context, err error, have, want uint64) error {
 	switch {
 	case ctx.Err() != nil && errors.Is(ctx.Err(), context.Canceled):
 		return status.FromContextError(ctx.Err()).Err()
+	case infoOf(err).GetReason() == reasonAuditedCopy:
+		return err
 	case errors.Is(err, context.DeadlineExceeded):
 		// The node has waited already: it may be asked again at once.
 		m := atHeight(have)

@@ -70,6 +70,9 @@ func (s *Server) HTTPServer(rest http.Handler) *http.Server {
 		// Any client can provoke connection errors, so they are not warnings.
 		ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 	}
+	if s.copy != nil {
+		server.Handler = s.copy.guard(server.Handler)
+	}
 	server.Protocols.SetHTTP1(true)
 	// TLS ends in the listener, so net/http sees every connection as unencrypted.
 	server.Protocols.SetUnencryptedHTTP2(true)
@@ -374,7 +377,7 @@ var requestMetadata = []string{metadataParty, metadataKey, metadataTime, metadat
 
 // inGRPC gives an HTTP request the context of a gRPC call, with its peer and metadata.
 func inGRPC(r *http.Request, h *heard) context.Context {
-	md := metadata.MD{metadataForwardedFor: r.Header.Values(metadataForwardedFor)}
+	md := metadata.MD{metadataForwardedFor: r.Header.Values(metadataForwardedFor), metadataAuthority: {r.Host}}
 	for _, name := range requestMetadata {
 		if v := r.Header.Get(name); v != "" {
 			md[name] = []string{v}

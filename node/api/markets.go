@@ -48,15 +48,17 @@ func (a *access) seesOrder(r *tx.OrderRecord) bool {
 	return a.oversees == nil || a.oversees(r.Instrument)
 }
 
-// encumbranceView is a View that splits holdings of CCER.
-type encumbranceView interface {
-	Encumbered(holdings []tx.ReductionHolding) ([]tx.Holding, error)
+// ccerView is a View that has past holdings of CCER, and splits them.
+type ccerView interface {
+	HasBatch(batch string) (bool, error)
+	ReductionHoldingsAt(height uint64, party, after string, limit int) ([]tx.ReductionHolding, int, string, error)
+	EncumberedAt(height uint64, holdings []tx.ReductionHolding) ([]tx.Holding, error)
 }
 
 // addEncumbered splits the holdings of a page. The CCER exchange learns what is free and what is locked, but not
 // whether a pledge or a freeze binds the rest.
 func (a *access) addEncumbered(out *ListReductionHoldingsResponse) error {
-	view, ok := a.view.(encumbranceView)
+	view, ok := a.view.(ccerView)
 	if !ok {
 		return nil
 	}
@@ -64,11 +66,22 @@ func (a *access) addEncumbered(out *ListReductionHoldingsResponse) error {
 	if err != nil {
 		return err
 	}
-	out.Encumbered, err = view.Encumbered(out.Holdings)
+	out.Encumbered, err = view.EncumberedAt(out.Page.Height, out.Holdings)
 	for i := range out.Encumbered {
 		if h := &out.Encumbered[i]; reader.Role == tx.CCERExchange {
 			h.Pledged, h.Frozen, out.Page.Hidden = 0, 0, []string{"pledged", "frozen"}
 		}
 	}
 	return err
+}
+
+// instrumentOrBatch is instrument for a request that also takes a batch of CCER.
+func instrumentOrBatch(v View, code string) error {
+	unknown := instrument(v, code)
+	if view, ok := v.(ccerView); ok && unknown != nil {
+		if found, err := view.HasBatch(code); found || err != nil {
+			return err
+		}
+	}
+	return unknown
 }

@@ -241,6 +241,9 @@ func (c *Client) consistency(ctx context.Context) context.Context {
 // hear handles the mark of a stale answer, and returns the call's error. The caller is not told about an answer that
 // is discarded for another node's.
 func (c *Client) hear(ctx context.Context, n *node, method string, header metadata.MD, err error) error {
+	if end := onlyValue(header, metadataCopy); end != "" && c.cfg.OnCopy != nil {
+		c.cfg.OnCopy(oneLine(end))
+	}
 	said := header.Get(metadataProblem)
 	if len(said) == 0 || elsewhere(err) {
 		return err

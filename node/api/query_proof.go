@@ -141,7 +141,7 @@ func (s service) GetStateProof(ctx context.Context, in *GetStateProofRequest) (*
 		if err := who.may(in.Party); err != nil {
 			return nil, err
 		}
-		if err := instrument(v, in.Instrument); err != nil {
+		if err := instrumentOrBatch(v, in.Instrument); err != nil {
 			return nil, err
 		}
 		height, err := asOf(v, in.AtHeight, in.AtTime)

@@ -216,8 +216,21 @@ func (s service) ListReductionHoldings(ctx context.Context, in *ListReductionHol
 		if err != nil {
 			return nil, err
 		}
-		items, total, next, err := v.ReductionHoldings(party, after, limit)
-		out := &ListReductionHoldingsResponse{Page: page(h, total, "ListReductionHoldings", next), Holdings: items}
+		out, find := &ListReductionHoldingsResponse{Past: in.AtHeight != 0 || in.AtTime != 0}, v.ReductionHoldings
+		if out.Past {
+			if h, err = asOf(v, in.AtHeight, in.AtTime); err != nil {
+				return nil, err
+			}
+			past, ok := v.(ccerView)
+			if !ok {
+				return nil, badRequest("this server's backend has no past holdings of CCER")
+			}
+			find = func(party, after string, limit int) ([]tx.ReductionHolding, int, string, error) {
+				return past.ReductionHoldingsAt(h, party, after, limit)
+			}
+		}
+		items, total, next, err := find(party, after, limit)
+		out.Page, out.Holdings = page(h, total, "ListReductionHoldings", next), items
 		return out, first(err, who.addEncumbered(out))
 	})
 }

@@ -35,6 +35,8 @@ type reader struct {
 	key   tx.PublicKey
 	// operator is who has this node's own key, whether the ledger lists the node or not.
 	operator bool
+	// auditor has the token of an audited copy, and is no party.
+	auditor bool
 	// until is the last instant of the reader's token; 0 for a signed request.
 	until tx.Instant
 	// expires is the end of that instant on the monotonic clock.
@@ -51,6 +53,9 @@ func (s *Server) now() time.Time {
 // authenticate checks a request's signature and time, before any of the
 // ledger's work.
 func (s *Server) authenticate(ctx context.Context, method string, in gogoproto.Message) (reader, error) {
+	if s.copy != nil {
+		return reader{auditor: true}, nil // the request was admitted, so it has the token
+	}
 	md, _ := metadata.FromIncomingContext(ctx)
 	if bearer := md.Get(metadataToken); len(bearer) == 1 && len(md.Get(metadataSignature)) == 0 {
 		return s.bearer(path.Base(method), bearer[0])

@@ -185,6 +185,9 @@ func (r reader) column(v View) (int, bool, error) {
 	if r.operator {
 		return byValidator, true, nil
 	}
+	if r.auditor {
+		return byAuditor, true, nil
+	}
 	party, ok, err := v.Party(r.party)
 	if err != nil {
 		return 0, false, broken(err)

@@ -78,8 +78,10 @@ type Config struct {
 
 // Server serves a Backend over gRPC.
 type Server struct {
-	cfg      Config
-	backend  Backend
+	cfg     Config
+	backend Backend
+	// copy is the backend if that is an audited copy, and else nil.
+	copy     *copyBackend
 	listener net.Listener
 	grpc     *grpc.Server
 	health   *health.Server

@@ -168,7 +168,8 @@ func (a *archiver) find(ctx context.Context) error {
 		}
 		day = (day.Start() - 1).Day()
 	}
-	err := fmt.Errorf("audit: no log has a checkpoint that was kept for a day from %s to %s: give --until the date of a day that was closed, or ask another validator", day.Next(), a.o.Until)
+	err := fmt.Errorf("audit: no log has a checkpoint that was kept for a day from %s to %s: give --until the date of a day that was closed, "+
+		`or ask another validator; a copy from "audit --save" keeps none, so use a validator, an archive or a backup`, day.Next(), a.o.Until)
 	if failed != nil {
 		return fmt.Errorf("%w; not asked: %w", err, failed)
 	}

@@ -31,6 +31,9 @@ var implied = []string{"Prepare", "SummarizeMonth", "VerifyFacility"}
 
 // ownRules returns the operations that the desk's role may ask for on this network.
 func (v *visit) ownRules() []state.Rule {
+	if v.onCopy() {
+		return nil
+	}
 	return slices.DeleteFunc(state.Rules(), func(r state.Rule) bool {
 		return r.Roles != nil && !v.is(r.Roles...) || max(r.Since, r.RolesSince[v.self.Role]) > v.head.ProtocolVersion ||
 			slices.Contains(implied, r.Operation) || r.Operation == "Transfer" && !v.head.Chain.FreeTransfers

@@ -185,7 +185,7 @@ func (v *visit) companyActions(a *tx.Party, year tx.Year) (links []page.Link) {
 	if a.Role == tx.RegionDepartment && v.readsAllOf(a) {
 		links = append(links, page.Link{Text: v.T("该省份的单位", "The province's companies"), Href: v.link("firms", "province", a.Id)})
 	}
-	if a.Role == tx.KeyEmittingEntity && v.is(reviewers...) && v.readsHoldingsOf(a) && v.head.ProtocolVersion > 1 {
+	if a.Role == tx.KeyEmittingEntity && v.is(with(reviewers, tx.Auditor)...) && v.readsHoldingsOf(a) && v.head.ProtocolVersion > 1 {
 		links = append(links, page.Link{Text: v.T("排放数据", "Emissions"), Href: v.link("emissions/firm/" + url.PathEscape(a.Id))})
 	}
 	otherProvince := v.is(tx.RegionDepartment) && a.Role == tx.KeyEmittingEntity && a.Region != v.self.Id

@@ -135,7 +135,7 @@ func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 	}
 	c.Client.Domain = c.Founding.Hash
 	c.Client.Tokens = &api.TokenCache{Lifetime: 15 * time.Hour} // renewed after 10 hours, a working day
-	if c.Documents != nil {
+	if c.Documents != nil && c.Client.CopyToken == "" {
 		c.Documents = new(*c.Documents)
 		c.Documents.Token = func(ctx context.Context) (string, error) {
 			return c.Client.Tokens.Token(ctx, c.Client.Domain, c.Client.Party, *c.Client.Key, documents.TokenMethod)

@@ -312,9 +312,9 @@ func (v *visit) yearButtons(y *tx.EmissionYear) (buttons page.Buttons) {
 
 func emissionScreens() []*screen {
 	return []*screen{
-		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionRoles, show: showEmissions, lists: emissionLists()},
+		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionReaders, show: showEmissions, lists: emissionLists()},
 		{path: "emissions/grid", roles: firms, show: showFilingGrid, submit: submitGrid},
-		{path: "emissions/firm/{firm}", roles: emissionRoles, show: showEmissionYear},
+		{path: "emissions/firm/{firm}", roles: emissionReaders, show: showEmissionYear},
 		{path: "emissions/file/{step}", roles: firms, show: showFiling, submit: submitFiling},
 		{path: "actions/SubmitVerification", roles: []tx.Role{tx.VerificationBody}, show: showVerify, submit: submitVerify},
 		{path: "emissions/template", roles: firms, show: serveTemplate},

@@ -200,6 +200,9 @@ func (v *visit) filesTable(files []documents.File) *page.Table {
 		if !f.Uploaded {
 			link.Href, status = "", page.Tag(v.T("未上传", "Not uploaded"), page.Waiting)
 		}
+		if !f.Uploaded && v.onCopy() {
+			status = page.Tag(v.T("备份中没有", "Not in the backup"), page.Waiting)
+		}
 		if f.Superseded {
 			status = page.Tag(v.T("已被新版本替代", "Superseded"), "")
 		}
@@ -250,6 +253,10 @@ func (v *visit) explainService(err error) (title, remedy string) {
 	case e.Reason == "NOT_UPLOADED":
 		title, remedy = v.T("此文件尚未上传", "This file has not been uploaded"),
 			v.T("提交单位可在“全部业务”的“补传文件”中上传。", `Its sender can do that under All actions, "Upload missing files".`)
+	case e.Reason == documents.NotInCopy:
+		title, remedy = v.T("此副本只有文件的名称和哈希值", "This copy has only the name and the hash"),
+			v.T("文件保存在文件服务和登记系统的完整备份中。请向运营方索取。",
+				"The files are at the document service, and in a registry backup. Ask the operator for them.")
 	case e.Reason == "TOO_LARGE":
 		title, remedy = v.T("文件过大", "The file is too large"), v.T("请压缩或拆分后重新选择。", "Compress or split it, and choose it again.")
 	case e.Reason == "QUOTA_EXCEEDED":

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
 )
 
 func (v *visit) frame() *page.Frame {
@@ -26,11 +27,16 @@ func (v *visit) frame() *page.Frame {
 			section = "bidding/auctions"
 		}
 		for _, s := range screens() {
-			if s.inMenuOf(v.self.Role) {
+			if s.inMenuOf(v.self.Role) && v.has(s) {
 				f.Menu = append(f.Menu, page.Link{Text: s.menu.In(v.Language), Href: v.link(s.path),
 					Current: s.path == section})
 			}
 		}
+	}
+	if v.onCopy() && v.self.Id != "" {
+		f.Who = v.Label(tx.Auditor)
+		f.Copy = v.T("只读。截至账本高度%v，账本时间%v，不含此后的记录。", "Read-only. It ends at height %v, ledger time %v, and has nothing later.",
+			v.head.Height, v.head.Time)
 	}
 	v.addSession(f)
 	if practice := v.desk.config.Practice; practice != nil {

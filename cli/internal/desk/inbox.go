@@ -27,7 +27,7 @@ const (
 
 var errInboxSilent = documents.Errorf(http.StatusBadGateway, "UNREACHABLE", "the document service does not answer in time")
 
-func (v *visit) hasInbox() bool { return v.desk.config.Documents != nil }
+func (v *visit) hasInbox() bool { return v.desk.config.Documents != nil && !v.onCopy() }
 
 // inbox returns a client that has time to try every instance of the service. It is unusable without a service.
 func (v *visit) inbox(w wait) inbox.Client {

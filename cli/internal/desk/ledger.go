@@ -47,7 +47,10 @@ func (v *visit) recall() bool {
 // loadSelf reads the head and the desk's account.
 func (v *visit) loadSelf() {
 	d, party := v.desk, v.desk.config.Client.Party
-	out, err := d.client.GetParty(v.ctx, &api.GetPartyRequest{Id: party})
+	out, err := &api.GetPartyResponse{Party: copyReader}, error(nil)
+	if !v.onCopy() {
+		out, err = d.client.GetParty(v.ctx, &api.GetPartyRequest{Id: party})
+	}
 	if api.IsNotFound(err) && v.isValidator() {
 		out, err = &api.GetPartyResponse{Party: tx.Party{Id: party, Role: validator}}, nil
 	}

@@ -40,8 +40,9 @@ var (
 	settlers    = []tx.Role{tx.Exchange, tx.SettlementBank, tx.Registry}
 	operators   = []tx.Role{validator, tx.Ministry, tx.Auditor}
 
-	emissionRoles = with(reviewers, tx.KeyEmittingEntity, tx.VerificationBody)
-	ccerRoles     = with(holders, tx.VerificationBody, tx.CCERRegistry)
+	emissionRoles   = with(reviewers, tx.KeyEmittingEntity, tx.VerificationBody)
+	emissionReaders = with(emissionRoles, tx.Auditor)
+	ccerRoles       = with(holders, tx.VerificationBody, tx.CCERRegistry)
 )
 
 func with(roles []tx.Role, more ...tx.Role) []tx.Role { return slices.Concat(roles, more) }

@@ -72,6 +72,10 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 		v.loadSelf()
 	}
 	switch {
+	case s != nil && v.onCopy() && s.path == "":
+		v.redirect(v.link("firms"))
+	case s != nil && !v.has(s), v.onCopy() && r.Method == http.MethodPost:
+		v.err = errNoPage
 	case s != nil && s.offline && v.self.Id == "":
 		v.err = nil // no node has answered yet, so the role is unknown
 	case v.err == nil && (s == nil || !s.allows(v.self.Role)):

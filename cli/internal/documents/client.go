@@ -25,6 +25,8 @@ type Client struct {
 	Patience time.Duration
 	// flag gave the URLs.
 	flag string
+	// onCopy is set for an audited copy, which answers no anonymous request.
+	onCopy bool
 }
 
 func (c *Client) flagName() string { return cmp.Or(c.flag, "--documents") }
@@ -102,7 +104,7 @@ func (c *Client) try(parent context.Context, base string, r Request) (*http.Resp
 	if r.Header != nil {
 		request.Header = r.Header.Clone()
 	}
-	if !r.Anonymous && c.Token != nil {
+	if (!r.Anonymous || c.onCopy) && c.Token != nil {
 		token, err := c.Token(parent)
 		if err != nil {
 			return nil, err

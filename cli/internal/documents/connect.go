@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"carbonledger/cli/access"
@@ -21,15 +22,19 @@ func Connect(cmd *cobra.Command, g *access.Flags) (*Client, error) {
 	if len(g.Documents) == 0 {
 		return nil, exit.Usage(errors.New("no document service is configured: give --documents URL"))
 	}
+	if g.OnCopy() && slices.ContainsFunc(g.Documents, func(at string) bool { return !strings.HasPrefix(at, "http://127.0.0.1:") }) {
+		return nil, g.NotOnCopy("access to the document service")
+	}
 	c, err := Dial(g, "--documents", g.Documents, true)
 	if err != nil {
 		return nil, err
 	}
 	identity := sync.OnceValues(func() (api.ClientConfig, error) { return g.ClientConfig(cmd, access.Named) })
+	c.onCopy = g.OnCopy()
 	c.Token = func(ctx context.Context) (string, error) {
 		id, err := identity()
-		if err != nil {
-			return "", err
+		if err != nil || c.onCopy {
+			return id.CopyToken, err
 		}
 		return id.Tokens.Token(ctx, id.Domain, id.Party, *id.Key, TokenMethod)
 	}

@@ -2,9 +2,12 @@ package documents
 
 import (
 	"encoding/json"
+	"mime"
 	"net/http"
 	"strings"
 	"time"
+
+	"carbonledger/internal/fileref"
 )
 
 // This file has what the handlers of files and of the inbox share.
@@ -37,6 +40,13 @@ func Bearer(r *http.Request) string {
 		return strings.TrimSpace(token)
 	}
 	return ""
+}
+
+// SetAttachment sets the headers of a download, so that no browser displays or runs it. head is as for FileName.
+func SetAttachment(h http.Header, ref *fileref.Ref, head []byte) {
+	h.Set("Content-Type", "application/octet-stream")
+	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": FileName(ref, head)}))
+	h.Set("ETag", `"`+ref.SHA256+`"`)
 }
 
 // WriteJSON sends an answer.

@@ -16,6 +16,9 @@ import (
 // TokenMethod is the only API method that a token for the service must open. To write, a token must name it.
 const TokenMethod = "AuthorizeFiles"
 
+// NotInCopy is the reason for what an audited copy lacks, and the service may have.
+const NotInCopy = "NOT_IN_COPY"
+
 // File is a file that the ledger names.
 type File struct {
 	fileref.Ref

@@ -23,7 +23,9 @@ type Frame struct {
 	// Practice marks a network whose records have no legal effect. PracticeLinks are shown with the mark.
 	Practice      bool
 	PracticeLinks []Link
-	Footer        string
+	// Copy says where an audited copy ends. It is empty on a live network.
+	Copy   string
+	Footer string
 	// Height is the ledger's height when the page was made, and HeightURL answers with the present one.
 	Height    uint64
 	HeightURL string

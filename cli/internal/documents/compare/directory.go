@@ -18,6 +18,7 @@ import (
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fileref"
+	"carbonledger/tx"
 	"carbonledger/internal/userdir"
 )
 
@@ -26,6 +27,9 @@ type File struct {
 	fileref.Ref
 	// Superseded is set if only earlier versions of records name it.
 	Superseded bool
+	// Index and Time are those of the newest transaction that names it, where they are known.
+	Index uint64
+	Time  tx.Instant
 }
 
 // Result is the comparison of a directory with the files of one folder.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"mime"
 	"net/http"
 	"path"
 	"slices"
@@ -127,10 +126,7 @@ func attach(w http.ResponseWriter, r *http.Request, ref *fileref.Ref, content io
 			return err
 		}
 	}
-	h := w.Header()
-	h.Set("Content-Type", "application/octet-stream")
-	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": documents.FileName(ref, head)}))
-	h.Set("ETag", `"`+ref.SHA256+`"`)
+	documents.SetAttachment(w.Header(), ref, head)
 	http.ServeContent(w, r, "", time.Time{}, content)
 	return nil
 }

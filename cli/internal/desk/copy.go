@@ -1,0 +1,23 @@
+package desk
+
+import (
+	"slices"
+	"strings"
+
+	"carbonledger/tx"
+)
+
+// copyReader stands for the account of a desk on an audited copy. No party can have its id.
+var copyReader = tx.Party{Id: "(auditor)", Role: tx.Auditor}
+
+// copySections are the first parts of the paths of the screens that need no account, key or validator.
+var copySections = []string{"firms", "accounts", "emissions", "bidding", "ccer", "parameters", "notices", "files", "file", "proof"}
+
+// onCopy reports whether the desk reads an audited copy, where nothing can be signed or sent.
+func (v *visit) onCopy() bool { return v.desk.config.Client.CopyToken != "" }
+
+// has reports whether the desk has a screen at all, whatever the role.
+func (v *visit) has(s *screen) bool {
+	section, _, _ := strings.Cut(s.path, "/")
+	return !v.onCopy() || slices.Contains(copySections, section)
+}
