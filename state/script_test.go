@@ -407,8 +407,13 @@ func TestRules(t *testing.T) {
 			t.Logf("since= stands for protocol version %d or later", version)
 			runRules(t, path, rewriteGolden() && version == 1, func(t *testing.T, d *datadriven.TestData) string {
 				s.t = t
+				if d.Cmd == "found" {
+					s.checkMovements()
+				}
 				return s.run(d)
 			})
+			s.t = t
+			s.checkMovements()
 			s.close()
 			for r := range s.reasons {
 				given[r] = true

@@ -54,6 +54,7 @@ func TestWholeMarket(t *testing.T) {
 				r.generate(seed)
 				r.finish()
 				r.view(r.compareWithViews)
+				r.view(r.checkMovements)
 			})
 			for name, n := range r.reached {
 				reached[name] += n

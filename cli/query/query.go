@@ -83,7 +83,7 @@ only the rows and fields that you may read: see docs/reference/read-access.md.`,
 		q.cancellations(), q.reductions(), q.ccer(), q.freezes(), q.pledges(), q.drills(), q.refoundings(), q.carryOver(), q.risks(), q.penalty(),
 		q.parameters(), q.volumes(), q.instruments(), q.calendar(), q.validators(), q.policy(), q.voters(), q.conservation(),
 		q.groups(), q.groupMembers(), q.notices(), q.notice(), q.corrections(), q.supplements(), q.credits(), q.cuts(),
-		q.voided(),
+		q.voided(), q.movements(),
 	)
 	cmd.AddCommand(q.marketData()...)
 	q.addDeclared(cmd)

@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/statement"
 	"carbonledger/cli/output"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/voterchain"
@@ -237,8 +238,8 @@ func closeOf(root tx.StateRoot) string {
 const extractPagesSince = 3
 
 func NewStatementCommand(g *access.Flags) *cobra.Command {
-	var from, to, out string
-	var separate bool
+	var from, to, out, format string
+	var separate, annex bool
 	cmd := &cobra.Command{
 		Use:   "statement PARTY",
 		Short: "Fetch a provably complete account statement (the party, registry, ministry, auditor)",
@@ -248,8 +249,13 @@ so "statement verify" detects any omission. With --out, the command prints the p
 A day that is not closed yet is left out.
 
 Of a transaction that also concerns other parties, the party gets an extract: its own
-operations, signed by a majority of the validators.`,
-		Example: "  carbonledger statement plant --from 2025-01-01 --to 2025-12-31 --party plant --key plant.key --out plant.statement",
+operations, signed by a majority of the validators. They also sign an annex with the opening
+balances, the settled trades and the party's own signers.
+
+With --format the command writes balances and movements for people, and no proof. The period
+is then exactly the days given, closed or not.`,
+		Example: `  carbonledger statement plant --from 2025-01-01 --to 2025-12-31 --party plant --key plant.key --out plant.statement
+  carbonledger statement plant --from 2025-03-01 --format xlsx --party plant --key plant.key --out march.xlsx`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			begin, err := ParseWhen("from", from)
@@ -263,18 +269,29 @@ operations, signed by a majority of the validators.`,
 			if begin.after(end) {
 				return exit.Usage(fmt.Errorf("--from %s is after --to %s", begin, end))
 			}
+			if format != "" {
+				return showStatement(cmd, g, args[0], begin, end, statement.Target{Format: format, Out: out})
+			}
 			return g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
+				head, err := c.Head(ctx)
+				if err != nil {
+					return err
+				}
 				if !cmd.Flags().Changed("separate-signatures") {
-					head, err := c.Head(ctx)
-					if err != nil {
-						return err
-					}
 					separate = head.ProtocolVersion < extractPagesSince
+				}
+				demanded := cmd.Flags().Changed("annex")
+				if !demanded {
+					annex = head.ProtocolVersion >= annexesSince && !separate
 				}
 				if !separate {
 					ctx = api.WithExtractPages(ctx)
 				}
-				s, err := fetchVerifiableStatement(ctx, g, c, args[0], begin, end)
+				s, err := fetchVerifiableStatement(ctx, g, c, args[0], begin, end, annex)
+				if errors.Is(err, errNoAnnex) && !demanded {
+					fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", exit.Message(err))
+					s, err = fetchVerifiableStatement(ctx, g, c, args[0], begin, end, false)
+				}
 				if err != nil {
 					return err
 				}
@@ -300,6 +317,9 @@ operations, signed by a majority of the validators.`,
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	f.BoolVar(&separate, "separate-signatures", false,
 		"have each extract signed separately: slower, but release 4f746d7 can verify the file (default: true before protocol version 3)")
+	f.BoolVar(&annex, "annex", false,
+		"add opening balances, trades and signers; release 0e068f1e cannot verify the file (default: true from protocol version 4 on)")
+	f.StringVar(&format, "format", "", "write balances and movements without a proof, as "+statement.Formats)
 	cmd.AddCommand(newStatementVerifyCommand(g))
 	return cmd
 }
@@ -324,10 +344,11 @@ func sayStatement(cmd *cobra.Command, s *proof.StatementFile, end When) error {
 
 // fetchVerifiableStatement starts again if the validators changed while they signed extracts. Verifiers expect the
 // signatures of those that signed the statement's end.
-func fetchVerifiableStatement(ctx context.Context, g *access.Flags, c *api.Client, party string, from, to When) (*proof.StatementFile, error) {
+func fetchVerifiableStatement(ctx context.Context, g *access.Flags, c *api.Client, party string, from, to When, annex bool,
+) (*proof.StatementFile, error) {
 	for {
-		s, err := fetchStatement(ctx, g, c, party, from, to)
-		if err != nil || !slices.ContainsFunc(s.Entries, func(e proof.Statement) bool { return proof.IsExtract(e.Record) }) {
+		s, err := fetchStatement(ctx, g, c, party, from, to, annex)
+		if err != nil || !annex && !slices.ContainsFunc(s.Entries, func(e proof.Statement) bool { return proof.IsExtract(e.Record) }) {
 			return s, err
 		}
 		root, err := rootOf([]byte(s.To))
@@ -345,7 +366,8 @@ func fetchVerifiableStatement(ctx context.Context, g *access.Flags, c *api.Clien
 	}
 }
 
-func fetchStatement(ctx context.Context, g *access.Flags, c *api.Client, party string, from, to When) (*proof.StatementFile, error) {
+func fetchStatement(ctx context.Context, g *access.Flags, c *api.Client, party string, from, to When, annex bool,
+) (*proof.StatementFile, error) {
 	given := from
 	if from.day != 0 {
 		f, err := g.Founding()
@@ -397,6 +419,9 @@ func fetchStatement(ctx context.Context, g *access.Flags, c *api.Client, party s
 			s.Entries = append(s.Entries, proof.Statement{Index: e.Index, Record: e.Record, Puts: e.Puts})
 		}
 		after += uint64(len(got.Entries))
+		if after >= got.Size_ && annex {
+			return s, fetchAnnexes(ctx, c, s, after-uint64(len(s.Entries)), end.Height)
+		}
 		if after >= got.Size_ {
 			return s, nil
 		}
@@ -408,12 +433,15 @@ func fetchStatement(ctx context.Context, g *access.Flags, c *api.Client, party s
 
 func newStatementVerifyCommand(g *access.Flags) *cobra.Command {
 	var policy string
+	var target statement.Target
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Verify offline that a statement is complete, and print it (anyone)",
 		Long: `Verify offline that both ends of a statement are proven under checkpoints that satisfy the
 policy, and that its entries lead from one to the other. If so, no entry is missing, added
-or altered.
+or altered. The balances and movements are computed from the proven bytes. A file without an
+annex shows the sum of each settlement instead of its trades, and marks opening balances that
+it does not prove. --format and --out write the statement as CSV, a workbook or a page to print.
 
 With --genesis, also from the configuration, the command verifies each transaction's id and
 signatures, and that the log is the one in the genesis document. Without it, you rely on the
@@ -425,6 +453,9 @@ invalid entry is printed.`,
 		Example: "  carbonledger statement verify plant.statement --policy policy.txt --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := target.Check(g.JSON); err != nil {
+				return err
+			}
 			p, err := policyOf(cmd, g, policy)
 			if err != nil {
 				return err
@@ -453,9 +484,11 @@ invalid entry is printed.`,
 					return fmt.Errorf("entry %d of the statement: %w", proven.Before+uint64(i)+1, err)
 				}
 			}
-			return printStatement(cmd, g, s, proven)
+			return printStatement(cmd, g, s, proven, target)
 		},
 	}
+	cmd.Flags().StringVar(&target.Format, "format", "text", "write the statement as "+statement.Formats)
+	cmd.Flags().StringVar(&target.Out, "out", "", "file to write; it must not exist (default: print)")
 	cmd.Flags().StringVar(&policy, "policy", "", policyUsage)
 	return cmd
 }

@@ -2,20 +2,23 @@ package receipt
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/internal/statement"
 	"carbonledger/cli/output"
 	"carbonledger/internal/correctiontext"
+	"carbonledger/internal/movement"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
 )
 
-func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile, p *proof.StatementProven) error {
+func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile, p *proof.StatementProven, target statement.Target) error {
 	r := output.Record{Title: "statement"}
 	r.Add("verdict", "verified: nothing is missing")
 	r.Add("party", p.Party)
@@ -29,6 +32,8 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 	t := output.Table{Name: "entries", Columns: []string{"number", "index", "time", "by", "reference", "operations", "result", "holdings_after",
 		"ccer_after", "yuan_after"}}
 	var corrections []tx.CorrectionRecord
+	var movements []tx.Movement
+	account := movement.Account{Party: p.Party, Balances: movement.BalancesOf(p.Annex.GetOpening()), Partial: p.Annex == nil && p.Before > 0}
 	later := make([]bool, len(p.Records))
 	for i, one := range p.Records {
 		var operations []string
@@ -51,6 +56,11 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
 		}
 		corrections = append(corrections, records...)
+		entry := movement.Entry{Index: s.Entries[i].Index, Record: one, Operations: all, Puts: puts}
+		if p.Annex != nil {
+			entry.Annex = &p.Annex.Entries[i]
+		}
+		movements = append(movements, account.Enter(&entry)...)
 		allowances, ccer, money := balancesAfter(puts)
 		later[i] = proof.IsLater(s.Entries[i].Record) || slices.ContainsFunc(puts, laterRecord)
 		receipt := one.Receipt
@@ -63,6 +73,9 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 		default:
 			return fmt.Errorf("entry %d of the statement has neither a transaction nor due work", p.Before+uint64(i)+1)
 		}
+		if len(operations) == 0 && !g.JSON {
+			operations = []string{"(another party's transaction)"}
+		}
 		if later[i] && !g.JSON {
 			operations = append(operations, "(later release)")
 		}
@@ -73,6 +86,7 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 	if n := len(slices.DeleteFunc(slices.Clone(p.Extracts), func(e *tx.Extract) bool { return e == nil })); n > 0 {
 		r.Add("extracts", n)
 	}
+	r.Add("annex", annexNote(p))
 	noteLater(&r, slices.Contains(later, true))
 	if g.JSON {
 		items := make([]output.Record, len(t.Rows))
@@ -86,17 +100,43 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 		if len(corrections) > 0 {
 			r.Add("corrections", corrected.JSON(corrections))
 		}
-		return r.Print(cmd.OutOrStdout(), true)
 	}
-	if err := r.Print(cmd.OutOrStdout(), false); err != nil {
+	derived := statement.New(p.Annex.GetOpening(), movements)
+	return target.Write(cmd.OutOrStdout(), cmd.ErrOrStderr(), r, derived, g.JSON, func(to io.Writer) error {
+		fmt.Fprintln(to)
+		if err := t.PrintRows(to); err != nil || len(corrections) == 0 {
+			return err
+		}
+		_, err := fmt.Fprintf(to, "\ncorrections:\n%s\n", strings.Join(correctiontext.English.Lines(corrections...), "\n"))
 		return err
+	})
+}
+
+// annexNote says what the statement's movements lack.
+func annexNote(p *proof.StatementProven) string {
+	switch {
+	case p.Annex != nil:
+		return "verified: opening balances, trades and signers"
+	case p.Before > 0:
+		return "none: opening balances, balances that did not change, single trades and signers are not proven, and not shown"
 	}
-	fmt.Fprintln(cmd.OutOrStdout())
-	if err := t.PrintRows(cmd.OutOrStdout()); err != nil || len(corrections) == 0 {
-		return err
+	return "none: single trades and signers are not proven, and not shown"
+}
+
+// balancesAfter lists the balances that an entry of a statement wrote. yuan is nil if it wrote no money.
+func balancesAfter(puts []proof.Put) (allowances, ccer []string, yuan any) {
+	written := movement.BalancesIn(puts)
+	for _, asset := range written.Assets() {
+		switch held := fmt.Sprint(asset.Instrument, " ", written[asset]); {
+		case asset == movement.Money:
+			yuan = tx.Fen(written[asset]).String()
+		case asset.CCER:
+			ccer = append(ccer, held)
+		default:
+			allowances = append(allowances, held)
+		}
 	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\ncorrections:\n%s\n", strings.Join(correctiontext.English.Lines(corrections...), "\n"))
-	return err
+	return allowances, ccer, yuan
 }
 
 // counted puts neighbours that are the same into one word: a transaction may have

@@ -67,6 +67,15 @@ func (s *Server) signExtracts(ctx context.Context, extracts ...*tx.Extract) (enc
 	return encoded, nil
 }
 
+// SignExtract returns the encoded SignedExtract of an extract that a module has computed.
+func (s *Server) SignExtract(ctx context.Context, e *tx.Extract) ([]byte, error) {
+	signed, err := s.signExtracts(ctx, e)
+	if err != nil {
+		return nil, err
+	}
+	return signed[0], nil
+}
+
 // proofWithExtract returns the proof of a log entry, in which the extract, if any, takes the entry's place. Verifiers
 // expect the checkpoint's validators to have signed it, so it is signed again if they changed in the meantime.
 func (s *Server) proofWithExtract(ctx context.Context, index uint64, e *tx.Extract) (*proof.Receipt, error) {

@@ -13,6 +13,7 @@ import (
 
 	"carbonledger/internal/extractpage"
 	"carbonledger/node/internal/extract"
+	"carbonledger/node/internal/statement"
 	"carbonledger/tx/proof"
 )
 
@@ -121,6 +122,9 @@ func (p *Publisher) computeExtracts(ctx context.Context, requests []extract.Requ
 		return nil, err
 	}
 	defer v.Close()
+	if len(requests) == 1 && requests[0].Until != 0 {
+		return p.computeAnnex(requests[0])
+	}
 	var extracts [][]byte
 	total := 0
 	for _, r := range requests {
@@ -144,4 +148,19 @@ func (p *Publisher) computeExtracts(ctx context.Context, requests []extract.Requ
 		}
 	}
 	return extracts, nil
+}
+
+// computeAnnex needs a whole view, because it lists records.
+func (p *Publisher) computeAnnex(r extract.Request) ([][]byte, error) {
+	v, err := p.c.Ledger().View()
+	if err != nil {
+		return nil, err
+	}
+	defer v.Close()
+	annex, err := statement.Annex(v, r.Party, r.After, r.Until, nil)
+	if err != nil {
+		return nil, err
+	}
+	encoded, err := annex.Marshal()
+	return [][]byte{encoded}, err
 }

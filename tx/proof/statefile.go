@@ -180,6 +180,8 @@ type StatementFile struct {
 	From    string      `json:"from,omitempty"`
 	To      string      `json:"to"`
 	Entries []Statement `json:"entries"`
+	// Annexes, if there are any, cover all entries in order. Each is an encoded tx.SignedExtract.
+	Annexes [][]byte `json:"annexes,omitempty"`
 }
 
 // Statement is one entry of a file.
@@ -245,6 +247,8 @@ type StatementProven struct {
 	// Extracts has an element for each entry: nil where the file holds the whole record.
 	// The record of an extract has no transaction.
 	Extracts []*tx.Extract
+	// Annex joins the file's annexes; nil if it has none.
+	Annex *tx.Annex
 }
 
 // Verify checks both ends by a policy, and that the entries lead from one to the
@@ -288,16 +292,20 @@ func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 	if p, _, _, err = p.resolve(last.Checkpoint); err != nil { // its validators signed the extracts
 		return nil, err
 	}
+	leaves := make([]Hash, len(s.Entries))
 	for i, e := range s.Entries {
 		extract, leaf, err := e.open(p, s.Party)
 		if err != nil {
 			return nil, fmt.Errorf("proof: entry %d of the statement: %w", out.Before+uint64(i)+1, err)
 		}
 		head = StatementHead(head, StatementEntry{Index: e.Index, Leaf: leaf, Puts: e.Puts})
-		out.Extracts = append(out.Extracts, extract)
+		out.Extracts, leaves[i] = append(out.Extracts, extract), leaf
 	}
 	if head != want {
 		return nil, fmt.Errorf("proof: the entries do not lead to the head of the statement of %s: one is missing, added, altered or out of order", s.Party)
+	}
+	if out.Annex, err = s.openAnnexes(p, out.Before, leaves); err != nil {
+		return nil, err
 	}
 	out.Records = make([]*tx.OutcomeRecord, len(s.Entries))
 	for i, extract := range out.Extracts {

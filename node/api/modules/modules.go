@@ -8,6 +8,7 @@ import (
 	"carbonledger/node/api/filedata"
 	"carbonledger/node/api/groups"
 	"carbonledger/node/api/marketdata"
+	"carbonledger/node/api/movements"
 	"carbonledger/node/api/notices"
 	"carbonledger/node/api/preview"
 	_ "carbonledger/node/api/voided" // its view is api.View
@@ -22,6 +23,7 @@ var (
 	_ filedata.View    = (*state.View)(nil)
 	_ groups.View      = (*state.View)(nil)
 	_ marketdata.View  = (*state.View)(nil)
+	_ movements.View   = (*state.View)(nil)
 	_ notices.View     = (*state.View)(nil)
 	_ preview.View     = (*state.View)(nil)
 )

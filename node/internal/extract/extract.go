@@ -26,11 +26,17 @@ type Request struct {
 	Party string `json:"party,omitempty"`
 	// WithholdFigures leaves out the figures of a refusal.
 	WithholdFigures bool `json:"withhold_figures,omitempty"`
+	// Until, if set, asks for the annex of the party's statement from the entry after After to this one. See
+	// package statement.
+	After uint64 `json:"after,omitempty"`
+	Until uint64 `json:"until,omitempty"`
 }
 
 // RequestOf returns the request from which Make computes e.
 func RequestOf(e *tx.Extract) Request {
-	return Request{Index: e.Index, Party: e.Party, WithholdFigures: e.FiguresWithheld}
+	after := e.Annex.GetAfter()
+	until := after + uint64(len(e.Annex.GetEntries()))
+	return Request{Index: e.Index, Party: e.Party, WithholdFigures: e.FiguresWithheld, After: after, Until: until}
 }
 
 // Make computes an extract of an encoded log record. It returns nil if the request leaves nothing out, so that the

@@ -1,0 +1,231 @@
+// Package movements serves the movements of accounts, and the annexes of statements. Clients call NewMovementsClient
+// with api.Client.Conn.
+package movements
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"carbonledger/internal/movement"
+	"carbonledger/internal/readwork"
+	"carbonledger/node/api"
+	"carbonledger/node/internal/statement"
+	"carbonledger/tx"
+)
+
+// View is what these queries read from the ledger.
+type View interface {
+	statement.Ledger
+	Founded() tx.Instant
+	HeightAt(at tx.Instant) (uint64, error)
+	Parties(role tx.Role, region, after string, limit int) ([]tx.Party, int, string, error)
+}
+
+func init() {
+	const own, all = api.ScopeOwn, api.ScopeAll
+	// As for ListStatement.
+	read := api.Rights{Entity: own, Region: own, Registry: all, Exchange: own, Bank: own, CCER: own, Auditor: all}
+	api.Register(api.Module{
+		Service:  &_Movements_serviceDesc,
+		Handlers: func(s *api.Server) any { return handlers{s} },
+		Methods: []api.Method{
+			{Name: "ListMovements", Route: "/v1/movements", Read: read},
+			{Name: "GetStatementAnnex", Read: read},
+		},
+	})
+}
+
+type handlers struct{ server *api.Server }
+
+func (in *ListMovementsRequest) check() error {
+	for _, day := range []tx.Day{in.From, in.To} {
+		if day != 0 && !day.Valid() {
+			return api.BadRequest("from, to: %d is no day: give YYYYMMDD", int32(day))
+		}
+	}
+	if in.To != 0 && in.To < in.From {
+		return api.BadRequest("from %s is after to %s", in.From, in.To)
+	}
+	if in.Kind != "" && movement.Chinese[in.Kind] == "" {
+		return api.BadRequest("kind %.64q: use one of %s", in.Kind, strings.Join(slices.Sorted(maps.Keys(movement.Chinese)), ", "))
+	}
+	return nil
+}
+
+func (h handlers) ListMovements(ctx context.Context, in *ListMovementsRequest) (*ListMovementsResponse, error) {
+	if err := in.check(); err != nil {
+		return nil, err
+	}
+	p := &page{in: in, meter: readwork.FromContext(ctx)}
+	items, header, err := api.List(ctx, h.server, in, in.Party,
+		func(v View, after string, limit int) ([]tx.Movement, int, string, error) {
+			caller := api.RightsOfCaller(ctx)
+			everybody, _ := caller.Reads("ListMovements", "", "")
+			p.view, p.limit, p.own, p.party = v, limit, !everybody, in.Party
+			if p.own {
+				p.party = caller.Party()
+			}
+			start := p.meter.Resume("movements", after)
+			next, err := p.fill(start.After)
+			if next != "" && len(p.items) < limit {
+				next = start.Suspend(next, next)
+			}
+			return p.items, -1, next, err
+		})
+	return &ListMovementsResponse{Page: header, Movements: items, Opening: p.opening}, err
+}
+
+// Each calls take with every movement of a party in a local ledger, oldest first. With own, the movements show only
+// what the party itself may read.
+func Each(v View, party string, own bool, take func(tx.Movement) error) error {
+	size, _, err := v.StatementAt(v.Head().Height, party, math.MaxUint64, 0)
+	if err != nil {
+		return err
+	}
+	r, err := statement.Open(v, party, own, 0, size)
+	for err == nil && r.More() {
+		var all []tx.Movement
+		all, err = r.Next()
+		for i := 0; err == nil && i < len(all); i++ {
+			err = take(all[i])
+		}
+	}
+	return err
+}
+
+// position is where a list continues: after so many entries of an account, and so many movements of the next one.
+type position struct {
+	entries uint64
+	skip    int
+	party   string
+}
+
+func (p position) String() string { return fmt.Sprint(p.entries, " ", p.skip, " ", p.party) }
+
+// page collects one page of movements.
+type page struct {
+	in    *ListMovementsRequest
+	view  View
+	meter *readwork.Meter
+	limit int
+	// party is empty for all accounts.
+	party   string
+	own     bool
+	items   []tx.Movement
+	opening []tx.Balance
+}
+
+// fill reads from a cursor on, and returns the next one.
+func (p *page) fill(cursor string) (next string, err error) {
+	at := position{party: p.party}
+	if cursor != "" {
+		_, err := fmt.Sscan(cursor, &at.entries, &at.skip, &at.party)
+		if err != nil || at.skip < 0 || p.party != "" && at.party != p.party {
+			return "", api.BadRequest("the cursor is not of this list: give what the page before returned, or nothing")
+		}
+	}
+	for {
+		if at.party != "" {
+			finished, err := p.account(&at)
+			if err != nil || !finished {
+				return at.String(), err
+			}
+		}
+		if p.party != "" {
+			return "", nil
+		}
+		following, _, _, err := p.view.Parties(0, "", at.party, 1)
+		if err != nil || len(following) == 0 {
+			return "", err
+		}
+		at = position{party: following[0].Id}
+		if p.meter.PageFull() {
+			return at.String(), nil
+		}
+	}
+}
+
+// account adds one account's movements, and advances the position if the page ends before they do.
+func (p *page) account(at *position) (finished bool, err error) {
+	first, firstErr := p.entriesBefore(at.party, p.in.From)
+	end := tx.Day(math.MaxInt32)
+	if p.in.To != 0 {
+		end = p.in.To.Next()
+	}
+	last, err := p.entriesBefore(at.party, end)
+	if err = cmp.Or(firstErr, err); err != nil {
+		return false, err
+	}
+	r, err := statement.Open(p.view, at.party, p.own, min(max(first, at.entries), last), last)
+	if err != nil {
+		return false, err
+	}
+	if p.party != "" && p.in.Cursor == "" {
+		p.opening = r.Balances.List()
+	}
+	for r.Meter = p.meter; r.More(); {
+		at.entries = r.Number
+		all, err := r.Next()
+		if err != nil {
+			return false, err
+		}
+		for ; at.skip < len(all); at.skip++ {
+			m := &all[at.skip]
+			if cmp.Or(p.in.Kind, m.Kind) != m.Kind || cmp.Or(p.in.Instrument, m.Instrument) != m.Instrument {
+				continue
+			}
+			if len(p.items) == p.limit {
+				return false, nil
+			}
+			p.meter.AddItem(m.Size())
+			p.items = append(p.items, *m)
+		}
+		at.entries, at.skip = r.Number, 0
+		if r.More() && p.meter.PageFull() {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// entriesBefore counts the entries of an account's statement before a day.
+func (p *page) entriesBefore(party string, day tx.Day) (n uint64, err error) {
+	head := p.view.Head()
+	if day <= p.view.Founded().Day() {
+		return 0, nil
+	}
+	height := head.Height
+	if day <= head.Time.Day() {
+		if height, err = p.view.HeightAt(day.Start() - 1); err != nil {
+			return 0, err
+		}
+	}
+	n, _, err = p.view.StatementAt(height, party, math.MaxUint64, 0)
+	return n, err
+}
+
+func (h handlers) GetStatementAnnex(ctx context.Context, in *GetStatementAnnexRequest) (*GetStatementAnnexResponse, error) {
+	if in.Party == "" {
+		return nil, api.BadRequest("party: name the account")
+	}
+	annex, err := api.Query(ctx, h.server, in, in.Party, func(v View, height uint64) (*tx.Extract, error) {
+		size, _, err := v.StatementAt(height, in.Party, math.MaxUint64, 0)
+		if err != nil {
+			return nil, err
+		}
+		if in.Until == 0 || in.After > in.Until || in.Until > size {
+			return nil, api.BadRequest("after %d, until %d: name entries among the %d of the statement", in.After, in.Until, size)
+		}
+		return statement.Annex(v, in.Party, in.After, in.Until, readwork.FromContext(ctx))
+	})
+	if err != nil {
+		return nil, err
+	}
+	signed, err := h.server.SignExtract(ctx, annex)
+	return &GetStatementAnnexResponse{Annex: signed, Until: in.After + uint64(len(annex.Annex.Entries))}, err
+}

@@ -1,0 +1,30 @@
+package state_test
+
+import (
+	"carbonledger/state"
+	"carbonledger/test/movements"
+)
+
+// checkMovements: the movements explain every balance on every day. See movements.Check.
+func (r *simRun) checkMovements(v *state.View) {
+	r.checking = "movements"
+	kinds, err := movements.Check(v)
+	if err != nil {
+		r.failf("%s", err)
+	}
+	for kind, n := range kinds {
+		r.reached["movement "+kind] += n
+	}
+}
+
+// checkMovements is the same for the ledger of a rule script, under each protocol version.
+func (s *script) checkMovements() {
+	if s.ledger == nil {
+		return
+	}
+	v := simMust(s.ledger.View())
+	defer func() { s.must(v.Close()) }()
+	if _, err := movements.Check(v); err != nil {
+		s.t.Errorf("movements under version %d: %v", s.f.ProtocolVersion, err)
+	}
+}
