@@ -51,12 +51,5 @@ func (e *export) about() error {
 			line{"sample method", "SHA-256", "取“种子/表名/编号”之SHA-256最小者 / picked are the rows with the smallest SHA-256 of SEED/trades/DAY/NUMBER, or SEED/transactions/REGISTRATION-NUMBER"},
 		)
 	}
-	return writeTable(e, "about", uint64(len(lines)), func(take func(line) error) error {
-		for _, l := range lines {
-			if err := take(l); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	return writeTable(e, "about", uint64(len(lines)), sliceRows(lines))
 }

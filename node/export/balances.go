@@ -34,9 +34,7 @@ func (h *holding) add(o *holding) {
 }
 
 func (e *export) holdings() error {
-	all := list[tx.Holding](func(after string, limit int) ([]tx.Holding, int, string, error) {
-		return e.v.Holdings("", "", after, limit)
-	})
+	all := listOf2(e.v.Holdings)
 	of, _, err := e.v.Accounts()
 	if err != nil {
 		return err
@@ -100,7 +98,7 @@ type account struct {
 }
 
 func (e *export) money() error {
-	all := list[tx.Money](func(after string, limit int) ([]tx.Money, int, string, error) { return e.v.Money("", after, limit) })
+	all := listOf(e.v.Money)
 	_, of, err := e.v.Accounts()
 	if err != nil {
 		return err

@@ -173,9 +173,7 @@ type ccerHolding struct {
 }
 
 func (e *export) ccerHoldings() error {
-	all := list[tx.ReductionHolding](func(after string, limit int) ([]tx.ReductionHolding, int, string, error) {
-		return e.v.ReductionHoldings("", after, limit)
-	})
+	all := listOf(e.v.ReductionHoldings)
 	return writeIfAny(e, "ccer_holdings", func(take func(ccerHolding) error) error {
 		return all.each(func(h *tx.ReductionHolding) error {
 			split, err := e.v.Encumbered([]tx.ReductionHolding{*h})
@@ -188,12 +186,5 @@ func (e *export) ccerHoldings() error {
 			}
 			return take(r)
 		})
-	})
-}
-
-// writeList writes a row for each item of a list, or no table if the list is empty.
-func writeList[T any, R row](e *export, name string, all list[T], toRow func(*T) R) error {
-	return writeIfAny(e, name, func(take func(R) error) error {
-		return all.each(func(item *T) error { return take(toRow(item)) })
 	})
 }

@@ -47,6 +47,8 @@ func texts(cells []any) []string {
 			all[i] = strconv.FormatBool(v)
 		case int64:
 			all[i] = strconv.FormatInt(v, 10)
+		case float64:
+			all[i] = strconv.FormatFloat(v, 'f', -1, 64)
 		case ordinal:
 			all[i] = strconv.FormatInt(int64(v), 10)
 		case tx.Tonnes:

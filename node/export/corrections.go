@@ -3,6 +3,7 @@ package export
 import (
 	"encoding/hex"
 	"maps"
+	"strconv"
 	"strings"
 
 	"carbonledger/internal/correctiontext"
@@ -19,6 +20,7 @@ func init() {
 		"original_height": "原区块高度", "open": "尚缺（吨）", "percent": "核减比例（%）", "withheld": "已核减（吨）",
 		"decision": "处理决定", "credited": "抵缴（吨）", "returned": "关闭后退回（吨）", "unused": "未使用（吨）",
 		"surrendered_to_credit": "清缴转抵扣（吨）", "offset_to_credit": "抵销转抵扣（吨）",
+		"before_tonnes": "更正前（吨）", "after_tonnes": "更正后（吨）", "before_yuan": "更正前（元）", "after_yuan": "更正后（元）",
 	})
 }
 
@@ -45,6 +47,13 @@ type correction struct {
 	Sender           string  `parquet:"sender,dict"`
 	Height           ordinal `parquet:"height"`
 	ID               string  `parquet:"id"`
+	// Before and After are texts, with money in fen. These columns have quantities and money as numbers.
+	BeforeTonnes       *tx.Tonnes `parquet:"before_tonnes,optional"`
+	AfterTonnes        *tx.Tonnes `parquet:"after_tonnes,optional"`
+	BeforeYuan         *tx.Fen    `parquet:"before_yuan,decimal(2:18)"`
+	AfterYuan          *tx.Fen    `parquet:"after_yuan,decimal(2:18)"`
+	RegistrationNumber *ordinal   `parquet:"registration_number,optional"`
+	Signers            string     `parquet:"signers,dict"`
 }
 
 type supplement struct {
@@ -130,22 +139,57 @@ func (e *export) lookAtCorrections() error {
 func (e *export) corrections() error {
 	return writeIfAny(e, "corrections", func(take func(correction) error) error {
 		return e.eachCorrection(func(r *tx.CorrectionRecord) error {
+			row, err := e.correction(r)
+			if err != nil {
+				return err
+			}
 			for _, c := range r.Changes {
-				err := take(correction{
-					Number: ordinal(r.Number), Public: r.Public, Day: dateOf(r.Day), Kind: r.Kind, Party: r.Party,
-					Name: e.named[r.Party].Name, Entry: r.Subject, Year: ordinal(r.Year), BookedYear: ordinal(r.BookedYear),
-					Field: c.Name, Meaning: correctiontext.Chinese.Name(c.Name) + " / " + correctiontext.English.Name(c.Name),
-					Before: c.Before, After: c.After, Unit: c.Unit, Document: r.Document, Grounds: r.Reason,
-					OriginalDocument: r.OriginalDocument, OriginalHeight: ordinal(r.OriginalHeight), Sender: r.Sender,
-					Height: ordinal(r.Height), ID: hex.EncodeToString(r.Transaction),
-				})
-				if err != nil {
+				row.Field, row.Before, row.After, row.Unit = c.Name, c.Before, c.After, c.Unit
+				row.Meaning = correctiontext.Chinese.Name(c.Name) + " / " + correctiontext.English.Name(c.Name)
+				row.BeforeTonnes, row.AfterTonnes = changedAmounts[tx.Tonnes](&c, "t")
+				row.BeforeYuan, row.AfterYuan = changedAmounts[tx.Fen](&c, "fen")
+				if err := take(row); err != nil {
 					return err
 				}
 			}
 			return nil
 		})
 	})
+}
+
+// correction fills the columns that all changes of a record share.
+func (e *export) correction(r *tx.CorrectionRecord) (correction, error) {
+	row := correction{
+		Number: ordinal(r.Number), Public: r.Public, Day: dateOf(r.Day), Kind: r.Kind, Party: r.Party,
+		Name: e.partyAt(r.Party, r.Height).Name, Entry: r.Subject, Year: ordinal(r.Year), BookedYear: ordinal(r.BookedYear),
+		Document: r.Document, Grounds: r.Reason, OriginalDocument: r.OriginalDocument, OriginalHeight: ordinal(r.OriginalHeight),
+		Sender: r.Sender, Height: ordinal(r.Height), ID: hex.EncodeToString(r.Transaction),
+	}
+	receipt, found, err := e.v.Receipt(tx.ID(r.Transaction))
+	if err != nil || !found {
+		return row, err
+	}
+	row.RegistrationNumber = new(ordinal(receipt.Index))
+	err = e.v.Entries(receipt.Index, receipt.Index+1, func(_ uint64, entry []byte) error {
+		record, err := tx.DecodeRecord(entry)
+		if err == nil {
+			row.Signers, err = e.signers(record)
+		}
+		return err
+	})
+	return row, err
+}
+
+// changedAmounts returns a change's values if it has the unit, and otherwise nil.
+func changedAmounts[N ~int64](c *tx.ValueChange, unit string) (before, after *N) {
+	parse := func(text string) *N {
+		n, err := strconv.ParseInt(text, 10, 64)
+		if err != nil || c.Unit != unit {
+			return nil
+		}
+		return new(N(n))
+	}
+	return parse(c.Before), parse(c.After)
 }
 
 func (e *export) supplements() error {
@@ -177,9 +221,7 @@ func (e *export) credits() error {
 		if err != nil {
 			return err
 		}
-		return list[tx.ObligationCredit](func(after string, limit int) ([]tx.ObligationCredit, int, string, error) {
-			return e.v.ObligationCredits("", after, limit)
-		}).each(func(c *tx.ObligationCredit) error {
+		return listOf(e.v.ObligationCredits).each(func(c *tx.ObligationCredit) error {
 			return take(credit{Party: c.Entity, Name: e.named[c.Entity].Name, Unused: c.Tonnes})
 		})
 	})

@@ -3,6 +3,8 @@ package export
 import (
 	"encoding/hex"
 	"maps"
+	"regexp"
+	"strconv"
 	"strings"
 
 	"carbonledger/tx"
@@ -11,6 +13,7 @@ import (
 func init() {
 	maps.Copy(titles, map[string]string{
 		"entities": "单位名录", "emissions": "核查排放量", "evidence": "月度存证", "findings": "问题", "bodies": "技术服务机构", "enforcement": "处理决定",
+		"verifier_values": "核查修正值",
 	})
 	maps.Copy(headings, map[string]string{
 		"city": "市级主管部门账户", "enrolled": "列入日期", "ended": "已移出", "document": "文件号", "body": "技术服务机构", "computed": "由账本计算",
@@ -18,6 +21,7 @@ func init() {
 		"finding": "问题编号", "raised_by": "规则或审核人", "text": "内容", "raised": "提出日期", "answer": "答复", "conclusion": "结论", "closed_on": "关闭日期",
 		"record": "记录类别", "result": "结果", "until": "恢复从业日", "by": "作出机关", "offence": "违法行为", "fine_yuan": "罚款（元）",
 		"order": "责令改正事项", "due_on": "履行期限", "reviewer_file": "审核人附件及SHA-256", "answer_files": "答复附件及SHA-256",
+		"numeric_value": "数值", "verification": "核查序号", "confirmed": "确认日",
 	})
 }
 
@@ -49,16 +53,45 @@ type verifiedEmission struct {
 
 // evidence is a filed value of a month, or the month's computed emissions.
 type evidence struct {
+	Year     ordinal  `parquet:"year"`
+	Party    string   `parquet:"party,dict"`
+	Facility string   `parquet:"facility,dict"`
+	Month    ordinal  `parquet:"month"`
+	Field    string   `parquet:"field,dict"`
+	Value    string   `parquet:"value"`
+	Origin   string   `parquet:"origin,dict"`
+	Meter    string   `parquet:"meter,dict"`
+	Files    string   `parquet:"files"`
+	Filed    *int32   `parquet:"filed,optional,date"`
+	Number   *float64 `parquet:"numeric_value,optional"`
+}
+
+// verifierValue is a value that the confirmed verification uses instead of the filed one. Month 0 is the whole year.
+type verifierValue struct {
 	Year     ordinal `parquet:"year"`
 	Party    string  `parquet:"party,dict"`
 	Facility string  `parquet:"facility,dict"`
 	Month    ordinal `parquet:"month"`
 	Field    string  `parquet:"field,dict"`
-	Value    string  `parquet:"value"`
-	Origin   string  `parquet:"origin,dict"`
-	Meter    string  `parquet:"meter,dict"`
-	Files    string  `parquet:"files"`
-	Filed    *int32  `parquet:"filed,optional,date"`
+	// Value is empty if the verifier removed it.
+	Value        string   `parquet:"value"`
+	Number       *float64 `parquet:"numeric_value,optional"`
+	Grounds      string   `parquet:"grounds"`
+	Body         string   `parquet:"body,dict"`
+	Verification ordinal  `parquet:"verification"`
+	Confirmed    *int32   `parquet:"confirmed,optional,date"`
+	Files        string   `parquet:"files"`
+}
+
+var decimalNumber = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
+
+// numberIn returns nil for a value that is a word or a date.
+func numberIn(value string) *float64 {
+	n, err := strconv.ParseFloat(value, 64)
+	if err != nil || !decimalNumber.MatchString(value) {
+		return nil
+	}
+	return &n
 }
 
 type finding struct {
@@ -111,15 +144,6 @@ func enumWord(value interface{ String() string }, prefix string) string {
 	return strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(value.String(), prefix), "_", "-"))
 }
 
-// writeIfAny counts a table's rows first, because the ledger keeps no count of them. It writes no empty table.
-func writeIfAny[R row](e *export, name string, produce func(take func(R) error) error) error {
-	var rows uint64
-	if err := produce(func(R) error { rows++; return e.ctx.Err() }); err != nil || rows == 0 {
-		return err
-	}
-	return writeTable(e, name, rows, produce)
-}
-
 // eachYear calls take with every item of the lists of all data years.
 func eachYear[T any](e *export, of func(year tx.Year, after string, limit int) ([]T, int, string, error), take func(*T) error) error {
 	for year := tx.Year(2019); year <= e.v.Head().Day.Year()+1; year++ {
@@ -138,7 +162,7 @@ func (e *export) eachEnrolment(take func(*tx.Enrolment) error) error {
 
 // emissionTables writes the tables of emission reporting that have rows.
 func (e *export) emissionTables() error {
-	for _, write := range []func() error{e.entities, e.evidence, e.findings, e.bodies, e.enforcement} {
+	for _, write := range []func() error{e.entities, e.evidence, e.verifierValues, e.findings, e.bodies, e.enforcement} {
 		if err := write(); err != nil {
 			return err
 		}
@@ -146,7 +170,7 @@ func (e *export) emissionTables() error {
 	return nil
 }
 
-// entities writes the yearly lists and, once there is one, all verified emissions.
+// entities writes the yearly lists and all verified emissions.
 func (e *export) entities() error {
 	type firmYear struct {
 		entity string
@@ -155,19 +179,19 @@ func (e *export) entities() error {
 	enrolled := map[firmYear]bool{}
 	err := writeIfAny(e, "entities", func(take func(entity) error) error {
 		return e.eachEnrolment(func(n *tx.Enrolment) error {
-			p := e.named[n.Entity]
+			p := e.partyOn(n.Entity, n.Day)
 			enrolled[firmYear{n.Entity, n.Year}] = !n.Ended
 			return take(entity{ordinal(n.Year), n.Entity, p.Name, p.USCC, n.Region, n.City, p.Sector, dateOf(n.Day), n.Ended, n.Document, n.Body})
 		})
 	})
-	if err != nil || len(enrolled) == 0 {
+	if err != nil {
 		return err
 	}
 	return writeIfAny(e, "emissions", func(take func(verifiedEmission) error) error {
 		return eachYear(e, func(year tx.Year, after string, limit int) ([]tx.Verification, int, string, error) {
 			return e.v.Verifications(year, "", after, limit)
 		}, func(v *tx.Verification) error {
-			p, computed := e.named[v.Entity], enrolled[firmYear{v.Entity, v.Year}]
+			p, computed := e.partyAt(v.Entity, v.Height), enrolled[firmYear{v.Entity, v.Year}]
 			return take(verifiedEmission{ordinal(v.Year), v.Entity, p.Name, p.Province, v.Tonnes, v.Verifier, computed, hex.EncodeToString(v.ReportSha256)})
 		})
 	})
@@ -211,7 +235,7 @@ func filesCell(files []tx.FileDigest) string {
 func takeMonth(m *tx.Evidence, take func(evidence) error) error {
 	row := evidence{Year: ordinal(m.Year), Party: m.Entity, Facility: m.Facility, Month: ordinal(m.Month), Filed: dateOf(m.Filed)}
 	for _, r := range m.Readings {
-		row.Field, row.Value, row.Files = r.Field, r.Value, filesCell(r.Files)
+		row.Field, row.Value, row.Number, row.Files = r.Field, r.Value, numberIn(r.Value), filesCell(r.Files)
 		if row.Origin, row.Meter = valueOf(r.Facts, "method"), valueOf(r.Facts, "meter"); row.Origin == "" {
 			row.Origin = "stated"
 		}
@@ -220,7 +244,28 @@ func takeMonth(m *tx.Evidence, take func(evidence) error) error {
 		}
 	}
 	row.Field, row.Value, row.Origin, row.Meter, row.Files = "emission", valueOf(m.Computed, "emission"), "computed", "", ""
+	row.Number = numberIn(row.Value)
 	return take(row)
+}
+
+func (e *export) verifierValues() error {
+	return writeIfAny(e, "verifier_values", func(take func(verifierValue) error) error {
+		return eachYear(e, func(year tx.Year, after string, limit int) ([]tx.VerificationReport, int, string, error) {
+			return e.v.EmissionResults(year, "", "", after, limit)
+		}, func(v *tx.VerificationReport) error {
+			for _, c := range v.Corrections {
+				err := take(verifierValue{
+					Year: ordinal(v.Year), Party: v.Entity, Facility: c.Facility, Month: ordinal(c.Month), Field: c.Field,
+					Value: c.Value, Number: numberIn(c.Value), Grounds: c.Reason, Body: v.Body, Verification: ordinal(v.Number),
+					Confirmed: dateOf(v.Confirmed), Files: fileCell(&v.File),
+				})
+				if err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+	})
 }
 
 func (e *export) findings() error {
@@ -259,12 +304,10 @@ func (e *export) bodies() error {
 
 func (e *export) enforcement() error {
 	return writeIfAny(e, "enforcement", func(take func(enforcement) error) error {
-		return list[tx.Enforcement](func(after string, limit int) ([]tx.Enforcement, int, string, error) {
-			return e.v.Enforcements("", after, limit)
-		}).each(func(n *tx.Enforcement) error {
+		return listOf(e.v.Enforcements).each(func(n *tx.Enforcement) error {
 			d := &n.Decision
 			return take(enforcement{
-				d.Entity, e.named[d.Entity].Name, ordinal(d.Year), n.Region, d.Document, enumWord(d.Offence, "OFFENCE_"), d.Fine, d.Order,
+				d.Entity, e.partyOn(d.Entity, n.Recorded).Name, ordinal(d.Year), n.Region, d.Document, enumWord(d.Offence, "OFFENCE_"), d.Fine, d.Order,
 				dateOf(d.Due), n.State(), dateOf(n.Closed), fileCell(d.File),
 			})
 		})

@@ -1,9 +1,7 @@
 package export
 
 import (
-	"cmp"
 	"fmt"
-	"reflect"
 	"strconv"
 	"strings"
 
@@ -27,9 +25,11 @@ const (
 	rejected      = "rejected"
 	notSettled    = "trade not settled"
 	notReconciled = "day not reconciled"
+	totalDiffers  = "stated total differs"
 	notInTime     = "surrender late or missing"
 	forced        = "forced surrender or deduction"
 	corrected     = "correction"
+	movedByLaw    = "transfer by law"
 	amended       = "entry corrected"
 	frozen        = "freeze"
 	accounts      = "account changed or restricted"
@@ -37,6 +37,7 @@ const (
 	suspended     = "trading suspended"
 	rulesChanged  = "rules changed"
 	waiting       = "second person missing"
+	alerted       = "surveillance alert"
 	nearLimit     = "close to a limit"
 	split         = "small trades that make a block"
 )
@@ -46,9 +47,11 @@ var kinds = [][2]string{
 	{rejected, "账本不予接受的交易 / the ledger refused the transaction"},
 	{notSettled, "收市时无法结算的成交 / units or money were missing at the close"},
 	{notReconciled, "未对账或对账不符的交易日 / the statements of exchange and bank differ from the ledger, or are missing"},
+	{totalDiffers, "申报数与账本不符，含其后重报的 / the exchange or the bank stated another figure than the ledger's, even if it stated again"},
 	{notInTime, "逾期或未足额清缴 / an obligation was covered after its deadline, or is not"},
 	{forced, "强制清缴或核减 / allowances were taken without the owner's signature"},
-	{corrected, "发放调整或依法划转 / an issue was adjusted, or units moved by law"},
+	{corrected, "发放调整或划转更正 / an issue was adjusted, or a transfer corrected"},
+	{movedByLaw, "承继、分立或司法扣划 / units moved by succession, division or a court's order"},
 	{amended, "变更或更正了先前的记录 / an earlier entry was amended or corrected"},
 	{frozen, "司法冻结与解除 / a court froze units or released them"},
 	{accounts, "账户变更、限制、合并或注销 / an account was changed, restricted, merged or closed"},
@@ -56,6 +59,7 @@ var kinds = [][2]string{
 	{suspended, "暂停或恢复交易 / trading was suspended or taken up again"},
 	{rulesChanged, "参数、版本或验证节点变更 / a parameter, the protocol or the validators changed"},
 	{waiting, "尚待第二人复核 / one person signed, the second one has not"},
+	{alerted, "交易监测预警，见 alerts / the table alerts has the figures"},
 	{nearLimit, "接近规则上限（九成以上） / at nine tenths of what the rules allow, or more"},
 	{split, "同日同双方多笔挂牌成交合计达大宗规模 / listed trades of one day between the same two add up to a block trade"},
 }
@@ -63,8 +67,7 @@ var kinds = [][2]string{
 // notable are the operations that an auditor looks at wherever they were accepted.
 var notable = map[string]string{
 	"ForceSurrender": forced, "RecordDeduction": forced,
-	"TransferByLaw": corrected,
-	"Freeze":        frozen, "Unfreeze": frozen,
+	"Freeze": frozen, "Unfreeze": frozen,
 	"ChangeAccount": accounts, "RestrictAccount": accounts, "MergeAccounts": accounts, "CloseAccount": accounts, "SetGroup": accounts,
 	"RecoverKeys": keysLost, "StopRecovery": keysLost,
 	"SuspendTrading": suspended,
@@ -76,27 +79,17 @@ func kindOf(o *tx.Operation) string {
 	if i := o.GetIssueAllowances(); i != nil && i.Stage == tx.Adjustment {
 		return corrected
 	}
-	return notable[o.Name()]
-}
-
-// concerned is whom an operation is about: the account that it names, or else who asks.
-func concerned(o *tx.Operation, asker string) string {
-	id := ""
-	switch o := reflect.ValueOf(o.Operation).Elem().Field(0).Interface().(type) {
-	case interface{ GetParty() string }:
-		id = o.GetParty()
-	case interface{ GetEntity() string }:
-		id = o.GetEntity()
-	case interface{ GetFrom() string }:
-		id = o.GetFrom()
-	case interface{ GetTo() string }:
-		id = o.GetTo()
+	switch o.GetTransferByLaw().GetKind() {
+	case tx.TransferKindUnspecified, tx.Release: // no transfer, or a routine step of an allocation
+		return notable[o.Name()]
+	case tx.Correction:
+		return corrected
 	}
-	return cmp.Or(id, asker)
+	return movedByLaw
 }
 
 func (e *export) except(kind string, day tx.Day, party, format string, a ...any) *exception {
-	p := e.named[party]
+	p := e.partyOn(party, day)
 	e.found[kind] = append(e.found[kind], exception{
 		Kind: kind, Day: dateOf(day), Party: party, Name: p.Name, Province: p.Province, What: fmt.Sprintf(format, a...),
 	})
@@ -130,7 +123,8 @@ func (e *export) lookAtTransaction(r *tx.Receipt, t *transaction, done []*tx.Ope
 			if text == "" {
 				text = t.Operations
 			}
-			e.except(k[0], day, concerned(some[0], r.Party), "%s", text).RegistrationNumber = &number
+			subject, _ := concerned(some[0], r.Party)
+			e.except(k[0], day, subject, "%s", text).RegistrationNumber = &number
 		}
 	}
 }
@@ -236,9 +230,7 @@ func (l *looking) settlement(s *tx.DaySettlement, closed bool) {
 
 // exceptions writes what the other tables came by, and what waits for a second person.
 func (e *export) exceptions() error {
-	all := list[tx.Prepared](func(after string, limit int) ([]tx.Prepared, int, string, error) {
-		return e.v.Prepared("", "", after, limit)
-	})
+	all := listOf2(e.v.Prepared)
 	err := all.each(func(p *tx.Prepared) error {
 		if p.State == tx.PreparedWaiting {
 			var operations []*tx.Operation

@@ -85,7 +85,8 @@ func Write(ctx context.Context, v *state.View, dir string, o Options) (r Result,
 		return r, err
 	}
 	for _, write := range []func() error{
-		e.trades, e.holdings, e.money, e.lookAtCorrections, e.obligations, e.transactions, e.exceptions, e.samples, e.parties,
+		e.trades, e.holdings, e.money, e.lookAtCorrections, e.obligations, e.transactions,
+		e.operations, e.reconciliations, e.alerts, e.exceptions, e.samples, e.parties, e.keys, e.allocations, e.fees,
 		e.emissionTables, e.ccer, e.corrections, e.supplements, e.credits, e.cuts, e.comparedFiles, e.about,
 	} {
 		if err := write(); err != nil {
@@ -106,8 +107,12 @@ type export struct {
 	// sums are the ledger's own, which rows must add up to.
 	sums       tx.Conservation
 	parameters []tx.ParameterValue
-	// named are the accounts by id.
-	named map[string]party
+	// named are today's accounts by id.
+	named          map[string]party
+	history        history
+	operationCount uint64
+	statements     []dayStatement
+	alerted        []alert
 	// openSupplements are the missing tonnes of obligations that have their own deadline.
 	openSupplements map[entityYear]tx.Tonnes
 	// found are the exceptions by kind.
@@ -125,7 +130,10 @@ func (e *export) begin() (err error) {
 	if e.parameters, err = e.v.Parameters(); err != nil {
 		return err
 	}
-	if err := e.readParties(); err != nil || !e.o.Excel {
+	if err := e.readParties(); err != nil {
+		return err
+	}
+	if err := e.readHistory(); err != nil || !e.o.Excel {
 		return err
 	}
 	p, err := e.create(workbookName)

@@ -46,6 +46,7 @@ type (
 		Position           int64     `parquet:"position"`
 		ID                 string    `parquet:"id"`
 		Keys               string    `parquet:"keys"`
+		Signers            string    `parquet:"signers"`
 	}
 	holding struct {
 		Party             string `parquet:"party"`
@@ -95,6 +96,8 @@ type (
 		Market         string `parquet:"market"`
 		SellFee        int64  `parquet:"sell_fee_yuan,decimal(2:18)"`
 		BuyFee         int64  `parquet:"buy_fee_yuan,decimal(2:18)"`
+		SellerGroup    string `parquet:"seller_group"`
+		BuyerGroup     string `parquet:"buyer_group"`
 	}
 )
 
@@ -215,7 +218,7 @@ func TestTransactions(t *testing.T) {
 		}
 		at := r.Time.In(time.FixedZone("", 8*60*60)).Format("2006-01-02T15:04:05.000-07:00")
 		return strings.Join([]string{fmt.Sprint(r.RegistrationNumber), at, r.Party, r.Name, r.What, fmt.Sprint(r.Accepted), r.Reason, r.Subject,
-			fmt.Sprint(r.Have), fmt.Sprint(r.Want), failed, r.Reference, r.Operations, fmt.Sprint(r.Height), fmt.Sprint(r.Position), r.ID, r.Keys}, "|")
+			fmt.Sprint(r.Have), fmt.Sprint(r.Want), failed, r.Reference, r.Operations, fmt.Sprint(r.Height), fmt.Sprint(r.Position), r.ID, r.Keys, r.Signers}, "|")
 	})
 }
 
@@ -278,13 +281,13 @@ func TestTrades(t *testing.T) {
 	const first = 19724 // days from 1970-01-01 to 2024-01-02
 	want := []trade{
 		{first, 1, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 1, 8005, 8005, "settled", "=s", `b,"`,
-			"allowance", 0, 0},
+			"allowance", 0, 0, "", ""},
 		{first, 2, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 299, 8005, 299 * 8005, "settled", "=s", `b,"`,
-			"allowance", 0, 0},
+			"allowance", 0, 0, "", ""},
 		{first, 3, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 600, 8005, 600 * 8005, "exception", "=s", `b,"`,
-			"allowance", 0, 0},
+			"allowance", 0, 0, "", ""},
 		{first + 1, 1, "CEA21", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 250, 7000, 250 * 7000, "recorded", "s2", "b2",
-			"allowance", 0, 0},
+			"allowance", 0, 0, "", ""},
 	}
 	if !slices.Equal(rows, want) {
 		t.Errorf("%+v\nare not %+v", rows, want)
@@ -292,7 +295,8 @@ func TestTrades(t *testing.T) {
 	sameRows(t, readCSV(t, dir, "trades"), rows, func(r trade) string {
 		day := time.Unix(int64(r.Day)*86400, 0).UTC().Format(time.DateOnly)
 		return joined(day, r.Number, r.Instrument, r.Method, r.Seller, r.SellerName, r.SellerProvince, r.Buyer, r.BuyerName, r.BuyerProvince,
-			r.Tonnes, tx.Fen(r.Price), tx.Fen(r.Amount), r.State, r.SellOrder, r.BuyOrder, r.Market, tx.Fen(r.SellFee), tx.Fen(r.BuyFee))
+			r.Tonnes, tx.Fen(r.Price), tx.Fen(r.Amount), r.State, r.SellOrder, r.BuyOrder, r.Market, tx.Fen(r.SellFee), tx.Fen(r.BuyFee),
+			r.SellerGroup, r.BuyerGroup)
 	})
 }
 
@@ -387,7 +391,7 @@ func TestRefused(t *testing.T) {
 	if wrote, err := export.Write(ctx, v, empty, stopping); !errors.Is(err, context.Canceled) || wrote.Files != nil || len(list(t, empty)) != 0 {
 		t.Errorf("stopped: %v, %v, %v", wrote, err, list(t, empty))
 	}
-	if wrote, err := export.Write(t.Context(), v, empty, export.Options{CSV: true}); err != nil || len(wrote.Files) != 8 {
+	if wrote, err := export.Write(t.Context(), v, empty, export.Options{CSV: true}); err != nil || len(wrote.Files) != 12 {
 		t.Errorf("the next one: %v, %v", wrote, err)
 	}
 }

@@ -118,8 +118,11 @@ func (m *market) ask(party, reference string, operations ...any) {
 		}
 		body.Operations = append(body.Operations, operation)
 	}
-	cosigner := cmp.Or(m.cosigner, "hubei")
-	raw, err := tx.NewTransaction(m.f.Hash, body, key(party), key(party+"/2"), key(cosigner), key(cosigner+"/2"))
+	var keys []tx.PrivateKey
+	for signer := range strings.SplitSeq(party+"+"+cmp.Or(m.cosigner, "hubei"), "+") {
+		keys = append(keys, key(signer), key(signer+"/2"))
+	}
+	raw, err := tx.NewTransaction(m.f.Hash, body, keys...)
 	must(m.t, err)
 	m.raws = append(m.raws, raw)
 }

@@ -42,7 +42,7 @@ func (e *export) obligations() error {
 				p := e.named[o.Entity]
 				e.lookAtObligation(o)
 				return take(obligation{
-					Party: o.Entity, Name: p.Name, USCC: p.USCC, Province: p.Province, Sector: p.Sector, Year: ordinal(o.Year),
+					Party: o.Entity, Name: p.Name, USCC: p.USCC, Province: e.named[o.Region].Name, Sector: p.Sector, Year: ordinal(o.Year),
 					Due: o.Due, Surrendered: o.Surrendered, Offset: o.Offset, Submitted: o.Submitted, Forced: o.Forced,
 					State: obligationStates[o.State], Completed: dateOf(o.Completed),
 				})

@@ -2,8 +2,6 @@ package export
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"carbonledger/genesis"
 	"carbonledger/tx"
@@ -24,21 +22,30 @@ type party struct {
 	Closed      bool   `parquet:"closed"`
 	// Successor went on in its place, where it was merged.
 	Successor string `parquet:"successor"`
+	// Group is set by readHistory.
+	Group string `parquet:"group,dict"`
 }
 
 var restrictions = map[tx.Restriction]string{tx.NoTrading: "no trading", tx.NoUse: "only for its obligation"}
 
+func partyOf(p *tx.Party) party {
+	return party{
+		Party: p.Id, Name: p.Name, USCC: p.USCC, Role: genesis.RoleName(p.Role), Region: p.Region, Sector: genesis.SectorNames(p),
+		Restriction: restrictions[p.Restriction], Closed: p.ClosedHeight != 0, Successor: p.Successor,
+	}
+}
+
+func (e *export) eachParty(take func(*tx.Party) error) error {
+	return list[tx.Party](func(after string, limit int) ([]tx.Party, int, string, error) {
+		return e.v.Parties(tx.RoleUnspecified, "", after, limit)
+	}).each(take)
+}
+
 // readParties reads the accounts, which all tables name.
 func (e *export) readParties() error {
 	e.named = map[string]party{}
-	all := list[tx.Party](func(after string, limit int) ([]tx.Party, int, string, error) {
-		return e.v.Parties(tx.RoleUnspecified, "", after, limit)
-	})
-	err := all.each(func(p *tx.Party) error {
-		e.named[p.Id] = party{
-			Party: p.Id, Name: p.Name, USCC: p.USCC, Role: genesis.RoleName(p.Role), Region: p.Region, Sector: genesis.SectorNames(p),
-			Restriction: restrictions[p.Restriction], Closed: p.ClosedHeight != 0, Successor: p.Successor,
-		}
+	err := e.eachParty(func(p *tx.Party) error {
+		e.named[p.Id] = partyOf(p)
 		return nil
 	})
 	if err != nil {
@@ -53,11 +60,30 @@ func (e *export) readParties() error {
 
 func (e *export) parties() error {
 	return writeTable(e, "parties", uint64(len(e.named)), func(take func(party) error) error {
-		for _, id := range slices.Sorted(maps.Keys(e.named)) {
-			if err := take(e.named[id]); err != nil {
-				return err
+		return e.eachParty(func(p *tx.Party) error { return take(e.named[p.Id]) })
+	})
+}
+
+// signingKey says whose a key is or was.
+type signingKey struct {
+	Key    string  `parquet:"key"`
+	Party  string  `parquet:"party"`
+	Person string  `parquet:"person"`
+	Added  ordinal `parquet:"added_height"`
+	// Revoked is 0 for a key that was not.
+	Revoked ordinal `parquet:"revoked_height"`
+}
+
+func (e *export) keys() error {
+	return writeIfAny(e, "keys", func(take func(signingKey) error) error {
+		return e.eachParty(func(p *tx.Party) error {
+			for _, k := range p.Keys {
+				err := take(signingKey{k.Key.String(), p.Id, k.Person, ordinal(k.AddedHeight), ordinal(k.RevokedHeight)})
+				if err != nil {
+					return err
+				}
 			}
-		}
-		return nil
+			return nil
+		})
 	})
 }

@@ -39,6 +39,34 @@ func writeTable[R row](e *export, name string, of uint64, produce func(take func
 	return nil
 }
 
+// writeIfAny counts a table's rows first, because the ledger keeps no count of them. It writes no empty table.
+func writeIfAny[R row](e *export, name string, produce func(take func(R) error) error) error {
+	var rows uint64
+	if err := produce(func(R) error { rows++; return e.ctx.Err() }); err != nil || rows == 0 {
+		return err
+	}
+	return writeTable(e, name, rows, produce)
+}
+
+// writeList writes a row for each item of a list, or no table if the list is empty.
+func writeList[T any, R row](e *export, name string, all list[T], toRow func(*T) R) error {
+	return writeIfAny(e, name, func(take func(R) error) error {
+		return all.each(func(item *T) error { return take(toRow(item)) })
+	})
+}
+
+// sliceRows produces the rows of a slice.
+func sliceRows[R row](rows []R) func(take func(R) error) error {
+	return func(take func(R) error) error {
+		for _, r := range rows {
+			if err := take(r); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
 func (t *table[R]) open() error {
 	if t.e.o.CSV {
 		p, err := t.e.create(t.name + ".csv")
@@ -117,6 +145,16 @@ func (t *table[R]) end() error {
 
 // list is a list of the view, as its methods have it.
 type list[T any] func(after string, limit int) (items []T, total int, next string, err error)
+
+// listOf is the whole list of a view's method that has one filter.
+func listOf[T any](method func(filter, after string, limit int) ([]T, int, string, error)) list[T] {
+	return func(after string, limit int) ([]T, int, string, error) { return method("", after, limit) }
+}
+
+// listOf2 is listOf for a method with two filters.
+func listOf2[T any](method func(first, second, after string, limit int) ([]T, int, string, error)) list[T] {
+	return func(after string, limit int) ([]T, int, string, error) { return method("", "", after, limit) }
+}
 
 // each calls take with every item, page by page.
 func (l list[T]) each(take func(*T) error) error {

@@ -33,6 +33,9 @@ type trade struct {
 	Market  string `parquet:"market,dict"`
 	SellFee tx.Fen `parquet:"sell_fee_yuan,decimal(2:18)"`
 	BuyFee  tx.Fen `parquet:"buy_fee_yuan,decimal(2:18)"`
+	// The groups, names and provinces are those at the time of the trade.
+	SellerGroup string `parquet:"seller_group,dict"`
+	BuyerGroup  string `parquet:"buyer_group,dict"`
 }
 
 var (
@@ -41,12 +44,12 @@ var (
 )
 
 func (e *export) trade(t *tx.TradeRecord) trade {
-	seller, buyer := e.named[t.Sell.Party], e.named[t.Buy.Party]
+	seller, buyer := e.traders(t)
 	return trade{
 		Day: dateOf(t.Day), Number: ordinal(t.Number), Instrument: t.Instrument, Method: methods[t.Kind],
 		Seller: t.Sell.Party, SellerName: seller.Name, SellerProvince: seller.Province, Buyer: t.Buy.Party, BuyerName: buyer.Name, BuyerProvince: buyer.Province,
 		Tonnes: t.Tonnes, Price: t.Price, Amount: t.Amount, State: states[t.State], SellOrder: t.Sell.Reference, BuyOrder: t.Buy.Reference,
-		Market: e.market(t), SellFee: t.SellFee, BuyFee: t.BuyFee,
+		Market: e.market(t), SellFee: t.SellFee, BuyFee: t.BuyFee, SellerGroup: seller.Group, BuyerGroup: buyer.Group,
 	}
 }
 
@@ -145,8 +148,9 @@ func (e *export) day(b *tx.Bulletin, take func(trade) error) error {
 		if t.State == tx.TradeException {
 			exceptions++
 		}
-		look.trade(t)
 		r := e.trade(t)
+		look.trade(t)
+		look.groups(t, &r)
 		e.sampledTrades.see(fmt.Sprintf("%s/%d", t.Day, t.Number), r)
 		return take(r)
 	})
@@ -162,6 +166,9 @@ func (e *export) day(b *tx.Bulletin, take func(trade) error) error {
 		return err
 	}
 	look.settlement(&s, closed)
+	if err := e.lookAtAlerts(b.Day); err != nil {
+		return err
+	}
 	if c := s.Ccer; c != nil {
 		s.Trades, s.Tonnes, s.Amount, s.Exceptions = s.Trades+c.Trades, s.Tonnes+c.Tonnes, s.Amount+c.Amount, s.Exceptions+c.Exceptions
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/internal/movement"
 	"carbonledger/tx"
 )
 
@@ -36,57 +37,88 @@ type transaction struct {
 	ID       string  `parquet:"id"`
 	// Keys that signed, joined with "+".
 	Keys string `parquet:"keys,dict"`
+	// Signers include those of what an approval carried out.
+	Signers string `parquet:"signers,dict"`
 }
 
-// transactions writes the log's entries that have a receipt. A bare block and the
-// founding leave none.
+// logged is a log entry with a transaction.
+type logged struct {
+	record  *tx.OutcomeRecord
+	decoded *tx.Decoded
+	done    []tx.Done
+}
+
+// eachTransaction calls take with the log's entries that have a receipt. A bare block and the founding leave none.
+func (e *export) eachTransaction(take func(*logged) error) error {
+	return e.v.Entries(0, e.v.LogSize(), func(index uint64, entry []byte) error {
+		t, err := decodeLogged(index, entry)
+		if err == nil && t != nil {
+			err = take(t)
+		}
+		if err != nil {
+			return fmt.Errorf("log entry %d: %w", index, err)
+		}
+		return e.ctx.Err()
+	})
+}
+
+// decodeLogged returns nil for an entry without a transaction.
+func decodeLogged(index uint64, entry []byte) (*logged, error) {
+	record, err := tx.DecodeRecord(entry)
+	if err != nil || record.Receipt == nil {
+		return nil, err
+	}
+	if record.Receipt.Index != index {
+		return nil, fmt.Errorf("its receipt says %d", record.Receipt.Index)
+	}
+	decoded, err := tx.Decode(record.Transaction)
+	if err != nil {
+		return nil, err
+	}
+	done, err := record.Done(&decoded.Body)
+	return &logged{record, decoded, done}, err
+}
+
+// signers names the parties and persons who signed a record's transaction, and what it carried out.
+func (e *export) signers(record *tx.OutcomeRecord) (string, error) {
+	signers, err := e.v.Signers(record)
+	return movement.Names(signers), err
+}
+
 func (e *export) transactions() error {
 	return writeTable(e, "transactions", e.v.Head().Transactions, func(take func(transaction) error) error {
-		return e.v.Entries(0, e.v.LogSize(), func(index uint64, entry []byte) error {
-			r, err := tx.DecodeRecord(entry)
+		return e.eachTransaction(func(l *logged) error {
+			t, err := e.transaction(l)
 			if err != nil {
-				return fmt.Errorf("log entry %d: %w", index, err)
+				return err
 			}
-			if r.Receipt == nil {
-				return nil
-			}
-			t, err := e.transaction(r)
-			if err != nil {
-				return fmt.Errorf("log entry %d: %w", index, err)
-			}
-			if uint64(t.RegistrationNumber) != index {
-				return fmt.Errorf("log entry %d: its receipt says %d", index, t.RegistrationNumber)
-			}
-			e.sampledTransactions.see(fmt.Sprint(index), t)
+			e.sampledTransactions.see(fmt.Sprint(t.RegistrationNumber), t)
 			return take(t)
 		})
 	})
 }
 
-func (e *export) transaction(r *tx.OutcomeRecord) (transaction, error) {
-	d, err := tx.Decode(r.Transaction)
+func (e *export) transaction(l *logged) (transaction, error) {
+	signers, err := e.signers(l.record)
 	if err != nil {
 		return transaction{}, err
 	}
+	d, o := l.decoded, l.record.Receipt
 	var keys []string
 	for i := range d.Transaction.Signatures {
 		keys = append(keys, d.Transaction.Signatures[i].Key.String())
 	}
-	all, err := r.Done(&d.Body)
-	if err != nil {
-		return transaction{}, err
-	}
 	var done []*tx.Operation // what an approval carried out stands in its place
-	for _, one := range all {
+	for _, one := range l.done {
 		if !one.CarriesOut {
 			done = append(done, one.Operation)
 		}
 	}
-	o := r.Receipt
 	t := transaction{
 		RegistrationNumber: ordinal(o.Index), Height: ordinal(o.Height), Position: ordinal(o.Position), Time: o.Time, ID: fmt.Sprintf("%x", o.Id),
-		Party: o.Party, Name: e.named[o.Party].Name, What: e.inWords(done, o.Party), Reference: o.Reference, Operations: OperationNames(d.Body.Operations),
+		Party: o.Party, Name: e.partyAt(o.Party, o.Height).Name, What: e.inWords(done, o.Party), Reference: o.Reference, Operations: OperationNames(d.Body.Operations),
 		Accepted: o.Reason == tx.Accepted, Reason: o.Reason.String(), Subject: o.Subject, Have: o.Have, Want: o.Want, Keys: strings.Join(keys, "+"),
+		Signers: signers,
 	}
 	if !t.Accepted {
 		t.FailedOperation = new(ordinal(o.Operation))

@@ -237,8 +237,9 @@ func (s *sheetSink[R]) open(first []R) error {
 	names := columns[R]()
 	widths, row := make([]int, len(names)), make([]any, len(names))
 	for i, column := range names {
-		row[i] = excelize.Cell{StyleID: style, Value: headings[column] + "\n" + column}
-		widths[i] = max(width(headings[column]), len(column)) + 3 // the filter's button
+		heading := cmp.Or(headings[s.name+"."+column], headings[column])
+		row[i] = excelize.Cell{StyleID: style, Value: heading + "\n" + column}
+		widths[i] = max(width(heading), len(column)) + 3 // the filter's button
 	}
 	for _, r := range first {
 		for i, c := range cellsOf(r) {
