@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/localnet"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
@@ -95,6 +98,40 @@ func TestQueryTransaction(t *testing.T) {
 		t.Errorf("%v; query transaction prints\n%s", err, out)
 	}
 	clitest.MustFail(t, exit.Failed, "may read only transactions that it asked for or that touched it", s.As("entity-2", "query", "transaction", id.String())...)
+}
+
+// A reader sees the persons of the accounts that it may read in full, and the keys of all others.
+func TestQueryTransactionNamesSigners(t *testing.T) {
+	t.Parallel()
+	s := clitest.Traded(t)
+	idOf := func(out string) string { return regexp.MustCompile(`"id":"([0-9a-f]{64})"`).FindStringSubmatch(out)[1] }
+	signers := func(reader, id string) (got struct {
+		Signers  []string
+		Prepared []string `json:"prepared_signers"`
+	}) {
+		must(t, json.Unmarshal([]byte(clitest.MustRun(t, s.As(reader, "query", "transaction", id, "--json")...)), &got))
+		return got
+	}
+	key := func(name string) string { return localnet.PartyKeyPath(s.Dir, name) }
+	signs := func(party string, args ...string) string {
+		return idOf(clitest.MustRun(t, s.As(party, append(args, "--yes", "--json", "--pending", t.TempDir())...)...))
+	}
+
+	cosigned := signs("entity-1", "holding", "move", "--instrument", "CEA22", "--tonnes", "1", "--to", "registry", "--cosign", key("region"))
+	for reader, second := range map[string]string{"auditor": "region/", "entity-1": "ed25519:"} {
+		got := signers(reader, cosigned).Signers
+		if len(got) != 2 || !strings.HasPrefix(got[0], "entity-1/") || !strings.HasPrefix(got[1], second) {
+			t.Errorf("%s reads the signers %q", reader, got)
+		}
+	}
+
+	prepared := signs("bank", "deposit", "--to", "entity-1", "--yuan", "3", "--prepare")
+	approval := idOf(clitest.MustRun(t, "approve", prepared, "--yes", "--json", "--pending", t.TempDir(),
+		"--api", s.Address, "--genesis", s.Genesis, "--party", "bank", "--key", key("bank-2")))
+	first, got := signers("auditor", prepared), signers("auditor", approval)
+	if len(got.Signers) != 1 || !strings.HasPrefix(got.Signers[0], "bank/") || !slices.Equal(got.Prepared, append(first.Signers, got.Signers...)) {
+		t.Errorf("prepared by %v, approved by %v", first, got)
+	}
 }
 
 // TestQueryPages: a list is whole, or says that it is not.
