@@ -1,14 +1,14 @@
 package state_test
 
 import (
+	"carbonledger/internal/movement/movementtest"
 	"carbonledger/state"
-	"carbonledger/test/movements"
 )
 
-// checkMovements: the movements explain every balance on every day. See movements.Check.
+// checkMovements: the movements explain every balance on every day. See movementtest.Check.
 func (r *simRun) checkMovements(v *state.View) {
 	r.checking = "movements"
-	kinds, err := movements.Check(v)
+	kinds, err := movementtest.Check(v)
 	if err != nil {
 		r.failf("%s", err)
 	}
@@ -24,7 +24,7 @@ func (s *script) checkMovements() {
 	}
 	v := simMust(s.ledger.View())
 	defer func() { s.must(v.Close()) }()
-	if _, err := movements.Check(v); err != nil {
+	if _, err := movementtest.Check(v); err != nil {
 		s.t.Errorf("movements under version %d: %v", s.f.ProtocolVersion, err)
 	}
 }

@@ -173,12 +173,23 @@ func (c *claimant) allowanceOperation(op *tx.Operation) {
 	case *tx.Operation_ForceSurrender:
 		c.open(ForcedSurrender, o.ForceSurrender.Document, allowances, c.naming(o.ForceSurrender.Entity))
 	case *tx.Operation_ReverseSurrender:
-		c.open(Correction, o.ReverseSurrender.Document, allowances, c.naming(o.ReverseSurrender.Applicant))
+		c.correction(o.ReverseSurrender.Applicant, o.ReverseSurrender.Document)
 	case *tx.Operation_CorrectEmissions:
-		c.open(Correction, o.CorrectEmissions.Document, allowances, c.naming(o.CorrectEmissions.Entity))
+		c.correction(o.CorrectEmissions.Entity, o.CorrectEmissions.Document)
+	case *tx.Operation_ConfirmVerification:
+		c.correction(o.ConfirmVerification.Entity, o.ConfirmVerification.Document)
+	case *tx.Operation_SetObligation:
+		c.correction(o.SetObligation.Entity, "")
 	case *tx.Operation_CutAllocation:
-		c.open(Correction, o.CutAllocation.Document, allowances, c.naming(o.CutAllocation.Entity))
+		c.correction(o.CutAllocation.Entity, o.CutAllocation.Document)
+	case *tx.Operation_CloseEnforcement: // a revoked decision lifts its cut
+		c.correction(o.CloseEnforcement.Entity, o.CloseEnforcement.Document)
 	}
+}
+
+// correction may return surrendered units to a company, or change its allocation.
+func (c *claimant) correction(entity, document string) {
+	c.open(Correction, document, allowances, c.naming(entity))
 }
 
 func (c *claimant) decision(o *tx.DecideApplication) {

@@ -31,6 +31,14 @@ func (a Asset) compare(b Asset) int {
 	return cmp.Or(rank[a.CCER]-rank[b.CCER], strings.Compare(a.Instrument, b.Instrument))
 }
 
+// Amount gives a number the asset's unit.
+func (a Asset) Amount(n int64) any {
+	if a == Money {
+		return tx.Fen(n)
+	}
+	return tx.Tonnes(n)
+}
+
 // Change is what a movement adds to an asset, and the balance after that.
 func (a Asset) Change(m *tx.Movement) (change, after int64) {
 	switch a {
@@ -242,11 +250,21 @@ func moving(m tx.Movement, asset Asset, change int64) tx.Movement {
 	return m
 }
 
+// Person is a signer's name. The holder of a key without a name is called by the key's first digits.
+func Person(s tx.Signatory) string {
+	const digits = 8
+	_, err := tx.ParsePublicKey(s.Person)
+	if err != nil {
+		return s.Person
+	}
+	return s.Person[:strings.Index(s.Person, ":")+1+digits]
+}
+
 // Names writes signers as "party/person; party".
 func Names(signers []tx.Signatory) string {
 	names := make([]string, len(signers))
 	for i, s := range signers {
-		names[i] = strings.TrimSuffix(s.Party+"/"+s.Person, "/")
+		names[i] = strings.TrimSuffix(s.Party+"/"+Person(s), "/")
 	}
 	return strings.Join(names, "; ")
 }

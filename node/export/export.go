@@ -86,7 +86,7 @@ func Write(ctx context.Context, v *state.View, dir string, o Options) (r Result,
 	}
 	for _, write := range []func() error{
 		e.trades, e.holdings, e.money, e.lookAtCorrections, e.obligations, e.transactions,
-		e.operations, e.reconciliations, e.alerts, e.exceptions, e.samples, e.parties, e.keys, e.allocations, e.fees,
+		e.operations, e.movements, e.reconciliations, e.alerts, e.exceptions, e.samples, e.parties, e.keys, e.allocations, e.fees,
 		e.emissionTables, e.ccer, e.corrections, e.supplements, e.credits, e.cuts, e.comparedFiles, e.about,
 	} {
 		if err := write(); err != nil {

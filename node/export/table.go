@@ -2,6 +2,7 @@ package export
 
 import (
 	"fmt"
+	"math"
 )
 
 const (
@@ -10,6 +11,9 @@ const (
 	// pageRows are read at once.
 	pageRows = 1 << 10
 )
+
+// uncounted stands for the size of a table that is too costly to count first.
+const uncounted = math.MaxUint64
 
 // table writes rows into every format that is asked for.
 type table[R row] struct {
@@ -111,7 +115,7 @@ func (t *table[R]) flush() error {
 	t.done += uint64(len(t.batch))
 	clear(t.batch)
 	t.batch = t.batch[:0]
-	if t.e.o.Progress != nil {
+	if t.e.o.Progress != nil && t.of != uncounted {
 		t.e.o.Progress(t.name, t.done, t.of)
 	}
 	return nil
@@ -119,6 +123,9 @@ func (t *table[R]) flush() error {
 
 // end completes the files if each has all rows.
 func (t *table[R]) end() error {
+	if t.of == uncounted {
+		t.of = t.done + uint64(len(t.batch))
+	}
 	if err := t.flush(); err != nil {
 		return err
 	}

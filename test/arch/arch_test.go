@@ -109,7 +109,7 @@ var mayImport = map[string][]string{
 	"node/bucket":               {"tx/proof", "node/remote"},
 	"node/publish":              {"state", "tx", "tx/limited", "tx/durable", "tx/proof", "node/audit", "node/remote"},
 	"node/audit":                {"state", "tx", "tx/limited", "tx/durable", "tx/proof", "node/remote"},
-	"node/export":               {"state", "state/ccer", "tx", "tx/durable", "genesis"},
+	"node/export":               {"node/api/movements", "state", "state/ccer", "tx", "tx/durable", "genesis"},
 	"node/diverge":              {"consensus", "state", "tx", "tx/proof", "node/api", "node/datadir"},
 	"node/recovery":             {"consensus", "consensus/raftlog", "consensus/snapshots", "genesis", "node/audit", "node/datadir", "node/publish", "state", "state/rule", "tx", "tx/durable", "tx/keyfile", "tx/proof"},
 	"node":                      {"tx/...", "state/...", "consensus/...", "p2p", "genesis", "node/..."},
@@ -182,7 +182,7 @@ var mayImport = map[string][]string{
 	"cli/ccer":              command("cli/access", "cli/ccerview", "cli/operation", "cli/query", "node/api/...", "state/formula", "state/methodology"),
 	"cli/ccerdemo":          command("cli/ccerview", "cli/localnet", "cli/scenario", "node/api/...", "state/formula"),
 	"cli/certificate":       command("state", "state/rule"),
-	"cli/receipt":           command("cli/access", "cli/ccerview", "cli/auditor", "cli/certificate", "cli/operation", "node/api", "node/api/voided", "node/audit", "state", "state/rule"),
+	"cli/receipt":           command("cli/access", "cli/ccerview", "cli/auditor", "cli/certificate", "cli/operation", "node/api/...", "node/audit", "state", "state/rule"),
 	"cli/query":             command("state/rule", "cli/access", "cli/ccerview", "cli/auditor", "cli/receipt", "genesis", "node/api/...", "node/publish"),
 	"cli/drill":             command("cli/access", "cli/auditor", "cli/local", "cli/operation", "cli/status", "node", "node/api", "node/audit", "node/datadir", "node/recovery"),
 	"cli/emission":          command("cli/access", "cli/operation", "node/api/...", "state/edition", "state/formula"),
@@ -209,6 +209,8 @@ var mayImport = map[string][]string{
 	"cli/demo":                  command("cli/access", "cli/ccerdemo", "cli/auditor", "cli/emission/yearplay", "cli/local", "cli/localnet", "cli/scenario", "cli/status", "cli/web", "genesis", "node/api/...", "state/edition", "node/audit", "node/datadir", "node/remote"),
 	"cli/bench":                 command("cli/access", "cli/auditor", "cli/local", "cli/localnet", "cli/status", "genesis", "node/api", "node/audit", "state"),
 	"cli":                       {"cli/...", "genesis", "node", "node/audit", "node/datadir", "tx/limited"},
+
+	"internal/movement/movementtest": {"genesis", "node/api/movements", "node/audit", "state", "tx"},
 
 	"state/disk/disktest": {},
 	"test/process":        {},

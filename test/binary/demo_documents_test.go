@@ -34,6 +34,7 @@ func TestDemoOfCCER(t *testing.T) {
 	t.Parallel()
 	k := keepDemo(t, "documents check", "--scenario", "ccer")
 	k.wantFiles(t, "projects/2", "design", "design/comments", "design/answers/1", "design/opinion", "report-1")
+	k.wantMovements(t, "issuance", "sale", "cancellation")
 	for _, project := range []string{"2", "8", "10"} { // wind, solar, and a leap year
 		k.at(t, "auditor", "ccer", "check", project, "--report", "1").Want(0)
 	}

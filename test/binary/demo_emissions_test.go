@@ -15,6 +15,7 @@ func TestDemoOfEmissions(t *testing.T) {
 	k := keepDemo(t, "documents check", "--scenario", "emissions-small", "--seed", "3")
 	k.wantFiles(t, "firms/firm-0001/2025", "plan", "evidence/main/12", "report", "verification", "objection")
 	k.wantFiles(t, "penalties", "firm-0004/fine-2027-1")
+	k.wantMovements(t, "allocation", "surrender", "merger", "correction")
 	k.Signal(syscall.SIGINT)
 	k.AwaitExit().Want(0)
 	out := k.Log()

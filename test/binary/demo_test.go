@@ -188,6 +188,7 @@ func TestDemoKept(t *testing.T) {
 	k.at(t, "kee-01", "query", "tape", "2031-03-20").Want(0, "CEA29") // only matching on the ledger fills the tape
 	k.at(t, "north", "query", "applications", "kee-01").Want(0, "approved")
 	k.wantFiles(t, "firms/kee-01/2030", "verification")
+	k.wantMovements(t, "opening", "purchase", "allocation", "release", "surrender", "forced_surrender")
 	said := k.Log()
 	for line := range strings.Lines(said) {
 		if strings.Contains(line, " audit http://") {

@@ -10,7 +10,9 @@ import (
 )
 
 // ownActs are the methods that show a party what it did itself, which it keeps when a relation ends.
-var ownActs = []string{"GetTransaction", "GetProof", "ListStatement", "Events", "ListAllocationTables"}
+var ownActs = []string{
+	"GetTransaction", "GetProof", "ListStatement", "ListMovements", "GetStatementAnnex", "Events", "ListAllocationTables",
+}
 
 // endedRelations ends every ground on which another party reads the canary's data.
 func endedRelations(n *network) {

@@ -37,10 +37,11 @@ func (s *StatementFile) openAnnexes(p *Policy, before uint64, leaves []Hash) (jo
 
 // openAnnex returns errors that continue a sentence about the annex.
 func (p *Policy) openAnnex(raw []byte) (*tx.Extract, error) {
-	signed, e := new(tx.SignedExtract), new(tx.Extract)
-	if signed.Unmarshal(raw) != nil || e.Unmarshal(signed.Extract) != nil || e.Annex == nil {
+	e := new(tx.Extract)
+	signed, err := decodeSignedOfAnySize(raw)
+	if err != nil || e.Unmarshal(signed.Extract) != nil || e.Annex == nil {
 		return nil, errors.New("cannot be decoded")
 	}
-	_, err := p.extractSigners(signed)
+	_, err = p.extractSigners(signed)
 	return e, err
 }

@@ -45,6 +45,10 @@ func decodeSigned(record []byte) (*tx.SignedExtract, error) {
 	if len(record) > MaxExtractBytes {
 		return nil, fmt.Errorf("proof: an extract of %d bytes: the limit is %d", len(record), MaxExtractBytes)
 	}
+	return decodeSignedOfAnySize(record)
+}
+
+func decodeSignedOfAnySize(record []byte) (*tx.SignedExtract, error) {
 	signed := new(tx.SignedExtract)
 	if signed.Unmarshal(record) != nil {
 		return nil, errors.New("proof: the extract cannot be decoded")

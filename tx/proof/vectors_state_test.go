@@ -2,10 +2,13 @@ package proof
 
 import (
 	"bytes"
+	"crypto/ed25519"
 	"maps"
 	"slices"
 	"strings"
 	"testing"
+
+	"carbonledger/tx"
 )
 
 // The layout of state.json. All of it follows from the seeds and the records.
@@ -205,6 +208,31 @@ func (v *stateVectors) addStatements(t *testing.T, c *closed) {
 	for _, name := range slices.Sorted(maps.Keys(other)) {
 		v.Refused.Statements = append(v.Refused.Statements, statementVector{Name: name, File: other[name]})
 	}
+	annexes := func(all ...[]byte) func(*StatementFile) { return func(s *StatementFile) { s.Annexes = all } }
+	first, rest := c.annex("plant", 0, 2), c.annex("plant", 2, 6)
+	v.Statements = append(v.Statements, make("with two annexes", annexes(first, rest)),
+		make("nothing between two closes, with an annex", func(s *StatementFile) {
+			s.From, s.Entries, s.Annexes = s.To, nil, [][]byte{c.annex("plant", 6, 6)}
+		}))
+	v.Refused.Statements = append(v.Refused.Statements,
+		make("the last annex left out", annexes(first)),
+		make("two annexes that changed places", annexes(rest, first)),
+		make("another party's annex", annexes(c.annex("other", 0, 6))),
+		make("a changed annex", annexes(first, bytes.Replace(rest, []byte("CEA24"), []byte("CEA25"), 1))),
+		make("an annex in the place of a record", func(s *StatementFile) { s.Entries[1].Record = first }))
+}
+
+// annex is the signed annex of the entries after so many, up to and including number until.
+func (c *closed) annex(party string, after, until uint64) []byte {
+	e := tx.Extract{Party: party, Annex: &tx.Annex{After: after, Opening: []tx.Balance{{Instrument: "CEA24", Amount: 7}}}}
+	for index := after + 1; index <= until; index++ {
+		leaf := LeafHash(c.entries[index])
+		e.Index, e.Annex.Leaf = index, leaf[:]
+		e.Annex.Entries = append(e.Annex.Entries, tx.AnnexEntry{Signers: []tx.Signatory{{Party: party, Person: "Li"}}})
+	}
+	raw := must(e.Marshal())
+	signature := tx.ExtractSignature{Validator: "n1", Signature: ed25519.Sign(c.cosign, ExtractMessage(closedOrigin, raw))}
+	return must((&tx.SignedExtract{Extract: raw, Signatures: []tx.ExtractSignature{signature}}).Marshal())
 }
 
 // refusals calls each with the reason's place and what the code says.

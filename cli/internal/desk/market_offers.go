@@ -96,7 +96,7 @@ func showBulkOffers(v *visit) *page.Page {
 		page.Buttons{{Text: v.T("发出报价", "Make an offer"), Href: v.action("OfferBlock"), Primary: true}},
 		&page.Live{ID: "offers", Blocks: []page.Block{v.offersTable(parameters, index, own)}},
 		&page.Live{ID: "own", Blocks: []page.Block{v.ownOffersTable(index, own)}},
-		&page.Live{ID: "fills", Blocks: []page.Block{v.tradesTable(text("我的今日成交", "Your trades today"), v.head.Day)}})
+		&page.Live{ID: "fills", Blocks: []page.Block{v.tradesTable(text("我的今日成交", "Your trades today"), v.ownTrades(v.head.Day))}})
 	return p
 }
 

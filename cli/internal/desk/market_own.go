@@ -105,21 +105,17 @@ func (v *visit) ownTrading(open []tx.OrderRecord) []page.Block {
 		occasional.Blocks = append(occasional.Blocks, removed)
 	}
 	return []page.Block{&page.Live{ID: "own", Blocks: []page.Block{t}}, occasional,
-		&page.Live{ID: "fills", Blocks: []page.Block{v.tradesTable(text("我的今日成交", "Your trades today"), v.head.Day)}}}
+		&page.Live{ID: "fills", Blocks: []page.Block{v.tradesTable(text("我的今日成交", "Your trades today"), v.ownTrades(v.head.Day))}}}
 }
 
 func (v *visit) orderWithdrawal(o *tx.OrderRecord) page.Link {
 	return page.Link{Text: v.T("撤单", "Withdraw"), Href: v.action("WithdrawOrder", "Reference", o.Reference)}
 }
 
-func (v *visit) tradesTable(title page.Text, days ...tx.Day) *page.Table {
+func (v *visit) tradesTable(title page.Text, trades []tx.TradeRecord) *page.Table {
 	t := v.table(title, text("成交|数量（吨）|价格（元）|金额（元）|状态|日期|手续费（元）",
 		"Trade|Tonnes|Price (yuan)|Amount (yuan)|Status|Date|Fee (yuan)"))
 	tones := map[tx.TradeState]page.Tone{tx.TradeRecorded: page.Waiting, tx.TradeSettled: page.Good, tx.TradeException: page.Bad}
-	var trades []tx.TradeRecord
-	for _, day := range days {
-		trades = append(trades, v.ownTrades(day)...)
-	}
 	index := v.newMarketIndex()
 	for _, trade := range trades {
 		side, fee := tx.Sell, trade.SellFee

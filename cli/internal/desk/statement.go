@@ -7,8 +7,11 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/statement"
 	"carbonledger/cli/internal/term"
+	"carbonledger/internal/movement"
 	"carbonledger/node/api"
+	"carbonledger/node/api/movements"
 	"carbonledger/tx"
 )
 
@@ -22,36 +25,34 @@ func showStatement(v *visit) *page.Page {
 	if p.Add(v.periodChooser(statementPath, period, "item")...); v.in.Failed() {
 		return p
 	}
-	m := v.movements(period)
+	s := v.statement(period)
 	link := func(pairs ...any) string { return v.link(statementPath, append(period.pairs(v.head.Day), pairs...)...) }
-	balances, known := v.statementBalances(m, period, link), v.newStatementLookup(m)
-	item := find(m.items, func(s *statementItem) bool { return s.key() == v.in.Values.Get("item") })
+	balances := v.statementBalances(s, period, link)
+	item := slices.IndexFunc(s.Totals, func(t movement.Total) bool { return itemKey(t.Asset) == v.in.Values.Get("item") })
 	back := page.Link{Text: v.T("返回全部流水", "Back to all entries"), Href: link()}
 	actions := page.Buttons{{Text: v.T("打印对账单", "Print the statement"), Href: link("print", 1)},
 		{Text: v.T("导出明细账", "Download the movements"), Href: link(downloadKey, "movements")}}
 	switch {
 	case v.in.Values.Get(downloadKey) == "movements":
-		p.Add(v.movementsFile(m, known))
+		p.Add(v.movementsFile(s))
 	case v.in.Values.Has("print"):
 		p.Title, p.Blocks = v.T("对账单", "Statement"), balances
 		p.Lead = v.T("按%v的账本制作。成交在交收时入账，金额含手续费。",
 			"From the ledger as of %v. Trades are booked at settlement, with their fees.", v.head.Time)
-		for _, item := range m.items {
-			if len(item.lines) > 0 {
-				p.Add(v.itemTable(item, known))
+		for _, total := range s.Totals {
+			if total.Increase != 0 || total.Decrease != 0 {
+				p.Add(v.itemTable(s, total))
 			}
 		}
 		p.Add(page.PrintButton{}, page.Buttons{back})
-	case item != nil:
-		p.Add(append(balances, append(actions, back), v.itemTable(item, known))...)
+	case item >= 0:
+		p.Add(append(balances, append(actions, back), v.itemTable(s, s.Totals[item]))...)
 	default:
-		records := v.correctionRecords(v.self.Id, "")
-		p.Add(append(balances, actions, v.entriesTable(m, known, records))...)
-		if len(m.blocks) < len(m.events) {
-			p.Add(page.Paragraph(v.T("同时登记的多笔业务，其资金变动合并列在最后一笔。",
-				"Where several entries were booked at the same moment, the last one shows the money of them all.")))
-		}
-		if trades := v.pastTrades(m); v.is(traders...) || len(trades.Rows) > 0 {
+		var events []*api.Event
+		v.eachOwnEvent(v.heightsOf(period), func(e *api.Event) { events = append(events, e) })
+		records, known := v.correctionRecords(v.self.Id, ""), &lookup{v: v, known: map[string]any{}, manyOrders: true}
+		p.Add(append(balances, actions, v.entriesTable(s, events, known, records))...)
+		if trades := v.pastTrades(events, known); v.is(traders...) || len(trades.Rows) > 0 {
 			p.Add(trades)
 		}
 		records = slices.DeleteFunc(records, func(r tx.CorrectionRecord) bool { return !period.has(r.Day) })
@@ -62,18 +63,37 @@ func showStatement(v *visit) *page.Page {
 	return p
 }
 
-func (v *visit) itemName(s *statementItem) string {
-	switch {
-	case s.code == "":
-		return v.T("资金（元）", "Money (yuan)")
-	case s.ccer && !strings.HasPrefix(s.code, "CCER"):
-		return v.T("CCER %v（吨）", "CCER %v (t)", s.code)
+// statement reads the own account's. It always has a total for money.
+func (v *visit) statement(p statementPeriod) *statement.Statement {
+	in := movements.ListMovementsRequest{Party: v.self.Id, From: p.from, To: p.to, MinHeight: v.head.Height}
+	s, _, err := statement.Read(v.ctx, v.desk.client, in)
+	v.fail(err)
+	if len(s.Totals) == 0 || s.Totals[0].Asset != movement.Money {
+		s.Totals = slices.Insert(s.Totals, 0, movement.Total{})
 	}
-	return v.T("%v（吨）", "%v (t)", s.code)
+	return s
 }
 
-// statementBalances has a row for each item, and says what the closing balances include or lack.
-func (v *visit) statementBalances(m *movements, p statementPeriod, link func(...any) string) []page.Block {
+// itemKey identifies an asset in addresses.
+func itemKey(a movement.Asset) string {
+	if a.CCER {
+		return "ccer-" + a.Instrument
+	}
+	return cmp.Or(a.Instrument, "money")
+}
+
+func (v *visit) itemName(a movement.Asset) string {
+	switch {
+	case a == movement.Money:
+		return v.T("资金（元）", "Money (yuan)")
+	case a.CCER && !strings.HasPrefix(a.Instrument, "CCER"):
+		return v.T("CCER %v（吨）", "CCER %v (t)", a.Instrument)
+	}
+	return v.T("%v（吨）", "%v (t)", a.Instrument)
+}
+
+// statementBalances has a row for each item, and says what the closing balances include.
+func (v *visit) statementBalances(s *statement.Statement, p statementPeriod, link func(...any) string) []page.Block {
 	t := v.downloadable("balances", v.table(text("余额", "Balances"), text("项目", "Item")))
 	t.Title = v.T("截至%v的余额", "Balances up to %v", cmp.Or(p.to, v.head.Day))
 	if p.from != 0 {
@@ -82,56 +102,63 @@ func (v *visit) statementBalances(m *movements, p statementPeriod, link func(...
 	for _, name := range []term.Text{term.OpeningBalance, term.Increase, term.Decrease, term.ClosingBalance} {
 		t.Columns = append(t.Columns, v.Label(name))
 	}
-	blocks := []page.Block{t}
-	for _, s := range m.items {
-		t.Row(page.Link{Text: v.itemName(s), Href: link("item", s.key())},
-			s.amount(s.opening), s.amount(s.in), s.amount(s.out), s.amount(s.closing()))
-		part := func(tonnes tx.Tonnes, zh, en string) string {
-			if tonnes == 0 {
-				return ""
-			}
-			return v.T(zh, en, tonnes)
-		}
-		if bound := joinSet(v.T("、", ", "), part(s.last.Frozen, "冻结%v", "%v frozen"), part(s.last.Pledged, "质押%v", "%v pledged"),
-			part(s.last.Pending, "申请中%v", "%v in applications")); bound != "" {
-			blocks = append(blocks, page.Paragraph(v.T("%v期末余额含%v。", "The closing balance of %v includes %v.", s.code, bound)))
-		}
+	for _, total := range s.Totals {
+		t.Row(page.Link{Text: v.itemName(total.Asset), Href: link("item", itemKey(total.Asset))},
+			total.Amount(total.Opening), total.Amount(total.Increase), total.Amount(total.Decrease), total.Amount(total.Closing))
 	}
-	if m.withoutCCER {
-		t.Row(v.Show(statementLacksCCER), page.Decimal(""), page.Decimal(""), page.Decimal(""), page.Decimal(""))
+	blocks := []page.Block{t}
+	part := func(tonnes tx.Tonnes, zh, en string) string {
+		if tonnes == 0 {
+			return ""
+		}
+		return v.T(zh, en, tonnes)
+	}
+	for _, h := range v.holdingsAt(v.heightsOf(p).until) {
+		bound := joinSet(v.T("、", ", "), part(h.Frozen, "冻结%v", "%v frozen"), part(h.Pledged, "质押%v", "%v pledged"),
+			part(h.Pending, "申请中%v", "%v in applications"))
+		if bound != "" {
+			blocks = append(blocks, page.Paragraph(v.T("%v期末余额含%v。", "The closing balance of %v includes %v.", h.Instrument, bound)))
+		}
 	}
 	return blocks
 }
 
-var statementLacksCCER = text("CCER：暂时无法读取，请稍后重试", "CCER: cannot be read now, try again later")
+func (v *visit) holdingsAt(height uint64) []tx.Holding {
+	if height == 0 {
+		return nil
+	}
+	return list(v, func(cursor string) ([]tx.Holding, api.Page, error) {
+		out, err := v.desk.client.ListHoldings(v.ctx,
+			&api.ListHoldingsRequest{Party: v.self.Id, AtHeight: height, MinHeight: height, Cursor: cursor})
+		return out.GetHoldings(), out.GetPage(), err
+	})
+}
 
 // itemTable leads from an item's opening balance through its movements to its closing balance.
-func (v *visit) itemTable(s *statementItem, known statementLookup) *page.Table {
+func (v *visit) itemTable(s *statement.Statement, total movement.Total) *page.Table {
 	t, none := v.table(text("明细账", "Item"), text("事项|时间", "Entry|Time")), page.Decimal("")
-	t.Columns = append(t.Columns, v.Label(term.Increase), v.Label(term.Decrease), v.T("余额", "Balance"))
-	t.Title, t.Whole = v.T("明细账：%v", "Movements: %v", v.itemName(s)), true
-	t.Row(v.Label(term.OpeningBalance), "", none, none, s.amount(s.opening))
-	for _, line := range s.lines {
-		entry := v.eventCell(known, line.events[0])
-		for _, e := range line.events[1:] {
-			more := v.eventCell(known, e)
-			entry.Note = joinSet("\n", entry.Note, more.Text, more.Note)
+	t.Columns = append(t.Columns, v.Label(term.Increase), v.Label(term.Decrease), v.T("余额", "Balance"), v.T("签署人", "Signed by"))
+	t.Title, t.Whole = v.T("明细账：%v", "Movements: %v", v.itemName(total.Asset)), true
+	t.Row(v.Label(term.OpeningBalance), "", none, none, total.Amount(total.Opening), "")
+	for i := range s.Movements {
+		m := &s.Movements[i]
+		change, after := total.Change(m)
+		entry := page.Cell{Text: v.movementKind(m), Note: v.movementDetails(m)}
+		if change > 0 {
+			t.Row(entry, m.Time, total.Amount(change), none, total.Amount(after), v.signerNames(m.Signers))
+		} else if change < 0 {
+			t.Row(entry, m.Time, none, total.Amount(-change), total.Amount(after), v.signerNames(m.Signers))
 		}
-		var in, out any = s.amount(line.change), none
-		if line.change < 0 {
-			in, out = none, s.amount(-line.change)
-		}
-		t.Row(entry, line.events[0].Time, in, out, s.amount(line.balance))
 	}
-	t.Row(v.Label(term.ClosingBalance), "", none, none, s.amount(s.closing()))
+	t.Row(v.Label(term.ClosingBalance), "", none, none, total.Amount(total.Closing), "")
 	return t
 }
 
 // movementsFile joins the tables of all items.
-func (v *visit) movementsFile(m *movements, known statementLookup) *page.Table {
+func (v *visit) movementsFile(s *statement.Statement) *page.Table {
 	file := v.downloadable("movements", &page.Table{Whole: true})
-	for _, item := range m.items {
-		t := v.itemTable(item, known)
+	for _, total := range s.Totals {
+		t := v.itemTable(s, total)
 		file.Columns = slices.Insert(t.Columns, 0, v.T("项目", "Item"))
 		for _, row := range t.Rows {
 			for i := range row {
@@ -139,33 +166,31 @@ func (v *visit) movementsFile(m *movements, known statementLookup) *page.Table {
 					row[i].Text = ""
 				}
 			}
-			file.Rows = append(file.Rows, slices.Insert(row, 0, page.Cell{Text: v.itemName(item)}))
+			file.Rows = append(file.Rows, slices.Insert(row, 0, page.Cell{Text: v.itemName(total.Asset)}))
 		}
-	}
-	if m.withoutCCER {
-		file.Row(v.Show(statementLacksCCER), "", "", "", "", "")
 	}
 	return file
 }
 
-func (v *visit) entriesTable(m *movements, known statementLookup, records []tx.CorrectionRecord) *page.Table {
+// entriesTable lists every entry, also orders and refusals, which move nothing.
+func (v *visit) entriesTable(s *statement.Statement, events []*api.Event, known *lookup, records []tx.CorrectionRecord) *page.Table {
 	t := v.table(text("账户流水", "Entries"), text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
 		"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
-	blocks, batches := m.blocks, map[*api.Event][]string{}
-	for _, item := range m.items {
-		for _, line := range item.lines {
-			if e := line.events[0]; item.ccer {
-				batches[e] = append(batches[e], item.code+"\u00a0"+tx.Grouped(line.balance))
+	moved := map[uint64][]tx.Movement{}
+	for _, m := range s.Movements {
+		moved[m.RegistrationNumber] = append(moved[m.RegistrationNumber], m)
+	}
+	money := tx.Fen(s.Totals[0].Opening)
+	for _, e := range events {
+		var change any
+		before, batches := money, movement.Balances{}
+		for _, m := range moved[e.Index] {
+			if money += m.Amount; m.Ccer {
+				batches[movement.Asset{Instrument: m.Instrument}] = int64(m.TonnesAfter)
 			}
 		}
-	}
-	for _, e := range slices.Backward(m.events) {
-		var change, balance any
-		if last := len(blocks) - 1; last >= 0 && blocks[last].height == e.Height {
-			if balance = blocks[last].balance; blocks[last].change != 0 {
-				change = blocks[last].change
-			}
-			blocks = blocks[:last]
+		if money != before {
+			change = money - before
 		}
 		result := page.Tag(v.T("已登记", "Booked"), page.Good)
 		if !e.Accepted {
@@ -174,7 +199,10 @@ func (v *visit) entriesTable(m *movements, known statementLookup, records []tx.C
 		if r := find(records, func(r tx.CorrectionRecord) bool { return correctsEvent(&r, e) }); r.Kind != "" {
 			result.Links = []page.Link{{Text: v.T("已更正", "Corrected"), Href: v.link("account/corrections", "subject", r.Subject)}}
 		}
-		held := batches[e]
+		var held []string
+		for _, batch := range batches.Assets() {
+			held = append(held, batch.Instrument+"\u00a0"+tx.Grouped(batches[batch]))
+		}
 		for _, h := range e.Holdings {
 			held = append(held, h.Instrument+"\u00a0"+tx.Grouped(int64(h.Tonnes)))
 		}
@@ -182,8 +210,9 @@ func (v *visit) entriesTable(m *movements, known statementLookup, records []tx.C
 		if v.in.Values.Has(downloadKey) {
 			evidence.Text = fmt.Sprintf("%x", e.Id)
 		}
-		t.Row(e.Time, v.eventCell(known, e), result, strings.Join(held, v.T("；", "; ")), evidence, change, balance)
+		t.Row(e.Time, v.eventCell(known, e, moved[e.Index]), result, strings.Join(held, v.T("；", "; ")), evidence, change, money)
 	}
+	slices.Reverse(t.Rows)
 	return v.downloadable("statement", t)
 }
 
@@ -201,10 +230,14 @@ func correctsEvent(r *tx.CorrectionRecord, e *api.Event) bool {
 }
 
 // pastTrades lists the trades of a period, newest day first. Only a day with an event can have any.
-func (v *visit) pastTrades(m *movements) *page.Table {
+func (v *visit) pastTrades(events []*api.Event, known *lookup) *page.Table {
 	var days []tx.Day
-	for _, e := range slices.Backward(m.events) {
+	for _, e := range slices.Backward(events) {
 		days = append(days, e.Time.Day())
 	}
-	return v.tradesTable(text("成交记录", "Trades"), slices.Compact(days)...)
+	var trades []tx.TradeRecord
+	for _, day := range slices.Compact(days) {
+		trades = append(trades, known.trades(day)...)
+	}
+	return v.tradesTable(text("成交记录", "Trades"), trades)
 }

@@ -15,17 +15,6 @@ import (
 	"carbonledger/tx"
 )
 
-// statementLookup has what the entries of a statement refer to.
-type statementLookup struct {
-	lookup
-	entries map[*api.Event]tradeEntry
-}
-
-func (v *visit) newStatementLookup(m *movements) statementLookup {
-	known := lookup{v: v, known: map[string]any{}, manyOrders: true}
-	return statementLookup{known, known.tradeEntries(m)}
-}
-
 func shownOperations(e *api.Event) []tx.Operation {
 	operations := (&draft.Part{Body: tx.Body{Operations: e.Operations}}).Operations()
 	return slices.DeleteFunc(operations, func(op tx.Operation) bool {
@@ -34,11 +23,11 @@ func shownOperations(e *api.Event) []tx.Operation {
 }
 
 // eventCell words an entry of the statement with the verbs, names and sums of the signing page.
-func (v *visit) eventCell(known statementLookup, e *api.Event) page.Cell {
+func (v *visit) eventCell(known *lookup, e *api.Event, moved []tx.Movement) page.Cell {
 	known.party = e.GetReceipt().GetParty()
 	operations := shownOperations(e)
 	if len(operations) == 0 {
-		return v.entryCell(v.tradeLines(known.entries[e]))
+		return v.entryCell(v.otherEntry(known, e, moved))
 	} else if approved := slices.DeleteFunc(slices.Clone(operations), isApproval); len(approved) > 0 {
 		operations = approved
 	}
@@ -51,9 +40,17 @@ func (v *visit) eventCell(known statementLookup, e *api.Event) page.Cell {
 		}
 		lines = append(lines, line)
 	}
+	for i := range moved {
+		if moved[i].TradeDay != 0 { // the exchange closed the day
+			lines = append(lines, v.movementLine(&moved[i]))
+		}
+	}
 	cell := v.entryCell(title, lines)
 	if known.party != v.self.Id && known.party != "" {
 		cell.Note = joinSet("\n", cell.Note, v.T("办理单位：%v", "By: %v", v.name(known.party)))
+	}
+	if len(moved) > 0 && moved[0].TradeDay == 0 && known.party == v.self.Id {
+		cell.Note = joinSet("\n", cell.Note, v.signedBy(moved[0].Signers))
 	}
 	if e.Operations[0].GetPrepare() != nil {
 		cell.Text = v.T("提交复核：%v", "Send for approval: %v", title)

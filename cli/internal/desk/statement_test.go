@@ -56,7 +56,7 @@ func TestStatementAddsUp(t *testing.T) {
 	recent := p.get("en/account/statement")
 	lacks(t, recent.text()+p.followLink(recent, "download=statement").html, "SUN", "OTHER", "deposit")
 	contains(t, p.get("en/account/statement?download=statement").html, "deposit")
-	contains(t, p.followLink(recent, "item=ccer-WIND").text(), "200 – 700 Closing balance")
+	contains(t, p.followLink(recent, "item=ccer-WIND").text(), "200 – 700 Region Closing balance")
 
 	n.submit("registry", "registry registry-2 ministry ministry-2",
 		&tx.CreateInstrument{Instrument: "CEA25", Vintage: 2025, Price: 70_00, From: 20250303})
@@ -78,7 +78,7 @@ func TestStatementOfACCERSale(t *testing.T) {
 	contains(t, p.get(path).text(), "(yuan) 0.00 0.00 0.00 0.00", "WIND (t) 700 0 0 700", "40,000.00")
 	n.run("timekeeper clock set 2025-03-04T15:00:00+08:00", "timekeeper clock set 2025-03-04T15:01:00+08:00")
 	contains(t, p.get(path).text(), "(yuan) 0.00 39,600.00 0.00 39,600.00", "WIND (t) 700 0 500 200",
-		"Trade Sell, WIND, 500 t, at 80.00", "Settlement Sell, WIND, 500 t, at 80.00")
+		"Trade Sell, WIND, 500 t, at 80.00", "Settlement Sale, WIND, 500 t, at 80.00")
 }
 
 func TestAccountOfACCERParticipantHasMoney(t *testing.T) {

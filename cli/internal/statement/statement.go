@@ -63,19 +63,11 @@ func when(applies bool, value any) any {
 	return none
 }
 
-// Amount gives a number the unit of an asset.
-func Amount(a movement.Asset, n int64) any {
-	if a == movement.Money {
-		return tx.Fen(n)
-	}
-	return tx.Tonnes(n)
-}
-
 // Tables returns the balances and the movements.
 func (s *Statement) Tables() (balances, list *output.Table) {
 	balances = &output.Table{Name: "balances", Columns: []string{"instrument", "unit", "opening", "increase", "decrease", "closing"}}
 	for _, t := range s.Totals {
-		row := []any{t.Instrument, "t", Amount(t.Asset, t.Opening), Amount(t.Asset, t.Increase), Amount(t.Asset, t.Decrease)}
+		row := []any{t.Instrument, "t", t.Amount(t.Opening), t.Amount(t.Increase), t.Amount(t.Decrease)}
 		if t.Asset == movement.Money {
 			row[1] = "yuan"
 		}
@@ -83,7 +75,7 @@ func (s *Statement) Tables() (balances, list *output.Table) {
 			const unknown = output.Missing("not proven")
 			row = append(row[:2], unknown, unknown, unknown)
 		}
-		balances.Row(append(row, Amount(t.Asset, t.Closing))...)
+		balances.Row(append(row, t.Amount(t.Closing))...)
 	}
 	list = &output.Table{Name: "movements", Columns: Columns}
 	for i := range s.Movements {

@@ -596,7 +596,10 @@ export async function statement(file, p) {
   const quote = x => '"' + x.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n') + '"';
   bad(typeof s?.party === 'string' && typeof s.to === 'string' && Array.isArray(s.entries) && (s.from === undefined || typeof s.from === 'string' && s.from), 'this file is not a statement');
   bad(s.entries.every(e => Number.isSafeInteger(e?.index) && typeof e.record === 'string' && typeof e.puts === 'string'), 'the statement has a malformed entry');
-  const own = `{\n "party": ${quote(s.party)},\n${s.from ? ` "from": ${quote(s.from)},\n` : ''} "to": ${quote(s.to)},\n "entries": [${s.entries.length ? '\n' + s.entries.map(line).join('') + ' ' : ''}]\n}\n`;
+  const annexes = s.annexes ?? [];
+  bad(Array.isArray(annexes) && annexes.every(a => typeof a === 'string'), 'the statement has a malformed annex');
+  const annexLines = annexes.length ? `,\n "annexes": [\n${annexes.map(a => '  ' + JSON.stringify(a)).join(',\n')}\n ]` : '';
+  const own = `{\n "party": ${quote(s.party)},\n${s.from ? ` "from": ${quote(s.from)},\n` : ''} "to": ${quote(s.to)},\n "entries": [${s.entries.length ? '\n' + s.entries.map(line).join('') + ' ' : ''}]${annexLines}\n}\n`;
   need(own === whole, '本页无法读取对账单' + orLater.zh, 'the statement is not in canonical form' + orLater.en);
   const end = async one => {
     const { key, value, root, at } = await stateFile(text.encode(one), p);
@@ -609,10 +612,21 @@ export async function statement(file, p) {
     const raw = base64(e.record), puts = base64(e.puts);
     const part = isExtract(raw) ? await extract(raw, BigInt(e.index), to.at.checkpoint.policy) : null;
     bad(!part || part.party === s.party, 'an extract belongs to another party');
-    records.push({ index: BigInt(e.index), entry: part, raw, later: part ? part.later : isLater('OutcomeRecord', raw) });
-    head = await sha('carbonledger/statement/v1\0', head, eight(e.index), part ? part.leaf : await sha(0, raw), await sha(puts));
+    const leaf = part ? part.leaf : await sha(0, raw);
+    records.push({ index: BigInt(e.index), entry: part, raw, leaf, later: part ? part.later : isLater('OutcomeRecord', raw) });
+    head = await sha('carbonledger/statement/v1\0', head, eight(e.index), leaf, await sha(puts));
   }
   bad(to.count === from.count + BigInt(records.length) && same(head, to.head), 'the entries do not match the opening and closing proofs');
+  let covered = 0;
+  for (const raw of annexes.map(a => base64(a))) {
+    const later = isLater('SignedExtract', raw), signed = read('SignedExtract', raw, later);
+    await extractSigners(signed, to.at.checkpoint.policy);
+    const { party, annex } = read('Extract', signed.extract, later);
+    bad(party === s.party && annex?.after === from.count + BigInt(covered), 'an annex belongs to another statement');
+    covered += annex.entries.length;
+    bad(same(annex.leaf, records[covered - 1]?.leaf ?? new Uint8Array()), 'an annex belongs to another statement');
+  }
+  bad(!annexes.length || covered === records.length, 'the annexes do not cover the entries');
   for (const r of records) r.entry ??= await genuine(r.later, () => read('OutcomeRecord', r.raw, r.later));
   return { party: s.party, before: from.count, records, from, to };
 }

@@ -92,20 +92,30 @@ def statement(text, policy):  # how many entries come before, and the records
     need(type(s) is dict and {"party", "to", "entries"} <= set(s) and type(s["entries"]) is list, "no statement")
     need(all(type(e) is dict and set(e) == {"index", "record", "puts"} and type(e["index"]) is int for e in s["entries"]), "no statement's entries")
     own = {"party": s["party"], **({"from": s["from"]} if s.get("from") else {}), "to": s["to"],
-           "entries": [{"index": e["index"], "record": e["record"], "puts": e["puts"]} for e in s["entries"]]}
+           "entries": [{"index": e["index"], "record": e["record"], "puts": e["puts"]} for e in s["entries"]],
+           **({"annexes": s["annexes"]} if s.get("annexes") else {})}
     need(json.dumps(own, indent=1, ensure_ascii=False) + "\n" == text, "a statement that is not written as it must be")
     def end(text):
         key, value, _, signers = file(text.encode(), policy)
         need(key == b"\x31" + s["party"].encode() and (value is None or len(value) == 40), "the end of another statement")
         return (int.from_bytes(value[:8], "big"), value[8:], signers) if value else (0, bytes(32), signers)
     (before, head, *_), (count, want, signers) = end(s["from"]) if "from" in own else (0, bytes(32)), end(s["to"])
-    records = []
+    records, leaves = [], [b""]
     for e in s["entries"]:
         raw, puts = verify.unbase64(e["record"]), verify.unbase64(e["puts"])
         part = verify.extract(raw, e["index"], signers)
         need(not part or part["party"] == s["party"].encode(), "another party's extract")
         records.append(part or entry(raw))
         leaf = part["leaf"] if part else verify.sha(b"\0" + raw)
+        leaves.append(leaf)
         head = verify.sha(b"carbonledger/statement/v1\0" + head + e["index"].to_bytes(8, "big") + leaf + verify.sha(puts))
     need(count == before + len(records) and head == want, "the entries do not lead from one end to the other")
+    covered = 0
+    for raw in own.get("annexes", []):
+        e = verify.signed_extract(verify.unbase64(raw), signers)
+        annex = e["annex"]
+        need(annex and e["party"] == s["party"].encode() and annex["after"] == before + covered, "another statement's annex")
+        covered += len(annex["entries"])
+        need(covered < len(leaves) and annex["leaf"] == leaves[covered], "the annex of other entries")
+    need("annexes" not in own or covered == len(records), "entries without an annex")
     return before, records

@@ -308,14 +308,19 @@ def extract(raw, index, policy):  # (8) the verified Extract; None for a whole e
     if not raw.startswith(b"\xa2\x06"):
         return None
     need(len(raw) <= 131072, "an extract of more than 131,072 bytes")
-    (origin, *_), names, quorum, _ = policy
-    later = is_later("SignedExtract", raw)
-    signed = read_message("SignedExtract", raw, later)
-    e = read_message("Extract", signed["extract"], later)
+    e = signed_extract(raw, policy)
     r, root = e["receipt"], e["state_root"]
     need(e["index"] == index and len(e["leaf"]) == 32, "an extract of another entry")
     need(r and not root and (r["index"], r["height"]) == (index, e["height"]) if e["party"]
          else root and not r and not e["operations"] and root["height"] + 1 == e["height"], "a malformed extract")
+    return e
+
+def signed_extract(raw: bytes, policy: tuple) -> dict:
+    """The Extract in a SignedExtract, if enough of the policy's validators signed it (8)."""
+    (origin, *_), names, quorum, _ = policy
+    later = is_later("SignedExtract", raw)
+    signed = read_message("SignedExtract", raw, later)
+    e = read_message("Extract", signed["extract"], later)
     message, signers = extract_message(origin, signed["extract"], signed["page_proof"]), set()
     validators = {k for k in names.values() if len(k) == 3 and k[0].startswith(origin + "/")}
     for s in signed["signatures"]:

@@ -1,15 +1,18 @@
-// Package movements compares the movements of a ledger with its balances and trades. The simulations, the rule scripts,
+// Package movementtest compares the movements of a ledger with its balances and trades. The simulations, the rule scripts,
 // the demos and the data of earlier releases all use it.
-package movements
+package movementtest
 
 import (
 	"errors"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 
+	"carbonledger/genesis"
 	"carbonledger/internal/movement"
 	"carbonledger/node/api/movements"
+	"carbonledger/node/audit"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -193,4 +196,24 @@ func (c *checker) trades() error {
 		}
 	}
 	return nil
+}
+
+// CheckAudited is Check for the state that "audit --dir" has left in a directory.
+func CheckAudited(dir, genesisFile string) (kinds map[string]int, err error) {
+	document, err := genesis.Read(genesisFile)
+	if err != nil {
+		return nil, err
+	}
+	f := document.Founding()
+	ledger, err := state.Open(filepath.Join(dir, audit.LedgerDir), f, tx.NewVerifier(f.Hash), state.Options{})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, ledger.Close()) }()
+	v, err := ledger.View()
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, v.Close()) }()
+	return Check(v)
 }

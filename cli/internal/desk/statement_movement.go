@@ -1,0 +1,89 @@
+package desk
+
+import (
+	"cmp"
+	"strings"
+
+	"carbonledger/cli/internal/term"
+	"carbonledger/internal/movement"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// movementKind names the kind of a movement, also one of a later release.
+func (v *visit) movementKind(m *tx.Movement) string {
+	english := term.Capitalize(strings.ReplaceAll(m.Kind, "_", " "))
+	return text(cmp.Or(movement.Chinese[m.Kind], english), english).In(v.Language)
+}
+
+// movementDetails says what moved, at which price, with whom, and under which document.
+func (v *visit) movementDetails(m *tx.Movement) string {
+	parts := []string{m.Instrument}
+	if m.Tonnes != 0 {
+		parts = append(parts, v.T("%v", "%v", max(m.Tonnes, -m.Tonnes)))
+	}
+	if m.Price != 0 {
+		parts = append(parts, v.T("每吨%v", "at %v", m.Price))
+	}
+	if m.Fee != 0 {
+		parts = append(parts, v.T("手续费%v", "fee %v", m.Fee))
+	}
+	if m.Counterparty != "" {
+		parts = append(parts, v.name(m.Counterparty))
+	}
+	return joinSet(v.T("，", ", "), append(parts, m.Document)...)
+}
+
+func (v *visit) movementLine(m *tx.Movement) string {
+	return joinSet(v.T("，", ", "), v.movementKind(m), v.movementDetails(m), v.signedBy(m.Signers))
+}
+
+// signerNames has the persons of the own account, and the names of other parties.
+func (v *visit) signerNames(signers []tx.Signatory) string {
+	var names []string
+	for _, s := range signers {
+		if s.Party == v.self.Id && s.Person != "" {
+			names = appendNew(names, movement.Person(s))
+		} else {
+			names = appendNew(names, v.name(s.Party))
+		}
+	}
+	return strings.Join(names, v.T("、", ", "))
+}
+
+func (v *visit) signedBy(signers []tx.Signatory) string {
+	if len(signers) == 0 {
+		return ""
+	}
+	return v.T("签署人：%v", "signed by %v", v.signerNames(signers))
+}
+
+// otherEntry words an entry whose operations the account may not read: by its movements, or else by the trades that
+// were matched at its time.
+func (v *visit) otherEntry(known *lookup, e *api.Event, moved []tx.Movement) (title string, lines []string) {
+	for i := range moved {
+		lines = append(lines, v.movementLine(&moved[i]))
+	}
+	switch {
+	case len(moved) > 0 && moved[0].TradeDay != 0:
+		return v.T("交收", "Settlement"), lines
+	case len(moved) > 0:
+		return v.movementKind(&moved[0]), lines
+	}
+	for _, t := range known.trades(e.Time.Day()) {
+		side := tx.Sell
+		if t.Buy.Party == v.self.Id {
+			side = tx.Buy
+		}
+		if e.Accepted && t.Time == e.Time {
+			lines = append(lines, v.T("%v，%v，%v，每吨%v", "%v, %v, %v, at %v", v.Label(side), t.Instrument, t.Tonnes, t.Price))
+		}
+	}
+	switch len(lines) {
+	case 0:
+		return v.T("日终处理，或其他单位的业务", "End of the day, or another party's action"), nil
+	case 1:
+		return v.T("成交", "Trade"), lines
+	}
+	return v.T("成交（列出同一时刻的全部成交）", "Trade (all trades of this moment are listed)"), lines
+}
