@@ -171,7 +171,7 @@ func sameFigure(name, shown string, v any) bool {
 			v = "-"
 		}
 	}
-	if name == "reason" {
+	if slices.Contains([]string{"reason", "status", "market", "corrected"}, name) { // the page adds a translation
 		shown, _, _ = strings.Cut(shown, " ")
 	}
 	return shown == v || strings.ReplaceAll(shown, ",", "") == v
@@ -305,6 +305,36 @@ func TestReport(t *testing.T) {
 	}
 	clitest.MustFail(t, exit.BadUsage, "end the name with .html, .json or .txt", append(words, "--report", "report.pdf")...)
 	clitest.MustFail(t, exit.Failed, "report.html", append(words, "--report", filepath.Join(kept, "none", "report.html"))...)
+}
+
+func TestReportOfCCERFeesAndCorrections(t *testing.T) {
+	longtest.Slow(t)
+	s := clitest.NewSolo(t, "--clock", "script", "--start", "2024-01-02T09:00:00+08:00", "--parameter", "one.person=on",
+		"--parameter", "engine.day=ledger", "--parameter", "engine.ccer=ledger", "--parameter", "fee.ccer.buy=1/1000")
+	for _, line := range []string{
+		"ccer-registry ccer register wind --project Wind --to entity-1 --tonnes 5000 --document R",
+		"ccer-exchange ccer set-price wind --price 80 --document P",
+		"bank deposit --to entity-2 --yuan 1000000 --reference paid",
+		"timekeeper clock set 2024-01-31T10:00:00+08:00",
+		"entity-1 order place wind sell 1060 --price 80",
+		"entity-2 order take wind buy 1060 --up-to 80",
+		"timekeeper clock set 2024-02-01T08:00:00+08:00",
+		"bank payment correct paid --of entity-2 --recorded 1000000 --yuan 900000 --document C --reason typo",
+	} {
+		words := strings.Fields(line)
+		s.Does(words[0], words[1:]...)
+	}
+	words := []string{"audit", s.Publish(), "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt")}
+	page, said := reported(t, 0, words...)
+	requireFigures(t, page, said)
+	const want = "[map[amount_yuan:84800.00 status:settled tonnes:1060 trades:1 year:2024]] " +
+		"[map[gross_yuan:84.80 market:ccer net_yuan:80.00 payee:ccer-exchange vat_yuan:4.80 year:2024]] " +
+		"[map[corrected:deposit count:1 for_closed_year:0 public:0 year:2024]]"
+	if got := fmt.Sprint(said["ccer_trading"], said["fees"], said["corrections"]); got != want {
+		t.Errorf("the sums are %s", got)
+	}
+	requireOrder(t, clitest.ShownIn(t, page), "|Trading of CCER|", "settled 已交收", "|Trading fees|", "|Corrections|", "deposit 入金")
+	clitest.RequireShown(t, clitest.MustRun(t, words...), "settled", "84.80", "deposit")
 }
 
 // notAddedUp: an audit that ended before it added up the accounts shows no sums of

@@ -63,6 +63,7 @@ func addReport(r *output.Record, a *audit.Report) {
 		r.Add("refoundings", refoundings(a.Refoundings))
 	}
 	addYears(r, a)
+	addTotals(r, a)
 	r.Add("outages", outages(a.Outages))
 	if a.Conservation == nil {
 		r.Add("conservation", output.Missing("not added up: the audit ended before"))
@@ -110,6 +111,32 @@ func addYears(r *output.Record, a *audit.Report) {
 		drills = append(drills, one)
 	}
 	r.Add("drills", drills)
+}
+
+// addTotals adds CCER trading, fees and corrections by year.
+func addTotals(r *output.Record, a *audit.Report) {
+	trading, fees, corrections := []output.Record{}, []output.Record{}, []output.Record{}
+	for _, t := range a.CCERTrading {
+		trading = append(trading, output.Record{
+			Names:  []string{"year", "status", "trades", "tonnes", "amount_yuan"},
+			Values: []any{int(t.Year), t.Status, t.Trades, t.Tonnes, t.Amount},
+		})
+	}
+	for _, f := range a.Fees {
+		fees = append(fees, output.Record{
+			Names:  []string{"year", "market", "payee", "net_yuan", "vat_yuan", "gross_yuan"},
+			Values: []any{int(f.Year), f.Market, f.Payee, f.Net, f.VAT, f.Gross},
+		})
+	}
+	for _, c := range a.Corrections {
+		corrections = append(corrections, output.Record{
+			Names:  []string{"year", "corrected", "count", "public", "for_closed_year"},
+			Values: []any{int(c.Year), c.Kind, c.Count, c.Public, c.ForClosedYear},
+		})
+	}
+	r.Add("ccer_trading", trading)
+	r.Add("fees", fees)
+	r.Add("corrections", corrections)
 }
 
 func outages(all []tx.Outage) []output.Record {

@@ -20,6 +20,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/correctiontext"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -405,8 +406,14 @@ func columnKind(v any) string {
 	return "number"
 }
 
-// reportCell is cell, with a reason's meaning in both languages.
+// reportCell is cell, with the meaning of a reason or another fixed word in both languages.
 func reportCell(name string, v any) string {
+	switch word, _ := v.(string); {
+	case name == "corrected":
+		return word + " " + correctiontext.Chinese.Kind(word)
+	case name == "status", name == "market":
+		return word + " " + reportValues[word]
+	}
 	if name == "reason" {
 		for _, r := range tx.Reasons() {
 			if r.String() == v {

@@ -67,6 +67,18 @@ var reportSections = []struct {
 		"files_not_checked", "files_written_off",
 	}},
 	{id: "market", title: reportWords{"各年度市场情况", "The market by year"}, names: []string{"trading", "obligations"}},
+	{id: "voluntary", title: reportWords{"CCER交易", "Trading of CCER"}, note: reportWords{
+		"本账本撮合的交易，仅“已交收”的发生了CCER与资金的交付。外部撮合的交易由CCER交易机构登记，账本只划转CCER，不划转资金。",
+		"Of the trades that this ledger matched, only the settled ones moved units and money. " +
+			"The CCER exchange matched external trades elsewhere: the ledger moved their units, but no money.",
+	}, names: []string{"ccer_trading"}},
+	{id: "charges", title: reportWords{"交易手续费", "Trading fees"}, note: reportWords{
+		"就已交收的交易支付的手续费，自协议版本3起收取。", "Fees paid on settled trades. The ledger collects them from protocol version 3 on.",
+	}, names: []string{"fees"}},
+	{id: "register", title: reportWords{"更正", "Corrections"}, note: reportWords{
+		"按登记年度统计，自协议版本3起记录。每项更正见导出的corrections表。",
+		`By the year in which they were recorded, from protocol version 3 on. The export's table "corrections" lists each one.`,
+	}, names: []string{"corrections"}},
 	{id: "recovery", title: reportWords{"灾难恢复演练", "Recovery drills"}, note: reportWords{
 		"账本所载的演练，均由注册登记机构登记、审计人联署。", "Each drill was recorded on the ledger by the registry, and cosigned by the auditor.",
 	}, names: []string{"drills"}},
@@ -100,6 +112,11 @@ var reportSections = []struct {
 		"The recomputed roots of each close of a business day, and those taken on request (day –). " +
 			"Each was compared with the log entry that states it (entry –: not yet in the log).",
 	}, names: []string{"epochs"}, passed: true},
+}
+
+// reportValues translate the words in the columns "status" and "market".
+var reportValues = map[string]string{
+	"settled": "已交收", "failed": "交收失败", "pending": "待交收", "external": "外部撮合", "allowance": "配额", "ccer": "核证自愿减排量",
 }
 
 // reportNames are the words for the names of a report's record.
@@ -136,6 +153,12 @@ var reportNames = map[string]reportWords{
 	"amount_yuan": {"成交额（元）", "Yuan"}, "parties_trading": {"参与单位", "Parties"},
 	"obligations": {"清缴义务（吨）", "Obligations (tonnes)"}, "entities": {"单位", "Companies"}, "complete": {"已足额", "Complete"},
 	"due": {"应清缴", "Due"}, "offset": {"抵销", "Offset"},
+
+	"ccer_trading": {}, "status": {"状态", "Status"},
+	"fees": {}, "market": {"市场", "Market"}, "payee": {"收款方", "Payee"},
+	"net_yuan": {"不含税（元）", "Net (yuan)"}, "vat_yuan": {"增值税（元）", "VAT (yuan)"}, "gross_yuan": {"合计（元）", "Paid (yuan)"},
+	"corrections": {}, "corrected": {"更正对象", "What was corrected"}, "public": {"其中公开", "Of them public"},
+	"for_closed_year": {"其中涉及已关闭年度", "Of them for a closed year"},
 
 	"drills": {}, "document": {"文件", "Document"}, "kind": {"类型", "Kind"}, "site": {"站点", "Site"}, "ended": {"结束时间（UTC+8）", "Ended (UTC+8)"},
 	"rto_ms": {"恢复用时（毫秒）", "RTO (ms)"}, "rpo_records": {"丢失记录", "RPO (records)"}, "drill_checkpoint": {"比对的检查点", "Compared with size"}, "auditor": {"审计人", "Auditor"},

@@ -94,6 +94,10 @@ type Report struct {
 	// Trading and Obligations are the market's own sums of each year that has any.
 	Trading     []tx.YearTotals
 	Obligations []tx.YearObligation
+	// CCERTrading, Fees and Corrections are those of the whole ledger, by year.
+	CCERTrading []CCERTrades
+	Fees        []FeeTotals
+	Corrections []CorrectionTotals
 	// Refoundings are those of the whole ledger, in order.
 	Refoundings []tx.Refounding
 	// Drills of recovery that the ledger records, by document.

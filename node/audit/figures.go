@@ -44,6 +44,15 @@ func (r *Report) addYears(v *View) error {
 		}
 	}
 	var err error
+	if r.CCERTrading, err = ccerTrades(v); err != nil {
+		return fmt.Errorf("the trading of CCER: %w", err)
+	}
+	if r.Fees, err = feeTotals(v); err != nil {
+		return fmt.Errorf("the fees: %w", err)
+	}
+	if r.Corrections, err = correctionTotals(v); err != nil {
+		return fmt.Errorf("the corrections: %w", err)
+	}
 	if r.Drills, _, _, err = v.Drills("", math.MaxInt); err != nil {
 		return fmt.Errorf("the drills: %w", err)
 	}
