@@ -116,7 +116,9 @@ func fillHashes(v reflect.Value, path string) {
 func TestEveryNamedFileIsUploaded(t *testing.T) {
 	longtest.Slow(t)
 	s, sheet := newServed(t), exampleSheet(t, t.TempDir(), "power", "year.csv")
+	proven := clitest.MustRun(t, "keys", "prove", localnet.PartyKeyPath(s.Dir, "entity-2"), "--party", "plant", "--genesis", s.Genesis)
 	commands := map[string]string{
+		"OpenAccount":        "account open plant --role verifier --name Plant --document D --file @ --file @ --proven " + proven,
 		"FilePlan":           "emission file plan --file @ " + sheet,
 		"FileEvidence":       "emission file month --month 3 " + sheet,
 		"FileReport":         "emission file report --declare --file @ " + sheet,
@@ -171,6 +173,32 @@ func TestEveryNamedFileIsUploaded(t *testing.T) {
 		}
 	}
 	s.wantStored("entity-1", named) // and no spreadsheet or text of a notice
+}
+
+func TestTableOfAccountsTakesADocumentButNoFile(t *testing.T) {
+	s := newServed(t)
+	key, err := tx.NewPrivateKey(tx.Ed25519, make([]byte, 32))
+	if err != nil {
+		t.Fatal(err)
+	}
+	proven, err := tx.ProveKey(s.Domain, "plant", key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	table := filepath.Join(t.TempDir(), "accounts.csv")
+	rows := fmt.Sprintf("id,name,uscc,proven\nplant,Plant,914200000000000030,%s:%x\n", proven.Key.String(), proven.Proof)
+	if err := os.WriteFile(table, []byte(rows), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	line := "account open --role entity --region region --document HB-7 --table " + table
+	s.sign(exit.BadUsage, "registry", line+" --file "+table, "without --table")
+	out := filepath.Join(t.TempDir(), "signed.tx")
+	s.sign(exit.Done, "registry", line+" --out "+out)
+	raw, _ := os.ReadFile(out)
+	signed, err := tx.Decode(raw)
+	if err != nil || signed.Body.Operations[0].GetOpenAccount().GetDocument() != "HB-7" {
+		t.Errorf("the row lacks the document: %v", err)
+	}
 }
 
 func TestUploadOnlyWhenSigning(t *testing.T) {

@@ -66,7 +66,7 @@ func (s fileSelection) single() fileref.Folder {
 
 func (e *evidenceFiles) flags(f *pflag.FlagSet) {
 	f.StringVar(&e.source, "files", "", "compare the files in `DIR`, or at the URL of a document service, with their hashes on the ledger")
-	f.StringVar(&e.only.entity, "files-entity", "", "restrict --files to the data years of the company with this `ID`")
+	f.StringVar(&e.only.entity, "files-entity", "", "restrict --files to the opening and the data years of the company with this `ID`")
 	f.Var(amount.YearFlag(&e.only.year), "files-year", "restrict --files to this data year")
 	f.Var(amount.ProjectFlag(&e.only.project), "files-project", "restrict --files to this CCER project")
 }

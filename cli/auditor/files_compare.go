@@ -75,7 +75,7 @@ func (e *evidenceFiles) compare(cmd *cobra.Command, v *audit.View) error {
 		if err != nil {
 			return err
 		}
-		if len(filed) == 0 && !folder.Public() && !enrolled(v, folder) {
+		if _, year := folder.Firm(); len(filed) == 0 && year != 0 && !enrolled(v, folder) {
 			return fmt.Errorf("--files has %s, but no such company is enrolled for that year: name the directory by the account id", folder)
 		}
 		states, err := examine(cmd.Context(), folder, filed)

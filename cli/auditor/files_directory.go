@@ -69,14 +69,17 @@ func (e *evidenceFiles) layout() map[fileref.Folder][]string {
 			all[name] = fileref.Project(number)
 		}
 	}
+	for _, name := range glob("accounts/*") {
+		all[name] = fileref.Folder(name)
+	}
 	const year = "/[0-9][0-9][0-9][0-9]"
 	for _, name := range glob("firms/*" + year) {
 		all[name] = fileref.Folder(name)
 	}
 	for _, name := range glob("*" + year) {
-		// projects/2025 is a project, unless a firm called "projects" has filed for that year.
+		// projects/2025 is a project, unless a firm called "projects" has filed for that year. So it is with accounts.
 		folder, top := fileref.Folder("firms/"+name), path.Dir(name)
-		if e.index.folders[folder] || top != "firms" && top != "projects" && all[top] == "" {
+		if e.index.folders[folder] || top != "firms" && top != "projects" && top != "accounts" && all[top] == "" {
 			all[name] = folder
 		}
 	}

@@ -121,7 +121,7 @@ func (x *fileIndex) remove() { _ = os.RemoveAll(x.dir) }
 // filed returns every file that a folder's records have ever named.
 func (e *evidenceFiles) filed(v *audit.View, folder fileref.Folder) ([]compare.File, error) {
 	all, err := e.index.read(folder)
-	if err != nil || folder.Public() {
+	if err != nil || folder.Public() || folder.Opening() {
 		return all, err
 	}
 	y, err := currentYear(v, folder)

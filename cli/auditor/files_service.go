@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/compare"
@@ -58,6 +59,9 @@ func fetch(ctx context.Context, service *documents.Client, ref fileref.Ref) (_ f
 			if state, known := refusals[refusal.Reason]; known {
 				return state, nil
 			}
+		}
+		if ref.Folder.Opening() && documents.StatusOf(err) == http.StatusForbidden {
+			return fileWithheld, nil // the registry reads every other file, but only the openings that are its own business
 		}
 		if err != nil {
 			return fileNotChecked, err

@@ -1,9 +1,12 @@
 package operation
 
 import (
+	"errors"
 	"fmt"
 
 	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/genesis"
 	"carbonledger/tx"
@@ -22,16 +25,36 @@ need a unified social credit code. A company also names its province. The CCER r
 those of CCER participants.
 
 Each key needs a proof of possession. Its holder runs
-"carbonledger keys prove KEYFILE --party ID" and sends the output.`,
+"carbonledger keys prove KEYFILE --party ID" and sends the output.
+
+--document and --file name the proof on which the account is opened. Only the account, its
+opener, the ministry and auditors can fetch the files, with "documents get --folder accounts/ID".`,
 		Example: "  carbonledger account open plant --role entity --name 'Hubei Power Plant' --region hubei --uscc 91420000MA4KXRK357 --sector power --proven sm2:02…:9f…" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
-	return verb(g, cmd, []string{"role", "name", "proven"}, addAccountFlags(cmd))
+	o := &tx.OpenAccount{}
+	addProofFlags(cmd, o)
+	return verb(g, cmd, []string{"role", "name", "proven"}, addAccountFlags(cmd, o))
+}
+
+// addProofFlags registers the proof on which an account is opened.
+func addProofFlags(cmd *cobra.Command, o *tx.OpenAccount) {
+	f := cmd.Flags()
+	f.StringVar(&o.Document, "document", "", "document number of the opening, at most 64 characters (protocol version 4)")
+	f.Var(attachment.Flag(&o.Files), "file", "a proof, such as the business licence; repeat it for up to 10; needs --document")
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		switch {
+		case len(o.Files) > 0 && f.Changed("table"):
+			return exit.Usage(errors.New("--file is the proof of a single account: open that account without --table"))
+		case len(o.Files) > 0 && o.Document == "":
+			return exit.Usage(errors.New("--file needs --document: give the document number of the opening"))
+		}
+		return nil
+	}
 }
 
 // addAccountFlags registers the details of a new account, and returns the function that reads them.
-func addAccountFlags(cmd *cobra.Command) func(args []string) (tx.Operation, error) {
-	o := &tx.OpenAccount{}
+func addAccountFlags(cmd *cobra.Command, o *tx.OpenAccount) func(args []string) (tx.Operation, error) {
 	var role, sector string
 	var proven []string
 	f := cmd.Flags()

@@ -52,7 +52,7 @@ institution that opens accounts of the role. Applying again replaces an open app
 		Example: "  carbonledger inbox account apply plant --role entity --name 'Hubei Power Plant' --region hubei \\\n" +
 			"    --uscc 91420000MA4KXRK357 --contact 'Li Wei, +86 27 0000 0000'" + asApplicant,
 	}
-	account := addAccountFlags(cmd)
+	account := addAccountFlags(cmd, &tx.OpenAccount{})
 	contact := cmd.Flags().String("contact", "", "person and telephone number for questions; not stored on the ledger")
 	person := cmd.Flags().String("person", "", "name of the holder of --key")
 	for _, name := range []string{"role", "name", "contact"} {
@@ -147,7 +147,7 @@ func (in *inboxSession) applicationNotes(r *inbox.Request) (notes []string, err 
 			return nil, fmt.Errorf("read the application for the account: %w", err)
 		}
 		notes = append(notes, fmt.Sprintf("Application 申请编号: %s (%s)", id, a.State), confirmApplication)
-		if !slices.ContainsFunc(r.Series.Openings(), func(o *tx.OpenAccount) bool { return o.Equal(a.Form.Account) }) {
+		if !slices.ContainsFunc(r.Series.Openings(), a.Form.OpenedBy) {
 			notes = append(notes, "carbonledger: warning: the account's details differ from those of this application")
 		}
 	}
@@ -163,7 +163,8 @@ name, so first have the company confirm the application's ID through a channel y
 		Example: "  carbonledger inbox account open 9c1e… --send-to registry" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
-	s := &Signing{Flags: g, summary: confirmApplication}
+	s, proof := &Signing{Flags: g, summary: confirmApplication}, &tx.OpenAccount{}
+	addProofFlags(cmd, proof)
 	return s.command(cmd, nil, func(cmd *cobra.Command, args []string) ([]tx.Operation, error) {
 		id, err := tx.ParseID(args[0]) // no prefix: an impostor could make an application that has it
 		if err != nil {
@@ -177,6 +178,7 @@ name, so first have the company confirm the application's ID through a channel y
 		case err != nil:
 			return nil, err
 		case a.State == inbox.Open:
+			a.Form.Account.Document, a.Form.Account.Files = proof.Document, proof.Files
 			return []tx.Operation{a.Form.Opening()}, nil
 		case a.State == inbox.Booked:
 			return nil, printApplication(cmd, g, a)

@@ -62,19 +62,24 @@ func TestFolders(t *testing.T) {
 		return tx.Operation{Operation: &tx.Operation_PublishReport{PublishReport: &tx.PublishReport{Project: of, ReportSha256: sum}}}
 	}
 	merged := tx.Operation{Operation: &tx.Operation_FilePlan{FilePlan: &tx.FilePlan{Year: 2025, Origin: "origin", File: bare(sum)}}}
+	opening := tx.Operation{Operation: &tx.Operation_OpenAccount{
+		OpenAccount: &tx.OpenAccount{Id: "plant", Document: "HB-7", Files: []tx.FileDigest{bare(sum)}},
+	}}
 	var got []string
-	for _, o := range []tx.Operation{project, report(1), project, report(2), report(1), merged} {
+	for _, o := range []tx.Operation{project, report(1), project, report(2), report(1), merged, opening} {
 		ref := Named("successor", &o, counters)[0]
 		got = append(got, fmt.Sprint(ref.Folder, " ", ref.Record, " ", ref.Folder.Public()))
 	}
 	want := []string{
 		"projects/1 design true", "projects/1 report-1 true", "projects/2 design true", "projects/2 report-1 true",
-		"projects/1 report-2 true", "firms/origin/2025 plan false",
+		"projects/1 report-2 true", "firms/origin/2025 plan false", "accounts/plant opening/HB-7 false",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
-	for _, folder := range []Folder{"", "firms", "firms/a", "firms/../2025", "notices/../firms/a/2025", "notices\n", "projects/01"} {
+	for _, folder := range []Folder{"", "firms", "firms/a", "firms/../2025", "notices/../firms/a/2025", "notices\n", "projects/01",
+		"accounts/", "accounts/..", "accounts/a/2025",
+	} {
 		if folder.Check() == nil {
 			t.Errorf("%q is accepted", folder)
 		}

@@ -55,7 +55,7 @@ var mayImport = map[string][]string{
 	"state/internal/attachment": {"tx"},
 	"state/internal/change":     {"tx"},
 	"state/book":                {"tx", "state/rule"},
-	"state/party": {"tx", "state/rule", "state/internal/places", "state/internal/meter",
+	"state/party": {"tx", "state/rule", "state/internal/attachment", "state/internal/places", "state/internal/meter",
 		"state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/renewal"},
 	"state/governance":          {"tx", "state/rule", "state/internal/meter", "state/internal/effect", "state/internal/wayout", "state/internal/correction"},
 	"state/notice":              {"tx", "state/rule", "state/internal/effect", "state/internal/wayout", "state/internal/attachment"},

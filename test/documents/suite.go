@@ -32,7 +32,7 @@ func Run(t *testing.T, store, mirror Store, env []string) {
 		{"readers", s.readers}, {"bad uploads", s.badUploads}, {"paths and HTML", s.pathsAndHTML}, {"damage", s.damage},
 		{"destroyed store", s.destroyedStore}, {"mirror away", s.mirrorAway}, {"unmounted at the start", s.unmountedAtStart},
 		{"service stopped", s.serviceStopped}, {"refiled month", s.refiledMonth}, {"mistakes", s.mistakes},
-		{"expiry", s.expiry}, {"parallel uploads", s.parallelUploads},
+		{"expiry", s.expiry}, {"parallel uploads", s.parallelUploads}, {"proof of an opening", s.openingProof},
 	} {
 		s.Subtest(c.name, func(t *testing.T) {
 			s.restart(t)

@@ -14,9 +14,10 @@ import (
 
 // Accounts is a list of accounts to open.
 var Accounts = &Kind{
-	Done: "opened", Flags: []string{"role", "region", "sector"}, row: accountRow,
+	Done: "opened", Flags: []string{"role", "region", "sector", "document"}, row: accountRow,
 	Columns: firmColumns("id",
 		table.Column{Name: "role", Aliases: []string{"角色"}},
+		table.Column{Name: "document", Aliases: []string{"文号", "文件编号"}},
 		table.Column{Name: "proven", Aliases: []string{"公钥及证明", "公钥", "keys"}, Required: true}),
 }
 
@@ -47,6 +48,7 @@ func accountRow(r *reader, row table.Row) (tx.Operation, bilingual.Text, bool) {
 	o := &tx.OpenAccount{
 		USCC: table.Value(row, "uscc", parse.CreditCode), Name: table.Value(row, "name", parse.Name),
 		Role: required(r, row, "role", role), Keys: table.Value(row, "proven", r.keys),
+		Document: optional(r, row, "document", parse.Text),
 	}
 	o.Id = cmp.Or(table.Value(row, "id", parse.Party), o.USCC)
 	if o.Role == tx.KeyEmittingEntity {

@@ -23,8 +23,10 @@ func OfHash(hash [32]byte) string {
 // OfKey is the check code of a key.
 func OfKey(key tx.PublicKey) string { return OfHash(sha256.Sum256([]byte(key.String()))) }
 
-// OfAccount is the check code of a new account's details and keys. It leaves out the proofs, because SM2 signatures are random.
+// OfAccount is the check code of a new account's details and keys. It leaves out the keys' proofs, because SM2
+// signatures are random.
 func OfAccount(o tx.OpenAccount) string {
+	o.Document, o.Files = "", nil // the opener adds them after the applicant has sealed its letter
 	o.Keys = slices.Clone(o.Keys)
 	for i := range o.Keys {
 		o.Keys[i].Proof = nil

@@ -70,6 +70,9 @@ func (v *visit) operationForm() *form.Operation {
 	if !v.is(tx.Registry) {
 		f.Omit = slices.Concat(f.Omit, registryFields)
 	}
+	if v.head.ProtocolVersion < proofSince {
+		f.Omit = slices.Concat(f.Omit, []string{"OpenAccount.Document", "OpenAccount.Files"})
+	}
 	return f
 }
 

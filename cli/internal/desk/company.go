@@ -188,11 +188,15 @@ func (v *visit) companyActions(a *tx.Party, year tx.Year) (links []page.Link) {
 	if a.Role == tx.KeyEmittingEntity && v.is(with(reviewers, tx.Auditor)...) && v.readsHoldingsOf(a) && v.head.ProtocolVersion > 1 {
 		links = append(links, page.Link{Text: v.T("排放数据", "Emissions"), Href: v.link("emissions/firm/" + url.PathEscape(a.Id))})
 	}
+	opener := v.is(state.Openers(a.Role)...)
+	readsProof := opener || a.Id == v.self.Id || v.is(tx.Ministry, tx.Auditor)
+	if readsProof && v.desk.config.Documents != nil && v.head.ProtocolVersion >= proofSince {
+		links = append(links, page.Link{Text: v.T("开户证明材料", "Proof for the opening"), Href: v.link("files/accounts/" + a.Id)})
+	}
 	otherProvince := v.is(tx.RegionDepartment) && a.Role == tx.KeyEmittingEntity && a.Region != v.self.Id
 	if a.ClosedHeight != 0 || otherProvince || v.is(holders...) {
 		return links
 	}
-	opener := v.is(state.Openers(a.Role)...)
 	for _, group := range accountActions {
 		for _, operation := range group.operations {
 			if v.mayAsk(operation) && (group.roles == nil && opener || slices.Contains(group.roles, a.Role)) {

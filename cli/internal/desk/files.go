@@ -122,6 +122,9 @@ func (v *visit) recordName(f *fileref.Ref) string {
 	if _, shared := sharedFolders[f.Folder]; shared {
 		return f.Record
 	}
+	if f.Folder.Opening() {
+		return strings.TrimPrefix(f.Record, "opening/") // the document number
+	}
 	parts := strings.Split(f.Record, "/")
 	for i, part := range parts {
 		if number, ok := strings.CutPrefix(part, "report-"); ok {
@@ -161,7 +164,9 @@ func (v *visit) mayUpload(f documents.File) bool {
 func showFiles(v *visit) *page.Page {
 	folder, files := v.folderFiles()
 	p := &page.Page{Title: v.T("文件", "Files"), Caption: sharedFolders[folder].In(v.Language)}
-	if firm, year := folder.Firm(); firm != "" {
+	if firm, year := folder.Firm(); folder.Opening() {
+		p.Caption = v.T("%v · 开户证明材料", "%v · Proof for the opening", v.name(firm))
+	} else if firm != "" {
 		p.Caption = v.T("%v · %v年度", "%v · %v", v.name(firm), year)
 	} else if number, ok := strings.CutPrefix(string(folder), "projects/"); ok {
 		p.Caption = v.T("CCER项目%06v", "CCER project %06v", number)

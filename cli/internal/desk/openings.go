@@ -2,6 +2,7 @@ package desk
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"carbonledger/cli/internal/checkcode"
@@ -38,7 +39,7 @@ func (v *visit) localApplication(signed []byte) *inbox.Application {
 
 // beingOpened reports whether one of the operations opens an application's account.
 func beingOpened(a *inbox.Application, operations []tx.Operation) bool {
-	return slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetOpenAccount().Equal(a.Form.Account) })
+	return slices.ContainsFunc(operations, func(op tx.Operation) bool { return a.Form.OpenedBy(op.GetOpenAccount()) })
 }
 
 func (v *visit) openApplications(w wait) (all []*inbox.Application, err error) {
@@ -172,15 +173,14 @@ func showOpening(v *visit) *page.Page {
 	code := v.codeField(codeFromLetter)
 	code.Hint += v.T("函件上没有校验码的，请填写申请编号。退回时无须填写。",
 		" If the letter has none, enter its application ID. A return needs neither.")
-	p.Add(v.applicationFacts(a), &page.Form{Buttons: v.continueButton(), Back: back, Fields: []page.Field{
-		{Name: "decision", Control: page.Radios, Label: v.T("审核意见", "Decision"), Options: []page.Option{
-			{Value: "open", Label: v.T("同意开户", "Open the account")}, {Value: "return", Label: v.T("退回申请", "Return the application")},
-		}},
-		code,
-		{Name: "reason", Label: v.T("退回理由", "Reason for a return"),
-			Hint: v.T("申请人会看到此理由。退回立即生效，无须签名。",
-				"The applicant reads it. A return takes effect at once, without a signature.")},
-	}})
+	decision := page.Field{Name: "decision", Control: page.Radios, Label: v.T("审核意见", "Decision"), Options: []page.Option{
+		{Value: "open", Label: v.T("同意开户", "Open the account")}, {Value: "return", Label: v.T("退回申请", "Return the application")},
+	}}
+	reason := page.Field{Name: "reason", Label: v.T("退回理由", "Reason for a return"),
+		Hint: v.T("申请人会看到此理由。退回立即生效，无须签名。",
+			"The applicant reads it. A return takes effect at once, without a signature.")}
+	fields := slices.Concat([]page.Field{decision, code}, v.proofFields(), []page.Field{reason})
+	p.Add(v.applicationFacts(a), &page.Form{Buttons: v.continueButton(), Back: back, Fields: fields})
 	return p
 }
 
@@ -198,7 +198,10 @@ func submitOpening(v *visit) {
 		if parse.Key(v.in.Values.Get("code")) != a.ID {
 			v.confirmApplication(a)
 		}
-		v.propose(a.Form.Account)
+		identity := profile.Identity{Party: a.Form.Account.Id, Name: a.Form.Account.Name, Application: a.Signed}
+		file, err := (&profile.File{Format: profile.KeyRequest, Identity: identity}).Encode()
+		v.fail(err)
+		v.proposeOpening(a, file)
 	case "return":
 		if reason := form.Get[string](v.in, "reason"); !v.in.Failed() {
 			_, err := v.inbox(patiently).ReturnApplication(v.ctx, id, reason)
@@ -209,14 +212,15 @@ func submitOpening(v *visit) {
 
 func showOpeningFile(v *visit) *page.Page {
 	return &page.Page{Title: v.T("凭申请文件开户", "Open an account from a file"), Blocks: []page.Block{&page.Form{
-		Fields: []page.Field{{Name: setupField, Control: page.File,
-			Label: v.T("开户申请文件", "Application file")}, v.codeField(codeFromLetter)},
+		Fields: append([]page.Field{{Name: setupField, Control: page.File,
+			Label: v.T("开户申请文件", "Application file")}, v.codeField(codeFromLetter)}, v.proofFields()...),
 		Buttons: v.continueButton(),
 	}}}
 }
 
 func submitOpeningFile(v *visit) {
-	f := v.decodeDeskFile(v.in.File(setupField), askAgain, profile.KeyRequest)
+	upload := v.in.File(setupField)
+	f := v.decodeDeskFile(upload, askAgain, profile.KeyRequest)
 	if f == nil {
 		return
 	}
@@ -227,5 +231,29 @@ func submitOpeningFile(v *visit) {
 		return
 	}
 	v.confirmApplication(a)
-	v.propose(a.Form.Account)
+	v.proposeOpening(a, upload.Content)
+}
+
+// proofSince is the first protocol version in which an opening can name its proof.
+const proofSince = 4
+
+// proofFields ask for the papers that came with an application, if the network can name them.
+func (v *visit) proofFields() []page.Field {
+	if v.head.ProtocolVersion < proofSince {
+		return nil
+	}
+	return []page.Field{{Name: attachmentsField, Control: page.Files, Optional: true, Label: v.T("开户证明材料", "Proof for the opening"),
+		Hint: v.T("如营业执照、盖章函件的扫描件，至多9个。经签名的申请会自动一并留存。",
+			"Up to 9 files, such as scans of the licence and the sealed letter. The signed application is added automatically.")}}
+}
+
+// proposeOpening opens an application's account. The application's file becomes part of the proof, and so outlasts
+// the inbox's copy.
+func (v *visit) proposeOpening(a *inbox.Application, file []byte) {
+	o := *a.Form.Account
+	if v.head.ProtocolVersion >= proofSince {
+		v.fail(v.in.Attach(attachmentsField, "application.json", file))
+		o.Document, o.Files = fmt.Sprintf("application-%.16s", a.ID), v.in.Digests(attachmentsField)
+	}
+	v.propose(&o)
 }

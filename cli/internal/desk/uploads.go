@@ -177,6 +177,8 @@ func (v *visit) draftFiles(d *draft.Draft) []page.Block {
 		readers := page.Cell{Text: v.T("有权查看该单位本年度数据者", "Those who may read the company's year")}
 		if f.Folder.Public() {
 			readers = page.Tag(v.T("公开：任何人", "Public: anybody"), page.Waiting)
+		} else if f.Folder.Opening() {
+			readers.Text = v.T("该账户、开户机构、生态环境部和审计人", "The account, its opener, the ministry and auditors")
 		}
 		name.Href = link.Href
 		t.Row(name, readers, status)

@@ -158,6 +158,19 @@ func (in *Input) File(name string) Upload {
 	return in.Files[name][0]
 }
 
+// Attach adds a file to a field, as if the person had chosen it.
+func (in *Input) Attach(field, name string, content []byte) error {
+	sum := sha256.Sum256(content)
+	file := tx.FileDigest{Name: name, Sha256: sum[:], Length: int64(len(content))}
+	in.Files[field] = append(in.Files[field], Upload{FileDigest: file})
+	if in.Spool == nil {
+		return nil
+	}
+	size, err := in.Spool.Write(content)
+	in.Spool.endFile(file.Sha256, int64(size))
+	return err
+}
+
 // FileNames returns the names of all files by their hexadecimal SHA-256.
 func (in *Input) FileNames() map[string]string {
 	names := map[string]string{}

@@ -35,7 +35,7 @@ func (s *selection) addFlags(cmd *cobra.Command) {
 	f.StringVar(&s.entity, "entity", "", "`ID` of the company")
 	f.Int32Var(&s.year, "year", 0, "data `YEAR`")
 	f.StringVar(&s.project, "project", "", "`NUMBER` of a CCER project")
-	f.StringVar(&s.name, "folder", "", "`FOLDER`: notices, penalties, methodologies, projects/NUMBER or firms/ID/YEAR")
+	f.StringVar(&s.name, "folder", "", "`FOLDER`: notices, penalties, methodologies, projects/NUMBER, firms/ID/YEAR or accounts/ID")
 	cmd.MarkFlagsMutuallyExclusive("entity", "project", "folder")
 	cmd.MarkFlagsMutuallyExclusive("year", "project", "folder")
 	cmd.Flags().String(access.PassphraseFlag, "", "`FILE` with the passphrase of the key file")

@@ -41,7 +41,8 @@ With --sha256 and no company or project, it fetches one of your own party's uplo
 the file of a transaction that a colleague has prepared. Public files need no key.
 The exit code is 1 if a file could not be fetched.`,
 		Example: `  carbonledger documents get --entity plant --year 2026 --party verifier --key verifier.key
-  carbonledger documents get --project 1 --out wind-farm`,
+  carbonledger documents get --project 1 --out wind-farm
+  carbonledger documents get --folder accounts/plant --party auditor --key auditor.key`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := documents.Connect(cmd, g)

@@ -25,6 +25,16 @@ func (f Form) Opening() tx.Operation {
 	return tx.Operation{Operation: &tx.Operation_OpenAccount{OpenAccount: f.Account}}
 }
 
+// OpenedBy reports whether o, which may be nil, opens the account as the form asks. The proof is the opener's to add.
+func (f Form) OpenedBy(o *tx.OpenAccount) bool {
+	if o == nil {
+		return false
+	}
+	details := *o
+	details.Document, details.Files = "", nil
+	return details.Equal(f.Account)
+}
+
 func (f Form) operations() []tx.Operation {
 	return []tx.Operation{
 		f.Opening(),
@@ -58,6 +68,9 @@ func (s SignedForm) Read(d tx.Domain) (f Form, id tx.ID, err error) {
 	if f.Account == nil || len(f.Account.Keys) == 0 || !v.Signers()[0].Equal(new(f.Key())) ||
 		!slices.EqualFunc(all, f.operations(), func(a, b tx.Operation) bool { return a.Equal(&b) }) {
 		return f, id, errors.New("an application has one account and its contact, and is signed by the account's first key")
+	}
+	if f.Account.Document != "" || len(f.Account.Files) > 0 {
+		return f, id, errors.New("an application names no document and no files: the institution that opens the account adds them")
 	}
 	return f, v.ID(), nil
 }

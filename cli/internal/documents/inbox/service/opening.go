@@ -31,7 +31,7 @@ func (s *Service) applicationsFor(ctx context.Context, sender tx.Role, series in
 		if len(all) == 0 {
 			continue
 		}
-		a := all[max(0, slices.IndexFunc(all, func(a *inbox.Application) bool { return a.Form.Account.Equal(o) }))]
+		a := all[max(0, slices.IndexFunc(all, func(a *inbox.Application) bool { return a.Form.OpenedBy(o) }))]
 		if cancelsOpening(a.State) {
 			return nil, documents.Errorf(http.StatusConflict, "CLOSED",
 				"the application %s for %s was %s: open the account from a new application", a.ID, o.Id, a.State)
