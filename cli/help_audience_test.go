@@ -110,6 +110,7 @@ var readMethods = map[string]string{
 	"query alerts": "ListAlerts", "query applications": "ListApplications", "query bidding-applications": "ListBiddingApplications",
 	"query block": "Blocks", "query carry-over": "GetCarryOver", "query ccer": "ListReductionHoldings",
 	"query credits": "ListObligationCredits", "query fees": "ListFees", "query freezes": "ListFreezes",
+	"query movements":     "ListMovements",
 	"query group-members": "ListGroupMembers", "query groups": "ListGroupPositions", "query holdings": "ListHoldings",
 	"query lots": "ListLots", "query money": "ListMoney", "query open-orders": "ListOpenOrders", "query order": "GetOrder",
 	"query order-events": "OrderEvents", "query orders": "ListOrders", "query own-offers": "ListOwnOffers",

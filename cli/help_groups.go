@@ -28,7 +28,7 @@ var helpGroups = map[string][]struct{ title, commands string }{
 		{tools, "config version"},
 	},
 	"carbonledger query": {
-		{"Accounts and holdings", "party parties holdings money freezes pledges groups group-members"},
+		{"Accounts and holdings", "party parties holdings money movements freezes pledges groups group-members"},
 		{"Allocation", "verifications allocation lots cuts"},
 		{"Compliance", "obligations regions year applications risks penalty carry-over supplements credits voluntary"},
 		{"Live market data", "board book books offers tape candles feed"},

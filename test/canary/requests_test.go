@@ -30,6 +30,7 @@ var samples = map[string]sample{
 	"id": transactionIDs, "ListPrepared.id": unset, "Check.transaction": dryRuns, "transactions": ownRefusals,
 	"at_height": pastHeights, "once": values(true), "with_chain": values(nil, true),
 	"ListReads.from": values(int64(20200101)), "ListReads.to": values(int64(20200102)), "Blocks.from": values(int64(1)),
+	"opening":          values(nil, true),
 	"ListReads.backup": values(nil, true), "ListReads.answered": unset, "ListReads.copy": values(nil, true),
 	"CompareReplica.height": values(int64(2)), "block": values(true), "walk": values(nil, true),
 
