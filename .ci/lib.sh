@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Shared by the steps. A step ends at a failed command, unless the command is run with "check".
 set -euo pipefail
-export PATH=$PATH:/usr/sbin
+export PATH=$PATH:/usr/sbin${CI_RUN:+:$CI_RUN/install/bin}
 source tools/release/toolchain.sh
 
 # work is a directory that lasts as long as the step.

@@ -36,13 +36,14 @@ type operation struct {
 	Year         *ordinal `parquet:"year,optional"`
 	Instrument   string   `parquet:"instrument,dict"`
 	// Tonnes and Yuan are empty unless the operation was carried out, so that a sum counts nothing else.
-	Tonnes   *tx.Tonnes `parquet:"tonnes,optional"`
-	Yuan     *tx.Fen    `parquet:"yuan,decimal(2:18)"`
-	Price    *tx.Fen    `parquet:"price_yuan,decimal(2:18)"`
-	Document string     `parquet:"document"`
-	Files    string     `parquet:"files"`
-	Signers  string     `parquet:"signers,dict"`
-	Fields   string     `parquet:"fields"`
+	Tonnes    *tx.Tonnes `parquet:"tonnes,optional"`
+	Yuan      *tx.Fen    `parquet:"yuan,decimal(2:18)"`
+	Price     *tx.Fen    `parquet:"price_yuan,decimal(2:18)"`
+	Document  string     `parquet:"document"`
+	Reference string     `parquet:"reference"`
+	Files     string     `parquet:"files"`
+	Signers   string     `parquet:"signers,dict"`
+	Fields    string     `parquet:"fields"`
 }
 
 func (e *export) operations() error {
@@ -85,7 +86,7 @@ func operationRow(r *tx.Receipt, done tx.Done, signers string) (row operation, e
 	m := contentOf(done.Operation)
 	row = operation{
 		RegistrationNumber: ordinal(r.Index), Time: r.Time, Position: done.Number, Operation: done.Name(),
-		Accepted: r.Reason == tx.Accepted, Party: r.Party, Instrument: firstText(m, "Instrument", "Batch"),
+		Accepted: r.Reason == tx.Accepted, Party: r.Party, Reference: r.Reference, Instrument: firstText(m, "Instrument", "Batch"),
 		Price: firstField[tx.Fen](m, "Price", "LimitPrice", "Reserve"), Document: firstText(m, "Document"), Signers: signers,
 	}
 	row.Subject, row.Counterparty = concerned(done.Operation, r.Party)

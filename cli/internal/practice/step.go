@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"os"
 	"strings"
 
 	"carbonledger/cli/exit"
@@ -18,8 +19,12 @@ type step struct {
 	Run string
 	// Keys names the keys that sign, if any. The first is also the name of the party.
 	Keys string
-	// NewKey names a key to create for that party. Its proof is the last argument, as "key add" takes it.
+	// NewKey names a key to create for that party. Its proof is appended to Run.
 	NewKey string
+	// NewParty is the party of NewKey, if the step opens its account.
+	NewParty string
+	// Files are written before the command runs, by their paths. The setup's Creates must cover them.
+	Files map[string]string
 }
 
 func (s step) args() []string {
@@ -36,15 +41,20 @@ func (s step) args() []string {
 }
 
 func (n *network) runStep(ctx context.Context, s step) error {
-	args := s.args()
+	for path, content := range s.Files {
+		if err := os.WriteFile(path, []byte(content), 0o644); err != nil {
+			return err
+		}
+	}
 	if s.NewKey != "" {
 		party, _, _ := strings.Cut(s.Keys, " ")
-		proven, err := n.newKey(ctx, s.NewKey, party)
+		proven, err := n.newKey(ctx, s.NewKey, cmp.Or(s.NewParty, party))
 		if err != nil {
 			return fmt.Errorf("create the key %s: %w", s.NewKey, err)
 		}
-		args = append(args, proven)
+		s.Run += " " + proven
 	}
+	args := s.args()
 	for attempt := 1; ; attempt++ {
 		var receipts, messages strings.Builder
 		cmd := n.command(ctx, args...)
