@@ -100,6 +100,16 @@ func TestCCERMarket(t *testing.T) {
 		forged := strings.Replace(string(text), encode(parsed.Proof), encode(bytes.Replace(parsed.Proof, []byte("R-2025-1"), []byte("R-2025-7"), 1)), 1)
 		clitest.MustFail(t, exit.Failed, "commitment", "prove", "verify", clitest.TextFile(t, forged), "--policy", policy)
 	})
+	t.Run("audited copy", func(t *testing.T) {
+		c := serveAudited(t, s, s.Publish())
+		c.compareWithLive(s, []string{"ccer"}, map[string]string{
+			"PROJECT": "2", "SERIAL": "CCER.000002.2022:1201", "CODE": "CCER-01-001", "ccer comments": "--project 2",
+		})
+		shows(t, openDesk(t, c.with()...).crawl()["ccer"], "Audited copy")
+		// A certificate is passed on, so it must not get the whole log entry in place of an extract.
+		certificate := c.with("ccer", "certificate", "--cancellation", "R-2025-1", "--out", filepath.Join(t.TempDir(), "proof"))
+		clitest.MustFail(t, exit.Failed, "an audited copy cannot make: ask a validator", certificate...)
+	})
 	t.Run("export", func(t *testing.T) {
 		v, err := s.Ledger.View()
 		must(t, err)

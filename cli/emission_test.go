@@ -193,6 +193,7 @@ func TestYearOnTheCommandLine(t *testing.T) {
 	contains(t, y.asks("bank", "trial --sector cement --year 2026 --edition ledger"), "this uses 0.8500, that of 2025")
 	y.checkSite()
 	y.checkAudit(dir)
+	serveAudited(t, y.Solo, y.Publish()).compareWithLive(y.Solo, []string{"emission"}, map[string]string{"YEAR": "2025", "COMPANY": "entity-1"})
 }
 
 func (y year) checkSite() {

@@ -49,8 +49,8 @@ func readHistory(ctx context.Context, c *api.Client, f *tx.Founding, minHeight u
 		h.origin = h.refound.LogOrigin
 	}
 	first := voterchain.Beginning(f, h.refound).Set()
-	if len(out.Chain) == 0 { // an earlier release
-		h.chain = voterchain.Chain{{LogKey: first.LogKey, Voters: voterchain.VotersOf(out.Validators)}}
+	if len(out.Chain) == 0 { // an earlier release, or an audited copy whose validators never changed
+		h.chain = voterchain.Chain{{Size: first.Size, LogKey: first.LogKey, Voters: voterchain.VotersOf(out.Validators)}}
 	} else if h.chain, err = voterchain.Decode(out.Chain); err != nil {
 		return h, fmt.Errorf("%w: ask another node", err)
 	} else if !h.chain[0].SameKeys(first) {

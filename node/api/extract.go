@@ -42,6 +42,9 @@ func (s *Server) signExtracts(ctx context.Context, extracts ...*tx.Extract) (enc
 	if len(extracts) == 0 {
 		return nil, nil
 	}
+	if s.copy != nil {
+		return nil, notOnCopy("this proof needs an extract that the validators sign, which an audited copy cannot make: ask a validator")
+	}
 	signer, ok := s.backend.(ExtractSigner)
 	if !ok {
 		return nil, noProof(errors.New("this node cannot have extracts signed: query another node"))

@@ -61,6 +61,17 @@ func TestVoidedTransactions(t *testing.T) {
 
 	backup.AwaitLog("voided entries are kept in voided/1/")
 	run("audit", n.Path("backup"), "--policy", r.policy, "--refounding", r.signed).Want(0, "passed")
+	// Served, the backup knows of the recovery as a validator does.
+	served := n.CLI.Spawn("served", "audit", n.Path("backup"), "--genesis", n.Genesis, "--policy", r.policy, "--refounding", r.signed,
+		"--serve", n.Path("served"))
+	served.AwaitLog("Serving the audited copy")
+	onCopy := []string{"--config", n.Path("served", "carbonledger.toml")}
+	n.CLI.Run(append(onCopy, "query", "refoundings")...).Want(0, "1 refoundings")
+	policyOfCopy := n.CLI.Run(append(onCopy, "query", "policy")...).Must()
+	if live := run("query", "policy", "--api", v.API).Must(); policyOfCopy.Stdout != live.Stdout {
+		t.Errorf("the copy has the policy\n%s\nand the validator\n%s", policyOfCopy.Stdout, live.Stdout)
+	}
+	served.Stop()
 	run("recover", "salvage", "--backup", n.Path("backup"), "--refounded", r.signed, "--out", n.Path("found")).
 		Want(0, "written           302\n", "refused           1\n")
 

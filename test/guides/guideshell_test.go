@@ -45,7 +45,7 @@ if [ "$1" = node ] || [ "$1" = demo ] || [ "$1 ${2:-}" = "documents serve" ]; th
 	exec "$GUIDE_PROGRAM" "$@" --stop-with-stdin <&3 3<&-
 fi
 case " $* " in
-*" --follow "*) exec timeout --foreground 1800 "$GUIDE_PROGRAM" "$@" 3<&- ;; # it ends with nothing but a signal
+*" --follow "* | *" --serve "*) exec timeout --foreground 1800 "$GUIDE_PROGRAM" "$@" 3<&- ;; # it ends with nothing but a signal
 esac
 if [ "$1" = practice ]; then
 	"$GUIDE_PROGRAM" "$@" --stop-with-stdin <&3 3<&-

@@ -72,7 +72,8 @@ func (f *fileFlag) Set(path string) (err error) {
 // CommandLine returns "carbonledger documents" with these arguments, for the same service and key as cmd.
 func CommandLine(cmd *cobra.Command, args ...string) string {
 	words := append([]string{"carbonledger", "documents"}, args...)
-	for _, name := range []string{"documents", "ca", "genesis", "party", "key", access.SignerFlag, access.PassphraseFlag} {
+	flags := []string{"documents", "ca", "genesis", "party", "key", access.SignerFlag, access.PassphraseFlag, access.CopyTokenFlag}
+	for _, name := range flags {
 		if f := cmd.Flag(name); f != nil && f.Changed {
 			value := f.Value.String()
 			if list, ok := f.Value.(pflag.SliceValue); ok {

@@ -18,8 +18,8 @@ import (
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fileref"
-	"carbonledger/tx"
 	"carbonledger/internal/userdir"
+	"carbonledger/tx"
 )
 
 // File is a file that the ledger names.

@@ -15,7 +15,7 @@ import (
 func sumOf(content string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(content))) }
 
 func file(record, name, content string, superseded bool) File {
-	return File{fileref.Ref{Folder: "firms/plant/2025", Record: record, Name: name, SHA256: sumOf(content)}, superseded}
+	return File{Ref: fileref.Ref{Folder: "firms/plant/2025", Record: record, Name: name, SHA256: sumOf(content)}, Superseded: superseded}
 }
 
 func TestDirectory(t *testing.T) {
