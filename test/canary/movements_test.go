@@ -4,6 +4,7 @@ package canary
 
 import (
 	"math"
+	"slices"
 
 	"carbonledger/node/api"
 )
@@ -21,5 +22,5 @@ func statementSizes(n *network, reader string) (sizes []any) {
 			sizes = append(sizes, int64(out.Size_))
 		}
 	}
-	return sizes
+	return slices.Compact(sizes)
 }
