@@ -27,7 +27,7 @@ const (
 	unexplained rank = iota
 	// indirect claims do not name the account. It may be the successor or the province of the one that they name.
 	indirect
-	// recorded claims come from a record in the account's name.
+	// recorded claims come from a record in the account's name, or from a settlement.
 	recorded
 	direct
 )
@@ -45,10 +45,13 @@ type claimant struct {
 	// base has what all movements of the transaction share.
 	base   tx.Movement
 	claims []claim
+	// Without indirect, such claims are discarded. A batch has thousands of them, and few accounts need any.
+	indirect  bool
+	discarded claim
 }
 
-func claimsOf(party string, e *Entry) []claim {
-	c := &claimant{party: party, sender: e.Record.Receipt.GetParty(), entry: e}
+func claimsOf(party string, e *Entry, indirect bool) []claim {
+	c := &claimant{party: party, sender: e.Record.Receipt.GetParty(), entry: e, indirect: indirect}
 	c.base = tx.Movement{Reference: e.Record.Receipt.GetReference(), Signers: e.Annex.GetSigners()}
 	if c.sender != "" && !slices.ContainsFunc(c.base.Signers, func(s tx.Signatory) bool { return s.Party == c.sender }) {
 		c.base.Signers = slices.Concat([]tx.Signatory{{Party: c.sender}}, c.base.Signers)
@@ -80,6 +83,9 @@ func (c *claimant) add(kind, document string) *claim {
 }
 
 func (c *claimant) open(kind, document string, covers func(Asset) bool, r rank) *claim {
+	if r == indirect && !c.indirect {
+		return &c.discarded
+	}
 	added := c.add(kind, document)
 	added.covers, added.rank = covers, r
 	return added
@@ -282,8 +288,8 @@ func (c *claimant) settlement() {
 	if c.entry.Annex != nil && len(trades) == 0 && len(BalancesIn(c.entry.Puts)) == 1 {
 		kind = Fees
 	}
-	c.open(kind, "", only(Money), indirect)
-	c.open(Settlement, "", func(a Asset) bool { return a != Money }, indirect)
+	c.open(kind, "", only(Money), recorded)
+	c.open(Settlement, "", func(a Asset) bool { return a != Money }, recorded)
 }
 
 func (c *claimant) trade(t *tx.TradeRecord, signers []tx.Signatory) {

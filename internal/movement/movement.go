@@ -142,10 +142,14 @@ func (a *Account) Enter(e *Entry) []tx.Movement {
 	if len(after) == 0 {
 		return nil
 	}
-	claims := claimsOf(a.Party, e)
+	claims := claimsOf(a.Party, e, false)
 	all := a.divide(after, claims)
+	if includes(all, Other) {
+		claims = claimsOf(a.Party, e, true)
+		all = a.divide(after, claims)
+	}
 	// Trades that do not add up to what was settled are not this entry's. The sums are shown without them.
-	if slices.ContainsFunc(all, func(m tx.Movement) bool { return m.Kind == Settlement }) {
+	if includes(all, Settlement) {
 		all = a.divide(after, slices.DeleteFunc(claims, func(c claim) bool { return c.TradeDay != 0 }))
 	}
 	maps.Copy(a.Balances, after)
@@ -163,6 +167,10 @@ func (a *Account) Enter(e *Entry) []tx.Movement {
 		}
 	}
 	return all
+}
+
+func includes(all []tx.Movement, kind string) bool {
+	return slices.ContainsFunc(all, func(m tx.Movement) bool { return m.Kind == kind })
 }
 
 // divide books each exact claim, and gives what is left of each change to the open claims.

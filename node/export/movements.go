@@ -2,6 +2,7 @@ package export
 
 import (
 	"maps"
+	"slices"
 
 	"carbonledger/internal/movement"
 	"carbonledger/node/api/movements"
@@ -40,9 +41,8 @@ type movementRow struct {
 
 func (e *export) movements() error {
 	return writeTable(e, "movements", uncounted, func(take func(movementRow) error) error {
-		return e.eachParty(func(p *tx.Party) error {
-			return movements.Each(e.v, p.Id, false, func(m tx.Movement) error { return take(movementRowOf(&m)) })
-		})
+		parties := slices.Sorted(maps.Keys(e.named))
+		return movements.Each(e.v, parties, false, func(m tx.Movement) error { return take(movementRowOf(&m)) })
 	})
 }
 

@@ -35,9 +35,16 @@ func Check(v *state.View) (kinds map[string]int, err error) {
 	if err := c.findDays(); err != nil {
 		return nil, err
 	}
-	parties, _, _, err := v.Parties(0, "", "", all)
+	accounts, _, _, err := v.Parties(0, "", "", all)
+	var parties []string
+	for _, account := range accounts {
+		parties = append(parties, account.Id)
+	}
+	audited, auditedErr := c.read(parties, false)
+	own, ownErr := c.read(parties, true)
+	err = errors.Join(err, auditedErr, ownErr)
 	for i := 0; err == nil && i < len(parties); i++ {
-		err = c.account(parties[i].Id)
+		err = c.account(parties[i], audited[parties[i]], own[parties[i]])
 	}
 	if err != nil {
 		return nil, err
@@ -85,20 +92,15 @@ func (c *checker) findDays() error {
 	}
 }
 
-func (c *checker) read(party string, own bool) (list []tx.Movement, err error) {
-	err = movements.Each(c.v, party, own, func(m tx.Movement) error {
-		list = append(list, m)
+func (c *checker) read(parties []string, own bool) (map[string][]tx.Movement, error) {
+	lists := map[string][]tx.Movement{}
+	return lists, movements.Each(c.v, parties, own, func(m tx.Movement) error {
+		lists[m.Account] = append(lists[m.Account], m)
 		return nil
 	})
-	return list, err
 }
 
-func (c *checker) account(party string) error {
-	list, listErr := c.read(party, false)
-	own, err := c.read(party, true)
-	if err = errors.Join(listErr, err); err != nil {
-		return err
-	}
+func (c *checker) account(party string, list, own []tx.Movement) error {
 	if !maps.Equal(byEntry(list), byEntry(own)) {
 		return fmt.Errorf("%s sees other changes than an auditor:\n%v\n%v", party, own, list)
 	}

@@ -66,8 +66,9 @@ func (h handlers) ListMovements(ctx context.Context, in *ListMovementsRequest) (
 		func(v View, after string, limit int) ([]tx.Movement, int, string, error) {
 			caller := api.RightsOfCaller(ctx)
 			everybody, _ := caller.Reads("ListMovements", "", "")
-			p.view, p.limit, p.own, p.party = v, limit, !everybody, in.Party
-			if p.own {
+			p.view, p.limit, p.party = v, limit, in.Party
+			p.source = statement.Source{Ledger: v, Own: !everybody, Meter: p.meter}
+			if !everybody {
 				p.party = caller.Party()
 			}
 			start := p.meter.Resume("movements", after)
@@ -80,22 +81,28 @@ func (h handlers) ListMovements(ctx context.Context, in *ListMovementsRequest) (
 	return &ListMovementsResponse{Page: header, Movements: items, Opening: p.opening}, err
 }
 
-// Each calls take with every movement of a party in a local ledger, oldest first. With own, the movements show only
-// what the party itself may read.
-func Each(v View, party string, own bool, take func(tx.Movement) error) error {
-	size, _, err := v.StatementAt(v.Head().Height, party, math.MaxUint64, 0)
-	if err != nil {
-		return err
-	}
-	r, err := statement.Open(v, party, own, 0, size)
-	for err == nil && r.More() {
-		var all []tx.Movement
-		all, err = r.Next()
-		for i := 0; err == nil && i < len(all); i++ {
-			err = take(all[i])
+// Each calls take with every movement of some parties in a local ledger: party by party, and oldest first. With own,
+// the movements show only what each party itself may read.
+func Each(v View, parties []string, own bool, take func(tx.Movement) error) error {
+	source := &statement.Source{Ledger: v, Own: own}
+	for _, party := range parties {
+		size, _, err := v.StatementAt(v.Head().Height, party, math.MaxUint64, 0)
+		if err != nil {
+			return err
+		}
+		r, err := source.Open(party, 0, size)
+		for err == nil && r.More() {
+			var all []tx.Movement
+			all, err = r.Next()
+			for i := 0; err == nil && i < len(all); i++ {
+				err = take(all[i])
+			}
+		}
+		if err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // position is where a list continues: after so many entries of an account, and so many movements of the next one.
@@ -115,7 +122,7 @@ type page struct {
 	limit int
 	// party is empty for all accounts.
 	party   string
-	own     bool
+	source  statement.Source
 	items   []tx.Movement
 	opening []tx.Balance
 }
@@ -161,14 +168,14 @@ func (p *page) account(at *position) (finished bool, err error) {
 	if err = cmp.Or(firstErr, err); err != nil {
 		return false, err
 	}
-	r, err := statement.Open(p.view, at.party, p.own, min(max(first, at.entries), last), last)
+	r, err := p.source.Open(at.party, min(max(first, at.entries), last), last)
 	if err != nil {
 		return false, err
 	}
 	if p.party != "" && p.in.Cursor == "" {
 		p.opening = r.Balances.List()
 	}
-	for r.Meter = p.meter; r.More(); {
+	for r.More() {
 		at.entries = r.Number
 		all, err := r.Next()
 		if err != nil {

@@ -3,7 +3,6 @@
 package statement
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -28,30 +27,75 @@ type Ledger interface {
 // entriesAtOnce are read from the history in one step.
 const entriesAtOnce = 128
 
-// priceEntryByte is decoding one byte of a log entry into operations.
-const priceEntryByte readwork.Work = 50
+// Prices of decoding one byte of a log entry, and of looking at one operation that is already decoded.
+const priceEntryByte, priceKeptOperation readwork.Work = 50, 100
+
+// Source reads statements for one request.
+type Source struct {
+	Ledger Ledger
+	// Own shows only what each party itself may read: extracts, and its own persons.
+	Own bool
+	// Meter, if set, counts the work of decoding.
+	Meter *readwork.Meter
+
+	// batches are the large log entries read so far, because each is in the statements of many parties.
+	batches    map[uint64]*logEntry
+	batchBytes int
+}
+
+// A Source keeps entries from this size on, until it has so many bytes of them.
+const leastBatchBytes, maxBatchBytes = 2 << 10, 32 << 20
+
+type logEntry struct {
+	raw        []byte
+	record     *tx.OutcomeRecord
+	operations []tx.Done
+	signers    []tx.Signatory
+}
+
+func (s *Source) logEntry(index uint64) (*logEntry, error) {
+	if kept := s.batches[index]; kept != nil {
+		s.Meter.Add(priceKeptOperation * readwork.Work(len(kept.operations)))
+		return kept, nil
+	}
+	e := new(logEntry)
+	err := s.Ledger.Entries(index, index+1, func(_ uint64, raw []byte) (err error) {
+		e.raw = slices.Clone(raw)
+		s.Meter.Add(priceEntryByte * readwork.Work(len(raw)))
+		e.record, err = tx.DecodeRecord(e.raw)
+		return err
+	})
+	if err == nil && e.record.Receipt != nil {
+		e.operations, err = operationsOf(e.record)
+	}
+	if err == nil {
+		e.signers, err = s.Ledger.Signers(e.record)
+	}
+	if err == nil && len(e.raw) >= leastBatchBytes && s.batchBytes < maxBatchBytes {
+		if s.batches == nil {
+			s.batches = map[uint64]*logEntry{}
+		}
+		s.batches[index], s.batchBytes = e, s.batchBytes+len(e.raw)
+	}
+	return e, err
+}
 
 // Reader reads the entries of one statement in order.
 type Reader struct {
 	// Account has the balances after the entries that were read, and Number counts those from the first.
 	movement.Account
 	Number uint64
-	// Meter, if set, counts the work of decoding.
-	Meter *readwork.Meter
 
-	ledger Ledger
-	// own is set for the account itself, which reads only extracts and its own persons.
-	own   bool
-	until uint64
-	ahead []proof.StatementEntry
+	source *Source
+	until  uint64
+	ahead  []proof.StatementEntry
 }
 
-// Open returns a reader of the entries after so many, up to and including number until. With own, it shows only what
-// the party itself may read.
-func Open(l Ledger, party string, own bool, after, until uint64) (*Reader, error) {
-	puts, err := l.BalancesAfter(party, after)
+// Open returns a reader of a party's entries after so many, up to and including number until.
+func (s *Source) Open(party string, after, until uint64) (*Reader, error) {
+	puts, err := s.Ledger.BalancesAfter(party, after)
 	account := movement.Account{Party: party, Balances: movement.BalancesIn(puts)}
-	return &Reader{Account: account, Number: after, ledger: l, own: own, until: until}, err
+	return &Reader{Account: account, Number: after, source: s, until: until}, err
 }
 
 // More reports whether an entry is left.
@@ -68,7 +112,8 @@ func (r *Reader) Next() ([]tx.Movement, error) {
 
 func (r *Reader) next() (e *movement.Entry, leaf proof.Hash, err error) {
 	if len(r.ahead) == 0 {
-		_, r.ahead, err = r.ledger.StatementAt(r.ledger.Head().Height, r.Party, r.Number, int(min(entriesAtOnce, r.until-r.Number)))
+		l := r.source.Ledger
+		_, r.ahead, err = l.StatementAt(l.Head().Height, r.Party, r.Number, int(min(entriesAtOnce, r.until-r.Number)))
 		if err != nil {
 			return nil, leaf, err
 		}
@@ -83,34 +128,28 @@ func (r *Reader) next() (e *movement.Entry, leaf proof.Hash, err error) {
 	if err != nil || len(movement.BalancesIn(e.Puts)) == 0 {
 		return e, stored.Leaf, err
 	}
-	err = r.ledger.Entries(e.Index, e.Index+1, func(_ uint64, raw []byte) error { return r.complete(e, slices.Clone(raw)) })
-	return e, stored.Leaf, err
+	return e, stored.Leaf, r.complete(e)
 }
 
 // complete adds an entry's log record, operations and annex.
-func (r *Reader) complete(e *movement.Entry, raw []byte) (err error) {
-	r.Meter.Add(priceEntryByte * readwork.Work(len(raw)))
-	e.Record, err = tx.DecodeRecord(raw)
-	if err == nil && e.Record.Receipt != nil {
-		e.Operations, err = operationsOf(e.Record)
-	}
+func (r *Reader) complete(e *movement.Entry) error {
+	logged, err := r.source.logEntry(e.Index)
 	if err != nil {
-		return fmt.Errorf("log entry %d: %w", e.Index, err)
-	}
-	signers, signersErr := r.ledger.Signers(e.Record)
-	trades, err := r.ledger.SettledTrades(r.Party, e.Record, e.Operations)
-	e.Annex = &tx.AnnexEntry{Signers: signers, Trades: trades}
-	if err = errors.Join(signersErr, err); err != nil || !r.own {
 		return err
 	}
-	e.Annex.Signers = r.ownSigners(signers)
+	trades, err := r.source.Ledger.SettledTrades(r.Party, logged.record, logged.operations)
+	e.Record, e.Operations, e.Annex = logged.record, logged.operations, &tx.AnnexEntry{Signers: logged.signers, Trades: trades}
+	if err != nil || !r.source.Own {
+		return err
+	}
+	e.Annex.Signers = r.ownSigners(logged.signers)
 	for i := range trades {
 		trades[i].Signers = r.ownSigners(trades[i].Signers)
 	}
 	if e.Record.Receipt.GetParty() == r.Party {
 		return nil
 	}
-	shown, err := extract.Make(r.ledger, raw, extract.Request{Index: e.Index, Party: r.Party})
+	shown, err := extract.Make(r.source.Ledger, logged.raw, extract.Request{Index: e.Index, Party: r.Party})
 	if shown != nil {
 		e.Record, e.Operations = shown.Record(), shown.Done()
 	}
@@ -139,11 +178,11 @@ const (
 // limits, or when the page of the meter is full. Validators compute it independently and sign it, so its content must
 // never change.
 func Annex(l Ledger, party string, after, until uint64, meter *readwork.Meter) (*tx.Extract, error) {
-	r, err := Open(l, party, true, after, min(until, after+maxAnnexEntries))
+	source := Source{Ledger: l, Own: true, Meter: meter}
+	r, err := source.Open(party, after, min(until, after+maxAnnexEntries))
 	if err != nil {
 		return nil, err
 	}
-	r.Meter = meter
 	annex := &tx.Annex{After: after, Opening: r.Balances.List()}
 	signed := &tx.Extract{Party: party, Annex: annex}
 	for size := 0; r.More(); {
