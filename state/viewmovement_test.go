@@ -6,7 +6,7 @@ import (
 
 	"carbonledger/internal/longtest"
 	"carbonledger/internal/movement"
-	"carbonledger/internal/movement/movementtest"
+	"carbonledger/node/api/movements/movementstest"
 	"carbonledger/state"
 )
 
@@ -34,7 +34,7 @@ func TestMovementsOfASettlementInParts(t *testing.T) {
 				s.send()
 			}
 			s.view(func(v *state.View) {
-				kinds, err := movementtest.Check(v)
+				kinds, err := movementstest.Check(v)
 				if err != nil || kinds[movement.Sale] != trades {
 					t.Errorf("movements %v: %v", kinds, err)
 				}

@@ -1,14 +1,14 @@
 package state_test
 
 import (
-	"carbonledger/internal/movement/movementtest"
+	"carbonledger/node/api/movements/movementstest"
 	"carbonledger/state"
 )
 
-// checkMovements: the movements explain every balance on every day. See movementtest.Check.
+// checkMovements: the movements explain every balance on every day. See movementstest.Check.
 func (r *simRun) checkMovements(v *state.View) {
 	r.checking = "movements"
-	kinds, err := movementtest.Check(v)
+	kinds, err := movementstest.Check(v)
 	if err != nil {
 		r.failf("%s", err)
 	}
@@ -24,7 +24,7 @@ func (s *script) checkMovements() {
 	}
 	v := simMust(s.ledger.View())
 	defer func() { s.must(v.Close()) }()
-	if _, err := movementtest.Check(v); err != nil {
+	if _, err := movementstest.Check(v); err != nil {
 		s.t.Errorf("movements under version %d: %v", s.f.ProtocolVersion, err)
 	}
 }

@@ -210,7 +210,7 @@ var mayImport = map[string][]string{
 	"cli/bench":                 command("cli/access", "cli/auditor", "cli/local", "cli/localnet", "cli/status", "genesis", "node/api", "node/audit", "state"),
 	"cli":                       {"cli/...", "genesis", "node", "node/audit", "node/datadir", "tx/limited"},
 
-	"internal/movement/movementtest": {"genesis", "node/api/movements", "node/audit", "state", "tx"},
+	"node/api/movements/movementstest": {"genesis", "node/api/movements", "node/audit", "state", "tx"},
 
 	"state/disk/disktest": {},
 	"test/process":        {},

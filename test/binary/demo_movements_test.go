@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"carbonledger/internal/movement/movementtest"
+	"carbonledger/node/api/movements/movementstest"
 )
 
 // wantMovements audits the demo, and compares its movements with its balances on every day.
@@ -20,7 +20,7 @@ func (k *kept) wantMovements(t *testing.T, kinds ...string) {
 	}
 	dir := t.TempDir()
 	k.at(t, "auditor", "audit", strings.Fields(string(logs))[0], "--dir", dir).Want(0, "passed")
-	found, err := movementtest.CheckAudited(dir, filepath.Join(k.dir, "genesis.toml"))
+	found, err := movementstest.CheckAudited(dir, filepath.Join(k.dir, "genesis.toml"))
 	if err != nil {
 		t.Fatal(err)
 	}

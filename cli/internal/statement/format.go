@@ -82,7 +82,7 @@ func records(t *output.Table) []output.Record {
 func asTable(r output.Record) *output.Table {
 	t := &output.Table{Name: "statement", Columns: []string{"item", "value"}}
 	for i, name := range r.Names {
-		t.Row(output.Heading(name), output.Cell(r.Values[i]))
+		t.Row(strings.TrimSpace(chinese[name]+" "+output.Heading(name)), output.Cell(r.Values[i]))
 	}
 	return t
 }
@@ -163,6 +163,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 // chinese names the tables and their columns.
 var chinese = map[string]string{
 	"statement": "对账单", "item": "项目", "value": "内容",
+	"verdict": "结论", "party": "账户", "from": "起始日", "to": "截止日", "from_close_of": "自该日日终", "to_close_of": "至该日日终",
 	"balances": "余额", "instrument": "品种", "unit": "单位", "opening": "期初", "increase": "增加", "decrease": "减少", "closing": "期末",
 	"movements": "明细", "time": "北京时间", "registration_number": "登记号", "kind": "类别", "account": "账户", "counterparty": "对方",
 	"tonnes": "吨", "yuan": "元", "price_yuan": "单价", "fee_yuan": "手续费", "tonnes_after": "持有余额", "yuan_after": "资金余额",

@@ -69,7 +69,7 @@ func (s *Statement) Tables() (balances, list *output.Table) {
 	for _, t := range s.Totals {
 		row := []any{t.Instrument, "t", t.Amount(t.Opening), t.Amount(t.Increase), t.Amount(t.Decrease)}
 		if t.Asset == movement.Money {
-			row[1] = "yuan"
+			row[0], row[1] = "money", "yuan"
 		}
 		if t.Partial {
 			const unknown = output.Missing("not proven")

@@ -1,6 +1,6 @@
-// Package movementtest compares the movements of a ledger with its balances and trades. The simulations, the rule scripts,
+// Package movementstest compares the movements of a ledger with its balances and trades. The simulations, the rule scripts,
 // the demos and the data of earlier releases all use it.
-package movementtest
+package movementstest
 
 import (
 	"errors"
