@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// demoTransactions and demoDays are those of "demo --scenario 2024".
+	// demoTransactions are those of the demo in the README, and demoDays the trading days of a year.
 	demoTransactions, demoDays = 17_724, 242
 	benchFirms                 = 200
 )
@@ -128,7 +128,7 @@ func tradedFor(b *testing.B, days int) *state.View {
 		}
 		apply(s.Sign("clock", &tx.SetClock{Time: day.At(600)}))
 		var raws [][]byte
-		for range demoTransactions / demoDays / 3 {
+		for range (demoTransactions/demoDays - 4) / 3 { // the clock and the reconciliation take the rest
 			trade++
 			seller, buyer, reference := benchFirm(trade), benchFirm(trade+1), fmt.Sprint(trade)
 			raws = append(raws, s.Sign("bank", &tx.Deposit{Party: buyer, Amount: 8000}),
@@ -136,9 +136,23 @@ func tradedFor(b *testing.B, days int) *state.View {
 				s.Sign(buyer, &tx.TakeBest{Reference: "b" + reference, Day: day, Instrument: "CEA22", Side: tx.Buy, Price: 8000, Tonnes: 1}))
 		}
 		apply(raws...)
+		apply(s.Sign("clock", &tx.SetClock{Time: day.At(1000)}))
+		apply(reconciliationOf(b, l, &s, day)...)
 	}
 	v, err := l.View()
 	must(b, err)
 	b.Cleanup(func() { must(b, v.Close()) })
 	return v
+}
+
+func reconciliationOf(b *testing.B, l *state.Ledger, s *driver.Signer, day tx.Day) [][]byte {
+	v, err := l.View()
+	must(b, err)
+	d, _, err := v.Settlement(day)
+	must(b, err, v.Close())
+	return [][]byte{
+		s.Sign("exchange", &tx.StateTotals{Day: day, Trades: d.Trades, Tonnes: d.Tonnes, Amount: d.Amount, Tradable: d.Tradable}),
+		s.Sign("bank", &tx.StateTotals{Day: day, Money: d.Money}),
+		s.Sign("registry", &tx.Reconcile{Day: day}),
+	}
 }

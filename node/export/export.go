@@ -70,7 +70,7 @@ func Write(ctx context.Context, v *state.View, dir string, o Options) (r Result,
 	if err := prepare(dir); err != nil {
 		return r, err
 	}
-	e := &export{ctx: ctx, v: v, dir: dir, o: o, found: map[string][]exception{}}
+	e := &export{ctx: ctx, v: v, dir: dir, o: o, found: map[string][]exception{}, signersByKeys: map[string]string{}}
 	e.sampledTrades = sampler[trade]{table: "trades", seed: o.Seed, size: o.Sample}
 	e.sampledTransactions = sampler[transaction]{table: "transactions", seed: o.Seed, size: o.Sample}
 	defer func() {
@@ -110,6 +110,7 @@ type export struct {
 	// named are today's accounts by id.
 	named          map[string]party
 	history        history
+	signersByKeys  map[string]string
 	operationCount uint64
 	statements     []dayStatement
 	alerted        []alert

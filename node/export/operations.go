@@ -54,23 +54,22 @@ func (e *export) operations() error {
 
 func (e *export) operationsOf(t *logged, take func(operation) error) error {
 	// Who signed a prepared transaction did not sign the others that the same transaction approves.
-	own, carried := *t.record, t.record.CarriedOut
-	own.CarriedOut = nil
-	ownSigners, err := e.signers(&own)
+	record, carried := *t.record, t.record.CarriedOut
+	ownSigners, err := e.ownSigners(t)
 	if err != nil {
 		return err
 	}
 	var signers string
 	for _, done := range t.done {
 		if done.CarriesOut {
-			own.CarriedOut, carried = carried[:1], carried[1:]
-			if signers, err = e.signers(&own); err != nil {
+			record.CarriedOut, carried = carried[:1], carried[1:]
+			if signers, err = e.signers(&record); err != nil {
 				return err
 			}
 		} else if !strings.Contains(done.Number, ".") {
 			signers = ownSigners
 		}
-		row, err := operationRow(own.Receipt, done, signers)
+		row, err := operationRow(record.Receipt, done, signers)
 		if err != nil {
 			return err
 		}

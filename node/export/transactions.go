@@ -85,6 +85,28 @@ func (e *export) signers(record *tx.OutcomeRecord) (string, error) {
 	return movement.Names(signers), err
 }
 
+// keys are those that signed the transaction itself, joined with "+".
+func (l *logged) keys() string {
+	var keys []string
+	for _, s := range l.decoded.Transaction.Signatures {
+		keys = append(keys, s.Key.String())
+	}
+	return strings.Join(keys, "+")
+}
+
+// ownSigners is signers without those of what the transaction carried out. The same keys sign again and again.
+func (e *export) ownSigners(l *logged) (names string, err error) {
+	keys := l.keys()
+	names, known := e.signersByKeys[keys]
+	if !known {
+		own := *l.record
+		own.CarriedOut = nil
+		names, err = e.signers(&own)
+		e.signersByKeys[keys] = names
+	}
+	return names, err
+}
+
 func (e *export) transactions() error {
 	return writeTable(e, "transactions", e.v.Head().Transactions, func(take func(transaction) error) error {
 		return e.eachTransaction(func(l *logged) error {
@@ -99,15 +121,14 @@ func (e *export) transactions() error {
 }
 
 func (e *export) transaction(l *logged) (transaction, error) {
-	signers, err := e.signers(l.record)
+	signers, err := e.ownSigners(l)
+	if err == nil && len(l.record.CarriedOut) > 0 {
+		signers, err = e.signers(l.record)
+	}
 	if err != nil {
 		return transaction{}, err
 	}
 	d, o := l.decoded, l.record.Receipt
-	var keys []string
-	for i := range d.Transaction.Signatures {
-		keys = append(keys, d.Transaction.Signatures[i].Key.String())
-	}
 	var done []*tx.Operation // what an approval carried out stands in its place
 	for _, one := range l.done {
 		if !one.CarriesOut {
@@ -117,8 +138,8 @@ func (e *export) transaction(l *logged) (transaction, error) {
 	t := transaction{
 		RegistrationNumber: ordinal(o.Index), Height: ordinal(o.Height), Position: ordinal(o.Position), Time: o.Time, ID: fmt.Sprintf("%x", o.Id),
 		Party: o.Party, Name: e.partyAt(o.Party, o.Height).Name, What: e.inWords(done, o.Party), Reference: o.Reference, Operations: OperationNames(d.Body.Operations),
-		Accepted: o.Reason == tx.Accepted, Reason: o.Reason.String(), Subject: o.Subject, Have: o.Have, Want: o.Want, Keys: strings.Join(keys, "+"),
-		Signers: signers,
+		Accepted: o.Reason == tx.Accepted, Reason: o.Reason.String(), Subject: o.Subject, Have: o.Have, Want: o.Want,
+		Keys: l.keys(), Signers: signers,
 	}
 	if !t.Accepted {
 		t.FailedOperation = new(ordinal(o.Operation))

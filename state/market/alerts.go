@@ -155,15 +155,26 @@ func (d Data) withdrawalAlerts(day tx.Day) (all []tx.Alert) {
 	return all
 }
 
+// tradingDays lists the days that were opened, from one day to another.
+func (d Data) tradingDays(from, until tx.Day) (days []tx.Day) {
+	for key := range d.Scan([]byte{rangeBulletin}, rule.DayKey(nil, rangeBulletin, from)) {
+		opened := tx.Day(rule.Number(append(make([]byte, 4), key...)))
+		if opened > until {
+			break
+		}
+		days = append(days, opened)
+	}
+	return days
+}
+
 // roundAlerts names, for each pair of firms, the day's first trade that reverses an earlier one.
 func (d Data) roundAlerts(day tx.Day) (all []tx.Alert) {
-	var days []tx.Day
-	for key := range d.Scan([]byte{rangeBulletin}, nil) {
-		if opened := tx.Day(rule.Number(append(make([]byte, 4), key...))); opened <= day {
-			days = append(days, opened)
-		}
-	}
 	window := int(min(d.X.WholeOn(parameterAlertRound, day), maxRoundDays))
+	const aYear = 1_00_00 // days are written YYYYMMDD
+	days := d.tradingDays(max(0, day-aYear), day)
+	if len(days) < window {
+		days = d.tradingDays(0, day)
+	}
 	type pair struct{ market, seller, buyer string }
 	sold, named := map[pair]tx.Tonnes{}, map[pair]bool{}
 	for _, on := range days[max(0, len(days)-window):] {
