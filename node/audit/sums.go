@@ -72,14 +72,23 @@ func each[T any](list func(after string) ([]T, int, string, error), take func(*T
 	}
 }
 
+// correctionTotals counts once what the ledger records twice: the reversal of a surrender on behalf, for each party,
+// and the change of a scheduled session, for its seller and for the public.
 func correctionTotals(v *View) ([]CorrectionTotals, error) {
-	all := sums[CorrectionTotals]{}
+	all, reversed := sums[CorrectionTotals]{}, map[string]bool{}
 	list := func(after string) ([]tx.CorrectionRecord, int, string, error) {
 		return v.Corrections(nil, nil, after, pageSize)
 	}
 	err := each(list, func(c *tx.CorrectionRecord) {
 		row := all.row(c.Day.Year(), c.Kind, CorrectionTotals{Year: c.Day.Year(), Kind: c.Kind})
-		row.Count++
+		switch {
+		case c.Kind == "surrender" && reversed[c.Subject], c.Kind == "session" && c.Public:
+		case c.Kind == "surrender":
+			reversed[c.Subject] = true
+			row.Count++
+		default:
+			row.Count++
+		}
 		if c.Public {
 			row.Public++
 		}

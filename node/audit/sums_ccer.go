@@ -89,8 +89,8 @@ func (s ccerSums) addEntry(exchange string, entry []byte) error {
 	}
 	done, err := record.Done(&decoded.Body)
 	for _, d := range done {
-		trade := d.GetRecordCCERTrade()
-		if block := d.GetTradeCCER(); block != nil {
+		trade, block := d.GetRecordCCERTrade(), d.GetTradeCCER()
+		if block != nil {
 			trade = &tx.RecordCCERTrade{Tonnes: block.Tonnes, Price: block.Price}
 		}
 		if trade == nil {

@@ -179,6 +179,34 @@ func playCCERMarket(t *testing.T, version uint32) {
 		[]audit.CorrectionTotals{{Year: 2024, Kind: "deposit", Count: 1}})
 }
 
+func TestCorrectionsWithTwoRecordsCountOnce(t *testing.T) {
+	l := newCCERLedger(t, 3, map[string]string{"engine.day": "ledger", "engine.bidding": "ledger"})
+	report := make([]byte, 32)
+	l.does("verifier", &tx.RecordVerification{Entity: "e0", Year: 2023, Tonnes: 1000, ReportSha256: report})
+	l.does("hubei", &tx.SetObligation{Entity: "e0", Year: 2023, Tonnes: 1000})
+	withProvince := []string{"registry", "registry/2", "hubei", "hubei/2"}
+	l.does("registry", &tx.IssueAllowances{
+		Stage: tx.FinalAllocation, To: "hubei", Beneficiary: "e1", Instrument: "CEA22", Tonnes: 200_000,
+		Document: "A", TableSha256: report,
+	}, withProvince...)
+	l.does("registry", &tx.TransferByLaw{Kind: tx.Release, From: "hubei", To: "e1", Instrument: "CEA22", Tonnes: 200_000, Document: "R"},
+		withProvince...)
+	for _, number := range []string{"S-1", "S-2"} {
+		l.does("e1", &tx.SurrenderOnBehalf{Beneficiary: "e0", Instrument: "CEA22", Tonnes: 200, Year: 2023, Application: number})
+		l.does("hubei", &tx.DecideApplication{
+			Applicant: "e1", Application: number, Approved: true, Kind: tx.OnBehalfApplication, Instrument: "CEA22", Tonnes: 200,
+			Beneficiary: "e0", Year: 2023,
+		})
+		l.does("hubei", &tx.ReverseSurrender{Applicant: "e1", Application: number, Document: number, Reason: "slip"},
+			"hubei", "hubei/2", "e1")
+	}
+	l.does("e1", &tx.MoveHolding{Instrument: "CEA22", Tonnes: 100_000, To: tx.TradingAvailable})
+	l.does("e1", &tx.ApplyBidding{Session: "D", Instrument: "CEA22", Tonnes: 100_000, Mode: tx.UniformPrice})
+	l.does("exchange", &tx.ScheduleBidding{Session: "D", Day: 20240226, From: 13 * 60, Until: 14 * 60})
+	l.does("exchange", &tx.CancelBidding{Session: "D", Document: "C", Reason: "slip"}, "exchange", "exchange/2", "e1")
+	l.want(nil, nil, []audit.CorrectionTotals{{Year: 2024, Kind: "session", Count: 1, Public: 1}, {Year: 2024, Kind: "surrender", Count: 2}})
+}
+
 func TestCorrectionsBeforeAndAfterTheClose(t *testing.T) {
 	l := newCCERLedger(t, 3, map[string]string{"obligation.deadline.2023": "2024-01-02"})
 	report := make([]byte, 32)
