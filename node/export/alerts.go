@@ -68,4 +68,4 @@ func (e *export) noteAlert(a *tx.Alert) {
 	e.except(alerted, a.Day, row.Party, "%s", what)
 }
 
-func (e *export) alerts() error { return writeIfAny(e, "alerts", sliceRows(e.alerted)) }
+func (e *export) alerts() error { return writeTable(e, "alerts", uncounted, sliceRows(e.alerted)) }

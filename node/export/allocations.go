@@ -32,7 +32,7 @@ type allocation struct {
 }
 
 func (e *export) allocations() error {
-	return writeIfAny(e, "allocations", func(take func(allocation) error) error {
+	return writeTable(e, "allocations", uncounted, func(take func(allocation) error) error {
 		return listOf2(e.v.Lots).each(func(l *tx.Lot) error {
 			if l.Stage == tx.StageUnspecified { // from an auction or a carry-over
 				return nil

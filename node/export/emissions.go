@@ -249,7 +249,7 @@ func takeMonth(m *tx.Evidence, take func(evidence) error) error {
 }
 
 func (e *export) verifierValues() error {
-	return writeIfAny(e, "verifier_values", func(take func(verifierValue) error) error {
+	return writeTable(e, "verifier_values", uncounted, func(take func(verifierValue) error) error {
 		return eachYear(e, func(year tx.Year, after string, limit int) ([]tx.VerificationReport, int, string, error) {
 			return e.v.EmissionResults(year, "", "", after, limit)
 		}, func(v *tx.VerificationReport) error {
@@ -307,8 +307,8 @@ func (e *export) enforcement() error {
 		return listOf(e.v.Enforcements).each(func(n *tx.Enforcement) error {
 			d := &n.Decision
 			return take(enforcement{
-				d.Entity, e.partyOn(d.Entity, n.Recorded).Name, ordinal(d.Year), n.Region, d.Document, enumWord(d.Offence, "OFFENCE_"), d.Fine, d.Order,
-				dateOf(d.Due), n.State(), dateOf(n.Closed), fileCell(d.File),
+				d.Entity, e.partyOn(d.Entity, n.Recorded).Name, ordinal(d.Year), n.Region, d.Document,
+				enumWord(d.Offence, "OFFENCE_"), d.Fine, d.Order, dateOf(d.Due), n.State(), dateOf(n.Closed), fileCell(d.File),
 			})
 		})
 	})

@@ -134,7 +134,8 @@ func (e *export) begin() (err error) {
 	if err := e.readParties(); err != nil {
 		return err
 	}
-	if err := e.readHistory(); err != nil || !e.o.Excel {
+	err = e.readHistory()
+	if err != nil || !e.o.Excel {
 		return err
 	}
 	p, err := e.create(workbookName)

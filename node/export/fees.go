@@ -30,7 +30,9 @@ type fee struct {
 }
 
 func (e *export) fees() error {
-	return writeList(e, "fees", listOf2(e.v.Fees), func(s *tx.FeeStatement) fee {
-		return fee{s.Month, s.Party, s.Market, s.Payee, s.Trades, s.Bought, s.Sold, s.VatRate, s.Net, s.Vat, s.Gross}
+	return writeTable(e, "fees", uncounted, func(take func(fee) error) error {
+		return listOf2(e.v.Fees).each(func(s *tx.FeeStatement) error {
+			return take(fee{s.Month, s.Party, s.Market, s.Payee, s.Trades, s.Bought, s.Sold, s.VatRate, s.Net, s.Vat, s.Gross})
+		})
 	})
 }

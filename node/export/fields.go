@@ -30,18 +30,21 @@ func jsonObject(message reflect.Value) map[string]any {
 		} else if field.Type == reflect.TypeFor[tx.Tonnes]() && !strings.Contains(name, "tonnes") {
 			name += "_tonnes"
 		}
-		if v := jsonValue(value); v != nil {
+		v := jsonValue(value)
+		if v != nil {
 			object[name] = v
 		}
 	}
 	// Show the messages that are stored as bytes. Bytes that are no valid message stay hexadecimal.
 	switch m := message.Interface().(type) {
 	case tx.SignedOrder:
-		if body, ok := m.Read(); ok {
+		body, ok := m.Read()
+		if ok {
 			object["body"] = jsonObject(reflect.ValueOf(body))
 		}
 	case tx.BringForwardPage:
-		if page, ok := tx.DecodeOpeningPage(m.Page); ok {
+		page, ok := tx.DecodeOpeningPage(m.Page)
+		if ok {
 			object["page"] = jsonObject(reflect.ValueOf(*page))
 		}
 	}
@@ -112,7 +115,8 @@ func firstField[T comparable](message reflect.Value, names ...string) (found *T)
 
 // firstText is firstField for a text, which is empty if there is none.
 func firstText(message reflect.Value, names ...string) string {
-	if text := firstField[string](message, names...); text != nil {
+	text := firstField[string](message, names...)
+	if text != nil {
 		return *text
 	}
 	return ""

@@ -44,7 +44,8 @@ func (e *export) readHistory() error {
 }
 
 func (e *export) noteOperation(r *tx.Receipt, o *tx.Operation) error {
-	if reference := o.OrderReference(); reference != nil && r.Time == e.history.lastChange {
+	reference := o.OrderReference()
+	if reference != nil && r.Time == e.history.lastChange {
 		e.history.placed[tx.OrderName{Party: r.Party, Reference: *reference}] = r.Height
 	}
 	switch o := messageOf(o).Addr().Interface().(type) {
@@ -83,7 +84,8 @@ func (e *export) noteChange(r *tx.Receipt, id string) error {
 func (e *export) partyWhen(id string, later func(*change) bool) party {
 	then := func(id string) party {
 		changes := e.history.changes[id]
-		if i := sort.Search(len(changes), func(i int) bool { return later(&changes[i]) }); i < len(changes) {
+		i := sort.Search(len(changes), func(i int) bool { return later(&changes[i]) })
+		if i < len(changes) {
 			return changes[i].before
 		}
 		return e.named[id]

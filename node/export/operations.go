@@ -35,7 +35,7 @@ type operation struct {
 	Counterparty string   `parquet:"counterparty,dict"`
 	Year         *ordinal `parquet:"year,optional"`
 	Instrument   string   `parquet:"instrument,dict"`
-	// Tonnes and Yuan are empty unless the operation was carried out, so that a sum counts nothing else.
+	// Tonnes and Yuan are empty in a rejected transaction and in the refusal of an application, so that a sum omits them.
 	Tonnes    *tx.Tonnes `parquet:"tonnes,optional"`
 	Yuan      *tx.Fen    `parquet:"yuan,decimal(2:18)"`
 	Price     *tx.Fen    `parquet:"price_yuan,decimal(2:18)"`
@@ -63,7 +63,8 @@ func (e *export) operationsOf(t *logged, take func(operation) error) error {
 	for _, done := range t.done {
 		if done.CarriesOut {
 			record.CarriedOut, carried = carried[:1], carried[1:]
-			if signers, err = e.signers(&record); err != nil {
+			signers, err = e.signers(&record)
+			if err != nil {
 				return err
 			}
 		} else if !strings.Contains(done.Number, ".") {
@@ -89,10 +90,12 @@ func operationRow(r *tx.Receipt, done tx.Done, signers string) (row operation, e
 		Price: firstField[tx.Fen](m, "Price", "LimitPrice", "Reserve"), Document: firstText(m, "Document"), Signers: signers,
 	}
 	row.Subject, row.Counterparty = concerned(done.Operation, r.Party)
-	if year := firstField[tx.Year](m, "Year"); year != nil && *year != 0 {
+	year := firstField[tx.Year](m, "Year")
+	if year != nil && *year != 0 {
 		row.Year = new(ordinal(*year))
 	}
-	if row.Accepted {
+	decision := done.GetDecideApplication()
+	if row.Accepted && (decision == nil || decision.Approved) {
 		row.Tonnes = firstField[tx.Tonnes](m, "Tonnes", "Quantity")
 		row.Yuan = firstField[tx.Fen](m, "Amount", "Money", "Fine")
 	}
@@ -109,7 +112,8 @@ func operationRow(r *tx.Receipt, done tx.Done, signers string) (row operation, e
 func contentOf(o *tx.Operation) reflect.Value {
 	m := messageOf(o)
 	for _, field := range m.Fields() {
-		if order, signed := field.Interface().(tx.SignedOrder); signed {
+		order, signed := field.Interface().(tx.SignedOrder)
+		if signed {
 			body, _ := order.Read()
 			return reflect.ValueOf(body)
 		}

@@ -223,6 +223,18 @@ func TestReplacedStatementStaysVisible(t *testing.T) {
 		"stated total differs|tradable CEA22: stated 1,001, ledger 1,000")
 }
 
+// Queries name these tables, and fail if a file is absent.
+func TestTablesWithoutRowsHaveFiles(t *testing.T) {
+	m, _ := clockMarket(t)
+	dir := m.exported()
+	for _, table := range []string{"reconciliations", "alerts", "fees", "verifier_values"} {
+		wantRows(t, dir, table, "party")
+		if rows := readParquet[struct{}](t, dir, table); len(rows) != 0 {
+			t.Errorf("%s has %d rows", table, len(rows))
+		}
+	}
+}
+
 func TestCorrectionsHaveNumbersAndSigners(t *testing.T) {
 	m, _ := clockMarket(t)
 	m.does("bank", &tx.CorrectPayment{Original: "money", Party: "-e1", Recorded: 10_000_000, Amount: 1_000_050, Document: "V", Reason: "typo"})

@@ -75,7 +75,7 @@ type signingKey struct {
 }
 
 func (e *export) keys() error {
-	return writeIfAny(e, "keys", func(take func(signingKey) error) error {
+	return writeTable(e, "keys", uncounted, func(take func(signingKey) error) error {
 		return e.eachParty(func(p *tx.Party) error {
 			for _, k := range p.Keys {
 				err := take(signingKey{k.Key.String(), p.Id, k.Person, ordinal(k.AddedHeight), ordinal(k.RevokedHeight)})

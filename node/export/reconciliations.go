@@ -77,7 +77,7 @@ func (e *export) reconciliations() error {
 			}
 		}
 	}
-	return writeIfAny(e, "reconciliations", sliceRows(rows))
+	return writeTable(e, "reconciliations", uncounted, sliceRows(rows))
 }
 
 func (r *reconciliation) difference() string {

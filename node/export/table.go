@@ -12,7 +12,7 @@ const (
 	pageRows = 1 << 10
 )
 
-// uncounted stands for the size of a table that is too costly to count first.
+// uncounted stands for the size of a table that is not counted first.
 const uncounted = math.MaxUint64
 
 // table writes rows into every format that is asked for.
@@ -46,7 +46,11 @@ func writeTable[R row](e *export, name string, of uint64, produce func(take func
 // writeIfAny counts a table's rows first, because the ledger keeps no count of them. It writes no empty table.
 func writeIfAny[R row](e *export, name string, produce func(take func(R) error) error) error {
 	var rows uint64
-	if err := produce(func(R) error { rows++; return e.ctx.Err() }); err != nil || rows == 0 {
+	err := produce(func(R) error {
+		rows++
+		return e.ctx.Err()
+	})
+	if err != nil || rows == 0 {
 		return err
 	}
 	return writeTable(e, name, rows, produce)

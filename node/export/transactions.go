@@ -136,8 +136,9 @@ func (e *export) transaction(l *logged) (transaction, error) {
 		}
 	}
 	t := transaction{
-		RegistrationNumber: ordinal(o.Index), Height: ordinal(o.Height), Position: ordinal(o.Position), Time: o.Time, ID: fmt.Sprintf("%x", o.Id),
-		Party: o.Party, Name: e.partyAt(o.Party, o.Height).Name, What: e.inWords(done, o.Party), Reference: o.Reference, Operations: OperationNames(d.Body.Operations),
+		RegistrationNumber: ordinal(o.Index), Height: ordinal(o.Height), Position: ordinal(o.Position), Time: o.Time,
+		ID: fmt.Sprintf("%x", o.Id), Party: o.Party, Name: e.partyAt(o.Party, o.Height).Name,
+		What: e.inWords(done, o.Party), Reference: o.Reference, Operations: OperationNames(d.Body.Operations),
 		Accepted: o.Reason == tx.Accepted, Reason: o.Reason.String(), Subject: o.Subject, Have: o.Have, Want: o.Want,
 		Keys: l.keys(), Signers: signers,
 	}
