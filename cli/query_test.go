@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/localnet"
 	"carbonledger/internal/longtest"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -123,6 +124,20 @@ func TestQueryTransactionNamesSigners(t *testing.T) {
 		if len(got) != 2 || !strings.HasPrefix(got[0], "entity-1/") || !strings.HasPrefix(got[1], second) {
 			t.Errorf("%s reads the signers %q", reader, got)
 		}
+	}
+
+	byProvince := signs("region", "policy", "set", "DecideApplication", "--persons", "2",
+		"--cosign", key("region-2"), "--cosign", key("entity-1"))
+	if got := signers("region", byProvince).Signers; !strings.HasPrefix(got[len(got)-1], "entity-1/") {
+		t.Errorf("a province reads the signers %q", got)
+	}
+	listers := map[string]bool{}
+	_, err := s.Reads(20000101, 20991231, "", func(r api.Read) bool {
+		listers[r.Reader] = listers[r.Reader] || r.Method == "ListParties"
+		return true
+	})
+	if err != nil || !listers["auditor"] || listers["entity-1"] {
+		t.Errorf("accounts were listed by %v (%v), but a company cannot see the keys of others", listers, err)
 	}
 
 	prepared := signs("bank", "deposit", "--to", "entity-1", "--yuan", "3", "--prepare")

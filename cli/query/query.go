@@ -391,7 +391,7 @@ func (q *querying) transaction() *cobra.Command {
 			}
 		}
 		receipt.AddTransaction(&r, d, sentence.Figures)
-		if err := addSigners(ctx, c, &r, d); err != nil { // the transaction is worth showing without names
+		if err := addSigners(ctx, q.g, c, &r, d); err != nil { // the transaction is worth showing without names
 			r.Add("signers_not_read", err.Error())
 		}
 		r.Add("receipt", outcome.Record(&got.Receipt))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"carbonledger/cli/access"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/output"
 	"carbonledger/internal/movement"
@@ -13,7 +14,7 @@ import (
 
 // addSigners names the party and person of each key that signed a transaction, and of each that has signed what it
 // approves. A key stays a key if the reader may not see its account's persons.
-func addSigners(ctx context.Context, c *api.Client, r *output.Record, d *tx.Decoded) error {
+func addSigners(ctx context.Context, g *access.Flags, c *api.Client, r *output.Record, d *tx.Decoded) error {
 	var own []tx.PublicKey
 	for i := range d.Transaction.Signatures {
 		own = append(own, d.Transaction.Signatures[i].Key)
@@ -22,7 +23,7 @@ func addSigners(ctx context.Context, c *api.Client, r *output.Record, d *tx.Deco
 	if err != nil {
 		return err
 	}
-	holders, err := holdersOf(ctx, c, d.Body.Party, slices.Concat(own, prepared))
+	holders, err := holdersOf(ctx, g, c, d.Body.Party, slices.Concat(own, prepared))
 	if err != nil {
 		return err
 	}
@@ -54,23 +55,43 @@ func preparedKeys(ctx context.Context, c *api.Client, body *tx.Body) (keys []tx.
 // keyHolders has the holders of keys, by a key's text.
 type keyHolders map[string]tx.Signatory
 
-// holdersOf reads the sender's account, and the other accounts only if another party signed.
-func holdersOf(ctx context.Context, c *api.Client, sender string, keys []tx.PublicKey) (keyHolders, error) {
+// holdersOf reads the sender's account. If another party signed, it reads the accounts whose keys the reader may see.
+func holdersOf(ctx context.Context, g *access.Flags, c *api.Client, sender string, keys []tx.PublicKey) (keyHolders, error) {
 	holders := keyHolders{}
 	got, err := c.GetParty(ctx, &api.GetPartyRequest{Id: sender})
 	if err != nil {
 		return nil, err
 	}
 	holders.add(got.Party)
+	if holders.know(keys) {
+		return holders, nil
+	}
+	region := ""
+	if !g.OnCopy() {
+		got, err = c.GetParty(ctx, &api.GetPartyRequest{Id: g.Party})
+		if err != nil {
+			return nil, err
+		}
+		holders.add(got.Party)
+		if got.Party.Role == tx.RegionDepartment {
+			region = g.Party
+		} else if !slices.Contains([]tx.Role{tx.Registry, tx.Ministry, tx.Auditor}, got.Party.Role) {
+			return holders, nil
+		}
+	}
 	err = paging.Each(func(cursor string) (api.Page, error) {
-		if !slices.ContainsFunc(keys, func(k tx.PublicKey) bool { return holders[k.String()].Party == "" }) {
+		if holders.know(keys) {
 			return api.Page{}, paging.ErrSkipRest
 		}
-		out, err := c.ListParties(ctx, &api.ListPartiesRequest{Cursor: cursor})
+		out, err := c.ListParties(ctx, &api.ListPartiesRequest{Region: region, Cursor: cursor})
 		holders.add(out.GetParties()...)
 		return out.GetPage(), err
 	})
 	return holders, err
+}
+
+func (h keyHolders) know(keys []tx.PublicKey) bool {
+	return !slices.ContainsFunc(keys, func(k tx.PublicKey) bool { return h[k.String()].Party == "" })
 }
 
 func (h keyHolders) add(parties ...tx.Party) {
