@@ -8,17 +8,20 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/localnet"
 	"carbonledger/cli/terminal"
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
@@ -160,6 +163,10 @@ func TestServedCopyAnswersLikeTheLedger(t *testing.T) {
 
 	contains(t, c.ask("query movements entity-1"), "CEA22")
 	contains(t, openDesk(t, c.with()...).crawl()["firms/entity-1"], "CEA22")
+
+	for _, list := range []string{"trades", "alerts"} {
+		contains(t, clitest.Run(c.with("query", list, "2024-06-03")...).Err, "audited copy, which ends at")
+	}
 
 	clitest.MustFail(t, exit.BadUsage, "has no read log", c.with("reads")...)
 	clitest.MustFail(t, exit.BadUsage, "has no validators", c.with("status")...)
@@ -340,12 +347,71 @@ func TestServedBackupHasTheEvidence(t *testing.T) {
 	}
 	_, suggested, _ := strings.Cut(clitest.Run(c.with("emission", "evidence", "entity-1", "2025", "--values")...).Err, "  carbonledger ")
 	contains(t, clitest.MustRun(t, append(strings.Fields(suggested), "--json", "--out", t.TempDir())...), `"verified":2`)
-	must(t, os.Remove(filepath.Join(r.dest, "documents/uploads/entity-1", hash(string(evidence)))))
+
+	compare := []string{"audit", r.dest, "--genesis", r.Genesis, "--files", r.dest}
+	contains(t, clitest.MustRun(t, append(compare, "--json")...), `"files_verdict":"passed"`, `"files_equal":2,`)
+	clitest.MustFail(t, exit.BadUsage, "run it as a separate audit", append(compare, "--follow", "1s", "--dir", t.TempDir())...)
+	other := clitest.NewSolo(t)
+	other.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	clitest.MustFail(t, exit.Failed, "another network", "audit", other.Publish(), "--genesis", other.Genesis, "--files", r.dest)
+	stored := filepath.Join(r.dest, "documents/uploads/entity-1", hash(string(evidence)))
+	must(t, os.Remove(stored))
+	must(t, os.WriteFile(stored, make([]byte, len(evidence)), 0o600))
+	clitest.MustFail(t, exit.Failed, "no good copy of 1 named files", compare...)
+	must(t, os.Remove(stored))
+	clitest.MustFail(t, exit.Failed, "no good copy of 1 named files", compare...)
+	listed := clitest.Run(c.with("documents", "list", "--entity", "entity-1", "--year", "2025")...)
+	contains(t, listed.Out+listed.Err, "IN_BACKUP", "not in backup  1", "does not check the files' contents")
 	_, files := desk.get("files/firms/entity-1/2025")
 	contains(t, files, "Not in the backup")
 
 	_, files = openDesk(t, serveAudited(t, r.Solo, r.Publish()).with()...).get("files/firms/entity-1/2025")
 	contains(t, files, "The files are at the document service")
+}
+
+func TestServedCopyCleansUpAfterHangUp(t *testing.T) {
+	longtest.Slow(t)
+	if runtime.GOOS == "windows" {
+		t.Skip("there is no SIGHUP")
+	}
+	s, temporary := clitest.NewSolo(t), t.TempDir()
+	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	log := s.Publish()
+	t.Setenv("TMPDIR", temporary)
+	caught := make(chan os.Signal, 1)
+	signal.Notify(caught, syscall.SIGHUP) // it ends neither the test, nor is it ignored as under nohup
+	defer signal.Stop(caught)
+	c := serveAudited(t, s, log)
+	self, err := os.FindProcess(os.Getpid())
+	must(t, err)
+	must(t, self.Signal(syscall.SIGHUP))
+	awaited(t, "the files to be removed", func() bool {
+		ledgers, _ := filepath.Glob(filepath.Join(temporary, "carbonledger-audit-*"))
+		return len(ledgers)+len(filesIn(t, c.dir)) == 0
+	})
+}
+
+func TestAuditorsDeskShowsAReversal(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	s := clitest.NewSolo(t, "--parameter", "one.person=on")
+	does := func(party, line string, more ...string) { s.Does(party, append(strings.Fields(line), more...)...) }
+	report, province := clitest.TextFile(t, "report"), "--cosign="+localnet.PartyKeyPath(s.Dir, "region")
+	does("verifier", "verification record --entity entity-1 --year 2023 --tonnes 10 --report", report)
+	does("region", "obligation set --entity entity-1 --year 2023 --tonnes 10")
+	does("registry", "issue --stage final --to region --beneficiary entity-1 --instrument CEA22 --tonnes 10 --document A",
+		"--table", report, province)
+	does("registry", "transfer-by-law --kind release --from region --to entity-1 --instrument CEA22 --tonnes 10 --document R", province)
+	does("entity-1", "surrender --instrument CEA22 --tonnes 10 --year 2023 --application S-1")
+	does("region", "application decide entity-1/S-1 --approve")
+	does("region", "application reverse S-1 --applicant entity-1 --document RV-1 --reason slip",
+		"--cosign", localnet.PartyKeyPath(s.Dir, "entity-1"))
+	for _, args := range [][]string{s.As("auditor", "--pending", t.TempDir()), serveAudited(t, s, s.Publish()).with()} {
+		desk := openDesk(t, args...)
+		_, company := desk.get("firms/entity-1")
+		_, corrections := desk.get(regexp.MustCompile(`corrections\?subject=[^"]+`).FindString(company))
+		contains(t, corrections, "Corrections made", "RV-1")
+	}
 }
 
 func TestPastHoldingsOfCCER(t *testing.T) {

@@ -30,7 +30,8 @@ func (g *Flags) NotOnCopy(lacks string) error {
 // useCopy makes a client read the copy, and say once where that ends.
 func (g *Flags) useCopy(cmd *cobra.Command, c *api.ClientConfig) (err error) {
 	c.OnCopy = func(end string) {
-		if _, said := g.warned.LoadOrStore(CopyTokenFlag, true); !said {
+		_, said := g.warned.LoadOrStore(CopyTokenFlag, true)
+		if !said {
 			cmd.PrintErrf("carbonledger: note: this is an audited copy, which ends at %s\n", terminal.Visible(end))
 		}
 	}

@@ -73,12 +73,13 @@ opening position for another ledger; no trading day may be open and no applicati
 DIR/notices, DIR/penalties and DIR/methodologies. It fails if one differs, and lists those
 that are missing on either side. --files URL downloads and hashes them from a document
 service. It fails if one is changed or lost, or if the service cannot rule that out. Files
-that were never uploaded are only listed. --export adds the result as the table "files".
+that were never uploaded are only listed. --files BACKUP checks those of a registry backup
+in the same way. --export adds the result as the table "files".
 
 --serve DIR answers every query from the audited state, after the audit has passed and until
 Ctrl-C. It is read-only, listens on loopback, and needs no validator or key. Commands and the
 desk reach it with --config DIR/carbonledger.toml, and read as an auditor. If the log is a
-registry backup, its evidence files are served too.
+registry backup, its evidence files are served too; only --files checks them all.
 
 --report writes a report in Chinese and English (.html), or as JSON or text (.json, .txt).
 The file is replaced after every round of --follow. If the audit finds a difference, the
@@ -135,7 +136,7 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	if err != nil {
 		return err
 	}
-	if err := a.files.connect(cmd, g, &a.Source); err != nil {
+	if err := a.files.connect(cmd, g, &a.Source, f.Hash); err != nil {
 		return err
 	}
 	defer a.files.index.remove()

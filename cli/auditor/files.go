@@ -22,14 +22,14 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// evidenceFiles compares the files of a directory or a document service with the hashes in the audited log.
+// evidenceFiles compares the files of a directory, a backup or a document service with the hashes in the audited log.
 type evidenceFiles struct {
 	source string
 	only   fileSelection
-	// service and restored are nil if source is a directory.
-	service  *documents.Client
-	restored *restoredArea
-	index    fileIndex
+	// service and backup are nil if source is a directory.
+	service *documents.Client
+	backup  *backupArea
+	index   fileIndex
 	// dirs are the directory's folders, with their paths.
 	dirs map[fileref.Folder][]string
 	// found is nil until the log's files are listed.
@@ -65,14 +65,15 @@ func (s fileSelection) single() fileref.Folder {
 }
 
 func (e *evidenceFiles) flags(f *pflag.FlagSet) {
-	f.StringVar(&e.source, "files", "", "compare the files in `DIR`, or at the URL of a document service, with their hashes on the ledger")
+	f.StringVar(&e.source, "files", "",
+		"compare the files in `DIR`, in a registry backup or at the URL of a document service with their hashes on the ledger")
 	f.StringVar(&e.only.entity, "files-entity", "", "restrict --files to the opening and the data years of the company with this `ID`")
 	f.Var(amount.YearFlag(&e.only.year), "files-year", "restrict --files to this data year")
 	f.Var(amount.ProjectFlag(&e.only.project), "files-project", "restrict --files to this CCER project")
 }
 
 // directory reports whether the source knows nothing about uploads.
-func (e *evidenceFiles) directory() bool { return e.service == nil && e.restored == nil }
+func (e *evidenceFiles) directory() bool { return e.service == nil && e.backup == nil }
 
 func (e *evidenceFiles) remote() bool { return strings.Contains(e.source, "://") }
 
@@ -88,18 +89,22 @@ func (e *evidenceFiles) check(follows bool) error {
 		return nil
 	}
 	if info, err := os.Stat(e.source); err != nil || !info.IsDir() {
-		return exit.Usage(fmt.Errorf("--files %s: name a directory that holds COMPANY/YEAR/FILE, or the URL of a document service", e.source))
+		return exit.Usage(fmt.Errorf("--files %s: name a directory that holds COMPANY/YEAR/FILE, a registry backup, "+
+			"or the URL of a document service", e.source))
 	}
 	return nil
 }
 
 // connect prepares the client before the audit begins, so that a passphrase or a usage error does not come at its end.
-func (e *evidenceFiles) connect(cmd *cobra.Command, g *access.Flags, from *Source) error {
-	if !e.remote() {
+func (e *evidenceFiles) connect(cmd *cobra.Command, g *access.Flags, from *Source, network tx.Domain) error {
+	if e.source == "" {
 		return nil
 	}
+	err := e.useBackup(cmd, g, network)
+	if err != nil || e.backup != nil || !e.remote() {
+		return err
+	}
 	public := e.only.project != 0
-	var err error
 	if e.service, err = documents.Dial(g, "--files", strings.Split(e.source, ","), !public); err != nil || public {
 		return err
 	}

@@ -2,12 +2,18 @@ package auditor
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"log/slog"
 	"path/filepath"
 	"time"
 
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
 	stored "carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/compare"
@@ -22,17 +28,19 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// restoredArea is what the document service would have after it has filled an empty store from a backup.
-type restoredArea struct {
+// backupArea is the uploads or the inbox of a registry backup.
+type backupArea struct {
 	*stored.Area
+	root store.Backend
+	// stores is what the document service would have after it has filled an empty store; nil if nothing was restored.
 	stores *store.Set
 	// count is the number of restored objects, and failure the first fault in the files of the backup.
 	count   int
 	failure error
 }
 
-func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *store.Set) (a *restoredArea, err error) {
-	a = &restoredArea{stores: to}
+func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *store.Set) (a *backupArea, err error) {
+	a = &backupArea{stores: to}
 	if a.Area, err = stored.ReadArea(ctx, b.Root, name); err != nil {
 		return nil, err
 	}
@@ -55,7 +63,7 @@ func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *
 
 // checkRequests fails for an open request whose transactions the backup lacks. The inventory does not list those that
 // the service lost before they were copied.
-func (a *restoredArea) checkRequests(ctx context.Context, b *privatebackup.Backup, v *audit.View) error {
+func (a *backupArea) checkRequests(ctx context.Context, b *privatebackup.Backup, v *audit.View) error {
 	return service.EachOpen(ctx, a.stores, func(id, bodies string, last tx.ID) error {
 		if _, decided, err := v.Receipt(last); err != nil || decided || a.stores.Has(ctx, bodies) {
 			return err
@@ -67,7 +75,49 @@ func (a *restoredArea) checkRequests(ctx context.Context, b *privatebackup.Backu
 	})
 }
 
-// absentStates are those of a file for which the inventory has an entry, and the restored store no copy.
+// useBackup prepares the comparison if the source is a registry backup.
+func (e *evidenceFiles) useBackup(cmd *cobra.Command, g *access.Flags, network tx.Domain) error {
+	ctx := cmd.Context()
+	b, _, err := privatebackup.Find(ctx, g, e.source)
+	switch {
+	case errors.Is(err, privatebackup.ErrNotFound):
+		return nil
+	case err != nil:
+		return fmt.Errorf("--files: %w", err)
+	case cmd.Flags().Changed("follow"):
+		return exit.Usage(errors.New("--files would read the whole backup in each round of --follow: run it as a separate audit"))
+	}
+	if err := b.Check(ctx, network); err != nil {
+		return fmt.Errorf("--files: %w", err)
+	}
+	area, err := stored.ReadArea(ctx, b.Root, stored.Uploads)
+	if err != nil {
+		return fmt.Errorf("--files: %w", err)
+	}
+	e.backup, e.index = &backupArea{Area: area, root: b.Root}, fileIndex{lateFrom: area.LogSize, late: map[string]bool{}}
+	return nil
+}
+
+// hasIntact reports whether the area has a file with the hash that the ledger names.
+func (a *backupArea) hasIntact(ctx context.Context, file fileref.Ref) (bool, error) {
+	if a.stores != nil {
+		return a.stores.Has(ctx, uploadKey(file)), nil // restoring has hashed it
+	}
+	content, err := a.root.Open(ctx, keyInBackup(file), 0)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	defer content.Close()
+	sum := sha256.New()
+	_, err = io.Copy(sum, content)
+	return hex.EncodeToString(sum.Sum(nil)) == file.SHA256, err
+}
+
+func uploadKey(f fileref.Ref) string { return stored.Uploads + "/" + f.Sender + "/" + f.SHA256 }
+
+// absentStates are those of a file for which the inventory has an entry, and the area no good copy.
 var absentStates = map[string]fileState{
 	"": fileLost, documents.Missing: fileLost, documents.Unchecked: fileNotChecked, documents.WrittenOff: fileWrittenOff,
 }
@@ -76,11 +126,16 @@ var absentStates = map[string]fileState{
 func (e *evidenceFiles) lookUp(ctx context.Context, _ fileref.Folder, filed []compare.File) (map[string]fileState, error) {
 	states := map[string]fileState{}
 	for _, file := range filed {
-		key := stored.Uploads + "/" + file.Sender + "/" + file.SHA256
-		entry, listed := e.restored.Entries[key]
-		switch old, seen := states[file.SHA256]; {
-		case old == fileEqual:
-		case e.restored.stores.Has(ctx, key):
+		old, seen := states[file.SHA256]
+		if old == fileEqual {
+			continue
+		}
+		entry, listed := e.backup.Entries[uploadKey(file.Ref)]
+		intact, err := e.backup.hasIntact(ctx, file.Ref)
+		switch {
+		case err != nil:
+			return nil, err
+		case intact:
 			states[file.SHA256] = fileEqual
 			e.found.equal++
 		case listed && old != fileLost:
@@ -117,7 +172,7 @@ func RestoreDocuments(cmd *cobra.Command, b *privatebackup.Backup, dir string, v
 	if err != nil {
 		return err
 	}
-	e := &evidenceFiles{restored: files, index: fileIndex{lateFrom: files.LogSize, late: map[string]bool{}}}
+	e := &evidenceFiles{backup: files, index: fileIndex{lateFrom: files.LogSize, late: map[string]bool{}}}
 	defer e.index.remove()
 	e.failure = e.compare(cmd, v)
 	if files.Damage != nil && inbox.Damage != nil && len(files.Entries)+len(inbox.Entries) == 0 { // it copies no service

@@ -61,7 +61,7 @@ func (e *evidenceFiles) compare(cmd *cobra.Command, v *audit.View) error {
 	examine := e.download
 	if e.directory() {
 		e.dirs, examine = e.layout(), e.read
-	} else if e.restored != nil {
+	} else if e.backup != nil {
 		examine = e.lookUp
 	}
 	folders := e.folders()
@@ -75,7 +75,8 @@ func (e *evidenceFiles) compare(cmd *cobra.Command, v *audit.View) error {
 		if err != nil {
 			return err
 		}
-		if _, year := folder.Firm(); len(filed) == 0 && year != 0 && !enrolled(v, folder) {
+		_, year := folder.Firm()
+		if len(filed) == 0 && year != 0 && !enrolled(v, folder) {
 			return fmt.Errorf("--files has %s, but no such company is enrolled for that year: name the directory by the account id", folder)
 		}
 		states, err := examine(cmd.Context(), folder, filed)
@@ -135,9 +136,9 @@ func (e *evidenceFiles) conclude() error {
 	switch f, damaged := e.found, e.found.damaged(); {
 	case len(damaged) > 0 && e.directory():
 		return errors.New(damaged[0])
-	case len(damaged) > 0 && e.restored != nil:
+	case len(damaged) > 0 && e.backup != nil:
 		return fmt.Errorf("the backup has no good copy of %d named files, such as %s", len(damaged), damaged[0])
-	case f.count[fileNotChecked] > 0 && e.restored != nil:
+	case f.count[fileNotChecked] > 0 && e.backup != nil:
 		return fmt.Errorf("the backup lacks %d named files, and does not know whether they were uploaded, such as %s: "+
 			"check that it copies the document service", f.count[fileNotChecked], f.lines[fileNotChecked][0])
 	case len(damaged) > 0:
@@ -156,7 +157,7 @@ func (e *evidenceFiles) conclude() error {
 // verdict is "passed" only if no file that may exist was left unseen.
 func (e *evidenceFiles) verdict() string {
 	switch f := e.found; {
-	case f != nil && len(f.damaged()) > 0, e.restored != nil && e.restored.failure != nil:
+	case f != nil && len(f.damaged()) > 0, e.backup != nil && e.backup.failure != nil:
 		return "failed"
 	case e.failure != nil, f.count[fileNotSupplied]+f.count[fileWithheld]+f.count[fileWrittenOff] > 0,
 		e.directory() && f.count[fileSuperseded] > 0:

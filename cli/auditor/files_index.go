@@ -94,7 +94,8 @@ func (x *fileIndex) read(folder fileref.Folder) (all []compare.File, err error) 
 	newest := map[fileref.Ref]indexLine{}
 	for lines, n := json.NewDecoder(f), 1; ; n++ {
 		var line indexLine
-		if err := lines.Decode(&line); errors.Is(err, io.EOF) {
+		err := lines.Decode(&line)
+		if errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
 			return nil, err

@@ -8,7 +8,9 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/signal"
 	"path/filepath"
+	"syscall"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
@@ -40,7 +42,8 @@ func (a *auditing) checkServe() error {
 		return fmt.Errorf("--serve: %w", err)
 	}
 	for _, name := range []string{servedConfig, servedToken} {
-		if _, err := os.Lstat(filepath.Join(a.serve, name)); err == nil {
+		_, err := os.Lstat(filepath.Join(a.serve, name))
+		if err == nil {
 			return exit.Usage(fmt.Errorf("--serve %s: it has a file %s already: give another directory, "+
 				"or empty this one if the audit that served from it was killed", a.serve, name))
 		}
@@ -50,8 +53,14 @@ func (a *auditing) checkServe() error {
 
 // auditAndServe serves the audited ledger until the command is stopped. sources are the arguments that name the logs.
 func (a *auditing) auditAndServe(cmd *cobra.Command, g *access.Flags, sources []string, logs []audit.Log, o audit.Options) (err error) {
+	if !signal.Ignored(syscall.SIGHUP) { // clean up if the terminal closes, but keep serving under nohup
+		ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGHUP)
+		defer cancel()
+		cmd.SetContext(ctx)
+	}
 	if o.Dir == "" {
-		if o.Dir, err = os.MkdirTemp("", "carbonledger-audit-"); err != nil {
+		o.Dir, err = os.MkdirTemp("", "carbonledger-audit-")
+		if err != nil {
 			return err
 		}
 		defer func() {
@@ -105,7 +114,8 @@ func (a *auditing) serveCopy(cmd *cobra.Command, c api.Copy, files *servedFiles)
 func (a *auditing) announce(ctx context.Context, cmd *cobra.Command, token, address, url string) error {
 	settings := map[string]string{"api": address, "documents": url + servedFilesPath, access.CopyTokenFlag: servedToken}
 	for _, name := range []string{"genesis", "policy", "refounding"} {
-		if file := cmd.Flag(name).Value.String(); file != "" {
+		file := cmd.Flag(name).Value.String()
+		if file != "" {
 			absolute, err := filepath.Abs(file)
 			if err != nil {
 				return err

@@ -13,7 +13,6 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/internal/documents"
-	stored "carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/internal/backuplayout"
@@ -38,7 +37,8 @@ type servedFiles struct {
 
 func newServedFiles(ctx context.Context, g *access.Flags, sources []string, view func() (*audit.View, error)) *servedFiles {
 	for _, source := range sources {
-		if b, _, err := privatebackup.Find(ctx, g, source); err == nil {
+		b, _, err := privatebackup.Find(ctx, g, source)
+		if err == nil {
 			return &servedFiles{backup: b.Root, view: view}
 		}
 	}
@@ -116,9 +116,7 @@ func (s *servedFiles) files(ctx context.Context, folder fileref.Folder) ([]docum
 	return all, err
 }
 
-func keyInBackup(f fileref.Ref) string {
-	return path.Join(backuplayout.Documents, stored.Uploads, f.Sender, f.SHA256)
-}
+func keyInBackup(f fileref.Ref) string { return path.Join(backuplayout.Documents, uploadKey(f)) }
 
 func (s *servedFiles) list(w http.ResponseWriter, r *http.Request, folder fileref.Folder) error {
 	all, err := s.files(r.Context(), folder)

@@ -76,8 +76,9 @@ func Named(sender string, operation *tx.Operation, counters Counters) []Ref {
 	}
 	l, message := list{sender: sender}, reflect.ValueOf(operation.Operation).Elem().Field(0).Interface()
 	counters.open(operation)
-	if o := operation.GetOpenAccount(); o != nil {
-		l.add(Account(o.Id), "opening/"+o.Document, o.Files...)
+	opening := operation.GetOpenAccount()
+	if opening != nil {
+		l.add(Account(opening.Id), "opening/"+opening.Document, opening.Files...)
 	}
 	l.emission(message)
 	l.public(message, counters)

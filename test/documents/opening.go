@@ -65,7 +65,8 @@ func (s *site) auditOpenings() {
 	}
 	process.Until(s.T, "the log has the openings", func() error {
 		s.Audit(s.Validators, "--save", copied).Must()
-		if r := audit("auditor", "farm", s.url()); r.Code != 0 {
+		r := audit("auditor", "farm", s.url())
+		if r.Code != 0 {
 			return errors.New(r.Stderr)
 		}
 		return nil

@@ -11,7 +11,9 @@ import (
 var copyReader = tx.Party{Id: "(auditor)", Role: tx.Auditor}
 
 // copySections are the first parts of the paths of the screens that need no account, key or validator.
-var copySections = []string{"firms", "accounts", "emissions", "bidding", "ccer", "parameters", "notices", "files", "file", "proof"}
+var copySections = []string{
+	"firms", "accounts", "emissions", "corrections", "bidding", "ccer", "parameters", "notices", "files", "file", "proof",
+}
 
 // onCopy reports whether the desk reads an audited copy, where nothing can be signed or sent.
 func (v *visit) onCopy() bool { return v.desk.config.Client.CopyToken != "" }

@@ -164,7 +164,8 @@ func (v *visit) mayUpload(f documents.File) bool {
 func showFiles(v *visit) *page.Page {
 	folder, files := v.folderFiles()
 	p := &page.Page{Title: v.T("文件", "Files"), Caption: sharedFolders[folder].In(v.Language)}
-	if firm, year := folder.Firm(); folder.Opening() {
+	firm, year := folder.Firm()
+	if folder.Opening() {
 		p.Caption = v.T("%v · 开户证明材料", "%v · Proof for the opening", v.name(firm))
 	} else if firm != "" {
 		p.Caption = v.T("%v · %v年度", "%v · %v", v.name(firm), year)

@@ -110,14 +110,19 @@ versions, and whether each was uploaded. Public files need no key.`,
 			if err != nil {
 				return err
 			}
-			t := &output.Table{Name: "files", Columns: []string{"record", "name", "sender", "day", "uploaded", "superseded", "sha256"}}
+			held := "uploaded"
+			if g.OnCopy() {
+				held = "in_backup"
+				cmd.PrintErrln(`carbonledger: note: this list does not check the files' contents: use "audit BACKUP --files BACKUP"`)
+			}
+			t := &output.Table{Name: "files", Columns: []string{"record", "name", "sender", "day", held, "superseded", "sha256"}}
 			absent := 0
 			for _, f := range files {
 				if t.Row(f.Record, f.Name, f.Sender, f.Time.Day(), f.Uploaded, f.Superseded, f.SHA256); f.Due() {
 					absent++
 				}
 			}
-			return printTable(cmd, g, t, output.Record{Names: []string{"named", "not_uploaded"}, Values: []any{len(files), absent}})
+			return printTable(cmd, g, t, output.Record{Names: []string{"named", "not_" + held}, Values: []any{len(files), absent}})
 		},
 	}
 	selected.addFlags(cmd)

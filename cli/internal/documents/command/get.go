@@ -125,6 +125,10 @@ func (d *download) fromRequest(ctx context.Context, g *access.Flags, text string
 func (d *download) run(cmd *cobra.Command, g *access.Flags, prefix string) error {
 	t := &output.Table{Name: "files", Columns: []string{"file", "result"}}
 	taken, verified, failed := map[string]string{}, 0, 0
+	absent := "never uploaded"
+	if g.OnCopy() {
+		absent = "not in the backup"
+	}
 	var stopped error
 	for i := range d.files {
 		file, ref := &d.files[i], &d.files[i].Ref
@@ -136,7 +140,7 @@ func (d *download) run(cmd *cobra.Command, g *access.Flags, prefix string) error
 			continue
 		}
 		if file.Superseded && !file.Uploaded {
-			t.Row(path, "superseded, and never uploaded")
+			t.Row(path, "superseded, and "+absent)
 			continue
 		}
 		result, err := d.fetch(cmd.Context(), ref, &path)
