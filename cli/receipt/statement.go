@@ -54,6 +54,9 @@ is then exactly the days given, closed or not.`,
 			if begin.after(end) {
 				return exit.Usage(fmt.Errorf("--from %s is after --to %s", begin, end))
 			}
+			if format != "" && (cmd.Flags().Changed("annex") || cmd.Flags().Changed("separate-signatures")) {
+				return exit.Usage(errors.New("--format writes no proof: leave out --annex and --separate-signatures"))
+			}
 			if format != "" {
 				return showStatement(cmd, g, args[0], begin, end, statement.Target{Format: format, Out: out})
 			}
@@ -204,11 +207,11 @@ func fetchStatement(ctx context.Context, g *access.Flags, c *api.Client, party s
 			s.Entries = append(s.Entries, proof.Statement{Index: e.Index, Record: e.Record, Puts: e.Puts})
 		}
 		after += uint64(len(got.Entries))
-		if after >= got.Size_ && annex {
-			return s, fetchAnnexes(ctx, c, s, after-uint64(len(s.Entries)), end.Height)
-		}
 		if after >= got.Size_ {
-			return s, nil
+			if annex {
+				err = fetchAnnexes(ctx, c, s, after-uint64(len(s.Entries)), end.Height)
+			}
+			return s, err
 		}
 		if len(got.Entries) == 0 {
 			return nil, fmt.Errorf("the node gave %d of %d entries and no more: ask another one", after, got.Size_)

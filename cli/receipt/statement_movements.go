@@ -53,10 +53,11 @@ func showStatement(cmd *cobra.Command, g *access.Flags, party string, from, to W
 		if err != nil {
 			return err
 		}
-		if today := head.Time.Day(); max(from.day, to.day) > today {
+		today := head.Time.Day()
+		if max(from.day, to.day) > today {
 			return exit.Usage(fmt.Errorf("the ledger has not reached %s: give a day up to %s", max(from.day, to.day), today))
 		}
-		last := cmp.Or(to.day, head.Time.Day())
+		last := cmp.Or(to.day, today)
 		s, height, err := statement.Read(ctx, c, movements.ListMovementsRequest{Party: party, From: from.day, To: last, MinHeight: head.Height})
 		if err != nil {
 			return err

@@ -127,7 +127,8 @@ func annexNote(p *proof.StatementProven) string {
 func balancesAfter(puts []proof.Put) (allowances, ccer []string, yuan any) {
 	written := movement.BalancesIn(puts)
 	for _, asset := range written.Assets() {
-		switch held := fmt.Sprint(asset.Instrument, " ", written[asset]); {
+		held := fmt.Sprint(asset.Instrument, " ", written[asset])
+		switch {
 		case asset == movement.Money:
 			yuan = tx.Fen(written[asset]).String()
 		case asset.CCER:

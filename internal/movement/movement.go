@@ -9,7 +9,9 @@ import (
 	"cmp"
 	"encoding/binary"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"carbonledger/tx"
@@ -260,13 +262,16 @@ func moving(m tx.Movement, asset Asset, change int64) tx.Movement {
 
 // Person is a signer's name. The holder of a key without a name is called by the key's first digits.
 func Person(s tx.Signatory) string {
-	const digits = 8
-	_, err := tx.ParsePublicKey(s.Person)
-	if err != nil {
-		return s.Person
+	if short := unnamed.FindStringSubmatch(s.Person); short != nil {
+		return short[1]
 	}
-	return s.Person[:strings.Index(s.Person, ":")+1+digits]
+	if strings.ContainsAny(s.Person, `;；、"`) { // it could pass for several signers
+		return strconv.Quote(s.Person)
+	}
+	return s.Person
 }
+
+var unnamed = regexp.MustCompile(`^(\w+:[0-9a-f]{8})[0-9a-f]{56,}$`)
 
 // Names writes signers as "party/person; party".
 func Names(signers []tx.Signatory) string {

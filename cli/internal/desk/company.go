@@ -57,6 +57,9 @@ func showCompany(v *visit) *page.Page {
 		p.Add(v.obligationsTable(a, obligations))
 	}
 	v.addAssets(p, a)
+	if v.is(statementReaders...) {
+		p.Add(page.Buttons{{Text: v.T("对账单", "Statement"), Href: v.link(companyStatementPath(a.Id))}})
+	}
 	v.addCompanyCorrections(p, a, year)
 	return p
 }

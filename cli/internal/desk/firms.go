@@ -179,6 +179,7 @@ func companyScreens() []*screen {
 	return []*screen{
 		{path: "firms", menu: text("履约情况", "Companies"), roles: supervisors, show: showFirms},
 		{path: "firms/{firm}", show: showCompany},
+		{path: "firms/{firm}/statement", roles: statementReaders, show: showCompanyStatement},
 		{path: "accounts", menu: text("账户名录", "Accounts"), roles: accountKeepers, show: showAccounts},
 	}
 }

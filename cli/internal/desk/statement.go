@@ -3,6 +3,7 @@ package desk
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -20,14 +21,29 @@ const maxDetailLines = 3
 
 const statementPath = "account/statement"
 
+// statementReaders may read the statement of any account.
+var statementReaders = []tx.Role{tx.Registry, tx.Ministry, tx.Auditor}
+
+func companyStatementPath(id string) string { return "firms/" + url.PathEscape(id) + "/statement" }
+
 func showStatement(v *visit) *page.Page {
-	p, period := v.accountPage("statement"), v.chosenPeriod()
-	if p.Add(v.periodChooser(statementPath, period, "item")...); v.in.Failed() {
+	return v.statementPage(v.accountPage("statement"), statementPath, v.self.Id)
+}
+
+func showCompanyStatement(v *visit) *page.Page {
+	id := v.r.PathValue("firm")
+	return v.statementPage(&page.Page{Caption: v.name(id), Title: v.T("对账单", "Statement")}, companyStatementPath(id), id)
+}
+
+func (v *visit) statementPage(p *page.Page, path, party string) *page.Page {
+	period := v.chosenPeriod()
+	p.Add(v.periodChooser(path, period, "item")...)
+	if v.in.Failed() {
 		return p
 	}
-	s := v.statement(period)
-	link := func(pairs ...any) string { return v.link(statementPath, append(period.pairs(v.head.Day), pairs...)...) }
-	balances := v.statementBalances(s, period, link)
+	s := v.statement(party, period)
+	link := func(pairs ...any) string { return v.link(path, append(period.pairs(v.head.Day), pairs...)...) }
+	balances := v.statementBalances(s, party, period, link)
 	item := slices.IndexFunc(s.Totals, func(t movement.Total) bool { return itemKey(t.Asset) == v.in.Values.Get("item") })
 	back := page.Link{Text: v.T("返回全部流水", "Back to all entries"), Href: link()}
 	actions := page.Buttons{{Text: v.T("打印对账单", "Print the statement"), Href: link("print", 1)},
@@ -39,20 +55,18 @@ func showStatement(v *visit) *page.Page {
 		p.Title, p.Blocks = v.T("对账单", "Statement"), balances
 		p.Lead = v.T("按%v的账本制作。成交在交收时入账，金额含手续费。",
 			"From the ledger as of %v. Trades are booked at settlement, with their fees.", v.head.Time)
-		for _, total := range s.Totals {
-			if total.Increase != 0 || total.Decrease != 0 {
-				p.Add(v.itemTable(s, total))
-			}
-		}
-		p.Add(page.PrintButton{}, page.Buttons{back})
+		p.Add(append(v.itemTables(s), page.PrintButton{}, page.Buttons{back})...)
 	case item >= 0:
 		p.Add(append(balances, append(actions, back), v.itemTable(s, s.Totals[item]))...)
+	case party != v.self.Id:
+		p.Add(slices.Concat(balances, []page.Block{actions}, v.itemTables(s))...)
 	default:
 		var events []*api.Event
 		v.eachOwnEvent(v.heightsOf(period), func(e *api.Event) { events = append(events, e) })
 		records, known := v.correctionRecords(v.self.Id, ""), &lookup{v: v, known: map[string]any{}, manyOrders: true}
 		p.Add(append(balances, actions, v.entriesTable(s, events, known, records))...)
-		if trades := v.pastTrades(events, known); v.is(traders...) || len(trades.Rows) > 0 {
+		trades := v.pastTrades(events, known)
+		if v.is(traders...) || len(trades.Rows) > 0 {
 			p.Add(trades)
 		}
 		records = slices.DeleteFunc(records, func(r tx.CorrectionRecord) bool { return !period.has(r.Day) })
@@ -63,11 +77,12 @@ func showStatement(v *visit) *page.Page {
 	return p
 }
 
-// statement reads the own account's. It always has a total for money.
-func (v *visit) statement(p statementPeriod) *statement.Statement {
-	in := movements.ListMovementsRequest{Party: v.self.Id, From: p.from, To: p.to, MinHeight: v.head.Height}
-	s, _, err := statement.Read(v.ctx, v.desk.client, in)
+// statement always has a total for money.
+func (v *visit) statement(party string, p statementPeriod) *statement.Statement {
+	in := movements.ListMovementsRequest{Party: party, From: p.from, To: p.to, MinHeight: v.head.Height}
+	s, height, err := statement.Read(v.ctx, v.desk.client, in)
 	v.fail(err)
+	v.head.Height = max(v.head.Height, height) // the rest of the page must reach as far as the movements
 	if len(s.Totals) == 0 || s.Totals[0].Asset != movement.Money {
 		s.Totals = slices.Insert(s.Totals, 0, movement.Total{})
 	}
@@ -93,7 +108,7 @@ func (v *visit) itemName(a movement.Asset) string {
 }
 
 // statementBalances has a row for each item, and says what the closing balances include.
-func (v *visit) statementBalances(s *statement.Statement, p statementPeriod, link func(...any) string) []page.Block {
+func (v *visit) statementBalances(s *statement.Statement, party string, p statementPeriod, link func(...any) string) []page.Block {
 	t := v.downloadable("balances", v.table(text("余额", "Balances"), text("项目", "Item")))
 	t.Title = v.T("截至%v的余额", "Balances up to %v", cmp.Or(p.to, v.head.Day))
 	if p.from != 0 {
@@ -113,7 +128,7 @@ func (v *visit) statementBalances(s *statement.Statement, p statementPeriod, lin
 		}
 		return v.T(zh, en, tonnes)
 	}
-	for _, h := range v.holdingsAt(v.heightsOf(p).until) {
+	for _, h := range v.closingHoldings(party, p) {
 		bound := joinSet(v.T("、", ", "), part(h.Frozen, "冻结%v", "%v frozen"), part(h.Pledged, "质押%v", "%v pledged"),
 			part(h.Pending, "申请中%v", "%v in applications"))
 		if bound != "" {
@@ -123,15 +138,28 @@ func (v *visit) statementBalances(s *statement.Statement, p statementPeriod, lin
 	return blocks
 }
 
-func (v *visit) holdingsAt(height uint64) []tx.Holding {
-	if height == 0 {
+func (v *visit) closingHoldings(party string, p statementPeriod) []tx.Holding {
+	if p.to == 0 || p.to >= v.head.Day {
+		return v.holdings(party)
+	}
+	if p.to < v.desk.config.Founding.Start.Day() {
 		return nil
 	}
 	return list(v, func(cursor string) ([]tx.Holding, api.Page, error) {
 		out, err := v.desk.client.ListHoldings(v.ctx,
-			&api.ListHoldingsRequest{Party: v.self.Id, AtHeight: height, MinHeight: height, Cursor: cursor})
+			&api.ListHoldingsRequest{Party: party, AtTime: p.to.Next().Start() - 1, MinHeight: v.head.Height, Cursor: cursor})
 		return out.GetHoldings(), out.GetPage(), err
 	})
+}
+
+// itemTables has a table for each item that moved.
+func (v *visit) itemTables(s *statement.Statement) (tables []page.Block) {
+	for _, total := range s.Totals {
+		if total.Increase != 0 || total.Decrease != 0 {
+			tables = append(tables, v.itemTable(s, total))
+		}
+	}
+	return tables
 }
 
 // itemTable leads from an item's opening balance through its movements to its closing balance.

@@ -38,14 +38,17 @@ func (v *visit) movementLine(m *tx.Movement) string {
 	return joinSet(v.T("，", ", "), v.movementKind(m), v.movementDetails(m), v.signedBy(m.Signers))
 }
 
-// signerNames has the persons of the own account, and the names of other parties.
+// signerNames has the persons of the own account, and other parties with the persons that the reader may see.
 func (v *visit) signerNames(signers []tx.Signatory) string {
 	var names []string
 	for _, s := range signers {
-		if s.Party == v.self.Id && s.Person != "" {
-			names = appendNew(names, movement.Person(s))
-		} else {
-			names = appendNew(names, v.name(s.Party))
+		switch {
+		case s.Person == "":
+			names = append(names, v.name(s.Party))
+		case s.Party == v.self.Id:
+			names = append(names, movement.Person(s))
+		default:
+			names = append(names, v.T("%v（%v）", "%v (%v)", v.name(s.Party), movement.Person(s)))
 		}
 	}
 	return strings.Join(names, v.T("、", ", "))

@@ -53,6 +53,11 @@ func TestStatementAddsUp(t *testing.T) {
 		contains(t, p.followLink(shown, "print=1").text(), append(want, "Movements: CCER WIND")...)
 		checkRunningBalances(t, p.followLink(shown, "download=movements").html)
 	}
+	auditor := n.person("auditor")
+	audited := auditor.followLink(auditor.get("en/firms/entity-1"), "/statement")
+	contains(t, audited.text(), "WIND (t) 500 200 0 700")
+	contains(t, auditor.get("en/firms/entity-1/statement?to=2024-01-31").text(), "Purchase CEA23, 1,000 t, at 80.00 yuan, fee 800.00")
+	lacks(t, n.person("entity-2").get("en/firms/entity-1/statement").text(), "WIND")
 	recent := p.get("en/account/statement")
 	lacks(t, recent.text()+p.followLink(recent, "download=statement").html, "SUN", "OTHER", "deposit")
 	contains(t, p.get("en/account/statement?download=statement").html, "deposit")

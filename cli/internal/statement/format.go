@@ -38,14 +38,15 @@ func (t Target) Check(asJSON bool) error {
 }
 
 // Write writes a statement under a heading that says whose it is and how far it is proven. Only the text has the
-// appendix, which may be nil. If the statement goes to a file or is CSV, the heading also goes to notes.
+// appendix, which may be nil. If the statement goes to a file or is CSV, the heading and the balances also go to notes.
 func (t Target) Write(to, notes io.Writer, heading output.Record, s *Statement, asJSON bool, appendix func(io.Writer) error) error {
 	var file bytes.Buffer
 	if t.Out != "" {
 		to = &file
 	}
 	var err error
-	switch balances, list := s.Tables(); {
+	balances, list := s.Tables()
+	switch {
 	case asJSON:
 		heading.AddJSON(balances.Name, records(balances))
 		heading.AddJSON(list.Name, records(list))
@@ -68,7 +69,7 @@ func (t Target) Write(to, notes io.Writer, heading output.Record, s *Statement, 
 	if err != nil || t.Out == "" && t.Format != "csv" {
 		return err
 	}
-	return heading.Print(notes, false)
+	return printText(notes, heading, balances)
 }
 
 func records(t *output.Table) []output.Record {
@@ -124,14 +125,17 @@ func sheet(t *output.Table) workbook.Sheet {
 	s := workbook.Sheet{Name: chinese[t.Name] + " " + t.Name, Rows: make([][]workbook.Cell, 1, 1+len(t.Rows))}
 	for _, name := range t.Columns {
 		s.Rows[0] = append(s.Rows[0], workbook.Cell{Kind: workbook.Heading, Value: chinese[name] + " " + name})
-		if s.Widths = append(s.Widths, width); name == "value" {
-			s.Widths[len(s.Widths)-1] = valueWidth
+		if name == "value" {
+			s.Widths = append(s.Widths, valueWidth)
+		} else {
+			s.Widths = append(s.Widths, width)
 		}
 	}
 	for _, row := range t.Rows {
 		cells := make([]workbook.Cell, len(row))
 		for i, value := range row {
-			if cells[i].Kind = workbook.Text; isNumber(value) {
+			cells[i].Kind = workbook.Text
+			if isNumber(value) {
 				cells[i].Kind = workbook.Number
 			}
 			if value != none {

@@ -86,7 +86,8 @@ func (c *checker) findDays() error {
 			return err
 		}
 		end, err := c.v.At(height)
-		if c.ends = append(c.ends, end); err != nil || height == c.v.Head().Height {
+		c.ends = append(c.ends, end)
+		if err != nil || height == c.v.Head().Height {
 			return err
 		}
 	}
