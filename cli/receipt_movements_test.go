@@ -203,6 +203,7 @@ func TestQueryMovements(t *testing.T) {
 		t.Errorf("entity-2 reads %q", got)
 	}
 	wantWords(t, clitest.MustRun(t, s.As("auditor", "query", "movements", "--kind", "allocation")...), "registry/", "region/")
+	clitest.MustFail(t, exit.Failed, "no instrument or batch", s.As("auditor", "query", "movements", "--instrument", "cea23")...)
 	clitest.MustFail(t, exit.Failed, "may not read", s.As("entity-2", "query", "movements", "entity-1")...)
-	clitest.MustFail(t, exit.Failed, "use one of allocation", s.As("auditor", "query", "movements", "--kind", "buy")...)
+	clitest.MustFail(t, exit.Failed, "is unknown", s.As("auditor", "query", "movements", "--kind", "buy")...)
 }

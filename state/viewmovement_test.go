@@ -2,12 +2,15 @@ package state_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"carbonledger/internal/longtest"
 	"carbonledger/internal/movement"
+	"carbonledger/node/api/movements"
 	"carbonledger/node/api/movements/movementstest"
 	"carbonledger/state"
+	"carbonledger/tx"
 )
 
 // TestMovementsOfASettlementInParts: all trades are alike, and in each part they cancel out for both firms. So no sum
@@ -40,5 +43,23 @@ func TestMovementsOfASettlementInParts(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// TestMovementsKeepTheirDocuments covers operations that share a line, and a prepared payment.
+func TestMovementsKeepTheirDocuments(t *testing.T) {
+	s := newLargeScript(t, state.ProtocolVersion, 1)
+	s.accept("registry i with=hubei: issue to=f0 of=CEA22 t=1000 doc=T1 stage=pre ; issue to=f0 of=CEA22 t=900 doc=T2 stage=final")
+	s.accept("bank voucher-1 by=bank: prepare [deposit to=f0 fen=5]")
+	s.accept("bank second by=bank/2: approve prepared=id:bank/voucher-1")
+	var got []string
+	s.view(func(v *state.View) {
+		s.must(movements.Each(v, []string{"f0"}, false, func(m tx.Movement) error {
+			got = append(got, fmt.Sprint(m.Kind, " ", m.Tonnes, " ", m.Document))
+			return nil
+		}))
+	})
+	if want := []string{"allocation 900 T1; T2", "deposit 0 voucher-1"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -87,6 +87,10 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 		r.Add("extracts", n)
 	}
 	r.Add("annex", annexNote(p))
+	r.Add("log", p.To.Checkpoint.Origin)
+	if len(t.Rows) > 0 { // a root that was asked for has no day
+		r.Add("last_entry_at", t.Rows[len(t.Rows)-1][slices.Index(t.Columns, "time")])
+	}
 	noteLater(&r, slices.Contains(later, true))
 	if g.JSON {
 		items := make([]output.Record, len(t.Rows))

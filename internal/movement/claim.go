@@ -2,6 +2,7 @@ package movement
 
 import (
 	"slices"
+	"strings"
 
 	"carbonledger/tx"
 )
@@ -42,6 +43,8 @@ type claimant struct {
 	// base has what all movements of the transaction share.
 	base   tx.Movement
 	claims []claim
+	// prepared is the body of the transaction that prepared the operation, if there is one and the reader may see it.
+	prepared []byte
 	// Without indirect, such claims are discarded. A batch has thousands of them, and few accounts need any.
 	indirect  bool
 	discarded claim
@@ -54,7 +57,13 @@ func claimsOf(party string, e *Entry, indirect bool) []claim {
 		c.base.Signers = slices.Concat([]tx.Signatory{{Party: c.sender}}, c.base.Signers)
 	}
 	settles := e.Record.Work != nil
+	carried := e.Record.CarriedOut
 	for _, o := range e.Operations {
+		if o.CarriesOut && len(carried) > 0 {
+			c.prepared, carried = carried[0].Body, carried[1:]
+		} else if !strings.Contains(o.Number, ".") {
+			c.prepared = nil
+		}
 		settles = settles || o.GetCloseDay() != nil || o.GetSetClock() != nil
 		c.operation(o.Operation)
 	}
@@ -117,8 +126,9 @@ func (c *claimant) settlement() {
 	if c.entry.Annex != nil && len(trades) == 0 && len(BalancesIn(c.entry.Puts)) == 1 {
 		kind = Fees
 	}
-	c.open(kind, "", only(Money), recorded)
-	c.open(Settlement, "", func(a Asset) bool { return a != Money }, recorded)
+	// Whoever closed the day or set the clock did not order these movements.
+	c.open(kind, "", only(Money), recorded).Signers = nil
+	c.open(Settlement, "", func(a Asset) bool { return a != Money }, recorded).Signers = nil
 }
 
 func (c *claimant) trade(t *tx.TradeRecord, signers []tx.Signatory) {

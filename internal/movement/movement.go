@@ -233,11 +233,14 @@ func share(claims []claim, asset Asset, change int64) map[int]tx.Movement {
 		}
 	} else if change != 0 {
 		m := claims[chosen[0]].Movement
+		documents := map[string]bool{}
 		for _, i := range chosen {
+			documents[claims[i].Document] = true
 			m.Kind = common(m.Kind, claims[i].Kind, Other)
-			m.Document = common(m.Document, claims[i].Document, "")
 			m.Counterparty = common(m.Counterparty, claims[i].Counterparty, "")
 		}
+		delete(documents, "")
+		m.Document = strings.Join(slices.Sorted(maps.Keys(documents)), "; ")
 		shares[chosen[0]] = moving(m, asset, change)
 	}
 	return shares

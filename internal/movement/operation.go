@@ -35,7 +35,9 @@ func (c *claimant) operation(op *tx.Operation) {
 
 func (c *claimant) payment(kind, party string, amount tx.Fen) {
 	if party == c.party {
-		added := c.add(kind, "")
+		var prepared tx.Body
+		_ = prepared.Unmarshal(c.prepared) // the record's reader has checked it
+		added := c.add(kind, prepared.Reference)
 		added.Counterparty, added.Amount = c.sender, amount
 	}
 }
@@ -75,25 +77,29 @@ func (c *claimant) allowanceOperation(op *tx.Operation) {
 	case *tx.Operation_DecideApplication:
 		c.decision(o.DecideApplication)
 	case *tx.Operation_ForceSurrender:
-		c.open(ForcedSurrender, o.ForceSurrender.Document, allowances, c.naming(o.ForceSurrender.Entity))
+		c.about(o.ForceSurrender.Entity, ForcedSurrender, o.ForceSurrender.Document)
 	case *tx.Operation_ReverseSurrender:
-		c.correction(o.ReverseSurrender.Applicant, o.ReverseSurrender.Document)
+		c.about(o.ReverseSurrender.Applicant, Correction, o.ReverseSurrender.Document)
 	case *tx.Operation_CorrectEmissions:
-		c.correction(o.CorrectEmissions.Entity, o.CorrectEmissions.Document)
+		c.about(o.CorrectEmissions.Entity, Correction, o.CorrectEmissions.Document)
 	case *tx.Operation_ConfirmVerification:
-		c.correction(o.ConfirmVerification.Entity, o.ConfirmVerification.Document)
+		c.about(o.ConfirmVerification.Entity, Correction, o.ConfirmVerification.Document)
 	case *tx.Operation_SetObligation:
-		c.correction(o.SetObligation.Entity, "")
+		c.about(o.SetObligation.Entity, Correction, "")
 	case *tx.Operation_CutAllocation:
-		c.correction(o.CutAllocation.Entity, o.CutAllocation.Document)
+		c.about(o.CutAllocation.Entity, Correction, o.CutAllocation.Document)
 	case *tx.Operation_CloseEnforcement: // a revoked decision lifts its cut
-		c.correction(o.CloseEnforcement.Entity, o.CloseEnforcement.Document)
+		c.about(o.CloseEnforcement.Entity, Correction, o.CloseEnforcement.Document)
 	}
 }
 
-// correction may return surrendered units to a company, or change its allocation.
-func (c *claimant) correction(entity, document string) {
-	c.open(Correction, document, allowances, c.naming(entity))
+// about claims the allowances that a decision about a company moves. They may be in its province's account, or in its
+// successor's.
+func (c *claimant) about(entity, kind, document string) {
+	added := c.open(kind, document, allowances, c.naming(entity))
+	if entity != c.party {
+		added.Counterparty = entity
+	}
 }
 
 func (c *claimant) decision(o *tx.DecideApplication) {

@@ -167,18 +167,29 @@ func (v *visit) itemTable(s *statement.Statement, total movement.Total) *page.Ta
 	t, none := v.table(text("明细账", "Item"), text("事项|时间", "Entry|Time")), page.Decimal("")
 	t.Columns = append(t.Columns, v.Label(term.Increase), v.Label(term.Decrease), v.T("余额", "Balance"), v.T("签署人", "Signed by"))
 	t.Title, t.Whole = v.T("明细账：%v", "Movements: %v", v.itemName(total.Asset)), true
-	t.Row(v.Label(term.OpeningBalance), "", none, none, total.Amount(total.Opening), "")
+	if v.in.Values.Has(downloadKey) { // a spreadsheet needs the details in cells
+		t.Columns = append(t.Columns, strings.Split(v.T("登记号|对方|单价（元）|手续费（元）|文号",
+			"Registration number|Counterparty|Price (yuan)|Fee (yuan)|Document"), "|")...)
+	}
+	row := func(cells ...any) { t.Row(append(cells, "", "", "", "", "", "")[:len(t.Columns)]...) }
+	row(v.Label(term.OpeningBalance), "", none, none, total.Amount(total.Opening))
 	for i := range s.Movements {
 		m := &s.Movements[i]
 		change, after := total.Change(m)
-		entry := page.Cell{Text: v.movementKind(m), Note: v.movementDetails(m)}
-		if change > 0 {
-			t.Row(entry, m.Time, total.Amount(change), none, total.Amount(after), v.signerNames(m.Signers))
-		} else if change < 0 {
-			t.Row(entry, m.Time, none, total.Amount(-change), total.Amount(after), v.signerNames(m.Signers))
+		if change == 0 {
+			continue
 		}
+		var in, out, price, fee any = total.Amount(change), none, none, none
+		if change < 0 {
+			in, out = none, total.Amount(-change)
+		}
+		if m.Price != 0 {
+			price, fee = m.Price, m.Fee
+		}
+		row(page.Cell{Text: v.movementKind(m), Note: v.movementDetails(m)}, m.Time, in, out, total.Amount(after),
+			v.signerNames(m.Signers), m.RegistrationNumber, v.name(m.Counterparty), price, fee, m.Document)
 	}
-	t.Row(v.Label(term.ClosingBalance), "", none, none, total.Amount(total.Closing), "")
+	row(v.Label(term.ClosingBalance), "", none, none, total.Amount(total.Closing))
 	return t
 }
 

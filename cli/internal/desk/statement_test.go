@@ -100,7 +100,7 @@ func checkRunningBalances(t *testing.T, file string) {
 		must(t, err)
 		return n
 	}
-	contains(t, file, "Money (yuan),Opening balance", "CCER WIND (t),Closing balance")
+	contains(t, file, "Money (yuan),Opening balance", "CCER WIND (t),Closing balance", "Counterparty,Price (yuan),Fee (yuan)")
 	for i, row := range rows[1:] {
 		if row[1] != "Opening balance" && number(rows[i][5])+number(row[3])-number(row[4]) != number(row[5]) {
 			t.Errorf("%q does not follow from %q", row, rows[i])

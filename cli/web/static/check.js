@@ -226,6 +226,8 @@ async function judge(text) {
     const later = s.records.some(r => r.later);
     return { says, later, at: s.to.at, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length],
       [t('此前笔数', 'Earlier transactions'), s.before],
+      [t('期初余额、成交和签署人', 'Opening balances, trades and signers'), s.annexed ? t('已核验', 'verified') : t('未包含', 'not included')],
+      [t('查看逐笔变动', 'To see the movements'), 'carbonledger statement verify'],
       s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
   }
   if (begin.startsWith('<')) return certificate(text, p);

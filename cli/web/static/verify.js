@@ -628,5 +628,5 @@ export async function statement(file, p) {
   }
   bad(!annexes.length || covered === records.length, 'the annexes do not cover the entries');
   for (const r of records) r.entry ??= await genuine(r.later, () => read('OutcomeRecord', r.raw, r.later));
-  return { party: s.party, before: from.count, records, from, to };
+  return { party: s.party, before: from.count, records, from, to, annexed: annexes.length > 0 };
 }

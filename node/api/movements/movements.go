@@ -4,10 +4,7 @@ package movements
 
 import (
 	"context"
-	"maps"
 	"math"
-	"slices"
-	"strings"
 
 	"carbonledger/internal/movement"
 	"carbonledger/internal/readwork"
@@ -20,6 +17,8 @@ import (
 type View interface {
 	statement.Ledger
 	Founded() tx.Instant
+	HasInstrument(code string) bool
+	HasBatch(code string) (bool, error)
 	HeightAt(at tx.Instant) (uint64, error)
 	Parties(role tx.Role, region, after string, limit int) ([]tx.Party, int, string, error)
 }
@@ -50,9 +49,21 @@ func (in *ListMovementsRequest) check() error {
 		return api.BadRequest("from %s is after to %s", in.From, in.To)
 	}
 	if in.Kind != "" && movement.Chinese[in.Kind] == "" {
-		return api.BadRequest("kind %.64q: use one of %s", in.Kind, strings.Join(slices.Sorted(maps.Keys(movement.Chinese)), ", "))
+		return api.BadRequest("kind %.64q is unknown: use one such as purchase or surrender, or list without it to see the kinds", in.Kind)
 	}
 	return nil
+}
+
+// checkInstrument keeps a mistyped code from passing for one without movements.
+func checkInstrument(v View, code string) error {
+	if code == "" || v.HasInstrument(code) {
+		return nil
+	}
+	found, err := v.HasBatch(code)
+	if err == nil && !found {
+		return api.NotFound(v.Head().Height, "there is no instrument or batch %.64q", code)
+	}
+	return err
 }
 
 func (h handlers) ListMovements(ctx context.Context, in *ListMovementsRequest) (*ListMovementsResponse, error) {
@@ -62,6 +73,9 @@ func (h handlers) ListMovements(ctx context.Context, in *ListMovementsRequest) (
 	p := &page{in: in, meter: readwork.FromContext(ctx)}
 	items, header, err := api.List(ctx, h.server, in, in.Party,
 		func(v View, after string, limit int) ([]tx.Movement, int, string, error) {
+			if err := checkInstrument(v, in.Instrument); err != nil {
+				return nil, 0, "", err
+			}
 			caller := api.RightsOfCaller(ctx)
 			everybody, _ := caller.Reads("ListMovements", "", "")
 			p.view, p.limit, p.party = v, limit, in.Party
