@@ -265,16 +265,20 @@ func moving(m tx.Movement, asset Asset, change int64) tx.Movement {
 
 // Person is a signer's name. The holder of a key without a name is called by the key's first digits.
 func Person(s tx.Signatory) string {
-	if short := unnamed.FindStringSubmatch(s.Person); short != nil {
+	short := unnamed.FindStringSubmatch(s.Person)
+	switch {
+	case short != nil:
 		return short[1]
+	case plainName.MatchString(s.Person):
+		return s.Person
 	}
-	if strings.ContainsAny(s.Person, `;；、"`) { // it could pass for several signers
-		return strconv.Quote(s.Person)
-	}
-	return s.Person
+	return strconv.Quote(s.Person) // its punctuation could pass for a key, or for several signers
 }
 
-var unnamed = regexp.MustCompile(`^(\w+:[0-9a-f]{8})[0-9a-f]{56,}$`)
+var (
+	unnamed   = regexp.MustCompile(`^(\w+:[0-9a-f]{8})[0-9a-f]{56,}$`)
+	plainName = regexp.MustCompile(`^[\pL\pN .·'+_-]*$`)
+)
 
 // Names writes signers as "party/person; party".
 func Names(signers []tx.Signatory) string {

@@ -47,6 +47,9 @@ func showCompany(v *visit) *page.Page {
 	}
 	p := &page.Page{Caption: v.Label(a.Role), Title: cmp.Or(a.Name, a.Id)}
 	p.Add(v.accountFacts(a))
+	if v.is(statementReaders...) {
+		p.Add(page.Buttons{{Text: v.T("对账单", "Statement"), Href: v.link(companyStatementPath(a.Id))}})
+	}
 	if risk != nil {
 		v.addCompliance(p, risk, year, due)
 	}
@@ -57,9 +60,6 @@ func showCompany(v *visit) *page.Page {
 		p.Add(v.obligationsTable(a, obligations))
 	}
 	v.addAssets(p, a)
-	if v.is(statementReaders...) {
-		p.Add(page.Buttons{{Text: v.T("对账单", "Statement"), Href: v.link(companyStatementPath(a.Id))}})
-	}
 	v.addCompanyCorrections(p, a, year)
 	return p
 }
