@@ -20,7 +20,8 @@ import (
 // An empty entry stands for items that do not name them all: a reader who sees no party must still get none.
 var confidentialLists = map[string]string{
 	"Holdings": "Party", "HoldingsAt": "Party", "Money": "Party", "MoneyAt": "Party", "ReductionHoldings": "Party",
-	"Trades": "Buy.Party Sell.Party", "Alerts": "Parties", "Offers": "", "OffersPage": "", "BiddingApplications": "Seller",
+	"ReductionHoldingsAt": "Party",
+	"Trades":              "Buy.Party Sell.Party", "Alerts": "Parties", "Offers": "", "OffersPage": "", "BiddingApplications": "Seller",
 	"Lots": "To Beneficiary", "Applications": "Applicant Beneficiary Decider", "Prepared": "Party",
 	"Freezes": "Party Court", "Pledges": "Pledgor Pledgee",
 	"Risks": "Entity", "GroupMembers": "Party", "GroupPositions": "",
@@ -42,7 +43,7 @@ var wholeLists = strings.Fields(`
 	Evidence AllocationCuts`)
 
 // notLists return a slice of messages, but do not list records.
-var notLists = strings.Fields("Compare Suspects Preview PreviewCorrections ShownRecords Encumbered")
+var notLists = strings.Fields("Compare Suspects Preview PreviewCorrections ShownRecords Encumbered EncumberedAt Signers SettledTrades")
 
 // TestListsFilter calls every list of a view with and without Only, after each block of some rule scripts.
 func TestListsFilter(t *testing.T) {
@@ -198,7 +199,7 @@ func listArguments(name string, method reflect.Type, head tx.Head) (sets [][]ref
 	required := map[string]map[int]any{
 		"HoldingsAt": {0: head.Height}, "MoneyAt": {0: head.Height}, "Bulletins": {0: tx.Day(0), 2: tx.Day(0)},
 		"Candles": {1: "CEA22", 2: tx.Instant(60_000)}, "Evidence": {1: "e0"}, "RestingOrders": {0: "CEA22"}, "OrderEvents": {0: "e0"},
-		"CCER.Comments": {0: tx.ProjectNumber(1)}, "CCER.Issues": {1: tx.Day(0)},
+		"CCER.Comments": {0: tx.ProjectNumber(1)}, "CCER.Issues": {1: tx.Day(0)}, "ReductionHoldingsAt": {0: head.Height},
 	}[name]
 	for year := today.Year() - 2; year <= today.Year(); year++ {
 		var set []reflect.Value
