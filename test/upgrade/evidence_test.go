@@ -28,6 +28,7 @@ const (
 	altered      = "its text was altered"
 	notCanonical = "not in canonical encoding"
 	unknown      = "UNKNOWN_OPERATION"
+	otherFormat  = "not written as its format says"
 )
 
 // checkEvidence has every release verify the files that this build writes under a protocol version.
@@ -40,8 +41,12 @@ func (n *network) checkEvidence(e entries, version uint32) {
 	}
 	const (
 		certificate = "receipt certificate %s --policy policy.txt"
-		statement   = "statement " + firm + " --from %d --to %d"
+		byDefault   = "statement " + firm + " --from %d --to %d"
 	)
+	statement, annexedSince := byDefault, uint32(4)
+	if version >= annexedSince {
+		statement += " --annex=false"
+	}
 	roots := min(version, 2) // version 2 blinds them
 	single, extract := write(1, "", "receipt get %s", e.single), write(2, notInLog, "receipt get %s", e.batch)
 	all := []evidence{
@@ -50,8 +55,13 @@ func (n *network) checkEvidence(e entries, version uint32) {
 		write(2, "", certificate, extract.file),
 		write(roots, "", "prove obligation %s 2023 --at %d", firm, e.between),
 		write(roots, "", statement, e.before+1, e.between),
-		write(2, "", statement+" --separate-signatures", e.between+1, e.after),
+		write(2, "", byDefault+" --separate-signatures", e.between+1, e.after),
 	}
+	annexed := byDefault
+	if version < annexedSince {
+		annexed += " --annex"
+	}
+	all = append(all, write(annexedSince, otherFormat, annexed, e.before+1, e.after))
 	if version < 3 {
 		all = append(all, write(2, "", statement, e.between+1, e.after),
 			write(3, notCanonical, statement+" --separate-signatures=false", e.between+1, e.after))
@@ -61,8 +71,8 @@ func (n *network) checkEvidence(e entries, version uint32) {
 		n.AwaitSame()
 		all = append(all, write(3, unknown, "receipt get %s", correction), write(3, unknown, statement, e.after+1, root))
 		// It makes no difference which program fetches the statement.
-		company{n, releases[1].program, n.Validators}.fetch(statement, e.after+1, root).Want(1, unknown)
-		company{n, releases[2].program, n.Validators}.fetch(statement, e.after+1, root).Want(0, "CorrectPayment")
+		company{n, releases[1].program, n.Validators}.fetch(byDefault, e.after+1, root).Want(1, unknown)
+		company{n, releases[2].program, n.Validators}.fetch(byDefault, e.after+1, root).Want(0, "CorrectPayment")
 	}
 	for _, r := range releases {
 		for _, f := range all {
