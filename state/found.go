@@ -24,6 +24,7 @@ func (l *Ledger) found() (err error) {
 			return fmt.Errorf("state: genesis: parameter %q: %w", l.chain.Parameters[i].Name, n)
 		}
 	}
+	x.InheritParameters()
 	for i := range l.chain.Parties {
 		if n := foundParty(x, &l.chain.Parties[i]); n != nil {
 			return fmt.Errorf("state: genesis: party %q: %w", l.chain.Parties[i].Id, n)

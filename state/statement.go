@@ -169,6 +169,13 @@ func (v *View) FreezeHolder(document string) (string, error) {
 	return r.Party, err
 }
 
+// FreezeShortfall returns what the freeze with this document number could not take, because it was sold.
+func (v *View) FreezeShortfall(document string) (tx.FreezeShortfall, error) {
+	var s tx.FreezeShortfall
+	err := v.lookUp(&s, document)
+	return s, err
+}
+
 // Pledgor returns the party that made the pledge with this registration number; "" if there is none.
 func (v *View) Pledgor(registration string) (string, error) {
 	var r tx.PledgeRecord

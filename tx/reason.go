@@ -262,6 +262,11 @@ const (
 	BookTooThin        Reason = 274
 	OppositeOrderOpen  Reason = 275
 
+	// The order book, from protocol version 4 on.
+	OwnOrderCrossed Reason = 276
+	LapseTimePassed Reason = 277
+	OrderProtected  Reason = 278
+
 	// Formulas and the values that they read.
 	BadFormula    Reason = 280
 	FormulaFailed Reason = 281
@@ -473,6 +478,12 @@ var reasons = map[Reason][5]string{
 		"该价格内可摘牌的数量不足：请修改价格或数量，或允许部分成交", InTonnes, tooMuch},
 	OppositeOrderOpen: {"OPPOSITE_ORDER_OPEN", "the party has an open order on the other side of this CCER product: withdraw it first",
 		"该方在同一CCER标的上有反向的未成交申报，须先撤单"},
+	OwnOrderCrossed: {"OWN_ORDER_CROSSED", "the order would meet the party's own order on the other side: withdraw that one first",
+		"该申报与本方反向申报的价格交叉，须先撤回该反向申报", InFen, "that order has the price {have}, this one {want}"},
+	LapseTimePassed: {"LAPSE_TIME_PASSED", "the time at which the order lapses has passed: choose a later one",
+		"申报的失效时间已过，请选择更晚的时间", InInstants, "the ledger's time was {have}, the order lapses at {want}"},
+	OrderProtected: {"ORDER_PROTECTED", "an order from before an outage cannot be taken while its trader has time to withdraw it",
+		"中断前的申报尚在撤单保护期内，暂不能成交", InInstants, "it can be taken from {have}"},
 
 	LedgerTimeBehind: {"LEDGER_TIME_BEHIND", "ledger time is catching up after an outage: submit the same transaction again", "账本时间正在中断后追赶，请重新提交同一笔交易", InInstants, "the ledger's time was {have}, the clock {want}"},
 	NotReschedulable: {"NOT_RESCHEDULABLE", "only a session that was not held gets a new slot: a bidding session from the exchange, an auction from the ministry", "仅未举行的场次可重新排期：单向竞价由交易机构办理，拍卖由生态环境部办理"},

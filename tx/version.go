@@ -42,6 +42,9 @@ var additions = map[string]uint32{
 	"TakeBest": 3, "RemoveAllOrders": 3,
 
 	"OpenAccount.document": 4, "OpenAccount.files": 4,
+
+	"PlaceOrder.lapses_at": 4, "OfferBlock.lapses_at": 4,
+	"WithdrawAllOrders.instrument": 4, "WithdrawAllOrders.key": 4, "WithdrawAllOrders.bids": 4,
 }
 
 // Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")

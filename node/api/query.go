@@ -77,6 +77,7 @@ func (a *access) shorten(p *tx.Party) error {
 		*p = tx.Party{
 			Id: p.Id, Role: p.Role, Name: p.Name, Region: p.Region, USCC: p.USCC, Sector: p.Sector, MoreSectors: p.MoreSectors,
 			OpenedHeight: p.OpenedHeight, ClosedHeight: p.ClosedHeight, Successor: p.Successor, Restriction: p.Restriction,
+			Restrictions: p.Restrictions,
 		}
 	}
 	return err

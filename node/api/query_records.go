@@ -274,8 +274,27 @@ func (s service) ListFreezes(ctx context.Context, in *ListFreezesRequest) (*List
 		}
 		items, total, next, err := v.Freezes(in.Party, after, limit)
 		out := &ListFreezesResponse{Page: page(h, total, "ListFreezes", next), Freezes: items}
-		return out, first(err, who.hideCarried(out))
+		return out, first(err, who.hideCarried(out), addShortfalls(v, out))
 	})
+}
+
+// shortfallView is a View that knows what freezes could not take.
+type shortfallView interface {
+	FreezeShortfall(document string) (tx.FreezeShortfall, error)
+}
+
+func addShortfalls(v View, out *ListFreezesResponse) error {
+	view, ok := v.(shortfallView)
+	for i := 0; ok && i < len(out.Freezes); i++ {
+		s, err := view.FreezeShortfall(out.Freezes[i].Document)
+		if err != nil {
+			return err
+		}
+		if s.Tonnes > 0 {
+			out.Shortfalls = append(out.Shortfalls, s)
+		}
+	}
+	return nil
 }
 
 func (s service) ListPledges(ctx context.Context, in *ListPledgesRequest) (*ListPledgesResponse, error) {

@@ -153,7 +153,7 @@ func checkTrade(x *rule.Tx, o *tx.RecordCCERTrade, operation string) *tx.Rejecti
 		}
 	}
 	for _, party := range []*rule.Account{&seller, &buyer} {
-		if n := rule.Unrestricted(party, tx.NoTrading); n != nil {
+		if n := party.CheckMayTrade(tx.CCERExchange); n != nil {
 			return n
 		}
 	}

@@ -109,9 +109,9 @@ func checkTransfer(x *rule.Tx, p *tx.Project, o *tx.TransferProject) *tx.Rejecti
 		return n
 	}
 	if from, _ := x.Account(o.From); !from.Closed {
-		n = rule.Unrestricted(&from, tx.NoTrading)
+		n = from.CheckMayTrade(tx.Registry) // no exchange has a say in projects
 	}
-	if n := cmp.Or(n, rule.Unrestricted(&to, tx.NoTrading), checkNotBanned(x, o.To)); n != nil {
+	if n := cmp.Or(n, to.CheckMayTrade(tx.Registry), checkNotBanned(x, o.To)); n != nil {
 		return n
 	}
 	if owed := debtsOf(x, o.From).of(p); owed != o.Owed {

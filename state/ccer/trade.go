@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
+	"carbonledger/state/market"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -31,7 +32,8 @@ exchange settles the money. "ccer products" shows today's price limits.`,
 		},
 		Source: tradingRules + ", Art. 16, 17 and 29",
 		Promise: "Moves units like TradeCCER. A product trades on trading days, within the limits around its base price, and not within " +
-			"five trading days of the same party's opposite trade.",
+			"five trading days of the same party's opposite trade. From version 4 on, every batch trades only in the CCER market's " +
+			"hours, and not during a suspension.",
 		Reasons: append([]tx.Reason{tx.BadValue}, tradeReasons...),
 		Run:     rule.By((*tx.Operation).GetRecordCCERTrade, recordTrade),
 	},
@@ -61,7 +63,7 @@ exchange settles the money. "ccer products" shows today's price limits.`,
 var tradeReasons = []tx.Reason{
 	tx.UnknownBatch, tx.AmountNotPositive, tx.SameParty, tx.NotTrader, tx.MissingCosignature, tx.AccountRestricted,
 	tx.InsufficientHolding, tx.CompensationOwed, tx.NotBusinessDay, tx.NoBasePrice, tx.PriceOutOfLimit, tx.TurnTooSoon,
-	tx.OppositeOrderOpen,
+	tx.OppositeOrderOpen, tx.OutsideHours, tx.TradingSuspended,
 }
 
 func recordTrade(x *rule.Tx, o *tx.RecordCCERTrade) *tx.Rejection {
@@ -83,6 +85,9 @@ func trade(x *rule.Tx, o *tx.RecordCCERTrade, operation string) *tx.Rejection {
 		if n := checkTradingRules(x, p, o); n != nil {
 			return n
 		}
+	}
+	if n := market.AdmitOutsideTrade(x, o); n != nil {
+		return n
 	}
 	// Past this point the units change hands.
 	book.ChangeReduction(x, o.Seller, o.Batch, -o.Tonnes)

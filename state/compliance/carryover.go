@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -274,7 +275,7 @@ func checkExchange(x *rule.Tx, a *tx.Application) *tx.Rejection {
 	if !ok {
 		panic("state: an application carries over to a vintage without an instrument")
 	}
-	if _, s := book.SupplyOf(x, i.Code); !book.Fits(s.BroughtForward, s.Issued, int64(a.Tonnes)) {
+	if !locks.FitsSupply(x, i.Code, a.Tonnes) {
 		return rule.About(tx.AmountOverflow, i.Code+" of all parties")
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/cut"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/wayout"
@@ -255,7 +256,7 @@ func allotted(o *tx.IssueAllowances, a *tx.Allocation, deducted tx.Tonnes) tx.To
 
 // checkFits refuses an issue that overflows the instrument's supply, or a negative one that overflows a receivable.
 func checkFits(x *rule.Tx, entity, instrument string, delta tx.Tonnes) *tx.Rejection {
-	if _, s := book.SupplyOf(x, instrument); delta > 0 && !book.Fits(s.BroughtForward, s.Issued, int64(delta)) {
+	if !locks.FitsSupply(x, instrument, max(0, delta)) {
 		return rule.About(tx.AmountOverflow, instrument+" of all parties")
 	}
 	// The least number has no opposite: its own is negative, and does not fit.

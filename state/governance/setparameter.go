@@ -14,7 +14,8 @@ import (
 var parameterRules = []*rule.Rule{
 	{
 		Operation: "SetParameter", Chinese: "设置参数", English: "setting of a parameter",
-		Roles: []tx.Role{tx.Ministry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		Roles: []tx.Role{tx.Ministry, tx.Exchange, tx.CCERExchange}, RolesSince: map[tx.Role]uint32{tx.CCERExchange: 4},
+		Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
 		WayOut:      wayout.Amend("SetParameter").Note("but not for the past", "但不溯及既往"),
 		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
@@ -22,12 +23,12 @@ var parameterRules = []*rule.Rule{
 		SaysChinese: "自{From}起将参数{Name}设为{\"Value\"}",
 		Command: rule.Command{
 			Use:   "parameter set {Name} {Value} --from {From|first day on which it applies; not before the ledger's day}",
-			Short: "Set a market parameter from a given day (ministry, exchange)",
+			Short: "Set a market parameter from a given day (ministry, exchange, CCER exchange)",
 			Long: `Set a market parameter from a given day, such as price.limit.listed (10/100),
 offset.share (5/100), persons.OPERATION (2) or obligation.deadline.YEAR (2024-12-31).
 composite.weights ("CEA21:2 CEA22:3"), price.reference.INSTRUMENT (79.42) and
-hours.KIND ("09:30-11:30 13:00-15:00") are set by the exchange. "query parameters" lists
-all of them.
+hours.KIND ("09:30-11:30 13:00-15:00") are set by the exchange. From protocol version 4 on,
+the CCER exchange sets hours.ccer and alert.ccer.NAME. "query parameters" lists all of them.
 
 To extend a deadline, also one that has passed, set obligation.deadline.YEAR, carryover.until,
 ccer.old.until, emission.deadline.DAY or ccer.deadline.DAY to the new last day, from today.
@@ -55,7 +56,7 @@ func setParameter(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 	switch {
 	case n != nil:
 		return n
-	case p.Exchange && x.Asker.Role != tx.Exchange, !p.Exchange && x.Asker.Role != tx.Ministry:
+	case x.Asker.Role != p.SetBy():
 		return rule.About(tx.WrongRole, x.Asker.Role.String()+" "+x.Asker.Id)
 	case p.LastDay && x.Version >= 3:
 		return setLastDay(x, p, *o)

@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/compliance"
 	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -104,6 +105,9 @@ func transferByLaw(x *rule.Tx, o *tx.TransferByLaw) *tx.Rejection {
 	}
 	book.Change(x, o.From, o.Instrument, source, -o.Tonnes)
 	book.Change(x, o.To, o.Instrument, book.RegistryAvailable, o.Tonnes)
+	if x.Version >= 4 && (o.Kind == tx.Succession || o.Kind == tx.Division) && book.IsCCER(x, o.Instrument) {
+		product.InheritTurn(x, o.From, o.To, o.Instrument)
+	}
 	id := x.Verified.ID()
 	book.Add(x, byLaw(x, id[:], o.From, o.To, o.Instrument), int64(o.Tonnes))
 	return nil

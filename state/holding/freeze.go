@@ -17,7 +17,7 @@ var freezeRules = []*rule.Rule{
 		Operation: "Freeze", Chinese: "司法冻结", English: "judicial freeze",
 		Roles: rule.Court, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
 		WayOut: wayout.Correct("Unfreeze").
-			Note("but ended orders and failed trades are not restored", "但已终止的委托和已失败的成交不予恢复"),
+			Note("but ended orders are not restored", "但已终止的委托不予恢复"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "freeze {Tonnes} of {Instrument} of {Party} by document {Document}",
@@ -26,15 +26,17 @@ var freezeRules = []*rule.Rule{
 			Use:   "freeze {Document} --holder {Party|id of the holder} --instrument {Instrument} --tonnes {Tonnes}",
 			Short: "Freeze allowances or CCER by court order (court)",
 			Long: `Freeze allowances by court order. Free units go first. From protocol version 3 on, sell
-orders and sessions then end or shrink. A sale of the day that still lacks units fails whole.
-From that version on, --instrument can also name a batch of CCER.`,
+orders and sessions then end or shrink, and --instrument can also name a batch of CCER.
+From version 4 on, units that are already sold are delivered to their buyer. The freeze
+records them as its shortfall, which "query freezes" shows. Before, such a sale failed.`,
 			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500",
 			By:      "court",
 		},
 		Source: "registration rules: judicial freeze",
 		Promise: "Freezes available units of the registry holding, then those of the trading holding, then locked units. From " +
-			"version 3 on, sell orders and then sessions give up their units first, and the instrument can be a batch of CCER. A " +
-			"trade that still lacks units at the close becomes a settlement exception.",
+			"version 3 on, sell orders and then sessions give up their units first, and the instrument can be a batch of CCER. " +
+			"From version 4 on, it takes no sold units, and records them as its shortfall. Before, a trade that lacked units at " +
+			"the close became a settlement exception.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.UnknownCounterparty, tx.DocumentUsed, tx.InsufficientHolding,
 			tx.TooMany,
@@ -64,11 +66,16 @@ From that version on, --instrument can also name a batch of CCER.`,
 	},
 }
 
-const rangeFreeze byte = 0x2a
+const (
+	rangeFreeze    byte = 0x2a
+	rangeShortfall byte = 0xd9
+)
 
 var freezeRecords = []rule.Record{
 	{Range: rangeFreeze, Name: "freeze", Key: "document", Message: rule.A[tx.FreezeRecord], Parties: freezeParties},
 	{Range: book.RangeFreezeDay, Name: "day of a freeze", Key: "document", Numbers: "day"},
+	// A freeze's own record is also a row of opening positions, whose format cannot change.
+	{Range: rangeShortfall, Name: "shortfall of a freeze", Key: "document", Message: rule.A[tx.FreezeShortfall]},
 }
 
 func freezeParties(m rule.Message) []string {
@@ -86,7 +93,7 @@ func frozenBy(x *rule.Tx, document string) (*rule.Cell, tx.FreezeRecord) {
 }
 
 // freeze freezes units on a court's document (registration rules): registry-
-// available ones first, then trading-available, then locked ones.
+// available ones first, then trading-available, then locked ones that are not sold.
 func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 	if n := asset.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
@@ -102,18 +109,25 @@ func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 		return rule.About(tx.DocumentUsed, o.Document)
 	}
 	_, h := book.HoldingOf(x, o.Party, o.Instrument)
-	if have := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable] + h.Of[book.Locked]; have < o.Tonnes {
+	free := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable]
+	if have := free + h.Of[book.Locked]; have < o.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, have, o.Tonnes)
 	}
-	locked := max(0, o.Tonnes-h.Of[book.RegistryAvailable]-h.Of[book.TradingAvailable])
-	event := change.Event{Kind: change.Freeze, Party: o.Party, Instrument: o.Instrument, Tonnes: locked}
+	taken := min(o.Tonnes, free+max(0, h.Of[book.Locked]-locks.Sold(x, o.Party, o.Instrument)))
+	event := change.Event{Kind: change.Freeze, Party: o.Party, Instrument: o.Instrument, Tonnes: max(0, taken-free)}
 	if n := x.CheckChange(event); n != nil {
 		return n
 	}
-	if n := places.Freezes.Take(x, places.Forever); n != nil {
-		return n
+	if taken > 0 {
+		if n := places.Freezes.Take(x, places.Forever); n != nil {
+			return n
+		}
 	}
-	seize(x, c, &tx.FreezeRecord{Document: o.Document, Party: o.Party, Instrument: o.Instrument, Tonnes: o.Tonnes, Court: x.Asker.Id})
+	seize(x, c, &tx.FreezeRecord{Document: o.Document, Party: o.Party, Instrument: o.Instrument, Tonnes: taken, Court: x.Asker.Id})
+	if taken < o.Tonnes {
+		missing := tx.FreezeShortfall{Document: o.Document, Party: o.Party, Instrument: o.Instrument, Tonnes: o.Tonnes - taken}
+		x.SetMessage(x.At(rule.KeyOf1(x.Key(), rangeShortfall, o.Document)), &missing)
+	}
 	if x.Version >= 2 {
 		x.SetNumber(book.FreezeDay(x, o.Document), int64(x.Today()))
 	}
@@ -121,11 +135,13 @@ func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 	return nil
 }
 
-// seize freezes units, of which there are enough.
+// seize freezes units, of which there are enough. A freeze that gets none is over at once.
 func seize(x *rule.Tx, c *rule.Cell, r *tx.FreezeRecord) {
 	book.Take(x, r.Party, r.Instrument, r.Tonnes, book.RegistryAvailable, book.TradingAvailable, book.Locked)
 	book.Change(x, r.Party, r.Instrument, book.Frozen, r.Tonnes)
-	book.Add(x, ToLift(x, r.Court), 1)
+	if r.Tonnes > 0 {
+		book.Add(x, ToLift(x, r.Court), 1)
+	}
 	x.SetMessage(c, r)
 }
 

@@ -6,41 +6,70 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
 // Alerts are computed when they are asked for. No rule reads them, so they never stop a trade.
 
-const (
-	parameterAlertGroup     = "alert.group"
-	parameterAlertAway      = "alert.away"
-	parameterAlertShare     = "alert.share"
-	parameterAlertWithdrawn = "alert.withdrawn"
-	parameterAlertRound     = "alert.round"
-	parameterAlertHolder    = "alert.holder"
-)
+// The thresholds, by their names after venue.alerts.
+const alertGroup, alertAway, alertShare, alertWithdrawn, alertRound = "group", "away", "share", "withdrawn", "round"
 
-var alertParameters = []*rule.Parameter{
-	{Name: parameterAlertGroup, Since: 2, Exchange: true, Default: "on", Values: rule.Words("on", "off"),
-		Means: "whether a listed trade within one corporate group raises an alert", Source: assumed},
-	{Name: parameterAlertAway, Since: 2, Exchange: true, Default: "5/100", Values: rule.AShare,
-		Means:  "a listed trade raises an alert if its price differs from the previous listed price by at least this share",
-		Source: assumed},
-	{Name: parameterAlertShare, Since: 2, Exchange: true, Default: "30/100", Values: rule.AShare,
-		Means: "a trader raises an alert if its purchases and sales together reach this share of a day's listed tonnes, " +
-			"in a market with 10 or more listed trades that day",
-		Source: assumed},
-	{Name: parameterAlertWithdrawn, Since: 2, Exchange: true, Default: "50/100", Values: rule.AShare,
-		Means:  "a trader with 10 or more orders in a day raises an alert if it withdraws at least this share of their tonnes",
-		Source: assumed},
-	{Name: parameterAlertRound, Since: 2, Exchange: true, Default: "5", Values: rule.ANumber,
-		Means: "two traders raise an alert if each sells to the other within this many trading days; capped at 30; 0 disables the " +
-			"alert",
-		Source: assumed},
+const parameterAlertHolder = "alert.holder"
+
+var alertParameters = slices.Concat(allowanceMarket.alertParameters(), ccerMarket.alertParameters(), []*rule.Parameter{
 	{Name: parameterAlertHolder, Since: 2, Exchange: true, Default: "80/100", Values: rule.AShare,
 		Means:  "a buyer raises an alert if its holding, with the day's purchases, reaches this share of its holding limit",
 		Source: assumed},
+})
+
+func (v *venue) alertParameters() []*rule.Parameter {
+	all := []*rule.Parameter{
+		{Name: alertGroup, Default: "on", Values: rule.Words("on", "off"),
+			Means: "whether a listed trade within one corporate group raises an alert"},
+		{Name: alertAway, Default: "5/100", Values: rule.AShare,
+			Means: "a listed trade raises an alert if its price differs from the previous listed price by at least this share"},
+		{Name: alertShare, Default: "30/100", Values: rule.AShare,
+			Means: "a trader raises an alert if its purchases and sales together reach this share of a day's listed tonnes, " +
+				"in a market with 10 or more listed trades that day"},
+		{Name: alertWithdrawn, Default: "50/100", Values: rule.AShare,
+			Means: "a trader with 10 or more orders in a day raises an alert if it withdraws at least this share of their tonnes"},
+		{Name: alertRound, Default: "5", Values: rule.ANumber,
+			Means: "two traders raise an alert if each sells to the other within this many trading days; capped at 30; 0 disables the " +
+				"alert"},
+	}
+	for _, p := range all {
+		if v == ccerMarket {
+			p.Since, p.CCERExchange, p.Inherits = venuesSince, true, allowanceMarket.alerts+p.Name
+			p.Means = "as " + p.Inherits + ", for CCER"
+		} else {
+			p.Since, p.Exchange = 2, true
+		}
+		p.Name, p.Source = v.alerts+p.Name, assumed
+	}
+	return all
+}
+
+// thresholds are a market's parameters of alerts on one day.
+type thresholds struct {
+	group                  bool
+	away, share, withdrawn rule.Share
+	roundDays              int
+}
+
+// thresholdsOn returns the thresholds of both markets by venue.all.
+func thresholdsOn(x *rule.Tx, day tx.Day) map[string]thresholds {
+	all := map[string]thresholds{}
+	for _, v := range venues {
+		of := v.governedBy(x).alerts
+		all[v.all] = thresholds{
+			group: x.Parameter(of+alertGroup, day) == "on",
+			away:  x.ShareOn(of+alertAway, day), share: x.ShareOn(of+alertShare, day), withdrawn: x.ShareOn(of+alertWithdrawn, day),
+			roundDays: int(min(x.WholeOn(of+alertRound, day), maxRoundDays)),
+		}
+	}
+	return all
 }
 
 const (
@@ -94,29 +123,32 @@ func (d Data) listedAlerts(day tx.Day) (all []tx.Alert) {
 	for _, q := range b.Instruments {
 		last[q.Instrument] = q.PreviousClose
 	}
-	groups, away := x.Parameter(parameterAlertGroup, day) == "on", x.ShareOn(parameterAlertAway, day)
+	limits := thresholdsOn(x, day)
 	traded, total, trades := map[participant]tx.Tonnes{}, map[string]tx.Tonnes{}, map[string]int{}
-	for t := range d.trades(day, 0) {
+	for t := range d.watchedTrades(day) {
 		if t.Kind != tx.Listed {
 			continue
 		}
-		if groups && sameGroup(x, t.Buy.Party, t.Sell.Party) {
+		market := venueOf(x, t.Instrument).all
+		if limits[market].group && sameGroup(x, t.Buy.Party, t.Sell.Party) {
 			all = append(all, tradeAlert(tx.AlertGroup, t, int64(t.Tonnes), 0))
 		}
-		// The base prices of past days are not kept, so the day's first trade of a CCER product has nothing to compare with.
-		if before, known := last[t.Instrument]; known && reaches(max(t.Price-before, before-t.Price), before, away) {
+		before, known := last[t.Instrument]
+		if !known { // a product of CCER, whose bulletin has the base price from version 4 on
+			_, b := product.Bulletin(x, day, t.Instrument)
+			before, known = b.BasePrice, b.BasePrice > 0
+		}
+		if known && reaches(max(t.Price-before, before-t.Price), before, limits[market].away) {
 			all = append(all, tradeAlert(tx.AlertAway, t, int64(t.Price), int64(before)))
 		}
 		last[t.Instrument] = t.Price
-		market := venueOf(x, t.Instrument).all
 		traded[participant{market, t.Buy.Party}] += t.Tonnes
 		traded[participant{market, t.Sell.Party}] += t.Tonnes
 		total[market] += t.Tonnes
 		trades[market]++
 	}
-	share := x.ShareOn(parameterAlertShare, day)
 	for _, p := range slices.SortedFunc(maps.Keys(traded), participant.compare) {
-		if trades[p.market] >= fewest && reaches(traded[p], total[p.market], share) {
+		if trades[p.market] >= fewest && reaches(traded[p], total[p.market], limits[p.market].share) {
 			all = append(all, p.alert(tx.AlertShare, traded[p], total[p.market]))
 		}
 	}
@@ -146,9 +178,9 @@ func (d Data) withdrawalAlerts(day tx.Day) (all []tx.Alert) {
 		}
 		firms[p] = f
 	}
-	share := d.X.ShareOn(parameterAlertWithdrawn, day)
+	limits := thresholdsOn(d.X, day)
 	for _, p := range slices.SortedFunc(maps.Keys(firms), participant.compare) {
-		if f := firms[p]; f.orders >= fewest && reaches(f.withdrawn, f.ordered, share) {
+		if f := firms[p]; f.orders >= fewest && reaches(f.withdrawn, f.ordered, limits[p.market].withdrawn) {
 			all = append(all, p.alert(tx.AlertWithdrawn, f.withdrawn, f.ordered))
 		}
 	}
@@ -167,19 +199,40 @@ func (d Data) tradingDays(from, until tx.Day) (days []tx.Day) {
 	return days
 }
 
-// roundAlerts names, for each pair of firms, the day's first trade that reverses an earlier one.
-func (d Data) roundAlerts(day tx.Day) (all []tx.Alert) {
-	window := int(min(d.X.WholeOn(parameterAlertRound, day), maxRoundDays))
+// roundWindow lists the last trading days of a market up to a day. CCER also trade on days that the ledger did not open.
+func (d Data) roundWindow(v *venue, day tx.Day, length int) (days []tx.Day) {
 	const aYear = 1_00_00 // days are written YYYYMMDD
-	days := d.tradingDays(max(0, day-aYear), day)
-	if len(days) < window {
+	if v.governedBy(d.X) == ccerMarket {
+		for on := day; len(days) < length && on > day-aYear && on.Valid(); on = (on.Start() - 1).Day() {
+			if on == day || d.X.Chain.BusinessDay(on) {
+				days = append(days, on)
+			}
+		}
+		return days
+	}
+	if days = d.tradingDays(max(0, day-aYear), day); len(days) < length {
 		days = d.tradingDays(0, day)
 	}
+	return days[max(0, len(days)-length):]
+}
+
+// roundAlerts names, for each pair of firms, the day's first trade that reverses an earlier one.
+func (d Data) roundAlerts(day tx.Day) (all []tx.Alert) {
+	limits, windows := thresholdsOn(d.X, day), map[string][]tx.Day{}
+	var days []tx.Day
+	for _, v := range venues {
+		windows[v.all] = d.roundWindow(v, day, limits[v.all].roundDays)
+		days = append(days, windows[v.all]...)
+	}
+	slices.Sort(days)
 	type pair struct{ market, seller, buyer string }
 	sold, named := map[pair]tx.Tonnes{}, map[pair]bool{}
-	for _, on := range days[max(0, len(days)-window):] {
-		for t := range d.trades(on, 0) {
+	for _, on := range slices.Compact(days) {
+		for t := range d.watchedTrades(on) {
 			market := venueOf(d.X, t.Instrument).all
+			if !slices.Contains(windows[market], on) {
+				continue
+			}
 			this, back := pair{market, t.Sell.Party, t.Buy.Party}, pair{market, t.Buy.Party, t.Sell.Party}
 			if on == day && sold[back] > 0 && !named[this] {
 				named[this], named[back] = true, true

@@ -102,7 +102,7 @@ func checkBid(x *rule.Tx, s *tx.BiddingSession, o *tx.Bid) *tx.Rejection {
 	if n := positive(o.Tonnes, o.Price); n != nil {
 		return n
 	}
-	switch open, now := tradingDay(x), x.Facts.Time; {
+	switch open, now := allowanceMarket.openDay(x), x.Facts.Time; {
 	case s.State == tx.SessionNotHeld:
 		return rule.About(tx.SessionConcluded, s.Session+" was not held")
 	case s.Concluded || ended(x, s.Session), isOver(x, s):
@@ -115,7 +115,7 @@ func checkBid(x *rule.Tx, s *tx.BiddingSession, o *tx.Bid) *tx.Rejection {
 	if n := notSuspended(x, s.Instrument); n != nil {
 		return n
 	}
-	if n := rule.Unrestricted(&x.Asker, tx.NoTrading); n != nil {
+	if n := x.Asker.CheckMayTrade(tx.Exchange); n != nil {
 		return n
 	}
 	switch {

@@ -150,7 +150,7 @@ func applyBidding(x *rule.Tx, o *tx.ApplyBidding) *tx.Rejection {
 	if _, n := book.InstrumentAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
 	}
-	if n := rule.Unrestricted(&x.Asker, tx.NoTrading); n != nil {
+	if n := x.Asker.CheckMayTrade(tx.Exchange); n != nil {
 		return n
 	}
 	if n := checkNotOnHold(x, x.Asker.Id); n != nil {
@@ -274,7 +274,7 @@ func concludeBidding(x *rule.Tx, o *tx.ConcludeBidding) *tx.Rejection {
 	}
 	// An unfinished sweep may have to end some of its orders first.
 	if x.Version >= backlog.Since && s.Orders > maxConcludedAtOnce || backlog.Any(x) {
-		backlog.Push(x, backlog.Job{Name: s.Session})
+		queueSession(x, &s, tx.NotHeldReasonUnspecified)
 		return nil
 	}
 	bids := bids(x, &s)

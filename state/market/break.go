@@ -26,6 +26,16 @@ func breakNow(x *rule.Tx) (paused bool, until tx.Instant) {
 	return false, rule.Never
 }
 
+// paused reports whether a market's listed trading rests during the open day. From venuesSince on, that includes the
+// time in which only the other market has its hours.
+func (v *venue) paused(x *rule.Tx) bool {
+	day := x.Facts.OpenDay
+	if !runsCCERBook(x, day) {
+		return announcedBreak(x).Number() == int64(day)
+	}
+	return !v.inHours(x, v.methods[0], day, currentMinute(x, day))
+}
+
 // breakTime is when the feed must next announce the start or the end of a break.
 func breakTime(x *rule.Tx) tx.Instant {
 	day := tradingDay(x)

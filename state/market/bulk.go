@@ -18,14 +18,18 @@ var bulkRules = []*rule.Rule{
 		WayOut:      wayout.Withdraw("WithdrawOrder").Note("until it is accepted", "限于对方接受前"),
 		Effects:     effect.Trade,
 		Audience:    rule.Audience{Parties: "To"},
-		Says:        "make the bulk offer {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne[, only to {To}][, as a counter-offer to order {Answers}]",
-		SaysChinese: "{party}于{Day}发出大宗协议报价{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}[，仅向{To}发出][，回应第{Answers}号申报]",
+		Says:        "make the bulk offer {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne[, only to {To}][, as a counter-offer to order {Answers}]" + saysLapse,
+		SaysChinese: "{party}于{Day}发出大宗协议报价{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}[，仅向{To}发出][，回应第{Answers}号申报]" + saysLapseChinese,
+		Fields:      lapseFields,
 		Source:      noticeOf2021,
 		Promise: "Locks units or money for an offer that is accepted whole or not at all. It is public, addressed to one party, or a counter-offer " +
-			"to the party of the offer that it answers. Answering a counter-offer withdraws one's own earlier offer.",
+			"to the party of the offer that it answers. Answering a counter-offer withdraws one's own earlier offer. " +
+			"From version 4 on, a public offer must not meet a public offer of its own trader, and any offer can name a time at " +
+			"which it lapses.",
 		Reasons: slices.Concat(commonReasons, []tx.Reason{
-			tx.BlockTooSmall, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.SameParty, tx.NotTrader, tx.UnknownOrder,
-			tx.OrderWrongKind, tx.OrderWrongInstrument, tx.OrderWrongSide, tx.NotAddressed, tx.OrderNotOpen,
+			tx.BlockTooSmall, tx.PriceOutOfLimit, tx.LapseTimePassed, tx.OrderReferenceReused, tx.SameParty, tx.NotTrader,
+			tx.UnknownOrder, tx.OrderWrongKind, tx.OrderWrongInstrument, tx.OrderWrongSide, tx.NotAddressed, tx.OrderNotOpen,
+			tx.OwnOrderCrossed,
 		}, coverReasons, []tx.Reason{tx.TooMany}),
 		Run: rule.By((*tx.Operation).GetOfferBlock, offerBlock),
 	},
@@ -43,7 +47,7 @@ var bulkRules = []*rule.Rule{
 			"that offer is then withdrawn.",
 		Reasons: slices.Concat(commonReasons, []tx.Reason{
 			tx.OrderReferenceReused, tx.UnknownOrder, tx.OrderWrongKind, tx.OrderWrongInstrument, tx.SameParty,
-			tx.NotAddressed, tx.OrderNotOpen, tx.TermsDiffer,
+			tx.NotAddressed, tx.OrderNotOpen, tx.TermsDiffer, tx.OrderProtected,
 		}, coverReasons),
 		Run: rule.By((*tx.Operation).GetAcceptBlock, acceptBlock),
 	},
@@ -58,6 +62,7 @@ var bulkRecords = []rule.Record{
 func offerBlock(x *rule.Tx, o *tx.OfferBlock) *tx.Rejection {
 	r := directOrder(x, tx.BlockTrade, o.Reference, o.Day, o.Instrument)
 	r.Side, r.LimitPrice, r.Quantity, r.To, r.Answers = o.Side, o.Price, o.Tonnes, o.To, o.Answers
+	r.LapsesAt = o.LapsesAt
 	c, n := checkPricedOrder(x, &r)
 	if n != nil {
 		return n
@@ -76,6 +81,9 @@ func offerBlock(x *rule.Tx, o *tx.OfferBlock) *tx.Rejection {
 			return n
 		}
 		withdrawAnswered(x, &answered)
+	}
+	if n := checkOwnOffers(x, &r); n != nil {
+		return n
 	}
 	if n := cover(x, &r); n != nil {
 		return n

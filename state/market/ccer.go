@@ -64,6 +64,7 @@ func separateCCER(x *rule.Tx, s *tx.DaySettlement) {
 	if d := ccerDayOf(x, s.Day); d.Trades > 0 {
 		s.Trades, s.Tonnes, s.Amount = s.Trades-d.Trades, s.Tonnes-d.Tonnes, s.Amount-d.Amount
 		s.Exceptions, s.Ccer = s.Exceptions-d.Exceptions, &d.CCERSettlement
+		s.Ccer.MustReconcile = x.Version >= venuesSince
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/rule"
-	"carbonledger/tx"
 )
 
 const (
@@ -23,7 +22,8 @@ var whileLocked = rule.Reaction{To: leaving, Outcome: change.Waits, Text: "Units
 // One sweep reaches all of a party's business, so only one reaction to each change starts it.
 var business = []rule.Business{
 	{Name: "resting order", Chinese: "挂牌申报", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
-		{To: change.Restriction, Outcome: change.Ends, Text: "Buy and sell orders end.", Apply: sweepRestricted},
+		{To: change.Restriction, Outcome: change.Ends, Apply: sweepRestricted,
+			Text: "Buy and sell orders end. From version 4 on, an exchange's restriction ends only those of its market."},
 		{To: owing, Outcome: change.Ends, Apply: sweepOwing,
 			Text: "If the free units do not suffice, all sell orders of allowances end. Units that this frees at once are taken too. " +
 				"An order to compensate ends all sell orders of CCER."},
@@ -55,14 +55,22 @@ var business = []rule.Business{
 	}},
 	{Name: "unsettled trade", Chinese: "待结算成交", Unaffected: neutral | change.Outage | change.Restriction | owing,
 		Reactions: []rule.Reaction{
-			{To: change.Freeze, Outcome: change.Ends, Wait: whileSettling,
-				Text: "A sale fails only if its units are still missing at the close, after all orders and sessions gave up " +
-					"theirs. Until then the seller cannot buy with proceeds, and buy orders and bids that rely on them end."},
+			{To: change.Freeze, Outcome: change.Waits, Wait: whileBooking,
+				Text: "The trade settles: the freeze leaves its units, and records them as its shortfall. It is refused for the few " +
+					"seconds in which a session of the holder is being booked. Before version 4 it took sold units, and the sale failed."},
 			whileLocked,
 		}},
 }
 
-func sweepRestricted(x *rule.Tx, e change.Event) { startSweep(x, e.Party, groundRestricted) }
+func sweepRestricted(x *rule.Tx, e change.Event) {
+	g := groundRestricted
+	for _, v := range venues {
+		if v.exchange == e.Authority {
+			g = v.restricted
+		}
+	}
+	startSweep(x, e.Party, g)
+}
 
 func sweepOwing(x *rule.Tx, e change.Event) {
 	if e.Compensation {
@@ -85,15 +93,4 @@ func sweepClosed(x *rule.Tx, e change.Event) {
 	if e.To != "" && book.HasReceivable(x, e.Party) {
 		startSweep(x, e.To, groundOwing)
 	}
-}
-
-// whileSettling refuses to freeze locked units after the close, when they may already be a buyer's.
-func whileSettling(x *rule.Tx, e change.Event) *tx.Rejection {
-	if e.Tonnes == 0 || !closing(x) {
-		return nil
-	}
-	_, h := book.HoldingOf(x, e.Party, e.Instrument)
-	free := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable]
-	subject := e.Instrument + " of " + e.Party + " while trades are being booked: repeat the freeze afterwards"
-	return rule.Counted(tx.InsufficientHolding, subject, free, free+e.Tonnes)
 }

@@ -15,11 +15,11 @@ import (
 var timer = &rule.Timer{Since: 2, Next: nextWork, Run: runWork}
 
 func nextWork(x *rule.Tx) tx.Instant {
-	if settling(x) || backlog.Any(x) || needsAdoption(x) {
+	if settling(x) || backlog.Any(x) || needsAdoption(x) || needsActivation(x) {
 		return x.Facts.Time
 	}
 	waiting := schedule(x)
-	next := min(closeTime(x), openTime(x), breakTime(x), fundingTime(x, waiting))
+	next := min(closeTime(x), openTime(x), breakTime(x), lapseTime(x), fundingTime(x, waiting))
 	for _, s := range waiting {
 		next = min(next, s.Ends, callOffTime(x, s))
 	}
@@ -54,10 +54,14 @@ func runWork(x *rule.Tx) []tx.WorkStep {
 	return p.steps
 }
 
-// tradingHours spans the hours of all trade methods on a day, with its extension.
+// tradingHours spans the hours of both books on a day, with their extensions. They share one settlement, because
+// proceeds in one pay for purchases in the other.
 func tradingHours(x *rule.Tx, day tx.Day) (from, until tx.Instant) {
-	regular := regularHours(x, day)
-	return day.At(regular.from), day.At(max(regular.until, extension(x, day).until))
+	span := allowanceMarket.extendedHours(x, day)
+	if runsCCERBook(x, day) {
+		span = span.join(ccerMarket.extendedHours(x, day))
+	}
+	return day.At(span.from), day.At(span.until)
 }
 
 // closeTime is when the open clock day closes.
@@ -79,19 +83,18 @@ func openTime(x *rule.Tx) tx.Instant {
 		if day <= x.Facts.LastDay || !clockDay(x, day) || !x.Chain.BusinessDay(day) {
 			continue
 		}
-		if from, until := tradingHours(x, day); x.Facts.Time < until && readyToOpen(x) {
+		if from, until := tradingHours(x, day); x.Facts.Time < until && readyToOpen(x, day) {
 			return from
 		}
 	}
 	return rule.Never
 }
 
-// readyToOpen reports whether the previous day is reconciled. The first day waits until the ledger holds units or
-// money, because an opening position cannot be booked once a day has opened.
-func readyToOpen(x *rule.Tx) bool {
+// readyToOpen reports whether a market has reconciled the previous day. The first day waits until the ledger holds units
+// or money, because an opening position cannot be booked once a day has opened.
+func readyToOpen(x *rule.Tx, day tx.Day) bool {
 	if x.Facts.LastDay != 0 {
-		_, last := settlement(x, x.Facts.LastDay)
-		return last.Reconciled
+		return allowanceMarket.unreconciled(x) == 0 || runsCCERBook(x, day) && ccerMarket.unreconciled(x) == 0
 	}
 	if x.Facts.PagesMissing > 0 {
 		return false

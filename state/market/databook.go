@@ -21,8 +21,10 @@ func (d Data) BookStatus(instrument string) (tx.BookStatus, bool) {
 		return tx.BookStatus{}, false
 	}
 	v, day := venueOf(x, instrument), x.Today()
+	venue := d.venueStatus(v)
 	s := tx.BookStatus{
-		Instrument: instrument, Market: v.name, Day: tradingDay(x), Phase: d.phase(), Least: 1, BuyFee: noFee, SellFee: noFee,
+		Instrument: instrument, Market: v.name, Venue: &venue, Day: v.openDay(x), Phase: d.phase(v),
+		Least: 1, BuyFee: noFee, SellFee: noFee,
 		Suspended: suspended(x, instrument).Number() != 0, MarketSuspended: suspended(x, v.all).Number() != 0,
 		BestBuy: d.best(instrument, tx.Buy), BestSell: d.best(instrument, tx.Sell), LastPrice: d.lastPrice(instrument),
 	}
@@ -42,10 +44,24 @@ func (d Data) BookStatus(instrument string) (tx.BookStatus, bool) {
 	return s, true
 }
 
+func (d Data) venueStatus(v *venue) tx.VenueStatus {
+	x, today := d.X, d.X.Today()
+	s := tx.VenueStatus{Market: v.name}
+	_, s.ProtectedUntil = v.protection(x)
+	v = v.governedBy(x)
+	s.Hours, s.ExtendedUntil = x.Parameter(parameterHours+v.methods[0], today), v.extension(x, today).until
+	if s.UnreconciledDay = v.unreconciled(x); s.UnreconciledDay != 0 {
+		s.WaitsFor = v.waitsFor(x, s.UnreconciledDay)
+	}
+	return s
+}
+
 // phase is unspecified before the first trading day.
-func (d Data) phase() tx.MarketPhase {
+func (d Data) phase(v *venue) tx.MarketPhase {
 	switch day := tradingDay(d.X); {
-	case day != 0 && announcedBreak(d.X).Number() == int64(day):
+	case v.overdue(d.X) != 0:
+		return tx.PhaseSettled
+	case day != 0 && v.paused(d.X):
 		return tx.PhaseBreak
 	case day != 0:
 		return tx.PhaseOpen
@@ -106,7 +122,8 @@ func (d Data) OpenOrders(party string, after int64) iter.Seq2[int64, *tx.OrderRe
 		if !dayUnsettled(x) {
 			return
 		}
-		if party != "" && x.Version >= change.Since && !needsAdoption(x) && !backlog.Has(x, adoptionJob) {
+		if party != "" && x.Version >= change.Since && !needsAdoption(x) && !backlog.Has(x, adoptionJob) &&
+			!withdrawing(x, party) {
 			index := ordersOf(x, party)
 			at := func(i int) tx.OrderRecord {
 				_, r := order(x, party, string(index.entry(x, int64(i)+1).Value))

@@ -50,8 +50,19 @@ func directOrder(x *rule.Tx, kind tx.TradeKind, reference string, day tx.Day, in
 	id := x.Verified.ID()
 	return tx.OrderRecord{
 		Party: x.Asker.Id, Reference: reference, OrderId: id[:], Kind: kind, Day: day, Instrument: instrument,
-		State: tx.OrderOpen, Direct: true,
+		State: tx.OrderOpen, Direct: true, Keys: signingKeys(x),
 	}
+}
+
+// signingKeys are the sender's keys that signed an order, or that prepared and approved it.
+func signingKeys(x *rule.Tx) (all []tx.PublicKey) {
+	if x.Version < selectionSince {
+		return nil
+	}
+	for i := range x.Own {
+		all = append(all, x.Own[i].PublicKey())
+	}
+	return all
 }
 
 func positive(tonnes tx.Tonnes, price tx.Fen) *tx.Rejection {
@@ -72,13 +83,14 @@ func checkCommon(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 	if n := positive(r.Quantity, r.LimitPrice); n != nil {
 		return n
 	}
-	isCCER, engine, hours := book.IsCCER(x, r.Instrument), parameterEngine+hoursOf[r.Kind], r.Kind
+	v, engine := venueOf(x, r.Instrument), parameterEngine+hoursOf[r.Kind]
+	isCCER := v == ccerMarket
 	if isCCER {
-		engine, hours = parameterEngineCCER, tx.Listed
+		engine = parameterEngineCCER
 	}
 	switch {
-	case tradingDay(x) == 0:
-		return dayNotOpen(x)
+	case v.openDay(x) == 0:
+		return dayNotOpen(x, v)
 	case isCCER && !clockDay(x, x.Facts.OpenDay):
 		return rule.About(tx.WrongEngine, parameterEngineDay)
 	case !ledgerRuns(x, engine, x.Facts.OpenDay):
@@ -86,7 +98,7 @@ func checkCommon(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 	case r.Day != x.Facts.OpenDay:
 		return rule.Counted(tx.OrderWrongDay, r.Reference, x.Facts.OpenDay, r.Day)
 	}
-	if n := tradable(x, hours, r.Instrument); n != nil {
+	if n := tradable(x, r.Kind, r.Instrument); n != nil {
 		return n
 	}
 	if isCCER && openedAt(x, r.Instrument) == 0 {
@@ -97,7 +109,7 @@ func checkCommon(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 			return rule.About(tx.TradingSuspended, r.Instrument)
 		}
 	}
-	return rule.Unrestricted(&x.Asker, tx.NoTrading)
+	return x.Asker.CheckMayTrade(v.exchange)
 }
 
 // unusedReference is the place for a new order's record.
@@ -240,6 +252,9 @@ func tradeBetween(taker, standing *tx.OrderRecord, tonnes tx.Tonnes) tx.TradeRec
 
 // tradeAtOnce covers a new order and fills it whole: trades[i] takes from standing[i].
 func tradeAtOnce(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, trades []tx.TradeRecord, standing []storedOrder) *tx.Rejection {
+	if n := checkUnprotected(x, r.Instrument, standing); n != nil {
+		return n
+	}
 	if n := cover(x, r, trades...); n != nil {
 		return n
 	}

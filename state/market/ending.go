@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/backlog"
+	"carbonledger/state/internal/locks"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -18,7 +19,7 @@ func ended(x *rule.Tx, session string) bool { return backlog.Has(x, session) }
 // queueEnd decides whether a session whose slot is over is held.
 func queueEnd(x *rule.Tx, name string) {
 	_, s := session(x, name)
-	backlog.Push(x, backlog.Job{Name: name, Argument: int64(whyNotHeld(x, &s))})
+	queueSession(x, &s, whyNotHeld(x, &s))
 }
 
 // The phases of an ending. They are stored.
@@ -138,6 +139,12 @@ func (e *ending) priceBid(x *rule.Tx, s *tx.BiddingSession) {
 	}
 	if all := allTraded(x); e.amount < 0 || !book.Fits(int64(all.Tonnes), e.tonnes) || !book.Fits(int64(all.Amount), e.amount) {
 		e.tonnes, e.amount = 0, 0
+	}
+	if s.Auction && x.Version >= locks.FinalSince {
+		if !locks.FitsSupply(x, s.Instrument, tx.Tonnes(e.tonnes)) {
+			e.tonnes, e.amount = 0, 0
+		}
+		countSold(x, locks.Auction, s.Instrument, tx.Tonnes(e.tonnes))
 	}
 	countUnquoted(x, tx.Tonnes(e.tonnes), tx.Fen(e.amount))
 	e.bids.rewind()

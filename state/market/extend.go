@@ -10,7 +10,8 @@ import (
 var extensionRules = []*rule.Rule{
 	{
 		Operation: "ExtendHours", Chinese: "延长交易时间", English: "extension of trading hours",
-		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
+		Roles: exchanges, RolesSince: map[tx.Role]uint32{tx.CCERExchange: venuesSince},
+		Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
 		WayOut:      wayout.Amend("ExtendHours").Note("only to a later time, before the close", "限于收市前继续延长"),
 		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
@@ -23,16 +24,16 @@ var extensionRules = []*rule.Rule{
 		},
 		Command: rule.Command{
 			Use:   "day extend {Day} --until {Until|the new close, such as 16:00} --document {Document|number of the decision}",
-			Short: "Extend the hours of the open day, or of one still to open (exchange)",
+			Short: "Extend the hours of the open day, or of one still to open (exchange, CCER exchange)",
 			Long: `Move the close of one day to a later time. All trade methods are open from the regular close
 until then. A day that has closed cannot be extended, and an extension cannot be taken back.
-Two persons sign.`,
+From protocol version 4 on, each exchange extends only its own market. Two persons sign.`,
 			Example: "2025-03-17 --until 16:00 --document T-2025-11 --cosign exchange-2.key",
 			By:      "exchange",
 		},
 		Source: assumed,
 		Promise: "Opens all trade methods from a day's regular close until a later time, at most hours.extension minutes later and on the same day. " +
-			"A day that has closed stays closed.",
+			"A day that has closed stays closed. From version 4 on, each exchange extends only its own market.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.NotBusinessDay, tx.DayAlreadyClosed, tx.NothingChanged, tx.ExtensionTooLong, tx.OutsideHours,
 		},
@@ -45,29 +46,33 @@ const parameterExtension = "hours.extension"
 var extensionParameters = []*rule.Parameter{
 	{
 		Name: parameterExtension, Since: 3, Default: "240", Values: rule.ANumber,
-		Means: "maximum extension of a day's trading hours by the exchange, in minutes", Source: assumed,
+		Means: "maximum extension of a day's trading hours by an exchange, in minutes", Source: assumed,
 	},
 }
 
-const rangeExtension byte = 0x4b
+const (
+	rangeExtension     byte = 0x4b
+	rangeCCERExtension byte = 0xd8
+)
 
 var extensionRecords = []rule.Record{
 	{Range: rangeExtension, Name: "extension of hours", Key: "day", Numbers: "from until"},
+	{Range: rangeCCERExtension, Name: "extension of CCER hours", Key: "day", Numbers: "from until"},
 }
 
 const midnight tx.Minute = 24 * 60
 
-func extensionCell(x *rule.Tx, day tx.Day) *rule.Cell {
-	return x.At(rule.DayKey(x.Key(), rangeExtension, day))
+func (v *venue) extensionCell(x *rule.Tx, day tx.Day) *rule.Cell {
+	return x.At(rule.DayKey(x.Key(), v.extensions, day))
 }
 
 // extension is the period that was added to a day's hours; it is empty if there is none.
-func extension(x *rule.Tx, day tx.Day) period {
+func (v *venue) extension(x *rule.Tx, day tx.Day) period {
 	if x.Version < 3 {
 		return period{}
 	}
 	var from, until int64
-	rule.Numbers(extensionCell(x, day).Value, &from, &until)
+	rule.Numbers(v.extensionCell(x, day).Value, &from, &until)
 	return period{tx.Minute(from), tx.Minute(until)}
 }
 
@@ -75,16 +80,18 @@ func extendHours(x *rule.Tx, o *tx.ExtendHours) *tx.Rejection {
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
 	}
+	v := ownVenue(x)
 	switch {
 	case !o.Day.Valid() || o.Day != x.Facts.OpenDay && !x.Chain.BusinessDay(o.Day):
 		return rule.About(tx.NotBusinessDay, o.Day.String())
+	case v == ccerMarket && !runsCCERBook(x, o.Day): // outside trades need no open day
 	case o.Day <= x.Facts.LastDay && o.Day != tradingDay(x):
 		return rule.About(tx.DayAlreadyClosed, o.Day.String())
 	}
-	closes := regularHours(x, o.Day).until
+	closes := v.regularHours(x, o.Day).until
 	latest := closes + tx.Minute(min(x.WholeOn(parameterExtension, o.Day), int64(midnight-closes)))
 	switch {
-	case o.Until <= max(closes, extension(x, o.Day).until):
+	case o.Until <= max(closes, v.extension(x, o.Day).until):
 		return rule.About(tx.NothingChanged, o.Day.String())
 	case o.Until > latest:
 		return rule.Counted(tx.ExtensionTooLong, o.Day.String(), o.Day.At(latest), o.Day.At(o.Until))
@@ -92,9 +99,9 @@ func extendHours(x *rule.Tx, o *tx.ExtendHours) *tx.Rejection {
 		return rule.About(tx.OutsideHours, o.Day.String())
 	}
 	// Past this point the day is extended.
-	x.Set(extensionCell(x, o.Day), rule.AppendNumbers(nil, int64(closes), int64(o.Until)))
+	x.Set(v.extensionCell(x, o.Day), rule.AppendNumbers(nil, int64(closes), int64(o.Until)))
 	if clockDay(x, o.Day) || feedSize(x).Exists() {
-		publish(x, tx.MarketEvent{Kind: tx.FeedExtension, Day: o.Day, Until: o.Until})
+		publish(x, tx.MarketEvent{Kind: tx.FeedExtension, Day: o.Day, Instrument: v.all, Until: o.Until})
 	}
 	return nil
 }

@@ -30,7 +30,8 @@ func publish(x *rule.Tx, e tx.MarketEvent) {
 
 // publishOffer reports what is left of a bulk offer, unless the offer is for one party.
 func publishOffer(x *rule.Tx, r *tx.OrderRecord) {
-	if r.To == "" && r.Answers == 0 {
+	noteOfferPrice(x, r)
+	if isPublic(r) {
 		publish(x, orderEvent(tx.FeedOffer, r))
 	}
 }

@@ -22,16 +22,19 @@ var listedRules = []*rule.Rule{
 		WayOut:      wayout.Withdraw("WithdrawOrder").Note("for the part that has not traded", "限于未成交部分"),
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
-		Says:        "place the listed order {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne",
-		SaysChinese: "{party}于{Day}挂牌申报{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}",
+		Says:        "place the listed order {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne" + saysLapse,
+		SaysChinese: "{party}于{Day}挂牌申报{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}" + saysLapseChinese,
+		Fields:      lapseFields,
 		Source:      noticeOf2021,
 		Promise: "Locks units or money and puts the order into the book, where it rests until it is taken or withdrawn, or the day " +
 			"closes. Orders never match by themselves: one that would meet or cross the other side's best price is refused, unless " +
 			"listed.crossing is `stand`. From version 3 on, orders that the sender may not take do not count, and the instrument " +
-			"can be a CCER product.",
-		Reasons: slices.Concat(commonReasons,
-			[]tx.Reason{tx.ListedTooLarge, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.OrderTooSmall, tx.BetterPriceStands}, coverReasons,
-			[]tx.Reason{tx.TooMany}),
+			"can be a CCER product. From version 4 on, it must not meet an order of its own trader, and it can name a time at " +
+			"which it lapses.",
+		Reasons: slices.Concat(commonReasons, []tx.Reason{
+			tx.ListedTooLarge, tx.PriceOutOfLimit, tx.LapseTimePassed, tx.OrderReferenceReused, tx.OrderTooSmall,
+			tx.BetterPriceStands, tx.OwnOrderCrossed,
+		}, coverReasons, []tx.Reason{tx.TooMany}),
 		Run: rule.By((*tx.Operation).GetPlaceOrder, placeOrder),
 	},
 	{
@@ -51,7 +54,7 @@ var listedRules = []*rule.Rule{
 		Reasons: slices.Concat([]tx.Reason{tx.AmountNotPositive, tx.BadPicks}, commonReasons, []tx.Reason{
 			tx.ListedTooLarge, tx.OrderReferenceReused, tx.UnknownOrder, tx.OrderWrongKind, tx.OrderWrongInstrument,
 			tx.OrderWrongSide, tx.TermsDiffer, tx.SameParty, tx.SameGroup, tx.OrderNotOpen, tx.BetterPriceStands,
-			tx.EarlierOrderStands, tx.OrderOverfilled,
+			tx.EarlierOrderStands, tx.OrderOverfilled, tx.OrderProtected,
 		}, coverReasons),
 		Run: rule.By((*tx.Operation).GetTakeOrders, takeOrders),
 	},
@@ -78,7 +81,7 @@ var listedRules = []*rule.Rule{
 		Promise: "Trades with up to " + strconv.Itoa(maxFills) + " resting orders within the limit price, best price first and at one price " +
 			"oldest first, each at its own price. It skips orders that the sender may not take. No remainder rests in the book.",
 		Reasons: slices.Concat(commonReasons,
-			[]tx.Reason{tx.ListedTooLarge, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.BookTooThin}, coverReasons),
+			[]tx.Reason{tx.ListedTooLarge, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.BookTooThin, tx.OrderProtected}, coverReasons),
 		Run: rule.By((*tx.Operation).GetTakeBest, takeBest),
 	},
 }
@@ -104,7 +107,7 @@ var listedParameters = []*rule.Parameter{
 
 func placeOrder(x *rule.Tx, o *tx.PlaceOrder) *tx.Rejection {
 	r := directOrder(x, tx.Listed, o.Reference, o.Day, o.Instrument)
-	r.Side, r.LimitPrice, r.Quantity = o.Side, o.Price, o.Tonnes
+	r.Side, r.LimitPrice, r.Quantity, r.LapsesAt = o.Side, o.Price, o.Tonnes, o.LapsesAt
 	c, n := checkPricedOrder(x, &r)
 	if n != nil {
 		return n
@@ -124,6 +127,9 @@ func placeOrder(x *rule.Tx, o *tx.PlaceOrder) *tx.Rejection {
 				return rule.Counted(tx.BetterPriceStands, r.Instrument, price, r.LimitPrice)
 			}
 		}
+	}
+	if n := checkOwnListed(x, &r); n != nil {
+		return n
 	}
 	if n := cover(x, &r); n != nil {
 		return n
@@ -148,6 +154,9 @@ func checkPricedOrder(x *rule.Tx, r *tx.OrderRecord) (*rule.Cell, *tx.Rejection)
 	}
 	if n := checkLimit(x, r.Kind, r.Instrument, r.LimitPrice); n != nil {
 		return nil, n
+	}
+	if hasLapsed(x, r) {
+		return nil, rule.Counted(tx.LapseTimePassed, r.Reference, x.Facts.Time, r.LapsesAt)
 	}
 	if n := checkMayOrder(x, r); n != nil { // before a search of the book, in which no order could trade
 		return nil, n

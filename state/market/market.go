@@ -37,9 +37,9 @@ var marketRules = []*rule.Rule{
 		SaysChinese: "{Day}闭市，并结算当日成交",
 		Source:      "exchange's trading rules: closing price; Settlement Rules: delivery versus payment after the close",
 		Promise: "Computes each closing price as the volume-weighted mean of the day's listed trades. Settles the trades in the " +
-			"order in which they were recorded, delivery versus payment. A trade that lacks units or money becomes a settlement " +
-			"exception. Open orders lapse, and their units and money are unlocked. From version 3 on, the settlement of a large day " +
-			"continues in the following blocks.",
+			"order in which they were recorded, delivery versus payment. A trade from before version 4 that lacks units or money " +
+			"becomes a settlement exception. Open orders lapse, and their units and money are unlocked. From version 3 on, the " +
+			"settlement of a large day continues in the following blocks.",
 		Reasons: []tx.Reason{
 			tx.WrongEngine, tx.DayNotOpen,
 		},
@@ -155,10 +155,8 @@ func openDay(x *rule.Tx, o *tx.OpenDay) *tx.Rejection {
 	case o.Day <= x.Facts.LastDay:
 		return rule.About(tx.DayAlreadyClosed, o.Day.String())
 	}
-	if x.Facts.LastDay != 0 {
-		if _, last := settlement(x, x.Facts.LastDay); !last.Reconciled {
-			return rule.About(tx.DayNotReconciled, x.Facts.LastDay.String())
-		}
+	if day := allowanceMarket.unreconciled(x); day != 0 {
+		return rule.About(tx.DayNotReconciled, day.String())
 	}
 	// Past this point the day is open.
 	beginDay(x, o.Day)
@@ -168,6 +166,7 @@ func openDay(x *rule.Tx, o *tx.OpenDay) *tx.Rejection {
 // beginDay opens a day and starts its bulletin.
 func beginDay(x *rule.Tx, day tx.Day) {
 	markAdopted(x)
+	shutUnreconciled(x)
 	x.Facts.Orders, x.Facts.Trades, x.Facts.Ordered = 0, 0, 0
 	all := Turnover(x)
 	totalsCell, totals := yearTotals(x, day.Year())

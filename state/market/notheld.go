@@ -30,7 +30,10 @@ func overlapsOutage(x *rule.Tx, waiting tx.ScheduledSession) bool {
 // missedAt is when a session misses the start of its slot, unless its day opens first. During catch-up it is Never,
 // because the outage is the better reason.
 func missedAt(x *rule.Tx, waiting tx.ScheduledSession) tx.Instant {
-	if x.Version < 3 || waiting.Day > x.Today() || waiting.Day == x.Facts.OpenDay || outage.CatchingUp(x) {
+	if x.Version < 3 || waiting.Day > x.Today() {
+		return rule.Never
+	}
+	if waiting.Day == x.Facts.OpenDay && allowanceMarket.overdue(x) == 0 || outage.CatchingUp(x) {
 		return rule.Never
 	}
 	return slotStart(x, waiting)
@@ -76,7 +79,7 @@ func callOff(x *rule.Tx, affected interruption, why tx.NotHeldReason) {
 // whyNotHeld is the reason for which a session cannot pick winners at the end of its slot, if there is one.
 func whyNotHeld(x *rule.Tx, s *tx.BiddingSession) tx.NotHeldReason {
 	switch {
-	case s.State != tx.SessionOpen || s.Day != tradingDay(x):
+	case s.State != tx.SessionOpen || s.Day != allowanceMarket.openDay(x):
 		return tx.NotHeldMarketClosed
 	case notSuspended(x, s.Instrument) != nil:
 		return tx.NotHeldSuspended

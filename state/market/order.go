@@ -105,6 +105,7 @@ func addOrder(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord) {
 	x.SetMessage(c, r)
 	x.Set(x.Fresh(rule.NumberKey(x.Key(), rangeDayOrder, r.Day, r.Number)), []byte(c.Key[1:]))
 	indexOrder(x, r)
+	scheduleLapse(x, r)
 	if r.Time != 0 {
 		countOrdered(x, r, r.Quantity)
 	}
@@ -218,7 +219,7 @@ func checkTrader(x *rule.Tx, o *tx.Order, name string) *tx.Rejection {
 			return n
 		}
 	}
-	if n := rule.Unrestricted(&a, tx.NoTrading); n != nil {
+	if n := a.CheckMayTrade(tx.Exchange); n != nil {
 		return n
 	}
 	if o.Side == tx.Sell && sellerOwes(x, o.Party) {
@@ -352,7 +353,7 @@ func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen, trades ...tx.TradeRec
 	amount += fees
 	m := book.MoneyOf(x, o.Party)
 	have := m.Power()
-	if amount > m.Free() && locks.AnyShortfall(x, o.Party) { // the proceeds may never come
+	if amount > m.Free() && proceedsAtRisk(x, o.Party) {
 		have = m.Free()
 	}
 	if have < amount {

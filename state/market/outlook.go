@@ -13,6 +13,8 @@ type Outlook struct {
 	Settlement *tx.DaySettlement
 	// Closes is the end of its trading hours. NextOpens is the start of those of the next business day.
 	Closes, NextOpens tx.Instant
+	// Venues says which totals each market lacks, also of a day before LastDay.
+	Venues []tx.VenueStatus
 	// MissingCalendars lists the current and the next year, if the ledger needs its calendar and has none.
 	MissingCalendars []tx.Year
 }
@@ -21,6 +23,9 @@ type Outlook struct {
 func (d Data) Outlook() Outlook {
 	x := d.X
 	o := Outlook{LastDay: x.Facts.LastDay}
+	for _, v := range venues {
+		o.Venues = append(o.Venues, d.venueStatus(v))
+	}
 	if o.LastDay != 0 {
 		if c, s := settlement(x, o.LastDay); c.Exists() {
 			o.Settlement = &s

@@ -47,12 +47,16 @@ func runPart(x *rule.Tx) []tx.WorkStep {
 		startAdoption(x)
 		p.runBacklog()
 	}
+	if needsActivation(x) {
+		p.startActivation()
+	}
 	callOff(x, overlapsOutage, tx.NotHeldOutage)
 	endSlots(x, queueEnd)
 	// A settlement without a job began under version 2.
 	if !closing(x) && (closeTime(x) <= x.Facts.Time || settling(x)) {
 		queueClose(x, closedByClock)
 	}
+	p.lapseOrders()
 	if !p.runBacklog() || !p.fundSessions() || !p.hasRoom() {
 		return p.steps
 	}
@@ -90,6 +94,10 @@ func (p *part) runJob(job backlog.Job, totals func() dayTotals) bool {
 		return p.sweep(party)
 	case strings.HasPrefix(job.Name, removalJob):
 		return p.removeOrders(job)
+	case strings.HasPrefix(job.Name, selectionJob):
+		return p.withdrawSelected(job.Name)
+	case job.Name == activationJob:
+		return p.activate()
 	case job.Name == adoptionJob:
 		return p.adopt()
 	case job.Name == closeJob:

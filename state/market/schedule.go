@@ -147,7 +147,7 @@ func checkSlotDay(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
 }
 
 func checkSlotHours(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
-	if !inHours(x, hoursBidding, s.Day, period{s.From, s.Until}) || s.Day.At(s.Until) <= x.Facts.Time {
+	if !allowanceMarket.inHours(x, hoursBidding, s.Day, period{s.From, s.Until}) || s.Day.At(s.Until) <= x.Facts.Time {
 		return rule.About(tx.OutsideHours, hoursBidding)
 	}
 	return nil
@@ -277,7 +277,7 @@ func (p *part) fundSessions() (finished bool) {
 func canSell(x *rule.Tx, s *tx.BiddingSession) bool {
 	seller, n := x.Trader(s.Seller)
 	_, h := book.HoldingOf(x, s.Seller, s.Instrument)
-	return n == nil && rule.Unrestricted(&seller, tx.NoTrading) == nil && !sellerOwes(x, s.Seller) &&
+	return n == nil && seller.CheckMayTrade(tx.Exchange) == nil && !sellerOwes(x, s.Seller) &&
 		h.Of[book.TradingAvailable] >= s.Tonnes
 }
 

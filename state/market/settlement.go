@@ -83,6 +83,7 @@ func (c *cursor) advance(x *rule.Tx, trades, orders int64) bool {
 			t.State, t.BuyFee, t.SellFee = tx.TradeException, 0, 0
 			c.exceptions++
 		}
+		countSold(x, sellerOf(&t), t.Instrument, -t.Tonnes)
 		collectFees(x, &t)
 		x.SetMessage(cell, &t)
 		reportSettlement(x, &t)
@@ -134,7 +135,7 @@ func (c *cursor) finish(x *rule.Tx, totals dayTotals) {
 }
 
 // deliver moves a trade's units and money, both or neither. Both sides' claims
-// on each other end in either case.
+// on each other end in either case. Only a trade from before version 4 can fail.
 func deliver(x *rule.Tx, t *tx.TradeRecord) bool {
 	if t.Auction {
 		return deliverAuctioned(x, t)

@@ -15,9 +15,10 @@ var Subject = rule.Subject{
 		applicationRules, amendRules, cancelRules, instrumentRules, withdrawRules),
 	Parameters: slices.Concat(orderParameters, biddingParameters, marketParameters, hoursParameters,
 		engineParameters, directParameters, listedParameters, scheduleParameters, auctionParameters, alertParameters,
-		extensionParameters, applicationParameters, amendParameters, ccerParameters, feeParameters),
+		extensionParameters, applicationParameters, amendParameters, ccerParameters, feeParameters, graceParameters),
 	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
 		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords,
-		indexRecords, adoptionRecords, applicationRecords, eventRecords, feeRecords, ccerRecords, breakRecords, queueRecords),
+		indexRecords, adoptionRecords, applicationRecords, eventRecords, feeRecords, ccerRecords, breakRecords, queueRecords,
+		finalRecords, activationRecords, lapseRecords, crossingRecords, outsideRecords, overdueRecords),
 	Open: open, Opened: opened, Timer: timer, Business: business,
 }

@@ -1,7 +1,6 @@
 package market
 
 import (
-	"carbonledger/state/book"
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
@@ -36,6 +35,9 @@ const (
 	// groundRemoved and groundRemovedCCER end all orders in one market.
 	groundRemoved
 	groundRemovedCCER
+	// groundBarred and groundBarredCCER end everything in one market.
+	groundBarred
+	groundBarredCCER
 )
 
 // cause is why all business on one side of a market ends, or unspecified if it does not.
@@ -43,7 +45,7 @@ func (g grounds) cause(v *venue, side tx.Side) tx.EndCause {
 	switch {
 	case g&groundClosed != 0:
 		return tx.EndedByClosing
-	case g&groundRestricted != 0:
+	case g&(groundRestricted|v.restricted) != 0:
 		return tx.EndedByRestriction
 	case g&v.owing != 0 && side == tx.Sell:
 		return tx.EndedByDebt
@@ -53,7 +55,8 @@ func (g grounds) cause(v *venue, side tx.Side) tx.EndCause {
 
 // onHold reports whether a sweep has yet to finish with a party. Until then its orders do not trade, and it places none.
 func onHold(x *rule.Tx, party string) bool {
-	return backlog.Any(x) && (backlog.Has(x, sweepJob+party) || backlog.Has(x, adoptionJob))
+	return backlog.Any(x) &&
+		(backlog.Has(x, sweepJob+party) || backlog.Has(x, adoptionJob) || withdrawing(x, party) || activating(x))
 }
 
 func checkNotOnHold(x *rule.Tx, party string) *tx.Rejection {
@@ -73,7 +76,7 @@ func checkMayOrder(x *rule.Tx, o *tx.OrderRecord) *tx.Rejection {
 
 // mayFill reports whether a standing order can trade now.
 func mayFill(x *rule.Tx, r *tx.OrderRecord) bool {
-	return r.State == tx.OrderOpen && !onHold(x, r.Party) && !beingCleared(x, r.Instrument)
+	return r.State == tx.OrderOpen && !hasLapsed(x, r) && !onHold(x, r.Party) && !beingCleared(x, r.Instrument)
 }
 
 // sweep is the progress of a sweep.
@@ -129,8 +132,7 @@ func (p *part) sweep(party string) bool {
 	return true
 }
 
-// step visits the next entry, or reports that the sweep is complete. The orders come first, and then the sessions. If
-// a shortfall remains after them, a sale will fail, so a third pass ends the buy orders that rely on proceeds.
+// step visits the next entry, or reports that the sweep is complete. The orders come first, and then the sessions.
 func (w *sweep) step(x *rule.Tx) (complete bool) {
 	if w.grounds == groundFrozen && !locks.AnyShortfall(x, w.party) {
 		return true
@@ -149,12 +151,7 @@ func (w *sweep) step(x *rule.Tx) (complete bool) {
 		w.visitSession(x, string(sessions.entry(x, sessions.size-n).Value))
 		return false
 	}
-	n -= sessions.size
-	if m := book.MoneyOf(x, w.party); n < orders.size && m.Locked > m.Balance && locks.AnyShortfall(x, w.party) {
-		c, r := order(x, w.party, string(orders.entry(x, orders.size-n).Value))
-		if r.State == tx.OrderOpen && r.Side == tx.Buy {
-			endOrder(x, c, &r, tx.EndedByFreeze)
-		}
+	if w.endPurchase(x, orders, n-sessions.size) {
 		return false
 	}
 	if w.grounds&groundWithdrawn != 0 { // a repeated withdrawal then costs nothing

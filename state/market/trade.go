@@ -195,6 +195,9 @@ func creditTrade(x *rule.Tx, t *tx.TradeRecord, taken *tx.OrderRecord) {
 	m := book.MoneyOf(x, t.Sell.Party)
 	m.Proceeds += t.Amount - t.SellFee
 	book.SetMoney(x, m)
+	if !t.Auction { // priceBid has counted a whole auction
+		countSold(x, t.Sell.Party, t.Instrument, t.Tonnes)
+	}
 	switch {
 	case t.Auction:
 		countUnquoted(x, t.Tonnes, t.Amount)

@@ -41,6 +41,11 @@ var withdrawRules = []*rule.Rule{
 		Audience:    rule.SenderOnly,
 		Says:        "withdraw all open orders, bulk offers and bids of {party}",
 		SaysChinese: "撤回{party}全部未成交的挂牌申报、大宗协议报价和竞价申报",
+		Fields: map[string]rule.Field{
+			"Instrument": {Chinese: "仅限品种", English: "Only this instrument", Optional: true},
+			"Key":        {Chinese: "仅限此公钥签名的申报", English: "Only orders of this key", Optional: true},
+			"Bids":       {Chinese: "含竞价申报", English: "Bids too", Optional: true},
+		},
 		Command: rule.Command{
 			Use:   "order withdraw-all",
 			Short: "Withdraw all open orders, block offers and bids of your party (trader)",
@@ -51,8 +56,10 @@ Trades that are already made settle. Bidding applications and scheduled sessions
 		Source: assumed,
 		Promise: "Withdraws all open orders of the sender at once. If there are more than a few hundred, unlocking continues in the " +
 			"following blocks. Either right suffices. It is accepted even without open orders, so that it can share a transaction " +
-			"with RevokeKey.",
-		Run: rule.By((*tx.Operation).GetWithdrawAllOrders, withdrawAllOrders),
+			"with RevokeKey. From version 4 on, it can be limited to an instrument, to the orders that one key signed, or both. " +
+			"Bids then stay, unless it asks for them.",
+		Reasons: []tx.Reason{tx.UnknownInstrument, tx.OrderKeyUnknown, tx.TooMany},
+		Run:     rule.By((*tx.Operation).GetWithdrawAllOrders, withdrawAllOrders),
 	},
 	{
 		Operation: "RemoveOrder", Chinese: "撤销申报", English: "removal of an order",
@@ -114,7 +121,10 @@ func withdrawOrder(x *rule.Tx, o *tx.WithdrawOrder) *tx.Rejection {
 	return withdraw(x, x.Asker.Id, o.Reference)
 }
 
-func withdrawAllOrders(x *rule.Tx, _ *tx.WithdrawAllOrders) *tx.Rejection {
+func withdrawAllOrders(x *rule.Tx, o *tx.WithdrawAllOrders) *tx.Rejection {
+	if o.Instrument != "" || o.Key != nil {
+		return withdrawSelected(x, o)
+	}
 	startSweep(x, x.Asker.Id, groundWithdrawn)
 	return nil
 }

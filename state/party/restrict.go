@@ -8,25 +8,35 @@ import (
 	"carbonledger/tx"
 )
 
+// ownRestrictionsSince is the first protocol version in which authorities do not share one restriction of an account.
+const ownRestrictionsSince = 4
+
+// restricting are the authorities that can restrict an account, sorted.
+var restricting = []tx.Role{tx.Registry, tx.Exchange, tx.CCERExchange}
+
 var restrictRules = []*rule.Rule{
 	{
 		Operation: "RestrictAccount", Chinese: "限制使用", English: "restriction of an account",
-		Roles: []tx.Role{tx.Registry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Roles: restricting, RolesSince: map[tx.Role]uint32{tx.CCERExchange: ownRestrictionsSince},
+		Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
 		WayOut:   wayout.Amend("RestrictAccount"),
 		Effects:  effect.StopTrading,
 		Audience: rule.Audience{Parties: "Party"},
 		Command: rule.Command{
 			Use:   "account restrict {Party|ID} --restriction {Restriction} --document {Document|number of the document that orders it}",
-			Short: "Restrict an account, or lift a restriction (registry, exchange)",
+			Short: "Restrict an account, or lift a restriction (registry, exchange, CCER exchange)",
 			Long: `Set an account's restriction: trading (no orders), use (allowances leave only to cover its
-obligation) or none. The exchange can set and lift only the trading restriction.
-From protocol version 3 on, the account's orders, offers, bids and sessions end.`,
+obligation) or none. An exchange can set and lift only the trading restriction.
+From protocol version 3 on, the account's orders, offers, bids and sessions end.
+From version 4 on, each authority sets and lifts only its own restriction, and the strictest
+holds. An exchange's restriction applies in its market, and the registry's in both.`,
 			Example: "plant --restriction trading --document CD-2024-9 --cosign registry-2.key",
 			By:      "registry",
 		},
 		Source: "Trial Measures, Art. 34",
 		Promise: "Sets or lifts a restriction on a trader's account: either no trading, or no use of units except for its " +
-			"obligation. The exchange can set and lift only the trading restriction.",
+			"obligation. An exchange can set and lift only the trading restriction. From version 4 on, each authority has its own " +
+			"restriction: an exchange's applies in its market, and the registry's in both. An earlier one is the registry's.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownCounterparty, tx.WrongRole, tx.NothingChanged,
 		},
@@ -34,30 +44,58 @@ From protocol version 3 on, the account's orders, offers, bids and sessions end.
 	},
 }
 
-// restrictAccount sets or lifts a restriction of a trading party (Trial Measures,
-// Art. 34). The exchange sets and lifts the one on trading alone.
+// restrictAccount sets or lifts the sender's restriction of a trading party (Trial Measures, Art. 34; CCER trading rules,
+// Art. 39, 46 and 48). An exchange sets and lifts the one on trading alone.
 func restrictAccount(x *rule.Tx, o *tx.RestrictAccount) *tx.Rejection {
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
 	}
-	a, n := x.CCERHolder(o.Party)
+	authority, restrictable := x.Asker.Role, x.CCERHolder
+	if x.Version < ownRestrictionsSince {
+		authority = tx.Registry
+	} else if authority == tx.Exchange {
+		restrictable = x.Trader
+	}
+	a, n := restrictable(o.Party)
+	previous := a.RestrictionBy(authority)
 	switch {
 	case n != nil:
 		return n
-	case x.Asker.Role == tx.Exchange && (a.Restriction > tx.NoTrading || o.Restriction > tx.NoTrading):
+	case x.Asker.Role != tx.Registry && max(previous, o.Restriction) > tx.NoTrading:
 		return rule.About(tx.WrongRole, x.Asker.Role.String()+" "+x.Asker.Id)
-	case a.Restriction == o.Restriction:
+	case o.Restriction == tx.Unrestricted && previous == tx.Unrestricted && a.Restriction != tx.Unrestricted:
+		return rule.About(tx.NothingChanged, o.Party+" is restricted by another authority, which alone can lift that")
+	case previous == o.Restriction:
 		return rule.About(tx.NothingChanged, o.Party)
 	}
 	// Past this point the restriction changes. One that was set before version 3 has not reached all open business, so
 	// it does that when it is lifted.
-	if o.Restriction >= tx.NoTrading || a.Restriction >= tx.NoTrading && x.Chain.ProtocolVersion < change.Since {
-		x.ApplyChange(change.Event{Kind: change.Restriction, Party: o.Party})
+	if o.Restriction >= tx.NoTrading || previous >= tx.NoTrading && x.Chain.ProtocolVersion < change.Since {
+		x.ApplyChange(change.Event{Kind: change.Restriction, Party: o.Party, Authority: authority})
 	}
 	p := x.Party(o.Party)
-	p.Restriction = o.Restriction
+	if x.Version < ownRestrictionsSince {
+		p.Restriction = o.Restriction
+	} else {
+		setRestriction(&p, tx.AuthorityRestriction{Authority: authority, Restriction: o.Restriction})
+	}
 	x.PutParty(&p)
 	return nil
+}
+
+// setRestriction replaces one authority's restriction, and keeps the strictest where earlier readers look for it.
+func setRestriction(p *tx.Party, own tx.AuthorityRestriction) {
+	before := *p
+	p.Restriction, p.Restrictions = tx.Unrestricted, nil
+	for _, authority := range restricting {
+		r := tx.AuthorityRestriction{Authority: authority, Restriction: before.RestrictionBy(authority)}
+		if authority == own.Authority {
+			r = own
+		}
+		if r.Restriction != tx.Unrestricted {
+			p.Restriction, p.Restrictions = max(p.Restriction, r.Restriction), append(p.Restrictions, r)
+		}
+	}
 }
 
 var restrictionBusiness = rule.Business{
@@ -66,7 +104,7 @@ var restrictionBusiness = rule.Business{
 		change.OfBody | change.OfRules,
 	Reactions: []rule.Reaction{
 		{To: change.Merger, Outcome: change.Waits, Wait: checkSuccessorRestricted,
-			Text: "It is lifted first, or the successor is restricted as strictly."},
+			Text: "It is lifted first, or the same authority restricts the successor as strictly."},
 		{To: change.Closing, Outcome: change.Ends, Text: "The account is empty."},
 	},
 }
@@ -74,8 +112,11 @@ var restrictionBusiness = rule.Business{
 // checkSuccessorRestricted keeps a merger from freeing restricted units.
 func checkSuccessorRestricted(x *rule.Tx, e change.Event) *tx.Rejection {
 	from, _ := x.Account(e.Party)
-	if to, _ := x.Account(e.To); from.Restriction > to.Restriction {
-		return rule.About(tx.OpenBusiness, "restriction of "+e.Party+": lift it, or restrict "+e.To+" too")
+	to, _ := x.Account(e.To)
+	for _, authority := range restricting {
+		if from.RestrictionBy(authority) > to.RestrictionBy(authority) {
+			return rule.About(tx.OpenBusiness, "restriction of "+e.Party+": lift it, or restrict "+e.To+" too")
+		}
 	}
 	return nil
 }

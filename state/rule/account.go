@@ -30,10 +30,12 @@ type Account struct {
 	Id          string
 	Role        tx.Role
 	Region      string
-	Sectors     []tx.Sector // the first is the main one
-	Restriction tx.Restriction
+	Sectors     []tx.Sector    // the first is the main one
+	Restriction tx.Restriction // the strictest; see CheckMayTrade
 	Closed      bool
 	Policies    []tx.Policy
+	// restrictions are by authority.
+	restrictions []tx.AuthorityRestriction
 	// limits are by person; nil if nobody has any.
 	limits map[string]tx.KeyLimit
 }
@@ -44,6 +46,16 @@ type KeyFacts struct {
 	Added, Revoked uint64 // heights; revoked 0: it may act
 	Rights         tx.Right
 	From, Until    tx.Instant // until 0: for ever
+	// key is the key of the record that KeyOwner read.
+	key string
+}
+
+// PublicKey is the key whose facts KeyOwner returned; empty for other facts.
+func (k *KeyFacts) PublicKey() tx.PublicKey {
+	if k.key == "" {
+		return tx.PublicKey{}
+	}
+	return tx.PublicKey{Scheme: tx.KeyScheme(k.key[1]), Key: []byte(k.key[2:])}
 }
 
 func (k *KeyFacts) Encode() []byte {
@@ -144,7 +156,11 @@ func (x *Tx) readAccount(id string) *cachedAccount {
 }
 
 func accountOf(p *tx.Party) Account {
-	return Account{p.Id, p.Role, p.Region, append([]tx.Sector{p.Sector}, p.MoreSectors...), p.Restriction, p.ClosedHeight != 0, p.Policies, limitsOf(p)}
+	return Account{
+		Id: p.Id, Role: p.Role, Region: p.Region, Sectors: append([]tx.Sector{p.Sector}, p.MoreSectors...),
+		Restriction: p.Restriction, Closed: p.ClosedHeight != 0, Policies: p.Policies,
+		restrictions: p.Restrictions, limits: limitsOf(p),
+	}
 }
 
 // KeyOwner reads whose a key is.
@@ -161,8 +177,9 @@ func (x *Tx) KeyOwner(k *tx.PublicKey) (KeyFacts, bool) {
 		return KeyFacts{}, false
 	}
 	f := decodeKeyFacts(c.Value)
+	f.key = string(key)
 	if !x.Accounts.Dirty {
-		x.Accounts.keys.put(string(key), f)
+		x.Accounts.keys.put(f.key, f)
 	}
 	return f, true
 }
@@ -216,6 +233,19 @@ func (x *Tx) MoneyHolder(id string) (Account, *tx.Rejection) {
 // forbids orders, NoUse all that leaves the account but for its obligation.
 func Unrestricted(a *Account, from tx.Restriction) *tx.Rejection {
 	if a.Restriction >= from {
+		return About(tx.AccountRestricted, a.Id)
+	}
+	return nil
+}
+
+// RestrictionBy is the restriction that one authority has set on the account.
+func (a *Account) RestrictionBy(authority tx.Role) tx.Restriction {
+	return (&tx.Party{Restriction: a.Restriction, Restrictions: a.restrictions}).RestrictionBy(authority)
+}
+
+// CheckMayTrade refuses an account that the registry, or the exchange of the market in question, has restricted.
+func (a *Account) CheckMayTrade(exchange tx.Role) *tx.Rejection {
+	if max(a.RestrictionBy(tx.Registry), a.RestrictionBy(exchange)) >= tx.NoTrading {
 		return About(tx.AccountRestricted, a.Id)
 	}
 	return nil

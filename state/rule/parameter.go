@@ -30,8 +30,10 @@ type Parameter struct {
 	// Revisions replace Default and Later from a protocol version on, oldest first. A default that a released
 	// version has never changes, because old blocks are replayed with it.
 	Revisions []Revision
-	// Exchange says that the exchange sets it, and not the ministry.
-	Exchange bool
+	// Exchange and CCERExchange say that this exchange sets it, and not the ministry.
+	Exchange, CCERExchange bool
+	// Inherits names the parameter that served in its place before Since. See InheritParameters.
+	Inherits string
 	// LastDay marks a deadline. From version 3 on it can be extended at once, and never shortened into the past.
 	LastDay bool
 	// Fixed refuses a change of a LastDay that has become final; of is the last part of the name. It may be nil.
@@ -62,6 +64,17 @@ func (p *Parameter) Defaults(version uint32) (first string, later []tx.Parameter
 		}
 	}
 	return first, later
+}
+
+// SetBy is the role that sets the parameter.
+func (p *Parameter) SetBy() tx.Role {
+	switch {
+	case p.Exchange:
+		return tx.Exchange
+	case p.CCERExchange:
+		return tx.CCERExchange
+	}
+	return tx.Ministry
 }
 
 // Takes says in words what a value looks like.
@@ -143,6 +156,21 @@ func (x *Tx) PutParameter(o *tx.SetParameter) {
 	all = append(all, tx.ParameterValue{Name: o.Name, From: o.From, Value: o.Value, Height: x.Height})
 	slices.SortFunc(all, func(a, b tx.ParameterValue) int { return int(a.From) - int(b.From) })
 	x.Set(c, encodeParameters(x.archiveOldValues(all)))
+}
+
+// InheritParameters starts each parameter that has no value yet with the values of the one that it inherits from. It runs
+// once, at the genesis or when the parameter's version begins, and reports whether it set anything.
+func (x *Tx) InheritParameters() (set bool) {
+	for _, p := range allParameters {
+		if p.Inherits == "" || p.Since > x.Version || x.At(KeyOf1(x.Key(), RangeParameter, p.Name)).Exists() {
+			continue
+		}
+		for _, v := range DecodeParameters(x.At(KeyOf1(x.Key(), RangeParameter, p.Inherits)).Value) {
+			x.PutParameter(&tx.SetParameter{Name: p.Name, From: v.From, Value: v.Value})
+			set = true
+		}
+	}
+	return set
 }
 
 // Parameter is a parameter's value on a day, its default, or "".

@@ -87,6 +87,8 @@ type Event struct {
 	Party string
 	// To is the successor of a merger, or the new province.
 	To string
+	// Authority is who sets a restriction.
+	Authority tx.Role
 	// Sectors are the new sectors.
 	Sectors []tx.Sector
 	// Compensation marks a receivable of CCER: the party must compensate for false credits.

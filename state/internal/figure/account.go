@@ -48,6 +48,9 @@ func party(s *sheet, p *tx.Party) {
 	}
 	s.subject = ""
 	s.add("restriction", "账户限制", "Restriction", p.Restriction)
+	s.addIfSet("registry_restriction", "注册登记机构的限制", "Restriction by the registry", p.RestrictionBy(tx.Registry))
+	s.addIfSet("exchange_restriction", "交易机构的限制", "Restriction by the exchange", p.RestrictionBy(tx.Exchange))
+	s.addIfSet("ccer_restriction", "CCER交易机构的限制", "Restriction by the CCER exchange", p.RestrictionBy(tx.CCERExchange))
 	s.add("closed", "已销户", "Account closed", p.ClosedHeight != 0)
 	s.add("successor", "承继单位", "Successor", account(p.Successor))
 

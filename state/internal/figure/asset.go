@@ -16,6 +16,10 @@ var assetKinds = map[string]Kind{
 		s.about(f.Party, "%v项下%v", "%[2]v frozen under %[1]v", f.Document, f.Instrument)
 		s.add("tonnes", "%v冻结量", "%v", f.Tonnes)
 	})},
+	"shortfall of a freeze": {name: "freeze", method: "ListFreezes", list: message(func(s *sheet, f *tx.FreezeShortfall) {
+		s.about(f.Party, "%v项下%v", "%[2]v under %[1]v", f.Document, f.Instrument)
+		s.add("shortfall", "%v因已卖出而未能冻结的数量", "Already sold, and not frozen: %v", f.Tonnes)
+	})},
 	"pledge": {name: "pledge", method: "ListPledges", list: message(func(s *sheet, p *tx.PledgeRecord) {
 		if p.Released {
 			p.Tonnes = 0

@@ -25,13 +25,15 @@ var withoutFigures = map[string]string{
 		cancellation; serial range; serial range by beneficiary; CCER bulletin; bulletin; last close;
 		notice; number of notices; document number of a notice;
 		unfinished market job; settlement in progress; scheduled sessions; market event; market feed;
-		outage; number of outages, and catch-up;` +
+		outage; number of outages, and catch-up; unreconciled day of a shut market;` +
 		// These are not public, but no result reveals them. Rules read only the keys that have signed, and only count
 		// corrections. They reach the others, and a supply's sum of trading holdings, only through a confidential record.
-		`key; corrections; supply; history of a balance point; validity of a bidding application`,
+		`key; corrections; supply; history of a balance point; validity of a bidding application;
+		market at the start of version 4`,
 	holdings: `holding brought forward; holding at the end of a year; net sales; deduction; carried over;
 		surrendered of a vintage; pledges and freezes to lift`,
-	"ListFreezes": `document`, // the CCER registry reads those of CCER
+	// The CCER registry reads the documents of CCER. A court learns what is sold from the shortfall of its freeze.
+	"ListFreezes": `document; sold and undelivered units; last session that ended for a holding`,
 	"GetSession":  `locks adopted from version 2`,
 	credits:       `CCER of all batches`,
 	emissionData:  `summary of a month; partial verification; confirmed intensities; reports of a consultant`,

@@ -23,6 +23,12 @@ var marketKinds = map[string]Kind{
 		s.addIfSet("stated_holdings", "交易机构报送的%v交易持仓（指纹）", "Holdings that the exchange states for %v (fingerprint)",
 			fingerprint(&tx.StateTotals{Tradable: d.Exchange.GetTradable()}))
 		s.addIfSet("stated_money", "结算银行报送的%v资金总额", "Money that the bank states for %v", d.Bank.GetMoney())
+		ccer := d.Ccer.GetExchange()
+		s.addIfSet("ccer_reconciled", "%vCCER对账一致", "CCER statements for %v agree", d.Ccer.GetReconciled())
+		s.addIfSet("ccer_differences", "%vCCER对账差异项数", "Differences in the CCER statements for %v", int64(len(d.Ccer.GetBreaks())))
+		s.addIfSet("ccer_tonnes", "CCER交易机构报送的%v成交量", "Tonnes that the CCER exchange states for %v", ccer.GetTonnes())
+		s.addIfSet("ccer_amount", "CCER交易机构报送的%v成交额", "Amount that the CCER exchange states for %v", ccer.GetAmount())
+		s.addIfSet("ccer_trades", "CCER交易机构报送的%v成交笔数", "Trades that the CCER exchange states for %v", ccer.GetTrades())
 	})},
 	"instrument": {name: "instrument", method: public, list: message(func(s *sheet, i *tx.CreateInstrument) {
 		s.about("", "%v", "%v", i.Instrument)
@@ -34,15 +40,20 @@ var marketKinds = map[string]Kind{
 		s.chineseTitle, s.englishTitle = cmp.Or(s.subject, "全部品种"), cmp.Or(s.subject, "the whole market")
 		s.add("suspended", "%v暂停交易", "Suspension of %v", rule.Number(value) != 0)
 	}},
-	"extension of hours": {name: "market", method: public, list: func(s *sheet, value []byte) {
+	"extension of hours":      extension("extended_until", "%v交易延长至", "Extended hours on %v"),
+	"extension of CCER hours": extension("ccer_extended_until", "%vCCER交易延长至", "Extended CCER hours on %v"),
+}
+
+func extension(name, chinese, english string) Kind {
+	return Kind{name: "market", method: public, list: func(s *sheet, value []byte) {
 		var from, until int64
 		rule.Numbers(value, &from, &until)
 		_, day, _ := rule.Describe([]byte(s.key), nil)
 		s.about("", "%v", "%v", day)
 		if until != 0 {
-			s.add("extended_until", "%v交易延长至", "Extended hours on %v", tx.Minute(until).String())
+			s.add(name, chinese, english, tx.Minute(until).String())
 		}
-	}},
+	}}
 }
 
 // Unfinished reports whether a record says that work goes on in the following blocks.
@@ -54,7 +65,7 @@ func Unfinished(key string, value []byte) bool {
 func OfSweep(key string) bool {
 	name := Of(key).record.Name
 	return name == "index of a party's orders or sessions" || name == "end of a seller's applications of version 2" ||
-		name == "unfinished market job" && strings.Contains(key, "(sweep) ")
+		name == "unfinished market job" && (strings.Contains(key, "(sweep) ") || strings.Contains(key, "(withdrawal) "))
 }
 
 func order(s *sheet, o *tx.OrderRecord) {

@@ -15,9 +15,10 @@ import (
 
 const rangeShortfall byte = 0x90
 
-// Subject declares the record of this package. Without an instrument, it counts the party's shortfalls.
+// Subject declares the records of this package. Without an instrument, a shortfall counts those of the party.
 var Subject = rule.Subject{Records: []rule.Record{
 	{Range: rangeShortfall, Name: "shortfall of locked units", Key: "party instrument", Numbers: "tonnes"},
+	{Range: rangeSold, Name: "sold and undelivered units", Key: "party instrument", Numbers: "tonnes"},
 }}
 
 func cell(x *rule.Tx, party, instrument string) *rule.Cell {

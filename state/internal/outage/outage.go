@@ -94,15 +94,22 @@ func Note(x *rule.Tx, previous, stamp tx.Instant) (logged bool) {
 	return logged
 }
 
-// OfBlock returns the outage that the current block began or extended, or nil.
-func OfBlock(x *rule.Tx) *tx.Outage {
+// Last returns the newest outage, or nil.
+func Last(x *rule.Tx) *tx.Outage {
 	if !applies(x) {
 		return nil
 	}
 	if _, p := progressOf(x); p.outages > 0 {
-		if _, o := record(x, p.outages); o.LastHeight == x.Height {
-			return o
-		}
+		_, o := record(x, p.outages)
+		return o
+	}
+	return nil
+}
+
+// OfBlock returns the outage that the current block began or extended, or nil.
+func OfBlock(x *rule.Tx) *tx.Outage {
+	if o := Last(x); o != nil && o.LastHeight == x.Height {
+		return o
 	}
 	return nil
 }

@@ -85,13 +85,18 @@ func PriceLimits(x *rule.Tx, base tx.Fen, method tx.TradeKind) (low, high tx.Fen
 // Capped adds two amounts that are not negative, and stops at the largest number.
 func Capped(a, b tx.Fen) tx.Fen { return min(a, math.MaxInt64-b) + b }
 
+// Bulletin reads a day's bulletin of a batch, or with "" that of all batches.
+func Bulletin(x *rule.Tx, day tx.Day, batch string) (*rule.Cell, *tx.CCERBulletin) {
+	return rule.Read[tx.CCERBulletin](x, append(rule.DayKey(x.Key(), rule.RangeOf[tx.CCERBulletin](), day), batch...))
+}
+
 func addToBulletins(x *rule.Tx, product *tx.Product, o *tx.RecordCCERTrade) {
 	amount, fits := tx.Amount(o.Tonnes, o.Price)
 	if !fits {
 		amount = math.MaxInt64
 	}
 	for _, batch := range []string{o.Batch, ""} {
-		c, b := rule.Read[tx.CCERBulletin](x, append(rule.DayKey(x.Key(), rule.RangeOf[tx.CCERBulletin](), x.Today()), batch...))
+		c, b := Bulletin(x, x.Today(), batch)
 		b.Day, b.Batch, b.Trades = x.Today(), batch, b.Trades+1
 		if o.Method == tx.Listed {
 			b.ListedTonnes, b.ListedAmount = book.Capped(b.ListedTonnes, o.Tonnes), Capped(b.ListedAmount, amount)
@@ -100,6 +105,8 @@ func addToBulletins(x *rule.Tx, product *tx.Product, o *tx.RecordCCERTrade) {
 		}
 		if batch == "" {
 			countTraders(x, b, product, o)
+		} else if x.Version >= 4 {
+			b.BasePrice = BasePrice(product, b.Day)
 		}
 		x.SetMessage(c, b)
 	}

@@ -68,6 +68,14 @@ func noteTurn(x *rule.Tx, o *tx.RecordCCERTrade) {
 	x.Set(c, rule.AppendNumbers(nil, int64(x.Today()), sold))
 }
 
+// InheritTurn makes a party's last trades of a product count for its legal successor too.
+func InheritTurn(x *rule.Tx, from, to, batch string) {
+	if c, bought, sold := lastTrades(x, from, batch); c.Exists() {
+		c, ownBought, ownSold := lastTrades(x, to, batch)
+		x.Set(c, rule.AppendNumbers(nil, max(bought, ownBought), max(sold, ownSold)))
+	}
+}
+
 // TradingDaysAfter returns the nth trading day after a day.
 func TradingDaysAfter(x *rule.Tx, day tx.Day, n int64) tx.Day {
 	for n > 0 {
