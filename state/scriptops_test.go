@@ -109,6 +109,10 @@ func (s *script) setField(d *datadriven.TestData, m reflect.Value, field, value 
 		if setEmissionField(f.Addr().Interface(), value) || setCCERField(f.Addr().Interface(), value) {
 			return
 		}
+		if day, minute, is := strings.Cut(value, "/"); is && field == "lapses-at" { // DAY/MINUTE
+			f.SetInt(int64(tx.Day(whole(day)).At(tx.Minute(whole(minute)))))
+			return
+		}
 		switch f.Kind() {
 		case reflect.String:
 			f.SetString(strings.ReplaceAll(value, "_", " "))
@@ -125,6 +129,10 @@ func (s *script) setField(d *datadriven.TestData, m reflect.Value, field, value 
 		default:
 			if key, is := f.Addr().Interface().(*tx.PublicKey); is {
 				*key = s.key(value).Public()
+				return
+			}
+			if key, is := f.Addr().Interface().(**tx.PublicKey); is {
+				*key = new(s.key(value).Public())
 				return
 			}
 			if order, is := f.Addr().Interface().(*tx.OrderName); is {

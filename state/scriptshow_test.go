@@ -91,8 +91,32 @@ func (s *script) show(d *datadriven.TestData) string {
 		line(fmt.Sprintf("%s lapses %s, signed by %v of %d persons, %d operations", p.State, p.Lapses, p.Signers, p.Persons, len(p.Operations)), err)
 	case "order":
 		f, ok, err := v.Order(arg(1), arg(2))
-		f.OrderId, f.Key = nil, tx.PublicKey{}
+		f.OrderId, f.Key, f.Keys = nil, tx.PublicKey{}, nil
 		line(fmt.Sprintf("found %v %s", ok, &f), err)
+	case "open-orders":
+		all, _, _, err := v.OpenOrders(arg(1), "", "", 100)
+		for _, o := range all {
+			line(fmt.Sprintf("%s of %s, signed by %v", o.Reference, o.Party, o.Keys), err)
+		}
+		line(fmt.Sprintf("total %d", len(all)), err)
+	case "venue": // of an instrument
+		b, _, err := v.BookStatus(arg(1))
+		line(fmt.Sprintf("%s day %s %s", b.Phase, b.Day, b.Venue), err)
+	case "alerts":
+		all, err := v.Alerts(tx.Day(whole(arg(1))))
+		for i := range all {
+			line(&all[i], err)
+		}
+		line(fmt.Sprintf("total %d", len(all)), err)
+	case "restrictions":
+		p, _, err := v.Party(arg(1))
+		for i := range p.Restrictions {
+			line(&p.Restrictions[i], err)
+		}
+		line(fmt.Sprintf("strictest %s", p.Restriction), err)
+	case "shortfall": // of a freeze
+		f, err := v.FreezeShortfall(arg(1))
+		line(fmt.Sprintf("%d t", f.Tonnes), err)
 	case "parameters":
 		all, err := v.Parameters()
 		for i := range all {
