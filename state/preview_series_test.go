@@ -105,8 +105,8 @@ func TestPreviewOfAnOlderRequest(t *testing.T) {
 	p.book("registry r2: restrict party=e0 restriction=none doc=d2", "registry g2: set-group party=e0 group=Other doc=d")
 	p.book("registry r3: restrict party=e0 restriction=use doc=d3", "registry g3: set-group party=e0 group=Right doc=d")
 	p.expect("1 of registry, group Right>Mispelt, outdated group Other>Right", made, older)
-	p.expect("1 of registry, restriction RESTRICTION_USE>RESTRICTION_NONE, "+
-		"outdated restriction RESTRICTION_NONE>RESTRICTION_USE",
+	p.expect("1 of registry, restriction RESTRICTION_USE>RESTRICTION_NONE, registry_restriction RESTRICTION_USE>, "+
+		"outdated restriction RESTRICTION_NONE>RESTRICTION_USE, outdated registry_restriction >RESTRICTION_USE",
 		made, "registry lift by=registry: restrict party=e0 restriction=none doc=d")
 
 	// Blocks that an earlier release has executed leave a gap.

@@ -117,7 +117,7 @@ func inheritProjects(x *rule.Tx, e change.Event) {
 
 func inheritDebts(x *rule.Tx, e change.Event) {
 	if c, s := book.StandingOf(x, e.Party); s.Owed > 0 {
-		charge(x, e.To, s.Deadline, s.Document, debtsOf(x, e.Party)...)
+		charge(x, e.To, s.Document, debtsOf(x, e.Party)...)
 		s.Owed = 0
 		x.SetMessage(c, s)
 	}

@@ -34,6 +34,31 @@ func (c consent) byAuthority() *tx.Rejection {
 	return nil
 }
 
+// ownSanctionsSince is the first protocol version in which a province cannot undo a sanction that the ministry signed.
+const ownSanctionsSince = 4
+
+// The sanctions that the ministry can sign. They are part of keys.
+const ministryRevoked, ministryOrdered = "revoked", "ordered"
+
+func ministrySigned(x *rule.Tx, p *tx.Project, sanction string) *rule.Cell {
+	return x.At(append(rule.AppendNumbers(append(x.Key(), rangeMinistrySigned), int64(p.Number)), sanction...))
+}
+
+// noteMinistry records that the ministry has signed a sanction, if it has.
+func noteMinistry(x *rule.Tx, p *tx.Project, sanction, operation string) {
+	if x.Version >= ownSanctionsSince && x.AgreesByRole(tx.Ministry, operation) == nil {
+		x.Set(ministrySigned(x, p, sanction), rule.Mark)
+	}
+}
+
+// byMinistryIfIt needs the ministry if it signed the sanction that is being changed.
+func (c consent) byMinistryIfIt(sanction string) *tx.Rejection {
+	if c.x.Version >= ownSanctionsSince && ministrySigned(c.x, c.p, sanction).Exists() {
+		return c.x.AgreesByRole(tx.Ministry, c.operation)
+	}
+	return nil
+}
+
 // byOwner needs the owner, or an authority if its account is closed.
 func (c consent) byOwner() *tx.Rejection {
 	if a, _ := c.x.Account(c.p.Owner); a.Closed {

@@ -149,8 +149,9 @@ func transferProject(x *rule.Tx, o *tx.TransferProject) *tx.Rejection {
 	}
 	if o.Owed > 0 {
 		_, s := book.StandingOf(x, o.From)
+		moved := debt{p.Number, o.Owed, deadlineOf(x, s, p)}
 		relieve(x, p, o.Owed)
-		charge(x, o.To, s.Deadline, s.Document, debt{p.Number, o.Owed})
+		charge(x, o.To, s.Document, moved)
 	}
 	setOwner(p, o.To)
 	putProject(x, p)

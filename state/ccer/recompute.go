@@ -148,9 +148,9 @@ func (r *recomputation) settle() *tx.Rejection {
 	if relief > 0 {
 		relieve(x, p, relief)
 	} else if relief < 0 {
-		charge(x, p.Owner, addDays(x.Today(), compensationDays), r.document, debt{p.Number, -relief})
+		charge(x, p.Owner, r.document, debt{p.Number, -relief, addDays(x.Today(), compensationDays)})
 		_, s := book.StandingOf(x, p.Owner)
-		r.note(dayChange("deadline", 0, extended(x, s.Deadline)))
+		r.note(dayChange("deadline", 0, extended(x, deadlineOf(x, s, p))))
 	}
 	p.Ordered, p.Excess, shortfall = p.Ordered-relief, p.Excess-relief, shortfall-relief
 

@@ -24,6 +24,8 @@ const (
 
 	rangeFoldedFacility byte = 0x7f
 	rangeDebts          byte = 0xbc
+	rangeDatedDebts     byte = 0xda
+	rangeMinistrySigned byte = 0xdb
 )
 
 var records = []rule.Record{
@@ -35,6 +37,8 @@ var records = []rule.Record{
 	{Range: rangeFacility, Name: "project of a facility", Key: "facility", Numbers: "project"},
 	{Range: rangeFoldedFacility, Name: "next project of a facility", Key: "number facility", Numbers: "project"},
 	{Range: rangeDebts, Name: "compensation by project", Key: "party", Value: "pairs of numbers: project, tonnes"},
+	{Range: rangeDatedDebts, Name: "compensation by deadline", Key: "party", Value: "triples of numbers: project, tonnes, deadline"},
+	{Range: rangeMinistrySigned, Name: "sanction that the ministry signed", Key: "number sanction", Value: "nothing"},
 	{Range: rangeFile, Name: "project file", Key: "number number", Message: rule.A[tx.ProjectFile]},
 	{Range: rangeFileValues, Name: "values of a project file", Key: "number number", Message: rule.A[tx.FileValues]},
 	{Range: rangeComment, Name: "comment on a file", Key: "number number number", Message: rule.A[tx.FileComment]},

@@ -33,7 +33,8 @@ For a revoked project, its province or the ministry also signs.`,
 		},
 		Source: assumed,
 		Promise: "Undoes the end of a registered project. The owner and the CCER registry sign, and after a revocation also the " +
-			"province or the ministry. Credited periods stay credited. An interrupted comment period starts again.",
+			"province or the ministry. Credited periods stay credited. An interrupted comment period starts again. From version 4 " +
+			"on, the ministry signs if it signed the revocation.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.UnknownProject, tx.ProjectEnded, tx.NotOwnFile, tx.NothingChanged, tx.BadValue,
 			tx.UnknownCounterparty, tx.MissingCosignature, tx.TooMany,
@@ -58,7 +59,7 @@ func checkReopening(x *rule.Tx, p *tx.Project, o *tx.ReopenProject) *tx.Rejectio
 	if o.LiftBan { // the ban may also rest on another province's project
 		return x.AgreesByRole(tx.Ministry, "ReopenProject")
 	}
-	return signed.byAuthority()
+	return cmp.Or(signed.byAuthority(), signed.byMinistryIfIt(ministryRevoked))
 }
 
 func reopenProject(x *rule.Tx, o *tx.ReopenProject) *tx.Rejection {
@@ -91,6 +92,9 @@ func reopenProject(x *rule.Tx, o *tx.ReopenProject) *tx.Rejection {
 	x.SetMessage(c, s)
 	record(x, "project", p, p.EndDocument, o, changes...)
 	p.Ended, p.EndDocument, p.Revoked = 0, "", false
+	if x.Version >= ownSanctionsSince {
+		x.Set(ministrySigned(x, p, ministryRevoked), nil)
+	}
 	putProject(x, p)
 	return nil
 }

@@ -102,6 +102,7 @@ func retire(x *rule.Tx, o *tx.RetireCCER) *tx.Rejection {
 	if compensates {
 		standing.Owed, standing.Paid = standing.Owed-o.Tonnes, standing.Paid+o.Tonnes
 		x.SetMessage(c, standing)
+		renewDeadline(x, k.Owner)
 	}
 	book.ChangeReduction(x, k.Owner, k.Batch, -k.Tonnes)
 	book.RetireReduction(x, k, tx.SerialRange{

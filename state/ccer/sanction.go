@@ -52,7 +52,8 @@ var sanctionRules = []*rule.Rule{
 		Source: measures + ", Art. 43",
 		Promise: "Makes the owner owe tonnes, at most those that the project was issued. Until they are paid, it can only buy CCER " +
 			"or retire them as compensation. The project's province or the ministry also signs. From version 3 on, the owner or its " +
-			"successor must have an open account.",
+			"successor must have an open account. From version 4 on, each order keeps its own deadline, and payments count for the " +
+			"earliest.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownProject, tx.MissingCosignature, tx.AmountNotPositive, tx.MoreThanOwed, tx.BadValue, tx.DocumentUsed,
 			tx.UnknownCounterparty,
@@ -82,7 +83,8 @@ var sanctionRules = []*rule.Rule{
 		},
 		Source: assumed,
 		Promise: "Lowers a project's orders to compensate, or sets its owner's deadline. Unpaid tonnes lapse, and paid ones are " +
-			"issued again to the present owner. The project's province or the ministry also signs.",
+			"issued again to the present owner. The project's province or the ministry also signs. From version 4 on, the deadline is " +
+			"that of this project's orders, and the ministry signs if it signed one of them.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.UnknownProject, tx.MissingCosignature, tx.AmountNotPositive, tx.MoreThanOwed, tx.BadValue,
 			tx.UnknownCounterparty, tx.NothingChanged,
@@ -107,7 +109,7 @@ var sanctionRules = []*rule.Rule{
 		},
 		Source: measures + ", Art. 43",
 		Promise: "After the deadline, cancels the owner's units of up to 100 batches, up to what it owes, and bans it permanently. " +
-			"The rest stays a public debt.",
+			"The rest stays a public debt. From version 4 on, it takes only what is overdue.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.CompensationNotDue, tx.TooMany, tx.UnknownBatch},
 		Run:     rule.By((*tx.Operation).GetForceCompensation, forceCompensation),
 	},
@@ -143,6 +145,7 @@ func revokeProject(x *rule.Tx, o *tx.RevokeProject) *tx.Rejection {
 		closeProject(x, p, o.Document)
 	}
 	p.Revoked, p.EndDocument = true, o.Document
+	noteMinistry(x, p, ministryRevoked, "RevokeProject")
 	putProject(x, p)
 	c, s := book.StandingOf(x, x.Successor(p.Owner))
 	s.BannedUntil = max(s.BannedUntil, addYears(x.Today(), x.WholeOn(parameterBanYears, x.Today())))
@@ -174,7 +177,8 @@ func orderCompensation(x *rule.Tx, o *tx.OrderCompensation) *tx.Rejection {
 	x.Set(used, rule.Mark)
 	p.Ordered += o.Tonnes
 	putProject(x, p)
-	charge(x, debtor, o.Deadline, o.Document, debt{p.Number, o.Tonnes})
+	noteMinistry(x, p, ministryOrdered, "OrderCompensation")
+	charge(x, debtor, o.Document, debt{p.Number, o.Tonnes, o.Deadline})
 	return nil
 }
 
@@ -184,6 +188,9 @@ func correctCompensation(x *rule.Tx, o *tx.CorrectCompensation) *tx.Rejection {
 	}
 	p, n := sanctioned(x, o.Project, o.Document, "CorrectCompensation")
 	if n != nil {
+		return n
+	}
+	if n := (consent{x, p, "CorrectCompensation"}).byMinistryIfIt(ministryOrdered); n != nil {
 		return n
 	}
 	ordered := p.Ordered - p.Excess
@@ -198,10 +205,7 @@ func correctCompensation(x *rule.Tx, o *tx.CorrectCompensation) *tx.Rejection {
 	r := newRecomputation(x, p, o.Document)
 	r.note(correction.Tonnes("ordered", ordered, ordered-o.Tonnes))
 	if o.Deadline != 0 {
-		c, s := book.StandingOf(x, p.Owner)
-		r.note(dayChange("deadline", s.Deadline, o.Deadline))
-		s.Deadline = o.Deadline
-		x.SetMessage(c, s)
+		r.note(dayChange("deadline", setDeadline(x, p, o.Deadline), o.Deadline))
 	}
 	// No order stands behind these tonnes any more, so the settlement gives them back.
 	p.Excess += o.Tonnes
@@ -238,12 +242,13 @@ func forceCompensation(x *rule.Tx, o *tx.ForceCompensation) *tx.Rejection {
 		}
 	}
 	// Past this point the units are taken.
+	due := overdue(x, s)
 	for _, batch := range o.Batches {
-		tonnes := min(s.Owed, book.ReductionFree(x, o.Owner, batch))
+		tonnes := min(due, book.ReductionFree(x, o.Owner, batch))
 		if tonnes == 0 {
 			continue
 		}
-		s.Owed, s.Forced = s.Owed-tonnes, s.Forced+tonnes
+		due, s.Owed, s.Forced = due-tonnes, s.Owed-tonnes, s.Forced+tonnes
 		book.ChangeReduction(x, o.Owner, batch, -tonnes)
 		// The total only grows, and no party's id has a point, so the number is unique.
 		number := fmt.Sprintf("forced.%s/%d", o.Owner, s.Forced)
@@ -252,5 +257,6 @@ func forceCompensation(x *rule.Tx, o *tx.ForceCompensation) *tx.Rejection {
 	}
 	s.BannedPermanently = true
 	x.SetMessage(c, s)
+	renewDeadline(x, o.Owner)
 	return nil
 }

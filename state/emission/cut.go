@@ -47,10 +47,10 @@ Run the command again to change the share. Revoking the decision lifts the cut.`
 		Source: "Interim Regulations, Art. 22",
 		Promise: "Withholds 50 to 100 % of a later year's allocation, entered or computed, under a decision on false data. A " +
 			"successor can lose a smaller share. One decision cuts one allocation. Issued units are taken back or owed, and return " +
-			"if the cut is lifted.",
+			"if the cut is lifted. From version 4 on, the province that made the decision signs if another one lowers the cut.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.UnknownDecision, tx.BadValue,
-			tx.DocumentUsed, tx.NothingChanged, tx.AmountOverflow,
+			tx.DocumentUsed, tx.NothingChanged, tx.MissingCosignature, tx.AmountOverflow,
 		},
 		Run: rule.By((*tx.Operation).GetCutAllocation, cutAllocation),
 	},
@@ -87,7 +87,23 @@ func cutAllocation(x *rule.Tx, o *tx.CutAllocation) *tx.Rejection {
 	case o.Percent == before.Percent:
 		return rule.About(tx.NothingChanged, e.Id)
 	}
+	if o.Percent < before.Percent {
+		if n := checkDeciderAgrees(x, d); n != nil {
+			return n
+		}
+	}
 	return setCut(x, d, o)
+}
+
+// checkDeciderAgrees keeps a company's new province from lowering, alone, the cut of another province's decision.
+func checkDeciderAgrees(x *rule.Tx, d *tx.Enforcement) *tx.Rejection {
+	if x.Version < 4 || d.Region == x.Asker.Id {
+		return nil
+	}
+	if decider, _ := x.Account(d.Region); decider.Closed {
+		return nil
+	}
+	return x.Agrees(d.Region, "CutAllocation", rule.Consenting)
 }
 
 // decisionAgainst returns a standing decision on false data against a firm, or against one that it merged with.

@@ -30,10 +30,12 @@ var byLawRules = []*rule.Rule{
 			"available units of the registry holding. A judicial transfer takes frozen units, and a release takes those that a " +
 			"province holds for the company. A correction names the transaction that it corrects and moves at most as much back; " +
 			"the original stays visible. From version 2 on, units of the sectors in allocation.verified.YEAR are released only once " +
-			"that year's obligation is covered. From version 3 on, the CCER registry moves batches of CCER in the same way.",
+			"that year's obligation is covered. From version 3 on, the CCER registry moves batches of CCER in the same way. " +
+			"From version 4 on, the recipient of a succession or a division inherits the five-day rule of CCER, and must be as " +
+			"restricted as the holder is by the other authorities of that market.",
 		Reasons: []tx.Reason{
 			tx.BadTransferKind, tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.SameParty, tx.UnknownCounterparty, tx.NotOwnEntity,
-			tx.UnknownFreeze, tx.MissingCosignature, tx.DutyFirst, tx.UnknownTransfer, tx.DocumentUsed, tx.InsufficientHolding,
+			tx.UnknownFreeze, tx.MissingCosignature, tx.DutyFirst, tx.OpenBusiness, tx.UnknownTransfer, tx.DocumentUsed, tx.InsufficientHolding,
 		},
 		Run: rule.By((*tx.Operation).GetTransferByLaw, transferByLaw),
 	},
@@ -105,7 +107,7 @@ func transferByLaw(x *rule.Tx, o *tx.TransferByLaw) *tx.Rejection {
 	}
 	book.Change(x, o.From, o.Instrument, source, -o.Tonnes)
 	book.Change(x, o.To, o.Instrument, book.RegistryAvailable, o.Tonnes)
-	if x.Version >= 4 && (o.Kind == tx.Succession || o.Kind == tx.Division) && book.IsCCER(x, o.Instrument) {
+	if toSuccessor(x, o) && book.IsCCER(x, o.Instrument) {
 		product.InheritTurn(x, o.From, o.To, o.Instrument)
 	}
 	id := x.Verified.ID()
@@ -157,6 +159,9 @@ func checkTransfer(x *rule.Tx, o *tx.TransferByLaw, from, to *rule.Account) *tx.
 	if o.Kind == tx.Release {
 		return checkRelease(x, to, o.Instrument)
 	}
+	if toSuccessor(x, o) {
+		return checkSuccessorRestricted(x, from, to)
+	}
 	if o.Kind != tx.Correction {
 		return nil
 	}
@@ -167,6 +172,20 @@ func checkTransfer(x *rule.Tx, o *tx.TransferByLaw, from, to *rule.Account) *tx.
 		return rule.Counted(tx.UnknownTransfer, o.Instrument, left, int64(o.Tonnes))
 	}
 	return nil
+}
+
+// toSuccessor reports whether a transfer's recipient continues the holder, with its restrictions and trading history.
+func toSuccessor(x *rule.Tx, o *tx.TransferByLaw) bool {
+	return x.Version >= 4 && (o.Kind == tx.Succession || o.Kind == tx.Division)
+}
+
+// checkSuccessorRestricted keeps a registry from freeing units that another authority has restricted.
+func checkSuccessorRestricted(x *rule.Tx, from, to *rule.Account) *tx.Rejection {
+	others := []tx.Role{tx.Exchange}
+	if x.Asker.Role == tx.CCERRegistry {
+		others = []tx.Role{tx.Registry, tx.CCERExchange}
+	}
+	return from.CheckAsRestricted(to, others...)
 }
 
 // checkRelease refuses to hand an entity units that stay in the province's account until its obligation for their

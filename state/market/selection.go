@@ -119,7 +119,10 @@ func (p *part) withdrawSelected(job string) bool {
 // step visits the next order, oldest first, or reports that the withdrawal is complete.
 func (s *selection) step(x *rule.Tx) (complete bool) {
 	orders := ordersOf(x, s.party)
-	if s.read == orders.size {
+	switch {
+	case s.read > orders.size: // the exchange has opened the next day, whose index is empty
+		return true
+	case s.read == orders.size:
 		orders.resize(x, s.kept)
 		return true
 	}

@@ -113,10 +113,5 @@ var restrictionBusiness = rule.Business{
 func checkSuccessorRestricted(x *rule.Tx, e change.Event) *tx.Rejection {
 	from, _ := x.Account(e.Party)
 	to, _ := x.Account(e.To)
-	for _, authority := range restricting {
-		if from.RestrictionBy(authority) > to.RestrictionBy(authority) {
-			return rule.About(tx.OpenBusiness, "restriction of "+e.Party+": lift it, or restrict "+e.To+" too")
-		}
-	}
-	return nil
+	return from.CheckAsRestricted(&to, restricting...)
 }

@@ -251,6 +251,16 @@ func (a *Account) CheckMayTrade(exchange tx.Role) *tx.Rejection {
 	return nil
 }
 
+// CheckAsRestricted refuses a successor that one of the authorities restricts less than the account.
+func (a *Account) CheckAsRestricted(successor *Account, authorities ...tx.Role) *tx.Rejection {
+	for _, authority := range authorities {
+		if a.RestrictionBy(authority) > successor.RestrictionBy(authority) {
+			return About(tx.OpenBusiness, "restriction of "+a.Id+": lift it, or restrict "+successor.Id+" too")
+		}
+	}
+	return nil
+}
+
 // ValidDocument: a document's number is 1 to 64 characters.
 func ValidDocument(s string) *tx.Rejection {
 	if !PrintableText(s, MaxDocument) {

@@ -32,7 +32,7 @@ var steps = []step{
 var withoutFigures = map[string]string{
 	"AddKey": "only the sender's keys", "RevokeKey": "only the sender's keys", "SetPolicy": "only the sender's rules",
 	"StopRecovery": "no fields", "WithdrawPrepared": "only an id", "StateTotals": "sums that GetSettlement publishes",
-	"WithdrawAllOrders": "no fields", "WithdrawBidding": "only the name of a session",
+	"WithdrawAllOrders": "only an instrument and a key", "WithdrawBidding": "only the name of a session",
 	"CancelCCER":   "ListCancellations publishes it",
 	"CloseAccount": "only an empty account is closed, and the canary stays",
 	"RecoverKeys":  "it would replace the canary's key; OpenAccount covers keys",

@@ -64,6 +64,13 @@ func marketListed(i int, side tx.Side, price tx.Fen) *tx.PlaceOrder {
 	return &tx.PlaceOrder{Reference: marketName("o", i), Day: firstDay, Instrument: marketCode, Side: side, Price: price, Tonnes: 1}
 }
 
+// marketLapsing is an order that lapses before all earlier ones.
+func marketLapsing(i int) any {
+	o := marketListed(i, tx.Sell, marketTop)
+	o.LapsesAt = firstDay.At(marketFrom+1) - tx.Instant(i)
+	return o
+}
+
 // marketBook has a sell order of each firm at the worst price, numbered from 1, and many better prices of firm 0.
 var marketBook = &Stage{On: marketOpen, Build: func(w *World) {
 	for i := range marketFirms {
@@ -119,6 +126,14 @@ func init() {
 		return many("m0", plenty, func(i int) any { return &tx.WithdrawOrder{Reference: marketName("o", 1+i)} })
 	})
 	add("WithdrawAllOrders", marketBook, func(*World) Input { return repeated("m0", plenty, &tx.WithdrawAllOrders{}) })
+	add("WithdrawAllOrders/selected", marketBook, func(w *World) Input { // it reads every order, and keeps them all
+		return repeated("m0", plenty, &tx.WithdrawAllOrders{Instrument: w.Founding.Instruments[1].Code})
+	})
+	add("PlaceOrder/lapsing", marketOpen, func(*World) Input { return many("m0", plenty, marketLapsing) })
+	add("SetClock/lapses", marketOpen, func(w *World) Input {
+		w.Each("m0", plenty, marketLapsing)
+		return marketClock(firstDay.At(marketFrom + 1))
+	})
 	add("RemoveOrder", marketBook, func(*World) Input {
 		return many("exchange", plenty, func(i int) any { return &tx.RemoveOrder{Party: "m0", Reference: marketName("o", 1+i), Document: "d"} })
 	})

@@ -21,6 +21,7 @@ var withoutFigures = map[string]string{
 		origins of a successor; merged firm; search for early mergers;
 		edition page; editions of a year; firms of a sector; firm of a sector; fields of a body;
 		highest number of a CCER project; project of a facility; next project of a facility; compensation by project;
+		compensation by deadline; sanction that the ministry signed;
 		comment on a file; comments of a party on a file; issue of a product; message of a certificate centre;
 		cancellation; serial range; serial range by beneficiary; CCER bulletin; bulletin; last close;
 		notice; number of notices; document number of a notice;
