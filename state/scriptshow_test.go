@@ -145,6 +145,9 @@ func (s *script) show(d *datadriven.TestData) string {
 		line(fmt.Sprintf("stored %v %s", ok, s.receipt(&r)), err)
 	case "settlement":
 		d, _, err := v.Settlement(tx.Day(whole(arg(1))))
+		if d.Ccer != nil {
+			d.Ccer.MustReconcile = false // it differs by version, and refusals show it
+		}
 		line(&d, err)
 	case "trades":
 		showList(s, line, func(after string, limit int) ([]tx.TradeRecord, int, string, error) {
