@@ -1,4 +1,4 @@
-"""Writes carbonledger.tx and carbonledger.api from the .proto files.
+"""Writes carbonledger.tx, carbonledger.api and carbonledger.market from the .proto files.
 
 protoc only parses them. Its own Python output would refuse every runtime older than itself, and would install a
 top-level gogoproto package. The modules written here build their classes from descriptors, on any supported runtime.
@@ -20,7 +20,7 @@ from google.protobuf.unknown_fields import UnknownFieldSet
 
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parent.parent
-NULLABLE = 65001  # the option gogoproto.nullable
+NULLABLE, CASTTYPE = 65001, 65007  # options of gogoproto
 Field = pb.FieldDescriptorProto
 SCALARS = {Field.TYPE_STRING: "_b.str", Field.TYPE_BYTES: "_b.bytes", Field.TYPE_BOOL: "_b.bool"}
 NOTICE = '"""Generated from the .proto files by generate.py. Do not edit."""\n'
@@ -29,6 +29,20 @@ import builtins as _b, enum as _enum, typing as _t
 from google.protobuf.message import Message as _Message
 from . import _wire
 """
+MARKET_IMPORTS = """from __future__ import annotations
+import builtins as _b, dataclasses as _dataclasses
+from datetime import date, datetime
+from decimal import Decimal
+from . import _money, _values, tx
+"""
+# carbonledger.market has these messages and enumerations with Python's own types.
+MARKET_RECORDS = ["BiddingSession", "Fill", "Holding", "MarketEvent", "Money", "OrderEvent", "OrderRecord"]
+MARKET_ENUMS = {"Booking"}  # besides those of the records
+CASTS = {
+    b"Fen": ("Decimal", "_money.yuan({})"),
+    b"Day": ("date | None", "_values.day({})"),
+    b"Instant": ("datetime | None", "_values.instant({})"),
+}
 
 
 def parse() -> list[pb.FileDescriptorProto]:
@@ -69,9 +83,9 @@ def message_class(package: str, message: pb.DescriptorProto, module: str) -> Ite
     yield f"else:\n    {message.name} = _wire.message_class('{package}.{message.name}', __name__)"
 
 
-def enum_class(enum: pb.EnumDescriptorProto) -> Iterator[str]:
+def enum_class(enum: pb.EnumDescriptorProto, base: str = "_enum.IntEnum") -> Iterator[str]:
     prefix = re.sub(r"(?<=.)(?=[A-Z][a-z])", "_", enum.name).upper() + "_"
-    yield f"class {enum.name}(_enum.IntEnum):"
+    yield f"class {enum.name}({base}):"
     for value in enum.value:
         short = value.name.removeprefix(prefix)
         yield f"    {short if short.isidentifier() else value.name} = {value.number}"
@@ -100,6 +114,38 @@ def definitions(files: list[pb.FileDescriptorProto], module: str) -> Iterator[st
                 yield from message_class(file.package, message, module)
 
 
+def market_field(field: Field) -> tuple[str, str]:
+    """Returns a field's Python type, and the expression that converts it from the message m."""
+    value = f"getattr(m, '{field.name}')" if keyword.iskeyword(field.name) else f"m.{field.name}"
+    name = field.type_name.rpartition(".")[2]
+    options: Any = UnknownFieldSet(field.options)
+    if field.label == Field.LABEL_REPEATED:
+        return f"tuple[tx.{name}, ...]", f"tuple({value})"
+    if field.type == Field.TYPE_ENUM:
+        return name, f"{name}({value})"
+    if name in MARKET_RECORDS:
+        return f"{name} | None", f"{name}.of({value}) if m.HasField('{field.name}') else None"
+    for option in options:
+        if option.field_number == CASTTYPE and option.data in CASTS:
+            annotation, conversion = CASTS[option.data]
+            return annotation, conversion.format(value)
+    return f"tx.{name}" if name else SCALARS.get(field.type, "_b.int"), value
+
+
+def market(files: list[pb.FileDescriptorProto]) -> Iterator[str]:
+    records = [message for file in files for message in file.message_type if message.name in MARKET_RECORDS]
+    enums = MARKET_ENUMS | {field.type_name.rpartition(".")[2] for record in records for field in record.field}
+    for enum in (enum for file in files for enum in file.enum_type if enum.name in enums):
+        yield from enum_class(enum, "_values.Named")
+    for record in records:
+        fields = {f.name + "_" * keyword.iskeyword(f.name): market_field(f) for f in record.field}
+        yield f"@_dataclasses.dataclass(frozen=True)\nclass {record.name}:"
+        yield f"    'tx.{record.name} with Python types. `of` converts one.'"
+        yield from (f"    {name}: {annotation}" for name, (annotation, _) in fields.items())
+        yield f"    @classmethod\n    def of(cls, m: tx.{record.name}, /) -> {record.name}:"
+        yield f"        return cls({', '.join(conversion for _, conversion in fields.values())})"
+
+
 def schema(files: list[pb.FileDescriptorProto]) -> Iterator[str]:
     """Strips the gogoproto options from the files, and keeps what the canonical encoding needs of them."""
     required: dict[str, list[str]] = {}
@@ -123,7 +169,8 @@ def main() -> None:
     modules = {
         "tx": [IMPORTS, *definitions(files, "tx")],
         "api": [IMPORTS, "from . import tx as _tx", *definitions(files, "api"), *methods(files)],
-        "_schema": list(schema(files)),
+        "market": [MARKET_IMPORTS, *market(files)],
+        "_schema": list(schema(files)),  # last, because it strips the options
     }
     for name, lines in modules.items():
         (HERE / f"src/carbonledger/{name}.py").write_text("\n".join([NOTICE, *lines, ""]), encoding="utf-8")

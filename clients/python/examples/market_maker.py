@@ -1,7 +1,8 @@
 """Quotes both sides of one allowance until the day has settled, and prints its position after each order event.
 
 The position comes from the order stream alone. The program can be restarted at any time: it resolves its pending
-transactions and replays the stream. Ctrl-C or SIGTERM withdraws all the party's orders.
+transactions and replays the stream. Ctrl-C or SIGTERM withdraws its quotes, and leaves the orders of other keys.
+From protocol version 4 on, each quote lapses after a minute, so none outlives a crash for longer.
 """
 
 import argparse
@@ -13,78 +14,67 @@ import sys
 import threading
 import time
 import uuid
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict
+from datetime import timedelta
+from functools import partial
 
-from carbonledger import Client, Error, Genesis, Key, OutcomeUnknown, Rejected, Transaction, Unavailable, api, fen, tx
+from carbonledger import (
+    Client,
+    Error,
+    Genesis,
+    Key,
+    OutcomeUnknown,
+    Position,
+    Rejected,
+    Side,
+    Unavailable,
+    api,
+    fen,
+    market,
+    tx,
+    yuan,
+)
 
-Kind = tx.OrderEventKind
-Event = tx.OrderEvent | tx.MarketEvent
-PAUSE_AFTER_REJECTION = 5.0  # seconds; rejections count against the party's quota
-
-
-@dataclass
-class Order:
-    instrument: str
-    side: int
-    price: int
-    remaining: int
-
-
-@dataclass
-class Position:
-    """What trading has changed. Deposits, allocations and the like are not order events."""
-
-    event: int = 0
-    money: int = 0  # settled, in fen, after fees
-    fees: int = 0
-    units: dict[str, int] = field(default_factory=dict)  # settled tonnes by instrument
-    unsettled: dict[str, tuple[str, int]] = field(default_factory=dict)  # instrument and tonnes by trade
-    orders: dict[str, Order] = field(default_factory=dict)  # open orders by reference
-
-    def apply(self, e: tx.OrderEvent) -> None:
-        self.event = e.number
-        bought = e.tonnes if e.side == tx.Side.BUY else -e.tonnes
-        if e.kind == Kind.PLACED:
-            self.orders[e.reference] = Order(e.instrument, e.side, e.price, e.remaining)
-        if e.kind in (Kind.FILLED, Kind.WITHDRAWN, Kind.REMOVED, Kind.LAPSED) and e.reference in self.orders:
-            self.orders[e.reference].remaining = e.remaining
-            if not e.remaining:
-                del self.orders[e.reference]
-        if e.kind == Kind.FILLED:
-            self.unsettled[f"{e.day}/{e.trade}"] = e.instrument, bought
-        if e.kind in (Kind.SETTLED, Kind.FAILED):
-            self.unsettled.pop(f"{e.day}/{e.trade}", None)
-        if e.kind == Kind.SETTLED:
-            self.units[e.instrument] = self.units.get(e.instrument, 0) + bought
-            self.money -= bought * e.price + e.fee
-            self.fees += e.fee
+Event = market.OrderEvent | tx.MarketEvent
+QUOTE_LIFETIME = timedelta(minutes=1)
+PAUSE = 5.0  # seconds without a quote after a rejection, which counts against the party's quota, or in a break
 
 
 class MarketMaker:
-    def __init__(self, client: Client, instrument: str, tonnes: int, margin: int) -> None:
+    def __init__(self, client: Client, key: Key, instrument: str, tonnes: int, margin: int) -> None:
         self.client, self.instrument, self.tonnes, self.margin = client, instrument, tonnes, margin
+        self.prefix = f"mm-{key.public_key.key[:4].hex()}-"  # marks this key's quotes, also after a restart
+        self.version = client.call(api.Status).head.protocol_version
         self.book = client.book(instrument)
-        self.status = client.call(api.GetBook, instrument=instrument, limit=1).status
         self.position = Position()
         self.events: queue.Queue[Event | Exception] = queue.Queue(10_000)
-        self.paused_until = {tx.Side.BUY: 0.0, tx.Side.SELL: 0.0}
+        self.paused_until = {Side.BUY: 0.0, Side.SELL: 0.0}
 
     def run(self) -> None:
-        for stream in self.client.order_events(), self.client.market_feed(self.book.feed):
+        for stream in self.client.events(), self.client.market_feed(self.book.feed):
             threading.Thread(target=self.forward, args=[stream], daemon=True).start()
-        for transaction in self.client.pending():
-            self.submit(transaction)
+        self.resolve_pending()
         self.catch_up()
-        if not self.status.day:
+        day = self.book.day
+        if not day:
             logging.warning("no trading day is open")
-        while self.book.day and self.book.day == self.status.day:
-            for side in tx.Side.BUY, tx.Side.SELL:
+        while day and self.book.day == day:
+            for side in Side.BUY, Side.SELL:
                 self.quote(side)
             self.receive()
         while self.position.orders or self.position.unsettled:
             self.receive()
+
+    def stop(self) -> None:
+        self.resolve_pending()
+        if self.version >= 4:
+            self.accepted(partial(self.client.withdraw, instrument=self.instrument))
+            return
+        for reference, order in self.client.positions().orders.items():  # older versions record no key
+            if reference.startswith(self.prefix) and order.instrument == self.instrument:
+                self.accepted(partial(self.client.withdraw, reference))
 
     def forward(self, stream: Iterable[Event]) -> None:
         try:
@@ -103,7 +93,8 @@ class MarketMaker:
                 self.book.apply(event)
             else:
                 self.position.apply(event)
-                print(json.dumps(asdict(self.position)), flush=True)
+                figures = asdict(self.position) | {"unsettled": list(self.position.unsettled.values())}
+                print(json.dumps(figures, default=str), flush=True)
 
     def catch_up(self) -> None:
         """Waits until the position includes everything that was submitted, so that no side is quoted twice."""
@@ -111,41 +102,43 @@ class MarketMaker:
         while self.position.event < newest:
             self.receive()
 
-    def price(self, side: tx.Side) -> int:
+    def price(self, side: Side, base: int) -> int:
         """Leans against the day's net purchases by one fen a lot, and never crosses the book."""
         bought = sum(tonnes for instrument, tonnes in self.position.unsettled.values() if instrument == self.instrument)
-        middle = self.status.base_price - bought // self.tonnes
-        if side == tx.Side.BUY:
-            return min([middle - self.margin, *(price - 1 for price, _ in self.book.levels(tx.Side.SELL))])
-        return max([middle + self.margin, *(price + 1 for price, _ in self.book.levels(tx.Side.BUY))])
+        middle = base - bought // self.tonnes
+        if side == Side.BUY:
+            return min([middle - self.margin, *(price - 1 for price, _ in self.book.levels(Side.SELL))])
+        return max([middle + self.margin, *(price + 1 for price, _ in self.book.levels(Side.BUY))])
 
-    def quote(self, side: tx.Side) -> None:
-        quoted = any((o.instrument, o.side) == (self.instrument, side) for o in self.position.orders.values())
-        trading = self.book.phase == tx.MarketPhase.OPEN and not self.book.suspended
-        if quoted or not trading or time.monotonic() < self.paused_until[side]:
+    def quote(self, side: Side) -> None:
+        own = [order for reference, order in self.position.orders.items() if reference.startswith(self.prefix)]
+        quoted = any((order.instrument, order.side) == (self.instrument, side) for order in own)
+        if quoted or time.monotonic() < self.paused_until[side]:
             return
-        price, reference = self.price(side), uuid.uuid4().hex
-        if not self.status.lowest <= price <= self.status.highest:
+        try:
+            status = self.client.call(api.GetBook, instrument=self.instrument, limit=1).status
+        except Unavailable as error:
+            logging.warning("%s", error)
             return
-        order = tx.PlaceOrder(
-            reference=reference,
-            day=self.book.day,
-            instrument=self.instrument,
-            side=side,
-            price=price,
-            tonnes=self.tonnes,
-        )
-        if self.submit(self.client.sign(reference, order)):
+        price, reference = self.price(side, status.base_price), self.prefix + uuid.uuid4().hex[:20]
+        lapses = QUOTE_LIFETIME if self.version >= 4 else None
+        place = partial(self.client.place, self.instrument, side, self.tonnes, yuan(price), lapses=lapses)
+        trading = status.phase == tx.MarketPhase.OPEN and not self.book.suspended
+        if trading and status.lowest <= price <= status.highest and self.accepted(partial(place, reference=reference)):
             while reference not in self.position.orders:  # its PLACED event comes before any fill
                 self.receive()
         else:
-            self.paused_until[side] = time.monotonic() + PAUSE_AFTER_REJECTION
+            self.paused_until[side] = time.monotonic() + PAUSE
 
-    def submit(self, transaction: Transaction) -> bool:
-        """Submits until the outcome is known, and reports whether the transaction was accepted."""
+    def resolve_pending(self) -> None:
+        for transaction in self.client.pending():
+            self.accepted(partial(self.client.submit, transaction))
+
+    def accepted(self, call: Callable[[], object]) -> bool:
+        """Makes a call, and submits its transaction again until the outcome is known."""
         while True:
             try:
-                self.client.submit(transaction)
+                call()
                 return True
             except Rejected as rejection:
                 logging.warning("%s", rejection)
@@ -154,7 +147,10 @@ class MarketMaker:
                 if not isinstance(error.__cause__, Unavailable):
                     raise
                 logging.warning("%s", error)
-                time.sleep(1)
+                call = partial(self.client.submit, error.transaction)
+            except Unavailable as error:  # nothing was submitted, so the call itself can be repeated
+                logging.warning("%s", error)
+            time.sleep(1)
 
 
 def main() -> None:
@@ -172,13 +168,12 @@ def main() -> None:
         parser.error("--tonnes and --margin must be positive")
     genesis, key = Genesis.read(args.genesis), Key.read(args.key)
     with Client(genesis, args.addresses, args.party, key, pending=args.pending) as client:
-        maker = MarketMaker(client, args.instrument, args.tonnes, args.margin)
+        maker = MarketMaker(client, key, args.instrument, args.tonnes, args.margin)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
         try:
             maker.run()
         except KeyboardInterrupt:
-            for transaction in [*client.pending(), client.sign(uuid.uuid4().hex, tx.WithdrawAllOrders())]:
-                maker.submit(transaction)
+            maker.stop()
 
 
 if __name__ == "__main__":

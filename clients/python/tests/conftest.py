@@ -31,6 +31,12 @@ def own_net(tmp_path: Path) -> Iterator[Network]:
 
 
 @pytest.fixture
+def version_3(tmp_path: Path) -> Iterator[Network]:
+    with ExitStack() as cleanup:
+        yield Network(tmp_path, cleanup, version=3)
+
+
+@pytest.fixture
 def fake() -> Iterator[Fake]:
     with Fake() as server:
         yield server

@@ -40,6 +40,7 @@ class Fake(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.url, self.genesis = f"http://127.0.0.1:{self.server_port}", GENESIS
         self.script: list[bytes | Callable[[bytes], bytes]] = []
+        self.head = tx.Head(protocol_version=4)
         self.paths: list[str] = []
         self.bodies: list[bytes] = []
         self.tokens: list[str] = []
@@ -54,6 +55,7 @@ class Handler(BaseHTTPRequestHandler):
         fake, body = self.server, self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if self.path.endswith(api.Status.path):
             head = tx.Head(chain=tx.ChainInfo(genesis_hash=fake.genesis.hash))
+            head.MergeFrom(fake.head)
             self.wfile.write(answer(api.StatusResponse(head=head)))
             return
         fake.paths.append(self.path)

@@ -1,5 +1,6 @@
 """Practice networks of real validators. The carbonledger program must be on the PATH."""
 
+import re
 import subprocess
 import time
 import tomllib
@@ -18,6 +19,7 @@ REPOSITORY = Path(__file__).resolve().parents[3]
 PATIENCE = 90  # seconds; only a failing test waits so long
 DAY, UNITS, MONEY = 20250303, 500_000, 2_000_000_000
 PARAMETERS = ["engine.day=ledger", "engine.listed=ledger", "fee.allowance.buy=3/10000", "fee.allowance.sell=7/10000"]
+PARAMETERS += ["engine.bidding=ledger", "bidding.notice=0", "bidding.fund=0"]
 
 
 def run(*command: object, cwd: Path | None = None, code: int = 0) -> str:
@@ -53,10 +55,16 @@ def submit(client: Client, *operations: Message) -> tx.Receipt:
 class Network:
     """Three validators on an open trading day with fees. entity-1 and entity-2 each have UNITS and MONEY."""
 
-    def __init__(self, directory: Path, cleanup: ExitStack) -> None:
+    def __init__(self, directory: Path, cleanup: ExitStack, version: int = 0) -> None:
         self.dir, self._cleanup = directory / "net", cleanup
         flags = "--all 3 --clock script --start 2025-03-03T13:00:00+08:00 --instrument CEA23:2023:70.00"
+        flags += " --instrument CEA22:2022:70.00"
         run("carbonledger", "init", "--dir", self.dir, *flags.split(), *(f"--parameter={p}" for p in PARAMETERS))
+        if version:
+            document = self.dir / "genesis.toml"
+            document.write_text(
+                re.sub(r"(?m)^protocol_version = \d+", f"protocol_version = {version}", document.read_text())
+            )
         self.genesis = Genesis.read(self.dir / "genesis.toml")
         configs = {v.name: self.dir / f"{v.name}.toml" for v in self.genesis.validators}
         self.urls = {name: "http://" + tomllib.loads(c.read_text())["http-listen"] for name, c in configs.items()}
@@ -88,6 +96,14 @@ class Network:
         options = {"timeout": PATIENCE, "signer": self.key(party), **options}
         client = Client(self.genesis, addresses or list(self.urls.values()), party, **options)
         return self._cleanup.enter_context(client)
+
+    def colleague(self, party: str) -> Client:
+        """Adds a second key to a party, and returns a client that signs with it."""
+        key = Key(uuid.uuid4().bytes * 2)
+        proven = tx.ProvenKey(key=key.public_key, proof=key.sign(self.genesis.message("key", party.encode())))
+        submit(self.client(party), tx.AddKey(key=proven))
+        self.converge()
+        return self.client(party, signer=key)
 
     def converge(self) -> None:
         """Waits until every running validator has what any of them has."""

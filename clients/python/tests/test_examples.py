@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+import carbonledger
+import reference
 from carbonledger import api, tx
 from fake import DROP, Fake, failure
 from network import DAY, REPOSITORY, Network, place, run
@@ -38,12 +40,22 @@ def test_place_order(net: Network, fake: Fake, tmp_path: Path, language: str) ->
 
 def test_manual(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     page = (REPOSITORY / "docs/reference/python-client.md").read_text()
-    walkthrough = page[page.index("## 2. ") : page.index("## Submit safely")]
+    walkthrough = page[page.index("## 2. ") : page.index("## Trading calls")]
 
     def blocks(language: str) -> str:
         return "\n".join(re.findall(f"```(?:{language})\n(.*?)```", walkthrough, re.DOTALL))
 
-    (tmp_path / "trade.py").write_text(blocks("python"))
+    short, longer = re.findall("```python\n(.*?)```", walkthrough, re.DOTALL)
+    example = (REPOSITORY / "clients/python/examples/place_order.py").read_text()
+    assert example.endswith(short) and len(example.splitlines()) <= 10
+    (tmp_path / "place_order.py").write_text(example)
+    (tmp_path / "trade.py").write_text(longer)
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     stop = "trap 'carbonledger practice stop >/dev/null 2>&1 || true' EXIT\n"
     assert blocks("text") in run("timeout", 80, "bash", "-euc", stop + blocks("sh|bash"), cwd=tmp_path)
+
+
+def test_reference_is_current() -> None:
+    page = reference.page()
+    assert page == reference.PAGE.read_text(encoding="utf-8"), "run python reference.py in clients/python"
+    assert {"api", "market", "tx"} == {name for name in carbonledger.__all__ if f"## `{name}`\n" not in page}

@@ -6,7 +6,7 @@ import sys
 from typing import Any
 
 import market_maker
-from carbonledger import api, tx
+from carbonledger import api, fen, tx, yuan
 from network import MONEY, PATIENCE, UNITS, Network, submit, take, wait_for
 
 BUY, SELL = tx.Side.BUY, tx.Side.SELL
@@ -16,7 +16,12 @@ class Maker:
     def __init__(self, net: Network, name: str, addresses: list[str]) -> None:
         flags = "--genesis=genesis.toml", "--party=entity-1", "--key=keys/entity-1.key"
         self.process = net.start(name, sys.executable, market_maker.__file__, "CEA23", *addresses, *flags)
-        self.output, self.ledger = net.dir / f"{name}.out", net.client("entity-1")
+        self.net, self.output, self.ledger = net, net.dir / f"{name}.out", net.client("entity-1")
+
+    def stop(self) -> None:
+        self.process.terminate()
+        assert self.process.wait(PATIENCE) == 0
+        self.net.converge()
 
     def positions(self) -> list[Any]:
         return [json.loads(line) for line in self.output.read_text().split("\n")[:-1]]
@@ -32,7 +37,12 @@ class Maker:
         page = wait_for(quoting)
         assert sorted(order.side for order in page.orders) == [BUY, SELL]
         assert self.positions()[-1]["orders"] == {
-            o.reference: vars(market_maker.Order(o.instrument, o.side, o.limit_price, o.quantity - o.filled))
+            o.reference: {
+                "instrument": o.instrument,
+                "side": o.side,
+                "price": str(yuan(o.limit_price)),
+                "remaining": o.quantity - o.filled,
+            }
             for o in page.orders
         }
         return {order.side: order for order in page.orders}
@@ -41,11 +51,16 @@ class Maker:
 def test_positions_equal_the_ledgers_after_a_change_of_leader(own_net: Network) -> None:
     net, chance = own_net, random.Random(1)
     interrupted = Maker(net, "interrupted", list(net.urls.values()))
-    interrupted.quotes()
-    interrupted.process.terminate()
-    assert interrupted.process.wait(PATIENCE) == 0
-    net.converge()
-    assert not list(interrupted.ledger.items(api.ListOpenOrders))
+    first = interrupted.quotes()[SELL]
+    assert first.lapses_at == first.time + 60_000
+    net.cli("clock set 2025-03-03T13:01:00+08:00 --yes", "timekeeper")
+    wait_for(lambda: interrupted.ledger.call(api.ListOpenOrders, party="entity-1").event >= 6)  # lapsed and replaced
+    assert interrupted.quotes()[SELL].lapses_at == first.lapses_at + 60_000
+    colleague = net.colleague("entity-1")
+    manual = colleague.place("CEA23", "sell", 5, "76.00")
+    interrupted.stop()
+    assert list(colleague.positions().orders) == [manual.reference]
+    colleague.withdraw()
 
     leader = net.leader()
     maker, taker = Maker(net, "maker", net.beginning_with(leader)), net.client("entity-2")
@@ -69,17 +84,17 @@ def test_positions_equal_the_ledgers_after_a_change_of_leader(own_net: Network) 
     [holding], [money], [fees] = ledger.items(api.ListHoldings), ledger.items(api.ListMoney), ledger.items(api.ListFees)
     assert [position["event"] for position in positions] == list(range(1, still_open.event + 1))
     assert UNITS + final["units"]["CEA23"] == holding.tonnes != UNITS
-    assert MONEY + final["money"] == money.amount != MONEY
-    assert final["fees"] == fees.gross > 0 and fees.trades == 30 and fees.bought and fees.sold
+    assert MONEY + fen(final["money"]) == money.amount != MONEY
+    assert fen(final["fees"]) == fees.gross > 0 and fees.trades == 30 and fees.bought and fees.sold
     assert not final["orders"] and not still_open.orders and holding.locked == money.locked == 0
     for event in taker.market_feed(book.feed, once=True):
         book.apply(event)
     assert vars(book) == vars(taker.book("CEA23"))
 
 
-def test_failed_trades_and_offers_of_others_change_nothing() -> None:
-    position, kind = market_maker.Position(), tx.OrderEventKind
-    position.apply(tx.OrderEvent(number=1, kind=kind.OFFERED, tonnes=5, remaining=5))
-    for number, step in enumerate([kind.PLACED, kind.FILLED, kind.FAILED], 2):
-        position.apply(tx.OrderEvent(number=number, kind=step, reference="a", side=BUY, price=7000, tonnes=5, fee=9))
-    assert position == market_maker.Position(event=4)
+def test_it_stops_only_its_own_quotes_on_version_3(version_3: Network) -> None:
+    maker = Maker(version_3, "maker", list(version_3.urls.values()))
+    assert not any(quote.lapses_at for quote in maker.quotes().values())
+    manual = maker.ledger.place("CEA23", "sell", 5, "76.00")
+    maker.stop()
+    assert list(maker.ledger.positions().orders) == [manual.reference]

@@ -12,7 +12,8 @@ class Book:
     Attributes:
         feed: The number of the last feed event that it includes.
         day: The open trading day, or 0.
-        phase: A tx.MarketPhase.
+        phase: A tx.MarketPhase. The feed changes it and `day` with the day that both markets share, and with the
+            breaks of allowance trading. Only the status of api.GetBook says whether this market can trade now.
         orders: The resting orders by their number, which rises with time.
     """
 

@@ -1,4 +1,4 @@
-"""The client."""
+"""Signing, submitting, queries and streams."""
 
 import logging
 import ssl
@@ -28,10 +28,11 @@ from ._receipt import Proof, origin_of, require_kept
 from ._transaction import Transaction, dry_run, unsigned
 from ._wire import Fields, Item, ListMethod, M, Method
 
-_SILENCE = 20.0  # validators send a heartbeat every 15 seconds
+SILENCE = 20.0  # validators send a heartbeat every 15 seconds
+_REFUSED = 400, 401, 403, 404, 405, 413, 415, 429  # HTTP statuses
 _ORDERS_OPEN = "orders are open"
 _FIRST_STATEFUL_REASON = 20  # lower reasons depend only on the transaction's bytes
-_LINEARIZABLE = {"Carbonledger-Linearizable": "true"}  # a header, because earlier releases refuse an unknown parameter
+LINEARIZABLE = {"Carbonledger-Linearizable": "true"}  # a header, because earlier releases refuse an unknown parameter
 
 
 @dataclass(frozen=True)
@@ -42,22 +43,8 @@ class Answer:
     booking: api.Booking
 
 
-class Client:
-    """A connection to a network's validators. Threads may share it.
-
-    Args:
-        addresses: The validators' http-listen addresses, each as URL or NAME=URL.
-        party, signer: Who signs and reads. Without them, only public data is readable.
-        sites: This network's public sites. If given, book and market_feed use their relays instead of validators.
-        linearizable: Every read from a validator sees all receipts that any client got before it. That costs each
-            one a round trip between validators.
-        pending: A directory, for this client alone, that keeps unanswered transactions across restarts.
-        timeout: Seconds for which a call is retried.
-        attempt_timeout: Seconds to wait for one validator before trying the next.
-        tls_pins: The hexadecimal tls_key_sha256 by validator name, for keys newer than the genesis document.
-        ssl_context: Verifies certificates whose key is not pinned. The default trusts the system's CAs.
-        follow_recoveries: Also trusts the TLS keys that a proven forced recovery names.
-    """
+class Connection:
+    """The part of Client that works with any operation and query."""
 
     def __init__(
         self,
@@ -75,6 +62,21 @@ class Client:
         ssl_context: ssl.SSLContext | None = None,
         follow_recoveries: bool = True,
     ) -> None:
+        """Connects at the first call.
+
+        Args:
+            addresses: The validators' http-listen addresses, each as URL or NAME=URL.
+            party, signer: Who signs and reads. Without them, only public data is readable.
+            sites: This network's public sites. If given, book and market_feed use their relays instead of validators.
+            linearizable: Every read from a validator sees all receipts that any client got before it. That costs
+                each one a round trip between validators.
+            pending: A directory, for this client alone, that keeps unanswered transactions across restarts.
+            timeout: Seconds for which a call is retried.
+            attempt_timeout: Seconds to wait for one validator before trying the next.
+            tls_pins: The hexadecimal tls_key_sha256 by validator name, for keys newer than the genesis document.
+            ssl_context: Verifies certificates whose key is not pinned. The default trusts the system's CAs.
+            follow_recoveries: Also trusts the TLS keys that a proven forced recovery names.
+        """
         if not addresses:
             raise ValueError("give the address of at least one validator")
         if bool(party) != (signer is not None):
@@ -92,7 +94,7 @@ class Client:
         self._market = connect(sites, b"") if sites else self._cluster
         self._tokens = Tokens(genesis, party, signer) if signer else None
         self._pending = Pending(genesis, pending)
-        self._consistency = _LINEARIZABLE if linearizable else {}
+        self._consistency = LINEARIZABLE if linearizable else {}
         self._lock = threading.Lock()
         self._seen = 0, 0  # the number of forced recoveries, and the height
 
@@ -172,7 +174,7 @@ class Client:
                     return api.SubmitResponse(
                         receipts=[refusal], explanations=[english], explanations_chinese=[chinese]
                     )
-                in_doubt = doubted_before or error.reason not in ("OVERLOADED", "NOT_DONE", "STOPPING")
+                in_doubt = doubted_before or not _had_no_effect(error)
                 raise
             if [r.id for r in answer.receipts] != [transaction.id]:
                 raise Broken("it did not return this transaction's receipt")
@@ -207,9 +209,9 @@ class Client:
         body = transaction.body
         for operation in self._carried_out(transaction):
             if operation.HasField("withdraw_all_orders"):
-                cause = self._open_orders(body.party, body.party)
+                cause = self._open_orders(body.party, body.party, operation.withdraw_all_orders)
             elif operation.HasField("remove_all_orders"):
-                cause = self._open_orders(body.party, operation.remove_all_orders.party)
+                cause = self._open_orders(body.party, operation.remove_all_orders.party, tx.WithdrawAllOrders())
             else:
                 continue
             if cause == _ORDERS_OPEN and found:
@@ -228,7 +230,7 @@ class Client:
                 continue
             request = api.ListPreparedRequest(party=body.party, id=prepared)
             try:
-                out = self._query(api.ListPrepared, request, _LINEARIZABLE)
+                out = self._query(api.ListPrepared, request, LINEARIZABLE)
             except (Unavailable, ApiError) as error:
                 logging.getLogger("carbonledger").warning("%s may be an old booking: %s", body.reference, error)
                 continue
@@ -236,16 +238,20 @@ class Client:
                 if record.state == tx.PreparedState.DONE:
                     yield from record.operations
 
-    def _open_orders(self, sender: str, trader: str) -> str:
+    def _open_orders(self, sender: str, trader: str, selection: tx.WithdrawAllOrders) -> str:
         if sender != self.party:
             return f"open orders were not checked, because this client is not that of {sender}"
-        request = api.ListOpenOrdersRequest(party=trader, limit=1)
+        request = api.ListOpenOrdersRequest(party=trader, instrument=selection.instrument)
         try:
-            while not (out := self._query(api.ListOpenOrders, request, _LINEARIZABLE)).orders and out.page.cursor:
+            while True:
+                out = self._query(api.ListOpenOrders, request, LINEARIZABLE)
+                if any(_selects(selection, order) for order in out.orders):
+                    return _ORDERS_OPEN
+                if not out.page.cursor:
+                    return ""
                 request.cursor = out.page.cursor
         except (Unavailable, ApiError) as error:
             return f"open orders were not checked ({error})"
-        return _ORDERS_OPEN if out.orders else ""
 
     def discard(self, transaction: Transaction) -> None:
         """Removes a transaction from `pending`. That cancels it only after NotSubmitted."""
@@ -283,7 +289,7 @@ class Client:
             yield from method.items(page)
 
     def market_feed(
-        self, after: int = 0, *, once: bool = False, silence: float = _SILENCE
+        self, after: int = 0, *, once: bool = False, silence: float = SILENCE
     ) -> Generator[tx.MarketEvent, None, None]:
         """Yields the public market events after a number, without gap or repeat, until the client is closed.
 
@@ -292,7 +298,7 @@ class Client:
         return self._market.follow(tx.MarketEvent, "/v1/market/feed", {}, self._consistency.copy, after, once, silence)
 
     def order_events(
-        self, after: int = 0, *, once: bool = False, silence: float = _SILENCE
+        self, after: int = 0, *, once: bool = False, silence: float = SILENCE
     ) -> Generator[tx.OrderEvent, None, None]:
         """Like market_feed, for the events of this party's orders."""
         if not self.party:
@@ -367,6 +373,19 @@ class Client:
         """The newest height that this client has seen. One from before a forced recovery may no longer exist."""
         recovery, height = self._seen
         return height if recovery == self._cluster.recovery else 0
+
+
+def _had_no_effect(error: ApiError) -> bool:
+    """Whether a validator or its proxy turned a request away. After a timeout or a failure, it may still be booked."""
+    return error.status in _REFUSED or error.reason in ("OVERLOADED", "NOT_DONE", "STOPPING")
+
+
+def _selects(selection: tx.WithdrawAllOrders, order: tx.OrderRecord) -> bool:
+    """Whether a withdrawal covers an order in its instrument. An order from before version 4 records no key."""
+    if order.kind == tx.TradeKind.BIDDING and not selection.bids and selection.ListFields():
+        return False
+    keys = order.keys if order.direct else [order.key]
+    return not selection.HasField("key") or not keys or selection.key in keys
 
 
 def _refusal(transaction: Transaction, error: ApiError) -> tx.Receipt:

@@ -4,13 +4,14 @@ import hashlib
 import ipaddress
 import json
 import re
+import selectors
 import socket
 import ssl
 import threading
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager, suppress
-from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
+from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection, IncompleteRead
 from typing import cast
 from urllib.parse import urlsplit
 
@@ -86,8 +87,10 @@ class Endpoint:
                 reusable = body is not None and response.isclosed() and not response.will_close
         except OSError as error:
             raise Broken(str(error)) from error
+        except IncompleteRead as error:
+            raise Broken("the connection ended within an answer") from error
         except HTTPException as error:
-            raise Broken(f"incomplete or invalid HTTP ({type(error).__name__}): use the http-listen port") from error
+            raise Broken(f"invalid HTTP ({type(error).__name__}): use the http-listen port") from error
         finally:
             with self._lock:
                 self._busy.discard(sock)
@@ -110,6 +113,8 @@ class Endpoint:
         with self._lock:
             while self._idle and time.monotonic() - self._idle[0][0] > _IDLE_SECONDS:
                 self._idle.pop(0)[1].close()
+            while self._idle and _was_closed(self._idle[-1][1]):  # a request on it would leave its outcome in doubt
+                self._idle.pop()[1].close()
             return self._idle.pop()[1] if self._idle else None
 
     def _pins_among(self, validators: Sequence[tuple[str, str, bytes]]) -> set[str]:
@@ -170,6 +175,12 @@ class Endpoint:
         connection.auto_open = 0  # a silent reconnect would skip the check of the pin
         connection.connect()
         return connection
+
+
+def _was_closed(idle: HTTPConnection) -> bool:
+    with selectors.DefaultSelector() as selector:
+        selector.register(idle.sock, selectors.EVENT_READ)
+        return bool(selector.select(0))
 
 
 def _unverified(protocols: list[str]) -> ssl.SSLContext:

@@ -36,8 +36,15 @@ class Unavailable(Error):
     """No validator answered in time, or none could prove its identity."""
 
 
+class VersionNotActive(Error):
+    """A call needs a newer protocol version than the network has. Nothing was submitted."""
+
+
 class ApiError(Error):
-    """A validator refused a request. Match on reason, such as NOT_FOUND or READ_NO_RIGHT."""
+    """A validator refused a request. Match on reason, such as NOT_FOUND or READ_NO_RIGHT.
+
+    It also has the HTTP `status`, a `message`, `metadata`, and `retry_after` in seconds.
+    """
 
     def __init__(self, status: int, reason: str, message: str, metadata: dict[str, str], retry_after: int) -> None:
         super().__init__(status, reason, message, metadata, retry_after)
@@ -49,7 +56,10 @@ class ApiError(Error):
 
 
 class Rejected(Error):
-    """The ledger rejected a transaction. Match on reason, such as INSUFFICIENT_HOLDING."""
+    """The ledger rejected a transaction. Match on reason, such as INSUFFICIENT_HOLDING.
+
+    `explanation` and `explanation_chinese` are the sentences of the command line, and `receipt` has the raw figures.
+    """
 
     def __init__(self, receipt: tx.Receipt, explanation: str = "", explanation_chinese: str = "") -> None:
         super().__init__(receipt)
@@ -83,7 +93,7 @@ class NotSubmitted(OutcomeUnknown):
 
 
 class RepeatedWithdrawal(Error):
-    """A withdrawal of all orders only got its old receipt, and orders are open."""
+    """A withdrawal only got its old receipt. `submit` raises this only if orders that it would cover are open."""
 
     def __init__(self, receipt: tx.Receipt, cause: str) -> None:
         super().__init__(receipt, cause)

@@ -34,6 +34,7 @@ class Key:
     """An Ed25519 key in memory, made from its 32-byte seed."""
 
     def __init__(self, seed: bytes) -> None:
+        """For a key file, use Key.read."""
         self._seed = seed
         self._private = Ed25519PrivateKey.from_private_bytes(seed)
         public = self._private.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw)

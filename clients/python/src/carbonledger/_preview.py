@@ -2,20 +2,20 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta, timezone
+from datetime import date
 from decimal import Decimal
 
 from . import api, tx
 from ._money import yuan
+from ._values import day, instant
 
 Value = int | Decimal | date | bool | str | None
 
-_EPOCH = datetime.fromtimestamp(0, timezone(timedelta(hours=8)))
 _PARSERS: dict[str, Callable[[str], Value]] = {
     **dict.fromkeys(["t", "count", "rights"], int),
     "fen": lambda text: yuan(int(text)),
-    "day": lambda text: date.fromisoformat(text.zfill(8)) if int(text) else None,
-    "instant": lambda text: _EPOCH + timedelta(milliseconds=int(text)) if int(text) else None,
+    "day": lambda text: day(int(text)),
+    "instant": lambda text: instant(int(text)),
     "flag": lambda text: text == "true",
 }
 
@@ -35,7 +35,16 @@ class Figure:
 
 
 class Preview:
-    """The result of Client.check. It is true only if the verdict is ACCEPTED, and it is not booked yet."""
+    """The result of Client.check. It is true only if the verdict is ACCEPTED, and it is not booked yet.
+
+    Attributes:
+        verdict: api.Verdict.ACCEPTED, REJECTED or NOT_CHECKED.
+        explanation, explanation_chinese: The rejection, why there is no preview, or what it does not cover.
+        missing: Who must still sign.
+        orders: The orders and fills, as in a receipt. Prices are in fen.
+        changes, outdated: A Figure for each value that it would change, and that has changed since it was made.
+        response: The whole api.PreviewResponse.
+    """
 
     def __init__(self, response: api.PreviewResponse, begun_earlier: bool = False) -> None:
         self._uncompared = begun_earlier and not response.since_height and not response.booked

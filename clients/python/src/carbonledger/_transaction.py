@@ -72,6 +72,11 @@ class Transaction:
         return f"<Transaction {self.body.reference} {self.id.hex()}>"
 
 
+def prepare(*operations: Message) -> tx.Prepare:
+    """Wraps operations such as tx.Deposit for other persons of the party to approve later. Sign the result."""
+    return tx.Prepare(operations=map(_wrap, operations))
+
+
 def unsigned(
     genesis: Genesis, party: str, reference: str, operations: Sequence[Message], signer: _keys.Signer, expiry: int
 ) -> bytes:
