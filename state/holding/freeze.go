@@ -75,12 +75,15 @@ var freezeRecords = []rule.Record{
 	{Range: rangeFreeze, Name: "freeze", Key: "document", Message: rule.A[tx.FreezeRecord], Parties: freezeParties},
 	{Range: book.RangeFreezeDay, Name: "day of a freeze", Key: "document", Numbers: "day"},
 	// A freeze's own record is also a row of opening positions, whose format cannot change.
-	{Range: rangeShortfall, Name: "shortfall of a freeze", Key: "document", Message: rule.A[tx.FreezeShortfall]},
+	{Range: rangeShortfall, Name: "shortfall of a freeze", Key: "document", Message: rule.A[tx.FreezeShortfall], Parties: freezeParties},
 }
 
 func freezeParties(m rule.Message) []string {
-	f := m.(*tx.FreezeRecord)
-	return []string{f.Party, f.Court}
+	f := m.(interface {
+		GetParty() string
+		GetCourt() string
+	})
+	return []string{f.GetParty(), f.GetCourt()}
 }
 
 func frozenBy(x *rule.Tx, document string) (*rule.Cell, tx.FreezeRecord) {
@@ -125,7 +128,9 @@ func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 	}
 	seize(x, c, &tx.FreezeRecord{Document: o.Document, Party: o.Party, Instrument: o.Instrument, Tonnes: taken, Court: x.Asker.Id})
 	if taken < o.Tonnes {
-		missing := tx.FreezeShortfall{Document: o.Document, Party: o.Party, Instrument: o.Instrument, Tonnes: o.Tonnes - taken}
+		missing := tx.FreezeShortfall{
+			Document: o.Document, Party: o.Party, Instrument: o.Instrument, Tonnes: o.Tonnes - taken, Court: x.Asker.Id,
+		}
 		x.SetMessage(x.At(rule.KeyOf1(x.Key(), rangeShortfall, o.Document)), &missing)
 	}
 	if x.Version >= 2 {
