@@ -74,7 +74,7 @@ func (n *Node) marketWarnings() ([]warning.Warning, error) {
 		return nil, err
 	}
 	all := warning.Day(head.Time, warning.LastDay{
-		Day: o.LastDay, Open: head.OpenDay != 0, Settlement: o.Settlement, Closes: o.Closes, NextOpens: o.NextOpens,
+		Day: o.LastDay, Open: head.OpenDay != 0, Settlement: o.Settlement, Closes: o.Closes, NextOpens: o.NextOpens, Venues: o.Venues,
 	})
 	if head.Chain.ScriptClock { // its dates are made up, so it has no holidays to miss
 		return all, nil

@@ -20,6 +20,29 @@ func (v *View) WithOrigins(party string) (ids []string, err error) {
 	return append(merger.Origins(v.rules(), party), party), nil
 }
 
+// Predecessors returns the firms that were merged into a party, and the closed accounts whose units it took over by a
+// succession that is not corrected.
+func (v *View) Predecessors(party string) (ids []string, err error) {
+	defer rule.Recover(&err)
+	var heirOf []string
+	prefix := rule.KeyOf2(nil, merger.RangeSuccession, party, "")
+	for predecessor, tonnes := range v.unfiltered().each(prefix, &err) {
+		if rule.Number(tonnes) > 0 {
+			heirOf = append(heirOf, string(predecessor))
+		}
+	}
+	for _, id := range heirOf {
+		p, _, err := v.Party(id)
+		if err != nil {
+			return nil, err
+		}
+		if p.ClosedHeight != 0 {
+			ids = append(ids, id)
+		}
+	}
+	return append(ids, merger.Origins(v.rules(), party)...), err
+}
+
 // PublicCorrections lists the public register, newest first. keep may be nil.
 func (v *View) PublicCorrections(keep func(*tx.CorrectionRecord) bool, after string, limit int,
 ) ([]tx.CorrectionRecord, int, string, error) {

@@ -31,8 +31,8 @@ type Play struct {
 	creditedFrom tx.Year
 	// soldMWh of a project's electricity are sold as green certificates each January.
 	soldMWh int64
-	// tradingDays have orders, and deposits are the bank's daily sums. Both are nil for a play without trades.
-	tradingDays map[tx.Day]bool
+	// tradingDays have the CCER exchange's totals, and deposits the bank's daily sums. Both are nil for a play without trades.
+	tradingDays map[tx.Day]*tx.StateTotals
 	deposits    map[tx.Day]tx.Fen
 }
 

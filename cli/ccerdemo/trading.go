@@ -21,7 +21,7 @@ const (
 // startTime is when a day's transactions are sent. Without orders that is after the trading hours, so the ledger does
 // not open the day: each close costs a state root.
 func (p *Play) startTime(on tx.Day) tx.Instant {
-	if p.tradingDays[on] {
+	if p.tradingDays[on] != nil {
 		return on.At(10 * 60)
 	}
 	return on.At(16 * 60)
@@ -29,7 +29,7 @@ func (p *Play) startTime(on tx.Day) tx.Instant {
 
 // closing returns the transactions that settle and reconcile a day, if it is a trading day.
 func (p *Play) closing(on tx.Day) []event {
-	if !p.tradingDays[on] {
+	if p.tradingDays[on] == nil {
 		return nil
 	}
 	bank := &tx.StateTotals{Day: on}
@@ -43,6 +43,8 @@ func (p *Play) closing(on tx.Day) []event {
 		p.by(scenario.Exchange, &tx.StateTotals{Day: on, Tradable: []tx.InstrumentTotal{{Instrument: allowance}}}),
 		p.by(scenario.Bank, bank),
 		p.by(scenario.Registry, &tx.Reconcile{Day: on}),
+		p.by(scenario.CCERExchange, p.tradingDays[on]),
+		p.by(scenario.CCERRegistry, &tx.Reconcile{Day: on}),
 	}
 }
 
@@ -62,7 +64,7 @@ func (t tradeRow) batch() string {
 
 // addTrades has the ledger match the trades. A product's first base price is that of its first trade.
 func (p *Play) addTrades(m *market) {
-	p.tradingDays, p.deposits = map[tx.Day]bool{bookDay: true}, map[tx.Day]tx.Fen{}
+	p.tradingDays, p.deposits = map[tx.Day]*tx.StateTotals{bookDay: {Day: bookDay}}, map[tx.Day]tx.Fen{}
 	for _, engine := range []string{"engine.day", "engine.ccer"} {
 		p.send(firstDay, []string{scenario.Ministry}, &tx.SetParameter{Name: engine, Value: "ledger", From: openingDay})
 	}
@@ -83,7 +85,9 @@ func (p *Play) addTrades(m *market) {
 			firstSales = append(firstSales, t)
 			p.send(priced, []string{scenario.CCERExchange}, &tx.SetCCERPrice{Batch: batch, Price: t.Fen, Document: "P-" + batch})
 		}
-		lastPrice[batch], p.tradingDays[on] = t.Fen, true
+		totals := cmp.Or(p.tradingDays[on], &tx.StateTotals{Day: on})
+		totals.Trades, totals.Tonnes, totals.Amount = totals.Trades+1, totals.Tonnes+t.Tonnes, totals.Amount+t.Fen*tx.Fen(t.Tonnes)
+		lastPrice[batch], p.tradingDays[on] = t.Fen, totals
 		p.deposit(funded, t.Buyer, t.Fen*tx.Fen(t.Tonnes))
 		p.send(on, []string{t.Seller}, &tx.PlaceOrder{
 			Reference: reference, Day: on, Instrument: batch, Side: tx.Sell, Price: t.Fen, Tonnes: t.Tonnes,

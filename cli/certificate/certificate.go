@@ -39,7 +39,13 @@ func (r *Registered) Outcome() *tx.Receipt { return r.Proven.Record.Receipt }
 
 // Certify verifies the files. Nothing is taken from elsewhere.
 // Its error is tx.ErrLaterRelease if the page could not show all of the record.
-func (s Sources) Certify(p *proof.Policy) (*Certificate, error) { return s.certify(p, newestForm) }
+func (s Sources) Certify(p *proof.Policy) (*Certificate, error) {
+	c, err := s.certify(p, newestForm)
+	if err != nil {
+		return c, err
+	}
+	return newCertificate(c.Main, formFor(c.Main)), nil
+}
 
 // certify returns the certificate of a later release's record or form with only Main set, and an error.
 func (s Sources) certify(p *proof.Policy, form int) (*Certificate, error) {

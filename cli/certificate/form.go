@@ -5,7 +5,10 @@ import (
 	"embed"
 	"html/template"
 	"regexp"
+	"slices"
 	"strconv"
+
+	"carbonledger/cli/sentence"
 )
 
 // A certificate is verified by writing its page again and comparing the bytes. A released form is therefore frozen:
@@ -14,9 +17,23 @@ import (
 const (
 	formV1 = 1
 	// formV2 can show extracts, and has a title for allocations.
-	formV2     = 2
-	newestForm = formV2
+	formV2 = 2
+	// formV3 has the words that protocol version 4 needs for freezes, lifted restrictions and the CCER exchange's totals.
+	formV3     = 3
+	newestForm = formV3
 )
+
+// formFor is form 2, which more verifiers read, unless its words could be untrue.
+func formFor(main *Registered) int {
+	for _, d := range main.done {
+		op := d.Operation
+		reworded := !slices.Equal(sentence.Words.Describe(op, ""), sentence.Words.Certified(op, ""))
+		if op.GetFreeze() != nil || reworded && op.GetRefound() == nil {
+			return formV3
+		}
+	}
+	return formV2
+}
 
 // ForVersion returns the certificate in the oldest form that says the same, if verifiers of a network with this
 // protocol version may lack the newest. Release e3f1a5c reads only form 1, and is replaced before version 2.
@@ -36,6 +53,7 @@ var formFiles embed.FS
 var forms = map[int]*template.Template{
 	formV1: parseForm("form_v1.html", "style_v1.html"),
 	formV2: parseForm("form_v2.html", "style_v1.html"),
+	formV3: parseForm("form_v2.html", "style_v1.html"),
 }
 
 func parseForm(files ...string) *template.Template {

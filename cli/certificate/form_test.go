@@ -72,6 +72,25 @@ func TestVersion1GetsForm1(t *testing.T) {
 	}
 }
 
+func TestForm3HasTheWordsOfVersion4(t *testing.T) {
+	l := prooftest.New(t)
+	for want, op := range map[string]tx.Operation{
+		"sold units are not frozen": {Operation: &tx.Operation_Freeze{Freeze: &tx.Freeze{Party: "plant", Instrument: "CEA24", Tonnes: 1}}},
+		"only this authority":       {Operation: &tx.Operation_RestrictAccount{RestrictAccount: &tx.RestrictAccount{Party: "plant"}}},
+	} {
+		index := l.Book("registry", tx.Receipt{}, op)
+		current, old := certified(t, l, index), string(pageV1(t, l, index))
+		if !strings.Contains(current, want) || !strings.Contains(current, "certificate/v3") || strings.Contains(old, want) {
+			t.Errorf("%q is not in form 3 alone", want)
+		}
+		for _, page := range []string{current, old} {
+			if _, err := certificate.Check([]byte(page), nil, l.Policy()); err != nil {
+				t.Errorf("%s: %v", op.Name(), err)
+			}
+		}
+	}
+}
+
 func TestCheckUsesTheFormThatThePageNames(t *testing.T) {
 	l := prooftest.New(t)
 	index := l.Book("region", tx.Receipt{}, decide("plant", "S-1", true))

@@ -56,16 +56,22 @@ type certificateField struct {
 
 // newCertificate says of each operation what its record says.
 func newCertificate(main *Registered, form int) *Certificate {
-	c := &Certificate{Main: main, form: form, Title: certificateTitle(main, form), Notes: certificateNotes(main)}
+	c := &Certificate{Main: main, form: form, Title: certificateTitle(main, form), Notes: certificateNotes(main, form)}
 	for _, d := range main.done {
-		c.Operations = append(c.Operations, shownOperation(d.Number, d.Operation, main.Outcome().Party))
+		c.Operations = append(c.Operations, shownOperation(d.Number, d.Operation, main.Outcome().Party, form))
 	}
 	return c
 }
 
-func shownOperation(number string, op *tx.Operation, party string) certificateOperation {
-	name := op.Name()
-	return certificateOperation{Number: number, Name: operationNames[name], Chinese: sentence.Chinese.Certified(op, party), Sentence: sentence.Words.Certified(op, party), Fields: operationFields(op)}
+func shownOperation(number string, op *tx.Operation, party string, form int) certificateOperation {
+	say := sentence.Wording.Certified
+	if form >= formV3 {
+		say = sentence.Wording.Describe
+	}
+	return certificateOperation{
+		Number: number, Name: operationNames[op.Name()], Fields: operationFields(op),
+		Chinese: say(sentence.Chinese, op, party), Sentence: say(sentence.Words, op, party),
+	}
 }
 
 type certificateRejection struct {

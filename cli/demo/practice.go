@@ -212,17 +212,31 @@ func (p *practice) closeDay(ctx context.Context) error {
 		time.Sleep(settlementWait)
 		out, err = p.client.GetSettlement(ctx, &api.GetSettlementRequest{Day: day})
 	}
-	if api.IsNotFound(err) && head.OpenDay == 0 || err == nil && out.Settlement.Reconciled {
+	if api.IsNotFound(err) && head.OpenDay == 0 {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	s := &out.Settlement
-	return errors.Join(
-		p.send(ctx, by(scenario.Exchange),
-			&tx.StateTotals{Day: day, Trades: s.Trades, Tonnes: s.Tonnes, Amount: s.Amount, Tradable: s.Tradable}),
-		p.send(ctx, by(scenario.Bank), &tx.StateTotals{Day: day, Money: s.Money}),
-		p.send(ctx, by(scenario.Registry), &tx.Reconcile{Day: day}))
+	return p.reconcile(ctx, &out.Settlement)
+}
+
+// reconcile sends the statements and reconciliations that visitors have not.
+func (p *practice) reconcile(ctx context.Context, s *tx.DaySettlement) (err error) {
+	confirm := func(exchange, registry string, totals *tx.StateTotals) error {
+		return errors.Join(p.send(ctx, by(exchange), totals), p.send(ctx, by(registry), &tx.Reconcile{Day: s.Day}))
+	}
+	if !s.Reconciled && !s.Ccer.GetReconciled() {
+		err = p.send(ctx, by(scenario.Bank), &tx.StateTotals{Day: s.Day, Money: s.Money})
+	}
+	if !s.Reconciled {
+		totals := &tx.StateTotals{Day: s.Day, Trades: s.Trades, Tonnes: s.Tonnes, Amount: s.Amount, Tradable: s.Tradable}
+		err = errors.Join(err, confirm(scenario.Exchange, scenario.Registry, totals))
+	}
+	if c := s.Ccer; c.GetMustReconcile() && !c.Reconciled {
+		totals := &tx.StateTotals{Day: s.Day, Trades: c.Trades, Tonnes: c.Tonnes, Amount: c.Amount}
+		err = errors.Join(err, confirm(scenario.CCERExchange, scenario.CCERRegistry, totals))
+	}
+	return err
 }
 
 // openDay moves the clock on from day to day until the market opens.

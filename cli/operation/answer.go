@@ -49,10 +49,10 @@ func judge(g *access.Flags, cmd *cobra.Command, series inbox.Series, received *a
 	sender, reference := series.Sender(), series[len(series)-1].Body.Reference
 	var cause error
 	for _, o := range a.carriedOut(g, cmd, series) {
-		if o.GetWithdrawAllOrders() != nil && a.ordersOpen != "yes" {
-			a.ordersOpen, cause = openOrders(g, cmd, sender, sender)
+		if withdrawal := o.GetWithdrawAllOrders(); withdrawal != nil && a.ordersOpen != "yes" {
+			a.ordersOpen, cause = openOrders(g, cmd, sender, sender, withdrawal.Instrument)
 		} else if removal := o.GetRemoveAllOrders(); removal != nil && a.ordersOpen != "yes" {
-			a.ordersOpen, cause = openOrders(g, cmd, sender, removal.Party)
+			a.ordersOpen, cause = openOrders(g, cmd, sender, removal.Party, "")
 		}
 		if a.ordersOpen == "unknown" {
 			break
@@ -110,12 +110,12 @@ func (a *answer) waiting() string {
 }
 
 // openOrders looks for orders of a trader, or of all, with the sender's rights: an exchange sees its own market.
-func openOrders(g *access.Flags, cmd *cobra.Command, sender, trader string) (open string, cause error) {
+func openOrders(g *access.Flags, cmd *cobra.Command, sender, trader, instrument string) (open string, cause error) {
 	var out *marketdata.ListOpenOrdersResponse
 	err := fmt.Errorf("give --party, --key and --genesis of %s", sender)
 	if g.Party == sender {
 		err = g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) (err error) {
-			in := &marketdata.ListOpenOrdersRequest{Party: trader, Limit: 1}
+			in := &marketdata.ListOpenOrdersRequest{Party: trader, Instrument: instrument, Limit: 1}
 			out, err = marketdata.NewTradingClient(c.Conn()).ListOpenOrders(ctx, in)
 			return err
 		})

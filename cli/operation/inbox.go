@@ -264,7 +264,7 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 			return errors.Join(in.print(r, nil, receipts), err)
 		}
 		in.bookedAt = answers[0].Height
-		warnOfBreaks(in.cmd, in.ledger, in.bookedAt, slices.Concat(r.Series[r.Accepted].Body.Operations, in.approved))
+		warnOfBreaks(in.cmd, in.ledger, &answers[0].Receipt, slices.Concat(r.Series[r.Accepted].Body.Operations, in.approved))
 		if r.Accepted++; r.Accepted == len(r.Series) {
 			r.State = inbox.Booked
 		}

@@ -88,18 +88,21 @@ func newDayStateCommand(g *access.Flags) *cobra.Command {
 	var tradable []string
 	cmd := &cobra.Command{
 		Use:   "state DAY",
-		Short: "Report your totals of the last closed day (exchange, bank)",
+		Short: "Report your totals of the last closed day (exchange, CCER exchange, bank)",
 		Long: `Report your own totals of the last closed day, which the registry reconciles with the
 ledger's. The exchange reports trades, tonnes, amount and the trading holdings of every
-instrument. A bank reports the money in all sub-ledgers.`,
+instrument. A bank reports the money in all sub-ledgers. From protocol version 4 on, the
+CCER exchange reports the trades, tonnes and amount of its book, without outside trades, and
+DAY can be an earlier day that keeps a market shut.`,
 		Example: "  carbonledger day state 2024-01-02 --trades 1 --tonnes 3,000 --yuan 238,350.00 --tradable CEA22=17,000 --tradable CEA23=0" + asParty("exchange") +
+			"\n  carbonledger day state 2024-01-02 --trades 2 --tonnes 500 --yuan 40,250.00" + asParty("ccer-exchange") +
 			"\n  carbonledger day state 2024-01-02 --money 1,250,000.00" + asParty("bank"),
 		Args: cobra.ExactArgs(1),
 	}
 	f := cmd.Flags()
-	f.Int64Var(&o.Trades, "trades", 0, "exchange: number of trades")
-	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "exchange: whole tonnes traded")
-	f.Var(amount.YuanFlag(&o.Amount), "yuan", "exchange: the trades' amount")
+	f.Int64Var(&o.Trades, "trades", 0, "either exchange: number of trades")
+	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "either exchange: whole tonnes traded")
+	f.Var(amount.YuanFlag(&o.Amount), "yuan", "either exchange: the trades' amount")
 	f.StringArrayVar(&tradable, "tradable", nil, "exchange: units in trading holdings after settlement, as INSTRUMENT=TONNES; one for every instrument")
 	f.Var(amount.YuanFlag(&o.Money), "money", "bank: money of all sub-ledgers after settlement, in yuan")
 	return verb(g, cmd, nil, func(args []string) (op tx.Operation, err error) {
@@ -145,11 +148,12 @@ func instrumentTotals(g *access.Flags, all []string) ([]tx.InstrumentTotal, erro
 func newDayReconcileCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reconcile DAY",
-		Short: "Compare the exchange's and the bank's totals with the ledger's (registry)",
+		Short: "Compare the stated totals with the ledger's (registry, CCER registry)",
 		Long: `Compare the statements of exchange and bank of the last closed day with the
 ledger's totals. The ledger accepts the comparison even if they differ, and the command
 then warns. The breaks are recorded ("query settlement" shows them); with none the next
-day may open.`,
+day may open. From protocol version 4 on, each registry reconciles its own market, and
+neither waits for the other. A CCER book without trades needs only the bank's total.`,
 		Example: "  carbonledger day reconcile 2024-01-02" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
@@ -160,7 +164,7 @@ day may open.`,
 }
 
 // warnOfBreaks reports the differences that accepted reconciliations found. Their receipt does not show them.
-func warnOfBreaks(cmd *cobra.Command, c *api.Client, height uint64, operations []tx.Operation) {
+func warnOfBreaks(cmd *cobra.Command, c *api.Client, r *tx.Receipt, operations []tx.Operation) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), hintTimeout)
 	defer cancel()
 	for _, o := range operations {
@@ -168,10 +172,23 @@ func warnOfBreaks(cmd *cobra.Command, c *api.Client, height uint64, operations [
 			continue
 		}
 		day := o.GetReconcile().Day
-		if out, err := c.GetSettlement(ctx, &api.GetSettlementRequest{Day: day, MinHeight: height}); err != nil {
+		if breaks, err := breaksOf(ctx, c, r, day); err != nil {
 			notify(cmd, `carbonledger: warning: could not read whether %s is reconciled: see "query settlement": %v`, day, err)
-		} else if breaks := out.Settlement.Breaks; len(breaks) > 0 {
+		} else if len(breaks) > 0 {
 			notify(cmd, "carbonledger: warning: %s is NOT reconciled: %s", day, strings.Join(breaks, "; "))
 		}
 	}
+}
+
+// breaksOf returns a day's differences in the market of the registry that a receipt is for.
+func breaksOf(ctx context.Context, c *api.Client, r *tx.Receipt, day tx.Day) ([]string, error) {
+	out, err := c.GetSettlement(ctx, &api.GetSettlementRequest{Day: day, MinHeight: r.Height})
+	if err != nil {
+		return nil, err
+	}
+	sender, err := c.GetParty(ctx, &api.GetPartyRequest{Id: r.Party})
+	if sender.GetParty().Role == tx.CCERRegistry {
+		return out.Settlement.Ccer.GetBreaks(), err
+	}
+	return out.Settlement.Breaks, err
 }

@@ -114,10 +114,12 @@ func (s *Signing) showBooked(cmd *cobra.Command, f *tx.Founding, series inbox.Se
 	}
 	shown := s.shown != nil && s.shown.Verdict == preview.Accepted
 	booked := s.askPreview(cmd, f, series, 0)
+	// A freeze that took less than it asked for must not end with a bare "accepted".
+	short := slices.ContainsFunc(booked.Changes, func(f preview.Figure) bool { return f.Kind == "freeze" && f.Name == "shortfall" })
 	switch effects := booked.Effects(); {
 	case !booked.Booked || len(effects) == 0 && booked.Explanation != "":
 		notify(cmd, "carbonledger: note: the booked figures cannot be shown: %s", booked.Explanation)
-	case shown && slices.Equal(effects, s.shown.Effects()):
+	case shown && !short && slices.Equal(effects, s.shown.Effects()):
 	case len(effects) > 0:
 		printLines(cmd, append([]string{fmt.Sprintf("Booked at %s 已登记:", booked.AsSigned.Time)}, effects...))
 	case shown && len(s.shown.Missing) == 0: // else it waits for approvals

@@ -111,7 +111,7 @@ func Answered(cmd *cobra.Command, file string, id tx.ID) {
 
 // resume takes, in place of a new body, that of the same request which was signed before
 // and has no receipt: it may be on the ledger, and nobody wants it there twice. Another
-// expiry makes no other request, because one such as 2h from now always differs.
+// expiry or time of lapse makes no other request, because one such as 2h from now always differs.
 func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, again []bool) error {
 	entries, err := os.ReadDir(s.pending)
 	if err != nil {
@@ -142,7 +142,7 @@ func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, aga
 				same = *withReference(w, b.Reference)
 			}
 			same.Expiry, same.Salt = b.Expiry, b.Salt
-			return same.Equal(b)
+			return equalButForLapse(&same, b)
 		})
 		if at >= 0 {
 			again[i], bodies[i] = true, waiting[at]
@@ -194,7 +194,7 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 		showOrder(ctx, cmd, c, &a.Receipt, reference)
 	}
 	if d, failed := tx.Decode(t.raw); failed == nil && s.wait && a.Reason == tx.Accepted {
-		warnOfBreaks(cmd, c, a.Height, slices.Concat(d.Body.Operations, s.approved))
+		warnOfBreaks(cmd, c, &a.Receipt, slices.Concat(d.Body.Operations, s.approved))
 	}
 	if s.prepare && !s.Flags.JSON && a.Reason == tx.Accepted {
 		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  %s\n", a.waiting())

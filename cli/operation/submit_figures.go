@@ -51,7 +51,7 @@ func (r *sending) showEffects(t *signed, receipt *tx.Receipt) {
 		return
 	}
 	series := seriesOf(*t)
-	warnOfBreaks(r.cmd, r.client, receipt.Height, series[0].Body.Operations)
+	warnOfBreaks(r.cmd, r.client, receipt, series[0].Body.Operations)
 	if r.reader != nil {
 		r.reader.bookedAt = receipt.Height
 		r.reader.showBooked(r.cmd, &r.founding, series)

@@ -76,15 +76,19 @@ func newOrderPlaceCommand(g *access.Flags) *cobra.Command {
 		Use: "place INSTRUMENT buy|sell TONNES", Args: cobra.ExactArgs(3),
 		Short: "Put a listed order into the ledger's order book (trader)",
 		Long: `Put a listed order into the ledger's order book. Its units or money are locked until it is
-taken or withdrawn, or the day closes. Orders never match by themselves: if the other side
+taken or withdrawn, or until it lapses. Orders never match by themselves: if the other side
 already has this price or a better one, use "order take". --reference also names the order,
 for "order withdraw". INSTRUMENT is a vintage or a CCER product: see "query books".`,
 		Example: "  carbonledger order place CEA23 sell 5,000 --price 70.10 --reference S-4" + asParty("plant"),
 	}
 	t.addOrderFlags(cmd, &price, "price in yuan a tonne")
+	addLapseFlag(cmd)
 	return verbSeeing(g, cmd, []string{"price"}, func(cmd *cobra.Command, args []string) ([]tx.Operation, error) {
-		err := t.read(g, cmd, args)
-		o := &tx.PlaceOrder{Day: t.day, Instrument: t.instrument, Side: t.side, Price: price, Tonnes: t.tonnes}
+		if err := t.read(g, cmd, args); err != nil {
+			return nil, err
+		}
+		lapses, err := lapseTime(g, cmd, t.day)
+		o := &tx.PlaceOrder{Day: t.day, Instrument: t.instrument, Side: t.side, Price: price, Tonnes: t.tonnes, LapsesAt: lapses}
 		return []tx.Operation{{Operation: &tx.Operation_PlaceOrder{PlaceOrder: o}}}, err
 	})
 }
@@ -216,12 +220,13 @@ func newBulkOfferCommand(g *access.Flags) *cobra.Command {
 		Use: "offer INSTRUMENT buy|sell TONNES", Args: cobra.ExactArgs(3),
 		Short: "Make a block offer or a counter-offer (trader)",
 		Long: `Offer a block trade. Its units or money are locked until it is accepted or withdrawn, or
-the day closes. The offer is public unless it has --to or --answers. Answering a counter-offer
+until it lapses. The offer is public unless it has --to or --answers. Answering a counter-offer
 withdraws your own earlier offer. --reference also names the order, for "order withdraw".`,
 		Example: "  carbonledger bulk offer CEA23 sell 200,000 --price 69.00 --reference S-5" + asParty("plant") +
 			"\n  carbonledger bulk offer CEA23 buy 150,000 --price 68.00 --answers 12" + asParty("mill"),
 	}
 	t.addOrderFlags(cmd, &o.Price, "price in yuan a tonne")
+	addLapseFlag(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.To, "to", "", "id of the only party that may accept or answer it")
 	f.Int64Var(&o.Answers, "answers", 0, "order number of the offer to which this is a counter-offer")
@@ -229,8 +234,11 @@ withdraws your own earlier offer. --reference also names the order, for "order w
 		if o.To != "" && o.Answers != 0 {
 			return nil, exit.Usage(errors.New("give --to or --answers, not both: a counter-offer goes to the party that it answers"))
 		}
-		err := t.read(g, cmd, args)
-		o.Day, o.Instrument, o.Side, o.Tonnes = t.day, t.instrument, t.side, t.tonnes
+		if err := t.read(g, cmd, args); err != nil {
+			return nil, err
+		}
+		lapses, err := lapseTime(g, cmd, t.day)
+		o.Day, o.Instrument, o.Side, o.Tonnes, o.LapsesAt = t.day, t.instrument, t.side, t.tonnes, lapses
 		return []tx.Operation{{Operation: &tx.Operation_OfferBlock{OfferBlock: o}}}, err
 	})
 }

@@ -112,16 +112,21 @@ func (q *querying) freezes() *cobra.Command {
 		Use: "freezes [PARTY]", Args: cobra.MaximumNArgs(1),
 		Short: "Units frozen by courts (the party, its province, court, registries, ministry, auditor)",
 		Long: `List the freezes that you may read, or those of one party. A court leaves out PARTY, and gets
-the freezes that it ordered.`,
+the freezes that it ordered. "tonnes" are frozen now. "shortfall" is what a freeze could not
+take, because the holder had already sold it.`,
 	}
-	columns := []string{"document", "party", "instrument", "tonnes", "court"}
+	columns := []string{"document", "party", "instrument", "tonnes", "court", "shortfall"}
 	return q.list(cmd, access.Named, "freezes", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListFreezes(ctx, &api.ListFreezesRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
 		if err != nil {
 			return api.Page{}, err
 		}
+		sold := map[string]tx.Tonnes{}
+		for _, s := range out.Shortfalls {
+			sold[s.Document] = s.Tonnes
+		}
 		for _, f := range out.Freezes {
-			t.Row(f.Document, f.Party, f.Instrument, f.Tonnes, f.Court)
+			t.Row(f.Document, f.Party, f.Instrument, f.Tonnes, f.Court, sold[f.Document])
 		}
 		return out.Page, nil
 	})

@@ -88,6 +88,12 @@ func cell(v any) any {
 		return sometime(v)
 	case tx.PublicKey:
 		return v.String()
+	case []tx.PublicKey:
+		keys := []string{}
+		for _, key := range v {
+			keys = append(keys, key.String())
+		}
+		return keys
 	case tx.EndCause:
 		return choice.Word(v)
 	case fmt.Stringer:

@@ -113,6 +113,7 @@ func marketEventRecord(e *tx.MarketEvent) (r output.Record) {
 	case tx.FeedExtension:
 		r.Add("day", e.Day)
 		r.Add("until", e.Until.String())
+		addIfSet(&r, "instrument", e.Instrument)
 	case tx.FeedSuspension:
 		r.Add("suspended", e.Suspended)
 	case tx.FeedClose:

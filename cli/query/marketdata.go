@@ -84,6 +84,13 @@ board includes.`,
 		r.Add("last_price", output.Price(b.LastPrice))
 		r.Add("suspended", b.Suspended)
 		r.Add("feed", b.Feed)
+		// The board works without this query, which validators of earlier releases lack.
+		book, err := tradingClient(c).GetBook(ctx, &marketdata.GetBookRequest{Instrument: args[0], Limit: 1, MinHeight: out.Height})
+		if err == nil && book.Status.Venue != nil {
+			r.Add("phase", wordsAfter("MARKET_PHASE_", book.Status.Phase))
+			venue := venueRecord(book.Status.Venue)
+			r.Names, r.Values = append(r.Names, venue.Names...), append(r.Values, venue.Values...)
+		}
 		r.Add("sell", levelRecords(b.Sell))
 		r.Add("buy", levelRecords(b.Buy))
 		return r, nil
@@ -258,7 +265,8 @@ func (q *querying) alerts() *cobra.Command {
 		Use: "alerts [DAY]", Args: cobra.MaximumNArgs(1),
 		Short: "Surveillance alerts of a day (province, exchanges, ministry, auditor)",
 		Long: `Show patterns in a day's orders and trades that surveillance should look at. Alerts never
-stop a trade. The exchange sets the thresholds in the alert.* parameters.`,
+stop a trade. The exchange sets the thresholds in the alert.* parameters, and the CCER
+exchange its own in alert.ccer.*. A trade at an outside CCER exchange has the number 0.`,
 		Example: "  carbonledger query alerts 2025-03-03 --genesis genesis.toml --party exchange --key exchange.key",
 	}
 	return q.list(cmd, access.Named, "alerts", []string{"kind", "instrument", "parties", "trade", "finding"}, true,

@@ -226,6 +226,7 @@ contact, keys, persons and policies.`,
 			r.Add("uscc", p.USCC)
 			r.Add("sector", genesis.SectorNames(p))
 			r.Add("restriction", choice.Restrictions.Word(p.Restriction))
+			r.Add("restrictions", restrictionsOf(p))
 			r.Add("closed_height", p.ClosedHeight)
 			r.Add("successor", p.Successor)
 			if len(p.Keys) == 0 {
@@ -264,13 +265,24 @@ contact, keys, persons and policies.`,
 		})
 }
 
+// restrictionsOf lists AUTHORITY:RESTRICTION for each authority that restricts an account.
+func restrictionsOf(p *tx.Party) []string {
+	all := []string{}
+	for _, authority := range []tx.Role{tx.Registry, tx.Exchange, tx.CCERExchange} {
+		if r := p.RestrictionBy(authority); r != tx.Unrestricted {
+			all = append(all, genesis.RoleName(authority)+":"+choice.Restrictions.Word(r))
+		}
+	}
+	return all
+}
+
 func (q *querying) parties() *cobra.Command {
 	var role, region string
 	cmd := &cobra.Command{Use: "parties", Short: "Accounts by role and province (anyone)", Args: cobra.NoArgs}
 	cmd.Flags().StringVar(&role, "role", "", "only this role: ministry, region, city, registry, exchange, bank, entity, auditor, "+
 		"ccer-registry, ccer-exchange, ccer-participant, verifier, court, regulator, certificate-centre, other or timekeeper")
 	cmd.Flags().StringVar(&region, "region", "", "only this province")
-	columns := []string{"id", "role", "region", "name", "keys", "opened_height"}
+	columns := []string{"id", "role", "region", "name", "keys", "opened_height", "restrictions"}
 	return q.list(cmd, access.Known, "parties", columns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (page api.Page, err error) {
 		in := &api.ListPartiesRequest{Region: region, Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight}
 		if role != "" {
@@ -288,7 +300,7 @@ func (q *querying) parties() *cobra.Command {
 			if len(o.Keys) == 0 {
 				keys = output.NotShown
 			}
-			t.Row(o.Id, genesis.RoleName(o.Role), o.Region, o.Name, keys, o.OpenedHeight)
+			t.Row(o.Id, genesis.RoleName(o.Role), o.Region, o.Name, keys, o.OpenedHeight, restrictionsOf(o))
 		}
 		return out.Page, nil
 	})

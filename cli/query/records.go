@@ -50,6 +50,10 @@ func (q *querying) order() *cobra.Command {
 		}
 		addEndCause(&r, o.EndCause)
 		addIfSet(&r, "fee_locked_yuan", o.FeeLocked)
+		addIfSet(&r, "lapses_at", o.LapsesAt)
+		if len(o.Keys) > 0 {
+			r.Add("keys", cell(o.Keys))
+		}
 		return r, nil
 	})
 }
@@ -124,6 +128,11 @@ func (q *querying) settlement() *cobra.Command {
 			r.Add("ccer_exceptions", s.Ccer.Exceptions)
 			r.Add("ccer_tonnes", s.Ccer.Tonnes)
 			r.Add("ccer_yuan", s.Ccer.Amount)
+		}
+		if s.Ccer.GetMustReconcile() || s.Ccer.GetExchange() != nil {
+			r.Add("ccer_exchange_stated", s.Ccer.Exchange != nil)
+			r.Add("ccer_reconciled", s.Ccer.Reconciled)
+			r.Add("ccer_breaks", output.Lines(s.Ccer.Breaks))
 		}
 		return r, nil
 	})

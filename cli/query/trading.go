@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
+	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
 )
@@ -22,12 +23,15 @@ func tradingClient(c *api.Client) marketdata.TradingClient {
 func (q *querying) books() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "books", Args: cobra.NoArgs,
-		Short:   "The phase, price limits, best prices and fee rates of every order book (anyone)",
+		Short: "The phase, price limits, best prices and fee rates of every order book (anyone)",
+		Long: `List the order books. The last columns are about each book's market: its hours, the day whose
+totals keep it shut and who must act, and until when orders from before an outage cannot be taken.`,
 		Example: "  carbonledger query books --market ccer",
 	}
 	market := cmd.Flags().String("market", "", "only this market: allowance or ccer")
 	columns := []string{"instrument", "market", "day", "phase", "matched_on_ledger", "suspended", "base_price", "lowest", "highest",
 		"last_price", "best_buy", "best_sell", "least", "buy_fee", "sell_fee", "feed"}
+	columns = append(columns, venueRecord(nil).Names...)
 	return q.list(cmd, access.Anonymous, "books", columns, true,
 		func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 			if *market != "" && *market != "allowance" && *market != "ccer" {
@@ -40,12 +44,30 @@ func (q *querying) books() *cobra.Command {
 				return api.Page{}, err
 			}
 			for _, b := range out.Books {
-				t.Row(b.Instrument, b.Market, b.Day, wordsAfter("MARKET_PHASE_", b.Phase), b.MatchedOnLedger,
+				row := []any{b.Instrument, b.Market, b.Day, wordsAfter("MARKET_PHASE_", b.Phase), b.MatchedOnLedger,
 					b.Suspended || b.MarketSuspended, output.Price(b.BasePrice), output.Price(b.Lowest), output.Price(b.Highest),
-					output.Price(b.LastPrice), output.Price(b.BestBuy), output.Price(b.BestSell), b.Least, b.BuyFee, b.SellFee, out.Feed)
+					output.Price(b.LastPrice), output.Price(b.BestBuy), output.Price(b.BestSell), b.Least, b.BuyFee, b.SellFee, out.Feed}
+				t.Row(append(row, venueRecord(b.Venue).Values...)...)
 			}
 			return out.Page, nil
 		})
+}
+
+// venueRecord describes a book's market. Its values are empty if the validator's release does not send them.
+func venueRecord(v *tx.VenueStatus) (r output.Record) {
+	var extended, unreconciled string
+	if v.GetExtendedUntil() != 0 {
+		extended = v.ExtendedUntil.String()
+	}
+	if v.GetUnreconciledDay() != 0 {
+		unreconciled = v.UnreconciledDay.String()
+	}
+	r.Add("hours", v.GetHours())
+	r.Add("extended_until", extended)
+	r.Add("unreconciled_day", unreconciled)
+	r.Add("waits_for", v.GetWaitsFor())
+	r.Add("protected_until", sometime(v.GetProtectedUntil()))
+	return r
 }
 
 func (q *querying) book() *cobra.Command {
@@ -84,7 +106,7 @@ func (q *querying) openOrders() *cobra.Command {
 	}
 	instrument := cmd.Flags().String("instrument", "", "only this vintage or CCER product")
 	columns := []string{"order", "party", "reference", "kind", "instrument", "side", "price", "tonnes", "filled", "remaining",
-		"fee_locked_yuan", "session", "to"}
+		"fee_locked_yuan", "session", "to", "lapses_at"}
 	return q.list(cmd, access.Named, "orders", columns, true,
 		func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 			out, err := tradingClient(c).ListOpenOrders(ctx, &marketdata.ListOpenOrdersRequest{
@@ -95,7 +117,7 @@ func (q *querying) openOrders() *cobra.Command {
 			}
 			for _, o := range out.Orders {
 				t.Row(o.Number, o.Party, o.Reference, choice.TradeKinds.Word(o.Kind), o.Instrument, choice.Sides.Word(o.Side),
-					output.Price(o.LimitPrice), o.Quantity, o.Filled, o.Quantity-o.Filled, o.FeeLocked, o.Session, o.To)
+					output.Price(o.LimitPrice), o.Quantity, o.Filled, o.Quantity-o.Filled, o.FeeLocked, o.Session, o.To, sometime(o.LapsesAt))
 			}
 			return out.Page, nil
 		})

@@ -20,13 +20,15 @@ func (w Wording) byHand(op *tx.Operation, party string) []string {
 	case *tx.Operation_SetProtocolVersion:
 		return w.protocolVersion(o.SetProtocolVersion)
 	case *tx.Operation_Prepare:
-		return w.prepared(o.Prepare, party)
+		return w.prepared(o.Prepare, party, w.Describe)
 	case *tx.Operation_RegisterOrder:
 		return w.registering(&o.RegisterOrder.Order)
 	}
 	switch o := op.Operation.(type) {
 	case *tx.Operation_RestrictAccount:
 		return w.restriction(o.RestrictAccount)
+	case *tx.Operation_WithdrawAllOrders:
+		return w.limitedWithdrawal(o.WithdrawAllOrders, party)
 	case *tx.Operation_RecordTrade:
 		return w.trade(o.RecordTrade)
 	case *tx.Operation_DecideApplication:
@@ -44,11 +46,24 @@ func (w Wording) byHand(op *tx.Operation, party string) []string {
 
 func (w Wording) restriction(r *tx.RestrictAccount) []string {
 	says := map[tx.Restriction][2]string{
-		tx.Unrestricted: {"解除对账户{Party}的一切限制", "lift every restriction of {Party}"},
-		tx.NoTrading:    {"限制账户{Party}交易", "restrict to no trading the account {Party}"},
-		tx.NoUse:        {"限制账户{Party}除清缴外的一切使用", "restrict to no use but for its obligation the account {Party}"},
+		tx.Unrestricted: {"解除对账户{Party}的限制（自协议版本4起，仅限本机构设定的限制）",
+			"lift the restriction of {Party} (from protocol version 4 on, only this authority's own)"},
+		tx.NoTrading: {"限制账户{Party}交易", "restrict to no trading the account {Party}"},
+		tx.NoUse:     {"限制账户{Party}除清缴外的一切使用", "restrict to no use but for its obligation the account {Party}"},
 	}[r.Restriction]
 	return w.fill(w.in("依据文件{Document}"+says[0], says[1]+" by document {Document}"), r, "")
+}
+
+// limitedWithdrawal is nil for the withdrawal of all orders, whose row has the sentence.
+func (w Wording) limitedWithdrawal(o *tx.WithdrawAllOrders, party string) []string {
+	if o.Instrument == "" && o.Key == nil {
+		return nil
+	}
+	return w.fill(w.in(
+		"撤回{party}未成交的挂牌申报{Bids?、大宗协议报价和竞价申报|和大宗协议报价（竞价申报保留）}"+
+			"[，仅限{Instrument}][，仅限由公钥{Key}签名的]",
+		"withdraw the open {Bids?orders, bulk offers and bids|orders and bulk offers, but not the bids,} of {party}"+
+			"[, only in {Instrument}][, only those that the key {Key} signed]"), o, party)
 }
 
 // in is one of two texts.
@@ -110,10 +125,10 @@ func (w Wording) protocolVersion(v *tx.SetProtocolVersion) []string {
 }
 
 // prepared says all that would be carried out.
-func (w Wording) prepared(p *tx.Prepare, party string) []string {
+func (w Wording) prepared(p *tx.Prepare, party string, describe func(*tx.Operation, string) []string) []string {
 	lines := []string{fmt.Sprintf(w.in("制单，提交%s的其他人员复核：", "lay down for other persons of %s to approve:"), party)}
 	for i := range p.Operations {
-		for k, line := range w.Describe(&p.Operations[i], party) {
+		for k, line := range describe(&p.Operations[i], party) {
 			if k == 0 {
 				line = fmt.Sprintf("(%d) %s", i+1, line)
 			}
@@ -255,7 +270,7 @@ func keyLines(keys []tx.ProvenKey) (lines []string) {
 	return lines
 }
 
-// totals of a statement: those of the exchange, or the bank's money.
+// totals of a statement: those of an exchange, or the bank's money.
 func (w Wording) totals(s *tx.StateTotals) (lines []string) {
 	if len(s.Tradable) > 0 || s.Trades != 0 {
 		lines = append(lines, fmt.Sprintf("trades: %s, %s for %s", amount.Grouped(s.Trades), w.tonnes(s.Tonnes), w.yuan(s.Amount)))
@@ -263,10 +278,15 @@ func (w Wording) totals(s *tx.StateTotals) (lines []string) {
 	for _, t := range s.Tradable {
 		lines = append(lines, fmt.Sprintf("in trading holdings: %s of %s", w.tonnes(t.Tonnes), t.Instrument))
 	}
-	if len(s.Tradable) == 0 {
+	if len(s.Tradable) == 0 && !onlyTrades(s) {
 		lines = append(lines, "money of all sub-ledgers: "+w.yuan(s.Money))
 	}
 	return lines
+}
+
+// onlyTrades reports whether a statement has the form of the CCER exchange's.
+func onlyTrades(s *tx.StateTotals) bool {
+	return s.GetTrades() != 0 && len(s.Tradable) == 0 && s.Money == 0
 }
 
 // drillInWords is what who signs the record of a drill sees.

@@ -201,6 +201,11 @@ func (w Wording) value(name string, v reflect.Value) string {
 		return strings.Join(all, w.in("、", ", "))
 	case tx.PublicKey:
 		return x.String()
+	case *tx.PublicKey:
+		if x == nil {
+			return ""
+		}
+		return x.String()
 	case uint32:
 		switch {
 		case strings.HasSuffix(name, "Rights"):

@@ -85,3 +85,35 @@ func TestUnknownValues(t *testing.T) {
 		}
 	}
 }
+
+// TestCertifiedKeepsReleasedWords: stored certificates are compared word for word, also those of a preparation.
+func TestCertifiedKeepsReleasedWords(t *testing.T) {
+	lift := tx.Operation{Operation: &tx.Operation_RestrictAccount{RestrictAccount: &tx.RestrictAccount{Party: "mill", Document: "D"}}}
+	totals := tx.Operation{Operation: &tx.Operation_StateTotals{StateTotals: &tx.StateTotals{Trades: 1}}}
+	for released, op := range map[string]tx.Operation{
+		"lift every restriction of mill by document D": lift, "money of all sub-ledgers: 0.00 yuan": totals,
+	} {
+		prepared := tx.Operation{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: []tx.Operation{op}}}}
+		for _, op := range []*tx.Operation{&op, &prepared} {
+			if got := strings.Join(Words.Certified(op, "plant"), "\n"); !strings.Contains(got, released) {
+				t.Errorf("certified as %q, want %q", got, released)
+			}
+			if got := strings.Join(Words.Describe(op, "plant"), "\n"); strings.Contains(got, released) {
+				t.Errorf("signers still read %q", got)
+			}
+		}
+	}
+}
+
+func TestWithdrawalSentences(t *testing.T) {
+	for want, o := range map[string]tx.WithdrawAllOrders{
+		"withdraw all open orders, bulk offers and bids of plant":                             {},
+		"withdraw the open orders and bulk offers, but not the bids, of plant, only in CEA23": {Instrument: "CEA23"},
+		"withdraw the open orders, bulk offers and bids of plant, only in CEA23":              {Instrument: "CEA23", Bids: true},
+	} {
+		op := tx.Operation{Operation: &tx.Operation_WithdrawAllOrders{WithdrawAllOrders: &o}}
+		if got := Words.Certified(&op, "plant")[0]; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -20,7 +20,9 @@ type bookView struct {
 	CCER bool
 	// Break is set between two periods of the listed hours.
 	Break bool
-	Board *tx.Board
+	// Unreconciled is the day whose totals keep this market shut, or 0.
+	Unreconciled tx.Day
+	Board        *tx.Board
 	// Asks and Bids are in the order in which they are shown: highest price first.
 	Asks, Bids []depthRow
 	Offers     []tx.BulkOffer

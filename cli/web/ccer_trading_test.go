@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/genesis"
 	"carbonledger/internal/browsertest"
 	"carbonledger/internal/longtest"
 )
@@ -21,12 +22,14 @@ func play(s *clitest.Solo, lines ...string) {
 }
 
 // twoMarkets is in the lunch break, after one trade of allowances and then more CCER trades than a page shows.
-func twoMarkets(t *testing.T) *clitest.Solo {
+func twoMarkets(t *testing.T) *clitest.Solo { return twoMarketsOn(t, genesis.NewestVersion) }
+
+func twoMarketsOn(t *testing.T, version uint32) *clitest.Solo {
 	var flags []string
 	for _, engine := range strings.Fields("day listed ccer") {
 		flags = append(flags, "--parameter", "engine."+engine+"=ledger")
 	}
-	s := clitest.NewSolo(t, flags...)
+	s := clitest.NewSoloOn(t, version, flags...)
 	play(s,
 		"ccer-registry ccer register WIND-1 --project Wind --to entity-1 --tonnes 10,000 --document R",
 		"ccer-exchange ccer set-price WIND-1 --price 90.00 --document P",
@@ -50,7 +53,7 @@ func twoMarkets(t *testing.T) *clitest.Solo {
 
 func TestCCERBook(t *testing.T) {
 	t.Parallel()
-	s := twoMarkets(t)
+	s := twoMarketsOn(t, 3) // on which trades can fail
 	url := site(t, s)
 	ccer := pageShows(t, url+"/en/ccer/trading", "break in listed trading", "Price limits: 81.00 to 99.00",
 		"Sell 91.00 2,864 1 Last 91.00 · base price 90.00 Buy 89.50 700 1", "Sell 88.88 4,321",
@@ -89,4 +92,18 @@ func TestCCERBookWithoutEngine(t *testing.T) {
 	play(s, "ccer-registry ccer register WIND-1 --project Wind --to entity-1 --tonnes 10,000 --document R",
 		"ccer-exchange ccer set-price WIND-1 --price 90.00 --document P", "timekeeper clock set 2024-01-03T10:00:00+08:00")
 	pageShows(t, site(t, s)+"/en/ccer/trading", "does not match CCER orders", "WIND-1 – – – 90.00 81.00 99.00")
+}
+
+func TestShutMarketAndRestrictions(t *testing.T) {
+	t.Parallel()
+	s := twoMarkets(t)
+	play(s, "timekeeper clock set 2024-01-03T15:00:00+08:00",
+		"exchange day state 2024-01-03 --trades 1 --tonnes 500 --yuan 39,500 --tradable CEA22=0 --tradable CEA23=500",
+		"bank day state 2024-01-03 --money 1,000,000", "registry day reconcile 2024-01-03",
+		"timekeeper clock set 2024-01-04T10:00:00+08:00",
+		"ccer-exchange account restrict entity-1 --restriction trading --document D")
+	url := site(t, s)
+	pageShows(t, url+"/en/ccer/trading", "this market is shut until it has reconciled 2024-01-03")
+	pageShows(t, url+"/en/trading", "2024-01-04 · trading")
+	pageShows(t, url+"/en/companies/entity-1", "no trading (CCER exchange)")
 }

@@ -67,7 +67,9 @@ func (s *Site) tradingNow(ctx context.Context, a *asked) (any, error) {
 		}
 		// Validators of earlier releases lack this query, and the page works without it.
 		status, err := s.bookStatus(ctx, instrument)
-		p.Break = err == nil && status.Phase == tx.PhaseBreak
+		if err == nil {
+			p.Break, p.Unreconciled = status.Phase == tx.PhaseBreak, status.Venue.GetUnreconciledDay()
+		}
 	}
 	day, err := s.lastTradingDay(ctx, a.Head)
 	if err != nil {

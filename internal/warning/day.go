@@ -25,33 +25,65 @@ type LastDay struct {
 	Settlement *tx.DaySettlement
 	// Closes is the end of its trading hours. NextOpens is the start of those of the next business day.
 	Closes, NextOpens tx.Instant
+	// Venues say which day each market lacks. From protocol version 4 on, that can be an earlier one.
+	Venues []tx.VenueStatus
 }
 
-// Day warns if the last trading day keeps the next one from opening.
+// Day warns of each day that keeps a market from opening.
 func Day(now tx.Instant, d LastDay) []Warning {
-	if d.Day == 0 || d.Settlement != nil && d.Settlement.Reconciled || now < d.Closes {
+	var all []Warning
+	if d.Day != 0 && !d.Settlement.GetReconciled() {
+		all = d.beforeOpening(now, d.lastDayWarning(now))
+	}
+	for _, v := range d.Venues {
+		day, market := v.UnreconciledDay, map[string]string{"allowance": "allowance market", "ccer": "CCER market"}[v.Market]
+		w := Warning{
+			Kind: KindDay, Subject: fmt.Sprintf("%s (%s)", day, market),
+			Remedy: fmt.Sprintf(`have missing or wrong totals sent with "day state %s", and then its registry run "day reconcile %[1]s"`, day),
+		}
+		cause := fmt.Sprintf(", because %s waits for %s", day, v.WaitsFor)
+		switch {
+		case day == 0:
+		case day != d.Day: // the other market has opened a later day
+			w.Critical, w.Text = true, "the "+market+" is shut"+cause
+			all = append(all, w)
+		case v.Market == "ccer" && d.Settlement.GetCcer().GetMustReconcile():
+			w.Text = d.effect(now, market) + cause
+			all = append(all, d.beforeOpening(now, w)...)
+		}
+	}
+	return all
+}
+
+// beforeOpening returns a warning about the last day once it is due, with its severity.
+func (d *LastDay) beforeOpening(now tx.Instant, w Warning) []Warning {
+	w.Critical = between(now, d.NextOpens) <= openingImminent
+	if now < d.Closes || !w.Critical && between(d.Closes, now) < reconcileWithin {
 		return nil
 	}
-	critical := between(now, d.NextOpens) <= openingImminent
-	if !critical && between(d.Closes, now) < reconcileWithin {
-		return nil
-	}
+	return []Warning{w}
+}
+
+// effect says what an unfinished last day does to a market.
+func (d *LastDay) effect(now tx.Instant, market string) string {
 	opening := fmt.Sprintf("%s at %s", d.NextOpens.Day(), d.NextOpens.String()[len("2006-01-02T"):][:len("15:04")])
-	effect := "the market will not open on " + opening
-	if now >= d.NextOpens {
-		effect = "the market has been closed since it was due to open on " + opening
+	switch {
+	case now < d.NextOpens:
+		return "the " + market + " will not open on " + opening
+	case d.Open:
+		return "the " + market + " did not open on " + opening
 	}
+	return "the " + market + " has been closed since it was due to open on " + opening
+}
+
+// lastDayWarning is about the close of the last day, and its reconciliation by the registry.
+func (d *LastDay) lastDayWarning(now tx.Instant) Warning {
 	what, remedy := WaitsFor(d.Day, d.Settlement)
 	if d.Open {
 		what = fmt.Sprintf("%s waits for the exchange to close it", d.Day)
 		remedy = fmt.Sprintf(`have the exchange run "day close %s"`, d.Day)
-		if now >= d.NextOpens {
-			effect = "the market did not open on " + opening
-		}
 	}
-	return []Warning{{
-		Kind: KindDay, Subject: d.Day.String(), Critical: critical, Text: effect + ", because " + what, Remedy: remedy,
-	}}
+	return Warning{Kind: KindDay, Subject: d.Day.String(), Text: d.effect(now, "market") + ", because " + what, Remedy: remedy}
 }
 
 // WaitsFor says whom a closed day that is not reconciled waits for, and what they must do. It uses only the day's

@@ -43,6 +43,26 @@ func TestDay(t *testing.T) {
 	want(t, Day(d.NextOpens, d), "")
 }
 
+func TestDayOfEachMarket(t *testing.T) {
+	const friday, monday, tuesday = tx.Day(20250307), tx.Day(20250310), tx.Day(20250311)
+	ccer := tx.VenueStatus{Market: "ccer", UnreconciledDay: friday, WaitsFor: "the totals of the CCER exchange"}
+	d := LastDay{
+		Day: friday, Closes: friday.At(15 * 60), NextOpens: monday.At(9*60 + 30), Venues: []tx.VenueStatus{{Market: "allowance"}, ccer},
+		Settlement: &tx.DaySettlement{Reconciled: true, Ccer: &tx.CCERSettlement{MustReconcile: true}},
+	}
+	want(t, Day(friday.At(16*60), d), "")
+	want(t, Day(friday.At(21*60), d), "warning: the CCER market will not open on 2025-03-10 at 09:30, because 2025-03-07 waits for "+
+		"the totals of the CCER exchange")
+
+	// The other market has opened the next day.
+	d.Day, d.Open, d.Settlement, d.Closes, d.NextOpens = monday, true, nil, monday.At(15*60), tuesday.At(9*60+30)
+	want(t, Day(monday.At(10*60), d), "critical: the CCER market is shut, because 2025-03-07 waits")
+	d.Venues[1].Market = "allowance"
+	want(t, Day(monday.At(10*60), d), "critical: the allowance market is shut")
+	d.Venues[1].UnreconciledDay = 0
+	want(t, Day(monday.At(10*60), d), "")
+}
+
 func TestWaitsFor(t *testing.T) {
 	right := &tx.StateTotals{}
 	for whom, s := range map[string]*tx.DaySettlement{

@@ -33,6 +33,23 @@ func (a *access) overseeMarket() error {
 	return nil
 }
 
+// successionView is a View that knows whose legal successor a party is.
+type successionView interface {
+	Predecessors(party string) ([]string, error)
+}
+
+// findPredecessors lets a trader read the orders and trades of those whose legal successor it is.
+func (a *access) findPredecessors() (err error) {
+	view, ok := a.view.(successionView)
+	if !ok || a.column != byEntity || rights[a.method] != trading {
+		return nil
+	}
+	if a.predecessors, err = view.Predecessors(a.party); err != nil {
+		return broken(err)
+	}
+	return nil
+}
+
 // overseer reports whether a reach gives a role every party's records of its own market.
 func overseer(r reach, role tx.Role) bool {
 	return r&ownMarket != 0 && (role == tx.Exchange || role == tx.CCERExchange) || r&custody != 0 && role == tx.CCERRegistry

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"path"
 	"reflect"
+	"slices"
 	"time"
 
 	gogoproto "github.com/cosmos/gogoproto/proto"
@@ -219,6 +220,8 @@ type access struct {
 	reach  reach
 	// oversees accepts the instruments of which the reader also sees other parties' records; nil for none.
 	oversees func(instrument string) bool
+	// predecessors are the parties whose orders and trades the reader sees like its own.
+	predecessors []string
 	// region remembers which parties are of the reader's region.
 	region map[string]bool
 	// unfiltered suspends the filter of the view's lists, for a lookup that is not part of the answer.
@@ -252,7 +255,7 @@ func (r *reader) access(v View, method string) (*access, error) {
 	default:
 		a.reader = reader{} // and sees what everybody may
 	}
-	if err := a.overseeMarket(); err != nil {
+	if err := first(a.overseeMarket(), a.findPredecessors()); err != nil {
 		return nil, err
 	}
 	if a.reach == own || a.reach == its {
@@ -271,7 +274,7 @@ func (a *access) whole(party string) (bool, error) {
 	case all:
 		return true, nil
 	case own:
-		return party != "" && party == a.party, nil
+		return party != "" && party == a.party || slices.Contains(a.predecessors, party), nil
 	case its:
 		sees, asked := a.region[party]
 		if !asked && party != "" {

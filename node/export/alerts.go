@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -44,7 +45,7 @@ func (e *export) lookAtAlerts(day tx.Day) error {
 
 // groups notes a listed trade within one corporate group.
 func (l *looking) groups(t *tx.TradeRecord, r *trade) {
-	if t.Kind == tx.Listed && r.SellerGroup != "" && r.SellerGroup == r.BuyerGroup && l.e.parameter("alert.group", l.day) != "off" {
+	if t.Kind == tx.Listed && r.SellerGroup != "" && r.SellerGroup == r.BuyerGroup && l.e.watchesGroups(t.Instrument, l.day) {
 		l.e.noteAlert(&tx.Alert{
 			Kind: tx.AlertGroup, Day: l.day, Instrument: t.Instrument, Parties: []string{r.Buyer, r.Seller}, Trade: t.Number,
 			Value: int64(t.Tonnes),
@@ -52,11 +53,50 @@ func (l *looking) groups(t *tx.TradeRecord, r *trade) {
 	}
 }
 
+// watchesGroups reports whether a market wants alerts about groups. Before protocol version 4, CCER had no parameter.
+func (e *export) watchesGroups(instrument string, day tx.Day) bool {
+	value := e.parameter("alert.group", day)
+	if !e.v.HasInstrument(instrument) {
+		value = cmp.Or(e.parameter("alert.ccer.group", day), value)
+	}
+	return value != "off"
+}
+
+// outsideTrade is a trade that an outside CCER exchange recorded in the block of a height.
+type outsideTrade struct {
+	*tx.RecordCCERTrade
+	height uint64
+}
+
+// lookAtOutsideTrades notes their alerts about groups, and all alerts of the days on which only they took place.
+func (e *export) lookAtOutsideTrades(opened []tx.Bulletin) error {
+	for _, day := range slices.Sorted(maps.Keys(e.history.outside)) {
+		for _, t := range e.history.outside[day] {
+			group := e.partyAt(t.Buyer, t.height).Group
+			if t.Method == tx.Listed && group != "" && group == e.partyAt(t.Seller, t.height).Group && e.watchesGroups(t.Batch, day) {
+				e.noteAlert(&tx.Alert{
+					Kind: tx.AlertGroup, Day: day, Instrument: t.Batch, Parties: []string{t.Buyer, t.Seller}, Value: int64(t.Tonnes),
+				})
+			}
+		}
+		if slices.ContainsFunc(opened, func(b tx.Bulletin) bool { return b.Day == day }) {
+			continue
+		}
+		if err := e.lookAtAlerts(day); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (e *export) noteAlert(a *tx.Alert) {
 	row := alert{Day: dateOf(a.Day), Kind: enumWord(a.Kind, "ALERT_KIND_"), Instrument: a.Instrument, Party: a.Parties[0]}
 	what := row.Kind + ": " + strings.Join(a.Parties, " and ")
-	if a.Trade != 0 {
-		row.Trade, row.Counterparty = new(ordinal(a.Trade)), a.Parties[1]
+	if len(a.Parties) > 1 {
+		row.Counterparty = a.Parties[1]
+	}
+	if a.Trade != 0 { // an outside trade has no number
+		row.Trade = new(ordinal(a.Trade))
 		what += " in trade " + tx.Grouped(a.Trade)
 	}
 	if a.Kind == tx.AlertAway {

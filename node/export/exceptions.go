@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -98,7 +99,7 @@ func (e *export) except(kind string, day tx.Day, party, format string, a ...any)
 
 // lookAtTransaction notes a refusal, and of what was accepted each kind of notable
 // operations once.
-func (e *export) lookAtTransaction(r *tx.Receipt, t *transaction, done []*tx.Operation) {
+func (e *export) lookAtTransaction(r *tx.Receipt, t *transaction, done []*tx.Operation, notFrozen string) {
 	number, day := ordinal(r.Index), r.Time.Day()
 	if r.Reason != tx.Accepted {
 		text := fmt.Sprintf("%s: %s", r.Reason, r.Reason.Text())
@@ -123,10 +124,31 @@ func (e *export) lookAtTransaction(r *tx.Receipt, t *transaction, done []*tx.Ope
 			if text == "" {
 				text = t.Operations
 			}
+			if k[0] == frozen {
+				text += notFrozen
+			}
 			subject, _ := concerned(some[0], r.Party)
 			e.except(k[0], day, subject, "%s", text).RegistrationNumber = &number
 		}
 	}
+}
+
+// notFrozen completes the words of an accepted transaction whose freezes took less than they asked for.
+func (e *export) notFrozen(r *tx.Receipt, done []*tx.Operation) (string, error) {
+	var sold tx.Tonnes
+	for _, o := range done {
+		if f := o.GetFreeze(); f != nil && r.Reason == tx.Accepted {
+			shortfall, err := e.v.FreezeShortfall(f.Document)
+			if err != nil {
+				return "", err
+			}
+			sold += shortfall.Tonnes
+		}
+	}
+	if sold == 0 {
+		return "", nil
+	}
+	return "; already sold, and not frozen: " + tx.Grouped(int64(sold)) + " t", nil
 }
 
 func (e *export) lookAtObligation(o *tx.Obligation) {
@@ -225,6 +247,9 @@ func (l *looking) settlement(s *tx.DaySettlement, closed bool) {
 		l.e.except(notReconciled, l.day, "", "%s", strings.Join(s.Breaks, "; "))
 	case !s.Reconciled:
 		l.e.except(notReconciled, l.day, "", "no reconciliation is recorded")
+	}
+	if breaks := s.Ccer.GetBreaks(); len(breaks) > 0 || s.Ccer.GetMustReconcile() && !s.Ccer.Reconciled {
+		l.e.except(notReconciled, l.day, "", "CCER: %s", cmp.Or(strings.Join(breaks, "; "), "no reconciliation is recorded"))
 	}
 }
 

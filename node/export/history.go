@@ -9,6 +9,8 @@ import (
 
 // history has the earlier names, provinces and groups of the accounts that changed.
 type history struct {
+	// outside has the trades of outside CCER exchanges, by day.
+	outside map[tx.Day][]outsideTrade
 	changes map[string][]change
 	// recorded counts the trades that the exchange has recorded so far, by day.
 	recorded map[tx.Day]int64
@@ -27,7 +29,10 @@ type change struct {
 
 // readHistory reads what tables need from the log before they are written.
 func (e *export) readHistory() error {
-	e.history = history{changes: map[string][]change{}, recorded: map[tx.Day]int64{}, placed: map[tx.OrderName]uint64{}}
+	e.history = history{
+		changes: map[string][]change{}, recorded: map[tx.Day]int64{}, placed: map[tx.OrderName]uint64{},
+		outside: map[tx.Day][]outsideTrade{},
+	}
 	return e.eachTransaction(func(t *logged) error {
 		e.operationCount += uint64(len(t.done))
 		if t.record.Receipt.Reason != tx.Accepted {
@@ -44,13 +49,18 @@ func (e *export) readHistory() error {
 }
 
 func (e *export) noteOperation(r *tx.Receipt, o *tx.Operation) error {
-	reference := o.OrderReference()
+	reference, day := o.OrderReference(), r.Time.Day()
 	if reference != nil && r.Time == e.history.lastChange {
 		e.history.placed[tx.OrderName{Party: r.Party, Reference: *reference}] = r.Height
 	}
 	switch o := messageOf(o).Addr().Interface().(type) {
 	case *tx.RecordTrade:
-		e.history.recorded[r.Time.Day()]++
+		e.history.recorded[day]++
+	case *tx.RecordCCERTrade:
+		e.history.outside[day] = append(e.history.outside[day], outsideTrade{o, r.Height})
+	case *tx.TradeCCER:
+		block := &tx.RecordCCERTrade{Method: tx.BlockTrade}
+		e.history.outside[day] = append(e.history.outside[day], outsideTrade{block, r.Height})
 	case *tx.CloseDay:
 		e.history.recorded[o.Day] = math.MaxInt32
 	case *tx.StateTotals:

@@ -24,6 +24,10 @@ type party struct {
 	Successor string `parquet:"successor"`
 	// Group is set by readHistory.
 	Group string `parquet:"group,dict"`
+	// Restriction is the strictest of these.
+	ByRegistry     string `parquet:"registry_restriction,dict"`
+	ByExchange     string `parquet:"exchange_restriction,dict"`
+	ByCCERExchange string `parquet:"ccer_restriction,dict"`
 }
 
 var restrictions = map[tx.Restriction]string{tx.NoTrading: "no trading", tx.NoUse: "only for its obligation"}
@@ -32,6 +36,8 @@ func partyOf(p *tx.Party) party {
 	return party{
 		Party: p.Id, Name: p.Name, USCC: p.USCC, Role: genesis.RoleName(p.Role), Region: p.Region, Sector: genesis.SectorNames(p),
 		Restriction: restrictions[p.Restriction], Closed: p.ClosedHeight != 0, Successor: p.Successor,
+		ByRegistry: restrictions[p.RestrictionBy(tx.Registry)], ByExchange: restrictions[p.RestrictionBy(tx.Exchange)],
+		ByCCERExchange: restrictions[p.RestrictionBy(tx.CCERExchange)],
 	}
 }
 

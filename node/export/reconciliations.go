@@ -16,7 +16,7 @@ func init() {
 	})
 }
 
-// dayStatement is what the exchange or the bank stated of a day. The ledger's state has only the last one of each.
+// dayStatement is what an exchange or the bank stated of a day. The ledger's state has only the last one of each.
 type dayStatement struct {
 	receipt *tx.Receipt
 	totals  *tx.StateTotals
@@ -47,8 +47,15 @@ func moneyFigure(figure string, stated, own tx.Fen) reconciliation {
 }
 
 func (e *export) figuresOf(s dayStatement, own *tx.DaySettlement) []reconciliation {
-	if e.named[s.receipt.Party].Role == genesis.RoleName(tx.SettlementBank) {
+	switch e.named[s.receipt.Party].Role {
+	case genesis.RoleName(tx.SettlementBank):
 		return []reconciliation{moneyFigure("money", s.totals.Money, own.Money)}
+	case genesis.RoleName(tx.CCERExchange):
+		return []reconciliation{
+			countFigure("ccer_trades", "", s.totals.Trades, own.Ccer.GetTrades()),
+			countFigure("ccer_tonnes", "", s.totals.Tonnes, own.Ccer.GetTonnes()),
+			moneyFigure("ccer_amount", s.totals.Amount, own.Ccer.GetAmount()),
+		}
 	}
 	all := []reconciliation{
 		countFigure("trades", "", s.totals.Trades, own.Trades),

@@ -106,7 +106,7 @@ func (e *export) trades() error {
 				return fmt.Errorf("%s: %w", days[i].Day, err)
 			}
 		}
-		return nil
+		return e.lookAtOutsideTrades(days)
 	})
 }
 

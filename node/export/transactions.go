@@ -135,17 +135,21 @@ func (e *export) transaction(l *logged) (transaction, error) {
 			done = append(done, one.Operation)
 		}
 	}
+	notFrozen, err := e.notFrozen(o, done)
+	if err != nil {
+		return transaction{}, err
+	}
 	t := transaction{
 		RegistrationNumber: ordinal(o.Index), Height: ordinal(o.Height), Position: ordinal(o.Position), Time: o.Time,
 		ID: fmt.Sprintf("%x", o.Id), Party: o.Party, Name: e.partyAt(o.Party, o.Height).Name,
-		What: e.inWords(done, o.Party), Reference: o.Reference, Operations: OperationNames(d.Body.Operations),
+		What: e.inWords(done, o.Party) + notFrozen, Reference: o.Reference, Operations: OperationNames(d.Body.Operations),
 		Accepted: o.Reason == tx.Accepted, Reason: o.Reason.String(), Subject: o.Subject, Have: o.Have, Want: o.Want,
 		Keys: l.keys(), Signers: signers,
 	}
 	if !t.Accepted {
 		t.FailedOperation = new(ordinal(o.Operation))
 	}
-	e.lookAtTransaction(o, &t, done)
+	e.lookAtTransaction(o, &t, done, notFrozen)
 	return t, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/compliance"
 	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -45,6 +46,20 @@ const rangeByLaw byte = 0x2c
 
 var bylawRecords = []rule.Record{
 	{Range: rangeByLaw, Name: "transfer by law", Key: "bytes", Numbers: "tonnes"}, // transaction id, from 0 to 0 instrument → what is not corrected
+	{Range: merger.RangeSuccession, Name: "units taken over by succession", Key: "party predecessor", Numbers: "tonnes"},
+}
+
+// recordSuccession counts a transfer towards the heir's right to read. Any correction in the other direction counts
+// against it, so the record never exceeds what is uncorrected.
+func recordSuccession(x *rule.Tx, o *tx.TransferByLaw) {
+	switch o.Kind {
+	case tx.Succession:
+		book.Add(x, x.At(rule.KeyOf2(x.Key(), merger.RangeSuccession, o.To, o.From)), int64(o.Tonnes))
+	case tx.Correction:
+		if c := x.At(rule.KeyOf2(x.Key(), merger.RangeSuccession, o.From, o.To)); c.Exists() {
+			x.SetNumber(c, max(0, c.Number()-int64(o.Tonnes)))
+		}
+	}
 }
 
 // byLaw is how much of a transaction's transfers between two parties is not
@@ -109,6 +124,9 @@ func transferByLaw(x *rule.Tx, o *tx.TransferByLaw) *tx.Rejection {
 	book.Change(x, o.To, o.Instrument, book.RegistryAvailable, o.Tonnes)
 	if toSuccessor(x, o) && book.IsCCER(x, o.Instrument) {
 		product.InheritTurn(x, o.From, o.To, o.Instrument)
+	}
+	if x.Version >= 4 {
+		recordSuccession(x, o)
 	}
 	id := x.Verified.ID()
 	book.Add(x, byLaw(x, id[:], o.From, o.To, o.Instrument), int64(o.Tonnes))

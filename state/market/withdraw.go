@@ -46,13 +46,6 @@ var withdrawRules = []*rule.Rule{
 			"Key":        {Chinese: "仅限此公钥签名的申报", English: "Only orders of this key", Optional: true},
 			"Bids":       {Chinese: "含竞价申报", English: "Bids too", Optional: true},
 		},
-		Command: rule.Command{
-			Use:   "order withdraw-all",
-			Short: "Withdraw all open orders, block offers and bids of your party (trader)",
-			Long: `Withdraw all open orders, block offers and bids of your party, whichever key signed them.
-Trades that are already made settle. Bidding applications and scheduled sessions stay.`,
-			By: "plant",
-		},
 		Source: assumed,
 		Promise: "Withdraws all open orders of the sender at once. If there are more than a few hundred, unlocking continues in the " +
 			"following blocks. Either right suffices. It is accepted even without open orders, so that it can share a transaction " +

@@ -248,4 +248,6 @@ var network = map[any]Text{
 	tx.WorkRemoveOpening:   {"清除期初数据", "removal of the opening position"},
 	tx.WorkIndexFacilities: {"建立设施索引", "indexing of facilities"},
 	tx.WorkRecordMergers:   {"记录合并", "record of mergers"},
+	tx.WorkLapseOrders:     {"申报到期失效", "lapse of orders"},
+	tx.WorkAdoptMarket:     {"市场转入协议版本4", "start of protocol version 4 in the market"},
 }

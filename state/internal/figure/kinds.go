@@ -30,7 +30,7 @@ var withoutFigures = map[string]string{
 		// These are not public, but no result reveals them. Rules read only the keys that have signed, and only count
 		// corrections. They reach the others, and a supply's sum of trading holdings, only through a confidential record.
 		`key; corrections; supply; history of a balance point; validity of a bidding application;
-		market at the start of version 4`,
+		market at the start of version 4; units taken over by succession`,
 	holdings: `holding brought forward; holding at the end of a year; net sales; deduction; carried over;
 		surrendered of a vintage; pledges and freezes to lift`,
 	// The CCER registry reads the documents of CCER. A court learns what is sold from the shortfall of its freeze.

@@ -1,0 +1,78 @@
+package operation
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+const lapseFlag = "lapses-at"
+
+func addLapseFlag(cmd *cobra.Command) {
+	cmd.Flags().String(lapseFlag, "", "`TIME` from which it cannot trade: 14:30, 2025-03-03T14:30:00+08:00, or 10m from now "+
+		"(default: the close; needs protocol version 4)")
+}
+
+// lapseTime reads that flag for an order of a day. It is 0 without the flag.
+func lapseTime(g *access.Flags, cmd *cobra.Command, day tx.Day) (tx.Instant, error) {
+	text := cmd.Flag(lapseFlag).Value.String()
+	if !cmd.Flags().Changed(lapseFlag) {
+		return 0, nil
+	}
+	if d, err := time.ParseDuration(text); err == nil && d > 0 {
+		now, err := ledgerNow(g, cmd)
+		return now + tx.Instant(d.Milliseconds()), err
+	}
+	for _, form := range []string{text, day.String() + " " + text} {
+		if at, err := parse.Instant(form); err == nil && at > day.Start() && at <= day.Next().Start() {
+			return at, nil
+		}
+	}
+	return 0, exit.Usage(fmt.Errorf("--%s %q: use a time on %s, such as 14:30, or a duration such as 10m", lapseFlag, text, day))
+}
+
+// ledgerNow asks a node only for a script clock: the newest block of a wall clock can be a minute old.
+func ledgerNow(g *access.Flags, cmd *cobra.Command) (now tx.Instant, err error) {
+	if f, err := g.Founding(); err != nil || !f.ScriptClock {
+		return tx.Instant(time.Now().UnixMilli()), err
+	}
+	err = g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+		head, err := c.Head(ctx)
+		now = head.GetTime()
+		return err
+	})
+	return now, err
+}
+
+// lapseOf points to the time of lapse of an order, also a prepared one. It is nil for any other transaction.
+func lapseOf(operations []tx.Operation) *tx.Instant {
+	if len(operations) != 1 {
+		return nil
+	}
+	switch o := operations[0].Operation.(type) {
+	case *tx.Operation_Prepare:
+		return lapseOf(o.Prepare.Operations)
+	case *tx.Operation_PlaceOrder:
+		return &o.PlaceOrder.LapsesAt
+	case *tx.Operation_OfferBlock:
+		return &o.OfferBlock.LapsesAt
+	}
+	return nil
+}
+
+// equalButForLapse reports whether two bodies differ at most in when their order lapses.
+func equalButForLapse(a, b *tx.Body) bool {
+	if own, other := lapseOf(a.Operations), lapseOf(b.Operations); own != nil && other != nil && *own != 0 && *other != 0 {
+		defer func(at tx.Instant) { *own = at }(*own)
+		*own = *other
+	}
+	return a.Equal(b)
+}
