@@ -186,11 +186,12 @@ func correctCompensation(x *rule.Tx, o *tx.CorrectCompensation) *tx.Rejection {
 	if n := correction.Check(o.Document, o.Reason); n != nil {
 		return n
 	}
-	p, n := sanctioned(x, o.Project, o.Document, "CorrectCompensation")
-	if n != nil {
+	_, p := projectAt(x, o.Project)
+	if n := (consent{x, p, "CorrectCompensation"}).byMinistryIfIt(ministryOrdered); n != nil {
 		return n
 	}
-	if n := (consent{x, p, "CorrectCompensation"}).byMinistryIfIt(ministryOrdered); n != nil {
+	p, n := sanctioned(x, o.Project, o.Document, "CorrectCompensation")
+	if n != nil {
 		return n
 	}
 	ordered := p.Ordered - p.Excess
