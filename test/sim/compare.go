@@ -124,6 +124,16 @@ func compareMarket(v *state.View, m *model, d *differences) error {
 			d.equal(day.String()+" "+q.Instrument, int64(q.Close), quotes[q.Instrument])
 		}
 	}
+	for day, want := range m.settlements {
+		s, _, err := v.Settlement(day)
+		if err != nil {
+			return err
+		}
+		d.equal(fmt.Sprint("reconciled on ", day), [2]bool{s.Reconciled, s.Ccer.GetReconciled()}, [2]bool{want.reconciled, want.ccerReconciled})
+		if m.separateVenues() {
+			d.equal(fmt.Sprint("failed trades on ", day), s.Exceptions, int64(0))
+		}
+	}
 	for year, turnover := range m.yearEnd {
 		totals, _, err := v.YearTotals(year)
 		if err != nil {
@@ -163,7 +173,9 @@ func compareParties(v *state.View, m *model, d *differences) error {
 		}
 		d.equal("keys of "+p.Id, strings.Join(keys, " "), strings.Join(want.keys, " "))
 		got := []any{p.Role, p.Name, p.Region, p.USCC, p.Sector, fmt.Sprint(p.MoreSectors), p.Contact, p.Restriction, p.ClosedHeight != 0}
-		d.equal("the account "+p.Id, fmt.Sprint(got), fmt.Sprint([]any{want.role, want.name, want.region, want.uscc, want.sector, fmt.Sprint(want.more), want.contact, want.restriction, want.closed}))
+		d.equal("the account "+p.Id, fmt.Sprint(got), fmt.Sprint([]any{want.role, want.name, want.region, want.uscc, want.sector, fmt.Sprint(want.more), want.contact, want.restrictions.strictest(), want.closed}))
+		own := restrictions{p.RestrictionBy(tx.Registry), p.RestrictionBy(tx.Exchange), p.RestrictionBy(tx.CCERExchange)}
+		d.equal("the restrictions of "+p.Id, own, want.restrictions)
 	}
 	return nil
 }

@@ -111,7 +111,7 @@ type model struct {
 	instruments []string
 	tradedFrom  map[string]tx.Day           // of those that came later
 	special     map[tx.Year]map[tx.Day]bool // closed weekdays and working weekends
-	extended    map[tx.Day][2]int64         // the minutes that were added to a day's hours: from, until
+	extended    map[extension][2]int64      // the minutes that were added to a day's hours: from, until
 
 	units      map[of]units
 	money      map[string]purse
@@ -151,7 +151,7 @@ func newModel(f tx.Founding, v *tx.Verifier) *model {
 		parameters: map[string][]tx.SetParameter{}, prepared: map[tx.ID]prepared{}, vintage: map[string]tx.Year{},
 		units: map[of]units{}, money: map[string]purse{}, receivable: map[of]int64{}, supply: map[string]flows{},
 		yearEnds: map[tx.Year]map[of]int64{}, documents: map[string]bool{}, drills: map[string]bool{}, now: f.Start,
-		tradedFrom: map[string]tx.Day{}, special: map[tx.Year]map[tx.Day]bool{}, extended: map[tx.Day][2]int64{},
+		tradedFrom: map[string]tx.Day{}, special: map[tx.Year]map[tx.Day]bool{}, extended: map[extension][2]int64{},
 		market: newMarket(), duties: newDuties(), law: newLaw(),
 	}
 	rows := state.Rules()
@@ -173,6 +173,7 @@ func newModel(f tx.Founding, v *tx.Verifier) *model {
 	for _, p := range f.Parameters {
 		m.parameters[p.Name] = append(m.parameters[p.Name], p)
 	}
+	m.inheritHours()
 	return m
 }
 

@@ -26,7 +26,7 @@ func (m *model) applyBidding(o *tx.ApplyBidding) verdict {
 	}
 	least := m.whole("order.bidding.least", m.today())
 	switch {
-	case m.parties[m.body.Party].restriction >= tx.NoTrading:
+	case m.parties[m.body.Party].restrictions.barAllowances():
 		return refuse(tx.AccountRestricted)
 	case m.owes(m.body.Party):
 		return refuse(tx.ReceivableOutstanding)
@@ -150,21 +150,29 @@ func (m *model) suspend(o *tx.SuspendTrading) verdict {
 	return fine
 }
 
-// lastDayIs checks what is reconciled.
-func (m *model) lastDayIs(day tx.Day) verdict {
+// unreconciled checks that the sender can still state or reconcile a day. The bank's total is final once either
+// market has reconciled it.
+func (m *model) unreconciled(day tx.Day) verdict {
+	s, settled := m.settlements[day]
+	done := s.reconciled
+	if m.sentByCCERMarket() {
+		done = s.ccerReconciled
+	} else if m.parties[m.body.Party].role == tx.SettlementBank {
+		done = s.reconciled || s.ccerReconciled
+	}
 	switch {
 	case m.openDay != 0 && m.openDay == day: // any other is not the last one
 		return refuse(tx.DayOpen)
-	case m.lastDay == 0 || day != m.lastDay:
+	case !settled, day != m.lastDay && done:
 		return refuse(tx.NotLastDay)
-	case m.settlements[day].reconciled:
+	case done:
 		return refuse(tx.AlreadyReconciled)
 	}
 	return fine
 }
 
 func (m *model) stateTotals(o *tx.StateTotals) verdict {
-	if v := m.lastDayIs(o.Day); v != fine {
+	if v := m.unreconciled(o.Day); v != fine {
 		return v
 	}
 	s, said := m.settlements[o.Day], statement{trades: o.Trades, tonnes: int64(o.Tonnes), amount: int64(o.Amount), money: int64(o.Money)}
@@ -174,12 +182,18 @@ func (m *model) stateTotals(o *tx.StateTotals) verdict {
 		said.tradable += " " + t.Instrument + ":" + t.Tonnes.String()
 		bad = bad || t.Tonnes < 0 || i >= len(settled) || !strings.HasPrefix(settled[i], t.Instrument+":")
 	}
-	if m.parties[m.body.Party].role == tx.Exchange {
+	switch m.parties[m.body.Party].role {
+	case tx.CCERExchange:
+		if bad || o.Money != 0 || len(o.Tradable) != 0 {
+			return refuse(tx.BadStatement)
+		}
+		s.ccerExchange = &said
+	case tx.Exchange:
 		if bad || o.Money != 0 || len(o.Tradable) != len(settled) {
 			return refuse(tx.BadStatement)
 		}
 		s.exchange, s.stated[0] = said, true
-	} else {
+	default:
 		if bad || o.Trades != 0 || o.Tonnes != 0 || o.Amount != 0 || len(o.Tradable) != 0 {
 			return refuse(tx.BadStatement)
 		}
@@ -190,10 +204,18 @@ func (m *model) stateTotals(o *tx.StateTotals) verdict {
 }
 
 func (m *model) reconcile(o *tx.Reconcile) verdict {
-	if v := m.lastDayIs(o.Day); v != fine {
+	if v := m.unreconciled(o.Day); v != fine {
 		return v
 	}
 	s := m.settlements[o.Day]
+	if m.sentByCCERMarket() {
+		if s.ccerExchange == nil || !s.stated[1] {
+			return refuse(tx.StatementMissing)
+		}
+		s.ccerReconciled = *s.ccerExchange == statement{} && s.bank.money == s.ledger.money
+		set(m, m.settlements, o.Day, s)
+		return fine
+	}
 	if s.stated != [2]bool{true, true} {
 		return refuse(tx.StatementMissing)
 	}

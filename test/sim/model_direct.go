@@ -169,6 +169,9 @@ func (w *workload) direct() request {
 }
 
 func (w *workload) removeOrder() request {
+	if w.m.separateVenues() && w.some(25) {
+		return w.withdrawSelected()
+	}
 	if w.m.sweeps() && w.some(30) {
 		return ask(w.entity(), &tx.WithdrawAllOrders{})
 	}

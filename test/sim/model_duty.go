@@ -268,7 +268,7 @@ func (m *model) due(a application, change func(*duty)) {
 
 // free says whether units may leave but for the holder's own obligation.
 func (m *model) leaves() verdict {
-	if m.parties[m.body.Party].restriction == tx.NoUse {
+	if m.parties[m.body.Party].restrictions.registry == tx.NoUse {
 		return refuse(tx.AccountRestricted)
 	}
 	if m.owes(m.body.Party) {

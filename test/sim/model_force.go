@@ -104,7 +104,7 @@ func (m *model) merge(o *tx.MergeAccounts) verdict {
 		return refuse(tx.UnknownCounterparty)
 	case m.agrees(m.parties[o.From].region, "MergeAccounts", agreeing) != fine:
 		return m.agrees(m.parties[o.From].region, "MergeAccounts", agreeing)
-	case m.busy(o.From), m.arrears(o.From), m.sweeps() && m.parties[o.From].restriction > m.parties[o.To].restriction:
+	case m.busy(o.From), m.arrears(o.From), m.sweeps() && m.parties[o.From].restrictions.exceed(m.parties[o.To].restrictions):
 		return refuse(tx.OpenBusiness)
 	}
 	if m.owes(o.From) {

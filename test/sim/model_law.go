@@ -105,7 +105,7 @@ func (m *model) moveHolding(o *tx.MoveHolding) verdict {
 	switch {
 	case o.To == 0:
 		return refuse(tx.BadSubBalance)
-	case m.parties[m.body.Party].restriction == tx.NoUse:
+	case m.parties[m.body.Party].restrictions.registry == tx.NoUse:
 		return refuse(tx.AccountRestricted)
 	case have < int64(o.Tonnes):
 		return refuse(tx.InsufficientHolding, have, int64(o.Tonnes))
@@ -148,7 +148,9 @@ func (m *model) freeze(o *tx.Freeze) verdict {
 	case have < n:
 		return refuse(tx.InsufficientHolding, have, n)
 	}
+	taken := min(n, m.unsold(o.Party, o.Instrument))
 	m.give(o.Party, o.Instrument, func(u *units) {
+		n = taken
 		u.frozen += n
 		for _, from := range []*int64{&u.registry, &u.trading, &u.locked} {
 			took := min(*from, n)
@@ -158,7 +160,7 @@ func (m *model) freeze(o *tx.Freeze) verdict {
 	if int64(o.Tonnes) > u.registry+u.trading {
 		m.uncover(o.Party, o.Instrument)
 	}
-	set(m, m.freezes, o.Document, freeze{party: o.Party, instrument: o.Instrument, court: m.body.Party, tonnes: int64(o.Tonnes), began: m.today()})
+	set(m, m.freezes, o.Document, freeze{party: o.Party, instrument: o.Instrument, court: m.body.Party, tonnes: taken, began: m.today()})
 	return fine
 }
 
@@ -199,7 +201,7 @@ func (m *model) pledge(o *tx.Pledge) verdict {
 		return refuse(tx.UnknownCounterparty)
 	case used:
 		return refuse(tx.DocumentUsed)
-	case me.restriction == tx.NoUse:
+	case me.restrictions.registry == tx.NoUse:
 		return refuse(tx.AccountRestricted)
 	case m.owes(me.id):
 		return refuse(tx.ReceivableOutstanding)
@@ -377,10 +379,13 @@ func (m *model) tradeCCER(o *tx.TradeCCER) verdict {
 		}
 	}
 	switch {
-	case m.parties[o.Seller].restriction >= tx.NoTrading || m.parties[o.Buyer].restriction >= tx.NoTrading:
+	case m.parties[o.Seller].restrictions.barCCER() || m.parties[o.Buyer].restrictions.barCCER():
 		return refuse(tx.AccountRestricted)
 	case have < int64(o.Tonnes):
 		return refuse(tx.InsufficientHolding, have, int64(o.Tonnes))
+	}
+	if v := m.ccerMarketRuns(); v != fine {
+		return v
 	}
 	set(m, m.ccer, of{o.Seller, o.Batch}, have-int64(o.Tonnes))
 	set(m, m.ccer, of{o.Buyer, o.Batch}, m.ccer[of{o.Buyer, o.Batch}]+int64(o.Tonnes))
@@ -402,7 +407,7 @@ func (m *model) cancelCCER(o *tx.CancelCCER) verdict {
 		return refuse(tx.CancellationUsed)
 	case have < int64(o.Tonnes):
 		return refuse(tx.InsufficientHolding, have, int64(o.Tonnes))
-	case m.founding.ProtocolVersion >= 3 && m.parties[m.body.Party].restriction >= tx.NoUse:
+	case m.founding.ProtocolVersion >= 3 && m.parties[m.body.Party].restrictions.registry == tx.NoUse:
 		return refuse(tx.AccountRestricted)
 	}
 	set(m, m.ccer, of{m.body.Party, o.Batch}, have-int64(o.Tonnes))

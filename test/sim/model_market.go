@@ -3,7 +3,6 @@ package sim
 import (
 	"math/big"
 	"strconv"
-	"strings"
 
 	"carbonledger/tx"
 )
@@ -23,6 +22,7 @@ var marketKinds = []kind{
 
 type order struct {
 	party, instrument, session string
+	key                        string // that signed it
 	side                       tx.Side
 	kind                       tx.TradeKind
 	price, quantity, filled    int64
@@ -54,6 +54,8 @@ type settlement struct {
 	exchange, bank, ledger statement
 	stated                 [2]bool
 	reconciled             bool
+	ccerExchange           *statement
+	ccerReconciled         bool
 }
 
 // volume is what was traded of an instrument on a day in listed trades.
@@ -243,14 +245,7 @@ func (m *model) dayRuns() verdict {
 
 func (m *model) hours(kind tx.TradeKind) bool {
 	name := map[tx.TradeKind]string{tx.Listed: "listed", tx.BlockTrade: "block", tx.Bidding: "bidding"}[kind]
-	at := int64(m.now-m.today().Start()) / 60_000
-	for part := range strings.FieldsSeq(m.parameter("hours."+name, m.openDay)) {
-		from, to, _ := strings.Cut(part, "-")
-		if at >= minuteOf(from) && at < minuteOf(to) {
-			return true
-		}
-	}
-	return at >= m.extended[m.openDay][0] && at < m.extended[m.openDay][1]
+	return m.withinHours(name, extension{day: m.openDay})
 }
 
 func minuteOf(s string) int64 {
@@ -302,7 +297,7 @@ func (m *model) registerOrder(o tx.Order) verdict {
 	switch v := m.traderSigns(o.Party, k); {
 	case v != fine:
 		return v
-	case p.restriction >= tx.NoTrading:
+	case p.restrictions.barAllowances():
 		return refuse(tx.AccountRestricted)
 	case o.Side == tx.Sell && m.owes(o.Party):
 		return refuse(tx.ReceivableOutstanding)
@@ -336,7 +331,7 @@ func (m *model) registerOrder(o tx.Order) verdict {
 	}
 	set(m, m.orders, name, order{
 		party: o.Party, instrument: o.Instrument, session: o.Session, side: o.Side, kind: o.Kind, price: int64(o.LimitPrice),
-		quantity: int64(o.Quantity), number: len(m.queue) + 1, open: true,
+		quantity: int64(o.Quantity), number: len(m.queue) + 1, open: true, key: o.Key.String(),
 	})
 	put(m, &m.queue, append(m.queue[:len(m.queue):len(m.queue)], name))
 	if s := m.sessions[o.Session]; o.Kind == tx.Bidding && o.Side == tx.Sell {

@@ -20,7 +20,11 @@ func (m *model) reschedule(session string) verdict {
 // extendHours knows what the workload sends: always a document.
 func (m *model) extendHours(o *tx.ExtendHours) verdict {
 	var closes int64
-	for _, method := range []string{"listed", "block", "bidding"} {
+	added, methods := extension{m.sentByCCERMarket(), o.Day}, []string{"listed", "block", "bidding"}
+	if added.ccer {
+		methods = []string{"ccer"}
+	}
+	for _, method := range methods {
 		hours := m.parameter("hours."+method, o.Day)
 		closes = max(closes, minuteOf(hours[len(hours)-len("15:00"):]))
 	}
@@ -28,16 +32,16 @@ func (m *model) extendHours(o *tx.ExtendHours) verdict {
 	switch {
 	case o.Day != m.openDay && !m.tradesOn(o.Day):
 		return refuse(tx.NotBusinessDay)
-	case o.Day != m.openDay && o.Day <= m.lastDay:
+	case o.Day != m.openDay && o.Day <= m.lastDay && !added.ccer:
 		return refuse(tx.DayAlreadyClosed)
-	case until <= max(closes, m.extended[o.Day][1]):
+	case until <= max(closes, m.extended[added][1]):
 		return refuse(tx.NothingChanged)
 	case until > latest:
 		return refuse(tx.ExtensionTooLong, int64(o.Day.At(tx.Minute(latest))), int64(o.Day.At(o.Until)))
 	case o.Day.At(o.Until) <= m.now:
 		return refuse(tx.OutsideHours)
 	}
-	set(m, m.extended, o.Day, [2]int64{closes, until})
+	set(m, m.extended, added, [2]int64{closes, until})
 	return fine
 }
 
@@ -49,5 +53,5 @@ func (w *workload) afterOutage() request {
 	case 1:
 		return ask("ministry", &tx.RescheduleAuction{Session: session, Day: day, From: 600, Until: 630, Document: "notice"})
 	}
-	return ask("exchange", &tx.ExtendHours{Day: day, Until: pick[tx.Minute](w, 900, 960, 1140, 1440, 1441), Document: "notice"})
+	return ask(w.exchange(), &tx.ExtendHours{Day: day, Until: pick[tx.Minute](w, 900, 960, 1140, 1440, 1441), Document: "notice"})
 }

@@ -40,7 +40,7 @@ type party struct {
 	role                                       tx.Role
 	sector                                     tx.Sector
 	more                                       []tx.Sector
-	restriction                                tx.Restriction
+	restrictions                               restrictions
 	closed                                     bool
 	keys                                       []string // public keys, revoked ones too
 	policies                                   map[string]int
@@ -533,27 +533,8 @@ func (m *model) regionBusy(id string) bool {
 	return slices.ContainsFunc(m.instruments, func(code string) bool { return m.allocations[of{id, code}].atRegion > 0 })
 }
 
-func (m *model) restrict(o *tx.RestrictAccount) verdict {
-	p := m.parties[o.Party]
-	switch {
-	case !document(o.Document):
-		return refuse(tx.BadDocument)
-	case !m.trader(o.Party):
-		return refuse(tx.UnknownCounterparty)
-	case m.parties[m.body.Party].role == tx.Exchange && (o.Restriction == tx.NoUse || p.restriction == tx.NoUse):
-		return refuse(tx.WrongRole)
-	case o.Restriction == p.restriction:
-		return refuse(tx.NothingChanged)
-	}
-	if p.restriction = o.Restriction; p.restriction >= tx.NoTrading {
-		m.stop(p.id, tx.Buy, tx.Sell)
-	}
-	set(m, m.parties, p.id, p)
-	return fine
-}
-
 func (m *model) setParameter(o *tx.SetParameter) verdict {
-	market, known, good := m.parameterFits(o.Name, o.Value)
+	setter, known, good := m.parameterFits(o.Name, o.Value)
 	role := m.parties[m.body.Party].role
 	switch {
 	case !o.From.Valid():
@@ -562,7 +543,7 @@ func (m *model) setParameter(o *tx.SetParameter) verdict {
 		return refuse(tx.UnknownParameter)
 	case !good:
 		return refuse(tx.BadParameterValue)
-	case market != (role == tx.Exchange):
+	case role != setter:
 		return refuse(tx.WrongRole)
 	case m.founding.ProtocolVersion >= 3 && isDeadline(o.Name):
 		return m.setDeadline(*o)
@@ -580,11 +561,16 @@ func (m *model) setParameter(o *tx.SetParameter) verdict {
 
 // parameterFits knows the names and values that the workload sets; "bad" is none
 // of a known one.
-func (m *model) parameterFits(name, value string) (market, known, good bool) {
-	market = strings.HasPrefix(name, "hours.") || strings.HasPrefix(name, "price.reference.") || name == "composite.weights"
+func (m *model) parameterFits(name, value string) (setter tx.Role, known, good bool) {
+	switch setter = tx.Ministry; {
+	case name == "hours.ccer":
+		setter = tx.CCERExchange
+	case strings.HasPrefix(name, "hours."), strings.HasPrefix(name, "price.reference."), name == "composite.weights":
+		setter = tx.Exchange
+	}
 	_, known = defaults[name]
 	for _, beginning := range []string{"persons.", "obligation.deadline.", "price.reference.", "composite.weights"} {
 		known = known || strings.HasPrefix(name, beginning)
 	}
-	return market, known, value != "bad"
+	return setter, known, value != "bad"
 }

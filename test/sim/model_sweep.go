@@ -89,7 +89,10 @@ func (m *model) stop(party string, sides ...tx.Side) {
 	}
 }
 
-func (m *model) withdrawAll(*tx.WithdrawAllOrders) verdict {
+func (m *model) withdrawAll(o *tx.WithdrawAllOrders) verdict {
+	if o.Instrument != "" || o.Key != nil {
+		return m.withdrawSelected(o)
+	}
 	m.endOrders(m.body.Party, func(of, order) bool { return true })
 	return fine
 }

@@ -71,6 +71,12 @@ func (w *workload) correct(o *tx.TransferByLaw) {
 }
 
 func (w *workload) freezes() request {
+	if len(w.m.trades) > 0 && w.some(15) { // down to the sold units
+		t := pick(w, w.m.trades...)
+		u := w.m.units[of{t.seller, t.instrument}]
+		all := tx.Tonnes(u.registry + u.trading + u.locked - pick(w, 0, t.tonnes/2))
+		return ask("court", &tx.Freeze{Party: t.seller, Instrument: t.instrument, Document: w.document("freeze"), Tonnes: all})
+	}
 	p, code := w.holder(), w.code()
 	u := w.m.units[of{p, code}]
 	return ask("court", &tx.Freeze{Party: p, Instrument: code, Document: w.document("freeze"), Tonnes: w.upTo((u.registry + u.trading + u.locked) / pick(w, int64(200), 200, 3))})

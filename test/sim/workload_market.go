@@ -87,6 +87,9 @@ func (w *workload) totals() request {
 }
 
 func (w *workload) reconcileAny() request {
+	if w.m.separateVenues() && w.some(70) {
+		return w.ccerTotals()
+	}
 	return ask("registry", &tx.Reconcile{Day: pick(w, w.m.lastDay, w.m.today(), 20241001)})
 }
 

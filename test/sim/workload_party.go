@@ -187,12 +187,12 @@ func (w *workload) changeAccount() request {
 
 func (w *workload) restrict() request {
 	p := w.holder()
-	now := w.m.parties[p].restriction
+	now := w.m.parties[p].restrictions.strictest()
 	to := tx.Unrestricted
 	if now == tx.Unrestricted && w.some(50) || w.some(10) {
 		to = pick(w, tx.NoTrading, tx.NoUse)
 	}
-	return ask(pick(w, "registry", "registry", "exchange"), &tx.RestrictAccount{Party: p, Restriction: to, Document: w.document("order")})
+	return ask(pick(w, "registry", "registry", "exchange", "ccer-exchange"), &tx.RestrictAccount{Party: p, Restriction: to, Document: w.document("order")})
 }
 
 func (w *workload) merge() request {
@@ -296,8 +296,11 @@ func (w *workload) setParameter() request {
 	if w.some(40) {
 		asker, all = "exchange", exchange
 	}
+	if w.m.separateVenues() && w.some(15) {
+		asker, all = "ccer-exchange", [][2]string{{"hours.ccer", "00:00-24:00"}, {"hours.ccer", "00:00-24:00"}, {"hours.ccer", "09:00-14:00"}}
+	}
 	if w.some(5) {
-		asker = pick(w, "ministry", "exchange")
+		asker = pick(w, "ministry", "exchange", "ccer-exchange")
 	}
 	p := pick(w, all...)
 	from := w.m.today()
