@@ -234,6 +234,7 @@ func TestEngineSwitchesWithASessionWaiting(t *testing.T) {
 	t.Run("version 2", func(t *testing.T) { switchEngine(newMarketOf(t, 2, nil), 100_000, tx.WrongEngine) })
 	// A session that misses its start is not held, and its units are unlocked at once.
 	t.Run("version 3", func(t *testing.T) { switchEngine(newMarketOf(t, 3, nil), 0, tx.SessionConcluded) })
+	t.Run("newest version", func(t *testing.T) { switchEngine(newMarket(t, nil), 0, tx.SessionConcluded) })
 }
 
 func switchEngine(l *ledger, lockedInSlot int64, bid tx.Reason) {

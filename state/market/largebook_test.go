@@ -172,6 +172,27 @@ func TestRemovingATradersOrdersInParts(t *testing.T) {
 	}
 }
 
+// A limited withdrawal goes on after a restart. None of the trader's orders trades meanwhile, and the others remain.
+func TestLimitedWithdrawalInParts(t *testing.T) {
+	l := newTwoMarkets(t, "A", "B")
+	l.sellMany("A", wind, largeBook)
+	l.sellMany("A", cea, 100)
+	l.accept("A", &tx.WithdrawAllOrders{Instrument: wind})
+	l.restart()
+	l.expectReasons(l.block(
+		l.sign("B", takeBest("x", wind, tx.Buy, 1)),
+		l.sign("A", oneTonne("x", cea, tx.Sell, 7000)),
+		l.sign("A", &tx.WithdrawAllOrders{Instrument: wind}),
+	), tx.BookTooThin, tx.AccountRestricted, tx.Accepted)
+	l.drain()
+	if a := l.balances("A", wind); a[wind] != [3]int64{500_000} || a[cea] != [3]int64{499_900, 100} {
+		t.Errorf("A has %v", a)
+	}
+	l.accept("B", takeBest("b", cea, tx.Buy, 40))
+	l.accept("A", &tx.WithdrawAllOrders{})
+	l.expectUnits("A", 499_960, 40)
+}
+
 // The slot and the day end before the removal has reached the bid.
 func TestRemovedBidDoesNotWin(t *testing.T) {
 	l := newTwoMarkets(t, "A", "B", "C")

@@ -34,6 +34,8 @@ type setup struct {
 	closed     []tx.Day
 	// unchecked leaves out the conservation check after every block.
 	unchecked bool
+	// secondKeys gives each trader a second person, who signs only where a test asks for it.
+	secondKeys bool
 }
 
 // ledger drives a real ledger with signed transactions.
@@ -64,11 +66,27 @@ func persons(party string) []tx.PrivateKey {
 	return keys
 }
 
+// traderKeys are some of the keys of a trader that has two.
+func traderKeys(party string, which keySet) (keys []tx.PrivateKey) {
+	for i, suffix := range []string{"", "/2"} {
+		if which&(1<<i) != 0 {
+			keys = append(keys, driver.Key("party "+party+suffix))
+		}
+	}
+	return keys
+}
+
 func newLedger(t testing.TB, s setup) *ledger {
 	l := &ledger{t: t, options: state.Options{FS: vfs.NewMem(), CheckConservation: !s.unchecked}}
 	l.Signer = driver.NewSigner(driver.Founding("market", cmp.Or(s.version, state.ProtocolVersion), s.day), persons, l.must)
 	l.Founding.ClosedDays = s.closed
-	found := func(o tx.OpenAccount) { driver.AddParty(&l.Founding, o, persons(o.Id)...) }
+	found := func(o tx.OpenAccount) {
+		keys := persons(o.Id)
+		if s.secondKeys && len(keys) == 1 {
+			keys = traderKeys(o.Id, 3)
+		}
+		driver.AddParty(&l.Founding, o, keys...)
+	}
 	for i, code := range slices.Sorted(maps.Keys(s.closes)) {
 		instrument := tx.Instrument{Code: code, Vintage: s.day.Year() - tx.Year(i), ReferencePrice: s.closes[code]}
 		l.Founding.Instruments = append(l.Founding.Instruments, instrument)
@@ -261,11 +279,17 @@ func (l *ledger) reconcile() {
 	if d.Day == 0 || d.Reconciled {
 		return
 	}
-	for _, r := range l.block(
+	raws := [][]byte{
 		l.sign("exchange", &tx.StateTotals{Day: d.Day, Trades: d.Trades, Tonnes: d.Tonnes, Amount: d.Amount, Tradable: d.Tradable}),
 		l.sign("bank", &tx.StateTotals{Day: d.Day, Money: d.Money}),
 		l.sign("registry", &tx.Reconcile{Day: d.Day}),
-	) {
+	}
+	if c := d.Ccer; c.GetMustReconcile() {
+		raws = append(raws,
+			l.sign("ccer-exchange", &tx.StateTotals{Day: d.Day, Trades: c.Trades, Tonnes: c.Tonnes, Amount: c.Amount}),
+			l.sign("ccer-registry", &tx.Reconcile{Day: d.Day}))
+	}
+	for _, r := range l.block(raws...) {
 		if r.Reason != tx.Accepted {
 			l.t.Fatalf("reconcile %s: %v", d.Day, r.Rejection())
 		}
@@ -321,6 +345,15 @@ func (l *ledger) trades(day tx.Day) (all []tx.TradeRecord) {
 		l.must(err)
 	})
 	return all
+}
+
+func (l *ledger) settlement(day tx.Day) (d tx.DaySettlement) {
+	l.view(func(v *state.View) {
+		var err error
+		d, _, err = v.Settlement(day)
+		l.must(err)
+	})
+	return d
 }
 
 func (l *ledger) order(party, reference string) (r tx.OrderRecord) {

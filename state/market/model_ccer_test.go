@@ -54,10 +54,13 @@ func (m *model) record(t modelTrade) {
 	t.of.history = append(t.of.history, t)
 }
 
-// recordOutside delivers at once, at any hour, and without money or fees.
+// recordOutside delivers at once, without money or fees. Before version 4 it ignores hours and suspensions.
 func (m *model) recordOutside(o *tx.RecordCCERTrade) answer {
 	p := m.products[o.Batch]
-	if free := p.units[o.Seller] - m.position(o.Seller, p).lockedUnits; free < o.Tonnes {
+	if m.barred(o.Seller, m.ccer) || m.barred(o.Buyer, m.ccer) {
+		return no(tx.AccountRestricted)
+	}
+	if free := m.free(o.Seller, p); free < o.Tonnes {
 		return counted(tx.InsufficientHolding, free, o.Tonnes)
 	}
 	if p.base == 0 {
@@ -65,6 +68,13 @@ func (m *model) recordOutside(o *tx.RecordCCERTrade) answer {
 	}
 	if a := cmp.Or(p.within(o.Method, o.Price), m.turn(o.Seller, p, tx.Sell), m.turn(o.Buyer, p, tx.Buy)); a != accepted {
 		return a
+	}
+	switch {
+	case m.version < 4:
+	case !m.inHours(m.ccer, o.Method):
+		return no(tx.OutsideHours)
+	case p.stopped():
+		return no(tx.TradingSuspended)
 	}
 	p.units[o.Seller] -= o.Tonnes
 	p.units[o.Buyer] += o.Tonnes

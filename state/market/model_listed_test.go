@@ -60,16 +60,19 @@ func (m *model) facing(o *modelOrder, fills []modelFill) []*modelOrder {
 
 func (m *model) place(party string, o *tx.PlaceOrder) answer {
 	own := m.draft(party, o.Reference, o.Instrument, tx.Listed, o.Side, o.Tonnes, o.Price)
+	own.lapses = o.LapsesAt
 	crosses := func(other []*modelOrder) bool {
 		return (own.of.isCCER() || !m.mayCross) && len(other) > 0 && !worse(o.Side, other[0].price, o.Price)
 	}
-	switch a, other := cmp.Or(m.common(own), own.of.within(tx.Listed, o.Price), m.unused(own)), m.facing(own, nil); {
+	switch a, other := cmp.Or(m.common(own), own.of.within(tx.Listed, o.Price), m.inTime(own), m.unused(own)), m.facing(own, nil); {
 	case a != accepted:
 		return a
 	case o.Tonnes < own.of.market.leastListed:
 		return counted(tx.OrderTooSmall, own.of.market.leastListed, o.Tonnes)
 	case crosses(other):
 		return counted(tx.BetterPriceStands, other[0].price, o.Price)
+	case m.crossed(own) != nil:
+		return counted(tx.OwnOrderCrossed, m.crossed(own).price, o.Price)
 	}
 	if a := m.cover(own, own.gross(o.Tonnes)); a != accepted {
 		return a

@@ -29,12 +29,22 @@ type model struct {
 	trades                 []modelTrade
 	sessions               []*modelSession
 	payments               []modelPayment
+	restrictions           map[restricted]tx.Restriction
+	freezes                []modelFreeze // of the day
+	last                   *modelDay
+	signers                keySet // of the next transaction
 	// seen counts the outcomes that occurred.
 	seen map[string]int
 }
 
 type modelMarket struct {
 	name, exchange, payee   string
+	registry                string
+	hoursName, awayName     string // of its parameters
+	hours                   modelHours
+	extended                int       // today's close, if it was extended
+	away                    tx.Fen    // the alert threshold, in thousandths
+	overdue                 *modelDay // whose totals it lacked when a later day opened
 	leastListed, leastBlock tx.Tonnes
 	rates                   map[tx.Side]tx.Fen // in ten-thousandths
 	suspended               bool
@@ -65,6 +75,8 @@ type modelOrder struct {
 	tonnes, left                  tx.Tonnes // left is 0 once it has ended
 	answers                       *modelOrder
 	auction                       bool
+	keys                          keySet
+	lapses                        tx.Instant
 	last                          tx.OrderEventKind // the last thing that happened to it
 }
 
@@ -155,7 +167,7 @@ func (m *model) cover(o *modelOrder, amount tx.Fen) answer {
 	}
 	p, units := m.position(o.party, o.of), o.of.units[o.party]
 	if o.side == tx.Sell {
-		if free := units - p.lockedUnits; free < o.tonnes {
+		if free := m.free(o.party, o.of); free < o.tonnes {
 			return counted(tx.InsufficientHolding, free, o.tonnes)
 		}
 		return accepted
@@ -169,24 +181,22 @@ func (m *model) cover(o *modelOrder, amount tx.Fen) answer {
 	return accepted
 }
 
-func (m *model) inHours(mornings bool) bool {
-	return mornings && m.minute >= 9*60+30 && m.minute < 11*60+30 || m.minute >= 13*60 && m.minute < 15*60
-}
-
 func (m *model) common(o *modelOrder) answer {
 	switch {
 	case o.party == participant && !o.of.isCCER():
 		return no(tx.WrongRole)
 	case o.tonnes <= 0:
 		return counted(tx.AmountNotPositive, 0, o.tonnes)
-	case !m.open:
+	case !m.open || o.of.market.overdue != nil:
 		return no(tx.DayNotOpen)
-	case !m.inHours(o.kind == tx.Listed || o.of.isCCER()):
+	case !m.inHours(o.of.market, o.kind):
 		return no(tx.OutsideHours)
 	case o.of.stopped():
 		return no(tx.TradingSuspended)
 	case o.of.base == 0:
 		return no(tx.NoBasePrice)
+	case m.barred(o.party, o.of.market):
+		return no(tx.AccountRestricted)
 	case o.kind == tx.Listed && o.tonnes > 99_999 && !o.of.isCCER():
 		return counted(tx.ListedTooLarge, 99_999, o.tonnes)
 	}
@@ -214,7 +224,7 @@ func (p *modelProduct) within(kind tx.TradeKind, price tx.Fen) answer {
 func (m *model) draft(party, reference, instrument string, kind tx.TradeKind, side tx.Side, tonnes tx.Tonnes, price tx.Fen) *modelOrder {
 	return &modelOrder{
 		party: party, reference: reference, of: m.products[instrument], kind: kind, side: side, price: price,
-		tonnes: tonnes, left: tonnes, last: tx.EventPlaced,
+		tonnes: tonnes, left: tonnes, last: tx.EventPlaced, keys: m.signers,
 	}
 }
 
@@ -252,6 +262,13 @@ func (m *model) trade(kind tx.TradeKind, taker string, standing *modelOrder, ton
 	standing.left, standing.last = standing.left-tonnes, tx.EventFilled
 	m.record(t)
 	m.trades = append(m.trades, t)
+	for _, other := range m.markets() {
+		if name := t.of.market.name; other != t.of.market && kind != tx.Bidding {
+			m.note(name+" trade while the other market is shut", other.overdue != nil)
+			m.note(name+" trade outside the other market's hours", !m.inHours(other, tx.Listed))
+			m.note(name+" trade of a party that the other exchange bars", m.barred(t.buyer, other) || m.barred(t.seller, other))
+		}
+	}
 }
 
 // reachable checks that an order may answer or accept an offer.
@@ -291,10 +308,11 @@ func (m *model) coverInstead(earlier, o *modelOrder) answer {
 
 func (m *model) offer(party string, o *tx.OfferBlock) answer {
 	offer := m.draft(party, o.Reference, o.Instrument, tx.BlockTrade, o.Side, o.Tonnes, o.Price)
+	offer.lapses = o.LapsesAt
 	if a := m.common(offer); a != accepted {
 		return a
 	}
-	switch a := cmp.Or(offer.of.within(tx.BlockTrade, o.Price), m.unused(offer)); {
+	switch a := cmp.Or(offer.of.within(tx.BlockTrade, o.Price), m.inTime(offer), m.unused(offer)); {
 	case o.Tonnes < offer.of.market.leastBlock:
 		return counted(tx.BlockTooSmall, offer.of.market.leastBlock, o.Tonnes)
 	case a != accepted:
@@ -311,6 +329,9 @@ func (m *model) offer(party string, o *tx.OfferBlock) answer {
 			return a
 		}
 		offer.to, earlier = offer.answers.party, offer.answers.answers
+	}
+	if m.crossed(offer) != nil { // it may name the price of any such offer
+		return counted(tx.OwnOrderCrossed, 0, o.Price)
 	}
 	if a := m.coverInstead(earlier, offer); a != accepted {
 		return a
@@ -337,49 +358,6 @@ func (m *model) accept(party string, o *tx.AcceptBlock) answer {
 	m.trade(tx.BlockTrade, party, offer, o.Tonnes)
 	own.end(tx.EventFilled)
 	return m.add(own)
-}
-
-func (m *model) bid(party string, o *tx.Bid) answer {
-	i := slices.IndexFunc(m.sessions, func(s *modelSession) bool { return s.name == o.Session })
-	if i < 0 {
-		return no(tx.UnknownSession)
-	}
-	s, bids, bidden := m.sessions[i], 0, tx.Tonnes(0)
-	for _, earlier := range m.orders {
-		if earlier.session == s.name && earlier.party == party {
-			bids, bidden = bids+1, bidden+earlier.left
-		}
-	}
-	bid := m.draft(party, o.Reference, cea, tx.Bidding, tx.Buy, o.Tonnes, o.Price)
-	bid.session, bid.auction = s.name, s.seller == "ministry"
-	switch {
-	case party == participant:
-		return no(tx.WrongRole)
-	case o.Tonnes <= 0:
-		return counted(tx.AmountNotPositive, 0, o.Tonnes)
-	case s.ended || s.calledOff:
-		return no(tx.SessionConcluded)
-	case m.minute < s.from:
-		return no(tx.OutsideHours)
-	case bid.of.stopped():
-		return no(tx.TradingSuspended)
-	case party == s.seller:
-		return no(tx.SameParty)
-	case o.Price < s.floor:
-		return counted(tx.PriceOutOfLimit, s.floor, o.Price)
-	case o.Price > s.ceiling:
-		return counted(tx.PriceOutOfLimit, s.ceiling, o.Price)
-	case m.unused(bid) != accepted:
-		return no(tx.OrderReferenceReused)
-	case bids == 20:
-		return answer{tx.TooMany, 20, 21}
-	case bid.auction && bidden+o.Tonnes > s.tonnes/4:
-		return counted(tx.BidOverShare, s.tonnes/4-bidden, o.Tonnes)
-	}
-	if a := m.cover(bid, bid.gross(o.Tonnes)); a != accepted {
-		return a
-	}
-	return m.add(bid)
 }
 
 // withdraw ends an order for its trader, or for the exchange of a market.
@@ -411,45 +389,14 @@ func (m *model) withdrawAll(party string, by *modelMarket) answer {
 	return accepted
 }
 
-// advance moves the clock to a minute of the day, and ends the slots that are then over.
-func (m *model) advance(minute int) {
-	m.minute = minute
-	slices.SortFunc(m.sessions, func(a, b *modelSession) int { return cmp.Or(a.until-b.until, cmp.Compare(a.name, b.name)) })
-	for _, s := range m.sessions {
-		if !s.ended && (s.until <= minute || s.calledOff) {
-			m.endSlot(s)
-		}
-	}
-}
-
-func (m *model) endSlot(s *modelSession) {
-	first, unsold := len(m.trades), s.tonnes
-	for {
-		var best *modelOrder
-		for _, o := range m.orders {
-			if o.session == s.name && o.left > 0 && (best == nil || o.price > best.price) {
-				best = o
-			}
-		}
-		if best == nil {
-			break
-		}
-		if won := min(unsold, best.left); won > 0 && !best.of.stopped() && !s.calledOff {
-			m.trade(tx.Bidding, s.seller, best, won)
-			unsold -= won
-		}
-		best.end(tx.EventLapsed)
-	}
-	for i := first; i < len(m.trades) && !s.payAsBid; i++ {
-		m.trades[i].price = m.trades[len(m.trades)-1].price
-	}
-	s.ended = true
-}
-
 // settle closes the day, and returns the numbers of the trades that fail: sales of frozen units, and purchases that
 // relied on their proceeds.
 func (m *model) settle() (failed []int64) {
+	m.last = &modelDay{day: m.day, totals: map[*modelMarket]tx.StateTotals{}, reconciled: map[*modelMarket]bool{}}
 	for i, t := range m.trades {
+		sum := m.last.totals[t.of.market]
+		sum.Trades, sum.Tonnes, sum.Amount = sum.Trades+1, sum.Tonnes+t.tonnes, sum.Amount+cost(t.tonnes, t.price)
+		m.last.totals[t.of.market] = sum
 		amount, units, issued := cost(t.tonnes, t.price), t.of.units, t.seller == "ministry"
 		if m.money[t.buyer] < amount+t.fee(tx.Buy) || !issued && units[t.seller]-t.of.frozen[t.seller] < t.tonnes {
 			failed = append(failed, int64(i+1))

@@ -159,17 +159,19 @@ func TestPartsGiveTheSameOutcome(t *testing.T) {
 			c.end(l)
 			want := l.outcome()
 
-			l = c.fill(t, 3)
-			if c.end(l); !c.auction {
-				l.expect(tx.InsufficientHolding, "court", &tx.Freeze{Party: "A", Instrument: cea, Tonnes: 1, Document: "f"})
-			}
-			l.expect(tx.NotLastDay, "bank", &tx.StateTotals{Day: monday})
-			for round := 0; l.due(); round++ {
-				if l.interfere(round); round%4 == 0 {
-					l.restart()
+			for version := uint32(3); version <= state.ProtocolVersion; version++ {
+				l = c.fill(t, version)
+				if c.end(l); !c.auction && (version == 3 || !c.suspended) { // it is not yet known how much is sold
+					l.expect(tx.InsufficientHolding, "court", &tx.Freeze{Party: "A", Instrument: cea, Tonnes: 1, Document: "f"})
 				}
+				l.expect(tx.NotLastDay, "bank", &tx.StateTotals{Day: monday})
+				for round := 0; l.due(); round++ {
+					if l.interfere(round); round%4 == 0 {
+						l.restart()
+					}
+				}
+				l.expectOutcome(want)
 			}
-			l.expectOutcome(want)
 		})
 	}
 }

@@ -35,7 +35,7 @@ func (g *game) compareBalances() {
 			p := g.m.position(party, product)
 			want["money"] = [3]int64{int64(g.m.money[party]), int64(p.lockedMoney), int64(p.proceeds)}
 			if party != "ministry" {
-				want[name] = [3]int64{int64(product.units[party] - p.lockedUnits), int64(p.lockedUnits)}
+				want[name] = [3]int64{int64(g.m.free(party, product)), int64(p.lockedUnits), int64(product.frozen[party])}
 			}
 		}
 		maps.DeleteFunc(want, func(_ string, n [3]int64) bool { return n == [3]int64{} })
@@ -152,6 +152,7 @@ func (g *game) compareSettlement(want []modelTrade, failed []int64) {
 		}
 		g.m.seen[t.of.market.name+" trades"]++
 	}
+	totals[g.m.ccer].MustReconcile = g.m.version >= 4 && totals[g.m.ccer].Trades > 0
 	g.m.seen["failed trades"] += len(failed)
 	g.view(func(v *state.View) {
 		d, _, err := v.Settlement(g.m.day)

@@ -18,6 +18,8 @@ func (g *game) next(p *modelProduct) (party string, message any, a answer) {
 	// Behind a session that waits to be booked, orders end only in the next block.
 	waiting := slices.ContainsFunc(m.sessions, func(s *modelSession) bool { return s.calledOff && !s.ended })
 	switch n := g.r.IntN(100); {
+	case m.version >= 3 && !waiting && g.r.IntN(14) == 0:
+		return g.govern(party, p)
 	case p.stopped() && n < 40, n == 0:
 		return g.suspend(p)
 	case n < 4 && m.version >= 3 && !waiting:
@@ -29,7 +31,7 @@ func (g *game) next(p *modelProduct) (party string, message any, a answer) {
 			return p.market.exchange, remove, m.withdraw(o.party, o.reference, p.market)
 		}
 		return o.party, &tx.WithdrawOrder{Reference: o.reference}, m.withdraw(o.party, o.reference, nil)
-	case n < 18 && p.isCCER():
+	case p.isCCER() && (n < 18 || p.stopped() && n > 85):
 		return g.outsideTrade(p)
 	case n < 45 && s != nil && (!s.ended && m.minute >= s.from || g.rarely()):
 		o := &tx.Bid{Reference: g.name(), Session: s.name, Price: g.price(p, 10) + 3, Tonnes: oneOf(g, g.listedTonnes(), 12_500, 25_000, 45_000)}
@@ -41,6 +43,7 @@ func (g *game) next(p *modelProduct) (party string, message any, a answer) {
 		if others := m.resting(p, side); len(others) > 0 && g.r.IntN(3) == 0 {
 			o.Price = others[0].price
 		}
+		o.LapsesAt = g.lapseTime()
 		return party, o, m.place(party, o)
 	case n < 84 && m.version >= 3:
 		o := &tx.TakeBest{
@@ -162,7 +165,7 @@ func (g *game) bulk(party string, p *modelProduct, side tx.Side) (string, any, a
 	}
 	o := &tx.OfferBlock{
 		Reference: g.name(), Day: m.day, Instrument: p.name, Side: side, Price: g.price(p, 30),
-		Tonnes: p.market.leastBlock + oneOf[tx.Tonnes](g, -1, 0, 0, 1, 50_000, 190_000),
+		Tonnes: p.market.leastBlock + oneOf[tx.Tonnes](g, -1, 0, 0, 1, 50_000, 190_000), LapsesAt: g.lapseTime(),
 	}
 	if len(offers) == 0 || g.r.IntN(4) == 0 {
 		o.To = oneOf(g, "", "", g.trader(p, side.Opposite()))

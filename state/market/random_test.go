@@ -1,6 +1,7 @@
 package market_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -9,14 +10,17 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/driver"
 	"carbonledger/internal/longtest"
+	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
 var (
-	randomDays = flag.Int("market.days", defaultDays, "how many random days TestRandomDays plays")
-	randomSeed = flag.Uint64("market.seed", 1, "the seed of its first ledger")
+	randomDays    = flag.Int("market.days", defaultDays, "how many random days TestRandomDays plays")
+	randomSeed    = flag.Uint64("market.seed", 1, "the seed of its first ledger")
+	randomVersion = flag.Uint("market.protocol", 0, "the protocol version of all its ledgers; 0 mixes them")
 )
 
 const (
@@ -27,7 +31,7 @@ const (
 	firstRandomDay tx.Day = 2025_03_24
 )
 
-// requiredAnswers must occur: in version 2, and in each market of version 3.
+// requiredAnswers must occur: in version 2, and in each market of the later ones.
 var requiredAnswers = map[string]string{
 	"v2": `PlaceOrder:ACCEPTED PlaceOrder:BETTER_PRICE_STANDS TakeOrders:ACCEPTED TakeOrders:SAME_PARTY OfferBlock:ACCEPTED
 		AcceptBlock:ACCEPTED Bid:ACCEPTED WithdrawOrder:ACCEPTED RemoveOrder:ACCEPTED`,
@@ -35,28 +39,52 @@ var requiredAnswers = map[string]string{
 		PlaceOrder:INSUFFICIENT_MONEY PlaceOrder:INSUFFICIENT_HOLDING PlaceOrder:TRADING_SUSPENDED
 		TakeOrders:ACCEPTED TakeOrders:BETTER_PRICE_STANDS TakeBest:ACCEPTED TakeBest:BOOK_TOO_THIN TakeBest:INSUFFICIENT_MONEY
 		OfferBlock:ACCEPTED OfferBlock:BLOCK_TOO_SMALL AcceptBlock:ACCEPTED WithdrawOrder:ACCEPTED RemoveOrder:ACCEPTED
-		RemoveOrder:UNKNOWN_ORDER RemoveAllOrders:ACCEPTED Withdraw:ACCEPTED`,
-	"allowance": `TakeOrders:HOLDING_LIMIT Bid:ACCEPTED Bid:BID_OVER_SHARE PlaceOrder:WRONG_ROLE`,
+		RemoveOrder:UNKNOWN_ORDER RemoveAllOrders:ACCEPTED Withdraw:ACCEPTED
+		PlaceOrder:LAPSE_TIME_PASSED PlaceOrder:ACCOUNT_RESTRICTED PlaceOrder:DAY_NOT_OPEN ExtendHours:ACCEPTED Freeze:ACCEPTED`,
+	"allowance": `TakeOrders:HOLDING_LIMIT Bid:ACCEPTED Bid:BID_OVER_SHARE PlaceOrder:WRONG_ROLE
+		PlaceOrder:OWN_ORDER_CROSSED OfferBlock:OWN_ORDER_CROSSED`,
 	"ccer": `PlaceOrder:NO_BASE_PRICE PlaceOrder:TURN_TOO_SOON PlaceOrder:OPPOSITE_ORDER_OPEN TakeOrders:EARLIER_ORDER_STANDS
 		TakeBest:TURN_TOO_SOON RecordCCERTrade:ACCEPTED RecordCCERTrade:TURN_TOO_SOON RecordCCERTrade:OPPOSITE_ORDER_OPEN
-		SetCCERPrice:PRICE_EXISTS`,
+		SetCCERPrice:PRICE_EXISTS RecordCCERTrade:OUTSIDE_HOURS RecordCCERTrade:TRADING_SUSPENDED
+		RecordCCERTrade:ACCOUNT_RESTRICTED`,
 }
 
-func requiredOutcomes() []string {
+// requiredOutcomes are those of the newest version, and if the versions are mixed, those of the earlier ones.
+func requiredOutcomes(mixed bool) []string {
 	all := []string{
 		"placed across an untakeable order", "taken behind SAME_PARTY", "taken behind SAME_GROUP", "taken below the minimum size",
 		"best orders taken in part", "best orders taken by time", "turned on the fifth day",
 		"all of a trader withdrawn", "all of a trader removed", "all of a market removed", "other market spared",
 		"fee paid to exchange", "fee paid to ccer-exchange", "fee paid to other-ccer-exchange", "fee paid in 2025-03", "fee paid in 2025-04",
-		"fee paid in a session", "auction free of fees", "allowance trade with a fee failed", "ccer trade with a fee failed",
+		"fee paid in a session", "auction free of fees",
+		"lapsed before the close", "order of another instrument spared", "order of another key spared", "bid spared",
+		"bid withdrawn on request", "order cut by a freeze", "order spared by the exchange", "order spared by the ccer-exchange",
+		"restriction lifted beside another", "both markets late",
+	}
+	for _, outcome := range []string{
+		"freeze of sold %s units", "%s alert", "%s totals differ", "%s totals reconciled after a later day",
+		"%s trade while the other market is shut", "%s trade outside the other market's hours",
+		"%s trade of a party that the other exchange bars",
+	} {
+		all = append(all, fmt.Sprintf(outcome, "allowance"), fmt.Sprintf(outcome, "ccer"))
+	}
+	if mixed {
+		all = append(all, "allowance trade with a fee failed", "ccer trade with a fee failed")
+		for _, invariant := range invariants {
+			all = append(all, "version 3: "+invariant)
+		}
 	}
 	for kind := tx.EventPlaced; kind <= tx.EventOfferEnded; kind++ {
-		all = append(all, kind.String())
+		if mixed || kind != tx.EventFailed {
+			all = append(all, kind.String())
+		}
 	}
 	for places, answers := range requiredAnswers {
 		for place := range strings.FieldsSeq(places) {
 			for name := range strings.FieldsSeq(answers) {
-				all = append(all, place+" "+name)
+				if mixed || place != "v2" {
+					all = append(all, place+" "+name)
+				}
 			}
 		}
 	}
@@ -65,11 +93,16 @@ func requiredOutcomes() []string {
 
 // TestRandomDays compares the ledger with the model on random days: every answer with its numbers and fills, every trade
 // and fee statement, and after each block every balance, the books, and what each party's order events add up to.
-// The ledger checks after each block that units and money are conserved. Every seventh ledger has version 2.
+// The ledger checks after each block that units and money are conserved. Of every seven ledgers, one has version 2,
+// and two have version 3, which must break each invariant of version 4.
 func TestRandomDays(t *testing.T) {
 	longtest.Slow(t)
 	longtest.Sequential(t)
 	t.Parallel()
+	mixed, newest := *randomVersion == 0, *randomVersion == uint(state.ProtocolVersion)
+	if *randomVersion == 1 || *randomVersion > uint(state.ProtocolVersion) {
+		t.Fatalf("-market.protocol must be 0, or a version from 2 to %d", state.ProtocolVersion)
+	}
 	seen := map[string]int{}
 	for seed, days := *randomSeed, 0; days < *randomDays && !t.Failed(); seed, days = seed+1, days+daysPerLedger {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -84,8 +117,9 @@ func TestRandomDays(t *testing.T) {
 	if seen[breach] > 0 {
 		t.Errorf("the random days had a %s", breach)
 	}
-	for _, name := range requiredOutcomes() {
-		if seen[name] == 0 && (*randomDays >= 1000 || *randomDays >= defaultDays && *randomSeed == 1) && played {
+	enough := *randomDays >= 1000 && (mixed || newest) || *randomDays >= defaultDays && *randomSeed == 1 && mixed
+	for _, name := range requiredOutcomes(mixed) {
+		if seen[name] == 0 && enough && played {
 			t.Errorf("the random days never had %s", name)
 		}
 	}
@@ -101,6 +135,7 @@ type game struct {
 	leaning   map[[2]string]tx.Side
 	followers map[string]*follower
 	book      feedBook
+	decided   decisions
 	fed       uint64
 	names     int
 }
@@ -110,19 +145,26 @@ var randomFirms = []string{"A", "B", "C", "D", "E", "F"}
 func newGame(t *testing.T, seed uint64, seen map[string]int) *game {
 	r := rand.New(rand.NewPCG(seed, 35))
 	m := &model{
-		version: 3, passed: []int{0, 0, 1, 4}[r.IntN(4)], mayCross: seed%5 == 4, refuseGroups: r.IntN(2) == 0, over: -1, turnDays: 5, vat: 6,
-		allowances: &modelMarket{name: "allowance", exchange: "exchange", payee: "exchange", leastBlock: 100_000},
-		ccer:       &modelMarket{name: "ccer", exchange: "ccer-exchange", payee: "ccer-exchange"},
-		day:        firstRandomDay, products: map[string]*modelProduct{}, group: map[string]string{}, allocated: map[string]tx.Tonnes{},
+		passed: []int{0, 0, 1, 4}[r.IntN(4)], mayCross: seed%5 == 4, refuseGroups: r.IntN(2) == 0, over: -1, turnDays: 5, vat: 6,
+		allowances: &modelMarket{
+			name: "allowance", exchange: "exchange", payee: "exchange", registry: "registry", leastBlock: 100_000,
+			hoursName: "hours.listed", hours: usualHours, awayName: "alert.away", away: 50,
+		},
+		ccer: &modelMarket{
+			name: "ccer", exchange: "ccer-exchange", payee: "ccer-exchange", registry: "ccer-registry",
+			hoursName: "hours.ccer", hours: usualHours, awayName: "alert.ccer.away", away: 50,
+		},
+		day: firstRandomDay, products: map[string]*modelProduct{}, group: map[string]string{}, allocated: map[string]tx.Tonnes{},
 		money: map[string]tx.Fen{}, references: map[tx.OrderName]*modelOrder{}, seen: seen,
+		restrictions: map[restricted]tx.Restriction{},
 	}
-	if seed%7 == 0 {
-		m.version = 2
-	}
+	m.version = cmp.Or(uint32(*randomVersion), map[uint64]uint32{0: 2, 2: 3, 5: 3}[seed%7], state.ProtocolVersion)
 	g := &game{m: m, r: r, traders: randomFirms, book: feedBook{}, leaning: map[[2]string]tx.Side{}, followers: map[string]*follower{}}
+	g.decided = newDecisions()
 	p := g.addProduct(cea, m.allowances)
 	p.base = tx.Fen(50 + r.IntN(12_000))
 	s := setup{version: m.version, day: m.day, closes: map[string]tx.Fen{cea: p.base}, traders: map[string]trader{}}
+	s.secondKeys = true
 	s.parameters = map[string]string{
 		"bidding.notice": "0", "bidding.fund": "0", "listed.passed": fmt.Sprint(m.passed),
 		"listed.crossing": map[bool]string{true: "stand", false: "refuse"}[m.mayCross],
@@ -151,7 +193,7 @@ func newGame(t *testing.T, seed uint64, seen map[string]int) *game {
 }
 
 func (g *game) addProduct(name string, market *modelMarket) *modelProduct {
-	p := &modelProduct{name: name, market: market, units: map[string]tx.Tonnes{}}
+	p := &modelProduct{name: name, market: market, units: map[string]tx.Tonnes{}, frozen: map[string]tx.Tonnes{}}
 	for _, id := range randomFirms {
 		p.units[id] = oneOf[tx.Tonnes](g, 0, 500, 300_000, 2_000_000, 2_000_000)
 	}
@@ -220,8 +262,11 @@ func (g *game) name() string {
 
 func (g *game) playDay() {
 	m := g.m
-	if m.version >= 3 && g.r.IntN(3) == 0 {
+	if m.version >= 3 && (g.r.IntN(3) == 0 || m.last != nil && m.ccer.rates == nil) {
 		g.changeTariff()
+	}
+	if m.version >= 3 {
+		g.changeVenues()
 	}
 	for _, batch := range g.batches {
 		for _, party := range g.traders {
@@ -230,58 +275,63 @@ func (g *game) playDay() {
 			}
 		}
 	}
-	g.moveTo(m.day.At(9*60 + 30))
-	m.open, m.minute = true, 9*60+30
+	g.openDay()
 	g.schedule()
-	var freeze *tx.Freeze
-	for m.minute < 15*60 {
+	for m.minute < m.closes() {
 		g.playBlock()
-		minute := min(15*60, m.minute+oneOf(g, 1, 30, 30, 60, 60))
-		if minute == 15*60 {
-			freeze = g.freezeSale()
+		for _, market := range m.markets() {
+			if market.overdue != nil && g.r.IntN(12) == 0 {
+				g.reconcileDay(market)
+			}
+		}
+		minute := min(m.closes(), m.minute+oneOf(g, 1, 30, 30, 60, 60))
+		if minute == m.closes() {
+			g.freezeSale()
 		}
 		m.advance(minute)
-		g.accept("timekeeper", &tx.SetClock{Time: m.day.At(tx.Minute(minute))})
+		g.accept("timekeeper", &tx.SetClock{Time: m.at(minute)})
 		g.drain()
 	}
+	g.checkDay()
 	trades := m.trades
 	g.compareSettlement(trades, m.settle())
 	g.compareStatements()
-	if freeze != nil {
-		g.accept("court", &tx.Unfreeze{Freeze: freeze.Document, Tonnes: freeze.Tonnes})
-		if m.products[freeze.Instrument].frozen = nil; freeze.Instrument == cea {
-			g.accept(freeze.Party, &tx.MoveHolding{Instrument: cea, Tonnes: freeze.Tonnes, To: tx.TradingAvailable})
-		}
+	if m.version >= 4 {
+		g.compareAlerts()
 	}
+	g.liftFreezes()
 	g.playBlock() // the model has no orders now, so this also shows that nothing stays locked
 	m.nextDay()
 }
 
-// freezeSale sometimes freezes sold units just before the close, so that trades fail. The seller first withdraws its
-// orders, because the model does not know what a freeze does to them.
-func (g *game) freezeSale() *tx.Freeze {
+// freezeSale sometimes freezes sold units just before the close. Under version 3 trades then fail, and the seller first
+// withdraws its orders, because the model does not know which purchases end.
+func (g *game) freezeSale() {
 	m := g.m
 	if m.version < 3 || len(m.trades) == 0 || slices.ContainsFunc(m.sessions, func(s *modelSession) bool { return !s.ended }) {
-		return nil
+		return
 	}
 	t := oneOf(g, m.trades...)
-	if t.seller == "ministry" || g.r.IntN(2) == 0 {
-		return nil
+	if i := slices.IndexFunc(m.trades, func(t modelTrade) bool { return t.of.isCCER() }); i >= 0 && g.r.IntN(4) == 0 {
+		t = m.trades[i]
 	}
-	m.withdrawAll(t.seller, nil)
-	g.accept(t.seller, &tx.WithdrawAllOrders{})
-	spared := tx.Tonnes(g.r.Int64N(int64(m.position(t.seller, t.of).lockedUnits)))
-	o := &tx.Freeze{Party: t.seller, Instrument: t.of.name, Tonnes: t.of.units[t.seller] - spared, Document: m.day.String()}
-	t.of.frozen = map[string]tx.Tonnes{o.Party: o.Tonnes}
-	g.accept("court", o)
-	return o
+	if t.seller == "ministry" || g.r.IntN(4) == 0 {
+		return
+	}
+	if m.version == 3 {
+		m.withdrawAll(t.seller, nil)
+		g.accept(t.seller, &tx.WithdrawAllOrders{})
+	}
+	reached := 1 + tx.Tonnes(g.r.Int64N(int64(m.position(t.seller, t.of).lockedUnits)))
+	o := &tx.Freeze{Party: t.seller, Instrument: t.of.name, Tonnes: m.free(t.seller, t.of) + reached, Document: m.day.String()}
+	g.expect(m.freeze(o).reason, "court", o)
 }
 
 // schedule sometimes puts a seller's session and an auction on the day.
 func (g *game) schedule() {
 	p := g.m.products[cea]
 	for _, seller := range []string{oneOf(g, randomFirms...), "ministry"} {
-		if g.r.IntN(2) == 0 {
+		if g.r.IntN(2) == 0 || g.m.allowances.overdue != nil || g.m.barred(seller, g.m.allowances) {
 			continue
 		}
 		s := &modelSession{name: fmt.Sprint(g.m.day.String(), seller), seller: seller, tonnes: tx.Tonnes(100_000 + g.r.IntN(9))}
@@ -310,15 +360,15 @@ func (g *game) schedule() {
 // playBlock plays some random operations in one block, and compares.
 func (g *game) playBlock() {
 	type move struct {
-		place   string
-		message any
-		want    answer
-		orders  []tx.ReceiptOrder
+		place, party string
+		message      any
+		want         answer
+		orders       []tx.ReceiptOrder
 	}
 	var raws [][]byte
 	var moves []move
 	m, most := g.m, 30+15*len(g.batches)
-	if !m.inHours(true) {
+	if !m.inHours(m.allowances, tx.Listed) && !m.inHours(m.ccer, tx.Listed) {
 		most = 2
 	}
 	for range 1 + g.r.IntN(most) {
@@ -328,18 +378,31 @@ func (g *game) playBlock() {
 			place = p.market.name
 		}
 		orders, trades := len(m.orders), len(m.trades)
+		m.signers = oneOf[keySet](g, 1, 1, 2, 2, 3)
 		party, message, a := g.next(p)
-		raws, moves = append(raws, g.sign(party, message)), append(moves, move{place, message, a, m.receiptOrders(orders, trades)})
+		if slices.Contains(g.traders, party) {
+			raws = append(raws, g.SignWith(party, []tx.Operation{driver.Operation(message)}, traderKeys(party, m.signers)))
+		} else {
+			raws = append(raws, g.sign(party, message))
+		}
+		moves = append(moves, move{place, party, message, a, m.receiptOrders(orders, trades)})
 	}
 	for i, r := range g.block(raws...) {
 		move := moves[i]
 		m.seen[fmt.Sprintf("%s %s:%s", move.place, reflect.TypeOf(move.message).Elem().Name(), r.Reason)]++
+		if r.Reason == tx.Accepted {
+			g.decided.enter(move.party, move.message)
+		}
+		if _, offer := move.message.(*tx.OfferBlock); offer && r.Reason == tx.OwnOrderCrossed {
+			r.Have = 0
+		}
 		sameOrders := slices.EqualFunc(r.Orders, move.orders, func(a, b tx.ReceiptOrder) bool { return a.Equal(&b) })
 		if got := (answer{r.Reason, r.Have, r.Want}); got != move.want || !sameOrders {
 			g.failf("%T %[1]v of %s: the ledger answers %s %v %v, the model %s %v %v",
 				move.message, r.Party, got.reason, got, r.Orders, move.want.reason, move.want, move.orders)
 		}
 	}
+	g.checkAuthorities()
 	g.compareBalances()
 	g.compareBooks()
 	g.compareStreams()

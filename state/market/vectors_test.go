@@ -53,7 +53,10 @@ func TestVectors(t *testing.T) {
 				if blockedInVersion2[c.Name] {
 					c.unblock()
 				}
-				c.play(t, state.ProtocolVersion)
+				c.play(t, 3)
+				for version := uint32(4); version <= state.ProtocolVersion && !c.expectsFailure(); version++ {
+					c.play(t, version)
+				}
 			}) {
 				failed++
 			}
@@ -63,6 +66,13 @@ func TestVectors(t *testing.T) {
 		t.Error("there are no cases")
 	}
 	t.Logf("vectors: %d cases, %d failed", cases, failed)
+}
+
+// expectsFailure reports whether a trade of the case fails to settle, which none does from version 4 on.
+func (c *vectorCase) expectsFailure() bool {
+	return slices.ContainsFunc(c.Steps, func(s vectorStep) bool {
+		return slices.ContainsFunc(s.Then.Due, func(h happening) bool { return len(h.Exceptions) > 0 })
+	})
 }
 
 // blockedInVersion2 are the cases that end with a refused taking, the withdrawal of a better order that the taker may
