@@ -10,13 +10,16 @@ import (
 
 // simBooks is the simulation's own account of the accepted operations. It calls no rule.
 type simBooks struct {
-	years       map[simFirmYear]*simYear
-	banned      map[string]bool
-	closedYears map[tx.Year]bool
-	editions    map[tx.Year]string      // the newest changes to the bundled edition
-	gains       map[simReport]tx.Tonnes // as the owner reported them; a loss is negative
-	rates       []tx.SetParameter       // of fees
-	paidOut     map[string]tx.Fen
+	years        map[simFirmYear]*simYear
+	banned       map[string]bool
+	closedYears  map[tx.Year]bool
+	editions     map[tx.Year]string      // the newest changes to the bundled edition
+	gains        map[simReport]tx.Tonnes // as the owner reported them; a loss is negative
+	rates        []tx.SetParameter       // of fees
+	paidOut      map[string]tx.Fen
+	orders       map[tx.OrderName]*simOrder
+	matchedUnder []uint32   // the protocol version of each trade
+	resumed      tx.Instant // the end of the last outage
 }
 
 type simReport struct {
@@ -50,6 +53,7 @@ func newSimBooks() simBooks {
 	return simBooks{
 		years: map[simFirmYear]*simYear{}, banned: map[string]bool{}, closedYears: map[tx.Year]bool{},
 		editions: map[tx.Year]string{}, gains: map[simReport]tx.Tonnes{}, paidOut: map[string]tx.Fen{},
+		orders: map[tx.OrderName]*simOrder{},
 	}
 }
 
@@ -71,6 +75,8 @@ var simFactors = map[string]float64{
 // enter books an operation.
 func (r *simRun) enter(e simEvent) {
 	r.enterCorrection(e)
+	r.enterDecision(e)
+	r.enterOrder(e)
 	b := &r.books
 	switch e.Name() {
 	case "SetEnrolment":

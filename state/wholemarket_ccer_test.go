@@ -34,8 +34,10 @@ func (w *simWorld) useCCER() {
 		w.send(w.firm(), "publish-project crediting-from=20240101 facility=%s%d body=%s methodology=%s",
 			simPick(w, "Site_", "site-0", "Site__第", "Ｓite_"), w.random.IntN(len(w.projects)+1), simPick(w, simBodies...), design)
 	case n < 3 && credited.Issued > 0:
-		if h := w.holding(credited.Owner, simListedBatch); w.ccerBookOpen() && h.RegistryAvailable > 0 {
-			w.orderCCER(*h, tx.Sell)
+		if w.ccerBookOpen() { // the owner gets a sell order, which must then end
+			w.send("ccer-registry", "by-law kind=succession from=%s to=%s of=%s t=100 doc=$", simSupplier, credited.Owner, simListedBatch)
+			w.send(credited.Owner, "withdraw-all-orders ; offer-block reference=$ day=%d of=%s side=sell t=100 price=%d",
+				w.head.Day, simListedBatch, w.basePrice(simListedBatch))
 		}
 		w.send("ccer-registry with=ministry", "order-compensation project=%d t=300 deadline=%d doc=$", credited.Number, w.head.Day)
 	case n < 4 && credited.Issued > 0 && w.chance(50):

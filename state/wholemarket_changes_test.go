@@ -123,18 +123,7 @@ func (w *simWorld) toRegistry(firm, code string, tonnes tx.Tonnes) {
 
 // accountChores undo what hinders a party, and finish prepared transactions.
 func (w *simWorld) accountChores() (all simChores) {
-	for _, b := range w.boards {
-		if b.Suspended {
-			all.add("exchange", "suspension of "+b.Instrument, func() {
-				w.send("exchange", "suspend of=%s suspended=no doc=$", b.Instrument)
-			})
-		}
-	}
-	for _, p := range w.parties {
-		if p.Restriction != tx.Unrestricted && p.ClosedHeight == 0 {
-			all.add(p.Id, "restriction", func() { w.send("registry", "restrict party=%s restriction=none doc=$", p.Id) })
-		}
-	}
+	all = w.venueChores()
 	for _, f := range simFilter(w.freezes, func(f *tx.FreezeRecord) bool { return f.Tonnes > 0 }) {
 		all.add(f.Party, "freeze "+f.Document, func() {
 			if w.chance(20) {

@@ -33,6 +33,21 @@ func (w *simWorld) correctCompliance() {
 	}
 }
 
+// correctClosedYear finishes the first year's obligations and closes it, which chance seldom does. It then corrects
+// one result upwards and one downwards.
+func (w *simWorld) correctClosedYear() {
+	for range 3 {
+		for _, chore := range w.complianceChores() {
+			chore.do()
+		}
+	}
+	w.send("registry", "close-year year=2024")
+	for _, tonnes := range []tx.Tonnes{1_200_000, 200} {
+		k := simFirmYear{w.firm(), 2024}
+		w.send(w.province(k.firm)+" with=verifier", "correct-emissions %s t=%d table=sha:r doc=$ reason=slip", k, tonnes)
+	}
+}
+
 // enterCorrection books the operations of this file.
 func (r *simRun) enterCorrection(e simEvent) {
 	switch b := &r.books; e.Name() {

@@ -36,6 +36,9 @@ func (r *simRun) noteCoverage() {
 	}
 	r.noteCorrections(note)
 	r.noteExchange(note)
+	r.noteFinal(note)
+	r.noteVenues(note)
+	r.noteOrders(note)
 	before := &r.previous
 	note("activation with open orders", r.head.ProtocolVersion > r.blockVersion && len(r.orders) > 0)
 	for _, e := range r.events {

@@ -16,10 +16,8 @@ func simIsCCER(code string) bool { return !slices.Contains(simInstruments, code)
 
 // simMarketOf returns the name of an instrument's market, and its exchange.
 func simMarketOf(code string) (name, exchange string) {
-	if simIsCCER(code) {
-		return "ccer", "ccer-exchange"
-	}
-	return "allowance", "exchange"
+	v := simVenueOf(code)
+	return v.name, v.exchange
 }
 
 func (s *simSnapshot) basePrice(code string) tx.Fen {

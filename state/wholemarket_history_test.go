@@ -29,6 +29,8 @@ const (
 	simDays     = 12 // trading days of a history
 	// Trading runs from simOpen to simClose, and all sessions have the same slot.
 	simOpen, simSlot, simSlotEnd, simClose tx.Minute = 13 * 60, 13*60 + 30, 14 * 60, 15 * 60
+	// simLatest is the end of the longest hours.
+	simLatest tx.Minute = 16 * 60
 )
 
 // simWorld generates the steps of a run.
@@ -51,7 +53,7 @@ func simPick[T any](w *simWorld, all ...T) (one T) {
 
 func (w *simWorld) chance(percent int) bool { return !w.careful && w.random.IntN(100) < percent }
 
-// generate plays a seed's history. Every third seed begins on version 2, and activates one version a day.
+// generate plays a seed's history. Every third seed begins on version 2, and activates the later ones in turn.
 // Every fourth has a wall clock, because only that knows outages. It needs a block for every ten minutes, so it does
 // the business of all years within a month.
 func (r *simRun) generate(seed uint64) {
@@ -77,34 +79,77 @@ func (r *simRun) generate(seed uint64) {
 		w.steps[i].setup = true
 	}
 	w.careful = false
+	crowded := -1
+	if seed%4 == 1 && version >= simFinalVersion {
+		crowded = 1 + w.random.IntN(simDays/2)
+	}
 	for i, day := range days[:simDays] {
 		w.nextDay = days[i+1]
+		// Version 3 lasts three days, so that the CCER book trades under it.
+		activates := i == activation && version < r.version
 		w.prepareExchange(day)
-		w.openDay(day, w.chance(25) || i == activation && seed%2 == 1)
-		w.useExchange(4)
-		w.act(16)
-		w.moveClock(day, simSlot, w.chance(15))
-		w.useExchange(4)
-		w.act(16)
-		w.moveClock(day, simSlotEnd, w.chance(30))
-		w.act(4)
-		for range 3 {
-			w.correctCompliance()
+		w.prepareVenues(day)
+		if i == crowded {
+			w.setParameters(day, "bidding.fund=0")
 		}
-		w.correctReporting()
-		if activation >= 0 && i >= activation && w.head.ProtocolVersion < r.version {
-			w.send("ministry", "version n=%d known=n1:%[1]d from=%d", w.head.ProtocolVersion+1, day.Next())
-		}
-		if i == activation && w.outside { // only an outside exchange can leave orders open until midnight
-			w.moveClock(day.Next(), 1, true)
-			w.act(8)
+		w.openDay(day, i != crowded && w.chance(25) || activates && seed%2 == 1)
+		w.playHours(day, i == crowded)
+		if activates {
+			version, activation = version+1, activation+3
+			w.activate(day, version)
+		} else {
+			w.afterHours(day)
 		}
 		w.closeDay()
+		if i == simDays-3 && seed%3 == 2 {
+			w.correctClosedYear()
+		}
 		if i > 1 && w.chance(30) {
 			w.leave()
 		}
 	}
 	w.dateGovernors()
+}
+
+// playHours plays a day from its opening until after the slot of its sessions.
+func (w *simWorld) playHours(day tx.Day, crowded bool) {
+	phase := func() {
+		w.useExchange(4)
+		w.act(16)
+		for range 2 {
+			w.govern()
+			w.useOrders()
+		}
+	}
+	if w.head.OpenDay == 0 { // both markets are late
+		w.reconcileSome(50)
+	}
+	phase()
+	w.reconcileSome(40)
+	w.moveClock(day, simSlot, w.chance(15))
+	phase()
+	if crowded {
+		w.crowd(day)
+	}
+	w.moveClock(day, simSlotEnd, w.chance(30))
+	w.act(4)
+	for range 3 {
+		w.correctCompliance()
+	}
+	w.correctReporting()
+}
+
+// activate lets a protocol version begin at midnight. Only an outside exchange can leave its day open until then.
+func (w *simWorld) activate(day tx.Day, next uint32) {
+	w.send("ministry", "version n=%d known=n1:%[1]d from=%d", next, day.Next())
+	if !w.outside {
+		return
+	}
+	if next == simFinalVersion {
+		w.spoilSales()
+	}
+	w.moveClock(day.Next(), 1, true)
+	w.act(8)
 }
 
 func simBusinessDay(from tx.Day, gap int) tx.Day {

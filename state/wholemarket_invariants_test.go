@@ -14,21 +14,32 @@ import (
 
 var simInvariants = []struct {
 	name  string
+	since uint32 // the first protocol version under which it holds
 	check func(*simRun)
 }{
-	{"cover", (*simRun).checkCover},
-	{"streams", (*simRun).checkStreams},
-	{"sums", (*simRun).checkSums},
-	{"once", (*simRun).checkCountedOnce},
-	{"stale", (*simRun).checkNothingStale},
-	{"reads", (*simRun).checkReadGrounds},
-	{"work", (*simRun).checkWork},
-	{"preview", (*simRun).checkPreview},
+	{"cover", simSoundVersion, (*simRun).checkCover},
+	{"streams", simSoundVersion, (*simRun).checkStreams},
+	{"sums", simSoundVersion, (*simRun).checkSums},
+	{"once", simSoundVersion, (*simRun).checkCountedOnce},
+	{"stale", simSoundVersion, (*simRun).checkNothingStale},
+	{"reads", simSoundVersion, (*simRun).checkReadGrounds},
+	{"work", simSoundVersion, (*simRun).checkWork},
+	{"preview", simSoundVersion, (*simRun).checkPreview},
+	{"final", simFinalVersion, (*simRun).checkFinal},
+	{"authority", simFinalVersion, (*simRun).checkAuthority},
+	{"orders", simFinalVersion, (*simRun).checkOrders},
 }
 
 // checkPreview compares a transaction's booking with what its first signer was shown.
 func (r *simRun) checkPreview() {
 	if r.predicted == nil {
+		return
+	}
+	// Each signature costs work, so the first signer sees a job begin a step later than it does.
+	if p := r.predicted; r.busy && !r.previous.busy && p.first != p.whole && r.receipt.Reason == tx.Accepted {
+		if !p.first.Checked || p.first.Rejection != nil {
+			r.failf("the first signer reads %s, but the transaction is accepted", verdictOf(p.first.Rejection))
+		}
 		return
 	}
 	if difference := r.predicted.compare(r.script.ledger, &r.receipt); difference != "" {
@@ -43,7 +54,7 @@ func (s *simSnapshot) whyBarred(party, code string, side tx.Side) string {
 	switch p := s.party(party); {
 	case p.ClosedHeight != 0:
 		return "is closed"
-	case p.Restriction != tx.Unrestricted:
+	case p.RestrictionAt(simVenueOf(code).role) != tx.Unrestricted:
 		return "is restricted"
 	case side == tx.Sell && simIsCCER(code) && slices.ContainsFunc(s.standings, compensates):
 		return "owes compensation"
@@ -91,7 +102,7 @@ func (r *simRun) checkCover() {
 				o := simFind(r.orders, func(o *tx.OrderRecord) bool { return o.Number == p.Order })
 				open += o.Quantity - o.Filled
 			}
-			if open != level.Tonnes {
+			if open > level.Tonnes || open < level.Tonnes && level.Orders <= tx.MaxPicks {
 				r.failf("the board of %s shows %d t at %d, and its orders have %d t", b.Instrument, level.Tonnes, level.Price, open)
 			}
 		}

@@ -132,6 +132,80 @@ func TestWholeMarketCatchesFaults(t *testing.T) {
 	}
 }
 
+const (
+	simOpenDay = `
+		ministry a: parameter name=engine.day value=ledger from=20260105 ; parameter name=engine.listed value=ledger from=20260105
+		ministry b: parameter name=engine.ccer value=ledger from=20260105
+		registry c with=hubei: issue to=e0 of=CEA24 t=100 doc=d
+		e0 d: move of=CEA24 t=100 to=trading
+		bank e: deposit to=e1 fen=9000000
+		ccer-registry f: reduction batch=listed project=sun to=e0 t=100 doc=d
+		ccer-exchange g: set-ccer-price of=listed price=8000 doc=d
+		timekeeper h: clock day=20260106 minute=600`
+	simSale = `
+		e0 i: place-order reference=s day=20260106 of=%s side=sell t=100 price=8500
+		e1 j: take-best reference=b day=20260106 of=%[1]s side=buy t=100 price=8500
+		court k: freeze party=e0 of=%[1]s t=1 doc=d
+		timekeeper l: clock day=20260106 minute=900`
+)
+
+// The checks of version 4 find the faults of version 3. The same steps pass on the newest version.
+func TestWholeMarketCatchesFaultsOfVersion3(t *testing.T) {
+	longtest.Sequential(t)
+	for _, c := range []struct{ check, want, steps string }{
+		{"final", "100 t of CEA24 by e0 to e1 did not settle", fmt.Sprintf(simSale, "CEA24")},
+		{"final", "100 t of listed by e0 to e1 did not settle", fmt.Sprintf(simSale, "listed")},
+		{"authority", "the registry has set RESTRICTION_TRADING on e0", `
+			registry i: restrict party=e0 restriction=trading doc=d
+			exchange j: restrict party=e0 restriction=none doc=d`},
+		{"authority", "the exchange has set RESTRICTION_TRADING on e0", `
+			exchange i: restrict party=e0 restriction=trading doc=d
+			registry j: restrict party=e0 restriction=none doc=d`},
+		{"authority", "ended an order in the other market", `
+			e0 i: place-order reference=s day=20260106 of=listed side=sell t=100 price=8500
+			exchange j: restrict party=e0 restriction=trading doc=d`},
+		{"authority", "the ccer market has the extension 16:00", `
+			exchange i: extend-hours day=20260106 until=960 doc=d`},
+		{"authority", "the ccer market has the hours 09:00-16:00", `
+			exchange i: parameter name=hours.listed value=09:00-16:00 from=20260107
+			timekeeper j: clock day=20260107`},
+		{"authority", "during a suspension", `
+			ccer-exchange i: suspend of=listed suspended doc=d
+			ccer-exchange j with=e0,e1: record-ccer-trade of=listed seller=e0 buyer=e1 t=1 price=8000 method=listed`},
+		{"orders", "the orders b and s of e0 cross", `
+			bank i: deposit to=e0 fen=9000
+			e0 j: place-order reference=s day=20260106 of=CEA24 side=sell t=1 price=8500
+			e0 k: place-order reference=b day=20260106 of=CEA24 side=buy t=1 price=8600`},
+	} {
+		t.Run(c.check+" "+c.want, func(t *testing.T) {
+			play := func(version uint32) *simFailure {
+				return runSimulation(t, simOptions{version: version, only: c.check}, func(r *simRun) {
+					r.play(simStep{command: fmt.Sprintf("found version=%d start=20260105 carry hours", version)})
+					r.replay(simSteps(simOpenDay + c.steps))
+				}).failure
+			}
+			if failure := play(state.ProtocolVersion); failure != nil {
+				t.Errorf("on the newest version: %s", failure)
+			}
+			if failure := play(3); failure == nil || failure.check != c.check || !strings.Contains(failure.text, c.want) {
+				t.Errorf("on version 3: %v", failure)
+			}
+		})
+	}
+}
+
+// The generated histories find those faults too.
+func TestWholeMarketFailsOnVersion3(t *testing.T) {
+	longtest.Slow(t)
+	longtest.Sequential(t)
+	for _, check := range []string{"final", "authority"} {
+		failure := runSimulation(t, simOptions{version: 3, only: check}, func(r *simRun) { r.generate(1) }).failure
+		if failure == nil || failure.check != check {
+			t.Errorf("%s: %v", check, failure)
+		}
+	}
+}
+
 // A generated history that fails on version 2 shrinks to a short file, which TestRules would play to the same hash.
 func TestWholeMarketPrintsRuleScript(t *testing.T) {
 	longtest.Slow(t)

@@ -44,11 +44,13 @@ type simRun struct {
 	simSnapshot // after the newest block
 	previous    simSnapshot
 	books       simBooks
+	authorities simAuthorities
 	streams     simStreams
 	script      *script
 	steps       []simStep
 	generated   int            // steps before the closing driver began
 	receipt     tx.Receipt     // the newest
+	refused     *tx.Operation  // of the newest block, or nil
 	predicted   *prediction    // of the newest block's transaction
 	reads       map[string]int // bytes by key, of the running block
 	keys        [256][]string  // of the snapshot's lists, by range
@@ -61,6 +63,7 @@ type simRun struct {
 // runSimulation calls drive with a new run, and returns the run when drive ends or a check fails.
 func runSimulation(t *testing.T, o simOptions, drive func(*simRun)) (r *simRun) {
 	r = &simRun{simOptions: o, script: newScript(t), books: newSimBooks(), reached: map[string]int{}}
+	r.authorities = newSimAuthorities()
 	r.streams = simStreams{read: map[string]uint64{}, open: map[tx.OrderName]tx.Tonnes{}}
 	defer func() {
 		switch p := recover().(type) {
@@ -103,6 +106,9 @@ func (r *simRun) play(step simStep) bool {
 		s.must(block.Unmarshal(s.editionBlock(d)))
 		r.apply(&block)
 	case "idle", "catch-up":
+		if d.Cmd == "catch-up" && s.stamp(d) > r.head.Time+120_000 {
+			r.books.resumed = s.stamp(d)
+		}
 		for end := s.stamp(d); r.head.Time < end; r.apply(&block) {
 			if block.Stamp = end; d.Cmd == "idle" {
 				block.Stamp = min(end, r.head.Time+120_000)
@@ -126,7 +132,7 @@ func (r *simRun) apply(block *tx.Block) {
 	if s.index++; block.Stamp == 0 { // as the script counts
 		s.index++
 	}
-	r.reads, r.previous, r.predicted = map[string]int{}, r.simSnapshot, nil
+	r.reads, r.previous, r.predicted, r.refused = map[string]int{}, r.simSnapshot, nil, nil
 	if len(block.Transactions) == 1 && block.Stamp == 0 && r.selects("preview") {
 		r.predicted = s.predict(s.ledger, block.Transactions[0], 0)
 	}
@@ -143,12 +149,13 @@ func (r *simRun) apply(block *tx.Block) {
 	if r.tamper != nil {
 		r.tamper(&r.simSnapshot)
 	}
+	r.enterBlock()
 	for _, e := range r.events {
 		r.enter(e)
 	}
 	r.noteCoverage()
 	for _, invariant := range simInvariants {
-		if r.checking = invariant.name; r.blockVersion >= min(r.version, simSoundVersion) && r.selects(invariant.name) {
+		if r.checking = invariant.name; r.blockVersion >= min(r.version, invariant.since) && r.selects(invariant.name) {
 			invariant.check(r)
 		}
 	}
@@ -159,28 +166,36 @@ func (o simOptions) selects(check string) bool { return o.only == "" || o.only =
 // simEvent is an operation that took effect.
 type simEvent struct {
 	sender string
+	// keys signed its transaction; nil if it was prepared.
+	keys []tx.PublicKey
 	*tx.Operation
 }
 
 // eventsOf lists a block's accepted operations, including prepared ones that it carried out.
 func (r *simRun) eventsOf(block *tx.Block, applied *state.Applied) (events []simEvent) {
-	add := func(sender string, operations []tx.Operation) {
+	add := func(sender string, keys []tx.PublicKey, operations []tx.Operation) {
 		for i := range operations {
-			events = append(events, simEvent{sender, &operations[i]})
+			events = append(events, simEvent{sender, keys, &operations[i]})
 		}
 	}
 	for i, raw := range block.Transactions {
-		body := simMust(tx.Decode(raw)).Body
+		decoded := simMust(tx.Decode(raw))
+		var keys []tx.PublicKey
+		for _, signature := range decoded.Transaction.Signatures {
+			keys = append(keys, signature.Key)
+		}
+		body := decoded.Body
 		if r.receipt = applied.Receipts[i]; r.receipt.Reason == tx.Accepted {
-			add(body.Party, body.Operations)
+			add(body.Party, keys, body.Operations)
 		} else {
-			r.reached[body.Operations[r.receipt.Operation].Name()+" "+r.receipt.Reason.String()]++
+			r.refused = &body.Operations[r.receipt.Operation]
+			r.reached[r.refused.Name()+" "+r.receipt.Reason.String()]++
 		}
 	}
 	for _, p := range r.prepared {
 		same := func(q *tx.Prepared) bool { return slices.Equal(p.Id, q.Id) }
 		if p.State == tx.PreparedCarriedOut && simFind(r.previous.prepared, same).State != p.State {
-			add(p.Party, p.Operations)
+			add(p.Party, nil, p.Operations)
 		}
 	}
 	return events

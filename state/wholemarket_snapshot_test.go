@@ -27,12 +27,14 @@ type simSnapshot struct {
 	events       []simEvent
 	orderEvents  []tx.OrderEvent // of the block
 	work         simWork
+	controls     map[*simVenue]simControls // nil unless the block may have changed them
 
 	parties      []tx.Party
 	prepared     []tx.Prepared
 	holdings     []tx.Holding
 	money        []tx.Money
 	freezes      []tx.FreezeRecord
+	shortfalls   []tx.FreezeShortfall
 	pledges      []tx.PledgeRecord
 	orders       []tx.OrderRecord // the open ones
 	boards       []tx.Board
@@ -162,6 +164,9 @@ func (r *simRun) observeGenesis() {
 	for _, p := range r.script.f.Parties {
 		written = append(written, string(rule.KeyOf1(nil, rule.RangeOf[tx.Party](), p.Id)))
 	}
+	for _, o := range r.script.f.Parameters {
+		r.authorities.set("exchange", o)
+	}
 	r.observe(written)
 }
 
@@ -176,6 +181,7 @@ func (r *simRun) observe(written simWrites) {
 		updateRecords(r, x, written, &r.parties)
 		updateRecords(r, x, written, &r.prepared)
 		updateRecords(r, x, written, &r.freezes)
+		updateRecords(r, x, written, &r.shortfalls)
 		updateRecords(r, x, written, &r.pledges)
 		updateRecords(r, x, written, &r.trades)
 		updateRecords(r, x, written, &r.sessions)
@@ -214,6 +220,9 @@ func (r *simRun) observe(written simWrites) {
 				board, _, err := v.Board(code)
 				r.boards = append(r.boards, simMust(board, err))
 			}
+		}
+		if r.controls = nil; newPhase || head.Time != r.previous.head.Time || written.in(simControlRanges...) != nil {
+			r.observeControls(v)
 		}
 		r.observeStatus(x, written.in(simStatusRanges...), newPhase)
 		if r.breaks = nil; newPhase {

@@ -6,6 +6,7 @@ package state_test
 //	history                                          the calendar, the setup and the mix of actions
 //	trading, compliance, emission, ccer, changes     the actions and the open business of each area
 //	exchange, fees, streams                          the CCER book; the checks of fees and of order events
+//	final, authority, venues, orders                 the actions and checks of version 4
 //	run, snapshot, books, invariants                 playing a step, and the checks after each block
 //	lapse                                            dated keys of the governing parties, and their end
 //	finish, shrink                                   the closing driver; reducing a failed history
@@ -23,15 +24,15 @@ import (
 
 const simDefaultSeeds = 9
 
-// simSoundVersion is the first protocol version under which every invariant holds.
+// simSoundVersion is the first protocol version under which the invariants hold, except those of simFinalVersion.
 const simSoundVersion = 3
 
 var (
 	simSeeds     = flag.Uint64("seeds", simDefaultSeeds, "number of histories of TestWholeMarket")
 	simFirstSeed = flag.Uint64("first-seed", 1, "seed of its first history")
-	simProtocol  = flag.Uint("protocol", uint(state.ProtocolVersion), "its protocol version; version 2 has known faults")
+	simProtocol  = flag.Uint("protocol", uint(state.ProtocolVersion), "its protocol version; earlier versions have known faults")
 	simOnly      = flag.String("only", "",
-		"its only check: cover, streams, sums, once, stale, reads, work, preview or dead-end")
+		"its only check: cover, streams, sums, once, stale, reads, work, preview, final, authority, orders or dead-end")
 	simReplays = flag.Int("shrink", 400, "most replays for shrinking its first failed history; 0 prints no script")
 )
 
@@ -72,7 +73,8 @@ func TestWholeMarket(t *testing.T) {
 	}
 	t.Log(simCoverageReport(reached))
 	// A few seeds of the user's choice may miss a rare state.
-	if !t.Failed() && options.version > 2 && options.only == "" && (passed >= 50 || *simFirstSeed == 1 && passed >= simDefaultSeeds) {
+	enough := passed >= 50 || *simFirstSeed == 1 && passed >= simDefaultSeeds
+	if !t.Failed() && options.version == state.ProtocolVersion && options.only == "" && enough {
 		checkSimCoverage(t, reached)
 	}
 }

@@ -13,6 +13,7 @@ func (w *simWorld) openDay(day tx.Day, outside bool) {
 	engine := "ledger"
 	if w.outside = outside; outside {
 		engine = "exchange"
+		w.reconcile(simVenues[0])
 	}
 	w.setParameters(day, "engine.day="+engine, "engine.listed="+engine, "engine.block="+engine, "engine.bidding="+engine)
 	if !outside && w.chance(70) {
@@ -39,26 +40,7 @@ func (w *simWorld) closeDay() {
 	for i := 0; w.busy && i < 10; i++ {
 		w.play(simStep{command: "block"})
 	}
-	if w.unreconciled().Day == 0 {
-		return
-	}
-	w.sendComposed("exchange", func(r *simRun) string {
-		s := r.unreconciled()
-		text := fmt.Sprintf("totals day=%d trades=%d t=%d fen=%d", s.Day, s.Trades, s.Tonnes, s.Amount)
-		separator := " tradable="
-		for _, total := range s.Tradable {
-			text, separator = fmt.Sprintf("%s%s%s:%d", text, separator, total.Instrument, total.Tonnes), ","
-		}
-		return text
-	})
-	w.sendComposed("bank", func(r *simRun) string {
-		return fmt.Sprintf("totals day=%d money=%d", r.unreconciled().Day, r.unreconciled().Money)
-	})
-	w.sendComposed("registry", func(r *simRun) string { return fmt.Sprintf("reconcile day=%d", r.unreconciled().Day) })
-}
-
-func (s *simSnapshot) unreconciled() *tx.DaySettlement {
-	return simFind(s.settlements, func(d *tx.DaySettlement) bool { return !d.Reconciled })
+	w.reconcileSome(25)
 }
 
 func (s *simSnapshot) board(code string) *tx.Board {
@@ -111,7 +93,8 @@ func (w *simWorld) trade() {
 		_, exchange := simMarketOf(o.Instrument)
 		w.propose(exchange, "remove-order party=%s reference=%s doc=$", o.Party, o.Reference)
 	case n < 85:
-		w.send("exchange", "suspend of=%s suspended doc=$", simPick(w, w.orders...).Instrument)
+		code := simPick(w, w.orders...).Instrument
+		w.send(simVenueOf(code).exchange, "suspend of=%s suspended doc=$", code)
 	case n < 88:
 		firm := w.firm()
 		w.propose("bank", "withdraw from=%s fen=%d", firm, w.moneyOf(firm).Amount-w.moneyOf(firm).Locked)
@@ -145,11 +128,11 @@ func (w *simWorld) order(o tx.OrderRecord) *tx.OrderRecord {
 		w.send("exchange", "order name=%s/$ key=%s %s limit=%d kind=%s session=%s",
 			o.Party, simPick(w, w.keysOf(o.Party)...), terms, o.LimitPrice, simMethods[o.Kind], o.Session)
 	case o.Kind == tx.Listed:
-		w.send(o.Party, "place-order reference=$ %s price=%d", terms, o.LimitPrice)
+		w.send(w.orderSender(o.Party), "place-order reference=$ %s price=%d%s", terms, o.LimitPrice, w.lapseTerm())
 	case o.Kind == tx.BlockTrade:
-		w.send(o.Party, "offer-block reference=$ %s price=%d to=%s", terms, o.LimitPrice, o.To)
+		w.send(w.orderSender(o.Party), "offer-block reference=$ %s price=%d to=%s%s", terms, o.LimitPrice, o.To, w.lapseTerm())
 	default:
-		w.send(o.Party, "bid reference=$ session=%s price=%d t=%d", o.Session, o.LimitPrice, o.Quantity)
+		w.send(w.orderSender(o.Party), "bid reference=$ session=%s price=%d t=%d", o.Session, o.LimitPrice, o.Quantity)
 	}
 	return w.orderNamed(w.receipt.Reference)
 }
@@ -271,8 +254,10 @@ func (w *simWorld) marketChores() (all simChores) {
 			all.add(t.Sell.Party, "unsettled sale", nil)
 		}
 	}
-	if w.unreconciled().Day != 0 {
-		all.add("registry", "reconciliation", nil)
+	for _, v := range simVenues {
+		if len(w.unreconciled(v)) > 0 {
+			all.add(v.registry, "reconciliation", nil)
+		}
 	}
 	return all
 }
