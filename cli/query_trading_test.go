@@ -118,7 +118,7 @@ func TestOrderEventsAndFees(t *testing.T) {
 func TestFailedTradeIsShown(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	m := newMarket(t)
+	m := newMarketOn(t, 3) // the last version on which a trade can fail
 	m.does("entity-1", "order place CEA23 sell 10 --price 80.00")
 	m.does("entity-2", "order take CEA23 buy 10 --up-to 80.00")
 	m.does("court", "freeze F-1 --holder entity-1 --instrument CEA23 --tonnes 500,000")

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/supplement"
@@ -25,7 +26,7 @@ func (v *View) WithOrigins(party string) (ids []string, err error) {
 func (v *View) Predecessors(party string) (ids []string, err error) {
 	defer rule.Recover(&err)
 	var heirOf []string
-	prefix := rule.KeyOf2(nil, merger.RangeSuccession, party, "")
+	prefix := rule.KeyOf2(nil, asset.RangeSuccession, party, "")
 	for predecessor, tonnes := range v.unfiltered().each(prefix, &err) {
 		if rule.Number(tonnes) > 0 {
 			heirOf = append(heirOf, string(predecessor))

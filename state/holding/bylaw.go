@@ -7,7 +7,6 @@ import (
 	"carbonledger/state/compliance"
 	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -46,7 +45,7 @@ const rangeByLaw byte = 0x2c
 
 var bylawRecords = []rule.Record{
 	{Range: rangeByLaw, Name: "transfer by law", Key: "bytes", Numbers: "tonnes"}, // transaction id, from 0 to 0 instrument → what is not corrected
-	{Range: merger.RangeSuccession, Name: "units taken over by succession", Key: "party predecessor", Numbers: "tonnes"},
+	{Range: asset.RangeSuccession, Name: "units taken over by succession", Key: "party predecessor", Numbers: "tonnes"},
 }
 
 // recordSuccession counts a transfer towards the heir's right to read. Any correction in the other direction counts
@@ -54,9 +53,9 @@ var bylawRecords = []rule.Record{
 func recordSuccession(x *rule.Tx, o *tx.TransferByLaw) {
 	switch o.Kind {
 	case tx.Succession:
-		book.Add(x, x.At(rule.KeyOf2(x.Key(), merger.RangeSuccession, o.To, o.From)), int64(o.Tonnes))
+		book.Add(x, x.At(rule.KeyOf2(x.Key(), asset.RangeSuccession, o.To, o.From)), int64(o.Tonnes))
 	case tx.Correction:
-		if c := x.At(rule.KeyOf2(x.Key(), merger.RangeSuccession, o.From, o.To)); c.Exists() {
+		if c := x.At(rule.KeyOf2(x.Key(), asset.RangeSuccession, o.From, o.To)); c.Exists() {
 			x.SetNumber(c, max(0, c.Number()-int64(o.Tonnes)))
 		}
 	}

@@ -10,6 +10,9 @@ import (
 // Since is the first protocol version in which orders, freezes and pledges reach CCER.
 const Since = 3
 
+// RangeSuccession has the units that went from a party to its heir by a transfer by law, from protocol version 4 on.
+const RangeSuccession byte = 0xdf
+
 // Holders and HoldersSince are the roles of a holder's operation that serves allowances and CCER.
 var (
 	Holders      = []tx.Role{tx.KeyEmittingEntity, tx.OtherInstitution, tx.CCERParticipant}

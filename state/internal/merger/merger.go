@@ -20,9 +20,6 @@ const (
 	rangeSearch     byte = 0x96
 )
 
-// RangeSuccession has the units that went from a party to its heir by a transfer by law, from protocol version 4 on.
-const RangeSuccession byte = 0xdf
-
 // Records are written from protocol version 3 on.
 var Records = []rule.Record{
 	{Range: rangeOrigins, Name: "origins of a successor", Key: "entity", Value: "ids, separated by spaces"},
