@@ -44,6 +44,10 @@ var phrases = map[string]string{
 	"the first units or money":     "首笔配额或资金到账",
 	"the registry to reconcile it": "注册登记机构日终对账",
 	"the exchange":                 "交易机构", "the bank": "结算银行", "the exchange and the bank": "交易机构和结算银行",
+
+	"the CCER registry to reconcile it": "自愿减排注册登记机构日终对账",
+	"the CCER exchange":                 "自愿减排交易机构",
+	"the CCER exchange and the bank":    "自愿减排交易机构和结算银行",
 }
 
 // patterns translate a whole subject, with its groups translated in turn. The first match counts.

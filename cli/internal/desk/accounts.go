@@ -65,7 +65,9 @@ func (v *visit) accountState(p *tx.Party) page.Cell {
 	case p.ClosedHeight != 0:
 		return v.stateTag(term.AccountClosed, "")
 	case p.Restriction != tx.Unrestricted:
-		return v.stateTag(p.Restriction, page.Bad)
+		c := v.category(v.restrictionNames(p)...)
+		c.Tag = new(page.Bad)
+		return c
 	}
 	return v.stateTag(term.AccountOpen, page.Good)
 }

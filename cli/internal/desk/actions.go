@@ -19,12 +19,17 @@ var keyOperations = map[string]string{
 // omitted are the fields of shared operations that are another role's.
 var omitted = map[tx.Role][]string{
 	tx.Exchange:       {"StateTotals.Money"},
+	tx.CCERExchange:   {"StateTotals.Money", "StateTotals.Tradable"},
 	tx.SettlementBank: {"StateTotals.Trades", "StateTotals.Tonnes", "StateTotals.Amount", "StateTotals.Tradable"},
 }
 
 // registryFields are the fields of shared operations that only the registry may set.
 var registryFields = strings.Fields(`ChangeAccount.Name ChangeAccount.Region ChangeAccount.USCC ChangeAccount.Sector
 	ChangeAccount.MoreSectors OpenAccount.Sector OpenAccount.MoreSectors`)
+
+// version4Fields are left out of the forms of a network on an earlier protocol version.
+var version4Fields = strings.Fields(`OpenAccount.Document OpenAccount.Files LapsesAt
+	WithdrawAllOrders.Instrument WithdrawAllOrders.Key WithdrawAllOrders.Bids`)
 
 // implied are the operations that the desk itself adds to what needs them.
 var implied = []string{"Prepare", "SummarizeMonth", "VerifyFacility"}
@@ -70,8 +75,8 @@ func (v *visit) operationForm() *form.Operation {
 	if !v.is(tx.Registry) {
 		f.Omit = slices.Concat(f.Omit, registryFields)
 	}
-	if v.head.ProtocolVersion < proofSince {
-		f.Omit = slices.Concat(f.Omit, []string{"OpenAccount.Document", "OpenAccount.Files"})
+	if v.head.ProtocolVersion < 4 {
+		f.Omit = slices.Concat(f.Omit, version4Fields)
 	}
 	return f
 }

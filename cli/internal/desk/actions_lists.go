@@ -84,6 +84,8 @@ func (v *visit) accountFits(message, field string, p *tx.Party) bool {
 	switch own := p.Id == v.self.Id; {
 	case message == "ChangeAccount" && !v.is(tx.Registry):
 		return own
+	case message == "RestrictAccount" && v.is(tx.Exchange) && v.head.ProtocolVersion >= venuesSince:
+		roles = traders
 	case own && slices.Contains(counterpartyFields, message+"."+field), field == "City" && p.Region != v.self.Id:
 		return false
 	}
@@ -102,6 +104,7 @@ func generalLists() map[string]func(*visit) []page.Option {
 		"CloseEnforcement.Decision": formPenalties, "CutAllocation.Decision": formPenalties,
 		"SetPolicy.Operation": formOperations, "PublishNotice.Replaces": formNotices,
 		"SetGroup.Group": formGroups, "RecordDrill.Site": formSites, "OpenAccount.Role": formRoles,
+		"RestrictAccount.Restriction": formRestrictions, "WithdrawAllOrders.Key": formOrderKeys,
 	}
 }
 
@@ -114,17 +117,25 @@ func formYears(first tx.Year) func(*visit) []page.Option {
 	}
 }
 
-func formKeys(v *visit) (all []page.Option) {
+func formKeys(v *visit) []page.Option { return v.keyOptions(false) }
+
+// formOrderKeys includes revoked keys, whose orders stay open.
+func formOrderKeys(v *visit) []page.Option { return v.keyOptions(true) }
+
+func (v *visit) keyOptions(revokedToo bool) (all []page.Option) {
 	if len(v.self.Keys) == 0 { // the desk's key lacks the right to view them
 		v.failures++
 	}
 	for _, k := range v.self.Keys {
-		if k.RevokedHeight != 0 {
+		if k.RevokedHeight != 0 && !revokedToo {
 			continue
 		}
 		label := v.holderOf(&k)
 		if k.Person != k.Key.String() { // one person may have several
 			label += v.T(" · 校验码%.9s", " · check code %.9s", checkcode.OfKey(k.Key))
+		}
+		if k.RevokedHeight != 0 {
+			label += v.T("（已撤销）", " (revoked)")
 		}
 		all = append(all, page.Option{Value: k.Key.String(), Label: label})
 	}

@@ -27,6 +27,7 @@ func (v *visit) ownScreen(operation string) (path string, ok bool) {
 // alsoForCCER are the operations whose instrument can be a batch of CCER, from protocol version 3 on.
 var alsoForCCER = []string{
 	"PlaceOrder", "TakeOrders", "TakeBest", "OfferBlock", "AcceptBlock", "SuspendTrading", "Freeze", "Pledge", "TransferByLaw",
+	"WithdrawAllOrders",
 }
 
 // instrumentChoices lists the vintages and batches that the desk's role can name in an operation.

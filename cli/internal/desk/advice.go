@@ -121,10 +121,7 @@ func (v *visit) advise(a *agenda, p *position, href string) {
 }
 
 func (v *visit) addPurchase(a *agenda, buy page.Link, why string, due tx.Day) {
-	means := v.T("可用资金%v。", "You have %v to spend.", spendable(v.ownMoney()))
-	if v.self.Restriction >= tx.NoTrading {
-		means = v.Show(restrictedAdvice)
-	}
+	means := cmp.Or(v.restrictedAdvice(allowanceVenue), v.T("可用资金%v。", "You have %v to spend.", spendable(v.ownMoney())))
 	a.todo = append(a.todo, v.task(buy.Text, buy.Href, v.joinSentences(why, means), due))
 }
 

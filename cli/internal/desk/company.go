@@ -202,7 +202,8 @@ func (v *visit) companyActions(a *tx.Party, year tx.Year) (links []page.Link) {
 	}
 	for _, group := range accountActions {
 		for _, operation := range group.operations {
-			if v.mayAsk(operation) && (group.roles == nil && opener || slices.Contains(group.roles, a.Role)) {
+			fits := operation != "RestrictAccount" || v.accountFits(operation, group.field, a)
+			if v.mayAsk(operation) && fits && (group.roles == nil && opener || slices.Contains(group.roles, a.Role)) {
 				links = append(links, v.actionLink(operation, group.field, a.Id, "Year", year))
 			}
 		}

@@ -86,6 +86,9 @@ func freezeEntries(v *visit, s entryScope) (all []bookedEntry) {
 		for _, l := range f.Lifts {
 			e.state, e.history = v.T("部分解除", "Partly lifted"), append(e.history, v.T("%v：解除%v", "%v: %v lifted", l.Day, l.Tonnes))
 		}
+		if f.sold > 0 {
+			e.facts = page.Facts{{Label: v.T("已卖出未冻结", "Already sold, not frozen"), Value: v.Show(f.sold)}}
+		}
 		if f.Tonnes == 0 {
 			e.state = v.T("已结束", "Ended")
 		}
@@ -93,8 +96,8 @@ func freezeEntries(v *visit, s entryScope) (all []bookedEntry) {
 			o := &tx.Freeze{Party: s.holder(f.Party), Instrument: f.Instrument}
 			document := page.Field{Name: "Document", Label: v.T("追加冻结的文号", "Document of a further freeze"), Optional: true}
 			return entryForm{message: o, ask: "Tonnes", freeze: f.Document, wording: []page.Field{v.rightTonnesField(), document},
-				effect: v.T("多冻结的部分将解除；不足的部分凭新文号另行冻结。已终止的申报和交收失败的成交不会恢复。",
-					"An excess is lifted, and a lack is frozen under a new document. Ended orders and failed trades are not restored."),
+				effect: v.T("多冻结的部分将解除；不足的部分凭新文号另行冻结。已终止的申报不会恢复。",
+					"An excess is lifted, and a lack is frozen under a new document. Ended orders are not restored."),
 				finish: func() []any {
 					if checkRightValue(v, "Tonnes", o.Tonnes, f.Tonnes); o.Tonnes <= f.Tonnes {
 						return []any{&tx.Unfreeze{Freeze: f.Document, Tonnes: f.Tonnes - o.Tonnes}}

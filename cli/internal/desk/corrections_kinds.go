@@ -51,7 +51,7 @@ func entryKinds() []entryKind {
 			mistakes:   text("以本单位为质权人的质押有误。", "A wrong pledge in your favour."),
 			operations: []string{"ReleasePledge"}, about: holders, list: pledgeEntries},
 		{name: "totals", title: text("日终对账单", "Daily totals"), value: text("与账本比较", "Compared with the ledger"),
-			mistakes:   text("最近一个交易日的报送数有误。", "A wrong figure for the last trading day."),
+			mistakes:   text("尚未对账的交易日的报送数有误。", "A wrong figure for a day that is not yet reconciled."),
 			operations: []string{"StateTotals"}, list: totalsEntries},
 		{name: "instruments", title: text("品种", "Instruments"), value: text("首个交易日", "First trading day"),
 			mistakes:   text("新品种的价格或首个交易日有误。", "A wrong price or first day of a new vintage."),

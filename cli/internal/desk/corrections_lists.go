@@ -57,7 +57,7 @@ func (v *visit) fitsChosenAccount(field, id string) bool {
 
 // entryLists are the choices of the fields that name an earlier entry.
 func entryLists() map[string]func(*visit) []page.Option {
-	freezes := func(offered func(tx.FreezeRecord) bool) func(*visit) []page.Option {
+	freezes := func(offered func(freeze) bool) func(*visit) []page.Option {
 		return entryOptions(func(v *visit, offer entryOffer) {
 			for _, f := range v.freezes() {
 				if offered(f) {
@@ -66,10 +66,10 @@ func entryLists() map[string]func(*visit) []page.Option {
 			}
 		})
 	}
-	inForce := freezes(func(f tx.FreezeRecord) bool { return f.Tonnes > 0 })
+	inForce := freezes(func(f freeze) bool { return f.Tonnes > 0 })
 	return map[string]func(*visit) []page.Option{
 		"Unfreeze.Freeze": inForce, "TransferByLaw.Freeze": inForce,
-		"ApplyCarryOver.Freeze": freezes(func(f tx.FreezeRecord) bool { return len(f.Lifts) > 0 }),
+		"ApplyCarryOver.Freeze": freezes(func(f freeze) bool { return len(f.Lifts) > 0 }),
 		"ReleasePledge.Registration": entryOptions(func(v *visit, offer entryOffer) {
 			for _, p := range v.pledges() {
 				if !p.Released && p.Pledgor != v.self.Id {

@@ -124,19 +124,31 @@ func (v *visit) paymentForm(p *bookedPayment) entryForm {
 		}}
 }
 
-// ownTotals returns the statement of the desk's role for a day, or nil.
-func (v *visit) ownTotals(s *tx.DaySettlement) *tx.StateTotals {
-	return map[tx.Role]*tx.StateTotals{tx.Exchange: s.GetExchange(), tx.SettlementBank: s.GetBank()}[v.self.Role]
+// ownTotals returns the statement of the desk's role for a day, or nil, and whether it is reconciled.
+func (v *visit) ownTotals(d *marketDay) (stated *tx.StateTotals, final bool) {
+	switch v.self.Role {
+	case tx.SettlementBank:
+		return d.Bank, d.bankFinal
+	case d.venue.exchange:
+		return d.Exchange, d.Reconciled
+	}
+	return nil, false
 }
 
-func totalsEntries(v *visit, _ entryScope) []bookedEntry {
-	last := v.lastSettlement()
-	if v.ownTotals(last) == nil {
-		return nil
+func totalsEntries(v *visit, _ entryScope) (all []bookedEntry) {
+	for _, d := range slices.CompactFunc(v.marketDays(), func(a, b marketDay) bool { return a.Day == b.Day }) {
+		if stated, _ := v.ownTotals(&d); stated != nil {
+			all = append(all, v.totalsEntry(&d))
+		}
 	}
-	e := bookedEntry{key: last.Day.String(), what: v.T("%v的对账单", "Statement for %v", last.Day), value: v.T("一致", "Agrees"),
-		form: func() entryForm { return v.totalsForm(last) }}
-	for _, t := range v.statedTotals(last) {
+	return all
+}
+
+func (v *visit) totalsEntry(d *marketDay) bookedEntry {
+	stated, final := v.ownTotals(d)
+	e := bookedEntry{key: d.Day.String(), what: v.T("%v的对账单", "Statement for %v", d.Day), value: v.T("一致", "Agrees"),
+		form: func() entryForm { return v.totalsForm(d, stated) }}
+	for _, t := range v.statedTotals(d) {
 		if !v.is(t.by) {
 			continue
 		}
@@ -146,14 +158,14 @@ func totalsEntries(v *visit, _ entryScope) []bookedEntry {
 		}
 		e.facts = append(e.facts, fact)
 	}
-	if last.Reconciled {
+	if final {
 		e.obstacle = v.T("该日已完成对账，对账单不能再更正。", "The day is reconciled, so its statement is final.")
 	}
-	return []bookedEntry{e}
+	return e
 }
 
-func (v *visit) totalsForm(day *tx.DaySettlement) entryForm {
-	stated, o := v.ownTotals(day), &tx.StateTotals{Day: day.Day}
+func (v *visit) totalsForm(day *marketDay, stated *tx.StateTotals) entryForm {
+	o := &tx.StateTotals{Day: day.Day}
 	f := entryForm{message: o, effect: v.T("请按本机构的账簿填写。新的对账单取代原对账单，之后由注册登记机构重新对账。",
 		"Enter the figures of your own books. They replace the statement, and the registry then reconciles the day again.")}
 	add := func(field page.Field, value any) {

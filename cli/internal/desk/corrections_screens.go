@@ -11,7 +11,8 @@ import (
 )
 
 // correctors correct other parties' entries, or supervise that. A holder's corrections are under its account.
-var correctors = with(supervisors, tx.SettlementBank, tx.Exchange, tx.Court, tx.VerificationBody, tx.CCERRegistry)
+var correctors = with(supervisors, tx.SettlementBank, tx.Exchange, tx.Court, tx.VerificationBody,
+	tx.CCERRegistry, tx.CCERExchange)
 
 func correctionScreens() []*screen {
 	return append([]*screen{

@@ -147,9 +147,9 @@ func (l *lookup) application(applicant, number string) *tx.Application {
 	return nil
 }
 
-func (l *lookup) freeze(document string) tx.FreezeRecord {
-	all := remembered(l, "", func() ([]tx.FreezeRecord, error) { return l.v.freezes(), nil })
-	return find(all, func(f tx.FreezeRecord) bool { return f.Document == document })
+func (l *lookup) freeze(document string) freeze {
+	all := remembered(l, "", func() ([]freeze, error) { return l.v.freezes(), nil })
+	return find(all, func(f freeze) bool { return f.Document == document })
 }
 
 func (l *lookup) pledge(registration string) tx.PledgeRecord {

@@ -31,6 +31,7 @@ func marketScreens() []*screen {
 		marketAction("AcceptBlock", arrangeBulkAcceptance, submitBulkAcceptance),
 		marketAction("RemoveOrder", arrangeOrderRemoval, submitOrderRemoval),
 		marketAction("RecordTrade", arrangeTradeRecord, submitTradeRecord),
+		marketAction("WithdrawAllOrders", arrangeWithdrawal, submitAction),
 		marketAction("SuspendTrading", arrangeSuspension, submitAction),
 	}
 }
@@ -114,7 +115,7 @@ func (v *visit) outsideNote(ccer bool, kind tx.TradeKind) *page.Message {
 
 func (t *ticket) figures() page.Figures {
 	v, b := t.v, &t.board
-	state := v.marketState(t.parameters, b, "listed")
+	state := v.marketState(t.parameters, t.listing, b, tx.Listed)
 	last := page.Figure{Label: v.T("前收盘", "Previous close"), Value: v.Show(b.PreviousClose)}
 	if t.listing.ccer {
 		last.Label = v.T("基准价", "Base price")
@@ -154,12 +155,12 @@ func (v *visit) orderForm(t *ticket) *page.Form {
 			"After buying or selling a product, you can do the opposite %v trading days later.", t.parameters["ccer.turn.days"])
 	}
 	return &page.Form{Title: v.T("申报", "Your order"), Action: v.link("market", "instrument", listing.Instrument),
-		Buttons: v.continueButton(), Below: []page.Block{t.total()}, Fields: []page.Field{
+		Buttons: v.continueButton(), Below: []page.Block{t.total()}, Fields: append([]page.Field{
 			{Name: "side", Control: page.Radios,
 				Label: v.T("买入或卖出%v", "Buy or sell %v", listing.name(v)), Options: []page.Option{
 					{Value: "buy", Label: v.T("买入", "Buy")}, {Value: "sell", Label: v.T("卖出", "Sell")},
 				}},
 			quantity,
 			price,
-		}}
+		}, v.lapseFields()...)}
 }

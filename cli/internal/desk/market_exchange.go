@@ -48,8 +48,8 @@ func (v *visit) supervisedOrdersTable(title page.Text, instrument string, kinds 
 		if removable {
 			remove = page.Link{Text: v.T("撤销", "Remove"), Href: v.action("RemoveOrder", "Party", o.Party, "Reference", o.Reference)}
 		}
-		t.Row(v.companyCell(o.Party), v.offerCell(index, v.Label(o.Side), o.Instrument, o.Number, method), o.LimitPrice,
-			o.Quantity-o.Filled, o.Filled, v.marketClock(o.Time), remove)
+		name := v.withLapse(v.offerCell(index, v.Label(o.Side), o.Instrument, o.Number, method), &o)
+		t.Row(v.companyCell(o.Party), name, o.LimitPrice, o.Quantity-o.Filled, o.Filled, v.marketClock(o.Time), remove)
 	}
 	live, trader := &page.Live{ID: "orders", Blocks: []page.Block{t}}, v.in.Values.Get("trader")
 	if trader != "" {
@@ -117,6 +117,8 @@ func (v *visit) marketAlerts(title page.Text, day tx.Day) *page.Table {
 		}
 		if a.Trade != 0 {
 			measured.Note = v.T("第%v笔成交，买方列在前", "Trade %v; the buyer is named first", a.Trade)
+		} else if len(a.Parties) > 1 {
+			measured.Note = v.T("账本外撮合的成交，买方列在前", "Matched outside the ledger; the buyer is named first")
 		}
 		t.Row(v.category(a.Kind), companies, l.name(v), measured)
 	}

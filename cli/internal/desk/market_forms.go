@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -156,6 +157,52 @@ func submitTradeRecord(v *visit) {
 	if v.readTraderOrder("Sell-"); !v.in.Failed() {
 		submitAction(v)
 	}
+}
+
+// selectionSince is the first protocol version in which a withdrawal can be limited, and an order can lapse at a time.
+const selectionSince = 4
+
+func arrangeWithdrawal(v *visit, p *page.Page, f *page.Form) {
+	for _, field := range f.Fields {
+		if field.Control == page.Select {
+			field.Options[0].Label = v.T("全部", "All")
+		}
+	}
+	p.Lead = v.T("不选品种和密钥时，撤销全部申报、大宗报价和竞价出价。"+
+		"选择其一后，竞价出价仅在勾选时撤销。",
+		"Without a vintage or a key, this withdraws all orders, block offers and bids. With either, bids stay unless you tick the box.")
+	if v.head.ProtocolVersion < selectionSince {
+		p.Lead = v.T("撤销全部申报、大宗报价和竞价出价。按品种或密钥撤单需要协议版本4。",
+			"This withdraws all orders, block offers and bids. Limiting it to a vintage or a key needs protocol version 4.")
+	}
+}
+
+// lapseFields ask for the time of day at which an order lapses, if the network's orders can have one.
+func (v *visit) lapseFields() []page.Field {
+	if v.head.ProtocolVersion < selectionSince {
+		return nil
+	}
+	f := form.Field[tx.Minute](v.Language, "lapses", v.T("失效时间", "Lapses at"))
+	f.Hint = v.T("今日的北京时间，如14:30。不填则在收市时失效。",
+		"Beijing time today, such as 14:30. Without it, the order lapses at the close.")
+	f.Optional, f.Folded = true, true
+	return []page.Field{f}
+}
+
+// readLapse returns the time that lapseFields ask for, or 0.
+func (v *visit) readLapse() tx.Instant {
+	if strings.TrimSpace(v.in.Values.Get("lapses")) == "" {
+		return 0
+	}
+	return v.head.Day.At(form.Get[tx.Minute](v.in, "lapses"))
+}
+
+// withLapse adds to an order's name when it lapses, if that is not the close.
+func (v *visit) withLapse(name page.Cell, o *tx.OrderRecord) page.Cell {
+	if o.LapsesAt != 0 && o.LapsesAt.Day() == o.Day {
+		name.Links = append(name.Links, page.Link{Text: v.T("%v失效", "Lapses at %v", v.marketClock(o.LapsesAt))})
+	}
+	return name
 }
 
 // arrangeSuspension titles the form by the decision that its link has made, if any.

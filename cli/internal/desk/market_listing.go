@@ -31,6 +31,13 @@ func (l marketListing) parameter(allowance, ccer string) string {
 	return allowance
 }
 
+func (l marketListing) venue() venue {
+	if l.ccer {
+		return ccerVenue
+	}
+	return allowanceVenue
+}
+
 // tradeMethods are the names of the trade methods in parameters.
 var tradeMethods = map[tx.TradeKind]string{tx.Listed: "listed", tx.BlockTrade: "block", tx.Bidding: "bidding"}
 

@@ -39,7 +39,7 @@ func (v *visit) backToOffers() page.Link {
 }
 
 func arrangeBulkOffer(v *visit, p *page.Page, f *page.Form) {
-	f.Back, f.Fields = v.backToOffers(), withoutMarketFields(f.Fields, "Answers")
+	f.Back, f.Fields = v.backToOffers(), append(withoutMarketFields(f.Fields, "Answers", "LapsesAt"), v.lapseFields()...)
 	if v.in.Values.Get("Answers") != "" {
 		o := v.namedOffer("Answers")
 		if p.Title = v.T("还价", "Make a counter-offer"); o.Order == 0 {
@@ -106,6 +106,7 @@ func submitBulkOffer(v *visit) {
 	}
 	op := f.Read(v.in)
 	o := op.GetOfferBlock()
+	o.LapsesAt = cmp.Or(v.readLapse(), o.LapsesAt)
 	l := v.newMarketIndex().get(o.Instrument)
 	v.propose(append(v.bulkMove(l, o.Side, o.Tonnes, v.namedOffer("Answers").Answers), o)...)
 }

@@ -45,7 +45,8 @@ func (v *visit) addBulkOffers(a *agenda) {
 		if o.Addressed {
 			side := map[tx.Side]string{tx.Sell: v.T("卖出", "sell you"), tx.Buy: v.T("买入", "buy")}[o.Side]
 			a.todo = append(a.todo, v.task(v.T("%v发来的大宗协议报价", "Block offer from %v", v.name(o.Party)), v.acceptance(&o),
-				v.T("对方拟%v%v%v，每吨%v。不接受则收市时失效。", "It offers to %v %v of %v at %v a tonne. Unless you accept, this ends at the close.",
+				v.T("对方拟%v%v%v，每吨%v。最迟在收市时失效。",
+					"It offers to %v %v of %v at %v a tonne. It lapses at the close at the latest.",
 					side, o.Tonnes, o.Instrument, o.Price), v.head.OpenDay))
 		}
 	}
@@ -59,7 +60,7 @@ func (v *visit) bulkListings(parameters map[string]string) []marketListing {
 }
 
 func (v *visit) bulkState(parameters map[string]string, l marketListing) marketState {
-	return v.marketState(parameters, new(v.board(l.Instrument)), l.parameter("block", "listed"))
+	return v.marketState(parameters, l, new(v.board(l.Instrument)), tx.BlockTrade)
 }
 
 // bulkParty names who made an offer, if the ledger discloses it.
@@ -92,7 +93,8 @@ func showBulkOffers(v *visit) *page.Page {
 		return p
 	}
 	index, own := &marketIndex{all: listings}, v.openOrders()
-	p.Add(page.Paragraph(v.T("报价只能整笔接受，收市时失效。", "An offer is accepted whole or not at all, and ends at the close.")),
+	p.Add(page.Paragraph(v.T("报价只能整笔接受，最迟在收市时失效。",
+		"An offer is accepted whole or not at all, and lapses by the close.")),
 		page.Buttons{{Text: v.T("发出报价", "Make an offer"), Href: v.action("OfferBlock"), Primary: true}},
 		&page.Live{ID: "offers", Blocks: []page.Block{v.offersTable(parameters, index, own)}},
 		&page.Live{ID: "own", Blocks: []page.Block{v.ownOffersTable(index, own)}},
@@ -140,8 +142,8 @@ func (v *visit) ownOffersTable(index *marketIndex, own []tx.OrderRecord) *page.T
 	t := v.table(text("我的报价", "Your offers"), text("报价|价格（元）|数量（吨）|金额（元）|办理", "Offer|Price (yuan)|Tonnes|Amount (yuan)|Action"))
 	for _, o := range own {
 		if o.Kind == tx.BlockTrade && o.Direct {
-			t.Row(v.offerCell(index, v.Label(o.Side), o.Instrument, o.Number, v.bulkAudience(o.Answers, o.To)), o.LimitPrice, o.Quantity,
-				o.LimitPrice*tx.Fen(o.Quantity), v.orderWithdrawal(&o))
+			name := v.offerCell(index, v.Label(o.Side), o.Instrument, o.Number, v.bulkAudience(o.Answers, o.To))
+			t.Row(v.withLapse(name, &o), o.LimitPrice, o.Quantity, o.LimitPrice*tx.Fen(o.Quantity), v.orderWithdrawal(&o))
 		}
 	}
 	return t

@@ -24,6 +24,8 @@ type ticket struct {
 	board      tx.Board
 	want       tx.TakeBest
 	turns      marketTurns
+	// lapses is when the part that is placed lapses; 0 for the close.
+	lapses tx.Instant
 
 	held tx.Holding
 	// own has the references of the party's open orders, by number.
@@ -58,6 +60,7 @@ func submitOrder(v *visit) {
 	}
 	t := v.newTicket(parameters, listing)
 	t.want.Tonnes, t.want.Price = form.Get[tx.Tonnes](v.in, "tonnes"), form.Get[tx.Fen](v.in, "price")
+	t.lapses = v.readLapse()
 	if t.checkEntry(); t.failed() {
 		return
 	}
@@ -162,7 +165,7 @@ func (t *ticket) plan() (operations []tx.Operation) {
 		add(&tx.TakeOrders{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Picks: r.Picks, Partial: t.later})
 	}
 	if place > 0 {
-		add(&tx.PlaceOrder{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: o.Price, Tonnes: place})
+		add(&tx.PlaceOrder{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: o.Price, Tonnes: place, LapsesAt: t.lapses})
 	}
 	return operations
 }
@@ -261,6 +264,11 @@ func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 		t.offerAffordable()
 	case no.Reason == tx.InsufficientHolding:
 		v.failOrderField("tonnes", v.saleLimit(t.held))
+	case no.Reason == tx.LapseTimePassed:
+		v.failRefused("lapses", no)
+	case no.Reason == tx.OwnOrderCrossed:
+		v.failRefused("price", no)
+		t.offer(0, v.withdrawalLink(no.Subject))
 	case no.Reason == tx.OrderTooSmall:
 		v.failRefused("tonnes", no)
 		t.offer(t.reach().Tonnes)
@@ -276,7 +284,7 @@ func (t *ticket) offer(tonnes tx.Tonnes, links ...page.Link) {
 	if tonnes > 0 && t.want.Side != tx.SideUnspecified {
 		links = append(links, page.Link{Text: v.T("改为%v%v", "%v %v instead", v.Label(t.want.Side), tonnes),
 			Href: v.link("market", "instrument", t.want.Instrument, "side", v.in.Values.Get("side"), "tonnes", int64(tonnes),
-				"price", v.in.Values.Get("price"))})
+				"price", v.in.Values.Get("price"), "lapses", v.in.Values.Get("lapses"))})
 	}
 	if len(links) > 0 {
 		v.report = append(v.report, &page.Message{Title: v.T("可以这样办理", "What you can do"), Links: links})
@@ -292,7 +300,7 @@ func (t *ticket) bulkLinks() []page.Link {
 	return []page.Link{{Text: v.T("发出%v的大宗协议报价（%v）",
 		"Make a block offer for %v (%v)", o.Tonnes, t.parameters["hours.block"]),
 		Href: v.action("OfferBlock", "Day", o.Day, "Instrument", o.Instrument, "Side", int(o.Side), "Tonnes", int64(o.Tonnes),
-			"Price", cmp.Or(o.Price, t.board.LastPrice, t.board.PreviousClose))}}
+			"Price", cmp.Or(o.Price, t.board.LastPrice, t.board.PreviousClose), "lapses", v.in.Values.Get("lapses"))}}
 }
 
 // prefill completes an order that a link has begun. It limits the quantity, and proposes the tightest limit that trades it.

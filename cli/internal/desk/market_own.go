@@ -85,7 +85,7 @@ func (v *visit) ownTrading(open []tx.OrderRecord) []page.Block {
 		if o.Kind == tx.Bidding {
 			name.Href = v.link("bidding/session/" + url.PathEscape(o.Session))
 		}
-		t.Row(name, o.LimitPrice, o.Quantity-o.Filled, o.Filled, v.orderWithdrawal(&o))
+		t.Row(v.withLapse(name, &o), o.LimitPrice, o.Quantity-o.Filled, o.Filled, v.orderWithdrawal(&o))
 	}
 	// These blocks come and go in a part of their own, so that a refresh keeps what is typed into the lists' search fields.
 	occasional := &page.Live{ID: "removed"}

@@ -10,9 +10,6 @@ import (
 	"carbonledger/tx"
 )
 
-var restrictedAdvice = text("本单位账户已被限制交易，请向注册登记机构了解如何解除。",
-	"Your account is restricted from trading. Ask the registry how to have that lifted.")
-
 var suspendedAdvice = text("恢复时间请见交易机构的公告。", "See the exchange's notices for when trading resumes.")
 
 // marketState says whether the own party can trade now, and otherwise when.
@@ -26,24 +23,38 @@ func (s marketState) refusal(v *visit) string {
 	return v.T("现在不能申报（%v）。%v", "You cannot order now (%v). %v", strings.ToLower(s.name), s.note)
 }
 
-// marketState is the state of one instrument for a trade method, "listed" or "block", at the ledger's time.
-func (v *visit) marketState(parameters map[string]string, board *tx.Board, method string) marketState {
+// hoursOf names the hours of a trade method, and those of all methods of its market.
+func (v *visit) hoursOf(l marketListing, kind tx.TradeKind) (method string, all []string) {
+	if l.ccer && v.head.ProtocolVersion >= venuesSince {
+		return "ccer", []string{"ccer"}
+	}
+	return l.parameter(tradeMethods[kind], "listed"), []string{"listed", "block", "bidding"}
+}
+
+// marketState is the state of one instrument for a trade method, at the ledger's time.
+func (v *visit) marketState(parameters map[string]string, l marketListing, board *tx.Board, kind tx.TradeKind) marketState {
+	today, status := v.head.Day, v.anyBook(l.venue()).Venue
+	unreconciled := status.GetUnreconciledDay()
 	stopped := func(zh, en, note string) marketState {
 		return marketState{name: v.T(zh, en), note: note, tone: page.Bad}
 	}
 	waiting := func(zh, en string, day tx.Day, from int) marketState {
 		when := v.Show(day) + " "
-		if day == v.head.Day {
+		if day == today {
 			when = v.T("今日", "today ")
 		}
-		return marketState{name: v.T(zh, en), note: v.T("%v%v开市。", "Opens %vat %v.", when, tx.Minute(from)), tone: page.Waiting}
+		note := v.T("%v%v开市。", "Opens %vat %v.", when, tx.Minute(from))
+		if unreconciled != 0 && unreconciled < today {
+			note = v.T("最早于%v%v开市。%v", "Opens %vat %v at the earliest. %v", when, tx.Minute(from), v.awaitedTotals(status))
+		}
+		return marketState{name: v.T(zh, en), note: note, tone: page.Waiting}
 	}
-	open := marketState{open: true, name: v.T("开市", "Open"), note: parameters["hours."+method], tone: page.Good}
-	hours, known := rule.ParseHours(open.note)
-	today := v.head.Day
-	switch {
-	case v.self.Restriction >= tx.NoTrading:
-		return stopped("账户受限", "Restricted", v.Show(restrictedAdvice))
+	method, methods := v.hoursOf(l, kind)
+	open := marketState{open: true, name: v.T("开市", "Open"), note: v.hoursNote(parameters["hours."+method], status), tone: page.Good}
+	hours, known := rule.ParseHours(parameters["hours."+method])
+	switch restricted := v.restrictedAdvice(l.venue()); {
+	case restricted != "":
+		return stopped("账户受限", "Restricted", restricted)
 	case board.Suspended:
 		return stopped("暂停交易", "Suspended", v.Show(suspendedAdvice))
 	case board.Instrument != "" && board.PreviousClose == 0:
@@ -59,6 +70,8 @@ func (v *visit) marketState(parameters map[string]string, board *tx.Board, metho
 		case v.reached(period.To):
 		case !v.reached(period.From) && i == 0:
 			return waiting("尚未开市", "Not open yet", today, period.From)
+		case unreconciled != 0:
+			return stopped("延迟开市", "Opening delayed", v.awaitedTotals(status))
 		case board.Day != today:
 			return stopped("延迟开市", "Opening delayed", v.T("上一交易日完成对账后方可开市，请向交易机构了解。",
 				"A day opens only once the one before is reconciled. Ask the exchange."))
@@ -68,13 +81,20 @@ func (v *visit) marketState(parameters map[string]string, board *tx.Board, metho
 			return open
 		}
 	}
-	// The ledger's clock closes a day when the hours of all methods are over, unless the day is extended.
-	if board.Day == today && !slices.ContainsFunc([]string{"listed", "block", "bidding"}, func(method string) bool {
+	// An extension begins when the hours of all methods are over. Before venuesSince, only an extended day is still open then.
+	if board.Day == today && unreconciled == 0 && !slices.ContainsFunc(methods, func(method string) bool {
 		hours, known := rule.ParseHours(parameters["hours."+method])
 		return known && !v.reached(hours[len(hours)-1].To)
 	}) {
-		open.note = v.T("今日延长交易时间", "Today's hours are extended")
-		return open
+		if status == nil {
+			open.note = v.T("今日延长交易时间", "Today's hours are extended")
+		}
+		if status == nil || !v.reached(int(status.ExtendedUntil)) {
+			return open
+		}
+	}
+	if until := status.GetExtendedUntil(); board.Day == today && unreconciled == 0 && !v.reached(int(until)) {
+		return marketState{name: v.T("盘间休市", "Break"), note: open.note, tone: page.Waiting}
 	}
 	return waiting("已收市", "Closed", v.firstBusinessDay(today.Next()), hours[0].From)
 }

@@ -15,13 +15,9 @@ const wholeMarket = ""
 
 // suspensions returns what is suspended in the own party's market.
 func (v *visit) suspensions() (instruments []string) {
-	market := "allowance"
-	if v.is(tx.CCERExchange) {
-		market = "ccer"
-	}
 	for _, b := range list(v, func(cursor string) ([]tx.BookStatus, api.Page, error) {
 		out, err := marketdata.NewTradingClient(v.desk.client.Conn()).ListBooks(v.ctx,
-			&marketdata.ListBooksRequest{Market: market, Cursor: cursor})
+			&marketdata.ListBooksRequest{Market: venueOf(v.self.Role).id, Cursor: cursor})
 		return out.GetBooks(), out.GetPage(), err
 	}) {
 		if b.MarketSuspended && len(instruments) == 0 {

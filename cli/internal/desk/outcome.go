@@ -192,8 +192,8 @@ func (o *achievement) orders(d *draft.Draft, done []tx.Operation) {
 	if open > 0 {
 		o.call("申报已登记", "Order placed")
 		o.result("%v已申报，尚未成交。", "%v placed, and not yet traded.", open)
-		o.step("未成交部分的资金或%v已锁定，直至成交、撤单或收市。",
-			"The order's money or %v are locked until it trades, you withdraw it, or the day closes.", units)
+		o.step("未成交部分的资金或%v已锁定，直至成交、撤单或失效（最迟在收市时）。",
+			"The order's money or %v are locked until it trades, you withdraw it, or it lapses, at the close at the latest.", units)
 	}
 	if dropped > 0 {
 		o.result("%v未成交，也不再挂单。", "%v did not trade, and no order is open for them.", dropped)
@@ -224,6 +224,13 @@ func (o *achievement) business(op *tx.Operation) {
 		o.result("%v：自%v起为%v。", "%v: from %v on, %v.", r.Parameter(m.Name), m.From, r.ParameterValue(m.Name, m.Value))
 	case *tx.Reconcile:
 		o.reconciled(m.Day)
+	case *tx.Freeze:
+		if f := o.freeze(m.Document); f.sold > 0 {
+			o.call("未足额冻结", "Not frozen in full")
+			o.results = append(o.results, v.shortfallText(m.Tonnes, f.sold))
+		} else if f.Document == "" {
+			o.unread()
+		}
 	case *tx.ConcludeBidding:
 		if s := o.session(m.Session); s.Session == "" {
 			o.unread()
@@ -264,15 +271,15 @@ func (o *achievement) applied(number string) {
 }
 
 func (o *achievement) reconciled(day tx.Day) {
-	switch s := o.settlement(day); {
+	switch s := venueOf(o.record(o.party).Role).partOf(o.settlement(day)); {
 	case s.Day == 0:
 		o.unread()
 	case s.Reconciled:
-		o.result("%v对账一致，下一交易日可以开市。", "The statements for %v agree, so the next day can open.", day)
+		o.result("%v%v对账一致。", "The statements for %v agree in the %v.", day, s.venue.name)
 	default:
 		o.result("%v对账不一致，差异%v项。", "The statements for %v do not agree. Differences: %v.", day, len(s.Breaks))
-		o.step("请交易机构或结算银行更正对账单，然后重新对账。",
-			"Have the exchange or the bank correct its statement, and reconcile again.")
+		o.step("请%v或结算银行更正对账单，然后重新对账。",
+			"Have the %v or the bank correct its statement, and reconcile again.", o.v.Term(s.venue.exchange))
 	}
 }
 
@@ -298,8 +305,8 @@ var usualSteps = []struct {
 	{"IssueAllowances IssueTable", "allocation", page.Text{}},
 	{"OpenDay Reconcile SuspendTrading ExtendHours", "day", page.Text{}},
 	{"CloseDay", "day", text("由交易机构和结算银行报送日终对账单。", "The exchange and the bank state the day's totals.")},
-	{"StateTotals", "day", text("两份对账单齐备后，由注册登记机构对账。",
-		"With both statements, the registry reconciles the day.")},
+	{"StateTotals", "day", text("两份对账单齐备后，由该市场的注册登记机构对账。",
+		"With both statements, the market's registry reconciles the day.")},
 	{"SetEdition BringForward", "review", text("全部分页登记后才会生效。", "It takes effect when all its pages are booked.")},
 	{"AnswerFinding", "", text("由主管部门审阅答复并关闭问题。", "The reviewer reads the answer and closes the finding.")},
 	{"CloseFinding", "findings", page.Text{}},

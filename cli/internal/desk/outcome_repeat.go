@@ -41,7 +41,7 @@ func (o *achievement) repetition(d *draft.Draft, done []tx.Operation) *page.Mess
 func (o *achievement) ordersOpen(done []tx.Operation) (open, known bool) {
 	known = true
 	open = slices.ContainsFunc(done, func(op tx.Operation) bool {
-		in := marketdata.ListOpenOrdersRequest{Party: o.party, Limit: 1}
+		in := marketdata.ListOpenOrdersRequest{Party: o.party, Instrument: op.GetWithdrawAllOrders().GetInstrument(), Limit: 1}
 		if removal := op.GetRemoveAllOrders(); removal != nil {
 			in.Party = removal.Party
 		} else if op.GetWithdrawAllOrders() == nil {

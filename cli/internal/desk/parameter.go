@@ -17,7 +17,7 @@ import (
 )
 
 func parameterScreens() []*screen {
-	setters := []tx.Role{tx.Ministry, tx.Exchange}
+	setters := []tx.Role{tx.Ministry, tx.Exchange, tx.CCERExchange}
 	return []*screen{
 		{path: "parameters", menu: text("参数", "Parameters"), menuRoles: with(setters, tx.Auditor), show: showParameters,
 			submit: submitParameter},

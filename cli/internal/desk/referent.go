@@ -55,6 +55,10 @@ func (l *lookup) referent(op *tx.Operation) (r referent) {
 			vintage(f.Instrument)
 			fact("现冻结量", "Frozen now", f.Tonnes)
 		}
+	case *tx.RestrictAccount:
+		if p := l.record(o.Party); found("账户现状", "The account now", p.Id != "") {
+			fact("账户状态", "Account status", v.accountState(&p).Text)
+		}
 	case *tx.ReleasePledge:
 		if p := l.pledge(o.Registration); found("所涉质押", "The pledge", p.Pledgor != "") {
 			r.holder, r.tonnes = p.Pledgor, p.Tonnes

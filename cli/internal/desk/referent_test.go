@@ -36,7 +36,7 @@ func TestLiftingAFreezeShowsIt(t *testing.T) {
 	first.post(check.path)
 	contains(t, second.get("zh/review").text(), "Entity 1")
 	contains(t, second.approveAll().text(), "Frozen now 20,000 t")
-	contains(t, first.get("en/freezes").text(), "F-1 Entity 1 CEA23 20,000 10,000 Court Lift")
+	contains(t, first.get("en/freezes").text(), "F-1 Entity 1 CEA23 20,000 10,000 Court 0 Lift")
 	contains(t, n.person("entity-1").get("en/account").text(), "F-1 Entity 1 CEA23 20,000 10,000 Court")
 }
 

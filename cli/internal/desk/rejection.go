@@ -68,6 +68,10 @@ var orderRemedies = map[tx.Reason]page.Text{
 	tx.HoldingLimit:    text("请减少数量，或撤销未成交的买入申报。", "Lower the quantity, or withdraw an open buy order."),
 	tx.OrderWrongDay: text("申报仅在其交易日有效，请重新申报。",
 		"An order is valid only on its trading day. Enter a new one."),
+	tx.OwnOrderCrossed: text("也可以修改价格，使两笔申报不再交叉。", "Or change your price, so that the two do not meet."),
+	tx.LapseTimePassed: text("不填失效时间的申报在收市时失效。", "Without a time, the order lapses at the close."),
+	tx.OrderProtected: text("请届时重试，或以不与该申报成交的价格挂牌。",
+		"Try again then, or place an order at a price that does not reach that one."),
 	tx.TradingSuspended: suspendedAdvice,
 	tx.WrongEngine:      outsideMatching,
 
@@ -132,7 +136,10 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 		hint := v.futileSuspensions(operations)
 		m.Lines, m.Links = append(m.Lines, hint.Lines...), append(m.Links, hint.Links...)
 	case tx.AccountRestricted:
-		say("请向注册登记机构了解如何解除限制。", "Ask the registry how to have the restriction lifted.")
+		say("请向作出限制的机构了解如何解除。", "Ask the authority that restricts the account how to have that lifted.")
+		if no.Subject == v.self.Id && v.self.Restriction != tx.Unrestricted {
+			say("账户状态：%v。", "Account status: %v.", v.accountState(&v.self).Text)
+		}
 	case tx.SameParty:
 		if strings.HasPrefix(no.Subject, "order ") {
 			say("这是本单位自己的申报。请撤单，或选择其他申报。", "That order is your own. Withdraw it, or choose another.")

@@ -37,7 +37,7 @@ var (
 	supervisors = []tx.Role{tx.RegionDepartment, tx.Registry, tx.Ministry, tx.Auditor}
 	deciders    = []tx.Role{tx.RegionDepartment, tx.Registry}
 	reviewers   = []tx.Role{tx.RegionDepartment, tx.CityDepartment, tx.Ministry}
-	settlers    = []tx.Role{tx.Exchange, tx.SettlementBank, tx.Registry}
+	settlers    = []tx.Role{tx.Exchange, tx.SettlementBank, tx.Registry, tx.CCERExchange, tx.CCERRegistry}
 	operators   = []tx.Role{validator, tx.Ministry, tx.Auditor}
 
 	emissionRoles   = with(reviewers, tx.KeyEmittingEntity, tx.VerificationBody)

@@ -27,7 +27,7 @@ func (v *visit) summary(d *draft.Draft, effects ...page.Block) []page.Block {
 	reader.FoldLists = from.details != nil && operations[0].GetFileEvidence() != nil
 	blocks, technical := reader.Blocks(operations)
 	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks, v.ccerEffects(d),
-		known.referents(operations), known.comparisons(operations), known.findings(operations),
+		known.referents(operations), known.comparisons(operations), known.findings(operations), known.freezeShortfalls(d.Preview),
 		v.emissionEffects(d), effects, v.takingNote(d), v.draftFiles(d))
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)

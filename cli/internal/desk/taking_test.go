@@ -20,8 +20,10 @@ func TestSmallAndUntakeableOrdersDoNotBlock(t *testing.T) {
 	contains(t, buyer.sign("en/market", "side", "buy", "tonnes", "1,006", "price", "80.00").text(), "Traded")
 	contains(t, buyer.get("en/market").text(), "Buy CEA23 1,000 79.50")
 
-	// The seller's own order is not taken, so its buy order rests.
-	contains(t, n.person("entity-2").sign("en/market", "side", "buy", "tonnes", "10", "price", "79.50").text(), "Order placed")
+	// The seller's own order is not taken, and its buy order may rest only below that.
+	seller := n.person("entity-2")
+	contains(t, seller.post("en/market", "side", "buy", "tonnes", "10", "price", "79.50").text(), "OWN_ORDER_CROSSED")
+	contains(t, seller.sign("en/market", "side", "buy", "tonnes", "10", "price", "79.49").text(), "Order placed")
 }
 
 func TestOrderOfASisterFirmDoesNotBlock(t *testing.T) {

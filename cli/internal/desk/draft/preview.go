@@ -76,7 +76,7 @@ func (d *Draft) Missing() []preview.Signer {
 var curable = []tx.Reason{
 	tx.InsufficientMoney, tx.InsufficientHolding, tx.HoldingLimit, tx.ReceivableOutstanding, tx.CompensationOwed,
 	tx.MissingRight, tx.AccountRestricted, tx.TooFewPersons, tx.OpenBusiness, tx.DutyFirst,
-	tx.BookTooThin, tx.BetterPriceStands, tx.OppositeOrderOpen, tx.TurnTooSoon, tx.NoBasePrice,
+	tx.BookTooThin, tx.BetterPriceStands, tx.OppositeOrderOpen, tx.TurnTooSoon, tx.NoBasePrice, tx.OwnOrderCrossed, tx.OrderProtected,
 	tx.DayOpen, tx.DayNotReconciled, tx.StatementMissing, tx.OpeningIncomplete, tx.RootTooSoon, tx.VersionNotKnown,
 	tx.NoObligation, tx.NoPreAllocation, tx.DeadlineNotPassed, tx.YearNotClosed, tx.CompensationNotDue,
 	tx.MonthNotOver, tx.MonthMissing, tx.NoReport, tx.FindingOpen, tx.ObjectionOpen,

@@ -27,7 +27,7 @@ var (
 	// narrowing fields may change the lists below them.
 	narrowing = strings.Fields("Origin Entity Party Applicant Owner Year Project Report Methodology TransferByLaw.From")
 	// fixedLists depend on no other field.
-	fixedLists = strings.Fields("Year Month Restriction Group Writer")
+	fixedLists = strings.Fields("Year Month Restriction Group Writer WithdrawAllOrders.Key")
 	// openLists also take a value that they lack, in a second input with this label.
 	openLists = map[string]page.Text{
 		"SetGroup.Group":    text("或填写新集团的名称", "Or the name of a new group"),

@@ -9,7 +9,7 @@ import (
 )
 
 // checkboxes are the booleans that only add something to an action. Any other is a decision, and has no default.
-var checkboxes = strings.Fields("OrRest Partial Refresh Adjusted AllTraders AmendBidding.LowFloor CloseFloor ToProvince")
+var checkboxes = strings.Fields("OrRest Partial Refresh Adjusted AllTraders AmendBidding.LowFloor CloseFloor ToProvince Bids")
 
 // answers name what true and false stand for, where "yes" and "no" would not.
 var answers = map[string][2]page.Text{

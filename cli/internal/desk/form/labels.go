@@ -123,7 +123,8 @@ var labels = map[string]page.Text{
 	"CommentSha256":            text("意见文件", "Comment"),
 	"AnswerSha256":             text("答复文件", "Answer"),
 
-	"IssueAllowances.TableSha256": text("配额分配数据表", "Allocation table"),
+	"IssueAllowances.TableSha256":  text("配额分配数据表", "Allocation table"),
+	"WithdrawAllOrders.Instrument": text("仅限品种", "Only this vintage or batch"),
 }
 
 var decision = text("决定", "Decision")

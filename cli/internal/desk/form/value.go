@@ -42,6 +42,8 @@ func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
 
 var wholeNumber = text("整数，如3", "a whole number, such as 3")
 
+var publicKey = text("公钥，如ed25519:5f0c…", "a public key, such as ed25519:5f0c…")
+
 var scalars = map[reflect.Type]scalar{
 	reflect.TypeFor[string](): {
 		parse: parser(parse.Text), expected: text("一行文字，不超过256字节（约85个汉字）", "one line of at most 256 bytes"),
@@ -84,10 +86,8 @@ var scalars = map[reflect.Type]scalar{
 		parse:    keyParser(hex.DecodeString),
 		expected: text("十六进制数字（0–9、a–f）", "hexadecimal digits (0–9, a–f)"), hinted: true,
 	},
-	reflect.TypeFor[tx.PublicKey](): {
-		parse:    keyParser(tx.ParsePublicKey),
-		expected: text("公钥，如ed25519:5f0c…", "a public key, such as ed25519:5f0c…"), hinted: true,
-	},
+	reflect.TypeFor[tx.PublicKey]():  {parse: keyParser(tx.ParsePublicKey), expected: publicKey, hinted: true},
+	reflect.TypeFor[*tx.PublicKey](): {parse: keyParser(parseOptionalKey), expected: publicKey, hinted: true},
 	reflect.TypeFor[tx.ProvenKey](): {
 		parse: parser(parseProvenKey), hinted: true,
 		expected: text("公钥及其持有证明", "a public key with its proof"),
@@ -100,6 +100,11 @@ func parseUnsigned[T uint32 | uint64](s string) (T, error) {
 		return 0, errors.New("not a number in range")
 	}
 	return T(n), nil
+}
+
+func parseOptionalKey(s string) (*tx.PublicKey, error) {
+	key, err := tx.ParsePublicKey(s)
+	return &key, err
 }
 
 func parseProvenKey(s string) (tx.ProvenKey, error) {

@@ -76,12 +76,7 @@ func (s *Setting) Member() string {
 }
 
 // Setter is the role that may change the parameter.
-func (s *Setting) Setter() tx.Role {
-	if s.Rule.Exchange {
-		return tx.Exchange
-	}
-	return tx.Ministry
-}
+func (s *Setting) Setter() tx.Role { return s.Rule.SetBy() }
 
 // On returns the value in force on a day, or "".
 func (s *Setting) On(day tx.Day) (value string) {

@@ -136,6 +136,9 @@ func (r *Reader) fields(p *place, label string, v reflect.Value) record {
 	f := field{}
 	switch x := v.Interface().(type) {
 	case tx.PublicKey:
+		if x.Size() == 0 { // an optional key that is not set
+			break
+		}
 		code := r.T("校验码%v", "Check code %v", checkcode.OfKey(x))
 		if f.technical = x.String(); p.message.Type().Name() == p.rule.Operation {
 			f.value = cmp.Or(r.Ledger.Person(x), r.T("持有人不详", "Person not known"))
@@ -277,6 +280,8 @@ func (r *Reader) zero(p *place, v reflect.Value) (meaning string, special bool) 
 		return meaning, true
 	case p.key() == "OfferBlock.To" && Get[int64](p.message, "Answers") == 0:
 		return r.T("全市场", "The whole market"), true
+	case p.key() == "WithdrawAllOrders.Bids" && !selects(new(p.message.Interface().(tx.WithdrawAllOrders))):
+		return r.T("是", "Yes"), true
 	case p.key() == "OpenAccount.Sector" && Get[tx.Role](p.message, "Role") == tx.KeyEmittingEntity:
 		return term.Capitalize(r.Term(tx.Power)), true
 	}

@@ -47,6 +47,8 @@ func Verb(l page.Language, op *tx.Operation) string {
 	switch {
 	case op.GetRestrictAccount() != nil && op.GetRestrictAccount().Restriction == tx.Unrestricted:
 		return l.T("解除账户限制", "lift the restriction")
+	case selects(op.GetWithdrawAllOrders()):
+		return l.T("撤销所选申报", "withdraw the selected orders")
 	case op.GetBanBody().GetTerm() == tx.BanLifted:
 		return l.T("解除从业禁止", "lift the ban")
 	case op.GetCutAllocation() != nil && op.GetCutAllocation().Percent == 0:
@@ -58,6 +60,9 @@ func Verb(l page.Language, op *tx.Operation) string {
 	name := term.FromLedger(r.Chinese, r.English)
 	return cmp.Or(verbs[r.Operation], text("办理"+name.ZH, "book the "+name.EN)).In(l)
 }
+
+// selects reports whether a withdrawal is limited. One that is not ends all bids too.
+func selects(o *tx.WithdrawAllOrders) bool { return o.GetInstrument() != "" || o.GetKey() != nil }
 
 // Meaning explains what an operation does beyond its verb and its fields. Most need no explanation.
 func Meaning(l page.Language, op *tx.Operation) string {
