@@ -274,6 +274,14 @@ func (r *simRun) checkRestrictions() {
 			if o := e.GetMergeAccounts(); o != nil && decided[simBy(authority, o.From)] > decided[simBy(authority, o.To)] {
 				r.failf("a merger freed %s from the restriction of the "+authority, o.From)
 			}
+			o := e.GetTransferByLaw()
+			if o.GetKind() != tx.Succession || authority == e.sender {
+				continue
+			}
+			applies := authority == "registry" || authority == simVenueOf(o.Instrument).exchange
+			if applies && decided[simBy(authority, o.From)] > decided[simBy(authority, o.To)] {
+				r.failf("a succession freed %s from the restriction of the "+authority, o.From)
+			}
 		}
 	}
 }

@@ -106,6 +106,29 @@ func TestWholeMarketCatchesFaults(t *testing.T) {
 			}
 		}},
 		{check: "work", want: "were charged", steps: simStandingOrder, tamper: func(s *simSnapshot) { s.work.charged /= 2 }},
+		{check: "final", want: "0 fen, and its trades", steps: simTradeWithFee, tamper: func(s *simSnapshot) {
+			s.money = simPlant(s.money, func(m *tx.Money) { m.Amount = 0 })
+		}},
+		{check: "final", want: "a shortfall of 0 t", steps: simStandingOrder + `
+			bank e: deposit to=e1 fen=1000000
+			exchange f: order name=e1/b of=CEA24 side=buy limit=9000 t=40
+			exchange g: trade kind=listed of=CEA24 price=9000 t=40 buy=e1/b sell=e0/s
+			court h: freeze party=e0 of=CEA24 t=100 doc=d`, tamper: func(s *simSnapshot) { s.shortfalls = nil }},
+		{check: "authority", want: "the ccer totals", steps: simTradeWithFee, tamper: func(s *simSnapshot) {
+			s.settlements = simPlant(s.settlements, func(d *tx.DaySettlement) { d.Ccer = &tx.CCERSettlement{Reconciled: true} })
+		}},
+		{check: "authority", want: "the ccer market has the alert threshold 1/100", steps: `
+			exchange a: parameter name=alert.away value=1/100 from=20260105`, tamper: func(s *simSnapshot) {
+			s.controls[simVenues[1]] = s.controls[simVenues[0]]
+		}},
+		{check: "orders", want: "nobody selected it", steps: simStandingOrder + `
+			e0 e: withdraw-all-orders of=CEA24`, tamper: func(s *simSnapshot) {
+			for _, e := range s.events {
+				if o := e.GetWithdrawAllOrders(); o != nil {
+					o.Instrument = "CEA25"
+				}
+			}
+		}},
 		{check: simDeadEnd, want: "unavailable CEA24 of e0", steps: simStandingOrder, tamper: func(s *simSnapshot) {
 			s.holdings = simPlant(s.holdings, func(h *tx.Holding) { h.Frozen = 1 }) // without a freeze to lift
 		}},
@@ -161,6 +184,9 @@ func TestWholeMarketCatchesFaultsOfVersion3(t *testing.T) {
 		{"authority", "the exchange has set RESTRICTION_TRADING on e0", `
 			exchange i: restrict party=e0 restriction=trading doc=d
 			registry j: restrict party=e0 restriction=none doc=d`},
+		{"authority", "a succession freed e0 from the restriction of the exchange", `
+			exchange i: restrict party=e0 restriction=trading doc=d
+			registry j with=hubei: issue to=e0 of=CEA24 t=1 doc=j ; by-law kind=succession from=e0 to=e1 of=CEA24 t=1 doc=k`},
 		{"authority", "ended an order in the other market", `
 			e0 i: place-order reference=s day=20260106 of=listed side=sell t=100 price=8500
 			exchange j: restrict party=e0 restriction=trading doc=d`},
