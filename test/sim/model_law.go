@@ -293,6 +293,10 @@ func (m *model) transferByLaw(o *tx.TransferByLaw) verdict {
 	if d := m.obligations[yearly{o.To, year}]; o.Kind == tx.Release && m.asVerified(year, m.parties[o.To]) && (d.due == 0 || !d.complete()) {
 		return refuse(tx.DutyFirst)
 	}
+	succeeds := o.Kind == tx.Succession || o.Kind == tx.Division
+	if succeeds && m.parties[o.From].restrictions.exchange > m.parties[o.To].restrictions.exchange {
+		return refuse(tx.OpenBusiness)
+	}
 	n, corrected := int64(o.Tonnes), moved{from: o.To, to: o.From, what: o.Instrument}
 	copy(corrected.id[:], o.Corrects)
 	if o.Kind == tx.Correction && m.moves[corrected] < n {
