@@ -103,6 +103,7 @@ func TestExternalCCERTradesInEveryVersion(t *testing.T) {
 		t.Run(fmt.Sprint(version), func(t *testing.T) {
 			l := newCCERLedger(t, version, nil)
 			l.want(nil, nil, nil)
+			l.does("clock", &tx.SetClock{Time: tx.Day(20240131).At(600)})
 			l.does("ccer-exchange", windTrade(10, 8000), tradeSigners...)
 			if r := l.send("ccer-exchange", windTrade(1_000_000, 8000), tradeSigners...); r.Reason == tx.Accepted {
 				t.Fatal("the seller has sold more than it holds")
@@ -114,7 +115,7 @@ func TestExternalCCERTradesInEveryVersion(t *testing.T) {
 			l.does("clock", &tx.SetClock{Time: tx.Day(20241231).Start()})
 			prepared := l.does("ccer-exchange", &tx.Prepare{Operations: []tx.Operation{operationOf(windTrade(5, 9000))}}, tradeSigners...)
 			l.want([]audit.CCERTrades{first}, nil, nil)
-			l.does("clock", &tx.SetClock{Time: tx.Day(20250102).Start()})
+			l.does("clock", &tx.SetClock{Time: tx.Day(20250102).At(600)})
 			l.does("ccer-exchange", &tx.Approve{Prepared: prepared.Id}, "ccer-exchange/2", "e0", "e1")
 			second := audit.CCERTrades{Year: 2025, Status: "external", Trades: 1, Tonnes: 5, Amount: 45_000}
 			l.want([]audit.CCERTrades{first, second}, nil, nil)
@@ -162,11 +163,15 @@ func playCCERMarket(t *testing.T, version uint32) {
 	l.does("exchange", &tx.StateTotals{Day: day, Tradable: []tx.InstrumentTotal{{Instrument: "CEA22"}}})
 	l.does("bank", &tx.StateTotals{Day: day, Money: 100_000_000})
 	l.does("registry", &tx.Reconcile{Day: day})
+	if version >= 4 {
+		l.does("ccer-exchange", &tx.StateTotals{Day: day, Trades: 1, Tonnes: 106, Amount: 848_000})
+		l.does("ccer-registry", &tx.Reconcile{Day: day})
+	}
 	day = day.Next()
 	l.does("clock", &tx.SetClock{Time: day.At(600)})
 	l.want([]audit.CCERTrades{row("settled", 1, 106)}, fees(2400, 144), nil)
 
-	// The court leaves the seller enough for the first of two trades.
+	// The court leaves the seller enough for the first of two trades. From version 4 on, it takes no sold units.
 	match(day, 212)
 	match(day, 50)
 	l.does("ccer-exchange", &tx.RecordCCERTrade{
@@ -175,8 +180,11 @@ func playCCERMarket(t *testing.T, version uint32) {
 	l.does("court", &tx.Freeze{Party: "e0", Instrument: "wind", Tonnes: 10_000 - 106 - 7 - 212, Document: "F"})
 	l.does("clock", &tx.SetClock{Time: day.Next().Start()})
 	l.does("bank", &tx.CorrectPayment{Original: deposit, Party: "e1", Recorded: 100_000_000, Amount: 90_000_000, Document: "C", Reason: "typo"})
-	l.want([]audit.CCERTrades{row("external", 1, 7), row("failed", 1, 50), row("settled", 2, 318)}, fees(7200, 432),
-		[]audit.CorrectionTotals{{Year: 2024, Kind: "deposit", Count: 1}})
+	trades, paid := []audit.CCERTrades{row("external", 1, 7), row("failed", 1, 50), row("settled", 2, 318)}, fees(7200, 432)
+	if version >= 4 {
+		trades, paid = []audit.CCERTrades{row("external", 1, 7), row("settled", 3, 368)}, fees(8332, 500)
+	}
+	l.want(trades, paid, []audit.CorrectionTotals{{Year: 2024, Kind: "deposit", Count: 1}})
 }
 
 func TestCorrectionsWithTwoRecordsCountOnce(t *testing.T) {
