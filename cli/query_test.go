@@ -53,7 +53,7 @@ func TestQueries(t *testing.T) {
 		"reductions":                         `{"batch":"B-1","project":"Wind","tonnes":50,"cancelled":5,"document":"R-1","old":false,"origin":"typed"}`,
 		"ccer entity-2":                      `{"party":"entity-2","batch":"B-1","tonnes":45,"free":45,"locked":0,"pledged":0,"frozen":0}`,
 		"prepared region":                    `"state":"waiting","signers":1`,
-		"freezes entity-1":                   `{"document":"F-1","party":"entity-1","instrument":"CEA22","tonnes":100,"court":"court"}`,
+		"freezes entity-1":                   `{"document":"F-1","party":"entity-1","instrument":"CEA22","tonnes":100,"court":"court","shortfall":0}`,
 		"pledges bank":                       `{"registration":"P-1","pledgor":"entity-1","pledgee":"bank","instrument":"CEA22","tonnes":200,"condition":"loan","released":false}`,
 		"carry-over entity-1":                `"sold":1500,"bought":0,"net_sales":1500`,
 		"risks 2023 --region region":         `{"entity":"entity-2","region":"region","due":100,"covered":5`,

@@ -14,7 +14,8 @@ var headings = map[string]string{
 
 	"party": "账户", "name": "单位名称", "uscc": "统一社会信用代码", "role": "角色", "province": "省级主管部门", "region": "省级主管部门账户", "sector": "行业",
 	"restriction": "限制", "closed": "已销户", "successor": "承继账户",
-	"registry_restriction": "注册登记机构的限制", "exchange_restriction": "交易机构的限制", "ccer_restriction": "CCER交易机构的限制",
+	"registry_restriction": "注册登记机构的限制", "exchange_restriction": "交易机构的限制",
+	"ccer_restriction": "CCER交易机构的限制",
 
 	"instrument": "配额品种", "tonnes": "吨", "registry_available": "登记可用量（吨）", "trading_available": "交易可用量（吨）", "locked": "委托占用（吨）",
 	"pending": "待审核（吨）", "pledged": "质押量（吨）", "frozen": "司法冻结量（吨）", "receivable": "应收（吨，不计入持有）", "brought_forward": "期初（吨）",
