@@ -39,6 +39,10 @@ func (v *Viewer) Reads(key string, value []byte) bool {
 		firms, confidential := emission.ConfidentialBalance(v.Ledger, p.Year, p.Sector)
 		return !confidential ||
 			slices.ContainsFunc(firms, func(firm string) bool { return v.ReadsWhole(emissionData, firm) })
+	case "sold and undelivered units":
+		if seller, _ := rule.CutKey(key[1:]); seller == "" {
+			return true // auctions, whose results are public; every issue reads this
+		}
 	case "open things of a party":
 		if kind := places.Kind(keyPart(key, "kind")); kind == places.Projects || kind == places.Reports {
 			return true // they count public records

@@ -181,11 +181,13 @@ func (s *Store) check(ctx context.Context, d *Draft, p *Part) (*tx.Rejection, er
 
 // preparable reports whether colleagues can complete the operations by approving them on the ledger. They cannot if a
 // rule may ask for another party's signature, or counts the signers of one transaction itself.
-func (s *Store) preparable(ctx context.Context, operations []tx.Operation) bool {
+func (s *Store) preparable(ctx context.Context, operations []tx.Operation, missing []preview.Signer) bool {
 	return !slices.ContainsFunc(operations, func(op tx.Operation) bool {
 		switch {
 		case op.GetDecideObjection() != nil: // one colleague who did not confirm completes it
 			return false
+		case op.GetCutAllocation() != nil: // another province signs only for a company that has moved
+			return len(missing) == 0 || slices.ContainsFunc(missing, func(m preview.Signer) bool { return m.Party != s.Party })
 		case op.GetAddKey() != nil:
 			return s.ministryAgreesToKeys(ctx)
 		}

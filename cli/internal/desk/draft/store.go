@@ -112,7 +112,7 @@ func (s *Store) reroute(ctx context.Context, d *Draft, p Proposal, lists [][]tx.
 		d.Inbox = true
 		return s.try(ctx, d, tx.Body{Party: p.Party, Expiry: expiry}, lists)
 	}
-	if p.Party != s.Party || len(p.Before) > 0 || !s.preparable(ctx, p.Operations) {
+	if p.Party != s.Party || len(p.Before) > 0 || !s.preparable(ctx, p.Operations, d.Preview.GetMissing()) {
 		return nil
 	}
 	prepared := *d
