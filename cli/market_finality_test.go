@@ -223,6 +223,8 @@ func TestRepeatedOrderWithDurationIsPlacedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.clock("2024-01-03T10:01")
+	stated := m.expect("entity-1", strings.Replace(place, "30m", "11:00", 1), exit.Done, "until 2024-01-03T11:00:00")
+	clitest.RefuseShown(t, stated, "This was signed before")
 	m.expect("entity-1", place, exit.Done, "This was signed before", "until 2024-01-03T10:30:00")
 }
 
@@ -250,7 +252,8 @@ func TestLimitedWithdrawal(t *testing.T) {
 	m.expect("entity-3", stop, exit.Done, "booked earlier")
 	m.does("entity-3", "order place WIND buy 1 --price 79.00")
 	m.expect("entity-3", stop, exit.Failed, "withdrew nothing now")
-	m.expect("entity-3", "order withdraw-all --own", exit.Done, "only those that the key")
+	m.expect("entity-3", "order withdraw-all --own --reference mine", exit.Done, "only those that the key")
+	m.expect("entity-3", "order withdraw-all --own --reference mine", exit.Done, "booked earlier") // a colleague's order is no failure
 	open("other")
 	m.expect("entity-3", "order withdraw-all --bids --signed-by "+other, exit.Done, "orders, bulk offers and bids of entity-3, only")
 	open()

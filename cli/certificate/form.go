@@ -36,10 +36,14 @@ func formFor(main *Registered) int {
 }
 
 // ForVersion returns the certificate in the oldest form that says the same, if verifiers of a network with this
-// protocol version may lack the newest. Release e3f1a5c reads only form 1, and is replaced before version 2.
+// protocol version may lack the newest. Release e3f1a5c reads only form 1, and is replaced before version 2. Release
+// 0e068f1e lacks form 3, and is replaced before version 4.
 func (c *Certificate) ForVersion(version uint32) *Certificate {
 	if version == 1 && c.Main.Proven.Extract == nil && certificateTitle(c.Main, formV1) == c.Title {
 		return newCertificate(c.Main, formV1)
+	}
+	if version < 4 && c.form == formV3 {
+		return newCertificate(c.Main, formV2)
 	}
 	return c
 }

@@ -83,7 +83,15 @@ func TestForm3HasTheWordsOfVersion4(t *testing.T) {
 		if !strings.Contains(current, want) || !strings.Contains(current, "certificate/v3") || strings.Contains(old, want) {
 			t.Errorf("%q is not in form 3 alone", want)
 		}
-		for _, page := range []string{current, old} {
+		made, err := certificate.Sources{Receipt: l.Receipt(index)}.Certify(l.Policy())
+		if err != nil {
+			t.Fatal(err)
+		}
+		before, err := made.ForVersion(3).Page()
+		if err != nil || !strings.Contains(string(before), "certificate/v2") {
+			t.Errorf("%s: a network of version 3 gets no form 2: %v", op.Name(), err)
+		}
+		for _, page := range []string{current, old, string(before)} {
 			if _, err := certificate.Check([]byte(page), nil, l.Policy()); err != nil {
 				t.Errorf("%s: %v", op.Name(), err)
 			}

@@ -10,10 +10,10 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/openorders"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
-	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -50,9 +50,9 @@ func judge(g *access.Flags, cmd *cobra.Command, series inbox.Series, received *a
 	var cause error
 	for _, o := range a.carriedOut(g, cmd, series) {
 		if withdrawal := o.GetWithdrawAllOrders(); withdrawal != nil && a.ordersOpen != "yes" {
-			a.ordersOpen, cause = openOrders(g, cmd, sender, sender, withdrawal.Instrument)
+			a.ordersOpen, cause = openOrders(g, cmd, sender, sender, withdrawal)
 		} else if removal := o.GetRemoveAllOrders(); removal != nil && a.ordersOpen != "yes" {
-			a.ordersOpen, cause = openOrders(g, cmd, sender, removal.Party, "")
+			a.ordersOpen, cause = openOrders(g, cmd, sender, removal.Party, nil)
 		}
 		if a.ordersOpen == "unknown" {
 			break
@@ -110,20 +110,20 @@ func (a *answer) waiting() string {
 }
 
 // openOrders looks for orders of a trader, or of all, with the sender's rights: an exchange sees its own market.
-func openOrders(g *access.Flags, cmd *cobra.Command, sender, trader, instrument string) (open string, cause error) {
-	var out *marketdata.ListOpenOrdersResponse
+// A withdrawal limits it to the orders that it selects.
+func openOrders(g *access.Flags, cmd *cobra.Command, sender, trader string, of *tx.WithdrawAllOrders) (open string, cause error) {
+	var found bool
 	err := fmt.Errorf("give --party, --key and --genesis of %s", sender)
 	if g.Party == sender {
 		err = g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) (err error) {
-			in := &marketdata.ListOpenOrdersRequest{Party: trader, Instrument: instrument, Limit: 1}
-			out, err = marketdata.NewTradingClient(c.Conn()).ListOpenOrders(ctx, in)
+			found, err = openorders.Any(ctx, c, trader, of)
 			return err
 		})
 	}
 	switch {
 	case err != nil:
 		return "unknown", fmt.Errorf("open orders were not checked (%w)", err)
-	case len(out.Orders) > 0:
+	case found:
 		return "yes", errors.New("orders are open")
 	}
 	return "no", nil

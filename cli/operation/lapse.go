@@ -68,6 +68,13 @@ func lapseOf(operations []tx.Operation) *tx.Instant {
 	return nil
 }
 
+// lapsesAfterDuration reports whether the flag is a duration, which gives another time whenever the command is repeated.
+func lapsesAfterDuration(cmd *cobra.Command) bool {
+	text, _ := cmd.Flags().GetString(lapseFlag) // most commands lack the flag
+	_, err := time.ParseDuration(text)
+	return err == nil
+}
+
 // equalButForLapse reports whether two bodies differ at most in when their order lapses.
 func equalButForLapse(a, b *tx.Body) bool {
 	if own, other := lapseOf(a.Operations), lapseOf(b.Operations); own != nil && other != nil && *own != 0 && *other != 0 {

@@ -142,7 +142,7 @@ func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, aga
 				same = *withReference(w, b.Reference)
 			}
 			same.Expiry, same.Salt = b.Expiry, b.Salt
-			return equalButForLapse(&same, b)
+			return same.Equal(b) || lapsesAfterDuration(cmd) && equalButForLapse(&same, b)
 		})
 		if at >= 0 {
 			again[i], bodies[i] = true, waiting[at]

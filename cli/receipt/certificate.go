@@ -22,6 +22,7 @@ import (
 // network: what the page says is what the receipt proves.
 func newCertificateCommand(g *access.Flags) *cobra.Command {
 	var out, policy, leaf string
+	var version uint32
 	cmd := &cobra.Command{
 		Use:   "certificate RECEIPT",
 		Short: "Write a receipt as a certificate in Chinese and English (anyone)",
@@ -61,12 +62,8 @@ includes the application. Give a record that is too long for the receipt with --
 			if err != nil {
 				return fmt.Errorf("no certificate: %w", err)
 			}
-			if g.Genesis != "" { // offline, only the network's first protocol version is known
-				f, err := g.Founding()
-				if err != nil {
-					return err
-				}
-				made = made.ForVersion(f.ProtocolVersion)
+			if made, err = inFormOf(g, cmd, made, version); err != nil {
+				return err
 			}
 			page, err := made.Page()
 			if err != nil {
@@ -82,7 +79,30 @@ includes the application. Give a record that is too long for the receipt with --
 	f.StringVar(&policy, "policy", "", "`FILE` with the policy: which log, and who must have cosigned")
 	f.StringVar(&out, "out", "certificate.html", "new `FILE` for the certificate")
 	f.StringVar(&leaf, "leaf", "", "`FILE` with the record, if the receipt does not contain it")
+	f.Uint32Var(&version, "protocol-version", 0, "the network's protocol `VERSION` now, which decides the form (default: its first)")
 	return cmd
+}
+
+// inFormOf returns the certificate in the form of a protocol version. Without one, it assumes the network's first, which
+// is all that is known offline, and warns if the words of that form may be untrue by now.
+func inFormOf(g *access.Flags, cmd *cobra.Command, c *certificate.Certificate, version uint32) (*certificate.Certificate, error) {
+	const lastWithForm2 = 3
+	if version != 0 {
+		return c.ForVersion(version), nil
+	}
+	version = lastWithForm2
+	if g.Genesis != "" {
+		f, err := g.Founding()
+		if err != nil {
+			return nil, err
+		}
+		version = f.ProtocolVersion
+	}
+	if version <= lastWithForm2 && c.ForVersion(lastWithForm2) != c {
+		cmd.PrintErrln("carbonledger: warning: this certificate has the words of protocol version 3. If the transaction was booked " +
+			"under version 4, which changed its effect, write it again with --protocol-version 4.")
+	}
+	return c.ForVersion(version), nil
 }
 
 func printCertificate(to io.Writer, path string, c *certificate.Certificate, asJSON bool) error {

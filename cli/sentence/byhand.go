@@ -56,7 +56,7 @@ func (w Wording) restriction(r *tx.RestrictAccount) []string {
 
 // limitedWithdrawal is nil for the withdrawal of all orders, whose row has the sentence.
 func (w Wording) limitedWithdrawal(o *tx.WithdrawAllOrders, party string) []string {
-	if o.Instrument == "" && o.Key == nil {
+	if !o.Limited() {
 		return nil
 	}
 	return w.fill(w.in(

@@ -51,9 +51,9 @@ func noteMinistry(x *rule.Tx, p *tx.Project, sanction, operation string) {
 	}
 }
 
-// byMinistryIfIt needs the ministry if it signed the sanction that is being changed. It comes before byAuthority,
+// byMinistryIfSigned needs the ministry if it signed the sanction that is being changed. It comes before byAuthority,
 // which would ask for a province that is then not needed.
-func (c consent) byMinistryIfIt(sanction string) *tx.Rejection {
+func (c consent) byMinistryIfSigned(sanction string) *tx.Rejection {
 	if c.x.Version >= ownSanctionsSince && ministrySigned(c.x, c.p, sanction).Exists() {
 		return c.x.AgreesByRole(tx.Ministry, c.operation)
 	}

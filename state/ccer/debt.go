@@ -66,7 +66,8 @@ func (all debts) put(x *rule.Tx, owner string) {
 		if d.tonnes == 0 {
 			continue
 		}
-		if b = rule.AppendNumbers(b, int64(d.project), int64(d.tonnes)); dated {
+		b = rule.AppendNumbers(b, int64(d.project), int64(d.tonnes))
+		if dated {
 			b = rule.AppendNumbers(b, int64(d.deadline))
 		}
 	}
@@ -142,7 +143,7 @@ func (all debts) of(p *tx.Project) (owed tx.Tonnes) {
 	return min(owed, p.Ordered)
 }
 
-// charge adds to an owner's debts. There is at least one more.
+// charge adds to an owner's debts. more must not be empty.
 func charge(x *rule.Tx, owner, document string, more ...debt) {
 	if x.Version >= correction.Since {
 		all := debtsOf(x, owner)

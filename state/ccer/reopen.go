@@ -59,7 +59,7 @@ func checkReopening(x *rule.Tx, p *tx.Project, o *tx.ReopenProject) *tx.Rejectio
 	if o.LiftBan { // the ban may also rest on another province's project
 		return x.AgreesByRole(tx.Ministry, "ReopenProject")
 	}
-	return cmp.Or(signed.byMinistryIfIt(ministryRevoked), signed.byAuthority())
+	return cmp.Or(signed.byMinistryIfSigned(ministryRevoked), signed.byAuthority())
 }
 
 func reopenProject(x *rule.Tx, o *tx.ReopenProject) *tx.Rejection {

@@ -187,7 +187,7 @@ func correctCompensation(x *rule.Tx, o *tx.CorrectCompensation) *tx.Rejection {
 		return n
 	}
 	_, p := projectAt(x, o.Project)
-	if n := (consent{x, p, "CorrectCompensation"}).byMinistryIfIt(ministryOrdered); n != nil {
+	if n := (consent{x, p, "CorrectCompensation"}).byMinistryIfSigned(ministryOrdered); n != nil {
 		return n
 	}
 	p, n := sanctioned(x, o.Project, o.Document, "CorrectCompensation")

@@ -210,7 +210,8 @@ func (d Data) roundWindow(v *venue, day tx.Day, length int) (days []tx.Day) {
 		}
 		return days
 	}
-	if days = d.tradingDays(max(0, day-aYear), day); len(days) < length {
+	days = d.tradingDays(max(0, day-aYear), day)
+	if len(days) < length {
 		days = d.tradingDays(0, day)
 	}
 	return days[max(0, len(days)-length):]

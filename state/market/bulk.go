@@ -15,13 +15,15 @@ var bulkRules = []*rule.Rule{
 		Operation: "OfferBlock", Chinese: "大宗协议报价", English: "bulk offer",
 		Roles: asset.Holders, RolesSince: asset.HoldersSince,
 		Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Withdraw("WithdrawOrder").Note("until it is accepted", "限于对方接受前"),
-		Effects:     effect.Trade,
-		Audience:    rule.Audience{Parties: "To"},
-		Says:        "make the bulk offer {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne[, only to {To}][, as a counter-offer to order {Answers}]" + saysLapse,
-		SaysChinese: "{party}于{Day}发出大宗协议报价{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}[，仅向{To}发出][，回应第{Answers}号申报]" + saysLapseChinese,
-		Fields:      lapseFields,
-		Source:      noticeOf2021,
+		WayOut:   wayout.Withdraw("WithdrawOrder").Note("until it is accepted", "限于对方接受前"),
+		Effects:  effect.Trade,
+		Audience: rule.Audience{Parties: "To"},
+		Says: "make the bulk offer {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne" +
+			"[, only to {To}][, as a counter-offer to order {Answers}]" + saysLapse,
+		SaysChinese: "{party}于{Day}发出大宗协议报价{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}" +
+			"[，仅向{To}发出][，回应第{Answers}号申报]" + saysLapseChinese,
+		Fields: lapseFields,
+		Source: noticeOf2021,
 		Promise: "Locks units or money for an offer that is accepted whole or not at all. It is public, addressed to one party, or a counter-offer " +
 			"to the party of the offer that it answers. Answering a counter-offer withdraws one's own earlier offer. " +
 			"From version 4 on, a public offer must not meet a public offer of its own trader, and any offer can name a time at " +

@@ -8,7 +8,7 @@ import (
 )
 
 // A market trades only once its totals of the previous day are reconciled. A day opens as soon as one market may trade.
-// The other stays shut until it has made up for the day that it then lacked.
+// The other stays shut until it has reconciled the day that it lacks.
 
 const rangeOverdue byte = 0xd7
 
@@ -110,10 +110,12 @@ func (v *venue) waitsFor(x *rule.Tx, day tx.Day) string {
 	t := v.totalsIn(&d)
 	exchange, bank, what := *t.stated == nil, d.Bank == nil, "the totals of "
 	if v == ccerMarket && !d.Ccer.MustReconcile {
-		if exchange = false; !bank {
-			bank, what = true, "corrected totals of "
+		if bank {
+			return "the totals of the bank"
 		}
-	} else if len(*t.breaks) > 0 && !exchange && !bank {
+		return "corrected totals of the bank"
+	}
+	if len(*t.breaks) > 0 && !exchange && !bank {
 		exchange, bank, what = len(v.exchangeBreaks(t)) > 0, len(bankBreaks(&d)) > 0, "corrected totals of "
 	}
 	switch {

@@ -32,7 +32,8 @@ func checkOwnListed(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 		}
 		q := queue{r.Instrument, other.side, price}
 		for number := q.at(x, 0).next; number != 0; number = q.at(x, number).next {
-			if searched++; searched > maxCrossed {
+			searched++
+			if searched > maxCrossed {
 				return nil
 			}
 			if _, own := orderOfDay(x, r.Day, number); own.Party == r.Party && !hasLapsed(x, &own) {
@@ -46,7 +47,9 @@ func checkOwnListed(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 func isPublic(offer *tx.OrderRecord) bool { return offer.To == "" && offer.Answers == 0 }
 
 // hasOfferPrice reports whether an offer counts for crossing. Those of version 3 have no keys, and were never entered.
-func hasOfferPrice(offer *tx.OrderRecord) bool { return isPublic(offer) && len(offer.Keys) > 0 }
+func hasOfferPrice(x *rule.Tx, offer *tx.OrderRecord) bool {
+	return isPublic(offer) && len(offer.Keys) > 0 && venueOf(x, offer.Instrument) == allowanceMarket
+}
 
 func offerPrices(x *rule.Tx, r *tx.OrderRecord, side tx.Side) (*rule.Cell, []int64) {
 	c := x.At(append(rule.DayKey(x.Key(), rangeOfferPrices, r.Day), r.Party+"\x00"+r.Instrument+"\x00"+sideName(side)...))
@@ -55,7 +58,7 @@ func offerPrices(x *rule.Tx, r *tx.OrderRecord, side tx.Side) (*rule.Cell, []int
 
 // checkOwnOffers refuses a public block offer that meets one of its trader's public offers.
 func checkOwnOffers(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
-	if !hasOfferPrice(r) || venueOf(x, r.Instrument) == ccerMarket {
+	if !hasOfferPrice(x, r) {
 		return nil
 	}
 	other := bookSide{side: r.Side.Opposite()}
@@ -70,7 +73,7 @@ func checkOwnOffers(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 
 // noteOfferPrice enters the price of an offer that has been made, or removes that of one that has ended.
 func noteOfferPrice(x *rule.Tx, r *tx.OrderRecord) {
-	if !hasOfferPrice(r) {
+	if !hasOfferPrice(x, r) {
 		return
 	}
 	c, prices := offerPrices(x, r, r.Side)

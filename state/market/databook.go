@@ -50,7 +50,8 @@ func (d Data) venueStatus(v *venue) tx.VenueStatus {
 	_, s.ProtectedUntil = v.protection(x)
 	v = v.governedBy(x)
 	s.Hours, s.ExtendedUntil = x.Parameter(parameterHours+v.methods[0], today), v.extension(x, today).until
-	if s.UnreconciledDay = v.unreconciled(x); s.UnreconciledDay != 0 {
+	s.UnreconciledDay = v.unreconciled(x)
+	if s.UnreconciledDay != 0 {
 		s.WaitsFor = v.waitsFor(x, s.UnreconciledDay)
 	}
 	return s

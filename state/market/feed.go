@@ -28,7 +28,8 @@ func publish(x *rule.Tx, e tx.MarketEvent) {
 	x.SetNumber(size, number)
 }
 
-// publishOffer reports what is left of a bulk offer, unless the offer is for one party.
+// publishOffer reports what is left of a bulk offer, unless the offer is for one party. It also keeps the prices
+// that checkOwnOffers compares.
 func publishOffer(x *rule.Tx, r *tx.OrderRecord) {
 	noteOfferPrice(x, r)
 	if isPublic(r) {

@@ -29,7 +29,8 @@ func (v *venue) protection(x *rule.Tx) (resumed, until tx.Instant) {
 	if o == nil {
 		return 0, 0
 	}
-	if until = o.Until + 1000*tx.Instant(min(x.WholeOn(v.grace, x.Today()), maxGrace)); until <= x.Facts.Time {
+	until = o.Until + 1000*tx.Instant(min(x.WholeOn(v.grace, x.Today()), maxGrace))
+	if until <= x.Facts.Time {
 		return 0, 0
 	}
 	return o.Until, until

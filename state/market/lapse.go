@@ -49,7 +49,8 @@ func (h lapses) resize(size int) {
 
 func (h lapses) Len() int {
 	var day, size int64
-	if rule.Numbers(h.cell(0).Value, &day, &size); day != int64(h.x.Facts.OpenDay) {
+	rule.Numbers(h.cell(0).Value, &day, &size)
+	if day != int64(h.x.Facts.OpenDay) {
 		return 0
 	}
 	return int(size)

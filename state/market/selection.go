@@ -110,7 +110,8 @@ func (p *part) withdrawSelected(job string) bool {
 	}
 	x.Set(progress, nil)
 	waiting := selectionsOf(x, s.party)
-	if book.Add(x, waiting, -1); waiting.Number() == 0 {
+	book.Add(x, waiting, -1)
+	if waiting.Number() == 0 {
 		x.Set(waiting, nil)
 	}
 	return true
@@ -129,7 +130,7 @@ func (s *selection) step(x *rule.Tx) (complete bool) {
 	s.read++
 	switch c, r := order(x, s.party, string(orders.entry(x, s.read).Value)); {
 	case r.State != tx.OrderOpen:
-	case s.selects(&r):
+	case s.orders.Selects(&r):
 		endOrder(x, c, &r, tx.EndCauseUnspecified)
 	default:
 		s.kept++
@@ -138,18 +139,4 @@ func (s *selection) step(x *rule.Tx) (complete bool) {
 		}
 	}
 	return false
-}
-
-func (s *selection) selects(r *tx.OrderRecord) bool {
-	o := &s.orders
-	if r.Kind == tx.Bidding && !o.Bids || o.Instrument != "" && o.Instrument != r.Instrument {
-		return false
-	}
-	switch {
-	case o.Key == nil:
-		return true
-	case !r.Direct:
-		return r.Key.Equal(o.Key)
-	}
-	return len(r.Keys) == 0 || slices.ContainsFunc(r.Keys, func(k tx.PublicKey) bool { return k.Equal(o.Key) })
 }

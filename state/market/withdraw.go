@@ -115,7 +115,7 @@ func withdrawOrder(x *rule.Tx, o *tx.WithdrawOrder) *tx.Rejection {
 }
 
 func withdrawAllOrders(x *rule.Tx, o *tx.WithdrawAllOrders) *tx.Rejection {
-	if o.Instrument != "" || o.Key != nil {
+	if o.Limited() {
 		return withdrawSelected(x, o)
 	}
 	startSweep(x, x.Asker.Id, groundWithdrawn)

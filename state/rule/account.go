@@ -229,8 +229,8 @@ func (x *Tx) MoneyHolder(id string) (Account, *tx.Rejection) {
 	return a, n
 }
 
-// Unrestricted refuses what a restriction of the account forbids: NoTrading
-// forbids orders, NoUse all that leaves the account but for its obligation.
+// Unrestricted refuses an account that any authority restricts at least so strictly. NoUse forbids all that leaves the
+// account but for its obligation. For trading, which depends on the market, use CheckMayTrade.
 func Unrestricted(a *Account, from tx.Restriction) *tx.Rejection {
 	if a.Restriction >= from {
 		return About(tx.AccountRestricted, a.Id)
@@ -240,12 +240,16 @@ func Unrestricted(a *Account, from tx.Restriction) *tx.Rejection {
 
 // RestrictionBy is the restriction that one authority has set on the account.
 func (a *Account) RestrictionBy(authority tx.Role) tx.Restriction {
-	return (&tx.Party{Restriction: a.Restriction, Restrictions: a.restrictions}).RestrictionBy(authority)
+	return a.restricted().RestrictionBy(authority)
+}
+
+func (a *Account) restricted() *tx.Party {
+	return &tx.Party{Restriction: a.Restriction, Restrictions: a.restrictions}
 }
 
 // CheckMayTrade refuses an account that the registry, or the exchange of the market in question, has restricted.
 func (a *Account) CheckMayTrade(exchange tx.Role) *tx.Rejection {
-	if max(a.RestrictionBy(tx.Registry), a.RestrictionBy(exchange)) >= tx.NoTrading {
+	if a.restricted().RestrictionAt(exchange) >= tx.NoTrading {
 		return About(tx.AccountRestricted, a.Id)
 	}
 	return nil

@@ -5,8 +5,8 @@ import (
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/openorders"
 	"carbonledger/node/api"
-	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
 )
 
@@ -41,15 +41,15 @@ func (o *achievement) repetition(d *draft.Draft, done []tx.Operation) *page.Mess
 func (o *achievement) ordersOpen(done []tx.Operation) (open, known bool) {
 	known = true
 	open = slices.ContainsFunc(done, func(op tx.Operation) bool {
-		in := marketdata.ListOpenOrdersRequest{Party: o.party, Instrument: op.GetWithdrawAllOrders().GetInstrument(), Limit: 1}
+		trader := o.party
 		if removal := op.GetRemoveAllOrders(); removal != nil {
-			in.Party = removal.Party
+			trader = removal.Party
 		} else if op.GetWithdrawAllOrders() == nil {
 			return false
 		}
-		out, err := o.v.openOrdersPage(in)
+		found, err := openorders.Any(o.v.ctx, o.v.desk.client, trader, op.GetWithdrawAllOrders())
 		known = known && err == nil && o.party == o.v.self.Id
-		return known && len(out.Orders) > 0
+		return known && found
 	})
 	return open, known
 }
