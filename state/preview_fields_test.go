@@ -15,12 +15,13 @@ import (
 var unshownFields = strings.Fields(
 	// They cite or date a decision that has a figure.
 	`Allocation.Final Allocation.Pre AllocationCut.Document BalancePoint.Document BanBody.Document BodyApproval.Approved
-	BodyApproval.Document BodyApproval.Withdrawal CorrectWriter.Document CutAllocation.Document Enrolment.Commission
+	BodyApproval.Document BodyApproval.Withdrawal CorrectWriter.Document CutAllocation.Document CutAllocation.Reason
+	Enrolment.Commission
 	Enrolment.Document GroupMembership.Document OwnerStanding.Document Party.RecoveredHeight Project.EndDocument
 	ProjectFile.Published ReportCertificates.Message Verification.Height ` +
 		// Another figure shows the same change.
 		`BalancePoint.Given BanBody.Term CutAllocation.Percent EmissionReport.WriterKey Enforcement.Cut Enrolment.Region
-	FileDigest.Length FileDigest.Name FirmYear.Facilities Project.Revoked ProjectFile.Owner Reduction.Project ` +
+	FileDigest.Length FileDigest.Name FirmYear.Facilities Party.Restrictions Project.Revoked ProjectFile.Owner Reduction.Project ` +
 		// A key that is added and revoked at once has no figure, but all others have.
 		`Party.Keys ` +
 		// A preview cannot know which body will cosign.

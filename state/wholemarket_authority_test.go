@@ -121,6 +121,17 @@ func (a *simAuthorities) inHours(v *simVenue, kind tx.TradeKind, now tx.Instant)
 	return at(end) <= now && now < day.At(a.extensions[simBy(v.exchange, day)])
 }
 
+// hasClosed reports whether a market's own hours of the day are over.
+func (a *simAuthorities) hasClosed(v *simVenue, now tx.Instant) bool {
+	day := now.Day()
+	end := a.extensions[simBy(v.exchange, day)]
+	for _, name := range v.hours {
+		hours := a.setting(v, name, day)
+		end = max(end, simMust(tx.ParseMinute(hours[strings.LastIndex(hours, "-")+1:])))
+	}
+	return a.separate && day.At(end) <= now
+}
+
 // enterBlock books what a block did apart from its operations.
 func (r *simRun) enterBlock() {
 	for range r.trades[len(r.books.matchedUnder):] {

@@ -84,6 +84,9 @@ func (r *simRun) checkOrders() {
 		if o := r.books.order(open.Party, open.Reference); !r.busy && (o.withdrawn || o.hasLapsed(r.head.Time)) {
 			r.failf("order %s of %s stands after its end", open.Reference, open.Party)
 		}
+		if open.Direct && !r.busy && r.authorities.hasClosed(simVenueOf(open.Instrument), r.head.Time) {
+			r.failf("order %s of %s stands after the close of its market", open.Reference, open.Party)
+		}
 		if open.Direct && open.Side == tx.Buy && !r.busy {
 			r.checkNotCrossed(open)
 		}
@@ -95,7 +98,8 @@ func (r *simRun) checkOrders() {
 		switch o := r.books.order(e.Party, e.Reference); {
 		case e.Kind == tx.EventWithdrawn && !o.withdrawn && !single:
 			r.failf("order %s of %s was withdrawn, although nobody selected it", e.Reference, e.Party)
-		case e.Kind == tx.EventLapsed && e.Session == "" && e.Day == r.head.OpenDay && !o.hasLapsed(r.head.Time):
+		case e.Kind == tx.EventLapsed && e.Session == "" && e.Day == r.head.OpenDay && !o.hasLapsed(r.head.Time) &&
+			!r.authorities.hasClosed(simVenueOf(e.Instrument), r.head.Time):
 			r.failf("order %s of %s lapsed before its time", e.Reference, e.Party)
 		}
 	}
@@ -104,7 +108,7 @@ func (r *simRun) checkOrders() {
 func (r *simRun) checkNotCrossed(buy *tx.OrderRecord) {
 	public := func(o *tx.OrderRecord) bool { return o.Kind != tx.Bidding && o.To == "" && o.Answers == 0 }
 	for i := range r.orders {
-		if sell := &r.orders[i]; sell.Party == buy.Party && sell.Instrument == buy.Instrument && sell.Kind == buy.Kind &&
+		if sell := &r.orders[i]; sell.Party == buy.Party && sell.Instrument == buy.Instrument &&
 			sell.Side == tx.Sell && sell.LimitPrice <= buy.LimitPrice && public(buy) && public(sell) {
 			r.failf("the orders %s and %s of %s cross", buy.Reference, sell.Reference, buy.Party)
 		}

@@ -28,7 +28,7 @@ func formFor(main *Registered) int {
 	for _, d := range main.done {
 		op := d.Operation
 		reworded := !slices.Equal(sentence.Words.Describe(op, ""), sentence.Words.Certified(op, ""))
-		if op.GetFreeze() != nil || reworded && op.GetRefound() == nil {
+		if reworded && op.GetRefound() == nil {
 			return formV3
 		}
 	}

@@ -78,8 +78,8 @@ func certificateNotes(main *Registered, form int) []bilingual {
 			note("所清缴的数量由账本计算，交易的记录未载明。", "The ledger works out how much is surrendered; the transaction's record does not name it.")
 		case *tx.Operation_Freeze:
 			if form >= formV3 {
-				note("自协议版本4起，已卖出的部分不予冻结；实际冻结量见冻结记录。",
-					"From protocol version 4 on, sold units are not frozen. The ledger's record of the freeze has the tonnes that it took.")
+				note("所列数量为要求冻结的数量。已卖出的部分不予冻结，实际冻结量见冻结记录。",
+					"These are the tonnes asked for: sold units are not frozen. The ledger's record of the freeze has the tonnes that it took.")
 			}
 		case *tx.Operation_Prepare:
 			note("制单只是提交待复核的内容，并未执行。", "Preparing lays operations down for approval; it does not carry them out.")

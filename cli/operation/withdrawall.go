@@ -17,7 +17,8 @@ func newWithdrawAllCommand(g *access.Flags) *cobra.Command {
 		Use:   "withdraw-all",
 		Short: "Withdraw all open orders, block offers and bids of your party (trader)",
 		Long: `Withdraw all open orders, block offers and bids of your party, whichever key signed them.
-Trades that are already made settle. Bidding applications and scheduled sessions stay.
+Trades that are already made settle. Bidding applications and scheduled sessions stay, and so do
+prepared orders that wait for approval: end those with "prepared withdraw".
 
 From protocol version 4 on, --instrument and either --own or --signed-by limit the
 withdrawal. Bids then stay, unless you add --bids.`,

@@ -81,7 +81,7 @@ func marketEventRecord(e *tx.MarketEvent) (r output.Record) {
 		r.Add("instrument", e.Instrument)
 	}
 	switch e.Kind {
-	case tx.FeedPhase, tx.FeedBreak:
+	case tx.FeedPhase, tx.FeedBreak, tx.FeedMarket:
 		r.Add("day", e.Day)
 		r.Add("phase", enumWord(e.Phase))
 	case tx.FeedOrder, tx.FeedOffer:

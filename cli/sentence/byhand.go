@@ -27,6 +27,9 @@ func (w Wording) byHand(op *tx.Operation, party string) []string {
 	switch o := op.Operation.(type) {
 	case *tx.Operation_RestrictAccount:
 		return w.restriction(o.RestrictAccount)
+	case *tx.Operation_Freeze:
+		return w.fill(w.saysOf("Freeze")+w.in("（自协议版本4起，已卖出的部分除外）",
+			" (from protocol version 4 on, less what is already sold)"), o.Freeze, party)
 	case *tx.Operation_WithdrawAllOrders:
 		return w.limitedWithdrawal(o.WithdrawAllOrders, party)
 	case *tx.Operation_RecordTrade:

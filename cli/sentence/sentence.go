@@ -63,16 +63,16 @@ func (w Wording) Describe(op *tx.Operation, party string) []string {
 	if lines := w.byHand(op, party); lines != nil {
 		return lines
 	}
-	rule := ruleNamed[op.Name()]
-	says := rule.Says
-	if w == Chinese {
-		says = rule.SaysChinese
-	}
-	lines := w.fill(says, reflect.ValueOf(op.Operation).Elem().Field(0).Interface(), party)
+	lines := w.fill(w.saysOf(op.Name()), reflect.ValueOf(op.Operation).Elem().Field(0).Interface(), party)
 	if w == Chinese {
 		return lines // the details have no words but those of the English lines
 	}
 	return append(lines, w.details(op)...)
+}
+
+// saysOf is the sentence in an operation's row.
+func (w Wording) saysOf(operation string) string {
+	return w.in(ruleNamed[operation].SaysChinese, ruleNamed[operation].Says)
 }
 
 // later describes an unknown operation, or lists the simple fields of one with an unknown value. The usual sentence

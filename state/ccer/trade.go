@@ -33,7 +33,7 @@ exchange settles the money. "ccer products" shows today's price limits.`,
 		Source: tradingRules + ", Art. 16, 17 and 29",
 		Promise: "Moves units like TradeCCER. A product trades on trading days, within the limits around its base price, and not within " +
 			"five trading days of the same party's opposite trade. From version 4 on, every batch trades only in the CCER market's " +
-			"hours, and not during a suspension.",
+			"hours, and neither during a suspension nor while the totals of the CCER book are overdue.",
 		Reasons: append([]tx.Reason{tx.BadValue}, tradeReasons...),
 		Run:     rule.By((*tx.Operation).GetRecordCCERTrade, recordTrade),
 	},
@@ -63,7 +63,7 @@ exchange settles the money. "ccer products" shows today's price limits.`,
 var tradeReasons = []tx.Reason{
 	tx.UnknownBatch, tx.AmountNotPositive, tx.SameParty, tx.NotTrader, tx.MissingCosignature, tx.AccountRestricted,
 	tx.InsufficientHolding, tx.CompensationOwed, tx.NotBusinessDay, tx.NoBasePrice, tx.PriceOutOfLimit, tx.TurnTooSoon,
-	tx.OppositeOrderOpen, tx.OutsideHours, tx.TradingSuspended,
+	tx.OppositeOrderOpen, tx.OutsideHours, tx.TradingSuspended, tx.DayNotOpen,
 }
 
 func recordTrade(x *rule.Tx, o *tx.RecordCCERTrade) *tx.Rejection {

@@ -27,7 +27,7 @@ func breakNow(x *rule.Tx) (paused bool, until tx.Instant) {
 }
 
 // paused reports whether a market's listed trading rests during the open day. From venuesSince on, that includes the
-// time in which only the other market has its hours.
+// time before its hours in which the other market has opened the day.
 func (v *venue) paused(x *rule.Tx) bool {
 	day := x.Facts.OpenDay
 	if !runsCCERBook(x, day) {

@@ -26,8 +26,8 @@ var bulkRules = []*rule.Rule{
 		Source: noticeOf2021,
 		Promise: "Locks units or money for an offer that is accepted whole or not at all. It is public, addressed to one party, or a counter-offer " +
 			"to the party of the offer that it answers. Answering a counter-offer withdraws one's own earlier offer. " +
-			"From version 4 on, a public offer must not meet a public offer of its own trader, and any offer can name a time at " +
-			"which it lapses.",
+			"From version 4 on, a public offer must not meet a listed order or a public offer of its own trader, and any offer " +
+			"can name a time at which it lapses.",
 		Reasons: slices.Concat(commonReasons, []tx.Reason{
 			tx.BlockTooSmall, tx.PriceOutOfLimit, tx.LapseTimePassed, tx.OrderReferenceReused, tx.SameParty, tx.NotTrader,
 			tx.UnknownOrder, tx.OrderWrongKind, tx.OrderWrongInstrument, tx.OrderWrongSide, tx.NotAddressed, tx.OrderNotOpen,
@@ -84,7 +84,7 @@ func offerBlock(x *rule.Tx, o *tx.OfferBlock) *tx.Rejection {
 		}
 		withdrawAnswered(x, &answered)
 	}
-	if n := checkOwnOffers(x, &r); n != nil {
+	if n := checkNotCrossed(x, &r); n != nil {
 		return n
 	}
 	if n := cover(x, &r); n != nil {

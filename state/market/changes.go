@@ -19,9 +19,13 @@ const (
 
 var whileLocked = rule.Reaction{To: leaving, Outcome: change.Waits, Text: "Units or money are locked for it."}
 
+var afterOutage = rule.Reaction{To: change.Outage, Outcome: change.Stale,
+	Text: "From version 4 on, it cannot be taken for a while, so that its trader can withdraw it: see outage.grace."}
+
 // One sweep reaches all of a party's business, so only one reaction to each change starts it.
 var business = []rule.Business{
-	{Name: "resting order", Chinese: "挂牌申报", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
+	{Name: "resting order", Chinese: "挂牌申报", Unaffected: neutral, Reactions: []rule.Reaction{
+		afterOutage,
 		{To: change.Restriction, Outcome: change.Ends, Apply: sweepRestricted,
 			Text: "Buy and sell orders end. From version 4 on, an exchange's restriction ends only those of its market."},
 		{To: owing, Outcome: change.Ends, Apply: sweepOwing,
@@ -31,7 +35,8 @@ var business = []rule.Business{
 			Text: "If the free units do not suffice, sell orders end or shrink, newest first."},
 		whileLocked,
 	}},
-	{Name: "block offer", Chinese: "大宗协议报价", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
+	{Name: "block offer", Chinese: "大宗协议报价", Unaffected: neutral, Reactions: []rule.Reaction{
+		afterOutage,
 		{To: change.Restriction | owing | change.Freeze, Outcome: change.Ends,
 			Text: "Like a resting order, but it never shrinks."},
 		whileLocked,
@@ -55,7 +60,7 @@ var business = []rule.Business{
 	}},
 	{Name: "unsettled trade", Chinese: "待结算成交", Unaffected: neutral | change.Outage | change.Restriction | owing,
 		Reactions: []rule.Reaction{
-			{To: change.Freeze, Outcome: change.Waits, Wait: whileBooking,
+			{To: change.Freeze, Outcome: change.Unaffected, Wait: whileBooking,
 				Text: "The trade settles: the freeze leaves its units, and records them as its shortfall. It is refused for the few " +
 					"seconds in which a session of the holder is being booked. Before version 4 it took sold units, and the sale failed."},
 			whileLocked,

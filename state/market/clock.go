@@ -19,7 +19,7 @@ func nextWork(x *rule.Tx) tx.Instant {
 		return x.Facts.Time
 	}
 	waiting := schedule(x)
-	next := min(closeTime(x), openTime(x), breakTime(x), lapseTime(x), fundingTime(x, waiting))
+	next := min(closeTime(x), openTime(x), breakTime(x), phaseTime(x), lapseTime(x), fundingTime(x, waiting))
 	for _, s := range waiting {
 		next = min(next, s.Ends, callOffTime(x, s))
 	}
@@ -29,7 +29,7 @@ func nextWork(x *rule.Tx) tx.Instant {
 // runWork takes the steps of a clock day that are due. Their order is part of the protocol.
 func runWork(x *rule.Tx) []tx.WorkStep {
 	if x.Version >= backlog.Since {
-		return append(runPart(x), announceBreak(x)...)
+		return slices.Concat(runPart(x), announceBreak(x), announcePhases(x))
 	}
 	p := newPart(x, func() bool { return false }) // version 2 splits only the settlement
 	for _, day := range endSlots(x, endAtOnce) {
@@ -55,11 +55,17 @@ func runWork(x *rule.Tx) []tx.WorkStep {
 }
 
 // tradingHours spans the hours of both books on a day, with their extensions. They share one settlement, because
-// proceeds in one pay for purchases in the other.
+// proceeds in one pay for purchases in the other. A market that is shut does not count while the other can trade.
 func tradingHours(x *rule.Tx, day tx.Day) (from, until tx.Instant) {
 	span := allowanceMarket.extendedHours(x, day)
 	if runsCCERBook(x, day) {
-		span = span.join(ccerMarket.extendedHours(x, day))
+		ccer := ccerMarket.extendedHours(x, day)
+		switch allowancesShut, ccerShut := allowanceMarket.isShut(x, day), ccerMarket.isShut(x, day); {
+		case allowancesShut == ccerShut:
+			span = span.join(ccer)
+		case allowancesShut:
+			span = ccer
+		}
 	}
 	return day.At(span.from), day.At(span.until)
 }

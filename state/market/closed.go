@@ -51,6 +51,12 @@ func (v *venue) unreconciled(x *rule.Tx) tx.Day {
 	return x.Facts.LastDay
 }
 
+// isShut reports whether the totals of an earlier day keep the market from trading on a day.
+func (v *venue) isShut(x *rule.Tx, day tx.Day) bool {
+	lacks := v.unreconciled(x)
+	return lacks != 0 && lacks < day
+}
+
 // shutUnreconciled precedes the opening of a day.
 func shutUnreconciled(x *rule.Tx) {
 	if x.Version < venuesSince {

@@ -9,9 +9,8 @@ import (
 
 // A trader's own orders do not cross: a third party could take both, and the trader would lose the difference.
 
-const crossingSince = 4
-
-// maxCrossed is how many resting orders the check looks at. Only listed.crossing `stand` lets so many be crossed.
+// maxCrossed is how many resting orders the check looks at. A listed order crosses none, unless
+// listed.crossing is `stand`.
 const maxCrossed = 1000
 
 const rangeOfferPrices byte = 0xd5
@@ -20,11 +19,26 @@ var crossingRecords = []rule.Record{
 	{Range: rangeOfferPrices, Name: "prices of a party's public offers", Key: "day party instrument side", Value: "8 bytes each"},
 }
 
-// checkOwnListed refuses a listed order of allowances that meets one of its trader's. CCER have a stricter rule.
-func checkOwnListed(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
-	if x.Version < crossingSince || venueOf(x, r.Instrument) == ccerMarket {
+// checkNotCrossed refuses a listed order or a public offer that meets one of either kind of its trader.
+func checkNotCrossed(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
+	if !mayCross(x, r) {
 		return nil
 	}
+	if n := checkOwnListed(x, r); n != nil {
+		return n
+	}
+	return checkOwnOffers(x, r)
+}
+
+func isPublic(offer *tx.OrderRecord) bool { return offer.To == "" && offer.Answers == 0 }
+
+// mayCross reports whether an order counts for that check. CCER have a stricter rule, and orders from before version 4,
+// which record no keys, were not checked.
+func mayCross(x *rule.Tx, r *tx.OrderRecord) bool {
+	return len(r.Keys) > 0 && isPublic(r) && venueOf(x, r.Instrument) == allowanceMarket
+}
+
+func checkOwnListed(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 	other, searched := sideOf(x, r.Instrument, r.Side.Opposite()), 0
 	for price := range other.prices() {
 		if other.better(r.LimitPrice, price) {
@@ -44,23 +58,12 @@ func checkOwnListed(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 	return nil
 }
 
-func isPublic(offer *tx.OrderRecord) bool { return offer.To == "" && offer.Answers == 0 }
-
-// hasOfferPrice reports whether an offer counts for crossing. Those of version 3 have no keys, and were never entered.
-func hasOfferPrice(x *rule.Tx, offer *tx.OrderRecord) bool {
-	return isPublic(offer) && len(offer.Keys) > 0 && venueOf(x, offer.Instrument) == allowanceMarket
-}
-
 func offerPrices(x *rule.Tx, r *tx.OrderRecord, side tx.Side) (*rule.Cell, []int64) {
 	c := x.At(append(rule.DayKey(x.Key(), rangeOfferPrices, r.Day), r.Party+"\x00"+r.Instrument+"\x00"+sideName(side)...))
 	return c, decodeNumbers(c.Value)
 }
 
-// checkOwnOffers refuses a public block offer that meets one of its trader's public offers.
 func checkOwnOffers(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
-	if !hasOfferPrice(x, r) {
-		return nil
-	}
 	other := bookSide{side: r.Side.Opposite()}
 	_, prices := offerPrices(x, r, other.side)
 	for _, price := range prices {
@@ -73,7 +76,7 @@ func checkOwnOffers(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 
 // noteOfferPrice enters the price of an offer that has been made, or removes that of one that has ended.
 func noteOfferPrice(x *rule.Tx, r *tx.OrderRecord) {
-	if !hasOfferPrice(x, r) {
+	if !mayCross(x, r) {
 		return
 	}
 	c, prices := offerPrices(x, r, r.Side)

@@ -28,6 +28,9 @@ func (d Data) BookStatus(instrument string) (tx.BookStatus, bool) {
 		Suspended: suspended(x, instrument).Number() != 0, MarketSuspended: suspended(x, v.all).Number() != 0,
 		BestBuy: d.best(instrument, tx.Buy), BestSell: d.best(instrument, tx.Sell), LastPrice: d.lastPrice(instrument),
 	}
+	if s.Phase == tx.PhaseClosed {
+		s.Day = 0
+	}
 	if v == ccerMarket {
 		s.MatchedOnLedger, s.BasePrice = ledgerRuns(x, parameterEngineCCER, day), openedAt(x, instrument)
 	} else {
@@ -62,6 +65,8 @@ func (d Data) phase(v *venue) tx.MarketPhase {
 	switch day := tradingDay(d.X); {
 	case v.overdue(d.X) != 0:
 		return tx.PhaseSettled
+	case v.hasClosed(d.X):
+		return tx.PhaseClosed
 	case day != 0 && v.paused(d.X):
 		return tx.PhaseBreak
 	case day != 0:

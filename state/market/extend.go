@@ -33,7 +33,8 @@ From protocol version 4 on, each exchange extends only its own market. Two perso
 		},
 		Source: assumed,
 		Promise: "Opens all trade methods from a day's regular close until a later time, at most hours.extension minutes later and on the same day. " +
-			"A day that has closed stays closed. From version 4 on, each exchange extends only its own market.",
+			"A day that has closed stays closed. From version 4 on, each exchange extends only its own market, and " +
+			"only before that market's close.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.NotBusinessDay, tx.DayAlreadyClosed, tx.NothingChanged, tx.ExtensionTooLong, tx.OutsideHours,
 		},
@@ -85,7 +86,7 @@ func extendHours(x *rule.Tx, o *tx.ExtendHours) *tx.Rejection {
 	case !o.Day.Valid() || o.Day != x.Facts.OpenDay && !x.Chain.BusinessDay(o.Day):
 		return rule.About(tx.NotBusinessDay, o.Day.String())
 	case v == ccerMarket && !runsCCERBook(x, o.Day): // outside trades need no open day
-	case o.Day <= x.Facts.LastDay && o.Day != tradingDay(x):
+	case o.Day <= x.Facts.LastDay && o.Day != tradingDay(x), o.Day == x.Facts.OpenDay && v.hasClosed(x):
 		return rule.About(tx.DayAlreadyClosed, o.Day.String())
 	}
 	closes := v.regularHours(x, o.Day).until

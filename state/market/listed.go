@@ -29,8 +29,8 @@ var listedRules = []*rule.Rule{
 		Promise: "Locks units or money and puts the order into the book, where it rests until it is taken or withdrawn, or the day " +
 			"closes. Orders never match by themselves: one that would meet or cross the other side's best price is refused, unless " +
 			"listed.crossing is `stand`. From version 3 on, orders that the sender may not take do not count, and the instrument " +
-			"can be a CCER product. From version 4 on, it must not meet an order of its own trader, and it can name a time at " +
-			"which it lapses.",
+			"can be a CCER product. From version 4 on, it must not meet an order or a public offer of its own trader, and it " +
+			"can name a time at which it lapses.",
 		Reasons: slices.Concat(commonReasons, []tx.Reason{
 			tx.ListedTooLarge, tx.PriceOutOfLimit, tx.LapseTimePassed, tx.OrderReferenceReused, tx.OrderTooSmall,
 			tx.BetterPriceStands, tx.OwnOrderCrossed,
@@ -128,7 +128,7 @@ func placeOrder(x *rule.Tx, o *tx.PlaceOrder) *tx.Rejection {
 			}
 		}
 	}
-	if n := checkOwnListed(x, &r); n != nil {
+	if n := checkNotCrossed(x, &r); n != nil {
 		return n
 	}
 	if n := cover(x, &r); n != nil {
@@ -157,6 +157,9 @@ func checkPricedOrder(x *rule.Tx, r *tx.OrderRecord) (*rule.Cell, *tx.Rejection)
 	}
 	if hasLapsed(x, r) {
 		return nil, rule.Counted(tx.LapseTimePassed, r.Reference, x.Facts.Time, r.LapsesAt)
+	}
+	if r.LapsesAt >= r.Day.Next().Start() { // the close comes first
+		r.LapsesAt = 0
 	}
 	if n := checkMayOrder(x, r); n != nil { // before a search of the book, in which no order could trade
 		return nil, n

@@ -75,6 +75,8 @@ func (m *model) recordOutside(o *tx.RecordCCERTrade) answer {
 		return no(tx.OutsideHours)
 	case p.stopped():
 		return no(tx.TradingSuspended)
+	case (!m.open || m.ccer.overdue != nil) && m.lacks(m.ccer) != nil && m.lacks(m.ccer).totals[m.ccer].Trades > 0:
+		return no(tx.DayNotOpen)
 	}
 	p.units[o.Seller] -= o.Tonnes
 	p.units[o.Buyer] += o.Tonnes

@@ -24,6 +24,12 @@ func (m *model) lapseOrders() {
 			o.end(tx.EventLapsed)
 		}
 	}
+	for _, o := range m.orders {
+		if o.left > 0 && m.minute >= m.ownClose(o.of.market) && m.minute < m.closes() {
+			m.note("lapsed at its market's earlier close", true)
+			o.end(tx.EventLapsed)
+		}
+	}
 }
 
 // crossed is the best of a trader's public orders of allowances that a new one would meet, or nil.
@@ -32,7 +38,7 @@ func (m *model) crossed(o *modelOrder) (best *modelOrder) {
 		return nil
 	}
 	for _, own := range m.orders {
-		opposite := own.party == o.party && own.of == o.of && own.kind == o.kind && own.side != o.side
+		opposite := own.party == o.party && own.of == o.of && own.kind != tx.Bidding && own.side != o.side
 		if opposite && own.left > 0 && own.to == "" && !worse(o.side, own.price, o.price) &&
 			(best == nil || worse(o.side, best.price, own.price)) {
 			best = own

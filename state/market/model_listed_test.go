@@ -72,7 +72,7 @@ func (m *model) place(party string, o *tx.PlaceOrder) answer {
 	case crosses(other):
 		return counted(tx.BetterPriceStands, other[0].price, o.Price)
 	case m.crossed(own) != nil:
-		return counted(tx.OwnOrderCrossed, m.crossed(own).price, o.Price)
+		return counted(tx.OwnOrderCrossed, 0, o.Price)
 	}
 	if a := m.cover(own, own.gross(o.Tonnes)); a != accepted {
 		return a

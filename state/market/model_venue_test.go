@@ -33,9 +33,19 @@ func (m *model) regularClose(market *modelMarket) int {
 	return market.hours[len(market.hours)-1][1]
 }
 
-// closes is when the day ends for both markets.
-func (m *model) closes() int {
-	return max(m.regularClose(m.allowances), m.regularClose(m.ccer), m.allowances.extended, m.ccer.extended)
+// ownClose is when a market's orders lapse.
+func (m *model) ownClose(market *modelMarket) int {
+	return max(m.regularClose(market), m.governing(market).extended)
+}
+
+// closes is when the day ends for both markets. One that is shut does not count.
+func (m *model) closes() (minute int) {
+	for _, market := range m.markets() {
+		if market.overdue == nil {
+			minute = max(minute, m.ownClose(market))
+		}
+	}
+	return minute
 }
 
 func (m *model) inHours(market *modelMarket, kind tx.TradeKind) bool {
@@ -53,6 +63,8 @@ func (m *model) extend(market *modelMarket, until int) answer {
 	switch closes := m.regularClose(market); {
 	case m.governing(market) != market:
 		return no(tx.WrongRole)
+	case m.minute >= m.ownClose(market):
+		return no(tx.DayAlreadyClosed)
 	case until <= max(closes, market.extended):
 		return no(tx.NothingChanged)
 	case until > closes+240:

@@ -9,7 +9,7 @@ import (
 )
 
 // An outside exchange can match and settle trades of CCER, and only record them here. From venuesSince on, they obey
-// the same hours and suspensions as the book, and raise the same alerts.
+// the same hours, suspensions and totals as the book, and raise the same alerts.
 
 const rangeOutside byte = 0xd6
 
@@ -29,6 +29,12 @@ func AdmitOutsideTrade(x *rule.Tx, o *tx.RecordCCERTrade) *tx.Rejection {
 	}
 	if n := tradableOn(x, today, o.Method, o.Batch); n != nil {
 		return n
+	}
+	// The money of an outside trade is not at the bank, so only the book's own totals count.
+	if day := ccerMarket.unreconciled(x); day != 0 {
+		if _, d := settlement(x, day); d.Ccer.GetMustReconcile() {
+			return dayNotOpen(x, ccerMarket)
+		}
 	}
 	var before int64
 	if today == x.Facts.LastDay {

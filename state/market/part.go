@@ -92,7 +92,7 @@ func (p *part) runJob(job backlog.Job, totals func() dayTotals) bool {
 	switch party, isSweep := strings.CutPrefix(job.Name, sweepJob); {
 	case isSweep:
 		return p.sweep(party)
-	case strings.HasPrefix(job.Name, removalJob):
+	case strings.HasPrefix(job.Name, removalJob), strings.HasPrefix(job.Name, expiryJob):
 		return p.removeOrders(job)
 	case strings.HasPrefix(job.Name, selectionJob):
 		return p.withdrawSelected(job.Name)

@@ -393,7 +393,7 @@ func (g *game) playBlock() {
 		if r.Reason == tx.Accepted {
 			g.decided.enter(move.party, move.message)
 		}
-		if _, offer := move.message.(*tx.OfferBlock); offer && r.Reason == tx.OwnOrderCrossed {
+		if r.Reason == tx.OwnOrderCrossed {
 			r.Have = 0
 		}
 		sameOrders := slices.EqualFunc(r.Orders, move.orders, func(a, b tx.ReceiptOrder) bool { return a.Equal(&b) })

@@ -85,7 +85,7 @@ func (g *game) reconcileDay(market *modelMarket) bool {
 	if totals.Day = d.day; market == m.allowances {
 		totals.Tradable = settled.Tradable
 	}
-	if !d.reconciled[m.allowances] && !d.reconciled[m.ccer] {
+	if !d.reconciled[m.allowances] && !d.reconciled[m.ccer] && d == m.last && !m.open {
 		bank := &tx.StateTotals{Day: d.day, Money: settled.Money}
 		if d.bankIsRight = mistake != 0 || d.bankIsRight; !d.bankIsRight {
 			bank.Money++

@@ -71,7 +71,7 @@ func (v *venue) totalsIn(d *tx.DaySettlement) marketTotals {
 }
 
 // unreconciledSettlement is the settlement of a day that the sender's market has yet to reconcile. The bank's total is
-// final once either market has. Before venuesSince, only the last day can be unreconciled.
+// final once either market has, or a later day has opened on it. Before venuesSince, only the last day can be unreconciled.
 func unreconciledSettlement(x *rule.Tx, day tx.Day) (*rule.Cell, *tx.DaySettlement, *tx.Rejection) {
 	if day == x.Facts.LastDay && closing(x) {
 		return nil, nil, rule.About(tx.NotLastDay, day.String()+" waits for its settlement")
@@ -80,7 +80,10 @@ func unreconciledSettlement(x *rule.Tx, day tx.Day) (*rule.Cell, *tx.DaySettleme
 		return nil, nil, rule.About(tx.DayOpen, day.String())
 	}
 	c, d := settlement(x, day)
-	reconciled := *ownVenue(x).totalsIn(&d).reconciled || x.Asker.Role == tx.SettlementBank && d.Ccer.GetReconciled()
+	reconciled := *ownVenue(x).totalsIn(&d).reconciled
+	if x.Asker.Role == tx.SettlementBank {
+		reconciled = reconciled || d.Ccer.GetReconciled() || day != x.Facts.LastDay
+	}
 	switch {
 	case !c.Exists(), day != x.Facts.LastDay && (reconciled || x.Version < venuesSince):
 		return nil, nil, rule.About(tx.NotLastDay, day.String())

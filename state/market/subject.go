@@ -19,6 +19,6 @@ var Subject = rule.Subject{
 	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
 		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords,
 		indexRecords, adoptionRecords, applicationRecords, eventRecords, feeRecords, ccerRecords, breakRecords, queueRecords,
-		finalRecords, activationRecords, lapseRecords, crossingRecords, outsideRecords, overdueRecords),
+		finalRecords, activationRecords, lapseRecords, crossingRecords, outsideRecords, overdueRecords, phaseRecords),
 	Open: open, Opened: opened, Timer: timer, Business: business,
 }

@@ -181,14 +181,19 @@ func removeAllOrders(x *rule.Tx, o *tx.RemoveAllOrders) *tx.Rejection {
 	return nil
 }
 
-// removeOrders advances a removalJob, and reports whether it is complete.
+// removeOrders advances a removalJob or an expiryJob, and reports whether it is complete.
 func (p *part) removeOrders(job backlog.Job) bool {
 	x := p.x
 	p.did(tx.WorkEndOrders, x.Today())
 	progress := backlog.Progress(x, job.Name)
 	for n := progress.Number() + 1; n <= job.Argument; n++ {
-		if c, r := orderOfDay(x, x.Facts.LastDay, n); r.State == tx.OrderOpen && job.Name == removalJob+venueOf(x, r.Instrument).name {
+		c, r := orderOfDay(x, x.Facts.LastDay, n)
+		switch market := venueOf(x, r.Instrument).name; {
+		case r.State != tx.OrderOpen:
+		case job.Name == removalJob+market:
 			endOrder(x, c, &r, tx.EndedByRemoval)
+		case job.Name == expiryJob+market:
+			release(x, c, &r, tx.OrderLapsed)
 		}
 		if p.full() {
 			x.SetNumber(progress, n)

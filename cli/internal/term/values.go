@@ -173,6 +173,7 @@ var market = map[any]Text{
 	tx.FeedClose:      {"收市", "close"},
 	tx.FeedExtension:  {"延长交易时间", "extension"},
 	tx.FeedFailure:    {"交收失败", "failed settlement"},
+	tx.FeedMarket:     {"单个市场的阶段", "market"},
 	tx.FeedBreak:      {"盘间休市", "break"},
 
 	tx.EventPlaced:     {"已申报", "placed"},
@@ -248,6 +249,7 @@ var network = map[any]Text{
 	tx.WorkRemoveOpening:   {"清除期初数据", "removal of the opening position"},
 	tx.WorkIndexFacilities: {"建立设施索引", "indexing of facilities"},
 	tx.WorkRecordMergers:   {"记录合并", "record of mergers"},
+	tx.WorkMarkMarket:      {"单个市场开市或收市", "opening or close of one market"},
 	tx.WorkLapseOrders:     {"申报到期失效", "lapse of orders"},
 	tx.WorkAdoptMarket:     {"市场转入协议版本4", "start of protocol version 4 in the market"},
 }

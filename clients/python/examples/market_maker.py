@@ -1,4 +1,4 @@
-"""Quotes both sides of one allowance until the day has settled, and prints its position after each order event.
+"""Quotes both sides of one allowance until the day has settled, and prints its position after each new order event.
 
 The position comes from the order stream alone. The program can be restarted at any time: it resolves its pending
 transactions and replays the stream. Ctrl-C or SIGTERM withdraws its quotes, and leaves the orders of other keys.
@@ -49,6 +49,7 @@ class MarketMaker:
         self.version = client.call(api.Status).head.protocol_version
         self.book = client.book(instrument)
         self.position = Position()
+        self.replayed = 0  # the last event from before the start; earlier positions are not printed
         self.events: queue.Queue[Event | Exception] = queue.Queue(10_000)
         self.paused_until = {Side.BUY: 0.0, Side.SELL: 0.0}
 
@@ -68,13 +69,23 @@ class MarketMaker:
             self.receive()
 
     def stop(self) -> None:
-        self.resolve_pending()
+        """Exits with an error unless the quotes are withdrawn. A withdrawal can expire, so it tries again."""
+        try:
+            self.resolve_pending()
+            if any(self.withdraw() for _ in range(3)):
+                return
+        except Error as error:
+            logging.warning("%s", error)
+        sys.exit(f"quotes may still be open: withdraw the orders whose references begin with {self.prefix}")
+
+    def withdraw(self) -> bool:
         if self.version >= 4:
-            self.accepted(partial(self.client.withdraw, instrument=self.instrument))
-            return
+            return self.accepted(partial(self.client.withdraw, instrument=self.instrument))
+        withdrawn = True
         for reference, order in self.client.positions().orders.items():  # older versions record no key
             if reference.startswith(self.prefix) and order.instrument == self.instrument:
-                self.accepted(partial(self.client.withdraw, reference))
+                withdrawn &= self.accepted(partial(self.client.withdraw, reference))
+        return withdrawn
 
     def forward(self, stream: Iterable[Event]) -> None:
         try:
@@ -93,13 +104,14 @@ class MarketMaker:
                 self.book.apply(event)
             else:
                 self.position.apply(event)
-                figures = asdict(self.position) | {"unsettled": list(self.position.unsettled.values())}
-                print(json.dumps(figures, default=str), flush=True)
+                if self.position.event >= self.replayed:
+                    figures = asdict(self.position) | {"unsettled": list(self.position.unsettled.values())}
+                    print(json.dumps(figures, default=str), flush=True)
 
     def catch_up(self) -> None:
         """Waits until the position includes everything that was submitted, so that no side is quoted twice."""
-        newest = self.client.call(api.ListOpenOrders, party=self.client.party, limit=1).event
-        while self.position.event < newest:
+        self.replayed = self.client.call(api.ListOpenOrders, party=self.client.party, limit=1).event
+        while self.position.event < self.replayed:
             self.receive()
 
     def price(self, side: Side, base: int) -> int:

@@ -162,6 +162,18 @@ def test_book_that_changes_between_pages(fake: Fake, client: Client) -> None:
     assert (book.feed, book.levels(tx.Side.BUY)) == (6, [(7002, 10)])
 
 
+def test_book_follows_the_phase_of_its_own_market() -> None:
+    kind, phase = tx.MarketEventKind, tx.MarketPhase
+    book = Book(tx.BookStatus(instrument="A", market="ccer"), 0, [])
+    book.apply(tx.MarketEvent(number=1, kind=kind.PHASE, day=20240103, phase=phase.OPEN))
+    book.apply(tx.MarketEvent(number=2, kind=kind.MARKET, day=20240103, instrument="CCER.*", phase=phase.SETTLED))
+    book.apply(tx.MarketEvent(number=3, kind=kind.BREAK, day=20240103, phase=phase.OPEN))
+    assert (book.phase, book.day) == (phase.SETTLED, 0)
+    book.apply(tx.MarketEvent(number=4, kind=kind.MARKET, day=20240103, instrument="CCER.*", phase=phase.OPEN))
+    book.apply(tx.MarketEvent(number=5, kind=kind.MARKET, day=20240103, phase=phase.CLOSED))
+    assert (book.phase, book.day) == (phase.OPEN, 20240103)
+
+
 def test_book_ignores_what_is_not_its_own() -> None:
     kind = tx.MarketEventKind
     book = Book(tx.BookStatus(instrument="A", market="ccer"), 1, [tx.RestingOrder(order=1, tonnes=5)])

@@ -3,10 +3,14 @@
 import json
 import random
 import sys
+from contextlib import nullcontext
 from typing import Any
+from unittest.mock import Mock
+
+import pytest
 
 import market_maker
-from carbonledger import api, fen, tx, yuan
+from carbonledger import Rejected, api, fen, tx, yuan
 from network import MONEY, PATIENCE, UNITS, Network, submit, take, wait_for
 
 BUY, SELL = tx.Side.BUY, tx.Side.SELL
@@ -32,7 +36,8 @@ class Maker:
         def quoting() -> api.ListOpenOrdersResponse | None:
             assert self.process.poll() is None
             page = self.ledger.call(api.ListOpenOrders, party="entity-1", min_height=height)
-            return page if len(page.orders) >= 2 and len(self.positions()) >= page.event else None
+            printed = max((position["event"] for position in self.positions()), default=0)
+            return page if len(page.orders) >= 2 and printed >= page.event else None
 
         page = wait_for(quoting)
         assert sorted(order.side for order in page.orders) == [BUY, SELL]
@@ -82,7 +87,8 @@ def test_positions_equal_the_ledgers_after_a_change_of_leader(own_net: Network) 
     positions, ledger = maker.positions(), maker.ledger
     final, still_open = positions[-1], ledger.call(api.ListOpenOrders, party="entity-1")
     [holding], [money], [fees] = ledger.items(api.ListHoldings), ledger.items(api.ListMoney), ledger.items(api.ListFees)
-    assert [position["event"] for position in positions] == list(range(1, still_open.event + 1))
+    assert positions[0]["event"] > 1  # it does not print what it replays
+    assert [position["event"] for position in positions] == list(range(positions[0]["event"], still_open.event + 1))
     assert UNITS + final["units"]["CEA23"] == holding.tonnes != UNITS
     assert MONEY + fen(final["money"]) == money.amount != MONEY
     assert fen(final["fees"]) == fees.gross > 0 and fees.trades == 30 and fees.bought and fees.sold
@@ -90,6 +96,17 @@ def test_positions_equal_the_ledgers_after_a_change_of_leader(own_net: Network) 
     for event in taker.market_feed(book.feed, once=True):
         book.apply(event)
     assert vars(book) == vars(taker.book("CEA23"))
+
+
+@pytest.mark.parametrize("refusals, fails", [(1, False), (3, True)])
+def test_it_exits_with_an_error_unless_its_quotes_are_withdrawn(refusals: int, fails: bool) -> None:
+    client = Mock(pending=list)
+    client.call.return_value.head.protocol_version = 4
+    client.withdraw.side_effect = [Rejected(tx.Receipt(reason=1))] * refusals + [None]
+    maker = market_maker.MarketMaker(client, Mock(public_key=tx.PublicKey(key=bytes(32))), "CEA23", 1, 1)
+    with pytest.raises(SystemExit, match="may still be open") if fails else nullcontext():
+        maker.stop()
+    assert client.withdraw.call_count == min(refusals + 1, 3)
 
 
 def test_it_stops_only_its_own_quotes_on_version_3(version_3: Network) -> None:

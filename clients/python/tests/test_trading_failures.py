@@ -150,10 +150,11 @@ def test_bad_orders(fake: Fake, client: Client, arguments: dict[str, Any], messa
         ({"instrument": ""}, "must not be empty"),
         ({"order": "a", "bids": True}, "either one order"),
         ({"all_keys": True}, "includes its bids"),
+        ({"all_keys": "false", "bids": "false"}, "True or False"),
     ],
 )
 def test_unclear_withdrawals(fake: Fake, client: Client, arguments: dict[str, Any], message: str) -> None:
-    with pytest.raises(ValueError, match=message):
+    with pytest.raises((ValueError, TypeError), match=message):
         client.withdraw(**arguments)
     assert not fake.bodies
 

@@ -26,7 +26,8 @@ var withoutFigures = map[string]string{
 		cancellation; serial range; serial range by beneficiary; CCER bulletin; bulletin; last close;
 		notice; number of notices; document number of a notice;
 		unfinished market job; settlement in progress; scheduled sessions; market event; market feed;
-		outage; number of outages, and catch-up; unreconciled day of a shut market;` +
+		outage; number of outages, and catch-up; unreconciled day of a shut market;
+		announced phase of a market;` +
 		// These are not public, but no result reveals them. Rules read only the keys that have signed, and only count
 		// corrections. They reach the others, and a supply's sum of trading holdings, only through a confidential record.
 		`key; corrections; supply; history of a balance point; validity of a bidding application;

@@ -12,16 +12,15 @@ class Book:
     Attributes:
         feed: The number of the last feed event that it includes.
         day: The open trading day, or 0.
-        phase: A tx.MarketPhase. The feed changes it and `day` with the day that both markets share, and with the
-            breaks of allowance trading. Only the status of api.GetBook says whether this market can trade now.
+        phase: A tx.MarketPhase. Its breaks are those of allowance trading, also in a book of CCER.
         orders: The resting orders by their number, which rises with time.
     """
 
     def __init__(self, status: tx.BookStatus, feed: int, orders: Iterable[tx.RestingOrder]) -> None:
         self.instrument, self.feed, self.day, self.phase = status.instrument, feed, status.day, status.phase
         self.orders = {order.order: order for order in orders}
-        market = "CCER.*" if status.market == "ccer" else ""
-        self._suspensions = {self.instrument: status.suspended, market: status.market_suspended}
+        self._market = "CCER.*" if status.market == "ccer" else ""
+        self._suspensions = {self.instrument: status.suspended, self._market: status.market_suspended}
 
     @property
     def suspended(self) -> bool:
@@ -55,7 +54,9 @@ class Book:
             case tx.MarketEventKind.PHASE:
                 self.phase, self.day = event.phase, 0
                 self.orders.clear()
-            case tx.MarketEventKind.BREAK:
+            case tx.MarketEventKind.MARKET if event.instrument == self._market:
+                self.phase, self.day = event.phase, event.day if event.phase == tx.MarketPhase.OPEN else 0
+            case tx.MarketEventKind.BREAK if self.phase not in (tx.MarketPhase.CLOSED, tx.MarketPhase.SETTLED):
                 self.phase = event.phase
             case tx.MarketEventKind.SUSPENSION if event.instrument in self._suspensions:
                 self._suspensions[event.instrument] = event.suspended

@@ -136,6 +136,7 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
 
         Before protocol version 4, the ledger can withdraw only one order, or everything of the party. Any other
         choice raises VersionNotActive there. A withdrawal that was only found booked raises RepeatedWithdrawal.
+        An order that is only prepared, and waits for its approval, is not withdrawn.
 
         Args:
             order: Only this order, or the one with this reference, whichever key signed it.
@@ -145,6 +146,8 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
             reference: Names the withdrawal's own transaction. It and the rest are as in `place`.
         """
         operation: Message
+        if not isinstance(bids, bool) or not isinstance(all_keys, bool):  # the text "false" would withdraw more
+            raise TypeError("bids and all_keys must be True or False")
         if order == "" or instrument == "":
             raise ValueError("order and instrument must not be empty: leave them out to withdraw more")
         if order is not None:
