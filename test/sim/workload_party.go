@@ -192,7 +192,8 @@ func (w *workload) restrict() request {
 	if now == tx.Unrestricted && w.some(50) || w.some(10) {
 		to = pick(w, tx.NoTrading, tx.NoUse)
 	}
-	return ask(pick(w, "registry", "registry", "exchange", "ccer-exchange"), &tx.RestrictAccount{Party: p, Restriction: to, Document: w.document("order")})
+	authority := pick(w, "registry", "registry", "exchange", "ccer-exchange")
+	return ask(authority, &tx.RestrictAccount{Party: p, Restriction: to, Document: w.document("order")})
 }
 
 func (w *workload) merge() request {

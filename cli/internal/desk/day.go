@@ -35,7 +35,8 @@ func (v *visit) marketDays() (all []marketDay) {
 			continue
 		}
 		out, err := v.desk.client.GetSettlement(v.ctx, &api.GetSettlementRequest{Day: day})
-		if v.failUnlessMissing(err); err != nil {
+		v.failUnlessMissing(err)
+		if err != nil {
 			continue // it is being settled
 		}
 		d := m.partOf(out.Settlement)
