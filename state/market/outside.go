@@ -30,6 +30,9 @@ func AdmitOutsideTrade(x *rule.Tx, o *tx.RecordCCERTrade) *tx.Rejection {
 	if n := tradableOn(x, today, o.Method, o.Batch); n != nil {
 		return n
 	}
+	if today == x.Facts.LastDay && tradingDay(x) == 0 && runsCCERBook(x, today) { // it closed while this market was shut
+		return dayNotOpen(x, ccerMarket)
+	}
 	// The money of an outside trade is not at the bank, so only the book's own totals count.
 	if day := ccerMarket.unreconciled(x); day != 0 {
 		if _, d := settlement(x, day); d.Ccer.GetMustReconcile() {
