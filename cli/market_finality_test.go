@@ -144,15 +144,17 @@ func TestEachExchangeControlsItsOwnDay(t *testing.T) {
 	m.does("ccer-exchange", "trading resume --instrument WIND --document C-3")
 
 	m.does("exchange", "day extend 2024-01-03 --until 16:00 --document X-1")
+	m.shows("", "board WIND", `"hours":"09:30-11:30 13:00-15:00"`, `"extended_until":""`)
+	m.does("ccer-exchange", "day extend 2024-01-03 --until 15:15 --document C-4")
+	m.shows("", "books --market ccer", `"extended_until":"15:15"`)
+	m.shows("", "feed", `"until":"16:00"}`, `"until":"15:15","instrument":"CCER.*"}`)
+	m.clock("2024-01-03T15:10")
+	m.trade("entity-4", "entity-3", "WIND", "1", "88.00")
+	m.shows("ccer-exchange", "alerts 2024-01-03", "price 88.00 after 80.00")
 	m.clock("2024-01-03T15:30")
 	m.rejects("entity-4", "order place WIND sell 1 --price 88.00", "OUTSIDE_HOURS")
 	m.rejects("ccer-exchange", outside, "OUTSIDE_HOURS")
-	m.shows("", "board WIND", `"hours":"09:30-11:30 13:00-15:00"`, `"extended_until":""`)
-	m.does("ccer-exchange", "day extend 2024-01-03 --until 15:45 --document C-4")
-	m.shows("", "books --market ccer", `"extended_until":"15:45"`)
-	m.shows("", "feed", `"until":"16:00"}`, `"until":"15:45","instrument":"CCER.*"}`)
-	m.trade("entity-4", "entity-3", "WIND", "1", "88.00")
-	m.shows("ccer-exchange", "alerts 2024-01-03", "price 88.00 after 80.00")
+	m.rejects("ccer-exchange", "day extend 2024-01-03 --until 15:45 --document C-5", "DAY_ALREADY_CLOSED")
 
 	// The allowance exchange is late with its totals, and the CCER book opens nevertheless.
 	m.clock("2024-01-03T16:00")

@@ -37,6 +37,7 @@ type simYear struct {
 	verifier           string               // of the newest verification
 	outdated           string               // why the newest verification no longer holds
 	confirmed          bool                 // the newest verification is
+	earlierConfirmed   bool                 // an earlier one is, and only a new edition has outdated it
 	newBenchmark       bool                 // since the newest table
 	objection          bool
 	cut                tx.CutAllocation
@@ -112,6 +113,7 @@ func (r *simRun) enter(e simEvent) {
 	case "SubmitVerification":
 		o := e.GetSubmitVerification()
 		y := b.year(o.Entity, o.Year)
+		y.earlierConfirmed = (y.confirmed || y.earlierConfirmed) && (y.outdated == "" || y.outdated == "a new edition")
 		y.verifier, y.outdated, y.confirmed = e.sender, "", false
 	case "ConfirmVerification":
 		o := e.GetConfirmVerification()
@@ -191,7 +193,7 @@ func (r *simRun) whyStale(k simFirmYear) string {
 	switch y := r.books.year(k.firm, k.year); {
 	case y.outdated != "" && (y.outdated != "a new edition" || !r.books.closedYears[k.year]): // the close fixes the accounting
 		return y.outdated
-	case !y.confirmed:
+	case !y.confirmed && (!y.earlierConfirmed || !r.books.closedYears[k.year]):
 		return "a missing confirmation"
 	case y.verifier == y.writer:
 		return "a verifier that wrote the report"

@@ -27,7 +27,7 @@ func TestSentences(t *testing.T) {
 		{&cancel, Figures, `apply to cancel 1 t of CEA22 of plant for ever, for "a\" for {Application} [x]", which is published (application C-1)`},
 		{&all, Figures, "suspend trading in all instruments by document T-1"},
 		{&all, Chinese, "依据文件T-1暂停全部品种的交易"},
-		{&freeze, Chinese, `依据文件"京法〔2024〕5号，暂不"冻结mill的CEA22 1吨（壹吨）`},
+		{&freeze, Chinese, `依据文件"京法〔2024〕5号，暂不"冻结mill的CEA22 1吨（壹吨）（自协议版本4起，已卖出的部分除外）`},
 	} {
 		if got := strings.Join(c.w.Describe(c.op, "plant"), "\n"); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)

@@ -20,6 +20,8 @@ type bookView struct {
 	CCER bool
 	// Break is set between two periods of the listed hours.
 	Break bool
+	// Closed is set after this market's close, while the other can keep the day open.
+	Closed bool
 	// Unreconciled is the day whose totals keep this market shut, or 0.
 	Unreconciled tx.Day
 	Board        *tx.Board
@@ -38,6 +40,11 @@ type bookView struct {
 type depthRow struct {
 	tx.PriceLevel
 	Percent int
+}
+
+func (b *bookView) setPhase(status *tx.BookStatus) {
+	b.Break, b.Closed = status.Phase == tx.PhaseBreak, status.Phase == tx.PhaseClosed
+	b.Unreconciled = status.Venue.GetUnreconciledDay()
 }
 
 // readBook reads an instrument's order book and its public bulk offers.

@@ -42,7 +42,7 @@ func (s *Site) ccerTrading(ctx context.Context, a *asked) (any, error) {
 	if p.Status.Market != "ccer" {
 		return nil, errNoPage
 	}
-	p.Break, p.Unreconciled = p.Status.Phase == tx.PhaseBreak, p.Status.Venue.GetUnreconciledDay()
+	p.setPhase(&p.Status)
 	product, market := p.Status.Instrument, marketdata.NewMarketDataClient(s.Client.Conn())
 	if err := p.readBook(ctx, market, product); err != nil {
 		return nil, err

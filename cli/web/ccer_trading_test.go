@@ -107,3 +107,12 @@ func TestShutMarketAndRestrictions(t *testing.T) {
 	pageShows(t, url+"/en/trading", "2024-01-04 · trading")
 	pageShows(t, url+"/en/companies/entity-1", "no trading (CCER exchange)")
 }
+
+func TestMarketThatClosesFirst(t *testing.T) {
+	t.Parallel()
+	s := twoMarkets(t)
+	play(s, "ccer-exchange day extend 2024-01-03 --until 16:00 --document D", "timekeeper clock set 2024-01-03T15:30:00+08:00")
+	url := site(t, s)
+	pageShows(t, url+"/en/trading", "The market is closed")
+	pageShows(t, url+"/en/ccer/trading", "2024-01-03 · trading")
+}

@@ -68,7 +68,7 @@ func (s *Site) tradingNow(ctx context.Context, a *asked) (any, error) {
 		// Validators of earlier releases lack this query, and the page works without it.
 		status, err := s.bookStatus(ctx, instrument)
 		if err == nil {
-			p.Break, p.Unreconciled = status.Phase == tx.PhaseBreak, status.Venue.GetUnreconciledDay()
+			p.setPhase(&status)
 		}
 	}
 	day, err := s.lastTradingDay(ctx, a.Head)

@@ -403,7 +403,7 @@ type feedBook map[string]map[string]map[tx.Fen][2]int64
 var sideWords = map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}
 
 func (b feedBook) apply(e *tx.MarketEvent) {
-	if e.Phase == tx.PhaseClosed {
+	if e.Kind == tx.FeedPhase && e.Phase == tx.PhaseClosed {
 		clear(b)
 	}
 	if e.Kind != tx.FeedOrder {

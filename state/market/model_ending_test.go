@@ -24,6 +24,10 @@ func (m *model) lapseOrders() {
 			o.end(tx.EventLapsed)
 		}
 	}
+}
+
+// closeMarkets ends the orders of a market that closes before the other.
+func (m *model) closeMarkets() {
 	for _, o := range m.orders {
 		if o.left > 0 && m.minute >= m.ownClose(o.of.market) && m.minute < m.closes() {
 			m.note("lapsed at its market's earlier close", true)

@@ -62,6 +62,7 @@ func (m *model) advance(minute int) {
 			m.endSlot(s)
 		}
 	}
+	m.closeMarkets()
 }
 
 func (m *model) endSlot(s *modelSession) {

@@ -54,6 +54,10 @@ func (g *game) openDay() {
 	m.minute = 9*60 + 30
 	g.accept("timekeeper", &tx.SetClock{Time: m.at(m.minute)})
 	for m.begin(); ; m.begin() {
+		if from := m.ccer.hours[0][0]; m.open && m.allowances.overdue != nil && m.minute < from { // a shut market's hours do not count
+			m.minute = from
+			g.accept("timekeeper", &tx.SetClock{Time: m.at(from)})
+		}
 		g.drain()
 		if open := g.Head().OpenDay == m.day; open != m.open {
 			g.failf("the ledger's day is open: %t, the model's: %t", open, m.open)

@@ -122,7 +122,7 @@ func (v *visit) dayState(m venue, suspended bool) page.Fact {
 		state.Value = v.T("本账本上没有CCER盘口。", "The ledger runs no book of CCER.")
 	case book.Venue.GetUnreconciledDay() != 0:
 		state.Value = v.joinSentences(v.T("目前休市。", "The market is closed."), v.awaitedTotals(book.Venue))
-	case open == 0:
+	case open == 0 || book.Phase == tx.PhaseClosed:
 		state.Value = v.T("目前休市。", "The market is closed.")
 	case suspended || book.MarketSuspended || book.Phase == tx.PhaseBreak:
 		state.Value = v.T("%v尚未收市。", "%v has not closed yet.", open)

@@ -142,7 +142,7 @@ func TestCCERExchangeSetsItsOwnHours(t *testing.T) {
 	n.clock("03T15:30")
 	contains(t, firm.get(ccerTicket).text(), "Market Open", "today extended until 16:00")
 	contains(t, firm.get(allowanceTicket).text(), "Market Closed")
-	contains(t, n.person("bank").get("en/day").text(), "Allowance market 2024-01-03 has not closed yet", "CCER market Trading is open")
+	contains(t, n.person("bank").get("en/day").text(), "Allowance market The market is closed", "CCER market Trading is open")
 }
 
 func TestOutsideTradesRaiseAlerts(t *testing.T) {

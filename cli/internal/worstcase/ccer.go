@@ -296,10 +296,12 @@ func init() {
 	add("SetCCERPrice", ccerIssued, func(*World) Input {
 		return repeated("ccer-exchange", plenty, &tx.SetCCERPrice{Batch: ccerProduct, Price: 8000, Document: "d"})
 	})
-	add("TradeCCER", ccerIssued, func(*World) Input {
+	add("TradeCCER", ccerIssued, func(w *World) Input {
+		w.At(w.Today().At(marketFrom))
 		return repeated("ccer-exchange+e0+e1", plenty, &tx.TradeCCER{Batch: ccerProduct, Seller: "e0", Buyer: "e1", Tonnes: 1, Price: 8000})
 	})
-	add("RecordCCERTrade", ccerIssued, func(*World) Input {
+	add("RecordCCERTrade", ccerIssued, func(w *World) Input {
+		w.At(w.Today().At(marketFrom))
 		return repeated("ccer-exchange+e0+e1", plenty,
 			&tx.RecordCCERTrade{Batch: ccerProduct, Seller: "e0", Buyer: "e1", Tonnes: 1, Price: 8000, Method: tx.Listed})
 	})
