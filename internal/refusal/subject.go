@@ -35,7 +35,8 @@ var withRole = regexp.MustCompile(`^(ROLE_\w+)(?: (\S+))?(?: for (\S+))?$`)
 
 var phrases = map[string]string{
 	"money": "资金", "fen": "金额", "price": "价格", "tonnes": "数量", "a signer": "签署人",
-	"order": "申报", "deposit": "入金", "withdrawal": "出金", "obligation": "清缴义务", "compensation": "应补偿量",
+	"order": "申报", "block offer": "大宗协议报价",
+	"deposit": "入金", "withdrawal": "出金", "obligation": "清缴义务", "compensation": "应补偿量",
 	"locked": "已锁定", "pending": "待交收", "pledged": "已质押", "frozen": "已冻结", "receivable": "应退回",
 	"verification": "核查", "confirmed emissions": "经确认的排放量", "CCER projects": "CCER项目",
 
@@ -58,6 +59,8 @@ var patterns = []struct {
 	{regexp.MustCompile(`^(\S+) waits for (.+)$`), "交易日%v尚待%v"},
 	{regexp.MustCompile(`^the totals of (the .+)$`), "%v报送对账单"},
 	{regexp.MustCompile(`^corrected totals of (the .+)$`), "%v更正对账单"},
+	{regexp.MustCompile(`^(\S+) is restricted by another authority, which alone can lift that$`),
+		"%v受其他机构限制，只能由该机构解除"},
 	{regexp.MustCompile(`^key limit: (.+)$`), "个人限额：%v"},
 	{regexp.MustCompile(`^(.+) a transaction$`), "每笔%v"},
 	{regexp.MustCompile(`^(.+) a day, (.+) left$`), "每日%v，尚余%v"},

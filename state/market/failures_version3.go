@@ -15,6 +15,10 @@ import (
 // activationJob counts the sales that are unsettled when version 4 begins. Nobody trades until it has finished.
 const activationJob = "(version 4)"
 
+// activationWork is a kind that release 0e068f1e knows. Its audit would call an unknown one damage, before it notices that
+// the version is newer.
+const activationWork = tx.WorkEndOrders
+
 const rangeActivation byte = 0xd3
 
 // The number is the day of the activation if one of its earlier sales lacks units, else 0.
@@ -35,7 +39,7 @@ func (p *part) startActivation() {
 	x := p.x
 	x.SetNumber(activation(x), 0)
 	if x.InheritParameters() {
-		p.did(tx.WorkAdoptMarket, x.Today())
+		p.did(activationWork, x.Today())
 	}
 	if dayUnsettled(x) {
 		backlog.Push(x, backlog.Job{Name: activationJob})
@@ -46,7 +50,7 @@ func (p *part) startActivation() {
 // orders from the newest on.
 func (p *part) activate() bool {
 	x := p.x
-	p.did(tx.WorkAdoptMarket, x.Today())
+	p.did(activationWork, x.Today())
 	progress := backlog.Progress(x, activationJob)
 	for n := progress.Number() + 1; dayUnsettled(x) && n <= x.Facts.Trades+x.Facts.Orders; n++ {
 		if n <= x.Facts.Trades {

@@ -251,5 +251,4 @@ var network = map[any]Text{
 	tx.WorkRecordMergers:   {"记录合并", "record of mergers"},
 	tx.WorkMarkMarket:      {"单个市场开市或收市", "opening or close of one market"},
 	tx.WorkLapseOrders:     {"申报到期失效", "lapse of orders"},
-	tx.WorkAdoptMarket:     {"市场转入协议版本4", "start of protocol version 4 in the market"},
 }
