@@ -174,6 +174,7 @@ func reductions(n *network) {
 	n.send("ccer-registry",
 		&tx.RegisterReduction{Batch: "B-1", Project: "Sun", To: canary, Tonnes: 2 * large, Document: "R-1"},
 		&tx.RegisterReduction{Batch: "B-2", Project: "Sun", To: peer, Tonnes: 100, Document: "R-2"})
+	n.setClock(firstDay, 10)
 	n.send("ccer-exchange+canary+peer+partner",
 		&tx.TradeCCER{Batch: "B-1", Seller: canary, Buyer: partner, Tonnes: n.tonnes("CCER trade", "ListReductionHoldings", partner), Price: 60_00},
 		&tx.TradeCCER{Batch: "B-1", Seller: canary, Buyer: partner, Tonnes: 77_777, Price: 60_00}, // a batch's daily volume is public
@@ -192,7 +193,6 @@ func (n *network) order(party, reference string, side tx.Side, tonnes tx.Tonnes)
 
 func trades(n *network) {
 	n.send("ministry", &tx.SetParameter{Name: "bidding.notice", Value: "0", From: firstDay})
-	n.setClock(firstDay, 10)
 	n.send("exchange", &tx.OpenDay{Day: firstDay})
 	n.setClock(firstDay, 14)
 	quantity := 2*large + tx.Tonnes(1234)

@@ -60,4 +60,8 @@ func (n *network) reconcile(day tx.Day) {
 	n.send("exchange", &tx.StateTotals{Day: s.Day, Trades: s.Trades, Tonnes: s.Tonnes, Amount: s.Amount, Tradable: s.Tradable})
 	n.send("bank", &tx.StateTotals{Day: s.Day, Money: s.Money})
 	n.send("registry", &tx.Reconcile{Day: s.Day})
+	if c := s.Ccer; c.GetMustReconcile() {
+		n.send("ccer-exchange", &tx.StateTotals{Day: s.Day, Trades: c.Trades, Tonnes: c.Tonnes, Amount: c.Amount})
+		n.send("ccer-registry", &tx.Reconcile{Day: s.Day})
+	}
 }
