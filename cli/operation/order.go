@@ -188,7 +188,7 @@ func breaksOf(ctx context.Context, c *api.Client, r *tx.Receipt, day tx.Day) ([]
 	}
 	sender, err := c.GetParty(ctx, &api.GetPartyRequest{Id: r.Party})
 	if sender.GetParty().Role == tx.CCERRegistry {
-		return out.Settlement.Ccer.GetBreaks(), err
+		return out.Settlement.CcerBreaks, err
 	}
 	return out.Settlement.Breaks, err
 }

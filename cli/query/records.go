@@ -132,7 +132,7 @@ func (q *querying) settlement() *cobra.Command {
 		if s.Ccer.GetMustReconcile() || s.Ccer.GetExchange() != nil {
 			r.Add("ccer_exchange_stated", s.Ccer.Exchange != nil)
 			r.Add("ccer_reconciled", s.Ccer.Reconciled)
-			r.Add("ccer_breaks", output.Lines(s.Ccer.Breaks))
+			r.Add("ccer_breaks", output.Lines(s.CcerBreaks))
 		}
 		return r, nil
 	})

@@ -248,7 +248,7 @@ func (l *looking) settlement(s *tx.DaySettlement, closed bool) {
 	case !s.Reconciled:
 		l.e.except(notReconciled, l.day, "", "no reconciliation is recorded")
 	}
-	if breaks := s.Ccer.GetBreaks(); len(breaks) > 0 || s.Ccer.GetMustReconcile() && !s.Ccer.Reconciled {
+	if breaks := s.CcerBreaks; len(breaks) > 0 || s.Ccer.GetMustReconcile() && !s.Ccer.Reconciled {
 		l.e.except(notReconciled, l.day, "", "CCER: %s", cmp.Or(strings.Join(breaks, "; "), "no reconciliation is recorded"))
 	}
 }

@@ -67,7 +67,7 @@ func (v *venue) totalsIn(d *tx.DaySettlement) marketTotals {
 		d.Ccer = &tx.CCERSettlement{}
 	}
 	c := d.Ccer
-	return marketTotals{tx.StateTotals{Trades: c.Trades, Tonnes: c.Tonnes, Amount: c.Amount}, &c.Exchange, &c.Breaks, &c.Reconciled}
+	return marketTotals{tx.StateTotals{Trades: c.Trades, Tonnes: c.Tonnes, Amount: c.Amount}, &c.Exchange, &d.CcerBreaks, &c.Reconciled}
 }
 
 // unreconciledSettlement is the settlement of a day that the sender's market has yet to reconcile. The bank's total is

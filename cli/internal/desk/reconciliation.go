@@ -24,7 +24,7 @@ func (m venue) partOf(s tx.DaySettlement) marketDay {
 	if m == ccerVenue {
 		c := cmp.Or(s.Ccer, &tx.CCERSettlement{})
 		d.Trades, d.Tonnes, d.Amount, d.Exceptions, d.Tradable = c.Trades, c.Tonnes, c.Amount, c.Exceptions, nil
-		d.Exchange, d.Breaks, d.Reconciled, d.bankOnly = c.Exchange, c.Breaks, c.Reconciled, !c.MustReconcile
+		d.Exchange, d.Breaks, d.Reconciled, d.bankOnly = c.Exchange, d.CcerBreaks, c.Reconciled, !c.MustReconcile
 	}
 	return d
 }

@@ -25,7 +25,7 @@ var marketKinds = map[string]Kind{
 		s.addIfSet("stated_money", "结算银行报送的%v资金总额", "Money that the bank states for %v", d.Bank.GetMoney())
 		ccer := d.Ccer.GetExchange()
 		s.addIfSet("ccer_reconciled", "%vCCER对账一致", "CCER statements for %v agree", d.Ccer.GetReconciled())
-		s.addIfSet("ccer_differences", "%vCCER对账差异项数", "Differences in the CCER statements for %v", int64(len(d.Ccer.GetBreaks())))
+		s.addIfSet("ccer_differences", "%vCCER对账差异项数", "Differences in the CCER statements for %v", int64(len(d.CcerBreaks)))
 		s.addIfSet("ccer_tonnes", "CCER交易机构报送的%v成交量", "Tonnes that the CCER exchange states for %v", ccer.GetTonnes())
 		s.addIfSet("ccer_amount", "CCER交易机构报送的%v成交额", "Amount that the CCER exchange states for %v", ccer.GetAmount())
 		s.addIfSet("ccer_trades", "CCER交易机构报送的%v成交笔数", "Trades that the CCER exchange states for %v", ccer.GetTrades())
