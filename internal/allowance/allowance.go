@@ -1,5 +1,4 @@
-// Package allowance keeps a token bucket for each of many users. Unlike a rate limiter, it lets a cost be charged
-// after it became known, so a bucket can be in debt, and a charge can be refunded.
+// Package allowance shares resources among many users: Buckets limits their rates, and Budget what they hold at once.
 package allowance
 
 import (
@@ -15,7 +14,8 @@ type Limit struct {
 	Period time.Duration
 }
 
-// Buckets is safe for concurrent use. The zero value is ready.
+// Buckets keeps a token bucket for each user. Unlike a rate limiter, it lets a cost be charged after it became known,
+// so a bucket can be in debt, and a charge can be refunded. It is safe for concurrent use. The zero value is ready.
 type Buckets[User comparable] struct {
 	mu    sync.Mutex
 	users map[User]bucket

@@ -6,11 +6,7 @@
 // files, snapshots and outgoing connections.
 package fdlimit
 
-import (
-	"fmt"
-	"net"
-	"sync"
-)
+import "fmt"
 
 const (
 	// Minimum is the lowest limit with which a validator starts.
@@ -51,38 +47,3 @@ func MetricsConnections() int { return share(32, 128) }
 
 // SiteConnections is the number of connections that the public site may hold. It runs in a process of its own.
 func SiteConnections() int { return share(2, 32768) }
-
-// Listener holds at most n connections and closes further ones at once.
-func Listener(inner net.Listener, n int) net.Listener {
-	return &listener{Listener: inner, slots: make(chan struct{}, n)}
-}
-
-type listener struct {
-	net.Listener
-	slots chan struct{}
-}
-
-func (l *listener) Accept() (net.Conn, error) {
-	for {
-		c, err := l.Listener.Accept()
-		if err != nil {
-			return nil, err
-		}
-		select {
-		case l.slots <- struct{}{}:
-			return &conn{Conn: c, release: sync.OnceFunc(func() { <-l.slots })}, nil
-		default:
-			_ = c.Close()
-		}
-	}
-}
-
-type conn struct {
-	net.Conn
-	release func()
-}
-
-func (c *conn) Close() error {
-	defer c.release()
-	return c.Conn.Close()
-}

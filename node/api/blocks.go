@@ -34,10 +34,10 @@ func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) (err erro
 	c := callOf(stream.Context())
 	c.signed(stream.Context(), who)
 	s.mark(stream.Context(), fullName("Blocks")) // with the first message
-	if !s.streams.try(c.who, 1) {
+	if !s.streams.Try(c.who, 1) {
 		return crowded("streams of blocks")
 	}
-	defer s.streams.give(c.who, 1)
+	defer s.streams.Give(c.who, 1)
 	ctx, cancel := s.untilStop(stream.Context())
 	defer cancel()
 	ctx, release := who.untilExpiry(ctx)

@@ -134,14 +134,14 @@ func (c *call) answer(ctx context.Context, out any) (any, error) {
 	// It has what the request had. Receipts of what was submitted leave with that alone:
 	// to refuse them would say that nothing was done.
 	if _, submitted := out.(*SubmitResponse); !submitted && size > c.bytes {
-		if !c.memory.take(ctx, c.from, size-c.bytes, queueTime) {
+		if !c.memory.Take(ctx, c.from, size-c.bytes, queueTime) {
 			return nil, crowded("unread answers")
 		}
 		c.bytes = size
 	}
 	memory, from, size := c.memory, c.from, c.bytes
 	c.bytes = 0
-	a.left = sync.OnceFunc(func() { memory.give(from, size) })
+	a.left = sync.OnceFunc(func() { memory.Give(from, size) })
 	// Answers that a broken connection leaves behind are not put anywhere.
 	runtime.AddCleanup(a, func(left func()) { left() }, a.left)
 	return a, nil

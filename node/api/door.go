@@ -150,11 +150,11 @@ func (d *door) enter(ctx context.Context) (*call, error) {
 		}
 	}
 	from := d.callerOf(ctx)
-	if !d.calls.try(from, 1) {
+	if !d.calls.Try(from, 1) {
 		return nil, crowded("requests")
 	}
 	if d.closing.Err() != nil {
-		d.calls.give(from, 1)
+		d.calls.Give(from, 1)
 		return nil, d.ended(ctx)
 	}
 	return &call{door: d, from: from, who: from}, nil
@@ -170,13 +170,13 @@ func (c *call) leave() {
 func (c *call) detach() {
 	if !c.detached {
 		c.detached = true
-		c.calls.give(c.who, 1)
+		c.calls.Give(c.who, 1)
 	}
 }
 
 // keep gives back all memory but that for some bytes.
 func (c *call) keep(bytes int) {
-	c.memory.give(c.from, c.bytes-bytes)
+	c.memory.Give(c.from, c.bytes-bytes)
 	c.bytes = bytes
 }
 
@@ -184,7 +184,7 @@ func (c *call) keep(bytes int) {
 // who sends nothing, or half a request, would hold for nothing what others want.
 func (c *call) receive(ctx context.Context, read func(any) error, in any, limit time.Duration, most int) error {
 	c.keep(0)
-	if !c.memory.take(ctx, c.from, most, queueTime) {
+	if !c.memory.Take(ctx, c.from, most, queueTime) {
 		return crowded("large or incomplete requests")
 	}
 	c.bytes = most
@@ -219,7 +219,7 @@ func (c *call) received(m *message, err error) error {
 
 // work takes a place among the requests in progress.
 func (c *call) work(ctx context.Context) error {
-	if c.working = c.requests.take(ctx, c.who, 1, queueTime); !c.working {
+	if c.working = c.requests.Take(ctx, c.who, 1, queueTime); !c.working {
 		return c.endedOr(ctx, crowded("requests in progress"))
 	}
 	return nil
@@ -229,7 +229,7 @@ func (c *call) work(ctx context.Context) error {
 func (c *call) rest() {
 	if c.working {
 		c.working = false
-		c.requests.give(c.who, 1)
+		c.requests.Give(c.who, 1)
 	}
 }
 
@@ -247,7 +247,7 @@ func (c *call) signed(ctx context.Context, who reader) {
 	defer v.Close()
 	party := holder{party: who.party}
 	_, c.known, _ = who.column(v) // where it fails, the request will be told too
-	if c.known && c.calls.pass(c.who, party, 1) {
+	if c.known && c.calls.Pass(c.who, party, 1) {
 		c.who = party
 	}
 }

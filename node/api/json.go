@@ -43,8 +43,7 @@ var Paths = []string{"/v1/", "/" + serviceName + "/"}
 // HTTPServer returns a server for HTTP/1.1 and HTTP/2 that answers the API's routes and passes other requests to
 // rest, which may be nil. Give it a listener from LimitListener.
 func (s *Server) HTTPServer(rest http.Handler) *http.Server {
-	routes, open := s.Handler(), newBudget(openCalls)
-	open.share = openShare
+	routes, open := s.Handler(), newOpenCalls()
 	server := &http.Server{
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if rest == nil || strings.HasPrefix(r.URL.Path, "/v1/") || ours(r.URL.Path) {
@@ -52,11 +51,11 @@ func (s *Server) HTTPServer(rest http.Handler) *http.Server {
 				return
 			}
 			from := s.callerOf(inGRPC(r, &heard{}))
-			if !open.try(from, 1) {
+			if !open.Try(from, 1) {
 				failJSON(w, crowded("requests"))
 				return
 			}
-			defer open.give(from, 1)
+			defer open.Give(from, 1)
 			rest.ServeHTTP(w, r)
 		}),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: receiveTime, WriteTimeout: time.Minute,

@@ -58,10 +58,10 @@ func (s *Server) confirm(ctx context.Context, who holder) error {
 	waiting, release := bounded(waiting)
 	defer release()
 	defer context.AfterFunc(s.stopping, cancel)()
-	if !s.waits.take(waiting, who, 1, queueTime) {
+	if !s.waits.Take(waiting, who, 1, queueTime) {
 		return s.endedOr(ctx, crowded("requests that wait for a height"))
 	}
-	defer s.waits.give(who, 1)
+	defer s.waits.Give(who, 1)
 	if err := b.WaitCurrent(waiting); err != nil {
 		s.log.Debug("linearizable read refused", "error", err) // it may name peers, which not every caller may learn
 		return s.endedOr(ctx, notCurrent(s.cfg.Name+" could not confirm with a majority that it is up to date"))

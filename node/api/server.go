@@ -183,8 +183,7 @@ func (s *Server) interceptors() []grpc.UnaryServerInterceptor {
 
 // register adds our service, the standard health service and reflection.
 func (s *Server) register() {
-	open := newBudget(openCalls)
-	open.share = openShare
+	open := newOpenCalls()
 	s.ledger = &door{s, open, newBudget(largeRequests * s.cfg.MaxRequestBytes), s.stopping}
 	RegisterLedgerServer(s.ledger, service{s})
 	for _, m := range modules {
@@ -266,7 +265,7 @@ func (s *Server) shutdown(ctx context.Context) error {
 
 // drain waits until no call is open; none enters any more.
 func (s *Server) drain(ctx context.Context) error {
-	for !s.ledger.calls.idle() || !s.private.idle() {
+	for !s.ledger.calls.Idle() || !s.private.Idle() {
 		select {
 		case <-time.After(5 * time.Millisecond):
 		case <-ctx.Done():

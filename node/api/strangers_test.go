@@ -51,15 +51,14 @@ func (b stuck) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) 
 	return b.solo.Submit(ctx, raws)
 }
 
+func networkOf(a net.Addr) holder { return holderOf(ipOf(a)) }
+
 // awaitFull waits until an address cannot take so much any more.
 func awaitFull(t *testing.T, b *budget, address string, n int) {
 	t.Helper()
 	who := networkOf(&net.TCPAddr{IP: net.ParseIP(address)})
 	for range 60_000 {
-		b.mu.Lock()
-		full := b.held[who]+n > b.share*b.free
-		b.mu.Unlock()
-		if full {
+		if !b.Fits(who, n) {
 			return
 		}
 		time.Sleep(time.Millisecond)
@@ -117,8 +116,8 @@ func TestOneAddressLeavesRoom(t *testing.T) {
 			}
 		}
 		awaitFull(t, b, "127.0.0.2", n)
-		if other := networkOf(&net.TCPAddr{IP: net.ParseIP("127.0.0.3")}); b.try(other, n) {
-			b.give(other, n)
+		if other := networkOf(&net.TCPAddr{IP: net.ParseIP("127.0.0.3")}); b.Try(other, n) {
+			b.Give(other, n)
 		} else {
 			t.Errorf("%s: another address would have to queue", what)
 		}
@@ -348,12 +347,12 @@ func askWithoutReading(ctx context.Context, c *grpc.ClientConn) bool {
 func awaitIdle(t *testing.T, b *budget) {
 	t.Helper()
 	for range 3000 {
-		if runtime.GC(); b.idle() {
+		if runtime.GC(); b.Idle() {
 			return
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	t.Errorf("%d of %d are free", b.free, b.total)
+	t.Error("some room was not given back")
 }
 
 // TestWhoSignsIsNotItsAddress: a party has room where its neighbours took all that their

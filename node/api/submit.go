@@ -130,11 +130,11 @@ func (s service) SubmitStream(stream Ledger_SubmitStreamServer) error {
 	ctx, cancel := s.untilStop(stream.Context())
 	defer cancel()
 	c := callOf(ctx)
-	if !s.submits.try(c.who, 1) {
+	if !s.submits.Try(c.who, 1) {
 		return crowded("streams of submissions")
 	}
-	defer s.submits.give(c.who, 1)
-	if !c.memory.take(ctx, c.from, streamBytes, queueTime) {
+	defer s.submits.Give(c.who, 1)
+	if !c.memory.Take(ctx, c.from, streamBytes, queueTime) {
 		return crowded("streams of submissions")
 	}
 	c.bytes = streamBytes

@@ -74,21 +74,21 @@ func (s *Server) follow(asked context.Context, sub *subscription, begin func() e
 // use up, and do not count as open calls. The first read refuses a reader whose key the ledger does not know.
 func (c *call) admitStream(sub *subscription) (leave func(), err error) {
 	if sub.party == "" || !c.known {
-		if !c.streams.try(c.who, 1) {
+		if !c.streams.Try(c.who, 1) {
 			return nil, crowded("streams of events")
 		}
-		return func() { c.streams.give(c.who, 1) }, nil
+		return func() { c.streams.Give(c.who, 1) }, nil
 	}
 	reader := holder{party: sub.who.party}
 	if reader.party == sub.party {
-		if !c.private.tryWithin(reader, ownStreams) {
+		if !c.private.TryWithin(reader, 1, ownStreams) {
 			return nil, overloaded(fmt.Sprintf("too many private streams at once, in all or of %s, which may have %d", sub.party, ownStreams))
 		}
-	} else if reader.party += "/*"; !c.private.try(reader, 1) {
+	} else if reader.party += "/*"; !c.private.Try(reader, 1) {
 		return nil, overloaded("too many private streams at once")
 	}
 	c.detach()
-	return func() { c.private.give(reader, 1) }, nil
+	return func() { c.private.Give(reader, 1) }, nil
 }
 
 func (s *Server) sendEvents(ctx context.Context, sub *subscription, begin func() error, send func(FeedEvent) error) error {

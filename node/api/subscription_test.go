@@ -101,7 +101,7 @@ func TestPrivateStreams(t *testing.T) {
 	b := &leased{solo: newSolo(t, 2)}
 	b.must(t, "bank", "d", deposit("e00", 5), deposit("e01", 5))
 	server := start(t, b, Config{})
-	for i := 0; server.streams.try(holder{party: fmt.Sprint(i)}, 1); i++ { // the public takes all its places
+	for i := 0; server.streams.Try(holder{party: fmt.Sprint(i)}, 1); i++ { // the public takes all its places
 	}
 	open := func(party string) (Ledger_EventsClient, error) {
 		stream := openEvents(t.Context(), t, b.solo, server, &EventsRequest{Party: party})

@@ -76,10 +76,10 @@ func (s *Server) reach(ctx context.Context, height uint64) error {
 		return tooFar(have, height)
 	}
 	c := callOf(ctx)
-	if !s.waits.try(c.who, 1) {
+	if !s.waits.Try(c.who, 1) {
 		return crowded("requests that wait for a height")
 	}
-	defer s.waits.give(c.who, 1)
+	defer s.waits.Give(c.who, 1)
 	until, cancel := s.untilStop(ctx)
 	defer cancel()
 	waiting, cancel := bounded(until)

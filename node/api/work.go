@@ -144,7 +144,7 @@ func (c *call) awaitAllowance(ctx context.Context) error {
 
 func (c *call) awaitTurn(ctx context.Context, turns *budget, what string) error {
 	return c.delay(ctx, func() error {
-		if !turns.take(ctx, c.who, 1, queueTime) {
+		if !turns.Take(ctx, c.who, 1, queueTime) {
 			return c.endedOr(ctx, crowded(what))
 		}
 		c.turn = turns
@@ -156,17 +156,17 @@ func (c *call) awaitTurn(ctx context.Context, turns *budget, what string) error 
 // endTurn gives back the call's turn, if it has one.
 func (c *call) endTurn() {
 	if c != nil && c.turn != nil {
-		c.turn.give(c.who, 1)
+		c.turn.Give(c.who, 1)
 		c.turn = nil
 	}
 }
 
 // delay waits without a place among the requests in progress, which the caller's submissions need too.
 func (c *call) delay(ctx context.Context, wait func() error) error {
-	if !c.reading.delayed.try(c.who, 1) {
+	if !c.reading.delayed.Try(c.who, 1) {
 		return crowded("expensive reads")
 	}
-	defer c.reading.delayed.give(c.who, 1)
+	defer c.reading.delayed.Give(c.who, 1)
 	c.rest()
 	if err := wait(); err != nil {
 		return err

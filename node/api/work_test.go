@@ -41,7 +41,7 @@ func TestLongQueriesAreCompleteOrRefused(t *testing.T) {
 		b := costly{newSolo(t, 1), work}
 		s := start(t, b, Config{})
 		out, err := as(t, b.solo, "", s.Address()).CheckConservation(t.Context(), &CheckConservationRequest{})
-		if infoOf(err).GetReason() != want || want == "" && len(out.GetConservation().Instruments) != 2 || !s.reading.longQueries.idle() {
+		if infoOf(err).GetReason() != want || want == "" && len(out.GetConservation().Instruments) != 2 || !s.reading.longQueries.Idle() {
 			t.Errorf("work %d: %v, %v", work, out, err)
 		}
 	}
@@ -105,7 +105,7 @@ func TestReadAllowance(t *testing.T) {
 	}
 
 	// Small requests and submissions need neither an allowance nor a turn.
-	s.reading.dryRuns.give(holder{}, -s.reading.dryRuns.total)
+	s.reading.dryRuns.Give(holder{}, -1<<20)
 	_, e1 := bank.Head(ctx)
 	_, e2 := bank.GetParty(ctx, &GetPartyRequest{Id: "bank"})
 	_, e3 := bank.Check(ctx, small)

@@ -1,4 +1,4 @@
-package api
+package allowance
 
 import (
 	"context"
@@ -9,10 +9,10 @@ import (
 
 // TestBudgetLeavesSome: whoever came before, the next one finds something.
 func TestBudgetLeavesSome(t *testing.T) {
-	b := newBudget(100)
+	b := NewBudget[string](100)
 	for i, want := range []int{50, 25, 13, 6, 3} {
-		who, got := holder{party: string(rune('a' + i))}, 0
-		for b.try(who, 1) {
+		who, got := string(rune('a'+i)), 0
+		for b.Try(who, 1) {
 			got++
 		}
 		if got != want {
@@ -20,9 +20,9 @@ func TestBudgetLeavesSome(t *testing.T) {
 		}
 	}
 	for i, n := range []int{50, 25, 13, 6, 3} {
-		b.give(holder{party: string(rune('a' + i))}, n)
+		b.Give(string(rune('a'+i)), n)
 	}
-	if !b.idle() || len(b.held) != 0 {
+	if !b.Idle() || len(b.held) != 0 {
 		t.Errorf("%d of 100 are free, %d hold something", b.free, len(b.held))
 	}
 }
@@ -31,8 +31,8 @@ func TestBudgetLeavesSome(t *testing.T) {
 // holder first; who does not wait for ever holds nobody up, and nobody else waits.
 func TestBudgetServesInTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, a, other := newBudget(4), holder{party: "a"}, holder{party: "b"}
-		if !b.try(a, 2) {
+		b, a, other := NewBudget[string](4), "a", "b"
+		if !b.Try(a, 2) {
 			t.Fatal("an empty budget has no room")
 		}
 		served := make(chan int, 3)
@@ -42,17 +42,17 @@ func TestBudgetServesInTurn(t *testing.T) {
 				if i == 0 {
 					patience = time.Minute
 				}
-				if b.take(context.Background(), a, n, patience) {
+				if b.Take(context.Background(), a, n, patience) {
 					served <- i
 				}
 			}()
 			synctest.Wait()
 		}
-		if !b.try(other, 1) {
+		if !b.Try(other, 1) {
 			t.Error("another holder has to wait")
 		}
-		b.give(other, 1)
-		b.give(a, 1)
+		b.Give(other, 1)
+		b.Give(a, 1)
 		synctest.Wait()
 		if len(served) != 0 {
 			t.Errorf("number %d came before the first", <-served)
@@ -62,7 +62,7 @@ func TestBudgetServesInTurn(t *testing.T) {
 		if len(served) != 1 || <-served != 1 {
 			t.Error("the second is not served once the first has gone")
 		}
-		b.give(a, 1)
+		b.Give(a, 1)
 		synctest.Wait()
 		if len(served) != 1 || len(b.lines) != 0 {
 			t.Errorf("%d served, %d lines", len(served), len(b.lines))
