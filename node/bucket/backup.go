@@ -22,5 +22,5 @@ func (b *Bucket) findInLog(ctx context.Context, name string) (object, error) {
 
 func (b *Bucket) isBackup(ctx context.Context) bool {
 	_, err := b.read(ctx, backuplayout.Marker)
-	return err == nil
+	return exists(err)
 }

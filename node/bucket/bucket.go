@@ -178,7 +178,7 @@ func (b *Bucket) find(ctx context.Context, name string) (object, error) {
 		known = probeName
 	}
 	if codeOf(err) == minio.AccessDenied && name != known {
-		if _, other := b.read(ctx, known); other == nil {
+		if _, other := b.read(ctx, known); exists(other) {
 			return o, fmt.Errorf("bucket: %s/%s: %w (the store replies 403, as it does to keys without s3:ListBucket)",
 				b.base, name, fs.ErrNotExist)
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"regexp"
 	"syscall"
 
 	"github.com/minio/minio-go/v7"
@@ -15,8 +16,30 @@ const (
 	needRead     = "s3:GetObject (without s3:ListBucket, a missing file gets this reply too)"
 	needReadBack = "s3:GetObject"
 	needWrite    = "s3:PutObject"
-	needTidy     = "s3:ListBucket and s3:DeleteObject"
+	needList     = "s3:ListBucket"
+	needDelete   = "s3:DeleteObject"
 )
+
+// Refusal names the feature of a bucket that has refused a request for one object. Other objects may be unaffected.
+type Refusal string
+
+// The refusals that an error can wrap. Some stores report a retention rule only as "access denied".
+const (
+	ErrArchived Refusal = "an archive class"
+	ErrRetained Refusal = "a retention rule (Object Lock)"
+	ErrDenied   Refusal = "an access policy or a retention rule"
+)
+
+func (r Refusal) Error() string { return "refused by " + string(r) }
+
+// archived is the code for an object that cannot be read until its owner restores it.
+const archived = "InvalidObjectState"
+
+// exists reports whether the result of a read shows that the object is there.
+func exists(err error) bool { return err == nil || codeOf(err) == archived }
+
+// retention matches a code or a message, because stores have no common code for a retention rule.
+var retention = regexp.MustCompile(`(?i)immutable|retention|object ?lock|legal ?hold|\bworm`)
 
 // Codes of stores that have no room left.
 const storeFull, overQuota = "InsufficientStorage", "QuotaExceeded"
@@ -49,7 +72,16 @@ func (b *Bucket) explain(name, rights string, err error) error {
 		return fmt.Errorf("bucket: %s: there is no bucket %s: create it first", b.base, b.at.name)
 	case demandsVirtual(err):
 		remedy = ": use the store's domain name and ?style=virtual"
+	case (rights == needWrite || rights == needDelete) && code != "" && retention.MatchString(code+" "+err.Error()):
+		err = fmt.Errorf("%w (%w)", ErrRetained, err)
+		remedy = ": wait until its retention ends, or use a bucket that has Object Lock with versioning"
+	case code == archived && rights == needRead:
+		err = fmt.Errorf("%w (%w)", ErrArchived, err)
+		remedy = ": restore the object at the provider, and exclude it from the lifecycle rule"
 	case code == minio.AccessDenied:
+		if rights != needList {
+			err = fmt.Errorf("%w (%w)", ErrDenied, err)
+		}
 		remedy = ": look at AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; the key needs " + rights
 	case code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch":
 		remedy = ": look at AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"

@@ -2,6 +2,7 @@ package bucket
 
 import (
 	"context"
+	"crypto/md5"
 	"fmt"
 	"io"
 	"strings"
@@ -47,6 +48,13 @@ func (b *Bucket) Stat(ctx context.Context, name string) (Object, error) {
 	return Object{name, info.Size, info.LastModified}, b.explain(name, needRead, err)
 }
 
+// Matches reports whether a file's ETag is the MD5 of some content. That identifies an archived file, but does not
+// verify it. A bucket that encrypts with managed keys has other ETags.
+func (b *Bucket) Matches(ctx context.Context, name string, content []byte) bool {
+	info, err := b.client.StatObject(ctx, b.at.name, b.key(name), minio.StatObjectOptions{})
+	return err == nil && strings.EqualFold(info.ETag, fmt.Sprintf("%x", md5.Sum(content)))
+}
+
 // List returns the files below a directory. Unless it is recursive, it returns each subdirectory in place of its
 // files, with a key that ends in a slash.
 func (b *Bucket) List(ctx context.Context, dir string, recursive bool) (all []Object, err error) {
@@ -61,12 +69,12 @@ func (b *Bucket) List(ctx context.Context, dir string, recursive bool) (all []Ob
 		}
 		return ctx.Err() // a cancelled listing may end without an error
 	})
-	return all, b.explain(dir, needTidy, err)
+	return all, b.explain(dir, needList, err)
 }
 
 // Delete removes a file if it exists.
 func (b *Bucket) Delete(ctx context.Context, name string) error {
-	return b.explain(name, needTidy, b.send(func() error {
+	return b.explain(name, needDelete, b.send(func() error {
 		return b.client.RemoveObject(ctx, b.at.name, b.key(name), minio.RemoveObjectOptions{})
 	}))
 }

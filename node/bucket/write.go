@@ -40,7 +40,7 @@ func (b *Bucket) Prepare(ctx context.Context) error {
 	if err != nil {
 		return b.explain(probeName, needWrite, err)
 	}
-	if _, err := b.read(ctx, probeName); err != nil {
+	if _, err := b.read(ctx, probeName); !exists(err) {
 		// Not wrapped: that this file is missing does not mean that the caller's is.
 		return errors.New(b.explain(probeName, needReadBack, err).Error())
 	}
@@ -57,7 +57,7 @@ func (b *Bucket) probe(ctx context.Context) (c conditions, err error) {
 		}
 		return false, err
 	}
-	if _, err := b.read(ctx, probeName); err != nil {
+	if _, err := b.read(ctx, probeName); !exists(err) {
 		_, err = b.put(ctx, probeName, probeContent, unchanged(""))
 		if codeOf(err) == minio.NotImplemented {
 			_, err = b.put(ctx, probeName, probeContent, minio.PutObjectOptions{})

@@ -1,0 +1,159 @@
+// Package s3mock is a small S3 server in memory, for bucket features that the server of test/foreign lacks.
+package s3mock
+
+import (
+	"bytes"
+	"crypto/md5"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"carbonledger/node/bucket"
+)
+
+// Refusal is an error response. The zero value refuses nothing.
+type Refusal struct {
+	Status        int
+	Code, Message string
+}
+
+// Responses for an object in an archive class, under a retention rule, and under an access policy.
+var (
+	Archived  = Refusal{http.StatusForbidden, "InvalidObjectState", "The operation is not valid for the object's state."}
+	Immutable = Refusal{http.StatusConflict, "FileImmutable", "The object cannot be changed."}
+	Denied    = Refusal{http.StatusForbidden, "AccessDenied", "Access Denied"}
+)
+
+// Server has one bucket. It requires Content-MD5, and ignores signatures and preconditions.
+type Server struct {
+	Address string
+
+	t       *testing.T
+	mu      sync.Mutex
+	objects map[string]*object
+	changes []string
+}
+
+type object struct {
+	content []byte
+	// refusals are by HTTP method.
+	refusals map[string]Refusal
+}
+
+// Start runs a server until the test ends, and puts keys into the environment.
+func Start(t *testing.T) *Server {
+	t.Setenv("AWS_ACCESS_KEY_ID", "practice")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "practice")
+	s := &Server{t: t, objects: map[string]*object{}}
+	web := httptest.NewServer(s)
+	t.Cleanup(web.Close)
+	s.Address = bucket.Scheme + web.Listener.Addr().String() + "/mock?region=cn-north-1"
+	return s
+}
+
+// Open returns a new client.
+func (s *Server) Open() *bucket.Bucket {
+	b, err := bucket.Open(s.Address, nil)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return b
+}
+
+// Refuse sets the response to these methods for each existing object with a prefix, until that object is replaced.
+func (s *Server) Refuse(prefix string, with Refusal, methods ...string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for key, o := range s.objects {
+		for _, method := range methods {
+			if strings.HasPrefix(key, prefix) {
+				o.refusals[method] = with
+			}
+		}
+	}
+}
+
+// Archive moves the existing objects with a prefix to an archive class.
+func (s *Server) Archive(prefix string) { s.Refuse(prefix, Archived, http.MethodGet) }
+
+// Damage replaces the content of an object.
+func (s *Server) Damage(key, content string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.objects[key].content = []byte(content)
+}
+
+// Versions counts the versions and delete markers that a bucket with versioning would hold under a prefix.
+func (s *Server) Versions(prefix string) (n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, key := range s.changes {
+		if strings.HasPrefix(key, prefix) {
+			n++
+		}
+	}
+	return n
+}
+
+func (r Refusal) send(w http.ResponseWriter) {
+	w.WriteHeader(r.Status)
+	fmt.Fprintf(w, "<Error><Code>%s</Code><Message>%s</Message></Error>", r.Code, r.Message)
+}
+
+func etag(content []byte) string { return fmt.Sprintf(`"%x"`, md5.Sum(content)) }
+
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var body io.Reader = r.Body
+	if strings.HasPrefix(r.Header.Get("X-Amz-Content-Sha256"), "STREAMING") {
+		body = httputil.NewChunkedReader(body)
+	}
+	content, err := io.ReadAll(body)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	key := strings.TrimPrefix(r.URL.Path, "/mock/")
+	o := s.objects[key]
+	switch {
+	case err != nil, r.Method == http.MethodPut && r.Header.Get("Content-MD5") == "":
+		Refusal{http.StatusBadRequest, "InvalidRequest", "The body or Content-MD5 is missing."}.send(w)
+	case key == "":
+		s.list(w, r.URL.Query().Get("prefix"), r.URL.Query().Get("delimiter") == "")
+	case o != nil && o.refusals[r.Method].Status != 0:
+		o.refusals[r.Method].send(w)
+	case r.Method == http.MethodPut:
+		s.objects[key] = &object{content, map[string]Refusal{}}
+		s.changes = append(s.changes, key)
+		w.Header().Set("ETag", etag(content))
+	case r.Method == http.MethodDelete:
+		delete(s.objects, key)
+		s.changes = append(s.changes, key)
+		w.WriteHeader(http.StatusNoContent)
+	case o == nil:
+		Refusal{http.StatusNotFound, "NoSuchKey", "No such key."}.send(w)
+	default:
+		w.Header().Set("ETag", etag(o.content))
+		http.ServeContent(w, r, "", time.Now(), bytes.NewReader(o.content))
+	}
+}
+
+func (s *Server) list(w io.Writer, prefix string, recursive bool) {
+	var entries []string
+	for _, key := range slices.Sorted(maps.Keys(s.objects)) {
+		rest, found := strings.CutPrefix(key, prefix)
+		dir, _, nested := strings.Cut(rest, "/")
+		if found && nested && !recursive {
+			entries = append(entries, "<CommonPrefixes><Prefix>"+prefix+dir+"/</Prefix></CommonPrefixes>")
+		} else if found {
+			entries = append(entries, fmt.Sprintf("<Contents><Key>%s</Key><Size>%d</Size><LastModified>%s</LastModified></Contents>",
+				key, len(s.objects[key].content), time.Now().UTC().Format(time.RFC3339)))
+		}
+	}
+	fmt.Fprintf(w, "<ListBucketResult>%s</ListBucketResult>", strings.Join(slices.Compact(entries), ""))
+}
