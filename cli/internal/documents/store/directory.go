@@ -52,9 +52,14 @@ func makeDirectory(dir string) error {
 	return durable.SyncDirectory(filepath.Dir(dir))
 }
 
-// Put implements Backend.
+// Put implements Backend. It refuses an upload that would use the inbox's reserve.
 func (d Directory) Put(_ context.Context, key string, content *io.SectionReader) error {
 	if err := makeDirectory(d.path(temporary)); err != nil {
+		return err
+	}
+	need, release := claim(string(d), content.Size())
+	defer release()
+	if err := checkSpace(string(d), need, true); err != nil && isUpload(key) {
 		return err
 	}
 	f, err := os.CreateTemp(d.path(temporary), "")
@@ -63,7 +68,8 @@ func (d Directory) Put(_ context.Context, key string, content *io.SectionReader)
 	}
 	defer os.Remove(f.Name())
 	_, err = io.CopyN(f, io.NewSectionReader(content, 0, content.Size()), content.Size())
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	// Another store or process may have used the volume meanwhile.
+	if err = errors.Join(err, f.Sync(), f.Close(), checkSpace(string(d), 0, isUpload(key))); err != nil {
 		return err
 	}
 	parent := filepath.Dir(d.path(key))

@@ -26,12 +26,6 @@ func (b *interruptible) interrupt() {
 	}
 }
 
-func (b *interruptible) Put(ctx context.Context, key string, content *io.SectionReader) error {
-	ctx, end := b.begin(ctx)
-	defer end()
-	return b.Backend.Put(ctx, key, content)
-}
-
 func (b *interruptible) Stat(ctx context.Context, key string) (Object, error) {
 	ctx, end := b.begin(ctx)
 	defer end()

@@ -24,7 +24,7 @@ func (s *Set) GetBytes(ctx context.Context, key string) (_ []byte, err error) {
 // Reader reads a verified copy. It is an io.ReadSeekCloser.
 type Reader struct {
 	Size int64
-	// Fallback is set if the first store has no good copy.
+	// Fallback is set if the first store's copy may need a repair.
 	Fallback bool
 
 	open   func(offset int64) (io.ReadCloser, error)
@@ -39,7 +39,7 @@ func (s *Set) Read(ctx context.Context, key string, partial bool) (_ *Reader, er
 		size, failure := s.recent.verify(ctx, r, key, partial)
 		if failure == nil {
 			open := func(offset int64) (io.ReadCloser, error) { return r.Open(ctx, key, offset) }
-			return &Reader{Size: size, Fallback: i > 0, open: open}, nil
+			return &Reader{Size: size, Fallback: i > 0 && Refused(err) == "", open: open}, nil
 		}
 		err = Worse(err, failure)
 	}

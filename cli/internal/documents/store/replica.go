@@ -32,15 +32,35 @@ type Backend interface {
 	Delete(ctx context.Context, key string) error
 }
 
-// Fault is the failure of a store, as opposed to the absence of a file.
+// Fault is the failure of a store, or its refusal of one file, as opposed to the absence of a file.
 type Fault struct {
 	// Role is "store" or "mirror".
 	Role string
 	// Cause shows paths and addresses, so it is only for operators.
 	Cause error
+	// refusal is the bucket.Refusal, if the store itself is available.
+	refusal error
 }
 
-func (f *Fault) Error() string { return fmt.Sprintf("the %s is unavailable: %v", f.Role, f.Cause) }
+func (f *Fault) Error() string {
+	if f.refusal != nil {
+		return fmt.Sprintf("the %s refuses an object: %v", f.Role, f.Cause)
+	}
+	return fmt.Sprintf("the %s is unavailable: %v", f.Role, f.Cause)
+}
+
+// Unwrap hides the cause, so that an absent store is not taken for an absent file.
+func (f *Fault) Unwrap() error { return f.refusal }
+
+// ErrArchived reports an object that exists, but cannot be read.
+const ErrArchived = bucket.ErrArchived
+
+// Refused names the feature of a bucket that has refused one object, such as "an archive class", in words that any
+// caller may see. It is empty for other errors.
+func Refused(err error) string {
+	feature, _ := errors.AsType[bucket.Refusal](err)
+	return string(feature)
+}
 
 // ErrForeign reports a store that must not be used: its files would count as unnamed, and expire.
 var ErrForeign = errors.New("it belongs to another network or format: check --genesis, or use another directory or prefix")
@@ -81,7 +101,10 @@ func (r *Replica) failed(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &Fault{r.role, err}
+	if refusal, ok := errors.AsType[bucket.Refusal](err); ok {
+		return &Fault{r.role, err, refusal}
+	}
+	return &Fault{Role: r.role, Cause: err}
 }
 
 // probe reads the marker. A store that has lost it stays unavailable unless recreate is set.
@@ -109,10 +132,13 @@ func (r *Replica) probe(ctx context.Context, recreate bool) error {
 		if r.fault.Swap(nil) != nil {
 			r.log.Info("store is available again", "store", r.Name())
 		}
-	} else if r.fault.Swap(&Fault{r.role, err}) == nil {
+		return nil
+	}
+	fault := &Fault{Role: r.role, Cause: err}
+	if r.fault.Swap(fault) == nil {
 		r.log.Error("store is unavailable", "store", r.Name(), "error", err)
 	}
-	return r.failed(err)
+	return fault
 }
 
 func (r *Replica) checkMarker(ctx context.Context, recreate bool) error {
@@ -123,8 +149,13 @@ func (r *Replica) checkMarker(ctx context.Context, recreate bool) error {
 		}
 	}
 	marker, err := r.loadMarker(ctx, recreate || first && (history == nil || !history.StoreUsed(r.Name())))
+	// An archived marker shows that the store is there. Its network is known if the marker was ever read.
+	withNetwork := fmt.Sprintf("%s %x", r.Name(), r.set.config.Domain[:])
+	if errors.Is(err, ErrArchived) && (!first || history != nil && history.StoreUsed(withNetwork)) {
+		return nil
+	}
 	if err == nil && first && history != nil {
-		err = history.SetStoreUsed(r.Name())
+		err = errors.Join(history.SetStoreUsed(r.Name()), history.SetStoreUsed(withNetwork))
 	}
 	if err != nil {
 		return err
@@ -166,7 +197,9 @@ func (r *Replica) put(ctx context.Context, key string, content *io.SectionReader
 	if err := r.probe(ctx, false); err != nil {
 		return err
 	}
-	return r.failed(r.Put(ctx, key, content))
+	ctx, end := r.begin(ctx)
+	defer end()
+	return r.failed(Ensure(ctx, r.Backend, key, content))
 }
 
 // Section returns bytes in the form that Put takes.

@@ -12,7 +12,7 @@ import (
 
 func open(t *testing.T, backends ...Backend) *Set {
 	t.Helper()
-	s, err := Open(t.Context(), Config{Backends: backends, Logger: slog.New(slog.DiscardHandler)})
+	s, err := Open(t.Context(), Config{Backends: backends, Spool: &Spool{}, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"maps"
 	"path"
@@ -53,12 +54,15 @@ type Set struct {
 
 	config Config
 	recent recentlyVerified
+	// retaining is the index of the replica at which a Delete last failed.
+	retaining atomic.Int64
 }
 
 // Open initializes new stores. One that is unavailable is not an error, and is used once Probe finds it.
 func Open(ctx context.Context, c Config) (*Set, error) {
 	c.MinCopies = cmp.Or(c.MinCopies, len(c.Backends))
 	s := &Set{config: c}
+	s.retaining.Store(int64(len(c.Backends) - 1)) // a mirror is the likelier one to have a retention rule
 	for i, b := range c.Backends {
 		role := []string{"store", "mirror"}[i]
 		s.Replicas = append(s.Replicas, &Replica{interruptible: &interruptible{Backend: b}, set: s, role: role, log: c.Logger})
@@ -121,12 +125,14 @@ func (s *Set) enough(stores int, faults []error) error {
 	return nil
 }
 
-// Put writes verified content and returns the number of copies, which may be 1 even with an error.
+// Put writes verified content to the stores whose copy is absent or damaged. It returns the number of copies, which
+// includes archived ones, and may be 1 even with an error.
 func (s *Set) Put(ctx context.Context, key string, content *io.SectionReader) (int, error) {
 	if err := s.Writable(); err != nil {
 		return 0, err
 	}
 	faults := s.each(func(r *Replica) error { return r.put(ctx, key, content) })
+	faults = slices.DeleteFunc(faults, func(err error) bool { return errors.Is(err, ErrArchived) })
 	if len(faults) > 0 {
 		s.Behind.Store(true)
 	}
@@ -151,12 +157,23 @@ func (s *Set) PutBytes(ctx context.Context, dir string, content []byte) (key str
 	return key, err
 }
 
-// Delete removes a file. It needs all stores, because a remaining copy would be replicated again.
+// Delete removes a file. It needs all stores, because a remaining copy would be replicated again. For the same
+// reason it begins with the store that last refused, and stops at a refusal.
 func (s *Set) Delete(ctx context.Context, key string) error {
 	if err := s.Complete(); err != nil {
 		return err
 	}
-	return errors.Join(s.each(func(r *Replica) error { return r.failed(r.Delete(ctx, key)) })...)
+	first := s.retaining.Load()
+	for _, r := range slices.Concat(s.Replicas[first:], s.Replicas[:first]) {
+		if _, err := r.Stat(ctx, key); errors.Is(err, fs.ErrNotExist) {
+			continue // with versioning, each request would add a delete marker
+		}
+		if err := r.Delete(ctx, key); err != nil {
+			s.retaining.Store(int64(slices.Index(s.Replicas, r)))
+			return r.failed(err)
+		}
+	}
+	return nil
 }
 
 // Entry is a file, with the time of its newest copy.

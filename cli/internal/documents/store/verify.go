@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"path"
 	"sync"
+
+	"carbonledger/tx/durable"
 )
 
 // ErrDamaged reports content that does not have the hash in its key.
@@ -35,6 +37,33 @@ func Verify(ctx context.Context, b Backend, key string) error {
 	}
 	defer body.Close()
 	_, err = verify(key, body, io.Discard)
+	return err
+}
+
+// NeedsWrite reports whether a failed read shows that a copy is absent or damaged. A file that its disk cannot read is
+// damaged, and so is an archived object of the wrong size.
+func NeedsWrite(ctx context.Context, b Backend, key string, size int64, failure error) bool {
+	if errors.Is(failure, ErrArchived) {
+		o, err := b.Stat(ctx, key)
+		return err == nil && o.Size != size
+	}
+	return errors.Is(failure, fs.ErrNotExist) || errors.Is(failure, ErrDamaged) || errors.As(failure, new(*fs.PathError))
+}
+
+// Ensure writes verified content only if the object is absent or damaged, because a bucket may refuse an overwrite or
+// keep it as a version. It returns ErrArchived only for an existing object that it has neither read nor replaced.
+func Ensure(ctx context.Context, b Backend, key string, content *io.SectionReader) error {
+	err := Verify(ctx, b, key)
+	if d, ok := b.(Directory); ok && err == nil {
+		return durable.SyncDirectory(d.path(path.Dir(key))) // its writer may not have got that far
+	}
+	if !NeedsWrite(ctx, b, key, content.Size(), err) {
+		return err
+	}
+	err = b.Put(ctx, key, content)
+	if Refused(err) != "" && Verify(ctx, b, key) == nil {
+		return nil // another writer was faster, or the request was repeated after a lost reply
+	}
 	return err
 }
 
@@ -80,16 +109,18 @@ type Health struct {
 	Size int64
 	// Copies counts the good ones, including those that were Restored.
 	Copies, Restored int
+	// Archived counts the copies beside a good one that could not be read.
+	Archived int
 }
 
-// Repair verifies every copy of a file, and replaces bad ones with a good one. The error explains why some store still
-// has no good copy.
+// Repair verifies every copy of a file, and replaces bad ones with a good one. The error explains why no copy is good,
+// or why some store still has neither a good nor an archived one.
 func (s *Set) Repair(ctx context.Context, key string) (h Health, err error) {
 	var good *Replica
-	var bad []*Replica
+	bad := map[*Replica]error{}
 	for _, r := range s.Replicas {
 		if size, failure := r.verify(ctx, key, io.Discard); failure != nil {
-			bad, err = append(bad, r), Worse(err, failure)
+			bad[r], err = failure, Worse(err, failure)
 		} else {
 			good, h.Size, h.Copies = r, size, h.Copies+1
 		}
@@ -97,7 +128,11 @@ func (s *Set) Repair(ctx context.Context, key string) (h Health, err error) {
 	if good == nil {
 		return h, err
 	}
-	for _, r := range bad {
+	for r, failure := range bad {
+		if errors.Is(failure, ErrArchived) && !NeedsWrite(ctx, r, key, h.Size, failure) {
+			h.Archived++
+			continue
+		}
 		if err := s.restore(ctx, key, h.Size, good, r); err != nil {
 			return h, err
 		}
