@@ -59,7 +59,7 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 	if err != nil {
 		return err
 	}
-	parts, err := b.parts(cmd, g, from, logs)
+	parts, err := b.parts(g, log, from, logs)
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -33,7 +34,7 @@ type part struct {
 type round func(context.Context) error
 
 // parts prepares the sources of the parts.
-func (b *backup) parts(cmd *cobra.Command, g *access.Flags, from *Source, logs []audit.Log) ([]part, error) {
+func (b *backup) parts(g *access.Flags, log *slog.Logger, from *Source, logs []audit.Log) ([]part, error) {
 	service, network, err := b.exportClient(g)
 	if err != nil {
 		return nil, err
@@ -42,7 +43,7 @@ func (b *backup) parts(cmd *cobra.Command, g *access.Flags, from *Source, logs [
 		p := part{name: name, needs: "--documents and --export-token-file"}
 		if service != nil {
 			p.start = func(to *privatebackup.Backup) round {
-				return (&stored.Copier{Service: service, Network: network, Root: to.Root, Area: area}).Round
+				return (&stored.Copier{Service: service, Network: network, Root: to.Root, Area: area, Log: log}).Round
 			}
 		}
 		return p

@@ -2,12 +2,8 @@ package auditor
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"log/slog"
 	"path/filepath"
 	"time"
@@ -103,16 +99,11 @@ func (a *backupArea) hasIntact(ctx context.Context, file fileref.Ref) (bool, err
 	if a.stores != nil {
 		return a.stores.Has(ctx, uploadKey(file)), nil // restoring has hashed it
 	}
-	content, err := a.root.Open(ctx, keyInBackup(file), 0)
-	if errors.Is(err, fs.ErrNotExist) {
+	err := store.Verify(ctx, a.root, keyInBackup(file))
+	if stored.Lost(err) {
 		return false, nil
-	} else if err != nil {
-		return false, err
 	}
-	defer content.Close()
-	sum := sha256.New()
-	_, err = io.Copy(sum, content)
-	return hex.EncodeToString(sum.Sum(nil)) == file.SHA256, err
+	return err == nil, err
 }
 
 func uploadKey(f fileref.Ref) string { return stored.Uploads + "/" + f.Sender + "/" + f.SHA256 }

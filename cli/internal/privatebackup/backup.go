@@ -23,6 +23,7 @@ import (
 	"carbonledger/cli/internal/service"
 	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/readbackup"
+	"carbonledger/node/bucket"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -107,6 +108,10 @@ func marker(network tx.Domain) []byte { return fmt.Appendf(nil, "format 1\nnetwo
 // Check compares the marker with a network. Its error wraps fs.ErrNotExist if there is no marker.
 func (b *Backup) Check(ctx context.Context, network tx.Domain) error {
 	found, err := b.Read(ctx, backuplayout.Marker)
+	root, isBucket := b.Root.(*bucket.Bucket)
+	if isBucket && errors.Is(err, store.ErrArchived) && root.Matches(ctx, backuplayout.Marker, marker(network)) {
+		return nil
+	}
 	if err == nil && !bytes.Equal(found, marker(network)) {
 		return fmt.Errorf("%s belongs to another network or format, or its file %s or the genesis document is damaged: %w",
 			b.Root.Name(), backuplayout.Marker, ErrRefused)
@@ -135,10 +140,12 @@ func (b *Backup) Claim(ctx context.Context, genesis []byte) error {
 	if err != nil || time.Since(b.claimed) < time.Minute {
 		return err
 	}
-	if found, _ := b.Read(ctx, backuplayout.Genesis); !bytes.Equal(found, genesis) {
-		if err := b.Root.Put(ctx, backuplayout.Genesis, store.Section(genesis)); err != nil {
-			return err
-		}
+	found, err := b.Read(ctx, backuplayout.Genesis)
+	if err == nil && !bytes.Equal(found, genesis) || store.NeedsWrite(ctx, b.Root, backuplayout.Genesis, int64(len(genesis)), err) {
+		err = b.Root.Put(ctx, backuplayout.Genesis, store.Section(genesis))
+	}
+	if err != nil && !errors.Is(err, store.ErrArchived) {
+		return err
 	}
 	b.claimed = time.Now()
 	return nil

@@ -102,11 +102,12 @@ func addGap(x *readbackup.Index, a, b tx.Instant, rewound bool) {
 	x.Gaps = append(x.Gaps, g)
 }
 
-// extend appends lines to a day's last part. After a part that is full, or has lost lines, it begins a new one.
+// extend appends lines to a day's last part. After a part that is full or archived, or has lost lines, it begins a new one.
 func (w writer) extend(ctx context.Context, x *readbackup.Index, p *readbackup.Page, today tx.Day) (err error) {
 	d, tail := x.Days[p.Day], []byte{}
 	if size := d.Size - d.Tail; size > 0 && size < readbackup.PartBytes {
-		if tail, err = w.to.Read(ctx, readbackup.PartKey(p.Log, p.Day, d.Tail)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		tail, err = w.to.Read(ctx, readbackup.PartKey(p.Log, p.Day, d.Tail))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, store.ErrArchived) {
 			return err
 		}
 	}

@@ -35,6 +35,8 @@ type Area struct {
 	name string
 	// recent has the entries that changed since the whole inventory was written.
 	recent map[string]Entry
+	// unread is set if the bucket has refused a file of the inventory. Saving would lose its entries.
+	unread error
 }
 
 const (
@@ -81,6 +83,10 @@ func (a *Area) load(ctx context.Context, file string) (found inventory, err erro
 		defer body.Close()
 		packed, err = io.ReadAll(body)
 	}
+	if store.Refused(err) != "" {
+		a.Damage, a.unread = err, err
+		return found, nil
+	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return found, err
 	}
@@ -107,6 +113,9 @@ func (a *Area) note(e Entry) {
 
 // save writes the changes, or the whole inventory.
 func (a *Area) save(ctx context.Context, whole bool) error {
+	if a.unread != nil {
+		return a.unread
+	}
 	if whole || len(a.recent) > maxRecent {
 		if err := a.write(ctx, wholeFile, a.inventory); err != nil {
 			return err

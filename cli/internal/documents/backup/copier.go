@@ -1,12 +1,14 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"net/http"
 	"net/url"
@@ -39,19 +41,27 @@ type Copier struct {
 	Network tx.Domain
 	Root    store.Backend
 	Area    string
+	Log     *slog.Logger
 
 	area    *Area
 	cursors map[string]string
-	// wanted has the objects to copy, and when to try.
-	wanted map[string]time.Time
+	// wanted has the objects to copy.
+	wanted map[string]retry
 	// unsaved is set while the stored inventory is behind, and rewrite if its recent file cannot express the change.
 	unsaved, rewrite bool
-	// unhashed is the rest of the current pass, which has taken hashing so far.
+	// unhashed is the rest of the current pass, which has taken hashing so far, and skipped archived objects.
 	unhashed          []string
+	archived          int
 	hashing           time.Duration
 	listDue, scrubDue time.Time
 	// spool uses the system's temporary directory.
 	spool store.Spool
+}
+
+// retry says when to copy an object, and why if a bucket has refused it. The zero value is due at once.
+type retry struct {
+	at      time.Time
+	refusal error
 }
 
 // Round copies what is new. Without an error, the backup has every object that the service has listed.
@@ -92,6 +102,9 @@ func (c *Copier) reload(ctx context.Context) error {
 	}
 	if c.area != nil {
 		a.LogSize = c.area.LogSize
+		if c.area.unread == nil {
+			a.unread = nil // its entries are in memory
+		}
 		for _, e := range c.area.Entries {
 			a.note(e)
 		}
@@ -99,11 +112,11 @@ func (c *Copier) reload(ctx context.Context) error {
 			delete(a.Held, key) // it may be there, but damaged
 		}
 	}
-	c.area, c.cursors, c.wanted = a, map[string]string{}, map[string]time.Time{}
+	c.area, c.cursors, c.wanted = a, map[string]string{}, map[string]retry{}
 	c.rewrite = c.rewrite || a.Damage != nil
 	for key, e := range a.Entries {
 		if e.Absent == "" && !a.Held[key] {
-			c.wanted[key] = time.Time{}
+			c.wanted[key] = retry{}
 		}
 	}
 	return nil
@@ -156,7 +169,7 @@ func (c *Copier) add(line Line) {
 	old := c.area.Entries[line.Key]
 	switch {
 	case (line.Absent == "" || line.Absent == documents.Missing) && !c.area.Held[line.Key]:
-		c.wanted[line.Key] = time.Time{}
+		c.wanted[line.Key] = retry{}
 		line.Absent = documents.Missing // until it is copied
 	case line.Index == 0:
 	case old.Absent == documents.Missing, old.Key == "" && line.Index < c.area.LogSize:
@@ -172,18 +185,25 @@ func (c *Copier) scrub(ctx context.Context) error {
 		if time.Now().Before(c.scrubDue) {
 			return nil
 		}
-		c.unhashed, c.hashing = slices.Collect(maps.Keys(c.area.Held)), 0
+		c.unhashed, c.hashing, c.archived = slices.Collect(maps.Keys(c.area.Held)), 0, 0
 	}
 	began := time.Now()
 	for ; len(c.unhashed) > 0 && time.Since(began) < scrubSlice; c.unhashed = c.unhashed[1:] {
 		key := c.unhashed[0]
-		err := store.Verify(ctx, c.Root, prefix+key)
-		if Lost(err) && c.area.Held[key] {
+		switch err := store.Verify(ctx, c.Root, prefix+key); {
+		case err == nil, !c.area.Held[key]:
+		case errors.Is(err, store.ErrArchived):
+			c.archived++
+		case Lost(err), store.Refused(err) != "":
 			delete(c.area.Held, key)
-			c.wanted[key] = time.Time{}
-		} else if err != nil && !Lost(err) {
+			c.wanted[key] = retry{}
+		default:
 			return err
 		}
+	}
+	if len(c.unhashed) == 0 && c.archived > 0 {
+		c.Log.Warn("objects in an archive class were not hashed: restore them at the provider before you use the backup",
+			"to", c.Root.Name(), "area", c.Area, "objects", c.archived)
 	}
 	c.hashing += time.Since(began)
 	c.scrubDue = time.Now().Add(min(pauseFactor*c.hashing, longestScrubPause))
@@ -191,16 +211,19 @@ func (c *Copier) scrub(ctx context.Context) error {
 }
 
 // expire deletes the inbox objects that the service no longer has, and that are past their retention. Uploads stay.
-func (c *Copier) expire(ctx context.Context, listed map[string]bool) error {
+func (c *Copier) expire(ctx context.Context, listed map[string]bool) (refused error) {
 	for key, e := range c.area.Entries {
 		if c.Area == Inbox && !listed[key] && service.Expired(key, time.Since(e.Time)) {
-			if err := c.Root.Delete(ctx, prefix+key); err != nil {
+			err := c.Root.Delete(ctx, prefix+key)
+			if err == nil {
+				c.forget(key)
+			} else if store.Refused(err) == "" {
 				return err
 			}
-			c.forget(key)
+			refused = cmp.Or(refused, err)
 		}
 	}
-	return nil
+	return refused
 }
 
 func (c *Copier) forget(key string) {
@@ -212,8 +235,8 @@ func (c *Copier) forget(key string) {
 
 func (c *Copier) copyWanted(ctx context.Context) error {
 	var due []Entry
-	for key, at := range c.wanted {
-		if !time.Now().Before(at) {
+	for key, next := range c.wanted {
+		if !time.Now().Before(next.at) {
 			due = append(due, c.area.Entries[key])
 		}
 	}
@@ -230,18 +253,24 @@ func (c *Copier) copyWanted(ctx context.Context) error {
 		case status == http.StatusNotFound && e.Absent != "" && c.Area == Inbox: // it was deleted after the listing
 			c.forget(e.Key)
 		case status == http.StatusNotFound, status == http.StatusGone, Lost(err):
-			c.wanted[e.Key] = time.Now().Add(retryPause)
+			c.wanted[e.Key] = retry{at: time.Now().Add(retryPause)}
+		case status == http.StatusConflict, store.Refused(err) != "":
+			c.wanted[e.Key] = retry{time.Now().Add(retryPause), err}
 		default:
 			return err
 		}
 		return nil
 	})
-	if err == nil && len(c.wanted) > 0 {
-		err = fmt.Errorf("%d objects are missing or damaged, and the document service has no good copy, such as %s: "+
-			`run "carbonledger documents check", and have the files uploaded again; if nobody can, see "Repair a copy" in backup.md`,
-			len(c.wanted), slices.Min(slices.Collect(maps.Keys(c.wanted))))
+	if err != nil || len(c.wanted) == 0 {
+		return err
 	}
-	return err
+	first := slices.Min(slices.Collect(maps.Keys(c.wanted)))
+	if refusal := c.wanted[first].refusal; refusal != nil {
+		return fmt.Errorf("%d objects cannot be copied, such as: %w", len(c.wanted), refusal)
+	}
+	return fmt.Errorf("%d objects are missing or damaged, and the document service has no good copy, such as %s: "+
+		`run "carbonledger documents check", and have the files uploaded again; if nobody can, see "Repair a copy" in backup.md`,
+		len(c.wanted), first)
 }
 
 func (c *Copier) copy(ctx context.Context, key string) (size int64, err error) {
@@ -253,7 +282,7 @@ func (c *Copier) copy(ctx context.Context, key string) (size int64, err error) {
 	defer response.Body.Close()
 	err = c.spool.Receive(key, response.Body, response.ContentLength, func(content *io.SectionReader) error {
 		size = content.Size()
-		return c.Root.Put(ctx, prefix+key, content)
+		return store.Ensure(ctx, c.Root, prefix+key, content)
 	})
 	return size, err
 }

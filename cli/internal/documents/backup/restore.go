@@ -40,7 +40,8 @@ func Fetch(ctx context.Context, root store.Backend, key string, to *store.Set) (
 // Lost reports whether an error means that one object is missing or damaged, not that a store has failed.
 func Lost(err error) bool { return errors.Is(err, fs.ErrNotExist) || errors.Is(err, store.ErrDamaged) }
 
-// Restore calls fetch for each entry, and returns the errors of those that are Lost. Any other error ends it.
+// Restore calls fetch for each entry, and returns the errors of those that are Lost. If a bucket refuses an object, it
+// goes on with the other items and then fails. Any other error ends it at once.
 func Restore(ctx context.Context, entries []Entry, fetch func(context.Context, Entry) error) (lost []error, err error) {
 	// The objects of an inbox item arrive in an order in which it never appears open after it was closed.
 	slices.SortFunc(entries, func(a, b Entry) int {
@@ -55,6 +56,8 @@ func Restore(ctx context.Context, entries []Entry, fetch func(context.Context, E
 		items[item] = append(items[item], e)
 	}
 	var mu sync.Mutex
+	var refused error
+	var firstRefusal sync.Once
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.SetLimit(parallelObjects)
 	for _, objects := range items {
@@ -63,6 +66,10 @@ func Restore(ctx context.Context, entries []Entry, fetch func(context.Context, E
 				err := ctx.Err()
 				if err == nil {
 					err = fetch(ctx, e)
+				}
+				if store.Refused(err) != "" {
+					firstRefusal.Do(func() { refused = err })
+					break
 				}
 				if Lost(err) {
 					mu.Lock()
@@ -77,5 +84,5 @@ func Restore(ctx context.Context, entries []Entry, fetch func(context.Context, E
 	}
 	err = workers.Wait()
 	slices.SortFunc(lost, func(a, b error) int { return cmp.Compare(a.Error(), b.Error()) })
-	return lost, err
+	return lost, cmp.Or(err, refused)
 }

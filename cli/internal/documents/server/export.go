@@ -36,6 +36,9 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 		return documents.Errorf(http.StatusNotFound, "NOT_FOUND", "the stores lack %s", key)
 	case errors.Is(err, store.ErrDamaged):
 		return documents.Errorf(http.StatusGone, "LOST", "no store has a good copy of %s", key)
+	case store.Refused(err) != "": // the backup takes a status from 500 on for an outage
+		return documents.Errorf(http.StatusConflict, "OBJECT_REFUSED",
+			"%s keeps the document service from reading %s: ask the bucket's owner to make it readable", store.Refused(err), key)
 	case err != nil:
 		return err
 	}
