@@ -106,9 +106,11 @@ const (
 	// Missing and Damaged files were uploaded, and no store has a good copy.
 	Missing = "missing"
 	Damaged = "damaged"
+	// Archived files have a good copy, and one in an archive class that was not read.
+	Archived = "archived"
 	// Unrepaired files have a good copy, but not in every store.
 	Unrepaired = "unrepaired"
-	// Unchecked files could not be read because a store is unavailable, or are absent and were named before the record
+	// Unchecked files could not be read from any store, or are absent and were named before the record
 	// of uploads began. The operator can accept that nothing is known about the latter, which are then WrittenOff.
 	Unchecked  = "unchecked"
 	WrittenOff = "written off"

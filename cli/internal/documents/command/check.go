@@ -28,6 +28,7 @@ func newCheck(g *access.Flags) *cobra.Command {
 damaged copies from the other store. The command lists the files that were not intact. Its
 exit code is 1 if any remain, or if a store is unavailable. An absent file that was named
 before the service's record of uploads began is unchecked, and fails also with --uploaded-only.
+A copy in an archive class is not read: the file is archived, and passes, if its other copy is good.
 
 The registry, the ministry and auditors may check everything, which also refills a store
 that was destroyed. Others name a company or a project whose files they may read.`,
@@ -92,13 +93,15 @@ const restoreRemedy = `restore the store from a backup, or ask the sender to run
 var results = []struct{ name, remedy string }{
 	{documents.Intact, ""},
 	{documents.Repaired, ""},
+	{documents.Archived, ""},
 	{documents.Superseded, ""},
 	{documents.NotUploaded, `the sender can supply a file with "carbonledger documents upload"`},
 	{documents.Missing, restoreRemedy},
 	{documents.Damaged, restoreRemedy},
-	{documents.Unrepaired, "only one store has a good copy: bring the other back, and check again"},
-	{documents.Unchecked, "if a store is unavailable, bring it back. Otherwise these files are absent, and older than the record " +
-		"of uploads: " + restoreRemedy + `, or give the time in "recorded since" to "documents serve --write-off"`},
+	{documents.Unrepaired, "only one store has a good copy: bring the other back or remove what blocks it, and check again"},
+	{documents.Unchecked, "if a store is unavailable, bring it back; if a bucket has archived the files, restore them there. " +
+		"Otherwise these files are absent, and older than the record of uploads: " + restoreRemedy +
+		`, or give the time in "recorded since" to "documents serve --write-off"`},
 	{documents.WrittenOff, restoreRemedy},
 }
 
@@ -113,7 +116,7 @@ func readCheck(body io.Reader, uploadedOnly bool) (*output.Table, documents.Chec
 		if err := decoder.Decode(&e); err != nil {
 			return nil, e, err
 		}
-		if e.Result == documents.Repaired || e.Result == documents.Unrepaired {
+		if e.Result == documents.Repaired || e.Result == documents.Unrepaired || e.Result == documents.Archived {
 			if servable++; servable > maxServable {
 				continue
 			}

@@ -88,15 +88,21 @@ func (s *Server) checkFile(ctx context.Context, mentions []documents.File) (resu
 	var best store.Health
 	for _, file := range candidates(mentions) {
 		h, err := s.repair(ctx, catalog.ID(&file.Ref))
-		if best.Copies, best.Restored = max(best.Copies, h.Copies), best.Restored+h.Restored; err != nil {
+		best.Copies, best.Archived = max(best.Copies, h.Copies), max(best.Archived, h.Archived)
+		best.Restored += h.Restored
+		if err != nil {
 			failure = store.Worse(failure, err)
 		}
 	}
 	switch {
+	case best.Copies == 0 && store.Refused(failure) != "":
+		return documents.Unchecked, failure
 	case best.Copies == 0:
 		return s.result(mentions, failure), onlyFault(failure)
-	case best.Copies < len(s.stores.Replicas):
+	case best.Copies+best.Archived < len(s.stores.Replicas):
 		return documents.Unrepaired, failure
+	case best.Copies < len(s.stores.Replicas):
+		return documents.Archived, nil
 	case best.Restored > 0:
 		return documents.Repaired, nil
 	}
