@@ -112,7 +112,7 @@ func (s *Server) sweepInbox(ctx context.Context) error {
 
 // onlyFault drops the errors that concern one file. A check reports those.
 func onlyFault(err error) error {
-	if backup.Lost(err) {
+	if backup.Lost(err) || store.Refused(err) != "" {
 		return nil
 	}
 	return err

@@ -175,7 +175,7 @@ func (r *restorer) refill(ctx context.Context, id string, failure error) bool {
 		return false
 	}
 	err := r.fetch(ctx, id)
-	if err != nil && !backup.Lost(err) && ctx.Err() == nil {
+	if err != nil && !backup.Lost(err) && store.Refused(err) == "" && ctx.Err() == nil {
 		r.down.Store(true)
 		r.done.Store(false)
 	}
