@@ -26,11 +26,13 @@ type s3 struct {
 	dir, listen   string
 	server        *process.Process
 	key, password string
+	// flags are those of the server's posix backend.
+	flags []string
 }
 
-func newS3(t *testing.T) *s3 {
+func newS3(t *testing.T, flags ...string) *s3 {
 	t.Helper()
-	s := &s3{t: t, dir: t.TempDir(), listen: process.FreeAddress(t), key: "backup", password: "a long secret"}
+	s := &s3{t: t, dir: t.TempDir(), listen: process.FreeAddress(t), key: "backup", password: "a long secret", flags: flags}
 	if err := os.Mkdir(filepath.Join(s.dir, "ledger"), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -48,8 +50,9 @@ func (s *s3) env() []string {
 // start returns when the server listens.
 func (s *s3) start() {
 	s.t.Helper()
-	s.server = process.Runner{T: s.t, Program: buildTool(s.t, versityTool)}.Spawn("s3",
-		"--port", s.listen, "--access", s.key, "--secret", s.password, "--virtual-domain", vendorDomain, "posix", s.dir)
+	args := []string{"--port", s.listen, "--access", s.key, "--secret", s.password, "--virtual-domain", vendorDomain, "posix"}
+	args = append(append(args, s.flags...), s.dir)
+	s.server = process.Runner{T: s.t, Program: buildTool(s.t, versityTool)}.Spawn("s3", args...)
 	awaitListening(s.t, s.server, s.listen)
 }
 
