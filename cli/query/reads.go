@@ -22,10 +22,16 @@ import (
 	"github.com/spf13/cobra"
 )
 
+// maxListedRepeats is how often the same read is listed. Beyond that, one row summarizes them all.
+const maxListedRepeats = 5
+
 // readsQuery is what "reads" asks for.
 type readsQuery struct {
 	entity, reader string
 	from, to       tx.Day
+	all            bool
+	// timeout applies to each page, because routine reads fill hundreds of pages in a long period.
+	timeout time.Duration
 	// backup asks for the reads of all logs but those that have answered.
 	backup   bool
 	answered []string
@@ -40,7 +46,8 @@ func NewReadsCommand(g *access.Flags) *cobra.Command {
 		Long: `Query each validator's read log for reads of a party's confidential data, such as holdings,
 money, orders and transactions. Validators keep this log for 180 days. Identical reads within
 a minute count once. Reading a list of a province, or of all parties, counts as reading every
-company in it, and is marked as such.
+company in it, and is marked as such. A read that one key makes more than five times, as the
+backup and the document service do, is summarized in one row of a second table.
 
 The ministry, auditors and the registry can query any party, others only themselves. Days
 follow the validators' clocks in UTC+8, also on a network with a script clock.
@@ -65,15 +72,21 @@ still shown. Validators that were started with --backup answer for those that ar
 				return err
 			}
 			config.AllowStale = true // each validator has its own log, whether it is current or not
-			ctx, cancel := g.Patience(cmd)
-			defer cancel()
-			found := askReads(ctx, config, &q)
-			restored := found.askBackups(ctx, config, &q)
-			unknown, err := found.missing(ctx, config, restored)
+			c, err := api.NewClient(config)
 			if err != nil {
 				return err
 			}
-			if err := append(found, restored...).print(ctx, cmd, g, config, &q, unknown); err != nil {
+			defer c.Close()
+			q.timeout = g.Timeout
+			found := askReads(cmd.Context(), config, &q)
+			restored := found.askBackups(cmd.Context(), config, &q)
+			ctx, cancel := g.Patience(cmd)
+			defer cancel()
+			unknown, err := found.missing(ctx, c, restored)
+			if err != nil {
+				return err
+			}
+			if err := append(found, restored...).print(ctx, cmd, g, c, &q, unknown); err != nil {
 				return err
 			}
 			if len(unknown) > 0 {
@@ -88,6 +101,7 @@ still shown. Validators that were started with --backup answer for those that ar
 	f.StringVar(&day, "day", "", "`DAY` such as 2026-12-16 (default: today)")
 	f.StringVar(&from, "from", "", "first `DAY` of a range")
 	f.StringVar(&to, "to", "", "last `DAY` of a range (default: today)")
+	f.BoolVar(&q.all, "all", false, "list each repeated read, as --json always does")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	return cmd
 }
@@ -130,6 +144,12 @@ type shown struct {
 	node string
 }
 
+// kind is what the repetitions of a read have in common.
+func (r shown) kind() api.Read {
+	r.Time, r.Height = 0, 0
+	return r.Read
+}
+
 type foundReads []readsOf
 
 // askReads asks every address for all pages, at the same time.
@@ -169,6 +189,8 @@ func (r *readsOf) ask(ctx context.Context, config api.ClientConfig, q *readsQuer
 		return err
 	}
 	err = paging.Each(func(cursor string) (api.Page, error) {
+		ctx, cancel := context.WithTimeout(ctx, q.timeout)
+		defer cancel()
 		out, err := c.ListReads(ctx, &api.ListReadsRequest{
 			Party: q.entity, Reader: q.reader, From: q.from, To: q.to, Cursor: cursor,
 			Backup: q.backup, Answered: strings.Join(q.answered, " "),
@@ -190,7 +212,7 @@ func (r *readsOf) ask(ctx context.Context, config api.ClientConfig, q *readsQuer
 
 // missing says of which validators it is not known whom they showed what. Where nobody
 // answered that is the error.
-func (f foundReads) missing(ctx context.Context, config api.ClientConfig, restored foundReads) (why []string, err error) {
+func (f foundReads) missing(ctx context.Context, c *api.Client, restored foundReads) (why []string, err error) {
 	answered, former := map[string]bool{}, []string{}
 	for i := range f {
 		switch r := &f[i]; {
@@ -204,12 +226,8 @@ func (f foundReads) missing(ctx context.Context, config api.ClientConfig, restor
 	if len(answered) == 0 {
 		return nil, err
 	}
-	c, err := api.NewClient(config)
-	if err != nil {
-		return nil, err
-	}
 	out, err := c.ListValidators(ctx, &api.ListValidatorsRequest{})
-	if err := errors.Join(err, c.Close()); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	var silent []string
@@ -248,30 +266,24 @@ func distinct[T comparable](all []T) []T {
 }
 
 // print shows all reads in the order of their times, with the names of the readers.
-func (f foundReads) print(ctx context.Context, cmd *cobra.Command, g *access.Flags, config api.ClientConfig, q *readsQuery, unknown []string) error {
-	names, err := readerNames(ctx, config, f)
-	if err != nil {
-		return err
-	}
+func (f foundReads) print(ctx context.Context, cmd *cobra.Command, g *access.Flags, c *api.Client, q *readsQuery, unknown []string) error {
 	var all []shown
 	for i := range f {
 		all = append(all, f[i].reads...)
 	}
 	all = distinct(all) // a backup repeats what a validator, or another backup, has
 	slices.SortStableFunc(all, func(a, b shown) int { return cmp.Compare(a.Time, b.Time) })
-	t := output.Table{Columns: []string{"time", "reader", "name", "person", "method", "data_of", "allowed", "validator", "height", "key"}}
-	records := []output.Record{}
-	for i := range all {
-		r := &all[i]
-		who := names[r.Reader]
-		if r.Key == "" {
-			who = readerName{name: "the holder of a token"}
-		}
-		t.Row(r.Time, r.Reader, who.name, who.persons[r.Key], r.Method, dataOf(r.Subject), output.YesNo(r.Allowed), r.node, r.Height, r.Key)
-		records = append(records, output.Record{Names: t.Columns, Values: slices.Clone(t.Rows[i])})
-		records[i].Values[6] = r.Allowed
+	names, err := readerNames(ctx, c, all)
+	if err != nil {
+		return err
 	}
+	t, repeated := readsTables(all, names, q.all || g.JSON)
 	if g.JSON {
+		records := []output.Record{}
+		for i, row := range t.Rows {
+			row[6] = all[i].Allowed
+			records = append(records, output.Record{Names: t.Columns, Values: row})
+		}
 		r := output.Record{Title: "reads"}
 		r.Add("entity", q.entity)
 		r.Add("from", q.from)
@@ -284,12 +296,42 @@ func (f foundReads) print(ctx context.Context, cmd *cobra.Command, g *access.Fla
 	if err := t.PrintRows(cmd.OutOrStdout()); err != nil {
 		return err
 	}
+	if len(repeated.Rows) > 0 {
+		fmt.Fprintln(cmd.OutOrStdout(), "\nRepeated reads (--all lists each one):")
+		if err := repeated.PrintRows(cmd.OutOrStdout()); err != nil {
+			return err
+		}
+	}
 	count := fmt.Sprintf("%s reads from %s to %s", amount.Grouped(int64(len(all))), q.from, q.to)
 	if len(unknown) > 0 {
 		count += " were found, and the record has gaps"
 	}
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), count)
 	return err
+}
+
+// readsTables lists reads, which are sorted by time, and summarizes those that repeat unless listAll is set.
+// It treats no key or method as routine, because any reader could then use that one to hide.
+func readsTables(all []shown, names map[string]readerName, listAll bool) (listed, repeated output.Table) {
+	listed.Columns = []string{"time", "reader", "name", "person", "method", "data_of", "allowed", "validator", "height", "key"}
+	repeated.Columns = []string{"first", "last", "reads", "reader", "name", "person", "method", "data_of", "allowed", "key"}
+	positions := map[api.Read][]int{}
+	for i, r := range all {
+		positions[r.kind()] = append(positions[r.kind()], i)
+	}
+	for i, r := range all {
+		who, same, allowed := names[r.Reader], positions[r.kind()], output.YesNo(r.Allowed)
+		if r.Key == "" {
+			who = readerName{name: "the holder of a token"}
+		}
+		if listAll || len(same) <= maxListedRepeats {
+			listed.Row(r.Time, r.Reader, who.name, who.persons[r.Key], r.Method, dataOf(r.Subject), allowed, r.node, r.Height, r.Key)
+		} else if i == same[0] {
+			last, count := all[same[len(same)-1]].Time, amount.Grouped(int64(len(same)))
+			repeated.Row(r.Time, last, count, r.Reader, who.name, who.persons[r.Key], r.Method, dataOf(r.Subject), allowed, r.Key)
+		}
+	}
+	return listed, repeated
 }
 
 // dataOf says in words whose data a read was about.
@@ -310,30 +352,24 @@ type readerName struct {
 }
 
 // readerNames looks up who read. Validators and tokens have no account.
-func readerNames(ctx context.Context, config api.ClientConfig, f foundReads) (map[string]readerName, error) {
-	c, err := api.NewClient(config)
-	if err != nil {
-		return nil, err
-	}
+func readerNames(ctx context.Context, c *api.Client, all []shown) (map[string]readerName, error) {
 	names := map[string]readerName{}
-	for i := range f {
-		for _, r := range f[i].reads {
-			if _, known := names[r.Reader]; known {
-				continue
-			}
-			out, err := c.GetParty(ctx, &api.GetPartyRequest{Id: r.Reader})
-			if err != nil && !api.IsNotFound(err) {
-				return nil, errors.Join(err, c.Close())
-			}
-			n := readerName{persons: map[string]string{}}
-			if err == nil {
-				n.name = out.Party.Name
-				for k := range out.Party.Keys {
-					n.persons[out.Party.Keys[k].Key.String()] = personName(&out.Party.Keys[k])
-				}
-			}
-			names[r.Reader] = n
+	for _, r := range all {
+		if _, known := names[r.Reader]; known {
+			continue
 		}
+		out, err := c.GetParty(ctx, &api.GetPartyRequest{Id: r.Reader})
+		if err != nil && !api.IsNotFound(err) {
+			return nil, err
+		}
+		n := readerName{persons: map[string]string{}}
+		if err == nil {
+			n.name = out.Party.Name
+			for k := range out.Party.Keys {
+				n.persons[out.Party.Keys[k].Key.String()] = personName(&out.Party.Keys[k])
+			}
+		}
+		names[r.Reader] = n
 	}
-	return names, c.Close()
+	return names, nil
 }
