@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"net/http"
 	"os"
@@ -84,7 +85,9 @@ func (r *registry) copier(area string, instances ...string) *backup.Copier {
 	client := &documents.Client{
 		URLs: append(instances, r.service.URL), Token: func(context.Context) (string, error) { return exportToken, nil },
 	}
-	return &backup.Copier{Service: client, Network: r.Domain, Root: store.Directory(r.dest), Area: area}
+	return &backup.Copier{
+		Service: client, Network: r.Domain, Root: store.Directory(r.dest), Area: area, Log: slog.New(slog.DiscardHandler), Now: time.Now,
+	}
 }
 
 // replace starts a service with a new catalog, and by default a new store, that reads the backup.
@@ -255,14 +258,22 @@ func TestBackupDeletesOnlyWhatHasExpired(t *testing.T) {
 	r.start(exporting)
 	empty := r.service
 	// One object, which names the applicant's address, is kept for only a day.
+	age(t, r.dest+"/documents", 400)
 	for _, step := range []struct {
-		source *documentstest.Service
-		days   time.Duration
-		want   int
-	}{{empty, 0, items}, {full, 59, items}, {empty, 59, items - 1}, {full, 61, items}, {empty, 61, 0}} {
+		source        *documentstest.Service
+		local, ledger time.Duration
+		want          int
+	}{
+		{empty, 365, 0, items}, {empty, 0, 57, items}, {full, 58, 58, items}, {empty, 59, 59, items - 1},
+		{full, 61, 61, items}, {empty, 62, 62, 0},
+	} {
 		r.service = step.source
-		age(t, r.dest+"/documents", step.days)
-		r.must(r.copier(backup.Uploads).Round(t.Context()), r.copier(backup.Inbox).Round(t.Context()))
+		setLedgerClock(r.Solo, step.ledger)
+		for _, area := range []string{backup.Uploads, backup.Inbox} {
+			copier := r.copier(area)
+			copier.Now = func() time.Time { return inDays(step.local) }
+			r.must(copier.Round(t.Context()))
+		}
 		if got, uploads := len(filesIn(t, inbox)), len(filesIn(t, r.dest+"/documents/uploads")); got != step.want || uploads != 2 {
 			t.Errorf("%+v: %d inbox objects and %d uploads", step, got, uploads)
 		}
@@ -316,7 +327,8 @@ func TestRestoreKeepsExpiry(t *testing.T) {
 	r := newRegistry(t)
 	r.backUp()
 	age(t, r.dest+"/documents/uploads", 91)
-	age(t, r.dest+"/documents/inbox", 59)
+	age(t, r.dest+"/documents/inbox", 400)
+	setLedgerClock(r.Solo, 0)
 	var ahead atomic.Int64
 	data, stores := t.TempDir(), []store.Backend{store.Directory(t.TempDir())}
 	options := func(c *server.Config) {
@@ -327,7 +339,8 @@ func TestRestoreKeepsExpiry(t *testing.T) {
 	r.inbox().equal(r.check().Code, 0)
 	r.inbox().equal(len(filesIn(t, r.service.Store+"/uploads")), 1)
 	r.inbox().equal(len(r.inbox().list("registry", "inbox account list")), 1)
-	ahead.Store(int64(48 * time.Hour))
+	ahead.Store(int64(61 * 24 * time.Hour))
+	setLedgerClock(r.Solo, 61)
 	awaited(t, "the end of the inbox", func() bool { return len(filesIn(t, r.service.Store+"/inbox")) == 0 })
 	r.inbox().equal(r.check().Code, 0)
 	r.inbox().equal(len(filesIn(t, r.service.Store+"/inbox")), 0)

@@ -224,10 +224,16 @@ func TestCutLog(t *testing.T) {
 	before.service.Stop()
 
 	after.notice("kept")
-	after.start(keep, func(c *server.Config) { c.ExpireAfter = time.Hour })
+	var behind atomic.Int64
+	behind.Store(int64(2 * time.Hour))
+	after.start(keep, func(c *server.Config) {
+		c.ExpireAfter, c.Inbox.Now = time.Hour, func() time.Time { return time.Now().Add(-time.Duration(behind.Load())) }
+	})
 	after.must(after.upload("registry", "registry", "dropped"))
 	path := filepath.Join(after.service.Store, "uploads", "registry", hash("dropped"))
 	after.must(os.Chtimes(path, time.Time{}, time.Now().Add(-2*time.Hour)))
+	behind.Store(0)
+	setLedgerClock(after.Solo, 0)
 	for range 3000 {
 		if !documents.Unavailable(after.read("bank", fileref.Notices, "kept")) {
 			break
@@ -270,7 +276,7 @@ func TestFailoverAndAdmission(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
 	f := newFixture(t)
-	f.start(func(c *server.Config) { c.MaxRequests = 2 }) // one for each address
+	f.start(func(c *server.Config) { c.MaxRequests = 2 }) // one transfer for each party
 	c := f.client("registry")
 	token, err := c.Token(t.Context())
 	conn, dialErr := net.Dial("tcp", strings.TrimPrefix(f.service.URL, "http://"))
@@ -279,11 +285,11 @@ func TestFailoverAndAdmission(t *testing.T) {
 	_, err = fmt.Fprintf(conn, "PUT /v1/uploads/registry/%s HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\n"+
 		"Expect: 100-continue\r\nContent-Length: 1\r\n\r\n", hash("x"), token)
 	_, readErr := conn.Read(make([]byte, 1)) // the upload now holds its place
-	response, getErr := http.Get(f.service.URL + "/healthz")
-	f.must(err, readErr, getErr)
-	if f.must(response.Body.Close()); response.StatusCode != http.StatusTooManyRequests {
-		t.Errorf("a second request: %s", response.Status)
-	}
+	f.must(err, readErr)
+	impatient := *c
+	impatient.Patience = 2 * time.Second
+	f.want("BUSY", impatient.Upload(t.Context(), "registry", hash("y"), strings.NewReader("y"), 1))
+	f.must(f.upload("bank", "bank", "y"), c.JSON(t.Context(), documents.Request{Method: http.MethodGet, Path: "/healthz"}, new(any)))
 
 	// The client goes on at a second instance, whose uploads the first one serves.
 	first := f.service

@@ -2,7 +2,6 @@ package cli_test
 
 import (
 	"io/fs"
-	"log/slog"
 	"os"
 	"sync/atomic"
 	"testing"
@@ -11,9 +10,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/inbox/service"
-	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/longtest"
-	"carbonledger/node/api"
 )
 
 func TestRequestQuotas(t *testing.T) {
@@ -64,13 +61,13 @@ func TestExpiryAndDeletion(t *testing.T) {
 	application, request := w.do("plant", apply).Application, w.do("bank", deposit, "--send-to", "bank").Request
 
 	ahead.Add(int64(inbox.Lifetime + time.Hour))
-	w.maintain()
+	w.maintain(31)
 	w.fails(exit.Failed, "is expired", "bank/bank-2", sign, request)
 	w.fails(exit.Failed, "is expired", "registry", "inbox account open --yes", application)
 	w.fails(exit.Failed, "current token", "plant", "inbox account status")
 
 	ahead.Add(int64(inbox.Lifetime))
-	w.maintain()
+	w.maintain(61)
 	w.fails(exit.Failed, "no request", "bank", "inbox show", request)
 	for _, s := range w.stores {
 		w.must(fs.WalkDir(os.DirFS(s.Name()), "inbox", func(path string, _ fs.DirEntry, err error) error {
@@ -82,14 +79,8 @@ func TestExpiryAndDeletion(t *testing.T) {
 	}
 }
 
-// maintain runs the hourly maintenance, as a further instance would.
-func (w world) maintain() {
-	ledger, err := api.NewClient(w.reader())
-	w.must(err)
-	defer ledger.Close()
-	spool, err := store.NewSpool(w.T.TempDir())
-	w.must(err)
-	stores, err := store.Open(w.T.Context(), store.Config{Backends: w.stores, Domain: w.Domain, Spool: spool, Logger: slog.New(slog.DiscardHandler)})
-	w.must(err)
-	w.must(service.New(service.Config{Stores: stores, Ledger: ledger, Domain: w.Domain, Options: w.options}).Maintain(w.T.Context()))
+// maintain moves the ledger's clock, and runs the hourly maintenance.
+func (w world) maintain(days time.Duration) {
+	setLedgerClock(w.Solo, days)
+	w.do("auditor", "documents check")
 }

@@ -43,7 +43,7 @@ func (b *backup) parts(g *access.Flags, log *slog.Logger, from *Source, logs []a
 		p := part{name: name, needs: "--documents and --export-token-file"}
 		if service != nil {
 			p.start = func(to *privatebackup.Backup) round {
-				return (&stored.Copier{Service: service, Network: network, Root: to.Root, Area: area, Log: log}).Round
+				return (&stored.Copier{Service: service, Network: network, Root: to.Root, Area: area, Log: log, Now: time.Now}).Round
 			}
 		}
 		return p

@@ -35,14 +35,15 @@ type backupArea struct {
 	failure error
 }
 
-func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *store.Set) (a *backupArea, err error) {
+func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *store.Set, now documents.Clocks) (a *backupArea, err error) {
 	a = &backupArea{stores: to}
 	if a.Area, err = stored.ReadArea(ctx, b.Root, name); err != nil {
 		return nil, err
 	}
 	var entries []stored.Entry
+	expired := a.Expired(ctx, now, new(service.Retention))
 	for key, e := range a.Entries {
-		if name == stored.Uploads && e.Absent == "" || name == stored.Inbox && !service.Expired(key, time.Since(e.Time)) {
+		if name == stored.Uploads && e.Absent == "" || name == stored.Inbox && !expired[key] {
 			entries = append(entries, e)
 		}
 	}
@@ -59,8 +60,8 @@ func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *
 
 // checkRequests fails for an open request whose transactions the backup lacks. The inventory does not list those that
 // the service lost before they were copied.
-func (a *backupArea) checkRequests(ctx context.Context, b *privatebackup.Backup, v *audit.View) error {
-	return service.EachOpen(ctx, a.stores, func(id, bodies string, last tx.ID) error {
+func (a *backupArea) checkRequests(ctx context.Context, b *privatebackup.Backup, v *audit.View, now documents.Clocks) error {
+	return service.EachOpen(ctx, a.stores, now, func(id, bodies string, last tx.ID) error {
 		if _, decided, err := v.Receipt(last); err != nil || decided || a.stores.Has(ctx, bodies) {
 			return err
 		}
@@ -155,11 +156,12 @@ func RestoreDocuments(cmd *cobra.Command, b *privatebackup.Backup, dir string, v
 	if err != nil {
 		return err
 	}
-	inbox, err := restoreArea(ctx, b, stored.Inbox, stores)
+	now := documents.Clocks{Local: time.Now(), Ledger: v.Head().Time}
+	inbox, err := restoreArea(ctx, b, stored.Inbox, stores, now)
 	if err != nil {
 		return err
 	}
-	files, err := restoreArea(ctx, b, stored.Uploads, stores)
+	files, err := restoreArea(ctx, b, stored.Uploads, stores, now)
 	if err != nil {
 		return err
 	}
@@ -174,7 +176,7 @@ func RestoreDocuments(cmd *cobra.Command, b *privatebackup.Backup, dir string, v
 	e.failure = errors.Join(e.failure, files.failure)
 	e.add(r)
 	if inbox.failure == nil {
-		inbox.failure = inbox.checkRequests(ctx, b, v)
+		inbox.failure = inbox.checkRequests(ctx, b, v, now)
 	}
 	if inbox.failure != nil {
 		r.Add("inbox_verdict", "failed")

@@ -48,7 +48,7 @@ func (e *evidenceFiles) download(ctx context.Context, _ fileref.Folder, filed []
 // refusals are the service's answers about a file that it does not deliver.
 var refusals = map[string]fileState{
 	"NOT_UPLOADED": fileNotUploaded, "LOST": fileLost, "WITHHELD": fileWithheld, "WRITTEN_OFF": fileWrittenOff,
-	"UPLOAD_UNKNOWN": fileNotChecked, "NOT_NAMED": fileNotChecked,
+	"UPLOAD_UNKNOWN": fileNotChecked, "NOT_NAMED": fileNotChecked, "OBJECT_REFUSED": fileNotChecked,
 }
 
 // fetch returns an error if it learns nothing about the file: an outage or a refusal is not a loss.

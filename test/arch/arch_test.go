@@ -157,8 +157,10 @@ var mayImport = map[string][]string{
 	"cli/internal/documents/backup":  {"node/remote", "tx"},
 	"cli/internal/documents/catalog": {"node/api/...", "state/rule", "tx/..."},
 	"cli/internal/documents/server":  {"node/api/...", "state/disk", "tx/..."},
-	"cli/internal/documents/command": command("cli/access", "cli/heap", "cli/auditor", "cli/local", "node/api/...", "node/bucket", "node/datadir", "node/secure"),
-	"cli/internal/documents":         {"cli/access", "cli/exit", "node/api", "node/secure", "tx"},
+	"cli/internal/documents/command": command("cli/access", "cli/heap", "cli/auditor", "cli/local", "node/api/...", "node/bucket",
+		"node/datadir", "node/secure", "state/rule"),
+	"cli/internal/documents/admission": {},
+	"cli/internal/documents":           {"cli/access", "cli/exit", "node/api", "node/secure", "tx"},
 
 	"cli/internal/expiry": {"node/remote", "node/secure", "tx"},
 

@@ -51,13 +51,18 @@ func (s *site) parallelUploads() {
 	if s.must(all.Wait()); runtime.GOOS != "linux" {
 		return
 	}
+	s.T.Logf("%d uploads of %d MB to two stores: %.1f s, peak resident memory %d MB",
+		uploads, *uploadMB, time.Since(began).Seconds(), s.peakMemory()/1e6)
+	if s.peakMemory() >= limitMB*1e6 {
+		s.T.Errorf("the service used more than %d MB", limitMB)
+	}
+}
+
+// peakMemory is the most resident memory that the service has had, on Linux.
+func (s *site) peakMemory() int {
 	var peakKiB int
 	_, status, _ := strings.Cut(s.read(fmt.Sprintf("/proc/%d/status", s.service.PID())), "VmHWM:")
 	_, err := fmt.Sscan(status, &peakKiB)
 	s.must(err)
-	s.T.Logf("%d uploads of %d MB to two stores: %.1f s, peak resident memory %d MB",
-		uploads, *uploadMB, time.Since(began).Seconds(), peakKiB<<10/1e6)
-	if peakKiB<<10 >= limitMB*1e6 {
-		s.T.Errorf("the service used more than %d MB", limitMB)
-	}
+	return peakKiB << 10
 }

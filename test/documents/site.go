@@ -38,6 +38,15 @@ type site struct {
 
 const firm, folder = "entity-1", "firms/entity-1/2025"
 
+func newSite(t *testing.T, store, mirror Store, env []string) *site {
+	s := &site{store: store, mirror: mirror, data: t.TempDir(), filed: t.TempDir()}
+	s.listen, s.metrics = process.FreeAddress(t), process.FreeAddress(t)
+	s.Network = process.Start(t, process.Options{Sites: []string{"wuhan"}, Lease: process.LongLease, Env: env, InitFlags: []string{
+		"--clock", "script", "--start", "2026-01-05T09:00:00+08:00", "--parameter", "one.person=on",
+	}})
+	return s
+}
+
 func (s *site) must(errs ...error) {
 	s.T.Helper()
 	if err := errors.Join(errs...); err != nil {
@@ -106,18 +115,24 @@ func (s *site) put(party, content string, status int) {
 	s.request(party, http.MethodPut, "/v1/uploads/"+party+"/"+hash(content), content, status)
 }
 
+func (s *site) scrape() (string, error) {
+	response, err := http.Get("http://" + s.metrics + "/metrics")
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	return string(text), err
+}
+
 func (s *site) awaitMetric(line string) {
 	s.T.Helper()
 	process.Until(s.T, line, func() error {
-		response, err := http.Get("http://" + s.metrics + "/metrics")
-		if err != nil {
-			return err
+		text, err := s.scrape()
+		if err == nil && !strings.Contains(text, "\ncarbonledger_documents_"+line+"\n") {
+			err = errors.New(text)
 		}
-		defer response.Body.Close()
-		if text, _ := io.ReadAll(response.Body); !strings.Contains(string(text), "\ncarbonledger_documents_"+line+"\n") {
-			return errors.New(string(text))
-		}
-		return nil
+		return err
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"carbonledger/test/process"
 	"carbonledger/tx"
@@ -19,10 +20,7 @@ import (
 
 // Run files a year on a new network, and then plays each case on a newly started service. env has the stores' keys.
 func Run(t *testing.T, store, mirror Store, env []string) {
-	s := &site{store: store, mirror: mirror, data: t.TempDir(), filed: t.TempDir(), listen: process.FreeAddress(t), metrics: process.FreeAddress(t)}
-	s.Network = process.Start(t, process.Options{Sites: []string{"wuhan"}, Lease: process.LongLease, Env: env, InitFlags: []string{
-		"--clock", "script", "--start", "2026-01-05T09:00:00+08:00", "--parameter", "one.person=on",
-	}})
+	s := newSite(t, store, mirror, env)
 	s.restart(t)
 	s.fileYear()
 	for _, c := range []struct {
@@ -32,7 +30,7 @@ func Run(t *testing.T, store, mirror Store, env []string) {
 		{"readers", s.readers}, {"bad uploads", s.badUploads}, {"paths and HTML", s.pathsAndHTML}, {"damage", s.damage},
 		{"destroyed store", s.destroyedStore}, {"mirror away", s.mirrorAway}, {"unmounted at the start", s.unmountedAtStart},
 		{"service stopped", s.serviceStopped}, {"refiled month", s.refiledMonth}, {"mistakes", s.mistakes},
-		{"expiry", s.expiry}, {"parallel uploads", s.parallelUploads}, {"proof of an opening", s.openingProof},
+		{"parallel uploads", s.parallelUploads}, {"proof of an opening", s.openingProof}, {"expiry", s.expiry},
 	} {
 		s.Subtest(c.name, func(t *testing.T) {
 			s.restart(t)
@@ -136,6 +134,8 @@ func (s *site) badUploads() {
 		s.put(party, content, 200)
 	}
 	s.put(party, "three", 403)
+	s.as(party, "documents remove", hash("one")).Must()
+	s.put(party, "three", 200)
 }
 
 func (s *site) pathsAndHTML() {
@@ -174,6 +174,7 @@ func (s *site) damage() {
 	spoil(s.store)
 	s.must(os.Remove(s.mirror.path(firm, plan)))
 	s.request(firm, http.MethodGet, "/v1/files/"+folder+"/"+hash(plan), "", 410, "Range", "bytes=0-0")
+	s.request(firm, http.MethodGet, "/v1/files/"+folder+"/"+hash(plan), "", 304, "If-None-Match", `"`+hash(plan)+`"`) // reads no copy
 	s.as(firm, check).Want(1, `"damaged":1,`)
 	s.must(os.Remove(s.store.path(firm, plan)))
 	s.as(firm, check).Want(1, `"missing":1,`)
@@ -287,6 +288,9 @@ func (s *site) expiry() {
 	s.must(os.RemoveAll(s.data)) // an empty catalog must not make named files expire
 	s.restart(s.T, "--expire-after", "1ms")
 	s.as("auditor", "documents check --uploaded-only --json").Want(1, `"missing":0,`, `"unchecked":1,`) // see refiledMonth
+	s.request(firm, http.MethodGet, "/v1/uploads/entity-1/"+hash("never named"), "", 200)               // ledger time has not advanced
+	s.Does("timekeeper", "clock", "set", time.Now().Add(time.Hour).Format(time.RFC3339)).Must()
+	s.as("auditor", "documents check")
 	s.request(firm, http.MethodGet, "/v1/uploads/entity-1/"+hash("never named"), "", 404)
 	s.fetchYear("verifier")
 }

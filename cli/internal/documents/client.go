@@ -62,6 +62,13 @@ func (c *Client) Do(ctx context.Context, r Request) (response *http.Response, er
 		if !busy || time.Now().After(deadline) {
 			return nil, err
 		}
+		if r.Anonymous && c.Token != nil && StatusOf(err) == http.StatusTooManyRequests {
+			// A party can leave the public's allowance for its own.
+			if _, noKey := c.Token(ctx); noKey == nil {
+				r.Anonymous = false
+				continue
+			}
+		}
 		select {
 		case <-ctx.Done():
 			return nil, err

@@ -11,6 +11,8 @@ import (
 	"net/url"
 	"os"
 	"regexp"
+	"slices"
+	"strings"
 
 	"carbonledger/internal/fileref"
 )
@@ -58,6 +60,33 @@ func (c *Client) IsNamed(ctx context.Context, party, sum string) (bool, error) {
 	var status UploadStatus
 	err := c.JSON(ctx, Request{Method: http.MethodGet, Path: "/v1/uploads/" + url.PathEscape(party) + "/" + sum + "/status"}, &status)
 	return status.Named, err
+}
+
+// Usage returns a party's quota, and all its uploads that no record names.
+func (c *Client) Usage(ctx context.Context, party string) (all Usage, err error) {
+	for {
+		var page Usage
+		path := "/v1/uploads/" + url.PathEscape(party) + "?cursor=" + url.QueryEscape(all.Next)
+		err := c.JSON(ctx, Request{Method: http.MethodGet, Path: path}, &page)
+		page.Files = append(all.Files, page.Files...)
+		all = page
+		if err != nil || all.Next == "" {
+			return all, err
+		}
+	}
+}
+
+// Remove removes uploads that nothing names. It returns those that it has removed, also after an error.
+func (c *Client) Remove(ctx context.Context, party string, sums []string) (removed []string, err error) {
+	for some := range slices.Chunk(sums, MaxRemovals) {
+		var answer Removal
+		path := "/v1/uploads/" + url.PathEscape(party) + "/" + strings.Join(some, ",")
+		if err := c.JSON(ctx, Request{Method: http.MethodDelete, Path: path}, &answer); err != nil {
+			return removed, err
+		}
+		removed = append(removed, answer.Removed...)
+	}
+	return removed, nil
 }
 
 // List returns every file that a folder's records name or have named, in the order of their hashes.

@@ -39,6 +39,32 @@ type UploadStatus struct {
 	Named bool `json:"named"`
 }
 
+// Usage is a party's quota for the current year, in bytes, with a page of its uploads that no record names.
+type Usage struct {
+	Year  tx.Year       `json:"year"`
+	Used  int64         `json:"used"`
+	Quota int64         `json:"quota"`
+	Files []UnnamedFile `json:"files"`
+	Next  string        `json:"next"`
+}
+
+// UnnamedFile is an upload that no record names.
+type UnnamedFile struct {
+	SHA256   string     `json:"sha256"`
+	Size     int64      `json:"size"`
+	Received tx.Instant `json:"received"`
+	// NamedBy is the open request or prepared transaction that prevents its removal, if any.
+	NamedBy string `json:"named_by"`
+}
+
+// MaxRemovals is the number of uploads that one request can remove.
+const MaxRemovals = 50
+
+// Removal lists the hashes that a request has removed. The others were absent.
+type Removal struct {
+	Removed []string `json:"removed"`
+}
+
 // Listing is a page of a folder.
 type Listing struct {
 	Files []File `json:"files"`

@@ -9,11 +9,16 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/inbox/service"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/backuplayout"
+	"carbonledger/tx"
 )
 
 // inventory lists what an area should hold. Without it, a lost file would look like one that nobody has uploaded.
@@ -109,6 +114,26 @@ func (a *Area) note(e Entry) {
 	if e != old && (!found || old.Absent != "" || e.Absent == "") {
 		a.Entries[e.Key], a.recent[e.Key] = e, e
 	}
+}
+
+// Expired returns the keys of the inbox objects that are no longer kept.
+func (a *Area) Expired(ctx context.Context, now documents.Clocks, r *service.Retention) map[string]bool {
+	if a.name != Inbox {
+		return nil
+	}
+	expired := map[string]bool{}
+	for key, e := range a.Entries { // the inventory dates only what is gone already
+		expired[key] = !a.Held[key] && now.Elapsed(tx.Instant(e.Time.UnixMilli()), service.KeptFor(key))
+	}
+	read := func(ctx context.Context, key string) ([]byte, error) {
+		var content bytes.Buffer
+		err := store.Copy(ctx, a.root, prefix+key, &content)
+		return content.Bytes(), err
+	}
+	for _, key := range r.Expired(ctx, now, slices.Collect(maps.Keys(a.Entries)), read) {
+		expired[key] = true
+	}
+	return expired
 }
 
 // save writes the changes, or the whole inventory.

@@ -10,12 +10,14 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/testdata/s3mock"
+	"carbonledger/tx"
 )
 
 // fixture is a copier between a stand-in for the export and a bucket.
@@ -26,6 +28,8 @@ type fixture struct {
 	log    strings.Builder
 	// exported maps keys to contents. The export refuses those that begin with "archived".
 	exported sync.Map
+	// days have passed on both clocks.
+	days atomic.Int64
 }
 
 func newFixture(t *testing.T, area string) *fixture {
@@ -39,7 +43,10 @@ func newFixture(t *testing.T, area string) *fixture {
 
 func (f *fixture) restart() {
 	f.copier = &Copier{Service: f.copier.Service, Area: f.copier.Area, Root: f.bucket.Open(), Log: slog.New(slog.NewTextHandler(&f.log, nil))}
+	f.copier.Now = f.now
 }
+
+func (f *fixture) now() time.Time { return time.Now().AddDate(0, 0, int(f.days.Load())) }
 
 func (f *fixture) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	content, found := f.exported.Load(strings.TrimPrefix(r.URL.Path, ExportPath))
@@ -49,7 +56,7 @@ func (f *fixture) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		for key, content := range f.exported.Range {
 			_ = out.Encode(Entry{Key: key.(string), Size: int64(len(content.(string))), Time: time.Unix(1e9, 0).UTC()})
 		}
-		_ = out.Encode(Line{Cursor: "end"})
+		_ = out.Encode(Line{Cursor: "end", LedgerTime: tx.Instant(f.now().UnixMilli())})
 	case strings.HasPrefix(content.(string), "archived"):
 		w.WriteHeader(http.StatusConflict)
 		_ = out.Encode(documents.Error{Reason: "OBJECT_REFUSED", Message: "an archive class"})
@@ -153,6 +160,9 @@ func TestRetainedObjectsDoNotStopExpiry(t *testing.T) {
 		f.bucket.Refuse(key, s3mock.Immutable, http.MethodDelete)
 	}
 	f.exported.Clear()
+	f.days.Store(59) // objects without an event are dated by the first pass
+	f.pass(success)
+	f.days.Store(61)
 	f.pass("retention rule")
 	f.wantVersions(prefix+"inbox/", 30)
 }

@@ -42,9 +42,14 @@ type Copier struct {
 	Root    store.Backend
 	Area    string
 	Log     *slog.Logger
+	// Now is the local clock for expiry.
+	Now func() time.Time
 
-	area    *Area
-	cursors map[string]string
+	area      *Area
+	cursors   map[string]string
+	retention service.Retention
+	// ledgerTime is that of the last listing, or 0.
+	ledgerTime tx.Instant
 	// wanted has the objects to copy.
 	wanted map[string]retry
 	// unsaved is set while the stored inventory is behind, and rewrite if its recent file cannot express the change.
@@ -131,7 +136,7 @@ func (c *Copier) listAll(ctx context.Context) (listed map[string]bool, logSize u
 			clear(c.cursors) // the others' full listings have what it wrote last
 		}
 		c.cursors[instance], logSize = end.Cursor, min(logSize, end.LogSize)
-		err = errors.Join(err, failure)
+		c.ledgerTime, err = end.LedgerTime, errors.Join(err, failure)
 		for _, line := range lines {
 			listed[line.Key] = true
 			c.add(line)
@@ -212,10 +217,11 @@ func (c *Copier) scrub(ctx context.Context) error {
 
 // expire deletes the inbox objects that the service no longer has, and that are past their retention. Uploads stay.
 func (c *Copier) expire(ctx context.Context, listed map[string]bool) (refused error) {
-	for key, e := range c.area.Entries {
-		if c.Area == Inbox && !listed[key] && service.Expired(key, time.Since(e.Time)) {
+	for key, expired := range c.area.Expired(ctx, documents.Clocks{Local: c.Now(), Ledger: c.ledgerTime}, &c.retention) {
+		if expired && !listed[key] {
 			err := c.Root.Delete(ctx, prefix+key)
 			if err == nil {
+				c.Log.Info("object deleted", "from", c.Root.Name(), "key", key, "reason", "expired")
 				c.forget(key)
 			} else if store.Refused(err) == "" {
 				return err
@@ -245,13 +251,14 @@ func (c *Copier) copyWanted(ctx context.Context) error {
 		size, err := c.copy(ctx, e.Key)
 		mu.Lock()
 		defer mu.Unlock()
+		refusal, _ := errors.AsType[*documents.Error](err)
 		switch status := documents.StatusOf(err); {
 		case err == nil:
 			c.area.note(Entry{Key: e.Key, Size: size})
 			c.area.Held[e.Key], c.unsaved = true, true
 			delete(c.wanted, e.Key)
-		case status == http.StatusNotFound && e.Absent != "" && c.Area == Inbox: // it was deleted after the listing
-			c.forget(e.Key)
+		case status == http.StatusNotFound && (e.Absent != "" && c.Area == Inbox || refusal.Reason == Removed):
+			c.forget(e.Key) // it was deleted after the listing
 		case status == http.StatusNotFound, status == http.StatusGone, Lost(err):
 			c.wanted[e.Key] = retry{at: time.Now().Add(retryPause)}
 		case status == http.StatusConflict, store.Refused(err) != "":

@@ -16,6 +16,9 @@ const Uploads, Inbox = "uploads", "inbox"
 // ExportPath is followed by an area, for its listing, or by the key of an object.
 const ExportPath = "/v1/export/"
 
+// Removed is the reason why the export lacks an upload that its party has removed.
+const Removed = "REMOVED"
+
 // Entry describes an object that a store holds, or may have held.
 type Entry struct {
 	Key  string `json:"key,omitempty"`
@@ -40,6 +43,8 @@ type Line struct {
 	Network tx.Domain `json:"network,omitzero"`
 	// LogSize is a size that the log had before the listing began.
 	LogSize uint64 `json:"log_size,omitempty"`
+	// LedgerTime ends a full listing of the inbox, if a validator has answered.
+	LedgerTime tx.Instant `json:"ledger_time,omitempty"`
 }
 
 const shortestToken = 32

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"path"
 	"slices"
 	"sync"
 
@@ -51,7 +50,7 @@ func Restore(ctx context.Context, entries []Entry, fetch func(context.Context, E
 	for _, e := range entries {
 		item := e.Key
 		if service.RestoreRank(e.Key) > 0 {
-			item = path.Base(path.Dir(e.Key))
+			item = service.ItemOf(e.Key)
 		}
 		items[item] = append(items[item], e)
 	}

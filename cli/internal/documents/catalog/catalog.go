@@ -3,6 +3,8 @@
 package catalog
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +14,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/internal/fdlimit"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api/filedata"
@@ -32,6 +35,7 @@ const (
 	stores      = "store/"             // NAME: true
 	uploads     = "upload/"            // PARTY/SHA256: an Upload
 	unknown     = "unknown/"           // PARTY/SHA256: true, if it was named before the record of uploads began
+	removed     = "removed/"           // PARTY/YEAR: removals
 	keyRecord   = "record"
 	keySyncs    = "syncs"
 	keyCheck    = "check"
@@ -45,7 +49,7 @@ type Catalog struct {
 	db *pebble.DB
 
 	mu     sync.Mutex
-	usage  map[string]int64
+	usage  map[string]map[tx.Year]int64
 	totals Totals
 	check  Check
 	record Record
@@ -69,7 +73,7 @@ func Open(dir string) (*Catalog, error) {
 	if durable.InUse(err) {
 		return nil, fmt.Errorf("another process uses %s: give each instance its own --data", dir)
 	}
-	c := &Catalog{db: db, usage: map[string]int64{}, syncsFile: filepath.Clean(dir) + "-syncs"}
+	c := &Catalog{db: db, usage: map[string]map[tx.Year]int64{}, syncsFile: filepath.Clean(dir) + "-syncs"}
 	if err == nil {
 		c.check, _, err = get[Check](c.db, keyCheck)
 		err = errors.Join(err, scan(c.db, uploads, "", func(id string, u Upload) error { c.count(id, u, 1); return nil }))
@@ -208,16 +212,20 @@ func (c *Catalog) IsNamed(id string) (bool, error) {
 	return found, err
 }
 
+// MentionMemory estimates the bytes of a mention and its JSON.
+const MentionMemory = 2 << 10
+
 // Each calls f with the mentions of one hash in one folder at a time. The prefix is the start of "FOLDER/SHA256/", and
 // after, if not empty, is the rest of the last such text to skip.
-func (c *Catalog) Each(prefix, after string, f func([]documents.File) error) error {
+func (c *Catalog) Each(ctx context.Context, prefix, after string, f func([]documents.File) error) error {
 	if after != "" {
 		after += beyond
 	}
 	var group []documents.File
 	err := scan(c.db, mentions+prefix, after, func(_ string, file documents.File) error {
+		admission.Spend(ctx, 2*admission.PriceEntry)
 		newest, _, err := get[uint64](c.db, versionKey(&file.Ref))
-		if err != nil {
+		if err := cmp.Or(err, admission.Hold(ctx, MentionMemory*int64(len(group)))); err != nil {
 			return err
 		}
 		file.Superseded = file.Index < newest

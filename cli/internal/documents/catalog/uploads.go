@@ -1,11 +1,14 @@
 package catalog
 
 import (
+	"cmp"
+	"context"
 	"errors"
-	"maps"
-	"slices"
 	"strings"
 	"time"
+
+	"carbonledger/cli/internal/documents/admission"
+	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -15,17 +18,17 @@ type Upload struct {
 	Size int64
 	// Lost is set while a record names it and no store has a good copy.
 	Lost bool `json:",omitempty"`
+	// Received starts its expiry, and Year is that of the quota that it uses. See DateUploads for those without.
+	Received tx.Instant `json:",omitempty"`
+	Year     tx.Year    `json:",omitempty"`
 }
 
 // Totals count all uploads. Unknown counts the absent files that were named before the record of uploads began.
 type Totals struct{ Files, Bytes, Lost, Unknown int64 }
 
-// Charge is what a file takes of a quota. The minimum bounds the number of a party's files.
-func Charge(size int64) int64 { return max(size, 64<<10) }
-
 func (c *Catalog) count(id string, u Upload, sign int64) {
 	party, _, _ := strings.Cut(id, "/")
-	c.usage[party] += sign * Charge(u.Size)
+	c.charge(party, u.Year, sign*Charge(u.Size))
 	c.totals.Files += sign
 	c.totals.Bytes += sign * u.Size
 	if u.Lost {
@@ -36,11 +39,14 @@ func (c *Catalog) count(id string, u Upload, sign int64) {
 // Upload looks up PARTY/SHA256.
 func (c *Catalog) Upload(id string) (Upload, bool, error) { return get[Upload](c.db, uploads+id) }
 
-// SetUpload records an upload, or forgets it if u is nil.
+// SetUpload records an upload, or forgets it if u is nil. An upload keeps its year and its latest time.
 func (c *Catalog) SetUpload(id string, u *Upload) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	old, found, err := c.Upload(id)
+	if u != nil {
+		u.Received, u.Year = max(u.Received, old.Received), cmp.Or(old.Year, u.Year)
+	}
 	switch {
 	case err != nil || found && u != nil && old == *u:
 		return err
@@ -69,22 +75,27 @@ func (c *Catalog) EachUpload(f func(id string)) error {
 	return scan(c.db, uploads, "", func(id string, _ Upload) error { f(id); return nil })
 }
 
-// Reserve adds bytes to a party's usage until release is called. It returns the usage without them.
-func (c *Catalog) Reserve(party string, bytes int64) (used int64, release func()) {
-	add := func(n int64) int64 {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.usage[party] += n
-		return c.usage[party]
-	}
-	return add(bytes) - bytes, func() { add(-bytes) }
-}
+var errPageFull = errors.New("the page is full")
 
-// Parties lists those that have uploaded.
-func (c *Catalog) Parties() []string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.Collect(maps.Keys(c.usage))
+// Unnamed returns a page of a party's uploads that no record names, by their hashes, and the next page's cursor.
+func (c *Catalog) Unnamed(ctx context.Context, party, cursor string, limit int) (page map[string]Upload, next string, err error) {
+	page = map[string]Upload{}
+	err = scan(c.db, uploads+party+"/", min(cursor, beyond), func(sum string, u Upload) error {
+		if len(page) == limit {
+			next = sum
+			return errPageFull
+		}
+		admission.Spend(ctx, admission.PriceEntry)
+		named, err := c.IsNamed(party + "/" + sum)
+		if !named {
+			page[sum] = u
+		}
+		return err
+	})
+	if errors.Is(err, errPageFull) {
+		err = nil
+	}
+	return page, next, err
 }
 
 // Totals returns the current counts.

@@ -20,8 +20,17 @@ import (
 // New returns the group of commands.
 func New(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{Use: "documents", Short: "Store, fetch and check the files that records name"}
-	cmd.AddCommand(newServe(g), newUpload(g), newList(g), newGet(g), newCheck(g), newVerify(g))
+	cmd.AddCommand(newServe(g), newUpload(g), newList(g), newGet(g), newCheck(g), newVerify(g), newQuota(g), newRemove(g))
 	return cmd
+}
+
+// connectAsParty is for commands about the caller's own uploads.
+func connectAsParty(cmd *cobra.Command, g *access.Flags) (*documents.Client, error) {
+	c, err := documents.Connect(cmd, g)
+	if err == nil && (g.Party == "" || g.Key == "") {
+		err = exit.Usage(errors.New("give --party ID and --key FILE: files are stored under the party whose records name them"))
+	}
+	return c, err
 }
 
 // selection is the flags that name a folder.

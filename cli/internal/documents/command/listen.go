@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/expiry"
 	"carbonledger/cli/internal/service"
 	"carbonledger/internal/fdlimit"
+	"carbonledger/internal/forwarded"
 	"carbonledger/node/secure"
 
 	"github.com/spf13/cobra"
@@ -20,6 +21,9 @@ import (
 
 // shutdownGrace lets transfers finish. A client repeats one that is cut off.
 const shutdownGrace = 10 * time.Second
+
+// These bound the memory of requests whose caller is not known yet. net/http allows 4 KiB more than headerBytes.
+const addressConnections, headerBytes = 256, 4 << 10
 
 type listeners struct{ address, metrics, cert, key string }
 
@@ -45,13 +49,13 @@ func (l *listeners) check() error {
 }
 
 // serve answers requests until the command's context ends.
-func (l *listeners) serve(cmd *cobra.Command, log *slog.Logger, s *server.Server) error {
+func (l *listeners) serve(cmd *cobra.Command, log *slog.Logger, s *server.Server, proxies forwarded.Proxies) error {
 	socket, err := net.Listen("tcp", l.address)
 	if err != nil {
 		return fmt.Errorf("--listen: %w", err)
 	}
 	defer socket.Close()
-	scheme, listener := "http", fdlimit.Listener(socket, fdlimit.SiteConnections())
+	scheme, listener := "http", fdlimit.FairListener(socket, fdlimit.Connections(), addressConnections, proxies)
 	if l.cert != "" {
 		certificate, err := secure.Reloading(l.cert, l.key, log)
 		if err != nil {
@@ -68,7 +72,7 @@ func (l *listeners) serve(cmd *cobra.Command, log *slog.Logger, s *server.Server
 		defer stop()
 	}
 	web := &http.Server{
-		Handler: s, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 75 * time.Second, MaxHeaderBytes: 16 << 10,
+		Handler: s, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 75 * time.Second, MaxHeaderBytes: headerBytes,
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelWarn),
 	}
 	defer web.Close()

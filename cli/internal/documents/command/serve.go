@@ -24,6 +24,7 @@ import (
 	"carbonledger/internal/signer"
 	"carbonledger/node/bucket"
 	"carbonledger/node/datadir"
+	"carbonledger/state/rule"
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
@@ -35,7 +36,7 @@ type serveFlags struct {
 	store, mirror, archive string
 	archiveToken           string
 	backup, exportToken    string
-	proxies                []string
+	proxies, quotas        []string
 	stopWithStdin          bool
 }
 
@@ -82,7 +83,7 @@ serves meanwhile. --export-token-file lets "archive --private-to" write that bac
 				return err
 			}, service.Signer, service.Disk)
 			if err == nil {
-				err = errors.Join(s.listeners.serve(cmd, log, running), running.Close())
+				err = errors.Join(s.listeners.serve(cmd, log, running, s.config.Proxies), running.Close())
 			}
 			if service.Stopped(ctx, err) {
 				return nil
@@ -104,10 +105,11 @@ serves meanwhile. --export-token-file lets "archive --private-to" write that bac
 		"`DIR` or s3://HOST/BUCKET/PREFIX of the registry backup, from which the stores are filled")
 	f.StringVar(&s.exportToken, "export-token-file", "", "`FILE` with the secret with which the registry backup reads the stores")
 	f.Var((*byteSize)(&c.MaxFile), "max-file", "largest `SIZE` of a file, up to 5GiB")
-	f.Var((*byteSize)(&c.Quota), "quota", "total `SIZE` of one party's files")
+	f.Var((*byteSize)(&c.Quota), "quota", "total `SIZE` of the files that one party uploads in a year")
+	f.StringSliceVar(&s.quotas, "party-quota", nil, "`ID=SIZE` replaces --quota for one party")
 	f.IntVar(&c.MaxRequests, "max-requests", server.DefaultMaxRequests,
-		"serve up to `N` requests at once: half for one address, and half for public files")
-	f.DurationVar(&c.ExpireAfter, "expire-after", server.DefaultExpireAfter, "delete an upload that no record names after this time")
+		"serve up to `N` requests of parties at once, and half as many of the public")
+	f.DurationVar(&c.ExpireAfter, "expire-after", server.DefaultExpireAfter, "delete an upload that nothing names after this time")
 	f.DurationVar(&c.CheckEvery, "check-every", 7*24*time.Hour, "verify and repair all files at this interval; 0 for never")
 	f.StringSliceVar(&c.Withhold, "withhold", nil, "`SHA256` of files that are kept but not served to the public")
 	f.StringVar(&c.WriteOff, "write-off", "",
@@ -150,6 +152,15 @@ func (s *serveFlags) check(g *access.Flags) (err error) {
 		if c.Withhold[i] = strings.ToLower(sum); !store.IsHash(c.Withhold[i]) {
 			return fmt.Errorf("--withhold %q is not a SHA-256: give 64 hexadecimal digits", sum)
 		}
+	}
+	c.PartyQuotas = map[string]int64{}
+	for _, entry := range s.quotas {
+		var quota byteSize
+		party, size, _ := strings.Cut(entry, "=")
+		if !rule.ValidID(party) || quota.Set(size) != nil || c.PartyQuotas[party] != 0 {
+			return fmt.Errorf("--party-quota %q: name each party once, with a size and its unit, such as plant=50GiB", entry)
+		}
+		c.PartyQuotas[party] = int64(quota)
 	}
 	switch {
 	case len(places) < len(s.stores()):

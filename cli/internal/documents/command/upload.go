@@ -35,12 +35,9 @@ A directory needs one of these flags, so that keys and other files in it stay wi
 		Example: "  carbonledger documents upload evidence/ --year 2026 --party plant --key plant.key",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := documents.Connect(cmd, g)
+			c, err := connectAsParty(cmd, g)
 			if err != nil {
 				return err
-			}
-			if g.Party == "" || g.Key == "" {
-				return exit.Usage(errors.New("give --party ID and --key FILE: files are stored under the party whose records name them"))
 			}
 			u := uploader{client: c, party: cmp.Or(owner, g.Party), filter: selected != selection{}}
 			paths, err := expand(args, u.filter)

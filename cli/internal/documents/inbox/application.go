@@ -61,10 +61,7 @@ func (s SignedForm) Read(d tx.Domain) (f Form, id tx.ID, err error) {
 		return f, id, fmt.Errorf("the application is invalid: %v: each key must be proven for this account and network", err)
 	}
 	all := v.Body().Operations
-	f.Account = all[0].GetOpenAccount()
-	if change := all[len(all)-1].GetChangeAccount(); change != nil {
-		f.Contact = change.Contact
-	}
+	f = FormOf(all)
 	if f.Account == nil || len(f.Account.Keys) == 0 || !v.Signers()[0].Equal(new(f.Key())) ||
 		!slices.EqualFunc(all, f.operations(), func(a, b tx.Operation) bool { return a.Equal(&b) }) {
 		return f, id, errors.New("an application has one account and its contact, and is signed by the account's first key")
@@ -73,6 +70,15 @@ func (s SignedForm) Read(d tx.Domain) (f Form, id tx.ID, err error) {
 		return f, id, errors.New("an application names no document and no files: the institution that opens the account adds them")
 	}
 	return f, v.ID(), nil
+}
+
+// FormOf returns the form in the operations of an application, without checking them.
+func FormOf(all []tx.Operation) (f Form) {
+	f.Account = all[0].GetOpenAccount()
+	if change := all[len(all)-1].GetChangeAccount(); change != nil {
+		f.Contact = change.Contact
+	}
+	return f
 }
 
 // asApplicant authenticates with a key alone: the service ignores the token's party.

@@ -55,6 +55,7 @@ func (c Client) Withdraw(ctx context.Context, id tx.ID, reason string) (*Request
 // List returns the open requests, and the caller's own that failed, oldest first. With all it returns every one kept.
 func (c Client) List(ctx context.Context, all bool) ([]*Request, error) {
 	requests, err := fetchAll(ctx, c, fmt.Sprint(RequestsPath, "?all=", all), c.Get)
+	requests = slices.DeleteFunc(requests, func(r *Request) bool { return !all && r.State == Booked })
 	slices.SortStableFunc(requests, func(a, b *Request) int { return cmp.Compare(a.Created, b.Created) })
 	return requests, err
 }

@@ -30,13 +30,19 @@ type Series []Transaction
 // ReadSeries decodes transactions and verifies their signatures, if they have any.
 // It returns those of a later release too, for display, with the error cosigning.ErrLater.
 func ReadSeries(d tx.Domain, parts []cosigning.Part) (Series, error) {
+	verifier := tx.NewVerifier(d)
+	return ReadSeriesWith(parts, func(p cosigning.Part) (Transaction, error) { return ReadTransaction(verifier, p) })
+}
+
+// ReadSeriesWith is ReadSeries with a reader that wraps ReadTransaction.
+func ReadSeriesWith(parts []cosigning.Part, read func(cosigning.Part) (Transaction, error)) (Series, error) {
 	if len(parts) == 0 || len(parts) > cosigning.MaxParts {
 		return nil, fmt.Errorf("a request has 1 to %d transactions, not %d", cosigning.MaxParts, len(parts))
 	}
 	var s Series
-	verifier, size := tx.NewVerifier(d), 0
+	size := 0
 	for i, p := range parts {
-		t, err := readTransaction(verifier, p)
+		t, err := read(p)
 		if err != nil { // not wrapped: it is no rejection by the ledger
 			return nil, fmt.Errorf("transaction %d is damaged or belongs to another network: %v", i+1, err)
 		}
@@ -63,7 +69,8 @@ func (s Series) CheckKnown() error {
 	return nil
 }
 
-func readTransaction(v *tx.Verifier, p cosigning.Part) (t Transaction, err error) {
+// ReadTransaction decodes and verifies one transaction of a series.
+func ReadTransaction(v *tx.Verifier, p cosigning.Part) (t Transaction, err error) {
 	if d := cosigning.ReadLater(v.Domain(), p.Signed); d != nil {
 		return Transaction{ID: d.ID(v.Domain()), Body: &d.Body, Signed: d.Transaction}, nil
 	}

@@ -6,8 +6,10 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/filedata"
@@ -40,11 +42,13 @@ func (s *Server) authorize(r *http.Request, question *filedata.AuthorizeFilesReq
 	if err != nil {
 		return documents.Caller{}, unauthenticated("the token is malformed, or belongs to another network")
 	}
+	admission.Spend(r.Context(), 2*admission.PriceQuery) // with the verifications of the token
 	ctx, cancel := context.WithTimeout(filedata.WithToken(r.Context(), text), documents.LedgerTimeout)
 	defer cancel()
 	question.Party = cmp.Or(question.Party, token.Party)
 	answer, err := filedata.NewFilesClient(s.relay.Conn()).AuthorizeFiles(ctx, question)
 	if err == nil {
+		s.confirmed.Store(signerOf(token), time.Now())
 		writes := answer.Rights&^tx.RightView != 0 && slices.Contains(token.Methods, documents.TokenMethod)
 		return documents.Caller{Party: answer.Reader, Role: answer.Role, Writes: writes}, nil
 	}
@@ -69,7 +73,7 @@ func (s *Server) inFolder(r *http.Request, folder fileref.Folder, f func(reader 
 		return documents.Invalid("%v", err)
 	}
 	if folder.Public() {
-		return s.anonymous.run(s.address(r), func() error { return f("") })
+		return f("")
 	}
 	caller, err := s.authorize(r, accessTo(folder))
 	if err != nil {
@@ -78,12 +82,22 @@ func (s *Server) inFolder(r *http.Request, folder fileref.Folder, f func(reader 
 	return f(caller.Party)
 }
 
+// uploader authenticates a caller who may write the uploads of the party in the request's path.
+func (s *Server) uploader(r *http.Request) (documents.Caller, error) {
+	caller, err := s.authenticate(r)
+	if err != nil {
+		return caller, err
+	}
+	return caller, s.mayUploadFor(r.Context(), caller, r.PathValue("party"))
+}
+
 // mayUploadFor admits a party itself. For a closed account it admits the successors and the registry.
 func (s *Server) mayUploadFor(ctx context.Context, caller documents.Caller, party string) error {
 	if err := caller.CheckWrite(); err != nil {
 		return err
 	}
 	for holder := party; holder != caller.Party; {
+		admission.Spend(ctx, admission.PriceQuery)
 		answer, err := s.relay.GetParty(ctx, &api.GetPartyRequest{Id: holder})
 		if api.IsNotFound(err) || api.IsBadRequest(err) {
 			return documents.Invalid("there is no account %.40q", party)

@@ -31,6 +31,12 @@ const (
 
 // repair verifies and repairs the copies of an upload, and records the result.
 func (s *Server) repair(ctx context.Context, id string) (h store.Health, err error) {
+	// Nothing deletes a named file. Without the lock, a throttled caller's check does not delay that of another.
+	if named, _ := s.catalog.IsNamed(id); named {
+		if h, err = s.stores.Repair(ctx, keyOf(id)); h.Copies > 0 {
+			return h, s.record(id, h, err)
+		}
+	}
 	err = s.locks.run(ctx, id, func() (err error) {
 		h, err = s.stores.Repair(ctx, keyOf(id))
 		return s.record(id, h, err)
@@ -163,7 +169,7 @@ func (s *Server) check(ctx context.Context, in scope, r *report) {
 	r.summary.RecordedSince = s.catalog.Since()
 	var workers errgroup.Group
 	workers.SetLimit(parallelFiles)
-	err := s.catalog.Each(in.prefix, "", func(mentions []documents.File) error {
+	err := s.catalog.Each(ctx, in.prefix, "", func(mentions []documents.File) error {
 		if _, year := mentions[0].Folder.Firm(); in.year == 0 || in.year == year {
 			workers.Go(func() error {
 				result, err := s.checkFile(ctx, mentions)
@@ -216,38 +222,32 @@ func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	places := s.checks
-	if readsAll(caller) {
-		places = s.audits
+	ctx := r.Context()
+	if err := s.sync(ctx); err != nil {
+		return err
 	}
-	return places.run(caller.Party, func() error {
-		ctx := r.Context()
-		if err := s.sync(ctx); err != nil {
-			return err
+	w.Header().Set("Content-Type", "application/x-ndjson")
+	w.Header().Set("X-Accel-Buffering", "no")
+	out := newReport(func(e documents.CheckEvent) { // a failed write cancels ctx
+		if json.NewEncoder(w).Encode(e) == nil && e.File == nil {
+			_ = http.NewResponseController(w).Flush()
 		}
-		w.Header().Set("Content-Type", "application/x-ndjson")
-		w.Header().Set("X-Accel-Buffering", "no")
-		out := newReport(func(e documents.CheckEvent) { // a failed write cancels ctx
-			if json.NewEncoder(w).Encode(e) == nil && e.File == nil {
-				_ = http.NewResponseController(w).Flush()
-			}
-		}, func(err error) string {
-			if readsAll(caller) {
-				return err.Error()
-			}
-			return forCaller(err).Message
-		})
-		var beat sync.WaitGroup
-		beating, stop := context.WithCancel(ctx)
-		beat.Go(func() { every(beating, time.Second/2, func() { out.progress(nil) }) })
-		if in == (scope{}) {
-			s.restorer.run(ctx)
+	}, func(err error) string {
+		if readsAll(caller) {
+			return err.Error()
 		}
-		out.fail(s.stores.Probe(ctx, in == scope{})...)
-		s.check(ctx, in, out)
-		stop()
-		beat.Wait()
-		out.progress(&out.summary)
-		return nil
+		return forCaller(err).Message
 	})
+	var beat sync.WaitGroup
+	beating, stop := context.WithCancel(ctx)
+	beat.Go(func() { every(beating, time.Second/2, func() { out.progress(nil) }) })
+	if in == (scope{}) {
+		s.restorer.run(ctx)
+	}
+	out.fail(s.stores.Probe(ctx, in == scope{})...)
+	s.check(ctx, in, out)
+	stop()
+	beat.Wait()
+	out.progress(&out.summary)
+	return nil
 }

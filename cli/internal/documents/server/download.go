@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/fileref"
@@ -27,7 +28,11 @@ func (s *Server) download(w http.ResponseWriter, r *http.Request) error {
 	return s.inFolder(r, folder, func(reader string) error {
 		send := func() error {
 			var mentions []documents.File
-			if err := s.catalog.Each(dir+sum+"/", "", func(group []documents.File) error { mentions = group; return nil }); err != nil {
+			err := s.catalog.Each(r.Context(), dir+sum+"/", "", func(group []documents.File) error {
+				mentions = group
+				return nil
+			})
+			if err != nil {
 				return err
 			}
 			if mentions == nil {
@@ -62,6 +67,22 @@ func (s *Server) downloadOwn(w http.ResponseWriter, r *http.Request) error {
 	return s.send(w, r, caller.Party, []documents.File{{Ref: fileref.Ref{Record: "upload", SHA256: sum, Sender: caller.Party}}})
 }
 
+// downloadRequested lets a signer read a file before the booking, if it could read it afterwards.
+func (s *Server) downloadRequested(w http.ResponseWriter, r *http.Request) error {
+	caller, err := s.authenticate(r)
+	if err != nil {
+		return err
+	}
+	ref, err := s.inbox.File(r.Context(), r.PathValue("id"), caller.Party, r.PathValue("sha256"))
+	if err == nil && !ref.Folder.Public() && caller.Party != ref.Sender {
+		_, err = s.authorize(r, accessTo(ref.Folder))
+	}
+	if err != nil {
+		return err
+	}
+	return s.send(w, r, caller.Party, []documents.File{{Ref: *ref}})
+}
+
 // candidates returns one mention for each sender. All mentions of a hash in a folder have the same readers, so the
 // upload of any of their senders will do.
 func candidates(mentions []documents.File) []documents.File {
@@ -77,7 +98,12 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 	}
 	var failure error
 	for _, file := range candidates(mentions) {
-		id := catalog.ID(&file.Ref)
+		id, withheld := catalog.ID(&file.Ref), reader == "" && slices.Contains(s.config.Withhold, file.SHA256)
+		if etag := `"` + file.SHA256 + `"`; !withheld && isCached(r, etag) && s.stores.Has(r.Context(), keyOf(id)) {
+			w.Header().Set("ETag", etag)
+			w.WriteHeader(http.StatusNotModified)
+			return nil
+		}
 		content, err := s.stores.Read(r.Context(), keyOf(id), r.Header.Get("Range") != "" || r.Method == http.MethodHead)
 		if s.restorer.refill(r.Context(), id, err) {
 			content, err = s.stores.Read(r.Context(), keyOf(id), false)
@@ -89,7 +115,7 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 		defer content.Close()
 		if reader != "" {
 			s.log.Info("file read", "by", reader, "folder", file.Folder, "sha256", file.SHA256)
-		} else if slices.Contains(s.config.Withhold, file.SHA256) { // after the read, so that it hides no loss
+		} else if withheld { // after the read, so that it hides no loss
 			return documents.Errorf(http.StatusUnavailableForLegalReasons, "WITHHELD", "the operator of the document service withholds this file")
 		}
 		if err = attach(w, r, &file.Ref, content); content.Fallback && s.stores.Complete() == nil {
@@ -98,7 +124,8 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 		}
 		return err
 	}
-	if _, isFault := errors.AsType[*store.Fault](failure); isFault && s.stores.Readable() == nil && !s.known(mentions) {
+	_, isFault := errors.AsType[*store.Fault](failure)
+	if isFault && store.Refused(failure) == "" && s.stores.Readable() == nil && !s.known(mentions) {
 		failure = fs.ErrNotExist // the outage of one store is not why the file is absent
 	}
 	sender := mentions[0].Sender
@@ -116,6 +143,12 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 		return documents.Errorf(http.StatusNotFound, "UPLOAD_UNKNOWN", unknownUpload, sender)
 	}
 	return failure
+}
+
+// isCached reports whether the client has the file already, so that no copy needs to be read.
+func isCached(r *http.Request, etag string) bool {
+	cached := r.Header.Get("If-None-Match")
+	return cached == "*" || strings.Contains(cached, etag)
 }
 
 // attach sends a file so that no browser displays or runs it.
@@ -153,8 +186,11 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request) error {
 		if err := s.sync(r.Context()); err != nil {
 			return err
 		}
+		if err := admission.Hold(r.Context(), pageSize*catalog.MentionMemory); err != nil {
+			return err
+		}
 		page := documents.Listing{Files: []documents.File{}}
-		err := s.catalog.Each(string(folder)+"/", cursor, func(mentions []documents.File) error {
+		err := s.catalog.Each(r.Context(), string(folder)+"/", cursor, func(mentions []documents.File) error {
 			if n := len(page.Files); n >= pageSize {
 				page.Next = page.Files[n-1].SHA256
 				return errPageFull

@@ -17,13 +17,18 @@ import (
 	"carbonledger/node/api"
 )
 
+func (s *Server) isBackup(r *http.Request) bool {
+	token := s.config.ExportToken
+	return token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(documents.Bearer(r))) == 1
+}
+
 // export serves the stores to the registry backup. No key of the ledger opens it, and no read log records it.
 func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
-	if token := s.config.ExportToken; token == "" || subtle.ConstantTimeCompare([]byte(token), []byte(documents.Bearer(r))) != 1 {
+	if !s.isBackup(r) {
 		return documents.Denied("only the registry backup may read the export: give it and the service the same --export-token-file")
 	}
 	key := r.PathValue("key")
-	area, _, isObject := strings.Cut(key, "/")
+	area, id, isObject := strings.Cut(key, "/")
 	switch {
 	case area != backup.Uploads && area != backup.Inbox, isObject && !(fs.ValidPath(key) && store.IsHash(path.Base(key))):
 		return documents.Invalid("%.200q is not an area or a key of the stores", key)
@@ -32,6 +37,8 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	}
 	content, err := s.stores.Read(r.Context(), key, false)
 	switch {
+	case errors.Is(err, fs.ErrNotExist) && s.wasRemoved(r.Context(), id):
+		return documents.Errorf(http.StatusNotFound, backup.Removed, "its party has removed %s", key)
 	case errors.Is(err, fs.ErrNotExist):
 		return documents.Errorf(http.StatusNotFound, "NOT_FOUND", "the stores lack %s", key)
 	case errors.Is(err, store.ErrDamaged):
@@ -57,6 +64,8 @@ func (s *Server) exportListing(ctx context.Context, w http.ResponseWriter, area,
 		if end.LogSize, err = s.logSize(ctx); err != nil {
 			return err
 		}
+	} else if cursor == "" {
+		end.LedgerTime = s.clocksAtOnce(ctx).Ledger
 	}
 	writes, next, known := s.stores.Journal.Since(cursor)
 	w.Header().Set("Content-Type", "application/x-ndjson")

@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/service"
 	"carbonledger/node/api"
@@ -28,16 +30,22 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // handle adds a route with admission control, deadlines, error responses and metrics.
-func (s *Server) handle(pattern string, handler func(http.ResponseWriter, *http.Request) error) {
+func (s *Server) handle(pattern string, kind admission.Kind, handler func(http.ResponseWriter, *http.Request) error) {
+	s.metrics.requests.WithLabelValues(pattern, strconv.Itoa(http.StatusTooManyRequests)) // so that a rate shows the first one
 	s.mux.HandleFunc(pattern, func(raw http.ResponseWriter, r *http.Request) {
 		w := &response{ResponseWriter: raw, control: http.NewResponseController(raw)}
-		// This also copies the request, so that its body can be replaced: net/http inspects that of the original.
 		r = r.WithContext(api.WithConfirmation(r.Context(), new(api.Confirmation)))
 		if r.ContentLength != 0 {
 			_ = w.control.SetReadDeadline(time.Now().Add(stallTimeout)) // also for a body that only net/http reads
-			r.Body = &requestBody{r.Body, w.control, time.Now().Add(stallTimeout)}
 		}
-		err := s.requests.run(s.address(r), func() error { return handler(w, r) })
+		err := s.admission.Run(r.Context(), s.payer(r), kind, func(ctx context.Context) error {
+			// This copies the request, so that its body can be replaced: net/http inspects that of the original.
+			r := r.WithContext(ctx)
+			if r.ContentLength != 0 {
+				r.Body = &requestBody{r.Body, ctx, w.control, time.Now().Add(stallTimeout)}
+			}
+			return handler(w, r)
+		})
 		if err != nil && w.status == 0 {
 			s.refuse(w, r, err)
 		}
@@ -67,6 +75,9 @@ func forCaller(err error) *documents.Error {
 	fault, isFault := errors.AsType[*store.Fault](err)
 	switch {
 	case documents.StatusOf(err) != 0:
+	case store.Refused(err) != "":
+		err = documents.Errorf(http.StatusServiceUnavailable, "OBJECT_REFUSED",
+			"%s in a bucket of the document service prevents this: notify its operator", store.Refused(err))
 	case isFault && service.DiskFull(fault.Cause):
 		err = documents.Errorf(http.StatusInsufficientStorage, "STORE_FULL", "the %s of the document service is full: %s", fault.Role, remedy)
 	case isFault:
@@ -109,6 +120,7 @@ func (w *response) Write(b []byte) (int, error) {
 // requestBody ends slow uploads, and reports every failure as the caller's.
 type requestBody struct {
 	io.ReadCloser
+	ctx      context.Context
 	control  *http.ResponseController
 	deadline time.Time
 }
@@ -116,7 +128,9 @@ type requestBody struct {
 func (b *requestBody) Read(p []byte) (int, error) {
 	_ = b.control.SetReadDeadline(b.deadline)
 	n, err := b.ReadCloser.Read(p)
-	b.deadline = time.Now().Add(min(stallTimeout, time.Until(b.deadline)+time.Duration(n)*timePerByte))
+	left := min(stallTimeout, time.Until(b.deadline)+time.Duration(n)*timePerByte)
+	admission.Spend(b.ctx, admission.PriceEntry+3*time.Duration(n)*admission.PriceByte) // for the spool and two stores
+	b.deadline = time.Now().Add(left)
 	if errors.Is(err, io.EOF) {
 		_ = b.control.SetReadDeadline(time.Time{}) // it would cancel the request while the stores are written
 	} else if err != nil {

@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
 	"path"
 	"slices"
 	"strings"
@@ -48,7 +47,7 @@ func (s *Server) schedule(ctx context.Context) {
 			return
 		}
 		due = now.Add(min(sweepInterval, s.config.ExpireAfter))
-		if err := s.maintain(ctx); err != nil && ctx.Err() == nil && s.stores.Complete() == nil {
+		if err := s.sweep(ctx); err != nil && ctx.Err() == nil && s.stores.Complete() == nil {
 			s.log.Error("cannot bring the stores up to date", "error", err)
 			due, retry = now, time.Now().Add(retryInterval)
 		}
@@ -69,13 +68,8 @@ func (s *Server) schedule(ctx context.Context) {
 	})
 }
 
-// maintain runs every hour, and when a store is back.
-func (s *Server) maintain(ctx context.Context) error {
-	return errors.Join(s.sweep(ctx), s.inbox.Maintain(ctx))
-}
-
 // sweep compares the listings of the stores with each other and with the catalog. It copies what one store lacks, and
-// deletes expired uploads. It holds one party's listing in memory at a time.
+// deletes what has expired. It holds one party's listing in memory at a time.
 func (s *Server) sweep(ctx context.Context) error {
 	s.sweeping.Lock()
 	defer s.sweeping.Unlock()
@@ -87,14 +81,18 @@ func (s *Server) sweep(ctx context.Context) error {
 	}
 	slices.Sort(parties)
 	var unreplicated atomic.Int64
+	absent := map[string]bool{}
 	err := cmp.Or(cmp.Or(faults...), s.sweepInbox(ctx))
 	for _, party := range slices.Compact(parties) {
-		if err = cmp.Or(err, s.sweepParty(ctx, party, &unreplicated)); ctx.Err() != nil {
+		if err = cmp.Or(err, s.sweepParty(ctx, party, absent, &unreplicated)); ctx.Err() != nil {
 			s.stores.Behind.Store(true)
 			return ctx.Err()
 		}
 	}
 	s.metrics.unreplicated.Set(float64(unreplicated.Load()))
+	if failure := s.expire(ctx, absent); failure != nil && ctx.Err() == nil {
+		s.log.Warn("expiry is postponed", "error", failure)
+	}
 	return err
 }
 
@@ -118,7 +116,7 @@ func onlyFault(err error) error {
 	return err
 }
 
-func (s *Server) sweepParty(ctx context.Context, party string, unreplicated *atomic.Int64) error {
+func (s *Server) sweepParty(ctx context.Context, party string, absent map[string]bool, unreplicated *atomic.Int64) error {
 	known, err := s.catalog.Uploads(party)
 	if err != nil {
 		return err
@@ -126,7 +124,7 @@ func (s *Server) sweepParty(ctx context.Context, party string, unreplicated *ato
 	entries, faults := s.stores.Entries(ctx, keyOf(party), true)
 	for id := range known {
 		if _, listed := entries[keyOf(id)]; !listed {
-			entries[keyOf(id)] = store.Entry{}
+			entries[keyOf(id)], absent[id] = store.Entry{}, true
 		}
 	}
 	var workers errgroup.Group
@@ -144,8 +142,8 @@ func (s *Server) sweepParty(ctx context.Context, party string, unreplicated *ato
 				unreplicated.Add(int64(e.Copies))
 				return faults[0]
 			}
-			if gone, err := s.expire(ctx, id, e); gone || err != nil || e.Copies == len(s.stores.Replicas) && !upload.Lost {
-				return err
+			if e.Copies == len(s.stores.Replicas) && !upload.Lost {
+				return nil
 			}
 			h, err := s.repair(ctx, id)
 			if h.Copies > 0 && err != nil {
@@ -155,32 +153,4 @@ func (s *Server) sweepParty(ctx context.Context, party string, unreplicated *ato
 		})
 	}
 	return workers.Wait()
-}
-
-// expire deletes an old upload if an up-to-date catalog shows that no record names it. It also forgets one that
-// another instance has deleted.
-func (s *Server) expire(ctx context.Context, id string, listed store.Entry) (gone bool, err error) {
-	recent := func(t time.Time) bool { return time.Since(t) < s.config.ExpireAfter }
-	kept := func(e store.Entry) bool {
-		named, namedErr := s.catalog.IsNamed(id)
-		at, positionErr := s.catalog.Position()
-		// After a forced recovery, parties get the same time to send their lost transactions again.
-		return named || namedErr != nil || positionErr != nil || recent(e.Modified) || recent(at.Cut)
-	}
-	if recent(listed.Modified) || kept(listed) || !s.follower.Current.Load() || s.follower.Sync(ctx) != nil {
-		return false, ctx.Err()
-	}
-	err = s.locks.run(ctx, id, func() error {
-		e, err := s.stores.Stat(ctx, keyOf(id))
-		if err != nil || kept(e) {
-			return err
-		}
-		if err := s.stores.Delete(ctx, keyOf(id)); err != nil {
-			return err
-		}
-		gone = true
-		s.log.Info("an upload that no record names has expired", "key", keyOf(id))
-		return s.catalog.SetUpload(id, nil)
-	})
-	return gone, err
 }

@@ -3,9 +3,11 @@ package server
 import (
 	"net/http"
 	"strings"
+	"sync/atomic"
 
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/state/disk"
+	"carbonledger/tx"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
@@ -16,6 +18,8 @@ type metrics struct {
 	registry     *prometheus.Registry
 	requests     *prometheus.CounterVec
 	unreplicated prometheus.Gauge
+	// year is that of the last reading of ledger time; 0 before the first.
+	year atomic.Int32
 }
 
 // Metrics serves the service's metrics to Prometheus.
@@ -62,6 +66,8 @@ var (
 		"Files that a record names and nobody had uploaded at the last full check. Absent before the first.", nil, nil)
 	lastCheck = prometheus.NewDesc("carbonledger_documents_last_check_timestamp_seconds",
 		"When the last full check ended, in seconds since 1970; 0 before the first.", nil, nil)
+	quotaUsed = prometheus.NewDesc("carbonledger_documents_quota_used_ratio",
+		"The part of this year's quota that a party has used.", []string{"party"}, nil)
 	storeUp   = prometheus.NewDesc("carbonledger_documents_store_up", "1 if a store is available.", []string{"store"}, nil)
 	storeFree = prometheus.NewDesc("carbonledger_documents_store_free_bytes",
 		"Free space of a store that is a directory.", []string{"store"}, nil)
@@ -93,6 +99,12 @@ func (g gauges) Collect(to chan<- prometheus.Metric) {
 		set(notUploaded, int64(check.NotUploaded))
 	}
 	set(lastCheck, max(0, check.Ended.Unix()))
+	if year := tx.Year(g.metrics.year.Load()); year != 0 {
+		for _, party := range g.catalog.Parties() {
+			ratio := float64(g.catalog.Used(party, year)) / float64(g.quota(party))
+			to <- prometheus.MustNewConstMetric(quotaUsed, prometheus.GaugeValue, ratio, strings.ToValidUTF8(party, "?"))
+		}
+	}
 	for _, r := range g.stores.Replicas {
 		name := strings.ToValidUTF8(r.Name(), "?")
 		set(storeUp, oneIf(r.Err() == nil), name)

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/inbox/service"
 	"carbonledger/cli/internal/documents/store"
+	"carbonledger/tx"
 )
 
 // restorer fills the stores from the registry backup: at the start, in a check of all files, and when a file is missed.
@@ -21,8 +22,6 @@ type restorer struct {
 	running sync.Mutex
 	// done is set after a complete restore. down spares requests the wait for a backup that has failed.
 	done, down atomic.Bool
-	// inboxTimes has the backup's inventory of the inbox.
-	inboxTimes atomic.Pointer[backup.Area]
 }
 
 // longestRestorePause is that of an idle catalog, because an attempt may be a line in a validator's read log.
@@ -97,10 +96,10 @@ func (r *restorer) restoreInbox(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.inboxTimes.Store(a)
+	expired := a.Expired(ctx, r.clocksAtOnce(ctx), new(service.Retention))
 	var wanted []backup.Entry
 	for _, e := range lacking {
-		if a.Held[e.Key] && !service.Expired(e.Key, r.inbox.Now().Sub(e.Time)) {
+		if a.Held[e.Key] && !expired[e.Key] {
 			wanted = append(wanted, e)
 		}
 	}
@@ -108,17 +107,6 @@ func (r *restorer) restoreInbox(ctx context.Context) error {
 		_, err := backup.Fetch(ctx, r.config.Backup.Root, e.Key, r.stores)
 		return err
 	})
-}
-
-// firstWritten is when an inbox object was written before it was restored, so that a restore does not extend its life.
-func (r *restorer) firstWritten(o store.Object) time.Time {
-	if a := r.inboxTimes.Load(); a != nil {
-		// What has expired is not restored, so such a copy was posted again.
-		if e, found := a.Entries[o.Key]; found && e.Time.Before(o.Modified) && !service.Expired(o.Key, o.Modified.Sub(e.Time)) {
-			return e.Time
-		}
-	}
-	return o.Modified
 }
 
 func idOf(e backup.Entry) string { return strings.TrimPrefix(e.Key, uploadsDir+"/") }
@@ -133,10 +121,12 @@ func (r *restorer) restoreUploads(ctx context.Context) error {
 		return err
 	}
 	var wanted []backup.Entry
+	now := r.clocksAtOnce(ctx)
 	for _, e := range lacking {
 		named, err := r.catalog.IsNamed(idOf(e))
 		_, known, _ := r.catalog.Upload(idOf(e))
-		if (e.Absent == "" || e.Absent == documents.Missing) && (named || time.Since(e.Time) < r.config.ExpireAfter) {
+		recent := !now.Elapsed(tx.Instant(e.Time.UnixMilli()), r.config.ExpireAfter)
+		if (e.Absent == "" || e.Absent == documents.Missing) && (named || recent && !r.wasRemoved(ctx, idOf(e))) {
 			if wanted = append(wanted, e); !known {
 				err = errors.Join(err, r.catalog.SetUpload(idOf(e), &catalog.Upload{Size: e.Size}))
 			}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
-	"carbonledger/cli/internal/documents/backup"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/inbox/service"
 	"carbonledger/cli/internal/documents/store"
@@ -48,9 +48,11 @@ type Config struct {
 	// ExportToken opens the export to the registry backup; empty for none.
 	ExportToken string
 
-	// MaxFile and Quota are the bytes of one file and of all files of a party.
+	// MaxFile and Quota are the bytes of one file and of a party's uploads in a year.
 	MaxFile, Quota int64
-	// MaxRequests may be in progress at once.
+	// PartyQuotas replace Quota for single parties.
+	PartyQuotas map[string]int64
+	// MaxRequests of parties may be in progress at once.
 	MaxRequests int
 	// ExpireAfter is how long an upload that no record names is kept.
 	ExpireAfter time.Duration
@@ -83,13 +85,14 @@ type Server struct {
 	// ledger reads with the service's key. relay has none, and carries the tokens of callers.
 	ledger, relay *api.Client
 
-	// These count by address.
-	requests, anonymous, applicants *limiter
-	// These count by party. Those who read all files have their own places for checks.
-	uploads, posts, checks, audits *limiter
+	admission *admission.Controller
+	// confirmed has, for each key, when a validator last accepted it.
+	confirmed sync.Map
 	// locks order the storing, repair and expiry of one upload.
-	locks    keyLocks
-	sweeping sync.Mutex
+	locks keyLocks
+	// sweeping guards retention.
+	sweeping  sync.Mutex
+	retention service.Retention
 
 	stop       context.CancelFunc
 	background sync.WaitGroup
@@ -102,12 +105,7 @@ type Server struct {
 func New(ctx context.Context, c Config) (*Server, error) {
 	c.MaxFile, c.Quota = cmp.Or(c.MaxFile, DefaultMaxFile), cmp.Or(c.Quota, DefaultQuota)
 	c.MaxRequests, c.ExpireAfter = cmp.Or(c.MaxRequests, DefaultMaxRequests), cmp.Or(c.ExpireAfter, DefaultExpireAfter)
-	s := &Server{
-		config: c, log: c.Logger, mux: http.NewServeMux(),
-		uploads: newLimiter(c.MaxRequests, 20), posts: newLimiter(32, 4), applicants: newLimiter(8, 2),
-		checks: newLimiter(4, 1), audits: newLimiter(4, 1),
-		requests: newLimiter(c.MaxRequests, c.MaxRequests/2), anonymous: newLimiter(c.MaxRequests/2, c.MaxRequests/4),
-	}
+	s := &Server{config: c, log: c.Logger, mux: http.NewServeMux(), admission: admission.New(c.MaxRequests)}
 	ctx, s.stop = context.WithCancel(ctx)
 	if err := s.connect(ctx); err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -116,20 +114,11 @@ func New(ctx context.Context, c Config) (*Server, error) {
 	s.restorer.Server = s
 	s.metrics = newMetrics(s)
 	s.Expiry = expiry.NewWatcher(s.log, s.metrics.registry)
-
-	s.handle("GET /healthz", s.health)
-	s.handle("PUT /v1/uploads/{party}/{sha256}", s.upload)
-	s.handle("GET /v1/uploads/{party}/{sha256}", s.downloadOwn)
-	s.handle("GET /v1/uploads/{party}/{sha256}/status", s.uploadStatus)
-	s.handle("GET /v1/files/{file...}", s.download)
-	s.handle("GET /v1/folders/{folder...}", s.list)
-	s.handle("POST /v1/check", s.serveCheck)
-	s.handle("GET "+backup.ExportPath+"{key...}", s.export)
-	s.addInbox()
-	s.handle("/", func(_ http.ResponseWriter, r *http.Request) error {
-		return documents.Errorf(http.StatusNotFound, "NO_ROUTE",
-			"the document service has no route %s %.100q: check the address", r.Method, r.URL.Path)
+	s.inbox = service.New(service.Config{
+		Stores: s.stores, Ledger: s.ledger, Domain: c.Ledger.Domain, Authenticate: s.authenticate, Address: s.address,
+		Clocks: s.clocks, Logger: s.log, Options: c.Inbox,
 	})
+	s.addRoutes()
 
 	s.background.Go(func() { s.follower.Run(ctx) })
 	s.background.Go(func() { s.Expiry.Watch(ctx, expiry.Key("the document service", s.keyEnd)) })

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -8,9 +9,12 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/store"
+	"carbonledger/state/disk"
+	"carbonledger/tx"
 
 	"github.com/dustin/go-humanize"
 )
@@ -42,30 +46,26 @@ func (s *Server) upload(w http.ResponseWriter, r *http.Request) error {
 			"the file has %s bytes, and the document service takes at most %s: compress or split it",
 			humanize.Comma(length), size(s.config.MaxFile))
 	}
-	caller, err := s.authenticate(r)
+	caller, err := s.uploader(r)
 	if err != nil {
 		return err
 	}
-	if err := s.mayUploadFor(r.Context(), caller, party); err != nil {
+	ctx, id := r.Context(), party+"/"+sum
+	now, err := s.clocks(ctx)
+	if err := cmp.Or(err, s.stores.Writable()); err != nil {
 		return err
 	}
-	if err := s.stores.Writable(); err != nil {
+	release, err := s.reserve(ctx, party, id, length, now.Ledger.Day().Year())
+	if err != nil {
 		return err
 	}
-	return s.uploads.run(caller.Party, func() error {
-		id := party + "/" + sum
-		release, err := s.reserve(party, id, length)
-		if err != nil {
-			return err
-		}
-		defer release()
-		copies, err := s.receive(r.Context(), id, r.Body, length)
-		if err != nil {
-			return err
-		}
-		s.log.Info("file uploaded", "by", caller.Party, "party", party, "sha256", sum, "size", length, "copies", copies)
-		return documents.WriteJSON(w, documents.Receipt{SHA256: sum, Size: length, Copies: copies})
-	})
+	defer release()
+	copies, err := s.receive(ctx, id, r.Body, length, now)
+	if err != nil {
+		return err
+	}
+	s.log.Info("file uploaded", "by", caller.Party, "party", party, "sha256", sum, "size", length, "copies", copies)
+	return documents.WriteJSON(w, documents.Receipt{SHA256: sum, Size: length, Copies: copies})
 }
 
 // uploadStatus lets a sender notice that it has uploaded another file than the one it filed.
@@ -75,11 +75,7 @@ func (s *Server) uploadStatus(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	caller, err := s.authenticate(r)
-	if err != nil {
-		return err
-	}
-	if err := s.mayUploadFor(r.Context(), caller, party); err != nil {
+	if _, err := s.uploader(r); err != nil {
 		return err
 	}
 	if err := s.sync(r.Context()); err != nil {
@@ -92,32 +88,51 @@ func (s *Server) uploadStatus(w http.ResponseWriter, r *http.Request) error {
 	return documents.WriteJSON(w, documents.UploadStatus{Named: named})
 }
 
-// reserve holds a place in the party's quota while an upload is in progress. A repeat needs none.
-func (s *Server) reserve(party, id string, length int64) (release func(), err error) {
+func (s *Server) quota(party string) int64 {
+	return cmp.Or(s.config.PartyQuotas[party], s.config.Quota)
+}
+
+// spoolShare divides the free space of the spool's disk. The spool reserves each upload twice.
+const spoolShare = 8
+
+// reserve holds room in the spool and in the party's quota while an upload is in progress. A repeat needs no quota.
+func (s *Server) reserve(ctx context.Context, party, id string, length int64, year tx.Year) (release func(), err error) {
+	if free, err := disk.Free(s.config.Data); err == nil {
+		if err := admission.HoldSpool(ctx, length, int64(free/spoolShare)); err != nil {
+			return nil, err
+		}
+	}
 	if old, known, err := s.catalog.Upload(id); err != nil || known && old.Size == length {
 		return func() {}, err
 	}
 	charge := catalog.Charge(length)
-	used, release := s.catalog.Reserve(party, charge)
-	if used+charge > s.config.Quota {
+	release = func() { s.catalog.Reserve(party, year, -charge) }
+	if used := s.catalog.Reserve(party, year, charge); used > s.quota(party) {
 		release()
-		return nil, documents.OverQuota("%s has used %s of its quota of %s, and the file needs %s: "+
-			"ask the operator of the document service to raise --quota", party, size(used), size(s.config.Quota), size(charge))
+		return nil, documents.OverQuota("%s has used %s of its quota of %s for %d, and the file needs %s: "+
+			`free some with "carbonledger documents remove", or ask the operator of the document service for a --party-quota`,
+			party, size(used-charge), size(s.quota(party)), year, size(charge))
 	}
 	return release, nil
 }
 
-// receive also writes a file that exists. That replaces damaged copies, and restarts the time until it expires.
-func (s *Server) receive(ctx context.Context, id string, body io.Reader, length int64) (copies int, err error) {
+// receive stores a file. A repeat replaces damaged copies, and restarts the time until the file expires.
+func (s *Server) receive(ctx context.Context, id string, body io.Reader, length int64, now documents.Clocks) (copies int, err error) {
 	err = s.spool.Receive(keyOf(id), body, length, func(content *io.SectionReader) error {
 		return s.locks.run(ctx, id, func() (err error) {
+			if named, _ := s.catalog.IsNamed(id); !named && s.stores.Has(ctx, keyOf(id)) {
+				if err := s.touch(ctx, id, now); err != nil {
+					return err
+				}
+			}
 			if copies, err = s.stores.Put(ctx, keyOf(id), content); copies == 0 {
 				return err
 			}
 			if copies < len(s.stores.Replicas) {
 				s.metrics.unreplicated.Inc()
 			}
-			return errors.Join(err, s.catalog.SetUpload(id, &catalog.Upload{Size: length}), s.catalog.Sync())
+			upload := catalog.Upload{Size: length, Received: now.Stamp(), Year: now.Ledger.Day().Year()}
+			return errors.Join(err, s.catalog.SetUpload(id, &upload), s.catalog.Sync())
 		})
 	})
 	if errors.Is(err, store.ErrDamaged) {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/service"
 	"carbonledger/tx/durable"
 )
@@ -117,6 +118,7 @@ func (d Directory) List(ctx context.Context, dir string, recursive bool) (all []
 		if err = nil; !entry.IsDir() {
 			found[0], err = d.Stat(ctx, key)
 		} else if recursive {
+			admission.Spend(ctx, 2*admission.PriceEntry)
 			found, err = d.List(ctx, key, true)
 		}
 		if err == nil {

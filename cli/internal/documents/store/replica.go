@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/node/bucket"
 
 	"golang.org/x/sync/singleflight"
@@ -197,6 +198,7 @@ func (r *Replica) put(ctx context.Context, key string, content *io.SectionReader
 	if err := r.probe(ctx, false); err != nil {
 		return err
 	}
+	admission.Spend(ctx, admission.PriceWrite)
 	ctx, end := r.begin(ctx)
 	defer end()
 	return r.failed(Ensure(ctx, r.Backend, key, content))

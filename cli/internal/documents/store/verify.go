@@ -30,13 +30,16 @@ func verify(key string, from io.Reader, to io.Writer) (int64, error) {
 }
 
 // Verify hashes an object. Its error is ErrDamaged, or that of the backend.
-func Verify(ctx context.Context, b Backend, key string) error {
+func Verify(ctx context.Context, b Backend, key string) error { return Copy(ctx, b, key, io.Discard) }
+
+// Copy is Verify that also writes the content.
+func Copy(ctx context.Context, b Backend, key string, to io.Writer) error {
 	body, err := b.Open(ctx, key, 0)
 	if err != nil {
 		return err
 	}
 	defer body.Close()
-	_, err = verify(key, body, io.Discard)
+	_, err = verify(key, body, to)
 	return err
 }
 

@@ -6,8 +6,10 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/state/party"
@@ -43,9 +45,11 @@ func (s *Service) loadApplication(ctx context.Context, id string) (*inbox.Applic
 		return nil, err
 	}
 	a := &inbox.Application{Status: h.Status, SignedForm: inbox.SignedForm{Signed: h.creation.Application}}
-	if a.Form, _, err = a.Read(s.Domain); err != nil {
+	decoded, err := tx.Decode(a.Signed) // it was verified when it arrived
+	if err != nil {
 		return nil, err
 	}
+	a.Form = inbox.FormOf(decoded.Body.Operations)
 	if a.State != inbox.Replaced {
 		switch account, err := s.account(ctx, a.Form.Account.Id); {
 		case err != nil:
@@ -72,7 +76,7 @@ func (s *Service) applicationsOf(ctx context.Context, key tx.PublicKey) (all []*
 		return nil, err
 	}
 	for _, o := range entries {
-		if a, err := s.loadApplication(ctx, idOf(o)); err != nil {
+		if a, err := s.loadApplication(ctx, ItemOf(o.Key)); err != nil {
 			return nil, err
 		} else if a != nil {
 			all = append(all, a)
@@ -92,10 +96,12 @@ func (s *Service) ownApplication(r *http.Request, key tx.PublicKey) (*inbox.Appl
 
 func (s *Service) apply(r *http.Request, key tx.PublicKey) (*inbox.Application, error) {
 	var in inbox.SignedForm
-	if err := readJSON(r, maxMessageBytes, &in); err != nil {
+	if err := s.readJSON(r, maxMessageBytes, &in); err != nil {
 		return nil, err
 	}
+	began := time.Now()
 	form, id, err := in.Read(s.Domain)
+	admission.SpendSince(r.Context(), began)
 	if err != nil {
 		return nil, documents.Invalid("%v", err)
 	}
@@ -103,7 +109,9 @@ func (s *Service) apply(r *http.Request, key tx.PublicKey) (*inbox.Application, 
 		return nil, documents.Denied("the application and the token must be signed by the same key")
 	}
 	s.applying.Lock()
+	defer admission.SpendSince(r.Context(), time.Now())
 	defer s.applying.Unlock()
+	r = r.WithContext(admission.Unmetered(r.Context()))
 	ctx := r.Context()
 	all, err := s.applicationsOf(ctx, key)
 	if err != nil {
@@ -144,9 +152,9 @@ func (s *Service) addApplication(r *http.Request, id string, f inbox.Form, signe
 		return err
 	}
 	for _, dir := range queues(f) {
-		if waiting, err := s.Stores.List(ctx, dir); err != nil {
+		if waiting, err := s.listing(ctx, dir); err != nil {
 			return err
-		} else if len(waiting) >= s.Limits.Waiting {
+		} else if len(waiting.IDs) >= s.Limits.Waiting {
 			return documents.OverQuota("the inbox has reached the limit of %d open applications: try again later, or contact the registry",
 				s.Limits.Waiting)
 		}

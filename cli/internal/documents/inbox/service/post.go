@@ -2,13 +2,17 @@ package service
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"path"
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/tx"
 )
@@ -22,23 +26,35 @@ const (
 	overheadBytes = 16 << 10
 )
 
-func (s *Service) postRequest(r *http.Request, caller documents.Caller) (out *inbox.Request, err error) {
-	err = s.Admit(caller.Party, func() error {
-		out, err = s.post(r, caller)
-		return err
+// readSeries verifies a posting's transactions, and drops their operations: see eachBody.
+func (s *Service) readSeries(ctx context.Context, parts []cosigning.Part) (inbox.Series, error) {
+	return inbox.ReadSeriesWith(parts, func(p cosigning.Part) (t inbox.Transaction, err error) {
+		if max(len(p.Signed), len(p.DryRun)) > tx.MaxTransactionBytes {
+			return t, fmt.Errorf("it has more than %d bytes", tx.MaxTransactionBytes)
+		}
+		defer admission.SpendSince(ctx, time.Now())
+		t, err = inbox.ReadTransaction(tx.NewVerifier(s.Domain), p) // a verifier keeps what it has decoded
+		if err != nil {
+			return t, err
+		}
+		known := tx.KnownOperations(t.Body.Operations...)
+		t.Body.Operations = nil
+		if !known {
+			t.Body.Operations = []tx.Operation{{}} // for CheckKnown
+		}
+		return t, nil
 	})
-	return out, err
 }
 
-func (s *Service) post(r *http.Request, caller documents.Caller) (*inbox.Request, error) {
+func (s *Service) postRequest(r *http.Request, caller documents.Caller) (*inbox.Request, error) {
 	var in inbox.Posting
-	if err := readJSON(r, maxPostingBytes, &in); err != nil {
+	if err := s.readJSON(r, maxPostingBytes, &in); err != nil {
 		return nil, err
 	}
 	lock, _ := s.senders.LoadOrStore(caller.Party, &sync.Mutex{})
 	lock.(*sync.Mutex).Lock()
 	defer lock.(*sync.Mutex).Unlock()
-	series, err := inbox.ReadSeries(s.Domain, in.Parts)
+	series, err := s.readSeries(r.Context(), in.Parts)
 	if err != nil {
 		return nil, documents.Invalid("%v", err)
 	}
@@ -84,7 +100,12 @@ func (s *Service) newRequest(ctx context.Context, caller documents.Caller, serie
 			q.Expiry = expiry
 		}
 	}
-	if q.Applications, err = s.applicationsFor(ctx, caller.Role, series); err != nil {
+	err = eachBody(ctx, bodiesOf(series), func(one inbox.Series) error {
+		ids, err := s.applicationsFor(ctx, caller.Role, one)
+		q.Applications = append(q.Applications, ids...)
+		return err
+	})
+	if err != nil {
 		return nil, err
 	}
 	return q, s.followLedger(ctx, q)
@@ -97,21 +118,28 @@ func (s *Service) maySend(ctx context.Context, caller documents.Caller, series i
 		return true, nil
 	}
 	other := func(op tx.Operation) bool { return op.GetIssueAllowances() == nil && op.GetIssueTable() == nil }
-	if caller.Role != tx.RegionDepartment || !slices.Contains(to, series.Sender()) ||
-		slices.ContainsFunc(series, func(t inbox.Transaction) bool { return slices.ContainsFunc(t.Body.Operations, other) }) {
-		return false, nil
+	may := caller.Role == tx.RegionDepartment && slices.Contains(to, series.Sender())
+	err := eachBody(ctx, bodiesOf(series), func(one inbox.Series) error {
+		may = may && !slices.ContainsFunc(one[0].Body.Operations, other)
+		return nil
+	})
+	if !may || err != nil {
+		return false, err
 	}
 	if existing, err := s.load(ctx, dirRequests, series.ID().String()); existing != nil || err != nil {
 		return false, err
 	}
 	own, signatures := map[string]inbox.Signer{}, series[0].Signed.Signatures
-	err := s.addSigningKeys(ctx, caller.Party, own)
+	err = s.addSigningKeys(ctx, caller.Party, own)
 	foreign := func(s tx.Signature) bool { return own[s.Key.String()].Party == "" }
 	return len(signatures) > 0 && !slices.ContainsFunc(signatures, foreign), err
 }
 
 // extend completes an event with the addressees and signatures that the request lacks, and stores it.
 func (s *Service) extend(ctx context.Context, caller documents.Caller, q *request, e event, series inbox.Series, to []string) (err error) {
+	if err := s.loadSigners(ctx, q); err != nil {
+		return err
+	}
 	if e.To, err = s.newAddressees(ctx, caller.Party, q, to); err != nil {
 		return err
 	}
@@ -125,10 +153,7 @@ func (s *Service) extend(ctx context.Context, caller documents.Caller, q *reques
 	} else if e.Signatures == nil {
 		return nil
 	}
-	var bodies [][]byte
-	for _, t := range series {
-		bodies = append(bodies, t.Signed.Body)
-	}
+	bodies := bodiesOf(series)
 	q.apply(e)
 	if _, fit, err := q.assemble(bodies); err != nil {
 		return err
@@ -227,11 +252,10 @@ func appendBy(to [][]byte, from []tx.Signature, key tx.PublicKey) [][]byte {
 
 // checkOpen compares a new request, or new addressees, with the sender's open requests.
 func (s *Service) checkOpen(ctx context.Context, sender documents.Caller, e event) error {
-	open, err := s.current(ctx, index(indexCurrent, sender.Party, sender.Party), sender.Party)
+	open, err := s.openFrom(ctx, sender.Party)
 	if err != nil {
 		return err
 	}
-	open = slices.DeleteFunc(open, func(q *request) bool { return q.State != inbox.Open })
 	waiting := map[string]int{}
 	for _, q := range open {
 		if e.Request != nil && q.Fingerprint != "" && q.Fingerprint == e.Request.Fingerprint {
@@ -269,7 +293,7 @@ func (s *Service) storeBodies(ctx context.Context, q *request, bodies [][]byte) 
 		return "", err
 	}
 	for _, o := range entries {
-		if n, err := strconv.Atoi(path.Base(path.Dir(path.Dir(o.Key)))); err == nil && idOf(o) != q.ID {
+		if n, err := strconv.Atoi(path.Base(path.Dir(path.Dir(o.Key)))); err == nil && ItemOf(o.Key) != q.ID {
 			used += n
 		}
 	}

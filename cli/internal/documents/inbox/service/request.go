@@ -8,12 +8,11 @@ import (
 	"net/http"
 	"path"
 	"slices"
-	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/store"
-	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -43,8 +42,10 @@ type signatures struct {
 type request struct {
 	inbox.Status
 	header
-	sender    string
-	to        []string
+	sender string
+	to     []string
+	// signed are the events with signatures, which loadSigners reads into signers.
+	signed    []store.Object
 	signers   []signatures
 	accepted  int
 	withdrawn bool
@@ -64,6 +65,9 @@ func (q *request) apply(e event) {
 		if !q.involves(party) {
 			q.to = append(q.to, party)
 		}
+	}
+	if e.signed != nil {
+		q.signed = append(q.signed, *e.signed)
 	}
 	for _, s := range e.Signatures {
 		if i := q.signer(s.Key); i < 0 {
@@ -90,13 +94,35 @@ func (s *Service) loadRequest(ctx context.Context, id, reader string) (*request,
 	if err := s.followApplications(ctx, q); err != nil {
 		return nil, err
 	}
-	return q, s.followLedger(ctx, q)
+	err = s.followLedger(ctx, q)
+	if !q.failed() {
+		s.ended.Delete(id)
+	}
+	return q, err
+}
+
+// loadSigners adds the signatures to a request.
+func (s *Service) loadSigners(ctx context.Context, q *request) error {
+	if err := admission.Hold(ctx, textCopies*sizeOf(q.signed)); err != nil {
+		return err
+	}
+	for _, o := range q.signed {
+		var e event
+		if err := s.get(ctx, o.Key, &e); errors.Is(err, fs.ErrNotExist) {
+			return notFound("signatures of this request any more")
+		} else if err != nil {
+			return err
+		}
+		q.apply(e)
+	}
+	return nil
 }
 
 // EachOpen calls f for each request in the stores that is neither closed nor expired, with the key of its bodies and
 // its last transaction. Only the ledger knows whether that was booked.
-func EachOpen(ctx context.Context, stores *store.Set, f func(id, bodies string, last tx.ID) error) error {
-	s := &Service{Config: Config{Stores: stores, Logger: slog.Default(), Options: Options{Now: time.Now}}}
+func EachOpen(ctx context.Context, stores *store.Set, now documents.Clocks, f func(id, bodies string, last tx.ID) error) error {
+	clocks := func(context.Context) (documents.Clocks, error) { return now, nil }
+	s := New(Config{Stores: stores, Logger: slog.Default(), Clocks: clocks})
 	requests, faults := stores.Entries(ctx, dirRequests, false)
 	for dir := range requests {
 		h, err := s.load(ctx, dirRequests, path.Base(dir))
@@ -111,10 +137,11 @@ func EachOpen(ctx context.Context, stores *store.Set, f func(id, bodies string, 
 
 // followLedger lets the ledger's outcome replace the state, whoever submitted the transactions.
 func (s *Service) followLedger(ctx context.Context, q *request) error {
-	ctx, cancel := context.WithTimeout(ctx, documents.LedgerTimeout)
-	defer cancel()
 	for _, id := range q.IDs {
-		out, err := s.Ledger.GetReceipt(ctx, &api.GetReceiptRequest{Id: id})
+		admission.Spend(ctx, admission.PriceQuery)
+		query, cancel := context.WithTimeout(ctx, documents.LedgerTimeout)
+		out, err := s.Ledger.GetReceipt(query, &api.GetReceiptRequest{Id: id})
+		cancel()
 		if err != nil {
 			return documents.ErrLedger
 		}
@@ -132,9 +159,9 @@ func (s *Service) followLedger(ctx context.Context, q *request) error {
 		return nil
 	}
 	if q.Expires = min(q.Expires, q.Expiry); q.State == inbox.Open {
-		if head, err := s.Ledger.Head(ctx); err != nil {
-			return documents.ErrLedger
-		} else if head.Time > q.Expiry {
+		if now, err := s.Clocks(ctx); err != nil {
+			return err
+		} else if now.Ledger > q.Expiry {
 			q.State = inbox.Expired
 		}
 	}
@@ -155,14 +182,11 @@ func (s *Service) answer(ctx context.Context, id, reader string) (*inbox.Request
 	if err != nil {
 		return nil, err
 	}
-	var bodies [][]byte
-	switch err := s.get(ctx, q.Bodies, &bodies); {
-	case errors.Is(err, fs.ErrNotExist) && s.now() < after(q.Created, retention-day):
-		return nil, documents.Errorf(http.StatusNotFound, "NOT_FOUND", "the inbox has lost the transactions of this request, "+
-			"which is %s: ask the service's operator to restore them, or the sender to withdraw it and send a new one", q.State)
-	case errors.Is(err, fs.ErrNotExist):
-		return nil, notFound("transactions of this request any more")
-	case err != nil:
+	bodies, err := s.loadBodies(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.loadSigners(ctx, q); err != nil {
 		return nil, err
 	}
 	series, signers, err := q.assemble(bodies)
@@ -213,74 +237,6 @@ func (s *Service) getRequest(r *http.Request, caller documents.Caller) (*inbox.R
 	return s.answer(r.Context(), r.PathValue("id"), caller.Party)
 }
 
-// File returns the mention of a hash by an open request that involves the reader.
-func (s *Service) File(ctx context.Context, id, reader, sum string) (*fileref.Ref, error) {
-	r, err := s.answer(ctx, id, reader)
-	if err != nil {
-		return nil, err
-	}
-	if r.State != inbox.Open {
-		return nil, documents.Errorf(http.StatusConflict, "CLOSED",
-			"the request is %s: fetch the files of booked records by company and year, or by project", r.State)
-	}
-	series := make(inbox.Series, len(r.Parts))
-	for i, part := range r.Parts { // the signatures were verified when they arrived
-		decoded, err := tx.DecodeUnsigned(part.Signed)
-		if err != nil {
-			return nil, err
-		}
-		series[i].Body = &decoded.Body
-	}
-	for _, f := range series.Files() {
-		if f.SHA256 == sum {
-			return &f.Ref, nil
-		}
-	}
-	return nil, documents.Errorf(http.StatusNotFound, "NOT_NAMED", "the request does not name this file: check the hash")
-}
-
-// current returns the requests in a directory of indexCurrent that need the reader's attention, and removes the others.
-// A failed request stays with its sender until it is withdrawn, so that the sender learns of it.
-func (s *Service) current(ctx context.Context, dir, reader string) (all []*request, err error) {
-	entries, err := s.Stores.List(ctx, dir)
-	if err != nil {
-		return nil, err
-	}
-	for _, o := range entries {
-		switch q, err := s.loadRequest(ctx, idOf(o), reader); {
-		case err != nil:
-			return nil, err
-		case q == nil:
-		case q.State == inbox.Open, q.sender == reader && q.State != inbox.Booked && !q.withdrawn:
-			all = append(all, q)
-		default:
-			s.leave(ctx, q.ID, index(indexCurrent, reader, q.sender))
-		}
-	}
-	return all, nil
-}
-
-func (s *Service) listRequests(r *http.Request, caller documents.Caller) (inbox.Listing, error) {
-	if r.URL.Query().Get("all") == "true" {
-		return s.listing(r.Context(), index(indexAll, caller.Party))
-	}
-	out := inbox.Listing{IDs: []string{}}
-	all, err := s.current(r.Context(), index(indexCurrent, caller.Party), caller.Party)
-	for _, q := range all {
-		out.IDs = append(out.IDs, q.ID)
-	}
-	return out, err
-}
-
-func (s *Service) listing(ctx context.Context, dir string) (inbox.Listing, error) {
-	out := inbox.Listing{IDs: []string{}}
-	entries, err := s.Stores.List(ctx, dir)
-	for _, o := range entries {
-		out.IDs = append(out.IDs, idOf(o))
-	}
-	return out, err
-}
-
 func (s *Service) returnRequest(r *http.Request, caller documents.Caller) (*inbox.Request, error) {
 	return s.closeRequest(r, caller.Party, inbox.Returned)
 }
@@ -308,5 +264,8 @@ func (s *Service) closeRequest(r *http.Request, party string, state inbox.State)
 	if err != nil {
 		return nil, err
 	}
+	q.apply(e)
+	q.State = state
+	s.unlist(ctx, q)
 	return s.answer(ctx, q.ID, party)
 }

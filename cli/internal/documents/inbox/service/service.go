@@ -6,16 +6,19 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
+	"io"
 	"log/slog"
 	"net/http"
 	"sync"
 	"time"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/msglimit"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -29,11 +32,8 @@ type Config struct {
 	Authenticate func(*http.Request) (documents.Caller, error)
 	// Address names the network that a request comes from.
 	Address func(*http.Request) string
-	// Admit calls f unless the party has too many postings in memory.
-	Admit func(party string, f func() error) error
-	// FirstWritten corrects the time of an object that was restored. It may be nil.
-	FirstWritten func(store.Object) time.Time
-	Logger       *slog.Logger
+	Clocks  func(context.Context) (documents.Clocks, error)
+	Logger  *slog.Logger
 	Options
 }
 
@@ -69,6 +69,9 @@ type Service struct {
 	// senders has a mutex for each party. Like applying, it keeps concurrent calls within the quotas.
 	senders  sync.Map
 	applying sync.Mutex
+	// These keep lists cheap, and Maintain clears them. ended has the IDs of closed requests, with the party that
+	// still lists each, if any. outlines has the large events without their signatures, by key.
+	ended, outlines sync.Map
 }
 
 // New returns the service.
@@ -121,20 +124,43 @@ func (s *Service) writer(r *http.Request) (documents.Caller, error) {
 
 func (s *Service) now() tx.Instant { return tx.Instant(s.Now().UnixMilli()) }
 
-func readJSON(r *http.Request, limit int64, into any) error {
-	err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, limit)).Decode(into)
-	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+// messageLimits fit the largest posting, with room for fields of later releases.
+var messageLimits = msglimit.Limits{Items: 8 * cosigning.MaxParts, Depth: 8, Escapes: maxPostingBytes}
+
+// readJSON reads the body of a POST.
+func (s *Service) readJSON(r *http.Request, limit int64, into any) error {
+	// A repeat writes nothing, and must not acknowledge what too few stores took.
+	if err := s.Stores.Writable(); err != nil {
+		return err
+	}
+	size := limit
+	if r.ContentLength >= 0 {
+		size = min(size, r.ContentLength)
+	}
+	if err := admission.Hold(r.Context(), memoryFor(size)); err != nil {
+		return err
+	}
+	text, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
+	if err != nil {
+		return err
+	}
+	if int64(len(text)) > limit {
 		return documents.Errorf(http.StatusRequestEntityTooLarge, "TOO_LARGE", "the message exceeds %d KiB: send less at once", limit>>10)
-	} else if err != nil && documents.StatusOf(err) == 0 {
+	}
+	if err := messageLimits.CheckJSON(text); err != nil {
+		return documents.Invalid("%v: send at most %d transactions", err, cosigning.MaxParts)
+	}
+	admission.Spend(r.Context(), time.Duration(len(text))*admission.PriceJSONByte)
+	if err := json.Unmarshal(text, into); err != nil {
 		return documents.Invalid("the message is not valid JSON: %v", err)
 	}
-	return err
+	return nil
 }
 
 // readClosing returns the event for a return or a withdrawal.
 func (s *Service) readClosing(r *http.Request, by string, state inbox.State) (e event, err error) {
 	var in inbox.Closing
-	if err := readJSON(r, maxMessageBytes, &in); err != nil {
+	if err := s.readJSON(r, maxMessageBytes, &in); err != nil {
 		return e, err
 	}
 	e = event{Time: s.now(), Party: by, Closes: state}
@@ -158,6 +184,7 @@ func cleanText(name, text string) (string, error) {
 
 // account returns nil if there is none.
 func (s *Service) account(ctx context.Context, id string) (*tx.Party, error) {
+	admission.Spend(ctx, admission.PriceQuery)
 	ctx, cancel := context.WithTimeout(ctx, documents.LedgerTimeout)
 	defer cancel()
 	switch out, err := s.Ledger.GetParty(ctx, &api.GetPartyRequest{Id: id}); {

@@ -8,12 +8,12 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
-	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/tx"
@@ -33,9 +33,6 @@ const (
 	indexApplicant = root + "/applicant" // KEY: its applications
 	indexWaiting   = root + "/waiting"   // ROLE: the applications that it may have to decide
 	indexAddress   = root + "/address"   // ADDRESS: its recent applications
-
-	day       = 24 * time.Hour
-	retention = 2 * inbox.Lifetime
 )
 
 // event is one change. Events commute, except that the earliest creation and the earliest closing count.
@@ -51,6 +48,32 @@ type event struct {
 	Signatures []signatures `json:"signatures,omitempty"`
 	Closes     inbox.State  `json:"closes,omitempty"`
 	Reason     string       `json:"reason,omitempty"`
+
+	// signed is the object from which outline has dropped signatures.
+	signed *store.Object
+}
+
+func (e event) creates() bool { return e.Request != nil || e.Application != nil }
+
+// largeEvent is the size from which an event's outline is cached.
+const largeEvent = 16 << 10
+
+// outline reads an event without its signatures, which can take megabytes.
+func (s *Service) outline(ctx context.Context, o store.Object) (e event, err error) {
+	if cached, found := s.outlines.Load(o.Key); found {
+		return cached.(event), nil
+	}
+	if err := admission.Hold(ctx, textCopies*o.Size); err != nil {
+		return e, err
+	}
+	err = s.get(ctx, o.Key, &e)
+	if e.Signatures != nil {
+		e.Signatures, e.signed = nil, &o
+	}
+	if err == nil && o.Size > largeEvent {
+		s.outlines.Store(o.Key, e)
+	}
+	return e, err
 }
 
 // history is the events of one item, by time.
@@ -72,14 +95,14 @@ func (s *Service) load(ctx context.Context, dir, id string) (*history, error) {
 	}
 	h := &history{events: make([]event, len(objects))}
 	for i, o := range objects {
-		if err := s.get(ctx, o.Key, &h.events[i]); errors.Is(err, fs.ErrNotExist) {
+		if h.events[i], err = s.outline(ctx, o); errors.Is(err, fs.ErrNotExist) {
 			return nil, nil // without all its events, a closed item could appear open
 		} else if err != nil {
 			return nil, err
 		}
 	}
 	slices.SortStableFunc(h.events, func(a, b event) int { return cmp.Compare(a.Time, b.Time) })
-	i := slices.IndexFunc(h.events, func(e event) bool { return e.Request != nil || e.Application != nil })
+	i := slices.IndexFunc(h.events, event.creates)
 	if i < 0 {
 		return nil, nil
 	}
@@ -88,7 +111,13 @@ func (s *Service) load(ctx context.Context, dir, id string) (*history, error) {
 	if i := slices.IndexFunc(h.events, func(e event) bool { return e.Closes != "" }); i >= 0 {
 		h.State, h.ClosedBy, h.Reason = h.events[i].Closes, h.events[i].Party, h.events[i].Reason
 	} else if s.now() > h.Expires {
-		h.State = inbox.Expired
+		now, err := s.Clocks(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if now.Elapsed(h.Created, inbox.Lifetime) {
+			h.State = inbox.Expired
+		}
 	}
 	return h, nil
 }
@@ -124,6 +153,7 @@ func (s *Service) get(ctx context.Context, key string, into any) error {
 	} else if err != nil {
 		return err
 	}
+	admission.Spend(ctx, time.Duration(len(content))*admission.PriceJSONByte)
 	return json.Unmarshal(content, into)
 }
 
@@ -154,11 +184,15 @@ func (s *Service) leave(ctx context.Context, id, dir string) {
 	}
 }
 
-func idOf(o store.Object) string { return path.Base(path.Dir(o.Key)) }
+func sizeOf(objects []store.Object) (size int64) {
+	for _, o := range objects {
+		size += o.Size
+	}
+	return size
+}
 
-// Expired reports whether an object of this age is no longer kept.
-func Expired(key string, age time.Duration) bool {
-	return age > retention || age > day && strings.HasPrefix(key, indexAddress+"/")
+func isEvent(key string) bool {
+	return strings.HasPrefix(key, dirRequests+"/") || strings.HasPrefix(key, dirApplications+"/")
 }
 
 // RestoreRank orders the objects of one item: bodies, events, index entries. It is 0 for a key outside the inbox.
@@ -166,7 +200,7 @@ func RestoreRank(key string) int {
 	switch {
 	case strings.HasPrefix(key, dirBodies+"/"):
 		return 1
-	case strings.HasPrefix(key, dirRequests+"/"), strings.HasPrefix(key, dirApplications+"/"):
+	case isEvent(key):
 		return 2
 	case strings.HasPrefix(key, root+"/"):
 		return 3
@@ -174,23 +208,13 @@ func RestoreRank(key string) int {
 	return 0
 }
 
-// Maintain deletes what is no longer kept, and frees the places of applications that have ended.
+// Maintain frees the places of applications that have ended.
 func (s *Service) Maintain(ctx context.Context) error {
-	all, err := s.Stores.List(ctx, root)
-	for i := 0; err == nil && i < len(all); i++ {
-		o := all[i]
-		if s.FirstWritten != nil {
-			o.Modified = s.FirstWritten(o)
-		}
-		switch {
-		case Expired(o.Key, s.Now().Sub(o.Modified)):
-			err = s.Stores.Delete(ctx, o.Key)
-		case strings.HasPrefix(o.Key, indexWaiting+"/"):
-			_, err = s.loadApplication(ctx, idOf(o))
-		}
-	}
-	if errors.Is(err, documents.ErrLedger) { // the next run will do it
-		return nil
+	s.ended.Clear()
+	s.outlines.Clear()
+	waiting, err := s.Stores.List(ctx, indexWaiting)
+	for i := 0; err == nil && i < len(waiting); i++ {
+		_, err = s.loadApplication(ctx, ItemOf(waiting[i].Key))
 	}
 	return err
 }

@@ -1,0 +1,182 @@
+package cli_test
+
+import (
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"carbonledger/cli/clitest"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/documents/backup"
+	"carbonledger/cli/internal/documents/server"
+	"carbonledger/cli/internal/documents/store"
+	"carbonledger/internal/fileref"
+)
+
+func inDays(days time.Duration) time.Time { return time.Now().Add(days * 24 * time.Hour) }
+
+// setLedgerClock moves the script clock to some days from today.
+func setLedgerClock(s *clitest.Solo, days time.Duration) {
+	s.Does("timekeeper", "clock", "set", inDays(days).Format(time.RFC3339))
+}
+
+func clockAhead(days time.Duration) func(*server.Config) {
+	return func(c *server.Config) { c.Inbox.Now = func() time.Time { return inDays(days) } }
+}
+
+// sweep restarts the service on the same store with a catalog, and lets it run its expiry.
+func (r *registry) sweep(data string, options ...func(*server.Config)) {
+	r.service.Stop()
+	stores := []store.Backend{store.Directory(r.service.Store)}
+	r.start(append(options, exporting, func(c *server.Config) { c.Data, c.Stores = data, stores })...)
+	r.check()
+}
+
+func (r *registry) stored(content string) bool {
+	_, err := os.Stat(filepath.Join(r.service.Store, "uploads/registry", hash(content)))
+	return err == nil
+}
+
+func TestExpiryNeedsBothClocks(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, local, ledger time.Duration
+		inbox, upload         bool
+	}{
+		"old file dates":        {0, 0, 0, true, true},
+		"local clock ahead":     {0, 365, 0, true, true},
+		"ledger ahead":          {0, 0, 365, true, true},
+		"local clock corrected": {-365, 0, 0, true, true},
+		"both, after 61 days":   {0, 61, 61, false, true},
+		"both, after 91 days":   {0, 91, 91, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, data := newRegistry(t), t.TempDir()
+			setLedgerClock(r.Solo, -1)
+			r.inbox().do("bank", deposit, "--send-to", "region")
+			r.sweep(data, clockAhead(c.before))
+			age(t, r.service.Store, 400)
+			before := filesIn(t, r.service.Store)
+			log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+			r.must(err)
+			defer log.Close()
+
+			setLedgerClock(r.Solo, c.ledger)
+			r.sweep(data, clockAhead(c.local), func(c *server.Config) { c.Logger = slog.New(slog.NewTextHandler(log, nil)) })
+			r.inbox().equal(len(r.inbox().list("registry", "inbox account list")) == 1, c.inbox)
+			after := filesIn(t, r.service.Store)
+			logged, err := os.ReadFile(log.Name())
+			r.must(err)
+			for key := range before {
+				want := (c.inbox || !strings.HasPrefix(key, "inbox/")) && (c.upload || !strings.HasSuffix(key, hash("unnamed")))
+				_, kept := after[key]
+				if kept != want || kept == strings.Contains(string(logged), key) {
+					t.Errorf("%s: kept is %t, and the log has: %s", key, kept, logged)
+				}
+			}
+		})
+	}
+}
+
+func TestExpirySparesWhatIsStillWanted(t *testing.T) {
+	r, first, second := newRegistry(t), t.TempDir(), t.TempDir()
+	for _, content := range []string{"resent", "requested", "prepared"} {
+		r.must(r.upload("registry", "registry", content))
+	}
+	r.sweep(first)
+	setLedgerClock(r.Solo, 89)
+	r.sweep(second, clockAhead(89))
+	r.must(r.upload("registry", "registry", "resent"))
+	r.draft("requested", "--send-to=ministry")
+	r.draft("prepared", "--prepare")
+	setLedgerClock(r.Solo, 91)
+	r.sweep(first, clockAhead(91))
+	for _, content := range []string{"filed", "resent", "requested", "prepared", "unnamed"} {
+		r.inbox().equal(fmt.Sprint(content, r.stored(content)), fmt.Sprint(content, content != "unnamed"))
+	}
+	setLedgerClock(r.Solo, 180)
+	r.sweep(first, clockAhead(180))
+	r.inbox().equal(len(filesIn(t, r.service.Store)), 2) // the marker, and "filed"
+}
+
+// draft names a file in a notice that is not booked.
+func (r *registry) draft(content, how string) item {
+	path := clitest.TextFile(r.T, content)
+	return r.inbox().do("registry", notice, path, "--text", path, "--upload", "never", how)
+}
+
+func TestRemoveOwnUploads(t *testing.T) {
+	r := newRegistry(t)
+	w := r.inbox()
+	r.must(r.upload("registry", "registry", "requested"))
+	request := r.draft("requested", "--send-to=ministry").Request
+	r.must(r.upload("registry", "registry", "prepared"), r.upload("registry", "registry", "late"))
+	r.draft("prepared", "--prepare")
+	r.notice("late")
+	for content, namer := range map[string]string{"late": "a record", "requested": request, "prepared": "the prepared transaction"} {
+		w.fails(exit.Failed, namer, "registry", "documents remove", hash("unnamed"), clitest.TextFile(t, content))
+	}
+	r.Does("registry", "key", "add", r.newKey("registry", "viewer"), "--person", "Viewer", "--rights", "view")
+	w.fails(exit.Failed, "may only view", "registry/viewer", "documents remove", hash("unnamed"))
+	_, err := r.client("ministry").Remove(t.Context(), "registry", []string{hash("unnamed")})
+	r.want("DENIED", err)
+	_, err = r.client("ministry").Usage(t.Context(), "registry")
+	r.want("DENIED", err)
+	w.equal(r.stored("unnamed"), true)
+
+	w.contains(clitest.MustRun(t, w.line("registry", "documents quota")...), `"named_by":"the open request `+request)
+	w.contains(clitest.MustRun(t, w.line("registry", "documents remove --all")...), `"removed":1`)
+	w.equal(r.stored("unnamed"), false)
+	w.do("registry", "inbox withdraw", request)
+	w.do("registry", "documents remove", hash("requested"))
+	w.contains(clitest.Run(w.line("registry", "documents remove", hash("requested"))...).Err, "removed already")
+	w.equal(len(filesIn(t, r.service.Store+"/uploads")), 3)
+}
+
+func TestRemovalAndTheBackup(t *testing.T) {
+	r := newRegistry(t)
+	r.backUp()
+	copier := r.copier(backup.Uploads)
+	r.must(copier.Round(t.Context()), r.upload("registry", "registry", "never copied"))
+	r.inbox().do("registry", "documents remove --all")
+	r.must(copier.Round(t.Context()))
+
+	stores := []store.Backend{store.Directory(r.service.Store)}
+	r.replace(func(c *server.Config) { c.Stores = stores })
+	r.inbox().equal(r.check().Code, 0)
+	r.inbox().equal(r.stored("unnamed"), false)
+	r.notice("unnamed") // it was removed by mistake
+	r.must(r.read("bank", fileref.Notices, "unnamed"))
+}
+
+func TestYearlyQuota(t *testing.T) {
+	r, data := newRegistry(t), t.TempDir()
+	const file = 64 << 10
+	quotas := func(c *server.Config) { c.Quota, c.PartyQuotas = file, map[string]int64{"registry": 4 * file} }
+	used := func(ratio string) {
+		t.Helper()
+		scrape := httptest.NewRecorder()
+		r.service.Metrics.ServeHTTP(scrape, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+		contains(t, scrape.Body.String(), `quota_used_ratio{party="registry"} `+ratio+"\n")
+	}
+	r.sweep(data, quotas)
+	used("0.5")
+	for i := range 5 { // the fifth removal frees nothing
+		r.must(r.upload("bank", "bank", fmt.Sprint(i)))
+		r.want("QUOTA_EXCEEDED", r.upload("bank", "bank", "more"))
+		r.inbox().do("bank", "documents remove --all")
+	}
+	r.sweep(data, quotas)
+	r.want("QUOTA_EXCEEDED", r.upload("bank", "bank", "more"))
+
+	r.Does("timekeeper", "clock", "set", "2025-01-01T00:00:00+08:00")
+	r.must(r.upload("bank", "bank", "more"), r.upload("registry", "registry", "filed"))
+	used("0")
+	r.sweep(t.TempDir(), quotas) // a new catalog dates a named file by its record
+	used("0.25")
+}

@@ -1,0 +1,90 @@
+package admission
+
+import (
+	"context"
+	"time"
+)
+
+// Prices are estimates of CPU time. Go does not measure it by request, and a validator does some of the work.
+const (
+	priceRequest = 300 * time.Microsecond
+	// PriceQuery is a small query of the ledger.
+	PriceQuery = 500 * time.Microsecond
+	// PriceRead and PriceWrite are calls of a store.
+	PriceRead, PriceWrite = 50 * time.Microsecond, time.Millisecond
+	// PriceEntry is a line of a listing or of the catalog.
+	PriceEntry = 10 * time.Microsecond
+	// PriceByte is one pass over a byte of a file, and PriceJSONByte the decoding and encoding of a byte of a message.
+	PriceByte, PriceJSONByte = 2 * time.Nanosecond, 20 * time.Nanosecond
+)
+
+type meterKey struct{}
+
+// meter records what one request holds. Background work has none, and is not limited.
+type meter struct {
+	controller *Controller
+	// payer is the caller, or the allowance that it shares.
+	caller, payer Caller
+	memory, spool int
+}
+
+func (m *meter) release() {
+	m.controller.memory.Give(m.payer, m.memory)
+	m.controller.spool.Give(m.payer, m.spool)
+}
+
+// Spend charges CPU time, and waits until the caller's allowance covers it. A cancelled request waits too, so that a
+// caller's places bound its debt. Do not call it under a lock that other callers need.
+func Spend(ctx context.Context, cost time.Duration) {
+	m, metered := ctx.Value(meterKey{}).(*meter)
+	if !metered {
+		return
+	}
+	if m.caller != m.payer {
+		m.controller.spend(m.caller, addressesPerAllowance*cost)
+	}
+	m.controller.spend(m.payer, cost)
+}
+
+func (c *Controller) spend(who Caller, cost time.Duration) {
+	c.cpu.Charge(who, int64(cost), c.cpuLimit)
+	if wait := c.cpu.Wait(who, 0, c.cpuLimit); wait > time.Millisecond { // a shorter sleep costs more than it saves
+		time.Sleep(wait)
+	}
+}
+
+// SpendSince charges for a step that has no price, by its duration. A stall costs at most a second.
+func SpendSince(ctx context.Context, began time.Time) {
+	Spend(ctx, min(time.Since(began), time.Second))
+}
+
+// Unmetered is for work under a shared lock, which SpendSince charges afterwards.
+func Unmetered(ctx context.Context) context.Context { return context.WithValue(ctx, meterKey{}, nil) }
+
+// Hold raises the request's memory to a number of bytes, until it ends. A request that needs more than its caller's
+// share takes all of that. Only the request's own goroutine may call it.
+func Hold(ctx context.Context, bytes int64) error {
+	m, metered := ctx.Value(meterKey{}).(*meter)
+	if !metered {
+		return nil
+	}
+	more := int(min(bytes, MemoryShare)) - m.memory
+	if more < 64<<10 { // a place includes this much
+		return nil
+	}
+	if !m.controller.memory.Take(ctx, m.payer, more, queueTime) {
+		return busy("memory")
+	}
+	m.memory += more
+	return nil
+}
+
+// HoldSpool admits an upload if it is the caller's only one, or if all of them have at most limit bytes.
+func HoldSpool(ctx context.Context, bytes, limit int64) error {
+	m := ctx.Value(meterKey{}).(*meter)
+	if !m.controller.spool.TryWithin(m.payer, int(bytes), int(max(bytes, limit))) {
+		return busy("disk for uploads in progress")
+	}
+	m.spool += int(bytes)
+	return nil
+}
