@@ -3,14 +3,13 @@ package position
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/jsonfile"
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 )
@@ -67,7 +66,7 @@ func jsonList(content []byte) []byte {
 	if start := bytes.TrimSpace(textfile.Start(content)); len(start) > 0 && !bytes.Contains(start, []byte("[")) {
 		return nil
 	}
-	if text := bytes.TrimSpace(textfile.DecodeIfText(content)); bytes.HasPrefix(text, []byte("[")) {
+	if text := textfile.DecodeIfText(content); bytes.HasPrefix(bytes.TrimSpace(text), []byte("[")) {
 		return text
 	}
 	return nil
@@ -75,17 +74,12 @@ func jsonList(content []byte) []byte {
 
 func (s *Source) addJSON(text []byte) error {
 	var rows []singleRow
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&rows); err != nil {
+	if err := jsonfile.Decode(text, &rows, jsonfile.RefuseUnknown); err != nil {
 		return err
-	}
-	if _, err := decoder.Token(); err != io.EOF {
-		return errors.New("there is more after the list")
 	}
 	for i := range rows {
 		if err := s.add(&rows[i]); err != nil {
-			return fmt.Errorf("row %d: %w", i+1, err)
+			return jsonfile.Locate(text, rows, fmt.Sprintf("[%d]", i+1), err)
 		}
 	}
 	return nil

@@ -39,7 +39,7 @@ func TestSingleFile(t *testing.T) {
 		"party,tons\na,1\n":       `unknown column "tons"`,
 		"party,yuan,yuan\na,1,2":  "keep one of them",
 		"party,tonnes\na,1\n":     "row 2: give a party with instrument and tonnes",
-		`[{"party":"a"}] [{}]`:    "more after the list",
+		`[{"party":"a"}] [{}]`:    "line 1: unexpected '['",
 		"party,yuan\na,1\nb,-1\n": "row 3",
 		"party,instrument,tonnes\na,C,9223372036854775807\nb,C,1\n": "too large",
 	} {

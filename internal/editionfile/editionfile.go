@@ -3,20 +3,19 @@
 package editionfile
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"embed"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"math/big"
 	"regexp"
 	"slices"
 	"strings"
 
+	"carbonledger/internal/jsonfile"
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 )
@@ -110,13 +109,8 @@ func read(files fs.FS, name string, into any) error {
 	if raw, err = textfile.Decode(raw); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	d := json.NewDecoder(bytes.NewReader(raw))
-	d.UseNumber()
-	if err := d.Decode(into); err != nil {
+	if err := jsonfile.Decode(raw, into, jsonfile.SkipUnknown); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return fmt.Errorf("%s: more text follows the JSON document", name)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@
 package methodfile
 
 import (
-	"bytes"
 	"cmp"
 	_ "embed"
 	"encoding/json"
@@ -13,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/internal/jsonfile"
 	"carbonledger/tx"
 )
 
@@ -114,22 +114,17 @@ type step struct {
 // Parse translates a file in UTF-8.
 func Parse(text []byte) (*File, error) {
 	var d document
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&d); err != nil {
-		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-			err = fmt.Errorf("line %d: %w", bytes.Count(text[:syntax.Offset], []byte("\n"))+1, err)
-		}
-		return nil, fmt.Errorf("%w: see docs/reference/methodologies.md for the format", err)
+	if err := jsonfile.Decode(text, &d, jsonfile.RefuseUnknown); err != nil {
+		return nil, fmt.Errorf("%w; see docs/reference/methodologies.md for the format", err)
 	}
-	if decoder.More() || len(d.Methodologies) == 0 {
+	if len(d.Methodologies) == 0 {
 		return nil, errors.New(`the file must be one JSON object with a list "methodologies"`)
 	}
 	f := new(File)
 	for i := range d.Methodologies {
-		o, err := d.Methodologies[i].translate()
+		o, field, err := d.Methodologies[i].translate()
 		if err != nil {
-			return nil, fmt.Errorf("methodology %d (%.24s): %w", i+1, d.Methodologies[i].Code, err)
+			return nil, jsonfile.Locate(text, &d, fmt.Sprintf("methodologies[%d]%s", i+1, field), err)
 		}
 		f.Methodologies = append(f.Methodologies, *o)
 	}
@@ -140,10 +135,11 @@ func Parse(text []byte) (*File, error) {
 	return f, nil
 }
 
-func (e *entry) translate() (*tx.PublishMethodology, error) {
+// translate returns the operation, or an error and the field that it is about.
+func (e *entry) translate() (_ *tx.PublishMethodology, field string, _ error) {
 	from, err := tx.ParseDay(e.Notice.InForce)
 	if err != nil {
-		return nil, fmt.Errorf("notice.in_force: %w", err)
+		return nil, ".notice.in_force", err
 	}
 	o := &tx.PublishMethodology{
 		Code: e.Code, Version: e.Version, Name: e.Name, ChineseName: e.Chinese, Field: e.Field, From: from,
@@ -154,7 +150,7 @@ func (e *entry) translate() (*tx.PublishMethodology, error) {
 		o.CertificateInput = "exported_mwh"
 	case "":
 	default:
-		return nil, fmt.Errorf(`certificates is %q: use "choice", or leave it out`, e.Certificates)
+		return nil, ".certificates", fmt.Errorf(`%q is not valid here: use "choice", or leave it out`, e.Certificates)
 	}
 	for _, p := range e.Parameters {
 		o.Inputs = append(o.Inputs, p.inputs()...)
@@ -163,7 +159,7 @@ func (e *entry) translate() (*tx.PublishMethodology, error) {
 		c := &e.Conditions[i]
 		holds, err := c.formula(o, c.YearCountsZero, false)
 		if err != nil {
-			return nil, fmt.Errorf("condition %d: %w", i+1, err)
+			return nil, fmt.Sprintf(".conditions[%d]", i+1), err
 		}
 		o.Conditions = append(o.Conditions, tx.MethodologyCondition{Name: c.Reason, Holds: holds, YearCountsZero: c.YearCountsZero, Text: c.Text})
 	}
@@ -174,7 +170,7 @@ func (e *entry) translate() (*tx.PublishMethodology, error) {
 		o.Steps = append(o.Steps, tx.MethodologyStep{Name: s.Name, Formula: s.Is, Unit: s.Unit})
 	}
 	o.Limits, err = e.limits(o.Inputs)
-	return o, err
+	return o, "", err
 }
 
 // fuelItem are the inputs of an item of a list. Every list is one of fuels.
