@@ -26,7 +26,6 @@ const (
 	mergedDown   cellFlags = 1 << iota // repeats the cell above
 	mergedAcross                       // is covered by a cell to its left
 	formatUnit                         // its number format added the unit
-	zeroResult                         // has a formula whose stored result is 0
 	rejected                           // its problem is recorded, so accessors skip it
 )
 
@@ -48,8 +47,9 @@ const (
 var faults = map[fault]error{
 	errorValue: bilingual.Errorf("单元格显示错误值，请在表格中更正",
 		"the spreadsheet shows an error in this cell; correct it there"),
-	noResult: bilingual.Errorf("公式尚未计算，请在表格软件中打开，全部重新计算后保存",
-		"the cell has a formula without a result: open the workbook in a spreadsheet, recalculate all of it and save it"),
+	noResult: bilingual.Errorf("公式尚未计算或结果可能已过期，请在表格软件中打开，全部重新计算后保存；如仍有此提示，请粘贴为数值或另存为CSV",
+		"the cell has a formula without a result that is known to be current: open the workbook in a spreadsheet, "+
+			"recalculate all of it and save it; if this message stays, paste the results as values, or save it as CSV"),
 	missingText: bilingual.Errorf("工作簿已损坏（缺少文本），请重新保存",
 		"the workbook is damaged (a text is missing): save it again"),
 	concealed: bilingual.Errorf("数字格式隐藏了单元格的值，请将格式设为“常规”",
@@ -65,11 +65,12 @@ var faults = map[fault]error{
 }
 
 // errorText matches the errors of Excel, WPS and LibreOffice, which a CSV file or a pasted value keeps as text.
+// DISPIMG is what WPS stores for a picture in a cell.
 var errorText = regexp.MustCompile(`^(?:#(?:N/A|(?:NAME|名称)\?|DIV/0!|(?:[A-Z]{3,10}|值)!|GETTING_DATA)` +
-	`|(?:Err|错误)[:：]\d{3})$`)
+	`|(?:Err|错误)[:：]\d{3}|=(?:_xlfn\.)?DISPIMG\(.*)$`)
 
 func textCell(text string) cell {
-	if text != "" && strings.IndexByte("#E错", text[0]) >= 0 && errorText.MatchString(text) {
+	if text != "" && strings.IndexByte("#=E错", text[0]) >= 0 && errorText.MatchString(text) {
 		return cell{text: text, fault: errorValue}
 	}
 	return cell{text: text}

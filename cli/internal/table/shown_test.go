@@ -224,7 +224,6 @@ func TestWorkbookStructure(t *testing.T) {
 		{"!without a result", amountCell, zero, "<end/>", `<sheetCalcPr fullCalcOnLoad="1"/>`},
 		{"!without a result", amountCell, `<c><f>12000+8000</f><v>0</v></c>`},
 		{"!without a result", amountCell, `<c t="str"><f>A9</f></c>`},
-		{"5", amountCell, `<c><f>A9</f><v>5</v></c>`, "<calcPr/>", `<calcPr fullCalcOnLoad="1"/>`},
 		{"82000", amountCell, runs("<b/>", "000")},
 		{"820000", amountCell, runs(`<sz val="6"/>`, "万吨")},
 		{"!footnote", amountCell, runs(`<sz val="6"/>`, "1")},

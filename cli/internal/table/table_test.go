@@ -207,7 +207,7 @@ func TestWorkbookThatUnpacksTooFar(t *testing.T) {
 	if err := errors.Join(err, archive.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if got := summary(b.Bytes()); !strings.Contains(got, "unpacks to more than 128 MiB") {
+	if got := summary(b.Bytes()); !strings.Contains(got, "unpacks to more than 128 MiB") || !strings.Contains(got, "Ctrl+") {
 		t.Error(got)
 	}
 }

@@ -17,7 +17,7 @@ type workbook struct {
 	styles   styles
 	date1904 bool
 	// calculated is set if a spreadsheet computed the formulas. A program that only writes them stores 0 as their result.
-	// stale is set if it saved the workbook before it had finished.
+	// stale is set if the stored results may be out of date.
 	calculated, stale bool
 }
 
@@ -42,8 +42,7 @@ func openWorkbook(file []byte) (tabs []*tab, err error) {
 		case p.at("workbook", "workbookPr"):
 			w.date1904 = isTrue(attribute(e, "date1904"))
 		case p.at("workbook", "calcPr"):
-			w.calculated = !isTrue(attribute(e, "fullCalcOnLoad")) && attribute(e, "calcId") != "0"
-			w.stale = isFalse(attribute(e, "calcCompleted"))
+			w.calculated, w.stale = true, needsRecalculation(e)
 		case p.at("sheets", "sheet"):
 			if len(tabs) == maxSheets {
 				return bilingual.Errorf("工作表超过%d个，请删除不用的工作表", "more than %d sheets: remove unused ones", maxSheets)
@@ -59,6 +58,14 @@ func openWorkbook(file []byte) (tabs []*tab, err error) {
 		return nil, errNotWorkbook
 	}
 	return tabs, errors.Join(w.readStrings(parts.byType["sharedStrings"]), w.readStyles(parts.byType["styles"]))
+}
+
+// needsRecalculation reads the calculation properties of a workbook or a sheet. A program that fills a template keeps
+// the old results, and sets fullCalcOnLoad or resets calcId so that a spreadsheet replaces them.
+func needsRecalculation(e *xml.StartElement) bool {
+	return isTrue(attribute(e, "fullCalcOnLoad")) || isTrue(attribute(e, "forceFullCalc")) ||
+		attribute(e, "calcId") == "0" || isFalse(attribute(e, "calcCompleted")) ||
+		attribute(e, "calcMode") == "manual" && isFalse(attribute(e, "calcOnSave"))
 }
 
 func (w *workbook) tab(e *xml.StartElement, part string) *tab {

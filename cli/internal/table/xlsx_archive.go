@@ -22,8 +22,11 @@ type archive struct {
 }
 
 var (
-	errUnpacked = bilingual.Errorf("工作簿解压后超过表格的上限（%d MiB），请删除不用的行，或另存为CSV",
-		"the workbook unpacks to more than %d MiB, the limit for a table: remove unused rows, or save it as CSV", maxUnpackedBytes>>20)
+	errUnpacked = bilingual.Errorf("工作簿解压后超过表格的上限（%d MiB），带格式的空行也计算在内；"+
+		"请选中数据下方的第一整行，按Ctrl+Shift+↓，右键删除这些行后保存，或另存为CSV",
+		"the workbook unpacks to more than %d MiB, the limit for a table, and empty rows count if they are formatted: "+
+			"select the whole row below the data, press Ctrl+Shift+Down, right-click, choose Delete and save; or save it as CSV",
+		maxUnpackedBytes>>20)
 	errNotWorkbook = bilingual.Errorf("这不是.xlsx工作簿，请在表格软件中打开并另存为.xlsx",
 		"this is not an .xlsx workbook: open it in a spreadsheet and save it as .xlsx")
 )

@@ -3,7 +3,7 @@ package table
 import (
 	"cmp"
 	"encoding/xml"
-	"math"
+	"errors"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/bilingual"
 
 	"github.com/xuri/excelize/v2"
 )
@@ -25,14 +26,25 @@ type sheetReader struct {
 	ranges string
 	// edited counts the bytes of the rows that were changed after they were read.
 	edited int
+	// arrayEnds has, by column, the last row of an array formula. Only the first cell of its range has the formula.
+	arrayEnds []int
 }
 
+// errStaleSheet restarts the reading of a sheet, whose request for recalculation comes after its cells.
+var errStaleSheet = bilingual.Errorf("工作表需要重新计算", "the sheet needs recalculation")
+
 func (w *workbook) readSheet(s *sheet, part string) error {
-	r := &sheetReader{workbook: w, sheet: s}
-	if s.shared = w.shared; s.preview {
+	r, unpacked := &sheetReader{workbook: w, sheet: s}, w.unpacked
+	s.shared = w.shared
+	if s.preview {
 		return w.stream(part, r.visit)
 	}
-	if err := w.scan(part, r.visit); err != nil {
+	err := w.scan(part, r.visit)
+	if errors.Is(err, errStaleSheet) {
+		again := *w
+		again.stale, again.unpacked, *s = true, unpacked, sheet{}
+		return again.readSheet(s, part)
+	} else if err != nil {
 		return err
 	}
 	return w.readCaptions(s, part)
@@ -48,12 +60,8 @@ func (r *sheetReader) visit(p *parser, e *xml.StartElement) error {
 		}
 	case p.at("worksheet", "sheetData"):
 		return r.readRows(p)
-	case p.at("worksheet", "sheetCalcPr") && isTrue(attribute(e, "fullCalcOnLoad")):
-		return r.edit(area{right: MaxColumns - 1, bottom: math.MaxInt}, false, func(c *cell, _, _ int) {
-			if c.flags&zeroResult != 0 {
-				c.fault = noResult
-			}
-		})
+	case p.at("worksheet", "sheetCalcPr") && needsRecalculation(e) && !r.stale && !r.sheet.preview:
+		return errStaleSheet
 	case p.at("mergeCells", "mergeCell"):
 		return r.merge(areaOf(attribute(e, "ref")))
 	case p.at("worksheet", "conditionalFormatting"):
@@ -80,6 +88,11 @@ func (r *sheetReader) readRows(p *parser) error {
 		r.line.number, r.line.cells, r.column = number, r.line.cells[:0], 0
 		if err := p.children(func(e *xml.StartElement) error { return r.readCell(p, e) }); err != nil {
 			return err
+		}
+		for column, end := range r.arrayEnds {
+			if number <= end {
+				r.line.at(column).fault = noResult
+			}
 		}
 		if isHidden(e, "ht") && len(r.line.cells) > 0 {
 			r.sheet.hiddenRows = append(r.sheet.hiddenRows, number)
@@ -129,6 +142,7 @@ func (r *sheetReader) readCell(p *parser, e *xml.StartElement) error {
 		case "f":
 			stored.formula, err = p.text()
 			stored.hasFormula = true
+			r.noteArray(e)
 		case "is":
 			stored.inline = new(cell)
 			*stored.inline, err = richText(p)
@@ -145,6 +159,18 @@ func (r *sheetReader) readCell(p *parser, e *xml.StartElement) error {
 	}
 	*place = c
 	return nil
+}
+
+// noteArray records the range that a stale formula fills. Each cell of a shared formula has its own element.
+func (r *sheetReader) noteArray(formula *xml.StartElement) {
+	if !r.stale || attribute(formula, "t") == "shared" {
+		return
+	}
+	a := areaOf(attribute(formula, "ref"))
+	r.arrayEnds = append(r.arrayEnds, make([]int, max(0, a.right+1-len(r.arrayEnds)))...)
+	for column := a.left; column <= a.right; column++ {
+		r.arrayEnds[column] = max(r.arrayEnds[column], a.bottom)
+	}
 }
 
 // positiveFormula matches formulas whose result cannot be 0. LibreOffice may keep a placeholder when it saves a file.
@@ -175,9 +201,6 @@ func (w *workbook) show(s *storedCell, st style) (c cell) {
 		return c
 	}
 	zero := s.inline == nil && s.kind != "s" && strings.Trim(s.value, "0.") == ""
-	if zero {
-		c.flags |= zeroResult
-	}
 	missing := s.inline == nil && s.value == "" && (s.kind != "str" || !s.hasValue)
 	if w.stale || missing || zero && (!w.calculated || positiveFormula.MatchString(s.formula)) {
 		c.fault = noResult
