@@ -106,6 +106,8 @@ func (l list) schema() table.Schema {
 		switch kind := row.Field(c.index).Type; {
 		case kind == reflect.TypeFor[tx.Tonnes]():
 			one.Kind = table.Tonnes
+		case c.name == "trades", c.name == "orders", c.name == "trading_days": // counts of distinct parties do not add up
+			one.Kind, one.Unit = table.Number, "1"
 		case c.name == "close_yuan", kind == reflect.TypeFor[int64]():
 			one.Kind = table.Number
 		case kind == reflect.TypeFor[tx.Fen]():

@@ -8,10 +8,9 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
 )
-
-const maxColumns = 256
 
 // layout is what the header says about the rows.
 type layout struct {
@@ -37,15 +36,18 @@ type column struct {
 	cellUnit string
 	factor   *big.Rat
 	// hourly is set for a power or a flow.
-	hourly, cumulative bool
+	hourly, cumulative, multiplied bool
+	// needsUnit is set if the name does not imply a unit.
+	needsUnit bool
 	// share multiplies the readings, as a concentration does a flow of gas. It may be nil.
 	share *column
 }
 
 var (
-	startNames = strings.Fields("start_time start 开始时间 起始时间 time timestamp datetime date_time 时间 时刻 日期时间 数据时间 采集时间")
-	endNames   = strings.Fields("end_time end 结束时间 截止时间")
+	startNames = strings.Fields("starttime start 开始时间 起始时间 time timestamp datetime 时间 时刻 日期时间 数据时间 采集时间")
+	endNames   = strings.Fields("endtime end 结束时间 截止时间")
 	dateNames  = strings.Fields("date day 日期 数据日期")
+	timeNames  = slices.Concat(startNames, endNames, dateNames)
 	aliases    = map[string]string{
 		"上网电量": "exported_mwh", "上网功率": "exported_mwh", "下网电量": "imported_mwh", "下网功率": "imported_mwh",
 	}
@@ -72,30 +74,45 @@ func splitTitle(title string) (name, meter string, qualifiers []string) {
 func indexOf(header, names []string) int {
 	return slices.IndexFunc(header, func(title string) bool {
 		name, _, _ := splitTitle(title)
-		return slices.Contains(names, name)
+		return slices.Contains(names, table.HeaderKey(name))
 	})
 }
 
-// isHeader tells the header from a title such as "date,2024-01-05".
-func isHeader(cells []string) bool {
-	return len(cells) > 1 && indexOf(cells, slices.Concat(startNames, endNames, dateNames)) >= 0 &&
-		!slices.ContainsFunc(cells, func(cell string) bool { _, err := new(clock).read(cell); return err == nil })
+// recognize is the table.Recognizer of a series.
+func (r *Report) recognize(title string) (*table.Column, string) {
+	switch c, _ := r.readColumn(0, title); { // readHeader reports the error
+	case c != nil && len(parse.Alternatives(c.unit)) > 1:
+		return &table.Column{Name: c.name, Kind: table.Measure, Unit: c.unit}, c.cellUnit
+	case c != nil:
+		return &table.Column{Name: c.name, Kind: table.Reading, Unit: c.unit}, c.cellUnit
+	case indexOf([]string{title}, timeNames) == 0:
+		return &table.Column{Name: title}, ""
+	}
+	return nil, ""
 }
 
-func (r *Report) readHeader(cells []string) (*layout, error) {
-	if len(cells) > maxColumns {
-		return nil, bilingual.Errorf("表头超过%d列，请删除多余的列", "the header has more than %d columns: remove some", maxColumns)
+func (r *Report) readHeader(stream *table.Stream) (*layout, error) {
+	l := &layout{header: stream.Header}
+	if indexOf(l.header, timeNames) < 0 {
+		return nil, bilingual.Errorf("开头各行中没有表头，请以如time,exported_mwh的一行开头",
+			"the first lines have no header with a time column: start with a line such as time,exported_mwh")
 	}
-	l := &layout{header: slices.Clone(cells)}
 	if err := l.findTime(); err != nil {
 		return nil, err
 	}
-	for i, title := range cells {
-		switch c, err := r.readColumn(i, title); {
+	for i, title := range l.header {
+		c, err := r.readColumn(i, title)
+		if c != nil && err == nil {
+			err = c.applyUnit(stream.Unit(i))
+		}
+		switch {
 		case err != nil:
 			return nil, bilingual.Errorf("%s列：%w", "column %s: %w", parse.Quote(title), err)
 		case c != nil:
 			l.columns = append(l.columns, c)
+			if !c.hourly && !c.cumulative && !c.multiplied && !c.isShare() {
+				stream.Sum(i)
+			}
 		case i != l.timeAt && i != l.dateAt && title != "":
 			l.ignored = append(l.ignored, parse.Quote(title))
 		}
@@ -134,37 +151,39 @@ func (l *layout) findTime() error {
 // readColumn returns nil for a column that belongs to no sum.
 func (r *Report) readColumn(index int, title string) (*column, error) {
 	name, meter, qualifiers := splitTitle(title)
-	in, ok := r.input(cmp.Or(aliases[name], name))
+	in, ok := r.input(name)
 	if !ok || !in.additive() {
 		return nil, nil
 	}
 	c := &column{input: in, index: index, title: parse.Quote(title), meter: meter, factor: new(big.Rat).Inv(scale)}
+	c.needsUnit = aliases[table.HeaderKey(name)] != ""
 	for _, q := range qualifiers {
-		switch times := multiplier.FindStringSubmatch(q); {
+		switch times, unit := multiplier.FindStringSubmatch(q), table.UnitIn("("+q+")"); {
 		case q == "cumulative" || q == "累计" || q == "示值":
 			c.cumulative = true
 		case times != nil:
 			n, _ := new(big.Rat).SetString(times[1])
 			c.factor.Mul(c.factor, n)
+			c.multiplied = true
+		case unit == "":
 		case c.cellUnit == "":
-			c.cellUnit = q
+			c.cellUnit = unit
 		default:
-			return nil, bilingual.Errorf("括号内只能有一个单位、“累计”和如x2000的倍率",
+			return c, bilingual.Errorf("括号内只能有一个单位、“累计”和如x2000的倍率",
 				`the brackets may hold one unit, "cumulative" and a multiplier such as x2000`)
 		}
 	}
-	if c.cellUnit == "" && aliases[name] != "" {
-		return nil, bilingual.Errorf("请在括号内注明单位，如（kWh）", "state its unit in brackets, such as (kWh)")
-	}
-	return c, c.applyUnit()
+	return c, nil
 }
 
 func (c *column) isShare() bool { return c.cellUnit == "%" }
 
-func (c *column) applyUnit() error {
-	from, to := c.cellUnit, c.unit
-	if from == "" {
-		c.cellUnit = to
+func (c *column) applyUnit(stated string) error {
+	from, to := cmp.Or(c.cellUnit, stated), c.unit
+	c.cellUnit = cmp.Or(from, to)
+	if from == "" && c.needsUnit {
+		return bilingual.Errorf("请在括号内注明单位，如（kWh）", "state its unit in brackets, such as (kWh)")
+	} else if from == "" {
 		return nil
 	}
 	if c.isShare() {

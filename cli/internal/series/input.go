@@ -1,12 +1,14 @@
 package series
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/tx"
 )
 
@@ -34,16 +36,19 @@ func (r *Report) inputs() (all []input) {
 
 var itemNumber = regexp.MustCompile(`\[[1-9]\d{0,2}\]`)
 
-// input finds an input by a name such as exported_mwh or fuels[2].amount.
-func (r *Report) input(name string) (input, bool) {
-	declared := itemNumber.ReplaceAllString(name, "[1]")
+// input finds an input by a name such as exported_mwh or fuels[2].amount, or by a header that stands for it.
+func (r *Report) input(name string) (found input, ok bool) {
+	key, item := table.HeaderKey(name), itemNumber.FindString(name)
+	key = table.HeaderKey(cmp.Or(aliases[key], key))
 	for _, in := range r.inputs() {
-		if in.name == declared {
-			in.name = name
+		in.name = strings.Replace(in.name, "[1]", cmp.Or(item, "[1]"), 1)
+		if in.name == name {
 			return in, true
+		} else if table.HeaderKey(in.name) == key {
+			found, ok = in, true
 		}
 	}
-	return input{}, false
+	return found, ok
 }
 
 // additive reports whether the input is a sum over time, unlike a share or a heating value.

@@ -22,6 +22,7 @@ const (
 	negative      = "NEGATIVE"
 	badValue      = "BAD_VALUE"
 	badRow        = "BAD_ROW"
+	wrongTotal    = "WRONG_TOTAL"
 	offInterval   = "OFF_INTERVAL"
 	outsidePeriod = "OUTSIDE_PERIOD"
 	outOfOrder    = "OUT_OF_ORDER"
@@ -30,7 +31,7 @@ const (
 // kinds is the order in which problems are shown.
 var kinds = []string{
 	unreadable, inflated, understated, noColumn, unreadColumn, aboveCapacity, gap, repeated, negative, badValue, badRow,
-	offInterval, outsidePeriod, outOfOrder,
+	wrongTotal, offInterval, outsidePeriod, outOfOrder,
 }
 
 // maxListed bounds the problems of one kind that a result describes.

@@ -1,8 +1,6 @@
 package series
 
 import (
-	"bufio"
-	"bytes"
 	"io"
 	"slices"
 	"strings"
@@ -13,13 +11,8 @@ import (
 	"carbonledger/internal/textfile"
 )
 
-const (
-	// The header is among the first headerLines lines and headerBytes bytes.
-	headerLines = 30
-	headerBytes = 64 << 10
-	// sampleRows is how many rows decide the interval and the order.
-	sampleRows = 200
-)
+// sampleRows is how many rows decide the interval and the order.
+const sampleRows = 200
 
 // row is a line with a valid time.
 type row struct {
@@ -31,6 +24,7 @@ type row struct {
 // scanner passes the rows of a file to a timeline and to the totals.
 type scanner struct {
 	*layout
+	stream *table.Stream
 	report *Report
 	result *Result
 	clock  clock
@@ -47,36 +41,31 @@ func (r *Report) scan(file io.Reader) (*Result, error) {
 		return nil, bilingual.Errorf("数据序列须为CSV文件，不能是工作簿或压缩包：%w",
 			"a series must be a CSV file, not a workbook or an archive: %w", err)
 	}
-	text := bufio.NewReaderSize(decoded, headerBytes)
-	start, _ := text.Peek(headerBytes) // an error comes up again below
-	header, separator := findHeader(start)
-	if header.line == 0 {
-		return nil, bilingual.Errorf("前%d行中没有表头，请以如time,exported_mwh的一行开头",
-			"the first %d lines have no header with a time column: start with a line such as time,exported_mwh", headerLines)
-	}
-	l, err := r.readHeader(header.cells)
+	stream, err := table.OpenStream(decoded, r.recognize)
 	if err != nil {
 		return nil, err
 	}
-	s := &scanner{layout: l, report: r, result: new(Result), clock: clock{zone: l.zone}}
+	l, err := r.readHeader(stream)
+	if err != nil {
+		return nil, err
+	}
+	s := &scanner{layout: l, stream: stream, report: r, result: new(Result), clock: clock{zone: l.zone}}
 	if len(l.ignored) > 0 {
 		s.result.note(bilingual.New("未读取的列：%s", "Columns not read: %s", enumerate(l.ignored)))
 	}
-	err = table.Scan(text, separator, func(line int, cells []string) error {
-		switch {
-		case !slices.ContainsFunc(cells, filled) || slices.Equal(cells, l.header):
-		case line < header.line:
-			s.result.note(skippedLines)
-		default:
-			return s.read(line, cells)
-		}
-		return nil
-	})
+	err = stream.Scan(s.read)
 	if err == nil && s.timeline == nil {
 		err = s.start()
 	}
 	if err != nil {
 		return nil, err
+	}
+	s.result.Notes = append(s.result.Notes, stream.Notes...)
+	for _, p := range stream.Problems.List {
+		s.result.add(wrongTotal, p.Row, table.Problem{Column: p.Column, Message: p.Message}.Text)
+	}
+	if stream.Problems.Count > 0 {
+		s.result.Counts[wrongTotal] = stream.Problems.Count
 	}
 	s.timeline.findGaps()
 	s.totals.compare()
@@ -84,47 +73,27 @@ func (r *Report) scan(file io.Reader) (*Result, error) {
 	return s.result, nil
 }
 
-var skippedLines = bilingual.New("未读取标题、备注和合计行，其中的单位不适用。",
-	"Titles, remarks and total rows were not read; a unit in them does not apply.")
-
-func filled(cell string) bool { return cell != "" }
-
-// findHeader returns the header under the separator that gives it the most columns.
-func findHeader(start []byte) (header row, separator rune) {
-	for _, candidate := range table.Separators {
-		_ = table.Scan(bytes.NewReader(start), candidate, func(line int, cells []string) error {
-			switch {
-			case line > headerLines:
-			case !isHeader(cells):
-				return nil
-			case len(cells) > len(header.cells):
-				header, separator = row{line: line, cells: slices.Clone(cells)}, candidate
-			}
-			return io.EOF
-		})
-	}
-	return header, separator
-}
-
-func (s *scanner) read(line int, cells []string) error {
+func (s *scanner) read(line int, filled []string) error {
+	cells := filled
 	for len(cells) < len(s.header) {
 		cells = append(cells, "")
 	}
 	at, err := s.timeOf(cells)
 	switch {
-	case err != nil && isAnnotation(cells):
-		s.result.note(skippedLines)
+	case err != nil && s.stream.Skip(line, filled):
 		return nil
-	case err == nil && slices.ContainsFunc(cells[len(s.header):], filled):
+	case err == nil && len(cells) > len(s.stream.Header):
 		err = errExtraCells
 	}
 	if err != nil {
 		s.result.add(badRow, line, func() bilingual.Text { return bilingual.Of(err) })
 		return nil
 	}
-	if s.result.Rows++; s.timeline != nil {
+	s.stream.Add(line, cells)
+	s.result.Rows++
+	if s.timeline != nil {
 		s.count(row{line, at, cells})
-	} else if s.sample = append(s.sample, row{line, at, slices.Clone(cells[:len(s.header)])}); len(s.sample) == sampleRows {
+	} else if s.sample = append(s.sample, row{line, at, slices.Clone(cells)}); len(s.sample) == sampleRows {
 		return s.start()
 	}
 	return nil
@@ -132,11 +101,6 @@ func (s *scanner) read(line int, cells []string) error {
 
 var errExtraCells = bilingual.Errorf("该行的单元格多于表头；数字中请勿使用逗号",
 	"the row has more cells than the header: write numbers without commas")
-
-func isAnnotation(cells []string) bool {
-	// A last line can be the first that is not ASCII, long after the encoding was chosen.
-	return table.IsAnnotation(string(textfile.DecodeIfText([]byte(cells[slices.IndexFunc(cells, filled)]))))
-}
 
 func (s *scanner) timeOf(cells []string) (int64, error) {
 	text := cells[s.timeAt]

@@ -1,10 +1,10 @@
 package series
 
 import (
-	"cmp"
 	"slices"
 
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
 )
 
@@ -19,8 +19,8 @@ func (r *Report) findUnread(l *layout, result *Result) {
 	}
 	for _, title := range l.header {
 		name, _, _ := splitTitle(title)
-		_, known := r.input(cmp.Or(aliases[name], name))
-		if known || title == "" || slices.Contains(slices.Concat(startNames, endNames, dateNames), name) {
+		_, known := r.input(name)
+		if known || title == "" || slices.Contains(timeNames, table.HeaderKey(name)) {
 			continue
 		}
 		meant := r.similarSum(name)

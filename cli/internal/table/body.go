@@ -17,19 +17,9 @@ var (
 		`|notes?|source|units?)\d*:)`)
 )
 
-// IsAnnotation reports whether a row that starts with this text is a total or a remark.
-func IsAnnotation(text string) bool {
-	c := textCell(text)
-	if c.fault == errorValue || strings.HasPrefix(text, "###") {
-		return false
-	}
-	return totalLabel.MatchString(labelKey(c)) || remark.MatchString(labelKey(c))
-}
-
 // readBody separates data rows from total rows, repeated headers and remarks. The table takes over the sheet's rows.
 func (t *Table) readBody(s *sheet, from int) {
 	t.Rows = s.rows[:0]
-	var totals []total
 	var l line
 	hidden := 0
 	for i := from; i < len(s.rows); i++ {
@@ -37,12 +27,15 @@ func (t *Table) readBody(s *sheet, from int) {
 		row := Row{Number: l.number, table: t, cells: s.rows[i].cells}
 		switch label := l.first(); {
 		case label < 0: // a merged cell covers all its values
-		case slices.EqualFunc(l.cells, t.header.cells, func(a, b cell) bool { return a.text == b.text }):
+		case l.repeats(&t.header):
+			t.requireResults(&l)
 			t.note("第%d行是重复的表头", "row %d repeats the header", l.number)
 		case t.onlyLabel(&l, label) && totalLabel.MatchString(labelKey(l.cells[label])):
-			totals = append(totals, total{row, label, len(t.Rows)})
-			t.addMentions(l.cells[label].text, l.number, false)
+			t.requireResults(&l)
+			t.note("第%d行是合计", "row %d is a total", l.number)
+			t.addTotal(&l, len(t.Rows))
 		case t.isRemark(&l, label):
+			t.requireResults(&l)
 			t.note("第%d行是备注", "row %d is a remark", l.number)
 			t.addMentions(l.joined(), l.number, false)
 		case !slices.ContainsFunc(t.bound, func(c *boundColumn) bool { return l.cell(c.index).filled() }):
@@ -62,7 +55,27 @@ func (t *Table) readBody(s *sheet, from int) {
 		t.note("%d个隐藏或被筛选掉的行仍照常读取", "%d hidden or filtered rows are read like the others", hidden)
 	}
 	t.applyMentions()
-	t.checkTotals(totals)
+	t.checkTotals(t.runningSums)
+}
+
+// requireResults refuses uncalculated formulas in a row that is not data. With their results, it could be.
+func (t *Table) requireResults(l *line) {
+	for i, c := range l.cells {
+		if c.fault == noResult && (i == l.first() || t.columnAt(i) != nil) {
+			t.fail(l.number, letters(i), faults[noResult])
+		}
+	}
+}
+
+func (t *Table) columnAt(index int) *boundColumn {
+	if i := slices.IndexFunc(t.bound, func(c *boundColumn) bool { return c.index == index }); i >= 0 {
+		return t.bound[i]
+	}
+	return nil
+}
+
+func (l *line) repeats(other *line) bool {
+	return slices.EqualFunc(l.cells, other.cells, func(a, b cell) bool { return a.text == b.text })
 }
 
 func labelKey(c cell) string { return parse.Key(parse.Simplify(c.text)) }

@@ -12,8 +12,8 @@ import (
 	"carbonledger/internal/textfile"
 )
 
-// Separators are the characters that may separate the cells of a text file.
-const Separators = ",\t;，；|"
+// separators are the characters that may separate the cells of a text file.
+const separators = ",\t;，；|"
 
 // maxLineBytes bounds a line before it is split, because splitting costs memory for each separator.
 const maxLineBytes = 64 << 10
@@ -32,18 +32,18 @@ func openDelimited(content []byte) ([]*tab, error) {
 		if !s.preview {
 			s.rows = make([]Row, 0, min(MaxRows, 1+bytes.Count(content, []byte("\n"))))
 		}
-		return split(text.Reader(), separatorOf(text, m), s)
+		return split(text.Reader(), separatorOf(text.Reader, m), s)
 	}
 	top := func(m *matcher) ([]line, error) { return preview(func(s *sheet) error { return read(m, s) }) }
 	return []*tab{{top: top, read: read}}, nil
 }
 
 // separatorOf returns the separator that gives the best header.
-func separatorOf(text *textfile.Text, m *matcher) rune {
+func separatorOf(text func() io.Reader, m *matcher) rune {
 	separator, best := ',', 0
-	for _, candidate := range Separators {
+	for _, candidate := range separators {
 		// An error comes up again when the file is read.
-		lines, _ := preview(func(s *sheet) error { return split(io.LimitReader(text.Reader(), 4*maxLineBytes), candidate, s) })
+		lines, _ := preview(func(s *sheet) error { return split(io.LimitReader(text(), 4*maxLineBytes), candidate, s) })
 		if _, score := m.findHeader(lines); score > best {
 			separator, best = candidate, score
 		}
@@ -79,7 +79,7 @@ func (s *shortLines) Read(p []byte) (int, error) {
 
 func split(text io.Reader, separator rune, s *sheet) error {
 	var l line
-	return Scan(text, separator, func(number int, cells []string) error {
+	return scan(text, separator, func(number int, cells []string) error {
 		l.number, l.cells = number, l.cells[:0]
 		for _, text := range cells {
 			l.cells = append(l.cells, textCell(text))
@@ -88,8 +88,8 @@ func split(text io.Reader, separator rune, s *sheet) error {
 	})
 }
 
-// Scan calls visit with each row of decoded text, until it fails. It holds one row at a time and reuses the slice.
-func Scan(text io.Reader, separator rune, visit func(number int, cells []string) error) error {
+// scan calls visit with each row of decoded text, until it fails. It holds one row at a time and reuses the slice.
+func scan(text io.Reader, separator rune, visit func(number int, cells []string) error) error {
 	r := csv.NewReader(&shortLines{reader: text})
 	r.Comma, r.FieldsPerRecord, r.ReuseRecord, r.TrimLeadingSpace = separator, -1, true, separator != '\t'
 	for breaks := 0; ; {

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"math/big"
 	"regexp"
 	"slices"
 	"strconv"
@@ -20,6 +21,8 @@ type boundColumn struct {
 	unit      string
 	fromTitle bool
 	year      tx.Year
+	// rounding is how far each cell may be from the amount that a total includes. It is nil for exact amounts.
+	rounding *big.Rat
 }
 
 // label names a column in messages.
@@ -56,6 +59,7 @@ func (t *Table) readHeader(s *sheet, m *matcher) (next int) {
 		t.readTitle(&lines[i], s)
 	}
 	if next = at + 1; next < len(lines) && t.readUnitRow(&lines[next]) {
+		t.requireResults(&lines[next])
 		next++
 	}
 	return next
@@ -66,10 +70,12 @@ func (t *Table) bind(i int, header cell, m *matcher) {
 	switch {
 	case header.fault == noResult || header.fault == missingText:
 		t.fail(row, letters(i), faults[header.fault])
+	case h.column == nil && t.streamed: // its reader reports the column
+		t.ignored = append(t.ignored, i)
 	case h.ignored:
 		t.note("%s列%s未读取", "column %s, %s, is not read", letters(i), quoted)
 		t.ignored = append(t.ignored, i)
-		if slices.Contains(alwaysIgnored, headerKey(strings.TrimSuffix(parse.Key(header.text), h.addition))) {
+		if slices.Contains(alwaysIgnored, HeaderKey(strings.TrimSuffix(parse.Key(header.text), h.addition))) {
 			t.addMentions(h.addition, row, false) // a remark has no unit of its own
 		}
 	case h.column == nil && m.schema.hasFlags:
@@ -80,7 +86,7 @@ func (t *Table) bind(i int, header cell, m *matcher) {
 			bilingual.Errorf("无法识别列%s；可用的列：%s", "unknown column %s; the columns are %s", quoted, m.names()))
 		p.UnknownHeader = strings.Join(strings.Fields(header.text), " ")
 		t.Problems.Add(p)
-	case t.Has(h.column.Name):
+	case t.Has(h.column.Name) && !t.streamed:
 		t.problem(row, letters(i), "%s与%s列重复，请只保留一列", "%s repeats column %s: keep one of them",
 			quoted, t.columns[h.column.Name].label())
 	default:
@@ -104,13 +110,15 @@ var (
 	unbracket = strings.NewReplacer("(", "", ")", "")
 )
 
-func unitIn(addition string) string {
-	return strings.Trim(unbracket.Replace(besideUnit.ReplaceAllString(parse.Simplify(addition), "")), ",;、/ ")
+// UnitIn returns the unit in what follows a header's name, without brackets, labels and dates.
+func UnitIn(addition string) string {
+	addition = headerHints.Replace(parse.Simplify(addition))
+	return strings.Trim(unbracket.Replace(besideUnit.ReplaceAllString(addition, "")), ",;、/ ")
 }
 
 // stateUnit gives a column the unit that its header or a row of units states.
 func (t *Table) stateUnit(c *boundColumn, row int, addition string) {
-	unit := unitIn(addition)
+	unit := UnitIn(addition)
 	if unit == "" {
 		return
 	}
@@ -124,15 +132,16 @@ func (t *Table) stateUnit(c *boundColumn, row int, addition string) {
 	}
 }
 
+var unitHeaders = []string{"单位", "计量单位", "unit", "units"}
+
 // readUnitRow applies a row that has nothing but the units of the amounts, and reports whether l is one.
 func (t *Table) readUnitRow(l *line) bool {
 	var stating []*boundColumn
 	for _, c := range t.bound {
 		one := l.cell(c.index)
-		switch _, known := parse.UnitOf(unitIn(one.text)); {
-		case parse.Blank(one.text), one.flags&mergedDown != 0, slices.Contains([]string{"单位", "计量单位",
-			"unit"}, headerKey(one.text)):
-		case known && c.Kind.amount() && (!startsWithDigit(one.text) || strings.HasPrefix(unitIn(one.text), "10^")):
+		switch _, known := parse.UnitOf(UnitIn(one.text)); {
+		case parse.Blank(one.text), one.flags&mergedDown != 0, slices.Contains(unitHeaders, HeaderKey(one.text)):
+		case known && c.Kind.amount() && (!startsWithDigit(one.text) || strings.HasPrefix(UnitIn(one.text), "10^")):
 			stating = append(stating, c)
 		default:
 			return false
@@ -146,7 +155,7 @@ func (t *Table) readUnitRow(l *line) bool {
 }
 
 func (t *Table) readTitle(l *line, s *sheet) {
-	if t.looksLikeData(l) {
+	if !t.streamed && t.looksLikeData(l) { // a logger lists its settings above the header
 		t.problem(l.number, "", "此行在表头上方，但像是数据，请移到表头下方或删除",
 			"this row is above the header but looks like data: move it below the header, or delete it")
 		return

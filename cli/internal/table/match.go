@@ -25,6 +25,8 @@ type matcher struct {
 	columns map[string]*Column
 	months  map[int]*Column
 	ignored map[string]bool
+	// recognize replaces the schema in a Stream.
+	recognize Recognizer
 }
 
 var (
@@ -32,24 +34,25 @@ var (
 	headerHints = strings.NewReplacer("(必填)", "", "(选填)", "", "(required)", "", "(optional)", "")
 )
 
-func headerKey(s string) string { return headerNoise.Replace(headerHints.Replace(parse.Key(s))) }
+// HeaderKey returns the form in which headers are compared.
+func HeaderKey(s string) string { return headerNoise.Replace(headerHints.Replace(parse.Key(s))) }
 
 func newMatcher(schema Schema) *matcher {
 	m := &matcher{schema: schema, columns: map[string]*Column{}, months: map[int]*Column{}, ignored: map[string]bool{}}
 	for i := range schema.Columns {
 		for _, alias := range schema.Columns[i].Aliases {
-			m.columns[headerKey(alias)] = &schema.Columns[i]
+			m.columns[HeaderKey(alias)] = &schema.Columns[i]
 		}
 	}
 	for i := range schema.Columns {
 		if c := &schema.Columns[i]; c.month != 0 {
 			m.months[c.month] = c
 		} else {
-			m.columns[headerKey(c.Name)] = c // a name takes precedence over another column's alias
+			m.columns[HeaderKey(c.Name)] = c // a name takes precedence over another column's alias
 		}
 	}
 	for _, name := range slices.Concat(alwaysIgnored, schema.Ignore) {
-		m.ignored[headerKey(name)] = true
+		m.ignored[HeaderKey(name)] = true
 	}
 	return m
 }
@@ -78,6 +81,10 @@ func (m *matcher) match(header string) heading {
 	if header == "" || len(header) > maxHeaderBytes {
 		return heading{}
 	}
+	if m.recognize != nil {
+		column, unit := m.recognize(header)
+		return heading{column: column, addition: unit}
+	}
 	h := m.byName(header)
 	if parts := headerAddition.FindStringSubmatch(headerHints.Replace(parse.Key(header))); parts != nil && h == (heading{}) {
 		h = m.byName(parts[1])
@@ -87,7 +94,7 @@ func (m *matcher) match(header string) heading {
 }
 
 func (m *matcher) byName(name string) heading {
-	key := headerKey(name)
+	key := HeaderKey(name)
 	if c := m.columns[key]; c != nil {
 		return heading{column: c}
 	}
@@ -115,9 +122,14 @@ func (m *matcher) headers(lines []line, at int) []cell {
 	return l.cells
 }
 
+var dayOrTime = regexp.MustCompile(`^20\d\d[-/.年]?\d\d?[-/.月]?\d\d?日?(?:$|[ T]\d)`)
+
 func (m *matcher) found(lines []line, at int) map[*Column]bool {
 	found := map[*Column]bool{}
 	for _, header := range m.headers(lines, at) {
+		if m.recognize != nil && dayOrTime.MatchString(header.text) {
+			return nil // a title such as "date,2024-01-05"
+		}
 		if c := m.match(header.text).column; c != nil {
 			found[c] = true
 		}

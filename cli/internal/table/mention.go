@@ -130,6 +130,8 @@ func (t *Table) addMentions(source string, row int, mayApply bool) {
 		same := func(o mention) bool { return o.unit == m.unit && o.applies == m.applies && o.labelled == m.labelled }
 		switch {
 		case slices.ContainsFunc(t.mentions, same):
+		case t.streamed && !m.known && !mayStateUnit(m.written) && (!m.labelled || digit.MatchString(m.written)):
+			// A logger also describes its other channels and its machine, as in 风速单位：m/s and "Unit: WT01".
 		case len(t.mentions) < maxMentions:
 			t.mentions = append(t.mentions, m)
 		default:

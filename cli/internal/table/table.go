@@ -14,6 +14,7 @@
 package table
 
 import (
+	"slices"
 	"strconv"
 
 	"carbonledger/internal/bilingual"
@@ -40,12 +41,14 @@ const (
 	Tonnes
 	// Yuan takes its unit from the header or a title row, and is summed.
 	Yuan
-	// Number is another quantity, such as a price or a share. It is not summed.
+	// Number is another quantity, such as a price or a share.
 	Number
 	// Measure has values whose type and unit differ by row. Read its amounts with Row.Quantity.
 	Measure
 	// Unit states the unit of a row's Measure cells.
 	Unit
+	// Reading is a column of a Stream. It takes its unit from the header or a title row, or else from Column.Unit.
+	Reading
 )
 
 func (k Kind) amount() bool { return k != Text && k != Unit }
@@ -68,6 +71,8 @@ type Column struct {
 	// Aliases are other headers. The first is the Chinese one.
 	Aliases []string
 	Kind    Kind
+	// Unit is set for a Number, Measure or Reading whose rows add up, so that its totals are checked. A count has "1".
+	Unit string
 	// Required means that the column must exist and have a value in every row.
 	Required bool
 	// Explains marks a template's own text about a row. Only an explicit unit in it, as in 单位：万吨, is compared with
@@ -75,6 +80,14 @@ type Column struct {
 	Explains bool
 
 	month int
+}
+
+// wanted returns the unit into which all cells are converted, if one statement of a unit holds for the whole column.
+func (c Column) wanted() string {
+	if c.Kind == Reading {
+		return c.Unit
+	}
+	return c.Kind.unit()
 }
 
 // Chinese returns the column's Chinese header, or else its name.
@@ -130,6 +143,9 @@ type Table struct {
 	shared   *sharedStrings
 	// titleYears are the years that the titles name, until NoteOtherYear has reported them.
 	titleYears []string
+	totals     []total
+	// streamed is set for the table of a Stream.
+	streamed bool
 }
 
 // Err returns the problems found so far, or nil.
@@ -142,11 +158,14 @@ func (t *Table) Has(column string) bool { return t.columns[column] != nil }
 const maxNotes = 50
 
 func (t *Table) note(chinese, english string, args ...any) {
-	switch {
-	case len(t.Notes) < maxNotes:
-		t.Notes = append(t.Notes, bilingual.New("%s：%s", "%s: %s", t.File, bilingual.New(chinese, english, args...)))
-	case len(t.Notes) == maxNotes:
-		t.Notes = append(t.Notes, bilingual.New("%s：其余说明从略", "%s: further notes are not shown", t.File))
+	if len(t.Notes) > maxNotes {
+		return
+	} else if len(t.Notes) == maxNotes {
+		chinese, english, args = "其余说明从略", "further notes are not shown", nil
+	}
+	text := Problem{File: t.File, Message: bilingual.New(chinese, english, args...)}.Text()
+	if !slices.Contains(t.Notes, text) {
+		t.Notes = append(t.Notes, text)
 	}
 }
 

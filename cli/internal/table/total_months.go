@@ -14,11 +14,13 @@ func (r Row) CheckMonthSum(headers []string) {
 	for _, i := range r.table.ignored {
 		c := boundColumn{index: i, header: r.table.header.cell(i).text}
 		total, places := plainNumber(r.cell(i).text)
-		if total == nil || !slices.Contains(headers, headerKey(c.header)) {
+		if !r.cell(i).filled() || !slices.Contains(headers, HeaderKey(c.header)) {
 			continue
 		}
 		sum, slack, decimals := r.monthSum()
-		if sum != nil && total.Abs(total.Sub(total, sum)).Cmp(slack.Add(slack, roundingError(places))) > 0 {
+		if total == nil || sum == nil || r.cell(i).fault == noResult {
+			r.table.noteUnchecked(i)
+		} else if total.Abs(total.Sub(total, sum)).Cmp(slack.Add(slack, roundingError(places))) > 0 {
 			r.table.problem(r.Number, c.label(), "合计为%s，但各月之和为%s，请更正其中之一",
 				"the total is %s, but the months add up to %s: correct one of them", r.cell(i).text, sum.FloatString(decimals))
 		}
@@ -49,10 +51,11 @@ func plainNumber(text string) (n *big.Rat, decimals int) {
 	if _, unit := parse.CutUnit(text); err != nil || unit != "" {
 		return nil, 0
 	}
-	const mostDecimals = 6 // further ones are the noise of floating point
 	decimals, _ = n.FloatPrec()
 	return n, min(decimals, mostDecimals)
 }
+
+const mostDecimals = 6 // further ones are the noise of floating point
 
 func roundingError(decimals int) *big.Rat {
 	half, _ := new(big.Rat).SetString("0." + strings.Repeat("0", decimals) + "5")

@@ -40,10 +40,10 @@ func settle(mentions []mention, wanted, stated string) (unit string, title, agai
 	return stated, title, nil
 }
 
-// applyMentions settles the units of the columns of tonnes and yuan.
+// applyMentions settles the units of the columns of tonnes, yuan and readings.
 func (t *Table) applyMentions() {
 	for _, c := range t.bound {
-		wanted := c.Kind.unit()
+		wanted := c.wanted()
 		if wanted == "" {
 			continue
 		}
@@ -52,7 +52,7 @@ func (t *Table) applyMentions() {
 			continue
 		}
 		switch unit, title, against := settle(t.mentions, wanted, ""); {
-		case c.unit != "":
+		case c.unit != "" && !c.fromTitle:
 		case against != nil:
 			t.fail(against.row, c.label(), against.conflict(c.example(wanted)))
 		case title != nil:
@@ -65,14 +65,14 @@ func (t *Table) applyMentions() {
 
 // unusedStatement returns a statement that could be meant for a column if no column at all is in a stated unit.
 func (t *Table) unusedStatement(c *boundColumn) (unused *mention) {
-	wanted, _ := parse.UnitOf(c.Kind.unit())
+	wanted, _ := parse.UnitOf(c.wanted())
 	for i := range t.mentions {
 		m := &t.mentions[i]
 		if !m.labelled || !m.known {
 			continue
 		}
 		for _, other := range t.bound {
-			u, _ := parse.UnitOf(cmp.Or(other.unit, other.Kind.unit()))
+			u, _ := parse.UnitOf(cmp.Or(other.unit, other.wanted()))
 			if m.unit.Same(u) || other.unit == "" && (m.concerns(u) || other.Kind == Number || other.Kind == Measure) {
 				return nil
 			}
@@ -144,12 +144,7 @@ func (r Row) withUnit(c *boundColumn, one cell) (string, error) {
 
 // measure reads a cell in a unit, which may have alternatives. Those that the statements rule out are dropped.
 func (r Row) measure(c *boundColumn, one cell, unit string, decimals int, stated []string) (*big.Rat, error) {
-	stated = append(slices.Clip(stated), c.unit)
-	for _, other := range r.table.bound {
-		if other.Kind == Unit && c.Kind == Measure {
-			stated = append(stated, r.Cell(other.Name))
-		}
-	}
+	stated = append(slices.Clip(stated), c.unit, r.unitFor(c))
 	mentions := r.mentionsFor(c, one)
 	title := slices.IndexFunc(mentions, func(m mention) bool { return m.applies })
 	var fitting, settled []string
@@ -176,6 +171,16 @@ func (r Row) measure(c *boundColumn, one cell, unit string, decimals int, stated
 		return nil, failure
 	}
 	return parse.Quantity(one.text, strings.Join(fitting, " or "), decimals, strings.Join(settled, " or "))
+}
+
+// unitFor returns what the row's Unit column states for another column.
+func (r Row) unitFor(c *boundColumn) string {
+	for _, other := range r.table.bound {
+		if other.Kind == Unit && c.Kind == Measure {
+			return r.Cell(other.Name)
+		}
+	}
+	return ""
 }
 
 // mentionsFor returns the mentions that could be about a cell.
