@@ -33,7 +33,8 @@ func TestRulesOfTablesApply(t *testing.T) {
 			"单位：万千瓦时\n" + edited("_mwh", "_mwh (MWh)"), "单位：万度\n" + inTenThousands + "单位：度",
 			halfDays("exported_mwh,单位", "12,kWh", "24,kWh", "36,kWh", "48,kWh"),
 		},
-		"UNREADABLE|both": {headed("exported_mwh (kWh)\n,MWh")},
+		"its sums match|decimal point": {edited(",12", ";12.000", ",", ";")},
+		"UNREADABLE|both":              {headed("exported_mwh (kWh)\n,MWh")},
 		"1 problem|WRONG_TOTAL: line": {
 			plain + "合计,125", plain + "Total,0", plain + "合计,#REF!", edited(",24\n", ",24\n小计,37\n"),
 			edited("_mwh\n", "_mwh\n合计,12\n"), "单位：万度\n" + inTenThousands + "合计,12.3",

@@ -54,6 +54,7 @@ func (t *Table) readBody(s *sheet, from int) {
 	if hidden > 0 {
 		t.note("%d个隐藏或被筛选掉的行仍照常读取", "%d hidden or filtered rows are read like the others", hidden)
 	}
+	t.notePoints()
 	t.applyMentions()
 	t.checkTotals(t.runningSums)
 }
@@ -129,6 +130,7 @@ func (t *Table) checkStray(l *line) {
 func (t *Table) checkCells(l *line) (ok bool) {
 	ok = true
 	for _, c := range t.bound {
+		t.points.see(c, l.cell(c.index).text)
 		if err := t.checkCell(l, c); err != nil {
 			t.fail(l.number, c.label(), err)
 			l.at(c.index).flags |= rejected

@@ -79,6 +79,7 @@ func (s *shortLines) Read(p []byte) (int, error) {
 
 func split(text io.Reader, separator rune, s *sheet) error {
 	var l line
+	s.commaSeparated = separator == ','
 	return scan(text, separator, func(number int, cells []string) error {
 		l.number, l.cells = number, l.cells[:0]
 		for _, text := range cells {

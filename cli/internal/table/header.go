@@ -34,7 +34,7 @@ func (c *boundColumn) label() string {
 func (t *Table) readHeader(s *sheet, m *matcher) (next int) {
 	lines := s.top()
 	at, _ := m.findHeader(lines)
-	t.header = lines[at]
+	t.header, t.points.decimal = lines[at], s.commaSeparated
 	for i, c := range m.headers(lines, at) {
 		if c.filled() {
 			t.bind(i, c, m)

@@ -15,6 +15,7 @@ type sheet struct {
 	// preview limits the sheet to the rows in which a header is looked for.
 	preview                   bool
 	hiddenRows, hiddenColumns []int // rows are sorted
+	commaSeparated            bool
 	// captions are texts outside the grid, such as text boxes.
 	captions     []string
 	cells, bytes int

@@ -106,6 +106,7 @@ func (s *Stream) Scan(visit func(number int, cells []string) error) error {
 		return err
 	}
 	s.endSpans()
+	s.notePoints()
 	s.checkTotals(func(c *boundColumn) []span {
 		t := s.tallies[c.index]
 		if t == nil || math.IsNaN(t.sum) {
@@ -148,6 +149,7 @@ func (s *Stream) Skip(number int, cells []string) bool {
 func (s *Stream) Add(number int, cells []string) {
 	s.rows++
 	for _, c := range s.bound {
+		s.points.see(c, cells[c.index])
 		if t := s.tallies[c.index]; t != nil {
 			n, _ := c.reading(cells[c.index])
 			t.sum, t.decimals = t.sum+n, max(t.decimals, decimalsOf(cells[c.index]))

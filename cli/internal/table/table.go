@@ -144,6 +144,7 @@ type Table struct {
 	// titleYears are the years that the titles name, until NoteOtherYear has reported them.
 	titleYears []string
 	totals     []total
+	points     points
 	// streamed is set for the table of a Stream.
 	streamed bool
 }
