@@ -87,6 +87,8 @@ func firmList(cmd *cobra.Command, column table.Column, read func(r table.Row, co
 	}
 }
 
+func readParty(r table.Row, column string) string { return table.Value(r, column, parse.Party) }
+
 func (c commands) enrol() *cobra.Command {
 	var o tx.SetEnrolment
 	cmd := &cobra.Command{
@@ -105,7 +107,7 @@ From protocol version 3 on it also restores an ended enrolment, at any stage; gi
 	reasonFlag(cmd, &o.Reason)
 	city := cmd.Flags().String("city", "", "id of the city department that reviews first (default: the province does)")
 	cmd.Flags().BoolVar(&o.Ended, "end", false, "end the enrolment; amounts can then be entered manually again")
-	firms := firmList(cmd, table.Column{Name: "city", Aliases: []string{"市级主管部门"}}, table.Row.Text)
+	firms := firmList(cmd, table.Column{Name: "city", Aliases: []string{"市级主管部门"}}, readParty)
 	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
 		rows, err := firms(args, *city)
 		var all []any
@@ -159,7 +161,7 @@ commission calls for a new verification, also after a result was confirmed.`,
 	yearFlag(cmd, &o.Year)
 	documentFlag(cmd, &o.Document)
 	body := cmd.Flags().String("body", "", "id of the verification body")
-	firms := firmList(cmd, table.Column{Name: "body", Aliases: []string{"核查机构"}}, table.Row.Text)
+	firms := firmList(cmd, table.Column{Name: "body", Aliases: []string{"核查机构"}}, readParty)
 	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
 		rows, err := firms(args, *body)
 		var all []any
