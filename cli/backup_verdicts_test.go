@@ -115,7 +115,7 @@ func TestRequestLostBeforeItWasCopied(t *testing.T) {
 	r.must(os.RemoveAll(r.service.Store+"/inbox/bodies/"+lost), os.RemoveAll(r.service.Store+"/inbox/bodies/"+booked))
 	r.backUp()
 	r.wantDrill(exit.Failed, `"inbox_verdict":"failed"`, lost)
-	w.fails(exit.Failed, "has lost the transactions of this request, which is open", "bank", "inbox show", lost)
+	w.fails(exit.Failed, "has lost the transactions of the request "+lost+", which is open", "bank", "inbox show", lost)
 	w.fails(exit.Failed, "which is withdrawn", "bank", "inbox withdraw", lost)
 	r.must(r.copier(backup.Inbox).Round(t.Context()))
 	r.wantDrill(exit.Done, `"inbox_verdict":"passed"`)

@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -8,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,6 +20,7 @@ import (
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/fileref"
+	"carbonledger/internal/testdata/s3mock"
 )
 
 func inDays(days time.Duration) time.Time { return time.Now().Add(days * 24 * time.Hour) }
@@ -101,7 +105,10 @@ func TestExpirySparesWhatIsStillWanted(t *testing.T) {
 	}
 	setLedgerClock(r.Solo, 180)
 	r.sweep(first, clockAhead(180))
-	r.inbox().equal(len(filesIn(t, r.service.Store)), 2) // the marker, and "filed"
+	r.inbox().equal(len(filesIn(t, r.service.Store+"/uploads")), 1)
+	setLedgerClock(r.Solo, 271)
+	r.sweep(first, clockAhead(271))
+	r.inbox().equal(len(filesIn(t, r.service.Store)), 2) // the marker and "filed", and no notes
 }
 
 // draft names a file in a notice that is not booked.
@@ -160,9 +167,7 @@ func TestYearlyQuota(t *testing.T) {
 	quotas := func(c *server.Config) { c.Quota, c.PartyQuotas = file, map[string]int64{"registry": 4 * file} }
 	used := func(ratio string) {
 		t.Helper()
-		scrape := httptest.NewRecorder()
-		r.service.Metrics.ServeHTTP(scrape, httptest.NewRequest(http.MethodGet, "/metrics", nil))
-		contains(t, scrape.Body.String(), `quota_used_ratio{party="registry"} `+ratio+"\n")
+		contains(t, r.metrics(), `quota_used_ratio{party="registry"} `+ratio+"\n")
 	}
 	r.sweep(data, quotas)
 	used("0.5")
@@ -179,4 +184,87 @@ func TestYearlyQuota(t *testing.T) {
 	used("0")
 	r.sweep(t.TempDir(), quotas) // a new catalog dates a named file by its record
 	used("0.25")
+}
+
+// hooked is a directory that calls a function before it deletes.
+type hooked struct {
+	store.Directory
+	beforeDelete func()
+}
+
+func (d hooked) Delete(ctx context.Context, key string) error {
+	d.beforeDelete()
+	return d.Directory.Delete(ctx, key)
+}
+
+func TestUseDuringARemoval(t *testing.T) {
+	for name, use := range map[string]func(other *registry){
+		"booked":    func(r *registry) { r.notice("second") },
+		"prepared":  func(r *registry) { r.draft("second", "--prepare") },
+		"requested": func(r *registry) { r.draft("second", "--send-to=ministry") },
+		"resent":    func(r *registry) { r.must(r.upload("registry", "registry", "second")) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			other := newRegistry(t)
+			r := &registry{fixture: &fixture{Solo: other.Solo}}
+			var began atomic.Int64
+			r.start(func(c *server.Config) {
+				c.Stores[0] = hooked{store.Directory(other.service.Store), sync.OnceFunc(func() {
+					time.Sleep(time.Since(time.UnixMilli(began.Load()))) // a store that is slower than the search for references
+					use(other)
+				})}
+			})
+			r.must(r.upload("registry", "registry", "first"), r.upload("registry", "registry", "second"))
+			began.Store(time.Now().UnixMilli() - 10)
+			r.inbox().fails(exit.Failed, "cannot be removed", "registry", "documents remove", hash("first"), hash("second"))
+			r.inbox().equal(r.stored("second"), true)
+		})
+	}
+}
+
+func TestRemovalAtAnotherInstanceIsNoLoss(t *testing.T) {
+	r := newRegistry(t)
+	other := &registry{fixture: &fixture{Solo: r.Solo}}
+	other.start(func(c *server.Config) { c.Stores[0] = store.Directory(r.service.Store) })
+	other.inbox().do("registry", "documents remove", hash("unnamed"))
+	r.notice("unnamed")
+	r.must(r.copier(backup.Uploads).Round(t.Context()))
+	r.want("NOT_UPLOADED", r.read("bank", fileref.Notices, "unnamed"))
+
+	r.must(r.upload("registry", "registry", "unnamed"), os.Remove(r.service.Store+"/uploads/registry/"+hash("unnamed")))
+	r.want("LOST", r.read("bank", fileref.Notices, "unnamed"))
+}
+
+func TestArchivedOnlyCopyIsNotAllWell(t *testing.T) {
+	r, mirror := &registry{fixture: newFixture(t)}, s3mock.Start(t)
+	r.start(func(c *server.Config) { c.Stores = append(c.Stores, mirror.Open()) })
+	r.must(r.upload("registry", "registry", "filed"))
+	r.notice("filed")
+	r.draft("requested", "--send-to=ministry")
+	r.inbox().equal(r.check().Code, 0)
+	mirror.Archive("")
+	r.must(os.RemoveAll(r.service.Store + "/inbox"))
+	contains(t, r.check().Err, "archive class")
+
+	r.must(os.Remove(r.service.Store + "/uploads/registry/" + hash("filed")))
+	r.want("OBJECT_REFUSED", r.read("bank", fileref.Notices, "filed"))
+	contains(t, r.metrics(), "documents_unchecked_files 1\n")
+	r.inbox().equal(strings.Contains(r.metrics(), "documents_lost_files 0"), false)
+}
+
+func (r *registry) metrics() string {
+	scrape := httptest.NewRecorder()
+	r.service.Metrics.ServeHTTP(scrape, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	return scrape.Body.String()
+}
+
+func TestLostUploadIsNotTakenForRemoved(t *testing.T) {
+	r := newRegistry(t)
+	r.backUp()
+	r.inbox().do("registry", "documents remove --all")
+	r.must(r.upload("registry", "registry", "unnamed"), os.Remove(r.service.Store+"/uploads/registry/"+hash("unnamed")))
+	stores := []store.Backend{store.Directory(r.service.Store)}
+	r.replace(func(c *server.Config) { c.Stores = stores })
+	r.check()
+	r.inbox().equal(r.stored("unnamed"), true)
 }

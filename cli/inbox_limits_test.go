@@ -1,15 +1,23 @@
 package cli_test
 
 import (
+	"context"
+	"fmt"
+	"io"
 	"io/fs"
+	"net/http"
 	"os"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/inbox/service"
+	"carbonledger/cli/internal/documents/server"
+	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/longtest"
 )
 
@@ -83,4 +91,35 @@ func TestExpiryAndDeletion(t *testing.T) {
 func (w world) maintain(days time.Duration) {
 	setLedgerClock(w.Solo, days)
 	w.do("auditor", "documents check")
+}
+
+type countedReads struct {
+	store.Backend
+	events atomic.Int64
+}
+
+func (c *countedReads) Open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	if strings.HasPrefix(key, "inbox/") {
+		c.events.Add(1)
+	}
+	return c.Backend.Open(ctx, key, offset)
+}
+
+func TestListsDoNotReadReturnedRequests(t *testing.T) {
+	t.Parallel()
+	r, counted := &registry{fixture: newFixture(t)}, &countedReads{Backend: store.Directory(t.TempDir())}
+	r.start(func(c *server.Config) { c.Stores[0] = counted })
+	r.check()
+	w := r.inbox()
+	id := r.draft("text", "--send-to=ministry").Request
+	w.do("ministry", "inbox return --reason No", id)
+	listed := func(party string) int {
+		var listing inbox.Listing
+		r.must(r.client(party).JSON(t.Context(), documents.Request{Method: http.MethodGet, Path: inbox.RequestsPath}, &listing))
+		return len(listing.IDs)
+	}
+	counted.events.Store(0)
+	w.equal(fmt.Sprint(listed("registry"), listed("ministry"), counted.events.Load()), "1 0 0")
+	w.do("registry", "inbox withdraw", id)
+	w.equal(listed("registry"), 0)
 }

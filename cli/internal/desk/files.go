@@ -267,7 +267,8 @@ func (v *visit) explainService(err error) (title, remedy string) {
 		title, remedy = v.T("文件过大", "The file is too large"), v.T("请压缩或拆分后重新选择。", "Compress or split it, and choose it again.")
 	case e.Reason == "QUOTA_EXCEEDED":
 		title, remedy = v.T("本单位的文件存储额度不足", "Your institution's storage quota is used up"),
-			v.T("请联系文件服务的运营方提高额度。", "Ask the operator of the document service to raise it.")
+			v.T("请用 carbonledger documents remove 删除未被引用的文件，或联系文件服务的运营方提高额度。",
+				`Remove unused uploads with "carbonledger documents remove", or ask the operator of the document service to raise it.`)
 		if _, upload := errors.AsType[*attachment.Error](err); !upload {
 			title, remedy = v.T("已达到文件服务的限额", "A limit of the document service is reached"),
 				v.T("请先办结或撤回部分待签业务，或稍后重试。", "Complete or withdraw some requests, or try again later.")

@@ -38,7 +38,7 @@ type Request struct {
 	// Body may be nil.
 	Body      *io.SectionReader
 	Anonymous bool
-	// Download allows for the time in which the service verifies a file before it answers.
+	// Download allows for the time in which the service verifies a file, or deletes many, before it answers.
 	Download bool
 	// AwaitLedger keeps trying while the service reads the ledger or cannot reach it.
 	AwaitLedger bool

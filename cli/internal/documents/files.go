@@ -76,13 +76,13 @@ func (c *Client) Usage(ctx context.Context, party string) (all Usage, err error)
 	}
 }
 
-// Remove removes uploads that nothing names. It returns those that it has removed, also after an error.
+// Remove removes uploads that nothing names. It returns those that were there.
 func (c *Client) Remove(ctx context.Context, party string, sums []string) (removed []string, err error) {
 	for some := range slices.Chunk(sums, MaxRemovals) {
 		var answer Removal
 		path := "/v1/uploads/" + url.PathEscape(party) + "/" + strings.Join(some, ",")
-		if err := c.JSON(ctx, Request{Method: http.MethodDelete, Path: path}, &answer); err != nil {
-			return removed, err
+		if err := c.JSON(ctx, Request{Method: http.MethodDelete, Path: path, Download: true}, &answer); err != nil {
+			return nil, err
 		}
 		removed = append(removed, answer.Removed...)
 	}

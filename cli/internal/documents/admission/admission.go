@@ -111,12 +111,12 @@ func (c *Controller) Run(ctx context.Context, who Caller, kind Kind, f func(cont
 	}
 	defer places.Give(holder, 1)
 
-	m := &meter{controller: c, caller: who, payer: who}
+	m := &meter{controller: c, caller: who, account: who}
 	if who.Class != Party {
-		m.payer.Name = ""
+		m.account.Name = ""
 	}
-	defer m.release()
 	ctx = context.WithValue(ctx, meterKey{}, m)
+	defer Release(ctx)
 	Spend(ctx, priceRequest)
 	return f(ctx)
 }

@@ -23,14 +23,17 @@ type meterKey struct{}
 // meter records what one request holds. Background work has none, and is not limited.
 type meter struct {
 	controller *Controller
-	// payer is the caller, or the allowance that it shares.
-	caller, payer Caller
-	memory, spool int
+	// account is the caller, or the allowance that it shares.
+	caller, account Caller
+	memory, spool   int
 }
 
-func (m *meter) release() {
-	m.controller.memory.Give(m.payer, m.memory)
-	m.controller.spool.Give(m.payer, m.spool)
+// Release returns what a request holds, before a long transfer or at its end.
+func Release(ctx context.Context) {
+	m := ctx.Value(meterKey{}).(*meter)
+	m.controller.memory.Give(m.account, m.memory)
+	m.controller.spool.Give(m.account, m.spool)
+	m.memory, m.spool = 0, 0
 }
 
 // Spend charges CPU time, and waits until the caller's allowance covers it. A cancelled request waits too, so that a
@@ -40,10 +43,10 @@ func Spend(ctx context.Context, cost time.Duration) {
 	if !metered {
 		return
 	}
-	if m.caller != m.payer {
+	if m.caller != m.account {
 		m.controller.spend(m.caller, addressesPerAllowance*cost)
 	}
-	m.controller.spend(m.payer, cost)
+	m.controller.spend(m.account, cost)
 }
 
 func (c *Controller) spend(who Caller, cost time.Duration) {
@@ -58,7 +61,13 @@ func SpendSince(ctx context.Context, began time.Time) {
 	Spend(ctx, min(time.Since(began), time.Second))
 }
 
-// Unmetered is for work under a shared lock, which SpendSince charges afterwards.
+// Postpone runs work that takes a shared lock at full speed, and charges for it afterwards.
+func Postpone(ctx context.Context, work func(context.Context)) {
+	defer SpendSince(ctx, time.Now())
+	work(Unmetered(ctx))
+}
+
+// Unmetered returns a context that charges nothing.
 func Unmetered(ctx context.Context) context.Context { return context.WithValue(ctx, meterKey{}, nil) }
 
 // Hold raises the request's memory to a number of bytes, until it ends. A request that needs more than its caller's
@@ -72,7 +81,9 @@ func Hold(ctx context.Context, bytes int64) error {
 	if more < 64<<10 { // a place includes this much
 		return nil
 	}
-	if !m.controller.memory.Take(ctx, m.payer, more, queueTime) {
+	// A raise does not queue behind a request that is waiting for this one to end.
+	raised := m.memory > 0 && m.controller.memory.TryWithin(m.account, more, MemoryShare)
+	if !raised && !m.controller.memory.Take(ctx, m.account, more, queueTime) {
 		return busy("memory")
 	}
 	m.memory += more
@@ -82,7 +93,7 @@ func Hold(ctx context.Context, bytes int64) error {
 // HoldSpool admits an upload if it is the caller's only one, or if all of them have at most limit bytes.
 func HoldSpool(ctx context.Context, bytes, limit int64) error {
 	m := ctx.Value(meterKey{}).(*meter)
-	if !m.controller.spool.TryWithin(m.payer, int(bytes), int(max(bytes, limit))) {
+	if !m.controller.spool.TryWithin(m.account, int(bytes), int(max(bytes, limit))) {
 		return busy("disk for uploads in progress")
 	}
 	m.spool += int(bytes)

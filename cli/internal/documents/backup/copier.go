@@ -54,7 +54,7 @@ type Copier struct {
 	wanted map[string]retry
 	// unsaved is set while the stored inventory is behind, and rewrite if its recent file cannot express the change.
 	unsaved, rewrite bool
-	// unhashed is the rest of the current pass, which has taken hashing so far, and skipped archived objects.
+	// unhashed is the rest of the current pass. archived counts what it has skipped, and hashing is its time so far.
 	unhashed          []string
 	archived          int
 	hashing           time.Duration

@@ -16,7 +16,7 @@ const Uploads, Inbox = "uploads", "inbox"
 // ExportPath is followed by an area, for its listing, or by the key of an object.
 const ExportPath = "/v1/export/"
 
-// Removed is the reason why the export lacks an upload that its party has removed.
+// Removed is the reason why the export lacks an upload that was deleted on purpose.
 const Removed = "REMOVED"
 
 // Entry describes an object that a store holds, or may have held.

@@ -15,8 +15,8 @@ import (
 // Charge is what a file takes of a quota. The minimum bounds the number of a party's files.
 func Charge(size int64) int64 { return max(size, 64<<10) }
 
-// Refunds is how many quotas a party can free in a year. Removed files stay in the backup, which this protects.
-const Refunds = 4
+// refundedQuotas is how many quotas a party can free in a year. Removed files stay in the backup, which this protects.
+const refundedQuotas = 4
 
 // removals sums the files that a party has removed. Those beyond the refunds remain charged.
 type removals struct{ Refunded, Charged int64 }
@@ -47,17 +47,17 @@ func (c *Catalog) Reserve(party string, year tx.Year, bytes int64) int64 {
 	return c.usage[party][year] + r.Charged
 }
 
-// Remove forgets an upload that its party has removed. It refunds at most a number of bytes for each year.
-func (c *Catalog) Remove(id string, most int64) error {
-	u, _, err := c.Upload(id)
-	if err := cmp.Or(err, c.SetUpload(id, nil)); err != nil {
+// Remove forgets a deleted upload, and refunds it within the limit.
+func (c *Catalog) Remove(id string, quota int64) error {
+	u, found, err := c.Upload(id)
+	if err := cmp.Or(err, c.SetUpload(id, nil)); err != nil || !found {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	party, _, _ := strings.Cut(id, "/")
 	r, _, err := get[removals](c.db, removalsKey(party, u.Year))
-	if r.Refunded < most {
+	if r.Refunded/refundedQuotas < quota {
 		r.Refunded += Charge(u.Size)
 	} else {
 		r.Charged += Charge(u.Size)

@@ -76,13 +76,19 @@ about to sign. If you remove its files, upload them again. Local files are not c
 				return err
 			}
 			removed, err := c.Remove(cmd.Context(), g.Party, sums)
+			if err != nil && len(sums) > 1 {
+				cmd.PrintErrln(`warning: some files may have been removed: "carbonledger documents quota" lists the rest`)
+			}
+			if err != nil {
+				return err
+			}
 			for i, arg := range args {
-				if err == nil && !slices.Contains(removed, sums[i]) {
+				if !slices.Contains(removed, sums[i]) {
 					cmd.PrintErrf("warning: %s has no upload %q: it was removed already, or the file has changed\n", g.Party, arg)
 				}
 			}
 			summary := output.Record{Names: []string{"removed"}, Values: []any{len(removed)}}
-			return errors.Join(summary.Print(cmd.OutOrStdout(), g.JSON), err)
+			return summary.Print(cmd.OutOrStdout(), g.JSON)
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "remove all your uploads that nothing names")

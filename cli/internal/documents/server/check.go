@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/fileref"
@@ -34,12 +35,12 @@ func (s *Server) repair(ctx context.Context, id string) (h store.Health, err err
 	// Nothing deletes a named file. Without the lock, a throttled caller's check does not delay that of another.
 	if named, _ := s.catalog.IsNamed(id); named {
 		if h, err = s.stores.Repair(ctx, keyOf(id)); h.Copies > 0 {
-			return h, s.record(id, h, err)
+			return h, s.record(ctx, id, h, err)
 		}
 	}
 	err = s.locks.run(ctx, id, func() (err error) {
 		h, err = s.stores.Repair(ctx, keyOf(id))
-		return s.record(id, h, err)
+		return s.record(ctx, id, h, err)
 	})
 	if h.Copies == 0 && s.restorer.refill(ctx, id, err) {
 		h, err = s.stores.Repair(ctx, keyOf(id))
@@ -49,8 +50,12 @@ func (s *Server) repair(ctx context.Context, id string) (h store.Health, err err
 }
 
 // record updates the catalog after an upload was read, and passes the read's error on.
-func (s *Server) record(id string, h store.Health, failure error) error {
+func (s *Server) record(ctx context.Context, id string, h store.Health, failure error) error {
+	if named, _ := s.catalog.IsNamed(id); named && h.Copies == 0 && store.Refused(failure) != "" {
+		s.metrics.unreadable.Store(id, nil)
+	}
 	if h.Copies > 0 {
+		s.metrics.unreadable.Delete(id)
 		return errors.Join(failure, s.catalog.SetUpload(id, &catalog.Upload{Size: h.Size}))
 	}
 	if !errors.Is(failure, fs.ErrNotExist) && !errors.Is(failure, store.ErrDamaged) {
@@ -58,7 +63,9 @@ func (s *Server) record(id string, h store.Health, failure error) error {
 	}
 	upload, known, err := s.catalog.Upload(id)
 	named, namedErr := s.catalog.IsNamed(id)
-	if known && named && !upload.Lost {
+	if known && errors.Is(failure, fs.ErrNotExist) && s.wasRemoved(ctx, id) { // at another instance
+		err = s.catalog.SetUpload(id, nil)
+	} else if known && named && !upload.Lost {
 		s.log.Error("no store has a good copy of a file", "key", keyOf(id))
 		err = s.catalog.SetUpload(id, &catalog.Upload{Size: upload.Size, Lost: true})
 	}
@@ -183,7 +190,8 @@ func (s *Server) check(ctx context.Context, in scope, r *report) {
 	if r.fail(err, workers.Wait()); in != (scope{}) {
 		return
 	}
-	if r.fail(s.sweep(ctx)); len(r.summary.Errors) == 0 {
+	admission.Postpone(ctx, func(ctx context.Context) { r.fail(s.sweep(ctx)) })
+	if len(r.summary.Errors) == 0 {
 		r.fail(s.catalog.SetLastCheck(catalog.Check{Ended: time.Now(), NotUploaded: r.summary.Results[documents.NotUploaded]}))
 	}
 	s.log.Info("checked all files", "results", r.summary.Results, "errors", r.summary.Errors)
@@ -242,7 +250,7 @@ func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) error {
 	beating, stop := context.WithCancel(ctx)
 	beat.Go(func() { every(beating, time.Second/2, func() { out.progress(nil) }) })
 	if in == (scope{}) {
-		s.restorer.run(ctx)
+		admission.Postpone(ctx, s.restorer.run)
 	}
 	out.fail(s.stores.Probe(ctx, in == scope{})...)
 	s.check(ctx, in, out)

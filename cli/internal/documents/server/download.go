@@ -74,6 +74,7 @@ func (s *Server) downloadRequested(w http.ResponseWriter, r *http.Request) error
 		return err
 	}
 	ref, err := s.inbox.File(r.Context(), r.PathValue("id"), caller.Party, r.PathValue("sha256"))
+	admission.Release(r.Context())
 	if err == nil && !ref.Folder.Public() && caller.Party != ref.Sender {
 		_, err = s.authorize(r, accessTo(ref.Folder))
 	}
@@ -109,7 +110,7 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 			content, err = s.stores.Read(r.Context(), keyOf(id), false)
 		}
 		if err != nil {
-			failure = store.Worse(failure, s.record(id, store.Health{}, err))
+			failure = store.Worse(failure, s.record(r.Context(), id, store.Health{}, err))
 			continue
 		}
 		defer content.Close()

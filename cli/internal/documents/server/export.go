@@ -38,7 +38,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	content, err := s.stores.Read(r.Context(), key, false)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && s.wasRemoved(r.Context(), id):
-		return documents.Errorf(http.StatusNotFound, backup.Removed, "its party has removed %s", key)
+		return documents.Errorf(http.StatusNotFound, backup.Removed, "%s was removed by its party, or has expired", key)
 	case errors.Is(err, fs.ErrNotExist):
 		return documents.Errorf(http.StatusNotFound, "NOT_FOUND", "the stores lack %s", key)
 	case errors.Is(err, store.ErrDamaged):
@@ -65,7 +65,7 @@ func (s *Server) exportListing(ctx context.Context, w http.ResponseWriter, area,
 			return err
 		}
 	} else if cursor == "" {
-		end.LedgerTime = s.clocksAtOnce(ctx).Ledger
+		end.LedgerTime = s.clocksOrLocal(ctx).Ledger
 	}
 	writes, next, known := s.stores.Journal.Since(cursor)
 	w.Header().Set("Content-Type", "application/x-ndjson")

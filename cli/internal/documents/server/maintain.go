@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"errors"
 	"path"
 	"slices"
 	"strings"
@@ -90,7 +91,8 @@ func (s *Server) sweep(ctx context.Context) error {
 		}
 	}
 	s.metrics.unreplicated.Set(float64(unreplicated.Load()))
-	if failure := s.expire(ctx, absent); failure != nil && ctx.Err() == nil {
+	failure := errors.Join(s.expire(ctx, absent), s.inbox.Maintain(ctx))
+	if failure != nil && ctx.Err() == nil {
 		s.log.Warn("expiry is postponed", "error", failure)
 	}
 	return err
@@ -101,8 +103,9 @@ func (s *Server) sweepInbox(ctx context.Context) error {
 	err := cmp.Or(faults...)
 	for key, e := range entries {
 		if len(faults) == 0 && e.Copies < len(s.stores.Replicas) {
-			_, failure := s.stores.Repair(ctx, key)
-			err = cmp.Or(err, onlyFault(failure))
+			if _, failure := s.stores.Repair(ctx, key); !backup.Lost(failure) {
+				err = cmp.Or(err, failure)
+			}
 		}
 	}
 	return err

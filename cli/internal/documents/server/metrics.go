@@ -3,6 +3,7 @@ package server
 import (
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"carbonledger/cli/internal/documents/store"
@@ -18,6 +19,8 @@ type metrics struct {
 	registry     *prometheus.Registry
 	requests     *prometheus.CounterVec
 	unreplicated prometheus.Gauge
+	// unreadable has the IDs of named files whose only copies a bucket refuses to read.
+	unreadable sync.Map
 	// year is that of the last reading of ledger time; 0 before the first.
 	year atomic.Int32
 }
@@ -59,7 +62,7 @@ var (
 		"Uploaded files that a record names, and of which no store has a good copy. "+
 			"Absent instead of 0 while files are unchecked or no store is available.", nil, nil)
 	uncheckedFiles = prometheus.NewDesc("carbonledger_documents_unchecked_files",
-		"Files that no store has, and that were named before the record of uploads began. They may be lost.", nil, nil)
+		"Files that may be lost: they are absent and older than the record of uploads, or a bucket refuses to read their only copy.", nil, nil)
 	writtenOffFiles = prometheus.NewDesc("carbonledger_documents_written_off_files",
 		"Unchecked files that the operator has written off.", nil, nil)
 	notUploaded = prometheus.NewDesc("carbonledger_documents_not_uploaded_files",
@@ -88,6 +91,9 @@ func (g gauges) Collect(to chan<- prometheus.Metric) {
 	set(storedFiles, totals.Files)
 	set(storedBytes, totals.Bytes)
 	writtenOff := totals.Unknown * oneIf(g.writtenOff())
+	for range g.metrics.unreadable.Range {
+		totals.Unknown++
+	}
 	if begun {
 		set(uncheckedFiles, totals.Unknown-writtenOff)
 		set(writtenOffFiles, writtenOff)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/catalog"
 	"carbonledger/cli/internal/documents/inbox/service"
@@ -96,7 +97,7 @@ func (r *restorer) restoreInbox(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	expired := a.Expired(ctx, r.clocksAtOnce(ctx), new(service.Retention))
+	expired := a.Expired(ctx, r.clocksOrLocal(ctx), new(service.Retention))
 	var wanted []backup.Entry
 	for _, e := range lacking {
 		if a.Held[e.Key] && !expired[e.Key] {
@@ -121,7 +122,7 @@ func (r *restorer) restoreUploads(ctx context.Context) error {
 		return err
 	}
 	var wanted []backup.Entry
-	now := r.clocksAtOnce(ctx)
+	now := r.clocksOrLocal(ctx)
 	for _, e := range lacking {
 		named, err := r.catalog.IsNamed(idOf(e))
 		_, known, _ := r.catalog.Upload(idOf(e))
@@ -150,7 +151,7 @@ func (r *restorer) fetch(ctx context.Context, id string) error {
 	return r.locks.run(ctx, id, func() error {
 		size, err := backup.Fetch(ctx, r.config.Backup.Root, keyOf(id), r.stores)
 		if err != nil {
-			return r.record(id, store.Health{}, err)
+			return r.record(ctx, id, store.Health{}, err)
 		}
 		return r.catalog.SetUpload(id, &catalog.Upload{Size: size})
 	})
@@ -164,7 +165,8 @@ func (r *restorer) refill(ctx context.Context, id string, failure error) bool {
 	if named, _ := r.catalog.IsNamed(id); !named {
 		return false
 	}
-	err := r.fetch(ctx, id)
+	var err error
+	admission.Postpone(ctx, func(ctx context.Context) { err = r.fetch(ctx, id) })
 	if err != nil && !backup.Lost(err) && store.Refused(err) == "" && ctx.Err() == nil {
 		r.down.Store(true)
 		r.done.Store(false)

@@ -3,19 +3,17 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"maps"
 	"math"
-	"path"
+	"net/http"
 	"slices"
-	"strconv"
 	"time"
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/backup"
 	"carbonledger/cli/internal/documents/inbox/service"
+	"carbonledger/cli/internal/documents/store"
 	"carbonledger/tx"
 )
 
@@ -34,43 +32,20 @@ func (s *Server) clocks(ctx context.Context) (documents.Clocks, error) {
 	return now, nil
 }
 
-// clocksAtOnce is for work that must continue without a validator.
-func (s *Server) clocksAtOnce(ctx context.Context) documents.Clocks {
+// syncedClocks also brings the catalog up to date.
+func (s *Server) syncedClocks(ctx context.Context) (documents.Clocks, error) {
+	if err := s.sync(ctx); err != nil {
+		return documents.Clocks{}, err
+	}
+	return s.clocks(ctx)
+}
+
+// clocksOrLocal is for work that must continue without a validator.
+func (s *Server) clocksOrLocal(ctx context.Context) documents.Clocks {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	now, _ := s.clocks(ctx)
 	return now
-}
-
-// notesDir has PARTY/SHA256/TIME/HASH for an unnamed upload that its party has sent again or removed. A note tells
-// every instance not to expire the file if it is present, and not to restore it if it is absent.
-const notesDir = "notes"
-
-// touch replaces the notes of an upload.
-func (s *Server) touch(ctx context.Context, id string, now documents.Clocks) error {
-	dir, stamp := notesDir+"/"+id, now.Stamp()
-	if _, err := s.stores.PutBytes(ctx, fmt.Sprintf("%s/%d", dir, stamp), []byte(id)); err != nil {
-		return err
-	}
-	notes, _ := s.stores.List(ctx, dir)
-	for _, o := range notes {
-		if timeOfNote(o.Key) < stamp {
-			_ = s.stores.Delete(ctx, o.Key) // otherwise it expires
-		}
-	}
-	return nil
-}
-
-func timeOfNote(key string) tx.Instant {
-	stamp, _ := strconv.ParseInt(path.Base(path.Dir(key)), 10, 64)
-	return tx.Instant(stamp)
-}
-
-// wasRemoved reports whether an upload is absent because its party has removed it.
-func (s *Server) wasRemoved(ctx context.Context, id string) bool {
-	notes, _ := s.stores.List(ctx, notesDir+"/"+id)
-	named, err := s.catalog.IsNamed(id)
-	return len(notes) > 0 && !named && err == nil
 }
 
 // delete removes an object from all stores, and logs why.
@@ -85,8 +60,8 @@ func (s *Server) delete(ctx context.Context, key, reason string) error {
 // expire deletes the inbox items, notes and unnamed uploads whose time has passed on both clocks. It also forgets the
 // unnamed uploads that are absent, which another instance has deleted. What it cannot delete waits for the next sweep.
 func (s *Server) expire(ctx context.Context, absent map[string]bool) error {
-	now, err := s.clocks(ctx)
-	if err := cmp.Or(err, s.stores.Complete(), s.sync(ctx)); err != nil {
+	now, err := s.syncedClocks(ctx)
+	if err != nil {
 		return err
 	}
 	if err := s.catalog.DateUploads(now); err != nil {
@@ -105,7 +80,7 @@ func (s *Server) expire(ctx context.Context, absent map[string]bool) error {
 	}
 	failures := map[string]error{}
 	for _, key := range expired {
-		if item := service.ItemOf(key); failures[item] == nil { // otherwise its creation must stay, to date the rest
+		if item := service.ItemOf(key); failures[item] == nil { // after a failure, keep the event that dates the rest
 			failures[item] = s.delete(ctx, key, "expired")
 			err = cmp.Or(err, failures[item])
 		}
@@ -113,7 +88,7 @@ func (s *Server) expire(ctx context.Context, absent map[string]bool) error {
 	for _, party := range s.catalog.Parties() {
 		err = cmp.Or(err, s.expireUploads(ctx, now, party, absent))
 	}
-	return errors.Join(err, s.inbox.Maintain(ctx))
+	return err
 }
 
 func (s *Server) expireUploads(ctx context.Context, now documents.Clocks, party string, absent map[string]bool) error {
@@ -122,43 +97,27 @@ func (s *Server) expireUploads(ctx context.Context, now documents.Clocks, party 
 	if at, err := s.catalog.Position(); err != nil || !old(at.Cut) {
 		return err
 	}
-	isDue := func(id string) bool {
-		u, _, _ := s.catalog.Upload(id)
-		return u.Received != 0 && now.Elapsed(u.Received, s.config.ExpireAfter)
-	}
 	uploads, _, err := s.catalog.Unnamed(ctx, party, "", math.MaxInt)
 	var due []string
-	for sum := range uploads {
-		if id := party + "/" + sum; absent[id] || isDue(id) {
+	for sum, u := range uploads {
+		if absent[party+"/"+sum] || u.Received != 0 && now.Elapsed(u.Received, s.config.ExpireAfter) {
 			due = append(due, sum)
 		}
 	}
-	if err != nil || len(due) == 0 {
-		return err
-	}
-	by, err := s.namers(ctx, now, party, due)
-	for sum, namer := range by {
-		if namer != "" {
-			continue
+	batch := deletion{server: s, party: party, sums: due, began: now, reason: "expired"}
+	for _, sum := range due {
+		failure := batch.delete(ctx, sum, func(e store.Entry, resent tx.Instant) error {
+			// A date can only delay: an instance of release 0e068f1e rewrites a repeated upload, and writes no note.
+			if absent[party+"/"+sum] || !now.Elapsed(resent, s.config.ExpireAfter) || !old(e.Modified) {
+				return inUse(sum, "it was sent again")
+			}
+			return nil
+		})
+		if store.Refused(failure) != "" {
+			err = failure
+		} else if failure != nil && documents.StatusOf(failure) != http.StatusConflict {
+			return failure
 		}
-		id := party + "/" + sum
-		err = cmp.Or(err, s.locks.run(ctx, id, func() error {
-			e, err := s.stores.Stat(ctx, keyOf(id))
-			notes, faults := s.stores.Entries(ctx, notesDir+"/"+id, true)
-			if err := cmp.Or(err, cmp.Or(faults...)); err != nil {
-				return err
-			}
-			if e.Copies > 0 {
-				// A date can only delay: an instance of release 0e068f1e rewrites a repeated upload, and writes no note.
-				if !isDue(id) || len(notes) > 0 || !old(e.Modified) {
-					return nil
-				}
-				if err := s.delete(ctx, keyOf(id), "expired"); err != nil {
-					return err
-				}
-			}
-			return s.catalog.SetUpload(id, nil)
-		}))
 	}
 	return err
 }

@@ -110,7 +110,7 @@ func (s *Server) reserve(ctx context.Context, party, id string, length int64, ye
 	if used := s.catalog.Reserve(party, year, charge); used > s.quota(party) {
 		release()
 		return nil, documents.OverQuota("%s has used %s of its quota of %s for %d, and the file needs %s: "+
-			`free some with "carbonledger documents remove", or ask the operator of the document service for a --party-quota`,
+			`see "carbonledger documents quota" for uploads that you can remove, or ask the service's operator for a --party-quota`,
 			party, size(used-charge), size(s.quota(party)), year, size(charge))
 	}
 	return release, nil
@@ -120,8 +120,9 @@ func (s *Server) reserve(ctx context.Context, party, id string, length int64, ye
 func (s *Server) receive(ctx context.Context, id string, body io.Reader, length int64, now documents.Clocks) (copies int, err error) {
 	err = s.spool.Receive(keyOf(id), body, length, func(content *io.SectionReader) error {
 		return s.locks.run(ctx, id, func() (err error) {
-			if named, _ := s.catalog.IsNamed(id); !named && s.stores.Has(ctx, keyOf(id)) {
-				if err := s.touch(ctx, id, now); err != nil {
+			now.Local = s.inbox.Now() // the transfer may have taken long
+			if named, _ := s.catalog.IsNamed(id); !named && s.stores.Has(ctx, keyOf(id)) || s.wasRemoved(ctx, id) {
+				if err := s.writeNote(ctx, id, noteResent, now); err != nil {
 					return err
 				}
 			}

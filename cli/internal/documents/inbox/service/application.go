@@ -109,7 +109,7 @@ func (s *Service) apply(r *http.Request, key tx.PublicKey) (*inbox.Application, 
 		return nil, documents.Denied("the application and the token must be signed by the same key")
 	}
 	s.applying.Lock()
-	defer admission.SpendSince(r.Context(), time.Now())
+	defer admission.SpendSince(r.Context(), time.Now()) // after the unlock
 	defer s.applying.Unlock()
 	r = r.WithContext(admission.Unmetered(r.Context()))
 	ctx := r.Context()

@@ -57,8 +57,8 @@ func (s *Service) loadBodies(ctx context.Context, q *request) (bodies [][]byte, 
 	case !errors.Is(err, fs.ErrNotExist):
 		return bodies, err
 	case s.now() < after(q.Created, retention-day):
-		return nil, documents.Errorf(http.StatusNotFound, "NOT_FOUND", "the inbox has lost the transactions of this request, "+
-			"which is %s: ask the service's operator to restore them, or the sender to withdraw it and send a new one", q.State)
+		return nil, documents.Errorf(http.StatusNotFound, "NOT_FOUND", "the inbox has lost the transactions of the request %s, "+
+			"which is %s: ask the service's operator to restore them, or the sender to withdraw it and send a new one", q.ID, q.State)
 	}
 	return nil, notFound("transactions of this request any more")
 }

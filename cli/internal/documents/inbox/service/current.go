@@ -15,8 +15,8 @@ func (q *request) failed() bool {
 	return q.State != inbox.Open && q.State != inbox.Booked && !q.withdrawn
 }
 
-// unlist takes a request that has ended off the lists of all its parties. An addressee therefore never has to clear
-// more of a sender's requests than that may have open.
+// unlist takes a request that has ended off the lists of all its parties. The sender's next posting does this, so its
+// ended requests cannot pile up at an addressee.
 func (s *Service) unlist(ctx context.Context, q *request) {
 	for _, party := range q.to {
 		s.leave(ctx, q.ID, index(indexCurrent, party, q.sender))
