@@ -74,7 +74,7 @@ func jsonList(content []byte) []byte {
 
 func (s *Source) addJSON(text []byte) error {
 	var rows []singleRow
-	if err := jsonfile.Decode(text, &rows, jsonfile.RefuseUnknown); err != nil {
+	if err := jsonfile.Decode(text, &rows); err != nil {
 		return err
 	}
 	for i := range rows {

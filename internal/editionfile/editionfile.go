@@ -92,11 +92,25 @@ type Source struct {
 func Read(files fs.FS) (*Source, error) {
 	s := new(Source)
 	return s, errors.Join(
-		read(files, "forms.json", &s.forms), read(files, "steps.json", &s.steps), read(files, "factors.json", &s.factors),
-		read(files, "checks.json", &s.checks), read(files, "additions.json", &s.additions))
+		read(files, "forms.json", &s.forms, nil), read(files, "steps.json", &s.steps, nil),
+		read(files, "factors.json", &s.factors, &s.factors.Factors), read(files, "checks.json", &s.checks, nil),
+		read(files, "additions.json", &s.additions, &s.additions.Factors))
 }
 
-func read(files fs.FS, name string, into any) error {
+// The fields that only explain. They include all that any release has exported, so never remove one.
+const (
+	commonAnnotations = "about notation note comment source en zh "
+	formAnnotations   = "counts key_parameters monthly_evidence power_formulas one_per sector code evidence "
+	factorAnnotations = "fuel_states rounding sources special_cases unit_classes article basis sector unit "
+)
+
+var annotations = map[string]string{
+	"forms.json": formAnnotations, "factors.json": factorAnnotations, "additions.json": formAnnotations + factorAnnotations,
+	"checks.json": "severity meaning unit category parameters sector",
+}
+
+// read decodes a file, and checks the values of its factors, if it has any.
+func read(files fs.FS, name string, into any, factors *[]factor) error {
 	if info, err := fs.Stat(files, name); err != nil {
 		return err
 	} else if !info.Mode().IsRegular() || info.Size() > maxFileBytes {
@@ -109,8 +123,18 @@ func read(files fs.FS, name string, into any) error {
 	if raw, err = textfile.Decode(raw); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	if err := jsonfile.Decode(raw, into, jsonfile.SkipUnknown); err != nil {
+	if err := jsonfile.Decode(raw, into, strings.Fields(commonAnnotations+annotations[name])...); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
+	}
+	if factors == nil {
+		return nil
+	}
+	for i, f := range *factors {
+		isText := f.ID == "peak.classes" || f.ID == "cap.gas.unit" || strings.HasPrefix(f.ID, "peak.formula.")
+		if _, ok := parseNumber(fmt.Sprint(f.Value)); !ok && !isText {
+			err = fmt.Errorf("the value of %s is not a decimal number or a fraction: write it like 0.85 or \"44/12\"", f.ID)
+			return fmt.Errorf("%s: %w", name, jsonfile.Locate(raw, into, fmt.Sprintf("factors[%d].value", i+1), err))
+		}
 	}
 	return nil
 }
@@ -131,8 +155,6 @@ func (s *Source) Content(year tx.Year) (*tx.EditionContent, error) {
 		text := fmt.Sprint(f.Value)
 		if _, ok := parseNumber(text); ok {
 			c.Factors = append(c.Factors, tx.FiledValue{Field: f.ID, Value: text})
-		} else if !slices.Contains([]string{"peak.classes", "cap.gas.unit"}, f.ID) && !strings.HasPrefix(f.ID, "peak.formula.") {
-			return nil, fmt.Errorf("factors.json: the value of %s is not a decimal number or a fraction", f.ID)
 		}
 	}
 	for _, name := range sortedKeys(s.checks.Parameters) {

@@ -13,3 +13,17 @@ func TestErrorsNameLineAndField(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestMistakesAreLocated(t *testing.T) {
+	for _, c := range [][3]string{
+		{"steps.json", `"records": {"a": {"steps": [{"wehn": "x"}]}}`, "records.a.steps[1].wehn: unknown field"},
+		{"checks.json", `"rules": [{"source": "x", "hold": "x"}]`, "rules[1].hold: unknown field"},
+		{"factors.json", `"factors": [{"id": "a", "value": [1]}]`, "factors[1].value: "},
+		{"additions.json", `"factors": [{"id": "a", "value": "1,5"}]`, "factors[1].value: "},
+	} {
+		_, err := Read(fstest.MapFS{c[0]: {Data: []byte("{\"about\": 1,\n" + c[1] + "}")}})
+		if !strings.Contains(fmt.Sprint(err), c[0]+": line 2, "+c[2]) {
+			t.Errorf("%s: %v", c[1], err)
+		}
+	}
+}

@@ -9,27 +9,23 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"carbonledger/internal/bilingual"
 )
 
-// Unknown says what to do with a field that the destination lacks.
-type Unknown bool
-
-// The values of Unknown.
-const RefuseUnknown, SkipUnknown Unknown = true, false
-
-// Decode reads one value from UTF-8 text. It refuses a repeated field, and stores a json.Number in an interface.
-func Decode(text []byte, into any, unknown Unknown) error {
+// Decode reads one value from UTF-8 text, and stores a json.Number in an interface. It refuses a repeated field, and
+// one that the destination lacks unless it is among the annotations.
+func Decode(text []byte, into any, annotations ...string) error {
 	end := len(text)
 	// With the space, an early end is reported after the text and not at its last character.
 	syntax, broken := errors.AsType[*json.SyntaxError](json.Unmarshal(append(text[:end:end], ' '), new(json.RawMessage)))
 	if broken {
 		end = int(syntax.Offset) - 1
 	}
-	w := walker{text: text[:end], unknown: unknown}
+	w := walker{text: text[:end], annotations: annotations}
 	err := w.walk(into)
 	if broken && (err == nil || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
 		w.offset, err = end, syntaxError(text[end:])
@@ -62,10 +58,10 @@ func syntaxError(rest []byte) error {
 
 // walker compares JSON with a type, because package json locates few of its errors.
 type walker struct {
-	text    []byte
-	decoder *json.Decoder
-	unknown Unknown
-	path    []string
+	text        []byte
+	decoder     *json.Decoder
+	annotations []string
+	path        []string
 	// offset is that of the last value, or of the last one on the way to the field that is sought.
 	offset int
 	sought string
@@ -140,7 +136,7 @@ func (w *walker) member(object reflect.Type, seen map[string]bool) error {
 	key, _ := token.(string)
 	w.path = append(w.path, "."+strings.Trim(fmt.Sprintf("%q", key), `"`))
 	switch name, t := lookUp(object, key); {
-	case t == nil && w.unknown == RefuseUnknown:
+	case t == nil && w.sought == "" && !slices.Contains(w.annotations, key):
 		err = bilingual.Errorf("无法识别字段%.40q，请更正或删除", "unknown field %.40q: correct its name, or remove it", key)
 	case t == nil || t == unread:
 		return w.value(unread)

@@ -114,7 +114,7 @@ type step struct {
 // Parse translates a file in UTF-8.
 func Parse(text []byte) (*File, error) {
 	var d document
-	if err := jsonfile.Decode(text, &d, jsonfile.RefuseUnknown); err != nil {
+	if err := jsonfile.Decode(text, &d); err != nil {
 		return nil, fmt.Errorf("%w; see docs/reference/methodologies.md for the format", err)
 	}
 	if len(d.Methodologies) == 0 {
