@@ -44,12 +44,17 @@ const (
 	conditionalFormat
 )
 
+var recalculate = bilingual.Pair("请在表格软件中强制全部重算（Ctrl+Alt+F9；LibreOffice为Ctrl+Shift+F9）后保存，"+
+	"仅保存或另存为CSV可能保留旧结果",
+	"force a full recalculation in a spreadsheet (Ctrl+Alt+F9; Ctrl+Shift+F9 in LibreOffice) and then save, "+
+		"because saving alone, also as CSV, can keep the old results")
+
 var faults = map[fault]error{
 	errorValue: bilingual.Errorf("单元格显示错误值，请在表格中更正",
 		"the spreadsheet shows an error in this cell; correct it there"),
-	noResult: bilingual.Errorf("公式尚未计算或结果可能已过期，请在表格软件中打开，全部重新计算后保存；如仍有此提示，请粘贴为数值或另存为CSV",
-		"the cell has a formula without a result that is known to be current: open the workbook in a spreadsheet, "+
-			"recalculate all of it and save it; if this message stays, paste the results as values, or save it as CSV"),
+	noResult: bilingual.Errorf("公式尚未计算或结果可能已过期。%s；如此后仍有此提示，请将新结果粘贴为数值",
+		"the cell has a formula without a result that is known to be current: %s; "+
+			"if this message stays after that, paste the new results as values", recalculate),
 	missingText: bilingual.Errorf("工作簿已损坏（缺少文本），请重新保存",
 		"the workbook is damaged (a text is missing): save it again"),
 	concealed: bilingual.Errorf("数字格式隐藏了单元格的值，请将格式设为“常规”",

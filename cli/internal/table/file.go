@@ -132,6 +132,10 @@ func (f *File) Table(schema Schema) (*Table, error) {
 		return nil, f.named(chosen.named(err))
 	}
 	t := &Table{File: f.name, Sheet: chosen.name, columns: map[string]*boundColumn{}, shared: s.shared}
+	if s.doubtfulResults {
+		t.note("请核对：此工作簿似乎未经表格软件计算，公式结果可能已过期。%s",
+			"warning: no spreadsheet seems to have calculated this workbook, so its formulas may have old results: %s", recalculate)
+	}
 	from := t.readHeader(&s, m)
 	if err := t.Err(); err != nil {
 		return nil, err

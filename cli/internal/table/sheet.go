@@ -16,6 +16,8 @@ type sheet struct {
 	preview                   bool
 	hiddenRows, hiddenColumns []int // rows are sorted
 	commaSeparated            bool
+	// doubtfulResults is set if it has formulas, and was probably saved by a program that does not calculate them.
+	doubtfulResults bool
 	// captions are texts outside the grid, such as text boxes.
 	captions     []string
 	cells, bytes int

@@ -19,6 +19,8 @@ type workbook struct {
 	// calculated is set if a spreadsheet computed the formulas. A program that only writes them stores 0 as their result.
 	// stale is set if the stored results may be out of date.
 	calculated, stale bool
+	// imitatesExcel is set if it names Excel as its writer, but lacks the calculation chain that Excel saves.
+	imitatesExcel bool
 }
 
 // maxSheets bounds the sheets of a workbook.
@@ -41,6 +43,9 @@ func openWorkbook(file []byte) (tabs []*tab, err error) {
 		switch {
 		case p.at("workbook", "workbookPr"):
 			w.date1904 = isTrue(attribute(e, "date1904"))
+		case p.at("workbook", "fileVersion"):
+			const wps = "3" // WPS names Excel too, and needs no chain
+			w.imitatesExcel = attribute(e, "appName") == "xl" && attribute(e, "lastEdited") != wps && parts.byType["calcChain"] == ""
 		case p.at("workbook", "calcPr"):
 			w.calculated, w.stale = true, needsRecalculation(e)
 		case p.at("sheets", "sheet"):

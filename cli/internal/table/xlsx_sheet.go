@@ -142,6 +142,7 @@ func (r *sheetReader) readCell(p *parser, e *xml.StartElement) error {
 		case "f":
 			stored.formula, err = p.text()
 			stored.hasFormula = true
+			r.sheet.doubtfulResults = !r.stale && (!r.calculated || r.imitatesExcel)
 			r.noteArray(e)
 		case "is":
 			stored.inline = new(cell)
