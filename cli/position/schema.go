@@ -107,7 +107,7 @@ func (l list) schema() table.Schema {
 		case kind == reflect.TypeFor[tx.Tonnes]():
 			one.Kind = table.Tonnes
 		case c.name == "trades", c.name == "orders", c.name == "trading_days": // counts of distinct parties do not add up
-			one.Kind, one.Unit = table.Number, "1"
+			one.Kind, one.SumUnit = table.Number, "1"
 		case c.name == "close_yuan", kind == reflect.TypeFor[int64]():
 			one.Kind = table.Number
 		case kind == reflect.TypeFor[tx.Fen]():

@@ -19,9 +19,9 @@ var Certificates = &Kind{
 		{Name: "month", Aliases: []string{"月份", "电量月份"}},
 		{Name: "message", Aliases: []string{"报文编号"}, Required: true},
 		// Required, because an empty cell would earn the project more than any number.
-		{Name: "sold", Aliases: []string{"已售", "已售电量"}, Kind: table.Measure, Unit: "MWh", Required: true},
-		{Name: "frozen", Aliases: []string{"冻结", "冻结电量"}, Kind: table.Measure, Unit: "MWh"},
-		{Name: "cancelled", Aliases: []string{"已注销", "注销电量"}, Kind: table.Measure, Unit: "MWh"},
+		{Name: "sold", Aliases: []string{"已售", "已售电量"}, Kind: table.Measure, SumUnit: "MWh", Required: true},
+		{Name: "frozen", Aliases: []string{"冻结", "冻结电量"}, Kind: table.Measure, SumUnit: "MWh"},
+		{Name: "cancelled", Aliases: []string{"已注销", "注销电量"}, Kind: table.Measure, SumUnit: "MWh"},
 		{Name: "unit", Aliases: []string{"单位"}, Kind: table.Unit},
 	},
 }

@@ -19,8 +19,8 @@ func TestTotalsOfCertificates(t *testing.T) {
 		{"", ",,1105万千瓦时", "<nil>"},
 		{"", ",,,,,,25050", "column H is not checked"},
 		{"万千瓦时", ",,11050", "<nil>"},
-		{"万千瓦时", ",,110500", "<nil>"},
-		{"万千瓦时", ",,11050,,,MWh", "add up to 110500 MWh"},
+		{"万千瓦时", ",,110500", "add up to 11050 万千瓦时"},
+		{"万千瓦时", ",,11050,,,MWh", "add up to 11050 万千瓦时"},
 	} {
 		read, err := table.Parse("f", fmt.Appendf(nil, file, c[0], c[1]), table.Schema{Columns: Certificates.Columns})
 		if err != nil {

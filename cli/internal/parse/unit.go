@@ -30,7 +30,7 @@ var (
 		"kg kilogram kilograms 千克 公斤": {base: "t", prefix: -3},
 		"g 克":                         {base: "t", prefix: -6},
 
-		"mwh 兆瓦时 兆瓦小时": {base: "MWh"}, "kwh 千瓦时 千瓦小时 度": {base: "MWh", prefix: -3},
+		"mwh megawatt-hours 兆瓦时 兆瓦小时": {base: "MWh"}, "kwh kilowatt-hours 千瓦时 千瓦小时 度": {base: "MWh", prefix: -3},
 		"wh 瓦时": {base: "MWh", prefix: -6}, "gwh 吉瓦时": {base: "MWh", prefix: 3}, "twh 太瓦时": {base: "MWh", prefix: 6},
 		"mw 兆瓦": {base: "MW"}, "kw 千瓦": {base: "MW", prefix: -3}, "gw 吉瓦": {base: "MW", prefix: 3},
 		"gj 吉焦": {base: "GJ"}, "mj 兆焦": {base: "GJ", prefix: -3}, "kj 千焦": {base: "GJ", prefix: -6},

@@ -116,6 +116,44 @@ var (
 	errBlank = bilingual.Errorf("没有读数；如确为零请填0", "there is no reading: write 0 if there was nothing to measure")
 )
 
+// reading is the result of readNumber.
+type reading struct {
+	value big.Int
+	err   error
+}
+
+// read parses the cells of a column and of its share.
+func (c *column) read(cells []string, into []reading) {
+	r := &into[c.index]
+	r.err = readNumber(&r.value, cells[c.index], c.cellUnit)
+	if r.err != nil {
+		c.sum = nil
+	} else if c.sum != nil {
+		c.sum.Add(c.sum, &r.value)
+	}
+	if c.share != nil {
+		c.share.read(cells, into)
+	}
+}
+
+// Sum implements table.Meter.
+func (c *column) Sum() *big.Rat {
+	if c.sum == nil {
+		return nil
+	}
+	return new(big.Rat).SetFrac(c.sum, scale.Num())
+}
+
+// Parse implements table.Meter.
+func (c *column) Parse(text string) (*big.Rat, error) {
+	if f, err := strconv.ParseFloat(text, 64); err == nil && strings.ContainsAny(text, "eE") {
+		text = strconv.FormatFloat(f, 'f', -1, 64) // unlike a reading, it is checked for dropped digits
+	}
+	var n big.Int
+	err := readNumber(&n, text, c.cellUnit)
+	return new(big.Rat).SetFrac(&n, scale.Num()), err
+}
+
 // readNumber sets z to a cell's value in a unit, times scale.
 func readNumber(z *big.Int, cell, unit string) error {
 	if digits, places, ok := plainNumber(cell); ok {

@@ -14,7 +14,7 @@ import (
 
 // layout is what the header says about the rows.
 type layout struct {
-	header []string
+	stream *table.Stream
 	// timeAt is the index of the time, and dateAt that of a separate date or -1.
 	timeAt, dateAt int
 	// zone is the offset in seconds of times that state none.
@@ -36,9 +36,11 @@ type column struct {
 	cellUnit string
 	factor   *big.Rat
 	// hourly is set for a power or a flow.
-	hourly, cumulative, multiplied bool
-	// needsUnit is set if the name does not imply a unit.
-	needsUnit bool
+	hourly, cumulative bool
+	// multiplier is the part of factor that the header states as such. It may be nil.
+	multiplier *big.Rat
+	// sum adds up all rows for the total rows, also those that are not counted. It is nil if they cannot be added.
+	sum *big.Int
 	// share multiplies the readings, as a concentration does a flow of gas. It may be nil.
 	share *column
 }
@@ -82,9 +84,9 @@ func indexOf(header, names []string) int {
 func (r *Report) recognize(title string) (*table.Column, string) {
 	switch c, _ := r.readColumn(0, title); { // readHeader reports the error
 	case c != nil && len(parse.Alternatives(c.unit)) > 1:
-		return &table.Column{Name: c.name, Kind: table.Measure, Unit: c.unit}, c.cellUnit
+		return &table.Column{Name: c.name, Kind: table.Measure, SumUnit: c.unit}, c.cellUnit
 	case c != nil:
-		return &table.Column{Name: c.name, Kind: table.Reading, Unit: c.unit}, c.cellUnit
+		return &table.Column{Name: c.name, Kind: table.Reading, SumUnit: c.unit}, c.cellUnit
 	case indexOf([]string{title}, timeNames) == 0:
 		return &table.Column{Name: title}, ""
 	}
@@ -92,26 +94,27 @@ func (r *Report) recognize(title string) (*table.Column, string) {
 }
 
 func (r *Report) readHeader(stream *table.Stream) (*layout, error) {
-	l := &layout{header: stream.Header}
-	if indexOf(l.header, timeNames) < 0 {
+	l := &layout{stream: stream}
+	if indexOf(l.stream.Header, timeNames) < 0 {
 		return nil, bilingual.Errorf("开头各行中没有表头，请以如time,exported_mwh的一行开头",
 			"the first lines have no header with a time column: start with a line such as time,exported_mwh")
 	}
 	if err := l.findTime(); err != nil {
 		return nil, err
 	}
-	for i, title := range l.header {
+	for i, title := range l.stream.Header {
 		c, err := r.readColumn(i, title)
 		if c != nil && err == nil {
-			err = c.applyUnit(stream.Unit(i))
+			err = c.applyUnit(title, stream.Unit(i))
 		}
 		switch {
 		case err != nil:
 			return nil, bilingual.Errorf("%s列：%w", "column %s: %w", parse.Quote(title), err)
 		case c != nil:
 			l.columns = append(l.columns, c)
-			if !c.hourly && !c.cumulative && !c.multiplied && !c.isShare() {
-				stream.Sum(i)
+			if !c.hourly && !c.cumulative && !c.isShare() {
+				c.sum = new(big.Int)
+				stream.CheckTotalsOf(i, c, c.multiplier)
 			}
 		case i != l.timeAt && i != l.dateAt && title != "":
 			l.ignored = append(l.ignored, parse.Quote(title))
@@ -131,13 +134,13 @@ func (r *Report) readHeader(stream *table.Stream) (*layout, error) {
 }
 
 func (l *layout) findTime() error {
-	l.timeAt, l.dateAt, l.zone = indexOf(l.header, startNames), indexOf(l.header, dateNames), beijing
-	if end := indexOf(l.header, endNames); l.timeAt < 0 && end >= 0 {
+	l.timeAt, l.dateAt, l.zone = indexOf(l.stream.Header, startNames), indexOf(l.stream.Header, dateNames), beijing
+	if end := indexOf(l.stream.Header, endNames); l.timeAt < 0 && end >= 0 {
 		l.timeAt, l.endStamps = end, true
 	} else if l.timeAt < 0 {
 		l.timeAt, l.dateAt = l.dateAt, -1
 	}
-	_, _, qualifiers := splitTitle(l.header[l.timeAt])
+	_, _, qualifiers := splitTitle(l.stream.Header[l.timeAt])
 	for _, q := range qualifiers {
 		var ok bool
 		if l.zone, ok = readZone(q); !ok {
@@ -156,7 +159,6 @@ func (r *Report) readColumn(index int, title string) (*column, error) {
 		return nil, nil
 	}
 	c := &column{input: in, index: index, title: parse.Quote(title), meter: meter, factor: new(big.Rat).Inv(scale)}
-	c.needsUnit = aliases[table.HeaderKey(name)] != ""
 	for _, q := range qualifiers {
 		switch times, unit := multiplier.FindStringSubmatch(q), table.UnitIn("("+q+")"); {
 		case q == "cumulative" || q == "累计" || q == "示值":
@@ -164,7 +166,7 @@ func (r *Report) readColumn(index int, title string) (*column, error) {
 		case times != nil:
 			n, _ := new(big.Rat).SetString(times[1])
 			c.factor.Mul(c.factor, n)
-			c.multiplied = true
+			c.multiplier = new(big.Rat).Mul(c.factor, scale)
 		case unit == "":
 		case c.cellUnit == "":
 			c.cellUnit = unit
@@ -178,17 +180,18 @@ func (r *Report) readColumn(index int, title string) (*column, error) {
 
 func (c *column) isShare() bool { return c.cellUnit == "%" }
 
-func (c *column) applyUnit(stated string) error {
+func (c *column) applyUnit(title, stated string) error {
 	from, to := cmp.Or(c.cellUnit, stated), c.unit
 	c.cellUnit = cmp.Or(from, to)
-	if from == "" && c.needsUnit {
+	name, _, _ := splitTitle(title)
+	if needsUnit := aliases[table.HeaderKey(name)] != ""; from == "" && needsUnit {
 		return bilingual.Errorf("请在括号内注明单位，如（kWh）", "state its unit in brackets, such as (kWh)")
 	} else if from == "" {
 		return nil
 	}
 	if c.isShare() {
 		to = "1"
-	} else if megawatts, err := parse.Quantity("1", "MW", -1, from); err == nil && strings.ContainsAny(from, "w瓦") {
+	} else if megawatts, err := parse.Quantity("1", "MW", -1, from); err == nil && strings.ContainsAny(from, "W瓦") {
 		c.factor.Mul(c.factor, megawatts)
 		from, c.hourly = "MWh", true
 	} else {

@@ -3,6 +3,7 @@ package series
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 var inTenThousands = halfDays("exported_mwh", "1.2", "2.4", "3.6", "4.8")
@@ -29,7 +30,7 @@ func TestRulesOfTablesApply(t *testing.T) {
 			headed("上网电量\n,万度") + "time,上网电量\n,万度\n",
 		},
 		"UNREADABLE|mentions a unit": {
-			plain + "注：单位为万千瓦时", plain + "合计（万千瓦时）,120", "电量表（kWh）\n" + plain, "单位：MW\n" + plain,
+			plain + "注：单位为万千瓦时", plain + "合计（万千瓦时）,-", "电量表（kWh）\n" + plain, "单位：MW\n" + plain,
 			"单位：万千瓦时\n" + edited("_mwh", "_mwh (MWh)"), "单位：万度\n" + inTenThousands + "单位：度",
 			halfDays("exported_mwh,单位", "12,kWh", "24,kWh", "36,kWh", "48,kWh"),
 		},
@@ -66,5 +67,52 @@ func TestHarmlessAnnotations(t *testing.T) {
 		halfDays("exported_mwh,time,unit", "12,,A", "24,,A", "36,,MWh", "48,,1,,"),
 	} {
 		expect(t, newYear(t, wind, plainSums), file, "its sums match")
+	}
+}
+
+func TestStatementsAroundTheReadings(t *testing.T) {
+	stated := edited("_mwh", "_mwh (MWh)")
+	beside := func(header, text string) string { return halfDays(header, "12,"+text, "24,", "36,", "48,") }
+	doubled := halfDays("exported_mwh (x2)", "6", "12", "18", "24")
+	for want, files := range map[string][]string{
+		"UNREADABLE|other than the header's": {
+			stated + "注：以上电量均为万千瓦时", stated + "注：电量单位：度", stated + "Note: all values are in kWh.",
+			"单位：MWh\n" + beside("exported_mwh (MWh),单位", "万千瓦时"), beside("exported_mwh (kWh),unit", "MWh"),
+			beside("exported_mwh (MWh),unit", "kW"),
+		},
+		"as in exported_mwh(kW)":  {"平均功率（kW）\n" + plain},
+		"as in exported_mwh(x80)": {"倍率：80\n" + plain},
+		"UNREADABLE|state the unit in the header": {
+			"Mean power (MW)\n" + plain, "平均功率（kW）\n" + plain, "All values in kW\n" + plain, "倍率：2000\n" + plain,
+			"in kilowatt-hours\n" + plain, "400MW风电场日平均功率（万千瓦）\n" + plain, "Multiplier,80\n" + plain,
+			"上网电量、发电量单位：万千瓦时\n" + beside("exported_mwh,发电量", "5"),
+		},
+		"its sums match": {
+			stated + "合计（万千瓦时）,12", plain + "合计（万千瓦时）,12", edited(",12", ",12.25") + "合计（万度）,12.0",
+			"400MW风电场\n" + plain, "装机容量（MW）,400\n" + plain, "Capacity (MW)\n" + plain, "倍率：1\n" + plain,
+			"电价：0.85元/千瓦时\n" + plain, "金额单位：万元\n" + plain, "Unit: 1\n" + plain, "Unit: A\n" + plain,
+			"发电量单位：万千瓦时\n" + beside("exported_mwh,发电量", "5"), "电量（MW·h）\n" + plain,
+			edited("_mwh", "_mwh\nyyyy-mm-dd hh:mm,MWh"), beside("exported_mwh,风速\n,,m/s", "5"),
+			"倍率：2\n" + doubled + "合计,60", doubled + "合计,120", stated + "注：电表原始读数单位为kWh，已换算",
+		},
+		"its sums match|is not checked": {plain + "本年合计,9999", "合计,500\n" + plain, plain + "合计（500MWh）"},
+		"WRONG_TOTAL|add up to 120 MWh": {stated + "合计（万千瓦时）,120", plain + "合计（万千瓦时）,120", plain + "本年合计,99"},
+		"WRONG_TOTAL":                   {"单位：万度\n" + inTenThousands + "合计,120", doubled + "合计,90"},
+	} {
+		for _, file := range files {
+			expect(t, newYear(t, wind, plainSums), file, want)
+		}
+	}
+}
+
+func TestTotalOfAWholeYear(t *testing.T) {
+	rows := []string{"date,exported_mwh"}
+	for i := range 365 {
+		rows = append(rows, time.Date(2023, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)+",10")
+	}
+	for total, want := range map[string]string{"合计,3665": "rounding", "合计,3600": "WRONG_TOTAL", "本年合计,9999": "WRONG_TOTAL"} {
+		r := newYear(t, wind, "exported_mwh=3650")
+		r.From, r.Until = 2023_01_01, 2023_12_31
+		expect(t, r, strings.Join(rows, "\n")+"\n"+total, want)
 	}
 }

@@ -19,12 +19,13 @@ type row struct {
 	line  int
 	at    int64
 	cells []string
+	// readings are by the index of the cell.
+	readings []reading
 }
 
 // scanner passes the rows of a file to a timeline and to the totals.
 type scanner struct {
 	*layout
-	stream *table.Stream
 	report *Report
 	result *Result
 	clock  clock
@@ -32,6 +33,8 @@ type scanner struct {
 	sample   []row
 	timeline *timeline
 	totals   *totals
+	// readings are those of the current row.
+	readings []reading
 }
 
 // scan returns an error if the file as a whole is not a series.
@@ -49,9 +52,12 @@ func (r *Report) scan(file io.Reader) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &scanner{layout: l, stream: stream, report: r, result: new(Result), clock: clock{zone: l.zone}}
+	s := &scanner{layout: l, report: r, result: new(Result), clock: clock{zone: l.zone}}
 	if len(l.ignored) > 0 {
 		s.result.note(bilingual.New("未读取的列：%s", "Columns not read: %s", enumerate(l.ignored)))
+	}
+	if r.From%1_00_00 != 1_01 || r.Until%1_00_00 != 12_31 {
+		stream.AllowYearToDate()
 	}
 	err = stream.Scan(s.read)
 	if err == nil && s.timeline == nil {
@@ -75,7 +81,7 @@ func (r *Report) scan(file io.Reader) (*Result, error) {
 
 func (s *scanner) read(line int, filled []string) error {
 	cells := filled
-	for len(cells) < len(s.header) {
+	for len(cells) < len(s.stream.Header) {
 		cells = append(cells, "")
 	}
 	at, err := s.timeOf(cells)
@@ -91,9 +97,15 @@ func (s *scanner) read(line int, filled []string) error {
 	}
 	s.stream.Add(line, cells)
 	s.result.Rows++
+	if s.timeline == nil { // the sample keeps them
+		s.readings = make([]reading, len(cells))
+	}
+	for _, c := range s.columns {
+		c.read(cells, s.readings)
+	}
 	if s.timeline != nil {
-		s.count(row{line, at, cells})
-	} else if s.sample = append(s.sample, row{line, at, slices.Clone(cells)}); len(s.sample) == sampleRows {
+		s.count(row{line, at, cells, s.readings})
+	} else if s.sample = append(s.sample, row{line, at, slices.Clone(cells), s.readings}); len(s.sample) == sampleRows {
 		return s.start()
 	}
 	return nil

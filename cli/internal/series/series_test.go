@@ -252,7 +252,7 @@ func TestLongFilesInOtherEncodings(t *testing.T) {
 			"时间,上网电量（度）,下网电量（度）,状态": "100,12.5,运行正常运行正常", "time,exported_mwh,imported_mwh": "0.1,0.0125",
 		} {
 			r, file := minutes(t, 2, header, cells)
-			file, err := e.NewEncoder().String(file + "合计,288\n")
+			file, err := e.NewEncoder().String(file + "合计,288 MWh\n")
 			must(t, err)
 			expect(t, r, file, "its sums match")
 		}

@@ -44,7 +44,8 @@ func newTotals(r *Report, l *layout, step int64, result *Result) *totals {
 
 // read sets z to a cell's reading, or to 0 if that is not valid.
 func (t *totals) read(z *big.Int, r row, c *column) (valid bool) {
-	switch err := readNumber(z, r.cells[c.index], c.cellUnit); {
+	z.Set(&r.readings[c.index].value)
+	switch err := r.readings[c.index].err; {
 	case err != nil:
 		t.result.add(badValue, r.line, func() bilingual.Text { return bilingual.New("%s列：%s", "column %s: %s", c.title, err) })
 	case z.Sign() < 0 && !c.signed:

@@ -17,7 +17,7 @@ func (r *Report) findUnread(l *layout, result *Result) {
 			missing = append(missing, s.Input)
 		}
 	}
-	for _, title := range l.header {
+	for _, title := range l.stream.Header {
 		name, _, _ := splitTitle(title)
 		_, known := r.input(name)
 		if known || title == "" || slices.Contains(timeNames, table.HeaderKey(name)) {

@@ -3,6 +3,7 @@ package table
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -84,5 +85,26 @@ func TestPictureIsAnError(t *testing.T) {
 		[]byte("账户,配额量\n" + `"=_xlfn.DISPIMG(""ID_1F"",1)",5`),
 	} {
 		expect(t, "picture", amounts(t, content, Tonnes, ""), "!shows an error")
+	}
+}
+
+func TestResultsThatNoSpreadsheetSaved(t *testing.T) {
+	expect(t, "remedy", amounts(t, fixture(t, "stale-result.xlsx"), Measure, "MWh"), "!Ctrl+Shift+F9")
+	for _, name := range []string{"exceljs.xlsx", "sheetjs.xlsx"} {
+		expect(t, name, notesOf(t, fixture(t, name)), "!warning: no spreadsheet")
+	}
+	saved := func(version string, changes ...string) []byte {
+		return rawWorkbook(t, append(changes, "<sheets>", version+"<sheets>", "<v>", "<f>Z9</f><v>")...)
+	}
+	for name, content := range map[string][]byte{
+		"Excel":         saved(`<fileVersion appName="xl" lastEdited="7"/>`, `Id="2"`, `Id="2" Type="/calcChain"`),
+		"WPS":           saved(`<fileVersion appName="xl" lastEdited="3"/>`),
+		"LibreOffice":   saved(`<fileVersion appName="Calc"/>`),
+		"Google Sheets": saved(""),
+		"only values":   rawWorkbook(t, "<calcPr/>", ""),
+	} {
+		if notes := notesOf(t, content); strings.Contains(notes, "warning") {
+			t.Error(name, notes)
+		}
 	}
 }

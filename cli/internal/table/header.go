@@ -1,7 +1,6 @@
 package table
 
 import (
-	"math/big"
 	"regexp"
 	"slices"
 	"strconv"
@@ -21,8 +20,10 @@ type boundColumn struct {
 	unit      string
 	fromTitle bool
 	year      tx.Year
-	// rounding is how far each cell may be from the amount that a total includes. It is nil for exact amounts.
-	rounding *big.Rat
+	// rowsUnit is what the Unit column states, if that is the same in all rows. It applies to totals.
+	rowsUnit string
+	// tally is set for a column of a Stream whose totals are checked.
+	tally *tally
 }
 
 // label names a column in messages.
@@ -67,6 +68,9 @@ func (t *Table) readHeader(s *sheet, m *matcher) (next int) {
 
 func (t *Table) bind(i int, header cell, m *matcher) {
 	h, row, quoted := m.match(header.text), t.header.number, parse.Quote(header.text)
+	if h.column == nil && slices.Contains(slices.Concat(alwaysIgnored, unitHeaders), HeaderKey(header.text)) {
+		t.remarks = append(t.remarks, i)
+	}
 	switch {
 	case header.fault == noResult || header.fault == missingText:
 		t.fail(row, letters(i), faults[header.fault])
@@ -108,11 +112,14 @@ var (
 		`|(?:截[至止])?\b20\d\d(?:[-/.~年月]\d+)*(?:年[度末底初]?|月|日|\b)`)
 	yearAlone = regexp.MustCompile(`[(,](20\d\d)(?:年度?)?[,)]`)
 	unbracket = strings.NewReplacer("(", "", ")", "")
+	// capitals restores the symbols that parse.Simplify has put in lower case.
+	capitals   = strings.NewReplacer("kw", "kW", "mw", "MW", "gw", "GW", "kj", "kJ", "mj", "MJ", "gj", "GJ", "tj", "TJ", "nm3", "Nm3")
+	timeFormat = regexp.MustCompile(`(?i)^\W*(?:yy|mm|dd|hh)[ymdhst\W]+$`)
 )
 
 // UnitIn returns the unit in what follows a header's name, without brackets, labels and dates.
 func UnitIn(addition string) string {
-	addition = headerHints.Replace(parse.Simplify(addition))
+	addition = capitals.Replace(headerHints.Replace(parse.Simplify(addition)))
 	return strings.Trim(unbracket.Replace(besideUnit.ReplaceAllString(addition, "")), ",;、/ ")
 }
 
@@ -141,6 +148,7 @@ func (t *Table) readUnitRow(l *line) bool {
 		one := l.cell(c.index)
 		switch _, known := parse.UnitOf(UnitIn(one.text)); {
 		case parse.Blank(one.text), one.flags&mergedDown != 0, slices.Contains(unitHeaders, HeaderKey(one.text)):
+		case c.Kind == Text && timeFormat.MatchString(one.text):
 		case known && c.Kind.amount() && (!startsWithDigit(one.text) || strings.HasPrefix(UnitIn(one.text), "10^")):
 			stating = append(stating, c)
 		default:
@@ -151,7 +159,8 @@ func (t *Table) readUnitRow(l *line) bool {
 		t.stateUnit(c, l.number, l.cells[c.index].text)
 		t.noteUnit(c, l.number)
 	}
-	return len(stating) > 0
+	notUnit := func(c cell) bool { return startsWithDigit(c.text) || remark.MatchString(labelKey(c)) }
+	return len(stating) > 0 || t.streamed && !slices.ContainsFunc(l.cells, notUnit)
 }
 
 func (t *Table) readTitle(l *line, s *sheet) {
@@ -173,6 +182,12 @@ func (t *Table) readTitle(l *line, s *sheet) {
 		}
 	}
 	title := strings.Join(texts, "\t")
+	label, _, _ := strings.Cut(labelKey(l.cell(max(0, l.first()))), ":")
+	for i, c := range l.cells {
+		if totalLabel.MatchString(label) && digit.MatchString(c.text) {
+			t.noteUnchecked(i)
+		}
+	}
 	t.addMentions(title, l.number, shown)
 	for _, parts := range yearInTitle.FindAllStringSubmatch(parse.Fold(title), maxTitleYears) {
 		t.titleYears = append(t.titleYears, parts[1])

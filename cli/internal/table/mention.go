@@ -20,6 +20,10 @@ type mention struct {
 	labelled, applies bool
 	// inPassing is set for a unit in running text.
 	inPassing bool
+	// binding is set for a statement about the amounts themselves, which not even a header overrides.
+	binding bool
+	// inHeader is how a header would state it, if the wanted unit is a misleading example.
+	inHeader string
 }
 
 // These match the text that parse.Simplify returns, in which a tab separates cells.
@@ -30,6 +34,10 @@ var (
 	labelWithBracket = regexp.MustCompile(`单位(?:[^\t(]*表)?\s*\(|单位\t[十百千万亿]`)
 	// generalLabel matches the end of what may precede 单位 in a statement about the table. 产量单位 is about something else.
 	generalLabel = regexp.MustCompile(`^$|[表均日]$|[计数额放有仓缴]量|[金配]额|数[据值]|表[中内]|货币`)
+	// bindingStatement matches 以上电量均为万千瓦时 and "all values are in kWh".
+	bindingStatement = regexp.MustCompile(`(?:(?:^|[:\s]|以上|上述|所有|本表|表[中内]|[上下]网)` +
+		`(?:(?:电量|数[量据值]|排放量|配额量?|金额)?均[为是]|电量单位(?:均?为|:))` +
+		`|(?:^|: *|\ball )(?:values|figures|amounts|readings) (?:are )?in ) *([^\d\s][^\t,;.。()]*)`)
 	// A statement ends with its cell or sentence, or before the next label.
 	statementEnd = regexp.MustCompile(`[\t\n。]|[ ,;]+[^ ,;:]+:`)
 	unitList     = regexp.MustCompile(`[、;]|,\B|\B,| and |[和及]`)
@@ -47,6 +55,7 @@ var (
 		`(?:公?吨|元|度|千克|公斤|[千兆]?瓦小?时|[千吉]?焦|标?准?立方米|标方|(?:t(?:co2e?q?` +
 		`|on(?:ne)?s?)?|yuan|[km]wh|gj|n?m3)\b)` +
 		`|千克|公斤|吉瓦时|太焦|\b(?:kg|[kmg]t)(?:co2e?q?)?\b|\b(?:[kg]wh|[kmt]j|(?:kilo|mega)(?:ton(?:ne)?|gram)s?)\b` +
+		`|\b(?:kilo|giga)watt[- ]?hours?` +
 		`|\bin (?:thousands|millions)$|\bin 10?,?000 ?t|[×*] ?(?:10?,?000\b|10\^\d)|[百千万亿]\p{Han}{1,2}吨`)
 )
 
@@ -90,11 +99,17 @@ func mentionsIn(source string) (all []mention) {
 			}
 		}
 	}
+	for _, parts := range bindingStatement.FindAllStringSubmatch(parse.Simplify(source), -1) {
+		if unit, known := parse.UnitOf(parts[1]); known {
+			all = append(all, mention{source: source, written: parts[1], unit: unit, known: true, binding: true})
+		}
+	}
 	return all
 }
 
-// amountBefore matches the end of a number, other than a year or a table's. A unit after it is no statement about the table.
-var amountBefore = regexp.MustCompile(`(?:\d|(?:^|[^\d表件])\d{1,3} |\d{5} |00 )$`)
+// amountBefore matches the end of a number, other than a year or a table's, and the numerator of a price or a rate.
+// A unit after it is no statement about the table.
+var amountBefore = regexp.MustCompile(`(?:\d|(?:^|[^\d表件])\d{1,3} |\d{5} |00 |(?:[元克]|yuan|cny|rmb|[\d ]k?g)(?:/|每| per ))$`)
 
 // statedUnits splits what follows a label such as 单位： into units. It returns none for the name of an organisation.
 func statedUnits(label, statement string) (units []string) {
@@ -125,19 +140,30 @@ func statedUnits(label, statement string) (units []string) {
 const maxMentions = 64
 
 func (t *Table) addMentions(source string, row int, mayApply bool) {
-	for _, m := range mentionsIn(source) {
-		m.row, m.applies = row, mayApply && m.labelled && m.known && !m.unit.Bare()
-		same := func(o mention) bool { return o.unit == m.unit && o.applies == m.applies && o.labelled == m.labelled }
-		switch {
-		case slices.ContainsFunc(t.mentions, same):
-		case t.streamed && !m.known && !mayStateUnit(m.written) && (!m.labelled || digit.MatchString(m.written)):
-			// A logger also describes its other channels and its machine, as in 风速单位：m/s and "Unit: WT01".
-		case len(t.mentions) < maxMentions:
-			t.mentions = append(t.mentions, m)
-		default:
-			t.problem(row, "", "标题和备注中提到的单位过多，请删除这些文字",
-				"the titles and remarks mention too many units: delete them")
+	find := mentionsIn
+	if t.streamed {
+		find = t.loggerMentions
+	}
+	for _, m := range find(source) {
+		m.source, m.row, m.applies = source, row, mayApply && m.labelled && m.known && !m.unit.Bare()
+		if !t.addMention(m) {
 			return
 		}
 	}
+}
+
+func (t *Table) addMention(m mention) (ok bool) {
+	same := func(o mention) bool {
+		return o.unit == m.unit && o.applies == m.applies && o.labelled == m.labelled && o.binding == m.binding
+	}
+	switch {
+	case slices.ContainsFunc(t.mentions, same):
+	case len(t.mentions) < maxMentions:
+		t.mentions = append(t.mentions, m)
+	default:
+		t.problem(m.row, "", "标题和备注中提到的单位过多，请删除这些文字",
+			"the titles and remarks mention too many units: delete them")
+		return false
+	}
+	return true
 }

@@ -5,10 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"io"
-	"math"
 	"math/big"
-	"slices"
-	"strconv"
 	"strings"
 
 	"carbonledger/cli/internal/parse"
@@ -30,18 +27,26 @@ type Stream struct {
 	// lastOfHeader is the row of units, or else the header.
 	lastOfHeader line
 	rows         int
-	tallies      [MaxColumns]*tally
-	// remarks has the last text of each column of remarks or units.
-	remarks map[int]string
+	// lastRemarks has the last text of each column of remarks or units.
+	lastRemarks [MaxColumns]string
 	// totalBytes estimates the memory that the total rows take.
 	totalBytes int
 }
 
-// tally adds up a column for its total rows. Floating point suffices, because they may be rounded.
+// Meter is the reader's side of a column. Its numbers are in the unit of the cells.
+type Meter interface {
+	// Sum returns the sum of the rows so far, or nil if one was not a number.
+	Sum() *big.Rat
+	// Parse reads a total.
+	Parse(text string) (*big.Rat, error)
+}
+
+// tally has what is needed to check a column's totals.
 type tally struct {
-	sum      float64
-	decimals int
-	upTo     []span
+	Meter
+	multiplier *big.Rat
+	decimals   int
+	upTo       []span
 }
 
 const maxTotalBytes = 16 << 20
@@ -50,7 +55,7 @@ const maxTotalBytes = 16 << 20
 func OpenStream(decoded io.Reader, recognize Recognizer) (*Stream, error) {
 	text, m := bufio.NewReaderSize(decoded, maxLineBytes), &matcher{recognize: recognize}
 	start, _ := text.Peek(maxLineBytes) // errors come up again in Scan
-	s := &Stream{Table: &Table{columns: map[string]*boundColumn{}, streamed: true}, text: text, remarks: map[int]string{}}
+	s := &Stream{Table: &Table{columns: map[string]*boundColumn{}, streamed: true}, text: text}
 	s.separator = separatorOf(func() io.Reader { return bytes.NewReader(start) }, m)
 	var top sheet
 	err := split(bytes.NewReader(start), s.separator, &top)
@@ -60,11 +65,8 @@ func OpenStream(decoded io.Reader, recognize Recognizer) (*Stream, error) {
 		return s, err
 	}
 	s.lastOfHeader = lines[s.readHeader(&top, m)-1]
-	for i, c := range m.headers(lines, at) {
+	for _, c := range m.headers(lines, at) {
 		s.Header = append(s.Header, c.text)
-		if slices.Contains(slices.Concat(alwaysIgnored, unitHeaders), HeaderKey(c.text)) {
-			s.remarks[i] = ""
-		}
 	}
 	return s, s.settleUnits()
 }
@@ -72,9 +74,9 @@ func OpenStream(decoded io.Reader, recognize Recognizer) (*Stream, error) {
 func (s *Stream) settleUnits() error {
 	s.applyMentions()
 	for _, c := range s.bound {
-		for _, unit := range parse.Alternatives(c.Unit) { // a title cannot choose among them
+		for _, unit := range parse.Alternatives(c.SumUnit) { // a title cannot choose among them
 			if _, _, against := settle(s.mentions, unit, unit); against != nil && c.Kind == Measure && c.unit == "" {
-				s.fail(against.row, c.label(), against.conflict(c.example(unit)))
+				s.fail(against.row, c.label(), against.conflict(c, unit))
 			}
 		}
 	}
@@ -84,8 +86,13 @@ func (s *Stream) settleUnits() error {
 // Unit returns the unit that the file states for a column, or "".
 func (s *Stream) Unit(column int) string { return cmp.Or(s.columnAt(column), new(boundColumn)).unit }
 
-// Sum has the totals of a column checked.
-func (s *Stream) Sum(column int) { s.tallies[column] = new(tally) }
+// CheckTotalsOf makes Scan check the totals of a column. If it has a multiplier, they may include it.
+func (s *Stream) CheckTotalsOf(column int, meter Meter, multiplier *big.Rat) {
+	s.columnAt(column).tally = &tally{Meter: meter, multiplier: multiplier}
+}
+
+// AllowYearToDate lets the total of a year exceed the rows, for a file that covers only a part of one.
+func (s *Stream) AllowYearToDate() { s.partOfYear = true }
 
 // Scan visits the rows below the header, and reuses the slice. visit passes each to Skip or Add.
 // Afterwards, Problems has the wrong totals.
@@ -108,12 +115,10 @@ func (s *Stream) Scan(visit func(number int, cells []string) error) error {
 	s.endSpans()
 	s.notePoints()
 	s.checkTotals(func(c *boundColumn) []span {
-		t := s.tallies[c.index]
-		if t == nil || math.IsNaN(t.sum) {
+		if c.tally == nil || c.tally.Sum() == nil {
 			return nil
 		}
-		c.rounding = roundingError(t.decimals)
-		return t.upTo
+		return c.tally.upTo
 	})
 	return nil
 }
@@ -150,44 +155,28 @@ func (s *Stream) Add(number int, cells []string) {
 	s.rows++
 	for _, c := range s.bound {
 		s.points.see(c, cells[c.index])
-		if t := s.tallies[c.index]; t != nil {
-			n, _ := c.reading(cells[c.index])
-			t.sum, t.decimals = t.sum+n, max(t.decimals, decimalsOf(cells[c.index]))
+		if c.tally != nil {
+			c.tally.decimals = max(c.tally.decimals, decimalsOf(cells[c.index]))
 		}
 	}
-	for _, i := range s.ignored {
-		if last, ok := s.remarks[i]; ok && cells[i] != last {
-			s.remarks[i] = cells[i]
-			if len(unitsInRemark(cells[i])) > 0 {
-				s.addMentions(cells[i], number, false)
+	for _, i := range s.remarks {
+		if cells[i] == s.lastRemarks[i] {
+			continue
+		}
+		s.lastRemarks[i] = cells[i]
+		for _, m := range unitsInRemark(cells[i]) {
+			m.row = number
+			if !besideReadings(m) {
+				s.addMention(m)
 			}
 		}
 	}
 }
 
 func (s *Stream) endSpans() {
-	for _, t := range s.tallies {
-		if t != nil {
-			t.upTo = append(t.upTo, span{s.rows, fromFloat(t.sum)})
+	for _, c := range s.bound {
+		if c.tally != nil {
+			c.tally.upTo = append(c.tally.upTo, span{s.rows, c.tally.Sum()})
 		}
 	}
-}
-
-// reading returns a cell in the unit that the file states for its column, or NaN.
-func (c *boundColumn) reading(text string) (float64, error) {
-	if n, err := strconv.ParseFloat(text, 64); err == nil && math.Abs(n) < math.MaxInt64 {
-		return n, nil
-	}
-	exact, err := parse.Quantity(text, cmp.Or(c.unit, c.Unit), -1)
-	if err != nil {
-		return math.NaN(), err
-	}
-	n, _ := exact.Float64()
-	return n, nil
-}
-
-// fromFloat drops the noise of floating point. It returns nil for NaN.
-func fromFloat(f float64) *big.Rat {
-	n, _ := new(big.Rat).SetString(strconv.FormatFloat(f, 'g', 13, 64))
-	return n
 }

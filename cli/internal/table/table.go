@@ -47,7 +47,7 @@ const (
 	Measure
 	// Unit states the unit of a row's Measure cells.
 	Unit
-	// Reading is a column of a Stream. It takes its unit from the header or a title row, or else from Column.Unit.
+	// Reading is a column of a Stream. It takes its unit from the header or a title row, or else from Column.SumUnit.
 	Reading
 )
 
@@ -71,8 +71,8 @@ type Column struct {
 	// Aliases are other headers. The first is the Chinese one.
 	Aliases []string
 	Kind    Kind
-	// Unit is set for a Number, Measure or Reading whose rows add up, so that its totals are checked. A count has "1".
-	Unit string
+	// SumUnit is set for a Number, Measure or Reading whose rows add up, so that its totals are checked. A count has "1".
+	SumUnit string
 	// Required means that the column must exist and have a value in every row.
 	Required bool
 	// Explains marks a template's own text about a row. Only an explicit unit in it, as in 单位：万吨, is compared with
@@ -85,7 +85,7 @@ type Column struct {
 // wanted returns the unit into which all cells are converted, if one statement of a unit holds for the whole column.
 func (c Column) wanted() string {
 	if c.Kind == Reading {
-		return c.Unit
+		return c.SumUnit
 	}
 	return c.Kind.unit()
 }
@@ -145,8 +145,16 @@ type Table struct {
 	titleYears []string
 	totals     []total
 	points     points
-	// streamed is set for the table of a Stream.
+	// remarks lists the ignored columns that hold remarks or units.
+	remarks []int
+	// streamed is set for the table of a Stream. It changes these rules:
+	//   - Unknown and repeated columns are left to the reader (bind).
+	//   - A title may look like data (readTitle), and a row of units may be for unread columns only (readUnitRow).
+	//   - Titles and remarks are read as a logger's (loggerMentions).
+	//   - A list of partial totals may stay unchecked (checkTotal).
 	streamed bool
+	// partOfYear is set if the total of a year may include more than the rows.
+	partOfYear bool
 }
 
 // Err returns the problems found so far, or nil.

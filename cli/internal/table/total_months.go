@@ -51,8 +51,8 @@ func plainNumber(text string) (n *big.Rat, decimals int) {
 	if _, unit := parse.CutUnit(text); err != nil || unit != "" {
 		return nil, 0
 	}
-	decimals, _ = n.FloatPrec()
-	return n, min(decimals, mostDecimals)
+	// A workbook stores no trailing zeros, so they must not count in CSV either.
+	return n, decimalsOf(strings.TrimRight(n.FloatString(mostDecimals), "0"))
 }
 
 const mostDecimals = 6 // further ones are the noise of floating point

@@ -18,10 +18,15 @@ func (m *mention) concerns(u parse.Unit) bool {
 	return !m.known || m.unit.Bare() && !u.Ratio() || m.unit.Like(u)
 }
 
-func (m *mention) conflict(example string) error {
+func (m *mention) conflict(c *boundColumn, wanted string) error {
+	source := parse.Quote(strings.Join(strings.Fields(m.source), " "))
+	if c.headerHasUnit() {
+		return bilingual.Errorf("%s提到的单位与表头的%s不同，请更正其中之一",
+			"%s mentions a unit other than the header's, %s: correct one of them", source, c.unit)
+	}
 	return bilingual.Errorf("%s提到的单位可能适用于此处，请删除它，或在表头中注明单位，如%s",
 		"%s mentions a unit that may apply here: delete it, or state the unit in the header, as in %s",
-		parse.Quote(strings.Join(strings.Fields(m.source), " ")), example)
+		source, c.Chinese()+"("+cmp.Or(m.inHeader, wanted)+")")
 }
 
 // settle returns the unit of amounts that are wanted in one unit and may have another stated, and the first mention
@@ -47,14 +52,14 @@ func (t *Table) applyMentions() {
 		if wanted == "" {
 			continue
 		}
-		if m := t.unusedStatement(c); m != nil {
-			t.fail(m.row, c.label(), m.conflict(c.example(wanted)))
+		if m := cmp.Or(t.unusedStatement(c), t.contradiction(c, t.mentions)); m != nil {
+			t.fail(m.row, c.label(), m.conflict(c, wanted))
 			continue
 		}
 		switch unit, title, against := settle(t.mentions, wanted, ""); {
-		case c.unit != "" && !c.fromTitle:
+		case c.headerHasUnit():
 		case against != nil:
-			t.fail(against.row, c.label(), against.conflict(c.example(wanted)))
+			t.fail(against.row, c.label(), against.conflict(c, wanted))
 		case title != nil:
 			t.stateUnit(c, title.row, unit)
 			c.fromTitle = true
@@ -84,7 +89,22 @@ func (t *Table) unusedStatement(c *boundColumn) (unused *mention) {
 	return unused
 }
 
-func (c *boundColumn) example(unit string) string { return c.Chinese() + "(" + unit + ")" }
+// contradiction returns a binding statement that could be about a column, and whose unit no column has.
+func (t *Table) contradiction(c *boundColumn, mentions []mention) *mention {
+	wanted, _ := parse.UnitOf(c.wanted())
+	for i, m := range mentions {
+		has := func(other *boundColumn) bool {
+			u, _ := parse.UnitOf(cmp.Or(other.unit, other.wanted()))
+			return m.unit.Same(u) || other.Kind == Measure && other.unit == "" && !m.concerns(wanted)
+		}
+		if m.binding && c.headerHasUnit() && (c.tally != nil || m.unit.Like(wanted)) && !slices.ContainsFunc(t.bound, has) {
+			return &mentions[i]
+		}
+	}
+	return nil
+}
+
+func (c *boundColumn) headerHasUnit() bool { return c.unit != "" && !c.fromTitle }
 
 func (t *Table) noteUnit(c *boundColumn, row int) {
 	t.note("%s列以%s为单位（见第%d行）", "column %s is read in %s, as row %d states", c.label(), c.unit, row)
@@ -108,7 +128,7 @@ func unitsInRemark(text string) []mention {
 		return nil
 	}
 	if u, known := parse.UnitOf(text); known {
-		return []mention{{source: text, unit: u, known: true, labelled: true}}
+		return []mention{{source: text, written: parse.Simplify(text), unit: u, known: true, labelled: true, binding: true}}
 	}
 	return slices.DeleteFunc(mentionsIn(text), func(m mention) bool { return !m.known || m.inPassing })
 }
@@ -123,7 +143,8 @@ func mayStateUnit(text string) bool {
 	if len(text) > sentenceBytes && !strings.ContainsAny(text, "位计計") && !strings.Contains(text, "unit") {
 		return false
 	}
-	return slices.ContainsFunc(unitHints, func(hint string) bool { return strings.Contains(text, hint) })
+	return text == "kw" || text == "mw" || text == "gj" ||
+		slices.ContainsFunc(unitHints, func(hint string) bool { return strings.Contains(text, hint) })
 }
 
 // withUnit returns a cell's text with the unit of its column.
@@ -131,15 +152,26 @@ func (r Row) withUnit(c *boundColumn, one cell) (string, error) {
 	if !c.Kind.amount() || c.Kind == Measure {
 		return one.text, nil
 	}
-	if wanted := c.Kind.unit(); wanted != "" && (c.unit == "" || c.fromTitle) && len(r.table.ignored) > 0 && !one.hasUnit() {
-		if _, _, against := settle(r.mentions(), wanted, c.unit); against != nil {
-			return "", against.conflict(c.example(wanted))
+	if wanted := c.Kind.unit(); wanted != "" && len(r.table.ignored) > 0 && !one.hasUnit() {
+		if against := r.objection(c); against != nil {
+			return "", against.conflict(c, wanted)
 		}
 	}
 	if err := one.checkFormat(c.unit, ""); err != nil {
 		return "", err
 	}
 	return parse.WithUnit(one.text, c.unit)
+}
+
+// objection returns a statement in the row that contradicts a column's unit.
+func (r Row) objection(c *boundColumn) (against *mention) {
+	if !c.headerHasUnit() {
+		_, _, against = settle(r.mentions(), c.wanted(), c.unit)
+	}
+	for _, i := range r.table.remarks {
+		against = cmp.Or(against, r.table.contradiction(c, unitsInRemark(r.cell(i).text)))
+	}
+	return against
 }
 
 // measure reads a cell in a unit, which may have alternatives. Those that the statements rule out are dropped.
@@ -157,11 +189,11 @@ func (r Row) measure(c *boundColumn, one cell, unit string, decimals int, stated
 		}
 		agreed, _, against := settle(mentions, wanted, agreed)
 		if against != nil {
-			return nil, against.conflict(c.example(wanted))
+			return nil, against.conflict(c, wanted)
 		}
 		err = one.checkFormat(agreed, wanted)
 		if u, _ := parse.UnitOf(wanted); title >= 0 && agreed == "" && c.Kind == Measure && !u.Ratio() {
-			err = mentions[title].conflict(c.example(wanted)) // the title's unit is of another dimension
+			err = mentions[title].conflict(c, wanted) // the title's unit is of another dimension
 		}
 		if failure = cmp.Or(failure, err); err == nil {
 			fitting, settled = append(fitting, wanted), append(settled, cmp.Or(agreed, wanted))
@@ -190,7 +222,7 @@ func (r Row) mentionsFor(c *boundColumn, one cell) []mention {
 	}
 	all := r.mentions()
 	for _, m := range r.table.mentions {
-		if m.labelled || c.unit == "" {
+		if m.labelled || m.binding || c.unit == "" {
 			all = append(all, m)
 		}
 	}
