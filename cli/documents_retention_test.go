@@ -210,7 +210,9 @@ func TestUseDuringARemoval(t *testing.T) {
 			var began atomic.Int64
 			r.start(func(c *server.Config) {
 				c.Stores[0] = hooked{store.Directory(other.service.Store), sync.OnceFunc(func() {
-					time.Sleep(time.Since(time.UnixMilli(began.Load()))) // a store that is slower than the search for references
+					// This store is slower than the search for references.
+					until := 2*time.Now().UnixMilli() - began.Load()
+					awaited(t, "the search to be out of date", func() bool { return time.Now().UnixMilli() > until })
 					use(other)
 				})}
 			})

@@ -35,7 +35,9 @@ type backupArea struct {
 	failure error
 }
 
-func restoreArea(ctx context.Context, b *privatebackup.Backup, name string, to *store.Set, now documents.Clocks) (a *backupArea, err error) {
+func restoreArea(
+	ctx context.Context, b *privatebackup.Backup, name string, to *store.Set, now documents.Clocks,
+) (a *backupArea, err error) {
 	a = &backupArea{stores: to}
 	if a.Area, err = stored.ReadArea(ctx, b.Root, name); err != nil {
 		return nil, err

@@ -77,7 +77,7 @@ func Bound(ctx context.Context) {
 var conserving sync.Mutex
 
 // Conserve collects more often from when much memory is in use until the context ends. It is for commands that read a
-// table on an office computer: Go would let the process grow to twice the table. GOGC takes precedence.
+// table on an office computer, and for the document service: Go would let the process double. GOGC takes precedence.
 func Conserve(ctx context.Context) {
 	const large, percent = 48 << 20, 20
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}

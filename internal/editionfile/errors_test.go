@@ -21,7 +21,7 @@ func TestMistakesAreLocated(t *testing.T) {
 		{"factors.json", `"factors": [{"id": "a", "value": [1]}]`, "factors[1].value: "},
 		{"additions.json", `"factors": [{"id": "a", "value": "1,5"}]`, "factors[1].value: "},
 	} {
-		_, err := Read(fstest.MapFS{c[0]: {Data: []byte("{\"about\": 1,\n" + c[1] + "}")}})
+		_, err := Read(fstest.MapFS{c[0]: {Data: []byte("{\"about\": 1, \"备注\": 1, \"approved_by\": 1,\n" + c[1] + "}")}})
 		if !strings.Contains(fmt.Sprint(err), c[0]+": line 2, "+c[2]) {
 			t.Errorf("%s: %v", c[1], err)
 		}

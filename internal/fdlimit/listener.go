@@ -19,14 +19,14 @@ func Listener(inner net.Listener, n int) net.Listener {
 	return &listener{inner, open, nil}
 }
 
-// FairListener is a Listener of which one address holds no more than is free, and no more than each.
-func FairListener(inner net.Listener, n, each int, proxies forwarded.Proxies) net.Listener {
+// FairListener is a Listener of which one address holds no more than is free.
+func FairListener(inner net.Listener, n int, proxies forwarded.Proxies) net.Listener {
 	open := allowance.NewBudget[peer](n)
 	open.Share = func(p peer, free int) int {
 		if p.proxy {
 			return proxyShare * free
 		}
-		return min(free, each)
+		return free
 	}
 	return &listener{inner, open, proxies}
 }

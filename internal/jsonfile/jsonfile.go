@@ -14,10 +14,11 @@ import (
 	"unicode/utf8"
 
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/textfile"
 )
 
 // Decode reads one value from UTF-8 text, and stores a json.Number in an interface. It refuses a repeated field, and
-// one that the destination lacks unless it is among the annotations.
+// one that the destination lacks. A format with annotations allows those, and others that do not look misspelt.
 func Decode(text []byte, into any, annotations ...string) error {
 	end := len(text)
 	// With the space, an early end is reported after the text and not at its last character.
@@ -136,7 +137,7 @@ func (w *walker) member(object reflect.Type, seen map[string]bool) error {
 	key, _ := token.(string)
 	w.path = append(w.path, "."+strings.Trim(fmt.Sprintf("%q", key), `"`))
 	switch name, t := lookUp(object, key); {
-	case t == nil && w.sought == "" && !slices.Contains(w.annotations, key):
+	case t == nil && w.sought == "" && !w.isAnnotation(object, key):
 		err = bilingual.Errorf("无法识别字段%.40q，请更正或删除", "unknown field %.40q: correct its name, or remove it", key)
 	case t == nil || t == unread:
 		return w.value(unread)
@@ -150,14 +151,27 @@ func (w *walker) member(object reflect.Type, seen map[string]bool) error {
 	return err
 }
 
+func (w *walker) isAnnotation(object reflect.Type, key string) bool {
+	misspelt := func(f reflect.StructField) bool {
+		name, typed := strings.ToLower(nameOf(f)), strings.ToLower(key)
+		distance := textfile.EditDistance(name, typed)
+		return distance == 1 || distance == 2 && strings.HasPrefix(typed, name[:1])
+	}
+	return slices.Contains(w.annotations, key) || w.annotations != nil && !slices.ContainsFunc(reflect.VisibleFields(object), misspelt)
+}
+
+func nameOf(f reflect.StructField) string {
+	tag, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+	return cmp.Or(tag, f.Name)
+}
+
 // lookUp returns the name and type of what package json stores a key's value in, or a nil type.
 func lookUp(object reflect.Type, key string) (string, reflect.Type) {
 	if object.Kind() == reflect.Map {
 		return key, object.Elem()
 	}
 	for _, f := range reflect.VisibleFields(object) {
-		tag, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if f.IsExported() && strings.EqualFold(cmp.Or(tag, f.Name), key) {
+		if f.IsExported() && strings.EqualFold(nameOf(f), key) {
 			return f.Name, f.Type
 		}
 	}
@@ -177,5 +191,6 @@ func expected(t reflect.Type) bilingual.Text {
 	case kind == reflect.Struct, kind == reflect.Map:
 		return bilingual.Pair("用{ }括起的对象", "an object in { }")
 	}
-	return bilingual.Pair("有效范围内的整数，不带小数点和引号", "a whole number in the field's range, without a point or quotes")
+	return bilingual.Pair("有效范围内的整数，不带小数点和引号",
+		"a whole number in the field's range, without a point or quotes")
 }

@@ -122,5 +122,5 @@ func newOpenCalls() *budget {
 
 // LimitListener applies the limits on connections, in total and for each address, to a listener.
 func (s *Server) LimitListener(l net.Listener) net.Listener {
-	return fdlimit.FairListener(l, s.cfg.MaxConnections, s.cfg.MaxConnections, s.proxies)
+	return fdlimit.FairListener(l, s.cfg.MaxConnections, s.proxies)
 }

@@ -231,11 +231,12 @@ func command(more ...string) []string {
 // onlyHome says which packages may import a dependency; everything that
 // replaces it then touches them alone.
 var onlyHome = map[string][]string{
-	"github.com/libp2p/":                      {"p2p"},
-	"github.com/multiformats/":                {"p2p"},
-	"github.com/hashicorp/go-msgpack":         {"consensus"},
-	"github.com/hashicorp/raft":               {"consensus", "consensus/raftlog", "consensus/snapshots", "consensus/internal/raftcommit"},
-	"github.com/cockroachdb/pebble":           {"cli/internal/documents/catalog", "cli/internal/documents/store", "state", "state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
+	"github.com/libp2p/":              {"p2p"},
+	"github.com/multiformats/":        {"p2p"},
+	"github.com/hashicorp/go-msgpack": {"consensus"},
+	"github.com/hashicorp/raft":       {"consensus", "consensus/raftlog", "consensus/snapshots", "consensus/internal/raftcommit"},
+	"github.com/cockroachdb/pebble": {"cli/internal/documents/catalog", "cli/internal/documents/store", "state",
+		"state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
 	"github.com/cosmos/gogoproto":             {"tx", "node/api/..."},
 	"github.com/oasisprotocol/curve25519-voi": {"tx"},
 	"github.com/emmansun/gmsm":                {"tx", "cmd/carbonledger-pkcs11"},

@@ -29,7 +29,7 @@ var (
 
 const (
 	memoryLimit           = 300e6
-	connectionsPerAddress = 100
+	connectionsPerAddress = 150
 )
 
 // call is one request, with the status that it gets if it is admitted.
@@ -164,4 +164,41 @@ func (s *site) p99(c worstCase, stall bool) time.Duration {
 	}
 	slices.Sort(latencies)
 	return latencies[(len(latencies)*99-1)/100]
+}
+
+func TestNeighboursAndColleaguesAreServed(t *testing.T) {
+	longtest.Slow(t)
+	s := newSite(t, Store{Address: t.TempDir()}, Store{Address: t.TempDir()}, nil)
+	s.restart(t)
+	dial := func() net.Conn {
+		conn, err := net.Dial("tcp", s.listen)
+		s.must(err)
+		t.Cleanup(func() { _ = conn.Close() })
+		s.must(conn.SetDeadline(time.Now().Add(time.Minute)))
+		return conn
+	}
+	large := s.posting(firm, nil, noticeWith(nil))
+	large.body += strings.Repeat(" ", 4_000_000)
+	waiting, slow := large, dial()
+	waiting.extraHeaders = "Expect: 100-continue\r\n"
+	answers := bufio.NewReader(slow)
+	wantStatus := func(want int) {
+		response, err := http.ReadResponse(answers, nil)
+		s.must(err)
+		defer response.Body.Close()
+		if response.StatusCode != want {
+			t.Errorf("the slow request: %s", response.Status)
+		}
+	}
+	s.must(waiting.send(slow, 0))
+	wantStatus(http.StatusContinue)
+
+	for range 400 {
+		dial()
+	}
+	s.call(call{status: 200, line: "GET /healthz"})
+	s.call(large)
+	_, err := io.WriteString(slow, large.body)
+	s.must(err)
+	wantStatus(http.StatusOK)
 }

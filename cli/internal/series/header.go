@@ -46,11 +46,12 @@ type column struct {
 }
 
 var (
-	startNames = strings.Fields("starttime start 开始时间 起始时间 time timestamp datetime 时间 时刻 日期时间 数据时间 采集时间")
-	endNames   = strings.Fields("endtime end 结束时间 截止时间")
-	dateNames  = strings.Fields("date day 日期 数据日期")
-	timeNames  = slices.Concat(startNames, endNames, dateNames)
-	aliases    = map[string]string{
+	startNames = strings.Fields("starttime start 开始时间 起始时间 time timestamp datetime " +
+		"时间 时刻 日期时间 数据时间 采集时间")
+	endNames  = strings.Fields("endtime end 结束时间 截止时间")
+	dateNames = strings.Fields("date day 日期 数据日期")
+	timeNames = slices.Concat(startNames, endNames, dateNames)
+	aliases   = map[string]string{
 		"上网电量": "exported_mwh", "上网功率": "exported_mwh", "下网电量": "imported_mwh", "下网功率": "imported_mwh",
 	}
 

@@ -25,7 +25,8 @@ func TestRulesOfTablesApply(t *testing.T) {
 	for want, files := range map[string][]string{
 		"its sums match": {
 			headed("exported_mwh\n,万千瓦时"), headed("上网电量\n单位,（万kWh）"), "以万千瓦时计\n" + headed("上网电量"),
-			headed("上网电量（单位：万千瓦时）"), headed("*ExportedMWh（万度）（必填）"), headed("电量\n,上 网 电 量（万度）"),
+			headed("上网电量（单位：万千瓦时）"), headed("*ExportedMWh（万度）（必填）"),
+			headed("电量\n,上 网 电 量（万度）"),
 			halfDays("exported_mwh\n,MW", "1", "2", "3", "4"), "单位：万度\n" + inTenThousands + "合计,120 MWh",
 			headed("上网电量\n,万度") + "time,上网电量\n,万度\n",
 		},
@@ -96,8 +97,9 @@ func TestStatementsAroundTheReadings(t *testing.T) {
 			"倍率：2\n" + doubled + "合计,60", doubled + "合计,120", stated + "注：电表原始读数单位为kWh，已换算",
 		},
 		"its sums match|is not checked": {plain + "本年合计,9999", "合计,500\n" + plain, plain + "合计（500MWh）"},
-		"WRONG_TOTAL|add up to 120 MWh": {stated + "合计（万千瓦时）,120", plain + "合计（万千瓦时）,120", plain + "本年合计,99"},
-		"WRONG_TOTAL":                   {"单位：万度\n" + inTenThousands + "合计,120", doubled + "合计,90"},
+		"WRONG_TOTAL|add up to 120 MWh": {stated + "合计（万千瓦时）,120", plain + "合计（万千瓦时）,120",
+			plain + "本年合计,99"},
+		"WRONG_TOTAL": {"单位：万度\n" + inTenThousands + "合计,120", doubled + "合计,90"},
 	} {
 		for _, file := range files {
 			expect(t, newYear(t, wind, plainSums), file, want)

@@ -6,6 +6,7 @@ import (
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/textfile"
 )
 
 // findUnread reports unknown columns that may hold readings of a sum: those with almost an input's name, and all others
@@ -47,28 +48,9 @@ func (r *Report) findUnread(l *layout, result *Result) {
 func (r *Report) similarSum(name string) (meant string) {
 	most := min(2, len(name)/4)
 	for _, in := range r.inputs() {
-		if d := editDistance(name, in.name); d <= most && in.additive() {
+		if d := textfile.EditDistance(name, in.name); d <= most && in.additive() {
 			meant, most = in.name, d-1
 		}
 	}
 	return meant
-}
-
-// editDistance is the Levenshtein distance in bytes.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0]++
-		for j := range len(b) {
-			if a[i] != b[j] {
-				diagonal++
-			}
-			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }

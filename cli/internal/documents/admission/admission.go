@@ -42,12 +42,15 @@ const (
 	Message Kind = iota
 	Transfer
 	Check
+	// Confirmation asks a validator about a key.
+	Confirmation
 )
 
 const (
 	totalMemory = 160 << 20
-	// MemoryShare is the most that one allowance has. Work whose size is not known beforehand holds all of it.
-	MemoryShare = totalMemory / 4
+	memoryShare = totalMemory / 4
+	// MaxHold is the most memory for one request. It fits beside a party's three other messages while they are in transit.
+	MaxHold = memoryShare - 3*(4<<20)
 	// queueTime is how long a message waits for a place or for memory.
 	queueTime = 3 * time.Second
 	// burst is the CPU time that an idle caller can spend without a delay.
@@ -80,8 +83,8 @@ func New(places int) *Controller {
 		spool:    allowance.NewBudget[Caller](math.MaxInt),
 		cpuLimit: allowance.Limit{Amount: int64(burst), Period: 4 * burst / time.Duration(runtime.GOMAXPROCS(0))},
 	}
-	c.memory.Share = func(_ Caller, free int) int { return min(free, MemoryShare) }
-	most := map[Kind]int{Message: 4, Transfer: max(1, places/8), Check: 1}
+	c.memory.Share = func(_ Caller, free int) int { return min(free, memoryShare) }
+	most := map[Kind]int{Message: 4, Transfer: max(1, places/8), Check: 1, Confirmation: 4}
 	for class, total := range map[Class]int{Party: places, Public: places / 2, Unconfirmed: places / 4} {
 		c.places[class] = allowance.NewBudget[placeHolder](total)
 		c.places[class].Share = func(who placeHolder, free int) int { return min(free, most[who.kind]) }
@@ -97,26 +100,35 @@ func busy(resource string) error {
 // Run calls f if the caller has a place. Spend, Hold and HoldSpool charge the caller through f's context.
 func (c *Controller) Run(ctx context.Context, who Caller, kind Kind, f func(context.Context) error) error {
 	c.arrived.Charge(who, 1, arrivals)
-	time.Sleep(c.arrived.Wait(who, 0, arrivals)) // not cancelled, so that hanging up does not evade it
+	select {
+	case <-time.After(c.arrived.Wait(who, 0, arrivals)):
+	case <-ctx.Done():
+		c.arrived.Charge(who, -1, arrivals)
+		return busy("places")
+	}
 	if who.Class == Monitor {
 		return f(ctx)
 	}
 	places, holder := c.places[who.Class], placeHolder{who.Name, kind}
 	patience := time.Duration(0)
-	if kind == Message {
+	if kind == Message || kind == Confirmation {
 		patience = queueTime
 	}
 	if !places.Take(ctx, holder, 1, patience) {
 		return busy("places")
 	}
 	defer places.Give(holder, 1)
+	if conn, limited := ctx.Value(connectionKey{}).(*connection); limited {
+		conn.all.remove(conn.Conn)
+		defer conn.all.add(conn)
+	}
 
 	m := &meter{controller: c, caller: who, account: who}
 	if who.Class != Party {
 		m.account.Name = ""
 	}
 	ctx = context.WithValue(ctx, meterKey{}, m)
-	defer Release(ctx)
+	defer m.release()
 	Spend(ctx, priceRequest)
 	return f(ctx)
 }

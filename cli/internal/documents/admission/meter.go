@@ -28,12 +28,9 @@ type meter struct {
 	memory, spool   int
 }
 
-// Release returns what a request holds, before a long transfer or at its end.
-func Release(ctx context.Context) {
-	m := ctx.Value(meterKey{}).(*meter)
+func (m *meter) release() {
 	m.controller.memory.Give(m.account, m.memory)
 	m.controller.spool.Give(m.account, m.spool)
-	m.memory, m.spool = 0, 0
 }
 
 // Spend charges CPU time, and waits until the caller's allowance covers it. A cancelled request waits too, so that a
@@ -70,24 +67,32 @@ func Postpone(ctx context.Context, work func(context.Context)) {
 // Unmetered returns a context that charges nothing.
 func Unmetered(ctx context.Context) context.Context { return context.WithValue(ctx, meterKey{}, nil) }
 
-// Hold raises the request's memory to a number of bytes, until it ends. A request that needs more than its caller's
-// share takes all of that. Only the request's own goroutine may call it.
+// Hold raises the request's memory to a number of bytes, at most MaxHold.
+// Only the request's own goroutine may call it.
 func Hold(ctx context.Context, bytes int64) error {
 	m, metered := ctx.Value(meterKey{}).(*meter)
 	if !metered {
 		return nil
 	}
-	more := int(min(bytes, MemoryShare)) - m.memory
+	more := int(min(bytes, MaxHold)) - m.memory
 	if more < 64<<10 { // a place includes this much
 		return nil
 	}
 	// A raise does not queue behind a request that is waiting for this one to end.
-	raised := m.memory > 0 && m.controller.memory.TryWithin(m.account, more, MemoryShare)
+	raised := m.memory > 0 && m.controller.memory.TryWithin(m.account, more, memoryShare)
 	if !raised && !m.controller.memory.Take(ctx, m.account, more, queueTime) {
 		return busy("memory")
 	}
 	m.memory += more
 	return nil
+}
+
+// Shrink lowers the request's memory, before it sends an answer that the client may read slowly.
+func Shrink(ctx context.Context, bytes int) {
+	if m, metered := ctx.Value(meterKey{}).(*meter); metered && bytes < m.memory {
+		m.controller.memory.Give(m.account, m.memory-bytes)
+		m.memory = bytes
+	}
 }
 
 // HoldSpool admits an upload if it is the caller's only one, or if all of them have at most limit bytes.

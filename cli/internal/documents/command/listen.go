@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"time"
 
+	"carbonledger/cli/internal/documents/admission"
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/internal/expiry"
 	"carbonledger/cli/internal/service"
@@ -22,8 +23,8 @@ import (
 // shutdownGrace lets transfers finish. A client repeats one that is cut off.
 const shutdownGrace = 10 * time.Second
 
-// These bound the memory of requests whose caller is not known yet. net/http allows 4 KiB more than headerBytes.
-const addressConnections, headerBytes = 256, 4 << 10
+// headerBytes bounds the memory of a request whose caller is not known yet. net/http allows 4 KiB more.
+const headerBytes = 4 << 10
 
 type listeners struct{ address, metrics, cert, key string }
 
@@ -55,7 +56,7 @@ func (l *listeners) serve(cmd *cobra.Command, log *slog.Logger, s *server.Server
 		return fmt.Errorf("--listen: %w", err)
 	}
 	defer socket.Close()
-	scheme, listener := "http", fdlimit.FairListener(socket, fdlimit.Connections(), addressConnections, proxies)
+	scheme, listener := "http", fdlimit.FairListener(socket, fdlimit.Connections(), proxies)
 	if l.cert != "" {
 		certificate, err := secure.Reloading(l.cert, l.key, log)
 		if err != nil {
@@ -75,6 +76,7 @@ func (l *listeners) serve(cmd *cobra.Command, log *slog.Logger, s *server.Server
 		Handler: s, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 75 * time.Second, MaxHeaderBytes: headerBytes,
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelWarn),
 	}
+	admission.LimitConnections(web, proxies)
 	defer web.Close()
 	failed := make(chan error, 1)
 	go func() { failed <- web.Serve(listener) }()

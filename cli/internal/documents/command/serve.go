@@ -70,6 +70,7 @@ serves meanwhile. --export-token-file lets "archive --private-to" write that bac
 			heap.CollectNormally()
 			ctx, cancel := context.WithCancel(cmd.Context())
 			defer cancel()
+			go heap.Conserve(ctx)
 			if cmd.SetContext(ctx); s.stopWithStdin {
 				local.CancelWithStdin(cmd.InOrStdin(), cancel)
 			}

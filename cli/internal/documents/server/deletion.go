@@ -21,9 +21,10 @@ const preparedPage = 8
 // referencesTo returns the open request or prepared transaction that names each hash, if any, and then updates the
 // catalog. That is the order in which a transaction advances, so none that is booked meanwhile is missed.
 func (s *Server) referencesTo(ctx context.Context, now documents.Clocks, party string, sums []string) (map[string]string, error) {
-	if err := admission.Hold(ctx, admission.MemoryShare); err != nil {
+	if err := admission.Hold(ctx, admission.MaxHold); err != nil { // the sizes are not known beforehand
 		return nil, err
 	}
+	defer admission.Shrink(ctx, 0)
 	by := map[string]string{}
 	for _, sum := range sums {
 		by[sum] = ""

@@ -74,7 +74,7 @@ func (s *Server) downloadRequested(w http.ResponseWriter, r *http.Request) error
 		return err
 	}
 	ref, err := s.inbox.File(r.Context(), r.PathValue("id"), caller.Party, r.PathValue("sha256"))
-	admission.Release(r.Context())
+	admission.Shrink(r.Context(), 0)
 	if err == nil && !ref.Folder.Public() && caller.Party != ref.Sender {
 		_, err = s.authorize(r, accessTo(ref.Folder))
 	}

@@ -45,7 +45,7 @@ func (s *Server) payer(r *http.Request) admission.Caller {
 		return admission.Caller{Class: admission.Party, Name: token.Party}
 	}
 	if time.Since(s.confirmedAt(token)) > confirmAgain {
-		_ = s.admission.Run(r.Context(), partyOr(admission.Unconfirmed), admission.Message, func(ctx context.Context) error {
+		_ = s.admission.Run(r.Context(), partyOr(admission.Unconfirmed), admission.Confirmation, func(ctx context.Context) error {
 			s.confirm(r.WithContext(ctx), token)
 			return nil
 		})

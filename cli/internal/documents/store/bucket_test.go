@@ -88,7 +88,9 @@ func (h history) SetStoreUsed(name string) error {
 func TestArchivedMarker(t *testing.T) {
 	server, used := s3mock.Start(t), history{}
 	start := func(h history, network tx.Domain) *Set {
-		s, err := Open(t.Context(), Config{Backends: []Backend{server.Open()}, History: h, Domain: network, Logger: slog.New(slog.DiscardHandler)})
+		s, err := Open(t.Context(), Config{
+			Backends: []Backend{server.Open()}, History: h, Domain: network, Logger: slog.New(slog.DiscardHandler),
+		})
 		must(t, err)
 		return s
 	}

@@ -3,6 +3,7 @@
 package service
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -113,7 +114,14 @@ func route[Who, Answer any](identify func(*http.Request) (Who, error), serve fun
 		if err != nil {
 			return err
 		}
-		return documents.WriteJSON(w, answer)
+		text, err := json.Marshal(answer)
+		if err != nil {
+			return err
+		}
+		admission.Shrink(r.Context(), len(text))
+		w.Header().Set("Content-Type", "application/json")
+		_, err = w.Write(append(text, '\n'))
+		return err
 	}
 }
 
@@ -137,18 +145,22 @@ func (s *Service) readJSON(r *http.Request, limit int64, into any) error {
 	if r.ContentLength >= 0 {
 		size = min(size, r.ContentLength)
 	}
-	if err := admission.Hold(r.Context(), memoryFor(size)); err != nil {
+	if err := admission.Hold(r.Context(), size); err != nil {
 		return err
 	}
-	text, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
-	if err != nil {
+	body := bytes.NewBuffer(make([]byte, 0, size+2*bytes.MinRead)) // so that it never grows
+	if _, err := body.ReadFrom(io.LimitReader(r.Body, limit+1)); err != nil {
 		return err
 	}
+	text := body.Bytes()
 	if int64(len(text)) > limit {
 		return documents.Errorf(http.StatusRequestEntityTooLarge, "TOO_LARGE", "the message exceeds %d KiB: send less at once", limit>>10)
 	}
 	if err := messageLimits.CheckJSON(text); err != nil {
 		return documents.Invalid("%v: send at most %d transactions", err, cosigning.MaxParts)
+	}
+	if err := admission.Hold(r.Context(), memoryFor(int64(len(text)))); err != nil {
+		return err
 	}
 	admission.Spend(r.Context(), time.Duration(len(text))*admission.PriceJSONByte)
 	if err := json.Unmarshal(text, into); err != nil {
