@@ -123,7 +123,7 @@ func TestPrivateStreams(t *testing.T) {
 	}
 	allIdle := func() bool { return len(server.idle.all()) == ownStreams+1 }
 	awaitTrue(t, "all streams are idle", allIdle)
-	awaitTrue(t, "none counts as an open call", server.ledger.calls.idle)
+	awaitTrue(t, "none counts as an open call", server.ledger.calls.Idle)
 
 	before := b.views.Load()
 	r := b.must(t, "bank", "more", deposit("e01", 5))
@@ -150,7 +150,7 @@ func TestIdleStreamEndsWithItsKey(t *testing.T) {
 	}()
 	awaitTrue(t, "the stream is idle", func() bool { return len(server.idle.all()) == 1 })
 	s.must(t, "auditor", "revoke", tx.Operation{Operation: &tx.Operation_RevokeKey{RevokeKey: &tx.RevokeKey{Key: keyOf("auditor").Public()}}})
-	awaitTrue(t, "its place is free", server.private.idle)
+	awaitTrue(t, "its place is free", server.private.Idle)
 	if err := <-ended; !IsDenied(err) {
 		t.Errorf("the stream ended with %v", err)
 	}

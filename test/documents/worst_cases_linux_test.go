@@ -136,11 +136,10 @@ func (s *site) worstCases() map[string]worstCase {
 	for i := range 1000 {
 		manyHeaders += fmt.Sprintf("%x:\n", i)
 	}
-	padded := func(c call) call { return with(c, manyHeaders+"z:") }
 	public := "GET /v1/files/notices/" + hash(large)
 
 	return map[string]worstCase{
-		"/":                       fixed(other(404, "GET /x"), padded(bad(404, "GET /x")), padded(anybody(404, "GET /x"))),
+		"/":                       fixed(other(404, "GET /x"), bad(404, "GET /x"), with(bad(400, "GET /x"), manyHeaders+"z:")),
 		"GET /healthz":            fixed(anybody(200, "GET /healthz"), anybody(200, "GET /healthz")),
 		"GET /v1/uploads/{party}": fixed(other(200, "GET "+others), bad(200, "GET "+own)),
 		"PUT /v1/uploads/{party}/{sha256}": {

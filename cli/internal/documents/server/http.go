@@ -34,11 +34,18 @@ func (s *Server) handle(pattern string, kind admission.Kind, handler func(http.R
 	s.metrics.requests.WithLabelValues(pattern, strconv.Itoa(http.StatusTooManyRequests)) // so that a rate shows the first one
 	s.mux.HandleFunc(pattern, func(raw http.ResponseWriter, r *http.Request) {
 		w := &response{ResponseWriter: raw, control: http.NewResponseController(raw)}
+		tooManyHeaders := len(r.Header) > maxHeaders
+		if tooManyHeaders { // its refusal waits like any request, so free their memory
+			r.Header = http.Header{"X-Forwarded-For": r.Header.Values("X-Forwarded-For")}
+		}
 		r = r.WithContext(api.WithConfirmation(r.Context(), new(api.Confirmation)))
 		if r.ContentLength != 0 {
 			_ = w.control.SetReadDeadline(time.Now().Add(stallTimeout)) // also for a body that only net/http reads
 		}
 		err := s.admission.Run(r.Context(), s.payer(r), kind, func(ctx context.Context) error {
+			if tooManyHeaders {
+				return documents.Invalid("the request has more than %d headers: send fewer", maxHeaders)
+			}
 			// This copies the request, so that its body can be replaced: net/http inspects that of the original.
 			r := r.WithContext(ctx)
 			if r.ContentLength != 0 {
@@ -91,6 +98,7 @@ func forCaller(err error) *documents.Error {
 }
 
 const (
+	maxHeaders = 100
 	// stallTimeout ends a transfer that makes no progress.
 	stallTimeout = 30 * time.Second
 	// timePerByte ends an upload that is slower than 4 kB/s.
