@@ -118,3 +118,34 @@ func TestTotalOfAWholeYear(t *testing.T) {
 		expect(t, r, strings.Join(rows, "\n")+"\n"+total, want)
 	}
 }
+
+func TestUnitsInOtherColumnsAndTitles(t *testing.T) {
+	stated := edited("exported_mwh", "上网电量（MWh）")
+	beside := func(header, text string) string {
+		return halfDays("exported_mwh"+header, "12,"+text, "24,", "36,", "48,")
+	}
+	for want, files := range map[string][]string{
+		"UNREADABLE|other than the header's": {
+			beside("(MWh),电量单位", "kWh"), beside("(MWh),上网电量单位", "kWh"), beside("(MWh),UOM", "kWh"),
+			beside("(MWh),exported_mwh_unit", "kWh"), beside("(MWh),单位", "") + "合计,120,kWh",
+			"发电量及上网电量（万千瓦时）\n" + stated, "exported_mwh (kWh)\n" + stated,
+			"上网电量统计表（万度）\n" + edited("_mwh", "_mwh (MWh)"),
+		},
+		"as in exported_mwh(x2000)":          {beside(",倍率", "2000"), beside(",综合倍率", "2000")},
+		"as in exported_mwh(thousands)":      {"in thousands\n" + plain},
+		"as in exported_mwh(kilowatt-hours)": {"in kilowatt-hours\n" + plain},
+		"WRONG_TOTAL|more decimals":          {plain + "合计,125"},
+		"its sums match": {
+			beside(",填报单位", "万方风电公司"), beside(",发电量,发电量单位", "5,kWh"), beside(",电量,电量单位", "5,kWh"),
+			beside(",倍率", "1"), beside("(MWh),倍率", "2000"), beside(",单位", "") + "合计,120,MWh",
+			"上网电量（兆瓦时）\n" + stated, "累计上网电量（万千瓦时）,9000\n" + stated, "电量表（kWh）\n" + stated,
+			"上网电量及电费（万元）\n" + stated, stated + "上网电量合计（万千瓦时）,12",
+			"in kilowatt-hours\n" + halfDays("exported_mwh(kilowatt-hours)", "12000", "24000", "36000", "48000"),
+			"in thousands\n" + halfDays("exported_mwh(thousands)", "0.012", "0.024", "0.036", "0.048"),
+		},
+	} {
+		for _, file := range files {
+			expect(t, newYear(t, wind, plainSums), file, want)
+		}
+	}
+}

@@ -68,7 +68,7 @@ func (t *Table) readHeader(s *sheet, m *matcher) (next int) {
 
 func (t *Table) bind(i int, header cell, m *matcher) {
 	h, row, quoted := m.match(header.text), t.header.number, parse.Quote(header.text)
-	if h.column == nil && slices.Contains(slices.Concat(alwaysIgnored, unitHeaders), HeaderKey(header.text)) {
+	if h.column == nil && t.describesAmounts(HeaderKey(header.text), m) {
 		t.remarks = append(t.remarks, i)
 	}
 	switch {
@@ -106,7 +106,20 @@ func (t *Table) bind(i int, header cell, m *matcher) {
 	}
 }
 
+// describesAmounts reports whether a header is that of remarks, or of the unit or multiplier of amounts that are read.
+func (t *Table) describesAmounts(key string, m *matcher) bool {
+	subject := unitSuffix.ReplaceAllString(key, "")
+	if subject == key {
+		return slices.Contains(alwaysIgnored, key) || multiplierHeader.MatchString(key)
+	}
+	hasColumn := slices.ContainsFunc(t.header.cells, func(c cell) bool { return HeaderKey(c.text) == subject })
+	return subject == "" || m.match(subject).column != nil || generalSubject.MatchString(subject) && !hasColumn
+}
+
 var (
+	multiplierHeader = regexp.MustCompile(`(?i)(?:倍率|multiplier)$`)
+	unitSuffix       = regexp.MustCompile(`(?:(?:计量)?单位|units?(?:ofmeasure(?:ment)?)?|uom)$`)
+	generalSubject   = regexp.MustCompile(`^(?:电[量能]|数[量据值]|energy|value)$`)
 	// besideUnit matches what a header may say besides a unit: the word for unit, and a year or a day.
 	besideUnit = regexp.MustCompile(`(?:计量)?单位:?|\bunits?:` +
 		`|(?:截[至止])?\b20\d\d(?:[-/.~年月]\d+)*(?:年[度末底初]?|月|日|\b)`)

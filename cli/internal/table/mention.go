@@ -22,8 +22,6 @@ type mention struct {
 	inPassing bool
 	// binding is set for a statement about the amounts themselves, which not even a header overrides.
 	binding bool
-	// inHeader is how a header would state it, if the wanted unit is a misleading example.
-	inHeader string
 }
 
 // These match the text that parse.Simplify returns, in which a tab separates cells.
@@ -95,7 +93,7 @@ func mentionsIn(source string) (all []mention) {
 		}
 		for _, at := range unitWord.FindAllStringIndex(part, -1) {
 			if !amountBefore.MatchString(part[max(0, at[0]-16):at[0]]) {
-				add(part[at[0]:at[1]], false, true)
+				add(strings.TrimPrefix(part[at[0]:at[1]], "in "), false, true)
 			}
 		}
 	}

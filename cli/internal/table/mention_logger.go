@@ -12,6 +12,9 @@ import (
 var (
 	// unitOfSubject matches 发电量单位：万千瓦时 and 装机容量（MW）.
 	unitOfSubject = regexp.MustCompile(`([\p{Han}\w、/]+?) *(?:(?:单位|\bunits?)[:为] *|\()[^\s,;。)]*`)
+	// subjectAndBracket matches 上网电量（万千瓦时）, and the start of a value of its own.
+	subjectAndBracket = regexp.MustCompile(`([^\t,;。()]+)\(([^()]+)\)([\s:]*[\d.,]+(?:$|\s))?`)
+	gridEnergy        = regexp.MustCompile(`[上下]网电量`)
 	// rating matches a power that describes the plant: by its name, or because its value follows.
 	rating = regexp.MustCompile(`(?:容量|规模|额定功率|capacity|rated power)(?:单位:| in |[ (/\t]+)万?(?:[kmg]w|[千兆]瓦)` +
 		`|[w瓦]\)[\s:]*[\d.]+(?:$|\s)|\d\t[kmg]w\b`)
@@ -37,13 +40,24 @@ func (t *Table) loggerMentions(source string) []mention {
 		return statement
 	})
 	all := slices.DeleteFunc(mentionsIn(text), besideReadings)
+	for _, parts := range subjectAndBracket.FindAllStringSubmatch(text, -1) {
+		unit, known := parse.UnitOf(parts[2])
+		named := func(c *boundColumn) bool {
+			wanted, _ := parse.UnitOf(c.wanted())
+			subject := HeaderKey(parts[1])
+			return unit.Like(wanted) && (strings.Contains(subject, HeaderKey(c.Name)) || gridEnergy.MatchString(subject))
+		}
+		if known && parts[3] == "" && !totalLabel.MatchString(text) && slices.ContainsFunc(t.bound, named) {
+			all = append(all, mention{written: parts[2], unit: unit, known: true, binding: true})
+		}
+	}
 	times := meterMultiplier.FindStringSubmatch(text)
 	unknown, _ := parse.UnitOf("?")
 	if times != nil && times[1] != "1" && !strings.Contains(t.header.joined(), times[1]) {
-		all = append(all, mention{unit: unknown, inHeader: "x" + times[1]})
+		all = append(all, mention{unit: unknown, written: "x" + times[1]})
 	}
 	if parts := rate.FindStringSubmatch(rating.ReplaceAllString(text, "")); parts != nil {
-		all = append(all, mention{unit: unknown, inHeader: UnitIn(parts[1])})
+		all = append(all, mention{unit: unknown, written: parts[1]})
 	}
 	return all
 }

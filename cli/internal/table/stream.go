@@ -76,7 +76,7 @@ func (s *Stream) settleUnits() error {
 	for _, c := range s.bound {
 		for _, unit := range parse.Alternatives(c.SumUnit) { // a title cannot choose among them
 			if _, _, against := settle(s.mentions, unit, unit); against != nil && c.Kind == Measure && c.unit == "" {
-				s.fail(against.row, c.label(), against.conflict(c, unit))
+				s.fail(against.row, c.label(), against.conflict(c))
 			}
 		}
 	}
@@ -145,6 +145,7 @@ func (s *Stream) Skip(number int, cells []string) bool {
 		const spanBytes = 128
 		s.totalBytes += len(pack(l.cells)) + spanBytes*len(s.bound)
 		s.addTotal(l, s.rows)
+		s.readRemarks(number, cells)
 		s.endSpans()
 	}
 	return true
@@ -159,11 +160,18 @@ func (s *Stream) Add(number int, cells []string) {
 			c.tally.decimals = max(c.tally.decimals, decimalsOf(cells[c.index]))
 		}
 	}
+	s.readRemarks(number, cells)
+}
+
+func (s *Stream) readRemarks(number int, cells []string) {
 	for _, i := range s.remarks {
-		if cells[i] == s.lastRemarks[i] {
+		if i >= len(cells) || cells[i] == s.lastRemarks[i] {
 			continue
 		}
 		s.lastRemarks[i] = cells[i]
+		if multiplierHeader.MatchString(s.Header[i]) {
+			s.addMentions(s.Header[i]+" "+cells[i], number, false)
+		}
 		for _, m := range unitsInRemark(cells[i]) {
 			m.row = number
 			if !besideReadings(m) {

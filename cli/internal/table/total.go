@@ -162,9 +162,14 @@ func (t *Table) checkTotal(c *boundColumn, one total, whole, above, below, ofTie
 	case breakdown, yearToDate:
 		t.noteUnchecked(c.index)
 	default:
-		t.problem(one.row.Number, c.label(), "合计为%s，但各行之和为%s，请检查是否有遗漏或重复的行",
-			"the total is %s, but the rows add up to %s: look for a missing or repeated row",
-			parse.Quote(stated.text), c.show(meant.sum))
+		var orRounded bilingual.Text
+		if t.streamed {
+			orRounded = bilingual.Pair("；如各行经过舍入，请导出更多小数位，或删除合计行",
+				"; if the rows are rounded, export more decimals or delete the total row")
+		}
+		t.problem(one.row.Number, c.label(), "合计为%s，但各行之和为%s，请检查是否有遗漏或重复的行%s",
+			"the total is %s, but the rows add up to %s: look for a missing or repeated row%s",
+			parse.Quote(stated.text), c.show(meant.sum), orRounded)
 	}
 }
 

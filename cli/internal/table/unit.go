@@ -18,7 +18,7 @@ func (m *mention) concerns(u parse.Unit) bool {
 	return !m.known || m.unit.Bare() && !u.Ratio() || m.unit.Like(u)
 }
 
-func (m *mention) conflict(c *boundColumn, wanted string) error {
+func (m *mention) conflict(c *boundColumn) error {
 	source := parse.Quote(strings.Join(strings.Fields(m.source), " "))
 	if c.headerHasUnit() {
 		return bilingual.Errorf("%s提到的单位与表头的%s不同，请更正其中之一",
@@ -26,7 +26,7 @@ func (m *mention) conflict(c *boundColumn, wanted string) error {
 	}
 	return bilingual.Errorf("%s提到的单位可能适用于此处，请删除它，或在表头中注明单位，如%s",
 		"%s mentions a unit that may apply here: delete it, or state the unit in the header, as in %s",
-		source, c.Chinese()+"("+cmp.Or(m.inHeader, wanted)+")")
+		source, c.Chinese()+"("+UnitIn(m.written)+")")
 }
 
 // settle returns the unit of amounts that are wanted in one unit and may have another stated, and the first mention
@@ -53,13 +53,13 @@ func (t *Table) applyMentions() {
 			continue
 		}
 		if m := cmp.Or(t.unusedStatement(c), t.contradiction(c, t.mentions)); m != nil {
-			t.fail(m.row, c.label(), m.conflict(c, wanted))
+			t.fail(m.row, c.label(), m.conflict(c))
 			continue
 		}
 		switch unit, title, against := settle(t.mentions, wanted, ""); {
 		case c.headerHasUnit():
 		case against != nil:
-			t.fail(against.row, c.label(), against.conflict(c, wanted))
+			t.fail(against.row, c.label(), against.conflict(c))
 		case title != nil:
 			t.stateUnit(c, title.row, unit)
 			c.fromTitle = true
@@ -152,9 +152,9 @@ func (r Row) withUnit(c *boundColumn, one cell) (string, error) {
 	if !c.Kind.amount() || c.Kind == Measure {
 		return one.text, nil
 	}
-	if wanted := c.Kind.unit(); wanted != "" && len(r.table.ignored) > 0 && !one.hasUnit() {
+	if c.Kind.unit() != "" && len(r.table.ignored) > 0 && !one.hasUnit() {
 		if against := r.objection(c); against != nil {
-			return "", against.conflict(c, wanted)
+			return "", against.conflict(c)
 		}
 	}
 	if err := one.checkFormat(c.unit, ""); err != nil {
@@ -189,11 +189,11 @@ func (r Row) measure(c *boundColumn, one cell, unit string, decimals int, stated
 		}
 		agreed, _, against := settle(mentions, wanted, agreed)
 		if against != nil {
-			return nil, against.conflict(c, wanted)
+			return nil, against.conflict(c)
 		}
 		err = one.checkFormat(agreed, wanted)
 		if u, _ := parse.UnitOf(wanted); title >= 0 && agreed == "" && c.Kind == Measure && !u.Ratio() {
-			err = mentions[title].conflict(c, wanted) // the title's unit is of another dimension
+			err = mentions[title].conflict(c) // the title's unit is of another dimension
 		}
 		if failure = cmp.Or(failure, err); err == nil {
 			fitting, settled = append(fitting, wanted), append(settled, cmp.Or(agreed, wanted))
