@@ -176,13 +176,13 @@ func (c commands) editionFlag(cmd *cobra.Command, byDefault string) func(tx.Year
 		if *source == fromLedger {
 			*source = fromBundle
 		}
-		_, e, err = buildEdition(*source, year)
+		_, e, err = buildEdition(cmd, *source, year)
 		return e, err
 	}
 }
 
 // buildEdition builds an edition from the bundled files or from a directory.
-func buildEdition(from string, year tx.Year) (source *editionfile.Source, e *edition.Edition, err error) {
+func buildEdition(cmd *cobra.Command, from string, year tx.Year) (source *editionfile.Source, e *edition.Edition, err error) {
 	files := editionfile.Bundled()
 	if from != fromBundle {
 		files = os.DirFS(from)
@@ -190,6 +190,9 @@ func buildEdition(from string, year tx.Year) (source *editionfile.Source, e *edi
 	var content *tx.EditionContent
 	if source, err = editionfile.Read(files); err == nil {
 		content, err = source.Content(year)
+	}
+	for _, w := range source.Warnings {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w)
 	}
 	if err == nil {
 		e, err = edition.Compile(content)

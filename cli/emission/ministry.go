@@ -67,7 +67,7 @@ effect with its last page. Allocation tables that are not issued yet must then b
 		if prepare, _ := cmd.Flags().GetBool("prepare"); prepare {
 			return nil, exit.Usage(errors.New("an edition's pages cannot be prepared: sign with --cosign, or with --out and \"cosign\""))
 		}
-		source, e, err := buildEdition(append(args, fromBundle)[0], year)
+		source, e, err := buildEdition(cmd, append(args, fromBundle)[0], year)
 		if err != nil {
 			return nil, err
 		}
@@ -152,7 +152,7 @@ Confirmed emissions change only with a new verification, so a changed emission f
 	yearFlag(cmd, &year)
 	_ = cmd.MarkFlagRequired("year")
 	return c.lists(cmd, access.Named, func(l ledger, args []string, t *output.Table) error {
-		_, draft, err := buildEdition(args[0], year)
+		_, draft, err := buildEdition(cmd, args[0], year)
 		if err != nil {
 			return err
 		}

@@ -42,7 +42,7 @@ func bundled(t *testing.T, year tx.Year) *edition.Edition {
 	if e, ok := editions.Load(year); ok {
 		return e.(*edition.Edition)
 	}
-	_, e, err := buildEdition(fromBundle, year)
+	_, e, err := buildEdition(nil, fromBundle, year)
 	must(t, err)
 	editions.Store(year, e)
 	return e

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/internal/bilingual"
 	"carbonledger/internal/jsonfile"
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
@@ -68,6 +69,9 @@ type check struct {
 
 // Source is the content of the five files.
 type Source struct {
+	// Warnings names each field that was ignored and is not a known annotation.
+	Warnings []error
+
 	forms   struct{ Records []form }
 	steps   struct{ Records map[string]steps }
 	factors struct {
@@ -92,9 +96,9 @@ type Source struct {
 func Read(files fs.FS) (*Source, error) {
 	s := new(Source)
 	return s, errors.Join(
-		read(files, "forms.json", &s.forms, nil), read(files, "steps.json", &s.steps, nil),
-		read(files, "factors.json", &s.factors, &s.factors.Factors), read(files, "checks.json", &s.checks, nil),
-		read(files, "additions.json", &s.additions, &s.additions.Factors))
+		s.read(files, "forms.json", &s.forms, nil), s.read(files, "steps.json", &s.steps, nil),
+		s.read(files, "factors.json", &s.factors, &s.factors.Factors), s.read(files, "checks.json", &s.checks, nil),
+		s.read(files, "additions.json", &s.additions, &s.additions.Factors))
 }
 
 // The fields that only explain. They include all that any release has exported, so never remove one.
@@ -110,7 +114,7 @@ var annotations = map[string]string{
 }
 
 // read decodes a file, and checks the values of its factors, if it has any.
-func read(files fs.FS, name string, into any, factors *[]factor) error {
+func (s *Source) read(files fs.FS, name string, into any, factors *[]factor) error {
 	if info, err := fs.Stat(files, name); err != nil {
 		return err
 	} else if !info.Mode().IsRegular() || info.Size() > maxFileBytes {
@@ -123,8 +127,12 @@ func read(files fs.FS, name string, into any, factors *[]factor) error {
 	if raw, err = textfile.Decode(raw); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	if err := jsonfile.Decode(raw, into, strings.Fields(commonAnnotations+annotations[name])...); err != nil {
+	warnings, err := jsonfile.DecodeAnnotated(raw, into, strings.Fields(commonAnnotations+annotations[name]))
+	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
+	}
+	for _, w := range warnings {
+		s.Warnings = append(s.Warnings, bilingual.Errorf("%s：%w", "%s: %w", name, w))
 	}
 	if factors == nil {
 		return nil

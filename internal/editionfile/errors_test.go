@@ -27,3 +27,17 @@ func TestMistakesAreLocated(t *testing.T) {
 		}
 	}
 }
+
+func TestIgnoredFieldsAreListed(t *testing.T) {
+	for _, key := range []string{"condition", "id", "why"} {
+		text := fmt.Sprintf("{\"note\": 1,\n\"records\": {\"a\": {\"steps\": [{%q: 1}]}}}", key)
+		s, err := Read(fstest.MapFS{"steps.json": {Data: []byte(text)}})
+		if len(s.Warnings) != 1 || !strings.HasPrefix(s.Warnings[0].Error(), "steps.json: line 2, records.a.steps[1]."+key) {
+			t.Errorf("%s: %v, %v", key, s.Warnings, err)
+		}
+	}
+	s, err := Read(Bundled())
+	if err != nil || len(s.Warnings) > 0 {
+		t.Error(err, s.Warnings)
+	}
+}

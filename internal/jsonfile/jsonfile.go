@@ -18,8 +18,14 @@ import (
 )
 
 // Decode reads one value from UTF-8 text, and stores a json.Number in an interface. It refuses a repeated field, and
-// one that the destination lacks. A format with annotations allows those, and others that do not look misspelt.
-func Decode(text []byte, into any, annotations ...string) error {
+// one that the destination lacks.
+func Decode(text []byte, into any) error {
+	_, err := DecodeAnnotated(text, into, nil)
+	return err
+}
+
+// DecodeAnnotated is Decode for a format with annotations. Other unknown fields are warnings, unless they look misspelt.
+func DecodeAnnotated(text []byte, into any, annotations []string) (warnings []error, _ error) {
 	end := len(text)
 	// With the space, an early end is reported after the text and not at its last character.
 	syntax, broken := errors.AsType[*json.SyntaxError](json.Unmarshal(append(text[:end:end], ' '), new(json.RawMessage)))
@@ -32,11 +38,11 @@ func Decode(text []byte, into any, annotations ...string) error {
 		w.offset, err = end, syntaxError(text[end:])
 	}
 	if err != nil {
-		return w.locate(w.field(), err)
+		return nil, w.locate(w.field(), err)
 	}
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()
-	return decoder.Decode(into)
+	return w.warnings, decoder.Decode(into)
 }
 
 // Locate adds a field, such as rules[2].id, and its line to an error about a decoded value. Items count from 1.
@@ -62,6 +68,7 @@ type walker struct {
 	text        []byte
 	decoder     *json.Decoder
 	annotations []string
+	warnings    []error
 	path        []string
 	// offset is that of the last value, or of the last one on the way to the field that is sought.
 	offset int
@@ -137,7 +144,12 @@ func (w *walker) member(object reflect.Type, seen map[string]bool) error {
 	key, _ := token.(string)
 	w.path = append(w.path, "."+strings.Trim(fmt.Sprintf("%q", key), `"`))
 	switch name, t := lookUp(object, key); {
-	case t == nil && w.sought == "" && !w.isAnnotation(object, key):
+	case t == nil && w.sought == "" && !slices.Contains(w.annotations, key):
+		if w.annotations != nil && !looksMisspelt(object, key) {
+			w.offset = int(w.decoder.InputOffset())
+			w.warnings = append(w.warnings, w.locate(w.field(), errIgnored))
+			return w.value(unread)
+		}
 		err = bilingual.Errorf("无法识别字段%.40q，请更正或删除", "unknown field %.40q: correct its name, or remove it", key)
 	case t == nil || t == unread:
 		return w.value(unread)
@@ -151,13 +163,16 @@ func (w *walker) member(object reflect.Type, seen map[string]bool) error {
 	return err
 }
 
-func (w *walker) isAnnotation(object reflect.Type, key string) bool {
+var errIgnored = bilingual.Errorf("无法识别该字段，已忽略；请更正名称，备注请用note",
+	`this unknown field is ignored: correct its name, or use "note" for a remark`)
+
+func looksMisspelt(object reflect.Type, key string) bool {
 	misspelt := func(f reflect.StructField) bool {
 		name, typed := strings.ToLower(nameOf(f)), strings.ToLower(key)
 		distance := textfile.EditDistance(name, typed)
 		return distance == 1 || distance == 2 && strings.HasPrefix(typed, name[:1])
 	}
-	return slices.Contains(w.annotations, key) || w.annotations != nil && !slices.ContainsFunc(reflect.VisibleFields(object), misspelt)
+	return len(key) >= 4 && slices.ContainsFunc(reflect.VisibleFields(object), misspelt)
 }
 
 func nameOf(f reflect.StructField) string {

@@ -27,34 +27,38 @@ func (v *visit) editionForm(p *page.Page) []page.Field {
 }
 
 // checkedEdition builds an edition, and makes the checks that the ledger would make only at its last page.
-func (v *visit) checkedEdition(files fs.FS, year tx.Year) (*edition.Edition, error) {
+func (v *visit) checkedEdition(files fs.FS, year tx.Year) (_ *edition.Edition, warnings []error, _ error) {
 	source, err := editionfile.Read(files)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	content, err := source.Content(year)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	e, err := edition.Compile(content)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if _, err = editionfile.RunExamples(source, e.TryRule, e.TrySteps); err == nil && v.head.ProtocolVersion >= 3 {
 		err = e.CheckRanges()
 	}
-	return e, err
+	return e, source.Warnings, err
 }
 
 func submitEdition(v *visit) {
 	year, document := form.Get[tx.Year](v.in, "Year"), form.Get[string](v.in, "Document")
 	var e *edition.Edition
+	var warnings []error
 	var err error
 	if v.in.Failed() {
 		return
 	} else if len(v.in.Files[sourceField]) > 0 {
-		v.readSources(func(dir string) error { e, err = v.checkedEdition(os.DirFS(dir), year); return err })
-	} else if e, err = v.checkedEdition(editionfile.Bundled(), year); err != nil {
+		v.readSources(func(dir string) error {
+			e, warnings, err = v.checkedEdition(os.DirFS(dir), year)
+			return err
+		})
+	} else if e, _, err = v.checkedEdition(editionfile.Bundled(), year); err != nil {
 		v.in.Fail("Year", "自带的版本不适用于该年度，请核对年度或上传修订稿。", "The program has no edition for this year. Check it, or choose a draft.")
 	}
 	if v.err != nil || v.in.Failed() {
@@ -75,12 +79,15 @@ func submitEdition(v *visit) {
 		operations = append(operations, form.Wrap(p))
 	}
 	from := v.newOrigin()
-	from.details = func(v *visit) []page.Block { return v.editionGaps(e) }
+	from.details = func(v *visit) []page.Block { return v.editionGaps(e, warnings) }
 	v.proposeFor(v.self.Id, operations, from)
 }
 
-func (v *visit) editionGaps(e *edition.Edition) []page.Block {
+func (v *visit) editionGaps(e *edition.Edition, warnings []error) []page.Block {
 	lines := editionfile.Omissions(e.Content)
+	for _, w := range warnings {
+		lines = append(lines, v.cause(w))
+	}
 	for s := tx.Power; s <= tx.Aluminium; s++ {
 		if !e.Allocates(s) {
 			lines = append(lines, v.T("%v：没有配额分配参数，可以报送，但不能编制分配表。",
