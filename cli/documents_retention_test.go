@@ -270,3 +270,29 @@ func TestLostUploadIsNotTakenForRemoved(t *testing.T) {
 	r.check()
 	r.inbox().equal(r.stored("unnamed"), true)
 }
+
+// An old copy of the stores has the note of a removal, and lacks the file that was uploaded and named since.
+func TestOldNoteHidesNoLoss(t *testing.T) {
+	for _, seen := range []bool{true, false} {
+		t.Run(fmt.Sprint(seen), func(t *testing.T) {
+			r := newRegistry(t)
+			other, dir := &registry{fixture: &fixture{Solo: r.Solo}, dest: r.dest}, store.Directory(r.service.Store)
+			other.start(exporting, func(c *server.Config) { c.Stores[0] = dir })
+			other.inbox().do("registry", "documents remove", hash("unnamed"))
+			notes := filesIn(t, dir.Name()+"/notes")
+			r.must(other.upload("registry", "registry", "unnamed"))
+			r.notice("unnamed")
+			if seen {
+				r.check()
+			}
+			r.must(os.RemoveAll(dir.Name()+"/notes"), dir.Delete(t.Context(), "uploads/registry/"+hash("unnamed")))
+			for key, content := range notes {
+				r.must(dir.Put(t.Context(), "notes/"+key, store.Section(content)))
+			}
+			if seen {
+				r.want("LOST", r.read("bank", fileref.Notices, "unnamed"))
+			}
+			contains(t, fmt.Sprint(other.copier(backup.Uploads, r.service.URL).Round(t.Context())), hash("unnamed"))
+		})
+	}
+}

@@ -197,7 +197,14 @@ func TestNeighboursAndColleaguesAreServed(t *testing.T) {
 		dial()
 	}
 	s.call(call{status: 200, line: "GET /healthz"})
-	s.call(large)
+	id := s.create(large)
+	for range 3 { // the party's other places for postings
+		conn := dial()
+		s.must(waiting.send(conn, 0))
+		_, err := conn.Read(make([]byte, 1))
+		s.must(err)
+	}
+	s.call(call{status: 200, token: large.token, line: "GET " + requests + "/" + id})
 	_, err := io.WriteString(slow, large.body)
 	s.must(err)
 	wantStatus(http.StatusOK)

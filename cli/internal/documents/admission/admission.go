@@ -42,6 +42,8 @@ const (
 	Message Kind = iota
 	Transfer
 	Check
+	// Posting is a message that may take minutes to arrive.
+	Posting
 	// Confirmation asks a validator about a key.
 	Confirmation
 )
@@ -49,8 +51,8 @@ const (
 const (
 	totalMemory = 160 << 20
 	memoryShare = totalMemory / 4
-	// MaxHold is the most memory for one request. It fits beside a party's three other messages while they are in transit.
-	MaxHold = memoryShare - 3*(4<<20)
+	// MaxHold is the most memory for one request. It fits beside a party's largest postings in transit.
+	MaxHold = memoryShare - 4*(4<<20)
 	// queueTime is how long a message waits for a place or for memory.
 	queueTime = 3 * time.Second
 	// burst is the CPU time that an idle caller can spend without a delay.
@@ -84,7 +86,7 @@ func New(places int) *Controller {
 		cpuLimit: allowance.Limit{Amount: int64(burst), Period: 4 * burst / time.Duration(runtime.GOMAXPROCS(0))},
 	}
 	c.memory.Share = func(_ Caller, free int) int { return min(free, memoryShare) }
-	most := map[Kind]int{Message: 4, Transfer: max(1, places/8), Check: 1, Confirmation: 4}
+	most := map[Kind]int{Message: 4, Transfer: max(1, places/8), Check: 1, Posting: 4, Confirmation: 4}
 	for class, total := range map[Class]int{Party: places, Public: places / 2, Unconfirmed: places / 4} {
 		c.places[class] = allowance.NewBudget[placeHolder](total)
 		c.places[class].Share = func(who placeHolder, free int) int { return min(free, most[who.kind]) }
@@ -111,7 +113,7 @@ func (c *Controller) Run(ctx context.Context, who Caller, kind Kind, f func(cont
 	}
 	places, holder := c.places[who.Class], placeHolder{who.Name, kind}
 	patience := time.Duration(0)
-	if kind == Message || kind == Confirmation {
+	if kind != Transfer && kind != Check {
 		patience = queueTime
 	}
 	if !places.Take(ctx, holder, 1, patience) {

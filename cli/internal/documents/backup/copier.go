@@ -251,13 +251,12 @@ func (c *Copier) copyWanted(ctx context.Context) error {
 		size, err := c.copy(ctx, e.Key)
 		mu.Lock()
 		defer mu.Unlock()
-		refusal, _ := errors.AsType[*documents.Error](err)
 		switch status := documents.StatusOf(err); {
 		case err == nil:
 			c.area.note(Entry{Key: e.Key, Size: size})
 			c.area.Held[e.Key], c.unsaved = true, true
 			delete(c.wanted, e.Key)
-		case status == http.StatusNotFound && (e.Absent != "" && c.Area == Inbox || refusal.Reason == Removed):
+		case status == http.StatusNotFound && e.Absent != "" && c.Area == Inbox, isRemoved(err):
 			c.forget(e.Key) // it was deleted after the listing
 		case status == http.StatusNotFound, status == http.StatusGone, Lost(err):
 			c.wanted[e.Key] = retry{at: time.Now().Add(retryPause)}
@@ -280,9 +279,22 @@ func (c *Copier) copyWanted(ctx context.Context) error {
 		len(c.wanted), first)
 }
 
+func isRemoved(err error) bool {
+	refusal, ok := errors.AsType[*documents.Error](err)
+	return ok && refusal.Reason == Removed
+}
+
 func (c *Copier) copy(ctx context.Context, key string) (size int64, err error) {
 	address := (&url.URL{Path: ExportPath + key}).EscapedPath()
-	response, err := c.Service.Do(ctx, documents.Request{Method: http.MethodGet, Path: address, Download: true})
+	request, client := documents.Request{Method: http.MethodGet, Path: address, Download: true}, *c.Service
+	response, err := client.Do(ctx, request)
+	for isRemoved(err) && len(client.URLs) > 1 { // another instance may know that it was lost
+		client.URLs = client.URLs[1:]
+		response, err = client.Do(ctx, request)
+		if documents.Unavailable(err) {
+			return 0, fs.ErrNotExist // ask again later, and go on with the other objects
+		}
+	}
 	if err != nil {
 		return 0, err
 	}

@@ -18,6 +18,8 @@ type Upload struct {
 	Size int64
 	// Lost is set while a record names it and no store has a good copy.
 	Lost bool `json:",omitempty"`
+	// Permanent is set once a store has had it while a record named it. No earlier removal explains its absence then.
+	Permanent bool `json:",omitempty"`
 	// Received starts its expiry, and Year is that of the quota that it uses. See DateUploads for those without.
 	Received tx.Instant `json:",omitempty"`
 	Year     tx.Year    `json:",omitempty"`
@@ -46,6 +48,7 @@ func (c *Catalog) SetUpload(id string, u *Upload) error {
 	old, found, err := c.Upload(id)
 	if u != nil {
 		u.Received, u.Year = max(u.Received, old.Received), cmp.Or(old.Year, u.Year)
+		u.Permanent = u.Permanent || old.Permanent
 	}
 	switch {
 	case err != nil || found && u != nil && old == *u:

@@ -51,18 +51,18 @@ func (s *Server) repair(ctx context.Context, id string) (h store.Health, err err
 
 // record updates the catalog after an upload was read, and passes the read's error on.
 func (s *Server) record(ctx context.Context, id string, h store.Health, failure error) error {
-	if named, _ := s.catalog.IsNamed(id); named && h.Copies == 0 && store.Refused(failure) != "" {
+	named, namedErr := s.catalog.IsNamed(id)
+	if named && h.Copies == 0 && store.Refused(failure) != "" {
 		s.metrics.unreadable.Store(id, nil)
 	}
 	if h.Copies > 0 {
 		s.metrics.unreadable.Delete(id)
-		return errors.Join(failure, s.catalog.SetUpload(id, &catalog.Upload{Size: h.Size}))
+		return errors.Join(failure, s.catalog.SetUpload(id, &catalog.Upload{Size: h.Size, Permanent: named}))
 	}
 	if !errors.Is(failure, fs.ErrNotExist) && !errors.Is(failure, store.ErrDamaged) {
 		return failure
 	}
 	upload, known, err := s.catalog.Upload(id)
-	named, namedErr := s.catalog.IsNamed(id)
 	if known && errors.Is(failure, fs.ErrNotExist) && s.wasRemoved(ctx, id) { // at another instance
 		err = s.catalog.SetUpload(id, nil)
 	} else if known && named && !upload.Lost {

@@ -50,5 +50,5 @@ func (s *Server) notes(ctx context.Context, id string) (map[string]tx.Instant, e
 func (s *Server) wasRemoved(ctx context.Context, id string) bool {
 	notes, _ := s.notes(ctx, id)
 	u, _, err := s.catalog.Upload(id)
-	return notes[noteRemoved] > notes[noteResent] && notes[noteRemoved] >= u.Received && err == nil
+	return notes[noteRemoved] > notes[noteResent] && notes[noteRemoved] >= u.Received && !u.Permanent && err == nil
 }

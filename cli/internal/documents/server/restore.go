@@ -153,7 +153,10 @@ func (r *restorer) fetch(ctx context.Context, id string) error {
 		if err != nil {
 			return r.record(ctx, id, store.Health{}, err)
 		}
-		return r.catalog.SetUpload(id, &catalog.Upload{Size: size})
+		if r.wasRemoved(ctx, id) { // and named since
+			err = r.writeNote(ctx, id, noteResent, r.clocksOrLocal(ctx))
+		}
+		return r.record(ctx, id, store.Health{Size: size, Copies: 1}, err)
 	})
 }
 

@@ -24,7 +24,11 @@ func (s *Server) addRoutes() {
 	s.handle("GET "+backup.ExportPath+"{key...}", admission.Transfer, s.export)
 	s.handle("GET "+inbox.RequestsPath+"/{id}/files/{sha256}", admission.Transfer, s.downloadRequested)
 	for pattern, handler := range s.inbox.Routes() {
-		s.handle(pattern, admission.Message, handler)
+		kind := admission.Message
+		if pattern == "POST "+inbox.RequestsPath {
+			kind = admission.Posting
+		}
+		s.handle(pattern, kind, handler)
 	}
 	s.handle("/", admission.Message, func(_ http.ResponseWriter, r *http.Request) error {
 		return documents.Errorf(http.StatusNotFound, "NO_ROUTE",
