@@ -296,3 +296,12 @@ func TestOldNoteHidesNoLoss(t *testing.T) {
 		})
 	}
 }
+
+func TestCheckReportsTheLostFileOfAnOpenRequest(t *testing.T) {
+	r := newRegistry(t)
+	request := r.draft("unnamed", "--send-to=ministry").Request
+	r.must(os.Remove(r.service.Store + "/uploads/registry/" + hash("unnamed")))
+	r.inbox().fails(exit.Failed, request, "auditor", "documents check --uploaded-only")
+	r.must(r.upload("registry", "registry", "unnamed"))
+	r.inbox().equal(r.check().Code, 0)
+}

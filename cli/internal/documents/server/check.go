@@ -190,7 +190,7 @@ func (s *Server) check(ctx context.Context, in scope, r *report) {
 	if r.fail(err, workers.Wait()); in != (scope{}) {
 		return
 	}
-	admission.Postpone(ctx, func(ctx context.Context) { r.fail(s.sweep(ctx)) })
+	admission.Postpone(ctx, func(ctx context.Context) { r.fail(s.sweep(ctx, func(loss error) { r.fail(loss) })) })
 	if len(r.summary.Errors) == 0 {
 		r.fail(s.catalog.SetLastCheck(catalog.Check{Ended: time.Now(), NotUploaded: r.summary.Results[documents.NotUploaded]}))
 	}

@@ -48,7 +48,8 @@ func (s *Server) schedule(ctx context.Context) {
 			return
 		}
 		due = now.Add(min(sweepInterval, s.config.ExpireAfter))
-		if err := s.sweep(ctx); err != nil && ctx.Err() == nil && s.stores.Complete() == nil {
+		err := s.sweep(ctx, func(loss error) { s.log.Error("an upload is lost", "error", loss) })
+		if err != nil && ctx.Err() == nil && s.stores.Complete() == nil {
 			s.log.Error("cannot bring the stores up to date", "error", err)
 			due, retry = now, time.Now().Add(retryInterval)
 		}
@@ -70,8 +71,9 @@ func (s *Server) schedule(ctx context.Context) {
 }
 
 // sweep compares the listings of the stores with each other and with the catalog. It copies what one store lacks, and
-// deletes what has expired. It holds one party's listing in memory at a time.
-func (s *Server) sweep(ctx context.Context) error {
+// deletes what has expired. It holds one party's listing in memory at a time. lost gets the absent uploads that
+// a transaction is waiting to name.
+func (s *Server) sweep(ctx context.Context, lost func(error)) error {
 	s.sweeping.Lock()
 	defer s.sweeping.Unlock()
 	s.stores.Behind.Store(false)
@@ -91,7 +93,7 @@ func (s *Server) sweep(ctx context.Context) error {
 		}
 	}
 	s.metrics.unreplicated.Set(float64(unreplicated.Load()))
-	failure := errors.Join(s.expire(ctx, absent), s.inbox.Maintain(ctx))
+	failure := errors.Join(s.expire(ctx, absent, lost), s.inbox.Maintain(ctx))
 	if failure != nil && ctx.Err() == nil {
 		s.log.Warn("expiry is postponed", "error", failure)
 	}

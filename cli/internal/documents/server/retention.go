@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"math"
 	"net/http"
@@ -59,7 +60,7 @@ func (s *Server) delete(ctx context.Context, key, reason string) error {
 
 // expire deletes the inbox items, notes and unnamed uploads whose time has passed on both clocks. It also forgets the
 // unnamed uploads that are absent, which another instance has deleted. What it cannot delete waits for the next sweep.
-func (s *Server) expire(ctx context.Context, absent map[string]bool) error {
+func (s *Server) expire(ctx context.Context, absent map[string]bool, lost func(error)) error {
 	now, err := s.syncedClocks(ctx)
 	if err != nil {
 		return err
@@ -86,12 +87,12 @@ func (s *Server) expire(ctx context.Context, absent map[string]bool) error {
 		}
 	}
 	for _, party := range s.catalog.Parties() {
-		err = cmp.Or(err, s.expireUploads(ctx, now, party, absent))
+		err = cmp.Or(err, s.expireUploads(ctx, now, party, absent, lost))
 	}
 	return err
 }
 
-func (s *Server) expireUploads(ctx context.Context, now documents.Clocks, party string, absent map[string]bool) error {
+func (s *Server) expireUploads(ctx context.Context, now documents.Clocks, party string, absent map[string]bool, lost func(error)) error {
 	old := func(t time.Time) bool { return now.Elapsed(tx.Instant(t.UnixMilli()), s.config.ExpireAfter) }
 	// After a forced recovery, parties get the same time to send their lost transactions again.
 	if at, err := s.catalog.Position(); err != nil || !old(at.Cut) {
@@ -113,6 +114,9 @@ func (s *Server) expireUploads(ctx context.Context, now documents.Clocks, party 
 			}
 			return nil
 		})
+		if by := batch.references[sum]; by != "" && absent[party+"/"+sum] {
+			lost(fmt.Errorf("no store has the upload %s, which %s names: ask %s to upload it again", sum, by, party))
+		}
 		if store.Refused(failure) != "" {
 			err = failure
 		} else if failure != nil && documents.StatusOf(failure) != http.StatusConflict {
