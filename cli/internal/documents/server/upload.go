@@ -93,7 +93,7 @@ func (s *Server) quota(party string) int64 {
 }
 
 // spoolShare divides the free space of the spool's disk. The spool reserves each upload twice.
-const spoolShare = 8
+const spoolShare = 4
 
 // reserve holds room in the spool and in the party's quota while an upload is in progress. A repeat needs no quota.
 func (s *Server) reserve(ctx context.Context, party, id string, length int64, year tx.Year) (release func(), err error) {
