@@ -14,6 +14,17 @@ import (
 // has sent again, and not to restore or miss one that was deleted on purpose.
 const notesDir, noteResent, noteRemoved = "notes", "resent", "removed"
 
+// needsNote reports whether an upload repeats one that was removed, or that could expire.
+func (s *Server) needsNote(ctx context.Context, id string) bool {
+	named, _ := s.catalog.IsNamed(id)
+	if named || !s.stores.Has(ctx, keyOf(id)) {
+		return s.wasRemoved(ctx, id)
+	}
+	_ = s.sync(ctx) // a record may just have named it; after an error, a note does no harm
+	named, _ = s.catalog.IsNamed(id)
+	return !named
+}
+
 // writeNote replaces the notes of an upload.
 func (s *Server) writeNote(ctx context.Context, id, kind string, now documents.Clocks) error {
 	dir, stamp := notesDir+"/"+id, now.Stamp()

@@ -121,7 +121,7 @@ func (s *Server) receive(ctx context.Context, id string, body io.Reader, length 
 	err = s.spool.Receive(keyOf(id), body, length, func(content *io.SectionReader) error {
 		return s.locks.run(ctx, id, func() (err error) {
 			now.Local = s.inbox.Now() // the transfer may have taken long
-			if named, _ := s.catalog.IsNamed(id); !named && s.stores.Has(ctx, keyOf(id)) || s.wasRemoved(ctx, id) {
+			if s.needsNote(ctx, id) {
 				if err := s.writeNote(ctx, id, noteResent, now); err != nil {
 					return err
 				}
