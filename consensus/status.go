@@ -351,7 +351,7 @@ func (n *Node) whoDiffers() (text string) {
 // leader is the name of the leader as Raft knows it, empty while none is.
 func (n *Node) leader() string {
 	r := n.running()
-	if r == nil {
+	if r == nil || r.State() == raft.Candidate { // Raft can leave a candidate with the name of its lost leader
 		return ""
 	}
 	address, _ := r.LeaderWithID()
