@@ -30,11 +30,15 @@ func DecodeAnnotated(text []byte, into any, annotations []string) (warnings []er
 	// With the space, an early end is reported after the text and not at its last character.
 	syntax, broken := errors.AsType[*json.SyntaxError](json.Unmarshal(append(text[:end:end], ' '), new(json.RawMessage)))
 	if broken {
-		end = int(syntax.Offset) - 1
+		end = min(end, max(0, int(syntax.Offset)-1))
+		for end > 0 && end < len(text) && !utf8.RuneStart(text[end]) { // the offset may be after a whole character
+			end--
+		}
 	}
 	w := walker{text: text[:end], annotations: annotations}
 	err := w.walk(into)
-	if broken && (err == nil || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
+	atEnd := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &syntax)
+	if broken && (err == nil || atEnd) {
 		w.offset, err = end, syntaxError(text[end:])
 	}
 	if err != nil {

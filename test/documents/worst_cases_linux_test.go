@@ -133,7 +133,7 @@ func (s *site) worstCases() map[string]worstCase {
 	emptyParts := `{"transactions":[` + strings.Repeat("{},", 1_390_000) + "{}]}"
 	emptySignatures := s.encode(map[string][]map[string][]byte{"transactions": {{"dry_run": slices.Repeat([]byte{0x12, 0}, 1_500_000)}}})
 	var manyHeaders string
-	for i := range 1000 {
+	for i := range 490 { // from Go 1.27 on, net/http itself refuses more than 500
 		manyHeaders += fmt.Sprintf("%x:\n", i)
 	}
 	public := "GET /v1/files/notices/" + hash(large)
