@@ -76,7 +76,7 @@ func TestHelpSummariesNameTheirAudience(t *testing.T) {
 func TestHelpAudiencesMatchTheRules(t *testing.T) {
 	commands := listedCommands()
 	for _, r := range state.Rules() {
-		paths := []string{recourse.ByCommand(&r).English}
+		paths := []string{recourse.ByCommand(&r).EN}
 		switch r.Operation {
 		case "Prepare", "Refound": // a flag, and a transaction that an operator writes for others to sign
 			continue

@@ -20,7 +20,7 @@ var rewriteWaysOut = flag.Bool("rewrite-ways-out", false, "rewrite the tables in
 func TestWaysOutNameCommands(t *testing.T) {
 	root := cli.Commands()
 	for _, r := range state.Rules() {
-		name, _, _ := strings.Cut(recourse.ByCommand(&r).English, "/")
+		name, _, _ := strings.Cut(recourse.ByCommand(&r).EN, "/")
 		cmd, rest, err := root.Find(strings.Fields(name))
 		if name != "--prepare" && (err != nil || len(rest) > 0 || cmd == root) {
 			t.Errorf("%s has no command %q: name it in cli/internal/recourse/commands.go", r.Operation, name)
@@ -50,7 +50,7 @@ func (p waysOutPage) cell(r *rule.Rule, version uint32) string {
 	for _, way := range r.WaysOut(version) {
 		text, separator := "**"+p.text(chineseWays[way.Kind], way.Kind)+"**", p.text("：", ": ")
 		for _, operation := range way.By {
-			text, separator = text+separator+"`"+recourse.ByCommand(rule.Named[operation]).English+"`", p.text("、", ", ")
+			text, separator = text+separator+"`"+recourse.ByCommand(rule.Named[operation]).EN+"`", p.text("、", ", ")
 		}
 		if way.English != "" {
 			text += p.text("（"+way.Chinese+"）", " ("+way.English+")")
@@ -69,7 +69,7 @@ func (p waysOutPage) table() string {
 		} else if before == now {
 			before = ""
 		}
-		rows = append(rows, fmt.Sprintf("| `%s` | %s | %s | %s |\n", recourse.ByCommand(&r).English, p.text(r.Chinese, r.English), now, before))
+		rows = append(rows, fmt.Sprintf("| `%s` | %s | %s | %s |\n", recourse.ByCommand(&r).EN, p.text(r.Chinese, r.English), now, before))
 	}
 	slices.Sort(rows)
 	return p.header + "\n|---|---|---|---|\n" + strings.Join(rows, "")

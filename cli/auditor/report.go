@@ -20,6 +20,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/bilingual"
 	"carbonledger/internal/correctiontext"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
@@ -150,7 +151,7 @@ func (f *finding) Whole(logs []audit.Log, p *proof.Policy) output.Record {
 	r.Add("protocol_version", audit.ProtocolVersion)
 	proves := output.Lines{}
 	for _, s := range auditProves {
-		proves = append(proves, s.English)
+		proves = append(proves, s.EN)
 	}
 	r.Add("proves", proves)
 	return r
@@ -240,7 +241,7 @@ func printReport(to io.Writer, r output.Record) error {
 		if len(part.Names) == 0 {
 			continue
 		}
-		if _, err := fmt.Fprintf(to, "\n== %s\n", s.title.English); err != nil {
+		if _, err := fmt.Fprintf(to, "\n== %s\n", s.title.EN); err != nil {
 			return err
 		}
 		if err := part.Print(to, false); err != nil {
@@ -259,20 +260,20 @@ type reportPage struct {
 	// Outcome is the verdict for the page's style, Until the ledger's time.
 	Outcome, Until   string
 	Script           bool
-	Verdict, Meaning reportWords
+	Verdict, Meaning bilingual.Text
 	Sections, Annex  []reportSection
-	Proves           []reportWords
+	Proves           []bilingual.Text
 }
 
 type reportSection struct {
-	Title, Note reportWords
+	Title, Note bilingual.Text
 	Parts       []reportPart
 }
 
 // reportPart is a table of names and values, a list, or a text word for word.
 type reportPart struct {
 	ID      string
-	Title   reportWords
+	Title   bilingual.Text
 	Fields  []reportField
 	Columns []reportColumn
 	Rows    [][]string
@@ -280,12 +281,12 @@ type reportPart struct {
 }
 
 type reportField struct {
-	Label  reportWords
+	Label  bilingual.Text
 	Values []string
 }
 
 type reportColumn struct {
-	Label reportWords
+	Label bilingual.Text
 	// Kind is the style's classes for the values.
 	Kind string
 }
@@ -299,8 +300,8 @@ func newReportPage(r output.Record, script bool) *reportPage {
 	}
 	p.Verdict, p.Meaning = reportVerdicts[verdict][0], reportVerdicts[verdict][1]
 	if from, _ := value["executed_from"].(uint64); verdict == "passed" && from > 1 {
-		p.Meaning.Chinese = fmt.Sprintf(resumedMeaning.Chinese, value["read_from"], from)
-		p.Meaning.English = fmt.Sprintf(resumedMeaning.English, value["read_from"], from)
+		p.Meaning.ZH = fmt.Sprintf(resumedMeaning.ZH, value["read_from"], from)
+		p.Meaning.EN = fmt.Sprintf(resumedMeaning.EN, value["read_from"], from)
 	}
 	if failure, ok := value["failure"]; ok {
 		p.Failure = output.Cell(failure)
@@ -318,7 +319,7 @@ func newReportPage(r output.Record, script bool) *reportPage {
 		}
 		out := reportSection{Title: s.title, Note: s.note}
 		if _, resumed := value["resumed_size"]; s.id == "counts" && verdict == "passed" && value["since_size"] == uint64(1) && !resumed {
-			out.Note = reportWords{} // they are those of the whole history
+			out.Note = bilingual.Text{} // they are those of the whole history
 		}
 		scalars, absent := output.Record{}, false
 		for _, name := range s.names {

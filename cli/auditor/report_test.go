@@ -94,8 +94,8 @@ func TestReportSentences(t *testing.T) {
 	}
 	guide := strings.Join(strings.Fields(strings.ReplaceAll(string(b), "**", "")), " ")
 	for _, s := range auditProves {
-		if !strings.Contains(guide, s.English) {
-			t.Errorf("docs/auditors/audit.md does not say %q", s.English)
+		if !strings.Contains(guide, s.EN) {
+			t.Errorf("docs/auditors/audit.md does not say %q", s.EN)
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (s *Signing) warnOfPitfalls(cmd *cobra.Command, f *tx.Founding, sender stri
 func printWarnings(cmd *cobra.Command, title pitfall.Text, warnings []pitfall.Warning) {
 	for _, w := range warnings {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(fmt.Sprintf("carbonledger: warning: %s %s\n  %s\n  %s\n  %s\n  %s\n",
-			title.English, title.Chinese, w.Outcome.English, w.Remedy.English, w.Outcome.Chinese, w.Remedy.Chinese)))
+			title.EN, title.ZH, w.Outcome.EN, w.Remedy.EN, w.Outcome.ZH, w.Remedy.ZH)))
 	}
 }
 

@@ -37,11 +37,11 @@ func (s *Signing) stopsFor(cmd *cobra.Command, slip pitfall.Slip) bool {
 func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation, found ...pitfall.Slip) error {
 	slips := append(s.findSlips(cmd, f, sender, slices.Concat(operations, s.approved)), found...)
 	if len(slips) > 0 {
-		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning:", slips.Title().English, slips.Title().Chinese)
+		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning:", slips.Title().EN, slips.Title().ZH)
 	}
 	var open []string
 	for _, slip := range slips {
-		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible("  "+slip.English+"\n  "+slip.Chinese+"\n"))
+		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible("  "+slip.EN+"\n  "+slip.ZH+"\n"))
 		confirmed := slip.Value != "" && slices.ContainsFunc(s.unusual, func(given string) bool { return sameValue(given, slip.Value) })
 		if !confirmed && s.stopsFor(cmd, slip) {
 			open = append(open, slip.Value)
@@ -102,7 +102,7 @@ func (s *Signing) findSlips(cmd *cobra.Command, f *tx.Founding, sender string, o
 		}
 	}
 	if !complete {
-		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note:", pitfall.SlipsUnchecked.English, pitfall.SlipsUnchecked.Chinese)
+		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note:", pitfall.SlipsUnchecked.EN, pitfall.SlipsUnchecked.ZH)
 	}
 	return slips
 }

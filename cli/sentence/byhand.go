@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
+	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
 
@@ -61,13 +62,13 @@ func (w Wording) forBatch(op *tx.Operation, batch string) []string {
 }
 
 func (w Wording) restriction(r *tx.RestrictAccount) []string {
-	says := map[tx.Restriction][2]string{
-		tx.Unrestricted: {"解除对账户{Party}的限制（自协议版本4起，仅限本机构设定的限制）",
-			"lift the restriction of {Party} (from protocol version 4 on, only this authority's own)"},
-		tx.NoTrading: {"限制账户{Party}交易", "restrict to no trading the account {Party}"},
-		tx.NoUse:     {"限制账户{Party}除清缴外的一切使用", "restrict to no use but for its obligation the account {Party}"},
+	says := map[tx.Restriction]bilingual.Text{
+		tx.Unrestricted: {ZH: "解除对账户{Party}的限制（自协议版本4起，仅限本机构设定的限制）",
+			EN: "lift the restriction of {Party} (from protocol version 4 on, only this authority's own)"},
+		tx.NoTrading: {ZH: "限制账户{Party}交易", EN: "restrict to no trading the account {Party}"},
+		tx.NoUse:     {ZH: "限制账户{Party}除清缴外的一切使用", EN: "restrict to no use but for its obligation the account {Party}"},
 	}[r.Restriction]
-	return w.fill(w.in("依据文件{Document}"+says[0], says[1]+" by document {Document}"), r, "")
+	return w.fill(w.in("依据文件{Document}"+says.ZH, says.EN+" by document {Document}"), r, "")
 }
 
 // limitedWithdrawal is nil for the withdrawal of all orders, whose row has the sentence.

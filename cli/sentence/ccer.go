@@ -5,21 +5,22 @@ import (
 	"maps"
 	"strings"
 
+	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
 
 func init() {
-	maps.Copy(valueNames, map[any]wordPair{
-		tx.CCERParticipant: {"自愿减排市场参与方", "CCER participant"}, tx.MarketRegulator: {"市场监管部门", "market regulator"},
-		tx.CertificateCentre: {"绿证核发机构", "green certificate centre"},
+	maps.Copy(valueNames, map[any]bilingual.Text{
+		tx.CCERParticipant: {ZH: "自愿减排市场参与方", EN: "CCER participant"}, tx.MarketRegulator: {ZH: "市场监管部门", EN: "market regulator"},
+		tx.CertificateCentre: {ZH: "绿证核发机构", EN: "green certificate centre"},
 
-		tx.Compensation: {"等量补偿", "compensation"}, tx.TransferAbroad: {"跨境使用", "use abroad"},
+		tx.Compensation: {ZH: "等量补偿", EN: "compensation"}, tx.TransferAbroad: {ZH: "跨境使用", EN: "use abroad"},
 
-		tx.InputSourceUnspecified: {"未指明", "unspecified"}, tx.MonitoredInput: {"监测值", "monitored"},
-		tx.OptionalInput: {"可选监测值", "optional"}, tx.ConstantInput: {"常数", "constant"}, tx.GridInput: {"电网因子", "grid factor"},
-		tx.FactInput: {"项目事实", "fact"}, tx.YearFactInput: {"年度事实", "yearly fact"},
+		tx.InputSourceUnspecified: {ZH: "未指明", EN: "unspecified"}, tx.MonitoredInput: {ZH: "监测值", EN: "monitored"},
+		tx.OptionalInput: {ZH: "可选监测值", EN: "optional"}, tx.ConstantInput: {ZH: "常数", EN: "constant"}, tx.GridInput: {ZH: "电网因子", EN: "grid factor"},
+		tx.FactInput: {ZH: "项目事实", EN: "fact"}, tx.YearFactInput: {ZH: "年度事实", EN: "yearly fact"},
 
-		tx.NumberType: {"数值", "number"}, tx.TextType: {"文本", "text"}, tx.TruthType: {"是否", "yes or no"},
+		tx.NumberType: {ZH: "数值", EN: "number"}, tx.TextType: {ZH: "文本", EN: "text"}, tx.TruthType: {ZH: "是否", EN: "yes or no"},
 	})
 }
 
@@ -45,7 +46,7 @@ func (w Wording) ccerLines(value any) (string, bool) {
 	case []tx.MethodologyInput:
 		for _, in := range all {
 			name, source := strings.TrimPrefix(in.List+"."+in.Name, "."), valueNames[in.Source]
-			fmt.Fprintf(&b, "\n%s %s", w.in(source.Chinese, source.English), plainly(name))
+			fmt.Fprintf(&b, "\n%s %s", w.in(source.ZH, source.EN), plainly(name))
 			if in.Value != "" {
 				b.WriteString(" = " + plainly(in.Value))
 			}

@@ -6,25 +6,26 @@ import (
 	"strconv"
 	"strings"
 
+	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
 
 func init() {
-	unspecified := wordPair{"未指明", "unspecified"}
-	maps.Copy(valueNames, map[any]wordPair{
-		tx.CityDepartment: {"市级生态环境主管部门", "city department"},
+	unspecified := bilingual.Text{ZH: "未指明", EN: "unspecified"}
+	maps.Copy(valueNames, map[any]bilingual.Text{
+		tx.CityDepartment: {ZH: "市级生态环境主管部门", EN: "city department"},
 
-		tx.BodyKindUnspecified: unspecified, tx.VerifyingBody: {"核查机构", "verification body"},
-		tx.ConsultingBody: {"咨询机构", "consultant"}, tx.TestingBody: {"检测机构", "laboratory"},
+		tx.BodyKindUnspecified: unspecified, tx.VerifyingBody: {ZH: "核查机构", EN: "verification body"},
+		tx.ConsultingBody: {ZH: "咨询机构", EN: "consultant"}, tx.TestingBody: {ZH: "检测机构", EN: "laboratory"},
 
-		tx.BodyGradeUnspecified: unspecified, tx.GradeGood: {"良好", "good"}, tx.GradeAdequate: {"合格", "adequate"},
-		tx.GradeInadequate: {"不合格", "inadequate"},
+		tx.BodyGradeUnspecified: unspecified, tx.GradeGood: {ZH: "良好", EN: "good"}, tx.GradeAdequate: {ZH: "合格", EN: "adequate"},
+		tx.GradeInadequate: {ZH: "不合格", EN: "inadequate"},
 
-		tx.BanTermUnspecified: unspecified, tx.BanFiveYears: {"禁止从业五年", "banned for five years"},
-		tx.BanPermanent: {"终身禁止从业", "banned permanently"}, tx.BanLifted: {"解除禁止", "ban lifted"},
+		tx.BanTermUnspecified: unspecified, tx.BanFiveYears: {ZH: "禁止从业五年", EN: "banned for five years"},
+		tx.BanPermanent: {ZH: "终身禁止从业", EN: "banned permanently"}, tx.BanLifted: {ZH: "解除禁止", EN: "ban lifted"},
 
-		tx.OffenceUnspecified: unspecified, tx.FalseData: {"数据弄虚作假", "false data"}, tx.LateSurrender: {"未按时足额清缴", "late surrender"},
-		tx.OtherOffence: {"其他违法行为", "another offence"},
+		tx.OffenceUnspecified: unspecified, tx.FalseData: {ZH: "数据弄虚作假", EN: "false data"}, tx.LateSurrender: {ZH: "未按时足额清缴", EN: "late surrender"},
+		tx.OtherOffence: {ZH: "其他违法行为", EN: "another offence"},
 	})
 }
 

@@ -237,9 +237,9 @@ func (w Wording) value(name string, v reflect.Value) string {
 	}
 	if named, ok := valueNames[v.Interface()]; ok {
 		if w == Chinese {
-			return named.Chinese
+			return named.ZH
 		}
-		return named.English
+		return named.EN
 	}
 	return fmt.Sprint(v.Interface())
 }

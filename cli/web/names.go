@@ -39,8 +39,7 @@ func (v *view) AccountName(id string) (string, error) {
 func (v *view) OperationNames() (string, error) {
 	names := map[string]string{}
 	for _, r := range state.Rules() {
-		name := term.FromLedger(r.Chinese, r.English)
-		names[r.Operation] = v.T(name.ZH, name.EN)
+		names[r.Operation] = v.term(term.FromLedger(r.Chinese, r.English))
 	}
 	content, err := json.Marshal(names)
 	return string(content), err

@@ -115,7 +115,7 @@ func (l language) term(value any) string {
 }
 
 // label is term with a capital letter.
-func (l language) label(value any) string { return l.term(term.Of(value).Label()) }
+func (l language) label(value any) string { return l.term(term.Label(value)) }
 
 // change is how a close differs from the one before.
 type change struct{ Text, Class string }

@@ -8,7 +8,7 @@ import (
 )
 
 // Text is a message in both languages. The zero value is empty.
-type Text struct{ chinese, english string }
+type Text struct{ ZH, EN string }
 
 // New formats both texts with the same arguments. An argument that is a Text or an error appears in each language.
 func New(chinese, english string, args ...any) Text { return Of(Errorf(chinese, english, args...)) }
@@ -20,15 +20,23 @@ func Pair(chinese, english string) Text { return Text{chinese, english} }
 func Plain(name string) Text { return Text{name, name} }
 
 // String returns the English text.
-func (t Text) String() string { return t.english }
+func (t Text) String() string { return t.EN }
 
 // Chinese returns the Chinese text.
-func (t Text) Chinese() string { return t.chinese }
+func (t Text) Chinese() string { return t.ZH }
+
+// Language is a reader's language. T chooses one of two texts and formats it with the values, if there are any.
+type Language interface {
+	T(zh, en string, values ...any) string
+}
+
+// In returns the text in one language.
+func (t Text) In(l Language, values ...any) string { return l.T(t.ZH, t.EN, values...) }
 
 // English returns the English text of each message.
 func English(texts []Text) (lines []string) {
 	for _, t := range texts {
-		lines = append(lines, t.english)
+		lines = append(lines, t.EN)
 	}
 	return lines
 }
@@ -40,7 +48,7 @@ func Errorf(chinese, english string, args ...any) error {
 		zh[i], en[i] = arg, arg
 		switch arg := arg.(type) {
 		case Text:
-			zh[i] = arg.chinese
+			zh[i] = arg.ZH
 		case error:
 			zh[i] = inChinese(arg)
 		}

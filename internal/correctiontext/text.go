@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
 
@@ -31,9 +32,9 @@ func (l Language) format(zh, en string, values ...any) string {
 }
 
 // label falls back on the name, which a newer validator may have added.
-func (l Language) label(labels map[string]label, name string) string {
+func (l Language) label(labels map[string]bilingual.Text, name string) string {
 	if found, ok := labels[name]; ok {
-		return l.pick(found.zh, found.en)
+		return l.pick(found.ZH, found.EN)
 	}
 	return name
 }

@@ -16,8 +16,7 @@ func Subject(no *tx.Rejection) bilingual.Text {
 	if at == nil {
 		return bilingual.Pair(translate(no.Subject), no.Subject)
 	}
-	name, known := rolename.Of[tx.Role(tx.Role_value[at[1]])]
-	text := bilingual.Pair(name.ZH, name.EN)
+	text, known := rolename.Of[tx.Role(tx.Role_value[at[1]])]
 	if !known {
 		text = bilingual.Pair(at[1], at[1])
 	}

@@ -57,3 +57,25 @@ func TestProblemsHaveBothLanguages(t *testing.T) {
 		t.Errorf("found only %d texts", checked)
 	}
 }
+
+// A struct of only a Chinese and an English string is bilingual.Text. The other two are part of the public Go API.
+func TestOneTypeForBothLanguages(t *testing.T) {
+	allowed := []string{"internal/bilingual.Text", "cli/ccerview.Words", "cli/certificate.bilingual"}
+	pair := regexp.MustCompile(`(?i)^struct\{(zh|cn|chinese|en|english)(,| string;) (zh|cn|chinese|en|english) string\}$`)
+	for _, f := range sources(t) {
+		if f.test || layer(f.pkg) == "state" {
+			continue
+		}
+		ast.Inspect(f.tree, func(n ast.Node) bool {
+			switch n := n.(type) {
+			case *ast.TypeSpec:
+				return !slices.Contains(allowed, f.pkg+"."+n.Name.Name)
+			case *ast.StructType:
+				if pair.MatchString(types.ExprString(n)) {
+					t.Errorf("%s: use bilingual.Text", f.set.Position(n.Pos()))
+				}
+			}
+			return true
+		})
+	}
+}

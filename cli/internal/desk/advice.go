@@ -77,9 +77,9 @@ func (v *visit) adviseOnSources(a *agenda, n *cover.Need, purpose, href string, 
 		if n.From[s.source] == 0 {
 			continue
 		}
-		t := v.task(v.T(s.name.ZH, s.name.EN, n.From[s.source]), href, v.joinSentences(purpose, v.Show(s.detail)), due)
+		t := v.task(s.name.In(v.Language, n.From[s.source]), href, v.joinSentences(purpose, v.Show(s.detail)), due)
 		if all := n.Offered[s.source]; s.source <= cover.Allocation && all > n.From[s.source] {
-			t.Text = v.T(s.name.ZH, s.name.EN, all)
+			t.Text = s.name.In(v.Language, all)
 			t.Detail = v.joinSentences(purpose, v.T("需用其中%v。", "You need %v of them.", n.From[s.source]), v.Show(s.detail))
 		}
 		if s.source == cover.Carriable {
@@ -240,7 +240,7 @@ func (v *visit) reminderText(company *tx.Party, year tx.Year) string {
 		v.head.Day, year, p.Due, covered(&p.Obligation), p.Submitted, p.Tonnes)}
 	for _, s := range sourceAdvice {
 		if tonnes := p.From[s.source]; tonnes > 0 {
-			all = append(all, v.T("其中有%v。", "That includes %v.", v.T(s.name.ZH, s.name.EN, tonnes)))
+			all = append(all, v.T("其中有%v。", "That includes %v.", s.name.In(v.Language, tonnes)))
 		}
 	}
 	switch {

@@ -62,7 +62,7 @@ func (v *visit) refusalText(y *companyYear, no *edition.Refusal) string {
 		}
 	}
 	if path, rest, _ := strings.Cut(subject, ":"); y.input(facility, month, path).Field != nil {
-		subject = v.phrase(y.input(facility, month, path).Label()) + rest
+		subject = v.Label(y.input(facility, month, path).Label()) + rest
 	}
 	for word := range strings.FieldsSeq(no.Subject) {
 		if rule := y.edition.Rule(strings.TrimSuffix(word, ":")); rule != nil {
@@ -162,7 +162,7 @@ func (v *visit) objectionEffect(r *tx.VerificationReport) *page.Message {
 		outcome = text("异议成立：须重新核查。新结果确认前，排放量仍为%v。",
 			"Upheld: the year is verified again. The %v stand until the new result is confirmed.")
 	}
-	return &page.Message{Title: v.T(outcome.ZH, outcome.EN, r.Tonnes)}
+	return &page.Message{Title: outcome.In(v.Language, r.Tonnes)}
 }
 
 // monthEffects compares the months that a draft files with those that they replace. A form files one company's year.

@@ -249,7 +249,7 @@ func (v *visit) gridMonth(month uint32) string {
 func (v *visit) gridLabel(y *companyYear, at gridPlace) string {
 	parts := []string{v.monthName(at.facility, at.month)}
 	if at.field != "" {
-		parts = append(parts, v.phrase(y.inputAt(at.about("")).Label()))
+		parts = append(parts, v.Label(y.inputAt(at.about("")).Label()))
 	}
 	switch at.fact {
 	case "":
@@ -258,7 +258,7 @@ func (v *visit) gridLabel(y *companyYear, at gridPlace) string {
 	case gridReason:
 		parts = append(parts, v.T("更正理由", "Reason"))
 	default:
-		parts = append(parts, v.phrase(y.inputAt(at).Label()))
+		parts = append(parts, v.Label(y.inputAt(at).Label()))
 	}
 	return strings.Join(parts, v.T("，", ", "))
 }
@@ -269,7 +269,7 @@ func (v *visit) gridRow(y *companyYear, at gridPlace) page.GridRow {
 	if in.Field == nil {
 		return page.GridRow{Label: in.Path}
 	}
-	row := page.GridRow{Label: v.phrase(emissionname.Input{Field: in.Field}.Label()), Minor: at.fact != ""}
+	row := page.GridRow{Label: v.Label(emissionname.Input{Field: in.Field}.Label()), Minor: at.fact != ""}
 	if _, meaning, ok := strings.Cut(in.Field.English, ": "); ok && len(in.Field.Words) > 0 {
 		row.Label = v.T(row.Label, term.Capitalize(meaning))
 	}
@@ -309,7 +309,7 @@ func (v *visit) newGrid(y *companyYear, title string, rows []gridPlace, months [
 		}
 		row, group := v.gridRow(y, at), &grid.Groups[len(grid.Groups)-1]
 		if at.ofMetering() {
-			row.Label = v.T("%v：%v", "%v: %v", v.phrase(y.inputAt(at.about("")).Label()), row.Label)
+			row.Label = v.T("%v：%v", "%v: %v", v.Label(y.inputAt(at.about("")).Label()), row.Label)
 		}
 		row.Cells = gridCells(months, func(month uint32) page.GridCell { return cell(at.in(month)) })
 		group.Rows = append(group.Rows, row)

@@ -46,7 +46,7 @@ func (v *visit) typedProblems(s *typedSheet, err error, to map[gridPlace]string)
 	case located:
 		for _, p := range problems.List {
 			if p.Row < 2 || p.Row > len(s.rows) {
-				v.in.Fail("", "%v", "%v", v.phrase(p.Message))
+				v.in.Fail("", "%v", "%v", v.Label(p.Message))
 				continue
 			}
 			at := s.places[p.Row-2]
@@ -56,7 +56,7 @@ func (v *visit) typedProblems(s *typedSheet, err error, to map[gridPlace]string)
 			} else if header == gridReason {
 				at.fact = gridReason
 			}
-			to[at] = cmp.Or(to[at], v.phrase(p.Message))
+			to[at] = cmp.Or(to[at], v.Label(p.Message))
 		}
 	case isLedgerFailure(err):
 		v.fail(err)

@@ -167,7 +167,7 @@ func (v *visit) findingsRow(g *facilityGrid, months []uint32, marks map[gridPlac
 func (v *visit) raiseLink(y *companyYear, at gridPlace) page.Link {
 	start := ""
 	if at.field != "" {
-		start = v.phrase(y.inputAt(at).Label()) + v.T("：", ": ")
+		start = v.Label(y.inputAt(at).Label()) + v.T("：", ": ")
 	}
 	return page.Link{Text: v.T("提出问题", "Raise"),
 		Href: v.action("RaiseFinding", "Entity", y.company, "Year", y.year, "Facility", at.facility, "Month", at.month, "Text", start)}

@@ -160,7 +160,7 @@ func (v *visit) correctedValues(y *companyYear, corrections []tx.ValueCorrection
 		if c.Month != 0 && y.facility(c.Facility) != nil && !slices.Contains(y.loaded, c.Facility) {
 			before = page.Link{Text: v.T("查看该月", "See the month"), Href: v.monthLink(y, correctedPlace(c))}
 		}
-		t.Row(page.Cell{Text: v.phrase(in.Label()), Note: v.monthName(c.Facility, c.Month)},
+		t.Row(page.Cell{Text: v.Label(in.Label()), Note: v.monthName(c.Facility, c.Month)},
 			before, page.Cell{Text: v.correctedValue(in, c.Value), Note: c.Reason})
 	}
 	return t

@@ -160,8 +160,7 @@ func (v *visit) filedValue(in emissionname.Input, value string) string {
 	if value == "" {
 		return page.None
 	}
-	shown := in.Show(value)
-	return v.T(shown.Chinese(), shown.String())
+	return in.Show(value).In(v.Language)
 }
 
 // valueCells returns a value's label, and the value with its correction in the newest verification.
@@ -173,7 +172,7 @@ func (v *visit) valueCells(y *companyYear, facility string, month uint32, field,
 			cell.Note = v.T("核查更正：%v（%v）\n", "Corrected by the verification body: %v (%v)\n", v.correctedValue(in, c.Value), c.Reason)
 		}
 	}
-	return v.phrase(in.Label()), cell
+	return v.Label(in.Label()), cell
 }
 
 func (v *visit) yearFiles(y *companyYear, files ...tx.FileDigest) page.Cell {
@@ -238,7 +237,7 @@ func (v *visit) readingsTable(y *companyYear, title string, m *tx.Evidence) *pag
 		var facts []string
 		for _, f := range r.Facts {
 			in := emissionname.At(y.edition, y.edition.Form("value"), f.Field)
-			facts = append(facts, v.T("%v：%v", "%v: %v", v.phrase(in.Label()), v.filedValue(in, f.Value)))
+			facts = append(facts, v.T("%v：%v", "%v: %v", v.Label(in.Label()), v.filedValue(in, f.Value)))
 		}
 		label, value := v.valueCells(y, m.Facility, m.Month, r.Field, r.Value)
 		for _, flag := range m.Flags {

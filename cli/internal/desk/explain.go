@@ -135,7 +135,7 @@ func (v *visit) closureText(p *tx.Party) string {
 }
 
 // cause words an error in the reader's language, if it has one.
-func (v *visit) cause(err error) string { t := bilingual.Of(err); return v.T(t.Chinese(), t.String()) }
+func (v *visit) cause(err error) string { return bilingual.Of(err).In(v.Language) }
 
 // closedBy returns the account that an operation closes, if any.
 func closedBy(op *tx.Operation) string {

@@ -368,7 +368,7 @@ func (v *visit) checkedMonths(checked []emission.CheckedMonth, withRows bool) (b
 				results = page.Cell{Text: page.None}
 			}
 			in := emissionname.Input{Path: c.Path, Field: c.Field}
-			t.Row(v.phrase(in.Label()), v.filedValue(in, c.Value), results, c.Row)
+			t.Row(v.Label(in.Label()), v.filedValue(in, c.Value), results, c.Row)
 		}
 		if !withRows {
 			t.Columns = t.Columns[:3]

@@ -45,7 +45,7 @@ func (v *visit) sharedDelays(m emission.CheckedMonth) (shared []emission.RuleRes
 	for _, c := range m.Cells {
 		for _, r := range c.Results {
 			if r.Severity != tx.SeverityStop && strings.Contains(r.Detail, "days(") {
-				if labels[r] = append(labels[r], v.phrase(emissionname.Input{Path: c.Path, Field: c.Field}.Label())); len(labels[r]) == 2 {
+				if labels[r] = append(labels[r], v.Label(emissionname.Input{Path: c.Path, Field: c.Field}.Label())); len(labels[r]) == 2 {
 					shared = append(shared, r)
 				}
 			}

@@ -34,7 +34,7 @@ func (v *visit) brokenMonthRules(checked []emission.CheckedMonth) []page.Block {
 				b := breach{m.Filing.Facility, v.T(r.Chinese, term.Capitalize(r.English)), r.Severity}
 				order, months[b] = appendNew(order, b), appendNew(months[b], v.gridMonth(m.Filing.Month))
 				if c.Path != "" && len(labels[b]) <= mostMarked {
-					labels[b] = appendNew(labels[b], v.phrase(emissionname.Input{Path: c.Path, Field: c.Field}.Label()))
+					labels[b] = appendNew(labels[b], v.Label(emissionname.Input{Path: c.Path, Field: c.Field}.Label()))
 				}
 			}
 		}

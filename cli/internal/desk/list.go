@@ -28,7 +28,7 @@ func (v *visit) table(title, columns page.Text) *page.Table {
 func (v *visit) category(values ...any) (c page.Cell) {
 	for i, value := range values {
 		name := term.Of(value)
-		label := page.Text(name.Label()).In(v.Language)
+		label := v.Label(name)
 		if i > 0 {
 			c.Text += v.T("、", ", ")
 		}

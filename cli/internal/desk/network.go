@@ -148,16 +148,16 @@ func (v *visit) safety(n health.Network) *page.Message {
 }
 
 // alarmTitles name the kinds of warning that are about one validator, in Chinese and English.
-var alarmTitles = map[string][2]string{
-	warning.KindNotReady:    {"%v未就绪", "%v is not ready"},
-	warning.KindRemoved:     {"%v已被移除", "%v was removed"},
-	warning.KindUnreachable: {"%v无法连接", "%v is unreachable"},
-	warning.KindNoReceipts:  {"%v不出具回执或证明", "%v issues no receipts or proofs"},
-	warning.KindLogKey:      {"%v缺少日志密钥", "%v lacks the log key"},
-	warning.KindLog:         {"%v的日志发布异常", "%v has a problem with the log"},
-	warning.KindRepaired:    {"%v修复了损坏的记录，请更换磁盘", "%v repaired corrupt records: replace its disk"},
-	warning.KindDiffer:      {"%v的状态与其他节点不一致", "The state of %v differs from that of others"},
-	warning.KindArchive:     {"%v无法使用其归档", "%v cannot use its archive"},
+var alarmTitles = map[string]page.Text{
+	warning.KindNotReady:    {ZH: "%v未就绪", EN: "%v is not ready"},
+	warning.KindRemoved:     {ZH: "%v已被移除", EN: "%v was removed"},
+	warning.KindUnreachable: {ZH: "%v无法连接", EN: "%v is unreachable"},
+	warning.KindNoReceipts:  {ZH: "%v不出具回执或证明", EN: "%v issues no receipts or proofs"},
+	warning.KindLogKey:      {ZH: "%v缺少日志密钥", EN: "%v lacks the log key"},
+	warning.KindLog:         {ZH: "%v的日志发布异常", EN: "%v has a problem with the log"},
+	warning.KindRepaired:    {ZH: "%v修复了损坏的记录，请更换磁盘", EN: "%v repaired corrupt records: replace its disk"},
+	warning.KindDiffer:      {ZH: "%v的状态与其他节点不一致", EN: "The state of %v differs from that of others"},
+	warning.KindArchive:     {ZH: "%v无法使用其归档", EN: "%v cannot use its archive"},
 }
 
 // alarms are what needs an operator. Their details are the nodes' own English words.
@@ -182,7 +182,7 @@ func (v *visit) alarms(nodes []nodeReport, backups []backupReport, newest *api.S
 	}
 	for _, w := range n.Warnings {
 		if title, ok := alarmTitles[w.Kind]; ok {
-			add(w.String(), title[0], title[1], w.Subject)
+			add(w.String(), title.ZH, title.EN, w.Subject)
 		} else {
 			add(w.String(), "运行预警", "Warning of a foreseeable stop")
 		}

@@ -10,7 +10,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/setting"
 	"carbonledger/cli/internal/desk/signed"
-	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -63,7 +62,7 @@ func showParameters(v *visit) *page.Page {
 			now.Note = cmp.Or(now.Note, v.T("%v起：%v", "From %v: %v", change.From, value))
 		}
 		name.Note = s.Meaning.In(v.Language)
-		all.Row(name, now, v.category(term.Text(s.Subject)), v.category(s.Setter()))
+		all.Row(name, now, v.category(s.Subject), v.category(s.Setter()))
 	}
 	slices.SortStableFunc(planned.Rows, func(a, b []page.Cell) int { return strings.Compare(a[1].Text, b[1].Text) })
 	return &page.Page{Title: v.T("参数", "Parameters"), Blocks: []page.Block{planned, all},

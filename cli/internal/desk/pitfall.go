@@ -27,7 +27,7 @@ func effective(d *draft.Draft) (operations []tx.Operation) {
 // pitfalls warns of the known wrong outcomes of a draft.
 func (v *visit) pitfalls(d *draft.Draft) (blocks []page.Block) {
 	named := v.naming(effective(d))
-	say := func(t pitfall.Text) string { return v.T(named(t.Chinese), t.English) }
+	say := func(t pitfall.Text) string { return v.T(named(t.ZH), t.EN) }
 	warn := func(title pitfall.Text, warnings []pitfall.Warning) {
 		for _, w := range warnings {
 			blocks = append(blocks, &page.Message{Tone: page.Bad, Title: say(title), Lines: []string{say(w.Outcome), say(w.Remedy)}})

@@ -37,7 +37,7 @@ func (n *network) warns(line string, texts ...string) string {
 		words = append(words, "--pending", n.T.TempDir())
 	}
 	r := clitest.Run(n.As(words[0], words[1:]...)...)
-	ok := r.Code == exit.Done && strings.Count(r.Err, pitfall.Title.English) == len(texts) &&
+	ok := r.Code == exit.Done && strings.Count(r.Err, pitfall.Title.EN) == len(texts) &&
 		strings.Count(r.Err, mayApply) == strings.Count(strings.Join(texts, ""), mayApply) && !strings.Contains(r.Err, "%!")
 	for _, text := range texts {
 		ok = ok && strings.Contains(r.Err, text) && !strings.Contains(r.Out, text)
@@ -63,17 +63,17 @@ func TestPitfallsOnEveryWayToSign(t *testing.T) {
 	if out := n.warns(line+" --dry-run --json", twin); !json.Valid([]byte(out)) {
 		t.Errorf("the output is not JSON: %s", out)
 	}
-	clitest.MustFail(t, exit.BadUsage, pitfall.Title.Chinese, n.As("ministry", strings.Fields(line)[1:]...)...)
+	clitest.MustFail(t, exit.BadUsage, pitfall.Title.ZH, n.As("ministry", strings.Fields(line)[1:]...)...)
 	file := n.wouldWarn(line, twin)
 	n.wouldWarn("registry cosign "+file, twin)
-	contains(t, n.person("registry").propose("en/review/file", "request"+form.ContentSuffix, "@"+file).text(), pitfall.Title.English, twin)
+	contains(t, n.person("registry").propose("en/review/file", "request"+form.ContentSuffix, "@"+file).text(), pitfall.Title.EN, twin)
 
 	n.wouldWarn("ministry approve "+n.wouldWarn(line+" --prepare", twin), twin)
 	id := regexp.MustCompile(`approve (\w+)`).FindStringSubmatch(n.warns(line+" --prepare", twin))[1]
 	n.wouldWarn("ministry approve "+id, twin)
 	colleague := n.person("ministry-2")
-	contains(t, colleague.propose("zh/review?id="+id, "do", "approve").text(), pitfall.Title.Chinese, twin, "签名并同意")
-	if text := colleague.propose("en/review?id="+id, "do", "withdraw").text(); strings.Contains(text, pitfall.Title.English) {
+	contains(t, colleague.propose("zh/review?id="+id, "do", "approve").text(), pitfall.Title.ZH, twin, "签名并同意")
+	if text := colleague.propose("en/review?id="+id, "do", "withdraw").text(); strings.Contains(text, pitfall.Title.EN) {
 		t.Errorf("a withdrawal has a warning: %s", text)
 	}
 	colleague.approveAll()
@@ -96,7 +96,7 @@ func TestPitfallsEndWithVersion3(t *testing.T) {
 	n.wouldWarn("entity-1 policy set CancelCCER --persons 2")
 	n.addKey("entity-1", "second", "all")
 	text := n.person("entity-1").propose("en/actions/SetPolicy", "Operation", "CancelCCER", "Persons", "2").text()
-	if contains(t, text, "Check and sign"); strings.Contains(text, pitfall.Title.English) {
+	if contains(t, text, "Check and sign"); strings.Contains(text, pitfall.Title.EN) {
 		t.Errorf("version 3 has a warning: %s", text)
 	}
 }

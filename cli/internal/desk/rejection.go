@@ -28,7 +28,7 @@ func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *p
 	m := &page.Message{Tone: page.Bad,
 		Title: cmp.Or(v.T("", plainReasons[no.Reason]), v.Label(no.Reason))}
 	if numbers := refusal.Numbers(no); numbers.String() != "" {
-		m.Lines = append(m.Lines, v.T("%v。", "%v.", text(numbers.Chinese(), term.Capitalize(numbers.String()))))
+		m.Lines = append(m.Lines, v.T("%v。", "%v.", v.Label(numbers)))
 	}
 	op := &tx.Operation{}
 	if i := int(no.Operation); i < len(operations) {
@@ -44,7 +44,7 @@ func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *p
 	if item > 1 {
 		m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", item))
 	}
-	subject := v.T(refusal.Subject(no).Chinese(), refusal.Subject(no).String())
+	subject := refusal.Subject(no).In(v.Language)
 	if day, _, waits := strings.Cut(no.Subject, " waits for "); waits {
 		m.Lines = append(m.Lines, v.T("%v。", "The trading day %v.", subject))
 		subject = day

@@ -200,8 +200,8 @@ func (v *visit) nextText(r *request) string {
 	}
 	if asked := v.unaddressed(r); len(asked) > 0 {
 		who := v.name(asked[0])
-		if role := term.Of(r.progress.Role).Label(); len(asked) > 1 {
-			who = v.T(role.ZH, role.EN)
+		if role := term.Label(r.progress.Role); len(asked) > 1 {
+			who = role.In(v.Language)
 		}
 		names = append(names, v.T("%v（尚未发送）", "%v (not sent yet)", who))
 	}

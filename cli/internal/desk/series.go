@@ -14,7 +14,6 @@ import (
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/pitfall"
 	"carbonledger/cli/internal/series"
-	"carbonledger/cli/internal/term"
 	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
@@ -61,13 +60,13 @@ func showSeries(v *visit) *page.Page {
 		text("年度|参数|单位|填报值|序列合计|差额|结果", "Year|Input|Unit|Filed|Series|Difference|Result"))
 	for _, s := range result.Sums {
 		sums.Row(s.Year, signed.InputLabel(v.Language, s.Input), signed.InputUnit(v.Language, s.Unit),
-			page.Decimal(s.Filed), page.Decimal(s.Series), page.Decimal(s.Difference), v.phrase(s.Verdict))
+			page.Decimal(s.Filed), page.Decimal(s.Series), page.Decimal(s.Difference), v.Label(s.Verdict))
 	}
 	p.Add(page.Facts{
 		{Label: v.T("文件", "File"), Value: r.Series.Name},
 		{Label: v.T("行数", "Rows"), Value: amount.Grouped(int64(result.Rows))},
-		{Label: v.T("间隔", "Interval"), Value: v.phrase(result.IntervalText())},
-		{Label: v.T("核对对象", "Values compared"), Value: v.phrase(r.Basis)},
+		{Label: v.T("间隔", "Interval"), Value: v.Label(result.IntervalText())},
+		{Label: v.T("核对对象", "Values compared"), Value: v.Label(r.Basis)},
 	}, sums)
 	return p
 }
@@ -97,12 +96,12 @@ func (v *visit) seriesChecks(d *draft.Draft) (blocks []page.Block, slips pitfall
 
 func (v *visit) reviewMessages(r *series.Review) (blocks []page.Block) {
 	if r.ListError != nil {
-		blocks = append(blocks, &page.Message{Tone: page.Waiting, Lines: []string{v.phrase(bilingual.Of(r.ListError))},
+		blocks = append(blocks, &page.Message{Tone: page.Waiting, Lines: []string{v.Label(bilingual.Of(r.ListError))},
 			Title: v.T("未能核对文件是否已上传", "Could not check whether the documents are uploaded")})
 	} else if len(r.Absent) > 0 {
-		m := &page.Message{Tone: page.Bad, Title: v.phrase(series.AbsentTitle)}
+		m := &page.Message{Tone: page.Bad, Title: v.Label(series.AbsentTitle)}
 		for _, line := range r.Absent {
-			m.Lines = append(m.Lines, v.phrase(line))
+			m.Lines = append(m.Lines, v.Label(line))
 		}
 		blocks = append(blocks, m)
 	}
@@ -130,14 +129,14 @@ func (o *origin) checkChosen(r *series.Report) (_ *series.Result, found bool, _ 
 }
 
 func (v *visit) seriesMessage(result *series.Result, lines []bilingual.Text) *page.Message {
-	m := &page.Message{Tone: page.Bad, Title: v.phrase(result.Summary())}
+	m := &page.Message{Tone: page.Bad, Title: v.Label(result.Summary())}
 	if result.Confirms() {
 		m.Tone = page.Good
 	} else if result.Passed() {
 		m.Tone = page.Waiting
 	}
 	for _, line := range lines {
-		m.Lines = append(m.Lines, v.phrase(line))
+		m.Lines = append(m.Lines, v.Label(line))
 	}
 	return m
 }
@@ -145,8 +144,6 @@ func (v *visit) seriesMessage(result *series.Result, lines []bilingual.Text) *pa
 func (v *visit) seriesUnchecked(err error) *page.Message {
 	return &page.Message{
 		Tone: page.Waiting, Title: v.T("未能核对监测数据序列", "The sensor series was not checked"),
-		Lines: []string{v.phrase(bilingual.Of(err))},
+		Lines: []string{v.Label(bilingual.Of(err))},
 	}
 }
-
-func (v *visit) phrase(t bilingual.Text) string { return v.T(t.Chinese(), term.Capitalize(t.String())) }

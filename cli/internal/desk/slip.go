@@ -17,15 +17,15 @@ func (v *visit) slips(d *draft.Draft, found pitfall.Slips) (_ pitfall.Slips, com
 func (v *visit) addSlips(p *page.Page, sign *page.Form, d *draft.Draft, found pitfall.Slips) {
 	slips, complete := v.slips(d, found)
 	if !complete {
-		p.Add(&page.Message{Tone: page.Waiting, Title: v.T(pitfall.SlipsUnchecked.Chinese, pitfall.SlipsUnchecked.English)})
+		p.Add(&page.Message{Tone: page.Waiting, Title: pitfall.SlipsUnchecked.In(v.Language)})
 	}
 	if len(slips) == 0 {
 		return
 	}
-	warning := &page.Message{Tone: page.Bad, Title: v.T(slips.Title().Chinese, slips.Title().English)}
+	warning := &page.Message{Tone: page.Bad, Title: slips.Title().In(v.Language)}
 	named := v.naming(effective(d))
 	for _, s := range slips {
-		warning.Lines = append(warning.Lines, v.T(named(ccerSlipWords(effective(d), s.Chinese)), s.English))
+		warning.Lines = append(warning.Lines, v.T(named(ccerSlipWords(effective(d), s.ZH)), s.EN))
 	}
 	p.Blocks = append([]page.Block{warning}, p.Blocks...)
 	label := v.T("我已核对上述异常数值，确认无误", "I have checked the unusual values, and they are right")

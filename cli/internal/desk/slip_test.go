@@ -24,8 +24,8 @@ func (n *network) signs(line string, code int, text string) (file, stderr string
 	file = filepath.Join(n.T.TempDir(), "signed.tx")
 	words := append(strings.Fields(line), "--yes", "--stop-unusual", "--out", file)
 	r := clitest.Run(n.As(words[0], words[1:]...)...)
-	if r.Code != code || !strings.Contains(r.Err, text) || strings.Contains(r.Err, pitfall.SlipTitle.English) != (text != "") ||
-		strings.Contains(r.Err, "%!") || strings.Contains(r.Err, pitfall.SlipsUnchecked.English) {
+	if r.Code != code || !strings.Contains(r.Err, text) || strings.Contains(r.Err, pitfall.SlipTitle.EN) != (text != "") ||
+		strings.Contains(r.Err, "%!") || strings.Contains(r.Err, pitfall.SlipsUnchecked.EN) {
 		n.T.Errorf("%s: exit code %d, want %d and the warning %q:\n%s", line, r.Code, code, text, r.Err)
 	}
 	return file, r.Err
@@ -81,7 +81,7 @@ func TestSlipsOfEachKind(t *testing.T) {
 	} {
 		n.signs(c.line+c.ordinary, exit.Done, "")
 		if c.unusual != "" {
-			n.signs(c.line+c.unusual, exit.Done, pitfall.SlipTitle.Chinese)
+			n.signs(c.line+c.unusual, exit.Done, pitfall.SlipTitle.ZH)
 		}
 		if c.gross != "" {
 			n.signs(c.line+c.gross, exit.BadUsage, c.text)
@@ -118,7 +118,7 @@ func TestSlipsOnEveryWayToSign(t *testing.T) {
 	n.signs("ministry approve "+id, exit.BadUsage, text)
 	colleague := n.person("ministry-2")
 	check := colleague.propose("zh/review?id="+id, "do", "approve")
-	contains(t, check.text(), pitfall.SlipTitle.Chinese, "平衡值为15.6", "9.75倍")
+	contains(t, check.text(), pitfall.SlipTitle.ZH, "平衡值为15.6", "9.75倍")
 	code := regexp.MustCompile(`all-[0-9a-f]{8}`).FindString(check.html)
 	for _, incomplete := range [][]string{nil, {"slips", code}, {"slips", "all-00000000", "unusual", "on"}} {
 		contains(t, colleague.post(check.path, incomplete...).text(), "没有签名")

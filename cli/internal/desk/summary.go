@@ -94,14 +94,14 @@ func (v *visit) totals(operations []tx.Operation) (facts page.Facts) {
 
 // wayOut says whether a draft, or what it approves, can be undone.
 func (v *visit) wayOut(d *draft.Draft) *page.Message {
-	m := &page.Message{Title: v.T(recourse.Title.Chinese, recourse.Title.English)}
+	m := &page.Message{Title: recourse.Title.In(v.Language)}
 	operations := principal(effective(d))
 	kinds, final := recourse.Kinds(operations), 0
 	approves := slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetDecideApplication().GetApproved() })
 	onlyForGood := !slices.ContainsFunc(operations, func(op tx.Operation) bool { return !approvesForGood(op) })
 	for _, r := range kinds {
 		way, ways := recourse.Alone(r, v.head.ProtocolVersion), r.WaysOut(max(v.head.ProtocolVersion, r.Since))
-		line := v.T(way.Chinese, way.English)
+		line := way.In(v.Language)
 		if r.Operation == "DecideApplication" && !approves {
 			line = v.T("申请单位可以重新申请。", "The company can apply again.")
 		} else if len(ways[0].By) == 0 || r.Operation == "DecideApplication" && slices.ContainsFunc(operations, approvesForGood) {

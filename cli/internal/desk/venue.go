@@ -56,7 +56,7 @@ func (v *visit) anyBook(m venue) tx.BookStatus {
 // awaitedTotals says who must act before a market opens again.
 func (v *visit) awaitedTotals(s *tx.VenueStatus) string {
 	subject := refusal.Subject(&tx.Rejection{Reason: tx.DayNotOpen, Subject: s.UnreconciledDay.String() + " waits for " + s.WaitsFor})
-	return v.T("%v。", "The trading day %v.", text(subject.Chinese(), subject.String()))
+	return v.T("%v。", "The trading day %v.", subject)
 }
 
 // hoursNote completes a market's hours with their extension, and with the protection of orders after an outage.

@@ -9,33 +9,33 @@ import (
 
 var (
 	mergerOverwritten = &fault{
-		Text{"This merger involves an enrolled company. A later confirmation or allocation table for %s counts only its own " +
+		Text{EN: "This merger involves an enrolled company. A later confirmation or allocation table for %s counts only its own " +
 			"facilities, and erases the obligation and allocation that it took over.",
-			"此次合并涉及已纳入名录的单位。此后对%s的排放量确认或分配表只计其自有设施，其承继的清缴义务和配额分配将被抹去。"},
-		Text{"Activate version 3 first, or merge only when both are confirmed and finally allocated, and no adjustment is expected.",
-			"请先启用协议版本3，或待两家单位均已确认排放量、完成核定分配且无需调整后再合并。"},
+			ZH: "此次合并涉及已纳入名录的单位。此后对%s的排放量确认或分配表只计其自有设施，其承继的清缴义务和配额分配将被抹去。"},
+		Text{EN: "Activate version 3 first, or merge only when both are confirmed and finally allocated, and no adjustment is expected.",
+			ZH: "请先启用协议版本3，或待两家单位均已确认排放量、完成核定分配且无需调整后再合并。"},
 	}
 	obligationReplaced = &fault{
-		Text{"This replaces the whole obligation of %s, including the part that came from a merger.",
-			"此操作将替换%s的全部清缴义务，包括因合并承继的部分。"},
-		Text{"Check that the tonnes include the merged companies. If they do not, wait for version 3.",
-			"请核对吨数是否包含被合并单位；如不包含，请待协议版本3启用后办理。"},
+		Text{EN: "This replaces the whole obligation of %s, including the part that came from a merger.",
+			ZH: "此操作将替换%s的全部清缴义务，包括因合并承继的部分。"},
+		Text{EN: "Check that the tonnes include the merged companies. If they do not, wait for version 3.",
+			ZH: "请核对吨数是否包含被合并单位；如不包含，请待协议版本3启用后办理。"},
 	}
 	allocationReplaced = &fault{
-		Text{"The allocation of %s is set off against what merged companies received, but their entitlement is not added.",
-			"%s的分配量将扣除被合并单位已获得的配额，却不会加上其应得配额。"},
+		Text{EN: "The allocation of %s is set off against what merged companies received, but their entitlement is not added.",
+			ZH: "%s的分配量将扣除被合并单位已获得的配额，却不会加上其应得配额。"},
 		obligationReplaced.Remedy,
 	}
 	provinceKept = &fault{
-		Text{"The enrolment of %s keeps its old province and city. That city can still read what the company files after the move.",
-			"%s的名录记录仍保留原省份和地市，原地市仍可读取其迁出后报送的数据。"},
-		Text{"Have the new province enrol the company again before it files more, or activate version 3 first.",
-			"请在该单位继续报送前由迁入省份重新将其纳入名录，或先启用协议版本3。"},
+		Text{EN: "The enrolment of %s keeps its old province and city. That city can still read what the company files after the move.",
+			ZH: "%s的名录记录仍保留原省份和地市，原地市仍可读取其迁出后报送的数据。"},
+		Text{EN: "Have the new province enrol the company again before it files more, or activate version 3 first.",
+			ZH: "请在该单位继续报送前由迁入省份重新将其纳入名录，或先启用协议版本3。"},
 	}
 	sectorKept = &fault{
-		Text{"The enrolment of %s keeps its old sectors, even if it is enrolled again. Its plan and pre-allocation follow the wrong sector.",
-			"即使重新纳入名录，%s的名录记录仍保留原行业，其质量控制方案和预分配将按错误的行业处理。"},
-		Text{"Activate version 3 before the company files a plan or gets a pre-allocation.", "请在该单位报送方案或获得预分配前启用协议版本3。"},
+		Text{EN: "The enrolment of %s keeps its old sectors, even if it is enrolled again. Its plan and pre-allocation follow the wrong sector.",
+			ZH: "即使重新纳入名录，%s的名录记录仍保留原行业，其质量控制方案和预分配将按错误的行业处理。"},
+		Text{EN: "Activate version 3 before the company files a plan or gets a pre-allocation.", ZH: "请在该单位报送方案或获得预分配前启用协议版本3。"},
 	}
 )
 

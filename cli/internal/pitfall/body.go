@@ -8,17 +8,17 @@ import (
 
 var (
 	bodyConflicted = &fault{
-		Text{"The body commissioned for %s also wrote an emission report in that province and year, but its verification is accepted.",
-			"受托核查%s的机构在该省该年度编制过排放报告，但其核查结果仍会被受理。"},
-		Text{"The province should commission another body, and confirm only that body's result.", "请由省级主管部门另行委托机构，并只确认该机构的核查结果。"},
+		Text{EN: "The body commissioned for %s also wrote an emission report in that province and year, but its verification is accepted.",
+			ZH: "受托核查%s的机构在该省该年度编制过排放报告，但其核查结果仍会被受理。"},
+		Text{EN: "The province should commission another body, and confirm only that body's result.", ZH: "请由省级主管部门另行委托机构，并只确认该机构的核查结果。"},
 	}
 	banMissesCCER = &fault{
-		Text{"The ban does not keep %s from validating and verifying CCER projects.", "此禁令不能阻止%s继续审定和核查CCER项目。"},
-		Text{"Have the market regulator withdraw the body's approval too.", "请同时由市场监管部门撤销对该机构的批准。"},
+		Text{EN: "The ban does not keep %s from validating and verifying CCER projects.", ZH: "此禁令不能阻止%s继续审定和核查CCER项目。"},
+		Text{EN: "Have the market regulator withdraw the body's approval too.", ZH: "请同时由市场监管部门撤销对该机构的批准。"},
 	}
 	bodyBanned = &fault{
-		Text{"A banned body's opinion is accepted, and can lead to credits (%s).", "已被禁止从业的机构出具的意见仍会被受理，并可能据此签发减排量（%s）。"},
-		Text{"The owner should publish the submission with another body, after withdrawing it if necessary.", "请业主改选其他机构公示该文件；已公示的请先撤回。"},
+		Text{EN: "A banned body's opinion is accepted, and can lead to credits (%s).", ZH: "已被禁止从业的机构出具的意见仍会被受理，并可能据此签发减排量（%s）。"},
+		Text{EN: "The owner should publish the submission with another body, after withdrawing it if necessary.", ZH: "请业主改选其他机构公示该文件；已公示的请先撤回。"},
 	}
 )
 

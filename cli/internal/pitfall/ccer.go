@@ -11,31 +11,31 @@ import (
 
 var (
 	facilityRespelt = &fault{
-		Text{"Project %s has the same facility in another spelling, and both can be credited.",
-			"项目%s的设施与本项目相同，仅写法不同，两者均可能获得签发。"},
-		Text{"Keep one project for the facility.", "同一设施请只保留一个项目。"},
+		Text{EN: "Project %s has the same facility in another spelling, and both can be credited.",
+			ZH: "项目%s的设施与本项目相同，仅写法不同，两者均可能获得签发。"},
+		Text{EN: "Keep one project for the facility.", ZH: "同一设施请只保留一个项目。"},
 	}
 	gridUnchecked = &fault{
-		Text{"A grid that is not the province's is accepted, and changes the tonnes (%s).",
-			"与省份不符的区域电网仍会被受理，并改变减排量（%s）。"},
-		Text{"Compare the grid with the connection agreement.", "请对照并网协议核对区域电网。"},
+		Text{EN: "A grid that is not the province's is accepted, and changes the tonnes (%s).",
+			ZH: "与省份不符的区域电网仍会被受理，并改变减排量（%s）。"},
+		Text{EN: "Compare the grid with the connection agreement.", ZH: "请对照并网协议核对区域电网。"},
 	}
 	certificatesKept = &fault{
-		Text{"Electricity that was sold as green certificates can still earn tonnes in project %s.",
-			"项目%s中已作为绿证出售的电量仍可能获得减排量。"},
-		Text{"The owner should report it again, without the uncalibrated electricity that was sold.",
-			"请业主扣除已出售的未校准电量后重新公示。"},
+		Text{EN: "Electricity that was sold as green certificates can still earn tonnes in project %s.",
+			ZH: "项目%s中已作为绿证出售的电量仍可能获得减排量。"},
+		Text{EN: "The owner should report it again, without the uncalibrated electricity that was sold.",
+			ZH: "请业主扣除已出售的未校准电量后重新公示。"},
 	}
 	lossForgotten = &fault{
-		Text{"The sink %s has a year with a loss, which is not subtracted from its gains.",
-			"碳汇项目%s有年度出现损失，但不会从其碳汇量中扣除。"},
-		Text{"Issue after version 3 is active, or have the body subtract the loss from the gains.",
-			"请在版本3启用后签发，或由核查机构从碳汇量中扣除该损失。"},
+		Text{EN: "The sink %s has a year with a loss, which is not subtracted from its gains.",
+			ZH: "碳汇项目%s有年度出现损失，但不会从其碳汇量中扣除。"},
+		Text{EN: "Issue after version 3 is active, or have the body subtract the loss from the gains.",
+			ZH: "请在版本3启用后签发，或由核查机构从碳汇量中扣除该损失。"},
 	}
 	periodSkipped = &fault{
-		Text{"The sink %s has not reported all earlier days, so a loss can go unnoticed.",
-			"碳汇项目%s此前有时段未报告，其间的损失可能被遗漏。"},
-		Text{"The owner should report those days first.", "请业主先报告该时段。"},
+		Text{EN: "The sink %s has not reported all earlier days, so a loss can go unnoticed.",
+			ZH: "碳汇项目%s此前有时段未报告，其间的损失可能被遗漏。"},
+		Text{EN: "The owner should report those days first.", ZH: "请业主先报告该时段。"},
 	}
 )
 

@@ -7,40 +7,40 @@ import (
 )
 
 var (
-	removeOrders = Text{"Have the exchange remove the orders first. A funded session stops only if trading in its vintage is suspended.",
-		"请先由交易机构撤销其申报；已锁定配额的竞价场次只能通过暂停该标的交易来停止。"}
+	removeOrders = Text{EN: "Have the exchange remove the orders first. A funded session stops only if trading in its vintage is suspended.",
+		ZH: "请先由交易机构撤销其申报；已锁定配额的竞价场次只能通过暂停该标的交易来停止。"}
 
 	restrictedTrades = &fault{
-		Text{"The standing orders, bids and funded sessions of %s will still trade after the restriction.",
-			"限制生效后，%s已有的申报、应价和已锁定配额的竞价场次仍会成交。"},
+		Text{EN: "The standing orders, bids and funded sessions of %s will still trade after the restriction.",
+			ZH: "限制生效后，%s已有的申报、应价和已锁定配额的竞价场次仍会成交。"},
 		removeOrders,
 	}
 	restrictedRetires = &fault{
-		Text{"The restriction does not keep %s from cancelling or retiring its CCER.", "此限制不能阻止%s注销其持有的CCER。"},
-		Text{"If these units must stay, activate version 3.", "如须保全这些CCER，请启用协议版本3。"},
+		Text{EN: "The restriction does not keep %s from cancelling or retiring its CCER.", ZH: "此限制不能阻止%s注销其持有的CCER。"},
+		Text{EN: "If these units must stay, activate version 3.", ZH: "如须保全这些CCER，请启用协议版本3。"},
 	}
 	debtorSells = &fault{
-		Text{"This leaves %s owing allowances, but its standing sell orders and funded sessions will still trade.",
-			"此操作将使%s欠缴配额，但其已有的卖出申报和已锁定配额的竞价场次仍会成交。"},
+		Text{EN: "This leaves %s owing allowances, but its standing sell orders and funded sessions will still trade.",
+			ZH: "此操作将使%s欠缴配额，但其已有的卖出申报和已锁定配额的竞价场次仍会成交。"},
 		removeOrders,
 	}
 	ordersUncovered = &fault{
-		Text{"The freeze takes units that %s has offered or sold. Its orders stay on the board without cover, and their trades can fail.",
-			"此次冻结涉及%s已申报卖出或已售出的配额。其申报仍会挂牌但没有足额配额，相关成交可能交收失败。"},
-		Text{"Have the exchange remove the sell orders before the freeze, not after it, or freeze only free units until the day is settled.",
-			"请由交易机构在冻结之前（而非之后）撤销其卖出申报，或在当日交收完成前只冻结可用配额。"},
+		Text{EN: "The freeze takes units that %s has offered or sold. Its orders stay on the board without cover, and their trades can fail.",
+			ZH: "此次冻结涉及%s已申报卖出或已售出的配额。其申报仍会挂牌但没有足额配额，相关成交可能交收失败。"},
+		Text{EN: "Have the exchange remove the sell orders before the freeze, not after it, or freeze only free units until the day is settled.",
+			ZH: "请由交易机构在冻结之前（而非之后）撤销其卖出申报，或在当日交收完成前只冻结可用配额。"},
 	}
 	ordersOutliveKey = &fault{
-		Text{"The standing orders of %s will still trade, even those that a revoked key placed.",
-			"%s已有的申报仍会成交，包括由被撤销密钥提交的申报。"},
-		Text{"Review the open orders, and withdraw the unwanted ones or have the exchange remove them.",
-			"请核对未成交的申报，撤回不需要的申报或请交易机构撤销。"},
+		Text{EN: "The standing orders of %s will still trade, even those that a revoked key placed.",
+			ZH: "%s已有的申报仍会成交，包括由被撤销密钥提交的申报。"},
+		Text{EN: "Review the open orders, and withdraw the unwanted ones or have the exchange remove them.",
+			ZH: "请核对未成交的申报，撤回不需要的申报或请交易机构撤销。"},
 	}
 	unlocksTooMuch = &fault{
-		Text{"A freeze took locked units of %s. Ending this order frees units that its other sales need, so a finished trade can fail.",
-			"%s的锁定配额已被部分冻结。撤销此申报会释放其他卖出所需的配额，已成交的交易可能因此交收失败。"},
-		Text{"If you can, let the order lapse at the close: trades settle before that. Until then it can still be taken.",
-			"如有可能，请让该申报在收市后自动失效：已成交的交易会先行交收。此前该申报仍可能成交。"},
+		Text{EN: "A freeze took locked units of %s. Ending this order frees units that its other sales need, so a finished trade can fail.",
+			ZH: "%s的锁定配额已被部分冻结。撤销此申报会释放其他卖出所需的配额，已成交的交易可能因此交收失败。"},
+		Text{EN: "If you can, let the order lapse at the close: trades settle before that. Until then it can still be taken.",
+			ZH: "如有可能，请让该申报在收市后自动失效：已成交的交易会先行交收。此前该申报仍可能成交。"},
 	}
 )
 

@@ -10,18 +10,18 @@ import (
 
 var (
 	policyBypassed = &fault{
-		Text{"This requirement covers only the operation that it names. Fewer persons can reach the same effect with %s.",
-			"此要求只适用于所列操作，更少的人仍可通过%s达到同样效果。"},
-		Text{"Set the same policy for each of these operations.", "请为上述每项操作设置同样的签署策略。"},
+		Text{EN: "This requirement covers only the operation that it names. Fewer persons can reach the same effect with %s.",
+			ZH: "此要求只适用于所列操作，更少的人仍可通过%s达到同样效果。"},
+		Text{EN: "Set the same policy for each of these operations.", ZH: "请为上述每项操作设置同样的签署策略。"},
 	}
 	signedOrdersBypass = &fault{
-		Text{"The requirement on %s does not reach orders that are signed for an outside exchange: one key is enough for those.",
-			"对%s的要求不适用于提交给外部交易系统的签名申报：一把密钥即可签署。"},
-		Text{"Give the trade right only to persons who may trade alone, or activate version 3.", "请只向可以单独交易的人员授予交易权限，或启用协议版本3。"},
+		Text{EN: "The requirement on %s does not reach orders that are signed for an outside exchange: one key is enough for those.",
+			ZH: "对%s的要求不适用于提交给外部交易系统的签名申报：一把密钥即可签署。"},
+		Text{EN: "Give the trade right only to persons who may trade alone, or activate version 3.", ZH: "请只向可以单独交易的人员授予交易权限，或启用协议版本3。"},
 	}
 	parameterBypassed = &fault{
 		policyBypassed.Outcome,
-		Text{"Set the persons parameter of each of these operations too.", "请同时为上述每项操作设置persons参数。"},
+		Text{EN: "Set the persons parameter of each of these operations too.", ZH: "请同时为上述每项操作设置persons参数。"},
 	}
 )
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"carbonledger/internal/bilingual"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -27,10 +28,10 @@ const (
 )
 
 // Text is a text in both languages.
-type Text struct{ English, Chinese string }
+type Text = bilingual.Text
 
 // Title introduces every warning.
-var Title = Text{"Known fault of protocol version 2", "协议版本2的已知缺陷"}
+var Title = Text{EN: "Known fault of protocol version 2", ZH: "协议版本2的已知缺陷"}
 
 // Warning is a wrong outcome, and the way to avoid it.
 type Warning struct{ Outcome, Remedy Text }
@@ -187,10 +188,10 @@ func (f finding) warning() Warning {
 		chinese += fmt.Sprintf("等%d个", len(f.subjects))
 	}
 	w := Warning(*f.fault)
-	w.Outcome = Text{fmt.Sprintf(w.Outcome.English, english), fmt.Sprintf(w.Outcome.Chinese, chinese)}
+	w.Outcome = Text{EN: fmt.Sprintf(w.Outcome.EN, english), ZH: fmt.Sprintf(w.Outcome.ZH, chinese)}
 	if f.uncertain {
-		w.Outcome.English = "This may apply; the records that would show it could not be read. " + w.Outcome.English
-		w.Outcome.Chinese = "未能读取相关记录，以下情形可能存在。" + w.Outcome.Chinese
+		w.Outcome.EN = "This may apply; the records that would show it could not be read. " + w.Outcome.EN
+		w.Outcome.ZH = "未能读取相关记录，以下情形可能存在。" + w.Outcome.ZH
 	}
 	return w
 }

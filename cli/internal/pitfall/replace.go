@@ -8,7 +8,7 @@ import (
 )
 
 // ReplaceTitle introduces the warnings of Replacements.
-var ReplaceTitle = Text{"Replace old programs before the activation", "启用前须更换旧程序"}
+var ReplaceTitle = Text{EN: "Replace old programs before the activation", ZH: "启用前须更换旧程序"}
 
 // superseded lists, for each protocol version, the last release that lacks it, and what then fails in that release.
 // docs/operators/upgrade.md has the details.
@@ -17,16 +17,16 @@ var superseded = map[uint32]struct {
 	failure Text
 }{
 	2: {"e3f1a5c", Text{
-		"It calls genuine state proofs and statements invalid.",
-		"该版会将真实的状态证明和对账单判为无效。",
+		EN: "It calls genuine state proofs and statements invalid.",
+		ZH: "该版会将真实的状态证明和对账单判为无效。",
 	}},
 	3: {"4f746d7", Text{
-		"It calls genuine statements and receipts invalid.",
-		"该版会将真实的对账单和回执判为无效。",
+		EN: "It calls genuine statements and receipts invalid.",
+		ZH: "该版会将真实的对账单和回执判为无效。",
 	}},
 	4: {"0e068f1e", Text{
-		"Its document service stops, its commands call entries with new parts MALFORMED, and its desk panics on a new operation.",
-		"其文件服务将停止，命令会将含有新内容的记录判为MALFORMED，工作台遇到新操作时会崩溃。",
+		EN: "Its document service stops, its commands call entries with new parts MALFORMED, and its desk panics on a new operation.",
+		ZH: "其文件服务将停止，命令会将含有新内容的记录判为MALFORMED，工作台遇到新操作时会崩溃。",
 	}},
 }
 
@@ -40,22 +40,22 @@ func Replacements(operations []tx.Operation) (all []Warning) {
 		}
 		if !known {
 			all = append(all, Warning{Outcome: Text{
-				fmt.Sprintf("This release lacks protocol version %d, so its validators, audits and document service stop.", o.Version),
-				fmt.Sprintf("本版本不支持协议版本%d，其验证节点、审计和文件服务将停止。", o.Version),
+				EN: fmt.Sprintf("This release lacks protocol version %d, so its validators, audits and document service stop.", o.Version),
+				ZH: fmt.Sprintf("本版本不支持协议版本%d，其验证节点、审计和文件服务将停止。", o.Version),
 			}, Remedy: Text{
-				"The upgrade guide of the release that has this version lists the programs to replace first.",
-				"须先更换的程序见支持该协议版本的新版升级指南。",
+				EN: "The upgrade guide of the release that has this version lists the programs to replace first.",
+				ZH: "须先更换的程序见支持该协议版本的新版升级指南。",
 			}})
 			continue
 		}
 		all = append(all, Warning{Outcome: Text{
-			fmt.Sprintf("Under protocol version %d, validators and audits of release %s stop. %s",
-				o.Version, old.release, old.failure.English),
-			fmt.Sprintf("协议版本%d生效后，%s版的验证节点和审计将停止。%s", o.Version, old.release, old.failure.Chinese),
+			EN: fmt.Sprintf("Under protocol version %d, validators and audits of release %s stop. %s",
+				o.Version, old.release, old.failure.EN),
+			ZH: fmt.Sprintf("协议版本%d生效后，%s版的验证节点和审计将停止。%s", o.Version, old.release, old.failure.ZH),
 		}, Remedy: Text{
-			fmt.Sprintf("Before %s, operators, auditors, institutions, companies and whoever verifies their files must replace "+
+			EN: fmt.Sprintf("Before %s, operators, auditors, institutions, companies and whoever verifies their files must replace "+
 				"release %s and earlier ones.", o.From, old.release),
-			fmt.Sprintf("运维人员、审计人、各机构、各单位及核验其文件的各方须在%s之前更换%s版及更早的程序。", o.From, old.release),
+			ZH: fmt.Sprintf("运维人员、审计人、各机构、各单位及核验其文件的各方须在%s之前更换%s版及更早的程序。", o.From, old.release),
 		}})
 	}
 	return all

@@ -23,7 +23,7 @@ func TestEachActivationNamesTheReleaseToReplace(t *testing.T) {
 			if len(all) != 1 || releases[version] == "" {
 				t.Fatalf("version %d has the warnings %v, and the release %q", version, all, releases[version])
 			}
-			for _, text := range []string{all[0].Remedy.English, all[0].Remedy.Chinese} {
+			for _, text := range []string{all[0].Remedy.EN, all[0].Remedy.ZH} {
 				if !strings.Contains(text, releases[version]) || !strings.Contains(text, "2027-03-01") {
 					t.Errorf("version %d: %s", version, text)
 				}

@@ -10,14 +10,14 @@ import (
 
 var (
 	disputedResult = &fault{
-		Text{"The emissions of %s are in dispute or outdated, but this uses them as final.",
-			"%s的排放量存在争议或已过时，但此操作仍将其作为最终结果使用。"},
-		Text{"First close the open findings, decide any objection, and have an overturned or corrected result verified again.",
-			"请先办结未结问题、对异议作出决定，并重新核查已被推翻或更正的结果。"},
+		Text{EN: "The emissions of %s are in dispute or outdated, but this uses them as final.",
+			ZH: "%s的排放量存在争议或已过时，但此操作仍将其作为最终结果使用。"},
+		Text{EN: "First close the open findings, decide any objection, and have an overturned or corrected result verified again.",
+			ZH: "请先办结未结问题、对异议作出决定，并重新核查已被推翻或更正的结果。"},
 	}
 	disputedBalance = &fault{
-		Text{"The emissions of %s are in dispute or outdated, but they enter the balance point, which version 2 cannot change.",
-			"%s的排放量存在争议或已过时，但仍会计入平衡值，而协议版本2下平衡值不可更改。"},
+		Text{EN: "The emissions of %s are in dispute or outdated, but they enter the balance point, which version 2 cannot change.",
+			ZH: "%s的排放量存在争议或已过时，但仍会计入平衡值，而协议版本2下平衡值不可更改。"},
 		disputedResult.Remedy,
 	}
 )

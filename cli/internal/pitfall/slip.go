@@ -15,10 +15,10 @@ import (
 
 var (
 	// SlipTitle introduces slips.
-	SlipTitle = Text{"Unusual value: check it for a typing error", "数值异常，请核对是否录入有误"}
+	SlipTitle = Text{EN: "Unusual value: check it for a typing error", ZH: "数值异常，请核对是否录入有误"}
 	// SlipsUnchecked says that a reference could not be read.
-	SlipsUnchecked = Text{"Some values could not be compared with the ledger's earlier figures.",
-		"部分数值未能与账本中的已有数据比对。"}
+	SlipsUnchecked = Text{EN: "Some values could not be compared with the ledger's earlier figures.",
+		ZH: "部分数值未能与账本中的已有数据比对。"}
 )
 
 // Slip is a value that is far from its reference. See ADR 055.
@@ -44,7 +44,7 @@ func (s Slips) Title() Text {
 	if s.OnlyValues() {
 		return SlipTitle
 	}
-	return Text{"Unusual: check this before you sign", "情况异常，请核实后再签名"}
+	return Text{EN: "Unusual: check this before you sign", ZH: "情况异常，请核实后再签名"}
 }
 
 // Code identifies the slips, so that a confirmation covers no others.
@@ -95,15 +95,15 @@ type figure struct {
 }
 
 func textf(english, chinese string, args ...any) Text {
-	return Text{fmt.Sprintf(english, args...), fmt.Sprintf(chinese, args...)}
+	return Text{EN: fmt.Sprintf(english, args...), ZH: fmt.Sprintf(chinese, args...)}
 }
 
 func inTonnes(t tx.Tonnes, name Text) figure {
-	return figure{name, Text{" t", "吨"}, float64(t), tx.Grouped(int64(t))}
+	return figure{name, Text{EN: " t", ZH: "吨"}, float64(t), tx.Grouped(int64(t))}
 }
 
 func inYuan(f tx.Fen, name Text) figure {
-	return figure{name, Text{" yuan", "元"}, float64(f), fmt.Sprintf("%s.%02d", tx.Grouped(int64(f/100)), f%100)}
+	return figure{name, Text{EN: " yuan", ZH: "元"}, float64(f), fmt.Sprintf("%s.%02d", tx.Grouped(int64(f/100)), f%100)}
 }
 
 // decimal is absent if the text is not a number, which the ledger refuses.
@@ -145,10 +145,10 @@ func (f *slipFinder) compare(value figure, t tolerance, references ...figure) bo
 		relation = textf("1/%s of", "的1/%s", factor)
 	}
 	f.slips = append(f.slips, Slip{Value: value.digits, Gross: value.factor(r) >= t.gross, Text: Text{
-		fmt.Sprintf("%s: %s is %s %s (%s).",
-			value.name.English, value.digits+value.unit.English, relation.English, r.name.English, r.digits+r.unit.English),
-		fmt.Sprintf("%s为%s，是%s（%s）%s。",
-			value.name.Chinese, value.digits+value.unit.Chinese, r.name.Chinese, r.digits+r.unit.Chinese, relation.Chinese),
+		EN: fmt.Sprintf("%s: %s is %s %s (%s).",
+			value.name.EN, value.digits+value.unit.EN, relation.EN, r.name.EN, r.digits+r.unit.EN),
+		ZH: fmt.Sprintf("%s为%s，是%s（%s）%s。",
+			value.name.ZH, value.digits+value.unit.ZH, r.name.ZH, r.digits+r.unit.ZH, relation.ZH),
 	}})
 	return true
 }

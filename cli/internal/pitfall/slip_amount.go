@@ -83,7 +83,7 @@ func (f *slipFinder) auctionTonnes(session string, tonnes tx.Tonnes) {
 	if len(earlier) > 0 {
 		f.compare(offered(session, tonnes), ofAuctions, earlier...)
 	} else {
-		f.compare(offered(session, tonnes), ofParts, inTonnes(largeAuction, Text{"a large auction", "大型拍卖规模"}))
+		f.compare(offered(session, tonnes), ofParts, inTonnes(largeAuction, Text{EN: "a large auction", ZH: "大型拍卖规模"}))
 	}
 }
 
@@ -111,7 +111,7 @@ func (f *slipFinder) yearly(value figure, entity string, year tx.Year, t toleran
 		t.unusual = max(t.unusual, 3) // twice a pre-allocation is ordinary
 	}
 	if !anyPresent(references) {
-		return f.compare(value, ofParts, inTonnes(largeEmitter, Text{"a very large company's emissions", "特大型单位年排放量"}))
+		return f.compare(value, ofParts, inTonnes(largeEmitter, Text{EN: "a very large company's emissions", ZH: "特大型单位年排放量"}))
 	}
 	return f.compare(value, t, references...)
 }
@@ -145,7 +145,7 @@ func (f *slipFinder) registered(o *tx.RegisterReduction) {
 	if len(earlier) > 0 {
 		f.compare(value, ofBatches, earlier...)
 	} else {
-		f.compare(value, ofFirstBatches, inTonnes(largeBatch, Text{"a large batch", "大型批次规模"}))
+		f.compare(value, ofFirstBatches, inTonnes(largeBatch, Text{EN: "a large batch", ZH: "大型批次规模"}))
 	}
 }
 
@@ -156,7 +156,7 @@ func (f *slipFinder) deposit(party string, fen tx.Fen) {
 	}
 	var references []figure
 	if balance := f.balance(party); balance >= smallBalance {
-		references = append(references, inYuan(balance, Text{"its balance", "其资金余额"}))
+		references = append(references, inYuan(balance, Text{EN: "its balance", ZH: "其资金余额"}))
 	}
 	if emitted := f.verified(party, f.year()); len(emitted) > 0 {
 		var price tx.Fen
@@ -164,7 +164,7 @@ func (f *slipFinder) deposit(party string, fen tx.Fen) {
 			price = max(price, l.PreviousClose)
 		}
 		if cost, fits := tx.Amount(tx.Tonnes(emitted[0].number), price); fits {
-			references = append(references, inYuan(cost, Text{"the market value of its yearly emissions", "其年排放量的市值"}))
+			references = append(references, inYuan(cost, Text{EN: "the market value of its yearly emissions", ZH: "其年排放量的市值"}))
 		}
 	}
 	value, t := inYuan(fen, textf("Deposit for %s", "%s的入金", party)), tolerance{unusual: 10, gross: never, onlyAbove: true}
@@ -172,7 +172,7 @@ func (f *slipFinder) deposit(party string, fen tx.Fen) {
 		t.gross = 100
 	}
 	if fen >= 10*largeDeposit {
-		t.gross, references = 10, append(references, inYuan(largeDeposit, Text{"a large deposit", "大额入金"}))
+		t.gross, references = 10, append(references, inYuan(largeDeposit, Text{EN: "a large deposit", ZH: "大额入金"}))
 	}
 	f.compare(value, t, references...)
 }
@@ -196,5 +196,5 @@ func (f *slipFinder) cancelled(what string, tonnes tx.Tonnes, kind tx.Cancellati
 			largest = max(largest, a.Tonnes)
 		}
 	}
-	f.compare(value, ofCancellations, inTonnes(largest, Text{"the holder's largest so far", "其此前最大注销量"}))
+	f.compare(value, ofCancellations, inTonnes(largest, Text{EN: "the holder's largest so far", ZH: "其此前最大注销量"}))
 }

@@ -6,12 +6,12 @@ import "carbonledger/tx"
 // a tonne of iron, clinker or metal; margins are for a megawatt-hour.
 var (
 	typicalIntensity = map[tx.Sector]figure{
-		tx.Steel:     decimal("1.2", Text{"a typical intensity of steel", "钢铁行业典型排放强度"}),
-		tx.Cement:    decimal("0.8", Text{"a typical intensity of cement", "水泥行业典型排放强度"}),
-		tx.Aluminium: decimal("1.6", Text{"a typical intensity of aluminium", "铝冶炼行业典型排放强度"}),
+		tx.Steel:     decimal("1.2", Text{EN: "a typical intensity of steel", ZH: "钢铁行业典型排放强度"}),
+		tx.Cement:    decimal("0.8", Text{EN: "a typical intensity of cement", ZH: "水泥行业典型排放强度"}),
+		tx.Aluminium: decimal("1.6", Text{EN: "a typical intensity of aluminium", ZH: "铝冶炼行业典型排放强度"}),
 	}
-	typicalOperatingMargin = decimal("0.85", Text{"a typical one", "典型值"})
-	typicalBuildMargin     = decimal("0.25", Text{"a typical one", "典型值"})
+	typicalOperatingMargin = decimal("0.85", Text{EN: "a typical one", ZH: "典型值"})
+	typicalBuildMargin     = decimal("0.25", Text{EN: "a typical one", ZH: "典型值"})
 
 	ofTypicalFactors = tolerance{unusual: 2, gross: 3}
 	ofEarlierFactors = tolerance{unusual: 1.2, gross: 2}

@@ -21,8 +21,8 @@ func (f *slipFinder) typedResult(value figure, entity string, year tx.Year) {
 	}
 	r := slices.MaxFunc(higher, func(a, b figure) int { return cmp.Compare(a.number, b.number) })
 	f.slips = append(f.slips, Slip{Value: value.digits, Gross: true, Text: Text{
-		fmt.Sprintf("%s: %s t is below %s (%s t).", value.name.English, value.digits, r.name.English, r.digits),
-		fmt.Sprintf("%s为%s吨，低于%s（%s吨）。", value.name.Chinese, value.digits, r.name.Chinese, r.digits),
+		EN: fmt.Sprintf("%s: %s t is below %s (%s t).", value.name.EN, value.digits, r.name.EN, r.digits),
+		ZH: fmt.Sprintf("%s为%s吨，低于%s（%s吨）。", value.name.ZH, value.digits, r.name.ZH, r.digits),
 	}})
 }
 
@@ -38,9 +38,9 @@ func (f *slipFinder) filedAbove(tonnes float64, entity string, year tx.Year) (al
 		latest = y.Verifications[n-1]
 	}
 	if tonnes < float64(latest.Tonnes) {
-		name := Text{"its latest verification", "其最新核查结果"}
+		name := Text{EN: "its latest verification", ZH: "其最新核查结果"}
 		if latest.Confirmed == 0 {
-			name = Text{"its latest verification, which is not confirmed", "其尚未确认的最新核查结果"}
+			name = Text{EN: "its latest verification, which is not confirmed", ZH: "其尚未确认的最新核查结果"}
 		}
 		all = append(all, inTonnes(latest.Tonnes, name))
 	}
@@ -50,7 +50,7 @@ func (f *slipFinder) filedAbove(tonnes float64, entity string, year tx.Year) (al
 		return all
 	}
 	if tonnes < float64(y.Progress.Reported) {
-		all = append(all, inTonnes(y.Progress.Reported, Text{"its latest report", "其最新排放报告"}))
+		all = append(all, inTonnes(y.Progress.Reported, Text{EN: "its latest report", ZH: "其最新排放报告"}))
 	}
 	if sum := sumOfMonths(months, latest.Results); tonnes < monthlyShare*sum.number {
 		all = append(all, sum)
@@ -67,13 +67,13 @@ func sumOfMonths(months []tx.Evidence, results []tx.FacilityYear) figure {
 			byFacility[m.Facility] += decimal(emission.Value, Text{}).number
 		}
 	}
-	name := Text{"the sum of its monthly filings", "其月度存证排放量合计"}
+	name := Text{EN: "the sum of its monthly filings", ZH: "其月度存证排放量合计"}
 	var sum tx.Tonnes
 	for facility, filed := range byFacility {
 		tonnes := tx.Tonnes(math.Round(filed))
 		if r := find(results, func(r tx.FacilityYear) bool { return r.Facility == facility }); r.Tonnes > tonnes {
 			tonnes = r.Tonnes
-			name = Text{"the sum of its monthly filings and verified increases", "其月度存证排放量与核查调增量合计"}
+			name = Text{EN: "the sum of its monthly filings and verified increases", ZH: "其月度存证排放量与核查调增量合计"}
 		}
 		sum += tonnes
 	}

@@ -13,11 +13,11 @@ func (f *slipFinder) checkTradingTerms(o *tx.SetParameter) {
 	name := textf("%s", "%s", o.GetName())
 	switch o.GetName() {
 	case "fee.allowance.buy", "fee.allowance.sell", "fee.ccer.buy", "fee.ccer.sell":
-		f.compare(share(o.Value, name), tolerance{unusual: 5, gross: 10, onlyAbove: true}, share("1/1000", Text{"a moderate fee", "一般费率"}))
+		f.compare(share(o.Value, name), tolerance{unusual: 5, gross: 10, onlyAbove: true}, share("1/1000", Text{EN: "a moderate fee", ZH: "一般费率"}))
 	case "fee.vat":
-		f.compare(share(o.Value, name), tolerance{unusual: 3, gross: 8}, share("6/100", Text{"the default rate", "默认税率"}))
+		f.compare(share(o.Value, name), tolerance{unusual: 3, gross: 8}, share("6/100", Text{EN: "the default rate", ZH: "默认税率"}))
 	case "order.listed.least", "ccer.listed.least":
-		f.compare(decimal(o.Value, name), tolerance{unusual: 5, gross: 10, onlyAbove: true}, inTonnes(1000, Text{"a large lot", "较大申报单位"}))
+		f.compare(decimal(o.Value, name), tolerance{unusual: 5, gross: 10, onlyAbove: true}, inTonnes(1000, Text{EN: "a large lot", ZH: "较大申报单位"}))
 	}
 }
 

@@ -89,7 +89,7 @@ func (f *slipFinder) bid(o *tx.Bid) {
 		t := ofPrices
 		t.onlyAbove = true
 		f.compare(inYuan(o.Price, textf("Bid in %s", "%s的应价", o.Session)), t,
-			closeOf(f.listing(s.Instrument)), inYuan(s.Floor, Text{"the reserve price", "保留价"}))
+			closeOf(f.listing(s.Instrument)), inYuan(s.Floor, Text{EN: "the reserve price", ZH: "保留价"}))
 	}
 }
 
@@ -126,7 +126,7 @@ func (f *slipFinder) ccerPrice(batch string, fen tx.Fen) {
 		}
 	}
 	if slices.Sort(others); len(others) > 0 {
-		references = append(references, inYuan(others[len(others)/2], Text{"the median price of other CCER", "其他CCER价格中位数"}))
+		references = append(references, inYuan(others[len(others)/2], Text{EN: "the median price of other CCER", ZH: "其他CCER价格中位数"}))
 	}
 	if anyPresent(references) {
 		f.compare(price, ofPrices, references...)

@@ -14,7 +14,7 @@ var ofRegisteredValues = tolerance{unusual: 2, gross: 5}
 func (f *slipFinder) checkReport(o *tx.CorrectProject) {
 	for _, year := range o.GetYears() {
 		old := find(f.computed(o.Project, o.Report), func(y tx.ComputedYear) bool { return y.Year == year.Year })
-		registered := Text{"the registered value", "已登记数值"}
+		registered := Text{EN: "the registered value", ZH: "已登记数值"}
 		compare := func(prefix string, values []tx.MonitoredValue) {
 			for _, v := range values {
 				input := decimal(valueNamed(old.Inputs, prefix+v.Name), registered)
@@ -43,7 +43,7 @@ func (f *slipFinder) checkCertificates(o *tx.ReportCertificates) {
 		return
 	}
 	inMWh := func(n int64, name Text) figure {
-		return figure{name, Text{" MWh", "兆瓦时"}, float64(n), tx.Grouped(n)}
+		return figure{name, Text{EN: " MWh", ZH: "兆瓦时"}, float64(n), tx.Grouped(n)}
 	}
 	project, _ := f.project(o.Project)
 	capacity := decimal(find(project.Design.Facts, func(v tx.MonitoredValue) bool { return v.Name == "capacity_mw" }).Value, Text{})

@@ -8,27 +8,27 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/term"
+	"carbonledger/internal/bilingual"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
-// Text is a text in both languages.
-type Text struct{ English, Chinese string }
-
 // Title introduces the ways out.
-var Title = Text{"If this is wrong", "如有错误"}
+var Title = bilingual.Text{EN: "If this is wrong", ZH: "如有错误"}
 
 // Naming names an operation that is a way out.
-type Naming func(*rule.Rule) Text
+type Naming func(*rule.Rule) bilingual.Text
 
 // ByCommand names an operation as it is typed.
-func ByCommand(r *rule.Rule) Text { return Text{command(r), command(r)} }
+func ByCommand(r *rule.Rule) bilingual.Text { return bilingual.Plain(command(r)) }
 
 // ByTitle names an operation as the desk lists it.
-func ByTitle(r *rule.Rule) Text { return Text{r.English, r.Chinese} }
+func ByTitle(r *rule.Rule) bilingual.Text { return bilingual.Text{EN: r.English, ZH: r.Chinese} }
 
-var verbs = map[string]Text{"withdraw": {"withdrawn", "撤回"}, "amend": {"amended", "变更"}, "correct": {"corrected", "更正"}}
+var verbs = map[string]bilingual.Text{
+	"withdraw": {EN: "withdrawn", ZH: "撤回"}, "amend": {EN: "amended", ZH: "变更"}, "correct": {EN: "corrected", ZH: "更正"},
+}
 
 // calledPermanent are the operations whose released sentence calls permanent what a later version can correct.
 var calledPermanent = []string{"Surrender", "SurrenderOnBehalf", "DecideApplication", "FixBalance", "EndProject"}
@@ -65,39 +65,39 @@ func Kinds(operations []tx.Operation) (kinds []*rule.Rule) {
 }
 
 // Of returns an operation's ways out in a protocol version, as whole sentences.
-func Of(r *rule.Rule, version uint32, name Naming) Text {
+func Of(r *rule.Rule, version uint32, name Naming) bilingual.Text {
 	return describe(r, version, name, slices.Contains(calledPermanent, r.Operation))
 }
 
 // Alone is Of for a page that does not show the operation's sentence.
-func Alone(r *rule.Rule, version uint32) Text { return describe(r, version, ByTitle, false) }
+func Alone(r *rule.Rule, version uint32) bilingual.Text { return describe(r, version, ByTitle, false) }
 
-func describe(r *rule.Rule, version uint32, name Naming, permanentAbove bool) Text {
+func describe(r *rule.Rule, version uint32, name Naming, permanentAbove bool) bilingual.Text {
 	var english, chinese []string
 	ways := r.WaysOut(max(version, r.Since))
 	for _, way := range ways {
-		t := Text{"It is final", "不可撤销"}
+		t := bilingual.Text{EN: "It is final", ZH: "不可撤销"}
 		if verb, ok := verbs[way.Kind]; ok {
 			var en, zh []string
 			for _, operation := range way.By {
 				by := name(rule.Named[operation])
-				en, zh = append(en, `"`+by.English+`"`), append(zh, "“"+by.Chinese+"”")
+				en, zh = append(en, `"`+by.EN+`"`), append(zh, "“"+by.ZH+"”")
 			}
-			t.English = "It can be " + verb.English + " with " + strings.Join(en, " and ")
-			t.Chinese = "可通过" + strings.Join(zh, "、") + verb.Chinese
+			t.EN = "It can be " + verb.EN + " with " + strings.Join(en, " and ")
+			t.ZH = "可通过" + strings.Join(zh, "、") + verb.ZH
 		}
 		if way.English != "" {
-			t = Text{t.English + " (" + way.English + ")", t.Chinese + "（" + term.FromLedger(way.Chinese, "").ZH + "）"}
+			t = bilingual.Text{EN: t.EN + " (" + way.English + ")", ZH: t.ZH + "（" + term.FromLedger(way.Chinese, "").ZH + "）"}
 		}
 		if way.Kind == "correct" && permanentAbove {
-			t = Text{t.English + ", although the text above calls it permanent", t.Chinese + "，不受上文不可更改之表述的限制"}
+			t = bilingual.Text{EN: t.EN + ", although the text above calls it permanent", ZH: t.ZH + "，不受上文不可更改之表述的限制"}
 		}
-		english, chinese = append(english, t.English), append(chinese, t.Chinese)
+		english, chinese = append(english, t.EN), append(chinese, t.ZH)
 	}
 	if ways[len(ways)-1].Kind == "withdraw" && r.Operation != "Prepare" && r.Operation != "Approve" {
 		english, chinese = append(english, "Otherwise it is final"), append(chinese, "除此之外不可撤销")
 	}
-	return Text{strings.Join(english, ". ") + ".", strings.Join(chinese, "。") + "。"}
+	return bilingual.Text{EN: strings.Join(english, ". ") + ".", ZH: strings.Join(chinese, "。") + "。"}
 }
 
 // Varies reports whether the ways out of any of the kinds change after a protocol version.
@@ -124,17 +124,17 @@ func Lines(kinds []*rule.Rule, oldest, newest uint32) string {
 		for i, version := range versions {
 			title := Title
 			if len(kinds) > 1 {
-				title = Text{title.English + " (" + r.English + ")", r.Chinese + title.Chinese}
+				title = bilingual.Text{EN: title.EN + " (" + r.English + ")", ZH: r.Chinese + title.ZH}
 			}
 			if i > 0 {
-				title.English += fmt.Sprintf(", from protocol version %d on", version)
-				title.Chinese += fmt.Sprintf("（协议版本%d起）", version)
+				title.EN += fmt.Sprintf(", from protocol version %d on", version)
+				title.ZH += fmt.Sprintf("（协议版本%d起）", version)
 			} else if len(versions) > 1 {
-				title.English += fmt.Sprintf(", before protocol version %d", versions[1])
-				title.Chinese += fmt.Sprintf("（协议版本%d之前）", versions[1])
+				title.EN += fmt.Sprintf(", before protocol version %d", versions[1])
+				title.ZH += fmt.Sprintf("（协议版本%d之前）", versions[1])
 			}
 			t := Of(r, version, ByCommand)
-			fmt.Fprintf(&b, "  %s: %s\n  %s：%s\n", title.English, t.English, title.Chinese, t.Chinese)
+			fmt.Fprintf(&b, "  %s: %s\n  %s：%s\n", title.EN, t.EN, title.ZH, t.ZH)
 		}
 	}
 	return b.String()

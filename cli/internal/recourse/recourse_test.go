@@ -56,7 +56,7 @@ func TestPermanentSentencesAreQualified(t *testing.T) {
 	for _, r := range state.Rules() {
 		byHand := r.Operation == "DecideApplication" // its sentence is in cli/sentence
 		contradicts := (byHand || permanent.MatchString(r.Says)) && !slices.Contains(stays, r.Operation) &&
-			strings.Contains(Of(&r, state.ProtocolVersion, ByTitle).English, "can be corrected")
+			strings.Contains(Of(&r, state.ProtocolVersion, ByTitle).EN, "can be corrected")
 		if contradicts != slices.Contains(calledPermanent, r.Operation) {
 			t.Errorf("%s: calledPermanent does not match its sentence and its ways out", r.Operation)
 		}

@@ -4,27 +4,28 @@ package remedy
 import (
 	"strings"
 
+	"carbonledger/internal/bilingual"
 	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 )
 
 // openLimits says, for each limit of open things, how a party gets below it.
-var openLimits = map[string]struct{ chinese, english string }{
-	"open.orders":               {"请撤销一笔未成交的申报", "withdraw an open order"},
-	"open.offers":               {"请撤销一笔未成交的大宗报价", "withdraw an open offer"},
-	"open.sessions":             {"请撤回一项申请或等待其排期", "withdraw an application, wait until one is scheduled"},
-	"open.prepared":             {"请复核或撤回一笔待复核的账本交易", "approve or withdraw a prepared transaction"},
-	"open.applications":         {"请等待已提交的申请办结", "wait until one of your applications is decided"},
-	"open.pledges":              {"请先解除一笔质押", "have a pledge released"},
-	"open.freezes":              {"请全部解除一笔不再需要的冻结", "fully lift a freeze that is no longer needed"},
-	"open.enforcements":         {"请先办结一项执法决定", "close an enforcement decision"},
-	"open.findings":             {"请先办结一个问题", "have a finding closed"},
-	"open.tables":               {"请等待已编制的分配表发放", "wait until one of your allocation tables is issued"},
-	"open.projects":             {"请撤回一个项目或等待其登记", "withdraw a project, wait until one is registered"},
-	"open.reports":              {"请撤回一份监测报告或等待其登记", "withdraw a monitoring report, wait until one is registered"},
-	"open.comments":             {"请等待公示期结束", "wait until a comment period ends"},
-	"open.projects.yearly":      {"已撤回的项目也计入，请等到下一年", "withdrawn projects count too: wait until next year"},
-	"open.cancellations.yearly": {"请等到下一年", "wait until next year"},
+var openLimits = map[string]bilingual.Text{
+	"open.orders":               {ZH: "请撤销一笔未成交的申报", EN: "withdraw an open order"},
+	"open.offers":               {ZH: "请撤销一笔未成交的大宗报价", EN: "withdraw an open offer"},
+	"open.sessions":             {ZH: "请撤回一项申请或等待其排期", EN: "withdraw an application, wait until one is scheduled"},
+	"open.prepared":             {ZH: "请复核或撤回一笔待复核的账本交易", EN: "approve or withdraw a prepared transaction"},
+	"open.applications":         {ZH: "请等待已提交的申请办结", EN: "wait until one of your applications is decided"},
+	"open.pledges":              {ZH: "请先解除一笔质押", EN: "have a pledge released"},
+	"open.freezes":              {ZH: "请全部解除一笔不再需要的冻结", EN: "fully lift a freeze that is no longer needed"},
+	"open.enforcements":         {ZH: "请先办结一项执法决定", EN: "close an enforcement decision"},
+	"open.findings":             {ZH: "请先办结一个问题", EN: "have a finding closed"},
+	"open.tables":               {ZH: "请等待已编制的分配表发放", EN: "wait until one of your allocation tables is issued"},
+	"open.projects":             {ZH: "请撤回一个项目或等待其登记", EN: "withdraw a project, wait until one is registered"},
+	"open.reports":              {ZH: "请撤回一份监测报告或等待其登记", EN: "withdraw a monitoring report, wait until one is registered"},
+	"open.comments":             {ZH: "请等待公示期结束", EN: "wait until a comment period ends"},
+	"open.projects.yearly":      {ZH: "已撤回的项目也计入，请等到下一年", EN: "withdrawn projects count too: wait until next year"},
+	"open.cancellations.yearly": {ZH: "请等到下一年", EN: "wait until next year"},
 }
 
 // bySubject has remedies for a reason whose subject contains a text. The first match counts.
@@ -144,5 +145,5 @@ func For(no *tx.Rejection) (chinese, english string) {
 	if !ok || no.Reason != tx.TooMany {
 		return "", ""
 	}
-	return text.chinese + "，或向生态环境部申请提高上限", text.english + ", or ask the ministry to raise the limit"
+	return text.ZH + "，或向生态环境部申请提高上限", text.EN + ", or ask the ministry to raise the limit"
 }

@@ -66,7 +66,7 @@ func (s Source) Review(ctx context.Context, report *Report) *Review {
 }
 
 func (r *Review) addSlip(value string, text bilingual.Text) {
-	slip := pitfall.Slip{Text: pitfall.Text{English: text.String(), Chinese: text.Chinese()}, Value: value, Gross: true}
+	slip := pitfall.Slip{Text: text, Value: value, Gross: true}
 	if !slices.Contains(r.Slips, slip) {
 		r.Slips = append(r.Slips, slip)
 	}

@@ -10,7 +10,7 @@ import (
 // Offence names the offence of a decision. A word without a translation stands for itself.
 func Offence(d *tx.RecordEnforcement) Text {
 	if word := d.OtherOffence; word != "" {
-		return Text{emissionname.Word(word), strings.ReplaceAll(word, "-", " ")}
+		return Text{ZH: emissionname.Word(word), EN: strings.ReplaceAll(word, "-", " ")}
 	}
 	return Of(d.Offence)
 }

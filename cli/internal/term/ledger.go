@@ -48,5 +48,5 @@ var ledgerWord = regexp.MustCompilePOSIX(strings.Join(slices.Sorted(maps.Keys(le
 // FromLedger rewords a name, label or rejection that the ledger keeps as released. It is not for a user's text.
 func FromLedger(zh, en string) Text {
 	reword := func(word string) string { return cmp.Or(ledgerWords[word], word) }
-	return Text{ledgerWord.ReplaceAllStringFunc(zh, reword), ledgerWord.ReplaceAllStringFunc(en, reword)}
+	return Text{ZH: ledgerWord.ReplaceAllStringFunc(zh, reword), EN: ledgerWord.ReplaceAllStringFunc(en, reword)}
 }

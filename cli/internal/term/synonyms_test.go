@@ -56,7 +56,7 @@ const literal = `"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|` + "`[^`]*`"
 var (
 	// A text is a Chinese literal with the literals that follow it, in Go, a template or a script, or any Text{...}.
 	texts = regexp.MustCompile(`(?:"[^"\n]*\p{Han}[^"\n]*"|'[^'"\n]*\p{Han}[^'\n]*'|` + "`[^`\"\\n]*\\p{Han}[^`\\n]*`" +
-		`)(?:[\s,+]+(?:` + literal + `))+|Text\{(?:[\s,+]*(?:` + literal + `))+`)
+		`)(?:[\s,+]+(?:EN: )?(?:` + literal + `))+|Text\{(?:[\s,+]*(?:(?:ZH|EN): )?(?:` + literal + `))+`)
 	// Identifiers and phrases in which a rejected word has another meaning.
 	exempt = regexp.MustCompile(`\$\{[^}]*\}|--\w+|\w+-\d|\w+=|\.REGION|columns? entity|[Gg]rid region|register of|` +
 		`企业(层级|自愿抵销)|交易所[需在得涉列]`)
@@ -83,6 +83,7 @@ var patterns = func() map[string]*regexp.Regexp {
 func TestNoTextUsesARejectedSynonym(t *testing.T) {
 	for source, want := range map[string]int{
 		"v.T(\"单位\",\n\"All \"+\n`Firms`)": 1, `{{t "企业" "Entity"}}`: 2, `t('闭市', 'Close')`: 1, `v.T("确认", "Confirm entity-1", firm)`: 0,
+		`{ZH: "企业", EN: "Entity"}`: 2, `Text{EN: "Entity", ZH: "企业"}`: 2,
 	} {
 		if got := rejected(texts.FindString(source)); len(got) != want {
 			t.Errorf("%s: found %q, want %d problems", source, got, want)

@@ -9,15 +9,19 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"carbonledger/internal/bilingual"
 	"carbonledger/internal/rolename"
 	"carbonledger/tx"
 )
 
 // Text is a term in both languages. The English one is written as in the middle of a sentence.
-type Text struct{ ZH, EN string }
+type Text = bilingual.Text
 
-// Label returns the term for a heading, a cell or a choice.
-func (t Text) Label() Text { return Text{t.ZH, Capitalize(t.EN)} }
+// Label is Of for a heading, a cell or a choice.
+func Label(value any) Text {
+	name := Of(value)
+	return Text{ZH: name.ZH, EN: Capitalize(name.EN)}
+}
 
 // Capitalize starts a text with a capital letter.
 func Capitalize(s string) string {
@@ -27,33 +31,33 @@ func Capitalize(s string) string {
 
 // Nouns that several screens share.
 var (
-	Account    = Text{"账户", "account"}
-	AccountID  = Text{"账户标识", "account ID"}
-	CreditCode = Text{"统一社会信用代码", "unified social credit code"}
+	Account    = Text{ZH: "账户", EN: "account"}
+	AccountID  = Text{ZH: "账户标识", EN: "account ID"}
+	CreditCode = Text{ZH: "统一社会信用代码", EN: "unified social credit code"}
 	Province   = Of(tx.RegionDepartment)
-	Sector     = Text{"行业", "sector"}
-	Status     = Text{"状态", "status"}
-	Total      = Text{"合计", "total"}
-	Auction    = Text{"有偿分配", "auction"}
+	Sector     = Text{ZH: "行业", EN: "sector"}
+	Status     = Text{ZH: "状态", EN: "status"}
+	Total      = Text{ZH: "合计", EN: "total"}
+	Auction    = Text{ZH: "有偿分配", EN: "auction"}
 )
 
 // States that the ledger has no enumeration for.
 var (
-	AccountOpen   = Text{"正常", "open"}
-	AccountClosed = Text{"已销户", "closed"}
+	AccountOpen   = Text{ZH: "正常", EN: "open"}
+	AccountClosed = Text{ZH: "已销户", EN: "closed"}
 
-	PenaltyOpen      = Text{"未履行", "open"}
-	PenaltyOverdue   = Text{"逾期未履行", "overdue"}
-	PenaltyFulfilled = Text{"已履行", "fulfilled"}
-	PenaltyRevoked   = Text{"已撤销", "revoked"}
+	PenaltyOpen      = Text{ZH: "未履行", EN: "open"}
+	PenaltyOverdue   = Text{ZH: "逾期未履行", EN: "overdue"}
+	PenaltyFulfilled = Text{ZH: "已履行", EN: "fulfilled"}
+	PenaltyRevoked   = Text{ZH: "已撤销", EN: "revoked"}
 )
 
 // The movements of a statement.
 var (
-	OpeningBalance = Text{"期初余额", "opening balance"}
-	Increase       = Text{"本期增加", "increases"}
-	Decrease       = Text{"本期减少", "decreases"}
-	ClosingBalance = Text{"期末余额", "closing balance"}
+	OpeningBalance = Text{ZH: "期初余额", EN: "opening balance"}
+	Increase       = Text{ZH: "本期增加", EN: "increases"}
+	Decrease       = Text{ZH: "本期减少", EN: "decreases"}
+	ClosingBalance = Text{ZH: "期末余额", EN: "closing balance"}
 )
 
 // Of returns the name of a value of one of the ledger's enumerations, of a set of rights, or of a bool. A Text stays as
@@ -62,7 +66,7 @@ func Of(value any) Text {
 	if name, ok := Lookup(value); ok {
 		return name
 	}
-	return Text{fmt.Sprint(value), fmt.Sprint(value)}
+	return bilingual.Plain(fmt.Sprint(value))
 }
 
 // Lookup is Of, but reports whether the value has a name.
@@ -74,12 +78,12 @@ func Lookup(value any) (Text, bool) {
 		return v, true
 	case bool:
 		if v {
-			return Text{"是", "yes"}, true
+			return Text{ZH: "是", EN: "yes"}, true
 		}
-		return Text{"否", "no"}, true
+		return Text{ZH: "否", EN: "no"}, true
 	case tx.Role:
 		name, ok := rolename.Of[v]
-		return Text(name), ok
+		return name, ok
 	case tx.Right:
 		return rights(v)
 	case interface{ EnumDescriptor() ([]byte, []int) }:
@@ -89,7 +93,7 @@ func Lookup(value any) (Text, bool) {
 			}
 		}
 		if strings.HasSuffix(fmt.Sprint(v), "_UNSPECIFIED") {
-			return Text{"未指明", "unspecified"}, true
+			return Text{ZH: "未指明", EN: "unspecified"}, true
 		}
 	}
 	return Text{}, false
@@ -97,7 +101,7 @@ func Lookup(value any) (Text, bool) {
 
 func rights(set tx.Right) (Text, bool) {
 	if set == 0 {
-		return Text{"无", "none"}, true
+		return Text{ZH: "无", EN: "none"}, true
 	}
 	var zh, en []string
 	for rest := set; rest != 0; rest &= rest - 1 {
@@ -107,5 +111,5 @@ func rights(set tx.Right) (Text, bool) {
 		}
 		zh, en = append(zh, name.ZH), append(en, name.EN)
 	}
-	return Text{strings.Join(zh, "、"), strings.Join(en, ", ")}, true
+	return Text{ZH: strings.Join(zh, "、"), EN: strings.Join(en, ", ")}, true
 }

@@ -17,7 +17,7 @@ func TestEveryValueHasItsOwnName(t *testing.T) {
 	named, taken := map[string]bool{}, map[string]any{}
 	roles := map[any]Text{}
 	for role, name := range rolename.Of {
-		roles[role] = Text(name)
+		roles[role] = name
 	}
 	for _, names := range []map[any]Text{roles, accounts, compliance, market, ccer, network} {
 		for value := range names {
@@ -54,14 +54,14 @@ func TestEveryValueHasItsOwnName(t *testing.T) {
 
 func TestOf(t *testing.T) {
 	for value, want := range map[any]Text{
-		tx.Steel:                       {"钢铁", "Steel"},
-		tx.SectorUnspecified:           {"未指明", "Unspecified"},
-		tx.Sector(99):                  {"99", "99"},
-		tx.RightPrepare | tx.RightView: {"制单、查看", "Prepare, view"},
-		false:                          {"否", "No"},
-		Province:                       {"省级主管部门", "Province"},
+		tx.Steel:                       {ZH: "钢铁", EN: "Steel"},
+		tx.SectorUnspecified:           {ZH: "未指明", EN: "Unspecified"},
+		tx.Sector(99):                  {ZH: "99", EN: "99"},
+		tx.RightPrepare | tx.RightView: {ZH: "制单、查看", EN: "Prepare, view"},
+		false:                          {ZH: "否", EN: "No"},
+		Province:                       {ZH: "省级主管部门", EN: "Province"},
 	} {
-		if got := Of(value).Label(); got != want {
+		if got := Label(value); got != want {
 			t.Errorf("%v: got %v, want %v", value, got, want)
 		}
 	}

@@ -59,7 +59,7 @@ func newSlot(r *state.Rule, m reflect.Value, i int) slot {
 	s := slot{message: m.Type().Name(), field: m.Type().Field(i).Name, value: m.Field(i)}
 	s.prose = s.field == "Text" && longtext.Continues(m)
 	if f, declared := r.Field(s.message, s.field); declared {
-		s.label, s.optional, s.account = page.Text(term.FromLedger(f.Chinese, f.English)), f.Optional, f.Account
+		s.label, s.optional, s.account = term.FromLedger(f.Chinese, f.English), f.Optional, f.Account
 		s.hint = hints[s.message+"."+s.field]
 		if s.is(relabelled) {
 			s.label = label(s.message, s.field)
@@ -178,7 +178,7 @@ func label(message, field string) page.Text {
 	if t, ok := lookup(labels, message, field); ok {
 		return t
 	}
-	return page.Text(term.FromLedger(certificate.FieldLabel(message, field)))
+	return term.FromLedger(certificate.FieldLabel(message, field))
 }
 
 // Describe returns the label of the ith field of a message within an operation, and whether it holds an account's ID.

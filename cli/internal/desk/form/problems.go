@@ -44,7 +44,7 @@ func rowProblems(l page.Language, problems table.Problems) []string {
 // Notes returns messages in the reader's language.
 func Notes(l page.Language, notes []bilingual.Text) (lines []string) {
 	for _, note := range notes {
-		lines = append(lines, l.T(note.Chinese(), note.String()))
+		lines = append(lines, note.In(l))
 	}
 	return lines
 }

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/internal/term"
+	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
 
@@ -42,10 +43,7 @@ func (l Language) Other() Language {
 func (l Language) Tag() string { return l.T("zh-Hans", "en") }
 
 // Text is a text in both languages.
-type Text struct{ ZH, EN string }
-
-// In returns the text in one language.
-func (t Text) In(l Language) string { return l.T(t.ZH, t.EN) }
+type Text = bilingual.Text
 
 // T chooses one of two texts and fills its %v verbs. Tonnes and money get their units.
 func (l Language) T(zh, en string, values ...any) string {
@@ -77,10 +75,10 @@ func (l Language) Show(value any) string {
 }
 
 // Term returns the name of an enumeration value, a set of rights or a term.Text, for the middle of a sentence.
-func (l Language) Term(value any) string { return Text(term.Of(value)).In(l) }
+func (l Language) Term(value any) string { return term.Of(value).In(l) }
 
 // Label is Term for a heading, a cell or a choice.
-func (l Language) Label(value any) string { return Text(term.Of(value).Label()).In(l) }
+func (l Language) Label(value any) string { return term.Label(value).In(l) }
 
 // None stands for a value that does not exist.
 const None = "–"

@@ -33,7 +33,7 @@ func (r *Reader) filed(p *place, path, value string) field {
 		return field{label: path, value: value}
 	}
 	label, shown := in.Label(), in.Show(value)
-	return field{label: r.T(label.Chinese(), term.Capitalize(label.String())), value: r.T(shown.Chinese(), shown.String())}
+	return field{label: r.Label(label), value: shown.In(r.Language)}
 }
 
 // compactFilings puts the folded values of many months into one fold, and a table with one column on one line.

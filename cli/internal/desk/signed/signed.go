@@ -266,7 +266,7 @@ func (r *Reader) scalar(p *place, v reflect.Value) field {
 			return field{value: r.T("%v兆瓦时", "%v MWh", x)}
 		}
 	case interface{ EnumDescriptor() ([]byte, []int) }:
-		return field{value: r.Show(page.Text(term.Of(x).Label()))}
+		return field{value: r.Label(x)}
 	}
 	return field{value: r.Show(v.Interface())}
 }
@@ -342,7 +342,7 @@ func named(name, id string) field {
 
 // Rights names the rights of a key, for which 0 stands for all.
 func (r *Reader) Rights(set uint32) string {
-	return r.Show(page.Text(term.Of(cmp.Or(tx.Right(set), tx.AllRights)).Label()))
+	return r.Label(cmp.Or(tx.Right(set), tx.AllRights))
 }
 
 func (r *Reader) operationName(name string) string {
