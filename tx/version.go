@@ -9,44 +9,46 @@ import (
 	gogoproto "github.com/cosmos/gogoproto/proto"
 )
 
+// firstOperations has the number in message Operation at which each protocol version's operations begin.
+var firstOperations = []int{1: 1, 2: 63, 3: 118, 4: 148}
+
 // additions is the version table: what each protocol version added to the messages and enumerations of version 1.
-// An operation is listed by its message ("SetGroup"), a field as "Message.field_name" and an enumeration value as
-// "Enum.VALUE_NAME". A new message or enumeration needs no entry, because only a listed name can lead to it.
+// A field is listed as "Message.field_name" and an enumeration value as "Enum.VALUE_NAME". An operation's entry follows
+// from its number. A new message or enumeration needs no entry, because only a listed name can lead to it.
 //
 // The entries of a released version never change.
-var additions = map[string]uint32{
-	"SetGroup": 2, "AbandonOpening": 2, "PublishNotice": 2,
-
-	"PlaceOrder": 2, "TakeOrders": 2, "OfferBlock": 2, "AcceptBlock": 2,
-	"ScheduleBidding": 2, "Bid": 2, "RemoveOrder": 2, "AnnounceAuction": 2,
-
-	"PublishMethodology": 2, "SetGridFactor": 2, "ApproveBody": 2, "WithdrawBody": 2, "PublishProject": 2,
-	"PublishReport": 2, "CommentFile": 2, "AnswerComment": 2, "AttestFile": 2, "ApplyFile": 2, "ReviewFile": 2,
-	"WithdrawFile": 2, "EndProject": 2, "ReportCertificates": 2, "RecordCCERTrade": 2, "SetCCERPrice": 2,
-	"RetireCCER": 2, "RevokeProject": 2, "OrderCompensation": 2, "ForceCompensation": 2,
+var additions = withOperations(map[string]uint32{
 	"Role.ROLE_CCER_PARTICIPANT": 2, "Role.ROLE_MARKET_REGULATOR": 2, "Role.ROLE_CERTIFICATE_CENTRE": 2,
 	"CancellationKind.CANCELLATION_KIND_COMPENSATION": 2, "CancellationKind.CANCELLATION_KIND_ABROAD": 2,
+	"Role.ROLE_CITY": 2,
 
-	"AmendAuction": 3, "CancelAuction": 3, "AmendBidding": 3, "CancelBidding": 3, "WithdrawBidding": 3,
-	"CorrectPayment": 3, "AmendInstrument": 3,
+	"SignedOrder.cosignatures": 3, "ConfirmVerification.reason": 3, "IssueAllowances.reason": 3,
+	"PublishMethodology.limits": 3, "ReviewFile.accept": 3, "PublishNotice.files": 3, "RecordEnforcement.file": 3,
+	"PublishReport.series": 3, "SetEnrolment.reason": 3, "AnswerFinding.origin": 3, "FileObjection.origin": 3,
+	"SetFacility.origin": 3, "FilePlan.origin": 3, "FileEvidence.origin": 3, "FileReport.origin": 3,
+	"RaiseFinding.file": 3, "RaiseFinding.more_text": 3, "AnswerFinding.more_text": 3, "CloseFinding.more_text": 3,
+	"FileObjection.more_text": 3, "DecideObjection.more_text": 3,
 
-	"RescheduleBidding": 3, "RescheduleAuction": 3, "ExtendHours": 3, "WithdrawAllOrders": 3,
-	"SetKeyLimit": 3, "SetKeyRights": 3, "SignedOrder.cosignatures": 3,
-	"CorrectEmissions": 3, "ReverseSurrender": 3, "CutAllocation": 3, "ConfirmVerification.reason": 3, "IssueAllowances.reason": 3,
-
-	"TransferProject": 3, "CorrectProject": 3, "ReopenProject": 3, "CorrectCompensation": 3,
-	"SetLogKey": 3, "SetMethodologyLimits": 3, "PublishMethodology.limits": 3, "ReviewFile.accept": 3,
-
-	"PublishNotice.files": 3, "RecordEnforcement.file": 3, "PublishReport.series": 3,
-
-	"TakeBest": 3, "RemoveAllOrders": 3,
-
-	"OpenAccount.document": 4, "OpenAccount.files": 4,
-
-	"ReverseCancellation": 4, "OrderCompensation.batch": 4, "OrderCompensation.owner": 4, "CorrectCompensation.batch": 4,
-
-	"PlaceOrder.lapses_at": 4, "OfferBlock.lapses_at": 4,
+	"OpenAccount.document": 4, "OpenAccount.files": 4, "OrderCompensation.batch": 4, "OrderCompensation.owner": 4,
+	"CorrectCompensation.batch": 4, "PlaceOrder.lapses_at": 4, "OfferBlock.lapses_at": 4,
 	"WithdrawAllOrders.instrument": 4, "WithdrawAllOrders.key": 4, "WithdrawAllOrders.bids": 4,
+	"Offence.OFFENCE_OTHER": 4, "RecordEnforcement.other_offence": 4, "RecordEnforcement.kind": 4,
+	"RecordEnforcement.name": 4,
+})
+
+// withOperations adds the operations that version 1 lacks to a table, by the names of their messages.
+func withOperations(added map[string]uint32) map[string]uint32 {
+	for _, w := range (*Operation)(nil).XXX_OneofWrappers() {
+		member := reflect.TypeOf(w).Elem().Field(0)
+		var field gogoproto.Properties
+		field.Parse(member.Tag.Get("protobuf"))
+		for version, first := range firstOperations {
+			if version > 1 && field.Tag >= first {
+				added[member.Name] = uint32(version)
+			}
+		}
+	}
+	return added
 }
 
 // Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")

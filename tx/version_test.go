@@ -103,7 +103,8 @@ func TestVersionTableIsComplete(t *testing.T) {
 	}
 	for name, version := range lacking {
 		if additions[name] != version+1 {
-			t.Errorf("%s is not in protocol version %d: give it version %d in the table in version.go", name, version, version+1)
+			t.Errorf("%s is not in protocol version %d: give it version %d in version.go; "+
+				"an operation gets its version from its number and firstOperations", name, version, version+1)
 		}
 	}
 	for name := range additions {
