@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/openorders"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
+	"carbonledger/internal/protection"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -49,10 +50,8 @@ func judge(g *access.Flags, cmd *cobra.Command, series inbox.Series, received *a
 	sender, reference := series.Sender(), series[len(series)-1].Body.Reference
 	var cause error
 	for _, o := range a.carriedOut(g, cmd, series) {
-		if withdrawal := o.GetWithdrawAllOrders(); withdrawal != nil && a.ordersOpen != "yes" {
-			a.ordersOpen, cause = openOrders(g, cmd, sender, sender, withdrawal)
-		} else if removal := o.GetRemoveAllOrders(); removal != nil && a.ordersOpen != "yes" {
-			a.ordersOpen, cause = openOrders(g, cmd, sender, removal.Party, nil)
+		if trader, ok := protection.EndsOrdersOf(&o, sender); ok && a.ordersOpen != "yes" {
+			a.ordersOpen, cause = openOrders(g, cmd, sender, trader, o.GetWithdrawAllOrders())
 		}
 		if a.ordersOpen == "unknown" {
 			break

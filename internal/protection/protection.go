@@ -28,9 +28,10 @@ func Of(operations []tx.Operation) Kind {
 	}
 	kind, added := None, false
 	for i := range operations {
-		switch o := &operations[i]; {
-		case o.GetWithdrawOrder() != nil, o.GetWithdrawAllOrders() != nil, o.GetRemoveOrder() != nil,
-			o.GetRemoveAllOrders() != nil, o.GetSuspendTrading().GetSuspended():
+		o := &operations[i]
+		_, inBulk := EndsOrdersOf(o, "")
+		switch {
+		case inBulk, o.GetWithdrawOrder() != nil, o.GetRemoveOrder() != nil, o.GetSuspendTrading().GetSuspended():
 			kind = Trading
 		case o.GetRevokeKey() != nil, o.GetStopRecovery() != nil:
 			kind = cmp.Or(kind, Keys)
@@ -41,6 +42,15 @@ func Of(operations []tx.Operation) Kind {
 		}
 	}
 	return kind
+}
+
+// EndsOrdersOf reports whether an operation ends orders in bulk, and whose. An empty trader stands for all traders in
+// the sender's market.
+func EndsOrdersOf(o *tx.Operation, sender string) (trader string, ok bool) {
+	if removal := o.GetRemoveAllOrders(); removal != nil {
+		return removal.Party, true
+	}
+	return sender, o.GetWithdrawAllOrders() != nil
 }
 
 // Is reports whether an encoded transaction is of any kind but None. It verifies no signature.

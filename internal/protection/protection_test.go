@@ -27,3 +27,19 @@ func TestOf(t *testing.T) {
 		}
 	}
 }
+
+func TestEndsOrdersOf(t *testing.T) {
+	for want, o := range map[string]tx.Operation{
+		"sender": {Operation: &tx.Operation_WithdrawAllOrders{WithdrawAllOrders: &tx.WithdrawAllOrders{}}},
+		"plant":  {Operation: &tx.Operation_RemoveAllOrders{RemoveAllOrders: &tx.RemoveAllOrders{Party: "plant"}}},
+		"":       {Operation: &tx.Operation_RemoveAllOrders{RemoveAllOrders: &tx.RemoveAllOrders{AllTraders: true}}},
+	} {
+		if got, ok := EndsOrdersOf(&o, "sender"); !ok || got != want || Of([]tx.Operation{o}) != Trading {
+			t.Errorf("%v: got %q, %t; want %q and the kind Trading", o, got, ok, want)
+		}
+	}
+	single, _ := tx.NewOperation("RemoveOrder")
+	if _, ok := EndsOrdersOf(&single, "sender"); ok {
+		t.Error("the removal of one order counts as one in bulk")
+	}
+}
