@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/taking"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -46,16 +47,15 @@ func repeatOrder(g *access.Flags, cmd *cobra.Command, cause error, matches func(
 
 // permits reports whether an operation is a taking within these terms. It comes from a node, and is about to be signed.
 func (t *terms) permits(op *tx.Operation, limit tx.Fen, partial bool) bool {
-	o := op.GetTakeOrders()
-	if best := op.GetTakeBest(); best != nil {
-		picks := []tx.Pick{{Price: best.Price, Tonnes: best.Tonnes}}
-		o = &tx.TakeOrders{Day: best.Day, Instrument: best.Instrument, Side: best.Side, Partial: best.Partial, Picks: picks}
+	o, picks := taking.TermsOf(op), op.GetTakeOrders().GetPicks()
+	if o.Kind == taking.AtBest {
+		picks = []tx.Pick{{Price: o.Price, Tonnes: o.Tonnes}}
 	}
-	if o == nil || o.Day != t.day || o.Instrument != t.instrument || o.Side != t.side || o.Partial != partial {
+	if !o.Takes() || o.Day != t.day || o.Instrument != t.instrument || o.Side != t.side || o.Partial != partial {
 		return false
 	}
 	left := t.tonnes
-	for _, p := range o.Picks {
+	for _, p := range picks {
 		if p.Tonnes <= 0 || p.Tonnes > left || t.side == tx.Buy && p.Price > limit || t.side == tx.Sell && p.Price < limit {
 			return false
 		}

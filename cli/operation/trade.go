@@ -152,7 +152,7 @@ func (t *terms) planTaking(g *access.Flags, cmd *cobra.Command, limit tx.Fen, pa
 		if err != nil {
 			return err
 		}
-		want := tx.TakeBest{Day: t.day, Instrument: t.instrument, Side: t.side, Price: limit, Tonnes: t.tonnes, Partial: partial}
+		want := taking.Terms{Day: t.day, Instrument: t.instrument, Side: t.side, Price: limit, Tonnes: t.tonnes, Partial: partial}
 		if head.ProtocolVersion >= taking.BestSince {
 			plan, err = taking.Best(ctx, c, want, nil)
 		} else {

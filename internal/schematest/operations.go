@@ -77,6 +77,11 @@ func (f *filler) complete(o *tx.Operation, v variant) {
 	}
 	if reference := o.OrderReference(); reference != nil {
 		*reference = "O-1"
+		walk(reflect.ValueOf(o).Elem(), "", func(_ string, at field) {
+			if side, ok := at.value.Addr().Interface().(*tx.Side); ok && *side == tx.SideUnspecified {
+				*side = tx.Sell
+			}
+		})
 	}
 	id := sha256.Sum256([]byte(v))
 	switch o := o.Operation.(type) {
@@ -95,14 +100,8 @@ func (f *filler) complete(o *tx.Operation, v variant) {
 			f.t.Fatal(err)
 		}
 		o.RegisterOrder.Order = order
-	case *tx.Operation_PlaceOrder:
-		o.PlaceOrder.Side = tx.Buy
-	case *tx.Operation_TakeOrders:
-		o.TakeOrders.Side = tx.Sell
-	case *tx.Operation_TakeBest:
-		o.TakeBest.Side = tx.Buy
 	case *tx.Operation_OfferBlock:
-		if o.OfferBlock.Side = tx.Sell; v == ordinary {
+		if v == ordinary {
 			o.OfferBlock.Answers = 0
 		} else {
 			o.OfferBlock.To = ""

@@ -22,7 +22,7 @@ type ticket struct {
 	parameters map[string]string
 	listing    marketListing
 	board      tx.Board
-	want       tx.TakeBest
+	want       taking.Terms
 	turns      marketTurns
 	// lapses is when the part that is placed lapses; 0 for the close.
 	lapses tx.Instant
@@ -43,7 +43,7 @@ var ticketSides = map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}
 func (v *visit) newTicket(parameters map[string]string, listing marketListing) *ticket {
 	side := map[string]tx.Side{"buy": tx.Buy, "sell": tx.Sell}[v.in.Values.Get("side")]
 	return &ticket{v: v, parameters: parameters, listing: listing, board: v.board(listing.Instrument), turns: v.turns(parameters, listing),
-		want: tx.TakeBest{Day: v.head.Day, Instrument: listing.Instrument, Side: side}}
+		want: taking.Terms{Day: v.head.Day, Instrument: listing.Instrument, Side: side}}
 }
 
 // submitOrder takes what the book has within the limit, and places the rest.
@@ -147,9 +147,9 @@ func (t *ticket) plan() (operations []tx.Operation) {
 	r, o := t.reach(), t.want
 	t.checkRest(r)
 	total, place := o.Tonnes, o.Tonnes-r.Tonnes
-	canTakeBest := t.book.Version >= taking.BestSince
+	takesAtBest := t.book.Version >= taking.BestSince
 	if t.later && r.Tonnes > 0 { // any new order within the limit would make the ledger refuse to place the rest
-		if place = 0; !canTakeBest {
+		if place = 0; !takesAtBest {
 			total = r.Tonnes
 		}
 	}
@@ -159,7 +159,7 @@ func (t *ticket) plan() (operations []tx.Operation) {
 	}
 	switch {
 	case r.Tonnes == 0:
-	case canTakeBest && (t.later || !taking.Pickable(r.Picks) || t.parameters["group.listed"] == "refuse"):
+	case takesAtBest && (t.later || !taking.Pickable(r.Picks) || t.parameters["group.listed"] == "refuse"):
 		add(&tx.TakeBest{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: t.want.Price, Tonnes: total - place, Partial: t.later})
 	default:
 		add(&tx.TakeOrders{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Picks: r.Picks, Partial: t.later})

@@ -11,7 +11,7 @@ import (
 	"carbonledger/tx"
 )
 
-// MaxFills is the most orders that one TakeBest trades with.
+// MaxFills is the most orders that one operation trades with.
 const MaxFills = 100
 
 // Book is the side of an order book that a taker faces.
@@ -26,7 +26,7 @@ type Book struct {
 }
 
 // Read returns the orders that are within a taker's limit, best first.
-func Read(ctx context.Context, c *api.Client, version uint32, want tx.TakeBest) (orders []tx.Pick, err error) {
+func Read(ctx context.Context, c *api.Client, version uint32, want Terms) (orders []tx.Pick, err error) {
 	err = paging.Each(func(cursor string) (api.Page, error) {
 		out, err := marketdata.NewTradingClient(c.Conn()).GetBook(ctx, &marketdata.GetBookRequest{Instrument: want.Instrument, Cursor: cursor})
 		for _, o := range out.GetOrders() {
@@ -46,7 +46,7 @@ func Read(ctx context.Context, c *api.Client, version uint32, want tx.TakeBest) 
 	return orders, err
 }
 
-func withinLimit(want *tx.TakeBest, price tx.Fen) bool {
+func withinLimit(want *Terms, price tx.Fen) bool {
 	return want.Side == tx.Buy && price <= want.Price || want.Side == tx.Sell && price >= want.Price
 }
 

@@ -1,5 +1,5 @@
 // Package taking turns a limit price and tonnes into the operation that takes them from the book, for the commands
-// and the desk.
+// and the desk. It also reads the terms of an order from its operation.
 package taking
 
 import (
@@ -25,12 +25,12 @@ type Plan struct {
 }
 
 type search struct {
-	want  tx.TakeBest
+	want  Terms
 	own   map[int64]bool
 	found tx.Tonnes
 }
 
-func newSearch(want tx.TakeBest, own []tx.OrderRecord) *search {
+func newSearch(want Terms, own []tx.OrderRecord) *search {
 	s := &search{want: want, own: map[int64]bool{}}
 	for i := range own {
 		if own[i].Day == want.Day {
@@ -50,18 +50,15 @@ func (s *search) take(order int64, price tx.Fen, tonnes tx.Tonnes) tx.Tonnes {
 	return tonnes
 }
 
-// mostFills is the number of orders after which the ledger ends a TakeBest.
-const mostFills = 100
-
-// Best plans a TakeBest of what it can reach in the book, apart from the taker's own orders.
-func Best(ctx context.Context, c *api.Client, want tx.TakeBest, own []tx.OrderRecord) (Plan, error) {
+// Best plans to take what it can reach in the book, apart from the taker's own orders.
+func Best(ctx context.Context, c *api.Client, want Terms, own []tx.OrderRecord) (Plan, error) {
 	s := newSearch(want, own)
 	var status tx.BookStatus
 	fills := 0
 	err := paging.Each(func(cursor string) (api.Page, error) {
 		out, err := marketdata.NewTradingClient(c.Conn()).GetBook(ctx, &marketdata.GetBookRequest{Instrument: want.Instrument, Cursor: cursor})
 		for _, o := range out.GetOrders() {
-			if o.Side != want.Side && fills < mostFills && s.take(o.Order, o.Price, o.Tonnes) > 0 {
+			if o.Side != want.Side && fills < MaxFills && s.take(o.Order, o.Price, o.Tonnes) > 0 {
 				fills++
 			}
 		}
@@ -77,11 +74,11 @@ func Best(ctx context.Context, c *api.Client, want tx.TakeBest, own []tx.OrderRe
 	} else {
 		o.Price = max(o.Price, status.Lowest)
 	}
-	return Plan{status.Day, s.found, tx.Operation{Operation: &tx.Operation_TakeBest{TakeBest: &o}}}, err
+	return Plan{status.Day, s.found, o.BestOperation()}, err
 }
 
 // Picks plans a TakeOrders of the oldest orders at the five best prices, apart from the taker's own.
-func Picks(ctx context.Context, c *api.Client, want tx.TakeBest, own []tx.OrderRecord) (Plan, error) {
+func Picks(ctx context.Context, c *api.Client, want Terms, own []tx.OrderRecord) (Plan, error) {
 	s := newSearch(want, own)
 	out, err := marketdata.NewMarketDataClient(c.Conn()).GetBoard(ctx, &marketdata.GetBoardRequest{Instrument: want.Instrument})
 	if err != nil {
