@@ -57,7 +57,7 @@ func TestRowReachesEveryUser(t *testing.T) {
 		Values: url.Values{"Party": {"entity-1"}, "Group": {"Qinglan Power"}, "Document": {"D-1"}},
 	}
 	operations := []tx.Operation{f.Read(&in)}
-	if named := form.Accounts(operations); in.Failed() || !slices.Equal(named, []string{"entity-2"}) {
+	if named := f.Specs.Accounts(operations); in.Failed() || !slices.Equal(named, []string{"entity-2"}) {
 		t.Fatalf("the form names the accounts %q: %v", named, in.Errors)
 	}
 

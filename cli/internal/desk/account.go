@@ -149,15 +149,7 @@ func (v *visit) needless(a *tx.Application) bool {
 		return false
 	}
 	in := &api.ListObligationsRequest{Year: a.Year, Entity: cmp.Or(a.Beneficiary, a.Applicant)}
-	out, err := v.desk.client.ListObligations(v.ctx, in)
+	out, err := v.client.ListObligations(v.ctx, in)
 	v.failUnlessMissing(err)
 	return !slices.ContainsFunc(out.GetObligations(), func(o tx.Obligation) bool { return stillDue(&o) > o.Submitted })
-}
-
-func accountScreens() []*screen {
-	return []*screen{
-		{path: "account", menu: text("账户", "Account"), roles: holders, show: showAccount},
-		{path: statementPath, roles: holders, show: showStatement},
-		{path: "account/corrections", roles: holders, show: showOwnCorrections},
-	}
 }

@@ -8,32 +8,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/state"
 	"carbonledger/state/rule"
-	"carbonledger/tx"
 )
-
-// keyOperations are easier on the screens for people and keys. Their generated forms serve addresses with values.
-var keyOperations = map[string]string{
-	"AddKey": "people/invite", "SetKeyRights": "people", "SetPolicy": "people/policy", "RecoverKeys": "openings/recovery",
-}
-
-// omitted are the fields of shared operations that are another role's.
-var omitted = map[tx.Role][]string{
-	tx.Exchange:       {"StateTotals.Money"},
-	tx.CCERExchange:   {"StateTotals.Money", "StateTotals.Tradable"},
-	tx.SettlementBank: {"StateTotals.Trades", "StateTotals.Tonnes", "StateTotals.Amount", "StateTotals.Tradable"},
-}
-
-// registryFields are the fields of shared operations that only the registry may set.
-var registryFields = strings.Fields(`ChangeAccount.Name ChangeAccount.Region ChangeAccount.USCC ChangeAccount.Sector
-	ChangeAccount.MoreSectors OpenAccount.Sector OpenAccount.MoreSectors`)
-
-// version4Fields are left out of the forms of a network on an earlier protocol version.
-var version4Fields = strings.Fields(`OpenAccount.Document OpenAccount.Files LapsesAt
-	RecordEnforcement.OtherOffence RecordEnforcement.Kind RecordEnforcement.Name
-	WithdrawAllOrders.Instrument WithdrawAllOrders.Key WithdrawAllOrders.Bids`)
-
-// implied are the operations that the desk itself adds to what needs them.
-var implied = []string{"Prepare", "SummarizeMonth", "VerifyFacility"}
 
 // ownRules returns the operations that the desk's role may ask for on this network.
 func (v *visit) ownRules() []state.Rule {
@@ -41,8 +16,9 @@ func (v *visit) ownRules() []state.Rule {
 		return nil
 	}
 	return slices.DeleteFunc(state.Rules(), func(r state.Rule) bool {
+		a := v.catalog.Action(r.Operation)
 		return r.Roles != nil && !v.is(r.Roles...) || max(r.Since, r.RolesSince[v.self.Role]) > v.head.ProtocolVersion ||
-			slices.Contains(implied, r.Operation) || r.Operation == "Transfer" && !v.head.Chain.FreeTransfers
+			a.Op == nil || a.Implied || a.Offered != nil && !a.Offered(v)
 	})
 }
 
@@ -54,50 +30,50 @@ func (v *visit) mayAsk(operation string) bool {
 // actionLink links to an operation's form under its name.
 func (v *visit) actionLink(operation string, pairs ...any) page.Link {
 	link := page.Link{Text: v.ruleName(rule.Named[operation]), Href: v.action(operation, pairs...)}
-	if path, ok := v.ownScreen(operation); ok {
+	if path := v.catalog.Action(operation).Screen; path != "" {
 		link.Href = v.link(path)
 	}
 	return link
 }
 
-// operationForm returns the form that the address names, or nil.
-func (v *visit) operationForm() *form.Operation {
-	rules := v.ownRules()
-	i := slices.IndexFunc(rules, func(r state.Rule) bool { return r.Operation == v.r.PathValue("operation") })
-	if i < 0 {
+// requestedForm returns the form that the address names, with the operation's entry. The form is nil if the role does
+// not have the operation, or the request is redirected to its screen.
+func (v *visit) requestedForm() (*Form, *Action) {
+	name := v.r.PathValue("operation")
+	a := v.catalog.Action(name)
+	switch {
+	case !v.mayAsk(name):
 		v.notFound()
-		return nil
+	case a.Screen != "" && (a.FormWith == "" || !v.in.Values.Has(a.FormWith)):
+		v.redirect(v.link(a.Screen))
+	default:
+		return NewForm(v, rule.Named[name]), a
 	}
-	if path, ok := v.ownScreen(rules[i].Operation); ok {
-		v.redirect(v.link(path))
-		return nil
+	return nil, a
+}
+
+// operationForm returns the generated form that the address names, or nil.
+func (v *visit) operationForm() *form.Operation {
+	if f, _ := v.requestedForm(); f != nil {
+		return f.Generated
 	}
-	f := &form.Operation{Rule: rules[i], Omit: omitted[v.self.Role], Values: v.in.Values, Choices: v.formChoices(rules[i].Operation)}
-	if !v.is(tx.Registry) {
-		f.Omit = slices.Concat(f.Omit, registryFields)
-	}
-	if v.head.ProtocolVersion < 4 {
-		f.Omit = slices.Concat(f.Omit, version4Fields)
-	}
-	return f
+	return nil
 }
 
 func showAction(v *visit) *page.Page {
-	f := v.operationForm()
-	if f == nil {
+	f, a := v.requestedForm()
+	if f == nil || v.err != nil {
 		return nil
 	}
-	p := &page.Page{Title: v.ruleName(&f.Rule)}
-	if path, ok := keyOperations[f.Rule.Operation]; ok && len(v.in.Values)+len(v.in.Errors) == 0 {
-		v.redirect(v.link(path))
-		return nil
+	if a.Show != nil {
+		a.Show(f)
+	} else {
+		f.Generate()
 	}
-	if f.Rule.Operation == "OpenAccount" && v.is(openers...) {
-		p.Add(&page.Message{Title: v.T("已在工作台提交申请的单位，无须在此填写。", "An applicant who used a desk needs nothing entered here."),
-			Links: []page.Link{{Text: v.T("查看开户申请", "See the applications"), Href: v.link("openings")}}})
+	if f.Inputs != nil {
+		f.Page.Add(f.Inputs)
 	}
-	p.Add(&page.Form{Fields: f.Fields(v.Language), Buttons: v.continueButton()})
-	return p
+	return f.Page
 }
 
 func (v *visit) continueButton() []page.Button {
@@ -105,12 +81,25 @@ func (v *visit) continueButton() []page.Button {
 }
 
 func submitAction(v *visit) {
-	if f := v.operationForm(); f != nil {
-		op, from := f.Read(v.in), v.newOrigin()
-		details, routed := v.inputDetails(), v.routeIssues(op)
-		from.details = func(v *visit) []page.Block { return append(v.routedNote(routed), details(v)...) }
-		v.proposeFor(v.self.Id, []tx.Operation{op}, from)
+	f, a := v.requestedForm()
+	if f == nil || v.err != nil {
+		return
 	}
+	if a.Read == nil {
+		ProposeForm(f, f.Message())
+	} else if messages := a.Read(f); messages != nil {
+		ProposeForm(f, messages...)
+	}
+}
+
+// ProposeForm leads from an operation's form to the signing page. It does nothing if the form has a mistake.
+func ProposeForm(f *Form, messages ...any) {
+	from, own, input := f.newOrigin(), f.Details, f.inputDetails()
+	from.refused, from.details = f.Refused, input
+	if own != nil {
+		from.details = func(v *visit) []page.Block { return append(own(v), input(v)...) }
+	}
+	f.proposeFor(f.Sender, wrapAll(messages), from)
 }
 
 // inputDetails shows what an operation does not keep of its form: how a table was read, and the names of the files of
@@ -118,7 +107,7 @@ func submitAction(v *visit) {
 func (v *visit) inputDetails() func(*visit) []page.Block {
 	var names []string
 	for field, files := range v.in.Files {
-		if strings.HasSuffix(field, "Sha256") && len(files) > 0 && v.desk.config.Documents == nil {
+		if strings.HasSuffix(field, "Sha256") && len(files) > 0 && v.config.Documents == nil {
 			names = append(names, files[0].Name)
 		}
 	}

@@ -15,103 +15,52 @@ import (
 	"carbonledger/tx"
 )
 
-// formChoices returns what the form of an operation offers. Each list is read once, when a field needs it.
-func (v *visit) formChoices(operation string) form.Choices {
-	c := form.Choices{Instruments: v.instrumentChoices(operation), Fits: v.accountFits}
-	var elsewhere []tx.Party // listed last, because a company that has moved may have business left here
-	all, successors := v.parties(), map[string]string{}
-	for i := range all {
-		successors[all[i].Id] = all[i].Successor
-	}
-	for _, p := range all {
-		heir := p.Successor
-		for n := 0; successors[heir] != "" && n < len(all); n++ {
-			heir = successors[heir]
-		}
-		switch {
-		case heir == v.self.Id:
-			c.Merged = append(c.Merged, p)
-		case p.ClosedHeight != 0:
-		case v.is(tx.RegionDepartment, tx.CityDepartment) && p.Region != cmp.Or(v.self.Region, v.self.Id):
-			elsewhere = append(elsewhere, p)
-		default:
-			c.Parties = append(c.Parties, p)
-		}
-	}
-	c.Parties = append(c.Parties, elsewhere...)
-	unreadable := map[string]bool{}
-	c.List = func(message, field string) ([]page.Option, bool) {
-		before := v.failures
-		options, ok := v.listOf(message, field)
-		unreadable[message+"."+field] = len(options) == 0 && v.failures > before
-		return options, ok
-	}
-	c.Unreadable = func(message, field string) bool { return unreadable[message+"."+field] }
-	return c
+// accountsOf offers the accounts of some roles.
+func accountsOf(roles ...tx.Role) func(*visit, *tx.Party) bool {
+	return func(_ *visit, p *tx.Party) bool { return slices.Contains(roles, p.Role) }
 }
 
-// listOf returns the choices that a screen offers for a field, if any screen does. It never fails the page.
-func (v *visit) listOf(message, field string) ([]page.Option, bool) {
-	defer v.tolerate()()
-	all := append(screens(), &screen{lists: generalLists()})
-	for _, key := range []string{message + "." + field, field} {
-		for _, s := range all {
-			if options, ok := s.lists[key]; ok {
-				return options(v), true
-			}
+// counterparties is accountsOf without the own account.
+func counterparties(roles ...tx.Role) func(*visit, *tx.Party) bool {
+	return func(v *visit, p *tx.Party) bool { return p.Id != v.self.Id && slices.Contains(roles, p.Role) }
+}
+
+// vintageChoices lists the vintages, unless the desk's role deals only in CCER.
+func vintageChoices(v *visit) (all []page.Option) {
+	if !v.is(tx.CCERParticipant, tx.CCERRegistry, tx.CCERExchange) {
+		for _, l := range v.instruments() {
+			all = append(all, page.Option{Value: l.Instrument, Label: l.Instrument})
 		}
 	}
-	return nil, false
+	return all
 }
 
-// accountRoles are the roles that a field can name, by FIELD or MESSAGE.FIELD. Any other field can name all.
-var accountRoles = map[string][]tx.Role{
-	"Entity": firms, "Beneficiary": firms, "MergeAccounts.From": firms, "MergeAccounts.To": firms, "Transfer.To": traders,
-	"Applicant": traders, "SetGroup.Party": traders, "Holder": holders,
-	"Party": holders, "From": holders, "To": holders, "Seller": holders, "Buyer": holders, "Owner": holders,
-	"Region": {tx.RegionDepartment}, "City": {tx.CityDepartment}, "Body": {tx.VerificationBody},
-	"Pledgee": with(traders, tx.SettlementBank), "IssueAllowances.To": with(firms, tx.RegionDepartment),
-	"TransferByLaw.From": with(holders, tx.RegionDepartment), "TransferByLaw.To": with(holders, tx.RegionDepartment),
-	"ChangeAccount.Party": nil, "CloseAccount.Party": nil, "RecoverKeys.Party": nil,
+// productChoices is vintageChoices for an operation that also takes a batch of CCER, from protocol version 3 on.
+func productChoices(v *visit) []page.Option {
+	all := vintageChoices(v)
+	if v.head.ProtocolVersion >= 3 && !v.is(tx.Registry, tx.Exchange) {
+		for _, p := range v.ccerBatches(0) {
+			all = append(all, page.Option{Value: p.Batch, Label: p.Batch})
+		}
+	}
+	return all
 }
 
-// counterpartyFields never name the own account.
-var counterpartyFields = []string{"Transfer.To", "OfferBlock.To", "Pledge.Pledgee", "SurrenderOnBehalf.Beneficiary", "CloseAccount.Party"}
+// concernsSender is Action.Concerns for an operation that is about its sender, whichever other party it names.
+func concernsSender(*lookup, *tx.Operation) []string { return nil }
 
-func (v *visit) accountFits(message, field string, p *tx.Party) bool {
-	roles, ok := accountRoles[message+"."+field]
-	if !ok {
-		roles = accountRoles[field]
+// verbIf returns an Action.VerbOf for the contents that have another verb.
+func verbIf(verb page.Text, applies func(*tx.Operation) bool) func(page.Language, *tx.Operation) string {
+	return func(l page.Language, op *tx.Operation) string {
+		if applies(op) {
+			return verb.In(l)
+		}
+		return ""
 	}
-	switch own := p.Id == v.self.Id; {
-	case message == "ChangeAccount" && !v.is(tx.Registry):
-		return own
-	case message == "RestrictAccount" && v.is(tx.Exchange) && v.head.ProtocolVersion >= venuesSince:
-		roles = traders
-	case (message == "RecordEnforcement" || message == "CloseEnforcement") && v.head.ProtocolVersion >= 4:
-		roles = with(firms, tx.VerificationBody)
-	case own && slices.Contains(counterpartyFields, message+"."+field), field == "City" && p.Region != v.self.Id:
-		return false
-	}
-	return roles == nil || slices.Contains(roles, p.Role)
 }
 
 // firstCreditedYear is the earliest year in which a CCER project can have begun.
 const firstCreditedYear = 2012
-
-// generalLists are the lists that belong to no screen.
-func generalLists() map[string]func(*visit) []page.Option {
-	return map[string]func(*visit) []page.Option{
-		"Year": formYears(firstYear), "CreateInstrument.Vintage": formYears(firstYear), "SetGridFactor.Year": formYears(firstCreditedYear),
-		"RevokeKey.Key": formKeys, "SetKeyLimit.Key": formKeys, "SetKeyRights.Key": formKeys,
-		"EvaluateBody.Body": formBodies, "BanBody.Body": formBodies, "Writer": formBodies,
-		"CloseEnforcement.Decision": formPenalties, "CutAllocation.Decision": formPenalties,
-		"RecordEnforcement.OtherOffence": formOffences,
-		"SetPolicy.Operation":            formOperations, "PublishNotice.Replaces": formNotices,
-		"SetGroup.Group": formGroups, "RecordDrill.Site": formSites, "OpenAccount.Role": formRoles,
-		"RestrictAccount.Restriction": formRestrictions, "WithdrawAllOrders.Key": formOrderKeys,
-	}
-}
 
 func formYears(first tx.Year) func(*visit) []page.Option {
 	return func(v *visit) (all []page.Option) {
@@ -221,13 +170,13 @@ func formPenalties(v *visit) (all []page.Option) {
 
 func formGroups(v *visit) []page.Option {
 	return distinctOptions(list(v, func(cursor string) ([]tx.GroupMembership, api.Page, error) {
-		out, err := groups.NewGroupsClient(v.desk.client.Conn()).ListGroupMembers(v.ctx, &groups.ListGroupMembersRequest{Cursor: cursor})
+		out, err := groups.NewGroupsClient(v.client.Conn()).ListGroupMembers(v.ctx, &groups.ListGroupMembersRequest{Cursor: cursor})
 		return out.GetMembers(), out.GetPage(), err
 	}), func(m tx.GroupMembership) string { return m.Group })
 }
 
 func formSites(v *visit) []page.Option {
-	out, err := v.desk.client.ListValidators(v.ctx, &api.ListValidatorsRequest{})
+	out, err := v.client.ListValidators(v.ctx, &api.ListValidatorsRequest{})
 	v.fail(err)
 	return distinctOptions(out.GetValidators(), func(n tx.Validator) string { return n.Site })
 }

@@ -50,11 +50,10 @@ var sourceAdvice = []struct {
 		detail: text("申请抵销后，这部分无须买入配额。", "If you apply for the offset, you need no allowances for this part.")},
 }
 
-var (
-	askProvince = text("清缴期限不因此顺延，请立即联系省级主管部门。",
-		"The deadline still applies, so contact the province now.")
-	askSigners = text("请立即跟进。", "Follow this up now.")
-)
+var askProvince = text("清缴期限不因此顺延，请立即联系省级主管部门。",
+	"The deadline still applies, so contact the province now.")
+
+var askSigners = text("请立即跟进。", "Follow this up now.")
 
 func (v *visit) joinSentences(all ...string) string { return strings.Join(all, v.T("", " ")) }
 
@@ -88,7 +87,7 @@ func (v *visit) adviseOnSources(a *agenda, n *cover.Need, purpose, href string, 
 		}
 		if s.path != "" {
 			t.Href = v.link(s.path)
-		} else if s.source == cover.Bought && v.desk.config.Practice != nil {
+		} else if s.source == cover.Bought && v.config.Practice != nil {
 			t.Href = v.link("practice")
 			t.Detail += v.T("在演示中，点击即可立即收市。", " In this demo, follow the link to close the day now.")
 		}

@@ -81,7 +81,7 @@ func (v *visit) heldFor(province string, companies func() []string) []tx.Allocat
 	group.SetLimit(parallel)
 	for i, a := range all {
 		group.Go(func() error {
-			out, err := v.desk.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: a.Entity, Instrument: a.Instrument})
+			out, err := v.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: a.Entity, Instrument: a.Instrument})
 			if all[i].AtRegion = out.GetAllocation().AtRegion; api.IsNotFound(err) {
 				return nil
 			}

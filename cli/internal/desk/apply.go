@@ -16,7 +16,7 @@ import (
 
 // showApply is a new company's application for an account, filled in with its last one.
 func showApply(v *visit) *page.Page {
-	own := v.desk.profile.Load()
+	own := v.profile()
 	if !applies(own) {
 		return goHome(v)
 	}
@@ -69,8 +69,8 @@ func (v *visit) readApplication() *tx.OpenAccount {
 	if o.USCC, err = parse.CreditCode(form.Get[string](v.in, "code")); err != nil {
 		v.in.Fail("code", "%v。", "%v.", v.cause(err))
 	}
-	if o.Id = o.USCC; v.desk.profile.Load().ID() == "" {
-		o.Id = v.desk.config.Client.Party
+	if o.Id = o.USCC; v.profile().ID() == "" {
+		o.Id = v.config.Client.Party
 	}
 	if len(o.Name) > rule.MaxName {
 		v.in.Fail("name", "名称不能超过%v字节。", "The name may have %v bytes.", rule.MaxName)
@@ -94,10 +94,10 @@ func (v *visit) readApplication() *tx.OpenAccount {
 }
 
 func submitApply(v *visit) {
-	if !applies(v.desk.profile.Load()) {
+	if !applies(v.profile()) {
 		return
 	}
-	c, person := &v.desk.config, v.readPerson()
+	c, person := v.config, v.readPerson()
 	f := inbox.Form{Account: v.readApplication(), Contact: form.Get[string](v.in, "contact")}
 	if v.err != nil || v.in.Failed() || v.answered {
 		return

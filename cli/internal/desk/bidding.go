@@ -14,20 +14,6 @@ var (
 	biddingRoles     = with(with(traders, tx.Exchange), biddingOverseers...)
 )
 
-func biddingScreens() []*screen {
-	all := []*screen{
-		{path: "bidding", roles: biddingRoles, show: showBidding},
-		{path: "bidding/auctions", menu: text("拍卖与竞价", "Auctions"), roles: biddingRoles, show: showAuctions,
-			menuRoles: biddingOverseers},
-		{path: "bidding/session/{session}", roles: biddingRoles, show: showBiddingSession, submit: submitBiddingTicket},
-		{path: "bidding/session/{session}/total", roles: traders, show: showBiddingTotal},
-	}
-	for _, a := range biddingActions {
-		all = append(all, a.screen())
-	}
-	return all
-}
-
 func biddingTab(auction bool) string {
 	if auction {
 		return "bidding/auctions"

@@ -3,6 +3,7 @@ package desk
 import (
 	"slices"
 
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -121,9 +122,9 @@ func biddingSubject(message any) string {
 }
 
 // bidding adds to a receipt the state of the session that an operation concerns.
-func (o *achievement) bidding(message any) {
-	v, name := o.v, biddingSubject(message)
-	if m, ok := message.(*tx.WithdrawOrder); ok {
+func (o *achievement) bidding(op *tx.Operation) {
+	v, name := o.v, biddingSubject(form.Content(op))
+	if m := op.GetWithdrawOrder(); m != nil {
 		name = o.order(o.party, m.Reference).Session
 	}
 	if name == "" || !v.is(biddingRoles...) {

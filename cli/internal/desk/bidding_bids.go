@@ -15,11 +15,11 @@ func (v *visit) biddingOwnBids(s *biddingSale) []tx.OrderRecord {
 	if !v.biddingBuys(s) || s.in(biddingComing) {
 		return nil
 	}
-	read := v.ownOrders
+	read := (*visit).ownOrders
 	if s.in(biddingOpen) {
-		read = v.openOrders
+		read = (*visit).openOrders
 	}
-	bids := slices.DeleteFunc(read(), func(o tx.OrderRecord) bool { return o.Session != s.Session })
+	bids := slices.DeleteFunc(read(v), func(o tx.OrderRecord) bool { return o.Session != s.Session })
 	slices.SortFunc(bids, func(a, b tx.OrderRecord) int {
 		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.Number, b.Number))
 	})

@@ -146,7 +146,7 @@ func (a *biddingAction) submit(v *visit) {
 		return
 	}
 	op := generated.Read(v.in)
-	message := form.Message(&op).Addr().Interface()
+	message := form.Content(&op)
 	if name := biddingSubject(message); a.applies == nil && !rule.ValidID(name) {
 		v.in.Fail("Session", "编号只能使用字母、数字和连字符，至多24位。", "Use at most 24 letters, digits and hyphens.")
 	} else if a.amends() {

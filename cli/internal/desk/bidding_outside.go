@@ -28,12 +28,12 @@ type biddingAnnouncements struct {
 
 // update reads on for a share of the page's time. After an error, the next call continues where this one stopped.
 func (a *biddingAnnouncements) update(v *visit) ([]string, error) {
-	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/time.Duration(briefly))
+	ctx, cancel := context.WithTimeout(v.ctx, v.config.Timeout/time.Duration(briefly))
 	defer cancel()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.after = max(a.after, v.head.Transactions-min(v.head.Transactions, biddingLogEntries))
-	err := v.desk.client.EachEvent(ctx, &api.EventsRequest{After: a.after, Once: true}, func(e *api.Event) error {
+	err := v.client.EachEvent(ctx, &api.EventsRequest{After: a.after, Once: true}, func(e *api.Event) error {
 		for _, op := range e.Operations {
 			if o := op.GetAnnounceBidding(); o != nil {
 				a.names = appendNew(a.names, o.Session)
@@ -51,7 +51,7 @@ func (v *visit) biddingOutside() (all []*biddingSale, complete bool) {
 	if v.biddingByLedger() || v.err != nil {
 		return nil, true
 	}
-	names, err := v.desk.announced.update(v)
+	names, err := Kept[biddingAnnouncements](v).update(v)
 	for _, name := range names {
 		if s := v.biddingSession(name); s != nil {
 			all = append(all, s)

@@ -32,7 +32,7 @@ func (c *biddingRules) days(parameter string) int {
 
 func (c *biddingRules) working(day tx.Day) bool {
 	if _, known := c.years[day.Year()]; !known {
-		out, err := c.v.desk.client.GetCalendar(c.v.ctx, &api.GetCalendarRequest{Year: day.Year()})
+		out, err := c.v.client.GetCalendar(c.v.ctx, &api.GetCalendarRequest{Year: day.Year()})
 		c.v.failUnlessMissing(err)
 		c.years[day.Year()] = out
 	}

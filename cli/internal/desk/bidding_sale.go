@@ -80,7 +80,7 @@ func (v *visit) biddingSession(name string) *biddingSale {
 	if v.err != nil || !rule.ValidID(name) {
 		return nil
 	}
-	out, err := v.desk.client.GetSession(v.ctx, &api.GetSessionRequest{Session: name})
+	out, err := v.client.GetSession(v.ctx, &api.GetSessionRequest{Session: name})
 	if v.failUnlessMissing(err); err != nil {
 		return nil
 	}
@@ -92,7 +92,7 @@ func (v *visit) biddingApplications() (all []*biddingSale) {
 	if v.head.ProtocolVersion < 3 { // a validator may run a release without this list
 		defer v.tolerate()()
 	}
-	client := marketdata.NewBiddingApplicationsClient(v.desk.client.Conn())
+	client := marketdata.NewBiddingApplicationsClient(v.client.Conn())
 	for _, s := range list(v, func(cursor string) ([]tx.BiddingSession, api.Page, error) {
 		out, err := client.ListBiddingApplications(v.ctx, &marketdata.ListBiddingApplicationsRequest{Cursor: cursor})
 		return out.GetApplications(), out.GetPage(), err

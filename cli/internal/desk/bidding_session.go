@@ -165,7 +165,7 @@ func (v *visit) biddingSteps(s *biddingSale, c *biddingRules) []page.Block {
 	v.attempt(func() {
 		for _, r := range v.requests(briefly).all {
 			if r.state == inbox.Open && slices.ContainsFunc(r.unbooked(), func(op tx.Operation) bool {
-				return biddingSubject(form.Message(&op).Addr().Interface()) == s.Session
+				return biddingSubject(form.Content(&op)) == s.Session
 			}) {
 				next.Tone, next.Links = page.Waiting, append(next.Links, page.Link{Href: v.requestLink(r),
 					Text: v.T("等待签署，尚未生效：%v", "Waits for signatures, and has no effect yet: %v", v.title(r.unbooked()))})
@@ -185,10 +185,10 @@ func (v *visit) biddingAmendments(s *biddingSale) (records []tx.CorrectionRecord
 	}
 	var err error
 	if s.Auction || s.Seller == "" {
-		records, err = corrected.Public(v.ctx, v.desk.client,
+		records, err = corrected.Public(v.ctx, v.client,
 			corrections.ListCorrectionsRequest{Kind: "auction,session", Subject: s.Session})
 	} else {
-		records, err = corrected.OfParty(v.ctx, v.desk.client, corrections.ListPartyCorrectionsRequest{Kind: "session", Subject: s.Session})
+		records, err = corrected.OfParty(v.ctx, v.client, corrections.ListPartyCorrectionsRequest{Kind: "session", Subject: s.Session})
 	}
 	v.fail(err)
 	return records

@@ -13,7 +13,7 @@ import (
 )
 
 func (v *visit) ccerData() ccerdata.CCERDataClient {
-	return ccerdata.NewCCERDataClient(v.desk.client.Conn())
+	return ccerdata.NewCCERDataClient(v.client.Conn())
 }
 
 // ccerFiles are the designs and reports of the own party as owner or body, or those that wait for the CCER registry.
@@ -144,13 +144,3 @@ func (v *visit) words(w ccerview.Words) string { return v.T(w.ZH, term.Capitaliz
 
 // ccerReaders have the voluntary market in their menu. Its records are public, so any role can open a project.
 var ccerReaders = with(ccerRoles, tx.Ministry, tx.MarketRegulator, tx.CertificateCentre, tx.RegionDepartment, tx.CCERExchange, tx.Auditor)
-
-func ccerScreens() []*screen {
-	return append(ccerFormScreens(), []*screen{
-		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerReaders, show: showCCER, lists: ccerLists()},
-		{path: "ccer/{project}", show: showCCERProject},
-		{path: "ccer/{project}/template", show: serveCCERTemplate},
-		{path: "ccer/{project}/certificates", roles: []tx.Role{tx.CertificateCentre}, show: showCCERMonths, submit: submitCCERMonths},
-		{path: "ccer/{project}/{report}/series", show: showSeries},
-	}...)
-}

@@ -123,7 +123,7 @@ func (v *visit) ccerStanding(owner string) tx.OwnerStanding {
 // ccerFree lists a party's credits without those that are offered, pledged or frozen.
 func (v *visit) ccerFree(party string) []tx.ReductionHolding {
 	held := list(v, func(cursor string) ([]tx.ReductionHolding, api.Page, error) {
-		out, err := v.desk.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: party, Cursor: cursor})
+		out, err := v.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: party, Cursor: cursor})
 		for i, h := range out.GetHoldings() {
 			if split := holding(out.Encumbered, h.Batch); split.Party != "" {
 				out.Holdings[i].Tonnes = split.RegistryAvailable

@@ -12,31 +12,25 @@ import (
 	"carbonledger/tx"
 )
 
-// ccerLists are the choices of generated forms. Those that depend on a project are set by its ccerForm.
-func ccerLists() map[string]func(*visit) []page.Option {
-	return map[string]func(*visit) []page.Option{
-		"TradeCCER.Batch": (*visit).ccerBatchOptions, "RecordCCERTrade.Batch": (*visit).ccerBatchOptions,
-		"SetCCERPrice.Batch":      (*visit).ccerBatchOptions,
-		"OrderCompensation.Batch": (*visit).ccerBatchOptions, "CorrectCompensation.Batch": (*visit).ccerBatchOptions,
-		"ReverseCancellation.Cancellation": (*visit).reversibleOptions,
-		"Offset.Batch": func(v *visit) []page.Option {
-			return v.ccerHoldingOptions(v.offsettable(v.self.Id, v.parameters()))
-		},
-		"RecordCCERTrade.Method": func(v *visit) []page.Option { return ccerEnumOptions(v, tx.Listed, tx.BlockTrade) },
-		"SetGridFactor.Grid": func(v *visit) []page.Option {
-			return v.ccerGridOptions(strings.Fields("north northeast east central northwest south southwest")...)
-		},
-		"ApproveBody.Body":  func(v *visit) []page.Option { return v.accountOptions(tx.VerificationBody) },
-		"ApproveBody.Field": (*visit).ccerFieldOptions, "WithdrawBody.Field": (*visit).ccerFieldOptions,
-		"WithdrawBody.Body": func(v *visit) (all []page.Option) {
-			for _, a := range v.ccerApprovals() {
-				if a.Withdrawn == 0 {
-					all = appendNew(all, page.Option{Value: a.Body, Label: v.name(a.Body)})
-				}
-			}
-			return all
-		},
+func offsetChoices(v *visit) []page.Option {
+	return v.ccerHoldingOptions(v.offsettable(v.self.Id, v.parameters()))
+}
+
+func methodChoices(v *visit) []page.Option { return ccerEnumOptions(v, tx.Listed, tx.BlockTrade) }
+
+func gridChoices(v *visit) []page.Option {
+	return v.ccerGridOptions(strings.Fields("north northeast east central northwest south southwest")...)
+}
+
+func openBodies(v *visit) []page.Option { return v.accountOptions(tx.VerificationBody) }
+
+func approvedBodies(v *visit) (all []page.Option) {
+	for _, a := range v.ccerApprovals() {
+		if a.Withdrawn == 0 {
+			all = appendNew(all, page.Option{Value: a.Body, Label: v.name(a.Body)})
+		}
 	}
+	return all
 }
 
 func ccerEnumOptions[T ~int32](v *visit, values ...T) (all []page.Option) {

@@ -287,7 +287,7 @@ func (c *ccerCase) history() *page.Table {
 	t := c.table(text("更正记录", "Corrections made"), text("文号|日期|理由", "Document|Date|Reason"))
 	c.attempt(func() {
 		for _, r := range list(c.visit, func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
-			out, err := corrections.NewCorrectionsClient(c.desk.client.Conn()).ListCorrections(c.ctx,
+			out, err := corrections.NewCorrectionsClient(c.client.Conn()).ListCorrections(c.ctx,
 				&corrections.ListCorrectionsRequest{Kind: "project,project-owner,compensation",
 					Subject: c.project.Number.String(), Cursor: cursor})
 			return out.GetCorrections(), out.GetPage(), err

@@ -102,3 +102,9 @@ func (v *visit) ccerHoldingTable() *page.Table {
 	}
 	return t
 }
+
+func retirementRemedy(v *visit, m *page.Message, no *tx.Rejection, _ *tx.Operation) {
+	if no.Reason == tx.CancellationUsed {
+		m.Lines = append(m.Lines, v.T("此注销编号已经用过。如是另一笔注销，请换一个编号。", "This number is taken. For another retirement, enter a new one."))
+	}
+}

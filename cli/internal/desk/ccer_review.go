@@ -75,7 +75,7 @@ func (v *visit) ccerReviewed(f *tx.ProjectFile) bool {
 	if !v.is(tx.CCERRegistry) || f.State <= tx.FileApplied || f.State > tx.FileReviewedTwice {
 		return false
 	}
-	_, no, err := v.desk.drafts.Trial(v.ctx, form.Wrap(&tx.ReviewFile{Project: f.Project, Report: f.Report,
+	_, no, err := v.drafts.Trial(v.ctx, form.Wrap(&tx.ReviewFile{Project: f.Project, Report: f.Report,
 		Review: uint32(f.State-tx.FileApplied) + 1, Returned: true, Document: "trial"}))
 	return err == nil && no != nil && no.Reason == tx.SamePerson
 }

@@ -32,7 +32,7 @@ func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
 	}
 	operations := effective(d)
 	for _, op := range operations[:min(len(operations), mostForecast)] {
-		switch form.Message(&op).Addr().Interface().(type) {
+		switch form.Content(&op).(type) {
 		case *tx.PublishReport, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile:
 			var effect []page.Block
 			if !v.attempt(func() { effect = v.ccerEffect(&op, d.Preview) }) {

@@ -22,7 +22,7 @@ func (f *ccerForm) calculate(op tx.Operation) {
 		return
 	}
 	hash := make([]byte, sha256.Size)
-	switch o := form.Message(&op).Addr().Interface().(type) {
+	switch o := form.Content(&op).(type) {
 	case *tx.PublishReport:
 		o.ReportSha256, o.Body = hash, cmp.Or(o.Body, append(f.bodyOptions(), page.Option{})[0].Value)
 	case *tx.AttestFile:
@@ -31,7 +31,7 @@ func (f *ccerForm) calculate(op tx.Operation) {
 		o.Document, o.Reason = cmp.Or(o.Document, "-"), cmp.Or(o.Reason, "-")
 	}
 	// No page leads to this draft, so it expires unsigned.
-	d, err := f.desk.drafts.New(f.ctx, draft.Proposal{Party: f.self.Id, Operations: []tx.Operation{op},
+	d, err := f.drafts.New(f.ctx, draft.Proposal{Party: f.self.Id, Operations: []tx.Operation{op},
 		Inbox: func() (tx.Instant, bool) { return 0, false }})
 	f.fail(err)
 	if no := cmp.Or(d.Refusal, d.Foreseen()); no != nil {

@@ -19,17 +19,17 @@ import (
 
 // proofLink downloads the proof of a transaction, as a page that holds it and can be verified offline.
 func (v *visit) proofLink(id []byte) page.Link {
-	if len(id) == 0 || v.desk.config.Founding.LogOrigin == "" {
+	if len(id) == 0 || v.config.Founding.LogOrigin == "" {
 		return page.Link{Text: page.None}
 	}
 	return page.Link{Text: v.T("下载凭证", "Download proof"), Href: v.link(fmt.Sprintf("proof/%x", id))}
 }
 
 func (v *visit) policy() (*proof.Policy, error) {
-	if p := v.desk.config.Policy; p != nil {
+	if p := v.config.Policy; p != nil {
 		return p, nil
 	}
-	text, err := query.Policy(v.ctx, v.desk.client, &v.desk.config.Founding, 0)
+	text, err := query.Policy(v.ctx, v.client, &v.config.Founding, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +42,7 @@ func (v *visit) certify(id []byte) (*certificate.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := v.desk.client.GetProof(v.ctx, &api.GetProofRequest{Id: id})
+	out, err := v.client.GetProof(v.ctx, &api.GetProofRequest{Id: id})
 	if err != nil {
 		return nil, err
 	}
@@ -104,8 +104,8 @@ func showCertificate(v *visit) *page.Page {
 }
 
 // siteAddress returns the address of the public site, or "". A flag for the same network overrides a stored network file.
-func (d *Desk) siteAddress() string {
-	own, given := d.config.Network, d.server.started.Network
+func (v *visit) siteAddress() string {
+	own, given := v.config.Network, v.desk.server.started.Network
 	switch {
 	case own == nil:
 		return ""
@@ -118,7 +118,7 @@ func (d *Desk) siteAddress() string {
 // siteCode returns a QR code and the printed address of a page of the public site. path is escaped, lies below the site's
 // language, and may have a query. A desk that does not know the site prints neither.
 func (v *visit) siteCode(path string) []page.Block {
-	site := v.desk.siteAddress()
+	site := v.siteAddress()
 	if site == "" {
 		return nil
 	}

@@ -7,12 +7,11 @@ import (
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
 )
 
 // showDraft shows a draft as it stands: to check and sign, or with its outcome.
 func showDraft(v *visit) *page.Page {
-	d, ok := v.desk.drafts.Get(v.r.PathValue("draft"))
+	d, ok := v.drafts.Get(v.r.PathValue("draft"))
 	if !ok {
 		return v.notFound()
 	}
@@ -21,7 +20,7 @@ func showDraft(v *visit) *page.Page {
 
 func (v *visit) draftPage(d draft.Draft) *page.Page {
 	if d.IsRecovery() {
-		return v.recoveryPlanPage(&d)
+		return v.catalog.RecoveryPage(v, &d)
 	}
 	if v.namesFresh = d.Failure != nil || d.State == draft.Unconfirmed; !v.namesFresh {
 		v.loadSelf()
@@ -55,7 +54,9 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		p.Caption, p.Title = v.T("核对并签名", "Check and sign"), p.Caption
 		var meanings []string
 		for _, op := range effective(d) {
-			meanings = appendNew(meanings, signed.Meaning(v.Language, &op))
+			if a := v.catalog.Of(&op); a.MeaningIf == nil || a.MeaningIf(&op) {
+				meanings = appendNew(meanings, v.Show(a.Meaning))
+			}
 		}
 		p.Lead = strings.TrimSpace(strings.Join(meanings, " "))
 	}
@@ -64,7 +65,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		p.Title = v.T("账本不会受理此业务", "The ledger would reject this")
 		p.Lead = v.T("这只是试运行：没有签署或登记任何内容。", "This was only a dry run. Nothing was signed or booked.")
 		why := v.explainRejection(d.Refusal, effective(d))
-		if changed := v.changedBook(d, d.Refusal); changed != nil && d.Revised {
+		if changed := v.staleQuote(d, d.Refusal); changed != nil && d.Revised {
 			why, back.Text = changed, v.T("按最新盘口重新申报", "Get a new quote")
 		}
 		p.Add(why)
@@ -94,10 +95,10 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 				"The ledger changed while this page was open, so nothing was signed. Check it again.")}}))
 		sign.Fields = []page.Field{heightField(d)}
 	}
-	p.Add(v.summary(d, slices.Concat(v.effects(d), v.keyNotes(d), v.technicalNotes(d))...)...)
+	p.Add(v.summary(d, slices.Concat(v.effects(d), v.blocksOf(d, v.catalog.Notes...))...)...)
 	p.Add(v.wayOut(d))
 	raiseWarnings(p)
-	checks, slips := v.seriesChecks(d)
+	checks, slips := v.runChecks(d)
 	p.Blocks = slices.Concat(v.pitfalls(d), checks, p.Blocks)
 	v.addRepetition(p, sign, d)
 	v.addSlips(p, sign, d, slips)

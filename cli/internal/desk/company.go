@@ -25,7 +25,7 @@ func (v *visit) readsHoldingsOf(a *tx.Party) bool {
 
 // showCompany is the page of a company, or of any other account.
 func showCompany(v *visit) *page.Page {
-	out, err := v.desk.client.GetParty(v.ctx, &api.GetPartyRequest{Id: v.r.PathValue("firm")})
+	out, err := v.client.GetParty(v.ctx, &api.GetPartyRequest{Id: v.r.PathValue("firm")})
 	if v.fail(err); err != nil {
 		return nil
 	}
@@ -59,8 +59,9 @@ func showCompany(v *visit) *page.Page {
 	if len(obligations) > 0 {
 		p.Add(v.obligationsTable(a, obligations))
 	}
-	v.addAssets(p, a)
-	v.addCompanyCorrections(p, a, year)
+	for _, add := range v.catalog.AccountPage {
+		add(v, p, a, year)
+	}
 	return p
 }
 
@@ -140,7 +141,7 @@ func (v *visit) obligationsTable(a *tx.Party, all []tx.Obligation) *page.Table {
 }
 
 // addAssets adds as much of an account's money, allowances, CCER and applications as the reader may see.
-func (v *visit) addAssets(p *page.Page, a *tx.Party) {
+func (v *visit) addAssets(p *page.Page, a *tx.Party, _ tx.Year) {
 	holder, trader := slices.Contains(holders, a.Role), slices.Contains(traders, a.Role)
 	if holder && (v.readsAllOf(a) || v.is(tx.SettlementBank)) {
 		m := append(v.money(a.Id), tx.Money{})[0]
@@ -167,22 +168,6 @@ func (v *visit) addAssets(p *page.Page, a *tx.Party) {
 	}
 }
 
-// accountActions are the operations that concern another party's account.
-var accountActions = []struct {
-	// field names the account, which has one of the roles; if they are nil, any that the reader can open.
-	field      string
-	roles      []tx.Role
-	operations []string
-}{
-	{"Party", holders, []string{"Deposit", "Withdraw", "RemoveAllOrders", "Freeze", "RestrictAccount"}},
-	{"Entity", firms, []string{"RecordVerification", "SetObligation", "RecordEnforcement", "RecordDeduction", "ForceSurrender"}},
-	{"Party", nil, []string{"ChangeAccount", "RecoverKeys", "CloseAccount"}},
-	{"Party", traders, []string{"SetGroup"}},
-	{"From", holders, []string{"TransferByLaw"}},
-	{"From", firms, []string{"MergeAccounts"}},
-	{"Body", []tx.Role{tx.VerificationBody}, []string{"ApproveBody", "WithdrawBody", "EvaluateBody", "BanBody"}},
-}
-
 // companyActions links to an account's other pages, and to the forms of the reader's role with the account filled in.
 func (v *visit) companyActions(a *tx.Party, year tx.Year) (links []page.Link) {
 	if a.Role == tx.RegionDepartment && v.readsAllOf(a) {
@@ -193,19 +178,20 @@ func (v *visit) companyActions(a *tx.Party, year tx.Year) (links []page.Link) {
 	}
 	opener := v.is(state.Openers(a.Role)...)
 	readsProof := opener || a.Id == v.self.Id || v.is(tx.Ministry, tx.Auditor)
-	if readsProof && v.desk.config.Documents != nil && v.head.ProtocolVersion >= proofSince {
+	if readsProof && v.config.Documents != nil && v.head.ProtocolVersion >= proofSince {
 		links = append(links, page.Link{Text: v.T("开户证明材料", "Proof for the opening"), Href: v.link("files/accounts/" + a.Id)})
 	}
 	otherProvince := v.is(tx.RegionDepartment) && a.Role == tx.KeyEmittingEntity && a.Region != v.self.Id
 	if a.ClosedHeight != 0 || otherProvince || v.is(holders...) {
 		return links
 	}
-	for _, group := range accountActions {
-		for _, operation := range group.operations {
-			fits := operation != "RestrictAccount" || v.accountFits(operation, group.field, a)
-			if v.mayAsk(operation) && fits && (group.roles == nil && opener || slices.Contains(group.roles, a.Role)) {
-				links = append(links, v.actionLink(operation, group.field, a.Id, "Year", year))
-			}
+	rules := v.ownRules()
+	linkOf := func(r state.Rule) AccountLink { return v.catalog.Action(r.Operation).FromAccount }
+	slices.SortStableFunc(rules, func(a, b state.Rule) int { return linkOf(a).Order - linkOf(b).Order })
+	for _, r := range rules {
+		l := linkOf(r)
+		if l.Field != "" && (l.Accounts == nil && opener || l.Accounts != nil && l.Accounts(v, a)) {
+			links = append(links, v.actionLink(r.Operation, l.Field, a.Id, "Year", year))
 		}
 	}
 	return links
@@ -213,7 +199,7 @@ func (v *visit) companyActions(a *tx.Party, year tx.Year) (links []page.Link) {
 
 // fineRange is empty if the firm owes nothing, or the ledger does not know the price that the fine follows.
 func (v *visit) fineRange(firm string, year tx.Year) string {
-	out, err := v.desk.client.GetPenalty(v.ctx, &api.GetPenaltyRequest{Entity: firm, Year: year})
+	out, err := v.client.GetPenalty(v.ctx, &api.GetPenaltyRequest{Entity: firm, Year: year})
 	if v.failUnlessMissing(err); out.GetPenalty().MonthTonnes == 0 {
 		return ""
 	}

@@ -10,19 +10,14 @@ import (
 	"carbonledger/tx"
 )
 
-// conflicts warns of what a dry run does not see: a draft works against the party's other requests, obligations or orders.
-func (v *visit) conflicts(d *draft.Draft) (blocks []page.Block) {
-	defer v.tolerate()() // a key that cannot read can still sign
-	if d.Parts[0].Body.Party != v.self.Id {
-		return nil
-	}
+// claimConflicts warns if a draft uses allowances that waiting requests or an obligation need.
+func (v *visit) claimConflicts(d *draft.Draft) (blocks []*page.Message) {
 	add := func(m *page.Message) {
-		if v.err == nil && len(m.Lines) > 0 {
+		if v.err == nil {
 			blocks = append(blocks, m)
 		}
 	}
 	operations := effective(d)
-	add(v.crossedOrders(operations))
 	if own := v.claimsOf(operations); len(own.spent)+len(own.handedIn) > 0 {
 		var waiting []tx.Operation
 		for _, r := range v.otherRequests(d) {
@@ -48,11 +43,10 @@ type claims struct {
 func (v *visit) claimsOf(operations []tx.Operation) claims {
 	c := claims{map[string]tx.Tonnes{}, map[tx.Year]tx.Tonnes{}}
 	for _, op := range operations {
-		message := form.Message(&op).Addr().Interface()
-		if instrument, tonnes := v.spends(message); tonnes > 0 {
+		if instrument, tonnes := v.spends(&op); tonnes > 0 {
 			c.spent[instrument] += tonnes
 		}
-		switch o := message.(type) {
+		switch o := form.Content(&op).(type) {
 		case *tx.Surrender:
 			c.handedIn[o.Year] += o.Tonnes
 		case *tx.Offset:
@@ -94,26 +88,6 @@ func (v *visit) growingShortfalls(operations, waiting []tx.Operation, obligation
 		if short := before.of(p.Year).Short(); p.Short() > short {
 			m.Lines = append(m.Lines,
 				v.T("%v年度的缺口将由%v增至%v。", "Your shortfall for %v grows from %v to %v.", p.Year, short, p.Short()))
-		}
-	}
-	return m
-}
-
-// crossedOrders finds an own order that would buy at or above the price at which the party sells.
-func (v *visit) crossedOrders(operations []tx.Operation) *page.Message {
-	m := &page.Message{Tone: page.Bad, Title: v.T("本单位的买价不低于卖价。", "You would bid at least as much as you ask.")}
-	o, ok := listedOrderOf(principal(operations))
-	if !ok || !slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetPlaceOrder() != nil }) {
-		return m
-	}
-	for _, own := range v.openOrders() {
-		if own.Kind == tx.Listed && own.Instrument == o.instrument && own.Side != o.side &&
-			(own.Side == tx.Buy && own.LimitPrice >= o.limit || own.Side == tx.Sell && own.LimitPrice <= o.limit) {
-			m.Lines = []string{v.T("此申报与本单位%v的反向申报价格交叉。两者不会相互成交，他人却可两边摘牌，赚取差价。",
-				"This crosses your own order at %v. The two do not trade with each other, but others can take both at your cost.",
-				own.LimitPrice)}
-			m.Links = []page.Link{v.withdrawalLink(own.Reference)}
-			break
 		}
 	}
 	return m

@@ -10,16 +10,11 @@ import (
 // copyReader stands for the account of a desk on an audited copy. No party can have its id.
 var copyReader = tx.Party{Id: "(auditor)", Role: tx.Auditor}
 
-// copySections are the first parts of the paths of the screens that need no account, key or validator.
-var copySections = []string{
-	"firms", "accounts", "emissions", "corrections", "bidding", "ccer", "parameters", "notices", "files", "file", "proof",
-}
-
 // onCopy reports whether the desk reads an audited copy, where nothing can be signed or sent.
-func (v *visit) onCopy() bool { return v.desk.config.Client.CopyToken != "" }
+func (v *visit) onCopy() bool { return v.config.Client.CopyToken != "" }
 
 // has reports whether the desk has a screen at all, whatever the role.
 func (v *visit) has(s *screen) bool {
 	section, _, _ := strings.Cut(s.path, "/")
-	return !v.onCopy() || slices.Contains(copySections, section)
+	return !v.onCopy() || slices.Contains(v.catalog.OnCopy, section)
 }

@@ -84,9 +84,9 @@ func (v *visit) correctionsOf(d *draft.Draft) (all []tx.CorrectionRecord, err er
 		var records []tx.CorrectionRecord
 		var raw []byte
 		if p := &d.Parts[i]; p.Receipt != nil {
-			records, err = corrected.OfReceipt(v.ctx, v.desk.client, p.Receipt)
+			records, err = corrected.OfReceipt(v.ctx, v.client, p.Receipt)
 		} else if raw, err = p.DryRun(); err == nil && d.State != draft.Answered {
-			records, err = corrected.Preview(v.ctx, v.desk.client, raw)
+			records, err = corrected.Preview(v.ctx, v.client, raw)
 		}
 		all = append(all, records...)
 	}
@@ -99,11 +99,11 @@ func (v *visit) correctionRecords(party, kinds string) []tx.CorrectionRecord {
 		return nil
 	}
 	if v.is(tx.VerificationBody) { // it signs corrections that others send, and reads only their public part
-		all, err := corrected.Public(v.ctx, v.desk.client, corrections.ListCorrectionsRequest{Party: party, Kind: cmp.Or(kinds, "emissions")})
+		all, err := corrected.Public(v.ctx, v.client, corrections.ListCorrectionsRequest{Party: party, Kind: cmp.Or(kinds, "emissions")})
 		v.fail(err)
 		return all
 	}
-	all, err := corrected.OfParty(v.ctx, v.desk.client, corrections.ListPartyCorrectionsRequest{Party: party, Kind: kinds})
+	all, err := corrected.OfParty(v.ctx, v.client, corrections.ListPartyCorrectionsRequest{Party: party, Kind: kinds})
 	v.fail(err)
 	return all
 }
@@ -135,7 +135,7 @@ func (v *visit) obligationDetails(firm string, year tx.Year) []tx.ObligationDeta
 	if !v.hasCorrections() {
 		return nil
 	}
-	details, err := corrected.Details(v.ctx, v.desk.client, firm, year)
+	details, err := corrected.Details(v.ctx, v.client, firm, year)
 	v.fail(err)
 	return details
 }
@@ -180,11 +180,11 @@ func (v *visit) correctionNotes(firm string, year tx.Year) []page.Block {
 			m.Lines = append(m.Lines, words.Detail(d)...)
 		}
 	}
-	credit, err := corrected.Credit(v.ctx, v.desk.client, firm)
+	credit, err := corrected.Credit(v.ctx, v.client, firm)
 	if v.fail(err); credit > 0 {
 		m.Lines = append(m.Lines, words.Credit(credit))
 	}
-	cuts, err := corrected.Cuts(v.ctx, v.desk.client, firm, year)
+	cuts, err := corrected.Cuts(v.ctx, v.client, firm, year)
 	v.fail(err)
 	for _, c := range cuts {
 		if year != 0 || c.Year >= v.head.Day.Year()-1 {

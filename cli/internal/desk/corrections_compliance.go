@@ -16,7 +16,7 @@ func (s entryScope) supervised(v *visit, firm string) bool {
 }
 
 func (s entryScope) yearClosed(v *visit) bool {
-	out, err := v.desk.client.GetYearObligation(v.ctx, &api.GetYearObligationRequest{Year: s.year})
+	out, err := v.client.GetYearObligation(v.ctx, &api.GetYearObligationRequest{Year: s.year})
 	v.failUnlessMissing(err)
 	return out.GetObligation().Closed
 }
@@ -160,7 +160,7 @@ func allocationEntries(v *visit, s entryScope) (all []bookedEntry) {
 }
 
 func (v *visit) adjustmentForm(firm, instrument string) entryForm {
-	out, err := v.desk.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: firm, Instrument: instrument})
+	out, err := v.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: firm, Instrument: instrument})
 	v.failUnlessMissing(err)
 	a := out.GetAllocation()
 	allocated := a.PreTonnes + a.Adjusted

@@ -34,7 +34,7 @@ type entryForm struct {
 // generated returns the operation's form, reduced to the asked fields.
 func (f *entryForm) generated(v *visit) *form.Operation {
 	op := form.Wrap(f.message)
-	g, fields := &form.Operation{Rule: *rule.For(&op), Values: v.in.Values, Choices: v.formChoices("")}, form.Message(&op).Type()
+	g, fields := NewForm(v, rule.For(&op)).Generated, form.Message(&op).Type()
 	for i := range fields.NumField() {
 		if name := fields.Field(i).Name; !slices.Contains(strings.Fields(f.ask), name) {
 			g.Omit = append(g.Omit, name)

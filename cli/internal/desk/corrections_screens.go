@@ -14,14 +14,6 @@ import (
 var correctors = with(supervisors, tx.SettlementBank, tx.Exchange, tx.Court, tx.VerificationBody,
 	tx.CCERRegistry, tx.CCERExchange)
 
-func correctionScreens() []*screen {
-	return append([]*screen{
-		{path: "corrections", menu: text("更正", "Corrections"), roles: correctors, show: showCorrections, lists: entryLists()},
-		{path: "corrections/{kind}", roles: correctors, show: showBookedEntries},
-		{path: "corrections/{kind}/entry", roles: correctors, show: showBookedEntry, submit: submitBookedEntry},
-	}, entryActionScreens()...)
-}
-
 func (v *visit) correctionsPath() string {
 	if v.is(holders...) {
 		return "account/corrections"

@@ -132,7 +132,7 @@ func enforcementEntries(v *visit, s entryScope) (all []bookedEntry) {
 }
 
 func cutEntries(v *visit, s entryScope) (all []bookedEntry) {
-	cuts, err := corrected.Cuts(v.ctx, v.desk.client, "", 0)
+	cuts, err := corrected.Cuts(v.ctx, v.client, "", 0)
 	v.fail(err)
 	for _, c := range slices.DeleteFunc(cuts, func(c tx.AllocationCut) bool { return !s.supervised(v, c.Entity) }) {
 		records := s.recordsOf(c.Entity, c.Year)

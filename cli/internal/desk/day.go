@@ -13,7 +13,7 @@ import (
 // lastClosedDay returns the last closed trading day of the past twelve months, or 0.
 func (v *visit) lastClosedDay() tx.Day {
 	bulletins := list(v, func(cursor string) ([]tx.Bulletin, api.Page, error) {
-		out, err := v.desk.client.ListBulletins(v.ctx,
+		out, err := v.client.ListBulletins(v.ctx,
 			&api.ListBulletinsRequest{From: v.daysAgo(366), To: v.head.Day, Cursor: cursor})
 		return out.GetBulletins(), out.GetPage(), err
 	})
@@ -34,7 +34,7 @@ func (v *visit) marketDays() (all []marketDay) {
 		if day == 0 {
 			continue
 		}
-		out, err := v.desk.client.GetSettlement(v.ctx, &api.GetSettlementRequest{Day: day})
+		out, err := v.client.GetSettlement(v.ctx, &api.GetSettlementRequest{Day: day})
 		v.failUnlessMissing(err)
 		if err != nil {
 			continue // it is being settled
@@ -243,7 +243,7 @@ func showMoney(v *visit) *page.Page {
 }
 
 func showNextDay(v *visit) *page.Page {
-	if v.desk.config.Practice == nil {
+	if v.config.Practice == nil {
 		return v.notFound()
 	}
 	return &page.Page{Title: v.T("进入下一交易日", "Skip to the next trading day"), Blocks: []page.Block{
@@ -254,18 +254,11 @@ func showNextDay(v *visit) *page.Page {
 }
 
 func submitNextDay(v *visit) {
-	if practice := v.desk.config.Practice; practice != nil {
+	if practice := v.config.Practice; practice != nil {
 		height, err := practice.NextDay(v.ctx)
 		if v.fail(err); err == nil {
-			v.desk.client.SetMinHeight(height)
+			v.client.SetMinHeight(height)
 			v.redirect(v.link(""))
 		}
 	}
-}
-
-func settlementScreens() []*screen {
-	return append([]*screen{
-		{path: "day", menu: text("交易日", "Trading day"), roles: settlers, show: showDay},
-		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
-	}, correctionScreens()...)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/cli/internal/desk"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/internal/longtest"
@@ -24,7 +25,7 @@ func TestGeneratedFormsPresetNoDecision(t *testing.T) {
 		if r.Operation == "Prepare" || strings.Contains(r.Operation, "Methodology") { // these have no form
 			continue
 		}
-		f, in := &form.Operation{Rule: r}, &form.Input{Errors: map[string]string{}}
+		f, in := &form.Operation{Rule: r, Specs: desk.FullCatalog().Specs()}, &form.Input{Errors: map[string]string{}}
 		f.Read(in)
 		for _, field := range f.Fields(page.English) {
 			name := r.Operation + "." + field.Name

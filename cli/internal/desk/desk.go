@@ -1,9 +1,3 @@
-// Package desk is the web application in which an institution's staff do their daily work. It runs on their own
-// computer with one person's key, and talks to the validators as any other client does.
-//
-// A screen is a function that describes a page (package page). A screen with a form also has a function that turns the
-// input (package form) into operations. From there every action takes the same path (package draft): dry run, check and
-// sign, receipt. ADR 038 explains the design and the security model.
 package desk
 
 import (
@@ -97,11 +91,8 @@ type Desk struct {
 	profile atomic.Pointer[profile.Profile]
 	// secretKey is nil while the desk is locked. The key in config only refers to it.
 	secretKey atomic.Pointer[tx.PrivateKey]
-	// inboxSilent is when the inbox last failed to answer in time, or nil.
-	inboxSilent atomic.Pointer[time.Time]
-	// announced are the latest sessions of an outside exchange.
-	announced biddingAnnouncements
-
+	// kept has the values of Kept, by their types.
+	kept sync.Map
 	// entered has the recent forms with their files, until the desk locks.
 	entered form.Cache
 
@@ -152,7 +143,7 @@ func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 	}
 	client.SetMinHeight(c.MinHeight)
 	d.config, d.client = c, client
-	d.drafts, err = draft.Open(draft.Config{
+	drafts := draft.Config{
 		Ledger: client, Domain: c.Founding.Hash, ChainID: c.Founding.ChainID, Party: c.Client.Party, Key: *c.Client.Key,
 		Role: func(ctx context.Context) (tx.Role, error) {
 			out, err := client.GetParty(ctx, &api.GetPartyRequest{Id: c.Client.Party})
@@ -161,16 +152,16 @@ func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 		Preview: func(ctx context.Context, in *preview.PreviewRequest) (*preview.PreviewResponse, error) {
 			return preview.Ask(ctx, client, in)
 		},
-		Outdated: func(ctx context.Context, d *draft.Draft, height uint64) ([]preview.Figure, error) {
-			return filedSince(ctx, client, d, height)
-		},
-		Final: func(d *draft.Draft, version uint32) bool { return len(finalOperations(d, version)) > 0 },
-		Dir:   c.PendingDir, Timeout: c.Timeout,
+		Dir: c.PendingDir, Timeout: c.Timeout,
 		Version: func(ctx context.Context) (uint32, error) {
 			status, err := client.Status(ctx, &api.StatusRequest{})
 			return status.GetHead().ProtocolVersion, err
 		},
-	})
+	}
+	for _, configure := range s.catalog.Configure {
+		configure(&drafts, client)
+	}
+	d.drafts, err = draft.Open(drafts)
 	if err != nil {
 		return nil, errors.Join(err, client.Close())
 	}

@@ -14,23 +14,23 @@ import (
 	"carbonledger/tx"
 )
 
-// emissionEffects shows the tonnes that follow from a draft's operations but are not stated in them.
-func (v *visit) emissionEffects(d *draft.Draft) (blocks []page.Block) {
-	if d.Refusal != nil || d.State == draft.Unconfirmed { // nothing can be signed, and perhaps no node answers
-		return nil
-	}
-	defer func(earlier error) { v.err = earlier }(v.err)
-	kinds := []func(*draft.Draft) []page.Block{v.tableEffects, v.monthEffects, v.reportEffects, v.verificationEffects}
-	for _, show := range kinds {
-		v.err = nil
-		if shown := show(d); v.err == nil {
-			blocks = append(blocks, shown...)
-		} else if d.Signable() {
-			_, cause := v.explainError(v.err)
-			blocks = append(blocks, v.noResult(cause.Title)...)
+// computedEffects wraps a hook that shows figures which follow from a draft but are not stated in it. If they cannot be read,
+// signers are warned.
+func computedEffects(show DraftBlocks) DraftBlocks {
+	return func(v *visit, d *draft.Draft) []page.Block {
+		if d.Refusal != nil || d.State == draft.Unconfirmed { // nothing can be signed, and perhaps no node answers
+			return nil
 		}
+		defer v.tolerate()()
+		v.err = nil
+		if shown := show(v, d); v.err == nil {
+			return shown
+		} else if !d.Signable() {
+			return nil
+		}
+		_, cause := v.explainError(v.err)
+		return v.noResult(cause.Title)
 	}
-	return blocks
 }
 
 // written returns the records of one kind that a preview or a booking has written.

@@ -94,7 +94,7 @@ func (e *gridEditor) readMonths(g *facilityGrid, months []uint32) *emission.Work
 	}
 	from := v.typedSource(e.y, s)
 	from.Facility, from.Months = g.Id, months
-	w, err := emission.ReadWorkbook(v.ctx, v.desk.client, from)
+	w, err := emission.ReadWorkbook(v.ctx, v.client, from)
 	v.typedProblems(s, err, e.problems)
 	return w
 }

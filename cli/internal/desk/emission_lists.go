@@ -9,14 +9,6 @@ import (
 	"carbonledger/tx"
 )
 
-// emissionLists are the choices in the generated forms about a company's year.
-func emissionLists() map[string]func(*visit) []page.Option {
-	return map[string]func(*visit) []page.Option{
-		"RemoveFacility.Facility": facilityChoices, "RaiseFinding.Facility": facilityChoices, "RaiseFinding.Month": monthChoices,
-		"AnswerFinding.Finding": findingChoices, "CloseFinding.Finding": findingChoices, "TransferFacility.Facility": facilityChoices,
-	}
-}
-
 // enteredCompanyYear returns what a generated form names so far. The company is empty if it names none.
 func (v *visit) enteredCompanyYear() (company string, year tx.Year) {
 	if year, _ = parse.Year(v.in.Values.Get("Year")); year == 0 {

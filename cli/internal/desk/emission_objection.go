@@ -48,7 +48,7 @@ func (v *visit) lastDayToObject(r *tx.VerificationReport) tx.Day {
 	var calendar tx.SetCalendar
 	for left := e.Days("objection.days"); left > 0 && v.err == nil; {
 		if day = day.Next(); day.Year() != calendar.Year {
-			out, err := v.desk.client.GetCalendar(v.ctx, &api.GetCalendarRequest{Year: day.Year()})
+			out, err := v.client.GetCalendar(v.ctx, &api.GetCalendarRequest{Year: day.Year()})
 			v.fail(err)
 			calendar = out.GetCalendar()
 		}

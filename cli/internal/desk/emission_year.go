@@ -191,20 +191,20 @@ func (v *visit) addYearPart(p *page.Page, y *companyYear) {
 	for _, part := range []struct {
 		id     string
 		name   page.Text
-		blocks func(*companyYear) []page.Block
+		blocks func(*visit, *companyYear) []page.Block
 	}{
-		{"", text("存证与核查", "Evidence and verification"), v.evidencePart},
-		{"months", text("存证记录", "Filings"), v.monthsPart},
-		{"facilities", text("生产设施", "Facilities"), v.facilitiesPart},
-		{"plan", text("质量控制方案", "Quality-control plan"), v.planPart},
-		{"report", text("年度报告", "Annual report"), v.reportPart},
+		{"", text("存证与核查", "Evidence and verification"), (*visit).evidencePart},
+		{"months", text("存证记录", "Filings"), (*visit).monthsPart},
+		{"facilities", text("生产设施", "Facilities"), (*visit).facilitiesPart},
+		{"plan", text("质量控制方案", "Quality-control plan"), (*visit).planPart},
+		{"report", text("年度报告", "Annual report"), (*visit).reportPart},
 	} {
 		link := page.Link{Text: part.name.In(v.Language), Href: v.firmYearLink(y.company, y.year, "part", part.id),
 			Current: v.in.Values.Get("part") == part.id}
 		if tabs.Links = append(tabs.Links, link); !link.Current {
 			continue
 		}
-		blocks := part.blocks(y)
+		blocks := part.blocks(v, y)
 		if p.Add(blocks...); len(blocks) == 0 {
 			p.Add(page.Paragraph(v.T("尚未提交。", "Not filed yet.")))
 		}

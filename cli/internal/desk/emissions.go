@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/remedy"
@@ -99,10 +100,10 @@ func (v *visit) numberedEdition(year tx.Year, number uint32) (*edition.Edition, 
 	return e, out.Edition.Number
 }
 
-// inParts divides a report, a verification or a table that is too much work for one transaction. It returns the
-// transactions that compute in advance, and the operations that follow them.
-func (v *visit) inParts(operations []tx.Operation) (before [][]tx.Operation, then []tx.Operation) {
-	for _, op := range operations {
+// inParts divides a report, a verification or a table that is too much work for one transaction.
+func (v *visit) inParts(p *draft.Proposal) {
+	var then []tx.Operation
+	for _, op := range p.Operations {
 		var parts [][]tx.Operation
 		var tables []*tx.DrawTable
 		var err error
@@ -125,11 +126,11 @@ func (v *visit) inParts(operations []tx.Operation) (before [][]tx.Operation, the
 		for _, t := range tables {
 			then = append(then, form.Wrap(t))
 		}
-		if before = append(before, parts...); tables == nil {
+		if p.Before = append(p.Before, parts...); tables == nil {
 			then = append(then, op)
 		}
 	}
-	return before, then
+	p.Operations = then
 }
 
 func (v *visit) firmYearLink(firm string, year tx.Year, pairs ...any) string {
@@ -309,17 +310,4 @@ func (v *visit) yearButtons(y *tx.EmissionYear) (buttons page.Buttons) {
 			Href: v.action("SubmitVerification", "Entity", firm, "Year", year, "facility", facility)})
 	}
 	return buttons
-}
-
-func emissionScreens() []*screen {
-	return []*screen{
-		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionReaders, show: showEmissions, lists: emissionLists()},
-		{path: "emissions/grid", roles: firms, show: showFilingGrid, submit: submitGrid},
-		{path: "emissions/firm/{firm}", roles: emissionReaders, show: showEmissionYear},
-		{path: "emissions/file/{step}", roles: firms, show: showFiling, submit: submitFiling},
-		{path: "actions/SubmitVerification", roles: []tx.Role{tx.VerificationBody}, show: showVerify, submit: submitVerify},
-		{path: "emissions/template", roles: firms, show: serveTemplate},
-		{path: "emissions/verifications", roles: []tx.Role{tx.VerificationBody}, show: verificationSheet.show,
-			submit: verificationSheet.submit},
-	}
 }

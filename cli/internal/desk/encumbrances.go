@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/node/api/preview"
@@ -16,7 +17,7 @@ type freeze struct {
 // freezes are all that the desk may read: a holder's own, or those that a court has ordered.
 func (v *visit) freezes() []freeze {
 	return list(v, func(cursor string) (all []freeze, _ api.Page, _ error) {
-		out, err := v.desk.client.ListFreezes(v.ctx, &api.ListFreezesRequest{Cursor: cursor})
+		out, err := v.client.ListFreezes(v.ctx, &api.ListFreezesRequest{Cursor: cursor})
 		for _, f := range out.GetFreezes() {
 			all = append(all, freeze{f, find(out.Shortfalls, func(s tx.FreezeShortfall) bool { return s.Document == f.Document }).Tonnes})
 		}
@@ -32,8 +33,9 @@ func (v *visit) shortfallText(asked, sold tx.Tonnes) string {
 }
 
 // freezeShortfalls warns the signers of freezes that the preview finds short.
-func (l *lookup) freezeShortfalls(p *preview.PreviewResponse) (blocks []page.Block) {
-	for _, op := range l.operations {
+func (v *visit) freezeShortfalls(d *draft.Draft) (blocks []page.Block) {
+	p := d.Preview
+	for _, op := range effective(d) {
 		o := op.GetFreeze()
 		if o == nil || p.GetBooked() {
 			continue
@@ -43,8 +45,8 @@ func (l *lookup) freezeShortfalls(p *preview.PreviewResponse) (blocks []page.Blo
 		})
 		_, after := shortfall.Values()
 		if sold, short := after.(tx.Tonnes); short {
-			blocks = append(blocks, &page.Message{Tone: page.Waiting, Lines: []string{l.v.shortfallText(o.Tonnes, sold)},
-				Title: l.v.T("不能足额冻结（%v）", "The quantity cannot be frozen in full (%v)", o.Document)})
+			blocks = append(blocks, &page.Message{Tone: page.Waiting, Lines: []string{v.shortfallText(o.Tonnes, sold)},
+				Title: v.T("不能足额冻结（%v）", "The quantity cannot be frozen in full (%v)", o.Document)})
 		}
 	}
 	return blocks
@@ -53,7 +55,7 @@ func (l *lookup) freezeShortfalls(p *preview.PreviewResponse) (blocks []page.Blo
 // pledges are all that the desk may read, as pledgor or pledgee.
 func (v *visit) pledges() []tx.PledgeRecord {
 	return list(v, func(cursor string) ([]tx.PledgeRecord, api.Page, error) {
-		out, err := v.desk.client.ListPledges(v.ctx, &api.ListPledgesRequest{Cursor: cursor})
+		out, err := v.client.ListPledges(v.ctx, &api.ListPledgesRequest{Cursor: cursor})
 		return out.GetPledges(), out.GetPage(), err
 	})
 }

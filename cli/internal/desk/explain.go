@@ -31,10 +31,12 @@ func (v *visit) writeFailure() {
 		}
 	}
 	p.Add(page.Buttons{{Text: v.T("返回首页", "Go to the home page"), Href: v.link("")}})
-	if api.IsUnavailable(v.err) && (v.self.Id == "" || v.is(recoverySigners...)) {
-		p.Add(&page.Fold{Label: v.T("网络已永久丢失？", "Is the network lost for good?"), Blocks: []page.Block{page.Buttons{v.recoveryPlanLink()}}})
+	if api.IsUnavailable(v.err) {
+		for _, add := range v.catalog.OutagePage {
+			add(v, p)
+		}
 	}
-	for _, d := range v.desk.drafts.InState(draft.Unconfirmed) {
+	for _, d := range v.drafts.InState(draft.Unconfirmed) {
 		message.Links = append(message.Links, v.unconfirmedTask(&d).Link)
 	}
 	page.Write(v.w, status, v.frame(), p)
@@ -130,35 +132,9 @@ func (v *visit) closureText(p *tx.Party) string {
 	if p.Successor == "" {
 		return v.T("%v已销户。", "The account of %v is closed.", p.Name)
 	}
-	out, _ := v.desk.client.GetParty(v.ctx, &api.GetPartyRequest{Id: p.Successor}) // its ID will do
+	out, _ := v.client.GetParty(v.ctx, &api.GetPartyRequest{Id: p.Successor}) // its ID will do
 	return v.T("%v已并入%v。", "%v has been merged into %v.", p.Name, cmp.Or(out.GetParty().Name, p.Successor))
 }
 
 // cause words an error in the reader's language, if it has one.
 func (v *visit) cause(err error) string { return bilingual.Of(err).In(v.Language) }
-
-// closedBy returns the account that an operation closes, if any.
-func closedBy(op *tx.Operation) string {
-	return cmp.Or(op.GetMergeAccounts().GetFrom(), op.GetCloseAccount().GetParty())
-}
-
-// openBusiness names the units that keep an account from being merged or closed.
-func (v *visit) openBusiness(party string) (lines []string) {
-	for _, h := range v.holdings(party) {
-		add := func(tonnes tx.Tonnes, zh, en string) {
-			if tonnes > 0 {
-				lines = append(lines, v.T("%v尚有%v%v%v，须先办结。", "%v has %v of %v %v, which must end first.",
-					v.name(party), tonnes, h.Instrument, text(zh, en)))
-			}
-		}
-		add(h.Pending, "在申请中", "in applications")
-		add(h.Locked, "被交易锁定", "in orders and trades")
-		add(h.Pledged, "已质押", "in pledges")
-		add(h.Frozen, "被冻结", "under freezes")
-	}
-	for _, h := range v.creditsOf(party) {
-		lines = append(lines, v.T("%v尚持有CCER %v（%v），须先转出或注销。",
-			"%v must first sell or retire its CCER: %v of %v.", v.name(party), h.Tonnes, h.Batch))
-	}
-	return lines
-}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/desk/draft"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/node/api/preview"
@@ -20,9 +19,9 @@ const mostFigures = 60
 func (v *visit) effects(d *draft.Draft) []page.Block {
 	p, known := d.Preview, v.newLookup(d)
 	if d.State == draft.Answered && (!p.GetBooked() || p.Verdict != preview.Accepted) {
-		return v.consequences(d)
+		return v.blocksOf(d, v.catalog.Consequences...)
 	} else if p.GetVerdict() != preview.Accepted {
-		return append(known.afterSettlement(p), v.consequences(d)...)
+		return append(v.blocksOf(d, v.catalog.Estimates...), v.blocksOf(d, v.catalog.Consequences...)...)
 	}
 	t := v.table(text("办理前后", "Before and after"), text("项目|现在|办理后|增减", "Figure|Now|After|Change"))
 	if p.Booked {
@@ -40,14 +39,14 @@ func (v *visit) effects(d *draft.Draft) []page.Block {
 		}
 		t.Row(row[:len(t.Columns)]...)
 	}
-	blocks := known.afterSettlement(p)
+	blocks := v.blocksOf(d, v.catalog.Estimates...)
 	if t.Whole = len(t.Rows) <= mostFigures; len(t.Rows) > 0 {
 		blocks = append(blocks, t)
 	}
 	if p.Omitted > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("另有%v项数值未显示。", "%v more figures are not shown.", p.Omitted)))
 	}
-	others := slices.ContainsFunc(form.Accounts(known.operations), func(id string) bool { return id != v.self.Id })
+	others := slices.ContainsFunc(v.catalog.Accounts(known.operations), func(id string) bool { return id != v.self.Id })
 	if others && len(t.Rows) > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("其他单位的数值仅在您的查阅权限内显示。",
 			"Other accounts' figures are shown only as far as you may read them.")))
@@ -55,7 +54,7 @@ func (v *visit) effects(d *draft.Draft) []page.Block {
 	if p.Booked && p.Explanation != "" { // before that, it is in the verdict
 		blocks = append(blocks, page.Paragraph(v.explanation(p)))
 	}
-	return append(blocks, v.consequences(d)...)
+	return append(blocks, v.blocksOf(d, v.catalog.Consequences...)...)
 }
 
 // difference is by how much a figure changes. It is empty unless both values are tonnes or money.

@@ -25,7 +25,7 @@ import (
 // has no document service.
 func (v *visit) fileLink(folder fileref.Folder, sum, name string) page.Link {
 	link := page.Link{Text: cmp.Or(name, v.T("文件%.8v", "File %.8v", sum))}
-	if v.desk.config.Documents != nil {
+	if v.config.Documents != nil {
 		link.Href = v.link("file/"+sum, "folder", folder, "name", name)
 	}
 	return link
@@ -40,7 +40,7 @@ func (v *visit) fileLinks(folder fileref.Folder, files ...tx.FileDigest) (links 
 
 // folderLinks has the link to a folder's page, if the desk has a document service.
 func (v *visit) folderLinks(folder fileref.Folder) []page.Link {
-	if v.desk.config.Documents == nil {
+	if v.config.Documents == nil {
 		return nil
 	}
 	return []page.Link{{Text: v.T("全部文件", "All files"), Href: v.link("files/" + string(folder))}}
@@ -52,11 +52,11 @@ func (v *visit) uploadLaterLink() page.Link {
 
 // service returns the client of the document service for a folder, which may be empty. It is nil if the visit has failed.
 func (v *visit) service(folder fileref.Folder) *documents.Client {
-	if v.desk.config.Documents == nil || folder != "" && folder.Check() != nil {
+	if v.config.Documents == nil || folder != "" && folder.Check() != nil {
 		v.notFound()
 		return nil
 	}
-	c, err := attachment.Reach(v.ctx, v.desk.config.Documents)
+	c, err := attachment.Reach(v.ctx, v.config.Documents)
 	v.fail(err)
 	return c
 }
@@ -192,7 +192,7 @@ func showFiles(v *visit) *page.Page {
 		p.Add(upload, public)
 		return p
 	}
-	if p.Add(v.filesTable(files)); slices.ContainsFunc(files, v.mayUpload) {
+	if p.Add(v.filesTable(files)); slices.ContainsFunc(files, func(f documents.File) bool { return v.mayUpload(f) }) {
 		p.Add(upload)
 	}
 	return p
@@ -241,7 +241,7 @@ func submitFiles(v *visit) {
 	if v.in.Failed() {
 		return
 	}
-	_, err := attachment.Upload(v.r.Context(), v.desk.config.Documents, files, func(int) {})
+	_, err := attachment.Upload(v.r.Context(), v.config.Documents, files, func(int) {})
 	if v.fail(err); err == nil {
 		v.redirect(v.link("files/"+string(folder), "uploaded", 1))
 	}

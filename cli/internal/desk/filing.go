@@ -146,7 +146,7 @@ func serveTemplate(v *visit) *page.Page {
 	template := emission.Template{English: v.Language == page.English}
 	switch {
 	case v.in.Values.Has("carry"):
-		err = template.WriteNextYear(v.ctx, v.desk.client, &content, name, e, v.self.Id)
+		err = template.WriteNextYear(v.ctx, v.client, &content, name, e, v.self.Id)
 	case v.in.Values.Has("files"):
 		name, err = fmt.Sprintf("example-files-%d.zip", year), writeExampleFolder(&content, template, e, sector)
 	default:
@@ -217,7 +217,7 @@ func (v *visit) workbook(months []uint32, digest func(string) (tx.FileDigest, er
 	if v.in.Failed() {
 		return nil
 	}
-	w, err := emission.ReadWorkbook(v.ctx, v.desk.client, from)
+	w, err := emission.ReadWorkbook(v.ctx, v.client, from)
 	v.sheetFailed(err)
 	return w
 }

@@ -39,7 +39,7 @@ func (e *gridEditor) loadWorkbook() {
 	if v.in.Failed() {
 		return
 	}
-	w, err := emission.ReadWorkbook(v.ctx, v.desk.client, emission.WorkbookSource{
+	w, err := emission.ReadWorkbook(v.ctx, v.client, emission.WorkbookSource{
 		Name: file.Name, Content: file.Content, Sheet: choice.Sheet, Ignore: choice.Ignore, Months: everyMonth, Year: e.y.year, Firm: e.y.company,
 		Digest: func(name string) (tx.FileDigest, error) {
 			digest, err := attached.Digest(name)

@@ -49,7 +49,7 @@ func (v *visit) reportWorkbook() *emission.Workbook {
 		return nil
 	}
 	s.add(gridPlace{}, "", "year", "data_year", v.Show(year)) // a table needs a row
-	w, err := emission.ReadWorkbook(v.ctx, v.desk.client, v.typedSource(y, s))
+	w, err := emission.ReadWorkbook(v.ctx, v.client, v.typedSource(y, s))
 	if err == nil {
 		err = w.CheckReport()
 	}

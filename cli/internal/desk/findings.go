@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
@@ -121,8 +122,9 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 	return t
 }
 
-// findings shows those that operations close or answer, with one table for each year.
-func (l *lookup) findings(operations []tx.Operation) (blocks []page.Block) {
+// namedFindings shows the findings that a draft closes or answers, with one table for each year.
+func (v *visit) namedFindings(d *draft.Draft) (blocks []page.Block) {
+	l, operations := v.newLookup(d), described(d)
 	named := map[tx.Year][]tx.Finding{}
 	for _, op := range operations[:min(len(operations), mostForecast)] {
 		o := op.GetCloseFinding()
@@ -137,7 +139,7 @@ func (l *lookup) findings(operations []tx.Operation) (blocks []page.Block) {
 		}
 	}
 	for _, year := range slices.Sorted(maps.Keys(named)) {
-		if e := l.Edition(year); e != nil {
+		if e := namesOf(l).Edition(year); e != nil {
 			t := l.v.findingsTable(named[year], e, false)
 			for i, row := range t.Rows {
 				row[0].Note = joinNames(l.Account(named[year][i].Entity), row[0].Note)

@@ -174,12 +174,3 @@ func (v *visit) risksTable(year tx.Year, risks []tx.Risk, held map[string]bool) 
 	}
 	return v.downloadable("firms", t)
 }
-
-func companyScreens() []*screen {
-	return []*screen{
-		{path: "firms", menu: text("履约情况", "Companies"), roles: supervisors, show: showFirms},
-		{path: "firms/{firm}", show: showCompany},
-		{path: "firms/{firm}/statement", roles: statementReaders, show: showCompanyStatement},
-		{path: "accounts", menu: text("账户名录", "Accounts"), roles: accountKeepers, show: showAccounts},
-	}
-}

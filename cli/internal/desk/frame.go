@@ -11,7 +11,7 @@ import (
 func (v *visit) frame() *page.Frame {
 	here := strings.TrimPrefix(v.r.URL.EscapedPath(), v.link(""))
 	f := &page.Frame{
-		Language: v.Language, Static: staticPath, Home: v.link(""), Who: v.who(), Practice: v.desk.config.Founding.ScriptClock,
+		Language: v.Language, Static: staticPath, Home: v.link(""), Who: v.who(), Practice: v.config.Founding.ScriptClock,
 		Height: v.head.Height, HeightURL: v.desk.prefix + "height",
 	}
 	if v.err != errNoPage {
@@ -21,15 +21,10 @@ func (v *visit) frame() *page.Frame {
 		f.Footer = v.T("网络%v · 账本高度%v · 账本时间%v（北京时间）", "Network %v · height %v · ledger time %v (Beijing)",
 			v.head.Chain.ChainId, v.head.Height, v.head.Time)
 		section, _, _ := strings.Cut(here, "/")
-		if section == "bidding" && v.is(marketRoles...) { // it is a tab of the trading page
-			section = "market"
-		} else if section == "bidding" {
-			section = "bidding/auctions"
-		}
-		for _, s := range screens() {
+		for _, s := range v.catalog.screens {
 			if s.inMenuOf(v.self.Role) && v.has(s) {
 				f.Menu = append(f.Menu, page.Link{Text: s.menu.In(v.Language), Href: v.link(s.path),
-					Current: s.path == section})
+					Current: s.path == section || s.covers != "" && s.covers == section})
 			}
 		}
 	}
@@ -39,7 +34,7 @@ func (v *visit) frame() *page.Frame {
 			v.head.Height, v.head.Time)
 	}
 	v.addSession(f)
-	if practice := v.desk.config.Practice; practice != nil {
+	if practice := v.config.Practice; practice != nil {
 		f.PracticeLinks = []page.Link{{Text: v.T("切换角色", "Switch desk"),
 			Href: practice.Lobby + "?language=" + string(v.Language)}}
 		if v.self.Role != validator {
@@ -52,7 +47,7 @@ func (v *visit) frame() *page.Frame {
 
 // who names the account and the person whose key the desk has.
 func (v *visit) who() string {
-	own := v.desk.profile.Load()
+	own := v.profile()
 	if own == nil {
 		return ""
 	}

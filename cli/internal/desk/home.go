@@ -19,43 +19,6 @@ type agenda struct {
 	inFlight []tx.Operation
 }
 
-// duties are the sources of the home page, by the roles that they apply to.
-var duties = []struct {
-	roles []tx.Role
-	add   func(*visit, *agenda)
-}{
-	{firms, (*visit).addObligations},
-	{holders, (*visit).addBulkOffers},
-	{traders, (*visit).addOwnApplications},
-	{[]tx.Role{tx.RegionDepartment}, (*visit).addFirmsAtRisk},
-	{deciders, (*visit).addDecisions},
-	{deciders, (*visit).addDrawnTables},
-	{[]tx.Role{tx.Exchange, tx.CCERExchange}, (*visit).addSuspensions},
-	{settlers, (*visit).addTradingDay},
-	{[]tx.Role{tx.Exchange}, (*visit).addBiddingApplications},
-	{with(traders, tx.Exchange, tx.Ministry), (*visit).addBiddingSessions},
-	{emissionRoles, (*visit).addEmissionSteps},
-	{reviewers, (*visit).addFindings},
-	{ccerReaders, (*visit).addCCERFiles},
-	{[]tx.Role{tx.Registry}, (*visit).addOpeningPages},
-	{openers, (*visit).addOpenings},
-	{tx.Roles(), (*visit).addKeyCare},
-}
-
-// shortcuts are the operations that a role uses most, apart from those that have a screen.
-var shortcuts = map[tx.Role][]string{
-	tx.SettlementBank:    {"Deposit", "Withdraw"},
-	tx.Registry:          {"OpenAccount", "ChangeAccount", "TransferByLaw"},
-	tx.Exchange:          {"SuspendTrading", "ScheduleBidding", "RemoveOrder", "RemoveAllOrders"},
-	tx.VerificationBody:  {"RecordVerification"},
-	tx.Ministry:          {"SetParameter", "SetCalendar", "AnnounceAuction"},
-	tx.Court:             {"Freeze", "Unfreeze"},
-	tx.CCERExchange:      {"RecordCCERTrade", "SetCCERPrice"},
-	tx.CertificateCentre: {"ReportCertificates"},
-	tx.MarketRegulator:   {"ApproveBody", "WithdrawBody"},
-	tx.Timekeeper:        {"SetClock"},
-}
-
 func showHome(v *visit) *page.Page {
 	if v.is(validator) {
 		v.redirect(v.link("network"))
@@ -63,15 +26,13 @@ func showHome(v *visit) *page.Page {
 	}
 	p := &page.Page{Caption: v.Show(v.head.Day), Title: v.self.Name}
 	var a agenda
-	for _, d := range v.desk.drafts.InState(draft.Unconfirmed) {
+	for _, d := range v.drafts.InState(draft.Unconfirmed) {
 		a.todo = append(a.todo, v.unconfirmedTask(&d))
 	}
 	if len(v.self.Keys) == 0 {
 		a.top = append(a.top, v.unreadableAccount())
 	} else {
-		a.inFlight = v.inFlight()
-		v.addInbox(&a)
-		for _, duty := range duties {
+		for _, duty := range v.catalog.duties {
 			if v.is(duty.roles...) {
 				duty.add(v, &a)
 			}
@@ -80,7 +41,6 @@ func showHome(v *visit) *page.Page {
 	v.moveBegun(&a)
 	urgency := map[page.Tone]int{page.Bad: -2, page.Waiting: -1}
 	slices.SortStableFunc(a.todo, func(a, b page.Task) int { return urgency[a.Tone] - urgency[b.Tone] })
-	p.Add(v.practiceTask()...)
 	p.Add(a.top...)
 	p.Add(&page.Tasks{Title: v.T("待我办理", "To do"),
 		Empty: v.T("目前没有待办事项。", "Nothing waits for you."), Items: a.todo})
@@ -89,14 +49,16 @@ func showHome(v *visit) *page.Page {
 	}
 	var buttons page.Buttons
 	for _, r := range v.ownRules() {
-		if slices.Contains(shortcuts[v.self.Role], r.Operation) {
+		if v.is(v.catalog.Action(r.Operation).Shortcut) {
 			buttons = append(buttons, v.actionLink(r.Operation))
 		}
 	}
 	if len(buttons) > 0 {
 		p.Add(page.Heading(v.T("常用业务", "Frequent actions")), buttons)
 	}
-	v.addLatestNotices(p)
+	for _, add := range v.catalog.HomePage {
+		add(v, p)
+	}
 	return p
 }
 

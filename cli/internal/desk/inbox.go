@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/cli/internal/desk/draft"
@@ -25,16 +26,19 @@ const (
 	inboxRest = time.Minute
 )
 
+// inboxSilence is when the inbox last failed to answer in time, or nil.
+type inboxSilence struct{ atomic.Pointer[time.Time] }
+
 var errInboxSilent = documents.Errorf(http.StatusBadGateway, "UNREACHABLE", "the document service does not answer in time")
 
-func (v *visit) hasInbox() bool { return v.desk.config.Documents != nil && !v.onCopy() }
+func (v *visit) hasInbox() bool { return v.config.Documents != nil && !v.onCopy() }
 
 // inbox returns a client that has time to try every instance of the service. It is unusable without a service.
 func (v *visit) inbox(w wait) inbox.Client {
-	c := inbox.Client{Domain: v.desk.config.Founding.Hash}
+	c := inbox.Client{Domain: v.config.Founding.Hash}
 	if v.hasInbox() {
-		c.Service = new(*v.desk.config.Documents)
-		c.Service.Patience = v.desk.config.Timeout / time.Duration(w)
+		c.Service = new(*v.config.Documents)
+		c.Service.Patience = v.config.Timeout / time.Duration(w)
 		if n := len(c.Service.URLs); n > 1 {
 			c.Service.Patience /= time.Duration(3 * n) // a list takes several calls
 		}
@@ -47,14 +51,14 @@ func (v *visit) askInbox(w wait, f func(context.Context, inbox.Client) error) er
 	if !v.hasInbox() {
 		return nil
 	}
-	c, silent := v.inbox(w), &v.desk.inboxSilent
+	c, silent := v.inbox(w), Kept[inboxSilence](v)
 	if since := silent.Load(); w == briefly && since != nil && time.Since(*since) < inboxRest {
 		return errInboxSilent
 	}
 	if _, err := c.Service.Token(v.ctx); err != nil { // the time that a hardware key takes is not the service's
 		return err
 	}
-	start, limit := time.Now(), v.desk.config.Timeout/time.Duration(w)
+	start, limit := time.Now(), v.config.Timeout/time.Duration(w)
 	ctx, cancel := context.WithTimeout(v.ctx, limit)
 	defer cancel()
 	err := f(ctx, c)
@@ -80,7 +84,7 @@ func (v *visit) storedRequest(w wait, id tx.ID) (r *inbox.Request, err error) {
 // requestExpiry bounds the signatures of a new request, which cannot be revoked. An order ends with its trading day.
 func (v *visit) requestExpiry(operations []tx.Operation) tx.Instant {
 	now := v.head.Time
-	if !v.desk.config.Founding.ScriptClock {
+	if !v.config.Founding.ScriptClock {
 		now = max(now, tx.Instant(time.Now().Unix()*1000))
 	}
 	return withinOrderDay(now+tx.Instant(inbox.Lifetime.Milliseconds()), operations, now.Day())
@@ -89,7 +93,7 @@ func (v *visit) requestExpiry(operations []tx.Operation) tx.Instant {
 // withinOrderDay limits an expiry to the end of each order's trading day. It ignores orders of days before first.
 func withinOrderDay(expiry tx.Instant, operations []tx.Operation, first tx.Day) tx.Instant {
 	for _, op := range operations {
-		order, ok := form.Message(&op).Addr().Interface().(interface{ GetDay() tx.Day })
+		order, ok := form.Content(&op).(interface{ GetDay() tx.Day })
 		if ok && op.OrderReference() != nil && order.GetDay() >= first {
 			expiry = min(expiry, order.GetDay().Start()+dayLength-1000)
 		}

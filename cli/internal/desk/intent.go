@@ -19,8 +19,8 @@ import (
 type entry struct {
 	// sum is a hash of the day, the form and its content. It is empty for a draft that came from no form.
 	sum string
-	// limit is an order's limit price, which the picks derived from it do not have.
-	limit tx.Fen
+	// variant replaces that of Action.Combine, if the screen knows more than its operations state.
+	variant string
 }
 
 func (v *visit) entry(path string) (e entry) {
@@ -44,7 +44,6 @@ func (v *visit) entry(path string) (e entry) {
 		slices.Sort(entered[name])
 	}
 	e.sum = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendln(nil, v.head.Day, path, entered.Encode())))
-	e.limit, _ = parse.Yuan(v.in.Values.Get("price"))
 	return e
 }
 
@@ -53,29 +52,25 @@ func (v *visit) entry(path string) (e entry) {
 // limit prices or names that tell two such items apart, or "" if that is not known.
 type intent map[string][]string
 
-func intentOf(operations []tx.Operation, entered entry) intent {
+func (v *visit) intentOf(operations []tx.Operation, entered entry) intent {
 	if !tx.KnownOperations(operations...) { // what cannot be read equals nothing
 		return intent{}
 	}
-	operations = principal(operations)
-	if o, ok := listedOrderOf(operations); ok {
-		variant := ""
-		if limit := cmp.Or(entered.limit, o.limit); limit != 0 {
-			variant = limit.String()
-		}
-		return intent{fmt.Sprintln(o.day, o.instrument, o.side, o.tonnes): {variant}}
+	operations = v.catalog.Principal(operations)
+	if key, variant := v.combined(operations); key != "" {
+		return intent{key: {cmp.Or(entered.variant, variant)}}
 	}
 	all := intent{}
 	for _, op := range operations {
 		variant := ""
-		if name := uniqueName(&op); name != nil {
+		if name := v.uniqueName(&op); name != nil {
 			if name == draft.OwnName(&op) && !draft.MadeUp(*name) {
 				variant = *name
 			}
 			message := reflect.New(form.Message(&op).Type())
 			message.Elem().Set(form.Message(&op))
 			op = form.Wrap(message.Interface())
-			*uniqueName(&op) = ""
+			*v.uniqueName(&op) = ""
 		}
 		raw, _ := op.Marshal() // it was encoded before
 		all[string(raw)] = append(all[string(raw)], variant)
@@ -84,18 +79,11 @@ func intentOf(operations []tx.Operation, entered entry) intent {
 }
 
 // uniqueName is draft.OwnName, or a number that a form requires. The ledger refuses to reuse it, so a repetition has a new one.
-func uniqueName(op *tx.Operation) *string {
-	switch o := form.Message(op).Addr().Interface().(type) {
-	case *tx.RetireCCER:
-		return &o.Cancellation
-	case *tx.CancelCCER:
-		return &o.Cancellation
-	case *tx.Pledge:
-		return &o.Registration
-	case *tx.AnnounceAuction:
-		return &o.Session
-	case *tx.ApplyBidding:
-		return &o.Session
+func (v *visit) uniqueName(op *tx.Operation) *string {
+	for name, field := range v.catalog.Of(op).Fields {
+		if field.Is&form.Unique != 0 {
+			return form.Message(op).FieldByName(name).Addr().Interface().(*string)
+		}
 	}
 	return draft.OwnName(op)
 }
@@ -114,38 +102,10 @@ func (a intent) shared(b intent) (n int) {
 
 func (a intent) equal(b intent) bool { return len(a) == len(b) && a.shared(b) == len(a) }
 
-// listedOrder is an order of the trade screen.
-type listedOrder struct {
-	day        tx.Day
-	instrument string
-	side       tx.Side
-	tonnes     tx.Tonnes
-	// limit is 0 if the order consists of picks, the last of which has the price worst.
-	limit, worst tx.Fen
-}
-
-// listedOrderOf puts an order together again that takes from the book, places the rest, or both.
-func listedOrderOf(operations []tx.Operation) (o listedOrder, ok bool) {
-	for i := range operations {
-		var part listedOrder
-		switch m := form.Message(&operations[i]).Addr().Interface().(type) {
-		case *tx.PlaceOrder:
-			part = listedOrder{m.Day, m.Instrument, m.Side, m.Tonnes, m.Price, 0}
-		case *tx.TakeBest:
-			part = listedOrder{m.Day, m.Instrument, m.Side, m.Tonnes, m.Price, 0}
-		case *tx.TakeOrders:
-			part = listedOrder{day: m.Day, instrument: m.Instrument, side: m.Side}
-			for _, pick := range m.Picks {
-				part.tonnes, part.worst = part.tonnes+pick.Tonnes, pick.Price
-			}
-		default:
-			return o, false
-		}
-		if i > 0 && (part.instrument != o.instrument || part.side != o.side) {
-			return o, false
-		}
-		part.tonnes += o.tonnes
-		o = part
+// combined identifies operations that are the parts of one action. The key is empty for any others.
+func (v *visit) combined(operations []tx.Operation) (key, variant string) {
+	if len(operations) == 0 || v.catalog.Of(&operations[0]).Combine == nil {
+		return "", ""
 	}
-	return o, len(operations) > 0
+	return v.catalog.Of(&operations[0]).Combine(operations)
 }

@@ -60,7 +60,7 @@ func (v *visit) addInvitation(p *page.Page) *page.Form {
 		page.Paragraph(v.T("对方在自己的电脑上启动工作台，载入邀请文件或网络文件，再把密钥申请文件发给您。邀请文件不含机密，也不授予任何权限。",
 			"They start the desk on their own computer, load the invitation or the network file, and send you a key request. "+
 				"The invitation holds no secret and grants nothing.")))
-	if v.desk.config.Network != nil {
+	if v.config.Network != nil {
 		p.Add(page.Buttons{{Text: v.T("下载邀请文件", "Download the invitation"), Href: v.link("people/invitation")}})
 	}
 	f := &page.Form{Title: v.T("2. 登记其密钥", "2. You add the key"), Buttons: v.continueButton(), Fields: []page.Field{
@@ -73,7 +73,7 @@ func (v *visit) addInvitation(p *page.Page) *page.Form {
 }
 
 func serveInvitation(v *visit) *page.Page {
-	f := profile.File{Format: profile.Invitation, Network: v.desk.config.Network,
+	f := profile.File{Format: profile.Invitation, Network: v.config.Network,
 		Identity: profile.Identity{Party: v.self.Id, Name: v.self.Name}}
 	if f.Network == nil {
 		return v.notFound()

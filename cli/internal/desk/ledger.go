@@ -46,7 +46,7 @@ func (v *visit) recall() bool {
 
 // loadSelf reads the head and the desk's account.
 func (v *visit) loadSelf() {
-	d, party := v.desk, v.desk.config.Client.Party
+	d, party := v.desk, v.config.Client.Party
 	out, err := &api.GetPartyResponse{Party: copyReader}, error(nil)
 	if !v.onCopy() {
 		out, err = d.client.GetParty(v.ctx, &api.GetPartyRequest{Id: party})
@@ -72,12 +72,12 @@ func (v *visit) loadSelf() {
 }
 
 func (v *visit) isValidator() bool {
-	out, err := v.desk.client.ListValidators(v.ctx, &api.ListValidatorsRequest{})
+	out, err := v.client.ListValidators(v.ctx, &api.ListValidatorsRequest{})
 	return err == nil && slices.ContainsFunc(out.Validators,
-		func(n tx.Validator) bool { return n.Name == v.desk.config.Client.Party })
+		func(n tx.Validator) bool { return n.Name == v.config.Client.Party })
 }
 
-func (v *visit) ownKey() tx.PublicKey { return v.desk.config.Client.Key.Public() }
+func (v *visit) ownKey() tx.PublicKey { return v.config.Client.Key.Public() }
 
 // keyRecord finds a key among those of the own account. The ledger shows them only to a key with the right to view.
 func (v *visit) keyRecord(key tx.PublicKey) *tx.KeyRecord {
@@ -106,7 +106,7 @@ func (v *visit) parties() []tx.Party {
 	if v.err != nil {
 		return nil
 	}
-	all, err := accounts.List(v.ctx, v.desk.client)
+	all, err := accounts.List(v.ctx, v.client)
 	if v.fail(err); err != nil {
 		return nil
 	}
@@ -152,7 +152,7 @@ func (v *visit) name(id string) string { return cmp.Or(v.account(id).name, id) }
 
 func (v *visit) instruments() []tx.Listing {
 	return list(v, func(string) ([]tx.Listing, api.Page, error) {
-		out, err := v.desk.client.ListInstruments(v.ctx, &api.ListInstrumentsRequest{})
+		out, err := v.client.ListInstruments(v.ctx, &api.ListInstrumentsRequest{})
 		return out.GetInstruments(), api.Page{Complete: true}, err
 	})
 }
@@ -172,7 +172,7 @@ func (v *visit) parametersOn(day tx.Day) map[string]string {
 
 func (v *visit) holdings(party string) []tx.Holding {
 	return list(v, func(cursor string) ([]tx.Holding, api.Page, error) {
-		out, err := v.desk.client.ListHoldings(v.ctx, &api.ListHoldingsRequest{Party: party, Cursor: cursor})
+		out, err := v.client.ListHoldings(v.ctx, &api.ListHoldingsRequest{Party: party, Cursor: cursor})
 		return out.GetHoldings(), out.GetPage(), err
 	})
 }
@@ -188,7 +188,7 @@ func holding(all []tx.Holding, instrument string) tx.Holding {
 // money lists the money of a party, or of all.
 func (v *visit) money(party string) []tx.Money {
 	return list(v, func(cursor string) ([]tx.Money, api.Page, error) {
-		out, err := v.desk.client.ListMoney(v.ctx, &api.ListMoneyRequest{Party: party, Cursor: cursor})
+		out, err := v.client.ListMoney(v.ctx, &api.ListMoneyRequest{Party: party, Cursor: cursor})
 		return out.GetMoney(), out.GetPage(), err
 	})
 }
@@ -201,7 +201,7 @@ func spendable(m tx.Money) tx.Fen { return m.Amount - m.Locked + m.Proceeds }
 func (v *visit) applications(in api.ListApplicationsRequest) []tx.Application {
 	return list(v, func(cursor string) ([]tx.Application, api.Page, error) {
 		in.Cursor = cursor
-		out, err := v.desk.client.ListApplications(v.ctx, &in)
+		out, err := v.client.ListApplications(v.ctx, &in)
 		return out.GetApplications(), out.GetPage(), err
 	})
 }
@@ -210,7 +210,7 @@ func (v *visit) credits() []tx.ReductionHolding { return v.creditsOf(v.self.Id) 
 
 func (v *visit) creditsOf(party string) []tx.ReductionHolding {
 	all := list(v, func(cursor string) ([]tx.ReductionHolding, api.Page, error) {
-		out, err := v.desk.client.ListReductionHoldings(v.ctx,
+		out, err := v.client.ListReductionHoldings(v.ctx,
 			&api.ListReductionHoldingsRequest{Party: party, Cursor: cursor})
 		return out.GetHoldings(), out.GetPage(), err
 	})
@@ -220,7 +220,7 @@ func (v *visit) creditsOf(party string) []tx.ReductionHolding {
 func (v *visit) risks(in api.ListRisksRequest) []tx.Risk {
 	return list(v, func(cursor string) ([]tx.Risk, api.Page, error) {
 		in.Cursor = cursor
-		out, err := v.desk.client.ListRisks(v.ctx, &in)
+		out, err := v.client.ListRisks(v.ctx, &in)
 		return out.GetRisks(), out.GetPage(), err
 	})
 }
@@ -231,7 +231,7 @@ const firstYear = 2019
 // obligationYears are the years in which anybody has an obligation, newest first.
 func (v *visit) obligationYears() (years []tx.Year) {
 	for year := v.head.Day.Year(); year >= firstYear && v.err == nil; year-- {
-		out, err := v.desk.client.GetYearObligation(v.ctx, &api.GetYearObligationRequest{Year: year})
+		out, err := v.client.GetYearObligation(v.ctx, &api.GetYearObligationRequest{Year: year})
 		if v.failUnlessMissing(err); out.GetObligation().Entities > 0 {
 			years = append(years, year)
 		}
@@ -243,7 +243,7 @@ func (v *visit) obligationYears() (years []tx.Year) {
 func (v *visit) obligations(firm *tx.Party) (all []tx.Obligation) {
 	for _, year := range v.obligationYears() {
 		all = append(all, list(v, func(cursor string) ([]tx.Obligation, api.Page, error) {
-			out, err := v.desk.client.ListObligations(v.ctx,
+			out, err := v.client.ListObligations(v.ctx,
 				&api.ListObligationsRequest{Year: year, Entity: firm.Id, Cursor: cursor})
 			return out.GetObligations(), out.GetPage(), err
 		})...)
@@ -252,11 +252,11 @@ func (v *visit) obligations(firm *tx.Party) (all []tx.Obligation) {
 }
 
 func (v *visit) marketData() marketdata.MarketDataClient {
-	return marketdata.NewMarketDataClient(v.desk.client.Conn())
+	return marketdata.NewMarketDataClient(v.client.Conn())
 }
 
 func (v *visit) emissions() emissions.EmissionsClient {
-	return emissions.NewEmissionsClient(v.desk.client.Conn())
+	return emissions.NewEmissionsClient(v.client.Conn())
 }
 
 // ownRegion is the province to which a desk's lists are confined, or empty.

@@ -38,21 +38,21 @@ func (v *visit) bodyBans() []tx.BodyBan {
 
 func (v *visit) lotsOf(instrument string) []tx.Lot {
 	return list(v, func(cursor string) ([]tx.Lot, api.Page, error) {
-		out, err := v.desk.client.ListLots(v.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
+		out, err := v.client.ListLots(v.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
 		return out.GetLots(), out.GetPage(), err
 	})
 }
 
 func (v *visit) verificationsOf(year tx.Year) []tx.Verification {
 	return list(v, func(cursor string) ([]tx.Verification, api.Page, error) {
-		out, err := v.desk.client.ListVerifications(v.ctx, &api.ListVerificationsRequest{Year: year, Cursor: cursor})
+		out, err := v.client.ListVerifications(v.ctx, &api.ListVerificationsRequest{Year: year, Cursor: cursor})
 		return out.GetVerifications(), out.GetPage(), err
 	})
 }
 
 func (v *visit) supervisedObligations(year tx.Year) []tx.Obligation {
 	return list(v, func(cursor string) ([]tx.Obligation, api.Page, error) {
-		out, err := v.desk.client.ListObligations(v.ctx, &api.ListObligationsRequest{Year: year, Region: v.ownRegion(), Cursor: cursor})
+		out, err := v.client.ListObligations(v.ctx, &api.ListObligationsRequest{Year: year, Region: v.ownRegion(), Cursor: cursor})
 		return out.GetObligations(), out.GetPage(), err
 	})
 }

@@ -14,7 +14,7 @@ import (
 	"carbonledger/tx"
 )
 
-// lookup is the signed.Ledger of one page. It makes each query once, and a failed one does not fail the page.
+// lookup reads the records that one page refers to. It makes each query once, and a failed one does not fail the page.
 type lookup struct {
 	v     *visit
 	party string
@@ -26,11 +26,12 @@ type lookup struct {
 }
 
 func (v *visit) newLookup(d *draft.Draft) *lookup {
-	return &lookup{v: v, operations: effective(d), party: d.Parts[0].Body.Party, known: map[string]any{}}
+	return &lookup{v: v, operations: effective(d), party: d.Parts[0].Body.Party}
 }
 
 func (l *lookup) reader() *signed.Reader {
-	return &signed.Reader{Language: l.v.Language, Ledger: l, Party: l.party}
+	c := l.v.catalog
+	return &signed.Reader{Language: l.v.Language, Ledger: c.Names(l), Specs: c.Specs(), Verb: c.Verb, Party: l.party}
 }
 
 // remembered returns the result of a query, which its type and a key identify. That of a failed one is the zero value.
@@ -44,6 +45,9 @@ func remembered[T any](l *lookup, key any, read func() (T, error)) (found T) {
 			found = result
 		}
 	})
+	if l.known == nil {
+		l.known = map[string]any{}
+	}
 	l.known[name] = found
 	return found
 }
@@ -56,56 +60,14 @@ func (l *lookup) record(id string) tx.Party {
 		return l.v.self
 	}
 	return remembered(l, id, func() (*api.GetPartyResponse, error) {
-		return l.v.desk.client.GetParty(l.v.ctx, &api.GetPartyRequest{Id: id})
+		return l.v.client.GetParty(l.v.ctx, &api.GetPartyRequest{Id: id})
 	}).GetParty()
-}
-
-func (l *lookup) Person(key tx.PublicKey) string {
-	for _, k := range slices.Concat(l.v.self.Keys, l.record(l.party).Keys) {
-		if k.Key.Equal(&key) && k.Person != key.String() {
-			return k.Person
-		}
-	}
-	for _, op := range l.operations {
-		if added := op.GetAddKey(); added != nil && added.Key.Key.Equal(&key) {
-			return added.Key.Person
-		}
-	}
-	if own := l.v.ownKey(); key.Equal(&own) {
-		return l.v.T("本人", "You")
-	}
-	return ""
-}
-
-func (l *lookup) Edition(year tx.Year) *edition.Edition {
-	return remembered(l, year, func() (*edition.Edition, error) { return l.v.edition(year), nil })
 }
 
 func (l *lookup) emissionYear(company string, year tx.Year) tx.EmissionYear {
 	return remembered(l, []any{company, year}, func() (*emissions.GetEmissionYearResponse, error) {
 		return l.v.emissions().GetEmissionYear(l.v.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: company})
 	}).GetFirm()
-}
-
-func (l *lookup) Sector(company string, year tx.Year, facility string) tx.Sector {
-	for _, f := range l.emissionYear(company, year).Facilities {
-		if f.Id == facility {
-			return f.Sector
-		}
-	}
-	return l.record(company).Sector
-}
-
-func (l *lookup) Project(number tx.ProjectNumber) tx.Project {
-	return remembered(l, number, func() (*ccerdata.GetProjectResponse, error) {
-		return l.v.ccerData().GetProject(l.v.ctx, &ccerdata.GetProjectRequest{Project: number})
-	}).GetProject()
-}
-
-func (l *lookup) Methodology(code, version string) *tx.PublishMethodology {
-	return remembered(l, []any{code, version}, func() (*tx.PublishMethodology, error) {
-		return ccerview.Methodology(l.v.ctx, l.v.ccerData(), code, version)
-	})
 }
 
 func (l *lookup) parameters() map[string]string {
@@ -132,7 +94,7 @@ func (l *lookup) order(party, reference string) tx.OrderRecord {
 		})[reference]
 	}
 	return remembered(l, []any{party, reference}, func() (*api.GetOrderResponse, error) {
-		return l.v.desk.client.GetOrder(l.v.ctx, &api.GetOrderRequest{Party: party, Reference: reference})
+		return l.v.client.GetOrder(l.v.ctx, &api.GetOrderRequest{Party: party, Reference: reference})
 	}).GetOrder()
 }
 
@@ -159,23 +121,71 @@ func (l *lookup) pledge(registration string) tx.PledgeRecord {
 
 func (l *lookup) session(name string) tx.BiddingSession {
 	return remembered(l, name, func() (*api.GetSessionResponse, error) {
-		return l.v.desk.client.GetSession(l.v.ctx, &api.GetSessionRequest{Session: name})
+		return l.v.client.GetSession(l.v.ctx, &api.GetSessionRequest{Session: name})
 	}).GetSession()
 }
 
 func (l *lookup) obligationOf(company string, year tx.Year) tx.Obligation {
 	return append(remembered(l, []any{company, year}, func() (*api.ListObligationsResponse, error) {
-		return l.v.desk.client.ListObligations(l.v.ctx, &api.ListObligationsRequest{Year: year, Entity: company})
+		return l.v.client.ListObligations(l.v.ctx, &api.ListObligationsRequest{Year: year, Entity: company})
 	}).GetObligations(), tx.Obligation{})[0]
 }
 
 // settlement has no day until that is settled.
 func (l *lookup) settlement(day tx.Day) tx.DaySettlement {
 	return remembered(l, day, func() (*api.GetSettlementResponse, error) {
-		return l.v.desk.client.GetSettlement(l.v.ctx, &api.GetSettlementRequest{Day: day})
+		return l.v.client.GetSettlement(l.v.ctx, &api.GetSettlementRequest{Day: day})
 	}).GetSettlement()
 }
 
 func (l *lookup) trades(day tx.Day) []tx.TradeRecord {
 	return remembered(l, day, func() ([]tx.TradeRecord, error) { return l.v.ownTrades(day), nil })
+}
+
+// recordNames is the signed.Ledger of one page.
+type recordNames struct{ *lookup }
+
+// namesOf looks up the persons, editions, projects and methodologies that operations identify.
+func namesOf(l *lookup) signed.Ledger { return recordNames{l} }
+
+func (l recordNames) Person(key tx.PublicKey) string {
+	for _, k := range slices.Concat(l.v.self.Keys, l.record(l.party).Keys) {
+		if k.Key.Equal(&key) && k.Person != key.String() {
+			return k.Person
+		}
+	}
+	for _, op := range l.operations {
+		if added := op.GetAddKey(); added != nil && added.Key.Key.Equal(&key) {
+			return added.Key.Person
+		}
+	}
+	if own := l.v.ownKey(); key.Equal(&own) {
+		return l.v.T("本人", "You")
+	}
+	return ""
+}
+
+func (l recordNames) Edition(year tx.Year) *edition.Edition {
+	return remembered(l.lookup, year, func() (*edition.Edition, error) { return l.v.edition(year), nil })
+}
+
+func (l recordNames) Sector(company string, year tx.Year, facility string) tx.Sector {
+	for _, f := range l.emissionYear(company, year).Facilities {
+		if f.Id == facility {
+			return f.Sector
+		}
+	}
+	return l.record(company).Sector
+}
+
+func (l recordNames) Project(number tx.ProjectNumber) tx.Project {
+	return remembered(l.lookup, number, func() (*ccerdata.GetProjectResponse, error) {
+		return l.v.ccerData().GetProject(l.v.ctx, &ccerdata.GetProjectRequest{Project: number})
+	}).GetProject()
+}
+
+func (l recordNames) Methodology(code, version string) *tx.PublishMethodology {
+	return remembered(l.lookup, []any{code, version}, func() (*tx.PublishMethodology, error) {
+		return ccerview.Methodology(l.v.ctx, l.v.ccerData(), code, version)
+	})
 }

@@ -16,26 +16,6 @@ var (
 	marketRoles = with(holders, exchanges...)
 )
 
-func marketScreens() []*screen {
-	return []*screen{
-		{path: "market", menu: text("交易", "Trade"), roles: marketRoles, show: showMarket, submit: submitOrder,
-			lists: map[string]func(*visit) []page.Option{
-				"WithdrawOrder.Reference": (*visit).ownOrderOptions, "OfferBlock.Instrument": (*visit).bulkInstrumentOptions,
-			}},
-		{path: "market/total", roles: holders, show: showOrderTotal},
-		{path: "market/offers", roles: marketRoles, show: showBulkOffers},
-		{path: "market/offers/total", roles: holders, show: showBulkTotal},
-		{path: "market/alerts", roles: exchanges, show: showMarketAlerts},
-		{path: "market/file", roles: traders, show: showOrderFile, submit: submitOrderFile},
-		marketAction("OfferBlock", arrangeBulkOffer, submitBulkOffer),
-		marketAction("AcceptBlock", arrangeBulkAcceptance, submitBulkAcceptance),
-		marketAction("RemoveOrder", arrangeOrderRemoval, submitOrderRemoval),
-		marketAction("RecordTrade", arrangeTradeRecord, submitTradeRecord),
-		marketAction("WithdrawAllOrders", arrangeWithdrawal, submitAction),
-		marketAction("SuspendTrading", arrangeSuspension, submitAction),
-	}
-}
-
 // marketPage starts the live page of a tab.
 func (v *visit) marketPage(path, title string) *page.Page {
 	return &page.Page{Title: title, Refresh: page.OnNewBlock, Styles: []string{"market.css"}, Blocks: []page.Block{v.marketTabs(path)}}

@@ -138,7 +138,7 @@ func (v *visit) dailyPriceChart(l marketListing) *page.Chart {
 		return c
 	}
 	for _, b := range list(v, func(cursor string) ([]tx.Bulletin, api.Page, error) {
-		out, err := v.desk.client.ListBulletins(v.ctx, &api.ListBulletinsRequest{From: from, To: v.head.Day, Cursor: cursor})
+		out, err := v.client.ListBulletins(v.ctx, &api.ListBulletinsRequest{From: from, To: v.head.Day, Cursor: cursor})
 		return out.GetBulletins(), out.GetPage(), err
 	}) {
 		if q := find(b.Instruments, func(q tx.Quote) bool { return q.Instrument == l.Instrument }); b.Closed && q.Close > 0 {

@@ -74,13 +74,7 @@ func (v *visit) marketOversight(instrument string) []page.Block {
 	if v.attempt(func() { v.addSuspensions(&a) }); v.is(tx.Exchange) {
 		v.addBiddingApplications(&a)
 	}
-	var buttons page.Buttons
-	if v.mayAsk("SuspendTrading") {
-		buttons = append(buttons, v.actionLink("SuspendTrading", "Instrument", instrument, "Suspended", "yes"))
-	}
-	if v.mayAsk("RemoveAllOrders") {
-		buttons = append(buttons, v.actionLink("RemoveAllOrders"))
-	}
+	buttons := v.exchangeButtons(instrument)
 	tasks := &page.Live{ID: "waiting"}
 	if items := slices.Concat(a.todo, a.waiting); len(items) > 0 {
 		tasks.Blocks = []page.Block{&page.Tasks{Title: v.T("待处理", "Waiting for you"), Items: items}}

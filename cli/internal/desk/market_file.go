@@ -88,7 +88,7 @@ func submitOrderFile(v *visit) {
 }
 
 func (v *visit) enteredOrder() *tx.OrderBody {
-	o := &tx.OrderBody{ChainId: v.desk.config.Founding.ChainID, Party: v.self.Id, Reference: "order-" + strings.ToLower(rand.Text()[:10]),
+	o := &tx.OrderBody{ChainId: v.config.Founding.ChainID, Party: v.self.Id, Reference: "order-" + strings.ToLower(rand.Text()[:10]),
 		Kind: form.Get[tx.TradeKind](v.in, "kind"), Instrument: form.Get[string](v.in, "instrument"), Side: form.Get[tx.Side](v.in, "side"),
 		Quantity: form.Get[tx.Tonnes](v.in, "tonnes"), LimitPrice: form.Get[tx.Fen](v.in, "price"), Day: form.Get[tx.Day](v.in, "day")}
 	l, parameters := v.newMarketIndex().get(o.Instrument), v.parameters()
@@ -128,7 +128,7 @@ func (v *visit) carriedOrder() (order tx.SignedOrder, o tx.OrderBody, ok bool) {
 		v.fail(cosigning.ErrLater)
 	case !ok || o.Quantity <= 0 || o.LimitPrice <= 0:
 		v.in.Fail(orderFileField, "这不是申报文件，请选择同事签署后下载的文件。", "This is not an order file. Choose the one that your colleague signed.")
-	case o.Party != v.self.Id || o.ChainId != v.desk.config.Founding.ChainID:
+	case o.Party != v.self.Id || o.ChainId != v.config.Founding.ChainID:
 		v.in.Fail(orderFileField, "该申报属于其他单位或其他网络，请选择本单位的文件。",
 			"This order is for another account or network. Choose a file of your own account.")
 	default:
@@ -177,7 +177,7 @@ func (v *visit) orderFileCheck(o *tx.OrderBody) *page.Page {
 
 func (v *visit) signOrderFile() {
 	order, o, ok := v.carriedOrder()
-	c, own, first := &v.desk.config, v.ownKey(), len(order.Signature.Signature) == 0
+	c, own, first := v.config, v.ownKey(), len(order.Signature.Signature) == 0
 	right, signedBefore := tx.RightApprove, func(s tx.Signature) bool { return s.Key.Equal(&own) }
 	if first {
 		right = tx.RightTrade

@@ -110,7 +110,7 @@ func (v *visit) openOrderOf(party, reference string) (o tx.OrderRecord) {
 	if party == "" || !tx.ValidReference(reference) {
 		return o
 	}
-	out, err := v.desk.client.GetOrder(v.ctx, &api.GetOrderRequest{Party: party, Reference: reference})
+	out, err := v.client.GetOrder(v.ctx, &api.GetOrderRequest{Party: party, Reference: reference})
 	if v.failUnlessMissing(err); out.GetOrder().State == tx.OrderOpen {
 		return out.Order
 	}

@@ -85,18 +85,19 @@ func (v *visit) batchListings() (all []marketListing) {
 
 // marketIndex finds what the role trades. It reads each market only when that is first needed.
 type marketIndex struct {
+	v      *visit
 	all    []marketListing
-	unread []func() []marketListing
+	unread []func(*visit) []marketListing
 }
 
 func (v *visit) newMarketIndex() *marketIndex {
-	return &marketIndex{unread: []func() []marketListing{v.allowanceListings, v.batchListings}}
+	return &marketIndex{v: v, unread: []func(*visit) []marketListing{(*visit).allowanceListings, (*visit).batchListings}}
 }
 
 // find returns the zero value if nothing matches.
 func (x *marketIndex) find(matches func(marketListing) bool) marketListing {
 	for len(x.unread) > 0 && !slices.ContainsFunc(x.all, matches) {
-		x.all, x.unread = append(x.all, x.unread[0]()...), x.unread[1:]
+		x.all, x.unread = append(x.all, x.unread[0](x.v)...), x.unread[1:]
 	}
 	return find(x.all, matches)
 }
@@ -171,7 +172,7 @@ func (v *visit) saleable(l marketListing) tx.Holding {
 		return holding(v.holdings(v.self.Id), l.Instrument)
 	}
 	held := holding(list(v, func(cursor string) (all []tx.Holding, _ api.Page, _ error) {
-		out, err := v.desk.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: v.self.Id, Cursor: cursor})
+		out, err := v.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: v.self.Id, Cursor: cursor})
 		for _, h := range out.GetHoldings() {
 			split := holding(out.Encumbered, h.Batch)
 			if split.Party == "" {

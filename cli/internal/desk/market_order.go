@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"strings"
 
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/draft"
@@ -72,15 +71,15 @@ func submitOrder(v *visit) {
 		operations = t.plan()
 	}
 	from := v.newOrigin()
-	from.takesOnly = t.later && t.reach().Tonnes > 0
+	from.entered.variant, from.stale = t.want.Price.String(), (*visit).changedBook
+	if t.later && t.reach().Tonnes > 0 {
+		from.note = (*visit).takingNote
+	}
 	v.proposeFor(v.self.Id, operations, from)
 }
 
 // takingNote explains an order that only takes, because all of it would need a colleague.
 func (v *visit) takingNote(d *draft.Draft) []page.Block {
-	if !originOf(d).takesOnly {
-		return nil
-	}
 	note := v.T("此申报的余量不挂牌，可另行申报。", "The order does not place the rest, for which you can enter another one.")
 	if d.Route != draft.Send {
 		then := v.T("届时仍可成交的部分在限价内成交。", "The order takes what is then available within your limit.")
@@ -93,7 +92,7 @@ func (v *visit) takingNote(d *draft.Draft) []page.Block {
 }
 
 // changedBook explains why a ticket's order was rejected after its dry run had passed. It is nil unless the book is the cause.
-func (v *visit) changedBook(d *draft.Draft, no *tx.Rejection) *page.Message {
+func (v *visit) changedBook(no *tx.Rejection) *page.Message {
 	var cause string
 	switch no.Reason {
 	case tx.OrderOverfilled, tx.OrderNotOpen, tx.BookTooThin:
@@ -101,7 +100,7 @@ func (v *visit) changedBook(d *draft.Draft, no *tx.Rejection) *page.Message {
 	case tx.BetterPriceStands, tx.EarlierOrderStands:
 		cause = v.T("在您签名之前，盘口出现了须优先成交的申报。", "Before you signed, an order appeared that must be taken first.")
 	}
-	if cause == "" || !strings.HasPrefix(originOf(d).back, "market?") {
+	if cause == "" {
 		return nil
 	}
 	return &page.Message{Tone: page.Bad, Title: v.T("盘口已变化，本次申报未成交", "The book has changed, and nothing was traded"), Lines: []string{
@@ -129,7 +128,7 @@ func (t *ticket) checkEntry() {
 
 func (t *ticket) readBook() {
 	v := t.v
-	orders, err := taking.Read(v.ctx, v.desk.client, v.head.ProtocolVersion, t.want)
+	orders, err := taking.Read(v.ctx, v.client, v.head.ProtocolVersion, t.want)
 	v.fail(err)
 	t.own, t.book = map[int64]string{}, taking.Book{Version: v.head.ProtocolVersion, Orders: orders,
 		Barred: map[int64]bool{}, Passed: parameterNumber[int](t.parameters["listed.passed"])}
@@ -238,7 +237,7 @@ func (t *ticket) parts(r taking.Reach, tonnes tx.Tonnes) []tx.Pick {
 // learnFromTrial asks the ledger about a plan, and reports whether to plan again. Other refusals fail the form.
 func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 	v := t.v
-	answer, no, err := v.desk.drafts.Trial(v.ctx, operations...)
+	answer, no, err := v.drafts.Trial(v.ctx, operations...)
 	needsSigners := len(answer.Missing) > 0 || no != nil && cosigning.LacksSigners(no)
 	switch v.fail(err); {
 	case needsSigners && !t.later:

@@ -12,13 +12,13 @@ import (
 
 func (v *visit) ownOrders() []tx.OrderRecord {
 	return list(v, func(cursor string) ([]tx.OrderRecord, api.Page, error) {
-		out, err := v.desk.client.ListOrders(v.ctx, &api.ListOrdersRequest{Party: v.self.Id, Cursor: cursor})
+		out, err := v.client.ListOrders(v.ctx, &api.ListOrdersRequest{Party: v.self.Id, Cursor: cursor})
 		return out.GetOrders(), out.GetPage(), err
 	})
 }
 
 func (v *visit) openOrdersPage(in marketdata.ListOpenOrdersRequest) (*marketdata.ListOpenOrdersResponse, error) {
-	return marketdata.NewTradingClient(v.desk.client.Conn()).ListOpenOrders(v.ctx, &in)
+	return marketdata.NewTradingClient(v.client.Conn()).ListOpenOrders(v.ctx, &in)
 }
 
 // openOrders returns the own open orders, offers and bids.
@@ -43,7 +43,7 @@ func (v *visit) removedOrders() (all []tx.OrderEvent) {
 	if v.head.ProtocolVersion < 3 {
 		return nil
 	}
-	if v.desk.config.onDevice() { // a stream takes no token, so every refresh would ask the device for a signature
+	if v.config.onDevice() { // a stream takes no token, so every refresh would ask the device for a signature
 		for _, o := range v.ownOrders() {
 			if o.EndCause != tx.EndCauseUnspecified {
 				all = append(all, tx.OrderEvent{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: o.LimitPrice,
@@ -55,7 +55,7 @@ func (v *visit) removedOrders() (all []tx.OrderEvent) {
 	out, err := v.openOrdersPage(marketdata.ListOpenOrdersRequest{Party: v.self.Id, Limit: 1})
 	if v.fail(err); out.GetEvent() > 0 {
 		in := &marketdata.OrderEventsRequest{Party: v.self.Id, After: out.Event - min(out.Event, searched), Once: true}
-		v.fail(marketdata.FollowOrders(v.ctx, v.desk.client, in, func(e *tx.OrderEvent) error {
+		v.fail(marketdata.FollowOrders(v.ctx, v.client, in, func(e *tx.OrderEvent) error {
 			if e.Kind == tx.EventRemoved {
 				all = append(all, *e)
 			}
@@ -67,7 +67,7 @@ func (v *visit) removedOrders() (all []tx.OrderEvent) {
 
 func (v *visit) ownTrades(day tx.Day) []tx.TradeRecord {
 	return list(v, func(cursor string) ([]tx.TradeRecord, api.Page, error) {
-		out, err := v.desk.client.ListTrades(v.ctx, &api.ListTradesRequest{Day: day, Cursor: cursor})
+		out, err := v.client.ListTrades(v.ctx, &api.ListTradesRequest{Day: day, Cursor: cursor})
 		return out.GetTrades(), out.GetPage(), err
 	})
 }

@@ -105,7 +105,7 @@ func (v *visit) firstBusinessDay(from tx.Day) tx.Day {
 	var closed []tx.Day
 	for day, year := from, tx.Year(0); ; day = day.Next() {
 		if day.Year() != year {
-			out, err := v.desk.client.GetCalendar(v.ctx, &api.GetCalendarRequest{Year: day.Year()})
+			out, err := v.client.GetCalendar(v.ctx, &api.GetCalendarRequest{Year: day.Year()})
 			v.failUnlessMissing(err)
 			year, closed = day.Year(), out.GetCalendar().Closed
 		}

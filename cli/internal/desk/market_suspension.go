@@ -16,7 +16,7 @@ const wholeMarket = ""
 // suspensions returns what is suspended in the own party's market.
 func (v *visit) suspensions() (instruments []string) {
 	for _, b := range list(v, func(cursor string) ([]tx.BookStatus, api.Page, error) {
-		out, err := marketdata.NewTradingClient(v.desk.client.Conn()).ListBooks(v.ctx,
+		out, err := marketdata.NewTradingClient(v.client.Conn()).ListBooks(v.ctx,
 			&marketdata.ListBooksRequest{Market: venueOf(v.self.Role).id, Cursor: cursor})
 		return out.GetBooks(), out.GetPage(), err
 	}) {

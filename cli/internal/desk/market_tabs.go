@@ -1,14 +1,10 @@
 package desk
 
-import (
-	"slices"
-
-	"carbonledger/cli/internal/desk/page"
-)
+import "carbonledger/cli/internal/desk/page"
 
 // marketTabs links the trading screens that the role may open. current is the path of the screen that is shown.
 func (v *visit) marketTabs(current string) *page.Tabs {
-	tabs, all := &page.Tabs{Label: v.T("交易方式", "Ways to trade")}, screens()
+	tabs := &page.Tabs{Label: v.T("交易方式", "Ways to trade")}
 	for _, tab := range []struct {
 		path string
 		name page.Text
@@ -19,7 +15,7 @@ func (v *visit) marketTabs(current string) *page.Tabs {
 		{"bidding/auctions", text("有偿分配", "Auctions")},
 		{"market/alerts", text("预警", "Alerts")},
 	} {
-		if slices.ContainsFunc(all, func(s *screen) bool { return s.path == tab.path && s.allows(v.self.Role) }) {
+		if v.openable(tab.path) != nil {
 			tabs.Links = append(tabs.Links, page.Link{Text: v.Show(tab.name), Href: v.link(tab.path), Current: tab.path == current})
 		}
 	}

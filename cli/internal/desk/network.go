@@ -36,7 +36,7 @@ type backupReport struct {
 // survey asks all nodes and backups at once. It leaves part of the visit's time for the page, which matters most when
 // some do not answer.
 func (v *visit) survey() ([]nodeReport, []backupReport) {
-	config := &v.desk.config
+	config := v.config
 	ctx, cancel := context.WithTimeout(v.r.Context(), config.Timeout/3)
 	defer cancel()
 	nodes, backups := make([]nodeReport, len(config.Client.Addresses)), make([]backupReport, len(config.Backups))
@@ -110,7 +110,7 @@ func showNetwork(v *visit) *page.Page {
 	}
 	p := &page.Page{Title: v.T("网络运行", "Network"), Refresh: page.Periodically}
 	if v.is(validator) { // this is its home page
-		p.Add(v.practiceTask()...)
+		v.addPracticeTask(p)
 	}
 	p.Add(live, v.networkActions())
 	return p

@@ -16,7 +16,7 @@ func (v *visit) newestNotices(cursor string, limit uint32) ([]tx.Notice, api.Pag
 	if v.err != nil {
 		return nil, api.Page{Complete: true}
 	}
-	out, err := notices.NewNoticesClient(v.desk.client.Conn()).ListNotices(v.ctx,
+	out, err := notices.NewNoticesClient(v.client.Conn()).ListNotices(v.ctx,
 		&notices.ListNoticesRequest{Cursor: cursor, Limit: limit})
 	v.fail(err)
 	return out.GetNotices(), out.GetPage()
@@ -79,7 +79,7 @@ func showNotice(v *visit) *page.Page {
 	if err != nil || number == 0 {
 		return v.notFound()
 	}
-	out, err := notices.NewNoticesClient(v.desk.client.Conn()).GetNotice(v.ctx,
+	out, err := notices.NewNoticesClient(v.client.Conn()).GetNotice(v.ctx,
 		&notices.GetNoticeRequest{Number: uint32(number)})
 	if v.fail(err); err != nil {
 		return nil

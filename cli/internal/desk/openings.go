@@ -19,18 +19,9 @@ import (
 // openers open the accounts of others.
 var openers = []tx.Role{tx.Registry, tx.CCERRegistry, tx.Ministry}
 
-func openingScreens() []*screen {
-	return []*screen{
-		{path: "openings", menu: text("开户申请", "New accounts"), roles: openers, show: showOpenings},
-		{path: "openings/file", roles: openers, show: showOpeningFile, submit: submitOpeningFile},
-		{path: "openings/recovery", roles: rule.Named["RecoverKeys"].Roles, show: showRecovery, submit: submitRecovery},
-		{path: "openings/{id}", roles: openers, show: showOpening, submit: submitOpening},
-	}
-}
-
 // localApplication verifies a signed form that did not come from the document service. It returns nil if that fails.
 func (v *visit) localApplication(signed []byte) *inbox.Application {
-	f, id, err := inbox.SignedForm{Signed: signed}.Read(v.desk.config.Founding.Hash)
+	f, id, err := inbox.SignedForm{Signed: signed}.Read(v.config.Founding.Hash)
 	if err != nil {
 		return nil
 	}

@@ -26,7 +26,7 @@ func (o *achievement) project(op *tx.Operation) {
 	case *tx.PublishProject:
 		o.call("项目已公示", "Project published")
 		o.projectFile(ccerdata.ListProjectFilesRequest{Party: o.party}, func(f *tx.ProjectFile) bool {
-			return f.Report == 0 && bytes.Equal(f.DocumentSha256, m.DesignSha256) && o.Project(f.Project).Design.Facility == m.Facility
+			return f.Report == 0 && bytes.Equal(f.DocumentSha256, m.DesignSha256) && namesOf(o.lookup).Project(f.Project).Design.Facility == m.Facility
 		})
 	case *tx.PublishReport:
 		o.call("减排量已公示", "Report published")

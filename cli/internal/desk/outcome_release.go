@@ -3,6 +3,7 @@ package desk
 import (
 	"slices"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/tx"
 )
 
@@ -31,5 +32,35 @@ func (o *achievement) nextRelease(done []tx.Operation) {
 		}
 	}) {
 		o.unread()
+	}
+}
+
+func (o *achievement) decisions(done []tx.Operation) {
+	decided := slices.DeleteFunc(slices.Clone(done), func(op tx.Operation) bool { return op.GetDecideApplication() == nil })
+	for _, sum := range o.v.sums(decided) {
+		o.call("审核决定已登记", "Decision booked")
+		o.result("已%v：%v。", "%v: %v.", sum.Label, sum.Value)
+	}
+}
+
+func (o *achievement) applied(op *tx.Operation) {
+	o.call("申请已提交", "Application submitted")
+	o.linkScreen("account")
+	a := o.application(o.party, *draft.OwnName(op))
+	if a == nil {
+		o.unread()
+		return
+	}
+	o.results = append(o.results, // two applications can be alike
+		o.v.T("%v：%v %v（%v）。", "%v: %v, %v (%v).", o.v.subject(a), a.Instrument+a.Batch, a.Tonnes, o.v.applicationState(a).Text))
+	if a.State == tx.ApplicationSubmitted {
+		o.step("正在等待审核，进度见首页。", "It now waits for a decision. The home page shows its progress.")
+	}
+	if a.Beneficiary != o.v.self.Id || a.Kind == tx.CarryOverApplication {
+		return
+	}
+	if due := o.obligationOf(o.party, a.Year); stillDue(&due) > due.Submitted {
+		o.step("%v年度还有%v须清缴。", "For %v, %v remain to be surrendered.", a.Year, stillDue(&due)-due.Submitted)
+		o.linkScreen("surrender")
 	}
 }

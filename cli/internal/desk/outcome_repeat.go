@@ -3,53 +3,129 @@ package desk
 import (
 	"slices"
 
-	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/openorders"
-	"carbonledger/node/api"
+	"carbonledger/internal/protection"
 	"carbonledger/tx"
 )
 
-// repetition says that a draft was found booked. Its lines say that orders may be open after a withdrawal of all orders
-// that is not known to be new. It is nil if there is nothing to say.
-func (o *achievement) repetition(d *draft.Draft, done []tx.Operation) *page.Message {
-	v, last := o.v, d.Parts[len(d.Parts)-1]
-	if last.Booking == api.BookingNew {
-		return nil
-	}
-	found := last.Booking == api.BookingFound
-	m := &page.Message{Tone: page.Waiting, Title: v.T("已登记", "Booked")}
-	if found {
-		m.Title = v.T("此业务早已登记（%v），本次请求未作任何变更。", "Booked earlier, at %v. This request changed nothing.",
-			last.Receipt.GetTime())
+// warnOfOpenOrders says that orders may be open after a withdrawal of all orders that is not known to be new.
+func warnOfOpenOrders(o *achievement, done []tx.Operation) {
+	v, m := o.v, o.repetition
+	if m == nil {
+		return
 	}
 	switch open, known := o.ordersOpen(done); {
-	case open && found:
+	case open && o.earlier:
 		m.Tone, m.Lines = page.Bad, []string{v.T("仍有未成交申报，本次未撤销任何申报。如需撤销，请重新发起撤单。",
 			"Orders are open, and this withdrew nothing now. To end them, sign a new withdrawal.")}
 	case open:
 		m.Lines = []string{v.T("仍有未成交申报。如需撤销，请重新发起撤单。", "Orders are open. To end them, sign a new withdrawal.")}
 	case !known:
 		m.Lines = []string{v.T("未能核对是否仍有未成交申报。", "The desk could not check whether orders are open.")}
-	case !found:
-		return nil
 	}
-	return m
 }
 
 // ordersOpen looks for orders that withdrawals of all orders would end if they were new. An exchange sees its market.
 func (o *achievement) ordersOpen(done []tx.Operation) (open, known bool) {
 	known = true
 	open = slices.ContainsFunc(done, func(op tx.Operation) bool {
-		trader := o.party
-		if removal := op.GetRemoveAllOrders(); removal != nil {
-			trader = removal.Party
-		} else if op.GetWithdrawAllOrders() == nil {
+		trader, ends := protection.EndsOrdersOf(&op, o.party)
+		if !ends {
 			return false
 		}
-		found, err := openorders.Any(o.v.ctx, o.v.desk.client, trader, op.GetWithdrawAllOrders())
+		found, err := openorders.Any(o.v.ctx, o.v.client, trader, op.GetWithdrawAllOrders())
 		known = known && err == nil && o.party == o.v.self.Id
 		return known && found
 	})
 	return open, known
+}
+
+func reportConclusion(o *achievement, op *tx.Operation) {
+	if s := o.session(op.GetConcludeBidding().Session); s.Session == "" {
+		o.unread()
+	} else {
+		o.result("本场成交%v。", "%v were sold in this session.", s.Sold)
+	}
+	o.bidding(op)
+}
+
+// orders adds up what has traded and what rests. The receipts have it, unless a colleague's approval placed the orders.
+func (o *achievement) orders(done []tx.Operation) {
+	booked := map[string]tx.ReceiptOrder{}
+	for _, part := range o.draft.Parts {
+		for _, order := range part.Receipt.GetOrders() {
+			booked[order.Reference] = order
+		}
+	}
+	var asked total
+	var traded, open tx.Tonnes
+	var amount, fees tx.Fen
+	units := o.v.T("配额", "allowances")
+	for i := range done {
+		reference := done[i].OrderReference()
+		if reference == nil {
+			continue
+		}
+		order, ok := booked[*reference]
+		if !ok {
+			record := o.order(o.party, *reference)
+			if order.Filled = record.Filled; record.Reference == "" {
+				o.unread()
+				return
+			} else if record.State == tx.OrderOpen {
+				order.Remaining = record.Quantity - record.Filled
+			}
+		}
+		asked.add(o.v, &done[i])
+		traded, open = traded+order.Filled, open+order.Remaining
+		for _, fill := range order.Fills {
+			cost, _ := tx.Amount(fill.Tonnes, fill.Price) // the ledger has computed it
+			amount, fees = amount+cost, fees+fill.Fee
+		}
+		instrument := signed.Get[string](form.Message(&done[i]), "Instrument")
+		if instrument != "" && o.isCCER(instrument) { // a bid names only its session
+			units = "CCER"
+		}
+		if instrument != "" && o.v.is(holders...) {
+			o.link(o.v.T("返回交易", "Back to trading"), o.v.link("market", "instrument", instrument))
+		}
+	}
+	dropped := tx.Tonnes(asked.tonnes.Int64()) - traded - open
+	if traded > 0 {
+		if open+dropped > 0 {
+			o.call("部分成交", "Partly traded")
+		}
+		if o.call("已成交", "Traded"); amount > 0 {
+			o.result("已成交%v，成交金额%v，手续费%v。", "%v traded for %v. Fees: %v.", traded, amount, fees)
+		} else {
+			o.result("已成交%v。", "%v traded.", traded)
+		}
+		o.step("%v和资金在今日收市后交收。", "The %v and the money change hands after today's close.", units)
+	}
+	if open > 0 {
+		o.call("申报已登记", "Order placed")
+		o.result("%v已申报，尚未成交。", "%v placed, and not yet traded.", open)
+		o.step("未成交部分的资金或%v已锁定，直至成交、撤单或失效（最迟在收市时）。",
+			"The order's money or %v are locked until it trades, you withdraw it, or it lapses, at the close at the latest.", units)
+	}
+	if dropped > 0 {
+		o.result("%v未成交，也不再挂单。", "%v did not trade, and no order is open for them.", dropped)
+	}
+}
+
+func (o *achievement) reconciled(op *tx.Operation) {
+	day := op.GetReconcile().Day
+	switch s := venueOf(o.record(o.party).Role).partOf(o.settlement(day)); {
+	case s.Day == 0:
+		o.unread()
+	case s.Reconciled:
+		o.result("%v%v对账一致。", "The statements for %v agree in the %v.", day, s.venue.name)
+	default:
+		o.result("%v对账不一致，差异%v项。", "The statements for %v do not agree. Differences: %v.", day, len(s.Breaks))
+		o.step("请%v或结算银行更正对账单，然后重新对账。",
+			"Have the %v or the bank correct its statement, and reconcile again.", o.v.Term(s.venue.exchange))
+	}
 }

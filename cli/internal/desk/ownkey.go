@@ -16,15 +16,11 @@ import (
 // keyScreens need an unlocked key, but no account.
 func keyScreens() []*screen {
 	return []*screen{
-		{path: "lock", show: goHome, submit: submitLock},
-		{path: "key", show: showOwnKey},
-		{path: "key/backup", show: serveBackup},
-		{path: "key/passphrase", show: showPassphrase, submit: submitPassphrase},
-		{path: "key/network", show: showNetworkUpdate, submit: submitNetworkUpdate},
-		{path: "progress", show: showProgress},
-		{path: "progress/request", show: serveKeyRequest},
-		{path: "progress/letter", show: showLetter},
-		{path: "apply", show: showApply, submit: submitApply},
+		{path: "lock", local: true, show: goHome, submit: submitLock},
+		{path: "key", local: true, show: showOwnKey},
+		{path: "key/backup", local: true, show: serveBackup},
+		{path: "key/passphrase", local: true, show: showPassphrase, submit: submitPassphrase},
+		{path: "key/network", local: true, show: showNetworkUpdate, submit: submitNetworkUpdate},
 	}
 }
 
@@ -33,7 +29,7 @@ func (v *visit) keyCodeFact(key tx.PublicKey) page.Fact {
 }
 
 func showOwnKey(v *visit) *page.Page {
-	own, c := v.desk.profile.Load(), &v.desk.config
+	own, c := v.profile(), v.config
 	p := &page.Page{Title: v.T("我的密钥", "My key")}
 	if v.in.Values.Has("changed") {
 		p.Add(&page.Confirmation{Title: v.T("口令已更改", "The passphrase is changed"),
@@ -65,7 +61,7 @@ func (v *visit) backupTask() page.Task {
 		Detail: v.T("请存到本机以外的地方，如U盘，切勿交给他人。凭备份和口令可在另一台电脑上继续使用。",
 			"Keep it off this computer, such as on a USB stick, and give it to nobody. With your passphrase it works on another computer."),
 	}
-	if own := v.desk.profile.Load(); own.NeedsBackup() {
+	if own := v.profile(); own.NeedsBackup() {
 		t.Status, t.Tone = v.T("尚未备份", "No backup yet"), page.Waiting
 	} else if own.ID() != "" {
 		t = v.done(t)
@@ -74,7 +70,7 @@ func (v *visit) backupTask() page.Task {
 }
 
 func serveBackup(v *visit) *page.Page {
-	own := v.desk.profile.Load()
+	own := v.profile()
 	if own.KeyFile == "" {
 		return v.notFound()
 	}
@@ -114,7 +110,7 @@ func (v *visit) readNewPassphrase() string {
 }
 
 func showPassphrase(v *visit) *page.Page {
-	if v.desk.config.KeyFile == "" {
+	if v.config.KeyFile == "" {
 		return v.notFound()
 	}
 	return &page.Page{
@@ -129,7 +125,7 @@ func showPassphrase(v *visit) *page.Page {
 }
 
 func submitPassphrase(v *visit) {
-	own, passphrase := v.desk.profile.Load(), v.readNewPassphrase()
+	own, passphrase := v.profile(), v.readNewPassphrase()
 	v.desk.server.setup.Lock()
 	defer v.desk.server.setup.Unlock()
 	if v.in.Failed() {
@@ -142,7 +138,7 @@ func submitPassphrase(v *visit) {
 			return
 		}
 	} else if v.fail(own.SetBackedUp(false)); v.err == nil {
-		v.fail(keyfile.Replace(own.KeyFile, key, passphrase, v.desk.config.KeyOptions))
+		v.fail(keyfile.Replace(own.KeyFile, key, passphrase, v.config.KeyOptions))
 	}
 	if v.err == nil {
 		v.redirect(v.link("key", "changed", 1))
@@ -150,7 +146,7 @@ func submitPassphrase(v *visit) {
 }
 
 func showNetworkUpdate(v *visit) *page.Page {
-	own := v.desk.profile.Load()
+	own := v.profile()
 	if own.ID() == "" {
 		return v.notFound()
 	}
@@ -158,7 +154,7 @@ func showNetworkUpdate(v *visit) *page.Page {
 	if v.in.Values.Has("changed") && v.r.Method == http.MethodGet {
 		p.Add(&page.Message{Tone: page.Good, Title: v.T("已更新。", "It is updated.")})
 	}
-	p.Add(v.networkFacts(&v.desk.config.Founding, own.Network), &page.Form{
+	p.Add(v.networkFacts(&v.config.Founding, own.Network), &page.Form{
 		Fields: []page.Field{{Name: setupField, Control: page.File, Label: v.T("网络文件", "Network file"),
 			Hint: v.T("请只使用您本人从公众网站下载的文件：它决定工作台把数据发往何处。",
 				"Use only a file that you downloaded from the public site yourself: it decides where the desk sends your data.")}},
@@ -169,8 +165,8 @@ func showNetworkUpdate(v *visit) *page.Page {
 
 func submitNetworkUpdate(v *visit) {
 	switch f, c := v.readNetworkFile(netfile.Format); {
-	case f == nil || v.desk.profile.Load().ID() == "":
-	case c.Founding.Hash != v.desk.config.Founding.Hash:
+	case f == nil || v.profile().ID() == "":
+	case c.Founding.Hash != v.config.Founding.Hash:
 		v.in.Fail(setupField, "此文件属于另一个网络（%v）。如要加入该网络，请锁定工作台后添加另一把密钥。",
 			"This file is of another network, %v. To join that, lock the desk and set up another key.", c.Founding.ChainID)
 	default:
@@ -183,7 +179,7 @@ func submitNetworkUpdate(v *visit) {
 func (v *visit) changeProfile(change func(*profile.Profile)) {
 	v.desk.server.setup.Lock()
 	defer v.desk.server.setup.Unlock()
-	p := *v.desk.profile.Load()
+	p := *v.profile()
 	change(&p)
 	if v.fail(p.Save()); v.err == nil {
 		v.desk.profile.Store(&p)
@@ -198,7 +194,7 @@ func (v *visit) reopen(next string) {
 	if v.err != nil {
 		return
 	}
-	d, err := s.deskOf(v.desk.profile.Load())
+	d, err := s.deskOf(v.profile())
 	if v.fail(err); err == nil {
 		s.gate.replace(v.desk, d)
 		v.redirect(v.link("") + next)

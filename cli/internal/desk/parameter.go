@@ -15,19 +15,10 @@ import (
 	"carbonledger/tx"
 )
 
-func parameterScreens() []*screen {
-	setters := []tx.Role{tx.Ministry, tx.Exchange, tx.CCERExchange}
-	return []*screen{
-		{path: "parameters", menu: text("参数", "Parameters"), menuRoles: with(setters, tx.Auditor), show: showParameters,
-			submit: submitParameter},
-		{path: "actions/SetParameter", roles: setters, show: showParameters, submit: submitParameter},
-	}
-}
-
 // parameterValues are the past, present and planned values, by name and day.
 func (v *visit) parameterValues() []tx.ParameterValue {
 	return list(v, func(string) ([]tx.ParameterValue, api.Page, error) {
-		out, err := v.desk.client.ListParameters(v.ctx, &api.ListParametersRequest{})
+		out, err := v.client.ListParameters(v.ctx, &api.ListParametersRequest{})
 		return out.GetParameters(), api.Page{Complete: true}, err
 	})
 }
@@ -199,4 +190,10 @@ func (v *visit) laterValues(o *tx.SetParameter) (lines []string) {
 		}
 	}
 	return lines
+}
+
+func reportParameter(o *achievement, op *tx.Operation) {
+	m := op.GetSetParameter()
+	r := o.reader()
+	o.result("%v：自%v起为%v。", "%v: from %v on, %o.v.", r.Parameter(m.Name), m.From, r.ParameterValue(m.Name, m.Value))
 }

@@ -10,19 +10,6 @@ import (
 	"carbonledger/tx"
 )
 
-func peopleScreens() []*screen {
-	return []*screen{
-		{path: "people", menu: text("人员", "People"), show: showPeople},
-		{path: "people/invite", show: showInvite, submit: submitInvite},
-		{path: "people/invitation", show: serveInvitation},
-		{path: "people/policy", show: showPolicy, submit: submitPolicy},
-		{path: "people/loss", show: showLoss},
-		personScreen("", showPerson, submitAuthority),
-		personScreen("/replace", showReplace, submitReplace),
-		personScreen("/revoke", showRevoke, submitRevoke),
-	}
-}
-
 // personScreen is a screen about the key of the own account that its address names.
 func personScreen(path string, show func(*visit, *tx.KeyRecord) *page.Page, submit func(*visit, *tx.KeyRecord)) *screen {
 	find := func(v *visit) *tx.KeyRecord {
@@ -87,7 +74,7 @@ func (v *visit) keyStatus(k *tx.KeyRecord) page.Cell {
 
 // addKeyCare reminds of a missing backup, and of keys that are about to expire.
 func (v *visit) addKeyCare(a *agenda) {
-	own := v.desk.profile.Load()
+	own := v.profile()
 	if own.NeedsBackup() {
 		a.todo = append(a.todo, v.backupTask())
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/desk/draft"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/pitfall"
 	"carbonledger/state/rule"
@@ -34,7 +33,7 @@ func (v *visit) pitfalls(d *draft.Draft) (blocks []page.Block) {
 		}
 	}
 	warn(pitfall.ReplaceTitle, pitfall.Replacements(effective(d)))
-	warn(pitfall.Title, pitfall.Check(v.ctx, v.desk.client, &v.head, v.self.Id, d.Parts[0].Body.Party, effective(d)))
+	warn(pitfall.Title, pitfall.Check(v.ctx, v.client, &v.head, v.self.Id, d.Parts[0].Body.Party, effective(d)))
 	return blocks
 }
 
@@ -43,7 +42,7 @@ var identifier = regexp.MustCompile(`[\w-]+`)
 // naming returns a function that replaces identifiers by names in a Chinese warning about operations. A parameter's
 // name contains an operation's identifier, so a warning about one keeps those.
 func (v *visit) naming(operations []tx.Operation) func(string) string {
-	accounts := form.Accounts(operations)
+	accounts := v.catalog.Accounts(operations)
 	parameter := slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetSetParameter() != nil })
 	name := func(id string) string {
 		if r := rule.Named[id]; r != nil && !parameter {

@@ -89,7 +89,7 @@ func parameterNumber[T ~int | ~int32 | ~int64](value string) T {
 // outlook computes a company's positions from its obligations, newest first. Only its own desk sees its orders, its
 // trades and what waits for a signature.
 func (v *visit) outlook(company *tx.Party, obligations []tx.Obligation) *outlook {
-	return v.outlookWith(company, obligations, v.inFlight)
+	return v.outlookWith(company, obligations, func() []tx.Operation { return v.inFlight() })
 }
 
 // outlookWith is the outlook if these operations wait for a signature.

@@ -15,7 +15,7 @@ func (s *supply) addAllocations() {
 	v, issued, migrated := s.v, map[tx.Year]tx.Allocation{}, map[tx.Year]bool{}
 	var deduction tx.Tonnes // not surrendered in earlier years, and not set off yet
 	for _, h := range s.holdings {
-		out, err := v.desk.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: s.company.Id, Instrument: h.Instrument})
+		out, err := v.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: s.company.Id, Instrument: h.Instrument})
 		v.failUnlessMissing(err)
 		a := out.GetAllocation()
 		issued[h.vintage], migrated[h.vintage], deduction = a, h.BroughtForward > 0, deduction-a.SetOff
@@ -91,7 +91,7 @@ func (s *supply) furtherCut(year tx.Year, total tx.Tonnes) (tonnes tx.Tonnes) {
 		return 0
 	}
 	for _, c := range list(s.v, func(cursor string) ([]tx.AllocationCut, api.Page, error) {
-		out, err := corrections.NewCorrectionsClient(s.v.desk.client.Conn()).ListAllocationCuts(s.v.ctx,
+		out, err := corrections.NewCorrectionsClient(s.v.client.Conn()).ListAllocationCuts(s.v.ctx,
 			&corrections.ListAllocationCutsRequest{Entity: s.company.Id, Year: year, Cursor: cursor})
 		return out.GetCuts(), out.GetPage(), err
 	}) {

@@ -55,7 +55,7 @@ func (s *supply) collect(inFlight func() []tx.Operation) {
 	if s.company.Id == s.v.self.Id {
 		s.addMarket()
 		for _, op := range inFlight() {
-			s.addUnsigned(form.Message(&op).Addr().Interface())
+			s.addUnsigned(&op)
 		}
 	}
 	s.addCarriable()
@@ -125,7 +125,7 @@ func (s *supply) addCarriable() {
 	if old == 0 || today < s.parameters["carryover.from"] || today > s.parameters["carryover.until"] || s.company.Restriction >= tx.NoUse {
 		return
 	}
-	out, err := s.v.desk.client.GetCarryOver(s.v.ctx, &api.GetCarryOverRequest{Entity: s.company.Id})
+	out, err := s.v.client.GetCarryOver(s.v.ctx, &api.GetCarryOverRequest{Entity: s.company.Id})
 	s.v.failUnlessMissing(err)
 	if c := out.GetStanding(); c.Missed == 0 {
 		s.add(cover.Carriable, s.carryYear, min(old, min(c.Maximum, c.Held)-c.Applied-s.carrying))
@@ -150,8 +150,8 @@ func (s *supply) addMarket() {
 }
 
 // addUnsigned counts an operation that waits for a signature, unless it can no longer succeed.
-func (s *supply) addUnsigned(message any) {
-	switch o := message.(type) {
+func (s *supply) addUnsigned(op *tx.Operation) {
+	switch o := form.Content(op).(type) {
 	case *tx.Surrender:
 		if p := s.of(o.Year); p != nil && p.Accepts(s.vintage(o.Instrument)) {
 			s.handIn(p, o.Instrument, o.Tonnes)
@@ -172,9 +172,9 @@ func (s *supply) addUnsigned(message any) {
 		s.carrying += tonnes
 		s.addCarryOver(o.Instrument, s.carryYear, tonnes)
 	default:
-		if order := s.v.termsOf(message); order.side == tx.Buy && order.day >= s.v.head.Day {
-			s.add(cover.Requested, s.vintage(order.instrument), order.tonnes)
-		} else if instrument, tonnes := s.v.spends(message); tonnes > 0 {
+		if order := s.v.termsOf(op); order.Side == tx.Buy && order.Day >= s.v.head.Day {
+			s.add(cover.Requested, s.vintage(order.Instrument), order.Tonnes)
+		} else if instrument, tonnes := s.v.spends(op); tonnes > 0 {
 			s.add(cover.Committed, s.vintage(instrument), s.reserve(instrument, tonnes))
 		}
 	}
@@ -195,7 +195,7 @@ func (v *visit) offsettable(company string, parameters map[string]string) []tx.R
 	expired := map[string]bool{}
 	if len(held) > 0 && v.head.Day.String() > parameters["ccer.old.until"] {
 		for _, r := range list(v, func(cursor string) ([]tx.Reduction, api.Page, error) {
-			out, err := v.desk.client.ListReductions(v.ctx, &api.ListReductionsRequest{Cursor: cursor})
+			out, err := v.client.ListReductions(v.ctx, &api.ListReductionsRequest{Cursor: cursor})
 			return out.GetReductions(), out.GetPage(), err
 		}) {
 			expired[r.Batch] = r.Old

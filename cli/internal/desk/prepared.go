@@ -13,7 +13,7 @@ import (
 // prepared returns what the own party has prepared on the ledger: all of it, or that with an ID.
 func (v *visit) prepared(id []byte) []tx.Prepared {
 	all := list(v, func(cursor string) ([]tx.Prepared, api.Page, error) {
-		out, err := v.desk.client.ListPrepared(v.ctx, &api.ListPreparedRequest{Party: v.self.Id, Id: id, Cursor: cursor})
+		out, err := v.client.ListPrepared(v.ctx, &api.ListPreparedRequest{Party: v.self.Id, Id: id, Cursor: cursor})
 		return out.GetPrepared(), out.GetPage(), err
 	})
 	return slices.DeleteFunc(all, func(p tx.Prepared) bool { return len(p.Operations) == 0 || len(p.Id) != len(tx.ID{}) })
@@ -34,7 +34,7 @@ func lapse(p *tx.Prepared) tx.Instant { return withinOrderDay(p.Lapses, p.Operat
 // returnSlip is the unsigned approval of a prepared transaction, the same at every desk. The ledger has no place for
 // the reason of a return, so the inbox records it as that of this request.
 func (v *visit) returnSlip(id tx.ID) inbox.Series {
-	founding := &v.desk.config.Founding
+	founding := &v.config.Founding
 	t := inbox.Transaction{Body: &tx.Body{
 		ChainId: founding.ChainID, Party: v.self.Id, Reference: "returned-" + id.String()[:16], Salt: id[:tx.SaltBytes],
 		Operations: []tx.Operation{form.Wrap(&tx.Approve{Prepared: id[:]})},
@@ -75,7 +75,7 @@ func (v *visit) lookUpPrepared(from *origin, field, party string, operations []t
 			v.fail(cosigning.ErrLater)
 			return
 		}
-		founding := &v.desk.config.Founding
+		founding := &v.config.Founding
 		if actual, err := tx.BodyID(founding.Hash, found[0].Body(founding.ChainID)); err != nil || actual != id {
 			v.in.Fail(field, "节点显示的内容与其编号不符，不予签署。请告知网络运营方。",
 				"What the node shows does not match its ID, so it cannot be signed. Tell the network's operators.")

@@ -16,19 +16,19 @@ import (
 
 // showProgress is the home page of a key that is not on the ledger yet.
 func showProgress(v *visit) *page.Page {
-	own, live := v.desk.profile.Load(), &page.Live{ID: "progress"}
+	own, live := v.profile(), &page.Live{ID: "progress"}
 	p := &page.Page{Caption: own.Name, Title: v.T("办理进度", "Your progress"), Refresh: page.Periodically, Blocks: []page.Block{live}}
 	var a *inbox.Application
 	if applies(own) {
 		a = v.ownApplication()
 	}
-	if a != nil && own.ID() != "" && a.Form.Account.Id != v.desk.config.Client.Party && v.err == nil {
+	if a != nil && own.ID() != "" && a.Form.Account.Id != v.config.Client.Party && v.err == nil {
 		// An answer was lost, or the key comes from a backup that is older than its application.
 		v.storeApplication(a.Form, a.SignedForm)
 		v.reopen("progress")
 		return nil
 	}
-	out, err := v.desk.client.GetParty(v.ctx, &api.GetPartyRequest{Id: v.desk.config.Client.Party})
+	out, err := v.client.GetParty(v.ctx, &api.GetPartyRequest{Id: v.config.Client.Party})
 	if v.failUnlessMissing(err); len(out.GetParty().Keys) > 0 { // only a key of the account sees them
 		if v.err = nil; own.Purpose != "" {
 			v.changeProfile(func(p *profile.Profile) { p.Purpose, p.Application, p.Name = "", nil, out.Party.Name })
@@ -81,7 +81,7 @@ func (v *visit) addJoiningSteps(steps *page.Tasks) {
 		v.T("请发给管理人员和密钥的同事，并当面或电话告知下方的校验码。文件不含机密。",
 			"Send it to the colleague who manages keys, and tell them the check code below in person or by telephone. The file holds no secret."),
 		0))
-	if v.desk.profile.Load().Purpose != profile.Replace {
+	if v.profile().Purpose != profile.Replace {
 		steps.Items = append(steps.Items, v.awaited(v.T("同事添加您的密钥", "A colleague adds your key"),
 			v.T("对方在“人员”中选择“邀请同事”。", `They choose "Invite a colleague" under People.`)))
 		return
@@ -96,7 +96,7 @@ func (v *visit) addJoiningSteps(steps *page.Tasks) {
 
 // ownApplication returns the latest one of the desk's key, or nil. Its state is empty if only this computer has it.
 func (v *visit) ownApplication() *inbox.Application {
-	c := &v.desk.config
+	c := v.config
 	if c.Documents != nil && v.err == nil {
 		a, err := v.inbox(patiently).OwnApplication(v.ctx, *c.Client.Key)
 		if err == nil {
@@ -105,7 +105,7 @@ func (v *visit) ownApplication() *inbox.Application {
 			v.fail(err)
 		}
 	}
-	return v.localApplication(v.desk.profile.Load().Application)
+	return v.localApplication(v.profile().Application)
 }
 
 // addApplicationSteps returns the message about an application that has ended without an account.
@@ -150,7 +150,7 @@ func (v *visit) addApplicationSteps(steps *page.Tasks, a *inbox.Application) (pr
 }
 
 func serveKeyRequest(v *visit) *page.Page {
-	own, c := v.desk.profile.Load(), &v.desk.config
+	own, c := v.profile(), v.config
 	proven, err := tx.ProveKey(c.Founding.Hash, own.Party, *c.Client.Key)
 	v.fail(err)
 	request := profile.File{Format: profile.KeyRequest, Identity: own.Identity,
@@ -161,7 +161,7 @@ func serveKeyRequest(v *visit) *page.Page {
 
 // showLetter is the paper with which an institution vouches for a key.
 func showLetter(v *visit) *page.Page {
-	own := v.desk.profile.Load()
+	own := v.profile()
 	p := &page.Page{Caption: v.T("致注册登记机构", "To the registry")}
 	var facts page.Facts
 	if !applies(own) {

@@ -29,8 +29,10 @@ type origin struct {
 	refused func(*tx.Rejection)
 	// proposed is set if this desk has made the transactions.
 	proposed bool
-	// takesOnly is set if the rest of an order is left out.
-	takesOnly bool
+	// note explains what the screen has made of the input. It may be nil.
+	note DraftBlocks
+	// stale explains a rejection that a new quote from the same screen resolves, or returns nil. It may be nil.
+	stale func(*visit, *tx.Rejection) *page.Message
 	// inboxDown is set if the draft needed the inbox, and could not reach it.
 	inboxDown bool
 }
@@ -40,6 +42,14 @@ func originOf(d *draft.Draft) *origin {
 		return o
 	}
 	return &origin{}
+}
+
+// staleQuote returns the screen's explanation of a rejection that a new quote resolves, or nil.
+func (v *visit) staleQuote(d *draft.Draft, no *tx.Rejection) *page.Message {
+	if stale := originOf(d).stale; stale != nil {
+		return stale(v, no)
+	}
+	return nil
 }
 
 // maxBackBytes bounds the part of an address that refills a form.
@@ -73,13 +83,17 @@ func (v *visit) propose(messages ...any) { v.proposeWith(nil, messages...) }
 
 // proposeWith is propose for a form that shows some refusals itself.
 func (v *visit) proposeWith(refused func(*tx.Rejection), messages ...any) {
+	from := v.newOrigin()
+	from.refused = refused
+	v.proposeFor(v.self.Id, wrapAll(messages), from)
+}
+
+func wrapAll(messages []any) []tx.Operation {
 	operations := make([]tx.Operation, len(messages))
 	for i, m := range messages {
 		operations[i] = form.Wrap(m)
 	}
-	from := v.newOrigin()
-	from.refused = refused
-	v.proposeFor(v.self.Id, operations, from)
+	return operations
 }
 
 // proposeFor is propose for operations that any party asks for.
@@ -87,18 +101,21 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 	if v.err != nil || v.in.Failed() {
 		return
 	}
-	before, operations := v.inParts(v.withMoves(party, operations))
+	p := draft.Proposal{Party: party, Operations: operations, Note: from}
+	for _, prepare := range v.catalog.Prepare {
+		prepare(v, &p)
+	}
 	if v.err != nil || v.in.Failed() {
 		return
 	}
-	from.uploads = v.keepUploads(party, operations)
+	from.uploads = v.keepUploads(party, p.Operations)
 	from.proposed = true
-	d, err := v.desk.drafts.New(v.ctx, draft.Proposal{Party: party, Operations: operations, Before: before, Note: from,
-		Inbox: func() (tx.Instant, bool) {
-			_, err := v.storedRequest(briefly, tx.ID{})
-			from.inboxDown = err != nil
-			return v.requestExpiry(operations), v.hasInbox() && err == nil
-		}})
+	p.Inbox = func() (tx.Instant, bool) {
+		_, err := v.storedRequest(briefly, tx.ID{})
+		from.inboxDown = err != nil
+		return v.requestExpiry(p.Operations), v.hasInbox() && err == nil
+	}
+	d, err := v.drafts.New(v.ctx, p)
 	if no := cmp.Or(d.Refusal, d.Foreseen()); no != nil && from.refused != nil {
 		no, _ = refusal.Inner(no)
 		from.refused(no)

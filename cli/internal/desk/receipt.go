@@ -33,7 +33,7 @@ func (v *visit) describeReceipt(p *page.Page, d *draft.Draft) {
 				"The first %v transactions were booked, and the others were not.", accepted)
 		}
 		why, back := v.explainRejection(no, d.Operations()), page.Link{Text: v.T("返回修改", "Change"), Href: v.link("") + originOf(d).back}
-		if changed := v.changedBook(d, no); changed != nil {
+		if changed := v.staleQuote(d, no); changed != nil {
 			why, back.Text, back.Primary = changed, v.T("按最新盘口重新申报", "Get a new quote"), true
 		}
 		p.Add(why, page.Buttons{back})

@@ -90,17 +90,21 @@ func (v *visit) comparison(s *marketDay) []page.Block {
 }
 
 // comparisons shows a statement or a reconciliation beside the ledger's totals, which are public.
-func (l *lookup) comparisons(operations []tx.Operation) (blocks []page.Block) {
-	for _, s := range l.statedDays(operations) {
-		blocks = append(blocks, l.v.comparison(&s)...)
+func (v *visit) comparisons(d *draft.Draft) (blocks []page.Block) {
+	for _, s := range v.newLookup(d).statedDays(described(d)) {
+		blocks = append(blocks, v.comparison(&s)...)
 	}
 	return blocks
 }
 
-// statesDifference reports whether a draft states or reconciles totals that differ from the ledger's.
-func (v *visit) statesDifference(d *draft.Draft) bool {
+// differenceCaveat warns if a draft states or reconciles totals that differ from the ledger's.
+func (v *visit) differenceCaveat(d *draft.Draft) *page.Message {
 	l := v.newLookup(d)
-	return slices.ContainsFunc(l.statedDays(l.operations), func(s marketDay) bool { return v.differences(&s) != nil })
+	if !slices.ContainsFunc(l.statedDays(l.operations), func(s marketDay) bool { return v.differences(&s) != nil }) {
+		return nil
+	}
+	return &page.Message{Tone: page.Waiting, Title: v.T("报送数与账本不符，尚未登记。请先核对下方的差额。",
+		"The stated totals do not match the ledger's. Nothing is booked yet: check the differences below first.")}
 }
 
 // statedDays returns the days that operations reconcile, and those that they state with only that statement.

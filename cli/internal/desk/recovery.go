@@ -38,7 +38,7 @@ func submitRecovery(v *visit) {
 	if v.in.Failed() {
 		return
 	}
-	out, err := v.desk.client.GetParty(v.ctx, &api.GetPartyRequest{Id: o.Party})
+	out, err := v.client.GetParty(v.ctx, &api.GetPartyRequest{Id: o.Party})
 	v.fail(err)
 	for i := range o.Keys { // limits follow the exact name
 		name := &o.Keys[i].Person

@@ -39,10 +39,10 @@ func (v *visit) otherRequests(d *draft.Draft) []*request {
 func (v *visit) twinOf(d *draft.Draft) twin {
 	defer v.tolerate()() // a key that cannot read can still sign
 	entered, known := originOf(d).entered, v.newLookup(d)
-	asked := intentOf(effective(d), entered)
-	for _, old := range v.desk.drafts.Signed() {
+	asked := v.intentOf(effective(d), entered)
+	for _, old := range v.drafts.Signed() {
 		before := originOf(&old).entered
-		same := entered.sum != "" && entered.sum == before.sum || asked.equal(intentOf(effective(&old), before))
+		same := entered.sum != "" && entered.sum == before.sum || asked.equal(v.intentOf(effective(&old), before))
 		if !same || belongsTo(d, old.RequestID()) || old.Signed.IsZero() {
 			continue
 		}
@@ -54,7 +54,7 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 		}
 	}
 	for _, r := range v.otherRequests(d) {
-		if n := asked.shared(intentOf(r.unbooked(), entry{})); n > 0 {
+		if n := asked.shared(v.intentOf(r.unbooked(), entry{})); n > 0 {
 			title := v.T("相同的业务已在等待签署。", "The same action already waits for signatures.")
 			if n < len(asked) {
 				title = v.T("其中%v项已在另一笔业务中等待签署。", "Another request already has %v of these items.", n)
@@ -67,29 +67,14 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 	return v.bookedTwin(d, asked, known)
 }
 
-// repeatable operations are idempotent.
-var repeatable = []string{"StateTotals", "Reconcile", "WithdrawAllOrders", "RemoveAllOrders"}
-
-// inEffect leaves out what may be entered again: repeatable operations, released pledges, and applications and orders
-// that have ended without a result.
+// inEffect leaves out the operations that may be entered again, because they are repeatable or have ended.
 func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
-	operations = principal(operations)
+	operations = l.v.catalog.Principal(operations)
 	rest := slices.DeleteFunc(slices.Clone(operations), func(op tx.Operation) bool {
-		if reference := op.OrderReference(); reference != nil {
-			o := l.order(l.party, *reference)
-			return o.Filled == 0 && (o.State == tx.OrderWithdrawn || o.State == tx.OrderLapsed && o.Session != "")
-		} else if op.GetApplyBidding() != nil || op.GetAnnounceAuction() != nil {
-			s := l.v.newBiddingSale(l.session(*uniqueName(&op)))
-			return s.Sold == 0 && s.in(biddingCancelled, biddingWithdrawn, biddingUnconcluded, biddingConcluded)
-		} else if pledge := op.GetPledge(); pledge != nil {
-			return l.pledge(pledge.Registration).Released
-		} else if number := draft.OwnName(&op); number != nil {
-			a := l.application(l.party, *number)
-			return a != nil && a.State != tx.ApplicationSubmitted && a.State != tx.ApplicationApproved
-		}
-		return slices.Contains(repeatable, op.Name())
+		a := l.v.catalog.Of(&op)
+		return a.Repeatable || a.Ended != nil && a.Ended(l, &op)
 	})
-	if _, order := listedOrderOf(rest); order {
+	if key, _ := l.v.combined(rest); key != "" {
 		return operations // its parts count as one
 	}
 	return rest
@@ -104,22 +89,22 @@ const (
 // bookedTwin finds the latest booking with an item of a draft: a colleague's, a command's, or one from before a restart.
 // It leaves out moves between holdings and actions without tonnes or money, which are often repeated on purpose.
 func (v *visit) bookedTwin(d *draft.Draft, asked intent, known *lookup) (t twin) {
-	operations := slices.DeleteFunc(effective(d), func(op tx.Operation) bool { return op.GetMoveHolding() != nil })
+	operations := slices.DeleteFunc(effective(d), func(op tx.Operation) bool { return v.catalog.Of(&op).Preparatory })
 	if !slices.ContainsFunc(v.addUp(operations), func(sum *total) bool { return sum.tonnes.Sign() != 0 || sum.money.Sign() != 0 }) {
 		return t
 	}
 	skipped := []draft.Draft{*d}
-	if _, order := listedOrderOf(principal(effective(d))); order {
-		skipped = append(skipped, v.desk.drafts.Signed()...) // they were compared with their limits, which a booking may lack
+	if key, _ := v.combined(v.catalog.Principal(effective(d))); key != "" {
+		skipped = append(skipped, v.drafts.Signed()...) // they were compared with their limits, which a booking may lack
 	}
 	err := v.eachRecentEvent(func(e *api.Event) {
 		if !e.Accepted || e.GetReceipt().GetParty() != d.Parts[0].Body.Party {
 			return
 		}
 		done := slices.DeleteFunc(e.Operations, isApproval)
-		n := asked.shared(intentOf(done, entry{}))
+		n := asked.shared(v.intentOf(done, entry{}))
 		if n > 0 {
-			n = asked.shared(intentOf(known.inEffect(done), entry{}))
+			n = asked.shared(v.intentOf(known.inEffect(done), entry{}))
 		}
 		if n == 0 || slices.ContainsFunc(skipped, func(own draft.Draft) bool {
 			return slices.ContainsFunc(own.Parts, func(p draft.Part) bool { return bytes.Equal(p.ID[:], e.Id) })
@@ -129,7 +114,7 @@ func (v *visit) bookedTwin(d *draft.Draft, asked intent, known *lookup) (t twin)
 		t = twin{id: hex.EncodeToString(e.Id),
 			title:  v.T("相同的业务已于%v登记。", "The same action was already booked at %v.", e.Time),
 			detail: v.T("可能是同事办理的。再次签名可能重复登记。", "A colleague may have done it. Signing can book it a second time.")}
-		if v.is(holders...) {
+		if v.openable("account/statement") != nil {
 			t.href = v.link("account/statement", "from", e.Time.Day())
 		}
 		if n < len(asked) {
@@ -142,14 +127,14 @@ func (v *visit) bookedTwin(d *draft.Draft, asked intent, known *lookup) (t twin)
 
 // eachRecentEvent reads the end of the own statement, oldest first, in a share of the page's time.
 func (v *visit) eachRecentEvent(f func(*api.Event)) error {
-	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/time.Duration(briefly))
+	ctx, cancel := context.WithTimeout(v.ctx, v.config.Timeout/time.Duration(briefly))
 	defer cancel()
-	out, err := v.desk.client.ListStatement(ctx, &api.ListStatementRequest{Party: v.self.Id, After: math.MaxUint64})
+	out, err := v.client.ListStatement(ctx, &api.ListStatementRequest{Party: v.self.Id, After: math.MaxUint64})
 	if err != nil {
 		return err
 	}
 	in := &api.EventsRequest{Party: v.self.Id, After: out.Size_ - min(out.Size_, recentEntries), Once: true}
-	return v.desk.client.EachEvent(ctx, in, func(e *api.Event) error {
+	return v.client.EachEvent(ctx, in, func(e *api.Event) error {
 		if time.Duration(v.head.Time-e.Time)*time.Millisecond < recentDays*24*time.Hour {
 			f(e)
 		}
@@ -184,4 +169,20 @@ func (v *visit) addRepetition(p *page.Page, sign *page.Form, d *draft.Draft) {
 			Lines: []string{v.T("无法读取待签业务或账户流水。请先向同事确认，以免重复登记。",
 				"The inbox or the statement cannot be read. Ask your colleagues first, so that it is not booked twice.")}}))
 	}
+}
+
+// conflicts warns of what a dry run does not see: a draft works against the party's other requests, obligations or orders.
+func (v *visit) conflicts(d *draft.Draft) (blocks []page.Block) {
+	defer v.tolerate()() // a key that cannot read can still sign
+	if d.Parts[0].Body.Party != v.self.Id {
+		return nil
+	}
+	for _, check := range v.catalog.Conflicts {
+		for _, m := range check(v, d) {
+			if len(m.Lines) > 0 {
+				blocks = append(blocks, m)
+			}
+		}
+	}
+	return blocks
 }

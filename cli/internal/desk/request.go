@@ -51,7 +51,7 @@ func (v *visit) fromInbox(s *inbox.Request) *request {
 	r := &request{id: s.Series.ID(), state: s.State, from: s.From, deadline: s.Expires, content: draft.Of(s), stored: s,
 		closedBy: s.ClosedBy, reason: s.Reason}
 	r.signers = r.content.Signers()
-	if v.desk.config.Founding.ScriptClock { // the inbox's own deadline is on the wall clock
+	if v.config.Founding.ScriptClock { // the inbox's own deadline is on the wall clock
 		r.deadline = 0
 		for _, part := range r.content.Parts {
 			if expiry := part.Body.Expiry; expiry != 0 {
@@ -144,7 +144,7 @@ func (v *visit) readRequests(w wait, history bool) *requestList {
 			l.all, seen[id] = append(l.all, r), true
 		}
 	}
-	for _, d := range slices.Backward(v.desk.drafts.InState(draft.Circulating)) {
+	for _, d := range slices.Backward(v.drafts.InState(draft.Circulating)) {
 		r := v.fromFile(&d)
 		if !seen[r.id] && !d.Dismissed && (!d.Delivered || l.failure != nil) && v.unanswered(&d) {
 			l.all = append(l.all, r)
@@ -170,7 +170,7 @@ func (v *visit) unanswered(d *draft.Draft) bool {
 	if v.err != nil || last.Body.Expiry != 0 && last.Body.Expiry < v.head.Time {
 		return false
 	}
-	out, err := v.desk.client.GetReceipt(v.ctx, &api.GetReceiptRequest{Id: last.ID[:]})
+	out, err := v.client.GetReceipt(v.ctx, &api.GetReceiptRequest{Id: last.ID[:]})
 	v.fail(err)
 	return !out.GetFound()
 }
@@ -183,7 +183,7 @@ func (v *visit) inFlight() (all []tx.Operation) {
 			all = append(all, r.unbooked()...)
 		}
 	}
-	for _, d := range v.desk.drafts.InState(draft.Unconfirmed) {
+	for _, d := range v.drafts.InState(draft.Unconfirmed) {
 		if !seen[d.RequestID()] && v.unanswered(&d) {
 			all = append(all, d.Operations()...)
 		}

@@ -28,7 +28,7 @@ func submitSignFile(v *visit) {
 	if v.in.Failed() {
 		return
 	}
-	d, err := v.desk.drafts.Read(file.Content)
+	d, err := v.drafts.Read(file.Content)
 	if errors.Is(err, tx.ErrLaterRelease) {
 		v.fail(err)
 		return
@@ -63,7 +63,9 @@ func submitSignFile(v *visit) {
 // inspect looks up what others' transactions name only by a hash, and reports whether all of it can be shown.
 func (v *visit) inspect(d *draft.Draft, field string, from *origin) bool {
 	v.lookUpPrepared(from, field, d.Parts[0].Body.Party, d.Operations())
-	v.checkDrawnTables(field, d.Operations())
+	for _, check := range v.catalog.Inspect {
+		check(v, field, d.Operations())
+	}
 	d.Note = from
 	return v.err == nil && !v.in.Failed()
 }
@@ -73,7 +75,7 @@ func (v *visit) importDraft(d *draft.Draft, field string, from *origin) {
 	if !v.inspect(d, field, from) {
 		return
 	}
-	switch err := v.desk.drafts.Import(v.ctx, d); {
+	switch err := v.drafts.Import(v.ctx, d); {
 	case err != nil:
 		v.fail(err)
 	case d.State == draft.Answered:
@@ -84,7 +86,7 @@ func (v *visit) importDraft(d *draft.Draft, field string, from *origin) {
 }
 
 func serveRequestFile(v *visit) *page.Page {
-	d, ok := v.desk.drafts.Get(v.r.PathValue("draft"))
+	d, ok := v.drafts.Get(v.r.PathValue("draft"))
 	if !ok || d.State != draft.Circulating {
 		return v.notFound()
 	}

@@ -40,7 +40,7 @@ func showRequest(v *visit) *page.Page {
 		p.Add(v.confirmation(&r.content)...)
 	}
 	if r.state == inbox.Booked && r.stored != nil {
-		_ = v.desk.drafts.Inspect(v.ctx, &r.content) // the page works without the booking's figures
+		_ = v.drafts.Inspect(v.ctx, &r.content) // the page works without the booking's figures
 	}
 	if !v.keyHas(^tx.RightView) {
 		f.Fields, f.Buttons = nil, nil
@@ -230,7 +230,7 @@ func (v *visit) withdrawRequest(r *request, then string) {
 		_, err = v.inbox(patiently).Withdraw(v.ctx, v.returnSlip(r.id).ID(), "")
 	}
 	if v.changed(r, err) {
-		v.desk.drafts.Dismiss(r.id)
+		v.drafts.Dismiss(r.id)
 		v.redirect(then)
 	}
 }
@@ -257,7 +257,7 @@ func (v *visit) bookRequest(r *request) {
 		v.in.Fail("again", "没有提交。如确需再办理一笔，请勾选此项。", "Nothing was submitted. Tick this box if you do want a second one.")
 		return
 	}
-	switch err := v.desk.drafts.Submit(v.ctx, d, v.in.Values.Has("unchecked"), v.shownHeight()); {
+	switch err := v.drafts.Submit(v.ctx, d, v.in.Values.Has("unchecked"), v.shownHeight()); {
 	case err == nil:
 		v.redirect(v.link("check/" + d.ID))
 	case errors.Is(err, draft.ErrChanged):

@@ -22,7 +22,7 @@ const maxTries = 50
 
 // try runs open requests dry and previews them, for as long as a page can afford it.
 func (v *visit) try(w wait, requests ...*request) {
-	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/time.Duration(w))
+	ctx, cancel := context.WithTimeout(v.ctx, v.config.Timeout/time.Duration(w))
 	defer cancel()
 	tries := 0
 	for _, r := range requests {
@@ -31,8 +31,8 @@ func (v *visit) try(w wait, requests ...*request) {
 			return
 		case r.stored != nil && (r.state == inbox.Open || r.state == inbox.Rejected):
 			tries++
-			_ = v.desk.drafts.Inspect(ctx, &r.content) // the list works without a preview
-			if p, err := r.stored.Try(ctx, v.desk.client); err == nil {
+			_ = v.drafts.Inspect(ctx, &r.content) // the list works without a preview
+			if p, err := r.stored.Try(ctx, v.client); err == nil {
 				if p.Untried > 0 && p.Void == nil && r.content.AnsweredByPreview() { // which counts real signatures too
 					p.Refusal, p.Untried = r.content.Preview.AsSigned.Rejection(), 0
 					p.Incomplete = p.Refusal != nil && cosigning.LacksSigners(p.Refusal)
@@ -42,7 +42,7 @@ func (v *visit) try(w wait, requests ...*request) {
 			}
 		case r.prepared != nil && r.state == inbox.Open && r.signers[0].Equal(new(v.ownKey())):
 			tries++
-			r.content.Preview, _ = v.desk.drafts.InspectPrepared(ctx, r.prepared)
+			r.content.Preview, _ = v.drafts.InspectPrepared(ctx, r.prepared)
 		}
 	}
 }

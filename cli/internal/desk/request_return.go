@@ -1,7 +1,6 @@
 package desk
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -108,16 +107,16 @@ func (v *visit) formOf(r *request) string {
 	if endedApplication.MatchString(r.reason) {
 		return v.link("openings")
 	}
-	for _, d := range slices.Concat(v.desk.drafts.InState(draft.Circulating), v.desk.drafts.InState(draft.Answered)) {
+	for _, d := range slices.Concat(v.drafts.InState(draft.Circulating), v.drafts.InState(draft.Answered)) {
 		if from := originOf(&d); d.RequestID() == r.id && from.entered.sum != "" {
 			return v.link("") + from.back
 		}
 	}
-	operations := principal(r.content.Operations())
+	operations := v.catalog.Principal(r.content.Operations())
 	last := &operations[len(operations)-1]
 	if o, ok := listedOrderOf(operations); ok && v.is(traders...) {
-		return v.link("market", "instrument", o.instrument, "side", map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}[o.side],
-			"tonnes", int64(o.tonnes), "price", cmp.Or(o.limit, o.worst))
+		return v.link("market", "instrument", o.Instrument, "side", map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}[o.Side],
+			"tonnes", int64(o.Tonnes), "price", o.Price)
 	}
 	switch {
 	case last.GetIssueAllowances() != nil, last.GetIssueTable() != nil:

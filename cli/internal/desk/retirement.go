@@ -26,7 +26,7 @@ func (v *visit) retirementsTable() *page.Table {
 	t := v.table(text("注销记录", "Retirements"),
 		text("序列号|数量（吨）|用途|注销日|证明", "Serial numbers|Tonnes|For|Date|Certificate"))
 	all := list(v, func(cursor string) ([]tx.Cancellation, api.Page, error) {
-		out, err := v.desk.client.ListCancellations(v.ctx, &api.ListCancellationsRequest{Owner: v.self.Id, Cursor: cursor})
+		out, err := v.client.ListCancellations(v.ctx, &api.ListCancellationsRequest{Owner: v.self.Id, Cursor: cursor})
 		return out.GetCancellations(), out.GetPage(), err
 	})
 	slices.SortStableFunc(all, func(a, b tx.Cancellation) int { return cmp.Compare(b.Day, a.Day) })

@@ -11,16 +11,6 @@ import (
 	"carbonledger/tx"
 )
 
-func inboxScreens() []*screen {
-	return []*screen{
-		{path: "review", menu: inboxTitle, show: showReview, submit: submitRequest},
-		{path: "review/finished", show: showFinished},
-		{path: "review/return", show: showReturn, submit: submitReturn},
-		{path: "review/download", show: serveStoredRequest},
-		{path: "review/file", show: showSignFile, submit: submitSignFile},
-	}
-}
-
 var inboxTitle = text("复核与会签", "Inbox")
 
 func (v *visit) inboxPage(l *requestList, finished bool) *page.Page {
@@ -93,14 +83,19 @@ func (v *visit) addRequestRow(t *page.Table, r *request) {
 		status = page.Cell{Text: v.nextText(r)}
 	} else if r.failed() {
 		status.Tag, status.Note = new(page.Bad), v.closingText(r)
-	} else if o := (&achievement{lookup: v.newLookup(&r.content)}); r.lastDay() >= v.head.Day {
-		o.orders(&r.content, r.content.Operations()) // the sum is only what was asked for
+	} else if operations := r.content.Operations(); r.lastDay() >= v.head.Day && slices.ContainsFunc(operations, isOrder) {
+		o := &achievement{lookup: v.newLookup(&r.content), draft: &r.content}
+		for _, add := range v.catalog.Totals { // the sum is only what was asked for
+			add(o, operations)
+		}
 		status.Note = strings.Join(o.results, "\n")
 	}
 	names := v.concernedNames(r)
 	concerned := page.Cell{Text: v.firstNames(r, names), Keywords: strings.Join(names, " ")}
 	t.Row(action, concerned, cmp.Or(v.requestSum(r), page.None), v.signersText(r), status, r.lastDay())
 }
+
+func isOrder(op tx.Operation) bool { return op.OrderReference() != nil }
 
 func (r *request) lastDay() tx.Day {
 	if r.deadline == 0 {
@@ -115,7 +110,7 @@ func (v *visit) requestTitle(r *request) string { return term.Capitalize(v.verb(
 func (v *visit) concernedNames(r *request) (names []string) {
 	defer v.tolerate()()
 	known := v.newLookup(&r.content)
-	for _, op := range principal(r.content.Operations()) {
+	for _, op := range v.catalog.Principal(r.content.Operations()) {
 		names = append(names, known.concerned(&op)...)
 	}
 	slices.Sort(names)
@@ -134,7 +129,7 @@ func (v *visit) firstNames(r *request, names []string) string {
 }
 
 func (v *visit) requestSum(r *request) string {
-	operations := principal(r.content.Operations())
+	operations := v.catalog.Principal(r.content.Operations())
 	if o := operations[0].GetIssueTable(); o != nil && len(operations) == 1 {
 		defer v.tolerate()()
 		if found := v.drawnTables(o.Year, o.Table); len(found) == 1 {
@@ -153,6 +148,7 @@ func (v *visit) requestSum(r *request) string {
 
 // addInbox lists the requests that wait for the desk's person, and those that they wait for.
 func (v *visit) addInbox(a *agenda) {
+	a.inFlight = v.inFlight()
 	l := v.requests(briefly)
 	if l.failure != nil {
 		a.top = append(a.top, &page.Message{Tone: page.Waiting,

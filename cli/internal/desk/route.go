@@ -98,9 +98,10 @@ func (v *visit) directRouteMessage(d *draft.Draft) *page.Message {
 	if len(d.Preview.GetMissing()) > 0 { // an approval that is not the last one
 		return &page.Message{Title: v.othersTitle(d), Lines: []string{v.whenChecked(d)}}
 	}
-	if v.statesDifference(d) {
-		return &page.Message{Tone: page.Waiting, Title: v.T("报送数与账本不符，尚未登记。请先核对下方的差额。",
-			"The stated totals do not match the ledger's. Nothing is booked yet: check the differences below first.")}
+	for _, caveat := range v.catalog.Caveats {
+		if m := caveat(v, d); m != nil {
+			return m
+		}
 	}
 	if d.Preview.GetVerdict() == preview.Accepted && d.Preview.Explanation != "" { // the verdict has the condition
 		return &page.Message{Title: v.T("尚未登记。请核对后签名。", "Nothing is booked until you sign.")}
@@ -131,18 +132,18 @@ func (v *visit) signingButtons(d *draft.Draft) []page.Button {
 
 func submitDraft(v *visit) {
 	id, do := v.r.PathValue("draft"), v.in.Values.Get("do")
-	d, ok := v.desk.drafts.Get(id)
+	d, ok := v.drafts.Get(id)
 	if ok && do == "dismiss" {
-		v.desk.drafts.Dismiss(d.RequestID())
+		v.drafts.Dismiss(d.RequestID())
 		v.redirect(v.link("review"))
 		return
 	}
-	choice := draft.Choice{Circulate: do == "circulate", Repeats: v.repeats, Inbox: v.inbox(patiently),
-		Confirmed: v.shownHeight()}
+	choice := draft.Choice{Circulate: do == "circulate", Inbox: v.inbox(patiently), Confirmed: v.shownHeight(),
+		Repeats: func(d *draft.Draft) bool { return v.repeats(d) }}
 	if ok && (d.State == draft.Unsigned || d.Undelivered()) {
 		r := v.requestOf(&d)
 		// A second click may find the request booked by the first, and gets the receipt.
-		if now, _ := v.desk.drafts.Get(id); r != nil && r.state != inbox.Open && now.State == d.State {
+		if now, _ := v.drafts.Get(id); r != nil && r.state != inbox.Open && now.State == d.State {
 			v.tooLate(r)
 			return
 		}

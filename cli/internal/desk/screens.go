@@ -13,6 +13,10 @@ type screen struct {
 	path string
 	// menu is the screen's name in the menu; empty if it has no entry.
 	menu page.Text
+	// order is the entry's position in the menu.
+	order int
+	// covers is the first path segment of further screens on which the entry is highlighted.
+	covers string
 	// menuRoles narrows who has the entry; nil means all who may open the screen.
 	menuRoles []tx.Role
 	// roles may open the screen; nil means every account. The ledger decides what they may read and do.
@@ -23,8 +27,8 @@ type screen struct {
 	submit func(*visit)
 	// offline screens load the head themselves, if they need it.
 	offline bool
-	// lists offers what the screen shows as the choices of fields in generated forms, by FIELD or MESSAGE.FIELD.
-	lists map[string]func(*visit) []page.Option
+	// local screens need neither an account nor a ledger.
+	local bool
 }
 
 // validator stands for the role of a desk that was opened with a validator's node key, which has no account.
@@ -49,39 +53,9 @@ func with(roles []tx.Role, more ...tx.Role) []tx.Role { return slices.Concat(rol
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
 
-// screens lists all screens, in the order of the menu.
-func screens() []*screen {
-	return slices.Concat([]*screen{
-		{path: "", menu: text("首页", "Home"), roles: with(tx.Roles(), validator), menuRoles: tx.Roles(), show: showHome},
-	}, accountScreens(), marketScreens(), biddingScreens(), []*screen{
-		{path: "surrender", menu: text("清缴", "Surrender"), roles: firms, show: showSurrender, submit: submitSurrender},
-		{path: "surrender/certificate", roles: firms, show: showCertificate},
-	}, companyScreens(), openingScreens(), []*screen{
-		{path: "applications", menu: text("申请审核", "Applications"), roles: deciders, show: showApplications,
-			submit: submitDecisions},
-		{path: "allocation", menu: text("配额分配", "Allocation"), roles: deciders, show: showAllocation,
-			submit: submitAllocation},
-		{path: "allocation/obligations", roles: []tx.Role{tx.RegionDepartment}, show: obligationSheet.show,
-			submit: obligationSheet.submit},
-		{path: "allocation/{year}/{table}", roles: deciders, show: showDrawnTable, submit: submitDrawnTable},
-	}, emissionScreens(), []*screen{
-		{path: "findings", menu: text("问题处理", "Findings"), roles: reviewers, show: showFindings, submit: submitFindings},
-	}, settlementScreens(), []*screen{
-		{path: "freezes", menu: text("司法冻结", "Freezes"), roles: []tx.Role{tx.Court}, show: showFreezes},
-	}, ccerScreens(), inboxScreens(), peopleScreens(), parameterScreens(), technicalScreens(), []*screen{
-		{path: "notices", menu: text("公告", "Notices"), show: showNotices},
-		{path: "notices/{number}", show: showNotice},
-		{path: "network", menu: text("网络运行", "Network"), roles: operators, show: showNetwork, offline: true},
-		{path: "actions", menu: text("全部业务", "All actions"), show: showActions},
-		{path: "actions/{operation}", show: showAction, submit: submitAction},
-
-		{path: "check/{draft}", show: showDraft, submit: submitDraft, offline: true},
-		{path: "check/{draft}/file", show: serveRequestFile, offline: true},
-		{path: "files/{folder...}", show: showFiles, submit: submitFiles},
-		{path: "file/{sha256}", show: serveFile},
-		{path: "proof/{id}", show: serveProof},
-		{path: "practice", show: showNextDay, submit: submitNextDay},
-	})
+// openable returns the screen with a path, or nil if the desk's role may not open it.
+func (v *visit) openable(path string) *screen {
+	return find(v.catalog.screens, func(s *screen) bool { return s.path == path && s.allows(v.self.Role) })
 }
 
 func (s *screen) allows(role tx.Role) bool {

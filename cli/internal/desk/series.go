@@ -47,7 +47,7 @@ func showSeries(v *visit) *page.Page {
 		Title: v.T("监测数据核对", "Sensor series"),
 		Lead:  v.T("项目%v第%v期减排量，%v至%v", "Project %v, report %v, %v to %v", project.String(), number, r.From, r.Until),
 	}
-	result, err := r.CheckStored(v.ctx, v.desk.config.Documents)
+	result, err := r.CheckStored(v.ctx, v.config.Documents)
 	if err != nil {
 		p.Add(v.seriesUnchecked(err))
 		return p
@@ -74,14 +74,15 @@ func showSeries(v *visit) *page.Page {
 // seriesChecks checks the documents and sensor series of the designs and reports that a draft endorses. The slips need
 // a confirmation.
 func (v *visit) seriesChecks(d *draft.Draft) (blocks []page.Block, slips pitfall.Slips) {
-	from := series.Source{Service: v.desk.config.Documents, Sender: d.Parts[0].Body.Party, Local: originOf(d).checkChosen}
+	from := series.Source{Service: v.config.Documents, Sender: d.Parts[0].Body.Party}
+	from.Local = func(r *series.Report) (*series.Result, bool, error) { return originOf(d).checkChosen(r) }
 	if d.Inbox && !originOf(d).proposed {
 		from.Route = inbox.FilesRoute(d.RequestID())
 	}
 	if !series.Relevant(effective(d), from.Service != nil) {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/2) // the rest of the page needs time too
+	ctx, cancel := context.WithTimeout(v.ctx, v.config.Timeout/2) // the rest of the page needs time too
 	defer cancel()
 	reports, err := series.Endorsed(ctx, v.ccerData(), effective(d))
 	if err != nil {

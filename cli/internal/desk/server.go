@@ -22,8 +22,9 @@ import (
 // Server is the program that the browser talks to. It serves the Desk of whoever has unlocked it, and the screens that
 // lead there.
 type Server struct {
-	// started is the configuration of Start. A stored profile adds its network and key to it.
+	// started is the configuration of Serve. A stored profile adds its network and key to it.
 	started  Config
+	catalog  *Catalog
 	listener net.Listener
 	http     *http.Server
 	served   chan error
@@ -45,10 +46,10 @@ type Server struct {
 	desks map[string]*Desk
 }
 
-// Start starts a server. The caller closes it.
-func Start(c Config) (s *Server, err error) {
+// Serve starts a server. The caller closes it.
+func Serve(c Config, catalog *Catalog) (s *Server, err error) {
 	s = &Server{
-		started: c, served: make(chan error, 1), desks: map[string]*Desk{},
+		started: c, catalog: catalog, served: make(chan error, 1), desks: map[string]*Desk{},
 		secret: rand.Text(), session: rand.Text(), prefix: "/" + rand.Text()[:16] + "/",
 	}
 	s.gate.idle = c.Idle
@@ -127,16 +128,16 @@ func (s *Server) routes() http.Handler {
 		for _, sc := range s.entranceScreens() {
 			handle(sc, func(w http.ResponseWriter, r *http.Request) { s.entrance.serveLocal(w, r, l, sc) })
 		}
-		for _, sc := range keyScreens() {
-			handle(sc, s.unlocked(func(d *Desk, w http.ResponseWriter, r *http.Request) { d.serveLocal(w, r, l, sc) }))
-		}
-		for _, sc := range screens() {
+		for _, sc := range s.catalog.screens {
 			handle(sc, s.unlocked(func(d *Desk, w http.ResponseWriter, r *http.Request) {
-				if d.profile.Load().Purpose != "" {
+				switch {
+				case sc.local:
+					d.serveLocal(w, r, l, sc)
+				case d.profile.Load().Purpose != "":
 					http.Redirect(w, r, root+"progress", http.StatusSeeOther)
-					return
+				default:
+					d.serve(w, r, l, sc)
 				}
-				d.serve(w, r, l, sc)
 			}))
 		}
 	}
@@ -146,7 +147,7 @@ func (s *Server) routes() http.Handler {
 // serveLocal answers a request for a screen that works without an account, and without a ledger. A failure is shown
 // above the screen's form, which keeps what was entered.
 func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Language, s *screen) {
-	v := &visit{Language: l, desk: d, w: w, r: r}
+	v := d.newVisit(w, r, l)
 	v.in, v.err = form.Read(r, l, nil)
 	v.recall()
 	status := http.StatusOK

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
@@ -28,8 +29,8 @@ func (o *outlay) add(instrument string, side tx.Side, tonnes tx.Tonnes, sum orde
 // afterSettlement shows the fills of the own orders in a preview, and what the orders cost or bring once they are
 // settled. No rule computes that before the close. The book may change before the booking, so the worst case that the
 // signature allows comes first, with or without a preview.
-func (l *lookup) afterSettlement(p *preview.PreviewResponse) (blocks []page.Block) {
-	v := l.v
+func (v *visit) afterSettlement(d *draft.Draft) (blocks []page.Block) {
+	l, p := v.newLookup(d), d.Preview
 	fills := v.table(text("即时成交", "Trades"), text("品种|数量（吨）|价格（元/吨）|手续费（元）",
 		"Product|Tonnes|Price (yuan/t)|Fee (yuan)"))
 	now, worst := outlay{bought: map[string]tx.Tonnes{}}, outlay{bought: map[string]tx.Tonnes{}}

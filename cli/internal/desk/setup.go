@@ -67,7 +67,7 @@ func (v *visit) readNetworkFile(formats ...string) (f *profile.File, c netfile.C
 	if f = v.decodeDeskFile(v.in.File(setupField), remedy, formats...); f == nil {
 		return nil, c
 	}
-	c, err := f.Network.Connect(v.desk.config.Timeout)
+	c, err := f.Network.Connect(v.config.Timeout)
 	if err != nil {
 		v.in.Fail(setupField, "文件中的网络设置无效（%v）。%v", "The file's network settings are not valid (%v). %v", err, remedy)
 		return nil, c

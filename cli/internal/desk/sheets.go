@@ -78,7 +78,7 @@ func (v *visit) proposeRows(party string, kind *bulk.Kind, flags map[string]stri
 		return
 	}
 	t := in.Table
-	items, booked, err := kind.Plan(v.ctx, v.desk.client, in)
+	items, booked, err := kind.Plan(v.ctx, v.client, in)
 	routed := v.routeIssues(bulk.Operations(items)...)
 	if err == nil && party == v.self.Id {
 		v.tryRows(t, items)
@@ -105,7 +105,7 @@ func (v *visit) proposeRows(party string, kind *bulk.Kind, flags map[string]stri
 // tryRows records every row that the ledger would refuse, where the draft's own dry run would stop at the first.
 func (v *visit) tryRows(t *table.Table, items []bulk.Item) {
 	try := func(operations []tx.Operation) (*tx.Rejection, error) {
-		_, no, err := v.desk.drafts.Trial(v.ctx, operations...)
+		_, no, err := v.drafts.Trial(v.ctx, operations...)
 		if no != nil && no.Reason == tx.MissingRight { // the draft explains that
 			no = nil
 		}
@@ -126,15 +126,14 @@ type yearSheet struct {
 	attachments bool
 }
 
-var (
-	obligationSheet = yearSheet{kind: bulk.Obligations, title: text("按表格核定应清缴量", "Set obligations from a spreadsheet"),
-		hint: text("每个单位一行，包含“账户”或“统一社会信用代码”，以及“应清缴量”。",
-			"One row for each company, with the columns entity or uscc, and tonnes.")}
-	verificationSheet = yearSheet{kind: bulk.Verifications,
-		title: text("按表格登记核查结果", "Record verified emissions from a spreadsheet"), attachments: true,
-		hint: text("每个单位一行，包含“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
-			"One row for each company, with the columns entity or uscc, tonnes, and report (a file name).")}
-)
+var obligationSheet = yearSheet{kind: bulk.Obligations, title: text("按表格核定应清缴量", "Set obligations from a spreadsheet"),
+	hint: text("每个单位一行，包含“账户”或“统一社会信用代码”，以及“应清缴量”。",
+		"One row for each company, with the columns entity or uscc, and tonnes.")}
+
+var verificationSheet = yearSheet{kind: bulk.Verifications,
+	title: text("按表格登记核查结果", "Record verified emissions from a spreadsheet"), attachments: true,
+	hint: text("每个单位一行，包含“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
+		"One row for each company, with the columns entity or uscc, tonnes, and report (a file name).")}
 
 func (s *yearSheet) show(v *visit) *page.Page {
 	fields := append(form.TableOptions(v.Language), v.sheetInput(s.hint.In(v.Language)),

@@ -8,7 +8,7 @@ import (
 
 // slips returns those of a draft's values, followed by those that other checks have found.
 func (v *visit) slips(d *draft.Draft, found pitfall.Slips) (_ pitfall.Slips, complete bool) {
-	from := pitfall.Source{Founding: &v.desk.config.Founding, Client: v.desk.client, Reader: v.desk.config.Client.Party}
+	from := pitfall.Source{Founding: &v.config.Founding, Client: v.client, Reader: v.config.Client.Party}
 	slips, complete := pitfall.FindSlips(v.ctx, from, d.Parts[0].Body.Party, effective(d))
 	return append(slips, found...), complete
 }
@@ -25,7 +25,10 @@ func (v *visit) addSlips(p *page.Page, sign *page.Form, d *draft.Draft, found pi
 	warning := &page.Message{Tone: page.Bad, Title: slips.Title().In(v.Language)}
 	named := v.naming(effective(d))
 	for _, s := range slips {
-		warning.Lines = append(warning.Lines, v.T(named(ccerSlipWords(effective(d), s.ZH)), s.EN))
+		for _, reword := range v.catalog.SlipWords {
+			s.ZH = reword(effective(d), s.ZH)
+		}
+		warning.Lines = append(warning.Lines, v.T(named(s.ZH), s.EN))
 	}
 	p.Blocks = append([]page.Block{warning}, p.Blocks...)
 	label := v.T("我已核对上述异常数值，确认无误", "I have checked the unusual values, and they are right")
@@ -40,12 +43,12 @@ func (v *visit) addSlips(p *page.Page, sign *page.Form, d *draft.Draft, found pi
 // slipsConfirmed reports whether the signer has confirmed the unusual values that the page showed, and no others have
 // appeared since.
 func (v *visit) slipsConfirmed(id string) bool {
-	d, ok := v.desk.drafts.Get(id)
+	d, ok := v.drafts.Get(id)
 	if !ok || d.State != draft.Unsigned || d.Refusal != nil || d.Expired() {
 		return true
 	}
 	shown := v.in.Values.Get("slips")
-	_, found := v.seriesChecks(&d)
+	_, found := v.runChecks(&d)
 	if slips, _ := v.slips(&d, found); len(slips) > 0 && slips.Code() != shown {
 		v.in.Values.Del("unusual")
 	} else if shown == "" || v.in.Values.Has("unusual") {
@@ -54,4 +57,13 @@ func (v *visit) slipsConfirmed(id string) bool {
 	v.in.Fail("unusual", "没有签名。请返回修改，或在核对无误后勾选此项。",
 		"Nothing was signed. Change the unusual values, or tick this box if they are right.")
 	return false
+}
+
+// runChecks joins the results of the areas' checks of a draft.
+func (v *visit) runChecks(d *draft.Draft) (blocks []page.Block, slips pitfall.Slips) {
+	for _, check := range v.catalog.Checks {
+		shown, found := check(v, d)
+		blocks, slips = append(blocks, shown...), append(slips, found...)
+	}
+	return blocks, slips
 }

@@ -63,7 +63,7 @@ func (v *visit) statementPage(p *page.Page, path, party string) *page.Page {
 	default:
 		var events []*api.Event
 		v.eachOwnEvent(v.heightsOf(period), func(e *api.Event) { events = append(events, e) })
-		records, known := v.correctionRecords(v.self.Id, ""), &lookup{v: v, known: map[string]any{}, manyOrders: true}
+		records, known := v.correctionRecords(v.self.Id, ""), &lookup{v: v, manyOrders: true}
 		p.Add(append(balances, actions, v.entriesTable(s, events, known, records))...)
 		trades := v.pastTrades(events, known)
 		if v.is(traders...) || len(trades.Rows) > 0 {
@@ -80,7 +80,7 @@ func (v *visit) statementPage(p *page.Page, path, party string) *page.Page {
 // statement always has a total for money.
 func (v *visit) statement(party string, p statementPeriod) *statement.Statement {
 	in := movements.ListMovementsRequest{Party: party, From: p.from, To: p.to, MinHeight: v.head.Height}
-	s, height, err := statement.Read(v.ctx, v.desk.client, in)
+	s, height, err := statement.Read(v.ctx, v.client, in)
 	v.fail(err)
 	v.head.Height = max(v.head.Height, height) // the rest of the page must reach as far as the movements
 	if len(s.Totals) == 0 || s.Totals[0].Asset != movement.Money {
@@ -142,11 +142,11 @@ func (v *visit) closingHoldings(party string, p statementPeriod) []tx.Holding {
 	if p.to == 0 || p.to >= v.head.Day {
 		return v.holdings(party)
 	}
-	if p.to < v.desk.config.Founding.Start.Day() {
+	if p.to < v.config.Founding.Start.Day() {
 		return nil
 	}
 	return list(v, func(cursor string) ([]tx.Holding, api.Page, error) {
-		out, err := v.desk.client.ListHoldings(v.ctx,
+		out, err := v.client.ListHoldings(v.ctx,
 			&api.ListHoldingsRequest{Party: party, AtTime: p.to.Next().Start() - 1, MinHeight: v.head.Height, Cursor: cursor})
 		return out.GetHoldings(), out.GetPage(), err
 	})

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/taking"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -35,7 +36,7 @@ func (v *visit) eventCell(known *lookup, e *api.Event, moved []tx.Movement) page
 	var lines []string
 	for i := range operations {
 		line := known.particulars(&operations[i])
-		if verb := signed.Verb(v.Language, &operations[i]); verb != title {
+		if verb := v.catalog.Verb(v.Language, &operations[i]); verb != title {
 			line = joinSet(v.T("：", ": "), term.Capitalize(verb), line)
 		}
 		lines = append(lines, line)
@@ -75,7 +76,7 @@ func (l *lookup) particulars(op *tx.Operation) string {
 			v.correctionWords().Kind(paymentKind(o.Withdrawal)), o.Recorded, o.Amount, o.Document, o.Reason)
 	}
 	var sum total
-	if sum.add(op); r.tonnes != 0 {
+	if sum.add(v, op); r.tonnes != 0 {
 		sum.tonnes.SetInt64(int64(r.tonnes))
 	}
 	if sum.tonnes.Sign() == 0 && sum.money.Sign() == 0 {
@@ -93,7 +94,7 @@ func (l *lookup) particulars(op *tx.Operation) string {
 		parts = appendNew(parts, v.T("每吨%v", "at %v", p.Price))
 	}
 	switch price := signed.Get[tx.Fen](m, "Price"); {
-	case op.GetTakeBest() != nil:
+	case taking.TermsOf(op).Kind == taking.AtBest:
 		parts = append(parts, v.T("按限价每吨%v计", "at the limit of %v", price))
 	case price != 0:
 		parts = append(parts, v.T("每吨%v", "at %v", price))
@@ -102,7 +103,7 @@ func (l *lookup) particulars(op *tx.Operation) string {
 	case op.GetIssueAllowances() != nil:
 		parts = append(parts, v.Term(op.GetIssueAllowances().Stage))
 	}
-	for _, id := range append(form.Accounts([]tx.Operation{*op}), r.holder) {
+	for _, id := range append(v.catalog.Accounts([]tx.Operation{*op}), r.holder) {
 		if id != v.self.Id {
 			parts = append(parts, l.Account(id))
 		}

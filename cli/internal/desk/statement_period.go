@@ -99,7 +99,7 @@ func (v *visit) heightBefore(day tx.Day) uint64 {
 	if day > v.head.Day {
 		return v.head.Height
 	}
-	out, err := v.desk.client.ListMoney(v.ctx, &api.ListMoneyRequest{Party: v.self.Id, AtTime: day.Start() - 1, MinHeight: v.head.Height})
+	out, err := v.client.ListMoney(v.ctx, &api.ListMoneyRequest{Party: v.self.Id, AtTime: day.Start() - 1, MinHeight: v.head.Height})
 	if !api.IsBadRequest(err) {
 		v.fail(err)
 	}
@@ -111,7 +111,7 @@ func (v *visit) statementSize(height uint64) uint64 {
 	if height == 0 || v.err != nil {
 		return 0
 	}
-	out, err := v.desk.client.ListStatement(v.ctx, &api.ListStatementRequest{Party: v.self.Id, AtHeight: height, After: math.MaxUint64})
+	out, err := v.client.ListStatement(v.ctx, &api.ListStatementRequest{Party: v.self.Id, AtHeight: height, After: math.MaxUint64})
 	v.fail(err)
 	return out.GetSize_()
 }
@@ -127,7 +127,7 @@ func (v *visit) eachOwnEvent(r heightRange, take func(*api.Event)) {
 	if v.err != nil {
 		return
 	}
-	if err := v.desk.client.EachEvent(v.ctx, in, func(e *api.Event) error {
+	if err := v.client.EachEvent(v.ctx, in, func(e *api.Event) error {
 		if e.Height > r.until {
 			return errPastRange
 		}

@@ -20,21 +20,41 @@ import (
 // that are signed; only names and labels are a node's word.
 func (v *visit) summary(d *draft.Draft, effects ...page.Block) []page.Block {
 	from, known := originOf(d), v.newLookup(d)
-	operations, reader := withPrepared(d.Operations(), from.prepared), known.reader()
+	operations, reader := described(d), known.reader()
 	if from.uploads != nil {
 		reader.FileNames = from.uploads.names
 	}
-	reader.FoldLists = from.details != nil && operations[0].GetFileEvidence() != nil
+	reader.FoldLists = from.details != nil && v.catalog.Of(&operations[0]).FoldLists
 	blocks, technical := reader.Blocks(operations)
-	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks, v.ccerEffects(d),
-		known.referents(operations), known.comparisons(operations), known.findings(operations), known.freezeShortfalls(d.Preview),
-		v.emissionEffects(d), effects, v.takingNote(d), v.draftFiles(d))
+	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks,
+		known.referents(operations), v.blocksOf(d, v.catalog.Details...), effects, v.blocksOf(d, from.note), v.draftFiles(d))
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}
 	blocks = append(blocks, v.requestProgress(d)...)
 	return append(blocks, &page.Fold{Label: v.T("技术信息：哈希、公钥和编号", "Technical details: hashes, keys and references"),
 		Blocks: []page.Block{append(technical, v.identifiers(d)...)}})
+}
+
+// blocksOf joins what some hooks show of a draft.
+func (v *visit) blocksOf(d *draft.Draft, hooks ...DraftBlocks) (blocks []page.Block) {
+	for _, show := range hooks {
+		if show != nil {
+			blocks = append(blocks, show(v, d)...)
+		}
+	}
+	return blocks
+}
+
+// described returns a draft's operations together with those that it approves or withdraws.
+func described(d *draft.Draft) (all []tx.Operation) {
+	for _, op := range d.Operations() {
+		all = append(all, op)
+		if id, ok := preparedID(&op); ok {
+			all = append(all, originOf(d).prepared[id].GetOperations()...)
+		}
+	}
+	return all
 }
 
 // envelope says for whom a draft is, and how long it holds.
@@ -83,9 +103,7 @@ func (v *visit) totals(operations []tx.Operation) (facts page.Facts) {
 			if fact.Label = v.T("合计", "Total"); len(all) > 1 {
 				fact.Label = v.T("%v合计", "%v", t.label)
 			}
-			if t.atLimit {
-				fact.Note = v.T("按限价计算，实际成交价可能更优。", "At the limit price. The prices that you get may be better.")
-			}
+			fact.Note = v.Show(t.note)
 			facts = append(facts, fact)
 		}
 	}
@@ -95,17 +113,16 @@ func (v *visit) totals(operations []tx.Operation) (facts page.Facts) {
 // wayOut says whether a draft, or what it approves, can be undone.
 func (v *visit) wayOut(d *draft.Draft) *page.Message {
 	m := &page.Message{Title: recourse.Title.In(v.Language)}
-	operations := principal(effective(d))
+	operations := v.catalog.Principal(effective(d))
 	kinds, final := recourse.Kinds(operations), 0
-	approves := slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetDecideApplication().GetApproved() })
-	onlyForGood := !slices.ContainsFunc(operations, func(op tx.Operation) bool { return !approvesForGood(op) })
 	for _, r := range kinds {
 		way, ways := recourse.Alone(r, v.head.ProtocolVersion), r.WaysOut(max(v.head.ProtocolVersion, r.Since))
 		line := way.In(v.Language)
-		if r.Operation == "DecideApplication" && !approves {
-			line = v.T("申请单位可以重新申请。", "The company can apply again.")
-		} else if len(ways[0].By) == 0 || r.Operation == "DecideApplication" && slices.ContainsFunc(operations, approvesForGood) {
-			if final++; len(kinds) == 1 && ways[0].English == "" || onlyForGood {
+		instead, finals := v.ownWayOut(r, operations)
+		if instead.EN != "" {
+			line = v.Show(instead)
+		} else if len(ways[0].By) == 0 || finals > 0 {
+			if final++; len(kinds) == 1 && ways[0].English == "" || finals == len(operations) {
 				continue
 			} else if len(kinds) == 1 && len(ways[0].By) == 0 { // the title has the rest
 				line = v.T("%v。", "%v.", text(ways[0].Chinese, term.Capitalize(ways[0].English)))
@@ -124,21 +141,23 @@ func (v *visit) wayOut(d *draft.Draft) *page.Message {
 	return m
 }
 
-// approvesForGood reports whether an operation approves an application other than a surrender, which alone can be reversed.
-func approvesForGood(op tx.Operation) bool {
-	d := op.GetDecideApplication()
-	return d.GetApproved() && d.Kind != tx.SurrenderApplication && d.Kind != tx.OnBehalfApplication
-}
-
-// withPrepared adds, after each approval or withdrawal, the operations that it is about.
-func withPrepared(operations []tx.Operation, prepared map[tx.ID]*tx.Prepared) (all []tx.Operation) {
+// ownWayOut applies Action.WayOut to the operations of one kind. It returns the text that replaces the rule's for all
+// of them, if there is one, and how many are final.
+func (v *visit) ownWayOut(r *rule.Rule, operations []tx.Operation) (instead page.Text, finals int) {
+	var texts []page.Text
 	for _, op := range operations {
-		all = append(all, op)
-		if id, ok := preparedID(&op); ok && prepared[id] != nil {
-			all = append(all, prepared[id].Operations...)
+		if wayOut := v.catalog.Of(&op).WayOut; wayOut != nil && op.Name() == r.Operation {
+			way, final := wayOut(&op)
+			texts = appendNew(texts, way)
+			if final {
+				finals++
+			}
 		}
 	}
-	return all
+	if len(texts) == 1 {
+		instead = texts[0]
+	}
+	return instead, finals
 }
 
 func preparedID(op *tx.Operation) (tx.ID, bool) {
@@ -151,7 +170,7 @@ func preparedID(op *tx.Operation) (tx.ID, bool) {
 
 func (v *visit) operationName(op *tx.Operation) string {
 	if op.Operation == nil {
-		return term.Capitalize(signed.Verb(v.Language, op))
+		return term.Capitalize(v.catalog.Verb(v.Language, op))
 	}
 	return v.ruleName(rule.For(op))
 }
@@ -168,31 +187,24 @@ type total struct {
 	label         string
 	count         int
 	tonnes, money big.Int
-	atLimit       bool
+	note          page.Text
 }
 
-func (t *total) add(op *tx.Operation) {
-	if t.count++; op.GetSetKeyLimit() != nil || op.GetStateTotals() != nil {
-		return // their amounts move nothing
+func (t *total) add(v *visit, op *tx.Operation) {
+	t.count++
+	if v.catalog.Of(op).NoSum {
+		return
 	}
 	trade := func(tonnes tx.Tonnes, price tx.Fen) {
 		t.tonnes.Add(&t.tonnes, big.NewInt(int64(tonnes)))
 		t.money.Add(&t.money, new(big.Int).Mul(big.NewInt(int64(tonnes)), big.NewInt(int64(price))))
 	}
-	for _, p := range op.GetTakeOrders().GetPicks() {
+	for _, p := range signed.Get[[]tx.Pick](form.Message(op), "Picks") {
 		trade(p.Tonnes, p.Price)
 	}
-	message := form.Message(op).Addr().Interface()
-	if m, ok := message.(interface{ GetTonnes() tx.Tonnes }); ok {
-		var price tx.Fen
-		if priced, ok := message.(interface{ GetPrice() tx.Fen }); ok {
-			price = priced.GetPrice()
-		}
-		trade(m.GetTonnes(), price)
-	}
-	if m, ok := message.(interface{ GetAmount() tx.Fen }); ok {
-		t.money.Add(&t.money, big.NewInt(int64(m.GetAmount())))
-	}
+	m := form.Message(op)
+	trade(signed.Get[tx.Tonnes](m, "Tonnes"), signed.Get[tx.Fen](m, "Price"))
+	t.money.Add(&t.money, big.NewInt(int64(signed.Get[tx.Fen](m, "Amount"))))
 }
 
 // sums returns one fact for each kind of operation, because a move and a surrender of the same tonnes do not add up.
@@ -206,19 +218,17 @@ func (v *visit) sums(operations []tx.Operation) (facts page.Facts) {
 func (v *visit) addUp(operations []tx.Operation) (totals []*total) {
 	for i := range operations {
 		op := &operations[i]
-		label := v.operationName(op)
-		if d := op.GetDecideApplication(); d != nil && d.Approved {
-			label = v.T("批准申请", "Applications approved")
-		} else if d != nil {
-			label = v.T("退回申请", "Applications refused")
+		a, label := v.catalog.Of(op), v.operationName(op)
+		if a.SumLabel != nil {
+			label = v.Show(a.SumLabel(op))
 		} else if _, wraps := preparedID(op); wraps {
 			continue
 		}
 		at := slices.IndexFunc(totals, func(t *total) bool { return t.label == label })
 		if at < 0 {
-			at, totals = len(totals), append(totals, &total{label: label, atLimit: op.GetTakeBest() != nil})
+			at, totals = len(totals), append(totals, &total{label: label, note: a.SumNote})
 		}
-		totals[at].add(op)
+		totals[at].add(v, op)
 	}
 	return totals
 }

@@ -14,24 +14,6 @@ import (
 	"carbonledger/tx"
 )
 
-// technicalScreens are for the operations whose content nobody types. It comes from files, or from the validators.
-func technicalScreens() []*screen {
-	return []*screen{
-		technicalScreen("SetEdition", (*visit).editionForm, submitEdition),
-		technicalScreen("AddEditionPage", (*visit).editionForm, submitEdition),
-		technicalScreen("PublishMethodology", (*visit).methodologyPublicationForm, submitMethodologyPublication),
-		technicalScreen("SetMethodologyLimits", (*visit).methodologyLimitsForm, submitMethodologyLimits),
-		technicalScreen("BringForward", (*visit).openingPositionForm, submitOpeningTotals),
-		technicalScreen("BringForwardPage", (*visit).openingPositionForm, submitOpeningPages),
-		technicalScreen("SetValidator", (*visit).admissionForm, submitAdmission),
-		technicalScreen("RemoveValidator", (*visit).validatorRemovalForm, submitValidatorRemoval),
-		technicalScreen("SetLogKey", (*visit).logKeyForm, submitLogKey),
-		technicalScreen("SetProtocolVersion", (*visit).protocolForm, submitProtocol),
-		{path: "actions/Refound", roles: recoverySigners, show: showRecoveryPlan, submit: submitRecoveryPlan, offline: true},
-		{path: "check/{draft}/recovery", show: showDraft, submit: signRecoveryPlan, offline: true},
-	}
-}
-
 // technicalScreen replaces an operation's generated form. A description without fields gives a page without a form.
 func technicalScreen(operation string, describe func(*visit, *page.Page) []page.Field, submit func(*visit)) *screen {
 	r := rule.Named[operation]

@@ -14,7 +14,7 @@ import (
 
 // nodeStatus is empty if the query fails.
 func (v *visit) nodeStatus() *api.StatusResponse {
-	s, err := v.desk.client.Status(api.WithProbe(v.ctx), &api.StatusRequest{})
+	s, err := v.client.Status(api.WithProbe(v.ctx), &api.StatusRequest{})
 	if v.fail(err); err != nil {
 		return &api.StatusResponse{}
 	}

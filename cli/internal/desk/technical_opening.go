@@ -29,7 +29,7 @@ func (v *visit) addOpeningPages(a *agenda) {
 
 // openingPosition reads and checks the tables. It returns nil if the form has failed.
 func (v *visit) openingPosition() (p *register.Source, pages [][]byte) {
-	founding := &v.desk.config.Founding
+	founding := &v.config.Founding
 	v.in.File(sourceField) // there must be one
 	v.readSources(func(dir string) (err error) {
 		if p, err = register.Open(dir); err != nil {

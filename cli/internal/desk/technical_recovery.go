@@ -5,7 +5,6 @@ import (
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/tx"
 )
 
@@ -30,7 +29,7 @@ func showRecoveryPlan(v *visit) *page.Page {
 }
 
 func submitRecoveryPlan(v *visit) {
-	d, err := v.desk.drafts.Read(v.in.File(sourceField).Content)
+	d, err := v.drafts.Read(v.in.File(sourceField).Content)
 	if err != nil || !d.IsRecovery() {
 		v.in.Fail(sourceField, "这不是本网络的恢复方案，请重新索取。", "This is not a recovery plan of this network. Ask for it again.")
 		return
@@ -42,7 +41,7 @@ func submitRecoveryPlan(v *visit) {
 func (v *visit) recoveryPlanPage(d *draft.Draft) *page.Page {
 	defer v.tolerate()()
 	v.err = context.Canceled
-	p := &page.Page{Caption: v.T("核对并签名", "Check and sign"), Title: v.heading(d), Lead: signed.Meaning(v.Language, &d.Operations()[0])}
+	p := &page.Page{Caption: v.T("核对并签名", "Check and sign"), Title: v.heading(d), Lead: v.Show(v.catalog.Of(&d.Operations()[0]).Meaning)}
 	if d.State != draft.Unsigned {
 		p.Caption, p.Title, p.Lead = p.Title, v.T("请转交下一位签署人", "Pass the file on"),
 			v.T("您已签名。请将文件交给下一位签署人；三方均签齐后，交回节点运营方执行。",
@@ -62,8 +61,14 @@ func (v *visit) recoveryPlanPage(d *draft.Draft) *page.Page {
 
 // signRecoveryPlan leaves out the checks of other drafts, which need a node.
 func signRecoveryPlan(v *visit) {
-	d, ok := v.desk.drafts.Get(v.r.PathValue("draft"))
+	d, ok := v.drafts.Get(v.r.PathValue("draft"))
 	if ok && d.IsRecovery() && d.State == draft.Unsigned {
-		v.fail(v.desk.drafts.Sign(d.ID, draft.Choice{InTime: true, Repeats: func(*draft.Draft) bool { return false }}))
+		v.fail(v.drafts.Sign(d.ID, draft.Choice{InTime: true, Repeats: func(*draft.Draft) bool { return false }}))
+	}
+}
+
+func offerRecovery(v *visit, p *page.Page) {
+	if v.self.Id == "" || v.is(recoverySigners...) {
+		p.Add(&page.Fold{Label: v.T("网络已永久丢失？", "Is the network lost for good?"), Blocks: []page.Block{page.Buttons{v.recoveryPlanLink()}}})
 	}
 }

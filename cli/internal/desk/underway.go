@@ -35,9 +35,6 @@ func (v *visit) addBegun(a *agenda, t page.Task) {
 	v.addWaiting(a, t, text("尚未办结", "Not completed yet"), askSigners)
 }
 
-// subjectFields identify what an operation is about.
-var subjectFields = []string{"Entity", "Year", "Day", "Project", "Report", "Comment", "Review", "Order"}
-
 // moveBegun finds the tasks whose generated form has been sent already, for the same subject.
 func (v *visit) moveBegun(a *agenda) {
 	all := a.todo
@@ -46,12 +43,16 @@ func (v *visit) moveBegun(a *agenda) {
 		operation, query, _ := strings.Cut(strings.TrimPrefix(t.Href, v.action("")), "?")
 		values, _ := url.ParseQuery(query) // the desk made it
 		var subject []any
-		for _, field := range subjectFields {
-			if values.Has(field) {
+		table := false // the area checks the rows of a table itself
+		for field := range values {
+			common, own := v.catalog.field(operation, operation, field)
+			traits := common.Is | own.Is
+			table = table || traits&form.NonEmpty != 0
+			if traits&form.Subject != 0 {
 				subject = append(subject, field, values.Get(field))
 			}
 		}
-		if len(subject) > 0 && !values.Has("Entries") && a.begun(operation, subject...) { // for tables, see withoutBegunSteps
+		if len(subject) > 0 && !table && a.begun(operation, subject...) {
 			v.addBegun(a, t)
 		} else {
 			a.todo = append(a.todo, t)

@@ -13,7 +13,6 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/tx"
@@ -57,13 +56,14 @@ func (v *visit) keepUploads(party string, operations []tx.Operation) *uploads {
 		return nil
 	}
 	u.state.Store(&uploadState{left: files})
+	running, cleanups := v.background()
 	var needed context.Context
-	needed, u.release = context.WithTimeout(v.desk.running, draft.Lifetime)
+	needed, u.release = context.WithTimeout(running, draft.Lifetime)
 	kept := &form.Spool{}
 	for _, chosen := range v.in.Files {
 		kept.Share(spool, chosen...)
 	}
-	v.desk.spools.Go(func() {
+	cleanups.Go(func() {
 		<-needed.Done()
 		u.sending.Lock()
 		defer u.sending.Unlock()
@@ -78,7 +78,7 @@ const skipUploadField = "skip-upload"
 // uploadAndSign signs a draft after uploading its files. A refusal leaves it unsigned, and shows on its page. Like
 // signing, the upload does not depend on the browser staying.
 func (v *visit) uploadAndSign(id string, choice draft.Choice) error {
-	drafts := v.desk.drafts
+	drafts := v.drafts
 	d, _ := drafts.Get(id)
 	u := originOf(&d).uploads
 	if u == nil {
@@ -88,7 +88,8 @@ func (v *visit) uploadAndSign(id string, choice draft.Choice) error {
 	defer u.sending.Unlock()
 	if d, _ = drafts.Get(id); d.State == draft.Unsigned && d.Refusal == nil && !d.Expired() && !v.in.Values.Has(skipUploadField) {
 		state := &uploadState{}
-		state.left, state.failure = attachment.Upload(v.desk.running, v.desk.config.Documents, u.state.Load().left, func(int) {})
+		running, _ := v.background()
+		state.left, state.failure = attachment.Upload(running, v.config.Documents, u.state.Load().left, func(int) {})
 		if u.state.Store(state); state.refused() {
 			return nil
 		}
@@ -143,15 +144,15 @@ func (v *visit) addUploadWarning(p *page.Page, d *draft.Draft) {
 func (v *visit) draftFiles(d *draft.Draft) []page.Block {
 	party, u := d.Parts[0].Body.Party, cmp.Or(originOf(d).uploads, &uploads{})
 	files := attachment.Sources{}.Named(party, effective(d))
-	if len(files) == 0 || v.desk.config.Documents == nil {
+	if len(files) == 0 || v.config.Documents == nil {
 		return nil
 	}
 	left := map[string]bool{}
 	for _, f := range u.current().left {
 		left[f.SHA256] = true
 	}
-	labels := signed.FileLabels(v.Language, effective(d))
-	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/10) // a silent service must not hold up the page
+	labels := v.newLookup(d).reader().FileLabels(effective(d))
+	ctx, cancel := context.WithTimeout(v.ctx, v.config.Timeout/10) // a silent service must not hold up the page
 	defer cancel()
 	t := v.table(text("文件", "Files"), text("文件|登记后谁可查看|上传", "File|Readers once it is booked|Upload"))
 	for _, f := range files {
@@ -196,7 +197,7 @@ func (v *visit) uploadStatus(ctx context.Context, d *draft.Draft, f *attachment.
 		}
 		route = inbox.FilesRoute(d.RequestID())
 	}
-	response, err := v.desk.config.Documents.Do(ctx, documents.Request{Method: http.MethodHead, Path: route + "/" + f.SHA256})
+	response, err := v.config.Documents.Do(ctx, documents.Request{Method: http.MethodHead, Path: route + "/" + f.SHA256})
 	if err == nil {
 		defer response.Body.Close()
 		return page.Tag(v.T("已上传", "Uploaded"), page.Good)

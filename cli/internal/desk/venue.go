@@ -48,7 +48,7 @@ func (v *visit) anyBook(m venue) tx.BookStatus {
 		return tx.BookStatus{}
 	}
 	in := &marketdata.ListBooksRequest{Market: m.id, Limit: 1}
-	out, err := marketdata.NewTradingClient(v.desk.client.Conn()).ListBooks(v.ctx, in)
+	out, err := marketdata.NewTradingClient(v.client.Conn()).ListBooks(v.ctx, in)
 	v.fail(err)
 	return append(out.GetBooks(), tx.BookStatus{})[0]
 }

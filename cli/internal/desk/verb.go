@@ -25,11 +25,11 @@ func isApproval(op tx.Operation) bool { return op.GetApprove() != nil }
 
 func (v *visit) verbOf(operations []tx.Operation) string {
 	var verbs []string
-	for _, op := range principal(operations) {
-		verbs = appendNew(verbs, signed.Verb(v.Language, &op))
+	for _, op := range v.catalog.Principal(operations) {
+		verbs = appendNew(verbs, v.catalog.Verb(v.Language, &op))
 	}
-	if len(verbs) == 2 && operations[len(operations)-1].GetPlaceOrder() != nil && strings.HasSuffix(verbs[1], verbs[0]) {
-		return verbs[0] // one order, which takes what the book has and places the rest
+	if len(verbs) == 2 && v.catalog.Of(&operations[len(operations)-1]).Combine != nil && strings.HasSuffix(verbs[1], verbs[0]) {
+		return verbs[0] // the parts of one action
 	} else if len(verbs) > 3 {
 		return v.T("办理%v项业务", "book %v actions", len(operations))
 	}
@@ -43,21 +43,10 @@ func appendNew[T comparable](all []T, one T) []T {
 	return append(all, one)
 }
 
-// principal leaves out the operations that only lead up to others.
-func principal(operations []tx.Operation) []tx.Operation {
-	rest := slices.DeleteFunc(slices.Clone(operations), func(op tx.Operation) bool {
-		return op.GetMoveHolding() != nil || slices.Contains(implied, op.Name())
-	})
-	if len(rest) == 0 {
-		return operations
-	}
-	return rest
-}
-
 // heading has a draft's verb, and whom it concerns.
 func (v *visit) heading(d *draft.Draft) string {
 	names, known := map[string]bool{}, v.newLookup(d)
-	for _, op := range principal(withPrepared(d.Operations(), originOf(d).prepared)) {
+	for _, op := range v.catalog.Principal(described(d)) {
 		for _, name := range known.concerned(&op) {
 			names[name] = true
 		}
@@ -71,25 +60,16 @@ func (v *visit) heading(d *draft.Draft) string {
 
 // concerned names the companies that an operation is about, unless that is only its sender.
 func (l *lookup) concerned(op *tx.Operation) (names []string) {
-	message := form.Message(op)
-	if o := op.GetOpenAccount(); o != nil {
-		return []string{o.Name}
-	} else if op.GetPublishProject() != nil || op.GetPledge() != nil || op.GetOfferBlock() != nil {
-		return nil
-	} else if o := op.GetIssueTable(); o != nil {
-		for _, t := range remembered(l, o, func() ([]tx.AllocationTable, error) { return l.v.drawnTables(o.Year, o.Table), nil }) {
-			for _, row := range t.Rows {
-				names = append(names, l.Account(row.Entry.Entity))
-			}
-		}
-		return names
+	v, message := l.v, form.Message(op)
+	if concerns := v.catalog.Of(op).Concerns; concerns != nil {
+		return concerns(l, op)
 	}
-	ids := form.Accounts([]tx.Operation{*op})
-	id := cmp.Or(op.GetIssueAllowances().GetBeneficiary(), signed.Get[string](message, "Entity"), signed.Get[string](message, "Party"))
+	ids := v.catalog.Accounts([]tx.Operation{*op})
+	id := cmp.Or(signed.Get[string](message, "Entity"), signed.Get[string](message, "Party"))
 	if project := signed.Get[tx.ProjectNumber](message, "Project"); project != 0 {
-		id = l.Project(project).Owner
+		id = v.catalog.Names(l).Project(project).Owner
 	}
-	if id == "" && op.GetBid() == nil && op.GetWithdrawOrder() == nil { // these two concern their sender
+	if id == "" {
 		id = l.referent(op).holder
 	}
 	if id = cmp.Or(id, signed.Get[string](message, "Body")); id != "" {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/desk/draft"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/internal/recourse"
@@ -20,7 +19,7 @@ func (v *visit) verdict(d *draft.Draft) (blocks []page.Block) {
 		return nil
 	}
 	warn := func(m *page.Message) { blocks = append(blocks, topWarning{m}) }
-	final := finalOperations(d, v.head.ProtocolVersion)
+	final := finalOperations(v.catalog, d, v.head.ProtocolVersion)
 	blind := d.Refusal == nil && p.Verdict == preview.NotChecked && len(final) > 0
 	if blind {
 		warn(v.unknownResult(d, final))
@@ -59,8 +58,8 @@ func (v *visit) explanation(p *preview.PreviewResponse) string {
 }
 
 // finalOperations are those of a draft that nothing undoes.
-func finalOperations(d *draft.Draft, version uint32) []tx.Operation {
-	return slices.DeleteFunc(slices.Clone(principal(effective(d))), func(op tx.Operation) bool {
+func finalOperations(c *Catalog, d *draft.Draft, version uint32) []tx.Operation {
+	return slices.DeleteFunc(slices.Clone(c.Principal(effective(d))), func(op tx.Operation) bool {
 		return !recourse.IsFinal(&op, version)
 	})
 }
@@ -70,23 +69,11 @@ func (v *visit) unknownResult(d *draft.Draft, final []tx.Operation) *page.Messag
 	m := &page.Message{Tone: page.Bad, Lines: []string{v.explanation(d.Preview)},
 		Title: v.T("此业务办理后不可撤销，且无法预览其结果。",
 			"This cannot be undone, and its result is not known: there is no preview.")}
-	parties := appendNew(form.Accounts(final), d.Parts[0].Body.Party)
+	parties := appendNew(v.catalog.Accounts(final), d.Parts[0].Body.Party)
 	for _, party := range parties[:min(len(parties), mostForecast)] {
-		holds := func(tonnes tx.Tonnes, product string) {
-			if tonnes > 0 {
-				m.Lines = append(m.Lines, v.T("%v现持有%v%v。", "%v now holds %v of %v.", v.name(party), tonnes, product))
-			}
+		for _, held := range v.catalog.AtStake {
+			m.Lines = append(m.Lines, held(v, party)...)
 		}
-		v.attempt(func() { // the reader may not be allowed to read them
-			for _, h := range v.holdings(party) {
-				holds(h.Tonnes, h.Instrument)
-			}
-		})
-		v.attempt(func() {
-			for _, h := range v.creditsOf(party) {
-				holds(h.Tonnes, h.Batch)
-			}
-		})
 	}
 	return m
 }

@@ -8,12 +8,16 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/profile"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -21,11 +25,17 @@ import (
 // visit is one request for a screen.
 type visit struct {
 	page.Language
-	desk *Desk
-	ctx  context.Context
-	w    http.ResponseWriter
-	r    *http.Request
-	in   *form.Input
+	// desk holds the unlocked key and the session, which only the core may touch.
+	desk    *Desk
+	config  *Config
+	catalog *Catalog
+	client  *api.Client
+	drafts  *draft.Store
+
+	ctx context.Context
+	w   http.ResponseWriter
+	r   *http.Request
+	in  *form.Input
 
 	head tx.Head
 	self tx.Party
@@ -46,11 +56,30 @@ type visit struct {
 	namesFresh bool
 }
 
+func (d *Desk) newVisit(w http.ResponseWriter, r *http.Request, l page.Language) *visit {
+	return &visit{Language: l, w: w, r: r, desk: d,
+		config: &d.config, catalog: d.server.catalog, client: d.client, drafts: d.drafts}
+}
+
+// profile returns the stored settings of the desk's key. It is nil while the desk is locked.
+func (v *visit) profile() *profile.Profile { return v.desk.profile.Load() }
+
+// Kept returns the desk's one value of type T, which outlives the request. T must be safe for concurrent use.
+func Kept[T any](v *visit) *T {
+	kept, _ := v.desk.kept.LoadOrStore(reflect.TypeFor[T](), new(T))
+	return kept.(*T)
+}
+
+// background returns a context that ends with the desk, and a group for which the desk then waits.
+func (v *visit) background() (context.Context, *sync.WaitGroup) {
+	return v.desk.running, &v.desk.spools
+}
+
 var errNoPage = errors.New("there is no such page")
 
 // serve answers a request for a screen, or for none.
 func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s *screen) {
-	v := &visit{Language: l, desk: d, w: w, r: r}
+	v := d.newVisit(w, r, l)
 	if s != nil && strings.HasPrefix(s.path, "actions/") { // also for a screen that replaces a generated form
 		r.SetPathValue("operation", path.Base(r.URL.Path))
 	}

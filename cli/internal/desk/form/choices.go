@@ -11,32 +11,14 @@ import (
 
 // Choices are what the ledger offers for fields that name one of its records.
 type Choices struct {
-	Instruments []string
 	// Parties are the open accounts, and Merged those that were merged into the own one.
 	Parties, Merged []tx.Party
 	// Fits reports whether a field offers an account. If it is nil, all do.
 	Fits func(message, field string, p *tx.Party) bool
 	// List returns the choices of any other field, if it has a list. An option without a value words the empty choice.
 	// List may be nil.
-	List func(message, field string) ([]page.Option, bool)
-	// Unreadable reports whether a field's list could not be read. It may be nil.
-	Unreadable func(message, field string) bool
+	List func(message, field string) (options []page.Option, listed, unreadable bool)
 }
-
-var (
-	// narrowing fields may change the lists below them.
-	narrowing = strings.Fields("Origin Entity Party Applicant Owner Year Project Report Methodology TransferByLaw.From " +
-		"TransferFacility.From")
-	// fixedLists depend on no other field.
-	fixedLists = strings.Fields("Year Month Restriction Group Writer WithdrawAllOrders.Key")
-	// openLists also take a value that they lack, in a second input with this label.
-	openLists = map[string]page.Text{
-		"SetGroup.Group":    text("或填写新集团的名称", "Or the name of a new group"),
-		"EvaluateBody.Body": unlistedBody, "BanBody.Body": unlistedBody, "Writer": unlistedBody,
-		"RecordEnforcement.Entity": unlistedBody, "CloseEnforcement.Entity": unlistedBody,
-	}
-	unlistedBody = text("或填写未开户机构的统一社会信用代码", "Or the credit code of a body without an account")
-)
 
 // otherSuffix ends the name of the second input of an open list.
 const otherSuffix = "-other"
@@ -61,21 +43,17 @@ func AccountOptions(parties []tx.Party, fits func(*tx.Party) bool) (options []pa
 
 // offer turns a field into a list, if there is one for it.
 func (o *Operation) offer(l page.Language, s *slot, f *page.Field) {
-	if s.is(newNames) || s.generated {
+	if s.Has(NewName) || s.generated {
 		return
 	}
 	var options []page.Option
-	c, listed := &o.Choices, false
+	c, listed, unreadable := &o.Choices, false, false
 	if c.List != nil {
-		options, listed = c.List(s.message, s.field)
-		f.Dependent = listed && !s.is(fixedLists)
+		options, listed, unreadable = c.List(s.message, s.field)
+		f.Dependent = listed && !s.Has(FixedList)
 	}
-	switch unreadable := listed && c.Unreadable != nil && c.Unreadable(s.message, s.field); {
+	switch {
 	case listed && !unreadable:
-	case s.field == "Instrument":
-		for _, code := range c.Instruments {
-			options = append(options, page.Option{Value: code, Label: code})
-		}
 	case s.field == "Origin":
 		options = AccountOptions(c.Merged, func(*tx.Party) bool { return true })
 	case namesAccount(s):
@@ -86,7 +64,7 @@ func (o *Operation) offer(l page.Language, s *slot, f *page.Field) {
 	default:
 		return
 	}
-	f.Control, f.Hint, f.Options = page.Select, s.hint.In(l), slices.Clip(options)
+	f.Control, f.Hint, f.Options = page.Select, s.Hint.In(l), slices.Clip(options)
 	if len(options) == 0 || options[0].Value != "" {
 		f.Options = slices.Concat([]page.Option{noChoice(l, s.optional)}, options)
 	}
@@ -133,7 +111,7 @@ func (o *Operation) explainLists(l page.Language, fields []page.Field) {
 // entered returns the text of a field, or of the second input of an open list.
 func (in *Input) entered(s *slot) string {
 	chosen, other := in.Values.Get(s.name), strings.TrimSpace(in.Values.Get(s.name+otherSuffix))
-	if _, open := lookup(openLists, s.message, s.field); !open {
+	if s.Other.EN == "" {
 		return chosen
 	}
 	if chosen != "" && other != "" {

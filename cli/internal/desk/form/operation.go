@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/longtext"
 	"carbonledger/cli/internal/parse"
@@ -24,69 +23,13 @@ type Operation struct {
 
 	Rule    state.Rule
 	Choices Choices
+	Specs   Specs
+	// Version is the network's protocol version. With 0, the form has the fields of all versions.
+	Version uint32
 	// Omit names fields that are left out of the form, and stay empty.
 	Omit []string
 	// Values are what was entered or filled in by a link. They may be nil.
 	Values url.Values
-}
-
-// slot is one field of a message, or of a message within it.
-type slot struct {
-	// name is the path of Go field names, joined by dashes.
-	name string
-	// message and field name the innermost field.
-	message, field string
-	label, hint    page.Text
-	optional       bool
-	// account marks a field that holds an account's ID.
-	account bool
-	// prose marks a text that another field continues.
-	prose bool
-	// generated marks a name that the desk makes up if it is empty.
-	generated bool
-	value     reflect.Value
-}
-
-func (s *slot) is(names []string) bool {
-	return slices.Contains(names, s.field) || slices.Contains(names, s.message+"."+s.field)
-}
-
-// slots returns a new operation, and those of its fields that people fill in.
-func (o *Operation) slots() (tx.Operation, []slot) {
-	op, message := tx.NewOperation(o.Rule.Operation)
-	var all []slot
-	var walk func(m reflect.Value, prefix string, within page.Text)
-	walk = func(m reflect.Value, prefix string, within page.Text) {
-		for i := range m.NumField() {
-			s := newSlot(&o.Rule, m, i)
-			s.name = prefix + s.field
-			s.generated = s.value.Addr().Interface() == any(draft.OwnName(&op))
-			s.optional = optional(&o.Rule, &s) && !s.decides() && !s.is(requiredLists) || s.generated
-			if _, isScalar := scalarOf(s.value.Type()); s.value.Kind() == reflect.Struct && !isScalar && !isFile(&s) {
-				walk(s.value, s.name+"-", s.label)
-				continue
-			}
-			if within.EN != "" {
-				s.label = text(within.ZH+"："+s.label.ZH, within.EN+": "+s.label.EN)
-			}
-			if !s.is(o.Omit) && s.field != longtext.Field {
-				all = append(all, s)
-			}
-		}
-	}
-	walk(message, "", page.Text{})
-	return op, all
-}
-
-// isFile reports whether a field is filled from an upload.
-func isFile(s *slot) bool {
-	switch s.value.Interface().(type) {
-	case tx.FileDigest, *tx.FileDigest, []tx.FileDigest, tx.SignedOrder, []tx.MonitoredYear:
-		return true
-	case []byte:
-		return strings.HasSuffix(s.field, "Sha256") && !s.is(typedHashes)
-	}
-	return false
 }
 
 // Fields returns the inputs of the form.
@@ -98,15 +41,15 @@ func (o *Operation) Fields(l page.Language) (fields []page.Field) {
 			continue
 		}
 		f := o.field(l, s)
-		f.Optional, f.Folded, f.Narrows = s.optional && f.Control != page.Checkbox, s.generated || s.is(rareFields), s.is(narrowing)
+		f.Optional, f.Folded, f.Narrows = s.optional && f.Control != page.Checkbox, s.generated || s.Has(Rare), s.Has(Narrowing)
 		o.keepValue(l, &f, o.Values.Get(f.Name))
 		if s.field == "Origin" { // the other lists depend on it
 			fields = slices.Insert(fields, 0, f)
 			continue
 		}
 		fields = append(fields, f)
-		if other, open := lookup(openLists, s.message, s.field); open && f.Control == page.Select && !s.account {
-			fields = append(fields, page.Field{Name: s.name + otherSuffix, Label: other.In(l), Optional: true})
+		if s.Other.EN != "" && f.Control == page.Select && !s.Has(Account) {
+			fields = append(fields, page.Field{Name: s.name + otherSuffix, Label: s.Other.In(l), Optional: true})
 		}
 		if _, isTable := slots[i].value.Interface().([]tx.MonitoredYear); isTable {
 			fields = append(fields, TableOptions(l)...)
@@ -118,7 +61,7 @@ func (o *Operation) Fields(l page.Language) (fields []page.Field) {
 
 func (o *Operation) field(l page.Language, s *slot) page.Field {
 	t := s.value.Type()
-	f := page.Field{Name: s.name, Label: s.label.In(l)}
+	f := page.Field{Name: s.name, Label: s.Label.In(l)}
 	switch {
 	case isFile(s), s.holdsKeys() && o.Values.Get(s.name) == "":
 		return fileField(l, s, f)
@@ -128,19 +71,20 @@ func (o *Operation) field(l page.Language, s *slot) page.Field {
 		f = o.rowsField(l, s, f)
 	case s.decides() && t.Kind() == reflect.Bool:
 		f.Control, f.Options = page.Radios, []page.Option{
-			{Value: "yes", Label: Answer(s.message, s.field, true).In(l)}, {Value: "no", Label: Answer(s.message, s.field, false).In(l)},
+			{Value: "yes", Label: s.Answer(true).In(l)}, {Value: "no", Label: s.Answer(false).In(l)},
 		}
-	case s.is(longTexts) || s.prose:
+	case s.Has(Long) || s.prose:
 		f.Control = page.Lines
 	default:
 		if f = scalarField(l, t, f.Name, f.Label); f.Control == page.Select {
 			f.Options[0] = noChoice(l, s.optional)
 		}
-		f.Hint = cmp.Or(s.hint.In(l), f.Hint)
+		f.Hint = cmp.Or(s.Hint.In(l), f.Hint)
+		f.Unit = cmp.Or(s.Unit.In(l), f.Unit)
 		o.offer(l, s, &f)
 		return f
 	}
-	f.Hint = cmp.Or(s.hint.In(l), f.Hint)
+	f.Hint = cmp.Or(s.Hint.In(l), f.Hint)
 	return f
 }
 
@@ -170,7 +114,7 @@ func fileField(l page.Language, s *slot, f page.Field) page.Field {
 }
 
 func namesAccount(s *slot) bool {
-	return s.value.Kind() == reflect.String && s.account
+	return s.value.Kind() == reflect.String && s.Has(Account)
 }
 
 // Read returns the operation that was entered. Mistakes are recorded in the input.
@@ -193,7 +137,7 @@ func (o *Operation) Read(in *Input) tx.Operation {
 		case isScalar:
 			in.readValue(s, in.entered(s), directory)
 		default:
-			in.readLines(&o.Rule, s, directory)
+			o.readLines(in, s, directory)
 		}
 	}
 	longtext.Divide(Message(&op))
@@ -206,17 +150,16 @@ func (in *Input) readValue(s *slot, entered string, directory *directory) {
 		entered = strings.Join(strings.Fields(entered), " ")
 	}
 	switch {
-	case entered != "" && (s.is(longTexts) || s.prose):
+	case entered != "" && (s.Has(Long) || s.prose):
 		text, err := parse.Paragraph(entered)
 		if s.value.SetString(text); err != nil {
 			in.Fail(s.name, "%v含有换行或不可见字符，请重新输入。",
 				"%v has a line break or an invisible character. Type it again.", parse.Quote(entered))
 		}
 	case entered != "" && namesAccount(s):
-		_, open := lookup(openLists, s.message, s.field)
 		if p := directory.find(entered); p != nil {
 			s.value.SetString(p.Id)
-		} else if code, err := parse.CreditCode(entered); open && err == nil {
+		} else if code, err := parse.CreditCode(entered); s.Other.EN != "" && err == nil {
 			s.value.SetString(code)
 		} else {
 			in.Fail(s.name, "找不到唯一与%v对应的账户，请填写账户标识。如该单位已合并，请填写存续单位。",
@@ -270,7 +213,7 @@ func (in *Input) readFile(s *slot, terms *tx.PublishMethodology) {
 }
 
 // readLines reads a list with one item on each line.
-func (in *Input) readLines(r *state.Rule, s *slot, directory *directory) {
+func (o *Operation) readLines(in *Input, s *slot, directory *directory) {
 	itemType := s.value.Type().Elem()
 	for line := range strings.Lines(in.Values.Get(s.name)) {
 		if line = strings.TrimRight(line, "\r\n"); parse.Trim(line) == "" {
@@ -278,14 +221,14 @@ func (in *Input) readLines(r *state.Rule, s *slot, directory *directory) {
 		}
 		item := reflect.New(itemType).Elem()
 		if _, isScalar := scalarOf(itemType); isScalar {
-			in.readValue(&slot{name: s.name, message: s.message, field: s.field, account: s.account, value: item}, line, directory)
+			in.readValue(&slot{name: s.name, message: s.message, field: s.field, Spec: s.Spec, value: item}, line, directory)
 		} else if cells := splitColumns(line); len(cells) == 0 || len(cells) > item.NumField() {
 			in.Fail(s.name, "%v一行应至多有%v列。数字中请勿使用千位分隔符。",
 				"The line %v must have at most %v columns. Write numbers without thousands separators.",
 				parse.Quote(line), item.NumField())
 		} else {
 			for i, cell := range cells {
-				column := newSlot(r, item, i)
+				column := o.Specs.slot(&o.Rule, item, i)
 				column.name, column.optional = s.name, true
 				in.readValue(&column, cell, directory)
 			}

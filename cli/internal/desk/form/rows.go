@@ -32,21 +32,26 @@ func (s *slot) holdsDays() bool { return s.value.Type() == reflect.TypeFor[[]tx.
 // repeated reports whether a field is entered in rows.
 func (s *slot) repeated() bool {
 	_, isScalar := scalarOf(s.value.Type())
-	return s.holdsDays() || s.value.Kind() == reflect.Slice && !isScalar && !isFile(s) && !s.is(longTexts)
+	return s.holdsDays() || s.value.Kind() == reflect.Slice && !isScalar && !isFile(s) && !s.Has(Long)
 }
 
 // newRow returns an empty item of a repeated field, and its inputs.
 func (o *Operation) newRow(s *slot) (item reflect.Value, columns []slot) {
 	if item = reflect.New(s.value.Type().Elem()).Elem(); s.holdsDays() && s.field != "Working" {
 		item = reflect.ValueOf(&period{}).Elem()
+		last := Spec{Label: text("末日", "Last day"), Hint: text("只有一天的不填。", "Leave it empty for a single day.")}
+		return item, []slot{
+			{field: "First", Spec: Spec{Label: text("首日", "First day")}, value: item.Field(0)},
+			{field: "Last", Spec: last, value: item.Field(1), optional: true},
+		}
 	}
 	if _, isScalar := scalarOf(item.Type()); isScalar {
-		return item, []slot{{message: s.message, field: s.field, label: s.label, account: s.account, value: item}}
+		return item, []slot{{message: s.message, field: s.field, Spec: Spec{Label: s.Label, Is: s.Is}, value: item}}
 	}
 	for i := range item.NumField() {
 		if _, isScalar := scalarOf(item.Field(i).Type()); isScalar {
-			column := newSlot(&o.Rule, item, i)
-			column.optional = i > 0 && !column.is(requiredColumns)
+			column := o.Specs.slot(&o.Rule, item, i)
+			column.optional = i > 0 && !column.Has(RequiredColumn)
 			columns = append(columns, column)
 		}
 	}

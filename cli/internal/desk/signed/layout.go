@@ -2,6 +2,8 @@ package signed
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"reflect"
 	"slices"
 	"strings"
@@ -61,7 +63,7 @@ func (r *Reader) sections(operations []tx.Operation) (all []section) {
 	latest := map[string]int{}
 	for i := range operations {
 		op := &operations[i]
-		name, verb := op.Name(), term.Capitalize(Verb(r.Language, op))
+		name, verb := op.Name(), term.Capitalize(r.Verb(r.Language, op))
 		if at, ok := latest[name]; !ok || all[at].verb != verb {
 			latest[name], all = len(all), append(all, section{operation: name, verb: verb})
 		}
@@ -162,4 +164,21 @@ func (l *layout) cell(f field) page.Cell {
 		c.Text = cmp.Or(c.Text, page.None)
 	}
 	return c
+}
+
+// FileLabels returns the labels of the fields that hold only a file's SHA-256, by its hexadecimal digits.
+func (r *Reader) FileLabels(operations []tx.Operation) map[string]string {
+	all := map[string]string{}
+	for _, op := range operations {
+		m := form.Message(&op)
+		for i := range m.NumField() {
+			if raw, ok := m.Field(i).Interface().([]byte); ok && len(raw) == sha256.Size {
+				label := r.Show(r.Specs.Of(rule.For(&op), op.Name(), m.Type().Field(i).Name).Label)
+				if sum := hex.EncodeToString(raw); !strings.Contains(all[sum], label) {
+					all[sum] = join(r.T("、", "; "), all[sum], label)
+				}
+			}
+		}
+	}
+	return all
 }

@@ -1,5 +1,5 @@
 // Package signed shows the content of operations to the person who signs them. It walks the messages themselves, so a
-// field appears even if nothing here knows it. The tables in this package only improve how it reads.
+// field appears even if nothing here knows it. An operation's entry only improves how it reads.
 package signed
 
 import (
@@ -40,6 +40,9 @@ type Reader struct {
 	page.Language
 	Ledger Ledger
 	Party  string
+	// Specs and Verb come from the operations' entries.
+	Specs form.Specs
+	Verb  func(page.Language, *tx.Operation) string
 	// FileNames has the names of files of which only the SHA-256 is signed, by its hexadecimal digits.
 	FileNames map[string]string
 	// FoldLists closes the lists within operations, for a page that also shows them in another form.
@@ -75,18 +78,10 @@ type place struct {
 	scope
 	message reflect.Value
 	name    string
-	account bool
+	form.Spec
 }
 
 func (p *place) key() string { return p.message.Type().Name() + "." + p.name }
-
-func (p *place) is(names []string) bool {
-	return slices.Contains(names, p.name) || slices.Contains(names, p.key())
-}
-
-func (p *place) in(texts map[string]page.Text) page.Text {
-	return cmp.Or(texts[p.key()], texts[p.name])
-}
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
 
@@ -115,8 +110,8 @@ func (r *Reader) enter(s scope, m reflect.Value) scope {
 func (r *Reader) record(s scope, m reflect.Value) (all record) {
 	s = r.enter(s, m)
 	for i := range m.NumField() {
-		label, account := form.Describe(s.rule, m, i)
-		p, value := &place{s, m, m.Type().Field(i).Name, account}, m.Field(i)
+		name := m.Type().Field(i).Name
+		p, value := &place{s, m, name, r.Specs.Of(s.rule, m.Type().Name(), name)}, m.Field(i)
 		if p.name == longtext.Field {
 			continue
 		} else if p.name == "Text" {
@@ -126,7 +121,7 @@ func (r *Reader) record(s scope, m reflect.Value) (all record) {
 		if p.name == "Person" || p.key() == "OpenAccount.Name" { // the name tells what the other fields are about
 			at = 0
 		}
-		all = slices.Insert(all, at, r.fields(p, cmp.Or(p.in(labels), label).In(r.Language), value)...)
+		all = slices.Insert(all, at, r.fields(p, p.Label.In(r.Language), value)...)
 	}
 	return all
 }
@@ -228,7 +223,7 @@ func (r *Reader) list(p *place, v reflect.Value) (f field) {
 		f.pairs = append(f.pairs, item[0].pairs...)
 		values, technical = append(values, item[0].value), append(technical, item[0].technical)
 	}
-	f.value = cmp.Or(join("\n", values...), p.in(zeroMeanings).In(r.Language))
+	f.value = cmp.Or(join("\n", values...), p.Empty.In(r.Language))
 	f.technical = join("\n", technical...)
 	return f
 }
@@ -248,7 +243,7 @@ func (r *Reader) scalar(p *place, v reflect.Value) field {
 	case string:
 		return r.identified(p, x)
 	case bool:
-		return field{value: form.Answer(p.message.Type().Name(), p.name, x).In(r.Language)}
+		return field{value: p.Answer(x).In(r.Language)}
 	case tx.Tonnes:
 		return field{value: r.Show(x), number: true, note: r.T(amount.InCapitals(int64(x))+"吨", spelled(amount.TonnesInWords(x)))}
 	case tx.Fen:
@@ -273,14 +268,14 @@ func (r *Reader) scalar(p *place, v reflect.Value) field {
 
 // zero says what an unset field stands for, unless it reads like any other value.
 func (r *Reader) zero(p *place, v reflect.Value) (meaning string, special bool) {
-	switch meaning := p.in(zeroMeanings).In(r.Language); {
-	case p.is(unsetAtZero):
+	switch meaning := p.Empty.In(r.Language); {
+	case p.Has(form.UnsetAtZero):
 		return "", true
 	case meaning != "":
 		return meaning, true
 	case p.key() == "OfferBlock.To" && Get[int64](p.message, "Answers") == 0:
 		return r.T("全市场", "The whole market"), true
-	case p.key() == "WithdrawAllOrders.Bids" && !selects(new(p.message.Interface().(tx.WithdrawAllOrders))):
+	case p.key() == "WithdrawAllOrders.Bids" && !Selects(new(p.message.Interface().(tx.WithdrawAllOrders))):
 		return r.T("是", "Yes"), true
 	case p.key() == "OpenAccount.Sector" && Get[tx.Role](p.message, "Role") == tx.KeyEmittingEntity:
 		return term.Capitalize(r.Term(tx.Power)), true
@@ -295,12 +290,12 @@ func (r *Reader) zero(p *place, v reflect.Value) (meaning string, special bool) 
 // generated matches the references that a desk makes up.
 var generated = regexp.MustCompile(`^desk-[a-z2-7]{10}`)
 
-// identified words a text, which may be the identifier of something with a name.
+// identified formats a string field. If it is an ID, it adds the record's name.
 func (r *Reader) identified(p *place, s string) field {
 	switch {
-	case p.account || p.is(moreAccounts):
+	case p.Has(form.Account | form.NamesAccount):
 		return named(r.Ledger.Account(s), s)
-	case p.is(technicalFields), p.is(references) && generated.MatchString(s):
+	case p.Has(form.Technical), p.Has(form.Reference) && generated.MatchString(s):
 		return field{technical: s}
 	case p.name == "Grid":
 		s = r.T(cmp.Or(grids[s], s), s)
@@ -357,3 +352,6 @@ func spelled(both string) string {
 	_, words, _ := strings.Cut(both, "(")
 	return strings.TrimSuffix(words, ")")
 }
+
+// Selects reports whether a withdrawal is limited. One that is not ends all bids too.
+func Selects(o *tx.WithdrawAllOrders) bool { return o.GetInstrument() != "" || o.GetKey() != nil }
