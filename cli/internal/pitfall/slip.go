@@ -47,9 +47,13 @@ func (s Slips) Title() Text {
 	return Text{EN: "Unusual: check this before you sign", ZH: "情况异常，请核实后再签名"}
 }
 
-// Code identifies the slips, so that a confirmation covers no others.
+// Code identifies the slips, so that a confirmation covers no others. Scripts contain it, so its input is fixed.
 func (s Slips) Code() string {
-	sum := sha256.Sum256(fmt.Append(nil, s))
+	var all []string
+	for _, slip := range s {
+		all = append(all, fmt.Sprintf("{{%s %s} %s %t}", slip.EN, slip.ZH, slip.Value, slip.Gross))
+	}
+	sum := sha256.Sum256(fmt.Append(nil, all))
 	return fmt.Sprintf("all-%x", sum[:4])
 }
 
