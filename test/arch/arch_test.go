@@ -197,10 +197,8 @@ var mayImport = map[string][]string{
 	"cli/localnet":          {"cli/access", "cli/local", "cli/status", "genesis", "node/api", "node/datadir", "node/publish", "tx/..."},
 	"cli/operator": command("state/disk", "cli/access", "cli/auditor", "cli/heap", "cli/local", "cli/localnet", "cli/operation", "cli/receipt",
 		"genesis", "node", "node/api", "node/audit", "node/bucket", "node/datadir", "node/diverge", "node/export", "node/publish", "node/recovery"),
-	"cli/web":  command("cli/access", "cli/ccerview", "cli/certificate", "cli/heap", "cli/query", "docs", "node/api/...", "node/remote", "node/secure", "state"),
-	"cli/desk": command("cli/access", "cli/auditor", "cli/status", "node/datadir"),
-	"cli/internal/desk": command("cli/ccerview", "cli/certificate", "cli/emission", "cli/query", "cli/status", "node/api/...",
-		"cli/access", "cli/position", "state", "state/ccer", "state/edition", "state/methodology", "state/party", "state/rule"),
+	"cli/web":                   command("cli/access", "cli/ccerview", "cli/certificate", "cli/heap", "cli/query", "docs", "node/api/...", "node/remote", "node/secure", "state"),
+	"cli/desk":                  command("cli/access", "cli/auditor", "cli/status", "node/datadir"),
 	"cli/internal/desk/setting": {"state/rule", "tx"},
 	"cli/internal/desk/profile": {"tx/..."},
 	"cli/internal/netfile":      {"cli/access", "genesis", "node/api", "tx/..."},
@@ -348,6 +346,9 @@ func TestImportsPointDown(t *testing.T) {
 			continue
 		}
 		allowed, known := mayImport[f.pkg]
+		if deskLayer(f.pkg) > 0 {
+			allowed, known = deskImports, true
+		}
 		if !known && isInternal(f.pkg) {
 			allowed, known = []string{"tx/..."}, true // a library that needs more has a row
 		}

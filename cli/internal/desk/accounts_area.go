@@ -1,22 +1,26 @@
 package desk
 
-import "carbonledger/tx"
+import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/tx"
+)
 
 // registerAccounts adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerAccounts(c *Catalog) {
-	c.AddScreens([]*screen{
-		{path: "account", menu: text("账户", "Account"), order: 10, roles: holders, show: showAccount},
-		{path: statementPath, roles: holders, show: showStatement},
-		{path: "firms/{firm}/statement", roles: statementReaders, show: showCompanyStatement},
-		{path: "accounts", menu: text("账户名录", "Accounts"), order: 60, roles: accountKeepers, show: showAccounts},
-		{path: "freezes", menu: text("司法冻结", "Freezes"), order: 150, roles: []tx.Role{tx.Court}, show: showFreezes},
-		{path: "proof/{id}", show: serveProof},
+func registerAccounts(c *core.Catalog) {
+	c.AddScreens([]*core.Screen{
+		{Path: "account", Menu: text("账户", "Account"), Order: 10, Roles: domain.Holders, Show: showAccount},
+		{Path: statementPath, Roles: domain.Holders, Show: showStatement},
+		{Path: "firms/{firm}/statement", Roles: domain.StatementReaders, Show: showCompanyStatement},
+		{Path: "accounts", Menu: text("账户名录", "Accounts"), Order: 60, Roles: accountKeepers, Show: showAccounts},
+		{Path: "freezes", Menu: text("司法冻结", "Freezes"), Order: 150, Roles: []tx.Role{tx.Court}, Show: showFreezes},
+		{Path: "proof/{id}", Show: serveProof},
 	})
 	c.AddActions(accountsEntries())
 	c.OnCopy.Add("accounts", "proof")
-	c.AccountPage.Add((*visit).addAssets)
+	c.AccountPage.Add(addAssets)
 	c.Remedies.Add(accountRemedy)
-	c.Prepare.Add((*visit).withMoves)
+	c.Prepare.Add(withMoves)
 	c.AtStake.Add(heldUnits)
-	c.Details.Add((*visit).freezeShortfalls)
+	c.Details.Add(freezeShortfalls)
 }

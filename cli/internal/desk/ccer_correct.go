@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
@@ -29,7 +31,7 @@ func (f *ccerForm) showCorrection() {
 		f.drop("Refresh")
 	}
 	if f.file.Report != 0 {
-		f.page.Caption = f.ccerFileName(&f.file)
+		f.page.Caption = ccerFileName(f.Visit, &f.file)
 		f.drop(append(slices.Collect(maps.Keys(present)), "DesignSha256")...)
 		f.addYears(f.T("核算期：%v至%v。", "Period: %v to %v.", f.file.From, f.file.Until))
 	} else {
@@ -48,7 +50,7 @@ func (f *ccerForm) showCorrection() {
 
 // unaccepted returns the findings for which the ledger has refused the form.
 func (f *ccerForm) unaccepted() (names []string) {
-	for _, field := range slices.Sorted(maps.Keys(f.in.Errors)) {
+	for _, field := range slices.Sorted(maps.Keys(f.In.Errors)) {
 		if name, ok := strings.CutPrefix(field, ccerAcceptPrefix); ok {
 			names = append(names, name)
 		}
@@ -66,7 +68,7 @@ var ledgerFindings = []tx.MethodologyCheck{
 
 func (c *ccerCase) findingNamed(name string) tx.MethodologyCheck {
 	known := slices.Concat(c.terms.Limits.GetChecks(), ledgerFindings, []tx.MethodologyCheck{{Name: name}})
-	return find(known, func(check tx.MethodologyCheck) bool { return check.Name == name })
+	return core.Find(known, func(check tx.MethodologyCheck) bool { return check.Name == name })
 }
 
 // version changes with the values that a correction starts from.
@@ -75,17 +77,10 @@ func (f *ccerForm) version() string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, ccerDesignValues(d), d.Facts, f.filedValues())))
 }
 
-// clearIfSame empties a value that a correction does not change.
-func clearIfSame[T comparable](value *T, present T) {
-	if *value == present {
-		*value = *new(T)
-	}
-}
-
 // readCorrection returns what differs from the ledger.
 func (f *ccerForm) readCorrection() tx.Operation {
-	if seen := f.in.Values.Get("seen"); seen != "" && seen != f.version() {
-		f.in.Fail("", "您打开页面后，项目已被更正。"+
+	if seen := f.In.Values.Get("seen"); seen != "" && seen != f.version() {
+		f.In.Fail("", "您打开页面后，项目已被更正。"+
 			"表中未改动的旧值会撤销那次更正，请对照项目页面逐项核对。",
 			"The project was corrected after you opened this page. The old values in this form would undo that: "+
 				"compare them with its page.")
@@ -93,13 +88,13 @@ func (f *ccerForm) readCorrection() tx.Operation {
 	f.omit("Years")
 	op, d := f.readGenerated(), &f.project.Design
 	o := op.GetCorrectProject()
-	clearIfSame(&o.Name, d.Name)
-	clearIfSame(&o.Facility, d.Facility)
-	clearIfSame(&o.Region, d.Region)
-	clearIfSame(&o.Grid, d.Grid)
-	clearIfSame(&o.Built, d.Built)
-	clearIfSame(&o.CreditingFrom, d.CreditingFrom)
-	clearIfSame(&o.CreditingUntil, d.CreditingUntil)
+	domain.ClearIfSame(&o.Name, d.Name)
+	domain.ClearIfSame(&o.Facility, d.Facility)
+	domain.ClearIfSame(&o.Region, d.Region)
+	domain.ClearIfSame(&o.Grid, d.Grid)
+	domain.ClearIfSame(&o.Built, d.Built)
+	domain.ClearIfSame(&o.CreditingFrom, d.CreditingFrom)
+	domain.ClearIfSame(&o.CreditingUntil, d.CreditingUntil)
 	if f.file.Report != 0 {
 		o.Years = f.readYears()
 	} else if len(o.Facts) == 0 {

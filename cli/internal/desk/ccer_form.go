@@ -6,8 +6,10 @@ import (
 	"maps"
 	"slices"
 
+	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/tx"
 )
 
@@ -29,7 +31,7 @@ type ccerAdapter struct {
 	read func(*ccerForm) tx.Operation
 }
 
-func ccerFormScreens() (all []*screen) {
+func ccerFormScreens() (all []*core.Screen) {
 	for name, a := range map[string]ccerAdapter{
 		"PublishProject":      {false, (*ccerForm).showDesign, (*ccerForm).readDesign},
 		"PublishReport":       {true, (*ccerForm).showReport, (*ccerForm).readReport},
@@ -51,17 +53,17 @@ func ccerFormScreens() (all []*screen) {
 		"RetireCCER":          {false, (*ccerForm).showRetirement, (*ccerForm).readRetirement},
 		"CancelCCER":          {false, (*ccerForm).showRetirement, (*ccerForm).readRetirement},
 	} {
-		all = append(all, &screen{path: "actions/" + name,
-			show: func(v *visit) *page.Page { return a.page(v, name) }, submit: a.submit})
+		all = append(all, &core.Screen{Path: "actions/" + name,
+			Show: func(v *core.Visit) *page.Page { return a.page(v, name) }, Submit: a.submit})
 	}
 	return all
 }
 
 // newCCERForm returns nil if the visit has failed.
-func (v *visit) newCCERForm() *ccerForm {
-	f := &ccerForm{generated: v.operationForm()}
-	f.ccerCase = v.ccerCaseOf(typedSoFar[tx.ProjectNumber](v, "Project")).open(typedSoFar[uint32](v, "Report"))
-	if f.generated == nil || v.err != nil {
+func newCCERForm(v *core.Visit) *ccerForm {
+	f := &ccerForm{generated: signing.OperationForm(v)}
+	f.ccerCase = ccerCaseOf(v, core.TypedSoFar[tx.ProjectNumber](v, "Project")).open(core.TypedSoFar[uint32](v, "Report"))
+	if f.generated == nil || v.Err != nil {
 		return nil
 	}
 	f.generated.Methodology = f.terms
@@ -78,41 +80,42 @@ func (f *ccerForm) takesBatch() bool {
 	return f.generated.Rule.Operation == "OrderCompensation" || f.generated.Rule.Operation == "CorrectCompensation"
 }
 
-func (f *ccerForm) namesBatch() bool { return f.takesBatch() && f.in.Values.Has("Batch") }
+func (f *ccerForm) namesBatch() bool { return f.takesBatch() && f.In.Values.Has("Batch") }
 
-func (a ccerAdapter) page(v *visit, operation string) *page.Page {
-	f := v.newCCERForm()
+func (a ccerAdapter) page(v *core.Visit, operation string) *page.Page {
+	f := newCCERForm(v)
 	if f == nil {
 		return nil
 	}
-	f.page = &page.Page{Title: v.ruleName(&f.generated.Rule), Styles: []string{"project.css"}}
+	f.page = &page.Page{Title: v.RuleName(&f.generated.Rule), Styles: []string{"project.css"}}
 	if f.namesBatch() {
 		a = ccerAdapter{show: func(*ccerForm) {}}
 	}
 	if a.ofProject && f.file.Project == 0 {
-		f.page.Add(v.ccerChooser(operation))
-		if f.takesBatch() && v.head.ProtocolVersion >= 4 {
+		f.page.Add(ccerChooser(v, operation))
+		if f.takesBatch() && v.Head.ProtocolVersion >= 4 {
 			f.page.Add(page.Buttons{{Text: v.T("改选手工录入的批次", "Name a manually entered batch instead"),
-				Href: v.action(operation) + "?Batch="}})
+				Href: v.Action(operation) + "?Batch="}})
 		}
 		return f.page
 	}
 	f.omit("Facts", "Years", "Accept", "Batches")
-	f.form = &page.Form{Fields: f.generated.Fields(v.Language), Buttons: v.continueButton()}
+	f.form = &page.Form{Fields: f.generated.Fields(v.Language), Buttons: v.ContinueButton()}
 	if a.ofProject {
-		f.page.Caption = joinNames(f.project.Design.Name, f.project.Number.String())
-		f.form.Back = page.Link{Text: v.T("返回项目", "Back to the project"), Href: v.ccerFileLink(&f.file)}
+		f.page.Caption = core.JoinNames(f.project.Design.Name, f.project.Number.String())
+		f.form.Back = page.Link{Text: v.T("返回项目", "Back to the project"), Href: ccerFileLink(v, &f.file)}
 		f.fix("Project", f.project.Number)
 		f.fix("Report", f.file.Report)
 	}
-	if a.show(f); f.form != nil {
+	a.show(f)
+	if f.form != nil {
 		f.page.Add(f.form)
 	}
 	return f.page
 }
 
-func (a ccerAdapter) submit(v *visit) {
-	f := v.newCCERForm()
+func (a ccerAdapter) submit(v *core.Visit) {
+	f := newCCERForm(v)
 	if f == nil {
 		return
 	}
@@ -124,20 +127,20 @@ func (a ccerAdapter) submit(v *visit) {
 		f.calculate(op)
 		return
 	}
-	from := v.newOrigin()
-	from.details, from.refused = v.inputDetails(), f.markRefusal
-	v.proposeFor(v.self.Id, []tx.Operation{op}, from)
+	from := signing.NewOrigin(v)
+	from.Details, from.Refused = signing.InputDetails(v), f.markRefusal
+	signing.ProposeFor(v, v.Self.Id, []tx.Operation{op}, from)
 }
 
 // calculates reports whether the form was sent only to see its tonnes.
-func (f *ccerForm) calculates() bool { return f.in.Values.Get("do") == "calculate" }
+func (f *ccerForm) calculates() bool { return f.In.Values.Get("do") == "calculate" }
 
 // readGenerated reads the generated fields. A calculation does not need them to be complete.
 func (f *ccerForm) readGenerated() tx.Operation {
-	if before := maps.Clone(f.in.Errors); f.calculates() {
-		defer func() { f.in.Errors = before }()
+	if before := maps.Clone(f.In.Errors); f.calculates() {
+		defer func() { f.In.Errors = before }()
 	}
-	return f.generated.Read(f.in)
+	return f.generated.Read(f.In)
 }
 
 func (f *ccerForm) omit(names ...string) { f.generated.Omit = slices.Concat(f.generated.Omit, names) }
@@ -178,7 +181,8 @@ func (f *ccerForm) offer(name string, options []page.Option) {
 func (f *ccerForm) offerBodies(label page.Text, hint string) {
 	bodies := f.bodyOptions()
 	f.offer("Body", bodies)
-	if f.describe("Body", label, hint); len(bodies) == 0 {
+	f.describe("Body", label, hint)
+	if len(bodies) == 0 {
 		f.page.Add(&page.Message{Tone: page.Waiting, Title: f.T("此领域暂无可选的审定与核查机构，须先经市场监管部门批准。",
 			"No body can be chosen in this field yet. The market regulator must approve one first.")})
 	}

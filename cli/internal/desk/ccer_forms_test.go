@@ -155,7 +155,7 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 	n.run(ccerAfterReport)
 	body := n.person("body")
 	s = body.ccerSend(body.ccerFollow("zh/ccer/1", "出具意见"), opinion)
-	if o := body.desk.ProposedOperations(strings.TrimPrefix(s.path, "zh/check/"))[0].GetAttestFile(); len(o.Years) > 0 {
+	if o := body.proposedOperations(strings.TrimPrefix(s.path, "zh/check/"))[0].GetAttestFile(); len(o.Years) > 0 {
 		t.Errorf("an unchanged form replaces values: %v", o.Years)
 	}
 	body.ccerCosign(s, "13,898吨")

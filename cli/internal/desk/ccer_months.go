@@ -7,8 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
@@ -29,7 +32,7 @@ func ccerMonthsOf(from, until tx.Day) iter.Seq[string] {
 
 func (c *ccerCase) statedMonths() map[string]tx.ReportCertificates {
 	all := map[string]tx.ReportCertificates{}
-	for _, m := range c.ccerMonths(ccerdata.ListCertificateMonthsRequest{Project: c.project.Number}) {
+	for _, m := range ccerMonths(c.Visit, ccerdata.ListCertificateMonthsRequest{Project: c.project.Number}) {
 		all[m.Stated.Month] = m.Stated
 	}
 	return all
@@ -40,7 +43,7 @@ func (c *ccerCase) missingMonths(from, until tx.Day) (missing []string) {
 	if c.terms.GetCertificateInput() == "" {
 		return nil
 	}
-	last, _ := tx.ParseDay(c.parameters()["ccer.certificates.until"])
+	last, _ := tx.ParseDay(domain.Parameters(c.Visit)["ccer.certificates.until"])
 	stated := c.statedMonths()
 	for month := range ccerMonthsOf(from, min(until, cmp.Or(last, until))) {
 		if _, ok := stated[month]; !ok {
@@ -55,36 +58,36 @@ func (c *ccerCase) awaitedMonths() []string {
 	reported := map[string]bool{}
 	for _, p := range c.project.Periods {
 		for month := range ccerMonthsOf(p.From, p.Until) {
-			reported[month] = !strings.HasPrefix(c.head.Day.String(), month)
+			reported[month] = !strings.HasPrefix(c.Head.Day.String(), month)
 		}
 	}
-	missing := c.missingMonths(c.project.Design.CreditingFrom, c.head.Day)
+	missing := c.missingMonths(c.project.Design.CreditingFrom, c.Head.Day)
 	return slices.DeleteFunc(missing, func(month string) bool { return !reported[month] })
 }
 
 func (c *ccerCase) monthsLink() page.Link {
 	return page.Link{Text: c.T("补报绿证数据", "Report the missing months"),
-		Href: c.ccerProjectLink(c.project.Number) + "/certificates", Primary: true}
+		Href: domain.CCERProjectLink(c.Visit, c.project.Number) + "/certificates", Primary: true}
 }
 
 // ccerMonthTasks has a task for each of the first projects whose reports wait for the certificate centre.
-func (v *visit) ccerMonthTasks() (tasks []page.Task) {
+func ccerMonthTasks(v *core.Visit) (tasks []page.Task) {
 	const most = 50
-	open, terms := map[tx.ProjectNumber]bool{}, v.ccerTermsOf()
+	open, terms := map[tx.ProjectNumber]bool{}, ccerTermsOf(v)
 	for _, turn := range []tx.FileTurn{tx.RegistrysTurn, tx.OwnersTurn, tx.BodysTurn, tx.PublicsTurn} {
-		for _, f := range v.projectFiles(ccerdata.ListProjectFilesRequest{Turn: turn}) {
+		for _, f := range projectFiles(v, ccerdata.ListProjectFilesRequest{Turn: turn}) {
 			open[f.Project] = open[f.Project] || f.Report != 0
 		}
 	}
-	for _, p := range v.ccerProjects("") {
+	for _, p := range ccerProjects(v, "") {
 		if !open[p.Number] || len(tasks) == most {
 			continue
 		}
-		c := &ccerCase{visit: v, project: p, terms: terms(&p)}
+		c := &ccerCase{Visit: v, project: p, terms: terms(&p)}
 		if months := c.awaitedMonths(); len(months) > 0 {
 			tasks = append(tasks, page.Task{Link: c.monthsLink(),
 				Detail: v.T("%v：缺%v，减排量因此无法签发。", "%v: the issue waits for %v.",
-					p.Design.Name, v.count(len(months), "%v个月", "1 month", "%v months"))})
+					p.Design.Name, v.Count(len(months), "%v个月", "1 month", "%v months"))})
 		}
 	}
 	return tasks
@@ -99,12 +102,12 @@ var ccerMonthFields = []struct {
 	{"CancelledMwh", text("冻结后已注销电量", "Cancelled of those frozen")},
 }
 
-func showCCERMonths(v *visit) *page.Page {
-	c := v.ccerCaseOfPath()
+func showCCERMonths(v *core.Visit) *page.Page {
+	c := ccerCaseOfPath(v)
 	p := &page.Page{Caption: c.project.Design.Name, Title: c.monthsLink().Text, Styles: []string{"project.css"},
 		Lead: v.T("已售绿证的电量不再获得CCER。留空的月份暂不报送。",
 			"Electricity sold as certificates earns no CCER. Months left empty are not sent.")}
-	f := &page.Form{Buttons: v.continueButton()}
+	f := &page.Form{Buttons: v.ContinueButton()}
 	for _, month := range c.awaitedMonths() {
 		g := &page.ValueGroup{Legend: month,
 			Fields: []page.Field{{Name: "Message-" + month, Label: v.T("报文编号", "Message number"), Control: page.Short}}}
@@ -114,38 +117,39 @@ func showCCERMonths(v *visit) *page.Page {
 		}
 		f.Above = append(f.Above, g)
 	}
-	if p.Add(f); len(f.Above) == 0 {
+	p.Add(f)
+	if len(f.Above) == 0 {
 		p.Lead, p.Blocks = v.T("此项目没有待报送的月份。", "No month of this project is missing."), nil
 	}
 	return p
 }
 
-func submitCCERMonths(v *visit) {
-	c, used := v.ccerCaseOfPath(), map[string]bool{}
+func submitCCERMonths(v *core.Visit) {
+	c, used := ccerCaseOfPath(v), map[string]bool{}
 	var all []any
 	for _, month := range c.awaitedMonths() {
 		message, sold, frozen := "Message-"+month, "SoldMwh-"+month, "FrozenMwh-"+month
-		if parse.Trim(v.in.Values.Get(message)+v.in.Values.Get(sold)+v.in.Values.Get(frozen)) == "" {
+		if parse.Trim(v.In.Values.Get(message)+v.In.Values.Get(sold)+v.In.Values.Get(frozen)) == "" {
 			continue
 		}
-		o := &tx.ReportCertificates{Project: c.project.Number, Month: month, Message: form.Get[string](v.in, message),
-			SoldMwh: form.Get[int64](v.in, sold), FrozenMwh: form.Optional[int64](v.in, frozen)}
+		o := &tx.ReportCertificates{Project: c.project.Number, Month: month, Message: form.Get[string](v.In, message),
+			SoldMwh: form.Get[int64](v.In, sold), FrozenMwh: form.Optional[int64](v.In, frozen)}
 		if used[o.Message] {
-			v.in.Fail(message, "每个月份须使用不同的报文编号。", "Each month needs a message number of its own.")
+			v.In.Fail(message, "每个月份须使用不同的报文编号。", "Each month needs a message number of its own.")
 		}
 		all, used[o.Message] = append(all, o), true
 	}
 	if len(all) == 0 {
-		v.in.Fail("", "请至少填写一个月份。", "Fill in at least one month.")
+		v.In.Fail("", "请至少填写一个月份。", "Fill in at least one month.")
 	}
-	v.propose(all...)
+	signing.Propose(v, all...)
 }
 
 // showMonth reports one month, or replaces its figures.
 func (f *ccerForm) showMonth() {
 	stated := f.statedMonths()
 	var months []page.Option
-	for month := range ccerMonthsOf(f.project.Design.CreditingFrom, min(f.project.Design.CreditingUntil, f.head.Day-100)) {
+	for month := range ccerMonthsOf(f.project.Design.CreditingFrom, min(f.project.Design.CreditingUntil, f.Head.Day-100)) {
 		option := page.Option{Value: month, Label: month}
 		if _, ok := stated[month]; ok {
 			option.Label += f.T("（已报送，将被替换）", " (replaces what was reported)")
@@ -154,25 +158,26 @@ func (f *ccerForm) showMonth() {
 	}
 	slices.Reverse(months)
 	f.offer("Month", months)
-	present, ok := stated[f.in.Values.Get("Month")]
+	present, ok := stated[f.In.Values.Get("Month")]
 	for i, value := range []int64{present.SoldMwh, present.FrozenMwh, present.CancelledMwh} {
 		field := f.field(ccerMonthFields[i].name)
-		if field.Label, field.Unit = ccerMonthFields[i].label.In(f.Language), f.T("兆瓦时", "MWh"); ok {
+		field.Label, field.Unit = ccerMonthFields[i].label.In(f.Language), f.T("兆瓦时", "MWh")
+		if ok {
 			field.Value = fmt.Sprint(value)
 		}
 	}
 }
 
-func (v *visit) ccerMonthTable(title page.Text, in ccerdata.ListCertificateMonthsRequest) *page.Table {
-	t := v.table(title, text("月份|已售（兆瓦时）|已冻结（兆瓦时）|已注销（兆瓦时）|CCER签发日",
+func ccerMonthTable(v *core.Visit, title page.Text, in ccerdata.ListCertificateMonthsRequest) *page.Table {
+	t := v.Table(title, text("月份|已售（兆瓦时）|已冻结（兆瓦时）|已注销（兆瓦时）|CCER签发日",
 		"Month|Sold (MWh)|Frozen (MWh)|Cancelled (MWh)|CCER issued"))
-	for _, m := range v.ccerMonths(in) {
+	for _, m := range ccerMonths(v, in) {
 		name := page.Cell{Text: m.Stated.Month}
 		if in.Project == 0 {
 			name.Note = v.T("项目%v", "Project %v", m.Stated.Project)
 		}
-		if v.is(tx.CertificateCentre) {
-			name.Href = v.action("ReportCertificates", "Project", m.Stated.Project, "Month", m.Stated.Month)
+		if v.Is(tx.CertificateCentre) {
+			name.Href = v.Action("ReportCertificates", "Project", m.Stated.Project, "Month", m.Stated.Month)
 		}
 		t.Row(name, m.Stated.SoldMwh, m.Stated.FrozenMwh, m.Stated.CancelledMwh, m.Credited)
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
@@ -11,7 +13,7 @@ import (
 
 // ccerOffers are the actions that the own party can take now. Buttons and the choice of a project both come from them.
 type ccerOffers struct {
-	*visit
+	*core.Visit
 	// allowed has the operations that are looked for.
 	allowed map[string]bool
 	// row is the position of the file in a list.
@@ -19,9 +21,9 @@ type ccerOffers struct {
 }
 
 // ccerOffersOf looks for one operation, or for all of the role.
-func (v *visit) ccerOffersOf(operation string) ccerOffers {
-	o := ccerOffers{visit: v, allowed: map[string]bool{}}
-	for _, r := range v.ownRules() {
+func ccerOffersOf(v *core.Visit, operation string) ccerOffers {
+	o := ccerOffers{Visit: v, allowed: map[string]bool{}}
+	for _, r := range v.OwnRules() {
 		o.allowed[r.Operation] = operation == "" || r.Operation == operation
 	}
 	return o
@@ -31,7 +33,7 @@ func (v *visit) ccerOffersOf(operation string) ccerOffers {
 func (o ccerOffers) adder(to *page.Buttons, subject ...any) func(possible bool, operation, zh, en string, pairs ...any) {
 	return func(possible bool, operation, zh, en string, pairs ...any) {
 		if possible && o.allowed[operation] {
-			*to = append(*to, page.Link{Text: o.T(zh, en), Href: o.action(operation, append(pairs, subject...)...)})
+			*to = append(*to, page.Link{Text: o.T(zh, en), Href: o.Action(operation, append(pairs, subject...)...)})
 		}
 	}
 }
@@ -39,7 +41,7 @@ func (o ccerOffers) adder(to *page.Buttons, subject ...any) func(possible bool, 
 // routine returns the ordinary actions on a project.
 func (o ccerOffers) routine(p *tx.Project, certified bool) (all page.Buttons) {
 	add := o.adder(&all, "Project", p.Number)
-	add(p.Owner == o.self.Id && p.Registered != 0 && p.Ended == 0, "PublishReport", "公示减排量", "Publish a report")
+	add(p.Owner == o.Self.Id && p.Registered != 0 && p.Ended == 0, "PublishReport", "公示减排量", "Publish a report")
 	add(certified, "ReportCertificates", "报送绿证数据", "Report green certificates")
 	return all
 }
@@ -47,7 +49,7 @@ func (o ccerOffers) routine(p *tx.Project, certified bool) (all page.Buttons) {
 // remedies returns the corrections and sanctions of a project.
 func (o ccerOffers) remedies(p *tx.Project) (all page.Buttons) {
 	add := o.adder(&all, "Project", p.Number)
-	keeps := (p.Owner == o.self.Id || o.is(tx.CCERRegistry)) && (p.Ended == 0 || p.Registered != 0)
+	keeps := (p.Owner == o.Self.Id || o.Is(tx.CCERRegistry)) && (p.Ended == 0 || p.Registered != 0)
 	add(keeps, "CorrectProject", "更正项目信息", "Correct the design")
 	add(keeps, "TransferProject", "变更业主", "Change the owner")
 	add(keeps && p.Ended != 0, "ReopenProject", "恢复项目", "Reopen the project")
@@ -60,59 +62,59 @@ func (o ccerOffers) remedies(p *tx.Project) (all page.Buttons) {
 
 // onFile returns the actions on a design or report, the next step first.
 func (o ccerOffers) onFile(f *tx.ProjectFile, owner string) (all page.Buttons) {
-	next := o.ccerAction(f, o.row)
-	if operation, _, _ := strings.Cut(strings.TrimPrefix(next.Href, o.action("")), "?"); o.allowed[operation] {
+	next := ccerAction(o.Visit, f, o.row)
+	if operation, _, _ := strings.Cut(strings.TrimPrefix(next.Href, o.Action("")), "?"); o.allowed[operation] {
 		next.Primary = true
 		all = append(all, next)
 	}
-	add, own, open := o.adder(&all, "Project", f.Project, "Report", f.Report), owner == o.self.Id, f.Turn != tx.NobodysTurn
+	add, own, open := o.adder(&all, "Project", f.Project, "Report", f.Report), owner == o.Self.Id, f.Turn != tx.NobodysTurn
 	add(!own && f.Turn == tx.PublicsTurn, "CommentFile", "提交公示意见", "Comment")
-	add(f.Body == o.self.Id && f.State == tx.FilePublished && f.Turn == tx.OwnersTurn && o.head.Day > f.CommentsUntil,
+	add(f.Body == o.Self.Id && f.State == tx.FilePublished && f.Turn == tx.OwnersTurn && o.Head.Day > f.CommentsUntil,
 		"AttestFile", "出具否定意见", "Give a negative opinion", "Negative", "yes")
 	add(f.Stale != "" && f.State >= tx.FileApplied && f.State < tx.FileRegistered,
 		"ReviewFile", "退回", "Return the submission", "Returned", "yes")
 	add(own && open && f.Stale == "", "WithdrawFile", "撤回", "Withdraw")
-	add((own || o.is(tx.CCERRegistry)) && f.Report != 0 && f.State == tx.FileRegistered,
+	add((own || o.Is(tx.CCERRegistry)) && f.Report != 0 && f.State == tx.FileRegistered,
 		"CorrectProject", "更正本期数据", "Correct this report")
 	return all
 }
 
 // ccerChooser lists the projects or files on which the own party can use an operation now.
-func (v *visit) ccerChooser(operation string) *page.Table {
-	t := v.table(text("请选择项目", "Choose the project"), text("项目|业主|状态", "Project|Owner|Status"))
+func ccerChooser(v *core.Visit, operation string) *page.Table {
+	t := v.Table(text("请选择项目", "Choose the project"), text("项目|业主|状态", "Project|Owner|Status"))
 	t.Empty = v.T("目前没有可办理此业务的项目。", "No project allows this action at present.")
-	offers := v.ccerOffersOf(operation)
+	offers := ccerOffersOf(v, operation)
 	if strings.HasSuffix(operation, "File") || operation == "AnswerComment" {
 		var files []tx.ProjectFile
 		if operation == "CommentFile" {
-			files = v.projectFiles(ccerdata.ListProjectFilesRequest{Turn: tx.PublicsTurn})
+			files = projectFiles(v, ccerdata.ListProjectFilesRequest{Turn: tx.PublicsTurn})
 		} else {
-			files = v.ccerFiles()
+			files = ccerFiles(v)
 		}
 		for i, f := range files {
 			offers.row = i
 			for _, link := range offers.onFile(&f, f.Owner) {
-				t.Row(page.Cell{Text: v.ccerFileName(&f), Note: f.Name(), Href: link.Href}, v.name(f.Owner), v.category(f.State))
+				t.Row(page.Cell{Text: ccerFileName(v, &f), Note: f.Name(), Href: link.Href}, v.Name(f.Owner), v.Category(f.State))
 			}
 		}
 		return t
 	}
-	owner, terms := "", v.ccerTermsOf()
-	if v.is(holders...) {
-		owner = v.self.Id
+	owner, terms := "", ccerTermsOf(v)
+	if v.Is(domain.Holders...) {
+		owner = v.Self.Id
 	}
-	for _, p := range v.ccerProjects(owner) {
+	for _, p := range ccerProjects(v, owner) {
 		for _, link := range append(offers.routine(&p, terms(&p).CertificateInput != ""), offers.remedies(&p)...) {
-			t.Row(page.Cell{Text: p.Design.Name, Note: p.Number.String(), Href: link.Href}, v.name(p.Owner), v.ccerStatus(&p))
+			t.Row(page.Cell{Text: p.Design.Name, Note: p.Number.String(), Href: link.Href}, v.Name(p.Owner), ccerStatus(v, &p))
 		}
 	}
 	return t
 }
 
 // ccerTermsOf returns a function that finds the methodologies of many projects with one query.
-func (v *visit) ccerTermsOf() func(*tx.Project) *tx.PublishMethodology {
+func ccerTermsOf(v *core.Visit) func(*tx.Project) *tx.PublishMethodology {
 	all := map[[2]string]*tx.PublishMethodology{}
-	for _, m := range v.ccerMethodologies(0) {
+	for _, m := range domain.CCERMethodologies(v, 0) {
 		all[[2]string{m.Terms.Code, m.Terms.Version}] = &m.Terms
 	}
 	return func(p *tx.Project) *tx.PublishMethodology {

@@ -7,8 +7,11 @@ import (
 	"strings"
 
 	"carbonledger/cli/ccerview"
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/term"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api/ccerdata"
@@ -21,38 +24,38 @@ type ccerTab struct {
 	label page.Text
 	// roles have the tab; nil means all.
 	roles []tx.Role
-	add   func(*visit, *page.Page)
+	add   func(*core.Visit, *page.Page)
 	// operations get a button, for the roles that have them.
 	operations string
 }
 
-func showCCER(v *visit) *page.Page {
-	if number := v.in.Values.Get("retirement"); number != "" {
-		return v.retirementCertificate(number)
+func showCCER(v *core.Visit) *page.Page {
+	if number := v.In.Values.Get("retirement"); number != "" {
+		return retirementCertificate(v, number)
 	}
 	all := slices.DeleteFunc([]ccerTab{
-		{"own", text("本单位业务", "Your work"), ccerRoles, (*visit).addCCERWork, ""},
-		{"months", text("绿证", "Green certificates"), []tx.Role{tx.CertificateCentre}, (*visit).addCCERMonths, "ReportCertificates"},
-		{"projects", text("全部项目", "All projects"), nil, (*visit).addCCERProjects, "CommentFile"},
-		{"batches", text("签发批次", "Batches"), nil, func(v *visit, p *page.Page) { p.Add(v.ccerBatchTable(0)) },
+		{"own", text("本单位业务", "Your work"), domain.CCERRoles, addCCERWork, ""},
+		{"months", text("绿证", "Green certificates"), []tx.Role{tx.CertificateCentre}, addCCERMonths, "ReportCertificates"},
+		{"projects", text("全部项目", "All projects"), nil, addCCERProjects, "CommentFile"},
+		{"batches", text("签发批次", "Batches"), nil, func(v *core.Visit, p *page.Page) { p.Add(ccerBatchTable(v, 0)) },
 			"RegisterReduction RecordCCERTrade ReverseCancellation"},
-		{"methodologies", text("方法学", "Methodologies"), nil, (*visit).addCCERMethodologies,
+		{"methodologies", text("方法学", "Methodologies"), nil, addCCERMethodologies,
 			"PublishMethodology SetMethodologyLimits SetGridFactor"},
-		{"bodies", text("审定与核查机构", "Bodies"), nil, (*visit).addCCERBodies, "ApproveBody"},
-		{"sanctions", text("补偿与禁入", "Sanctions"), nil, func(v *visit, p *page.Page) { p.Add(v.ccerSanctionTable()) }, ""},
-	}, func(t ccerTab) bool { return t.roles != nil && !v.is(t.roles...) })
-	part := cmp.Or(v.in.Values.Get("part"), map[tx.Role]string{tx.MarketRegulator: "bodies", tx.CCERExchange: "batches"}[v.self.Role])
+		{"bodies", text("审定与核查机构", "Bodies"), nil, addCCERBodies, "ApproveBody"},
+		{"sanctions", text("补偿与禁入", "Sanctions"), nil, func(v *core.Visit, p *page.Page) { p.Add(ccerSanctionTable(v)) }, ""},
+	}, func(t ccerTab) bool { return t.roles != nil && !v.Is(t.roles...) })
+	part := cmp.Or(v.In.Values.Get("part"), map[tx.Role]string{tx.MarketRegulator: "bodies", tx.CCERExchange: "batches"}[v.Self.Role])
 	chosen := all[max(0, slices.IndexFunc(all, func(t ccerTab) bool { return t.part == part }))]
 	tabs := &page.Tabs{Label: v.T("CCER栏目", "Parts of CCER")}
 	for _, t := range all {
 		tabs.Links = append(tabs.Links,
-			page.Link{Text: t.label.In(v.Language), Href: v.link("ccer", "part", t.part), Current: t.part == chosen.part})
+			page.Link{Text: t.label.In(v.Language), Href: v.Link("ccer", "part", t.part), Current: t.part == chosen.part})
 	}
 	p := &page.Page{Title: v.T("温室气体自愿减排（CCER）", "Voluntary reductions (CCER)"), Blocks: []page.Block{tabs}}
 	var buttons page.Buttons
 	for operation := range strings.FieldsSeq(chosen.operations) {
-		if v.mayAsk(operation) {
-			buttons = append(buttons, v.actionLink(operation))
+		if v.MayAsk(operation) {
+			buttons = append(buttons, v.ActionLink(operation))
 		}
 	}
 	if len(buttons) > 0 {
@@ -62,93 +65,94 @@ func showCCER(v *visit) *page.Page {
 	return p
 }
 
-func (v *visit) addCCERWork(p *page.Page) {
-	if v.mayAsk("PublishProject") {
-		p.Add(page.Buttons{{Text: v.T("公示新项目", "Publish a new project"), Href: v.action("PublishProject"), Primary: true}},
-			v.ccerOwnProjects())
+func addCCERWork(v *core.Visit, p *page.Page) {
+	if v.MayAsk("PublishProject") {
+		p.Add(page.Buttons{{Text: v.T("公示新项目", "Publish a new project"), Href: v.Action("PublishProject"), Primary: true}},
+			ccerOwnProjects(v))
 	}
-	all := v.ccerFiles()
-	p.Add(v.downloadable("files", v.ccerFileTable(text("项目文件", "Submissions"), all)))
-	if v.addCCERFindings(p, all); v.is(holders...) {
-		p.Add(v.ccerHoldingTable(), v.retirementsTable())
+	all := ccerFiles(v)
+	p.Add(v.Downloadable("files", ccerFileTable(v, text("项目文件", "Submissions"), all)))
+	addCCERFindings(v, p, all)
+	if v.Is(domain.Holders...) {
+		p.Add(domain.CCERHoldingTable(v), retirementsTable(v))
 	}
 }
 
-func (v *visit) ccerFileTable(title page.Text, files []tx.ProjectFile) *page.Table {
-	t := v.table(title, text("文件|办理|状态|等待|期限|减排量（吨）", "Submission|Action|Status|Waits for|Due|Tonnes"))
+func ccerFileTable(v *core.Visit, title page.Text, files []tx.ProjectFile) *page.Table {
+	t := v.Table(title, text("文件|办理|状态|等待|期限|减排量（吨）", "Submission|Action|Status|Waits for|Due|Tonnes"))
 	for i, f := range files {
-		name := v.ccerFileCell(&f)
-		name.Links = append(v.folderLinks(fileref.Project(f.Project)), v.seriesLinks(&f)...)
-		t.Row(name, v.ccerAction(&f, i), v.words(ccerview.States[f.State]),
-			page.Cell{Text: v.words(ccerview.Turns[f.Turn]), Note: v.words(ccerview.Stale(&f))}, v.dueCell(f.Due), f.Tonnes)
+		name := ccerFileCell(v, &f)
+		name.Links = append(domain.FolderLinks(v, fileref.Project(f.Project)), seriesLinks(v, &f)...)
+		t.Row(name, ccerAction(v, &f, i), words(v, ccerview.States[f.State]),
+			page.Cell{Text: words(v, ccerview.Turns[f.Turn]), Note: words(v, ccerview.Stale(&f))}, v.DueCell(f.Due), f.Tonnes)
 	}
 	return t
 }
 
-func (v *visit) ccerProjectCell(p *tx.Project) page.Cell {
-	return page.Cell{Text: p.Design.Name, Note: p.Number.String(), Href: v.ccerProjectLink(p.Number)}
+func ccerProjectCell(v *core.Visit, p *tx.Project) page.Cell {
+	return page.Cell{Text: p.Design.Name, Note: p.Number.String(), Href: domain.CCERProjectLink(v, p.Number)}
 }
 
-func (v *visit) ccerOwnProjects() *page.Table {
-	t := v.table(text("我的项目", "Your projects"),
+func ccerOwnProjects(v *core.Visit) *page.Table {
+	t := v.Table(text("我的项目", "Your projects"),
 		text("项目|办理|状态|方法学|已签发（吨）", "Project|Action|Status|Methodology|Issued (t)"))
-	terms, offers := v.ccerTermsOf(), v.ccerOffersOf("PublishReport")
-	for _, p := range v.ccerProjects(v.self.Id) {
-		method := page.Cell{Text: p.Design.Methodology, Links: []page.Link{{Text: v.ccerMethodologyName(terms(&p))}}}
-		t.Row(v.ccerProjectCell(&p), append(offers.routine(&p, false), page.Link{Text: page.None})[0], v.ccerStatus(&p), method, p.Issued)
+	terms, offers := ccerTermsOf(v), ccerOffersOf(v, "PublishReport")
+	for _, p := range ccerProjects(v, v.Self.Id) {
+		method := page.Cell{Text: p.Design.Methodology, Links: []page.Link{{Text: domain.CCERMethodologyName(v, terms(&p))}}}
+		t.Row(ccerProjectCell(v, &p), append(offers.routine(&p, false), page.Link{Text: page.None})[0], ccerStatus(v, &p), method, p.Issued)
 	}
 	return t
 }
 
 // addCCERProjects lists all projects, the newest first. A province's own come before the others.
-func (v *visit) addCCERProjects(p *page.Page) {
+func addCCERProjects(v *core.Visit, p *page.Page) {
 	columns := text("项目|业主|状态|方法学|省级主管部门|已签发（吨）", "Project|Owner|Status|Methodology|Province|Issued (t)")
-	own, others, terms := v.table(text("本省项目", "In your province"), columns),
-		v.table(text("项目", "Projects"), columns), v.ccerTermsOf()
+	own, others, terms := v.Table(text("本省项目", "In your province"), columns),
+		v.Table(text("项目", "Projects"), columns), ccerTermsOf(v)
 	filter := func(value, label string) page.Cell {
 		return page.Cell{Text: label, Categories: []page.Option{{Value: value, Label: label}}}
 	}
-	for _, project := range slices.Backward(v.ccerProjects("")) {
+	for _, project := range slices.Backward(ccerProjects(v, "")) {
 		t, d := others, &project.Design
-		if d.Region == v.self.Id {
+		if d.Region == v.Self.Id {
 			t = own
 		}
-		t.Row(v.ccerProjectCell(&project), v.name(project.Owner), v.ccerStatus(&project),
-			filter(d.Methodology, v.ccerMethodologyName(terms(&project))), filter(d.Region, v.name(d.Region)), project.Issued)
+		t.Row(ccerProjectCell(v, &project), v.Name(project.Owner), ccerStatus(v, &project),
+			filter(d.Methodology, domain.CCERMethodologyName(v, terms(&project))), filter(d.Region, v.Name(d.Region)), project.Issued)
 	}
-	if v.is(tx.RegionDepartment) {
+	if v.Is(tx.RegionDepartment) {
 		others.Title = v.T("其他省份的项目", "In other provinces")
 		p.Add(own)
 	}
 	p.Add(others)
-	if late := v.projectFiles(ccerdata.ListProjectFilesRequest{Late: true}); len(late) > 0 {
-		p.Add(v.ccerFileTable(text("逾期未办结", "Overdue submissions"), late))
+	if late := projectFiles(v, ccerdata.ListProjectFilesRequest{Late: true}); len(late) > 0 {
+		p.Add(ccerFileTable(v, text("逾期未办结", "Overdue submissions"), late))
 	}
 }
 
-func (v *visit) addCCERMonths(p *page.Page) {
+func addCCERMonths(v *core.Visit, p *page.Page) {
 	p.Add(&page.Tasks{Title: v.T("待报送", "To report"),
-		Empty: v.T("没有待报送的月份。", "No month is missing."), Items: v.ccerMonthTasks()},
-		v.ccerMonthTable(text("已签发CCER、绿证尚未注销的月份", "Credited months with certificates to cancel"),
+		Empty: v.T("没有待报送的月份。", "No month is missing."), Items: ccerMonthTasks(v)},
+		ccerMonthTable(v, text("已签发CCER、绿证尚未注销的月份", "Credited months with certificates to cancel"),
 			ccerdata.ListCertificateMonthsRequest{Uncancelled: true}))
 }
 
 // ccerBatchTable lists a project's batches, or all.
-func (v *visit) ccerBatchTable(project tx.ProjectNumber) *page.Table {
-	t := v.table(text("已签发批次", "Issued batches"),
+func ccerBatchTable(v *core.Visit, project tx.ProjectNumber) *page.Table {
+	t := v.Table(text("已签发批次", "Issued batches"),
 		text("批次|办理|已签发（吨）|已注销（吨）|基准价（元/吨）", "Batch|Action|Issued (t)|Retired (t)|Base price (yuan/t)"))
-	held, prices := map[string]bool{}, v.mayAsk("SetCCERPrice")
-	if v.is(holders...) {
-		v.attempt(func() {
-			for _, h := range v.ccerFree(v.self.Id) {
+	held, prices := map[string]bool{}, v.MayAsk("SetCCERPrice")
+	if v.Is(domain.Holders...) {
+		v.Attempt(func() {
+			for _, h := range domain.CCERFree(v, v.Self.Id) {
 				held[h.Batch] = true
 			}
 		})
 	}
-	for _, b := range v.ccerBatches(project) {
-		name, action, price := page.Cell{Text: v.ccerVintage(b.Batch), Note: b.Batch}, page.Link{Text: page.None}, any(b.BasePrice)
+	for _, b := range domain.CCERBatches(v, project) {
+		name, action, price := page.Cell{Text: ccerVintage(v, b.Batch), Note: b.Batch}, page.Link{Text: page.None}, any(b.BasePrice)
 		if project == 0 {
-			name.Text, name.Href = b.ProjectName, v.ccerProjectLink(b.Project)
+			name.Text, name.Href = b.ProjectName, domain.CCERProjectLink(v, b.Project)
 		}
 		if b.BasePrice == 0 {
 			// No query returns a price before it applies.
@@ -156,9 +160,9 @@ func (v *visit) ccerBatchTable(project tx.ProjectNumber) *page.Table {
 				Note: v.T("登记后的下一交易日起生效", "A price applies from the trading day after it is booked")}
 		}
 		if held[b.Batch] {
-			action = page.Link{Text: v.T("注销", "Retire"), Href: v.ccerRetireLink(b.Batch)}
+			action = page.Link{Text: v.T("注销", "Retire"), Href: domain.CCERRetireLink(v, b.Batch)}
 		} else if prices {
-			action = page.Link{Text: v.T("设定基准价", "Set the base price"), Href: v.action("SetCCERPrice", "Batch", b.Batch)}
+			action = page.Link{Text: v.T("设定基准价", "Set the base price"), Href: v.Action("SetCCERPrice", "Batch", b.Batch)}
 		}
 		t.Row(name, action, b.Issued, b.Cancelled, price)
 	}
@@ -166,16 +170,16 @@ func (v *visit) ccerBatchTable(project tx.ProjectNumber) *page.Table {
 }
 
 // ccerMethodologyTable lists those in force on a day, each of which leads to a new design, or all.
-func (v *visit) ccerMethodologyTable(on tx.Day) *page.Table {
-	t := v.table(text("方法学", "Methodologies"), text("名称|领域|计入期|减排量|适用期", "Name|Field|Crediting period|Tonnes|In force"))
+func ccerMethodologyTable(v *core.Visit, on tx.Day) *page.Table {
+	t := v.Table(text("方法学", "Methodologies"), text("名称|领域|计入期|减排量|适用期", "Name|Field|Crediting period|Tonnes|In force"))
 	t.Empty = v.T("生态环境部尚未在此账本上发布适用的方法学。", "The ministry has published no methodology that applies.")
-	for _, published := range v.ccerMethodologies(on) {
+	for _, published := range domain.CCERMethodologies(v, on) {
 		m := &published.Terms
-		name := page.Cell{Text: v.ccerMethodologyName(m), Note: m.Code + " " + m.Version}
+		name := page.Cell{Text: domain.CCERMethodologyName(v, m), Note: m.Code + " " + m.Version}
 		if on != 0 {
-			name.Href = v.action("PublishProject", "Methodology", m.Code, "Version", m.Version)
+			name.Href = v.Action("PublishProject", "Methodology", m.Code, "Version", m.Version)
 		}
-		if file := v.fileLink(fileref.Methodologies, hex.EncodeToString(m.TextSha256), ""); file.Href != "" && on == 0 {
+		if file := signing.FileLink(v, fileref.Methodologies, hex.EncodeToString(m.TextSha256), ""); file.Href != "" && on == 0 {
 			name.Links = []page.Link{{Text: v.T("方法学文本", "Official text"), Href: file.Href}}
 		}
 		basis, period := v.T("按监测数据计算", "Computed"), v.T("%v起", "From %v", m.From)
@@ -185,60 +189,60 @@ func (v *visit) ccerMethodologyTable(on tx.Day) *page.Table {
 		if m.Until != 0 {
 			period = v.T("%v至%v", "%v to %v", m.From, m.Until)
 		}
-		t.Row(name, v.ccerFieldName(m.Field), term.Capitalize(v.ccerCrediting(m)), basis, period)
+		t.Row(name, ccerFieldName(v, m.Field), term.Capitalize(ccerCrediting(v, m)), basis, period)
 	}
 	return t
 }
 
-func (v *visit) addCCERMethodologies(p *page.Page) {
-	t := v.table(text("区域电网排放因子（吨二氧化碳/兆瓦时）", "Grid factors (tCO2/MWh)"),
+func addCCERMethodologies(v *core.Visit, p *page.Page) {
+	t := v.Table(text("区域电网排放因子（吨二氧化碳/兆瓦时）", "Grid factors (tCO2/MWh)"),
 		text("区域电网|年度|电量边际|容量边际|文号", "Grid|Year|Operating margin|Build margin|Document"))
-	for _, f := range slices.Backward(v.ccerGridFactors()) {
+	for _, f := range slices.Backward(ccerGridFactors(v)) {
 		name := page.Cell{Text: signed.GridLabel(v.Language, f.Grid)}
-		if v.is(tx.Ministry) {
+		if v.Is(tx.Ministry) {
 			name.Links = []page.Link{{Text: v.T("更正", "Correct"),
-				Href: v.action("SetGridFactor", "Grid", f.Grid, "Year", f.Year,
+				Href: v.Action("SetGridFactor", "Grid", f.Grid, "Year", f.Year,
 					"OperatingMargin", f.OperatingMargin, "BuildMargin", f.BuildMargin)}}
 		}
 		t.Row(name, f.Year, page.Decimal(f.OperatingMargin), page.Decimal(f.BuildMargin), f.Document)
 	}
-	p.Add(v.ccerMethodologyTable(0), t)
+	p.Add(ccerMethodologyTable(v, 0), t)
 }
 
-func (v *visit) addCCERBodies(p *page.Page) {
-	t := v.table(text("机构批准情况", "Approvals of bodies"), text("机构|领域|状态|日期|文号", "Body|Field|Status|Date|Document"))
-	for _, a := range v.ccerApprovals() {
-		name := page.Cell{Text: v.name(a.Body)}
+func addCCERBodies(v *core.Visit, p *page.Page) {
+	t := v.Table(text("机构批准情况", "Approvals of bodies"), text("机构|领域|状态|日期|文号", "Body|Field|Status|Date|Document"))
+	for _, a := range ccerApprovals(v) {
+		name := page.Cell{Text: v.Name(a.Body)}
 		if a.Withdrawn != 0 {
-			t.Row(name, v.ccerFieldName(a.Field), page.Tag(v.T("已撤销", "Withdrawn"), page.Bad), a.Withdrawn, a.Withdrawal)
+			t.Row(name, ccerFieldName(v, a.Field), page.Tag(v.T("已撤销", "Withdrawn"), page.Bad), a.Withdrawn, a.Withdrawal)
 			continue
 		}
-		if v.is(tx.MarketRegulator) {
+		if v.Is(tx.MarketRegulator) {
 			name.Links = []page.Link{{Text: v.T("撤销批准", "Withdraw the approval"),
-				Href: v.action("WithdrawBody", "Body", a.Body, "Field", a.Field)}}
+				Href: v.Action("WithdrawBody", "Body", a.Body, "Field", a.Field)}}
 		}
-		t.Row(name, v.ccerFieldName(a.Field), page.Tag(v.T("已批准", "Approved"), page.Good), a.Approved, a.Document)
+		t.Row(name, ccerFieldName(v, a.Field), page.Tag(v.T("已批准", "Approved"), page.Good), a.Approved, a.Document)
 	}
 	p.Add(t)
 }
 
-func (v *visit) ccerBan(s *tx.OwnerStanding) string {
+func ccerBan(v *core.Visit, s *tx.OwnerStanding) string {
 	if s.BannedPermanently {
 		return v.T("永久", "permanently")
-	} else if s.BannedUntil > v.head.Day {
+	} else if s.BannedUntil > v.Head.Day {
 		return v.T("%v解除", "until %v", s.BannedUntil)
 	}
 	return page.None
 }
 
-func (v *visit) ccerSanctionTable() *page.Table {
-	t := v.table(text("业主的补偿与禁入", "Debts and bans of owners"),
+func ccerSanctionTable(v *core.Visit) *page.Table {
+	t := v.Table(text("业主的补偿与禁入", "Debts and bans of owners"),
 		text("业主|办理|待补偿（吨）|已补偿（吨）|期限|禁止申请", "Owner|Action|Unpaid (t)|Paid (t)|Deadline|Banned"))
-	for _, s := range v.ccerSanctions() {
+	for _, s := range ccerSanctions(v) {
 		if s.Owed == 0 {
 			s.Deadline = 0
 		}
-		t.Row(v.name(s.Owner), v.ccerForceLink(&s), s.Owed, s.Paid+s.Forced, v.dueCell(s.Deadline), v.ccerBan(&s))
+		t.Row(v.Name(s.Owner), ccerForceLink(v, &s), s.Owed, s.Paid+s.Forced, v.DueCell(s.Deadline), ccerBan(v, &s))
 	}
 	return t
 }

@@ -8,8 +8,11 @@ import (
 
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/ccervalues"
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/term"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
@@ -18,63 +21,55 @@ import (
 	"carbonledger/tx"
 )
 
-// ccerProjectLink is empty for project 0, which a typed batch has.
-func (v *visit) ccerProjectLink(number tx.ProjectNumber) string {
-	if number == 0 {
-		return ""
-	}
-	return v.link("ccer/" + number.String())
+func ccerFileLink(v *core.Visit, f *tx.ProjectFile) string {
+	return v.Link("ccer/"+f.Project.String(), "report", f.Report)
 }
 
-func (v *visit) ccerFileLink(f *tx.ProjectFile) string {
-	return v.link("ccer/"+f.Project.String(), "report", f.Report)
-}
-
-func (v *visit) ccerFileCell(f *tx.ProjectFile) page.Cell {
-	return page.Cell{Text: v.ccerFileName(f), Note: f.Name(), Href: v.ccerFileLink(f)}
+func ccerFileCell(v *core.Visit, f *tx.ProjectFile) page.Cell {
+	return page.Cell{Text: ccerFileName(v, f), Note: f.Name(), Href: ccerFileLink(v, f)}
 }
 
 // ccerStage names a file within its project.
-func (v *visit) ccerStage(f *tx.ProjectFile) string {
+func ccerStage(v *core.Visit, f *tx.ProjectFile) string {
 	if f.Report == 0 {
 		return v.T("项目登记", "Registration of the project")
 	}
 	return v.T("第%v期减排量", "Report %v", f.Report)
 }
 
-func (v *visit) ccerStatus(p *tx.Project) page.Cell {
+func ccerStatus(v *core.Visit, p *tx.Project) page.Cell {
 	tone := page.Waiting
 	if p.Ended != 0 {
 		tone = page.Bad
 	} else if p.Registered != 0 {
 		tone = page.Good
 	}
-	return page.Tag(v.words(ccerview.Status(p)), tone)
+	return page.Tag(words(v, ccerview.Status(p)), tone)
 }
 
 // showCCERProject shows a project, and the steps of one file: the chosen one, or else the oldest open one or the newest.
-func showCCERProject(v *visit) *page.Page {
-	c := v.ccerCaseOfPath()
-	if v.err != nil {
+func showCCERProject(v *core.Visit) *page.Page {
+	c := ccerCaseOfPath(v)
+	if v.Err != nil {
 		return nil
 	}
 	files, report := c.allFiles(), c.project.Reports
-	if v.in.Values.Has("report") {
-		report = typedSoFar[uint32](v, "report")
-	} else if open := find(files, func(f tx.ProjectFile) bool { return f.Turn != tx.NobodysTurn }); open.Project != 0 {
+	if v.In.Values.Has("report") {
+		report = core.TypedSoFar[uint32](v, "report")
+	} else if open := core.Find(files, func(f tx.ProjectFile) bool { return f.Turn != tx.NobodysTurn }); open.Project != 0 {
 		report = open.Report
 	}
 	if c.open(report).file.Project == 0 {
-		return v.notFound()
+		return v.NotFound()
 	}
 	p := &page.Page{Title: c.project.Design.Name, Styles: []string{"project.css"},
-		Caption: joinNames(v.T("CCER项目%v", "CCER project %v", c.project.Number), v.ccerMethodologyName(c.terms))}
-	offers := v.ccerOffersOf("")
+		Caption: core.JoinNames(v.T("CCER项目%v", "CCER project %v", c.project.Number), domain.CCERMethodologyName(v, c.terms))}
+	offers := ccerOffersOf(v, "")
 	p.Add(c.figures())
 	p.Add(c.alerts()...)
-	p.Add(page.Heading(v.ccerStage(&c.file)), c.milestones())
+	p.Add(page.Heading(ccerStage(v, &c.file)), c.milestones())
 	buttons := append(offers.onFile(&c.file, c.project.Owner), offers.routine(&c.project, c.terms.CertificateInput != "")...)
-	if v.is(tx.CertificateCentre) && len(c.awaitedMonths()) > 0 {
+	if v.Is(tx.CertificateCentre) && len(c.awaitedMonths()) > 0 {
 		buttons = slices.Insert(buttons, 0, c.monthsLink())
 	}
 	if len(buttons) > 0 {
@@ -85,11 +80,11 @@ func showCCERProject(v *visit) *page.Page {
 	}
 	p.Add(&page.Columns{Left: []page.Block{c.documents(), c.comments(true)},
 		Right: []page.Block{page.Heading(v.T("项目信息", "The project")), c.designFacts()}})
-	months := v.ccerMonthTable(text("绿证", "Green certificates"), ccerdata.ListCertificateMonthsRequest{Project: c.project.Number})
+	months := ccerMonthTable(v, text("绿证", "Green certificates"), ccerdata.ListCertificateMonthsRequest{Project: c.project.Number})
 	if len(files) > 1 {
 		p.Add(c.stages(files))
 	}
-	for _, t := range []*page.Table{v.ccerBatchTable(c.project.Number), months, c.history()} {
+	for _, t := range []*page.Table{ccerBatchTable(v, c.project.Number), months, c.history()} {
 		if len(t.Rows) > 0 {
 			p.Add(t)
 		}
@@ -102,11 +97,11 @@ func showCCERProject(v *visit) *page.Page {
 
 func (c *ccerCase) figures() page.Figures {
 	var retired tx.Tonnes
-	for _, b := range c.ccerBatches(c.project.Number) {
+	for _, b := range domain.CCERBatches(c.Visit, c.project.Number) {
 		retired += b.Cancelled
 	}
 	all := page.Figures{
-		{Label: c.T("项目状态", "Status"), Value: c.words(ccerview.Status(&c.project)), Note: c.name(c.project.Owner)},
+		{Label: c.T("项目状态", "Status"), Value: words(c.Visit, ccerview.Status(&c.project)), Note: c.Name(c.project.Owner)},
 		{Label: c.T("已签发", "Issued"), Value: c.Show(c.project.Issued)}, {Label: c.T("已注销", "Retired"), Value: c.Show(retired)},
 		{Label: c.T("计入期至", "Credited until"), Value: c.Show(c.project.Design.CreditingUntil)},
 	}
@@ -118,22 +113,22 @@ func (c *ccerCase) figures() page.Figures {
 
 // alerts says what keeps the project from its ordinary course.
 func (c *ccerCase) alerts() (blocks []page.Block) {
-	p, s := &c.project, c.ccerStanding(c.project.Owner)
+	p, s := &c.project, ccerStanding(c.Visit, c.project.Owner)
 	add := func(applies bool, title string, links ...page.Link) {
 		if applies {
 			links = slices.DeleteFunc(links, func(l page.Link) bool { return l.Href == "" })
 			blocks = append(blocks, &page.Message{Tone: page.Waiting, Title: title, Links: links})
 		}
 	}
-	pay := c.ccerForceLink(&s)
-	if p.Owner == c.self.Id {
-		pay = page.Link{Text: c.T("等量注销", "Retire as compensation"), Href: c.ccerRetireLink("")}
+	pay := ccerForceLink(c.Visit, &s)
+	if p.Owner == c.Self.Id {
+		pay = page.Link{Text: c.T("等量注销", "Retire as compensation"), Href: domain.CCERRetireLink(c.Visit, "")}
 	}
 	add(p.Ended != 0, c.T("项目已于%v终止，已签发的减排量仍然有效。", "The project ended on %v. Issued credits stay valid.", p.Ended))
-	add(c.file.Stale != "", c.words(ccerview.Stale(&c.file)))
+	add(c.file.Stale != "", words(c.Visit, ccerview.Stale(&c.file)))
 	add(s.Owed > 0, c.T("业主须于%v前等量注销%v，此前不能申请登记。",
 		"By %v the owner must retire %v. Until then it cannot apply.", s.Deadline, s.Owed), pay)
-	add(c.ccerBan(&s) != page.None, c.T("业主被禁止申请：%v。", "The owner is banned from applying: %v.", c.ccerBan(&s)))
+	add(ccerBan(c.Visit, &s) != page.None, c.T("业主被禁止申请：%v。", "The owner is banned from applying: %v.", ccerBan(c.Visit, &s)))
 	add(p.Loss > 0, c.T("以后各期须先弥补损失%v。", "Later reports must first make up a loss of %v.", p.Loss))
 	add(p.Correcting != nil, c.T("更正尚未计算完毕，暂不能签发。请再次办理“更正项目信息”，只填写文号和理由。",
 		`A correction is unfinished, so nothing is issued. Use "Correct the design" again, with only a document and a reason.`))
@@ -154,24 +149,25 @@ func (c *ccerCase) milestones() (all page.Milestones) {
 		all = append(all, m)
 	}
 	when := func(done bool, day tx.Day) tx.Day { return map[bool]tx.Day{true: day}[done] }
-	owner, commenters, opinion := c.name(f.Owner), c.T("社会公众", "The public"), text("机构审定", "Validation")
+	owner, commenters, opinion := c.Name(f.Owner), c.T("社会公众", "The public"), text("机构审定", "Validation")
 	if f.Report != 0 {
 		opinion = text("机构核查", "Verification")
 	}
 	if f.Unanswered > 0 {
 		commenters = c.T("业主尚有%v条未答复", "The owner has %v to answer", f.Unanswered)
 	}
-	commented := f.Attested != 0 || f.Unanswered == 0 && cmp.Or(f.Closed, c.project.Ended, c.head.Day) > f.CommentsUntil
+	commented := f.Attested != 0 || f.Unanswered == 0 && cmp.Or(f.Closed, c.project.Ended, c.Head.Day) > f.CommentsUntil
 	add(text("公示", "Publication"), owner, f.Published)
 	add(text("意见与答复", "Comments"), commenters, when(commented, f.CommentsUntil))
-	add(opinion, c.name(f.Body), when(f.State != tx.FileRefused, f.Attested))
+	add(opinion, c.Name(f.Body), when(f.State != tx.FileRefused, f.Attested))
 	add(text("申请登记", "Application"), owner, when(f.State != tx.FileReturned, f.Applied))
 	for i, title := range signed.Reviews {
 		var r tx.FileReview
 		if i < len(f.Reviews) {
 			r = f.Reviews[i]
 		}
-		if add(title, joinNames(c.T("注册登记机构", "CCER registry"), r.Document), when(!r.Returned, r.Day)); r.Returned {
+		add(title, core.JoinNames(c.T("注册登记机构", "CCER registry"), r.Document), when(!r.Returned, r.Day))
+		if r.Returned {
 			all[len(all)-1].Tone, all[len(all)-1].Status = page.Bad, c.T("%v退回", "Returned %v", r.Day)
 		}
 	}
@@ -182,7 +178,7 @@ func (c *ccerCase) milestones() (all page.Milestones) {
 func (c *ccerCase) pendingStatus() (string, page.Tone) {
 	switch f := &c.file; {
 	case f.Closed != 0:
-		return joinNames(c.words(ccerview.States[f.State]), c.Show(f.Closed)), page.Bad
+		return core.JoinNames(words(c.Visit, ccerview.States[f.State]), c.Show(f.Closed)), page.Bad
 	case f.Turn == tx.NobodysTurn || f.Stale != "":
 		return c.T("无法继续", "Cannot continue"), page.Bad
 	case f.Late:
@@ -196,10 +192,10 @@ func (c *ccerCase) pendingStatus() (string, page.Tone) {
 func (c *ccerCase) designFacts() page.Facts {
 	d := &c.project.Design
 	facts := page.Facts{
-		{Label: c.T("业主", "Owner"), Value: c.name(c.project.Owner)},
-		{Label: c.T("方法学", "Methodology"), Value: c.ccerMethodologyName(c.terms), Note: d.Methodology + " " + d.Version},
+		{Label: c.T("业主", "Owner"), Value: c.Name(c.project.Owner)},
+		{Label: c.T("方法学", "Methodology"), Value: domain.CCERMethodologyName(c.Visit, c.terms), Note: d.Methodology + " " + d.Version},
 		{Label: c.T("建设批复文号", "Construction approval"), Value: d.Facility},
-		{Label: c.T("省级主管部门", "Province"), Value: c.name(d.Region)},
+		{Label: c.T("省级主管部门", "Province"), Value: c.Name(d.Region)},
 		{Label: c.T("区域电网", "Regional grid"), Value: signed.GridLabel(c.Language, d.Grid)},
 		{Label: c.T("开工日期", "Construction began"), Value: c.Show(d.Built)},
 		{Label: c.T("计入期", "Crediting period"), Value: c.T("%v至%v", "%v to %v", d.CreditingFrom, d.CreditingUntil)},
@@ -212,22 +208,22 @@ func (c *ccerCase) designFacts() page.Facts {
 		}
 	}
 	for _, former := range c.project.FormerOwners {
-		facts = append(facts, page.Fact{Label: c.T("原业主", "Former owner"), Value: c.name(former)})
+		facts = append(facts, page.Fact{Label: c.T("原业主", "Former owner"), Value: c.Name(former)})
 	}
 	return slices.DeleteFunc(facts, func(f page.Fact) bool { return f.Value == "" })
 }
 
 // document leads to one of the project's files, if the desk has a document service.
 func (c *ccerCase) document(name string, sum []byte) page.Cell {
-	return page.Cell{Text: name, Href: c.fileLink(fileref.Project(c.project.Number), hex.EncodeToString(sum), "").Href}
+	return page.Cell{Text: name, Href: signing.FileLink(c.Visit, fileref.Project(c.project.Number), hex.EncodeToString(sum), "").Href}
 }
 
 func (c *ccerCase) documents() *page.Table {
-	t, f := c.table(text("文件", "Documents"), text("文件|提交单位|日期", "Document|From|Date")), &c.file
+	t, f := c.Table(text("文件", "Documents"), text("文件|提交单位|日期", "Document|From|Date")), &c.file
 	add := func(name page.Text, sum []byte, from string, day tx.Day, links ...page.Link) {
 		if cell := c.document(term.Capitalize(name.In(c.Language)), sum); len(sum) > 0 {
 			cell.Links = links
-			t.Row(cell, c.name(from), day)
+			t.Row(cell, c.Name(from), day)
 		}
 	}
 	first := text("减排量核算报告", "Monitoring report")
@@ -235,31 +231,32 @@ func (c *ccerCase) documents() *page.Table {
 		first = text("项目设计文件", "Design document")
 	}
 	add(first, f.DocumentSha256, f.Owner, f.Published)
-	add(recordWords["series"], f.Series.GetSha256(), f.Owner, f.Published, c.seriesLinks(f)...)
-	add(recordWords["opinion"], f.OpinionSha256, f.Body, f.Attested)
-	add(recordWords["body-commitment"], f.BodyCommitmentSha256, f.Body, f.Attested)
-	add(recordWords["owner-commitment"], f.OwnerCommitmentSha256, f.Owner, f.Applied)
-	for _, all := range c.folderLinks(fileref.Project(f.Project)) {
+	add(signing.RecordWords["series"], f.Series.GetSha256(), f.Owner, f.Published, seriesLinks(c.Visit, f)...)
+	add(signing.RecordWords["opinion"], f.OpinionSha256, f.Body, f.Attested)
+	add(signing.RecordWords["body-commitment"], f.BodyCommitmentSha256, f.Body, f.Attested)
+	add(signing.RecordWords["owner-commitment"], f.OwnerCommitmentSha256, f.Owner, f.Applied)
+	for _, all := range domain.FolderLinks(c.Visit, fileref.Project(f.Project)) {
 		t.Row(all, "", "")
 	}
 	return t
 }
 
 func (c *ccerCase) author(comment *tx.FileComment) string {
-	return cmp.Or(c.name(comment.Author), c.T("社会公众", "The public"))
+	return cmp.Or(c.Name(comment.Author), c.T("社会公众", "The public"))
 }
 
 // comments lists the file's comments. With actions, the owner gets a link to answer each open one.
 func (c *ccerCase) comments(actions bool) *page.Table {
-	t := c.table(text("公示意见与答复", "Comments and answers"), text("意见|提出方|答复", "Comment|From|Answer"))
-	for _, m := range c.ccerComments(&c.file) {
+	t := c.Table(text("公示意见与答复", "Comments and answers"), text("意见|提出方|答复", "Comment|From|Answer"))
+	for _, m := range ccerComments(c.Visit, &c.file) {
 		comment, answer := c.document(c.T("第%v条意见", "Comment %v", m.Number), m.CommentSha256),
 			page.Tag(c.T("未答复", "Unanswered"), page.Waiting)
-		if comment.Note = c.Show(m.Day); m.Answered != 0 {
+		comment.Note = c.Show(m.Day)
+		if m.Answered != 0 {
 			answer = c.document(c.T("%v已答复", "Answered %v", m.Answered), m.AnswerSha256)
-		} else if actions && c.project.Owner == c.self.Id && c.file.Turn != tx.NobodysTurn {
+		} else if actions && c.project.Owner == c.Self.Id && c.file.Turn != tx.NobodysTurn {
 			answer = page.Cell{Text: c.T("去答复", "Answer it"),
-				Href: c.action("AnswerComment", "Project", m.Project, "Report", m.Report, "Comment", m.Number)}
+				Href: c.Action("AnswerComment", "Project", m.Project, "Report", m.Report, "Comment", m.Number)}
 		}
 		t.Row(comment, c.author(&m), answer)
 	}
@@ -267,27 +264,27 @@ func (c *ccerCase) comments(actions bool) *page.Table {
 }
 
 func (c *ccerCase) stages(files []tx.ProjectFile) *page.Table {
-	t := c.table(text("项目登记与各期减排量", "Design and reports"),
+	t := c.Table(text("项目登记与各期减排量", "Design and reports"),
 		text("文件|办理|状态|期限|减排量（吨）", "Submission|Action|Status|Due|Tonnes"))
 	for _, f := range slices.Backward(files) {
-		name, tonnes := page.Cell{Text: c.ccerStage(&f), Href: c.ccerFileLink(&f)}, any(page.Decimal(""))
+		name, tonnes := page.Cell{Text: ccerStage(c.Visit, &f), Href: ccerFileLink(c.Visit, &f)}, any(page.Decimal(""))
 		if f.Report != 0 {
 			name.Note, tonnes = c.T("%v至%v", "%v to %v", f.From, f.Until), f.Tonnes
 		}
 		if f.Report != 0 && f.Closed == 0 && (c.terms.CertificateInput != "" || c.project.Loss > 0) {
 			name.Note += c.T("；签发时再扣除绿证或以往损失", "; before certificates or earlier losses are subtracted")
 		}
-		t.Row(name, c.ccerAction(&f, 0), c.category(f.State), c.dueCell(f.Due), tonnes)
+		t.Row(name, ccerAction(c.Visit, &f, 0), c.Category(f.State), c.DueCell(f.Due), tonnes)
 	}
 	return t
 }
 
 // history lists the project's public corrections.
 func (c *ccerCase) history() *page.Table {
-	t := c.table(text("更正记录", "Corrections made"), text("文号|日期|理由", "Document|Date|Reason"))
-	c.attempt(func() {
-		for _, r := range list(c.visit, func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
-			out, err := corrections.NewCorrectionsClient(c.client.Conn()).ListCorrections(c.ctx,
+	t := c.Table(text("更正记录", "Corrections made"), text("文号|日期|理由", "Document|Date|Reason"))
+	c.Attempt(func() {
+		for _, r := range core.List(c.Visit, func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
+			out, err := corrections.NewCorrectionsClient(c.Client.Conn()).ListCorrections(c.Ctx,
 				&corrections.ListCorrectionsRequest{Kind: "project,project-owner,compensation",
 					Subject: c.project.Number.String(), Cursor: cursor})
 			return out.GetCorrections(), out.GetPage(), err

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
@@ -12,27 +14,28 @@ import (
 // chosenTerms finds the methodology of a new design among those in force.
 func (f *ccerForm) chosenTerms() {
 	f.project, f.terms = tx.Project{}, nil
-	for _, m := range f.ccerMethodologies(f.head.Day) {
-		if m.Terms.Code == f.in.Values.Get("Methodology") && m.Terms.Version == cmp.Or(f.in.Values.Get("Version"), m.Terms.Version) {
+	for _, m := range domain.CCERMethodologies(f.Visit, f.Head.Day) {
+		if m.Terms.Code == f.In.Values.Get("Methodology") && m.Terms.Version == cmp.Or(f.In.Values.Get("Version"), m.Terms.Version) {
 			f.terms = &m.Terms
 		}
 	}
 }
 
 func (f *ccerForm) showDesign() {
-	if f.chosenTerms(); f.terms == nil {
+	f.chosenTerms()
+	if f.terms == nil {
 		f.form, f.page.Lead = nil, f.T("请先选择项目适用的方法学。公示后不能更换。",
 			"First choose the project's methodology. It cannot change later.")
-		f.page.Add(f.ccerMethodologyTable(f.head.Day))
+		f.page.Add(ccerMethodologyTable(f.Visit, f.Head.Day))
 		return
 	}
-	f.page.Caption = joinNames(f.ccerMethodologyName(f.terms), f.terms.Code+" "+f.terms.Version)
+	f.page.Caption = core.JoinNames(domain.CCERMethodologyName(f.Visit, f.terms), f.terms.Code+" "+f.terms.Version)
 	f.page.Lead = f.T("所填内容和文件都将公开。减排量在项目登记后按监测数据计算。",
 		"All that you enter becomes public. Tonnes are computed from monitored values once the project is registered.")
-	f.form.Back = page.Link{Text: f.T("另选方法学", "Choose another methodology"), Href: f.action("PublishProject")}
+	f.form.Back = page.Link{Text: f.T("另选方法学", "Choose another methodology"), Href: f.Action("PublishProject")}
 	conditions := &page.Message{Title: f.T("适用条件", "Conditions")}
 	for _, c := range f.terms.Conditions {
-		conditions.Lines = appendNew(conditions.Lines, f.condition(c.Name))
+		conditions.Lines = core.AppendNew(conditions.Lines, f.condition(c.Name))
 	}
 	if len(conditions.Lines) > 0 {
 		f.page.Add(conditions)
@@ -50,8 +53,9 @@ func (f *ccerForm) showDesign() {
 
 // describeDesign adapts the fields that a new design and its correction share.
 func (f *ccerForm) describeDesign() {
-	f.offer("Region", f.accountOptions(tx.RegionDepartment))
-	if f.offer("Grid", f.ccerGridOptions()); !f.usesGrid() {
+	f.offer("Region", domain.AccountOptions(f.Visit, tx.RegionDepartment))
+	f.offer("Grid", ccerGridOptions(f.Visit))
+	if !f.usesGrid() {
 		f.drop("Grid")
 	}
 	f.field("Grid").Optional = false
@@ -64,14 +68,14 @@ func (f *ccerForm) describeDesign() {
 	f.describe("Built", text("开工日期", "Construction began"), "")
 	f.describe("CreditingFrom", text("计入期首日", "Credited from"), "")
 	f.describe("CreditingUntil", text("计入期末日", "Credited until"),
-		f.T("计入期：%v。", "Crediting period: %v.", f.ccerCrediting(f.terms)))
+		f.T("计入期：%v。", "Crediting period: %v.", ccerCrediting(f.Visit, f.terms)))
 }
 
 func (c *ccerCase) usesGrid() bool {
 	return slices.ContainsFunc(c.terms.Inputs, func(in tx.MethodologyInput) bool { return in.Source == tx.GridInput })
 }
 
-func (v *visit) ccerCrediting(m *tx.PublishMethodology) string {
+func ccerCrediting(v *core.Visit, m *tx.PublishMethodology) string {
 	switch {
 	case m.LeastYears > 0 && m.MostYears > 0:
 		return v.T("%v至%v年", "%v to %v years", m.LeastYears, m.MostYears)
@@ -95,18 +99,18 @@ func (f *ccerForm) readDesign() tx.Operation {
 
 // readPeriod makes the entered period that of the file, and reports whether the project can have a report for it.
 func (f *ccerForm) readPeriod() bool {
-	from, until, d := form.Get[tx.Day](f.in, "From"), form.Get[tx.Day](f.in, "Until"), &f.project.Design
-	other := find(f.project.Periods, func(p tx.ProjectPeriod) bool { return from <= p.Until && p.From <= until })
+	from, until, d := form.Get[tx.Day](f.In, "From"), form.Get[tx.Day](f.In, "Until"), &f.project.Design
+	other := core.Find(f.project.Periods, func(p tx.ProjectPeriod) bool { return from <= p.Until && p.From <= until })
 	switch {
 	case from == 0 || until == 0:
 	case from < d.CreditingFrom:
-		f.in.Fail("From", "不能早于计入期首日%v。", "Crediting begins only on %v.", d.CreditingFrom)
+		f.In.Fail("From", "不能早于计入期首日%v。", "Crediting begins only on %v.", d.CreditingFrom)
 	case until > d.CreditingUntil:
-		f.in.Fail("Until", "不能晚于计入期末日%v。", "Crediting ends on %v.", d.CreditingUntil)
-	case until < from || until >= f.head.Day:
-		f.in.Fail("Until", "末日不能早于首日，且须在今天之前。", "It must not be before the first day, and must be before today.")
+		f.In.Fail("Until", "不能晚于计入期末日%v。", "Crediting ends on %v.", d.CreditingUntil)
+	case until < from || until >= f.Head.Day:
+		f.In.Fail("Until", "末日不能早于首日，且须在今天之前。", "It must not be before the first day, and must be before today.")
 	case other.Report != 0:
-		f.in.Fail("From", "与第%v期（%v至%v）重叠，请另选时段。",
+		f.In.Fail("From", "与第%v期（%v至%v）重叠，请另选时段。",
 			"Report %v covers %v to %v. Choose other days.", other.Report, other.From, other.Until)
 	default:
 		f.file, f.years = tx.ProjectFile{Project: f.project.Number, From: from, Until: until}, nil
@@ -118,7 +122,7 @@ func (f *ccerForm) readPeriod() bool {
 // proposePeriod fills in the first days without a report, up to the end of their year.
 func (f *ccerForm) proposePeriod() {
 	from, until := f.project.Design.CreditingFrom, f.project.Design.CreditingUntil
-	if after, err := tx.ParseDay(f.parameters()["ccer.produced.after"]); err == nil {
+	if after, err := tx.ParseDay(domain.Parameters(f.Visit)["ccer.produced.after"]); err == nil {
 		from = max(from, after.Next())
 	}
 	byDay := func(a, b tx.ProjectPeriod) int { return cmp.Compare(a.From, b.From) }
@@ -129,7 +133,8 @@ func (f *ccerForm) proposePeriod() {
 			until = min(until, (p.From.Start() - 1).Day())
 		}
 	}
-	if until = min(until, tx.Day(from.Year())*1_00_00+12_31, (f.head.Day.Start() - 1).Day()); from <= until {
+	until = min(until, tx.Day(from.Year())*1_00_00+12_31, (f.Head.Day.Start() - 1).Day())
+	if from <= until {
 		f.field("From").Value, f.field("Until").Value = from.String(), until.String()
 	}
 }
@@ -137,7 +142,7 @@ func (f *ccerForm) proposePeriod() {
 func (f *ccerForm) showReport() {
 	f.describe("From", text("核算期首日", "First day"), "")
 	f.describe("Until", text("核算期末日", "Last day"), "")
-	if !f.in.Values.Has("From") || !f.readPeriod() {
+	if !f.In.Values.Has("From") || !f.readPeriod() {
 		f.proposePeriod()
 		f.page.Lead = f.T("请先确定核算期，可以跨年。项目的计入期为%v至%v。",
 			"First choose the period, which may span years. Crediting runs from %v to %v.",
@@ -147,10 +152,10 @@ func (f *ccerForm) showReport() {
 	}
 	f.page.Lead = f.T("核算期：%v至%v。所填内容和文件都将公开。",
 		"Period: %v to %v. All that you enter becomes public.", f.file.From, f.file.Until)
-	f.form.Back = page.Link{Text: f.T("另选核算期", "Choose another period"), Href: f.action("PublishReport", "Project", f.project.Number)}
+	f.form.Back = page.Link{Text: f.T("另选核算期", "Choose another period"), Href: f.Action("PublishReport", "Project", f.project.Number)}
 	f.fix("From", f.file.From)
 	f.fix("Until", f.file.Until)
-	if f.head.ProtocolVersion < 3 {
+	if f.Head.ProtocolVersion < 3 {
 		f.drop("Series")
 	}
 	f.offerBodies(text("核查机构", "Verifying body"),

@@ -3,6 +3,8 @@ package desk
 import (
 	"slices"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
@@ -30,7 +32,7 @@ func (f *ccerForm) showReopening() {
 
 func (f *ccerForm) showEnd() {
 	f.showStanding("办理中的文件将停止办理，已签发的减排量仍然有效。", "Open submissions go no further. Issued credits stay valid.")
-	f.field("Document").Optional = !f.is(tx.CCERRegistry)
+	f.field("Document").Optional = !f.Is(tx.CCERRegistry)
 }
 
 func (f *ccerForm) showRevocation() {
@@ -52,31 +54,31 @@ func (f *ccerForm) showOrderCorrection() {
 		f.drop("Deadline")
 	}
 	f.field("Deadline").Hint = f.T("现为%v，不变请留空。", "It is %v. Leave this empty to keep it.",
-		f.ccerStanding(f.project.Owner).Deadline)
+		ccerStanding(f.Visit, f.project.Owner).Deadline)
 }
 
 // ccerForceLink leads to the forced compensation of an overdue debt. It has no address otherwise.
-func (v *visit) ccerForceLink(s *tx.OwnerStanding) page.Link {
-	if !v.is(tx.CCERRegistry) || s.Owed == 0 || s.Deadline >= v.head.Day {
+func ccerForceLink(v *core.Visit, s *tx.OwnerStanding) page.Link {
+	if !v.Is(tx.CCERRegistry) || s.Owed == 0 || s.Deadline >= v.Head.Day {
 		return page.Link{Text: page.None}
 	}
-	return page.Link{Text: v.T("强制注销", "Force the compensation"), Href: v.action("ForceCompensation", "Owner", s.Owner)}
+	return page.Link{Text: v.T("强制注销", "Force the compensation"), Href: v.Action("ForceCompensation", "Owner", s.Owner)}
 }
 
 func (f *ccerForm) showForce() {
-	s := f.ccerStanding(f.in.Values.Get("Owner"))
+	s := ccerStanding(f.Visit, f.In.Values.Get("Owner"))
 	if s.Owed == 0 {
 		f.form, f.page.Lead = nil, f.T("请选择逾期未补偿的业主。", "Choose an owner whose compensation is overdue.")
-		f.page.Add(f.ccerSanctionTable())
+		f.page.Add(ccerSanctionTable(f.Visit))
 		return
 	}
-	f.page.Caption = f.name(s.Owner)
+	f.page.Caption = f.Name(s.Owner)
 	f.page.Lead = f.T("该业主应于%v前补偿%v。将按下列顺序注销所选批次，至补足为止，并永久禁止其申请。",
 		"By %v the owner had to retire %v. The chosen batches are cancelled in this order up to that debt, and it is banned permanently.",
 		s.Deadline, s.Owed)
 	f.fix("Owner", s.Owner)
-	f.form.Table = f.table(text("业主持有的CCER", "The owner's CCER"), text("批次|可用（吨）", "Batch|Free (t)"))
-	for _, h := range f.ccerFree(s.Owner) {
+	f.form.Table = f.Table(text("业主持有的CCER", "The owner's CCER"), text("批次|可用（吨）", "Batch|Free (t)"))
+	for _, h := range domain.CCERFree(f.Visit, s.Owner) {
 		f.form.Table.Row(page.Cell{Text: h.Batch, Pick: h.Batch}, h.Tonnes)
 	}
 }
@@ -84,6 +86,6 @@ func (f *ccerForm) showForce() {
 func (f *ccerForm) readForce() tx.Operation {
 	op := f.readGenerated()
 	o := op.GetForceCompensation()
-	o.Batches = append(o.Batches, slices.Sorted(slices.Values(f.in.Values["pick"]))...)
+	o.Batches = append(o.Batches, slices.Sorted(slices.Values(f.In.Values["pick"]))...)
 	return op
 }

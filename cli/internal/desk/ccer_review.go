@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/ccervalues"
+	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
@@ -16,11 +17,12 @@ import (
 
 // showFile shows the design or report that a form is about.
 func (f *ccerForm) showFile() {
-	f.page.Caption = joinNames(f.ccerFileName(&f.file), f.name(f.project.Owner))
-	if f.calculates() && f.r.Method == http.MethodPost {
+	f.page.Caption = core.JoinNames(ccerFileName(f.Visit, &f.file), f.Name(f.project.Owner))
+	if f.calculates() && f.Request.Method == http.MethodPost {
 		return
 	}
-	if f.page.Add(f.milestones()); f.file.Report == 0 {
+	f.page.Add(f.milestones())
+	if f.file.Report == 0 {
 		f.page.Add(&page.Fold{Label: f.T("项目信息", "The project"), Blocks: []page.Block{f.designFacts()}})
 	} else {
 		f.page.Add(f.fileResult()...)
@@ -30,9 +32,9 @@ func (f *ccerForm) showFile() {
 }
 
 func (f *ccerForm) showAnswer() {
-	f.page.Caption = f.ccerFileName(&f.file)
+	f.page.Caption = ccerFileName(f.Visit, &f.file)
 	var open []page.Option
-	for _, c := range f.ccerComments(&f.file) {
+	for _, c := range ccerComments(f.Visit, &f.file) {
 		if c.Answered == 0 {
 			open = append(open, page.Option{Value: fmt.Sprint(c.Number),
 				Label: f.T("第%v条：%v，%v", "%v: %v, %v", c.Number, f.author(&c), c.Day)})
@@ -44,7 +46,8 @@ func (f *ccerForm) showAnswer() {
 }
 
 func (f *ccerForm) showOpinion() {
-	if f.showFile(); f.file.Comments > 0 {
+	f.showFile()
+	if f.file.Comments > 0 {
 		f.page.Add(f.comments(false))
 	}
 	f.field("OwnerDays").Folded, f.field("OwnerDays").Unit = true, f.T("天", "days")
@@ -71,23 +74,23 @@ func (f *ccerForm) readOpinion() tx.Operation {
 
 // ccerReviewed reports whether this person made one of a file's reviews, and so cannot make the next. No query names
 // the reviewers, so it takes a dry run. If that fails, the signing page still tells.
-func (v *visit) ccerReviewed(f *tx.ProjectFile) bool {
-	if !v.is(tx.CCERRegistry) || f.State <= tx.FileApplied || f.State > tx.FileReviewedTwice {
+func ccerReviewed(v *core.Visit, f *tx.ProjectFile) bool {
+	if !v.Is(tx.CCERRegistry) || f.State <= tx.FileApplied || f.State > tx.FileReviewedTwice {
 		return false
 	}
-	_, no, err := v.drafts.Trial(v.ctx, form.Wrap(&tx.ReviewFile{Project: f.Project, Report: f.Report,
+	_, no, err := v.Drafts.Trial(v.Ctx, form.Wrap(&tx.ReviewFile{Project: f.Project, Report: f.Report,
 		Review: uint32(f.State-tx.FileApplied) + 1, Returned: true, Document: "trial"}))
 	return err == nil && no != nil && no.Reason == tx.SamePerson
 }
 
 // ccerColleaguesTurn needs a file that waits for a review.
-func (v *visit) ccerColleaguesTurn(f *tx.ProjectFile) string {
+func ccerColleaguesTurn(v *core.Visit, f *tx.ProjectFile) string {
 	return v.T("%v须由其他同事办理", "%v: a colleague must do it", signed.Reviews[f.State-tx.FileApplied])
 }
 
 // changedFacts compares the facts of an opinion with the published ones, which they replace.
 func (c *ccerCase) changedFacts(facts []tx.MonitoredValue) (blocks []page.Block) {
-	t := c.table(text("审定机构修改的数值", "Values that the body changes"), text("参数|原值|新值|单位", "Input|Old|New|Unit"))
+	t := c.Table(text("审定机构修改的数值", "Values that the body changes"), text("参数|原值|新值|单位", "Input|Old|New|Unit"))
 	before, after := ccerFormValues(c.project.Design.Facts, nil), ccerFormValues(facts, nil)
 	for _, in := range ccervalues.DesignInputs(c.terms) {
 		if name := ccerFactPrefix + in.Name; len(facts) > 0 && before[name] != after[name] {
@@ -102,21 +105,22 @@ func (f *ccerForm) showReview() {
 	f.showFile()
 	done := int(f.file.State - tx.FileApplied)
 	// An old link or page must not turn into the next review unnoticed.
-	if asked := int(typedSoFar[uint32](f.visit, "Review")); done < 0 || done >= len(signed.Reviews) || asked != 0 && asked != done+1 {
+	if asked := int(core.TypedSoFar[uint32](f.Visit, "Review")); done < 0 || done >= len(signed.Reviews) || asked != 0 && asked != done+1 {
 		f.page.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Links: []page.Link{f.form.Back},
 			Title: f.T("此文件目前不在这一审核环节。", "This submission is not waiting for this review.")}, f.milestones()}
 		f.form = nil
 		return
 	}
-	if f.ccerReviewed(&f.file) {
-		f.page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: f.ccerColleaguesTurn(&f.file),
+	if ccerReviewed(f.Visit, &f.file) {
+		f.page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: ccerColleaguesTurn(f.Visit, &f.file),
 			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this submission already.")}}}, f.page.Blocks...)
 	}
 	f.form.Title = signed.Reviews[done].In(f.Language)
 	f.fix("Review", done+1)
 	f.describe("Document", text("审核记录编号", "Number of the review record"),
 		f.T("三级审核须由不同人员办理。", "Each review is by another person."))
-	if f.fix("Tonnes", 0); f.file.State == tx.FileReviewedTwice {
+	f.fix("Tonnes", 0)
+	if f.file.State == tx.FileReviewedTwice {
 		f.fix("Tonnes", int64(ccerTotal(f.years)))
 		for _, y := range f.years {
 			f.addAcceptance(y.Findings...)
@@ -141,15 +145,15 @@ func (f *ccerForm) addAcceptance(findings ...tx.MethodologyCheck) {
 	for _, finding := range findings {
 		if name := ccerAcceptPrefix + finding.Name; f.field(name).Name == "" {
 			f.form.Fields = append(f.form.Fields, page.Field{Name: name, Control: page.Checkbox,
-				Label: f.T("已核实并接受疑点：%v", "Accept the finding: %v", f.ccerCheckText(&finding))})
+				Label: f.T("已核实并接受疑点：%v", "Accept the finding: %v", ccerCheckText(f.Visit, &finding))})
 		}
 	}
 }
 
 // accepted returns the names of the findings that are ticked.
 func (f *ccerForm) accepted() (names []string) {
-	for _, field := range slices.Sorted(maps.Keys(f.in.Values)) {
-		if name, ok := strings.CutPrefix(field, ccerAcceptPrefix); ok && typedSoFar[bool](f.visit, field) {
+	for _, field := range slices.Sorted(maps.Keys(f.In.Values)) {
+		if name, ok := strings.CutPrefix(field, ccerAcceptPrefix); ok && core.TypedSoFar[bool](f.Visit, field) {
 			names = append(names, name)
 		}
 	}

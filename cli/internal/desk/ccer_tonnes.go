@@ -8,10 +8,13 @@ import (
 	"strings"
 
 	"carbonledger/cli/ccerview"
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api/preview"
@@ -26,17 +29,17 @@ func ccerTotal(years []tx.ComputedYear) (sum tx.Tonnes) {
 }
 
 // ccerEffects shows every signer the tonnes of the reports that a draft publishes or endorses.
-func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
+func ccerEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	if d.State != draft.Unsigned && d.State != draft.Circulating || d.Refusal != nil {
 		return nil
 	}
-	operations := effective(d)
-	for _, op := range operations[:min(len(operations), mostForecast)] {
+	operations := signing.Effective(d)
+	for _, op := range operations[:min(len(operations), signing.MostForecast)] {
 		switch form.Content(&op).(type) {
 		case *tx.PublishReport, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile:
 			var effect []page.Block
-			if !v.attempt(func() { effect = v.ccerEffect(&op, d.Preview) }) {
-				effect = v.ccerUncomputed(v.T("未能读取账本，请刷新本页。", "The ledger could not be read. Reload this page."))
+			if !v.Attempt(func() { effect = ccerEffect(v, &op, d.Preview) }) {
+				effect = ccerUncomputed(v, v.T("未能读取账本，请刷新本页。", "The ledger could not be read. Reload this page."))
 			}
 			blocks = append(blocks, effect...)
 		}
@@ -44,15 +47,15 @@ func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-func (v *visit) ccerUncomputed(cause string) []page.Block {
+func ccerUncomputed(v *core.Visit, cause string) []page.Block {
 	return []page.Block{&page.Message{Tone: page.Waiting,
 		Title: v.T("未能计算减排量", "The tonnes could not be computed"), Lines: []string{cause}}}
 }
 
 // ccerEffect shows the file that an operation is about. The tonnes of new values are those of the preview.
-func (v *visit) ccerEffect(op *tx.Operation, answer *preview.PreviewResponse) []page.Block {
+func ccerEffect(v *core.Visit, op *tx.Operation, answer *preview.PreviewResponse) []page.Block {
 	m := form.Message(op)
-	c := v.ccerCaseOf(signed.Get[tx.ProjectNumber](m, "Project")).open(signed.Get[uint32](m, "Report"))
+	c := ccerCaseOf(v, signed.Get[tx.ProjectNumber](m, "Project")).open(signed.Get[uint32](m, "Report"))
 	switch o := op.GetPublishReport(); {
 	case c.file.Project == 0:
 		return nil
@@ -65,11 +68,11 @@ func (v *visit) ccerEffect(op *tx.Operation, answer *preview.PreviewResponse) []
 		return c.fileResult()
 	}
 	var years []tx.ComputedYear
-	for _, y := range written[tx.ComputedYear](v, answer) {
+	for _, y := range domain.Written[tx.ComputedYear](v, answer) {
 		years = append(years, *y.After)
 	}
 	if years == nil {
-		return v.ccerUncomputed(v.T("账本未提供这些数值的预览。", "The ledger gave no preview of these values."))
+		return ccerUncomputed(v, v.T("账本未提供这些数值的预览。", "The ledger gave no preview of these values."))
 	}
 	return c.result(years, c.years)
 }
@@ -77,7 +80,7 @@ func (v *visit) ccerEffect(op *tx.Operation, answer *preview.PreviewResponse) []
 // fileResult shows the ledger's computation of the report.
 func (c *ccerCase) fileResult() []page.Block {
 	if len(c.years) == 0 {
-		return c.ccerUncomputed(c.T("现有电网因子或项目信息与本报告的数据不符。",
+		return ccerUncomputed(c.Visit, c.T("现有电网因子或项目信息与本报告的数据不符。",
 			"The report's values do not fit the present grid factors or design."))
 	}
 	return c.result(c.years, nil)
@@ -102,7 +105,7 @@ func (c *ccerCase) result(years, before []tx.ComputedYear) []page.Block {
 			parts = slices.Insert(parts, 0, c.T("%v年：%v", "%v: %v", y.Year, y.Tonnes))
 			notes.Lines = append(notes.Lines, strings.Join(parts, c.T("；", "; ")))
 		}
-		for _, obstacle := range c.ccerObstacles(c.terms, &y) {
+		for _, obstacle := range ccerObstacles(c.Visit, c.terms, &y) {
 			obstacles.Lines = append(obstacles.Lines, c.T("%v年：%v", "%v: %v", y.Year, obstacle))
 		}
 		working.Blocks = append(working.Blocks, c.working(&y))
@@ -114,7 +117,7 @@ func (c *ccerCase) result(years, before []tx.ComputedYear) []page.Block {
 	if missing := c.missingMonths(c.file.From, c.file.Until); len(missing) > 0 {
 		obstacles.Lines = append(obstacles.Lines, c.T("绿证核发机构尚有%v未报送（最早为%v）。已售绿证的电量将在签发时扣除。",
 			"The certificate centre has yet to report %v, from %v. Electricity sold as green certificates is subtracted at the issue.",
-			c.count(len(missing), "%v个月", "1 month", "%v months"), missing[0]))
+			c.Count(len(missing), "%v个月", "1 month", "%v months"), missing[0]))
 	}
 	if len(obstacles.Lines) > 0 && c.file.Closed == 0 {
 		blocks = append(blocks, obstacles)
@@ -162,20 +165,20 @@ func (c *ccerCase) shownValue(value string) string {
 	return emissionname.Grouped(signed.FactWord(c.Language, ccerview.Number(value)))
 }
 
-func (v *visit) ccerCheckText(c *tx.MethodologyCheck) string {
+func ccerCheckText(v *core.Visit, c *tx.MethodologyCheck) string {
 	return cmp.Or(v.T(signed.InChinese(c.ChineseText), c.Text), c.Text, c.Name)
 }
 
 // ccerObstacles is ccerview.Obstacles without identifiers in Chinese. Only an impossible year needs the terms.
-func (v *visit) ccerObstacles(terms *tx.PublishMethodology, y *tx.ComputedYear) (all []string) {
+func ccerObstacles(v *core.Visit, terms *tx.PublishMethodology, y *tx.ComputedYear) (all []string) {
 	if y.Impossible != "" {
-		all = append(all, v.ccerImpossible(terms, y.Impossible))
+		all = append(all, ccerImpossible(v, terms, y.Impossible))
 	}
 	for _, size := range y.MissingSizes {
 		all = append(all, v.T("须更正项目信息，补填%v", "The design must be corrected to state: %v", signed.InputLabel(v.Language, size)))
 	}
 	for _, f := range y.Findings {
-		all = append(all, v.T("疑点：", "Finding "+f.Name+": ")+v.ccerCheckText(&f))
+		all = append(all, v.T("疑点：", "Finding "+f.Name+": ")+ccerCheckText(v, &f))
 	}
 	return all
 }
@@ -183,25 +186,25 @@ func (v *visit) ccerObstacles(terms *tx.PublishMethodology, y *tx.ComputedYear) 
 var ccerOutOfRange = regexp.MustCompile(`^(?:\w+\.)?(\w+) is (\S+), outside (\S+) to (\S+) ?(.*)`)
 
 // ccerImpossible words the ledger's cause for refusing a value.
-func (v *visit) ccerImpossible(terms *tx.PublishMethodology, cause string) string {
+func ccerImpossible(v *core.Visit, terms *tx.PublishMethodology, cause string) string {
 	if m := ccerOutOfRange.FindStringSubmatch(cause); m != nil {
 		return strings.TrimSpace(v.T("%v为%v，超出%v至%v%v的范围", "%v is %v, outside %v to %v %v",
 			signed.InputLabel(v.Language, m[1]), m[2], m[3], m[4], signed.InputUnit(v.Language, m[5])))
 	}
 	name, _, _ := strings.Cut(cause, ":")
-	check := find(terms.GetLimits().GetChecks(), func(c tx.MethodologyCheck) bool { return c.Name == name })
-	return cmp.Or(v.ccerCheckText(&check), cause)
+	check := core.Find(terms.GetLimits().GetChecks(), func(c tx.MethodologyCheck) bool { return c.Name == name })
+	return cmp.Or(ccerCheckText(v, &check), cause)
 }
 
 // condition words the condition or limit of a name.
 func (c *ccerCase) condition(name string) string {
-	switch found := find(c.terms.Conditions, func(m tx.MethodologyCondition) bool { return m.Name == name }); {
+	switch found := core.Find(c.terms.Conditions, func(m tx.MethodologyCondition) bool { return m.Name == name }); {
 	case found.Holds != "":
 		return signed.Condition(c.Language, found.Holds, c.unitOf)
 	case found.Text != "":
 		return c.T("符合方法学文本规定的条件，由审定机构确认", term.Capitalize(found.Text))
 	}
-	return c.ccerImpossible(c.terms, name)
+	return ccerImpossible(c.Visit, c.terms, name)
 }
 
 var ccerSlipCode = regexp.MustCompile(`^[A-Z_]+（(\d+年)）`)

@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 )
@@ -18,7 +21,7 @@ import (
 
 // calculate previews the values of a form. Documents that are not chosen yet get placeholders.
 func (f *ccerForm) calculate(op tx.Operation) {
-	if f.in.Failed() {
+	if f.In.Failed() {
 		return
 	}
 	hash := make([]byte, sha256.Size)
@@ -31,19 +34,19 @@ func (f *ccerForm) calculate(op tx.Operation) {
 		o.Document, o.Reason = cmp.Or(o.Document, "-"), cmp.Or(o.Reason, "-")
 	}
 	// No page leads to this draft, so it expires unsigned.
-	d, err := f.drafts.New(f.ctx, draft.Proposal{Party: f.self.Id, Operations: []tx.Operation{op},
+	d, err := f.Drafts.New(f.Ctx, draft.Proposal{Party: f.Self.Id, Operations: []tx.Operation{op},
 		Inbox: func() (tx.Instant, bool) { return 0, false }})
-	f.fail(err)
+	f.Fail(err)
 	if no := cmp.Or(d.Refusal, d.Foreseen()); no != nil {
 		no, _ = refusal.Inner(no)
 		f.markRefusal(no)
-		if !f.in.Failed() {
-			f.failRefused("", no)
+		if !f.In.Failed() {
+			signing.FailRefused(f.Visit, "", no)
 		}
 	} else if err == nil {
-		note := &page.Message{Lines: form.Notes(f.Language, f.in.Notes),
+		note := &page.Message{Lines: form.Notes(f.Language, f.In.Notes),
 			Title: f.T("这只是试算，尚未签署任何内容。", "This is only a calculation. Nothing is signed.")}
-		f.report = slices.Concat([]page.Block{note}, f.ccerEffects(&d), f.consequences(&d))
+		f.Report = slices.Concat([]page.Block{note}, ccerEffects(f.Visit, &d), domain.Consequences(f.Visit, &d))
 	}
 }
 
@@ -53,38 +56,38 @@ func (f *ccerForm) markRefusal(no *tx.Rejection) {
 	switch {
 	case f.terms == nil:
 	case no.Reason == tx.ConditionNotMet || no.Reason == tx.ValueMissing && named:
-		f.in.Fail("", "方法学要求：%v。请核对所填参数。", "The methodology requires: %v. Check the values.", f.condition(name))
+		f.In.Fail("", "方法学要求：%v。请核对所填参数。", "The methodology requires: %v. Check the values.", f.condition(name))
 	case no.Reason == tx.ImpossibleValue && len(name) == len("2023"):
-		f.in.Fail("", "%v年：%v。请核对数值和单位。", "%v: %v. Check the values and their units.",
-			name, f.ccerImpossible(f.terms, strings.TrimSpace(rest)))
+		f.In.Fail("", "%v年：%v。请核对数值和单位。", "%v: %v. Check the values and their units.",
+			name, ccerImpossible(f.Visit, f.terms, strings.TrimSpace(rest)))
 	case no.Reason == tx.ImpossibleValue:
-		f.in.Fail("", "%v。请核对数值和单位。", "%v. Check the values and their units.", f.ccerImpossible(f.terms, no.Subject))
+		f.In.Fail("", "%v。请核对数值和单位。", "%v. Check the values and their units.", ccerImpossible(f.Visit, f.terms, no.Subject))
 	case no.Reason == tx.ValueMissing && strings.HasPrefix(name, "grid factors"):
-		f.in.Fail("", "该核算期的电网排放因子尚未发布，请联系生态环境部。",
+		f.In.Fail("", "该核算期的电网排放因子尚未发布，请联系生态环境部。",
 			"The period has no grid factors yet. Ask the ministry to publish them.")
 	case no.Reason == tx.ValueMissing && signed.InputLabel(f.Language, name) != name:
-		f.in.Fail("", "%v：%v。请核对所填数值。", "%v: %v. Check the values.", f.Label(no.Reason), signed.InputLabel(f.Language, name))
+		f.In.Fail("", "%v：%v。请核对所填数值。", "%v: %v. Check the values.", f.Label(no.Reason), signed.InputLabel(f.Language, name))
 	case no.Reason == tx.FindingNotAccepted:
 		for finding := range strings.SplitSeq(no.Subject, ",") {
-			f.in.Fail(ccerAcceptPrefix+finding, "签发前须逐项接受疑点，并在所依据的文件中说明理由。",
+			f.In.Fail(ccerAcceptPrefix+finding, "签发前须逐项接受疑点，并在所依据的文件中说明理由。",
 				"Tonnes are issued only if you accept this, and your document gives the reasons.")
 		}
 	case no.Reason == tx.WrongGrid:
 		_, grids, _ := strings.Cut(no.Subject, " is on ")
 		grids, _, _ = strings.Cut(grids, ", not ")
-		f.in.Fail("Grid", "该省份的项目应选择：%v。", "A project in this province is on the grid: %v.",
+		f.In.Fail("Grid", "该省份的项目应选择：%v。", "A project in this province is on the grid: %v.",
 			text(signed.InChinese(strings.ReplaceAll(grids, " or ", "或")), grids))
 	case no.Reason != tx.BadValue:
 	case name == "grid":
-		f.in.Undecided("Grid")
+		f.In.Undecided("Grid")
 	case name == "built":
-		f.in.Fail("Built", "开工日期不能晚于今天。", "Construction must have begun by today.")
+		f.In.Fail("Built", "开工日期不能晚于今天。", "Construction must have begun by today.")
 	case name == "crediting period":
-		f.in.Fail("CreditingUntil", "请核对计入期的首日和末日（%v，首末两日均计入），首日不能早于开工日期。",
+		f.In.Fail("CreditingUntil", "请核对计入期的首日和末日（%v，首末两日均计入），首日不能早于开工日期。",
 			"Check the crediting period (%v, counting both days). It cannot begin before construction.",
-			f.ccerCrediting(f.terms))
-	case (name == "facts" || name == "years") && typedSoFar[bool](f.visit, "Negative"):
-		f.in.Fail("Negative", "否定意见不能同时修改数值。请恢复原数值，或出具肯定意见。",
+			ccerCrediting(f.Visit, f.terms))
+	case (name == "facts" || name == "years") && core.TypedSoFar[bool](f.Visit, "Negative"):
+		f.In.Fail("Negative", "否定意见不能同时修改数值。请恢复原数值，或出具肯定意见。",
 			"A negative opinion cannot change values. Restore them, or give a positive opinion.")
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/ccervalues"
+	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
@@ -69,7 +70,7 @@ func (c *ccerCase) inputLabel(in *tx.MethodologyInput) string {
 // unitOf returns the unit of a size or an input, such as fuels[2].amount.
 func (c *ccerCase) unitOf(name string) string {
 	name = ccerItemNumber.ReplaceAllString(name, "[1]")
-	return c.inputUnit(new(find(slices.Concat(c.terms.Inputs, c.terms.Limits.GetSizes()),
+	return c.inputUnit(new(core.Find(slices.Concat(c.terms.Inputs, c.terms.Limits.GetSizes()),
 		func(in tx.MethodologyInput) bool { return ccerview.InputName(&in, 1) == name })))
 }
 
@@ -81,7 +82,7 @@ func (c *ccerCase) inputField(in *tx.MethodologyInput, name, value string, optio
 	}
 	if choices != nil {
 		field.Control, field.Options = page.Select, []page.Option{{Label: c.T("请选择", "Choose")}}
-		for _, choice := range appendNew(choices, cmp.Or(value, choices[0])) {
+		for _, choice := range core.AppendNew(choices, cmp.Or(value, choices[0])) {
 			field.Options = append(field.Options, page.Option{Value: choice, Label: signed.FactWord(c.Language, choice)})
 		}
 	}
@@ -96,8 +97,8 @@ func (c *ccerCase) inputField(in *tx.MethodologyInput, name, value string, optio
 
 // typed returns what a field holds: what was sent, or else its present value.
 func (f *ccerForm) typed(name string, present map[string]string) string {
-	if f.in.Values.Has(name) {
-		return parse.Trim(f.in.Values.Get(name))
+	if f.In.Values.Has(name) {
+		return parse.Trim(f.In.Values.Get(name))
 	}
 	return present[name]
 }
@@ -106,7 +107,7 @@ func (f *ccerForm) typed(name string, present map[string]string) string {
 func (f *ccerForm) readInput(r *ccervalues.Reader, in *tx.MethodologyInput, name, typed string, required bool) string {
 	if parse.Blank(typed) {
 		if required {
-			f.in.Fail(name, "此项必填。", "This field is required.")
+			f.In.Fail(name, "此项必填。", "This field is required.")
 		}
 		return ""
 	}
@@ -116,7 +117,7 @@ func (f *ccerForm) readInput(r *ccervalues.Reader, in *tx.MethodologyInput, name
 		return ""
 	}
 	if limits := ccerview.Range(f.terms, in); !r.InRange(ccerview.InputName(in, 1), value) {
-		f.in.Fail(name, "应在%v至%v之间，请核对数值和单位。", "It must be from %v to %v. Check the value and its unit.",
+		f.In.Fail(name, "应在%v至%v之间，请核对数值和单位。", "It must be from %v to %v. Check the value and its unit.",
 			emissionname.Grouped(limits.Min), strings.TrimSpace(emissionname.Grouped(limits.Max)+f.T("", " ")+f.inputUnit(in)))
 		return ""
 	}
@@ -125,7 +126,7 @@ func (f *ccerForm) readInput(r *ccervalues.Reader, in *tx.MethodologyInput, name
 
 func (f *ccerForm) failWith(name string, err error) {
 	t := bilingual.Of(err)
-	f.in.Fail(name, "%v。", "%v.", text(signed.InChinese(t.Chinese()), term.Capitalize(t.String())))
+	f.In.Fail(name, "%v。", "%v.", text(signed.InChinese(t.Chinese()), term.Capitalize(t.String())))
 }
 
 // factRequired is true for the sizes of a new design, and for what a design states already.
@@ -158,7 +159,8 @@ func (f *ccerForm) readFacts() (all, changed []tx.MonitoredValue) {
 		if fact.Value == "" {
 			continue
 		}
-		if all = append(all, fact); fact.Value != present[name] {
+		all = append(all, fact)
+		if fact.Value != present[name] {
 			changed = append(changed, fact)
 		}
 	}
@@ -195,7 +197,8 @@ func (f *ccerForm) groups(present map[string]string) (all []ccerGroup) {
 			for g.item = 1; g.item <= ccerMostItems; g.item++ {
 				g.spare = !slices.ContainsFunc(g.inputs, func(in tx.MethodologyInput) bool { return f.typed(g.name(&in), present) != "" })
 				wasFiled := slices.ContainsFunc(g.inputs, func(in tx.MethodologyInput) bool { return present[g.name(&in)] != "" })
-				if all = append(all, g); !g.spare || wasFiled {
+				all = append(all, g)
+				if !g.spare || wasFiled {
 					end = len(all) + 1
 				}
 			}
@@ -238,7 +241,7 @@ func (f *ccerForm) addYears(hint string) {
 		f.form.Below = append(f.form.Below, block)
 	}
 	upload := page.Field{Name: ccerTableField, Control: page.File, Optional: true, Label: f.T("监测数据表", "Table of values")}
-	template := f.link("ccer/"+f.project.Number.String()+"/template", "From", f.file.From, "Until", f.file.Until)
+	template := f.Link("ccer/"+f.project.Number.String()+"/template", "From", f.file.From, "Until", f.file.Until)
 	f.form.Below = append(f.form.Below, &page.ValueGroup{
 		Legend: f.T("或从表格导入", "Or load a table"), Fields: append([]page.Field{upload}, form.TableOptions(f.Language)...),
 		Hint: f.T("表格中的数值将替换上面填写的全部数值。", "Its values replace all those above."),
@@ -250,7 +253,7 @@ func (f *ccerForm) addYears(hint string) {
 // readYears returns the values of the table or the fields, or nil if they are the file's present ones.
 func (f *ccerForm) readYears() []tx.MonitoredYear {
 	present := f.filedValues()
-	if len(f.in.Files[ccerTableField]) > 0 {
+	if len(f.In.Files[ccerTableField]) > 0 {
 		return f.loadTable(present)
 	}
 	groups := f.groups(present)
@@ -277,36 +280,36 @@ func (f *ccerForm) readYears() []tx.MonitoredYear {
 
 // loadTable moves a table's values into the fields. It drops the file, so that later changes to the fields count.
 func (f *ccerForm) loadTable(present map[string]string) []tx.MonitoredYear {
-	years := f.in.MonitoredYears(ccerTableField, f.terms)
+	years := f.In.MonitoredYears(ccerTableField, f.terms)
 	first, last := f.file.From.Year(), f.file.Until.Year()
 	if len(years) != int(last-first)+1 || years[0].Year != first || years[len(years)-1].Year != last {
-		f.in.Fail(ccerTableField, "表格的年度与核算期（%v至%v）不符，请更正其一。",
+		f.In.Fail(ccerTableField, "表格的年度与核算期（%v至%v）不符，请更正其一。",
 			"The table's years are not those of the period %v to %v. Correct one of them.", f.file.From, f.file.Until)
 	}
-	if f.in.Errors[ccerTableField] != "" {
+	if f.In.Errors[ccerTableField] != "" {
 		return nil
 	}
 	for _, g := range f.groups(present) {
 		for _, in := range g.inputs {
-			f.in.Values.Set(g.name(&in), "")
+			f.In.Values.Set(g.name(&in), "")
 		}
 	}
 	for name, value := range ccerFormValues(nil, years) {
-		f.in.Values.Set(name, value)
+		f.In.Values.Set(name, value)
 	}
-	delete(f.in.Files, ccerTableField)
+	delete(f.In.Files, ccerTableField)
 	return years
 }
 
 // serveCCERTemplate sends an empty table for a period's values.
-func serveCCERTemplate(v *visit) *page.Page {
-	c := v.ccerCaseOfPath()
-	if v.err != nil {
+func serveCCERTemplate(v *core.Visit) *page.Page {
+	c := ccerCaseOfPath(v)
+	if v.Err != nil {
 		return nil
 	}
 	d, rows := &c.project.Design, [][]string{strings.Fields(v.T("年度 参数 含义 数值 单位", "year name meaning value unit"))}
-	last := min(cmp.Or(typedSoFar[tx.Day](v, "Until"), v.head.Day), d.CreditingUntil)
-	for year := max(typedSoFar[tx.Day](v, "From"), d.CreditingFrom).Year(); year <= last.Year(); year++ {
+	last := min(cmp.Or(core.TypedSoFar[tx.Day](v, "Until"), v.Head.Day), d.CreditingUntil)
+	for year := max(core.TypedSoFar[tx.Day](v, "From"), d.CreditingFrom).Year(); year <= last.Year(); year++ {
 		for _, in := range ccervalues.YearInputs(c.terms, d.Facts) {
 			label := c.inputLabel(&in)
 			if ccervalues.Dispensable(c.terms, &in) {
@@ -317,5 +320,5 @@ func serveCCERTemplate(v *visit) *page.Page {
 	}
 	var content bytes.Buffer
 	err := table.WriteXLSX(&content, rows)
-	return v.sendFile("values-"+c.project.Number.String()+".xlsx", content.Bytes(), err)
+	return v.SendFile("values-"+c.project.Number.String()+".xlsx", content.Bytes(), err)
 }

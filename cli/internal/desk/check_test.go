@@ -133,7 +133,7 @@ func onlyChinese(t *testing.T, what, text string, names ...string) {
 
 func TestSigningPageShowsEveryField(t *testing.T) {
 	longtest.Slow(t)
-	d := newNetwork(t, "").person("registry").desk
+	d := newNetwork(t, "").person("registry")
 	for _, r := range state.Rules() {
 		for count := 1; count <= 2; count++ { // as a list of facts, and as a table
 			f := &filler{t: t, want: map[string]string{}, choices: map[string]reflect.Value{}}
@@ -149,7 +149,7 @@ func TestSigningPageShowsEveryField(t *testing.T) {
 				body.Operations = append(body.Operations, op)
 			}
 			for _, l := range []page.Language{page.Chinese, page.English} {
-				html := d.SigningPage(l, body)
+				html := d.signingPage(l, body)
 				text := mainText(html)
 				contains(t, text, l.T("核对并签名", "Check and sign"))
 				for path, want := range f.want {
@@ -162,7 +162,7 @@ func TestSigningPageShowsEveryField(t *testing.T) {
 					if was == true {
 						other = false
 					}
-					if v.Set(reflect.ValueOf(other).Convert(v.Type())); mainText(d.SigningPage(l, body)) == text {
+					if v.Set(reflect.ValueOf(other).Convert(v.Type())); mainText(d.signingPage(l, body)) == text {
 						t.Errorf("%s: %v and %v look the same in %s", path, was, other, l)
 					}
 					v.Set(reflect.ValueOf(was))
@@ -199,11 +199,11 @@ func TestSigningPageNamesRealIdentifiers(t *testing.T) {
 	longtest.Slow(t)
 	n := newNetwork(t, "one.person=on")
 	n.run("ministry emission edition publish --year 2025 --document E-1", "registry account change entity-1 --name 东湖热电 --document N")
-	d := n.person("entity-1").desk
+	d := n.person("entity-1")
 	check := func(message any, parts ...string) {
 		t.Helper()
 		op := form.Wrap(message)
-		text := mainText(d.SigningPage(page.Chinese, tx.Body{Party: "entity-1", Operations: []tx.Operation{op}}))
+		text := mainText(d.signingPage(page.Chinese, tx.Body{Party: "entity-1", Operations: []tx.Operation{op}}))
 		contains(t, text, parts...)
 		onlyChinese(t, op.Name(), text, "entity-1")
 	}
@@ -255,7 +255,7 @@ func TestSigningPageNamesRealIdentifiers(t *testing.T) {
 	}
 	check(&tx.SetPolicy{Operation: "Surrender", Persons: 2}, "业务 配额清缴申请")
 	n.addKey("entity-1", "李伟", "all")
-	policy := mainText(d.PreviewPage("entity-1", page.Chinese, form.Wrap(&tx.SetPolicy{Operation: "Surrender", Persons: 2})))
+	policy := mainText(d.previewPage("entity-1", page.Chinese, form.Wrap(&tx.SetPolicy{Operation: "Surrender", Persons: 2})))
 	contains(t, policy, "须签署人数：配额清缴申请 账本规定的最低人数 2")
 	policy, _, _ = strings.Cut(policy, "技术信息")
 	onlyChinese(t, "the figures of a policy", policy, "entity-1")

@@ -1,95 +1,130 @@
 package desk
 
 import (
+	"cmp"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
 )
 
-func complianceEntries() []*Action {
-	return []*Action{
-		{Op: new(tx.IssueAllowances), Heading: underCompliance, Verb: text("发放配额", "issue allowances"),
-			VerbOf: verbIf(text("收回配额", "take allowances back"),
+func complianceEntries() []*core.Action {
+	return []*core.Action{
+		{Op: new(tx.IssueAllowances), Heading: domain.UnderCompliance, Verb: text("发放配额", "issue allowances"),
+			VerbOf: domain.VerbIf(text("收回配额", "take allowances back"),
 				func(op *tx.Operation) bool { return op.GetIssueAllowances().Tonnes < 0 }),
 			Meaning: text("所列数量为全年核定量：已发放的计入其中，多发的予以收回。", "The quantity is the whole year's allocation. "+
 				"What was issued before counts towards it, and any excess is taken back."),
 			MeaningIf: func(op *tx.Operation) bool { return op.GetIssueAllowances().Stage == tx.FinalAllocation },
 			Read:      readIssue, Concerns: issueRecipient, NextScreens: []string{"allocation"},
-			Fields: Fields{
-				"To":          {Accounts: accountsOf(tx.KeyEmittingEntity, tx.RegionDepartment)},
+			Fields: core.Fields{
+				"To":          {Accounts: domain.AccountsOf(tx.KeyEmittingEntity, tx.RegionDepartment)},
 				"TableSha256": {Label: text("配额分配数据表", "Allocation table")},
 				"Beneficiary": {Is: form.MayBeEmpty},
 			}},
-		{Op: new(tx.Surrender), Heading: underCompliance, Verb: text("申请清缴", "surrender allowances"), Spends: true,
-			Ended: applicationEnded, Result: (*achievement).applied},
-		{Op: new(tx.Offset), Heading: underCompliance, Verb: text("申请CCER抵销", "offset with CCER"),
-			Ended: applicationEnded, Result: (*achievement).applied,
-			Fields: Fields{"Batch": {Choices: offsetChoices}, "OrRest": {Is: form.Checkbox}}},
-		{Op: new(tx.SetObligation), Heading: underCompliance, Verb: text("核定应清缴量", "set the obligation"),
-			FromAccount: AccountLink{Order: 70, Field: "Entity", Accounts: anyCompany},
+		{Op: new(tx.Surrender), Heading: domain.UnderCompliance, Verb: text("申请清缴", "surrender allowances"), Spends: true,
+			Ended: applicationEnded, Result: reportApplication},
+		{Op: new(tx.Offset), Heading: domain.UnderCompliance, Verb: text("申请CCER抵销", "offset with CCER"),
+			Ended: applicationEnded, Result: reportApplication,
+			Fields: core.Fields{"Batch": {Choices: offsetChoices}, "OrRest": {Is: form.Checkbox}}},
+		{Op: new(tx.SetObligation), Heading: domain.UnderCompliance, Verb: text("核定应清缴量", "set the obligation"),
+			FromAccount: core.AccountLink{Order: 70, Field: "Entity", Accounts: domain.AnyCompany},
 			NextScreens: []string{"firms"},
 			Next:        text("该单位须在截止日前清缴。", "The company must surrender by the deadline.")},
-		{Op: new(tx.CloseYear), Heading: underCompliance, Verb: text("关闭履约年度", "close the obligation year"),
+		{Op: new(tx.CloseYear), Heading: domain.UnderCompliance, Verb: text("关闭履约年度", "close the obligation year"),
 			Referent: referToYear},
-		{Op: new(tx.RepayReceivable), Heading: underCompliance, Verb: text("退回多发配额", "return excess allowances"),
+		{Op: new(tx.RepayReceivable), Heading: domain.UnderCompliance, Verb: text("退回多发配额", "return excess allowances"),
 			Spends: true, NextScreens: []string{"account"}},
-		{Op: new(tx.RecordDeduction), Heading: underCompliance, Verb: text("登记等量核减", "record the deduction"),
+		{Op: new(tx.RecordDeduction), Heading: domain.UnderCompliance, Verb: text("登记等量核减", "record the deduction"),
 			Meaning:     text("欠缴量将从以后的配额中核减。", "What was not surrendered is taken from a later allocation."),
-			FromAccount: AccountLink{Order: 90, Field: "Entity", Accounts: anyCompany}},
-		{Op: new(tx.SurrenderOnBehalf), Heading: underCompliance,
-			Verb: text("申请代为清缴", "surrender for another company"), Spends: true, Ended: applicationEnded, Result: (*achievement).applied,
-			Fields: Fields{"Beneficiary": {Accounts: counterparties(firms...)}}},
-		{Op: new(tx.DecideApplication), Heading: underCompliance, VerbOf: decisionVerb, SumLabel: decisionSum,
+			FromAccount: core.AccountLink{Order: 90, Field: "Entity", Accounts: domain.AnyCompany}},
+		{Op: new(tx.SurrenderOnBehalf), Heading: domain.UnderCompliance,
+			Verb: text("申请代为清缴", "surrender for another company"), Spends: true, Ended: applicationEnded, Result: reportApplication,
+			Fields: core.Fields{"Beneficiary": {Accounts: domain.Counterparties(domain.Companies...)}}},
+		{Op: new(tx.DecideApplication), Heading: domain.UnderCompliance, VerbOf: decisionVerb, SumLabel: decisionSum,
 			WayOut: decisionWayOut, Screen: "applications", NextScreens: []string{"applications"},
 			Next:   text("申请单位可在其工作台看到决定。", "The applicant sees the decision at its desk."),
-			Fields: Fields{"Approved": {Yes: text("批准", "Approve"), No: text("退回", "Refuse")}}},
-		{Op: new(tx.WithdrawApplication), Heading: underCompliance, Verb: text("撤回申请", "withdraw the application"),
+			Fields: core.Fields{"Approved": {Yes: text("批准", "Approve"), No: text("退回", "Refuse")}}},
+		{Op: new(tx.WithdrawApplication), Heading: domain.UnderCompliance, Verb: text("撤回申请", "withdraw the application"),
 			Referent: referToApplication, NextScreens: []string{"account"},
-			Fields: Fields{"Application": {Choices: submittedApplications}}},
-		{Op: new(tx.ForceSurrender), Heading: underCompliance, Verb: text("强制履约", "force the surrender"),
+			Fields: core.Fields{"Application": {Choices: submittedApplications}}},
+		{Op: new(tx.ForceSurrender), Heading: domain.UnderCompliance, Verb: text("强制履约", "force the surrender"),
 			Meaning: text("以代持及自有配额清缴，至应清缴量为止。",
 				"The company's allowances are surrendered, up to what is due."),
-			FromAccount: AccountLink{Order: 100, Field: "Entity", Accounts: anyCompany}, Referent: referToObligation},
-		{Op: new(tx.CancelVoluntarily), Heading: underCompliance,
-			Verb: text("申请自愿注销", "cancel allowances voluntarily"), Spends: true, Ended: applicationEnded, Result: (*achievement).applied},
-		{Op: new(tx.ApplyCarryOver), Heading: underCompliance, Verb: text("申请结转", "apply for carry-over"),
-			Spends: true, Ended: applicationEnded, Result: (*achievement).applied,
-			Fields: Fields{"Freeze": {Choices: freezeChoices(false)}}},
-		{Op: new(tx.FixBalance), Heading: underCompliance, Verb: text("确定行业平衡值", "fix the balance point"),
-			Fields: Fields{"Point": {Is: form.MayBeEmpty}}},
-		{Op: new(tx.DrawTable), Heading: underCompliance, Verb: text("编制配额分配表", "draw up the allocation table"),
+			FromAccount: core.AccountLink{Order: 100, Field: "Entity", Accounts: domain.AnyCompany}, Referent: referToObligation},
+		{Op: new(tx.CancelVoluntarily), Heading: domain.UnderCompliance,
+			Verb: text("申请自愿注销", "cancel allowances voluntarily"), Spends: true, Ended: applicationEnded, Result: reportApplication},
+		{Op: new(tx.ApplyCarryOver), Heading: domain.UnderCompliance, Verb: text("申请结转", "apply for carry-over"),
+			Spends: true, Ended: applicationEnded, Result: reportApplication,
+			Fields: core.Fields{"Freeze": {Choices: domain.FreezeChoices(false)}}},
+		{Op: new(tx.FixBalance), Heading: domain.UnderCompliance, Verb: text("确定行业平衡值", "fix the balance point"),
+			Fields: core.Fields{"Point": {Is: form.MayBeEmpty}}},
+		{Op: new(tx.DrawTable), Heading: domain.UnderCompliance, Verb: text("编制配额分配表", "draw up the allocation table"),
 			NextScreens: []string{"allocation"},
 			Next: text("配额尚未发放：请核对分配表，再会同注册登记机构发放。",
 				"Nothing is issued yet. Check the table, and then issue it with the registry."),
-			Fields: Fields{
+			Fields: core.Fields{
 				"Entries": {Label: text("分配对象", "Companies"), Is: form.NonEmpty},
 				"Share": {Empty: text("全额", "In full"),
 					Hint: text("按全额预分配的不填。", "Leave it empty for the full share.")},
 				"ToProvince": {Is: form.Checkbox,
 					Empty: text("按规定确定，见“发放至”", `As the rules require: see "Issued to"`)},
 			}},
-		{Op: new(tx.IssueTable), Heading: underCompliance,
+		{Op: new(tx.IssueTable), Heading: domain.UnderCompliance,
 			Verb: text("按分配表发放配额", "issue the allocation table"), Screen: "allocation", Concerns: tableRecipients,
-			NextScreens: []string{"allocation"}, Fields: Fields{"TableSha256": {Is: form.TypedHash}}},
-		{Op: new(tx.RecordEnforcement), Heading: underCompliance,
+			NextScreens: []string{"allocation"}, Fields: core.Fields{"TableSha256": {Is: form.TypedHash}}},
+		{Op: new(tx.RecordEnforcement), Heading: domain.UnderCompliance,
 			Verb:        text("登记处理决定", "record the enforcement decision"),
-			FromAccount: AccountLink{Order: 80, Field: "Entity", Accounts: anyCompany},
-			Fields: Fields{
-				"Entity":       {Accounts: offenders, Other: unlistedBody},
+			FromAccount: core.AccountLink{Order: 80, Field: "Entity", Accounts: domain.AnyCompany},
+			Fields: core.Fields{
+				"Entity":       {Accounts: offenders, Other: domain.UnlistedBody},
 				"Fine":         {Is: form.MayBeEmpty},
 				"Order":        {Is: form.MayBeEmpty | form.NewName},
 				"OtherOffence": {Choices: formOffences},
-				"Name":         {Hint: onlyWithoutAccount},
+				"Name":         {Hint: domain.OnlyWithoutAccount},
 			}},
-		{Op: new(tx.CloseEnforcement), Heading: underCompliance, Decision: "Revoked",
-			Fields: Fields{
-				"Entity":   {Accounts: offenders, Other: unlistedBody},
+		{Op: new(tx.CloseEnforcement), Heading: domain.UnderCompliance, Decision: "Revoked",
+			Fields: core.Fields{
+				"Entity":   {Accounts: offenders, Other: domain.UnlistedBody},
 				"Decision": {Choices: formPenalties},
-				"Revoked": {Label: decisionLabel, Yes: text("登记处理决定已撤销", "Record the decision as revoked"),
+				"Revoked": {Label: domain.DecisionLabel, Yes: text("登记处理决定已撤销", "Record the decision as revoked"),
 					No: text("登记处理决定已履行", "Record the decision as fulfilled")},
 			}},
-		{Op: new(tx.CutAllocation), Heading: underCompliance, Verb: text("核减配额", "cut the allocation"),
-			VerbOf: verbIf(text("取消配额核减", "lift the cut"),
+		{Op: new(tx.CutAllocation), Heading: domain.UnderCompliance, Verb: text("核减配额", "cut the allocation"),
+			VerbOf: domain.VerbIf(text("取消配额核减", "lift the cut"),
 				func(op *tx.Operation) bool { return op.GetCutAllocation().Percent == 0 }),
-			Fields: Fields{"Decision": {Choices: formPenalties}, "Document": {Label: text("文号", "Document")}}},
+			Fields: core.Fields{"Decision": {Choices: formPenalties}, "Document": {Label: text("文号", "Document")}}},
 	}
+}
+
+func formOffences(v *core.Visit) (all []page.Option) {
+	year, err := parse.Year(v.In.Values.Get("Year"))
+	if err != nil {
+		return nil
+	}
+	if e := domain.Edition(v, year); e != nil {
+		for _, word := range e.Offences() {
+			all = append(all, page.Option{Value: word, Label: v.Term(term.Offence(&tx.RecordEnforcement{OtherOffence: word}))})
+		}
+	}
+	return all
+}
+
+func formPenalties(v *core.Visit) (all []page.Option) {
+	company := cmp.Or(v.In.Values.Get("Entity"), v.In.Values.Get("Entity-other"))
+	if company == "" {
+		return nil
+	}
+	for _, e := range domain.EnforcementsOf(v, company) {
+		label := v.T("%v · %v年度 · %v", "%v · %v · %v", e.Decision.Document, e.Decision.Year, v.Term(term.Offence(&e.Decision)))
+		if state := term.PenaltyState(&e, v.Head.Day); state != term.PenaltyOpen {
+			label += v.T("（%v）", " (%v)", v.Term(state))
+		}
+		all = append(all, page.Option{Value: e.Decision.Document, Label: label})
+	}
+	return all
 }

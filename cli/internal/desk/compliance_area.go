@@ -1,32 +1,36 @@
 package desk
 
-import "carbonledger/tx"
+import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/tx"
+)
 
 // registerCompliance adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerCompliance(c *Catalog) {
-	c.AddScreens([]*screen{
-		{path: "surrender", menu: text("清缴", "Surrender"), order: 40, roles: firms, show: showSurrender, submit: submitSurrender},
-		{path: "surrender/certificate", roles: firms, show: showCertificate},
-		{path: "firms", menu: text("履约情况", "Companies"), order: 50, roles: supervisors, show: showFirms},
-		{path: "firms/{firm}", show: showCompany},
-		{path: "applications", menu: text("申请审核", "Applications"), order: 80, roles: deciders, show: showApplications,
-			submit: submitDecisions},
-		{path: "allocation", menu: text("配额分配", "Allocation"), order: 90, roles: deciders, show: showAllocation,
-			submit: submitAllocation},
-		{path: "allocation/obligations", roles: []tx.Role{tx.RegionDepartment}, show: obligationSheet.show,
-			submit: obligationSheet.submit},
-		{path: "allocation/{year}/{table}", roles: deciders, show: showDrawnTable, submit: submitDrawnTable},
+func registerCompliance(c *core.Catalog) {
+	c.AddScreens([]*core.Screen{
+		{Path: "surrender", Menu: text("清缴", "Surrender"), Order: 40, Roles: domain.Companies, Show: showSurrender, Submit: submitSurrender},
+		{Path: "surrender/certificate", Roles: domain.Companies, Show: showCertificate},
+		{Path: "firms", Menu: text("履约情况", "Companies"), Order: 50, Roles: domain.Supervisors, Show: showCompanies},
+		{Path: "firms/{firm}", Show: showCompany},
+		{Path: "applications", Menu: text("申请审核", "Applications"), Order: 80, Roles: domain.Deciders, Show: showApplications,
+			Submit: submitDecisions},
+		{Path: "allocation", Menu: text("配额分配", "Allocation"), Order: 90, Roles: domain.Deciders, Show: showAllocation,
+			Submit: submitAllocation},
+		{Path: "allocation/obligations", Roles: []tx.Role{tx.RegionDepartment}, Show: obligationSheet.Show,
+			Submit: obligationSheet.Submit},
+		{Path: "allocation/{year}/{table}", Roles: domain.Deciders, Show: showDrawnTable, Submit: submitDrawnTable},
 	})
 	c.AddActions(complianceEntries())
-	c.AddTasks(10, (*visit).addObligations, firms...)
-	c.AddTasks(30, (*visit).addOwnApplications, traders...)
-	c.AddTasks(40, (*visit).addFirmsAtRisk, tx.RegionDepartment)
-	c.AddTasks(50, (*visit).addDecisions, deciders...)
-	c.AddTasks(60, (*visit).addDrawnTables, deciders...)
+	c.AddTasks(10, addObligations, domain.Companies...)
+	c.AddTasks(30, addOwnApplications, domain.Traders...)
+	c.AddTasks(40, addCompaniesAtRisk, tx.RegionDepartment)
+	c.AddTasks(50, addDecisions, domain.Deciders...)
+	c.AddTasks(60, addDrawnTables, domain.Deciders...)
 	c.OnCopy.Add("firms")
-	c.Inspect.Add((*visit).checkDrawnTables)
-	c.Conflicts.Add((*visit).claimConflicts)
-	c.Details.Add(computedEffects((*visit).tableEffects))
-	c.Totals.Add((*achievement).decisions)
-	c.FollowUps.Add((*achievement).nextRelease)
+	c.Inspect.Add(checkDrawnTables)
+	c.Conflicts.Add(claimConflicts)
+	c.Details.Add(domain.ComputedEffects(tableEffects))
+	c.Totals.Add(reportDecisions)
+	c.FollowUps.Add(nextRelease)
 }

@@ -3,46 +3,48 @@ package desk
 import (
 	"cmp"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
-func referToApplication(r *referent, op *tx.Operation) {
-	r.title = r.v.T("所涉申请", "The application")
-	if a := r.application(r.party, op.GetWithdrawApplication().Application); a != nil {
-		r.tonnes = a.Tonnes
-		r.fact("申请事项", "Subject", r.v.subject(a))
-		r.vintage(a.Instrument + a.Batch)
-		r.fact("数量", "Quantity", a.Tonnes)
-		r.fact("提交日", "Submitted", a.Submitted)
+func referToApplication(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("所涉申请", "The application")
+	if a := domain.FindApplication(r.Lookup, r.Party, op.GetWithdrawApplication().Application); a != nil {
+		r.Tonnes = a.Tonnes
+		r.Fact("申请事项", "Subject", domain.ApplicationSubject(r.Visit, a))
+		r.Vintage(a.Instrument + a.Batch)
+		r.Fact("数量", "Quantity", a.Tonnes)
+		r.Fact("提交日", "Submitted", a.Submitted)
 	}
 }
 
-func referToYear(r *referent, op *tx.Operation) {
+func referToYear(r *core.Referent, op *tx.Operation) {
 	o := op.GetCloseYear()
-	risks := remembered(r.lookup, o.Year, func() ([]tx.Risk, error) { return r.v.risks(api.ListRisksRequest{Year: o.Year}), nil })
-	r.title = r.v.T("所涉履约年度", "The obligation year")
+	risks := core.Remembered(r.Lookup, o.Year, func() ([]tx.Risk, error) { return domain.Risks(r.Visit, api.ListRisksRequest{Year: o.Year}), nil })
+	r.Title = r.Visit.T("所涉履约年度", "The obligation year")
 	if s := summarize(risks); s.firms > 0 {
-		r.fact("清缴期限", "Deadline", deadline(r.parameters(), o.Year))
-		r.fact("尚未足额清缴的单位数", "Companies that have not surrendered in full", s.firms-s.fulfilled)
-		r.fact("尚未清缴", "Not yet surrendered", s.due-s.covered)
+		r.Fact("清缴期限", "Deadline", domain.Deadline(domain.KnownParameters(r.Lookup), o.Year))
+		r.Fact("尚未足额清缴的单位数", "Companies that have not surrendered in full", s.firms-s.fulfilled)
+		r.Fact("尚未清缴", "Not yet surrendered", s.due-s.covered)
 	}
 }
 
-func referToObligation(r *referent, op *tx.Operation) {
+func referToObligation(r *core.Referent, op *tx.Operation) {
 	o := op.GetForceSurrender()
-	r.title = r.v.T("所涉清缴义务", "The obligation")
-	if due := r.obligationOf(o.Entity, o.Year); due.Year != 0 {
-		r.fact("应清缴", "Due", due.Due)
-		r.fact("尚未清缴", "Not yet surrendered", stillDue(&due))
+	r.Title = r.Visit.T("所涉清缴义务", "The obligation")
+	if due := domain.FindObligation(r.Lookup, o.Entity, o.Year); due.Year != 0 {
+		r.Fact("应清缴", "Due", due.Due)
+		r.Fact("尚未清缴", "Not yet surrendered", stillDue(&due))
 	}
 }
 
 // applicationEnded reports whether an application was refused, withdrawn or reversed.
-func applicationEnded(l *lookup, op *tx.Operation) bool {
-	a := l.application(l.party, *draft.OwnName(op))
+func applicationEnded(l *core.Lookup, op *tx.Operation) bool {
+	a := domain.FindApplication(l, l.Party, *draft.OwnName(op))
 	return a != nil && a.State != tx.ApplicationSubmitted && a.State != tx.ApplicationApproved
 }
 
@@ -71,22 +73,22 @@ func decisionWayOut(op *tx.Operation) (instead page.Text, final bool) {
 }
 
 // readIssue addresses an issue to the province's account where the rules require that.
-func readIssue(f *Form) []any {
-	op := f.Generated.Read(f.in)
-	routed := f.routeIssues(op)
-	f.Details = func(v *visit) []page.Block { return v.routedNote(routed) }
+func readIssue(f *core.Form) []any {
+	op := f.Generated.Read(f.In)
+	routed := domain.RouteIssues(f.Visit, op)
+	f.Details = func(v *core.Visit) []page.Block { return domain.RoutedNote(v, routed) }
 	return []any{op.GetIssueAllowances()}
 }
 
-func issueRecipient(l *lookup, op *tx.Operation) []string {
+func issueRecipient(l *core.Lookup, op *tx.Operation) []string {
 	o := op.GetIssueAllowances()
 	return []string{l.Account(cmp.Or(o.Beneficiary, o.To))}
 }
 
-func tableRecipients(l *lookup, op *tx.Operation) (names []string) {
+func tableRecipients(l *core.Lookup, op *tx.Operation) (names []string) {
 	o := op.GetIssueTable()
-	read := func() ([]tx.AllocationTable, error) { return l.v.drawnTables(o.Year, o.Table), nil }
-	for _, t := range remembered(l, o, read) {
+	read := func() ([]tx.AllocationTable, error) { return domain.DrawnTables(l.Visit, o.Year, o.Table), nil }
+	for _, t := range core.Remembered(l, o, read) {
 		for _, row := range t.Rows {
 			names = append(names, l.Account(row.Entry.Entity))
 		}
@@ -95,6 +97,6 @@ func tableRecipients(l *lookup, op *tx.Operation) (names []string) {
 }
 
 // offenders offers the companies, and from protocol version 4 on also the verification bodies.
-func offenders(v *visit, p *tx.Party) bool {
-	return p.Role == tx.KeyEmittingEntity || p.Role == tx.VerificationBody && v.head.ProtocolVersion >= 4
+func offenders(v *core.Visit, p *tx.Party) bool {
+	return p.Role == tx.KeyEmittingEntity || p.Role == tx.VerificationBody && v.Head.ProtocolVersion >= 4
 }

@@ -1,35 +1,37 @@
 package desk
 
 import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/tx"
 )
 
-func correctionsEntries() []*Action {
-	return []*Action{
-		{Op: new(tx.CorrectWriter), Heading: underEmissions,
+func correctionsEntries() []*core.Action {
+	return []*core.Action{
+		{Op: new(tx.CorrectWriter), Heading: domain.UnderEmissions,
 			Verb: text("更正报告编制机构", "correct the report's writer"), Show: startFromEntry("writers"),
-			Fields: Fields{
-				"Writer": {Choices: formBodies,
+			Fields: core.Fields{
+				"Writer": {Choices: domain.FormBodies,
 					Hint: text("单位自行编制的不选。", "Choose none if the company wrote the report itself.")},
 			}},
-		{Op: new(tx.CorrectEmissions), Heading: underEmissions, Verb: text("更正排放量", "correct verified emissions"),
-			Show: startFromEntry("emissions"), Fields: Fields{"Document": {Label: text("文号", "Document")}}},
-		{Op: new(tx.CorrectBalance), Heading: underCompliance,
+		{Op: new(tx.CorrectEmissions), Heading: domain.UnderEmissions, Verb: text("更正排放量", "correct verified emissions"),
+			Show: startFromEntry("emissions"), Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.CorrectBalance), Heading: domain.UnderCompliance,
 			Verb: text("更正行业平衡值", "correct the balance point"), Show: startFromEntry("balances"),
-			Fields: Fields{"Document": {Label: text("文号", "Document")}}},
-		{Op: new(tx.ReverseSurrender), Heading: underCompliance,
+			Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.ReverseSurrender), Heading: domain.UnderCompliance,
 			Verb: text("撤销已批准的申请", "reverse the application"), Show: startFromEntry("surrenders"),
-			Fields: Fields{
+			Fields: core.Fields{
 				"Application": {Choices: reversibleApplications},
 				"Document":    {Label: text("文号", "Document")},
 			}},
-		{Op: new(tx.AmendInstrument), Heading: underTrading, Verb: text("变更品种", "amend the vintage"),
+		{Op: new(tx.AmendInstrument), Heading: domain.UnderTrading, Verb: text("变更品种", "amend the vintage"),
 			Show:   startFromEntry("instruments"),
-			Fields: Fields{"Price": {Is: form.UnsetAtZero}, "Document": {Label: text("文号", "Document")}}},
-		{Op: new(tx.CorrectPayment), Heading: underMoney, Verb: text("更正出入金", "correct the payment"),
+			Fields: core.Fields{"Price": {Is: form.UnsetAtZero}, "Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.CorrectPayment), Heading: domain.UnderMoney, Verb: text("更正出入金", "correct the payment"),
 			Show: startFromEntry("payments"), NextScreens: []string{"money"},
-			Fields: Fields{
+			Fields: core.Fields{
 				"Original": {Label: text("原业务流水号", "Reference of the original"),
 					Choices: paymentChoices,
 					Hint: text("见最后一位签署人回执的“技术信息”，不是登记号。",
@@ -38,14 +40,14 @@ func correctionsEntries() []*Action {
 					No: text("入金", "Deposit")},
 				"Document": {Label: text("文号", "Document")},
 			}},
-		{Op: new(tx.TransferByLaw), Heading: underTransfers, Verb: text("办理非交易过户", "transfer by law"),
-			Shortcut: tx.Registry, FromAccount: AccountLink{Order: 150, Field: "From", Accounts: anyHolder},
-			Fields: Fields{
-				"From":       {Is: form.Narrowing, Accounts: accountsOf(with(holders, tx.RegionDepartment)...)},
-				"To":         {Accounts: accountsOf(with(holders, tx.RegionDepartment)...)},
-				"Instrument": {Choices: productChoices},
+		{Op: new(tx.TransferByLaw), Heading: domain.UnderTransfers, Verb: text("办理非交易过户", "transfer by law"),
+			Shortcut: tx.Registry, FromAccount: core.AccountLink{Order: 150, Field: "From", Accounts: domain.AnyHolder},
+			Fields: core.Fields{
+				"From":       {Is: form.Narrowing, Accounts: domain.AccountsOf(core.With(domain.Holders, tx.RegionDepartment)...)},
+				"To":         {Accounts: domain.AccountsOf(core.With(domain.Holders, tx.RegionDepartment)...)},
+				"Instrument": {Choices: domain.ProductChoices},
 				"Corrects":   {Is: form.MayBeEmpty, Choices: transferChoices},
-				"Freeze":     {Is: form.MayBeEmpty, Choices: freezeChoices(true)},
+				"Freeze":     {Is: form.MayBeEmpty, Choices: domain.FreezeChoices(true)},
 			}},
 	}
 }

@@ -1,15 +1,20 @@
 package desk
 
+import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+)
+
 // registerCorrections adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerCorrections(c *Catalog) {
-	c.AddScreens([]*screen{
-		{path: "corrections", menu: text("更正", "Corrections"), order: 140, roles: correctors, show: showCorrections},
-		{path: "corrections/{kind}", roles: correctors, show: showBookedEntries},
-		{path: "corrections/{kind}/entry", roles: correctors, show: showBookedEntry, submit: submitBookedEntry},
-		{path: "account/corrections", roles: holders, show: showOwnCorrections},
+func registerCorrections(c *core.Catalog) {
+	c.AddScreens([]*core.Screen{
+		{Path: "corrections", Menu: text("更正", "Corrections"), Order: 140, Roles: correctors, Show: showCorrections},
+		{Path: "corrections/{kind}", Roles: correctors, Show: showBookedEntries},
+		{Path: "corrections/{kind}/entry", Roles: correctors, Show: showBookedEntry, Submit: submitBookedEntry},
+		{Path: "account/corrections", Roles: domain.Holders, Show: showOwnCorrections},
 	})
 	c.AddActions(correctionsEntries())
 	c.OnCopy.Add("corrections")
-	c.AccountPage.Add((*visit).addCompanyCorrections)
-	c.Consequences.Add((*visit).consequences)
+	c.AccountPage.Add(addCompanyCorrections)
+	c.Consequences.Add(domain.Consequences)
 }

@@ -5,24 +5,26 @@ import (
 	"net/url"
 	"slices"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
 // supervised is false for a company of another province than the desk's.
-func (s entryScope) supervised(v *visit, firm string) bool {
-	return !v.is(tx.RegionDepartment) || v.account(s.holder(firm)).region == v.self.Id
+func (s entryScope) supervised(v *core.Visit, firm string) bool {
+	return !v.Is(tx.RegionDepartment) || v.Account(s.holder(firm)).Region == v.Self.Id
 }
 
-func (s entryScope) yearClosed(v *visit) bool {
-	out, err := v.client.GetYearObligation(v.ctx, &api.GetYearObligationRequest{Year: s.year})
-	v.failUnlessMissing(err)
+func (s entryScope) yearClosed(v *core.Visit) bool {
+	out, err := v.Client.GetYearObligation(v.Ctx, &api.GetYearObligationRequest{Year: s.year})
+	v.FailUnlessMissing(err)
 	return out.GetObligation().Closed
 }
 
 // computed returns the companies whose results the ledger computes, so that none can be typed.
-func (s entryScope) computed(v *visit) map[string]bool {
+func (s entryScope) computed(v *core.Visit) map[string]bool {
 	enrolled := map[string]bool{}
 	for _, e := range s.enrolments(v) {
 		enrolled[e.Entity] = !e.Ended
@@ -30,34 +32,35 @@ func (s entryScope) computed(v *visit) map[string]bool {
 	return enrolled
 }
 
-func verifiedEntries(v *visit, s entryScope) (all []bookedEntry) {
-	results, verified := v.verificationsOf(s.year), map[string]bool{}
+func verifiedEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	results, verified := domain.VerificationsOf(v, s.year), map[string]bool{}
 	for _, r := range results {
 		verified[r.Entity] = true
 	}
 	obligations := map[string]tx.Obligation{}
-	for _, o := range v.supervisedObligations(s.year) {
-		if obligations[o.Entity] = o; o.Due > 0 && !verified[o.Entity] { // brought forward, or taken over in a merger
+	for _, o := range domain.SupervisedObligations(v, s.year) {
+		obligations[o.Entity] = o
+		if o.Due > 0 && !verified[o.Entity] { // brought forward, or taken over in a merger
 			results = append(results, tx.Verification{Entity: o.Entity, Year: s.year})
 		}
 	}
-	body, computed, closed := v.is(tx.VerificationBody), s.computed(v), s.yearClosed(v)
+	body, computed, closed := v.Is(tx.VerificationBody), s.computed(v), s.yearClosed(v)
 	for _, r := range results {
-		if body && r.Verifier != v.self.Id || !s.supervised(v, r.Entity) {
+		if body && r.Verifier != v.Self.Id || !s.supervised(v, r.Entity) {
 			continue
 		}
 		o := obligations[s.holder(r.Entity)]
 		e := bookedEntry{key: r.Entity, party: r.Entity, what: v.T("%v年度经核查的排放量", "Verified emissions of %v", s.year),
-			note: v.name(r.Verifier), value: r.Tonnes, records: s.recordsOf(r.Entity, s.year),
-			facts: page.Facts{{Label: v.T("应清缴", "Due"), Value: v.Show(o.Due)}, {Label: v.T("已清缴", "Surrendered"), Value: v.Show(covered(&o))}},
-			form:  func() entryForm { return v.verifiedForm(r) }}
+			note: v.Name(r.Verifier), value: r.Tonnes, records: s.recordsOf(r.Entity, s.year),
+			facts: page.Facts{{Label: v.T("应清缴", "Due"), Value: v.Show(o.Due)}, {Label: v.T("已清缴", "Surrendered"), Value: v.Show(domain.Covered(&o))}},
+			form:  func() entryForm { return verifiedForm(v, r) }}
 		if computed[r.Entity] {
 			e.obstacle = v.T("该单位的排放量由账本计算，须重新核查并确认。", "The ledger computes this result. It must be verified and confirmed again.")
 			e.elsewhere = page.Link{Text: v.T("打开排放数据", "Open the emission year"),
-				Href: v.link("emissions/firm/"+url.PathEscape(r.Entity), "year", s.year)}
+				Href: v.Link("emissions/firm/"+url.PathEscape(r.Entity), "year", s.year)}
 		} else if body && closed {
 			e.obstacle = v.T("该年度已关闭，须由省级主管部门发起更正。", "The year is closed, so the province must start the correction.")
-		} else if body && o.Due > 0 && v.head.ProtocolVersion >= ownYearVersion {
+		} else if body && o.Due > 0 && v.Head.ProtocolVersion >= domain.OwnYearVersion {
 			e.obstacle = v.T("应清缴量已核定，须由省级主管部门发起更正。", "The obligation is set, so the province must start the correction.")
 		}
 		all = append(all, e)
@@ -65,9 +68,9 @@ func verifiedEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func (v *visit) verifiedForm(r tx.Verification) entryForm {
-	wording := []page.Field{v.rightTonnesField()}
-	if v.is(tx.VerificationBody) {
+func verifiedForm(v *core.Visit, r tx.Verification) entryForm {
+	wording := []page.Field{rightTonnesField(v)}
+	if v.Is(tx.VerificationBody) {
 		return entryForm{message: &tx.RecordVerification{Entity: r.Entity, Year: r.Year}, ask: "Tonnes ReportSha256", wording: wording,
 			effect: v.T("新结果取代原结果。应清缴量在省级主管部门重新核定后才改变。",
 				"The new result replaces this one. The obligation changes only when the province sets it again.")}
@@ -79,33 +82,22 @@ func (v *visit) verifiedForm(r tx.Verification) entryForm {
 				"Two people of a verification body sign too.")}
 }
 
-// ownYearVersion is the protocol version from which corrections stay in their own year, and any approval is reversible.
-const ownYearVersion = 4
-
-func (v *visit) reversible(a *tx.Application) bool {
-	return a.State == tx.ApplicationApproved &&
-		(a.Kind == tx.SurrenderApplication || a.Kind == tx.OnBehalfApplication || v.head.ProtocolVersion >= ownYearVersion)
-}
-
-// listedYear is the year under which a decided application is listed.
-func listedYear(a *tx.Application) tx.Year { return cmp.Or(a.Year, a.Decided.Year()) }
-
-func surrenderEntries(v *visit, s entryScope) (all []bookedEntry) {
-	closed, due := s.yearClosed(v), deadline(v.parameters(), s.year)
-	for _, a := range v.applications(api.ListApplicationsRequest{}) {
+func surrenderEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	closed, due := s.yearClosed(v), domain.Deadline(domain.Parameters(v), s.year)
+	for _, a := range domain.Applications(v, api.ListApplicationsRequest{}) {
 		covers := a.Beneficiary != "" // the province decides these, and the registry all others
-		if listedYear(&a) != s.year || covers == v.is(tx.Registry) || !s.supervised(v, a.Beneficiary) ||
+		if domain.ListedYear(&a) != s.year || covers == v.Is(tx.Registry) || !s.supervised(v, a.Beneficiary) ||
 			a.State != tx.ApplicationApproved && a.State != tx.ApplicationReversed {
 			continue
 		}
-		key := applicationKey(a.Applicant, a.Application)
-		e := bookedEntry{key: key, party: a.Applicant, receiver: a.Beneficiary, what: v.subject(&a), value: a.Tonnes, records: s.records[key],
-			note: joinNames(a.Instrument+a.Batch, v.T("%v批准", "approved on %v", a.Decided), typedReference(a.Application))}
-		later := a.Submitted > due && v.head.ProtocolVersion >= ownYearVersion // it may have paid a supplement
+		key := domain.ApplicationKey(a.Applicant, a.Application)
+		e := bookedEntry{key: key, party: a.Applicant, receiver: a.Beneficiary, what: domain.ApplicationSubject(v, &a), value: a.Tonnes, records: s.records[key],
+			note: core.JoinNames(a.Instrument+a.Batch, v.T("%v批准", "approved on %v", a.Decided), core.TypedReference(a.Application))}
+		later := a.Submitted > due && v.Head.ProtocolVersion >= domain.OwnYearVersion // it may have paid a supplement
 		switch {
 		case a.State == tx.ApplicationReversed:
 			e.state, e.obstacle = v.Label(a.State), v.T("此申请的批准已撤销，该单位可以重新申请。", "This application is reversed. The company can apply again.")
-		case !v.reversible(&a):
+		case !domain.Reversible(v, &a):
 			e.obstacle = v.T("用于抵销的CCER已注销，不能撤销。如应清缴量有误，请更正排放量。",
 				"The CCER of an offset are cancelled, which is final. If the obligation was wrong, correct the emissions.")
 		case closed && covers && !later:
@@ -116,7 +108,7 @@ func surrenderEntries(v *visit, s entryScope) (all []bookedEntry) {
 			f := entryForm{message: &tx.ReverseSurrender{Applicant: a.Applicant, Application: a.Application}, ask: "Document Reason",
 				effect: v.T("此申请将整笔撤销：配额或CCER退回申请单位，用于履约的数量须重新清缴。须申请单位会签。",
 					"The whole application is reversed: its units return, and what they covered is due again. The applicant signs too.")}
-			if covers && !later && due != 0 && due < v.head.Day {
+			if covers && !later && due != 0 && due < v.Head.Day {
 				f.effect += v.T("清缴期限%v已过，撤销后该单位将记为逾期。", " The deadline of %v has passed, so the company will be late.", due)
 			}
 			return f
@@ -126,17 +118,18 @@ func surrenderEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func allocationEntries(v *visit, s entryScope) (all []bookedEntry) {
-	instrument := find(v.instruments(), func(l tx.Listing) bool { return l.Vintage == s.year }).Instrument
+func allocationEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	instrument := core.Find(domain.Instruments(v), func(l tx.Listing) bool { return l.Vintage == s.year }).Instrument
 	if instrument == "" {
 		return nil
 	}
 	var order []string
 	lots, computed := map[string][]tx.Lot{}, s.computed(v)
-	for _, l := range v.lotsOf(instrument) {
+	for _, l := range domain.LotsOf(v, instrument) {
 		// A successor's allocation includes those of the companies that were merged into it.
 		if firm := s.holder(cmp.Or(l.Beneficiary, l.To)); l.Stage != tx.StageUnspecified && s.supervised(v, firm) {
-			if lots[firm] = append(lots[firm], l); len(lots[firm]) == 1 {
+			lots[firm] = append(lots[firm], l)
+			if len(lots[firm]) == 1 {
 				order = append(order, firm)
 			}
 		}
@@ -144,36 +137,37 @@ func allocationEntries(v *visit, s entryScope) (all []bookedEntry) {
 	slices.Sort(order)
 	for _, firm := range order {
 		e := bookedEntry{key: firm, party: firm, what: instrument, records: s.recordsOf(firm, s.year),
-			form: func() entryForm { return v.adjustmentForm(firm, instrument) }}
+			form: func() entryForm { return adjustmentForm(v, firm, instrument) }}
 		var issued tx.Tonnes
 		for _, l := range lots[firm] {
-			issued, e.note = issued+l.Tonnes, joinSet("\n", e.note, joinNames(v.Label(l.Stage), v.Show(l.Tonnes), l.Document))
+			issued, e.note = issued+l.Tonnes, core.JoinSet("\n", e.note, core.JoinNames(v.Label(l.Stage), v.Show(l.Tonnes), l.Document))
 		}
-		if e.value = issued; computed[firm] {
+		e.value = issued
+		if computed[firm] {
 			e.obstacle = v.T("该单位的配额由账本计算。请先更正排放量或平衡值，再生成调整分配表。",
 				"The ledger computes this allocation. Correct the emissions or the balance point, and then draw a table of adjustments.")
-			e.elsewhere = page.Link{Text: v.T("配额分配", "Allocation"), Href: v.link("allocation")}
+			e.elsewhere = page.Link{Text: v.T("配额分配", "Allocation"), Href: v.Link("allocation")}
 		}
 		all = append(all, e)
 	}
 	return all
 }
 
-func (v *visit) adjustmentForm(firm, instrument string) entryForm {
-	out, err := v.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: firm, Instrument: instrument})
-	v.failUnlessMissing(err)
+func adjustmentForm(v *core.Visit, firm, instrument string) entryForm {
+	out, err := v.Client.GetAllocation(v.Ctx, &api.GetAllocationRequest{Entity: firm, Instrument: instrument})
+	v.FailUnlessMissing(err)
 	a := out.GetAllocation()
 	allocated := a.PreTonnes + a.Adjusted
 	if a.Final {
 		allocated = a.FinalTonnes + a.Adjusted
 	}
 	o, ask := &tx.IssueAllowances{To: firm, Instrument: instrument, Stage: tx.Adjustment}, "Tonnes Document TableSha256"
-	if v.hasCorrections() {
+	if domain.HasCorrections(v) {
 		ask += " Reason"
 	}
-	right := v.rightTonnesField()
+	right := rightTonnesField(v)
 	right.Label = v.T("正确的分配量", "Right allocation")
-	return entryForm{message: o, ask: ask, sender: v.registry(), wording: []page.Field{right},
+	return entryForm{message: o, ask: ask, sender: domain.Registry(v), wording: []page.Field{right},
 		facts: page.Facts{{Label: v.T("分配量", "Allocation"), Value: v.Show(allocated),
 			Note: v.T("含历次调整，未扣除核减和欠缴。", "With all adjustments, before cuts and deductions.")}},
 		effect: v.T("差额作为调整发放或收回，收不回的部分记为应退回。须省级主管部门和注册登记机构会签。",

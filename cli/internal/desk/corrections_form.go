@@ -7,8 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -32,9 +35,9 @@ type entryForm struct {
 }
 
 // generated returns the operation's form, reduced to the asked fields.
-func (f *entryForm) generated(v *visit) *form.Operation {
+func (f *entryForm) generated(v *core.Visit) *form.Operation {
 	op := form.Wrap(f.message)
-	g, fields := NewForm(v, rule.For(&op)).Generated, form.Message(&op).Type()
+	g, fields := core.NewForm(v, rule.For(&op)).Generated, form.Message(&op).Type()
 	for i := range fields.NumField() {
 		if name := fields.Field(i).Name; !slices.Contains(strings.Fields(f.ask), name) {
 			g.Omit = append(g.Omit, name)
@@ -43,7 +46,7 @@ func (f *entryForm) generated(v *visit) *form.Operation {
 	return g
 }
 
-func (f *entryForm) fields(v *visit) []page.Field {
+func (f *entryForm) fields(v *core.Visit) []page.Field {
 	fields := f.generated(v).Fields(v.Language)
 	for _, w := range f.wording {
 		i := slices.IndexFunc(fields, func(field page.Field) bool { return field.Name == w.Name })
@@ -58,8 +61,8 @@ func (f *entryForm) fields(v *visit) []page.Field {
 }
 
 // read completes the message with what was typed.
-func (f *entryForm) read(v *visit) {
-	typed := f.generated(v).Read(v.in)
+func (f *entryForm) read(v *core.Visit) {
+	typed := f.generated(v).Read(v.In)
 	for name := range strings.FieldsSeq(f.ask) {
 		reflect.ValueOf(f.message).Elem().FieldByName(name).Set(form.Message(&typed).FieldByName(name))
 	}
@@ -87,16 +90,16 @@ func (f *entryForm) correctsSame(op tx.Operation) bool {
 }
 
 // checkRightValue refuses a right value that is negative, or is what is booked.
-func checkRightValue[T ~int64 | ~uint32](v *visit, field string, right, booked T) {
+func checkRightValue[T ~int64 | ~uint32](v *core.Visit, field string, right, booked T) {
 	if right < 0 {
-		v.in.Fail(field, "请填写正确的总数，而不是差额；不能为负数。", "Enter the right total, not the difference. It cannot be negative.")
+		v.In.Fail(field, "请填写正确的总数，而不是差额；不能为负数。", "Enter the right total, not the difference. It cannot be negative.")
 	} else if right == booked {
-		v.failUnchanged(field)
+		failUnchanged(v, field)
 	}
 }
 
-func (v *visit) failUnchanged(field string) {
-	v.in.Fail(field, "与现登记的内容相同，请填写正确的内容。", "This is what is booked already. Enter the right value.")
+func failUnchanged(v *core.Visit, field string) {
+	v.In.Fail(field, "与现登记的内容相同，请填写正确的内容。", "This is what is booked already. Enter the right value.")
 }
 
 // openedEntry is the entry that the address names.
@@ -106,18 +109,18 @@ type openedEntry struct {
 	scope entryScope
 }
 
-func (v *visit) openEntry() *openedEntry {
-	k := v.ownEntryKind(v.r.PathValue("kind"))
+func openEntry(v *core.Visit) *openedEntry {
+	k := ownEntryKind(v, v.Request.PathValue("kind"))
 	if k == nil {
 		return nil
 	}
-	return v.findEntry(k, v.chosenEntryScope(k), v.in.Values.Get("key"))
+	return findEntry(v, k, chosenEntryScope(v, k), v.In.Values.Get("key"))
 }
 
-func (v *visit) findEntry(k *entryKind, s entryScope, key string) *openedEntry {
-	e := find(v.bookedEntries(k, s), func(e bookedEntry) bool { return e.key == key })
-	if e.key == "" || v.err != nil {
-		v.notFound()
+func findEntry(v *core.Visit, k *entryKind, s entryScope, key string) *openedEntry {
+	e := core.Find(bookedEntries(v, k, s), func(e bookedEntry) bool { return e.key == key })
+	if e.key == "" || v.Err != nil {
+		v.NotFound()
 		return nil
 	}
 	return &openedEntry{e, k, s}
@@ -133,35 +136,37 @@ func (e *bookedEntry) version() string {
 	return version
 }
 
-func (v *visit) entryFacts(e *openedEntry) (facts page.Facts) {
+func entryFacts(v *core.Visit, e *openedEntry) (facts page.Facts) {
 	if e.party != "" {
-		facts = page.Facts{{Label: v.T("单位", "Company"), Value: v.name(e.party), Note: v.account(e.party).creditCode}}
+		facts = page.Facts{{Label: v.T("单位", "Company"), Value: v.Name(e.party), Note: v.Account(e.party).CreditCode}}
 	}
 	label := v.Show(e.kind.value)
 	if _, bare := e.value.(string); !bare { // the value has its unit
 		label = strings.TrimSpace(label[:strings.IndexAny(label+"(", "(（")])
 	}
 	facts = append(facts, page.Fact{Label: v.T("记录", "Entry"), Value: e.what, Note: e.note}, page.Fact{Label: label, Value: v.Show(e.value)})
-	if facts = append(facts, e.facts...); e.history != nil {
+	facts = append(facts, e.facts...)
+	if e.history != nil {
 		facts = append(facts, page.Fact{Label: v.T("此后的变更", "Later changes"), Value: strings.Join(e.history, "\n")})
 	}
 	return facts
 }
 
-func showBookedEntry(v *visit) *page.Page {
-	e := v.openEntry()
+func showBookedEntry(v *core.Visit) *page.Page {
+	e := openEntry(v)
 	if e == nil {
 		return nil
 	}
 	p := &page.Page{Caption: v.T("更正", "Correction"), Title: v.Show(e.kind.title)}
 	back := page.Link{Text: v.T("返回列表", "Back to the list"),
-		Href: v.link("corrections/"+e.kind.name, entryScope{year: e.scope.year}.pairs()...)}
+		Href: v.Link("corrections/"+e.kind.name, entryScope{year: e.scope.year}.pairs()...)}
 	var f entryForm
 	if e.obstacle == "" {
 		f = e.form()
 	}
-	if p.Add(page.Heading(v.T("现登记的内容", "What is booked")), append(v.entryFacts(e), f.facts...)); len(e.records) > 0 {
-		p.Add(v.correctionsTable(text("已作出的更正", "Corrections made"), e.records))
+	p.Add(page.Heading(v.T("现登记的内容", "What is booked")), append(entryFacts(v, e), f.facts...))
+	if len(e.records) > 0 {
+		p.Add(domain.CorrectionsTable(v, text("已作出的更正", "Corrections made"), e.records))
 	}
 	if e.obstacle != "" {
 		m := &page.Message{Tone: page.Waiting, Title: e.obstacle}
@@ -171,27 +176,28 @@ func showBookedEntry(v *visit) *page.Page {
 		p.Add(m, page.Buttons{back})
 		return p
 	}
-	if slices.ContainsFunc(v.inFlight(), f.correctsSame) {
-		p.Add(&page.Message{Tone: page.Waiting, Links: []page.Link{{Text: v.T("查看该业务", "See it in the inbox"), Href: v.link("review")}},
+	if slices.ContainsFunc(signing.InFlight(v), f.correctsSame) {
+		p.Add(&page.Message{Tone: page.Waiting, Links: []page.Link{{Text: v.T("查看该业务", "See it in the inbox"), Href: v.Link("review")}},
 			Title: v.T("此记录已有一项更正在等待签署，以上内容未将其计入。请先办结或撤回。",
 				"A correction of this entry waits for signatures, and is not included above. Finish or withdraw it first.")})
 	}
-	p.Add(page.Heading(v.T("更正内容", "The correction")), page.Paragraph(f.effect), &page.Form{Back: back, Buttons: v.continueButton(),
+	p.Add(page.Heading(v.T("更正内容", "The correction")), page.Paragraph(f.effect), &page.Form{Back: back, Buttons: v.ContinueButton(),
 		Fields: append(f.fields(v), page.Field{Name: "seen", Control: page.Hidden, Value: e.version()})})
 	return p
 }
 
-func submitBookedEntry(v *visit) {
-	e := v.openEntry()
+func submitBookedEntry(v *core.Visit) {
+	e := openEntry(v)
 	if e == nil {
 		return
 	}
-	if e.obstacle != "" || v.in.Values.Get("seen") != e.version() {
-		v.in.Fail("", "此记录在您打开页面后已有变化，请重新核对。", "This entry has changed since you opened the page. Check it again.")
+	if e.obstacle != "" || v.In.Values.Get("seen") != e.version() {
+		v.In.Fail("", "此记录在您打开页面后已有变化，请重新核对。", "This entry has changed since you opened the page. Check it again.")
 		return
 	}
 	f := e.form()
-	if f.read(v); v.in.Failed() {
+	f.read(v)
+	if v.In.Failed() {
 		return
 	}
 	messages := []any{f.message}
@@ -202,23 +208,23 @@ func submitBookedEntry(v *visit) {
 	for _, m := range messages {
 		operations = append(operations, form.Wrap(m))
 	}
-	from, details, routed := v.newOrigin(), v.inputDetails(), v.routeIssues(operations...)
-	from.refused = func(no *tx.Rejection) {
+	from, details, routed := signing.NewOrigin(v), signing.InputDetails(v), domain.RouteIssues(v, operations...)
+	from.Refused = func(no *tx.Rejection) {
 		if no.Reason == tx.NothingChanged {
-			v.failUnchanged("")
+			failUnchanged(v, "")
 		}
 	}
-	original, other := map[page.Language]page.Facts{v.Language: v.entryFacts(e)}, *v
+	original, other := map[page.Language]page.Facts{v.Language: entryFacts(v, e)}, *v
 	other.Language = v.Other()
-	if same := other.findEntry(e.kind, e.scope, e.key); same != nil {
-		original[other.Language] = other.entryFacts(same)
+	if same := findEntry(&other, e.kind, e.scope, e.key); same != nil {
+		original[other.Language] = entryFacts(&other, same)
 	}
-	v.fail(other.err)
-	from.details = func(v *visit) []page.Block {
+	v.Fail(other.Err)
+	from.Details = func(v *core.Visit) []page.Block {
 		return slices.Concat([]page.Block{page.Heading(v.T("更正前的记录", "The entry before this correction")), original[v.Language]},
-			v.routedNote(routed), details(v))
+			domain.RoutedNote(v, routed), details(v))
 	}
-	v.proposeFor(cmp.Or(f.sender, v.self.Id), operations, from)
+	signing.ProposeFor(v, cmp.Or(f.sender, v.Self.Id), operations, from)
 }
 
 // entryInput writes a value as it is typed, without its unit.

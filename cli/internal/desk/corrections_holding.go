@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
@@ -22,9 +24,9 @@ type bookedTransfer struct {
 }
 
 // bookedTransfers returns the transfers of a scope, newest first. Their corrections are among the later events.
-func (v *visit) bookedTransfers(s entryScope) (all []*bookedTransfer) {
+func bookedTransfers(v *core.Visit, s entryScope) (all []*bookedTransfer) {
 	r, known := s.heights(v), map[[4]string]*bookedTransfer{}
-	v.eachOwnEvent(heightRange{r.after, v.head.Height}, func(e *api.Event) {
+	domain.EachOwnEvent(v, domain.HeightRange{r.After, v.Head.Height}, func(e *api.Event) {
 		for i, op := range e.Operations {
 			o := op.GetTransferByLaw()
 			if o == nil || !e.Accepted {
@@ -37,7 +39,7 @@ func (v *visit) bookedTransfers(s entryScope) (all []*bookedTransfer) {
 			}
 			if key := [4]string{string(e.Id), o.From, o.To, o.Instrument}; known[key] != nil {
 				known[key].Tonnes += o.Tonnes
-			} else if e.Height <= r.until && o.Kind != tx.Release { // a release is final
+			} else if e.Height <= r.Until && o.Kind != tx.Release { // a release is final
 				known[key] = &bookedTransfer{TransferByLaw: *o, key: fmt.Sprint(e.Number, "-", i), id: e.Id, time: e.Time, height: e.Height}
 				all = append(all, known[key])
 			}
@@ -47,29 +49,30 @@ func (v *visit) bookedTransfers(s entryScope) (all []*bookedTransfer) {
 	return all
 }
 
-func (v *visit) rightTonnesField() page.Field {
+func rightTonnesField(v *core.Visit) page.Field {
 	return page.Field{Name: "Tonnes", Label: v.T("正确数量", "Right quantity"),
 		Hint: v.T("应有的总数，不是差额。", "The total that it should be, not the difference.")}
 }
 
-func transferEntries(v *visit, s entryScope) (all []bookedEntry) {
-	for _, t := range v.bookedTransfers(s) {
+func transferEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	for _, t := range bookedTransfers(v, s) {
 		e := bookedEntry{key: t.key, party: t.From, receiver: t.To, height: t.height, value: t.Tonnes, history: t.history,
-			what: v.T("%v过户至%v", "%v to %v", t.Instrument, v.name(t.To)), note: joinNames(v.Show(t.time), v.Label(t.Kind), t.Document)}
+			what: v.T("%v过户至%v", "%v to %v", t.Instrument, v.Name(t.To)), note: core.JoinNames(v.Show(t.time), v.Label(t.Kind), t.Document)}
 		if t.Tonnes == 0 {
 			e.obstacle = v.T("已全部退回。", "All of it has been moved back.")
 		} else if s.holder(t.From) != t.From || s.holder(t.To) != t.To {
 			e.obstacle = v.T("一方已被合并，请与其承继单位另行办理过户。", "One side has been merged. Make a new transfer with its successor.")
-			e.elsewhere = v.actionLink("TransferByLaw", "From", s.holder(t.To), "To", s.holder(t.From), "Instrument", t.Instrument)
+			e.elsewhere = v.ActionLink("TransferByLaw", "From", s.holder(t.To), "To", s.holder(t.From), "Instrument", t.Instrument)
 		}
 		e.form = func() entryForm {
 			o := &tx.TransferByLaw{Kind: tx.Correction, From: t.To, To: t.From, Instrument: t.Instrument, Corrects: t.id}
-			return entryForm{message: o, ask: "Tonnes Document", wording: []page.Field{v.rightTonnesField()},
+			return entryForm{message: o, ask: "Tonnes Document", wording: []page.Field{rightTonnesField(v)},
 				effect: v.T("多过户的部分将从受让方的登记持仓退回。受让方有误时请填0，再重新过户。",
 					"The excess moves back from the receiver's registry holding. For a wrong receiver enter 0, and then transfer again."),
 				finish: func() []any {
-					if checkRightValue(v, "Tonnes", o.Tonnes, t.Tonnes); o.Tonnes > t.Tonnes {
-						v.in.Fail("Tonnes", "更正只能退回。不足的部分请另行过户。", "A correction only moves units back. Make a new transfer for the rest.")
+					checkRightValue(v, "Tonnes", o.Tonnes, t.Tonnes)
+					if o.Tonnes > t.Tonnes {
+						v.In.Fail("Tonnes", "更正只能退回。不足的部分请另行过户。", "A correction only moves units back. Make a new transfer for the rest.")
 					}
 					o.Tonnes = t.Tonnes - o.Tonnes
 					return []any{o}
@@ -80,14 +83,14 @@ func transferEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func freezeEntries(v *visit, s entryScope) (all []bookedEntry) {
-	for _, f := range v.freezes() {
+func freezeEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	for _, f := range domain.Freezes(v) {
 		e := bookedEntry{key: f.Document, party: f.Party, what: f.Document, note: f.Instrument, value: f.Tonnes}
 		for _, l := range f.Lifts {
 			e.state, e.history = v.T("部分解除", "Partly lifted"), append(e.history, v.T("%v：解除%v", "%v: %v lifted", l.Day, l.Tonnes))
 		}
-		if f.sold > 0 {
-			e.facts = page.Facts{{Label: v.T("已卖出未冻结", "Already sold, not frozen"), Value: v.Show(f.sold)}}
+		if f.Sold > 0 {
+			e.facts = page.Facts{{Label: v.T("已卖出未冻结", "Already sold, not frozen"), Value: v.Show(f.Sold)}}
 		}
 		if f.Tonnes == 0 {
 			e.state = v.T("已结束", "Ended")
@@ -95,15 +98,17 @@ func freezeEntries(v *visit, s entryScope) (all []bookedEntry) {
 		e.form = func() entryForm {
 			o := &tx.Freeze{Party: s.holder(f.Party), Instrument: f.Instrument}
 			document := page.Field{Name: "Document", Label: v.T("追加冻结的文号", "Document of a further freeze"), Optional: true}
-			return entryForm{message: o, ask: "Tonnes", freeze: f.Document, wording: []page.Field{v.rightTonnesField(), document},
+			return entryForm{message: o, ask: "Tonnes", freeze: f.Document, wording: []page.Field{rightTonnesField(v), document},
 				effect: v.T("多冻结的部分将解除；不足的部分凭新文号另行冻结。已终止的申报不会恢复。",
 					"An excess is lifted, and a lack is frozen under a new document. Ended orders are not restored."),
 				finish: func() []any {
-					if checkRightValue(v, "Tonnes", o.Tonnes, f.Tonnes); o.Tonnes <= f.Tonnes {
+					checkRightValue(v, "Tonnes", o.Tonnes, f.Tonnes)
+					if o.Tonnes <= f.Tonnes {
 						return []any{&tx.Unfreeze{Freeze: f.Document, Tonnes: f.Tonnes - o.Tonnes}}
 					}
-					if o.Tonnes, o.Document = o.Tonnes-f.Tonnes, form.Optional[string](v.in, "Document"); o.Document == "" || o.Document == f.Document {
-						v.in.Fail("Document", "追加冻结须填写新的文号。", "A further freeze needs a new document.")
+					o.Tonnes, o.Document = o.Tonnes-f.Tonnes, form.Optional[string](v.In, "Document")
+					if o.Document == "" || o.Document == f.Document {
+						v.In.Fail("Document", "追加冻结须填写新的文号。", "A further freeze needs a new document.")
 					}
 					return []any{o}
 				}}
@@ -113,8 +118,8 @@ func freezeEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func pledgeEntries(v *visit, _ entryScope) (all []bookedEntry) {
-	for _, p := range v.pledges() {
+func pledgeEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
+	for _, p := range domain.Pledges(v) {
 		e := bookedEntry{key: p.Registration, party: p.Pledgor, what: p.Registration, note: p.Instrument, value: p.Tonnes}
 		if p.Released {
 			e.state = v.T("已解除", "Released")
@@ -130,16 +135,16 @@ func pledgeEntries(v *visit, _ entryScope) (all []bookedEntry) {
 	return all
 }
 
-func instrumentEntries(v *visit, s entryScope) (all []bookedEntry) {
-	for _, l := range slices.Backward(v.instruments()) {
+func instrumentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	for _, l := range slices.Backward(domain.Instruments(v)) {
 		e := bookedEntry{key: l.Instrument, what: l.Instrument, value: l.From, records: s.records[l.Instrument]}
-		if l.From <= v.head.Day {
+		if l.From <= v.Head.Day {
 			e.obstacle = v.T("该品种已开始交易，不能再修改。", "The vintage is open for trading, so it can no longer be amended.")
 		}
 		e.form = func() entryForm {
 			o := &tx.AmendInstrument{Instrument: l.Instrument}
 			var facts page.Facts
-			if price := v.announcedPrice(l.Instrument); price != 0 {
+			if price := announcedPrice(v, l.Instrument); price != 0 {
 				facts = page.Facts{{Label: v.T("每吨价格", "Price per tonne"), Value: v.Show(price)}}
 			}
 			return entryForm{message: o, ask: "Price From Document Reason", facts: facts,
@@ -152,8 +157,8 @@ func instrumentEntries(v *visit, s entryScope) (all []bookedEntry) {
 
 // announcedPrice is what the registry has set for an instrument in the last twelve months, or 0. No query has the price
 // before the first trading day.
-func (v *visit) announcedPrice(instrument string) (price tx.Fen) {
-	v.eachOwnEvent(v.heightsOf(statementPeriod{from: v.daysAgo(366)}), func(e *api.Event) {
+func announcedPrice(v *core.Visit, instrument string) (price tx.Fen) {
+	domain.EachOwnEvent(v, domain.HeightsOf(v, domain.StatementPeriod{From: v.DaysAgo(366)}), func(e *api.Event) {
 		for _, op := range e.Operations {
 			created, amended := op.GetCreateInstrument(), op.GetAmendInstrument()
 			if e.Accepted && cmp.Or(created.GetInstrument(), amended.GetInstrument()) == instrument {

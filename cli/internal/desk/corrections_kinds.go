@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
@@ -22,35 +24,35 @@ type entryKind struct {
 	about            []tx.Role
 	byYear, byPeriod bool
 	// list may return entries of other parties than the scope's.
-	list func(*visit, entryScope) []bookedEntry
+	list func(*core.Visit, entryScope) []bookedEntry
 }
 
 func entryKinds() []entryKind {
 	return []entryKind{
 		{name: "payments", title: text("出入金", "Payments"), value: text("金额（元）", "Amount (yuan)"),
 			mistakes:   text("金额或账户有误，或重复登记。", "A wrong amount or account, or a payment that was booked twice."),
-			operations: []string{"CorrectPayment"}, records: "deposit,withdrawal", about: holders, byPeriod: true, list: paymentEntries},
+			operations: []string{"CorrectPayment"}, records: "deposit,withdrawal", about: domain.Holders, byPeriod: true, list: paymentEntries},
 		{name: "emissions", title: text("排放量与应清缴量", "Verified emissions and obligations"), value: entryTonnes,
 			mistakes:   text("经核查的排放量有误。", "A wrong verified result."),
 			operations: []string{"CorrectEmissions", "RecordVerification"},
-			records:    "emissions", about: firms, byYear: true, list: verifiedEntries},
+			records:    "emissions", about: domain.Companies, byYear: true, list: verifiedEntries},
 		{name: "surrenders", title: text("已批准的申请", "Approved applications"), value: entryTonnes,
 			mistakes:   text("清缴、抵销、自愿注销或结转有误。", "A wrong surrender, offset, voluntary cancellation or carry-over."),
 			operations: []string{"ReverseSurrender"}, records: "surrender,offset,voluntary,carry-over",
-			about: firms, byYear: true, list: surrenderEntries},
+			about: domain.Companies, byYear: true, list: surrenderEntries},
 		{name: "allocations", title: text("配额分配", "Allocations"), value: text("净发放量（吨）", "Issued, net (t)"),
 			mistakes:   text("配额多发或少发。", "Too many or too few allowances."),
 			operations: []string{"IssueAllowances", "SetObligation"}, // the province determines what the registry issues
-			records:    "allocation", about: firms, byYear: true, list: allocationEntries},
+			records:    "allocation", about: domain.Companies, byYear: true, list: allocationEntries},
 		{name: "transfers", title: text("非交易过户", "Transfers by law"), value: entryTonnes,
 			mistakes:   text("过户数量或受让方有误。", "A wrong quantity or receiver."),
-			operations: []string{"TransferByLaw"}, about: holders, byPeriod: true, list: transferEntries},
+			operations: []string{"TransferByLaw"}, about: domain.Holders, byPeriod: true, list: transferEntries},
 		{name: "freezes", title: text("司法冻结", "Freezes"), value: text("现冻结（吨）", "Frozen now (t)"),
 			mistakes:   text("冻结或解除的数量有误。", "Too much or too little was frozen or lifted."),
-			operations: []string{"Unfreeze"}, about: holders, list: freezeEntries},
+			operations: []string{"Unfreeze"}, about: domain.Holders, list: freezeEntries},
 		{name: "pledges", title: text("质押", "Pledges"), value: entryTonnes,
 			mistakes:   text("以本单位为质权人的质押有误。", "A wrong pledge in your favour."),
-			operations: []string{"ReleasePledge"}, about: holders, list: pledgeEntries},
+			operations: []string{"ReleasePledge"}, about: domain.Holders, list: pledgeEntries},
 		{name: "totals", title: text("日终对账单", "Daily totals"), value: text("与账本比较", "Compared with the ledger"),
 			mistakes:   text("尚未对账的交易日的报送数有误。", "A wrong figure for a day that is not yet reconciled."),
 			operations: []string{"StateTotals"}, list: totalsEntries},
@@ -62,16 +64,16 @@ func entryKinds() []entryKind {
 			operations: []string{"CorrectBalance"}, records: "balance-point", byYear: true, list: balancePointEntries},
 		{name: "enrolments", title: text("单位名录", "Enrolments"), value: text("名录状态", "Enrolment"),
 			mistakes:   text("误列入或误移出名录。", "An enrolment that was made or ended by mistake."),
-			operations: []string{"SetEnrolment"}, records: "enrolment", about: firms, byYear: true, list: enrolmentEntries},
+			operations: []string{"SetEnrolment"}, records: "enrolment", about: domain.Companies, byYear: true, list: enrolmentEntries},
 		{name: "writers", title: text("报告编制机构", "Writers of reports"), value: text("编制机构", "Writer"),
 			mistakes:   text("排放报告未如实填写编制机构。", "An emission report names the wrong writer."),
-			operations: []string{"CorrectWriter"}, about: firms, byYear: true, list: writerEntries},
+			operations: []string{"CorrectWriter"}, about: domain.Companies, byYear: true, list: writerEntries},
 		{name: "decisions", title: text("处理决定", "Enforcement decisions"), value: text("罚款（元）", "Fine (yuan)"),
 			mistakes:   text("处理决定登记有误或已被撤销。", "A decision that is wrong or was set aside."),
-			operations: []string{"CloseEnforcement"}, about: firms, list: enforcementEntries},
+			operations: []string{"CloseEnforcement"}, about: domain.Companies, list: enforcementEntries},
 		{name: "cuts", title: text("配额核减", "Cuts of allocations"), value: text("核减比例", "Share"),
 			mistakes:   text("核减比例有误。", "A wrong share."),
-			operations: []string{"CutAllocation"}, records: "allocation-cut", about: firms, list: cutEntries},
+			operations: []string{"CutAllocation"}, records: "allocation-cut", about: domain.Companies, list: cutEntries},
 		{name: "evaluations", title: text("技术服务机构评估", "Evaluations of bodies"), value: text("等级", "Grade"),
 			mistakes:   text("评估等级有误。", "A wrong grade."),
 			operations: []string{"EvaluateBody"}, about: []tx.Role{tx.VerificationBody}, list: evaluationEntries},
@@ -84,8 +86,8 @@ func entryKinds() []entryKind {
 var entryTonnes = text("数量（吨）", "Tonnes")
 
 // ownEntryKinds are those that the desk's role can correct on this network.
-func (v *visit) ownEntryKinds() []entryKind {
-	return slices.DeleteFunc(entryKinds(), func(k entryKind) bool { return !slices.ContainsFunc(k.operations, v.mayAsk) })
+func ownEntryKinds(v *core.Visit) []entryKind {
+	return slices.DeleteFunc(entryKinds(), func(k entryKind) bool { return !slices.ContainsFunc(k.operations, v.MayAsk) })
 }
 
 // bookedEntry is an entry as it stands after its corrections.
@@ -116,7 +118,7 @@ type bookedEntry struct {
 type entryScope struct {
 	party  string
 	year   tx.Year
-	period statementPeriod
+	period domain.StatementPeriod
 	// height replaces the period with one block.
 	height uint64
 
@@ -136,11 +138,11 @@ func (s entryScope) pairs() []any {
 	return pairs
 }
 
-func (s entryScope) heights(v *visit) heightRange {
+func (s entryScope) heights(v *core.Visit) domain.HeightRange {
 	if s.height != 0 {
-		return heightRange{s.height - 1, min(s.height, v.head.Height)}
+		return domain.HeightRange{s.height - 1, min(s.height, v.Head.Height)}
 	}
-	return v.heightsOf(s.period)
+	return domain.HeightsOf(v, s.period)
 }
 
 func (s entryScope) recordsOf(subject string, year tx.Year) []tx.CorrectionRecord {
@@ -166,27 +168,28 @@ func (s entryScope) covers(party string) bool {
 	return s.party == "" || s.holder(party) == s.holder(s.party)
 }
 
-func (v *visit) chosenEntryScope(k *entryKind) entryScope {
-	s := entryScope{party: v.in.Values.Get("party")}
+func chosenEntryScope(v *core.Visit, k *entryKind) entryScope {
+	s := entryScope{party: v.In.Values.Get("party")}
 	if k.byYear {
-		s.year = v.chosenYear(v.head.Day.Year() - 1)
+		s.year = v.ChosenYear(v.Head.Day.Year() - 1)
 	} else if k.byPeriod {
-		if s.height, _ = strconv.ParseUint(v.in.Values.Get("height"), 10, 64); s.height == 0 {
-			s.period = v.chosenPeriod()
+		s.height, _ = strconv.ParseUint(v.In.Values.Get("height"), 10, 64)
+		if s.height == 0 {
+			s.period = domain.ChosenPeriod(v)
 		}
 	}
 	return s
 }
 
-func (v *visit) bookedEntries(k *entryKind, s entryScope) []bookedEntry {
+func bookedEntries(v *core.Visit, k *entryKind, s entryScope) []bookedEntry {
 	s.records, s.merged = map[string][]tx.CorrectionRecord{}, map[string]tx.Party{}
-	for _, p := range v.parties() {
+	for _, p := range v.Parties() {
 		if p.Successor != "" {
 			s.merged[p.Id] = p
 		}
 	}
 	if k.records != "" {
-		for _, r := range v.correctionRecords("", k.records) {
+		for _, r := range domain.CorrectionRecords(v, "", k.records) {
 			s.records[r.Subject] = append(s.records[r.Subject], r)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
@@ -21,17 +23,10 @@ type bookedPayment struct {
 	records                    []tx.CorrectionRecord
 }
 
-func paymentKind(withdrawal bool) string {
-	if withdrawal {
-		return "withdrawal"
-	}
-	return "deposit"
-}
-
 // bookedPayments returns the payments of a scope, newest first.
-func (v *visit) bookedPayments(s entryScope) (all []*bookedPayment) {
-	v.eachOwnEvent(s.heights(v), func(e *api.Event) {
-		if !e.Accepted || e.GetReceipt().GetParty() != v.self.Id {
+func bookedPayments(v *core.Visit, s entryScope) (all []*bookedPayment) {
+	domain.EachOwnEvent(v, s.heights(v), func(e *api.Event) {
+		if !e.Accepted || e.GetReceipt().GetParty() != v.Self.Id {
 			return
 		}
 		start := len(all)
@@ -54,7 +49,7 @@ func (v *visit) bookedPayments(s entryScope) (all []*bookedPayment) {
 func (s entryScope) applyToPayment(r tx.CorrectionRecord, payments []*bookedPayment) {
 	for _, p := range payments {
 		changed := *p
-		fits := r.Kind == paymentKind(p.withdrawal) && r.OriginalHeight == p.height &&
+		fits := r.Kind == domain.PaymentKind(p.withdrawal) && r.OriginalHeight == p.height &&
 			(r.Party == p.party || r.Party == s.holderAt(p.party, r.Height))
 		for _, c := range r.Changes {
 			if value := map[string]*tx.Fen{"amount": &changed.amount, "outstanding": &changed.outstanding}[c.Name]; value != nil {
@@ -71,12 +66,12 @@ func (s entryScope) applyToPayment(r tx.CorrectionRecord, payments []*bookedPaym
 	}
 }
 
-func paymentEntries(v *visit, s entryScope) (all []bookedEntry) {
-	for _, p := range v.bookedPayments(s) {
-		e := bookedEntry{key: p.key, party: p.party, height: p.height, value: p.amount, records: p.records, note: typedReference(p.reference),
-			what: v.Show(p.time) + " " + v.correctionWords().Kind(paymentKind(p.withdrawal)), form: func() entryForm { return v.paymentForm(p) }}
+func paymentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	for _, p := range bookedPayments(v, s) {
+		e := bookedEntry{key: p.key, party: p.party, height: p.height, value: p.amount, records: p.records, note: core.TypedReference(p.reference),
+			what: v.Show(p.time) + " " + domain.CorrectionWords(v).Kind(domain.PaymentKind(p.withdrawal)), form: func() entryForm { return paymentForm(v, p) }}
 		if p.first != p.amount {
-			e.note = joinNames(e.note, v.T("原登记%v", "first booked as %v", p.first))
+			e.note = core.JoinNames(e.note, v.T("原登记%v", "first booked as %v", p.first))
 		}
 		if p.outstanding != 0 {
 			e.state = v.T("待追回", "Outstanding")
@@ -84,20 +79,21 @@ func paymentEntries(v *visit, s entryScope) (all []bookedEntry) {
 				Note: v.T("再次填写同一正确金额，即可追回。", "To collect it, enter the same right amount again.")}}
 		}
 		if holder := s.holder(p.party); holder != p.party {
-			e.facts = append(e.facts, page.Fact{Label: v.T("差额记入承继单位", "The difference goes to the successor"), Value: v.name(holder)})
+			e.facts = append(e.facts, page.Fact{Label: v.T("差额记入承继单位", "The difference goes to the successor"), Value: v.Name(holder)})
 		}
 		all = append(all, e)
 	}
 	return all
 }
 
-func (v *visit) paymentForm(p *bookedPayment) entryForm {
+func paymentForm(v *core.Visit, p *bookedPayment) entryForm {
 	o := &tx.CorrectPayment{Original: p.reference, Party: p.party, Withdrawal: p.withdrawal, Recorded: p.amount}
 	again := &tx.Deposit{}
 	account := entryForm{message: again, ask: "Party"}
 	other := account.fields(v)[0]
 	other.Label, other.Optional = v.T("账户有误时：正确的账户", "If the account was wrong: the right account"), true
-	if other.Narrows = false; other.Control == page.Select {
+	other.Narrows = false
+	if other.Control == page.Select {
 		other.Options[0].Label = v.T("账户无误", "The account is right")
 	}
 	return entryForm{message: o, ask: "Amount Partial Document Reason",
@@ -105,56 +101,46 @@ func (v *visit) paymentForm(p *bookedPayment) entryForm {
 			"The difference is booked to the company's money. If the account was wrong, the entry becomes 0 and the right account is booked."),
 		wording: []page.Field{{Name: "Amount", Hint: v.T("不是差额。填0即全额冲正。", "Not the difference. 0 reverses the entry.")}, other},
 		finish: func() []any {
-			if form.Optional[string](v.in, "Party") != "" {
+			if form.Optional[string](v.In, "Party") != "" {
 				account.read(v)
 			}
 			if again.Party == "" || again.Party == p.party {
 				return []any{o}
 			}
 			if o.Amount <= 0 {
-				v.in.Fail("Amount", "请填写应记入正确账户的金额。", "Enter the amount to book to the right account.")
+				v.In.Fail("Amount", "请填写应记入正确账户的金额。", "Enter the amount to book to the right account.")
 			} else if p.amount == 0 {
-				v.in.Fail("Party", "此记录已全额冲正。如尚未记入正确的账户，请在“资金”页面另行登记。",
+				v.In.Fail("Party", "此记录已全额冲正。如尚未记入正确的账户，请在“资金”页面另行登记。",
 					`This entry is reversed already. If the right account still lacks the payment, record it under "Money".`)
 			}
-			if again.Amount, o.Amount = o.Amount, 0; p.withdrawal {
+			again.Amount, o.Amount = o.Amount, 0
+			if p.withdrawal {
 				return []any{o, &tx.Withdraw{Party: again.Party, Amount: again.Amount}}
 			}
 			return []any{o, again}
 		}}
 }
 
-// ownTotals returns the statement of the desk's role for a day, or nil, and whether it is reconciled.
-func (v *visit) ownTotals(d *marketDay) (stated *tx.StateTotals, final bool) {
-	switch v.self.Role {
-	case tx.SettlementBank:
-		return d.Bank, d.bankFinal
-	case d.venue.exchange:
-		return d.Exchange, d.Reconciled
-	}
-	return nil, false
-}
-
-func totalsEntries(v *visit, _ entryScope) (all []bookedEntry) {
-	for _, d := range slices.CompactFunc(v.marketDays(), func(a, b marketDay) bool { return a.Day == b.Day }) {
-		if stated, _ := v.ownTotals(&d); stated != nil {
-			all = append(all, v.totalsEntry(&d))
+func totalsEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
+	for _, d := range slices.CompactFunc(domain.MarketDays(v), func(a, b domain.MarketDay) bool { return a.Day == b.Day }) {
+		if stated, _ := domain.OwnTotals(v, &d); stated != nil {
+			all = append(all, totalsEntry(v, &d))
 		}
 	}
 	return all
 }
 
-func (v *visit) totalsEntry(d *marketDay) bookedEntry {
-	stated, final := v.ownTotals(d)
+func totalsEntry(v *core.Visit, d *domain.MarketDay) bookedEntry {
+	stated, final := domain.OwnTotals(v, d)
 	e := bookedEntry{key: d.Day.String(), what: v.T("%v的对账单", "Statement for %v", d.Day), value: v.T("一致", "Agrees"),
-		form: func() entryForm { return v.totalsForm(d, stated) }}
-	for _, t := range v.statedTotals(d) {
-		if !v.is(t.by) {
+		form: func() entryForm { return totalsForm(v, d, stated) }}
+	for _, t := range domain.StatedTotals(v, d) {
+		if !v.Is(t.By) {
 			continue
 		}
-		fact := page.Fact{Label: t.name, Value: v.Show(t.stated)}
-		if t.differs() {
-			e.value, fact.Note = v.T("不符", "Differs"), v.T("账本为%v", "The ledger has %v", t.ledger)
+		fact := page.Fact{Label: t.Name, Value: v.Show(t.Stated)}
+		if t.Differs() {
+			e.value, fact.Note = v.T("不符", "Differs"), v.T("账本为%v", "The ledger has %v", t.Ledger)
 		}
 		e.facts = append(e.facts, fact)
 	}
@@ -164,7 +150,7 @@ func (v *visit) totalsEntry(d *marketDay) bookedEntry {
 	return e
 }
 
-func (v *visit) totalsForm(day *marketDay, stated *tx.StateTotals) entryForm {
+func totalsForm(v *core.Visit, day *domain.MarketDay, stated *tx.StateTotals) entryForm {
 	o := &tx.StateTotals{Day: day.Day}
 	f := entryForm{message: o, effect: v.T("请按本机构的账簿填写。新的对账单取代原对账单，之后由注册登记机构重新对账。",
 		"Enter the figures of your own books. They replace the statement, and the registry then reconciles the day again.")}
@@ -172,10 +158,10 @@ func (v *visit) totalsForm(day *marketDay, stated *tx.StateTotals) entryForm {
 		field.Value = entryInput(value)
 		f.wording = append(f.wording, field)
 	}
-	if v.is(tx.SettlementBank) {
+	if v.Is(tx.SettlementBank) {
 		add(form.Field[tx.Fen](v.Language, "Money", v.T("结算资金总额", "Money of all accounts")), stated.Money)
 		f.finish = func() []any {
-			o.Money = form.Get[tx.Fen](v.in, "Money")
+			o.Money = form.Get[tx.Fen](v.In, "Money")
 			checkRightValue(v, "Money", o.Money, stated.Money)
 			return []any{o}
 		}
@@ -186,15 +172,15 @@ func (v *visit) totalsForm(day *marketDay, stated *tx.StateTotals) entryForm {
 	add(form.Field[tx.Fen](v.Language, "Amount", v.T("成交额", "Turnover")), stated.Amount)
 	for _, t := range day.Tradable {
 		add(form.Field[tx.Tonnes](v.Language, "held-"+t.Instrument, v.T("%v交易持仓", "%v in trading holdings", t.Instrument)),
-			find(stated.Tradable, func(s tx.InstrumentTotal) bool { return s.Instrument == t.Instrument }).Tonnes)
+			core.Find(stated.Tradable, func(s tx.InstrumentTotal) bool { return s.Instrument == t.Instrument }).Tonnes)
 	}
 	f.finish = func() []any {
-		o.Trades, o.Tonnes, o.Amount = form.Get[int64](v.in, "Trades"), form.Get[tx.Tonnes](v.in, "Tonnes"), form.Get[tx.Fen](v.in, "Amount")
+		o.Trades, o.Tonnes, o.Amount = form.Get[int64](v.In, "Trades"), form.Get[tx.Tonnes](v.In, "Tonnes"), form.Get[tx.Fen](v.In, "Amount")
 		for _, t := range day.Tradable {
-			o.Tradable = append(o.Tradable, tx.InstrumentTotal{Instrument: t.Instrument, Tonnes: form.Get[tx.Tonnes](v.in, "held-"+t.Instrument)})
+			o.Tradable = append(o.Tradable, tx.InstrumentTotal{Instrument: t.Instrument, Tonnes: form.Get[tx.Tonnes](v.In, "held-"+t.Instrument)})
 		}
 		if o.String() == stated.String() {
-			v.failUnchanged("")
+			failUnchanged(v, "")
 		}
 		return []any{o}
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
@@ -14,8 +16,8 @@ import (
 	"carbonledger/tx"
 )
 
-func balancePointEntries(v *visit, s entryScope) (all []bookedEntry) {
-	for _, p := range v.balancePointsOf(s.year) {
+func balancePointEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	for _, p := range domain.BalancePointsOf(v, s.year) {
 		sector := edition.SectorName(p.Sector)
 		e := bookedEntry{key: sector, what: v.T("%v，%v年度", "%v, %v", v.Label(p.Sector), p.Year), note: p.Document, value: p.Point,
 			records: s.recordsOf(sector, p.Year)}
@@ -24,7 +26,7 @@ func balancePointEntries(v *visit, s entryScope) (all []bookedEntry) {
 				wording: []page.Field{{Name: "Point", Unit: v.T("吨/吨产品", "t/t")}},
 				effect:  v.T("按原平衡值核定的配额，须由各省份随后调整。", "The provinces must then adjust the allocations that used the old point.")}
 			// The ledger computes no point while results are missing or disputed.
-			out, _ := v.emissions().ComputeBalancePoint(v.ctx, &emissions.ComputeBalancePointRequest{Year: p.Year, Sector: p.Sector})
+			out, _ := domain.Emissions(v).ComputeBalancePoint(v.Ctx, &emissions.ComputeBalancePointRequest{Year: p.Year, Sector: p.Sector})
 			if out.GetPoint().GetPoint() != "" {
 				f.facts = page.Facts{{Label: v.T("按现有结果计算", "Computed from today's results"), Value: out.Point.Point}}
 			}
@@ -35,17 +37,17 @@ func balancePointEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func (s entryScope) enrolments(v *visit) []tx.Enrolment {
-	if v.head.ProtocolVersion < 2 {
+func (s entryScope) enrolments(v *core.Visit) []tx.Enrolment {
+	if v.Head.ProtocolVersion < 2 {
 		return nil
 	}
-	return list(v, func(cursor string) ([]tx.Enrolment, api.Page, error) {
-		out, err := v.emissions().ListEnrolments(v.ctx, &emissions.ListEnrolmentsRequest{Year: s.year, Region: v.ownRegion(), Cursor: cursor})
+	return core.List(v, func(cursor string) ([]tx.Enrolment, api.Page, error) {
+		out, err := domain.Emissions(v).ListEnrolments(v.Ctx, &emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnRegion(v), Cursor: cursor})
 		return out.GetEnrolments(), out.GetPage(), err
 	})
 }
 
-func enrolmentEntries(v *visit, s entryScope) (all []bookedEntry) {
+func enrolmentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	for _, n := range s.enrolments(v) {
 		e := bookedEntry{key: n.Entity, party: n.Entity, what: v.T("%v年度名录", "List of %v", n.Year), note: n.Document,
 			value: v.T("已列入", "Enrolled"), records: s.recordsOf(n.Entity, n.Year)}
@@ -56,7 +58,7 @@ func enrolmentEntries(v *visit, s entryScope) (all []bookedEntry) {
 			e.value, f.effect = v.T("已移出", "Ended"), v.T("该单位将重新列入名录。其间录入的排放量须重新核查。",
 				"The enrolment is restored. A result that was typed meanwhile must be verified again.")
 		}
-		if v.hasCorrections() {
+		if domain.HasCorrections(v) {
 			f.ask += " Reason"
 		}
 		e.form = func() entryForm { return f }
@@ -68,21 +70,21 @@ func enrolmentEntries(v *visit, s entryScope) (all []bookedEntry) {
 // mostWriters bounds the reports that a list reads, because each takes a query of the company's whole year.
 const mostWriters = 20
 
-func writerEntries(v *visit, s entryScope) (all []bookedEntry) {
-	reported := slices.DeleteFunc(v.progress(s.year),
+func writerEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	reported := slices.DeleteFunc(domain.EmissionProgress(v, s.year),
 		func(p tx.EmissionProgress) bool { return p.Reported == 0 || !s.covers(p.Enrolment.Entity) })
 	for _, p := range reported {
 		firm := p.Enrolment.Entity
 		e := bookedEntry{key: firm, party: firm, what: v.T("%v年度排放报告", "Emission report of %v", s.year),
-			value: v.T("打开后显示", "Shown when opened"), form: func() entryForm { return v.writerForm(firm, s.year) }}
+			value: v.T("打开后显示", "Shown when opened"), form: func() entryForm { return writerForm(v, firm, s.year) }}
 		if len(reported) <= mostWriters {
-			out, err := v.emissions().GetEmissionYear(v.ctx, &emissions.GetEmissionYearRequest{Year: s.year, Party: firm})
-			v.fail(err)
+			out, err := domain.Emissions(v).GetEmissionYear(v.Ctx, &emissions.GetEmissionYearRequest{Year: s.year, Party: firm})
+			v.Fail(err)
 			report := out.GetFirm().Report
-			e.value = v.writerLabel(report.GetFiling().Writer)
+			e.value = writerLabel(v, report.GetFiling().Writer)
 			if c := report.GetWriterCorrection(); c != nil {
-				e.history = []string{v.T("%v → %v，文号%v", "%v → %v, document %v", e.value, v.writerLabel(c.Writer), c.Document)}
-				e.value = v.writerLabel(c.Writer)
+				e.history = []string{v.T("%v → %v，文号%v", "%v → %v, document %v", e.value, writerLabel(v, c.Writer), c.Document)}
+				e.value = writerLabel(v, c.Writer)
 			}
 		}
 		all = append(all, e)
@@ -90,11 +92,11 @@ func writerEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func (v *visit) writerLabel(writer string) string {
-	return cmp.Or(v.name(writer), v.T("单位自行编制", "The company itself"))
+func writerLabel(v *core.Visit, writer string) string {
+	return cmp.Or(v.Name(writer), v.T("单位自行编制", "The company itself"))
 }
 
-func (v *visit) writerForm(firm string, year tx.Year) entryForm {
+func writerForm(v *core.Visit, firm string, year tx.Year) entryForm {
 	writer := page.Field{Name: "Writer", Label: v.T("实际编制机构", "Right writer")}
 	return entryForm{message: &tx.CorrectWriter{Entity: firm, Year: year}, ask: "Writer Document", wording: []page.Field{writer},
 		effect: v.T("编制机构不得核查本省该年度的报告。如此报告由其核查，须重新核查。",
@@ -102,18 +104,18 @@ func (v *visit) writerForm(firm string, year tx.Year) entryForm {
 }
 
 // ownEnforcements are the desk's own decisions, and at a province all against its companies.
-func (v *visit) ownEnforcements(s entryScope) []tx.Enforcement {
-	return slices.DeleteFunc(v.enforcementsOf(""), func(e tx.Enforcement) bool {
-		return e.Region != v.self.Id && (v.is(tx.Ministry) || !s.supervised(v, e.Decision.Entity))
+func ownEnforcements(v *core.Visit, s entryScope) []tx.Enforcement {
+	return slices.DeleteFunc(domain.EnforcementsOf(v, ""), func(e tx.Enforcement) bool {
+		return e.Region != v.Self.Id && (v.Is(tx.Ministry) || !s.supervised(v, e.Decision.Entity))
 	})
 }
 
-func enforcementEntries(v *visit, s entryScope) (all []bookedEntry) {
-	for _, n := range v.ownEnforcements(s) {
+func enforcementEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	for _, n := range ownEnforcements(v, s) {
 		d := n.Decision
 		e := bookedEntry{key: d.Entity + "/" + d.Document, party: d.Entity, what: d.Document, value: d.Fine,
-			note: joinNames(d.Name, v.T("%v，%v年度", "%v, %v", v.Label(term.Offence(&d)), d.Year))}
-		if state := term.PenaltyState(&n, v.head.Day); state != term.PenaltyOpen {
+			note: core.JoinNames(d.Name, v.T("%v，%v年度", "%v, %v", v.Label(term.Offence(&d)), d.Year))}
+		if state := term.PenaltyState(&n, v.Head.Day); state != term.PenaltyOpen {
 			e.state = v.Label(state)
 		}
 		if n.Revoked {
@@ -122,7 +124,7 @@ func enforcementEntries(v *visit, s entryScope) (all []bookedEntry) {
 		}
 		e.form = func() entryForm {
 			return entryForm{message: &tx.CloseEnforcement{Entity: d.Entity, Decision: d.Document, Revoked: true}, ask: "Day Document",
-				wording: []page.Field{{Name: "Day", Value: v.head.Day.String()}},
+				wording: []page.Field{{Name: "Day", Value: v.Head.Day.String()}},
 				effect: v.T("此决定将登记为已撤销，据此作出的核减随之取消。之后可登记正确的决定。",
 					"The decision is recorded as revoked, which lifts any cut under it. You can then record the right one.")}
 		}
@@ -131,9 +133,9 @@ func enforcementEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func cutEntries(v *visit, s entryScope) (all []bookedEntry) {
-	cuts, err := corrected.Cuts(v.ctx, v.client, "", 0)
-	v.fail(err)
+func cutEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
+	cuts, err := corrected.Cuts(v.Ctx, v.Client, "", 0)
+	v.Fail(err)
 	for _, c := range slices.DeleteFunc(cuts, func(c tx.AllocationCut) bool { return !s.supervised(v, c.Entity) }) {
 		records := s.recordsOf(c.Entity, c.Year)
 		e := bookedEntry{key: fmt.Sprint(c.Entity, "/", c.Year), party: c.Entity, what: v.T("%v年度配额", "Allocation of %v", c.Year),
@@ -149,14 +151,14 @@ func cutEntries(v *visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func evaluationEntries(v *visit, _ entryScope) (all []bookedEntry) {
-	for _, n := range list(v, func(cursor string) ([]tx.BodyEvaluation, api.Page, error) {
-		out, err := v.emissions().ListBodyEvaluations(v.ctx, &emissions.ListBodyEvaluationsRequest{Cursor: cursor})
+func evaluationEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
+	for _, n := range core.List(v, func(cursor string) ([]tx.BodyEvaluation, api.Page, error) {
+		out, err := domain.Emissions(v).ListBodyEvaluations(v.Ctx, &emissions.ListBodyEvaluationsRequest{Cursor: cursor})
 		return out.GetEvaluations(), out.GetPage(), err
 	}) {
-		if o := n.Evaluation; n.By == v.self.Id {
+		if o := n.Evaluation; n.By == v.Self.Id {
 			all = append(all, bookedEntry{key: fmt.Sprintf("%s/%d/%d", o.Body, o.Year, o.Kind), party: o.Body, value: v.Label(o.Grade),
-				what: v.T("%v年度评估", "Evaluation for %v", o.Year), note: joinNames(o.Name, o.Document), form: func() entryForm {
+				what: v.T("%v年度评估", "Evaluation for %v", o.Year), note: core.JoinNames(o.Name, o.Document), form: func() entryForm {
 					return entryForm{message: &o, ask: "Grade Remark Document", wording: []page.Field{{Name: "Remark", Value: o.Remark}},
 						effect: v.T("新的评估取代原评估，并予公开。", "The new evaluation replaces this one, and is published.")}
 				}})
@@ -165,11 +167,11 @@ func evaluationEntries(v *visit, _ entryScope) (all []bookedEntry) {
 	return all
 }
 
-func banEntries(v *visit, _ entryScope) (all []bookedEntry) {
-	for _, n := range v.bodyBans() {
+func banEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
+	for _, n := range domain.BodyBans(v) {
 		o := n.Ban
 		all = append(all, bookedEntry{key: o.Body, party: o.Body, value: v.Label(o.Term),
-			what: v.T("%v的决定", "Decision of %v", n.From), note: joinNames(o.Name, o.Document), form: func() entryForm {
+			what: v.T("%v的决定", "Decision of %v", n.From), note: core.JoinNames(o.Name, o.Document), form: func() entryForm {
 				return entryForm{message: &o, ask: "Term Document",
 					effect: v.T("新的决定取代原决定。机构有误时，请解除禁止。", "The new decision replaces this one. For a wrong body, lift the ban.")}
 			}})

@@ -36,7 +36,7 @@ func TestMonthsWithoutAPreview(t *testing.T) {
 	p := n.person("entity-1")
 	filings := p.gridOperations(p.postFolder("en/emissions/file/evidence", filepath.Dir(sheet), "month", "all",
 		"sheet-content", "@"+changed))
-	page := func() string { return mainText(p.desk.PreviewPage("entity-1", "en", filings...)) }
+	page := func() string { return mainText(p.previewPage("entity-1", "en", filings...)) }
 	previewed := page()
 	tables := regexp.MustCompile(`unit-1 \(power\) by month .* unit-1, month 12 – 206,093`).FindString(previewed)
 	contains(t, tables, "month 3 194,315 194,315 0", "month 7 – 210,019")
@@ -46,7 +46,7 @@ func TestMonthsWithoutAPreview(t *testing.T) {
 	if strings.Contains(previewed, note) {
 		t.Error("the ledger's preview is called the desk's")
 	}
-	p.desk.LosePreviews()
+	p.losePreviews()
 	contains(t, page(), note, warning, strings.Replace(tables, "by month (t)", "by month, as this desk computes them (t)", 1))
 }
 
@@ -58,8 +58,8 @@ func TestFilingWithoutAPreviewKeepsNewerMonths(t *testing.T) {
 	n.run("entity-1 policy set FileEvidence --persons 2")
 	o := newOffice(n)
 	first, second := o.seat("entity-1"), o.seat("entity-1+clerk")
-	first.desk.ExceedPreviews()
-	second.desk.ExceedPreviews()
+	first.exceedPreviews()
+	second.exceedPreviews()
 	file := func(month string) {
 		n.run("entity-1 emission file month --cosign " + n.keyPath("entity-1+clerk") + " --month " + month + " " + sheet)
 	}

@@ -41,7 +41,7 @@ func (p *person) gridOperations(check shown) []tx.Operation {
 	if !ok {
 		p.t.Fatalf("there is no draft: %s", check.text())
 	}
-	return p.desk.ProposedOperations(id)
+	return p.proposedOperations(id)
 }
 
 // emissionFigures lists entity-1's values, files, results, corrections and objection of 2025.

@@ -1,108 +1,110 @@
 package desk
 
 import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/tx"
 )
 
-func emissionsEntries() []*Action {
-	return []*Action{
-		{Op: new(tx.RecordVerification), Heading: underEmissions,
+func emissionsEntries() []*core.Action {
+	return []*core.Action{
+		{Op: new(tx.RecordVerification), Heading: domain.UnderEmissions,
 			Verb: text("登记核查结果", "record verified emissions"), Shortcut: tx.VerificationBody,
-			FromAccount: AccountLink{Order: 60, Field: "Entity", Accounts: anyCompany},
+			FromAccount: core.AccountLink{Order: 60, Field: "Entity", Accounts: domain.AnyCompany},
 			NextScreens: []string{"emissions"}, Next: text("由省级主管部门核定应清缴量。", "The province sets the obligation.")},
-		{Op: new(tx.SetEnrolment), Heading: underEmissions, Decision: "Ended",
-			Fields: Fields{
+		{Op: new(tx.SetEnrolment), Heading: domain.UnderEmissions, Decision: "Ended",
+			Fields: core.Fields{
 				"Entity": {Hint: text("列入名录后，该单位的月度数据将以明文永久保存在所有验证节点上，节点运营方可以读取。",
 					"An enrolled company's monthly values are stored permanently and unencrypted on every validator, whose operators can read them.")},
 				"City": {Is: form.Account | form.MayBeEmpty, Accounts: ownCities,
 					Empty: text("无，由省级主管部门初审", "None: the province reviews first")},
-				"Ended": {Label: decisionLabel, Yes: text("移出名录", "End the enrolment"),
+				"Ended": {Label: domain.DecisionLabel, Yes: text("移出名录", "End the enrolment"),
 					No: text("列入名录", "Enrol the company")},
 			}},
-		{Op: new(tx.SetFacility), Heading: underEmissions, Verb: text("申报生产设施", "declare the facility"),
+		{Op: new(tx.SetFacility), Heading: domain.UnderEmissions, Verb: text("申报生产设施", "declare the facility"),
 			Screen: "emissions/file/facilities"},
-		{Op: new(tx.FilePlan), Heading: underEmissions,
+		{Op: new(tx.FilePlan), Heading: domain.UnderEmissions,
 			Verb: text("提交数据质量控制方案", "file the quality-control plan"), Screen: "emissions/file/plan",
-			Fields: Fields{"Items": {Label: text("参数方案", "Parameters of the plan")}}},
-		{Op: new(tx.FileEvidence), Heading: underEmissions, Verb: text("提交月度存证", "file monthly evidence"),
+			Fields: core.Fields{"Items": {Label: text("参数方案", "Parameters of the plan")}}},
+		{Op: new(tx.FileEvidence), Heading: domain.UnderEmissions, Verb: text("提交月度存证", "file monthly evidence"),
 			Screen: "emissions/file/evidence", FoldLists: true,
-			Fields: Fields{
+			Fields: core.Fields{
 				"Readings": {Label: text("存证数据", "Filed values")},
 				"Field":    {Label: text("参数", "Parameter")},
 				"Facts":    {Label: text("获取方式", "How it was found")},
 				"Finding":  {Is: form.UnsetAtZero},
 			}},
-		{Op: new(tx.RaiseFinding), Heading: underEmissions, Verb: text("提出问题", "raise the finding"),
-			Fields: Fields{
+		{Op: new(tx.RaiseFinding), Heading: domain.UnderEmissions, Verb: text("提出问题", "raise the finding"),
+			Fields: core.Fields{
 				"Facility": {Is: form.MayBeEmpty, Choices: facilityChoices},
 				"Month":    {Is: form.MayBeEmpty | form.UnsetAtZero, Choices: monthChoices},
 			}},
-		{Op: new(tx.AnswerFinding), Heading: underEmissions, Verb: text("答复问题", "answer the finding"),
+		{Op: new(tx.AnswerFinding), Heading: domain.UnderEmissions, Verb: text("答复问题", "answer the finding"),
 			Next:   text("由主管部门审阅答复并关闭问题。", "The reviewer reads the answer and closes the finding."),
-			Fields: Fields{"Finding": {Choices: findingChoices}, "Text": {Is: form.MayBeEmpty}}},
-		{Op: new(tx.CloseFinding), Heading: underEmissions, Verb: text("关闭问题", "close the finding"),
-			NextScreens: []string{"findings"}, Fields: Fields{"Finding": {Choices: findingChoices}}},
-		{Op: new(tx.FileReport), Heading: underEmissions, Verb: text("提交年度排放报告", "file the annual report"),
+			Fields: core.Fields{"Finding": {Choices: findingChoices}, "Text": {Is: form.MayBeEmpty}}},
+		{Op: new(tx.CloseFinding), Heading: domain.UnderEmissions, Verb: text("关闭问题", "close the finding"),
+			NextScreens: []string{"findings"}, Fields: core.Fields{"Finding": {Choices: findingChoices}}},
+		{Op: new(tx.FileReport), Heading: domain.UnderEmissions, Verb: text("提交年度排放报告", "file the annual report"),
 			Screen: "emissions/file/report",
-			Fields: Fields{"Writer": {Choices: formBodies}, "Explanation": {Is: form.MayBeEmpty}}},
-		{Op: new(tx.CommissionBody), Heading: underEmissions,
+			Fields: core.Fields{"Writer": {Choices: domain.FormBodies}, "Explanation": {Is: form.MayBeEmpty}}},
+		{Op: new(tx.CommissionBody), Heading: domain.UnderEmissions,
 			Verb: text("委托核查机构", "commission the verification body")},
-		{Op: new(tx.SubmitVerification), Heading: underEmissions,
+		{Op: new(tx.SubmitVerification), Heading: domain.UnderEmissions,
 			Verb: text("提交核查结论", "submit the verification"),
-			Fields: Fields{
+			Fields: core.Fields{
 				"Corrections": {Label: text("更正", "Corrections")},
 				"Month":       {Empty: text("全年", "Whole year")},
 				"Field":       {Label: text("参数", "Parameter")},
 				"Value":       {Empty: text("删除此数值", "Remove the value")},
 				"File":        {Label: text("核查报告", "Verification report")},
 			}},
-		{Op: new(tx.ConfirmVerification), Heading: underEmissions,
+		{Op: new(tx.ConfirmVerification), Heading: domain.UnderEmissions,
 			Verb: text("确认核查结果", "confirm verified emissions"),
 			Meaning: text("核查结果将生效并公开，据以确定应清缴量。",
 				"The result becomes binding and public, and sets the obligation.")},
-		{Op: new(tx.FileObjection), Heading: underEmissions,
+		{Op: new(tx.FileObjection), Heading: domain.UnderEmissions,
 			Verb: text("申请复核核查结果", "object to the verified result")},
-		{Op: new(tx.DecideObjection), Heading: underEmissions, Decision: "Upheld",
-			Fields: Fields{
-				"Upheld": {Label: decisionLabel, Yes: text("支持复核申请", "Uphold the objection"),
+		{Op: new(tx.DecideObjection), Heading: domain.UnderEmissions, Decision: "Upheld",
+			Fields: core.Fields{
+				"Upheld": {Label: domain.DecisionLabel, Yes: text("支持复核申请", "Uphold the objection"),
 					No: text("驳回复核申请", "Dismiss the objection")},
 			}},
-		{Op: new(tx.EvaluateBody), Heading: underEmissions,
+		{Op: new(tx.EvaluateBody), Heading: domain.UnderEmissions,
 			Verb:        text("评估技术服务机构", "evaluate the service body"),
-			FromAccount: AccountLink{Order: 190, Field: "Body", Accounts: anyBody},
-			Fields: Fields{
-				"Body": {Is: form.NotAccount, Choices: formBodies, Other: unlistedBody},
-				"Name": {Is: form.MayBeEmpty, Hint: onlyWithoutAccount},
+			FromAccount: core.AccountLink{Order: 190, Field: "Body", Accounts: domain.AnyBody},
+			Fields: core.Fields{
+				"Body": {Is: form.NotAccount, Choices: domain.FormBodies, Other: domain.UnlistedBody},
+				"Name": {Is: form.MayBeEmpty, Hint: domain.OnlyWithoutAccount},
 			}},
-		{Op: new(tx.BanBody), Heading: underEmissions, Verb: text("禁止机构从业", "ban the service body"),
-			VerbOf: verbIf(text("解除从业禁止", "lift the ban"),
+		{Op: new(tx.BanBody), Heading: domain.UnderEmissions, Verb: text("禁止机构从业", "ban the service body"),
+			VerbOf: domain.VerbIf(text("解除从业禁止", "lift the ban"),
 				func(op *tx.Operation) bool { return op.GetBanBody().Term == tx.BanLifted }),
-			FromAccount: AccountLink{Order: 200, Field: "Body", Accounts: anyBody},
-			Fields: Fields{
-				"Body": {Is: form.NotAccount, Choices: formBodies, Other: unlistedBody},
-				"Name": {Is: form.MayBeEmpty, Hint: onlyWithoutAccount},
+			FromAccount: core.AccountLink{Order: 200, Field: "Body", Accounts: domain.AnyBody},
+			Fields: core.Fields{
+				"Body": {Is: form.NotAccount, Choices: domain.FormBodies, Other: domain.UnlistedBody},
+				"Name": {Is: form.MayBeEmpty, Hint: domain.OnlyWithoutAccount},
 			}},
-		{Op: new(tx.VerifyFacility), Heading: underEmissions,
+		{Op: new(tx.VerifyFacility), Heading: domain.UnderEmissions,
 			Verb: text("预先计算核查结果", "compute the verification in advance"), Implied: true,
-			Fields: Fields{
+			Fields: core.Fields{
 				"Month": {Empty: text("全年", "Whole year")},
 				"Field": {Label: text("参数", "Parameter")},
 				"Value": {Empty: text("删除此数值", "Remove the value")},
 			}},
-		{Op: new(tx.RemoveFacility), Heading: underEmissions, Verb: text("撤销生产设施", "remove the facility"),
-			Fields: Fields{"Facility": {Choices: facilityChoices}}},
-		{Op: new(tx.TransferFacility), Heading: underEmissions, Verb: text("划转生产设施", "transfer the facility"),
-			Fields: Fields{
+		{Op: new(tx.RemoveFacility), Heading: domain.UnderEmissions, Verb: text("撤销生产设施", "remove the facility"),
+			Fields: core.Fields{"Facility": {Choices: facilityChoices}}},
+		{Op: new(tx.TransferFacility), Heading: domain.UnderEmissions, Verb: text("划转生产设施", "transfer the facility"),
+			Fields: core.Fields{
 				"From":     {Is: form.Narrowing},
 				"Facility": {Choices: facilityChoices},
 				"Document": {Label: text("文号", "Document")},
 			}},
-		{Op: new(tx.SummarizeMonth), Heading: underOther, Verb: text("汇总月度存证", "summarise the month"),
+		{Op: new(tx.SummarizeMonth), Heading: domain.UnderOther, Verb: text("汇总月度存证", "summarise the month"),
 			Implied: true},
 	}
 }
 
-func ownCities(v *visit, p *tx.Party) bool {
-	return p.Role == tx.CityDepartment && p.Region == v.self.Id
+func ownCities(v *core.Visit, p *tx.Party) bool {
+	return p.Role == tx.CityDepartment && p.Region == v.Self.Id
 }

@@ -3,6 +3,8 @@ package desk
 import (
 	"context"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/node/api"
 	"carbonledger/node/api/preview"
@@ -10,29 +12,29 @@ import (
 )
 
 // registerEmissions adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerEmissions(c *Catalog) {
-	c.AddScreens([]*screen{
-		{path: "emissions", menu: text("排放数据", "Emissions"), order: 100, roles: emissionReaders, show: showEmissions},
-		{path: "emissions/grid", roles: firms, show: showFilingGrid, submit: submitGrid},
-		{path: "emissions/firm/{firm}", roles: emissionReaders, show: showEmissionYear},
-		{path: "emissions/file/{step}", roles: firms, show: showFiling, submit: submitFiling},
-		{path: "actions/SubmitVerification", roles: []tx.Role{tx.VerificationBody}, show: showVerify, submit: submitVerify},
-		{path: "emissions/template", roles: firms, show: serveTemplate},
-		{path: "emissions/verifications", roles: []tx.Role{tx.VerificationBody}, show: verificationSheet.show,
-			submit: verificationSheet.submit},
-		{path: "findings", menu: text("问题处理", "Findings"), order: 110, roles: reviewers, show: showFindings, submit: submitFindings},
+func registerEmissions(c *core.Catalog) {
+	c.AddScreens([]*core.Screen{
+		{Path: "emissions", Menu: text("排放数据", "Emissions"), Order: 100, Roles: domain.EmissionReaders, Show: showEmissions},
+		{Path: "emissions/grid", Roles: domain.Companies, Show: showFilingGrid, Submit: submitGrid},
+		{Path: "emissions/firm/{firm}", Roles: domain.EmissionReaders, Show: showEmissionYear},
+		{Path: "emissions/file/{step}", Roles: domain.Companies, Show: showFiling, Submit: submitFiling},
+		{Path: "actions/SubmitVerification", Roles: []tx.Role{tx.VerificationBody}, Show: showVerify, Submit: submitVerify},
+		{Path: "emissions/template", Roles: domain.Companies, Show: serveTemplate},
+		{Path: "emissions/verifications", Roles: []tx.Role{tx.VerificationBody}, Show: verificationSheet.Show,
+			Submit: verificationSheet.Submit},
+		{Path: "findings", Menu: text("问题处理", "Findings"), Order: 110, Roles: domain.Reviewers, Show: showFindings, Submit: submitFindings},
 	})
 	c.AddActions(emissionsEntries())
-	c.AddTasks(110, (*visit).addEmissionSteps, emissionRoles...)
-	c.AddTasks(120, (*visit).addFindings, reviewers...)
+	c.AddTasks(110, addEmissionSteps, domain.EmissionRoles...)
+	c.AddTasks(120, addFindings, domain.Reviewers...)
 	c.OnCopy.Add("emissions")
 	c.Configure.Add(func(drafts *draft.Config, client *api.Client) {
 		drafts.Outdated = func(ctx context.Context, d *draft.Draft, height uint64) ([]preview.Figure, error) {
 			return filedSince(ctx, client, d, height)
 		}
 	})
-	c.Prepare.Add((*visit).inParts)
-	c.Details.Add((*visit).namedFindings, computedEffects((*visit).monthEffects), computedEffects((*visit).reportEffects),
-		computedEffects((*visit).verificationEffects))
-	c.FollowUps.Add((*achievement).emissionYears)
+	c.Prepare.Add(inParts)
+	c.Details.Add(namedFindings, domain.ComputedEffects(monthEffects), domain.ComputedEffects(reportEffects),
+		domain.ComputedEffects(verificationEffects))
+	c.FollowUps.Add(reportEmissionYear)
 }

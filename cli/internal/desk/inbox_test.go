@@ -347,7 +347,7 @@ func TestInboxOfflineSigners(t *testing.T) {
 	o.command("registry", "registry-2", "cosign --yes --out "+file+" "+binary)
 	officer.post("en/review/file", "request-content", "@"+file)
 	contains(t, officer.get(request).text(), "ready to submit")
-	officer.desk.LosePreviews()
+	officer.losePreviews()
 	contains(t, officer.post(request, "do", "submit").text(), "Tick this box")
 	officer.post(request, "do", "submit", "unchecked", "yes")
 	contains(t, o.query("registry", "query holdings --json"), `"tonnes":200,`)

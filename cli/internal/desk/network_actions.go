@@ -1,32 +1,36 @@
 package desk
 
 import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
-func networkEntries() []*Action {
-	return []*Action{
-		{Op: new(tx.SetEdition), Heading: underEmissions, Verb: text("发布核算规则版本", "announce the edition"),
+func networkEntries() []*core.Action {
+	return []*core.Action{
+		{Op: new(tx.SetEdition), Heading: domain.UnderEmissions, Verb: text("发布核算规则版本", "announce the edition"),
 			NextScreens: []string{"review"},
 			Next:        text("全部分页登记后才会生效。", "It takes effect when all its pages are booked.")},
-		{Op: new(tx.AddEditionPage), Heading: underEmissions,
+		{Op: new(tx.AddEditionPage), Heading: domain.UnderEmissions,
 			Verb: text("提交核算规则分页", "add a page of the edition")},
-		{Op: new(tx.PublishMethodology), Heading: underCCER, Verb: text("发布方法学", "publish the methodology"),
-			Fields: Fields{
+		{Op: new(tx.PublishMethodology), Heading: domain.UnderCCER, Verb: text("发布方法学", "publish the methodology"),
+			Fields: core.Fields{
 				"Until":      {Empty: text("长期有效", "No end")},
 				"LeastYears": {Is: form.UnsetAtZero},
 				"MostYears":  {Is: form.UnsetAtZero},
 			}},
-		{Op: new(tx.SetMethodologyLimits), Heading: underCCER,
+		{Op: new(tx.SetMethodologyLimits), Heading: domain.UnderCCER,
 			Verb:   text("设定方法学限值", "set the methodology's limits"),
-			Fields: Fields{"Document": {Label: text("文号", "Document")}}},
-		{Op: new(tx.BringForward), Heading: underNetwork, Verb: text("登记期初余额", "book the opening position"),
+			Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.BringForward), Heading: domain.UnderNetwork, Verb: text("登记期初余额", "book the opening position"),
 			NextScreens: []string{"review"},
 			Next:        text("全部分页登记后才会生效。", "It takes effect when all its pages are booked.")},
-		{Op: new(tx.BringForwardPage), Heading: underNetwork,
+		{Op: new(tx.BringForwardPage), Heading: domain.UnderNetwork,
 			Verb: text("登记期初余额分页", "book a page of the opening position"),
-			Fields: Fields{
+			Fields: core.Fields{
 				"Holdings":          {Label: text("持仓", "Holdings")},
 				"Trading":           {Label: text("其中交易持仓", "In the trading holding")},
 				"Receivable":        {Label: text("应退回量", "To hand back")},
@@ -89,40 +93,57 @@ func networkEntries() []*Action {
 				"Orders":            {Label: text("申报笔数", "Orders")},
 				"OrderedTonnes":     {Label: text("申报量", "Tonnes ordered")},
 			}},
-		{Op: new(tx.SetParameter), Heading: underNetwork, Verb: text("设置参数", "set the parameter"),
+		{Op: new(tx.SetParameter), Heading: domain.UnderNetwork, Verb: text("设置参数", "set the parameter"),
 			Shortcut: tx.Ministry, Result: reportParameter,
-			Fields: Fields{
+			Fields: core.Fields{
 				"Name":  {Label: text("参数", "Parameter")},
 				"Value": {Is: form.Long, Empty: text("无", "None")},
 			}},
-		{Op: new(tx.SetClock), Heading: underNetwork, Verb: text("设置时钟", "set the clock"), Shortcut: tx.Timekeeper},
-		{Op: new(tx.SetValidator), Heading: underNetwork, Verb: text("准入验证节点", "admit the validator")},
-		{Op: new(tx.RemoveValidator), Heading: underNetwork, Verb: text("移除验证节点", "remove the validator")},
-		{Op: new(tx.SetProtocolVersion), Heading: underNetwork, Verb: text("设置协议版本", "set the protocol version"),
-			Fields: Fields{"From": {Empty: text("撤回原定的升级", "The planned change is withdrawn")}}},
-		{Op: new(tx.TakeStateRoot), Heading: underNetwork, Verb: text("请求状态根", "request a state root")},
-		{Op: new(tx.RecordDrill), Heading: underNetwork, Verb: text("登记恢复演练", "record the drill"),
-			Fields: Fields{"Site": {Is: form.MayBeEmpty, Choices: formSites}}},
-		{Op: new(tx.Refound), Heading: underNetwork, Verb: text("强制恢复网络", "force the network's recovery"),
+		{Op: new(tx.SetClock), Heading: domain.UnderNetwork, Verb: text("设置时钟", "set the clock"), Shortcut: tx.Timekeeper},
+		{Op: new(tx.SetValidator), Heading: domain.UnderNetwork, Verb: text("准入验证节点", "admit the validator")},
+		{Op: new(tx.RemoveValidator), Heading: domain.UnderNetwork, Verb: text("移除验证节点", "remove the validator")},
+		{Op: new(tx.SetProtocolVersion), Heading: domain.UnderNetwork, Verb: text("设置协议版本", "set the protocol version"),
+			Fields: core.Fields{"From": {Empty: text("撤回原定的升级", "The planned change is withdrawn")}}},
+		{Op: new(tx.TakeStateRoot), Heading: domain.UnderNetwork, Verb: text("请求状态根", "request a state root")},
+		{Op: new(tx.RecordDrill), Heading: domain.UnderNetwork, Verb: text("登记恢复演练", "record the drill"),
+			Fields: core.Fields{"Site": {Is: form.MayBeEmpty, Choices: formSites}}},
+		{Op: new(tx.Refound), Heading: domain.UnderNetwork, Verb: text("强制恢复网络", "force the network's recovery"),
 			Meaning: text("仅保留下列位置之前的历史，其后的记录将丢失。",
 				"History is kept up to the point below. Later records are lost.")},
-		{Op: new(tx.SetCalendar), Heading: underNetwork, Verb: text("设置年度日历", "set the calendar"),
+		{Op: new(tx.SetCalendar), Heading: domain.UnderNetwork, Verb: text("设置年度日历", "set the calendar"),
 			Shortcut: tx.Ministry,
-			Fields: Fields{
+			Fields: core.Fields{
 				"Closed": {Empty: text("无", "None"),
 					Hint: text("将取代该年度现有的日历，请填写全部假期。区间内的周末自动略去。",
 						"This replaces the year's calendar, so enter all holidays. Weekends within a period are left out.")},
 				"Working": {Empty: text("无", "None")},
 			}},
-		{Op: new(tx.AbandonOpening), Heading: underNetwork, Verb: text("撤销期初建账", "abandon the opening position")},
-		{Op: new(tx.SetLogKey), Heading: underNetwork, Verb: text("更换日志密钥", "replace the log key"),
-			Fields: Fields{"Document": {Label: text("文号", "Document")}}},
-		{Op: new(tx.PublishNotice), Heading: underOther, Verb: text("发布公告", "publish the notice"),
+		{Op: new(tx.AbandonOpening), Heading: domain.UnderNetwork, Verb: text("撤销期初建账", "abandon the opening position")},
+		{Op: new(tx.SetLogKey), Heading: domain.UnderNetwork, Verb: text("更换日志密钥", "replace the log key"),
+			Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.PublishNotice), Heading: domain.UnderOther, Verb: text("发布公告", "publish the notice"),
 			NextScreens: []string{"notices"},
-			Fields: Fields{
+			Fields: core.Fields{
 				"Paragraphs": {Is: form.Long,
 					Hint: text("每行一段，纯文本。", "Plain text, with one paragraph on each line.")},
 				"Replaces": {Choices: formNotices},
 			}},
 	}
+}
+
+func formNotices(v *core.Visit) (all []page.Option) {
+	const newest = 500
+	notices, _ := newestNotices(v, "", newest)
+	for _, n := range notices {
+		if n.Publisher == v.Self.Id && n.ReplacedBy == 0 {
+			all = append(all, page.Option{Value: n.Content.Document, Label: core.JoinNames(n.Content.Title, n.Content.Document)})
+		}
+	}
+	return all
+}
+
+func formSites(v *core.Visit) []page.Option {
+	out, err := v.Client.ListValidators(v.Ctx, &api.ListValidatorsRequest{})
+	v.Fail(err)
+	return domain.DistinctOptions(out.GetValidators(), func(n tx.Validator) string { return n.Site })
 }

@@ -1,35 +1,40 @@
 package desk
 
-import "carbonledger/tx"
+import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/tx"
+)
 
 // registerNetwork adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerNetwork(c *Catalog) {
+func registerNetwork(c *core.Catalog) {
 	setters := []tx.Role{tx.Ministry, tx.Exchange, tx.CCERExchange}
-	c.AddScreens([]*screen{
-		{path: "parameters", menu: text("参数", "Parameters"), order: 190, menuRoles: with(setters, tx.Auditor), show: showParameters,
-			submit: submitParameter},
-		{path: "actions/SetParameter", roles: setters, show: showParameters, submit: submitParameter},
-		technicalScreen("SetEdition", (*visit).editionForm, submitEdition),
-		technicalScreen("AddEditionPage", (*visit).editionForm, submitEdition),
-		technicalScreen("PublishMethodology", (*visit).methodologyPublicationForm, submitMethodologyPublication),
-		technicalScreen("SetMethodologyLimits", (*visit).methodologyLimitsForm, submitMethodologyLimits),
-		technicalScreen("BringForward", (*visit).openingPositionForm, submitOpeningTotals),
-		technicalScreen("BringForwardPage", (*visit).openingPositionForm, submitOpeningPages),
-		technicalScreen("SetValidator", (*visit).admissionForm, submitAdmission),
-		technicalScreen("RemoveValidator", (*visit).validatorRemovalForm, submitValidatorRemoval),
-		technicalScreen("SetLogKey", (*visit).logKeyForm, submitLogKey),
-		technicalScreen("SetProtocolVersion", (*visit).protocolForm, submitProtocol),
-		{path: "actions/Refound", roles: recoverySigners, show: showRecoveryPlan, submit: submitRecoveryPlan, offline: true},
-		{path: "check/{draft}/recovery", show: showDraft, submit: signRecoveryPlan, offline: true},
-		{path: "notices", menu: text("公告", "Notices"), order: 200, show: showNotices},
-		{path: "notices/{number}", show: showNotice},
-		{path: "network", menu: text("网络运行", "Network"), order: 210, roles: operators, show: showNetwork, offline: true},
+	c.AddScreens([]*core.Screen{
+		{Path: "parameters", Menu: text("参数", "Parameters"), Order: 190, MenuRoles: core.With(setters, tx.Auditor), Show: showParameters,
+			Submit: submitParameter},
+		{Path: "actions/SetParameter", Roles: setters, Show: showParameters, Submit: submitParameter},
+		technicalScreen("SetEdition", editionForm, submitEdition),
+		technicalScreen("AddEditionPage", editionForm, submitEdition),
+		technicalScreen("PublishMethodology", methodologyPublicationForm, submitMethodologyPublication),
+		technicalScreen("SetMethodologyLimits", methodologyLimitsForm, submitMethodologyLimits),
+		technicalScreen("BringForward", openingPositionForm, submitOpeningTotals),
+		technicalScreen("BringForwardPage", openingPositionForm, submitOpeningPages),
+		technicalScreen("SetValidator", admissionForm, submitAdmission),
+		technicalScreen("RemoveValidator", validatorRemovalForm, submitValidatorRemoval),
+		technicalScreen("SetLogKey", logKeyForm, submitLogKey),
+		technicalScreen("SetProtocolVersion", protocolForm, submitProtocol),
+		{Path: "actions/Refound", Roles: recoverySigners, Show: showRecoveryPlan, Submit: submitRecoveryPlan, Offline: true},
+		{Path: "check/{draft}/recovery", Show: signing.ShowDraft, Submit: signRecoveryPlan, Offline: true},
+		{Path: "notices", Menu: text("公告", "Notices"), Order: 200, Show: showNotices},
+		{Path: "notices/{number}", Show: showNotice},
+		{Path: "network", Menu: text("网络运行", "Network"), Order: 210, Roles: domain.Operators, Show: showNetwork, Offline: true},
 	})
 	c.AddActions(networkEntries())
-	c.AddTasks(140, (*visit).addOpeningPages, tx.Registry)
+	c.AddTasks(140, addOpeningPages, tx.Registry)
 	c.OnCopy.Add("parameters", "notices")
-	c.HomePage.Add((*visit).addLatestNotices)
+	c.HomePage.Add(addLatestNotices)
 	c.OutagePage.Add(offerRecovery)
-	c.RecoveryPage = (*visit).recoveryPlanPage
-	c.Notes.Add((*visit).technicalNotes)
+	c.RecoveryPage = recoveryPlanPage
+	c.Notes.Add(technicalNotes)
 }

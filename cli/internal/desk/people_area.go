@@ -1,32 +1,33 @@
 package desk
 
 import (
+	"carbonledger/cli/internal/desk/core"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
 // registerPeople adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerPeople(c *Catalog) {
-	c.AddScreens([]*screen{
-		{path: "openings", menu: text("开户申请", "New accounts"), order: 70, roles: openers, show: showOpenings},
-		{path: "openings/file", roles: openers, show: showOpeningFile, submit: submitOpeningFile},
-		{path: "openings/recovery", roles: rule.Named["RecoverKeys"].Roles, show: showRecovery, submit: submitRecovery},
-		{path: "openings/{id}", roles: openers, show: showOpening, submit: submitOpening},
-		{path: "people", menu: text("人员", "People"), order: 180, show: showPeople},
-		{path: "people/invite", show: showInvite, submit: submitInvite},
-		{path: "people/invitation", show: serveInvitation},
-		{path: "people/policy", show: showPolicy, submit: submitPolicy},
-		{path: "people/loss", show: showLoss},
+func registerPeople(c *core.Catalog) {
+	c.AddScreens([]*core.Screen{
+		{Path: "openings", Menu: text("开户申请", "New accounts"), Order: 70, Roles: openers, Show: showOpenings},
+		{Path: "openings/file", Roles: openers, Show: showOpeningFile, Submit: submitOpeningFile},
+		{Path: "openings/recovery", Roles: rule.Named["RecoverKeys"].Roles, Show: showRecovery, Submit: submitRecovery},
+		{Path: "openings/{id}", Roles: openers, Show: showOpening, Submit: submitOpening},
+		{Path: "people", Menu: text("人员", "People"), Order: 180, Show: showPeople},
+		{Path: "people/invite", Show: showInvite, Submit: submitInvite},
+		{Path: "people/invitation", Show: serveInvitation},
+		{Path: "people/policy", Show: showPolicy, Submit: submitPolicy},
+		{Path: "people/loss", Show: showLoss},
 		personScreen("", showPerson, submitAuthority),
 		personScreen("/replace", showReplace, submitReplace),
 		personScreen("/revoke", showRevoke, submitRevoke),
-		{path: "progress", local: true, show: showProgress},
-		{path: "progress/request", local: true, show: serveKeyRequest},
-		{path: "progress/letter", local: true, show: showLetter},
-		{path: "apply", local: true, show: showApply, submit: submitApply},
+		{Path: "progress", Local: true, Show: showProgress},
+		{Path: "progress/request", Local: true, Show: serveKeyRequest},
+		{Path: "progress/letter", Local: true, Show: showLetter},
+		{Path: "apply", Local: true, Show: showApply, Submit: submitApply},
 	})
 	c.AddActions(peopleEntries())
-	c.AddTasks(150, (*visit).addOpenings, openers...)
-	c.AddTasks(160, (*visit).addKeyCare, tx.Roles()...)
-	c.Notes.Add((*visit).keyNotes)
+	c.AddTasks(150, addOpenings, openers...)
+	c.AddTasks(160, addKeyCare, tx.Roles()...)
+	c.Notes.Add(keyNotes)
 }

@@ -2,49 +2,148 @@ package desk
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/tx"
 )
 
-func reportOpening(o *achievement, op *tx.Operation) {
+func reportOpening(o *core.Receipt, op *tx.Operation) {
 	m := op.GetOpenAccount()
-	o.call("账户已开立", "Account opened")
-	o.result("%v的账户已开立，账户标识为%v。", "%v now has the account %o.v.", m.Name, m.Id)
+	o.SetTitle("账户已开立", "Account opened")
+	o.Result("%v的账户已开立，账户标识为%v。", "%v now has the account %o.v.", m.Name, m.Id)
 }
 
-func reportAddedKey(o *achievement, op *tx.Operation) {
-	o.result("已添加%v的密钥。", "The key of %v is added.", cmp.Or(op.GetAddKey().Key.Person, o.v.T("未具名人员", "an unnamed person")))
+func reportAddedKey(o *core.Receipt, op *tx.Operation) {
+	o.Result("已添加%v的密钥。", "The key of %v is added.", cmp.Or(op.GetAddKey().Key.Person, o.Visit.T("未具名人员", "an unnamed person")))
 }
 
-func reportRevokedKey(o *achievement, op *tx.Operation) {
-	o.result("原密钥已撤销，不能再签名或查询：%v。",
-		"The former key is revoked, and can no longer sign or read: %o.v.", o.v.person(op.GetRevokeKey().Key))
+func reportRevokedKey(o *core.Receipt, op *tx.Operation) {
+	o.Result("原密钥已撤销，不能再签名或查询：%v。",
+		"The former key is revoked, and can no longer sign or read: %o.v.", o.Visit.Person(op.GetRevokeKey().Key))
 }
 
-func reportRecovery(o *achievement, op *tx.Operation) {
-	if o.record(op.GetRecoverKeys().Party).Role == tx.Ministry {
-		o.step("新密钥在等待期满后生效；期间生态环境部可以终止重置。",
+func reportRecovery(o *core.Receipt, op *tx.Operation) {
+	if o.Record(op.GetRecoverKeys().Party).Role == tx.Ministry {
+		o.Step("新密钥在等待期满后生效；期间生态环境部可以终止重置。",
 			"The new keys take effect after a waiting period, in which the ministry can stop this.")
 	}
 }
 
 // easierAt returns an Action.Show that leads to a screen. The generated form remains for addresses with values.
-func easierAt(path string) func(*Form) {
-	return func(f *Form) {
-		if len(f.in.Values)+len(f.in.Errors) == 0 {
-			f.redirect(f.link(path))
+func easierAt(path string) func(*core.Form) {
+	return func(f *core.Form) {
+		if len(f.In.Values)+len(f.In.Errors) == 0 {
+			f.Redirect(f.Link(path))
 			return
 		}
 		f.Generate()
 	}
 }
 
-func showOpeningForm(f *Form) {
+func showOpeningForm(f *core.Form) {
 	f.Generate()
-	if f.is(openers...) {
+	if f.Is(openers...) {
 		f.Page.Add(&page.Message{
 			Title: f.T("已在工作台提交申请的单位，无须在此填写。", "An applicant who used a desk needs nothing entered here."),
-			Links: []page.Link{{Text: f.T("查看开户申请", "See the applications"), Href: f.link("openings")}}})
+			Links: []page.Link{{Text: f.T("查看开户申请", "See the applications"), Href: f.Link("openings")}}})
 	}
+}
+
+// keyNotes are what a signer must know about a draft's changes to keys and policies.
+func keyNotes(v *core.Visit, d *draft.Draft) (notes []page.Block) {
+	own := d.Parts[0].Body.Party == v.Self.Id
+	for _, op := range signing.Effective(d) {
+		switch o := op.Operation.(type) {
+		case *tx.Operation_OpenAccount:
+			notes = append(notes, page.Facts{applicationCodeFact(v, o.OpenAccount)})
+		case *tx.Operation_RecoverKeys:
+			notes = append(notes, lostLimits(v, signing.NewLookup(v, d).Record(o.RecoverKeys.Party).Keys, o.RecoverKeys.Keys)...)
+		case *tx.Operation_SetKeyRights:
+			if o.SetKeyRights.Key.Equal(new(v.OwnKey())) && tx.Right(o.SetKeyRights.Rights)&tx.RightView == 0 {
+				notes = append(notes, &page.Message{Tone: page.Bad,
+					Title: v.T("此后您将无法在工作台上查看本单位的数据。", "After this, your desk can no longer show this account's data.")})
+			}
+		case *tx.Operation_SetPolicy:
+			if own {
+				notes = append(notes, page.Facts{{Label: v.T("适用范围", "Covers"), Value: domain.CoveredBy(v, o.SetPolicy.Operation)}})
+			}
+		case *tx.Operation_RevokeKey:
+			if own && d.Route != draft.Send && v.SignersWithout(o.RevokeKey.Key) < keySigners(v, v.Self) {
+				m := recoveryAdvice(v)
+				m.Tone, m.Title = page.Bad, v.T("其余人员不足，须由旧密钥本身会签。如它已遗失：",
+					"Too few others can, so the old key itself must sign this. If it is lost:")
+				notes = append(notes, m)
+			}
+		}
+	}
+	if own {
+		notes = append(notes, lostRights(v, d)...)
+	}
+	return notes
+}
+
+// keySigners is how many people a change of an account's keys needs at least. The ministry may require more.
+func keySigners(v *core.Visit, p tx.Party) int {
+	n := 1
+	if p.Role.Institution() && domain.Parameters(v)["one.person"] != "on" {
+		n = 2
+	}
+	for _, policy := range p.Policies {
+		n = max(n, int(policy.Persons))
+	}
+	return n
+}
+
+// lostRights warns if a draft takes a right from its last holder, because nobody can grant a right that they lack.
+func lostRights(v *core.Visit, d *draft.Draft) []page.Block {
+	var lost uint32
+	rights := map[string]uint32{}
+	for _, k := range v.Self.Keys {
+		if core.Usable(v, &k) {
+			rights[k.Key.String()], lost = k.Rights, lost|k.Rights
+		}
+	}
+	for _, op := range signing.Effective(d) {
+		switch o := op.Operation.(type) {
+		case *tx.Operation_AddKey:
+			rights[o.AddKey.Key.Key.String()] = cmp.Or(o.AddKey.Key.Rights, uint32(tx.AllRights))
+		case *tx.Operation_SetKeyRights:
+			rights[o.SetKeyRights.Key.String()] = o.SetKeyRights.Rights
+		case *tx.Operation_RevokeKey:
+			delete(rights, o.RevokeKey.Key.String())
+		}
+	}
+	for _, kept := range rights {
+		lost &^= kept
+	}
+	if lost == 0 {
+		return nil
+	}
+	return []page.Block{&page.Message{Tone: page.Bad,
+		Title: v.T("此后本单位将无人具有以下权限：%v", "After this, nobody has these rights: %v", v.Label(tx.Right(lost))),
+		Lines: []string{v.T("只有经注册登记机构会签才能恢复。如仍需要，请先授予一名同事。",
+			"Only the registry's signature can restore them. If you still need them, give them to a colleague first.")}}}
+}
+
+// lostLimits warns if a recovery has no key in the name of a person with limits.
+func lostLimits(v *core.Visit, before []tx.KeyRecord, after []tx.ProvenKey) []page.Block {
+	var names []string
+	for _, k := range before {
+		if k.RevokedHeight == 0 && k.Limit != nil && !slices.ContainsFunc(after, func(n tx.ProvenKey) bool { return n.Person == k.Person }) {
+			names = core.AppendNew(names, domain.HolderOf(v, &k))
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []page.Block{&page.Message{Tone: page.Bad,
+		Title: v.T("%v的限额将不再适用。", "The limits of %v end.", strings.Join(names, v.T("、", ", "))),
+		Lines: []string{v.T("限额随姓名沿用。请核实新密钥中是否有同一人换了姓名。",
+			"Limits follow a name. Check that no new key is for the same person under another one.")}}}
 }

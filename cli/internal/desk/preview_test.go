@@ -21,7 +21,7 @@ const (
 
 // previewOf is the text of the page on which a person would sign a message.
 func (p *person) previewOf(message any) string {
-	return mainText(p.desk.PreviewPage(p.party, "en", form.Wrap(message)))
+	return mainText(p.previewPage(p.party, "en", form.Wrap(message)))
 }
 
 // confirm signs a page with the height that it carries.
@@ -108,7 +108,7 @@ func TestMistypedRowReachesNoOtherProvince(t *testing.T) {
 		&tx.ChangeAccount{Party: "entity-2", Region: "js", Document: "N"})
 	officer, issue := o.seat("region"), form.Wrap(&tx.IssueAllowances{
 		To: "entity-2", Instrument: "CEA23", Tonnes: 1, Stage: tx.Adjustment, Document: "I", TableSha256: make([]byte, 32)})
-	page := mainText(officer.desk.PreviewPage("registry", "en", issue))
+	page := mainText(officer.previewPage("registry", "en", issue))
 	contains(t, page, "Registry")
 	if strings.Contains(page, "Jiangsu") {
 		t.Errorf("the request would go to another province: %s", page)
@@ -211,8 +211,8 @@ func TestOlderValidatorHasNoPreview(t *testing.T) {
 	t.Parallel()
 	o := newOffice(shortFirm(t))
 	first, second := o.seat("bank"), o.seat("bank-2")
-	first.desk.LosePreviews()
-	second.desk.LosePreviews()
+	first.losePreviews()
+	second.losePreviews()
 	check := first.propose(depositForm, depositOf500...)
 	contains(t, check.text(), "There is no preview", "release has no previews", "in the inbox of: your colleagues.",
 		"checks its content when the last person signs")

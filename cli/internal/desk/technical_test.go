@@ -156,5 +156,5 @@ func TestNetworkChangesNameTheirRisks(t *testing.T) {
 	contains(t, plan.text(), "release 4f746d7")
 	contains(t, p.propose("en/actions/RemoveValidator", "Name", "wuhan-1").text(), "LAST_VOTER")
 	removal := tx.Body{Party: "ministry", Operations: []tx.Operation{form.Wrap(&tx.RemoveValidator{Name: "wuhan-1"})}}
-	contains(t, mainText(p.desk.SigningPage("en", removal)), "Too few voters")
+	contains(t, mainText(p.signingPage("en", removal)), "Too few voters")
 }

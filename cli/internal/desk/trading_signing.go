@@ -6,30 +6,20 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/taking"
 	"carbonledger/tx"
 )
 
-// listedOrderOf puts an order together again that takes from the book, places the rest, or both.
-func listedOrderOf(operations []tx.Operation) (o taking.Terms, ok bool) {
-	for i := range operations {
-		part := taking.TermsOf(&operations[i])
-		if part.Kind != taking.Placed && !part.Takes() || i > 0 && (part.Instrument != o.Instrument || part.Side != o.Side) {
-			return o, false
-		}
-		part.Tonnes += o.Tonnes
-		o = part
-	}
-	return o, len(operations) > 0
-}
-
 // combineOrder identifies a listed order by its terms. The variant is the limit price, which picks do not state.
 func combineOrder(operations []tx.Operation) (key, limit string) {
-	o, ok := listedOrderOf(operations)
+	o, ok := domain.ListedOrderOf(operations)
 	if !ok {
 		return "", ""
 	}
@@ -44,31 +34,31 @@ func sideVerb(zh, en string) func(page.Language, *tx.Operation) string {
 	return func(l page.Language, op *tx.Operation) string { return l.T(zh, en, l.Term(taking.TermsOf(op).Side)) }
 }
 
-func orderEnded(l *lookup, op *tx.Operation) bool {
-	o := l.order(l.party, *op.OrderReference())
+func orderEnded(l *core.Lookup, op *tx.Operation) bool {
+	o := domain.FindOrder(l, l.Party, *op.OrderReference())
 	return o.Filled == 0 && (o.State == tx.OrderWithdrawn || o.State == tx.OrderLapsed && o.Session != "")
 }
 
-func sessionEnded(l *lookup, op *tx.Operation) bool {
-	s := l.v.newBiddingSale(l.session(biddingSubject(form.Content(op))))
+func sessionEnded(l *core.Lookup, op *tx.Operation) bool {
+	s := newBiddingSale(l.Visit, domain.FindSession(l, biddingSubject(form.Content(op))))
 	return s.Sold == 0 && s.in(biddingCancelled, biddingWithdrawn, biddingUnconcluded, biddingConcluded)
 }
 
 // crossedOrders finds an own order that would buy at or above the price at which the party sells.
-func (v *visit) crossedOrders(d *draft.Draft) []*page.Message {
-	operations := effective(d)
+func crossedOrders(v *core.Visit, d *draft.Draft) []*page.Message {
+	operations := signing.Effective(d)
 	m := &page.Message{Tone: page.Bad, Title: v.T("本单位的买价不低于卖价。", "You would bid at least as much as you ask.")}
-	o, ok := listedOrderOf(v.catalog.Principal(operations))
+	o, ok := domain.ListedOrderOf(v.Catalog.Principal(operations))
 	if !ok || !slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetPlaceOrder() != nil }) {
 		return nil
 	}
-	for _, own := range v.openOrders() {
+	for _, own := range domain.OpenOrders(v) {
 		if own.Kind == tx.Listed && own.Instrument == o.Instrument && own.Side != o.Side &&
 			(own.Side == tx.Buy && own.LimitPrice >= o.Price || own.Side == tx.Sell && own.LimitPrice <= o.Price) {
 			m.Lines = []string{v.T("此申报与本单位%v的反向申报价格交叉。两者不会相互成交，他人却可两边摘牌，赚取差价。",
 				"This crosses your own order at %v. The two do not trade with each other, but others can take both at your cost.",
 				own.LimitPrice)}
-			m.Links = []page.Link{v.withdrawalLink(own.Reference)}
+			m.Links = []page.Link{withdrawalLink(v, own.Reference)}
 			return []*page.Message{m}
 		}
 	}
@@ -97,9 +87,9 @@ var orderRemedies = map[tx.Reason]page.Text{
 	tx.ReceivableOutstanding: text("请先退回多发的配额。", "First hand back what was allocated in excess."),
 }
 
-func tradingRemedy(v *visit, m *page.Message, no *tx.Rejection, op *tx.Operation) {
+func tradingRemedy(v *core.Visit, m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	say := func(zh, en string, values ...any) { m.Lines = append(m.Lines, v.T(zh, en, values...)) }
-	if advice, ok := orderRemedies[no.Reason]; ok && v.is(holders...) {
+	if advice, ok := orderRemedies[no.Reason]; ok && v.Is(domain.Holders...) {
 		say(advice.ZH, advice.EN)
 	}
 	switch no.Reason {
@@ -110,14 +100,14 @@ func tradingRemedy(v *visit, m *page.Message, no *tx.Rejection, op *tx.Operation
 	case tx.DayNotOpen, tx.OutsideHours:
 		say("请在交易时间内重试。", "Try again during trading hours.")
 	case tx.NothingChanged:
-		defer v.tolerate()()
+		defer v.Tolerate()()
 		operations := []tx.Operation{*op}
-		if id, ok := preparedID(op); ok {
-			for _, p := range v.prepared(id[:]) {
+		if id, ok := signing.PreparedID(op); ok {
+			for _, p := range signing.Prepared(v, id[:]) {
 				operations = p.Operations
 			}
 		}
-		hint := v.futileSuspensions(operations)
+		hint := futileSuspensions(v, operations)
 		m.Lines, m.Links = append(m.Lines, hint.Lines...), append(m.Links, hint.Links...)
 	case tx.SameParty:
 		if strings.HasPrefix(no.Subject, "order ") {
@@ -126,55 +116,56 @@ func tradingRemedy(v *visit, m *page.Message, no *tx.Rejection, op *tx.Operation
 	}
 }
 
-func referToOffer(r *referent, op *tx.Operation) {
-	r.title = r.v.T("所接受的报价", "The offer")
-	if side, other := r.acceptance(op.GetAcceptBlock()); side != 0 {
-		r.side = side
-		r.fact("本方买卖方向", "Your side", r.v.Label(side))
-		r.fact("对手方", "Counterparty", cmp.Or(r.Account(other), r.v.T("成交前不披露", "Not disclosed before the trade")))
+func referToOffer(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("所接受的报价", "The offer")
+	if side, other := acceptance(r.Lookup, op.GetAcceptBlock()); side != 0 {
+		r.Side = side
+		r.Fact("本方买卖方向", "Your side", r.Visit.Label(side))
+		r.Fact("对手方", "Counterparty", cmp.Or(r.Account(other), r.Visit.T("成交前不披露", "Not disclosed before the trade")))
 	}
 }
 
-func referToOrder(r *referent, op *tx.Operation) {
-	order := r.order(cmp.Or(op.GetRemoveOrder().GetParty(), r.party), signed.Get[string](form.Message(op), "Reference"))
-	r.title = r.v.T("所涉申报", "The order")
+func referToOrder(r *core.Referent, op *tx.Operation) {
+	order := domain.FindOrder(r.Lookup, cmp.Or(op.GetRemoveOrder().GetParty(), r.Party), signed.Get[string](form.Message(op), "Reference"))
+	r.Title = r.Visit.T("所涉申报", "The order")
 	if order.Reference != "" {
-		r.side, r.tonnes = order.Side, order.Quantity-order.Filled
-		r.fact("买卖方向", "Side", r.v.Label(order.Side))
-		r.vintage(order.Instrument)
-		r.fact("价格", "Price", order.LimitPrice)
-		r.fact("已成交", "Traded", order.Filled)
-		r.fact("未成交", "Not traded", r.tonnes)
+		r.Side, r.Tonnes = order.Side, order.Quantity-order.Filled
+		r.Fact("买卖方向", "Side", r.Visit.Label(order.Side))
+		r.Vintage(order.Instrument)
+		r.Fact("价格", "Price", order.LimitPrice)
+		r.Fact("已成交", "Traded", order.Filled)
+		r.Fact("未成交", "Not traded", r.Tonnes)
 	}
 }
 
-func referToSession(r *referent, op *tx.Operation) {
-	r.title = r.v.T("所涉竞价场次", "The session")
-	if s := r.session(signed.Get[string](form.Message(op), "Session")); s.Session != "" {
+func referToSession(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("所涉竞价场次", "The session")
+	if s := domain.FindSession(r.Lookup, signed.Get[string](form.Message(op), "Session")); s.Session != "" {
 		if !s.Auction {
-			r.holder = s.Seller
+			r.Holder = s.Seller
 		}
-		r.fact("卖方", "Seller", r.Account(s.Seller))
-		r.vintage(s.Instrument)
-		r.fact("出售数量", "On offer", s.Tonnes)
-		r.fact("成交方式", "Pricing", r.v.Label(s.Mode))
-		if r.fact("竞价日", "Day", s.Day); s.Floor > 0 {
-			r.fact("底价", "Floor price", s.Floor)
+		r.Fact("卖方", "Seller", r.Account(s.Seller))
+		r.Vintage(s.Instrument)
+		r.Fact("出售数量", "On offer", s.Tonnes)
+		r.Fact("成交方式", "Pricing", r.Visit.Label(s.Mode))
+		r.Fact("竞价日", "Day", s.Day)
+		if s.Floor > 0 {
+			r.Fact("底价", "Floor price", s.Floor)
 		}
 	}
 }
 
 // acceptance returns the side that the sender takes, and the other party if the ledger discloses it.
-func (l *lookup) acceptance(o *tx.AcceptBlock) (side tx.Side, other string) {
-	for _, t := range l.trades(o.Day) { // an accepted offer is no longer listed
-		if t.Buy.Party == l.party && t.Buy.Reference == o.Reference {
+func acceptance(l *core.Lookup, o *tx.AcceptBlock) (side tx.Side, other string) {
+	for _, t := range domain.FindTrades(l, o.Day) { // an accepted offer is no longer listed
+		if t.Buy.Party == l.Party && t.Buy.Reference == o.Reference {
 			return tx.Buy, t.Sell.Party
-		} else if t.Sell.Party == l.party && t.Sell.Reference == o.Reference {
+		} else if t.Sell.Party == l.Party && t.Sell.Reference == o.Reference {
 			return tx.Sell, t.Buy.Party
 		}
 	}
-	offers := remembered(l, o.Instrument, func() ([]tx.BulkOffer, error) { return l.v.bulkOffers(o.Instrument), nil })
-	if offer := find(offers, func(b tx.BulkOffer) bool { return b.Order == o.Order }); offer.Order != 0 && o.Day == l.v.tradingDay() {
+	offers := core.Remembered(l, o.Instrument, func() ([]tx.BulkOffer, error) { return domain.BulkOffers(l.Visit, o.Instrument), nil })
+	if offer := core.Find(offers, func(b tx.BulkOffer) bool { return b.Order == o.Order }); offer.Order != 0 && o.Day == domain.TradingDay(l.Visit) {
 		return offer.Side.Opposite(), offer.Party
 	}
 	return 0, ""

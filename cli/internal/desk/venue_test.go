@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
-	"carbonledger/cli/internal/desk"
-	"carbonledger/cli/internal/desk/page"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
@@ -55,16 +53,6 @@ func TestOwnOrdersDoNotCrossAtTheDesk(t *testing.T) {
 	refused := p.post(allowanceTicket, purchaseOf("10", "80")...)
 	contains(t, refused.text(), "OWN_ORDER_CROSSED", "so that the two do not meet")
 	p.addressWith(refused, "WithdrawOrder?Reference=S")
-}
-
-func TestProtectionAfterAnOutageIsExplained(t *testing.T) {
-	t.Parallel()
-	until := tx.Day(20240103).At(10*60 + 5)
-	for l, says := range map[page.Language]string{
-		page.English: "Until 10:05:00, orders from before", page.Chinese: "10:05:00之前只能撤单",
-	} {
-		contains(t, desk.HoursNote(l, &tx.VenueStatus{ProtectedUntil: until}), says)
-	}
 }
 
 func TestWithdrawalIsLimited(t *testing.T) {

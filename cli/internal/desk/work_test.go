@@ -132,7 +132,7 @@ func TestFileFromTheCommandLine(t *testing.T) {
 		"bank", "--key", n.keyPath("bank"))
 	p := n.person("bank-2")
 	contains(t, p.propose("en/review/file", "request-content", "@"+file).text(), "dry run passed", "0.00 yuan 5.00 yuan")
-	p.desk.LosePreviews()
+	p.losePreviews()
 	check := p.propose("en/review/file", "request-content", "@"+file)
 	contains(t, check.text(), "allows no dry run", "5.00 yuan")
 	signed := p.save(p.post(check.path, "do", "circulate"))

@@ -1,0 +1,85 @@
+package desk
+
+import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/node/api/preview"
+	"carbonledger/tx"
+)
+
+func shortfallText(v *core.Visit, asked, sold tx.Tonnes) string {
+	return v.T("要求冻结%v，实际冻结%v。其余%v已经卖出，将交付买方，"+
+		"此后也不会补冻；如需冻结更多，请另行办理。",
+		"Of %v, the freeze takes %v. The other %v are already sold, and go to their buyers. "+
+			"It is not topped up later: to freeze more, send another freeze.", asked, asked-sold, sold)
+}
+
+// freezeShortfalls warns the signers of freezes that the preview finds short.
+func freezeShortfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
+	p := d.Preview
+	for _, op := range signing.Effective(d) {
+		o := op.GetFreeze()
+		if o == nil || p.GetBooked() {
+			continue
+		}
+		shortfall := core.Find(p.GetChanges(), func(f preview.Figure) bool {
+			return f.Name == "shortfall" && f.Subject == o.Document+" "+o.Instrument
+		})
+		_, after := shortfall.Values()
+		if sold, short := after.(tx.Tonnes); short {
+			blocks = append(blocks, &page.Message{Tone: page.Waiting, Lines: []string{shortfallText(v, o.Tonnes, sold)},
+				Title: v.T("不能足额冻结（%v）", "The quantity cannot be frozen in full (%v)", o.Document)})
+		}
+	}
+	return blocks
+}
+
+func freezesTable(v *core.Visit) *page.Table {
+	t := v.Table(text("冻结记录", "Freezes"),
+		text("文号|被冻结单位|品种|现冻结（吨）|已解除（吨）|法院|已卖出未冻结（吨）|办理",
+			"Document|Holder|Vintage|Frozen now (t)|Lifted (t)|Court|Already sold, not frozen (t)|Action"))
+	for _, f := range domain.Freezes(v) {
+		var lifted tx.Tonnes
+		for _, l := range f.Lifts {
+			lifted += l.Tonnes
+		}
+		action := page.Cell{Text: page.None}
+		if f.Court == v.Self.Id && f.Tonnes > 0 {
+			action = page.Cell{Text: v.T("解除冻结", "Lift"), Href: v.Action("Unfreeze", "Freeze", f.Document),
+				Links: []page.Link{domain.CorrectLink(v, "freezes", f.Document, "party", f.Party)}}
+		}
+		t.Row(f.Document, v.Name(f.Party), f.Instrument, f.Tonnes, lifted, v.Name(f.Court), f.Sold, action)
+	}
+	return v.Downloadable("freezes", t)
+}
+
+func pledgesTable(v *core.Visit) *page.Table {
+	t := v.Table(text("未解除的质押", "Pledges in force"),
+		text("登记编号|出质人|质权人|品种|数量（吨）|办理", "Registration|Pledgor|Pledgee|Vintage|Tonnes|Action"))
+	for _, p := range domain.Pledges(v) {
+		action := page.Link{Text: page.None}
+		if p.Pledgor != v.Self.Id {
+			action = page.Link{Text: v.T("解除质押", "Release"), Href: v.Action("ReleasePledge", "Registration", p.Registration)}
+		}
+		if !p.Released {
+			t.Row(p.Registration, v.Name(p.Pledgor), v.Name(p.Pledgee), p.Instrument, p.Tonnes, action)
+		}
+	}
+	return v.Downloadable("pledges", t)
+}
+
+func addEncumbrances(v *core.Visit, p *page.Page) {
+	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v)} {
+		if len(t.Rows) > 0 {
+			p.Add(t)
+		}
+	}
+}
+
+func showFreezes(v *core.Visit) *page.Page {
+	return &page.Page{Title: v.T("司法冻结", "Judicial freezes"),
+		Blocks: []page.Block{page.Buttons{v.ActionLink("Freeze")}, freezesTable(v)}}
+}

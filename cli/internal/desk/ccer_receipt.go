@@ -1,0 +1,94 @@
+package desk
+
+import (
+	"bytes"
+	"slices"
+
+	"carbonledger/cli/ccerview"
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/tx"
+)
+
+// reportProject reports on the CCER file or the retirement that an operation is about.
+func reportProject(o *core.Receipt, op *tx.Operation) {
+	message := form.Message(op)
+	ofProject := ccerdata.ListProjectFilesRequest{Project: signed.Get[tx.ProjectNumber](message, "Project")}
+	switch m := message.Addr().Interface().(type) {
+	case *tx.CancelCCER, *tx.RetireCCER:
+		reportRetirement(o, signed.Get[string](message, "Cancellation"))
+	case *tx.SetCCERPrice:
+		o.Result("%v的基准价为每吨%v，自登记后的下一交易日起生效，届时显示在项目页和行情中。",
+			"The base price of %v is %v a tonne. It applies, and is shown, from the trading day after this booking.", m.Batch, m.Price)
+		o.LinkScreen("ccer")
+	case *tx.PublishProject:
+		o.SetTitle("项目已公示", "Project published")
+		reportProjectFile(o, ccerdata.ListProjectFilesRequest{Party: o.Party}, func(f *tx.ProjectFile) bool {
+			return f.Report == 0 && bytes.Equal(f.DocumentSha256, m.DesignSha256) && domain.NamesOf(o.Lookup).Project(f.Project).Design.Facility == m.Facility
+		})
+	case *tx.PublishReport:
+		o.SetTitle("减排量已公示", "Report published")
+		reportProjectFile(o, ofProject, func(f *tx.ProjectFile) bool { return f.From == m.From && bytes.Equal(f.DocumentSha256, m.ReportSha256) })
+	case *tx.CommentFile, *tx.AnswerComment, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile, *tx.WithdrawFile:
+		reportProjectFile(o, ofProject, func(f *tx.ProjectFile) bool { return f.Report == signed.Get[uint32](message, "Report") })
+	default:
+		if p := ofProject.Project; p != 0 {
+			o.Link(o.Visit.T("查看项目", "See the project"), domain.CCERProjectLink(o.Visit, p))
+		}
+	}
+}
+
+// reportProjectFile reports on the newest file that matches.
+func reportProjectFile(o *core.Receipt, among ccerdata.ListProjectFilesRequest, matches func(*tx.ProjectFile) bool) {
+	v := o.Visit
+	defer o.LinkScreen("ccer")
+	var all []tx.ProjectFile
+	v.Attempt(func() { all = projectFiles(v, among) })
+	for _, f := range slices.Backward(all) {
+		if !matches(&f) {
+			continue
+		}
+		o.Result("项目编号%v。%v（%v）。", "Project number %v. %v (%v).",
+			f.Project, ccerFileName(v, &f), words(v, ccerview.States[f.State]))
+		if f.Report != 0 {
+			o.Result("减排量%v。", "Reduction: %v.", f.Tonnes)
+			v.Attempt(func() {
+				if years := ccerYears(v, &f); len(years) > 0 && ccerTotal(years) != f.Tonnes {
+					o.Result("按现有绿证和扣减数据，可签发%v。",
+						"With today's certificates and deductions, %v can be issued.", ccerTotal(years))
+				}
+			})
+		}
+		if f.Turn == tx.PublicsTurn {
+			o.Step("公示至%v，之后由审定与核查机构出具意见。",
+				"Comments are open until %v. Then the body gives its opinion.", f.CommentsUntil)
+		} else if f.Turn != tx.NobodysTurn {
+			o.Step("下一办理方：%v。", "It now waits for: %v.", words(v, ccerview.Turns[f.Turn]))
+		}
+		action := ccerAction(v, &f, 0)
+		if action.Href == "" && action.Text != page.None {
+			o.Step("%v。", "%v.", action.Text)
+		}
+		o.Link(action.Text, action.Href)
+		o.Link(v.T("查看项目", "See the project"), ccerFileLink(v, &f))
+		return
+	}
+	o.Unread()
+}
+
+func reportRetirement(o *core.Receipt, number string) {
+	o.SetTitle("CCER已注销", "CCER retired")
+	r, err := retirement(o.Visit, number)
+	if err == nil {
+		o.Result("已注销%v，序列号%v。", "%v retired, with the serial numbers %v.", r.Tonnes(), r.Serials())
+		certificate := retirementLink(o.Visit, number)
+		o.Link(certificate.Text, certificate.Href)
+	} else if o.Visit.Head.ProtocolVersion > 1 { // version 1 has no serial numbers
+		o.Unread()
+	}
+	o.LinkScreen("ccer")
+}

@@ -1,0 +1,132 @@
+package desk
+
+import (
+	"slices"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// release is what a province holds for a company, and the step that takes it out of that account.
+type release struct {
+	tx.Allocation
+	// step has an address only for the registry, which starts it.
+	step page.Link
+	// ready is false while the allowances are meant to stay.
+	ready bool
+	year  tx.Year
+	due   tx.Day
+}
+
+var heldStatus = text("省级账户代持", "Held by the province")
+
+var releaseSigners = text("由注册登记机构发起，省级主管部门会签。",
+	"The registry starts this, and the province signs too.")
+
+func releases(v *core.Visit, province string) (all []release) {
+	c, risks := domain.ReadCustody(v), map[tx.Year][]tx.Risk{}
+	for _, a := range heldBy(v, province) {
+		year := c.Vintages[a.Instrument]
+		if _, read := risks[year]; !read {
+			risks[year] = domain.Risks(v, api.ListRisksRequest{Year: year, Region: province})
+		}
+		i := slices.IndexFunc(risks[year], func(r tx.Risk) bool { return r.Entity == a.Entity && r.Due > 0 })
+		fulfilled := i >= 0 && risks[year][i].Standing == tx.StandingCovered
+		r := release{Allocation: a, year: year, ready: fulfilled || c.ForAll(year), step: page.Link{
+			Text: v.T("释放%[2]v配额%[1]v", "Release %v of %v", a.AtRegion, a.Instrument),
+			Href: v.Action("TransferByLaw", "Kind", int(tx.Release), "From", province, "To", a.Entity,
+				"Instrument", a.Instrument, "Tonnes", int64(a.AtRegion)),
+		}}
+		if !fulfilled {
+			r.due = domain.Deadline(c.Parameters, year)
+		}
+		if !fulfilled && c.UntilCovered(a.Entity, year) {
+			r.ready = i >= 0 && risks[year][i].Submitted == 0 // the ledger refuses it while an application waits
+			r.step = page.Link{Href: v.Action("ForceSurrender", "Entity", a.Entity, "Year", year),
+				Text: v.T("从省级账户清缴%v年度配额", "Surrender for %v from the province's account", year)}
+		}
+		if !v.Is(tx.Registry) {
+			r.step.Href = ""
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+// holdingProvinces returns the provinces that have allowances in their accounts: for a province, at most itself.
+func holdingProvinces(v *core.Visit) []string {
+	provinces := []string{v.Self.Id}
+	if !v.Is(tx.RegionDepartment) {
+		provinces = nil
+		for _, p := range v.Parties() {
+			if p.Role == tx.RegionDepartment {
+				provinces = append(provinces, p.Id)
+			}
+		}
+	}
+	return slices.DeleteFunc(provinces, func(id string) bool {
+		return !slices.ContainsFunc(domain.Holdings(v, id), func(h tx.Holding) bool { return h.RegistryAvailable > 0 })
+	})
+}
+
+// mostProvincesRead bounds the provinces whose releases one page lists, because each takes a query for every company.
+const mostProvincesRead = 3
+
+func addReleases(v *core.Visit, a *core.Agenda) {
+	provinces, title := holdingProvinces(v), v.Show(domain.StepOf("release").Name)
+	if len(provinces) > mostProvincesRead {
+		a.Todo = append(a.Todo, v.Task(title, v.Link("allocation"), v.T("%v个省份", "%v provinces", len(provinces)), 0))
+		return
+	}
+	for _, province := range provinces {
+		var open, begun []release
+		for _, r := range releases(v, province) {
+			if a.Begun("TransferByLaw", "From", province, "To", r.Entity, "Instrument", r.Instrument) ||
+				a.Begun("ForceSurrender", "Entity", r.Entity, "Year", r.year) {
+				begun = append(begun, r)
+			} else if r.ready {
+				open = append(open, r)
+			}
+		}
+		if len(begun) > 0 {
+			v.AddBegun(a, releaseTask(v, province, begun))
+		}
+		if len(open) > 0 && v.Is(tx.Registry) {
+			a.Todo = append(a.Todo, releaseTask(v, province, open))
+		} else if len(open) > 0 {
+			core.AddWaiting(v, a, releaseTask(v, province, open), heldStatus, text("请立即联系注册登记机构。", "Contact the registry now."))
+		}
+	}
+}
+
+func releaseTask(v *core.Visit, province string, all []release) page.Task {
+	link, about, due := all[0].step, v.Name(all[0].Entity), tx.Day(0)
+	if len(all) > 1 {
+		link, about = page.Link{Text: v.Show(domain.StepOf("release").Name)}, v.T("%v，共%v项", "%v, %v items", v.Name(province), len(all))
+	}
+	if link.Href == "" {
+		link.Href = domain.HeldLink(v, province).Href
+	}
+	for _, r := range all {
+		if due == 0 || r.due != 0 && r.due < due {
+			due = r.due
+		}
+	}
+	return v.Task(link.Text, link.Href, v.T("%v。%v", "%v. %v", about, releaseSigners), due)
+}
+
+func heldPage(v *core.Visit, province string) *page.Page {
+	t := v.Table(text("代持明细", "Held for companies"),
+		text("单位|品种|数量（吨）|下一步", "Company|Vintage|Tonnes|Next step"))
+	for _, r := range releases(v, province) {
+		step := page.Cell{Text: r.step.Text, Href: r.step.Href}
+		if !r.ready {
+			step.Note = v.T("为履约而代持，暂无须办理。", "Held to secure the surrender. Nothing is due yet.")
+		}
+		t.Row(v.CompanyCell(r.Entity), r.Instrument, r.AtRegion, step)
+	}
+	return &page.Page{Title: domain.HeldLink(v, province).Text, Lead: v.Show(releaseSigners), Blocks: []page.Block{v.Downloadable("held", t)}}
+}

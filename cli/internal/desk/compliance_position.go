@@ -1,0 +1,141 @@
+package desk
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/cover"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// position is where a company stands with one obligation. All advice is derived from it.
+type position struct {
+	tx.Obligation
+	// Need is what is not surrendered, applied for or in signing.
+	cover.Need
+	deadline tx.Day
+	// signing is in surrenders and offsets that wait for a signature.
+	signing tx.Tonnes
+	// allocationUnknown is set while the year's allocation is still to come, and cannot be computed.
+	allocationUnknown bool
+	// vintages are the holdings that count for the year, oldest first.
+	vintages []vintageHolding
+	// ready is what the company holds of them, less what debts and earlier years need.
+	ready tx.Tonnes
+	// forDebts and forEarlier would count, but go to those. locked is sold, or in a sale that cannot be withdrawn.
+	forDebts, forEarlier, locked tx.Tonnes
+}
+
+type vintageHolding struct {
+	tx.Holding
+	vintage tx.Year
+}
+
+// debt is what was allocated in excess of one vintage.
+type debt struct {
+	cover.Need
+	instrument string
+	// receivable is owed already. The rest is an expected claw-back.
+	receivable tx.Tonnes
+}
+
+// outlook is a company's positions, oldest first, and its debts. They compete for the same allowances.
+type outlook struct {
+	positions []*position
+	debts     []*debt
+}
+
+// of returns the position of a year, or nil.
+func (o *outlook) of(year tx.Year) *position {
+	return core.Find(o.positions, func(p *position) bool { return p.Year == year })
+}
+
+func stillDue(o *tx.Obligation) tx.Tonnes { return o.Due - domain.Covered(o) - o.Deducted }
+
+// pays reports whether a vintage covers obligations of a year.
+func pays(parameters map[string]string, vintage, year tx.Year) bool {
+	table, _ := rule.ParsePayable(parameters["obligation.vintages"])
+	return slices.ContainsFunc(table, func(p rule.Payable) bool {
+		return p.From <= year && year <= p.Until && p.First <= vintage && vintage <= cmp.Or(p.Last, year)
+	})
+}
+
+// readOutlook computes a company's positions from its obligations, newest first. Only its own desk sees its orders, its
+// trades and what waits for a signature.
+func readOutlook(v *core.Visit, company *tx.Party, obligations []tx.Obligation) *outlook {
+	return outlookWith(v, company, obligations, func() []tx.Operation { return signing.InFlight(v) })
+}
+
+// outlookWith is the outlook if these operations wait for a signature.
+func outlookWith(v *core.Visit, company *tx.Party, obligations []tx.Obligation, inFlight func() []tx.Operation) *outlook {
+	s := newSupply(v, company)
+	for _, o := range slices.Backward(obligations) {
+		p := &position{Obligation: o}
+		p.Tonnes = max(0, stillDue(&o)-o.Submitted)
+		last := v.Head.Day.Year() - 1
+		expired := v.Head.ProtocolVersion >= domain.OwnYearVersion && o.Year < last && !pays(s.parameters, o.Year, last)
+		replaceable := expired && stillDue(&o) > 0 && domain.OpenSupplements(v, company.Id, o.Year) == stillDue(&o)
+		p.Accepts = func(vintage tx.Year) bool {
+			return pays(s.parameters, vintage, o.Year) || replaceable && pays(s.parameters, vintage, last)
+		}
+		p.MaxCredits = tx.Tonnes(domain.ParameterShare(s.parameters["offset.share"]).Of(int64(o.Due))) - o.Offset - o.OffsetSubmitted
+		if stillDue(&o) > 0 {
+			p.deadline = domain.NextDeadline(v, company.Id, o.Year, stillDue(&o), domain.Deadline(s.parameters, o.Year))
+		}
+		s.positions = append(s.positions, p)
+	}
+	s.collect(inFlight)
+	var needs []*cover.Need
+	for _, vintage := range slices.Sorted(maps.Keys(s.owed)) {
+		if d := s.owed[vintage]; d.Tonnes > 0 {
+			d.Accepts = func(other tx.Year) bool { return other == vintage }
+			s.debts, needs = append(s.debts, d), append(needs, &d.Need)
+		}
+	}
+	for _, p := range s.positions {
+		needs = append(needs, &p.Need)
+	}
+	cover.Assign(needs, s.lots)
+	for i, p := range s.positions {
+		for _, h := range s.holdings {
+			if p.Accepts(h.vintage) {
+				p.vintages = append(p.vintages, h)
+				p.ready += s.free[h.Instrument]
+				p.locked += max(0, h.Locked-s.onSale[h.Instrument])
+			}
+		}
+		p.forDebts, p.forEarlier = p.yieldTo(needs[:len(s.debts)]), p.yieldTo(needs[len(s.debts):][:i])
+	}
+	return &s.outlook
+}
+
+// yieldTo returns the usable tonnes that other needs have taken, and removes the held ones from p.ready.
+func (p *position) yieldTo(others []*cover.Need) (taken tx.Tonnes) {
+	for _, other := range others {
+		for _, l := range other.Lots {
+			if !p.Accepts(l.Vintage) {
+				continue
+			}
+			taken += l.Tonnes
+			if l.Source == cover.Held {
+				p.ready -= l.Tonnes
+			}
+		}
+	}
+	return taken
+}
+
+// proposed is what to surrender of a vintage now.
+func (p *position) proposed(vintage tx.Year) (tonnes tx.Tonnes) {
+	for _, l := range p.Lots {
+		if l.Source == cover.Held && l.Vintage == vintage {
+			tonnes += l.Tonnes
+		}
+	}
+	return tonnes
+}

@@ -1,0 +1,117 @@
+package core
+
+import (
+	"reflect"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
+)
+
+// Action is the one entry that describes an operation to the desk. The form, the signing page, the receipt and the
+// lists all read it. Op, Heading and a verb are required.
+type Action struct {
+	// Op is the operation's message, such as new(tx.Surrender).
+	Op any
+	// Heading is the operation's place under "All actions". It is one of Catalog.Headings.
+	Heading page.Text
+	// Verb completes "Sign and …", so in English it starts in lower case. If the verb depends on the content, either
+	// Decision names the boolean field whose answers are the verbs, or VerbOf returns it (or "" to use Verb).
+	Verb     page.Text
+	Decision string
+	VerbOf   func(page.Language, *tx.Operation) string
+	// Fields has those that need more than their type, the rule's row and Catalog.Fields say.
+	Fields Fields
+
+	// How people reach the form.
+
+	// Shortcut is the role that has a button for the operation on its home page.
+	Shortcut tx.Role
+	// FromAccount puts a link on the pages of other parties' accounts.
+	FromAccount AccountLink
+	// Screen is the path of a screen that replaces the form, unless the address fills in the field FormWith.
+	Screen, FormWith string
+	// Offered reports whether this network has the operation, beyond the roles and versions in its rule.
+	Offered func(*Visit) bool
+	// Implied operations have no form, because the desk adds them where they are needed. Like Preparatory ones, they
+	// are left out of the title of a draft that has other operations.
+	Implied, Preparatory bool
+	// Show builds the form's page in place of Form.Generate. Read returns the messages to sign in place of
+	// Form.Message, or nil if it has handled the request itself.
+	Show func(*Form)
+	Read func(*Form) []any
+
+	// The signing page.
+
+	// Meaning explains what the operation does beyond its verb and fields. MeaningIf limits it to some contents.
+	Meaning   page.Text
+	MeaningIf func(*tx.Operation) bool
+	// FoldLists closes the operation's lists if the screen shows them in a form of its own.
+	FoldLists bool
+	// Referent describes the record that the operation names only by its number.
+	Referent func(*Referent, *tx.Operation)
+	// Concerns names the parties that the operation is about, if its fields and its referent do not.
+	Concerns func(*Lookup, *tx.Operation) []string
+	// NoSum is set if the operation's tonnes and money move nothing. SumLabel names the total that it counts towards
+	// in place of the operation's name, and SumNote qualifies that total.
+	NoSum    bool
+	SumLabel func(*tx.Operation) page.Text
+	SumNote  page.Text
+	// WayOut corrects the rule's way out for one content: with another text, or by declaring it final.
+	WayOut func(*tx.Operation) (instead page.Text, final bool)
+	// Spends is set if the operation takes its Tonnes of its Instrument from the sender's registry holding.
+	Spends bool
+
+	// The warning against booking the same action twice.
+
+	// Repeatable operations are idempotent, and get no warning.
+	Repeatable bool
+	// Ended reports whether a booked operation is no longer in effect, so that it may be entered again.
+	Ended func(*Lookup, *tx.Operation) bool
+	// Combine identifies one action that the desk has divided into several operations. The key is empty if they are
+	// not one action. The variant, if known, tells actions with the same key apart.
+	Combine func([]tx.Operation) (key, variant string)
+
+	// The receipt.
+
+	// Next says what happens next. The receipt links to the first of NextScreens that the role may open.
+	Next        page.Text
+	NextScreens []string
+	// Result reads from the ledger what the operation has achieved.
+	Result func(*Receipt, *tx.Operation)
+}
+
+// Name returns the name of the operation, as in its rule.
+func (a *Action) Name() string { return reflect.TypeOf(a.Op).Elem().Name() }
+
+// AccountLink leads from an account's page to a form in which Field names that account.
+type AccountLink struct {
+	Order int
+	Field string
+	// Accounts selects the accounts that have the link; nil means every account that the reader's role opens.
+	Accounts func(*Visit, *tx.Party) bool
+}
+
+// Fields describes fields by their Go names. A key MESSAGE.FIELD tells apart the fields of nested messages.
+type Fields map[string]Field
+
+// Field describes a field of an operation. All its parts are optional.
+type Field struct {
+	// Label names the field everywhere. The form also shows Hint and Unit.
+	Label, Hint, Unit page.Text
+	// Empty tells signers what an empty field stands for. Yes and No name the values of a boolean.
+	Empty, Yes, No page.Text
+	Is             form.Trait
+	// Choices turns the input into a list. Other is the label of a second input, for a value that the list lacks.
+	Choices func(*Visit) []page.Option
+	Other   page.Text
+	// Accounts selects the accounts that a field with the trait form.Account offers.
+	Accounts func(*Visit, *tx.Party) bool
+	// For are the roles whose form has the field; nil means all.
+	For []tx.Role
+}
+
+func (f Field) spec() form.Spec {
+	return form.Spec{Label: f.Label, Hint: f.Hint, Unit: f.Unit, Empty: f.Empty, Yes: f.Yes, No: f.No,
+		Other: f.Other, Is: f.Is}
+}

@@ -1,0 +1,79 @@
+package core
+
+import (
+	"slices"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
+	"carbonledger/state"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+func showActions(v *Visit) *page.Page {
+	links := make([][]page.Link, len(v.Catalog.Headings))
+	for _, r := range v.OwnRules() {
+		i := slices.Index(v.Catalog.Headings, v.Catalog.Action(r.Operation).Heading)
+		links[i] = append(links[i], v.ActionLink(r.Operation))
+	}
+	other := &links[len(links)-1]
+	*other = append(*other, page.Link{Text: v.T("查看参数", "See the parameters"), Href: v.Link("parameters")})
+	if v.Config.Documents != nil {
+		*other = append(*other, v.UploadLaterLink())
+	}
+	p := &page.Page{
+		Title: v.T("全部业务", "All actions"),
+		Lead: v.T("每项业务经您核对并签名后才会登记。须多人签名的业务，账本在最后一人签名时才检查其内容。",
+			"Nothing is booked until you have checked and signed it. If several people sign, the ledger checks the content only at the last."),
+	}
+	for i, heading := range v.Catalog.Headings {
+		if len(links[i]) > 0 {
+			p.Add(&page.Directory{Title: heading.In(v.Language), Links: links[i]})
+		}
+	}
+	return p
+}
+
+// OwnRules returns the operations that the desk's role may ask for on this network.
+func (v *Visit) OwnRules() []state.Rule {
+	if v.OnCopy() {
+		return nil
+	}
+	return slices.DeleteFunc(state.Rules(), func(r state.Rule) bool {
+		a := v.Catalog.Action(r.Operation)
+		return r.Roles != nil && !v.Is(r.Roles...) || max(r.Since, r.RolesSince[v.Self.Role]) > v.Head.ProtocolVersion ||
+			a.Op == nil || a.Implied || a.Offered != nil && !a.Offered(v)
+	})
+}
+
+// MayAsk reports whether the desk's role has an operation on this network.
+func (v *Visit) MayAsk(operation string) bool {
+	return slices.ContainsFunc(v.OwnRules(), func(r state.Rule) bool { return r.Operation == operation })
+}
+
+// ActionLink links to an operation's form under its name.
+func (v *Visit) ActionLink(operation string, pairs ...any) page.Link {
+	link := page.Link{Text: v.RuleName(rule.Named[operation]), Href: v.Action(operation, pairs...)}
+	if path := v.Catalog.Action(operation).Screen; path != "" {
+		link.Href = v.Link(path)
+	}
+	return link
+}
+
+func (v *Visit) UploadLaterLink() page.Link {
+	return page.Link{Text: v.T("补传文件", "Upload missing files"), Href: v.Link("files/")}
+}
+
+func OperationName(v *Visit, op *tx.Operation) string {
+	if op.Operation == nil {
+		return term.Capitalize(v.Catalog.Verb(v.Language, op))
+	}
+	return v.RuleName(rule.For(op))
+}
+
+func (v *Visit) RuleName(r *rule.Rule) string { return v.Label(term.FromLedger(r.Chinese, r.English)) }
+
+// Title names a list of operations by its last one, which the others lead up to.
+func (v *Visit) Title(operations []tx.Operation) string {
+	return OperationName(v, &operations[len(operations)-1])
+}

@@ -1,0 +1,187 @@
+package core
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// Agenda collects the home page from the parts of a role's work.
+type Agenda struct {
+	// Top stands above the lists.
+	Top []page.Block
+	// Todo waits for the desk's person, and waiting for somebody else.
+	Todo, Waiting []page.Task
+	// InFlight is what the party has begun, and no task should ask for again.
+	InFlight []tx.Operation
+}
+
+func showHome(v *Visit) *page.Page {
+	if v.Is(Validator) {
+		v.Redirect(v.Link("network"))
+		return nil
+	}
+	p := &page.Page{Caption: v.Show(v.Head.Day), Title: v.Self.Name}
+	var a Agenda
+	for _, d := range v.Drafts.InState(draft.Unconfirmed) {
+		a.Todo = append(a.Todo, unconfirmedTask(v, &d))
+	}
+	if len(v.Self.Keys) == 0 {
+		a.Top = append(a.Top, unreadableAccount(v))
+	} else {
+		for _, duty := range v.Catalog.duties {
+			if v.Is(duty.roles...) {
+				duty.add(v, &a)
+			}
+		}
+	}
+	moveBegun(v, &a)
+	urgency := map[page.Tone]int{page.Bad: -2, page.Waiting: -1}
+	slices.SortStableFunc(a.Todo, func(a, b page.Task) int { return urgency[a.Tone] - urgency[b.Tone] })
+	p.Add(a.Top...)
+	p.Add(&page.Tasks{Title: v.T("待我办理", "To do"),
+		Empty: v.T("目前没有待办事项。", "Nothing waits for you."), Items: a.Todo})
+	if len(a.Waiting) > 0 {
+		p.Add(&page.Tasks{Title: v.T("等待他人办理", "Waiting for others"), Items: a.Waiting})
+	}
+	var buttons page.Buttons
+	for _, r := range v.OwnRules() {
+		if v.Is(v.Catalog.Action(r.Operation).Shortcut) {
+			buttons = append(buttons, v.ActionLink(r.Operation))
+		}
+	}
+	if len(buttons) > 0 {
+		p.Add(page.Heading(v.T("常用业务", "Frequent actions")), buttons)
+	}
+	for _, add := range v.Catalog.HomePage {
+		add(v, p)
+	}
+	return p
+}
+
+func unconfirmedTask(v *Visit, d *draft.Draft) page.Task {
+	return page.Task{
+		Link: page.Link{Text: v.T("查询结果：%v", "Get the receipt: %v", v.Title(d.Operations())),
+			Href: v.Link("check/" + d.ID)},
+		Detail: v.T("已于%v签名，未收到回执。", "It was signed at %v, but no receipt came.",
+			tx.Instant(d.Signed.UnixMilli())),
+		Status: v.T("结果未确认", "Outcome unknown"), Tone: page.Bad,
+	}
+}
+
+// Soon is the number of days from which a deadline is highlighted.
+const Soon = 30
+
+const DayLength = tx.Instant(24 * time.Hour / time.Millisecond)
+
+func (v *Visit) DaysAgo(n int) tx.Day { return (v.Head.Time - tx.Instant(n)*DayLength).Day() }
+
+// Due words a deadline, which may be 0 for none.
+func (v *Visit) Due(day tx.Day) (string, page.Tone) {
+	if day == 0 {
+		return "", ""
+	}
+	switch left := int((day.Start() - v.Head.Day.Start()) / DayLength); {
+	case left < 0:
+		return v.T("已于%v到期", "Overdue since %v", day), page.Bad
+	case left == 0:
+		return v.T("今日到期", "Due today"), page.Bad
+	case left <= Soon:
+		return v.T("%v到期，%v", "Due %v, %v", day, v.Count(left, "还剩%v天", "tomorrow", "in %v days")), page.Waiting
+	}
+	return v.T("%v到期", "Due %v", day), ""
+}
+
+// Task returns a task with a deadline.
+func (v *Visit) Task(text, href, detail string, deadline tx.Day) page.Task {
+	t := page.Task{Link: page.Link{Text: text, Href: href}, Detail: detail}
+	t.Status, t.Tone = v.Due(deadline)
+	return t
+}
+
+// DueCell is a deadline in a table.
+func (v *Visit) DueCell(day tx.Day) page.Cell {
+	if day != 0 && day < v.Head.Day {
+		return page.Tag(v.T("%v已逾期", "%v, overdue", day), page.Bad)
+	}
+	return page.Cell{Text: v.Show(day)}
+}
+
+var AskSigners = text("请立即跟进。", "Follow this up now.")
+
+// AddWaiting lists a task that is in others' hands. Near its deadline it is the person's again, with the advice urgent.
+func AddWaiting(v *Visit, a *Agenda, t page.Task, status, urgent page.Text) {
+	if t.Tone != "" && urgent.EN != "" {
+		t.Detail = v.JoinSentences(t.Detail, v.Show(urgent))
+		a.Todo = append(a.Todo, t)
+		return
+	}
+	if t.Tone != page.Bad {
+		t.Status, t.Tone = v.Show(status), page.Waiting
+	}
+	a.Waiting = append(a.Waiting, t)
+}
+
+// PracticeTask describes what a visitor can try at a desk of the demo. root is the address of the desk's home page.
+type PracticeTask func(language page.Language, root string) page.Block
+
+func Done(v *Visit, t page.Task) page.Task {
+	t.Status, t.Tone = v.T("已完成", "Done"), page.Good
+	return t
+}
+
+// Begun reports whether an operation with these pairs of fields and values is in flight. Fields that it lacks are ignored.
+func (a *Agenda) Begun(operation string, pairs ...any) bool {
+	return slices.ContainsFunc(a.InFlight, func(op tx.Operation) bool {
+		if rule.For(&op).Operation != operation {
+			return false
+		}
+		for pair := range slices.Chunk(pairs, 2) {
+			if field := form.Message(&op).FieldByName(pair[0].(string)); field.IsValid() && fmt.Sprint(field) != fmt.Sprint(pair[1]) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// AddBegun lists a task that somebody has begun. It keeps its deadline, but no longer leads to a new form.
+func (v *Visit) AddBegun(a *Agenda, t page.Task) {
+	t.Text, t.Href = v.T("办理中：%v", "Under way: %v", t.Text), v.Link("review")
+	t.Detail = v.T("已经发起，办结后生效，无须重复办理。",
+		"This has been started, and takes effect once it is completed. Do not enter it again.")
+	AddWaiting(v, a, t, text("尚未办结", "Not completed yet"), AskSigners)
+}
+
+// moveBegun finds the tasks whose generated form has been sent already, for the same subject.
+func moveBegun(v *Visit, a *Agenda) {
+	all := a.Todo
+	a.Todo = nil
+	for _, t := range all {
+		operation, query, _ := strings.Cut(strings.TrimPrefix(t.Href, v.Action("")), "?")
+		values, _ := url.ParseQuery(query) // the desk made it
+		var subject []any
+		table := false // the area checks the rows of a table itself
+		for field := range values {
+			common, own := v.Catalog.field(operation, operation, field)
+			traits := common.Is | own.Is
+			table = table || traits&form.NonEmpty != 0
+			if traits&form.Subject != 0 {
+				subject = append(subject, field, values.Get(field))
+			}
+		}
+		if len(subject) > 0 && !table && a.Begun(operation, subject...) {
+			v.AddBegun(a, t)
+		} else {
+			a.Todo = append(a.Todo, t)
+		}
+	}
+}

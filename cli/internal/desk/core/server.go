@@ -1,0 +1,181 @@
+package core
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/profile"
+)
+
+// Server is the program that the browser talks to. It serves the Desk of whoever has unlocked it, and the screens that
+// lead there.
+type Server struct {
+	// started is the configuration of Serve. A stored profile adds its network and key to it.
+	started  Config
+	catalog  *Catalog
+	listener net.Listener
+	http     *http.Server
+	served   chan error
+	// exited is set once the person has chosen to exit.
+	exited atomic.Bool
+
+	// secret is part of every address. It is exchanged for the cookie session, which is sent only to paths below prefix.
+	secret, session, prefix string
+
+	gate gate
+	// entrance serves the screens that need no key.
+	entrance *Desk
+
+	// setup is held while a passphrase is tried or a profile changes. It guards loaded and desks.
+	setup sync.Mutex
+	// loaded is the file with which a new key is being set up.
+	loaded *profile.File
+	// desks are those that were unlocked since the start, by their profiles' IDs. A locked one keeps its drafts.
+	desks map[string]*Desk
+}
+
+// Serve starts a server. The caller closes it.
+func Serve(c Config, catalog *Catalog) (s *Server, err error) {
+	s = &Server{
+		started: c, catalog: catalog, served: make(chan error, 1), desks: map[string]*Desk{},
+		secret: rand.Text(), session: rand.Text(), prefix: "/" + rand.Text()[:16] + "/",
+	}
+	s.gate.idle = c.Idle
+	s.entrance = &Desk{server: s, prefix: s.prefix, config: Config{Timeout: c.Timeout, Practice: c.Practice}}
+	if c.Home == "" {
+		p := &profile.Profile{Identity: profile.Identity{Party: c.Client.Party}, Network: c.Network, KeyFile: c.KeyFile}
+		d, err := s.newDesk(c, p)
+		if err != nil {
+			return nil, err
+		}
+		if c.Client.Key != nil {
+			s.gate.open(d, *c.Client.Key, true)
+		}
+		if c.KeyFile != "" {
+			s.started.Client.Key = nil // a lock drops the secret
+		}
+	}
+	s.listener, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", c.Port))
+	if err != nil {
+		return nil, errors.Join(err, s.closeDesks())
+	}
+	s.http = &http.Server{Handler: s.guard(s.routes()), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
+	s.http.ErrorLog = log.New(os.Stderr, "", log.LstdFlags) // the default log is discarded, which would hide a panic
+	go func() { s.served <- s.http.Serve(s.listener) }()
+	return s, nil
+}
+
+// Address returns a new address of the server. If the key was open at the start, the address lets one browser in until
+// the desk is first locked. In every other case it leads to the lock screen.
+func (s *Server) Address() string {
+	return "http://" + s.listener.Addr().String() + openPath + s.gate.newTicket() + "-" + s.secret
+}
+
+// closeTime is how long Close waits for requests. A submission that is cut off stays in the pending directory.
+const closeTime = 3 * time.Second
+
+// Close stops the server.
+func (s *Server) Close() error {
+	if s.exited.Load() {
+		time.Sleep(exitDelay)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+	defer cancel()
+	var err error
+	if s.http.Shutdown(ctx) != nil {
+		err = s.http.Close()
+	}
+	if served := <-s.served; !errors.Is(served, http.ErrServerClosed) {
+		err = errors.Join(err, served)
+	}
+	return errors.Join(err, s.closeDesks())
+}
+
+func (s *Server) closeDesks() (err error) {
+	s.gate.lock()
+	s.setup.Lock()
+	defer s.setup.Unlock()
+	for _, d := range s.desks {
+		err = errors.Join(err, d.close())
+	}
+	return err
+}
+
+func (s *Server) routes() http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("GET "+s.prefix+"height", s.unlocked((*Desk).serveHeight))
+	mux.Handle("GET "+s.prefix+"holder", s.unlocked(func(d *Desk, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, d.holder()) }))
+	mux.Handle("/", s.unlocked(func(d *Desk, w http.ResponseWriter, r *http.Request) { d.serve(w, r, languageOf(r), nil) }))
+	for _, l := range []page.Language{page.Chinese, page.English} {
+		root := s.prefix + string(l) + "/"
+		handle := func(sc *Screen, h http.HandlerFunc) {
+			pattern := root + cmp.Or(sc.Path, "{$}")
+			mux.Handle("GET "+pattern, h)
+			if sc.Submit != nil {
+				mux.Handle("POST "+pattern, h)
+			}
+		}
+		for _, sc := range s.entranceScreens() {
+			handle(sc, func(w http.ResponseWriter, r *http.Request) { s.entrance.serveLocal(w, r, l, sc) })
+		}
+		for _, sc := range s.catalog.screens {
+			handle(sc, s.unlocked(func(d *Desk, w http.ResponseWriter, r *http.Request) {
+				switch {
+				case sc.Local:
+					d.serveLocal(w, r, l, sc)
+				case d.profile.Load().Purpose != "":
+					http.Redirect(w, r, root+"progress", http.StatusSeeOther)
+				default:
+					d.serve(w, r, l, sc)
+				}
+			}))
+		}
+	}
+	return mux
+}
+
+// serveLocal answers a request for a screen that works without an account, and without a ledger. A failure is shown
+// above the screen's form, which keeps what was entered.
+func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Language, s *Screen) {
+	v := d.newVisit(w, r, l)
+	v.In, v.Err = form.Read(r, l, nil)
+	recall(v)
+	status := http.StatusOK
+	step := func(do func(*Visit)) {
+		var cancel context.CancelFunc
+		v.Ctx, cancel = d.requestContext(r)
+		defer cancel()
+		if v.Err == nil && !v.Answered {
+			do(v)
+		}
+		if v.Err != nil && status == http.StatusOK {
+			var m *page.Message
+			status, m = v.ExplainError(v.Err)
+			v.Report = append(v.Report, m)
+		}
+		v.Err = nil
+	}
+	if r.Method == http.MethodPost {
+		step(s.Submit)
+	}
+	var p *page.Page
+	step(func(v *Visit) { p = s.Show(v) })
+	if v.In.Failed() {
+		status = http.StatusUnprocessableEntity
+	}
+	if !v.Answered {
+		v.write(status, cmp.Or(p, &page.Page{Title: v.T("无法显示此页", "This page cannot be shown")}))
+	}
+}

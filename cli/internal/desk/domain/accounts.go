@@ -1,0 +1,173 @@
+package domain
+
+import (
+	"net/url"
+	"strings"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+func AccountState(v *core.Visit, p *tx.Party) page.Cell {
+	switch {
+	case p.ClosedHeight != 0:
+		return v.StateTag(term.AccountClosed, "")
+	case p.Restriction != tx.Unrestricted:
+		c := v.Category(restrictionNames(v, p)...)
+		c.Tag = new(page.Bad)
+		return c
+	}
+	return v.StateTag(term.AccountOpen, page.Good)
+}
+
+func AccountPage(v *core.Visit, current string) *page.Page {
+	tabs := &page.Tabs{Label: v.T("账户页面", "Account pages"), Links: []page.Link{
+		{Text: v.T("持仓与资金", "Holdings and money"), Href: v.Link("account"), Current: current == "account"},
+		{Text: v.T("对账单", "Statement"), Href: v.Link("account/statement"), Current: current == "statement"},
+	}}
+	if HasCorrections(v) {
+		tabs.Links = append(tabs.Links,
+			page.Link{Text: v.T("更正记录", "Corrections"), Href: v.Link("account/corrections"), Current: current == "corrections"})
+	}
+	return &page.Page{Caption: strings.TrimSpace(v.Self.Name + " " + v.Self.USCC), Title: v.T("账户", "Account"),
+		Blocks: []page.Block{tabs}}
+}
+
+// ApplicationSubject says in a few words what an application is for.
+func ApplicationSubject(v *core.Visit, a *tx.Application) string {
+	kind := v.Label(a.Kind)
+	switch {
+	case a.Purpose != "":
+		return kind + v.T("：", ": ") + a.Purpose
+	case a.Kind == tx.OnBehalfApplication:
+		return v.T("代%v清缴，%v年度", "Surrender for %v, %v", v.Name(a.Beneficiary), a.Year)
+	}
+	return v.T("%v，%v年度", "%v for %v", kind, a.Year)
+}
+
+// ShownReference keeps a generated reference off the screen. A download has it.
+func ShownReference(v *core.Visit, reference string) string {
+	if v.In.Values.Has(core.DownloadKey) {
+		return reference
+	}
+	return core.TypedReference(reference)
+}
+
+func ApplicationState(v *core.Visit, a *tx.Application) page.Cell {
+	tones := map[tx.ApplicationState]page.Tone{
+		tx.ApplicationSubmitted: page.Waiting, tx.ApplicationApproved: page.Good, tx.ApplicationRefused: page.Bad,
+	}
+	cell := v.StateTag(a.State, tones[a.State])
+	cell.Note = a.Remark
+	return cell
+}
+
+// AddAuthority shows the party's policies with all that they cover, and the limits of its people.
+func AddAuthority(v *core.Visit, p *page.Page) {
+	if len(v.Self.Policies) > 0 {
+		t := v.Table(text("签署规则", "Policies on signatures"), text("业务|签署人数|适用范围", "Action|People|Covers"))
+		for _, policy := range v.Self.Policies {
+			t.Row(v.RuleName(rule.Named[policy.Operation]), int(policy.Persons), CoveredBy(v, policy.Operation))
+		}
+		p.Add(t)
+	}
+	t := v.Table(text("超出以下限额须由第二人签署", "Limits above which a second person signs"),
+		text("人员|单笔数量|单笔金额|单日数量|单日金额", "Person|Tonnes a transaction|Amount a transaction|Tonnes a day|Amount a day"))
+	seen := map[string]bool{}
+	for _, k := range v.Self.Keys {
+		if l := k.Limit; l != nil && k.RevokedHeight == 0 && !seen[k.Person] {
+			seen[k.Person] = true
+			t.Row(v.Person(k.Key), limitText(v, l.Tonnes), limitText(v, l.Amount), limitText(v, l.DayTonnes), limitText(v, l.DayAmount))
+		}
+	}
+	if len(seen) > 0 {
+		p.Add(t)
+	}
+}
+
+func limitText[N tx.Tonnes | tx.Fen](v *core.Visit, limit N) string {
+	if limit == 0 {
+		return v.T("不限", "No limit")
+	}
+	return v.Show(limit)
+}
+
+// CoveredBy names the actions for which an own policy on an operation holds.
+func CoveredBy(v *core.Visit, named string) string {
+	var names []string
+	for _, operation := range rule.Covers(named, v.Self.Role, v.Head.ProtocolVersion) {
+		names = append(names, v.RuleName(rule.Named[operation]))
+	}
+	return strings.Join(names, v.T("、", "; "))
+}
+
+// ReadsAllOf reports whether the desk's role may read every record of an account. The node enforces this (see
+// docs/reference/read-access.md). The page only avoids asking for what would be refused.
+func ReadsAllOf(v *core.Visit, a *tx.Party) bool {
+	return a.Id == v.Self.Id || v.Is(tx.Registry, tx.Ministry, tx.Auditor)
+}
+
+// ReadsHoldingsOf is ReadsAllOf for holdings, applications and shortfalls, which a company's province reads too.
+func ReadsHoldingsOf(v *core.Visit, a *tx.Party) bool {
+	return ReadsAllOf(v, a) || a.Role == tx.KeyEmittingEntity && a.Region == v.Self.Id
+}
+
+// ProofSince is the first protocol version in which an opening can name its proof.
+const ProofSince = 4
+
+func IsMine(v *core.Visit, k *tx.KeyRecord) bool {
+	return k.Key.Equal(new(v.OwnKey()))
+}
+
+// HolderOf names a key's holder, and marks the desk's own.
+func HolderOf(v *core.Visit, k *tx.KeyRecord) string {
+	name := k.Person
+	if name == k.Key.String() {
+		name = core.UnnamedKey(v, k.Key)
+	}
+	if IsMine(v, k) {
+		name += v.T("（本人）", " (you)")
+	}
+	return name
+}
+
+// restrictionNames say who restricts an account, and in which market. Before VenuesSince, the ledger did not record that.
+func restrictionNames(v *core.Visit, p *tx.Party) (all []any) {
+	if v.Head.ProtocolVersion < VenuesSince {
+		return []any{p.Restriction}
+	}
+	if r := p.RestrictionBy(tx.Registry); r != tx.Unrestricted {
+		all = append(all, term.Text{ZH: term.Of(r).ZH + "（注册登记机构）", EN: term.Of(r).EN + " (registry)"})
+	}
+	if p.RestrictionBy(tx.Exchange) != tx.Unrestricted {
+		all = append(all, term.Text{ZH: "限制配额交易（交易机构）", EN: "no trading in allowances (exchange)"})
+	}
+	if p.RestrictionBy(tx.CCERExchange) != tx.Unrestricted {
+		all = append(all, term.Text{ZH: "限制CCER交易（自愿减排交易机构）", EN: "no trading in CCER (CCER exchange)"})
+	}
+	return all
+}
+
+// RestrictedAdvice says whom to ask if the own account cannot trade in a market. It is empty if it can.
+func RestrictedAdvice(v *core.Visit, m Venue) string {
+	var authorities []string
+	for _, authority := range []tx.Role{tx.Registry, m.Exchange} {
+		if v.Self.RestrictionBy(authority) >= tx.NoTrading {
+			authorities = append(authorities, v.Term(authority))
+		}
+	}
+	if authorities == nil {
+		return ""
+	}
+	return v.T("本单位账户在%v已被限制交易，请向%v了解如何解除。",
+		"Your account is restricted from trading in the %v. Ask the %v how to have that lifted.",
+		m.Name, strings.Join(authorities, v.T("和", " and the ")))
+}
+
+// StatementReaders may read the statement of any account.
+var StatementReaders = []tx.Role{tx.Registry, tx.Ministry, tx.Auditor}
+
+func CompanyStatementPath(id string) string { return "firms/" + url.PathEscape(id) + "/statement" }

@@ -1,0 +1,70 @@
+package domain
+
+import (
+	"cmp"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
+)
+
+func CCERMethodologyName(v *core.Visit, m *tx.PublishMethodology) string {
+	return cmp.Or(v.T(m.ChineseName, m.Name), m.Name, m.Code)
+}
+
+func CCERBatchOptions(v *core.Visit) (all []page.Option) {
+	for _, b := range CCERBatches(v, 0) {
+		all = append(all, page.Option{Value: b.Batch, Label: v.T("%v（%v）", "%v (%v)", b.ProjectName, b.Batch)})
+	}
+	return all
+}
+
+func CCERHoldingOptions(v *core.Visit, held []tx.ReductionHolding) (all []page.Option) {
+	names := map[string]string{}
+	for _, o := range CCERBatchOptions(v) {
+		names[o.Value] = o.Label
+	}
+	for _, h := range held {
+		all = append(all, page.Option{Value: h.Batch, Label: v.T("可用%v：%v", "%v free: %v", h.Tonnes, cmp.Or(names[h.Batch], h.Batch))})
+	}
+	return all
+}
+
+// CCERProjectLink is empty for project 0, which a typed batch has.
+func CCERProjectLink(v *core.Visit, number tx.ProjectNumber) string {
+	if number == 0 {
+		return ""
+	}
+	return v.Link("ccer/" + number.String())
+}
+
+// CCERRetireLink leads to the form that retires a batch, or any.
+func CCERRetireLink(v *core.Visit, batch string) string {
+	if v.Head.ProtocolVersion < 2 {
+		return v.Action("CancelCCER", "Batch", batch)
+	}
+	return v.Action("RetireCCER", "Batch", batch)
+}
+
+func CCERHoldingTable(v *core.Visit) *page.Table {
+	t := v.Table(text("持有的CCER", "CCER held"), text("批次|数量（吨）|办理|项目|可用（吨）", "Batch|Tonnes|Action|Project|Free (t)"))
+	held := Credits(v)
+	if len(held) == 0 {
+		return t
+	}
+	projects, free := map[string]page.Link{}, map[string]tx.Tonnes{}
+	for _, b := range CCERBatches(v, 0) {
+		projects[b.Batch] = page.Link{Text: b.ProjectName, Href: CCERProjectLink(v, b.Project)}
+	}
+	for _, h := range CCERFree(v, v.Self.Id) {
+		free[h.Batch] = h.Tonnes
+	}
+	for _, h := range held {
+		action := page.Link{Text: page.None}
+		if free[h.Batch] > 0 {
+			action = page.Link{Text: v.T("注销", "Retire"), Href: CCERRetireLink(v, h.Batch)}
+		}
+		t.Row(h.Batch, h.Tonnes, action, projects[h.Batch], free[h.Batch])
+	}
+	return t
+}

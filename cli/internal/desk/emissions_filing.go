@@ -1,0 +1,470 @@
+package desk
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"carbonledger/cli/emission"
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
+	"carbonledger/cli/output"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+)
+
+// A firm keeps its data year in one spreadsheet. These screens file its parts, and try it out.
+
+var everyMonth = []uint32{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}
+
+func filingLink(v *core.Visit, id string, year tx.Year, pairs ...any) page.Link {
+	name := domain.StepOf(id).Name
+	switch id {
+	case "trial":
+		name = text("试算", "Trial calculation")
+	case "evidence":
+		name = text("按表格存证", "File from a workbook")
+	}
+	return page.Link{Text: name.In(v.Language), Href: v.Link("emissions/file/"+id, append([]any{"year", year}, pairs...)...)}
+}
+
+func showFiling(v *core.Visit) *page.Page {
+	id := v.Request.PathValue("step")
+	year, years := chosenDataYear(v)
+	p := &page.Page{Title: filingLink(v, id, year).Text}
+	f := &page.Form{Buttons: v.ContinueButton(), Fields: []page.Field{
+		domain.SheetInput(v, v.T("全年使用同一份表格，数据年度以表格为准。", "One spreadsheet holds the whole year, and names it.")),
+	}}
+	document := page.Field{Name: "document", Control: page.File, Hint: form.HashHint.In(v.Language)}
+	switch id {
+	case "facilities":
+	case "trial":
+		p.Lead = v.T("在本机计算全年排放量和配额。不签名，也不向账本发送您的数据。",
+			"Computes the year's emissions and allowances on this computer. Nothing is signed, and your values are not sent.")
+		f.Buttons = []page.Button{{Label: v.T("计算", "Calculate")}}
+	case "plan":
+		document.Label = v.T("方案文件", "The plan's document")
+		f.Fields = append(f.Fields, document, domain.OptionalField(form.Field[string](v.Language, "reason", v.T("修订理由", "Reason")),
+			v.T("修订方案时必填。", "A revision needs one.")))
+	case "evidence":
+		months := page.Field{Name: "month", Label: v.T("月份", "Month"), Control: page.Select,
+			Options: append([]page.Option{{Label: v.T("请选择", "Choose")}}, monthChoices(v)...)}
+		v.AddYearTabs(p, "emissions/file/evidence", years, year, "origin", mergedOrigin(v, filer(v)))
+		p.Add(page.Buttons{filingGridLink(v, filer(v), year)})
+		months.Options = append(months.Options,
+			page.Option{Value: "all", Label: v.T("表格中已填写的全部月份", "Every month that is filled in")})
+		f.Fields = slices.Concat(f.Fields, []page.Field{months}, domain.AttachmentInputs(v, v.T("佐证文件", "Evidence files")))
+		var open []tx.Finding
+		v.Attempt(func() { open = findings(v, year, filer(v), true) })
+		f.Fields = append(f.Fields, answeredFindingInput(v, open),
+			domain.FoldedField(filingChoice(v, "facility", text("设施", "Facility"), text("全部", "All"), facilityOptions(v, filer(v), year)),
+				v.T("只申报一个设施，或表格未写明设施时选择。", "To file only this one, or if the spreadsheet names none.")))
+	case "report":
+		var y *companyYear
+		v.Attempt(func() { y = enrolledYear(v, filer(v), year) })
+		if y != nil {
+			v.AddYearTabs(p, "emissions/file/report", years, year, "origin", mergedOrigin(v, y.company))
+			p.Caption, p.Scripts, f.Above = yearName(v, y.company, year), []string{"grid.js"}, []page.Block{annualGrid(v, y)}
+			p.Lead = v.T("全年排放量由已存证的各月数据算出，签名前会显示。",
+				"The filed months give the year's tonnes, which you see before you sign.")
+			f.Fields[0] = domain.OptionalField(f.Fields[0], v.T("也可从表格读取年度数据，此时数据年度以表格为准。",
+				"In place of typing the annual values. The spreadsheet then names the data year."))
+		}
+		document.Label = v.T("年度排放报告文件", "The report's document")
+		f.Fields = append(f.Fields, document,
+			filingChoice(v, "writer", text("编制机构", "Consultant"), text("自行编制，或不在此列", "None, or not in this list"), domain.FormBodies(v)),
+			domain.OptionalField(form.Field[string](v.Language, "writer-code",
+				v.T("其他编制机构的统一社会信用代码", "Credit code of another consultant")), ""),
+			domain.OptionalField(form.Field[string](v.Language, "explanation", v.T("说明", "Explanation")),
+				v.T("排放量较上年变化的原因。", "Why emissions differ from those of the year before.")),
+			form.Field[bool](v.Language, "declared",
+				v.T("本单位声明：报告真实、完整。", "We declare that the report is true and complete.")))
+	default:
+		return v.NotFound()
+	}
+	f.Fields = append(f.Fields, domain.FoldedField(form.Field[tx.Year](v.Language, "data-year", v.T("数据年度", "Data year")),
+		v.T("仅在表格未写明年度时填写。", "Only if the spreadsheet names none.")))
+	f.Fields = append(f.Fields, form.TableOptions(v.Language)...)
+	if domain.HasCorrections(v) {
+		if merged := form.AccountOptions(core.FormChoices(v, "").Merged, func(*tx.Party) bool { return true }); len(merged) > 0 {
+			f.Fields = append(f.Fields, domain.FoldedField(filingChoice(v, "origin", text("被合并单位", "Merged company"), text("无", "None"), merged),
+				v.T("代已并入本单位的单位申报时选择。", "To file for a company that was merged into yours.")))
+		}
+	}
+	p.Add(f, page.Heading(v.T("还没有表格？", "No spreadsheet yet?")), templateLinks(v, year, years))
+	return p
+}
+
+func templateLinks(v *core.Visit, year tx.Year, years []tx.Year) page.Buttons {
+	downloads := page.Buttons{
+		{Text: v.T("下载空白模板", "Download a template"), Href: v.Link("emissions/template", "year", year)},
+		{Text: v.T("下载示例及其佐证文件", "Download the example with its files"),
+			Href: v.Link("emissions/template", "year", year, "files", 1)},
+	}
+	for _, next := range []tx.Year{year, year + 1} {
+		if slices.Contains(years, next) && len(ownFacilities(v, next-1)) > 0 {
+			downloads = append(downloads, page.Link{
+				Text: v.T("下载%v年度表格（沿用上年数据）", "Download %v, begun from the year before", next),
+				Href: v.Link("emissions/template", "year", next, "carry", 1),
+			})
+		}
+	}
+	return downloads
+}
+
+func ownFacilities(v *core.Visit, year tx.Year) []tx.Facility {
+	out, err := domain.Emissions(v).GetEmissionYear(v.Ctx, &emissions.GetEmissionYearRequest{Year: year, Party: v.Self.Id})
+	v.FailUnlessMissing(err)
+	return out.GetFirm().Facilities
+}
+
+func serveTemplate(v *core.Visit) *page.Page {
+	year, _ := chosenDataYear(v)
+	e, sector := domain.Edition(v, year), cmp.Or(v.Self.Sector, tx.Power)
+	var facilities []string
+	for _, f := range ownFacilities(v, year) {
+		if f.Sector == sector {
+			facilities = append(facilities, f.Id)
+		}
+	}
+	if v.Err != nil {
+		return nil
+	}
+	var content bytes.Buffer
+	var err error
+	name := fmt.Sprintf("emissions-%d.xlsx", year)
+	template := emission.Template{English: v.Language == page.English}
+	switch {
+	case v.In.Values.Has("carry"):
+		err = template.WriteNextYear(v.Ctx, v.Client, &content, name, e, v.Self.Id)
+	case v.In.Values.Has("files"):
+		name, err = fmt.Sprintf("example-files-%d.zip", year), writeExampleFolder(&content, template, e, sector)
+	default:
+		err = template.Write(&content, name, e, sector, facilities, v.In.Values.Has("example"))
+	}
+	return v.SendFile(name, content.Bytes(), err)
+}
+
+// writeExampleFolder writes a ZIP archive of the example's workbook and the files that it names.
+func writeExampleFolder(w io.Writer, t emission.Template, e *edition.Edition, sector tx.Sector) error {
+	var files bytes.Buffer
+	if err := emission.WriteExampleFiles(&files, e, sector); err != nil {
+		return err
+	}
+	evidence, err := zip.NewReader(bytes.NewReader(files.Bytes()), int64(files.Len()))
+	if err != nil {
+		return err
+	}
+	const name = "example.xlsx"
+	archive := zip.NewWriter(w)
+	workbook, err := archive.CreateHeader(&zip.FileHeader{Name: name, Modified: time.Now()})
+	if err != nil {
+		return err
+	}
+	return errors.Join(t.Write(workbook, name, e, sector, nil, true), archive.AddFS(evidence), archive.Close())
+}
+
+// sheetNotes shows what was not read of a workbook, and what was assumed.
+func sheetNotes(v *core.Visit, chinese, english []string) []page.Block {
+	if len(english) == 0 {
+		return nil
+	}
+	m := &page.Message{Tone: page.Waiting, Lines: english}
+	if v.Language == page.Chinese {
+		m.Lines = chinese
+	}
+	return []page.Block{m}
+}
+
+// proposeSheet proposes what was read from a workbook, with its notes and any further details.
+func proposeSheet(v *core.Visit, w *emission.Workbook, more func(*core.Visit) []page.Block, messages ...any) {
+	var operations []tx.Operation
+	for _, m := range messages {
+		operations = append(operations, form.Wrap(m))
+	}
+	chinese, english := w.Notes()
+	from := signing.NewOrigin(v)
+	from.Details = func(v *core.Visit) []page.Block {
+		blocks := sheetNotes(v, chinese, english)
+		if more != nil {
+			blocks = append(blocks, more(v)...)
+		}
+		return blocks
+	}
+	signing.ProposeFor(v, v.Self.Id, operations, from)
+}
+
+// workbook reads the uploaded spreadsheet. It returns nil if that or the form has a mistake.
+func workbook(v *core.Visit, months []uint32, digest func(string) (tx.FileDigest, error)) *emission.Workbook {
+	file, choice := v.In.File(domain.SheetField), v.In.TableChoice()
+	from := emission.WorkbookSource{
+		Name: file.Name, Content: file.Content, Sheet: choice.Sheet, Ignore: choice.Ignore, Months: months, Digest: digest,
+		Year: form.Optional[tx.Year](v.In, "data-year"), Origin: parse.Fold(form.Optional[string](v.In, "origin")),
+	}
+	if months != nil {
+		from.Firm, from.Facility = filer(v), parse.Fold(form.Optional[string](v.In, "facility"))
+	}
+	if v.In.Failed() {
+		return nil
+	}
+	w, err := emission.ReadWorkbook(v.Ctx, v.Client, from)
+	domain.SheetFailed(v, err)
+	return w
+}
+
+// filer is the company whose year a form files.
+func filer(v *core.Visit) string { return cmp.Or(parse.Fold(v.In.Values.Get("origin")), v.Self.Id) }
+
+func submitFiling(v *core.Visit) {
+	switch v.Request.PathValue("step") {
+	case "trial":
+		runTrial(v)
+	case "evidence":
+		proposeEvidence(v)
+	case "facilities":
+		if w := workbook(v, nil, nil); w != nil && !domain.SheetFailed(v, w.CheckFacilities()) {
+			var all []any
+			for _, f := range w.Facilities() {
+				all = append(all, f)
+			}
+			if len(all) == 0 {
+				v.In.Fail(domain.SheetField, "表格中没有设施，请使用模板。",
+					"The spreadsheet has no facility. Start from the template.")
+			}
+			proposeSheet(v, w, nil, all...)
+		}
+	case "plan":
+		document, reason := v.In.File("document"), form.Optional[string](v.In, "reason")
+		if w := workbook(v, nil, nil); w != nil {
+			plan := w.Plan()
+			plan.File, plan.Reason = document.FileDigest, reason
+			proposeSheet(v, w, nil, plan)
+		}
+	case "report":
+		document, writer, explanation := v.In.File("document"), form.Optional[string](v.In, "writer"),
+			form.Optional[string](v.In, "explanation")
+		if code := form.Optional[string](v.In, "writer-code"); writer == "" {
+			writer = code
+		} else if code != "" {
+			v.In.Fail("writer-code", "请选择编制机构或填写代码，二者只选其一。", "Choose a consultant or give a code, not both.")
+		}
+		if !form.Get[bool](v.In, "declared") {
+			v.In.Fail("declared", "提交报告须作出此项声明。", "A report needs this declaration.")
+		}
+		if w := reportWorkbook(v); w != nil {
+			report := w.Report()
+			report.File, report.Writer, report.Explanation, report.Declared = document.FileDigest, writer, explanation, true
+			proposeSheet(v, w, nil, report)
+		}
+	}
+}
+
+func proposeEvidence(v *core.Visit) {
+	months, finding := everyMonth, form.Optional[uint32](v.In, "finding")
+	all := v.In.Values.Get("month") == "all"
+	if !all {
+		months = []uint32{form.Get[uint32](v.In, "month")}
+		if !slices.Contains(everyMonth, months[0]) {
+			v.In.Fail("month", "请选择月份。", "Choose a month.")
+		}
+	}
+	attached := domain.Attachments(v)
+	w := workbook(v, months, attached.Digest)
+	if w == nil {
+		return
+	}
+	if filled := w.FilledMonths(); all && len(filled) > 0 {
+		months = filled
+	}
+	checked, err := w.CheckMonths(filer(v), months, v.Head.Day)
+	if domain.SheetFailed(v, err) || rejectRefused(v, checked) {
+		return
+	}
+	var filings []any
+	for _, m := range checked {
+		m.Filing.Finding, filings = finding, append(filings, m.Filing)
+	}
+	paths := attached.Paths()
+	proposeSheet(v, w, func(v *core.Visit) []page.Block {
+		files := monthFiles(v, checked, paths)
+		if len(checked) == 1 {
+			return append(checkedMonths(v, checked, true), files)
+		}
+		return append(monthChecks(v, checked), &page.Fold{Label: files.Title, Blocks: []page.Block{files}})
+	}, filings...)
+}
+
+// monthFiles shows where each month's files came from. The ledger gets their names without the folders.
+// It repeats the tonnes, because a filing can be too large for a preview.
+func monthFiles(v *core.Visit, checked []emission.CheckedMonth, paths map[string][]string) *page.Table {
+	t := v.Table(text("各月佐证文件", "Evidence files by month"),
+		text("设施与月份|所选文件|排放量（吨）", "Facility and month|Files chosen|Emissions (t)"))
+	for _, m := range checked {
+		var all []string
+		for _, r := range m.Filing.Readings {
+			for _, f := range r.Files {
+				all = append(all, paths[string(f.Sha256)]...)
+			}
+		}
+		slices.Sort(all)
+		t.Row(monthName(v, m.Filing.Facility, m.Filing.Month), strings.Join(slices.Compact(all), v.T("、", ", ")), m.Emissions)
+	}
+	return t
+}
+
+// rejectRefused shows the months that the ledger would refuse, if there are any.
+func rejectRefused(v *core.Visit, checked []emission.CheckedMonth) bool {
+	refused := slices.DeleteFunc(slices.Clone(checked), func(m emission.CheckedMonth) bool { return !m.Refused })
+	if len(refused) > 0 {
+		v.In.Fail(domain.SheetField, "账本会拒绝标出的数据，请更正后重新上传。",
+			"The ledger would refuse the marked values. Correct them, and upload it again.")
+		v.Report = append(v.Report, checkedMonths(v, refused, true)...)
+	}
+	return len(refused) > 0
+}
+
+// checkedMonths shows each value of a filing beside the rules that it breaks, and perhaps its row in the spreadsheet.
+func checkedMonths(v *core.Visit, checked []emission.CheckedMonth, withRows bool) (blocks []page.Block) {
+	for _, m := range checked {
+		title := monthName(v, m.Filing.Facility, m.Filing.Month)
+		if !m.Refused {
+			title += v.T("：排放%v", ": %v emitted", m.Emissions)
+		}
+		if m.Refusal != nil {
+			blocks = append(blocks, &page.Message{Tone: page.Bad, Lines: form.Problems(v.Language, m.Refusal)})
+		}
+		t := v.Table(text(title, title), text("参数|数值|规则检查|表格行号", "Field|Value|Rules|Row"))
+		if len(m.Results) > 0 {
+			t.Row(v.T("本月整体", "The month as a whole"), "", ruleResults(v, m.Results), "")
+		}
+		shared, labels := sharedDelays(v, m)
+		for _, r := range shared {
+			t.Row(page.Cell{Fold: v.T("涉及%v个数值", "%v values", len(labels[r])), Note: strings.Join(labels[r], v.T("、", ", "))},
+				"", ruleResults(v, []emission.RuleResult{r}), "")
+		}
+		for _, c := range m.Cells {
+			own := slices.DeleteFunc(slices.Clone(c.Results), func(r emission.RuleResult) bool { return slices.Contains(shared, r) })
+			results := ruleResults(v, own)
+			if len(own) == 0 && (m.Refused || len(c.Results) > 0) { // checking ends at the first refusal
+				results = page.Cell{Text: page.None}
+			}
+			in := emissionname.Input{Path: c.Path, Field: c.Field}
+			t.Row(v.Label(in.Label()), filedValue(v, in, c.Value), results, c.Row)
+		}
+		if !withRows {
+			t.Columns = t.Columns[:3]
+			for i := range t.Rows {
+				t.Rows[i] = t.Rows[i][:3]
+			}
+		}
+		blocks = append(append(blocks, t), foldedFormulas(v, m)...)
+	}
+	return blocks
+}
+
+func severityTag(v *core.Visit, s tx.Severity) page.Cell {
+	switch s {
+	case tx.SeverityStop:
+		return page.Tag(v.T("不予受理", "Refused"), page.Bad)
+	case tx.SeverityFinding:
+		return page.Tag(v.T("将记为问题", "Opens a finding"), page.Waiting)
+	}
+	return page.Tag(v.T("提示", "Notice"), "")
+}
+
+func ruleResults(v *core.Visit, results []emission.RuleResult) page.Cell {
+	if len(results) == 0 {
+		return page.Cell{Text: v.T("通过", "Passed")}
+	}
+	worst := slices.MaxFunc(results, func(a, b emission.RuleResult) int { return cmp.Compare(a.Severity, b.Severity) })
+	cell := severityTag(v, worst.Severity)
+	for _, r := range results {
+		cell.Note += v.T(r.Chinese, term.Capitalize(r.English)) + v.Aside(rangeInWords(v, r.Detail)) + "\n"
+	}
+	return cell
+}
+
+// assumedFile replaces the evidence files, which a trial does not need.
+func assumedFile(name string) (tx.FileDigest, error) {
+	sum := sha256.Sum256([]byte(name))
+	return tx.FileDigest{Name: path.Base(name), Sha256: sum[:], Length: 1}, nil
+}
+
+func runTrial(v *core.Visit) {
+	w := workbook(v, everyMonth, assumedFile)
+	if w == nil {
+		return
+	}
+	record, err := w.Trial()
+	if err != nil && !core.IsLedgerFailure(err) { // show a refused value beside its cell if that is the cause
+		if checked, failed := w.CheckMonths(filer(v), w.FilledMonths(), v.Head.Day); failed == nil &&
+			rejectRefused(v, checked) {
+			return
+		}
+	}
+	if domain.SheetFailed(v, err) {
+		return
+	}
+	result := record.ByName()
+	balance := page.Figure{Label: v.T("盈余", "Surplus"), Value: v.Show(result["surplus"]), Tone: page.Good}
+	if surplus, _ := result["surplus"].(tx.Tonnes); surplus < 0 {
+		balance = page.Figure{Label: v.T("缺口", "Short by"), Value: v.Show(-surplus), Tone: page.Bad}
+	}
+	v.Report = append(v.Report, page.Figures{
+		{Label: v.T("数据年度", "Data year"), Value: v.Show(result["year"])},
+		{Label: v.T("排放量", "Emissions"), Value: v.Show(result["emissions"])},
+		{Label: v.T("预计配额", "Expected allowances"), Value: v.Show(result["allowances"])},
+		balance,
+	})
+	chinese, english := w.Notes()
+	v.Report = append(v.Report, sheetNotes(v, chinese, english)...)
+	months := v.Table(text("各月排放量", "Emissions by month"),
+		text("设施与月份|排放量（吨）", "Facility and month|Emissions (t)"))
+	for _, row := range result["months"].([]output.Record) {
+		m := row.ByName()
+		months.Row(monthName(v, m["facility"].(string), m["month"].(uint32)), m["emissions"])
+	}
+	broken := v.Table(text("触发的规则", "Rules broken"), text("位置|结果|规则", "Where|Result|Rule"))
+	for _, row := range result["broken_rules"].([]output.Record) {
+		r := row.ByName()
+		rule := w.Edition().Rule(r["rule"].(string))
+		says := page.Cell{Text: v.T(rule.GetChinese(), rule.GetEnglish()), Note: plainComparison(r["needs"].(string))}
+		if says.Note != "" {
+			says.Fold = v.T("计算式", "Formula")
+		}
+		broken.Row(trialPlace(v.T, r["facility"].(string), r["period"].(string), r["at"].(string)),
+			severityTag(v, rule.GetSeverity()), says)
+	}
+	v.Report = append(v.Report, broken, months, page.Heading(v.T("再算一次", "Calculate again")))
+}
+
+// trialPlace says where a trial found a broken rule. The path of a rule of the year is the facility.
+func trialPlace(in func(chinese, english string, values ...any) string, facility, period, path string) string {
+	switch period {
+	case "year":
+		period = in("全年", "year")
+	case "plan":
+		period = in("质量控制方案", "plan")
+	default:
+		period = fmt.Sprintf(in("%s月", "month %s"), period)
+	}
+	if path == facility {
+		path = ""
+	}
+	return strings.TrimSpace(facility + " " + period + " " + path)
+}

@@ -1,0 +1,185 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/internal/fileref"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+)
+
+// findings lists those of a firm, or of all that the desk may read.
+func findings(v *core.Visit, year tx.Year, firm string, onlyOpen bool) []tx.Finding {
+	return core.List(v, func(cursor string) ([]tx.Finding, api.Page, error) {
+		out, err := domain.Emissions(v).ListFindings(v.Ctx,
+			&emissions.ListFindingsRequest{Year: year, Party: firm, Open: onlyOpen, Cursor: cursor})
+		return out.GetFindings(), out.GetPage(), err
+	})
+}
+
+func findingKey(f *tx.Finding) string { return fmt.Sprintf("%s/%d", f.Entity, f.Number) }
+
+// answerBy is the last day to answer at the tier that a finding has reached.
+func answerBy(f *tx.Finding) tx.Day {
+	if i := int(f.CurrentTier - f.Tier); i >= 0 && i < len(f.Deadlines) {
+		return f.Deadlines[i]
+	}
+	return 0
+}
+
+func addOwnFindings(v *core.Visit, a *core.Agenda, firm string, year tx.Year) {
+	unanswered, answered, due := 0, 0, tx.Day(0)
+	for _, f := range findings(v, year, firm, true) {
+		if f.Answered != 0 {
+			answered++
+		} else if a.Begun("AnswerFinding", "Year", year, "Finding", f.Number) {
+			v.AddBegun(a, v.Task(v.T("答复%[2]v年度第%[1]v号问题", "Answer finding %v for %v", f.Number, year), "", "", answerBy(&f)))
+		} else if unanswered++; due == 0 || answerBy(&f) < due {
+			due = answerBy(&f)
+		}
+	}
+	href := companyYearLink(v, firm, year)
+	if firm == v.Self.Id {
+		href = v.Link("emissions", "year", year)
+	}
+	if unanswered > 0 {
+		a.Todo = append(a.Todo, v.Task(v.T("答复%v年度的问题", "Answer the findings for %v", year), href,
+			v.T("待答复：%v项。", "Without an answer: %v.", unanswered), due))
+	}
+	if answered > 0 {
+		a.Waiting = append(a.Waiting, v.Task(v.T("已答复的%v年度问题", "Answered findings for %v", year), href,
+			v.T("待主管部门关闭：%v项。", "For the reviewer to close: %v.", answered), 0))
+	}
+}
+
+func addFindings(v *core.Visit, a *core.Agenda) {
+	for _, year := range domain.DataYears(v) {
+		open, answered := slices.DeleteFunc(findings(v, year, "", true), func(f tx.Finding) bool {
+			return a.Begun("CloseFinding", "Year", year, "Entity", f.Entity, "Finding", f.Number)
+		}), 0
+		for i := range open {
+			if open[i].Answered != 0 {
+				answered++
+			}
+		}
+		if len(open) > 0 {
+			a.Todo = append(a.Todo, v.Task(v.T("处理%v年度的问题", "Review the findings for %v", year),
+				v.Link("findings", "year", year),
+				v.T("未关闭%v项，其中已答复%v项。", "Open: %v. Of these, answered: %v.", len(open), answered), 0))
+		}
+	}
+}
+
+func answerLink(v *core.Visit, f *tx.Finding) string {
+	return v.Action("AnswerFinding", "Year", f.Year, "Finding", f.Number, "Origin", mergedOrigin(v, f.Entity))
+}
+
+// findingsTable lists findings; with checkboxes and their firms if they are to be picked.
+func findingsTable(v *core.Visit, all []tx.Finding, e *edition.Edition, toPick bool) *page.Table {
+	t := v.Table(text("问题", "Findings"), text("编号|状态|内容|答复|答复期限", "Finding|Status|Text|Answer|Answer by"))
+	if v.Err != nil {
+		return t
+	}
+	for _, f := range all {
+		folder := fileref.FirmYear(f.Entity, f.Year)
+		name, says := page.Cell{Text: v.T("第%v号", "No. %v", f.Number)}, page.Cell{Text: f.Text}
+		if f.Month != 0 {
+			name.Note = monthName(v, f.Facility, f.Month)
+		}
+		if toPick {
+			name.Text, name.Pick = v.Name(f.Entity)+v.T("，", ", ")+name.Text, findingKey(&f)
+			name.Account = f.Entity
+		}
+		if rule := e.Rule(f.Rule); rule != nil {
+			says = page.Cell{Text: v.T(rule.Chinese, rule.English), Keywords: f.Rule}
+		} else if file := f.ReviewerFile; file != nil {
+			says.Links = domain.FileLinks(v, folder, *file)
+			says.Links[0].Text = v.T("附件：%v", "Attached: %v", file.Name)
+		}
+		status, answer, due := page.Tag(v.T("待答复", "Not answered"), page.Bad), page.Cell{Text: f.Answer},
+			page.Cell{Text: page.None}
+		switch {
+		case f.Closed != 0:
+			status = page.Tag(v.T("已关闭", "Closed"), page.Good)
+			status.Note = f.Conclusion
+		case f.Answered != 0:
+			status = page.Tag(v.T("已答复", "Answered"), page.Waiting)
+		default:
+			due = v.DueCell(answerBy(&f))
+			if v.Is(domain.Companies...) {
+				answer = page.Cell{Text: v.T("答复", "Answer"), Href: answerLink(v, &f)}
+			}
+		}
+		answer.Links = domain.FileLinks(v, folder, f.Files...)
+		t.Row(name, status, says, answer, due)
+	}
+	return t
+}
+
+// namedFindings shows the findings that a draft closes or answers, with one table for each year.
+func namedFindings(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
+	l, operations := signing.NewLookup(v, d), signing.Described(d)
+	named := map[tx.Year][]tx.Finding{}
+	for _, op := range operations[:min(len(operations), signing.MostForecast)] {
+		o := op.GetCloseFinding()
+		if a := op.GetAnswerFinding(); a != nil {
+			o = &tx.CloseFinding{Entity: cmp.Or(a.Origin, l.Party), Year: a.Year, Finding: a.Finding}
+		} else if o == nil {
+			continue
+		}
+		all := core.Remembered(l, []any{o.Entity, o.Year}, func() ([]tx.Finding, error) { return findings(l.Visit, o.Year, o.Entity, false), nil })
+		if f := core.Find(all, func(f tx.Finding) bool { return f.Number == o.Finding }); f.Number != 0 {
+			named[o.Year] = append(named[o.Year], f)
+		}
+	}
+	for _, year := range slices.Sorted(maps.Keys(named)) {
+		if e := domain.NamesOf(l).Edition(year); e != nil {
+			t := findingsTable(l.Visit, named[year], e, false)
+			for i, row := range t.Rows {
+				row[0].Note = core.JoinNames(l.Account(named[year][i].Entity), row[0].Note)
+				if answer := &row[3]; answer.Href != "" { // the link would point to this page's own form
+					*answer = page.Cell{Text: page.None}
+				}
+			}
+			t.Whole, blocks = true, append(blocks, t)
+		}
+	}
+	return blocks
+}
+
+func showFindings(v *core.Visit) *page.Page {
+	year, years := chosenDataYear(v)
+	p := &page.Page{Title: v.T("%v年度问题处理", "Findings for %v", year)}
+	v.AddYearTabs(p, "findings", years, year)
+	open := findings(v, year, "", true)
+	if len(open) == 0 {
+		p.Add(page.Paragraph(v.T("没有未关闭的问题。", "No finding is open.")))
+		return p
+	}
+	p.Add(&page.Form{
+		Action: v.Link("findings", "year", year), Table: findingsTable(v, open, domain.Edition(v, year), true),
+		Fields:  []page.Field{{Name: "conclusion", Label: v.T("处理结论", "Conclusion"), Control: page.Lines}},
+		Buttons: []page.Button{{Label: v.T("关闭所选问题", "Close the selected")}},
+	})
+	return p
+}
+
+func submitFindings(v *core.Visit) {
+	year, _ := chosenDataYear(v)
+	conclusion := v.In.Prose("conclusion")
+	var closings []any
+	for _, f := range domain.Picked(v, findings(v, year, "", true), findingKey) {
+		closings = append(closings, &tx.CloseFinding{Entity: f.Entity, Year: f.Year, Finding: f.Number, Text: conclusion})
+	}
+	signing.Propose(v, closings...)
+}

@@ -1,0 +1,222 @@
+package desk
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"slices"
+
+	"carbonledger/cli/emission"
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/cli/internal/emissionyear"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// A verifier overwrites values in the company's grid, and gives a reason for each.
+
+const newReasonField = "reason"
+
+func showVerify(v *core.Visit) *page.Page {
+	operation := verifyForm(v)
+	if operation == nil {
+		return nil
+	}
+	p := &page.Page{Title: v.RuleName(&operation.Rule)}
+	company, year := enteredCompanyYear(v)
+	y := enrolledYear(v, company, year)
+	if api.IsDenied(v.Err) { // not commissioned
+		v.Err = nil
+	}
+	if y == nil || y.Report == nil {
+		p.Add(reportsToVerify(v))
+		return p
+	}
+	p.Caption = yearName(v, y.company, y.year)
+	action := v.Action("SubmitVerification", "Entity", y.company, "Year", y.year)
+	fields := slices.DeleteFunc(operation.Fields(v.Language), func(f page.Field) bool {
+		return f.Name == "Entity" || f.Name == "Year"
+	})
+	if y.Progress.MonthsDue == 0 {
+		p.Lead = v.T("该年度没有应存证的月份，排放量为0吨。", "No month is due in this year, so its result is 0 t.")
+		p.Add(&page.Form{Action: action, Fields: fields, Buttons: v.ContinueButton()})
+		return p
+	}
+	e := newGridEditor(v, y)
+	if !v.In.Values.Has(gridEditsField) && v.Request.Method != http.MethodPost {
+		e.enterCorrections(y.newest().GetCorrections())
+	}
+	loading := e.pressed("load") || e.pressed("", "calculate") && len(v.In.Files[domain.SheetField]) > 0
+	if loading && !v.In.Failed() {
+		o := &tx.SubmitVerification{Year: y.year}
+		chinese, english := readCorrections(v, o, false)
+		notes := sheetNotes(v, chinese, english)
+		rejectUnknownFacilities(v, y, o.Corrections)
+		if !v.In.Failed() {
+			e.enterCorrections(o.Corrections)
+			v.Report = append(v.Report, notes...)
+			delete(v.In.Files, domain.SheetField)
+		}
+	}
+	corrections := e.readCorrections()
+	verified := e.verifyShown(corrections)
+	if e.pressed("") && !loading && !v.In.Failed() {
+		e.proposeVerification(operation, corrections)
+		if v.Answered {
+			return nil
+		}
+	}
+	p.Lead = v.T("直接改写有误的数值，并填写理由；清空即删除该值。如有上次核查的更正，已预先填入。",
+		"Overwrite a wrong value, and give the reason. An emptied cell removes the value. The last verification's corrections are filled in.")
+	return e.finish(p, &page.Form{Action: action, Above: e.verifyBlocks(verified), Fields: append(e.reasonInputs(), fields...)})
+}
+
+func rejectUnknownFacilities(v *core.Visit, y *companyYear, corrections []tx.ValueCorrection) {
+	for _, c := range corrections {
+		if y.facility(c.Facility) == nil {
+			v.In.Fail(domain.SheetField, "该单位没有设施%v，请核对设施编号。",
+				"The company has no facility %v. Check its ID.", parse.Quote(c.Facility))
+		}
+	}
+}
+
+func reportsToVerify(v *core.Visit) *page.Table {
+	t := v.Table(text("请选择单位", "Choose a company"), text("单位与年度|下一步|报告排放量（吨）", "Company and year|Next step|Reported (t)"))
+	t.Empty = v.T("委托本机构核查的单位尚未提交年度排放报告。", "No company that you are commissioned for has filed its annual report.")
+	for _, year := range domain.DataYears(v) {
+		for _, p := range domain.EmissionProgress(v, year) {
+			if company := p.Enrolment.Entity; p.Reported > 0 || p.Next == "verification" {
+				t.Row(page.Link{Text: yearName(v, company, year), Href: v.Action("SubmitVerification", "Entity", company, "Year", year)},
+					domain.StepOf(p.Next).Name.In(v.Language), p.Reported)
+			}
+		}
+	}
+	return t
+}
+
+func (e *gridEditor) enterCorrections(all []tx.ValueCorrection) {
+	for _, c := range all {
+		if at := correctedPlace(c); e.y.facility(c.Facility) != nil {
+			e.Values[at], e.Values[at.about(gridReason)] = c.Value, c.Reason
+		}
+	}
+}
+
+// corrected returns the cells that the verifier has overwritten.
+func (e *gridEditor) corrected() []gridPlace {
+	return slices.DeleteFunc(sortedPlaces(e.Values), func(at gridPlace) bool { return at.fact != "" })
+}
+
+// readCorrections reads the overwritten cells. One that is as filed again is no correction.
+func (e *gridEditor) readCorrections() []tx.ValueCorrection {
+	v, s := e.v, newTypedSheet("facility period field value reason")
+	reason := parse.Trim(v.In.Values.Get(newReasonField))
+	for _, at := range e.corrected() {
+		why := at.about(gridReason)
+		if e.Values[why] == "" {
+			e.Values[why] = reason
+			v.In.Values.Del(newReasonField)
+		}
+		s.addCorrection(at, e.Values[at], cmp.Or(e.Values[why], "missing")) // the tonnes need no reason yet
+	}
+	if len(s.places) == 0 {
+		return nil
+	}
+	all, _, _, err := emission.ReadCorrections(e.y.edition, typedSource(v, e.y, s))
+	typedProblems(v, s, err, e.problems)
+	return slices.DeleteFunc(all, func(c tx.ValueCorrection) bool {
+		at := correctedPlace(c)
+		// Other facilities are read only for signing.
+		if c.Facility != e.Facility && !e.pressed("") || c.Value != e.grid(c.Facility).values[at] {
+			return false
+		}
+		maps.DeleteFunc(e.Values, func(other gridPlace, _ string) bool { return other.about("") == at })
+		return true
+	})
+}
+
+// verifyShown computes the facility that the page shows. It returns nil after a problem.
+func (e *gridEditor) verifyShown(corrections []tx.ValueCorrection) *emissionyear.Verified {
+	if len(e.problems) > 0 {
+		return nil
+	}
+	g := e.grid(e.Facility)
+	verified, no := g.verify(e.y.edition, e.y.number, corrections)
+	if no != nil {
+		e.v.In.Fail("", "%v", "%v", refusalText(e.v, e.y, no))
+	}
+	return verified
+}
+
+func (e *gridEditor) proposeVerification(operation *form.Operation, corrections []tx.ValueCorrection) {
+	v := e.v
+	op := operation.Read(v.In)
+	for _, c := range corrections {
+		if why := correctedPlace(c).about(gridReason); e.Values[why] == "" {
+			e.problems[why] = v.T("请填写更正理由。", "Give the reason for this correction.")
+		}
+	}
+	if len(e.problems) == 0 {
+		op.GetSubmitVerification().Corrections = corrections
+		e.save()
+		signing.Propose(v, op.GetSubmitVerification())
+	}
+}
+
+func (e *gridEditor) verifyBlocks(verified *emissionyear.Verified) (blocks []page.Block) {
+	v, y, g := e.v, e.y, e.grid(e.Facility)
+	marks := findingMarks(v, g, findings(v, y.year, y.company, false))
+	switches, grid := e.monthlyGrid(filledRows, func(at gridPlace) page.GridCell {
+		if at.fact != "" || g.months[at.month-1] == nil && e.Values[at] == "" {
+			return page.GridCell{Link: page.Link{Text: gridText(v, y, at, g.values[at])}}
+		}
+		c := e.cell(at)
+		c.Tone, c.Links = cmp.Or(c.Tone, marks[at].Tone), marks[at].Links
+		if e.Month != 0 {
+			c.Links = append(c.Links, yearFiles(v, y, g.files[at]...).Links...)
+		}
+		return c
+	})
+	var tonnes monthTonnes
+	if verified != nil {
+		reported := facilityTonnes(y.Report.Results, g.Id)
+		tonnes, blocks = tonnesOfMonths(verified.Corrected.Months), append([]page.Block{page.Figures{
+			{Label: v.T("%v报告排放量", "Reported for %v", g.Id), Value: v.Show(reported)},
+			{Label: v.T("核查排放量", "Verified"), Value: v.Show(verified.Result.Tonnes)},
+			{Label: v.T("较报告增减", "Change"), Value: signing.WithSign(v, verified.Result.Tonnes-reported)},
+		}}, brokenRules(v, y, []emissionyear.Verified{*verified})...)
+	}
+	grid.Groups = append(grid.Groups, page.GridGroup{Rows: append(
+		tonnesRows(v, e.months(), tonnesOfMonths(g.months), tonnes, v.T("核查后排放量", "Emissions as verified")),
+		evidenceRow(v, g, e.months()), findingsRow(v, g, e.months(), marks))})
+	var stated page.Block = newGrid(v, y, v.T("不分月的数据", "Values without a month"),
+		append(g.statedRows(""), g.statedRows(facilityPrefix)...), []uint32{0}, e.cell)
+	if !slices.ContainsFunc(e.corrected(), func(at gridPlace) bool { return at.wholeMonth() == g.at(0, "") }) {
+		stated = &page.Fold{Label: v.T("更正年度数据或设施信息", "Correct annual values or the facility's data"), Blocks: []page.Block{stated}}
+	}
+	upload := foldedUpload(v, v.T("从更正表载入", "Load a table of corrections"),
+		[]page.Field{domain.SheetInput(v, v.T("包含“设施”“期间”“参数”“数值”“理由”五列。",
+			"With the columns facility, period, field, value and reason."))})
+	return slices.Concat(blocks, switches, []page.Block{grid, stated, e.moreRows(), upload})
+}
+
+// reasonInputs lists the corrections of all facilities, each with its reason.
+func (e *gridEditor) reasonInputs() (fields []page.Field) {
+	v := e.v
+	for _, at := range e.corrected() {
+		f := e.input(at.about(gridReason), e.Values[at.about(gridReason)])
+		f.Hint = v.T("更正为：%v", "Corrected to: %v", cmp.Or(e.Values[at], v.T("删除", "remove")))
+		if in := e.y.inputAt(at); plainComparison(e.Values[at]) != "" || len(in.Field.GetWords()) > 0 { // typed without a unit
+			f.Hint = v.T("更正为：%v", "Corrected to: %v", correctedValue(v, in, e.Values[at]))
+		}
+		fields = append(fields, *f)
+	}
+	return append(fields, page.Field{Name: newReasonField, Label: v.T("新增更正的理由", "Reason for new corrections"),
+		Hint: v.T("用于尚无理由的各项更正。点击“计算排放量”后可逐项修改。",
+			`For each correction that has none yet. After "Calculate" you can edit them singly.`)})
+}

@@ -1,0 +1,261 @@
+package desk
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"slices"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/node/api/preview"
+	"carbonledger/tx"
+)
+
+// showRequest shows one request, with what the desk's person can do about it. It does not use the key.
+func showRequest(v *core.Visit) *page.Page {
+	r := signing.ChosenRequest(v)
+	if r == nil {
+		return nil
+	}
+	signing.TryRequests(v, signing.Patiently, r)
+	r.Content.Closed = r.State != inbox.Open
+	p := &page.Page{Caption: concerned(v, r), Title: requestTitle(v, r)}
+	if v.In.Values.Has("added") {
+		p.Add(&page.Message{Tone: page.Good, Title: v.T("文件中的签名已加入。", "The file's signatures were added.")})
+	}
+	if v.In.Values.Has("late") {
+		p.Lead = v.T("此业务在您打开页面后已经结束，本次操作没有生效。",
+			"This ended while your page was open, so your last step changed nothing.")
+	}
+	f := &page.Form{Action: signing.RequestLink(v, r), Back: page.Link{Text: v.T("返回列表", "Back to the inbox"), Href: v.Link("review")}}
+	if r.State == inbox.Open {
+		offerSteps(v, p, f, r)
+	} else {
+		offerCorrection(v, p, f, r)
+	}
+	if r.State == inbox.Booked && r.Content.Parts[0].Body.Party == v.Self.Id { // the earlier signers got no receipt
+		p.Add(signing.Confirmation(v, &r.Content)...)
+	}
+	if r.State == inbox.Booked && r.Stored != nil {
+		_ = v.Drafts.Inspect(v.Ctx, &r.Content) // the page works without the booking's figures
+	}
+	if !signing.KeyHas(v, ^tx.RightView) {
+		f.Fields, f.Buttons = nil, nil
+	}
+	p.Add(signing.ProgressFacts(v, r), f, page.Heading(v.T("业务内容", "Content")))
+	defer v.Tolerate()() // a request that names what the reader cannot look up can still be returned
+	if r.State == inbox.Open {
+		signing.Inspect(v, &r.Content, "", &signing.Origin{})
+	}
+	if slices.ContainsFunc(f.Buttons, func(b page.Button) bool { return b.Value == "submit" }) {
+		signing.AddRepetition(v, p, f, &r.Content)
+		f.Fields = append(f.Fields, signing.HeightField(&r.Content))
+	}
+	var effects []page.Block
+	if r.Content.Preview != nil && !r.Failed() {
+		effects = signing.Effects(v, &r.Content)
+	}
+	p.Add(signing.Summary(v, &r.Content, effects...)...)
+	signing.RaiseWarnings(p)
+	if r.State == inbox.Open && r.Stored != nil {
+		offerFiles(v, p, r)
+	}
+	return p
+}
+
+// offerSteps describes what an open request needs.
+func offerSteps(v *core.Visit, p *page.Page, f *page.Form, r *signing.Request) {
+	button := func(value, zh, en string) {
+		closes := value == "return" || value == "withdraw"
+		f.Buttons = append(f.Buttons, page.Button{Label: v.T(zh, en), Value: value, Secondary: closes || len(f.Buttons) > 0})
+	}
+	if asked := signing.Unaddressed(v, r); len(asked) > 0 && r.From == v.Self.Id {
+		to := page.Field{Name: "to", Control: page.Select, Label: v.T("会签单位", "Institution that must sign"),
+			Hint: v.T("对方将看到此业务的全部内容。", "It can then read the whole request.")}
+		if len(asked) > 1 {
+			to.Options = []page.Option{{Label: v.T("请选择", "Choose")}}
+		}
+		for _, id := range asked {
+			to.Options = append(to.Options, page.Option{Value: id, Label: v.Name(id)})
+		}
+		f.Fields = append(f.Fields, to)
+		button("address", "发送", "Send")
+	}
+	known := tx.KnownOperations(r.Content.Operations()...)
+	switch {
+	case !known, r.Complete() && !slices.Contains(signing.NextParties(v, r), v.Self.Id):
+	case signing.SignedByMe(v, r):
+	case signing.MaySign(v, r):
+		button("approve", "核对并签名", "Review and approve")
+	default:
+		p.Add(&page.Message{Title: v.T("您的密钥没有“复核”权限，请由有权限的同事签署。",
+			`Your key lacks the right "approve". A colleague who has it must sign.`)})
+	}
+	if r.Complete() && r.Progress.Refusal != nil {
+		r.Content.Obstacle = r.Progress.Refusal
+		p.Add(signing.HeldMessage(v, r.Progress.Refusal, r.Unbooked()))
+	}
+	// Without a result there is nothing to say yet, because a signer's own dry run may get one.
+	answer := r.Content.Preview
+	if r.Complete() || answer.GetVerdict() != preview.NotChecked || len(answer.GetOutdated()) > 0 {
+		p.Add(signing.Verdict(v, &r.Content)...)
+	}
+	if known && r.Untried() {
+		f.Fields = append(f.Fields, page.Field{Name: "unchecked", Control: page.Checkbox,
+			Label: v.T("所有人均已签名，不经试运行直接提交", "Everybody has signed: submit without a dry run"),
+			Hint: v.T("如仍缺少签名，账本将拒绝，所有人须重新签署。",
+				"If a signature is missing, it is rejected and everybody must sign again.")})
+	}
+	if known && (r.Complete() || r.Untried()) {
+		button("submit", "提交登记", "Submit")
+	}
+	own := r.From == v.Self.Id && signing.SignedByMe(v, r)
+	if !own && signing.HasInbox(v) {
+		button("return", "退回并说明理由", "Return with a reason")
+	} else if !own {
+		p.Lead = v.T("如不同意，请撤回并告知制单人。附理由退回需要文件服务，本工作台未连接。",
+			"If you disagree, withdraw it and tell your colleague why. Sending a reason needs a document service, which this desk lacks.")
+	}
+	if own || r.Prepared != nil {
+		button("withdraw", "撤回", "Withdraw")
+	}
+}
+
+// offerCorrection describes a request that has ended, and lets its sender start again if it failed.
+func offerCorrection(v *core.Visit, p *page.Page, f *page.Form, r *signing.Request) {
+	m := signing.ClosedMessage(v, r)
+	p.Add(m)
+	switch {
+	case r.State == inbox.Booked && r.Stored != nil && r.Stored.Series.Sender() == v.Self.Id:
+		m.Links = append(m.Links, signing.ProofLink(v, r.Stored.Series[len(r.Stored.Series)-1].ID[:]))
+	case r.State == inbox.Rejected && r.Progress != nil && r.Progress.Refusal != nil:
+		p.Add(v.ExplainRejection(r.Progress.Refusal, r.Unbooked()))
+	case r.Stored != nil && (r.State == inbox.Returned || r.State == inbox.Withdrawn):
+		m.Lines = append(m.Lines, v.T("已有的签名不因此作废：持有副本者在其有效期内仍可补齐签名并提交。",
+			"This revokes no signature: whoever has a copy can complete and submit it until it expires."))
+	}
+	switch {
+	case !r.Failed() || r.From != v.Self.Id:
+	case signing.Approvable(v, r.Prepared):
+		m.Lines = append(m.Lines, v.T("制单仍在账本上。请先撤回，再修改后重新发起。",
+			"It is still prepared on the ledger. Withdraw it there before you send a corrected one."))
+		f.Buttons = []page.Button{{Label: v.T("撤回", "Withdraw"), Value: "withdraw"}}
+	default:
+		f.Buttons = []page.Button{{Label: v.T("修改后重新发起", "Correct and send again"), Value: "correct"}}
+		if slices.ContainsFunc(signing.Requests(v, signing.Briefly).All, func(listed *signing.Request) bool { return listed.ID == r.ID }) {
+			f.Buttons = append(f.Buttons, page.Button{Label: v.T("不再提醒", "Dismiss"), Value: "dismiss", Secondary: true})
+		}
+	}
+}
+
+func offerFiles(v *core.Visit, p *page.Page, r *signing.Request) {
+	links := page.Buttons{{Text: v.T("下载会签文件", "Download the file"), Href: v.Link("review/download", "id", r.ID)}}
+	if len(r.Content.Parts) == 1 {
+		links = append(links, page.Link{Text: v.T("下载命令行格式", "Download for the command line"),
+			Href: v.Link("review/download", "id", r.ID, "format", "tx")})
+	}
+	p.Add(page.Heading(v.T("离线签署", "Offline signers")),
+		append(links, page.Link{Text: v.T("上传已签文件", "Upload the signed file"), Href: v.Link("review/file")}))
+}
+
+func submitRequest(v *core.Visit) {
+	r := signing.ChosenRequest(v)
+	switch do := v.In.Values.Get("do"); {
+	case r == nil:
+	case do == "withdraw" && signing.Approvable(v, r.Prepared):
+		signing.ProposeAbout(v, r.ID, &tx.WithdrawPrepared{Prepared: r.ID[:]})
+	case do == "correct" && r.Failed() && !signing.Approvable(v, r.Prepared):
+		withdrawRequest(v, r, formOf(v, r))
+	case do == "dismiss" && r.Failed() && !signing.Approvable(v, r.Prepared):
+		withdrawRequest(v, r, v.Link("review"))
+	case r.State != inbox.Open:
+		signing.TooLate(v, r)
+	case do == "return":
+		v.Redirect(signing.ReturnLink(v, r).Href)
+	case r.Prepared != nil:
+		signing.ProposeAbout(v, r.ID, &tx.Approve{Prepared: r.ID[:]})
+	case do == "withdraw":
+		withdrawRequest(v, r, signing.RequestLink(v, r))
+	case do == "address":
+		addAddressee(v, r)
+	case do == "submit":
+		bookRequest(v, r)
+	case signing.SignedByMe(v, r):
+		v.In.Fail("", "您已签署过此业务，须由另一人签署。", "You have signed this already. A colleague must do this.")
+	case !signing.MaySign(v, r):
+		v.In.Fail("", "您的密钥无权签署此业务。", "Your key has no right to sign this.")
+	default:
+		signing.ImportDraft(v, &r.Content, "", &signing.Origin{Back: signing.RequestPath(r.ID)})
+	}
+}
+
+// changed reports whether the inbox has accepted a change of a request. Otherwise it says why on the current page.
+func changed(v *core.Visit, r *signing.Request, err error) bool {
+	if documents.StatusOf(err) == http.StatusConflict {
+		signing.TooLate(v, r)
+	} else if err != nil {
+		_, m := v.ExplainError(err)
+		v.Report = append(v.Report, m)
+		v.In.Fail("", "文件服务未确认此操作。重复操作不会有副作用。",
+			"The document service has not confirmed this. It is safe to repeat.")
+	}
+	return err == nil
+}
+
+// withdrawRequest closes a request or takes a failed one off the list, and goes on to an address.
+func withdrawRequest(v *core.Visit, r *signing.Request, then string) {
+	var err error
+	if r.Stored != nil {
+		_, err = signing.Inbox(v, signing.Patiently).Withdraw(v.Ctx, r.ID, "")
+	} else if r.State == inbox.Returned {
+		_, err = signing.Inbox(v, signing.Patiently).Withdraw(v.Ctx, signing.ReturnSlip(v, r.ID).ID(), "")
+	}
+	if changed(v, r, err) {
+		v.Drafts.Dismiss(r.ID)
+		v.Redirect(then)
+	}
+}
+
+func addAddressee(v *core.Visit, r *signing.Request) {
+	signing.TryRequests(v, signing.Patiently, r)
+	to := v.In.Values.Get("to")
+	if !r.Stored.Involves(to) && !slices.Contains(signing.Unaddressed(v, r), to) {
+		v.In.Fail("to", "请从列表中选择会签单位。", "Choose an institution from the list.")
+	} else if _, err := r.Content.Post(v.Ctx, signing.Inbox(v, signing.Patiently), to); changed(v, r, err) {
+		v.Redirect(signing.RequestLink(v, r))
+	}
+}
+
+func bookRequest(v *core.Visit, r *signing.Request) {
+	d := &r.Content
+	if !signing.KeyHas(v, ^tx.RightView) {
+		v.In.Fail("", "您的密钥只能查看，请由签署人提交。", "Your key may only view. Ask a signer to submit it.")
+	}
+	if !signing.Inspect(v, d, "", &signing.Origin{Back: signing.RequestPath(r.ID)}) {
+		return
+	}
+	if signing.Repeats(v, d) {
+		v.In.Fail("again", "没有提交。如确需再办理一笔，请勾选此项。", "Nothing was submitted. Tick this box if you do want a second one.")
+		return
+	}
+	switch err := v.Drafts.Submit(v.Ctx, d, v.In.Values.Has("unchecked"), signing.ShownHeight(v)); {
+	case err == nil:
+		v.Redirect(v.Link("check/" + d.ID))
+	case errors.Is(err, draft.ErrChanged):
+		v.In.Fail("", "页面打开后所涉数值已有变动，因此没有提交。请重新核对。",
+			"Figures changed while this page was open, so nothing was submitted. Check it again.")
+	case !errors.Is(err, draft.ErrNotReady):
+		v.Fail(err)
+	case d.Route == draft.Unchecked:
+		v.In.Fail("unchecked", "没有提交。如所有人均已签名，请勾选此项。",
+			"Nothing was submitted. Tick this box if everybody has signed.")
+	default:
+		v.In.Fail("", "没有提交，签名仍然保留：%v", "Nothing was submitted, and the signatures are kept: %v",
+			v.ExplainRejection(cmp.Or(d.Refusal, d.Obstacle), d.Operations()).Title)
+	}
+}

@@ -1,0 +1,196 @@
+package desk
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/term"
+	"carbonledger/tx"
+)
+
+var inboxTitle = text("复核与会签", "Inbox")
+
+func inboxPage(v *core.Visit, l *signing.RequestList, finished bool) *page.Page {
+	p := &page.Page{Title: inboxTitle.In(v.Language), Lead: v.T("同事和其他单位发来的业务，签齐后才会生效。",
+		"Requests from colleagues and other institutions take effect once everybody has signed.")}
+	if l.Failure != nil {
+		_, m := v.ExplainError(l.Failure)
+		m.Lines = slices.Insert(m.Lines, 0, v.T("下表不完整：只有账本上的制单和本工作台签过的文件。",
+			"The list is incomplete: it has only what is prepared on the ledger, and what this desk has signed."))
+		p.Add(m)
+	}
+	p.Add(&page.Tabs{Label: p.Title, Links: []page.Link{
+		{Text: v.T("办理中", "In progress"), Href: v.Link("review"), Current: !finished},
+		{Text: v.T("已结束", "Finished"), Href: v.Link("review/finished"), Current: finished},
+	}})
+	return p
+}
+
+func showReview(v *core.Visit) *page.Page {
+	if v.In.Values.Has("id") {
+		return showRequest(v)
+	}
+	l := signing.Requests(v, signing.Patiently)
+	signing.TryRequests(v, signing.Briefly, l.All...)
+	columns := text("业务|涉及单位|数量与金额|已签名|下一步|期限", "Action|Concerns|Sum|Signed by|Next|Deadline")
+	mine, theirs := v.Table(text("待我办理", "Waiting for you"), columns), v.Table(text("待他人办理", "Waiting for others"), columns)
+	mine.Empty = v.T("没有待您签署的业务。", "Nothing waits for your signature.")
+	failed := v.Table(text("被退回或未办成", "Returned or failed"), closedColumns)
+	for _, r := range l.All {
+		switch {
+		case r.State != inbox.Open:
+			addRequestRow(v, failed, r)
+		case signing.MyStep(v, r) != "":
+			addRequestRow(v, mine, r)
+		default:
+			addRequestRow(v, theirs, r)
+		}
+	}
+	p := inboxPage(v, l, false)
+	p.Add(mine)
+	if len(failed.Rows) > 0 {
+		p.Add(failed)
+	}
+	p.Add(theirs, page.Heading(v.T("会签文件", "Files")),
+		page.Paragraph(v.T("收到会签文件，或离线签署人交回了文件？请在此打开。",
+			"Open a file that you were asked to sign, or one that an offline signer has sent back.")),
+		page.Buttons{{Text: v.T("签署文件", "Sign a file"), Href: v.Link("review/file")}})
+	return p
+}
+
+var closedColumns = text("业务|涉及单位|数量与金额|已签名|结果|期限", "Action|Concerns|Sum|Signed by|Outcome|Deadline")
+
+func showFinished(v *core.Visit) *page.Page {
+	l, t := signing.ReadRequests(v, signing.Patiently, true), v.Table(text("最近60天", "The last 60 days"), closedColumns)
+	for _, r := range slices.Backward(l.All) {
+		if r.State != inbox.Open && (r.Stored != nil || r.Deadline.Day() >= v.DaysAgo(60)) {
+			addRequestRow(v, t, r)
+		}
+	}
+	p := inboxPage(v, l, true)
+	p.Add(v.Downloadable("requests", t))
+	return p
+}
+
+func addRequestRow(v *core.Visit, t *page.Table, r *signing.Request) {
+	action, status := page.Cell{Text: requestTitle(v, r), Href: signing.RequestLink(v, r)}, page.Tag(signing.RequestStates[r.State].In(v.Language), page.Good)
+	if r.From != v.Self.Id && !r.IsFile() {
+		action.Note = v.T("来自%v", "From %v", v.Name(r.From))
+	}
+	if r.State == inbox.Open {
+		status = page.Cell{Text: signing.NextText(v, r)}
+	} else if r.Failed() {
+		status.Tag, status.Note = new(page.Bad), signing.ClosingText(v, r)
+	} else if operations := r.Content.Operations(); r.LastDay() >= v.Head.Day && slices.ContainsFunc(operations, isOrder) {
+		o := &core.Receipt{Lookup: signing.NewLookup(v, &r.Content), Draft: &r.Content}
+		for _, add := range v.Catalog.Totals { // the sum is only what was asked for
+			add(o, operations)
+		}
+		status.Note = strings.Join(o.Results, "\n")
+	}
+	names := concernedNames(v, r)
+	concerned := page.Cell{Text: firstNames(v, r, names), Keywords: strings.Join(names, " ")}
+	t.Row(action, concerned, cmp.Or(requestSum(v, r), page.None), signing.SignersText(v, r), status, r.LastDay())
+}
+
+func isOrder(op tx.Operation) bool { return op.OrderReference() != nil }
+
+func requestTitle(v *core.Visit, r *signing.Request) string {
+	return term.Capitalize(signing.Verb(v, &r.Content))
+}
+
+// concernedNames names the accounts that a request is about, unless that is only its sender.
+func concernedNames(v *core.Visit, r *signing.Request) (names []string) {
+	defer v.Tolerate()()
+	known := signing.NewLookup(v, &r.Content)
+	for _, op := range v.Catalog.Principal(r.Content.Operations()) {
+		names = append(names, signing.Concerned(known, &op)...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func concerned(v *core.Visit, r *signing.Request) string {
+	return firstNames(v, r, concernedNames(v, r))
+}
+
+func firstNames(v *core.Visit, r *signing.Request, names []string) string {
+	const most = 3
+	shown := strings.Join(names[:min(len(names), most)], v.T("、", ", "))
+	if len(names) > most {
+		return v.T("%v等%v家", "%v and others, %v in all", shown, len(names))
+	}
+	return cmp.Or(shown, v.Name(r.Content.Parts[0].Body.Party))
+}
+
+func requestSum(v *core.Visit, r *signing.Request) string {
+	operations := v.Catalog.Principal(r.Content.Operations())
+	if o := operations[0].GetIssueTable(); o != nil && len(operations) == 1 {
+		defer v.Tolerate()()
+		if found := domain.DrawnTables(v, o.Year, o.Table); len(found) == 1 {
+			return v.Show(domain.TableTonnes(&found[0]))
+		}
+	}
+	facts := signing.Sums(v, operations)
+	sums := make([]string, len(facts))
+	for i, fact := range facts {
+		sums[i] = fact.Value
+		if len(facts) > 1 {
+			sums[i] = v.T("%v：%v", "%v: %v", fact.Label, fact.Value)
+		}
+	}
+	return strings.Join(sums, v.T("；", "; "))
+}
+
+// addInbox lists the requests that wait for the desk's person, and those that they wait for.
+func addInbox(v *core.Visit, a *core.Agenda) {
+	a.InFlight = signing.InFlight(v)
+	l := signing.Requests(v, signing.Briefly)
+	if l.Failure != nil {
+		a.Top = append(a.Top, &page.Message{Tone: page.Waiting,
+			Title: v.T("暂时无法读取待签业务，本页可能不完整。", "The inbox cannot be read at the moment, so this page may be incomplete."),
+			Links: []page.Link{{Text: v.T("打开复核与会签", "Open the inbox"), Href: v.Link("review")}}})
+	}
+	signing.TryRequests(v, signing.Briefly, l.All...)
+	var todo, waiting []page.Task
+	for _, r := range l.All {
+		task := v.Task(requestTitle(v, r), signing.RequestLink(v, r), strings.TrimSuffix(concerned(v, r)+" · "+requestSum(v, r), " · "), r.LastDay())
+		if r.State != inbox.Open {
+			if r.Failed() && signing.SignedByMe(v, r) {
+				task.Status, task.Tone = signing.RequestStates[r.State].In(v.Language), page.Bad
+				task.Detail = strings.TrimSuffix(task.Detail+" · "+signing.ClosingText(v, r), " · ")
+				a.Todo = append(a.Todo, task)
+			}
+		} else if step := signing.MyStep(v, r); step != "" {
+			task.Text = v.T("%v：%v", "%v: %v", step, signing.Verb(v, &r.Content))
+			if r.Doomed() != nil {
+				task.Detail += " · " + signing.NextText(v, r)
+				task.Status, task.Tone = v.T("无法办成", "Cannot succeed"), page.Bad
+			}
+			todo = append(todo, task)
+		} else if signing.TakesPart(v, r) {
+			task.Detail += v.T(" · 下一步：%v", " · Next: %v", signing.NextText(v, r))
+			task.Status, task.Tone = v.T("待他人会签", "With other signers"), page.Waiting
+			if slices.Equal(signing.NextParties(v, r), []string{v.Self.Id}) {
+				task.Status = v.T("待同事复核", "With a colleague")
+			}
+			waiting = append(waiting, task)
+		}
+	}
+	a.Todo, a.Waiting = append(a.Todo, firstRequests(v, todo)...), append(a.Waiting, firstRequests(v, waiting)...)
+}
+
+// firstRequests keeps a full inbox from burying the home page's other tasks.
+func firstRequests(v *core.Visit, tasks []page.Task) []page.Task {
+	const most = 8
+	if len(tasks) <= most+1 {
+		return tasks
+	}
+	return append(tasks[:most], v.Task(v.T("另有%v项待签业务", "%v more requests", len(tasks)-most), v.Link("review"), "", 0))
+}

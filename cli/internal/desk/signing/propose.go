@@ -1,0 +1,158 @@
+package signing
+
+import (
+	"cmp"
+	"errors"
+	"net/url"
+	"strings"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/refusal"
+	"carbonledger/tx"
+)
+
+// Origin is what the desk remembers about the form that a draft came from.
+type Origin struct {
+	// Back is the form's address below the language, with what was entered.
+	Back string
+	// Details are shown beside the operations, in the language that the reader then has.
+	Details func(*core.Visit) []page.Block
+	// prepared are the transactions that the draft approves or withdraws, by ID. Their hashes are verified.
+	prepared map[tx.ID]*tx.Prepared
+	// Uploads is nil unless the form had files for the document service.
+	Uploads *uploads
+	// Entered identifies the form's content.
+	Entered formContent
+	// Refused sees the ledger's refusal first. It fails the form if that is the better place to show it.
+	Refused func(*tx.Rejection)
+	// Proposed is set if this desk has made the transactions.
+	Proposed bool
+	// Note explains what the screen has made of the input. It may be nil.
+	Note core.DraftBlocks
+	// Stale explains a rejection that a new quote from the same screen resolves, or returns nil. It may be nil.
+	Stale func(*core.Visit, *tx.Rejection) *page.Message
+	// InboxDown is set if the draft needed the inbox, and could not reach it.
+	InboxDown bool
+}
+
+func OriginOf(d *draft.Draft) *Origin {
+	if o, ok := d.Note.(*Origin); ok {
+		return o
+	}
+	return &Origin{}
+}
+
+// staleQuote returns the screen's explanation of a rejection that a new quote resolves, or nil.
+func staleQuote(v *core.Visit, d *draft.Draft, no *tx.Rejection) *page.Message {
+	if stale := OriginOf(d).Stale; stale != nil {
+		return stale(v, no)
+	}
+	return nil
+}
+
+// maxBackBytes bounds the part of an address that refills a form.
+const maxBackBytes = 16 << 10
+
+func NewOrigin(v *core.Visit) *Origin {
+	o := &Origin{Back: strings.TrimPrefix(v.Request.URL.EscapedPath(), v.Link(""))}
+	o.Entered = contentOf(v, o.Back)
+	// The address has the values where they fit, because it outlives the cache.
+	entered, complete := url.Values{}, len(v.In.Files) == 0
+	for name, values := range v.In.Values {
+		if v.In.Values.Get(name) == "" {
+			complete = false // the field may have a default
+		} else if name != "do" {
+			entered[name] = values
+		}
+	}
+	if len(entered.Encode()) >= maxBackBytes {
+		entered, complete = core.UnchangedQuery(v), false
+	}
+	if !complete && core.CacheInput(v) != "" {
+		entered.Set(core.ResumeKey, v.In.CacheID)
+	}
+	o.Back = strings.TrimSuffix(o.Back+"?"+entered.Encode(), "?")
+	return o
+}
+
+// Propose tries the messages of a form, such as a *tx.Surrender, and leads to the page on which they are signed. It does
+// nothing if the form has a mistake.
+func Propose(v *core.Visit, messages ...any) { ProposeWith(v, nil, messages...) }
+
+// ProposeWith is propose for a form that shows some refusals itself.
+func ProposeWith(v *core.Visit, refused func(*tx.Rejection), messages ...any) {
+	from := NewOrigin(v)
+	from.Refused = refused
+	ProposeFor(v, v.Self.Id, wrapAll(messages), from)
+}
+
+func wrapAll(messages []any) []tx.Operation {
+	operations := make([]tx.Operation, len(messages))
+	for i, m := range messages {
+		operations[i] = form.Wrap(m)
+	}
+	return operations
+}
+
+// ProposeFor is propose for operations that any party asks for.
+func ProposeFor(v *core.Visit, party string, operations []tx.Operation, from *Origin) {
+	if v.Err != nil || v.In.Failed() {
+		return
+	}
+	p := draft.Proposal{Party: party, Operations: operations, Note: from}
+	for _, prepare := range v.Catalog.Prepare {
+		prepare(v, &p)
+	}
+	if v.Err != nil || v.In.Failed() {
+		return
+	}
+	from.Uploads = keepUploads(v, party, p.Operations)
+	from.Proposed = true
+	p.Inbox = func() (tx.Instant, bool) {
+		_, err := StoredRequest(v, Briefly, tx.ID{})
+		from.InboxDown = err != nil
+		return requestExpiry(v, p.Operations), HasInbox(v) && err == nil
+	}
+	d, err := v.Drafts.New(v.Ctx, p)
+	if no := cmp.Or(d.Refusal, d.Foreseen()); no != nil && from.Refused != nil {
+		no, _ = refusal.Inner(no)
+		from.Refused(no)
+	}
+	if from.Uploads != nil && (err != nil || d.Refusal != nil || v.In.Failed()) {
+		from.Uploads.release()
+	}
+	if no, malformed := errors.AsType[*tx.Rejection](err); malformed {
+		v.In.Fail("", "账本无法受理所填内容：%v。", "The ledger cannot accept this: %v.",
+			v.Term(no.Reason))
+		return
+	}
+	v.Fail(err)
+	if err == nil && !v.In.Failed() {
+		v.Redirect(v.Link("check/" + d.ID))
+	}
+}
+
+// FailRefused shows the ledger's refusal at a field of the form.
+func FailRefused(v *core.Visit, field string, no *tx.Rejection) {
+	m := v.ExplainRejection(no, nil)
+	v.In.Fail(field, "%v。%v", "%v. %v", m.Title, v.JoinSentences(m.Lines...))
+}
+
+func NewLookup(v *core.Visit, d *draft.Draft) *core.Lookup {
+	return &core.Lookup{Visit: v, Operations: Effective(d), Party: d.Parts[0].Body.Party}
+}
+
+// Effective returns a draft's operations, with what it approves in place of each approval.
+func Effective(d *draft.Draft) (operations []tx.Operation) {
+	for _, op := range d.Operations() {
+		if id, ok := PreparedID(&op); ok && op.GetApprove() != nil {
+			operations = append(operations, OriginOf(d).prepared[id].GetOperations()...)
+		} else {
+			operations = append(operations, op)
+		}
+	}
+	return operations
+}

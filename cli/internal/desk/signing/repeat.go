@@ -1,0 +1,190 @@
+package signing
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"math"
+	"slices"
+	"time"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// twin is an earlier action that a draft repeats.
+type twin struct {
+	// id is empty if there is none.
+	id, href, title, detail string
+	// unchecked is set if the bookings could not be read.
+	unchecked bool
+}
+
+// belongsTo reports whether a draft creates, signs or approves a request.
+func belongsTo(d *draft.Draft, request tx.ID) bool {
+	return d.RequestID() == request || OriginOf(d).prepared[request] != nil
+}
+
+// OtherRequests returns the open requests of a draft's party, apart from the draft's own.
+func OtherRequests(v *core.Visit, d *draft.Draft) []*Request {
+	return slices.DeleteFunc(slices.Clone(Requests(v, Briefly).All), func(r *Request) bool {
+		return r.State != inbox.Open || belongsTo(d, r.ID) || r.Content.Parts[0].Body.Party != d.Parts[0].Body.Party
+	})
+}
+
+// twinOf finds the same action among those that this desk has signed, the party's open requests, or its bookings.
+func twinOf(v *core.Visit, d *draft.Draft) twin {
+	defer v.Tolerate()() // a key that cannot read can still sign
+	entered, known := OriginOf(d).Entered, NewLookup(v, d)
+	asked := intentOf(v, Effective(d), entered)
+	for _, old := range v.Drafts.Signed() {
+		before := OriginOf(&old).Entered
+		same := entered.Sum != "" && entered.Sum == before.Sum || asked.equal(intentOf(v, Effective(&old), before))
+		if !same || belongsTo(d, old.RequestID()) || old.Signed.IsZero() {
+			continue
+		}
+		if r := requestOf(v, &old); (r == nil || !r.Failed()) && len(inEffect(known, Effective(&old))) > 0 {
+			return twin{id: old.ID, href: v.Link("check/" + old.ID),
+				title: v.T("您已在%v签署过完全相同的业务。", "You signed exactly the same at %v.", tx.Instant(old.Signed.UnixMilli())),
+				detail: v.T("可能是在另一个标签页中。再次签名会再登记一笔。",
+					"That may have been in another tab. Signing again books it a second time.")}
+		}
+	}
+	for _, r := range OtherRequests(v, d) {
+		if n := asked.shared(intentOf(v, r.Unbooked(), formContent{})); n > 0 {
+			title := v.T("相同的业务已在等待签署。", "The same action already waits for signatures.")
+			if n < len(asked) {
+				title = v.T("其中%v项已在另一笔业务中等待签署。", "Another request already has %v of these items.", n)
+			}
+			return twin{id: r.ID.String(), href: RequestLink(v, r), title: title,
+				detail: v.T("已签名：%v。两笔都签齐后会登记两次。",
+					"Signed by: %v. If both are completed, it is booked twice.", SignersText(v, r))}
+		}
+	}
+	return bookedTwin(v, d, asked, known)
+}
+
+// inEffect leaves out the operations that may be entered again, because they are repeatable or have ended.
+func inEffect(l *core.Lookup, operations []tx.Operation) []tx.Operation {
+	operations = l.Visit.Catalog.Principal(operations)
+	rest := slices.DeleteFunc(slices.Clone(operations), func(op tx.Operation) bool {
+		a := l.Visit.Catalog.Of(&op)
+		return a.Repeatable || a.Ended != nil && a.Ended(l, &op)
+	})
+	if key, _ := combined(l.Visit, rest); key != "" {
+		return operations // its parts count as one
+	}
+	return rest
+}
+
+// How far back an action is compared with the account's statement. Four days span a weekend.
+const (
+	recentEntries = 200
+	recentDays    = 4
+)
+
+// bookedTwin finds the latest booking with an item of a draft: a colleague's, a command's, or one from before a restart.
+// It leaves out moves between holdings and actions without tonnes or money, which are often repeated on purpose.
+func bookedTwin(v *core.Visit, d *draft.Draft, asked intent, known *core.Lookup) (t twin) {
+	operations := slices.DeleteFunc(Effective(d), func(op tx.Operation) bool { return v.Catalog.Of(&op).Preparatory })
+	if !slices.ContainsFunc(addUp(v, operations), func(sum *Total) bool { return sum.Tonnes.Sign() != 0 || sum.Money.Sign() != 0 }) {
+		return t
+	}
+	skipped := []draft.Draft{*d}
+	if key, _ := combined(v, v.Catalog.Principal(Effective(d))); key != "" {
+		skipped = append(skipped, v.Drafts.Signed()...) // they were compared with their limits, which a booking may lack
+	}
+	err := eachRecentEvent(v, func(e *api.Event) {
+		if !e.Accepted || e.GetReceipt().GetParty() != d.Parts[0].Body.Party {
+			return
+		}
+		done := slices.DeleteFunc(e.Operations, IsApproval)
+		n := asked.shared(intentOf(v, done, formContent{}))
+		if n > 0 {
+			n = asked.shared(intentOf(v, inEffect(known, done), formContent{}))
+		}
+		if n == 0 || slices.ContainsFunc(skipped, func(own draft.Draft) bool {
+			return slices.ContainsFunc(own.Parts, func(p draft.Part) bool { return bytes.Equal(p.ID[:], e.Id) })
+		}) {
+			return
+		}
+		t = twin{id: hex.EncodeToString(e.Id),
+			title:  v.T("相同的业务已于%v登记。", "The same action was already booked at %v.", e.Time),
+			detail: v.T("可能是同事办理的。再次签名可能重复登记。", "A colleague may have done it. Signing can book it a second time.")}
+		if v.Openable("account/statement") != nil {
+			t.href = v.Link("account/statement", "from", e.Time.Day())
+		}
+		if n < len(asked) {
+			t.title = v.T("其中至少%v项已于%v登记。", "At least %v of these items were already booked at %v.", n, e.Time)
+		}
+	})
+	t.unchecked = err != nil
+	return t
+}
+
+// eachRecentEvent reads the end of the own statement, oldest first, in a share of the page's time.
+func eachRecentEvent(v *core.Visit, f func(*api.Event)) error {
+	ctx, cancel := context.WithTimeout(v.Ctx, v.Config.Timeout/time.Duration(Briefly))
+	defer cancel()
+	out, err := v.Client.ListStatement(ctx, &api.ListStatementRequest{Party: v.Self.Id, After: math.MaxUint64})
+	if err != nil {
+		return err
+	}
+	in := &api.EventsRequest{Party: v.Self.Id, After: out.Size_ - min(out.Size_, recentEntries), Once: true}
+	return v.Client.EachEvent(ctx, in, func(e *api.Event) error {
+		if time.Duration(v.Head.Time-e.Time)*time.Millisecond < recentDays*24*time.Hour {
+			f(e)
+		}
+		return nil
+	})
+}
+
+// Repeats reports whether a draft has a twin that the signer has not confirmed.
+func Repeats(v *core.Visit, d *draft.Draft) bool {
+	t := twinOf(v, d)
+	if t.id != v.In.Values.Get("twin") {
+		v.In.Values.Del("again")
+	}
+	return t.id != "" && !v.In.Values.Has("again")
+}
+
+// AddRepetition warns of a draft's conflicts and its twin, and adds the box that confirms a twin to the signing form.
+func AddRepetition(v *core.Visit, p *page.Page, sign *page.Form, d *draft.Draft) {
+	t := twinOf(v, d)
+	p.Blocks = append(conflicts(v, d), p.Blocks...)
+	if t.id != "" {
+		m := &page.Message{Tone: page.Bad, Title: t.title, Lines: []string{t.detail}}
+		if t.href != "" {
+			m.Links = []page.Link{{Text: v.T("查看上一笔", "See the earlier one"), Href: t.href}}
+		}
+		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(m))
+		sign.Fields = append(sign.Fields,
+			page.Field{Name: "twin", Control: page.Hidden, Value: t.id},
+			page.Field{Name: "again", Control: page.Checkbox, Label: v.T("我确实要再办理一笔", "I do want to book it a second time")})
+	} else if t.unchecked || Requests(v, Briefly).Failure != nil {
+		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{Tone: page.Waiting,
+			Title: v.T("无法核对同事是否已发起相同的业务。", "The desk cannot check whether a colleague has already started this."),
+			Lines: []string{v.T("无法读取待签业务或账户流水。请先向同事确认，以免重复登记。",
+				"The inbox or the statement cannot be read. Ask your colleagues first, so that it is not booked twice.")}}))
+	}
+}
+
+// conflicts warns of what a dry run does not see: a draft works against the party's other requests, obligations or orders.
+func conflicts(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
+	defer v.Tolerate()() // a key that cannot read can still sign
+	if d.Parts[0].Body.Party != v.Self.Id {
+		return nil
+	}
+	for _, check := range v.Catalog.Conflicts {
+		for _, m := range check(v, d) {
+			if len(m.Lines) > 0 {
+				blocks = append(blocks, m)
+			}
+		}
+	}
+	return blocks
+}

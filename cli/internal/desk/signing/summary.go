@@ -1,0 +1,263 @@
+package signing
+
+import (
+	"encoding/hex"
+	"math/big"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/recourse"
+	"carbonledger/cli/internal/term"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// Summary shows everything that a signature under a draft is good for, and then its effects. It is made from the bytes
+// that are signed; only names and labels are a node's word.
+func Summary(v *core.Visit, d *draft.Draft, effects ...page.Block) []page.Block {
+	from, known := OriginOf(d), NewLookup(v, d)
+	operations, reader := Described(d), known.Reader()
+	if from.Uploads != nil {
+		reader.FileNames = from.Uploads.names
+	}
+	reader.FoldLists = from.Details != nil && v.Catalog.Of(&operations[0]).FoldLists
+	blocks, technical := reader.Blocks(operations)
+	blocks = slices.Concat([]page.Block{append(envelope(v, d, known), totals(v, operations)...)}, blocks,
+		referents(known, operations), blocksOf(v, d, v.Catalog.Details...), effects, blocksOf(v, d, from.Note), draftFiles(v, d))
+	if from.Details != nil {
+		blocks = append(blocks, from.Details(v)...)
+	}
+	blocks = append(blocks, requestProgress(v, d)...)
+	return append(blocks, &page.Fold{Label: v.T("技术信息：哈希、公钥和编号", "Technical details: hashes, keys and references"),
+		Blocks: []page.Block{append(technical, identifiers(v, d)...)}})
+}
+
+// blocksOf joins what some hooks show of a draft.
+func blocksOf(v *core.Visit, d *draft.Draft, hooks ...core.DraftBlocks) (blocks []page.Block) {
+	for _, show := range hooks {
+		if show != nil {
+			blocks = append(blocks, show(v, d)...)
+		}
+	}
+	return blocks
+}
+
+// Described returns a draft's operations together with those that it approves or withdraws.
+func Described(d *draft.Draft) (all []tx.Operation) {
+	for _, op := range d.Operations() {
+		all = append(all, op)
+		if id, ok := PreparedID(&op); ok {
+			all = append(all, OriginOf(d).prepared[id].GetOperations()...)
+		}
+	}
+	return all
+}
+
+// envelope says for whom a draft is, and how long it holds.
+func envelope(v *core.Visit, d *draft.Draft, known *core.Lookup) page.Facts {
+	facts := page.Facts{{Label: v.T("办理单位", "On behalf of"), Value: known.Account(known.Party)}}
+	for _, part := range d.Parts {
+		if part.Body.Expiry != 0 {
+			facts = core.AppendNew(facts, page.Fact{Label: v.T("签名有效期至", "Expires"), Value: v.Show(part.Body.Expiry)})
+		}
+	}
+	return facts
+}
+
+// allSigners are those of a draft and of what it approves.
+func allSigners(d *draft.Draft) (keys []tx.PublicKey) {
+	for _, op := range d.Operations() {
+		if id, ok := PreparedID(&op); ok {
+			keys = append(keys, OriginOf(d).prepared[id].GetSigners()...)
+		}
+	}
+	return append(keys, d.Signers()...)
+}
+
+// identifiers are the remaining fields of a draft's transactions.
+func identifiers(v *core.Visit, d *draft.Draft) (facts page.Facts) {
+	add := func(zh, en, value string) { facts = core.AppendNew(facts, page.Fact{Label: v.T(zh, en), Value: value}) }
+	for _, part := range d.Parts {
+		add("网络", "Network", part.Body.ChainId)
+		add("办理单位的账户标识", "Account of the sender", part.Body.Party)
+		add("业务流水号", "Reference", part.Body.Reference)
+		add("随机值", "Salt", hex.EncodeToString(part.Body.Salt))
+		add("账本交易标识", "Transaction ID", part.ID.String())
+	}
+	for _, key := range allSigners(d) {
+		add("签署人公钥", "Key of a signer", key.String())
+	}
+	return facts
+}
+
+// totals has the sums that no single field shows: of several operations of one kind, and of tonnes at a price.
+func totals(v *core.Visit, operations []tx.Operation) (facts page.Facts) {
+	all := addUp(v, operations)
+	for _, t := range all {
+		if t.count > 1 || t.Tonnes.Sign() != 0 && t.Money.Sign() != 0 {
+			fact := TotalFact(v, t)
+			fact.Label = v.T("合计", "Total")
+			if len(all) > 1 {
+				fact.Label = v.T("%v合计", "%v", t.label)
+			}
+			fact.Note = v.Show(t.note)
+			facts = append(facts, fact)
+		}
+	}
+	return facts
+}
+
+// WayOut says whether a draft, or what it approves, can be undone.
+func WayOut(v *core.Visit, d *draft.Draft) *page.Message {
+	m := &page.Message{Title: recourse.Title.In(v.Language)}
+	operations := v.Catalog.Principal(Effective(d))
+	kinds, final := recourse.Kinds(operations), 0
+	for _, r := range kinds {
+		way, ways := recourse.Alone(r, v.Head.ProtocolVersion), r.WaysOut(max(v.Head.ProtocolVersion, r.Since))
+		line := way.In(v.Language)
+		instead, finals := ownWayOut(v, r, operations)
+		if instead.EN != "" {
+			line = v.Show(instead)
+		} else if len(ways[0].By) == 0 || finals > 0 {
+			final++
+			if len(kinds) == 1 && ways[0].English == "" || finals == len(operations) {
+				continue
+			} else if len(kinds) == 1 && len(ways[0].By) == 0 { // the title has the rest
+				line = v.T("%v。", "%v.", text(ways[0].Chinese, term.Capitalize(ways[0].English)))
+			}
+		}
+		if len(kinds) > 1 {
+			line = v.T("%v：%v", "%v: %v", v.RuleName(r), line)
+		}
+		m.Lines = append(m.Lines, v.T(term.FromLedger(line, "").ZH, line))
+	}
+	if final == len(kinds) {
+		m.Tone, m.Title = page.Waiting, v.T("此业务办理后不可撤销。", "This cannot be undone.")
+	} else if final > 0 {
+		m.Tone, m.Title = page.Waiting, v.T("其中部分业务办理后不可撤销。", "Part of this cannot be undone.")
+	}
+	return m
+}
+
+// ownWayOut applies Action.WayOut to the operations of one kind. It returns the text that replaces the rule's for all
+// of them, if there is one, and how many are final.
+func ownWayOut(v *core.Visit, r *rule.Rule, operations []tx.Operation) (instead page.Text, finals int) {
+	var texts []page.Text
+	for _, op := range operations {
+		if wayOut := v.Catalog.Of(&op).WayOut; wayOut != nil && op.Name() == r.Operation {
+			way, final := wayOut(&op)
+			texts = core.AppendNew(texts, way)
+			if final {
+				finals++
+			}
+		}
+	}
+	if len(texts) == 1 {
+		instead = texts[0]
+	}
+	return instead, finals
+}
+
+func PreparedID(op *tx.Operation) (tx.ID, bool) {
+	id := slices.Concat(op.GetApprove().GetPrepared(), op.GetWithdrawPrepared().GetPrepared())
+	if len(id) != len(tx.ID{}) {
+		return tx.ID{}, false
+	}
+	return tx.ID(id), true
+}
+
+// Total sums operations of one kind.
+type Total struct {
+	label         string
+	count         int
+	Tonnes, Money big.Int
+	note          page.Text
+}
+
+func (t *Total) Add(v *core.Visit, op *tx.Operation) {
+	t.count++
+	if v.Catalog.Of(op).NoSum {
+		return
+	}
+	trade := func(tonnes tx.Tonnes, price tx.Fen) {
+		t.Tonnes.Add(&t.Tonnes, big.NewInt(int64(tonnes)))
+		t.Money.Add(&t.Money, new(big.Int).Mul(big.NewInt(int64(tonnes)), big.NewInt(int64(price))))
+	}
+	for _, p := range signed.Get[[]tx.Pick](form.Message(op), "Picks") {
+		trade(p.Tonnes, p.Price)
+	}
+	m := form.Message(op)
+	trade(signed.Get[tx.Tonnes](m, "Tonnes"), signed.Get[tx.Fen](m, "Price"))
+	t.Money.Add(&t.Money, big.NewInt(int64(signed.Get[tx.Fen](m, "Amount"))))
+}
+
+// Sums returns one fact for each kind of operation, because a move and a surrender of the same tonnes do not add up.
+func Sums(v *core.Visit, operations []tx.Operation) (facts page.Facts) {
+	for _, t := range addUp(v, operations) {
+		facts = append(facts, TotalFact(v, t))
+	}
+	return facts
+}
+
+func addUp(v *core.Visit, operations []tx.Operation) (totals []*Total) {
+	for i := range operations {
+		op := &operations[i]
+		a, label := v.Catalog.Of(op), core.OperationName(v, op)
+		if a.SumLabel != nil {
+			label = v.Show(a.SumLabel(op))
+		} else if _, wraps := PreparedID(op); wraps {
+			continue
+		}
+		at := slices.IndexFunc(totals, func(t *Total) bool { return t.label == label })
+		if at < 0 {
+			at, totals = len(totals), append(totals, &Total{label: label, note: a.SumNote})
+		}
+		totals[at].Add(v, op)
+	}
+	return totals
+}
+
+func TotalFact(v *core.Visit, t *Total) page.Fact {
+	var parts []string
+	if t.count > 1 || t.Tonnes.Sign() == 0 && t.Money.Sign() == 0 {
+		parts = append(parts, v.Count(t.count, "%v项", "1 item", "%v items"))
+	}
+	if t.Tonnes.Sign() != 0 {
+		parts = append(parts, v.Show(tx.Tonnes(t.Tonnes.Int64())))
+	}
+	if t.Money.Sign() != 0 {
+		parts = append(parts, v.T("共%v", "%v in total", tx.Fen(t.Money.Int64())))
+	}
+	if !t.Tonnes.IsInt64() || !t.Money.IsInt64() {
+		parts = []string{v.T("合计超出上限，请勿签名", "the total is out of range: do not sign")}
+	}
+	return page.Fact{Label: t.label, Value: strings.Join(parts, v.T("，", ", "))}
+}
+
+// MostForecast bounds the operations for which one page queries the present state.
+const MostForecast = 100
+
+// referents shows the records that operations refer to, as they stand now.
+func referents(l *core.Lookup, operations []tx.Operation) (blocks []page.Block) {
+	shown := 0
+	for i := range operations {
+		r := l.Referent(&operations[i])
+		if r.Title == "" {
+			continue
+		} else if shown++; shown > MostForecast {
+			return append(blocks, page.Paragraph(l.Visit.T("仅显示前%v项所涉记录。", "Only the first %v records are shown.", MostForecast)))
+		}
+		var content page.Block = r.Facts
+		if r.Facts == nil {
+			content = page.Paragraph(l.Visit.T("未能读取该记录：它不存在、已结束，或您目前无法查看。",
+				"The record could not be read: it does not exist, has ended, or is not available to you now."))
+		}
+		blocks = append(blocks, page.Heading(r.Title), content)
+	}
+	return blocks
+}
