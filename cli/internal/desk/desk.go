@@ -8,6 +8,7 @@ package desk
 import (
 	"sync"
 
+	"carbonledger/cli/internal/desk/area/network"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
@@ -27,7 +28,7 @@ type (
 var FullCatalog = sync.OnceValue(func() *core.Catalog {
 	return core.NewCatalog(signing.Register, domain.Register,
 		registerAccounts, registerPeople, registerTrading, registerEmissions, registerCompliance, registerCcer,
-		registerCorrections, registerRequests, registerNetwork)
+		registerCorrections, registerRequests, network.Register)
 })
 
 // Start starts a desk with all areas. The caller closes it.

@@ -1,14 +1,16 @@
-package desk
+// Package network is the desk's area for validators, parameters, published rules and notices.
+package network
 
 import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/tx"
 )
 
-// registerNetwork adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerNetwork(c *core.Catalog) {
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
 	setters := []tx.Role{tx.Ministry, tx.Exchange, tx.CCERExchange}
 	c.AddScreens([]*core.Screen{
 		{Path: "parameters", Menu: text("参数", "Parameters"), Order: 190, MenuRoles: core.With(setters, tx.Auditor), Show: showParameters,
@@ -30,7 +32,7 @@ func registerNetwork(c *core.Catalog) {
 		{Path: "notices/{number}", Show: showNotice},
 		{Path: "network", Menu: text("网络运行", "Network"), Order: 210, Roles: domain.Operators, Show: showNetwork, Offline: true},
 	})
-	c.AddActions(networkEntries())
+	c.AddActions(actions())
 	c.AddTasks(140, addOpeningPages, tx.Registry)
 	c.OnCopy.Add("parameters", "notices")
 	c.HomePage.Add(addLatestNotices)
@@ -38,3 +40,5 @@ func registerNetwork(c *core.Catalog) {
 	c.RecoveryPage = recoveryPlanPage
 	c.Notes.Add(technicalNotes)
 }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -1,4 +1,4 @@
-package desk
+package network
 
 import (
 	"carbonledger/cli/internal/desk/core"
@@ -9,7 +9,7 @@ import (
 	"carbonledger/tx"
 )
 
-func networkEntries() []*core.Action {
+func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.SetEdition), Heading: domain.UnderEmissions, Verb: text("发布核算规则版本", "announce the edition"),
 			NextScreens: []string{"review"},

@@ -1,4 +1,4 @@
-package desk
+package network
 
 import (
 	"bytes"
