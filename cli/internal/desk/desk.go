@@ -8,6 +8,7 @@ package desk
 import (
 	"sync"
 
+	"carbonledger/cli/internal/desk/area/accounts"
 	"carbonledger/cli/internal/desk/area/network"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -27,7 +28,7 @@ type (
 // FullCatalog returns the catalog with every area. Where several add to one page, their parts appear in this order.
 var FullCatalog = sync.OnceValue(func() *core.Catalog {
 	return core.NewCatalog(signing.Register, domain.Register,
-		registerAccounts, registerPeople, registerTrading, registerEmissions, registerCompliance, registerCcer,
+		accounts.Register, registerPeople, registerTrading, registerEmissions, registerCompliance, registerCcer,
 		registerCorrections, registerRequests, network.Register)
 })
 

@@ -1,13 +1,15 @@
-package desk
+// Package accounts is the desk's area for an account's holdings, money, statement and encumbrances.
+package accounts
 
 import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
 
-// registerAccounts adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerAccounts(c *core.Catalog) {
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "account", Menu: text("账户", "Account"), Order: 10, Roles: domain.Holders, Show: showAccount},
 		{Path: statementPath, Roles: domain.Holders, Show: showStatement},
@@ -16,7 +18,7 @@ func registerAccounts(c *core.Catalog) {
 		{Path: "freezes", Menu: text("司法冻结", "Freezes"), Order: 150, Roles: []tx.Role{tx.Court}, Show: showFreezes},
 		{Path: "proof/{id}", Show: serveProof},
 	})
-	c.AddActions(accountsEntries())
+	c.AddActions(actions())
 	c.OnCopy.Add("accounts", "proof")
 	c.AccountPage.Add(addAssets)
 	c.Remedies.Add(accountRemedy)
@@ -24,3 +26,5 @@ func registerAccounts(c *core.Catalog) {
 	c.AtStake.Add(heldUnits)
 	c.Details.Add(freezeShortfalls)
 }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

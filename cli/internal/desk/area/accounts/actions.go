@@ -1,4 +1,4 @@
-package desk
+package accounts
 
 import (
 	"carbonledger/cli/internal/desk/core"
@@ -10,7 +10,7 @@ import (
 	"carbonledger/tx"
 )
 
-func accountsEntries() []*core.Action {
+func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.MoveHolding), Heading: domain.UnderTrading, Verb: text("划转持仓", "move allowances"), Preparatory: true,
 			NextScreens: []string{"account"}},

@@ -1,4 +1,4 @@
-package desk
+package accounts
 
 import (
 	"carbonledger/cli/internal/desk/core"
