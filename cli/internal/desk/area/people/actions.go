@@ -1,4 +1,4 @@
-package desk
+package people
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 	"carbonledger/tx"
 )
 
-func peopleEntries() []*core.Action {
+func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.OpenAccount), Heading: domain.UnderAccounts, Verb: text("开立账户", "open the account"),
 			Shortcut: tx.Registry,

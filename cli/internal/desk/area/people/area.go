@@ -1,13 +1,15 @@
-package desk
+// Package people is the desk's area for new accounts, and an institution's people, keys and signing policies.
+package people
 
 import (
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
-// registerPeople adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerPeople(c *core.Catalog) {
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "openings", Menu: text("开户申请", "New accounts"), Order: 70, Roles: openers, Show: showOpenings},
 		{Path: "openings/file", Roles: openers, Show: showOpeningFile, Submit: submitOpeningFile},
@@ -26,8 +28,10 @@ func registerPeople(c *core.Catalog) {
 		{Path: "progress/letter", Local: true, Show: showLetter},
 		{Path: "apply", Local: true, Show: showApply, Submit: submitApply},
 	})
-	c.AddActions(peopleEntries())
+	c.AddActions(actions())
 	c.AddTasks(150, addOpenings, openers...)
 	c.AddTasks(160, addKeyCare, tx.Roles()...)
 	c.Notes.Add(keyNotes)
 }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
