@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/desk/area/accounts"
 	"carbonledger/cli/internal/desk/area/network"
 	"carbonledger/cli/internal/desk/area/people"
+	"carbonledger/cli/internal/desk/area/trading"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
@@ -29,7 +30,7 @@ type (
 // FullCatalog returns the catalog with every area. Where several add to one page, their parts appear in this order.
 var FullCatalog = sync.OnceValue(func() *core.Catalog {
 	return core.NewCatalog(signing.Register, domain.Register,
-		accounts.Register, people.Register, registerTrading, registerEmissions, registerCompliance, registerCcer,
+		accounts.Register, people.Register, trading.Register, registerEmissions, registerCompliance, registerCcer,
 		registerCorrections, registerRequests, network.Register)
 })
 

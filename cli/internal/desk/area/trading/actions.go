@@ -1,0 +1,181 @@
+package trading
+
+import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/tx"
+)
+
+func actions() []*core.Action {
+	return []*core.Action{
+		{Op: new(tx.OpenDay), Heading: domain.UnderTrading, Verb: text("开市", "open the trading day"),
+			NextScreens: []string{"day"}, Fields: core.Fields{"Day": {Label: domain.TradingDayLabel}}},
+		{Op: new(tx.CloseDay), Heading: domain.UnderTrading, Verb: text("收市", "close the trading day"),
+			NextScreens: []string{"day"},
+			Next:        text("由交易机构和结算银行报送日终对账单。", "The exchange and the bank state the day's totals."),
+			Fields:      core.Fields{"Day": {Label: domain.TradingDayLabel}}},
+		{Op: new(tx.RecordTrade), Heading: domain.UnderTrading, Verb: text("登记成交", "record the trade")},
+		{Op: new(tx.RegisterOrder), Heading: domain.UnderTrading, Verb: text("登记申报", "register the order"),
+			Fields: core.Fields{
+				"Cosignatures": {Label: text("其他签名", "Further signatures")},
+				"ChainId":      {Label: text("网络", "Network"), Is: form.Technical},
+			}},
+		{Op: new(tx.WithdrawOrder), Heading: domain.UnderTrading, Verb: text("撤单", "withdraw the order"),
+			Referent: referToOrder, Result: reportSession, NextScreens: []string{"market"},
+			Fields: core.Fields{"Reference": {Choices: ownOrderOptions}}},
+		{Op: new(tx.SuspendTrading), Heading: domain.UnderTrading, Decision: "Suspended", Shortcut: tx.Exchange,
+			NextScreens: []string{"day"},
+			Fields: core.Fields{
+				"Instrument": {Is: form.MayBeEmpty, Choices: domain.ProductChoices,
+					Empty: text("全部品种", "All vintages"),
+					Hint:  text("留空表示全部品种。", "Leave it empty for all vintages.")},
+				"Suspended": {Label: domain.DecisionLabel, Yes: text("暂停交易", "Suspend trading"),
+					No: text("恢复交易", "Resume trading")},
+			}},
+		{Op: new(tx.CreateInstrument), Heading: domain.UnderTrading, Verb: text("新增品种", "create the vintage"),
+			Fields: core.Fields{
+				"Instrument": {Is: form.NewName},
+				"Vintage":    {Label: text("配额年度", "Year of the allowances"), Choices: domain.FormYears(domain.FirstYear)},
+				"Price":      {Is: form.UnsetAtZero},
+			}},
+		{Op: new(tx.PlaceOrder), Heading: domain.UnderTrading, VerbOf: sideVerb("挂牌%v", "place an order to %v"),
+			Screen: "market", FormWith: "Instrument", Combine: combineOrder, Ended: orderEnded,
+			Fields: core.Fields{"Day": {Label: domain.TradingDayLabel}, "Instrument": {Choices: domain.ProductChoices}}},
+		{Op: new(tx.TakeOrders), Heading: domain.UnderTrading, VerbOf: sideVerb("%v", "%v"), Screen: "market",
+			FormWith: "Instrument", Combine: combineOrder, Ended: orderEnded,
+			Fields: core.Fields{
+				"Day":        {Label: domain.TradingDayLabel},
+				"Instrument": {Choices: domain.ProductChoices},
+				"Picks":      {Label: text("所摘申报", "Orders taken"), Is: form.NonEmpty},
+				"Order":      {Label: text("申报序号", "Order number")},
+			}},
+		{Op: new(tx.OfferBlock), Heading: domain.UnderTrading, VerbOf: sideVerb("发出大宗%v报价", "make a block offer to %v"),
+			Concerns: domain.ConcernsSender, Ended: orderEnded,
+			Fields: core.Fields{
+				"Day":        {Label: domain.TradingDayLabel},
+				"Instrument": {Choices: bulkInstrumentOptions},
+				"To": {Is: form.MayBeEmpty, Accounts: domain.Counterparties(domain.Holders...),
+					Hint: text("留空则向全市场公开。", "Leave it empty for an offer to the whole market.")},
+				"Answers": {Is: form.MayBeEmpty | form.UnsetAtZero},
+			}},
+		{Op: new(tx.AcceptBlock), Heading: domain.UnderTrading, Verb: text("接受大宗协议报价", "accept the block offer"),
+			Ended: orderEnded, Referent: referToOffer,
+			Fields: core.Fields{
+				"Day":        {Label: domain.TradingDayLabel},
+				"Order":      {Label: text("申报序号", "Order number")},
+				"Instrument": {Choices: domain.ProductChoices},
+			}},
+		{Op: new(tx.RemoveOrder), Heading: domain.UnderTrading, Verb: text("撤销申报", "remove the order"),
+			Shortcut: tx.Exchange, Referent: referToOrder},
+		{Op: new(tx.ExtendHours), Heading: domain.UnderTrading, Verb: text("延长交易时间", "extend the trading hours"),
+			NextScreens: []string{"day"}, Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.WithdrawAllOrders), Heading: domain.UnderTrading, Verb: text("全部撤单", "withdraw all orders"),
+			VerbOf: domain.VerbIf(text("撤销所选申报", "withdraw the selected orders"),
+				func(op *tx.Operation) bool { return signed.Selects(op.GetWithdrawAllOrders()) }),
+			Repeatable: true, NextScreens: []string{"market"},
+			Fields: core.Fields{
+				"Instrument": {Label: text("仅限品种", "Only this vintage or batch"),
+					Choices: domain.ProductChoices},
+				"Key":  {Is: form.FixedList, Choices: formOrderKeys},
+				"Bids": {Is: form.Checkbox},
+			}},
+		{Op: new(tx.TakeBest), Heading: domain.UnderTrading, VerbOf: sideVerb("%v", "%v"), Screen: "market",
+			FormWith: "Instrument", Combine: combineOrder,
+			SumNote: text("按限价计算，实际成交价可能更优。", "At the limit price. The prices that you get may be better."),
+			Ended:   orderEnded, Fields: core.Fields{"Instrument": {Choices: domain.ProductChoices}}},
+		{Op: new(tx.RemoveAllOrders), Heading: domain.UnderTrading, Verb: text("撤销全部申报", "remove all orders"),
+			Shortcut: tx.Exchange, FromAccount: core.AccountLink{Order: 30, Field: "Party", Accounts: domain.AnyHolder},
+			Repeatable: true,
+			Fields: core.Fields{
+				"AllTraders": {Is: form.Checkbox | form.UnsetAtZero},
+				"Document":   {Label: text("文件", "Document")},
+			}},
+		{Op: new(tx.AnnounceBidding), Heading: domain.UnderBidding,
+			Verb: text("公告单向竞价", "announce the bidding session"), Referent: referToSession, Result: reportSession},
+		{Op: new(tx.ConcludeBidding), Heading: domain.UnderBidding,
+			Verb: text("确定竞价结果", "conclude the bidding session"), Referent: referToSession, Result: reportConclusion},
+		{Op: new(tx.ApplyBidding), Heading: domain.UnderBidding, Verb: text("申请单向竞价", "apply for a bidding session"),
+			Ended: sessionEnded, Result: reportSession, Fields: core.Fields{"Session": {Is: form.NewName | form.Unique}}},
+		{Op: new(tx.ScheduleBidding), Heading: domain.UnderBidding,
+			Verb: text("排定单向竞价", "schedule the bidding session"), Shortcut: tx.Exchange, Referent: referToSession,
+			Result: reportSession, Fields: core.Fields{"Day": {Label: domain.TradingDayLabel}}},
+		{Op: new(tx.Bid), Heading: domain.UnderBidding, Verb: text("提交竞买申报", "place the bid"), Concerns: domain.ConcernsSender,
+			Ended: orderEnded, Referent: referToSession, Result: reportSession},
+		{Op: new(tx.AnnounceAuction), Heading: domain.UnderBidding, Verb: text("公告拍卖", "announce the auction"),
+			Shortcut: tx.Ministry, Ended: sessionEnded, Result: reportSession,
+			Fields: core.Fields{"Session": {Is: form.NewName | form.Unique}, "Day": {Label: domain.TradingDayLabel}}},
+		{Op: new(tx.RescheduleBidding), Heading: domain.UnderBidding,
+			Verb: text("重新排定单向竞价", "reschedule the bidding session"), Referent: referToSession, Result: reportSession,
+			Fields: core.Fields{"Session": {Label: text("场次", "Session")}, "Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.RescheduleAuction), Heading: domain.UnderBidding, Verb: text("重新排定拍卖", "reschedule the auction"),
+			Referent: referToSession, Result: reportSession,
+			Fields: core.Fields{"Session": {Label: text("场次", "Session")}, "Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.AmendAuction), Heading: domain.UnderBidding, Verb: text("变更拍卖", "amend the auction"),
+			Referent: referToSession, Result: reportSession,
+			Fields: core.Fields{
+				"Session":  {Label: text("场次", "Session")},
+				"Tonnes":   {Is: form.UnsetAtZero},
+				"Reserve":  {Is: form.UnsetAtZero},
+				"From":     {Is: form.UnsetAtZero},
+				"Until":    {Is: form.UnsetAtZero},
+				"Document": {Label: text("文号", "Document")},
+			}},
+		{Op: new(tx.CancelAuction), Heading: domain.UnderBidding, Verb: text("取消拍卖", "cancel the auction"),
+			Referent: referToSession, Result: reportSession,
+			Fields: core.Fields{"Session": {Label: text("场次", "Session")}, "Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.AmendBidding), Heading: domain.UnderBidding, Verb: text("变更单向竞价", "amend the bidding session"),
+			Referent: referToSession, Result: reportSession,
+			Fields: core.Fields{
+				"Session":    {Label: text("场次", "Session")},
+				"Tonnes":     {Is: form.UnsetAtZero},
+				"LowFloor":   {Is: form.Checkbox | form.UnsetAtZero},
+				"CloseFloor": {Is: form.Checkbox | form.UnsetAtZero},
+				"From":       {Is: form.UnsetAtZero},
+				"Until":      {Is: form.UnsetAtZero},
+				"Document":   {Label: text("文号", "Document")},
+			}},
+		{Op: new(tx.CancelBidding), Heading: domain.UnderBidding, Verb: text("取消单向竞价", "cancel the bidding session"),
+			Referent: referToSession, Result: reportSession,
+			Fields: core.Fields{"Session": {Label: text("场次", "Session")}, "Document": {Label: text("文号", "Document")}}},
+		{Op: new(tx.WithdrawBidding), Heading: domain.UnderBidding,
+			Verb: text("撤回单向竞价申请", "withdraw the bidding application"), Referent: referToSession, Result: reportSession,
+			Fields: core.Fields{"Session": {Label: text("场次", "Session")}}},
+		{Op: new(tx.Deposit), Heading: domain.UnderMoney, Verb: text("登记入金", "record the deposit"),
+			Shortcut: tx.SettlementBank, FromAccount: core.AccountLink{Order: 10, Field: "Party", Accounts: domain.AnyHolder},
+			NextScreens: []string{"money"}},
+		{Op: new(tx.Withdraw), Heading: domain.UnderMoney, Verb: text("登记出金", "record the withdrawal"),
+			Shortcut: tx.SettlementBank, FromAccount: core.AccountLink{Order: 20, Field: "Party", Accounts: domain.AnyHolder},
+			NextScreens: []string{"money"}},
+		{Op: new(tx.StateTotals), Heading: domain.UnderMoney, Verb: text("报送日终对账单", "state the day's totals"),
+			NoSum: true, Repeatable: true, NextScreens: []string{"day"},
+			Next: text("两份对账单齐备后，由该市场的注册登记机构对账。",
+				"With both statements, the market's registry reconciles the day."),
+			Fields: core.Fields{
+				"Day":                {Label: domain.TradingDayLabel},
+				"Trades":             {Is: form.MayBeEmpty | form.UnsetAtZero, For: exchanges},
+				"StateTotals.Tonnes": {Is: form.MayBeEmpty | form.UnsetAtZero, For: exchanges},
+				"Amount":             {Is: form.MayBeEmpty | form.UnsetAtZero, For: exchanges},
+				"Tradable":           {For: []tx.Role{tx.Exchange}},
+				"Money":              {Is: form.MayBeEmpty | form.UnsetAtZero, For: []tx.Role{tx.SettlementBank}},
+			}},
+		{Op: new(tx.Reconcile), Heading: domain.UnderMoney, Verb: text("进行日终对账", "reconcile the day"), Repeatable: true,
+			Result: reportReconciliation, NextScreens: []string{"day"}, Fields: core.Fields{"Day": {Label: domain.TradingDayLabel}}},
+	}
+}
+
+// exchangeButtons lead from the market screen to the operations with which an exchange intervenes.
+func exchangeButtons(v *core.Visit, instrument string) (buttons page.Buttons) {
+	if v.MayAsk("SuspendTrading") {
+		buttons = append(buttons, v.ActionLink("SuspendTrading", "Instrument", instrument, "Suspended", "yes"))
+	}
+	if v.MayAsk("RemoveAllOrders") {
+		buttons = append(buttons, v.ActionLink("RemoveAllOrders"))
+	}
+	return buttons
+}
+
+// formOrderKeys includes revoked keys, whose orders stay open.
+func formOrderKeys(v *core.Visit) []page.Option { return domain.KeyOptions(v, true) }

@@ -1,0 +1,57 @@
+// Package trading is the desk's area for listed orders, block offers, bidding sessions and the trading day.
+package trading
+
+import (
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/tx"
+)
+
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
+	c.AddScreens([]*core.Screen{
+		{Path: "market", Menu: text("交易", "Trade"), Order: 20, Covers: "bidding",
+			Roles: marketRoles, Show: showMarket, Submit: submitOrder},
+		{Path: "market/total", Roles: domain.Holders, Show: showOrderTotal},
+		{Path: "market/offers", Roles: marketRoles, Show: showBulkOffers},
+		{Path: "market/offers/total", Roles: domain.Holders, Show: showBulkTotal},
+		{Path: "market/alerts", Roles: exchanges, Show: showMarketAlerts},
+		{Path: "market/file", Roles: domain.Traders, Show: showOrderFile, Submit: submitOrderFile},
+		marketAction("OfferBlock", arrangeBulkOffer, submitBulkOffer),
+		marketAction("AcceptBlock", arrangeBulkAcceptance, submitBulkAcceptance),
+		marketAction("RemoveOrder", arrangeOrderRemoval, submitOrderRemoval),
+		marketAction("RecordTrade", arrangeTradeRecord, submitTradeRecord),
+		marketAction("WithdrawAllOrders", arrangeWithdrawal, signing.SubmitAction),
+		marketAction("SuspendTrading", arrangeSuspension, signing.SubmitAction),
+		{Path: "bidding", Roles: biddingRoles, Show: showBidding},
+		{Path: "bidding/auctions", Menu: text("拍卖与竞价", "Auctions"), Order: 30, Covers: "bidding", Roles: biddingRoles, Show: showAuctions,
+			MenuRoles: biddingOverseers},
+		{Path: "bidding/session/{session}", Roles: biddingRoles, Show: showBiddingSession, Submit: submitBiddingTicket},
+		{Path: "bidding/session/{session}/total", Roles: domain.Traders, Show: showBiddingTotal},
+		{Path: "day", Menu: text("交易日", "Trading day"), Order: 120, Roles: domain.Settlers, Show: showDay},
+		{Path: "money", Menu: text("资金", "Money"), Order: 130, Roles: []tx.Role{tx.SettlementBank}, Show: showMoney},
+		{Path: "practice", Show: showNextDay, Submit: submitNextDay},
+	})
+	c.AddActions(actions())
+	for _, a := range biddingActions {
+		c.AddScreens([]*core.Screen{a.screen()})
+	}
+	c.AddTasks(20, addBulkOffers, domain.Holders...)
+	c.AddTasks(70, addSuspensions, tx.Exchange, tx.CCERExchange)
+	c.AddTasks(80, addTradingDay, domain.Settlers...)
+	c.AddTasks(90, addBiddingApplications, tx.Exchange)
+	c.AddTasks(100, addBiddingSessions, core.With(domain.Traders, tx.Exchange, tx.Ministry)...)
+	c.OnCopy.Add("bidding")
+	c.TradesTable = tradesTable
+	c.Remedies.Add(tradingRemedy)
+	c.Conflicts.Add(crossedOrders)
+	c.Caveats.Add(differenceCaveat)
+	c.Details.Add(comparisons)
+	c.Estimates.Add(afterSettlement)
+	c.Totals.Add(reportOrders)
+	c.FollowUps.Add(warnOfOpenOrders)
+}
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -1,0 +1,172 @@
+package trading
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/cli/internal/taking"
+	"carbonledger/tx"
+)
+
+// combineOrder identifies a listed order by its terms. The variant is the limit price, which picks do not state.
+func combineOrder(operations []tx.Operation) (key, limit string) {
+	o, ok := domain.ListedOrderOf(operations)
+	if !ok {
+		return "", ""
+	}
+	if o.Kind != taking.Picked && o.Price != 0 {
+		limit = o.Price.String()
+	}
+	return fmt.Sprintln(o.Day, o.Instrument, o.Side, o.Tonnes), limit
+}
+
+// sideVerb returns an Action.VerbOf that puts an order's side into a format.
+func sideVerb(zh, en string) func(page.Language, *tx.Operation) string {
+	return func(l page.Language, op *tx.Operation) string { return l.T(zh, en, l.Term(taking.TermsOf(op).Side)) }
+}
+
+func orderEnded(l *core.Lookup, op *tx.Operation) bool {
+	o := domain.FindOrder(l, l.Party, *op.OrderReference())
+	return o.Filled == 0 && (o.State == tx.OrderWithdrawn || o.State == tx.OrderLapsed && o.Session != "")
+}
+
+func sessionEnded(l *core.Lookup, op *tx.Operation) bool {
+	s := newBiddingSale(l.Visit, domain.FindSession(l, biddingSubject(form.Content(op))))
+	return s.Sold == 0 && s.in(biddingCancelled, biddingWithdrawn, biddingUnconcluded, biddingConcluded)
+}
+
+// crossedOrders finds an own order that would buy at or above the price at which the party sells.
+func crossedOrders(v *core.Visit, d *draft.Draft) []*page.Message {
+	operations := signing.Effective(d)
+	m := &page.Message{Tone: page.Bad, Title: v.T("本单位的买价不低于卖价。", "You would bid at least as much as you ask.")}
+	o, ok := domain.ListedOrderOf(v.Catalog.Principal(operations))
+	if !ok || !slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetPlaceOrder() != nil }) {
+		return nil
+	}
+	for _, own := range domain.OpenOrders(v) {
+		if own.Kind == tx.Listed && own.Instrument == o.Instrument && own.Side != o.Side &&
+			(own.Side == tx.Buy && own.LimitPrice >= o.Price || own.Side == tx.Sell && own.LimitPrice <= o.Price) {
+			m.Lines = []string{v.T("此申报与本单位%v的反向申报价格交叉。两者不会相互成交，他人却可两边摘牌，赚取差价。",
+				"This crosses your own order at %v. The two do not trade with each other, but others can take both at your cost.",
+				own.LimitPrice)}
+			m.Links = []page.Link{withdrawalLink(v, own.Reference)}
+			return []*page.Message{m}
+		}
+	}
+	return nil
+}
+
+// orderRemedies tell a trader what to do about a refused order.
+var orderRemedies = map[tx.Reason]page.Text{
+	tx.OrderNotOpen:    text("该申报已成交或已撤销。请按当前盘口重新办理。", "That order has traded or was withdrawn. Start again from the present book."),
+	tx.OrderOverfilled: text("请按该申报的剩余数量重新申报。", "Order again, for what is left of that order."),
+	tx.BetterPriceStands: text("请先与该价位的申报成交（属本单位的请撤单），或修改限价。",
+		"First take the orders at that price, or withdraw them if they are yours. Or change your limit."),
+	tx.SameGroup:       text("请选择本集团以外的申报。", "Choose an order from outside your group."),
+	tx.ListedTooLarge:  text("请改用大宗协议，或分笔申报。", "Use a block trade, or several smaller orders."),
+	tx.BlockTooSmall:   text("较小的数量请用挂牌协议交易。", "Use a listed order for this quantity."),
+	tx.PriceOutOfLimit: text("请填写范围内的价格。", "Enter a price within the range."),
+	tx.HoldingLimit:    text("请减少数量，或撤销未成交的买入申报。", "Lower the quantity, or withdraw an open buy order."),
+	tx.OrderWrongDay: text("申报仅在其交易日有效，请重新申报。",
+		"An order is valid only on its trading day. Enter a new one."),
+	tx.OwnOrderCrossed: text("也可以修改价格，使两笔申报不再交叉。", "Or change your price, so that the two do not meet."),
+	tx.LapseTimePassed: text("不填失效时间的申报在收市时失效。", "Without a time, the order lapses at the close."),
+	tx.OrderProtected: text("请届时重试，或以不与该申报成交的价格挂牌。",
+		"Try again then, or place an order at a price that does not reach that one."),
+	tx.TradingSuspended:      suspendedAdvice,
+	tx.WrongEngine:           outsideMatching,
+	tx.ReceivableOutstanding: text("请先退回多发的配额。", "First hand back what was allocated in excess."),
+}
+
+func tradingRemedy(v *core.Visit, m *page.Message, no *tx.Rejection, op *tx.Operation) {
+	say := func(zh, en string, values ...any) { m.Lines = append(m.Lines, v.T(zh, en, values...)) }
+	if advice, ok := orderRemedies[no.Reason]; ok && v.Is(domain.Holders...) {
+		say(advice.ZH, advice.EN)
+	}
+	switch no.Reason {
+	case tx.BookTooThin:
+		if taking.TermsOf(op).Partial && m.Title == v.Label(no.Reason) { // that title advises a partial fill
+			m.Title = v.T("该价格内没有可摘牌的申报", "The book has nothing for you at this price")
+		}
+	case tx.DayNotOpen, tx.OutsideHours:
+		say("请在交易时间内重试。", "Try again during trading hours.")
+	case tx.NothingChanged:
+		defer v.Tolerate()()
+		operations := []tx.Operation{*op}
+		if id, ok := signing.PreparedID(op); ok {
+			for _, p := range signing.Prepared(v, id[:]) {
+				operations = p.Operations
+			}
+		}
+		hint := futileSuspensions(v, operations)
+		m.Lines, m.Links = append(m.Lines, hint.Lines...), append(m.Links, hint.Links...)
+	case tx.SameParty:
+		if strings.HasPrefix(no.Subject, "order ") {
+			say("这是本单位自己的申报。请撤单，或选择其他申报。", "That order is your own. Withdraw it, or choose another.")
+		}
+	}
+}
+
+func referToOffer(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("所接受的报价", "The offer")
+	if side, other := acceptance(r.Lookup, op.GetAcceptBlock()); side != 0 {
+		r.Side = side
+		r.Fact("本方买卖方向", "Your side", r.Visit.Label(side))
+		r.Fact("对手方", "Counterparty", cmp.Or(r.Account(other), r.Visit.T("成交前不披露", "Not disclosed before the trade")))
+	}
+}
+
+func referToOrder(r *core.Referent, op *tx.Operation) {
+	order := domain.FindOrder(r.Lookup, cmp.Or(op.GetRemoveOrder().GetParty(), r.Party), signed.Get[string](form.Message(op), "Reference"))
+	r.Title = r.Visit.T("所涉申报", "The order")
+	if order.Reference != "" {
+		r.Side, r.Tonnes = order.Side, order.Quantity-order.Filled
+		r.Fact("买卖方向", "Side", r.Visit.Label(order.Side))
+		r.Vintage(order.Instrument)
+		r.Fact("价格", "Price", order.LimitPrice)
+		r.Fact("已成交", "Traded", order.Filled)
+		r.Fact("未成交", "Not traded", r.Tonnes)
+	}
+}
+
+func referToSession(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("所涉竞价场次", "The session")
+	if s := domain.FindSession(r.Lookup, signed.Get[string](form.Message(op), "Session")); s.Session != "" {
+		if !s.Auction {
+			r.Holder = s.Seller
+		}
+		r.Fact("卖方", "Seller", r.Account(s.Seller))
+		r.Vintage(s.Instrument)
+		r.Fact("出售数量", "On offer", s.Tonnes)
+		r.Fact("成交方式", "Pricing", r.Visit.Label(s.Mode))
+		r.Fact("竞价日", "Day", s.Day)
+		if s.Floor > 0 {
+			r.Fact("底价", "Floor price", s.Floor)
+		}
+	}
+}
+
+// acceptance returns the side that the sender takes, and the other party if the ledger discloses it.
+func acceptance(l *core.Lookup, o *tx.AcceptBlock) (side tx.Side, other string) {
+	for _, t := range domain.FindTrades(l, o.Day) { // an accepted offer is no longer listed
+		if t.Buy.Party == l.Party && t.Buy.Reference == o.Reference {
+			return tx.Buy, t.Sell.Party
+		} else if t.Sell.Party == l.Party && t.Sell.Reference == o.Reference {
+			return tx.Sell, t.Buy.Party
+		}
+	}
+	offers := core.Remembered(l, o.Instrument, func() ([]tx.BulkOffer, error) { return domain.BulkOffers(l.Visit, o.Instrument), nil })
+	if offer := core.Find(offers, func(b tx.BulkOffer) bool { return b.Order == o.Order }); offer.Order != 0 && o.Day == domain.TradingDay(l.Visit) {
+		return offer.Side.Opposite(), offer.Party
+	}
+	return 0, ""
+}
