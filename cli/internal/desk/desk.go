@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"carbonledger/cli/internal/desk/area/accounts"
+	"carbonledger/cli/internal/desk/area/compliance"
 	"carbonledger/cli/internal/desk/area/network"
 	"carbonledger/cli/internal/desk/area/people"
 	"carbonledger/cli/internal/desk/area/trading"
@@ -30,7 +31,7 @@ type (
 // FullCatalog returns the catalog with every area. Where several add to one page, their parts appear in this order.
 var FullCatalog = sync.OnceValue(func() *core.Catalog {
 	return core.NewCatalog(signing.Register, domain.Register,
-		accounts.Register, people.Register, trading.Register, registerEmissions, registerCompliance, registerCcer,
+		accounts.Register, people.Register, trading.Register, registerEmissions, compliance.Register, registerCcer,
 		registerCorrections, registerRequests, network.Register)
 })
 

@@ -1,13 +1,15 @@
-package desk
+// Package compliance is the desk's area for allocation, obligations, surrender and the supervision of companies.
+package compliance
 
 import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
 
-// registerCompliance adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerCompliance(c *core.Catalog) {
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "surrender", Menu: text("清缴", "Surrender"), Order: 40, Roles: domain.Companies, Show: showSurrender, Submit: submitSurrender},
 		{Path: "surrender/certificate", Roles: domain.Companies, Show: showCertificate},
@@ -21,7 +23,7 @@ func registerCompliance(c *core.Catalog) {
 			Submit: obligationSheet.Submit},
 		{Path: "allocation/{year}/{table}", Roles: domain.Deciders, Show: showDrawnTable, Submit: submitDrawnTable},
 	})
-	c.AddActions(complianceEntries())
+	c.AddActions(actions())
 	c.AddTasks(10, addObligations, domain.Companies...)
 	c.AddTasks(30, addOwnApplications, domain.Traders...)
 	c.AddTasks(40, addCompaniesAtRisk, tx.RegionDepartment)
@@ -34,3 +36,5 @@ func registerCompliance(c *core.Catalog) {
 	c.Totals.Add(reportDecisions)
 	c.FollowUps.Add(nextRelease)
 }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -1,4 +1,4 @@
-package desk
+package compliance
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 	"carbonledger/tx"
 )
 
-func complianceEntries() []*core.Action {
+func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.IssueAllowances), Heading: domain.UnderCompliance, Verb: text("发放配额", "issue allowances"),
 			VerbOf: domain.VerbIf(text("收回配额", "take allowances back"),
