@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/internal/desk/area/accounts"
 	"carbonledger/cli/internal/desk/area/compliance"
+	"carbonledger/cli/internal/desk/area/emissions"
 	"carbonledger/cli/internal/desk/area/network"
 	"carbonledger/cli/internal/desk/area/people"
 	"carbonledger/cli/internal/desk/area/trading"
@@ -31,7 +32,7 @@ type (
 // FullCatalog returns the catalog with every area. Where several add to one page, their parts appear in this order.
 var FullCatalog = sync.OnceValue(func() *core.Catalog {
 	return core.NewCatalog(signing.Register, domain.Register,
-		accounts.Register, people.Register, trading.Register, registerEmissions, compliance.Register, registerCcer,
+		accounts.Register, people.Register, trading.Register, emissions.Register, compliance.Register, registerCcer,
 		registerCorrections, registerRequests, network.Register)
 })
 

@@ -1,4 +1,5 @@
-package desk
+// Package emissions is the desk's area for monthly evidence, annual reports, findings and verification.
+package emissions
 
 import (
 	"context"
@@ -6,13 +7,14 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
-// registerEmissions adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerEmissions(c *core.Catalog) {
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "emissions", Menu: text("排放数据", "Emissions"), Order: 100, Roles: domain.EmissionReaders, Show: showEmissions},
 		{Path: "emissions/grid", Roles: domain.Companies, Show: showFilingGrid, Submit: submitGrid},
@@ -24,7 +26,7 @@ func registerEmissions(c *core.Catalog) {
 			Submit: verificationSheet.Submit},
 		{Path: "findings", Menu: text("问题处理", "Findings"), Order: 110, Roles: domain.Reviewers, Show: showFindings, Submit: submitFindings},
 	})
-	c.AddActions(emissionsEntries())
+	c.AddActions(actions())
 	c.AddTasks(110, addEmissionSteps, domain.EmissionRoles...)
 	c.AddTasks(120, addFindings, domain.Reviewers...)
 	c.OnCopy.Add("emissions")
@@ -38,3 +40,5 @@ func registerEmissions(c *core.Catalog) {
 		domain.ComputedEffects(verificationEffects))
 	c.FollowUps.Add(reportEmissionYear)
 }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

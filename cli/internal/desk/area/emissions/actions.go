@@ -1,4 +1,4 @@
-package desk
+package emissions
 
 import (
 	"carbonledger/cli/internal/desk/core"
@@ -7,7 +7,7 @@ import (
 	"carbonledger/tx"
 )
 
-func emissionsEntries() []*core.Action {
+func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.RecordVerification), Heading: domain.UnderEmissions,
 			Verb: text("登记核查结果", "record verified emissions"), Shortcut: tx.VerificationBody,
