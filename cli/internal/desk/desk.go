@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"carbonledger/cli/internal/desk/area/accounts"
+	"carbonledger/cli/internal/desk/area/ccer"
 	"carbonledger/cli/internal/desk/area/compliance"
 	"carbonledger/cli/internal/desk/area/emissions"
 	"carbonledger/cli/internal/desk/area/network"
@@ -32,7 +33,7 @@ type (
 // FullCatalog returns the catalog with every area. Where several add to one page, their parts appear in this order.
 var FullCatalog = sync.OnceValue(func() *core.Catalog {
 	return core.NewCatalog(signing.Register, domain.Register,
-		accounts.Register, people.Register, trading.Register, emissions.Register, compliance.Register, registerCcer,
+		accounts.Register, people.Register, trading.Register, emissions.Register, compliance.Register, ccer.Register,
 		registerCorrections, registerRequests, network.Register)
 })
 

@@ -1,4 +1,4 @@
-package desk
+package ccer
 
 import (
 	"carbonledger/cli/internal/desk/core"
@@ -7,7 +7,7 @@ import (
 	"carbonledger/tx"
 )
 
-func ccerEntries() []*core.Action {
+func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.RegisterReduction), Heading: domain.UnderCCER, Verb: text("登记减排量", "register CCER"),
 			Fields: core.Fields{"Batch": {Is: form.NewName}, "Project": {Is: form.NewName}}},

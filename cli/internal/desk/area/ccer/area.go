@@ -1,12 +1,14 @@
-package desk
+// Package ccer is the desk's area for CCER projects, their reports and reviews, and retirements.
+package ccer
 
 import (
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
 
-// registerCcer adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerCcer(c *core.Catalog) {
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "ccer", Menu: text("CCER", "CCER"), Order: 160, Roles: ccerReaders, Show: showCCER},
 		{Path: "ccer/{project}", Show: showCCERProject},
@@ -14,7 +16,7 @@ func registerCcer(c *core.Catalog) {
 		{Path: "ccer/{project}/certificates", Roles: []tx.Role{tx.CertificateCentre}, Show: showCCERMonths, Submit: submitCCERMonths},
 		{Path: "ccer/{project}/{report}/series", Show: showSeries},
 	})
-	c.AddActions(ccerEntries())
+	c.AddActions(actions())
 	c.AddScreens(ccerFormScreens())
 	c.AddTasks(130, addCCERFiles, ccerReaders...)
 	c.OnCopy.Add("ccer")
@@ -23,3 +25,5 @@ func registerCcer(c *core.Catalog) {
 	c.SlipWords.Add(ccerSlipWords)
 	c.Details.Add(ccerEffects)
 }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -1,4 +1,4 @@
-package desk
+package ccer
 
 import (
 	"fmt"
