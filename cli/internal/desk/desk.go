@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/desk/area/accounts"
 	"carbonledger/cli/internal/desk/area/ccer"
 	"carbonledger/cli/internal/desk/area/compliance"
+	"carbonledger/cli/internal/desk/area/corrections"
 	"carbonledger/cli/internal/desk/area/emissions"
 	"carbonledger/cli/internal/desk/area/network"
 	"carbonledger/cli/internal/desk/area/people"
@@ -34,7 +35,7 @@ type (
 var FullCatalog = sync.OnceValue(func() *core.Catalog {
 	return core.NewCatalog(signing.Register, domain.Register,
 		accounts.Register, people.Register, trading.Register, emissions.Register, compliance.Register, ccer.Register,
-		registerCorrections, registerRequests, network.Register)
+		corrections.Register, registerRequests, network.Register)
 })
 
 // Start starts a desk with all areas. The caller closes it.

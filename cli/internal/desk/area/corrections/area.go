@@ -1,20 +1,24 @@
-package desk
+// Package corrections is the desk's area for finding and correcting booked entries.
+package corrections
 
 import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/page"
 )
 
-// registerCorrections adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerCorrections(c *core.Catalog) {
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "corrections", Menu: text("更正", "Corrections"), Order: 140, Roles: correctors, Show: showCorrections},
 		{Path: "corrections/{kind}", Roles: correctors, Show: showBookedEntries},
 		{Path: "corrections/{kind}/entry", Roles: correctors, Show: showBookedEntry, Submit: submitBookedEntry},
 		{Path: "account/corrections", Roles: domain.Holders, Show: showOwnCorrections},
 	})
-	c.AddActions(correctionsEntries())
+	c.AddActions(actions())
 	c.OnCopy.Add("corrections")
 	c.AccountPage.Add(addCompanyCorrections)
 	c.Consequences.Add(domain.Consequences)
 }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -1,4 +1,4 @@
-package desk
+package corrections
 
 import (
 	"carbonledger/cli/internal/desk/core"
@@ -7,7 +7,7 @@ import (
 	"carbonledger/tx"
 )
 
-func correctionsEntries() []*core.Action {
+func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.CorrectWriter), Heading: domain.UnderEmissions,
 			Verb: text("更正报告编制机构", "correct the report's writer"), Show: startFromEntry("writers"),
