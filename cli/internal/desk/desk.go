@@ -13,12 +13,12 @@ import (
 	"carbonledger/cli/internal/desk/area/compliance"
 	"carbonledger/cli/internal/desk/area/corrections"
 	"carbonledger/cli/internal/desk/area/emissions"
+	"carbonledger/cli/internal/desk/area/inbox"
 	"carbonledger/cli/internal/desk/area/network"
 	"carbonledger/cli/internal/desk/area/people"
 	"carbonledger/cli/internal/desk/area/trading"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
-	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
 )
 
@@ -35,10 +35,8 @@ type (
 var FullCatalog = sync.OnceValue(func() *core.Catalog {
 	return core.NewCatalog(signing.Register, domain.Register,
 		accounts.Register, people.Register, trading.Register, emissions.Register, compliance.Register, ccer.Register,
-		corrections.Register, registerRequests, network.Register)
+		corrections.Register, inbox.Register, network.Register)
 })
 
 // Start starts a desk with all areas. The caller closes it.
 func Start(c core.Config) (*core.Server, error) { return core.Serve(c, FullCatalog()) }
-
-func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -1,12 +1,14 @@
-package desk
+// Package inbox is the desk's area for the inbox: requests that collect signatures, and the files of the document service.
+package inbox
 
 import (
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
 
-// registerRequests adds the area's screens, operations, home-page tasks and hooks to a catalog.
-func registerRequests(c *core.Catalog) {
+// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "review", Menu: inboxTitle, Order: 170, Show: showReview, Submit: submitRequest},
 		{Path: "review/finished", Show: showFinished},
@@ -17,7 +19,9 @@ func registerRequests(c *core.Catalog) {
 		{Path: "files/{folder...}", Show: showFiles, Submit: submitFiles},
 		{Path: "file/{sha256}", Show: serveFile},
 	})
-	c.AddActions(requestsEntries())
+	c.AddActions(actions())
 	c.AddTasks(0, addInbox, tx.Roles()...) // first, because it tells the other areas what is in flight
 	c.OnCopy.Add("files", "file")
 }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

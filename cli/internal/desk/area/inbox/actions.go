@@ -1,4 +1,4 @@
-package desk
+package inbox
 
 import (
 	"carbonledger/cli/internal/desk/core"
@@ -6,7 +6,7 @@ import (
 	"carbonledger/tx"
 )
 
-func requestsEntries() []*core.Action {
+func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.Approve), Heading: domain.UnderAccounts, Verb: text("复核", "approve"), Screen: "review"},
 		{Op: new(tx.WithdrawPrepared), Heading: domain.UnderAccounts,
