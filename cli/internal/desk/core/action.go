@@ -48,6 +48,8 @@ type Action struct {
 	MeaningIf func(*tx.Operation) bool
 	// FoldLists closes the operation's lists if the screen shows them in a form of its own.
 	FoldLists bool
+	// NamesOperations is set if a value can contain the identifier of an operation, which warnings must not translate.
+	NamesOperations bool
 	// Referent describes the record that the operation names only by its number.
 	Referent func(*Referent, *tx.Operation)
 	// Concerns names the parties that the operation is about, if its fields and its referent do not.

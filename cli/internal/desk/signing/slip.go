@@ -94,7 +94,7 @@ var identifier = regexp.MustCompile(`[\w-]+`)
 // name contains an operation's identifier, so a warning about one keeps those.
 func naming(v *core.Visit, operations []tx.Operation) func(string) string {
 	accounts := v.Catalog.Accounts(operations)
-	parameter := slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetSetParameter() != nil })
+	parameter := slices.ContainsFunc(operations, func(op tx.Operation) bool { return v.Catalog.Of(&op).NamesOperations })
 	name := func(id string) string {
 		if r := rule.Named[id]; r != nil && !parameter {
 			return "“" + v.RuleName(r) + "”"

@@ -94,7 +94,7 @@ func actions() []*core.Action {
 				"OrderedTonnes":     {Label: text("申报量", "Tonnes ordered")},
 			}},
 		{Op: new(tx.SetParameter), Heading: domain.UnderNetwork, Verb: text("设置参数", "set the parameter"),
-			Shortcut: tx.Ministry, Result: reportParameter,
+			Shortcut: tx.Ministry, Result: reportParameter, NamesOperations: true,
 			Fields: core.Fields{
 				"Name":  {Label: text("参数", "Parameter")},
 				"Value": {Is: form.Long, Empty: text("无", "None")},
