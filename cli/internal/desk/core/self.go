@@ -3,7 +3,9 @@ package core
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
+	"reflect"
 	"slices"
 
 	"carbonledger/cli/internal/checkcode"
@@ -40,14 +42,26 @@ func (v *Visit) SignersWithout(key tx.PublicKey) int {
 	return len(people)
 }
 
-// The queries that several screens share. A failed one returns nothing, and sets visit.err.
-
-// List reads all pages of a list. A list that the ledger does not have is empty.
-func List[T any](v *Visit, page func(cursor string) ([]T, api.Page, error)) []T {
+// List calls a method of a gRPC client for every page of its answer, and joins the pages' items. A list that the ledger
+// does not have is empty. A failure sets v.Err.
+func List[In, Out, Option, T any](
+	v *Visit, method func(context.Context, *In, ...Option) (Out, error), in *In, items func(Out) []T,
+) []T {
 	if v.Err != nil {
 		return nil
 	}
-	all, err := paging.All(page)
+	request := *in
+	all, err := paging.All(func(cursor string) ([]T, api.Page, error) {
+		field := reflect.ValueOf(&request).Elem().FieldByName("Cursor")
+		if field.IsValid() {
+			field.SetString(cursor)
+		}
+		out, err := method(v.Ctx, &request)
+		if !field.IsValid() {
+			return items(out), api.Page{Complete: true}, err
+		}
+		return items(out), any(out).(interface{ GetPage() api.Page }).GetPage(), err
+	})
 	v.FailUnlessMissing(err)
 	return all
 }

@@ -15,39 +15,33 @@ import (
 
 // CCERMethodologies lists those in force on a day, or all.
 func CCERMethodologies(v *core.Visit, on tx.Day) []tx.Methodology {
-	return core.List(v, func(cursor string) ([]tx.Methodology, api.Page, error) {
-		out, err := CCERData(v).ListMethodologies(v.Ctx, &ccerdata.ListMethodologiesRequest{InForce: on, Cursor: cursor})
-		return out.GetMethodologies(), out.GetPage(), err
-	})
+	return core.List(v, CCERData(v).ListMethodologies, &ccerdata.ListMethodologiesRequest{InForce: on},
+		(*ccerdata.ListMethodologiesResponse).GetMethodologies)
 }
 
 // CCERBatches lists a project's batches, or all.
 func CCERBatches(v *core.Visit, project tx.ProjectNumber) []tx.ProductQuote {
-	return core.List(v, func(cursor string) ([]tx.ProductQuote, api.Page, error) {
-		out, err := CCERData(v).ListProducts(v.Ctx, &ccerdata.ListProductsRequest{Project: project, Cursor: cursor})
-		return out.GetProducts(), out.GetPage(), err
-	})
+	return core.List(v, CCERData(v).ListProducts, &ccerdata.ListProductsRequest{Project: project},
+		(*ccerdata.ListProductsResponse).GetProducts)
 }
 
 // CCERFree lists a party's credits without those that are offered, pledged or frozen.
 func CCERFree(v *core.Visit, party string) []tx.ReductionHolding {
-	held := core.List(v, func(cursor string) ([]tx.ReductionHolding, api.Page, error) {
-		out, err := v.Client.ListReductionHoldings(v.Ctx, &api.ListReductionHoldingsRequest{Party: party, Cursor: cursor})
-		for i, h := range out.GetHoldings() {
-			if split := Holding(out.Encumbered, h.Batch); split.Party != "" {
-				out.Holdings[i].Tonnes = split.RegistryAvailable
+	held := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: party},
+		func(out *api.ListReductionHoldingsResponse) []tx.ReductionHolding {
+			for i, h := range out.GetHoldings() {
+				if split := Holding(out.Encumbered, h.Batch); split.Party != "" {
+					out.Holdings[i].Tonnes = split.RegistryAvailable
+				}
 			}
-		}
-		return out.GetHoldings(), out.GetPage(), err
-	})
+			return out.GetHoldings()
+		})
 	return slices.DeleteFunc(held, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 })
 }
 
 func Instruments(v *core.Visit) []tx.Listing {
-	return core.List(v, func(string) ([]tx.Listing, api.Page, error) {
-		out, err := v.Client.ListInstruments(v.Ctx, &api.ListInstrumentsRequest{})
-		return out.GetInstruments(), api.Page{Complete: true}, err
-	})
+	return core.List(v, v.Client.ListInstruments, &api.ListInstrumentsRequest{},
+		(*api.ListInstrumentsResponse).GetInstruments)
 }
 
 // Parameters are the values that are in force today, by name.
@@ -64,10 +58,8 @@ func ParametersOn(v *core.Visit, day tx.Day) map[string]string {
 }
 
 func Holdings(v *core.Visit, party string) []tx.Holding {
-	return core.List(v, func(cursor string) ([]tx.Holding, api.Page, error) {
-		out, err := v.Client.ListHoldings(v.Ctx, &api.ListHoldingsRequest{Party: party, Cursor: cursor})
-		return out.GetHoldings(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListHoldings, &api.ListHoldingsRequest{Party: party},
+		(*api.ListHoldingsResponse).GetHoldings)
 }
 
 // Holding returns a party's holding of an instrument, which may be empty.
@@ -80,10 +72,8 @@ func Holding(all []tx.Holding, instrument string) tx.Holding {
 
 // Money lists the money of a party, or of all.
 func Money(v *core.Visit, party string) []tx.Money {
-	return core.List(v, func(cursor string) ([]tx.Money, api.Page, error) {
-		out, err := v.Client.ListMoney(v.Ctx, &api.ListMoneyRequest{Party: party, Cursor: cursor})
-		return out.GetMoney(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListMoney, &api.ListMoneyRequest{Party: party},
+		(*api.ListMoneyResponse).GetMoney)
 }
 
 func OwnMoney(v *core.Visit) tx.Money { return append(Money(v, v.Self.Id), tx.Money{})[0] }
@@ -92,30 +82,21 @@ func OwnMoney(v *core.Visit) tx.Money { return append(Money(v, v.Self.Id), tx.Mo
 func Spendable(m tx.Money) tx.Fen { return m.Amount - m.Locked + m.Proceeds }
 
 func Applications(v *core.Visit, in api.ListApplicationsRequest) []tx.Application {
-	return core.List(v, func(cursor string) ([]tx.Application, api.Page, error) {
-		in.Cursor = cursor
-		out, err := v.Client.ListApplications(v.Ctx, &in)
-		return out.GetApplications(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListApplications, &in,
+		(*api.ListApplicationsResponse).GetApplications)
 }
 
 func Credits(v *core.Visit) []tx.ReductionHolding { return CreditsOf(v, v.Self.Id) }
 
 func CreditsOf(v *core.Visit, party string) []tx.ReductionHolding {
-	all := core.List(v, func(cursor string) ([]tx.ReductionHolding, api.Page, error) {
-		out, err := v.Client.ListReductionHoldings(v.Ctx,
-			&api.ListReductionHoldingsRequest{Party: party, Cursor: cursor})
-		return out.GetHoldings(), out.GetPage(), err
-	})
+	all := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: party},
+		(*api.ListReductionHoldingsResponse).GetHoldings)
 	return slices.DeleteFunc(all, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 })
 }
 
 func Risks(v *core.Visit, in api.ListRisksRequest) []tx.Risk {
-	return core.List(v, func(cursor string) ([]tx.Risk, api.Page, error) {
-		in.Cursor = cursor
-		out, err := v.Client.ListRisks(v.Ctx, &in)
-		return out.GetRisks(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListRisks, &in,
+		(*api.ListRisksResponse).GetRisks)
 }
 
 // FirstYear is the first obligation year of the national market.
@@ -136,11 +117,8 @@ func ObligationYears(v *core.Visit) (years []tx.Year) {
 // Obligations are those of a firm, newest first.
 func Obligations(v *core.Visit, firm *tx.Party) (all []tx.Obligation) {
 	for _, year := range ObligationYears(v) {
-		all = append(all, core.List(v, func(cursor string) ([]tx.Obligation, api.Page, error) {
-			out, err := v.Client.ListObligations(v.Ctx,
-				&api.ListObligationsRequest{Year: year, Entity: firm.Id, Cursor: cursor})
-			return out.GetObligations(), out.GetPage(), err
-		})...)
+		all = append(all, core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: firm.Id},
+			(*api.ListObligationsResponse).GetObligations)...)
 	}
 	return slices.DeleteFunc(all, func(o tx.Obligation) bool { return o.Due == 0 })
 }
@@ -163,11 +141,8 @@ func OwnRegion(v *core.Visit) string {
 
 // DrawnTables lists the tables that the ledger computed for a year: all, or that with a number.
 func DrawnTables(v *core.Visit, year tx.Year, number uint32) []tx.AllocationTable {
-	return core.List(v, func(cursor string) ([]tx.AllocationTable, api.Page, error) {
-		out, err := Emissions(v).ListAllocationTables(v.Ctx,
-			&emissions.ListAllocationTablesRequest{Year: year, Table: number, Cursor: cursor})
-		return out.GetTables(), out.GetPage(), err
-	})
+	return core.List(v, Emissions(v).ListAllocationTables, &emissions.ListAllocationTablesRequest{Year: year, Table: number},
+		(*emissions.ListAllocationTablesResponse).GetTables)
 }
 
 func CCERData(v *core.Visit) ccerdata.CCERDataClient {
@@ -187,11 +162,8 @@ func DataYears(v *core.Visit) (years []tx.Year) {
 
 // EmissionProgress lists the enrolled firms that the desk may read.
 func EmissionProgress(v *core.Visit, year tx.Year) []tx.EmissionProgress {
-	return core.List(v, func(cursor string) ([]tx.EmissionProgress, api.Page, error) {
-		out, err := Emissions(v).ListEmissionProgress(v.Ctx,
-			&emissions.ListEmissionProgressRequest{Year: year, Cursor: cursor})
-		return out.GetFirms(), out.GetPage(), err
-	})
+	return core.List(v, Emissions(v).ListEmissionProgress, &emissions.ListEmissionProgressRequest{Year: year},
+		(*emissions.ListEmissionProgressResponse).GetFirms)
 }
 
 // Edition returns the newest edition of a year.
@@ -220,80 +192,62 @@ type freeze struct {
 
 // Freezes are all that the desk may read: a holder's own, or those that a court has ordered.
 func Freezes(v *core.Visit) []freeze {
-	return core.List(v, func(cursor string) (all []freeze, _ api.Page, _ error) {
-		out, err := v.Client.ListFreezes(v.Ctx, &api.ListFreezesRequest{Cursor: cursor})
-		for _, f := range out.GetFreezes() {
-			all = append(all, freeze{f, core.Find(out.Shortfalls, func(s tx.FreezeShortfall) bool { return s.Document == f.Document }).Tonnes})
-		}
-		return all, out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListFreezes, &api.ListFreezesRequest{},
+		func(out *api.ListFreezesResponse) (all []freeze) {
+			for _, f := range out.GetFreezes() {
+				all = append(all, freeze{f, core.Find(out.Shortfalls, func(s tx.FreezeShortfall) bool { return s.Document == f.Document }).Tonnes})
+			}
+			return all
+		})
 }
 
 // Pledges are all that the desk may read, as pledgor or pledgee.
 func Pledges(v *core.Visit) []tx.PledgeRecord {
-	return core.List(v, func(cursor string) ([]tx.PledgeRecord, api.Page, error) {
-		out, err := v.Client.ListPledges(v.Ctx, &api.ListPledgesRequest{Cursor: cursor})
-		return out.GetPledges(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListPledges, &api.ListPledgesRequest{},
+		(*api.ListPledgesResponse).GetPledges)
 }
 
 // The queries about emissions and allocation that several screens share.
 
 func EnforcementsOf(v *core.Visit, party string) []tx.Enforcement {
-	return core.List(v, func(cursor string) ([]tx.Enforcement, api.Page, error) {
-		out, err := Emissions(v).ListEnforcements(v.Ctx, &emissions.ListEnforcementsRequest{Party: party, Cursor: cursor})
-		return out.GetDecisions(), out.GetPage(), err
-	})
+	return core.List(v, Emissions(v).ListEnforcements, &emissions.ListEnforcementsRequest{Party: party},
+		(*emissions.ListEnforcementsResponse).GetDecisions)
 }
 
 func BalancePointsOf(v *core.Visit, year tx.Year) []tx.BalancePoint {
-	return core.List(v, func(cursor string) ([]tx.BalancePoint, api.Page, error) {
-		out, err := Emissions(v).ListBalancePoints(v.Ctx, &emissions.ListBalancePointsRequest{Year: year, Cursor: cursor})
-		return out.GetPoints(), out.GetPage(), err
-	})
+	return core.List(v, Emissions(v).ListBalancePoints, &emissions.ListBalancePointsRequest{Year: year},
+		(*emissions.ListBalancePointsResponse).GetPoints)
 }
 
 func EditionsOf(v *core.Visit, year tx.Year) []tx.Edition {
-	return core.List(v, func(cursor string) ([]tx.Edition, api.Page, error) {
-		out, err := Emissions(v).ListEditions(v.Ctx, &emissions.ListEditionsRequest{Year: year, Cursor: cursor})
-		return out.GetEditions(), out.GetPage(), err
-	})
+	return core.List(v, Emissions(v).ListEditions, &emissions.ListEditionsRequest{Year: year},
+		(*emissions.ListEditionsResponse).GetEditions)
 }
 
 func BodyBans(v *core.Visit) []tx.BodyBan {
-	return core.List(v, func(cursor string) ([]tx.BodyBan, api.Page, error) {
-		out, err := Emissions(v).ListBodyBans(v.Ctx, &emissions.ListBodyBansRequest{Cursor: cursor})
-		return out.GetBans(), out.GetPage(), err
-	})
+	return core.List(v, Emissions(v).ListBodyBans, &emissions.ListBodyBansRequest{},
+		(*emissions.ListBodyBansResponse).GetBans)
 }
 
 func LotsOf(v *core.Visit, instrument string) []tx.Lot {
-	return core.List(v, func(cursor string) ([]tx.Lot, api.Page, error) {
-		out, err := v.Client.ListLots(v.Ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
-		return out.GetLots(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListLots, &api.ListLotsRequest{Instrument: instrument},
+		(*api.ListLotsResponse).GetLots)
 }
 
 func VerificationsOf(v *core.Visit, year tx.Year) []tx.Verification {
-	return core.List(v, func(cursor string) ([]tx.Verification, api.Page, error) {
-		out, err := v.Client.ListVerifications(v.Ctx, &api.ListVerificationsRequest{Year: year, Cursor: cursor})
-		return out.GetVerifications(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListVerifications, &api.ListVerificationsRequest{Year: year},
+		(*api.ListVerificationsResponse).GetVerifications)
 }
 
 func SupervisedObligations(v *core.Visit, year tx.Year) []tx.Obligation {
-	return core.List(v, func(cursor string) ([]tx.Obligation, api.Page, error) {
-		out, err := v.Client.ListObligations(v.Ctx, &api.ListObligationsRequest{Year: year, Region: OwnRegion(v), Cursor: cursor})
-		return out.GetObligations(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Region: OwnRegion(v)},
+		(*api.ListObligationsResponse).GetObligations)
 }
 
 // ParameterValues are the past, present and planned values, by name and day.
 func ParameterValues(v *core.Visit) []tx.ParameterValue {
-	return core.List(v, func(string) ([]tx.ParameterValue, api.Page, error) {
-		out, err := v.Client.ListParameters(v.Ctx, &api.ListParametersRequest{})
-		return out.GetParameters(), api.Page{Complete: true}, err
-	})
+	return core.List(v, v.Client.ListParameters, &api.ListParametersRequest{},
+		(*api.ListParametersResponse).GetParameters)
 }
 
 func TradingDay(v *core.Visit) tx.Day { return cmp.Or(v.Head.OpenDay, v.Head.Day) }

@@ -13,11 +13,8 @@ import (
 
 // lastClosedDay returns the last closed trading day of the past twelve months, or 0.
 func lastClosedDay(v *core.Visit) tx.Day {
-	bulletins := core.List(v, func(cursor string) ([]tx.Bulletin, api.Page, error) {
-		out, err := v.Client.ListBulletins(v.Ctx,
-			&api.ListBulletinsRequest{From: v.DaysAgo(366), To: v.Head.Day, Cursor: cursor})
-		return out.GetBulletins(), out.GetPage(), err
-	})
+	bulletins := core.List(v, v.Client.ListBulletins, &api.ListBulletinsRequest{From: v.DaysAgo(366), To: v.Head.Day},
+		(*api.ListBulletinsResponse).GetBulletins)
 	for _, b := range slices.Backward(bulletins) {
 		if b.Closed {
 			return b.Day
@@ -72,14 +69,12 @@ func OthersAt(instrument string, side tx.Side, level tx.PriceLevel, own []tx.Ord
 func BulkOffers(v *core.Visit, instrument string) (offers []tx.BulkOffer) {
 	seen := map[int64]bool{}
 	for _, own := range []bool{true, false} {
-		for _, o := range core.List(v, func(cursor string) ([]tx.BulkOffer, api.Page, error) {
-			query := MarketData(v).ListOffers
-			if own {
-				query = MarketData(v).ListOwnOffers
-			}
-			out, err := query(v.Ctx, &marketdata.ListOffersRequest{Instrument: instrument, Cursor: cursor})
-			return out.GetOffers(), out.GetPage(), err
-		}) {
+		query := MarketData(v).ListOffers
+		if own {
+			query = MarketData(v).ListOwnOffers
+		}
+		for _, o := range core.List(v, query, &marketdata.ListOffersRequest{Instrument: instrument},
+			(*marketdata.ListOffersResponse).GetOffers) {
 			if !seen[o.Order] && o.Party != v.Self.Id {
 				offers = append(offers, o)
 			}
@@ -90,10 +85,8 @@ func BulkOffers(v *core.Visit, instrument string) (offers []tx.BulkOffer) {
 }
 
 func OwnOrders(v *core.Visit) []tx.OrderRecord {
-	return core.List(v, func(cursor string) ([]tx.OrderRecord, api.Page, error) {
-		out, err := v.Client.ListOrders(v.Ctx, &api.ListOrdersRequest{Party: v.Self.Id, Cursor: cursor})
-		return out.GetOrders(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListOrders, &api.ListOrdersRequest{Party: v.Self.Id},
+		(*api.ListOrdersResponse).GetOrders)
 }
 
 func OpenOrdersPage(v *core.Visit, in marketdata.ListOpenOrdersRequest) (*marketdata.ListOpenOrdersResponse, error) {
@@ -103,10 +96,8 @@ func OpenOrdersPage(v *core.Visit, in marketdata.ListOpenOrdersRequest) (*market
 // OpenOrders returns the own open orders, offers and bids.
 func OpenOrders(v *core.Visit) (open []tx.OrderRecord) {
 	read := func() {
-		open = core.List(v, func(cursor string) ([]tx.OrderRecord, api.Page, error) {
-			out, err := OpenOrdersPage(v, marketdata.ListOpenOrdersRequest{Party: v.Self.Id, Cursor: cursor})
-			return out.GetOrders(), out.GetPage(), err
-		})
+		open = core.List(v, marketdata.NewTradingClient(v.Client.Conn()).ListOpenOrders, &marketdata.ListOpenOrdersRequest{Party: v.Self.Id},
+			(*marketdata.ListOpenOrdersResponse).GetOrders)
 	}
 	if v.Head.ProtocolVersion >= 3 {
 		read()
@@ -117,10 +108,8 @@ func OpenOrders(v *core.Visit) (open []tx.OrderRecord) {
 }
 
 func OwnTrades(v *core.Visit, day tx.Day) []tx.TradeRecord {
-	return core.List(v, func(cursor string) ([]tx.TradeRecord, api.Page, error) {
-		out, err := v.Client.ListTrades(v.Ctx, &api.ListTradesRequest{Day: day, Cursor: cursor})
-		return out.GetTrades(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListTrades, &api.ListTradesRequest{Day: day},
+		(*api.ListTradesResponse).GetTrades)
 }
 
 // MarketDay is one market's part of a settled day, with the bank's total, which both markets share.

@@ -14,10 +14,8 @@ import (
 
 // Prepared returns what the own party has prepared on the ledger: all of it, or that with an ID.
 func Prepared(v *core.Visit, id []byte) []tx.Prepared {
-	all := core.List(v, func(cursor string) ([]tx.Prepared, api.Page, error) {
-		out, err := v.Client.ListPrepared(v.Ctx, &api.ListPreparedRequest{Party: v.Self.Id, Id: id, Cursor: cursor})
-		return out.GetPrepared(), out.GetPage(), err
-	})
+	all := core.List(v, v.Client.ListPrepared, &api.ListPreparedRequest{Party: v.Self.Id, Id: id},
+		(*api.ListPreparedResponse).GetPrepared)
 	return slices.DeleteFunc(all, func(p tx.Prepared) bool { return len(p.Operations) == 0 || len(p.Id) != len(tx.ID{}) })
 }
 

@@ -5,7 +5,6 @@ import (
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/node/api"
 	"carbonledger/node/api/groups"
 	"carbonledger/tx"
 )
@@ -80,8 +79,6 @@ func actions() []*core.Action {
 }
 
 func formGroups(v *core.Visit) []page.Option {
-	return domain.DistinctOptions(core.List(v, func(cursor string) ([]tx.GroupMembership, api.Page, error) {
-		out, err := groups.NewGroupsClient(v.Client.Conn()).ListGroupMembers(v.Ctx, &groups.ListGroupMembersRequest{Cursor: cursor})
-		return out.GetMembers(), out.GetPage(), err
-	}), func(m tx.GroupMembership) string { return m.Group })
+	return domain.DistinctOptions(core.List(v, groups.NewGroupsClient(v.Client.Conn()).ListGroupMembers, &groups.ListGroupMembersRequest{},
+		(*groups.ListGroupMembersResponse).GetMembers), func(m tx.GroupMembership) string { return m.Group })
 }

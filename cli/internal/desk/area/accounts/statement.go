@@ -145,11 +145,8 @@ func closingHoldings(v *core.Visit, party string, p domain.StatementPeriod) []tx
 	if p.To < v.Config.Founding.Start.Day() {
 		return nil
 	}
-	return core.List(v, func(cursor string) ([]tx.Holding, api.Page, error) {
-		out, err := v.Client.ListHoldings(v.Ctx,
-			&api.ListHoldingsRequest{Party: party, AtTime: p.To.Next().Start() - 1, MinHeight: v.Head.Height, Cursor: cursor})
-		return out.GetHoldings(), out.GetPage(), err
-	})
+	return core.List(v, v.Client.ListHoldings, &api.ListHoldingsRequest{Party: party, AtTime: p.To.Next().Start() - 1, MinHeight: v.Head.Height},
+		(*api.ListHoldingsResponse).GetHoldings)
 }
 
 // itemTables has a table for each item that moved.

@@ -9,7 +9,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/term"
-	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
 )
@@ -24,11 +23,8 @@ func ccerFiles(v *core.Visit) []tx.ProjectFile {
 }
 
 func projectFiles(v *core.Visit, in ccerdata.ListProjectFilesRequest) []tx.ProjectFile {
-	return core.List(v, func(cursor string) ([]tx.ProjectFile, api.Page, error) {
-		in.Cursor = cursor
-		out, err := domain.CCERData(v).ListProjectFiles(v.Ctx, &in)
-		return out.GetFiles(), out.GetPage(), err
-	})
+	return core.List(v, domain.CCERData(v).ListProjectFiles, &in,
+		(*ccerdata.ListProjectFilesResponse).GetFiles)
 }
 
 func ccerFileName(v *core.Visit, f *tx.ProjectFile) string {
@@ -79,10 +75,8 @@ func ccerYears(v *core.Visit, f *tx.ProjectFile) []tx.ComputedYear {
 }
 
 func ccerComputation(v *core.Visit, f *tx.ProjectFile) []tx.ComputedYear {
-	return core.List(v, func(string) ([]tx.ComputedYear, api.Page, error) {
-		out, err := domain.CCERData(v).GetProjectFile(v.Ctx, &ccerdata.GetProjectFileRequest{Project: f.Project, Report: f.Report})
-		return out.GetYears(), api.Page{Complete: true}, err
-	})
+	return core.List(v, domain.CCERData(v).GetProjectFile, &ccerdata.GetProjectFileRequest{Project: f.Project, Report: f.Report},
+		(*ccerdata.GetProjectFileResponse).GetYears)
 }
 
 // addCCERFindings lists what holds up the first open reports. Each takes a query.

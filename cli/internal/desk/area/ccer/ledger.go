@@ -4,7 +4,6 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
-	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
 )
@@ -58,47 +57,33 @@ func (c *ccerCase) allFiles() []tx.ProjectFile {
 
 // ccerProjects lists an owner's projects, or all.
 func ccerProjects(v *core.Visit, owner string) []tx.Project {
-	return core.List(v, func(cursor string) ([]tx.Project, api.Page, error) {
-		out, err := domain.CCERData(v).ListProjects(v.Ctx, &ccerdata.ListProjectsRequest{Owner: owner, Cursor: cursor})
-		return out.GetProjects(), out.GetPage(), err
-	})
+	return core.List(v, domain.CCERData(v).ListProjects, &ccerdata.ListProjectsRequest{Owner: owner},
+		(*ccerdata.ListProjectsResponse).GetProjects)
 }
 
 func ccerGridFactors(v *core.Visit) []tx.SetGridFactor {
-	return core.List(v, func(cursor string) ([]tx.SetGridFactor, api.Page, error) {
-		out, err := domain.CCERData(v).ListGridFactors(v.Ctx, &ccerdata.ListGridFactorsRequest{Cursor: cursor})
-		return out.GetFactors(), out.GetPage(), err
-	})
+	return core.List(v, domain.CCERData(v).ListGridFactors, &ccerdata.ListGridFactorsRequest{},
+		(*ccerdata.ListGridFactorsResponse).GetFactors)
 }
 
 func ccerApprovals(v *core.Visit) []tx.BodyApproval {
-	return core.List(v, func(cursor string) ([]tx.BodyApproval, api.Page, error) {
-		out, err := domain.CCERData(v).ListBodyApprovals(v.Ctx, &ccerdata.ListBodyApprovalsRequest{Cursor: cursor})
-		return out.GetApprovals(), out.GetPage(), err
-	})
+	return core.List(v, domain.CCERData(v).ListBodyApprovals, &ccerdata.ListBodyApprovalsRequest{},
+		(*ccerdata.ListBodyApprovalsResponse).GetApprovals)
 }
 
 func ccerComments(v *core.Visit, f *tx.ProjectFile) []tx.FileComment {
-	return core.List(v, func(cursor string) ([]tx.FileComment, api.Page, error) {
-		out, err := domain.CCERData(v).ListFileComments(v.Ctx,
-			&ccerdata.ListFileCommentsRequest{Project: f.Project, Report: f.Report, Cursor: cursor})
-		return out.GetComments(), out.GetPage(), err
-	})
+	return core.List(v, domain.CCERData(v).ListFileComments, &ccerdata.ListFileCommentsRequest{Project: f.Project, Report: f.Report},
+		(*ccerdata.ListFileCommentsResponse).GetComments)
 }
 
 func ccerMonths(v *core.Visit, in ccerdata.ListCertificateMonthsRequest) []tx.CertificateMonth {
-	return core.List(v, func(cursor string) ([]tx.CertificateMonth, api.Page, error) {
-		in.Cursor = cursor
-		out, err := domain.CCERData(v).ListCertificateMonths(v.Ctx, &in)
-		return out.GetMonths(), out.GetPage(), err
-	})
+	return core.List(v, domain.CCERData(v).ListCertificateMonths, &in,
+		(*ccerdata.ListCertificateMonthsResponse).GetMonths)
 }
 
 func ccerSanctions(v *core.Visit) []tx.OwnerStanding {
-	return core.List(v, func(cursor string) ([]tx.OwnerStanding, api.Page, error) {
-		out, err := domain.CCERData(v).ListOwnerSanctions(v.Ctx, &ccerdata.ListOwnerSanctionsRequest{Cursor: cursor})
-		return out.GetOwners(), out.GetPage(), err
-	})
+	return core.List(v, domain.CCERData(v).ListOwnerSanctions, &ccerdata.ListOwnerSanctionsRequest{},
+		(*ccerdata.ListOwnerSanctionsResponse).GetOwners)
 }
 
 func ccerStanding(v *core.Visit, owner string) tx.OwnerStanding {

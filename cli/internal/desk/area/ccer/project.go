@@ -15,7 +15,6 @@ import (
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/term"
 	"carbonledger/internal/fileref"
-	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/node/api/corrections"
 	"carbonledger/tx"
@@ -283,12 +282,9 @@ func (c *ccerCase) stages(files []tx.ProjectFile) *page.Table {
 func (c *ccerCase) history() *page.Table {
 	t := c.Table(text("更正记录", "Corrections made"), text("文号|日期|理由", "Document|Date|Reason"))
 	c.Attempt(func() {
-		for _, r := range core.List(c.Visit, func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
-			out, err := corrections.NewCorrectionsClient(c.Client.Conn()).ListCorrections(c.Ctx,
-				&corrections.ListCorrectionsRequest{Kind: "project,project-owner,compensation",
-					Subject: c.project.Number.String(), Cursor: cursor})
-			return out.GetCorrections(), out.GetPage(), err
-		}) {
+		for _, r := range core.List(c.Visit, corrections.NewCorrectionsClient(c.Client.Conn()).ListCorrections, &corrections.ListCorrectionsRequest{Kind: "project,project-owner,compensation",
+			Subject: c.project.Number.String()},
+			(*corrections.ListCorrectionsResponse).GetCorrections) {
 			t.Row(r.Document, r.Day, r.Reason)
 		}
 	})

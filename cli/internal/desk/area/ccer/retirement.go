@@ -27,10 +27,8 @@ func retirementLink(v *core.Visit, number string) page.Link {
 func retirementsTable(v *core.Visit) *page.Table {
 	t := v.Table(text("注销记录", "Retirements"),
 		text("序列号|数量（吨）|用途|注销日|证明", "Serial numbers|Tonnes|For|Date|Certificate"))
-	all := core.List(v, func(cursor string) ([]tx.Cancellation, api.Page, error) {
-		out, err := v.Client.ListCancellations(v.Ctx, &api.ListCancellationsRequest{Owner: v.Self.Id, Cursor: cursor})
-		return out.GetCancellations(), out.GetPage(), err
-	})
+	all := core.List(v, v.Client.ListCancellations, &api.ListCancellationsRequest{Owner: v.Self.Id},
+		(*api.ListCancellationsResponse).GetCancellations)
 	slices.SortStableFunc(all, func(a, b tx.Cancellation) int { return cmp.Compare(b.Day, a.Day) })
 	for _, c := range all {
 		serials, certificate := c.Batch, page.Link{Text: page.None}
@@ -83,10 +81,8 @@ func retirementCertificate(v *core.Visit, number string) *page.Page {
 
 // reversibleOptions lists the cancellations that the CCER registry can still reverse.
 func reversibleOptions(v *core.Visit) (all []page.Option) {
-	for _, r := range core.List(v, func(cursor string) ([]tx.SerialRange, api.Page, error) {
-		out, err := domain.CCERData(v).ListSerialRanges(v.Ctx, &ccerdata.ListSerialRangesRequest{Cursor: cursor})
-		return out.GetRanges(), out.GetPage(), err
-	}) {
+	for _, r := range core.List(v, domain.CCERData(v).ListSerialRanges, &ccerdata.ListSerialRangesRequest{},
+		(*ccerdata.ListSerialRangesResponse).GetRanges) {
 		if r.ReversibleUntil >= v.Head.Day && r.Tonnes() > 0 {
 			all = append(all, page.Option{Value: r.Cancellation, Label: core.JoinNames(r.Cancellation, v.Name(r.Owner), v.Show(r.Tonnes()))})
 		}

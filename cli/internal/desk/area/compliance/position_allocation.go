@@ -93,11 +93,8 @@ func (s *supply) furtherCut(year tx.Year, total tx.Tonnes) (tonnes tx.Tonnes) {
 	if !domain.HasCorrections(s.v) {
 		return 0
 	}
-	for _, c := range core.List(s.v, func(cursor string) ([]tx.AllocationCut, api.Page, error) {
-		out, err := corrections.NewCorrectionsClient(s.v.Client.Conn()).ListAllocationCuts(s.v.Ctx,
-			&corrections.ListAllocationCutsRequest{Entity: s.company.Id, Year: year, Cursor: cursor})
-		return out.GetCuts(), out.GetPage(), err
-	}) {
+	for _, c := range core.List(s.v, corrections.NewCorrectionsClient(s.v.Client.Conn()).ListAllocationCuts, &corrections.ListAllocationCutsRequest{Entity: s.company.Id, Year: year},
+		(*corrections.ListAllocationCutsResponse).GetCuts) {
 		tonnes += total*tx.Tonnes(c.Percent)/100 - c.Withheld
 	}
 	return tonnes

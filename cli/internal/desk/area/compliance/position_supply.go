@@ -196,10 +196,8 @@ func offsettable(v *core.Visit, company string, parameters map[string]string) []
 	held := domain.CCERFree(v, company)
 	expired := map[string]bool{}
 	if len(held) > 0 && v.Head.Day.String() > parameters["ccer.old.until"] {
-		for _, r := range core.List(v, func(cursor string) ([]tx.Reduction, api.Page, error) {
-			out, err := v.Client.ListReductions(v.Ctx, &api.ListReductionsRequest{Cursor: cursor})
-			return out.GetReductions(), out.GetPage(), err
-		}) {
+		for _, r := range core.List(v, v.Client.ListReductions, &api.ListReductionsRequest{},
+			(*api.ListReductionsResponse).GetReductions) {
 			expired[r.Batch] = r.Old
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/term"
-	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
@@ -41,10 +40,8 @@ func (s entryScope) enrolments(v *core.Visit) []tx.Enrolment {
 	if v.Head.ProtocolVersion < 2 {
 		return nil
 	}
-	return core.List(v, func(cursor string) ([]tx.Enrolment, api.Page, error) {
-		out, err := domain.Emissions(v).ListEnrolments(v.Ctx, &emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnRegion(v), Cursor: cursor})
-		return out.GetEnrolments(), out.GetPage(), err
-	})
+	return core.List(v, domain.Emissions(v).ListEnrolments, &emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnRegion(v)},
+		(*emissions.ListEnrolmentsResponse).GetEnrolments)
 }
 
 func enrolmentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
@@ -152,10 +149,8 @@ func cutEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 }
 
 func evaluationEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
-	for _, n := range core.List(v, func(cursor string) ([]tx.BodyEvaluation, api.Page, error) {
-		out, err := domain.Emissions(v).ListBodyEvaluations(v.Ctx, &emissions.ListBodyEvaluationsRequest{Cursor: cursor})
-		return out.GetEvaluations(), out.GetPage(), err
-	}) {
+	for _, n := range core.List(v, domain.Emissions(v).ListBodyEvaluations, &emissions.ListBodyEvaluationsRequest{},
+		(*emissions.ListBodyEvaluationsResponse).GetEvaluations) {
 		if o := n.Evaluation; n.By == v.Self.Id {
 			all = append(all, bookedEntry{key: fmt.Sprintf("%s/%d/%d", o.Body, o.Year, o.Kind), party: o.Body, value: v.Label(o.Grade),
 				what: v.T("%v年度评估", "Evaluation for %v", o.Year), note: core.JoinNames(o.Name, o.Document), form: func() entryForm {

@@ -12,7 +12,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/internal/fileref"
-	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
@@ -20,11 +19,8 @@ import (
 
 // findings lists those of a firm, or of all that the desk may read.
 func findings(v *core.Visit, year tx.Year, firm string, onlyOpen bool) []tx.Finding {
-	return core.List(v, func(cursor string) ([]tx.Finding, api.Page, error) {
-		out, err := domain.Emissions(v).ListFindings(v.Ctx,
-			&emissions.ListFindingsRequest{Year: year, Party: firm, Open: onlyOpen, Cursor: cursor})
-		return out.GetFindings(), out.GetPage(), err
-	})
+	return core.List(v, domain.Emissions(v).ListFindings, &emissions.ListFindingsRequest{Year: year, Party: firm, Open: onlyOpen},
+		(*emissions.ListFindingsResponse).GetFindings)
 }
 
 func findingKey(f *tx.Finding) string { return fmt.Sprintf("%s/%d", f.Entity, f.Number) }

@@ -82,11 +82,8 @@ func withEdition(v *core.Visit, record *tx.EmissionYear) *companyYear {
 
 // filedMonths lists those of a facility, or of all.
 func filedMonths(v *core.Visit, company string, year tx.Year, facility string) []tx.Evidence {
-	return core.List(v, func(cursor string) ([]tx.Evidence, api.Page, error) {
-		out, err := domain.Emissions(v).ListEvidence(v.Ctx,
-			&emissions.ListEvidenceRequest{Year: year, Party: company, Facility: facility, Cursor: cursor})
-		return out.GetEvidence(), out.GetPage(), err
-	})
+	return core.List(v, domain.Emissions(v).ListEvidence, &emissions.ListEvidenceRequest{Year: year, Party: company, Facility: facility},
+		(*emissions.ListEvidenceResponse).GetEvidence)
 }
 
 func loadFacility(v *core.Visit, y *companyYear, id string) {

@@ -96,10 +96,8 @@ func biddingApplications(v *core.Visit) (all []*biddingSale) {
 		defer v.Tolerate()()
 	}
 	client := marketdata.NewBiddingApplicationsClient(v.Client.Conn())
-	for _, s := range core.List(v, func(cursor string) ([]tx.BiddingSession, api.Page, error) {
-		out, err := client.ListBiddingApplications(v.Ctx, &marketdata.ListBiddingApplicationsRequest{Cursor: cursor})
-		return out.GetApplications(), out.GetPage(), err
-	}) {
+	for _, s := range core.List(v, client.ListBiddingApplications, &marketdata.ListBiddingApplicationsRequest{},
+		(*marketdata.ListBiddingApplicationsResponse).GetApplications) {
 		all = append(all, newBiddingSale(v, s))
 	}
 	return all
@@ -110,15 +108,15 @@ func biddingSchedule(v *core.Visit) []*biddingSale {
 	if v.Head.ProtocolVersion < 2 {
 		return nil
 	}
-	all := core.List(v, func(cursor string) (sales []*biddingSale, _ api.Page, _ error) {
-		out, err := domain.MarketData(v).ListSessions(v.Ctx, &marketdata.ListSessionsRequest{Cursor: cursor})
-		for _, record := range out.GetSessions() {
-			s := newBiddingSale(v, record)
-			s.result = out.Result(s.Session)
-			sales = append(sales, s)
-		}
-		return sales, out.GetPage(), err
-	})
+	all := core.List(v, domain.MarketData(v).ListSessions, &marketdata.ListSessionsRequest{},
+		func(out *marketdata.ListSessionsResponse) (sales []*biddingSale) {
+			for _, record := range out.GetSessions() {
+				s := newBiddingSale(v, record)
+				s.result = out.Result(s.Session)
+				sales = append(sales, s)
+			}
+			return sales
+		})
 	slices.SortStableFunc(all, biddingByStart)
 	return all
 }

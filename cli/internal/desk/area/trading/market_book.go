@@ -55,11 +55,8 @@ func latestTrades(v *core.Visit, instrument string) *page.Table {
 	t.Whole, t.Empty = true, v.T("今日最近的成交中没有该品种。", "None among today's recent trades.")
 	var trades []tx.TapeTrade
 	for _, window := range []uint32{50, 1000} {
-		if trades = core.List(v, func(cursor string) ([]tx.TapeTrade, api.Page, error) {
-			out, err := domain.MarketData(v).ListTape(v.Ctx,
-				&marketdata.ListTapeRequest{Day: domain.TradingDay(v), Instrument: instrument, Last: window, Cursor: cursor})
-			return out.GetTrades(), out.GetPage(), err
-		}); len(trades) >= shown {
+		if trades = core.List(v, domain.MarketData(v).ListTape, &marketdata.ListTapeRequest{Day: domain.TradingDay(v), Instrument: instrument, Last: window},
+			(*marketdata.ListTapeResponse).GetTrades); len(trades) >= shown {
 			break
 		}
 	}
@@ -86,11 +83,8 @@ func addPricePoint(v *core.Visit, c *page.Chart, label string, price tx.Fen) {
 
 func priceCharts(v *core.Visit, l marketListing) []page.Block {
 	today, daily := &page.Chart{Title: v.T("今日挂牌成交价（元/吨）", "Today's listed prices (yuan/t)")}, dailyPriceChart(v, l)
-	for _, c := range core.List(v, func(string) ([]tx.Candle, api.Page, error) {
-		out, err := domain.MarketData(v).GetCandles(v.Ctx,
-			&marketdata.GetCandlesRequest{Instrument: l.Instrument, Day: domain.TradingDay(v), Minutes: 5})
-		return out.GetCandles(), api.Page{Complete: true}, err
-	}) {
+	for _, c := range core.List(v, domain.MarketData(v).GetCandles, &marketdata.GetCandlesRequest{Instrument: l.Instrument, Day: domain.TradingDay(v), Minutes: 5},
+		(*marketdata.GetCandlesResponse).GetCandles) {
 		if today.Series == nil {
 			addPricePoint(v, today, v.T("开盘", "Open"), c.Open)
 		}
@@ -111,20 +105,16 @@ func dailyPriceChart(v *core.Visit, l marketListing) *page.Chart {
 	add := func(day tx.Day, price tx.Fen) { addPricePoint(v, c, day.String()[len("2006-"):], price) }
 	if l.ccer {
 		c.Title = v.T("每日挂牌成交均价（元/吨）", "Daily average listed prices (yuan/t)")
-		for _, b := range core.List(v, func(cursor string) ([]tx.CCERBulletin, api.Page, error) {
-			out, err := domain.CCERData(v).ListCCERBulletins(v.Ctx, &ccerdata.ListCCERBulletinsRequest{From: from, ByBatch: true, Cursor: cursor})
-			return out.GetBulletins(), out.GetPage(), err
-		}) {
+		for _, b := range core.List(v, domain.CCERData(v).ListCCERBulletins, &ccerdata.ListCCERBulletinsRequest{From: from, ByBatch: true},
+			(*ccerdata.ListCCERBulletinsResponse).GetBulletins) {
 			if tonnes := tx.Fen(b.ListedTonnes); b.Batch == l.Instrument && tonnes > 0 && b.Day != v.Head.OpenDay {
 				add(b.Day, (b.ListedAmount+tonnes/2)/tonnes)
 			}
 		}
 		return c
 	}
-	for _, b := range core.List(v, func(cursor string) ([]tx.Bulletin, api.Page, error) {
-		out, err := v.Client.ListBulletins(v.Ctx, &api.ListBulletinsRequest{From: from, To: v.Head.Day, Cursor: cursor})
-		return out.GetBulletins(), out.GetPage(), err
-	}) {
+	for _, b := range core.List(v, v.Client.ListBulletins, &api.ListBulletinsRequest{From: from, To: v.Head.Day},
+		(*api.ListBulletinsResponse).GetBulletins) {
 		if q := core.Find(b.Instruments, func(q tx.Quote) bool { return q.Instrument == l.Instrument }); b.Closed && q.Close > 0 {
 			add(b.Day, q.Close)
 		}

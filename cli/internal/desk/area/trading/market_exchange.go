@@ -105,10 +105,8 @@ func showMarketAlerts(v *core.Visit) *page.Page {
 
 func marketAlerts(v *core.Visit, title page.Text, day tx.Day) *page.Table {
 	t, index := v.Table(title, text("预警|单位|品种|情况", "Alert|Companies|Vintage|What was measured")), newMarketIndex(v)
-	for _, a := range core.List(v, func(cursor string) ([]tx.Alert, api.Page, error) {
-		out, err := domain.MarketData(v).ListAlerts(v.Ctx, &marketdata.ListAlertsRequest{Day: day, Cursor: cursor})
-		return out.GetAlerts(), out.GetPage(), err
-	}) {
+	for _, a := range core.List(v, domain.MarketData(v).ListAlerts, &marketdata.ListAlertsRequest{Day: day},
+		(*marketdata.ListAlertsResponse).GetAlerts) {
 		l, companies, measured := index.get(a.Instrument), page.Cell{}, page.Cell{Text: alertMeasure(v, &a)}
 		for _, id := range a.Parties {
 			companies.Links = append(companies.Links, page.Link{Text: v.Name(id), Href: v.CompanyLink(id)})

@@ -176,17 +176,17 @@ func saleable(v *core.Visit, l marketListing) tx.Holding {
 	if !l.ccer {
 		return domain.Holding(domain.Holdings(v, v.Self.Id), l.Instrument)
 	}
-	held := domain.Holding(core.List(v, func(cursor string) (all []tx.Holding, _ api.Page, _ error) {
-		out, err := v.Client.ListReductionHoldings(v.Ctx, &api.ListReductionHoldingsRequest{Party: v.Self.Id, Cursor: cursor})
-		for _, h := range out.GetHoldings() {
-			split := domain.Holding(out.Encumbered, h.Batch)
-			if split.Party == "" {
-				split = tx.Holding{Instrument: h.Batch, RegistryAvailable: h.Tonnes}
+	held := domain.Holding(core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: v.Self.Id},
+		func(out *api.ListReductionHoldingsResponse) (all []tx.Holding) {
+			for _, h := range out.GetHoldings() {
+				split := domain.Holding(out.Encumbered, h.Batch)
+				if split.Party == "" {
+					split = tx.Holding{Instrument: h.Batch, RegistryAvailable: h.Tonnes}
+				}
+				all = append(all, split)
 			}
-			all = append(all, split)
-		}
-		return all, out.GetPage(), err
-	}), l.Instrument)
+			return all
+		}), l.Instrument)
 	held.TradingAvailable, held.RegistryAvailable = held.RegistryAvailable, 0
 	return held
 }

@@ -7,7 +7,6 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
 )
@@ -17,11 +16,8 @@ const wholeMarket = ""
 
 // suspensions returns what is suspended in the own party's market.
 func suspensions(v *core.Visit) (instruments []string) {
-	for _, b := range core.List(v, func(cursor string) ([]tx.BookStatus, api.Page, error) {
-		out, err := marketdata.NewTradingClient(v.Client.Conn()).ListBooks(v.Ctx,
-			&marketdata.ListBooksRequest{Market: domain.VenueOf(v.Self.Role).ID, Cursor: cursor})
-		return out.GetBooks(), out.GetPage(), err
-	}) {
+	for _, b := range core.List(v, marketdata.NewTradingClient(v.Client.Conn()).ListBooks, &marketdata.ListBooksRequest{Market: domain.VenueOf(v.Self.Role).ID},
+		(*marketdata.ListBooksResponse).GetBooks) {
 		if b.MarketSuspended && len(instruments) == 0 {
 			instruments = append(instruments, wholeMarket)
 		}
