@@ -1,8 +1,10 @@
 package core
 
 import (
+	"cmp"
 	"reflect"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
@@ -116,4 +118,84 @@ type Field struct {
 func (f Field) spec() form.Spec {
 	return form.Spec{Label: f.Label, Hint: f.Hint, Unit: f.Unit, Empty: f.Empty, Yes: f.Yes, No: f.No,
 		Other: f.Other, Is: f.Is}
+}
+
+// Referent is a record that an operation names only by its number. It is a node's word, and is not signed.
+type Referent struct {
+	*Lookup
+	// Title is empty if the operation refers to no record, and facts if the record cannot be read.
+	Title string
+	Facts page.Facts
+	// Holder owns the allowances, where that is not the sender.
+	Holder, Instrument string
+	Side               tx.Side
+	// Tonnes is set if the operation has no quantity of its own.
+	Tonnes tx.Tonnes
+}
+
+// Fact adds a value of the record, unless it is empty.
+func (r *Referent) Fact(zh, en string, value any) {
+	if shown := r.Visit.Show(value); shown != "" && shown != page.None {
+		r.Facts = append(r.Facts, page.Fact{Label: r.Visit.T(zh, en), Value: shown})
+	}
+}
+
+// Vintage adds the record's instrument.
+func (r *Referent) Vintage(instrument string) {
+	r.Instrument = instrument
+	r.Fact("品种", "Vintage", instrument)
+}
+
+// Referent reads the record that an operation refers to, if there is one.
+func (l *Lookup) Referent(op *tx.Operation) *Referent {
+	r := &Referent{Lookup: l}
+	if describe := l.Visit.Catalog.Of(op).Referent; describe != nil {
+		describe(r, op)
+	}
+	return r
+}
+
+// Receipt is what a booked draft has achieved, and what comes next. It is read from the ledger as it stands.
+type Receipt struct {
+	*Lookup
+	Draft *draft.Draft
+	// Repetition is set unless the booking is known to be new. If it gets lines, it replaces the confirmation.
+	Repetition *page.Message
+	// Earlier is set if the draft was found to be booked already.
+	Earlier bool
+
+	Title          string
+	Results, Steps []string
+	Links          []page.Link
+}
+
+func (o *Receipt) SetTitle(zh, en string) { o.Title = cmp.Or(o.Title, o.Visit.T(zh, en)) }
+
+func (o *Receipt) Result(zh, en string, values ...any) {
+	o.Results = AppendNew(o.Results, o.Visit.T(zh, en, values...))
+}
+
+func (o *Receipt) Step(zh, en string, values ...any) {
+	o.Steps = AppendNew(o.Steps, o.Visit.T(zh, en, values...))
+}
+
+func (o *Receipt) Link(text, href string) {
+	if href != "" {
+		o.Links = AppendNew(o.Links, page.Link{Text: text, Href: href})
+	}
+}
+
+// LinkScreen leads to the first of some screens of the menu that the desk's role has.
+func (o *Receipt) LinkScreen(paths ...string) {
+	for _, path := range paths {
+		if s := o.Visit.Openable(path); s != nil {
+			o.Link(o.Visit.T("前往“%v”", "Go to %v", s.Menu), o.Visit.Link(path))
+			return
+		}
+	}
+}
+
+// Unread says that a result is missing from the receipt.
+func (o *Receipt) Unread() {
+	o.Step("未能读取办理结果，请稍后刷新本页。", "The result could not be read. Reload this page later.")
 }

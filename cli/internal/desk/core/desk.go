@@ -5,7 +5,6 @@ package core
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -14,6 +13,7 @@ import (
 	"carbonledger/cli/internal/checkcode"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/profile"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/netfile"
@@ -80,6 +80,9 @@ type Practice struct {
 	// Task is shown on the home page; nil for none.
 	Task PracticeTask
 }
+
+// PracticeTask describes what a visitor can try at a desk of the demo. root is the address of the desk's home page.
+type PracticeTask func(language page.Language, root string) page.Block
 
 // Desk is the workplace of one key.
 type Desk struct {
@@ -196,17 +199,4 @@ func (d *Desk) holder() string { return checkcode.OfKey(d.config.Client.Key.Publ
 // requestContext bounds the queries of one request, which share one confirmation that the node is up to date.
 func (d *Desk) requestContext(r *http.Request) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(api.WithConfirmation(r.Context(), new(api.Confirmation)), d.config.Timeout)
-}
-
-// serveHeight tells live pages whether to reload. It needs no signature, so it does not occupy a hardware key.
-func (d *Desk) serveHeight(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), d.config.Timeout)
-	defer cancel()
-	ctx, _ = api.WithStaleReads(ctx) // the next poll sees what this one misses
-	head, err := d.client.Head(ctx)
-	if err != nil {
-		http.Error(w, "no node answers", http.StatusServiceUnavailable)
-		return
-	}
-	fmt.Fprint(w, head.Height)
 }

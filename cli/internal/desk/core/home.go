@@ -107,6 +107,11 @@ func (v *Visit) Task(text, href, detail string, deadline tx.Day) page.Task {
 	return t
 }
 
+func Done(v *Visit, t page.Task) page.Task {
+	t.Status, t.Tone = v.T("已完成", "Done"), page.Good
+	return t
+}
+
 // DueCell is a deadline in a table.
 func (v *Visit) DueCell(day tx.Day) page.Cell {
 	if day != 0 && day < v.Head.Day {
@@ -128,14 +133,6 @@ func AddWaiting(v *Visit, a *Agenda, t page.Task, status, urgent page.Text) {
 		t.Status, t.Tone = v.Show(status), page.Waiting
 	}
 	a.Waiting = append(a.Waiting, t)
-}
-
-// PracticeTask describes what a visitor can try at a desk of the demo. root is the address of the desk's home page.
-type PracticeTask func(language page.Language, root string) page.Block
-
-func Done(v *Visit, t page.Task) page.Task {
-	t.Status, t.Tone = v.T("已完成", "Done"), page.Good
-	return t
 }
 
 // Begun reports whether an operation with these pairs of fields and values is in flight. Fields that it lacks are ignored.

@@ -3,76 +3,19 @@ package core
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"errors"
-	"reflect"
 	"slices"
 
 	"carbonledger/cli/internal/checkcode"
-	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
-// SiteAddress returns the address of the public site, or "". A flag for the same network overrides a stored network file.
-func SiteAddress(v *Visit) string {
-	own, given := v.Config.Network, v.desk.server.started.Network
-	switch {
-	case own == nil:
-		return ""
-	case given != nil && given.Site != "" && bytes.Equal(given.Genesis, own.Genesis):
-		return given.Site
-	}
-	return own.Site
-}
-
-func Usable(v *Visit, k *tx.KeyRecord) bool {
-	return k.RevokedHeight == 0 && (k.ValidUntil == 0 || k.ValidUntil >= v.Head.Time)
-}
-
-// SignersWithout counts the people who can sign such a change with other keys.
-func (v *Visit) SignersWithout(key tx.PublicKey) int {
-	people := map[string]bool{}
-	for _, k := range v.Self.Keys {
-		if Usable(v, &k) && tx.Right(k.Rights)&rule.Consenting != 0 && !k.Key.Equal(&key) {
-			people[k.Person] = true
-		}
-	}
-	return len(people)
-}
-
-// List calls a method of a gRPC client for every page of its answer, and joins the pages' items. A list that the ledger
-// does not have is empty. A failure sets v.Err.
-func List[In, Out, Option, T any](
-	v *Visit, method func(context.Context, *In, ...Option) (Out, error), in *In, items func(Out) []T,
-) []T {
-	if v.Err != nil {
-		return nil
-	}
-	request := *in
-	all, err := paging.All(func(cursor string) ([]T, api.Page, error) {
-		field := reflect.ValueOf(&request).Elem().FieldByName("Cursor")
-		if field.IsValid() {
-			field.SetString(cursor)
-		}
-		out, err := method(v.Ctx, &request)
-		if !field.IsValid() {
-			return items(out), api.Page{Complete: true}, err
-		}
-		return items(out), any(out).(interface{ GetPage() api.Page }).GetPage(), err
-	})
-	v.FailUnlessMissing(err)
-	return all
-}
-
-func (v *Visit) FailUnlessMissing(err error) {
-	if !api.IsNotFound(err) {
-		v.Fail(err)
-	}
-}
-
 var ErrOtherNetwork = errors.New("the node serves another network than that of the genesis document")
+
+// copyReader stands for the account of a desk on an audited copy. No party can have its id.
+var copyReader = tx.Party{Id: "(auditor)", Role: tx.Auditor}
 
 // recall takes the head and the account from the last visit, if there was one.
 func recall(v *Visit) bool {
@@ -124,6 +67,21 @@ func (v *Visit) KeyRecord(key tx.PublicKey) *tx.KeyRecord {
 		return &v.Self.Keys[i]
 	}
 	return nil
+}
+
+func Usable(v *Visit, k *tx.KeyRecord) bool {
+	return k.RevokedHeight == 0 && (k.ValidUntil == 0 || k.ValidUntil >= v.Head.Time)
+}
+
+// SignersWithout counts the people who can sign such a change with other keys.
+func (v *Visit) SignersWithout(key tx.PublicKey) int {
+	people := map[string]bool{}
+	for _, k := range v.Self.Keys {
+		if Usable(v, &k) && tx.Right(k.Rights)&rule.Consenting != 0 && !k.Key.Equal(&key) {
+			people[k.Person] = true
+		}
+	}
+	return len(people)
 }
 
 // Person names the holder of a key, or abbreviates the key.

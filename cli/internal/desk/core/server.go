@@ -10,13 +10,17 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/profile"
+	"carbonledger/node/api"
 )
 
 // Server is the program that the browser talks to. It serves the Desk of whoever has unlocked it, and the screens that
@@ -146,6 +150,61 @@ func (s *Server) routes() http.Handler {
 	return mux
 }
 
+// serve answers a request for a screen, or for none.
+func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s *Screen) {
+	v := d.newVisit(w, r, l)
+	if s != nil && strings.HasPrefix(s.Path, "actions/") { // also for a screen that replaces a generated form
+		r.SetPathValue("operation", path.Base(r.URL.Path))
+	}
+	var spool *form.Spool
+	if d.config.Documents != nil {
+		spool = &form.Spool{}
+	}
+	v.In, v.Err = form.Read(r, l, spool)
+	defer spool.Discard()
+	if v.Err == nil && s != nil {
+		restoreInput(v)
+		if v.Answered {
+			return
+		}
+	}
+	var cancel context.CancelFunc
+	v.Ctx, cancel = d.requestContext(r)
+	defer cancel()
+	if !recall(v) || s != nil && !s.Offline {
+		LoadSelf(v)
+	}
+	switch {
+	case s != nil && v.OnCopy() && s.Path == "":
+		v.Redirect(v.Link("firms"))
+	case s != nil && !has(v, s), v.OnCopy() && r.Method == http.MethodPost:
+		v.Err = errNoPage
+	case s != nil && s.Offline && v.Self.Id == "":
+		v.Err = nil // no node has answered yet, so the role is unknown
+	case v.Err == nil && (s == nil || !s.allows(v.Self.Role)):
+		v.Err = errNoPage
+	}
+	if v.Err == nil && r.Method == http.MethodPost && !page.ApplyListButton(v.In.Values) &&
+		!v.In.Values.Has(page.RedisplayButton) && !v.In.Failed() {
+		s.Submit(v)
+	}
+	var p *page.Page
+	if v.Err == nil && !v.Answered {
+		p = s.Show(v)
+	}
+	switch {
+	case v.Answered:
+	case v.Err != nil:
+		writeFailure(v)
+	case v.In.Values.Has(DownloadKey) && !v.In.Failed():
+		writeTable(v, p)
+	case v.In.Failed():
+		v.write(http.StatusUnprocessableEntity, p)
+	default:
+		v.write(http.StatusOK, p)
+	}
+}
+
 // serveLocal answers a request for a screen that works without an account, and without a ledger. A failure is shown
 // above the screen's form, which keeps what was entered.
 func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Language, s *Screen) {
@@ -178,4 +237,54 @@ func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Languag
 	if !v.Answered {
 		v.write(status, cmp.Or(p, &page.Page{Title: v.T("无法显示此页", "This page cannot be shown")}))
 	}
+}
+
+// write completes a page, and sends it.
+func (v *Visit) write(status int, p *page.Page) {
+	frame := frame(v)
+	if id := CacheInput(v); id != "" {
+		frame.Translation = v.desk.prefix + string(v.Other()) + "/" + resumePath(v, id)
+	}
+	refill(v, p)
+	arrangeLists(v, p)
+	page.Write(v.Response, status, frame, p)
+}
+
+// writeFailure answers with the page for v.err.
+func writeFailure(v *Visit) {
+	status, message := v.ExplainError(v.Err)
+	p := &page.Page{Title: v.T("无法显示此页", "This page cannot be shown"), Blocks: []page.Block{message}}
+	if v.Request.Method == http.MethodPost {
+		p.Title = v.T("未能办理", "Nothing was done")
+		if id := CacheInput(v); id != "" && v.Err != errNoPage {
+			message.Lines = append(message.Lines, v.T("没有签署任何内容。所填内容和文件已暂存。", "Nothing was signed. Your input and files are kept."))
+			message.Links = append(message.Links, page.Link{Text: v.T("返回表单", "Return to the form"), Href: v.Link("") + resumePath(v, id)})
+		} else {
+			message.Lines = append(message.Lines, v.T("没有签署任何内容。可用浏览器的“后退”返回表单。",
+				"Nothing was signed. The browser's Back button returns to the form."))
+		}
+	}
+	p.Add(page.Buttons{{Text: v.T("返回首页", "Go to the home page"), Href: v.Link("")}})
+	if api.IsUnavailable(v.Err) {
+		for _, add := range v.Catalog.OutagePage {
+			add(v, p)
+		}
+	}
+	for _, d := range v.Drafts.InState(draft.Unconfirmed) {
+		message.Links = append(message.Links, unconfirmedTask(v, &d).Link)
+	}
+	page.Write(v.Response, status, frame(v), p)
+}
+
+// serveHeight tells live pages whether to reload. It needs no signature, so it does not occupy a hardware key.
+func (d *Desk) serveHeight(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), d.config.Timeout)
+	defer cancel()
+	ctx, _ = api.WithStaleReads(ctx) // the next poll sees what this one misses
+	head, err := d.client.Head(ctx)
+	if err != nil {
+		http.Error(w, "no node answers", http.StatusServiceUnavailable)
+		return
+	}
+	fmt.Fprint(w, head.Height)
 }

@@ -186,11 +186,6 @@ func submitLock(v *Visit) {
 	}
 }
 
-func GoHome(v *Visit) *page.Page {
-	v.Redirect(v.Link(""))
-	return nil
-}
-
 var draftsAreLost = text("未签名的表单和未下载的会签文件不会保留。已提交的业务和未成交的申报不受影响。",
 	"Unsigned forms, and files to pass on that you have not downloaded, are discarded. Sent requests and open orders stay.")
 

@@ -1,13 +1,13 @@
 package core
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"mime"
 	"net/http"
 	"net/url"
-	"path"
 	"reflect"
 	"slices"
 	"strconv"
@@ -64,6 +64,23 @@ func (d *Desk) newVisit(w http.ResponseWriter, r *http.Request, l page.Language)
 // Profile returns the stored settings of the desk's key. It is nil while the desk is locked.
 func (v *Visit) Profile() *profile.Profile { return v.desk.profile.Load() }
 
+func (v *Visit) Is(roles ...tx.Role) bool { return slices.Contains(roles, v.Self.Role) }
+
+// OnCopy reports whether the desk reads an audited copy, where nothing can be signed or sent.
+func (v *Visit) OnCopy() bool { return v.Config.Client.CopyToken != "" }
+
+// SiteAddress returns the address of the public site, or "". A flag for the same network overrides a stored network file.
+func SiteAddress(v *Visit) string {
+	own, given := v.Config.Network, v.desk.server.started.Network
+	switch {
+	case own == nil:
+		return ""
+	case given != nil && given.Site != "" && bytes.Equal(given.Genesis, own.Genesis):
+		return given.Site
+	}
+	return own.Site
+}
+
 // Kept returns the desk's one value of type T, which outlives the request. T must be safe for concurrent use.
 func Kept[T any](v *Visit) *T {
 	kept, _ := v.desk.kept.LoadOrStore(reflect.TypeFor[T](), new(T))
@@ -73,74 +90,6 @@ func Kept[T any](v *Visit) *T {
 // Background returns a context that ends with the desk, and a group for which the desk then waits.
 func (v *Visit) Background() (context.Context, *sync.WaitGroup) {
 	return v.desk.running, &v.desk.spools
-}
-
-var errNoPage = errors.New("there is no such page")
-
-// serve answers a request for a screen, or for none.
-func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s *Screen) {
-	v := d.newVisit(w, r, l)
-	if s != nil && strings.HasPrefix(s.Path, "actions/") { // also for a screen that replaces a generated form
-		r.SetPathValue("operation", path.Base(r.URL.Path))
-	}
-	var spool *form.Spool
-	if d.config.Documents != nil {
-		spool = &form.Spool{}
-	}
-	v.In, v.Err = form.Read(r, l, spool)
-	defer spool.Discard()
-	if v.Err == nil && s != nil {
-		restoreInput(v)
-		if v.Answered {
-			return
-		}
-	}
-	var cancel context.CancelFunc
-	v.Ctx, cancel = d.requestContext(r)
-	defer cancel()
-	if !recall(v) || s != nil && !s.Offline {
-		LoadSelf(v)
-	}
-	switch {
-	case s != nil && v.OnCopy() && s.Path == "":
-		v.Redirect(v.Link("firms"))
-	case s != nil && !has(v, s), v.OnCopy() && r.Method == http.MethodPost:
-		v.Err = errNoPage
-	case s != nil && s.Offline && v.Self.Id == "":
-		v.Err = nil // no node has answered yet, so the role is unknown
-	case v.Err == nil && (s == nil || !s.allows(v.Self.Role)):
-		v.Err = errNoPage
-	}
-	if v.Err == nil && r.Method == http.MethodPost && !page.ApplyListButton(v.In.Values) &&
-		!v.In.Values.Has(page.RedisplayButton) && !v.In.Failed() {
-		s.Submit(v)
-	}
-	var p *page.Page
-	if v.Err == nil && !v.Answered {
-		p = s.Show(v)
-	}
-	switch {
-	case v.Answered:
-	case v.Err != nil:
-		writeFailure(v)
-	case v.In.Values.Has(DownloadKey) && !v.In.Failed():
-		writeTable(v, p)
-	case v.In.Failed():
-		v.write(http.StatusUnprocessableEntity, p)
-	default:
-		v.write(http.StatusOK, p)
-	}
-}
-
-// write completes a page, and sends it.
-func (v *Visit) write(status int, p *page.Page) {
-	frame := frame(v)
-	if id := CacheInput(v); id != "" {
-		frame.Translation = v.desk.prefix + string(v.Other()) + "/" + resumePath(v, id)
-	}
-	refill(v, p)
-	arrangeLists(v, p)
-	page.Write(v.Response, status, frame, p)
 }
 
 // Link returns the address of a screen, with pairs of query keys and values. Empty values are left out.
@@ -164,6 +113,18 @@ func (v *Visit) Redirect(to string) {
 	v.Answered = true
 }
 
+var errNoPage = errors.New("there is no such page")
+
+func (v *Visit) NotFound() *page.Page {
+	v.Fail(errNoPage)
+	return nil
+}
+
+func GoHome(v *Visit) *page.Page {
+	v.Redirect(v.Link(""))
+	return nil
+}
+
 // SendFile answers with a file to save. The browser never displays it as a page of the desk.
 func (v *Visit) SendFile(name string, content []byte, err error) *page.Page {
 	v.Fail(err)
@@ -175,38 +136,6 @@ func (v *Visit) SendFile(name string, content []byte, err error) *page.Page {
 	}
 	return nil
 }
-
-func (v *Visit) Fail(err error) {
-	if err != nil && !api.IsNotFound(err) { // a missing record leaves a list empty, not unreadable
-		v.Failures++
-	}
-	if v.Err == nil {
-		v.Err = err
-	}
-}
-
-// Tolerate returns a function that forgets the failures of queries since the call.
-func (v *Visit) Tolerate() func() {
-	before := v.Err
-	return func() { v.Err = before }
-}
-
-// Attempt runs queries that a page can do without, and reports whether they succeeded.
-func (v *Visit) Attempt(read func()) bool {
-	if v.Err != nil {
-		return false
-	}
-	defer v.Tolerate()()
-	read()
-	return v.Err == nil
-}
-
-func (v *Visit) NotFound() *page.Page {
-	v.Fail(errNoPage)
-	return nil
-}
-
-func (v *Visit) Is(roles ...tx.Role) bool { return slices.Contains(roles, v.Self.Role) }
 
 // ChosenYear returns the year of the query, or a default.
 func (v *Visit) ChosenYear(byDefault tx.Year) tx.Year {

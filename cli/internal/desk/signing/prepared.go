@@ -31,6 +31,49 @@ func Approvable(v *core.Visit, p *tx.Prepared) bool {
 // lapse returns the deadline for approval. Day 0 means that an order names no day.
 func lapse(p *tx.Prepared) tx.Instant { return withinOrderDay(p.Lapses, p.Operations, 1) }
 
+func IsApproval(op tx.Operation) bool { return op.GetApprove() != nil }
+
+func PreparedID(op *tx.Operation) (tx.ID, bool) {
+	id := slices.Concat(op.GetApprove().GetPrepared(), op.GetWithdrawPrepared().GetPrepared())
+	if len(id) != len(tx.ID{}) {
+		return tx.ID{}, false
+	}
+	return tx.ID(id), true
+}
+
+// Effective returns a draft's operations, with what it approves in place of each approval.
+func Effective(d *draft.Draft) (operations []tx.Operation) {
+	for _, op := range d.Operations() {
+		if id, ok := PreparedID(&op); ok && op.GetApprove() != nil {
+			operations = append(operations, OriginOf(d).prepared[id].GetOperations()...)
+		} else {
+			operations = append(operations, op)
+		}
+	}
+	return operations
+}
+
+// Described returns a draft's operations together with those that it approves or withdraws.
+func Described(d *draft.Draft) (all []tx.Operation) {
+	for _, op := range d.Operations() {
+		all = append(all, op)
+		if id, ok := PreparedID(&op); ok {
+			all = append(all, OriginOf(d).prepared[id].GetOperations()...)
+		}
+	}
+	return all
+}
+
+// allSigners are those of a draft and of what it approves.
+func allSigners(d *draft.Draft) (keys []tx.PublicKey) {
+	for _, op := range d.Operations() {
+		if id, ok := PreparedID(&op); ok {
+			keys = append(keys, OriginOf(d).prepared[id].GetSigners()...)
+		}
+	}
+	return append(keys, d.Signers()...)
+}
+
 // ReturnSlip is the unsigned approval of a prepared transaction, the same at every desk. The ledger has no place for
 // the reason of a return, so the inbox records it as that of this request.
 func ReturnSlip(v *core.Visit, id tx.ID) inbox.Series {

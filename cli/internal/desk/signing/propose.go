@@ -140,19 +140,3 @@ func FailRefused(v *core.Visit, field string, no *tx.Rejection) {
 	m := v.ExplainRejection(no, nil)
 	v.In.Fail(field, "%v。%v", "%v. %v", m.Title, v.JoinSentences(m.Lines...))
 }
-
-func NewLookup(v *core.Visit, d *draft.Draft) *core.Lookup {
-	return &core.Lookup{Visit: v, Operations: Effective(d), Party: d.Parts[0].Body.Party}
-}
-
-// Effective returns a draft's operations, with what it approves in place of each approval.
-func Effective(d *draft.Draft) (operations []tx.Operation) {
-	for _, op := range d.Operations() {
-		if id, ok := PreparedID(&op); ok && op.GetApprove() != nil {
-			operations = append(operations, OriginOf(d).prepared[id].GetOperations()...)
-		} else {
-			operations = append(operations, op)
-		}
-	}
-	return operations
-}

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
@@ -39,6 +40,28 @@ func (r *Request) IsFile() bool { return r.Content.ID != "" }
 // Failed reports whether the request has ended without being booked.
 func (r *Request) Failed() bool { return r.State != inbox.Open && r.State != inbox.Booked }
 
+func (r *Request) LastDay() tx.Day {
+	if r.Deadline == 0 {
+		return 0
+	}
+	return r.Deadline.Day()
+}
+
+func (r *Request) sent() tx.Instant {
+	if r.Stored == nil {
+		return 0
+	}
+	return r.Stored.Created
+}
+
+func (r *Request) Unbooked() []tx.Operation {
+	rest := r.Content
+	if r.Stored != nil {
+		rest.Parts = rest.Parts[r.Stored.Accepted:]
+	}
+	return rest.Operations()
+}
+
 func RequestPath(id tx.ID) string { return "review?id=" + id.String() }
 
 func RequestLink(v *core.Visit, r *Request) string {
@@ -47,6 +70,13 @@ func RequestLink(v *core.Visit, r *Request) string {
 	}
 	return v.Link(RequestPath(r.ID))
 }
+
+func ReturnLink(v *core.Visit, r *Request) page.Link {
+	return page.Link{Text: v.T("退回并说明理由", "Return with a reason"), Href: v.Link("review/return", "id", r.ID)}
+}
+
+// TooLate leads to the page of a request that has ended since the person last saw it.
+func TooLate(v *core.Visit, r *Request) { v.Redirect(v.Link("review", "id", r.ID, "late", 1)) }
 
 func FromInbox(v *core.Visit, s *inbox.Request) *Request {
 	r := &Request{ID: s.Series.ID(), State: s.State, From: s.From, Deadline: s.Expires, Content: draft.Of(s), Stored: s,
@@ -79,6 +109,13 @@ func expireAtClose(v *core.Visit, r *Request) {
 		}
 		return
 	}
+}
+
+// FindSettlement has no day until that is settled.
+func FindSettlement(l *core.Lookup, day tx.Day) tx.DaySettlement {
+	return core.Remembered(l, day, func() (*api.GetSettlementResponse, error) {
+		return l.Visit.Client.GetSettlement(l.Visit.Ctx, &api.GetSettlementRequest{Day: day})
+	}).GetSettlement()
 }
 
 // fromLedger makes a request of a prepared transaction and its return slip, which may be nil.
@@ -158,13 +195,6 @@ func ReadRequests(v *core.Visit, w Patience, history bool) *RequestList {
 	return l
 }
 
-func (r *Request) sent() tx.Instant {
-	if r.Stored == nil {
-		return 0
-	}
-	return r.Stored.Created
-}
-
 // unanswered reports whether the ledger has not seen a draft, and could still book it.
 func unanswered(v *core.Visit, d *draft.Draft) bool {
 	last := &d.Parts[len(d.Parts)-1]
@@ -196,14 +226,6 @@ func InFlight(v *core.Visit) (all []tx.Operation) {
 // TakesPart tells the own party's business from what anybody may have addressed to it.
 func TakesPart(v *core.Visit, r *Request) bool {
 	return r.From == v.Self.Id || r.Content.Parts[0].Body.Party == v.Self.Id || signedFor(v, r, v.Self.Id) > 0
-}
-
-func (r *Request) Unbooked() []tx.Operation {
-	rest := r.Content
-	if r.Stored != nil {
-		rest.Parts = rest.Parts[r.Stored.Accepted:]
-	}
-	return rest.Operations()
 }
 
 // FindRequest looks on the ledger and in the inbox. It returns nil if neither has the request, and the inbox's failure.
@@ -250,18 +272,4 @@ func requestOf(v *core.Visit, d *draft.Draft) (r *Request) {
 		r, _ = FindRequest(v, d.RequestID())
 	}
 	return r
-}
-
-// FindSettlement has no day until that is settled.
-func FindSettlement(l *core.Lookup, day tx.Day) tx.DaySettlement {
-	return core.Remembered(l, day, func() (*api.GetSettlementResponse, error) {
-		return l.Visit.Client.GetSettlement(l.Visit.Ctx, &api.GetSettlementRequest{Day: day})
-	}).GetSettlement()
-}
-
-func (r *Request) LastDay() tx.Day {
-	if r.Deadline == 0 {
-		return 0
-	}
-	return r.Deadline.Day()
 }

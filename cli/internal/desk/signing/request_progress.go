@@ -278,6 +278,19 @@ func ClosedMessage(v *core.Visit, r *Request) *page.Message {
 	return m
 }
 
+// HeldMessage explains why the ledger does not accept a request at the moment.
+func HeldMessage(v *core.Visit, no *tx.Rejection, operations []tx.Operation) *page.Message {
+	m := v.ExplainRejection(no, operations)
+	if no.Reason == tx.ReferenceReused { // that never ends
+		return m
+	}
+	m.Tone, m.Title = page.Waiting, v.T("账本暂不受理：%v", "Refused for now: %v", m.Title)
+	m.Lines = slices.Insert(m.Lines, 0,
+		v.T("签名保留至签署期限。原因消除后，请在“复核与会签”中提交，无须重新签名。",
+			"Signatures are kept until the deadline. Once the cause is gone, submit it from the inbox. Nobody signs again."))
+	return m
+}
+
 // ProgressFacts say where a request stands.
 func ProgressFacts(v *core.Visit, r *Request) (facts page.Facts) {
 	add := func(zh, en, value string) { facts = append(facts, page.Fact{Label: v.T(zh, en), Value: value}) }
@@ -321,24 +334,4 @@ func requestProgress(v *core.Visit, d *draft.Draft) []page.Block {
 		blocks = append(blocks, page.Buttons{ReturnLink(v, r)})
 	}
 	return blocks
-}
-
-// HeldMessage explains why the ledger does not accept a request at the moment.
-func HeldMessage(v *core.Visit, no *tx.Rejection, operations []tx.Operation) *page.Message {
-	m := v.ExplainRejection(no, operations)
-	if no.Reason == tx.ReferenceReused { // that never ends
-		return m
-	}
-	m.Tone, m.Title = page.Waiting, v.T("账本暂不受理：%v", "Refused for now: %v", m.Title)
-	m.Lines = slices.Insert(m.Lines, 0,
-		v.T("签名保留至签署期限。原因消除后，请在“复核与会签”中提交，无须重新签名。",
-			"Signatures are kept until the deadline. Once the cause is gone, submit it from the inbox. Nobody signs again."))
-	return m
-}
-
-// TooLate leads to the page of a request that has ended since the person last saw it.
-func TooLate(v *core.Visit, r *Request) { v.Redirect(v.Link("review", "id", r.ID, "late", 1)) }
-
-func ReturnLink(v *core.Visit, r *Request) page.Link {
-	return page.Link{Text: v.T("退回并说明理由", "Return with a reason"), Href: v.Link("review/return", "id", r.ID)}
 }

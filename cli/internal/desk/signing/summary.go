@@ -1,7 +1,9 @@
 package signing
 
 import (
+	"cmp"
 	"encoding/hex"
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -16,6 +18,66 @@ import (
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
+
+// Verb says what signing a draft does, for a heading or a button. In English it starts in lower case.
+func Verb(v *core.Visit, d *draft.Draft) string {
+	if approved := Effective(d); len(approved) > 0 && slices.ContainsFunc(d.Operations(), IsApproval) {
+		return v.T("同意%v", "agree to %v", VerbOf(v, approved))
+	}
+	return VerbOf(v, d.Operations())
+}
+
+func VerbOf(v *core.Visit, operations []tx.Operation) string {
+	var verbs []string
+	for _, op := range v.Catalog.Principal(operations) {
+		verbs = core.AppendNew(verbs, v.Catalog.Verb(v.Language, &op))
+	}
+	if len(verbs) == 2 && v.Catalog.Of(&operations[len(operations)-1]).Combine != nil && strings.HasSuffix(verbs[1], verbs[0]) {
+		return verbs[0] // the parts of one action
+	} else if len(verbs) > 3 {
+		return v.T("办理%v项业务", "book %v actions", len(operations))
+	}
+	return strings.Join(verbs, v.T("、", ", "))
+}
+
+// Heading has a draft's verb, and whom it concerns.
+func Heading(v *core.Visit, d *draft.Draft) string {
+	names, known := map[string]bool{}, NewLookup(v, d)
+	for _, op := range v.Catalog.Principal(Described(d)) {
+		for _, name := range Concerned(known, &op) {
+			names[name] = true
+		}
+	}
+	whom := cmp.Or(strings.Join(slices.Sorted(maps.Keys(names)), v.T("、", ", ")), known.Account(known.Party))
+	if len(names) > 2 {
+		whom = v.T("%v家单位", "%v companies", len(names))
+	}
+	return v.T("%v：%v", "%v: %v", term.Capitalize(Verb(v, d)), whom)
+}
+
+// Concerned names the companies that an operation is about, unless that is only its sender.
+func Concerned(l *core.Lookup, op *tx.Operation) (names []string) {
+	v, message := l.Visit, form.Message(op)
+	if concerns := v.Catalog.Of(op).Concerns; concerns != nil {
+		return concerns(l, op)
+	}
+	ids := v.Catalog.Accounts([]tx.Operation{*op})
+	id := cmp.Or(signed.Get[string](message, "Entity"), signed.Get[string](message, "Party"))
+	if project := signed.Get[tx.ProjectNumber](message, "Project"); project != 0 {
+		id = v.Catalog.Names(l).Project(project).Owner
+	}
+	if id == "" {
+		id = l.Referent(op).Holder
+	}
+	id = cmp.Or(id, signed.Get[string](message, "Body"))
+	if id != "" {
+		ids = []string{id}
+	}
+	for _, id := range ids {
+		names = append(names, l.Account(id))
+	}
+	return names
+}
 
 // Summary shows everything that a signature under a draft is good for, and then its effects. It is made from the bytes
 // that are signed; only names and labels are a node's word.
@@ -47,15 +109,8 @@ func blocksOf(v *core.Visit, d *draft.Draft, hooks ...core.DraftBlocks) (blocks 
 	return blocks
 }
 
-// Described returns a draft's operations together with those that it approves or withdraws.
-func Described(d *draft.Draft) (all []tx.Operation) {
-	for _, op := range d.Operations() {
-		all = append(all, op)
-		if id, ok := PreparedID(&op); ok {
-			all = append(all, OriginOf(d).prepared[id].GetOperations()...)
-		}
-	}
-	return all
+func NewLookup(v *core.Visit, d *draft.Draft) *core.Lookup {
+	return &core.Lookup{Visit: v, Operations: Effective(d), Party: d.Parts[0].Body.Party}
 }
 
 // envelope says for whom a draft is, and how long it holds.
@@ -67,16 +122,6 @@ func envelope(v *core.Visit, d *draft.Draft, known *core.Lookup) page.Facts {
 		}
 	}
 	return facts
-}
-
-// allSigners are those of a draft and of what it approves.
-func allSigners(d *draft.Draft) (keys []tx.PublicKey) {
-	for _, op := range d.Operations() {
-		if id, ok := PreparedID(&op); ok {
-			keys = append(keys, OriginOf(d).prepared[id].GetSigners()...)
-		}
-	}
-	return append(keys, d.Signers()...)
 }
 
 // identifiers are the remaining fields of a draft's transactions.
@@ -95,21 +140,27 @@ func identifiers(v *core.Visit, d *draft.Draft) (facts page.Facts) {
 	return facts
 }
 
-// totals has the sums that no single field shows: of several operations of one kind, and of tonnes at a price.
-func totals(v *core.Visit, operations []tx.Operation) (facts page.Facts) {
-	all := addUp(v, operations)
-	for _, t := range all {
-		if t.count > 1 || t.Tonnes.Sign() != 0 && t.Money.Sign() != 0 {
-			fact := TotalFact(v, t)
-			fact.Label = v.T("合计", "Total")
-			if len(all) > 1 {
-				fact.Label = v.T("%v合计", "%v", t.label)
-			}
-			fact.Note = v.Show(t.note)
-			facts = append(facts, fact)
+// MostForecast bounds the operations for which one page queries the present state.
+const MostForecast = 100
+
+// referents shows the records that operations refer to, as they stand now.
+func referents(l *core.Lookup, operations []tx.Operation) (blocks []page.Block) {
+	shown := 0
+	for i := range operations {
+		r := l.Referent(&operations[i])
+		if r.Title == "" {
+			continue
+		} else if shown++; shown > MostForecast {
+			return append(blocks, page.Paragraph(l.Visit.T("仅显示前%v项所涉记录。", "Only the first %v records are shown.", MostForecast)))
 		}
+		var content page.Block = r.Facts
+		if r.Facts == nil {
+			content = page.Paragraph(l.Visit.T("未能读取该记录：它不存在、已结束，或您目前无法查看。",
+				"The record could not be read: it does not exist, has ended, or is not available to you now."))
+		}
+		blocks = append(blocks, page.Heading(r.Title), content)
 	}
-	return facts
+	return blocks
 }
 
 // WayOut says whether a draft, or what it approves, can be undone.
@@ -161,14 +212,6 @@ func ownWayOut(v *core.Visit, r *rule.Rule, operations []tx.Operation) (instead 
 		instead = texts[0]
 	}
 	return instead, finals
-}
-
-func PreparedID(op *tx.Operation) (tx.ID, bool) {
-	id := slices.Concat(op.GetApprove().GetPrepared(), op.GetWithdrawPrepared().GetPrepared())
-	if len(id) != len(tx.ID{}) {
-		return tx.ID{}, false
-	}
-	return tx.ID(id), true
 }
 
 // Total sums operations of one kind.
@@ -239,25 +282,19 @@ func TotalFact(v *core.Visit, t *Total) page.Fact {
 	return page.Fact{Label: t.label, Value: strings.Join(parts, v.T("，", ", "))}
 }
 
-// MostForecast bounds the operations for which one page queries the present state.
-const MostForecast = 100
-
-// referents shows the records that operations refer to, as they stand now.
-func referents(l *core.Lookup, operations []tx.Operation) (blocks []page.Block) {
-	shown := 0
-	for i := range operations {
-		r := l.Referent(&operations[i])
-		if r.Title == "" {
-			continue
-		} else if shown++; shown > MostForecast {
-			return append(blocks, page.Paragraph(l.Visit.T("仅显示前%v项所涉记录。", "Only the first %v records are shown.", MostForecast)))
+// totals has the sums that no single field shows: of several operations of one kind, and of tonnes at a price.
+func totals(v *core.Visit, operations []tx.Operation) (facts page.Facts) {
+	all := addUp(v, operations)
+	for _, t := range all {
+		if t.count > 1 || t.Tonnes.Sign() != 0 && t.Money.Sign() != 0 {
+			fact := TotalFact(v, t)
+			fact.Label = v.T("合计", "Total")
+			if len(all) > 1 {
+				fact.Label = v.T("%v合计", "%v", t.label)
+			}
+			fact.Note = v.Show(t.note)
+			facts = append(facts, fact)
 		}
-		var content page.Block = r.Facts
-		if r.Facts == nil {
-			content = page.Paragraph(l.Visit.T("未能读取该记录：它不存在、已结束，或您目前无法查看。",
-				"The record could not be read: it does not exist, has ended, or is not available to you now."))
-		}
-		blocks = append(blocks, page.Heading(r.Title), content)
 	}
-	return blocks
+	return facts
 }

@@ -5,10 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/internal/bilingual"
 )
-
-func (v *Visit) JoinSentences(all ...string) string { return strings.Join(all, v.T("", " ")) }
 
 // TypedReference is empty for a reference that a desk or a command has made up, which means nothing to people.
 func TypedReference(reference string) string {
@@ -26,21 +23,15 @@ func (v *Visit) Aside(s string) string {
 	return v.T("（%v）", " (%v)", s)
 }
 
-// Cause words an error in the reader's language, if it has one.
-func (v *Visit) Cause(err error) string { return bilingual.Of(err).In(v.Language) }
-
-// Find returns the first match, or the zero value.
-func Find[T any](all []T, matches func(T) bool) (found T) {
-	if i := slices.IndexFunc(all, matches); i >= 0 {
-		return all[i]
-	}
-	return found
-}
-
 // JoinSet joins the parts that are not empty.
 func JoinSet(separator string, parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), separator)
 }
+
+// JoinNames leaves out the names that are empty.
+func JoinNames(names ...string) string { return JoinSet(" · ", names...) }
+
+func (v *Visit) JoinSentences(all ...string) string { return strings.Join(all, v.T("", " ")) }
 
 // Count words a number of things, which in English has a singular.
 func (v *Visit) Count(n int, zh, one, many string) string {
@@ -50,14 +41,19 @@ func (v *Visit) Count(n int, zh, one, many string) string {
 	return v.T(zh, many, n)
 }
 
-// JoinNames leaves out the names that are empty.
-func JoinNames(names ...string) string { return JoinSet(" · ", names...) }
-
 func AppendNew[T comparable](all []T, one T) []T {
 	if slices.Contains(all, one) {
 		return all
 	}
 	return append(all, one)
+}
+
+// Find returns the first match, or the zero value.
+func Find[T any](all []T, matches func(T) bool) (found T) {
+	if i := slices.IndexFunc(all, matches); i >= 0 {
+		return all[i]
+	}
+	return found
 }
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -9,8 +9,58 @@ import (
 	"carbonledger/cli/internal/accounts"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/term"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
+
+// namesLifetime is how long the names of the accounts are reused. There are thousands, and they rarely change.
+const namesLifetime = time.Minute
+
+// accountName is what lists show of an account.
+type accountName struct {
+	Name, Region, CreditCode string
+	Sectors                  []any
+}
+
+func (v *Visit) Parties() []tx.Party {
+	if v.Err != nil {
+		return nil
+	}
+	all, err := accounts.List(v.Ctx, v.Client)
+	v.Fail(err)
+	if err != nil {
+		return nil
+	}
+	names := make(map[string]accountName, len(all))
+	for i := range all {
+		names[all[i].Id] = accountName{all[i].Name, all[i].Region, all[i].USCC, SectorsOf(&all[i])}
+	}
+	v.desk.mu.Lock()
+	defer v.desk.mu.Unlock()
+	v.desk.names, v.desk.namesRead, v.names, v.NamesFresh = names, time.Now(), names, true
+	return all
+}
+
+func (v *Visit) Account(id string) accountName {
+	if v.names == nil {
+		v.desk.mu.Lock()
+		if time.Since(v.desk.namesRead) < namesLifetime {
+			v.names = v.desk.names
+		}
+		v.desk.mu.Unlock()
+	}
+	found, ok := v.names[id]
+	if !ok && !v.NamesFresh && id != "" {
+		v.Parties()
+		v.desk.mu.Lock()
+		defer v.desk.mu.Unlock()
+		found = v.desk.names[id] // an old name, if the query failed
+	}
+	return found
+}
+
+// Name returns an account's name, or its ID if it has none.
+func (v *Visit) Name(id string) string { return cmp.Or(v.Account(id).Name, id) }
 
 // CompanyLink returns the address of an account's page.
 func (v *Visit) CompanyLink(id string, pairs ...any) string {
@@ -58,51 +108,10 @@ func DescribeAccounts(v *Visit, t *page.Table) {
 	}
 }
 
-func (v *Visit) Parties() []tx.Party {
-	if v.Err != nil {
-		return nil
+func ClosureText(v *Visit, p *tx.Party) string {
+	if p.Successor == "" {
+		return v.T("%v已销户。", "The account of %v is closed.", p.Name)
 	}
-	all, err := accounts.List(v.Ctx, v.Client)
-	v.Fail(err)
-	if err != nil {
-		return nil
-	}
-	names := make(map[string]accountName, len(all))
-	for i := range all {
-		names[all[i].Id] = accountName{all[i].Name, all[i].Region, all[i].USCC, SectorsOf(&all[i])}
-	}
-	v.desk.mu.Lock()
-	defer v.desk.mu.Unlock()
-	v.desk.names, v.desk.namesRead, v.names, v.NamesFresh = names, time.Now(), names, true
-	return all
+	out, _ := v.Client.GetParty(v.Ctx, &api.GetPartyRequest{Id: p.Successor}) // its ID will do
+	return v.T("%v已并入%v。", "%v has been merged into %v.", p.Name, cmp.Or(out.GetParty().Name, p.Successor))
 }
-
-// namesLifetime is how long the names of the accounts are reused. There are thousands, and they rarely change.
-const namesLifetime = time.Minute
-
-// accountName is what lists show of an account.
-type accountName struct {
-	Name, Region, CreditCode string
-	Sectors                  []any
-}
-
-func (v *Visit) Account(id string) accountName {
-	if v.names == nil {
-		v.desk.mu.Lock()
-		if time.Since(v.desk.namesRead) < namesLifetime {
-			v.names = v.desk.names
-		}
-		v.desk.mu.Unlock()
-	}
-	found, ok := v.names[id]
-	if !ok && !v.NamesFresh && id != "" {
-		v.Parties()
-		v.desk.mu.Lock()
-		defer v.desk.mu.Unlock()
-		found = v.desk.names[id] // an old name, if the query failed
-	}
-	return found
-}
-
-// Name returns an account's name, or its ID if it has none.
-func (v *Visit) Name(id string) string { return cmp.Or(v.Account(id).Name, id) }

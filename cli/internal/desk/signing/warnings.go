@@ -105,3 +105,40 @@ func naming(v *core.Visit, operations []tx.Operation) func(string) string {
 	}
 	return func(warning string) string { return identifier.ReplaceAllStringFunc(warning, name) }
 }
+
+// conflicts warns of what a dry run does not see: a draft works against the party's other requests, obligations or orders.
+func conflicts(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
+	defer v.Tolerate()() // a key that cannot read can still sign
+	if d.Parts[0].Body.Party != v.Self.Id {
+		return nil
+	}
+	for _, check := range v.Catalog.Conflicts {
+		for _, m := range check(v, d) {
+			if len(m.Lines) > 0 {
+				blocks = append(blocks, m)
+			}
+		}
+	}
+	return blocks
+}
+
+// TopWarning is a part of a summary that the signer must see first.
+type TopWarning struct{ *page.Message }
+
+// RaiseWarnings moves each TopWarning to the top. No message below one is green.
+func RaiseWarnings(p *page.Page) {
+	var top, rest []page.Block
+	for _, b := range p.Blocks {
+		if w, ok := b.(TopWarning); ok {
+			top = append(top, w.Message)
+		} else {
+			rest = append(rest, b)
+		}
+	}
+	for _, b := range rest {
+		if m, ok := b.(*page.Message); ok && top != nil && m.Tone == page.Good {
+			m.Tone = ""
+		}
+	}
+	p.Blocks = append(top, rest...)
+}

@@ -1,0 +1,113 @@
+package core
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/paging"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+func (v *Visit) Fail(err error) {
+	if err != nil && !api.IsNotFound(err) { // a missing record leaves a list empty, not unreadable
+		v.Failures++
+	}
+	if v.Err == nil {
+		v.Err = err
+	}
+}
+
+func (v *Visit) FailUnlessMissing(err error) {
+	if !api.IsNotFound(err) {
+		v.Fail(err)
+	}
+}
+
+// Tolerate returns a function that forgets the failures of queries since the call.
+func (v *Visit) Tolerate() func() {
+	before := v.Err
+	return func() { v.Err = before }
+}
+
+// Attempt runs queries that a page can do without, and reports whether they succeeded.
+func (v *Visit) Attempt(read func()) bool {
+	if v.Err != nil {
+		return false
+	}
+	defer v.Tolerate()()
+	read()
+	return v.Err == nil
+}
+
+// List calls a method of a gRPC client for every page of its answer, and joins the pages' items. A list that the ledger
+// does not have is empty. A failure sets v.Err.
+func List[In, Out, Option, T any](
+	v *Visit, method func(context.Context, *In, ...Option) (Out, error), in *In, items func(Out) []T,
+) []T {
+	if v.Err != nil {
+		return nil
+	}
+	request := *in
+	all, err := paging.All(func(cursor string) ([]T, api.Page, error) {
+		field := reflect.ValueOf(&request).Elem().FieldByName("Cursor")
+		if field.IsValid() {
+			field.SetString(cursor)
+		}
+		out, err := method(v.Ctx, &request)
+		if !field.IsValid() {
+			return items(out), api.Page{Complete: true}, err
+		}
+		return items(out), any(out).(interface{ GetPage() api.Page }).GetPage(), err
+	})
+	v.FailUnlessMissing(err)
+	return all
+}
+
+// Lookup reads the records that one page refers to. It makes each query once, and a failed one does not fail the page.
+type Lookup struct {
+	Visit *Visit
+	Party string
+	// Operations are those that are being signed, if any.
+	Operations []tx.Operation
+	known      map[string]any
+	// ManyOrders reads the own orders as one list, instead of one by one.
+	ManyOrders bool
+}
+
+// Remembered returns the result of a query, which its type and a key identify. That of a failed one is the zero value.
+func Remembered[T any](l *Lookup, key any, read func() (T, error)) (found T) {
+	name := fmt.Sprintf("%T %v", found, key)
+	if earlier, ok := l.known[name]; ok {
+		return earlier.(T)
+	}
+	l.Visit.Attempt(func() {
+		if result, err := read(); err == nil {
+			found = result
+		}
+	})
+	if l.known == nil {
+		l.known = map[string]any{}
+	}
+	l.known[name] = found
+	return found
+}
+
+func (l *Lookup) Reader() *signed.Reader {
+	c := l.Visit.Catalog
+	return &signed.Reader{Language: l.Visit.Language, Ledger: c.Names(l), Specs: c.Specs(), Verb: c.Verb, Party: l.Party}
+}
+
+func (l *Lookup) Account(id string) string { return l.Visit.Name(id) }
+
+// Record has as much of an account as the desk may read.
+func (l *Lookup) Record(id string) tx.Party {
+	if id == l.Visit.Self.Id {
+		return l.Visit.Self
+	}
+	return Remembered(l, id, func() (*api.GetPartyResponse, error) {
+		return l.Visit.Client.GetParty(l.Visit.Ctx, &api.GetPartyRequest{Id: id})
+	}).GetParty()
+}
