@@ -22,6 +22,7 @@ type accountName struct {
 	Sectors                  []any
 }
 
+// Parties reads all accounts, and refreshes the cache of their names.
 func (v *Visit) Parties() []tx.Party {
 	if v.Err != nil {
 		return nil
@@ -32,8 +33,8 @@ func (v *Visit) Parties() []tx.Party {
 		return nil
 	}
 	names := make(map[string]accountName, len(all))
-	for i := range all {
-		names[all[i].Id] = accountName{all[i].Name, all[i].Region, all[i].USCC, SectorsOf(&all[i])}
+	for _, p := range all {
+		names[p.Id] = accountName{p.Name, p.Region, p.USCC, SectorsOf(&p)}
 	}
 	v.desk.mu.Lock()
 	defer v.desk.mu.Unlock()
@@ -41,6 +42,7 @@ func (v *Visit) Parties() []tx.Party {
 	return all
 }
 
+// Account returns an account's cached description. An unknown ID refreshes the cache, at most once in a visit.
 func (v *Visit) Account(id string) accountName {
 	if v.names == nil {
 		v.desk.mu.Lock()
@@ -108,6 +110,7 @@ func DescribeAccounts(v *Visit, t *page.Table) {
 	}
 }
 
+// ClosureText says that an account was closed, or into which one it was merged.
 func ClosureText(v *Visit, p *tx.Party) string {
 	if p.Successor == "" {
 		return v.T("%v已销户。", "The account of %v is closed.", p.Name)

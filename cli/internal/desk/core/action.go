@@ -22,7 +22,7 @@ type Action struct {
 	Verb     page.Text
 	Decision string
 	VerbOf   func(page.Language, *tx.Operation) string
-	// Fields has those that need more than their type, the rule's row and Catalog.Fields say.
+	// Fields adds to what a field's type, the rule's row and Catalog.Fields already say about it.
 	Fields Fields
 
 	// How people reach the form.
@@ -103,7 +103,7 @@ type Fields map[string]Field
 type Field struct {
 	// Label names the field everywhere. The form also shows Hint and Unit.
 	Label, Hint, Unit page.Text
-	// Empty tells signers what an empty field stands for. Yes and No name the values of a boolean.
+	// Empty tells signers what an empty field means. Yes and No name the values of a boolean.
 	Empty, Yes, No page.Text
 	Is             form.Trait
 	// Choices turns the input into a list. Other is the label of a second input, for a value that the list lacks.
@@ -111,7 +111,7 @@ type Field struct {
 	Other   page.Text
 	// Accounts selects the accounts that a field with the trait form.Account offers.
 	Accounts func(*Visit, *tx.Party) bool
-	// For are the roles whose form has the field; nil means all.
+	// For lists the roles whose form has the field; nil means all.
 	For []tx.Role
 }
 
@@ -120,10 +120,10 @@ func (f Field) spec() form.Spec {
 		Other: f.Other, Is: f.Is}
 }
 
-// Referent is a record that an operation names only by its number. It is a node's word, and is not signed.
+// Referent is a record that an operation names only by its number. It is read from a node, and is not signed.
 type Referent struct {
 	*Lookup
-	// Title is empty if the operation refers to no record, and facts if the record cannot be read.
+	// Title is empty if the operation refers to no record, and Facts if the record cannot be read.
 	Title string
 	Facts page.Facts
 	// Holder owns the allowances, where that is not the sender.
@@ -164,38 +164,41 @@ type Receipt struct {
 	// Earlier is set if the draft was found to be booked already.
 	Earlier bool
 
+	// Title and Results form the confirmation, Steps say what happens next, and the first three Links become buttons.
 	Title          string
 	Results, Steps []string
 	Links          []page.Link
 }
 
-func (o *Receipt) SetTitle(zh, en string) { o.Title = cmp.Or(o.Title, o.Visit.T(zh, en)) }
+// SetTitle sets the title, unless there already is one.
+func (r *Receipt) SetTitle(zh, en string) { r.Title = cmp.Or(r.Title, r.Visit.T(zh, en)) }
 
-func (o *Receipt) Result(zh, en string, values ...any) {
-	o.Results = AppendNew(o.Results, o.Visit.T(zh, en, values...))
+// Result adds a line to the confirmation. Like Step and Link, it ignores duplicates.
+func (r *Receipt) Result(zh, en string, values ...any) {
+	r.Results = AppendNew(r.Results, r.Visit.T(zh, en, values...))
 }
 
-func (o *Receipt) Step(zh, en string, values ...any) {
-	o.Steps = AppendNew(o.Steps, o.Visit.T(zh, en, values...))
+func (r *Receipt) Step(zh, en string, values ...any) {
+	r.Steps = AppendNew(r.Steps, r.Visit.T(zh, en, values...))
 }
 
-func (o *Receipt) Link(text, href string) {
+func (r *Receipt) Link(text, href string) {
 	if href != "" {
-		o.Links = AppendNew(o.Links, page.Link{Text: text, Href: href})
+		r.Links = AppendNew(r.Links, page.Link{Text: text, Href: href})
 	}
 }
 
-// LinkScreen leads to the first of some screens of the menu that the desk's role has.
-func (o *Receipt) LinkScreen(paths ...string) {
+// LinkScreen links to the first of some menu screens that the desk's role may open.
+func (r *Receipt) LinkScreen(paths ...string) {
 	for _, path := range paths {
-		if s := o.Visit.Openable(path); s != nil {
-			o.Link(o.Visit.T("前往“%v”", "Go to %v", s.Menu), o.Visit.Link(path))
+		if s := r.Visit.Openable(path); s != nil {
+			r.Link(r.Visit.T("前往“%v”", "Go to %v", s.Menu), r.Visit.Link(path))
 			return
 		}
 	}
 }
 
 // Unread says that a result is missing from the receipt.
-func (o *Receipt) Unread() {
-	o.Step("未能读取办理结果，请稍后刷新本页。", "The result could not be read. Reload this page later.")
+func (r *Receipt) Unread() {
+	r.Step("未能读取办理结果，请稍后刷新本页。", "The result could not be read. Reload this page later.")
 }

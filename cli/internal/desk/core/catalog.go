@@ -28,9 +28,9 @@ type DraftBlocks = func(*Visit, *draft.Draft) []page.Block
 type Catalog struct {
 	screens []*Screen
 	actions map[string]*Action
-	duties  []duty
+	tasks   []taskSource
 
-	// Headings are those of "All actions", in order. The last one also gets the links that are not operations.
+	// Headings are the sections of "All actions", in order. The last one also gets the links that are not operations.
 	Headings []page.Text
 	// Fields has the common fields, which mean the same in every operation.
 	Fields Fields
@@ -48,7 +48,7 @@ type Catalog struct {
 	// Remedies add advice to the message about a rejection.
 	Remedies Registry[func(*Visit, *page.Message, *tx.Rejection, *tx.Operation)]
 
-	// The remaining hooks see a draft as a whole, and are listed in the order of its path.
+	// The remaining hooks see a draft as a whole, and are listed in order from the form to the receipt.
 
 	// Configure completes the configuration of a desk's drafts.
 	Configure Registry[func(*draft.Config, *api.Client)]
@@ -86,15 +86,15 @@ func NewCatalog(areas ...func(*Catalog)) *Catalog {
 		register(c)
 	}
 	slices.SortStableFunc(c.screens, func(a, b *Screen) int { return a.Order - b.Order })
-	slices.SortStableFunc(c.duties, func(a, b duty) int { return a.order - b.order })
+	slices.SortStableFunc(c.tasks, func(a, b taskSource) int { return a.order - b.order })
 	return c
 }
 
 // AddScreens registers routes and their menu entries.
 func (c *Catalog) AddScreens(screens []*Screen) { c.screens = append(c.screens, screens...) }
 
-// duty is a source of tasks on the home page.
-type duty struct {
+// taskSource adds tasks to the home pages of some roles.
+type taskSource struct {
 	order int
 	roles []tx.Role
 	add   func(*Visit, *Agenda)
@@ -102,7 +102,7 @@ type duty struct {
 
 // AddTasks registers a source of home-page tasks for some roles. Among equally urgent tasks, a lower order comes first.
 func (c *Catalog) AddTasks(order int, add func(*Visit, *Agenda), roles ...tx.Role) {
-	c.duties = append(c.duties, duty{order, roles, add})
+	c.tasks = append(c.tasks, taskSource{order, roles, add})
 }
 
 // AddActions registers the entries of operations. It panics if an operation already has one.
@@ -117,7 +117,7 @@ func (c *Catalog) AddActions(actions []*Action) {
 
 var unknownAction Action
 
-// Action returns the entry of an operation by its name. That of a later release's operation is empty.
+// Action returns the entry of an operation by its name. An unknown operation has an empty entry.
 func (c *Catalog) Action(name string) *Action { return cmp.Or(c.actions[name], &unknownAction) }
 
 // Of returns the entry of an operation.

@@ -190,7 +190,7 @@ func (d *Desk) signIfUnlocked(message []byte) ([]byte, error) {
 	return key.Sign(message)
 }
 
-// lockable reports whether unlocking would prove anything.
+// lockable reports whether the key has a passphrase or a device, without which a lock would protect nothing.
 func (d *Desk) lockable() bool { return d.config.KeyFile != "" || d.config.OnDevice() }
 
 // holder lets an open page notice that another person has unlocked the desk.

@@ -23,8 +23,10 @@ func showActions(v *Visit) *page.Page {
 	}
 	p := &page.Page{
 		Title: v.T("全部业务", "All actions"),
-		Lead: v.T("每项业务经您核对并签名后才会登记。须多人签名的业务，账本在最后一人签名时才检查其内容。",
-			"Nothing is booked until you have checked and signed it. If several people sign, the ledger checks the content only at the last."),
+		Lead: v.T("每项业务经您核对并签名后才会登记。"+
+			"须多人签名的业务，账本在最后一人签名时才检查其内容。",
+			"Nothing is booked until you have checked and signed it. "+
+				"If several people sign, the ledger checks the content only at the last."),
 	}
 	for i, heading := range v.Catalog.Headings {
 		if len(links[i]) > 0 {
@@ -64,6 +66,7 @@ func (v *Visit) UploadLaterLink() page.Link {
 	return page.Link{Text: v.T("补传文件", "Upload missing files"), Href: v.Link("files/")}
 }
 
+// OperationName returns the name of an operation's kind, or says that this release does not know it.
 func OperationName(v *Visit, op *tx.Operation) string {
 	if op.Operation == nil {
 		return term.Capitalize(v.Catalog.Verb(v.Language, op))

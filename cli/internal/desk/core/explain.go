@@ -22,16 +22,16 @@ import (
 	"carbonledger/tx"
 )
 
-// IsLedgerFailure tells an error of a query from one of the user's input.
+// IsLedgerFailure reports whether an error comes from a query, as opposed to the user's input.
 func IsLedgerFailure(err error) bool {
 	return api.IsUnavailable(err) || api.IsDenied(err) || api.NotSigned(err) || api.IsNotFound(err) ||
 		errors.Is(err, tx.ErrSigner)
 }
 
-// Cause words an error in the reader's language, if it has one.
+// Cause returns an error's text, in the reader's language if it has a translation.
 func (v *Visit) Cause(err error) string { return bilingual.Of(err).In(v.Language) }
 
-// ExplainError words a failure that is not the ledger's answer to a transaction, and returns its HTTP status.
+// ExplainError returns the HTTP status and the user's message for an error.
 func (v *Visit) ExplainError(err error) (int, *page.Message) {
 	say := func(status int, title, remedy string) (int, *page.Message) {
 		lines := []string{remedy, v.T("技术信息：%v", "Technical detail: %v", exit.Message(err))}
@@ -58,7 +58,8 @@ func (v *Visit) ExplainError(err error) (int, *page.Message) {
 				form.MaxKeptBytes>>20, form.MaxBytes>>30))
 	case errors.Is(err, form.ErrSpool):
 		return say(http.StatusInsufficientStorage, v.T("无法暂存所选文件", "The chosen files cannot be kept for the upload"),
-			v.T("请清理本机的临时目录，或分几次提交。", "Free some space in this computer's temporary directory, or send fewer files at a time."))
+			v.T("请清理本机的临时目录，或分几次提交。",
+				"Free some space in this computer's temporary directory, or send fewer files at a time."))
 	case documents.StatusOf(err) != 0 || errors.Is(err, documents.ErrMismatch):
 		title, remedy := explainService(v, err)
 		return say(cmp.Or(documents.StatusOf(err), http.StatusBadGateway), title, remedy)
@@ -76,12 +77,14 @@ func (v *Visit) ExplainError(err error) (int, *page.Message) {
 	case api.IsDenied(err) || api.NotSigned(err):
 		return say(http.StatusForbidden, v.T("您的密钥无权查看这些数据", "Your key may not read this"),
 			v.T("查看本单位数据需要“查看”权限的有效密钥，且本机时间准确。请联系本单位的密钥管理员。",
-				"Reading needs a current key with the right to view, and a correct clock on this computer. Ask whoever manages your keys."))
+				"Reading needs a current key with the right to view, and a correct clock on this computer. "+
+					"Ask whoever manages your keys."))
 	case api.IsNotFound(err):
 		return say(http.StatusNotFound, v.T("账本中没有这条记录", "The ledger has no such record"),
 			v.T("请核对所填内容。", "Check what you entered."))
 	case api.IsReadAllowanceUsedUp(err):
-		return say(http.StatusTooManyRequests, v.T("本单位的查询额度暂时用完", "Your institution has used up its read allowance for now"),
+		return say(http.StatusTooManyRequests,
+			v.T("本单位的查询额度暂时用完", "Your institution has used up its read allowance for now"),
 			v.T("请暂停本单位大量读取账本的程序，然后重试。",
 				"Pause programs of your institution that read much from the ledger, then try again."))
 	case api.RetryAfter(err) > time.Second:
@@ -107,28 +110,32 @@ func unreadableAccount(v *Visit) *page.Message {
 		Lines: []string{
 			v.T("它没有“查看”权限、已被撤销，或不属于本单位。请联系本单位的密钥管理员。",
 				"It lacks the right to view, has been revoked, or belongs to another account. Ask whoever manages your keys."),
-			v.T("如果您已更换密钥，请锁定工作台，再用新密钥解锁。", "If it has been replaced, lock the desk and unlock your new key."),
+			v.T("如果您已更换密钥，请锁定工作台，再用新密钥解锁。",
+				"If it has been replaced, lock the desk and unlock your new key."),
 		}}
 }
 
-// explainService words a failure of the document service.
+// explainService describes a failure of the document service.
 func explainService(v *Visit, err error) (title, remedy string) {
 	switch e, _ := errors.AsType[*documents.Error](err); {
 	case errors.Is(err, documents.ErrMismatch) || e.Status == http.StatusGone:
 		title, remedy = v.T("保存的文件已丢失或损坏", "The stored file is lost or damaged"),
-			v.T("请通知文件服务的运营方，或请提交单位重新上传。", "Notify the operator of the document service, or ask the sender to upload it again.")
+			v.T("请通知文件服务的运营方，或请提交单位重新上传。",
+				"Notify the operator of the document service, or ask the sender to upload it again.")
 	case documents.Unavailable(err):
 		return v.T("文件服务暂时不可用", "The document service is unavailable"),
 			v.T("请稍后重试。其他业务不受影响。", "Try again later. Other work is not affected.")
 	case e.Reason == "NOT_UPLOADED":
 		title, remedy = v.T("此文件尚未上传", "This file has not been uploaded"),
-			v.T("提交单位可在“全部业务”的“补传文件”中上传。", `Its sender can do that under All actions, "Upload missing files".`)
+			v.T("提交单位可在“全部业务”的“补传文件”中上传。",
+				`Its sender can do that under All actions, "Upload missing files".`)
 	case e.Reason == documents.NotInCopy:
 		title, remedy = v.T("此副本只有文件的名称和哈希值", "This copy has only the name and the hash"),
 			v.T("文件保存在文件服务和登记系统的完整备份中。请向运营方索取。",
 				"The files are at the document service, and in a registry backup. Ask the operator for them.")
 	case e.Reason == "TOO_LARGE":
-		title, remedy = v.T("文件过大", "The file is too large"), v.T("请压缩或拆分后重新选择。", "Compress or split it, and choose it again.")
+		title, remedy = v.T("文件过大", "The file is too large"),
+			v.T("请压缩或拆分后重新选择。", "Compress or split it, and choose it again.")
 	case e.Reason == "QUOTA_EXCEEDED":
 		title, remedy = v.T("本单位的文件存储额度不足", "Your institution's storage quota is used up"),
 			v.T("请用 carbonledger documents remove 删除未被引用的文件，或联系文件服务的运营方提高额度。",
@@ -150,7 +157,7 @@ func explainService(v *Visit, err error) (title, remedy string) {
 	return title, remedy
 }
 
-// plainReasons word the most frequent rejections for someone who has never seen the ledger's terms.
+// plainReasons has English titles for the most frequent rejections that avoid the ledger's terminology.
 var plainReasons = map[tx.Reason]string{
 	tx.InsufficientMoney:   "There is not enough money",
 	tx.InsufficientHolding: "There are not enough allowances",
@@ -160,7 +167,8 @@ var plainReasons = map[tx.Reason]string{
 	tx.PriceOutOfLimit:     "The price is outside today's range",
 }
 
-// ExplainRejection words the ledger's no, and says what helps. The operations are those that the rejection counts.
+// ExplainRejection describes a rejection and its remedy. The operations, which may be nil, are those that no.Operation
+// indexes.
 func (v *Visit) ExplainRejection(no *tx.Rejection, operations []tx.Operation) *page.Message {
 	m := &page.Message{Tone: page.Bad,
 		Title: cmp.Or(v.T("", plainReasons[no.Reason]), v.Label(no.Reason))}

@@ -16,6 +16,7 @@ import (
 // Form is an operation's form during one request. Action.Show and Action.Read adapt it.
 type Form struct {
 	*Visit
+	// Generated derives inputs from the operation's message, and reads them.
 	Generated *form.Operation
 	// Page is what Action.Show builds. Inputs is added to its end, unless it was set to nil.
 	Page   *page.Page

@@ -112,7 +112,8 @@ func languageOf(r *http.Request) page.Language {
 // refuse answers with a page that says nothing about the desk or its user.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, zh, en string) {
 	l := languageOf(r)
-	remedy := l.T("请再次启动工作台，或打开其窗口中显示的地址。", "Start the desk again, or open the address that its window shows.")
+	remedy := l.T("请再次启动工作台，或打开其窗口中显示的地址。",
+		"Start the desk again, or open the address that its window shows.")
 	page.Write(w, http.StatusForbidden, &page.Frame{Language: l, Static: staticPath}, &page.Page{
 		Title:  l.T("无法打开工作台", "The desk cannot be opened"),
 		Blocks: []page.Block{&page.Message{Tone: page.Bad, Title: l.T(zh, en), Lines: []string{remedy}}},

@@ -16,11 +16,11 @@ import (
 
 // Agenda collects the home page from the parts of a role's work.
 type Agenda struct {
-	// Top stands above the lists.
+	// Top is shown above the lists.
 	Top []page.Block
-	// Todo waits for the desk's person, and waiting for somebody else.
+	// Todo has the user's own tasks, and Waiting those that somebody else must complete.
 	Todo, Waiting []page.Task
-	// InFlight is what the party has begun, and no task should ask for again.
+	// InFlight is what the party has already begun, so that no task asks for it again.
 	InFlight []tx.Operation
 }
 
@@ -37,9 +37,9 @@ func showHome(v *Visit) *page.Page {
 	if len(v.Self.Keys) == 0 {
 		a.Top = append(a.Top, unreadableAccount(v))
 	} else {
-		for _, duty := range v.Catalog.duties {
-			if v.Is(duty.roles...) {
-				duty.add(v, &a)
+		for _, source := range v.Catalog.tasks {
+			if v.Is(source.roles...) {
+				source.add(v, &a)
 			}
 		}
 	}
@@ -82,9 +82,10 @@ const Soon = 30
 
 const DayLength = tx.Instant(24 * time.Hour / time.Millisecond)
 
+// DaysAgo counts back from the ledger's time.
 func (v *Visit) DaysAgo(n int) tx.Day { return (v.Head.Time - tx.Instant(n)*DayLength).Day() }
 
-// Due words a deadline, which may be 0 for none.
+// Due returns the status text and the urgency of a deadline. Day 0 means none.
 func (v *Visit) Due(day tx.Day) (string, page.Tone) {
 	if day == 0 {
 		return "", ""
@@ -107,6 +108,7 @@ func (v *Visit) Task(text, href, detail string, deadline tx.Day) page.Task {
 	return t
 }
 
+// Done marks a task as completed.
 func Done(v *Visit, t page.Task) page.Task {
 	t.Status, t.Tone = v.T("已完成", "Done"), page.Good
 	return t
@@ -120,9 +122,11 @@ func (v *Visit) DueCell(day tx.Day) page.Cell {
 	return page.Cell{Text: v.Show(day)}
 }
 
+// AskSigners is the advice for a request that still lacks signatures near its deadline.
 var AskSigners = text("请立即跟进。", "Follow this up now.")
 
-// AddWaiting lists a task that is in others' hands. Near its deadline it is the person's again, with the advice urgent.
+// AddWaiting lists a task that somebody else must complete. Near its deadline, it moves to the user's own list with the
+// advice in urgent, unless that is empty.
 func AddWaiting(v *Visit, a *Agenda, t page.Task, status, urgent page.Text) {
 	if t.Tone != "" && urgent.EN != "" {
 		t.Detail = v.JoinSentences(t.Detail, v.Show(urgent))

@@ -37,7 +37,7 @@ func (v *Visit) Category(values ...any) (c page.Cell) {
 	return c
 }
 
-// StateTag is category for a status.
+// StateTag returns a Category cell that is shown as a coloured tag.
 func (v *Visit) StateTag(value any, tone page.Tone) page.Cell {
 	c := v.Category(value)
 	c.Tag = &tone
@@ -68,9 +68,9 @@ func showsWhole(v *Visit, p *page.Page) bool {
 	return whole
 }
 
-// lists returns a page's tables, each with a name of its own, and what the reader asks of them. It leaves out the
-// report of a submission, which no address brings back, so that it is shown whole.
-func lists(v *Visit, p *page.Page) (tables []*page.Table, r page.ListRequest) {
+// pageTables gives a page's tables unique names, and returns them with the reader's search, sorting and paging. It
+// skips those in Visit.Report: no address can reproduce them, so they are shown in full.
+func pageTables(v *Visit, p *page.Page) (tables []*page.Table, r page.ListRequest) {
 	r = page.ListRequest{Language: v.Language, Path: v.Request.URL.EscapedPath(), Query: v.Request.URL.Query()}
 	reported, uses, whole := map[*page.Table]bool{}, map[string]int{}, showsWhole(v, p)
 	(&page.Page{Blocks: v.Report}).Walk(func(b page.Block) {
@@ -114,12 +114,13 @@ func arrangeLists(v *Visit, p *page.Page) {
 			}
 		}
 	})
-	if v.In.Values.Has(page.ListButton) && slices.ContainsFunc(v.In.Values["pick"], func(s string) bool { return !offered[s] }) {
+	gone := slices.ContainsFunc(v.In.Values["pick"], func(s string) bool { return !offered[s] })
+	if gone && v.In.Values.Has(page.ListButton) {
 		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{Tone: page.Waiting,
 			Title: v.T("所选内容中有的已被处理，不再列出。",
 				"Some selected rows have been dealt with meanwhile, and are no longer listed.")}))
 	}
-	tables, r := lists(v, p)
+	tables, r := pageTables(v, p)
 	for _, t := range tables {
 		if t.Downloadable || t.Long() {
 			file := url.Values{DownloadKey: {t.Name}}
@@ -139,9 +140,8 @@ var releasedHeadings = map[string]string{"firms": "Firm", "emissions": "Firm", "
 
 // writeTable answers with all matching rows of a table as a file.
 func writeTable(v *Visit, p *page.Page) {
-	tables, r := lists(v, p)
-	if i := slices.IndexFunc(tables, func(t *page.Table) bool { return t.Name == v.In.Values.Get(DownloadKey) }); i >= 0 {
-		t := tables[i]
+	tables, r := pageTables(v, p)
+	if t := Find(tables, func(t *page.Table) bool { return t.Name == v.In.Values.Get(DownloadKey) }); t != nil {
 		if !t.Whole {
 			t.Select(r)
 		}

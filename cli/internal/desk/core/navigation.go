@@ -33,9 +33,10 @@ type Screen struct {
 	Local bool
 }
 
-// Validator stands for the role of a desk that was opened with a validator's node key, which has no account.
+// Validator is the role of a desk that was opened with a validator's node key, which has no account.
 const Validator = tx.RoleUnspecified
 
+// With returns a new list with further roles.
 func With(roles []tx.Role, more ...tx.Role) []tx.Role { return slices.Concat(roles, more) }
 
 // Openable returns the screen with a path, or nil if the desk's role may not open it.
@@ -51,16 +52,17 @@ func (s *Screen) inMenuOf(role tx.Role) bool {
 	return s.Menu.EN != "" && s.allows(role) && (s.MenuRoles == nil || slices.Contains(s.MenuRoles, role))
 }
 
-// has reports whether the desk has a screen at all, whatever the role.
-func has(v *Visit, s *Screen) bool {
+// available reports whether the desk has the screen for any role. An audited copy has only some screens.
+func (s *Screen) available(v *Visit) bool {
 	section, _, _ := strings.Cut(s.Path, "/")
 	return !v.OnCopy() || slices.Contains(v.Catalog.OnCopy, section)
 }
 
-func frame(v *Visit) *page.Frame {
-	here := strings.TrimPrefix(v.Request.URL.EscapedPath(), v.Link(""))
+// newFrame returns what surrounds every page: the menu, the footer and the session's controls.
+func newFrame(v *Visit) *page.Frame {
+	here := v.Path()
 	f := &page.Frame{
-		Language: v.Language, Static: staticPath, Home: v.Link(""), Who: who(v), Practice: v.Config.Founding.ScriptClock,
+		Language: v.Language, Static: staticPath, Home: v.Link(""), Who: holderName(v), Practice: v.Config.Founding.ScriptClock,
 		Height: v.Head.Height, HeightURL: v.desk.prefix + "height",
 	}
 	if v.Err != errNoPage {
@@ -71,7 +73,7 @@ func frame(v *Visit) *page.Frame {
 			v.Head.Chain.ChainId, v.Head.Height, v.Head.Time)
 		section, _, _ := strings.Cut(here, "/")
 		for _, s := range v.Catalog.screens {
-			if s.inMenuOf(v.Self.Role) && has(v, s) {
+			if s.inMenuOf(v.Self.Role) && s.available(v) {
 				f.Menu = append(f.Menu, page.Link{Text: s.Menu.In(v.Language), Href: v.Link(s.Path),
 					Current: s.Path == section || s.Covers != "" && s.Covers == section})
 			}
@@ -79,10 +81,17 @@ func frame(v *Visit) *page.Frame {
 	}
 	if v.OnCopy() && v.Self.Id != "" {
 		f.Who = v.Label(tx.Auditor)
-		f.Copy = v.T("只读。截至账本高度%v，账本时间%v，不含此后的记录。", "Read-only. It ends at height %v, ledger time %v, and has nothing later.",
+		f.Copy = v.T("只读。截至账本高度%v，账本时间%v，不含此后的记录。",
+			"Read-only. It ends at height %v, ledger time %v, and has nothing later.",
 			v.Head.Height, v.Head.Time)
 	}
-	addSession(v, f)
+	if v.desk.server.started.Exit != nil {
+		f.Exit = v.Link("exit")
+	}
+	if v.desk.lockable() {
+		f.Lock = &page.Lock{Action: v.Link("lock"), Key: v.Link("key"),
+			Holder: v.desk.holder(), HolderURL: v.desk.prefix + "holder"}
+	}
 	if practice := v.Config.Practice; practice != nil {
 		f.PracticeLinks = []page.Link{{Text: v.T("切换角色", "Switch desk"),
 			Href: practice.Lobby + "?language=" + string(v.Language)}}
@@ -94,8 +103,8 @@ func frame(v *Visit) *page.Frame {
 	return f
 }
 
-// who names the account and the person whose key the desk has.
-func who(v *Visit) string {
+// holderName names the account and the person whose key the desk has.
+func holderName(v *Visit) string {
 	own := v.Profile()
 	if own == nil {
 		return ""
@@ -105,14 +114,4 @@ func who(v *Visit) string {
 		person = k.Person
 	}
 	return JoinNames(cmp.Or(v.Self.Name, own.Name, own.Party), person)
-}
-
-// addSession adds the ways to leave the desk.
-func addSession(v *Visit, f *page.Frame) {
-	if v.desk.server.started.Exit != nil {
-		f.Exit = v.Link("exit")
-	}
-	if v.desk.lockable() {
-		f.Lock = &page.Lock{Action: v.Link("lock"), Key: v.Link("key"), Holder: v.desk.holder(), HolderURL: v.desk.prefix + "holder"}
-	}
 }

@@ -36,7 +36,7 @@ func showOwnKey(v *Visit) *page.Page {
 			Text: v.T("旧备份仍可用旧口令打开。请重新备份，并删除旧备份。",
 				"Earlier backups still open with the old one. Make a new backup, and delete them.")})
 	}
-	facts := page.Facts{{Label: v.T("持有人", "Holder"), Value: who(v)}, KeyCodeFact(v, c.Client.Key.Public())}
+	facts := page.Facts{{Label: v.T("持有人", "Holder"), Value: holderName(v)}, KeyCodeFact(v, c.Client.Key.Public())}
 	tasks := &page.Tasks{Title: v.T("保管", "Safekeeping"),
 		Empty: v.T("此密钥不是由口令保护的文件，工作台无法备份它或更改口令。",
 			"This key is not a file with a passphrase, so the desk can neither back it up nor change that.")}
@@ -51,15 +51,17 @@ func showOwnKey(v *Visit) *page.Page {
 			Detail: v.T("网络的地址变更后使用。", "For when the network's addresses have changed."),
 		})
 	}
-	p.Add(facts, tasks, page.Buttons{{Text: v.T("返回首页", "Go to the home page"), Href: v.Link("")}})
+	p.Add(facts, tasks, page.Buttons{v.HomeLink()})
 	return p
 }
 
+// BackupTask offers a backup of the desk's key, and shows whether one was made.
 func BackupTask(v *Visit) page.Task {
 	t := page.Task{
 		Link: page.Link{Text: v.T("下载密钥备份", "Download a backup of your key"), Href: v.Link("key/backup")},
 		Detail: v.T("请存到本机以外的地方，如U盘，切勿交给他人。凭备份和口令可在另一台电脑上继续使用。",
-			"Keep it off this computer, such as on a USB stick, and give it to nobody. With your passphrase it works on another computer."),
+			"Keep it off this computer, such as on a USB stick, and give it to nobody. "+
+				"With your passphrase it works on another computer."),
 	}
 	if own := v.Profile(); own.NeedsBackup() {
 		t.Status, t.Tone = v.T("尚未备份", "No backup yet"), page.Waiting
@@ -137,7 +139,9 @@ func submitPassphrase(v *Visit) {
 		if _, err := keyfile.Read(own.KeyFile, passphrase); err != nil {
 			return
 		}
-	} else if v.Fail(own.SetBackedUp(false)); v.Err == nil {
+	} else if err := own.SetBackedUp(false); err != nil {
+		v.Fail(err)
+	} else {
 		v.Fail(keyfile.Replace(own.KeyFile, key, passphrase, v.Config.KeyOptions))
 	}
 	if v.Err == nil {

@@ -11,6 +11,7 @@ import (
 	"carbonledger/tx"
 )
 
+// Fail records an error, which may be nil. The first one ends the visit with an error page.
 func (v *Visit) Fail(err error) {
 	if err != nil && !api.IsNotFound(err) { // a missing record leaves a list empty, not unreadable
 		v.Failures++
@@ -20,13 +21,14 @@ func (v *Visit) Fail(err error) {
 	}
 }
 
+// FailUnlessMissing records any error other than "not found".
 func (v *Visit) FailUnlessMissing(err error) {
 	if !api.IsNotFound(err) {
 		v.Fail(err)
 	}
 }
 
-// Tolerate returns a function that forgets the failures of queries since the call.
+// Tolerate makes the rest of a function's queries optional. Use it as "defer v.Tolerate()()", which restores v.Err.
 func (v *Visit) Tolerate() func() {
 	before := v.Err
 	return func() { v.Err = before }
@@ -69,6 +71,7 @@ func List[In, Out, Option, T any](
 // Lookup reads the records that one page refers to. It makes each query once, and a failed one does not fail the page.
 type Lookup struct {
 	Visit *Visit
+	// Party is the sender of the operations.
 	Party string
 	// Operations are those that are being signed, if any.
 	Operations []tx.Operation
@@ -77,7 +80,7 @@ type Lookup struct {
 	ManyOrders bool
 }
 
-// Remembered returns the result of a query, which its type and a key identify. That of a failed one is the zero value.
+// Remembered runs a query once for each result type and key. A failed query yields the zero value.
 func Remembered[T any](l *Lookup, key any, read func() (T, error)) (found T) {
 	name := fmt.Sprintf("%T %v", found, key)
 	if earlier, ok := l.known[name]; ok {
@@ -95,14 +98,16 @@ func Remembered[T any](l *Lookup, key any, read func() (T, error)) (found T) {
 	return found
 }
 
+// Reader returns a reader that formats operations with the names from this lookup.
 func (l *Lookup) Reader() *signed.Reader {
 	c := l.Visit.Catalog
 	return &signed.Reader{Language: l.Visit.Language, Ledger: c.Names(l), Specs: c.Specs(), Verb: c.Verb, Party: l.Party}
 }
 
+// Account returns an account's name.
 func (l *Lookup) Account(id string) string { return l.Visit.Name(id) }
 
-// Record has as much of an account as the desk may read.
+// Record returns as much of an account as the desk may read.
 func (l *Lookup) Record(id string) tx.Party {
 	if id == l.Visit.Self.Id {
 		return l.Visit.Self

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 )
@@ -33,7 +32,8 @@ func restoreInput(v *Visit) {
 	} else if id != "" && !v.desk.entered.Resume(v.In, id) {
 		v.Report = append(v.Report, &page.Message{Tone: page.Waiting,
 			Title: v.T("暂存的内容已因超时或工作台锁定而清除。请核对各项，如有文件请重新选择。",
-				"Your earlier input was dropped, because time passed or the desk was locked. Check the form, and choose any files again.")})
+				"Your earlier input was dropped, because time passed or the desk was locked. "+
+					"Check the form, and choose any files again.")})
 	}
 }
 
@@ -60,7 +60,7 @@ func UnchangedQuery(v *Visit) url.Values {
 func resumePath(v *Visit, id string) string {
 	query := UnchangedQuery(v)
 	query.Set(ResumeKey, id)
-	return strings.TrimPrefix(v.Request.URL.EscapedPath(), v.Link("")) + "?" + query.Encode()
+	return v.Path() + "?" + query.Encode()
 }
 
 // refill completes a page with what was entered, and with what is wrong with it.

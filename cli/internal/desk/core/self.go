@@ -14,11 +14,11 @@ import (
 
 var ErrOtherNetwork = errors.New("the node serves another network than that of the genesis document")
 
-// copyReader stands for the account of a desk on an audited copy. No party can have its id.
+// copyReader replaces the account of a desk on an audited copy. No party can have its ID.
 var copyReader = tx.Party{Id: "(auditor)", Role: tx.Auditor}
 
-// recall takes the head and the account from the last visit, if there was one.
-func recall(v *Visit) bool {
+// recallSelf copies the head and the account from the last visit, and reports whether there was one.
+func recallSelf(v *Visit) bool {
 	v.desk.mu.Lock()
 	defer v.desk.mu.Unlock()
 	v.Head, v.Self = v.desk.head, v.desk.self
@@ -69,11 +69,12 @@ func (v *Visit) KeyRecord(key tx.PublicKey) *tx.KeyRecord {
 	return nil
 }
 
+// Usable reports whether a key is neither revoked nor expired.
 func Usable(v *Visit, k *tx.KeyRecord) bool {
 	return k.RevokedHeight == 0 && (k.ValidUntil == 0 || k.ValidUntil >= v.Head.Time)
 }
 
-// SignersWithout counts the people who can sign such a change with other keys.
+// SignersWithout counts the account's people who could still consent to a change if one key were removed.
 func (v *Visit) SignersWithout(key tx.PublicKey) int {
 	people := map[string]bool{}
 	for _, k := range v.Self.Keys {
@@ -95,6 +96,7 @@ func (v *Visit) Person(key tx.PublicKey) string {
 	return UnnamedKey(v, key)
 }
 
+// UnnamedKey identifies a key by the start of its check code.
 func UnnamedKey(v *Visit, key tx.PublicKey) string {
 	return v.T("密钥%.9s", "Key %.9s", checkcode.OfKey(key))
 }

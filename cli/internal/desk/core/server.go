@@ -120,7 +120,8 @@ func (s *Server) closeDesks() (err error) {
 func (s *Server) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET "+s.prefix+"height", s.unlocked((*Desk).serveHeight))
-	mux.Handle("GET "+s.prefix+"holder", s.unlocked(func(d *Desk, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, d.holder()) }))
+	mux.Handle("GET "+s.prefix+"holder",
+		s.unlocked(func(d *Desk, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, d.holder()) }))
 	mux.Handle("/", s.unlocked(func(d *Desk, w http.ResponseWriter, r *http.Request) { d.serve(w, r, languageOf(r), nil) }))
 	for _, l := range []page.Language{page.Chinese, page.English} {
 		root := s.prefix + string(l) + "/"
@@ -150,7 +151,7 @@ func (s *Server) routes() http.Handler {
 	return mux
 }
 
-// serve answers a request for a screen, or for none.
+// serve answers a request for a screen. With a nil screen, it answers that there is no such page.
 func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s *Screen) {
 	v := d.newVisit(w, r, l)
 	if s != nil && strings.HasPrefix(s.Path, "actions/") { // also for a screen that replaces a generated form
@@ -164,20 +165,20 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 	defer spool.Discard()
 	if v.Err == nil && s != nil {
 		restoreInput(v)
-		if v.Answered {
-			return
-		}
+	}
+	if v.Answered {
+		return
 	}
 	var cancel context.CancelFunc
 	v.Ctx, cancel = d.requestContext(r)
 	defer cancel()
-	if !recall(v) || s != nil && !s.Offline {
+	if !recallSelf(v) || s != nil && !s.Offline {
 		LoadSelf(v)
 	}
 	switch {
 	case s != nil && v.OnCopy() && s.Path == "":
 		v.Redirect(v.Link("firms"))
-	case s != nil && !has(v, s), v.OnCopy() && r.Method == http.MethodPost:
+	case s != nil && !s.available(v), v.OnCopy() && r.Method == http.MethodPost:
 		v.Err = errNoPage
 	case s != nil && s.Offline && v.Self.Id == "":
 		v.Err = nil // no node has answered yet, so the role is unknown
@@ -210,7 +211,7 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Language, s *Screen) {
 	v := d.newVisit(w, r, l)
 	v.In, v.Err = form.Read(r, l, nil)
-	recall(v)
+	recallSelf(v)
 	status := http.StatusOK
 	step := func(do func(*Visit)) {
 		var cancel context.CancelFunc
@@ -241,7 +242,7 @@ func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Languag
 
 // write completes a page, and sends it.
 func (v *Visit) write(status int, p *page.Page) {
-	frame := frame(v)
+	frame := newFrame(v)
 	if id := CacheInput(v); id != "" {
 		frame.Translation = v.desk.prefix + string(v.Other()) + "/" + resumePath(v, id)
 	}
@@ -250,21 +251,23 @@ func (v *Visit) write(status int, p *page.Page) {
 	page.Write(v.Response, status, frame, p)
 }
 
-// writeFailure answers with the page for v.err.
+// writeFailure answers with the error page for v.Err.
 func writeFailure(v *Visit) {
 	status, message := v.ExplainError(v.Err)
 	p := &page.Page{Title: v.T("无法显示此页", "This page cannot be shown"), Blocks: []page.Block{message}}
 	if v.Request.Method == http.MethodPost {
 		p.Title = v.T("未能办理", "Nothing was done")
 		if id := CacheInput(v); id != "" && v.Err != errNoPage {
-			message.Lines = append(message.Lines, v.T("没有签署任何内容。所填内容和文件已暂存。", "Nothing was signed. Your input and files are kept."))
-			message.Links = append(message.Links, page.Link{Text: v.T("返回表单", "Return to the form"), Href: v.Link("") + resumePath(v, id)})
+			message.Lines = append(message.Lines,
+				v.T("没有签署任何内容。所填内容和文件已暂存。", "Nothing was signed. Your input and files are kept."))
+			message.Links = append(message.Links,
+				page.Link{Text: v.T("返回表单", "Return to the form"), Href: v.Link("") + resumePath(v, id)})
 		} else {
 			message.Lines = append(message.Lines, v.T("没有签署任何内容。可用浏览器的“后退”返回表单。",
 				"Nothing was signed. The browser's Back button returns to the form."))
 		}
 	}
-	p.Add(page.Buttons{{Text: v.T("返回首页", "Go to the home page"), Href: v.Link("")}})
+	p.Add(page.Buttons{v.HomeLink()})
 	if api.IsUnavailable(v.Err) {
 		for _, add := range v.Catalog.OutagePage {
 			add(v, p)
@@ -273,7 +276,7 @@ func writeFailure(v *Visit) {
 	for _, d := range v.Drafts.InState(draft.Unconfirmed) {
 		message.Links = append(message.Links, unconfirmedTask(v, &d).Link)
 	}
-	page.Write(v.Response, status, frame(v), p)
+	page.Write(v.Response, status, newFrame(v), p)
 }
 
 // serveHeight tells live pages whether to reload. It needs no signature, so it does not occupy a hardware key.

@@ -27,6 +27,7 @@ import (
 // The first start: a file names the network, and the person creates or imports a key.
 
 const (
+	// SetupField is the input for a network file, an invitation or a key file.
 	SetupField = "file" + form.ContentSuffix
 	// storedNetwork, in a query, discards a file that was loaded and not used.
 	storedNetwork = "stored"
@@ -42,7 +43,8 @@ func (s *Server) showSetup(v *Visit) *page.Page {
 		"The desk keeps your key on this computer and signs with it. First it needs to know the network.")
 	f := &page.Form{Buttons: v.ContinueButton(), Fields: []page.Field{{
 		Name: SetupField, Control: page.File, Label: v.T("网络文件、邀请文件或密钥备份", "Network file, invitation or key backup"),
-		Hint: v.T("请从碳市场公众网站的“开户”页面下载网络文件。如有同事发来的邀请文件或本人的密钥备份，请改选该文件。",
+		Hint: v.T("请从碳市场公众网站的“开户”页面下载网络文件。"+
+			"如有同事发来的邀请文件或本人的密钥备份，请改选该文件。",
 			`Download the network file from the market's public site, under "Get started". `+
 				"If you have a colleague's invitation or a backup of your key, choose that instead."),
 	}}}
@@ -63,7 +65,7 @@ func DecodeDeskFile(v *Visit, upload form.Upload, remedy page.Text, formats ...s
 	return f
 }
 
-// readNetworkFile is DecodeDeskFile for formats that contain a network, which it validates.
+// readNetworkFile reads an uploaded file that describes a network, and validates it. On a mistake, the file is nil.
 func readNetworkFile(v *Visit, formats ...string) (f *profile.File, c netfile.Connection) {
 	remedy := text("请从公众网站重新下载网络文件。", "Download the network file from the public site again.")
 	f = DecodeDeskFile(v, v.In.File(SetupField), remedy, formats...)
@@ -96,7 +98,7 @@ func (s *Server) submitSetup(v *Visit) {
 	}
 }
 
-// knownNetwork returns that of the flags or of the newest profile, or nil.
+// knownNetwork returns the network from the flags or the newest profile, or nil.
 func (s *Server) knownNetwork() *profile.File {
 	if s.started.Network != nil {
 		return &profile.File{Network: s.started.Network}
@@ -113,7 +115,7 @@ type setupStep struct {
 	netfile.Connection
 }
 
-// step returns nil if the first step is still to do, and leads there.
+// step returns the network that is being set up. If none is loaded yet, it redirects to the first step and returns nil.
 func (s *Server) step(v *Visit) *setupStep {
 	s.setup.Lock()
 	defer s.setup.Unlock()
@@ -207,8 +209,8 @@ func (step *setupStep) readAccount(v *Visit) (who profile.Identity) {
 	return who
 }
 
-// purpose returns the one that the address names.
-func purpose(v *Visit) profile.Purpose {
+// chosenPurpose returns the new key's purpose from the address. An unknown one fails the visit.
+func chosenPurpose(v *Visit) profile.Purpose {
 	p := profile.Purpose(v.Request.PathValue("purpose"))
 	if p != profile.Apply && p != profile.Join && p != profile.Replace {
 		v.NotFound()
@@ -217,7 +219,7 @@ func purpose(v *Visit) profile.Purpose {
 }
 
 func (s *Server) showNewKey(v *Visit) *page.Page {
-	step, purpose := s.step(v), purpose(v)
+	step, purpose := s.step(v), chosenPurpose(v)
 	if step == nil || v.Err != nil {
 		return nil
 	}
@@ -242,9 +244,12 @@ func (s *Server) showNewKey(v *Visit) *page.Page {
 	return p
 }
 
+// TheftAdvice says what to do if a lost key may have been stolen.
 func TheftAdvice(v *Visit) string {
-	return v.T("如旧密钥可能落入他人之手，请立即让同事撤销；无法撤销的，请致电注册登记机构限制账户。",
-		"If somebody else may have the old key, have a colleague revoke it now. If nobody can, call the registry to restrict the account.")
+	return v.T("如旧密钥可能落入他人之手，请立即让同事撤销；"+
+		"无法撤销的，请致电注册登记机构限制账户。",
+		"If somebody else may have the old key, have a colleague revoke it now. "+
+			"If nobody can, call the registry to restrict the account.")
 }
 
 // ReadPerson reads the name of a key's holder.
@@ -257,7 +262,7 @@ func ReadPerson(v *Visit) string {
 }
 
 func (s *Server) submitNewKey(v *Visit) {
-	step, purpose := s.step(v), purpose(v)
+	step, purpose := s.step(v), chosenPurpose(v)
 	if step == nil || v.Err != nil {
 		return
 	}
@@ -299,7 +304,8 @@ func (s *Server) resume(v *Visit, n *netfile.Network, passphrase string, same fu
 }
 
 // addProfile stores and unlocks a profile. It returns nil if that fails. The caller holds s.setup.
-func (s *Server) addProfile(v *Visit, n *netfile.Network, who profile.Identity, write func(string) (tx.PrivateKey, error)) *profile.Profile {
+func (s *Server) addProfile(v *Visit, n *netfile.Network, who profile.Identity,
+	write func(string) (tx.PrivateKey, error)) *profile.Profile {
 	var key tx.PrivateKey
 	p, err := profile.Create(s.started.Home, n, who, func(path string) (err error) {
 		key, err = write(path)
@@ -369,8 +375,7 @@ func (s *Server) submitImport(v *Visit) {
 		return
 	}
 	p := s.addProfile(v, step.Network, who, func(path string) (key tx.PrivateKey, err error) {
-		err = durable.Create(path, content, 0o600)
-		if err != nil {
+		if err := durable.Create(path, content, 0o600); err != nil {
 			return key, err
 		}
 		key, err = openKey(v, path)

@@ -7,7 +7,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 )
 
-// TypedReference is empty for a reference that a desk or a command has made up, which means nothing to people.
+// TypedReference returns a reference that a person has entered, and "" for one that a desk or a command has generated.
 func TypedReference(reference string) string {
 	if strings.HasPrefix(reference, "desk-") || strings.HasPrefix(reference, "cli-") {
 		return ""
@@ -28,12 +28,12 @@ func JoinSet(separator string, parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), separator)
 }
 
-// JoinNames leaves out the names that are empty.
+// JoinNames joins the non-empty names with a middle dot.
 func JoinNames(names ...string) string { return JoinSet(" · ", names...) }
 
 func (v *Visit) JoinSentences(all ...string) string { return strings.Join(all, v.T("", " ")) }
 
-// Count words a number of things, which in English has a singular.
+// Count formats a number of things. The text one is the English singular.
 func (v *Visit) Count(n int, zh, one, many string) string {
 	if n == 1 && v.Language == page.English {
 		return one
@@ -41,6 +41,7 @@ func (v *Visit) Count(n int, zh, one, many string) string {
 	return v.T(zh, many, n)
 }
 
+// AppendNew appends an item unless the list already contains it.
 func AppendNew[T comparable](all []T, one T) []T {
 	if slices.Contains(all, one) {
 		return all

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"net/http"
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 
@@ -34,7 +33,7 @@ func (s *Server) entranceScreens() []*Screen {
 	return all
 }
 
-// profiles lists those that can be unlocked.
+// profiles lists the profiles that can be unlocked.
 func (s *Server) profiles() ([]*profile.Profile, error) {
 	if s.started.Home != "" {
 		return profile.List(s.started.Home)
@@ -107,8 +106,10 @@ func profileField(v *Visit, profiles []*profile.Profile) page.Field {
 
 func (s *Server) submitUnlock(v *Visit) {
 	profiles, _ := s.profiles() // the page reports those that are damaged
-	i := slices.IndexFunc(profiles, func(p *profile.Profile) bool { return len(profiles) == 1 || p.ID() == v.In.Values.Get("profile") })
-	if i < 0 {
+	chosen := Find(profiles, func(p *profile.Profile) bool {
+		return len(profiles) == 1 || p.ID() == v.In.Values.Get("profile")
+	})
+	if chosen == nil {
 		v.In.Fail("profile", "请选择一把密钥。", "Choose a key.")
 		return
 	}
@@ -119,15 +120,15 @@ func (s *Server) submitUnlock(v *Visit) {
 	s.setup.Lock()
 	defer s.setup.Unlock()
 	switch c := &s.started; {
-	case profiles[i].KeyFile != "":
-		if key, err := openKey(v, profiles[i].KeyFile); err == nil {
-			s.unlock(v, profiles[i], key, next)
+	case chosen.KeyFile != "":
+		if key, err := openKey(v, chosen.KeyFile); err == nil {
+			s.unlock(v, chosen, key, next)
 		}
 	case c.OnDevice():
 		_, err := new(api.TokenCache).Token(v.Ctx, c.Founding.Hash, c.Client.Party, *c.Client.Key, documents.TokenMethod)
 		v.Fail(err)
 		if err == nil {
-			s.unlock(v, profiles[i], *c.Client.Key, next)
+			s.unlock(v, chosen, *c.Client.Key, next)
 		}
 	case c.Announce != nil:
 		c.Announce(s.Address())
@@ -186,7 +187,8 @@ func submitLock(v *Visit) {
 	}
 }
 
-var draftsAreLost = text("未签名的表单和未下载的会签文件不会保留。已提交的业务和未成交的申报不受影响。",
+var draftsAreLost = text("未签名的表单和未下载的会签文件不会保留。"+
+	"已提交的业务和未成交的申报不受影响。",
 	"Unsigned forms, and files to pass on that you have not downloaded, are discarded. Sent requests and open orders stay.")
 
 func showExit(v *Visit) *page.Page {

@@ -22,38 +22,63 @@ import (
 	"carbonledger/tx"
 )
 
-// Visit is one request for a screen.
+// Visit is one request for a screen. It is not safe for concurrent use, and must not outlive the request: a function
+// that is stored with a draft receives the visit of the page that calls it.
+//
+// A screen reads its input from In, queries the ledger with Client and Ctx, passes errors to Fail, and returns a page.
 type Visit struct {
+	// Language is the reader's. It provides T, Show and Label.
 	page.Language
-	// desk holds the unlocked key and the session, which only the core may touch.
-	desk    *Desk
-	Config  *Config
+
+	// Shared by all visits to the desk. A screen uses these, but never modifies or replaces them.
+
+	// Config has the network's genesis, the document service and the timeout.
+	Config *Config
+	// Catalog has the entries of the operations, and the areas' hooks.
 	Catalog *Catalog
-	Client  *api.Client
-	Drafts  *draft.Store
+	// Client queries the ledger with the desk's key. To change the ledger, call signing.Propose instead.
+	Client *api.Client
+	// Drafts has the actions that were proposed at this desk, signed or not.
+	Drafts *draft.Store
 
-	Ctx      context.Context
-	Response http.ResponseWriter
-	Request  *http.Request
-	In       *form.Input
+	// Set by the core before the screen runs, for the screen to read.
 
+	// Ctx is the context for queries. It ends with the request, or after Config.Timeout.
+	Ctx context.Context
+	// Request provides the method and the path's wildcards. Its body has already been read into In.
+	Request *http.Request
+	// Head is the ledger's latest height, time and protocol version. Self is the desk's account; it has no Keys if the
+	// desk's key lacks the right to view. On Offline and Local screens, both may be old or empty: see LoadSelf.
 	Head tx.Head
 	Self tx.Party
-	// Err is the first failed query. Later queries do nothing, and the visit ends with an error page, so that screens
-	// need not check each one.
-	Err error
-	// Failures counts the failed queries, including those that were tolerated.
-	Failures int
-	// Report is what a submission has to show above its form.
+
+	// For the screen to change.
+
+	// In has the values of the address and the form, which refill the page's inputs. In.Fail records a user's mistake.
+	In *form.Input
+	// Report is shown above the page, such as a table of the rows that Screen.Submit has refused.
 	Report []page.Block
-	// Answered is set once the response is written.
+	// Err is the first failure. After it, List and Attempt do nothing and the visit ends with an error page, so a screen
+	// need not check each query. Set it with Fail, and use Attempt or Tolerate for optional queries.
+	Err error
+
+	// Rarely needed, because the methods maintain them.
+
+	// Response is for streaming an answer; otherwise use Redirect or SendFile. Whoever writes to it sets Answered, so
+	// that no page follows.
+	Response http.ResponseWriter
 	Answered bool
+	// Failures counts failed queries, including tolerated ones. It distinguishes an unreadable list from an empty one.
+	Failures int
+	// NamesFresh stops Account and Name from querying the ledger. Parties sets it, as may a page during an outage.
+	NamesFresh bool
+
+	// desk holds the session and the secret key.
+	desk *Desk
 	// caches is set if the input may be kept in the desk's cache.
 	caches bool
-	// names is the desk's map of accounts, which is replaced but never changed.
+	// names is the desk's map of accounts, which is replaced but never modified.
 	names map[string]accountName
-	// NamesFresh is set once this visit has read the accounts' names.
-	NamesFresh bool
 }
 
 func (d *Desk) newVisit(w http.ResponseWriter, r *http.Request, l page.Language) *Visit {
@@ -64,6 +89,7 @@ func (d *Desk) newVisit(w http.ResponseWriter, r *http.Request, l page.Language)
 // Profile returns the stored settings of the desk's key. It is nil while the desk is locked.
 func (v *Visit) Profile() *profile.Profile { return v.desk.profile.Load() }
 
+// Is reports whether the desk's account has one of the roles.
 func (v *Visit) Is(roles ...tx.Role) bool { return slices.Contains(roles, v.Self.Role) }
 
 // OnCopy reports whether the desk reads an audited copy, where nothing can be signed or sent.
@@ -103,6 +129,14 @@ func (v *Visit) Link(path string, pairs ...any) string {
 	return strings.TrimSuffix(v.desk.prefix+string(v.Language)+"/"+path+"?"+query.Encode(), "?")
 }
 
+// Path returns the escaped path of the request, below the language.
+func (v *Visit) Path() string { return strings.TrimPrefix(v.Request.URL.EscapedPath(), v.Link("")) }
+
+// HomeLink links to the home page.
+func (v *Visit) HomeLink() page.Link {
+	return page.Link{Text: v.T("返回首页", "Go to the home page"), Href: v.Link("")}
+}
+
 // Action returns the address of an operation's generated form, with pairs of fields and values filled in.
 func (v *Visit) Action(operation string, pairs ...any) string {
 	return v.Link("actions/"+operation, pairs...)
@@ -115,6 +149,7 @@ func (v *Visit) Redirect(to string) {
 
 var errNoPage = errors.New("there is no such page")
 
+// NotFound fails the visit with status 404. It returns nil, for Screen.Show to return.
 func (v *Visit) NotFound() *page.Page {
 	v.Fail(errNoPage)
 	return nil

@@ -15,7 +15,7 @@ type Choices struct {
 	Parties, Merged []tx.Party
 	// Fits reports whether a field offers an account. If it is nil, all do.
 	Fits func(message, field string, p *tx.Party) bool
-	// List returns the choices of any other field, if it has a list. An option without a value words the empty choice.
+	// List returns the choices of any other field, if it has a list. An option without a value labels the empty choice.
 	// List may be nil.
 	List func(message, field string) (options []page.Option, listed, unreadable bool)
 }
@@ -59,7 +59,8 @@ func (o *Operation) offer(l page.Language, s *slot, f *page.Field) {
 	case namesAccount(s):
 		options = AccountOptions(c.Parties, func(p *tx.Party) bool { return c.Fits == nil || c.Fits(s.message, s.field, p) })
 	case unreadable:
-		f.Hint = l.T("无法读取可选项，请照原始凭据填写。", "The choices cannot be read. Copy the value from your records. ") + f.Hint
+		f.Hint = l.T("无法读取可选项，请照原始凭据填写。",
+			"The choices cannot be read. Copy the value from your records. ") + f.Hint
 		return
 	default:
 		return
@@ -118,4 +119,9 @@ func (in *Input) entered(s *slot) string {
 		in.Fail(s.name+otherSuffix, "已在上方选择，请只保留其一。", "You also chose from the list above. Keep only one.")
 	}
 	return cmp.Or(chosen, other)
+}
+
+// Undecided records that none of a decision's alternatives was chosen.
+func (in *Input) Undecided(name string) {
+	in.Fail(name, "请选择一项。", "Choose one of the options.")
 }

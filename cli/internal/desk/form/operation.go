@@ -76,7 +76,8 @@ func (o *Operation) field(l page.Language, s *slot) page.Field {
 	case s.Has(Long) || s.prose:
 		f.Control = page.Lines
 	default:
-		if f = scalarField(l, t, f.Name, f.Label); f.Control == page.Select {
+		f = scalarField(l, t, f.Name, f.Label)
+		if f.Control == page.Select {
 			f.Options[0] = noChoice(l, s.optional)
 		}
 		f.Hint = cmp.Or(s.Hint.In(l), f.Hint)
@@ -111,10 +112,6 @@ func fileField(l page.Language, s *slot, f page.Field) page.Field {
 			"An Excel or CSV file with the columns year, name and value.")
 	}
 	return f
-}
-
-func namesAccount(s *slot) bool {
-	return s.value.Kind() == reflect.String && s.Has(Account)
 }
 
 // Read returns the operation that was entered. Mistakes are recorded in the input.
@@ -152,7 +149,8 @@ func (in *Input) readValue(s *slot, entered string, directory *directory) {
 	switch {
 	case entered != "" && (s.Has(Long) || s.prose):
 		text, err := parse.Paragraph(entered)
-		if s.value.SetString(text); err != nil {
+		s.value.SetString(text)
+		if err != nil {
 			in.Fail(s.name, "%v含有换行或不可见字符，请重新输入。",
 				"%v has a line break or an invisible character. Type it again.", parse.Quote(entered))
 		}
@@ -167,7 +165,8 @@ func (in *Input) readValue(s *slot, entered string, directory *directory) {
 		}
 	case entered != "" && s.field == "USCC":
 		code, err := parse.CreditCode(entered)
-		if s.value.SetString(code); err != nil {
+		s.value.SetString(code)
+		if err != nil {
 			in.Fail(s.name, "统一社会信用代码应为18位，且校验位正确，请核对。",
 				"A credit code has 18 characters, and its last one checks the others.")
 		}
@@ -216,7 +215,8 @@ func (in *Input) readFile(s *slot, terms *tx.PublishMethodology) {
 func (o *Operation) readLines(in *Input, s *slot, directory *directory) {
 	itemType := s.value.Type().Elem()
 	for line := range strings.Lines(in.Values.Get(s.name)) {
-		if line = strings.TrimRight(line, "\r\n"); parse.Trim(line) == "" {
+		line = strings.TrimRight(line, "\r\n")
+		if parse.Trim(line) == "" {
 			continue
 		}
 		item := reflect.New(itemType).Elem()

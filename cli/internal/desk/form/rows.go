@@ -37,7 +37,8 @@ func (s *slot) repeated() bool {
 
 // newRow returns an empty item of a repeated field, and its inputs.
 func (o *Operation) newRow(s *slot) (item reflect.Value, columns []slot) {
-	if item = reflect.New(s.value.Type().Elem()).Elem(); s.holdsDays() && s.field != "Working" {
+	item = reflect.New(s.value.Type().Elem()).Elem()
+	if s.holdsDays() && s.field != "Working" {
 		item = reflect.ValueOf(&period{}).Elem()
 		last := Spec{Label: text("末日", "Last day"), Hint: text("只有一天的不填。", "Leave it empty for a single day.")}
 		return item, []slot{
@@ -94,7 +95,8 @@ func (o *Operation) rowsField(l page.Language, s *slot, f page.Field) page.Field
 			o.Values.Set(s.name+countSuffix, strconv.Itoa(len(rows)))
 		}
 	}
-	f.Control, f.Hint, f.Rows = page.Rows, l.T("不需要的行请留空。", "Leave rows that you do not need empty."), make([][]page.Field, len(rows))
+	f.Control, f.Hint = page.Rows, l.T("不需要的行请留空。", "Leave rows that you do not need empty.")
+	f.Rows = make([][]page.Field, len(rows))
 	for i := range columns {
 		blank := o.field(l, &columns[i])
 		f.Dependent = f.Dependent || blank.Dependent
@@ -108,7 +110,8 @@ func (o *Operation) rowsField(l page.Language, s *slot, f page.Field) page.Field
 				cell.Options = slices.Clone(slices.DeleteFunc(slices.Clone(cell.Options),
 					func(c page.Option) bool { return c.Value != "" && c.Value != cell.Value }))
 			}
-			if o.keepValue(l, &cell, cell.Value); row > 0 {
+			o.keepValue(l, &cell, cell.Value)
+			if row > 0 {
 				cell.Hint = ""
 			}
 			f.Rows[row] = append(f.Rows[row], cell)

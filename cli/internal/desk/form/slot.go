@@ -88,6 +88,10 @@ func isFile(s *slot) bool {
 	return false
 }
 
+func namesAccount(s *slot) bool {
+	return s.value.Kind() == reflect.String && s.Has(Account)
+}
+
 // optionalPart is a part of a declared command that may be left out.
 var optionalPart = regexp.MustCompile(`\[(?:--[\w-]+ )?\{(\w+)`)
 
@@ -103,10 +107,6 @@ func optional(r *state.Rule, s *slot) bool {
 // decides reports whether leaving a field empty would choose one of its alternatives.
 func (s *slot) decides() bool {
 	t := s.value.Type()
-	return t.Kind() == reflect.Bool && !s.Has(Checkbox) || isEnum(t) && slices.Contains(enumValues(t), reflect.Zero(t).Interface())
-}
-
-// Undecided records that none of a decision's alternatives was chosen.
-func (in *Input) Undecided(name string) {
-	in.Fail(name, "请选择一项。", "Choose one of the options.")
+	return t.Kind() == reflect.Bool && !s.Has(Checkbox) ||
+		isEnum(t) && slices.Contains(enumValues(t), reflect.Zero(t).Interface())
 }

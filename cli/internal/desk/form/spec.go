@@ -47,7 +47,7 @@ type Spec struct {
 // Has reports whether the field has one of the traits.
 func (s Spec) Has(traits Trait) bool { return s.Is&traits != 0 }
 
-// Answer returns the words for the value of a boolean field.
+// Answer returns the label for the value of a boolean field.
 func (s Spec) Answer(value bool) page.Text {
 	if value {
 		return cmp.Or(s.Yes, text("是", "Yes"))

@@ -27,8 +27,9 @@ func (r *Reader) Blocks(operations []tx.Operation) (blocks []page.Block, technic
 	l := &layout{Reader: r}
 	var sections []section
 	for _, s := range r.sections(operations) {
+		s.facts, s.blocks = l.group(s.verb, s.records)
 		// These two have only a hash, and their content follows them.
-		if s.facts, s.blocks = l.group(s.verb, s.records); s.operation != "Approve" && s.operation != "WithdrawPrepared" {
+		if s.operation != "Approve" && s.operation != "WithdrawPrepared" {
 			sections = append(sections, s)
 		}
 	}
@@ -79,7 +80,8 @@ func (l *layout) group(title string, records []record) (page.Facts, []page.Block
 	rows := make([]record, len(records))
 	for i, f := range records[0] {
 		// An amount stays in each row, so that it is not taken for the total.
-		if !slices.ContainsFunc(records[1:], func(r record) bool { return f.number || f.items != nil || !reflect.DeepEqual(r[i], f) }) {
+		differs := func(r record) bool { return f.number || f.items != nil || !reflect.DeepEqual(r[i], f) }
+		if !slices.ContainsFunc(records[1:], differs) {
 			common = append(common, f)
 			continue
 		}

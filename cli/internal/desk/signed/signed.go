@@ -35,7 +35,7 @@ type Ledger interface {
 	Methodology(code, version string) *tx.PublishMethodology
 }
 
-// Reader words the operations of one party in one language.
+// Reader formats the operations of one party in one language.
 type Reader struct {
 	page.Language
 	Ledger Ledger
@@ -49,7 +49,7 @@ type Reader struct {
 	FoldLists bool
 }
 
-// field is a field of a message in words. Records of one kind have the same fields, whether or not they are set.
+// field is a formatted field of a message. Records of one kind have the same fields, whether or not they are set.
 type field struct {
 	label, value, note string
 	// number marks a value whose note only spells it out.
@@ -126,7 +126,7 @@ func (r *Reader) record(s scope, m reflect.Value) (all record) {
 	return all
 }
 
-// fields words one field, or those of the message that it holds.
+// fields formats one field, or those of the message that it holds.
 func (r *Reader) fields(p *place, label string, v reflect.Value) record {
 	f := field{}
 	switch x := v.Interface().(type) {
@@ -135,7 +135,8 @@ func (r *Reader) fields(p *place, label string, v reflect.Value) record {
 			break
 		}
 		code := r.T("校验码%v", "Check code %v", checkcode.OfKey(x))
-		if f.technical = x.String(); p.message.Type().Name() == p.rule.Operation {
+		f.technical = x.String()
+		if p.message.Type().Name() == p.rule.Operation {
 			f.value = cmp.Or(r.Ledger.Person(x), r.T("持有人不详", "Person not known"))
 			f.note = code
 		} else {
@@ -188,7 +189,7 @@ func (r *Reader) within(outer, inner string) string {
 	return outer + r.T("：", ": ") + inner
 }
 
-// encoded words bytes. Those of an order or an opening position are decoded, and an edition's are shown by their hash.
+// encoded formats bytes. Those of an order or an opening position are decoded, and an edition's are shown by their hash.
 func (r *Reader) encoded(p *place, label string, raw []byte) record {
 	f := field{label: label, technical: hex.EncodeToString(raw)}
 	var content interface{ Unmarshal([]byte) error }
@@ -203,7 +204,8 @@ func (r *Reader) encoded(p *place, label string, raw []byte) record {
 		f.value = r.FileNames[f.technical]
 		return record{f}
 	}
-	if f.technical = fmt.Sprintf("SHA-256 %x", sha256.Sum256(raw)); content == nil {
+	f.technical = fmt.Sprintf("SHA-256 %x", sha256.Sum256(raw))
+	if content == nil {
 		return record{f}
 	}
 	if content.Unmarshal(raw) != nil {
@@ -266,7 +268,7 @@ func (r *Reader) scalar(p *place, v reflect.Value) field {
 	return field{value: r.Show(v.Interface())}
 }
 
-// zero says what an unset field stands for, unless it reads like any other value.
+// zero says what an unset field means, unless it reads like any other value.
 func (r *Reader) zero(p *place, v reflect.Value) (meaning string, special bool) {
 	switch meaning := p.Empty.In(r.Language); {
 	case p.Has(form.UnsetAtZero):
@@ -335,7 +337,7 @@ func named(name, id string) field {
 	return field{value: name, note: id}
 }
 
-// Rights names the rights of a key, for which 0 stands for all.
+// Rights names the rights of a key, where 0 means all.
 func (r *Reader) Rights(set uint32) string {
 	return r.Label(cmp.Or(tx.Right(set), tx.AllRights))
 }

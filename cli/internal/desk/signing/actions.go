@@ -88,7 +88,8 @@ func InputDetails(v *core.Visit) func(*core.Visit) []page.Block {
 			blocks = append(blocks, page.Facts{{Label: v.T("所选文件", "Files chosen"), Value: strings.Join(names, "\n")}})
 		}
 		if len(notes) > 0 {
-			blocks = append(blocks, &page.Message{Title: v.T("表格读取说明", "How the table was read"), Lines: form.Notes(v.Language, notes)})
+			blocks = append(blocks, &page.Message{Title: v.T("表格读取说明", "How the table was read"),
+				Lines: form.Notes(v.Language, notes)})
 		}
 		return blocks
 	}

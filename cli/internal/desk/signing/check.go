@@ -21,6 +21,7 @@ func ShowDraft(v *core.Visit) *page.Page {
 	return DraftPage(v, d)
 }
 
+// DraftPage returns the signing page of a draft, or its outcome once it is signed.
 func DraftPage(v *core.Visit, d draft.Draft) *page.Page {
 	if d.IsRecovery() {
 		return v.Catalog.RecoveryPage(v, &d)
@@ -78,8 +79,7 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 			"The dry run is more than %v minutes old. Go back and submit the form again.", int(draft.Lifetime.Minutes()))})
 	case d.Failure != nil:
 		_, m := v.ExplainError(d.Failure)
-		m.Lines = append([]string{v.T("没有登记任何内容，可以再次签名。", "Nothing was booked. You can sign again.")},
-			m.Lines...)
+		m.Lines = slices.Insert(m.Lines, 0, v.T("没有登记任何内容，可以再次签名。", "Nothing was booked. You can sign again."))
 		p.Add(m)
 	default:
 		p.Add(routeMessage(v, d))
@@ -94,9 +94,9 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 	}
 	sign := &page.Form{Action: v.Link("check/" + d.ID), Back: back, Buttons: SigningButtons(v, d)}
 	if d.Revised {
-		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(TopWarning{&page.Message{Tone: page.Waiting,
+		prepend(p, TopWarning{&page.Message{Tone: page.Waiting,
 			Title: v.T("签名页生成后账本已有变动，因此没有签名。请重新核对。",
-				"The ledger changed while this page was open, so nothing was signed. Check it again.")}}))
+				"The ledger changed while this page was open, so nothing was signed. Check it again.")}})
 		sign.Fields = []page.Field{HeightField(d)}
 	}
 	p.Add(Summary(v, d, slices.Concat(Effects(v, d), blocksOf(v, d, v.Catalog.Notes...))...)...)
@@ -110,11 +110,12 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 	p.Add(sign)
 }
 
-// HeightField returns, with a form, the height of the preview that its page has shown.
+// HeightField records in a form the height of the preview that its page shows.
 func HeightField(d *draft.Draft) page.Field {
 	return page.Field{Name: "height", Control: page.Hidden, Value: strconv.FormatUint(d.Preview.GetHeight(), 10)}
 }
 
+// ShownHeight reads the value of HeightField.
 func ShownHeight(v *core.Visit) uint64 {
 	height, _ := strconv.ParseUint(v.In.Values.Get("height"), 10, 64) // 0 confirms nothing
 	return height
@@ -160,7 +161,8 @@ func describeUnconfirmed(v *core.Visit, p *page.Page, d *draft.Draft) {
 	p.Title = v.T("结果尚未确认", "The outcome is not known yet")
 	m := &page.Message{Tone: page.Waiting, Title: v.T("已签名并发出，但未收到回执。它可能已经登记。",
 		"This was signed and sent, but no receipt came. It may have been booked."), Lines: []string{
-		v.T("请勿重新填写表单。点击下方按钮会重发同一笔账本交易；无论重发多少次，账本都只登记一次。重启工作台后也可继续。",
+		v.T("请勿重新填写表单。点击下方按钮会重发同一笔账本交易；"+
+			"无论重发多少次，账本都只登记一次。重启工作台后也可继续。",
 			"Do not fill in the form again. The button resends the same transaction, which the ledger books only once. "+
 				"This also works after a restart of the desk."),
 	}}
@@ -180,11 +182,12 @@ func describeCirculating(v *core.Visit, p *page.Page, d *draft.Draft) {
 	download := page.Link{Text: v.T("下载会签文件", "Download the file"), Href: v.Link("check/" + d.ID + "/file"), Primary: !d.Inbox}
 	dismiss := page.Button{Label: v.T("不再提醒", "Dismiss"), Value: "dismiss", Secondary: true}
 	onward := page.Buttons{{Text: v.T("查看进度", "See its progress"), Href: v.Link(RequestPath(d.RequestID()))},
-		{Text: v.T("返回首页", "Go to the home page"), Href: v.Link("")}}
+		v.HomeLink()}
 	r := requestOf(v, d)
 	if r != nil && d.Obstacle == nil && d.Failure == nil {
 		TryRequests(v, Briefly, r)
 	}
+	p.Title = v.T("签名已保存", "Your signature is stored")
 	switch {
 	case r != nil && r.State != inbox.Open:
 		p.Title = RequestStates[r.State].In(v.Language)
@@ -192,28 +195,28 @@ func describeCirculating(v *core.Visit, p *page.Page, d *draft.Draft) {
 	case d.Undelivered():
 		_, cause := v.ExplainError(d.Failure)
 		p.Title = v.T("尚未确认送达", "Delivery is not confirmed")
-		m.Lines = []string{v.T("请勿重新填写表单。可以重新发送，不会产生第二笔；也可以下载文件，由下一位签署人在“签署文件”中打开。如您是最后一位，可自己打开并提交。",
-			`Do not fill in the form again. Sending again makes no second request. Or download the file for the next signer, who opens `+
-				`it under "Sign a file". If you are the last signer, open it there yourself.`)}
+		m.Lines = []string{v.T("请勿重新填写表单。可以重新发送，不会产生第二笔；"+
+			"也可以下载文件，由下一位签署人在“签署文件”中打开。"+
+			"如您是最后一位，可自己打开并提交。",
+			`Do not fill in the form again. Sending again makes no second request. Or download the file for the next signer, `+
+				`who opens it under "Sign a file". If you are the last signer, open it there yourself.`)}
 		again := page.Button{Label: v.T("重新发送", "Send again"), Value: "circulate"}
 		p.Add(m, cause, &page.Form{Action: v.Link("check/" + d.ID), Buttons: []page.Button{again, dismiss}, Back: download})
 	case d.Failure != nil:
 		_, cause := v.ExplainError(d.Failure)
-		p.Title = v.T("签名已保存", "Your signature is stored")
 		m.Lines = []string{v.T("如已签齐，请稍后在“复核与会签”中提交。",
 			"If it was the last one, submit the request from the inbox later.")}
 		p.Add(m, cause, onward)
 	case d.Inbox && d.Held():
-		p.Title = v.T("签名已保存", "Your signature is stored")
 		p.Add(m, HeldMessage(v, d.Obstacle, d.Operations()), onward)
 	case r != nil && r.Complete() && len(NextParties(v, r)) == 0:
-		p.Title = v.T("签名已保存", "Your signature is stored")
 		m.Lines = []string{v.T("已经签齐。如仍要办理，请在“复核与会签”中提交。",
 			"Everybody has signed. If you still want it, submit it from the inbox.")}
 		p.Add(m, onward)
 	case d.Inbox:
 		p.Title = v.T("已提交复核", "Sent for approval")
-		m.Lines = []string{v.T("其他签署人会在首页看到此业务，最后一人签名后即提交登记。如被退回，理由会显示在发起人的首页。",
+		m.Lines = []string{v.T("其他签署人会在首页看到此业务，最后一人签名后即提交登记。"+
+			"如被退回，理由会显示在发起人的首页。",
 			"The other signers see it on their home pages, and the last one's desk submits it. "+
 				"If it is returned, the sender's home page says why.")}
 		if r == nil {
@@ -222,7 +225,8 @@ func describeCirculating(v *core.Visit, p *page.Page, d *draft.Draft) {
 		p.Add(m, onward)
 	default:
 		p.Title = v.T("请转交下一位签署人", "Pass the file on")
-		m.Lines = []string{v.T("请下载会签文件并交给下一位签署人：先是本单位同事，再是须会签的单位。对方在“复核与会签”中打开即可。",
+		m.Lines = []string{v.T("请下载会签文件并交给下一位签署人：先是本单位同事，再是须会签的单位。"+
+			"对方在“复核与会签”中打开即可。",
 			"Download the file and give it to the next signer: first your colleagues, then any other institution that must agree. "+
 				"They open it under Inbox.")}
 		if d.Parts[0].Body.Expiry == 0 {

@@ -27,11 +27,14 @@ const (
 	inboxRest = time.Minute
 )
 
+func (w Patience) limit(v *core.Visit) time.Duration { return v.Config.Timeout / time.Duration(w) }
+
 // inboxSilence is when the inbox last failed to answer in time, or nil.
 type inboxSilence struct{ atomic.Pointer[time.Time] }
 
 var errInboxSilent = documents.Errorf(http.StatusBadGateway, "UNREACHABLE", "the document service does not answer in time")
 
+// HasInbox reports whether the desk can exchange requests through a document service.
 func HasInbox(v *core.Visit) bool { return v.Config.Documents != nil && !v.OnCopy() }
 
 // Inbox returns a client that has time to try every instance of the service. It is unusable without a service.
@@ -39,7 +42,7 @@ func Inbox(v *core.Visit, w Patience) inbox.Client {
 	c := inbox.Client{Domain: v.Config.Founding.Hash}
 	if HasInbox(v) {
 		c.Service = new(*v.Config.Documents)
-		c.Service.Patience = v.Config.Timeout / time.Duration(w)
+		c.Service.Patience = w.limit(v)
 		if n := len(c.Service.URLs); n > 1 {
 			c.Service.Patience /= time.Duration(3 * n) // a list takes several calls
 		}
@@ -59,8 +62,8 @@ func AskInbox(v *core.Visit, w Patience, f func(context.Context, inbox.Client) e
 	if _, err := c.Service.Token(v.Ctx); err != nil { // the time that a hardware key takes is not the service's
 		return err
 	}
-	start, limit := time.Now(), v.Config.Timeout/time.Duration(w)
-	ctx, cancel := context.WithTimeout(v.Ctx, limit)
+	start := time.Now()
+	ctx, cancel := context.WithTimeout(v.Ctx, w.limit(v))
 	defer cancel()
 	err := f(ctx, c)
 	if err == nil {
@@ -103,19 +106,19 @@ func withinOrderDay(expiry tx.Instant, operations []tx.Operation, first tx.Day) 
 	return expiry
 }
 
-// missing returns who must still sign a draft. A province that starts the registry's transaction does not involve
-// another province, because a mistyped row would show that one the whole table.
-func missing(v *core.Visit, d *draft.Draft) []preview.Signer {
+// missingSigners returns who must still sign a draft. A province that starts the registry's transaction does not
+// involve another province, because a mistyped row would show that one the whole table.
+func missingSigners(v *core.Visit, d *draft.Draft) []preview.Signer {
 	return slices.DeleteFunc(slices.Clone(d.Missing()), func(s preview.Signer) bool {
-		return v.Is(tx.RegionDepartment) && d.Parts[0].Body.Party != v.Self.Id && s.Party != v.Self.Id &&
+		return v.Is(tx.RegionDepartment) && sender(d) != v.Self.Id && s.Party != v.Self.Id &&
 			slices.Contains(candidates(v, "", tx.RegionDepartment), s.Party)
 	})
 }
 
 // addressees returns the other parties that a draft must reach. Its page later offers to add any that it lacks.
 func addressees(v *core.Visit, d *draft.Draft) []string {
-	to := []string{d.Parts[0].Body.Party}
-	for _, s := range missing(v, d) {
+	to := []string{sender(d)}
+	for _, s := range missingSigners(v, d) {
 		if asked := candidates(v, s.Party, s.Role); len(asked) == 1 {
 			to = append(to, asked[0])
 		}

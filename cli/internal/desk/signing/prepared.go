@@ -19,20 +19,17 @@ func Prepared(v *core.Visit, id []byte) []tx.Prepared {
 	return slices.DeleteFunc(all, func(p tx.Prepared) bool { return len(p.Operations) == 0 || len(p.Id) != len(tx.ID{}) })
 }
 
-// waiting is prepared, without what can no longer be approved.
-func waiting(v *core.Visit, id []byte) []tx.Prepared {
-	return slices.DeleteFunc(Prepared(v, id), func(p tx.Prepared) bool { return !Approvable(v, &p) })
-}
-
+// Approvable reports whether a prepared transaction, which may be nil, still waits for approval.
 func Approvable(v *core.Visit, p *tx.Prepared) bool {
 	return p != nil && p.State == tx.PreparedWaiting && p.Lapses >= v.Head.Time
 }
 
-// lapse returns the deadline for approval. Day 0 means that an order names no day.
-func lapse(p *tx.Prepared) tx.Instant { return withinOrderDay(p.Lapses, p.Operations, 1) }
+// approvalDeadline returns when a prepared transaction can no longer be approved. It ignores orders that name no day.
+func approvalDeadline(p *tx.Prepared) tx.Instant { return withinOrderDay(p.Lapses, p.Operations, 1) }
 
 func IsApproval(op tx.Operation) bool { return op.GetApprove() != nil }
 
+// PreparedID returns the ID of the prepared transaction that an operation approves or withdraws.
 func PreparedID(op *tx.Operation) (tx.ID, bool) {
 	id := slices.Concat(op.GetApprove().GetPrepared(), op.GetWithdrawPrepared().GetPrepared())
 	if len(id) != len(tx.ID{}) {
@@ -64,7 +61,7 @@ func Described(d *draft.Draft) (all []tx.Operation) {
 	return all
 }
 
-// allSigners are those of a draft and of what it approves.
+// allSigners returns the keys that have signed a draft, or what it approves or withdraws.
 func allSigners(d *draft.Draft) (keys []tx.PublicKey) {
 	for _, op := range d.Operations() {
 		if id, ok := PreparedID(&op); ok {
@@ -106,10 +103,11 @@ func lookUpPrepared(v *core.Visit, from *Origin, field, party string, operations
 		if party != v.Self.Id {
 			v.In.Fail(field,
 				"该文件复核的是其他单位制单的内容，工作台无法显示，因此不予签署。请对方改发业务本身。",
-				"This file approves something that another institution prepared, which the desk cannot show you. Ask for the action itself.")
+				"This file approves something that another institution prepared, which the desk cannot show you. "+
+					"Ask for the action itself.")
 			return
 		}
-		found := waiting(v, id[:])
+		found := slices.DeleteFunc(Prepared(v, id[:]), func(p tx.Prepared) bool { return !Approvable(v, &p) })
 		if len(found) == 0 {
 			v.In.Fail(field, "该业务已被复核、撤回或已过期。", "This has been approved or withdrawn already, or it has lapsed.")
 			return
@@ -130,7 +128,7 @@ func lookUpPrepared(v *core.Visit, from *Origin, field, party string, operations
 
 // Inspect looks up what others' transactions name only by a hash, and reports whether all of it can be shown.
 func Inspect(v *core.Visit, d *draft.Draft, field string, from *Origin) bool {
-	lookUpPrepared(v, from, field, d.Parts[0].Body.Party, d.Operations())
+	lookUpPrepared(v, from, field, sender(d), d.Operations())
 	for _, check := range v.Catalog.Inspect {
 		check(v, field, d.Operations())
 	}

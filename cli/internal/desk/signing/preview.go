@@ -28,7 +28,7 @@ func Verdict(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	if blind {
 		warn(unknownResult(v, d, final))
 	}
-	blocks = append(blocks, outdated(v, d, final)...)
+	blocks = append(blocks, changedFigures(v, d, final)...)
 	if d.Refusal == nil && p.Verdict == preview.Accepted && p.Explanation != "" {
 		warn(&page.Message{Tone: page.Waiting, Lines: []string{explanation(v, p)},
 			Title: v.T("预览未发现问题，但并不完整。", "The preview found no obstacle, but it is incomplete.")})
@@ -36,8 +36,7 @@ func Verdict(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	if no := d.Foreseen(); no != nil && d.Refusal == nil && !d.Held() {
 		m := v.ExplainRejection(no, Effective(d))
 		m.Title = v.T("按现状，签齐后账本会拒绝此业务：%v",
-			"As things stand, the ledger will refuse this once all have signed: %v",
-			m.Title)
+			"As things stand, the ledger will refuse this once all have signed: %v", m.Title)
 		warn(m)
 	}
 	if m := tooFewPersons(v, d); m.Lines != nil {
@@ -61,7 +60,7 @@ func explanation(v *core.Visit, p *preview.PreviewResponse) string {
 	return v.T("%v。", "%v.", text(p.ExplanationChinese, term.Capitalize(p.Explanation)))
 }
 
-// finalOperations are those of a draft that nothing undoes.
+// finalOperations returns the operations of a draft that cannot be undone.
 func finalOperations(c *core.Catalog, d *draft.Draft, version uint32) []tx.Operation {
 	return slices.DeleteFunc(slices.Clone(c.Principal(Effective(d))), func(op tx.Operation) bool {
 		return !recourse.IsFinal(&op, version)
@@ -73,7 +72,7 @@ func unknownResult(v *core.Visit, d *draft.Draft, final []tx.Operation) *page.Me
 	m := &page.Message{Tone: page.Bad, Lines: []string{explanation(v, d.Preview)},
 		Title: v.T("此业务办理后不可撤销，且无法预览其结果。",
 			"This cannot be undone, and its result is not known: there is no preview.")}
-	parties := core.AppendNew(v.Catalog.Accounts(final), d.Parts[0].Body.Party)
+	parties := core.AppendNew(v.Catalog.Accounts(final), sender(d))
 	for _, party := range parties[:min(len(parties), MostForecast)] {
 		for _, held := range v.Catalog.AtStake {
 			m.Lines = append(m.Lines, held(v, party)...)
@@ -82,8 +81,9 @@ func unknownResult(v *core.Visit, d *draft.Draft, final []tx.Operation) *page.Me
 	return m
 }
 
-// outdated warns of changed figures that a request replaces or computes from, and notes balances that have merely moved.
-func outdated(v *core.Visit, d *draft.Draft, final []tx.Operation) (blocks []page.Block) {
+// changedFigures warns of changed figures that a request replaces or computes from, and notes balances that have merely
+// moved.
+func changedFigures(v *core.Visit, d *draft.Draft, final []tx.Operation) (blocks []page.Block) {
 	const most = 12
 	computes := previewed.MovesAssets(d.Preview) && recourse.FromBalances(final, v.Head.ProtocolVersion)
 	warning := &page.Message{Tone: page.Bad,
@@ -95,10 +95,10 @@ func outdated(v *core.Visit, d *draft.Draft, final []tx.Operation) (blocks []pag
 		if computes || preview.IsBasis(f) {
 			m = warning
 		}
-		name, then, now := figure(known, &f)
+		name, then, now := formatFigure(known, &f)
 		label := name.Text + v.Aside(name.Note)
 		line := v.T("%v：当时为%v，现为%v。", "%v: was %v, is now %v.", label, then, now)
-		if f.Before == "" && f.After == "" { // see filedSince
+		if f.Before == "" && f.After == "" { // a later filing, which has no values
 			line = v.T("%v。", "%v.", label)
 		}
 		m.Lines = append(m.Lines, line)
@@ -119,7 +119,7 @@ func outdated(v *core.Visit, d *draft.Draft, final []tx.Operation) (blocks []pag
 	return blocks
 }
 
-// tooFewPersons has no lines if each party has enough people for a draft.
+// tooFewPersons warns of the parties that lack enough signers for a draft. The message has no lines if there are none.
 func tooFewPersons(v *core.Visit, d *draft.Draft) *page.Message {
 	m := &page.Message{Tone: page.Bad, Title: v.T("能签署此业务的人数不足。", "There are too few people to sign this.")}
 	for _, s := range d.Missing() {
@@ -137,8 +137,8 @@ func tooFewPersons(v *core.Visit, d *draft.Draft) *page.Message {
 	return m
 }
 
-// mostFigures are shown at once. A longer table has a search and pages.
-const mostFigures = 60
+// maxFigures is the number of figures above which their table gets a search and pages.
+const maxFigures = 60
 
 // Effects shows what a draft will do or has done, as far as the ledger lets the desk read it.
 func Effects(v *core.Visit, d *draft.Draft) []page.Block {
@@ -155,17 +155,17 @@ func Effects(v *core.Visit, d *draft.Draft) []page.Block {
 	if !slices.ContainsFunc(p.Changes, func(f preview.Figure) bool { return Difference(v, f) != "" }) {
 		t.Columns = t.Columns[:3]
 	}
-	words := slices.ContainsFunc(p.Changes, func(f preview.Figure) bool { return f.Unit != "t" && f.Unit != "fen" })
+	mixed := slices.ContainsFunc(p.Changes, func(f preview.Figure) bool { return f.Unit != "t" && f.Unit != "fen" })
 	for _, f := range ownFirst(v, p.Changes) {
-		name, before, after := figure(known, &f)
+		name, before, after := formatFigure(known, &f)
 		row := []any{name, page.Decimal(before), page.Decimal(after), page.Decimal(Difference(v, f))}
-		if words { // a column has one alignment
+		if mixed { // a column has one alignment
 			row[1], row[2] = before, after
 		}
 		t.Row(row[:len(t.Columns)]...)
 	}
 	blocks := blocksOf(v, d, v.Catalog.Estimates...)
-	t.Whole = len(t.Rows) <= mostFigures
+	t.Whole = len(t.Rows) <= maxFigures
 	if len(t.Rows) > 0 {
 		blocks = append(blocks, t)
 	}
@@ -183,10 +183,10 @@ func Effects(v *core.Visit, d *draft.Draft) []page.Block {
 	return append(blocks, blocksOf(v, d, v.Catalog.Consequences...)...)
 }
 
-// Difference is by how much a figure changes. It is empty unless both values are tonnes or money.
+// Difference formats the change of a figure. It is empty unless both values are tonnes or money.
 func Difference(v *core.Visit, f preview.Figure) string {
 	before, after := f.Values()
-	if before == nil || after == nil {
+	if before == nil {
 		return ""
 	}
 	switch after := after.(type) {
@@ -200,6 +200,7 @@ func Difference(v *core.Visit, f preview.Figure) string {
 	return ""
 }
 
+// WithSign formats a change, with a plus sign if it is positive.
 func WithSign[N tx.Tonnes | tx.Fen](v *core.Visit, change N) string {
 	if change > 0 {
 		return "+" + v.Show(change)
@@ -222,8 +223,9 @@ func ownFirst(v *core.Visit, figures []preview.Figure) []preview.Figure {
 	})
 }
 
-// figure formats a figure and its two values. The name has the party as its note, unless that is the own one.
-func figure(l *core.Lookup, f *preview.Figure) (name page.Cell, before, after string) {
+// formatFigure formats a figure and its two values. If the figure is another party's, the name has that party as its
+// note.
+func formatFigure(l *core.Lookup, f *preview.Figure) (name page.Cell, before, after string) {
 	v, subject := l.Visit, f.Subject
 	switch {
 	case f.Unit == "parameter":
@@ -256,11 +258,12 @@ func figureValue(l *core.Lookup, f *preview.Figure, value any) string {
 	case tx.Right:
 		return l.Reader().Rights(uint32(x))
 	case string:
-		if f.Unit == "party" {
+		switch {
+		case f.Unit == "party":
 			return v.Name(x)
-		} else if f.Unit == "parameter" {
+		case f.Unit == "parameter":
 			return l.Reader().ParameterValue(f.Subject, x)
-		} else if f.Name == "emission" {
+		case f.Name == "emission":
 			return emissionname.Grouped(x)
 		}
 		return x

@@ -38,12 +38,16 @@ type Origin struct {
 	InboxDown bool
 }
 
+// OriginOf returns the origin of a draft. It is empty if the desk has none, as after a restart.
 func OriginOf(d *draft.Draft) *Origin {
 	if o, ok := d.Note.(*Origin); ok {
 		return o
 	}
 	return &Origin{}
 }
+
+// sender returns the party on whose behalf a draft is signed.
+func sender(d *draft.Draft) string { return d.Parts[0].Body.Party }
 
 // staleQuote returns the screen's explanation of a rejection that a new quote resolves, or nil.
 func staleQuote(v *core.Visit, d *draft.Draft, no *tx.Rejection) *page.Message {
@@ -56,8 +60,9 @@ func staleQuote(v *core.Visit, d *draft.Draft, no *tx.Rejection) *page.Message {
 // maxBackBytes bounds the part of an address that refills a form.
 const maxBackBytes = 16 << 10
 
+// NewOrigin records the submitted form, so that the signing page can lead back to it.
 func NewOrigin(v *core.Visit) *Origin {
-	o := &Origin{Back: strings.TrimPrefix(v.Request.URL.EscapedPath(), v.Link(""))}
+	o := &Origin{Back: v.Path()}
 	o.Entered = contentOf(v, o.Back)
 	// The address has the values where they fit, because it outlives the cache.
 	entered, complete := url.Values{}, len(v.In.Files) == 0
@@ -82,22 +87,21 @@ func NewOrigin(v *core.Visit) *Origin {
 // nothing if the form has a mistake.
 func Propose(v *core.Visit, messages ...any) { ProposeWith(v, nil, messages...) }
 
-// ProposeWith is propose for a form that shows some refusals itself.
+// ProposeWith is like Propose, but passes a refusal to the form first. See Origin.Refused.
 func ProposeWith(v *core.Visit, refused func(*tx.Rejection), messages ...any) {
 	from := NewOrigin(v)
 	from.Refused = refused
 	ProposeFor(v, v.Self.Id, wrapAll(messages), from)
 }
 
-func wrapAll(messages []any) []tx.Operation {
-	operations := make([]tx.Operation, len(messages))
-	for i, m := range messages {
-		operations[i] = form.Wrap(m)
+func wrapAll(messages []any) (operations []tx.Operation) {
+	for _, m := range messages {
+		operations = append(operations, form.Wrap(m))
 	}
 	return operations
 }
 
-// ProposeFor is propose for operations that any party asks for.
+// ProposeFor is like Propose, but takes the sending party and the origin from the caller.
 func ProposeFor(v *core.Visit, party string, operations []tx.Operation, from *Origin) {
 	if v.Err != nil || v.In.Failed() {
 		return
@@ -125,8 +129,7 @@ func ProposeFor(v *core.Visit, party string, operations []tx.Operation, from *Or
 		from.Uploads.release()
 	}
 	if no, malformed := errors.AsType[*tx.Rejection](err); malformed {
-		v.In.Fail("", "账本无法受理所填内容：%v。", "The ledger cannot accept this: %v.",
-			v.Term(no.Reason))
+		v.In.Fail("", "账本无法受理所填内容：%v。", "The ledger cannot accept this: %v.", v.Term(no.Reason))
 		return
 	}
 	v.Fail(err)

@@ -1,7 +1,6 @@
 package signing
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -36,7 +35,8 @@ func describeReceipt(v *core.Visit, p *page.Page, d *draft.Draft) {
 			p.Lead = v.T("前%v笔账本交易已登记，其余未登记。",
 				"The first %v transactions were booked, and the others were not.", accepted)
 		}
-		why, back := v.ExplainRejection(no, d.Operations()), page.Link{Text: v.T("返回修改", "Change"), Href: v.Link("") + OriginOf(d).Back}
+		why := v.ExplainRejection(no, d.Operations())
+		back := page.Link{Text: v.T("返回修改", "Change"), Href: v.Link("") + OriginOf(d).Back}
 		if changed := staleQuote(v, d, no); changed != nil {
 			why, back.Text, back.Primary = changed, v.T("按最新盘口重新申报", "Get a new quote"), true
 		}
@@ -60,8 +60,8 @@ func ProofLink(v *core.Visit, id []byte) page.Link {
 	return page.Link{Text: v.T("下载凭证", "Download proof"), Href: v.Link(fmt.Sprintf("proof/%x", id))}
 }
 
-// mostResults bounds the operations whose results a receipt reads one by one.
-const mostResults = 20
+// maxResults bounds the operations whose results a receipt reads one by one.
+const maxResults = 20
 
 // Confirmation says what an accepted draft has achieved, and what comes next.
 func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
@@ -74,11 +74,11 @@ func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
 		o.Repetition.Title = v.T("此业务早已登记（%v），本次请求未作任何变更。",
 			"Booked earlier, at %v. This request changed nothing.", last.Receipt.GetTime())
 	}
-	done := v.Catalog.Principal(carriedOut(o, d))
+	done := v.Catalog.Principal(carriedOut(o))
 	for _, add := range v.Catalog.Totals {
 		add(o, done)
 	}
-	if len(done) > mostResults && o.Results == nil {
+	if len(done) > maxResults && o.Results == nil {
 		o.Result("共%v项，明细见下。", "There are %v items, listed below.", len(done))
 	}
 	for i := range done {
@@ -87,7 +87,7 @@ func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
 		if a.Next.EN != "" {
 			o.Step(a.Next.ZH, a.Next.EN)
 		}
-		if a.Result != nil && len(done) <= mostResults {
+		if a.Result != nil && len(done) <= maxResults {
 			a.Result(o, &done[i])
 		}
 	}
@@ -97,7 +97,8 @@ func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
 	if o.Results == nil && len(done) > 0 {
 		o.Result("账本已登记：%v。", "The ledger has carried this out: %v.", VerbOf(v, done))
 	}
-	blocks := []page.Block{&page.Confirmation{Title: cmp.Or(o.Title, v.T("已登记", "Booked")), Text: strings.Join(o.Results, "\n")}}
+	o.SetTitle("已登记", "Booked")
+	blocks := []page.Block{&page.Confirmation{Title: o.Title, Text: strings.Join(o.Results, "\n")}}
 	if m := o.Repetition; m != nil && m.Lines != nil {
 		blocks[0] = m
 	} else if o.Earlier {
@@ -106,14 +107,14 @@ func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
 	if o.Steps != nil {
 		blocks = append(blocks, page.Heading(v.T("下一步", "What happens next")), page.Paragraph(strings.Join(o.Steps, "\n")))
 	}
-	next := append(page.Buttons(o.Links[:min(len(o.Links), 3)]), page.Link{Text: v.T("返回首页", "Go to the home page"), Href: v.Link("")})
+	next := append(page.Buttons(o.Links[:min(len(o.Links), 3)]), v.HomeLink())
 	next[0].Primary = true
 	return append(blocks, next)
 }
 
 // carriedOut returns the operations of a draft that have taken effect, and reports on those that needed an approval.
-func carriedOut(o *core.Receipt, d *draft.Draft) (done []tx.Operation) {
-	for _, part := range d.Parts {
+func carriedOut(o *core.Receipt) (done []tx.Operation) {
+	for _, part := range o.Draft.Parts {
 		for _, op := range part.Body.Operations {
 			id := op.GetApprove().GetPrepared()
 			if op.GetPrepare() != nil {
@@ -154,6 +155,6 @@ func notCarriedOut(o *core.Receipt, p *tx.Prepared, approval bool) {
 	}
 	o.SetTitle("已复核", "Approved")
 	if p.Lapses != 0 {
-		o.Step("请通知同事在%v前复核。", "Ask a colleague to approve it by %v.", lapse(p))
+		o.Step("请通知同事在%v前复核。", "Ask a colleague to approve it by %v.", approvalDeadline(p))
 	}
 }

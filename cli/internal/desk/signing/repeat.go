@@ -12,7 +12,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/draft"
@@ -28,7 +27,7 @@ import (
 type formContent struct {
 	// Sum is a hash of the day, the form and its content. It is empty for a draft that came from no form.
 	Sum string
-	// Variant replaces that of Action.Combine, if the screen knows more than its operations state.
+	// Variant replaces the variant from Action.Combine, if the screen knows more than its operations state.
 	Variant string
 }
 
@@ -88,7 +87,8 @@ func intentOf(v *core.Visit, operations []tx.Operation, entered formContent) int
 	return all
 }
 
-// uniqueName is draft.OwnName, or a number that a form requires. The ledger refuses to reuse it, so a repetition has a new one.
+// uniqueName returns the field that names an operation's new record, or nil. The ledger refuses to reuse such a name,
+// so a repeated action differs in this field.
 func uniqueName(v *core.Visit, op *tx.Operation) *string {
 	for name, field := range v.Catalog.Of(op).Fields {
 		if field.Is&form.Unique != 0 {
@@ -136,7 +136,7 @@ func belongsTo(d *draft.Draft, request tx.ID) bool {
 // OtherRequests returns the open requests of a draft's party, apart from the draft's own.
 func OtherRequests(v *core.Visit, d *draft.Draft) []*Request {
 	return slices.DeleteFunc(slices.Clone(Requests(v, Briefly).All), func(r *Request) bool {
-		return r.State != inbox.Open || belongsTo(d, r.ID) || r.Content.Parts[0].Body.Party != d.Parts[0].Body.Party
+		return r.State != inbox.Open || belongsTo(d, r.ID) || sender(&r.Content) != sender(d)
 	})
 }
 
@@ -195,7 +195,7 @@ const (
 // It leaves out moves between holdings and actions without tonnes or money, which are often repeated on purpose.
 func bookedTwin(v *core.Visit, d *draft.Draft, asked intent, known *core.Lookup) (t twin) {
 	operations := slices.DeleteFunc(Effective(d), func(op tx.Operation) bool { return v.Catalog.Of(&op).Preparatory })
-	if !slices.ContainsFunc(addUp(v, operations), func(sum *Total) bool { return sum.Tonnes.Sign() != 0 || sum.Money.Sign() != 0 }) {
+	if !slices.ContainsFunc(addUp(v, operations), (*Total).moves) {
 		return t
 	}
 	skipped := []draft.Draft{*d}
@@ -203,7 +203,7 @@ func bookedTwin(v *core.Visit, d *draft.Draft, asked intent, known *core.Lookup)
 		skipped = append(skipped, v.Drafts.Signed()...) // they were compared with their limits, which a booking may lack
 	}
 	err := eachRecentEvent(v, func(e *api.Event) {
-		if !e.Accepted || e.GetReceipt().GetParty() != d.Parts[0].Body.Party {
+		if !e.Accepted || e.GetReceipt().GetParty() != sender(d) {
 			return
 		}
 		done := slices.DeleteFunc(e.Operations, IsApproval)
@@ -217,8 +217,9 @@ func bookedTwin(v *core.Visit, d *draft.Draft, asked intent, known *core.Lookup)
 			return
 		}
 		t = twin{id: hex.EncodeToString(e.Id),
-			title:  v.T("相同的业务已于%v登记。", "The same action was already booked at %v.", e.Time),
-			detail: v.T("可能是同事办理的。再次签名可能重复登记。", "A colleague may have done it. Signing can book it a second time.")}
+			title: v.T("相同的业务已于%v登记。", "The same action was already booked at %v.", e.Time),
+			detail: v.T("可能是同事办理的。再次签名可能重复登记。",
+				"A colleague may have done it. Signing can book it a second time.")}
 		if v.Openable("account/statement") != nil {
 			t.href = v.Link("account/statement", "from", e.Time.Day())
 		}
@@ -232,7 +233,7 @@ func bookedTwin(v *core.Visit, d *draft.Draft, asked intent, known *core.Lookup)
 
 // eachRecentEvent reads the end of the own statement, oldest first, in a share of the page's time.
 func eachRecentEvent(v *core.Visit, f func(*api.Event)) error {
-	ctx, cancel := context.WithTimeout(v.Ctx, v.Config.Timeout/time.Duration(Briefly))
+	ctx, cancel := context.WithTimeout(v.Ctx, Briefly.limit(v))
 	defer cancel()
 	out, err := v.Client.ListStatement(ctx, &api.ListStatementRequest{Party: v.Self.Id, After: math.MaxUint64})
 	if err != nil {
@@ -240,7 +241,7 @@ func eachRecentEvent(v *core.Visit, f func(*api.Event)) error {
 	}
 	in := &api.EventsRequest{Party: v.Self.Id, After: out.Size_ - min(out.Size_, recentEntries), Once: true}
 	return v.Client.EachEvent(ctx, in, func(e *api.Event) error {
-		if time.Duration(v.Head.Time-e.Time)*time.Millisecond < recentDays*24*time.Hour {
+		if v.Head.Time-e.Time < recentDays*core.DayLength {
 			f(e)
 		}
 		return nil
@@ -259,20 +260,20 @@ func Repeats(v *core.Visit, d *draft.Draft) bool {
 // AddRepetition warns of a draft's conflicts and its twin, and adds the box that confirms a twin to the signing form.
 func AddRepetition(v *core.Visit, p *page.Page, sign *page.Form, d *draft.Draft) {
 	t := twinOf(v, d)
-	p.Blocks = append(conflicts(v, d), p.Blocks...)
+	prepend(p, conflicts(v, d)...)
 	if t.id != "" {
 		m := &page.Message{Tone: page.Bad, Title: t.title, Lines: []string{t.detail}}
 		if t.href != "" {
 			m.Links = []page.Link{{Text: v.T("查看上一笔", "See the earlier one"), Href: t.href}}
 		}
-		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(m))
+		prepend(p, m)
 		sign.Fields = append(sign.Fields,
 			page.Field{Name: "twin", Control: page.Hidden, Value: t.id},
 			page.Field{Name: "again", Control: page.Checkbox, Label: v.T("我确实要再办理一笔", "I do want to book it a second time")})
 	} else if t.unchecked || Requests(v, Briefly).Failure != nil {
-		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{Tone: page.Waiting,
+		prepend(p, &page.Message{Tone: page.Waiting,
 			Title: v.T("无法核对同事是否已发起相同的业务。", "The desk cannot check whether a colleague has already started this."),
 			Lines: []string{v.T("无法读取待签业务或账户流水。请先向同事确认，以免重复登记。",
-				"The inbox or the statement cannot be read. Ask your colleagues first, so that it is not booked twice.")}}))
+				"The inbox or the statement cannot be read. Ask your colleagues first, so that it is not booked twice.")}})
 	}
 }

@@ -26,20 +26,22 @@ type Request struct {
 	// Content has the transactions. It has an ID only for a file.
 	Content draft.Draft
 	signers []tx.PublicKey
-	// Stored is set for a request in the inbox, and prepared for one on the ledger.
+	// Stored is set for a request in the inbox, and Prepared for one on the ledger.
 	Stored   *inbox.Request
 	Prepared *tx.Prepared
-	// closedBy has returned or withdrawn it, for the reason.
+	// closedBy is the party that has returned or withdrawn the request, and Reason says why.
 	closedBy, Reason string
 	// Progress is nil unless a stored request has had a dry run.
 	Progress *inbox.Progress
 }
 
+// IsFile reports whether the request is known only from a draft that this desk has signed.
 func (r *Request) IsFile() bool { return r.Content.ID != "" }
 
 // Failed reports whether the request has ended without being booked.
 func (r *Request) Failed() bool { return r.State != inbox.Open && r.State != inbox.Booked }
 
+// LastDay returns the day of the deadline, or 0 if there is none.
 func (r *Request) LastDay() tx.Day {
 	if r.Deadline == 0 {
 		return 0
@@ -54,6 +56,7 @@ func (r *Request) sent() tx.Instant {
 	return r.Stored.Created
 }
 
+// Unbooked returns the operations that the ledger has not accepted yet.
 func (r *Request) Unbooked() []tx.Operation {
 	rest := r.Content
 	if r.Stored != nil {
@@ -78,6 +81,7 @@ func ReturnLink(v *core.Visit, r *Request) page.Link {
 // TooLate leads to the page of a request that has ended since the person last saw it.
 func TooLate(v *core.Visit, r *Request) { v.Redirect(v.Link("review", "id", r.ID, "late", 1)) }
 
+// FromInbox converts a request that the document service has stored.
 func FromInbox(v *core.Visit, s *inbox.Request) *Request {
 	r := &Request{ID: s.Series.ID(), State: s.State, From: s.From, Deadline: s.Expires, Content: draft.Of(s), Stored: s,
 		closedBy: s.ClosedBy, Reason: s.Reason}
@@ -111,7 +115,7 @@ func expireAtClose(v *core.Visit, r *Request) {
 	}
 }
 
-// FindSettlement has no day until that is settled.
+// FindSettlement returns the settlement of a trading day. Its Day is 0 until that day is settled.
 func FindSettlement(l *core.Lookup, day tx.Day) tx.DaySettlement {
 	return core.Remembered(l, day, func() (*api.GetSettlementResponse, error) {
 		return l.Visit.Client.GetSettlement(l.Visit.Ctx, &api.GetSettlementRequest{Day: day})
@@ -120,7 +124,8 @@ func FindSettlement(l *core.Lookup, day tx.Day) tx.DaySettlement {
 
 // fromLedger makes a request of a prepared transaction and its return slip, which may be nil.
 func fromLedger(v *core.Visit, p *tx.Prepared, slip *inbox.Request) *Request {
-	r := &Request{ID: tx.ID(p.Id), State: inbox.Open, From: p.Party, Deadline: lapse(p), signers: p.Signers, Prepared: p}
+	r := &Request{ID: tx.ID(p.Id), State: inbox.Open, From: p.Party, Deadline: approvalDeadline(p),
+		signers: p.Signers, Prepared: p}
 	r.Content.Parts = []draft.Part{{ID: r.ID, Body: tx.Body{Party: p.Party, Reference: p.Reference, Operations: p.Operations}}}
 	switch {
 	case p.State == tx.PreparedCarriedOut:
@@ -136,8 +141,8 @@ func fromLedger(v *core.Visit, p *tx.Prepared, slip *inbox.Request) *Request {
 	return r
 }
 
-func fromFile(v *core.Visit, d *draft.Draft) *Request {
-	return &Request{ID: d.RequestID(), State: inbox.Open, From: d.Parts[0].Body.Party, Deadline: d.Parts[0].Body.Expiry,
+func fromFile(d *draft.Draft) *Request {
+	return &Request{ID: d.RequestID(), State: inbox.Open, From: sender(d), Deadline: d.Parts[0].Body.Expiry,
 		Content: *d, signers: d.Signers()}
 }
 
@@ -183,7 +188,7 @@ func ReadRequests(v *core.Visit, w Patience, history bool) *RequestList {
 		}
 	}
 	for _, d := range slices.Backward(v.Drafts.InState(draft.Circulating)) {
-		r := fromFile(v, &d)
+		r := fromFile(&d)
 		if !seen[r.ID] && !d.Dismissed && (!d.Delivered || l.Failure != nil) && unanswered(v, &d) {
 			l.All = append(l.All, r)
 		}
@@ -223,9 +228,10 @@ func InFlight(v *core.Visit) (all []tx.Operation) {
 	return all
 }
 
-// TakesPart tells the own party's business from what anybody may have addressed to it.
+// TakesPart reports whether the desk's party has sent or signed a request, or is its sender on the ledger. Anybody may
+// address other requests to it.
 func TakesPart(v *core.Visit, r *Request) bool {
-	return r.From == v.Self.Id || r.Content.Parts[0].Body.Party == v.Self.Id || signedFor(v, r, v.Self.Id) > 0
+	return r.From == v.Self.Id || sender(&r.Content) == v.Self.Id || signedFor(v, r, v.Self.Id) > 0
 }
 
 // FindRequest looks on the ledger and in the inbox. It returns nil if neither has the request, and the inbox's failure.

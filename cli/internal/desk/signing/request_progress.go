@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/core"
@@ -23,7 +22,7 @@ const maxTries = 50
 
 // TryRequests runs open requests dry and previews them, for as long as a page can afford it.
 func TryRequests(v *core.Visit, w Patience, requests ...*Request) {
-	ctx, cancel := context.WithTimeout(v.Ctx, v.Config.Timeout/time.Duration(w))
+	ctx, cancel := context.WithTimeout(v.Ctx, w.limit(v))
 	defer cancel()
 	tries := 0
 	for _, r := range requests {
@@ -59,11 +58,13 @@ func (r *Request) Doomed() *tx.Rejection {
 // Complete reports whether the dry run asks for no further signature. It may still refuse the request.
 func (r *Request) Complete() bool { return r.Progress != nil && !r.Progress.Incomplete }
 
+// Untried reports whether the dry run had to leave out signatures that were made on the command line.
 func (r *Request) Untried() bool { return r.Progress != nil && r.Progress.Untried > 0 }
 
 func isVoid(v *core.Visit, r *Request, key tx.PublicKey) bool {
 	k := v.KeyRecord(key)
-	return r.State == inbox.Open && (k != nil && k.RevokedHeight != 0 || r.Progress != nil && slices.Contains(r.Progress.Void, key.String()))
+	return r.State == inbox.Open &&
+		(k != nil && k.RevokedHeight != 0 || r.Progress != nil && slices.Contains(r.Progress.Void, key.String()))
 }
 
 // SignedByMe reports whether the desk's person has signed, with this key or another that still counts.
@@ -102,7 +103,7 @@ func MaySign(v *core.Visit, r *Request) bool {
 		for _, op := range r.Content.Operations() {
 			rights |= rule.For(&op).Right
 		}
-		if r.Content.Parts[0].Body.Party != v.Self.Id {
+		if sender(&r.Content) != v.Self.Id {
 			rights |= tx.RightPrepare | tx.RightTrade
 		}
 	}
@@ -234,9 +235,7 @@ func SignersText(v *core.Visit, r *Request) string {
 			name += v.T("（密钥已失效，不计入）", " (does not count: the key is no longer valid)")
 		}
 		count[name]++
-		if count[name] == 1 {
-			names = append(names, name)
-		}
+		names = core.AppendNew(names, name)
 	}
 	for i, name := range names {
 		if count[name] > 1 {
@@ -246,6 +245,7 @@ func SignersText(v *core.Visit, r *Request) string {
 	return cmp.Or(strings.Join(names, v.T("、", ", ")), v.T("尚无", "Nobody yet"))
 }
 
+// RequestStates names the ways in which a request can end.
 var RequestStates = map[inbox.State]page.Text{
 	inbox.Booked: text("已登记", "Booked"), inbox.Returned: text("已退回", "Returned"), inbox.Withdrawn: text("已撤回", "Withdrawn"),
 	inbox.Expired: text("已过期", "Expired"), inbox.Rejected: text("账本已拒绝", "Rejected by the ledger"),
@@ -260,7 +260,8 @@ func ClosingText(v *core.Visit, r *Request) string {
 	case r.Reason == "" || !r.Failed():
 		return ""
 	case EndedApplication.MatchString(r.Reason):
-		return v.T("开户申请已被修改或退回，请按最新的申请办理。", "The application was changed or returned. Use the latest one.")
+		return v.T("开户申请已被修改或退回，请按最新的申请办理。",
+			"The application was changed or returned. Use the latest one.")
 	case r.closedBy == v.Self.Id || r.closedBy == "":
 		return v.T("理由：%v", "Reason: %v", r.Reason)
 	}
@@ -323,7 +324,7 @@ func requestProgress(v *core.Visit, d *draft.Draft) []page.Block {
 		r = requestOf(v, d)
 	}
 	if r == nil {
-		r = fromFile(v, d)
+		r = fromFile(d)
 		if len(r.signers) == 0 || len(r.signers) == 1 && d.State == draft.Answered {
 			return nil
 		}

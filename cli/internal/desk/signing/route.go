@@ -48,7 +48,7 @@ func othersTitle(v *core.Visit, d *draft.Draft) string {
 // missingText names who must sign after the desk's person: whom the ledger asks for, and whom the request waits for.
 func missingText(v *core.Visit, d *draft.Draft) string {
 	var names []string
-	for _, s := range missing(v, d) {
+	for _, s := range missingSigners(v, d) {
 		if s.Party == v.Self.Id {
 			names = slices.Insert(names, 0, v.T("本单位同事", "your colleagues"))
 		} else if asked := candidates(v, s.Party, s.Role); len(asked) == 1 {
@@ -75,7 +75,7 @@ func whenChecked(v *core.Visit, d *draft.Draft) string {
 		"The ledger checks its content when the last person signs, and may ask for further signers.")
 }
 
-// directRouteMessage is routeMessage for a draft that will not wait in the inbox.
+// directRouteMessage says what happens after the signature to a draft that will not wait in the inbox.
 func directRouteMessage(v *core.Visit, d *draft.Draft) *page.Message {
 	switch d.Route {
 	case draft.Prepare:

@@ -27,6 +27,7 @@ func Verb(v *core.Visit, d *draft.Draft) string {
 	return VerbOf(v, d.Operations())
 }
 
+// VerbOf joins the verbs of operations, or counts them if there are many.
 func VerbOf(v *core.Visit, operations []tx.Operation) string {
 	var verbs []string
 	for _, op := range v.Catalog.Principal(operations) {
@@ -40,7 +41,7 @@ func VerbOf(v *core.Visit, operations []tx.Operation) string {
 	return strings.Join(verbs, v.T("、", ", "))
 }
 
-// Heading has a draft's verb, and whom it concerns.
+// Heading returns a draft's title: its verb, and whom it concerns.
 func Heading(v *core.Visit, d *draft.Draft) string {
 	names, known := map[string]bool{}, NewLookup(v, d)
 	for _, op := range v.Catalog.Principal(Described(d)) {
@@ -79,8 +80,8 @@ func Concerned(l *core.Lookup, op *tx.Operation) (names []string) {
 	return names
 }
 
-// Summary shows everything that a signature under a draft is good for, and then its effects. It is made from the bytes
-// that are signed; only names and labels are a node's word.
+// Summary shows everything that signing a draft authorizes, and then its effects. It is made from the signed bytes;
+// only names and labels come from a node.
 func Summary(v *core.Visit, d *draft.Draft, effects ...page.Block) []page.Block {
 	from, known := OriginOf(d), NewLookup(v, d)
 	operations, reader := Described(d), known.Reader()
@@ -89,7 +90,7 @@ func Summary(v *core.Visit, d *draft.Draft, effects ...page.Block) []page.Block 
 	}
 	reader.FoldLists = from.Details != nil && v.Catalog.Of(&operations[0]).FoldLists
 	blocks, technical := reader.Blocks(operations)
-	blocks = slices.Concat([]page.Block{append(envelope(v, d, known), totals(v, operations)...)}, blocks,
+	blocks = slices.Concat([]page.Block{append(envelope(v, d, known), totalFacts(v, operations)...)}, blocks,
 		referents(known, operations), blocksOf(v, d, v.Catalog.Details...), effects, blocksOf(v, d, from.Note), draftFiles(v, d))
 	if from.Details != nil {
 		blocks = append(blocks, from.Details(v)...)
@@ -109,8 +110,9 @@ func blocksOf(v *core.Visit, d *draft.Draft, hooks ...core.DraftBlocks) (blocks 
 	return blocks
 }
 
+// NewLookup returns a lookup for a draft's sender and its effective operations.
 func NewLookup(v *core.Visit, d *draft.Draft) *core.Lookup {
-	return &core.Lookup{Visit: v, Operations: Effective(d), Party: d.Parts[0].Body.Party}
+	return &core.Lookup{Visit: v, Operations: Effective(d), Party: sender(d)}
 }
 
 // envelope says for whom a draft is, and how long it holds.
@@ -150,8 +152,11 @@ func referents(l *core.Lookup, operations []tx.Operation) (blocks []page.Block) 
 		r := l.Referent(&operations[i])
 		if r.Title == "" {
 			continue
-		} else if shown++; shown > MostForecast {
-			return append(blocks, page.Paragraph(l.Visit.T("仅显示前%v项所涉记录。", "Only the first %v records are shown.", MostForecast)))
+		}
+		shown++
+		if shown > MostForecast {
+			return append(blocks,
+				page.Paragraph(l.Visit.T("仅显示前%v项所涉记录。", "Only the first %v records are shown.", MostForecast)))
 		}
 		var content page.Block = r.Facts
 		if r.Facts == nil {
@@ -222,6 +227,7 @@ type Total struct {
 	note          page.Text
 }
 
+// Add counts an operation, and adds its tonnes and money.
 func (t *Total) Add(v *core.Visit, op *tx.Operation) {
 	t.count++
 	if v.Catalog.Of(op).NoSum {
@@ -231,13 +237,16 @@ func (t *Total) Add(v *core.Visit, op *tx.Operation) {
 		t.Tonnes.Add(&t.Tonnes, big.NewInt(int64(tonnes)))
 		t.Money.Add(&t.Money, new(big.Int).Mul(big.NewInt(int64(tonnes)), big.NewInt(int64(price))))
 	}
-	for _, p := range signed.Get[[]tx.Pick](form.Message(op), "Picks") {
+	m := form.Message(op)
+	for _, p := range signed.Get[[]tx.Pick](m, "Picks") {
 		trade(p.Tonnes, p.Price)
 	}
-	m := form.Message(op)
 	trade(signed.Get[tx.Tonnes](m, "Tonnes"), signed.Get[tx.Fen](m, "Price"))
 	t.Money.Add(&t.Money, big.NewInt(int64(signed.Get[tx.Fen](m, "Amount"))))
 }
+
+// moves reports whether the operations have any tonnes or money.
+func (t *Total) moves() bool { return t.Tonnes.Sign() != 0 || t.Money.Sign() != 0 }
 
 // Sums returns one fact for each kind of operation, because a move and a surrender of the same tonnes do not add up.
 func Sums(v *core.Visit, operations []tx.Operation) (facts page.Facts) {
@@ -265,9 +274,10 @@ func addUp(v *core.Visit, operations []tx.Operation) (totals []*Total) {
 	return totals
 }
 
+// TotalFact formats a total, or warns that it is out of range.
 func TotalFact(v *core.Visit, t *Total) page.Fact {
 	var parts []string
-	if t.count > 1 || t.Tonnes.Sign() == 0 && t.Money.Sign() == 0 {
+	if t.count > 1 || !t.moves() {
 		parts = append(parts, v.Count(t.count, "%v项", "1 item", "%v items"))
 	}
 	if t.Tonnes.Sign() != 0 {
@@ -282,8 +292,8 @@ func TotalFact(v *core.Visit, t *Total) page.Fact {
 	return page.Fact{Label: t.label, Value: strings.Join(parts, v.T("，", ", "))}
 }
 
-// totals has the sums that no single field shows: of several operations of one kind, and of tonnes at a price.
-func totals(v *core.Visit, operations []tx.Operation) (facts page.Facts) {
+// totalFacts returns the sums that no single field shows: of several operations of one kind, and of tonnes at a price.
+func totalFacts(v *core.Visit, operations []tx.Operation) (facts page.Facts) {
 	all := addUp(v, operations)
 	for _, t := range all {
 		if t.count > 1 || t.Tonnes.Sign() != 0 && t.Money.Sign() != 0 {

@@ -83,15 +83,14 @@ const skipUploadField = "skip-upload"
 // uploadAndSign signs a draft after uploading its files. A refusal leaves it unsigned, and shows on its page. Like
 // signing, the upload does not depend on the browser staying.
 func uploadAndSign(v *core.Visit, id string, choice draft.Choice) error {
-	drafts := v.Drafts
-	d, _ := drafts.Get(id)
+	d, _ := v.Drafts.Get(id)
 	u := OriginOf(&d).Uploads
 	if u == nil {
-		return drafts.Sign(id, choice)
+		return v.Drafts.Sign(id, choice)
 	}
 	u.sending.Lock()
 	defer u.sending.Unlock()
-	d, _ = drafts.Get(id)
+	d, _ = v.Drafts.Get(id)
 	if d.State == draft.Unsigned && d.Refusal == nil && !d.Expired() && !v.In.Values.Has(skipUploadField) {
 		state := &uploadState{}
 		running, _ := v.Background()
@@ -102,8 +101,8 @@ func uploadAndSign(v *core.Visit, id string, choice draft.Choice) error {
 		}
 		choice.InTime = true
 	}
-	err := drafts.Sign(id, choice)
-	d, _ = drafts.Get(id)
+	err := v.Drafts.Sign(id, choice)
+	d, _ = v.Drafts.Get(id)
 	if d.State != draft.Unsigned {
 		u.release()
 	}
@@ -115,12 +114,13 @@ func addUploadRefusal(v *core.Visit, p *page.Page, sign *page.Form, d *draft.Dra
 	if state := OriginOf(d).Uploads.Current(); state.refused() {
 		_, m := v.ExplainError(state.failure)
 		m.Lines = slices.Insert(m.Lines, 0, v.T("没有签署任何内容。", "Nothing was signed."))
-		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(m))
+		prepend(p, m)
 		sign.Fields = append(sign.Fields, page.Field{Name: skipUploadField, Control: page.Checkbox,
 			Label: v.T("先签名，稍后补传文件", "Sign now, and upload the files later")})
 	}
 }
 
+// Current returns the state after the last attempt. The receiver may be nil.
 func (u *uploads) Current() *uploadState {
 	if u == nil {
 		return &uploadState{}
@@ -137,8 +137,10 @@ func addUploadWarning(v *core.Visit, p *page.Page, d *draft.Draft) {
 	m := &page.Message{Tone: page.Waiting,
 		Title: v.Count(len(state.Left), "签名时有%v个文件未能上传", "1 file was not uploaded when you signed",
 			"%v files were not uploaded when you signed"),
-		Lines: []string{v.T("这不影响业务办理，但补传之前他人无法打开。请保持文件原样，稍后补传，无须重新签名。",
-			"This does not affect the action, but nobody can open a file until you upload it. Keep it unchanged. You need not sign again.")},
+		Lines: []string{v.T("这不影响业务办理，但补传之前他人无法打开。"+
+			"请保持文件原样，稍后补传，无须重新签名。",
+			"This does not affect the action, but nobody can open a file until you upload it. "+
+				"Keep it unchanged. You need not sign again.")},
 		Links: []page.Link{v.UploadLaterLink()},
 	}
 	if state.failure != nil {
@@ -150,7 +152,7 @@ func addUploadWarning(v *core.Visit, p *page.Page, d *draft.Draft) {
 
 // draftFiles lists the files that a draft names or approves, with their readers. Signers can open them there.
 func draftFiles(v *core.Visit, d *draft.Draft) []page.Block {
-	party, u := d.Parts[0].Body.Party, cmp.Or(OriginOf(d).Uploads, &uploads{})
+	party, u := sender(d), cmp.Or(OriginOf(d).Uploads, &uploads{})
 	files := attachment.Sources{}.Named(party, Effective(d))
 	if len(files) == 0 || v.Config.Documents == nil {
 		return nil
@@ -160,7 +162,7 @@ func draftFiles(v *core.Visit, d *draft.Draft) []page.Block {
 		left[f.SHA256] = true
 	}
 	labels := NewLookup(v, d).Reader().FileLabels(Effective(d))
-	ctx, cancel := context.WithTimeout(v.Ctx, v.Config.Timeout/10) // a silent service must not hold up the page
+	ctx, cancel := context.WithTimeout(v.Ctx, Briefly.limit(v)) // a silent service must not hold up the page
 	defer cancel()
 	t := v.Table(text("文件", "Files"), text("文件|登记后谁可查看|上传", "File|Readers once it is booked|Upload"))
 	for _, f := range files {
@@ -175,7 +177,7 @@ func draftFiles(v *core.Visit, d *draft.Draft) []page.Block {
 		case left[f.SHA256]:
 			status = page.Tag(v.T("未上传", "Not uploaded"), page.Waiting)
 		case u.names[f.SHA256] == "":
-			status = uploadStatus(v, ctx, d, &f)
+			status = uploadStatus(ctx, v, d, &f)
 		}
 		switch {
 		case left[f.SHA256], party != v.Self.Id && !d.Inbox:
@@ -196,7 +198,7 @@ func draftFiles(v *core.Visit, d *draft.Draft) []page.Block {
 }
 
 // uploadStatus asks the service for a file that was not chosen at this desk.
-func uploadStatus(v *core.Visit, ctx context.Context, d *draft.Draft, f *attachment.File) page.Cell {
+func uploadStatus(ctx context.Context, v *core.Visit, d *draft.Draft, f *attachment.File) page.Cell {
 	unknown := page.Cell{Text: v.T("未能核对是否已上传", "Could not be checked")}
 	route := "/v1/uploads/" + url.PathEscape(f.Sender)
 	if f.Sender != v.Self.Id {
@@ -242,6 +244,7 @@ var SharedFolders = map[fileref.Folder]page.Text{
 	fileref.Methodologies: text("方法学文本", "Texts of methodologies"),
 }
 
+// RecordName describes the record to which a file belongs.
 func RecordName(v *core.Visit, f *fileref.Ref) string {
 	if _, shared := SharedFolders[f.Folder]; shared {
 		return f.Record

@@ -12,16 +12,16 @@ import (
 	"carbonledger/tx"
 )
 
-// slips returns those of a draft's values, followed by those that other checks have found.
-func slips(v *core.Visit, d *draft.Draft, found pitfall.Slips) (_ pitfall.Slips, complete bool) {
+// findSlips returns a draft's unusual values, followed by those that other checks have found.
+func findSlips(v *core.Visit, d *draft.Draft, found pitfall.Slips) (_ pitfall.Slips, complete bool) {
 	from := pitfall.Source{Founding: &v.Config.Founding, Client: v.Client, Reader: v.Config.Client.Party}
-	slips, complete := pitfall.FindSlips(v.Ctx, from, d.Parts[0].Body.Party, Effective(d))
+	slips, complete := pitfall.FindSlips(v.Ctx, from, sender(d), Effective(d))
 	return append(slips, found...), complete
 }
 
 // addSlips shows a draft's unusual values, and adds the box that confirms them to the signing form.
 func addSlips(v *core.Visit, p *page.Page, sign *page.Form, d *draft.Draft, found pitfall.Slips) {
-	slips, complete := slips(v, d, found)
+	slips, complete := findSlips(v, d, found)
 	if !complete {
 		p.Add(&page.Message{Tone: page.Waiting, Title: pitfall.SlipsUnchecked.In(v.Language)})
 	}
@@ -29,14 +29,14 @@ func addSlips(v *core.Visit, p *page.Page, sign *page.Form, d *draft.Draft, foun
 		return
 	}
 	warning := &page.Message{Tone: page.Bad, Title: slips.Title().In(v.Language)}
-	named := naming(v, Effective(d))
+	named := nameReplacer(v, Effective(d))
 	for _, s := range slips {
 		for _, reword := range v.Catalog.SlipWords {
 			s.ZH = reword(Effective(d), s.ZH)
 		}
 		warning.Lines = append(warning.Lines, v.T(named(s.ZH), s.EN))
 	}
-	p.Blocks = append([]page.Block{warning}, p.Blocks...)
+	prepend(p, warning)
 	label := v.T("我已核对上述异常数值，确认无误", "I have checked the unusual values, and they are right")
 	if !slips.OnlyValues() {
 		label = v.T("我已核实上述异常情况，仍要签名", "I have checked what is unusual, and sign nevertheless")
@@ -55,7 +55,7 @@ func slipsConfirmed(v *core.Visit, id string) bool {
 	}
 	shown := v.In.Values.Get("slips")
 	_, found := runChecks(v, &d)
-	if slips, _ := slips(v, &d, found); len(slips) > 0 && slips.Code() != shown {
+	if slips, _ := findSlips(v, &d, found); len(slips) > 0 && slips.Code() != shown {
 		v.In.Values.Del("unusual")
 	} else if shown == "" || v.In.Values.Has("unusual") {
 		return true
@@ -76,7 +76,7 @@ func runChecks(v *core.Visit, d *draft.Draft) (blocks []page.Block, slips pitfal
 
 // pitfalls warns of the known wrong outcomes of a draft.
 func pitfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
-	named := naming(v, Effective(d))
+	named := nameReplacer(v, Effective(d))
 	say := func(t pitfall.Text) string { return v.T(named(t.ZH), t.EN) }
 	warn := func(title pitfall.Text, warnings []pitfall.Warning) {
 		for _, w := range warnings {
@@ -84,15 +84,15 @@ func pitfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 		}
 	}
 	warn(pitfall.ReplaceTitle, pitfall.Replacements(Effective(d)))
-	warn(pitfall.Title, pitfall.Check(v.Ctx, v.Client, &v.Head, v.Self.Id, d.Parts[0].Body.Party, Effective(d)))
+	warn(pitfall.Title, pitfall.Check(v.Ctx, v.Client, &v.Head, v.Self.Id, sender(d), Effective(d)))
 	return blocks
 }
 
 var identifier = regexp.MustCompile(`[\w-]+`)
 
-// naming returns a function that replaces identifiers by names in a Chinese warning about operations. A parameter's
-// name contains an operation's identifier, so a warning about one keeps those.
-func naming(v *core.Visit, operations []tx.Operation) func(string) string {
+// nameReplacer returns a function that replaces identifiers by names in a Chinese warning about operations. A
+// parameter's name contains an operation's identifier, so a warning about one keeps those.
+func nameReplacer(v *core.Visit, operations []tx.Operation) func(string) string {
 	accounts := v.Catalog.Accounts(operations)
 	parameter := slices.ContainsFunc(operations, func(op tx.Operation) bool { return v.Catalog.Of(&op).NamesOperations })
 	name := func(id string) string {
@@ -109,7 +109,7 @@ func naming(v *core.Visit, operations []tx.Operation) func(string) string {
 // conflicts warns of what a dry run does not see: a draft works against the party's other requests, obligations or orders.
 func conflicts(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	defer v.Tolerate()() // a key that cannot read can still sign
-	if d.Parts[0].Body.Party != v.Self.Id {
+	if sender(d) != v.Self.Id {
 		return nil
 	}
 	for _, check := range v.Catalog.Conflicts {
@@ -142,3 +142,5 @@ func RaiseWarnings(p *page.Page) {
 	}
 	p.Blocks = append(top, rest...)
 }
+
+func prepend(p *page.Page, blocks ...page.Block) { p.Blocks = slices.Concat(blocks, p.Blocks) }
