@@ -11,17 +11,8 @@ import (
 	"carbonledger/tx"
 )
 
-func AccountState(v *core.Visit, p *tx.Party) page.Cell {
-	switch {
-	case p.ClosedHeight != 0:
-		return v.StateTag(term.AccountClosed, "")
-	case p.Restriction != tx.Unrestricted:
-		c := v.Category(restrictionNames(v, p)...)
-		c.Tag = new(page.Bad)
-		return c
-	}
-	return v.StateTag(term.AccountOpen, page.Good)
-}
+// ProofSince is the first protocol version in which an opening can name its proof.
+const ProofSince = 4
 
 func AccountPage(v *core.Visit, current string) *page.Page {
 	tabs := &page.Tabs{Label: v.T("账户页面", "Account pages"), Links: []page.Link{
@@ -36,33 +27,49 @@ func AccountPage(v *core.Visit, current string) *page.Page {
 		Blocks: []page.Block{tabs}}
 }
 
-// ApplicationSubject says in a few words what an application is for.
-func ApplicationSubject(v *core.Visit, a *tx.Application) string {
-	kind := v.Label(a.Kind)
+func AccountState(v *core.Visit, p *tx.Party) page.Cell {
 	switch {
-	case a.Purpose != "":
-		return kind + v.T("：", ": ") + a.Purpose
-	case a.Kind == tx.OnBehalfApplication:
-		return v.T("代%v清缴，%v年度", "Surrender for %v, %v", v.Name(a.Beneficiary), a.Year)
+	case p.ClosedHeight != 0:
+		return v.StateTag(term.AccountClosed, "")
+	case p.Restriction != tx.Unrestricted:
+		c := v.Category(restrictionNames(v, p)...)
+		c.Tag = new(page.Bad)
+		return c
 	}
-	return v.T("%v，%v年度", "%v for %v", kind, a.Year)
+	return v.StateTag(term.AccountOpen, page.Good)
 }
 
-// ShownReference keeps a generated reference off the screen. A download has it.
-func ShownReference(v *core.Visit, reference string) string {
-	if v.In.Values.Has(core.DownloadKey) {
-		return reference
+// restrictionNames say who restricts an account, and in which market. Before VenuesSince, the ledger did not record that.
+func restrictionNames(v *core.Visit, p *tx.Party) (all []any) {
+	if v.Head.ProtocolVersion < VenuesSince {
+		return []any{p.Restriction}
 	}
-	return core.TypedReference(reference)
+	if r := p.RestrictionBy(tx.Registry); r != tx.Unrestricted {
+		all = append(all, term.Text{ZH: term.Of(r).ZH + "（注册登记机构）", EN: term.Of(r).EN + " (registry)"})
+	}
+	if p.RestrictionBy(tx.Exchange) != tx.Unrestricted {
+		all = append(all, term.Text{ZH: "限制配额交易（交易机构）", EN: "no trading in allowances (exchange)"})
+	}
+	if p.RestrictionBy(tx.CCERExchange) != tx.Unrestricted {
+		all = append(all, term.Text{ZH: "限制CCER交易（自愿减排交易机构）", EN: "no trading in CCER (CCER exchange)"})
+	}
+	return all
 }
 
-func ApplicationState(v *core.Visit, a *tx.Application) page.Cell {
-	tones := map[tx.ApplicationState]page.Tone{
-		tx.ApplicationSubmitted: page.Waiting, tx.ApplicationApproved: page.Good, tx.ApplicationRefused: page.Bad,
+// RestrictedAdvice says whom to ask if the own account cannot trade in a market. It is empty if it can.
+func RestrictedAdvice(v *core.Visit, m Venue) string {
+	var authorities []string
+	for _, authority := range []tx.Role{tx.Registry, m.Exchange} {
+		if v.Self.RestrictionBy(authority) >= tx.NoTrading {
+			authorities = append(authorities, v.Term(authority))
+		}
 	}
-	cell := v.StateTag(a.State, tones[a.State])
-	cell.Note = a.Remark
-	return cell
+	if authorities == nil {
+		return ""
+	}
+	return v.T("本单位账户在%v已被限制交易，请向%v了解如何解除。",
+		"Your account is restricted from trading in the %v. Ask the %v how to have that lifted.",
+		m.Name, strings.Join(authorities, v.T("和", " and the ")))
 }
 
 // AddAuthority shows the party's policies with all that they cover, and the limits of its people.
@@ -104,20 +111,6 @@ func CoveredBy(v *core.Visit, named string) string {
 	return strings.Join(names, v.T("、", "; "))
 }
 
-// ReadsAllOf reports whether the desk's role may read every record of an account. The node enforces this (see
-// docs/reference/read-access.md). The page only avoids asking for what would be refused.
-func ReadsAllOf(v *core.Visit, a *tx.Party) bool {
-	return a.Id == v.Self.Id || v.Is(tx.Registry, tx.Ministry, tx.Auditor)
-}
-
-// ReadsHoldingsOf is ReadsAllOf for holdings, applications and shortfalls, which a company's province reads too.
-func ReadsHoldingsOf(v *core.Visit, a *tx.Party) bool {
-	return ReadsAllOf(v, a) || a.Role == tx.KeyEmittingEntity && a.Region == v.Self.Id
-}
-
-// ProofSince is the first protocol version in which an opening can name its proof.
-const ProofSince = 4
-
 func IsMine(v *core.Visit, k *tx.KeyRecord) bool {
 	return k.Key.Equal(new(v.OwnKey()))
 }
@@ -133,41 +126,5 @@ func HolderOf(v *core.Visit, k *tx.KeyRecord) string {
 	}
 	return name
 }
-
-// restrictionNames say who restricts an account, and in which market. Before VenuesSince, the ledger did not record that.
-func restrictionNames(v *core.Visit, p *tx.Party) (all []any) {
-	if v.Head.ProtocolVersion < VenuesSince {
-		return []any{p.Restriction}
-	}
-	if r := p.RestrictionBy(tx.Registry); r != tx.Unrestricted {
-		all = append(all, term.Text{ZH: term.Of(r).ZH + "（注册登记机构）", EN: term.Of(r).EN + " (registry)"})
-	}
-	if p.RestrictionBy(tx.Exchange) != tx.Unrestricted {
-		all = append(all, term.Text{ZH: "限制配额交易（交易机构）", EN: "no trading in allowances (exchange)"})
-	}
-	if p.RestrictionBy(tx.CCERExchange) != tx.Unrestricted {
-		all = append(all, term.Text{ZH: "限制CCER交易（自愿减排交易机构）", EN: "no trading in CCER (CCER exchange)"})
-	}
-	return all
-}
-
-// RestrictedAdvice says whom to ask if the own account cannot trade in a market. It is empty if it can.
-func RestrictedAdvice(v *core.Visit, m Venue) string {
-	var authorities []string
-	for _, authority := range []tx.Role{tx.Registry, m.Exchange} {
-		if v.Self.RestrictionBy(authority) >= tx.NoTrading {
-			authorities = append(authorities, v.Term(authority))
-		}
-	}
-	if authorities == nil {
-		return ""
-	}
-	return v.T("本单位账户在%v已被限制交易，请向%v了解如何解除。",
-		"Your account is restricted from trading in the %v. Ask the %v how to have that lifted.",
-		m.Name, strings.Join(authorities, v.T("和", " and the ")))
-}
-
-// StatementReaders may read the statement of any account.
-var StatementReaders = []tx.Role{tx.Registry, tx.Ministry, tx.Auditor}
 
 func CompanyStatementPath(id string) string { return "firms/" + url.PathEscape(id) + "/statement" }

@@ -2,11 +2,52 @@ package domain
 
 import (
 	"cmp"
+	"slices"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
 )
+
+func CCERData(v *core.Visit) ccerdata.CCERDataClient {
+	return ccerdata.NewCCERDataClient(v.Client.Conn())
+}
+
+// CCERMethodologies lists those in force on a day, or all.
+func CCERMethodologies(v *core.Visit, on tx.Day) []tx.Methodology {
+	return core.List(v, CCERData(v).ListMethodologies, &ccerdata.ListMethodologiesRequest{InForce: on},
+		(*ccerdata.ListMethodologiesResponse).GetMethodologies)
+}
+
+// CCERBatches lists a project's batches, or all.
+func CCERBatches(v *core.Visit, project tx.ProjectNumber) []tx.ProductQuote {
+	return core.List(v, CCERData(v).ListProducts, &ccerdata.ListProductsRequest{Project: project},
+		(*ccerdata.ListProductsResponse).GetProducts)
+}
+
+func Credits(v *core.Visit) []tx.ReductionHolding { return CreditsOf(v, v.Self.Id) }
+
+func CreditsOf(v *core.Visit, party string) []tx.ReductionHolding {
+	all := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: party},
+		(*api.ListReductionHoldingsResponse).GetHoldings)
+	return slices.DeleteFunc(all, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 })
+}
+
+// CCERFree lists a party's credits without those that are offered, pledged or frozen.
+func CCERFree(v *core.Visit, party string) []tx.ReductionHolding {
+	held := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: party},
+		func(out *api.ListReductionHoldingsResponse) []tx.ReductionHolding {
+			for i, h := range out.GetHoldings() {
+				if split := Holding(out.Encumbered, h.Batch); split.Party != "" {
+					out.Holdings[i].Tonnes = split.RegistryAvailable
+				}
+			}
+			return out.GetHoldings()
+		})
+	return slices.DeleteFunc(held, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 })
+}
 
 func CCERMethodologyName(v *core.Visit, m *tx.PublishMethodology) string {
 	return cmp.Or(v.T(m.ChineseName, m.Name), m.Name, m.Code)

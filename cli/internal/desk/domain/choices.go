@@ -9,7 +9,6 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/tx"
 )
 
@@ -42,19 +41,6 @@ func ProductChoices(v *core.Visit) []page.Option {
 		}
 	}
 	return all
-}
-
-// ConcernsSender is Action.Concerns for an operation that is about its sender, whichever other party it names.
-func ConcernsSender(*core.Lookup, *tx.Operation) []string { return nil }
-
-// VerbIf returns an Action.VerbOf for the contents that have another verb.
-func VerbIf(verb page.Text, applies func(*tx.Operation) bool) func(page.Language, *tx.Operation) string {
-	return func(l page.Language, op *tx.Operation) string {
-		if applies(op) {
-			return verb.In(l)
-		}
-		return ""
-	}
 }
 
 func FormYears(first tx.Year) func(*core.Visit) []page.Option {
@@ -129,10 +115,22 @@ func FreezeChoices(inForce bool) func(*core.Visit) []page.Option {
 	}
 }
 
-// FromRegistry returns what an operation takes out of its sender's registry holding.
-func FromRegistry(v *core.Visit, op *tx.Operation) (instrument string, tonnes tx.Tonnes) {
-	if !v.Catalog.Of(op).Spends {
-		return "", 0
+// Picked returns the items that the form's checkboxes chose. It fails the form if there is none, or one has gone.
+func Picked[T any](v *core.Visit, items []T, key func(*T) string) (chosen []*T) {
+	wanted := map[string]bool{}
+	for _, value := range v.In.Values["pick"] {
+		wanted[value] = true
 	}
-	return signed.Get[string](form.Message(op), "Instrument"), signed.Get[tx.Tonnes](form.Message(op), "Tonnes")
+	for i := range items {
+		if wanted[key(&items[i])] {
+			chosen = append(chosen, &items[i])
+		}
+	}
+	if len(wanted) == 0 {
+		v.In.Fail("", "请至少选择一项。", "Select at least one row.")
+	} else if len(chosen) < len(wanted) {
+		v.In.Fail("", "所选内容中有的已被处理，请核对更新后的列表。",
+			"Some of the selected rows have been dealt with meanwhile. Check the list again.")
+	}
+	return chosen
 }

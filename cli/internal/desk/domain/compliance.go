@@ -1,16 +1,93 @@
 package domain
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
+
+// FirstYear is the first obligation year of the national market.
+const FirstYear = 2019
+
+// ObligationYears are the years in which anybody has an obligation, newest first.
+func ObligationYears(v *core.Visit) (years []tx.Year) {
+	for year := v.Head.Day.Year(); year >= FirstYear && v.Err == nil; year-- {
+		out, err := v.Client.GetYearObligation(v.Ctx, &api.GetYearObligationRequest{Year: year})
+		v.FailUnlessMissing(err)
+		if out.GetObligation().Entities > 0 {
+			years = append(years, year)
+		}
+	}
+	return years
+}
+
+// Obligations are those of a firm, newest first.
+func Obligations(v *core.Visit, firm *tx.Party) (all []tx.Obligation) {
+	for _, year := range ObligationYears(v) {
+		all = append(all, core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: firm.Id},
+			(*api.ListObligationsResponse).GetObligations)...)
+	}
+	return slices.DeleteFunc(all, func(o tx.Obligation) bool { return o.Due == 0 })
+}
+
+func SupervisedObligations(v *core.Visit, year tx.Year) []tx.Obligation {
+	return core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Region: OwnRegion(v)},
+		(*api.ListObligationsResponse).GetObligations)
+}
+
+func Covered(o *tx.Obligation) tx.Tonnes { return o.Surrendered + o.Offset }
+
+func Risks(v *core.Visit, in api.ListRisksRequest) []tx.Risk {
+	return core.List(v, v.Client.ListRisks, &in,
+		(*api.ListRisksResponse).GetRisks)
+}
+
+func Applications(v *core.Visit, in api.ListApplicationsRequest) []tx.Application {
+	return core.List(v, v.Client.ListApplications, &in,
+		(*api.ListApplicationsResponse).GetApplications)
+}
+
+func ApplicationKey(applicant, number string) string { return applicant + "/" + number }
+
+// ApplicationSubject says in a few words what an application is for.
+func ApplicationSubject(v *core.Visit, a *tx.Application) string {
+	kind := v.Label(a.Kind)
+	switch {
+	case a.Purpose != "":
+		return kind + v.T("：", ": ") + a.Purpose
+	case a.Kind == tx.OnBehalfApplication:
+		return v.T("代%v清缴，%v年度", "Surrender for %v, %v", v.Name(a.Beneficiary), a.Year)
+	}
+	return v.T("%v，%v年度", "%v for %v", kind, a.Year)
+}
+
+func ApplicationState(v *core.Visit, a *tx.Application) page.Cell {
+	tones := map[tx.ApplicationState]page.Tone{
+		tx.ApplicationSubmitted: page.Waiting, tx.ApplicationApproved: page.Good, tx.ApplicationRefused: page.Bad,
+	}
+	cell := v.StateTag(a.State, tones[a.State])
+	cell.Note = a.Remark
+	return cell
+}
+
+// ShownReference keeps a generated reference off the screen. A download has it.
+func ShownReference(v *core.Visit, reference string) string {
+	if v.In.Values.Has(core.DownloadKey) {
+		return reference
+	}
+	return core.TypedReference(reference)
+}
+
+// ListedYear is the year under which a decided application is listed.
+func ListedYear(a *tx.Application) tx.Year { return cmp.Or(a.Year, a.Decided.Year()) }
 
 // Registry returns the account that issues allowances.
 func Registry(v *core.Visit) string {
@@ -23,6 +100,12 @@ func Registry(v *core.Visit) string {
 	}
 	v.NotFound()
 	return ""
+}
+
+// DrawnTables lists the tables that the ledger computed for a year: all, or that with a number.
+func DrawnTables(v *core.Visit, year tx.Year, number uint32) []tx.AllocationTable {
+	return core.List(v, Emissions(v).ListAllocationTables, &emissions.ListAllocationTablesRequest{Year: year, Table: number},
+		(*emissions.ListAllocationTablesResponse).GetTables)
 }
 
 func TableTonnes(t *tx.AllocationTable) (sum tx.Tonnes) {
@@ -65,14 +148,14 @@ func (c *custody) UntilCovered(company string, vintage tx.Year) bool {
 	return c.v.Head.ProtocolVersion > 1 && AllocatedAsVerified(c.Parameters, vintage, c.v.Account(company).Sectors)
 }
 
+func (c *custody) Required(company string, vintage tx.Year) bool {
+	return c.ForAll(vintage) || c.UntilCovered(company, vintage)
+}
+
 // AllocatedAsVerified reports whether a company with these sectors receives exactly its verified emissions.
 func AllocatedAsVerified(parameters map[string]string, year tx.Year, own []any) bool {
 	sectors, _ := rule.ParseSectors(parameters["allocation.verified."+rule.YearName(year)])
 	return len(own) > 0 && !slices.ContainsFunc(own, func(s any) bool { return !slices.Contains(sectors, s.(tx.Sector)) })
-}
-
-func (c *custody) Required(company string, vintage tx.Year) bool {
-	return c.ForAll(vintage) || c.UntilCovered(company, vintage)
 }
 
 // RouteIssues addresses to the province the issues that the ledger accepts in no other way, and counts them.
@@ -103,38 +186,4 @@ func RoutedNote(v *core.Visit, changed int) []page.Block {
 func HeldLink(v *core.Visit, province string) page.Link {
 	return page.Link{Text: v.T("%v代持的配额", "Allowances held by %v", v.Name(province)),
 		Href: v.Link("allocation", "province", province)}
-}
-
-func ApplicationKey(applicant, number string) string { return applicant + "/" + number }
-
-// Decides reports whether an application is the own party's to decide. The registry decides cancellations and
-// carry-overs, and the province of the firm whose obligation it is decides the rest.
-func Decides(v *core.Visit, a *tx.Application) bool {
-	if a.Kind == tx.CancellationApplication || a.Kind == tx.CarryOverApplication {
-		return v.Is(tx.Registry)
-	}
-	return v.Account(a.Beneficiary).Region == v.Self.Id
-}
-
-func Covered(o *tx.Obligation) tx.Tonnes { return o.Surrendered + o.Offset }
-
-func Available(h *tx.Holding) tx.Tonnes { return h.RegistryAvailable + h.TradingAvailable }
-
-func Deadline(parameters map[string]string, year tx.Year) tx.Day {
-	day, _ := tx.ParseDay(parameters["obligation.deadline."+rule.YearName(year)]) // a year may have none
-	return day
-}
-
-// ParameterShare reads a value such as 5/100. A parameter that the protocol version lacks is 0.
-func ParameterShare(value string) (s rule.Share) {
-	if _, err := fmt.Sscanf(value, "%d/%d", &s.Numerator, &s.Denominator); err != nil {
-		return rule.Share{Denominator: 1}
-	}
-	return s
-}
-
-// ParameterNumber reads a whole number. A parameter that the protocol version lacks is 0.
-func ParameterNumber[T ~int | ~int32 | ~int64](value string) T {
-	n, _ := rule.ParseWhole(value)
-	return T(n)
 }

@@ -7,25 +7,85 @@ import (
 
 	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/internal/desk/core"
-	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/desk/signing"
-	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/internal/term"
-	"carbonledger/internal/correcting"
 	"carbonledger/internal/correctiontext"
 	"carbonledger/node/api/corrections"
 	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
 
+// OwnYearVersion is the protocol version from which corrections stay in their own year, and any approval is reversible.
+const OwnYearVersion = 4
+
+func HasCorrections(v *core.Visit) bool {
+	return v.Err == nil && v.Head.ProtocolVersion >= corrected.Since
+}
+
+func Reversible(v *core.Visit, a *tx.Application) bool {
+	return a.State == tx.ApplicationApproved &&
+		(a.Kind == tx.SurrenderApplication || a.Kind == tx.OnBehalfApplication || v.Head.ProtocolVersion >= OwnYearVersion)
+}
+
+func PaymentKind(withdrawal bool) string {
+	if withdrawal {
+		return "withdrawal"
+	}
+	return "deposit"
+}
+
+// ClearIfSame empties a value that a correction does not change.
+func ClearIfSame[T comparable](value *T, present T) {
+	if *value == present {
+		*value = *new(T)
+	}
+}
+
+func CorrectionsPath(v *core.Visit) string {
+	if v.Is(Holders...) {
+		return "account/corrections"
+	}
+	return "corrections"
+}
+
+// CorrectLink leads to the page that corrects one entry. scope has the pairs "party" and "year", if they apply.
+func CorrectLink(v *core.Visit, kind, key string, scope ...any) page.Link {
+	return page.Link{Text: v.T("更正", "Correct"), Href: v.Link("corrections/"+kind+"/entry", append(scope, "key", key)...)}
+}
+
 func CorrectionWords(v *core.Visit) correctiontext.Language {
 	return correctiontext.Language(v.Language)
 }
 
-func HasCorrections(v *core.Visit) bool {
-	return v.Err == nil && v.Head.ProtocolVersion >= corrected.Since
+// CorrectionRecords returns what the desk may read of a party and of kinds, oldest first. Empty values do not filter.
+func CorrectionRecords(v *core.Visit, party, kinds string) []tx.CorrectionRecord {
+	if !HasCorrections(v) {
+		return nil
+	}
+	if v.Is(tx.VerificationBody) { // it signs corrections that others send, and reads only their public part
+		all, err := corrected.Public(v.Ctx, v.Client, corrections.ListCorrectionsRequest{Party: party, Kind: cmp.Or(kinds, "emissions")})
+		v.Fail(err)
+		return all
+	}
+	all, err := corrected.OfParty(v.Ctx, v.Client, corrections.ListPartyCorrectionsRequest{Party: party, Kind: kinds})
+	v.Fail(err)
+	return all
+}
+
+// CorrectionTitle names a record's entry, with names in place of IDs and generated references.
+func CorrectionTitle(v *core.Visit, r tx.CorrectionRecord) string {
+	switch r.Kind {
+	case "deposit", "withdrawal":
+		return v.T("%v：%v", "%v: %v", CorrectionWords(v).Kind(r.Kind), core.JoinSet(" ", v.Name(r.Party), core.TypedReference(r.Subject)))
+	case "surrender":
+		applicant, number, _ := strings.Cut(r.Subject, "/")
+		r.Subject = core.JoinSet(" ", v.Name(applicant), core.TypedReference(number))
+	case "emissions", "allocation", "allocation-cut", "enrolment", "facility", "month":
+		r.Subject = v.Name(r.Subject)
+	}
+	return CorrectionWords(v).Title(&r)
 }
 
 // CorrectionsTable has a row for each changed value. The first one of a record names its entry, document and reason.
@@ -57,73 +117,6 @@ func CorrectionsTable(v *core.Visit, title page.Text, records []tx.CorrectionRec
 		}
 	}
 	return t
-}
-
-// Consequences shows the corrections that a draft would record, or has recorded.
-func Consequences(v *core.Visit, d *draft.Draft) []page.Block {
-	operations := signing.Effective(d)
-	if !HasCorrections(v) || !slices.ContainsFunc(operations, correcting.Possible) {
-		return nil
-	}
-	all, err := correctionsOf(v, d)
-	if err != nil && slices.ContainsFunc(operations, correcting.Stated) { // routine business seldom corrects anything
-		_, m := v.ExplainError(err)
-		return []page.Block{&page.Message{Tone: page.Waiting, Lines: append([]string{m.Title}, m.Lines...),
-			Title: v.T("无法显示此业务的后果。", "The consequences cannot be shown.")}}
-	} else if len(all) == 0 {
-		return nil
-	}
-	if d.State == draft.Answered || d.Preview.GetBooked() {
-		return []page.Block{CorrectionsTable(v, text("已登记的后果", "Recorded consequences"), all)}
-	}
-	return []page.Block{CorrectionsTable(v, text("按账本现状计算的后果", "Consequences, as the ledger stands now"), all)}
-}
-
-// correctionsOf takes the records from a draft's preview. Booked ones, and those without a preview, need a query.
-func correctionsOf(v *core.Visit, d *draft.Draft) (all []tx.CorrectionRecord, err error) {
-	if d.State != draft.Answered && d.Preview.GetVerdict() != preview.NotChecked {
-		return (&previewed.Answer{PreviewResponse: *d.Preview}).Corrections(), nil
-	}
-	for i := 0; i < len(d.Parts) && err == nil; i++ {
-		var records []tx.CorrectionRecord
-		var raw []byte
-		if p := &d.Parts[i]; p.Receipt != nil {
-			records, err = corrected.OfReceipt(v.Ctx, v.Client, p.Receipt)
-		} else if raw, err = p.DryRun(); err == nil && d.State != draft.Answered {
-			records, err = corrected.Preview(v.Ctx, v.Client, raw)
-		}
-		all = append(all, records...)
-	}
-	return all, err
-}
-
-// CorrectionRecords returns what the desk may read of a party and of kinds, oldest first. Empty values do not filter.
-func CorrectionRecords(v *core.Visit, party, kinds string) []tx.CorrectionRecord {
-	if !HasCorrections(v) {
-		return nil
-	}
-	if v.Is(tx.VerificationBody) { // it signs corrections that others send, and reads only their public part
-		all, err := corrected.Public(v.Ctx, v.Client, corrections.ListCorrectionsRequest{Party: party, Kind: cmp.Or(kinds, "emissions")})
-		v.Fail(err)
-		return all
-	}
-	all, err := corrected.OfParty(v.Ctx, v.Client, corrections.ListPartyCorrectionsRequest{Party: party, Kind: kinds})
-	v.Fail(err)
-	return all
-}
-
-// CorrectionTitle names a record's entry, with names in place of IDs and generated references.
-func CorrectionTitle(v *core.Visit, r tx.CorrectionRecord) string {
-	switch r.Kind {
-	case "deposit", "withdrawal":
-		return v.T("%v：%v", "%v: %v", CorrectionWords(v).Kind(r.Kind), core.JoinSet(" ", v.Name(r.Party), core.TypedReference(r.Subject)))
-	case "surrender":
-		applicant, number, _ := strings.Cut(r.Subject, "/")
-		r.Subject = core.JoinSet(" ", v.Name(applicant), core.TypedReference(number))
-	case "emissions", "allocation", "allocation-cut", "enrolment", "facility", "month":
-		r.Subject = v.Name(r.Subject)
-	}
-	return CorrectionWords(v).Title(&r)
 }
 
 // ObligationDetails returns a firm's details of a year, or of all years for 0.
@@ -196,45 +189,4 @@ func CorrectionNotes(v *core.Visit, firm string, year tx.Year) []page.Block {
 		m.Links = []page.Link{{Text: v.T("查看文号和理由", "See the documents and reasons"), Href: v.Link("account/corrections")}}
 	}
 	return []page.Block{m}
-}
-
-// OwnYearVersion is the protocol version from which corrections stay in their own year, and any approval is reversible.
-const OwnYearVersion = 4
-
-func Reversible(v *core.Visit, a *tx.Application) bool {
-	return a.State == tx.ApplicationApproved &&
-		(a.Kind == tx.SurrenderApplication || a.Kind == tx.OnBehalfApplication || v.Head.ProtocolVersion >= OwnYearVersion)
-}
-
-// ListedYear is the year under which a decided application is listed.
-func ListedYear(a *tx.Application) tx.Year { return cmp.Or(a.Year, a.Decided.Year()) }
-
-func PaymentKind(withdrawal bool) string {
-	if withdrawal {
-		return "withdrawal"
-	}
-	return "deposit"
-}
-
-// OwnTotals returns the statement of the desk's role for a day, or nil, and whether it is reconciled.
-func OwnTotals(v *core.Visit, d *MarketDay) (stated *tx.StateTotals, final bool) {
-	switch v.Self.Role {
-	case tx.SettlementBank:
-		return d.Bank, d.bankFinal
-	case d.Venue.Exchange:
-		return d.Exchange, d.Reconciled
-	}
-	return nil, false
-}
-
-func CorrectionsPath(v *core.Visit) string {
-	if v.Is(Holders...) {
-		return "account/corrections"
-	}
-	return "corrections"
-}
-
-// CorrectLink leads to the page that corrects one entry. scope has the pairs "party" and "year", if they apply.
-func CorrectLink(v *core.Visit, kind, key string, scope ...any) page.Link {
-	return page.Link{Text: v.T("更正", "Correct"), Href: v.Link("corrections/"+kind+"/entry", append(scope, "key", key)...)}
 }

@@ -3,7 +3,11 @@ package domain
 import (
 	"slices"
 
+	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
 
@@ -40,4 +44,68 @@ func StepOf(id string) YearStep {
 		return YearSteps[i]
 	}
 	return YearStep{ID: id, Name: text(id, id)}
+}
+
+func Emissions(v *core.Visit) emissions.EmissionsClient {
+	return emissions.NewEmissionsClient(v.Client.Conn())
+}
+
+// DataYears are the recent years that have an edition, newest first.
+func DataYears(v *core.Visit) (years []tx.Year) {
+	const yearsBack = 2
+	for year := v.Head.Day.Year() + 1; year >= v.Head.Day.Year()-yearsBack && v.Head.ProtocolVersion > 1; year-- {
+		if editions := EditionsOf(v, year); len(editions) > 0 {
+			years = append(years, year)
+		}
+	}
+	return years
+}
+
+func EditionsOf(v *core.Visit, year tx.Year) []tx.Edition {
+	return core.List(v, Emissions(v).ListEditions, &emissions.ListEditionsRequest{Year: year},
+		(*emissions.ListEditionsResponse).GetEditions)
+}
+
+// Edition returns the newest edition of a year.
+func Edition(v *core.Visit, year tx.Year) *edition.Edition {
+	e, _ := NumberedEdition(v, year, 0)
+	return e
+}
+
+// NumberedEdition returns an edition, or for 0 the newest, with its number.
+func NumberedEdition(v *core.Visit, year tx.Year, number uint32) (*edition.Edition, uint32) {
+	out, err := Emissions(v).GetEdition(v.Ctx, &emissions.GetEditionRequest{Year: year, Edition: number})
+	v.Fail(err)
+	if v.Err != nil {
+		return nil, 0
+	}
+	e, err := edition.Decode(out.Content)
+	v.Fail(err)
+	return e, out.Edition.Number
+}
+
+// EmissionProgress lists the enrolled firms that the desk may read.
+func EmissionProgress(v *core.Visit, year tx.Year) []tx.EmissionProgress {
+	return core.List(v, Emissions(v).ListEmissionProgress, &emissions.ListEmissionProgressRequest{Year: year},
+		(*emissions.ListEmissionProgressResponse).GetFirms)
+}
+
+func VerificationsOf(v *core.Visit, year tx.Year) []tx.Verification {
+	return core.List(v, v.Client.ListVerifications, &api.ListVerificationsRequest{Year: year},
+		(*api.ListVerificationsResponse).GetVerifications)
+}
+
+func BalancePointsOf(v *core.Visit, year tx.Year) []tx.BalancePoint {
+	return core.List(v, Emissions(v).ListBalancePoints, &emissions.ListBalancePointsRequest{Year: year},
+		(*emissions.ListBalancePointsResponse).GetPoints)
+}
+
+func EnforcementsOf(v *core.Visit, party string) []tx.Enforcement {
+	return core.List(v, Emissions(v).ListEnforcements, &emissions.ListEnforcementsRequest{Party: party},
+		(*emissions.ListEnforcementsResponse).GetDecisions)
+}
+
+func BodyBans(v *core.Visit) []tx.BodyBan {
+	return core.List(v, Emissions(v).ListBodyBans, &emissions.ListBodyBansRequest{},
+		(*emissions.ListBodyBansResponse).GetBans)
 }

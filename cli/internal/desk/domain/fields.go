@@ -102,4 +102,17 @@ func Register(c *core.Catalog) {
 	}
 }
 
+// ConcernsSender is Action.Concerns for an operation that is about its sender, whichever other party it names.
+func ConcernsSender(*core.Lookup, *tx.Operation) []string { return nil }
+
+// VerbIf returns an Action.VerbOf for the contents that have another verb.
+func VerbIf(verb page.Text, applies func(*tx.Operation) bool) func(page.Language, *tx.Operation) string {
+	return func(l page.Language, op *tx.Operation) string {
+		if applies(op) {
+			return verb.In(l)
+		}
+		return ""
+	}
+}
+
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -19,3 +19,34 @@ var (
 	EmissionReaders = core.With(EmissionRoles, tx.Auditor)
 	CCERRoles       = core.With(Holders, tx.VerificationBody, tx.CCERRegistry)
 )
+
+// StatementReaders may read the statement of any account.
+var StatementReaders = []tx.Role{tx.Registry, tx.Ministry, tx.Auditor}
+
+// ReadsAllOf reports whether the desk's role may read every record of an account. The node enforces this (see
+// docs/reference/read-access.md). The page only avoids asking for what would be refused.
+func ReadsAllOf(v *core.Visit, a *tx.Party) bool {
+	return a.Id == v.Self.Id || v.Is(tx.Registry, tx.Ministry, tx.Auditor)
+}
+
+// ReadsHoldingsOf is ReadsAllOf for holdings, applications and shortfalls, which a company's province reads too.
+func ReadsHoldingsOf(v *core.Visit, a *tx.Party) bool {
+	return ReadsAllOf(v, a) || a.Role == tx.KeyEmittingEntity && a.Region == v.Self.Id
+}
+
+// OwnRegion is the province to which a desk's lists are confined, or empty.
+func OwnRegion(v *core.Visit) string {
+	if v.Is(tx.RegionDepartment) {
+		return v.Self.Id
+	}
+	return ""
+}
+
+// Decides reports whether an application is the own party's to decide. The registry decides cancellations and
+// carry-overs, and the province of the firm whose obligation it is decides the rest.
+func Decides(v *core.Visit, a *tx.Application) bool {
+	if a.Kind == tx.CancellationApplication || a.Kind == tx.CarryOverApplication {
+		return v.Is(tx.Registry)
+	}
+	return v.Account(a.Beneficiary).Region == v.Self.Id
+}

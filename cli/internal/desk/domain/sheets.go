@@ -59,6 +59,16 @@ func ForAllRows(v *core.Visit, f page.Field) page.Field {
 	return f
 }
 
+// SheetFailed reports an error that may be the spreadsheet's or the ledger's.
+func SheetFailed(v *core.Visit, err error) bool {
+	if core.IsLedgerFailure(err) {
+		v.Fail(err)
+	} else if err != nil {
+		rejectSheet(v, err)
+	}
+	return err != nil
+}
+
 // rejectSheet lists a spreadsheet's problems above its form.
 func rejectSheet(v *core.Visit, err error) {
 	v.In.Fail(SheetField, "请更正所列问题后重新上传。没有签署任何内容。",
@@ -150,34 +160,4 @@ func (s *YearSheet) Submit(v *core.Visit) {
 		flags["report"] = hex.EncodeToString(report.Sha256)
 	}
 	ProposeRows(v, v.Self.Id, s.Kind, flags)
-}
-
-// Picked returns the items that the form's checkboxes chose. It fails the form if there is none, or one has gone.
-func Picked[T any](v *core.Visit, items []T, key func(*T) string) (chosen []*T) {
-	wanted := map[string]bool{}
-	for _, value := range v.In.Values["pick"] {
-		wanted[value] = true
-	}
-	for i := range items {
-		if wanted[key(&items[i])] {
-			chosen = append(chosen, &items[i])
-		}
-	}
-	if len(wanted) == 0 {
-		v.In.Fail("", "请至少选择一项。", "Select at least one row.")
-	} else if len(chosen) < len(wanted) {
-		v.In.Fail("", "所选内容中有的已被处理，请核对更新后的列表。",
-			"Some of the selected rows have been dealt with meanwhile. Check the list again.")
-	}
-	return chosen
-}
-
-// SheetFailed reports an error that may be the spreadsheet's or the ledger's.
-func SheetFailed(v *core.Visit, err error) bool {
-	if core.IsLedgerFailure(err) {
-		v.Fail(err)
-	} else if err != nil {
-		rejectSheet(v, err)
-	}
-	return err != nil
 }

@@ -1,6 +1,9 @@
 package accounts
 
 import (
+	"fmt"
+	"slices"
+
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
@@ -75,6 +78,46 @@ func actions() []*core.Action {
 					Other: text("或填写新集团的名称", "Or the name of a new group"),
 					Hint:  text("不选也不填写，则退出所在集团。", "With no group, the account leaves its present one.")},
 			}},
+	}
+}
+
+// changeableAccounts offers every account to the registry, and to others only their own.
+func changeableAccounts(v *core.Visit, p *tx.Party) bool {
+	return v.Is(tx.Registry) || p.Id == v.Self.Id
+}
+
+// restrictableAccounts leaves out those that an exchange's market does not have.
+func restrictableAccounts(v *core.Visit, p *tx.Party) bool {
+	if v.Is(tx.Exchange) && v.Head.ProtocolVersion >= domain.VenuesSince {
+		return slices.Contains(domain.Traders, p.Role)
+	}
+	return slices.Contains(domain.Holders, p.Role)
+}
+
+// formRestrictions are those that the desk's role can set.
+func formRestrictions(v *core.Visit) []page.Option {
+	option := func(r tx.Restriction) page.Option { return page.Option{Value: fmt.Sprintf("%d", r), Label: v.Label(r)} }
+	none, trading := option(tx.Unrestricted), option(tx.NoTrading)
+	if v.Head.ProtocolVersion >= domain.VenuesSince {
+		none.Label = v.T("解除本机构的限制（其他机构的限制不变）", "Lift your own restriction; those of others stay")
+	}
+	if v.Is(tx.Registry) {
+		return []page.Option{none, trading, option(tx.NoUse)}
+	}
+	if v.Head.ProtocolVersion >= domain.VenuesSince {
+		trading.Label = v.T("限制在%v交易", "No trading in the %v", domain.VenueOf(v.Self.Role).Name)
+	}
+	return []page.Option{none, trading}
+}
+
+func liftsRestriction(op *tx.Operation) bool {
+	return op.GetRestrictAccount().Restriction == tx.Unrestricted
+}
+
+func referToAccount(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("账户现状", "The account now")
+	if p := r.Record(op.GetRestrictAccount().Party); p.Id != "" {
+		r.Fact("账户状态", "Account status", domain.AccountState(r.Visit, &p).Text)
 	}
 }
 

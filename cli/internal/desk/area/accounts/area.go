@@ -8,6 +8,10 @@ import (
 	"carbonledger/tx"
 )
 
+// accountKeepers open other parties' accounts, supervise them or act on them.
+var accountKeepers = core.With(domain.Supervisors, tx.Exchange, tx.SettlementBank, tx.CCERRegistry, tx.CCERExchange, tx.Court,
+	tx.MarketRegulator)
+
 // Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{

@@ -10,11 +10,46 @@ import (
 	"carbonledger/tx"
 )
 
-func shortfallText(v *core.Visit, asked, sold tx.Tonnes) string {
-	return v.T("要求冻结%v，实际冻结%v。其余%v已经卖出，将交付买方，"+
-		"此后也不会补冻；如需冻结更多，请另行办理。",
-		"Of %v, the freeze takes %v. The other %v are already sold, and go to their buyers. "+
-			"It is not topped up later: to freeze more, send another freeze.", asked, asked-sold, sold)
+func showFreezes(v *core.Visit) *page.Page {
+	return &page.Page{Title: v.T("司法冻结", "Judicial freezes"),
+		Blocks: []page.Block{page.Buttons{v.ActionLink("Freeze")}, freezesTable(v)}}
+}
+
+func addEncumbrances(v *core.Visit, p *page.Page) {
+	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v)} {
+		if len(t.Rows) > 0 {
+			p.Add(t)
+		}
+	}
+}
+
+func freezesTable(v *core.Visit) *page.Table {
+	t := v.Table(text("冻结记录", "Freezes"),
+		text("文号|被冻结单位|品种|现冻结（吨）|已解除（吨）|法院|已卖出未冻结（吨）|办理",
+			"Document|Holder|Vintage|Frozen now (t)|Lifted (t)|Court|Already sold, not frozen (t)|Action"))
+	for _, f := range domain.Freezes(v) {
+		var lifted tx.Tonnes
+		for _, l := range f.Lifts {
+			lifted += l.Tonnes
+		}
+		action := page.Cell{Text: page.None}
+		if f.Court == v.Self.Id && f.Tonnes > 0 {
+			action = page.Cell{Text: v.T("解除冻结", "Lift"), Href: v.Action("Unfreeze", "Freeze", f.Document),
+				Links: []page.Link{domain.CorrectLink(v, "freezes", f.Document, "party", f.Party)}}
+		}
+		t.Row(f.Document, v.Name(f.Party), f.Instrument, f.Tonnes, lifted, v.Name(f.Court), f.Sold, action)
+	}
+	return v.Downloadable("freezes", t)
+}
+
+func referToFreeze(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("所涉冻结", "The freeze")
+	if f := domain.FindFreeze(r.Lookup, op.GetUnfreeze().Freeze); f.Party != "" {
+		r.Holder = f.Party
+		r.Fact("被冻结单位", "Holder", r.Account(f.Party))
+		r.Vintage(f.Instrument)
+		r.Fact("现冻结量", "Frozen now", f.Tonnes)
+	}
 }
 
 // freezeShortfalls warns the signers of freezes that the preview finds short.
@@ -37,23 +72,21 @@ func freezeShortfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-func freezesTable(v *core.Visit) *page.Table {
-	t := v.Table(text("冻结记录", "Freezes"),
-		text("文号|被冻结单位|品种|现冻结（吨）|已解除（吨）|法院|已卖出未冻结（吨）|办理",
-			"Document|Holder|Vintage|Frozen now (t)|Lifted (t)|Court|Already sold, not frozen (t)|Action"))
-	for _, f := range domain.Freezes(v) {
-		var lifted tx.Tonnes
-		for _, l := range f.Lifts {
-			lifted += l.Tonnes
-		}
-		action := page.Cell{Text: page.None}
-		if f.Court == v.Self.Id && f.Tonnes > 0 {
-			action = page.Cell{Text: v.T("解除冻结", "Lift"), Href: v.Action("Unfreeze", "Freeze", f.Document),
-				Links: []page.Link{domain.CorrectLink(v, "freezes", f.Document, "party", f.Party)}}
-		}
-		t.Row(f.Document, v.Name(f.Party), f.Instrument, f.Tonnes, lifted, v.Name(f.Court), f.Sold, action)
+func reportFreeze(o *core.Receipt, op *tx.Operation) {
+	m := op.GetFreeze()
+	if f := domain.FindFreeze(o.Lookup, m.Document); f.Sold > 0 {
+		o.SetTitle("未足额冻结", "Not frozen in full")
+		o.Results = append(o.Results, shortfallText(o.Visit, m.Tonnes, f.Sold))
+	} else if f.Document == "" {
+		o.Unread()
 	}
-	return v.Downloadable("freezes", t)
+}
+
+func shortfallText(v *core.Visit, asked, sold tx.Tonnes) string {
+	return v.T("要求冻结%v，实际冻结%v。其余%v已经卖出，将交付买方，"+
+		"此后也不会补冻；如需冻结更多，请另行办理。",
+		"Of %v, the freeze takes %v. The other %v are already sold, and go to their buyers. "+
+			"It is not topped up later: to freeze more, send another freeze.", asked, asked-sold, sold)
 }
 
 func pledgesTable(v *core.Visit) *page.Table {
@@ -71,15 +104,26 @@ func pledgesTable(v *core.Visit) *page.Table {
 	return v.Downloadable("pledges", t)
 }
 
-func addEncumbrances(v *core.Visit, p *page.Page) {
-	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v)} {
-		if len(t.Rows) > 0 {
-			p.Add(t)
+func pledgeChoices(v *core.Visit) (options []page.Option) {
+	for _, p := range domain.Pledges(v) {
+		if !p.Released && p.Pledgor != v.Self.Id {
+			options = append(options, domain.Choice(v, p.Registration, p.Registration, v.Name(p.Pledgor), p.Instrument, p.Tonnes))
 		}
+	}
+	return options
+}
+
+func referToPledge(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("所涉质押", "The pledge")
+	if p := domain.FindPledge(r.Lookup, op.GetReleasePledge().Registration); p.Pledgor != "" {
+		r.Holder, r.Tonnes = p.Pledgor, p.Tonnes
+		r.Fact("出质人", "Pledgor", r.Account(p.Pledgor))
+		r.Vintage(p.Instrument)
+		r.Fact("数量", "Quantity", p.Tonnes)
+		r.Fact("解除条件", "Condition of release", p.Condition)
 	}
 }
 
-func showFreezes(v *core.Visit) *page.Page {
-	return &page.Page{Title: v.T("司法冻结", "Judicial freezes"),
-		Blocks: []page.Block{page.Buttons{v.ActionLink("Freeze")}, freezesTable(v)}}
+func pledgeReleased(l *core.Lookup, op *tx.Operation) bool {
+	return domain.FindPledge(l, op.GetPledge().Registration).Released
 }

@@ -1,17 +1,13 @@
 package accounts
 
 import (
-	"bytes"
 	"cmp"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/statement"
 	"carbonledger/cli/internal/term"
 	"carbonledger/internal/movement"
@@ -19,9 +15,6 @@ import (
 	"carbonledger/node/api/movements"
 	"carbonledger/tx"
 )
-
-// maxDetailLines bounds the operations of an entry on the screen. A download has all.
-const maxDetailLines = 3
 
 const statementPath = "account/statement"
 
@@ -190,6 +183,46 @@ func itemTable(v *core.Visit, s *statement.Statement, total movement.Total) *pag
 	return t
 }
 
+// movementKind names the kind of a movement, also one of a later release.
+func movementKind(v *core.Visit, m *tx.Movement) string {
+	english := term.Capitalize(strings.ReplaceAll(m.Kind, "_", " "))
+	return text(cmp.Or(movement.Chinese[m.Kind], english), english).In(v.Language)
+}
+
+// movementDetails says what moved, at which price, with whom, and under which document.
+func movementDetails(v *core.Visit, m *tx.Movement) string {
+	parts := []string{m.Instrument}
+	if m.Tonnes != 0 {
+		parts = append(parts, v.T("%v", "%v", max(m.Tonnes, -m.Tonnes)))
+	}
+	if m.Price != 0 {
+		parts = append(parts, v.T("每吨%v", "at %v", m.Price))
+	}
+	if m.Fee != 0 {
+		parts = append(parts, v.T("手续费%v", "fee %v", m.Fee))
+	}
+	if m.Counterparty != "" {
+		parts = append(parts, v.Name(m.Counterparty))
+	}
+	return core.JoinSet(v.T("，", ", "), append(parts, m.Document)...)
+}
+
+// signerNames has the persons of the own account, and other parties with the persons that the reader may see.
+func signerNames(v *core.Visit, signers []tx.Signatory) string {
+	var names []string
+	for _, s := range signers {
+		switch {
+		case s.Person == "":
+			names = append(names, v.Name(s.Party))
+		case s.Party == v.Self.Id:
+			names = append(names, movement.Person(s))
+		default:
+			names = append(names, v.T("%v（%v）", "%v (%v)", v.Name(s.Party), movement.Person(s)))
+		}
+	}
+	return strings.Join(names, v.T("、", ", "))
+}
+
 // movementsFile joins the tables of all items.
 func movementsFile(v *core.Visit, s *statement.Statement) *page.Table {
 	file := v.Downloadable("movements", &page.Table{Whole: true})
@@ -208,64 +241,6 @@ func movementsFile(v *core.Visit, s *statement.Statement) *page.Table {
 	return file
 }
 
-// entriesTable lists every entry, also orders and refusals, which move nothing.
-func entriesTable(v *core.Visit, s *statement.Statement, events []*api.Event, known *core.Lookup, records []tx.CorrectionRecord) *page.Table {
-	t := v.Table(text("账户流水", "Entries"), text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
-		"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
-	moved := map[uint64][]tx.Movement{}
-	for _, m := range s.Movements {
-		moved[m.RegistrationNumber] = append(moved[m.RegistrationNumber], m)
-	}
-	money := tx.Fen(s.Totals[0].Opening)
-	for _, e := range events {
-		var change any
-		before, batches := money, movement.Balances{}
-		for _, m := range moved[e.Index] {
-			money += m.Amount
-			if m.Ccer {
-				batches[movement.Asset{Instrument: m.Instrument}] = int64(m.TonnesAfter)
-			}
-		}
-		if money != before {
-			change = money - before
-		}
-		result := page.Tag(v.T("已登记", "Booked"), page.Good)
-		if !e.Accepted {
-			result = page.Tag(v.T("已拒绝", "Rejected"), page.Bad)
-		}
-		if r := core.Find(records, func(r tx.CorrectionRecord) bool { return correctsEvent(&r, e) }); r.Kind != "" {
-			result.Links = []page.Link{{Text: v.T("已更正", "Corrected"), Href: v.Link("account/corrections", "subject", r.Subject)}}
-		}
-		var held []string
-		for _, batch := range batches.Assets() {
-			held = append(held, batch.Instrument+"\u00a0"+tx.Grouped(batches[batch]))
-		}
-		for _, h := range e.Holdings {
-			held = append(held, h.Instrument+"\u00a0"+tx.Grouped(int64(h.Tonnes)))
-		}
-		evidence := signing.ProofLink(v, e.Id)
-		if v.In.Values.Has(core.DownloadKey) {
-			evidence.Text = fmt.Sprintf("%x", e.Id)
-		}
-		t.Row(e.Time, eventCell(v, known, e, moved[e.Index]), result, strings.Join(held, v.T("；", "; ")), evidence, change, money)
-	}
-	slices.Reverse(t.Rows)
-	return v.Downloadable("statement", t)
-}
-
-// correctsEvent reports whether a record corrects the payment, surrender or verification of an event.
-func correctsEvent(r *tx.CorrectionRecord, e *api.Event) bool {
-	return e.Accepted && slices.ContainsFunc(e.Operations, func(op tx.Operation) bool {
-		switch d := op.GetDecideApplication(); r.Kind {
-		case "deposit", "withdrawal":
-			return r.OriginalHeight == e.Height && r.Subject == e.GetReceipt().GetReference()
-		case "surrender":
-			return d != nil && r.Subject == domain.ApplicationKey(d.Applicant, d.Application)
-		}
-		return r.Kind == "emissions" && r.OriginalHeight == e.Height && op.GetRecordVerification().GetYear() == r.Year
-	})
-}
-
 // pastTrades lists the trades of a period, newest day first. Only a day with an event can have any.
 func pastTrades(v *core.Visit, events []*api.Event, known *core.Lookup) *page.Table {
 	var days []tx.Day
@@ -277,21 +252,4 @@ func pastTrades(v *core.Visit, events []*api.Event, known *core.Lookup) *page.Ta
 		trades = append(trades, domain.FindTrades(known, day)...)
 	}
 	return v.Catalog.TradesTable(v, text("成交记录", "Trades"), trades)
-}
-
-func serveProof(v *core.Visit) *page.Page {
-	id, err := tx.ParseID(v.Request.PathValue("id"))
-	if err != nil {
-		return v.NotFound()
-	}
-	c, err := domain.Certify(v, id[:])
-	if errors.Is(err, tx.ErrLaterRelease) && c != nil && bytes.Equal(c.Main.Outcome().Id, id[:]) {
-		return v.SendFile(fmt.Sprintf("proof-%d.tlog-proof", c.Main.Index), c.Main.File(), nil) // it proves the same
-	}
-	v.Fail(err)
-	if err != nil {
-		return nil
-	}
-	content, err := c.ForVersion(v.Head.ProtocolVersion).Page()
-	return v.SendFile(fmt.Sprintf("proof-%d.html", c.Main.Index), content, err)
 }

@@ -1,7 +1,9 @@
 package accounts
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,11 +15,77 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/cli/internal/statement"
 	"carbonledger/cli/internal/taking"
 	"carbonledger/cli/internal/term"
+	"carbonledger/internal/movement"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
+
+// maxDetailLines bounds the operations of an entry on the screen. A download has all.
+const maxDetailLines = 3
+
+// mostEntryFacts bounds the fields that an entry without a sum shows.
+const mostEntryFacts = 8
+
+// entriesTable lists every entry, also orders and refusals, which move nothing.
+func entriesTable(v *core.Visit, s *statement.Statement, events []*api.Event, known *core.Lookup, records []tx.CorrectionRecord) *page.Table {
+	t := v.Table(text("账户流水", "Entries"), text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
+		"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
+	moved := map[uint64][]tx.Movement{}
+	for _, m := range s.Movements {
+		moved[m.RegistrationNumber] = append(moved[m.RegistrationNumber], m)
+	}
+	money := tx.Fen(s.Totals[0].Opening)
+	for _, e := range events {
+		var change any
+		before, batches := money, movement.Balances{}
+		for _, m := range moved[e.Index] {
+			money += m.Amount
+			if m.Ccer {
+				batches[movement.Asset{Instrument: m.Instrument}] = int64(m.TonnesAfter)
+			}
+		}
+		if money != before {
+			change = money - before
+		}
+		result := page.Tag(v.T("已登记", "Booked"), page.Good)
+		if !e.Accepted {
+			result = page.Tag(v.T("已拒绝", "Rejected"), page.Bad)
+		}
+		if r := core.Find(records, func(r tx.CorrectionRecord) bool { return correctsEvent(&r, e) }); r.Kind != "" {
+			result.Links = []page.Link{{Text: v.T("已更正", "Corrected"), Href: v.Link("account/corrections", "subject", r.Subject)}}
+		}
+		var held []string
+		for _, batch := range batches.Assets() {
+			held = append(held, batch.Instrument+"\u00a0"+tx.Grouped(batches[batch]))
+		}
+		for _, h := range e.Holdings {
+			held = append(held, h.Instrument+"\u00a0"+tx.Grouped(int64(h.Tonnes)))
+		}
+		evidence := signing.ProofLink(v, e.Id)
+		if v.In.Values.Has(core.DownloadKey) {
+			evidence.Text = fmt.Sprintf("%x", e.Id)
+		}
+		t.Row(e.Time, eventCell(v, known, e, moved[e.Index]), result, strings.Join(held, v.T("；", "; ")), evidence, change, money)
+	}
+	slices.Reverse(t.Rows)
+	return v.Downloadable("statement", t)
+}
+
+// correctsEvent reports whether a record corrects the payment, surrender or verification of an event.
+func correctsEvent(r *tx.CorrectionRecord, e *api.Event) bool {
+	return e.Accepted && slices.ContainsFunc(e.Operations, func(op tx.Operation) bool {
+		switch d := op.GetDecideApplication(); r.Kind {
+		case "deposit", "withdrawal":
+			return r.OriginalHeight == e.Height && r.Subject == e.GetReceipt().GetReference()
+		case "surrender":
+			return d != nil && r.Subject == domain.ApplicationKey(d.Applicant, d.Application)
+		}
+		return r.Kind == "emissions" && r.OriginalHeight == e.Height && op.GetRecordVerification().GetYear() == r.Year
+	})
+}
 
 func shownOperations(e *api.Event) []tx.Operation {
 	operations := (&draft.Part{Body: tx.Body{Operations: e.Operations}}).Operations()
@@ -61,6 +129,47 @@ func eventCell(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movem
 		cell.Text = v.T("提交复核：%v", "Send for approval: %v", title)
 	}
 	return cell
+}
+
+// otherEntry words an entry whose operations the account may not read: by its movements, or else by the trades that
+// were matched at its time.
+func otherEntry(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movement) (title string, lines []string) {
+	for i := range moved {
+		lines = append(lines, movementLine(v, &moved[i]))
+	}
+	switch {
+	case len(moved) > 0 && moved[0].TradeDay != 0:
+		return v.T("交收", "Settlement"), lines
+	case len(moved) > 0:
+		return movementKind(v, &moved[0]), lines
+	}
+	for _, t := range domain.FindTrades(known, e.Time.Day()) {
+		side := tx.Sell
+		if t.Buy.Party == v.Self.Id {
+			side = tx.Buy
+		}
+		if e.Accepted && t.Time == e.Time {
+			lines = append(lines, v.T("%v，%v，%v，每吨%v", "%v, %v, %v, at %v", v.Label(side), t.Instrument, t.Tonnes, t.Price))
+		}
+	}
+	switch len(lines) {
+	case 0:
+		return v.T("日终处理，或其他单位的业务", "End of the day, or another party's action"), nil
+	case 1:
+		return v.T("成交", "Trade"), lines
+	}
+	return v.T("成交（列出同一时刻的全部成交）", "Trade (all trades of this moment are listed)"), lines
+}
+
+func movementLine(v *core.Visit, m *tx.Movement) string {
+	return core.JoinSet(v.T("，", ", "), movementKind(v, m), movementDetails(v, m), signedBy(v, m.Signers))
+}
+
+func signedBy(v *core.Visit, signers []tx.Signatory) string {
+	if len(signers) == 0 {
+		return ""
+	}
+	return v.T("签署人：%v", "signed by %v", signerNames(v, signers))
 }
 
 func entryCell(v *core.Visit, title string, lines []string) page.Cell {
@@ -119,9 +228,6 @@ func particulars(l *core.Lookup, op *tx.Operation) string {
 	return core.JoinSet(v.T("，", ", "), parts...)
 }
 
-// mostEntryFacts bounds the fields that an entry without a sum shows.
-const mostEntryFacts = 8
-
 // signedFacts has the first fields of an operation, under their labels.
 func signedFacts(l *core.Lookup, op *tx.Operation) string {
 	var parts []string
@@ -136,4 +242,21 @@ func signedFacts(l *core.Lookup, op *tx.Operation) string {
 		parts = append(parts[:mostEntryFacts], "…")
 	}
 	return strings.Join(parts, l.Visit.T("；", "; "))
+}
+
+func serveProof(v *core.Visit) *page.Page {
+	id, err := tx.ParseID(v.Request.PathValue("id"))
+	if err != nil {
+		return v.NotFound()
+	}
+	c, err := domain.Certify(v, id[:])
+	if errors.Is(err, tx.ErrLaterRelease) && c != nil && bytes.Equal(c.Main.Outcome().Id, id[:]) {
+		return v.SendFile(fmt.Sprintf("proof-%d.tlog-proof", c.Main.Index), c.Main.File(), nil) // it proves the same
+	}
+	v.Fail(err)
+	if err != nil {
+		return nil
+	}
+	content, err := c.ForVersion(v.Head.ProtocolVersion).Page()
+	return v.SendFile(fmt.Sprintf("proof-%d.html", c.Main.Index), content, err)
 }
