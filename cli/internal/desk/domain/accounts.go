@@ -14,6 +14,7 @@ import (
 // ProofSince is the first protocol version in which an opening can name its proof.
 const ProofSince = 4
 
+// AccountPage starts a page about the desk's own account, with the tab current selected.
 func AccountPage(v *core.Visit, current string) *page.Page {
 	tabs := &page.Tabs{Label: v.T("账户页面", "Account pages"), Links: []page.Link{
 		{Text: v.T("持仓与资金", "Holdings and money"), Href: v.Link("account"), Current: current == "account"},
@@ -27,6 +28,7 @@ func AccountPage(v *core.Visit, current string) *page.Page {
 		Blocks: []page.Block{tabs}}
 }
 
+// AccountState returns an account's status tag: open, closed, or its restrictions.
 func AccountState(v *core.Visit, p *tx.Party) page.Cell {
 	switch {
 	case p.ClosedHeight != 0:
@@ -39,7 +41,7 @@ func AccountState(v *core.Visit, p *tx.Party) page.Cell {
 	return v.StateTag(term.AccountOpen, page.Good)
 }
 
-// restrictionNames say who restricts an account, and in which market. Before VenuesSince, the ledger did not record that.
+// restrictionNames lists who restricts an account, and in which market. The ledger records that from VenuesSince on.
 func restrictionNames(v *core.Visit, p *tx.Party) (all []any) {
 	if v.Head.ProtocolVersion < VenuesSince {
 		return []any{p.Restriction}
@@ -56,7 +58,7 @@ func restrictionNames(v *core.Visit, p *tx.Party) (all []any) {
 	return all
 }
 
-// RestrictedAdvice says whom to ask if the own account cannot trade in a market. It is empty if it can.
+// RestrictedAdvice says whom to ask if the desk's party is restricted in a market. Otherwise it is empty.
 func RestrictedAdvice(v *core.Visit, m Venue) string {
 	var authorities []string
 	for _, authority := range []tx.Role{tx.Registry, m.Exchange} {
@@ -82,12 +84,14 @@ func AddAuthority(v *core.Visit, p *page.Page) {
 		p.Add(t)
 	}
 	t := v.Table(text("超出以下限额须由第二人签署", "Limits above which a second person signs"),
-		text("人员|单笔数量|单笔金额|单日数量|单日金额", "Person|Tonnes a transaction|Amount a transaction|Tonnes a day|Amount a day"))
+		text("人员|单笔数量|单笔金额|单日数量|单日金额",
+			"Person|Tonnes a transaction|Amount a transaction|Tonnes a day|Amount a day"))
 	seen := map[string]bool{}
 	for _, k := range v.Self.Keys {
 		if l := k.Limit; l != nil && k.RevokedHeight == 0 && !seen[k.Person] {
 			seen[k.Person] = true
-			t.Row(v.Person(k.Key), limitText(v, l.Tonnes), limitText(v, l.Amount), limitText(v, l.DayTonnes), limitText(v, l.DayAmount))
+			t.Row(v.Person(k.Key), limitText(v, l.Tonnes), limitText(v, l.Amount),
+				limitText(v, l.DayTonnes), limitText(v, l.DayAmount))
 		}
 	}
 	if len(seen) > 0 {
@@ -102,7 +106,7 @@ func limitText[N tx.Tonnes | tx.Fen](v *core.Visit, limit N) string {
 	return v.Show(limit)
 }
 
-// CoveredBy names the actions for which an own policy on an operation holds.
+// CoveredBy names the actions that a signing policy on an operation covers for the desk's role.
 func CoveredBy(v *core.Visit, named string) string {
 	var names []string
 	for _, operation := range rule.Covers(named, v.Self.Role, v.Head.ProtocolVersion) {
@@ -111,6 +115,7 @@ func CoveredBy(v *core.Visit, named string) string {
 	return strings.Join(names, v.T("、", "; "))
 }
 
+// IsMine reports whether a key is the one that the desk signs with.
 func IsMine(v *core.Visit, k *tx.KeyRecord) bool {
 	return k.Key.Equal(new(v.OwnKey()))
 }

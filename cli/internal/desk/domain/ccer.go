@@ -15,27 +15,29 @@ func CCERData(v *core.Visit) ccerdata.CCERDataClient {
 	return ccerdata.NewCCERDataClient(v.Client.Conn())
 }
 
-// CCERMethodologies lists those in force on a day, or all.
+// CCERMethodologies lists the methodologies in force on a day, or all if the day is 0.
 func CCERMethodologies(v *core.Visit, on tx.Day) []tx.Methodology {
 	return core.List(v, CCERData(v).ListMethodologies, &ccerdata.ListMethodologiesRequest{InForce: on},
 		(*ccerdata.ListMethodologiesResponse).GetMethodologies)
 }
 
-// CCERBatches lists a project's batches, or all.
+// CCERBatches lists a project's batches, or all batches if project is 0.
 func CCERBatches(v *core.Visit, project tx.ProjectNumber) []tx.ProductQuote {
 	return core.List(v, CCERData(v).ListProducts, &ccerdata.ListProductsRequest{Project: project},
 		(*ccerdata.ListProductsResponse).GetProducts)
 }
 
+// Credits lists the CCER that the desk's party holds.
 func Credits(v *core.Visit) []tx.ReductionHolding { return CreditsOf(v, v.Self.Id) }
 
+// CreditsOf lists the CCER that a party holds.
 func CreditsOf(v *core.Visit, party string) []tx.ReductionHolding {
 	all := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: party},
 		(*api.ListReductionHoldingsResponse).GetHoldings)
 	return slices.DeleteFunc(all, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 })
 }
 
-// CCERFree lists a party's credits without those that are offered, pledged or frozen.
+// CCERFree lists a party's CCER that are not offered, pledged or frozen.
 func CCERFree(v *core.Visit, party string) []tx.ReductionHolding {
 	held := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: party},
 		func(out *api.ListReductionHoldingsResponse) []tx.ReductionHolding {
@@ -60,18 +62,20 @@ func CCERBatchOptions(v *core.Visit) (all []page.Option) {
 	return all
 }
 
+// CCERHoldingOptions offers the batches of some holdings, with their free tonnes.
 func CCERHoldingOptions(v *core.Visit, held []tx.ReductionHolding) (all []page.Option) {
 	names := map[string]string{}
 	for _, o := range CCERBatchOptions(v) {
 		names[o.Value] = o.Label
 	}
 	for _, h := range held {
-		all = append(all, page.Option{Value: h.Batch, Label: v.T("可用%v：%v", "%v free: %v", h.Tonnes, cmp.Or(names[h.Batch], h.Batch))})
+		label := v.T("可用%v：%v", "%v free: %v", h.Tonnes, cmp.Or(names[h.Batch], h.Batch))
+		all = append(all, page.Option{Value: h.Batch, Label: label})
 	}
 	return all
 }
 
-// CCERProjectLink is empty for project 0, which a typed batch has.
+// CCERProjectLink returns the address of a project. It is empty for project 0, that of a batch entered by hand.
 func CCERProjectLink(v *core.Visit, number tx.ProjectNumber) string {
 	if number == 0 {
 		return ""
@@ -79,7 +83,7 @@ func CCERProjectLink(v *core.Visit, number tx.ProjectNumber) string {
 	return v.Link("ccer/" + number.String())
 }
 
-// CCERRetireLink leads to the form that retires a batch, or any.
+// CCERRetireLink returns the address of the retirement form. The batch may be empty.
 func CCERRetireLink(v *core.Visit, batch string) string {
 	if v.Head.ProtocolVersion < 2 {
 		return v.Action("CancelCCER", "Batch", batch)
@@ -87,8 +91,10 @@ func CCERRetireLink(v *core.Visit, batch string) string {
 	return v.Action("RetireCCER", "Batch", batch)
 }
 
+// CCERHoldingTable lists the CCER of the desk's party, with links to retire them.
 func CCERHoldingTable(v *core.Visit) *page.Table {
-	t := v.Table(text("持有的CCER", "CCER held"), text("批次|数量（吨）|办理|项目|可用（吨）", "Batch|Tonnes|Action|Project|Free (t)"))
+	t := v.Table(text("持有的CCER", "CCER held"),
+		text("批次|数量（吨）|办理|项目|可用（吨）", "Batch|Tonnes|Action|Project|Free (t)"))
 	held := Credits(v)
 	if len(held) == 0 {
 		return t

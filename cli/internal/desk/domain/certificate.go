@@ -17,7 +17,7 @@ import (
 	"carbonledger/tx/proof"
 )
 
-func policy(v *core.Visit) (*proof.Policy, error) {
+func proofPolicy(v *core.Visit) (*proof.Policy, error) {
 	if p := v.Config.Policy; p != nil {
 		return p, nil
 	}
@@ -30,7 +30,7 @@ func policy(v *core.Visit) (*proof.Policy, error) {
 
 // Certify fetches the proof of a transaction and verifies it.
 func Certify(v *core.Visit, id []byte) (*certificate.Certificate, error) {
-	policy, err := policy(v)
+	policy, err := proofPolicy(v)
 	if err != nil {
 		return nil, err
 	}
@@ -45,8 +45,8 @@ func Certify(v *core.Visit, id []byte) (*certificate.Certificate, error) {
 	return c, err
 }
 
-// SiteCode returns a QR code and the printed address of a page of the public site. path is escaped, lies below the site's
-// language, and may have a query. A desk that does not know the site prints neither.
+// SiteCode shows the address of a page of the public site and its QR code, if the desk knows the site. The path must be
+// escaped, omits the language prefix, and may have a query.
 func SiteCode(v *core.Visit, path string) []page.Block {
 	site := core.SiteAddress(v)
 	if site == "" {
@@ -55,11 +55,11 @@ func SiteCode(v *core.Visit, path string) []page.Block {
 	address := strings.TrimRight(site, "/") + v.T("/", "/en/") + strings.TrimPrefix(path, "/")
 	picture, size, err := certificate.QRCode(address)
 	v.Fail(err)
-	return []page.Block{&page.Columns{
-		Left: []page.Block{&page.Message{Title: v.T("扫码或打开以下网址，在公众网站上核对", "Scan the code or open this address to check the public record"),
-			Links: []page.Link{{Text: address, Href: address}}}},
-		Right: []page.Block{&page.QRCode{Label: v.T("公众网站网址的二维码", "QR code of the address on the public site"), Path: picture, Size: size}},
-	}}
+	link := &page.Message{Links: []page.Link{{Text: address, Href: address}},
+		Title: v.T("扫码或打开以下网址，在公众网站上核对", "Scan the code or open this address to check the public record")}
+	code := &page.QRCode{Path: picture, Size: size,
+		Label: v.T("公众网站网址的二维码", "QR code of the address on the public site")}
+	return []page.Block{&page.Columns{Left: []page.Block{link}, Right: []page.Block{code}}}
 }
 
 func FileLinks(v *core.Visit, folder fileref.Folder, files ...tx.FileDigest) (links []page.Link) {
@@ -69,7 +69,7 @@ func FileLinks(v *core.Visit, folder fileref.Folder, files ...tx.FileDigest) (li
 	return links
 }
 
-// FolderLinks has the link to a folder's page, if the desk has a document service.
+// FolderLinks returns the link to a folder's page, if the desk has a document service.
 func FolderLinks(v *core.Visit, folder fileref.Folder) []page.Link {
 	if v.Config.Documents == nil {
 		return nil

@@ -17,7 +17,7 @@ func AccountsOf(roles ...tx.Role) func(*core.Visit, *tx.Party) bool {
 	return func(_ *core.Visit, p *tx.Party) bool { return slices.Contains(roles, p.Role) }
 }
 
-// Counterparties is AccountsOf without the own account.
+// Counterparties offers the accounts of some roles, except the desk's own.
 func Counterparties(roles ...tx.Role) func(*core.Visit, *tx.Party) bool {
 	return func(v *core.Visit, p *tx.Party) bool { return p.Id != v.Self.Id && slices.Contains(roles, p.Role) }
 }
@@ -32,7 +32,7 @@ func vintageChoices(v *core.Visit) (all []page.Option) {
 	return all
 }
 
-// ProductChoices is vintageChoices for an operation that also takes a batch of CCER, from protocol version 3 on.
+// ProductChoices offers the vintages and, from protocol version 3, the CCER batches that the desk's role deals in.
 func ProductChoices(v *core.Visit) []page.Option {
 	all := vintageChoices(v)
 	if v.Head.ProtocolVersion >= 3 && !v.Is(tx.Registry, tx.Exchange) {
@@ -43,6 +43,7 @@ func ProductChoices(v *core.Visit) []page.Option {
 	return all
 }
 
+// FormYears offers the years from first to the year after next, newest first.
 func FormYears(first tx.Year) func(*core.Visit) []page.Option {
 	return func(v *core.Visit) (all []page.Option) {
 		for year := v.Head.Day.Year() + 2; year >= first; year-- {
@@ -52,6 +53,7 @@ func FormYears(first tx.Year) func(*core.Visit) []page.Option {
 	}
 }
 
+// KeyOptions offers the keys of the desk's party.
 func KeyOptions(v *core.Visit, revokedToo bool) (all []page.Option) {
 	if len(v.Self.Keys) == 0 { // the desk's key lacks the right to view them
 		v.Failures++
@@ -74,10 +76,11 @@ func KeyOptions(v *core.Visit, revokedToo bool) (all []page.Option) {
 
 // AccountOptions lists the open accounts of some roles.
 func AccountOptions(v *core.Visit, roles ...tx.Role) []page.Option {
-	return form.AccountOptions(v.Parties(), func(p *tx.Party) bool { return p.ClosedHeight == 0 && slices.Contains(roles, p.Role) })
+	fits := func(p *tx.Party) bool { return p.ClosedHeight == 0 && slices.Contains(roles, p.Role) }
+	return form.AccountOptions(v.Parties(), fits)
 }
 
-// FormBodies includes closed accounts, whose past work can still be evaluated.
+// FormBodies offers the verification bodies. It includes closed ones, whose past work can still be evaluated.
 func FormBodies(v *core.Visit) []page.Option {
 	return form.AccountOptions(v.Parties(), func(p *tx.Party) bool { return p.Role == tx.VerificationBody })
 }
@@ -115,7 +118,7 @@ func FreezeChoices(inForce bool) func(*core.Visit) []page.Option {
 	}
 }
 
-// Picked returns the items that the form's checkboxes chose. It fails the form if there is none, or one has gone.
+// Picked returns the items whose checkboxes are ticked. It fails the form if none is, or if one no longer exists.
 func Picked[T any](v *core.Visit, items []T, key func(*T) string) (chosen []*T) {
 	wanted := map[string]bool{}
 	for _, value := range v.In.Values["pick"] {

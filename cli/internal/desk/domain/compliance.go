@@ -17,7 +17,7 @@ import (
 // FirstYear is the first obligation year of the national market.
 const FirstYear = 2019
 
-// ObligationYears are the years in which anybody has an obligation, newest first.
+// ObligationYears lists the years in which any company has an obligation, newest first.
 func ObligationYears(v *core.Visit) (years []tx.Year) {
 	for year := v.Head.Day.Year(); year >= FirstYear && v.Err == nil; year-- {
 		out, err := v.Client.GetYearObligation(v.Ctx, &api.GetYearObligationRequest{Year: year})
@@ -29,32 +29,33 @@ func ObligationYears(v *core.Visit) (years []tx.Year) {
 	return years
 }
 
-// Obligations are those of a firm, newest first.
-func Obligations(v *core.Visit, firm *tx.Party) (all []tx.Obligation) {
+// Obligations lists a company's non-zero obligations, newest first.
+func Obligations(v *core.Visit, company *tx.Party) (all []tx.Obligation) {
 	for _, year := range ObligationYears(v) {
-		all = append(all, core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: firm.Id},
+		all = append(all, core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: company.Id},
 			(*api.ListObligationsResponse).GetObligations)...)
 	}
 	return slices.DeleteFunc(all, func(o tx.Obligation) bool { return o.Due == 0 })
 }
 
+// SupervisedObligations lists a year's obligations. A province gets only those of its own companies.
 func SupervisedObligations(v *core.Visit, year tx.Year) []tx.Obligation {
 	return core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Region: OwnRegion(v)},
 		(*api.ListObligationsResponse).GetObligations)
 }
 
+// Covered returns the tonnes of an obligation that are surrendered or offset.
 func Covered(o *tx.Obligation) tx.Tonnes { return o.Surrendered + o.Offset }
 
 func Risks(v *core.Visit, in api.ListRisksRequest) []tx.Risk {
-	return core.List(v, v.Client.ListRisks, &in,
-		(*api.ListRisksResponse).GetRisks)
+	return core.List(v, v.Client.ListRisks, &in, (*api.ListRisksResponse).GetRisks)
 }
 
 func Applications(v *core.Visit, in api.ListApplicationsRequest) []tx.Application {
-	return core.List(v, v.Client.ListApplications, &in,
-		(*api.ListApplicationsResponse).GetApplications)
+	return core.List(v, v.Client.ListApplications, &in, (*api.ListApplicationsResponse).GetApplications)
 }
 
+// ApplicationKey identifies an application in forms and in correction records.
 func ApplicationKey(applicant, number string) string { return applicant + "/" + number }
 
 // ApplicationSubject says in a few words what an application is for.
@@ -69,6 +70,7 @@ func ApplicationSubject(v *core.Visit, a *tx.Application) string {
 	return v.T("%v，%v年度", "%v for %v", kind, a.Year)
 }
 
+// ApplicationState returns an application's status tag, with its remark.
 func ApplicationState(v *core.Visit, a *tx.Application) page.Cell {
 	tones := map[tx.ApplicationState]page.Tone{
 		tx.ApplicationSubmitted: page.Waiting, tx.ApplicationApproved: page.Good, tx.ApplicationRefused: page.Bad,
@@ -78,7 +80,7 @@ func ApplicationState(v *core.Visit, a *tx.Application) page.Cell {
 	return cell
 }
 
-// ShownReference keeps a generated reference off the screen. A download has it.
+// ShownReference hides a generated reference, except in a download.
 func ShownReference(v *core.Visit, reference string) string {
 	if v.In.Values.Has(core.DownloadKey) {
 		return reference
@@ -94,15 +96,14 @@ func Registry(v *core.Visit) string {
 	if v.Is(tx.Registry) {
 		return v.Self.Id
 	}
-	parties := v.Parties()
-	if i := slices.IndexFunc(parties, func(p tx.Party) bool { return p.Role == tx.Registry && p.ClosedHeight == 0 }); i >= 0 {
-		return parties[i].Id
+	registry := core.Find(v.Parties(), func(p tx.Party) bool { return p.Role == tx.Registry && p.ClosedHeight == 0 })
+	if registry.Id == "" {
+		v.NotFound()
 	}
-	v.NotFound()
-	return ""
+	return registry.Id
 }
 
-// DrawnTables lists the tables that the ledger computed for a year: all, or that with a number.
+// DrawnTables lists the allocation tables that the ledger computed for a year. A number other than 0 selects one.
 func DrawnTables(v *core.Visit, year tx.Year, number uint32) []tx.AllocationTable {
 	return core.List(v, Emissions(v).ListAllocationTables, &emissions.ListAllocationTablesRequest{Year: year, Table: number},
 		(*emissions.ListAllocationTablesResponse).GetTables)
@@ -115,22 +116,22 @@ func TableTonnes(t *tx.AllocationTable) (sum tx.Tonnes) {
 	return sum
 }
 
-// DrawTableLink leads to a table of the firms that wait for a stage.
-func DrawTableLink(v *core.Visit, year tx.Year, stage tx.Stage, firms []string) string {
+// DrawTableLink returns the address of the form that draws an allocation table for some companies.
+func DrawTableLink(v *core.Visit, year tx.Year, stage tx.Stage, companies []string) string {
 	const mostRows = 100 // of one table
 	return v.Action("DrawTable", "Year", year, "Stage", int(stage), "Entries",
-		strings.Join(firms[:min(len(firms), mostRows)], "\n"))
+		strings.Join(companies[:min(len(companies), mostRows)], "\n"))
 }
 
-// custody knows which allowances pass through a province's account. It follows the rules of state/compliance.
-type custody struct {
+// Custody determines which allowances pass through a province's account. It follows the rules of state/compliance.
+type Custody struct {
 	v          *core.Visit
 	Parameters map[string]string
 	Vintages   map[string]tx.Year
 }
 
-func ReadCustody(v *core.Visit) *custody {
-	c := &custody{v, Parameters(v), map[string]tx.Year{}}
+func ReadCustody(v *core.Visit) *Custody {
+	c := &Custody{v, Parameters(v), map[string]tx.Year{}}
 	for _, l := range Instruments(v) {
 		c.Vintages[l.Instrument] = l.Vintage
 	}
@@ -138,17 +139,18 @@ func ReadCustody(v *core.Visit) *custody {
 }
 
 // ForAll reports whether the provinces receive a whole vintage.
-func (c *custody) ForAll(vintage tx.Year) bool {
+func (c *Custody) ForAll(vintage tx.Year) bool {
 	since, err := strconv.Atoi(c.Parameters["allocation.province.since"])
 	return err == nil && int(vintage) >= since
 }
 
 // UntilCovered reports whether a company's allowances stay at the province until their year's obligation is covered.
-func (c *custody) UntilCovered(company string, vintage tx.Year) bool {
+func (c *Custody) UntilCovered(company string, vintage tx.Year) bool {
 	return c.v.Head.ProtocolVersion > 1 && AllocatedAsVerified(c.Parameters, vintage, c.v.Account(company).Sectors)
 }
 
-func (c *custody) Required(company string, vintage tx.Year) bool {
+// Required reports whether a company's allowances of a vintage must be issued to its province.
+func (c *Custody) Required(company string, vintage tx.Year) bool {
 	return c.ForAll(vintage) || c.UntilCovered(company, vintage)
 }
 
@@ -158,7 +160,7 @@ func AllocatedAsVerified(parameters map[string]string, year tx.Year, own []any) 
 	return len(own) > 0 && !slices.ContainsFunc(own, func(s any) bool { return !slices.Contains(sectors, s.(tx.Sector)) })
 }
 
-// RouteIssues addresses to the province the issues that the ledger accepts in no other way, and counts them.
+// RouteIssues redirects, in place, the issues that must go to a province's account. It returns their number.
 func RouteIssues(v *core.Visit, operations ...tx.Operation) (changed int) {
 	if len(operations) == 0 || operations[0].GetIssueAllowances() == nil {
 		return 0
@@ -175,6 +177,7 @@ func RouteIssues(v *core.Visit, operations ...tx.Operation) (changed int) {
 	return changed
 }
 
+// RoutedNote tells signers how many rows RouteIssues has changed, if any.
 func RoutedNote(v *core.Visit, changed int) []page.Block {
 	if changed == 0 {
 		return nil
@@ -183,6 +186,7 @@ func RoutedNote(v *core.Visit, changed int) []page.Block {
 		"Rows that must go to the province's account: %v. They are filled in accordingly.", changed)}}
 }
 
+// HeldLink leads to the allowances that a province holds for its companies.
 func HeldLink(v *core.Visit, province string) page.Link {
 	return page.Link{Text: v.T("%v代持的配额", "Allowances held by %v", v.Name(province)),
 		Href: v.Link("allocation", "province", province)}

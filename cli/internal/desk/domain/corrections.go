@@ -20,15 +20,18 @@ import (
 // OwnYearVersion is the protocol version from which corrections stay in their own year, and any approval is reversible.
 const OwnYearVersion = 4
 
+// HasCorrections reports whether the protocol version has corrections. It is false after a failed query.
 func HasCorrections(v *core.Visit) bool {
 	return v.Err == nil && v.Head.ProtocolVersion >= corrected.Since
 }
 
+// Reversible reports whether an application has an approval that can be reversed.
 func Reversible(v *core.Visit, a *tx.Application) bool {
 	return a.State == tx.ApplicationApproved &&
 		(a.Kind == tx.SurrenderApplication || a.Kind == tx.OnBehalfApplication || v.Head.ProtocolVersion >= OwnYearVersion)
 }
 
+// PaymentKind returns the kind of a payment's correction record.
 func PaymentKind(withdrawal bool) string {
 	if withdrawal {
 		return "withdrawal"
@@ -43,6 +46,7 @@ func ClearIfSame[T comparable](value *T, present T) {
 	}
 }
 
+// CorrectionsPath returns the screen on which the desk's role sees corrections.
 func CorrectionsPath(v *core.Visit) string {
 	if v.Is(Holders...) {
 		return "account/corrections"
@@ -55,17 +59,19 @@ func CorrectLink(v *core.Visit, kind, key string, scope ...any) page.Link {
 	return page.Link{Text: v.T("更正", "Correct"), Href: v.Link("corrections/"+kind+"/entry", append(scope, "key", key)...)}
 }
 
+// CorrectionWords returns the texts for corrections in the reader's language.
 func CorrectionWords(v *core.Visit) correctiontext.Language {
 	return correctiontext.Language(v.Language)
 }
 
-// CorrectionRecords returns what the desk may read of a party and of kinds, oldest first. Empty values do not filter.
+// CorrectionRecords lists the readable corrections by party and kinds, oldest first. Empty arguments do not filter.
 func CorrectionRecords(v *core.Visit, party, kinds string) []tx.CorrectionRecord {
 	if !HasCorrections(v) {
 		return nil
 	}
 	if v.Is(tx.VerificationBody) { // it signs corrections that others send, and reads only their public part
-		all, err := corrected.Public(v.Ctx, v.Client, corrections.ListCorrectionsRequest{Party: party, Kind: cmp.Or(kinds, "emissions")})
+		in := corrections.ListCorrectionsRequest{Party: party, Kind: cmp.Or(kinds, "emissions")}
+		all, err := corrected.Public(v.Ctx, v.Client, in)
 		v.Fail(err)
 		return all
 	}
@@ -78,7 +84,8 @@ func CorrectionRecords(v *core.Visit, party, kinds string) []tx.CorrectionRecord
 func CorrectionTitle(v *core.Visit, r tx.CorrectionRecord) string {
 	switch r.Kind {
 	case "deposit", "withdrawal":
-		return v.T("%v：%v", "%v: %v", CorrectionWords(v).Kind(r.Kind), core.JoinSet(" ", v.Name(r.Party), core.TypedReference(r.Subject)))
+		payment := core.JoinSet(" ", v.Name(r.Party), core.TypedReference(r.Subject))
+		return v.T("%v：%v", "%v: %v", CorrectionWords(v).Kind(r.Kind), payment)
 	case "surrender":
 		applicant, number, _ := strings.Cut(r.Subject, "/")
 		r.Subject = core.JoinSet(" ", v.Name(applicant), core.TypedReference(number))
@@ -88,19 +95,19 @@ func CorrectionTitle(v *core.Visit, r tx.CorrectionRecord) string {
 	return CorrectionWords(v).Title(&r)
 }
 
-// CorrectionsTable has a row for each changed value. The first one of a record names its entry, document and reason.
+// CorrectionsTable lists each changed value in a row. A record's first row names its entry, document and reason.
 func CorrectionsTable(v *core.Visit, title page.Text, records []tx.CorrectionRecord) *page.Table {
-	t, words := v.Table(title, text("记录|项目|更正前|更正后", "Entry|Value|Before|After")), CorrectionWords(v)
+	t, texts := v.Table(title, text("记录|项目|更正前|更正后", "Entry|Value|Before|After")), CorrectionWords(v)
 	for _, r := range records {
-		entry := page.Cell{Text: CorrectionTitle(v, r), Note: strings.Join(words.Source(&r), "\n")}
+		entry := page.Cell{Text: CorrectionTitle(v, r), Note: strings.Join(texts.Source(&r), "\n")}
 		if r.Height != 0 {
 			entry.Note = v.Show(r.Day) + " · " + v.Name(r.Sender) + "\n" + entry.Note
 		}
 		if len(r.Changes) == 0 {
-			t.Row(entry, words.Changes(&r)[0], nil, nil)
+			t.Row(entry, texts.Changes(&r)[0], nil, nil)
 		}
 		for _, c := range r.Changes {
-			name, before, after := term.Capitalize(words.Name(c.Name)), words.Value(c, c.Before), words.Value(c, c.After)
+			name, before, after := term.Capitalize(texts.Name(c.Name)), texts.Value(c, c.Before), texts.Value(c, c.After)
 			if r.Kind == "project" {
 				name = v.T(signed.InChinese(name), name)
 			}
@@ -119,18 +126,19 @@ func CorrectionsTable(v *core.Visit, title page.Text, records []tx.CorrectionRec
 	return t
 }
 
-// ObligationDetails returns a firm's details of a year, or of all years for 0.
-func ObligationDetails(v *core.Visit, firm string, year tx.Year) []tx.ObligationDetail {
+// ObligationDetails returns the details of a company's obligation for a year, or for all years if year is 0.
+func ObligationDetails(v *core.Visit, company string, year tx.Year) []tx.ObligationDetail {
 	if !HasCorrections(v) {
 		return nil
 	}
-	details, err := corrected.Details(v.Ctx, v.Client, firm, year)
+	details, err := corrected.Details(v.Ctx, v.Client, company, year)
 	v.Fail(err)
 	return details
 }
 
-func OpenSupplements(v *core.Visit, firm string, year tx.Year) (sum tx.Tonnes) {
-	for _, d := range ObligationDetails(v, firm, year) {
+// OpenSupplements returns the tonnes that corrections have added to an obligation and that are still due.
+func OpenSupplements(v *core.Visit, company string, year tx.Year) (sum tx.Tonnes) {
+	for _, d := range ObligationDetails(v, company, year) {
 		for _, s := range d.Supplements {
 			sum += s.Open
 		}
@@ -138,10 +146,10 @@ func OpenSupplements(v *core.Visit, firm string, year tx.Year) (sum tx.Tonnes) {
 	return sum
 }
 
-// NextDeadline returns the first deadline of any of the tonnes that a firm is missing for a year.
-func NextDeadline(v *core.Visit, firm string, year tx.Year, missing tx.Tonnes, ofYear tx.Day) tx.Day {
+// NextDeadline returns the earliest deadline of a company's missing tonnes: that of a supplement, or else ofYear.
+func NextDeadline(v *core.Visit, company string, year tx.Year, missing tx.Tonnes, ofYear tx.Day) tx.Day {
 	var days []tx.Day
-	for _, d := range ObligationDetails(v, firm, year) {
+	for _, d := range ObligationDetails(v, company, year) {
 		for _, s := range d.Supplements {
 			missing -= s.Open
 			if s.Open > 0 {
@@ -155,37 +163,37 @@ func NextDeadline(v *core.Visit, firm string, year tx.Year, missing tx.Tonnes, o
 	return slices.Min(days)
 }
 
-// CorrectionNotes explains a firm's supplements, credit and cuts: for one year, or for 0 those that still matter.
-func CorrectionNotes(v *core.Visit, firm string, year tx.Year) []page.Block {
+// CorrectionNotes explains a company's supplements, credit and cuts of a year. Year 0 selects those that still matter.
+func CorrectionNotes(v *core.Visit, company string, year tx.Year) []page.Block {
 	if !HasCorrections(v) {
 		return nil
 	}
-	m, words := &page.Message{Title: v.T("更正与核减", "Corrections and cuts")}, CorrectionWords(v)
-	for _, d := range ObligationDetails(v, firm, year) {
+	m, texts := &page.Message{Title: v.T("更正与核减", "Corrections and cuts")}, CorrectionWords(v)
+	for _, d := range ObligationDetails(v, company, year) {
 		open := slices.ContainsFunc(d.Supplements, func(s tx.Supplement) bool { return s.Open > 0 })
 		if open {
 			m.Tone = page.Waiting
 		}
 		if open || year != 0 {
-			m.Lines = append(m.Lines, words.Detail(d)...)
+			m.Lines = append(m.Lines, texts.Detail(d)...)
 		}
 	}
-	credit, err := corrected.Credit(v.Ctx, v.Client, firm)
+	credit, err := corrected.Credit(v.Ctx, v.Client, company)
 	v.Fail(err)
 	if credit > 0 {
-		m.Lines = append(m.Lines, words.Credit(credit))
+		m.Lines = append(m.Lines, texts.Credit(credit))
 	}
-	cuts, err := corrected.Cuts(v.Ctx, v.Client, firm, year)
+	cuts, err := corrected.Cuts(v.Ctx, v.Client, company, year)
 	v.Fail(err)
 	for _, c := range cuts {
 		if year != 0 || c.Year >= v.Head.Day.Year()-1 {
-			m.Lines = append(m.Lines, words.Cut(c))
+			m.Lines = append(m.Lines, texts.Cut(c))
 		}
 	}
 	if m.Lines == nil {
 		return nil
 	}
-	if firm == v.Self.Id {
+	if company == v.Self.Id {
 		m.Links = []page.Link{{Text: v.T("查看文号和理由", "See the documents and reasons"), Href: v.Link("account/corrections")}}
 	}
 	return []page.Block{m}

@@ -14,8 +14,8 @@ import (
 	"carbonledger/tx"
 )
 
-// ComputedEffects wraps a hook that shows figures which follow from a draft but are not stated in it. If they cannot be read,
-// signers are warned.
+// ComputedEffects wraps a hook that shows figures which follow from a draft but are not stated in it. If they cannot be
+// read, signers are warned.
 func ComputedEffects(show core.DraftBlocks) core.DraftBlocks {
 	return func(v *core.Visit, d *draft.Draft) []page.Block {
 		if d.Refusal != nil || d.State == draft.Unconfirmed { // nothing can be signed, and perhaps no node answers
@@ -25,7 +25,8 @@ func ComputedEffects(show core.DraftBlocks) core.DraftBlocks {
 		v.Err = nil
 		if shown := show(v, d); v.Err == nil {
 			return shown
-		} else if !d.Signable() {
+		}
+		if !d.Signable() {
 			return nil
 		}
 		_, cause := v.ExplainError(v.Err)
@@ -45,6 +46,7 @@ func Written[M any, P interface {
 	return all
 }
 
+// NoResult warns signers that the result of a draft cannot be shown.
 func NoResult(v *core.Visit, cause string) []page.Block {
 	return []page.Block{&page.Message{Tone: page.Bad, Lines: []string{cause},
 		Title: v.T("无法显示此业务的结果，请核实后再签名。", "The result cannot be shown. Check it before you sign.")}}
@@ -61,7 +63,8 @@ func Consequences(v *core.Visit, d *draft.Draft) []page.Block {
 		_, m := v.ExplainError(err)
 		return []page.Block{&page.Message{Tone: page.Waiting, Lines: append([]string{m.Title}, m.Lines...),
 			Title: v.T("无法显示此业务的后果。", "The consequences cannot be shown.")}}
-	} else if len(all) == 0 {
+	}
+	if len(all) == 0 {
 		return nil
 	}
 	if d.State == draft.Answered || d.Preview.GetBooked() {
@@ -70,17 +73,18 @@ func Consequences(v *core.Visit, d *draft.Draft) []page.Block {
 	return []page.Block{CorrectionsTable(v, text("按账本现状计算的后果", "Consequences, as the ledger stands now"), all)}
 }
 
-// correctionsOf takes the records from a draft's preview. Booked ones, and those without a preview, need a query.
+// correctionsOf returns a draft's corrections from its preview. If it is booked or has none, it queries the node.
 func correctionsOf(v *core.Visit, d *draft.Draft) (all []tx.CorrectionRecord, err error) {
 	if d.State != draft.Answered && d.Preview.GetVerdict() != preview.NotChecked {
 		return (&previewed.Answer{PreviewResponse: *d.Preview}).Corrections(), nil
 	}
 	for i := 0; i < len(d.Parts) && err == nil; i++ {
 		var records []tx.CorrectionRecord
-		var raw []byte
 		if p := &d.Parts[i]; p.Receipt != nil {
 			records, err = corrected.OfReceipt(v.Ctx, v.Client, p.Receipt)
-		} else if raw, err = p.DryRun(); err == nil && d.State != draft.Answered {
+		} else if raw, failure := p.DryRun(); failure != nil {
+			return all, failure
+		} else if d.State != draft.Answered {
 			records, err = corrected.Preview(v.Ctx, v.Client, raw)
 		}
 		all = append(all, records...)

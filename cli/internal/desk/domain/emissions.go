@@ -1,7 +1,7 @@
 package domain
 
 import (
-	"slices"
+	"cmp"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/page"
@@ -11,7 +11,7 @@ import (
 	"carbonledger/tx"
 )
 
-// YearStep is a stage of a firm's data year, as tx.EmissionProgress.Next names it.
+// YearStep is a stage of a company's data year, as tx.EmissionProgress.Next names it.
 type YearStep struct {
 	ID   string
 	Name page.Text
@@ -19,6 +19,7 @@ type YearStep struct {
 	By tx.Role
 }
 
+// YearSteps lists the steps in order.
 var YearSteps = []YearStep{
 	{"edition", text("发布核算规则", "Publish the year's rules"), tx.Ministry},
 	{"facilities", text("申报生产设施", "Declare the facilities"), tx.KeyEmittingEntity},
@@ -39,22 +40,21 @@ var YearSteps = []YearStep{
 	{"ended", text("已移出名录", "No longer enrolled"), tx.RoleUnspecified},
 }
 
+// StepOf returns the step with an ID. An unknown step has its ID as its name.
 func StepOf(id string) YearStep {
-	if i := slices.IndexFunc(YearSteps, func(s YearStep) bool { return s.ID == id }); i >= 0 {
-		return YearSteps[i]
-	}
-	return YearStep{ID: id, Name: text(id, id)}
+	known := core.Find(YearSteps, func(s YearStep) bool { return s.ID == id })
+	return cmp.Or(known, YearStep{ID: id, Name: text(id, id)})
 }
 
 func Emissions(v *core.Visit) emissions.EmissionsClient {
 	return emissions.NewEmissionsClient(v.Client.Conn())
 }
 
-// DataYears are the recent years that have an edition, newest first.
+// DataYears lists the recent years that have an edition, newest first.
 func DataYears(v *core.Visit) (years []tx.Year) {
 	const yearsBack = 2
 	for year := v.Head.Day.Year() + 1; year >= v.Head.Day.Year()-yearsBack && v.Head.ProtocolVersion > 1; year-- {
-		if editions := EditionsOf(v, year); len(editions) > 0 {
+		if len(EditionsOf(v, year)) > 0 {
 			years = append(years, year)
 		}
 	}
@@ -72,7 +72,7 @@ func Edition(v *core.Visit, year tx.Year) *edition.Edition {
 	return e
 }
 
-// NumberedEdition returns an edition, or for 0 the newest, with its number.
+// NumberedEdition returns an edition and its number. Number 0 selects the newest.
 func NumberedEdition(v *core.Visit, year tx.Year, number uint32) (*edition.Edition, uint32) {
 	out, err := Emissions(v).GetEdition(v.Ctx, &emissions.GetEditionRequest{Year: year, Edition: number})
 	v.Fail(err)
@@ -84,7 +84,7 @@ func NumberedEdition(v *core.Visit, year tx.Year, number uint32) (*edition.Editi
 	return e, out.Edition.Number
 }
 
-// EmissionProgress lists the enrolled firms that the desk may read.
+// EmissionProgress lists the enrolled companies that the desk may read.
 func EmissionProgress(v *core.Visit, year tx.Year) []tx.EmissionProgress {
 	return core.List(v, Emissions(v).ListEmissionProgress, &emissions.ListEmissionProgressRequest{Year: year},
 		(*emissions.ListEmissionProgressResponse).GetFirms)

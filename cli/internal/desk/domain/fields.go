@@ -29,7 +29,6 @@ var (
 	DecisionLabel      = text("决定", "Decision")
 	UnlistedBody       = text("或填写未开户机构的统一社会信用代码", "Or the credit code of a body without an account")
 	OnlyWithoutAccount = text("仅未开户的机构须填写。", "Only for a body without an account.")
-	balanceUnit        = text("吨二氧化碳当量/吨产品，最多四位小数。", "Tonnes of CO₂ equivalent per tonne of product, with at most four decimals.")
 )
 
 // The usual values of Field.Accounts.
@@ -75,11 +74,12 @@ func Register(c *core.Catalog) {
 		"Party":       {Label: text("账户", "Account"), Is: form.Account | form.Narrowing, Accounts: AnyHolder},
 		"Person":      {Empty: text("未具名", "Not named")},
 		"Pledgee":     {Is: form.Account},
-		"Point":       {Hint: balanceUnit},
-		"Price":       {Label: text("单价（每吨）", "Price per tonne"), Is: form.RequiredColumn},
-		"Project":     {Is: form.Narrowing | form.Subject},
-		"Reason":      {Is: form.MayBeEmpty},
-		"Reference":   {Label: text("申报编号", "Order reference"), Is: form.Reference},
+		"Point": {Hint: text("吨二氧化碳当量/吨产品，最多四位小数。",
+			"Tonnes of CO₂ equivalent per tonne of product, with at most four decimals.")},
+		"Price":     {Label: text("单价（每吨）", "Price per tonne"), Is: form.RequiredColumn},
+		"Project":   {Is: form.Narrowing | form.Subject},
+		"Reason":    {Is: form.MayBeEmpty},
+		"Reference": {Label: text("申报编号", "Order reference"), Is: form.Reference},
 		"Region": {Label: text("省级主管部门", "Province"), Is: form.Account,
 			Accounts: AccountsOf(tx.RegionDepartment)},
 		"Remark": {Is: form.MayBeEmpty},
@@ -102,10 +102,10 @@ func Register(c *core.Catalog) {
 	}
 }
 
-// ConcernsSender is Action.Concerns for an operation that is about its sender, whichever other party it names.
+// ConcernsSender is the Action.Concerns of an operation that is about its sender, even if it names other parties.
 func ConcernsSender(*core.Lookup, *tx.Operation) []string { return nil }
 
-// VerbIf returns an Action.VerbOf for the contents that have another verb.
+// VerbIf returns an Action.VerbOf that uses another verb if the operation meets a condition.
 func VerbIf(verb page.Text, applies func(*tx.Operation) bool) func(page.Language, *tx.Operation) string {
 	return func(l page.Language, op *tx.Operation) string {
 		if applies(op) {

@@ -13,25 +13,25 @@ import (
 	"carbonledger/tx"
 )
 
+// FindEmissionYear returns a company's data year. Like all Find functions, it returns the zero value on failure.
 func FindEmissionYear(l *core.Lookup, company string, year tx.Year) tx.EmissionYear {
 	return core.Remembered(l, []any{company, year}, func() (*emissions.GetEmissionYearResponse, error) {
 		return Emissions(l.Visit).GetEmissionYear(l.Visit.Ctx, &emissions.GetEmissionYearRequest{Year: year, Party: company})
 	}).GetFirm()
 }
 
+// KnownParameters returns today's parameters, which it reads once for a page.
 func KnownParameters(l *core.Lookup) map[string]string {
 	return core.Remembered(l, "parameters", func() (map[string]string, error) { return Parameters(l.Visit), nil })
 }
 
-func knownInstruments(l *core.Lookup) []tx.Listing {
-	return core.Remembered(l, "", func() ([]tx.Listing, error) { return Instruments(l.Visit), nil })
-}
-
+// IsCCER reports whether an instrument is not among the vintages of allowances.
 func IsCCER(l *core.Lookup, instrument string) bool {
-	return !slices.ContainsFunc(knownInstruments(l), func(i tx.Listing) bool { return i.Instrument == instrument })
+	vintages := core.Remembered(l, "", func() ([]tx.Listing, error) { return Instruments(l.Visit), nil })
+	return !slices.ContainsFunc(vintages, func(i tx.Listing) bool { return i.Instrument == instrument })
 }
 
-// FindOrder has no reference if it cannot be read.
+// FindOrder returns a party's order. Its Reference is empty if it cannot be read.
 func FindOrder(l *core.Lookup, party, reference string) tx.OrderRecord {
 	if l.ManyOrders && party == l.Visit.Self.Id {
 		return core.Remembered(l, party, func() (map[string]tx.OrderRecord, error) {
@@ -48,9 +48,10 @@ func FindOrder(l *core.Lookup, party, reference string) tx.OrderRecord {
 }
 
 func FindApplication(l *core.Lookup, applicant, number string) *tx.Application {
-	for _, a := range core.Remembered(l, applicant, func() ([]tx.Application, error) {
+	all := core.Remembered(l, applicant, func() ([]tx.Application, error) {
 		return Applications(l.Visit, api.ListApplicationsRequest{Applicant: applicant}), nil
-	}) {
+	})
+	for _, a := range all {
 		if a.Application == number {
 			return &a
 		}
@@ -58,9 +59,9 @@ func FindApplication(l *core.Lookup, applicant, number string) *tx.Application {
 	return nil
 }
 
-func FindFreeze(l *core.Lookup, document string) freeze {
-	all := core.Remembered(l, "", func() ([]freeze, error) { return Freezes(l.Visit), nil })
-	return core.Find(all, func(f freeze) bool { return f.Document == document })
+func FindFreeze(l *core.Lookup, document string) Freeze {
+	all := core.Remembered(l, "", func() ([]Freeze, error) { return Freezes(l.Visit), nil })
+	return core.Find(all, func(f Freeze) bool { return f.Document == document })
 }
 
 func FindPledge(l *core.Lookup, registration string) tx.PledgeRecord {
@@ -75,11 +76,13 @@ func FindSession(l *core.Lookup, name string) tx.BiddingSession {
 }
 
 func FindObligation(l *core.Lookup, company string, year tx.Year) tx.Obligation {
-	return append(core.Remembered(l, []any{company, year}, func() (*api.ListObligationsResponse, error) {
+	found := core.Remembered(l, []any{company, year}, func() (*api.ListObligationsResponse, error) {
 		return l.Visit.Client.ListObligations(l.Visit.Ctx, &api.ListObligationsRequest{Year: year, Entity: company})
-	}).GetObligations(), tx.Obligation{})[0]
+	}).GetObligations()
+	return append(found, tx.Obligation{})[0]
 }
 
+// FindTrades lists a day's trades of the desk's party.
 func FindTrades(l *core.Lookup, day tx.Day) []tx.TradeRecord {
 	return core.Remembered(l, day, func() ([]tx.TradeRecord, error) { return OwnTrades(l.Visit, day), nil })
 }

@@ -9,13 +9,12 @@ import (
 	"carbonledger/tx"
 )
 
-// ParameterValues are the past, present and planned values, by name and day.
+// ParameterValues lists the past, present and planned values, ordered by name and day.
 func ParameterValues(v *core.Visit) []tx.ParameterValue {
-	return core.List(v, v.Client.ListParameters, &api.ListParametersRequest{},
-		(*api.ListParametersResponse).GetParameters)
+	return core.List(v, v.Client.ListParameters, &api.ListParametersRequest{}, (*api.ListParametersResponse).GetParameters)
 }
 
-// Parameters are the values that are in force today, by name.
+// Parameters returns the values in force today, by name.
 func Parameters(v *core.Visit) map[string]string { return ParametersOn(v, v.Head.Day) }
 
 func ParametersOn(v *core.Visit, day tx.Day) map[string]string {
@@ -28,6 +27,7 @@ func ParametersOn(v *core.Visit, day tx.Day) map[string]string {
 	return values
 }
 
+// Deadline returns the surrender deadline of a year, or 0.
 func Deadline(parameters map[string]string, year tx.Year) tx.Day {
 	day, _ := tx.ParseDay(parameters["obligation.deadline."+rule.YearName(year)]) // a year may have none
 	return day

@@ -17,7 +17,7 @@ type StatementPeriod struct{ From, To tx.Day }
 
 func (p StatementPeriod) Has(day tx.Day) bool { return day >= p.From && (p.To == 0 || day <= p.To) }
 
-// Pairs are the period's part of an address. They are never empty, which would stand for the default.
+// Pairs returns the period as query keys and values. It always sets "to", because no keys mean the default period.
 func (p StatementPeriod) Pairs(today tx.Day) []any {
 	pairs := []any{"to", cmp.Or(p.To, max(p.From, today))}
 	if p.From != 0 {
@@ -26,18 +26,18 @@ func (p StatementPeriod) Pairs(today tx.Day) []any {
 	return pairs
 }
 
-// A tx.Day is the number YYYYMMDD.
+// monthUpTo and yearUpTo rely on a tx.Day being the number YYYYMMDD.
 func monthUpTo(day tx.Day) StatementPeriod { return StatementPeriod{day/100*100 + 1, day} }
 func yearUpTo(day tx.Day) StatementPeriod  { return StatementPeriod{day/10000*10000 + 101, day} }
 
 func (p StatementPeriod) dayBefore() tx.Day { return (p.From.Start() - 1).Day() }
 
-// RecentPeriod is the last month and this one, so that it is not empty on a month's first days.
+// RecentPeriod covers last month and this one, so that a statement is not empty early in a month.
 func RecentPeriod(v *core.Visit) StatementPeriod {
 	return StatementPeriod{monthUpTo(monthUpTo(v.Head.Day).dayBefore()).From, v.Head.Day}
 }
 
-// ChosenPeriod reads the period of the address. Without one, a page has the recent period, and a file has all.
+// ChosenPeriod reads the period from the query. The default is RecentPeriod for a page, and all days for a download.
 func ChosenPeriod(v *core.Visit) StatementPeriod {
 	if given := v.In.Values; !given.Has("from") && !given.Has("to") && !given.Has(core.DownloadKey) {
 		p, query := RecentPeriod(v), v.Request.URL.Query()
@@ -53,12 +53,13 @@ func ChosenPeriod(v *core.Visit) StatementPeriod {
 	return p
 }
 
-// PeriodChooser offers the usual periods and any other. It keeps one more key of the address.
+// PeriodChooser returns tabs for the usual periods and a form for any other. Both preserve the query key kept.
 func PeriodChooser(v *core.Visit, path string, p StatementPeriod, kept string) []page.Block {
 	today, value := v.Head.Day, v.In.Values.Get(kept)
 	tabs := &page.Tabs{Label: v.T("期间", "Period")}
 	offer := func(zh, en string, usual StatementPeriod) {
-		tabs.Links = append(tabs.Links, page.Link{Text: v.T(zh, en), Href: v.Link(path, append(usual.Pairs(today), kept, value)...),
+		tabs.Links = append(tabs.Links, page.Link{Text: v.T(zh, en),
+			Href:    v.Link(path, append(usual.Pairs(today), kept, value)...),
 			Current: usual == StatementPeriod{p.From, cmp.Or(p.To, today)}})
 	}
 	if RecentPeriod(v) != yearUpTo(today) {
@@ -85,6 +86,7 @@ func PeriodChooser(v *core.Visit, path string, p StatementPeriod, kept string) [
 // HeightRange is the blocks after one height, up to and including another.
 type HeightRange struct{ After, Until uint64 }
 
+// HeightsOf returns the range of blocks in a period.
 func HeightsOf(v *core.Visit, p StatementPeriod) HeightRange {
 	r := HeightRange{Until: v.Head.Height}
 	if p.From != 0 {
@@ -101,26 +103,28 @@ func heightBefore(v *core.Visit, day tx.Day) uint64 {
 	if day > v.Head.Day {
 		return v.Head.Height
 	}
-	out, err := v.Client.ListMoney(v.Ctx, &api.ListMoneyRequest{Party: v.Self.Id, AtTime: day.Start() - 1, MinHeight: v.Head.Height})
+	in := &api.ListMoneyRequest{Party: v.Self.Id, AtTime: day.Start() - 1, MinHeight: v.Head.Height}
+	out, err := v.Client.ListMoney(v.Ctx, in)
 	if !api.IsBadRequest(err) {
 		v.Fail(err)
 	}
 	return out.GetPage().Height
 }
 
-// statementSize is the number of the own account's events up to a height.
+// statementSize counts the events of the desk's party up to a height.
 func statementSize(v *core.Visit, height uint64) uint64 {
 	if height == 0 || v.Err != nil {
 		return 0
 	}
-	out, err := v.Client.ListStatement(v.Ctx, &api.ListStatementRequest{Party: v.Self.Id, AtHeight: height, After: math.MaxUint64})
+	in := &api.ListStatementRequest{Party: v.Self.Id, AtHeight: height, After: math.MaxUint64}
+	out, err := v.Client.ListStatement(v.Ctx, in)
 	v.Fail(err)
 	return out.GetSize_()
 }
 
 var errPastRange = errors.New("the event is past the range")
 
-// EachOwnEvent reads the own account's events of a range, oldest first, and none before it.
+// EachOwnEvent calls take for each event of the desk's party in a range, oldest first. It fetches no earlier events.
 func EachOwnEvent(v *core.Visit, r HeightRange, take func(*api.Event)) {
 	if r.After >= r.Until {
 		return
@@ -129,13 +133,14 @@ func EachOwnEvent(v *core.Visit, r HeightRange, take func(*api.Event)) {
 	if v.Err != nil {
 		return
 	}
-	if err := v.Client.EachEvent(v.Ctx, in, func(e *api.Event) error {
+	err := v.Client.EachEvent(v.Ctx, in, func(e *api.Event) error {
 		if e.Height > r.Until {
 			return errPastRange
 		}
 		take(e)
 		return nil
-	}); !errors.Is(err, errPastRange) {
+	})
+	if !errors.Is(err, errPastRange) {
 		v.Fail(err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"carbonledger/tx"
 )
 
+// The groups of roles that share screens.
 var (
 	Companies   = []tx.Role{tx.KeyEmittingEntity}
 	Traders     = []tx.Role{tx.KeyEmittingEntity, tx.OtherInstitution}
@@ -18,23 +19,22 @@ var (
 	EmissionRoles   = core.With(Reviewers, tx.KeyEmittingEntity, tx.VerificationBody)
 	EmissionReaders = core.With(EmissionRoles, tx.Auditor)
 	CCERRoles       = core.With(Holders, tx.VerificationBody, tx.CCERRegistry)
+	// StatementReaders may read the statement of any account.
+	StatementReaders = []tx.Role{tx.Registry, tx.Ministry, tx.Auditor}
 )
-
-// StatementReaders may read the statement of any account.
-var StatementReaders = []tx.Role{tx.Registry, tx.Ministry, tx.Auditor}
 
 // ReadsAllOf reports whether the desk's role may read every record of an account. The node enforces this (see
 // docs/reference/read-access.md). The page only avoids asking for what would be refused.
 func ReadsAllOf(v *core.Visit, a *tx.Party) bool {
-	return a.Id == v.Self.Id || v.Is(tx.Registry, tx.Ministry, tx.Auditor)
+	return a.Id == v.Self.Id || v.Is(StatementReaders...)
 }
 
-// ReadsHoldingsOf is ReadsAllOf for holdings, applications and shortfalls, which a company's province reads too.
+// ReadsHoldingsOf reports whether the desk's role may read an account's holdings, applications and shortfalls.
 func ReadsHoldingsOf(v *core.Visit, a *tx.Party) bool {
 	return ReadsAllOf(v, a) || a.Role == tx.KeyEmittingEntity && a.Region == v.Self.Id
 }
 
-// OwnRegion is the province to which a desk's lists are confined, or empty.
+// OwnRegion returns the province to which the desk's lists are confined, if any.
 func OwnRegion(v *core.Visit) string {
 	if v.Is(tx.RegionDepartment) {
 		return v.Self.Id
@@ -42,8 +42,8 @@ func OwnRegion(v *core.Visit) string {
 	return ""
 }
 
-// Decides reports whether an application is the own party's to decide. The registry decides cancellations and
-// carry-overs, and the province of the firm whose obligation it is decides the rest.
+// Decides reports whether the desk's party decides an application. The registry decides cancellations and carry-overs,
+// and the beneficiary's province decides the rest.
 func Decides(v *core.Visit, a *tx.Application) bool {
 	if a.Kind == tx.CancellationApplication || a.Kind == tx.CarryOverApplication {
 		return v.Is(tx.Registry)

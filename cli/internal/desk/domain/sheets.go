@@ -23,12 +23,13 @@ const (
 	FolderField      = "folder"
 )
 
+// SheetInput returns the input for uploading a spreadsheet.
 func SheetInput(v *core.Visit, hint string) page.Field {
 	return page.Field{Name: SheetField, Control: page.File,
 		Label: v.T("表格（Excel或CSV）", "Spreadsheet (Excel or CSV)"), Hint: hint}
 }
 
-// AttachmentInputs take the files that a spreadsheet names.
+// AttachmentInputs returns the inputs for the files that a spreadsheet names.
 func AttachmentInputs(v *core.Visit, label string) []page.Field {
 	return []page.Field{
 		{Name: AttachmentsField, Control: page.Files, Label: label,
@@ -39,6 +40,7 @@ func AttachmentInputs(v *core.Visit, label string) []page.Field {
 	}
 }
 
+// Attachments returns the files that were uploaded with a spreadsheet.
 func Attachments(v *core.Visit) *form.Attachments {
 	return form.NewAttachments(v.In.File(SheetField), slices.Concat(v.In.Files[AttachmentsField], v.In.Files[FolderField]))
 }
@@ -48,18 +50,19 @@ func OptionalField(f page.Field, hint string) page.Field {
 	return f
 }
 
+// FoldedField makes an input optional, and folds it under "More options".
 func FoldedField(f page.Field, hint string) page.Field {
 	f.Folded = true
 	return OptionalField(f, hint)
 }
 
-// ForAllRows marks a field that stands for a column.
+// ForAllRows adds the hint that an input replaces a column of the spreadsheet.
 func ForAllRows(v *core.Visit, f page.Field) page.Field {
 	f.Hint = v.T("适用于所有行。表格有此列时可不填。", "For all rows. Leave it empty if the spreadsheet has this column.")
 	return f
 }
 
-// SheetFailed reports an error that may be the spreadsheet's or the ledger's.
+// SheetFailed reports whether err is set. A ledger failure fails the page, and any other error fails the form.
 func SheetFailed(v *core.Visit, err error) bool {
 	if core.IsLedgerFailure(err) {
 		v.Fail(err)
@@ -77,8 +80,8 @@ func rejectSheet(v *core.Visit, err error) {
 		Lines: v.In.TableProblems(err)})
 }
 
-// ProposeRows proposes the rows of the uploaded spreadsheet that the ledger does not have yet, for a party to ask. The
-// flags that are not empty hold for all rows.
+// ProposeRows proposes, in a party's name, the rows of the uploaded spreadsheet that are not on the ledger yet. Non-
+// empty flags apply to all rows.
 func ProposeRows(v *core.Visit, party string, kind *bulk.Kind, flags map[string]string) {
 	file := v.In.File(SheetField)
 	if v.In.Failed() || v.Err != nil {
@@ -132,7 +135,7 @@ func tryRows(v *core.Visit, t *table.Table, items []bulk.Item) {
 	}
 }
 
-// YearSheet is a list of figures of one year, such as a province's obligations.
+// YearSheet is a screen for uploading one year's figures, such as a province's obligations.
 type YearSheet struct {
 	Kind        *bulk.Kind
 	Title, Hint page.Text

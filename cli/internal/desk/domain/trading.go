@@ -15,8 +15,10 @@ func MarketData(v *core.Visit) marketdata.MarketDataClient {
 	return marketdata.NewMarketDataClient(v.Client.Conn())
 }
 
+// TradingDay returns the open trading day, or else today.
 func TradingDay(v *core.Visit) tx.Day { return cmp.Or(v.Head.OpenDay, v.Head.Day) }
 
+// Board returns an instrument's quotes and price levels.
 func Board(v *core.Visit, instrument string) tx.Board {
 	if v.Err != nil {
 		return tx.Board{}
@@ -26,49 +28,45 @@ func Board(v *core.Visit, instrument string) tx.Board {
 	return out.GetBoard()
 }
 
-// OthersAt is what a price level has apart from the own orders.
+// OthersAt returns the tonnes at a price level, without those of the party's own orders.
 func OthersAt(instrument string, side tx.Side, level tx.PriceLevel, own []tx.OrderRecord) tx.Tonnes {
 	for _, o := range own {
-		if o.State == tx.OrderOpen && o.Kind == tx.Listed && o.Instrument == instrument && o.Side == side && o.LimitPrice == level.Price {
+		if o.State == tx.OrderOpen && o.Kind == tx.Listed &&
+			o.Instrument == instrument && o.Side == side && o.LimitPrice == level.Price {
 			level.Tonnes -= o.Quantity - o.Filled
 		}
 	}
 	return level.Tonnes
 }
 
-// BulkOffers lists the offers that the party may accept: the public ones, and those addressed to it.
+// BulkOffers lists the block offers that the desk's party may accept: those addressed to it, then the public ones.
 func BulkOffers(v *core.Visit, instrument string) (offers []tx.BulkOffer) {
+	in := &marketdata.ListOffersRequest{Instrument: instrument}
+	own := core.List(v, MarketData(v).ListOwnOffers, in, (*marketdata.ListOffersResponse).GetOffers)
+	public := core.List(v, MarketData(v).ListOffers, in, (*marketdata.ListOffersResponse).GetOffers)
 	seen := map[int64]bool{}
-	for _, own := range []bool{true, false} {
-		query := MarketData(v).ListOffers
-		if own {
-			query = MarketData(v).ListOwnOffers
+	for _, o := range slices.Concat(own, public) {
+		if !seen[o.Order] && o.Party != v.Self.Id {
+			offers = append(offers, o)
 		}
-		for _, o := range core.List(v, query, &marketdata.ListOffersRequest{Instrument: instrument},
-			(*marketdata.ListOffersResponse).GetOffers) {
-			if !seen[o.Order] && o.Party != v.Self.Id {
-				offers = append(offers, o)
-			}
-			seen[o.Order] = true
-		}
+		seen[o.Order] = true
 	}
 	return offers
 }
 
 func OwnOrders(v *core.Visit) []tx.OrderRecord {
-	return core.List(v, v.Client.ListOrders, &api.ListOrdersRequest{Party: v.Self.Id},
-		(*api.ListOrdersResponse).GetOrders)
+	return core.List(v, v.Client.ListOrders, &api.ListOrdersRequest{Party: v.Self.Id}, (*api.ListOrdersResponse).GetOrders)
 }
 
 func OpenOrdersPage(v *core.Visit, in marketdata.ListOpenOrdersRequest) (*marketdata.ListOpenOrdersResponse, error) {
 	return marketdata.NewTradingClient(v.Client.Conn()).ListOpenOrders(v.Ctx, &in)
 }
 
-// OpenOrders returns the own open orders, offers and bids.
+// OpenOrders lists the open orders, offers and bids of the desk's party.
 func OpenOrders(v *core.Visit) (open []tx.OrderRecord) {
 	read := func() {
-		open = core.List(v, marketdata.NewTradingClient(v.Client.Conn()).ListOpenOrders, &marketdata.ListOpenOrdersRequest{Party: v.Self.Id},
-			(*marketdata.ListOpenOrdersResponse).GetOrders)
+		open = core.List(v, marketdata.NewTradingClient(v.Client.Conn()).ListOpenOrders,
+			&marketdata.ListOpenOrdersRequest{Party: v.Self.Id}, (*marketdata.ListOpenOrdersResponse).GetOrders)
 	}
 	if v.Head.ProtocolVersion >= 3 {
 		read()
@@ -79,11 +77,10 @@ func OpenOrders(v *core.Visit) (open []tx.OrderRecord) {
 }
 
 func OwnTrades(v *core.Visit, day tx.Day) []tx.TradeRecord {
-	return core.List(v, v.Client.ListTrades, &api.ListTradesRequest{Day: day},
-		(*api.ListTradesResponse).GetTrades)
+	return core.List(v, v.Client.ListTrades, &api.ListTradesRequest{Day: day}, (*api.ListTradesResponse).GetTrades)
 }
 
-// ListedOrderOf puts an order together again that takes from the book, places the rest, or both.
+// ListedOrderOf reassembles a listed order from the operations that take from the book and place the remainder.
 func ListedOrderOf(operations []tx.Operation) (o taking.Terms, ok bool) {
 	for i := range operations {
 		part := taking.TermsOf(&operations[i])

@@ -16,18 +16,19 @@ const VenuesSince = 4
 
 // Venue is one of the two markets, with the authorities that run it.
 type Venue struct {
-	// ID is its name in queries.
+	// ID identifies the market in queries.
 	ID                 string
 	Name               page.Text
 	Exchange, Registry tx.Role
 }
 
+// The two markets.
 var (
 	AllowanceVenue = Venue{"allowance", text("配额市场", "allowance market"), tx.Exchange, tx.Registry}
 	CCERVenue      = Venue{"ccer", text("CCER市场", "CCER market"), tx.CCERExchange, tx.CCERRegistry}
 )
 
-// VenueOf is the market of an exchange or a registry, and that of allowances for any other role.
+// VenueOf returns the market that a role runs. It defaults to the allowance market.
 func VenueOf(role tx.Role) Venue {
 	if role == tx.CCERExchange || role == tx.CCERRegistry {
 		return CCERVenue
@@ -35,7 +36,7 @@ func VenueOf(role tx.Role) Venue {
 	return AllowanceVenue
 }
 
-// OwnVenues are the markets whose days the desk's role helps to reconcile.
+// OwnVenues lists the markets whose days the desk's role helps to reconcile.
 func OwnVenues(v *core.Visit) []Venue {
 	all := []Venue{VenueOf(v.Self.Role)}
 	if v.Is(tx.SettlementBank) {
@@ -44,7 +45,7 @@ func OwnVenues(v *core.Visit) []Venue {
 	return slices.DeleteFunc(all, func(m Venue) bool { return m == CCERVenue && v.Head.ProtocolVersion < VenuesSince })
 }
 
-// AnyBook is the status of a market's first book, for what all its books share. It is empty before VenuesSince.
+// AnyBook returns a market's first book, to read the status that all its books share. It is empty before VenuesSince.
 func AnyBook(v *core.Visit, m Venue) tx.BookStatus {
 	if v.Err != nil || v.Head.ProtocolVersion < VenuesSince {
 		return tx.BookStatus{}
@@ -65,6 +66,7 @@ type MarketDay struct {
 	bankFinal bool
 }
 
+// PartOf returns the market's part of a day's settlement.
 func (m Venue) PartOf(s tx.DaySettlement) MarketDay {
 	d := MarketDay{DaySettlement: s, Venue: m, bankFinal: s.Reconciled || s.Ccer.GetReconciled()}
 	if m == CCERVenue {
@@ -75,7 +77,7 @@ func (m Venue) PartOf(s tx.DaySettlement) MarketDay {
 	return d
 }
 
-// MarketDays has, for each of the role's markets, the day whose totals it lacks, or else the last closed one.
+// MarketDays returns one day for each market of the desk's role: the unreconciled one, or else the last closed one.
 func MarketDays(v *core.Visit) (all []MarketDay) {
 	last := lastClosedDay(v)
 	for _, m := range OwnVenues(v) {
@@ -110,7 +112,7 @@ func lastClosedDay(v *core.Visit) tx.Day {
 	return 0
 }
 
-// OwnTotals returns the statement of the desk's role for a day, or nil, and whether it is reconciled.
+// OwnTotals returns the totals that the desk's role has stated for a day, or nil, and whether they are reconciled.
 func OwnTotals(v *core.Visit, d *MarketDay) (stated *tx.StateTotals, final bool) {
 	switch v.Self.Role {
 	case tx.SettlementBank:
@@ -121,21 +123,21 @@ func OwnTotals(v *core.Visit, d *MarketDay) (stated *tx.StateTotals, final bool)
 	return nil, false
 }
 
-// statedTotal is a figure of a daily statement, beside the ledger's.
-type statedTotal struct {
+// StatedTotal is a figure of a daily statement, compared with the ledger's figure.
+type StatedTotal struct {
 	By                         tx.Role
 	Name                       string
 	Stated, Ledger, Difference any
 }
 
-func compareTotal[T ~int64](by tx.Role, name string, stated, ledger T) statedTotal {
-	return statedTotal{by, name, stated, ledger, stated - ledger}
+func compareTotal[T ~int64](by tx.Role, name string, stated, ledger T) StatedTotal {
+	return StatedTotal{by, name, stated, ledger, stated - ledger}
 }
 
-func (t statedTotal) Differs() bool { return t.Stated != t.Ledger }
+func (t StatedTotal) Differs() bool { return t.Stated != t.Ledger }
 
-// StatedTotals compares the statements that a day has so far.
-func StatedTotals(v *core.Visit, s *MarketDay) (all []statedTotal) {
+// StatedTotals compares the totals that have been stated for a day with the ledger's.
+func StatedTotals(v *core.Visit, s *MarketDay) (all []StatedTotal) {
 	if e := s.Exchange; e != nil {
 		all = append(all,
 			compareTotal(s.Venue.Exchange, v.T("成交笔数", "Trades"), e.Trades, s.Trades),

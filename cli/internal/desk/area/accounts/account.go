@@ -12,7 +12,7 @@ import (
 	"carbonledger/tx"
 )
 
-// showAccounts reads the accounts on every visit, so it has one that was opened a moment ago.
+// showAccounts lists all accounts. It reads them on every visit, so that a new one appears at once.
 func showAccounts(v *core.Visit) *page.Page {
 	p := &page.Page{Title: v.T("账户名录", "Accounts"),
 		Lead: v.T("最新开立的账户排在最前。", "The newest accounts come first.")}
@@ -47,7 +47,11 @@ func showAccount(v *core.Visit) *page.Page {
 			}, applicationsTable(v, v.Self.Id))
 	}
 	p.Add(domain.CCERHoldingTable(v))
-	addEncumbrances(v, p)
+	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v)} {
+		if len(t.Rows) > 0 {
+			p.Add(t)
+		}
+	}
 	domain.AddAuthority(v, p)
 	return p
 }
@@ -66,8 +70,9 @@ func moneyFigures(v *core.Visit, m tx.Money, withLocks bool) page.Figures {
 }
 
 func holdingsTable(v *core.Visit, party string) *page.Table {
-	t := v.Table(text("配额（吨）", "Allowances (tonnes)"), text("品种|合计|登记持仓|交易持仓|卖出锁定|申请中|质押|冻结|应退回",
-		"Vintage|Total|Registry holding|Trading holding|Locked for sales|In applications|Pledged|Frozen|To return"))
+	t := v.Table(text("配额（吨）", "Allowances (tonnes)"),
+		text("品种|合计|登记持仓|交易持仓|卖出锁定|申请中|质押|冻结|应退回",
+			"Vintage|Total|Registry holding|Trading holding|Locked for sales|In applications|Pledged|Frozen|To return"))
 	for _, h := range domain.Holdings(v, party) {
 		if h.Tonnes != 0 || h.Receivable != 0 {
 			t.Row(h.Instrument, h.Tonnes, h.RegistryAvailable, h.TradingAvailable, h.Locked, h.Pending,
@@ -83,23 +88,23 @@ func applicationsTable(v *core.Visit, party string) *page.Table {
 	all := domain.Applications(v, api.ListApplicationsRequest{Applicant: party})
 	slices.SortStableFunc(all, func(a, b tx.Application) int { return cmp.Compare(b.Submitted, a.Submitted) })
 	for _, a := range all {
+		key := domain.ApplicationKey(a.Applicant, a.Application)
 		action := page.Link{Text: v.T("撤回", "Withdraw"), Href: v.Action("WithdrawApplication", "Application", a.Application)}
 		switch {
 		case party != v.Self.Id && a.State == tx.ApplicationSubmitted && domain.Decides(v, &a):
 			action = page.Link{Text: v.T("审核", "Decide"), Href: v.Link("applications")}
 		case a.State == tx.ApplicationReversed:
-			action = page.Link{Text: v.T("查看更正", "See the correction"),
-				Href: v.Link(domain.CorrectionsPath(v), "subject", domain.ApplicationKey(a.Applicant, a.Application))}
+			action = page.Link{Text: v.T("查看更正", "See the correction"), Href: v.Link(domain.CorrectionsPath(v), "subject", key)}
 		case domain.Reversible(v, &a) && domain.Decides(v, &a) && v.MayAsk("ReverseSurrender"):
-			action = domain.CorrectLink(v, "surrenders", domain.ApplicationKey(a.Applicant, a.Application),
-				"party", a.Applicant, "year", domain.ListedYear(&a))
+			action = domain.CorrectLink(v, "surrenders", key, "party", a.Applicant, "year", domain.ListedYear(&a))
 		case party != v.Self.Id:
 			action = page.Link{Text: page.None}
 		case a.State != tx.ApplicationSubmitted:
 			action = signing.ProofLink(v, a.DecidedBy)
 		}
-		t.Row(page.Cell{Text: domain.ApplicationSubject(v, &a), Note: domain.ShownReference(v, a.Application), Keywords: a.Application}, domain.ApplicationState(v, &a), a.Tonnes,
-			a.Instrument+a.Batch, a.Submitted, action)
+		subject := page.Cell{Text: domain.ApplicationSubject(v, &a), Note: domain.ShownReference(v, a.Application),
+			Keywords: a.Application}
+		t.Row(subject, domain.ApplicationState(v, &a), a.Tonnes, a.Instrument+a.Batch, a.Submitted, action)
 	}
 	return v.Downloadable("applications", t)
 }

@@ -2,7 +2,6 @@ package accounts
 
 import (
 	"fmt"
-	"slices"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -13,6 +12,7 @@ import (
 )
 
 func actions() []*core.Action {
+	registryOnly := core.Field{Is: form.MayBeEmpty, For: []tx.Role{tx.Registry}}
 	return []*core.Action{
 		{Op: new(tx.MoveHolding), Heading: domain.UnderTrading, Verb: text("划转持仓", "move allowances"), Preparatory: true,
 			NextScreens: []string{"account"}},
@@ -42,10 +42,10 @@ func actions() []*core.Action {
 			NextScreens: []string{"accounts", "account"},
 			Fields: core.Fields{
 				"Party":       {Accounts: changeableAccounts},
-				"Name":        {Is: form.MayBeEmpty, For: []tx.Role{tx.Registry}},
-				"Region":      {Is: form.MayBeEmpty, For: []tx.Role{tx.Registry}},
-				"USCC":        {Is: form.MayBeEmpty, For: []tx.Role{tx.Registry}},
-				"Sector":      {Is: form.MayBeEmpty, For: []tx.Role{tx.Registry}},
+				"Name":        registryOnly,
+				"Region":      registryOnly,
+				"USCC":        registryOnly,
+				"Sector":      registryOnly,
 				"Contact":     {Is: form.MayBeEmpty},
 				"Document":    {Is: form.MayBeEmpty},
 				"MoreSectors": {For: []tx.Role{tx.Registry}},
@@ -56,7 +56,7 @@ func actions() []*core.Action {
 			Referent:    referToAccount, NextScreens: []string{"accounts", "account"},
 			Fields: core.Fields{
 				"Party":       {Accounts: restrictableAccounts},
-				"Restriction": {Is: form.FixedList, Choices: formRestrictions},
+				"Restriction": {Is: form.FixedList, Choices: restrictionChoices},
 			}},
 		{Op: new(tx.MergeAccounts), Heading: domain.UnderAccounts, Verb: text("合并账户", "merge the accounts"),
 			Meaning: text("全部持仓、资金和义务转入存续单位。",
@@ -74,7 +74,7 @@ func actions() []*core.Action {
 			FromAccount: core.AccountLink{Order: 140, Field: "Party", Accounts: domain.AnyTrader},
 			Fields: core.Fields{
 				"Party": {Accounts: domain.AnyTrader},
-				"Group": {Is: form.FixedList, Choices: formGroups, Empty: text("不属于任何集团", "No group"),
+				"Group": {Is: form.FixedList, Choices: groupChoices, Empty: text("不属于任何集团", "No group"),
 					Other: text("或填写新集团的名称", "Or the name of a new group"),
 					Hint:  text("不选也不填写，则退出所在集团。", "With no group, the account leaves its present one.")},
 			}},
@@ -86,26 +86,24 @@ func changeableAccounts(v *core.Visit, p *tx.Party) bool {
 	return v.Is(tx.Registry) || p.Id == v.Self.Id
 }
 
-// restrictableAccounts leaves out those that an exchange's market does not have.
+// restrictableAccounts offers the holders. From VenuesSince on, the exchange restricts only allowance traders.
 func restrictableAccounts(v *core.Visit, p *tx.Party) bool {
 	if v.Is(tx.Exchange) && v.Head.ProtocolVersion >= domain.VenuesSince {
-		return slices.Contains(domain.Traders, p.Role)
+		return domain.AnyTrader(v, p)
 	}
-	return slices.Contains(domain.Holders, p.Role)
+	return domain.AnyHolder(v, p)
 }
 
-// formRestrictions are those that the desk's role can set.
-func formRestrictions(v *core.Visit) []page.Option {
+// restrictionChoices offers the restrictions that the desk's role can set.
+func restrictionChoices(v *core.Visit) []page.Option {
 	option := func(r tx.Restriction) page.Option { return page.Option{Value: fmt.Sprintf("%d", r), Label: v.Label(r)} }
 	none, trading := option(tx.Unrestricted), option(tx.NoTrading)
 	if v.Head.ProtocolVersion >= domain.VenuesSince {
 		none.Label = v.T("解除本机构的限制（其他机构的限制不变）", "Lift your own restriction; those of others stay")
-	}
-	if v.Is(tx.Registry) {
-		return []page.Option{none, trading, option(tx.NoUse)}
-	}
-	if v.Head.ProtocolVersion >= domain.VenuesSince {
 		trading.Label = v.T("限制在%v交易", "No trading in the %v", domain.VenueOf(v.Self.Role).Name)
+	}
+	if v.Is(tx.Registry) { // its restrictions apply to both markets
+		return []page.Option{none, option(tx.NoTrading), option(tx.NoUse)}
 	}
 	return []page.Option{none, trading}
 }
@@ -121,7 +119,8 @@ func referToAccount(r *core.Referent, op *tx.Operation) {
 	}
 }
 
-func formGroups(v *core.Visit) []page.Option {
-	return domain.DistinctOptions(core.List(v, groups.NewGroupsClient(v.Client.Conn()).ListGroupMembers, &groups.ListGroupMembersRequest{},
-		(*groups.ListGroupMembersResponse).GetMembers), func(m tx.GroupMembership) string { return m.Group })
+func groupChoices(v *core.Visit) []page.Option {
+	members := core.List(v, groups.NewGroupsClient(v.Client.Conn()).ListGroupMembers, &groups.ListGroupMembersRequest{},
+		(*groups.ListGroupMembersResponse).GetMembers)
+	return domain.DistinctOptions(members, func(m tx.GroupMembership) string { return m.Group })
 }

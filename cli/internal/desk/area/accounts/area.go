@@ -9,8 +9,8 @@ import (
 )
 
 // accountKeepers open other parties' accounts, supervise them or act on them.
-var accountKeepers = core.With(domain.Supervisors, tx.Exchange, tx.SettlementBank, tx.CCERRegistry, tx.CCERExchange, tx.Court,
-	tx.MarketRegulator)
+var accountKeepers = core.With(domain.Supervisors, tx.Exchange, tx.SettlementBank, tx.CCERRegistry,
+	tx.CCERExchange, tx.Court, tx.MarketRegulator)
 
 // Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
 func Register(c *core.Catalog) {
@@ -26,7 +26,7 @@ func Register(c *core.Catalog) {
 	c.OnCopy.Add("accounts", "proof")
 	c.AccountPage.Add(addAssets)
 	c.Remedies.Add(accountRemedy)
-	c.Prepare.Add(withMoves)
+	c.Prepare.Add(prependMoves)
 	c.AtStake.Add(heldUnits)
 	c.Details.Add(freezeShortfalls)
 }

@@ -15,14 +15,6 @@ func showFreezes(v *core.Visit) *page.Page {
 		Blocks: []page.Block{page.Buttons{v.ActionLink("Freeze")}, freezesTable(v)}}
 }
 
-func addEncumbrances(v *core.Visit, p *page.Page) {
-	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v)} {
-		if len(t.Rows) > 0 {
-			p.Add(t)
-		}
-	}
-}
-
 func freezesTable(v *core.Visit) *page.Table {
 	t := v.Table(text("冻结记录", "Freezes"),
 		text("文号|被冻结单位|品种|现冻结（吨）|已解除（吨）|法院|已卖出未冻结（吨）|办理",
@@ -52,15 +44,14 @@ func referToFreeze(r *core.Referent, op *tx.Operation) {
 	}
 }
 
-// freezeShortfalls warns the signers of freezes that the preview finds short.
+// freezeShortfalls warns signers if the preview shows that a freeze cannot take its full quantity.
 func freezeShortfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
-	p := d.Preview
 	for _, op := range signing.Effective(d) {
 		o := op.GetFreeze()
-		if o == nil || p.GetBooked() {
+		if o == nil || d.Preview.GetBooked() {
 			continue
 		}
-		shortfall := core.Find(p.GetChanges(), func(f preview.Figure) bool {
+		shortfall := core.Find(d.Preview.GetChanges(), func(f preview.Figure) bool {
 			return f.Name == "shortfall" && f.Subject == o.Document+" "+o.Instrument
 		})
 		_, after := shortfall.Values()
@@ -72,13 +63,13 @@ func freezeShortfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-func reportFreeze(o *core.Receipt, op *tx.Operation) {
+func reportFreeze(r *core.Receipt, op *tx.Operation) {
 	m := op.GetFreeze()
-	if f := domain.FindFreeze(o.Lookup, m.Document); f.Sold > 0 {
-		o.SetTitle("未足额冻结", "Not frozen in full")
-		o.Results = append(o.Results, shortfallText(o.Visit, m.Tonnes, f.Sold))
+	if f := domain.FindFreeze(r.Lookup, m.Document); f.Sold > 0 {
+		r.SetTitle("未足额冻结", "Not frozen in full")
+		r.Results = append(r.Results, shortfallText(r.Visit, m.Tonnes, f.Sold))
 	} else if f.Document == "" {
-		o.Unread()
+		r.Unread()
 	}
 }
 

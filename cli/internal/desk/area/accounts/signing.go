@@ -12,8 +12,9 @@ import (
 	"carbonledger/tx"
 )
 
-// withMoves first moves to the registry holding what the operations need there. Purchases arrive in the trading holding.
-func withMoves(v *core.Visit, p *draft.Proposal) {
+// prependMoves prepends moves to the registry holding if the operations spend more than it has. This is common, because
+// purchases arrive in the trading holding.
+func prependMoves(v *core.Visit, p *draft.Proposal) {
 	defer v.Tolerate()() // a key that cannot read can still sign
 	needed := map[string]tx.Tonnes{}
 	for _, op := range p.Operations {
@@ -68,11 +69,9 @@ func accountRemedy(v *core.Visit, m *page.Message, no *tx.Rejection, op *tx.Oper
 			m.Lines = append(m.Lines, core.ClosureText(v, &out.Party))
 		}
 	case tx.OpenBusiness:
-		v.Attempt(func() {
-			if closed := cmp.Or(op.GetMergeAccounts().GetFrom(), op.GetCloseAccount().GetParty()); closed != "" {
-				m.Lines = append(m.Lines, openBusiness(v, closed)...)
-			}
-		})
+		if closed := cmp.Or(op.GetMergeAccounts().GetFrom(), op.GetCloseAccount().GetParty()); closed != "" {
+			v.Attempt(func() { m.Lines = append(m.Lines, openBusiness(v, closed)...) })
+		}
 	case tx.AccountRestricted:
 		say("请向作出限制的机构了解如何解除。", "Ask the authority that restricts the account how to have that lifted.")
 		if no.Subject == v.Self.Id && v.Self.Restriction != tx.Unrestricted {

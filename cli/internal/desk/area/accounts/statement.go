@@ -24,7 +24,8 @@ func showStatement(v *core.Visit) *page.Page {
 
 func showCompanyStatement(v *core.Visit) *page.Page {
 	id := v.Request.PathValue("firm")
-	return statementPage(v, &page.Page{Caption: v.Name(id), Title: v.T("对账单", "Statement")}, domain.CompanyStatementPath(id), id)
+	p := &page.Page{Caption: v.Name(id), Title: v.T("对账单", "Statement")}
+	return statementPage(v, p, domain.CompanyStatementPath(id), id)
 }
 
 func statementPage(v *core.Visit, p *page.Page, path, party string) *page.Page {
@@ -36,7 +37,7 @@ func statementPage(v *core.Visit, p *page.Page, path, party string) *page.Page {
 	s := readStatement(v, party, period)
 	link := func(pairs ...any) string { return v.Link(path, append(period.Pairs(v.Head.Day), pairs...)...) }
 	balances := statementBalances(v, s, party, period, link)
-	item := slices.IndexFunc(s.Totals, func(t movement.Total) bool { return itemKey(t.Asset) == v.In.Values.Get("item") })
+	item := slices.IndexFunc(s.Totals, func(t movement.Total) bool { return assetKey(t.Asset) == v.In.Values.Get("item") })
 	back := page.Link{Text: v.T("返回全部流水", "Back to all entries"), Href: link()}
 	actions := page.Buttons{{Text: v.T("打印对账单", "Print the statement"), Href: link("print", 1)},
 		{Text: v.T("导出明细账", "Download the movements"), Href: link(core.DownloadKey, "movements")}}
@@ -47,11 +48,11 @@ func statementPage(v *core.Visit, p *page.Page, path, party string) *page.Page {
 		p.Title, p.Blocks = v.T("对账单", "Statement"), balances
 		p.Lead = v.T("按%v的账本制作。成交在交收时入账，金额含手续费。",
 			"From the ledger as of %v. Trades are booked at settlement, with their fees.", v.Head.Time)
-		p.Add(append(itemTables(v, s), page.PrintButton{}, page.Buttons{back})...)
+		p.Add(append(assetTables(v, s), page.PrintButton{}, page.Buttons{back})...)
 	case item >= 0:
-		p.Add(append(balances, append(actions, back), itemTable(v, s, s.Totals[item]))...)
+		p.Add(append(balances, append(actions, back), assetTable(v, s, s.Totals[item]))...)
 	case party != v.Self.Id:
-		p.Add(slices.Concat(balances, []page.Block{actions}, itemTables(v, s))...)
+		p.Add(slices.Concat(balances, []page.Block{actions}, assetTables(v, s))...)
 	default:
 		var events []*api.Event
 		domain.EachOwnEvent(v, domain.HeightsOf(v, period), func(e *api.Event) { events = append(events, e) })
@@ -70,7 +71,7 @@ func statementPage(v *core.Visit, p *page.Page, path, party string) *page.Page {
 	return p
 }
 
-// readStatement always has a total for money.
+// readStatement reads a party's movements in a period. The first total is always that of money.
 func readStatement(v *core.Visit, party string, p domain.StatementPeriod) *statement.Statement {
 	in := movements.ListMovementsRequest{Party: party, From: p.From, To: p.To, MinHeight: v.Head.Height}
 	s, height, err := statement.Read(v.Ctx, v.Client, in)
@@ -82,15 +83,15 @@ func readStatement(v *core.Visit, party string, p domain.StatementPeriod) *state
 	return s
 }
 
-// itemKey identifies an asset in addresses.
-func itemKey(a movement.Asset) string {
+// assetKey identifies an asset in addresses.
+func assetKey(a movement.Asset) string {
 	if a.CCER {
 		return "ccer-" + a.Instrument
 	}
 	return cmp.Or(a.Instrument, "money")
 }
 
-func itemName(v *core.Visit, a movement.Asset) string {
+func assetName(v *core.Visit, a movement.Asset) string {
 	switch {
 	case a == movement.Money:
 		return v.T("资金（元）", "Money (yuan)")
@@ -100,8 +101,10 @@ func itemName(v *core.Visit, a movement.Asset) string {
 	return v.T("%v（吨）", "%v (t)", a.Instrument)
 }
 
-// statementBalances has a row for each item, and says what the closing balances include.
-func statementBalances(v *core.Visit, s *statement.Statement, party string, p domain.StatementPeriod, link func(...any) string) []page.Block {
+// statementBalances shows each asset's balances, and notes the encumbered part of the closing balances.
+func statementBalances(
+	v *core.Visit, s *statement.Statement, party string, p domain.StatementPeriod, link func(...any) string,
+) []page.Block {
 	t := v.Downloadable("balances", v.Table(text("余额", "Balances"), text("项目", "Item")))
 	t.Title = v.T("截至%v的余额", "Balances up to %v", cmp.Or(p.To, v.Head.Day))
 	if p.From != 0 {
@@ -111,7 +114,7 @@ func statementBalances(v *core.Visit, s *statement.Statement, party string, p do
 		t.Columns = append(t.Columns, v.Label(name))
 	}
 	for _, total := range s.Totals {
-		t.Row(page.Link{Text: itemName(v, total.Asset), Href: link("item", itemKey(total.Asset))},
+		t.Row(page.Link{Text: assetName(v, total.Asset), Href: link("item", assetKey(total.Asset))},
 			total.Amount(total.Opening), total.Amount(total.Increase), total.Amount(total.Decrease), total.Amount(total.Closing))
 	}
 	blocks := []page.Block{t}
@@ -138,25 +141,26 @@ func closingHoldings(v *core.Visit, party string, p domain.StatementPeriod) []tx
 	if p.To < v.Config.Founding.Start.Day() {
 		return nil
 	}
-	return core.List(v, v.Client.ListHoldings, &api.ListHoldingsRequest{Party: party, AtTime: p.To.Next().Start() - 1, MinHeight: v.Head.Height},
-		(*api.ListHoldingsResponse).GetHoldings)
+	in := &api.ListHoldingsRequest{Party: party, AtTime: p.To.Next().Start() - 1, MinHeight: v.Head.Height}
+	return core.List(v, v.Client.ListHoldings, in, (*api.ListHoldingsResponse).GetHoldings)
 }
 
-// itemTables has a table for each item that moved.
-func itemTables(v *core.Visit, s *statement.Statement) (tables []page.Block) {
+// assetTables returns a table for each asset that moved.
+func assetTables(v *core.Visit, s *statement.Statement) (tables []page.Block) {
 	for _, total := range s.Totals {
 		if total.Increase != 0 || total.Decrease != 0 {
-			tables = append(tables, itemTable(v, s, total))
+			tables = append(tables, assetTable(v, s, total))
 		}
 	}
 	return tables
 }
 
-// itemTable leads from an item's opening balance through its movements to its closing balance.
-func itemTable(v *core.Visit, s *statement.Statement, total movement.Total) *page.Table {
+// assetTable lists an asset's opening balance, movements and closing balance.
+func assetTable(v *core.Visit, s *statement.Statement, total movement.Total) *page.Table {
 	t, none := v.Table(text("明细账", "Item"), text("事项|时间", "Entry|Time")), page.Decimal("")
-	t.Columns = append(t.Columns, v.Label(term.Increase), v.Label(term.Decrease), v.T("余额", "Balance"), v.T("签署人", "Signed by"))
-	t.Title, t.Whole = v.T("明细账：%v", "Movements: %v", itemName(v, total.Asset)), true
+	t.Columns = append(t.Columns, v.Label(term.Increase), v.Label(term.Decrease),
+		v.T("余额", "Balance"), v.T("签署人", "Signed by"))
+	t.Title, t.Whole = v.T("明细账：%v", "Movements: %v", assetName(v, total.Asset)), true
 	if v.In.Values.Has(core.DownloadKey) { // a spreadsheet needs the details in cells
 		t.Columns = append(t.Columns, strings.Split(v.T("登记号|对方|单价（元）|手续费（元）|文号",
 			"Registration number|Counterparty|Price (yuan)|Fee (yuan)|Document"), "|")...)
@@ -186,14 +190,14 @@ func itemTable(v *core.Visit, s *statement.Statement, total movement.Total) *pag
 // movementKind names the kind of a movement, also one of a later release.
 func movementKind(v *core.Visit, m *tx.Movement) string {
 	english := term.Capitalize(strings.ReplaceAll(m.Kind, "_", " "))
-	return text(cmp.Or(movement.Chinese[m.Kind], english), english).In(v.Language)
+	return v.T(cmp.Or(movement.Chinese[m.Kind], english), english)
 }
 
 // movementDetails says what moved, at which price, with whom, and under which document.
 func movementDetails(v *core.Visit, m *tx.Movement) string {
 	parts := []string{m.Instrument}
 	if m.Tonnes != 0 {
-		parts = append(parts, v.T("%v", "%v", max(m.Tonnes, -m.Tonnes)))
+		parts = append(parts, v.Show(max(m.Tonnes, -m.Tonnes)))
 	}
 	if m.Price != 0 {
 		parts = append(parts, v.T("每吨%v", "at %v", m.Price))
@@ -207,7 +211,7 @@ func movementDetails(v *core.Visit, m *tx.Movement) string {
 	return core.JoinSet(v.T("，", ", "), append(parts, m.Document)...)
 }
 
-// signerNames has the persons of the own account, and other parties with the persons that the reader may see.
+// signerNames lists the desk's own signers by person, and others by party and, if it is readable, by person.
 func signerNames(v *core.Visit, signers []tx.Signatory) string {
 	var names []string
 	for _, s := range signers {
@@ -223,11 +227,11 @@ func signerNames(v *core.Visit, signers []tx.Signatory) string {
 	return strings.Join(names, v.T("、", ", "))
 }
 
-// movementsFile joins the tables of all items.
+// movementsFile joins the tables of all assets for a download.
 func movementsFile(v *core.Visit, s *statement.Statement) *page.Table {
 	file := v.Downloadable("movements", &page.Table{Whole: true})
 	for _, total := range s.Totals {
-		t := itemTable(v, s, total)
+		t := assetTable(v, s, total)
 		file.Columns = slices.Insert(t.Columns, 0, v.T("项目", "Item"))
 		for _, row := range t.Rows {
 			for i := range row {
@@ -235,7 +239,7 @@ func movementsFile(v *core.Visit, s *statement.Statement) *page.Table {
 					row[i].Text = ""
 				}
 			}
-			file.Rows = append(file.Rows, slices.Insert(row, 0, page.Cell{Text: itemName(v, total.Asset)}))
+			file.Rows = append(file.Rows, slices.Insert(row, 0, page.Cell{Text: assetName(v, total.Asset)}))
 		}
 	}
 	return file

@@ -23,16 +23,18 @@ import (
 	"carbonledger/tx"
 )
 
-// maxDetailLines bounds the operations of an entry on the screen. A download has all.
-const maxDetailLines = 3
+const (
+	maxDetailLines = 3 // operations of an entry on the screen; a download has all
+	maxEntryFacts  = 8 // fields shown for an operation without a sum
+)
 
-// mostEntryFacts bounds the fields that an entry without a sum shows.
-const mostEntryFacts = 8
-
-// entriesTable lists every entry, also orders and refusals, which move nothing.
-func entriesTable(v *core.Visit, s *statement.Statement, events []*api.Event, known *core.Lookup, records []tx.CorrectionRecord) *page.Table {
-	t := v.Table(text("账户流水", "Entries"), text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
-		"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
+// entriesTable lists all events, newest first, including orders and rejections, which move nothing.
+func entriesTable(
+	v *core.Visit, s *statement.Statement, events []*api.Event, known *core.Lookup, records []tx.CorrectionRecord,
+) *page.Table {
+	t := v.Table(text("账户流水", "Entries"),
+		text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
+			"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
 	moved := map[uint64][]tx.Movement{}
 	for _, m := range s.Movements {
 		moved[m.RegistrationNumber] = append(moved[m.RegistrationNumber], m)
@@ -87,27 +89,23 @@ func correctsEvent(r *tx.CorrectionRecord, e *api.Event) bool {
 	})
 }
 
-func shownOperations(e *api.Event) []tx.Operation {
-	operations := (&draft.Part{Body: tx.Body{Operations: e.Operations}}).Operations()
-	return slices.DeleteFunc(operations, func(op tx.Operation) bool {
-		return op.GetSetClock() != nil // a holder sees the clock only through what it triggers
-	})
-}
-
-// eventCell words an entry of the statement with the verbs, names and sums of the signing page.
+// eventCell describes an entry of the statement with the verbs, names and sums of the signing page.
 func eventCell(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movement) page.Cell {
 	known.Party = e.GetReceipt().GetParty()
-	operations := shownOperations(e)
+	operations := (&draft.Part{Body: tx.Body{Operations: e.Operations}}).Operations()
+	// A holder sees the clock only through what it triggers.
+	operations = slices.DeleteFunc(operations, func(op tx.Operation) bool { return op.GetSetClock() != nil })
 	if len(operations) == 0 {
-		title, lines := otherEntry(v, known, e, moved)
+		title, lines := unreadableEntry(v, known, e, moved)
 		return entryCell(v, title, lines)
-	} else if approved := slices.DeleteFunc(slices.Clone(operations), signing.IsApproval); len(approved) > 0 {
+	}
+	if approved := slices.DeleteFunc(slices.Clone(operations), signing.IsApproval); len(approved) > 0 {
 		operations = approved
 	}
 	title := signing.VerbOf(v, operations)
 	var lines []string
 	for i := range operations {
-		line := particulars(known, &operations[i])
+		line := operationLine(known, &operations[i])
 		if verb := v.Catalog.Verb(v.Language, &operations[i]); verb != title {
 			line = core.JoinSet(v.T("：", ": "), term.Capitalize(verb), line)
 		}
@@ -131,9 +129,9 @@ func eventCell(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movem
 	return cell
 }
 
-// otherEntry words an entry whose operations the account may not read: by its movements, or else by the trades that
-// were matched at its time.
-func otherEntry(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movement) (title string, lines []string) {
+// unreadableEntry describes an entry whose operations the account may not read: by its movements, or else by the
+// trades that were matched at its time.
+func unreadableEntry(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movement) (title string, lines []string) {
 	for i := range moved {
 		lines = append(lines, movementLine(v, &moved[i]))
 	}
@@ -180,8 +178,8 @@ func entryCell(v *core.Visit, title string, lines []string) page.Cell {
 	return page.Cell{Text: term.Capitalize(title), Note: core.JoinSet("\n", lines...), Keywords: all}
 }
 
-// particulars says in one line what an operation was about.
-func particulars(l *core.Lookup, op *tx.Operation) string {
+// operationLine says in one line what an operation was about.
+func operationLine(l *core.Lookup, op *tx.Operation) string {
 	v, m, r := l.Visit, form.Message(op), l.Referent(op)
 	field := func(name string) string { return signed.Get[string](m, name) }
 	if o := op.GetCorrectPayment(); o != nil {
@@ -228,7 +226,7 @@ func particulars(l *core.Lookup, op *tx.Operation) string {
 	return core.JoinSet(v.T("，", ", "), parts...)
 }
 
-// signedFacts has the first fields of an operation, under their labels.
+// signedFacts lists the first fields of an operation with their labels.
 func signedFacts(l *core.Lookup, op *tx.Operation) string {
 	var parts []string
 	blocks, _ := l.Reader().Blocks([]tx.Operation{*op})
@@ -238,12 +236,13 @@ func signedFacts(l *core.Lookup, op *tx.Operation) string {
 			parts = append(parts, l.Visit.T("%v：%v", "%v: %v", f.Label, f.Value))
 		}
 	}
-	if len(parts) > mostEntryFacts {
-		parts = append(parts[:mostEntryFacts], "…")
+	if len(parts) > maxEntryFacts {
+		parts = append(parts[:maxEntryFacts], "…")
 	}
 	return strings.Join(parts, l.Visit.T("；", "; "))
 }
 
+// serveProof sends a transaction's certificate, or its raw proof if only a later release can display it.
 func serveProof(v *core.Visit) *page.Page {
 	id, err := tx.ParseID(v.Request.PathValue("id"))
 	if err != nil {
@@ -251,7 +250,7 @@ func serveProof(v *core.Visit) *page.Page {
 	}
 	c, err := domain.Certify(v, id[:])
 	if errors.Is(err, tx.ErrLaterRelease) && c != nil && bytes.Equal(c.Main.Outcome().Id, id[:]) {
-		return v.SendFile(fmt.Sprintf("proof-%d.tlog-proof", c.Main.Index), c.Main.File(), nil) // it proves the same
+		return v.SendFile(fmt.Sprintf("proof-%d.tlog-proof", c.Main.Index), c.Main.File(), nil)
 	}
 	v.Fail(err)
 	if err != nil {
