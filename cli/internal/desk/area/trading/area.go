@@ -5,7 +5,6 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/tx"
 )
 
@@ -19,12 +18,6 @@ func Register(c *core.Catalog) {
 		{Path: "market/offers/total", Roles: domain.Holders, Show: showBulkTotal},
 		{Path: "market/alerts", Roles: exchanges, Show: showMarketAlerts},
 		{Path: "market/file", Roles: domain.Traders, Show: showOrderFile, Submit: submitOrderFile},
-		marketAction("OfferBlock", arrangeBulkOffer, submitBulkOffer),
-		marketAction("AcceptBlock", arrangeBulkAcceptance, submitBulkAcceptance),
-		marketAction("RemoveOrder", arrangeOrderRemoval, submitOrderRemoval),
-		marketAction("RecordTrade", arrangeTradeRecord, submitTradeRecord),
-		marketAction("WithdrawAllOrders", arrangeWithdrawal, signing.SubmitAction),
-		marketAction("SuspendTrading", arrangeSuspension, signing.SubmitAction),
 		{Path: "bidding", Roles: biddingRoles, Show: showBidding},
 		{Path: "bidding/auctions", Menu: text("拍卖与竞价", "Auctions"), Order: 30, Covers: "bidding", Roles: biddingRoles, Show: showAuctions,
 			MenuRoles: biddingOverseers},
@@ -36,7 +29,7 @@ func Register(c *core.Catalog) {
 	})
 	c.AddActions(actions())
 	for _, a := range biddingActions {
-		c.AddScreens([]*core.Screen{a.screen()})
+		c.AddActions([]*core.Action{a.entry()})
 	}
 	c.AddTasks(20, addBulkOffers, domain.Holders...)
 	c.AddTasks(70, addSuspensions, tx.Exchange, tx.CCERExchange)

@@ -9,133 +9,111 @@ import (
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
-// screen replaces the operation's generated form with one that first asks for the session, and then knows its terms.
-func (a *biddingAction) screen() *core.Screen {
-	return &core.Screen{Path: "actions/" + a.operation, Show: a.show, Submit: a.submit}
-}
-
-func (a *biddingAction) amends() bool { return strings.HasPrefix(a.operation, "Amend") }
-
-func (a *biddingAction) show(v *core.Visit) *page.Page {
-	generated := signing.OperationForm(v)
-	if generated == nil {
-		return nil
-	}
-	p := &page.Page{Title: v.RuleName(&generated.Rule), Lead: v.Show(a.effect)}
-	s := &biddingSale{BiddingSession: tx.BiddingSession{Applied: v.Head.Day, Auction: strings.HasSuffix(a.operation, "Auction")}}
-	f := &page.Form{Buttons: v.ContinueButton(), Back: page.Link{Text: v.T("返回", "Back"), Href: v.Link(biddingTab(s.Auction))}}
+func (a *biddingAction) show(f *core.Form) {
+	v, s := f.Visit, &biddingSale{BiddingSession: tx.BiddingSession{Applied: f.Head.Day, Auction: a.auction}}
+	f.Page.Lead = v.Show(a.effect)
+	f.Inputs.Back = page.Link{Text: v.T("返回", "Back"), Href: v.Link(biddingTab(a.auction))}
 	if a.applies != nil {
 		s = biddingSession(v, v.In.Values.Get("Session"))
 		if s == nil {
-			a.addChoice(v, p, f)
-			return p
+			a.askForSession(f)
+			return
 		}
-		if a.operation == "Bid" && !v.In.Values.Has("Price") && !v.In.Failed() && len(v.Self.Keys) > 0 { // the ticket reads the account
+		// The session's page has a better form for bids, but only for keys that may read the account.
+		if _, bids := a.Op.(*tx.Bid); bids && !v.In.Values.Has("Price") && !v.In.Failed() && len(v.Self.Keys) > 0 {
 			v.Redirect(biddingLink(v, s.Session))
-			return nil
+			return
 		}
-		p.Caption, f.Back.Href = biddingName(v, s), biddingLink(v, s.Session)
-		p.Add(biddingFigures(v, s))
+		f.Page.Caption, f.Inputs.Back.Href = biddingName(v, s), biddingLink(v, s.Session)
+		f.Page.Add(biddingFigures(v, s))
 	}
 	c := biddingRulesOn(v, s.Day)
 	if a.applies != nil && !a.applies(s) {
-		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("该场次目前不能办理此业务。", "The session does not allow this now."),
-			Lines: []string{biddingNext(v, s, c)}})
+		f.Page.Add(&page.Message{Tone: page.Waiting, Lines: []string{biddingNext(v, s, c)},
+			Title: v.T("该场次目前不能办理此业务。", "The session does not allow this now.")})
 	}
-	for _, field := range generated.Fields(v.Language) {
-		a.advise(v, &field, s, c)
-		if !a.amends() || biddingPrefill(&field, s) {
-			f.Fields = append(f.Fields, field)
-		}
+	f.Generate()
+	if a.applies != nil {
+		f.Fix("Session", s.Session)
+	} else { // a seller cannot read other applications, so it cannot continue their numbers
+		f.Field("Session").Value = fmt.Sprintf("%d-%04d", int(v.Head.Day), rand.IntN(10_000))
 	}
-	if a.amends() {
-		f.Fields = append(f.Fields, page.Field{Name: "terms", Control: page.Hidden, Value: s.terms()})
+	a.addHints(f, s, c)
+	if a.amends {
+		prefillAmendment(f, s)
 	}
-	p.Add(f)
-	return p
 }
 
-func (a *biddingAction) addChoice(v *core.Visit, p *page.Page, f *page.Form) {
+// askForSession makes the form a list of the sessions to which the action applies.
+func (a *biddingAction) askForSession(f *core.Form) {
+	v, all := f.Visit, biddingSchedule(f.Visit)
 	if v.In.Values.Has("Session") {
 		v.In.Fail("Session", "请从列表中选择场次。", "Choose a session from the list.")
 	}
-	field := page.Field{Name: "Session", Label: v.T("场次", "Session"), Control: page.Select,
-		Options: slices.Insert(a.choices(v), 0, page.Option{Label: v.T("请选择", "Choose")})}
-	if len(field.Options) == 1 {
-		p.Add(&page.Message{Title: v.T("目前没有可办理此业务的场次。", "No session allows this at present.")})
-	}
-	f.Search, f.Fields = true, []page.Field{field}
-	p.Add(f)
-}
-
-// advise gives a field the limits that the ledger will apply.
-func (a *biddingAction) advise(v *core.Visit, f *page.Field, s *biddingSale, c *biddingRules) {
-	switch f.Name {
-	case "Session":
-		if s.Session != "" {
-			*f = page.Field{Name: f.Name, Control: page.Hidden, Value: s.Session}
-			return
-		}
-		// A seller cannot read other applications, so it cannot count on from them.
-		*f = page.Field{Name: f.Name, Label: v.T("场次编号", "Session number"),
-			Value: fmt.Sprintf("%d-%04d", int(v.Head.Day), rand.IntN(10_000)),
-			Hint:  v.T("编号将公开。可以沿用建议的编号。", "It will be public. You can keep this suggestion.")}
-	case "Tonnes":
-		if a.operation != "Bid" {
-			f.Hint = v.T("至少%v。", "At least %v.", domain.ParameterNumber[tx.Tonnes](c.parameters["order.bidding.least"]))
-		}
-	case "Reserve":
-		f.Hint = v.T("每吨的最低出价。", "The lowest price per tonne that may be bid.")
-	case "Day":
-		f.Hint = a.dayHint(v, s, c)
-		if !a.amends() {
-			f.Label = v.T("竞价日", "Trading day")
-		}
-	case "From", "Until":
-		f.Hint = v.T("北京时间，须在%v之内。", "Beijing time, within %v.", c.parameters["hours.bidding"])
-	case "Reason":
-		f.Hint = v.T("理由将公开。", "The reason is public.")
-		if !s.Auction {
-			f.Hint = v.T("场次公告后，理由将公开，请勿写明卖方。", "For an announced session the reason is public. Do not name the seller.")
+	v.Attempt(func() { // a key that cannot read can still sign
+		outside, _ := biddingOutside(v)
+		all = slices.Concat(biddingApplications(v), all, outside)
+	})
+	options := []page.Option{{Label: v.T("请选择", "Choose")}}
+	for _, s := range all {
+		if a.applies(s) {
+			options = append(options, page.Option{Value: s.Session, Label: s.Session + " · " + biddingSummary(v, s)})
 		}
 	}
+	if len(options) == 1 {
+		f.Page.Add(&page.Message{Title: v.T("目前没有可办理此业务的场次。", "No session allows this at present.")})
+	}
+	f.Inputs.Search = true
+	f.Inputs.Fields = []page.Field{{Name: "Session", Label: v.Show(sessionLabel), Control: page.Select, Options: options}}
 }
 
-func (a *biddingAction) dayHint(v *core.Visit, s *biddingSale, c *biddingRules) string {
-	switch {
-	case a.amends():
-		return v.T("如变更条件或缩短时段，不得早于%v。提前举行须满足首次公告的期限。",
-			"With new terms or a shorter slot, %v or later. An earlier start needs the notice of a first announcement.", c.firstAmended())
+// addHints explains the limits that the ledger will apply to the inputs.
+func (a *biddingAction) addHints(f *core.Form, s *biddingSale, c *biddingRules) {
+	if _, bids := a.Op.(*tx.Bid); !bids {
+		f.Field("Tonnes").Hint = f.T("至少%v。", "At least %v.", marketListing{}.least(c.parameters, tx.Bidding))
+	}
+	hours := f.T("北京时间，须在%v之内。", "Beijing time, within %v.", c.parameters["hours.bidding"])
+	f.Field("From").Hint, f.Field("Until").Hint = hours, hours
+	f.Field("Reason").Hint = f.T("理由将公开。", "The reason is public.")
+	if !s.Auction {
+		f.Field("Reason").Hint = f.T("场次公告后，理由将公开，请勿写明卖方。",
+			"For an announced session the reason is public. Do not name the seller.")
+	}
+	switch day := f.Field("Day"); {
+	case day.Name == "": // a form without a day need not query the calendar
+	case a.amends:
+		day.Hint = f.T("如变更条件或缩短时段，不得早于%v。提前举行须满足首次公告的期限。",
+			"With new terms or a shorter slot, %v or later. An earlier start needs the notice of a first announcement.",
+			c.firstAmended())
 	case s.in(biddingNotHeld):
-		return v.T("最迟为%v，且距现在至少15分钟。", "By %v, and at least 15 minutes from now.", c.lastNewSlot(s))
+		day.Hint = f.T("最迟为%v，且距现在至少15分钟。", "By %v, and at least 15 minutes from now.", c.lastNewSlot(s))
+	default:
+		day.Hint = f.T("如今日办结，最早为%v。", "If this is booked today, %v at the earliest.", c.firstSlot(s.Applied))
 	}
-	return v.T("如今日办结，最早为%v。", "If this is booked today, %v at the earliest.", c.firstSlot(s.Applied))
 }
 
-// biddingPrefill enters the present term into a field of an amendment, and reports whether the field can change anything.
-func biddingPrefill(f *page.Field, s *biddingSale) bool {
-	present := map[string]any{
+// prefillAmendment enters the present terms, and omits the inputs that cannot change anything.
+func prefillAmendment(f *core.Form, s *biddingSale) {
+	for name, value := range map[string]any{
 		"Tonnes": int64(s.Tonnes), "Reserve": s.Floor, "Mode": int(s.Mode), "Day": s.Day, "From": s.From, "Until": s.Until,
+	} {
+		f.Field(name).Value, f.Field(name).Optional = fmt.Sprint(value), false
 	}
-	if value, ok := present[f.Name]; ok {
-		f.Value, f.Optional = fmt.Sprint(value), false
+	if s.Day == 0 {
+		f.Omit("Day", "From", "Until")
 	}
-	switch f.Name {
-	case "Day", "From", "Until":
-		return s.Day != 0
-	case "LowFloor":
-		return !s.LowFloor
-	case "CloseFloor":
-		return s.LowFloor
+	if s.LowFloor {
+		f.Omit("LowFloor")
+	} else {
+		f.Omit("CloseFloor")
 	}
-	return true
+	fixAtEnd(f, "terms", s.terms())
 }
 
 // terms identifies the values that an amendment's form was filled with.
@@ -147,21 +125,16 @@ func (s *biddingSale) terms() string {
 	return terms
 }
 
-func (a *biddingAction) submit(v *core.Visit) {
-	generated := signing.OperationForm(v)
-	if generated == nil {
-		return
-	}
-	op := generated.Read(v.In)
-	message := form.Content(&op)
+func (a *biddingAction) read(f *core.Form) []any {
+	v, message := f.Visit, f.Message()
 	if name := biddingSubject(message); a.applies == nil && !rule.ValidID(name) {
 		v.In.Fail("Session", "编号只能使用字母、数字和连字符，至多24位。", "Use at most 24 letters, digits and hyphens.")
-	} else if a.amends() {
+	} else if a.amends {
 		if s := biddingSession(v, name); s != nil {
 			biddingKeepChanges(v, message, s)
 		}
 	}
-	signing.ProposeWith(v, func(no *tx.Rejection) {
+	f.Refused = func(no *tx.Rejection) {
 		switch field := biddingRefusals[no.Reason]; {
 		case !v.In.Values.Has(cmp.Or(field, "Day")):
 		case field != "":
@@ -173,7 +146,8 @@ func (a *biddingAction) submit(v *core.Visit) {
 			v.In.Fail("From", "时段须尚未结束，且在同一节交易时间内。",
 				"The slot must not be over, and must lie within one period.")
 		}
-	}, message)
+	}
+	return []any{message}
 }
 
 // biddingRefusals are shown at a field, whose hint says what is allowed.

@@ -46,6 +46,21 @@ func (s *biddingSale) in(phases ...biddingPhase) bool { return slices.Contains(p
 // outside reports whether the exchange's own system takes the bids.
 func (s *biddingSale) outside() bool { return s.Day != 0 && s.Until == 0 }
 
+func (s *biddingSale) openOutside() bool { return s.outside() && s.in(biddingOpen) }
+
+// takesBids reports whether the ledger takes bids now, or will when the slot begins.
+func (s *biddingSale) takesBids() bool { return !s.outside() && s.in(biddingComing, biddingOpen) }
+
+// awaitsUnits reports whether the ledger has yet to lock the seller's allowances.
+func (s *biddingSale) awaitsUnits() bool { return !s.Auction && s.State == tx.SessionScheduled }
+
+func (s *biddingSale) cancellable() bool {
+	if s.openOutside() { // until its first bid
+		return s.Orders == 0 || s.Orders == 1 && s.SellReference != ""
+	}
+	return !s.Auction && s.in(biddingApplied, biddingComing, biddingNotHeld, biddingUnconcluded)
+}
+
 func biddingByStart(a, b *biddingSale) int {
 	return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.From, b.From))
 }

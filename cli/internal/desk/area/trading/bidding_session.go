@@ -32,7 +32,7 @@ func showBiddingSession(v *core.Visit) *page.Page {
 	}
 	p.Add(marketTabs(v, biddingTab(s.Auction)), &page.Live{ID: "state", Blocks: state})
 	terms := &page.Live{ID: "conditions", Blocks: []page.Block{page.Heading(v.T("竞价条件", "Terms")), biddingTerms(v, s, c, bids)}}
-	if biddingBuys(v, s) && !s.outside() && s.in(biddingComing, biddingOpen) {
+	if biddingBuys(v, s) && s.takesBids() {
 		p.Add(&page.Columns{Left: []page.Block{biddingTicket(v, s, c)}, Right: []page.Block{terms}})
 	} else {
 		p.Add(terms)
@@ -108,10 +108,10 @@ func biddingNext(v *core.Visit, s *biddingSale, c *biddingRules) string {
 			c.lastFunding(s.Day), biddingSlot(v, s))
 	case s.in(biddingComing):
 		return v.T("买方于%v出价，须提前备足资金。", "Buyers bid on %v, and need their money deposited by then.", biddingSlot(v, s))
-	case s.in(biddingOpen) && s.outside() && s.Seller != "" && s.SellReference == "":
+	case s.openOutside() && s.Seller != "" && s.SellReference == "":
 		return v.T("卖方尚未申报。交易机构登记其卖出申报后，方可在今日收市前确定结果。",
 			"The seller's order is missing. The exchange must register it, and then conclude the session before today's close.")
-	case s.in(biddingOpen) && s.outside():
+	case s.openOutside():
 		return v.T("买方通过交易机构的系统出价，由交易机构在今日收市前确定结果。",
 			"Buyers bid through the exchange's system. The exchange concludes the session before today's close.")
 	case s.in(biddingOpen):
@@ -158,7 +158,7 @@ func biddingSteps(v *core.Visit, s *biddingSale, c *biddingRules) []page.Block {
 			next.Tone, next.Lines, buttons = page.Waiting, append(next.Lines, t.Detail), append(buttons, t.Link)
 		}
 	}
-	if v.Is(domain.Traders...) && s.outside() && s.in(biddingOpen) && s.SellReference == "" { // only its seller sees that order
+	if v.Is(domain.Traders...) && s.openOutside() && s.SellReference == "" { // only its seller sees that order
 		order := []any{"side", int(tx.Buy)}
 		if s.Seller == v.Self.Id {
 			order = []any{"side", int(tx.Sell), "tonnes", int64(s.Tonnes), "price", s.Floor}

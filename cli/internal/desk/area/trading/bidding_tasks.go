@@ -65,7 +65,7 @@ func addBiddingSessions(v *core.Visit, a *core.Agenda) {
 			if last >= v.Head.Day && !biddingBegun(a, s, "RescheduleBidding", "RescheduleAuction", "CancelBidding", "CancelAuction") {
 				a.Todo = append(a.Todo, v.Task(v.T("重新排期或取消：%v", "Set a new slot, or cancel: %v", t.Text), t.Href, t.Detail, last))
 			}
-		case organizes && s.in(biddingOpen) && s.outside() && !biddingBegun(a, s, "ConcludeBidding"):
+		case organizes && s.openOutside() && !biddingBegun(a, s, "ConcludeBidding"):
 			a.Todo = append(a.Todo, v.Task(v.T("确定竞价结果：%v", "Conclude: %v", t.Text), t.Href, t.Detail, s.Day))
 		case s.in(biddingOpen) && !organizes && !sells:
 			t.Text = v.T("参加竞价：%v", "Bid now: %v", t.Text)
@@ -89,8 +89,6 @@ func biddingOwnSales(v *core.Visit, all []*biddingSale) (own []*biddingSale) {
 	}
 	return own
 }
-
-func (s *biddingSale) awaitsUnits() bool { return !s.Auction && s.State == tx.SessionScheduled }
 
 // biddingFunding returns, by session, the moves to the trading holding without which the ledger withdraws own sessions.
 func biddingFunding(v *core.Visit, own []*biddingSale) map[string]page.Task {

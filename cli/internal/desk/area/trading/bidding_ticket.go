@@ -12,8 +12,8 @@ import (
 func biddingTicket(v *core.Visit, s *biddingSale, c *biddingRules) *page.Form {
 	f := &page.Form{Title: v.T("出价", "Your bid"), Action: biddingLink(v, s.Session), Buttons: v.ContinueButton(),
 		Below: []page.Block{biddingTotal(v, s, c)}, Fields: []page.Field{
-			form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity")),
-			form.Field[tx.Fen](v.Language, "price", v.T("出价（每吨）", "Price per tonne")),
+			form.Field[tx.Tonnes](v.Language, "tonnes", core.FieldLabel[tx.Bid](v, "Tonnes")),
+			form.Field[tx.Fen](v.Language, "price", core.FieldLabel[tx.Bid](v, "Price")),
 		}}
 	f.Fields[1].Hint = v.Show(biddingSealed)
 	if s.Day > v.Head.Day {

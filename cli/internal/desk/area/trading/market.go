@@ -126,16 +126,16 @@ func (t *ticket) figures() page.Figures {
 
 func orderForm(v *core.Visit, t *ticket) *page.Form {
 	listing := &t.listing
-	price := form.Field[tx.Fen](v.Language, "price", v.T("限价（每吨）", "Limit price per tonne"))
+	price := form.Field[tx.Fen](v.Language, "price", core.FieldLabel[tx.PlaceOrder](v, "Price"))
 	price.Hint = v.T("盘口中不差于此价的申报立即成交，余量挂牌。",
 		"Orders in the book at this price or better trade at once. The rest is placed in the book.")
 	if listing.ListedHighest != 0 {
 		price.Hint += v.T("今日价格范围：%v至%v。", " Today's range is %v to %v.", listing.ListedLowest, listing.ListedHighest)
 	}
-	quantity := form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity"))
-	quantity.Hint = v.T("单笔至多%v。", "At most %v in one order.", t.largest())
+	tonnes := form.Field[tx.Tonnes](v.Language, "tonnes", core.FieldLabel[tx.PlaceOrder](v, "Tonnes"))
+	tonnes.Hint = v.T("单笔至多%v。", "At most %v in one order.", t.largest())
 	if listing.ccer {
-		quantity.Hint = v.T("买入或卖出后，自第%v个交易日起方可反向交易同一产品。",
+		tonnes.Hint = v.T("买入或卖出后，自第%v个交易日起方可反向交易同一产品。",
 			"After buying or selling a product, you can do the opposite %v trading days later.", t.parameters["ccer.turn.days"])
 	}
 	return &page.Form{Title: v.T("申报", "Your order"), Action: v.Link("market", "instrument", listing.Instrument),
@@ -144,9 +144,9 @@ func orderForm(v *core.Visit, t *ticket) *page.Form {
 				Label: v.T("买入或卖出%v", "Buy or sell %v", listing.name(v)), Options: []page.Option{
 					{Value: "buy", Label: v.T("买入", "Buy")}, {Value: "sell", Label: v.T("卖出", "Sell")},
 				}},
-			quantity,
+			tonnes,
 			price,
-		}, lapseFields(v)...)}
+		}, lapseFields[tx.PlaceOrder](v)...)}
 }
 
 // marketTabs links the trading screens that the role may open. current is the path of the screen that is shown.

@@ -23,6 +23,8 @@ var orderFileTitle = text("签署申报文件", "Sign an order file")
 
 const orderFileField = "file" + form.ContentSuffix
 
+var orderLabel = core.FieldLabel[tx.RegisterOrder]
+
 func showOrderFile(v *core.Visit) *page.Page {
 	if v.In.Values.Has("order") {
 		if _, o, ok := carriedOrder(v); ok {
@@ -30,7 +32,7 @@ func showOrderFile(v *core.Visit) *page.Page {
 		}
 	}
 	p, parameters := &page.Page{Title: v.Show(orderFileTitle)}, domain.Parameters(v)
-	kind := page.Field{Name: "kind", Label: v.T("交易方式", "Trade method"), Control: page.Radios}
+	kind := page.Field{Name: "kind", Label: orderLabel(v, "Kind"), Control: page.Radios}
 	for _, k := range []tx.TradeKind{tx.Listed, tx.BlockTrade, tx.Bidding} {
 		if !(marketListing{}).matched(parameters, k) {
 			kind.Options = append(kind.Options, page.Option{Value: fmt.Sprint(int(k)), Label: v.Label(k)})
@@ -45,15 +47,15 @@ func showOrderFile(v *core.Visit) *page.Page {
 	for _, l := range allowanceListings(v) {
 		vintages = append(vintages, page.Option{Value: l.Instrument, Label: l.Instrument})
 	}
-	day := form.Field[tx.Day](v.Language, "day", v.T("交易日", "Trading day"))
+	day := form.Field[tx.Day](v.Language, "day", orderLabel(v, "Day"))
 	day.Value = domain.TradingDay(v).String()
 	p.Lead = v.T("签署后请将文件交给交易机构，由其登记并撮合。", "Give the signed file to the exchange, which registers and matches the order.")
 	p.Add(&page.Form{Action: v.Link("market/file"), Buttons: v.ContinueButton(), Back: back, Fields: []page.Field{
-		kind, orderChoice(v, "instrument", v.T("品种", "Vintage"), vintages),
-		form.Field[tx.Side](v.Language, "side", v.T("买卖方向", "Side")),
-		form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity")),
-		form.Field[tx.Fen](v.Language, "price", v.T("限价（每吨）", "Limit price per tonne")), day,
-		{Name: "session", Label: v.T("竞价场次", "Bidding session"), Optional: true,
+		kind, orderChoice(v, "instrument", orderLabel(v, "Instrument"), vintages),
+		form.Field[tx.Side](v.Language, "side", orderLabel(v, "Side")),
+		form.Field[tx.Tonnes](v.Language, "tonnes", orderLabel(v, "Quantity")),
+		form.Field[tx.Fen](v.Language, "price", orderLabel(v, "LimitPrice")), day,
+		{Name: "session", Label: orderLabel(v, "Session"), Optional: true,
 			Hint: v.T("仅单向竞价填写，见交易机构的公告。", "Only for bidding. It is in the exchange's announcement.")},
 	}})
 	if v.Head.ProtocolVersion >= 3 {
@@ -146,12 +148,12 @@ func orderFileCheck(v *core.Visit, o *tx.OrderBody) *page.Page {
 	l, total := newMarketIndex(v).get(o.Instrument), &page.OrderTotal{}
 	facts := page.Facts{
 		{Label: v.T("单位", "Account"), Value: v.Name(o.Party)},
-		{Label: v.T("交易方式", "Trade method"), Value: v.Label(o.Kind), Note: o.Session},
-		{Label: v.T("买卖方向", "Side"), Value: v.Label(o.Side)}, {Label: v.T("品种", "Vintage"), Value: o.Instrument},
-		{Label: v.T("数量", "Quantity"), Value: v.Show(o.Quantity)},
-		{Label: v.T("限价（每吨）", "Limit price per tonne"), Value: v.Show(o.LimitPrice),
+		{Label: orderLabel(v, "Kind"), Value: v.Label(o.Kind), Note: o.Session},
+		{Label: orderLabel(v, "Side"), Value: v.Label(o.Side)}, {Label: orderLabel(v, "Instrument"), Value: o.Instrument},
+		{Label: orderLabel(v, "Quantity"), Value: v.Show(o.Quantity)},
+		{Label: orderLabel(v, "LimitPrice"), Value: v.Show(o.LimitPrice),
 			Note: v.T("前收盘%v", "Previous close %v", l.PreviousClose)},
-		{Label: v.T("交易日", "Trading day"), Value: v.Show(o.Day)}, {Label: v.T("申报编号", "Reference"), Value: o.Reference},
+		{Label: orderLabel(v, "Day"), Value: v.Show(o.Day)}, {Label: v.T("申报编号", "Reference"), Value: o.Reference},
 	}
 	net := addOrderSum(v, total, o.Side, l.feeRate(domain.Parameters(v), o.Side), tx.Pick{Price: o.LimitPrice, Tonnes: o.Quantity})
 	note := &page.Message{Tone: page.Waiting, Title: v.T("文件交出后不能收回；交易机构登记后，方可撤回未成交部分。",

@@ -10,39 +10,25 @@ import (
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
-// marketAction is the screen of a generated form that arrange adapts. The generated field names keep working.
-func marketAction(operation string, arrange func(*core.Visit, *page.Page, *page.Form), submit func(*core.Visit)) *core.Screen {
-	return &core.Screen{Path: "actions/" + operation,
-		Show: func(v *core.Visit) *page.Page {
-			p := signing.ShowAction(v)
-			if p == nil || v.Err != nil {
-				return nil
-			}
-			p.Styles = append(p.Styles, "market.css")
-			for _, b := range p.Blocks {
-				if f, ok := b.(*page.Form); ok {
-					arrange(v, p, f)
-				}
-			}
-			return p
-		},
-		Submit: submit}
+// marketForm returns an Action.Show that generates the inputs, adds the market's styles, and then calls arrange.
+func marketForm(arrange func(*core.Visit, *core.Form)) func(*core.Form) {
+	return func(f *core.Form) {
+		f.Page.Styles = []string{"market.css"}
+		f.Generate()
+		arrange(f.Visit, f)
+	}
 }
 
-func withoutMarketFields(fields []page.Field, names ...string) []page.Field {
-	return slices.DeleteFunc(fields, func(f page.Field) bool { return slices.Contains(names, f.Name) })
-}
-
-// fixMarketFields replaces fields by hidden ones, from pairs of names and values.
-func fixMarketFields(f *page.Form, pairs ...any) {
+// fixAtEnd replaces inputs with hidden values at the end of a form. It takes pairs of names and values.
+func fixAtEnd(f *core.Form, pairs ...any) {
 	for pair := range slices.Chunk(pairs, 2) {
 		name := pair[0].(string)
-		f.Fields = append(withoutMarketFields(f.Fields, name), page.Field{Name: name, Control: page.Hidden, Value: fmt.Sprint(pair[1])})
+		f.Omit(name)
+		f.Inputs.Fields = append(f.Inputs.Fields, page.Field{Name: name, Control: page.Hidden, Value: fmt.Sprint(pair[1])})
 	}
 }
 
@@ -82,16 +68,17 @@ func orderChoice(v *core.Visit, name, label string, options []page.Option) page.
 }
 
 // traderOrderChoice replaces the two fields that name a trader's order, PREFIXParty and PREFIXReference, by the list PREFIXorder.
-func traderOrderChoice(v *core.Visit, f *page.Form, prefix, label string, orders []tx.OrderRecord) {
+func traderOrderChoice(f *core.Form, prefix, label string, orders []tx.OrderRecord) {
 	var options []page.Option
-	index := newMarketIndex(v)
+	v, index := f.Visit, newMarketIndex(f.Visit)
 	for _, o := range orders {
 		options = append(options, page.Option{Value: o.Party + "/" + o.Reference,
 			Label: v.Name(o.Party) + " · " + openOrderWords(v, index, &o)})
 	}
 	choice := orderChoice(v, prefix+"order", label, options)
 	choice.Value = v.In.Values.Get(prefix+"Party") + "/" + v.In.Values.Get(prefix+"Reference")
-	f.Fields = slices.Insert(withoutMarketFields(f.Fields, prefix+"Party", prefix+"Reference"), 0, choice)
+	f.Omit(prefix+"Party", prefix+"Reference")
+	f.Inputs.Fields = slices.Insert(f.Inputs.Fields, 0, choice)
 }
 
 // readTraderOrder fills the fields that traderOrderChoice has replaced. It returns the zero value if no order is chosen.
@@ -121,24 +108,25 @@ func openOrderOf(v *core.Visit, party, reference string) (o tx.OrderRecord) {
 	return o
 }
 
-func arrangeOrderRemoval(v *core.Visit, _ *page.Page, f *page.Form) {
+func arrangeOrderRemoval(v *core.Visit, f *core.Form) {
 	var named tx.OrderRecord
 	v.Attempt(func() { named = openOrderOf(v, v.In.Values.Get("Party"), v.In.Values.Get("Reference")) })
 	if orders, complete := supervisedOrders(v, ""); complete {
-		traderOrderChoice(v, f, "", v.T("申报", "Order"), orders)
+		traderOrderChoice(f, "", v.T("申报", "Order"), orders)
 	} else if named.Reference != "" {
-		traderOrderChoice(v, f, "", v.T("申报", "Order"), []tx.OrderRecord{named})
+		traderOrderChoice(f, "", v.T("申报", "Order"), []tx.OrderRecord{named})
 	}
 }
 
-func submitOrderRemoval(v *core.Visit) {
-	readTraderOrder(v, "")
-	if !v.In.Failed() {
-		signing.SubmitAction(v)
+func readOrderRemoval(f *core.Form) []any {
+	readTraderOrder(f.Visit, "")
+	if f.In.Failed() {
+		return nil
 	}
+	return []any{f.Message()}
 }
 
-func arrangeTradeRecord(v *core.Visit, p *page.Page, f *page.Form) {
+func arrangeTradeRecord(v *core.Visit, f *core.Form) {
 	orders, complete := supervisedOrders(v, "")
 	if !complete {
 		return
@@ -149,46 +137,47 @@ func arrangeTradeRecord(v *core.Visit, p *page.Page, f *page.Form) {
 			bySide[o.Side] = append(bySide[o.Side], o)
 		}
 	}
-	p.Lead = v.T("挂牌协议按先登记（序号较小）一方的价格成交。", "A listed trade has the price of the order with the lower number.")
-	f.Fields = withoutMarketFields(f.Fields, "Kind", "Instrument")
-	traderOrderChoice(v, f, "Sell-", v.T("卖方申报", "Sell order"), bySide[tx.Sell])
-	traderOrderChoice(v, f, "Buy-", v.T("买方申报", "Buy order"), bySide[tx.Buy])
+	f.Page.Lead = v.T("挂牌协议按先登记（序号较小）一方的价格成交。", "A listed trade has the price of the order with the lower number.")
+	f.Omit("Kind", "Instrument")
+	traderOrderChoice(f, "Sell-", v.T("卖方申报", "Sell order"), bySide[tx.Sell])
+	traderOrderChoice(f, "Buy-", v.T("买方申报", "Buy order"), bySide[tx.Buy])
 }
 
-func submitTradeRecord(v *core.Visit) {
-	if buy := readTraderOrder(v, "Buy-"); buy.Reference != "" {
-		enterMarketFields(v, "Kind", int(buy.Kind), "Instrument", buy.Instrument)
+func readTradeRecord(f *core.Form) []any {
+	if buy := readTraderOrder(f.Visit, "Buy-"); buy.Reference != "" {
+		enterMarketFields(f.Visit, "Kind", int(buy.Kind), "Instrument", buy.Instrument)
 	}
-	readTraderOrder(v, "Sell-")
-	if !v.In.Failed() {
-		signing.SubmitAction(v)
+	readTraderOrder(f.Visit, "Sell-")
+	if f.In.Failed() {
+		return nil
 	}
+	return []any{f.Message()}
 }
 
 // selectionSince is the first protocol version in which a withdrawal can be limited, and an order can lapse at a time.
 const selectionSince = 4
 
-func arrangeWithdrawal(v *core.Visit, p *page.Page, f *page.Form) {
-	for _, field := range f.Fields {
+func arrangeWithdrawal(v *core.Visit, f *core.Form) {
+	for _, field := range f.Inputs.Fields {
 		if field.Control == page.Select {
 			field.Options[0].Label = v.T("全部", "All")
 		}
 	}
-	p.Lead = v.T("不选品种和密钥时，撤销全部申报、大宗报价和竞价出价。"+
+	f.Page.Lead = v.T("不选品种和密钥时，撤销全部申报、大宗报价和竞价出价。"+
 		"选择其一后，竞价出价仅在勾选时撤销。",
 		"Without a vintage or a key, this withdraws all orders, block offers and bids. With either, bids stay unless you tick the box.")
 	if v.Head.ProtocolVersion < selectionSince {
-		p.Lead = v.T("撤销全部申报、大宗报价和竞价出价。按品种或密钥撤单需要协议版本4。",
+		f.Page.Lead = v.T("撤销全部申报、大宗报价和竞价出价。按品种或密钥撤单需要协议版本4。",
 			"This withdraws all orders, block offers and bids. Limiting it to a vintage or a key needs protocol version 4.")
 	}
 }
 
 // lapseFields ask for the time of day at which an order lapses, if the network's orders can have one.
-func lapseFields(v *core.Visit) []page.Field {
+func lapseFields[M any](v *core.Visit) []page.Field {
 	if v.Head.ProtocolVersion < selectionSince {
 		return nil
 	}
-	f := form.Field[tx.Minute](v.Language, "lapses", v.T("失效时间", "Lapses at"))
+	f := form.Field[tx.Minute](v.Language, "lapses", core.FieldLabel[M](v, "LapsesAt"))
 	f.Hint = v.T("今日的北京时间，如14:30。不填则在收市时失效。",
 		"Beijing time today, such as 14:30. Without it, the order lapses at the close.")
 	f.Optional, f.Folded = true, true
@@ -212,10 +201,10 @@ func withLapse(v *core.Visit, name page.Cell, o *tx.OrderRecord) page.Cell {
 }
 
 // arrangeSuspension titles the form by the decision that its link has made, if any.
-func arrangeSuspension(v *core.Visit, p *page.Page, _ *page.Form) {
+func arrangeSuspension(v *core.Visit, f *core.Form) {
 	if v.In.Values.Get("Suspended") == "" {
-		p.Title = v.T("暂停或恢复交易", "Suspend or resume trading")
+		f.Page.Title = v.T("暂停或恢复交易", "Suspend or resume trading")
 	} else if !core.TypedSoFar[bool](v, "Suspended") {
-		p.Title = v.T("恢复交易", "Resume trading")
+		f.Page.Title = v.T("恢复交易", "Resume trading")
 	}
 }

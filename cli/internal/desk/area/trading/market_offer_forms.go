@@ -8,7 +8,6 @@ import (
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/tx"
 )
 
@@ -43,28 +42,32 @@ func backToOffers(v *core.Visit) page.Link {
 	return page.Link{Text: v.T("返回报价列表", "Back to the offers"), Href: v.Link("market/offers")}
 }
 
-func arrangeBulkOffer(v *core.Visit, p *page.Page, f *page.Form) {
-	f.Back, f.Fields = backToOffers(v), append(withoutMarketFields(f.Fields, "Answers", "LapsesAt"), lapseFields(v)...)
+func arrangeBulkOffer(v *core.Visit, f *core.Form) {
+	f.Omit("Answers", "LapsesAt")
+	f.Inputs.Back, f.Inputs.Fields = backToOffers(v), append(f.Inputs.Fields, lapseFields[tx.OfferBlock](v)...)
+	fixAtEnd(f, "Day", v.Head.Day)
 	if v.In.Values.Get("Answers") != "" {
 		o := namedOffer(v, "Answers")
-		p.Title = v.T("还价", "Make a counter-offer")
+		f.Page.Title = v.T("还价", "Make a counter-offer")
 		if o.Order == 0 {
-			p.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Title: v.Show(offerGone), Links: []page.Link{f.Back}}}
+			f.Page.Add(&page.Message{Tone: page.Waiting, Title: v.Show(offerGone), Links: []page.Link{backToOffers(v)}})
+			f.Inputs = nil
 			return
 		}
 		if o.Answers != 0 {
-			p.Lead = v.T("再次还价将撤回本方的第%v号报价。", "This withdraws your offer no. %v.", o.Answers)
+			f.Page.Lead = v.T("再次还价将撤回本方的第%v号报价。", "This withdraws your offer no. %v.", o.Answers)
 		}
-		f.Above = append(f.Above, offerFacts(v, &o, newMarketIndex(v).get(o.Instrument)))
-		fixMarketFields(f, "Day", v.Head.Day, "Answers", o.Order, "Instrument", o.Instrument, "Side", int(o.Side.Opposite()), "To", "")
-	} else {
-		fixMarketFields(f, "Day", v.Head.Day)
+		f.Inputs.Above = append(f.Inputs.Above, offerFacts(v, &o, newMarketIndex(v).get(o.Instrument)))
+		fixAtEnd(f, "Answers", o.Order, "Instrument", o.Instrument, "Side", int(o.Side.Opposite()), "To", "")
 	}
 	v.Attempt(func() {
+		f.Page.Scripts = []string{"market.js"}
 		if len(bulkListings(v, domain.Parameters(v))) == 0 {
-			p.Blocks = []page.Block{outsideNote(v, !tradesAllowances(v), tx.BlockTrade)}
+			f.Page.Add(outsideNote(v, !tradesAllowances(v), tx.BlockTrade))
+			f.Inputs = nil
+		} else {
+			f.Inputs.Below = []page.Block{bulkTotal(v)}
 		}
-		p.Scripts, f.Below = append(p.Scripts, "market.js"), append(f.Below, bulkTotal(v))
 	})
 }
 
@@ -106,16 +109,11 @@ func addMeansToTrade(v *core.Visit, total *page.OrderTotal, l marketListing, sid
 
 func showBulkTotal(v *core.Visit) *page.Page { return totalPage(v, bulkTotal(v)) }
 
-func submitBulkOffer(v *core.Visit) {
-	f := signing.OperationForm(v)
-	if f == nil {
-		return
-	}
-	op := f.Read(v.In)
-	o := op.GetOfferBlock()
+func readOffer(f *core.Form) []any {
+	v, o := f.Visit, f.Message().(*tx.OfferBlock)
 	o.LapsesAt = cmp.Or(readLapse(v), o.LapsesAt)
 	l := newMarketIndex(v).get(o.Instrument)
-	signing.Propose(v, append(bulkMove(v, l, o.Side, o.Tonnes, namedOffer(v, "Answers").Answers), o)...)
+	return append(bulkMove(v, l, o.Side, o.Tonnes, namedOffer(v, "Answers").Answers), o)
 }
 
 // bulkMove brings what a sale needs to the trading holding. replaced is the number of an own offer that the sale withdraws.
@@ -132,15 +130,15 @@ func bulkMove(v *core.Visit, l marketListing, side tx.Side, tonnes tx.Tonnes, re
 }
 
 // arrangeBulkAcceptance shows the offer that the address names, or else a list of the offers.
-func arrangeBulkAcceptance(v *core.Visit, _ *page.Page, f *page.Form) {
+func arrangeBulkAcceptance(v *core.Visit, f *core.Form) {
 	index, o := newMarketIndex(v), namedOffer(v, "Order")
-	f.Back = backToOffers(v)
+	f.Inputs.Back = backToOffers(v)
 	if l := index.get(o.Instrument); l.Instrument != "" {
 		side, total := o.Side.Opposite(), &page.OrderTotal{}
 		addMeansToTrade(v, total, l, side)
 		addOrderSum(v, total, side, l.feeRate(domain.Parameters(v), side), tx.Pick{Price: o.Price, Tonnes: o.Tonnes})
-		f.Above = append(f.Above, offerFacts(v, &o, l), total)
-		fixMarketFields(f, "Day", v.Head.Day, "Order", o.Order, "Instrument", o.Instrument, "Price", o.Price, "Tonnes", int64(o.Tonnes))
+		f.Inputs.Above = append(f.Inputs.Above, offerFacts(v, &o, l), total)
+		fixAtEnd(f, "Day", v.Head.Day, "Order", o.Order, "Instrument", o.Instrument, "Price", o.Price, "Tonnes", int64(o.Tonnes))
 		return
 	}
 	var options []page.Option
@@ -155,27 +153,24 @@ func arrangeBulkAcceptance(v *core.Visit, _ *page.Page, f *page.Form) {
 		return
 	}
 	if v.In.Values.Get("Order") != "" && !v.In.Failed() {
-		f.Above = append(f.Above, &page.Message{Tone: page.Waiting, Title: v.Show(offerGone)})
+		f.Inputs.Above = append(f.Inputs.Above, &page.Message{Tone: page.Waiting, Title: v.Show(offerGone)})
 		v.In.Values.Del("Order") // today it may be another offer's number
 	}
-	f.Fields = append(withoutMarketFields(f.Fields, "Order"), orderChoice(v, "Order", v.T("对方报价", "Their offer"), options))
-	fixMarketFields(f, "Day", v.Head.Day, "Instrument", "", "Price", "", "Tonnes", "")
+	f.Omit("Order")
+	f.Inputs.Fields = append(f.Inputs.Fields, orderChoice(v, "Order", v.T("对方报价", "Their offer"), options))
+	fixAtEnd(f, "Day", v.Head.Day, "Instrument", "", "Price", "", "Tonnes", "")
 }
 
-func submitBulkAcceptance(v *core.Visit) {
-	f, offer := signing.OperationForm(v), namedOffer(v, "Order")
-	if f == nil {
-		return
-	}
-	if v.In.Values.Get("Price") == "" {
+func readAcceptance(f *core.Form) []any {
+	v, o := f.Visit, namedOffer(f.Visit, "Order")
+	if v.In.Values.Get("Price") == "" { // the offer was chosen from the list
 		form.Get[int64](v.In, "Order")
-		if offer.Order == 0 {
+		if o.Order == 0 {
 			failOrderField(v, "Order", v.Show(offerGone))
-			return
+			return nil
 		}
-		enterMarketFields(v, "Day", v.Head.Day, "Instrument", offer.Instrument, "Price", offer.Price, "Tonnes", int64(offer.Tonnes))
+		enterMarketFields(v, "Day", v.Head.Day, "Instrument", o.Instrument, "Price", o.Price, "Tonnes", int64(o.Tonnes))
 	}
-	op := f.Read(v.In)
-	move := bulkMove(v, newMarketIndex(v).get(offer.Instrument), offer.Side.Opposite(), offer.Tonnes, offer.Answers)
-	signing.Propose(v, append(move, op.GetAcceptBlock())...)
+	l := newMarketIndex(v).get(o.Instrument)
+	return append(bulkMove(v, l, o.Side.Opposite(), o.Tonnes, o.Answers), f.Message())
 }
