@@ -19,7 +19,7 @@ var (
 	document    = core.Field{Label: text("文号", "Document")}
 )
 
-// actions returns the entries of the area's operations, apart from those in biddingActions.
+// actions returns the entries of the area's operations, apart from those in sessionActions.
 func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.OpenDay), Heading: domain.UnderTrading, Verb: text("开市", "open the trading day"),
@@ -63,16 +63,16 @@ func actions() []*core.Action {
 			Fields: core.Fields{"Day": tradingDay, "Instrument": product, "Order": orderNumber,
 				"Picks": {Label: text("所摘申报", "Orders taken"), Is: form.NonEmpty}}},
 		{Op: new(tx.OfferBlock), Heading: domain.UnderTrading, VerbOf: sideVerb("发出大宗%v报价", "make a block offer to %v"),
-			Show: marketForm(arrangeBulkOffer), Read: readOffer, Concerns: domain.ConcernsSender, Ended: orderEnded,
+			Show: marketForm(arrangeOffer), Read: readOffer, Concerns: domain.ConcernsSender, Ended: orderEnded,
 			Fields: core.Fields{
 				"Day":        tradingDay,
-				"Instrument": {Choices: bulkInstrumentOptions},
+				"Instrument": {Choices: blockInstrumentOptions},
 				"To": {Is: form.MayBeEmpty, Accounts: domain.Counterparties(domain.Holders...),
 					Hint: text("留空则向全市场公开。", "Leave it empty for an offer to the whole market.")},
 				"Answers": {Is: form.MayBeEmpty | form.UnsetAtZero},
 			}},
 		{Op: new(tx.AcceptBlock), Heading: domain.UnderTrading, Verb: text("接受大宗协议报价", "accept the block offer"),
-			Show: marketForm(arrangeBulkAcceptance), Read: readAcceptance, Ended: orderEnded, Referent: referToOffer,
+			Show: marketForm(arrangeAcceptance), Read: readAcceptance, Ended: orderEnded, Referent: referToOffer,
 			Fields: core.Fields{"Day": tradingDay, "Order": orderNumber, "Instrument": product}},
 		{Op: new(tx.RemoveOrder), Heading: domain.UnderTrading, Verb: text("撤销申报", "remove the order"),
 			Shortcut: tx.Exchange, Show: marketForm(arrangeOrderRemoval), Read: readOrderRemoval, Referent: referToOrder},
@@ -84,7 +84,7 @@ func actions() []*core.Action {
 			Show: marketForm(arrangeWithdrawal), Repeatable: true, NextScreens: []string{"market"},
 			Fields: core.Fields{
 				"Instrument": {Label: text("仅限品种", "Only this vintage or batch"), Choices: domain.ProductChoices},
-				"Key":        {Is: form.FixedList, Choices: formOrderKeys},
+				"Key":        {Is: form.FixedList, Choices: orderKeyOptions},
 				"Bids":       {Is: form.Checkbox},
 			}},
 		{Op: new(tx.TakeBest), Heading: domain.UnderTrading, VerbOf: sideVerb("%v", "%v"), Screen: "market",
@@ -131,6 +131,3 @@ func exchangeButtons(v *core.Visit, instrument string) (buttons page.Buttons) {
 	}
 	return buttons
 }
-
-// formOrderKeys includes revoked keys, whose orders stay open.
-func formOrderKeys(v *core.Visit) []page.Option { return domain.KeyOptions(v, true) }

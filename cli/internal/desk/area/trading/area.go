@@ -14,31 +14,32 @@ func Register(c *core.Catalog) {
 		{Path: "market", Menu: text("交易", "Trade"), Order: 20, Covers: "bidding",
 			Roles: marketRoles, Show: showMarket, Submit: submitOrder},
 		{Path: "market/total", Roles: domain.Holders, Show: showOrderTotal},
-		{Path: "market/offers", Roles: marketRoles, Show: showBulkOffers},
-		{Path: "market/offers/total", Roles: domain.Holders, Show: showBulkTotal},
-		{Path: "market/alerts", Roles: exchanges, Show: showMarketAlerts},
+		{Path: "market/offers", Roles: marketRoles, Show: showOffers},
+		{Path: "market/offers/total", Roles: domain.Holders, Show: showOfferTotal},
+		{Path: "market/alerts", Roles: exchanges, Show: showAlerts},
 		{Path: "market/file", Roles: domain.Traders, Show: showOrderFile, Submit: submitOrderFile},
 		{Path: "bidding", Roles: biddingRoles, Show: showBidding},
 		{Path: "bidding/auctions", Menu: text("拍卖与竞价", "Auctions"), Order: 30, Covers: "bidding", Roles: biddingRoles, Show: showAuctions,
 			MenuRoles: biddingOverseers},
-		{Path: "bidding/session/{session}", Roles: biddingRoles, Show: showBiddingSession, Submit: submitBiddingTicket},
-		{Path: "bidding/session/{session}/total", Roles: domain.Traders, Show: showBiddingTotal},
+		{Path: "bidding/session/{session}", Roles: biddingRoles, Show: showSession, Submit: submitBid},
+		{Path: "bidding/session/{session}/total", Roles: domain.Traders, Show: showBidTotal},
 		{Path: "day", Menu: text("交易日", "Trading day"), Order: 120, Roles: domain.Settlers, Show: showDay},
 		{Path: "money", Menu: text("资金", "Money"), Order: 130, Roles: []tx.Role{tx.SettlementBank}, Show: showMoney},
 		{Path: "practice", Show: showNextDay, Submit: submitNextDay},
 	})
-	c.AddActions(actions())
-	for _, a := range biddingActions {
-		c.AddActions([]*core.Action{a.entry()})
+	entries := actions()
+	for _, a := range sessionActions {
+		entries = append(entries, a.entry())
 	}
-	c.AddTasks(20, addBulkOffers, domain.Holders...)
-	c.AddTasks(70, addSuspensions, tx.Exchange, tx.CCERExchange)
-	c.AddTasks(80, addTradingDay, domain.Settlers...)
-	c.AddTasks(90, addBiddingApplications, tx.Exchange)
-	c.AddTasks(100, addBiddingSessions, core.With(domain.Traders, tx.Exchange, tx.Ministry)...)
+	c.AddActions(entries)
+	c.AddTasks(20, addOfferTasks, domain.Holders...)
+	c.AddTasks(70, addSuspensionTasks, tx.Exchange, tx.CCERExchange)
+	c.AddTasks(80, addDayTasks, domain.Settlers...)
+	c.AddTasks(90, addApplicationTasks, tx.Exchange)
+	c.AddTasks(100, addSessionTasks, core.With(domain.Traders, tx.Exchange, tx.Ministry)...)
 	c.OnCopy.Add("bidding")
 	c.TradesTable = tradesTable
-	c.Remedies.Add(tradingRemedy)
+	c.Remedies.Add(addRemedy)
 	c.Conflicts.Add(crossedOrders)
 	c.Caveats.Add(differenceCaveat)
 	c.Details.Add(comparisons)

@@ -1,13 +1,15 @@
 package trading
 
 import (
+	"cmp"
 	"slices"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/term"
-	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 )
 
@@ -62,7 +64,7 @@ func daySteps(v *core.Visit, days []domain.MarketDay) (all []dayStep) {
 	return all
 }
 
-func addTradingDay(v *core.Visit, a *core.Agenda) {
+func addDayTasks(v *core.Visit, a *core.Agenda) {
 	days := domain.MarketDays(v)
 	for i := range days {
 		a.Top = append(a.Top, differences(v, &days[i])...)
@@ -107,25 +109,25 @@ func showDay(v *core.Visit) *page.Page {
 	for _, m := range domain.OwnVenues(v) {
 		states = append(states, dayState(v, m, m == domain.VenueOf(v.Self.Role) && slices.Contains(suspended, wholeMarket)))
 	}
-	live := &page.Live{ID: "day", Blocks: []page.Block{states}}
+	day := live("day", states)
 	for _, instrument := range suspended {
 		m := &page.Message{Tone: page.Bad, Title: suspendedText(v, instrument)}
 		if v.Is(exchanges...) {
 			m.Links = []page.Link{resumeLink(v, instrument)}
 		}
-		live.Blocks = append(live.Blocks, m)
+		day.Blocks = append(day.Blocks, m)
 	}
 	if v.MayAsk("ExtendHours") {
-		live.Blocks = append(live.Blocks, page.Buttons{v.ActionLink("ExtendHours", "Day", domain.TradingDay(v))})
+		day.Blocks = append(day.Blocks, page.Buttons{v.ActionLink("ExtendHours", "Day", domain.TradingDay(v))})
 	}
-	live.Blocks = append(live.Blocks, routine(v, days))
+	day.Blocks = append(day.Blocks, routine(v, days))
 	for i := range days {
-		live.Blocks = append(live.Blocks, dayTotals(v, &days[i])...)
+		day.Blocks = append(day.Blocks, dayTotals(v, &days[i])...)
 	}
 	if v.Is(tx.Exchange) && v.Head.ProtocolVersion > 1 {
-		live.Blocks = append(live.Blocks, marketAlerts(v, text("今日市场监察预警", "Today's surveillance alerts"), v.Head.Day))
+		day.Blocks = append(day.Blocks, alertsTable(v, text("今日市场监察预警", "Today's surveillance alerts"), v.Head.Day))
 	}
-	p.Add(live)
+	p.Add(day)
 	return p
 }
 
@@ -168,43 +170,6 @@ func dayTotals(v *core.Visit, d *domain.MarketDay) []page.Block {
 	return blocks
 }
 
-var lockedMoneyAdvice = text("被申报锁定的资金不能出金。请在取得回执后再付款。",
-	"Money that orders lock cannot be withdrawn. Pay out only after the receipt.")
-
-func showMoney(v *core.Visit) *page.Page {
-	t := v.Table(text("各单位资金（元）", "Money by account (yuan)"),
-		text("单位|余额|锁定|待交收卖出款|办理", "Account|Balance|Locked|Sales to be settled|Action"))
-	var sum tx.Money
-	locked := v.T("不公开", "not shown") // it would reveal sealed bids
-	t.Searchable = true
-	all, listed := domain.Money(v, ""), map[string]bool{}
-	for _, m := range all {
-		listed[m.Party] = true
-	}
-	for _, p := range v.Parties() { // a new account has no record of money until its first deposit
-		if !listed[p.Id] && p.ClosedHeight == 0 && slices.Contains(domain.Holders, p.Role) {
-			all = append(all, tx.Money{Party: p.Id})
-		}
-	}
-	for _, m := range all {
-		t.Row(v.CompanyCell(m.Party), m.Amount, locked, m.Proceeds,
-			page.Cell{Text: v.T("出金", "Pay out"), Href: v.Action("Withdraw", "Party", m.Party),
-				Links: []page.Link{{Text: v.T("入金", "Pay in"), Href: v.Action("Deposit", "Party", m.Party)}}})
-		sum.Amount, sum.Proceeds = sum.Amount+m.Amount, sum.Proceeds+m.Proceeds
-	}
-	t.Total(v.T("合计", "Total"), sum.Amount, locked, sum.Proceeds, "")
-	buttons := page.Buttons{v.ActionLink("Deposit"), v.ActionLink("Withdraw")}
-	if v.MayAsk("CorrectPayment") {
-		buttons = append(buttons, page.Link{Text: v.T("查询或更正出入金", "Find or correct a payment"), Href: v.Link("corrections/payments")})
-	}
-	return &page.Page{Title: v.T("结算资金", "Money"),
-		Blocks: []page.Block{
-			buttons,
-			page.Paragraph(v.Show(lockedMoneyAdvice)),
-			v.Downloadable("money", t),
-		}}
-}
-
 func showNextDay(v *core.Visit) *page.Page {
 	if v.Config.Practice == nil {
 		return v.NotFound()
@@ -227,20 +192,70 @@ func submitNextDay(v *core.Visit) {
 	}
 }
 
-// awaitedTotals says who must act before a market opens again.
-func awaitedTotals(v *core.Visit, s *tx.VenueStatus) string {
-	subject := refusal.Subject(&tx.Rejection{Reason: tx.DayNotOpen, Subject: s.UnreconciledDay.String() + " waits for " + s.WaitsFor})
-	return v.T("%v。", "The trading day %v.", subject)
+// differences returns a warning if a statement differs from the ledger, and nil otherwise.
+func differences(v *core.Visit, s *domain.MarketDay) []page.Block {
+	m := &page.Message{Tone: page.Bad,
+		Title: v.T("对账不符，%v不能开市。", "The totals differ, so the %v cannot open.", s.Venue.Name)}
+	for _, t := range domain.StatedTotals(v, s) {
+		if t.Differs() && (t.By == tx.SettlementBank || !s.BankOnly) {
+			m.Lines = append(m.Lines,
+				v.T("%v：%v报送%v，账本为%v。", "%v: the %v states %v, and the ledger has %v.", t.Name, v.Term(t.By), t.Stated, t.Ledger))
+		}
+	}
+	if m.Lines == nil {
+		return nil
+	}
+	return []page.Block{m}
 }
 
-// hoursNote completes a market's hours with their extension, and with the protection of orders after an outage.
-func hoursNote(v *core.Visit, hours string, s *tx.VenueStatus) string {
-	if until := s.GetExtendedUntil(); until != 0 {
-		hours = v.T("%v，今日延长至%v", "%v, today extended until %v", hours, until)
+func comparison(v *core.Visit, s *domain.MarketDay) []page.Block {
+	t := v.Table(text("对账单与账本", "Statements and ledger"), text("项目|报送数|账本数|差额", "Figure|Stated|Ledger|Difference"))
+	if s.Venue == domain.CCERVenue {
+		t.Title = v.T("CCER对账单与账本", "CCER statements and ledger")
 	}
-	if until := s.GetProtectedUntil(); until != 0 {
-		return v.T("%v。系统中断前的申报在%v之前只能撤单，不能成交。",
-			"%v. Until %v, orders from before the outage can be withdrawn, but not taken.", hours, marketClock(v, until))
+	t.Whole, t.Empty = true, v.T("尚无对账单。", "There is no statement yet.")
+	for _, total := range domain.StatedTotals(v, s) {
+		t.Row(total.Name, page.Decimal(v.Show(total.Stated)), page.Decimal(v.Show(total.Ledger)), page.Decimal(v.Show(total.Difference)))
 	}
-	return hours
+	return append(differences(v, s), t)
+}
+
+// comparisons shows a statement or a reconciliation beside the ledger's totals, which are public.
+func comparisons(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
+	for _, s := range statedDays(signing.NewLookup(v, d), signing.Described(d)) {
+		blocks = append(blocks, comparison(v, &s)...)
+	}
+	return blocks
+}
+
+// differenceCaveat warns if a draft states or reconciles totals that differ from the ledger's.
+func differenceCaveat(v *core.Visit, d *draft.Draft) *page.Message {
+	l := signing.NewLookup(v, d)
+	if !slices.ContainsFunc(statedDays(l, l.Operations), func(s domain.MarketDay) bool { return differences(v, &s) != nil }) {
+		return nil
+	}
+	return &page.Message{Tone: page.Waiting, Title: v.T("报送数与账本不符，尚未登记。请先核对下方的差额。",
+		"The stated totals do not match the ledger's. Nothing is booked yet: check the differences below first.")}
+}
+
+// statedDays returns the days that operations reconcile or state totals for. The latter have only the new statement.
+func statedDays(l *core.Lookup, operations []tx.Operation) (days []domain.MarketDay) {
+	for _, op := range operations {
+		stated := op.GetStateTotals()
+		day := cmp.Or(stated.GetDay(), op.GetReconcile().GetDay())
+		if day == 0 {
+			continue
+		}
+		sender := l.Record(l.Party).Role
+		s := domain.VenueOf(sender).PartOf(signing.FindSettlement(l, day))
+		if stated != nil && sender == tx.SettlementBank {
+			s.Exchange, s.Bank = nil, stated
+		} else if stated != nil {
+			s.Exchange, s.Bank = stated, nil
+		}
+		if s.Day != 0 { // otherwise the dry run says why there is none
+			days = append(days, s)
+		}
+	}
+	return days
 }

@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
 )
 
@@ -18,9 +21,19 @@ var (
 	marketRoles = core.With(domain.Holders, exchanges...)
 )
 
-// marketPage starts the live page of a tab.
+// marketPage starts the live page of a trading tab.
 func marketPage(v *core.Visit, path, title string) *page.Page {
 	return &page.Page{Title: title, Refresh: page.OnNewBlock, Styles: []string{"market.css"}, Blocks: []page.Block{marketTabs(v, path)}}
+}
+
+func live(id string, blocks ...page.Block) *page.Live { return &page.Live{ID: id, Blocks: blocks} }
+
+func columns(left, right page.Block) *page.Columns {
+	return &page.Columns{Left: []page.Block{left}, Right: []page.Block{right}}
+}
+
+func showButton(v *core.Visit) []page.Button {
+	return []page.Button{{Label: v.T("查看", "Show"), Secondary: true}}
 }
 
 func showMarket(v *core.Visit) *page.Page {
@@ -47,7 +60,7 @@ func showMarket(v *core.Visit) *page.Page {
 	var own []tx.OrderRecord
 	var business []page.Block
 	if v.Is(exchanges...) {
-		business = marketOversight(v, l.Instrument)
+		business = oversight(v, l.Instrument)
 	} else {
 		own = domain.OpenOrders(v)
 		business = ownTrading(v, own)
@@ -57,30 +70,27 @@ func showMarket(v *core.Visit) *page.Page {
 		return p
 	}
 	t := newTicket(v, parameters, l)
-	live := func(id string, blocks ...page.Block) []page.Block {
-		return []page.Block{&page.Live{ID: id, Blocks: blocks}}
-	}
 	book, trades := live("book", orderBook(v, &t.board, own)), live("tape", latestTrades(v, l.Instrument))
 	charts := live("prices", priceCharts(v, l)...)
-	p.Add(live("figures", t.figures())...)
+	p.Add(live("figures", t.figures()))
 	if v.Is(exchanges...) {
-		p.Add(&page.Columns{Left: book, Right: trades})
-		p.Add(append(business, charts...)...)
+		p.Add(columns(book, trades))
+		p.Add(append(business, charts)...)
 		return p
 	}
 	if v.Request.Method == http.MethodGet {
 		t.prefill()
 	}
 	p.Scripts = []string{"market.js"}
-	p.Add(&page.Columns{Left: book, Right: []page.Block{orderForm(v, t)}})
-	p.Add(append(business, &page.Columns{Left: charts, Right: trades})...)
+	p.Add(columns(book, orderForm(v, t)))
+	p.Add(append(business, columns(charts, trades))...)
 	return p
 }
 
 var outsideMatching = text("本网络由交易机构的系统撮合，请在该系统中申报。",
 	"On this network the exchange's own system matches orders. Place yours there.")
 
-// outsideNote says that the ledger does not match, and leads to what the role does instead.
+// outsideNote explains that the ledger does not match orders, and links to what the role does instead.
 func outsideNote(v *core.Visit, ccer bool, kind tx.TradeKind) *page.Message {
 	m := &page.Message{Title: v.Show(outsideMatching)}
 	if v.Is(exchanges...) {
@@ -119,52 +129,222 @@ func (t *ticket) figures() page.Figures {
 	}
 	held := saleable(v, t.listing)
 	return append(figures,
-		page.Figure{Label: v.T("可用资金", "Money to spend"), Value: v.Show(domain.Spendable(domain.OwnMoney(v))), Note: t.turns.problem(v, tx.Buy)},
+		page.Figure{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(v)), Note: t.turns.problem(v, tx.Buy)},
 		page.Figure{Label: v.T("可卖出", "Tonnes to sell"), Value: v.Show(t.turns.toSell(held)),
 			Note: cmp.Or(t.turns.problem(v, tx.Sell), unsaleable(v, held))})
-}
-
-func orderForm(v *core.Visit, t *ticket) *page.Form {
-	listing := &t.listing
-	price := form.Field[tx.Fen](v.Language, "price", core.FieldLabel[tx.PlaceOrder](v, "Price"))
-	price.Hint = v.T("盘口中不差于此价的申报立即成交，余量挂牌。",
-		"Orders in the book at this price or better trade at once. The rest is placed in the book.")
-	if listing.ListedHighest != 0 {
-		price.Hint += v.T("今日价格范围：%v至%v。", " Today's range is %v to %v.", listing.ListedLowest, listing.ListedHighest)
-	}
-	tonnes := form.Field[tx.Tonnes](v.Language, "tonnes", core.FieldLabel[tx.PlaceOrder](v, "Tonnes"))
-	tonnes.Hint = v.T("单笔至多%v。", "At most %v in one order.", t.largest())
-	if listing.ccer {
-		tonnes.Hint = v.T("买入或卖出后，自第%v个交易日起方可反向交易同一产品。",
-			"After buying or selling a product, you can do the opposite %v trading days later.", t.parameters["ccer.turn.days"])
-	}
-	return &page.Form{Title: v.T("申报", "Your order"), Action: v.Link("market", "instrument", listing.Instrument),
-		Buttons: v.ContinueButton(), Below: []page.Block{t.total()}, Fields: append([]page.Field{
-			{Name: "side", Control: page.Radios,
-				Label: v.T("买入或卖出%v", "Buy or sell %v", listing.name(v)), Options: []page.Option{
-					{Value: "buy", Label: v.T("买入", "Buy")}, {Value: "sell", Label: v.T("卖出", "Sell")},
-				}},
-			tonnes,
-			price,
-		}, lapseFields[tx.PlaceOrder](v)...)}
 }
 
 // marketTabs links the trading screens that the role may open. current is the path of the screen that is shown.
 func marketTabs(v *core.Visit, current string) *page.Tabs {
 	tabs := &page.Tabs{Label: v.T("交易方式", "Ways to trade")}
-	for _, tab := range []struct {
-		path string
-		name page.Text
-	}{
-		{"market", text("挂牌协议", "Listed")},
-		{"market/offers", text("大宗协议", "Block offers")},
-		{"bidding", text("单向竞价", "Bidding")},
-		{"bidding/auctions", text("有偿分配", "Auctions")},
-		{"market/alerts", text("预警", "Alerts")},
-	} {
-		if v.Openable(tab.path) != nil {
-			tabs.Links = append(tabs.Links, page.Link{Text: v.Show(tab.name), Href: v.Link(tab.path), Current: tab.path == current})
+	add := func(path, zh, en string) {
+		if v.Openable(path) != nil {
+			tabs.Links = append(tabs.Links, page.Link{Text: v.T(zh, en), Href: v.Link(path), Current: path == current})
 		}
 	}
+	add("market", "挂牌协议", "Listed")
+	add("market/offers", "大宗协议", "Block offers")
+	add("bidding", "单向竞价", "Bidding")
+	add("bidding/auctions", "有偿分配", "Auctions")
+	add("market/alerts", "预警", "Alerts")
 	return tabs
+}
+
+func restingSide(v *core.Visit, side tx.Side) string {
+	if side == tx.Sell {
+		return v.T("卖", "For sale")
+	}
+	return v.T("买", "Wanted")
+}
+
+// orderBook shows the price levels. Each links to the order that would take everything up to its price.
+func orderBook(v *core.Visit, b *tx.Board, own []tx.OrderRecord) *page.Book {
+	levels := func(side tx.Side, all []tx.PriceLevel) (rows []page.BookLevel) {
+		var depth tx.Tonnes
+		for i, level := range all {
+			others := max(0, domain.OthersAt(b.Instrument, side, level, own))
+			row := page.BookLevel{PriceLevel: level, Name: restingSide(v, side) + v.T(fmt.Sprint(i+1), ""), Own: level.Tonnes - others}
+			depth += others
+			if others > 0 && v.Is(domain.Holders...) {
+				row.Take = page.Link{Text: v.T("以%[2]v%[1]v", "%v at %v", v.Label(side.Opposite()), level.Price),
+					Href: v.Link("market", "instrument", b.Instrument, "side", sideNames[side.Opposite()], "price", level.Price,
+						"tonnes", int64(depth))}
+			}
+			rows = append(rows, row)
+		}
+		return rows
+	}
+	return &page.Book{Sell: levels(tx.Sell, b.Sell), Buy: levels(tx.Buy, b.Buy)}
+}
+
+// clockTime formats the time of day in Beijing.
+func clockTime(v *core.Visit, at tx.Instant) string {
+	_, clock, _ := strings.Cut(v.Show(at), " ")
+	return cmp.Or(clock, page.None)
+}
+
+// latestTrades lists an instrument's last trades. It searches only the end of the tape, which all instruments share.
+func latestTrades(v *core.Visit, instrument string) *page.Table {
+	const shown = 10
+	t := v.Table(text("最新成交", "Latest trades"), text("时间|价格（元）|数量（吨）|方式", "Time|Price (yuan)|Tonnes|Method"))
+	t.Whole, t.Empty = true, v.T("今日最近的成交中没有该品种。", "None among today's recent trades.")
+	var trades []tx.TapeTrade
+	for _, window := range []uint32{50, 1000} {
+		in := &marketdata.ListTapeRequest{Day: domain.TradingDay(v), Instrument: instrument, Last: window}
+		trades = core.List(v, domain.MarketData(v).ListTape, in, (*marketdata.ListTapeResponse).GetTrades)
+		if len(trades) >= shown {
+			break
+		}
+	}
+	for _, trade := range slices.Backward(trades[max(0, len(trades)-shown):]) {
+		method := page.Cell{Text: v.Label(trade.Method)}
+		if trade.Failed {
+			method = v.StateTag(tx.TradeException, page.Bad)
+		} else if trade.Auction {
+			method.Text = v.T("有偿分配", "Auction")
+		}
+		t.Row(clockTime(v, trade.Time), trade.Price, trade.Tonnes, method)
+	}
+	return t
+}
+
+func addPricePoint(v *core.Visit, c *page.Chart, label string, price tx.Fen) {
+	if c.Series == nil {
+		c.Series = make([]page.Series, 1)
+	}
+	s := &c.Series[0]
+	c.Labels, s.Points = append(c.Labels, label), append(s.Points, page.Point{Value: float64(price) / 100, Text: v.Show(price)})
+	c.Summary = v.T("%v：从%v到%v", "%v: from %v to %v", c.Title, s.Points[0].Text, price)
+}
+
+func priceCharts(v *core.Visit, l listing) []page.Block {
+	today, daily := &page.Chart{Title: v.T("今日挂牌成交价（元/吨）", "Today's listed prices (yuan/t)")}, dailyPriceChart(v, l)
+	in := &marketdata.GetCandlesRequest{Instrument: l.Instrument, Day: domain.TradingDay(v), Minutes: 5}
+	for _, c := range core.List(v, domain.MarketData(v).GetCandles, in, (*marketdata.GetCandlesResponse).GetCandles) {
+		if today.Series == nil {
+			addPricePoint(v, today, v.T("开盘", "Open"), c.Open)
+		}
+		addPricePoint(v, today, strings.TrimSuffix(clockTime(v, c.Start), ":00"), c.Close)
+	}
+	heading := page.Heading(v.T("价格走势", "Prices"))
+	if today.Series == nil && daily.Series == nil {
+		return []page.Block{heading, page.Paragraph(v.T("近%v天没有挂牌成交。", "There was no listed trade in the last %v days.", priceChartDays))}
+	}
+	return []page.Block{heading, today, daily}
+}
+
+const priceChartDays = 90
+
+// dailyPriceChart plots the closing prices of a vintage, or the average listed prices of a batch.
+func dailyPriceChart(v *core.Visit, l listing) *page.Chart {
+	c, from := &page.Chart{Title: v.T("每日收盘价（元/吨）", "Daily closing prices (yuan/t)")}, v.DaysAgo(priceChartDays)
+	add := func(day tx.Day, price tx.Fen) { addPricePoint(v, c, day.String()[len("2006-"):], price) }
+	if l.ccer {
+		c.Title = v.T("每日挂牌成交均价（元/吨）", "Daily average listed prices (yuan/t)")
+		in := &ccerdata.ListCCERBulletinsRequest{From: from, ByBatch: true}
+		for _, b := range core.List(v, domain.CCERData(v).ListCCERBulletins, in, (*ccerdata.ListCCERBulletinsResponse).GetBulletins) {
+			if tonnes := tx.Fen(b.ListedTonnes); b.Batch == l.Instrument && tonnes > 0 && b.Day != v.Head.OpenDay {
+				add(b.Day, (b.ListedAmount+tonnes/2)/tonnes)
+			}
+		}
+		return c
+	}
+	for _, b := range core.List(v, v.Client.ListBulletins, &api.ListBulletinsRequest{From: from, To: v.Head.Day},
+		(*api.ListBulletinsResponse).GetBulletins) {
+		if q := core.Find(b.Instruments, func(q tx.Quote) bool { return q.Instrument == l.Instrument }); b.Closed && q.Close > 0 {
+			add(b.Day, q.Close)
+		}
+	}
+	return c
+}
+
+// removedOrders returns the recent events in which the exchange or the ledger removed the party's orders.
+func removedOrders(v *core.Visit) (all []tx.OrderEvent) {
+	const searched = 500
+	if v.Head.ProtocolVersion < 3 {
+		return nil
+	}
+	if v.Config.OnDevice() { // a stream takes no token, so every refresh would ask the device for a signature
+		for _, o := range domain.OwnOrders(v) {
+			if o.EndCause != tx.EndCauseUnspecified {
+				all = append(all, tx.OrderEvent{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: o.LimitPrice,
+					Tonnes: o.Quantity - o.Filled, Cause: o.EndCause})
+			}
+		}
+		return all
+	}
+	out, err := domain.OpenOrdersPage(v, marketdata.ListOpenOrdersRequest{Party: v.Self.Id, Limit: 1})
+	v.Fail(err)
+	if out.GetEvent() > 0 {
+		in := &marketdata.OrderEventsRequest{Party: v.Self.Id, After: out.Event - min(out.Event, searched), Once: true}
+		v.Fail(marketdata.FollowOrders(v.Ctx, v.Client, in, func(e *tx.OrderEvent) error {
+			if e.Kind == tx.EventRemoved {
+				all = append(all, *e)
+			}
+			return nil
+		}))
+	}
+	return all
+}
+
+// ownTrading shows the party's orders and trades of the day, in all instruments.
+func ownTrading(v *core.Visit, open []tx.OrderRecord) []page.Block {
+	index := newIndex(v)
+	t := v.Table(text("我的未成交申报", "Your open orders"),
+		text("申报|价格（元）|未成交（吨）|已成交（吨）|办理", "Order|Price (yuan)|Open (t)|Traded (t)|Action"))
+	for _, o := range open {
+		name := index.cell(v.Label(o.Side), o.Instrument)
+		if o.Kind != tx.Listed {
+			name.Links = append(name.Links, page.Link{Text: v.Label(o.Kind)})
+		}
+		if o.Kind == tx.Bidding {
+			name.Href = sessionLink(v, o.Session)
+		}
+		t.Row(withLapse(v, name, &o), o.LimitPrice, o.Quantity-o.Filled, o.Filled, orderWithdrawal(v, &o))
+	}
+	// These blocks come and go in a part of their own, so that a refresh keeps what is typed into the lists' search fields.
+	occasional := live("removed")
+	if len(open) > 1 && v.MayAsk("WithdrawAllOrders") {
+		occasional.Blocks = append(occasional.Blocks, page.Buttons{v.ActionLink("WithdrawAllOrders")})
+	}
+	removed := v.Table(text("今日被撤销的申报", "Removed from your orders today"),
+		text("申报|价格（元）|撤销量（吨）|原因", "Order|Price (yuan)|Removed (t)|Cause"))
+	if !v.Attempt(func() {
+		for _, e := range removedOrders(v) {
+			if e.Day == v.Head.Day {
+				removed.Row(index.cell(v.Label(e.Side), e.Instrument), e.Price, e.Tonnes, v.StateTag(e.Cause, page.Bad))
+			}
+		}
+	}) || len(removed.Rows) > 0 {
+		removed.Empty = v.T("暂时无法读取，请稍后刷新。", "This could not be read. Reload the page later.")
+		occasional.Blocks = append(occasional.Blocks, removed)
+	}
+	return []page.Block{live("own", t), occasional, todaysTrades(v)}
+}
+
+func orderWithdrawal(v *core.Visit, o *tx.OrderRecord) page.Link {
+	return page.Link{Text: v.T("撤单", "Withdraw"), Href: v.Action("WithdrawOrder", "Reference", o.Reference)}
+}
+
+func todaysTrades(v *core.Visit) *page.Live {
+	return live("fills", tradesTable(v, text("我的今日成交", "Your trades today"), domain.OwnTrades(v, v.Head.Day)))
+}
+
+var tradeTones = map[tx.TradeState]page.Tone{
+	tx.TradeRecorded: page.Waiting, tx.TradeSettled: page.Good, tx.TradeException: page.Bad,
+}
+
+func tradesTable(v *core.Visit, title page.Text, trades []tx.TradeRecord) *page.Table {
+	t := v.Table(title, text("成交|数量（吨）|价格（元）|金额（元）|状态|日期|手续费（元）",
+		"Trade|Tonnes|Price (yuan)|Amount (yuan)|Status|Date|Fee (yuan)"))
+	index := newIndex(v)
+	for _, trade := range trades {
+		side, fee := tx.Sell, trade.SellFee
+		if trade.Buy.Party == v.Self.Id {
+			side, fee = tx.Buy, trade.BuyFee
+		}
+		t.Row(index.cell(v.Label(side), trade.Instrument), trade.Tonnes, trade.Price, trade.Amount,
+			v.StateTag(trade.State, tradeTones[trade.State]), trade.Day, fee)
+	}
+	return v.Downloadable("trades", t)
 }

@@ -14,7 +14,7 @@ import (
 	"carbonledger/tx"
 )
 
-// warnOfOpenOrders says that orders may be open after a withdrawal of all orders that is not known to be new.
+// warnOfOpenOrders warns that orders may still be open if a withdrawal of all orders may have been booked earlier.
 func warnOfOpenOrders(o *core.Receipt, done []tx.Operation) {
 	v, m := o.Visit, o.Repetition
 	if m == nil {
@@ -31,7 +31,7 @@ func warnOfOpenOrders(o *core.Receipt, done []tx.Operation) {
 	}
 }
 
-// ordersOpen looks for orders that withdrawals of all orders would end if they were new. An exchange sees its market.
+// ordersOpen reports whether orders are open that the operations would end if they were new. An exchange sees its market.
 func ordersOpen(o *core.Receipt, done []tx.Operation) (open, known bool) {
 	known = true
 	open = slices.ContainsFunc(done, func(op tx.Operation) bool {
@@ -46,6 +46,24 @@ func ordersOpen(o *core.Receipt, done []tx.Operation) (open, known bool) {
 	return open, known
 }
 
+// reportSession adds to a receipt the state of the session that an operation concerns.
+func reportSession(o *core.Receipt, op *tx.Operation) {
+	v, name := o.Visit, sessionNamedBy(form.Content(op))
+	if m := op.GetWithdrawOrder(); m != nil {
+		name = domain.FindOrder(o.Lookup, o.Party, m.Reference).Session
+	}
+	if name == "" || !v.Is(biddingRoles...) {
+		return
+	}
+	o.Links = slices.Insert(o.Links, 0, page.Link{Text: v.T("查看场次%v", "Go to session %v", name), Href: sessionLink(v, name)})
+	if record := domain.FindSession(o.Lookup, name); record.Session != "" {
+		var next string
+		if v.Attempt(func() { next = nextStep(v, newSession(v, record), calendarOn(v, record.Day)) }) {
+			o.Steps = core.AppendNew(o.Steps, next)
+		}
+	}
+}
+
 func reportConclusion(o *core.Receipt, op *tx.Operation) {
 	if s := domain.FindSession(o.Lookup, op.GetConcludeBidding().Session); s.Session == "" {
 		o.Unread()
@@ -55,7 +73,7 @@ func reportConclusion(o *core.Receipt, op *tx.Operation) {
 	reportSession(o, op)
 }
 
-// reportOrders adds up what has traded and what rests. The receipts have it, unless a colleague's approval placed the orders.
+// reportOrders adds up what has traded and what rests. Receipts have the figures, unless an approval placed the orders.
 func reportOrders(o *core.Receipt, done []tx.Operation) {
 	booked := map[string]tx.ReceiptOrder{}
 	for _, part := range o.Draft.Parts {

@@ -19,11 +19,14 @@ import (
 // and no dry run. The form carries its bytes instead: the page shows what they say, and the button signs the same bytes.
 // They include the reference, so the ledger registers the order once, however often it is signed.
 
-var orderFileTitle = text("签署申报文件", "Sign an order file")
+var (
+	orderFileTitle   = text("签署申报文件", "Sign an order file")
+	needsNoOrderFile = text("本网络由账本撮合，无需申报文件，请直接在交易页申报。",
+		"Here the ledger matches such orders, so they need no file. Use the trading page.")
+	orderLabel = core.FieldLabel[tx.RegisterOrder]
+)
 
 const orderFileField = "file" + form.ContentSuffix
-
-var orderLabel = core.FieldLabel[tx.RegisterOrder]
 
 func showOrderFile(v *core.Visit) *page.Page {
 	if v.In.Values.Has("order") {
@@ -34,7 +37,7 @@ func showOrderFile(v *core.Visit) *page.Page {
 	p, parameters := &page.Page{Title: v.Show(orderFileTitle)}, domain.Parameters(v)
 	kind := page.Field{Name: "kind", Label: orderLabel(v, "Kind"), Control: page.Radios}
 	for _, k := range []tx.TradeKind{tx.Listed, tx.BlockTrade, tx.Bidding} {
-		if !(marketListing{}).matched(parameters, k) {
+		if !(listing{}).matched(parameters, k) {
 			kind.Options = append(kind.Options, page.Option{Value: fmt.Sprint(int(k)), Label: v.Label(k)})
 		}
 	}
@@ -66,9 +69,6 @@ func showOrderFile(v *core.Visit) *page.Page {
 	return p
 }
 
-var needsNoOrderFile = text("本网络由账本撮合，无需申报文件，请直接在交易页申报。",
-	"Here the ledger matches such orders, so they need no file. Use the trading page.")
-
 func submitOrderFile(v *core.Visit) {
 	switch v.In.Values.Get("do") {
 	case "sign":
@@ -96,26 +96,26 @@ func enteredOrder(v *core.Visit) *tx.OrderBody {
 	o := &tx.OrderBody{ChainId: v.Config.Founding.ChainID, Party: v.Self.Id, Reference: "order-" + strings.ToLower(rand.Text()[:10]),
 		Kind: form.Get[tx.TradeKind](v.In, "kind"), Instrument: form.Get[string](v.In, "instrument"), Side: form.Get[tx.Side](v.In, "side"),
 		Quantity: form.Get[tx.Tonnes](v.In, "tonnes"), LimitPrice: form.Get[tx.Fen](v.In, "price"), Day: form.Get[tx.Day](v.In, "day")}
-	l, parameters := newMarketIndex(v).get(o.Instrument), domain.Parameters(v)
+	l, parameters := newIndex(v).get(o.Instrument), domain.Parameters(v)
 	if l.Instrument == "" || l.ccer {
 		v.In.Fail("instrument", "请选择配额的品种。", "Choose a vintage of allowances.")
 	}
 	if l.matched(parameters, o.Kind) {
-		failOrderField(v, "kind", v.Show(needsNoOrderFile))
+		failField(v, "kind", v.Show(needsNoOrderFile))
 	}
 	if o.Day < domain.TradingDay(v) {
 		v.In.Fail("day", "该日已过，请填写%v或之后的交易日。", "That day is over. Enter %v or a later trading day.", domain.TradingDay(v))
 	}
-	failOrderField(v, "tonnes", l.sizeProblem(v, parameters, o.Kind, o.Quantity))
+	failField(v, "tonnes", l.sizeProblem(v, parameters, o.Kind, o.Quantity))
 	if o.Kind == tx.Bidding {
 		o.Session = form.Get[string](v.In, "session")
 	} else if o.Day == domain.TradingDay(v) { // the limits of later days are not known yet
-		failOrderField(v, "price", l.priceProblem(v, o.Kind, o.LimitPrice))
+		failField(v, "price", l.priceProblem(v, o.Kind, o.LimitPrice))
 	}
 	if o.LimitPrice <= 0 {
 		v.In.Fail("price", "限价须大于零。", "Enter a price above zero.")
 	} else if _, fits := tx.Amount(o.Quantity, o.LimitPrice); !fits {
-		failOrderField(v, "tonnes", v.Show(totalTooLarge))
+		failField(v, "tonnes", v.Show(totalTooLarge))
 	}
 	return o
 }
@@ -145,7 +145,7 @@ func carriedOrder(v *core.Visit) (order tx.SignedOrder, o tx.OrderBody, ok bool)
 
 func orderFileCheck(v *core.Visit, o *tx.OrderBody) *page.Page {
 	p := &page.Page{Caption: v.T("核对并签名", "Check and sign"), Title: v.Show(orderFileTitle), Styles: []string{"market.css"}}
-	l, total := newMarketIndex(v).get(o.Instrument), &page.OrderTotal{}
+	l, total := newIndex(v).get(o.Instrument), &page.OrderTotal{}
 	facts := page.Facts{
 		{Label: v.T("单位", "Account"), Value: v.Name(o.Party)},
 		{Label: orderLabel(v, "Kind"), Value: v.Label(o.Kind), Note: o.Session},
@@ -162,7 +162,7 @@ func orderFileCheck(v *core.Visit, o *tx.OrderBody) *page.Page {
 			"The ledger checks the order only then. Filling in the form again makes a second order. "+
 				"If your account needs several persons to trade, pass the file to a colleague first.")}}
 	v.Attempt(func() {
-		money, held := domain.Spendable(domain.OwnMoney(v)), saleable(v, l).TradingAvailable
+		money, held := spendable(v), saleable(v, l).TradingAvailable
 		switch {
 		case v.Err != nil:
 		case o.Side == tx.Buy && net > money:

@@ -3,6 +3,7 @@ package trading
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -39,47 +40,47 @@ func supervisedOrders(v *core.Visit, instrument string) (all []tx.OrderRecord, c
 func supervisedOrdersTable(v *core.Visit, title page.Text, instrument string, kinds ...tx.TradeKind) []page.Block {
 	t := v.Table(title, text("单位|申报|价格（元）|未成交（吨）|已成交（吨）|时间|办理", "Trader|Order|Price (yuan)|Open (t)|Traded (t)|Time|Action"))
 	orders, complete := supervisedOrders(v, instrument)
-	index, removable := newMarketIndex(v), v.MayAsk("RemoveOrder")
+	index, removable := newIndex(v), v.MayAsk("RemoveOrder")
 	for _, o := range orders {
 		if !slices.Contains(kinds, o.Kind) {
 			continue
 		}
 		method, remove := v.Label(o.Kind), page.Link{Text: page.None}
 		if o.Kind == tx.BlockTrade && o.Direct {
-			method += " · " + bulkAudience(v, o.Answers, o.To)
+			method += " · " + offerAudience(v, o.Answers, o.To)
 		}
 		if removable {
 			remove = page.Link{Text: v.T("撤销", "Remove"), Href: v.Action("RemoveOrder", "Party", o.Party, "Reference", o.Reference)}
 		}
 		name := withLapse(v, offerCell(v, index, v.Label(o.Side), o.Instrument, o.Number, method), &o)
-		t.Row(v.CompanyCell(o.Party), name, o.LimitPrice, o.Quantity-o.Filled, o.Filled, marketClock(v, o.Time), remove)
+		t.Row(v.CompanyCell(o.Party), name, o.LimitPrice, o.Quantity-o.Filled, o.Filled, clockTime(v, o.Time), remove)
 	}
-	live, trader := &page.Live{ID: "orders", Blocks: []page.Block{t}}, v.In.Values.Get("trader")
+	list, trader := live("orders", t), v.In.Values.Get("trader")
 	if trader != "" {
 		t.Title += " · " + v.Name(trader)
 	}
 	if !complete {
-		live.Blocks = append(live.Blocks, &page.Message{Tone: page.Waiting,
+		list.Blocks = append(list.Blocks, &page.Message{Tone: page.Waiting,
 			Title: v.T("此表不完整：只读取了最早的%v笔申报。", "This list is incomplete: only the oldest %v orders were read.", len(orders))})
 	}
 	if complete && trader == "" {
-		return []page.Block{live}
+		return []page.Block{list}
 	}
 	choice := page.Field{Name: "trader", Label: v.T("只看一家单位的申报", "Orders of one trader"), Control: page.Select,
 		Options: append([]page.Option{{Label: v.T("全部", "All")}}, domain.AccountOptions(v, domain.Holders...)...)}
-	return []page.Block{live, &page.Form{Search: true, Buttons: []page.Button{{Label: v.T("查看", "Show"), Secondary: true}},
+	return []page.Block{list, &page.Form{Search: true, Buttons: showButton(v),
 		Fields: []page.Field{choice, {Name: "instrument", Control: page.Hidden, Value: instrument}}}}
 }
 
-// marketOversight is what an exchange sees in place of own orders and trades.
-func marketOversight(v *core.Visit, instrument string) []page.Block {
+// oversight returns the tasks, open orders and buttons that an exchange sees on the market screen.
+func oversight(v *core.Visit, instrument string) []page.Block {
 	var a core.Agenda
-	v.Attempt(func() { addSuspensions(v, &a) })
+	v.Attempt(func() { addSuspensionTasks(v, &a) })
 	if v.Is(tx.Exchange) {
-		addBiddingApplications(v, &a)
+		addApplicationTasks(v, &a)
 	}
 	buttons := exchangeButtons(v, instrument)
-	tasks := &page.Live{ID: "waiting"}
+	tasks := live("waiting")
 	if items := slices.Concat(a.Todo, a.Waiting); len(items) > 0 {
 		tasks.Blocks = []page.Block{&page.Tasks{Title: v.T("待处理", "Waiting for you"), Items: items}}
 	}
@@ -87,7 +88,7 @@ func marketOversight(v *core.Visit, instrument string) []page.Block {
 	return slices.Concat([]page.Block{tasks}, orders, []page.Block{buttons})
 }
 
-func showMarketAlerts(v *core.Visit) *page.Page {
+func showAlerts(v *core.Visit) *page.Page {
 	p := marketPage(v, "market/alerts", v.T("市场监察", "Market surveillance"))
 	if v.Head.ProtocolVersion < 2 || !tradesAllowances(v) && !tradesCCER(v) {
 		p.Add(page.Paragraph(v.T("本网络的协议版本不提供预警。", "This network's protocol version has no alerts.")))
@@ -98,13 +99,13 @@ func showMarketAlerts(v *core.Visit) *page.Page {
 	field.Value, field.Hint = day.String(), ""
 	p.Refresh = page.Periodically // alerts are computed from all of the day's orders
 	p.Add(page.Paragraph(v.T("预警仅供核查，不会阻止成交。", "An alert is a pattern to look into. It never stops a trade.")),
-		&page.Form{Search: true, Fields: []page.Field{field}, Buttons: []page.Button{{Label: v.T("查看", "Show"), Secondary: true}}},
-		&page.Live{ID: "alerts", Blocks: []page.Block{marketAlerts(v, text("预警", "Alerts"), day)}})
+		&page.Form{Search: true, Fields: []page.Field{field}, Buttons: showButton(v)},
+		live("alerts", alertsTable(v, text("预警", "Alerts"), day)))
 	return p
 }
 
-func marketAlerts(v *core.Visit, title page.Text, day tx.Day) *page.Table {
-	t, index := v.Table(title, text("预警|单位|品种|情况", "Alert|Companies|Vintage|What was measured")), newMarketIndex(v)
+func alertsTable(v *core.Visit, title page.Text, day tx.Day) *page.Table {
+	t, index := v.Table(title, text("预警|单位|品种|情况", "Alert|Companies|Vintage|What was measured")), newIndex(v)
 	for _, a := range core.List(v, domain.MarketData(v).ListAlerts, &marketdata.ListAlertsRequest{Day: day},
 		(*marketdata.ListAlertsResponse).GetAlerts) {
 		l, companies, measured := index.get(a.Instrument), page.Cell{}, page.Cell{Text: alertMeasure(v, &a)}
@@ -136,4 +137,91 @@ func alertMeasure(v *core.Visit, a *tx.Alert) string {
 		return v.T("持仓限额为%v", "The limit is %v", base)
 	}
 	return v.T("成交%v", "%v traded", value)
+}
+
+// traderOrderChoice replaces the inputs PREFIXParty and PREFIXReference with one list of orders, named PREFIXorder.
+func traderOrderChoice(f *core.Form, prefix, label string, orders []tx.OrderRecord) {
+	var options []page.Option
+	v, index := f.Visit, newIndex(f.Visit)
+	for _, o := range orders {
+		options = append(options, page.Option{Value: o.Party + "/" + o.Reference,
+			Label: v.Name(o.Party) + " · " + describeOpenOrder(v, index, &o)})
+	}
+	choice := orderChoice(v, prefix+"order", label, options)
+	choice.Value = v.In.Values.Get(prefix+"Party") + "/" + v.In.Values.Get(prefix+"Reference")
+	f.Omit(prefix+"Party", prefix+"Reference")
+	f.Inputs.Fields = slices.Insert(f.Inputs.Fields, 0, choice)
+}
+
+// readTraderOrder fills the fields that traderOrderChoice has replaced. It returns the zero value if no order is chosen.
+func readTraderOrder(v *core.Visit, prefix string) tx.OrderRecord {
+	if !v.In.Values.Has(prefix + "order") {
+		return tx.OrderRecord{}
+	}
+	party, reference, _ := strings.Cut(v.In.Values.Get(prefix+"order"), "/")
+	o := openOrderOf(v, party, reference)
+	if o.Reference == "" {
+		v.In.Fail(prefix+"order", "请选择一笔仍未成交的申报。", "Choose an order that is still open.")
+	}
+	enterValues(v, prefix+"Party", party, prefix+"Reference", reference)
+	return o
+}
+
+// openOrderOf returns a trader's order, or the zero value if it is missing or no longer open.
+func openOrderOf(v *core.Visit, party, reference string) (o tx.OrderRecord) {
+	if party == "" || !tx.ValidReference(reference) {
+		return o
+	}
+	out, err := v.Client.GetOrder(v.Ctx, &api.GetOrderRequest{Party: party, Reference: reference})
+	v.FailUnlessMissing(err)
+	if out.GetOrder().State == tx.OrderOpen {
+		return out.Order
+	}
+	return o
+}
+
+func arrangeOrderRemoval(v *core.Visit, f *core.Form) {
+	var named tx.OrderRecord
+	v.Attempt(func() { named = openOrderOf(v, v.In.Values.Get("Party"), v.In.Values.Get("Reference")) })
+	if orders, complete := supervisedOrders(v, ""); complete {
+		traderOrderChoice(f, "", v.T("申报", "Order"), orders)
+	} else if named.Reference != "" {
+		traderOrderChoice(f, "", v.T("申报", "Order"), []tx.OrderRecord{named})
+	}
+}
+
+func readOrderRemoval(f *core.Form) []any {
+	readTraderOrder(f.Visit, "")
+	if f.In.Failed() {
+		return nil
+	}
+	return []any{f.Message()}
+}
+
+func arrangeTradeRecord(v *core.Visit, f *core.Form) {
+	orders, complete := supervisedOrders(v, "")
+	if !complete {
+		return
+	}
+	bySide := map[tx.Side][]tx.OrderRecord{}
+	for _, o := range orders {
+		if !o.Direct && o.Kind != tx.Bidding {
+			bySide[o.Side] = append(bySide[o.Side], o)
+		}
+	}
+	f.Page.Lead = v.T("挂牌协议按先登记（序号较小）一方的价格成交。", "A listed trade has the price of the order with the lower number.")
+	f.Omit("Kind", "Instrument")
+	traderOrderChoice(f, "Sell-", v.T("卖方申报", "Sell order"), bySide[tx.Sell])
+	traderOrderChoice(f, "Buy-", v.T("买方申报", "Buy order"), bySide[tx.Buy])
+}
+
+func readTradeRecord(f *core.Form) []any {
+	if buy := readTraderOrder(f.Visit, "Buy-"); buy.Reference != "" {
+		enterValues(f.Visit, "Kind", int(buy.Kind), "Instrument", buy.Instrument)
+	}
+	readTraderOrder(f.Visit, "Sell-")
+	if f.In.Failed() {
+		return nil
+	}
+	return []any{f.Message()}
 }

@@ -22,10 +22,10 @@ import (
 type ticket struct {
 	v          *core.Visit
 	parameters map[string]string
-	listing    marketListing
+	listing    listing
 	board      tx.Board
 	want       taking.Terms
-	turns      marketTurns
+	turns      turnDays
 	// lapses is when the part that is placed lapses; 0 for the close.
 	lapses tx.Instant
 
@@ -33,43 +33,108 @@ type ticket struct {
 	// own has the references of the party's open orders, by number.
 	own  map[int64]string
 	book taking.Book
-	// takeable is set once a dry run has found fewer tonnes than the book shows, as when some are the own group's.
+	// takeable is set once a dry run has found fewer tonnes than the book shows, as when some are the group's.
 	takeable *tx.Tonnes
 	// later is set if others must sign, so that the book can change first.
 	later bool
 }
 
-// ticketSides are the names of the sides in addresses and parameters.
-var ticketSides = map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}
-
-func newTicket(v *core.Visit, parameters map[string]string, listing marketListing) *ticket {
+func newTicket(v *core.Visit, parameters map[string]string, l listing) *ticket {
 	side := map[string]tx.Side{"buy": tx.Buy, "sell": tx.Sell}[v.In.Values.Get("side")]
-	return &ticket{v: v, parameters: parameters, listing: listing, board: domain.Board(v, listing.Instrument), turns: turns(v, parameters, listing),
-		want: taking.Terms{Day: v.Head.Day, Instrument: listing.Instrument, Side: side}}
+	return &ticket{v: v, parameters: parameters, listing: l, board: domain.Board(v, l.Instrument), turns: readTurns(v, parameters, l),
+		want: taking.Terms{Day: v.Head.Day, Instrument: l.Instrument, Side: side}}
+}
+
+func orderForm(v *core.Visit, t *ticket) *page.Form {
+	l := &t.listing
+	price := form.Field[tx.Fen](v.Language, "price", core.FieldLabel[tx.PlaceOrder](v, "Price"))
+	price.Hint = v.T("盘口中不差于此价的申报立即成交，余量挂牌。",
+		"Orders in the book at this price or better trade at once. The rest is placed in the book.")
+	if l.ListedHighest != 0 {
+		price.Hint += v.T("今日价格范围：%v至%v。", " Today's range is %v to %v.", l.ListedLowest, l.ListedHighest)
+	}
+	tonnes := form.Field[tx.Tonnes](v.Language, "tonnes", core.FieldLabel[tx.PlaceOrder](v, "Tonnes"))
+	tonnes.Hint = v.T("单笔至多%v。", "At most %v in one order.", t.largest())
+	if l.ccer {
+		tonnes.Hint = v.T("买入或卖出后，自第%v个交易日起方可反向交易同一产品。",
+			"After buying or selling a product, you can do the opposite %v trading days later.", t.parameters["ccer.turn.days"])
+	}
+	side := page.Field{Name: "side", Control: page.Radios, Label: v.T("买入或卖出%v", "Buy or sell %v", l.name(v)),
+		Options: []page.Option{{Value: "buy", Label: v.T("买入", "Buy")}, {Value: "sell", Label: v.T("卖出", "Sell")}}}
+	return &page.Form{Title: v.T("申报", "Your order"), Action: v.Link("market", "instrument", l.Instrument),
+		Buttons: v.ContinueButton(), Below: []page.Block{t.total()},
+		Fields: append([]page.Field{side, tonnes, price}, lapseFields[tx.PlaceOrder](v)...)}
+}
+
+// total computes what the entered order would cost or bring in the present book.
+func (t *ticket) total() *page.OrderTotal {
+	v, o := t.v, &t.want
+	total := &page.OrderTotal{Source: v.Link("market/total", "instrument", o.Instrument)}
+	o.Tonnes, o.Price = core.TypedSoFar[tx.Tonnes](v, "tonnes"), core.TypedSoFar[tx.Fen](v, "price")
+	if v.Err != nil || o.Side == tx.SideUnspecified || o.Tonnes <= 0 || o.Price <= 0 {
+		total.Prompt = v.Show(totalPrompt)
+		return total
+	}
+	t.readBook()
+	r := t.reach()
+	if r.Tonnes > 0 {
+		total.Lines = append(total.Lines, page.Fact{Label: v.T("按当前盘口立即成交", "Trades at once, as the book stands"), Value: v.Show(r.Tonnes)})
+	}
+	if r.Cut {
+		total.Warn(v.T("一次至多成交%v，请分笔申报。", "One order can now reach only %v. Split it.", r.Tonnes))
+	} else if r.Tonnes < o.Tonnes {
+		total.Lines = append(total.Lines, page.Fact{Label: v.T("按限价挂牌", "Waits at your limit"), Value: v.Show(o.Tonnes - r.Tonnes)})
+	}
+	net := addOrderSum(v, total, o.Side, t.listing.feeRate(t.parameters, o.Side), t.parts(r, o.Tonnes)...)
+	switch {
+	case v.In.Failed(): // the fields have their errors
+		return total
+	case t.turns[o.Side] != 0:
+		total.Warn(t.turns.problem(v, o.Side))
+	case o.Side == tx.Buy:
+		if money := spendable(v); net > money {
+			total.Warn(v.T("可用资金还差%v。", "You are %v short.", net-money))
+		}
+	default:
+		if held := saleable(v, t.listing); o.Tonnes > domain.Available(&held) {
+			total.Warn(saleLimit(v, held))
+		}
+	}
+	total.Warn(t.listing.sizeProblem(v, t.parameters, tx.Listed, o.Tonnes))
+	total.Warn(t.listing.priceProblem(v, tx.Listed, o.Price))
+	return total
+}
+
+func showOrderTotal(v *core.Visit) *page.Page {
+	l, _ := chosenListing(v)
+	if l.Instrument == "" {
+		return v.NotFound()
+	}
+	return totalPage(v, newTicket(v, domain.Parameters(v), l).total())
 }
 
 // submitOrder takes what the book has within the limit, and places the rest.
 func submitOrder(v *core.Visit) {
-	listing, _ := chosenListing(v)
+	l, _ := chosenListing(v)
 	parameters := domain.Parameters(v)
-	if listing.Instrument == "" || !v.Is(domain.Holders...) {
+	if l.Instrument == "" || !v.Is(domain.Holders...) {
 		v.NotFound()
 		return
 	}
-	if !listing.matched(parameters, tx.Listed) {
+	if !l.matched(parameters, tx.Listed) {
 		v.In.Fail("", outsideMatching.ZH, outsideMatching.EN)
 		return
 	}
-	t := newTicket(v, parameters, listing)
+	t := newTicket(v, parameters, l)
 	t.want.Tonnes, t.want.Price = form.Get[tx.Tonnes](v.In, "tonnes"), form.Get[tx.Fen](v.In, "price")
 	t.lapses = readLapse(v)
 	t.checkEntry()
 	if t.failed() {
 		return
 	}
-	t.held = saleable(v, listing)
+	t.held = saleable(v, l)
 	t.readBook()
-	const maxTrials = 8 // each can find one order of the own group
+	const maxTrials = 8 // each can find one order of the party's group
 	operations := t.plan()
 	for i := 0; i < maxTrials && !t.failed() && t.learnFromTrial(operations); i++ {
 		operations = t.plan()
@@ -82,7 +147,7 @@ func submitOrder(v *core.Visit) {
 	signing.ProposeFor(v, v.Self.Id, operations, from)
 }
 
-// takingNote explains an order that only takes, because all of it would need a colleague.
+// takingNote explains why an order that would need a colleague's signature only takes, and does not place the rest.
 func takingNote(v *core.Visit, d *draft.Draft) []page.Block {
 	note := v.T("此申报的余量不挂牌，可另行申报。", "The order does not place the rest, for which you can enter another one.")
 	if d.Route != draft.Send {
@@ -95,7 +160,7 @@ func takingNote(v *core.Visit, d *draft.Draft) []page.Block {
 	return []page.Block{page.Paragraph(note)}
 }
 
-// changedBook explains why a ticket's order was rejected after its dry run had passed. It is nil unless the book is the cause.
+// changedBook explains a rejection after a successful dry run. It returns nil unless a change of the book is the cause.
 func changedBook(v *core.Visit, no *tx.Rejection) *page.Message {
 	var cause string
 	switch no.Reason {
@@ -103,8 +168,7 @@ func changedBook(v *core.Visit, no *tx.Rejection) *page.Message {
 		cause = v.T("在您签名之前，对手方的申报已全部或部分成交，或已撤单。", "Before you signed, some of the quoted tonnes were taken or withdrawn.")
 	case tx.BetterPriceStands, tx.EarlierOrderStands:
 		cause = v.T("在您签名之前，盘口出现了须优先成交的申报。", "Before you signed, an order appeared that must be taken first.")
-	}
-	if cause == "" {
+	default:
 		return nil
 	}
 	return &page.Message{Tone: page.Bad, Title: v.T("盘口已变化，本次申报未成交", "The book has changed, and nothing was traded"), Lines: []string{
@@ -123,11 +187,11 @@ func (t *ticket) checkEntry() {
 		v.In.Fail("side", "请选择买入或卖出。", "Choose whether to buy or sell.")
 	}
 	// The ledger never sees the limit of an order that only picks from the book, so it cannot refuse a mistyped one.
-	failOrderField(v, "price", t.listing.priceProblem(v, tx.Listed, t.want.Price))
+	failField(v, "price", t.listing.priceProblem(v, tx.Listed, t.want.Price))
 	if t.want.Tonnes > t.largest() {
-		t.offer(t.largest(), t.bulkLinks()...)
+		t.suggest(t.largest(), t.blockOfferLinks()...)
 	}
-	failOrderField(v, "tonnes", t.listing.sizeProblem(v, t.parameters, tx.Listed, t.want.Tonnes))
+	failField(v, "tonnes", t.listing.sizeProblem(v, t.parameters, tx.Listed, t.want.Tonnes))
 }
 
 func (t *ticket) readBook() {
@@ -200,16 +264,16 @@ func (t *ticket) checkRest(r taking.Reach) {
 	default:
 		return
 	}
-	t.offer(r.Tonnes, links...)
+	t.suggest(r.Tonnes, links...)
 }
 
 func withdrawalLink(v *core.Visit, reference string) page.Link {
 	return page.Link{Text: v.T("撤销该申报", "Withdraw that order"), Href: v.Action("WithdrawOrder", "Reference", reference)}
 }
 
-// offerAffordable answers a purchase for which the money is not enough.
-func (t *ticket) offerAffordable() {
-	r, money := t.reach(), domain.Spendable(domain.OwnMoney(t.v))
+// suggestAffordable answers a purchase for which the money is not enough.
+func (t *ticket) suggestAffordable() {
+	r, money := t.reach(), spendable(t.v)
 	t.v.In.Fail("tonnes", "资金不足：含手续费共需%v，可用%v。请通过结算银行入金，或减少数量。",
 		"There is not enough money: this needs %v with fees, and you have %v. Pay money in at the settlement bank, or lower the quantity.",
 		t.cost(r, t.want.Tonnes), money)
@@ -217,10 +281,10 @@ func (t *ticket) offerAffordable() {
 	if most-r.Tonnes < t.listing.least(t.parameters, tx.Listed) {
 		most = min(most, r.Tonnes)
 	}
-	t.offer(most)
+	t.suggest(most)
 }
 
-// cost is the money that buying the first so many tonnes locks, with fees.
+// cost returns the money that buying a number of tonnes locks, with fees.
 func (t *ticket) cost(r taking.Reach, tonnes tx.Tonnes) tx.Fen {
 	sum, fits := sumOrder(t.listing.feeRate(t.parameters, tx.Buy), t.parts(r, tonnes)...)
 	if !fits {
@@ -229,7 +293,7 @@ func (t *ticket) cost(r taking.Reach, tonnes tx.Tonnes) tx.Fen {
 	return sum.amount + sum.fee
 }
 
-// parts divides the first so many tonnes into what is taken from the book, and the rest at the limit.
+// parts divides a number of tonnes into what is taken from the book, and the rest at the limit.
 func (t *ticket) parts(r taking.Reach, tonnes tx.Tonnes) []tx.Pick {
 	parts := slices.Concat(r.Picks, []tx.Pick{{Price: t.want.Price, Tonnes: tonnes}})
 	for i := range parts {
@@ -264,27 +328,27 @@ func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 			left += t.reach().Tonnes
 		}
 		v.In.Fail("tonnes", "受持仓限额限制，最多还可买入%v。", "Your holding limit leaves room for %v.", left)
-		t.offer(left)
+		t.suggest(left)
 	case no.Reason == tx.InsufficientMoney:
-		t.offerAffordable()
+		t.suggestAffordable()
 	case no.Reason == tx.InsufficientHolding:
-		failOrderField(v, "tonnes", saleLimit(v, t.held))
+		failField(v, "tonnes", saleLimit(v, t.held))
 	case no.Reason == tx.LapseTimePassed:
 		signing.FailRefused(v, "lapses", no)
 	case no.Reason == tx.OwnOrderCrossed:
 		signing.FailRefused(v, "price", no)
-		t.offer(0, withdrawalLink(v, no.Subject))
+		t.suggest(0, withdrawalLink(v, no.Subject))
 	case no.Reason == tx.OrderTooSmall:
 		signing.FailRefused(v, "tonnes", no)
-		t.offer(t.reach().Tonnes)
+		t.suggest(t.reach().Tonnes)
 	default:
 		signing.FailRefused(v, "", no)
 	}
 	return false
 }
 
-// offer links to the same order for fewer tonnes, and to other ways forward.
-func (t *ticket) offer(tonnes tx.Tonnes, links ...page.Link) {
+// suggest links to the same order for fewer tonnes, and to other ways forward.
+func (t *ticket) suggest(tonnes tx.Tonnes, links ...page.Link) {
 	v := t.v
 	if tonnes > 0 && t.want.Side != tx.SideUnspecified {
 		links = append(links, page.Link{Text: v.T("改为%v%v", "%v %v instead", v.Label(t.want.Side), tonnes),
@@ -296,8 +360,8 @@ func (t *ticket) offer(tonnes tx.Tonnes, links ...page.Link) {
 	}
 }
 
-// bulkLinks leads to a bulk offer for the whole quantity, if the ledger takes one.
-func (t *ticket) bulkLinks() []page.Link {
+// blockOfferLinks leads to a block offer for the whole quantity, if the ledger takes one.
+func (t *ticket) blockOfferLinks() []page.Link {
 	v, o := t.v, t.want
 	if !t.listing.matched(t.parameters, tx.BlockTrade) || o.Tonnes < t.listing.least(t.parameters, tx.BlockTrade) {
 		return nil
@@ -308,12 +372,12 @@ func (t *ticket) bulkLinks() []page.Link {
 			"Price", cmp.Or(o.Price, t.board.LastPrice, t.board.PreviousClose), "lapses", v.In.Values.Get("lapses"))}}
 }
 
-// prefill completes an order that a link has begun. It limits the quantity, and proposes the tightest limit that trades it.
+// prefill completes an order from a link. It caps the quantity, and proposes the tightest limit that trades it.
 func (t *ticket) prefill() {
 	v := t.v
 	t.want.Tonnes = form.Optional[tx.Tonnes](v.In, "tonnes")
 	if t.want.Tonnes > t.largest() {
-		v.Report = append(v.Report, &page.Message{Tone: page.Waiting, Links: t.bulkLinks(),
+		v.Report = append(v.Report, &page.Message{Tone: page.Waiting, Links: t.blockOfferLinks(),
 			Title: v.T("%v超过了挂牌协议交易的单笔上限", "%v is too much for one listed order", t.want.Tonnes),
 			Lines: []string{v.T("可通过大宗协议一次成交，或分笔申报。下方已填入第一笔%v。",
 				"Use a block trade, or several orders. The form below has the first %v.", t.largest())}})
