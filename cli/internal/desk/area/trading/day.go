@@ -175,8 +175,10 @@ func showNextDay(v *core.Visit) *page.Page {
 		return v.NotFound()
 	}
 	return &page.Page{Title: v.T("进入下一交易日", "Skip to the next trading day"), Blocks: []page.Block{
-		page.Paragraph(v.T("真实市场在15:00收市并交收。演示的时钟不会自行走动：点击后，演示程序代为收市、交收和对账，并开启下一交易日。",
-			"A real market closes and settles at 15:00. The demo's clock stands still, so this button closes the day, settles and reconciles it, and opens the next.")),
+		page.Paragraph(v.T("真实市场在15:00收市并交收。演示的时钟不会自行走动："+
+			"点击后，演示程序代为收市、交收和对账，并开启下一交易日。",
+			"A real market closes and settles at 15:00. The demo's clock stands still, "+
+				"so this button closes the day, settles and reconciles it, and opens the next.")),
 		&page.Form{Buttons: []page.Button{{Label: v.T("收市并交收", "Close and settle the day")}}},
 	}}
 }
@@ -209,13 +211,15 @@ func differences(v *core.Visit, s *domain.MarketDay) []page.Block {
 }
 
 func comparison(v *core.Visit, s *domain.MarketDay) []page.Block {
-	t := v.Table(text("对账单与账本", "Statements and ledger"), text("项目|报送数|账本数|差额", "Figure|Stated|Ledger|Difference"))
+	t := v.Table(text("对账单与账本", "Statements and ledger"),
+		text("项目|报送数|账本数|差额", "Figure|Stated|Ledger|Difference"))
 	if s.Venue == domain.CCERVenue {
 		t.Title = v.T("CCER对账单与账本", "CCER statements and ledger")
 	}
 	t.Whole, t.Empty = true, v.T("尚无对账单。", "There is no statement yet.")
 	for _, total := range domain.StatedTotals(v, s) {
-		t.Row(total.Name, page.Decimal(v.Show(total.Stated)), page.Decimal(v.Show(total.Ledger)), page.Decimal(v.Show(total.Difference)))
+		t.Row(total.Name, page.Decimal(v.Show(total.Stated)), page.Decimal(v.Show(total.Ledger)),
+			page.Decimal(v.Show(total.Difference)))
 	}
 	return append(differences(v, s), t)
 }

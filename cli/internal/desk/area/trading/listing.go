@@ -88,8 +88,8 @@ func (l listing) sizeProblem(v *core.Visit, parameters map[string]string, kind t
 	case kind == tx.Listed && tonnes > l.largest(parameters):
 		return v.T("挂牌协议交易单笔至多%v。", "A listed order may have at most %v.", l.largest(parameters))
 	case kind == tx.BlockTrade && tonnes < l.least(parameters, kind):
-		return v.T("大宗协议交易单笔至少%v。数量较少的，请使用挂牌协议交易。", "A block offer needs at least %v. Use listed trading for less.",
-			l.least(parameters, kind))
+		return v.T("大宗协议交易单笔至少%v。数量较少的，请使用挂牌协议交易。",
+			"A block offer needs at least %v. Use listed trading for less.", l.least(parameters, kind))
 	}
 	return ""
 }
@@ -187,7 +187,8 @@ func chosenListing(v *core.Visit) (chosen listing, all []listing) {
 // listingChooser returns a tab for each vintage, and a list of the batches, of which there can be hundreds.
 func listingChooser(v *core.Visit, chosen listing, all []listing) (blocks []page.Block) {
 	tabs := &page.Tabs{Label: v.T("品种", "Vintage")}
-	batches := page.Field{Name: "instrument", Label: v.T("项目与批次", "Project and batch"), Control: page.Select, Value: chosen.Instrument}
+	batches := page.Field{Name: "instrument", Label: v.T("项目与批次", "Project and batch"),
+		Control: page.Select, Value: chosen.Instrument}
 	for _, l := range all {
 		if current := l.Instrument == chosen.Instrument; !l.ccer {
 			tabs.Links = append(tabs.Links, page.Link{Text: l.Instrument, Href: v.Link("market", "instrument", l.Instrument),

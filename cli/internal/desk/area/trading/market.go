@@ -23,7 +23,8 @@ var (
 
 // marketPage starts the live page of a trading tab.
 func marketPage(v *core.Visit, path, title string) *page.Page {
-	return &page.Page{Title: title, Refresh: page.OnNewBlock, Styles: []string{"market.css"}, Blocks: []page.Block{marketTabs(v, path)}}
+	return &page.Page{Title: title, Refresh: page.OnNewBlock, Styles: []string{"market.css"},
+		Blocks: []page.Block{marketTabs(v, path)}}
 }
 
 func live(id string, blocks ...page.Block) *page.Live { return &page.Live{ID: id, Blocks: blocks} }
@@ -94,7 +95,8 @@ var outsideMatching = text("本网络由交易机构的系统撮合，请在该�
 func outsideNote(v *core.Visit, ccer bool, kind tx.TradeKind) *page.Message {
 	m := &page.Message{Title: v.Show(outsideMatching)}
 	if v.Is(exchanges...) {
-		m.Title = v.T("本网络由贵机构的系统撮合，账本只登记其结果。", "On this network your own system matches orders. The ledger records the results.")
+		m.Title = v.T("本网络由贵机构的系统撮合，账本只登记其结果。",
+			"On this network your own system matches orders. The ledger records the results.")
 		for _, operation := range []string{"RegisterOrder", "RecordTrade", "RecordCCERTrade"} {
 			if v.MayAsk(operation) {
 				m.Links = append(m.Links, v.ActionLink(operation))
@@ -108,13 +110,14 @@ func outsideNote(v *core.Visit, ccer bool, kind tx.TradeKind) *page.Message {
 
 func (t *ticket) figures() page.Figures {
 	v, b := t.v, &t.board
-	state := readMarketState(v, t.parameters, t.listing, b, tx.Listed)
+	state := marketStateOf(v, t.parameters, t.listing, b, tx.Listed)
 	last := page.Figure{Label: v.T("前收盘", "Previous close"), Value: v.Show(b.PreviousClose)}
 	if t.listing.ccer {
 		last.Label = v.T("基准价", "Base price")
 	}
 	if b.LastPrice > 0 {
-		last = page.Figure{Label: v.T("最新价", "Last price"), Value: v.Show(b.LastPrice), Note: v.T("%v%v", "%v %v", last.Label, last.Value)}
+		last = page.Figure{Label: v.T("最新价", "Last price"), Value: v.Show(b.LastPrice),
+			Note: v.T("%v%v", "%v %v", last.Label, last.Value)}
 	} else if b.Day == v.Head.Day {
 		last.Note = v.T("今日尚无挂牌成交", "No listed trade yet today")
 	}
@@ -163,7 +166,8 @@ func orderBook(v *core.Visit, b *tx.Board, own []tx.OrderRecord) *page.Book {
 		var depth tx.Tonnes
 		for i, level := range all {
 			others := max(0, domain.OthersAt(b.Instrument, side, level, own))
-			row := page.BookLevel{PriceLevel: level, Name: restingSide(v, side) + v.T(fmt.Sprint(i+1), ""), Own: level.Tonnes - others}
+			name := restingSide(v, side) + v.T(fmt.Sprint(i+1), "") // only Chinese numbers the levels
+			row := page.BookLevel{PriceLevel: level, Name: name, Own: level.Tonnes - others}
 			depth += others
 			if others > 0 && v.Is(domain.Holders...) {
 				row.Take = page.Link{Text: v.T("以%[2]v%[1]v", "%v at %v", v.Label(side.Opposite()), level.Price),
@@ -186,7 +190,8 @@ func clockTime(v *core.Visit, at tx.Instant) string {
 // latestTrades lists an instrument's last trades. It searches only the end of the tape, which all instruments share.
 func latestTrades(v *core.Visit, instrument string) *page.Table {
 	const shown = 10
-	t := v.Table(text("最新成交", "Latest trades"), text("时间|价格（元）|数量（吨）|方式", "Time|Price (yuan)|Tonnes|Method"))
+	t := v.Table(text("最新成交", "Latest trades"),
+		text("时间|价格（元）|数量（吨）|方式", "Time|Price (yuan)|Tonnes|Method"))
 	t.Whole, t.Empty = true, v.T("今日最近的成交中没有该品种。", "None among today's recent trades.")
 	var trades []tx.TapeTrade
 	for _, window := range []uint32{50, 1000} {
@@ -228,7 +233,8 @@ func priceCharts(v *core.Visit, l listing) []page.Block {
 	}
 	heading := page.Heading(v.T("价格走势", "Prices"))
 	if today.Series == nil && daily.Series == nil {
-		return []page.Block{heading, page.Paragraph(v.T("近%v天没有挂牌成交。", "There was no listed trade in the last %v days.", priceChartDays))}
+		return []page.Block{heading,
+			page.Paragraph(v.T("近%v天没有挂牌成交。", "There was no listed trade in the last %v days.", priceChartDays))}
 	}
 	return []page.Block{heading, today, daily}
 }
@@ -242,7 +248,8 @@ func dailyPriceChart(v *core.Visit, l listing) *page.Chart {
 	if l.ccer {
 		c.Title = v.T("每日挂牌成交均价（元/吨）", "Daily average listed prices (yuan/t)")
 		in := &ccerdata.ListCCERBulletinsRequest{From: from, ByBatch: true}
-		for _, b := range core.List(v, domain.CCERData(v).ListCCERBulletins, in, (*ccerdata.ListCCERBulletinsResponse).GetBulletins) {
+		bulletins := core.List(v, domain.CCERData(v).ListCCERBulletins, in, (*ccerdata.ListCCERBulletinsResponse).GetBulletins)
+		for _, b := range bulletins {
 			if tonnes := tx.Fen(b.ListedTonnes); b.Batch == l.Instrument && tonnes > 0 && b.Day != v.Head.OpenDay {
 				add(b.Day, (b.ListedAmount+tonnes/2)/tonnes)
 			}

@@ -27,8 +27,8 @@ func (s marketState) refusal(v *core.Visit) string {
 	return v.T("现在不能申报（%v）。%v", "You cannot order now (%v). %v", strings.ToLower(s.name), s.note)
 }
 
-// readMarketState returns the state of an instrument for a trade method, at the ledger's time.
-func readMarketState(v *core.Visit, parameters map[string]string, l listing, board *tx.Board, kind tx.TradeKind) marketState {
+// marketStateOf returns the state of an instrument for a trade method, at the ledger's time.
+func marketStateOf(v *core.Visit, parameters map[string]string, l listing, board *tx.Board, kind tx.TradeKind) marketState {
 	today, status := v.Head.Day, domain.AnyBook(v, l.venue()).Venue
 	unreconciled := status.GetUnreconciledDay()
 	stopped := func(zh, en, note string) marketState {
@@ -50,7 +50,8 @@ func readMarketState(v *core.Visit, parameters map[string]string, l listing, boa
 	if l.ccer && v.Head.ProtocolVersion >= domain.VenuesSince {
 		method, methods = "ccer", []string{"ccer"}
 	}
-	open := marketState{open: true, name: v.T("开市", "Open"), note: hoursNote(v, parameters["hours."+method], status), tone: page.Good}
+	open := marketState{open: true, name: v.T("开市", "Open"), note: hoursNote(v, parameters["hours."+method], status),
+		tone: page.Good}
 	hours, known := rule.ParseHours(parameters["hours."+method])
 	switch restricted := domain.RestrictedAdvice(v, l.venue()); {
 	case restricted != "":
@@ -103,8 +104,8 @@ func reached(v *core.Visit, minute int) bool { return v.Head.Time >= v.Head.Day.
 
 // awaitedTotals says who must act before a market opens again.
 func awaitedTotals(v *core.Visit, s *tx.VenueStatus) string {
-	subject := refusal.Subject(&tx.Rejection{Reason: tx.DayNotOpen, Subject: s.UnreconciledDay.String() + " waits for " + s.WaitsFor})
-	return v.T("%v。", "The trading day %v.", subject)
+	no := &tx.Rejection{Reason: tx.DayNotOpen, Subject: s.UnreconciledDay.String() + " waits for " + s.WaitsFor}
+	return v.T("%v。", "The trading day %v.", refusal.Subject(no))
 }
 
 // hoursNote completes a market's hours with their extension, and with the protection of orders after an outage.
@@ -172,13 +173,15 @@ func explainFutileSuspension(v *core.Visit, m *page.Message, operations []tx.Ope
 	case o.Suspended:
 		m.Lines = append(m.Lines, suspendedText(v, o.Instrument))
 	case o.Instrument != wholeMarket && slices.Contains(suspended, wholeMarket):
-		m.Lines = append(m.Lines, v.T("全部品种已整体暂停，不能只恢复其中之一。请先逐个暂停仍须停牌的品种，再恢复全部品种。",
+		m.Lines = append(m.Lines, v.T(
+			"全部品种已整体暂停，不能只恢复其中之一。请先逐个暂停仍须停牌的品种，再恢复全部品种。",
 			"The whole market is suspended, so one vintage cannot resume alone. "+
 				"Suspend each vintage that must stay closed, and then resume all."))
 		m.Links = append(m.Links, resumeLink(v, wholeMarket))
 	default:
 		m.Lines = append(m.Lines, v.T("没有针对%v的暂停。单独暂停的品种须逐个恢复。",
-			"There is no suspension of %v. A vintage that was suspended by itself is resumed by itself.", suspendedName(v, o.Instrument)))
+			"There is no suspension of %v. A vintage that was suspended by itself is resumed by itself.",
+			suspendedName(v, o.Instrument)))
 		for _, instrument := range suspended {
 			m.Links = append(m.Links, resumeLink(v, instrument))
 		}

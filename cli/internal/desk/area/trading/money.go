@@ -33,7 +33,8 @@ func showMoney(v *core.Visit) *page.Page {
 	t.Total(v.T("合计", "Total"), sum.Amount, locked, sum.Proceeds, "")
 	buttons := page.Buttons{v.ActionLink("Deposit"), v.ActionLink("Withdraw")}
 	if v.MayAsk("CorrectPayment") {
-		buttons = append(buttons, page.Link{Text: v.T("查询或更正出入金", "Find or correct a payment"), Href: v.Link("corrections/payments")})
+		buttons = append(buttons, page.Link{Text: v.T("查询或更正出入金", "Find or correct a payment"),
+			Href: v.Link("corrections/payments")})
 	}
 	advice := page.Paragraph(v.T("被申报锁定的资金不能出金。请在取得回执后再付款。",
 		"Money that orders lock cannot be withdrawn. Pay out only after the receipt."))

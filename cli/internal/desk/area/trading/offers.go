@@ -25,7 +25,8 @@ func addOfferTasks(v *core.Visit, a *core.Agenda) {
 	for _, o := range domain.BulkOffers(v, "") {
 		if o.Addressed {
 			side := map[tx.Side]string{tx.Sell: v.T("卖出", "sell you"), tx.Buy: v.T("买入", "buy")}[o.Side]
-			a.Todo = append(a.Todo, v.Task(v.T("%v发来的大宗协议报价", "Block offer from %v", v.Name(o.Party)), v.Action("AcceptBlock", acceptanceFields(v, &o)...),
+			a.Todo = append(a.Todo, v.Task(v.T("%v发来的大宗协议报价", "Block offer from %v", v.Name(o.Party)),
+				v.Action("AcceptBlock", acceptanceFields(v, &o)...),
 				v.T("对方拟%v%v%v，每吨%v。最迟在收市时失效。",
 					"It offers to %v %v of %v at %v a tonne. It lapses at the close at the latest.",
 					side, o.Tonnes, o.Instrument, o.Price), v.Head.OpenDay))
@@ -41,7 +42,7 @@ func blockListings(v *core.Visit, parameters map[string]string) []listing {
 }
 
 func blockState(v *core.Visit, parameters map[string]string, l listing) marketState {
-	return readMarketState(v, parameters, l, new(domain.Board(v, l.Instrument)), tx.BlockTrade)
+	return marketStateOf(v, parameters, l, new(domain.Board(v, l.Instrument)), tx.BlockTrade)
 }
 
 // offerMaker names who made an offer, if the ledger discloses it.
@@ -102,26 +103,29 @@ func offersTable(v *core.Visit, parameters map[string]string, index *listingInde
 		if _, known := states[o.Instrument]; !known {
 			states[o.Instrument] = blockState(v, parameters, l)
 		}
-		accept := page.Link{Text: v.T("接受并%v", "Accept and %v", v.Term(o.Side.Opposite())), Href: v.Action("AcceptBlock", acceptanceFields(v, &o)...)}
+		accept := page.Link{Text: v.T("接受并%v", "Accept and %v", v.Term(o.Side.Opposite())),
+			Href: v.Action("AcceptBlock", acceptanceFields(v, &o)...)}
 		if o.Answers != 0 && !slices.ContainsFunc(own, func(r tx.OrderRecord) bool { return r.Number == o.Answers }) {
 			accept = page.Link{Text: v.T("本方原报价已结束", "Your first offer has ended")}
 		}
-		actions := page.Cell{Links: []page.Link{accept, {Text: v.T("还价", "Counter"), Href: v.Action("OfferBlock", "Day", v.Head.Day,
-			"Answers", o.Order, "Instrument", o.Instrument, "Side", int(o.Side.Opposite()), "Price", o.Price, "Tonnes", int64(o.Tonnes))}}}
+		counter := v.Action("OfferBlock", "Day", v.Head.Day, "Answers", o.Order, "Instrument", o.Instrument,
+			"Side", int(o.Side.Opposite()), "Price", o.Price, "Tonnes", int64(o.Tonnes))
+		actions := page.Cell{Links: []page.Link{accept, {Text: v.T("还价", "Counter"), Href: counter}}}
 		if state := states[o.Instrument]; !state.open {
 			actions = page.Cell{Text: state.name, Note: state.note}
 		}
 		if o.Addressed {
 			to = v.Self.Id
 		}
-		t.Row(offerCell(v, index, restingSide(v, o.Side), o.Instrument, o.Order, offerAudience(v, o.Answers, to)), o.Price, o.Tonnes,
-			o.Price*tx.Fen(o.Tonnes), offerMaker(v, &o), actions)
+		t.Row(offerCell(v, index, restingSide(v, o.Side), o.Instrument, o.Order, offerAudience(v, o.Answers, to)),
+			o.Price, o.Tonnes, o.Price*tx.Fen(o.Tonnes), offerMaker(v, &o), actions)
 	}
 	return t
 }
 
 func ownOffersTable(v *core.Visit, index *listingIndex, own []tx.OrderRecord) *page.Table {
-	t := v.Table(text("我的报价", "Your offers"), text("报价|价格（元）|数量（吨）|金额（元）|办理", "Offer|Price (yuan)|Tonnes|Amount (yuan)|Action"))
+	t := v.Table(text("我的报价", "Your offers"),
+		text("报价|价格（元）|数量（吨）|金额（元）|办理", "Offer|Price (yuan)|Tonnes|Amount (yuan)|Action"))
 	for _, o := range own {
 		if o.Kind == tx.BlockTrade && o.Direct {
 			name := offerCell(v, index, v.Label(o.Side), o.Instrument, o.Number, offerAudience(v, o.Answers, o.To))
@@ -149,7 +153,8 @@ func namedOffer(v *core.Visit, field string) (offer tx.BulkOffer) {
 	return offer
 }
 
-var offerGone = text("该报价已成交、撤回或失效，请从现有报价中重新选择。", "This offer was accepted or withdrawn, or has lapsed. Choose an open one.")
+var offerGone = text("该报价已成交、撤回或失效，请从现有报价中重新选择。",
+	"This offer was accepted or withdrawn, or has lapsed. Choose an open one.")
 
 func offerFacts(v *core.Visit, o *tx.BulkOffer, l listing) page.Facts {
 	return page.Facts{
@@ -200,10 +205,8 @@ func offerTotal(v *core.Visit) *page.OrderTotal {
 		return total
 	}
 	parameters, side := domain.Parameters(v), core.TypedSoFar[tx.Side](v, "Side")
-	total.Lines = page.Facts{
-		{Label: v.T("今日价格范围", "Today's range"), Value: v.T("%v至%v", "%v to %v", l.BlockLowest, l.BlockHighest)},
-		{Label: v.T("最小数量", "Smallest offer"), Value: v.Show(l.least(parameters, tx.BlockTrade))},
-	}
+	addLine(total, v.T("今日价格范围", "Today's range"), v.T("%v至%v", "%v to %v", l.BlockLowest, l.BlockHighest))
+	addLine(total, v.T("最小数量", "Smallest offer"), v.Show(l.least(parameters, tx.BlockTrade)))
 	addMeansToTrade(v, total, l, side)
 	if state := blockState(v, parameters, l); !state.open {
 		total.Warn(state.refusal(v))
@@ -222,9 +225,9 @@ func addMeansToTrade(v *core.Visit, total *page.OrderTotal, l listing, side tx.S
 	turns := readTurns(v, domain.Parameters(v), l)
 	total.Warn(turns.problem(v, side))
 	if side == tx.Sell {
-		total.Lines = append(total.Lines, page.Fact{Label: v.T("可卖出", "Tonnes to sell"), Value: v.Show(turns.toSell(saleable(v, l)))})
+		addLine(total, v.T("可卖出", "Tonnes to sell"), v.Show(turns.toSell(saleable(v, l))))
 	} else {
-		total.Lines = append(total.Lines, page.Fact{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(v))})
+		addLine(total, v.T("可用资金", "Money to spend"), v.Show(spendable(v)))
 	}
 }
 
@@ -244,7 +247,8 @@ func moveForSale(v *core.Visit, l listing, side tx.Side, tonnes tx.Tonnes, repla
 		return nil
 	}
 	defer v.Tolerate()() // a key that cannot read can still sign
-	held, freed := saleable(v, l), core.Find(domain.OpenOrders(v), func(o tx.OrderRecord) bool { return o.Number == replaced }).Quantity
+	held := saleable(v, l)
+	freed := core.Find(domain.OpenOrders(v), func(o tx.OrderRecord) bool { return o.Number == replaced }).Quantity
 	if short := min(tonnes-freed-held.TradingAvailable, held.RegistryAvailable); short > 0 {
 		return []any{&tx.MoveHolding{Instrument: l.Instrument, Tonnes: short, To: tx.TradingAvailable}}
 	}

@@ -52,7 +52,8 @@ func showOrderFile(v *core.Visit) *page.Page {
 	}
 	day := form.Field[tx.Day](v.Language, "day", orderLabel(v, "Day"))
 	day.Value = domain.TradingDay(v).String()
-	p.Lead = v.T("签署后请将文件交给交易机构，由其登记并撮合。", "Give the signed file to the exchange, which registers and matches the order.")
+	p.Lead = v.T("签署后请将文件交给交易机构，由其登记并撮合。",
+		"Give the signed file to the exchange, which registers and matches the order.")
 	p.Add(&page.Form{Action: v.Link("market/file"), Buttons: v.ContinueButton(), Back: back, Fields: []page.Field{
 		kind, orderChoice(v, "instrument", orderLabel(v, "Instrument"), vintages),
 		form.Field[tx.Side](v.Language, "side", orderLabel(v, "Side")),
@@ -93,9 +94,11 @@ func submitOrderFile(v *core.Visit) {
 }
 
 func enteredOrder(v *core.Visit) *tx.OrderBody {
-	o := &tx.OrderBody{ChainId: v.Config.Founding.ChainID, Party: v.Self.Id, Reference: "order-" + strings.ToLower(rand.Text()[:10]),
-		Kind: form.Get[tx.TradeKind](v.In, "kind"), Instrument: form.Get[string](v.In, "instrument"), Side: form.Get[tx.Side](v.In, "side"),
-		Quantity: form.Get[tx.Tonnes](v.In, "tonnes"), LimitPrice: form.Get[tx.Fen](v.In, "price"), Day: form.Get[tx.Day](v.In, "day")}
+	o := &tx.OrderBody{ChainId: v.Config.Founding.ChainID, Party: v.Self.Id,
+		Reference: "order-" + strings.ToLower(rand.Text()[:10]), Kind: form.Get[tx.TradeKind](v.In, "kind"),
+		Instrument: form.Get[string](v.In, "instrument"), Side: form.Get[tx.Side](v.In, "side"),
+		Quantity: form.Get[tx.Tonnes](v.In, "tonnes"), LimitPrice: form.Get[tx.Fen](v.In, "price"),
+		Day: form.Get[tx.Day](v.In, "day")}
 	l, parameters := newIndex(v).get(o.Instrument), domain.Parameters(v)
 	if l.Instrument == "" || l.ccer {
 		v.In.Fail("instrument", "请选择配额的品种。", "Choose a vintage of allowances.")
@@ -104,7 +107,8 @@ func enteredOrder(v *core.Visit) *tx.OrderBody {
 		failField(v, "kind", v.Show(needsNoOrderFile))
 	}
 	if o.Day < domain.TradingDay(v) {
-		v.In.Fail("day", "该日已过，请填写%v或之后的交易日。", "That day is over. Enter %v or a later trading day.", domain.TradingDay(v))
+		v.In.Fail("day", "该日已过，请填写%v或之后的交易日。",
+			"That day is over. Enter %v or a later trading day.", domain.TradingDay(v))
 	}
 	failField(v, "tonnes", l.sizeProblem(v, parameters, o.Kind, o.Quantity))
 	if o.Kind == tx.Bidding {
@@ -133,7 +137,8 @@ func carriedOrder(v *core.Visit) (order tx.SignedOrder, o tx.OrderBody, ok bool)
 	case tx.HasUnknownParts(new(tx.OrderBody), order.Body) && o.Unmarshal(order.Body) == nil:
 		v.Fail(cosigning.ErrLater)
 	case !ok || o.Quantity <= 0 || o.LimitPrice <= 0:
-		v.In.Fail(orderFileField, "这不是申报文件，请选择同事签署后下载的文件。", "This is not an order file. Choose the one that your colleague signed.")
+		v.In.Fail(orderFileField, "这不是申报文件，请选择同事签署后下载的文件。",
+			"This is not an order file. Choose the one that your colleague signed.")
 	case o.Party != v.Self.Id || o.ChainId != v.Config.Founding.ChainID:
 		v.In.Fail(orderFileField, "该申报属于其他单位或其他网络，请选择本单位的文件。",
 			"This order is for another account or network. Choose a file of your own account.")
@@ -155,10 +160,13 @@ func orderFileCheck(v *core.Visit, o *tx.OrderBody) *page.Page {
 			Note: v.T("前收盘%v", "Previous close %v", l.PreviousClose)},
 		{Label: orderLabel(v, "Day"), Value: v.Show(o.Day)}, {Label: v.T("申报编号", "Reference"), Value: o.Reference},
 	}
-	net := addOrderSum(v, total, o.Side, l.feeRate(domain.Parameters(v), o.Side), tx.Pick{Price: o.LimitPrice, Tonnes: o.Quantity})
-	note := &page.Message{Tone: page.Waiting, Title: v.T("文件交出后不能收回；交易机构登记后，方可撤回未成交部分。",
-		"You cannot take the file back. Once the exchange has registered the order, you can withdraw what has not traded."),
-		Lines: []string{v.T("账本在登记时才检查申报。重新填写表单会生成另一笔申报。如本单位规定交易须多人签名，请先交同事加签。",
+	rate := l.feeRate(domain.Parameters(v), o.Side)
+	net := addOrderSum(v, total, o.Side, rate, tx.Pick{Price: o.LimitPrice, Tonnes: o.Quantity})
+	note := &page.Message{Tone: page.Waiting,
+		Title: v.T("文件交出后不能收回；交易机构登记后，方可撤回未成交部分。",
+			"You cannot take the file back. Once the exchange has registered the order, you can withdraw what has not traded."),
+		Lines: []string{v.T("账本在登记时才检查申报。重新填写表单会生成另一笔申报。"+
+			"如本单位规定交易须多人签名，请先交同事加签。",
 			"The ledger checks the order only then. Filling in the form again makes a second order. "+
 				"If your account needs several persons to trade, pass the file to a colleague first.")}}
 	v.Attempt(func() {
@@ -168,7 +176,8 @@ func orderFileCheck(v *core.Visit, o *tx.OrderBody) *page.Page {
 		case o.Side == tx.Buy && net > money:
 			total.Warn(v.T("可用资金还差%v。", "You are %v short.", net-money))
 		case o.Side == tx.Sell && o.Quantity > held:
-			total.Warn(v.T("交易持仓还差%v，请在登记前划入。", "Your trading holding is %v short. Move them there first.", o.Quantity-held))
+			total.Warn(v.T("交易持仓还差%v，请在登记前划入。",
+				"Your trading holding is %v short. Move them there first.", o.Quantity-held))
 			note.Links = []page.Link{v.ActionLink("MoveHolding", "Instrument", o.Instrument, "Tonnes", int64(o.Quantity-held),
 				"To", int(tx.TradingAvailable))}
 		}
@@ -192,11 +201,13 @@ func signOrderFile(v *core.Visit) {
 	switch key := v.KeyRecord(own); {
 	case !ok:
 	case key != nil && tx.Right(key.Rights)&right == 0:
-		v.In.Fail("", "您的密钥没有“%v”权限，请交有此权限的同事签署。", `Your key lacks the right "%v". Ask a colleague who has it.`, v.Term(right))
+		v.In.Fail("", "您的密钥没有“%v”权限，请交有此权限的同事签署。",
+			`Your key lacks the right "%v". Ask a colleague who has it.`, v.Term(right))
 	case first:
 		order, err = tx.NewOrder(c.Founding.Hash, &o, *c.Client.Key)
 	case signedBefore(order.Signature) || slices.ContainsFunc(order.Cosignatures, signedBefore):
-		v.In.Fail("", "您已签署过该文件，请交同事或交易机构。", "You have signed this file already. Pass it to a colleague or the exchange.")
+		v.In.Fail("", "您已签署过该文件，请交同事或交易机构。",
+			"You have signed this file already. Pass it to a colleague or the exchange.")
 	default:
 		err = order.Cosign(c.Founding.Hash, *c.Client.Key)
 	}

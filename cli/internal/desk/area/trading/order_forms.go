@@ -82,7 +82,8 @@ func arrangeWithdrawal(v *core.Visit, f *core.Form) {
 	}
 	f.Page.Lead = v.T("不选品种和密钥时，撤销全部申报、大宗报价和竞价出价。"+
 		"选择其一后，竞价出价仅在勾选时撤销。",
-		"Without a vintage or a key, this withdraws all orders, block offers and bids. With either, bids stay unless you tick the box.")
+		"Without a vintage or a key, this withdraws all orders, block offers and bids. "+
+			"With either, bids stay unless you tick the box.")
 	if v.Head.ProtocolVersion < selectionSince {
 		f.Page.Lead = v.T("撤销全部申报、大宗报价和竞价出价。按品种或密钥撤单需要协议版本4。",
 			"This withdraws all orders, block offers and bids. Limiting it to a vintage or a key needs protocol version 4.")
@@ -138,6 +139,10 @@ var (
 	totalTooLarge = text("金额过大，请核对数量和价格。", "The amount is too large. Check the quantity and the price.")
 )
 
+func addLine(total *page.OrderTotal, label, value string) {
+	total.Lines = append(total.Lines, page.Fact{Label: label, Value: value})
+}
+
 // addOrderSum completes a total, and returns what is paid or received.
 func addOrderSum(v *core.Visit, total *page.OrderTotal, side tx.Side, rate rule.Share, parts ...tx.Pick) tx.Fen {
 	sum, fits := sumOrder(rate, parts...)
@@ -149,8 +154,8 @@ func addOrderSum(v *core.Visit, total *page.OrderTotal, side tx.Side, rate rule.
 	if side == tx.Sell {
 		label, net = v.T("应收净额", "You receive"), sum.amount-sum.fee
 	}
-	total.Lines = append(total.Lines, page.Fact{Label: v.T("金额", "Amount"), Value: v.Show(sum.amount)},
-		page.Fact{Label: v.T("手续费", "Fee"), Value: v.Show(sum.fee)})
+	addLine(total, v.T("金额", "Amount"), v.Show(sum.amount))
+	addLine(total, v.T("手续费", "Fee"), v.Show(sum.fee))
 	total.Sum = page.Fact{Label: label, Value: v.Show(net)}
 	return net
 }

@@ -85,7 +85,8 @@ var sessionActions = []*sessionAction{
 		Shortcut: tx.Exchange, Fields: core.Fields{"Day": sessionDay}},
 		button: text("排期", "Schedule"), applies: sessionIn(phaseApplied),
 		effect: text("排期后场次即公开，但不披露卖方。账本将自动锁定配额、接受出价并确定结果。",
-			"The session becomes public, without its seller. The ledger then locks the allowances, takes bids and picks the winners.")},
+			"The session becomes public, without its seller. "+
+				"The ledger then locks the allowances, takes bids and picks the winners.")},
 	{Action: core.Action{Op: new(tx.AnnounceBidding), Verb: text("公告单向竞价", "announce the bidding session")},
 		button: text("公告", "Announce"), applies: sessionIn(phaseApplied),
 		effect: text("竞价于当前交易日立即开始，须在收市前确定结果。",
@@ -105,15 +106,18 @@ var sessionActions = []*sessionAction{
 		Fields: core.Fields{"Tonnes": amendedTerm, "From": amendedTerm, "Until": amendedTerm, "Document": document,
 			"LowFloor": {Is: form.Checkbox | form.UnsetAtZero}, "CloseFloor": {Is: form.Checkbox | form.UnsetAtZero}}},
 		amends: true, button: text("变更", "Amend"), applies: sessionIn(phaseApplied, phaseComing),
-		effect: text("只能在竞价开始前变更，因此不影响任何出价。除申请有效期内的延期外，须由卖方会签；已锁定的配额随之调整。",
+		effect: text("只能在竞价开始前变更，因此不影响任何出价。"+
+			"除申请有效期内的延期外，须由卖方会签；已锁定的配额随之调整。",
 			"No bid is affected, because changes end when the slot begins. The seller signs too, except for a postponement "+
 				"while its application is valid. Its locked allowances are adjusted.")},
 	{Action: core.Action{Op: new(tx.AmendAuction), Verb: text("变更拍卖", "amend the auction"),
 		Fields: core.Fields{"Tonnes": amendedTerm, "From": amendedTerm, "Until": amendedTerm, "Document": document,
 			"Reserve": {Is: form.UnsetAtZero, Hint: reserveHint}}},
 		auction: true, amends: true, button: text("变更", "Amend"), applies: auctionIn(phaseComing),
-		effect: text("只能在竞价开始前变更，因此不影响任何出价。须由注册登记机构会签，签齐前原条件仍然有效。",
-			"No bid is affected, because changes end when the slot begins. The present terms apply until the registry has signed too.")},
+		effect: text("只能在竞价开始前变更，因此不影响任何出价。"+
+			"须由注册登记机构会签，签齐前原条件仍然有效。",
+			"No bid is affected, because changes end when the slot begins. "+
+				"The present terms apply until the registry has signed too.")},
 	{Action: core.Action{Op: new(tx.CancelBidding), Verb: text("取消单向竞价", "cancel the bidding session"),
 		Fields: core.Fields{"Document": document}},
 		button: text("取消场次", "Cancel the session"), applies: (*session).cancellable,
@@ -131,12 +135,13 @@ var sessionActions = []*sessionAction{
 
 // ownSessionActions returns the actions for which the desk's role has a button with today's bidding engine.
 func ownSessionActions(v *core.Visit) []*sessionAction {
-	otherEngine := "ScheduleBidding"
+	rules, otherEngine := v.OwnRules(), "ScheduleBidding"
 	if ledgerRunsBidding(v) {
 		otherEngine = "AnnounceBidding"
 	}
 	return slices.DeleteFunc(slices.Clone(sessionActions), func(a *sessionAction) bool {
-		return a.button.EN == "" || a.Name() == otherEngine || !v.MayAsk(a.Name())
+		return a.button.EN == "" || a.Name() == otherEngine ||
+			!slices.ContainsFunc(rules, func(r rule.Rule) bool { return r.Operation == a.Name() })
 	})
 }
 

@@ -29,11 +29,13 @@ func showBidding(v *core.Visit) *page.Page {
 			v.Redirect(sessionLink(v, s.Session))
 			return nil
 		}
-		v.In.Fail("session", "没有这一场次，请核对公告中的编号。", "There is no such session. Check the number in its announcement.")
+		v.In.Fail("session", "没有这一场次，请核对公告中的编号。",
+			"There is no such session. Check the number in its announcement.")
 	}
 	p := &page.Page{Title: v.T("单向竞价", "Bidding")}
-	p.Add(marketTabs(v, "bidding"), page.Paragraph(v.T("一家卖方出售配额，买方密封出价，按价格优先、时间优先成交。",
-		"One seller offers allowances for sealed bids. The highest bids win, and at one price the earliest.")))
+	p.Add(marketTabs(v, "bidding"),
+		page.Paragraph(v.T("一家卖方出售配额，买方密封出价，按价格优先、时间优先成交。",
+			"One seller offers allowances for sealed bids. The highest bids win, and at one price the earliest.")))
 	if v.MayAsk("ApplyBidding") {
 		p.Add(page.Buttons{{Text: v.T("申请竞价出售", "Apply to sell"), Href: v.Action("ApplyBidding")}})
 	}
@@ -57,7 +59,8 @@ func showAuctions(v *core.Visit) *page.Page {
 		"生态环境部拍卖新发配额。买方密封出价，统一按最低中标价成交，不收手续费。",
 		"The ministry offers new allowances for sealed bids. All winners pay the lowest winning bid, and no fees.")))
 	if !ledgerRunsBidding(v) {
-		p.Add(&page.Message{Title: v.T("拍卖只能在由账本组织竞价的交易日举行。本网络目前由交易机构的系统组织竞价。",
+		p.Add(&page.Message{Title: v.T(
+			"拍卖只能在由账本组织竞价的交易日举行。本网络目前由交易机构的系统组织竞价。",
 			"An auction needs a day on which the ledger runs bidding. At present the exchange's own system does.")})
 	}
 	if v.MayAsk("AnnounceAuction") {
@@ -120,7 +123,8 @@ func addApplicationTasks(v *core.Visit, a *core.Agenda) {
 	}
 	if early > 0 {
 		a.Waiting = append(a.Waiting, v.Task(
-			v.T("尚未到公告日的单向竞价申请：%v项", "Bidding applications that cannot be announced yet: %v", early), v.Link("bidding"), "", 0))
+			v.T("尚未到公告日的单向竞价申请：%v项", "Bidding applications that cannot be announced yet: %v", early),
+			v.Link("bidding"), "", 0))
 	}
 }
 
@@ -199,7 +203,8 @@ func fundingTasks(v *core.Visit, own []*session) map[string]page.Task {
 		if short := min(s.Tonnes, needed[s.Instrument]-h.TradingAvailable); short > 0 {
 			tasks[s.Session] = v.Task(v.T("为单向竞价%v备足配额", "Provide the allowances for session %v", s.Session),
 				v.Action("MoveHolding", "Instrument", s.Instrument, "Tonnes", int64(short), "To", int(tx.TradingAvailable)),
-				v.T("交易持仓尚缺%[2]v %[1]v，登记持仓可用%[3]v。", "Your trading holding lacks %v of %v. Your registry holding has %v available.",
+				v.T("交易持仓尚缺%[2]v %[1]v，登记持仓可用%[3]v。",
+					"Your trading holding lacks %v of %v. Your registry holding has %v available.",
 					short, s.Instrument, h.RegistryAvailable), calendarOn(v, s.Day).lastFunding(s.Day))
 		}
 	}

@@ -95,14 +95,15 @@ func sessionTerms(v *core.Visit, s *session, c *calendar, bids []tx.OrderRecord)
 func nextStep(v *core.Visit, s *session, c *calendar) string {
 	switch {
 	case s.in(phaseApplied) && ledgerRunsBidding(v):
-		return v.T("由交易机构排期，竞价日最早为%v。", "The exchange schedules the session, for %v at the earliest.", c.firstSlot(s.Applied))
+		return v.T("由交易机构排期，竞价日最早为%v。",
+			"The exchange schedules the session, for %v at the earliest.", c.firstSlot(s.Applied))
 	case s.in(phaseApplied):
 		return v.T("由交易机构在竞价当日公告，最早为%v。", "The exchange announces the session on its day, %v at the earliest.",
 			c.firstAnnouncement(s.Applied))
 	case s.awaitsUnits():
 		return v.T("卖方须在%v日终前将配额划入交易持仓，否则本场撤销。买方于%v出价。",
-			"The seller must have the allowances in its trading holding by the end of %v, or the session is withdrawn. Buyers bid on %v.",
-			c.lastFunding(s.Day), s.slotText(v))
+			"The seller must have the allowances in its trading holding by the end of %v, "+
+				"or the session is withdrawn. Buyers bid on %v.", c.lastFunding(s.Day), s.slotText(v))
 	case s.in(phaseComing):
 		return v.T("买方于%v出价，须提前备足资金。", "Buyers bid on %v, and need their money deposited by then.", s.slotText(v))
 	case s.openOutside() && s.Seller != "" && s.SellReference == "":
@@ -113,8 +114,8 @@ func nextStep(v *core.Visit, s *session, c *calendar) string {
 			"Buyers bid through the exchange's system. The exchange concludes the session before today's close.")
 	case s.in(phaseOpen):
 		return v.T("买方可在%v前出价或撤回。届时账本按价格优先、时间优先确定结果，并解锁未成交的资金。",
-			"Buyers can bid or withdraw until %v. The ledger then picks the winners by price and time, and frees the other bids' money.",
-			s.Until)
+			"Buyers can bid or withdraw until %v. "+
+				"The ledger then picks the winners by price and time, and frees the other bids' money.", s.Until)
 	case s.in(phaseCounting):
 		return v.T("出价已截止，账本正在确定结果。", "Bidding has ended. The ledger is picking the winners.")
 	case s.in(phaseNotHeld):
@@ -189,7 +190,8 @@ func readAmendments(v *core.Visit, s *session) (records []tx.CorrectionRecord) {
 		records, err = corrected.Public(v.Ctx, v.Client,
 			corrections.ListCorrectionsRequest{Kind: "auction,session", Subject: s.Session})
 	} else {
-		records, err = corrected.OfParty(v.Ctx, v.Client, corrections.ListPartyCorrectionsRequest{Kind: "session", Subject: s.Session})
+		records, err = corrected.OfParty(v.Ctx, v.Client,
+			corrections.ListPartyCorrectionsRequest{Kind: "session", Subject: s.Session})
 	}
 	v.Fail(err)
 	return records
@@ -247,7 +249,8 @@ func bidTotal(v *core.Visit, s *session, c *calendar) *page.OrderTotal {
 	total := &page.OrderTotal{Source: sessionLink(v, s.Session) + "/total"}
 	bid := tx.Pick{Price: core.TypedSoFar[tx.Fen](v, "price"), Tonnes: core.TypedSoFar[tx.Tonnes](v, "tonnes")}
 	if bid.Price <= 0 || bid.Tonnes <= 0 {
-		total.Prompt = v.T("填写数量和出价后，这里显示须锁定的资金。", "Enter a quantity and a price to see the money that the bid locks.")
+		total.Prompt = v.T("填写数量和出价后，这里显示须锁定的资金。",
+			"Enter a quantity and a price to see the money that the bid locks.")
 		return total
 	}
 	rate := listing{}.feeRate(c.parameters, tx.Buy)
@@ -332,7 +335,8 @@ func (c *calendar) shareLeft(s *session, bids []tx.OrderRecord) tx.Tonnes {
 }
 
 func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
-	t := v.Table(text("我的出价", "Your bids"), text("时间|出价（元/吨）|数量（吨）|成交（吨）|状态", "Time|Bid (yuan/t)|Tonnes|Won (t)|Status"))
+	t := v.Table(text("我的出价", "Your bids"),
+		text("时间|出价（元/吨）|数量（吨）|成交（吨）|状态", "Time|Bid (yuan/t)|Tonnes|Won (t)|Status"))
 	for _, o := range bids {
 		status := page.Tag(v.T("未成交", "Not won"), "")
 		switch {
@@ -363,7 +367,9 @@ func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
 func sessionTrades(v *core.Visit, s *session, bids []tx.OrderRecord) []tx.TradeRecord {
 	return slices.DeleteFunc(domain.OwnTrades(v, s.Day), func(t tx.TradeRecord) bool {
 		sold := s.SellReference != "" && t.Sell.Party == s.Seller && t.Sell.Reference == s.SellReference
-		won := slices.ContainsFunc(bids, func(o tx.OrderRecord) bool { return t.Buy.Party == o.Party && t.Buy.Reference == o.Reference })
+		won := slices.ContainsFunc(bids, func(o tx.OrderRecord) bool {
+			return t.Buy.Party == o.Party && t.Buy.Reference == o.Reference
+		})
 		return t.Session != s.Session && !sold && !won
 	})
 }
@@ -403,7 +409,8 @@ func sessionTradesTable(v *core.Visit, s *session, trades []tx.TradeRecord) *pag
 		} else if s.Seller == v.Self.Id {
 			fee = trade.SellFee
 		}
-		t.Row(v.Name(trade.Buy.Party), trade.Tonnes, trade.Price, trade.Amount, fee, v.StateTag(trade.State, tradeTones[trade.State]))
+		t.Row(v.Name(trade.Buy.Party), trade.Tonnes, trade.Price, trade.Amount, fee,
+			v.StateTag(trade.State, tradeTones[trade.State]))
 		tonnes, amount, fees = tonnes+trade.Tonnes, amount+trade.Amount, fees+fee
 	}
 	if len(trades) > 1 {

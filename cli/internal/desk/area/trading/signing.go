@@ -57,7 +57,8 @@ func crossedOrders(v *core.Visit, d *draft.Draft) []*page.Message {
 	for _, own := range domain.OpenOrders(v) {
 		if own.Kind == tx.Listed && own.Instrument == o.Instrument && own.Side != o.Side &&
 			(own.Side == tx.Buy && own.LimitPrice >= o.Price || own.Side == tx.Sell && own.LimitPrice <= o.Price) {
-			m.Lines = []string{v.T("此申报与本单位%v的反向申报价格交叉。两者不会相互成交，他人却可两边摘牌，赚取差价。",
+			m.Lines = []string{v.T(
+				"此申报与本单位%v的反向申报价格交叉。两者不会相互成交，他人却可两边摘牌，赚取差价。",
 				"This crosses your own order at %v. The two do not trade with each other, but others can take both at your cost.",
 				own.LimitPrice)}
 			m.Links = []page.Link{withdrawalLink(v, own.Reference)}
@@ -69,7 +70,8 @@ func crossedOrders(v *core.Visit, d *draft.Draft) []*page.Message {
 
 // orderRemedies tell a trader what to do about a refused order.
 var orderRemedies = map[tx.Reason]page.Text{
-	tx.OrderNotOpen:    text("该申报已成交或已撤销。请按当前盘口重新办理。", "That order has traded or was withdrawn. Start again from the present book."),
+	tx.OrderNotOpen: text("该申报已成交或已撤销。请按当前盘口重新办理。",
+		"That order has traded or was withdrawn. Start again from the present book."),
 	tx.OrderOverfilled: text("请按该申报的剩余数量重新申报。", "Order again, for what is left of that order."),
 	tx.BetterPriceStands: text("请先与该价位的申报成交（属本单位的请撤单），或修改限价。",
 		"First take the orders at that price, or withdraw them if they are yours. Or change your limit."),
@@ -127,7 +129,8 @@ func referToOffer(r *core.Referent, op *tx.Operation) {
 }
 
 func referToOrder(r *core.Referent, op *tx.Operation) {
-	order := domain.FindOrder(r.Lookup, cmp.Or(op.GetRemoveOrder().GetParty(), r.Party), signed.Get[string](form.Message(op), "Reference"))
+	trader := cmp.Or(op.GetRemoveOrder().GetParty(), r.Party)
+	order := domain.FindOrder(r.Lookup, trader, signed.Get[string](form.Message(op), "Reference"))
 	r.Title = r.Visit.T("所涉申报", "The order")
 	if order.Reference != "" {
 		r.Side, r.Tonnes = order.Side, order.Quantity-order.Filled
@@ -165,8 +168,11 @@ func acceptance(l *core.Lookup, o *tx.AcceptBlock) (side tx.Side, other string) 
 			return tx.Sell, t.Buy.Party
 		}
 	}
-	offers := core.Remembered(l, o.Instrument, func() ([]tx.BulkOffer, error) { return domain.BulkOffers(l.Visit, o.Instrument), nil })
-	if offer := core.Find(offers, func(b tx.BulkOffer) bool { return b.Order == o.Order }); offer.Order != 0 && o.Day == domain.TradingDay(l.Visit) {
+	offers := core.Remembered(l, o.Instrument, func() ([]tx.BulkOffer, error) {
+		return domain.BulkOffers(l.Visit, o.Instrument), nil
+	})
+	offer := core.Find(offers, func(b tx.BulkOffer) bool { return b.Order == o.Order })
+	if offer.Order != 0 && o.Day == domain.TradingDay(l.Visit) {
 		return offer.Side.Opposite(), offer.Party
 	}
 	return 0, ""

@@ -38,7 +38,8 @@ func supervisedOrders(v *core.Visit, instrument string) (all []tx.OrderRecord, c
 
 // supervisedOrdersTable lists the open orders of some trade methods.
 func supervisedOrdersTable(v *core.Visit, title page.Text, instrument string, kinds ...tx.TradeKind) []page.Block {
-	t := v.Table(title, text("单位|申报|价格（元）|未成交（吨）|已成交（吨）|时间|办理", "Trader|Order|Price (yuan)|Open (t)|Traded (t)|Time|Action"))
+	t := v.Table(title, text("单位|申报|价格（元）|未成交（吨）|已成交（吨）|时间|办理",
+		"Trader|Order|Price (yuan)|Open (t)|Traded (t)|Time|Action"))
 	orders, complete := supervisedOrders(v, instrument)
 	index, removable := newIndex(v), v.MayAsk("RemoveOrder")
 	for _, o := range orders {
@@ -61,7 +62,8 @@ func supervisedOrdersTable(v *core.Visit, title page.Text, instrument string, ki
 	}
 	if !complete {
 		list.Blocks = append(list.Blocks, &page.Message{Tone: page.Waiting,
-			Title: v.T("此表不完整：只读取了最早的%v笔申报。", "This list is incomplete: only the oldest %v orders were read.", len(orders))})
+			Title: v.T("此表不完整：只读取了最早的%v笔申报。",
+				"This list is incomplete: only the oldest %v orders were read.", len(orders))})
 	}
 	if complete && trader == "" {
 		return []page.Block{list}
@@ -209,7 +211,8 @@ func arrangeTradeRecord(v *core.Visit, f *core.Form) {
 			bySide[o.Side] = append(bySide[o.Side], o)
 		}
 	}
-	f.Page.Lead = v.T("挂牌协议按先登记（序号较小）一方的价格成交。", "A listed trade has the price of the order with the lower number.")
+	f.Page.Lead = v.T("挂牌协议按先登记（序号较小）一方的价格成交。",
+		"A listed trade has the price of the order with the lower number.")
 	f.Omit("Kind", "Instrument")
 	traderOrderChoice(f, "Sell-", v.T("卖方申报", "Sell order"), bySide[tx.Sell])
 	traderOrderChoice(f, "Buy-", v.T("买方申报", "Buy order"), bySide[tx.Buy])

@@ -41,8 +41,8 @@ type ticket struct {
 
 func newTicket(v *core.Visit, parameters map[string]string, l listing) *ticket {
 	side := map[string]tx.Side{"buy": tx.Buy, "sell": tx.Sell}[v.In.Values.Get("side")]
-	return &ticket{v: v, parameters: parameters, listing: l, board: domain.Board(v, l.Instrument), turns: readTurns(v, parameters, l),
-		want: taking.Terms{Day: v.Head.Day, Instrument: l.Instrument, Side: side}}
+	return &ticket{v: v, parameters: parameters, listing: l, board: domain.Board(v, l.Instrument),
+		turns: readTurns(v, parameters, l), want: taking.Terms{Day: v.Head.Day, Instrument: l.Instrument, Side: side}}
 }
 
 func orderForm(v *core.Visit, t *ticket) *page.Form {
@@ -78,12 +78,12 @@ func (t *ticket) total() *page.OrderTotal {
 	t.readBook()
 	r := t.reach()
 	if r.Tonnes > 0 {
-		total.Lines = append(total.Lines, page.Fact{Label: v.T("按当前盘口立即成交", "Trades at once, as the book stands"), Value: v.Show(r.Tonnes)})
+		addLine(total, v.T("按当前盘口立即成交", "Trades at once, as the book stands"), v.Show(r.Tonnes))
 	}
 	if r.Cut {
 		total.Warn(v.T("一次至多成交%v，请分笔申报。", "One order can now reach only %v. Split it.", r.Tonnes))
 	} else if r.Tonnes < o.Tonnes {
-		total.Lines = append(total.Lines, page.Fact{Label: v.T("按限价挂牌", "Waits at your limit"), Value: v.Show(o.Tonnes - r.Tonnes)})
+		addLine(total, v.T("按限价挂牌", "Waits at your limit"), v.Show(o.Tonnes-r.Tonnes))
 	}
 	net := addOrderSum(v, total, o.Side, t.listing.feeRate(t.parameters, o.Side), t.parts(r, o.Tonnes)...)
 	switch {
@@ -155,7 +155,8 @@ func takingNote(v *core.Visit, d *draft.Draft) []page.Block {
 		if v.Head.ProtocolVersion < taking.BestSince {
 			then = v.T("届时如有更优报价，须重新申报。", "If a better price appears by then, you must order again.")
 		}
-		note = v.JoinSentences(v.T("同事须在今日交易时间内签名。", "Your colleague must sign during today's trading hours."), then, note)
+		note = v.JoinSentences(v.T("同事须在今日交易时间内签名。",
+			"Your colleague must sign during today's trading hours."), then, note)
 	}
 	return []page.Block{page.Paragraph(note)}
 }
@@ -165,15 +166,19 @@ func changedBook(v *core.Visit, no *tx.Rejection) *page.Message {
 	var cause string
 	switch no.Reason {
 	case tx.OrderOverfilled, tx.OrderNotOpen, tx.BookTooThin:
-		cause = v.T("在您签名之前，对手方的申报已全部或部分成交，或已撤单。", "Before you signed, some of the quoted tonnes were taken or withdrawn.")
+		cause = v.T("在您签名之前，对手方的申报已全部或部分成交，或已撤单。",
+			"Before you signed, some of the quoted tonnes were taken or withdrawn.")
 	case tx.BetterPriceStands, tx.EarlierOrderStands:
-		cause = v.T("在您签名之前，盘口出现了须优先成交的申报。", "Before you signed, an order appeared that must be taken first.")
+		cause = v.T("在您签名之前，盘口出现了须优先成交的申报。",
+			"Before you signed, an order appeared that must be taken first.")
 	default:
 		return nil
 	}
-	return &page.Message{Tone: page.Bad, Title: v.T("盘口已变化，本次申报未成交", "The book has changed, and nothing was traded"), Lines: []string{
-		cause, v.T("所填数量和限价已保留，请核对新的总额后再签名。", "Your quantity and limit are kept. Check the new total, and sign again."),
-		v.T("错误代码：%v", "Code: %v", no.Reason.String())}}
+	title := v.T("盘口已变化，本次申报未成交", "The book has changed, and nothing was traded")
+	return &page.Message{Tone: page.Bad, Title: title,
+		Lines: []string{cause, v.T("所填数量和限价已保留，请核对新的总额后再签名。",
+			"Your quantity and limit are kept. Check the new total, and sign again."),
+			v.T("错误代码：%v", "Code: %v", no.Reason.String())}}
 }
 
 func (t *ticket) failed() bool { return t.v.Err != nil || t.v.In.Failed() }
@@ -228,7 +233,8 @@ func (t *ticket) plan() (operations []tx.Operation) {
 	switch {
 	case r.Tonnes == 0:
 	case takesAtBest && (t.later || !taking.Pickable(r.Picks) || t.parameters["group.listed"] == "refuse"):
-		add(&tx.TakeBest{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: t.want.Price, Tonnes: total - place, Partial: t.later})
+		add(&tx.TakeBest{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: t.want.Price,
+			Tonnes: total - place, Partial: t.later})
 	default:
 		add(&tx.TakeOrders{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Picks: r.Picks, Partial: t.later})
 	}
@@ -249,7 +255,8 @@ func (t *ticket) checkRest(r taking.Reach) {
 		blocker := r.Blockers[0]
 		if reference, own := t.own[blocker.Order]; own {
 			v.In.Fail("price", "本单位在%v有反向申报，不能与之成交，也不能越过。请先撤单，或修改限价。",
-				"Your own order at %v is in the way: you can neither take it nor pass it. Withdraw it, or change the limit.", blocker.Price)
+				"Your own order at %v is in the way: you can neither take it nor pass it. Withdraw it, or change the limit.",
+				blocker.Price)
 			links = append(links, withdrawalLink(v, reference))
 		} else {
 			v.In.Fail("price",
@@ -259,8 +266,8 @@ func (t *ticket) checkRest(r taking.Reach) {
 	case r.Cut:
 		v.In.Fail("tonnes",
 			"一次摘牌涉及的价位和申报笔数有限，本次至多成交%v。请先办理这部分，再申报其余%v。",
-			"One order can reach only so many prices and orders of the book, which now have %v. Take these first, and then the other %v.",
-			r.Tonnes, rest)
+			"One order can reach only so many prices and orders of the book, which now have %v. "+
+				"Take these first, and then the other %v.", r.Tonnes, rest)
 	default:
 		return
 	}
@@ -275,8 +282,8 @@ func withdrawalLink(v *core.Visit, reference string) page.Link {
 func (t *ticket) suggestAffordable() {
 	r, money := t.reach(), spendable(t.v)
 	t.v.In.Fail("tonnes", "资金不足：含手续费共需%v，可用%v。请通过结算银行入金，或减少数量。",
-		"There is not enough money: this needs %v with fees, and you have %v. Pay money in at the settlement bank, or lower the quantity.",
-		t.cost(r, t.want.Tonnes), money)
+		"There is not enough money: this needs %v with fees, and you have %v. "+
+			"Pay money in at the settlement bank, or lower the quantity.", t.cost(r, t.want.Tonnes), money)
 	most := tx.Tonnes(sort.Search(int(t.want.Tonnes), func(n int) bool { return t.cost(r, tx.Tonnes(n+1)) > money }))
 	if most-r.Tonnes < t.listing.least(t.parameters, tx.Listed) {
 		most = min(most, r.Tonnes)
