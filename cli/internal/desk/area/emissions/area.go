@@ -20,13 +20,13 @@ func Register(c *core.Catalog) {
 		{Path: "emissions/grid", Roles: domain.Companies, Show: showFilingGrid, Submit: submitGrid},
 		{Path: "emissions/firm/{firm}", Roles: domain.EmissionReaders, Show: showEmissionYear},
 		{Path: "emissions/file/{step}", Roles: domain.Companies, Show: showFiling, Submit: submitFiling},
-		{Path: "actions/SubmitVerification", Roles: []tx.Role{tx.VerificationBody}, Show: showVerify, Submit: submitVerify},
 		{Path: "emissions/template", Roles: domain.Companies, Show: serveTemplate},
 		{Path: "emissions/verifications", Roles: []tx.Role{tx.VerificationBody}, Show: verificationSheet.Show,
 			Submit: verificationSheet.Submit},
 		{Path: "findings", Menu: text("问题处理", "Findings"), Order: 110, Roles: domain.Reviewers, Show: showFindings, Submit: submitFindings},
 	})
-	c.AddActions(actions())
+	c.AddActions(yearActions)
+	c.AddActions(otherActions)
 	c.AddTasks(110, addEmissionSteps, domain.EmissionRoles...)
 	c.AddTasks(120, addFindings, domain.Reviewers...)
 	c.OnCopy.Add("emissions")

@@ -76,19 +76,13 @@ func stepLink(v *core.Visit, p *tx.EmissionProgress) page.Link {
 	if !v.Is(s.By) {
 		return link
 	}
-	switch s.ID {
+	switch operation := stepOperations[s.ID]; s.ID {
 	case "edition":
-		link.Href = v.Action("SetEdition")
-	case "commission":
-		link.Href = v.Action("CommissionBody", "Entity", firm, "Year", year)
-	case "verification":
-		link.Href = v.Action("SubmitVerification", "Entity", firm, "Year", year)
-	case "confirmation":
-		link.Href = v.Action("ConfirmVerification", "Entity", firm, "Year", year, "Tonnes", int64(p.Verified))
-	case "objection":
-		link.Href = v.Action("DecideObjection", "Entity", firm, "Year", year)
-	case "obligation":
-		link.Href = v.Action("SetObligation", "Entity", firm, "Year", year, "Tonnes", int64(p.Verified))
+		link.Href = v.Action(operation)
+	case "commission", "verification", "objection":
+		link.Href = v.Action(operation, "Entity", firm, "Year", year)
+	case "confirmation", "obligation":
+		link.Href = v.Action(operation, "Entity", firm, "Year", year, "Tonnes", int64(p.Verified))
 	case "allocation":
 		link.Href = domain.DrawTableLink(v, year, tx.FinalAllocation, []string{firm})
 	case "adjustment":

@@ -58,22 +58,13 @@ func showFiling(v *core.Visit) *page.Page {
 			"Computes the year's emissions and allowances on this computer. Nothing is signed, and your values are not sent.")
 		f.Buttons = []page.Button{{Label: v.T("计算", "Calculate")}}
 	case "plan":
-		document.Label = v.T("方案文件", "The plan's document")
-		f.Fields = append(f.Fields, document, domain.OptionalField(form.Field[string](v.Language, "reason", v.T("修订理由", "Reason")),
-			v.T("修订方案时必填。", "A revision needs one.")))
+		document.Label = core.FieldLabel[tx.FilePlan](v, "File")
+		reason := form.Field[string](v.Language, "reason", core.FieldLabel[tx.FilePlan](v, "Reason"))
+		f.Fields = append(f.Fields, document, domain.OptionalField(reason, v.T("修订方案时必填。", "A revision needs one.")))
 	case "evidence":
-		months := page.Field{Name: "month", Label: v.T("月份", "Month"), Control: page.Select,
-			Options: append([]page.Option{{Label: v.T("请选择", "Choose")}}, monthChoices(v)...)}
 		v.AddYearTabs(p, "emissions/file/evidence", years, year, "origin", mergedOrigin(v, filer(v)))
 		p.Add(page.Buttons{filingGridLink(v, filer(v), year)})
-		months.Options = append(months.Options,
-			page.Option{Value: "all", Label: v.T("表格中已填写的全部月份", "Every month that is filled in")})
-		f.Fields = slices.Concat(f.Fields, []page.Field{months}, domain.AttachmentInputs(v, v.T("佐证文件", "Evidence files")))
-		var open []tx.Finding
-		v.Attempt(func() { open = findings(v, year, filer(v), true) })
-		f.Fields = append(f.Fields, answeredFindingInput(v, open),
-			domain.FoldedField(filingChoice(v, "facility", text("设施", "Facility"), text("全部", "All"), facilityOptions(v, filer(v), year)),
-				v.T("只申报一个设施，或表格未写明设施时选择。", "To file only this one, or if the spreadsheet names none.")))
+		f.Fields = append(f.Fields, evidenceInputs(v, year)...)
 	case "report":
 		var y *companyYear
 		v.Attempt(func() { y = enrolledYear(v, filer(v), year) })
@@ -85,15 +76,7 @@ func showFiling(v *core.Visit) *page.Page {
 			f.Fields[0] = domain.OptionalField(f.Fields[0], v.T("也可从表格读取年度数据，此时数据年度以表格为准。",
 				"In place of typing the annual values. The spreadsheet then names the data year."))
 		}
-		document.Label = v.T("年度排放报告文件", "The report's document")
-		f.Fields = append(f.Fields, document,
-			filingChoice(v, "writer", text("编制机构", "Consultant"), text("自行编制，或不在此列", "None, or not in this list"), domain.FormBodies(v)),
-			domain.OptionalField(form.Field[string](v.Language, "writer-code",
-				v.T("其他编制机构的统一社会信用代码", "Credit code of another consultant")), ""),
-			domain.OptionalField(form.Field[string](v.Language, "explanation", v.T("说明", "Explanation")),
-				v.T("排放量较上年变化的原因。", "Why emissions differ from those of the year before.")),
-			form.Field[bool](v.Language, "declared",
-				v.T("本单位声明：报告真实、完整。", "We declare that the report is true and complete.")))
+		f.Fields = append(f.Fields, reportInputs(v, document)...)
 	default:
 		return v.NotFound()
 	}
@@ -101,13 +84,42 @@ func showFiling(v *core.Visit) *page.Page {
 		v.T("仅在表格未写明年度时填写。", "Only if the spreadsheet names none.")))
 	f.Fields = append(f.Fields, form.TableOptions(v.Language)...)
 	if domain.HasCorrections(v) {
-		if merged := form.AccountOptions(core.FormChoices(v, "").Merged, func(*tx.Party) bool { return true }); len(merged) > 0 {
-			f.Fields = append(f.Fields, domain.FoldedField(filingChoice(v, "origin", text("被合并单位", "Merged company"), text("无", "None"), merged),
+		merged := form.AccountOptions(core.FormChoices(v, "").Merged, func(*tx.Party) bool { return true })
+		if len(merged) > 0 {
+			origin := optionalChoice("origin", core.FieldLabel[tx.FileReport](v, "Origin"), v.T("无", "None"), merged)
+			f.Fields = append(f.Fields, domain.FoldedField(origin,
 				v.T("代已并入本单位的单位申报时选择。", "To file for a company that was merged into yours.")))
 		}
 	}
 	p.Add(f, page.Heading(v.T("还没有表格？", "No spreadsheet yet?")), templateLinks(v, year, years))
 	return p
+}
+
+func evidenceInputs(v *core.Visit, year tx.Year) []page.Field {
+	label := core.FieldLabel[tx.FileEvidence]
+	month := page.Field{Name: "month", Label: label(v, "Month"), Control: page.Select,
+		Options: slices.Concat([]page.Option{{Label: v.T("请选择", "Choose")}}, monthChoices(v),
+			[]page.Option{{Value: "all", Label: v.T("表格中已填写的全部月份", "Every month that is filled in")}})}
+	fields := append([]page.Field{month}, domain.AttachmentInputs(v, v.T("佐证文件", "Evidence files"))...)
+	var open []tx.Finding
+	v.Attempt(func() { open = findings(v, year, filer(v), true) })
+	facility := optionalChoice("facility", label(v, "Facility"), v.T("全部", "All"), facilityOptions(v, filer(v), year))
+	return append(fields, answeredFindingInput(v, open), domain.FoldedField(facility,
+		v.T("只申报一个设施，或表格未写明设施时选择。", "To file only this one, or if the spreadsheet names none.")))
+}
+
+func reportInputs(v *core.Visit, document page.Field) []page.Field {
+	label := core.FieldLabel[tx.FileReport]
+	document.Label = label(v, "File")
+	writer := optionalChoice("writer", label(v, "Writer"), v.T("自行编制，或不在此列", "None, or not in this list"),
+		domain.FormBodies(v))
+	writer.Hint = v.T("受托编制报告的机构。", "The consultant who wrote the report.")
+	return []page.Field{document, writer,
+		domain.OptionalField(form.Field[string](v.Language, "writer-code",
+			v.T("其他编制机构的统一社会信用代码", "Credit code of another consultant")), ""),
+		domain.OptionalField(form.Field[string](v.Language, "explanation", label(v, "Explanation")),
+			v.T("排放量较上年变化的原因。", "Why emissions differ from those of the year before.")),
+		form.Field[bool](v.Language, "declared", label(v, "Declared"))}
 }
 
 func templateLinks(v *core.Visit, year tx.Year, years []tx.Year) page.Buttons {
@@ -179,33 +191,31 @@ func writeExampleFolder(w io.Writer, t emission.Template, e *edition.Edition, se
 	return errors.Join(t.Write(workbook, name, e, sector, nil, true), archive.AddFS(evidence), archive.Close())
 }
 
-// sheetNotes shows what was not read of a workbook, and what was assumed.
-func sheetNotes(v *core.Visit, chinese, english []string) []page.Block {
-	if len(english) == 0 {
-		return nil
+// details builds a part of the signing page, in the language of whoever opens it.
+type details = func(*core.Visit) []page.Block
+
+// sheetNotes shows which parts of a workbook were skipped, and what was assumed.
+func sheetNotes(chinese, english []string) details {
+	return func(v *core.Visit) []page.Block {
+		if len(english) == 0 {
+			return nil
+		}
+		m := &page.Message{Tone: page.Waiting, Lines: english}
+		if v.Language == page.Chinese {
+			m.Lines = chinese
+		}
+		return []page.Block{m}
 	}
-	m := &page.Message{Tone: page.Waiting, Lines: english}
-	if v.Language == page.Chinese {
-		m.Lines = chinese
-	}
-	return []page.Block{m}
 }
 
-// proposeSheet proposes what was read from a workbook, with its notes and any further details.
-func proposeSheet(v *core.Visit, w *emission.Workbook, more func(*core.Visit) []page.Block, messages ...any) {
+// propose is signing.Propose with details for the signing page.
+func propose[M any](v *core.Visit, shown details, messages ...*M) {
 	var operations []tx.Operation
 	for _, m := range messages {
 		operations = append(operations, form.Wrap(m))
 	}
-	chinese, english := w.Notes()
 	from := signing.NewOrigin(v)
-	from.Details = func(v *core.Visit) []page.Block {
-		blocks := sheetNotes(v, chinese, english)
-		if more != nil {
-			blocks = append(blocks, more(v)...)
-		}
-		return blocks
-	}
+	from.Details = shown
 	signing.ProposeFor(v, v.Self.Id, operations, from)
 }
 
@@ -238,22 +248,19 @@ func submitFiling(v *core.Visit) {
 		proposeEvidence(v)
 	case "facilities":
 		if w := workbook(v, nil, nil); w != nil && !domain.SheetFailed(v, w.CheckFacilities()) {
-			var all []any
-			for _, f := range w.Facilities() {
-				all = append(all, f)
-			}
+			all := w.Facilities()
 			if len(all) == 0 {
 				v.In.Fail(domain.SheetField, "表格中没有设施，请使用模板。",
 					"The spreadsheet has no facility. Start from the template.")
 			}
-			proposeSheet(v, w, nil, all...)
+			propose(v, sheetNotes(w.Notes()), all...)
 		}
 	case "plan":
 		document, reason := v.In.File("document"), form.Optional[string](v.In, "reason")
 		if w := workbook(v, nil, nil); w != nil {
 			plan := w.Plan()
 			plan.File, plan.Reason = document.FileDigest, reason
-			proposeSheet(v, w, nil, plan)
+			propose(v, sheetNotes(w.Notes()), plan)
 		}
 	case "report":
 		document, writer, explanation := v.In.File("document"), form.Optional[string](v.In, "writer"),
@@ -269,7 +276,7 @@ func submitFiling(v *core.Visit) {
 		if w := reportWorkbook(v); w != nil {
 			report := w.Report()
 			report.File, report.Writer, report.Explanation, report.Declared = document.FileDigest, writer, explanation, true
-			proposeSheet(v, w, nil, report)
+			propose(v, sheetNotes(w.Notes()), report)
 		}
 	}
 }
@@ -295,17 +302,19 @@ func proposeEvidence(v *core.Visit) {
 	if domain.SheetFailed(v, err) || rejectRefused(v, checked) {
 		return
 	}
-	var filings []any
+	var filings []*tx.FileEvidence
 	for _, m := range checked {
-		m.Filing.Finding, filings = finding, append(filings, m.Filing)
+		m.Filing.Finding = finding
+		filings = append(filings, m.Filing)
 	}
-	paths := attached.Paths()
-	proposeSheet(v, w, func(v *core.Visit) []page.Block {
+	paths, notes := attached.Paths(), sheetNotes(w.Notes())
+	propose(v, func(v *core.Visit) []page.Block {
 		files := monthFiles(v, checked, paths)
 		if len(checked) == 1 {
-			return append(checkedMonths(v, checked, true), files)
+			return slices.Concat(notes(v), checkedMonths(v, checked, true), []page.Block{files})
 		}
-		return append(monthChecks(v, checked), &page.Fold{Label: files.Title, Blocks: []page.Block{files}})
+		folded := &page.Fold{Label: files.Title, Blocks: []page.Block{files}}
+		return slices.Concat(notes(v), brokenMonthRules(v, checked), []page.Block{folded})
 	}, filings...)
 }
 
@@ -431,8 +440,7 @@ func runTrial(v *core.Visit) {
 		{Label: v.T("预计配额", "Expected allowances"), Value: v.Show(result["allowances"])},
 		balance,
 	})
-	chinese, english := w.Notes()
-	v.Report = append(v.Report, sheetNotes(v, chinese, english)...)
+	v.Report = append(v.Report, sheetNotes(w.Notes())(v)...)
 	months := v.Table(text("各月排放量", "Emissions by month"),
 		text("设施与月份|排放量（吨）", "Facility and month|Emissions (t)"))
 	for _, row := range result["months"].([]output.Record) {

@@ -69,7 +69,7 @@ func showFilingGrid(v *core.Visit) *page.Page {
 		return p
 	}
 	e := newGridEditor(v, y)
-	loading := e.pressed("load") || e.pressed("", "calculate") && len(v.In.Files[domain.SheetField]) > 0
+	loading := e.loading()
 	if loading {
 		e.loadWorkbook()
 	}
@@ -92,7 +92,9 @@ func showFilingGrid(v *core.Visit) *page.Page {
 	if len(findings) > 0 {
 		f.Fields = append(f.Fields, answeredFindingInput(v, findings))
 	}
-	return e.finish(p, f)
+	e.finish(p, f)
+	p.Add(f)
+	return p
 }
 
 // changedMonths checks the edits of all facilities.
@@ -114,12 +116,12 @@ func (e *gridEditor) changedMonths() (checked []emission.CheckedMonth) {
 func (e *gridEditor) proposeMonths(checked []emission.CheckedMonth, findings []tx.Finding) {
 	v, number, answered := e.v, form.Optional[uint32](e.v.In, "finding"), false
 	finding := core.Find(findings, func(f tx.Finding) bool { return f.Number == number })
-	var operations []tx.Operation
+	var filings []*tx.FileEvidence
 	for _, m := range checked {
 		if o := m.Filing; cmp.Or(finding.Facility, o.Facility) == o.Facility && cmp.Or(finding.Month, o.Month) == o.Month {
 			o.Finding, answered = number, true
 		}
-		operations = append(operations, form.Wrap(m.Filing))
+		filings = append(filings, m.Filing)
 	}
 	if len(checked) == 0 {
 		v.In.Fail("", "没有需要提交的月份：所填内容与账本一致。", "There is nothing to file: no month differs from the ledger.")
@@ -127,9 +129,12 @@ func (e *gridEditor) proposeMonths(checked []emission.CheckedMonth, findings []t
 		v.In.Fail("finding", "该问题所涉月份没有变动，请核对所选问题。", "The month of this finding has not changed. Check your choice.")
 	}
 	e.save()
-	from := signing.NewOrigin(v)
-	from.Details = func(v *core.Visit) []page.Block { return monthChecks(v, checked) }
-	signing.ProposeFor(v, v.Self.Id, operations, from)
+	propose(v, func(v *core.Visit) []page.Block {
+		if len(checked) == 1 {
+			return checkedMonths(v, checked, false)
+		}
+		return brokenMonthRules(v, checked) // signedGrids shows the values of several months
+	}, filings...)
 }
 
 func (e *gridEditor) filingFigures(checked []emission.CheckedMonth) []page.Block {
@@ -249,7 +254,7 @@ func (e *gridEditor) addOrigins(grid *page.Grid, places []gridPlace) {
 }
 
 func answeredFindingInput(v *core.Visit, open []tx.Finding) page.Field {
-	return filingChoice(v, "finding", text("以此次修改答复的问题", "Finding that this change answers"), text("无", "None"),
+	return optionalChoice("finding", core.FieldLabel[tx.FileEvidence](v, "Finding"), v.T("无", "None"),
 		findingOptions(v, open))
 }
 

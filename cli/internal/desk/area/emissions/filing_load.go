@@ -79,8 +79,7 @@ func (e *gridEditor) loadWorkbook() {
 		m.Tone, m.Lines = page.Waiting, append(m.Lines, v.T("有%v个佐证文件未能载入，已存证的数值保留原文件。第一个：%v。",
 			"Evidence files not loaded: %v. Filed values keep theirs. The first: %v.", len(missing), unread[missing[0]]))
 	}
-	chinese, english := w.Notes()
-	v.Report = append(append(v.Report, m), sheetNotes(v, chinese, english)...)
+	v.Report = append(append(v.Report, m), sheetNotes(w.Notes())(v)...)
 	v.In.Files[gridFilesField] = slices.Concat(v.In.Files[gridFilesField], v.In.Files[domain.AttachmentsField], v.In.Files[domain.FolderField])
 	maps.DeleteFunc(v.In.Files, func(name string, _ []form.Upload) bool { return name != gridFilesField })
 }

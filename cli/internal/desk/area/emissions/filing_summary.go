@@ -13,14 +13,6 @@ import (
 	"carbonledger/tx"
 )
 
-// monthChecks shows the rules beside the values of one month. The values of several are in signedGrids.
-func monthChecks(v *core.Visit, checked []emission.CheckedMonth) []page.Block {
-	if len(checked) == 1 {
-		return checkedMonths(v, checked, false)
-	}
-	return brokenMonthRules(v, checked)
-}
-
 // brokenMonthRules has a row for each rule that a facility breaks, with its months and values.
 func brokenMonthRules(v *core.Visit, checked []emission.CheckedMonth) []page.Block {
 	type breach struct {

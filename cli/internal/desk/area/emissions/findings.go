@@ -164,7 +164,7 @@ func showFindings(v *core.Visit) *page.Page {
 	}
 	p.Add(&page.Form{
 		Action: v.Link("findings", "year", year), Table: findingsTable(v, open, domain.Edition(v, year), true),
-		Fields:  []page.Field{{Name: "conclusion", Label: v.T("处理结论", "Conclusion"), Control: page.Lines}},
+		Fields:  []page.Field{{Name: "conclusion", Label: core.FieldLabel[tx.CloseFinding](v, "Text"), Control: page.Lines}},
 		Buttons: []page.Button{{Label: v.T("关闭所选问题", "Close the selected")}},
 	})
 	return p

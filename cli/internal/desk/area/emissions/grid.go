@@ -258,7 +258,7 @@ func gridLabel(v *core.Visit, y *companyYear, at gridPlace) string {
 	case gridFile:
 		parts = append(parts, v.T("佐证文件", "Evidence"))
 	case gridReason:
-		parts = append(parts, v.T("更正理由", "Reason"))
+		parts = append(parts, core.FieldLabel[tx.SubmitVerification](v, "Reason"))
 	default:
 		parts = append(parts, v.Label(y.inputAt(at).Label()))
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
@@ -144,6 +145,11 @@ func (e *gridEditor) pressed(buttons ...string) bool {
 	return e.v.Request.Method == http.MethodPost && slices.Contains(buttons, e.v.In.Values.Get("do"))
 }
 
+// loading reports whether the form has a spreadsheet to load into the grid.
+func (e *gridEditor) loading() bool {
+	return e.pressed("load") || e.pressed("", "calculate") && len(e.v.In.Files[domain.SheetField]) > 0
+}
+
 // save puts the edits into the input, from which a draft leads back to them, and drops the uploads that they do not name.
 func (e *gridEditor) save() {
 	in, named := e.v.In, map[string]bool{}
@@ -263,7 +269,7 @@ func (e *gridEditor) moreRows() page.Block {
 }
 
 // finish completes a page with its form, once that has all its inputs. A mere change of view reports no problem.
-func (e *gridEditor) finish(p *page.Page, f *page.Form) *page.Page {
+func (e *gridEditor) finish(p *page.Page, f *page.Form) {
 	v := e.v
 	e.save()
 	f.Fields = append(f.Fields, page.Field{Name: gridEditsField, Control: page.Hidden, Value: v.In.Values.Get(gridEditsField)},
@@ -284,6 +290,4 @@ func (e *gridEditor) finish(p *page.Page, f *page.Form) *page.Page {
 		}
 	}
 	p.Scripts = append(p.Scripts, "grid.js")
-	p.Add(f)
-	return p
 }

@@ -9,7 +9,6 @@ import (
 	"carbonledger/cli/emission"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/emissionyear"
@@ -22,12 +21,9 @@ import (
 
 const newReasonField = "reason"
 
-func showVerify(v *core.Visit) *page.Page {
-	operation := verifyForm(v)
-	if operation == nil {
-		return nil
-	}
-	p := &page.Page{Title: v.RuleName(&operation.Rule)}
+// showVerification also handles a submitted grid, because reading and showing it need the same checks.
+func showVerification(f *core.Form) {
+	v, p := f.Visit, f.Page
 	company, year := enteredCompanyYear(v)
 	y := enrolledYear(v, company, year)
 	if api.IsDenied(v.Err) { // not commissioned
@@ -35,53 +31,58 @@ func showVerify(v *core.Visit) *page.Page {
 	}
 	if y == nil || y.Report == nil {
 		p.Add(reportsToVerify(v))
-		return p
+		f.Inputs = nil
+		return
 	}
 	p.Caption = yearName(v, y.company, y.year)
-	action := v.Action("SubmitVerification", "Entity", y.company, "Year", y.year)
-	fields := slices.DeleteFunc(operation.Fields(v.Language), func(f page.Field) bool {
-		return f.Name == "Entity" || f.Name == "Year"
+	f.Omit(correctionsField)
+	f.Generate()
+	// The address carries the company and the year. Unlike omitted fields, they are still read.
+	f.Inputs.Action = v.Action("SubmitVerification", "Entity", y.company, "Year", y.year)
+	f.Inputs.Fields = slices.DeleteFunc(f.Inputs.Fields, func(x page.Field) bool {
+		return x.Name == "Entity" || x.Name == "Year"
 	})
 	if y.Progress.MonthsDue == 0 {
 		p.Lead = v.T("该年度没有应存证的月份，排放量为0吨。", "No month is due in this year, so its result is 0 t.")
-		p.Add(&page.Form{Action: action, Fields: fields, Buttons: v.ContinueButton()})
-		return p
+		return
 	}
 	e := newGridEditor(v, y)
 	if !v.In.Values.Has(gridEditsField) && v.Request.Method != http.MethodPost {
 		e.enterCorrections(y.newest().GetCorrections())
 	}
-	loading := e.pressed("load") || e.pressed("", "calculate") && len(v.In.Files[domain.SheetField]) > 0
+	loading := e.loading()
 	if loading && !v.In.Failed() {
-		o := &tx.SubmitVerification{Year: y.year}
-		chinese, english := readCorrections(v, o, false)
-		notes := sheetNotes(v, chinese, english)
-		rejectUnknownFacilities(v, y, o.Corrections)
-		if !v.In.Failed() {
-			e.enterCorrections(o.Corrections)
-			v.Report = append(v.Report, notes...)
-			delete(v.In.Files, domain.SheetField)
-		}
+		e.loadCorrections()
 	}
 	corrections := e.readCorrections()
 	verified := e.verifyShown(corrections)
 	if e.pressed("") && !loading && !v.In.Failed() {
-		e.proposeVerification(operation, corrections)
+		e.proposeVerification(f, corrections)
 		if v.Answered {
-			return nil
+			return
 		}
 	}
 	p.Lead = v.T("直接改写有误的数值，并填写理由；清空即删除该值。如有上次核查的更正，已预先填入。",
 		"Overwrite a wrong value, and give the reason. An emptied cell removes the value. The last verification's corrections are filled in.")
-	return e.finish(p, &page.Form{Action: action, Above: e.verifyBlocks(verified), Fields: append(e.reasonInputs(), fields...)})
+	f.Inputs.Above = e.verifyBlocks(verified)
+	f.Inputs.Fields = append(e.reasonInputs(), f.Inputs.Fields...)
+	e.finish(p, f.Inputs)
 }
 
-func rejectUnknownFacilities(v *core.Visit, y *companyYear, corrections []tx.ValueCorrection) {
+// loadCorrections enters the uploaded table of corrections into the grid.
+func (e *gridEditor) loadCorrections() {
+	v := e.v
+	corrections, notes := readCorrectionTable(v, e.y.year, false)
 	for _, c := range corrections {
-		if y.facility(c.Facility) == nil {
+		if e.y.facility(c.Facility) == nil {
 			v.In.Fail(domain.SheetField, "该单位没有设施%v，请核对设施编号。",
 				"The company has no facility %v. Check its ID.", parse.Quote(c.Facility))
 		}
+	}
+	if !v.In.Failed() {
+		e.enterCorrections(corrections)
+		v.Report = append(v.Report, notes(v)...)
+		delete(v.In.Files, domain.SheetField)
 	}
 }
 
@@ -153,18 +154,17 @@ func (e *gridEditor) verifyShown(corrections []tx.ValueCorrection) *emissionyear
 	return verified
 }
 
-func (e *gridEditor) proposeVerification(operation *form.Operation, corrections []tx.ValueCorrection) {
-	v := e.v
-	op := operation.Read(v.In)
+func (e *gridEditor) proposeVerification(f *core.Form, corrections []tx.ValueCorrection) {
+	o := f.Message().(*tx.SubmitVerification)
 	for _, c := range corrections {
 		if why := correctedPlace(c).about(gridReason); e.Values[why] == "" {
-			e.problems[why] = v.T("请填写更正理由。", "Give the reason for this correction.")
+			e.problems[why] = f.T("请填写更正理由。", "Give the reason for this correction.")
 		}
 	}
 	if len(e.problems) == 0 {
-		op.GetSubmitVerification().Corrections = corrections
+		o.Corrections = corrections
 		e.save()
-		signing.Propose(v, op.GetSubmitVerification())
+		signing.ProposeForm(f, o)
 	}
 }
 

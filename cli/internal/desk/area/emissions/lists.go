@@ -26,10 +26,9 @@ func enteredCompanyYear(v *core.Visit) (company string, year tx.Year) {
 	return core.Find(v.Parties(), func(p tx.Party) bool { return p.Id == entered || p.Name == entered || p.USCC == entered }).Id, year
 }
 
-// filingChoice is an optional list.
-func filingChoice(v *core.Visit, name string, label, none page.Text, options []page.Option) page.Field {
-	return page.Field{Name: name, Label: label.In(v.Language), Control: page.Select, Optional: true,
-		Options: append([]page.Option{{Label: none.In(v.Language)}}, options...)}
+func optionalChoice(name, label, none string, options []page.Option) page.Field {
+	return page.Field{Name: name, Label: label, Control: page.Select, Optional: true,
+		Options: append([]page.Option{{Label: none}}, options...)}
 }
 
 func facilityChoices(v *core.Visit) []page.Option {

@@ -3,7 +3,6 @@ package emissions
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -12,16 +11,12 @@ import (
 	"carbonledger/tx"
 )
 
-// yearOperations advance a company's emission year.
-var yearOperations = strings.Fields(`SetEnrolment SetFacility RemoveFacility FilePlan FileEvidence RaiseFinding AnswerFinding
-	CloseFinding FileReport CommissionBody SubmitVerification ConfirmVerification FileObjection DecideObjection`)
-
 // reportEmissionYear reports on the emission year that operations advance, if they are all about one.
 func reportEmissionYear(o *core.Receipt, done []tx.Operation) {
 	var company string
 	var year tx.Year
 	for i := range done {
-		if !slices.Contains(yearOperations, done[i].Name()) {
+		if !slices.Contains(yearActions, o.Visit.Catalog.Of(&done[i])) {
 			continue
 		}
 		m := form.Message(&done[i])
@@ -41,12 +36,12 @@ func reportEmissionYear(o *core.Receipt, done []tx.Operation) {
 		o.Unread()
 		return
 	}
-	switch done[len(done)-1].Name() {
-	case "FileEvidence":
+	switch form.Content(&done[len(done)-1]).(type) {
+	case *tx.FileEvidence:
 		o.Result("月度存证：应提交%v份，已提交%v份。", "Monthly evidence: %[2]v of %[1]v filed.", p.MonthsDue, p.MonthsFiled)
-	case "FileReport":
+	case *tx.FileReport:
 		o.Result("%v年度报告排放量为%v。", "Reported emissions for %v: %v.", year, p.Reported)
-	case "SubmitVerification", "ConfirmVerification":
+	case *tx.SubmitVerification, *tx.ConfirmVerification:
 		o.Result("%v年度经核查的排放量为%v。", "Verified emissions for %v: %v.", year, p.Verified)
 	}
 	href := companyYearLink(v, company, year)

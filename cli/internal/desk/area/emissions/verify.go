@@ -10,9 +10,6 @@ import (
 	"carbonledger/cli/emission"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
-	"carbonledger/cli/internal/desk/form"
-	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
@@ -25,33 +22,22 @@ import (
 
 const correctionsField = "Corrections"
 
-func verifyForm(v *core.Visit) *form.Operation {
-	f := signing.OperationForm(v)
-	if f != nil {
-		f.Omit = append(slices.Clip(f.Omit), correctionsField)
-	}
-	return f
-}
-
-// submitVerify reads a form without the grid. One with it is left to showVerify.
-func submitVerify(v *core.Visit) {
+// readVerification reads a form without the grid, which may post its corrections as lines or as a file.
+func readVerification(f *core.Form) []any {
+	v := f.Visit
 	if v.In.Values.Has(gridEditsField) {
-		return
+		return nil // showVerification reads the grid
 	}
-	f := verifyForm(v)
-	if f == nil {
-		return
-	}
-	op, from := f.Read(v.In), signing.NewOrigin(v)
-	o, typed, uploaded := op.GetSubmitVerification(), parse.Trim(v.In.Values.Get(correctionsField)) != "", len(v.In.Files[domain.SheetField]) > 0
+	f.Omit(correctionsField)
+	o := f.Message().(*tx.SubmitVerification)
+	typed, uploaded := parse.Trim(v.In.Values.Get(correctionsField)) != "", len(v.In.Files[domain.SheetField]) > 0
 	if typed && uploaded {
 		v.In.Fail(correctionsField, "请填写更正或上传更正表，二者只选其一。", "Type the corrections or upload them, not both.")
 	}
 	if (typed || uploaded) && !v.In.Failed() {
-		chinese, english := readCorrections(v, o, typed)
-		from.Details = func(v *core.Visit) []page.Block { return sheetNotes(v, chinese, english) }
+		o.Corrections, f.Details = readCorrectionTable(v, o.Year, typed)
 	}
-	signing.ProposeFor(v, v.Self.Id, []tx.Operation{op}, from)
+	return []any{o}
 }
 
 // explainCorrections reports why a verification cannot be computed, with the values that a rule compares.
@@ -63,9 +49,9 @@ func explainCorrections(v *core.Visit, o *tx.SubmitVerification) {
 	}
 }
 
-// readCorrections completes a verification, and returns the table's notes.
-func readCorrections(v *core.Visit, o *tx.SubmitVerification, typed bool) (chinese, english []string) {
-	e, choice := domain.Edition(v, o.Year), v.In.TableChoice()
+// readCorrectionTable returns the typed or uploaded corrections, and notes on how they were read.
+func readCorrectionTable(v *core.Visit, year tx.Year, typed bool) ([]tx.ValueCorrection, details) {
+	e, choice := domain.Edition(v, year), v.In.TableChoice()
 	if api.IsNotFound(v.Err) {
 		v.Err = nil
 		v.In.Fail("Year", "该年度没有核算规则，请核对年度。", "No rules are published for this year. Check it.")
@@ -78,10 +64,9 @@ func readCorrections(v *core.Visit, o *tx.SubmitVerification, typed bool) (chine
 		source.Name, source.Content, source.Sheet = file.Name, file.Content, choice.Sheet
 	}
 	if v.Err != nil || v.In.Failed() {
-		return nil, nil
+		return nil, sheetNotes(nil, nil)
 	}
-	var err error
-	o.Corrections, chinese, english, err = emission.ReadCorrections(e, source)
+	corrections, chinese, english, err := emission.ReadCorrections(e, source)
 	if err != nil && typed {
 		if problems, ok := errors.AsType[*table.Problems](err); ok {
 			for i := range problems.List {
@@ -92,7 +77,7 @@ func readCorrections(v *core.Visit, o *tx.SubmitVerification, typed bool) (chine
 	} else {
 		domain.SheetFailed(v, err)
 	}
-	return chinese, english
+	return corrections, sheetNotes(chinese, english)
 }
 
 // thousandsAsReason matches the cell after a value such as 110,000 in a line with commas.
