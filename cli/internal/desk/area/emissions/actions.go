@@ -1,9 +1,14 @@
 package emissions
 
 import (
+	"cmp"
+	"fmt"
+
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/tx"
 )
 
@@ -11,8 +16,10 @@ import (
 var yearActions = []*core.Action{
 	{Op: new(tx.SetEnrolment), Heading: domain.UnderEmissions, Decision: "Ended",
 		Fields: core.Fields{
-			"Entity": {Hint: text("列入名录后，该单位的月度数据将以明文永久保存在所有验证节点上，节点运营方可以读取。",
-				"An enrolled company's monthly values are stored permanently and unencrypted on every validator, whose operators can read them.")},
+			"Entity": {Hint: text(
+				"列入名录后，该单位的月度数据将以明文永久保存在所有验证节点上，节点运营方可以读取。",
+				"An enrolled company's monthly values are stored permanently and unencrypted on every validator, "+
+					"whose operators can read them.")},
 			"City": {Is: form.Account | form.MayBeEmpty, Accounts: ownCities,
 				Empty: text("无，由省级主管部门初审", "None: the province reviews first")},
 			"Ended": {Label: domain.DecisionLabel, Yes: text("移出名录", "End the enrolment"),
@@ -89,18 +96,12 @@ var otherActions = []*core.Action{
 	{Op: new(tx.EvaluateBody), Heading: domain.UnderEmissions,
 		Verb:        text("评估技术服务机构", "evaluate the service body"),
 		FromAccount: core.AccountLink{Order: 190, Field: "Body", Accounts: domain.AnyBody},
-		Fields: core.Fields{
-			"Body": {Is: form.NotAccount, Choices: domain.FormBodies, Other: domain.UnlistedBody},
-			"Name": {Is: form.MayBeEmpty, Hint: domain.OnlyWithoutAccount},
-		}},
+		Fields:      bodyFields},
 	{Op: new(tx.BanBody), Heading: domain.UnderEmissions, Verb: text("禁止机构从业", "ban the service body"),
 		VerbOf: domain.VerbIf(text("解除从业禁止", "lift the ban"),
 			func(op *tx.Operation) bool { return op.GetBanBody().Term == tx.BanLifted }),
 		FromAccount: core.AccountLink{Order: 200, Field: "Body", Accounts: domain.AnyBody},
-		Fields: core.Fields{
-			"Body": {Is: form.NotAccount, Choices: domain.FormBodies, Other: domain.UnlistedBody},
-			"Name": {Is: form.MayBeEmpty, Hint: domain.OnlyWithoutAccount},
-		}},
+		Fields:      bodyFields},
 	{Op: new(tx.VerifyFacility), Heading: domain.UnderEmissions,
 		Verb: text("预先计算核查结果", "compute the verification in advance"), Implied: true,
 		Fields: core.Fields{
@@ -119,6 +120,60 @@ var otherActions = []*core.Action{
 		Implied: true},
 }
 
+// bodyFields identify a service body, which need not have an account.
+var bodyFields = core.Fields{
+	"Body": {Is: form.NotAccount, Choices: domain.FormBodies, Other: domain.UnlistedBody},
+	"Name": {Is: form.MayBeEmpty, Hint: domain.OnlyWithoutAccount},
+}
+
 func ownCities(v *core.Visit, p *tx.Party) bool {
 	return p.Role == tx.CityDepartment && p.Region == v.Self.Id
+}
+
+// enteredCompanyYear returns the company and year entered so far in a generated form. The company may be empty.
+func enteredCompanyYear(v *core.Visit) (company string, year tx.Year) {
+	year, _ = parse.Year(v.In.Values.Get("Year"))
+	if year == 0 {
+		year, _ = chosenDataYear(v)
+	}
+	entered := parse.Trim(cmp.Or(v.In.Values.Get("Entity"), v.In.Values.Get("Origin"), v.In.Values.Get("From")))
+	if entered == "" && v.Is(domain.Companies...) {
+		return v.Self.Id, year
+	} else if entered == "" || v.Account(entered).Name != "" {
+		return entered, year
+	}
+	named := func(p tx.Party) bool { return p.Id == entered || p.Name == entered || p.USCC == entered }
+	return core.Find(v.Parties(), named).Id, year
+}
+
+func facilityChoices(v *core.Visit) []page.Option {
+	company, year := enteredCompanyYear(v)
+	return facilityOptions(v, company, year)
+}
+
+func facilityOptions(v *core.Visit, company string, year tx.Year) (all []page.Option) {
+	v.Attempt(func() {
+		if y := enrolledYear(v, company, year); y != nil {
+			for _, f := range y.Facilities {
+				all = append(all, page.Option{Value: f.Id, Label: f.Id + v.Aside(v.Term(f.Sector))})
+			}
+		}
+	})
+	return all
+}
+
+func monthChoices(v *core.Visit) (all []page.Option) {
+	for _, month := range everyMonth {
+		all = append(all, page.Option{Value: fmt.Sprint(month), Label: v.T("%v月", "Month %v", month)})
+	}
+	return all
+}
+
+func findingChoices(v *core.Visit) (all []page.Option) {
+	v.Attempt(func() {
+		if company, year := enteredCompanyYear(v); company != "" {
+			all = findingOptions(v, listFindings(v, year, company, true))
+		}
+	})
+	return all
 }

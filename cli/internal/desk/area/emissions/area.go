@@ -4,6 +4,7 @@ package emissions
 import (
 	"context"
 
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
@@ -16,18 +17,20 @@ import (
 // Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
-		{Path: "emissions", Menu: text("排放数据", "Emissions"), Order: 100, Roles: domain.EmissionReaders, Show: showEmissions},
-		{Path: "emissions/grid", Roles: domain.Companies, Show: showFilingGrid, Submit: submitGrid},
-		{Path: "emissions/firm/{firm}", Roles: domain.EmissionReaders, Show: showEmissionYear},
+		{Path: "emissions", Menu: text("排放数据", "Emissions"), Order: 100, Roles: domain.EmissionReaders, Show: showOverview},
+		{Path: "emissions/grid", Roles: domain.Companies, Show: showFilingGrid,
+			Submit: func(*core.Visit) {}}, // Show reads the grid, because showing it needs the same checks
+		{Path: "emissions/firm/{firm}", Roles: domain.EmissionReaders, Show: showYear},
 		{Path: "emissions/file/{step}", Roles: domain.Companies, Show: showFiling, Submit: submitFiling},
 		{Path: "emissions/template", Roles: domain.Companies, Show: serveTemplate},
 		{Path: "emissions/verifications", Roles: []tx.Role{tx.VerificationBody}, Show: verificationSheet.Show,
 			Submit: verificationSheet.Submit},
-		{Path: "findings", Menu: text("问题处理", "Findings"), Order: 110, Roles: domain.Reviewers, Show: showFindings, Submit: submitFindings},
+		{Path: "findings", Menu: text("问题处理", "Findings"), Order: 110,
+			Roles: domain.Reviewers, Show: showFindings, Submit: submitFindings},
 	})
 	c.AddActions(yearActions)
 	c.AddActions(otherActions)
-	c.AddTasks(110, addEmissionSteps, domain.EmissionRoles...)
+	c.AddTasks(110, addSteps, domain.EmissionRoles...)
 	c.AddTasks(120, addFindings, domain.Reviewers...)
 	c.OnCopy.Add("emissions")
 	c.Configure.Add(func(drafts *draft.Config, client *api.Client) {
@@ -35,10 +38,16 @@ func Register(c *core.Catalog) {
 			return filedSince(ctx, client, d, height)
 		}
 	})
-	c.Prepare.Add(inParts)
+	c.Prepare.Add(divideLargeOperations)
 	c.Details.Add(namedFindings, domain.ComputedEffects(monthEffects), domain.ComputedEffects(reportEffects),
 		domain.ComputedEffects(verificationEffects))
-	c.FollowUps.Add(reportEmissionYear)
+	c.FollowUps.Add(reportProgress)
 }
+
+var verificationSheet = domain.YearSheet{Kind: bulk.Verifications,
+	Title: text("按表格登记核查结果", "Record verified emissions from a spreadsheet"), Attachments: true,
+	Hint: text("每个单位一行，"+
+		"包含“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
+		"One row for each company, with the columns entity or uscc, tonnes, and report (a file name).")}
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -1,10 +1,10 @@
 package emissions
 
 import (
-	"fmt"
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -13,47 +13,8 @@ import (
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/node/api/preview"
-	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
-
-// refusalText words the cause of a failed computation.
-func refusalText(v *core.Visit, y *companyYear, no *edition.Refusal) string {
-	cause, subject := v.Term(no.Reason), no.Subject
-	var facility string
-	var month uint32
-	var where []string
-	if place, rest, found := strings.Cut(subject, ": "); found {
-		_, _ = fmt.Sscanf(place, "%s month %d", &facility, &month)
-		if y.facility(facility) != nil { // the year has no month
-			subject, where = rest, []string{monthName(v, facility, month)}
-		}
-	}
-	if path, rest, _ := strings.Cut(subject, ":"); y.input(facility, month, path).Field != nil {
-		subject = v.Label(y.input(facility, month, path).Label()) + rest
-	}
-	for word := range strings.FieldsSeq(no.Subject) {
-		if rule := y.edition.Rule(strings.TrimSuffix(word, ":")); rule != nil {
-			cause, subject = v.T(rule.Chinese, rule.English), rangeInWords(v, no.Detail)
-		}
-	}
-	if subject != "" {
-		where = append(where, subject)
-	}
-	return v.T("账本会拒绝：%v", "The ledger would refuse this: %v", cause) + v.Aside(strings.Join(where, v.T("，", ", ")))
-}
-
-// plainComparison returns a broken rule's formula if it has only numbers. Others are program text, which people need not read.
-func plainComparison(formula string) string {
-	if strings.ContainsFunc(formula, unicode.IsLetter) {
-		return ""
-	}
-	return formula
-}
-
-func yearName(v *core.Visit, company string, year tx.Year) string {
-	return v.T("%v，%v年度", "%v, %v", v.Name(company), year)
-}
 
 func reportEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	for _, c := range domain.Written[tx.EmissionReport](v, d.Preview) {
@@ -69,10 +30,11 @@ func reportEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-// resultFigures compare a verified result with the report, and with the confirmed result that it would replace.
+// resultFigures compares a verified result with the report, and with the confirmed result that it would replace.
 func resultFigures(v *core.Visit, y *companyYear, r *tx.VerificationReport) page.Figures {
 	before := y.Report.GetTonnes()
-	figures, change := page.Figures{{Label: v.T("报告排放量", "Reported"), Value: v.Show(before)}}, v.T("较报告增减", "Change")
+	figures := page.Figures{{Label: v.T("报告排放量", "Reported"), Value: v.Show(before)}}
+	change := v.T("较报告增减", "Change")
 	if binding := confirmedOf(y.EmissionYear); binding != nil && binding.Number != r.Number {
 		before, change = binding.Tonnes, v.T("较此前确认增减", "Change from the confirmed")
 		figures = append(figures, page.Figure{Label: v.T("此前确认", "Confirmed before"), Value: v.Show(before)})
@@ -85,7 +47,7 @@ func resultFigures(v *core.Visit, y *companyYear, r *tx.VerificationReport) page
 func verificationEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	for _, c := range domain.Written[tx.VerificationReport](v, d.Preview) {
 		r, name := c.After, yearName(v, c.After.Entity, c.After.Year)
-		y := readCompanyYear(v, r.Entity, r.Year)
+		y := yearWithMonths(v, r.Entity, r.Year)
 		if y == nil {
 			return nil
 		}
@@ -139,7 +101,7 @@ func monthEffects(v *core.Visit, d *draft.Draft) []page.Block {
 	if y == nil {
 		return nil
 	}
-	blocks := comparedMonths(v, text("各月排放量（吨）", "Emissions by month (t)"), y, months, signing.Effective(d))
+	blocks := comparedMonths(v, text("各月排放量（吨）", "Emissions by month (t)"), y, months, filingsOf(d))
 	if d.Preview.Omitted > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("月份过多，此表可能不完整，请查看排放数据页面。",
 			"This table may lack some months, because there are so many. The company's year has them all.")))
@@ -149,18 +111,160 @@ func monthEffects(v *core.Visit, d *draft.Draft) []page.Block {
 
 // comparedMonths shows months beside those that they replace. It adds the latter to y, which must have no months.
 func comparedMonths(v *core.Visit, title page.Text, y *companyYear, months []preview.Change[tx.Evidence],
-	operations []tx.Operation,
+	filings []*tx.FileEvidence,
 ) []page.Block {
 	t := v.Table(title, text("设施与月份|此前存证|本次存证|增减", "Facility and month|Filed before|This filing|Change"))
-	found, after := doubts{months: map[string][]string{}}, &companyYear{EmissionYear: y.EmissionYear}
+	after := &companyYear{EmissionYear: y.EmissionYear}
 	for _, c := range months {
 		name := monthName(v, c.After.Facility, c.After.Month)
-		found.add(v, y, name, c.After.Flags)
 		t.Row(changeRow(name, emissionyear.Emission(c.Before), emissionyear.Emission(c.After))...)
 		after.evidence = append(after.evidence, *c.After)
 		if c.Before != nil {
 			y.evidence = append(y.evidence, *c.Before)
 		}
 	}
-	return slices.Concat(found.warning(v), signedGrids(v, y, after, operations), []page.Block{t})
+	return slices.Concat(findingsWarning(v, y, after.evidence), signedGrids(v, y, after, filings), []page.Block{t})
+}
+
+// signedGrids shows filings as one grid for each facility. The year y holds the months that they replace, and the year
+// after holds their results.
+func signedGrids(v *core.Visit, y, after *companyYear, filings []*tx.FileEvidence) (blocks []page.Block) {
+	filed, months := newGridValues(), map[string][]uint32{}
+	for _, o := range filings {
+		if o.Year != y.year || y.facility(o.Facility) == nil || slices.Contains(months[o.Facility], o.Month) {
+			return nil // the filing has no column of its own
+		}
+		filed.addMonth(o.Facility, o.Month, o.Readings)
+		months[o.Facility] = append(months[o.Facility], o.Month)
+	}
+	places := sortedPlaces(filed.values)
+	for _, id := range slices.Sorted(maps.Keys(months)) {
+		g := y.grid(y.facility(id))
+		if len(filings) == 1 && g.months[filings[0].Month-1] == nil {
+			return nil
+		}
+		rows := slices.DeleteFunc(g.monthlyRows(filledRows, nil, places...), func(at gridPlace) bool {
+			return len(filings) == 1 && filed.values[at.in(filings[0].Month)] == g.values[at.in(filings[0].Month)]
+		})
+		grid := newGrid(v, y, gridTitle(v, g.Facility), rows, months[id], func(at gridPlace) (c page.GridCell) {
+			c.Text = gridText(v, y, at, filed.values[at])
+			if g.months[at.month-1] != nil && filed.values[at] != g.values[at] {
+				c.Tone, c.Was = page.Waiting, gridText(v, y, at, g.values[at])
+			}
+			return c
+		})
+		grid.Groups = append(grid.Groups, page.GridGroup{Rows: []page.GridRow{{Label: v.T("佐证文件", "Evidence"),
+			Cells: gridCells(months[id], func(month uint32) (c page.GridCell) {
+				for _, f := range filed.files[g.at(month, "")] {
+					c.Notes = append(c.Notes, f.Name)
+				}
+				return c
+			})}}})
+		if len(filings) == 1 {
+			grid.Title = v.T("改动的数值", "Changed values")
+		} else {
+			grid.Groups = append(grid.Groups, page.GridGroup{
+				Rows: tonnesRows(v, months[id], tonnesOfMonths(g.months), tonnesOfMonths(after.grid(g.Facility).months),
+					v.T("本次存证排放量", "Emissions in this filing"))})
+		}
+		blocks = append(blocks, grid)
+	}
+	return blocks
+}
+
+// findingsWarning lists the rules for which months will open findings. It leaves out the rule on late filing, which no
+// correction can satisfy.
+func findingsWarning(v *core.Visit, y *companyYear, filed []tx.Evidence) []page.Block {
+	var rules []string
+	months := map[string][]string{}
+	for _, m := range filed {
+		for _, flag := range m.Flags {
+			r := y.edition.Rule(flag.Rule)
+			if r.GetSeverity() == tx.SeverityFinding && !strings.Contains(r.Holds, "evidence.days") {
+				name := v.T(r.Chinese, r.English)
+				rules = core.AppendNew(rules, name)
+				months[name] = core.AppendNew(months[name], monthName(v, m.Facility, m.Month))
+			}
+		}
+	}
+	if len(rules) == 0 {
+		return nil
+	}
+	m := &page.Message{Tone: page.Bad, Title: v.T("请先核对数值和单位：以下情况将记为问题",
+		"Check the values and their units first: these will open findings")}
+	for _, name := range rules {
+		m.Lines = append(m.Lines, v.T("%v：%v", "%v: %v", strings.Join(months[name], v.T("；", "; ")), name))
+	}
+	return []page.Block{signing.TopWarning{m}}
+}
+
+// Without a preview, as when a large company's filing or verification is too much work, the desk evaluates the edition.
+
+func estimatedVerification(v *core.Visit, o *tx.SubmitVerification) []page.Block {
+	y := yearWithMonths(v, o.Entity, o.Year)
+	if y == nil || y.Report == nil {
+		return nil
+	}
+	verified, sum, no := emissionyear.Verify(y.edition, y.number, y.annuals(), o.Corrections)
+	if no != nil {
+		return domain.NoResult(v, refusalText(v, y, no))
+	}
+	r := &tx.VerificationReport{Corrections: o.Corrections, Tonnes: sum}
+	for _, f := range verified {
+		r.Results = append(r.Results, f.Result)
+	}
+	details := verificationDetails(v, y, r, verified, yearName(v, y.company, y.year))
+	return append([]page.Block{estimateNote(v), resultFigures(v, y, r)}, details...)
+}
+
+func estimateNote(v *core.Visit) page.Block {
+	return page.Paragraph(v.T("以下结果由本工作台计算，未经账本预览。",
+		"This desk has computed the following, without a preview."))
+}
+
+// filingsOf returns the months that a draft files. It returns nil unless all belong to one company's year, as those
+// from a form do.
+func filingsOf(d *draft.Draft) (filings []*tx.FileEvidence) {
+	for _, op := range signing.Effective(d) {
+		if o := op.GetFileEvidence(); o != nil {
+			filings = append(filings, o)
+			if o.Year != filings[0].Year || o.Origin != filings[0].Origin {
+				return nil
+			}
+		}
+	}
+	return filings
+}
+
+func estimatedMonths(v *core.Visit, d *draft.Draft) []page.Block {
+	filings := filingsOf(d)
+	if filings == nil {
+		return nil
+	}
+	y := yearWithoutMonths(v, cmp.Or(filings[0].Origin, d.Parts[0].Body.Party), filings[0].Year)
+	if y == nil {
+		return nil
+	}
+	var months []preview.Change[tx.Evidence]
+	filed := map[string][]tx.Evidence{}
+	for _, o := range filings {
+		facility := y.facility(o.Facility)
+		if facility == nil || !slices.Contains(everyMonth, o.Month) {
+			return domain.NoResult(v, v.T("%v：没有此设施或月份。", "%v: there is no such facility or month.",
+				monthName(v, o.Facility, o.Month)))
+		}
+		if filed[o.Facility] == nil {
+			// The company may have had no earlier year.
+			v.Attempt(func() { filed[o.Facility] = filedMonths(v, y.company, y.year-1, o.Facility) })
+			filed[o.Facility] = append(filed[o.Facility], filedMonths(v, y.company, y.year, o.Facility)...)
+		}
+		replaced, month, no := emissionyear.Month(y.edition, facility, y.Plan.GetItems(), filed[o.Facility], o, v.Head.Day)
+		if no != nil {
+			return domain.NoResult(v, refusalText(v, y, no))
+		}
+		filed[o.Facility] = append(filed[o.Facility], month)
+		months = append(months, preview.Change[tx.Evidence]{Before: replaced, After: &month})
+	}
+	title := text("本工作台计算的各月排放量（吨）", "Emissions by month, as this desk computes them (t)")
+	return append([]page.Block{estimateNote(v)}, comparedMonths(v, title, y, months, filings)...)
 }

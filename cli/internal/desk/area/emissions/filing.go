@@ -4,11 +4,9 @@ import (
 	"archive/zip"
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -19,18 +17,12 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
-	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/parse"
-	"carbonledger/cli/internal/term"
-	"carbonledger/cli/output"
-	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
 
-// A firm keeps its data year in one spreadsheet. These screens file its parts, and try it out.
-
-var everyMonth = []uint32{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}
+// A company keeps its data year in one spreadsheet. These screens file its parts, and try it out.
 
 func filingLink(v *core.Visit, id string, year tx.Year, pairs ...any) page.Link {
 	name := domain.StepOf(id).Name
@@ -48,11 +40,12 @@ func showFiling(v *core.Visit) *page.Page {
 	year, years := chosenDataYear(v)
 	p := &page.Page{Title: filingLink(v, id, year).Text}
 	f := &page.Form{Buttons: v.ContinueButton(), Fields: []page.Field{
-		domain.SheetInput(v, v.T("全年使用同一份表格，数据年度以表格为准。", "One spreadsheet holds the whole year, and names it.")),
+		domain.SheetInput(v, v.T("全年使用同一份表格，数据年度以表格为准。",
+			"One spreadsheet holds the whole year, and names it.")),
 	}}
 	document := page.Field{Name: "document", Control: page.File, Hint: form.HashHint.In(v.Language)}
 	switch id {
-	case "facilities":
+	case "facilities": // needs only the spreadsheet
 	case "trial":
 		p.Lead = v.T("在本机计算全年排放量和配额。不签名，也不向账本发送您的数据。",
 			"Computes the year's emissions and allowances on this computer. Nothing is signed, and your values are not sent.")
@@ -70,7 +63,8 @@ func showFiling(v *core.Visit) *page.Page {
 		v.Attempt(func() { y = enrolledYear(v, filer(v), year) })
 		if y != nil {
 			v.AddYearTabs(p, "emissions/file/report", years, year, "origin", mergedOrigin(v, y.company))
-			p.Caption, p.Scripts, f.Above = yearName(v, y.company, year), []string{"grid.js"}, []page.Block{annualGrid(v, y)}
+			p.Caption = yearName(v, y.company, year)
+			p.Scripts, f.Above = []string{"grid.js"}, []page.Block{annualGrid(v, y)}
 			p.Lead = v.T("全年排放量由已存证的各月数据算出，签名前会显示。",
 				"The filed months give the year's tonnes, which you see before you sign.")
 			f.Fields[0] = domain.OptionalField(f.Fields[0], v.T("也可从表格读取年度数据，此时数据年度以表格为准。",
@@ -95,6 +89,11 @@ func showFiling(v *core.Visit) *page.Page {
 	return p
 }
 
+func optionalChoice(name, label, none string, options []page.Option) page.Field {
+	return page.Field{Name: name, Label: label, Control: page.Select, Optional: true,
+		Options: append([]page.Option{{Label: none}}, options...)}
+}
+
 func evidenceInputs(v *core.Visit, year tx.Year) []page.Field {
 	label := core.FieldLabel[tx.FileEvidence]
 	month := page.Field{Name: "month", Label: label(v, "Month"), Control: page.Select,
@@ -102,7 +101,7 @@ func evidenceInputs(v *core.Visit, year tx.Year) []page.Field {
 			[]page.Option{{Value: "all", Label: v.T("表格中已填写的全部月份", "Every month that is filled in")}})}
 	fields := append([]page.Field{month}, domain.AttachmentInputs(v, v.T("佐证文件", "Evidence files"))...)
 	var open []tx.Finding
-	v.Attempt(func() { open = findings(v, year, filer(v), true) })
+	v.Attempt(func() { open = listFindings(v, year, filer(v), true) })
 	facility := optionalChoice("facility", label(v, "Facility"), v.T("全部", "All"), facilityOptions(v, filer(v), year))
 	return append(fields, answeredFindingInput(v, open), domain.FoldedField(facility,
 		v.T("只申报一个设施，或表格未写明设施时选择。", "To file only this one, or if the spreadsheet names none.")))
@@ -120,6 +119,212 @@ func reportInputs(v *core.Visit, document page.Field) []page.Field {
 		domain.OptionalField(form.Field[string](v.Language, "explanation", label(v, "Explanation")),
 			v.T("排放量较上年变化的原因。", "Why emissions differ from those of the year before.")),
 		form.Field[bool](v.Language, "declared", label(v, "Declared"))}
+}
+
+// details builds a part of the signing page, in the language of whoever opens it.
+type details = func(*core.Visit) []page.Block
+
+// sheetNotes shows which parts of a workbook were skipped, and what was assumed.
+func sheetNotes(chinese, english []string) details {
+	return func(v *core.Visit) []page.Block {
+		if len(english) == 0 {
+			return nil
+		}
+		m := &page.Message{Tone: page.Waiting, Lines: english}
+		if v.Language == page.Chinese {
+			m.Lines = chinese
+		}
+		return []page.Block{m}
+	}
+}
+
+// propose is signing.Propose with details for the signing page.
+func propose[M any](v *core.Visit, shown details, messages ...*M) {
+	var operations []tx.Operation
+	for _, m := range messages {
+		operations = append(operations, form.Wrap(m))
+	}
+	from := signing.NewOrigin(v)
+	from.Details = shown
+	signing.ProposeFor(v, v.Self.Id, operations, from)
+}
+
+func uploadedSource(v *core.Visit) emission.WorkbookSource {
+	file, choice := v.In.File(domain.SheetField), v.In.TableChoice()
+	return emission.WorkbookSource{Name: file.Name, Content: file.Content, Sheet: choice.Sheet, Ignore: choice.Ignore}
+}
+
+// readWorkbook reads the uploaded spreadsheet. It returns nil if that or the form has a mistake.
+func readWorkbook(v *core.Visit, months []uint32, digest func(string) (tx.FileDigest, error)) *emission.Workbook {
+	from := uploadedSource(v)
+	from.Months, from.Digest = months, digest
+	from.Year, from.Origin = form.Optional[tx.Year](v.In, "data-year"), parse.Fold(form.Optional[string](v.In, "origin"))
+	if months != nil {
+		from.Firm, from.Facility = filer(v), parse.Fold(form.Optional[string](v.In, "facility"))
+	}
+	if v.In.Failed() {
+		return nil
+	}
+	w, err := emission.ReadWorkbook(v.Ctx, v.Client, from)
+	domain.SheetFailed(v, err)
+	return w
+}
+
+// filer returns the company that a form files for: the desk's own, or one that was merged into it.
+func filer(v *core.Visit) string { return cmp.Or(parse.Fold(v.In.Values.Get("origin")), v.Self.Id) }
+
+func submitFiling(v *core.Visit) {
+	switch v.Request.PathValue("step") {
+	case "trial":
+		runTrial(v)
+	case "evidence":
+		proposeEvidence(v)
+	case "facilities":
+		if w := readWorkbook(v, nil, nil); w != nil && !domain.SheetFailed(v, w.CheckFacilities()) {
+			all := w.Facilities()
+			if len(all) == 0 {
+				v.In.Fail(domain.SheetField, "表格中没有设施，请使用模板。",
+					"The spreadsheet has no facility. Start from the template.")
+			}
+			propose(v, sheetNotes(w.Notes()), all...)
+		}
+	case "plan":
+		document, reason := v.In.File("document"), form.Optional[string](v.In, "reason")
+		if w := readWorkbook(v, nil, nil); w != nil {
+			plan := w.Plan()
+			plan.File, plan.Reason = document.FileDigest, reason
+			propose(v, sheetNotes(w.Notes()), plan)
+		}
+	case "report":
+		document := v.In.File("document")
+		writer, explanation := form.Optional[string](v.In, "writer"), form.Optional[string](v.In, "explanation")
+		if code := form.Optional[string](v.In, "writer-code"); writer == "" {
+			writer = code
+		} else if code != "" {
+			v.In.Fail("writer-code", "请选择编制机构或填写代码，二者只选其一。", "Choose a consultant or give a code, not both.")
+		}
+		if !form.Get[bool](v.In, "declared") {
+			v.In.Fail("declared", "提交报告须作出此项声明。", "A report needs this declaration.")
+		}
+		if w := reportWorkbook(v); w != nil {
+			report := w.Report()
+			report.File, report.Writer, report.Explanation, report.Declared = document.FileDigest, writer, explanation, true
+			propose(v, sheetNotes(w.Notes()), report)
+		}
+	}
+}
+
+func proposeEvidence(v *core.Visit) {
+	months, finding := everyMonth, form.Optional[uint32](v.In, "finding")
+	all := v.In.Values.Get("month") == "all"
+	if !all {
+		months = []uint32{form.Get[uint32](v.In, "month")}
+		if !slices.Contains(everyMonth, months[0]) {
+			v.In.Fail("month", "请选择月份。", "Choose a month.")
+		}
+	}
+	attached := domain.Attachments(v)
+	w := readWorkbook(v, months, attached.Digest)
+	if w == nil {
+		return
+	}
+	if filled := w.FilledMonths(); all && len(filled) > 0 {
+		months = filled
+	}
+	checked, err := w.CheckMonths(filer(v), months, v.Head.Day)
+	if domain.SheetFailed(v, err) || rejectRefused(v, checked) {
+		return
+	}
+	var filings []*tx.FileEvidence
+	for _, m := range checked {
+		m.Filing.Finding = finding
+		filings = append(filings, m.Filing)
+	}
+	paths, notes := attached.Paths(), sheetNotes(w.Notes())
+	propose(v, func(v *core.Visit) []page.Block {
+		files := monthFiles(v, checked, paths)
+		if len(checked) == 1 {
+			return slices.Concat(notes(v), checkedMonths(v, checked, true), []page.Block{files})
+		}
+		folded := &page.Fold{Label: files.Title, Blocks: []page.Block{files}}
+		return slices.Concat(notes(v), brokenMonthRules(v, checked), []page.Block{folded})
+	}, filings...)
+}
+
+// monthFiles shows where each month's files came from. The ledger gets their names without the folders.
+// It repeats the tonnes, because a filing can be too large for a preview.
+func monthFiles(v *core.Visit, checked []emission.CheckedMonth, paths map[string][]string) *page.Table {
+	t := v.Table(text("各月佐证文件", "Evidence files by month"),
+		text("设施与月份|所选文件|排放量（吨）", "Facility and month|Files chosen|Emissions (t)"))
+	for _, m := range checked {
+		var all []string
+		for _, r := range m.Filing.Readings {
+			for _, f := range r.Files {
+				all = append(all, paths[string(f.Sha256)]...)
+			}
+		}
+		slices.Sort(all)
+		t.Row(monthName(v, m.Filing.Facility, m.Filing.Month), strings.Join(slices.Compact(all), v.T("、", ", ")), m.Emissions)
+	}
+	return t
+}
+
+// annualValues returns the cells of all facilities' annual values, and what the last report has in them.
+func (y *companyYear) annualValues() (rows []gridPlace, filed map[gridPlace]string) {
+	filed = map[gridPlace]string{}
+	for i := range y.Facilities {
+		g := y.grid(&y.Facilities[i])
+		for _, at := range g.statedRows("") {
+			rows, filed[at] = append(rows, at), g.values[at]
+		}
+	}
+	return rows, filed
+}
+
+// annualGrid asks for the values that a report states.
+func annualGrid(v *core.Visit, y *companyYear) *page.Grid {
+	rows, filed := y.annualValues()
+	title := v.T("年度数据（不适用的可留空）", "Annual values, where they apply")
+	return newGrid(v, y, title, rows, []uint32{0}, func(at gridPlace) page.GridCell {
+		return page.GridCell{Input: gridInput(v, y, at, filed[at])}
+	})
+}
+
+// reportWorkbook reads the annual values from the upload, or else from the grid. It returns nil after a mistake.
+func reportWorkbook(v *core.Visit) *emission.Workbook {
+	year, _ := chosenDataYear(v)
+	y, s, typed := enrolledYear(v, filer(v), year), &typedSheet{header: "facility period field value"}, false
+	if y != nil {
+		rows, filed := y.annualValues()
+		for _, at := range rows {
+			value := parse.Trim(v.In.Values.Get(at.name()))
+			s.add(at, at.facility, "year", at.field, value)
+			typed = typed || value != "" && value != filed[at]
+		}
+	}
+	if y == nil || len(v.In.Files[domain.SheetField]) > 0 {
+		if typed {
+			v.In.Fail(domain.SheetField, "请填写年度数据或上传表格，二者只选其一。",
+				"Type the annual values or upload them, not both.")
+		}
+		if w := readWorkbook(v, nil, nil); w != nil && !domain.SheetFailed(v, w.CheckReport()) {
+			return w
+		}
+		return nil
+	}
+	s.add(gridPlace{}, "", "year", "data_year", v.Show(year)) // a table needs a row
+	w, err := emission.ReadWorkbook(v.Ctx, v.Client, typedSource(v, y, s))
+	if err == nil {
+		err = w.CheckReport()
+	}
+	problems := map[gridPlace]string{}
+	if !placeProblems(v, s, err, problems) {
+		return w
+	}
+	for at, problem := range problems {
+		v.In.Fail(at.name(), "%v", "%v", problem)
+	}
+	return nil
 }
 
 func templateLinks(v *core.Visit, year tx.Year, years []tx.Year) page.Buttons {
@@ -140,9 +345,9 @@ func templateLinks(v *core.Visit, year tx.Year, years []tx.Year) page.Buttons {
 }
 
 func ownFacilities(v *core.Visit, year tx.Year) []tx.Facility {
-	out, err := domain.Emissions(v).GetEmissionYear(v.Ctx, &emissions.GetEmissionYearRequest{Year: year, Party: v.Self.Id})
+	record, err := queryYear(v, v.Self.Id, year)
 	v.FailUnlessMissing(err)
-	return out.GetFirm().Facilities
+	return record.Facilities
 }
 
 func serveTemplate(v *core.Visit) *page.Page {
@@ -189,290 +394,4 @@ func writeExampleFolder(w io.Writer, t emission.Template, e *edition.Edition, se
 		return err
 	}
 	return errors.Join(t.Write(workbook, name, e, sector, nil, true), archive.AddFS(evidence), archive.Close())
-}
-
-// details builds a part of the signing page, in the language of whoever opens it.
-type details = func(*core.Visit) []page.Block
-
-// sheetNotes shows which parts of a workbook were skipped, and what was assumed.
-func sheetNotes(chinese, english []string) details {
-	return func(v *core.Visit) []page.Block {
-		if len(english) == 0 {
-			return nil
-		}
-		m := &page.Message{Tone: page.Waiting, Lines: english}
-		if v.Language == page.Chinese {
-			m.Lines = chinese
-		}
-		return []page.Block{m}
-	}
-}
-
-// propose is signing.Propose with details for the signing page.
-func propose[M any](v *core.Visit, shown details, messages ...*M) {
-	var operations []tx.Operation
-	for _, m := range messages {
-		operations = append(operations, form.Wrap(m))
-	}
-	from := signing.NewOrigin(v)
-	from.Details = shown
-	signing.ProposeFor(v, v.Self.Id, operations, from)
-}
-
-// workbook reads the uploaded spreadsheet. It returns nil if that or the form has a mistake.
-func workbook(v *core.Visit, months []uint32, digest func(string) (tx.FileDigest, error)) *emission.Workbook {
-	file, choice := v.In.File(domain.SheetField), v.In.TableChoice()
-	from := emission.WorkbookSource{
-		Name: file.Name, Content: file.Content, Sheet: choice.Sheet, Ignore: choice.Ignore, Months: months, Digest: digest,
-		Year: form.Optional[tx.Year](v.In, "data-year"), Origin: parse.Fold(form.Optional[string](v.In, "origin")),
-	}
-	if months != nil {
-		from.Firm, from.Facility = filer(v), parse.Fold(form.Optional[string](v.In, "facility"))
-	}
-	if v.In.Failed() {
-		return nil
-	}
-	w, err := emission.ReadWorkbook(v.Ctx, v.Client, from)
-	domain.SheetFailed(v, err)
-	return w
-}
-
-// filer is the company whose year a form files.
-func filer(v *core.Visit) string { return cmp.Or(parse.Fold(v.In.Values.Get("origin")), v.Self.Id) }
-
-func submitFiling(v *core.Visit) {
-	switch v.Request.PathValue("step") {
-	case "trial":
-		runTrial(v)
-	case "evidence":
-		proposeEvidence(v)
-	case "facilities":
-		if w := workbook(v, nil, nil); w != nil && !domain.SheetFailed(v, w.CheckFacilities()) {
-			all := w.Facilities()
-			if len(all) == 0 {
-				v.In.Fail(domain.SheetField, "表格中没有设施，请使用模板。",
-					"The spreadsheet has no facility. Start from the template.")
-			}
-			propose(v, sheetNotes(w.Notes()), all...)
-		}
-	case "plan":
-		document, reason := v.In.File("document"), form.Optional[string](v.In, "reason")
-		if w := workbook(v, nil, nil); w != nil {
-			plan := w.Plan()
-			plan.File, plan.Reason = document.FileDigest, reason
-			propose(v, sheetNotes(w.Notes()), plan)
-		}
-	case "report":
-		document, writer, explanation := v.In.File("document"), form.Optional[string](v.In, "writer"),
-			form.Optional[string](v.In, "explanation")
-		if code := form.Optional[string](v.In, "writer-code"); writer == "" {
-			writer = code
-		} else if code != "" {
-			v.In.Fail("writer-code", "请选择编制机构或填写代码，二者只选其一。", "Choose a consultant or give a code, not both.")
-		}
-		if !form.Get[bool](v.In, "declared") {
-			v.In.Fail("declared", "提交报告须作出此项声明。", "A report needs this declaration.")
-		}
-		if w := reportWorkbook(v); w != nil {
-			report := w.Report()
-			report.File, report.Writer, report.Explanation, report.Declared = document.FileDigest, writer, explanation, true
-			propose(v, sheetNotes(w.Notes()), report)
-		}
-	}
-}
-
-func proposeEvidence(v *core.Visit) {
-	months, finding := everyMonth, form.Optional[uint32](v.In, "finding")
-	all := v.In.Values.Get("month") == "all"
-	if !all {
-		months = []uint32{form.Get[uint32](v.In, "month")}
-		if !slices.Contains(everyMonth, months[0]) {
-			v.In.Fail("month", "请选择月份。", "Choose a month.")
-		}
-	}
-	attached := domain.Attachments(v)
-	w := workbook(v, months, attached.Digest)
-	if w == nil {
-		return
-	}
-	if filled := w.FilledMonths(); all && len(filled) > 0 {
-		months = filled
-	}
-	checked, err := w.CheckMonths(filer(v), months, v.Head.Day)
-	if domain.SheetFailed(v, err) || rejectRefused(v, checked) {
-		return
-	}
-	var filings []*tx.FileEvidence
-	for _, m := range checked {
-		m.Filing.Finding = finding
-		filings = append(filings, m.Filing)
-	}
-	paths, notes := attached.Paths(), sheetNotes(w.Notes())
-	propose(v, func(v *core.Visit) []page.Block {
-		files := monthFiles(v, checked, paths)
-		if len(checked) == 1 {
-			return slices.Concat(notes(v), checkedMonths(v, checked, true), []page.Block{files})
-		}
-		folded := &page.Fold{Label: files.Title, Blocks: []page.Block{files}}
-		return slices.Concat(notes(v), brokenMonthRules(v, checked), []page.Block{folded})
-	}, filings...)
-}
-
-// monthFiles shows where each month's files came from. The ledger gets their names without the folders.
-// It repeats the tonnes, because a filing can be too large for a preview.
-func monthFiles(v *core.Visit, checked []emission.CheckedMonth, paths map[string][]string) *page.Table {
-	t := v.Table(text("各月佐证文件", "Evidence files by month"),
-		text("设施与月份|所选文件|排放量（吨）", "Facility and month|Files chosen|Emissions (t)"))
-	for _, m := range checked {
-		var all []string
-		for _, r := range m.Filing.Readings {
-			for _, f := range r.Files {
-				all = append(all, paths[string(f.Sha256)]...)
-			}
-		}
-		slices.Sort(all)
-		t.Row(monthName(v, m.Filing.Facility, m.Filing.Month), strings.Join(slices.Compact(all), v.T("、", ", ")), m.Emissions)
-	}
-	return t
-}
-
-// rejectRefused shows the months that the ledger would refuse, if there are any.
-func rejectRefused(v *core.Visit, checked []emission.CheckedMonth) bool {
-	refused := slices.DeleteFunc(slices.Clone(checked), func(m emission.CheckedMonth) bool { return !m.Refused })
-	if len(refused) > 0 {
-		v.In.Fail(domain.SheetField, "账本会拒绝标出的数据，请更正后重新上传。",
-			"The ledger would refuse the marked values. Correct them, and upload it again.")
-		v.Report = append(v.Report, checkedMonths(v, refused, true)...)
-	}
-	return len(refused) > 0
-}
-
-// checkedMonths shows each value of a filing beside the rules that it breaks, and perhaps its row in the spreadsheet.
-func checkedMonths(v *core.Visit, checked []emission.CheckedMonth, withRows bool) (blocks []page.Block) {
-	for _, m := range checked {
-		title := monthName(v, m.Filing.Facility, m.Filing.Month)
-		if !m.Refused {
-			title += v.T("：排放%v", ": %v emitted", m.Emissions)
-		}
-		if m.Refusal != nil {
-			blocks = append(blocks, &page.Message{Tone: page.Bad, Lines: form.Problems(v.Language, m.Refusal)})
-		}
-		t := v.Table(text(title, title), text("参数|数值|规则检查|表格行号", "Field|Value|Rules|Row"))
-		if len(m.Results) > 0 {
-			t.Row(v.T("本月整体", "The month as a whole"), "", ruleResults(v, m.Results), "")
-		}
-		shared, labels := sharedDelays(v, m)
-		for _, r := range shared {
-			t.Row(page.Cell{Fold: v.T("涉及%v个数值", "%v values", len(labels[r])), Note: strings.Join(labels[r], v.T("、", ", "))},
-				"", ruleResults(v, []emission.RuleResult{r}), "")
-		}
-		for _, c := range m.Cells {
-			own := slices.DeleteFunc(slices.Clone(c.Results), func(r emission.RuleResult) bool { return slices.Contains(shared, r) })
-			results := ruleResults(v, own)
-			if len(own) == 0 && (m.Refused || len(c.Results) > 0) { // checking ends at the first refusal
-				results = page.Cell{Text: page.None}
-			}
-			in := emissionname.Input{Path: c.Path, Field: c.Field}
-			t.Row(v.Label(in.Label()), filedValue(v, in, c.Value), results, c.Row)
-		}
-		if !withRows {
-			t.Columns = t.Columns[:3]
-			for i := range t.Rows {
-				t.Rows[i] = t.Rows[i][:3]
-			}
-		}
-		blocks = append(append(blocks, t), foldedFormulas(v, m)...)
-	}
-	return blocks
-}
-
-func severityTag(v *core.Visit, s tx.Severity) page.Cell {
-	switch s {
-	case tx.SeverityStop:
-		return page.Tag(v.T("不予受理", "Refused"), page.Bad)
-	case tx.SeverityFinding:
-		return page.Tag(v.T("将记为问题", "Opens a finding"), page.Waiting)
-	}
-	return page.Tag(v.T("提示", "Notice"), "")
-}
-
-func ruleResults(v *core.Visit, results []emission.RuleResult) page.Cell {
-	if len(results) == 0 {
-		return page.Cell{Text: v.T("通过", "Passed")}
-	}
-	worst := slices.MaxFunc(results, func(a, b emission.RuleResult) int { return cmp.Compare(a.Severity, b.Severity) })
-	cell := severityTag(v, worst.Severity)
-	for _, r := range results {
-		cell.Note += v.T(r.Chinese, term.Capitalize(r.English)) + v.Aside(rangeInWords(v, r.Detail)) + "\n"
-	}
-	return cell
-}
-
-// assumedFile replaces the evidence files, which a trial does not need.
-func assumedFile(name string) (tx.FileDigest, error) {
-	sum := sha256.Sum256([]byte(name))
-	return tx.FileDigest{Name: path.Base(name), Sha256: sum[:], Length: 1}, nil
-}
-
-func runTrial(v *core.Visit) {
-	w := workbook(v, everyMonth, assumedFile)
-	if w == nil {
-		return
-	}
-	record, err := w.Trial()
-	if err != nil && !core.IsLedgerFailure(err) { // show a refused value beside its cell if that is the cause
-		if checked, failed := w.CheckMonths(filer(v), w.FilledMonths(), v.Head.Day); failed == nil &&
-			rejectRefused(v, checked) {
-			return
-		}
-	}
-	if domain.SheetFailed(v, err) {
-		return
-	}
-	result := record.ByName()
-	balance := page.Figure{Label: v.T("盈余", "Surplus"), Value: v.Show(result["surplus"]), Tone: page.Good}
-	if surplus, _ := result["surplus"].(tx.Tonnes); surplus < 0 {
-		balance = page.Figure{Label: v.T("缺口", "Short by"), Value: v.Show(-surplus), Tone: page.Bad}
-	}
-	v.Report = append(v.Report, page.Figures{
-		{Label: v.T("数据年度", "Data year"), Value: v.Show(result["year"])},
-		{Label: v.T("排放量", "Emissions"), Value: v.Show(result["emissions"])},
-		{Label: v.T("预计配额", "Expected allowances"), Value: v.Show(result["allowances"])},
-		balance,
-	})
-	v.Report = append(v.Report, sheetNotes(w.Notes())(v)...)
-	months := v.Table(text("各月排放量", "Emissions by month"),
-		text("设施与月份|排放量（吨）", "Facility and month|Emissions (t)"))
-	for _, row := range result["months"].([]output.Record) {
-		m := row.ByName()
-		months.Row(monthName(v, m["facility"].(string), m["month"].(uint32)), m["emissions"])
-	}
-	broken := v.Table(text("触发的规则", "Rules broken"), text("位置|结果|规则", "Where|Result|Rule"))
-	for _, row := range result["broken_rules"].([]output.Record) {
-		r := row.ByName()
-		rule := w.Edition().Rule(r["rule"].(string))
-		says := page.Cell{Text: v.T(rule.GetChinese(), rule.GetEnglish()), Note: plainComparison(r["needs"].(string))}
-		if says.Note != "" {
-			says.Fold = v.T("计算式", "Formula")
-		}
-		broken.Row(trialPlace(v.T, r["facility"].(string), r["period"].(string), r["at"].(string)),
-			severityTag(v, rule.GetSeverity()), says)
-	}
-	v.Report = append(v.Report, broken, months, page.Heading(v.T("再算一次", "Calculate again")))
-}
-
-// trialPlace says where a trial found a broken rule. The path of a rule of the year is the facility.
-func trialPlace(in func(chinese, english string, values ...any) string, facility, period, path string) string {
-	switch period {
-	case "year":
-		period = in("全年", "year")
-	case "plan":
-		period = in("质量控制方案", "plan")
-	default:
-		period = fmt.Sprintf(in("%s月", "month %s"), period)
-	}
-	if path == facility {
-		path = ""
-	}
-	return strings.TrimSpace(facility + " " + period + " " + path)
 }

@@ -17,9 +17,10 @@ import (
 	"carbonledger/tx"
 )
 
-// findings lists those of a firm, or of all that the desk may read.
-func findings(v *core.Visit, year tx.Year, firm string, onlyOpen bool) []tx.Finding {
-	return core.List(v, domain.Emissions(v).ListFindings, &emissions.ListFindingsRequest{Year: year, Party: firm, Open: onlyOpen},
+// listFindings lists a company's findings. If company is empty, it lists all that the desk may read.
+func listFindings(v *core.Visit, year tx.Year, company string, onlyOpen bool) []tx.Finding {
+	return core.List(v, domain.Emissions(v).ListFindings,
+		&emissions.ListFindingsRequest{Year: year, Party: company, Open: onlyOpen},
 		(*emissions.ListFindingsResponse).GetFindings)
 }
 
@@ -33,21 +34,31 @@ func answerBy(f *tx.Finding) tx.Day {
 	return 0
 }
 
-func addOwnFindings(v *core.Visit, a *core.Agenda, firm string, year tx.Year) {
+// answerDeadlines returns the deadline of each finding that has no answer yet.
+func answerDeadlines(findings []tx.Finding) (days []tx.Day) {
+	for _, f := range findings {
+		if f.Answered == 0 {
+			days = append(days, answerBy(&f))
+		}
+	}
+	return days
+}
+
+func addOwnFindings(v *core.Visit, a *core.Agenda, company string, year tx.Year) {
 	unanswered, answered, due := 0, 0, tx.Day(0)
-	for _, f := range findings(v, year, firm, true) {
+	for _, f := range listFindings(v, year, company, true) {
 		if f.Answered != 0 {
 			answered++
 		} else if a.Begun("AnswerFinding", "Year", year, "Finding", f.Number) {
 			v.AddBegun(a, v.Task(v.T("答复%[2]v年度第%[1]v号问题", "Answer finding %v for %v", f.Number, year), "", "", answerBy(&f)))
-		} else if unanswered++; due == 0 || answerBy(&f) < due {
-			due = answerBy(&f)
+		} else {
+			unanswered++
+			if due == 0 || answerBy(&f) < due {
+				due = answerBy(&f)
+			}
 		}
 	}
-	href := companyYearLink(v, firm, year)
-	if firm == v.Self.Id {
-		href = v.Link("emissions", "year", year)
-	}
+	href := yearHomeLink(v, company, year)
 	if unanswered > 0 {
 		a.Todo = append(a.Todo, v.Task(v.T("答复%v年度的问题", "Answer the findings for %v", year), href,
 			v.T("待答复：%v项。", "Without an answer: %v.", unanswered), due))
@@ -60,15 +71,11 @@ func addOwnFindings(v *core.Visit, a *core.Agenda, firm string, year tx.Year) {
 
 func addFindings(v *core.Visit, a *core.Agenda) {
 	for _, year := range domain.DataYears(v) {
-		open, answered := slices.DeleteFunc(findings(v, year, "", true), func(f tx.Finding) bool {
+		open := slices.DeleteFunc(listFindings(v, year, "", true), func(f tx.Finding) bool {
 			return a.Begun("CloseFinding", "Year", year, "Entity", f.Entity, "Finding", f.Number)
-		}), 0
-		for i := range open {
-			if open[i].Answered != 0 {
-				answered++
-			}
-		}
+		})
 		if len(open) > 0 {
+			answered := len(open) - len(answerDeadlines(open))
 			a.Todo = append(a.Todo, v.Task(v.T("处理%v年度的问题", "Review the findings for %v", year),
 				v.Link("findings", "year", year),
 				v.T("未关闭%v项，其中已答复%v项。", "Open: %v. Of these, answered: %v.", len(open), answered), 0))
@@ -80,7 +87,7 @@ func answerLink(v *core.Visit, f *tx.Finding) string {
 	return v.Action("AnswerFinding", "Year", f.Year, "Finding", f.Number, "Origin", mergedOrigin(v, f.Entity))
 }
 
-// findingsTable lists findings; with checkboxes and their firms if they are to be picked.
+// findingsTable lists findings. With toPick, each row has a checkbox and names its company.
 func findingsTable(v *core.Visit, all []tx.Finding, e *edition.Edition, toPick bool) *page.Table {
 	t := v.Table(text("问题", "Findings"), text("编号|状态|内容|答复|答复期限", "Finding|Status|Text|Answer|Answer by"))
 	if v.Err != nil {
@@ -102,8 +109,8 @@ func findingsTable(v *core.Visit, all []tx.Finding, e *edition.Edition, toPick b
 			says.Links = domain.FileLinks(v, folder, *file)
 			says.Links[0].Text = v.T("附件：%v", "Attached: %v", file.Name)
 		}
-		status, answer, due := page.Tag(v.T("待答复", "Not answered"), page.Bad), page.Cell{Text: f.Answer},
-			page.Cell{Text: page.None}
+		status := page.Tag(v.T("待答复", "Not answered"), page.Bad)
+		answer, due := page.Cell{Text: f.Answer}, page.Cell{Text: page.None}
 		switch {
 		case f.Closed != 0:
 			status = page.Tag(v.T("已关闭", "Closed"), page.Good)
@@ -133,7 +140,8 @@ func namedFindings(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 		} else if o == nil {
 			continue
 		}
-		all := core.Remembered(l, []any{o.Entity, o.Year}, func() ([]tx.Finding, error) { return findings(l.Visit, o.Year, o.Entity, false), nil })
+		all := core.Remembered(l, []any{o.Entity, o.Year},
+			func() ([]tx.Finding, error) { return listFindings(l.Visit, o.Year, o.Entity, false), nil })
 		if f := core.Find(all, func(f tx.Finding) bool { return f.Number == o.Finding }); f.Number != 0 {
 			named[o.Year] = append(named[o.Year], f)
 		}
@@ -147,7 +155,8 @@ func namedFindings(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 					*answer = page.Cell{Text: page.None}
 				}
 			}
-			t.Whole, blocks = true, append(blocks, t)
+			t.Whole = true
+			blocks = append(blocks, t)
 		}
 	}
 	return blocks
@@ -157,7 +166,7 @@ func showFindings(v *core.Visit) *page.Page {
 	year, years := chosenDataYear(v)
 	p := &page.Page{Title: v.T("%v年度问题处理", "Findings for %v", year)}
 	v.AddYearTabs(p, "findings", years, year)
-	open := findings(v, year, "", true)
+	open := listFindings(v, year, "", true)
 	if len(open) == 0 {
 		p.Add(page.Paragraph(v.T("没有未关闭的问题。", "No finding is open.")))
 		return p
@@ -174,8 +183,34 @@ func submitFindings(v *core.Visit) {
 	year, _ := chosenDataYear(v)
 	conclusion := v.In.Prose("conclusion")
 	var closings []any
-	for _, f := range domain.Picked(v, findings(v, year, "", true), findingKey) {
+	for _, f := range domain.Picked(v, listFindings(v, year, "", true), findingKey) {
 		closings = append(closings, &tx.CloseFinding{Entity: f.Entity, Year: f.Year, Finding: f.Number, Text: conclusion})
 	}
 	signing.Propose(v, closings...)
+}
+
+func answeredFindingInput(v *core.Visit, open []tx.Finding) page.Field {
+	return optionalChoice("finding", core.FieldLabel[tx.FileEvidence](v, "Finding"), v.T("无", "None"),
+		findingOptions(v, open))
+}
+
+// findingOptions returns a choice for each finding. All must be of the same year.
+func findingOptions(v *core.Visit, findings []tx.Finding) (all []page.Option) {
+	if len(findings) == 0 {
+		return nil
+	}
+	e := domain.Edition(v, findings[0].Year)
+	if e == nil {
+		return nil
+	}
+	for _, f := range findings {
+		rule, where := e.Rule(f.Rule), f.Facility
+		if f.Month != 0 {
+			where = monthName(v, f.Facility, f.Month)
+		}
+		all = append(all, page.Option{Value: fmt.Sprint(f.Number),
+			Label: v.T("第%v号%v：%.40s", "No. %v%v: %.80s", f.Number,
+				v.Aside(where), cmp.Or(v.T(rule.GetChinese(), rule.GetEnglish()), f.Text))})
+	}
+	return all
 }

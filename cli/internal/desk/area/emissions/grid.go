@@ -28,10 +28,10 @@ type gridPlace struct {
 	field, fact string
 }
 
-// The facts that no edition has: the evidence, and the reason for a correction.
+// The desk adds two facts to those of an edition: a value's evidence, and the reason for its correction.
 const gridFile, gridReason = "file", "reason"
 
-// name is that of the cell's input.
+// name returns the name of the cell's input.
 func (p gridPlace) name() string {
 	return fmt.Sprintf("cell~%s~%d~%s~%s", p.facility, p.month, p.field, p.fact)
 }
@@ -45,12 +45,24 @@ func parseGridPlace(name string) (gridPlace, bool) {
 	return gridPlace{parts[1], uint32(month), parts[3], parts[4]}, err == nil && month <= 12
 }
 
-func (p gridPlace) about(fact string) gridPlace { p.fact = fact; return p }
-func (p gridPlace) in(month uint32) gridPlace   { p.month = month; return p }
+func (p gridPlace) MarshalText() ([]byte, error) { return []byte(p.name()), nil }
+
+func (p *gridPlace) UnmarshalText(name []byte) error {
+	var ok bool
+	*p, ok = parseGridPlace(string(name))
+	if !ok {
+		return fmt.Errorf("%q is not a cell", name)
+	}
+	return nil
+}
+
+func (p gridPlace) about(fact string) gridPlace { return gridPlace{p.facility, p.month, p.field, fact} }
+func (p gridPlace) in(month uint32) gridPlace   { return gridPlace{p.facility, month, p.field, p.fact} }
 func (p gridPlace) wholeMonth() gridPlace       { return gridPlace{facility: p.facility, month: p.month} }
 
-// ofMetering reports a fact for which the template has no row. Such rows come last, so that a pasted block fits the others.
-func (p gridPlace) ofMetering() bool {
+// isMetering reports whether the cell holds a fact for which the template has no row. Such rows come last, so that a
+// block pasted from the template fits the others.
+func (p gridPlace) isMetering() bool {
 	return !slices.Contains([]string{"", "sampled", "tested", "mark"}, p.fact)
 }
 
@@ -79,7 +91,8 @@ func newGridValues() gridValues {
 func (g gridValues) addMonth(facility string, month uint32, readings []tx.Reading) {
 	for _, r := range readings {
 		at := gridPlace{facility, month, r.Field, ""}
-		g.values[at], g.files[at], g.files[at.wholeMonth()] = r.Value, r.Files, withFiles(g.files[at.wholeMonth()], r.Files)
+		g.values[at], g.files[at] = r.Value, r.Files
+		g.files[at.wholeMonth()] = withFiles(g.files[at.wholeMonth()], r.Files)
 		for _, f := range r.Facts {
 			g.values[at.about(f.Field)] = f.Value
 		}
@@ -96,7 +109,7 @@ func withFiles(all, more []tx.FileDigest) []tx.FileDigest {
 	return all
 }
 
-// facilityGrid is what the ledger has of a facility's year.
+// facilityGrid holds the ledger's values for one facility's year.
 type facilityGrid struct {
 	*tx.Facility
 	gridValues
@@ -104,7 +117,7 @@ type facilityGrid struct {
 	months [12]*tx.Evidence
 }
 
-// grid has the months that are loaded.
+// grid returns a facility's values. It includes only the months that have been loaded.
 func (y *companyYear) grid(f *tx.Facility) *facilityGrid {
 	g := &facilityGrid{Facility: f, gridValues: newGridValues(), y: y}
 	for i, m := range y.evidence {
@@ -117,8 +130,8 @@ func (y *companyYear) grid(f *tx.Facility) *facilityGrid {
 		g.values[g.at(0, facilityPrefix+value.Field)] = value.Value
 	}
 	for _, stated := range y.Report.GetFiling().Facilities {
-		for _, value := range stated.Values {
-			if stated.Facility == f.Id {
+		if stated.Facility == f.Id {
+			for _, value := range stated.Values {
 				g.values[g.at(0, value.Field)] = value.Value
 			}
 		}
@@ -185,11 +198,11 @@ func (g *facilityGrid) monthlyRows(which gridRows, items []string, more ...gridP
 	}
 	// What is left was filed under another edition.
 	rows = append(rows, slices.DeleteFunc(sortedPlaces(used), func(at gridPlace) bool { return at.fact != "" })...)
-	metering := slices.DeleteFunc(slices.Clone(rows), func(at gridPlace) bool { return !at.ofMetering() })
-	return append(slices.DeleteFunc(rows, gridPlace.ofMetering), metering...)
+	metering := slices.DeleteFunc(slices.Clone(rows), func(at gridPlace) bool { return !at.isMetering() })
+	return append(slices.DeleteFunc(rows, gridPlace.isMetering), metering...)
 }
 
-// statedRows returns the cells of the year's values, or with facilityPrefix those of the facility's.
+// statedRows returns the cells of the annual values or, given facilityPrefix, of the facility's own data.
 func (g *facilityGrid) statedRows(prefix string) (rows []gridPlace) {
 	own, _, form := g.y.edition.Forms(g.Sector)
 	if prefix != "" {
@@ -227,7 +240,7 @@ func gridPage(v *core.Visit, rows []gridPlace, number int, to func(number int) p
 
 func gridGroup(v *core.Visit, at gridPlace) string {
 	switch item := emissionname.ItemOf(at.field); {
-	case at.ofMetering():
+	case at.isMetering():
 		return v.T("计量与检测", "Meters and laboratories")
 	case at.month == 0 && item != "":
 		return v.T("%v：设施信息", "%v: the facility", at.facility)
@@ -285,7 +298,7 @@ func gridRow(v *core.Visit, y *companyYear, at gridPlace) page.GridRow {
 	return row
 }
 
-// gridText shows a value without the unit, which its row has.
+// gridText formats a value without its unit, which the row shows.
 func gridText(v *core.Visit, y *companyYear, at gridPlace, value string) string {
 	switch in := y.inputAt(at); {
 	case value == "" || in.Field == nil:
@@ -297,8 +310,10 @@ func gridText(v *core.Visit, y *companyYear, at gridPlace, value string) string 
 	}
 }
 
-// newGrid lays out rows under months, or for the one month 0 as a single column.
-func newGrid(v *core.Visit, y *companyYear, title string, rows []gridPlace, months []uint32, cell func(gridPlace) page.GridCell) *page.Grid {
+// newGrid lays out rows with a column for each month. Month 0 is the column of values without a month.
+func newGrid(v *core.Visit, y *companyYear, title string, rows []gridPlace, months []uint32,
+	cell func(gridPlace) page.GridCell,
+) *page.Grid {
 	grid := &page.Grid{Title: title, Corner: v.T("参数", "Parameter"), Columns: make([]page.Switch, len(months))}
 	for i, month := range months {
 		grid.Columns[i].Text = v.T("数值", "Value")
@@ -311,7 +326,7 @@ func newGrid(v *core.Visit, y *companyYear, title string, rows []gridPlace, mont
 			grid.Groups = append(grid.Groups, page.GridGroup{Title: gridGroup(v, at)})
 		}
 		row, group := gridRow(v, y, at), &grid.Groups[len(grid.Groups)-1]
-		if at.ofMetering() {
+		if at.isMetering() {
 			row.Label = v.T("%v：%v", "%v: %v", v.Label(y.inputAt(at.about("")).Label()), row.Label)
 		}
 		row.Cells = gridCells(months, func(month uint32) page.GridCell { return cell(at.in(month)) })
@@ -344,7 +359,7 @@ func tonnesOfMonths(months [12]*tx.Evidence) monthTonnes {
 	return all
 }
 
-// tonnesRows shows the filed tonnes and, if there are others, those and the difference.
+// tonnesRows shows the filed tonnes by month. If other is not empty, it also shows those tonnes and the difference.
 func tonnesRows(v *core.Visit, months []uint32, filed, other monthTonnes, otherLabel string) (rows []page.GridRow) {
 	add := func(label, plus string, tonnes monthTonnes) {
 		rows = append(rows, page.GridRow{Label: label, Unit: v.T("吨", "t"), Result: true,

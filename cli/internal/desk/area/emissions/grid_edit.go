@@ -41,18 +41,7 @@ type gridEdits struct {
 	Optional bool
 }
 
-func (p gridPlace) MarshalText() ([]byte, error) { return []byte(p.name()), nil }
-
-func (p *gridPlace) UnmarshalText(name []byte) error {
-	var ok bool
-	*p, ok = parseGridPlace(string(name))
-	if !ok {
-		return fmt.Errorf("%q is not a cell", name)
-	}
-	return nil
-}
-
-// gridEditor is one request to a form with a grid.
+// gridEditor is the state of an editable grid during one request.
 type gridEditor struct {
 	gridEdits
 	v     *core.Visit
@@ -62,12 +51,10 @@ type gridEditor struct {
 	shown, problems map[gridPlace]string
 }
 
-// submitGrid leaves a grid's form to its page, which needs the same reading and checks.
-func submitGrid(*core.Visit) {}
-
-// newGridEditor takes the cells out of the input. The year must have a facility.
+// newGridEditor moves the submitted cells from the input into an editor. The year must have a facility.
 func newGridEditor(v *core.Visit, y *companyYear) *gridEditor {
-	e := &gridEditor{v: v, y: y, grids: map[string]*facilityGrid{}, shown: map[gridPlace]string{}, problems: map[gridPlace]string{}}
+	e := &gridEditor{v: v, y: y, grids: map[string]*facilityGrid{}, shown: map[gridPlace]string{},
+		problems: map[gridPlace]string{}}
 	var before map[gridPlace]string
 	for name, to := range map[string]any{gridEditsField: &e.gridEdits, gridShownField: &before} {
 		if json.Unmarshal([]byte(cmp.Or(v.In.Values.Get(name), "{}")), to) != nil {
@@ -75,7 +62,8 @@ func newGridEditor(v *core.Visit, y *companyYear) *gridEditor {
 		}
 	}
 	if e.Values == nil || e.Files == nil || e.Items == nil {
-		e.gridEdits = gridEdits{Values: map[gridPlace]string{}, Files: map[gridPlace][]tx.FileDigest{}, Items: map[string][]string{}}
+		e.gridEdits = gridEdits{Values: map[gridPlace]string{}, Files: map[gridPlace][]tx.FileDigest{},
+			Items: map[string][]string{}}
 	}
 	for name := range v.In.Values {
 		if at, ok := parseGridPlace(name); ok {
@@ -133,14 +121,15 @@ func (e *gridEditor) navigate() {
 	case "optional":
 		e.Optional = !e.Optional
 	}
-	e.Facility, e.Month = cmp.Or(e.y.facility(cmp.Or(e.Facility, values.Get("facility"))), &e.y.Facilities[0]).Id, min(e.Month, 12)
+	e.Facility = cmp.Or(e.y.facility(cmp.Or(e.Facility, values.Get("facility"))), &e.y.Facilities[0]).Id
+	e.Month = min(e.Month, 12)
 	if verb == "item" && values.Get("item") != "" {
 		e.Items[e.Facility] = core.AppendNew(e.Items[e.Facility], values.Get("item"))
 	}
 	values.Del("item")
 }
 
-// pressed reports whether the form was sent with one of these buttons. That which continues has no value.
+// pressed reports whether the form was sent with one of these buttons. The value of "Continue" is empty.
 func (e *gridEditor) pressed(buttons ...string) bool {
 	return e.v.Request.Method == http.MethodPost && slices.Contains(buttons, e.v.In.Values.Get("do"))
 }
@@ -150,7 +139,7 @@ func (e *gridEditor) loading() bool {
 	return e.pressed("load") || e.pressed("", "calculate") && len(e.v.In.Files[domain.SheetField]) > 0
 }
 
-// save puts the edits into the input, from which a draft leads back to them, and drops the uploads that they do not name.
+// save stores the edits in the input, so that a draft can link back to them. It drops the uploads that no edit uses.
 func (e *gridEditor) save() {
 	in, named := e.v.In, map[string]bool{}
 	in.Values.Set(gridEditsField, e.encode(e.gridEdits))
@@ -159,7 +148,8 @@ func (e *gridEditor) save() {
 			named[string(f.Sha256)] = true
 		}
 	}
-	in.Files[gridFilesField] = slices.DeleteFunc(in.Files[gridFilesField], func(u form.Upload) bool { return !named[string(u.Sha256)] })
+	in.Files[gridFilesField] = slices.DeleteFunc(in.Files[gridFilesField],
+		func(u form.Upload) bool { return !named[string(u.Sha256)] })
 }
 
 func (e *gridEditor) encode(value any) string {
@@ -175,7 +165,7 @@ func (e *gridEditor) grid(facility string) *facilityGrid {
 	return e.grids[facility]
 }
 
-// value returns what a cell has now.
+// value returns a cell's edited value, or else its filed one.
 func (e *gridEditor) value(at gridPlace) string {
 	if value, edited := e.Values[at]; edited {
 		return value
@@ -243,7 +233,8 @@ func (e *gridEditor) monthlyGrid(which gridRows, cell func(gridPlace) page.GridC
 			page.Switch{Link: page.Link{Text: gridMonth(v, m), Current: m == e.Month}, Do: fmt.Sprint("month:", m)})
 	}
 	facilities := facilitySwitches(v, e.y, g.Id, func(id string) page.Switch { return page.Switch{Do: "facility:" + id} })
-	return slices.Concat(facilities, []page.Block{months}, pages), newGrid(v, e.y, gridTitle(v, g.Facility), rows, e.months(), cell)
+	return slices.Concat(facilities, []page.Block{months}, pages),
+		newGrid(v, e.y, gridTitle(v, g.Facility), rows, e.months(), cell)
 }
 
 // moreRows offers further fuels, and the parameters that few companies have.
@@ -268,7 +259,7 @@ func (e *gridEditor) moreRows() page.Block {
 	return fold
 }
 
-// finish completes a page with its form, once that has all its inputs. A mere change of view reports no problem.
+// finish adds the editor's state, buttons and problems to a complete form. A change of view reports no problems.
 func (e *gridEditor) finish(p *page.Page, f *page.Form) {
 	v := e.v
 	e.save()
@@ -276,7 +267,8 @@ func (e *gridEditor) finish(p *page.Page, f *page.Form) {
 		page.Field{Name: gridShownField, Control: page.Hidden, Value: e.encode(e.shown)})
 	f.Below = append(f.Below, &page.KeptFiles{Field: page.Field{Name: gridFilesField, Label: v.T("佐证文件", "Evidence")}})
 	f.Buttons = append(v.ContinueButton(), page.Button{Label: v.T("计算排放量", "Calculate"), Value: "calculate", Secondary: true})
-	f.Back = page.Link{Text: v.T("放弃修改", "Discard the changes"), Href: companyYearLink(v, e.y.company, e.y.year, "facility", e.Facility)}
+	f.Back = page.Link{Text: v.T("放弃修改", "Discard the changes"),
+		Href: yearLink(v, e.y.company, e.y.year, "facility", e.Facility)}
 	if e.pressed("", "calculate", "load") {
 		onPage := map[string]bool{}
 		for _, field := range f.AllFields() {
@@ -290,4 +282,15 @@ func (e *gridEditor) finish(p *page.Page, f *page.Form) {
 		}
 	}
 	p.Scripts = append(p.Scripts, "grid.js")
+}
+
+// foldedUpload hides the inputs for a spreadsheet, unless that has a problem.
+func foldedUpload(v *core.Visit, label string, fields []page.Field, more ...page.Block) page.Block {
+	inputs := &page.FieldGroup{List: append(fields, form.TableOptions(v.Language)...),
+		Button: page.Button{Label: v.T("载入", "Load into the grid"), Value: "load"}}
+	inUse := func(f page.Field) bool { return v.In.Errors[f.Name] != "" || len(v.In.Files[f.Name]) > 0 }
+	if slices.ContainsFunc(inputs.List, inUse) {
+		return inputs
+	}
+	return &page.Fold{Label: label, Blocks: append([]page.Block{inputs}, more...)}
 }

@@ -17,36 +17,50 @@ import (
 	"carbonledger/tx"
 )
 
-// What is typed into a grid becomes a spreadsheet, so that it gets a workbook's reader and checks.
+// Typed cells are converted to a spreadsheet, so that they pass through the same reader and checks as an upload.
 
 // typedSheet is a table that remembers the cell of each row.
 type typedSheet struct {
+	// header has the names of the columns, separated by spaces.
+	header string
 	rows   [][]string
 	places []gridPlace
-}
-
-func newTypedSheet(header string) *typedSheet {
-	return &typedSheet{rows: [][]string{strings.Fields(header)}}
 }
 
 func (s *typedSheet) add(at gridPlace, cells ...string) {
 	s.rows, s.places = append(s.rows, cells), append(s.places, at)
 }
 
-func typedSource(v *core.Visit, y *companyYear, s *typedSheet) emission.WorkbookSource {
-	var b bytes.Buffer
-	v.Fail(table.WriteCSV(&b, s.rows))
-	return emission.WorkbookSource{Name: v.T("所填数据", "The grid"), Content: b.Bytes(), Year: y.year, Firm: y.company,
-		Origin: mergedOrigin(v, y.company)}
+// addCorrection adds a cell to a table with the columns of "emission verify --corrections".
+func (s *typedSheet) addCorrection(at gridPlace, value, reason string) {
+	period := fmt.Sprint(at.month)
+	field, ofFacility := strings.CutPrefix(at.field, facilityPrefix)
+	if ofFacility {
+		period = "facility"
+	} else if at.month == 0 {
+		period = "year"
+	}
+	s.add(at, at.facility, period, field, cmp.Or(value, "remove"), reason)
 }
 
-// typedProblems puts a reader's problems on their cells, and reports whether there was an error.
-func typedProblems(v *core.Visit, s *typedSheet, err error, to map[gridPlace]string) bool {
+func typedSource(v *core.Visit, y *companyYear, s *typedSheet) emission.WorkbookSource {
+	return emission.WorkbookSource{Name: v.T("所填数据", "The grid"), Year: y.year, Firm: y.company,
+		Content: encodeCSV(v, append([][]string{strings.Fields(s.header)}, s.rows...)), Origin: mergedOrigin(v, y.company)}
+}
+
+func encodeCSV(v *core.Visit, rows [][]string) []byte {
+	var b bytes.Buffer
+	v.Fail(table.WriteCSV(&b, rows))
+	return b.Bytes()
+}
+
+// placeProblems puts a reader's problems on their cells, and reports whether there was an error.
+func placeProblems(v *core.Visit, s *typedSheet, err error, to map[gridPlace]string) bool {
 	problems, located := errors.AsType[*table.Problems](err)
 	switch {
 	case located:
 		for _, p := range problems.List {
-			if p.Row < 2 || p.Row > len(s.rows) {
+			if p.Row < 2 || p.Row-2 >= len(s.places) { // row 1 is the header
 				v.In.Fail("", "%v", "%v", v.Label(p.Message))
 				continue
 			}
@@ -69,7 +83,7 @@ func typedProblems(v *core.Visit, s *typedSheet, err error, to map[gridPlace]str
 
 // readMonths reads a facility's edited months, without files. It returns nil after a problem.
 func (e *gridEditor) readMonths(g *facilityGrid, months []uint32) *emission.Workbook {
-	v, s := e.v, newTypedSheet("facility item field 1 2 3 4 5 6 7 8 9 10 11 12")
+	v, s := e.v, &typedSheet{header: "facility item field 1 2 3 4 5 6 7 8 9 10 11 12"}
 	add := func(at gridPlace, item, field string) {
 		cells := []string{g.Id, item, field}
 		for _, month := range everyMonth {
@@ -96,7 +110,7 @@ func (e *gridEditor) readMonths(g *facilityGrid, months []uint32) *emission.Work
 	from := typedSource(v, e.y, s)
 	from.Facility, from.Months = g.Id, months
 	w, err := emission.ReadWorkbook(v.Ctx, v.Client, from)
-	typedProblems(v, s, err, e.problems)
+	placeProblems(v, s, err, e.problems)
 	return w
 }
 
@@ -108,7 +122,8 @@ func (e *gridEditor) attach(g *facilityGrid, filing *tx.FileEvidence) (changed b
 		return e.y.input(g.Id, filing.Month, r.Field).Field.GetOrigin() == tx.OriginMeasured
 	}
 	differs := func(r tx.Reading) bool { return measured(r) && r.Value != g.values[g.at(filing.Month, r.Field)] }
-	onlyFile := !slices.ContainsFunc(filing.Readings, differs) && len(withFiles(g.files[month], e.Files[month])) > len(g.files[month])
+	onlyFile := !slices.ContainsFunc(filing.Readings, differs) &&
+		len(withFiles(g.files[month], e.Files[month])) > len(g.files[month])
 	facts := emission.Facts(e.y.edition)
 	for i := range filing.Readings {
 		r := &filing.Readings[i]
@@ -142,7 +157,8 @@ func (e *gridEditor) checkMonths(g *facilityGrid, edited []uint32) []emission.Ch
 	filled := w.FilledMonths()
 	for _, month := range edited {
 		if at := g.at(month, ""); !slices.Contains(filled, month) && (g.months[month-1] != nil || e.Files[at] != nil) {
-			e.problems[at] = v.T("本月没有数值。请填写，停产月份填0。", "The month has no value. Fill it in, with 0 for a standstill.")
+			e.problems[at] = v.T("本月没有数值。请填写，停产月份填0。",
+				"The month has no value. Fill it in, with 0 for a standstill.")
 		}
 	}
 	filings := slices.DeleteFunc(w.Filings(), func(f *tx.FileEvidence) bool { return !e.attach(g, f) })
@@ -188,16 +204,4 @@ func (e *gridEditor) placeRefusal(m emission.CheckedMonth) {
 		}
 		e.problems[at] = strings.TrimSpace(ruleResults(e.v, m.Results).Note)
 	}
-}
-
-// addCorrection adds a cell to a table with the columns of "emission verify --corrections".
-func (s *typedSheet) addCorrection(at gridPlace, value, reason string) {
-	period := fmt.Sprint(at.month)
-	field, ofFacility := strings.CutPrefix(at.field, facilityPrefix)
-	if ofFacility {
-		period = "facility"
-	} else if at.month == 0 {
-		period = "year"
-	}
-	s.add(at, at.facility, period, field, cmp.Or(value, "remove"), reason)
 }

@@ -16,37 +16,6 @@ import (
 	"carbonledger/tx"
 )
 
-// mostFacilitiesShown bounds the facilities whose months a year's page reads.
-const mostFacilitiesShown = 4
-
-// evidencePart shows a facility's grid, the verifications and the findings. The address may name a month to show in full.
-func evidencePart(v *core.Visit, y *companyYear) (blocks []page.Block) {
-	findings := findings(v, y.year, y.company, false)
-	id, month, _ := strings.Cut(cmp.Or(v.In.Values.Get("month"), v.In.Values.Get("facility")), "/")
-	if len(y.Facilities) > 0 {
-		g := loadGrid(v, y, cmp.Or(y.facility(id), &y.Facilities[0]))
-		blocks = facilitySwitches(v, y, g.Id, func(id string) page.Switch {
-			return page.Switch{Link: page.Link{Href: companyYearLink(v, y.company, y.year, "facility", id)}}
-		})
-		for _, m := range g.months {
-			if m != nil && fmt.Sprint(m.Month) == month {
-				blocks = append(blocks, readingsTable(v, y, monthName(v, g.Id, m.Month), m))
-			}
-		}
-		blocks = append(blocks, filedGrid(v, g, findings)...)
-	}
-	for _, r := range slices.Backward(y.Verifications) {
-		for _, c := range r.Corrections {
-			if len(y.loaded) < mostFacilitiesShown {
-				loadFacility(v, y, c.Facility)
-			}
-		}
-		title := v.T("第%v次核查", "Verification %v", r.Number)
-		blocks = append(append(blocks, verificationRecord(v, y, &r, title)), verifiedValues(v, y, &r, title)...)
-	}
-	return append(blocks, findingsTable(v, findings, y.edition, false))
-}
-
 func facilitySwitches(v *core.Visit, y *companyYear, current string, to func(id string) page.Switch) []page.Block {
 	if len(y.Facilities) < 2 {
 		return nil
@@ -58,10 +27,6 @@ func facilitySwitches(v *core.Visit, y *companyYear, current string, to func(id 
 		switches.Items = append(switches.Items, s)
 	}
 	return []page.Block{switches}
-}
-
-func monthLink(v *core.Visit, y *companyYear, at gridPlace) string {
-	return companyYearLink(v, y.company, y.year, "month", fmt.Sprintf("%s/%d", at.facility, at.month))
 }
 
 // filedGrid shows the filed values with the newest verification's corrections, and their chart.
@@ -82,7 +47,8 @@ func filedGrid(v *core.Visit, g *facilityGrid, findings []tx.Finding) []page.Blo
 			c.Was, c.Text, c.Tone, c.Notes = c.Text, gridText(v, y, at, fix.Value), page.Waiting, []string{fix.Reason}
 			if r := y.newest(); v.Is(domain.Companies...) && r.Confirmed != 0 && r.Objection == nil {
 				c.Links = append(c.Links, page.Link{Text: v.T("提出异议", "Object"),
-					Href: v.Action("FileObjection", "Year", y.year, "Origin", mergedOrigin(v, y.company), "Text", gridLabel(v, y, at)+v.T("：", ": "))})
+					Href: v.Action("FileObjection", "Year", y.year, "Origin", mergedOrigin(v, y.company),
+						"Text", gridLabel(v, y, at)+v.T("：", ": "))})
 			}
 		}
 		return c
@@ -93,7 +59,7 @@ func filedGrid(v *core.Visit, g *facilityGrid, findings []tx.Finding) []page.Blo
 	}
 	number, _ := strconv.Atoi(v.In.Values.Get("rows"))
 	rows, blocks := gridPage(v, g.monthlyRows(which, nil, sortedPlaces(corrections)...), number, func(i int) page.Switch {
-		return page.Switch{Link: page.Link{Href: companyYearLink(v, y.company, y.year, "facility", g.Id, "rows", i)}}
+		return page.Switch{Link: page.Link{Href: yearLink(v, y.company, y.year, "facility", g.Id, "rows", i)}}
 	})
 	grid := newGrid(v, y, gridTitle(v, g.Facility), rows, everyMonth, cell)
 	for i, m := range g.months {
@@ -102,10 +68,9 @@ func filedGrid(v *core.Visit, g *facilityGrid, findings []tx.Finding) []page.Blo
 		}
 	}
 	verified := recordedTonnes(v, g)
-	grid.Groups = append(grid.Groups, page.GridGroup{Rows: append(
-		tonnesRows(v, everyMonth, tonnesOfMonths(g.months), verified, v.T("核查后排放量", "Emissions as verified")),
-		evidenceRow(v, g, everyMonth), findingsRow(v, g, everyMonth, marks))})
-	blocks = append(blocks, grid, page.Paragraph(v.T("点击月份可查看各数值的获取方式和佐证文件。黄色为核查更正，红色为有未关闭的问题。",
+	grid.Groups = append(grid.Groups, reviewFooter(v, g, everyMonth, verified, marks))
+	blocks = append(blocks, grid, page.Paragraph(v.T(
+		"点击月份可查看各数值的获取方式和佐证文件。黄色为核查更正，红色为有未关闭的问题。",
 		"Open a month for each value's method and evidence. Yellow marks a verification's correction, and red an open finding.")))
 	stated := slices.DeleteFunc(append(g.statedRows(""), g.statedRows(facilityPrefix)...), func(at gridPlace) bool {
 		return corrections[at].Field == "" && (g.values[at] == "" || strings.HasPrefix(at.field, facilityPrefix))
@@ -116,8 +81,9 @@ func filedGrid(v *core.Visit, g *facilityGrid, findings []tx.Finding) []page.Blo
 	return append(blocks, monthsChart(v, g, verified))
 }
 
-// verify applies corrections to this facility alone. It returns nil if that has no month.
-func (g *facilityGrid) verify(e *edition.Edition, number uint32, all []tx.ValueCorrection) (*emissionyear.Verified, *edition.Refusal) {
+// verify applies corrections to this facility alone. It returns nil if the facility has no filed month.
+func (g *facilityGrid) verify(e *edition.Edition, number uint32, all []tx.ValueCorrection,
+) (*emissionyear.Verified, *edition.Refusal) {
 	annuals := emissionyear.Annuals([]tx.Facility{*g.Facility}, g.y.evidence, g.y.Report.GetFiling().Facilities)
 	verified, _, no := emissionyear.Verify(e, number, annuals, all)
 	if len(verified) == 0 {
@@ -128,11 +94,9 @@ func (g *facilityGrid) verify(e *edition.Edition, number uint32, all []tx.ValueC
 
 // recordedTonnes returns the months of the newest verification, unless today's filings no longer give its result.
 func recordedTonnes(v *core.Visit, g *facilityGrid) monthTonnes {
-	r, e := g.y.newest(), g.y.edition
-	if r != nil && r.Edition != g.y.number {
-		e, _ = domain.NumberedEdition(v, g.y.year, r.Edition)
-	}
-	if r == nil || e == nil {
+	r := g.y.newest()
+	e := editionOf(v, g.y, r)
+	if e == nil {
 		return nil
 	}
 	if f, _ := g.verify(e, r.Edition, r.Corrections); f != nil && f.Result.Tonnes == facilityTonnes(r.Results, g.Id) {
@@ -156,14 +120,17 @@ func evidenceRow(v *core.Visit, g *facilityGrid, months []uint32) page.GridRow {
 	})}
 }
 
-func findingsRow(v *core.Visit, g *facilityGrid, months []uint32, marks map[gridPlace]page.GridCell) page.GridRow {
-	return page.GridRow{Label: v.T("问题", "Findings"), Cells: gridCells(months, func(month uint32) page.GridCell {
+// reviewFooter shows each month's tonnes, evidence and findings below a grid.
+func reviewFooter(v *core.Visit, g *facilityGrid, months []uint32, verified monthTonnes, marks cellMarks) page.GridGroup {
+	tonnes := tonnesRows(v, months, tonnesOfMonths(g.months), verified, v.T("核查后排放量", "Emissions as verified"))
+	findings := page.GridRow{Label: v.T("问题", "Findings"), Cells: gridCells(months, func(month uint32) page.GridCell {
 		c := marks[g.at(month, "")]
 		if v.Is(domain.Reviewers...) && mayFile(v, g, month) {
 			c.Links = append(c.Links, raiseLink(v, g.y, g.at(month, "")))
 		}
 		return c
 	})}
+	return page.GridGroup{Rows: append(tonnes, evidenceRow(v, g, months), findings)}
 }
 
 // raiseLink starts a finding. The ledger's finding has no field, so its text begins with the value's label.
@@ -173,15 +140,18 @@ func raiseLink(v *core.Visit, y *companyYear, at gridPlace) page.Link {
 		start = v.Label(y.inputAt(at).Label()) + v.T("：", ": ")
 	}
 	return page.Link{Text: v.T("提出问题", "Raise"),
-		Href: v.Action("RaiseFinding", "Entity", y.company, "Year", y.year, "Facility", at.facility, "Month", at.month, "Text", start)}
+		Href: v.Action("RaiseFinding", "Entity", y.company, "Year", y.year, "Facility", at.facility,
+			"Month", at.month, "Text", start)}
 }
 
 // mostMarked is the number of values above which a rule, such as that on late filing, is about the whole month.
 const mostMarked = 3
 
+type cellMarks map[gridPlace]page.GridCell
+
 // findingMarks puts each finding on its month, and an open one also on its values.
-func findingMarks(v *core.Visit, g *facilityGrid, findings []tx.Finding) map[gridPlace]page.GridCell {
-	marks := map[gridPlace]page.GridCell{}
+func findingMarks(v *core.Visit, g *facilityGrid, findings []tx.Finding) cellMarks {
+	marks := cellMarks{}
 	for _, f := range findings {
 		if cmp.Or(f.Facility, g.Id) != g.Id || !slices.Contains(everyMonth, f.Month) {
 			continue
@@ -216,7 +186,7 @@ func findingMarks(v *core.Visit, g *facilityGrid, findings []tx.Finding) map[gri
 	return marks
 }
 
-// valuesOf returns the values that a finding's rule reads, or with whose label its text begins.
+// valuesOf returns the cells that a finding is about: those that its rule reads, or whose label starts its text.
 func (g *facilityGrid) valuesOf(f *tx.Finding) (places []gridPlace) {
 	m := g.months[f.Month-1]
 	for _, flag := range m.GetFlags() {
@@ -234,7 +204,8 @@ func (g *facilityGrid) valuesOf(f *tx.Finding) (places []gridPlace) {
 	}
 	for _, r := range m.GetReadings() {
 		label := g.y.input(g.Id, f.Month, r.Field).Label()
-		if strings.HasPrefix(f.Text, label.Chinese()+"：") || strings.HasPrefix(strings.ToLower(f.Text), strings.ToLower(label.String())+":") {
+		if strings.HasPrefix(f.Text, label.Chinese()+"：") ||
+			strings.HasPrefix(strings.ToLower(f.Text), strings.ToLower(label.String())+":") {
 			places = append(places, g.at(f.Month, r.Field))
 		}
 	}

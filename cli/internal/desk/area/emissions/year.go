@@ -1,8 +1,8 @@
 package emissions
 
 import (
-	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -11,8 +11,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/emissionyear"
-	"carbonledger/cli/internal/parse"
-	"carbonledger/cli/internal/term"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -20,7 +18,9 @@ import (
 	"carbonledger/tx"
 )
 
-// readCompanyYear is what the ledger has of a company's data year. Company, verifier and province see the same parts of it.
+var everyMonth = []uint32{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}
+
+// companyYear is the ledger's record of a company's data year. The company, its verifier and its province all see it.
 type companyYear struct {
 	*tx.EmissionYear
 	company  string
@@ -33,8 +33,8 @@ type companyYear struct {
 	number  uint32
 }
 
-// readCompanyYear reads a year with all its months. It returns nil after a failed query.
-func readCompanyYear(v *core.Visit, company string, year tx.Year) *companyYear {
+// yearWithMonths reads a year with all its months. It returns nil after a failed query.
+func yearWithMonths(v *core.Visit, company string, year tx.Year) *companyYear {
 	y := yearWithoutMonths(v, company, year)
 	if y == nil {
 		return nil
@@ -49,16 +49,22 @@ func readCompanyYear(v *core.Visit, company string, year tx.Year) *companyYear {
 	return y
 }
 
-func yearWithoutMonths(v *core.Visit, company string, year tx.Year) *companyYear {
+// queryYear returns the ledger's record of a company's year, which is empty after an error.
+func queryYear(v *core.Visit, company string, year tx.Year) (*tx.EmissionYear, error) {
 	out, err := domain.Emissions(v).GetEmissionYear(v.Ctx, &emissions.GetEmissionYearRequest{Year: year, Party: company})
+	return new(out.GetFirm()), err
+}
+
+func yearWithoutMonths(v *core.Visit, company string, year tx.Year) *companyYear {
+	record, err := queryYear(v, company, year)
 	v.Fail(err)
 	if err != nil {
 		return nil
 	}
-	return withEdition(v, &out.Firm)
+	return withEdition(v, record)
 }
 
-// enrolledYear is yearWithoutMonths, for which a missing enrolment or edition is no failure.
+// enrolledYear reads a year without its months. If the enrolment or edition is missing, it returns nil without failing.
 func enrolledYear(v *core.Visit, company string, year tx.Year) *companyYear {
 	if v.Err != nil || company == "" || v.Head.ProtocolVersion < 2 {
 		return nil
@@ -80,9 +86,10 @@ func withEdition(v *core.Visit, record *tx.EmissionYear) *companyYear {
 	return y
 }
 
-// filedMonths lists those of a facility, or of all.
+// filedMonths lists a facility's filed months. If facility is empty, it lists those of the whole company.
 func filedMonths(v *core.Visit, company string, year tx.Year, facility string) []tx.Evidence {
-	return core.List(v, domain.Emissions(v).ListEvidence, &emissions.ListEvidenceRequest{Year: year, Party: company, Facility: facility},
+	return core.List(v, domain.Emissions(v).ListEvidence,
+		&emissions.ListEvidenceRequest{Year: year, Party: company, Facility: facility},
 		(*emissions.ListEvidenceResponse).GetEvidence)
 }
 
@@ -113,7 +120,7 @@ func (y *companyYear) large() bool {
 	return values > mostRechecked
 }
 
-// facility returns nil for one that is not declared.
+// facility returns the facility with an ID, or nil if it is not declared.
 func (y *companyYear) facility(id string) *tx.Facility {
 	if i := slices.IndexFunc(y.Facilities, func(f tx.Facility) bool { return f.Id == id }); i >= 0 {
 		return &y.Facilities[i]
@@ -129,6 +136,17 @@ func (y *companyYear) newest() *tx.VerificationReport {
 	return &y.Verifications[len(y.Verifications)-1]
 }
 
+// editionOf returns the edition that a verification used. It returns nil if r is nil or the query fails.
+func editionOf(v *core.Visit, y *companyYear, r *tx.VerificationReport) *edition.Edition {
+	if r == nil {
+		return nil
+	} else if r.Edition == y.number {
+		return y.edition
+	}
+	e, _ := domain.NumberedEdition(v, y.year, r.Edition)
+	return e
+}
+
 // confirmedOf returns the binding verification, or nil.
 func confirmedOf(y *tx.EmissionYear) *tx.VerificationReport {
 	for i := range slices.Backward(y.Verifications) {
@@ -142,7 +160,7 @@ func confirmedOf(y *tx.EmissionYear) *tx.VerificationReport {
 // facilityPrefix starts the field of a correction of a facility's own data.
 const facilityPrefix = "facility."
 
-// input finds a value's field by the place that a correction would give it.
+// input finds the edition's field for a value, which is addressed as in a tx.ValueCorrection.
 func (y *companyYear) input(facility string, month uint32, field string) emissionname.Input {
 	f := y.facility(facility)
 	if f == nil {
@@ -165,68 +183,8 @@ func filedValue(v *core.Visit, in emissionname.Input, value string) string {
 	return in.Show(value).In(v.Language)
 }
 
-// valueCells returns a value's label, and the value with its correction in the newest verification.
-func valueCells(v *core.Visit, y *companyYear, facility string, month uint32, field, value string) (string, page.Cell) {
-	in := y.input(facility, month, field)
-	cell := page.Cell{Text: filedValue(v, in, value)}
-	for _, c := range y.newest().GetCorrections() {
-		if c.Facility == facility && c.Month == month && c.Field == field {
-			cell.Note = v.T("核查更正：%v（%v）\n", "Corrected by the verification body: %v (%v)\n", correctedValue(v, in, c.Value), c.Reason)
-		}
-	}
-	return v.Label(in.Label()), cell
-}
-
 func yearFiles(v *core.Visit, y *companyYear, files ...tx.FileDigest) page.Cell {
 	return page.Cell{Links: domain.FileLinks(v, fileref.FirmYear(y.company, y.year), files...)}
-}
-
-// addYearPart adds tabs for the parts of a year, and the part that the address names.
-func addYearPart(v *core.Visit, p *page.Page, y *companyYear) {
-	if y == nil {
-		return
-	}
-	tabs := &page.Tabs{Label: v.T("内容", "Part")}
-	p.Add(tabs)
-	if v.In.Values.Get(core.DownloadKey) == "months" {
-		v.In.Values.Set("part", "months")
-	}
-	for _, part := range []struct {
-		id     string
-		name   page.Text
-		blocks func(*core.Visit, *companyYear) []page.Block
-	}{
-		{"", text("存证与核查", "Evidence and verification"), evidencePart},
-		{"months", text("存证记录", "Filings"), monthsPart},
-		{"facilities", text("生产设施", "Facilities"), facilitiesPart},
-		{"plan", text("质量控制方案", "Quality-control plan"), planPart},
-		{"report", text("年度报告", "Annual report"), reportPart},
-	} {
-		link := page.Link{Text: part.name.In(v.Language), Href: companyYearLink(v, y.company, y.year, "part", part.id),
-			Current: v.In.Values.Get("part") == part.id}
-		tabs.Links = append(tabs.Links, link)
-		if !link.Current {
-			continue
-		}
-		blocks := part.blocks(v, y)
-		p.Add(blocks...)
-		if len(blocks) == 0 {
-			p.Add(page.Paragraph(v.T("尚未提交。", "Not filed yet.")))
-		}
-	}
-}
-
-// monthsPart lists the filed months of all facilities.
-func monthsPart(v *core.Visit, y *companyYear) []page.Block {
-	months := v.Table(text("月度存证", "Monthly evidence"),
-		text("设施与月份|排放量（吨）|触发规则|存证日|版本", "Facility and month|Emissions (t)|Rules broken|Filed|Version"))
-	for _, m := range filedMonths(v, y.company, y.year, "") {
-		name, key := monthName(v, m.Facility, m.Month), fmt.Sprintf("%s/%d", m.Facility, m.Month)
-		whole, _, _ := strings.Cut(edition.ValueOf(m.Computed, "emission"), ".")
-		tonnes, _ := parse.Tonnes(whole) // none counts as 0
-		months.Row(page.Link{Text: name, Href: companyYearLink(v, y.company, y.year, "month", key)}, tonnes, len(m.Flags), m.Filed, m.Version)
-	}
-	return []page.Block{v.Downloadable("months", months)}
 }
 
 func monthName(v *core.Visit, facility string, month uint32) string {
@@ -236,95 +194,39 @@ func monthName(v *core.Visit, facility string, month uint32) string {
 	return v.T("%v，%v月", "%v, month %v", facility, month)
 }
 
-func readingsTable(v *core.Visit, y *companyYear, title string, m *tx.Evidence) *page.Table {
-	t := v.Table(text(title, title), text("参数|填报值|获取方式|佐证文件", "Field|Filed value|How it was found|Files"))
-	for _, r := range m.Readings {
-		var facts []string
-		for _, f := range r.Facts {
-			in := emissionname.At(y.edition, y.edition.Form("value"), f.Field)
-			facts = append(facts, v.T("%v：%v", "%v: %v", v.Label(in.Label()), filedValue(v, in, f.Value)))
-		}
-		label, value := valueCells(v, y, m.Facility, m.Month, r.Field, r.Value)
-		for _, flag := range m.Flags {
-			if rule := y.edition.Rule(flag.Rule); flag.Path == r.Field {
-				value.Note += v.T(rule.GetChinese(), rule.GetEnglish()) + "\n"
-			}
-		}
-		if v.Is(domain.Reviewers...) {
-			value.Links = []page.Link{raiseLink(v, y, gridPlace{m.Facility, m.Month, r.Field, ""})}
-		}
-		t.Row(label, value, page.Cell{Note: strings.Join(facts, "\n")}, yearFiles(v, y, r.Files...))
+// chosenDataYear returns the year that the address names, or else the newest that has begun.
+func chosenDataYear(v *core.Visit) (chosen tx.Year, all []tx.Year) {
+	all, chosen = domain.DataYears(v), v.Head.Day.Year()
+	if i := slices.IndexFunc(all, func(year tx.Year) bool { return year <= chosen }); i >= 0 {
+		chosen = all[i]
 	}
-	return t
+	return v.ChosenYear(chosen), all
 }
 
-// valuesTable lists those of a facility's values without a month that the edition labels. Others are intermediate results.
-func valuesTable(v *core.Visit, y *companyYear, facility string, sector tx.Sector, prefix string, values []tx.FiledValue) *page.Table {
-	title := v.T("%v（%v）", "%v (%v)", facility, v.Term(sector))
-	t := v.Table(text(title, title), text("参数|数值", "Field|Value"))
-	for _, value := range values {
-		if y.facility(facility) == nil || y.input(facility, 0, prefix+value.Field).Field.GetChinese() != "" {
-			t.Row(valueCells(v, y, facility, 0, prefix+value.Field, value.Value))
-		}
+// mergedOrigin returns the company's ID unless it is the desk's own.
+func mergedOrigin(v *core.Visit, company string) string {
+	if company == v.Self.Id {
+		return ""
 	}
-	return t
+	return company
 }
 
-func facilitiesPart(v *core.Visit, y *companyYear) (blocks []page.Block) {
-	for _, f := range y.Facilities {
-		blocks = append(blocks, valuesTable(v, y, f.Id, f.Sector, facilityPrefix, slices.Concat(f.Values, f.Computed)))
-	}
-	return blocks
+func yearName(v *core.Visit, company string, year tx.Year) string {
+	return v.T("%v，%v年度", "%v, %v", v.Name(company), year)
 }
 
-// recordTable lists pairs of labels and values, without empty texts. Unlike page.Facts, it can link to files.
-func recordTable(v *core.Visit, title string, pairs ...any) *page.Table {
-	t := v.Table(text(title, title), text("项目|内容", "Item|Content"))
-	for pair := range slices.Chunk(pairs, 2) {
-		if value, isText := pair[1].(string); !isText || value != "" {
-			t.Row(pair...)
-		}
-	}
-	return t
+func yearLink(v *core.Visit, company string, year tx.Year, pairs ...any) string {
+	return v.Link("emissions/firm/"+url.PathEscape(company), append([]any{"year", year}, pairs...)...)
 }
 
-func planPart(v *core.Visit, y *companyYear) []page.Block {
-	if y.Plan == nil {
-		return nil
+// yearHomeLink is like yearLink, but leads a company to its own year through its menu entry.
+func yearHomeLink(v *core.Visit, company string, year tx.Year) string {
+	if company == v.Self.Id {
+		return v.Link("emissions", "year", year)
 	}
-	names := map[string]string{}
-	for _, p := range y.edition.Parameters([]tx.Sector{tx.Power, tx.Steel, tx.Cement, tx.Aluminium}) {
-		names[p.Id] = v.T(emissionname.Parameter(&p), term.Capitalize(emissionname.EnglishParameter(&p)))
-	}
-	t := v.Table(text("参数的确定方法", "How each parameter is determined"),
-		text("参数|获取方式|数据来源|优先序|计量设备|缺失处理", "Parameter|Method|Source|Rank|Meter|If data are missing"))
-	for _, item := range y.Plan.Items {
-		t.Row(cmp.Or(names[item.Parameter], item.Parameter), v.T(emissionname.Word(item.Method), item.Method), item.Source, item.Rank,
-			cmp.Or(item.Meter, page.None), item.MissingRule)
-	}
-	return []page.Block{recordTable(v, v.T("数据质量控制方案（第%v版）", "Quality-control plan, version %v", y.Plan.Version),
-		v.T("首次提交日", "First filed"), y.Plan.Filed,
-		v.T("修订理由", "Reason for the revision"), y.Plan.Reason,
-		v.T("文件", "File"), yearFiles(v, y, y.Plan.File)), t}
+	return yearLink(v, company, year)
 }
 
-func reportPart(v *core.Visit, y *companyYear) []page.Block {
-	r := y.Report
-	if r == nil {
-		return nil
-	}
-	writer := r.Filing.Writer
-	if r.WriterCorrection != nil {
-		writer = r.WriterCorrection.Writer
-	}
-	blocks := []page.Block{recordTable(v, v.T("年度排放报告（第%v版）", "Annual report, version %v", r.Version),
-		v.T("报告排放量", "Reported"), v.Show(r.Tonnes),
-		v.T("首次提交日", "First filed"), r.Filed,
-		v.T("编制机构", "Written by"), v.Name(cmp.Or(writer, y.company)),
-		v.T("说明", "Explanation"), r.Filing.Explanation,
-		v.T("文件", "File"), yearFiles(v, y, r.Filing.File))}
-	for _, result := range r.Results {
-		blocks = append(blocks, valuesTable(v, y, result.Facility, result.Sector, "", result.Values))
-	}
-	return blocks
+func monthLink(v *core.Visit, y *companyYear, at gridPlace) string {
+	return yearLink(v, y.company, y.year, "month", fmt.Sprintf("%s/%d", at.facility, at.month))
 }

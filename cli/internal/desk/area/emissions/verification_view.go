@@ -7,9 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
-	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/emissionname"
@@ -39,15 +37,12 @@ func verificationRecord(v *core.Visit, y *companyYear, r *tx.VerificationReport,
 
 // verifiedValues shows what a verification corrects. The ledger keeps no corrected months, so they are computed here.
 func verifiedValues(v *core.Visit, y *companyYear, r *tx.VerificationReport, title string) (blocks []page.Block) {
-	e := y.edition
 	if y.large() {
 		return verificationDetails(v, y, r, nil, title)
 	}
-	if r.Edition != y.number {
-		e, _ = domain.NumberedEdition(v, y.year, r.Edition)
-		if e == nil {
-			return nil
-		}
+	e := editionOf(v, y, r)
+	if e == nil {
+		return nil
 	}
 	verified, sum, no := emissionyear.Verify(e, r.Edition, y.annuals(), r.Corrections)
 	for _, result := range r.Results {
@@ -56,7 +51,8 @@ func verifiedValues(v *core.Visit, y *companyYear, r *tx.VerificationReport, tit
 		}
 	}
 	if no != nil || sum != r.Tonnes {
-		verified, blocks = nil, append(blocks, &page.Message{Tone: page.Waiting,
+		verified = nil
+		blocks = append(blocks, &page.Message{Tone: page.Waiting,
 			Title: v.T("填报数据在此次核查后已变更。下列填报值是现行数据。",
 				"The filings have changed since this verification. The filed values below are today's.")})
 	}
@@ -76,7 +72,9 @@ func objectionDecision(v *core.Visit, o *tx.Objection) page.Cell {
 }
 
 // verificationDetails shows the corrections, and the tonnes of each facility and of each month that changed.
-func verificationDetails(v *core.Visit, y *companyYear, r *tx.VerificationReport, verified []emissionyear.Verified, title string) []page.Block {
+func verificationDetails(v *core.Visit, y *companyYear, r *tx.VerificationReport,
+	verified []emissionyear.Verified, title string,
+) []page.Block {
 	t := v.Table(text(title+"：对排放量的影响（吨）", title+": effect in tonnes"),
 		text("范围|填报|核查后|增减", "Scope|Filed|Verified|Change"))
 	for _, f := range verified {
@@ -93,8 +91,10 @@ func verificationDetails(v *core.Visit, y *companyYear, r *tx.VerificationReport
 
 func brokenRules(v *core.Visit, y *companyYear, verified []emissionyear.Verified) []page.Block {
 	if y.large() {
-		return []page.Block{page.Paragraph(v.T("该单位的月度数据超过%v项，此处未对更正值重新运行合理性检查。填报值为现行数据。",
-			"The company has over %v monthly values, so plausibility checks are not repeated here. Filed values are today's.", mostRechecked))}
+		return []page.Block{page.Paragraph(v.T(
+			"该单位的月度数据超过%v项，此处未对更正值重新运行合理性检查。填报值为现行数据。",
+			"The company has over %v monthly values, so plausibility checks are not repeated here. Filed values are today's.",
+			mostRechecked))}
 	}
 	broken := &page.Message{Tone: page.Waiting, Title: v.T("更正后的数据触发以下规则", "The corrected values break these rules")}
 	for _, f := range verified {
@@ -134,7 +134,7 @@ func addFacilityRows(v *core.Visit, t *page.Table, before, after []tx.FacilityYe
 
 func exactTonnes(t tx.Tonnes) *big.Rat { return big.NewRat(int64(t), 1) }
 
-// changeRow has a name, two amounts of which either may be nil, and their difference.
+// changeRow returns a row with a name, two amounts and their difference. Either amount may be nil.
 func changeRow(name string, before, after *big.Rat) []any {
 	show := func(n *big.Rat) string {
 		if n == nil {
@@ -178,8 +178,3 @@ func correctedValue(v *core.Visit, in emissionname.Input, value string) string {
 	}
 	return filedValue(v, in, value)
 }
-
-var verificationSheet = domain.YearSheet{Kind: bulk.Verifications,
-	Title: text("按表格登记核查结果", "Record verified emissions from a spreadsheet"), Attachments: true,
-	Hint: text("每个单位一行，包含“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
-		"One row for each company, with the columns entity or uscc, tonnes, and report (a file name).")}
