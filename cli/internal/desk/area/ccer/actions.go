@@ -1,25 +1,51 @@
 package ccer
 
 import (
+	"maps"
+
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/tx"
 )
 
+// firstCreditedYear is the earliest year in which a CCER project can have begun.
+const firstCreditedYear = 2012
+
+var factsLabel, megawattHours = text("项目参数", "Project facts"), text("兆瓦时", "MWh")
+
+// withDesign adds the fields that a new design and its correction share.
+func withDesign(fields core.Fields) core.Fields {
+	maps.Copy(fields, core.Fields{
+		"Facility": {Label: text("建设批复文号", "Number of the construction approval"), Is: form.NewName,
+			Hint: text("如“苏发改〔2019〕114号”。同一设施只能有一个项目。", "A facility can have only one project.")},
+		"Region":         {Label: text("项目所在省份的主管部门", "Province of the facility")},
+		"CreditingFrom":  {Label: text("计入期首日", "Credited from")},
+		"CreditingUntil": {Label: text("计入期末日", "Credited until")},
+		"Facts":          {Label: factsLabel},
+	})
+	return fields
+}
+
 func actions() []*core.Action {
+	projectName := core.Field{Label: text("项目名称", "Name of the project")}
+	grid := core.Field{Label: text("区域电网", "Regional grid"),
+		Hint: text("仅列出已发布排放因子的电网。", "Only grids with published factors are listed.")}
+	document := core.Field{Label: text("文号", "Document")}
+	accepted := core.Field{Label: text("认可的疑点", "Findings accepted")}
+	anyBatch := core.Field{Choices: domain.CCERBatchOptions}
+	retiredBatch := core.Field{Label: text("注销哪批减排量", "Credits to retire")}
+	purpose := core.Field{Label: text("用途", "For")}
 	return []*core.Action{
 		{Op: new(tx.RegisterReduction), Heading: domain.UnderCCER, Verb: text("登记减排量", "register CCER"),
 			Fields: core.Fields{"Batch": {Is: form.NewName}, "Project": {Is: form.NewName}}},
 		{Op: new(tx.TradeCCER), Heading: domain.UnderCCER, Verb: text("登记CCER成交", "record the CCER trade"),
-			Fields: core.Fields{"Batch": {Choices: domain.CCERBatchOptions}}},
-		{Op: new(tx.CancelCCER), Heading: domain.UnderCCER, Verb: text("注销CCER", "retire CCER"), Result: reportProject,
-			Fields: core.Fields{"Cancellation": {Is: form.Unique}}},
+			Fields: core.Fields{"Batch": anyBatch}},
+		{Op: new(tx.CancelCCER), Heading: domain.UnderCCER, Verb: text("注销CCER", "retire CCER"),
+			Show: showWith(showRetirement), Read: readWith(readRetirement), Result: retirementResult,
+			Fields: core.Fields{"Batch": retiredBatch, "Kind": purpose, "Cancellation": {Is: form.Unique}}},
 		{Op: new(tx.SetGridFactor), Heading: domain.UnderCCER, Verb: text("发布电网排放因子", "publish the grid factors"),
-			Fields: core.Fields{
-				"Grid": {Choices: gridChoices},
-				"Year": {Choices: domain.FormYears(firstCreditedYear)},
-			}},
+			Fields: core.Fields{"Grid": {Choices: gridChoices}, "Year": {Choices: domain.FormYears(firstCreditedYear)}}},
 		{Op: new(tx.ApproveBody), Heading: domain.UnderCCER, Verb: text("批准审定与核查机构", "approve the body"),
 			Shortcut: tx.MarketRegulator, FromAccount: core.AccountLink{Order: 170, Field: "Body", Accounts: domain.AnyBody},
 			Fields: core.Fields{"Body": {Choices: openBodies}, "Field": {Choices: ccerFieldOptions}}},
@@ -30,90 +56,114 @@ func actions() []*core.Action {
 				"Field": {Choices: ccerFieldOptions, Empty: text("全部领域", "All fields")},
 			}},
 		{Op: new(tx.PublishReport), Heading: domain.UnderCCER, Verb: text("公示减排量", "publish the monitoring report"),
-			Result: reportProject, Fields: core.Fields{"Tonnes": {Is: form.UnsetAtZero}}},
-		{Op: new(tx.CommentFile), Heading: domain.UnderCCER, Verb: text("提交公示意见", "comment on the submission"),
-			Result: reportProject, Fields: core.Fields{"CommentSha256": {Label: text("意见文件", "Comment")}}},
-		{Op: new(tx.AnswerComment), Heading: domain.UnderCCER, Verb: text("答复公示意见", "answer the comment"),
-			Result: reportProject,
-			Fields: core.Fields{"Comment": {Is: form.Subject}, "AnswerSha256": {Label: text("答复文件", "Answer")}}},
-		{Op: new(tx.AttestFile), Heading: domain.UnderCCER, Decision: "Negative", Result: reportProject,
+			Show: showChosen(amongProjects, showReport), Read: readChosen(readReport), Result: reportResult,
 			Fields: core.Fields{
+				"From":  {Label: text("核算期首日", "First day")},
+				"Until": {Label: text("核算期末日", "Last day")},
+				"Body": {Label: text("核查机构", "Verifying body"),
+					Hint: text("审定本项目的机构不能核查其减排量。", "The body that validated the project cannot verify it.")},
+				"Tonnes":       {Is: form.UnsetAtZero},
+				"ReportSha256": {Label: text("减排量核算报告", "Monitoring report")},
+			}},
+		{Op: new(tx.CommentFile), Heading: domain.UnderCCER, Verb: text("提交公示意见", "comment on the submission"),
+			Show: showChosen(among(filesOpenToComment), showFile), Read: readWith(readGenerated), Result: fileResult,
+			Fields: core.Fields{"CommentSha256": {Label: text("意见文件", "Comment")}}},
+		{Op: new(tx.AnswerComment), Heading: domain.UnderCCER, Verb: text("答复公示意见", "answer the comment"),
+			Show: showChosen(among(ccerFiles), showAnswer), Read: readWith(readGenerated), Result: fileResult,
+			Fields: core.Fields{
+				"Comment":      {Label: text("答复哪条意见", "Comment to answer"), Is: form.Subject},
+				"AnswerSha256": {Label: text("答复文件", "Answer")},
+			}},
+		{Op: new(tx.AttestFile), Heading: domain.UnderCCER, Decision: "Negative",
+			Show: showChosen(among(ccerFiles), showOpinion), Read: readChosen(readOpinion), Result: fileResult,
+			Fields: core.Fields{
+				"Facts":  {Label: factsLabel},
 				"Report": {Is: form.MayBeEmpty},
 				"Negative": {Label: domain.DecisionLabel, Yes: text("出具否定意见", "Give a negative opinion"),
 					No: text("出具肯定意见", "Give a positive opinion")},
 				"Tonnes":        {Is: form.UnsetAtZero},
 				"OpinionSha256": {Label: text("审定或核查报告", "Validation or verification report")},
-				"OwnerDays":     {Is: form.MayBeEmpty | form.UnsetAtZero},
+				"OwnerDays":     {Unit: text("天", "days"), Is: form.MayBeEmpty | form.UnsetAtZero | form.Rare},
 			}},
-		{Op: new(tx.ApplyFile), Heading: domain.UnderCCER, Verb: text("申请登记", "apply for registration"), Result: reportProject},
-		{Op: new(tx.ReviewFile), Heading: domain.UnderCCER, Decision: "Returned", Result: reportProject,
+		{Op: new(tx.ApplyFile), Heading: domain.UnderCCER, Verb: text("申请登记", "apply for registration"),
+			Show: showChosen(among(ccerFiles), showFile), Read: readWith(readGenerated), Result: fileResult},
+		{Op: new(tx.ReviewFile), Heading: domain.UnderCCER, Decision: "Returned",
+			Show: showChosen(among(ccerFiles), showReview), Read: readChosen(readReview), Result: fileResult,
 			Fields: core.Fields{
 				"Review": {Is: form.Subject},
 				"Returned": {Label: domain.DecisionLabel, Yes: text("退回项目文件", "Return the file"),
 					No: text("通过登记审核", "Pass the review")},
-				"Tonnes":   {Is: form.UnsetAtZero},
-				"Document": {Label: text("审核记录编号", "Number of the review record")},
-				"Accept":   {Label: text("认可的疑点", "Findings accepted")},
+				"Tonnes": {Is: form.UnsetAtZero},
+				"Document": {Label: text("审核记录编号", "Number of the review record"),
+					Hint: text("三级审核须由不同人员办理。", "Each review is by another person.")},
+				"Accept": accepted,
 			}},
 		{Op: new(tx.WithdrawFile), Heading: domain.UnderCCER, Verb: text("撤回项目文件", "withdraw the submission"),
-			Result: reportProject},
-		{Op: new(tx.EndProject), Heading: domain.UnderCCER, Verb: text("注销项目", "end the project"), Result: reportProject},
+			Show: showChosen(among(ccerFiles), showFile), Read: readWith(readGenerated), Result: fileResult},
+		{Op: new(tx.EndProject), Heading: domain.UnderCCER, Verb: text("注销项目", "end the project"),
+			Show: showChosen(amongProjects, showEnd), Read: readWith(readGenerated), Result: projectResult},
 		{Op: new(tx.ReportCertificates), Heading: domain.UnderCCER, Verb: text("报送绿证数据", "report green certificates"),
-			Shortcut: tx.CertificateCentre, Result: reportProject,
+			Shortcut: tx.CertificateCentre,
+			Show:     showChosen(amongProjects, showMonth), Read: readWith(readGenerated), Result: projectResult,
 			Fields: core.Fields{
-				"SoldMwh":   {Label: text("已售绿证电量", "Sold"), Unit: text("兆瓦时", "MWh")},
-				"FrozenMwh": {Label: text("已冻结绿证电量", "Frozen"), Unit: text("兆瓦时", "MWh")},
-				"CancelledMwh": {Label: text("冻结后已注销电量", "Cancelled of those frozen"),
-					Unit: text("兆瓦时", "MWh")},
+				"Message":      {Label: text("报文编号", "Message number")},
+				"SoldMwh":      {Label: text("已售绿证电量", "Sold"), Unit: megawattHours},
+				"FrozenMwh":    {Label: text("已冻结绿证电量", "Frozen"), Unit: megawattHours},
+				"CancelledMwh": {Label: text("冻结后已注销电量", "Cancelled of those frozen"), Unit: megawattHours},
 			}},
 		{Op: new(tx.RecordCCERTrade), Heading: domain.UnderCCER, Verb: text("登记CCER成交", "record the CCER trade"),
-			Shortcut: tx.CCERExchange,
-			Fields:   core.Fields{"Batch": {Choices: domain.CCERBatchOptions}, "Method": {Choices: methodChoices}}},
+			Shortcut: tx.CCERExchange, Fields: core.Fields{"Batch": anyBatch, "Method": {Choices: methodChoices}}},
 		{Op: new(tx.SetCCERPrice), Heading: domain.UnderCCER, Verb: text("确定首日基准价", "set the first base price"),
-			Shortcut: tx.CCERExchange, Result: reportProject, Fields: core.Fields{"Batch": {Choices: domain.CCERBatchOptions}}},
-		{Op: new(tx.RetireCCER), Heading: domain.UnderCCER, Verb: text("注销CCER", "retire CCER"), Result: reportProject,
+			Shortcut: tx.CCERExchange, Result: priceResult, Fields: core.Fields{"Batch": anyBatch}},
+		{Op: new(tx.RetireCCER), Heading: domain.UnderCCER, Verb: text("注销CCER", "retire CCER"),
+			Show: showWith(showRetirement), Read: readWith(readRetirement), Result: retirementResult,
 			Fields: core.Fields{
-				"Cancellation": {Is: form.Unique},
-				"Beneficiary": {Label: text("受益人", "Beneficiary"), Is: form.NotAccount,
-					Empty: text("本单位", "The holder")},
+				"Batch": retiredBatch, "Kind": purpose, "Cancellation": {Is: form.Unique},
+				"Beneficiary": {Label: text("受益人", "Beneficiary"), Is: form.NotAccount, Empty: text("本单位", "The holder"),
+					Hint: text("载于注销证明。留空则为本单位。", "Printed on the certificate. Leave it empty for yourself.")},
+				"Purpose": {Label: text("用途说明（公开）", "Description (published)"),
+					Hint: text("如活动名称，或所抵销排放的年度。", "Such as the event, or the year whose emissions are offset.")},
+				"Country": {Hint: text("仅转往境外时填写：两位国家代码，如SG。",
+					"Only for use abroad: a two-letter code, such as SG.")},
 			}},
 		{Op: new(tx.RevokeProject), Heading: domain.UnderCCER, Verb: text("撤销项目登记", "revoke the project"),
-			Result: reportProject},
+			Show: showChosen(amongProjects, showRevocation), Read: readWith(readGenerated), Result: projectResult},
 		{Op: new(tx.OrderCompensation), Heading: domain.UnderCCER, Verb: text("责令等量注销", "order compensation"),
-			Result: reportProject, Fields: core.Fields{"Batch": {Choices: domain.CCERBatchOptions}}},
-		{Op: new(tx.ForceCompensation), Heading: domain.UnderCCER, Verb: text("强制注销", "force the compensation")},
+			Show: showCompensation(showOrder), Read: readWith(readCompensation), Result: projectResult,
+			Fields: core.Fields{"Batch": anyBatch}},
+		{Op: new(tx.ForceCompensation), Heading: domain.UnderCCER, Verb: text("强制注销", "force the compensation"),
+			Show: showWith(showForce), Read: readWith(readForce)},
 		{Op: new(tx.PublishProject), Heading: domain.UnderCCER, Verb: text("公示项目", "publish the project"),
-			Concerns: domain.ConcernsSender, Result: reportProject,
-			Fields: core.Fields{
-				"Methodology":  {Is: form.Narrowing},
-				"Facility":     {Is: form.NewName},
-				"Grid":         {Is: form.MayBeEmpty},
+			Concerns: domain.ConcernsSender,
+			Show:     showWith(showDesign), Read: readWith(readDesign), Result: designResult,
+			Fields: withDesign(core.Fields{
+				"PublishProject.Name": projectName,
+				"Methodology":         {Is: form.Narrowing},
+				"Grid":                {Label: grid.Label, Hint: grid.Hint, Is: form.MayBeEmpty},
+				"Body": {Label: text("审定机构", "Validating body"),
+					Hint: text("仅列出获准在此领域从业的机构。", "Only bodies approved for this field are listed.")},
+				"UnderAllowances": {Label: text("该减排是否属于法定义务，或已纳入配额管理？",
+					"Does a law demand the reduction, or do allowances cover it?")},
 				"DesignSha256": {Label: text("项目设计文件", "Design document")},
-			}},
+			})},
 		{Op: new(tx.TransferProject), Heading: domain.UnderCCER, Verb: text("变更项目业主", "transfer the project"),
-			Result: reportProject, Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+			Show: showChosen(amongProjects, showTransfer), Read: readWith(readGenerated), Result: projectResult,
+			Fields: core.Fields{"Document": document}},
 		{Op: new(tx.CorrectProject), Heading: domain.UnderCCER, Verb: text("更正项目数据", "correct the project"),
-			Result: reportProject,
-			Fields: core.Fields{
-				"Facility": {Is: form.NewName},
-				"Report":   {Label: text("报告期次", "Report"), Is: form.UnsetAtZero},
-				"Tonnes":   {Is: form.UnsetAtZero},
-				"Refresh":  {Is: form.Checkbox},
-				"Document": {Label: text("文号", "Document")},
-				"Accept":   {Label: text("认可的疑点", "Findings accepted")},
-			}},
-		{Op: new(tx.ReopenProject), Heading: domain.UnderCCER, Verb: text("恢复项目", "reopen the project"), Result: reportProject,
-			Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+			Show: showChosen(amongProjects, showCorrection), Read: readChosen(readCorrection), Result: projectResult,
+			Fields: withDesign(core.Fields{
+				"CorrectProject.Name": projectName, "Grid": grid, "Document": document, "Accept": accepted,
+				"Report": {Label: text("报告期次", "Report"), Is: form.UnsetAtZero},
+				"Tonnes": {Is: form.UnsetAtZero}, "Refresh": {Is: form.Checkbox},
+			})},
+		{Op: new(tx.ReopenProject), Heading: domain.UnderCCER, Verb: text("恢复项目", "reopen the project"),
+			Show: showChosen(amongProjects, showReopening), Read: readWith(readGenerated), Result: projectResult,
+			Fields: core.Fields{"Document": document}},
 		{Op: new(tx.CorrectCompensation), Heading: domain.UnderCCER,
-			Verb: text("更正等量注销决定", "correct the compensation"), Result: reportProject,
-			Fields: core.Fields{"Document": {Label: text("文号", "Document")}, "Batch": {Choices: domain.CCERBatchOptions}}},
+			Verb: text("更正等量注销决定", "correct the compensation"),
+			Show: showCompensation(showOrderCorrection), Read: readWith(readCompensation), Result: projectResult,
+			Fields: core.Fields{"Document": document, "Batch": anyBatch}},
 		{Op: new(tx.ReverseCancellation), Heading: domain.UnderOther, Verb: text("撤销CCER注销", "reverse the cancellation"),
-			Fields: core.Fields{
-				"Cancellation": {Choices: reversibleOptions},
-				"Document":     {Label: text("文号", "Document")},
-			}},
+			Fields: core.Fields{"Cancellation": {Choices: reversibleOptions}, "Document": document}},
 	}
 }
-
-// firstCreditedYear is the earliest year in which a CCER project can have begun.
-const firstCreditedYear = 2012

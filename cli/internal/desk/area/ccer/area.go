@@ -17,7 +17,6 @@ func Register(c *core.Catalog) {
 		{Path: "ccer/{project}/{report}/series", Show: showSeries},
 	})
 	c.AddActions(actions())
-	c.AddScreens(ccerFormScreens())
 	c.AddTasks(130, addCCERFiles, ccerReaders...)
 	c.OnCopy.Add("ccer")
 	c.Remedies.Add(retirementRemedy)

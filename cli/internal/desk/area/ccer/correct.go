@@ -22,34 +22,34 @@ func ccerDesignValues(d *tx.PublishProject) map[string]string {
 	}
 }
 
-func (f *ccerForm) showCorrection() {
-	f.page.Lead = f.T("已填入现有内容，只需修改有误之处。原来签署过的单位须会签。多签发的减排量须在30日内补偿，少签发的予以补发。",
+func showCorrection(f *projectForm) {
+	f.Page.Lead = f.T("已填入现有内容，只需修改有误之处。原来签署过的单位须会签。多签发的减排量须在30日内补偿，少签发的予以补发。",
 		"The present values are filled in: change only what is wrong. Those who signed them sign again. "+
 			"Excess tonnes must be compensated within 30 days, and a shortfall is issued.")
 	present := ccerDesignValues(&f.project.Design)
 	if f.project.Issued == 0 && f.project.Reports == 0 {
-		f.drop("Refresh")
+		f.Omit("Refresh")
 	}
 	if f.file.Report != 0 {
-		f.page.Caption = ccerFileName(f.Visit, &f.file)
-		f.drop(append(slices.Collect(maps.Keys(present)), "DesignSha256")...)
+		f.Page.Caption = ccerFileName(f.Visit, &f.file)
+		f.Omit(append(slices.Collect(maps.Keys(present)), "DesignSha256")...)
 		f.addYears(f.T("核算期：%v至%v。", "Period: %v to %v.", f.file.From, f.file.Until))
 	} else {
-		f.drop("Series")
+		f.Omit("Series")
 		f.describeDesign()
 		for name, value := range present {
-			f.field(name).Value, f.field(name).Optional = value, false
+			f.Field(name).Value, f.Field(name).Optional = value, false
 		}
 		f.addFacts("")
 	}
-	f.form.Fields = append(f.form.Fields, page.Field{Name: "seen", Control: page.Hidden, Value: f.version()})
+	f.Inputs.Fields = append(f.Inputs.Fields, page.Field{Name: "seen", Control: page.Hidden, Value: f.version()})
 	for _, name := range append(f.accepted(), f.unaccepted()...) {
 		f.addAcceptance(f.findingNamed(name))
 	}
 }
 
 // unaccepted returns the findings for which the ledger has refused the form.
-func (f *ccerForm) unaccepted() (names []string) {
+func (f *projectForm) unaccepted() (names []string) {
 	for _, field := range slices.Sorted(maps.Keys(f.In.Errors)) {
 		if name, ok := strings.CutPrefix(field, ccerAcceptPrefix); ok {
 			names = append(names, name)
@@ -72,22 +72,21 @@ func (c *ccerCase) findingNamed(name string) tx.MethodologyCheck {
 }
 
 // version changes with the values that a correction starts from.
-func (f *ccerForm) version() string {
+func (f *projectForm) version() string {
 	d := &f.project.Design
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, ccerDesignValues(d), d.Facts, f.filedValues())))
 }
 
 // readCorrection returns what differs from the ledger.
-func (f *ccerForm) readCorrection() tx.Operation {
+func readCorrection(f *projectForm) any {
 	if seen := f.In.Values.Get("seen"); seen != "" && seen != f.version() {
 		f.In.Fail("", "您打开页面后，项目已被更正。"+
 			"表中未改动的旧值会撤销那次更正，请对照项目页面逐项核对。",
 			"The project was corrected after you opened this page. The old values in this form would undo that: "+
 				"compare them with its page.")
 	}
-	f.omit("Years")
-	op, d := f.readGenerated(), &f.project.Design
-	o := op.GetCorrectProject()
+	f.Omit("Years")
+	o, d := readGenerated(f).(*tx.CorrectProject), &f.project.Design
 	domain.ClearIfSame(&o.Name, d.Name)
 	domain.ClearIfSame(&o.Facility, d.Facility)
 	domain.ClearIfSame(&o.Region, d.Region)
@@ -104,5 +103,5 @@ func (f *ccerForm) readCorrection() tx.Operation {
 		o.Report = 0
 	}
 	o.Accept = cmp.Or(o.Accept, strings.Join(f.accepted(), ","))
-	return op
+	return o
 }

@@ -2,188 +2,191 @@ package ccer
 
 import (
 	"cmp"
-	"fmt"
+	"crypto/sha256"
 	"maps"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/internal/refusal"
 	"carbonledger/tx"
 )
 
-// ccerForm is an operation's generated form, adapted to the project, file or holding that it is about.
-type ccerForm struct {
+// projectForm is an operation's form together with the project and the file that the address names.
+type projectForm struct {
+	*core.Visit // is also in the other two, where its methods would be ambiguous
+	*core.Form
 	*ccerCase
-	generated *form.Operation
-	page      *page.Page
-	form      *page.Form
 }
 
-// ccerAdapter says how an operation's form differs from the generated one.
-type ccerAdapter struct {
-	// ofProject starts with the choice of a project or file, unless the address names one.
-	ofProject bool
-	// show changes the form. It may replace it, or set it to nil.
-	show func(*ccerForm)
-	// read returns the operation that was entered. It is nil if the generated fields are all.
-	read func(*ccerForm) tx.Operation
+func newProjectForm(f *core.Form) *projectForm {
+	v := f.Visit
+	c := ccerCaseOf(v, core.TypedSoFar[tx.ProjectNumber](v, "Project")).open(core.TypedSoFar[uint32](v, "Report"))
+	f.Generated.Methodology, f.Page.Styles = c.terms, []string{"project.css"}
+	return &projectForm{v, f, c}
 }
 
-func ccerFormScreens() (all []*core.Screen) {
-	for name, a := range map[string]ccerAdapter{
-		"PublishProject":      {false, (*ccerForm).showDesign, (*ccerForm).readDesign},
-		"PublishReport":       {true, (*ccerForm).showReport, (*ccerForm).readReport},
-		"CommentFile":         {true, (*ccerForm).showFile, nil},
-		"AnswerComment":       {true, (*ccerForm).showAnswer, nil},
-		"AttestFile":          {true, (*ccerForm).showOpinion, (*ccerForm).readOpinion},
-		"ApplyFile":           {true, (*ccerForm).showFile, nil},
-		"WithdrawFile":        {true, (*ccerForm).showFile, nil},
-		"ReviewFile":          {true, (*ccerForm).showReview, (*ccerForm).readReview},
-		"ReportCertificates":  {true, (*ccerForm).showMonth, nil},
-		"CorrectProject":      {true, (*ccerForm).showCorrection, (*ccerForm).readCorrection},
-		"TransferProject":     {true, (*ccerForm).showTransfer, nil},
-		"ReopenProject":       {true, (*ccerForm).showReopening, nil},
-		"EndProject":          {true, (*ccerForm).showEnd, nil},
-		"RevokeProject":       {true, (*ccerForm).showRevocation, nil},
-		"OrderCompensation":   {true, (*ccerForm).showOrder, nil},
-		"CorrectCompensation": {true, (*ccerForm).showOrderCorrection, nil},
-		"ForceCompensation":   {false, (*ccerForm).showForce, (*ccerForm).readForce},
-		"RetireCCER":          {false, (*ccerForm).showRetirement, (*ccerForm).readRetirement},
-		"CancelCCER":          {false, (*ccerForm).showRetirement, (*ccerForm).readRetirement},
-	} {
-		all = append(all, &core.Screen{Path: "actions/" + name,
-			Show: func(v *core.Visit) *page.Page { return a.page(v, name) }, Submit: a.submit})
-	}
-	return all
+// generate derives the inputs, except those that this area builds from a methodology or from holdings.
+func (f *projectForm) generate() {
+	f.Omit("Facts", "Years", "Accept", "Batches")
+	f.Generate()
 }
 
-// newCCERForm returns nil if the visit has failed.
-func newCCERForm(v *core.Visit) *ccerForm {
-	f := &ccerForm{generated: signing.OperationForm(v)}
-	f.ccerCase = ccerCaseOf(v, core.TypedSoFar[tx.ProjectNumber](v, "Project")).open(core.TypedSoFar[uint32](v, "Report"))
-	if f.generated == nil || v.Err != nil {
-		return nil
-	}
-	f.generated.Methodology = f.terms
-	if f.namesBatch() {
-		f.omit("Project")
-	} else if f.takesBatch() {
-		f.omit("Batch", "Owner")
-	}
-	return f
-}
-
-// takesBatch reports whether the operation accepts a manually entered batch in place of a project.
-func (f *ccerForm) takesBatch() bool {
-	return f.generated.Rule.Operation == "OrderCompensation" || f.generated.Rule.Operation == "CorrectCompensation"
-}
-
-func (f *ccerForm) namesBatch() bool { return f.takesBatch() && f.In.Values.Has("Batch") }
-
-func (a ccerAdapter) page(v *core.Visit, operation string) *page.Page {
-	f := newCCERForm(v)
-	if f == nil {
-		return nil
-	}
-	f.page = &page.Page{Title: v.RuleName(&f.generated.Rule), Styles: []string{"project.css"}}
-	if f.namesBatch() {
-		a = ccerAdapter{show: func(*ccerForm) {}}
-	}
-	if a.ofProject && f.file.Project == 0 {
-		f.page.Add(ccerChooser(v, operation))
-		if f.takesBatch() && v.Head.ProtocolVersion >= 4 {
-			f.page.Add(page.Buttons{{Text: v.T("改选手工录入的批次", "Name a manually entered batch instead"),
-				Href: v.Action(operation) + "?Batch="}})
+// showWith returns an Action.Show in which adapt changes the generated form.
+func showWith(adapt func(*projectForm)) func(*core.Form) {
+	return func(base *core.Form) {
+		if f := newProjectForm(base); f.Err == nil {
+			f.generate()
+			adapt(f)
 		}
-		return f.page
 	}
-	f.omit("Facts", "Years", "Accept", "Batches")
-	f.form = &page.Form{Fields: f.generated.Fields(v.Language), Buttons: v.ContinueButton()}
-	if a.ofProject {
-		f.page.Caption = core.JoinNames(f.project.Design.Name, f.project.Number.String())
-		f.form.Back = page.Link{Text: v.T("返回项目", "Back to the project"), Href: ccerFileLink(v, &f.file)}
-		f.fix("Project", f.project.Number)
-		f.fix("Report", f.file.Report)
-	}
-	a.show(f)
-	if f.form != nil {
-		f.page.Add(f.form)
-	}
-	return f.page
 }
 
-func (a ccerAdapter) submit(v *core.Visit) {
-	f := newCCERForm(v)
-	if f == nil {
-		return
+// showChosen is like showWith, but starts with the choice of a project or file unless the address names one.
+func showChosen(list chooser, adapt func(*projectForm)) func(*core.Form) {
+	return func(base *core.Form) {
+		switch f := newProjectForm(base); {
+		case f.Err != nil:
+		case f.file.Project == 0:
+			t := f.Table(text("请选择项目", "Choose the project"), text("项目|业主|状态", "Project|Owner|Status"))
+			t.Empty = f.T("目前没有可办理此业务的项目。", "No project allows this action at present.")
+			list(ccerOffersOf(f.Visit, f.Generated.Rule.Operation), t)
+			f.Page.Add(t)
+			f.Inputs = nil
+		default:
+			f.generate()
+			f.Page.Caption = core.JoinNames(f.project.Design.Name, f.project.Number.String())
+			f.Inputs.Back = page.Link{Text: f.T("返回项目", "Back to the project"), Href: ccerFileLink(f.Visit, &f.file)}
+			f.Fix("Project", f.project.Number)
+			f.Fix("Report", f.file.Report)
+			adapt(f)
+		}
 	}
-	if a.read == nil || a.ofProject && f.file.Project == 0 { // the dry run reports an unknown project
-		a.read = (*ccerForm).readGenerated
-	}
-	op := a.read(f)
-	if f.calculates() {
-		f.calculate(op)
-		return
-	}
-	from := signing.NewOrigin(v)
-	from.Details, from.Refused = signing.InputDetails(v), f.markRefusal
-	signing.ProposeFor(v, v.Self.Id, []tx.Operation{op}, from)
 }
 
-// calculates reports whether the form was sent only to see its tonnes.
-func (f *ccerForm) calculates() bool { return f.In.Values.Get("do") == "calculate" }
+// readWith returns an Action.Read that proposes the message from read, or only calculates its tonnes.
+func readWith(read func(*projectForm) any) func(*core.Form) []any {
+	return func(base *core.Form) []any {
+		f := newProjectForm(base)
+		if f.Err != nil {
+			return nil
+		}
+		message := read(f)
+		if f.calculates() {
+			f.calculate(message)
+			return nil
+		}
+		f.Refused = f.markRefusal
+		return []any{message}
+	}
+}
 
-// readGenerated reads the generated fields. A calculation does not need them to be complete.
-func (f *ccerForm) readGenerated() tx.Operation {
+// readChosen is like readWith, but calls read only if the project and the file exist.
+func readChosen(read func(*projectForm) any) func(*core.Form) []any {
+	return readWith(func(f *projectForm) any {
+		if f.file.Project == 0 {
+			return readGenerated(f) // the dry run reports what is unknown
+		}
+		return read(f)
+	})
+}
+
+// readGenerated reads the generated inputs. A calculation does not need them to be complete.
+func readGenerated(f *projectForm) any {
 	if before := maps.Clone(f.In.Errors); f.calculates() {
 		defer func() { f.In.Errors = before }()
 	}
-	return f.generated.Read(f.In)
+	return f.Message()
 }
 
-func (f *ccerForm) omit(names ...string) { f.generated.Omit = slices.Concat(f.generated.Omit, names) }
-
-// field returns a generated field. Changes to one that the form lacks have no effect.
-func (f *ccerForm) field(name string) *page.Field {
-	if i := slices.IndexFunc(f.form.Fields, func(field page.Field) bool { return field.Name == name }); i >= 0 {
-		return &f.form.Fields[i]
-	}
-	return &page.Field{}
-}
-
-// fix replaces a field with a value that follows from the ledger.
-func (f *ccerForm) fix(name string, value any) {
-	*f.field(name) = page.Field{Name: name, Control: page.Hidden, Value: fmt.Sprint(value)}
-}
-
-func (f *ccerForm) drop(names ...string) {
-	f.form.Fields = slices.DeleteFunc(f.form.Fields, func(field page.Field) bool { return slices.Contains(names, field.Name) })
-}
-
-// describe sets a field's label, and its hint if there is one.
-func (f *ccerForm) describe(name string, label page.Text, hint string) {
-	field := f.field(name)
-	field.Label, field.Hint = label.In(f.Language), cmp.Or(hint, field.Hint)
-}
-
-// offer turns a field into a list. An only choice is preselected.
-func (f *ccerForm) offer(name string, options []page.Option) {
-	field := f.field(name)
-	field.Control, field.Hint, field.Options = page.Select, "", append([]page.Option{{Label: f.T("请选择", "Choose")}}, options...)
+// offer turns an input into a list with the hint of its entry. If there is only one option, it is preselected.
+func (f *projectForm) offer(name string, options []page.Option) {
+	field, entry := f.Field(name), f.Catalog.Action(f.Generated.Rule.Operation)
+	field.Control, field.Hint = page.Select, f.Show(entry.Fields[name].Hint)
+	field.Options = append([]page.Option{{Label: f.T("请选择", "Choose")}}, options...)
 	if len(options) == 1 {
 		field.Value = options[0].Value
 	}
 }
 
-// offerBodies makes the field Body a list.
-func (f *ccerForm) offerBodies(label page.Text, hint string) {
-	bodies := f.bodyOptions()
-	f.offer("Body", bodies)
-	f.describe("Body", label, hint)
-	if len(bodies) == 0 {
-		f.page.Add(&page.Message{Tone: page.Waiting, Title: f.T("此领域暂无可选的审定与核查机构，须先经市场监管部门批准。",
-			"No body can be chosen in this field yet. The market regulator must approve one first.")})
+// calculates reports whether the form was sent only to see its tonnes.
+func (f *projectForm) calculates() bool { return f.In.Values.Get("do") == "calculate" }
+
+// calculate previews the values of a form. Documents that are not chosen yet get placeholders.
+func (f *projectForm) calculate(message any) {
+	if f.In.Failed() {
+		return
+	}
+	hash := make([]byte, sha256.Size)
+	switch o := message.(type) {
+	case *tx.PublishReport:
+		o.ReportSha256, o.Body = hash, cmp.Or(o.Body, append(f.bodyOptions(), page.Option{})[0].Value)
+	case *tx.AttestFile:
+		o.OpinionSha256, o.CommitmentSha256, o.Negative = hash, hash, false
+	case *tx.CorrectProject:
+		o.Document, o.Reason = cmp.Or(o.Document, "-"), cmp.Or(o.Reason, "-")
+	}
+	// No page leads to this draft, so it expires unsigned.
+	d, err := f.Drafts.New(f.Ctx, draft.Proposal{Party: f.Self.Id, Operations: []tx.Operation{form.Wrap(message)},
+		Inbox: func() (tx.Instant, bool) { return 0, false }})
+	f.Fail(err)
+	if no := cmp.Or(d.Refusal, d.Foreseen()); no != nil {
+		no, _ = refusal.Inner(no)
+		f.markRefusal(no)
+		if !f.In.Failed() {
+			signing.FailRefused(f.Visit, "", no)
+		}
+	} else if err == nil {
+		note := &page.Message{Lines: form.Notes(f.Language, f.In.Notes),
+			Title: f.T("这只是试算，尚未签署任何内容。", "This is only a calculation. Nothing is signed.")}
+		f.Report = slices.Concat([]page.Block{note}, ccerEffects(f.Visit, &d), domain.Consequences(f.Visit, &d))
+	}
+}
+
+// markRefusal shows a refusal on the form if its subject needs the methodology's words, or names a field.
+func (f *projectForm) markRefusal(no *tx.Rejection) {
+	name, rest, named := strings.Cut(no.Subject, ":")
+	switch {
+	case f.terms == nil:
+	case no.Reason == tx.ConditionNotMet || no.Reason == tx.ValueMissing && named:
+		f.In.Fail("", "方法学要求：%v。请核对所填参数。", "The methodology requires: %v. Check the values.", f.condition(name))
+	case no.Reason == tx.ImpossibleValue && len(name) == len("2023"):
+		f.In.Fail("", "%v年：%v。请核对数值和单位。", "%v: %v. Check the values and their units.",
+			name, ccerImpossible(f.Visit, f.terms, strings.TrimSpace(rest)))
+	case no.Reason == tx.ImpossibleValue:
+		f.In.Fail("", "%v。请核对数值和单位。", "%v. Check the values and their units.", ccerImpossible(f.Visit, f.terms, no.Subject))
+	case no.Reason == tx.ValueMissing && strings.HasPrefix(name, "grid factors"):
+		f.In.Fail("", "该核算期的电网排放因子尚未发布，请联系生态环境部。",
+			"The period has no grid factors yet. Ask the ministry to publish them.")
+	case no.Reason == tx.ValueMissing && signed.InputLabel(f.Language, name) != name:
+		f.In.Fail("", "%v：%v。请核对所填数值。", "%v: %v. Check the values.", f.Label(no.Reason), signed.InputLabel(f.Language, name))
+	case no.Reason == tx.FindingNotAccepted:
+		for finding := range strings.SplitSeq(no.Subject, ",") {
+			f.In.Fail(ccerAcceptPrefix+finding, "签发前须逐项接受疑点，并在所依据的文件中说明理由。",
+				"Tonnes are issued only if you accept this, and your document gives the reasons.")
+		}
+	case no.Reason == tx.WrongGrid:
+		_, grids, _ := strings.Cut(no.Subject, " is on ")
+		grids, _, _ = strings.Cut(grids, ", not ")
+		f.In.Fail("Grid", "该省份的项目应选择：%v。", "A project in this province is on the grid: %v.",
+			text(signed.InChinese(strings.ReplaceAll(grids, " or ", "或")), grids))
+	case no.Reason != tx.BadValue:
+	case name == "grid":
+		f.In.Undecided("Grid")
+	case name == "built":
+		f.In.Fail("Built", "开工日期不能晚于今天。", "Construction must have begun by today.")
+	case name == "crediting period":
+		f.In.Fail("CreditingUntil", "请核对计入期的首日和末日（%v，首末两日均计入），首日不能早于开工日期。",
+			"Check the crediting period (%v, counting both days). It cannot begin before construction.",
+			ccerCrediting(f.Visit, f.terms))
+	case (name == "facts" || name == "years") && core.TypedSoFar[bool](f.Visit, "Negative"):
+		f.In.Fail("Negative", "否定意见不能同时修改数值。请恢复原数值，或出具肯定意见。",
+			"A negative opinion cannot change values. Restore them, or give a positive opinion.")
 	}
 }

@@ -93,29 +93,19 @@ func ccerMonthTasks(v *core.Visit) (tasks []page.Task) {
 	return tasks
 }
 
-// ccerMonthFields are the figures of a month.
-var ccerMonthFields = []struct {
-	name  string
-	label page.Text
-}{
-	{"SoldMwh", text("已售绿证电量", "Sold")}, {"FrozenMwh", text("已冻结绿证电量", "Frozen")},
-	{"CancelledMwh", text("冻结后已注销电量", "Cancelled of those frozen")},
-}
-
 func showCCERMonths(v *core.Visit) *page.Page {
 	c := ccerCaseOfPath(v)
 	p := &page.Page{Caption: c.project.Design.Name, Title: c.monthsLink().Text, Styles: []string{"project.css"},
 		Lead: v.T("已售绿证的电量不再获得CCER。留空的月份暂不报送。",
 			"Electricity sold as certificates earns no CCER. Months left empty are not sent.")}
 	f := &page.Form{Buttons: v.ContinueButton()}
+	label, unit := core.FieldLabel[tx.ReportCertificates], v.Show(megawattHours)
 	for _, month := range c.awaitedMonths() {
-		g := &page.ValueGroup{Legend: month,
-			Fields: []page.Field{{Name: "Message-" + month, Label: v.T("报文编号", "Message number"), Control: page.Short}}}
-		for i, field := range ccerMonthFields[:2] {
-			g.Fields = append(g.Fields, page.Field{Name: field.name + "-" + month, Label: field.label.In(v.Language), Control: page.Short,
-				Unit: v.T("兆瓦时", "MWh"), Optional: i > 0})
-		}
-		f.Above = append(f.Above, g)
+		f.Above = append(f.Above, &page.ValueGroup{Legend: month, Fields: []page.Field{
+			{Name: "Message-" + month, Label: label(v, "Message"), Control: page.Short},
+			{Name: "SoldMwh-" + month, Label: label(v, "SoldMwh"), Control: page.Short, Unit: unit},
+			{Name: "FrozenMwh-" + month, Label: label(v, "FrozenMwh"), Control: page.Short, Unit: unit, Optional: true},
+		}})
 	}
 	p.Add(f)
 	if len(f.Above) == 0 {
@@ -146,7 +136,7 @@ func submitCCERMonths(v *core.Visit) {
 }
 
 // showMonth reports one month, or replaces its figures.
-func (f *ccerForm) showMonth() {
+func showMonth(f *projectForm) {
 	stated := f.statedMonths()
 	var months []page.Option
 	for month := range ccerMonthsOf(f.project.Design.CreditingFrom, min(f.project.Design.CreditingUntil, f.Head.Day-100)) {
@@ -158,13 +148,10 @@ func (f *ccerForm) showMonth() {
 	}
 	slices.Reverse(months)
 	f.offer("Month", months)
-	present, ok := stated[f.In.Values.Get("Month")]
-	for i, value := range []int64{present.SoldMwh, present.FrozenMwh, present.CancelledMwh} {
-		field := f.field(ccerMonthFields[i].name)
-		field.Label, field.Unit = ccerMonthFields[i].label.In(f.Language), f.T("兆瓦时", "MWh")
-		if ok {
-			field.Value = fmt.Sprint(value)
-		}
+	if present, ok := stated[f.In.Values.Get("Month")]; ok {
+		f.Field("SoldMwh").Value = fmt.Sprint(present.SoldMwh)
+		f.Field("FrozenMwh").Value = fmt.Sprint(present.FrozenMwh)
+		f.Field("CancelledMwh").Value = fmt.Sprint(present.CancelledMwh)
 	}
 }
 

@@ -16,8 +16,6 @@ type ccerOffers struct {
 	*core.Visit
 	// allowed has the operations that are looked for.
 	allowed map[string]bool
-	// row is the position of the file in a list.
-	row int
 }
 
 // ccerOffersOf looks for one operation, or for all of the role.
@@ -60,9 +58,9 @@ func (o ccerOffers) remedies(p *tx.Project) (all page.Buttons) {
 	return all
 }
 
-// onFile returns the actions on a design or report, the next step first.
-func (o ccerOffers) onFile(f *tx.ProjectFile, owner string) (all page.Buttons) {
-	next := ccerAction(o.Visit, f, o.row)
+// onFile returns the actions on a design or report, the next step first. row is the file's position in a list.
+func (o ccerOffers) onFile(f *tx.ProjectFile, owner string, row int) (all page.Buttons) {
+	next := ccerAction(o.Visit, f, row)
 	if operation, _, _ := strings.Cut(strings.TrimPrefix(next.Href, o.Action("")), "?"); o.allowed[operation] {
 		next.Primary = true
 		all = append(all, next)
@@ -79,36 +77,35 @@ func (o ccerOffers) onFile(f *tx.ProjectFile, owner string) (all page.Buttons) {
 	return all
 }
 
-// ccerChooser lists the projects or files on which the own party can use an operation now.
-func ccerChooser(v *core.Visit, operation string) *page.Table {
-	t := v.Table(text("请选择项目", "Choose the project"), text("项目|业主|状态", "Project|Owner|Status"))
-	t.Empty = v.T("目前没有可办理此业务的项目。", "No project allows this action at present.")
-	offers := ccerOffersOf(v, operation)
-	if strings.HasSuffix(operation, "File") || operation == "AnswerComment" {
-		var files []tx.ProjectFile
-		if operation == "CommentFile" {
-			files = projectFiles(v, ccerdata.ListProjectFilesRequest{Turn: tx.PublicsTurn})
-		} else {
-			files = ccerFiles(v)
+// chooser adds a row for each project or file on which the party can use an operation now.
+type chooser func(ccerOffers, *page.Table)
+
+func amongProjects(o ccerOffers, t *page.Table) {
+	owner, terms := "", ccerTermsOf(o.Visit)
+	if o.Is(domain.Holders...) {
+		owner = o.Self.Id
+	}
+	for _, p := range ccerProjects(o.Visit, owner) {
+		for _, link := range append(o.routine(&p, terms(&p).CertificateInput != ""), o.remedies(&p)...) {
+			name := page.Cell{Text: p.Design.Name, Note: p.Number.String(), Href: link.Href}
+			t.Row(name, o.Name(p.Owner), ccerStatus(o.Visit, &p))
 		}
-		for i, f := range files {
-			offers.row = i
-			for _, link := range offers.onFile(&f, f.Owner) {
-				t.Row(page.Cell{Text: ccerFileName(v, &f), Note: f.Name(), Href: link.Href}, v.Name(f.Owner), v.Category(f.State))
+	}
+}
+
+func among(files func(*core.Visit) []tx.ProjectFile) chooser {
+	return func(o ccerOffers, t *page.Table) {
+		for i, f := range files(o.Visit) {
+			for _, link := range o.onFile(&f, f.Owner, i) {
+				name := page.Cell{Text: ccerFileName(o.Visit, &f), Note: f.Name(), Href: link.Href}
+				t.Row(name, o.Name(f.Owner), o.Category(f.State))
 			}
 		}
-		return t
 	}
-	owner, terms := "", ccerTermsOf(v)
-	if v.Is(domain.Holders...) {
-		owner = v.Self.Id
-	}
-	for _, p := range ccerProjects(v, owner) {
-		for _, link := range append(offers.routine(&p, terms(&p).CertificateInput != ""), offers.remedies(&p)...) {
-			t.Row(page.Cell{Text: p.Design.Name, Note: p.Number.String(), Href: link.Href}, v.Name(p.Owner), ccerStatus(v, &p))
-		}
-	}
-	return t
+}
+
+func filesOpenToComment(v *core.Visit) []tx.ProjectFile {
+	return projectFiles(v, ccerdata.ListProjectFilesRequest{Turn: tx.PublicsTurn})
 }
 
 // ccerTermsOf returns a function that finds the methodologies of many projects with one query.

@@ -67,7 +67,7 @@ func showCCERProject(v *core.Visit) *page.Page {
 	p.Add(c.figures())
 	p.Add(c.alerts()...)
 	p.Add(page.Heading(ccerStage(v, &c.file)), c.milestones())
-	buttons := append(offers.onFile(&c.file, c.project.Owner), offers.routine(&c.project, c.terms.CertificateInput != "")...)
+	buttons := append(offers.onFile(&c.file, c.project.Owner, 0), offers.routine(&c.project, c.terms.CertificateInput != "")...)
 	if v.Is(tx.CertificateCentre) && len(c.awaitedMonths()) > 0 {
 		buttons = slices.Insert(buttons, 0, c.monthsLink())
 	}
@@ -75,7 +75,7 @@ func showCCERProject(v *core.Visit) *page.Page {
 		p.Add(buttons)
 	}
 	if report != 0 {
-		p.Add(c.fileResult()...)
+		p.Add(c.computation()...)
 	}
 	p.Add(&page.Columns{Left: []page.Block{c.documents(), c.comments(true)},
 		Right: []page.Block{page.Heading(v.T("项目信息", "The project")), c.designFacts()}})

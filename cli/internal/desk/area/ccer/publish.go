@@ -12,7 +12,7 @@ import (
 )
 
 // chosenTerms finds the methodology of a new design among those in force.
-func (f *ccerForm) chosenTerms() {
+func (f *projectForm) chosenTerms() {
 	f.project, f.terms = tx.Project{}, nil
 	for _, m := range domain.CCERMethodologies(f.Visit, f.Head.Day) {
 		if m.Terms.Code == f.In.Values.Get("Methodology") && m.Terms.Version == cmp.Or(f.In.Values.Get("Version"), m.Terms.Version) {
@@ -21,54 +21,42 @@ func (f *ccerForm) chosenTerms() {
 	}
 }
 
-func (f *ccerForm) showDesign() {
+func showDesign(f *projectForm) {
 	f.chosenTerms()
 	if f.terms == nil {
-		f.form, f.page.Lead = nil, f.T("请先选择项目适用的方法学。公示后不能更换。",
+		f.Inputs, f.Page.Lead = nil, f.T("请先选择项目适用的方法学。公示后不能更换。",
 			"First choose the project's methodology. It cannot change later.")
-		f.page.Add(ccerMethodologyTable(f.Visit, f.Head.Day))
+		f.Page.Add(ccerMethodologyTable(f.Visit, f.Head.Day))
 		return
 	}
-	f.page.Caption = core.JoinNames(domain.CCERMethodologyName(f.Visit, f.terms), f.terms.Code+" "+f.terms.Version)
-	f.page.Lead = f.T("所填内容和文件都将公开。减排量在项目登记后按监测数据计算。",
+	f.Page.Caption = core.JoinNames(domain.CCERMethodologyName(f.Visit, f.terms), f.terms.Code+" "+f.terms.Version)
+	f.Page.Lead = f.T("所填内容和文件都将公开。减排量在项目登记后按监测数据计算。",
 		"All that you enter becomes public. Tonnes are computed from monitored values once the project is registered.")
-	f.form.Back = page.Link{Text: f.T("另选方法学", "Choose another methodology"), Href: f.Action("PublishProject")}
+	f.Inputs.Back = page.Link{Text: f.T("另选方法学", "Choose another methodology"), Href: f.Action("PublishProject")}
 	conditions := &page.Message{Title: f.T("适用条件", "Conditions")}
 	for _, c := range f.terms.Conditions {
 		conditions.Lines = core.AppendNew(conditions.Lines, f.condition(c.Name))
 	}
 	if len(conditions.Lines) > 0 {
-		f.page.Add(conditions)
+		f.Page.Add(conditions)
 	}
-	f.fix("Methodology", f.terms.Code)
-	f.fix("Version", f.terms.Version)
+	f.Fix("Methodology", f.terms.Code)
+	f.Fix("Version", f.terms.Version)
 	f.describeDesign()
-	f.offerBodies(text("审定机构", "Validating body"),
-		f.T("仅列出获准在此领域从业的机构。", "Only bodies approved for this field are listed."))
-	f.describe("UnderAllowances", text("该减排是否属于法定义务，或已纳入配额管理？",
-		"Does a law demand the reduction, or do allowances cover it?"), "")
+	f.offerBodies()
 	f.addFacts(f.T("请填写能证明项目符合适用条件的参数。在此填写的，以后各期报告无须再填。",
 		"Enter what shows that the project meets the conditions. Reports need not repeat it."))
 }
 
 // describeDesign adapts the fields that a new design and its correction share.
-func (f *ccerForm) describeDesign() {
+func (f *projectForm) describeDesign() {
 	f.offer("Region", domain.AccountOptions(f.Visit, tx.RegionDepartment))
 	f.offer("Grid", ccerGridOptions(f.Visit))
 	if !f.usesGrid() {
-		f.drop("Grid")
+		f.Omit("Grid")
 	}
-	f.field("Grid").Optional = false
-	f.describe("Name", text("项目名称", "Name of the project"), "")
-	f.describe("Facility", text("建设批复文号", "Number of the construction approval"),
-		f.T("如“苏发改〔2019〕114号”。同一设施只能有一个项目。", "A facility can have only one project."))
-	f.describe("Region", text("项目所在省份的主管部门", "Province of the facility"), "")
-	f.describe("Grid", text("区域电网", "Regional grid"),
-		f.T("仅列出已发布排放因子的电网。", "Only grids with published factors are listed."))
-	f.describe("Built", text("开工日期", "Construction began"), "")
-	f.describe("CreditingFrom", text("计入期首日", "Credited from"), "")
-	f.describe("CreditingUntil", text("计入期末日", "Credited until"),
-		f.T("计入期：%v。", "Crediting period: %v.", ccerCrediting(f.Visit, f.terms)))
+	f.Field("Grid").Optional = false
+	f.Field("CreditingUntil").Hint = f.T("计入期：%v。", "Crediting period: %v.", ccerCrediting(f.Visit, f.terms))
 }
 
 func (c *ccerCase) usesGrid() bool {
@@ -87,18 +75,17 @@ func ccerCrediting(v *core.Visit, m *tx.PublishMethodology) string {
 	return v.T("见方法学文本", "see the methodology's text")
 }
 
-func (f *ccerForm) readDesign() tx.Operation {
-	op := f.readGenerated()
-	o := op.GetPublishProject()
+func readDesign(f *projectForm) any {
+	o := readGenerated(f).(*tx.PublishProject)
 	f.chosenTerms()
 	if f.terms != nil && len(o.Facts) == 0 {
 		o.Facts, _ = f.readFacts()
 	}
-	return op
+	return o
 }
 
 // readPeriod makes the entered period that of the file, and reports whether the project can have a report for it.
-func (f *ccerForm) readPeriod() bool {
+func (f *projectForm) readPeriod() bool {
 	from, until, d := form.Get[tx.Day](f.In, "From"), form.Get[tx.Day](f.In, "Until"), &f.project.Design
 	other := core.Find(f.project.Periods, func(p tx.ProjectPeriod) bool { return from <= p.Until && p.From <= until })
 	switch {
@@ -120,7 +107,7 @@ func (f *ccerForm) readPeriod() bool {
 }
 
 // proposePeriod fills in the first days without a report, up to the end of their year.
-func (f *ccerForm) proposePeriod() {
+func (f *projectForm) proposePeriod() {
 	from, until := f.project.Design.CreditingFrom, f.project.Design.CreditingUntil
 	if after, err := tx.ParseDay(domain.Parameters(f.Visit)["ccer.produced.after"]); err == nil {
 		from = max(from, after.Next())
@@ -135,41 +122,47 @@ func (f *ccerForm) proposePeriod() {
 	}
 	until = min(until, tx.Day(from.Year())*1_00_00+12_31, (f.Head.Day.Start() - 1).Day())
 	if from <= until {
-		f.field("From").Value, f.field("Until").Value = from.String(), until.String()
+		f.Field("From").Value, f.Field("Until").Value = from.String(), until.String()
 	}
 }
 
-func (f *ccerForm) showReport() {
-	f.describe("From", text("核算期首日", "First day"), "")
-	f.describe("Until", text("核算期末日", "Last day"), "")
+func showReport(f *projectForm) {
 	if !f.In.Values.Has("From") || !f.readPeriod() {
 		f.proposePeriod()
-		f.page.Lead = f.T("请先确定核算期，可以跨年。项目的计入期为%v至%v。",
+		f.Page.Lead = f.T("请先确定核算期，可以跨年。项目的计入期为%v至%v。",
 			"First choose the period, which may span years. Crediting runs from %v to %v.",
 			f.project.Design.CreditingFrom, f.project.Design.CreditingUntil)
-		f.form.Search, f.form.Fields = true, []page.Field{*f.field("Project"), *f.field("From"), *f.field("Until")}
+		f.Inputs.Search, f.Inputs.Fields = true, []page.Field{*f.Field("Project"), *f.Field("From"), *f.Field("Until")}
 		return
 	}
-	f.page.Lead = f.T("核算期：%v至%v。所填内容和文件都将公开。",
+	f.Page.Lead = f.T("核算期：%v至%v。所填内容和文件都将公开。",
 		"Period: %v to %v. All that you enter becomes public.", f.file.From, f.file.Until)
-	f.form.Back = page.Link{Text: f.T("另选核算期", "Choose another period"), Href: f.Action("PublishReport", "Project", f.project.Number)}
-	f.fix("From", f.file.From)
-	f.fix("Until", f.file.Until)
+	f.Inputs.Back = page.Link{Text: f.T("另选核算期", "Choose another period"), Href: f.Action("PublishReport", "Project", f.project.Number)}
+	f.Fix("From", f.file.From)
+	f.Fix("Until", f.file.Until)
 	if f.Head.ProtocolVersion < 3 {
-		f.drop("Series")
+		f.Omit("Series")
 	}
-	f.offerBodies(text("核查机构", "Verifying body"),
-		f.T("审定本项目的机构不能核查其减排量。", "The body that validated the project cannot verify it."))
-	f.describe("ReportSha256", text("减排量核算报告", "Monitoring report"), "")
+	f.offerBodies()
 	f.addYears(f.T("请按年填写核算期内的合计数。数值后可写其他单位，工作台会换算。",
 		"Enter each year's totals within the period. If you type another unit after a value, it is converted."))
 }
 
-func (f *ccerForm) readReport() tx.Operation {
-	f.omit("Years")
-	op := f.readGenerated()
+func readReport(f *projectForm) any {
+	f.Omit("Years")
+	o := readGenerated(f).(*tx.PublishReport)
 	if f.readPeriod() {
-		op.GetPublishReport().Years = f.readYears()
+		o.Years = f.readYears()
 	}
-	return op
+	return o
+}
+
+// offerBodies makes the field Body a list.
+func (f *projectForm) offerBodies() {
+	bodies := f.bodyOptions()
+	f.offer("Body", bodies)
+	if len(bodies) == 0 {
+		f.Page.Add(&page.Message{Tone: page.Waiting, Title: f.T("此领域暂无可选的审定与核查机构，须先经市场监管部门批准。",
+			"No body can be chosen in this field yet. The market regulator must approve one first.")})
+	}
 }

@@ -14,40 +14,51 @@ import (
 	"carbonledger/tx"
 )
 
-// reportProject reports on the CCER file or the retirement that an operation is about.
-func reportProject(o *core.Receipt, op *tx.Operation) {
-	message := form.Message(op)
-	ofProject := ccerdata.ListProjectFilesRequest{Project: signed.Get[tx.ProjectNumber](message, "Project")}
-	switch m := message.Addr().Interface().(type) {
-	case *tx.CancelCCER, *tx.RetireCCER:
-		reportRetirement(o, signed.Get[string](message, "Cancellation"))
-	case *tx.SetCCERPrice:
-		o.Result("%v的基准价为每吨%v，自登记后的下一交易日起生效，届时显示在项目页和行情中。",
-			"The base price of %v is %v a tonne. It applies, and is shown, from the trading day after this booking.", m.Batch, m.Price)
-		o.LinkScreen("ccer")
-	case *tx.PublishProject:
-		o.SetTitle("项目已公示", "Project published")
-		reportProjectFile(o, ccerdata.ListProjectFilesRequest{Party: o.Party}, func(f *tx.ProjectFile) bool {
-			return f.Report == 0 && bytes.Equal(f.DocumentSha256, m.DesignSha256) && domain.NamesOf(o.Lookup).Project(f.Project).Design.Facility == m.Facility
-		})
-	case *tx.PublishReport:
-		o.SetTitle("减排量已公示", "Report published")
-		reportProjectFile(o, ofProject, func(f *tx.ProjectFile) bool { return f.From == m.From && bytes.Equal(f.DocumentSha256, m.ReportSha256) })
-	case *tx.CommentFile, *tx.AnswerComment, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile, *tx.WithdrawFile:
-		reportProjectFile(o, ofProject, func(f *tx.ProjectFile) bool { return f.Report == signed.Get[uint32](message, "Report") })
-	default:
-		if p := ofProject.Project; p != 0 {
-			o.Link(o.Visit.T("查看项目", "See the project"), domain.CCERProjectLink(o.Visit, p))
-		}
-	}
+func projectOf(op *tx.Operation) tx.ProjectNumber {
+	return signed.Get[tx.ProjectNumber](form.Message(op), "Project")
+}
+
+func reportOf(op *tx.Operation) uint32 { return signed.Get[uint32](form.Message(op), "Report") }
+
+func projectResult(o *core.Receipt, op *tx.Operation) {
+	o.Link(o.Visit.T("查看项目", "See the project"), domain.CCERProjectLink(o.Visit, projectOf(op)))
+}
+
+func priceResult(o *core.Receipt, op *tx.Operation) {
+	m := op.GetSetCCERPrice()
+	o.Result("%v的基准价为每吨%v，自登记后的下一交易日起生效，届时显示在项目页和行情中。",
+		"The base price of %v is %v a tonne. It applies, and is shown, from the trading day after this booking.",
+		m.Batch, m.Price)
+	o.LinkScreen("ccer")
+}
+
+func designResult(o *core.Receipt, op *tx.Operation) {
+	m := op.GetPublishProject()
+	o.SetTitle("项目已公示", "Project published")
+	reportProjectFile(o, ccerdata.ListProjectFilesRequest{Party: o.Party}, func(f *tx.ProjectFile) bool {
+		return f.Report == 0 && bytes.Equal(f.DocumentSha256, m.DesignSha256) &&
+			domain.NamesOf(o.Lookup).Project(f.Project).Design.Facility == m.Facility
+	})
+}
+
+func reportResult(o *core.Receipt, op *tx.Operation) {
+	m := op.GetPublishReport()
+	o.SetTitle("减排量已公示", "Report published")
+	reportProjectFile(o, ccerdata.ListProjectFilesRequest{Project: m.Project},
+		func(f *tx.ProjectFile) bool { return f.From == m.From && bytes.Equal(f.DocumentSha256, m.ReportSha256) })
+}
+
+func fileResult(o *core.Receipt, op *tx.Operation) {
+	reportProjectFile(o, ccerdata.ListProjectFilesRequest{Project: projectOf(op)},
+		func(f *tx.ProjectFile) bool { return f.Report == reportOf(op) })
 }
 
 // reportProjectFile reports on the newest file that matches.
-func reportProjectFile(o *core.Receipt, among ccerdata.ListProjectFilesRequest, matches func(*tx.ProjectFile) bool) {
+func reportProjectFile(o *core.Receipt, in ccerdata.ListProjectFilesRequest, matches func(*tx.ProjectFile) bool) {
 	v := o.Visit
 	defer o.LinkScreen("ccer")
 	var all []tx.ProjectFile
-	v.Attempt(func() { all = projectFiles(v, among) })
+	v.Attempt(func() { all = projectFiles(v, in) })
 	for _, f := range slices.Backward(all) {
 		if !matches(&f) {
 			continue
@@ -80,7 +91,8 @@ func reportProjectFile(o *core.Receipt, among ccerdata.ListProjectFilesRequest, 
 	o.Unread()
 }
 
-func reportRetirement(o *core.Receipt, number string) {
+func retirementResult(o *core.Receipt, op *tx.Operation) {
+	number := signed.Get[string](form.Message(op), "Cancellation")
 	o.SetTitle("CCER已注销", "CCER retired")
 	r, err := retirement(o.Visit, number)
 	if err == nil {

@@ -10,50 +10,80 @@ import (
 )
 
 // showStanding shows the project's figures, and what an action does to it.
-func (f *ccerForm) showStanding(zh, en string) {
-	f.page.Lead = f.T(zh, en)
-	f.page.Add(f.figures())
+func (f *projectForm) showStanding(zh, en string) {
+	f.Page.Lead = f.T(zh, en)
+	f.Page.Add(f.figures())
 }
 
-func (f *ccerForm) showTransfer() {
+func showTransfer(f *projectForm) {
 	f.showStanding("办理中的文件和待补偿数量随项目转移，已签发的减排量不转移。新旧业主和注册登记机构均须签名。",
 		"Open submissions and unpaid compensation move with the project; issued credits do not. Both owners and the CCER registry sign.")
-	f.fix("From", f.project.Owner)
-	f.fix("Owed", int64(f.project.Owed))
+	f.Fix("From", f.project.Owner)
+	f.Fix("Owed", int64(f.project.Owed))
 }
 
-func (f *ccerForm) showReopening() {
+func showReopening(f *projectForm) {
 	f.showStanding("已签发的时段不再重复签发。业主和注册登记机构均须签名；被撤销的项目还须主管部门同意。",
 		"Credited periods stay credited. The owner and the CCER registry sign, and after a revocation also the province or the ministry.")
 	if !f.project.Revoked {
-		f.fix("LiftBan", "no")
+		f.Fix("LiftBan", "no")
 	}
 }
 
-func (f *ccerForm) showEnd() {
+func showEnd(f *projectForm) {
 	f.showStanding("办理中的文件将停止办理，已签发的减排量仍然有效。", "Open submissions go no further. Issued credits stay valid.")
-	f.field("Document").Optional = !f.Is(tx.CCERRegistry)
+	f.Field("Document").Optional = !f.Is(tx.CCERRegistry)
 }
 
-func (f *ccerForm) showRevocation() {
+func showRevocation(f *projectForm) {
 	f.showStanding("项目终止，业主在规定年限内不得申请。买方持有的减排量仍然有效。须由省级主管部门或生态环境部会签。",
 		"The project ends and its owner is banned from applying. Buyers keep their credits. The province or the ministry also signs.")
 }
 
-func (f *ccerForm) showOrder() {
-	f.showStanding("补偿完毕前，业主只能买入或等量注销CCER。须由省级主管部门或生态环境部会签。",
-		"Until it has paid, the owner can only buy CCER or retire them as compensation. The province or the ministry also signs.")
-	f.field("Tonnes").Hint = f.T("最多%v。", "At most %v.", f.project.Issued-f.project.Ordered)
+// selectSubject omits either the project or the inputs for a manually entered batch, and reports which form remains.
+func selectSubject(f *core.Form) (ofBatch bool) {
+	if f.In.Values.Has("Batch") {
+		f.Omit("Project")
+		return true
+	}
+	f.Omit("Batch", "Owner")
+	return false
 }
 
-func (f *ccerForm) showOrderCorrection() {
+// showCompensation is like showChosen, but also accepts a manually entered batch, for which it does not call adapt.
+func showCompensation(adapt func(*projectForm)) func(*core.Form) {
+	return func(f *core.Form) {
+		if selectSubject(f) {
+			newProjectForm(f).generate()
+			return
+		}
+		showChosen(amongProjects, adapt)(f)
+		if f.Inputs == nil && f.Head.ProtocolVersion >= 4 {
+			f.Page.Add(page.Buttons{{Text: f.T("改选手工录入的批次", "Name a manually entered batch instead"),
+				Href: f.Action(f.Generated.Rule.Operation) + "?Batch="}})
+		}
+	}
+}
+
+func readCompensation(f *projectForm) any {
+	selectSubject(f.Form)
+	return readGenerated(f)
+}
+
+func showOrder(f *projectForm) {
+	f.showStanding("补偿完毕前，业主只能买入或等量注销CCER。须由省级主管部门或生态环境部会签。",
+		"Until it has paid, the owner can only buy CCER or retire them as compensation. The province or the ministry also signs.")
+	f.Field("Tonnes").Hint = f.T("最多%v。", "At most %v.", f.project.Issued-f.project.Ordered)
+}
+
+func showOrderCorrection(f *projectForm) {
 	f.showStanding("调减部分如已注销，将补发给业主。须由省级主管部门或生态环境部会签。",
 		"Tonnes that were paid in excess are issued again. The province or the ministry also signs.")
-	f.field("Tonnes").Hint = f.T("现已责令%v。", "%v are ordered at present.", f.project.Ordered-f.project.Excess)
+	f.Field("Tonnes").Hint = f.T("现已责令%v。", "%v are ordered at present.", f.project.Ordered-f.project.Excess)
 	if f.project.Owed == 0 {
-		f.drop("Deadline")
+		f.Omit("Deadline")
 	}
-	f.field("Deadline").Hint = f.T("现为%v，不变请留空。", "It is %v. Leave this empty to keep it.",
+	f.Field("Deadline").Hint = f.T("现为%v，不变请留空。", "It is %v. Leave this empty to keep it.",
 		ccerStanding(f.Visit, f.project.Owner).Deadline)
 }
 
@@ -65,27 +95,26 @@ func ccerForceLink(v *core.Visit, s *tx.OwnerStanding) page.Link {
 	return page.Link{Text: v.T("强制注销", "Force the compensation"), Href: v.Action("ForceCompensation", "Owner", s.Owner)}
 }
 
-func (f *ccerForm) showForce() {
+func showForce(f *projectForm) {
 	s := ccerStanding(f.Visit, f.In.Values.Get("Owner"))
 	if s.Owed == 0 {
-		f.form, f.page.Lead = nil, f.T("请选择逾期未补偿的业主。", "Choose an owner whose compensation is overdue.")
-		f.page.Add(ccerSanctionTable(f.Visit))
+		f.Inputs, f.Page.Lead = nil, f.T("请选择逾期未补偿的业主。", "Choose an owner whose compensation is overdue.")
+		f.Page.Add(ccerSanctionTable(f.Visit))
 		return
 	}
-	f.page.Caption = f.Name(s.Owner)
-	f.page.Lead = f.T("该业主应于%v前补偿%v。将按下列顺序注销所选批次，至补足为止，并永久禁止其申请。",
+	f.Page.Caption = f.Name(s.Owner)
+	f.Page.Lead = f.T("该业主应于%v前补偿%v。将按下列顺序注销所选批次，至补足为止，并永久禁止其申请。",
 		"By %v the owner had to retire %v. The chosen batches are cancelled in this order up to that debt, and it is banned permanently.",
 		s.Deadline, s.Owed)
-	f.fix("Owner", s.Owner)
-	f.form.Table = f.Table(text("业主持有的CCER", "The owner's CCER"), text("批次|可用（吨）", "Batch|Free (t)"))
+	f.Fix("Owner", s.Owner)
+	f.Inputs.Table = f.Table(text("业主持有的CCER", "The owner's CCER"), text("批次|可用（吨）", "Batch|Free (t)"))
 	for _, h := range domain.CCERFree(f.Visit, s.Owner) {
-		f.form.Table.Row(page.Cell{Text: h.Batch, Pick: h.Batch}, h.Tonnes)
+		f.Inputs.Table.Row(page.Cell{Text: h.Batch, Pick: h.Batch}, h.Tonnes)
 	}
 }
 
-func (f *ccerForm) readForce() tx.Operation {
-	op := f.readGenerated()
-	o := op.GetForceCompensation()
+func readForce(f *projectForm) any {
+	o := readGenerated(f).(*tx.ForceCompensation)
 	o.Batches = append(o.Batches, slices.Sorted(slices.Values(f.In.Values["pick"]))...)
-	return op
+	return o
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/rand"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"carbonledger/cli/internal/desk/core"
@@ -13,66 +14,54 @@ import (
 	"carbonledger/tx"
 )
 
-// purposes returns what the ledger lets the own party retire credits for with this operation.
-func (f *ccerForm) purposes(owed tx.Tonnes) []tx.CancellationKind {
-	all := []tx.CancellationKind{tx.CorporateOffset, tx.EventNeutrality, tx.LocalOffset, tx.VoluntaryBenefit}
-	switch named := f.generated.Rule.Operation == "RetireCCER"; {
-	case named && owed > 0:
-		return []tx.CancellationKind{tx.Compensation}
-	case named && domain.Parameters(f.Visit)["ccer.abroad"] == "on":
-		return append(all, tx.TransferAbroad)
-	}
-	return all
-}
-
-func (f *ccerForm) showRetirement() {
+func showRetirement(f *projectForm) {
 	free, s := domain.CCERFree(f.Visit, f.Self.Id), ccerStanding(f.Visit, f.Self.Id)
-	if s.Owed > 0 && f.generated.Rule.Operation != "RetireCCER" {
+	basic := f.Generated.Rule.Operation == "CancelCCER" // it allows neither compensation nor use abroad
+	if s.Owed > 0 && basic {
 		f.Redirect(domain.CCERRetireLink(f.Visit, f.In.Values.Get("Batch")))
 		return
 	}
-	f.page.Lead = f.T("注销记录向社会公开。", "A retirement is public.")
+	f.Page.Lead = f.T("注销记录向社会公开。", "A retirement is public.")
 	if s.Owed > 0 {
-		f.page.Add(&page.Message{Tone: page.Waiting, Title: f.T("本单位须于%v前等量注销%v，此前不能为其他用途注销。",
+		f.Page.Add(&page.Message{Tone: page.Waiting, Title: f.T("本单位须于%v前等量注销%v，此前不能为其他用途注销。",
 			"By %v you must retire %v as compensation. Until then no other purpose is possible.", s.Deadline, s.Owed)})
-		f.drop("Beneficiary")
+		f.Omit("Beneficiary")
 	}
 	if len(free) == 0 {
-		f.page.Add(&page.Message{Title: f.T("本单位没有可注销的CCER。已挂单、质押或冻结的不能注销。",
+		f.Page.Add(&page.Message{Title: f.T("本单位没有可注销的CCER。已挂单、质押或冻结的不能注销。",
 			"You have no CCER to retire. Those that are offered, pledged or frozen cannot be retired.")})
-		f.form = nil
+		f.Inputs = nil
 		return
 	}
 	if f.MayAsk("Offset") && s.Owed == 0 {
-		f.page.Add(&page.Message{Lines: []string{f.T("在此注销不计入全国碳市场履约。",
+		f.Page.Add(&page.Message{Lines: []string{f.T("在此注销不计入全国碳市场履约。",
 			"A retirement here does not count for the national market.")},
 			Links: []page.Link{{Text: f.T("申请用CCER抵销清缴", "Apply for an offset instead"),
 				Href: f.Action("Offset", "Batch", f.In.Values.Get("Batch"))}}})
 	}
-	purposes := f.purposes(s.Owed)
-	f.drop("Cancellation")
+	purposes := []tx.CancellationKind{tx.CorporateOffset, tx.EventNeutrality, tx.LocalOffset, tx.VoluntaryBenefit}
+	if s.Owed > 0 {
+		purposes = []tx.CancellationKind{tx.Compensation}
+	} else if !basic && domain.Parameters(f.Visit)["ccer.abroad"] == "on" {
+		purposes = append(purposes, tx.TransferAbroad)
+	}
+	f.Omit("Cancellation")
 	if !slices.Contains(purposes, tx.TransferAbroad) {
-		f.drop("Country", "Authorisation", "Adjusted")
+		f.Omit("Country", "Authorisation", "Adjusted")
 	}
 	f.offer("Batch", domain.CCERHoldingOptions(f.Visit, free))
-	f.describe("Batch", text("注销哪批减排量", "Credits to retire"), "")
-	*f.field("Kind") = page.Field{Name: "Kind", Label: f.T("用途", "For"),
+	*f.Field("Kind") = page.Field{Name: "Kind", Label: f.Field("Kind").Label,
 		Control: page.Radios, Options: ccerEnumOptions(f.Visit, purposes...)}
-	f.describe("Beneficiary", text("受益人", "Beneficiary"),
-		f.T("载于注销证明。留空则为本单位。", "Printed on the certificate. Leave it empty for yourself."))
-	f.describe("Purpose", text("用途说明", "Description"),
-		f.T("如活动名称，或所抵销排放的年度。", "Such as the event, or the year whose emissions are offset."))
-	f.field("Country").Hint = f.T("仅转往境外时填写：两位国家代码，如SG。", "Only for use abroad: a two-letter code, such as SG.")
 }
 
-func (f *ccerForm) readRetirement() tx.Operation {
-	f.omit("Cancellation")
-	op := f.readGenerated()
-	m := form.Message(&op)
+func readRetirement(f *projectForm) any {
+	f.Omit("Cancellation")
+	o := readGenerated(f)
 	// The number must be unique on the whole ledger, and others must not be able to take it first.
 	number := fmt.Sprintf("ZX-%d-%s", int32(f.Head.Day), rand.Text()[:8])
-	m.FieldByName("Cancellation").SetString(cmp.Or(form.Optional[string](f.In, "Cancellation"), number))
-	return op
+	number = cmp.Or(form.Optional[string](f.In, "Cancellation"), number)
+	reflect.ValueOf(o).Elem().FieldByName("Cancellation").SetString(number)
+	return o
 }
 
 func retirementRemedy(v *core.Visit, m *page.Message, no *tx.Rejection, _ *tx.Operation) {

@@ -16,23 +16,23 @@ import (
 )
 
 // showFile shows the design or report that a form is about.
-func (f *ccerForm) showFile() {
-	f.page.Caption = core.JoinNames(ccerFileName(f.Visit, &f.file), f.Name(f.project.Owner))
+func showFile(f *projectForm) {
+	f.Page.Caption = core.JoinNames(ccerFileName(f.Visit, &f.file), f.Name(f.project.Owner))
 	if f.calculates() && f.Request.Method == http.MethodPost {
 		return
 	}
-	f.page.Add(f.milestones())
+	f.Page.Add(f.milestones())
 	if f.file.Report == 0 {
-		f.page.Add(&page.Fold{Label: f.T("项目信息", "The project"), Blocks: []page.Block{f.designFacts()}})
+		f.Page.Add(&page.Fold{Label: f.T("项目信息", "The project"), Blocks: []page.Block{f.designFacts()}})
 	} else {
-		f.page.Add(f.fileResult()...)
+		f.Page.Add(f.computation()...)
 	}
-	f.page.Add(f.documents())
-	f.form.Title = f.T("办理", "Your action")
+	f.Page.Add(f.documents())
+	f.Inputs.Title = f.T("办理", "Your action")
 }
 
-func (f *ccerForm) showAnswer() {
-	f.page.Caption = ccerFileName(f.Visit, &f.file)
+func showAnswer(f *projectForm) {
+	f.Page.Caption = ccerFileName(f.Visit, &f.file)
 	var open []page.Option
 	for _, c := range ccerComments(f.Visit, &f.file) {
 		if c.Answered == 0 {
@@ -40,17 +40,15 @@ func (f *ccerForm) showAnswer() {
 				Label: f.T("第%v条：%v，%v", "%v: %v, %v", c.Number, f.author(&c), c.Day)})
 		}
 	}
-	f.page.Add(f.comments(false))
+	f.Page.Add(f.comments(false))
 	f.offer("Comment", open)
-	f.describe("Comment", text("答复哪条意见", "Comment to answer"), "")
 }
 
-func (f *ccerForm) showOpinion() {
-	f.showFile()
+func showOpinion(f *projectForm) {
+	showFile(f)
 	if f.file.Comments > 0 {
-		f.page.Add(f.comments(false))
+		f.Page.Add(f.comments(false))
 	}
-	f.field("OwnerDays").Folded, f.field("OwnerDays").Unit = true, f.T("天", "days")
 	hint := f.T("以下为业主公示的数值。如核实结果不同，请直接修改。",
 		"These are the owner's published values. Change those that you found to differ.")
 	if f.file.Report == 0 {
@@ -60,16 +58,15 @@ func (f *ccerForm) showOpinion() {
 	}
 }
 
-func (f *ccerForm) readOpinion() tx.Operation {
-	f.omit("Years")
-	op := f.readGenerated()
-	o := op.GetAttestFile()
+func readOpinion(f *projectForm) any {
+	f.Omit("Years")
+	o := readGenerated(f).(*tx.AttestFile)
 	if f.file.Report != 0 {
 		o.Years = f.readYears()
 	} else if all, changed := f.readFacts(); len(changed) > 0 {
 		o.Facts = all
 	}
-	return op
+	return o
 }
 
 // ccerReviewed reports whether this person made one of a file's reviews, and so cannot make the next. No query names
@@ -101,57 +98,55 @@ func (c *ccerCase) changedFacts(facts []tx.MonitoredValue) (blocks []page.Block)
 	return blocks
 }
 
-func (f *ccerForm) showReview() {
-	f.showFile()
+func showReview(f *projectForm) {
+	showFile(f)
 	done := int(f.file.State - tx.FileApplied)
 	// An old link or page must not turn into the next review unnoticed.
 	if asked := int(core.TypedSoFar[uint32](f.Visit, "Review")); done < 0 || done >= len(signed.Reviews) || asked != 0 && asked != done+1 {
-		f.page.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Links: []page.Link{f.form.Back},
+		f.Page.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Links: []page.Link{f.Inputs.Back},
 			Title: f.T("此文件目前不在这一审核环节。", "This submission is not waiting for this review.")}, f.milestones()}
-		f.form = nil
+		f.Inputs = nil
 		return
 	}
 	if ccerReviewed(f.Visit, &f.file) {
-		f.page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: ccerColleaguesTurn(f.Visit, &f.file),
-			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this submission already.")}}}, f.page.Blocks...)
+		f.Page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: ccerColleaguesTurn(f.Visit, &f.file),
+			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this submission already.")}}}, f.Page.Blocks...)
 	}
-	f.form.Title = signed.Reviews[done].In(f.Language)
-	f.fix("Review", done+1)
-	f.describe("Document", text("审核记录编号", "Number of the review record"),
-		f.T("三级审核须由不同人员办理。", "Each review is by another person."))
-	f.fix("Tonnes", 0)
+	f.Inputs.Title = signed.Reviews[done].In(f.Language)
+	f.Fix("Review", done+1)
+	f.Fix("Tonnes", 0)
 	if f.file.State == tx.FileReviewedTwice {
-		f.fix("Tonnes", int64(ccerTotal(f.years)))
+		f.Fix("Tonnes", int64(ccerTotal(f.years)))
 		for _, y := range f.years {
 			f.addAcceptance(y.Findings...)
 		}
 	}
 }
 
-func (f *ccerForm) readReview() tx.Operation {
-	op := f.readGenerated()
-	if o := op.GetReviewFile(); o.Returned {
+func readReview(f *projectForm) any {
+	o := readGenerated(f).(*tx.ReviewFile)
+	if o.Returned {
 		o.Tonnes = 0
 	} else if o.Accept == "" {
 		o.Accept = strings.Join(f.accepted(), ",")
 	}
-	return op
+	return o
 }
 
 const ccerAcceptPrefix = "accept-"
 
 // addAcceptance adds a checkbox for each finding.
-func (f *ccerForm) addAcceptance(findings ...tx.MethodologyCheck) {
+func (f *projectForm) addAcceptance(findings ...tx.MethodologyCheck) {
 	for _, finding := range findings {
-		if name := ccerAcceptPrefix + finding.Name; f.field(name).Name == "" {
-			f.form.Fields = append(f.form.Fields, page.Field{Name: name, Control: page.Checkbox,
+		if name := ccerAcceptPrefix + finding.Name; f.Field(name).Name == "" {
+			f.Inputs.Fields = append(f.Inputs.Fields, page.Field{Name: name, Control: page.Checkbox,
 				Label: f.T("已核实并接受疑点：%v", "Accept the finding: %v", ccerCheckText(f.Visit, &finding))})
 		}
 	}
 }
 
 // accepted returns the names of the findings that are ticked.
-func (f *ccerForm) accepted() (names []string) {
+func (f *projectForm) accepted() (names []string) {
 	for _, field := range slices.Sorted(maps.Keys(f.In.Values)) {
 		if name, ok := strings.CutPrefix(field, ccerAcceptPrefix); ok && core.TypedSoFar[bool](f.Visit, field) {
 			names = append(names, name)

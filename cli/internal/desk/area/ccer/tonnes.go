@@ -54,8 +54,7 @@ func ccerUncomputed(v *core.Visit, cause string) []page.Block {
 
 // ccerEffect shows the file that an operation is about. The tonnes of new values are those of the preview.
 func ccerEffect(v *core.Visit, op *tx.Operation, answer *preview.PreviewResponse) []page.Block {
-	m := form.Message(op)
-	c := ccerCaseOf(v, signed.Get[tx.ProjectNumber](m, "Project")).open(signed.Get[uint32](m, "Report"))
+	c := ccerCaseOf(v, projectOf(op)).open(reportOf(op))
 	switch o := op.GetPublishReport(); {
 	case c.file.Project == 0:
 		return nil
@@ -65,7 +64,7 @@ func ccerEffect(v *core.Visit, op *tx.Operation, answer *preview.PreviewResponse
 		return append(c.changedFacts(op.GetAttestFile().GetFacts()),
 			&page.Fold{Label: v.T("已公示的项目信息", "The published design"), Blocks: []page.Block{c.designFacts()}})
 	case len(op.GetAttestFile().GetYears()) == 0:
-		return c.fileResult()
+		return c.computation()
 	}
 	var years []tx.ComputedYear
 	for _, y := range domain.Written[tx.ComputedYear](v, answer) {
@@ -77,8 +76,8 @@ func ccerEffect(v *core.Visit, op *tx.Operation, answer *preview.PreviewResponse
 	return c.result(years, c.years)
 }
 
-// fileResult shows the ledger's computation of the report.
-func (c *ccerCase) fileResult() []page.Block {
+// computation shows the ledger's computation of the report.
+func (c *ccerCase) computation() []page.Block {
 	if len(c.years) == 0 {
 		return ccerUncomputed(c.Visit, c.T("现有电网因子或项目信息与本报告的数据不符。",
 			"The report's values do not fit the present grid factors or design."))
@@ -212,7 +211,7 @@ var ccerSlipCode = regexp.MustCompile(`^[A-Z_]+（(\d+年)）`)
 // ccerSlipWords takes the identifiers of checks and inputs out of a Chinese warning about operations on projects.
 func ccerSlipWords(operations []tx.Operation, warning string) string {
 	for _, op := range operations {
-		if op.GetPublishProject() == nil && signed.Get[tx.ProjectNumber](form.Message(&op), "Project") == 0 {
+		if op.GetPublishProject() == nil && projectOf(&op) == 0 {
 			return warning
 		}
 	}

@@ -96,7 +96,7 @@ func (c *ccerCase) inputField(in *tx.MethodologyInput, name, value string, optio
 }
 
 // typed returns what a field holds: what was sent, or else its present value.
-func (f *ccerForm) typed(name string, present map[string]string) string {
+func (f *projectForm) typed(name string, present map[string]string) string {
 	if f.In.Values.Has(name) {
 		return parse.Trim(f.In.Values.Get(name))
 	}
@@ -104,7 +104,7 @@ func (f *ccerForm) typed(name string, present map[string]string) string {
 }
 
 // readInput returns a field's value as the ledger takes it, or "" if it is empty or wrong.
-func (f *ccerForm) readInput(r *ccervalues.Reader, in *tx.MethodologyInput, name, typed string, required bool) string {
+func (f *projectForm) readInput(r *ccervalues.Reader, in *tx.MethodologyInput, name, typed string, required bool) string {
 	if parse.Blank(typed) {
 		if required {
 			f.In.Fail(name, "此项必填。", "This field is required.")
@@ -124,31 +124,32 @@ func (f *ccerForm) readInput(r *ccervalues.Reader, in *tx.MethodologyInput, name
 	return value
 }
 
-func (f *ccerForm) failWith(name string, err error) {
+func (f *projectForm) failWith(name string, err error) {
 	t := bilingual.Of(err)
 	f.In.Fail(name, "%v。", "%v.", text(signed.InChinese(t.Chinese()), term.Capitalize(t.String())))
 }
 
 // factRequired is true for the sizes of a new design, and for what a design states already.
-func (f *ccerForm) factRequired(in *tx.MethodologyInput) bool {
+func (f *projectForm) factRequired(in *tx.MethodologyInput) bool {
 	return f.project.Number == 0 && slices.Contains(f.terms.Limits.GetSizes(), *in) ||
 		slices.ContainsFunc(f.project.Design.Facts, func(v tx.MonitoredValue) bool { return v.Name == in.Name })
 }
 
 // addFacts adds the design's facts to the form, with their present values.
-func (f *ccerForm) addFacts(hint string) {
-	g, present := &page.ValueGroup{Legend: f.T("项目参数", "Project facts"), Hint: hint}, ccerFormValues(f.project.Design.Facts, nil)
+func (f *projectForm) addFacts(hint string) {
+	g := &page.ValueGroup{Legend: core.FieldLabel[tx.PublishProject](f.Visit, "Facts"), Hint: hint}
+	present := ccerFormValues(f.project.Design.Facts, nil)
 	for _, in := range ccervalues.DesignInputs(f.terms) {
 		name := ccerFactPrefix + in.Name
 		g.Fields = append(g.Fields, f.inputField(&in, name, present[name], !f.factRequired(&in)))
 	}
 	if len(g.Fields) > 0 {
-		f.form.Below = append(f.form.Below, g)
+		f.Inputs.Below = append(f.Inputs.Below, g)
 	}
 }
 
 // readFacts returns all facts, and those that differ from the design's.
-func (f *ccerForm) readFacts() (all, changed []tx.MonitoredValue) {
+func (f *projectForm) readFacts() (all, changed []tx.MonitoredValue) {
 	r, present := ccervalues.NewReader(f.terms), ccerFormValues(f.project.Design.Facts, nil)
 	for _, in := range ccervalues.DesignInputs(f.terms) {
 		name := ccerFactPrefix + in.Name
@@ -182,7 +183,7 @@ func (g *ccerGroup) name(in *tx.MethodologyInput) string {
 }
 
 // groups returns the groups of the file's period. Each list ends with a spare item.
-func (f *ccerForm) groups(present map[string]string) (all []ccerGroup) {
+func (f *projectForm) groups(present map[string]string) (all []ccerGroup) {
 	byList := map[string][]tx.MethodologyInput{}
 	for _, in := range ccervalues.YearInputs(f.terms, f.project.Design.Facts) {
 		byList[in.List] = append(byList[in.List], in)
@@ -209,7 +210,7 @@ func (f *ccerForm) groups(present map[string]string) (all []ccerGroup) {
 }
 
 // filedValues returns the file's present values by the names of their fields.
-func (f *ccerForm) filedValues() map[string]string {
+func (f *projectForm) filedValues() map[string]string {
 	filed := ccervalues.Filed(f.terms, f.project.Design.Facts, f.years)
 	values := ccerFormValues(nil, filed)
 	for _, y := range f.years {
@@ -221,9 +222,9 @@ func (f *ccerForm) filedValues() map[string]string {
 }
 
 // addYears adds the values of the file's period to the form, with a table as the alternative and a button to calculate.
-func (f *ccerForm) addYears(hint string) {
-	present := f.filedValues()
-	f.form.Below = append(f.form.Below, page.Heading(f.T("监测数据", "Monitored values")), page.Paragraph(hint))
+func (f *projectForm) addYears(hint string) {
+	present, heading := f.filedValues(), core.FieldLabel[tx.PublishReport](f.Visit, "Years")
+	f.Inputs.Below = append(f.Inputs.Below, page.Heading(heading), page.Paragraph(hint))
 	for _, g := range f.groups(present) {
 		block := &page.ValueGroup{Legend: f.T("%v年", "%v", g.year)}
 		if g.list != "" {
@@ -238,20 +239,20 @@ func (f *ccerForm) addYears(hint string) {
 			field.Folded = field.Optional && in.Type != tx.TextType && !ccerview.Range(f.terms, &in).Deduction
 			block.Fields = append(block.Fields, field)
 		}
-		f.form.Below = append(f.form.Below, block)
+		f.Inputs.Below = append(f.Inputs.Below, block)
 	}
 	upload := page.Field{Name: ccerTableField, Control: page.File, Optional: true, Label: f.T("监测数据表", "Table of values")}
 	template := f.Link("ccer/"+f.project.Number.String()+"/template", "From", f.file.From, "Until", f.file.Until)
-	f.form.Below = append(f.form.Below, &page.ValueGroup{
+	f.Inputs.Below = append(f.Inputs.Below, &page.ValueGroup{
 		Legend: f.T("或从表格导入", "Or load a table"), Fields: append([]page.Field{upload}, form.TableOptions(f.Language)...),
 		Hint: f.T("表格中的数值将替换上面填写的全部数值。", "Its values replace all those above."),
 		Link: page.Link{Text: f.T("下载表格模板", "Download the template"), Href: template},
 	})
-	f.form.Buttons = append(f.form.Buttons, page.Button{Label: f.T("试算", "Calculate"), Value: "calculate", Secondary: true})
+	f.Inputs.Buttons = append(f.Inputs.Buttons, page.Button{Label: f.T("试算", "Calculate"), Value: "calculate", Secondary: true})
 }
 
 // readYears returns the values of the table or the fields, or nil if they are the file's present ones.
-func (f *ccerForm) readYears() []tx.MonitoredYear {
+func (f *projectForm) readYears() []tx.MonitoredYear {
 	present := f.filedValues()
 	if len(f.In.Files[ccerTableField]) > 0 {
 		return f.loadTable(present)
@@ -279,7 +280,7 @@ func (f *ccerForm) readYears() []tx.MonitoredYear {
 }
 
 // loadTable moves a table's values into the fields. It drops the file, so that later changes to the fields count.
-func (f *ccerForm) loadTable(present map[string]string) []tx.MonitoredYear {
+func (f *projectForm) loadTable(present map[string]string) []tx.MonitoredYear {
 	years := f.In.MonitoredYears(ccerTableField, f.terms)
 	first, last := f.file.From.Year(), f.file.Until.Year()
 	if len(years) != int(last-first)+1 || years[0].Year != first || years[len(years)-1].Year != last {
