@@ -1,11 +1,16 @@
 package ccer
 
 import (
+	"fmt"
 	"maps"
+	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/tx"
 )
 
@@ -45,15 +50,15 @@ func actions() []*core.Action {
 			Show: showWith(showRetirement), Read: readWith(readRetirement), Result: retirementResult,
 			Fields: core.Fields{"Batch": retiredBatch, "Kind": purpose, "Cancellation": {Is: form.Unique}}},
 		{Op: new(tx.SetGridFactor), Heading: domain.UnderCCER, Verb: text("发布电网排放因子", "publish the grid factors"),
-			Fields: core.Fields{"Grid": {Choices: gridChoices}, "Year": {Choices: domain.FormYears(firstCreditedYear)}}},
+			Fields: core.Fields{"Grid": {Choices: allGrids}, "Year": {Choices: domain.FormYears(firstCreditedYear)}}},
 		{Op: new(tx.ApproveBody), Heading: domain.UnderCCER, Verb: text("批准审定与核查机构", "approve the body"),
 			Shortcut: tx.MarketRegulator, FromAccount: core.AccountLink{Order: 170, Field: "Body", Accounts: domain.AnyBody},
-			Fields: core.Fields{"Body": {Choices: openBodies}, "Field": {Choices: ccerFieldOptions}}},
+			Fields: core.Fields{"Body": {Choices: openBodies}, "Field": {Choices: fieldOptions}}},
 		{Op: new(tx.WithdrawBody), Heading: domain.UnderCCER, Verb: text("撤销机构批准", "withdraw the body's approval"),
 			Shortcut: tx.MarketRegulator, FromAccount: core.AccountLink{Order: 180, Field: "Body", Accounts: domain.AnyBody},
 			Fields: core.Fields{
 				"Body":  {Choices: approvedBodies},
-				"Field": {Choices: ccerFieldOptions, Empty: text("全部领域", "All fields")},
+				"Field": {Choices: fieldOptions, Empty: text("全部领域", "All fields")},
 			}},
 		{Op: new(tx.PublishReport), Heading: domain.UnderCCER, Verb: text("公示减排量", "publish the monitoring report"),
 			Show: showChosen(amongProjects, showReport), Read: readChosen(readReport), Result: reportResult,
@@ -69,13 +74,13 @@ func actions() []*core.Action {
 			Show: showChosen(among(filesOpenToComment), showFile), Read: readWith(readGenerated), Result: fileResult,
 			Fields: core.Fields{"CommentSha256": {Label: text("意见文件", "Comment")}}},
 		{Op: new(tx.AnswerComment), Heading: domain.UnderCCER, Verb: text("答复公示意见", "answer the comment"),
-			Show: showChosen(among(ccerFiles), showAnswer), Read: readWith(readGenerated), Result: fileResult,
+			Show: showChosen(among(ownFiles), showAnswer), Read: readWith(readGenerated), Result: fileResult,
 			Fields: core.Fields{
 				"Comment":      {Label: text("答复哪条意见", "Comment to answer"), Is: form.Subject},
 				"AnswerSha256": {Label: text("答复文件", "Answer")},
 			}},
 		{Op: new(tx.AttestFile), Heading: domain.UnderCCER, Decision: "Negative",
-			Show: showChosen(among(ccerFiles), showOpinion), Read: readChosen(readOpinion), Result: fileResult,
+			Show: showChosen(among(ownFiles), showOpinion), Read: readChosen(readOpinion), Result: fileResult,
 			Fields: core.Fields{
 				"Facts":  {Label: factsLabel},
 				"Report": {Is: form.MayBeEmpty},
@@ -86,9 +91,9 @@ func actions() []*core.Action {
 				"OwnerDays":     {Unit: text("天", "days"), Is: form.MayBeEmpty | form.UnsetAtZero | form.Rare},
 			}},
 		{Op: new(tx.ApplyFile), Heading: domain.UnderCCER, Verb: text("申请登记", "apply for registration"),
-			Show: showChosen(among(ccerFiles), showFile), Read: readWith(readGenerated), Result: fileResult},
+			Show: showChosen(among(ownFiles), showFile), Read: readWith(readGenerated), Result: fileResult},
 		{Op: new(tx.ReviewFile), Heading: domain.UnderCCER, Decision: "Returned",
-			Show: showChosen(among(ccerFiles), showReview), Read: readChosen(readReview), Result: fileResult,
+			Show: showChosen(among(ownFiles), showReview), Read: readChosen(readReview), Result: fileResult,
 			Fields: core.Fields{
 				"Review": {Is: form.Subject},
 				"Returned": {Label: domain.DecisionLabel, Yes: text("退回项目文件", "Return the file"),
@@ -99,7 +104,7 @@ func actions() []*core.Action {
 				"Accept": accepted,
 			}},
 		{Op: new(tx.WithdrawFile), Heading: domain.UnderCCER, Verb: text("撤回项目文件", "withdraw the submission"),
-			Show: showChosen(among(ccerFiles), showFile), Read: readWith(readGenerated), Result: fileResult},
+			Show: showChosen(among(ownFiles), showFile), Read: readWith(readGenerated), Result: fileResult},
 		{Op: new(tx.EndProject), Heading: domain.UnderCCER, Verb: text("注销项目", "end the project"),
 			Show: showChosen(amongProjects, showEnd), Read: readWith(readGenerated), Result: projectResult},
 		{Op: new(tx.ReportCertificates), Heading: domain.UnderCCER, Verb: text("报送绿证数据", "report green certificates"),
@@ -112,7 +117,7 @@ func actions() []*core.Action {
 				"CancelledMwh": {Label: text("冻结后已注销电量", "Cancelled of those frozen"), Unit: megawattHours},
 			}},
 		{Op: new(tx.RecordCCERTrade), Heading: domain.UnderCCER, Verb: text("登记CCER成交", "record the CCER trade"),
-			Shortcut: tx.CCERExchange, Fields: core.Fields{"Batch": anyBatch, "Method": {Choices: methodChoices}}},
+			Shortcut: tx.CCERExchange, Fields: core.Fields{"Batch": anyBatch, "Method": {Choices: methodOptions}}},
 		{Op: new(tx.SetCCERPrice), Heading: domain.UnderCCER, Verb: text("确定首日基准价", "set the first base price"),
 			Shortcut: tx.CCERExchange, Result: priceResult, Fields: core.Fields{"Batch": anyBatch}},
 		{Op: new(tx.RetireCCER), Heading: domain.UnderCCER, Verb: text("注销CCER", "retire CCER"),
@@ -166,4 +171,57 @@ func actions() []*core.Action {
 		{Op: new(tx.ReverseCancellation), Heading: domain.UnderOther, Verb: text("撤销CCER注销", "reverse the cancellation"),
 			Fields: core.Fields{"Cancellation": {Choices: reversibleOptions}, "Document": document}},
 	}
+}
+
+func methodOptions(v *core.Visit) []page.Option { return enumOptions(v, tx.Listed, tx.BlockTrade) }
+
+func allGrids(v *core.Visit) []page.Option {
+	return gridOptions(v, strings.Fields("north northeast east central northwest south southwest")...)
+}
+
+func openBodies(v *core.Visit) []page.Option { return domain.AccountOptions(v, tx.VerificationBody) }
+
+func approvedBodies(v *core.Visit) (all []page.Option) {
+	for _, a := range listApprovals(v) {
+		if a.Withdrawn == 0 {
+			all = core.AppendNew(all, page.Option{Value: a.Body, Label: v.Name(a.Body)})
+		}
+	}
+	return all
+}
+
+func enumOptions[T ~int32](v *core.Visit, values ...T) (all []page.Option) {
+	for _, value := range values {
+		all = append(all, page.Option{Value: fmt.Sprint(int32(value)), Label: v.Label(value)})
+	}
+	return all
+}
+
+// gridOptions lists the given grids, and those that have factors.
+func gridOptions(v *core.Visit, grids ...string) (all []page.Option) {
+	for _, f := range listGridFactors(v) {
+		grids = core.AppendNew(grids, f.Grid)
+	}
+	for _, grid := range grids {
+		all = append(all, page.Option{Value: grid, Label: signed.GridLabel(v.Language, grid)})
+	}
+	return all
+}
+
+func fieldName(v *core.Visit, field string) string {
+	return strings.TrimSpace(field + " " + signed.Fields[field].In(v.Language))
+}
+
+func fieldOptions(v *core.Visit) (all []page.Option) {
+	fields := slices.Sorted(maps.Keys(signed.Fields))
+	for _, m := range domain.CCERMethodologies(v, 0) {
+		fields = core.AppendNew(fields, m.Terms.Field)
+	}
+	for _, a := range listApprovals(v) {
+		fields = core.AppendNew(fields, a.Field)
+	}
+	for _, field := range fields {
+		all = append(all, page.Option{Value: field, Label: fieldName(v, field)})
+	}
+	return all
 }

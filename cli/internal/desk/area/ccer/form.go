@@ -22,12 +22,12 @@ import (
 type projectForm struct {
 	*core.Visit // is also in the other two, where its methods would be ambiguous
 	*core.Form
-	*ccerCase
+	*projectView
 }
 
 func newProjectForm(f *core.Form) *projectForm {
 	v := f.Visit
-	c := ccerCaseOf(v, core.TypedSoFar[tx.ProjectNumber](v, "Project")).open(core.TypedSoFar[uint32](v, "Report"))
+	c := loadProject(v, core.TypedSoFar[tx.ProjectNumber](v, "Project")).open(core.TypedSoFar[uint32](v, "Report"))
 	f.Generated.Methodology, f.Page.Styles = c.terms, []string{"project.css"}
 	return &projectForm{v, f, c}
 }
@@ -56,13 +56,13 @@ func showChosen(list chooser, adapt func(*projectForm)) func(*core.Form) {
 		case f.file.Project == 0:
 			t := f.Table(text("请选择项目", "Choose the project"), text("项目|业主|状态", "Project|Owner|Status"))
 			t.Empty = f.T("目前没有可办理此业务的项目。", "No project allows this action at present.")
-			list(ccerOffersOf(f.Visit, f.Generated.Rule.Operation), t)
+			list(offersOf(f.Visit, f.Generated.Rule.Operation), t)
 			f.Page.Add(t)
 			f.Inputs = nil
 		default:
 			f.generate()
 			f.Page.Caption = core.JoinNames(f.project.Design.Name, f.project.Number.String())
-			f.Inputs.Back = page.Link{Text: f.T("返回项目", "Back to the project"), Href: ccerFileLink(f.Visit, &f.file)}
+			f.Inputs.Back = page.Link{Text: f.T("返回项目", "Back to the project"), Href: fileLink(f.Visit, &f.file)}
 			f.Fix("Project", f.project.Number)
 			f.Fix("Report", f.file.Report)
 			adapt(f)
@@ -145,11 +145,11 @@ func (f *projectForm) calculate(message any) {
 	} else if err == nil {
 		note := &page.Message{Lines: form.Notes(f.Language, f.In.Notes),
 			Title: f.T("这只是试算，尚未签署任何内容。", "This is only a calculation. Nothing is signed.")}
-		f.Report = slices.Concat([]page.Block{note}, ccerEffects(f.Visit, &d), domain.Consequences(f.Visit, &d))
+		f.Report = slices.Concat([]page.Block{note}, draftEffects(f.Visit, &d), domain.Consequences(f.Visit, &d))
 	}
 }
 
-// markRefusal shows a refusal on the form if its subject needs the methodology's words, or names a field.
+// markRefusal shows a refusal on the form if it concerns a field, or needs the methodology to be explained.
 func (f *projectForm) markRefusal(no *tx.Rejection) {
 	name, rest, named := strings.Cut(no.Subject, ":")
 	switch {
@@ -158,9 +158,9 @@ func (f *projectForm) markRefusal(no *tx.Rejection) {
 		f.In.Fail("", "方法学要求：%v。请核对所填参数。", "The methodology requires: %v. Check the values.", f.condition(name))
 	case no.Reason == tx.ImpossibleValue && len(name) == len("2023"):
 		f.In.Fail("", "%v年：%v。请核对数值和单位。", "%v: %v. Check the values and their units.",
-			name, ccerImpossible(f.Visit, f.terms, strings.TrimSpace(rest)))
+			name, impossibleText(f.Visit, f.terms, strings.TrimSpace(rest)))
 	case no.Reason == tx.ImpossibleValue:
-		f.In.Fail("", "%v。请核对数值和单位。", "%v. Check the values and their units.", ccerImpossible(f.Visit, f.terms, no.Subject))
+		f.In.Fail("", "%v。请核对数值和单位。", "%v. Check the values and their units.", impossibleText(f.Visit, f.terms, no.Subject))
 	case no.Reason == tx.ValueMissing && strings.HasPrefix(name, "grid factors"):
 		f.In.Fail("", "该核算期的电网排放因子尚未发布，请联系生态环境部。",
 			"The period has no grid factors yet. Ask the ministry to publish them.")
@@ -168,7 +168,7 @@ func (f *projectForm) markRefusal(no *tx.Rejection) {
 		f.In.Fail("", "%v：%v。请核对所填数值。", "%v: %v. Check the values.", f.Label(no.Reason), signed.InputLabel(f.Language, name))
 	case no.Reason == tx.FindingNotAccepted:
 		for finding := range strings.SplitSeq(no.Subject, ",") {
-			f.In.Fail(ccerAcceptPrefix+finding, "签发前须逐项接受疑点，并在所依据的文件中说明理由。",
+			f.In.Fail(acceptPrefix+finding, "签发前须逐项接受疑点，并在所依据的文件中说明理由。",
 				"Tonnes are issued only if you accept this, and your document gives the reasons.")
 		}
 	case no.Reason == tx.WrongGrid:
@@ -184,7 +184,7 @@ func (f *projectForm) markRefusal(no *tx.Rejection) {
 	case name == "crediting period":
 		f.In.Fail("CreditingUntil", "请核对计入期的首日和末日（%v，首末两日均计入），首日不能早于开工日期。",
 			"Check the crediting period (%v, counting both days). It cannot begin before construction.",
-			ccerCrediting(f.Visit, f.terms))
+			creditingText(f.Visit, f.terms))
 	case (name == "facts" || name == "years") && core.TypedSoFar[bool](f.Visit, "Negative"):
 		f.In.Fail("Negative", "否定意见不能同时修改数值。请恢复原数值，或出具肯定意见。",
 			"A negative opinion cannot change values. Restore them, or give a positive opinion.")

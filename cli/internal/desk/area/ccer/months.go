@@ -19,8 +19,8 @@ import (
 
 // Green certificates, which the certificate centre reports for each month of a project.
 
-// ccerMonthsOf yields the months that a period touches, such as 2024-03.
-func ccerMonthsOf(from, until tx.Day) iter.Seq[string] {
+// monthsOf yields the months that a period touches, such as 2024-03.
+func monthsOf(from, until tx.Day) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for month := from / 100; from.Valid() && month <= until/100; month++ {
 			if n := int(month % 100); n >= 1 && n <= 12 && !yield(fmt.Sprintf("%04d-%02d", int(month/100), n)) {
@@ -30,22 +30,22 @@ func ccerMonthsOf(from, until tx.Day) iter.Seq[string] {
 	}
 }
 
-func (c *ccerCase) statedMonths() map[string]tx.ReportCertificates {
+func (c *projectView) statedMonths() map[string]tx.ReportCertificates {
 	all := map[string]tx.ReportCertificates{}
-	for _, m := range ccerMonths(c.Visit, ccerdata.ListCertificateMonthsRequest{Project: c.project.Number}) {
+	for _, m := range listMonths(c.Visit, ccerdata.ListCertificateMonthsRequest{Project: c.project.Number}) {
 		all[m.Stated.Month] = m.Stated
 	}
 	return all
 }
 
 // missingMonths returns the months of a period whose green certificates are not reported.
-func (c *ccerCase) missingMonths(from, until tx.Day) (missing []string) {
+func (c *projectView) missingMonths(from, until tx.Day) (missing []string) {
 	if c.terms.GetCertificateInput() == "" {
 		return nil
 	}
 	last, _ := tx.ParseDay(domain.Parameters(c.Visit)["ccer.certificates.until"])
 	stated := c.statedMonths()
-	for month := range ccerMonthsOf(from, min(until, cmp.Or(last, until))) {
+	for month := range monthsOf(from, min(until, cmp.Or(last, until))) {
 		if _, ok := stated[month]; !ok {
 			missing = append(missing, month)
 		}
@@ -54,10 +54,10 @@ func (c *ccerCase) missingMonths(from, until tx.Day) (missing []string) {
 }
 
 // awaitedMonths returns the months that are over, and for which one of the project's reports waits.
-func (c *ccerCase) awaitedMonths() []string {
+func (c *projectView) awaitedMonths() []string {
 	reported := map[string]bool{}
 	for _, p := range c.project.Periods {
-		for month := range ccerMonthsOf(p.From, p.Until) {
+		for month := range monthsOf(p.From, p.Until) {
 			reported[month] = !strings.HasPrefix(c.Head.Day.String(), month)
 		}
 	}
@@ -65,25 +65,25 @@ func (c *ccerCase) awaitedMonths() []string {
 	return slices.DeleteFunc(missing, func(month string) bool { return !reported[month] })
 }
 
-func (c *ccerCase) monthsLink() page.Link {
+func (c *projectView) monthsLink() page.Link {
 	return page.Link{Text: c.T("补报绿证数据", "Report the missing months"),
 		Href: domain.CCERProjectLink(c.Visit, c.project.Number) + "/certificates", Primary: true}
 }
 
-// ccerMonthTasks has a task for each of the first projects whose reports wait for the certificate centre.
-func ccerMonthTasks(v *core.Visit) (tasks []page.Task) {
+// monthTasks returns a task for each of the first projects whose reports wait for the certificate centre.
+func monthTasks(v *core.Visit) (tasks []page.Task) {
 	const most = 50
-	open, terms := map[tx.ProjectNumber]bool{}, ccerTermsOf(v)
+	open, terms := map[tx.ProjectNumber]bool{}, termsFinder(v)
 	for _, turn := range []tx.FileTurn{tx.RegistrysTurn, tx.OwnersTurn, tx.BodysTurn, tx.PublicsTurn} {
-		for _, f := range projectFiles(v, ccerdata.ListProjectFilesRequest{Turn: turn}) {
+		for _, f := range listFiles(v, fileQuery{Turn: turn}) {
 			open[f.Project] = open[f.Project] || f.Report != 0
 		}
 	}
-	for _, p := range ccerProjects(v, "") {
+	for _, p := range listProjects(v, "") {
 		if !open[p.Number] || len(tasks) == most {
 			continue
 		}
-		c := &ccerCase{Visit: v, project: p, terms: terms(&p)}
+		c := &projectView{Visit: v, project: p, terms: terms(&p)}
 		if months := c.awaitedMonths(); len(months) > 0 {
 			tasks = append(tasks, page.Task{Link: c.monthsLink(),
 				Detail: v.T("%v：缺%v，减排量因此无法签发。", "%v: the issue waits for %v.",
@@ -93,8 +93,8 @@ func ccerMonthTasks(v *core.Visit) (tasks []page.Task) {
 	return tasks
 }
 
-func showCCERMonths(v *core.Visit) *page.Page {
-	c := ccerCaseOfPath(v)
+func showMissingMonths(v *core.Visit) *page.Page {
+	c := requestedProject(v)
 	p := &page.Page{Caption: c.project.Design.Name, Title: c.monthsLink().Text, Styles: []string{"project.css"},
 		Lead: v.T("已售绿证的电量不再获得CCER。留空的月份暂不报送。",
 			"Electricity sold as certificates earns no CCER. Months left empty are not sent.")}
@@ -114,8 +114,8 @@ func showCCERMonths(v *core.Visit) *page.Page {
 	return p
 }
 
-func submitCCERMonths(v *core.Visit) {
-	c, used := ccerCaseOfPath(v), map[string]bool{}
+func submitMissingMonths(v *core.Visit) {
+	c, used := requestedProject(v), map[string]bool{}
 	var all []any
 	for _, month := range c.awaitedMonths() {
 		message, sold, frozen := "Message-"+month, "SoldMwh-"+month, "FrozenMwh-"+month
@@ -135,11 +135,11 @@ func submitCCERMonths(v *core.Visit) {
 	signing.Propose(v, all...)
 }
 
-// showMonth reports one month, or replaces its figures.
+// showMonth builds the form that reports one month, or replaces its figures.
 func showMonth(f *projectForm) {
 	stated := f.statedMonths()
 	var months []page.Option
-	for month := range ccerMonthsOf(f.project.Design.CreditingFrom, min(f.project.Design.CreditingUntil, f.Head.Day-100)) {
+	for month := range monthsOf(f.project.Design.CreditingFrom, min(f.project.Design.CreditingUntil, f.Head.Day-100)) {
 		option := page.Option{Value: month, Label: month}
 		if _, ok := stated[month]; ok {
 			option.Label += f.T("（已报送，将被替换）", " (replaces what was reported)")
@@ -155,10 +155,10 @@ func showMonth(f *projectForm) {
 	}
 }
 
-func ccerMonthTable(v *core.Visit, title page.Text, in ccerdata.ListCertificateMonthsRequest) *page.Table {
+func monthTable(v *core.Visit, title page.Text, in ccerdata.ListCertificateMonthsRequest) *page.Table {
 	t := v.Table(title, text("月份|已售（兆瓦时）|已冻结（兆瓦时）|已注销（兆瓦时）|CCER签发日",
 		"Month|Sold (MWh)|Frozen (MWh)|Cancelled (MWh)|CCER issued"))
-	for _, m := range ccerMonths(v, in) {
+	for _, m := range listMonths(v, in) {
 		name := page.Cell{Text: m.Stated.Month}
 		if in.Project == 0 {
 			name.Note = v.T("项目%v", "Project %v", m.Stated.Project)

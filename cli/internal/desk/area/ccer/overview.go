@@ -18,8 +18,8 @@ import (
 	"carbonledger/tx"
 )
 
-// ccerTab is one part of the CCER screen.
-type ccerTab struct {
+// tab is one part of the CCER screen.
+type tab struct {
 	part  string
 	label page.Text
 	// roles have the tab; nil means all.
@@ -29,23 +29,24 @@ type ccerTab struct {
 	operations string
 }
 
-func showCCER(v *core.Visit) *page.Page {
+func showOverview(v *core.Visit) *page.Page {
 	if number := v.In.Values.Get("retirement"); number != "" {
 		return retirementCertificate(v, number)
 	}
-	all := slices.DeleteFunc([]ccerTab{
-		{"own", text("本单位业务", "Your work"), domain.CCERRoles, addCCERWork, ""},
-		{"months", text("绿证", "Green certificates"), []tx.Role{tx.CertificateCentre}, addCCERMonths, "ReportCertificates"},
-		{"projects", text("全部项目", "All projects"), nil, addCCERProjects, "CommentFile"},
-		{"batches", text("签发批次", "Batches"), nil, func(v *core.Visit, p *page.Page) { p.Add(ccerBatchTable(v, 0)) },
+	all := slices.DeleteFunc([]tab{
+		{"own", text("本单位业务", "Your work"), domain.CCERRoles, addWork, ""},
+		{"months", text("绿证", "Green certificates"), []tx.Role{tx.CertificateCentre}, addMonths, "ReportCertificates"},
+		{"projects", text("全部项目", "All projects"), nil, addProjects, "CommentFile"},
+		{"batches", text("签发批次", "Batches"), nil, func(v *core.Visit, p *page.Page) { p.Add(batchTable(v, 0)) },
 			"RegisterReduction RecordCCERTrade ReverseCancellation"},
-		{"methodologies", text("方法学", "Methodologies"), nil, addCCERMethodologies,
+		{"methodologies", text("方法学", "Methodologies"), nil, addMethodologies,
 			"PublishMethodology SetMethodologyLimits SetGridFactor"},
-		{"bodies", text("审定与核查机构", "Bodies"), nil, addCCERBodies, "ApproveBody"},
-		{"sanctions", text("补偿与禁入", "Sanctions"), nil, func(v *core.Visit, p *page.Page) { p.Add(ccerSanctionTable(v)) }, ""},
-	}, func(t ccerTab) bool { return t.roles != nil && !v.Is(t.roles...) })
-	part := cmp.Or(v.In.Values.Get("part"), map[tx.Role]string{tx.MarketRegulator: "bodies", tx.CCERExchange: "batches"}[v.Self.Role])
-	chosen := all[max(0, slices.IndexFunc(all, func(t ccerTab) bool { return t.part == part }))]
+		{"bodies", text("审定与核查机构", "Bodies"), nil, addBodies, "ApproveBody"},
+		{"sanctions", text("补偿与禁入", "Sanctions"), nil, func(v *core.Visit, p *page.Page) { p.Add(sanctionTable(v)) }, ""},
+	}, func(t tab) bool { return t.roles != nil && !v.Is(t.roles...) })
+	defaults := map[tx.Role]string{tx.MarketRegulator: "bodies", tx.CCERExchange: "batches"}
+	part := cmp.Or(v.In.Values.Get("part"), defaults[v.Self.Role])
+	chosen := all[max(0, slices.IndexFunc(all, func(t tab) bool { return t.part == part }))]
 	tabs := &page.Tabs{Label: v.T("CCER栏目", "Parts of CCER")}
 	for _, t := range all {
 		tabs.Links = append(tabs.Links,
@@ -65,59 +66,87 @@ func showCCER(v *core.Visit) *page.Page {
 	return p
 }
 
-func addCCERWork(v *core.Visit, p *page.Page) {
+func addWork(v *core.Visit, p *page.Page) {
 	if v.MayAsk("PublishProject") {
 		p.Add(page.Buttons{{Text: v.T("公示新项目", "Publish a new project"), Href: v.Action("PublishProject"), Primary: true}},
-			ccerOwnProjects(v))
+			ownProjectTable(v))
 	}
-	all := ccerFiles(v)
-	p.Add(v.Downloadable("files", ccerFileTable(v, text("项目文件", "Submissions"), all)))
-	addCCERFindings(v, p, all)
+	all := ownFiles(v)
+	p.Add(v.Downloadable("files", fileTable(v, text("项目文件", "Submissions"), all)))
+	addFindings(v, p, all)
 	if v.Is(domain.Holders...) {
 		p.Add(domain.CCERHoldingTable(v), retirementsTable(v))
 	}
 }
 
-func ccerFileTable(v *core.Visit, title page.Text, files []tx.ProjectFile) *page.Table {
+// addFindings lists what holds up the first open reports. Each takes a query.
+func addFindings(v *core.Visit, p *page.Page, files []tx.ProjectFile) {
+	const most = 50
+	open := slices.DeleteFunc(slices.Clone(files),
+		func(f tx.ProjectFile) bool { return f.Report == 0 || f.Turn == tx.NobodysTurn })
+	title := text("签发前须处理的事项", "To resolve before the issue")
+	if len(open) > most {
+		open, title = open[:most], text("签发前须处理的事项（前50份报告）", "To resolve before the issue (first 50 reports)")
+	}
+	findings := v.Table(title, text("文件|年度|事项", "Submission|Year|Matter"))
+	for _, f := range open {
+		for _, y := range computedYears(v, &f) {
+			var terms *tx.PublishMethodology
+			if y.Impossible != "" {
+				terms = loadProject(v, f.Project).terms
+			}
+			for _, obstacle := range obstaclesOf(v, terms, &y) {
+				findings.Row(fileCell(v, &f), y.Year, obstacle)
+			}
+		}
+	}
+	if len(findings.Rows) > 0 {
+		p.Add(findings)
+	}
+}
+
+func fileTable(v *core.Visit, title page.Text, files []tx.ProjectFile) *page.Table {
 	t := v.Table(title, text("文件|办理|状态|等待|期限|减排量（吨）", "Submission|Action|Status|Waits for|Due|Tonnes"))
 	for i, f := range files {
-		name := ccerFileCell(v, &f)
+		name := fileCell(v, &f)
 		name.Links = append(domain.FolderLinks(v, fileref.Project(f.Project)), seriesLinks(v, &f)...)
-		t.Row(name, ccerAction(v, &f, i), words(v, ccerview.States[f.State]),
-			page.Cell{Text: words(v, ccerview.Turns[f.Turn]), Note: words(v, ccerview.Stale(&f))}, v.DueCell(f.Due), f.Tonnes)
+		t.Row(name, nextStep(v, &f, i), caption(v, ccerview.States[f.State]),
+			page.Cell{Text: caption(v, ccerview.Turns[f.Turn]), Note: caption(v, ccerview.Stale(&f))}, v.DueCell(f.Due), f.Tonnes)
 	}
 	return t
 }
 
-func ccerProjectCell(v *core.Visit, p *tx.Project) page.Cell {
+func projectCell(v *core.Visit, p *tx.Project) page.Cell {
 	return page.Cell{Text: p.Design.Name, Note: p.Number.String(), Href: domain.CCERProjectLink(v, p.Number)}
 }
 
-func ccerOwnProjects(v *core.Visit) *page.Table {
+func ownProjectTable(v *core.Visit) *page.Table {
 	t := v.Table(text("我的项目", "Your projects"),
 		text("项目|办理|状态|方法学|已签发（吨）", "Project|Action|Status|Methodology|Issued (t)"))
-	terms, offers := ccerTermsOf(v), ccerOffersOf(v, "PublishReport")
-	for _, p := range ccerProjects(v, v.Self.Id) {
+	terms, offers := termsFinder(v), offersOf(v, "PublishReport")
+	for _, p := range listProjects(v, v.Self.Id) {
 		method := page.Cell{Text: p.Design.Methodology, Links: []page.Link{{Text: domain.CCERMethodologyName(v, terms(&p))}}}
-		t.Row(ccerProjectCell(v, &p), append(offers.routine(&p, false), page.Link{Text: page.None})[0], ccerStatus(v, &p), method, p.Issued)
+		t.Row(projectCell(v, &p), append(offers.routine(&p, false), page.Link{Text: page.None})[0],
+			statusTag(v, &p), method, p.Issued)
 	}
 	return t
 }
 
-// addCCERProjects lists all projects, the newest first. A province's own come before the others.
-func addCCERProjects(v *core.Visit, p *page.Page) {
-	columns := text("项目|业主|状态|方法学|省级主管部门|已签发（吨）", "Project|Owner|Status|Methodology|Province|Issued (t)")
-	own, others, terms := v.Table(text("本省项目", "In your province"), columns),
-		v.Table(text("项目", "Projects"), columns), ccerTermsOf(v)
+// addProjects lists all projects, the newest first. A province's own come before the others.
+func addProjects(v *core.Visit, p *page.Page) {
+	columns := text("项目|业主|状态|方法学|省级主管部门|已签发（吨）",
+		"Project|Owner|Status|Methodology|Province|Issued (t)")
+	own, others := v.Table(text("本省项目", "In your province"), columns), v.Table(text("项目", "Projects"), columns)
+	terms := termsFinder(v)
 	filter := func(value, label string) page.Cell {
 		return page.Cell{Text: label, Categories: []page.Option{{Value: value, Label: label}}}
 	}
-	for _, project := range slices.Backward(ccerProjects(v, "")) {
+	for _, project := range slices.Backward(listProjects(v, "")) {
 		t, d := others, &project.Design
 		if d.Region == v.Self.Id {
 			t = own
 		}
-		t.Row(ccerProjectCell(v, &project), v.Name(project.Owner), ccerStatus(v, &project),
+		t.Row(projectCell(v, &project), v.Name(project.Owner), statusTag(v, &project),
 			filter(d.Methodology, domain.CCERMethodologyName(v, terms(&project))), filter(d.Region, v.Name(d.Region)), project.Issued)
 	}
 	if v.Is(tx.RegionDepartment) {
@@ -125,22 +154,31 @@ func addCCERProjects(v *core.Visit, p *page.Page) {
 		p.Add(own)
 	}
 	p.Add(others)
-	if late := projectFiles(v, ccerdata.ListProjectFilesRequest{Late: true}); len(late) > 0 {
-		p.Add(ccerFileTable(v, text("逾期未办结", "Overdue submissions"), late))
+	if late := listFiles(v, fileQuery{Late: true}); len(late) > 0 {
+		p.Add(fileTable(v, text("逾期未办结", "Overdue submissions"), late))
 	}
 }
 
-func addCCERMonths(v *core.Visit, p *page.Page) {
+func addMonths(v *core.Visit, p *page.Page) {
 	p.Add(&page.Tasks{Title: v.T("待报送", "To report"),
-		Empty: v.T("没有待报送的月份。", "No month is missing."), Items: ccerMonthTasks(v)},
-		ccerMonthTable(v, text("已签发CCER、绿证尚未注销的月份", "Credited months with certificates to cancel"),
+		Empty: v.T("没有待报送的月份。", "No month is missing."), Items: monthTasks(v)},
+		monthTable(v, text("已签发CCER、绿证尚未注销的月份", "Credited months with certificates to cancel"),
 			ccerdata.ListCertificateMonthsRequest{Uncancelled: true}))
 }
 
-// ccerBatchTable lists a project's batches, or all.
-func ccerBatchTable(v *core.Visit, project tx.ProjectNumber) *page.Table {
+// vintageOf names the year of a product. A manually entered batch has none.
+func vintageOf(v *core.Visit, batch string) string {
+	if _, year, ok := tx.ParseProductName(batch); ok {
+		return v.T("%v年减排量", "Reductions of %v", year)
+	}
+	return ""
+}
+
+// batchTable lists a project's batches, or all.
+func batchTable(v *core.Visit, project tx.ProjectNumber) *page.Table {
 	t := v.Table(text("已签发批次", "Issued batches"),
-		text("批次|办理|已签发（吨）|已注销（吨）|基准价（元/吨）", "Batch|Action|Issued (t)|Retired (t)|Base price (yuan/t)"))
+		text("批次|办理|已签发（吨）|已注销（吨）|基准价（元/吨）",
+			"Batch|Action|Issued (t)|Retired (t)|Base price (yuan/t)"))
 	held, prices := map[string]bool{}, v.MayAsk("SetCCERPrice")
 	if v.Is(domain.Holders...) {
 		v.Attempt(func() {
@@ -150,7 +188,7 @@ func ccerBatchTable(v *core.Visit, project tx.ProjectNumber) *page.Table {
 		})
 	}
 	for _, b := range domain.CCERBatches(v, project) {
-		name, action, price := page.Cell{Text: ccerVintage(v, b.Batch), Note: b.Batch}, page.Link{Text: page.None}, any(b.BasePrice)
+		name, action, price := page.Cell{Text: vintageOf(v, b.Batch), Note: b.Batch}, page.Link{Text: page.None}, any(b.BasePrice)
 		if project == 0 {
 			name.Text, name.Href = b.ProjectName, domain.CCERProjectLink(v, b.Project)
 		}
@@ -169,9 +207,10 @@ func ccerBatchTable(v *core.Visit, project tx.ProjectNumber) *page.Table {
 	return t
 }
 
-// ccerMethodologyTable lists those in force on a day, each of which leads to a new design, or all.
-func ccerMethodologyTable(v *core.Visit, on tx.Day) *page.Table {
-	t := v.Table(text("方法学", "Methodologies"), text("名称|领域|计入期|减排量|适用期", "Name|Field|Crediting period|Tonnes|In force"))
+// methodologyTable lists the methodologies in force on a day, with links to a new design. Day 0 lists all.
+func methodologyTable(v *core.Visit, on tx.Day) *page.Table {
+	t := v.Table(text("方法学", "Methodologies"),
+		text("名称|领域|计入期|减排量|适用期", "Name|Field|Crediting period|Tonnes|In force"))
 	t.Empty = v.T("生态环境部尚未在此账本上发布适用的方法学。", "The ministry has published no methodology that applies.")
 	for _, published := range domain.CCERMethodologies(v, on) {
 		m := &published.Terms
@@ -189,15 +228,15 @@ func ccerMethodologyTable(v *core.Visit, on tx.Day) *page.Table {
 		if m.Until != 0 {
 			period = v.T("%v至%v", "%v to %v", m.From, m.Until)
 		}
-		t.Row(name, ccerFieldName(v, m.Field), term.Capitalize(ccerCrediting(v, m)), basis, period)
+		t.Row(name, fieldName(v, m.Field), term.Capitalize(creditingText(v, m)), basis, period)
 	}
 	return t
 }
 
-func addCCERMethodologies(v *core.Visit, p *page.Page) {
+func addMethodologies(v *core.Visit, p *page.Page) {
 	t := v.Table(text("区域电网排放因子（吨二氧化碳/兆瓦时）", "Grid factors (tCO2/MWh)"),
 		text("区域电网|年度|电量边际|容量边际|文号", "Grid|Year|Operating margin|Build margin|Document"))
-	for _, f := range slices.Backward(ccerGridFactors(v)) {
+	for _, f := range slices.Backward(listGridFactors(v)) {
 		name := page.Cell{Text: signed.GridLabel(v.Language, f.Grid)}
 		if v.Is(tx.Ministry) {
 			name.Links = []page.Link{{Text: v.T("更正", "Correct"),
@@ -206,27 +245,28 @@ func addCCERMethodologies(v *core.Visit, p *page.Page) {
 		}
 		t.Row(name, f.Year, page.Decimal(f.OperatingMargin), page.Decimal(f.BuildMargin), f.Document)
 	}
-	p.Add(ccerMethodologyTable(v, 0), t)
+	p.Add(methodologyTable(v, 0), t)
 }
 
-func addCCERBodies(v *core.Visit, p *page.Page) {
-	t := v.Table(text("机构批准情况", "Approvals of bodies"), text("机构|领域|状态|日期|文号", "Body|Field|Status|Date|Document"))
-	for _, a := range ccerApprovals(v) {
+func addBodies(v *core.Visit, p *page.Page) {
+	t := v.Table(text("机构批准情况", "Approvals of bodies"),
+		text("机构|领域|状态|日期|文号", "Body|Field|Status|Date|Document"))
+	for _, a := range listApprovals(v) {
 		name := page.Cell{Text: v.Name(a.Body)}
 		if a.Withdrawn != 0 {
-			t.Row(name, ccerFieldName(v, a.Field), page.Tag(v.T("已撤销", "Withdrawn"), page.Bad), a.Withdrawn, a.Withdrawal)
+			t.Row(name, fieldName(v, a.Field), page.Tag(v.T("已撤销", "Withdrawn"), page.Bad), a.Withdrawn, a.Withdrawal)
 			continue
 		}
 		if v.Is(tx.MarketRegulator) {
 			name.Links = []page.Link{{Text: v.T("撤销批准", "Withdraw the approval"),
 				Href: v.Action("WithdrawBody", "Body", a.Body, "Field", a.Field)}}
 		}
-		t.Row(name, ccerFieldName(v, a.Field), page.Tag(v.T("已批准", "Approved"), page.Good), a.Approved, a.Document)
+		t.Row(name, fieldName(v, a.Field), page.Tag(v.T("已批准", "Approved"), page.Good), a.Approved, a.Document)
 	}
 	p.Add(t)
 }
 
-func ccerBan(v *core.Visit, s *tx.OwnerStanding) string {
+func banText(v *core.Visit, s *tx.OwnerStanding) string {
 	if s.BannedPermanently {
 		return v.T("永久", "permanently")
 	} else if s.BannedUntil > v.Head.Day {
@@ -235,14 +275,14 @@ func ccerBan(v *core.Visit, s *tx.OwnerStanding) string {
 	return page.None
 }
 
-func ccerSanctionTable(v *core.Visit) *page.Table {
+func sanctionTable(v *core.Visit) *page.Table {
 	t := v.Table(text("业主的补偿与禁入", "Debts and bans of owners"),
 		text("业主|办理|待补偿（吨）|已补偿（吨）|期限|禁止申请", "Owner|Action|Unpaid (t)|Paid (t)|Deadline|Banned"))
-	for _, s := range ccerSanctions(v) {
+	for _, s := range listSanctions(v) {
 		if s.Owed == 0 {
 			s.Deadline = 0
 		}
-		t.Row(v.Name(s.Owner), ccerForceLink(v, &s), s.Owed, s.Paid+s.Forced, v.DueCell(s.Deadline), ccerBan(v, &s))
+		t.Row(v.Name(s.Owner), forceLink(v, &s), s.Owed, s.Paid+s.Forced, v.DueCell(s.Deadline), banText(v, &s))
 	}
 	return t
 }

@@ -11,22 +11,51 @@ import (
 	"carbonledger/tx"
 )
 
-// chosenTerms finds the methodology of a new design among those in force.
-func (f *projectForm) chosenTerms() {
+// selectTerms selects the methodology that the address names for a new design, if it is in force.
+func (f *projectForm) selectTerms() {
 	f.project, f.terms = tx.Project{}, nil
 	for _, m := range domain.CCERMethodologies(f.Visit, f.Head.Day) {
-		if m.Terms.Code == f.In.Values.Get("Methodology") && m.Terms.Version == cmp.Or(f.In.Values.Get("Version"), m.Terms.Version) {
+		if m.Terms.Code == f.In.Values.Get("Methodology") &&
+			m.Terms.Version == cmp.Or(f.In.Values.Get("Version"), m.Terms.Version) {
 			f.terms = &m.Terms
 		}
 	}
 }
 
+// bodyOptions lists the bodies approved for the methodology's field, except banned ones and the project's validator.
+func (c *projectView) bodyOptions() []page.Option {
+	approvals, banned := listApprovals(c.Visit), map[string]bool{}
+	c.Attempt(func() {
+		for _, b := range domain.BodyBans(c.Visit) {
+			banned[b.Ban.Body] = b.Until == 0 || c.Head.Day < b.Until
+		}
+	})
+	return slices.DeleteFunc(domain.AccountOptions(c.Visit, tx.VerificationBody), func(o page.Option) bool {
+		barred, byCode := banned[c.Account(o.Value).CreditCode] // a record under the code is the newer one
+		barred = barred || !byCode && banned[o.Value]
+		return barred || o.Value == c.project.Design.Body || !slices.ContainsFunc(approvals, func(a tx.BodyApproval) bool {
+			return a.Body == o.Value && a.Field == c.terms.Field && a.Withdrawn == 0
+		})
+	})
+}
+
+// offerBodies makes the field Body a list.
+func (f *projectForm) offerBodies() {
+	bodies := f.bodyOptions()
+	f.offer("Body", bodies)
+	if len(bodies) == 0 {
+		f.Page.Add(&page.Message{Tone: page.Waiting,
+			Title: f.T("此领域暂无可选的审定与核查机构，须先经市场监管部门批准。",
+				"No body can be chosen in this field yet. The market regulator must approve one first.")})
+	}
+}
+
 func showDesign(f *projectForm) {
-	f.chosenTerms()
+	f.selectTerms()
 	if f.terms == nil {
 		f.Inputs, f.Page.Lead = nil, f.T("请先选择项目适用的方法学。公示后不能更换。",
 			"First choose the project's methodology. It cannot change later.")
-		f.Page.Add(ccerMethodologyTable(f.Visit, f.Head.Day))
+		f.Page.Add(methodologyTable(f.Visit, f.Head.Day))
 		return
 	}
 	f.Page.Caption = core.JoinNames(domain.CCERMethodologyName(f.Visit, f.terms), f.terms.Code+" "+f.terms.Version)
@@ -42,28 +71,24 @@ func showDesign(f *projectForm) {
 	}
 	f.Fix("Methodology", f.terms.Code)
 	f.Fix("Version", f.terms.Version)
-	f.describeDesign()
+	f.adaptDesign()
 	f.offerBodies()
 	f.addFacts(f.T("请填写能证明项目符合适用条件的参数。在此填写的，以后各期报告无须再填。",
 		"Enter what shows that the project meets the conditions. Reports need not repeat it."))
 }
 
-// describeDesign adapts the fields that a new design and its correction share.
-func (f *projectForm) describeDesign() {
+// adaptDesign adapts the fields that a new design and its correction share.
+func (f *projectForm) adaptDesign() {
 	f.offer("Region", domain.AccountOptions(f.Visit, tx.RegionDepartment))
-	f.offer("Grid", ccerGridOptions(f.Visit))
-	if !f.usesGrid() {
+	f.offer("Grid", gridOptions(f.Visit))
+	if !slices.ContainsFunc(f.terms.Inputs, func(in tx.MethodologyInput) bool { return in.Source == tx.GridInput }) {
 		f.Omit("Grid")
 	}
 	f.Field("Grid").Optional = false
-	f.Field("CreditingUntil").Hint = f.T("计入期：%v。", "Crediting period: %v.", ccerCrediting(f.Visit, f.terms))
+	f.Field("CreditingUntil").Hint = f.T("计入期：%v。", "Crediting period: %v.", creditingText(f.Visit, f.terms))
 }
 
-func (c *ccerCase) usesGrid() bool {
-	return slices.ContainsFunc(c.terms.Inputs, func(in tx.MethodologyInput) bool { return in.Source == tx.GridInput })
-}
-
-func ccerCrediting(v *core.Visit, m *tx.PublishMethodology) string {
+func creditingText(v *core.Visit, m *tx.PublishMethodology) string {
 	switch {
 	case m.LeastYears > 0 && m.MostYears > 0:
 		return v.T("%v至%v年", "%v to %v years", m.LeastYears, m.MostYears)
@@ -77,7 +102,7 @@ func ccerCrediting(v *core.Visit, m *tx.PublishMethodology) string {
 
 func readDesign(f *projectForm) any {
 	o := readGenerated(f).(*tx.PublishProject)
-	f.chosenTerms()
+	f.selectTerms()
 	if f.terms != nil && len(o.Facts) == 0 {
 		o.Facts, _ = f.readFacts()
 	}
@@ -95,7 +120,8 @@ func (f *projectForm) readPeriod() bool {
 	case until > d.CreditingUntil:
 		f.In.Fail("Until", "不能晚于计入期末日%v。", "Crediting ends on %v.", d.CreditingUntil)
 	case until < from || until >= f.Head.Day:
-		f.In.Fail("Until", "末日不能早于首日，且须在今天之前。", "It must not be before the first day, and must be before today.")
+		f.In.Fail("Until", "末日不能早于首日，且须在今天之前。",
+			"It must not be before the first day, and must be before today.")
 	case other.Report != 0:
 		f.In.Fail("From", "与第%v期（%v至%v）重叠，请另选时段。",
 			"Report %v covers %v to %v. Choose other days.", other.Report, other.From, other.Until)
@@ -137,7 +163,8 @@ func showReport(f *projectForm) {
 	}
 	f.Page.Lead = f.T("核算期：%v至%v。所填内容和文件都将公开。",
 		"Period: %v to %v. All that you enter becomes public.", f.file.From, f.file.Until)
-	f.Inputs.Back = page.Link{Text: f.T("另选核算期", "Choose another period"), Href: f.Action("PublishReport", "Project", f.project.Number)}
+	f.Inputs.Back = page.Link{Text: f.T("另选核算期", "Choose another period"),
+		Href: f.Action("PublishReport", "Project", f.project.Number)}
 	f.Fix("From", f.file.From)
 	f.Fix("Until", f.file.Until)
 	if f.Head.ProtocolVersion < 3 {
@@ -155,14 +182,4 @@ func readReport(f *projectForm) any {
 		o.Years = f.readYears()
 	}
 	return o
-}
-
-// offerBodies makes the field Body a list.
-func (f *projectForm) offerBodies() {
-	bodies := f.bodyOptions()
-	f.offer("Body", bodies)
-	if len(bodies) == 0 {
-		f.Page.Add(&page.Message{Tone: page.Waiting, Title: f.T("此领域暂无可选的审定与核查机构，须先经市场监管部门批准。",
-			"No body can be chosen in this field yet. The market regulator must approve one first.")})
-	}
 }

@@ -10,7 +10,6 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
-	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
 )
 
@@ -35,7 +34,7 @@ func priceResult(o *core.Receipt, op *tx.Operation) {
 func designResult(o *core.Receipt, op *tx.Operation) {
 	m := op.GetPublishProject()
 	o.SetTitle("项目已公示", "Project published")
-	reportProjectFile(o, ccerdata.ListProjectFilesRequest{Party: o.Party}, func(f *tx.ProjectFile) bool {
+	describeFile(o, fileQuery{Party: o.Party}, func(f *tx.ProjectFile) bool {
 		return f.Report == 0 && bytes.Equal(f.DocumentSha256, m.DesignSha256) &&
 			domain.NamesOf(o.Lookup).Project(f.Project).Design.Facility == m.Facility
 	})
@@ -44,33 +43,33 @@ func designResult(o *core.Receipt, op *tx.Operation) {
 func reportResult(o *core.Receipt, op *tx.Operation) {
 	m := op.GetPublishReport()
 	o.SetTitle("减排量已公示", "Report published")
-	reportProjectFile(o, ccerdata.ListProjectFilesRequest{Project: m.Project},
+	describeFile(o, fileQuery{Project: m.Project},
 		func(f *tx.ProjectFile) bool { return f.From == m.From && bytes.Equal(f.DocumentSha256, m.ReportSha256) })
 }
 
 func fileResult(o *core.Receipt, op *tx.Operation) {
-	reportProjectFile(o, ccerdata.ListProjectFilesRequest{Project: projectOf(op)},
+	describeFile(o, fileQuery{Project: projectOf(op)},
 		func(f *tx.ProjectFile) bool { return f.Report == reportOf(op) })
 }
 
-// reportProjectFile reports on the newest file that matches.
-func reportProjectFile(o *core.Receipt, in ccerdata.ListProjectFilesRequest, matches func(*tx.ProjectFile) bool) {
+// describeFile reports on the newest file that matches.
+func describeFile(o *core.Receipt, in fileQuery, matches func(*tx.ProjectFile) bool) {
 	v := o.Visit
 	defer o.LinkScreen("ccer")
 	var all []tx.ProjectFile
-	v.Attempt(func() { all = projectFiles(v, in) })
+	v.Attempt(func() { all = listFiles(v, in) })
 	for _, f := range slices.Backward(all) {
 		if !matches(&f) {
 			continue
 		}
 		o.Result("项目编号%v。%v（%v）。", "Project number %v. %v (%v).",
-			f.Project, ccerFileName(v, &f), words(v, ccerview.States[f.State]))
+			f.Project, fileName(v, &f), caption(v, ccerview.States[f.State]))
 		if f.Report != 0 {
 			o.Result("减排量%v。", "Reduction: %v.", f.Tonnes)
 			v.Attempt(func() {
-				if years := ccerYears(v, &f); len(years) > 0 && ccerTotal(years) != f.Tonnes {
+				if years := computedYears(v, &f); len(years) > 0 && totalTonnes(years) != f.Tonnes {
 					o.Result("按现有绿证和扣减数据，可签发%v。",
-						"With today's certificates and deductions, %v can be issued.", ccerTotal(years))
+						"With today's certificates and deductions, %v can be issued.", totalTonnes(years))
 				}
 			})
 		}
@@ -78,14 +77,14 @@ func reportProjectFile(o *core.Receipt, in ccerdata.ListProjectFilesRequest, mat
 			o.Step("公示至%v，之后由审定与核查机构出具意见。",
 				"Comments are open until %v. Then the body gives its opinion.", f.CommentsUntil)
 		} else if f.Turn != tx.NobodysTurn {
-			o.Step("下一办理方：%v。", "It now waits for: %v.", words(v, ccerview.Turns[f.Turn]))
+			o.Step("下一办理方：%v。", "It now waits for: %v.", caption(v, ccerview.Turns[f.Turn]))
 		}
-		action := ccerAction(v, &f, 0)
+		action := nextStep(v, &f, 0)
 		if action.Href == "" && action.Text != page.None {
 			o.Step("%v。", "%v.", action.Text)
 		}
 		o.Link(action.Text, action.Href)
-		o.Link(v.T("查看项目", "See the project"), ccerFileLink(v, &f))
+		o.Link(v.T("查看项目", "See the project"), fileLink(v, &f))
 		return
 	}
 	o.Unread()

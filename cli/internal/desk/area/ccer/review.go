@@ -7,9 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/ccervalues"
 	"carbonledger/cli/internal/desk/core"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/tx"
@@ -17,7 +15,7 @@ import (
 
 // showFile shows the design or report that a form is about.
 func showFile(f *projectForm) {
-	f.Page.Caption = core.JoinNames(ccerFileName(f.Visit, &f.file), f.Name(f.project.Owner))
+	f.Page.Caption = core.JoinNames(fileName(f.Visit, &f.file), f.Name(f.project.Owner))
 	if f.calculates() && f.Request.Method == http.MethodPost {
 		return
 	}
@@ -32,9 +30,9 @@ func showFile(f *projectForm) {
 }
 
 func showAnswer(f *projectForm) {
-	f.Page.Caption = ccerFileName(f.Visit, &f.file)
+	f.Page.Caption = fileName(f.Visit, &f.file)
 	var open []page.Option
-	for _, c := range ccerComments(f.Visit, &f.file) {
+	for _, c := range listComments(f.Visit, &f.file) {
 		if c.Answered == 0 {
 			open = append(open, page.Option{Value: fmt.Sprint(c.Number),
 				Label: f.T("第%v条：%v，%v", "%v: %v, %v", c.Number, f.author(&c), c.Day)})
@@ -69,54 +67,26 @@ func readOpinion(f *projectForm) any {
 	return o
 }
 
-// ccerReviewed reports whether this person made one of a file's reviews, and so cannot make the next. No query names
-// the reviewers, so it takes a dry run. If that fails, the signing page still tells.
-func ccerReviewed(v *core.Visit, f *tx.ProjectFile) bool {
-	if !v.Is(tx.CCERRegistry) || f.State <= tx.FileApplied || f.State > tx.FileReviewedTwice {
-		return false
-	}
-	_, no, err := v.Drafts.Trial(v.Ctx, form.Wrap(&tx.ReviewFile{Project: f.Project, Report: f.Report,
-		Review: uint32(f.State-tx.FileApplied) + 1, Returned: true, Document: "trial"}))
-	return err == nil && no != nil && no.Reason == tx.SamePerson
-}
-
-// ccerColleaguesTurn needs a file that waits for a review.
-func ccerColleaguesTurn(v *core.Visit, f *tx.ProjectFile) string {
-	return v.T("%v须由其他同事办理", "%v: a colleague must do it", signed.Reviews[f.State-tx.FileApplied])
-}
-
-// changedFacts compares the facts of an opinion with the published ones, which they replace.
-func (c *ccerCase) changedFacts(facts []tx.MonitoredValue) (blocks []page.Block) {
-	t := c.Table(text("审定机构修改的数值", "Values that the body changes"), text("参数|原值|新值|单位", "Input|Old|New|Unit"))
-	before, after := ccerFormValues(c.project.Design.Facts, nil), ccerFormValues(facts, nil)
-	for _, in := range ccervalues.DesignInputs(c.terms) {
-		if name := ccerFactPrefix + in.Name; len(facts) > 0 && before[name] != after[name] {
-			t.Row(c.inputLabel(&in), page.Decimal(c.shownValue(before[name])), page.Decimal(c.shownValue(after[name])), c.inputUnit(&in))
-			blocks = []page.Block{t}
-		}
-	}
-	return blocks
-}
-
 func showReview(f *projectForm) {
 	showFile(f)
 	done := int(f.file.State - tx.FileApplied)
 	// An old link or page must not turn into the next review unnoticed.
-	if asked := int(core.TypedSoFar[uint32](f.Visit, "Review")); done < 0 || done >= len(signed.Reviews) || asked != 0 && asked != done+1 {
+	asked := int(core.TypedSoFar[uint32](f.Visit, "Review"))
+	if done < 0 || done >= len(signed.Reviews) || asked != 0 && asked != done+1 {
 		f.Page.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Links: []page.Link{f.Inputs.Back},
 			Title: f.T("此文件目前不在这一审核环节。", "This submission is not waiting for this review.")}, f.milestones()}
 		f.Inputs = nil
 		return
 	}
-	if ccerReviewed(f.Visit, &f.file) {
-		f.Page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: ccerColleaguesTurn(f.Visit, &f.file),
+	if hasReviewed(f.Visit, &f.file) {
+		f.Page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: colleaguesTurn(f.Visit, &f.file),
 			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this submission already.")}}}, f.Page.Blocks...)
 	}
 	f.Inputs.Title = signed.Reviews[done].In(f.Language)
 	f.Fix("Review", done+1)
 	f.Fix("Tonnes", 0)
 	if f.file.State == tx.FileReviewedTwice {
-		f.Fix("Tonnes", int64(ccerTotal(f.years)))
+		f.Fix("Tonnes", int64(totalTonnes(f.years)))
 		for _, y := range f.years {
 			f.addAcceptance(y.Findings...)
 		}
@@ -133,24 +103,30 @@ func readReview(f *projectForm) any {
 	return o
 }
 
-const ccerAcceptPrefix = "accept-"
+const acceptPrefix = "accept-"
 
 // addAcceptance adds a checkbox for each finding.
 func (f *projectForm) addAcceptance(findings ...tx.MethodologyCheck) {
 	for _, finding := range findings {
-		if name := ccerAcceptPrefix + finding.Name; f.Field(name).Name == "" {
+		if name := acceptPrefix + finding.Name; f.Field(name).Name == "" {
 			f.Inputs.Fields = append(f.Inputs.Fields, page.Field{Name: name, Control: page.Checkbox,
-				Label: f.T("已核实并接受疑点：%v", "Accept the finding: %v", ccerCheckText(f.Visit, &finding))})
+				Label: f.T("已核实并接受疑点：%v", "Accept the finding: %v", checkText(f.Visit, &finding))})
 		}
 	}
 }
 
-// accepted returns the names of the findings that are ticked.
-func (f *projectForm) accepted() (names []string) {
-	for _, field := range slices.Sorted(maps.Keys(f.In.Values)) {
-		if name, ok := strings.CutPrefix(field, ccerAcceptPrefix); ok && core.TypedSoFar[bool](f.Visit, field) {
+// findingsIn returns the findings whose checkboxes are among a form's values or errors.
+func findingsIn[V any](fields map[string]V) (names []string) {
+	for _, field := range slices.Sorted(maps.Keys(fields)) {
+		if name, ok := strings.CutPrefix(field, acceptPrefix); ok {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// accepted returns the names of the findings that are ticked.
+func (f *projectForm) accepted() []string {
+	return slices.DeleteFunc(findingsIn(f.In.Values),
+		func(name string) bool { return !core.TypedSoFar[bool](f.Visit, acceptPrefix+name) })
 }

@@ -55,7 +55,7 @@ func showSeries(v *core.Visit) *page.Page {
 		p.Add(seriesUnchecked(v, err))
 		return p
 	}
-	p.Add(seriesMessage(v, result, result.Details()))
+	p.Add(seriesVerdict(v, result, result.Details()))
 	if result.Rows == 0 {
 		return p
 	}
@@ -100,21 +100,18 @@ func seriesChecks(v *core.Visit, d *draft.Draft) (blocks []page.Block, slips pit
 
 func reviewMessages(v *core.Visit, r *series.Review) (blocks []page.Block) {
 	if r.ListError != nil {
-		blocks = append(blocks, &page.Message{Tone: page.Waiting, Lines: []string{v.Label(bilingual.Of(r.ListError))},
-			Title: v.T("未能核对文件是否已上传", "Could not check whether the documents are uploaded")})
+		blocks = append(blocks, seriesMessage(v, page.Waiting,
+			text("未能核对文件是否已上传", "Could not check whether the documents are uploaded"), bilingual.Of(r.ListError)))
 	} else if len(r.Absent) > 0 {
-		m := &page.Message{Tone: page.Bad, Title: v.Label(series.AbsentTitle)}
-		for _, line := range r.Absent {
-			m.Lines = append(m.Lines, v.Label(line))
-		}
-		blocks = append(blocks, m)
+		blocks = append(blocks, seriesMessage(v, page.Bad, series.AbsentTitle, r.Absent...))
 	}
 	if r.SeriesError != nil {
 		blocks = append(blocks, seriesUnchecked(v, r.SeriesError))
 	} else if r.Result != nil {
-		m := seriesMessage(v, r.Result, r.Result.Brief())
+		m := seriesVerdict(v, r.Result, r.Result.Brief())
 		if r.SeriesPublished() {
-			m.Links = []page.Link{{Text: v.T("查看与账本现有数据的核对详情", "See the full check of the values on the ledger"), Href: seriesPage(v, r.Project, r.Number)}}
+			m.Links = []page.Link{{Text: v.T("查看与账本现有数据的核对详情", "See the full check of the values on the ledger"),
+				Href: seriesPage(v, r.Project, r.Number)}}
 		}
 		blocks = append(blocks, m)
 	}
@@ -132,22 +129,24 @@ func checkChosen(o *signing.Origin, r *series.Report) (_ *series.Result, found b
 	return nil, false, nil
 }
 
-func seriesMessage(v *core.Visit, result *series.Result, lines []bilingual.Text) *page.Message {
-	m := &page.Message{Tone: page.Bad, Title: v.Label(result.Summary())}
-	if result.Confirms() {
-		m.Tone = page.Good
-	} else if result.Passed() {
-		m.Tone = page.Waiting
-	}
+func seriesMessage(v *core.Visit, tone page.Tone, title page.Text, lines ...page.Text) *page.Message {
+	m := &page.Message{Tone: tone, Title: v.Label(title)}
 	for _, line := range lines {
 		m.Lines = append(m.Lines, v.Label(line))
 	}
 	return m
 }
 
-func seriesUnchecked(v *core.Visit, err error) *page.Message {
-	return &page.Message{
-		Tone: page.Waiting, Title: v.T("未能核对监测数据序列", "The sensor series was not checked"),
-		Lines: []string{v.Label(bilingual.Of(err))},
+func seriesVerdict(v *core.Visit, result *series.Result, lines []page.Text) *page.Message {
+	tone := page.Bad
+	if result.Confirms() {
+		tone = page.Good
+	} else if result.Passed() {
+		tone = page.Waiting
 	}
+	return seriesMessage(v, tone, result.Summary(), lines...)
+}
+
+func seriesUnchecked(v *core.Visit, err error) *page.Message {
+	return seriesMessage(v, page.Waiting, text("未能核对监测数据序列", "The sensor series was not checked"), bilingual.Of(err))
 }

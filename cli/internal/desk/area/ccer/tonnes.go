@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/ccerview"
+	"carbonledger/cli/internal/ccervalues"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
@@ -21,15 +22,15 @@ import (
 	"carbonledger/tx"
 )
 
-func ccerTotal(years []tx.ComputedYear) (sum tx.Tonnes) {
+func totalTonnes(years []tx.ComputedYear) (sum tx.Tonnes) {
 	for _, y := range years {
 		sum += min(y.Tonnes, math.MaxInt64-sum)
 	}
 	return sum
 }
 
-// ccerEffects shows every signer the tonnes of the reports that a draft publishes or endorses.
-func ccerEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
+// draftEffects shows every signer the tonnes of the reports that a draft publishes or endorses.
+func draftEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	if d.State != draft.Unsigned && d.State != draft.Circulating || d.Refusal != nil {
 		return nil
 	}
@@ -38,8 +39,8 @@ func ccerEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 		switch form.Content(&op).(type) {
 		case *tx.PublishReport, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile:
 			var effect []page.Block
-			if !v.Attempt(func() { effect = ccerEffect(v, &op, d.Preview) }) {
-				effect = ccerUncomputed(v, v.T("未能读取账本，请刷新本页。", "The ledger could not be read. Reload this page."))
+			if !v.Attempt(func() { effect = effectOf(v, &op, d.Preview) }) {
+				effect = uncomputed(v, v.T("未能读取账本，请刷新本页。", "The ledger could not be read. Reload this page."))
 			}
 			blocks = append(blocks, effect...)
 		}
@@ -47,14 +48,14 @@ func ccerEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-func ccerUncomputed(v *core.Visit, cause string) []page.Block {
+func uncomputed(v *core.Visit, cause string) []page.Block {
 	return []page.Block{&page.Message{Tone: page.Waiting,
 		Title: v.T("未能计算减排量", "The tonnes could not be computed"), Lines: []string{cause}}}
 }
 
-// ccerEffect shows the file that an operation is about. The tonnes of new values are those of the preview.
-func ccerEffect(v *core.Visit, op *tx.Operation, answer *preview.PreviewResponse) []page.Block {
-	c := ccerCaseOf(v, projectOf(op)).open(reportOf(op))
+// effectOf shows the file that an operation is about. The tonnes of new values are those of the preview.
+func effectOf(v *core.Visit, op *tx.Operation, answer *preview.PreviewResponse) []page.Block {
+	c := loadProject(v, projectOf(op)).open(reportOf(op))
 	switch o := op.GetPublishReport(); {
 	case c.file.Project == 0:
 		return nil
@@ -71,40 +72,57 @@ func ccerEffect(v *core.Visit, op *tx.Operation, answer *preview.PreviewResponse
 		years = append(years, *y.After)
 	}
 	if years == nil {
-		return ccerUncomputed(v, v.T("账本未提供这些数值的预览。", "The ledger gave no preview of these values."))
+		return uncomputed(v, v.T("账本未提供这些数值的预览。", "The ledger gave no preview of these values."))
 	}
 	return c.result(years, c.years)
 }
 
+// changedFacts compares the facts of an opinion with the published ones, which they replace.
+func (c *projectView) changedFacts(facts []tx.MonitoredValue) (blocks []page.Block) {
+	t := c.Table(text("审定机构修改的数值", "Values that the body changes"),
+		text("参数|原值|新值|单位", "Input|Old|New|Unit"))
+	before, after := formValues(c.project.Design.Facts, nil), formValues(facts, nil)
+	for _, in := range ccervalues.DesignInputs(c.terms) {
+		if name := factPrefix + in.Name; len(facts) > 0 && before[name] != after[name] {
+			old, changed := c.shownValue(before[name]), c.shownValue(after[name])
+			t.Row(c.inputLabel(&in), page.Decimal(old), page.Decimal(changed), c.inputUnit(&in))
+			blocks = []page.Block{t}
+		}
+	}
+	return blocks
+}
+
 // computation shows the ledger's computation of the report.
-func (c *ccerCase) computation() []page.Block {
+func (c *projectView) computation() []page.Block {
 	if len(c.years) == 0 {
-		return ccerUncomputed(c.Visit, c.T("现有电网因子或项目信息与本报告的数据不符。",
+		return uncomputed(c.Visit, c.T("现有电网因子或项目信息与本报告的数据不符。",
 			"The report's values do not fit the present grid factors or design."))
 	}
 	return c.result(c.years, nil)
 }
 
 // result shows the tonnes of the file's years, how they are computed, and what holds them up. before may be nil.
-func (c *ccerCase) result(years, before []tx.ComputedYear) []page.Block {
-	total := ccerTotal(years)
+func (c *projectView) result(years, before []tx.ComputedYear) []page.Block {
+	total := totalTonnes(years)
 	figures := page.Figures{{Label: c.T("核算减排量", "Computed reduction"),
 		Value: c.Show(total), Note: c.T("%v至%v", "%v to %v", c.file.From, c.file.Until)}}
 	if len(c.terms.Steps) == 0 {
 		figures[0].Label = c.T("填报减排量", "Stated reduction")
 	}
 	if before != nil {
-		figures = append(figures, page.Figure{Label: c.T("按公示数值", "With the published values"), Value: c.Show(ccerTotal(before))},
-			page.Figure{Label: c.T("差额", "Difference"), Value: c.Show(total - ccerTotal(before))})
+		figures = append(figures,
+			page.Figure{Label: c.T("按公示数值", "With the published values"), Value: c.Show(totalTonnes(before))},
+			page.Figure{Label: c.T("差额", "Difference"), Value: c.Show(total - totalTonnes(before))})
 	}
-	notes, obstacles := &page.Message{}, &page.Message{Tone: page.Waiting, Title: c.T("签发前须处理的事项", "To resolve before the issue")}
+	notes := &page.Message{}
+	obstacles := &page.Message{Tone: page.Waiting, Title: c.T("签发前须处理的事项", "To resolve before the issue")}
 	working := &page.Fold{Label: c.T("监测数据和计算过程", "Values and computation")}
 	for _, y := range years {
 		if parts := c.deductions(&y); len(parts) > 0 || len(years) > 1 {
 			parts = slices.Insert(parts, 0, c.T("%v年：%v", "%v: %v", y.Year, y.Tonnes))
 			notes.Lines = append(notes.Lines, strings.Join(parts, c.T("；", "; ")))
 		}
-		for _, obstacle := range ccerObstacles(c.Visit, c.terms, &y) {
+		for _, obstacle := range obstaclesOf(c.Visit, c.terms, &y) {
 			obstacles.Lines = append(obstacles.Lines, c.T("%v年：%v", "%v: %v", y.Year, obstacle))
 		}
 		working.Blocks = append(working.Blocks, c.working(&y))
@@ -114,9 +132,11 @@ func (c *ccerCase) result(years, before []tx.ComputedYear) []page.Block {
 		blocks = append(blocks, notes)
 	}
 	if missing := c.missingMonths(c.file.From, c.file.Until); len(missing) > 0 {
-		obstacles.Lines = append(obstacles.Lines, c.T("绿证核发机构尚有%v未报送（最早为%v）。已售绿证的电量将在签发时扣除。",
-			"The certificate centre has yet to report %v, from %v. Electricity sold as green certificates is subtracted at the issue.",
-			c.Count(len(missing), "%v个月", "1 month", "%v months"), missing[0]))
+		obstacles.Lines = append(obstacles.Lines,
+			c.T("绿证核发机构尚有%v未报送（最早为%v）。已售绿证的电量将在签发时扣除。",
+				"The certificate centre has yet to report %v, from %v. "+
+					"Electricity sold as green certificates is subtracted at the issue.",
+				c.Count(len(missing), "%v个月", "1 month", "%v months"), missing[0]))
 	}
 	if len(obstacles.Lines) > 0 && c.file.Closed == 0 {
 		blocks = append(blocks, obstacles)
@@ -124,7 +144,7 @@ func (c *ccerCase) result(years, before []tx.ComputedYear) []page.Block {
 	return append(blocks, working)
 }
 
-func (c *ccerCase) deductions(y *tx.ComputedYear) (all []string) {
+func (c *projectView) deductions(y *tx.ComputedYear) (all []string) {
 	add := func(applies bool, zh, en string, value any) {
 		if applies {
 			all = append(all, c.T(zh, en, value))
@@ -138,9 +158,9 @@ func (c *ccerCase) deductions(y *tx.ComputedYear) (all []string) {
 	return all
 }
 
-var ccerArithmetic = strings.NewReplacer("*", "×", " - ", " − ")
+var arithmetic = strings.NewReplacer("*", "×", " - ", " − ")
 
-func (c *ccerCase) working(y *tx.ComputedYear) *page.Table {
+func (c *projectView) working(y *tx.ComputedYear) *page.Table {
 	t := page.NewTable(c.T("%v年", "%v", y.Year), c.T("参数|数值|单位|来源或算式", "Input|Value|Unit|Source or working"))
 	t.Whole = true
 	for _, in := range y.Inputs {
@@ -154,66 +174,68 @@ func (c *ccerCase) working(y *tx.ComputedYear) *page.Table {
 	}
 	for _, s := range y.Steps {
 		t.Row(signed.StepLabel(c.Language, s.Name), page.Decimal(c.shownValue(s.Value)), signed.InputUnit(c.Language, s.Unit),
-			ccerArithmetic.Replace(c.T(signed.InChinese(s.Working), s.Working)))
+			arithmetic.Replace(c.T(signed.InChinese(s.Working), s.Working)))
 	}
 	t.Total(c.T("减排量", "Reduction"), y.Tonnes, c.T("吨", "t"), c.T("按年向下取整", "Rounded down for each year"))
 	return t
 }
 
-func (c *ccerCase) shownValue(value string) string {
+func (c *projectView) shownValue(value string) string {
 	return emissionname.Grouped(signed.FactWord(c.Language, ccerview.Number(value)))
 }
 
-func ccerCheckText(v *core.Visit, c *tx.MethodologyCheck) string {
+func checkText(v *core.Visit, c *tx.MethodologyCheck) string {
 	return cmp.Or(v.T(signed.InChinese(c.ChineseText), c.Text), c.Text, c.Name)
 }
 
-// ccerObstacles is ccerview.Obstacles without identifiers in Chinese. Only an impossible year needs the terms.
-func ccerObstacles(v *core.Visit, terms *tx.PublishMethodology, y *tx.ComputedYear) (all []string) {
+// obstaclesOf lists what prevents a year's issue. Unlike ccerview.Obstacles, it keeps identifiers out of Chinese text.
+// terms may be nil unless the year has an impossible value.
+func obstaclesOf(v *core.Visit, terms *tx.PublishMethodology, y *tx.ComputedYear) (all []string) {
 	if y.Impossible != "" {
-		all = append(all, ccerImpossible(v, terms, y.Impossible))
+		all = append(all, impossibleText(v, terms, y.Impossible))
 	}
 	for _, size := range y.MissingSizes {
-		all = append(all, v.T("须更正项目信息，补填%v", "The design must be corrected to state: %v", signed.InputLabel(v.Language, size)))
+		all = append(all, v.T("须更正项目信息，补填%v", "The design must be corrected to state: %v",
+			signed.InputLabel(v.Language, size)))
 	}
 	for _, f := range y.Findings {
-		all = append(all, v.T("疑点：", "Finding "+f.Name+": ")+ccerCheckText(v, &f))
+		all = append(all, v.T("疑点：", "Finding "+f.Name+": ")+checkText(v, &f))
 	}
 	return all
 }
 
-var ccerOutOfRange = regexp.MustCompile(`^(?:\w+\.)?(\w+) is (\S+), outside (\S+) to (\S+) ?(.*)`)
+var outOfRange = regexp.MustCompile(`^(?:\w+\.)?(\w+) is (\S+), outside (\S+) to (\S+) ?(.*)`)
 
-// ccerImpossible words the ledger's cause for refusing a value.
-func ccerImpossible(v *core.Visit, terms *tx.PublishMethodology, cause string) string {
-	if m := ccerOutOfRange.FindStringSubmatch(cause); m != nil {
+// impossibleText translates the ledger's reason for refusing a value.
+func impossibleText(v *core.Visit, terms *tx.PublishMethodology, cause string) string {
+	if m := outOfRange.FindStringSubmatch(cause); m != nil {
 		return strings.TrimSpace(v.T("%v为%v，超出%v至%v%v的范围", "%v is %v, outside %v to %v %v",
 			signed.InputLabel(v.Language, m[1]), m[2], m[3], m[4], signed.InputUnit(v.Language, m[5])))
 	}
 	name, _, _ := strings.Cut(cause, ":")
 	check := core.Find(terms.GetLimits().GetChecks(), func(c tx.MethodologyCheck) bool { return c.Name == name })
-	return cmp.Or(ccerCheckText(v, &check), cause)
+	return cmp.Or(checkText(v, &check), cause)
 }
 
-// condition words the condition or limit of a name.
-func (c *ccerCase) condition(name string) string {
+// condition describes the methodology's condition or limit with the given name.
+func (c *projectView) condition(name string) string {
 	switch found := core.Find(c.terms.Conditions, func(m tx.MethodologyCondition) bool { return m.Name == name }); {
 	case found.Holds != "":
 		return signed.Condition(c.Language, found.Holds, c.unitOf)
 	case found.Text != "":
 		return c.T("符合方法学文本规定的条件，由审定机构确认", term.Capitalize(found.Text))
 	}
-	return ccerImpossible(c.Visit, c.terms, name)
+	return impossibleText(c.Visit, c.terms, name)
 }
 
-var ccerSlipCode = regexp.MustCompile(`^[A-Z_]+（(\d+年)）`)
+var slipCode = regexp.MustCompile(`^[A-Z_]+（(\d+年)）`)
 
-// ccerSlipWords takes the identifiers of checks and inputs out of a Chinese warning about operations on projects.
-func ccerSlipWords(operations []tx.Operation, warning string) string {
+// translateSlip takes the identifiers of checks and inputs out of a Chinese warning about operations on projects.
+func translateSlip(operations []tx.Operation, warning string) string {
 	for _, op := range operations {
 		if op.GetPublishProject() == nil && projectOf(&op) == 0 {
 			return warning
 		}
 	}
-	return signed.InChinese(ccerSlipCode.ReplaceAllString(warning, "$1"))
+	return signed.InChinese(slipCode.ReplaceAllString(warning, "$1"))
 }

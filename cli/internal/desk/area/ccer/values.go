@@ -27,40 +27,40 @@ import (
 // The fields that are made from a methodology's inputs.
 
 const (
-	ccerFactPrefix = "fact-"
-	ccerTableField = "Years" + form.ContentSuffix
-	// ccerMostItems bounds the items of a list that a form reads.
-	ccerMostItems = 100
+	factPrefix = "fact-"
+	tableField = "Years" + form.ContentSuffix
+	// mostItems bounds the items of a list that a form reads.
+	mostItems = 100
 )
 
 var (
-	ccerBrackets   = strings.NewReplacer("[", "-", "].", "-")
-	ccerItemNumber = regexp.MustCompile(`\[\d+\]`)
+	brackets   = strings.NewReplacer("[", "-", "].", "-")
+	itemNumber = regexp.MustCompile(`\[\d+\]`)
 )
 
-func ccerValueName(year tx.Year, input string) string {
-	return fmt.Sprintf("y%d-%s", year, ccerBrackets.Replace(input))
+func valueName(year tx.Year, input string) string {
+	return fmt.Sprintf("y%d-%s", year, brackets.Replace(input))
 }
 
-// ccerFormValues returns facts and years by the names of their fields.
-func ccerFormValues(facts []tx.MonitoredValue, years []tx.MonitoredYear) map[string]string {
+// formValues returns facts and years by the names of their fields.
+func formValues(facts []tx.MonitoredValue, years []tx.MonitoredYear) map[string]string {
 	all := map[string]string{}
 	for _, v := range facts {
-		all[ccerFactPrefix+v.Name] = v.Value
+		all[factPrefix+v.Name] = v.Value
 	}
 	for _, y := range years {
 		for _, v := range ccervalues.Named(&y) {
-			all[ccerValueName(y.Year, v.Name)] = v.Value
+			all[valueName(y.Year, v.Name)] = v.Value
 		}
 	}
 	return all
 }
 
-func (c *ccerCase) inputUnit(in *tx.MethodologyInput) string {
+func (c *projectView) inputUnit(in *tx.MethodologyInput) string {
 	return signed.InputUnit(c.Language, ccerview.Range(methodfile.WithLimits(c.terms), in).Unit)
 }
 
-func (c *ccerCase) inputLabel(in *tx.MethodologyInput) string {
+func (c *projectView) inputLabel(in *tx.MethodologyInput) string {
 	if label := signed.InputLabel(c.Language, in.Name); label != in.Name {
 		return label
 	}
@@ -68,14 +68,15 @@ func (c *ccerCase) inputLabel(in *tx.MethodologyInput) string {
 }
 
 // unitOf returns the unit of a size or an input, such as fuels[2].amount.
-func (c *ccerCase) unitOf(name string) string {
-	name = ccerItemNumber.ReplaceAllString(name, "[1]")
+func (c *projectView) unitOf(name string) string {
+	name = itemNumber.ReplaceAllString(name, "[1]")
 	return c.inputUnit(new(core.Find(slices.Concat(c.terms.Inputs, c.terms.Limits.GetSizes()),
 		func(in tx.MethodologyInput) bool { return ccerview.InputName(&in, 1) == name })))
 }
 
-func (c *ccerCase) inputField(in *tx.MethodologyInput, name, value string, optional bool) page.Field {
-	field := page.Field{Name: name, Label: c.inputLabel(in), Unit: c.inputUnit(in), Control: page.Short, Value: value, Optional: optional}
+func (c *projectView) inputField(in *tx.MethodologyInput, name, value string, optional bool) page.Field {
+	field := page.Field{Name: name, Label: c.inputLabel(in), Unit: c.inputUnit(in),
+		Control: page.Short, Value: value, Optional: optional}
 	choices := ccervalues.Choices(methodfile.WithLimits(c.terms), in.Name)
 	if in.Type == tx.TruthType {
 		choices = []string{"yes", "no"}
@@ -129,7 +130,7 @@ func (f *projectForm) failWith(name string, err error) {
 	f.In.Fail(name, "%v。", "%v.", text(signed.InChinese(t.Chinese()), term.Capitalize(t.String())))
 }
 
-// factRequired is true for the sizes of a new design, and for what a design states already.
+// factRequired reports whether a fact is mandatory: it is a size of a new design, or the design already states it.
 func (f *projectForm) factRequired(in *tx.MethodologyInput) bool {
 	return f.project.Number == 0 && slices.Contains(f.terms.Limits.GetSizes(), *in) ||
 		slices.ContainsFunc(f.project.Design.Facts, func(v tx.MonitoredValue) bool { return v.Name == in.Name })
@@ -138,9 +139,9 @@ func (f *projectForm) factRequired(in *tx.MethodologyInput) bool {
 // addFacts adds the design's facts to the form, with their present values.
 func (f *projectForm) addFacts(hint string) {
 	g := &page.ValueGroup{Legend: core.FieldLabel[tx.PublishProject](f.Visit, "Facts"), Hint: hint}
-	present := ccerFormValues(f.project.Design.Facts, nil)
+	present := formValues(f.project.Design.Facts, nil)
 	for _, in := range ccervalues.DesignInputs(f.terms) {
-		name := ccerFactPrefix + in.Name
+		name := factPrefix + in.Name
 		g.Fields = append(g.Fields, f.inputField(&in, name, present[name], !f.factRequired(&in)))
 	}
 	if len(g.Fields) > 0 {
@@ -150,9 +151,9 @@ func (f *projectForm) addFacts(hint string) {
 
 // readFacts returns all facts, and those that differ from the design's.
 func (f *projectForm) readFacts() (all, changed []tx.MonitoredValue) {
-	r, present := ccervalues.NewReader(f.terms), ccerFormValues(f.project.Design.Facts, nil)
+	r, present := ccervalues.NewReader(f.terms), formValues(f.project.Design.Facts, nil)
 	for _, in := range ccervalues.DesignInputs(f.terms) {
-		name := ccerFactPrefix + in.Name
+		name := factPrefix + in.Name
 		fact := tx.MonitoredValue{Name: in.Name, Value: f.typed(name, present)}
 		if fact.Value == "" || fact.Value != present[name] {
 			fact.Value = f.readInput(r, &in, name, fact.Value, f.factRequired(&in))
@@ -168,8 +169,8 @@ func (f *projectForm) readFacts() (all, changed []tx.MonitoredValue) {
 	return all, changed
 }
 
-// ccerGroup is the single values of a year, or one item of a list.
-type ccerGroup struct {
+// inputGroup holds the single values of a year, or one item of a list.
+type inputGroup struct {
 	year   tx.Year
 	list   string
 	item   int
@@ -178,25 +179,26 @@ type ccerGroup struct {
 	spare bool
 }
 
-func (g *ccerGroup) name(in *tx.MethodologyInput) string {
-	return ccerValueName(g.year, ccerview.InputName(in, g.item))
+func (g *inputGroup) name(in *tx.MethodologyInput) string {
+	return valueName(g.year, ccerview.InputName(in, g.item))
 }
 
 // groups returns the groups of the file's period. Each list ends with a spare item.
-func (f *projectForm) groups(present map[string]string) (all []ccerGroup) {
+func (f *projectForm) groups(present map[string]string) (all []inputGroup) {
 	byList := map[string][]tx.MethodologyInput{}
 	for _, in := range ccervalues.YearInputs(f.terms, f.project.Design.Facts) {
 		byList[in.List] = append(byList[in.List], in)
 	}
 	for year := f.file.From.Year(); year <= f.file.Until.Year(); year++ {
 		for _, list := range slices.Sorted(maps.Keys(byList)) {
-			g, end := ccerGroup{year: year, list: list, inputs: byList[list]}, len(all)+1
+			g, end := inputGroup{year: year, list: list, inputs: byList[list]}, len(all)+1
 			if list == "" {
 				all = append(all, g)
 				continue
 			}
-			for g.item = 1; g.item <= ccerMostItems; g.item++ {
-				g.spare = !slices.ContainsFunc(g.inputs, func(in tx.MethodologyInput) bool { return f.typed(g.name(&in), present) != "" })
+			for g.item = 1; g.item <= mostItems; g.item++ {
+				g.spare = !slices.ContainsFunc(g.inputs,
+					func(in tx.MethodologyInput) bool { return f.typed(g.name(&in), present) != "" })
 				wasFiled := slices.ContainsFunc(g.inputs, func(in tx.MethodologyInput) bool { return present[g.name(&in)] != "" })
 				all = append(all, g)
 				if !g.spare || wasFiled {
@@ -211,11 +213,10 @@ func (f *projectForm) groups(present map[string]string) (all []ccerGroup) {
 
 // filedValues returns the file's present values by the names of their fields.
 func (f *projectForm) filedValues() map[string]string {
-	filed := ccervalues.Filed(f.terms, f.project.Design.Facts, f.years)
-	values := ccerFormValues(nil, filed)
+	values := formValues(nil, ccervalues.Filed(f.terms, f.project.Design.Facts, f.years))
 	for _, y := range f.years {
 		if y.ZeroBecause != "" || y.Impossible != "" { // the result hides the tonnes that were stated
-			delete(values, ccerValueName(y.Year, ccervalues.Tonnes))
+			delete(values, valueName(y.Year, ccervalues.Tonnes))
 		}
 	}
 	return values
@@ -241,7 +242,7 @@ func (f *projectForm) addYears(hint string) {
 		}
 		f.Inputs.Below = append(f.Inputs.Below, block)
 	}
-	upload := page.Field{Name: ccerTableField, Control: page.File, Optional: true, Label: f.T("监测数据表", "Table of values")}
+	upload := page.Field{Name: tableField, Control: page.File, Optional: true, Label: f.T("监测数据表", "Table of values")}
 	template := f.Link("ccer/"+f.project.Number.String()+"/template", "From", f.file.From, "Until", f.file.Until)
 	f.Inputs.Below = append(f.Inputs.Below, &page.ValueGroup{
 		Legend: f.T("或从表格导入", "Or load a table"), Fields: append([]page.Field{upload}, form.TableOptions(f.Language)...),
@@ -254,11 +255,11 @@ func (f *projectForm) addYears(hint string) {
 // readYears returns the values of the table or the fields, or nil if they are the file's present ones.
 func (f *projectForm) readYears() []tx.MonitoredYear {
 	present := f.filedValues()
-	if len(f.In.Files[ccerTableField]) > 0 {
+	if len(f.In.Files[tableField]) > 0 {
 		return f.loadTable(present)
 	}
 	groups := f.groups(present)
-	if f.file.Report != 0 && !slices.ContainsFunc(groups, func(g ccerGroup) bool {
+	if f.file.Report != 0 && !slices.ContainsFunc(groups, func(g inputGroup) bool {
 		return slices.ContainsFunc(g.inputs,
 			func(in tx.MethodologyInput) bool { return f.typed(g.name(&in), present) != present[g.name(&in)] })
 	}) {
@@ -281,13 +282,13 @@ func (f *projectForm) readYears() []tx.MonitoredYear {
 
 // loadTable moves a table's values into the fields. It drops the file, so that later changes to the fields count.
 func (f *projectForm) loadTable(present map[string]string) []tx.MonitoredYear {
-	years := f.In.MonitoredYears(ccerTableField, f.terms)
+	years := f.In.MonitoredYears(tableField, f.terms)
 	first, last := f.file.From.Year(), f.file.Until.Year()
 	if len(years) != int(last-first)+1 || years[0].Year != first || years[len(years)-1].Year != last {
-		f.In.Fail(ccerTableField, "表格的年度与核算期（%v至%v）不符，请更正其一。",
+		f.In.Fail(tableField, "表格的年度与核算期（%v至%v）不符，请更正其一。",
 			"The table's years are not those of the period %v to %v. Correct one of them.", f.file.From, f.file.Until)
 	}
-	if f.In.Errors[ccerTableField] != "" {
+	if f.In.Errors[tableField] != "" {
 		return nil
 	}
 	for _, g := range f.groups(present) {
@@ -295,20 +296,21 @@ func (f *projectForm) loadTable(present map[string]string) []tx.MonitoredYear {
 			f.In.Values.Set(g.name(&in), "")
 		}
 	}
-	for name, value := range ccerFormValues(nil, years) {
+	for name, value := range formValues(nil, years) {
 		f.In.Values.Set(name, value)
 	}
-	delete(f.In.Files, ccerTableField)
+	delete(f.In.Files, tableField)
 	return years
 }
 
-// serveCCERTemplate sends an empty table for a period's values.
-func serveCCERTemplate(v *core.Visit) *page.Page {
-	c := ccerCaseOfPath(v)
+// serveTemplate sends an empty table for a period's values.
+func serveTemplate(v *core.Visit) *page.Page {
+	c := requestedProject(v)
 	if v.Err != nil {
 		return nil
 	}
-	d, rows := &c.project.Design, [][]string{strings.Fields(v.T("年度 参数 含义 数值 单位", "year name meaning value unit"))}
+	d := &c.project.Design
+	rows := [][]string{strings.Fields(v.T("年度 参数 含义 数值 单位", "year name meaning value unit"))}
 	last := min(cmp.Or(core.TypedSoFar[tx.Day](v, "Until"), v.Head.Day), d.CreditingUntil)
 	for year := max(core.TypedSoFar[tx.Day](v, "From"), d.CreditingFrom).Year(); year <= last.Year(); year++ {
 		for _, in := range ccervalues.YearInputs(c.terms, d.Facts) {
