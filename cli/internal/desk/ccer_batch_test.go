@@ -24,4 +24,14 @@ func TestExcessOfABatch(t *testing.T) {
 		"Cancellation", "R-1", "Holder", "entity-1", "Tonnes", "4", "Document", "V", "Reason", "slip").text(), "5 t 1 t")
 	contains(t, n.person("entity-1").propose("en/actions/RetireCCER",
 		"Batch", "WIND", "Tonnes", "1", "Kind", "6", "Cancellation", "R-2").text(), "This cannot be undone")
+
+	// The certificate announces a reversal in the reader's language only.
+	n.run("ccer-registry ccer reverse R-1 --holder entity-1 --tonnes 4 --document V --reason slip --cosign " +
+		n.keyPath("entity-1"))
+	const chinese, english = "注销R-1中的4吨已撤销", "Cancellation R-1: 4 t were reversed"
+	zh, en := registry.get("zh/ccer?retirement=R-1"), registry.get("en/ccer?retirement=R-1")
+	contains(t, zh.text(), chinese)
+	contains(t, en.text(), english)
+	registry.doesNotSee(zh, english)
+	registry.doesNotSee(en, chinese)
 }

@@ -84,7 +84,7 @@ func addTasks(v *core.Visit, a *core.Agenda) {
 	}
 }
 
-// offerSet are the actions that the party can take now. Buttons and the choice of a project both come from them.
+// offerSet finds the actions that the party can take now. Buttons and the choice of a project both come from it.
 type offerSet struct {
 	*core.Visit
 	// allowed holds the operations to consider.
