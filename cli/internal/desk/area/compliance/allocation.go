@@ -43,7 +43,8 @@ func showAllocation(v *core.Visit) *page.Page {
 	}
 	p := &page.Page{Title: v.T("配额分配", "Allocation"), Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
 		"Two people of the province and two of the registry sign an issue of allowances.")}
-	instrument := page.Field{Name: "instrument", Label: v.T("品种", "Vintage"), Control: page.Select,
+	label := core.FieldLabel[tx.IssueAllowances]
+	instrument := page.Field{Name: "instrument", Label: label(v, "Instrument"), Control: page.Select,
 		Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
 	for _, l := range domain.Instruments(v) {
 		instrument.Options = append(instrument.Options, page.Option{Value: l.Instrument, Label: l.Instrument})
@@ -52,12 +53,12 @@ func showAllocation(v *core.Visit) *page.Page {
 		domain.SheetInput(v, v.T("每个单位一行，包含“账户”或“统一社会信用代码”，以及“配额量”。已发放的行会自动略过。",
 			"One row for each company, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")),
 		domain.ForAllRows(v, instrument),
-		domain.ForAllRows(v, form.Field[tx.Stage](v.Language, "stage", v.T("阶段", "Stage"))),
-		domain.ForAllRows(v, form.Field[string](v.Language, "document", v.T("文号", "Document number"))),
+		domain.ForAllRows(v, form.Field[tx.Stage](v.Language, "stage", label(v, "Stage"))),
+		domain.ForAllRows(v, form.Field[string](v.Language, "document", label(v, "Document"))),
 	}}
 	f.Fields = append(f.Fields, form.TableOptions(v.Language)...)
 	if domain.HasCorrections(v) {
-		f.Fields = append(f.Fields, domain.FoldedField(form.Field[string](v.Language, "reason", v.T("调整理由", "Reason for an adjustment")),
+		f.Fields = append(f.Fields, domain.FoldedField(form.Field[string](v.Language, "reason", label(v, "Reason")),
 			v.T("理由将予公开。", "It is published.")))
 	}
 	if v.Is(tx.RegionDepartment) {
@@ -66,9 +67,9 @@ func showAllocation(v *core.Visit) *page.Page {
 			Hint:  v.T("按规定须经省级账户的配额，不勾选也发放至省级账户。", "Where the rules require it, they go there even without this.")})
 	} else {
 		provinces := domain.AccountOptions(v, tx.RegionDepartment)
-		f.Fields = append(f.Fields, domain.FoldedField(page.Field{Name: "to", Label: v.T("代持省份", "Holding province"), Control: page.Select,
+		f.Fields = append(f.Fields, domain.FoldedField(page.Field{Name: "to", Label: label(v, "To"), Control: page.Select,
 			Options: append([]page.Option{{Label: v.T("不选", "None")}}, provinces...)},
-			v.T("发放至省级账户时选择。", "Choose one if its account receives the allowances.")))
+			v.T("发放至省级账户时，选择代持省份。", "Choose the holding province if its account receives the allowances.")))
 	}
 	drawn := v.Table(text("账本计算的分配表", "Tables that the ledger computed"),
 		text("分配表|状态|数量（吨）|单位数|阶段|省份", "Table|Status|Tonnes|Companies|Stage|Province"))

@@ -73,9 +73,10 @@ func showApplications(v *core.Visit) *page.Page {
 		sum += a.Tonnes
 	}
 	t.Total(v.T("合计", "Total"), sum, "", "", "", "")
-	remark := form.Field[string](v.Language, "remark", v.T("审核意见", "Remark"))
+	label := core.FieldLabel[tx.DecideApplication]
+	remark := form.Field[string](v.Language, "remark", label(v, "Remark"))
 	remark.Hint = v.T("申请单位可以看到。退回时必填。", "The companies can read it. A refusal needs one.")
-	decision := page.Field{Name: "do", Label: v.T("审核结果", "Decision"), Control: page.Radios, Options: []page.Option{
+	decision := page.Field{Name: "do", Label: label(v, "Approved"), Control: page.Radios, Options: []page.Option{
 		{Label: v.T("批准所选申请", "Approve the selected"), Value: "approve"},
 		{Label: v.T("退回所选申请", "Refuse the selected"), Value: "refuse"},
 	}}

@@ -12,7 +12,7 @@ func actions() []*core.Action {
 		{Op: new(tx.CorrectWriter), Heading: domain.UnderEmissions,
 			Verb: text("更正报告编制机构", "correct the report's writer"), Show: startFromEntry("writers"),
 			Fields: core.Fields{
-				"Writer": {Choices: domain.FormBodies,
+				"Writer": {Label: text("实际编制机构", "Right writer"), Choices: domain.FormBodies,
 					Hint: text("单位自行编制的不选。", "Choose none if the company wrote the report itself.")},
 			}},
 		{Op: new(tx.CorrectEmissions), Heading: domain.UnderEmissions, Verb: text("更正排放量", "correct verified emissions"),

@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -69,14 +70,13 @@ func verifiedEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 }
 
 func verifiedForm(v *core.Visit, r tx.Verification) entryForm {
-	wording := []page.Field{rightTonnesField(v)}
 	if v.Is(tx.VerificationBody) {
-		return entryForm{message: &tx.RecordVerification{Entity: r.Entity, Year: r.Year}, ask: "Tonnes ReportSha256", wording: wording,
+		return entryForm{message: &tx.RecordVerification{Entity: r.Entity, Year: r.Year}, ask: "Tonnes ReportSha256", adapt: hintTotal,
 			effect: v.T("新结果取代原结果。应清缴量在省级主管部门重新核定后才改变。",
 				"The new result replaces this one. The obligation changes only when the province sets it again.")}
 	}
 	o := &tx.CorrectEmissions{Entity: r.Entity, Year: r.Year}
-	return entryForm{message: o, ask: "Tonnes ReportSha256 Document Reason", wording: wording,
+	return entryForm{message: o, ask: "Tonnes ReportSha256 Document Reason", adapt: hintTotal,
 		effect: v.T("应清缴量随之改变：增加的部分须补缴，多缴的部分予以退还。须核查机构两人会签。",
 			"The obligation follows: more is a supplement, and an excess is refunded. "+
 				"Two people of a verification body sign too.")}
@@ -165,16 +165,22 @@ func adjustmentForm(v *core.Visit, firm, instrument string) entryForm {
 	if domain.HasCorrections(v) {
 		ask += " Reason"
 	}
-	right := rightTonnesField(v)
-	right.Label = v.T("正确的分配量", "Right allocation")
-	return entryForm{message: o, ask: ask, sender: domain.Registry(v), wording: []page.Field{right},
+	return entryForm{message: o, ask: ask,
 		facts: page.Facts{{Label: v.T("分配量", "Allocation"), Value: v.Show(allocated),
 			Note: v.T("含历次调整，未扣除核减和欠缴。", "With all adjustments, before cuts and deductions.")}},
 		effect: v.T("差额作为调整发放或收回，收不回的部分记为应退回。须省级主管部门和注册登记机构会签。",
 			"The difference is issued or taken back as an adjustment, and what is gone is owed. The province and the registry both sign."),
-		finish: func() []any {
+		adapt: func(f *core.Form) {
+			hintTotal(f)
+			f.Field("Tonnes").Label = v.T("正确的分配量", "Right allocation")
+		},
+		finish: func(f *core.Form) []any {
 			checkRightValue(v, "Tonnes", o.Tonnes, allocated)
 			o.Tonnes -= allocated
-			return []any{o}
+			op, original := form.Wrap(o), f.Details
+			routed := domain.RouteIssues(v, op)
+			f.Sender = cmp.Or(domain.Registry(v), f.Sender)
+			f.Details = func(v *core.Visit) []page.Block { return append(original(v), domain.RoutedNote(v, routed)...) }
+			return []any{op.GetIssueAllowances()}
 		}}
 }

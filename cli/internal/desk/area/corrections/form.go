@@ -16,77 +16,70 @@ import (
 	"carbonledger/tx"
 )
 
-// entryForm corrects one entry.
+// entryForm is the part of an operation's form that corrects one entry.
 type entryForm struct {
-	// message has what the entry tells. The fields in ask are typed, and read as in the operation's generated form.
+	// message has the values that follow from the entry. ask names its fields that are typed, separated by spaces.
 	message any
 	ask     string
-	// wording replaces the label, hint, unit or first value of asked fields, by their names. Any other field is added.
-	wording []page.Field
-	// facts complete the original, and effect says what the correction does.
+	// facts add to those of the entry, and effect says what the correction does.
 	facts  page.Facts
 	effect string
-	// sender is empty for the desk's own account.
-	sender string
-	// freeze is the document of a freeze that finish may lift.
+	// freeze is the document of a freeze that the correction may lift.
 	freeze string
+	// adapt changes the generated inputs. It may be nil.
+	adapt func(*core.Form)
 	// finish checks the completed message, and returns the messages to sign. If it is nil, that is the message alone.
-	finish func() []any
+	finish func(*core.Form) []any
 }
 
-// generated returns the operation's form, reduced to the asked fields.
-func (f *entryForm) generated(v *core.Visit) *form.Operation {
-	op := form.Wrap(f.message)
-	g, fields := core.NewForm(v, rule.For(&op)).Generated, form.Message(&op).Type()
-	for i := range fields.NumField() {
-		if name := fields.Field(i).Name; !slices.Contains(strings.Fields(f.ask), name) {
-			g.Omit = append(g.Omit, name)
+// fixed returns the names of the message's fields that are not typed.
+func (c *entryForm) fixed() (names []string) {
+	for field := range reflect.TypeOf(c.message).Elem().Fields() {
+		if !slices.Contains(strings.Fields(c.ask), field.Name) {
+			names = append(names, field.Name)
 		}
 	}
-	return g
+	return names
 }
 
-func (f *entryForm) fields(v *core.Visit) []page.Field {
-	fields := f.generated(v).Fields(v.Language)
-	for _, w := range f.wording {
-		i := slices.IndexFunc(fields, func(field page.Field) bool { return field.Name == w.Name })
-		if i < 0 {
-			fields = append(fields, w)
-			continue
-		}
-		to := &fields[i]
-		to.Label, to.Hint, to.Unit, to.Value = cmp.Or(w.Label, to.Label), cmp.Or(w.Hint, to.Hint), cmp.Or(w.Unit, to.Unit), w.Value
-	}
-	return fields
+// open returns the operation's form without the fixed fields.
+func (c *entryForm) open(v *core.Visit) *core.Form {
+	f := core.NewForm(v, rule.For(new(form.Wrap(c.message))))
+	f.Omit(c.fixed()...)
+	return f
 }
 
-// read completes the message with what was typed.
-func (f *entryForm) read(v *core.Visit) {
-	typed := f.generated(v).Read(v.In)
-	for name := range strings.FieldsSeq(f.ask) {
-		reflect.ValueOf(f.message).Elem().FieldByName(name).Set(form.Message(&typed).FieldByName(name))
+// complete copies what was typed into the message.
+func (c *entryForm) complete(f *core.Form) {
+	typed := reflect.ValueOf(f.Message()).Elem()
+	for name := range strings.FieldsSeq(c.ask) {
+		reflect.ValueOf(c.message).Elem().FieldByName(name).Set(typed.FieldByName(name))
 	}
 }
 
 // correctsSame reports whether an operation differs from the form's message only in what is typed.
-func (f *entryForm) correctsSame(op tx.Operation) bool {
+func (c *entryForm) correctsSame(op tx.Operation) bool {
 	if o := op.GetUnfreeze(); o != nil {
-		return o.Freeze == f.freeze
+		return o.Freeze == c.freeze
 	}
-	if own, ok := f.message.(*tx.IssueAllowances); ok { // it may go to the province's account
+	if own, ok := c.message.(*tx.IssueAllowances); ok { // it may go to the province's account
 		o := op.GetIssueAllowances()
 		return o.GetStage() == tx.Adjustment && o.Instrument == own.Instrument && cmp.Or(o.Beneficiary, o.To) == own.To
 	}
-	own, other := reflect.ValueOf(f.message).Elem(), form.Message(&op)
-	if own.Type() != other.Type() {
-		return false
-	}
-	for i := range own.NumField() {
-		if !slices.Contains(strings.Fields(f.ask), own.Type().Field(i).Name) && fmt.Sprint(own.Field(i)) != fmt.Sprint(other.Field(i)) {
-			return false
-		}
-	}
-	return true
+	own, other := reflect.ValueOf(c.message).Elem(), form.Message(&op)
+	return own.Type() == other.Type() && !slices.ContainsFunc(c.fixed(), func(name string) bool {
+		return fmt.Sprint(own.FieldByName(name)) != fmt.Sprint(other.FieldByName(name))
+	})
+}
+
+func hintTotal(f *core.Form) {
+	f.Field("Tonnes").Hint = f.T("应有的总数，不是差额。", "The total that it should be, not the difference.")
+}
+
+// askForTotal relabels the input of an operation whose Tonnes the desk computes as a difference.
+func askForTotal(f *core.Form) {
+	hintTotal(f)
+	f.Field("Tonnes").Label = f.T("正确数量", "Right quantity")
 }
 
 // checkRightValue refuses a right value that is negative, or is what is booked.
@@ -160,11 +153,11 @@ func showBookedEntry(v *core.Visit) *page.Page {
 	p := &page.Page{Caption: v.T("更正", "Correction"), Title: v.Show(e.kind.title)}
 	back := page.Link{Text: v.T("返回列表", "Back to the list"),
 		Href: v.Link("corrections/"+e.kind.name, entryScope{year: e.scope.year}.pairs()...)}
-	var f entryForm
+	var c entryForm
 	if e.obstacle == "" {
-		f = e.form()
+		c = e.form()
 	}
-	p.Add(page.Heading(v.T("现登记的内容", "What is booked")), append(entryFacts(v, e), f.facts...))
+	p.Add(page.Heading(v.T("现登记的内容", "What is booked")), append(entryFacts(v, e), c.facts...))
 	if len(e.records) > 0 {
 		p.Add(domain.CorrectionsTable(v, text("已作出的更正", "Corrections made"), e.records))
 	}
@@ -176,13 +169,19 @@ func showBookedEntry(v *core.Visit) *page.Page {
 		p.Add(m, page.Buttons{back})
 		return p
 	}
-	if slices.ContainsFunc(signing.InFlight(v), f.correctsSame) {
+	if slices.ContainsFunc(signing.InFlight(v), c.correctsSame) {
 		p.Add(&page.Message{Tone: page.Waiting, Links: []page.Link{{Text: v.T("查看该业务", "See it in the inbox"), Href: v.Link("review")}},
 			Title: v.T("此记录已有一项更正在等待签署，以上内容未将其计入。请先办结或撤回。",
 				"A correction of this entry waits for signatures, and is not included above. Finish or withdraw it first.")})
 	}
-	p.Add(page.Heading(v.T("更正内容", "The correction")), page.Paragraph(f.effect), &page.Form{Back: back, Buttons: v.ContinueButton(),
-		Fields: append(f.fields(v), page.Field{Name: "seen", Control: page.Hidden, Value: e.version()})})
+	f := c.open(v)
+	f.Generate()
+	if c.adapt != nil {
+		c.adapt(f)
+	}
+	f.Inputs.Back = back
+	f.Inputs.Fields = append(f.Inputs.Fields, page.Field{Name: "seen", Control: page.Hidden, Value: e.version()})
+	p.Add(page.Heading(v.T("更正内容", "The correction")), page.Paragraph(c.effect), f.Inputs)
 	return p
 }
 
@@ -195,37 +194,35 @@ func submitBookedEntry(v *core.Visit) {
 		v.In.Fail("", "此记录在您打开页面后已有变化，请重新核对。", "This entry has changed since you opened the page. Check it again.")
 		return
 	}
-	f := e.form()
-	f.read(v)
+	c := e.form()
+	f := c.open(v)
+	c.complete(f)
 	if v.In.Failed() {
 		return
 	}
-	messages := []any{f.message}
-	if f.finish != nil {
-		messages = f.finish()
-	}
-	var operations []tx.Operation
-	for _, m := range messages {
-		operations = append(operations, form.Wrap(m))
-	}
-	from, details, routed := signing.NewOrigin(v), signing.InputDetails(v), domain.RouteIssues(v, operations...)
-	from.Refused = func(no *tx.Rejection) {
+	f.Details = originalDetails(v, e)
+	f.Refused = func(no *tx.Rejection) {
 		if no.Reason == tx.NothingChanged {
 			failUnchanged(v, "")
 		}
 	}
-	original, other := map[page.Language]page.Facts{v.Language: entryFacts(v, e)}, *v
-	other.Language = v.Other()
-	if same := findEntry(&other, e.kind, e.scope, e.key); same != nil {
-		original[other.Language] = entryFacts(&other, same)
+	messages := []any{c.message}
+	if c.finish != nil {
+		messages = c.finish(f)
 	}
-	v.Fail(other.Err)
-	from.Details = func(v *core.Visit) []page.Block {
-		return slices.Concat([]page.Block{page.Heading(v.T("更正前的记录", "The entry before this correction")), original[v.Language]},
-			domain.RoutedNote(v, routed), details(v))
-	}
-	signing.ProposeFor(v, cmp.Or(f.sender, v.Self.Id), operations, from)
+	signing.ProposeForm(f, messages...)
 }
 
-// entryInput writes a value as it is typed, without its unit.
-func entryInput(value any) string { return strings.Fields(page.English.Show(value))[0] }
+// originalDetails keeps an entry's present facts for the signing page, in both languages.
+func originalDetails(v *core.Visit, e *openedEntry) func(*core.Visit) []page.Block {
+	facts := map[page.Language]page.Facts{v.Language: entryFacts(v, e)}
+	other := *v
+	other.Language = v.Other()
+	if same := findEntry(&other, e.kind, e.scope, e.key); same != nil {
+		facts[other.Language] = entryFacts(&other, same)
+	}
+	v.Fail(other.Err)
+	return func(v *core.Visit) []page.Block {
+		return []page.Block{page.Heading(v.T("更正前的记录", "The entry before this correction")), facts[v.Language]}
+	}
+}

@@ -49,11 +49,6 @@ func bookedTransfers(v *core.Visit, s entryScope) (all []*bookedTransfer) {
 	return all
 }
 
-func rightTonnesField(v *core.Visit) page.Field {
-	return page.Field{Name: "Tonnes", Label: v.T("正确数量", "Right quantity"),
-		Hint: v.T("应有的总数，不是差额。", "The total that it should be, not the difference.")}
-}
-
 func transferEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	for _, t := range bookedTransfers(v, s) {
 		e := bookedEntry{key: t.key, party: t.From, receiver: t.To, height: t.height, value: t.Tonnes, history: t.history,
@@ -66,10 +61,10 @@ func transferEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		}
 		e.form = func() entryForm {
 			o := &tx.TransferByLaw{Kind: tx.Correction, From: t.To, To: t.From, Instrument: t.Instrument, Corrects: t.id}
-			return entryForm{message: o, ask: "Tonnes Document", wording: []page.Field{rightTonnesField(v)},
+			return entryForm{message: o, ask: "Tonnes Document", adapt: askForTotal,
 				effect: v.T("多过户的部分将从受让方的登记持仓退回。受让方有误时请填0，再重新过户。",
 					"The excess moves back from the receiver's registry holding. For a wrong receiver enter 0, and then transfer again."),
-				finish: func() []any {
+				finish: func(*core.Form) []any {
 					checkRightValue(v, "Tonnes", o.Tonnes, t.Tonnes)
 					if o.Tonnes > t.Tonnes {
 						v.In.Fail("Tonnes", "更正只能退回。不足的部分请另行过户。", "A correction only moves units back. Make a new transfer for the rest.")
@@ -97,11 +92,10 @@ func freezeEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		}
 		e.form = func() entryForm {
 			o := &tx.Freeze{Party: s.holder(f.Party), Instrument: f.Instrument}
-			document := page.Field{Name: "Document", Label: v.T("追加冻结的文号", "Document of a further freeze"), Optional: true}
-			return entryForm{message: o, ask: "Tonnes", freeze: f.Document, wording: []page.Field{rightTonnesField(v), document},
+			return entryForm{message: o, ask: "Tonnes", freeze: f.Document, adapt: adaptFreeze,
 				effect: v.T("多冻结的部分将解除；不足的部分凭新文号另行冻结。已终止的申报不会恢复。",
 					"An excess is lifted, and a lack is frozen under a new document. Ended orders are not restored."),
-				finish: func() []any {
+				finish: func(*core.Form) []any {
 					checkRightValue(v, "Tonnes", o.Tonnes, f.Tonnes)
 					if o.Tonnes <= f.Tonnes {
 						return []any{&tx.Unfreeze{Freeze: f.Document, Tonnes: f.Tonnes - o.Tonnes}}
@@ -116,6 +110,12 @@ func freezeEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		all = append(all, e)
 	}
 	return all
+}
+
+func adaptFreeze(f *core.Form) {
+	askForTotal(f)
+	f.Inputs.Fields = append(f.Inputs.Fields, page.Field{Name: "Document", Optional: true,
+		Label: core.FieldLabel[tx.Freeze](f.Visit, "Document"), Hint: f.T("仅追加冻结时填写。", "Only for a further freeze.")})
 }
 
 func pledgeEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -90,19 +91,21 @@ func paymentForm(v *core.Visit, p *bookedPayment) entryForm {
 	o := &tx.CorrectPayment{Original: p.reference, Party: p.party, Withdrawal: p.withdrawal, Recorded: p.amount}
 	again := &tx.Deposit{}
 	account := entryForm{message: again, ask: "Party"}
-	other := account.fields(v)[0]
-	other.Label, other.Optional = v.T("账户有误时：正确的账户", "If the account was wrong: the right account"), true
-	other.Narrows = false
-	if other.Control == page.Select {
-		other.Options[0].Label = v.T("账户无误", "The account is right")
-	}
 	return entryForm{message: o, ask: "Amount Partial Document Reason",
 		effect: v.T("差额将记入该单位的资金余额。如账户有误，原记录将冲正为0，并按正确金额记入正确的账户。",
 			"The difference is booked to the company's money. If the account was wrong, the entry becomes 0 and the right account is booked."),
-		wording: []page.Field{{Name: "Amount", Hint: v.T("不是差额。填0即全额冲正。", "Not the difference. 0 reverses the entry.")}, other},
-		finish: func() []any {
+		adapt: func(f *core.Form) {
+			f.Field("Amount").Hint = v.T("不是差额。填0即全额冲正。", "Not the difference. 0 reverses the entry.")
+			other := account.open(v).Generated.Fields(v.Language)[0]
+			if other.Control == page.Select {
+				other.Options[0].Label = v.T("账户无误", "The account is right")
+			}
+			hint := v.JoinSentences(v.T("账户有误时：正确的账户。", "If the account was wrong: the right account."), other.Hint)
+			f.Inputs.Fields = append(f.Inputs.Fields, domain.OptionalField(other, strings.TrimSpace(hint)))
+		},
+		finish: func(*core.Form) []any {
 			if form.Optional[string](v.In, "Party") != "" {
-				account.read(v)
+				account.complete(account.open(v))
 			}
 			if again.Party == "" || again.Party == p.party {
 				return []any{o}
@@ -150,39 +153,48 @@ func totalsEntry(v *core.Visit, d *domain.MarketDay) bookedEntry {
 	return e
 }
 
+// totalsForm has its own inputs, because every figure is required and the day's instruments are known.
 func totalsForm(v *core.Visit, day *domain.MarketDay, stated *tx.StateTotals) entryForm {
 	o := &tx.StateTotals{Day: day.Day}
-	f := entryForm{message: o, effect: v.T("请按本机构的账簿填写。新的对账单取代原对账单，之后由注册登记机构重新对账。",
+	c := entryForm{message: o, effect: v.T("请按本机构的账簿填写。新的对账单取代原对账单，之后由注册登记机构重新对账。",
 		"Enter the figures of your own books. They replace the statement, and the registry then reconciles the day again.")}
-	add := func(field page.Field, value any) {
-		field.Value = entryInput(value)
-		f.wording = append(f.wording, field)
-	}
+	label := core.FieldLabel[tx.StateTotals]
 	if v.Is(tx.SettlementBank) {
-		add(form.Field[tx.Fen](v.Language, "Money", v.T("结算资金总额", "Money of all accounts")), stated.Money)
-		f.finish = func() []any {
+		c.adapt = func(f *core.Form) { addFigure(f, "Money", label(v, "Money"), stated.Money) }
+		c.finish = func(*core.Form) []any {
 			o.Money = form.Get[tx.Fen](v.In, "Money")
 			checkRightValue(v, "Money", o.Money, stated.Money)
 			return []any{o}
 		}
-		return f
+		return c
 	}
-	add(form.Field[int64](v.Language, "Trades", v.T("成交笔数", "Trades")), stated.Trades)
-	add(form.Field[tx.Tonnes](v.Language, "Tonnes", v.T("成交量", "Volume")), stated.Tonnes)
-	add(form.Field[tx.Fen](v.Language, "Amount", v.T("成交额", "Turnover")), stated.Amount)
-	for _, t := range day.Tradable {
-		add(form.Field[tx.Tonnes](v.Language, "held-"+t.Instrument, v.T("%v交易持仓", "%v in trading holdings", t.Instrument)),
-			core.Find(stated.Tradable, func(s tx.InstrumentTotal) bool { return s.Instrument == t.Instrument }).Tonnes)
-	}
-	f.finish = func() []any {
-		o.Trades, o.Tonnes, o.Amount = form.Get[int64](v.In, "Trades"), form.Get[tx.Tonnes](v.In, "Tonnes"), form.Get[tx.Fen](v.In, "Amount")
+	c.adapt = func(f *core.Form) {
+		addFigure(f, "Trades", label(v, "Trades"), stated.Trades)
+		addFigure(f, "Tonnes", label(v, "Tonnes"), stated.Tonnes)
+		addFigure(f, "Amount", label(v, "Amount"), stated.Amount)
 		for _, t := range day.Tradable {
-			o.Tradable = append(o.Tradable, tx.InstrumentTotal{Instrument: t.Instrument, Tonnes: form.Get[tx.Tonnes](v.In, "held-"+t.Instrument)})
+			held := core.Find(stated.Tradable, func(s tx.InstrumentTotal) bool { return s.Instrument == t.Instrument })
+			addFigure(f, "held-"+t.Instrument, v.T("%v交易持仓", "%v in trading holdings", t.Instrument), held.Tonnes)
+		}
+	}
+	c.finish = func(*core.Form) []any {
+		o.Trades = form.Get[int64](v.In, "Trades")
+		o.Tonnes, o.Amount = form.Get[tx.Tonnes](v.In, "Tonnes"), form.Get[tx.Fen](v.In, "Amount")
+		for _, t := range day.Tradable {
+			held := form.Get[tx.Tonnes](v.In, "held-"+t.Instrument)
+			o.Tradable = append(o.Tradable, tx.InstrumentTotal{Instrument: t.Instrument, Tonnes: held})
 		}
 		if o.String() == stated.String() {
 			failUnchanged(v, "")
 		}
 		return []any{o}
 	}
-	return f
+	return c
+}
+
+// addFigure adds an input that is filled in with a number.
+func addFigure[T ~int64](f *core.Form, name, label string, value T) {
+	field := form.Field[T](f.Language, name, label)
+	field.Value = strings.Fields(page.English.Show(value))[0] // without the unit
+	f.Inputs.Fields = append(f.Inputs.Fields, field)
 }

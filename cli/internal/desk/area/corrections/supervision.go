@@ -22,8 +22,8 @@ func balancePointEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 			records: s.recordsOf(sector, p.Year)}
 		e.form = func() entryForm {
 			f := entryForm{message: &tx.CorrectBalance{Year: p.Year, Sector: p.Sector}, ask: "Point Given Document Reason",
-				wording: []page.Field{{Name: "Point", Unit: v.T("吨/吨产品", "t/t")}},
-				effect:  v.T("按原平衡值核定的配额，须由各省份随后调整。", "The provinces must then adjust the allocations that used the old point.")}
+				adapt:  func(f *core.Form) { f.Field("Point").Unit = v.T("吨/吨产品", "t/t") },
+				effect: v.T("按原平衡值核定的配额，须由各省份随后调整。", "The provinces must then adjust the allocations that used the old point.")}
 			// The ledger computes no point while results are missing or disputed.
 			out, _ := domain.Emissions(v).ComputeBalancePoint(v.Ctx, &emissions.ComputeBalancePointRequest{Year: p.Year, Sector: p.Sector})
 			if out.GetPoint().GetPoint() != "" {
@@ -94,8 +94,7 @@ func writerLabel(v *core.Visit, writer string) string {
 }
 
 func writerForm(v *core.Visit, firm string, year tx.Year) entryForm {
-	writer := page.Field{Name: "Writer", Label: v.T("实际编制机构", "Right writer")}
-	return entryForm{message: &tx.CorrectWriter{Entity: firm, Year: year}, ask: "Writer Document", wording: []page.Field{writer},
+	return entryForm{message: &tx.CorrectWriter{Entity: firm, Year: year}, ask: "Writer Document",
 		effect: v.T("编制机构不得核查本省该年度的报告。如此报告由其核查，须重新核查。",
 			"A writer may not verify this year's reports in the province. If it has verified this one, a new verification is needed.")}
 }
@@ -121,7 +120,7 @@ func enforcementEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		}
 		e.form = func() entryForm {
 			return entryForm{message: &tx.CloseEnforcement{Entity: d.Entity, Decision: d.Document, Revoked: true}, ask: "Day Document",
-				wording: []page.Field{{Name: "Day", Value: v.Head.Day.String()}},
+				adapt: func(f *core.Form) { f.Field("Day").Value = v.Head.Day.String() },
 				effect: v.T("此决定将登记为已撤销，据此作出的核减随之取消。之后可登记正确的决定。",
 					"The decision is recorded as revoked, which lifts any cut under it. You can then record the right one.")}
 		}
@@ -154,7 +153,8 @@ func evaluationEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
 		if o := n.Evaluation; n.By == v.Self.Id {
 			all = append(all, bookedEntry{key: fmt.Sprintf("%s/%d/%d", o.Body, o.Year, o.Kind), party: o.Body, value: v.Label(o.Grade),
 				what: v.T("%v年度评估", "Evaluation for %v", o.Year), note: core.JoinNames(o.Name, o.Document), form: func() entryForm {
-					return entryForm{message: &o, ask: "Grade Remark Document", wording: []page.Field{{Name: "Remark", Value: o.Remark}},
+					return entryForm{message: &o, ask: "Grade Remark Document",
+						adapt:  func(f *core.Form) { f.Field("Remark").Value = o.Remark },
 						effect: v.T("新的评估取代原评估，并予公开。", "The new evaluation replaces this one, and is published.")}
 				}})
 		}
