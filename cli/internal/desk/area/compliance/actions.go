@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/term"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -51,7 +52,7 @@ func actions() []*core.Action {
 			Fields: core.Fields{"Approved": {Yes: text("批准", "Approve"), No: text("退回", "Refuse")}}},
 		{Op: new(tx.WithdrawApplication), Heading: domain.UnderCompliance, Verb: text("撤回申请", "withdraw the application"),
 			Referent: referToApplication, NextScreens: []string{"account"},
-			Fields: core.Fields{"Application": {Choices: submittedApplications}}},
+			Fields: core.Fields{"Application": {Choices: submittedChoices}}},
 		{Op: new(tx.ForceSurrender), Heading: domain.UnderCompliance, Verb: text("强制履约", "force the surrender"),
 			Meaning: text("以代持及自有配额清缴，至应清缴量为止。",
 				"The company's allowances are surrendered, up to what is due."),
@@ -84,24 +85,24 @@ func actions() []*core.Action {
 				"Entity":       {Accounts: offenders, Other: domain.UnlistedBody},
 				"Fine":         {Is: form.MayBeEmpty},
 				"Order":        {Is: form.MayBeEmpty | form.NewName},
-				"OtherOffence": {Choices: formOffences},
+				"OtherOffence": {Choices: offenceChoices},
 				"Name":         {Hint: domain.OnlyWithoutAccount},
 			}},
 		{Op: new(tx.CloseEnforcement), Heading: domain.UnderCompliance, Decision: "Revoked",
 			Fields: core.Fields{
 				"Entity":   {Accounts: offenders, Other: domain.UnlistedBody},
-				"Decision": {Choices: formPenalties},
+				"Decision": {Choices: penaltyChoices},
 				"Revoked": {Label: domain.DecisionLabel, Yes: text("登记处理决定已撤销", "Record the decision as revoked"),
 					No: text("登记处理决定已履行", "Record the decision as fulfilled")},
 			}},
 		{Op: new(tx.CutAllocation), Heading: domain.UnderCompliance, Verb: text("核减配额", "cut the allocation"),
 			VerbOf: domain.VerbIf(text("取消配额核减", "lift the cut"),
 				func(op *tx.Operation) bool { return op.GetCutAllocation().Percent == 0 }),
-			Fields: core.Fields{"Decision": {Choices: formPenalties}, "Document": {Label: text("文号", "Document")}}},
+			Fields: core.Fields{"Decision": {Choices: penaltyChoices}, "Document": {Label: text("文号", "Document")}}},
 	}
 }
 
-func formOffences(v *core.Visit) (all []page.Option) {
+func offenceChoices(v *core.Visit) (all []page.Option) {
 	year, err := parse.Year(v.In.Values.Get("Year"))
 	if err != nil {
 		return nil
@@ -114,7 +115,7 @@ func formOffences(v *core.Visit) (all []page.Option) {
 	return all
 }
 
-func formPenalties(v *core.Visit) (all []page.Option) {
+func penaltyChoices(v *core.Visit) (all []page.Option) {
 	company := cmp.Or(v.In.Values.Get("Entity"), v.In.Values.Get("Entity-other"))
 	if company == "" {
 		return nil
@@ -127,4 +128,41 @@ func formPenalties(v *core.Visit) (all []page.Option) {
 		all = append(all, page.Option{Value: e.Decision.Document, Label: label})
 	}
 	return all
+}
+
+// offenders offers the companies, and from protocol version 4 on also the verification bodies.
+func offenders(v *core.Visit, p *tx.Party) bool {
+	return p.Role == tx.KeyEmittingEntity || p.Role == tx.VerificationBody && v.Head.ProtocolVersion >= 4
+}
+
+func offsetChoices(v *core.Visit) []page.Option {
+	return domain.CCERHoldingOptions(v, offsettable(v, v.Self.Id, domain.Parameters(v)))
+}
+
+func submittedChoices(v *core.Visit) (options []page.Option) {
+	in := api.ListApplicationsRequest{Applicant: v.Self.Id, State: tx.ApplicationSubmitted}
+	for _, a := range domain.Applications(v, in) {
+		options = append(options, domain.Choice(v, a.Application, domain.ApplicationSubject(v, &a), a.Instrument+a.Batch, a.Tonnes, a.Submitted, core.TypedReference(a.Application)))
+	}
+	return options
+}
+
+func referToYear(r *core.Referent, op *tx.Operation) {
+	o := op.GetCloseYear()
+	read := func() ([]tx.Risk, error) { return domain.Risks(r.Visit, api.ListRisksRequest{Year: o.Year}), nil }
+	r.Title = r.Visit.T("所涉履约年度", "The obligation year")
+	if s := summarize(core.Remembered(r.Lookup, o.Year, read)); s.companies > 0 {
+		r.Fact("清缴期限", "Deadline", domain.Deadline(domain.KnownParameters(r.Lookup), o.Year))
+		r.Fact("尚未足额清缴的单位数", "Companies that have not surrendered in full", s.companies-s.fulfilled)
+		r.Fact("尚未清缴", "Not yet surrendered", s.due-s.covered)
+	}
+}
+
+func referToObligation(r *core.Referent, op *tx.Operation) {
+	o := op.GetForceSurrender()
+	r.Title = r.Visit.T("所涉清缴义务", "The obligation")
+	if due := domain.FindObligation(r.Lookup, o.Entity, o.Year); due.Year != 0 {
+		r.Fact("应清缴", "Due", due.Due)
+		r.Fact("尚未清缴", "Not yet surrendered", stillDue(&due))
+	}
 }

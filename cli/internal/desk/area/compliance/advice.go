@@ -12,10 +12,10 @@ import (
 	"carbonledger/tx"
 )
 
-// sourceAdvice words the sources of a position, other than what is held.
+// sourceAdvice has the texts for each source that can cover an obligation, except the allowances already held.
 var sourceAdvice = []struct {
 	source cover.Source
-	// name takes the tonnes. A source without a status waits for the company itself.
+	// name is a format for the tonnes. A source without a status waits for the company itself.
 	name, detail, status page.Text
 	// urgent is what to do instead of waiting, once the deadline is near.
 	urgent page.Text
@@ -28,9 +28,9 @@ var sourceAdvice = []struct {
 			"You can surrender them once the province releases them."), urgent: askProvince},
 	{source: cover.Carried, name: text("正在结转的%v", "%v being carried over"), status: text("待审核", "Waiting for a decision"),
 		detail: text("注册登记机构批准后即可清缴。", "You can surrender them once the registry approves."),
-		urgent: text("请立即联系注册登记机构。", "Contact the registry now."), path: "account"},
-	{source: cover.Allocation, name: text("预计由待发放配额覆盖的%v",
-		"%v expected from the allocation"), status: text("待发放", "Not issued yet"),
+		urgent: askRegistry, path: "account"},
+	{source: cover.Allocation, name: text("预计由待发放配额覆盖的%v", "%v expected from the allocation"),
+		status: text("待发放", "Not issued yet"),
 		detail: text("按已确认的排放量测算，以实际发放为准。",
 			"This is an estimate from your confirmed emissions."), urgent: askProvince},
 	{source: cover.Ordered, name: text("已申报买入的%v", "%v in open buy orders and bids"), status: text("未成交", "Not traded yet"),
@@ -52,8 +52,10 @@ var sourceAdvice = []struct {
 		detail: text("申请抵销后，这部分无须买入配额。", "If you apply for the offset, you need no allowances for this part.")},
 }
 
-var askProvince = text("清缴期限不因此顺延，请立即联系省级主管部门。",
-	"The deadline still applies, so contact the province now.")
+var (
+	askProvince = text("清缴期限不因此顺延，请立即联系省级主管部门。", "The deadline still applies, so contact the province now.")
+	askRegistry = text("请立即联系注册登记机构。", "Contact the registry now.")
+)
 
 // adviseOnSources adds a task for each source on which a need relies. href is for those without a page of their own.
 func adviseOnSources(v *core.Visit, a *core.Agenda, n *cover.Need, purpose, href string, due tx.Day) {
@@ -128,7 +130,7 @@ func addObligations(v *core.Visit, a *core.Agenda) {
 		if p.Year == currentObligation(all).Year {
 			a.Top = append(a.Top, positionBlocks(v, p)...)
 			if stillDue(&p.Obligation) == 0 && p.Deducted == 0 {
-				a.Top = append(a.Top, fulfilled(v, &p.Obligation))
+				a.Top = append(a.Top, fulfilledMessage(v, &p.Obligation))
 			}
 		}
 		href := v.Link("surrender", "year", p.Year)
@@ -144,7 +146,7 @@ func addObligations(v *core.Visit, a *core.Agenda) {
 	a.Top = append(a.Top, domain.CorrectionNotes(v, v.Self.Id, 0)...)
 }
 
-// positionBlocks are a position's key figures, and what they leave out.
+// positionBlocks shows a position's key figures, and what they leave out.
 func positionBlocks(v *core.Visit, p *position) []page.Block {
 	due, _ := v.Due(p.deadline)
 	done := page.Figure{Label: v.T("已清缴", "Surrendered"), Value: v.Show(domain.Covered(&p.Obligation))}
@@ -162,11 +164,6 @@ func positionBlocks(v *core.Visit, p *position) []page.Block {
 		blocks = append(blocks, page.Paragraph(note))
 	}
 	return blocks
-}
-
-// awaited is what a position counts on, although an authority has yet to act.
-func (p *position) awaited() tx.Tonnes {
-	return p.From[cover.AtProvince] + p.From[cover.Carried] + p.From[cover.Allocation]
 }
 
 func shortFigure(v *core.Visit, p *position) page.Figure {
@@ -213,32 +210,6 @@ func notCounted(v *core.Visit, p *position) string {
 	return v.T("未计入：%v。", "Not counted: %v.", strings.Join(parts, v.T("；", "; ")))
 }
 
-// reminderText states a company's position for its province's letter.
-func reminderText(v *core.Visit, company *tx.Party, year tx.Year) string {
-	p := readOutlook(v, company, domain.Obligations(v, company)).of(year)
-	if p == nil {
-		return ""
-	}
-	all := []string{v.T("截至%v，你单位%v年度应清缴配额%v，已清缴%v，待审核%v，尚有%v未申请清缴。",
-		"As of %v, your obligation for %v is %v. You have surrendered %v and applied to surrender %v, which leaves %v.",
-		v.Head.Day, year, p.Due, domain.Covered(&p.Obligation), p.Submitted, p.Tonnes)}
-	for _, s := range sourceAdvice {
-		if tonnes := p.From[s.source]; tonnes > 0 {
-			all = append(all, v.T("其中有%v。", "That includes %v.", s.name.In(v.Language, tonnes)))
-		}
-	}
-	switch {
-	case p.ToBuy() == 0:
-	case p.allocationUnknown:
-		all = append(all, v.T("该年度配额尚待核定发放，发放前尚差%v。",
-			"The year's final allocation is still to come. Until then, %v are not covered.", p.ToBuy()))
-	default:
-		all = append(all, v.T("你单位现有配额不足，缺口为%v（不含尚未交收的买入）。",
-			"Your allowances fall short by %v, not counting purchases that are not settled.", p.ToBuy()))
-	}
-	return strings.TrimSpace(v.JoinSentences(append(all, notCounted(v, p))...))
-}
-
 // buyLink leads to an order in the usable vintage of which others offer most. It avoids those that are not traded.
 func buyLink(v *core.Visit, p *position, tonnes tx.Tonnes) page.Link {
 	instrument, most, own := "", tx.Tonnes(-1), domain.OpenOrders(v)
@@ -260,7 +231,7 @@ func buyLink(v *core.Visit, p *position, tonnes tx.Tonnes) page.Link {
 	return purchaseLink(v, instrument, tonnes)
 }
 
-// purchaseLink has no address if there is no instrument to buy.
+// purchaseLink links to a buy order. It has no address if there is no instrument to buy.
 func purchaseLink(v *core.Visit, instrument string, tonnes tx.Tonnes) page.Link {
 	link := page.Link{Text: v.T("买入%v", "Buy %v", tonnes)}
 	if instrument != "" {

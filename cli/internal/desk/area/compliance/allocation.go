@@ -66,9 +66,9 @@ func showAllocation(v *core.Visit) *page.Page {
 			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the companies"),
 			Hint:  v.T("按规定须经省级账户的配额，不勾选也发放至省级账户。", "Where the rules require it, they go there even without this.")})
 	} else {
-		provinces := domain.AccountOptions(v, tx.RegionDepartment)
-		f.Fields = append(f.Fields, domain.FoldedField(page.Field{Name: "to", Label: label(v, "To"), Control: page.Select,
-			Options: append([]page.Option{{Label: v.T("不选", "None")}}, provinces...)},
+		to := page.Field{Name: "to", Label: label(v, "To"), Control: page.Select,
+			Options: append([]page.Option{{Label: v.T("不选", "None")}}, domain.AccountOptions(v, tx.RegionDepartment)...)}
+		f.Fields = append(f.Fields, domain.FoldedField(to,
 			v.T("发放至省级账户时，选择代持省份。", "Choose the holding province if its account receives the allowances.")))
 	}
 	drawn := v.Table(text("账本计算的分配表", "Tables that the ledger computed"),
@@ -79,8 +79,7 @@ func showAllocation(v *core.Visit) *page.Page {
 			if t.Issued != 0 {
 				status = page.Tag(v.T("已发放", "Issued"), page.Good)
 			}
-			drawn.Row(drawnTableLink(v, &t), status, domain.TableTonnes(&t), len(t.Rows),
-				v.Label(t.Stage), v.Name(t.Region))
+			drawn.Row(drawnTableLink(v, &t), status, domain.TableTonnes(&t), len(t.Rows), v.Label(t.Stage), v.Name(t.Region))
 		}
 	}
 	held := &page.Directory{Title: v.T("待释放的配额", "Allowances to release")}
@@ -112,6 +111,23 @@ func submitAllocation(v *core.Visit) {
 	domain.ProposeRows(v, domain.Registry(v), bulk.Issues, flags)
 }
 
+var obligationSheet = domain.YearSheet{Kind: bulk.Obligations, Title: text("按表格核定应清缴量", "Set obligations from a spreadsheet"),
+	Hint: text("每个单位一行，包含“账户”或“统一社会信用代码”，以及“应清缴量”。",
+		"One row for each company, with the columns entity or uscc, and tonnes.")}
+
+// readIssue addresses an issue to the province's account where the rules require that.
+func readIssue(f *core.Form) []any {
+	op := f.Generated.Read(f.In)
+	routed := domain.RouteIssues(f.Visit, op)
+	f.Details = func(v *core.Visit) []page.Block { return domain.RoutedNote(v, routed) }
+	return []any{op.GetIssueAllowances()}
+}
+
+func issueRecipient(l *core.Lookup, op *tx.Operation) []string {
+	o := op.GetIssueAllowances()
+	return []string{l.Account(cmp.Or(o.Beneficiary, o.To))}
+}
+
 func chosenDrawnTable(v *core.Visit) *tx.AllocationTable {
 	year, _ := strconv.ParseUint(v.Request.PathValue("year"), 10, 16)
 	number, _ := strconv.ParseUint(v.Request.PathValue("table"), 10, 32)
@@ -137,6 +153,34 @@ func drawnRows(v *core.Visit, t *tx.AllocationTable) *page.Table {
 	}
 	rows.Total(v.T("合计", "Total"), domain.TableTonnes(t), "", "", "")
 	return rows
+}
+
+// destinations names the account that receives each entry of a table, or has received it.
+func destinations(v *core.Visit, t *tx.AllocationTable) func(tx.TableEntry) string {
+	c, toProvince := domain.ReadCustody(v), map[string]bool{}
+	for instrument, vintage := range c.Vintages {
+		if vintage != t.Year || t.Issued == 0 {
+			continue
+		}
+		for _, lot := range domain.LotsOf(v, instrument) {
+			if bytes.Equal(lot.TableSha256, t.Sha256) {
+				toProvince[cmp.Or(lot.Beneficiary, lot.To)] = lot.To == lot.Region
+			}
+		}
+	}
+	if t.Issued == 0 && !c.ForAll(t.Year) {
+		for _, a := range heldBy(v, t.Region) {
+			if c.Vintages[a.Instrument] == t.Year {
+				toProvince[a.Entity] = true
+			}
+		}
+	}
+	return func(e tx.TableEntry) string {
+		if held, known := toProvince[e.Entity]; held || !known && (e.ToProvince || c.Required(e.Entity, t.Year)) {
+			return v.T("省级账户", "The province")
+		}
+		return v.T("单位账户", "The company")
+	}
 }
 
 func showDrawnTable(v *core.Visit) *page.Page {
@@ -177,7 +221,8 @@ var noSuchTable = text("账本中没有与此相符的分配表，不予签署�
 
 // tableToIssue returns nil unless the ledger has a table with the operation's hash.
 func tableToIssue(v *core.Visit, o *tx.IssueTable) *tx.AllocationTable {
-	if found := domain.DrawnTables(v, o.Year, o.Table); len(found) == 1 && bytes.Equal(yearparts.HashTable(found[0]), o.TableSha256) {
+	found := domain.DrawnTables(v, o.Year, o.Table)
+	if len(found) == 1 && bytes.Equal(yearparts.HashTable(found[0]), o.TableSha256) {
 		return &found[0]
 	}
 	return nil
@@ -205,14 +250,13 @@ func tableEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-func balancePoints(v *core.Visit, year tx.Year) map[tx.Sector]string {
-	points := map[tx.Sector]string{}
-	for _, b := range domain.BalancePointsOf(v, year) {
-		points[b.Sector] = b.Point
+func tableRecipients(l *core.Lookup, op *tx.Operation) (names []string) {
+	o := op.GetIssueTable()
+	read := func() ([]tx.AllocationTable, error) { return domain.DrawnTables(l.Visit, o.Year, o.Table), nil }
+	for _, t := range core.Remembered(l, o, read) {
+		for _, row := range t.Rows {
+			names = append(names, l.Account(row.Entry.Entity))
+		}
 	}
-	return points
+	return names
 }
-
-var obligationSheet = domain.YearSheet{Kind: bulk.Obligations, Title: text("按表格核定应清缴量", "Set obligations from a spreadsheet"),
-	Hint: text("每个单位一行，包含“账户”或“统一社会信用代码”，以及“应清缴量”。",
-		"One row for each company, with the columns entity or uscc, and tonnes.")}

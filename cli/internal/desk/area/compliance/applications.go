@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
@@ -84,7 +85,7 @@ func showApplications(v *core.Visit) *page.Page {
 	return p
 }
 
-// coverage says how an obligation stands once all its waiting applications are approved. It reads each year once.
+// coverage says how much of an obligation is covered if all its applications are approved. byYear is a cache.
 func coverage(v *core.Visit, a *tx.Application, byYear map[tx.Year][]tx.Obligation) string {
 	if a.Beneficiary == "" || a.Kind == tx.CarryOverApplication {
 		return page.None
@@ -109,12 +110,45 @@ func submitDecisions(v *core.Visit) {
 	}
 	open, _ := undecided(v)
 	var decisions []any
-	for _, a := range domain.Picked(v, open, func(a *tx.Application) string { return domain.ApplicationKey(a.Applicant, a.Application) }) {
+	key := func(a *tx.Application) string { return domain.ApplicationKey(a.Applicant, a.Application) }
+	for _, a := range domain.Picked(v, open, key) {
 		decision := a.Decision(approve)
 		decision.Remark = remark
 		decisions = append(decisions, decision)
 	}
 	signing.Propose(v, decisions...)
+}
+
+func decisionVerb(l page.Language, op *tx.Operation) string {
+	d := op.GetDecideApplication()
+	if d.Approved {
+		return l.T("批准%v申请", "approve the %v", l.Term(d.Kind))
+	}
+	return l.T("退回%v申请", "refuse the %v", l.Term(d.Kind))
+}
+
+func decisionSum(op *tx.Operation) page.Text {
+	if op.GetDecideApplication().Approved {
+		return text("批准申请", "Applications approved")
+	}
+	return text("退回申请", "Applications refused")
+}
+
+// decisionWayOut declares an approval final unless it is of a surrender, which alone can be reversed.
+func decisionWayOut(op *tx.Operation) (instead page.Text, final bool) {
+	d := op.GetDecideApplication()
+	if !d.Approved {
+		instead = text("申请单位可以重新申请。", "The company can apply again.")
+	}
+	return instead, d.Approved && d.Kind != tx.SurrenderApplication && d.Kind != tx.OnBehalfApplication
+}
+
+func reportDecisions(o *core.Receipt, done []tx.Operation) {
+	decided := slices.DeleteFunc(slices.Clone(done), func(op tx.Operation) bool { return op.GetDecideApplication() == nil })
+	for _, sum := range signing.Sums(o.Visit, decided) {
+		o.SetTitle("审核决定已登记", "Decision booked")
+		o.Result("已%v：%v。", "%v: %v.", sum.Label, sum.Value)
+	}
 }
 
 // addOwnApplications lists what waits for a decision, and what was refused lately.
@@ -136,28 +170,6 @@ func addOwnApplications(v *core.Visit, a *core.Agenda) {
 	}
 }
 
-// needless reports whether an application was for an obligation of which nothing is left to surrender.
-func needless(v *core.Visit, a *tx.Application) bool {
-	if a.Kind == tx.CancellationApplication || a.Kind == tx.CarryOverApplication {
-		return false
-	}
-	in := &api.ListObligationsRequest{Year: a.Year, Entity: cmp.Or(a.Beneficiary, a.Applicant)}
-	out, err := v.Client.ListObligations(v.Ctx, in)
-	v.FailUnlessMissing(err)
-	return !slices.ContainsFunc(out.GetObligations(), func(o tx.Obligation) bool { return stillDue(&o) > o.Submitted })
-}
-
-func offsetChoices(v *core.Visit) []page.Option {
-	return domain.CCERHoldingOptions(v, offsettable(v, v.Self.Id, domain.Parameters(v)))
-}
-
-func submittedApplications(v *core.Visit) (options []page.Option) {
-	for _, a := range domain.Applications(v, api.ListApplicationsRequest{Applicant: v.Self.Id, State: tx.ApplicationSubmitted}) {
-		options = append(options, domain.Choice(v, a.Application, domain.ApplicationSubject(v, &a), a.Instrument+a.Batch, a.Tonnes, a.Submitted, core.TypedReference(a.Application)))
-	}
-	return options
-}
-
 // appliedAgain reports whether a refused application has been replaced, by one of all or by one in flight.
 func appliedAgain(a *core.Agenda, refused *tx.Application, all []tx.Application) bool {
 	operation := map[tx.ApplicationKind]string{
@@ -170,4 +182,54 @@ func appliedAgain(a *core.Agenda, refused *tx.Application, all []tx.Application)
 				(o.State == tx.ApplicationSubmitted && o.Submitted >= refused.Decided ||
 					o.State == tx.ApplicationApproved && o.Submitted > refused.Decided) // within a day, their order is not known
 		})
+}
+
+// needless reports whether an application was for an obligation of which nothing is left to surrender.
+func needless(v *core.Visit, a *tx.Application) bool {
+	if a.Kind == tx.CancellationApplication || a.Kind == tx.CarryOverApplication {
+		return false
+	}
+	in := &api.ListObligationsRequest{Year: a.Year, Entity: cmp.Or(a.Beneficiary, a.Applicant)}
+	out, err := v.Client.ListObligations(v.Ctx, in)
+	v.FailUnlessMissing(err)
+	return !slices.ContainsFunc(out.GetObligations(), func(o tx.Obligation) bool { return stillDue(&o) > o.Submitted })
+}
+
+func referToApplication(r *core.Referent, op *tx.Operation) {
+	r.Title = r.Visit.T("所涉申请", "The application")
+	if a := domain.FindApplication(r.Lookup, r.Party, op.GetWithdrawApplication().Application); a != nil {
+		r.Tonnes = a.Tonnes
+		r.Fact("申请事项", "Subject", domain.ApplicationSubject(r.Visit, a))
+		r.Vintage(a.Instrument + a.Batch)
+		r.Fact("数量", "Quantity", a.Tonnes)
+		r.Fact("提交日", "Submitted", a.Submitted)
+	}
+}
+
+// applicationEnded reports whether an application was refused, withdrawn or reversed.
+func applicationEnded(l *core.Lookup, op *tx.Operation) bool {
+	a := domain.FindApplication(l, l.Party, *draft.OwnName(op))
+	return a != nil && a.State != tx.ApplicationSubmitted && a.State != tx.ApplicationApproved
+}
+
+func reportApplication(o *core.Receipt, op *tx.Operation) {
+	o.SetTitle("申请已提交", "Application submitted")
+	o.LinkScreen("account")
+	a := domain.FindApplication(o.Lookup, o.Party, *draft.OwnName(op))
+	if a == nil {
+		o.Unread()
+		return
+	}
+	o.Results = append(o.Results, // two applications can be alike
+		o.Visit.T("%v：%v %v（%v）。", "%v: %v, %v (%v).", domain.ApplicationSubject(o.Visit, a), a.Instrument+a.Batch, a.Tonnes, domain.ApplicationState(o.Visit, a).Text))
+	if a.State == tx.ApplicationSubmitted {
+		o.Step("正在等待审核，进度见首页。", "It now waits for a decision. The home page shows its progress.")
+	}
+	if a.Beneficiary != o.Visit.Self.Id || a.Kind == tx.CarryOverApplication {
+		return
+	}
+	if due := domain.FindObligation(o.Lookup, o.Party, a.Year); stillDue(&due) > due.Submitted {
+		o.Step("%v年度还有%v须清缴。", "For %v, %v remain to be surrendered.", a.Year, stillDue(&due)-due.Submitted)
+		o.LinkScreen("surrender")
+	}
 }

@@ -14,11 +14,13 @@ import (
 	"carbonledger/tx"
 )
 
-// standings are in the order in which an official should look at them.
-var standings = []struct {
+type standingTone struct {
 	tx.Standing
 	tone page.Tone
-}{
+}
+
+// standings are in the order in which an official should look at them.
+var standings = []standingTone{
 	{tx.StandingLate, page.Bad},
 	{tx.StandingShort, page.Bad},
 	{tx.StandingNotApplied, page.Waiting},
@@ -27,23 +29,14 @@ var standings = []struct {
 	{tx.StandingCovered, page.Good},
 }
 
-// standingOf returns a firm's place in standings.
-func standingOf(r *tx.Risk) int {
-	for i, s := range standings {
-		if s.Standing == r.Standing {
-			return i
-		}
-	}
-	return 0
+// standingRank returns a company's place in standings.
+func standingRank(r *tx.Risk) int {
+	return max(0, slices.IndexFunc(standings, func(s standingTone) bool { return s.Standing == r.Standing }))
 }
 
-func standingCell(v *core.Visit, r *tx.Risk) page.Cell {
-	return v.StateTag(r.Standing, standings[standingOf(r)].tone)
-}
-
-// riskSummary counts firms by what they still have to do.
+// riskSummary counts companies by what they still have to do.
 type riskSummary struct {
-	firms, fulfilled, applied, short     int
+	companies, fulfilled, applied, short int
 	gap, due, covered, submitted, usable tx.Tonnes
 }
 
@@ -55,7 +48,7 @@ func summarize(risks []tx.Risk) (s riskSummary) {
 }
 
 func (s *riskSummary) add(r *tx.Risk) {
-	s.firms, s.gap, s.due = s.firms+1, s.gap+r.Gap, s.due+r.Due
+	s.companies, s.gap, s.due = s.companies+1, s.gap+r.Gap, s.due+r.Due
 	s.covered, s.submitted, s.usable = s.covered+r.Covered, s.submitted+r.Submitted, s.usable+r.Usable
 	switch {
 	case r.Standing == tx.StandingCovered:
@@ -67,7 +60,7 @@ func (s *riskSummary) add(r *tx.Risk) {
 	}
 }
 
-func (s riskSummary) open() int { return s.firms - s.fulfilled - s.applied }
+func (s riskSummary) open() int { return s.companies - s.fulfilled - s.applied }
 
 func riskFigures(v *core.Visit, year tx.Year, s riskSummary) page.Figures {
 	due, _ := v.Due(domain.Deadline(domain.Parameters(v), year))
@@ -78,7 +71,7 @@ func riskFigures(v *core.Visit, year tx.Year, s riskSummary) page.Figures {
 	}
 	return page.Figures{
 		{Label: v.T("%v年度已足额", "Fulfilled for %v", year), Value: v.Show(s.fulfilled),
-			Note: v.T("共%v家", "of %v companies", s.firms)},
+			Note: v.T("共%v家", "of %v companies", s.companies)},
 		{Label: v.T("待审核", "Waiting for a decision"), Value: v.Show(s.applied)},
 		{Label: v.T("尚未足额申请", "Yet to apply in full"), Value: v.Show(s.open()), Note: due},
 		short,
@@ -89,7 +82,7 @@ func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 	for _, year := range domain.ObligationYears(v) {
 		risks := domain.Risks(v, api.ListRisksRequest{Year: year, Region: v.Self.Id})
 		s, held := summarize(risks), awaitingRelease(v, v.Self.Id, year, risks)
-		if len(a.Top) == 0 && s.firms > 0 {
+		if len(a.Top) == 0 && s.companies > 0 {
 			a.Top = append(a.Top, riskFigures(v, year, s))
 		}
 		if open := s.open() - len(held); open > 0 {
@@ -139,7 +132,7 @@ func provincesTable(v *core.Visit, year tx.Year, risks []tx.Risk) *page.Table {
 	t := v.Table(text("各省份履约情况", "Provinces"), text("省级主管部门|单位数|已足额|待审核|尚未足额申请|缺口（吨）|应清缴（吨）|已清缴（吨）",
 		"Province|Companies|Fulfilled|Applied|Yet to apply in full|Short by (t)|Due (t)|Surrendered (t)"))
 	row := func(name any, s riskSummary) []any {
-		return []any{name, s.firms, s.fulfilled, s.applied, s.open(), s.gap, s.due, s.covered}
+		return []any{name, s.companies, s.fulfilled, s.applied, s.open(), s.gap, s.due, s.covered}
 	}
 	byGap := func(a, b string) int { return cmp.Or(cmp.Compare(sums[b].gap, sums[a].gap), cmp.Compare(a, b)) }
 	for _, id := range slices.SortedFunc(maps.Keys(sums), byGap) {
@@ -151,18 +144,17 @@ func provincesTable(v *core.Visit, year tx.Year, risks []tx.Risk) *page.Table {
 
 func risksTable(v *core.Visit, year tx.Year, risks []tx.Risk, held map[string]bool) *page.Table {
 	slices.SortFunc(risks, func(a, b tx.Risk) int {
-		return cmp.Or(standingOf(&a)-standingOf(&b), cmp.Compare(b.Gap, a.Gap), cmp.Compare(b.Due-b.Covered, a.Due-a.Covered),
+		return cmp.Or(standingRank(&a)-standingRank(&b), cmp.Compare(b.Gap, a.Gap), cmp.Compare(b.Due-b.Covered, a.Due-a.Covered),
 			cmp.Compare(a.Entity, b.Entity))
 	})
 	t := v.Table(text("重点排放单位（吨）", "Obligations (tonnes)"),
 		text("单位|状态|缺口|应清缴|已清缴|待审核|可用配额", "Company|Status|Short by|Due|Surrendered|Applied for|Usable"))
 	t.Searchable = true
 	ofYear := fmt.Sprint("?year=", year)
-	for i := range risks {
-		r := &risks[i]
+	for _, r := range risks {
 		company := v.CompanyCell(r.Entity)
 		company.Href += ofYear
-		standing := standingCell(v, r)
+		standing := v.StateTag(r.Standing, standings[standingRank(&r)].tone)
 		if held[r.Entity] {
 			standing.Note = v.Show(heldStatus)
 		}

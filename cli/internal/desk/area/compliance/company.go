@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -14,7 +15,7 @@ import (
 	"carbonledger/tx"
 )
 
-// showCompany is the page of a company, or of any other account.
+// showCompany shows the page of a company, or of any other account.
 func showCompany(v *core.Visit) *page.Page {
 	out, err := v.Client.GetParty(v.Ctx, &api.GetPartyRequest{Id: v.Request.PathValue("firm")})
 	v.Fail(err)
@@ -35,7 +36,7 @@ func showCompany(v *core.Visit) *page.Page {
 		if risk == nil || !v.Is(domain.Supervisors...) {
 			return v.NotFound()
 		}
-		return reminder(v, a, year, due)
+		return reminderPage(v, a, year, due)
 	}
 	p := &page.Page{Caption: v.Label(a.Role), Title: cmp.Or(a.Name, a.Id)}
 	p.Add(accountFacts(v, a))
@@ -57,7 +58,7 @@ func showCompany(v *core.Visit) *page.Page {
 	return p
 }
 
-// riskOf returns how a company stands for a year, and its deadline. It is nil without an obligation or the right to read.
+// riskOf returns a company's risk and deadline for a year. The risk is nil without an obligation or the right to read.
 func riskOf(v *core.Visit, a *tx.Party, year tx.Year) (*tx.Risk, tx.Day) {
 	if a.Role != tx.KeyEmittingEntity || !domain.ReadsHoldingsOf(v, a) {
 		return nil, 0
@@ -161,9 +162,9 @@ func companyActions(v *core.Visit, a *tx.Party, year tx.Year) (links []page.Link
 	return links
 }
 
-// fineRange is empty if the firm owes nothing, or the ledger does not know the price that the fine follows.
-func fineRange(v *core.Visit, firm string, year tx.Year) string {
-	out, err := v.Client.GetPenalty(v.Ctx, &api.GetPenaltyRequest{Entity: firm, Year: year})
+// fineRange formats the possible fine. It is empty if the company owes nothing, or the reference price is unknown.
+func fineRange(v *core.Visit, company string, year tx.Year) string {
+	out, err := v.Client.GetPenalty(v.Ctx, &api.GetPenaltyRequest{Entity: company, Year: year})
 	v.FailUnlessMissing(err)
 	if out.GetPenalty().MonthTonnes == 0 {
 		return ""
@@ -171,12 +172,55 @@ func fineRange(v *core.Visit, firm string, year tx.Year) string {
 	return v.T("%v至%v", "%v to %v", out.Penalty.Least, out.Penalty.Most)
 }
 
+// reminderPage returns a letter to print. It is not recorded on the ledger.
+func reminderPage(v *core.Visit, company *tx.Party, year tx.Year, due tx.Day) *page.Page {
+	p := &page.Page{Caption: v.Self.Name,
+		Title: v.T("关于%v年度配额清缴的提醒函", "Reminder: surrender of allowances for %v", year)}
+	at := readOutlook(v, company, domain.Obligations(v, company)).of(year)
+	body := reminderText(v, at)
+	if due != 0 {
+		body += v.T("清缴期限为%v。", " The deadline is %v.", due)
+	}
+	for _, d := range domain.ObligationDetails(v, company.Id, year) {
+		for _, line := range domain.CorrectionWords(v).Detail(d) {
+			body += "\n" + line
+		}
+	}
+	p.Add(page.Paragraph(v.T("%v：", "To %v", company.Name)), page.Paragraph(body), page.Paragraph(reminderDemand(v, at)),
+		page.Paragraph(v.Self.Name+"\n"+v.Show(v.Head.Day)), page.PrintButton{})
+	return p
+}
+
+// reminderText states a company's position for its province's letter.
+func reminderText(v *core.Visit, p *position) string {
+	if p == nil {
+		return ""
+	}
+	all := []string{v.T("截至%v，你单位%v年度应清缴配额%v，已清缴%v，待审核%v，尚有%v未申请清缴。",
+		"As of %v, your obligation for %v is %v. You have surrendered %v and applied to surrender %v, which leaves %v.",
+		v.Head.Day, p.Year, p.Due, domain.Covered(&p.Obligation), p.Submitted, p.Tonnes)}
+	for _, s := range sourceAdvice {
+		if tonnes := p.From[s.source]; tonnes > 0 {
+			all = append(all, v.T("其中有%v。", "That includes %v.", s.name.In(v.Language, tonnes)))
+		}
+	}
+	switch {
+	case p.ToBuy() == 0:
+	case p.allocationUnknown:
+		all = append(all, v.T("该年度配额尚待核定发放，发放前尚差%v。",
+			"The year's final allocation is still to come. Until then, %v are not covered.", p.ToBuy()))
+	default:
+		all = append(all, v.T("你单位现有配额不足，缺口为%v（不含尚未交收的买入）。",
+			"Your allowances fall short by %v, not counting purchases that are not settled.", p.ToBuy()))
+	}
+	return strings.TrimSpace(v.JoinSentences(append(all, notCounted(v, p))...))
+}
+
 // reminderDemand warns of a penalty only for the tonnes that no authority has yet to issue, release or approve.
-func reminderDemand(v *core.Visit, firm *tx.Party, year tx.Year) string {
+func reminderDemand(v *core.Visit, p *position) string {
 	demand := v.T("请尽快足额清缴。未按规定清缴的，将依照《碳排放权交易管理暂行条例》第二十四条处理。",
 		"Please surrender the rest without delay. "+
 			"Article 24 of the Interim Regulations on Carbon Emissions Trading applies to companies that do not.")
-	p := readOutlook(v, firm, domain.Obligations(v, firm)).of(year)
 	if p == nil || p.awaited() == 0 {
 		return demand
 	}
@@ -186,23 +230,4 @@ func reminderDemand(v *core.Visit, firm *tx.Party, year tx.Year) string {
 		return awaited
 	}
 	return awaited + v.T("其余部分", " ") + demand
-}
-
-// reminder is a letter to print. It is not recorded on the ledger.
-func reminder(v *core.Visit, firm *tx.Party, year tx.Year, due tx.Day) *page.Page {
-	p := &page.Page{Caption: v.Self.Name,
-		Title: v.T("关于%v年度配额清缴的提醒函", "Reminder: surrender of allowances for %v", year)}
-	body := reminderText(v, firm, year)
-	if due != 0 {
-		body += v.T("清缴期限为%v。", " The deadline is %v.", due)
-	}
-	for _, d := range domain.ObligationDetails(v, firm.Id, year) {
-		for _, line := range domain.CorrectionWords(v).Detail(d) {
-			body += "\n" + line
-		}
-	}
-	p.Add(page.Paragraph(v.T("%v：", "To %v", firm.Name)), page.Paragraph(body),
-		page.Paragraph(reminderDemand(v, firm, year)),
-		page.Paragraph(v.Self.Name+"\n"+v.Show(v.Head.Day)), page.PrintButton{})
-	return p
 }

@@ -77,7 +77,8 @@ func doubleClaims(v *core.Visit, own, waiting claims, obligations []tx.Obligatio
 	}
 	holdings := domain.Holdings(v, v.Self.Id)
 	for _, instrument := range slices.Sorted(maps.Keys(own.spent)) {
-		this, others, free := own.spent[instrument], waiting.spent[instrument], domain.Available(new(domain.Holding(holdings, instrument)))
+		this, others := own.spent[instrument], waiting.spent[instrument]
+		free := domain.Available(new(domain.Holding(holdings, instrument)))
 		if others > 0 && free > 0 && this+others > free {
 			m.Lines = append(m.Lines, v.T("待签业务需要%v，可用持仓为%v（%v）；本次还需%v。",
 				"Waiting requests need %v of your %v of %v, and this one needs %v.", others, free, instrument, this))

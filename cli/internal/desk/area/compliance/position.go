@@ -13,13 +13,13 @@ import (
 	"carbonledger/tx"
 )
 
-// position is where a company stands with one obligation. All advice is derived from it.
+// position is a company's progress in covering one obligation. All advice is derived from it.
 type position struct {
 	tx.Obligation
 	// Need is what is not surrendered, applied for or in signing.
 	cover.Need
 	deadline tx.Day
-	// signing is in surrenders and offsets that wait for a signature.
+	// signing is the quantity in surrenders and offsets that wait for a signature.
 	signing tx.Tonnes
 	// allocationUnknown is set while the year's allocation is still to come, and cannot be computed.
 	allocationUnknown bool
@@ -27,7 +27,7 @@ type position struct {
 	vintages []vintageHolding
 	// ready is what the company holds of them, less what debts and earlier years need.
 	ready tx.Tonnes
-	// forDebts and forEarlier would count, but go to those. locked is sold, or in a sale that cannot be withdrawn.
+	// forDebts and forEarlier are reserved for debts and earlier years. locked is sold, or in an irrevocable sale.
 	forDebts, forEarlier, locked tx.Tonnes
 }
 
@@ -71,7 +71,7 @@ func readOutlook(v *core.Visit, company *tx.Party, obligations []tx.Obligation) 
 	return outlookWith(v, company, obligations, func() []tx.Operation { return signing.InFlight(v) })
 }
 
-// outlookWith is the outlook if these operations wait for a signature.
+// outlookWith computes the outlook on the assumption that the given operations wait for a signature.
 func outlookWith(v *core.Visit, company *tx.Party, obligations []tx.Obligation, inFlight func() []tx.Operation) *outlook {
 	s := newSupply(v, company)
 	for _, o := range slices.Backward(obligations) {
@@ -83,7 +83,8 @@ func outlookWith(v *core.Visit, company *tx.Party, obligations []tx.Obligation, 
 		p.Accepts = func(vintage tx.Year) bool {
 			return pays(s.parameters, vintage, o.Year) || replaceable && pays(s.parameters, vintage, last)
 		}
-		p.MaxCredits = tx.Tonnes(domain.ParameterShare(s.parameters["offset.share"]).Of(int64(o.Due))) - o.Offset - o.OffsetSubmitted
+		share := domain.ParameterShare(s.parameters["offset.share"])
+		p.MaxCredits = tx.Tonnes(share.Of(int64(o.Due))) - o.Offset - o.OffsetSubmitted
 		if stillDue(&o) > 0 {
 			p.deadline = domain.NextDeadline(v, company.Id, o.Year, stillDue(&o), domain.Deadline(s.parameters, o.Year))
 		}
@@ -130,7 +131,7 @@ func (p *position) yieldTo(others []*cover.Need) (taken tx.Tonnes) {
 	return taken
 }
 
-// proposed is what to surrender of a vintage now.
+// proposed returns how much to surrender of a vintage now.
 func (p *position) proposed(vintage tx.Year) (tonnes tx.Tonnes) {
 	for _, l := range p.Lots {
 		if l.Source == cover.Held && l.Vintage == vintage {
@@ -138,4 +139,9 @@ func (p *position) proposed(vintage tx.Year) (tonnes tx.Tonnes) {
 		}
 	}
 	return tonnes
+}
+
+// awaited returns the tonnes that a position counts on, although an authority has yet to act.
+func (p *position) awaited() tx.Tonnes {
+	return p.From[cover.AtProvince] + p.From[cover.Carried] + p.From[cover.Allocation]
 }

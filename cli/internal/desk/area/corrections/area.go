@@ -7,7 +7,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 )
 
-// Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
+// Register adds the area's screens, operations and hooks to a catalog.
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "corrections", Menu: text("更正", "Corrections"), Order: 140, Roles: correctors, Show: showCorrections},

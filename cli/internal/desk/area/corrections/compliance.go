@@ -2,6 +2,7 @@ package corrections
 
 import (
 	"cmp"
+	"maps"
 	"net/url"
 	"slices"
 
@@ -12,26 +13,6 @@ import (
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
-
-// supervised is false for a company of another province than the desk's.
-func (s entryScope) supervised(v *core.Visit, firm string) bool {
-	return !v.Is(tx.RegionDepartment) || v.Account(s.holder(firm)).Region == v.Self.Id
-}
-
-func (s entryScope) yearClosed(v *core.Visit) bool {
-	out, err := v.Client.GetYearObligation(v.Ctx, &api.GetYearObligationRequest{Year: s.year})
-	v.FailUnlessMissing(err)
-	return out.GetObligation().Closed
-}
-
-// computed returns the companies whose results the ledger computes, so that none can be typed.
-func (s entryScope) computed(v *core.Visit) map[string]bool {
-	enrolled := map[string]bool{}
-	for _, e := range s.enrolments(v) {
-		enrolled[e.Entity] = !e.Ended
-	}
-	return enrolled
-}
 
 func verifiedEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	results, verified := domain.VerificationsOf(v, s.year), map[string]bool{}
@@ -96,7 +77,8 @@ func surrenderEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		later := a.Submitted > due && v.Head.ProtocolVersion >= domain.OwnYearVersion // it may have paid a supplement
 		switch {
 		case a.State == tx.ApplicationReversed:
-			e.state, e.obstacle = v.Label(a.State), v.T("此申请的批准已撤销，该单位可以重新申请。", "This application is reversed. The company can apply again.")
+			e.state = v.Label(a.State)
+			e.obstacle = v.T("此申请的批准已撤销，该单位可以重新申请。", "This application is reversed. The company can apply again.")
 		case !domain.Reversible(v, &a):
 			e.obstacle = v.T("用于抵销的CCER已注销，不能撤销。如应清缴量有误，请更正排放量。",
 				"The CCER of an offset are cancelled, which is final. If the obligation was wrong, correct the emissions.")
@@ -123,27 +105,23 @@ func allocationEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	if instrument == "" {
 		return nil
 	}
-	var order []string
 	lots, computed := map[string][]tx.Lot{}, s.computed(v)
 	for _, l := range domain.LotsOf(v, instrument) {
 		// A successor's allocation includes those of the companies that were merged into it.
-		if firm := s.holder(cmp.Or(l.Beneficiary, l.To)); l.Stage != tx.StageUnspecified && s.supervised(v, firm) {
-			lots[firm] = append(lots[firm], l)
-			if len(lots[firm]) == 1 {
-				order = append(order, firm)
-			}
+		if company := s.holder(cmp.Or(l.Beneficiary, l.To)); l.Stage != tx.StageUnspecified && s.supervised(v, company) {
+			lots[company] = append(lots[company], l)
 		}
 	}
-	slices.Sort(order)
-	for _, firm := range order {
-		e := bookedEntry{key: firm, party: firm, what: instrument, records: s.recordsOf(firm, s.year),
-			form: func() entryForm { return adjustmentForm(v, firm, instrument) }}
+	for _, company := range slices.Sorted(maps.Keys(lots)) {
+		e := bookedEntry{key: company, party: company, what: instrument, records: s.recordsOf(company, s.year),
+			form: func() entryForm { return adjustmentForm(v, company, instrument) }}
 		var issued tx.Tonnes
-		for _, l := range lots[firm] {
-			issued, e.note = issued+l.Tonnes, core.JoinSet("\n", e.note, core.JoinNames(v.Label(l.Stage), v.Show(l.Tonnes), l.Document))
+		for _, l := range lots[company] {
+			issued += l.Tonnes
+			e.note = core.JoinSet("\n", e.note, core.JoinNames(v.Label(l.Stage), v.Show(l.Tonnes), l.Document))
 		}
 		e.value = issued
-		if computed[firm] {
+		if computed[company] {
 			e.obstacle = v.T("该单位的配额由账本计算。请先更正排放量或平衡值，再生成调整分配表。",
 				"The ledger computes this allocation. Correct the emissions or the balance point, and then draw a table of adjustments.")
 			e.elsewhere = page.Link{Text: v.T("配额分配", "Allocation"), Href: v.Link("allocation")}
@@ -153,15 +131,15 @@ func allocationEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func adjustmentForm(v *core.Visit, firm, instrument string) entryForm {
-	out, err := v.Client.GetAllocation(v.Ctx, &api.GetAllocationRequest{Entity: firm, Instrument: instrument})
+func adjustmentForm(v *core.Visit, company, instrument string) entryForm {
+	out, err := v.Client.GetAllocation(v.Ctx, &api.GetAllocationRequest{Entity: company, Instrument: instrument})
 	v.FailUnlessMissing(err)
 	a := out.GetAllocation()
 	allocated := a.PreTonnes + a.Adjusted
 	if a.Final {
 		allocated = a.FinalTonnes + a.Adjusted
 	}
-	o, ask := &tx.IssueAllowances{To: firm, Instrument: instrument, Stage: tx.Adjustment}, "Tonnes Document TableSha256"
+	o, ask := &tx.IssueAllowances{To: company, Instrument: instrument, Stage: tx.Adjustment}, "Tonnes Document TableSha256"
 	if domain.HasCorrections(v) {
 		ask += " Reason"
 	}

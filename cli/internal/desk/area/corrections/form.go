@@ -83,7 +83,7 @@ func askForTotal(f *core.Form) {
 }
 
 // checkRightValue refuses a right value that is negative, or is what is booked.
-func checkRightValue[T ~int64 | ~uint32](v *core.Visit, field string, right, booked T) {
+func checkRightValue[T ~int64](v *core.Visit, field string, right, booked T) {
 	if right < 0 {
 		v.In.Fail(field, "请填写正确的总数，而不是差额；不能为负数。", "Enter the right total, not the difference. It cannot be negative.")
 	} else if right == booked {
@@ -103,11 +103,11 @@ type openedEntry struct {
 }
 
 func openEntry(v *core.Visit) *openedEntry {
-	k := ownEntryKind(v, v.Request.PathValue("kind"))
+	k := chosenKind(v)
 	if k == nil {
 		return nil
 	}
-	return findEntry(v, k, chosenEntryScope(v, k), v.In.Values.Get("key"))
+	return findEntry(v, k, chosenScope(v, k), v.In.Values.Get("key"))
 }
 
 func findEntry(v *core.Visit, k *entryKind, s entryScope, key string) *openedEntry {
@@ -117,16 +117,6 @@ func findEntry(v *core.Visit, k *entryKind, s entryScope, key string) *openedEnt
 		return nil
 	}
 	return &openedEntry{e, k, s}
-}
-
-// version changes with the entry, and is the same in both languages.
-func (e *bookedEntry) version() string {
-	version := fmt.Sprint(len(e.records) + len(e.history))
-	switch e.value.(type) {
-	case tx.Tonnes, tx.Fen:
-		version += fmt.Sprintf("/%d", e.value)
-	}
-	return version
 }
 
 func entryFacts(v *core.Visit, e *openedEntry) (facts page.Facts) {

@@ -82,7 +82,8 @@ func freezeEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	for _, f := range domain.Freezes(v) {
 		e := bookedEntry{key: f.Document, party: f.Party, what: f.Document, note: f.Instrument, value: f.Tonnes}
 		for _, l := range f.Lifts {
-			e.state, e.history = v.T("部分解除", "Partly lifted"), append(e.history, v.T("%v：解除%v", "%v: %v lifted", l.Day, l.Tonnes))
+			e.state = v.T("部分解除", "Partly lifted")
+			e.history = append(e.history, v.T("%v：解除%v", "%v: %v lifted", l.Day, l.Tonnes))
 		}
 		if f.Sold > 0 {
 			e.facts = page.Facts{{Label: v.T("已卖出未冻结", "Already sold, not frozen"), Value: v.Show(f.Sold)}}
@@ -155,8 +156,8 @@ func instrumentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-// announcedPrice is what the registry has set for an instrument in the last twelve months, or 0. No query has the price
-// before the first trading day.
+// announcedPrice returns the price that the registry has set for an instrument in the last twelve months, or 0. No query
+// has it before the first trading day.
 func announcedPrice(v *core.Visit, instrument string) (price tx.Fen) {
 	domain.EachOwnEvent(v, domain.HeightsOf(v, domain.StatementPeriod{From: v.DaysAgo(366)}), func(e *api.Event) {
 		for _, op := range e.Operations {

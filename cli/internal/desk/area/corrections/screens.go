@@ -52,7 +52,7 @@ func showOwnCorrections(v *core.Visit) *page.Page {
 	return p
 }
 
-// correctionsMade has one row for each record, newest first. It leads to the entry if the reader can correct that.
+// correctionsMade lists records, newest first. A row links to its entry if the reader can correct that.
 func correctionsMade(v *core.Visit, records []tx.CorrectionRecord) *page.Table {
 	t := v.Table(text("已作出的更正", "Corrections made"),
 		text("记录|类别|更正内容|理由和文号|办理日", "Entry|Kind|Changes|Reason and document|Made on"))
@@ -101,20 +101,12 @@ func addCompanyCorrections(v *core.Visit, p *page.Page, a *tx.Party, year tx.Yea
 	}
 }
 
-func ownEntryKind(v *core.Visit, name string) *entryKind {
-	if k := core.Find(ownEntryKinds(v), func(k entryKind) bool { return k.name == name }); k.name != "" {
-		return &k
-	}
-	v.NotFound()
-	return nil
-}
-
 func showBookedEntries(v *core.Visit) *page.Page {
-	k := ownEntryKind(v, v.Request.PathValue("kind"))
+	k := chosenKind(v)
 	if k == nil {
 		return nil
 	}
-	s, path := chosenEntryScope(v, k), "corrections/"+k.name
+	s, path := chosenScope(v, k), "corrections/"+k.name
 	p := &page.Page{Caption: core.JoinNames(v.T("更正", "Corrections"), v.Name(s.party)), Title: v.Show(k.title),
 		Lead: v.T("找到有误的记录，点击该行的“更正”。", `Find the entry that was wrong, and choose "Correct" in its row.`)}
 	if k.byPeriod && s.height == 0 {

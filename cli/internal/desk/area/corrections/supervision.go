@@ -36,14 +36,6 @@ func balancePointEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	return all
 }
 
-func (s entryScope) enrolments(v *core.Visit) []tx.Enrolment {
-	if v.Head.ProtocolVersion < 2 {
-		return nil
-	}
-	return core.List(v, domain.Emissions(v).ListEnrolments, &emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnRegion(v)},
-		(*emissions.ListEnrolmentsResponse).GetEnrolments)
-}
-
 func enrolmentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	for _, n := range s.enrolments(v) {
 		e := bookedEntry{key: n.Entity, party: n.Entity, what: v.T("%v年度名录", "List of %v", n.Year), note: n.Document,
@@ -71,11 +63,16 @@ func writerEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	reported := slices.DeleteFunc(domain.EmissionProgress(v, s.year),
 		func(p tx.EmissionProgress) bool { return p.Reported == 0 || !s.covers(p.Enrolment.Entity) })
 	for _, p := range reported {
-		firm := p.Enrolment.Entity
-		e := bookedEntry{key: firm, party: firm, what: v.T("%v年度排放报告", "Emission report of %v", s.year),
-			value: v.T("打开后显示", "Shown when opened"), form: func() entryForm { return writerForm(v, firm, s.year) }}
+		company := p.Enrolment.Entity
+		e := bookedEntry{key: company, party: company, what: v.T("%v年度排放报告", "Emission report of %v", s.year),
+			value: v.T("打开后显示", "Shown when opened")}
+		e.form = func() entryForm {
+			return entryForm{message: &tx.CorrectWriter{Entity: company, Year: s.year}, ask: "Writer Document",
+				effect: v.T("编制机构不得核查本省该年度的报告。如此报告由其核查，须重新核查。",
+					"A writer may not verify this year's reports in the province. If it has verified this one, a new verification is needed.")}
+		}
 		if len(reported) <= mostWriters {
-			out, err := domain.Emissions(v).GetEmissionYear(v.Ctx, &emissions.GetEmissionYearRequest{Year: s.year, Party: firm})
+			out, err := domain.Emissions(v).GetEmissionYear(v.Ctx, &emissions.GetEmissionYearRequest{Year: s.year, Party: company})
 			v.Fail(err)
 			report := out.GetFirm().Report
 			e.value = writerLabel(v, report.GetFiling().Writer)
@@ -93,22 +90,13 @@ func writerLabel(v *core.Visit, writer string) string {
 	return cmp.Or(v.Name(writer), v.T("单位自行编制", "The company itself"))
 }
 
-func writerForm(v *core.Visit, firm string, year tx.Year) entryForm {
-	return entryForm{message: &tx.CorrectWriter{Entity: firm, Year: year}, ask: "Writer Document",
-		effect: v.T("编制机构不得核查本省该年度的报告。如此报告由其核查，须重新核查。",
-			"A writer may not verify this year's reports in the province. If it has verified this one, a new verification is needed.")}
-}
-
-// ownEnforcements are the desk's own decisions, and at a province all against its companies.
-func ownEnforcements(v *core.Visit, s entryScope) []tx.Enforcement {
-	return slices.DeleteFunc(domain.EnforcementsOf(v, ""), func(e tx.Enforcement) bool {
-		return e.Region != v.Self.Id && (v.Is(tx.Ministry) || !s.supervised(v, e.Decision.Entity))
-	})
-}
-
+// enforcementEntries lists the desk's own decisions, and at a province all those against its companies.
 func enforcementEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
-	for _, n := range ownEnforcements(v, s) {
+	for _, n := range domain.EnforcementsOf(v, "") {
 		d := n.Decision
+		if n.Region != v.Self.Id && (v.Is(tx.Ministry) || !s.supervised(v, d.Entity)) {
+			continue
+		}
 		e := bookedEntry{key: d.Entity + "/" + d.Document, party: d.Entity, what: d.Document, value: d.Fine,
 			note: core.JoinNames(d.Name, v.T("%v，%v年度", "%v, %v", v.Label(term.Offence(&d)), d.Year))}
 		if state := term.PenaltyState(&n, v.Head.Day); state != term.PenaltyOpen {

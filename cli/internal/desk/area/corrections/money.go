@@ -126,31 +126,28 @@ func paymentForm(v *core.Visit, p *bookedPayment) entryForm {
 
 func totalsEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
 	for _, d := range slices.CompactFunc(domain.MarketDays(v), func(a, b domain.MarketDay) bool { return a.Day == b.Day }) {
-		if stated, _ := domain.OwnTotals(v, &d); stated != nil {
-			all = append(all, totalsEntry(v, &d))
-		}
-	}
-	return all
-}
-
-func totalsEntry(v *core.Visit, d *domain.MarketDay) bookedEntry {
-	stated, final := domain.OwnTotals(v, d)
-	e := bookedEntry{key: d.Day.String(), what: v.T("%v的对账单", "Statement for %v", d.Day), value: v.T("一致", "Agrees"),
-		form: func() entryForm { return totalsForm(v, d, stated) }}
-	for _, t := range domain.StatedTotals(v, d) {
-		if !v.Is(t.By) {
+		stated, final := domain.OwnTotals(v, &d)
+		if stated == nil {
 			continue
 		}
-		fact := page.Fact{Label: t.Name, Value: v.Show(t.Stated)}
-		if t.Differs() {
-			e.value, fact.Note = v.T("不符", "Differs"), v.T("账本为%v", "The ledger has %v", t.Ledger)
+		e := bookedEntry{key: d.Day.String(), what: v.T("%v的对账单", "Statement for %v", d.Day), value: v.T("一致", "Agrees"),
+			form: func() entryForm { return totalsForm(v, &d, stated) }}
+		for _, t := range domain.StatedTotals(v, &d) {
+			if !v.Is(t.By) {
+				continue
+			}
+			fact := page.Fact{Label: t.Name, Value: v.Show(t.Stated)}
+			if t.Differs() {
+				e.value, fact.Note = v.T("不符", "Differs"), v.T("账本为%v", "The ledger has %v", t.Ledger)
+			}
+			e.facts = append(e.facts, fact)
 		}
-		e.facts = append(e.facts, fact)
+		if final {
+			e.obstacle = v.T("该日已完成对账，对账单不能再更正。", "The day is reconciled, so its statement is final.")
+		}
+		all = append(all, e)
 	}
-	if final {
-		e.obstacle = v.T("该日已完成对账，对账单不能再更正。", "The day is reconciled, so its statement is final.")
-	}
-	return e
+	return all
 }
 
 // totalsForm has its own inputs, because every figure is required and the day's instruments are known.

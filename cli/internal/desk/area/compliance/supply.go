@@ -9,6 +9,8 @@ import (
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/node/api"
+	"carbonledger/node/api/corrections"
+	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
 )
 
@@ -36,7 +38,8 @@ func newSupply(v *core.Visit, company *tx.Party) *supply {
 	holdings := domain.Holdings(v, company.Id)
 	for _, l := range domain.Instruments(v) {
 		h := domain.Holding(holdings, l.Instrument)
-		s.holdings, s.free[l.Instrument] = append(s.holdings, vintageHolding{h, l.Vintage}), domain.Available(&h)
+		s.holdings = append(s.holdings, vintageHolding{h, l.Vintage})
+		s.free[l.Instrument] = domain.Available(&h)
 		s.owed[l.Vintage] = &debt{Need: cover.Need{Tonnes: h.Receivable}, instrument: l.Instrument, receivable: h.Receivable}
 	}
 	slices.SortFunc(s.holdings, func(a, b vintageHolding) int { return cmp.Compare(a.vintage, b.vintage) })
@@ -57,7 +60,7 @@ func (s *supply) collect(inFlight func() []tx.Operation) {
 	if s.company.Id == s.v.Self.Id {
 		s.addMarket()
 		for _, op := range inFlight() {
-			s.addUnsigned(&op)
+			s.addInFlight(&op)
 		}
 	}
 	s.addCarriable()
@@ -75,7 +78,7 @@ func (s *supply) add(source cover.Source, vintage tx.Year, tonnes tx.Tonnes) {
 	}
 }
 
-// vintage returns 0, which no obligation accepts, for anything but an allowance.
+// vintage returns the year of an allowance. For any other instrument it returns 0, which no obligation accepts.
 func (s *supply) vintage(instrument string) tx.Year {
 	return core.Find(s.holdings, func(h vintageHolding) bool { return h.Instrument == instrument }).vintage
 }
@@ -95,7 +98,8 @@ func (s *supply) reserve(instrument string, tonnes tx.Tonnes) tx.Tonnes {
 }
 
 func (s *supply) addApplications() {
-	for _, a := range domain.Applications(s.v, api.ListApplicationsRequest{Applicant: s.company.Id, State: tx.ApplicationSubmitted}) {
+	in := api.ListApplicationsRequest{Applicant: s.company.Id, State: tx.ApplicationSubmitted}
+	for _, a := range domain.Applications(s.v, in) {
 		switch a.Kind {
 		case tx.CarryOverApplication:
 			s.addCarryOver(a.Instrument, a.Year, a.Tonnes)
@@ -151,8 +155,8 @@ func (s *supply) addMarket() {
 	}
 }
 
-// addUnsigned counts an operation that waits for a signature, unless it can no longer succeed.
-func (s *supply) addUnsigned(op *tx.Operation) {
+// addInFlight counts an operation that waits for a signature, unless it can no longer succeed.
+func (s *supply) addInFlight(op *tx.Operation) {
 	switch o := form.Content(op).(type) {
 	case *tx.Surrender:
 		if p := s.of(o.Year); p != nil && p.Accepts(s.vintage(o.Instrument)) {
@@ -202,4 +206,97 @@ func offsettable(v *core.Visit, company string, parameters map[string]string) []
 		}
 	}
 	return slices.DeleteFunc(held, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 || expired[h.Batch] })
+}
+
+// addAllocations counts what the province holds for the company, and what it will still issue or take back.
+func (s *supply) addAllocations() {
+	v, issued, migrated := s.v, map[tx.Year]tx.Allocation{}, map[tx.Year]bool{}
+	var deduction tx.Tonnes // not surrendered in earlier years, and not set off yet
+	for _, h := range s.holdings {
+		out, err := v.Client.GetAllocation(v.Ctx, &api.GetAllocationRequest{Entity: s.company.Id, Instrument: h.Instrument})
+		v.FailUnlessMissing(err)
+		a := out.GetAllocation()
+		issued[h.vintage], migrated[h.vintage] = a, h.BroughtForward > 0
+		deduction -= a.SetOff
+		s.add(cover.AtProvince, h.vintage, a.AtRegion)
+	}
+	for _, p := range s.positions {
+		deduction += p.Deducted
+		if !s.wanted(p.Year) {
+			continue
+		}
+		a := issued[p.Year]
+		total, pending, known := s.finalAllocation(p, &a, migrated[p.Year])
+		p.allocationUnknown = pending && !known
+		if !known {
+			continue
+		}
+		change := total - a.PreTonnes
+		if a.Final {
+			change = total - a.FinalTonnes - a.Adjusted
+		} else if setOff := min(deduction, total); setOff > 0 {
+			change, deduction = change-setOff, deduction-setOff
+		}
+		change -= s.furtherCut(p.Year, total)
+		if d := s.owed[p.Year]; change < 0 && d != nil {
+			d.Tonnes -= change
+		}
+		s.add(cover.Allocation, p.Year, change)
+	}
+}
+
+// finalAllocation reports whether a year's final allocation or an adjustment is pending, and its total if that is known.
+func (s *supply) finalAllocation(p *position, a *tx.Allocation, migrated bool) (total tx.Tonnes, pending, known bool) {
+	if v := s.v; v.Head.ProtocolVersion > 1 {
+		out, err := domain.Emissions(v).GetEmissionYear(v.Ctx, &emissions.GetEmissionYearRequest{Year: p.Year, Party: s.company.Id})
+		v.FailUnlessMissing(err)
+		switch year := out.GetFirm(); year.Progress.Next {
+		case "", "ended", "settlement":
+		case "allocation", "adjustment":
+			total, known = s.computeAllocation(p, year.Verifications)
+			return total, true, known
+		default:
+			return 0, !a.Final, false
+		}
+	}
+	if a.Final || !a.Pre && (a.Adjusted != 0 || migrated) {
+		return 0, false, false
+	}
+	return p.Due, true, domain.AllocatedAsVerified(s.parameters, p.Year, core.SectorsOf(s.company))
+}
+
+// computeAllocation applies the year's formulas to the confirmed result, as the province's table will. It cannot before
+// the sector's balance point is fixed, or if the allocation includes that of a merged company.
+func (s *supply) computeAllocation(p *position, verifications []tx.VerificationReport) (tx.Tonnes, bool) {
+	v := s.v
+	verifications = slices.DeleteFunc(verifications, func(r tx.VerificationReport) bool { return r.Confirmed == 0 })
+	if len(verifications) == 0 {
+		return 0, false
+	}
+	binding := &verifications[len(verifications)-1]
+	merged := func(other tx.Party) bool { return other.Successor == s.company.Id }
+	if binding.Tonnes != p.Due && slices.ContainsFunc(v.Parties(), merged) {
+		return 0, false
+	}
+	rules, points := domain.Edition(v, p.Year), domain.BalancePointsOf(v, p.Year)
+	if v.Err != nil {
+		return 0, false
+	}
+	total, refusal := rules.Allocate(binding.Results, func(sector tx.Sector) string {
+		return core.Find(points, func(b tx.BalancePoint) bool { return b.Sector == sector }).Point
+	})
+	return total, refusal == nil
+}
+
+// furtherCut returns what a sanction for false data withholds of a year's total, beyond what it has withheld so far.
+func (s *supply) furtherCut(year tx.Year, total tx.Tonnes) (tonnes tx.Tonnes) {
+	if !domain.HasCorrections(s.v) {
+		return 0
+	}
+	client := corrections.NewCorrectionsClient(s.v.Client.Conn())
+	in := &corrections.ListAllocationCutsRequest{Entity: s.company.Id, Year: year}
+	for _, c := range core.List(s.v, client.ListAllocationCuts, in, (*corrections.ListAllocationCutsResponse).GetCuts) {
+		tonnes += total*tx.Tonnes(c.Percent)/100 - c.Withheld
+	}
+	return tonnes
 }

@@ -1,12 +1,15 @@
 package corrections
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
 )
 
@@ -20,7 +23,7 @@ type entryKind struct {
 	operations []string
 	// records are the kinds of the ledger's correction records, separated by commas.
 	records string
-	// about are the roles whose pages lead to the kind.
+	// about are the roles whose account pages link to the kind.
 	about            []tx.Role
 	byYear, byPeriod bool
 	// list may return entries of other parties than the scope's.
@@ -28,15 +31,16 @@ type entryKind struct {
 }
 
 func entryKinds() []entryKind {
+	tonnesColumn := text("数量（吨）", "Tonnes")
 	return []entryKind{
 		{name: "payments", title: text("出入金", "Payments"), value: text("金额（元）", "Amount (yuan)"),
 			mistakes:   text("金额或账户有误，或重复登记。", "A wrong amount or account, or a payment that was booked twice."),
 			operations: []string{"CorrectPayment"}, records: "deposit,withdrawal", about: domain.Holders, byPeriod: true, list: paymentEntries},
-		{name: "emissions", title: text("排放量与应清缴量", "Verified emissions and obligations"), value: entryTonnes,
+		{name: "emissions", title: text("排放量与应清缴量", "Verified emissions and obligations"), value: tonnesColumn,
 			mistakes:   text("经核查的排放量有误。", "A wrong verified result."),
 			operations: []string{"CorrectEmissions", "RecordVerification"},
 			records:    "emissions", about: domain.Companies, byYear: true, list: verifiedEntries},
-		{name: "surrenders", title: text("已批准的申请", "Approved applications"), value: entryTonnes,
+		{name: "surrenders", title: text("已批准的申请", "Approved applications"), value: tonnesColumn,
 			mistakes:   text("清缴、抵销、自愿注销或结转有误。", "A wrong surrender, offset, voluntary cancellation or carry-over."),
 			operations: []string{"ReverseSurrender"}, records: "surrender,offset,voluntary,carry-over",
 			about: domain.Companies, byYear: true, list: surrenderEntries},
@@ -44,13 +48,13 @@ func entryKinds() []entryKind {
 			mistakes:   text("配额多发或少发。", "Too many or too few allowances."),
 			operations: []string{"IssueAllowances", "SetObligation"}, // the province determines what the registry issues
 			records:    "allocation", about: domain.Companies, byYear: true, list: allocationEntries},
-		{name: "transfers", title: text("非交易过户", "Transfers by law"), value: entryTonnes,
+		{name: "transfers", title: text("非交易过户", "Transfers by law"), value: tonnesColumn,
 			mistakes:   text("过户数量或受让方有误。", "A wrong quantity or receiver."),
 			operations: []string{"TransferByLaw"}, about: domain.Holders, byPeriod: true, list: transferEntries},
 		{name: "freezes", title: text("司法冻结", "Freezes"), value: text("现冻结（吨）", "Frozen now (t)"),
 			mistakes:   text("冻结或解除的数量有误。", "Too much or too little was frozen or lifted."),
 			operations: []string{"Unfreeze"}, about: domain.Holders, list: freezeEntries},
-		{name: "pledges", title: text("质押", "Pledges"), value: entryTonnes,
+		{name: "pledges", title: text("质押", "Pledges"), value: tonnesColumn,
 			mistakes:   text("以本单位为质权人的质押有误。", "A wrong pledge in your favour."),
 			operations: []string{"ReleasePledge"}, about: domain.Holders, list: pledgeEntries},
 		{name: "totals", title: text("日终对账单", "Daily totals"), value: text("与账本比较", "Compared with the ledger"),
@@ -83,14 +87,22 @@ func entryKinds() []entryKind {
 	}
 }
 
-var entryTonnes = text("数量（吨）", "Tonnes")
-
-// ownEntryKinds are those that the desk's role can correct on this network.
+// ownEntryKinds returns the kinds that the desk's role can correct on this network.
 func ownEntryKinds(v *core.Visit) []entryKind {
 	return slices.DeleteFunc(entryKinds(), func(k entryKind) bool { return !slices.ContainsFunc(k.operations, v.MayAsk) })
 }
 
-// bookedEntry is an entry as it stands after its corrections.
+// chosenKind returns the kind that the address names. If the role lacks it, it fails the visit and returns nil.
+func chosenKind(v *core.Visit) *entryKind {
+	name := v.Request.PathValue("kind")
+	if k := core.Find(ownEntryKinds(v), func(k entryKind) bool { return k.name == name }); k.name != "" {
+		return &k
+	}
+	v.NotFound()
+	return nil
+}
+
+// bookedEntry is an entry with its corrections applied.
 type bookedEntry struct {
 	// key identifies it within its kind and scope.
 	key string
@@ -100,9 +112,9 @@ type bookedEntry struct {
 	// height is set for the kinds that are listed by period.
 	height uint64
 	value  any
-	// facts complete the original on the entry's page.
+	// facts are further details for the entry's page.
 	facts page.Facts
-	// records are its corrections. For a kind of which the ledger keeps none, history words the later changes.
+	// records are its corrections. For a kind of which the ledger keeps none, history describes the later changes.
 	records []tx.CorrectionRecord
 	history []string
 	// state replaces "Booked" or "Corrected".
@@ -112,6 +124,16 @@ type bookedEntry struct {
 	elsewhere page.Link
 	// form is called only for the entry that is opened, so it may query.
 	form func() entryForm
+}
+
+// version returns a token that changes with the entry, and is the same in both languages.
+func (e *bookedEntry) version() string {
+	version := fmt.Sprint(len(e.records) + len(e.history))
+	switch e.value.(type) {
+	case tx.Tonnes, tx.Fen:
+		version += fmt.Sprintf("/%d", e.value)
+	}
+	return version
 }
 
 // entryScope bounds what a list of entries reads.
@@ -168,7 +190,35 @@ func (s entryScope) covers(party string) bool {
 	return s.party == "" || s.holder(party) == s.holder(s.party)
 }
 
-func chosenEntryScope(v *core.Visit, k *entryKind) entryScope {
+// supervised reports whether the desk may correct a company's entries. A province is limited to its own companies.
+func (s entryScope) supervised(v *core.Visit, company string) bool {
+	return !v.Is(tx.RegionDepartment) || v.Account(s.holder(company)).Region == v.Self.Id
+}
+
+func (s entryScope) yearClosed(v *core.Visit) bool {
+	out, err := v.Client.GetYearObligation(v.Ctx, &api.GetYearObligationRequest{Year: s.year})
+	v.FailUnlessMissing(err)
+	return out.GetObligation().Closed
+}
+
+func (s entryScope) enrolments(v *core.Visit) []tx.Enrolment {
+	if v.Head.ProtocolVersion < 2 {
+		return nil
+	}
+	return core.List(v, domain.Emissions(v).ListEnrolments, &emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnRegion(v)},
+		(*emissions.ListEnrolmentsResponse).GetEnrolments)
+}
+
+// computed returns the companies whose results the ledger computes, so that none can be typed.
+func (s entryScope) computed(v *core.Visit) map[string]bool {
+	enrolled := map[string]bool{}
+	for _, e := range s.enrolments(v) {
+		enrolled[e.Entity] = !e.Ended
+	}
+	return enrolled
+}
+
+func chosenScope(v *core.Visit, k *entryKind) entryScope {
 	s := entryScope{party: v.In.Values.Get("party")}
 	if k.byYear {
 		s.year = v.ChosenYear(v.Head.Day.Year() - 1)

@@ -1,7 +1,11 @@
 package compliance
 
 import (
+	"maps"
 	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -9,6 +13,70 @@ import (
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
+
+// heldBy returns the allocations of which a province's account has a part.
+func heldBy(v *core.Visit, province string) []tx.Allocation {
+	return heldFor(v, province, sync.OnceValue(func() (companies []string) {
+		for _, p := range v.Parties() {
+			if p.Role == tx.KeyEmittingEntity && p.Region == province && p.ClosedHeight == 0 {
+				companies = append(companies, p.Id)
+			}
+		}
+		return companies
+	}))
+}
+
+// heldFor returns what a province holds for some companies. The API has no list of allocations, so this makes one query
+// for each company and each vintage in the province's account.
+func heldFor(v *core.Visit, province string, companies func() []string) (all []tx.Allocation) {
+	for _, h := range domain.Holdings(v, province) {
+		if h.RegistryAvailable == 0 {
+			continue
+		}
+		for _, id := range companies() {
+			all = append(all, tx.Allocation{Entity: id, Instrument: h.Instrument})
+		}
+	}
+	const parallel = 8
+	var group errgroup.Group
+	group.SetLimit(parallel)
+	for i, a := range all {
+		group.Go(func() error {
+			out, err := v.Client.GetAllocation(v.Ctx, &api.GetAllocationRequest{Entity: a.Entity, Instrument: a.Instrument})
+			all[i].AtRegion = out.GetAllocation().AtRegion
+			if api.IsNotFound(err) {
+				return nil
+			}
+			return err
+		})
+	}
+	v.Fail(group.Wait())
+	return slices.DeleteFunc(all, func(a tx.Allocation) bool { return a.AtRegion == 0 })
+}
+
+// awaitingRelease returns the companies that have enough for a year, but only with what the rules put in their
+// province's account.
+func awaitingRelease(v *core.Visit, province string, year tx.Year, risks []tx.Risk) map[string]bool {
+	spare := map[string]tx.Tonnes{}
+	for _, r := range risks {
+		if open := r.Due - r.Covered; r.Gap == 0 && r.Submitted < open {
+			spare[r.Entity] = max(0, r.Usable-open)
+		}
+	}
+	if province == "" || len(spare) == 0 {
+		return nil
+	}
+	c, waiting := domain.ReadCustody(v), map[string]bool{}
+	for _, a := range heldFor(v, province, func() []string { return slices.Collect(maps.Keys(spare)) }) {
+		if vintage := c.Vintages[a.Instrument]; pays(c.Parameters, vintage, year) && c.Required(a.Entity, vintage) {
+			spare[a.Entity] -= a.AtRegion
+			if spare[a.Entity] < 0 {
+				waiting[a.Entity] = true
+			}
+		}
+	}
+	return waiting
+}
 
 // release is what a province holds for a company, and the step that takes it out of that account.
 type release struct {
@@ -57,10 +125,10 @@ func releases(v *core.Visit, province string) (all []release) {
 }
 
 // holdingProvinces returns the provinces that have allowances in their accounts: for a province, at most itself.
-func holdingProvinces(v *core.Visit) []string {
-	provinces := []string{v.Self.Id}
-	if !v.Is(tx.RegionDepartment) {
-		provinces = nil
+func holdingProvinces(v *core.Visit) (provinces []string) {
+	if v.Is(tx.RegionDepartment) {
+		provinces = []string{v.Self.Id}
+	} else {
 		for _, p := range v.Parties() {
 			if p.Role == tx.RegionDepartment {
 				provinces = append(provinces, p.Id)
@@ -97,7 +165,7 @@ func addReleases(v *core.Visit, a *core.Agenda) {
 		if len(open) > 0 && v.Is(tx.Registry) {
 			a.Todo = append(a.Todo, releaseTask(v, province, open))
 		} else if len(open) > 0 {
-			core.AddWaiting(v, a, releaseTask(v, province, open), heldStatus, text("请立即联系注册登记机构。", "Contact the registry now."))
+			core.AddWaiting(v, a, releaseTask(v, province, open), heldStatus, askRegistry)
 		}
 	}
 }
@@ -105,7 +173,8 @@ func addReleases(v *core.Visit, a *core.Agenda) {
 func releaseTask(v *core.Visit, province string, all []release) page.Task {
 	link, about, due := all[0].step, v.Name(all[0].Entity), tx.Day(0)
 	if len(all) > 1 {
-		link, about = page.Link{Text: v.Show(domain.StepOf("release").Name)}, v.T("%v，共%v项", "%v, %v items", v.Name(province), len(all))
+		link = page.Link{Text: v.Show(domain.StepOf("release").Name)}
+		about = v.T("%v，共%v项", "%v, %v items", v.Name(province), len(all))
 	}
 	if link.Href == "" {
 		link.Href = domain.HeldLink(v, province).Href
@@ -129,4 +198,33 @@ func heldPage(v *core.Visit, province string) *page.Page {
 		t.Row(v.CompanyCell(r.Entity), r.Instrument, r.AtRegion, step)
 	}
 	return &page.Page{Title: domain.HeldLink(v, province).Text, Lead: v.Show(releaseSigners), Blocks: []page.Block{v.Downloadable("held", t)}}
+}
+
+// nextRelease links a receipt to what a province's account still holds after an issue or a release.
+func nextRelease(o *core.Receipt, done []tx.Operation) {
+	v := o.Visit
+	read := func() {
+		var provinces []string
+		for _, op := range done {
+			if m := op.GetIssueAllowances(); m.GetBeneficiary() != "" {
+				provinces = core.AppendNew(provinces, m.To)
+			} else if m := op.GetTransferByLaw(); m.GetKind() == tx.Release {
+				provinces = core.AppendNew(provinces, m.From)
+			} else if m := op.GetIssueTable(); m != nil {
+				for _, t := range domain.DrawnTables(v, m.Year, m.Table) {
+					provinces = core.AppendNew(provinces, t.Region)
+				}
+			}
+		}
+		for _, province := range provinces[:min(len(provinces), mostProvincesRead)] { // the home page leads to all
+			if open := slices.DeleteFunc(releases(v, province), func(r release) bool { return !r.ready }); len(open) > 0 {
+				t := releaseTask(v, province, open)
+				o.Step("仍有配额在省级账户中。%v：%v", "Allowances are still in the province's account. %v: %v", t.Text, t.Detail)
+				o.Links = slices.Insert(o.Links, 0, t.Link)
+			}
+		}
+	}
+	if v.Is(domain.Deciders...) && !v.Attempt(read) {
+		o.Unread()
+	}
 }
