@@ -18,8 +18,8 @@ func actions() []*core.Action {
 		{Op: new(tx.IssueAllowances), Heading: domain.UnderCompliance, Verb: text("发放配额", "issue allowances"),
 			VerbOf: domain.VerbIf(text("收回配额", "take allowances back"),
 				func(op *tx.Operation) bool { return op.GetIssueAllowances().Tonnes < 0 }),
-			Meaning: text("所列数量为全年核定量：已发放的计入其中，多发的予以收回。", "The quantity is the whole year's allocation. "+
-				"What was issued before counts towards it, and any excess is taken back."),
+			Meaning: text("所列数量为全年核定量：已发放的计入其中，多发的予以收回。",
+				"The quantity is the whole year's allocation. What was issued before counts towards it, and any excess is taken back."),
 			MeaningIf: func(op *tx.Operation) bool { return op.GetIssueAllowances().Stage == tx.FinalAllocation },
 			Read:      readIssue, Concerns: issueRecipient, NextScreens: []string{"allocation"},
 			Fields: core.Fields{
@@ -69,11 +69,9 @@ func actions() []*core.Action {
 			Next: text("配额尚未发放：请核对分配表，再会同注册登记机构发放。",
 				"Nothing is issued yet. Check the table, and then issue it with the registry."),
 			Fields: core.Fields{
-				"Entries": {Label: text("分配对象", "Companies"), Is: form.NonEmpty},
-				"Share": {Empty: text("全额", "In full"),
-					Hint: text("按全额预分配的不填。", "Leave it empty for the full share.")},
-				"ToProvince": {Is: form.Checkbox,
-					Empty: text("按规定确定，见“发放至”", `As the rules require: see "Issued to"`)},
+				"Entries":    {Label: text("分配对象", "Companies"), Is: form.NonEmpty},
+				"Share":      {Empty: text("全额", "In full"), Hint: text("按全额预分配的不填。", "Leave it empty for the full share.")},
+				"ToProvince": {Is: form.Checkbox, Empty: text("按规定确定，见“发放至”", `As the rules require: see "Issued to"`)},
 			}},
 		{Op: new(tx.IssueTable), Heading: domain.UnderCompliance,
 			Verb: text("按分配表发放配额", "issue the allocation table"), Screen: "allocation", Concerns: tableRecipients,
@@ -142,7 +140,8 @@ func offsetChoices(v *core.Visit) []page.Option {
 func submittedChoices(v *core.Visit) (options []page.Option) {
 	in := api.ListApplicationsRequest{Applicant: v.Self.Id, State: tx.ApplicationSubmitted}
 	for _, a := range domain.Applications(v, in) {
-		options = append(options, domain.Choice(v, a.Application, domain.ApplicationSubject(v, &a), a.Instrument+a.Batch, a.Tonnes, a.Submitted, core.TypedReference(a.Application)))
+		options = append(options, domain.Choice(v, a.Application, domain.ApplicationSubject(v, &a), a.Instrument+a.Batch, a.Tonnes,
+			a.Submitted, core.TypedReference(a.Application)))
 	}
 	return options
 }

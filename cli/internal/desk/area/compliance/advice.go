@@ -53,7 +53,8 @@ var sourceAdvice = []struct {
 }
 
 var (
-	askProvince = text("清缴期限不因此顺延，请立即联系省级主管部门。", "The deadline still applies, so contact the province now.")
+	askProvince = text("清缴期限不因此顺延，请立即联系省级主管部门。",
+		"The deadline still applies, so contact the province now.")
 	askRegistry = text("请立即联系注册登记机构。", "Contact the registry now.")
 )
 
@@ -93,7 +94,8 @@ func advise(v *core.Visit, a *core.Agenda, p *position, href string) {
 	case p.allocationUnknown:
 		t := v.Task(v.T("%v年度配额尚待核定发放", "The final allocation for %v is still to come", p.Year), href,
 			v.T("目前还有%v没有着落。分配量确定后，才能知道是否需要买入。",
-				"So far %v are not covered. Whether you must buy any depends on its size, which is not known yet.", p.ToBuy()), p.deadline)
+				"So far %v are not covered. Whether you must buy any depends on its size, which is not known yet.",
+				p.ToBuy()), p.deadline)
 		core.AddWaiting(v, a, t, text("待发放", "Not issued yet"), askProvince)
 	default:
 		addPurchase(v, a, buyLink(v, p, p.ToBuy()), v.T("%v年度清缴尚有缺口。", "You need these to cover %v.", p.Year), p.deadline)
@@ -107,7 +109,8 @@ func advise(v *core.Visit, a *core.Agenda, p *position, href string) {
 }
 
 func addPurchase(v *core.Visit, a *core.Agenda, buy page.Link, why string, due tx.Day) {
-	means := cmp.Or(domain.RestrictedAdvice(v, domain.AllowanceVenue), v.T("可用资金%v。", "You have %v to spend.", domain.Spendable(domain.OwnMoney(v))))
+	means := cmp.Or(domain.RestrictedAdvice(v, domain.AllowanceVenue),
+		v.T("可用资金%v。", "You have %v to spend.", domain.Spendable(domain.OwnMoney(v))))
 	a.Todo = append(a.Todo, v.Task(buy.Text, buy.Href, v.JoinSentences(why, means), due))
 }
 

@@ -41,8 +41,9 @@ func showAllocation(v *core.Visit) *page.Page {
 	if province := v.In.Values.Get("province"); province != "" {
 		return heldPage(v, cmp.Or(domain.OwnRegion(v), province))
 	}
-	p := &page.Page{Title: v.T("配额分配", "Allocation"), Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
-		"Two people of the province and two of the registry sign an issue of allowances.")}
+	p := &page.Page{Title: v.T("配额分配", "Allocation"),
+		Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
+			"Two people of the province and two of the registry sign an issue of allowances.")}
 	label := core.FieldLabel[tx.IssueAllowances]
 	instrument := page.Field{Name: "instrument", Label: label(v, "Instrument"), Control: page.Select,
 		Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
@@ -50,7 +51,8 @@ func showAllocation(v *core.Visit) *page.Page {
 		instrument.Options = append(instrument.Options, page.Option{Value: l.Instrument, Label: l.Instrument})
 	}
 	f := &page.Form{Title: v.T("按表格发放", "Issue from a spreadsheet"), Buttons: v.ContinueButton(), Fields: []page.Field{
-		domain.SheetInput(v, v.T("每个单位一行，包含“账户”或“统一社会信用代码”，以及“配额量”。已发放的行会自动略过。",
+		domain.SheetInput(v, v.T("每个单位一行，包含“账户”或“统一社会信用代码”，以及“配额量”。"+
+			"已发放的行会自动略过。",
 			"One row for each company, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")),
 		domain.ForAllRows(v, instrument),
 		domain.ForAllRows(v, form.Field[tx.Stage](v.Language, "stage", label(v, "Stage"))),
@@ -64,7 +66,8 @@ func showAllocation(v *core.Visit) *page.Page {
 	if v.Is(tx.RegionDepartment) {
 		f.Fields = append(f.Fields, page.Field{Name: "held", Control: page.Checkbox,
 			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the companies"),
-			Hint:  v.T("按规定须经省级账户的配额，不勾选也发放至省级账户。", "Where the rules require it, they go there even without this.")})
+			Hint: v.T("按规定须经省级账户的配额，不勾选也发放至省级账户。",
+				"Where the rules require it, they go there even without this.")})
 	} else {
 		to := page.Field{Name: "to", Label: label(v, "To"), Control: page.Select,
 			Options: append([]page.Option{{Label: v.T("不选", "None")}}, domain.AccountOptions(v, tx.RegionDepartment)...)}
@@ -111,7 +114,8 @@ func submitAllocation(v *core.Visit) {
 	domain.ProposeRows(v, domain.Registry(v), bulk.Issues, flags)
 }
 
-var obligationSheet = domain.YearSheet{Kind: bulk.Obligations, Title: text("按表格核定应清缴量", "Set obligations from a spreadsheet"),
+var obligationSheet = domain.YearSheet{Kind: bulk.Obligations,
+	Title: text("按表格核定应清缴量", "Set obligations from a spreadsheet"),
 	Hint: text("每个单位一行，包含“账户”或“统一社会信用代码”，以及“应清缴量”。",
 		"One row for each company, with the columns entity or uscc, and tonnes.")}
 
@@ -217,7 +221,8 @@ func checkDrawnTables(v *core.Visit, field string, operations []tx.Operation) {
 	}
 }
 
-var noSuchTable = text("账本中没有与此相符的分配表，不予签署。", "The ledger has no allocation table that matches, so this cannot be signed.")
+var noSuchTable = text("账本中没有与此相符的分配表，不予签署。",
+	"The ledger has no allocation table that matches, so this cannot be signed.")
 
 // tableToIssue returns nil unless the ledger has a table with the operation's hash.
 func tableToIssue(v *core.Visit, o *tx.IssueTable) *tx.AllocationTable {

@@ -98,7 +98,8 @@ func coverage(v *core.Visit, a *tx.Application, byYear map[tx.Year][]tx.Obligati
 		return page.None
 	}
 	o := &byYear[a.Year][i]
-	return v.T("该单位应清缴%[2]v，各项申请合计覆盖%[1]v", "Its applications cover %v of %v", domain.Covered(o)+o.Submitted, o.Due)
+	return v.T("该单位应清缴%[2]v，各项申请合计覆盖%[1]v", "Its applications cover %v of %v",
+		domain.Covered(o)+o.Submitted, o.Due)
 }
 
 func submitDecisions(v *core.Visit) {
@@ -162,7 +163,8 @@ func addOwnApplications(v *core.Visit, a *core.Agenda) {
 		case app.State == tx.ApplicationSubmitted:
 			task.Status, task.Tone = v.T("待审核", "Waiting for a decision"), page.Waiting
 			a.Waiting = append(a.Waiting, task)
-		case app.State == tx.ApplicationRefused && app.Decided >= v.DaysAgo(core.Soon) && !appliedAgain(a, &app, all) && !needless(v, &app):
+		case app.State == tx.ApplicationRefused && app.Decided >= v.DaysAgo(core.Soon) &&
+			!appliedAgain(a, &app, all) && !needless(v, &app):
 			task.Detail += " " + app.Remark
 			task.Status, task.Tone = v.Label(app.State), page.Bad
 			a.Todo = append(a.Todo, task)
@@ -178,7 +180,8 @@ func appliedAgain(a *core.Agenda, refused *tx.Application, all []tx.Application)
 	}[refused.Kind]
 	return a.Begun(operation, "Year", refused.Year, "Instrument", refused.Instrument, "Beneficiary", refused.Beneficiary) ||
 		slices.ContainsFunc(all, func(o tx.Application) bool {
-			return o.Kind == refused.Kind && o.Year == refused.Year && o.Instrument == refused.Instrument && o.Beneficiary == refused.Beneficiary &&
+			return o.Kind == refused.Kind && o.Year == refused.Year && o.Instrument == refused.Instrument &&
+				o.Beneficiary == refused.Beneficiary &&
 				(o.State == tx.ApplicationSubmitted && o.Submitted >= refused.Decided ||
 					o.State == tx.ApplicationApproved && o.Submitted > refused.Decided) // within a day, their order is not known
 		})
@@ -221,7 +224,8 @@ func reportApplication(o *core.Receipt, op *tx.Operation) {
 		return
 	}
 	o.Results = append(o.Results, // two applications can be alike
-		o.Visit.T("%v：%v %v（%v）。", "%v: %v, %v (%v).", domain.ApplicationSubject(o.Visit, a), a.Instrument+a.Batch, a.Tonnes, domain.ApplicationState(o.Visit, a).Text))
+		o.Visit.T("%v：%v %v（%v）。", "%v: %v, %v (%v).", domain.ApplicationSubject(o.Visit, a), a.Instrument+a.Batch, a.Tonnes,
+			domain.ApplicationState(o.Visit, a).Text))
 	if a.State == tx.ApplicationSubmitted {
 		o.Step("正在等待审核，进度见首页。", "It now waits for a decision. The home page shows its progress.")
 	}

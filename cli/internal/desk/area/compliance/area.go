@@ -11,7 +11,8 @@ import (
 // Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
-		{Path: "surrender", Menu: text("清缴", "Surrender"), Order: 40, Roles: domain.Companies, Show: showSurrender, Submit: submitSurrender},
+		{Path: "surrender", Menu: text("清缴", "Surrender"), Order: 40, Roles: domain.Companies,
+			Show: showSurrender, Submit: submitSurrender},
 		{Path: "surrender/certificate", Roles: domain.Companies, Show: showCertificate},
 		{Path: "firms", Menu: text("履约情况", "Companies"), Order: 50, Roles: domain.Supervisors, Show: showCompanies},
 		{Path: "firms/{firm}", Show: showCompany},

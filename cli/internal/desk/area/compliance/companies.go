@@ -129,8 +129,9 @@ func provincesTable(v *core.Visit, year tx.Year, risks []tx.Risk) *page.Table {
 		s.add(&risks[i])
 		sums[risks[i].Region] = s
 	}
-	t := v.Table(text("各省份履约情况", "Provinces"), text("省级主管部门|单位数|已足额|待审核|尚未足额申请|缺口（吨）|应清缴（吨）|已清缴（吨）",
-		"Province|Companies|Fulfilled|Applied|Yet to apply in full|Short by (t)|Due (t)|Surrendered (t)"))
+	t := v.Table(text("各省份履约情况", "Provinces"),
+		text("省级主管部门|单位数|已足额|待审核|尚未足额申请|缺口（吨）|应清缴（吨）|已清缴（吨）",
+			"Province|Companies|Fulfilled|Applied|Yet to apply in full|Short by (t)|Due (t)|Surrendered (t)"))
 	row := func(name any, s riskSummary) []any {
 		return []any{name, s.companies, s.fulfilled, s.applied, s.open(), s.gap, s.due, s.covered}
 	}

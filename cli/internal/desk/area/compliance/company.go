@@ -138,7 +138,8 @@ func companyActions(v *core.Visit, a *tx.Party, year tx.Year) (links []page.Link
 	if a.Role == tx.RegionDepartment && domain.ReadsAllOf(v, a) {
 		links = append(links, page.Link{Text: v.T("该省份的单位", "The province's companies"), Href: v.Link("firms", "province", a.Id)})
 	}
-	if a.Role == tx.KeyEmittingEntity && v.Is(core.With(domain.Reviewers, tx.Auditor)...) && domain.ReadsHoldingsOf(v, a) && v.Head.ProtocolVersion > 1 {
+	if a.Role == tx.KeyEmittingEntity && v.Is(core.With(domain.Reviewers, tx.Auditor)...) && domain.ReadsHoldingsOf(v, a) &&
+		v.Head.ProtocolVersion > 1 {
 		links = append(links, page.Link{Text: v.T("排放数据", "Emissions"), Href: v.Link("emissions/firm/" + url.PathEscape(a.Id))})
 	}
 	opener := v.Is(state.Openers(a.Role)...)
@@ -218,7 +219,8 @@ func reminderText(v *core.Visit, p *position) string {
 
 // reminderDemand warns of a penalty only for the tonnes that no authority has yet to issue, release or approve.
 func reminderDemand(v *core.Visit, p *position) string {
-	demand := v.T("请尽快足额清缴。未按规定清缴的，将依照《碳排放权交易管理暂行条例》第二十四条处理。",
+	demand := v.T("请尽快足额清缴。"+
+		"未按规定清缴的，将依照《碳排放权交易管理暂行条例》第二十四条处理。",
 		"Please surrender the rest without delay. "+
 			"Article 24 of the Interim Regulations on Carbon Emissions Trading applies to companies that do not.")
 	if p == nil || p.awaited() == 0 {

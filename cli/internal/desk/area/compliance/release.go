@@ -197,7 +197,8 @@ func heldPage(v *core.Visit, province string) *page.Page {
 		}
 		t.Row(v.CompanyCell(r.Entity), r.Instrument, r.AtRegion, step)
 	}
-	return &page.Page{Title: domain.HeldLink(v, province).Text, Lead: v.Show(releaseSigners), Blocks: []page.Block{v.Downloadable("held", t)}}
+	return &page.Page{Title: domain.HeldLink(v, province).Text, Lead: v.Show(releaseSigners),
+		Blocks: []page.Block{v.Downloadable("held", t)}}
 }
 
 // nextRelease links a receipt to what a province's account still holds after an issue or a release.

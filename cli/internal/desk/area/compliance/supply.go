@@ -128,7 +128,8 @@ func (s *supply) addCarriable() {
 		}
 	}
 	today := s.v.Head.Day.String()
-	if old == 0 || today < s.parameters["carryover.from"] || today > s.parameters["carryover.until"] || s.company.Restriction >= tx.NoUse {
+	if old == 0 || today < s.parameters["carryover.from"] || today > s.parameters["carryover.until"] ||
+		s.company.Restriction >= tx.NoUse {
 		return
 	}
 	out, err := s.v.Client.GetCarryOver(s.v.Ctx, &api.GetCarryOverRequest{Entity: s.company.Id})
@@ -248,7 +249,8 @@ func (s *supply) addAllocations() {
 // finalAllocation reports whether a year's final allocation or an adjustment is pending, and its total if that is known.
 func (s *supply) finalAllocation(p *position, a *tx.Allocation, migrated bool) (total tx.Tonnes, pending, known bool) {
 	if v := s.v; v.Head.ProtocolVersion > 1 {
-		out, err := domain.Emissions(v).GetEmissionYear(v.Ctx, &emissions.GetEmissionYearRequest{Year: p.Year, Party: s.company.Id})
+		out, err := domain.Emissions(v).GetEmissionYear(v.Ctx,
+			&emissions.GetEmissionYearRequest{Year: p.Year, Party: s.company.Id})
 		v.FailUnlessMissing(err)
 		switch year := out.GetFirm(); year.Progress.Next {
 		case "", "ended", "settlement":

@@ -108,7 +108,8 @@ func addSurrenderForm(v *core.Visit, p *page.Page, at *position) {
 	p.Add(page.Heading(v.T("清缴方案", "What to surrender")), page.Paragraph(v.T(
 		"以下方案先用较早年度的配额，您可以修改。交易持仓中的配额会自动转回。"+
 			"经省级主管部门批准后，本单位不能自行撤回。",
-		"This proposal uses the oldest vintages first, and you can change it. Allowances in the trading holding are moved for you. "+
+		"This proposal uses the oldest vintages first, and you can change it. "+
+			"Allowances in the trading holding are moved for you. "+
 			"Once the province approves, you cannot take a surrender back on your own.")), f)
 }
 
@@ -178,16 +179,17 @@ func showCertificate(v *core.Visit) *page.Page {
 			{Label: v.T("单位名称", "Company"), Value: v.Self.Name},
 			{Label: v.T("统一社会信用代码", "Unified social credit code"), Value: v.Self.USCC},
 			{Label: v.T("省级主管部门", "Province"), Value: v.Name(o.Region)},
-			{Label: v.T("其中", "Of which"),
-				Value: v.T("配额%v，CCER抵销%v", "%v in allowances, %v in CCER", o.Surrendered, o.Offset)},
+			{Label: v.T("其中", "Of which"), Value: v.T("配额%v，CCER抵销%v", "%v in allowances, %v in CCER", o.Surrendered, o.Offset)},
 			{Label: v.T("完成日期", "Completed on"), Value: v.Show(o.Completed)},
 		})
 	if decisions := provenDecisions(v, p, o); len(decisions.Rows) > 0 {
 		p.Add(decisions)
 	}
 	p.Add(domain.SiteCode(v, "companies/"+url.PathEscape(v.Self.Id))...)
-	p.Add(page.Paragraph(v.T("本页是账本记录的摘要，本身没有签名。请连同各项凭证一并保存：任何人都可以在公众网站的“核验”页面核验凭证。",
-		"This page summarises the ledger and is not itself signed. Keep the proofs with it: anyone can check them on the public site, under Verify.")), page.PrintButton{})
+	p.Add(page.Paragraph(v.T("本页是账本记录的摘要，本身没有签名。"+
+		"请连同各项凭证一并保存：任何人都可以在公众网站的“核验”页面核验凭证。",
+		"This page summarises the ledger and is not itself signed. "+
+			"Keep the proofs with it: anyone can check them on the public site, under Verify.")), page.PrintButton{})
 	return p
 }
 
@@ -211,8 +213,7 @@ func provenDecisions(v *core.Visit, p *page.Page, o *tx.Obligation) *page.Table 
 		}
 		if err != nil {
 			p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{
-				Tone: page.Bad, Title: v.T("未能核验申请%v的凭证。",
-					"The proof for application %v could not be verified.", a.Application),
+				Tone: page.Bad, Title: v.T("未能核验申请%v的凭证。", "The proof for application %v could not be verified.", a.Application),
 				Lines: []string{exit.Message(err)},
 			}))
 		} else {

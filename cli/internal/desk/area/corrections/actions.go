@@ -36,8 +36,7 @@ func actions() []*core.Action {
 		{Op: new(tx.CorrectPayment), Heading: domain.UnderMoney, Verb: text("更正出入金", "correct the payment"),
 			Show: startFromEntry("payments"), NextScreens: []string{"money"},
 			Fields: core.Fields{
-				"Original": {Label: text("原业务流水号", "Reference of the original"),
-					Choices: paymentChoices,
+				"Original": {Label: text("原业务流水号", "Reference of the original"), Choices: paymentChoices,
 					Hint: text("见最后一位签署人回执的“技术信息”，不是登记号。",
 						`It is under "Technical details" on the last signer's receipt. It is not the registration number.`)},
 				"Withdrawal": {Label: text("原记录类别", "Kind of the original"), Yes: text("出金", "Withdrawal"),
@@ -61,7 +60,8 @@ func startFromEntry(kind string) func(*core.Form) {
 	return func(f *core.Form) {
 		f.Generate()
 		f.Page.Add(&page.Message{
-			Title: f.T("从有误的记录开始，只需填写正确的内容和依据。", "If you start from the entry, you type only what is right and why."),
+			Title: f.T("从有误的记录开始，只需填写正确的内容和依据。",
+				"If you start from the entry, you type only what is right and why."),
 			Links: []page.Link{{Text: f.T("查找有误的记录", "Find the entry that was wrong"), Href: f.Link("corrections/" + kind)}},
 		})
 	}
@@ -79,7 +79,8 @@ func fitsChosenAccount(v *core.Visit, field, id string) bool {
 func reversibleChoices(v *core.Visit) (options []page.Option) {
 	for _, a := range domain.Applications(v, api.ListApplicationsRequest{State: tx.ApplicationApproved}) {
 		if domain.Reversible(v, &a) && domain.Decides(v, &a) && fitsChosenAccount(v, "Applicant", a.Applicant) {
-			options = append(options, domain.Choice(v, a.Application, v.Name(a.Applicant), domain.ApplicationSubject(v, &a), a.Instrument, a.Tonnes, core.TypedReference(a.Application)))
+			options = append(options, domain.Choice(v, a.Application, v.Name(a.Applicant), domain.ApplicationSubject(v, &a),
+				a.Instrument, a.Tonnes, core.TypedReference(a.Application)))
 		}
 	}
 	return options
@@ -89,7 +90,8 @@ func paymentChoices(v *core.Visit) (options []page.Option) {
 	all := slices.DeleteFunc(bookedPayments(v, entryScope{period: domain.RecentPeriod(v)}),
 		func(p *bookedPayment) bool { return !fitsChosenAccount(v, "Party", p.party) })
 	for _, p := range all[:min(len(all), mostEntryOptions)] {
-		options = append(options, domain.Choice(v, p.reference, p.time, v.Name(p.party), domain.CorrectionWords(v).Kind(domain.PaymentKind(p.withdrawal)), p.first))
+		options = append(options, domain.Choice(v, p.reference, p.time, v.Name(p.party),
+			domain.CorrectionWords(v).Kind(domain.PaymentKind(p.withdrawal)), p.first))
 	}
 	return options
 }
@@ -98,7 +100,8 @@ func transferChoices(v *core.Visit) (options []page.Option) {
 	all := bookedTransfers(v, entryScope{period: domain.RecentPeriod(v)})
 	for _, t := range all[:min(len(all), mostEntryOptions)] {
 		if t.Tonnes > 0 {
-			options = append(options, domain.Choice(v, hex.EncodeToString(t.id), t.Document, v.Name(t.From)+" → "+v.Name(t.To), t.Instrument, t.Tonnes))
+			options = append(options, domain.Choice(v, hex.EncodeToString(t.id), t.Document, v.Name(t.From)+" → "+v.Name(t.To),
+				t.Instrument, t.Tonnes))
 		}
 	}
 	return options

@@ -34,16 +34,20 @@ func verifiedEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		o := obligations[s.holder(r.Entity)]
 		e := bookedEntry{key: r.Entity, party: r.Entity, what: v.T("%v年度经核查的排放量", "Verified emissions of %v", s.year),
 			note: v.Name(r.Verifier), value: r.Tonnes, records: s.recordsOf(r.Entity, s.year),
-			facts: page.Facts{{Label: v.T("应清缴", "Due"), Value: v.Show(o.Due)}, {Label: v.T("已清缴", "Surrendered"), Value: v.Show(domain.Covered(&o))}},
-			form:  func() entryForm { return verifiedForm(v, r) }}
+			facts: page.Facts{{Label: v.T("应清缴", "Due"), Value: v.Show(o.Due)},
+				{Label: v.T("已清缴", "Surrendered"), Value: v.Show(domain.Covered(&o))}},
+			form: func() entryForm { return verifiedForm(v, r) }}
 		if computed[r.Entity] {
-			e.obstacle = v.T("该单位的排放量由账本计算，须重新核查并确认。", "The ledger computes this result. It must be verified and confirmed again.")
+			e.obstacle = v.T("该单位的排放量由账本计算，须重新核查并确认。",
+				"The ledger computes this result. It must be verified and confirmed again.")
 			e.elsewhere = page.Link{Text: v.T("打开排放数据", "Open the emission year"),
 				Href: v.Link("emissions/firm/"+url.PathEscape(r.Entity), "year", s.year)}
 		} else if body && closed {
-			e.obstacle = v.T("该年度已关闭，须由省级主管部门发起更正。", "The year is closed, so the province must start the correction.")
+			e.obstacle = v.T("该年度已关闭，须由省级主管部门发起更正。",
+				"The year is closed, so the province must start the correction.")
 		} else if body && o.Due > 0 && v.Head.ProtocolVersion >= domain.OwnYearVersion {
-			e.obstacle = v.T("应清缴量已核定，须由省级主管部门发起更正。", "The obligation is set, so the province must start the correction.")
+			e.obstacle = v.T("应清缴量已核定，须由省级主管部门发起更正。",
+				"The obligation is set, so the province must start the correction.")
 		}
 		all = append(all, e)
 	}
@@ -52,7 +56,8 @@ func verifiedEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 
 func verifiedForm(v *core.Visit, r tx.Verification) entryForm {
 	if v.Is(tx.VerificationBody) {
-		return entryForm{message: &tx.RecordVerification{Entity: r.Entity, Year: r.Year}, ask: "Tonnes ReportSha256", adapt: hintTotal,
+		o := &tx.RecordVerification{Entity: r.Entity, Year: r.Year}
+		return entryForm{message: o, ask: "Tonnes ReportSha256", adapt: hintTotal,
 			effect: v.T("新结果取代原结果。应清缴量在省级主管部门重新核定后才改变。",
 				"The new result replaces this one. The obligation changes only when the province sets it again.")}
 	}
@@ -72,13 +77,15 @@ func surrenderEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 			continue
 		}
 		key := domain.ApplicationKey(a.Applicant, a.Application)
-		e := bookedEntry{key: key, party: a.Applicant, receiver: a.Beneficiary, what: domain.ApplicationSubject(v, &a), value: a.Tonnes, records: s.records[key],
+		e := bookedEntry{key: key, party: a.Applicant, receiver: a.Beneficiary, what: domain.ApplicationSubject(v, &a),
+			value: a.Tonnes, records: s.records[key],
 			note: core.JoinNames(a.Instrument+a.Batch, v.T("%v批准", "approved on %v", a.Decided), core.TypedReference(a.Application))}
 		later := a.Submitted > due && v.Head.ProtocolVersion >= domain.OwnYearVersion // it may have paid a supplement
 		switch {
 		case a.State == tx.ApplicationReversed:
 			e.state = v.Label(a.State)
-			e.obstacle = v.T("此申请的批准已撤销，该单位可以重新申请。", "This application is reversed. The company can apply again.")
+			e.obstacle = v.T("此申请的批准已撤销，该单位可以重新申请。",
+				"This application is reversed. The company can apply again.")
 		case !domain.Reversible(v, &a):
 			e.obstacle = v.T("用于抵销的CCER已注销，不能撤销。如应清缴量有误，请更正排放量。",
 				"The CCER of an offset are cancelled, which is final. If the obligation was wrong, correct the emissions.")
@@ -87,13 +94,15 @@ func surrenderEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 				"The year is closed, so the surrender is final. If the obligation was wrong, correct the emissions.")
 		}
 		e.form = func() entryForm {
-			f := entryForm{message: &tx.ReverseSurrender{Applicant: a.Applicant, Application: a.Application}, ask: "Document Reason",
-				effect: v.T("此申请将整笔撤销：配额或CCER退回申请单位，用于履约的数量须重新清缴。须申请单位会签。",
+			c := entryForm{message: &tx.ReverseSurrender{Applicant: a.Applicant, Application: a.Application}, ask: "Document Reason",
+				effect: v.T(
+					"此申请将整笔撤销：配额或CCER退回申请单位，用于履约的数量须重新清缴。须申请单位会签。",
 					"The whole application is reversed: its units return, and what they covered is due again. The applicant signs too.")}
 			if covers && !later && due != 0 && due < v.Head.Day {
-				f.effect += v.T("清缴期限%v已过，撤销后该单位将记为逾期。", " The deadline of %v has passed, so the company will be late.", due)
+				c.effect += v.T("清缴期限%v已过，撤销后该单位将记为逾期。",
+					" The deadline of %v has passed, so the company will be late.", due)
 			}
-			return f
+			return c
 		}
 		all = append(all, e)
 	}
@@ -147,7 +156,8 @@ func adjustmentForm(v *core.Visit, company, instrument string) entryForm {
 		facts: page.Facts{{Label: v.T("分配量", "Allocation"), Value: v.Show(allocated),
 			Note: v.T("含历次调整，未扣除核减和欠缴。", "With all adjustments, before cuts and deductions.")}},
 		effect: v.T("差额作为调整发放或收回，收不回的部分记为应退回。须省级主管部门和注册登记机构会签。",
-			"The difference is issued or taken back as an adjustment, and what is gone is owed. The province and the registry both sign."),
+			"The difference is issued or taken back as an adjustment, and what is gone is owed. "+
+				"The province and the registry both sign."),
 		adapt: func(f *core.Form) {
 			hintTotal(f)
 			f.Field("Tonnes").Label = v.T("正确的分配量", "Right allocation")

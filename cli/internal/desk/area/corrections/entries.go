@@ -35,7 +35,8 @@ func entryKinds() []entryKind {
 	return []entryKind{
 		{name: "payments", title: text("出入金", "Payments"), value: text("金额（元）", "Amount (yuan)"),
 			mistakes:   text("金额或账户有误，或重复登记。", "A wrong amount or account, or a payment that was booked twice."),
-			operations: []string{"CorrectPayment"}, records: "deposit,withdrawal", about: domain.Holders, byPeriod: true, list: paymentEntries},
+			operations: []string{"CorrectPayment"}, records: "deposit,withdrawal",
+			about: domain.Holders, byPeriod: true, list: paymentEntries},
 		{name: "emissions", title: text("排放量与应清缴量", "Verified emissions and obligations"), value: tonnesColumn,
 			mistakes:   text("经核查的排放量有误。", "A wrong verified result."),
 			operations: []string{"CorrectEmissions", "RecordVerification"},
@@ -63,12 +64,15 @@ func entryKinds() []entryKind {
 		{name: "instruments", title: text("品种", "Instruments"), value: text("首个交易日", "First trading day"),
 			mistakes:   text("新品种的价格或首个交易日有误。", "A wrong price or first day of a new vintage."),
 			operations: []string{"AmendInstrument"}, records: "instrument", list: instrumentEntries},
-		{name: "balances", title: text("行业平衡值", "Balance points"), value: text("平衡值（吨/吨产品）", "Point (t per t of product)"),
-			mistakes:   text("平衡值录入有误，或所依据的结果已更正。", "A mistyped point, or one that rests on corrected results."),
+		{name: "balances", title: text("行业平衡值", "Balance points"),
+			value: text("平衡值（吨/吨产品）", "Point (t per t of product)"),
+			mistakes: text("平衡值录入有误，或所依据的结果已更正。",
+				"A mistyped point, or one that rests on corrected results."),
 			operations: []string{"CorrectBalance"}, records: "balance-point", byYear: true, list: balancePointEntries},
 		{name: "enrolments", title: text("单位名录", "Enrolments"), value: text("名录状态", "Enrolment"),
 			mistakes:   text("误列入或误移出名录。", "An enrolment that was made or ended by mistake."),
-			operations: []string{"SetEnrolment"}, records: "enrolment", about: domain.Companies, byYear: true, list: enrolmentEntries},
+			operations: []string{"SetEnrolment"}, records: "enrolment",
+			about: domain.Companies, byYear: true, list: enrolmentEntries},
 		{name: "writers", title: text("报告编制机构", "Writers of reports"), value: text("编制机构", "Writer"),
 			mistakes:   text("排放报告未如实填写编制机构。", "An emission report names the wrong writer."),
 			operations: []string{"CorrectWriter"}, about: domain.Companies, byYear: true, list: writerEntries},
@@ -162,7 +166,7 @@ func (s entryScope) pairs() []any {
 
 func (s entryScope) heights(v *core.Visit) domain.HeightRange {
 	if s.height != 0 {
-		return domain.HeightRange{s.height - 1, min(s.height, v.Head.Height)}
+		return domain.HeightRange{After: s.height - 1, Until: min(s.height, v.Head.Height)}
 	}
 	return domain.HeightsOf(v, s.period)
 }
@@ -205,7 +209,8 @@ func (s entryScope) enrolments(v *core.Visit) []tx.Enrolment {
 	if v.Head.ProtocolVersion < 2 {
 		return nil
 	}
-	return core.List(v, domain.Emissions(v).ListEnrolments, &emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnRegion(v)},
+	return core.List(v, domain.Emissions(v).ListEnrolments,
+		&emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnRegion(v)},
 		(*emissions.ListEnrolmentsResponse).GetEnrolments)
 }
 

@@ -85,7 +85,8 @@ func askForTotal(f *core.Form) {
 // checkRightValue refuses a right value that is negative, or is what is booked.
 func checkRightValue[T ~int64](v *core.Visit, field string, right, booked T) {
 	if right < 0 {
-		v.In.Fail(field, "请填写正确的总数，而不是差额；不能为负数。", "Enter the right total, not the difference. It cannot be negative.")
+		v.In.Fail(field, "请填写正确的总数，而不是差额；不能为负数。",
+			"Enter the right total, not the difference. It cannot be negative.")
 	} else if right == booked {
 		failUnchanged(v, field)
 	}
@@ -127,7 +128,8 @@ func entryFacts(v *core.Visit, e *openedEntry) (facts page.Facts) {
 	if _, bare := e.value.(string); !bare { // the value has its unit
 		label = strings.TrimSpace(label[:strings.IndexAny(label+"(", "(（")])
 	}
-	facts = append(facts, page.Fact{Label: v.T("记录", "Entry"), Value: e.what, Note: e.note}, page.Fact{Label: label, Value: v.Show(e.value)})
+	facts = append(facts, page.Fact{Label: v.T("记录", "Entry"), Value: e.what, Note: e.note},
+		page.Fact{Label: label, Value: v.Show(e.value)})
 	facts = append(facts, e.facts...)
 	if e.history != nil {
 		facts = append(facts, page.Fact{Label: v.T("此后的变更", "Later changes"), Value: strings.Join(e.history, "\n")})
@@ -160,7 +162,8 @@ func showBookedEntry(v *core.Visit) *page.Page {
 		return p
 	}
 	if slices.ContainsFunc(signing.InFlight(v), c.correctsSame) {
-		p.Add(&page.Message{Tone: page.Waiting, Links: []page.Link{{Text: v.T("查看该业务", "See it in the inbox"), Href: v.Link("review")}},
+		p.Add(&page.Message{Tone: page.Waiting,
+			Links: []page.Link{{Text: v.T("查看该业务", "See it in the inbox"), Href: v.Link("review")}},
 			Title: v.T("此记录已有一项更正在等待签署，以上内容未将其计入。请先办结或撤回。",
 				"A correction of this entry waits for signatures, and is not included above. Finish or withdraw it first.")})
 	}
@@ -181,7 +184,8 @@ func submitBookedEntry(v *core.Visit) {
 		return
 	}
 	if e.obstacle != "" || v.In.Values.Get("seen") != e.version() {
-		v.In.Fail("", "此记录在您打开页面后已有变化，请重新核对。", "This entry has changed since you opened the page. Check it again.")
+		v.In.Fail("", "此记录在您打开页面后已有变化，请重新核对。",
+			"This entry has changed since you opened the page. Check it again.")
 		return
 	}
 	c := e.form()

@@ -26,7 +26,7 @@ type bookedTransfer struct {
 // bookedTransfers returns the transfers of a scope, newest first. Their corrections are among the later events.
 func bookedTransfers(v *core.Visit, s entryScope) (all []*bookedTransfer) {
 	r, known := s.heights(v), map[[4]string]*bookedTransfer{}
-	domain.EachOwnEvent(v, domain.HeightRange{r.After, v.Head.Height}, func(e *api.Event) {
+	domain.EachOwnEvent(v, domain.HeightRange{After: r.After, Until: v.Head.Height}, func(e *api.Event) {
 		for i, op := range e.Operations {
 			o := op.GetTransferByLaw()
 			if o == nil || !e.Accepted {
@@ -40,7 +40,8 @@ func bookedTransfers(v *core.Visit, s entryScope) (all []*bookedTransfer) {
 			if key := [4]string{string(e.Id), o.From, o.To, o.Instrument}; known[key] != nil {
 				known[key].Tonnes += o.Tonnes
 			} else if e.Height <= r.Until && o.Kind != tx.Release { // a release is final
-				known[key] = &bookedTransfer{TransferByLaw: *o, key: fmt.Sprint(e.Number, "-", i), id: e.Id, time: e.Time, height: e.Height}
+				known[key] = &bookedTransfer{TransferByLaw: *o, key: fmt.Sprint(e.Number, "-", i), id: e.Id, time: e.Time,
+					height: e.Height}
 				all = append(all, known[key])
 			}
 		}
@@ -52,11 +53,13 @@ func bookedTransfers(v *core.Visit, s entryScope) (all []*bookedTransfer) {
 func transferEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	for _, t := range bookedTransfers(v, s) {
 		e := bookedEntry{key: t.key, party: t.From, receiver: t.To, height: t.height, value: t.Tonnes, history: t.history,
-			what: v.T("%v过户至%v", "%v to %v", t.Instrument, v.Name(t.To)), note: core.JoinNames(v.Show(t.time), v.Label(t.Kind), t.Document)}
+			what: v.T("%v过户至%v", "%v to %v", t.Instrument, v.Name(t.To)),
+			note: core.JoinNames(v.Show(t.time), v.Label(t.Kind), t.Document)}
 		if t.Tonnes == 0 {
 			e.obstacle = v.T("已全部退回。", "All of it has been moved back.")
 		} else if s.holder(t.From) != t.From || s.holder(t.To) != t.To {
-			e.obstacle = v.T("一方已被合并，请与其承继单位另行办理过户。", "One side has been merged. Make a new transfer with its successor.")
+			e.obstacle = v.T("一方已被合并，请与其承继单位另行办理过户。",
+				"One side has been merged. Make a new transfer with its successor.")
 			e.elsewhere = v.ActionLink("TransferByLaw", "From", s.holder(t.To), "To", s.holder(t.From), "Instrument", t.Instrument)
 		}
 		e.form = func() entryForm {
@@ -67,7 +70,8 @@ func transferEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 				finish: func(*core.Form) []any {
 					checkRightValue(v, "Tonnes", o.Tonnes, t.Tonnes)
 					if o.Tonnes > t.Tonnes {
-						v.In.Fail("Tonnes", "更正只能退回。不足的部分请另行过户。", "A correction only moves units back. Make a new transfer for the rest.")
+						v.In.Fail("Tonnes", "更正只能退回。不足的部分请另行过户。",
+							"A correction only moves units back. Make a new transfer for the rest.")
 					}
 					o.Tonnes = t.Tonnes - o.Tonnes
 					return []any{o}
@@ -124,7 +128,8 @@ func pledgeEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
 		e := bookedEntry{key: p.Registration, party: p.Pledgor, what: p.Registration, note: p.Instrument, value: p.Tonnes}
 		if p.Released {
 			e.state = v.T("已解除", "Released")
-			e.obstacle = v.T("质押已解除，只有出质人可以重新办理质押。", "The pledge is released. Only the holder can pledge the units again.")
+			e.obstacle = v.T("质押已解除，只有出质人可以重新办理质押。",
+				"The pledge is released. Only the holder can pledge the units again.")
 		}
 		e.form = func() entryForm {
 			return entryForm{message: &tx.ReleasePledge{Registration: p.Registration},

@@ -69,8 +69,10 @@ func (s entryScope) applyToPayment(r tx.CorrectionRecord, payments []*bookedPaym
 
 func paymentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	for _, p := range bookedPayments(v, s) {
-		e := bookedEntry{key: p.key, party: p.party, height: p.height, value: p.amount, records: p.records, note: core.TypedReference(p.reference),
-			what: v.Show(p.time) + " " + domain.CorrectionWords(v).Kind(domain.PaymentKind(p.withdrawal)), form: func() entryForm { return paymentForm(v, p) }}
+		e := bookedEntry{key: p.key, party: p.party, height: p.height, value: p.amount, records: p.records,
+			note: core.TypedReference(p.reference),
+			what: v.Show(p.time) + " " + domain.CorrectionWords(v).Kind(domain.PaymentKind(p.withdrawal)),
+			form: func() entryForm { return paymentForm(v, p) }}
 		if p.first != p.amount {
 			e.note = core.JoinNames(e.note, v.T("原登记%v", "first booked as %v", p.first))
 		}
@@ -80,7 +82,8 @@ func paymentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 				Note: v.T("再次填写同一正确金额，即可追回。", "To collect it, enter the same right amount again.")}}
 		}
 		if holder := s.holder(p.party); holder != p.party {
-			e.facts = append(e.facts, page.Fact{Label: v.T("差额记入承继单位", "The difference goes to the successor"), Value: v.Name(holder)})
+			e.facts = append(e.facts,
+				page.Fact{Label: v.T("差额记入承继单位", "The difference goes to the successor"), Value: v.Name(holder)})
 		}
 		all = append(all, e)
 	}
@@ -92,8 +95,10 @@ func paymentForm(v *core.Visit, p *bookedPayment) entryForm {
 	again := &tx.Deposit{}
 	account := entryForm{message: again, ask: "Party"}
 	return entryForm{message: o, ask: "Amount Partial Document Reason",
-		effect: v.T("差额将记入该单位的资金余额。如账户有误，原记录将冲正为0，并按正确金额记入正确的账户。",
-			"The difference is booked to the company's money. If the account was wrong, the entry becomes 0 and the right account is booked."),
+		effect: v.T("差额将记入该单位的资金余额。"+
+			"如账户有误，原记录将冲正为0，并按正确金额记入正确的账户。",
+			"The difference is booked to the company's money. "+
+				"If the account was wrong, the entry becomes 0 and the right account is booked."),
 		adapt: func(f *core.Form) {
 			f.Field("Amount").Hint = v.T("不是差额。填0即全额冲正。", "Not the difference. 0 reverses the entry.")
 			other := account.open(v).Generated.Fields(v.Language)[0]
@@ -153,8 +158,9 @@ func totalsEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {
 // totalsForm has its own inputs, because every figure is required and the day's instruments are known.
 func totalsForm(v *core.Visit, day *domain.MarketDay, stated *tx.StateTotals) entryForm {
 	o := &tx.StateTotals{Day: day.Day}
-	c := entryForm{message: o, effect: v.T("请按本机构的账簿填写。新的对账单取代原对账单，之后由注册登记机构重新对账。",
-		"Enter the figures of your own books. They replace the statement, and the registry then reconciles the day again.")}
+	c := entryForm{message: o,
+		effect: v.T("请按本机构的账簿填写。新的对账单取代原对账单，之后由注册登记机构重新对账。",
+			"Enter the figures of your own books. They replace the statement, and the registry then reconciles the day again.")}
 	label := core.FieldLabel[tx.StateTotals]
 	if v.Is(tx.SettlementBank) {
 		c.adapt = func(f *core.Form) { addFigure(f, "Money", label(v, "Money"), stated.Money) }

@@ -21,7 +21,8 @@ func showCorrections(v *core.Visit) *page.Page {
 		"A correction rewrites nothing: the original entry stays, and is marked as corrected.")}
 	kinds := &page.Tasks{Title: v.T("查找有误的记录", "Find the entry that was wrong")}
 	add := func(title, detail page.Text, path string) {
-		kinds.Items = append(kinds.Items, page.Task{Link: page.Link{Text: v.Show(title), Href: v.Link(path)}, Detail: v.Show(detail)})
+		kinds.Items = append(kinds.Items,
+			page.Task{Link: page.Link{Text: v.Show(title), Href: v.Link(path)}, Detail: v.Show(detail)})
 	}
 	for _, k := range ownEntryKinds(v) {
 		add(k.title, k.mistakes, "corrections/"+k.name)
@@ -62,7 +63,8 @@ func correctionsMade(v *core.Visit, records []tx.CorrectionRecord) *page.Table {
 			continue
 		}
 		entry := page.Cell{Text: domain.CorrectionTitle(v, r), Keywords: r.Party + " " + v.Account(r.Party).CreditCode}
-		if k := core.Find(kinds, func(k entryKind) bool { return slices.Contains(strings.Split(k.records, ","), r.Kind) }); k.name != "" {
+		k := core.Find(kinds, func(k entryKind) bool { return slices.Contains(strings.Split(k.records, ","), r.Kind) })
+		if k.name != "" {
 			s := entryScope{year: r.Year}
 			if k.about != nil {
 				s.party = r.Party
@@ -88,7 +90,8 @@ func addCompanyCorrections(v *core.Visit, p *page.Page, a *tx.Party, year tx.Yea
 	kinds := &page.Directory{Title: v.T("更正该单位的记录", "Correct one of its entries")}
 	for _, k := range ownEntryKinds(v) {
 		if slices.Contains(k.about, a.Role) {
-			kinds.Links = append(kinds.Links, page.Link{Text: v.Show(k.title), Href: v.Link("corrections/"+k.name, "party", a.Id, "year", year)})
+			kinds.Links = append(kinds.Links,
+				page.Link{Text: v.Show(k.title), Href: v.Link("corrections/"+k.name, "party", a.Id, "year", year)})
 		}
 	}
 	if len(kinds.Links) > 0 {
@@ -155,7 +158,8 @@ func bookedEntriesTable(v *core.Visit, k *entryKind, s entryScope, entries []boo
 		}
 		row := []any{page.Cell{Text: e.what, Note: e.note}, e.value, state, action}
 		if k.about != nil {
-			row = slices.Insert(row, 0, any(page.Cell{Text: v.Name(e.party), Keywords: e.party + " " + v.Account(e.party).CreditCode}))
+			row = slices.Insert(row, 0,
+				any(page.Cell{Text: v.Name(e.party), Keywords: e.party + " " + v.Account(e.party).CreditCode}))
 		}
 		t.Row(row...)
 	}
