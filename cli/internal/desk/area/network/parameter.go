@@ -190,5 +190,5 @@ func laterValues(v *core.Visit, o *tx.SetParameter) (lines []string) {
 func reportParameter(o *core.Receipt, op *tx.Operation) {
 	m := op.GetSetParameter()
 	r := o.Reader()
-	o.Result("%v：自%v起为%v。", "%v: from %v on, %o.v.", r.Parameter(m.Name), m.From, r.ParameterValue(m.Name, m.Value))
+	o.Result("%v：自%v起为%v。", "%v: from %v on, %v.", r.Parameter(m.Name), m.From, r.ParameterValue(m.Name, m.Value))
 }

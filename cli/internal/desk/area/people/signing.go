@@ -16,7 +16,7 @@ import (
 func reportOpening(o *core.Receipt, op *tx.Operation) {
 	m := op.GetOpenAccount()
 	o.SetTitle("账户已开立", "Account opened")
-	o.Result("%v的账户已开立，账户标识为%v。", "%v now has the account %o.v.", m.Name, m.Id)
+	o.Result("%v的账户已开立，账户标识为%v。", "%v now has the account %v.", m.Name, m.Id)
 }
 
 func reportAddedKey(o *core.Receipt, op *tx.Operation) {
@@ -25,7 +25,7 @@ func reportAddedKey(o *core.Receipt, op *tx.Operation) {
 
 func reportRevokedKey(o *core.Receipt, op *tx.Operation) {
 	o.Result("原密钥已撤销，不能再签名或查询：%v。",
-		"The former key is revoked, and can no longer sign or read: %o.v.", o.Visit.Person(op.GetRevokeKey().Key))
+		"The former key is revoked, and can no longer sign or read: %v.", o.Visit.Person(op.GetRevokeKey().Key))
 }
 
 func reportRecovery(o *core.Receipt, op *tx.Operation) {
