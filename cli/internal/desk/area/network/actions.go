@@ -3,33 +3,41 @@ package network
 import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
 func actions() []*core.Action {
+	document := core.Field{Label: text("依据文号", "Document number")}
+	dataYear := core.Field{Label: text("数据年度", "Data year")}
+	inForceFrom := text("生效日期", "In force from")
+	afterPages := text("全部分页登记后才会生效。", "It takes effect when all its pages are booked.")
 	return []*core.Action{
 		{Op: new(tx.SetEdition), Heading: domain.UnderEmissions, Verb: text("发布核算规则版本", "announce the edition"),
-			NextScreens: []string{"review"},
-			Next:        text("全部分页登记后才会生效。", "It takes effect when all its pages are booked.")},
+			Show: showEdition, Read: readEdition, Next: afterPages, NextScreens: []string{"review"},
+			Fields: core.Fields{"Year": dataYear, "Document": document}},
 		{Op: new(tx.AddEditionPage), Heading: domain.UnderEmissions,
-			Verb: text("提交核算规则分页", "add a page of the edition")},
+			Verb: text("提交核算规则分页", "add a page of the edition"),
+			Show: showEdition, Read: readEdition, Fields: core.Fields{"Year": dataYear}},
 		{Op: new(tx.PublishMethodology), Heading: domain.UnderCCER, Verb: text("发布方法学", "publish the methodology"),
+			Show: showMethodology, Read: readMethodology,
 			Fields: core.Fields{
-				"Until":      {Empty: text("长期有效", "No end")},
+				"Until":      {Label: text("有效期至", "Last day in force"), Empty: text("长期有效", "No end")},
 				"LeastYears": {Is: form.UnsetAtZero},
 				"MostYears":  {Is: form.UnsetAtZero},
 			}},
 		{Op: new(tx.SetMethodologyLimits), Heading: domain.UnderCCER,
-			Verb:   text("设定方法学限值", "set the methodology's limits"),
-			Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+			Verb: text("设定方法学限值", "set the methodology's limits"),
+			Show: showLimits, Read: readLimits, Fields: core.Fields{"Document": document}},
 		{Op: new(tx.BringForward), Heading: domain.UnderNetwork, Verb: text("登记期初余额", "book the opening position"),
-			NextScreens: []string{"review"},
-			Next:        text("全部分页登记后才会生效。", "It takes effect when all its pages are booked.")},
+			Show: showOpening, Read: readOpeningTotals, Next: afterPages, NextScreens: []string{"review"}},
 		{Op: new(tx.BringForwardPage), Heading: domain.UnderNetwork,
 			Verb: text("登记期初余额分页", "book a page of the opening position"),
+			Show: showOpening, Read: readOpeningPages,
 			Fields: core.Fields{
 				"Holdings":          {Label: text("持仓", "Holdings")},
 				"Trading":           {Label: text("其中交易持仓", "In the trading holding")},
@@ -97,16 +105,22 @@ func actions() []*core.Action {
 			Shortcut: tx.Ministry, Result: reportParameter, NamesOperations: true,
 			Fields: core.Fields{
 				"Name":  {Label: text("参数", "Parameter")},
-				"Value": {Is: form.Long, Empty: text("无", "None")},
+				"From":  {Label: inForceFrom},
+				"Value": {Label: text("新值", "New value"), Is: form.Long, Empty: text("无", "None")},
 			}},
 		{Op: new(tx.SetClock), Heading: domain.UnderNetwork, Verb: text("设置时钟", "set the clock"), Shortcut: tx.Timekeeper},
-		{Op: new(tx.SetValidator), Heading: domain.UnderNetwork, Verb: text("准入验证节点", "admit the validator")},
-		{Op: new(tx.RemoveValidator), Heading: domain.UnderNetwork, Verb: text("移除验证节点", "remove the validator")},
-		{Op: new(tx.SetProtocolVersion), Heading: domain.UnderNetwork, Verb: text("设置协议版本", "set the protocol version"),
-			Fields: core.Fields{"From": {Empty: text("撤回原定的升级", "The planned change is withdrawn")}}},
+		{Op: new(tx.SetValidator), Heading: domain.UnderNetwork, Verb: text("准入验证节点", "admit the validator"),
+			Show: showAdmission, Read: readAdmission,
+			Fields: core.Fields{"Voter": {Label: text("给予投票权", "Give it a vote")}}},
+		{Op: new(tx.RemoveValidator), Heading: domain.UnderNetwork, Verb: text("移除验证节点", "remove the validator"),
+			Show: showRemoval, Fields: core.Fields{"Name": {Label: text("要移除的节点", "Validator to remove")}}},
+		{Op: new(tx.SetProtocolVersion), Heading: domain.UnderNetwork,
+			Verb: text("设置协议版本", "set the protocol version"), Show: showUpgrade, Read: readUpgrade,
+			Fields: core.Fields{"From": {Label: inForceFrom,
+				Empty: text("撤回原定的升级", "The planned change is withdrawn")}}},
 		{Op: new(tx.TakeStateRoot), Heading: domain.UnderNetwork, Verb: text("请求状态根", "request a state root")},
 		{Op: new(tx.RecordDrill), Heading: domain.UnderNetwork, Verb: text("登记恢复演练", "record the drill"),
-			Fields: core.Fields{"Site": {Is: form.MayBeEmpty, Choices: formSites}}},
+			Fields: core.Fields{"Site": {Is: form.MayBeEmpty, Choices: siteChoices}}},
 		{Op: new(tx.Refound), Heading: domain.UnderNetwork, Verb: text("强制恢复网络", "force the network's recovery"),
 			Meaning: text("仅保留下列位置之前的历史，其后的记录将丢失。",
 				"History is kept up to the point below. Later records are lost.")},
@@ -120,30 +134,39 @@ func actions() []*core.Action {
 			}},
 		{Op: new(tx.AbandonOpening), Heading: domain.UnderNetwork, Verb: text("撤销期初建账", "abandon the opening position")},
 		{Op: new(tx.SetLogKey), Heading: domain.UnderNetwork, Verb: text("更换日志密钥", "replace the log key"),
-			Fields: core.Fields{"Document": {Label: text("文号", "Document")}}},
+			Show: showLogKey, Read: readLogKey, Fields: core.Fields{"Document": document}},
 		{Op: new(tx.PublishNotice), Heading: domain.UnderOther, Verb: text("发布公告", "publish the notice"),
 			NextScreens: []string{"notices"},
 			Fields: core.Fields{
-				"Paragraphs": {Is: form.Long,
-					Hint: text("每行一段，纯文本。", "Plain text, with one paragraph on each line.")},
-				"Replaces": {Choices: formNotices},
+				"Paragraphs": {Is: form.Long, Hint: text("每行一段，纯文本。", "Plain text, with one paragraph on each line.")},
+				"Replaces":   {Choices: replaceableNotices},
 			}},
 	}
 }
 
-func formNotices(v *core.Visit) (all []page.Option) {
-	const newest = 500
-	notices, _ := newestNotices(v, "", newest)
-	for _, n := range notices {
-		if n.Publisher == v.Self.Id && n.ReplacedBy == 0 {
-			all = append(all, page.Option{Value: n.Content.Document, Label: core.JoinNames(n.Content.Title, n.Content.Document)})
-		}
-	}
-	return all
-}
-
-func formSites(v *core.Visit) []page.Option {
+func siteChoices(v *core.Visit) []page.Option {
 	out, err := v.Client.ListValidators(v.Ctx, &api.ListValidatorsRequest{})
 	v.Fail(err)
 	return domain.DistinctOptions(out.GetValidators(), func(n tx.Validator) string { return n.Site })
+}
+
+// signingNotes warns signers of the consequences of a change to the network or its rules.
+func signingNotes(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
+	for _, op := range signing.Effective(d) {
+		var lines []string
+		v.Attempt(func() {
+			switch o := op.Operation.(type) {
+			case *tx.Operation_SetParameter:
+				lines = laterValues(v, o.SetParameter)
+			case *tx.Operation_SetEdition:
+				lines = editionNotes(v, o.SetEdition)
+			case *tx.Operation_SetValidator, *tx.Operation_RemoveValidator:
+				lines = membershipRisks(v, &op)
+			}
+		})
+		if len(lines) > 0 {
+			blocks = append(blocks, &page.Message{Tone: page.Waiting, Lines: lines})
+		}
+	}
+	return blocks
 }

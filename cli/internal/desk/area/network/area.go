@@ -13,24 +13,16 @@ import (
 func Register(c *core.Catalog) {
 	setters := []tx.Role{tx.Ministry, tx.Exchange, tx.CCERExchange}
 	c.AddScreens([]*core.Screen{
-		{Path: "parameters", Menu: text("参数", "Parameters"), Order: 190, MenuRoles: core.With(setters, tx.Auditor), Show: showParameters,
-			Submit: submitParameter},
+		{Path: "parameters", Menu: text("参数", "Parameters"), Order: 190, Show: showParameters, Submit: submitParameter,
+			MenuRoles: core.With(setters, tx.Auditor)},
+		// The CCER exchange may open this address before protocol version 4 gives it the operation.
 		{Path: "actions/SetParameter", Roles: setters, Show: showParameters, Submit: submitParameter},
-		technicalScreen("SetEdition", editionForm, submitEdition),
-		technicalScreen("AddEditionPage", editionForm, submitEdition),
-		technicalScreen("PublishMethodology", methodologyPublicationForm, submitMethodologyPublication),
-		technicalScreen("SetMethodologyLimits", methodologyLimitsForm, submitMethodologyLimits),
-		technicalScreen("BringForward", openingPositionForm, submitOpeningTotals),
-		technicalScreen("BringForwardPage", openingPositionForm, submitOpeningPages),
-		technicalScreen("SetValidator", admissionForm, submitAdmission),
-		technicalScreen("RemoveValidator", validatorRemovalForm, submitValidatorRemoval),
-		technicalScreen("SetLogKey", logKeyForm, submitLogKey),
-		technicalScreen("SetProtocolVersion", protocolForm, submitProtocol),
+		// Unlike the form of an entry, a forced recovery must work while no node answers.
 		{Path: "actions/Refound", Roles: recoverySigners, Show: showRecoveryPlan, Submit: submitRecoveryPlan, Offline: true},
 		{Path: "check/{draft}/recovery", Show: signing.ShowDraft, Submit: signRecoveryPlan, Offline: true},
 		{Path: "notices", Menu: text("公告", "Notices"), Order: 200, Show: showNotices},
 		{Path: "notices/{number}", Show: showNotice},
-		{Path: "network", Menu: text("网络运行", "Network"), Order: 210, Roles: domain.Operators, Show: showNetwork, Offline: true},
+		{Path: "network", Menu: text("网络运行", "Network"), Order: 210, Roles: domain.Operators, Show: showStatus, Offline: true},
 	})
 	c.AddActions(actions())
 	c.AddTasks(140, addOpeningPages, tx.Registry)
@@ -38,7 +30,7 @@ func Register(c *core.Catalog) {
 	c.HomePage.Add(addLatestNotices)
 	c.OutagePage.Add(offerRecovery)
 	c.RecoveryPage = recoveryPlanPage
-	c.Notes.Add(technicalNotes)
+	c.Notes.Add(signingNotes)
 }
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

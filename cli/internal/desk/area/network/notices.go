@@ -42,7 +42,7 @@ func noticeItem(v *core.Visit, n *tx.Notice) page.Task {
 	return item
 }
 
-// addLatestNotices puts the newest notices that still hold on the home page.
+// addLatestNotices puts the newest notices that have not been replaced on the home page.
 func addLatestNotices(v *core.Visit, p *page.Page) {
 	const read, shown = 20, 3
 	latest := &page.Tasks{Title: v.T("最新公告", "Latest notices")}
@@ -65,10 +65,8 @@ func showNotices(v *core.Visit) *page.Page {
 		items.Items = append(items.Items, noticeItem(v, &all[i]))
 	}
 	p := &page.Page{Title: v.T("公告", "Notices")}
-	for _, r := range v.OwnRules() {
-		if r.Operation == "PublishNotice" {
-			p.Add(page.Buttons{{Text: v.T("发布公告", "Publish a notice"), Href: v.Action(r.Operation), Primary: true}})
-		}
+	if v.MayAsk("PublishNotice") {
+		p.Add(page.Buttons{{Text: v.T("发布公告", "Publish a notice"), Href: v.Action("PublishNotice"), Primary: true}})
 	}
 	p.Add(items)
 	if !extent.Complete {
@@ -82,8 +80,7 @@ func showNotice(v *core.Visit) *page.Page {
 	if err != nil || number == 0 {
 		return v.NotFound()
 	}
-	out, err := notices.NewNoticesClient(v.Client.Conn()).GetNotice(v.Ctx,
-		&notices.GetNoticeRequest{Number: uint32(number)})
+	out, err := notices.NewNoticesClient(v.Client.Conn()).GetNotice(v.Ctx, &notices.GetNoticeRequest{Number: uint32(number)})
 	v.Fail(err)
 	if err != nil {
 		return nil
@@ -91,10 +88,8 @@ func showNotice(v *core.Visit) *page.Page {
 	n, content := &out.Notice, &out.Notice.Content
 	p := &page.Page{Caption: v.Name(n.Publisher) + " · " + content.Document, Title: content.Title}
 	if n.ReplacedBy != 0 {
-		p.Add(&page.Message{Tone: page.Waiting,
-			Title: v.T("本公告已被新的公告取代。", "A later notice replaces this one."), Links: []page.Link{
-				{Text: v.T("查看新公告", "Read the later notice"), Href: noticeLink(v, n.ReplacedBy)},
-			}})
+		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("本公告已被新的公告取代。", "A later notice replaces this one."),
+			Links: []page.Link{{Text: v.T("查看新公告", "Read the later notice"), Href: noticeLink(v, n.ReplacedBy)}}})
 	}
 	for _, paragraph := range content.Paragraphs {
 		p.Add(page.Paragraph(paragraph))
@@ -120,4 +115,15 @@ func showNotice(v *core.Visit) *page.Page {
 			Href: v.Action("PublishNotice", "Replaces", content.Document, "Kind", int(content.Kind))}})
 	}
 	return p
+}
+
+func replaceableNotices(v *core.Visit) (all []page.Option) {
+	const newest = 500
+	published, _ := newestNotices(v, "", newest)
+	for _, n := range published {
+		if n.Publisher == v.Self.Id && n.ReplacedBy == 0 {
+			all = append(all, page.Option{Value: n.Content.Document, Label: core.JoinNames(n.Content.Title, n.Content.Document)})
+		}
+	}
+	return all
 }

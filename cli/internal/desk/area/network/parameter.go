@@ -21,22 +21,23 @@ func findSetting(v *core.Visit, name string) *setting.Setting {
 	return setting.Find(name, v.Head.ProtocolVersion, domain.ParameterValues(v))
 }
 
-func parameterWords(v *core.Visit) *signed.Reader { return (&core.Lookup{Visit: v}).Reader() }
+func parameterReader(v *core.Visit) *signed.Reader { return (&core.Lookup{Visit: v}).Reader() }
 
 func parameterValue(v *core.Visit, s *setting.Setting, value string) string {
-	return cmp.Or(parameterWords(v).ParameterValue(s.Name, value), v.T("未设置", "Not set"))
+	return cmp.Or(parameterReader(v).ParameterValue(s.Name, value), v.T("未设置", "Not set"))
 }
 
 func showParameters(v *core.Visit) *page.Page {
 	if name := v.In.Values.Get("Name"); name != "" {
 		return parameterPage(v, findSetting(v, name))
 	}
-	planned := v.Table(text("即将生效的变更", "Planned changes"), text("参数|生效日期|原值|新值", "Parameter|From|Old value|New value"))
+	planned := v.Table(text("即将生效的变更", "Planned changes"),
+		text("参数|生效日期|原值|新值", "Parameter|From|Old value|New value"))
 	planned.Empty = v.T("没有计划中的变更。", "No change is planned.")
 	all := v.Table(text("全部参数", "All parameters"),
 		text("参数及含义|现行值|类别|设置方", "Parameter and meaning|Current value|Subject|Set by"))
 	for _, s := range setting.All(v.Head.ProtocolVersion, domain.ParameterValues(v)) {
-		name := page.Cell{Text: parameterWords(v).Parameter(s.Name), Href: v.Link("parameters", "Name", s.Name), Keywords: s.Name}
+		name := page.Cell{Text: parameterReader(v).Parameter(s.Name), Href: v.Link("parameters", "Name", s.Name), Keywords: s.Name}
 		now := page.Cell{Text: parameterValue(v, s, s.On(v.Head.Day))}
 		if s.Member() != "" {
 			now.Text = v.T("逐项设置", "Set one by one")
@@ -59,7 +60,8 @@ func parameterPage(v *core.Visit, s *setting.Setting) *page.Page {
 	if s == nil {
 		return v.NotFound()
 	}
-	p := &page.Page{Caption: v.T("参数", "Parameter"), Title: parameterWords(v).Parameter(s.Name), Lead: s.Meaning.In(v.Language)}
+	p := &page.Page{Caption: v.T("参数", "Parameter"),
+		Title: parameterReader(v).Parameter(s.Name), Lead: s.Meaning.In(v.Language)}
 	if s.Member() == "" {
 		p.Add(parameterHistory(v, s))
 	}
@@ -68,13 +70,13 @@ func parameterPage(v *core.Visit, s *setting.Setting) *page.Page {
 		p.Add(page.Paragraph(v.T("此参数由%v设置。", "The %v sets this parameter.", v.Term(s.Setter()))), page.Buttons{back})
 		return p
 	}
-	from := form.Field[tx.Day](v.Language, "From", v.T("生效日期", "In force from"))
+	from := form.Field[tx.Day](v.Language, "From", core.FieldLabel[tx.SetParameter](v, "From"))
 	from.Value = v.Head.Day.Next().String()
 	if s.Rule.LastDay && v.Head.ProtocolVersion >= 3 {
 		from.Value = v.Head.Day.String()
 	}
-	p.Add(&page.Form{Title: v.T("变更", "Change it"), Fields: append(parameterMemberField(v, s), parameterValueField(v, s), from),
-		Buttons: v.ContinueButton(), Back: back})
+	p.Add(&page.Form{Title: v.T("变更", "Change it"), Buttons: v.ContinueButton(), Back: back,
+		Fields: append(parameterMemberField(v, s), parameterValueField(v, s), from)})
 	return p
 }
 
@@ -83,14 +85,15 @@ func parameterHistory(v *core.Visit, s *setting.Setting) *page.Table {
 	t.Empty = v.T("尚未设置。", "It has not been set.")
 	begun := page.Tag(v.T("现行", "Current"), page.Good)
 	for _, change := range slices.Backward(s.ChangesAfter(0)) {
-		status, value := page.Tag(v.T("即将生效", "Planned"), page.Waiting), page.Cell{Text: parameterValue(v, s, change.Value)}
+		tag := page.Tag(v.T("即将生效", "Planned"), page.Waiting)
+		value := page.Cell{Text: parameterValue(v, s, change.Value)}
 		if change.From <= v.Head.Day {
-			status, begun = begun, page.Tag(v.T("已被取代", "Replaced"), "")
+			tag, begun = begun, page.Tag(v.T("已被取代", "Replaced"), "")
 		} else if before := s.On(change.From - 1); before != "" && v.Is(s.Setter()) {
 			value.Links = []page.Link{{Text: v.T("取消此变更，沿用原值", "Cancel it and keep the old value"),
 				Href: v.Link("parameters", "Name", s.Name, "From", change.From, "Value", parameterInput(v, s, before))}}
 		}
-		t.Row(change.From, value, status)
+		t.Row(change.From, value, tag)
 	}
 	return t
 }
@@ -98,18 +101,20 @@ func parameterHistory(v *core.Visit, s *setting.Setting) *page.Table {
 // feeRecipients are the roles of the accounts that parameters name.
 var feeRecipients = map[string]tx.Role{"fee.allowance.account": tx.Exchange, "fee.ccer.account": tx.CCERExchange}
 
-// parameterInput returns a value as its field holds it.
+// parameterInput formats a value as it is entered in the form.
 func parameterInput(v *core.Visit, s *setting.Setting, value string) string {
 	if _, isAccount := feeRecipients[s.Name]; isAccount || s.Choices() != nil {
 		return value
 	}
-	return parameterWords(v).ParameterValue(s.Name, value)
+	return parameterReader(v).ParameterValue(s.Name, value)
 }
 
 func parameterValueField(v *core.Visit, s *setting.Setting) page.Field {
-	f := page.Field{Name: "Value", Label: v.T("新值", "New value"), Value: parameterInput(v, s, s.On(v.Head.Day))}
+	f := page.Field{Name: "Value", Label: core.FieldLabel[tx.SetParameter](v, "Value"),
+		Value: parameterInput(v, s, s.On(v.Head.Day))}
 	for _, choice := range s.Choices() {
-		f.Control, f.Options = page.Radios, append(f.Options, page.Option{Value: choice, Label: parameterValue(v, s, choice)})
+		f.Control = page.Radios
+		f.Options = append(f.Options, page.Option{Value: choice, Label: parameterValue(v, s, choice)})
 	}
 	if role, isAccount := feeRecipients[s.Name]; isAccount {
 		f.Control, f.Options = page.Radios, domain.AccountOptions(v, role)
@@ -121,7 +126,7 @@ func parameterValueField(v *core.Visit, s *setting.Setting) page.Field {
 
 // parameterMemberField asks which parameter of a family is meant.
 func parameterMemberField(v *core.Visit, s *setting.Setting) []page.Field {
-	f := page.Field{Name: "of", Label: v.T("适用于", "Applies to"), Control: page.Select, Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
+	f := selectField(v, "of", v.T("适用于", "Applies to"))
 	switch s.Member() {
 	case "":
 		return nil

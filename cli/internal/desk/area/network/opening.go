@@ -6,19 +6,19 @@ import (
 
 	"carbonledger/cli/internal/accounts"
 	"carbonledger/cli/internal/desk/core"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/openingpages"
-	register "carbonledger/cli/position"
+	"carbonledger/cli/position"
 	"carbonledger/tx"
 )
 
-func openingPositionForm(v *core.Visit, p *page.Page) []page.Field {
-	p.Lead = v.T("从原登记系统迁入余额，分两步，使用同一组表格：先与生态环境部会签总数，这须是账本的第一笔业务；开立所缺账户后，再登记各分页。",
+func showOpening(f *core.Form) {
+	f.Page.Lead = f.T("从原登记系统迁入余额，分两步，使用同一组表格："+
+		"先与生态环境部会签总数，这须是账本的第一笔业务；开立所缺账户后，再登记各分页。",
 		"An earlier register's position comes in two steps, from the same tables. First sign the totals with the ministry, "+
 			"as the ledger's first transaction. Then open the missing accounts, and book the pages.")
-	return []page.Field{{Name: sourceField, Control: page.Files, Label: v.T("期初余额的全部表格", "All tables of the position")}}
+	f.Inputs.Fields = []page.Field{{Name: sourceField, Control: page.Files,
+		Label: f.T("期初余额的全部表格", "All tables of the position")}}
 }
 
 func addOpeningPages(v *core.Visit, a *core.Agenda) {
@@ -30,19 +30,18 @@ func addOpeningPages(v *core.Visit, a *core.Agenda) {
 }
 
 // openingPosition reads and checks the tables. It returns nil if the form has failed.
-func openingPosition(v *core.Visit) (p *register.Source, pages [][]byte) {
+func openingPosition(v *core.Visit) (p *position.Source, pages [][]byte) {
 	founding := &v.Config.Founding
 	v.In.File(sourceField) // there must be one
 	readSources(v, func(dir string) (err error) {
-		p, err = register.Open(dir)
+		p, err = position.Open(dir)
 		if err != nil {
 			return err
 		}
 		// Only the genesis document is the same in both steps, whose pages must be equal.
 		p.ResolveCodes(founding.Parties)
-		network := register.Network{
-			Instruments: founding.Instruments, Accounts: accounts.Founding(founding), Version: founding.ProtocolVersion, Today: v.Head.Day,
-		}
+		network := position.Network{Instruments: founding.Instruments, Accounts: accounts.Founding(founding),
+			Version: founding.ProtocolVersion, Today: v.Head.Day}
 		if problems, count := p.Check(network); count > 0 {
 			return errors.New(strings.Join(problems, "; "))
 		}
@@ -55,30 +54,30 @@ func openingPosition(v *core.Visit) (p *register.Source, pages [][]byte) {
 	return p, pages
 }
 
-func submitOpeningTotals(v *core.Visit) {
-	p, pages := openingPosition(v)
+func readOpeningTotals(f *core.Form) []any {
+	p, pages := openingPosition(f.Visit)
 	if p == nil {
-		return
+		return nil
 	}
-	from := signing.NewOrigin(v)
 	if notes := p.Notes; len(notes) > 0 {
-		from.Details = func(v *core.Visit) []page.Block {
+		f.Details = func(v *core.Visit) []page.Block {
 			return []page.Block{&page.Message{Title: v.T("表格读取说明", "How the table was read"), Lines: notes}}
 		}
 	}
-	signing.ProposeFor(v, v.Self.Id, []tx.Operation{form.Wrap(p.Totals(pages))}, from)
+	return []any{p.Totals(pages)}
 }
 
-func submitOpeningPages(v *core.Visit) {
-	missing := int(v.Head.OpeningPagesMissing)
+func readOpeningPages(f *core.Form) []any {
+	missing := int(f.Head.OpeningPagesMissing)
 	if missing == 0 {
-		v.In.Fail("", "没有待登记的分页：总数尚未会签，或分页已全部登记。", "No page is missing. The totals are not signed yet, or all pages are booked.")
-		return
+		f.In.Fail("", "没有待登记的分页：总数尚未会签，或分页已全部登记。",
+			"No page is missing. The totals are not signed yet, or all pages are booked.")
+		return nil
 	}
-	_, pages := openingPosition(v)
-	var messages []any
+	_, pages := openingPosition(f.Visit)
+	messages := []any{} // nil would mean that the request is handled
 	for _, content := range pages[max(0, len(pages)-missing):] {
 		messages = append(messages, &tx.BringForwardPage{Page: content})
 	}
-	signing.Propose(v, messages...)
+	return messages
 }

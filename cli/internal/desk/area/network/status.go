@@ -49,8 +49,7 @@ func survey(v *core.Visit) ([]nodeReport, []backupReport) {
 			one.Addresses = []string{address}
 			n := nodeReport{address: address}
 			n.status, n.err = status.Of(api.WithProbe(ctx), one)
-			if n.err == nil &&
-				!bytes.Equal(n.status.Head.Chain.GenesisHash, config.Founding.Hash[:]) {
+			if n.err == nil && !bytes.Equal(n.status.Head.Chain.GenesisHash, config.Founding.Hash[:]) {
 				n.err = core.ErrOtherNetwork
 			}
 			nodes[i] = n
@@ -81,7 +80,7 @@ func checkpointSize(ctx context.Context, b core.Backup) (uint64, error) {
 	return size, nil
 }
 
-func showNetwork(v *core.Visit) *page.Page {
+func showStatus(v *core.Visit) *page.Page {
 	nodes, backups := survey(v)
 	var newest *api.StatusResponse
 	var answers []*api.StatusResponse
@@ -96,7 +95,7 @@ func showNetwork(v *core.Visit) *page.Page {
 	}
 	network := health.Assess(answers)
 	alarms := &page.Tasks{Title: v.T("告警", "Alarms"), Empty: v.T("没有告警。", "There are no alarms."),
-		Items: alarms(v, nodes, backups, newest, network)}
+		Items: alarmTasks(v, nodes, backups, newest, network)}
 	live := &page.Live{ID: "network"}
 	switch {
 	case newest == nil:
@@ -107,7 +106,7 @@ func showNetwork(v *core.Visit) *page.Page {
 	default:
 		v.Head = newest.Head
 		live.Blocks = []page.Block{
-			safety(v, network), alarms, sitesTable(v, newest, network), validatorsTable(v, newest),
+			safetyMessage(v, network), alarms, sitesTable(v, newest, network), validatorsTable(v, newest),
 			backupsTable(v, nodes, backups, newest), drillsTable(v, newest),
 		}
 	}
@@ -115,11 +114,11 @@ func showNetwork(v *core.Visit) *page.Page {
 	if v.Is(core.Validator) { // this is its home page
 		signing.AddPracticeTask(v, p)
 	}
-	p.Add(live, networkActions(v))
+	p.Add(live, actionButtons(v))
 	return p
 }
 
-func networkActions(v *core.Visit) (buttons page.Buttons) {
+func actionButtons(v *core.Visit) (buttons page.Buttons) {
 	for _, operation := range []string{"SetValidator", "RemoveValidator", "SetProtocolVersion", "SetLogKey"} {
 		if v.MayAsk(operation) {
 			buttons = append(buttons, v.ActionLink(operation))
@@ -131,8 +130,8 @@ func networkActions(v *core.Visit) (buttons page.Buttons) {
 	return buttons
 }
 
-// safety says whether the ledger runs, and what may fail now.
-func safety(v *core.Visit, n health.Network) *page.Message {
+// safetyMessage says whether the ledger runs, and what may fail now.
+func safetyMessage(v *core.Visit, n health.Network) *page.Message {
 	m := &page.Message{Tone: page.Bad}
 	switch {
 	case !n.Ready:
@@ -145,12 +144,13 @@ func safety(v *core.Visit, n health.Network) *page.Message {
 	case n.Check(health.Exempt(nil, false)) != nil:
 		m.Title = v.T("请先处理告警，再停止任何站点。", "Do not stop a site before you have dealt with the alarms.")
 	default:
-		m.Tone, m.Title = page.Good, v.T("任一站点故障，账本都能继续运行。", "Any one site may fail now without stopping the ledger.")
+		m.Tone = page.Good
+		m.Title = v.T("任一站点故障，账本都能继续运行。", "Any one site may fail now without stopping the ledger.")
 	}
 	return m
 }
 
-// alarmTitles name the kinds of warning that are about one validator, in Chinese and English.
+// alarmTitles has the titles of the warnings that are about one validator.
 var alarmTitles = map[string]page.Text{
 	warning.KindNotReady:    {ZH: "%v未就绪", EN: "%v is not ready"},
 	warning.KindRemoved:     {ZH: "%v已被移除", EN: "%v was removed"},
@@ -163,8 +163,9 @@ var alarmTitles = map[string]page.Text{
 	warning.KindArchive:     {ZH: "%v无法使用其归档", EN: "%v cannot use its archive"},
 }
 
-// alarms are what needs an operator. Their details are the nodes' own English words.
-func alarms(v *core.Visit, nodes []nodeReport, backups []backupReport, newest *api.StatusResponse, n health.Network) (all []page.Task) {
+// alarmTasks lists the problems that need an operator. Their details come from the nodes, in English.
+func alarmTasks(v *core.Visit, nodes []nodeReport, backups []backupReport, newest *api.StatusResponse,
+	n health.Network) (all []page.Task) {
 	add := func(detail, zh, en string, values ...any) {
 		all = append(all, page.Task{Link: page.Link{Text: v.T(zh, en, values...)}, Detail: detail,
 			Status: v.T("告警", "Alarm"), Tone: page.Bad})
@@ -173,7 +174,8 @@ func alarms(v *core.Visit, nodes []nodeReport, backups []backupReport, newest *a
 		if n.err != nil {
 			detail := exit.FirstLine(n.err)
 			if api.IsUnavailable(n.err) {
-				detail = v.T("请检查该节点的供电、网络和进程。技术信息：%v", "Check its power, network and process. Technical detail: %v", detail)
+				detail = v.T("请检查该节点的供电、网络和进程。技术信息：%v",
+					"Check its power, network and process. Technical detail: %v", detail)
 			}
 			add(detail, "%v没有应答", "%v does not answer", n.address)
 		}
@@ -198,19 +200,19 @@ func alarms(v *core.Visit, nodes []nodeReport, backups []backupReport, newest *a
 	return all
 }
 
-// members are the reporting node and its peers.
+// members returns the reporting node and its peers, sorted by site and name.
 func members(s *api.StatusResponse) []api.PeerStatus {
 	self := api.PeerStatus{Name: s.Node, Site: s.Site, Voter: s.Voter, Reachable: true, Agrees: true, Height: s.Head.Height}
 	all := append(slices.DeleteFunc(slices.Clone(s.Peers), func(p api.PeerStatus) bool { return p.Name == s.Node }), self)
-	slices.SortFunc(all, func(a,
-		b api.PeerStatus) int {
+	slices.SortFunc(all, func(a, b api.PeerStatus) int {
 		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Name, b.Name))
 	})
 	return all
 }
 
 func sitesTable(v *core.Visit, s *api.StatusResponse, n health.Network) *page.Table {
-	t := v.Table(text("站点", "Sites"), text("站点|若此站点故障|在线投票节点|投票节点", "Site|If it fails|Voters up|Voters"))
+	t := v.Table(text("站点", "Sites"),
+		text("站点|若此站点故障|在线投票节点|投票节点", "Site|If it fails|Voters up|Voters"))
 	for all := members(s); len(all) > 0; {
 		site, up, voters := all[0].Site, 0, 0
 		for ; len(all) > 0 && all[0].Site == site; all = all[1:] {

@@ -20,7 +20,8 @@ func recoveryPlanLink(v *core.Visit) page.Link {
 func showRecoveryPlan(v *core.Visit) *page.Page {
 	return &page.Page{
 		Title: recoveryPlanLink(v).Text,
-		Lead: v.T("仅用于多数验证节点永久丢失时，无须连接网络。生态环境部、注册登记机构和审计方依次签署，最后将文件交回节点运营方执行。",
+		Lead: v.T("仅用于多数验证节点永久丢失时，无须连接网络。"+
+			"生态环境部、注册登记机构和审计方依次签署，最后将文件交回节点运营方执行。",
 			"Only for a network that has lost most validators for good. It needs no connection. "+
 				"The ministry, the registry and an auditor sign in turn, and the operator applies the last file."),
 		Blocks: []page.Block{&page.Form{Buttons: v.ContinueButton(), Fields: []page.Field{{
@@ -33,7 +34,8 @@ func showRecoveryPlan(v *core.Visit) *page.Page {
 func submitRecoveryPlan(v *core.Visit) {
 	d, err := v.Drafts.Read(v.In.File(sourceField).Content)
 	if err != nil || !d.IsRecovery() {
-		v.In.Fail(sourceField, "这不是本网络的恢复方案，请重新索取。", "This is not a recovery plan of this network. Ask for it again.")
+		v.In.Fail(sourceField, "这不是本网络的恢复方案，请重新索取。",
+			"This is not a recovery plan of this network. Ask for it again.")
 		return
 	}
 	signing.ImportDraft(v, &d, sourceField, &signing.Origin{Back: "actions/Refound"})
@@ -42,12 +44,13 @@ func submitRecoveryPlan(v *core.Visit) {
 // recoveryPlanPage shows a recovery plan before and after it is signed. It asks no node, because none would answer.
 func recoveryPlanPage(v *core.Visit, d *draft.Draft) *page.Page {
 	defer v.Tolerate()()
-	v.Err = context.Canceled
-	p := &page.Page{Caption: v.T("核对并签名", "Check and sign"), Title: signing.Heading(v, d), Lead: v.Show(v.Catalog.Of(&d.Operations()[0]).Meaning)}
+	v.Err = context.Canceled // suppresses all queries
+	p := &page.Page{Caption: v.T("核对并签名", "Check and sign"),
+		Title: signing.Heading(v, d), Lead: v.Show(v.Catalog.Of(&d.Operations()[0]).Meaning)}
 	if d.State != draft.Unsigned {
-		p.Caption, p.Title, p.Lead = p.Title, v.T("请转交下一位签署人", "Pass the file on"),
-			v.T("您已签名。请将文件交给下一位签署人；三方均签齐后，交回节点运营方执行。",
-				"You have signed. Give the file to the next signer or, once all three institutions have signed, to the operator.")
+		p.Caption, p.Title = p.Title, v.T("请转交下一位签署人", "Pass the file on")
+		p.Lead = v.T("您已签名。请将文件交给下一位签署人；三方均签齐后，交回节点运营方执行。",
+			"You have signed. Give the file to the next signer or, once all three institutions have signed, to the operator.")
 		p.Add(page.Buttons{{Text: v.T("下载会签文件", "Download the file"), Href: v.Link("check/" + d.ID + "/file"), Primary: true}})
 		p.Add(signing.Summary(v, d)...)
 		return p
@@ -57,7 +60,8 @@ func recoveryPlanPage(v *core.Visit, d *draft.Draft) *page.Page {
 		p.Add(cause)
 	}
 	p.Add(signing.Summary(v, d)...)
-	p.Add(signing.WayOut(v, d), &page.Form{Action: v.Link("check/" + d.ID + "/recovery"), Buttons: signing.SigningButtons(v, d)})
+	p.Add(signing.WayOut(v, d),
+		&page.Form{Action: v.Link("check/" + d.ID + "/recovery"), Buttons: signing.SigningButtons(v, d)})
 	return p
 }
 
@@ -71,6 +75,7 @@ func signRecoveryPlan(v *core.Visit) {
 
 func offerRecovery(v *core.Visit, p *page.Page) {
 	if v.Self.Id == "" || v.Is(recoverySigners...) {
-		p.Add(&page.Fold{Label: v.T("网络已永久丢失？", "Is the network lost for good?"), Blocks: []page.Block{page.Buttons{recoveryPlanLink(v)}}})
+		p.Add(&page.Fold{Label: v.T("网络已永久丢失？", "Is the network lost for good?"),
+			Blocks: []page.Block{page.Buttons{recoveryPlanLink(v)}}})
 	}
 }
