@@ -1,6 +1,7 @@
 package people
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -12,6 +13,8 @@ import (
 )
 
 func actions() []*core.Action {
+	key := core.Field{Label: text("密钥持有人", "Key of"), Choices: keyChoices}
+	limit := core.Field{Empty: text("不限", "No limit")}
 	return []*core.Action{
 		{Op: new(tx.OpenAccount), Heading: domain.UnderAccounts, Verb: text("开立账户", "open the account"),
 			Shortcut: tx.Registry,
@@ -21,7 +24,8 @@ func actions() []*core.Action {
 			Fields: core.Fields{
 				"Id": {Hint: text("须与制作公钥证明时所用的标识一致，开户后不能更改。",
 					"The ID for which the keys were proved. It can never change.")},
-				"Role":        {Choices: formRoles},
+				"Role":        {Label: text("账户类型", "Kind of account"), Choices: roleChoices},
+				"Name":        {Label: text("单位名称", "Name")},
 				"Region":      {Is: form.MayBeEmpty},
 				"USCC":        {Is: form.MayBeEmpty},
 				"Sector":      {Is: form.MayBeEmpty, For: []tx.Role{tx.Registry}},
@@ -29,50 +33,48 @@ func actions() []*core.Action {
 				"Document":    {Label: text("文号", "Document")},
 			}},
 		{Op: new(tx.AddKey), Heading: domain.UnderAccounts, Verb: text("添加密钥", "add the key"),
-			Show: easierAt("people/invite"), Result: reportAddedKey, NextScreens: []string{"people"},
+			Show: preferScreen("people/invite"), Result: reportAddedKey, NextScreens: []string{"people"},
 			Fields: core.Fields{"AddKey.Key": {Label: text("新密钥", "New key")}}},
 		{Op: new(tx.RevokeKey), Heading: domain.UnderAccounts, Verb: text("撤销密钥", "revoke the key"),
 			Meaning: text("该密钥将立即失效，不能再签名或查询。",
 				"The key stops working at once, for signing and for reading."),
-			Result: reportRevokedKey, NextScreens: []string{"people"},
-			Fields: core.Fields{"Key": {Label: text("密钥持有人", "Key of"), Choices: formKeys}}},
+			Result: reportRevokedKey, NextScreens: []string{"people"}, Fields: core.Fields{"Key": key}},
 		{Op: new(tx.SetPolicy), Heading: domain.UnderAccounts, Verb: text("设置签署人数", "set the number of signers"),
-			Show: easierAt("people/policy"), NextScreens: []string{"people"},
-			Fields: core.Fields{"Operation": {Label: text("业务", "Action"), Choices: formOperations}}},
+			Show: preferScreen("people/policy"), NextScreens: []string{"people"},
+			Fields: core.Fields{
+				"Operation": {Label: text("业务", "Kind of action"), Choices: operationChoices},
+				"Persons":   {Label: text("须签署人数", "People who sign")},
+			}},
 		{Op: new(tx.RecoverKeys), Heading: domain.UnderAccounts, Verb: text("重置全部密钥", "replace all keys"),
 			Meaning:     text("下列密钥将取代该账户现有的全部密钥。", "These keys replace all present keys of the account."),
-			FromAccount: core.AccountLink{Order: 120, Field: "Party"}, Show: easierAt("openings/recovery"),
+			FromAccount: core.AccountLink{Order: 120, Field: "Party"}, Show: preferScreen("openings/recovery"),
 			Result: reportRecovery, NextScreens: []string{"accounts", "account"},
-			Fields: core.Fields{"Party": {Accounts: domain.AccountsOf(tx.Roles()...)}}},
+			Fields: core.Fields{
+				"Party":    {Accounts: domain.AccountsOf(tx.Roles()...)},
+				"Document": {Label: text("依据文号", "Document number")},
+			}},
 		{Op: new(tx.StopRecovery), Heading: domain.UnderAccounts,
 			Verb: text("终止密钥重置", "stop the replacement of keys")},
 		{Op: new(tx.SetKeyLimit), Heading: domain.UnderAccounts, Verb: text("设置限额", "set the limits"),
 			Meaning: text("限额适用于此人的全部密钥；超出时须另一人签署。", "Above a limit, a second person must sign."),
 			NoSum:   true, NextScreens: []string{"people"},
-			Fields: core.Fields{
-				"Key":       {Label: text("密钥持有人", "Key of"), Choices: formKeys},
-				"Tonnes":    {Empty: text("不限", "No limit")},
-				"Amount":    {Empty: text("不限", "No limit")},
-				"DayTonnes": {Empty: text("不限", "No limit")},
-				"DayAmount": {Empty: text("不限", "No limit")},
-			}},
+			Fields: core.Fields{"Key": key, "Tonnes": limit, "Amount": limit, "DayTonnes": limit, "DayAmount": limit}},
 		{Op: new(tx.SetKeyRights), Heading: domain.UnderAccounts, Verb: text("设置权限", "set the rights"),
-			Show: easierAt("people"), NextScreens: []string{"people"},
-			Fields: core.Fields{"Key": {Label: text("密钥持有人", "Key of"), Choices: formKeys}}},
+			Show: preferScreen("people"), NextScreens: []string{"people"}, Fields: core.Fields{"Key": key}},
 	}
 }
 
-func formKeys(v *core.Visit) []page.Option { return domain.KeyOptions(v, false) }
+func keyChoices(v *core.Visit) []page.Option { return domain.KeyOptions(v, false) }
 
-func formOperations(v *core.Visit) (all []page.Option) {
+func operationChoices(v *core.Visit) (all []page.Option) {
 	for _, r := range v.OwnRules() {
 		all = append(all, page.Option{Value: r.Operation, Label: v.RuleName(&r)})
 	}
 	return all
 }
 
-// formRoles are those whose accounts the desk's role opens.
-func formRoles(v *core.Visit) (all []page.Option) {
+// roleChoices offers the roles whose accounts the desk's role opens.
+func roleChoices(v *core.Visit) (all []page.Option) {
 	for _, role := range tx.Roles() {
 		opener := tx.Ministry
 		if slices.Contains(domain.Traders, role) {
@@ -85,4 +87,45 @@ func formRoles(v *core.Visit) (all []page.Option) {
 		}
 	}
 	return all
+}
+
+// preferScreen returns an Action.Show that redirects to a screen. The generated form remains for addresses with values.
+func preferScreen(path string) func(*core.Form) {
+	return func(f *core.Form) {
+		if len(f.In.Values)+len(f.In.Errors) == 0 {
+			f.Redirect(f.Link(path))
+			return
+		}
+		f.Generate()
+	}
+}
+
+func showOpeningForm(f *core.Form) {
+	f.Generate()
+	f.Page.Add(&page.Message{
+		Title: f.T("已在工作台提交申请的单位，无须在此填写。", "An applicant who used a desk needs nothing entered here."),
+		Links: []page.Link{{Text: f.T("查看开户申请", "See the applications"), Href: f.Link("openings")}}})
+}
+
+func reportOpening(o *core.Receipt, op *tx.Operation) {
+	m := op.GetOpenAccount()
+	o.SetTitle("账户已开立", "Account opened")
+	o.Result("%v的账户已开立，账户标识为%v。", "%v now has the account %v.", m.Name, m.Id)
+}
+
+func reportAddedKey(o *core.Receipt, op *tx.Operation) {
+	o.Result("已添加%v的密钥。", "The key of %v is added.",
+		cmp.Or(op.GetAddKey().Key.Person, o.Visit.T("未具名人员", "an unnamed person")))
+}
+
+func reportRevokedKey(o *core.Receipt, op *tx.Operation) {
+	o.Result("原密钥已撤销，不能再签名或查询：%v。",
+		"The former key is revoked, and can no longer sign or read: %v.", o.Visit.Person(op.GetRevokeKey().Key))
+}
+
+func reportRecovery(o *core.Receipt, op *tx.Operation) {
+	if o.Record(op.GetRecoverKeys().Party).Role == tx.Ministry {
+		o.Step("新密钥在等待期满后生效；期间生态环境部可以终止重置。",
+			"The new keys take effect after a waiting period, in which the ministry can stop this.")
+	}
 }

@@ -29,8 +29,8 @@ func Register(c *core.Catalog) {
 		{Path: "apply", Local: true, Show: showApply, Submit: submitApply},
 	})
 	c.AddActions(actions())
-	c.AddTasks(150, addOpenings, openers...)
-	c.AddTasks(160, addKeyCare, tx.Roles()...)
+	c.AddTasks(150, addOpeningTask, openers...)
+	c.AddTasks(160, addKeyTasks, tx.Roles()...)
 	c.Notes.Add(keyNotes)
 }
 

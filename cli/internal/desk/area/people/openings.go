@@ -14,21 +14,20 @@ import (
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/parse"
-	"carbonledger/cli/internal/term"
-	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
-// openers open the accounts of others.
+// openers are the roles that open accounts.
 var openers = []tx.Role{tx.Registry, tx.CCERRegistry, tx.Ministry}
 
 // localApplication verifies a signed form that did not come from the document service. It returns nil if that fails.
 func localApplication(v *core.Visit, signed []byte) *inbox.Application {
-	f, id, err := inbox.SignedForm{Signed: signed}.Read(v.Config.Founding.Hash)
+	envelope := inbox.SignedForm{Signed: signed}
+	f, id, err := envelope.Read(v.Config.Founding.Hash)
 	if err != nil {
 		return nil
 	}
-	return &inbox.Application{Status: inbox.Status{ID: id.String()}, SignedForm: inbox.SignedForm{Signed: signed}, Form: f}
+	return &inbox.Application{Status: inbox.Status{ID: id.String()}, SignedForm: envelope, Form: f}
 }
 
 // beingOpened reports whether one of the operations opens an application's account.
@@ -36,6 +35,7 @@ func beingOpened(a *inbox.Application, operations []tx.Operation) bool {
 	return slices.ContainsFunc(operations, func(op tx.Operation) bool { return a.Form.OpenedBy(op.GetOpenAccount()) })
 }
 
+// openApplications returns the applications that await a decision.
 func openApplications(v *core.Visit, w signing.Patience) (all []*inbox.Application, err error) {
 	err = signing.AskInbox(v, w, func(ctx context.Context, c inbox.Client) (err error) {
 		all, err = c.Applications(ctx)
@@ -44,7 +44,7 @@ func openApplications(v *core.Visit, w signing.Patience) (all []*inbox.Applicati
 	return all, err
 }
 
-func addOpenings(v *core.Visit, a *core.Agenda) {
+func addOpeningTask(v *core.Visit, a *core.Agenda) {
 	all, err := openApplications(v, signing.Briefly)
 	if err == nil && len(all) == 0 {
 		return
@@ -67,7 +67,7 @@ func showOpenings(v *core.Visit) *page.Page {
 		{Text: v.T("全部账户", "All accounts"), Href: v.Link("accounts")},
 		{Text: v.T("凭申请文件开户", "Open an account from a file"), Href: v.Link("openings/file")},
 	}
-	if v.Is(rule.Named["RecoverKeys"].Roles...) {
+	if v.Openable("openings/recovery") != nil {
 		buttons = append(buttons, page.Link{Text: v.T("重置遗失的密钥", "Recover lost keys"), Href: v.Link("openings/recovery")})
 	}
 	p.Add(buttons)
@@ -97,25 +97,24 @@ func showOpenings(v *core.Visit) *page.Page {
 }
 
 func applicationFacts(v *core.Visit, a *inbox.Application) page.Facts {
-	o := a.Form.Account
+	o, label := a.Form.Account, core.FieldLabel[tx.OpenAccount]
 	var sectors, people []string
-	for _, s := range append([]tx.Sector{o.Sector}, o.MoreSectors...) {
-		if s != tx.SectorUnspecified {
-			sectors = append(sectors, v.Label(s))
-		}
+	for _, s := range core.SectorsOf(&tx.Party{Sector: o.Sector, MoreSectors: o.MoreSectors}) {
+		sectors = append(sectors, v.Label(s))
 	}
 	for _, k := range o.Keys {
 		people = append(people, k.Person)
 	}
 	return slices.DeleteFunc(page.Facts{
-		{Label: v.T("单位名称", "Name"), Value: o.Name}, {Label: v.Label(term.CreditCode), Value: o.USCC},
-		{Label: v.T("账户类型", "Kind of account"), Value: v.Label(o.Role)}, {Label: v.Label(term.Province), Value: v.Name(o.Region)},
-		{Label: v.Label(term.Sector), Value: core.JoinNames(sectors...)}, {Label: v.T("人员", "People"), Value: core.JoinNames(people...)},
+		{Label: label(v, "Name"), Value: o.Name}, {Label: label(v, "USCC"), Value: o.USCC},
+		{Label: label(v, "Role"), Value: v.Label(o.Role)}, {Label: label(v, "Region"), Value: v.Name(o.Region)},
+		{Label: label(v, "Sector"), Value: core.JoinNames(sectors...)},
+		{Label: v.T("人员", "People"), Value: core.JoinNames(people...)},
 		{Label: v.T("联系方式", "Contact"), Value: a.Form.Contact},
 	}, func(f page.Fact) bool { return f.Value == "" })
 }
 
-// namedApplication returns the one that the address names, or nil.
+// namedApplication returns the application that the address names, or nil.
 func namedApplication(v *core.Visit) (*inbox.Application, tx.ID) {
 	id, err := tx.ParseID(v.Request.PathValue("id"))
 	if err != nil || !signing.HasInbox(v) {
@@ -142,7 +141,8 @@ var codeFromLetter = text("任何人都能冒名申请。请照该单位盖章�
 func confirmApplication(v *core.Visit, a *inbox.Application) {
 	confirmCode(v, checkcode.OfAccount(*a.Form.Account),
 		text("校验码与申请不符。请核对；如仍不符，申请可能在盖章后改动过或系冒名，请索取新的确认函。",
-			"The code does not match. Check it. The application may have changed since the letter, or be somebody else's: ask for a new letter."))
+			"The code does not match. Check it. "+
+				"The application may have changed since the letter, or be somebody else's: ask for a new letter."))
 }
 
 func applicationCodeFact(v *core.Visit, o *tx.OpenAccount) page.Fact {
@@ -157,7 +157,8 @@ func showOpening(v *core.Visit) *page.Page {
 	p := &page.Page{Caption: v.T("开户申请", "Application for an account"), Title: a.Form.Account.Name}
 	back := page.Link{Text: v.T("返回列表", "Back to the list"), Href: v.Link("openings")}
 	if a.State != inbox.Open {
-		p.Add(&page.Message{Title: v.Show(applicationEnds[a.State]), Lines: []string{a.Reason}}, applicationFacts(v, a), page.Buttons{back})
+		p.Add(&page.Message{Title: v.Show(applicationEnds[a.State]), Lines: []string{a.Reason}},
+			applicationFacts(v, a), page.Buttons{back})
 		return p
 	}
 	if beingOpened(a, signing.InFlight(v)) {
@@ -229,12 +230,13 @@ func submitOpeningFile(v *core.Visit) {
 	proposeOpening(v, a, upload.Content)
 }
 
-// proofFields ask for the papers that came with an application, if the network can name them.
+// proofFields asks for the papers that came with an application, if the protocol version records them.
 func proofFields(v *core.Visit) []page.Field {
 	if v.Head.ProtocolVersion < domain.ProofSince {
 		return nil
 	}
-	return []page.Field{{Name: domain.AttachmentsField, Control: page.Files, Optional: true, Label: v.T("开户证明材料", "Proof for the opening"),
+	return []page.Field{{Name: domain.AttachmentsField, Control: page.Files, Optional: true,
+		Label: core.FieldLabel[tx.OpenAccount](v, "Files"),
 		Hint: v.T("如营业执照、盖章函件的扫描件，至多9个。经签名的申请会自动一并留存。",
 			"Up to 9 files, such as scans of the licence and the sealed letter. The signed application is added automatically.")}}
 }

@@ -13,8 +13,9 @@ import (
 	"carbonledger/tx"
 )
 
-// personScreen is a screen about the key of the own account that its address names.
-func personScreen(path string, show func(*core.Visit, *tx.KeyRecord) *page.Page, submit func(*core.Visit, *tx.KeyRecord)) *core.Screen {
+// personScreen returns a screen about one of the own account's keys, which the address names.
+func personScreen(path string, show func(*core.Visit, *tx.KeyRecord) *page.Page,
+	submit func(*core.Visit, *tx.KeyRecord)) *core.Screen {
 	find := func(v *core.Visit) *tx.KeyRecord {
 		key, _ := tx.ParsePublicKey(v.Request.PathValue("key")) // an invalid one has no record
 		return v.KeyRecord(key)
@@ -40,7 +41,8 @@ func personLink(v *core.Visit, k *tx.KeyRecord, path string) string {
 }
 
 func expiresSoon(v *core.Visit, k *tx.KeyRecord) bool {
-	return k.RevokedHeight == 0 && v.Head.Time <= k.ValidUntil && warning.Expiry(v.Head.Time, warning.End{At: k.ValidUntil}) != nil
+	return k.RevokedHeight == 0 && v.Head.Time <= k.ValidUntil &&
+		warning.Expiry(v.Head.Time, warning.End{At: k.ValidUntil}) != nil
 }
 
 func keyStatus(v *core.Visit, k *tx.KeyRecord) page.Cell {
@@ -59,8 +61,8 @@ func keyStatus(v *core.Visit, k *tx.KeyRecord) page.Cell {
 	return page.Tag(v.T("有效", "Valid"), page.Good)
 }
 
-// addKeyCare reminds of a missing backup, and of keys that are about to expire.
-func addKeyCare(v *core.Visit, a *core.Agenda) {
+// addKeyTasks adds tasks for a missing backup, a missing colleague, and keys that are about to expire.
+func addKeyTasks(v *core.Visit, a *core.Agenda) {
 	own := v.Profile()
 	if own.NeedsBackup() {
 		a.Todo = append(a.Todo, core.BackupTask(v))
@@ -91,7 +93,8 @@ func showPeople(v *core.Visit) *page.Page {
 	for _, revoked := range []bool{false, true} {
 		for _, k := range v.Self.Keys {
 			if revoked == (k.RevokedHeight != 0) {
-				t.Row(page.Link{Text: domain.HolderOf(v, &k), Href: personLink(v, &k, "")}, keyStatus(v, &k), v.Label(tx.Right(k.Rights)), checkcode.OfKey(k.Key))
+				t.Row(page.Link{Text: domain.HolderOf(v, &k), Href: personLink(v, &k, "")},
+					keyStatus(v, &k), v.Label(tx.Right(k.Rights)), checkcode.OfKey(k.Key))
 			}
 		}
 	}
@@ -102,10 +105,8 @@ func showPeople(v *core.Visit) *page.Page {
 
 func showPerson(v *core.Visit, k *tx.KeyRecord) *page.Page {
 	p := &page.Page{Caption: v.T("人员与密钥", "People and keys"), Title: domain.HolderOf(v, k)}
-	p.Add(page.Facts{
-		{Label: v.T("状态", "Status"), Value: keyStatus(v, k).Text}, {Label: v.T("权限", "Rights"), Value: v.Label(tx.Right(k.Rights))},
-		core.KeyCodeFact(v, k.Key),
-	})
+	p.Add(page.Facts{{Label: v.T("状态", "Status"), Value: keyStatus(v, k).Text},
+		{Label: v.T("权限", "Rights"), Value: v.Label(tx.Right(k.Rights))}, core.KeyCodeFact(v, k.Key)})
 	buttons := page.Buttons{{Text: v.T("更换密钥", "Replace the key"), Href: personLink(v, k, "/replace")}}
 	if k.RevokedHeight != 0 {
 		p.Add(buttons)
@@ -138,9 +139,10 @@ func showLoss(v *core.Visit) *page.Page {
 
 func recoveryAdvice(v *core.Visit) *page.Message {
 	return &page.Message{Title: v.T("如果剩下能签名的人员不足", "If too few people can still sign"), Lines: []string{
-		v.T("须由注册登记机构重置本单位的全部密钥。每人在锁定页面选择“忘记口令或遗失密钥”，再将密钥申请文件和盖章的遗失报告送交该机构。",
-			`The registry then replaces all your keys. Each person chooses "I forgot my passphrase, or lost my key" on the lock screen, `+
-				"and sends the key request and the sealed report to the registry."),
+		v.T("须由注册登记机构重置本单位的全部密钥。"+
+			"每人在锁定页面选择“忘记口令或遗失密钥”，再将密钥申请文件和盖章的遗失报告送交该机构。",
+			`The registry then replaces all your keys. Each person chooses "I forgot my passphrase, or lost my key" `+
+				"on the lock screen, and sends the key request and the sealed report to the registry."),
 		core.TheftAdvice(v),
 	}}
 }
@@ -174,7 +176,7 @@ func submitRevoke(v *core.Visit, k *tx.KeyRecord) {
 	signing.ProposeWith(v, func(no *tx.Rejection) {
 		if no.Reason == tx.TooFewPersons || no.Reason == tx.LastKey {
 			v.In.Fail("", "本单位须保留%v名能签名的人员，因此此密钥只能更换，不能单独撤销。",
-				"This account must keep %v people who can sign, so this key can only be replaced.", keySigners(v, v.Self))
+				"This account must keep %v people who can sign, so this key can only be replaced.", keySigners(v))
 			if len(messages) > 0 {
 				v.Report = append(v.Report, page.Buttons{v.ActionLink("WithdrawAllOrders")})
 			}

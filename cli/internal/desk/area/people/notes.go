@@ -13,49 +13,7 @@ import (
 	"carbonledger/tx"
 )
 
-func reportOpening(o *core.Receipt, op *tx.Operation) {
-	m := op.GetOpenAccount()
-	o.SetTitle("账户已开立", "Account opened")
-	o.Result("%v的账户已开立，账户标识为%v。", "%v now has the account %v.", m.Name, m.Id)
-}
-
-func reportAddedKey(o *core.Receipt, op *tx.Operation) {
-	o.Result("已添加%v的密钥。", "The key of %v is added.", cmp.Or(op.GetAddKey().Key.Person, o.Visit.T("未具名人员", "an unnamed person")))
-}
-
-func reportRevokedKey(o *core.Receipt, op *tx.Operation) {
-	o.Result("原密钥已撤销，不能再签名或查询：%v。",
-		"The former key is revoked, and can no longer sign or read: %v.", o.Visit.Person(op.GetRevokeKey().Key))
-}
-
-func reportRecovery(o *core.Receipt, op *tx.Operation) {
-	if o.Record(op.GetRecoverKeys().Party).Role == tx.Ministry {
-		o.Step("新密钥在等待期满后生效；期间生态环境部可以终止重置。",
-			"The new keys take effect after a waiting period, in which the ministry can stop this.")
-	}
-}
-
-// easierAt returns an Action.Show that leads to a screen. The generated form remains for addresses with values.
-func easierAt(path string) func(*core.Form) {
-	return func(f *core.Form) {
-		if len(f.In.Values)+len(f.In.Errors) == 0 {
-			f.Redirect(f.Link(path))
-			return
-		}
-		f.Generate()
-	}
-}
-
-func showOpeningForm(f *core.Form) {
-	f.Generate()
-	if f.Is(openers...) {
-		f.Page.Add(&page.Message{
-			Title: f.T("已在工作台提交申请的单位，无须在此填写。", "An applicant who used a desk needs nothing entered here."),
-			Links: []page.Link{{Text: f.T("查看开户申请", "See the applications"), Href: f.Link("openings")}}})
-	}
-}
-
-// keyNotes are what a signer must know about a draft's changes to keys and policies.
+// keyNotes returns what a signer must know about a draft's changes to keys and policies.
 func keyNotes(v *core.Visit, d *draft.Draft) (notes []page.Block) {
 	own := d.Parts[0].Body.Party == v.Self.Id
 	for _, op := range signing.Effective(d) {
@@ -63,18 +21,20 @@ func keyNotes(v *core.Visit, d *draft.Draft) (notes []page.Block) {
 		case *tx.Operation_OpenAccount:
 			notes = append(notes, page.Facts{applicationCodeFact(v, o.OpenAccount)})
 		case *tx.Operation_RecoverKeys:
-			notes = append(notes, lostLimits(v, signing.NewLookup(v, d).Record(o.RecoverKeys.Party).Keys, o.RecoverKeys.Keys)...)
+			before := signing.NewLookup(v, d).Record(o.RecoverKeys.Party).Keys
+			notes = append(notes, lostLimits(v, before, o.RecoverKeys.Keys)...)
 		case *tx.Operation_SetKeyRights:
 			if o.SetKeyRights.Key.Equal(new(v.OwnKey())) && tx.Right(o.SetKeyRights.Rights)&tx.RightView == 0 {
 				notes = append(notes, &page.Message{Tone: page.Bad,
-					Title: v.T("此后您将无法在工作台上查看本单位的数据。", "After this, your desk can no longer show this account's data.")})
+					Title: v.T("此后您将无法在工作台上查看本单位的数据。",
+						"After this, your desk can no longer show this account's data.")})
 			}
 		case *tx.Operation_SetPolicy:
 			if own {
 				notes = append(notes, page.Facts{{Label: v.T("适用范围", "Covers"), Value: domain.CoveredBy(v, o.SetPolicy.Operation)}})
 			}
 		case *tx.Operation_RevokeKey:
-			if own && d.Route != draft.Send && v.SignersWithout(o.RevokeKey.Key) < keySigners(v, v.Self) {
+			if own && d.Route != draft.Send && v.SignersWithout(o.RevokeKey.Key) < keySigners(v) {
 				m := recoveryAdvice(v)
 				m.Tone, m.Title = page.Bad, v.T("其余人员不足，须由旧密钥本身会签。如它已遗失：",
 					"Too few others can, so the old key itself must sign this. If it is lost:")
@@ -88,25 +48,14 @@ func keyNotes(v *core.Visit, d *draft.Draft) (notes []page.Block) {
 	return notes
 }
 
-// keySigners is how many people a change of an account's keys needs at least. The ministry may require more.
-func keySigners(v *core.Visit, p tx.Party) int {
-	n := 1
-	if p.Role.Institution() && domain.Parameters(v)["one.person"] != "on" {
-		n = 2
-	}
-	for _, policy := range p.Policies {
-		n = max(n, int(policy.Persons))
-	}
-	return n
-}
-
 // lostRights warns if a draft takes a right from its last holder, because nobody can grant a right that they lack.
 func lostRights(v *core.Visit, d *draft.Draft) []page.Block {
 	var lost uint32
 	rights := map[string]uint32{}
 	for _, k := range v.Self.Keys {
 		if core.Usable(v, &k) {
-			rights[k.Key.String()], lost = k.Rights, lost|k.Rights
+			rights[k.Key.String()] = k.Rights
+			lost |= k.Rights
 		}
 	}
 	for _, op := range signing.Effective(d) {
@@ -135,7 +84,8 @@ func lostRights(v *core.Visit, d *draft.Draft) []page.Block {
 func lostLimits(v *core.Visit, before []tx.KeyRecord, after []tx.ProvenKey) []page.Block {
 	var names []string
 	for _, k := range before {
-		if k.RevokedHeight == 0 && k.Limit != nil && !slices.ContainsFunc(after, func(n tx.ProvenKey) bool { return n.Person == k.Person }) {
+		kept := slices.ContainsFunc(after, func(n tx.ProvenKey) bool { return n.Person == k.Person })
+		if k.RevokedHeight == 0 && k.Limit != nil && !kept {
 			names = core.AppendNew(names, domain.HolderOf(v, &k))
 		}
 	}

@@ -1,6 +1,7 @@
 package people
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"carbonledger/cli/internal/desk/profile"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -23,20 +25,22 @@ func codeField(v *core.Visit, source page.Text) page.Field {
 	return page.Field{Name: "code", Label: v.T("校验码", "Check code"), Hint: v.T("共24位数字。%v", "24 digits. %v", source)}
 }
 
-// confirmCode requires a check code on one line of the codeField.
+// confirmCode fails the form unless one of the entered lines is the check code.
 func confirmCode(v *core.Visit, code string, mismatch page.Text) {
 	digits := func(s string) string {
 		return strings.Join(strings.FieldsFunc(parse.Fold(s), func(r rune) bool { return r < '0' || r > '9' }), "")
 	}
 	entered := v.In.Values.Get("code")
+	matches := func(line string) bool { return digits(line) == digits(code) }
 	if digits(entered) == "" {
 		v.In.Fail("code", "请填写校验码。", "Enter the check code.")
-	} else if !slices.ContainsFunc(strings.Split(entered, "\n"), func(line string) bool { return digits(line) == digits(code) }) {
+	} else if !slices.ContainsFunc(strings.Split(entered, "\n"), matches) {
 		v.In.Fail("code", "%v", "%v", mismatch)
 	}
 }
 
-// readKeyRequest returns an uploaded key that the codeField confirms, and its account. That must be party, if given.
+// readKeyRequest returns the account and the key of an uploaded request. The entered check code must match the key,
+// and the account must be party unless that is empty.
 func readKeyRequest(v *core.Visit, upload form.Upload, party string) (string, tx.ProvenKey) {
 	f := core.DecodeDeskFile(v, upload, askAgain, profile.KeyRequest)
 	if f == nil {
@@ -61,7 +65,8 @@ func readKeyRequest(v *core.Visit, upload form.Upload, party string) (string, tx
 // addInvitation explains how a colleague makes a key request, and returns the form that takes it.
 func addInvitation(v *core.Visit, p *page.Page) *page.Form {
 	p.Add(page.Heading(v.T("1. 同事创建密钥", "1. Your colleague creates a key")),
-		page.Paragraph(v.T("对方在自己的电脑上启动工作台，载入邀请文件或网络文件，再把密钥申请文件发给您。邀请文件不含机密，也不授予任何权限。",
+		page.Paragraph(v.T("对方在自己的电脑上启动工作台，载入邀请文件或网络文件，"+
+			"再把密钥申请文件发给您。邀请文件不含机密，也不授予任何权限。",
 			"They start the desk on their own computer, load the invitation or the network file, and send you a key request. "+
 				"The invitation holds no secret and grants nothing.")))
 	if v.Config.Network != nil {
@@ -87,13 +92,11 @@ func serveInvitation(v *core.Visit) *page.Page {
 }
 
 func validityField(v *core.Visit, until tx.Instant) page.Field {
-	f := form.Field[tx.Day](v.Language, "until", v.T("有效期至", "Valid until"))
-	f.Hint = v.T("不填则长期有效。", "If you leave it empty, the key never expires.")
-	f.Optional = true
+	f := form.Field[tx.Day](v.Language, "until", core.FieldLabel[tx.AddKey](v, "ValidUntil"))
 	if until != 0 {
 		f.Value = until.Day().String()
 	}
-	return f
+	return domain.OptionalField(f, v.T("不填则长期有效。", "If you leave it empty, the key never expires."))
 }
 
 // readNewKey returns the key of the invitation's form, which is valid to the end of the entered day.
@@ -114,10 +117,16 @@ func readNewKey(v *core.Visit) tx.ProvenKey {
 func showInvite(v *core.Visit) *page.Page {
 	p := &page.Page{Title: v.T("邀请同事", "Invite a colleague")}
 	f := addInvitation(v, p)
-	f.Fields = slices.Concat(f.Fields, []page.Field{{Name: "person", Label: v.T("姓名", "Name"), Optional: true,
-		Hint: v.T("不填则采用对方填写的姓名。", "Leave it empty for the name that your colleague entered.")}},
-		rightFields(v, 0, tx.RightView), []page.Field{validityField(v, 0)}, limitFields(v, nil))
+	f.Fields = append(f.Fields, page.Field{Name: "person", Label: core.FieldLabel[tx.AddKey](v, "Person"), Optional: true,
+		Hint: v.T("不填则采用对方填写的姓名。", "Leave it empty for the name that your colleague entered.")})
+	f.Fields = slices.Concat(f.Fields, rightFields(v, 0, tx.RightView),
+		[]page.Field{validityField(v, 0)}, limitFields(v, nil))
 	return p
+}
+
+// heldBy reports whether a key is unrevoked and belongs to a person. Names are compared in normalised form.
+func heldBy(k *tx.KeyRecord, person string) bool {
+	return k.RevokedHeight == 0 && parse.Key(k.Person) == parse.Key(person)
 }
 
 func submitInvite(v *core.Visit) {
@@ -131,10 +140,11 @@ func submitInvite(v *core.Visit) {
 		if k.Person == key.Person {
 			inherited = k.Limit
 		}
-		if k.RevokedHeight == 0 && parse.Key(k.Person) == parse.Key(key.Person) {
+		if heldBy(&k, key.Person) {
 			v.In.Fail("person",
 				"已有名为%v的人员。如是同一人，请在其页面上更换密钥；如是另一人，请填写可区分的姓名。",
-				"There is a person named %v already. If it is the same one, replace the key on their page. Otherwise enter a name that differs.",
+				"There is a person named %v already. "+
+					"If it is the same one, replace the key on their page. Otherwise enter a name that differs.",
 				k.Person)
 		}
 	}
@@ -150,9 +160,12 @@ func showReplace(v *core.Visit, k *tx.KeyRecord) *page.Page {
 		Lead: v.T("新密钥沿用此人的权限和限额，旧密钥同时撤销。",
 			"The new key gets this person's rights and limits, and the old one is revoked.")}
 	if domain.IsMine(v, k) {
-		p.Add(&page.Message{Title: v.T("这是您本人的密钥，以下两步都由您办理。", "This is your own key, so both steps are yours."),
-			Lines: []string{v.T("请锁定工作台，选择“添加另一把密钥”，创建密钥、下载密钥申请文件并记下校验码；再用现有密钥解锁，回到此页。",
-				`Lock the desk, choose "Set up another key", and keep its key request and check code. Then unlock this key, and return here.`)}})
+		p.Add(&page.Message{Title: v.T("这是您本人的密钥，以下两步都由您办理。",
+			"This is your own key, so both steps are yours."),
+			Lines: []string{v.T("请锁定工作台，选择“添加另一把密钥”，"+
+				"创建密钥、下载密钥申请文件并记下校验码；再用现有密钥解锁，回到此页。",
+				`Lock the desk, choose "Set up another key", and keep its key request and check code. `+
+					`Then unlock this key, and return here.`)}})
 	}
 	f, until := addInvitation(v, p), k.ValidUntil
 	if expiresSoon(v, k) || until < v.Head.Time {
@@ -181,4 +194,41 @@ func submitReplace(v *core.Visit, old *tx.KeyRecord) {
 		messages = append(messages, &tx.RevokeKey{Key: old.Key})
 	}
 	signing.Propose(v, messages...)
+}
+
+func showRecovery(v *core.Visit) *page.Page {
+	codes := codeField(v, text("请照该单位盖章的遗失报告填写，每行一个。",
+		"Copy them from the sealed reports of the loss, one on each line."))
+	codes.Control = page.Lines
+	return &page.Page{
+		Title: v.T("重置遗失的密钥", "Recover lost keys"),
+		Lead: v.T("该单位现有的全部密钥将永久撤销，新密钥具有全部权限。须由生态环境部会签。",
+			"This revokes all keys of the account for good, and gives all rights to the new ones. The ministry signs too."),
+		Blocks: []page.Block{&page.Form{Buttons: v.ContinueButton(), Fields: []page.Field{
+			{Name: core.SetupField, Control: page.Files, Label: v.T("密钥申请文件", "Key requests"),
+				Hint: v.T("每人一个。该单位的业务须几人签署，就至少需要几个。",
+					"One for each person, and at least as many as must sign for the account.")},
+			codes, {Name: "document", Label: core.FieldLabel[tx.RecoverKeys](v, "Document")},
+		}}},
+	}
+}
+
+func submitRecovery(v *core.Visit) {
+	o := &tx.RecoverKeys{Document: form.Get[string](v.In, "document")}
+	v.In.File(core.SetupField) // there must be one
+	for _, upload := range v.In.Files[core.SetupField] {
+		var key tx.ProvenKey
+		o.Party, key = readKeyRequest(v, upload, o.Party)
+		o.Keys = append(o.Keys, key)
+	}
+	if v.In.Failed() {
+		return
+	}
+	out, err := v.Client.GetParty(v.Ctx, &api.GetPartyRequest{Id: o.Party})
+	v.Fail(err)
+	for i, key := range o.Keys { // limits follow the exact name
+		same := core.Find(out.GetParty().Keys, func(k tx.KeyRecord) bool { return heldBy(&k, key.Person) })
+		o.Keys[i].Person = cmp.Or(same.Person, key.Person)
+	}
+	signing.Propose(v, o)
 }
