@@ -1,4 +1,4 @@
-// Package inbox is the desk's area for the inbox: requests that collect signatures, and the files of the document service.
+// Package inbox is the desk's area for requests that collect signatures, and for the files of the document service.
 package inbox
 
 import (
@@ -10,7 +10,7 @@ import (
 // Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
-		{Path: "review", Menu: inboxTitle, Order: 170, Show: showReview, Submit: submitRequest},
+		{Path: "review", Menu: menuTitle, Order: 170, Show: showReview, Submit: submitRequest},
 		{Path: "review/finished", Show: showFinished},
 		{Path: "review/return", Show: showReturn, Submit: submitReturn},
 		{Path: "review/download", Show: serveStoredRequest},
@@ -20,7 +20,7 @@ func Register(c *core.Catalog) {
 		{Path: "file/{sha256}", Show: serveFile},
 	})
 	c.AddActions(actions())
-	c.AddTasks(0, addInbox, tx.Roles()...) // first, because it tells the other areas what is in flight
+	c.AddTasks(0, addTasks, tx.Roles()...) // first, because it tells the other areas what is in flight
 	c.OnCopy.Add("files", "file")
 }
 

@@ -23,8 +23,8 @@ import (
 	"carbonledger/tx"
 )
 
-// service returns the client of the document service for a folder, which may be empty. It is nil if the visit has failed.
-func service(v *core.Visit, folder fileref.Folder) *documents.Client {
+// documentService connects to the service, after checking the folder if there is one. It returns nil on failure.
+func documentService(v *core.Visit, folder fileref.Folder) *documents.Client {
 	if v.Config.Documents == nil || folder != "" && folder.Check() != nil {
 		v.NotFound()
 		return nil
@@ -41,7 +41,7 @@ func serveFile(v *core.Visit) *page.Page {
 		return v.NotFound()
 	}
 	folder := fileref.Folder(v.In.Values.Get("folder"))
-	c := service(v, folder)
+	c := documentService(v, folder)
 	if c == nil {
 		return nil
 	}
@@ -68,7 +68,8 @@ func serveFile(v *core.Visit) *page.Page {
 // may outlast the timeout of a page.
 func openFile(v *core.Visit, c *documents.Client, folder fileref.Folder, sum string) (*http.Response, error) {
 	if id, err := tx.ParseID(v.In.Values.Get("request")); err == nil {
-		if response, err := c.OpenIn(v.Request.Context(), inbox.FilesRoute(id), sum, false); documents.StatusOf(err) != http.StatusConflict {
+		response, err := c.OpenIn(v.Request.Context(), inbox.FilesRoute(id), sum, false)
+		if documents.StatusOf(err) != http.StatusConflict {
 			return response, err
 		}
 	}
@@ -78,7 +79,7 @@ func openFile(v *core.Visit, c *documents.Client, folder fileref.Folder, sum str
 // folderFiles returns the folder that the address names, and its files with the newest of each record first.
 func folderFiles(v *core.Visit) (folder fileref.Folder, files []documents.File) {
 	folder = fileref.Folder(v.Request.PathValue("folder"))
-	if c := service(v, folder); c != nil && folder != "" {
+	if c := documentService(v, folder); c != nil && folder != "" {
 		var err error
 		files, err = c.List(v.Ctx, folder)
 		v.Fail(err)
@@ -89,22 +90,22 @@ func folderFiles(v *core.Visit) (folder fileref.Folder, files []documents.File) 
 	return folder, files
 }
 
-// mayUpload is true for the own party's files, and for those of a firm that was merged into it: a firm can list no
-// other firm's year.
+// mayUpload reports whether a file is the own party's, or that of a company that was merged into it. A company cannot
+// list the folder of any other company.
 func mayUpload(v *core.Visit, f documents.File) bool {
-	firm, _ := f.Folder.Firm()
-	return f.Sender == v.Self.Id || v.Is(domain.Companies...) && f.Sender == firm
+	company, _ := f.Folder.Firm()
+	return f.Sender == v.Self.Id || v.Is(domain.Companies...) && f.Sender == company
 }
 
 // showFiles lists a folder. Without one it only takes uploads, such as those of an action that is not booked yet.
 func showFiles(v *core.Visit) *page.Page {
 	folder, files := folderFiles(v)
 	p := &page.Page{Title: v.T("文件", "Files"), Caption: signing.SharedFolders[folder].In(v.Language)}
-	firm, year := folder.Firm()
+	company, year := folder.Firm()
 	if folder.Opening() {
-		p.Caption = v.T("%v · 开户证明材料", "%v · Proof for the opening", v.Name(firm))
-	} else if firm != "" {
-		p.Caption = v.T("%v · %v年度", "%v · %v", v.Name(firm), year)
+		p.Caption = v.T("%v · 开户证明材料", "%v · Proof for the opening", v.Name(company))
+	} else if company != "" {
+		p.Caption = v.T("%v · %v年度", "%v · %v", v.Name(company), year)
 	} else if number, ok := strings.CutPrefix(string(folder), "projects/"); ok {
 		p.Caption = v.T("CCER项目%06v", "CCER project %06v", number)
 	}
@@ -119,11 +120,14 @@ func showFiles(v *core.Visit) *page.Page {
 		Buttons: []page.Button{{Label: v.T("上传", "Upload")}},
 	}
 	if folder == "" {
-		p.Lead = v.T("只有本单位的记录所列的文件，他人才能打开。“排放数据”和“CCER”中的“全部文件”显示还缺哪些。",
-			`Others can open a file only if one of your records names it. "All files" under Emissions and CCER shows what is missing.`)
+		p.Lead = v.T("只有本单位的记录所列的文件，他人才能打开。"+
+			"“排放数据”和“CCER”中的“全部文件”显示还缺哪些。",
+			`Others can open a file only if one of your records names it. `+
+				`"All files" under Emissions and CCER shows what is missing.`)
 		public := &page.Directory{Title: v.T("公开文件", "Public files")}
 		for _, f := range []fileref.Folder{fileref.Notices, fileref.Penalties, fileref.Methodologies} {
-			public.Links = append(public.Links, page.Link{Text: signing.SharedFolders[f].In(v.Language), Href: v.Link("files/" + string(f))})
+			public.Links = append(public.Links,
+				page.Link{Text: signing.SharedFolders[f].In(v.Language), Href: v.Link("files/" + string(f))})
 		}
 		p.Add(upload, public)
 		return p
@@ -156,7 +160,7 @@ func filesTable(v *core.Visit, files []documents.File) *page.Table {
 
 func submitFiles(v *core.Visit) {
 	folder, named := folderFiles(v)
-	v.In.File(domain.AttachmentsField)
+	v.In.File(domain.AttachmentsField) // there must be one
 	if v.Err != nil {
 		return
 	}
@@ -170,8 +174,10 @@ func submitFiles(v *core.Visit) {
 	for _, chosen := range v.In.Digests(domain.AttachmentsField) {
 		sum := hex.EncodeToString(chosen.Sha256)
 		if folder != "" && senders[sum] == "" {
-			v.In.Fail(domain.AttachmentsField, "本单位在此的记录未列出%v，或其内容已改动。没有上传任何文件，请选择原文件。",
-				"None of your records here names %v, or it has changed. Nothing was uploaded: choose the original.", parse.Quote(chosen.Name))
+			v.In.Fail(domain.AttachmentsField,
+				"本单位在此的记录未列出%v，或其内容已改动。没有上传任何文件，请选择原文件。",
+				"None of your records here names %v, or it has changed. Nothing was uploaded: choose the original.",
+				parse.Quote(chosen.Name))
 		}
 		ref := fileref.Ref{Name: chosen.Name, SHA256: sum, Sender: cmp.Or(senders[sum], v.Self.Id)}
 		files = append(files, attachment.File{Ref: ref, Content: v.In.Spool.Content(sum)})

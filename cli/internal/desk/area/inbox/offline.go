@@ -82,3 +82,13 @@ func serveStoredRequest(v *core.Visit) *page.Page {
 	}
 	return v.SendFile(r.Content.Export())
 }
+
+func offerFiles(v *core.Visit, p *page.Page, r *signing.Request) {
+	links := page.Buttons{{Text: v.T("下载会签文件", "Download the file"), Href: v.Link("review/download", "id", r.ID)}}
+	if len(r.Content.Parts) == 1 {
+		links = append(links, page.Link{Text: v.T("下载命令行格式", "Download for the command line"),
+			Href: v.Link("review/download", "id", r.ID, "format", "tx")})
+	}
+	p.Add(page.Heading(v.T("离线签署", "Offline signers")),
+		append(links, page.Link{Text: v.T("上传已签文件", "Upload the signed file"), Href: v.Link("review/file")}))
+}

@@ -2,16 +2,22 @@ package inbox
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"net/http"
+	"reflect"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
@@ -24,7 +30,7 @@ func showRequest(v *core.Visit) *page.Page {
 	}
 	signing.TryRequests(v, signing.Patiently, r)
 	r.Content.Closed = r.State != inbox.Open
-	p := &page.Page{Caption: concerned(v, r), Title: requestTitle(v, r)}
+	p := &page.Page{Caption: requestParties(v, r), Title: requestTitle(v, r)}
 	if v.In.Values.Has("added") {
 		p.Add(&page.Message{Tone: page.Good, Title: v.T("文件中的签名已加入。", "The file's signatures were added.")})
 	}
@@ -32,7 +38,8 @@ func showRequest(v *core.Visit) *page.Page {
 		p.Lead = v.T("此业务在您打开页面后已经结束，本次操作没有生效。",
 			"This ended while your page was open, so your last step changed nothing.")
 	}
-	f := &page.Form{Action: signing.RequestLink(v, r), Back: page.Link{Text: v.T("返回列表", "Back to the inbox"), Href: v.Link("review")}}
+	f := &page.Form{Action: signing.RequestLink(v, r),
+		Back: page.Link{Text: v.T("返回列表", "Back to the inbox"), Href: v.Link("review")}}
 	if r.State == inbox.Open {
 		offerSteps(v, p, f, r)
 	} else {
@@ -119,7 +126,8 @@ func offerSteps(v *core.Visit, p *page.Page, f *page.Form, r *signing.Request) {
 		button("return", "退回并说明理由", "Return with a reason")
 	} else if !own {
 		p.Lead = v.T("如不同意，请撤回并告知制单人。附理由退回需要文件服务，本工作台未连接。",
-			"If you disagree, withdraw it and tell your colleague why. Sending a reason needs a document service, which this desk lacks.")
+			"If you disagree, withdraw it and tell your colleague why. "+
+				"Sending a reason needs a document service, which this desk lacks.")
 	}
 	if own || r.Prepared != nil {
 		button("withdraw", "撤回", "Withdraw")
@@ -147,20 +155,11 @@ func offerCorrection(v *core.Visit, p *page.Page, f *page.Form, r *signing.Reque
 		f.Buttons = []page.Button{{Label: v.T("撤回", "Withdraw"), Value: "withdraw"}}
 	default:
 		f.Buttons = []page.Button{{Label: v.T("修改后重新发起", "Correct and send again"), Value: "correct"}}
-		if slices.ContainsFunc(signing.Requests(v, signing.Briefly).All, func(listed *signing.Request) bool { return listed.ID == r.ID }) {
+		listed := signing.Requests(v, signing.Briefly).All
+		if slices.ContainsFunc(listed, func(other *signing.Request) bool { return other.ID == r.ID }) {
 			f.Buttons = append(f.Buttons, page.Button{Label: v.T("不再提醒", "Dismiss"), Value: "dismiss", Secondary: true})
 		}
 	}
-}
-
-func offerFiles(v *core.Visit, p *page.Page, r *signing.Request) {
-	links := page.Buttons{{Text: v.T("下载会签文件", "Download the file"), Href: v.Link("review/download", "id", r.ID)}}
-	if len(r.Content.Parts) == 1 {
-		links = append(links, page.Link{Text: v.T("下载命令行格式", "Download for the command line"),
-			Href: v.Link("review/download", "id", r.ID, "format", "tx")})
-	}
-	p.Add(page.Heading(v.T("离线签署", "Offline signers")),
-		append(links, page.Link{Text: v.T("上传已签文件", "Upload the signed file"), Href: v.Link("review/file")}))
 }
 
 func submitRequest(v *core.Visit) {
@@ -170,7 +169,7 @@ func submitRequest(v *core.Visit) {
 	case do == "withdraw" && signing.Approvable(v, r.Prepared):
 		signing.ProposeAbout(v, r.ID, &tx.WithdrawPrepared{Prepared: r.ID[:]})
 	case do == "correct" && r.Failed() && !signing.Approvable(v, r.Prepared):
-		withdrawRequest(v, r, formOf(v, r))
+		withdrawRequest(v, r, originalFormLink(v, r))
 	case do == "dismiss" && r.Failed() && !signing.Approvable(v, r.Prepared):
 		withdrawRequest(v, r, v.Link("review"))
 	case r.State != inbox.Open:
@@ -194,8 +193,8 @@ func submitRequest(v *core.Visit) {
 	}
 }
 
-// changed reports whether the inbox has accepted a change of a request. Otherwise it says why on the current page.
-func changed(v *core.Visit, r *signing.Request, err error) bool {
+// accepted reports whether the inbox has accepted a change to a request. Otherwise it says why on the current page.
+func accepted(v *core.Visit, r *signing.Request, err error) bool {
 	if documents.StatusOf(err) == http.StatusConflict {
 		signing.TooLate(v, r)
 	} else if err != nil {
@@ -207,7 +206,7 @@ func changed(v *core.Visit, r *signing.Request, err error) bool {
 	return err == nil
 }
 
-// withdrawRequest closes a request or takes a failed one off the list, and goes on to an address.
+// withdrawRequest closes a request or takes a failed one off the list, and then redirects.
 func withdrawRequest(v *core.Visit, r *signing.Request, then string) {
 	var err error
 	if r.Stored != nil {
@@ -215,7 +214,7 @@ func withdrawRequest(v *core.Visit, r *signing.Request, then string) {
 	} else if r.State == inbox.Returned {
 		_, err = signing.Inbox(v, signing.Patiently).Withdraw(v.Ctx, signing.ReturnSlip(v, r.ID).ID(), "")
 	}
-	if changed(v, r, err) {
+	if accepted(v, r, err) {
 		v.Drafts.Dismiss(r.ID)
 		v.Redirect(then)
 	}
@@ -226,7 +225,9 @@ func addAddressee(v *core.Visit, r *signing.Request) {
 	to := v.In.Values.Get("to")
 	if !r.Stored.Involves(to) && !slices.Contains(signing.Unaddressed(v, r), to) {
 		v.In.Fail("to", "请从列表中选择会签单位。", "Choose an institution from the list.")
-	} else if _, err := r.Content.Post(v.Ctx, signing.Inbox(v, signing.Patiently), to); changed(v, r, err) {
+		return
+	}
+	if _, err := r.Content.Post(v.Ctx, signing.Inbox(v, signing.Patiently), to); accepted(v, r, err) {
 		v.Redirect(signing.RequestLink(v, r))
 	}
 }
@@ -240,7 +241,8 @@ func bookRequest(v *core.Visit, r *signing.Request) {
 		return
 	}
 	if signing.Repeats(v, d) {
-		v.In.Fail("again", "没有提交。如确需再办理一笔，请勾选此项。", "Nothing was submitted. Tick this box if you do want a second one.")
+		v.In.Fail("again", "没有提交。如确需再办理一笔，请勾选此项。",
+			"Nothing was submitted. Tick this box if you do want a second one.")
 		return
 	}
 	switch err := v.Drafts.Submit(v.Ctx, d, v.In.Values.Has("unchecked"), signing.ShownHeight(v)); {
@@ -258,4 +260,133 @@ func bookRequest(v *core.Visit, r *signing.Request) {
 		v.In.Fail("", "没有提交，签名仍然保留：%v", "Nothing was submitted, and the signatures are kept: %v",
 			v.ExplainRejection(cmp.Or(d.Refusal, d.Obstacle), d.Operations()).Title)
 	}
+}
+
+// requestToReturn returns the request of the address. If the inbox is down, the form stays, with what was entered.
+func requestToReturn(v *core.Visit) *signing.Request {
+	id, err := tx.ParseID(v.In.Values.Get("id"))
+	if err == nil && signing.HasInbox(v) {
+		if r, err := signing.FindRequest(v, id); r != nil {
+			return r
+		} else if err != nil {
+			return &signing.Request{ID: id, State: inbox.Open}
+		}
+	}
+	v.NotFound()
+	return nil
+}
+
+func showReturn(v *core.Visit) *page.Page {
+	r := requestToReturn(v)
+	if r == nil {
+		return nil
+	} else if r.State != inbox.Open {
+		v.Redirect(signing.RequestLink(v, r))
+		return nil
+	}
+	p := &page.Page{Title: v.T("退回此业务", "Return this request"),
+		Lead: v.T("退回后不能恢复。发起人会在首页看到理由，可修改后重新发起。",
+			"This is final. The sender sees your reason on the home page, and can send a corrected request.")}
+	if len(r.Content.Parts) > 0 {
+		p.Caption = strings.Join([]string{requestTitle(v, r), requestParties(v, r), requestSum(v, r)}, " · ")
+	}
+	if r.Prepared != nil && signing.KeyHas(v, tx.RightPrepare) {
+		p.Add(page.Paragraph(v.T("下一步请签名，从账本上撤回该制单。",
+			"On the next page you sign its withdrawal from the ledger.")))
+	}
+	p.Add(&page.Form{
+		Action: signing.ReturnLink(v, r).Href, Back: page.Link{Text: v.T("取消", "Cancel"), Href: signing.RequestLink(v, r)},
+		Fields: []page.Field{{Name: "reason", Control: page.Lines, Label: v.T("退回理由", "Reason"),
+			Hint: v.T("请说明须修改之处，不超过330个汉字。所有签署单位都能看到。",
+				"Say what must change, in at most 1,000 letters. All signers can read it.")}},
+		Buttons: []page.Button{{Label: v.T("退回", "Return")}},
+	})
+	return p
+}
+
+func submitReturn(v *core.Visit) {
+	reason, err := parse.Paragraph(strings.Join(strings.Fields(v.In.Values.Get("reason")), " "))
+	switch {
+	case len(v.In.Values.Get("reason")) > inbox.MaxTextBytes:
+		v.In.Fail("reason", "理由过长，请缩短至330个汉字以内。",
+			"The reason is too long. Shorten it to 1,000 letters, or 330 Chinese characters.")
+	case err != nil:
+		v.In.Fail("reason", "理由含有无法显示的字符，请删除。", "The reason has a character that cannot be shown. Remove it.")
+	case reason == "":
+		v.In.Fail("reason", "请填写退回理由。", "Say why you return it.")
+	}
+	r := requestToReturn(v)
+	if r == nil || v.Err != nil || v.In.Failed() {
+		return
+	}
+	if r.State != inbox.Open && r.Reason != reason { // the same reason means a repeated click
+		signing.TooLate(v, r)
+		return
+	}
+	err = signing.AskInbox(v, signing.Briefly, func(ctx context.Context, c inbox.Client) (err error) {
+		id := r.ID
+		if r.Prepared != nil {
+			slip := signing.ReturnSlip(v, r.ID)
+			id = slip.ID()
+			if r.State == inbox.Open {
+				_, err = c.Post(ctx, slip, inbox.Envelope{})
+			}
+		}
+		if err == nil {
+			_, err = c.Return(ctx, id, reason)
+		}
+		return err
+	})
+	switch {
+	case !accepted(v, r, err):
+	case signing.Approvable(v, r.Prepared) && signing.KeyHas(v, tx.RightPrepare):
+		signing.ProposeAbout(v, r.ID, &tx.WithdrawPrepared{Prepared: r.ID[:]})
+	default:
+		v.Redirect(signing.RequestLink(v, r))
+	}
+}
+
+// originalFormLink returns the address of the form that a request came from, filled in as far as the desk can tell.
+func originalFormLink(v *core.Visit, r *signing.Request) string {
+	if signing.EndedApplication.MatchString(r.Reason) {
+		return v.Link("openings")
+	}
+	for _, d := range slices.Concat(v.Drafts.InState(draft.Circulating), v.Drafts.InState(draft.Answered)) {
+		if from := signing.OriginOf(&d); d.RequestID() == r.ID && from.Entered.Sum != "" {
+			return v.Link("") + from.Back
+		}
+	}
+	operations := v.Catalog.Principal(r.Content.Operations())
+	last := &operations[len(operations)-1]
+	if o, ok := domain.ListedOrderOf(operations); ok && v.Is(domain.Traders...) {
+		side := map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}[o.Side]
+		return v.Link("market", "instrument", o.Instrument, "side", side, "tonnes", int64(o.Tonnes), "price", o.Price)
+	}
+	switch {
+	case last.GetIssueAllowances() != nil, last.GetIssueTable() != nil:
+		return v.Link("allocation")
+	case last.GetDecideApplication() != nil && v.Is(domain.Deciders...):
+		return v.Link("applications")
+	case last.GetSurrender() != nil:
+		return v.Link("surrender", "year", last.GetSurrender().Year)
+	}
+	if len(operations) == 1 && v.MayAsk(last.Name()) {
+		return v.Action(last.Name(), simpleFields(last)...)
+	}
+	return v.Link("actions")
+}
+
+// simpleFields returns the names and values of an operation's texts, numbers and choices, as its form reads them.
+func simpleFields(op *tx.Operation) (pairs []any) {
+	for field, value := range form.Message(op).Fields() {
+		_, enum := value.Interface().(interface{ EnumDescriptor() ([]byte, []int) })
+		switch {
+		case value.IsZero(), value.Kind() == reflect.String && draft.MadeUp(value.String()):
+		case enum:
+			pairs = append(pairs, field.Name, value.Int())
+		case value.CanInt(), value.CanUint(), value.Kind() == reflect.String, value.Kind() == reflect.Bool:
+			pairs = append(pairs, field.Name, value.Interface())
+		}
+	}
+	return pairs
 }

@@ -14,10 +14,10 @@ import (
 	"carbonledger/tx"
 )
 
-var inboxTitle = text("复核与会签", "Inbox")
+var menuTitle = text("复核与会签", "Inbox")
 
-func inboxPage(v *core.Visit, l *signing.RequestList, finished bool) *page.Page {
-	p := &page.Page{Title: inboxTitle.In(v.Language), Lead: v.T("同事和其他单位发来的业务，签齐后才会生效。",
+func listPage(v *core.Visit, l *signing.RequestList, finished bool) *page.Page {
+	p := &page.Page{Title: menuTitle.In(v.Language), Lead: v.T("同事和其他单位发来的业务，签齐后才会生效。",
 		"Requests from colleagues and other institutions take effect once everybody has signed.")}
 	if l.Failure != nil {
 		_, m := v.ExplainError(l.Failure)
@@ -39,7 +39,8 @@ func showReview(v *core.Visit) *page.Page {
 	l := signing.Requests(v, signing.Patiently)
 	signing.TryRequests(v, signing.Briefly, l.All...)
 	columns := text("业务|涉及单位|数量与金额|已签名|下一步|期限", "Action|Concerns|Sum|Signed by|Next|Deadline")
-	mine, theirs := v.Table(text("待我办理", "Waiting for you"), columns), v.Table(text("待他人办理", "Waiting for others"), columns)
+	mine := v.Table(text("待我办理", "Waiting for you"), columns)
+	theirs := v.Table(text("待他人办理", "Waiting for others"), columns)
 	mine.Empty = v.T("没有待您签署的业务。", "Nothing waits for your signature.")
 	failed := v.Table(text("被退回或未办成", "Returned or failed"), closedColumns)
 	for _, r := range l.All {
@@ -52,7 +53,7 @@ func showReview(v *core.Visit) *page.Page {
 			addRequestRow(v, theirs, r)
 		}
 	}
-	p := inboxPage(v, l, false)
+	p := listPage(v, l, false)
 	p.Add(mine)
 	if len(failed.Rows) > 0 {
 		p.Add(failed)
@@ -73,13 +74,14 @@ func showFinished(v *core.Visit) *page.Page {
 			addRequestRow(v, t, r)
 		}
 	}
-	p := inboxPage(v, l, true)
+	p := listPage(v, l, true)
 	p.Add(v.Downloadable("requests", t))
 	return p
 }
 
 func addRequestRow(v *core.Visit, t *page.Table, r *signing.Request) {
-	action, status := page.Cell{Text: requestTitle(v, r), Href: signing.RequestLink(v, r)}, page.Tag(signing.RequestStates[r.State].In(v.Language), page.Good)
+	action := page.Cell{Text: requestTitle(v, r), Href: signing.RequestLink(v, r)}
+	status := page.Tag(signing.RequestStates[r.State].In(v.Language), page.Good)
 	if r.From != v.Self.Id && !r.IsFile() {
 		action.Note = v.T("来自%v", "From %v", v.Name(r.From))
 	}
@@ -89,13 +91,13 @@ func addRequestRow(v *core.Visit, t *page.Table, r *signing.Request) {
 		status.Tag, status.Note = new(page.Bad), signing.ClosingText(v, r)
 	} else if operations := r.Content.Operations(); r.LastDay() >= v.Head.Day && slices.ContainsFunc(operations, isOrder) {
 		o := &core.Receipt{Lookup: signing.NewLookup(v, &r.Content), Draft: &r.Content}
-		for _, add := range v.Catalog.Totals { // the sum is only what was asked for
+		for _, add := range v.Catalog.Totals { // show what was traded, since the sum is what was ordered
 			add(o, operations)
 		}
 		status.Note = strings.Join(o.Results, "\n")
 	}
 	names := concernedNames(v, r)
-	concerned := page.Cell{Text: firstNames(v, r, names), Keywords: strings.Join(names, " ")}
+	concerned := page.Cell{Text: abbreviateNames(v, r, names), Keywords: strings.Join(names, " ")}
 	t.Row(action, concerned, cmp.Or(requestSum(v, r), page.None), signing.SignersText(v, r), status, r.LastDay())
 }
 
@@ -116,11 +118,11 @@ func concernedNames(v *core.Visit, r *signing.Request) (names []string) {
 	return slices.Compact(names)
 }
 
-func concerned(v *core.Visit, r *signing.Request) string {
-	return firstNames(v, r, concernedNames(v, r))
+func requestParties(v *core.Visit, r *signing.Request) string {
+	return abbreviateNames(v, r, concernedNames(v, r))
 }
 
-func firstNames(v *core.Visit, r *signing.Request, names []string) string {
+func abbreviateNames(v *core.Visit, r *signing.Request, names []string) string {
 	const most = 3
 	shown := strings.Join(names[:min(len(names), most)], v.T("、", ", "))
 	if len(names) > most {
@@ -148,19 +150,21 @@ func requestSum(v *core.Visit, r *signing.Request) string {
 	return strings.Join(sums, v.T("；", "; "))
 }
 
-// addInbox lists the requests that wait for the desk's person, and those that they wait for.
-func addInbox(v *core.Visit, a *core.Agenda) {
+// addTasks lists the requests that wait for the desk's person, and those that they wait for.
+func addTasks(v *core.Visit, a *core.Agenda) {
 	a.InFlight = signing.InFlight(v)
 	l := signing.Requests(v, signing.Briefly)
 	if l.Failure != nil {
 		a.Top = append(a.Top, &page.Message{Tone: page.Waiting,
-			Title: v.T("暂时无法读取待签业务，本页可能不完整。", "The inbox cannot be read at the moment, so this page may be incomplete."),
+			Title: v.T("暂时无法读取待签业务，本页可能不完整。",
+				"The inbox cannot be read at the moment, so this page may be incomplete."),
 			Links: []page.Link{{Text: v.T("打开复核与会签", "Open the inbox"), Href: v.Link("review")}}})
 	}
 	signing.TryRequests(v, signing.Briefly, l.All...)
 	var todo, waiting []page.Task
 	for _, r := range l.All {
-		task := v.Task(requestTitle(v, r), signing.RequestLink(v, r), strings.TrimSuffix(concerned(v, r)+" · "+requestSum(v, r), " · "), r.LastDay())
+		detail := strings.TrimSuffix(requestParties(v, r)+" · "+requestSum(v, r), " · ")
+		task := v.Task(requestTitle(v, r), signing.RequestLink(v, r), detail, r.LastDay())
 		if r.State != inbox.Open {
 			if r.Failed() && signing.SignedByMe(v, r) {
 				task.Status, task.Tone = signing.RequestStates[r.State].In(v.Language), page.Bad
