@@ -10,8 +10,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -154,9 +152,6 @@ func (s *Server) routes() http.Handler {
 // serve answers a request for a screen. With a nil screen, it answers that there is no such page.
 func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s *Screen) {
 	v := d.newVisit(w, r, l)
-	if s != nil && strings.HasPrefix(s.Path, "actions/") { // also for a screen that replaces a generated form
-		r.SetPathValue("operation", path.Base(r.URL.Path))
-	}
 	var spool *form.Spool
 	if d.config.Documents != nil {
 		spool = &form.Spool{}

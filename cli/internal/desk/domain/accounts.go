@@ -74,12 +74,12 @@ func RestrictedAdvice(v *core.Visit, m Venue) string {
 		m.Name, strings.Join(authorities, v.T("和", " and the ")))
 }
 
-// AddAuthority shows the party's policies with all that they cover, and the limits of its people.
-func AddAuthority(v *core.Visit, p *page.Page) {
+// AddSigningRules shows the party's policies with all that they cover, and the limits of its people.
+func AddSigningRules(v *core.Visit, p *page.Page) {
 	if len(v.Self.Policies) > 0 {
 		t := v.Table(text("签署规则", "Policies on signatures"), text("业务|签署人数|适用范围", "Action|People|Covers"))
 		for _, policy := range v.Self.Policies {
-			t.Row(v.RuleName(rule.Named[policy.Operation]), int(policy.Persons), CoveredBy(v, policy.Operation))
+			t.Row(v.RuleName(rule.Named[policy.Operation]), int(policy.Persons), PolicyScope(v, policy.Operation))
 		}
 		p.Add(t)
 	}
@@ -106,8 +106,8 @@ func limitText[N tx.Tonnes | tx.Fen](v *core.Visit, limit N) string {
 	return v.Show(limit)
 }
 
-// CoveredBy names the actions that a signing policy on an operation covers for the desk's role.
-func CoveredBy(v *core.Visit, named string) string {
+// PolicyScope names the actions that a signing policy on an operation covers for the desk's role.
+func PolicyScope(v *core.Visit, named string) string {
 	var names []string
 	for _, operation := range rule.Covers(named, v.Self.Role, v.Head.ProtocolVersion) {
 		names = append(names, v.RuleName(rule.Named[operation]))
@@ -115,18 +115,18 @@ func CoveredBy(v *core.Visit, named string) string {
 	return strings.Join(names, v.T("、", "; "))
 }
 
-// IsMine reports whether a key is the one that the desk signs with.
-func IsMine(v *core.Visit, k *tx.KeyRecord) bool {
+// IsOwnKey reports whether a key is the one that the desk signs with.
+func IsOwnKey(v *core.Visit, k *tx.KeyRecord) bool {
 	return k.Key.Equal(new(v.OwnKey()))
 }
 
-// HolderOf names a key's holder, and marks the desk's own.
-func HolderOf(v *core.Visit, k *tx.KeyRecord) string {
+// KeyHolder names a key's holder, and marks the desk's own.
+func KeyHolder(v *core.Visit, k *tx.KeyRecord) string {
 	name := k.Person
 	if name == k.Key.String() {
 		name = core.UnnamedKey(v, k.Key)
 	}
-	if IsMine(v, k) {
+	if IsOwnKey(v, k) {
 		name += v.T("（本人）", " (you)")
 	}
 	return name

@@ -27,22 +27,22 @@ func CCERBatches(v *core.Visit, project tx.ProjectNumber) []tx.ProductQuote {
 		(*ccerdata.ListProductsResponse).GetProducts)
 }
 
-// Credits lists the CCER that the desk's party holds.
-func Credits(v *core.Visit) []tx.ReductionHolding { return CreditsOf(v, v.Self.Id) }
+// OwnCCER lists the CCER that the desk's party holds.
+func OwnCCER(v *core.Visit) []tx.ReductionHolding { return CCERHoldings(v, v.Self.Id) }
 
-// CreditsOf lists the CCER that a party holds.
-func CreditsOf(v *core.Visit, party string) []tx.ReductionHolding {
+// CCERHoldings lists the CCER that a party holds.
+func CCERHoldings(v *core.Visit, party string) []tx.ReductionHolding {
 	all := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: party},
 		(*api.ListReductionHoldingsResponse).GetHoldings)
 	return slices.DeleteFunc(all, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 })
 }
 
-// CCERFree lists a party's CCER that are not offered, pledged or frozen.
-func CCERFree(v *core.Visit, party string) []tx.ReductionHolding {
+// FreeCCER lists a party's CCER that are not offered, pledged or frozen.
+func FreeCCER(v *core.Visit, party string) []tx.ReductionHolding {
 	held := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: party},
 		func(out *api.ListReductionHoldingsResponse) []tx.ReductionHolding {
 			for i, h := range out.GetHoldings() {
-				if split := Holding(out.Encumbered, h.Batch); split.Party != "" {
+				if split := HoldingOf(out.Encumbered, h.Batch); split.Party != "" {
 					out.Holdings[i].Tonnes = split.RegistryAvailable
 				}
 			}
@@ -95,7 +95,7 @@ func CCERRetireLink(v *core.Visit, batch string) string {
 func CCERHoldingTable(v *core.Visit) *page.Table {
 	t := v.Table(text("持有的CCER", "CCER held"),
 		text("批次|数量（吨）|办理|项目|可用（吨）", "Batch|Tonnes|Action|Project|Free (t)"))
-	held := Credits(v)
+	held := OwnCCER(v)
 	if len(held) == 0 {
 		return t
 	}
@@ -103,7 +103,7 @@ func CCERHoldingTable(v *core.Visit) *page.Table {
 	for _, b := range CCERBatches(v, 0) {
 		projects[b.Batch] = page.Link{Text: b.ProjectName, Href: CCERProjectLink(v, b.Project)}
 	}
-	for _, h := range CCERFree(v, v.Self.Id) {
+	for _, h := range FreeCCER(v, v.Self.Id) {
 		free[h.Batch] = h.Tonnes
 	}
 	for _, h := range held {

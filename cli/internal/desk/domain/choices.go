@@ -43,8 +43,8 @@ func ProductChoices(v *core.Visit) []page.Option {
 	return all
 }
 
-// FormYears offers the years from first to the year after next, newest first.
-func FormYears(first tx.Year) func(*core.Visit) []page.Option {
+// YearChoices offers the years from first to the year after next, newest first.
+func YearChoices(first tx.Year) func(*core.Visit) []page.Option {
 	return func(v *core.Visit) (all []page.Option) {
 		for year := v.Head.Day.Year() + 2; year >= first; year-- {
 			all = append(all, page.Option{Value: fmt.Sprint(year), Label: v.T("%v年", "%v", year)})
@@ -62,7 +62,7 @@ func KeyOptions(v *core.Visit, revokedToo bool) (all []page.Option) {
 		if k.RevokedHeight != 0 && !revokedToo {
 			continue
 		}
-		label := HolderOf(v, &k)
+		label := KeyHolder(v, &k)
 		if k.Person != k.Key.String() { // one person may have several
 			label += v.T(" · 校验码%.9s", " · check code %.9s", checkcode.OfKey(k.Key))
 		}
@@ -80,8 +80,8 @@ func AccountOptions(v *core.Visit, roles ...tx.Role) []page.Option {
 	return form.AccountOptions(v.Parties(), fits)
 }
 
-// FormBodies offers the verification bodies. It includes closed ones, whose past work can still be evaluated.
-func FormBodies(v *core.Visit) []page.Option {
+// BodyChoices offers the verification bodies. It includes closed ones, whose past work can still be evaluated.
+func BodyChoices(v *core.Visit) []page.Option {
 	return form.AccountOptions(v.Parties(), func(p *tx.Party) bool { return p.Role == tx.VerificationBody })
 }
 

@@ -40,7 +40,7 @@ func Obligations(v *core.Visit, company *tx.Party) (all []tx.Obligation) {
 
 // SupervisedObligations lists a year's obligations. A province gets only those of its own companies.
 func SupervisedObligations(v *core.Visit, year tx.Year) []tx.Obligation {
-	return core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Region: OwnRegion(v)},
+	return core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Region: OwnProvince(v)},
 		(*api.ListObligationsResponse).GetObligations)
 }
 
@@ -91,8 +91,8 @@ func ShownReference(v *core.Visit, reference string) string {
 // ListedYear is the year under which a decided application is listed.
 func ListedYear(a *tx.Application) tx.Year { return cmp.Or(a.Year, a.Decided.Year()) }
 
-// Registry returns the account that issues allowances.
-func Registry(v *core.Visit) string {
+// RegistryID returns the account that issues allowances.
+func RegistryID(v *core.Visit) string {
 	if v.Is(tx.Registry) {
 		return v.Self.Id
 	}
@@ -186,8 +186,8 @@ func RoutedNote(v *core.Visit, changed int) []page.Block {
 		"Rows that must go to the province's account: %v. They are filled in accordingly.", changed)}}
 }
 
-// HeldLink leads to the allowances that a province holds for its companies.
-func HeldLink(v *core.Visit, province string) page.Link {
+// CustodyLink leads to the allowances that a province holds for its companies.
+func CustodyLink(v *core.Visit, province string) page.Link {
 	return page.Link{Text: v.T("%v代持的配额", "Allowances held by %v", v.Name(province)),
 		Href: v.Link("allocation", "province", province)}
 }

@@ -17,8 +17,8 @@ import (
 	"carbonledger/tx"
 )
 
-// OwnYearVersion is the protocol version from which corrections stay in their own year, and any approval is reversible.
-const OwnYearVersion = 4
+// OwnYearSince is the protocol version from which corrections stay in their own year, and any approval is reversible.
+const OwnYearSince = 4
 
 // HasCorrections reports whether the protocol version has corrections. It is false after a failed query.
 func HasCorrections(v *core.Visit) bool {
@@ -28,7 +28,7 @@ func HasCorrections(v *core.Visit) bool {
 // Reversible reports whether an application has an approval that can be reversed.
 func Reversible(v *core.Visit, a *tx.Application) bool {
 	return a.State == tx.ApplicationApproved &&
-		(a.Kind == tx.SurrenderApplication || a.Kind == tx.OnBehalfApplication || v.Head.ProtocolVersion >= OwnYearVersion)
+		(a.Kind == tx.SurrenderApplication || a.Kind == tx.OnBehalfApplication || v.Head.ProtocolVersion >= OwnYearSince)
 }
 
 // PaymentKind returns the kind of a payment's correction record.
@@ -59,8 +59,8 @@ func CorrectLink(v *core.Visit, kind, key string, scope ...any) page.Link {
 	return page.Link{Text: v.T("更正", "Correct"), Href: v.Link("corrections/"+kind+"/entry", append(scope, "key", key)...)}
 }
 
-// CorrectionWords returns the texts for corrections in the reader's language.
-func CorrectionWords(v *core.Visit) correctiontext.Language {
+// CorrectionTexts returns the texts for corrections in the reader's language.
+func CorrectionTexts(v *core.Visit) correctiontext.Language {
 	return correctiontext.Language(v.Language)
 }
 
@@ -85,19 +85,19 @@ func CorrectionTitle(v *core.Visit, r tx.CorrectionRecord) string {
 	switch r.Kind {
 	case "deposit", "withdrawal":
 		payment := core.JoinSet(" ", v.Name(r.Party), core.TypedReference(r.Subject))
-		return v.T("%v：%v", "%v: %v", CorrectionWords(v).Kind(r.Kind), payment)
+		return v.T("%v：%v", "%v: %v", CorrectionTexts(v).Kind(r.Kind), payment)
 	case "surrender":
 		applicant, number, _ := strings.Cut(r.Subject, "/")
 		r.Subject = core.JoinSet(" ", v.Name(applicant), core.TypedReference(number))
 	case "emissions", "allocation", "allocation-cut", "enrolment", "facility", "month":
 		r.Subject = v.Name(r.Subject)
 	}
-	return CorrectionWords(v).Title(&r)
+	return CorrectionTexts(v).Title(&r)
 }
 
 // CorrectionsTable lists each changed value in a row. A record's first row names its entry, document and reason.
 func CorrectionsTable(v *core.Visit, title page.Text, records []tx.CorrectionRecord) *page.Table {
-	t, texts := v.Table(title, text("记录|项目|更正前|更正后", "Entry|Value|Before|After")), CorrectionWords(v)
+	t, texts := v.Table(title, text("记录|项目|更正前|更正后", "Entry|Value|Before|After")), CorrectionTexts(v)
 	for _, r := range records {
 		entry := page.Cell{Text: CorrectionTitle(v, r), Note: strings.Join(texts.Source(&r), "\n")}
 		if r.Height != 0 {
@@ -168,7 +168,7 @@ func CorrectionNotes(v *core.Visit, company string, year tx.Year) []page.Block {
 	if !HasCorrections(v) {
 		return nil
 	}
-	m, texts := &page.Message{Title: v.T("更正与核减", "Corrections and cuts")}, CorrectionWords(v)
+	m, texts := &page.Message{Title: v.T("更正与核减", "Corrections and cuts")}, CorrectionTexts(v)
 	for _, d := range ObligationDetails(v, company, year) {
 		open := slices.ContainsFunc(d.Supplements, func(s tx.Supplement) bool { return s.Open > 0 })
 		if open {

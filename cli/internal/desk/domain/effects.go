@@ -30,7 +30,7 @@ func ComputedEffects(show core.DraftBlocks) core.DraftBlocks {
 			return nil
 		}
 		_, cause := v.ExplainError(v.Err)
-		return NoResult(v, cause.Title)
+		return NoResultWarning(v, cause.Title)
 	}
 }
 
@@ -46,8 +46,8 @@ func Written[M any, P interface {
 	return all
 }
 
-// NoResult warns signers that the result of a draft cannot be shown.
-func NoResult(v *core.Visit, cause string) []page.Block {
+// NoResultWarning warns signers that the result of a draft cannot be shown.
+func NoResultWarning(v *core.Visit, cause string) []page.Block {
 	return []page.Block{&page.Message{Tone: page.Bad, Lines: []string{cause},
 		Title: v.T("无法显示此业务的结果，请核实后再签名。", "The result cannot be shown. Check it before you sign.")}}
 }

@@ -54,14 +54,14 @@ func Emissions(v *core.Visit) emissions.EmissionsClient {
 func DataYears(v *core.Visit) (years []tx.Year) {
 	const yearsBack = 2
 	for year := v.Head.Day.Year() + 1; year >= v.Head.Day.Year()-yearsBack && v.Head.ProtocolVersion > 1; year-- {
-		if len(EditionsOf(v, year)) > 0 {
+		if len(Editions(v, year)) > 0 {
 			years = append(years, year)
 		}
 	}
 	return years
 }
 
-func EditionsOf(v *core.Visit, year tx.Year) []tx.Edition {
+func Editions(v *core.Visit, year tx.Year) []tx.Edition {
 	return core.List(v, Emissions(v).ListEditions, &emissions.ListEditionsRequest{Year: year},
 		(*emissions.ListEditionsResponse).GetEditions)
 }
@@ -90,17 +90,17 @@ func EmissionProgress(v *core.Visit, year tx.Year) []tx.EmissionProgress {
 		(*emissions.ListEmissionProgressResponse).GetFirms)
 }
 
-func VerificationsOf(v *core.Visit, year tx.Year) []tx.Verification {
+func Verifications(v *core.Visit, year tx.Year) []tx.Verification {
 	return core.List(v, v.Client.ListVerifications, &api.ListVerificationsRequest{Year: year},
 		(*api.ListVerificationsResponse).GetVerifications)
 }
 
-func BalancePointsOf(v *core.Visit, year tx.Year) []tx.BalancePoint {
+func BalancePoints(v *core.Visit, year tx.Year) []tx.BalancePoint {
 	return core.List(v, Emissions(v).ListBalancePoints, &emissions.ListBalancePointsRequest{Year: year},
 		(*emissions.ListBalancePointsResponse).GetPoints)
 }
 
-func EnforcementsOf(v *core.Visit, party string) []tx.Enforcement {
+func Enforcements(v *core.Visit, party string) []tx.Enforcement {
 	return core.List(v, Emissions(v).ListEnforcements, &emissions.ListEnforcementsRequest{Party: party},
 		(*emissions.ListEnforcementsResponse).GetDecisions)
 }

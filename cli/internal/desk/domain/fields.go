@@ -97,7 +97,7 @@ func Register(c *core.Catalog) {
 		"Value":        {Label: text("数值", "Value")},
 		"Writer": {Is: form.FixedList | form.MayBeEmpty | form.NamesAccount,
 			Empty: text("本单位自行编制", "The company itself"), Other: UnlistedBody},
-		"Year":  {Is: form.FixedList | form.Narrowing | form.Subject, Choices: FormYears(FirstYear)},
+		"Year":  {Is: form.FixedList | form.Narrowing | form.Subject, Choices: YearChoices(FirstYear)},
 		"Years": {Label: text("监测数据", "Monitored values")},
 	}
 }

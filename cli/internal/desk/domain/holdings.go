@@ -14,7 +14,7 @@ func Instruments(v *core.Visit) []tx.Listing {
 		(*api.ListInstrumentsResponse).GetInstruments)
 }
 
-func LotsOf(v *core.Visit, instrument string) []tx.Lot {
+func Lots(v *core.Visit, instrument string) []tx.Lot {
 	return core.List(v, v.Client.ListLots, &api.ListLotsRequest{Instrument: instrument}, (*api.ListLotsResponse).GetLots)
 }
 
@@ -23,8 +23,8 @@ func Holdings(v *core.Visit, party string) []tx.Holding {
 		(*api.ListHoldingsResponse).GetHoldings)
 }
 
-// Holding finds an instrument among holdings. If it is missing, the result has no tonnes.
-func Holding(all []tx.Holding, instrument string) tx.Holding {
+// HoldingOf finds an instrument among holdings. If it is missing, the result has no tonnes.
+func HoldingOf(all []tx.Holding, instrument string) tx.Holding {
 	h := core.Find(all, func(h tx.Holding) bool { return h.Instrument == instrument })
 	h.Instrument = instrument
 	return h
@@ -33,8 +33,8 @@ func Holding(all []tx.Holding, instrument string) tx.Holding {
 // Available returns the free tonnes of the registry holding and the trading holding together.
 func Available(h *tx.Holding) tx.Tonnes { return h.RegistryAvailable + h.TradingAvailable }
 
-// FromRegistry returns what an operation takes out of its sender's registry holding.
-func FromRegistry(v *core.Visit, op *tx.Operation) (instrument string, tonnes tx.Tonnes) {
+// SpentFromRegistry returns what an operation takes out of its sender's registry holding.
+func SpentFromRegistry(v *core.Visit, op *tx.Operation) (instrument string, tonnes tx.Tonnes) {
 	if !v.Catalog.Of(op).Spends {
 		return "", 0
 	}

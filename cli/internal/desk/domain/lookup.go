@@ -20,8 +20,8 @@ func FindEmissionYear(l *core.Lookup, company string, year tx.Year) tx.EmissionY
 	}).GetFirm()
 }
 
-// KnownParameters returns today's parameters, which it reads once for a page.
-func KnownParameters(l *core.Lookup) map[string]string {
+// FindParameters returns today's parameters, which it reads once for a page.
+func FindParameters(l *core.Lookup) map[string]string {
 	return core.Remembered(l, "parameters", func() (map[string]string, error) { return Parameters(l.Visit), nil })
 }
 

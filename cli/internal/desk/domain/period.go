@@ -12,13 +12,13 @@ import (
 	"carbonledger/tx"
 )
 
-// StatementPeriod is a range of days. A day of 0 leaves that end open.
-type StatementPeriod struct{ From, To tx.Day }
+// Period is a range of days. A day of 0 leaves that end open.
+type Period struct{ From, To tx.Day }
 
-func (p StatementPeriod) Has(day tx.Day) bool { return day >= p.From && (p.To == 0 || day <= p.To) }
+func (p Period) Has(day tx.Day) bool { return day >= p.From && (p.To == 0 || day <= p.To) }
 
 // Pairs returns the period as query keys and values. It always sets "to", because no keys mean the default period.
-func (p StatementPeriod) Pairs(today tx.Day) []any {
+func (p Period) Pairs(today tx.Day) []any {
 	pairs := []any{"to", cmp.Or(p.To, max(p.From, today))}
 	if p.From != 0 {
 		pairs = append(pairs, "from", p.From)
@@ -27,18 +27,18 @@ func (p StatementPeriod) Pairs(today tx.Day) []any {
 }
 
 // monthUpTo and yearUpTo rely on a tx.Day being the number YYYYMMDD.
-func monthUpTo(day tx.Day) StatementPeriod { return StatementPeriod{day/100*100 + 1, day} }
-func yearUpTo(day tx.Day) StatementPeriod  { return StatementPeriod{day/10000*10000 + 101, day} }
+func monthUpTo(day tx.Day) Period { return Period{day/100*100 + 1, day} }
+func yearUpTo(day tx.Day) Period  { return Period{day/10000*10000 + 101, day} }
 
-func (p StatementPeriod) dayBefore() tx.Day { return (p.From.Start() - 1).Day() }
+func (p Period) dayBefore() tx.Day { return (p.From.Start() - 1).Day() }
 
 // RecentPeriod covers last month and this one, so that a statement is not empty early in a month.
-func RecentPeriod(v *core.Visit) StatementPeriod {
-	return StatementPeriod{monthUpTo(monthUpTo(v.Head.Day).dayBefore()).From, v.Head.Day}
+func RecentPeriod(v *core.Visit) Period {
+	return Period{monthUpTo(monthUpTo(v.Head.Day).dayBefore()).From, v.Head.Day}
 }
 
 // ChosenPeriod reads the period from the query. The default is RecentPeriod for a page, and all days for a download.
-func ChosenPeriod(v *core.Visit) StatementPeriod {
+func ChosenPeriod(v *core.Visit) Period {
 	if given := v.In.Values; !given.Has("from") && !given.Has("to") && !given.Has(core.DownloadKey) {
 		p, query := RecentPeriod(v), v.Request.URL.Query()
 		query.Set("from", p.From.String())
@@ -46,7 +46,7 @@ func ChosenPeriod(v *core.Visit) StatementPeriod {
 		v.Request.URL.RawQuery = query.Encode() // the page's downloads keep its period
 		return p
 	}
-	p := StatementPeriod{form.Optional[tx.Day](v.In, "from"), form.Optional[tx.Day](v.In, "to")}
+	p := Period{form.Optional[tx.Day](v.In, "from"), form.Optional[tx.Day](v.In, "to")}
 	if p.To != 0 && p.To < p.From {
 		v.In.Fail("to", "截止日不能早于起始日。", "The period must not end before it begins.")
 	}
@@ -54,13 +54,13 @@ func ChosenPeriod(v *core.Visit) StatementPeriod {
 }
 
 // PeriodChooser returns tabs for the usual periods and a form for any other. Both preserve the query key kept.
-func PeriodChooser(v *core.Visit, path string, p StatementPeriod, kept string) []page.Block {
+func PeriodChooser(v *core.Visit, path string, p Period, kept string) []page.Block {
 	today, value := v.Head.Day, v.In.Values.Get(kept)
 	tabs := &page.Tabs{Label: v.T("期间", "Period")}
-	offer := func(zh, en string, usual StatementPeriod) {
+	offer := func(zh, en string, usual Period) {
 		tabs.Links = append(tabs.Links, page.Link{Text: v.T(zh, en),
 			Href:    v.Link(path, append(usual.Pairs(today), kept, value)...),
-			Current: usual == StatementPeriod{p.From, cmp.Or(p.To, today)}})
+			Current: usual == Period{p.From, cmp.Or(p.To, today)}})
 	}
 	if RecentPeriod(v) != yearUpTo(today) {
 		offer("上月至今", "Since last month", RecentPeriod(v))
@@ -68,7 +68,7 @@ func PeriodChooser(v *core.Visit, path string, p StatementPeriod, kept string) [
 	offer("上月", "Last month", monthUpTo(monthUpTo(today).dayBefore()))
 	offer("本年", "This year", yearUpTo(today))
 	offer("上年", "Last year", yearUpTo(yearUpTo(today).dayBefore()))
-	offer("全部", "All", StatementPeriod{To: today})
+	offer("全部", "All", Period{To: today})
 	f := &page.Form{Search: true, Buttons: []page.Button{{Label: v.T("查询", "Show"), Secondary: true}}, Fields: []page.Field{
 		form.Field[tx.Day](v.Language, "from", v.T("起始日", "From")),
 		form.Field[tx.Day](v.Language, "to", v.T("截止日", "To")),
@@ -87,7 +87,7 @@ func PeriodChooser(v *core.Visit, path string, p StatementPeriod, kept string) [
 type HeightRange struct{ After, Until uint64 }
 
 // HeightsOf returns the range of blocks in a period.
-func HeightsOf(v *core.Visit, p StatementPeriod) HeightRange {
+func HeightsOf(v *core.Visit, p Period) HeightRange {
 	r := HeightRange{Until: v.Head.Height}
 	if p.From != 0 {
 		r.After = heightBefore(v, p.From)

@@ -34,8 +34,8 @@ func ReadsHoldingsOf(v *core.Visit, a *tx.Party) bool {
 	return ReadsAllOf(v, a) || a.Role == tx.KeyEmittingEntity && a.Region == v.Self.Id
 }
 
-// OwnRegion returns the province to which the desk's lists are confined, if any.
-func OwnRegion(v *core.Visit) string {
+// OwnProvince returns the province to which the desk's lists are confined, if any.
+func OwnProvince(v *core.Visit) string {
 	if v.Is(tx.RegionDepartment) {
 		return v.Self.Id
 	}

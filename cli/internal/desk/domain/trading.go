@@ -28,8 +28,8 @@ func Board(v *core.Visit, instrument string) tx.Board {
 	return out.GetBoard()
 }
 
-// OthersAt returns the tonnes at a price level, without those of the party's own orders.
-func OthersAt(instrument string, side tx.Side, level tx.PriceLevel, own []tx.OrderRecord) tx.Tonnes {
+// OthersTonnesAt returns the tonnes at a price level, without those of the party's own orders.
+func OthersTonnesAt(instrument string, side tx.Side, level tx.PriceLevel, own []tx.OrderRecord) tx.Tonnes {
 	for _, o := range own {
 		if o.State == tx.OrderOpen && o.Kind == tx.Listed &&
 			o.Instrument == instrument && o.Side == side && o.LimitPrice == level.Price {
@@ -39,8 +39,8 @@ func OthersAt(instrument string, side tx.Side, level tx.PriceLevel, own []tx.Ord
 	return level.Tonnes
 }
 
-// BulkOffers lists the block offers that the desk's party may accept: those addressed to it, then the public ones.
-func BulkOffers(v *core.Visit, instrument string) (offers []tx.BulkOffer) {
+// BlockOffers lists the block offers that the desk's party may accept: those addressed to it, then the public ones.
+func BlockOffers(v *core.Visit, instrument string) (offers []tx.BulkOffer) {
 	in := &marketdata.ListOffersRequest{Instrument: instrument}
 	own := core.List(v, MarketData(v).ListOwnOffers, in, (*marketdata.ListOffersResponse).GetOffers)
 	public := core.List(v, MarketData(v).ListOffers, in, (*marketdata.ListOffersResponse).GetOffers)

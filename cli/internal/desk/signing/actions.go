@@ -26,15 +26,7 @@ func requestedForm(v *core.Visit) (*core.Form, *core.Action) {
 	return nil, a
 }
 
-// OperationForm returns the generated form that the address names, or nil.
-func OperationForm(v *core.Visit) *form.Operation {
-	if f, _ := requestedForm(v); f != nil {
-		return f.Generated
-	}
-	return nil
-}
-
-func ShowAction(v *core.Visit) *page.Page {
+func showAction(v *core.Visit) *page.Page {
 	f, a := requestedForm(v)
 	if f == nil || v.Err != nil {
 		return nil
@@ -50,7 +42,7 @@ func ShowAction(v *core.Visit) *page.Page {
 	return f.Page
 }
 
-func SubmitAction(v *core.Visit) {
+func submitAction(v *core.Visit) {
 	f, a := requestedForm(v)
 	if f == nil || v.Err != nil {
 		return

@@ -14,7 +14,7 @@ import (
 // Register adds the generated forms and the signing page to a catalog.
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
-		{Path: "actions/{operation}", Show: ShowAction, Submit: SubmitAction},
+		{Path: "actions/{operation}", Show: showAction, Submit: submitAction},
 		{Path: "check/{draft}", Show: ShowDraft, Submit: submitDraft, Offline: true},
 	})
 	c.HomePage.Add(AddPracticeTask)

@@ -52,7 +52,7 @@ func showAccount(v *core.Visit) *page.Page {
 			p.Add(t)
 		}
 	}
-	domain.AddAuthority(v, p)
+	domain.AddSigningRules(v, p)
 	return p
 }
 
@@ -130,7 +130,7 @@ func addAssets(v *core.Visit, p *page.Page, a *tx.Party, _ tx.Year) {
 	}
 	if holder && (domain.ReadsHoldingsOf(v, a) || v.Is(tx.CCERRegistry, tx.CCERExchange)) {
 		t := v.Table(text("持有的CCER", "CCER held"), text("批次|数量（吨）", "Batch|Tonnes"))
-		for _, h := range domain.CreditsOf(v, a.Id) {
+		for _, h := range domain.CCERHoldings(v, a.Id) {
 			t.Row(h.Batch, h.Tonnes)
 		}
 		p.Add(t)

@@ -18,7 +18,7 @@ func prependMoves(v *core.Visit, p *draft.Proposal) {
 	defer v.Tolerate()() // a key that cannot read can still sign
 	needed := map[string]tx.Tonnes{}
 	for _, op := range p.Operations {
-		if instrument, tonnes := domain.FromRegistry(v, &op); tonnes > 0 {
+		if instrument, tonnes := domain.SpentFromRegistry(v, &op); tonnes > 0 {
 			needed[instrument] += tonnes
 		}
 	}
@@ -47,7 +47,7 @@ func heldUnits(v *core.Visit, party string) (lines []string) {
 		}
 	})
 	v.Attempt(func() {
-		for _, h := range domain.CreditsOf(v, party) {
+		for _, h := range domain.CCERHoldings(v, party) {
 			holds(h.Tonnes, h.Batch)
 		}
 	})
@@ -101,7 +101,7 @@ func openBusiness(v *core.Visit, party string) (lines []string) {
 		add(h.Pledged, "已质押", "in pledges")
 		add(h.Frozen, "被冻结", "under freezes")
 	}
-	for _, h := range domain.CreditsOf(v, party) {
+	for _, h := range domain.CCERHoldings(v, party) {
 		lines = append(lines, v.T("%v尚持有CCER %v（%v），须先转出或注销。",
 			"%v must first sell or retire its CCER: %v of %v.", v.Name(party), h.Tonnes, h.Batch))
 	}

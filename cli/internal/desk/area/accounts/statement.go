@@ -72,7 +72,7 @@ func statementPage(v *core.Visit, p *page.Page, path, party string) *page.Page {
 }
 
 // readStatement reads a party's movements in a period. The first total is always that of money.
-func readStatement(v *core.Visit, party string, p domain.StatementPeriod) *statement.Statement {
+func readStatement(v *core.Visit, party string, p domain.Period) *statement.Statement {
 	in := movements.ListMovementsRequest{Party: party, From: p.From, To: p.To, MinHeight: v.Head.Height}
 	s, height, err := statement.Read(v.Ctx, v.Client, in)
 	v.Fail(err)
@@ -103,7 +103,7 @@ func assetName(v *core.Visit, a movement.Asset) string {
 
 // statementBalances shows each asset's balances, and notes the encumbered part of the closing balances.
 func statementBalances(
-	v *core.Visit, s *statement.Statement, party string, p domain.StatementPeriod, link func(...any) string,
+	v *core.Visit, s *statement.Statement, party string, p domain.Period, link func(...any) string,
 ) []page.Block {
 	t := v.Downloadable("balances", v.Table(text("余额", "Balances"), text("项目", "Item")))
 	t.Title = v.T("截至%v的余额", "Balances up to %v", cmp.Or(p.To, v.Head.Day))
@@ -134,7 +134,7 @@ func statementBalances(
 	return blocks
 }
 
-func closingHoldings(v *core.Visit, party string, p domain.StatementPeriod) []tx.Holding {
+func closingHoldings(v *core.Visit, party string, p domain.Period) []tx.Holding {
 	if p.To == 0 || p.To >= v.Head.Day {
 		return domain.Holdings(v, party)
 	}

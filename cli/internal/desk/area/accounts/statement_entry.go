@@ -184,7 +184,7 @@ func operationLine(l *core.Lookup, op *tx.Operation) string {
 	field := func(name string) string { return signed.Get[string](m, name) }
 	if o := op.GetCorrectPayment(); o != nil {
 		return v.T("%v由%v更正为%v，%v，%v", "%v of %v corrected to %v, %v, %v",
-			domain.CorrectionWords(v).Kind(domain.PaymentKind(o.Withdrawal)), o.Recorded, o.Amount, o.Document, o.Reason)
+			domain.CorrectionTexts(v).Kind(domain.PaymentKind(o.Withdrawal)), o.Recorded, o.Amount, o.Document, o.Reason)
 	}
 	var sum signing.Total
 	sum.Add(v, op)

@@ -50,7 +50,7 @@ func actions() []*core.Action {
 			Show: showWith(showRetirement), Read: readWith(readRetirement), Result: retirementResult,
 			Fields: core.Fields{"Batch": retiredBatch, "Kind": purpose, "Cancellation": {Is: form.Unique}}},
 		{Op: new(tx.SetGridFactor), Heading: domain.UnderCCER, Verb: text("发布电网排放因子", "publish the grid factors"),
-			Fields: core.Fields{"Grid": {Choices: allGrids}, "Year": {Choices: domain.FormYears(firstCreditedYear)}}},
+			Fields: core.Fields{"Grid": {Choices: allGrids}, "Year": {Choices: domain.YearChoices(firstCreditedYear)}}},
 		{Op: new(tx.ApproveBody), Heading: domain.UnderCCER, Verb: text("批准审定与核查机构", "approve the body"),
 			Shortcut: tx.MarketRegulator, FromAccount: core.AccountLink{Order: 170, Field: "Body", Accounts: domain.AnyBody},
 			Fields: core.Fields{"Body": {Choices: openBodies}, "Field": {Choices: fieldOptions}}},

@@ -182,7 +182,7 @@ func batchTable(v *core.Visit, project tx.ProjectNumber) *page.Table {
 	held, prices := map[string]bool{}, v.MayAsk("SetCCERPrice")
 	if v.Is(domain.Holders...) {
 		v.Attempt(func() {
-			for _, h := range domain.CCERFree(v, v.Self.Id) {
+			for _, h := range domain.FreeCCER(v, v.Self.Id) {
 				held[h.Batch] = true
 			}
 		})

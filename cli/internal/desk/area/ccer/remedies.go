@@ -200,7 +200,7 @@ func showForce(f *projectForm) {
 		s.Deadline, s.Owed)
 	f.Fix("Owner", s.Owner)
 	f.Inputs.Table = f.Table(text("业主持有的CCER", "The owner's CCER"), text("批次|可用（吨）", "Batch|Free (t)"))
-	for _, h := range domain.CCERFree(f.Visit, s.Owner) {
+	for _, h := range domain.FreeCCER(f.Visit, s.Owner) {
 		f.Inputs.Table.Row(page.Cell{Text: h.Batch, Pick: h.Batch}, h.Tonnes)
 	}
 }

@@ -19,7 +19,7 @@ import (
 )
 
 func showRetirement(f *projectForm) {
-	free, s := domain.CCERFree(f.Visit, f.Self.Id), standingOf(f.Visit, f.Self.Id)
+	free, s := domain.FreeCCER(f.Visit, f.Self.Id), standingOf(f.Visit, f.Self.Id)
 	basic := f.Generated.Rule.Operation == "CancelCCER" // it allows neither compensation nor use abroad
 	if s.Owed > 0 && basic {
 		f.Redirect(domain.CCERRetireLink(f.Visit, f.In.Values.Get("Batch")))

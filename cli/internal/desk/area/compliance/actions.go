@@ -118,7 +118,7 @@ func penaltyChoices(v *core.Visit) (all []page.Option) {
 	if company == "" {
 		return nil
 	}
-	for _, e := range domain.EnforcementsOf(v, company) {
+	for _, e := range domain.Enforcements(v, company) {
 		label := v.T("%v · %v年度 · %v", "%v · %v · %v", e.Decision.Document, e.Decision.Year, v.Term(term.Offence(&e.Decision)))
 		if state := term.PenaltyState(&e, v.Head.Day); state != term.PenaltyOpen {
 			label += v.T("（%v）", " (%v)", v.Term(state))
@@ -151,7 +151,7 @@ func referToYear(r *core.Referent, op *tx.Operation) {
 	read := func() ([]tx.Risk, error) { return domain.Risks(r.Visit, api.ListRisksRequest{Year: o.Year}), nil }
 	r.Title = r.Visit.T("所涉履约年度", "The obligation year")
 	if s := summarize(core.Remembered(r.Lookup, o.Year, read)); s.companies > 0 {
-		r.Fact("清缴期限", "Deadline", domain.Deadline(domain.KnownParameters(r.Lookup), o.Year))
+		r.Fact("清缴期限", "Deadline", domain.Deadline(domain.FindParameters(r.Lookup), o.Year))
 		r.Fact("尚未足额清缴的单位数", "Companies that have not surrendered in full", s.companies-s.fulfilled)
 		r.Fact("尚未清缴", "Not yet surrendered", s.due-s.covered)
 	}

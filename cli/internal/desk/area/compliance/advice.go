@@ -224,7 +224,7 @@ func buyLink(v *core.Visit, p *position, tonnes tx.Tonnes) page.Link {
 		if v.Head.ProtocolVersion > 1 && !l.Suspended {
 			offered = 0
 			for _, level := range domain.Board(v, l.Instrument).Sell {
-				offered = min(offered+domain.OthersAt(l.Instrument, tx.Sell, level, own), tonnes)
+				offered = min(offered+domain.OthersTonnesAt(l.Instrument, tx.Sell, level, own), tonnes)
 			}
 		}
 		if instrument == "" || offered > most {

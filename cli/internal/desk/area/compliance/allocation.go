@@ -39,7 +39,7 @@ func addDrawnTables(v *core.Visit, a *core.Agenda) {
 
 func showAllocation(v *core.Visit) *page.Page {
 	if province := v.In.Values.Get("province"); province != "" {
-		return heldPage(v, cmp.Or(domain.OwnRegion(v), province))
+		return heldPage(v, cmp.Or(domain.OwnProvince(v), province))
 	}
 	p := &page.Page{Title: v.T("配额分配", "Allocation"),
 		Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
@@ -87,7 +87,7 @@ func showAllocation(v *core.Visit) *page.Page {
 	}
 	held := &page.Directory{Title: v.T("待释放的配额", "Allowances to release")}
 	for _, province := range holdingProvinces(v) {
-		held.Links = append(held.Links, domain.HeldLink(v, province))
+		held.Links = append(held.Links, domain.CustodyLink(v, province))
 	}
 	if len(held.Links) > 0 {
 		p.Add(held)
@@ -111,7 +111,7 @@ func submitAllocation(v *core.Visit) {
 	if form.Get[bool](v.In, "held") {
 		flags["to"] = v.Self.Id
 	}
-	domain.ProposeRows(v, domain.Registry(v), bulk.Issues, flags)
+	domain.ProposeRows(v, domain.RegistryID(v), bulk.Issues, flags)
 }
 
 var obligationSheet = domain.YearSheet{Kind: bulk.Obligations,
@@ -166,7 +166,7 @@ func destinations(v *core.Visit, t *tx.AllocationTable) func(tx.TableEntry) stri
 		if vintage != t.Year || t.Issued == 0 {
 			continue
 		}
-		for _, lot := range domain.LotsOf(v, instrument) {
+		for _, lot := range domain.Lots(v, instrument) {
 			if bytes.Equal(lot.TableSha256, t.Sha256) {
 				toProvince[cmp.Or(lot.Beneficiary, lot.To)] = lot.To == lot.Region
 			}
@@ -208,7 +208,7 @@ func submitDrawnTable(v *core.Visit) {
 	if t := chosenDrawnTable(v); t != nil {
 		operations := []tx.Operation{form.Wrap(&tx.IssueTable{Year: t.Year, Table: t.Number, TableSha256: t.Sha256})}
 		checkDrawnTables(v, "", operations)
-		signing.ProposeFor(v, domain.Registry(v), operations, signing.NewOrigin(v))
+		signing.ProposeFor(v, domain.RegistryID(v), operations, signing.NewOrigin(v))
 	}
 }
 
@@ -239,7 +239,7 @@ func tableEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 		if o := op.GetIssueTable(); o != nil {
 			t := tableToIssue(v, o)
 			if t == nil {
-				return domain.NoResult(v, noSuchTable.In(v.Language))
+				return domain.NoResultWarning(v, noSuchTable.In(v.Language))
 			}
 			rows := drawnRows(v, t)
 			rows.Title = drawnTableLink(v, t).Text + v.T("（吨）", " (tonnes)")

@@ -99,13 +99,13 @@ func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 func showCompanies(v *core.Visit) *page.Page {
 	years := domain.ObligationYears(v)
 	year := v.ChosenYear(append(years, v.Head.Day.Year())[0])
-	province, view := cmp.Or(domain.OwnRegion(v), v.In.Values.Get("province")), v.In.Values.Get("view")
+	province, view := cmp.Or(domain.OwnProvince(v), v.In.Values.Get("province")), v.In.Values.Get("view")
 	byProvince := province == "" && view != "companies" && v.In.Values.Get(core.DownloadKey) != "firms"
 	risks := domain.Risks(v, api.ListRisksRequest{Year: year, Region: province})
 	p := &page.Page{Caption: v.Name(province), Title: v.T("履约情况", "Companies")}
 	v.AddYearTabs(p, "firms", years, year, "province", v.In.Values.Get("province"), "view", view)
 	p.Add(riskFigures(v, year, summarize(risks)))
-	if domain.OwnRegion(v) == "" {
+	if domain.OwnProvince(v) == "" {
 		p.Add(&page.Tabs{Label: v.T("查看方式", "View"), Links: []page.Link{
 			{Text: v.T("按省份", "By province"), Href: v.Link("firms", "year", year), Current: byProvince},
 			{Text: v.T("全部单位", "All companies"), Href: v.Link("firms", "year", year, "view", "companies"),

@@ -183,7 +183,7 @@ func reminderPage(v *core.Visit, company *tx.Party, year tx.Year, due tx.Day) *p
 		body += v.T("清缴期限为%v。", " The deadline is %v.", due)
 	}
 	for _, d := range domain.ObligationDetails(v, company.Id, year) {
-		for _, line := range domain.CorrectionWords(v).Detail(d) {
+		for _, line := range domain.CorrectionTexts(v).Detail(d) {
 			body += "\n" + line
 		}
 	}

@@ -78,7 +78,7 @@ func doubleClaims(v *core.Visit, own, waiting claims, obligations []tx.Obligatio
 	holdings := domain.Holdings(v, v.Self.Id)
 	for _, instrument := range slices.Sorted(maps.Keys(own.spent)) {
 		this, others := own.spent[instrument], waiting.spent[instrument]
-		free := domain.Available(new(domain.Holding(holdings, instrument)))
+		free := domain.Available(new(domain.HoldingOf(holdings, instrument)))
 		if others > 0 && free > 0 && this+others > free {
 			m.Lines = append(m.Lines, v.T("待签业务需要%v，可用持仓为%v（%v）；本次还需%v。",
 				"Waiting requests need %v of your %v of %v, and this one needs %v.", others, free, instrument, this))
@@ -108,14 +108,14 @@ func spends(v *core.Visit, op *tx.Operation) (instrument string, tonnes tx.Tonne
 	if order := termsOf(v, op); order.Side == tx.Sell && order.Day >= v.Head.Day {
 		return order.Instrument, order.Tonnes
 	}
-	return domain.FromRegistry(v, op)
+	return domain.SpentFromRegistry(v, op)
 }
 
 // termsOf describes an order of any kind. It returns the zero value for other messages, or if the offer or session is gone.
 func termsOf(v *core.Visit, op *tx.Operation) taking.Terms {
 	switch o := form.Content(op).(type) {
 	case *tx.AcceptBlock:
-		for _, offer := range domain.BulkOffers(v, "") {
+		for _, offer := range domain.BlockOffers(v, "") {
 			if offer.Order == o.Order {
 				return taking.Terms{Day: o.Day, Instrument: o.Instrument, Side: offer.Side.Opposite(), Tonnes: o.Tonnes}
 			}

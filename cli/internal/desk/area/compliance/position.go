@@ -78,7 +78,7 @@ func outlookWith(v *core.Visit, company *tx.Party, obligations []tx.Obligation, 
 		p := &position{Obligation: o}
 		p.Tonnes = max(0, stillDue(&o)-o.Submitted)
 		last := v.Head.Day.Year() - 1
-		expired := v.Head.ProtocolVersion >= domain.OwnYearVersion && o.Year < last && !pays(s.parameters, o.Year, last)
+		expired := v.Head.ProtocolVersion >= domain.OwnYearSince && o.Year < last && !pays(s.parameters, o.Year, last)
 		replaceable := expired && stillDue(&o) > 0 && domain.OpenSupplements(v, company.Id, o.Year) == stillDue(&o)
 		p.Accepts = func(vintage tx.Year) bool {
 			return pays(s.parameters, vintage, o.Year) || replaceable && pays(s.parameters, vintage, last)

@@ -177,7 +177,7 @@ func releaseTask(v *core.Visit, province string, all []release) page.Task {
 		about = v.T("%v，共%v项", "%v, %v items", v.Name(province), len(all))
 	}
 	if link.Href == "" {
-		link.Href = domain.HeldLink(v, province).Href
+		link.Href = domain.CustodyLink(v, province).Href
 	}
 	for _, r := range all {
 		if due == 0 || r.due != 0 && r.due < due {
@@ -197,7 +197,7 @@ func heldPage(v *core.Visit, province string) *page.Page {
 		}
 		t.Row(v.CompanyCell(r.Entity), r.Instrument, r.AtRegion, step)
 	}
-	return &page.Page{Title: domain.HeldLink(v, province).Text, Lead: v.Show(releaseSigners),
+	return &page.Page{Title: domain.CustodyLink(v, province).Text, Lead: v.Show(releaseSigners),
 		Blocks: []page.Block{v.Downloadable("held", t)}}
 }
 

@@ -37,7 +37,7 @@ func newSupply(v *core.Visit, company *tx.Party) *supply {
 	s.carryYear = domain.ParameterNumber[tx.Year](s.parameters["carryover.year"])
 	holdings := domain.Holdings(v, company.Id)
 	for _, l := range domain.Instruments(v) {
-		h := domain.Holding(holdings, l.Instrument)
+		h := domain.HoldingOf(holdings, l.Instrument)
 		s.holdings = append(s.holdings, vintageHolding{h, l.Vintage})
 		s.free[l.Instrument] = domain.Available(&h)
 		s.owed[l.Vintage] = &debt{Need: cover.Need{Tonnes: h.Receivable}, instrument: l.Instrument, receivable: h.Receivable}
@@ -198,7 +198,7 @@ func (s *supply) handIn(p *position, instrument string, tonnes tx.Tonnes) tx.Ton
 
 // offsettable lists the free CCER of a company that are still accepted for an offset.
 func offsettable(v *core.Visit, company string, parameters map[string]string) []tx.ReductionHolding {
-	held := domain.CCERFree(v, company)
+	held := domain.FreeCCER(v, company)
 	expired := map[string]bool{}
 	if len(held) > 0 && v.Head.Day.String() > parameters["ccer.old.until"] {
 		for _, r := range core.List(v, v.Client.ListReductions, &api.ListReductionsRequest{},
@@ -280,7 +280,7 @@ func (s *supply) computeAllocation(p *position, verifications []tx.VerificationR
 	if binding.Tonnes != p.Due && slices.ContainsFunc(v.Parties(), merged) {
 		return 0, false
 	}
-	rules, points := domain.Edition(v, p.Year), domain.BalancePointsOf(v, p.Year)
+	rules, points := domain.Edition(v, p.Year), domain.BalancePoints(v, p.Year)
 	if v.Err != nil {
 		return 0, false
 	}

@@ -19,7 +19,7 @@ func actions() []*core.Action {
 		{Op: new(tx.CorrectWriter), Heading: domain.UnderEmissions,
 			Verb: text("更正报告编制机构", "correct the report's writer"), Show: startFromEntry("writers"),
 			Fields: core.Fields{
-				"Writer": {Label: text("实际编制机构", "Right writer"), Choices: domain.FormBodies,
+				"Writer": {Label: text("实际编制机构", "Right writer"), Choices: domain.BodyChoices,
 					Hint: text("单位自行编制的不选。", "Choose none if the company wrote the report itself.")},
 			}},
 		{Op: new(tx.CorrectEmissions), Heading: domain.UnderEmissions, Verb: text("更正排放量", "correct verified emissions"),
@@ -91,7 +91,7 @@ func paymentChoices(v *core.Visit) (options []page.Option) {
 		func(p *bookedPayment) bool { return !fitsChosenAccount(v, "Party", p.party) })
 	for _, p := range all[:min(len(all), mostEntryOptions)] {
 		options = append(options, domain.Choice(v, p.reference, p.time, v.Name(p.party),
-			domain.CorrectionWords(v).Kind(domain.PaymentKind(p.withdrawal)), p.first))
+			domain.CorrectionTexts(v).Kind(domain.PaymentKind(p.withdrawal)), p.first))
 	}
 	return options
 }

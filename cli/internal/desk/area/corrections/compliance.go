@@ -15,7 +15,7 @@ import (
 )
 
 func verifiedEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
-	results, verified := domain.VerificationsOf(v, s.year), map[string]bool{}
+	results, verified := domain.Verifications(v, s.year), map[string]bool{}
 	for _, r := range results {
 		verified[r.Entity] = true
 	}
@@ -45,7 +45,7 @@ func verifiedEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		} else if body && closed {
 			e.obstacle = v.T("该年度已关闭，须由省级主管部门发起更正。",
 				"The year is closed, so the province must start the correction.")
-		} else if body && o.Due > 0 && v.Head.ProtocolVersion >= domain.OwnYearVersion {
+		} else if body && o.Due > 0 && v.Head.ProtocolVersion >= domain.OwnYearSince {
 			e.obstacle = v.T("应清缴量已核定，须由省级主管部门发起更正。",
 				"The obligation is set, so the province must start the correction.")
 		}
@@ -80,7 +80,7 @@ func surrenderEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		e := bookedEntry{key: key, party: a.Applicant, receiver: a.Beneficiary, what: domain.ApplicationSubject(v, &a),
 			value: a.Tonnes, records: s.records[key],
 			note: core.JoinNames(a.Instrument+a.Batch, v.T("%v批准", "approved on %v", a.Decided), core.TypedReference(a.Application))}
-		later := a.Submitted > due && v.Head.ProtocolVersion >= domain.OwnYearVersion // it may have paid a supplement
+		later := a.Submitted > due && v.Head.ProtocolVersion >= domain.OwnYearSince // it may have paid a supplement
 		switch {
 		case a.State == tx.ApplicationReversed:
 			e.state = v.Label(a.State)
@@ -115,7 +115,7 @@ func allocationEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 		return nil
 	}
 	lots, computed := map[string][]tx.Lot{}, s.computed(v)
-	for _, l := range domain.LotsOf(v, instrument) {
+	for _, l := range domain.Lots(v, instrument) {
 		// A successor's allocation includes those of the companies that were merged into it.
 		if company := s.holder(cmp.Or(l.Beneficiary, l.To)); l.Stage != tx.StageUnspecified && s.supervised(v, company) {
 			lots[company] = append(lots[company], l)
@@ -167,7 +167,7 @@ func adjustmentForm(v *core.Visit, company, instrument string) entryForm {
 			o.Tonnes -= allocated
 			op, original := form.Wrap(o), f.Details
 			routed := domain.RouteIssues(v, op)
-			f.Sender = cmp.Or(domain.Registry(v), f.Sender)
+			f.Sender = cmp.Or(domain.RegistryID(v), f.Sender)
 			f.Details = func(v *core.Visit) []page.Block { return append(original(v), domain.RoutedNote(v, routed)...) }
 			return []any{op.GetIssueAllowances()}
 		}}

@@ -144,7 +144,7 @@ func (e *bookedEntry) version() string {
 type entryScope struct {
 	party  string
 	year   tx.Year
-	period domain.StatementPeriod
+	period domain.Period
 	// height replaces the period with one block.
 	height uint64
 
@@ -210,7 +210,7 @@ func (s entryScope) enrolments(v *core.Visit) []tx.Enrolment {
 		return nil
 	}
 	return core.List(v, domain.Emissions(v).ListEnrolments,
-		&emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnRegion(v)},
+		&emissions.ListEnrolmentsRequest{Year: s.year, Region: domain.OwnProvince(v)},
 		(*emissions.ListEnrolmentsResponse).GetEnrolments)
 }
 

@@ -164,7 +164,7 @@ func instrumentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 // announcedPrice returns the price that the registry has set for an instrument in the last twelve months, or 0. No query
 // has it before the first trading day.
 func announcedPrice(v *core.Visit, instrument string) (price tx.Fen) {
-	domain.EachOwnEvent(v, domain.HeightsOf(v, domain.StatementPeriod{From: v.DaysAgo(366)}), func(e *api.Event) {
+	domain.EachOwnEvent(v, domain.HeightsOf(v, domain.Period{From: v.DaysAgo(366)}), func(e *api.Event) {
 		for _, op := range e.Operations {
 			created, amended := op.GetCreateInstrument(), op.GetAmendInstrument()
 			if e.Accepted && cmp.Or(created.GetInstrument(), amended.GetInstrument()) == instrument {

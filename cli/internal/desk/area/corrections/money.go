@@ -71,7 +71,7 @@ func paymentEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	for _, p := range bookedPayments(v, s) {
 		e := bookedEntry{key: p.key, party: p.party, height: p.height, value: p.amount, records: p.records,
 			note: core.TypedReference(p.reference),
-			what: v.Show(p.time) + " " + domain.CorrectionWords(v).Kind(domain.PaymentKind(p.withdrawal)),
+			what: v.Show(p.time) + " " + domain.CorrectionTexts(v).Kind(domain.PaymentKind(p.withdrawal)),
 			form: func() entryForm { return paymentForm(v, p) }}
 		if p.first != p.amount {
 			e.note = core.JoinNames(e.note, v.T("原登记%v", "first booked as %v", p.first))

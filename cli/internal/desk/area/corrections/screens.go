@@ -57,7 +57,7 @@ func showOwnCorrections(v *core.Visit) *page.Page {
 func correctionsMade(v *core.Visit, records []tx.CorrectionRecord) *page.Table {
 	t := v.Table(text("已作出的更正", "Corrections made"),
 		text("记录|类别|更正内容|理由和文号|办理日", "Entry|Kind|Changes|Reason and document|Made on"))
-	words, kinds := domain.CorrectionWords(v), ownEntryKinds(v)
+	words, kinds := domain.CorrectionTexts(v), ownEntryKinds(v)
 	for _, r := range slices.Backward(records) {
 		if subject := v.In.Values.Get("subject"); subject != "" && subject != r.Subject {
 			continue

@@ -16,7 +16,7 @@ import (
 )
 
 func balancePointEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
-	for _, p := range domain.BalancePointsOf(v, s.year) {
+	for _, p := range domain.BalancePoints(v, s.year) {
 		sector := edition.SectorName(p.Sector)
 		e := bookedEntry{key: sector, what: v.T("%v，%v年度", "%v, %v", v.Label(p.Sector), p.Year), note: p.Document, value: p.Point,
 			records: s.recordsOf(sector, p.Year)}
@@ -95,7 +95,7 @@ func writerLabel(v *core.Visit, writer string) string {
 
 // enforcementEntries lists the desk's own decisions, and at a province all those against its companies.
 func enforcementEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
-	for _, n := range domain.EnforcementsOf(v, "") {
+	for _, n := range domain.Enforcements(v, "") {
 		d := n.Decision
 		if n.Region != v.Self.Id && (v.Is(tx.Ministry) || !s.supervised(v, d.Entity)) {
 			continue

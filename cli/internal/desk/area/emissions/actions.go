@@ -59,7 +59,7 @@ var yearActions = []*core.Action{
 		Screen: "emissions/file/report",
 		Fields: core.Fields{
 			"File":        {Label: text("年度排放报告文件", "The report's document")},
-			"Writer":      {Choices: domain.FormBodies},
+			"Writer":      {Choices: domain.BodyChoices},
 			"Explanation": {Is: form.MayBeEmpty},
 			"Declared":    {Label: text("本单位声明：报告真实、完整。", "We declare that the report is true and complete.")},
 		}},
@@ -122,7 +122,7 @@ var otherActions = []*core.Action{
 
 // bodyFields identify a service body, which need not have an account.
 var bodyFields = core.Fields{
-	"Body": {Is: form.NotAccount, Choices: domain.FormBodies, Other: domain.UnlistedBody},
+	"Body": {Is: form.NotAccount, Choices: domain.BodyChoices, Other: domain.UnlistedBody},
 	"Name": {Is: form.MayBeEmpty, Hint: domain.OnlyWithoutAccount},
 }
 

@@ -207,7 +207,7 @@ func estimatedVerification(v *core.Visit, o *tx.SubmitVerification) []page.Block
 	}
 	verified, sum, no := emissionyear.Verify(y.edition, y.number, y.annuals(), o.Corrections)
 	if no != nil {
-		return domain.NoResult(v, refusalText(v, y, no))
+		return domain.NoResultWarning(v, refusalText(v, y, no))
 	}
 	r := &tx.VerificationReport{Corrections: o.Corrections, Tonnes: sum}
 	for _, f := range verified {
@@ -250,7 +250,7 @@ func estimatedMonths(v *core.Visit, d *draft.Draft) []page.Block {
 	for _, o := range filings {
 		facility := y.facility(o.Facility)
 		if facility == nil || !slices.Contains(everyMonth, o.Month) {
-			return domain.NoResult(v, v.T("%v：没有此设施或月份。", "%v: there is no such facility or month.",
+			return domain.NoResultWarning(v, v.T("%v：没有此设施或月份。", "%v: there is no such facility or month.",
 				monthName(v, o.Facility, o.Month)))
 		}
 		if filed[o.Facility] == nil {
@@ -260,7 +260,7 @@ func estimatedMonths(v *core.Visit, d *draft.Draft) []page.Block {
 		}
 		replaced, month, no := emissionyear.Month(y.edition, facility, y.Plan.GetItems(), filed[o.Facility], o, v.Head.Day)
 		if no != nil {
-			return domain.NoResult(v, refusalText(v, y, no))
+			return domain.NoResultWarning(v, refusalText(v, y, no))
 		}
 		filed[o.Facility] = append(filed[o.Facility], month)
 		months = append(months, preview.Change[tx.Evidence]{Before: replaced, After: &month})

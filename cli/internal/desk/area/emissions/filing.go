@@ -111,7 +111,7 @@ func reportInputs(v *core.Visit, document page.Field) []page.Field {
 	label := core.FieldLabel[tx.FileReport]
 	document.Label = label(v, "File")
 	writer := optionalChoice("writer", label(v, "Writer"), v.T("自行编制，或不在此列", "None, or not in this list"),
-		domain.FormBodies(v))
+		domain.BodyChoices(v))
 	writer.Hint = v.T("受托编制报告的机构。", "The consultant who wrote the report.")
 	return []page.Field{document, writer,
 		domain.OptionalField(form.Field[string](v.Language, "writer-code",

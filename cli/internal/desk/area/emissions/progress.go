@@ -27,7 +27,7 @@ func stepLink(v *core.Visit, p *tx.EmissionProgress) page.Link {
 	s, company, year := domain.StepOf(p.Next), p.Enrolment.Entity, p.Enrolment.Year
 	link := page.Link{Text: s.Name.In(v.Language), Primary: true}
 	if s.ID == "release" && v.Is(domain.Deciders...) {
-		link.Href = domain.HeldLink(v, v.Account(company).Region).Href
+		link.Href = domain.CustodyLink(v, v.Account(company).Region).Href
 	}
 	if !v.Is(s.By) {
 		return link

@@ -68,7 +68,7 @@ func showYear(v *core.Visit) *page.Page {
 	if err != nil {
 		p.Add(page.Paragraph(v.T("该单位未列入本年度名录，无须在账本上存证。",
 			"The company is not enrolled for this year, so it files nothing on the ledger.")))
-		r := core.Find(domain.VerificationsOf(v, year), func(r tx.Verification) bool { return r.Entity == company })
+		r := core.Find(domain.Verifications(v, year), func(r tx.Verification) bool { return r.Entity == company })
 		if r.Entity != "" {
 			p.Add(page.Figures{{Label: v.T("核查排放量", "Verified"), Value: v.Show(r.Tonnes)}})
 			if v.MayAsk("CorrectEmissions") {

@@ -84,7 +84,7 @@ func readEdition(f *core.Form) []any {
 		return nil
 	}
 	messages := []any{announcement}
-	earlier := domain.EditionsOf(f.Visit, year)
+	earlier := domain.Editions(f.Visit, year)
 	if n := len(earlier); n > 0 && slices.EqualFunc(earlier[n-1].PageSha256, announcement.PageSha256, bytes.Equal) {
 		messages, pages = nil, pages[earlier[n-1].PagesReceived:]
 		if len(pages) == 0 {

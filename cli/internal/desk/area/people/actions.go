@@ -13,7 +13,7 @@ import (
 )
 
 func actions() []*core.Action {
-	key := core.Field{Label: text("密钥持有人", "Key of"), Choices: keyChoices}
+	key := core.Field{Label: text("密钥持有人", "Key holder"), Choices: keyChoices}
 	limit := core.Field{Empty: text("不限", "No limit")}
 	return []*core.Action{
 		{Op: new(tx.OpenAccount), Heading: domain.UnderAccounts, Verb: text("开立账户", "open the account"),

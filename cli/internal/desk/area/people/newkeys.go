@@ -104,7 +104,7 @@ func readNewKey(v *core.Visit) tx.ProvenKey {
 	_, key := readKeyRequest(v, v.In.File(core.SetupField), v.Self.Id)
 	if known := v.KeyRecord(key.Key); known != nil {
 		v.In.Fail(core.SetupField, "此密钥已为%v登记过，不能再次登记。",
-			"This key was already added for %v, and cannot be added again.", domain.HolderOf(v, known))
+			"This key was already added for %v, and cannot be added again.", domain.KeyHolder(v, known))
 	}
 	if day := form.Optional[tx.Day](v.In, "until"); day >= v.Head.Day {
 		key.ValidUntil = day.Start() + core.DayLength - 1
@@ -156,10 +156,10 @@ func submitInvite(v *core.Visit) {
 }
 
 func showReplace(v *core.Visit, k *tx.KeyRecord) *page.Page {
-	p := &page.Page{Caption: domain.HolderOf(v, k), Title: v.T("更换密钥", "Replace the key"),
+	p := &page.Page{Caption: domain.KeyHolder(v, k), Title: v.T("更换密钥", "Replace the key"),
 		Lead: v.T("新密钥沿用此人的权限和限额，旧密钥同时撤销。",
 			"The new key gets this person's rights and limits, and the old one is revoked.")}
-	if domain.IsMine(v, k) {
+	if domain.IsOwnKey(v, k) {
 		p.Add(&page.Message{Title: v.T("这是您本人的密钥，以下两步都由您办理。",
 			"This is your own key, so both steps are yours."),
 			Lines: []string{v.T("请锁定工作台，选择“添加另一把密钥”，"+

@@ -31,7 +31,7 @@ func keyNotes(v *core.Visit, d *draft.Draft) (notes []page.Block) {
 			}
 		case *tx.Operation_SetPolicy:
 			if own {
-				notes = append(notes, page.Facts{{Label: v.T("适用范围", "Covers"), Value: domain.CoveredBy(v, o.SetPolicy.Operation)}})
+				notes = append(notes, page.Facts{{Label: v.T("适用范围", "Covers"), Value: domain.PolicyScope(v, o.SetPolicy.Operation)}})
 			}
 		case *tx.Operation_RevokeKey:
 			if own && d.Route != draft.Send && v.SignersWithout(o.RevokeKey.Key) < keySigners(v) {
@@ -86,7 +86,7 @@ func lostLimits(v *core.Visit, before []tx.KeyRecord, after []tx.ProvenKey) []pa
 	for _, k := range before {
 		kept := slices.ContainsFunc(after, func(n tx.ProvenKey) bool { return n.Person == k.Person })
 		if k.RevokedHeight == 0 && k.Limit != nil && !kept {
-			names = core.AppendNew(names, domain.HolderOf(v, &k))
+			names = core.AppendNew(names, domain.KeyHolder(v, &k))
 		}
 	}
 	if names == nil {

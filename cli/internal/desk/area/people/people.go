@@ -75,7 +75,7 @@ func addKeyTasks(v *core.Visit, a *core.Agenda) {
 	for _, k := range v.Self.Keys {
 		if expiresSoon(v, &k) {
 			a.Todo = append(a.Todo, v.Task(v.T("更换即将到期的密钥", "Replace a key before it expires"), personLink(v, &k, "/replace"),
-				domain.HolderOf(v, &k), k.ValidUntil.Day()))
+				domain.KeyHolder(v, &k), k.ValidUntil.Day()))
 		}
 	}
 }
@@ -93,18 +93,18 @@ func showPeople(v *core.Visit) *page.Page {
 	for _, revoked := range []bool{false, true} {
 		for _, k := range v.Self.Keys {
 			if revoked == (k.RevokedHeight != 0) {
-				t.Row(page.Link{Text: domain.HolderOf(v, &k), Href: personLink(v, &k, "")},
+				t.Row(page.Link{Text: domain.KeyHolder(v, &k), Href: personLink(v, &k, "")},
 					keyStatus(v, &k), v.Label(tx.Right(k.Rights)), checkcode.OfKey(k.Key))
 			}
 		}
 	}
 	p.Add(buttons, v.Downloadable("people", t))
-	domain.AddAuthority(v, p)
+	domain.AddSigningRules(v, p)
 	return p
 }
 
 func showPerson(v *core.Visit, k *tx.KeyRecord) *page.Page {
-	p := &page.Page{Caption: v.T("人员与密钥", "People and keys"), Title: domain.HolderOf(v, k)}
+	p := &page.Page{Caption: v.T("人员与密钥", "People and keys"), Title: domain.KeyHolder(v, k)}
 	p.Add(page.Facts{{Label: v.T("状态", "Status"), Value: keyStatus(v, k).Text},
 		{Label: v.T("权限", "Rights"), Value: v.Label(tx.Right(k.Rights))}, core.KeyCodeFact(v, k.Key)})
 	buttons := page.Buttons{{Text: v.T("更换密钥", "Replace the key"), Href: personLink(v, k, "/replace")}}
@@ -127,7 +127,7 @@ func showLoss(v *core.Visit) *page.Page {
 	keys := &page.Directory{Title: v.T("谁的密钥遗失了？", "Whose key is lost?")}
 	for _, k := range v.Self.Keys {
 		if k.RevokedHeight == 0 {
-			keys.Links = append(keys.Links, page.Link{Text: domain.HolderOf(v, &k), Href: personLink(v, &k, "/revoke")})
+			keys.Links = append(keys.Links, page.Link{Text: domain.KeyHolder(v, &k), Href: personLink(v, &k, "/revoke")})
 		}
 	}
 	return &page.Page{
@@ -158,10 +158,10 @@ func showRevoke(v *core.Visit, k *tx.KeyRecord) *page.Page {
 					Label: v.T("全部撤单：密钥可能已被他人使用", "Withdraw them all: somebody else may have used the key")},
 			}}}
 	}
-	p := &page.Page{Caption: domain.HolderOf(v, k), Title: v.T("撤销密钥", "Revoke the key"),
+	p := &page.Page{Caption: domain.KeyHolder(v, k), Title: v.T("撤销密钥", "Revoke the key"),
 		Lead: v.T("密钥立即永久失效，已登记的业务仍然有效。",
 			"The key stops working at once and for good. What it has booked stays valid.")}
-	if domain.IsMine(v, k) {
+	if domain.IsOwnKey(v, k) {
 		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("这是您正在使用的密钥。", "This is the key that you are using.")})
 	}
 	p.Add(f, recoveryAdvice(v))

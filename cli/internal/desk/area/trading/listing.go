@@ -169,7 +169,7 @@ func chosenListing(v *core.Visit) (chosen listing, all []listing) {
 		chosen = index.find(func(l listing) bool { return l.ccer && l.PreviousClose > 0 })
 		chosen.ccer = true
 		if chosen.Instrument != "" && v.Is(domain.Holders...) {
-			for _, held := range domain.Credits(v) {
+			for _, held := range domain.OwnCCER(v) {
 				if l := index.get(held.Batch); l.PreviousClose > 0 {
 					chosen = l
 				}
@@ -215,12 +215,12 @@ func spendable(v *core.Visit) tx.Fen { return domain.Spendable(domain.OwnMoney(v
 // saleable returns the party's holding. Free CCER count as in the trading holding, because they sell without a move.
 func saleable(v *core.Visit, l listing) tx.Holding {
 	if !l.ccer {
-		return domain.Holding(domain.Holdings(v, v.Self.Id), l.Instrument)
+		return domain.HoldingOf(domain.Holdings(v, v.Self.Id), l.Instrument)
 	}
-	held := domain.Holding(core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: v.Self.Id},
+	held := domain.HoldingOf(core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: v.Self.Id},
 		func(out *api.ListReductionHoldingsResponse) (all []tx.Holding) {
 			for _, h := range out.GetHoldings() {
-				split := domain.Holding(out.Encumbered, h.Batch)
+				split := domain.HoldingOf(out.Encumbered, h.Batch)
 				if split.Party == "" {
 					split = tx.Holding{Instrument: h.Batch, RegistryAvailable: h.Tonnes}
 				}

@@ -165,7 +165,7 @@ func orderBook(v *core.Visit, b *tx.Board, own []tx.OrderRecord) *page.Book {
 	levels := func(side tx.Side, all []tx.PriceLevel) (rows []page.BookLevel) {
 		var depth tx.Tonnes
 		for i, level := range all {
-			others := max(0, domain.OthersAt(b.Instrument, side, level, own))
+			others := max(0, domain.OthersTonnesAt(b.Instrument, side, level, own))
 			name := restingSide(v, side) + v.T(fmt.Sprint(i+1), "") // only Chinese numbers the levels
 			row := page.BookLevel{PriceLevel: level, Name: name, Own: level.Tonnes - others}
 			depth += others

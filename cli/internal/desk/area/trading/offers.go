@@ -22,7 +22,7 @@ func addOfferTasks(v *core.Visit, a *core.Agenda) {
 	if v.Head.ProtocolVersion < 2 || v.Head.OpenDay == 0 {
 		return
 	}
-	for _, o := range domain.BulkOffers(v, "") {
+	for _, o := range domain.BlockOffers(v, "") {
 		if o.Addressed {
 			side := map[tx.Side]string{tx.Sell: v.T("卖出", "sell you"), tx.Buy: v.T("买入", "buy")}[o.Side]
 			a.Todo = append(a.Todo, v.Task(v.T("%v发来的大宗协议报价", "Block offer from %v", v.Name(o.Party)),
@@ -95,7 +95,7 @@ func offersTable(v *core.Visit, parameters map[string]string, index *listingInde
 	t := v.Table(text("其他单位的报价", "Block offers of others"),
 		text("报价|价格（元）|数量（吨）|金额（元）|报价方|办理", "Offer|Price (yuan)|Tonnes|Amount (yuan)|From|Action"))
 	states := map[string]marketState{}
-	for _, o := range domain.BulkOffers(v, "") {
+	for _, o := range domain.BlockOffers(v, "") {
 		l, to := index.get(o.Instrument), ""
 		if l.Instrument == "" {
 			continue
@@ -147,7 +147,7 @@ func namedOffer(v *core.Visit, field string) (offer tx.BulkOffer) {
 	number, day := core.TypedSoFar[int64](v, field), core.TypedSoFar[tx.Day](v, "Day")
 	if number != 0 && (day == 0 || day == v.Head.Day) {
 		v.Attempt(func() {
-			offer = core.Find(domain.BulkOffers(v, ""), func(o tx.BulkOffer) bool { return o.Order == number })
+			offer = core.Find(domain.BlockOffers(v, ""), func(o tx.BulkOffer) bool { return o.Order == number })
 		})
 	}
 	return offer
@@ -269,7 +269,7 @@ func arrangeAcceptance(v *core.Visit, f *core.Form) {
 	}
 	var options []page.Option
 	if !v.Attempt(func() {
-		for _, o := range domain.BulkOffers(v, "") {
+		for _, o := range domain.BlockOffers(v, "") {
 			if l := index.get(o.Instrument); l.Instrument != "" {
 				options = append(options, page.Option{Value: fmt.Sprint(o.Order),
 					Label: describeOrder(v, o.Order, o.Side, l.name(v), o.Tonnes, o.Price)})

@@ -199,7 +199,7 @@ func fundingTasks(v *core.Visit, own []*session) map[string]page.Task {
 			continue
 		}
 		needed[s.Instrument] += s.Tonnes
-		h := domain.Holding(holdings, s.Instrument)
+		h := domain.HoldingOf(holdings, s.Instrument)
 		if short := min(s.Tonnes, needed[s.Instrument]-h.TradingAvailable); short > 0 {
 			tasks[s.Session] = v.Task(v.T("为单向竞价%v备足配额", "Provide the allowances for session %v", s.Session),
 				v.Action("MoveHolding", "Instrument", s.Instrument, "Tonnes", int64(short), "To", int(tx.TradingAvailable)),

@@ -198,7 +198,7 @@ func readAmendments(v *core.Visit, s *session) (records []tx.CorrectionRecord) {
 }
 
 func timeline(v *core.Visit, s *session, c *calendar) *page.Table {
-	t, words := v.Table(text("时间线", "Timeline"), text("日期|事项", "Date|Event")), domain.CorrectionWords(v)
+	t, words := v.Table(text("时间线", "Timeline"), text("日期|事项", "Date|Event")), domain.CorrectionTexts(v)
 	t.Whole = true
 	if s.Auction {
 		t.Row(s.Applied, v.T("发布公告", "Announced"))

@@ -169,7 +169,7 @@ func acceptance(l *core.Lookup, o *tx.AcceptBlock) (side tx.Side, other string) 
 		}
 	}
 	offers := core.Remembered(l, o.Instrument, func() ([]tx.BulkOffer, error) {
-		return domain.BulkOffers(l.Visit, o.Instrument), nil
+		return domain.BlockOffers(l.Visit, o.Instrument), nil
 	})
 	offer := core.Find(offers, func(b tx.BulkOffer) bool { return b.Order == o.Order })
 	if offer.Order != 0 && o.Day == domain.TradingDay(l.Visit) {
@@ -218,7 +218,7 @@ func afterSettlement(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 			s = domain.FindSession(l, o.Session)
 			instrument, side = s.Instrument, tx.Buy
 		}
-		rate := listing{ccer: domain.IsCCER(l, instrument)}.feeRate(domain.KnownParameters(l), side)
+		rate := listing{ccer: domain.IsCCER(l, instrument)}.feeRate(domain.FindParameters(l), side)
 		limit := tx.Pick{Tonnes: signed.Get[tx.Tonnes](m, "Tonnes"), Price: signed.Get[tx.Fen](m, "Price")}
 		most, _ := sumOrder(rate, append(slices.Clone(op.GetTakeOrders().GetPicks()), limit)...)
 		for _, pick := range op.GetTakeOrders().GetPicks() {
@@ -325,9 +325,9 @@ func outlayFacts(l *core.Lookup, p *preview.PreviewResponse, o outlay, further t
 // heldWithUnsettled returns what the party will hold once its trades so far are settled.
 func heldWithUnsettled(l *core.Lookup, instrument string) (held tx.Tonnes) {
 	if domain.IsCCER(l, instrument) {
-		held = core.Find(domain.Credits(l.Visit), func(h tx.ReductionHolding) bool { return h.Batch == instrument }).Tonnes
+		held = core.Find(domain.OwnCCER(l.Visit), func(h tx.ReductionHolding) bool { return h.Batch == instrument }).Tonnes
 	} else {
-		held = domain.Holding(domain.Holdings(l.Visit, l.Party), instrument).Tonnes
+		held = domain.HoldingOf(domain.Holdings(l.Visit, l.Party), instrument).Tonnes
 	}
 	for _, t := range domain.FindTrades(l, domain.TradingDay(l.Visit)) {
 		switch {
