@@ -160,6 +160,7 @@ var actionPath = regexp.MustCompile(`^\w+/actions/(\w+)`)
 // checkForm applies formFaults to every form that any test opens. Many appear only once their order, session or report exists.
 func (p *person) checkForm(s shown) shown {
 	p.t.Helper()
+	p.checkLabels(s)
 	if m := actionPath.FindStringSubmatch(s.path); m != nil && s.status == http.StatusOK && !p.typesIdentifiers {
 		for _, fault := range formFaults(m[1], s) {
 			p.t.Errorf("%s %s", s.path, fault)

@@ -1,8 +1,12 @@
 package desk_test
 
 import (
+	"context"
+	"html"
 	"reflect"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"carbonledger/cli/internal/desk"
@@ -10,6 +14,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/state"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -75,4 +80,40 @@ func TestEveryOperationHasAnEntry(t *testing.T) {
 			t.Errorf("no operation has the common field %s", name)
 		}
 	}
+}
+
+var (
+	formPath   = regexp.MustCompile(`^(zh|en)/actions/(\w+)`)
+	inputLabel = regexp.MustCompile(`<label for="(\w+)">([^<]+)`)
+)
+
+// checkLabels compares every form of an operation that a test opens with the labels of the signing page.
+func (p *person) checkLabels(s shown) {
+	p.t.Helper()
+	path := formPath.FindStringSubmatch(s.path)
+	if path == nil || rule.Named[path[2]] == nil {
+		return
+	}
+	_, message := tx.NewOperation(path[2])
+	for _, input := range inputLabel.FindAllStringSubmatch(s.html, -1) {
+		got, field := strings.TrimSpace(html.UnescapeString(input[2])), input[1]
+		want := desk.FullCatalog().Specs().Of(rule.Named[path[2]], path[2], field).Label.In(page.Language(path[1]))
+		if message.FieldByName(field).IsValid() && got != want {
+			p.t.Errorf("%s labels %s as %q, but the signing page as %q", s.path, field, got, want)
+		}
+	}
+}
+
+// A list of vintages that lacked the CCER batches would look complete.
+func TestFormFailsWithoutItsVintages(t *testing.T) {
+	t.Parallel()
+	html := newNetwork(t, "").person("entity-1").probe(page.English, func(v *core.Visit) *page.Page {
+		f := core.NewForm(v, rule.Named["Pledge"])
+		ctx, cancel := context.WithCancel(v.Ctx)
+		cancel()
+		v.Ctx = ctx
+		f.Generate()
+		return f.Page
+	})
+	contains(t, html, "This page cannot be shown")
 }

@@ -129,6 +129,7 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 
 	contains(t, owner.ccerFollow("zh/ccer/1", "公示减排量").html, `value="2022-01-01"`, `value="2022-12-31"`)
 	contains(t, owner.get("zh/actions/PublishReport?Project=1&From=2021-12-01&Until=9999-01-31").text(), "不能早于计入期首日")
+	contains(t, owner.post("en/actions/PublishReport", "do", "calculate", "Project", "99").text(), "Choose the project")
 	const period = "From=2022-12-01&Until=2023-01-31"
 	s = ccerPlain(t, owner.get("zh/actions/PublishReport?Project=1&"+period))
 	if strings.Contains(s.text(), "示例审定中心") {

@@ -86,10 +86,12 @@ func accountFits(v *Visit, operation, message, field string, p *tx.Party) bool {
 	return common.Accounts == nil || common.Accounts(v, p)
 }
 
-// listOf returns the choices of a field, if it has a list. It never fails the page.
+// listOf returns the choices of a field, if it has a list.
 func listOf(v *Visit, operation, message, field string) (options []page.Option, listed, unreadable bool) {
-	defer v.Tolerate()()
 	common, own := v.Catalog.field(operation, message, field)
+	if (common.Is|own.Is)&form.WholeList == 0 {
+		defer v.Tolerate()()
+	}
 	if own.Choices == nil {
 		own = common
 	}

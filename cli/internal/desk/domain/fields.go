@@ -61,7 +61,7 @@ func Register(c *core.Catalog) {
 		"From":              {Is: form.Account, Accounts: AnyHolder},
 		"Holder":            {Accounts: AnyHolder},
 		"IncarnationSha256": {Is: form.TypedHash},
-		"Instrument": {Label: text("品种", "Vintage"), Is: form.FixedList | form.SameLabel,
+		"Instrument": {Label: text("品种", "Vintage"), Is: form.FixedList | form.WholeList | form.SameLabel,
 			Choices: vintageChoices},
 		"Keys":        {Label: text("人员与密钥", "People and keys"), Is: form.NonEmpty},
 		"Month":       {Is: form.FixedList},

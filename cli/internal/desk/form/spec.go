@@ -32,6 +32,7 @@ const (
 	Rare                             // is folded under "More options"
 	Narrowing                        // may change the choices of the fields below it
 	FixedList                        // has choices that depend on no other field
+	WholeList                        // has public choices, and the page fails unless all of them can be read
 	SameLabel                        // is a common field whose label replaces the one in a rule's row
 	UnsetAtZero                      // is not shown to signers if it is zero, which means "not given" or "unchanged"
 	Technical                        // is shown only among the technical details

@@ -39,7 +39,7 @@ func actions() []*core.Action {
 	document := core.Field{Label: text("文号", "Document")}
 	accepted := core.Field{Label: text("认可的疑点", "Findings accepted")}
 	anyBatch := core.Field{Choices: domain.CCERBatchOptions}
-	retiredBatch := core.Field{Label: text("注销哪批减排量", "Credits to retire")}
+	retiredBatch := core.Field{Label: text("注销的减排量", "Credits to retire")}
 	purpose := core.Field{Label: text("用途", "For")}
 	return []*core.Action{
 		{Op: new(tx.RegisterReduction), Heading: domain.UnderCCER, Verb: text("登记减排量", "register CCER"),
@@ -76,7 +76,7 @@ func actions() []*core.Action {
 		{Op: new(tx.AnswerComment), Heading: domain.UnderCCER, Verb: text("答复公示意见", "answer the comment"),
 			Show: showChosen(among(ownFiles), showAnswer), Read: readWith(readGenerated), Result: fileResult,
 			Fields: core.Fields{
-				"Comment":      {Label: text("答复哪条意见", "Comment to answer"), Is: form.Subject},
+				"Comment":      {Label: text("所答复的意见", "Comment to answer"), Is: form.Subject},
 				"AnswerSha256": {Label: text("答复文件", "Answer")},
 			}},
 		{Op: new(tx.AttestFile), Heading: domain.UnderCCER, Decision: "Negative",

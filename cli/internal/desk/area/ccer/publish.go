@@ -34,7 +34,7 @@ func (c *projectView) bodyOptions() []page.Option {
 		barred, byCode := banned[c.Account(o.Value).CreditCode] // a record under the code is the newer one
 		barred = barred || !byCode && banned[o.Value]
 		return barred || o.Value == c.project.Design.Body || !slices.ContainsFunc(approvals, func(a tx.BodyApproval) bool {
-			return a.Body == o.Value && a.Field == c.terms.Field && a.Withdrawn == 0
+			return a.Body == o.Value && a.Field == c.terms.GetField() && a.Withdrawn == 0
 		})
 	})
 }

@@ -27,6 +27,7 @@ func actions() []*core.Action {
 			Show: showMethodology, Read: readMethodology,
 			Fields: core.Fields{
 				"Until":      {Label: text("有效期至", "Last day in force"), Empty: text("长期有效", "No end")},
+				"TextSha256": {Label: text("正式文本", "Official text")},
 				"LeastYears": {Is: form.UnsetAtZero},
 				"MostYears":  {Is: form.UnsetAtZero},
 			}},

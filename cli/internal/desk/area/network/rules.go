@@ -178,7 +178,7 @@ func showMethodology(f *core.Form) {
 	until.Optional = true
 	f.Inputs.Fields = append(definitionFields(f.Visit, f.T("方法学", "Methodology"), methodfile.Bundled().Methodologies),
 		page.Field{Name: "TextSha256", Control: page.File,
-			Label: f.T("正式文本", "Official text"), Hint: form.HashHint.In(f.Language)},
+			Label: core.FieldLabel[tx.PublishMethodology](f.Visit, "TextSha256"), Hint: form.HashHint.In(f.Language)},
 		page.Field{Name: "replace", Control: page.Checkbox,
 			Label: f.T("生效时终止该方法学的上一版本", "End the previous version when this one begins")},
 		until)

@@ -11,12 +11,12 @@ import (
 
 // Fields that several operations have.
 var (
-	tradingDay  = core.Field{Label: domain.TradingDayLabel}
-	product     = core.Field{Choices: domain.ProductChoices}
-	quantity    = core.Field{Label: text("数量", "Quantity")}
-	limitPrice  = core.Field{Label: text("限价（每吨）", "Limit price per tonne")}
-	orderNumber = core.Field{Label: text("申报序号", "Order number")}
-	document    = core.Field{Label: text("文号", "Document")}
+	tradingDay = core.Field{Label: domain.TradingDayLabel}
+	product    = core.Field{Choices: domain.ProductChoices}
+	quantity   = core.Field{Label: text("数量", "Quantity")}
+	limitPrice = core.Field{Label: text("限价（每吨）", "Limit price per tonne")}
+
+	document = core.Field{Label: text("文号", "Document")}
 )
 
 // actions returns the entries of the area's operations, apart from those in sessionActions.
@@ -60,7 +60,7 @@ func actions() []*core.Action {
 			Fields: core.Fields{"Day": tradingDay, "Instrument": product, "Price": limitPrice}},
 		{Op: new(tx.TakeOrders), Heading: domain.UnderTrading, VerbOf: sideVerb("%v", "%v"), Screen: "market",
 			FormWith: "Instrument", Combine: combineOrder, Ended: orderEnded,
-			Fields: core.Fields{"Day": tradingDay, "Instrument": product, "Order": orderNumber,
+			Fields: core.Fields{"Day": tradingDay, "Instrument": product, "Order": {Label: text("申报序号", "Order number")},
 				"Picks": {Label: text("所摘申报", "Orders taken"), Is: form.NonEmpty}}},
 		{Op: new(tx.OfferBlock), Heading: domain.UnderTrading, VerbOf: sideVerb("发出大宗%v报价", "make a block offer to %v"),
 			Show: marketForm(arrangeOffer), Read: readOffer, Concerns: domain.ConcernsSender, Ended: orderEnded,
@@ -73,7 +73,7 @@ func actions() []*core.Action {
 			}},
 		{Op: new(tx.AcceptBlock), Heading: domain.UnderTrading, Verb: text("接受大宗协议报价", "accept the block offer"),
 			Show: marketForm(arrangeAcceptance), Read: readAcceptance, Ended: orderEnded, Referent: referToOffer,
-			Fields: core.Fields{"Day": tradingDay, "Order": orderNumber, "Instrument": product}},
+			Fields: core.Fields{"Day": tradingDay, "Order": {Label: text("对方报价", "Their offer")}, "Instrument": product}},
 		{Op: new(tx.RemoveOrder), Heading: domain.UnderTrading, Verb: text("撤销申报", "remove the order"),
 			Shortcut: tx.Exchange, Show: marketForm(arrangeOrderRemoval), Read: readOrderRemoval, Referent: referToOrder},
 		{Op: new(tx.ExtendHours), Heading: domain.UnderTrading, Verb: text("延长交易时间", "extend the trading hours"),

@@ -283,7 +283,7 @@ func arrangeAcceptance(v *core.Visit, f *core.Form) {
 		v.In.Values.Del("Order") // today it may be another offer's number
 	}
 	f.Omit("Order")
-	f.Inputs.Fields = append(f.Inputs.Fields, orderChoice(v, "Order", v.T("对方报价", "Their offer"), options))
+	f.Inputs.Fields = append(f.Inputs.Fields, orderChoice(v, "Order", core.FieldLabel[tx.AcceptBlock](v, "Order"), options))
 	fixAtEnd(f, "Day", v.Head.Day, "Instrument", "", "Price", "", "Tonnes", "")
 }
 
