@@ -125,10 +125,8 @@ func (s *source) load(cmd *cobra.Command, code string) (terms *tx.PublishMethodo
 		if terms, err = ccerview.Methodology(ctx, data, code, s.version); err != nil {
 			return err
 		}
-		factors, err = paging.All(func(cursor string) ([]tx.SetGridFactor, api.Page, error) {
-			out, err := data.ListGridFactors(ctx, &ccerdata.ListGridFactorsRequest{Cursor: cursor})
-			return out.GetFactors(), out.GetPage(), err
-		})
+		factors, err = paging.List(ctx, data.ListGridFactors, &ccerdata.ListGridFactorsRequest{},
+			(*ccerdata.ListGridFactorsResponse).GetFactors)
 		return err
 	})
 	return terms, factors, err

@@ -292,10 +292,8 @@ var ErrNoMethodology = errors.New("the ledger has no such methodology")
 
 // Methodology fetches a version of a methodology. Without a version, it is the one that came into force last.
 func Methodology(ctx context.Context, c ccerdata.CCERDataClient, code, version string) (found *tx.PublishMethodology, err error) {
-	all, err := paging.All(func(cursor string) ([]tx.Methodology, api.Page, error) {
-		out, err := c.ListMethodologies(ctx, &ccerdata.ListMethodologiesRequest{Code: code, Cursor: cursor})
-		return out.GetMethodologies(), out.GetPage(), err
-	})
+	all, err := paging.List(ctx, c.ListMethodologies, &ccerdata.ListMethodologiesRequest{Code: code},
+		(*ccerdata.ListMethodologiesResponse).GetMethodologies)
 	for i := range all {
 		if m := &all[i].Terms; version == m.Version || version == "" && (found == nil || m.From >= found.From) {
 			found = m

@@ -9,7 +9,6 @@ import (
 	"carbonledger/cli/scenario"
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/emissionsample"
-	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
@@ -103,10 +102,8 @@ func (p *practice) fileMonths(ctx context.Context) error {
 func (p *practice) openFindings(ctx context.Context, year tx.Year) ([]tx.Finding, error) {
 	p.reader.SetMinHeight(p.client.MinHeight())
 	client := emissions.NewEmissionsClient(p.reader.Conn())
-	return paging.All(func(cursor string) ([]tx.Finding, api.Page, error) {
-		out, err := client.ListFindings(ctx, &emissions.ListFindingsRequest{Year: year, Open: true, Cursor: cursor})
-		return out.GetFindings(), out.GetPage(), err
-	})
+	return paging.List(ctx, client.ListFindings, &emissions.ListFindingsRequest{Year: year, Open: true},
+		(*emissions.ListFindingsResponse).GetFindings)
 }
 
 // excuseDelays closes the findings that the ledger opens because the practice files past months on one day.

@@ -172,10 +172,8 @@ func (l *looking) waiting(cmd *cobra.Command, g *access.Flags) error {
 	if err != nil {
 		return err
 	}
-	prepared, err := paging.All(func(cursor string) ([]tx.Prepared, api.Page, error) {
-		out, err := l.c.ListPrepared(l.ctx, &api.ListPreparedRequest{Party: l.party, Cursor: cursor})
-		return out.GetPrepared(), out.GetPage(), err
-	})
+	prepared, err := paging.List(l.ctx, l.c.ListPrepared, &api.ListPreparedRequest{Party: l.party},
+		(*api.ListPreparedResponse).GetPrepared)
 	if err != nil {
 		return err
 	}

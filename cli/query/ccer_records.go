@@ -357,10 +357,9 @@ who holds them, as far as that party may read holdings.`,
 		r.Title = "project"
 		addProject(&r, &project.Project)
 		r.Add("issued", project.Project.Issued)
-		ranges, err := paging.All(func(cursor string) ([]tx.SerialRange, api.Page, error) {
-			out, err := data.ListSerialRanges(ctx, &ccerdata.ListSerialRangesRequest{Project: number, Cursor: cursor, MinHeight: project.Height})
-			return out.GetRanges(), out.GetPage(), err
-		})
+		ranges, err := paging.List(ctx, data.ListSerialRanges,
+			&ccerdata.ListSerialRangesRequest{Project: number, MinHeight: project.Height},
+			(*ccerdata.ListSerialRangesResponse).GetRanges)
 		addRows(&r, "retirements", []string{"serials", "tonnes", "owner", "for", "obligation_year"}, ranges, func(s *tx.SerialRange) []any {
 			return []any{s.Serials(), s.Tonnes(), s.Owner, choice.CancelKinds.Word(s.Kind), int(s.Obligation)}
 		})

@@ -16,10 +16,8 @@ func explainVoid(ctx context.Context, c *api.Client, id tx.ID, missing error) er
 	if out, err := c.ListRefoundings(ctx, &api.ListRefoundingsRequest{}); err != nil || len(out.Refoundings) == 0 {
 		return missing
 	}
-	found, _ := paging.All(func(cursor string) ([]voided.VoidedTransaction, api.Page, error) {
-		out, err := voided.NewVoidedClient(c.Conn()).ListVoided(ctx, &voided.ListVoidedRequest{Id: id[:], Cursor: cursor})
-		return out.GetTransactions(), out.GetPage(), err
-	})
+	found, _ := paging.List(ctx, voided.NewVoidedClient(c.Conn()).ListVoided, &voided.ListVoidedRequest{Id: id[:]},
+		(*voided.ListVoidedResponse).GetTransactions)
 	if len(found) == 0 || found[0].Booked != "" {
 		return missing
 	}

@@ -158,10 +158,8 @@ type ccerMethodologiesPage struct {
 
 func (s *Site) ccerMethodologies(ctx context.Context, a *asked) (any, error) {
 	c := s.ccerData()
-	all, e1 := paging.All(func(cursor string) ([]tx.Methodology, api.Page, error) {
-		out, err := c.ListMethodologies(ctx, &ccerdata.ListMethodologiesRequest{Cursor: cursor})
-		return out.GetMethodologies(), out.GetPage(), err
-	})
+	all, e1 := paging.List(ctx, c.ListMethodologies, &ccerdata.ListMethodologiesRequest{},
+		(*ccerdata.ListMethodologiesResponse).GetMethodologies)
 	factors, e2 := c.ListGridFactors(ctx, &ccerdata.ListGridFactorsRequest{})
 	bodies, e3 := c.ListBodyApprovals(ctx, &ccerdata.ListBodyApprovalsRequest{})
 	return &ccerMethodologiesPage{ccerWords{a.language}, all, factors.GetFactors(), bodies.GetApprovals()}, errors.Join(e1, e2, e3)

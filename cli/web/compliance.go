@@ -248,10 +248,8 @@ func (s *Site) everyCompany(ctx context.Context) ([]tx.Party, error) {
 	if s.known.all != nil && time.Since(s.known.at) < companiesFor {
 		return s.known.all, nil
 	}
-	all, err := paging.All(func(cursor string) ([]tx.Party, api.Page, error) {
-		out, err := s.Client.ListParties(ctx, &api.ListPartiesRequest{Role: tx.KeyEmittingEntity, Cursor: cursor})
-		return out.GetParties(), out.GetPage(), err
-	})
+	all, err := paging.List(ctx, s.Client.ListParties, &api.ListPartiesRequest{Role: tx.KeyEmittingEntity},
+		(*api.ListPartiesResponse).GetParties)
 	if err == nil && !s.behind.Load() {
 		s.known.all, s.known.at = all, time.Now()
 	}

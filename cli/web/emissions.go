@@ -32,17 +32,13 @@ type entityRow struct {
 
 // entityRows returns the firms of a data year by id.
 func (s *Site) entityRows(ctx context.Context, a *asked, year tx.Year) ([]entityRow, error) {
-	enrolled, err := paging.All(func(cursor string) ([]tx.Enrolment, api.Page, error) {
-		out, err := emissions.NewEmissionsClient(s.Client.Conn()).ListEnrolments(ctx, &emissions.ListEnrolmentsRequest{Year: year, Cursor: cursor})
-		return out.GetEnrolments(), out.GetPage(), err
-	})
+	enrolled, err := paging.List(ctx, emissions.NewEmissionsClient(s.Client.Conn()).ListEnrolments,
+		&emissions.ListEnrolmentsRequest{Year: year}, (*emissions.ListEnrolmentsResponse).GetEnrolments)
 	if err != nil {
 		return nil, err
 	}
-	verified, err := paging.All(func(cursor string) ([]tx.Verification, api.Page, error) {
-		out, err := s.Client.ListVerifications(ctx, &api.ListVerificationsRequest{Year: year, Cursor: cursor})
-		return out.GetVerifications(), out.GetPage(), err
-	})
+	verified, err := paging.List(ctx, s.Client.ListVerifications, &api.ListVerificationsRequest{Year: year},
+		(*api.ListVerificationsResponse).GetVerifications)
 	if err != nil {
 		return nil, err
 	}
@@ -230,20 +226,16 @@ type evaluationRow struct {
 
 func (s *Site) bodies(ctx context.Context, a *asked) (any, error) {
 	p, client := &bodiesPage{}, emissions.NewEmissionsClient(s.Client.Conn())
-	bans, err := paging.All(func(cursor string) ([]tx.BodyBan, api.Page, error) {
-		out, err := client.ListBodyBans(ctx, &emissions.ListBodyBansRequest{Cursor: cursor})
-		return out.GetBans(), out.GetPage(), err
-	})
+	bans, err := paging.List(ctx, client.ListBodyBans, &emissions.ListBodyBansRequest{},
+		(*emissions.ListBodyBansResponse).GetBans)
 	if err != nil {
 		return nil, err
 	}
 	for _, b := range bans {
 		p.Bans = append(p.Bans, banRow{b, a.term(b.Ban.Kind), a.term(b.Ban.Term)})
 	}
-	evaluations, err := paging.All(func(cursor string) ([]tx.BodyEvaluation, api.Page, error) {
-		out, err := client.ListBodyEvaluations(ctx, &emissions.ListBodyEvaluationsRequest{Cursor: cursor})
-		return out.GetEvaluations(), out.GetPage(), err
-	})
+	evaluations, err := paging.List(ctx, client.ListBodyEvaluations, &emissions.ListBodyEvaluationsRequest{},
+		(*emissions.ListBodyEvaluationsResponse).GetEvaluations)
 	if err != nil {
 		return nil, err
 	}
@@ -269,10 +261,8 @@ type penaltyRow struct {
 }
 
 func (s *Site) penalties(ctx context.Context, a *asked) (any, error) {
-	all, err := paging.All(func(cursor string) ([]tx.Enforcement, api.Page, error) {
-		out, err := emissions.NewEmissionsClient(s.Client.Conn()).ListEnforcements(ctx, &emissions.ListEnforcementsRequest{Cursor: cursor})
-		return out.GetDecisions(), out.GetPage(), err
-	})
+	all, err := paging.List(ctx, emissions.NewEmissionsClient(s.Client.Conn()).ListEnforcements,
+		&emissions.ListEnforcementsRequest{}, (*emissions.ListEnforcementsResponse).GetDecisions)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,6 @@ import (
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/state"
-	"carbonledger/tx"
 )
 
 // accountNames looks up the accounts that one page names, each once.
@@ -68,10 +67,7 @@ func (s *Site) allNames(ctx context.Context) ([]byte, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
-	all, err := paging.All(func(cursor string) ([]tx.Party, api.Page, error) {
-		out, err := s.Client.ListParties(ctx, &api.ListPartiesRequest{Cursor: cursor})
-		return out.GetParties(), out.GetPage(), err
-	})
+	all, err := paging.List(ctx, s.Client.ListParties, &api.ListPartiesRequest{}, (*api.ListPartiesResponse).GetParties)
 	if err != nil {
 		m.failed, m.why = time.Now(), err
 		return nil, err

@@ -8,7 +8,6 @@ import (
 
 	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/paging"
-	"carbonledger/node/api"
 	"carbonledger/node/api/notices"
 	"carbonledger/tx"
 )
@@ -40,10 +39,8 @@ func (s *Site) everyNotice(ctx context.Context) ([]tx.Notice, error) {
 	if all := s.published.all; len(all) > 0 && all[0].Equal(&newest.Notices[0]) {
 		return all, nil
 	}
-	all, err := paging.All(func(cursor string) ([]tx.Notice, api.Page, error) {
-		out, err := client.ListNotices(ctx, &notices.ListNoticesRequest{Cursor: cursor, MinHeight: newest.Page.Height})
-		return out.GetNotices(), out.GetPage(), err
-	})
+	all, err := paging.List(ctx, client.ListNotices, &notices.ListNoticesRequest{MinHeight: newest.Page.Height},
+		(*notices.ListNoticesResponse).GetNotices)
 	if err != nil {
 		return nil, err
 	}

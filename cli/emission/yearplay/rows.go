@@ -48,10 +48,8 @@ func (y *period) compare(ctx context.Context, auditor *api.Client, c *comparison
 		complete += count(f.due > 0 && f.surrendered == f.due)
 	}
 	client := emissions.NewEmissionsClient(auditor.Conn())
-	firms, err := paging.All(func(cursor string) ([]tx.EmissionProgress, api.Page, error) {
-		out, err := client.ListEmissionProgress(ctx, &emissions.ListEmissionProgressRequest{Year: y.year, Cursor: cursor})
-		return out.GetFirms(), out.GetPage(), err
-	})
+	firms, err := paging.List(ctx, client.ListEmissionProgress, &emissions.ListEmissionProgressRequest{Year: y.year},
+		(*emissions.ListEmissionProgressResponse).GetFirms)
 	if err != nil {
 		return err
 	}
@@ -94,10 +92,8 @@ func (y *Year) compareCorrections(ctx context.Context, auditor *api.Client, c *c
 			return err
 		}
 		years = append(years, out.Firm)
-		obligations, err := paging.All(func(cursor string) ([]tx.Obligation, api.Page, error) {
-			out, err := auditor.ListObligations(ctx, &api.ListObligationsRequest{Year: p.year, Cursor: cursor})
-			return out.GetObligations(), out.GetPage(), err
-		})
+		obligations, err := paging.List(ctx, auditor.ListObligations, &api.ListObligationsRequest{Year: p.year},
+			(*api.ListObligationsResponse).GetObligations)
 		if err != nil {
 			return err
 		}

@@ -14,10 +14,7 @@ import (
 
 // List returns all accounts.
 func List(ctx context.Context, c *api.Client) ([]tx.Party, error) {
-	return paging.All(func(cursor string) ([]tx.Party, api.Page, error) {
-		out, err := c.ListParties(ctx, &api.ListPartiesRequest{Cursor: cursor})
-		return out.GetParties(), out.GetPage(), err
-	})
+	return paging.List(ctx, c.ListParties, &api.ListPartiesRequest{}, (*api.ListPartiesResponse).GetParties)
 }
 
 // Founding returns the accounts of a genesis document.

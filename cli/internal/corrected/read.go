@@ -21,8 +21,8 @@ func Client(c *api.Client) corrections.CorrectionsClient {
 	return corrections.NewCorrectionsClient(c.Conn())
 }
 
-func all[T any](read func(cursor string) ([]T, api.Page, error)) ([]T, error) {
-	items, err := paging.All(read)
+// supported treats a list that the validator does not have as empty.
+func supported[T any](items []T, err error) ([]T, error) {
 	if corrections.IsUnsupported(err) {
 		return nil, nil
 	}
@@ -31,22 +31,16 @@ func all[T any](read func(cursor string) ([]T, api.Page, error)) ([]T, error) {
 
 // Public returns public records, oldest first.
 func Public(ctx context.Context, c *api.Client, in corrections.ListCorrectionsRequest) ([]tx.CorrectionRecord, error) {
-	records, err := all(func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
-		in.Cursor = cursor
-		out, err := Client(c).ListCorrections(ctx, &in)
-		return out.GetCorrections(), out.GetPage(), err
-	})
+	records, err := supported(paging.List(ctx, Client(c).ListCorrections, &in,
+		(*corrections.ListCorrectionsResponse).GetCorrections))
 	slices.Reverse(records)
 	return records, err
 }
 
 // OfParty returns the records that the client's party may read, oldest first.
 func OfParty(ctx context.Context, c *api.Client, in corrections.ListPartyCorrectionsRequest) ([]tx.CorrectionRecord, error) {
-	records, err := all(func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
-		in.Cursor = cursor
-		out, err := Client(c).ListPartyCorrections(ctx, &in)
-		return out.GetCorrections(), out.GetPage(), err
-	})
+	records, err := supported(paging.List(ctx, Client(c).ListPartyCorrections, &in,
+		(*corrections.ListPartyCorrectionsResponse).GetCorrections))
 	slices.SortStableFunc(records, func(a, b tx.CorrectionRecord) int { return cmp.Compare(a.Height, b.Height) })
 	return WithoutCopies(records), err
 }
@@ -82,27 +76,23 @@ func Preview(ctx context.Context, c *api.Client, dryRun []byte) ([]tx.Correction
 
 // Details returns the details of obligations. Zero values do not filter.
 func Details(ctx context.Context, c *api.Client, entity string, year tx.Year) ([]tx.ObligationDetail, error) {
-	return all(func(cursor string) ([]tx.ObligationDetail, api.Page, error) {
-		in := &corrections.ListObligationDetailsRequest{Entity: entity, Year: year, Cursor: cursor}
-		out, err := Client(c).ListObligationDetails(ctx, in)
-		return out.GetDetails(), out.GetPage(), err
-	})
+	return supported(paging.List(ctx, Client(c).ListObligationDetails,
+		&corrections.ListObligationDetailsRequest{Entity: entity, Year: year},
+		(*corrections.ListObligationDetailsResponse).GetDetails))
 }
 
 // Cuts returns the cuts in force. Zero values do not filter.
 func Cuts(ctx context.Context, c *api.Client, entity string, year tx.Year) ([]tx.AllocationCut, error) {
-	return all(func(cursor string) ([]tx.AllocationCut, api.Page, error) {
-		out, err := Client(c).ListAllocationCuts(ctx, &corrections.ListAllocationCutsRequest{Entity: entity, Year: year, Cursor: cursor})
-		return out.GetCuts(), out.GetPage(), err
-	})
+	return supported(paging.List(ctx, Client(c).ListAllocationCuts,
+		&corrections.ListAllocationCutsRequest{Entity: entity, Year: year},
+		(*corrections.ListAllocationCutsResponse).GetCuts))
 }
 
 // Credit returns an entity's unused credit.
 func Credit(ctx context.Context, c *api.Client, entity string) (tx.Tonnes, error) {
-	credits, err := all(func(cursor string) ([]tx.ObligationCredit, api.Page, error) {
-		out, err := Client(c).ListObligationCredits(ctx, &corrections.ListObligationCreditsRequest{Entity: entity, Cursor: cursor})
-		return out.GetCredits(), out.GetPage(), err
-	})
+	credits, err := supported(paging.List(ctx, Client(c).ListObligationCredits,
+		&corrections.ListObligationCreditsRequest{Entity: entity},
+		(*corrections.ListObligationCreditsResponse).GetCredits))
 	if len(credits) == 0 {
 		return 0, err
 	}

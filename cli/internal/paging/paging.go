@@ -2,7 +2,9 @@
 package paging
 
 import (
+	"context"
 	"errors"
+	"reflect"
 
 	"carbonledger/node/api"
 )
@@ -45,4 +47,22 @@ func All[T any](read func(cursor string) ([]T, api.Page, error)) ([]T, error) {
 		return nil, err
 	}
 	return all, nil
+}
+
+// List is All for a method of a gRPC client. It sends copies of the request, with each page's cursor in the field
+// Cursor. A request without that field has one page. items must accept a nil response, as generated getters do.
+func List[In, Out, Option, T any](
+	ctx context.Context, method func(context.Context, *In, ...Option) (Out, error), in *In, items func(Out) []T,
+) ([]T, error) {
+	return All(func(cursor string) ([]T, api.Page, error) {
+		request := *in
+		field := reflect.ValueOf(&request).Elem().FieldByName("Cursor")
+		if !field.IsValid() {
+			out, err := method(ctx, &request)
+			return items(out), api.Page{Complete: true}, err
+		}
+		field.SetString(cursor)
+		out, err := method(ctx, &request)
+		return items(out), any(out).(interface{ GetPage() api.Page }).GetPage(), err
+	})
 }

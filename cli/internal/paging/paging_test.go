@@ -1,9 +1,11 @@
 package paging
 
 import (
+	"context"
 	"errors"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 
 	"carbonledger/node/api"
@@ -47,5 +49,29 @@ func TestFromDoesNotStartOver(t *testing.T) {
 	})
 	if !slices.Equal(asked, []string{"b"}) || !errors.Is(err, ErrRepeatedCursor) {
 		t.Errorf("asked for %q: %v", asked, err)
+	}
+}
+
+func TestList(t *testing.T) {
+	method := func(_ context.Context, in *api.ListLotsRequest, _ ...any) (*api.ListLotsResponse, error) {
+		if in.Instrument != "CEA25" {
+			return nil, io.EOF
+		}
+		return &api.ListLotsResponse{Page: api.Page{Cursor: in.Cursor + "a", Complete: in.Cursor != ""}}, nil
+	}
+	cursors := func(out *api.ListLotsResponse) []string { return []string{out.GetPage().Cursor} }
+	in := &api.ListLotsRequest{Instrument: "CEA25"}
+	have, err := List(t.Context(), method, in, cursors)
+	if !slices.Equal(have, []string{"a", "aa"}) || err != nil || in.Cursor != "" {
+		t.Errorf("two pages: %q, %v; the caller's request has the cursor %q", have, err, in.Cursor)
+	}
+	have, err = List(t.Context(), method, &api.ListLotsRequest{}, cursors)
+	if have != nil || !errors.Is(err, io.EOF) {
+		t.Errorf("a failure: %q, %v", have, err)
+	}
+	unpaged := func(context.Context, *struct{}, ...any) (string, error) { return "a b", nil }
+	have, err = List(t.Context(), unpaged, &struct{}{}, strings.Fields)
+	if !slices.Equal(have, []string{"a", "b"}) || err != nil {
+		t.Errorf("a request without a cursor: %q, %v", have, err)
 	}
 }

@@ -79,11 +79,9 @@ func Find(ctx context.Context, c *api.Client, number string, minHeight uint64) (
 	if !api.IsNotFound(err) {
 		return nil, err
 	}
-	records, err := paging.All(func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
-		out, err := corrections.NewCorrectionsClient(c.Conn()).ListCorrections(ctx,
-			&corrections.ListCorrectionsRequest{Kind: "voluntary,offset", Subject: number, Cursor: cursor, MinHeight: minHeight})
-		return out.GetCorrections(), out.GetPage(), err
-	})
+	records, err := paging.List(ctx, corrections.NewCorrectionsClient(c.Conn()).ListCorrections,
+		&corrections.ListCorrectionsRequest{Kind: "voluntary,offset", Subject: number, MinHeight: minHeight},
+		(*corrections.ListCorrectionsResponse).GetCorrections)
 	for _, r := range records {
 		all = append(all, ccerview.Words{
 			EN: fmt.Sprintf("Cancellation %s was reversed (%s, document %s).", number, r.Day, r.Document),

@@ -33,10 +33,9 @@ func Before(ctx context.Context, c emissions.EmissionsClient, firm string, year 
 	}
 	e, err := edition.Decode(published.Content)
 	if err == nil && evidence == nil {
-		evidence, err = paging.All(func(cursor string) ([]tx.Evidence, api.Page, error) {
-			out, err := c.ListEvidence(ctx, &emissions.ListEvidenceRequest{Year: year, Party: firm, Cursor: cursor, MinHeight: y.Height})
-			return out.GetEvidence(), out.GetPage(), err
-		})
+		evidence, err = paging.List(ctx, c.ListEvidence,
+			&emissions.ListEvidenceRequest{Year: year, Party: firm, MinHeight: y.Height},
+			(*emissions.ListEvidenceResponse).GetEvidence)
 	}
 	if err != nil {
 		return nil, err

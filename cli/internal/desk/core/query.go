@@ -3,7 +3,6 @@ package core
 import (
 	"context"
 	"fmt"
-	"reflect"
 
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/paging"
@@ -52,18 +51,7 @@ func List[In, Out, Option, T any](
 	if v.Err != nil {
 		return nil
 	}
-	request := *in
-	all, err := paging.All(func(cursor string) ([]T, api.Page, error) {
-		field := reflect.ValueOf(&request).Elem().FieldByName("Cursor")
-		if field.IsValid() {
-			field.SetString(cursor)
-		}
-		out, err := method(v.Ctx, &request)
-		if !field.IsValid() {
-			return items(out), api.Page{Complete: true}, err
-		}
-		return items(out), any(out).(interface{ GetPage() api.Page }).GetPage(), err
-	})
+	all, err := paging.List(v.Ctx, method, in, items)
 	v.FailUnlessMissing(err)
 	return all
 }

@@ -16,7 +16,6 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
-	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
 )
@@ -78,17 +77,15 @@ func readYear(ctx context.Context, client *api.Client, y *compare.Year) error {
 		return err
 	}
 	y.Records, y.Results = &year.Firm, results.Verifications
-	y.Evidence, err = paging.All(func(cursor string) ([]tx.Evidence, api.Page, error) {
-		out, err := c.ListEvidence(ctx, &emissions.ListEvidenceRequest{Year: y.Year, Party: y.Firm, Cursor: cursor, MinHeight: year.Height})
-		return out.GetEvidence(), out.GetPage(), err
-	})
+	y.Evidence, err = paging.List(ctx, c.ListEvidence,
+		&emissions.ListEvidenceRequest{Year: y.Year, Party: y.Firm, MinHeight: year.Height},
+		(*emissions.ListEvidenceResponse).GetEvidence)
 	if err != nil {
 		return err
 	}
-	y.Findings, err = paging.All(func(cursor string) ([]tx.Finding, api.Page, error) {
-		out, err := c.ListFindings(ctx, &emissions.ListFindingsRequest{Year: y.Year, Party: y.Firm, Cursor: cursor, MinHeight: year.Height})
-		return out.GetFindings(), out.GetPage(), err
-	})
+	y.Findings, err = paging.List(ctx, c.ListFindings,
+		&emissions.ListFindingsRequest{Year: y.Year, Party: y.Firm, MinHeight: year.Height},
+		(*emissions.ListFindingsResponse).GetFindings)
 	return err
 }
 
