@@ -116,9 +116,9 @@ func arrangeLists(v *Visit, p *page.Page) {
 	})
 	gone := slices.ContainsFunc(v.In.Values["pick"], func(s string) bool { return !offered[s] })
 	if gone && v.In.Values.Has(page.ListButton) {
-		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{Tone: page.Waiting,
+		p.Prepend(&page.Message{Tone: page.Waiting,
 			Title: v.T("所选内容中有的已被处理，不再列出。",
-				"Some selected rows have been dealt with meanwhile, and are no longer listed.")}))
+				"Some selected rows have been dealt with meanwhile, and are no longer listed.")})
 	}
 	tables, r := pageTables(v, p)
 	for _, t := range tables {

@@ -86,6 +86,11 @@ func Remembered[T any](l *Lookup, key any, read func() (T, error)) (found T) {
 	return found
 }
 
+// Fetch calls a method of a gRPC client once for each request. A failed call yields nil.
+func Fetch[In, Out, Option any](l *Lookup, method func(context.Context, *In, ...Option) (*Out, error), in *In) *Out {
+	return Remembered(l, *in, func() (*Out, error) { return method(l.Visit.Ctx, in) })
+}
+
 // Reader returns a reader that formats operations with the names from this lookup.
 func (l *Lookup) Reader() *signed.Reader {
 	c := l.Visit.Catalog
@@ -100,7 +105,5 @@ func (l *Lookup) Record(id string) tx.Party {
 	if id == l.Visit.Self.Id {
 		return l.Visit.Self
 	}
-	return Remembered(l, id, func() (*api.GetPartyResponse, error) {
-		return l.Visit.Client.GetParty(l.Visit.Ctx, &api.GetPartyRequest{Id: id})
-	}).GetParty()
+	return Fetch(l, l.Visit.Client.GetParty, &api.GetPartyRequest{Id: id}).GetParty()
 }

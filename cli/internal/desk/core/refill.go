@@ -88,8 +88,9 @@ func refill(v *Visit, p *page.Page) {
 		summary.Lines = append(summary.Lines,
 			v.T("此页不保留已选文件，请重新选择。", "This page does not keep files, so choose them again."))
 	}
-	p.Blocks = slices.Concat(v.Report, p.Blocks)
+	p.Prepend(v.Report...)
 	if v.In.Failed() {
-		p.Failed, p.Blocks = true, slices.Insert(p.Blocks, 0, page.Block(summary))
+		p.Failed = true
+		p.Prepend(summary)
 	}
 }

@@ -15,9 +15,8 @@ import (
 
 // FindEmissionYear returns a company's data year. Like all Find functions, it returns the zero value on failure.
 func FindEmissionYear(l *core.Lookup, company string, year tx.Year) tx.EmissionYear {
-	return core.Remembered(l, []any{company, year}, func() (*emissions.GetEmissionYearResponse, error) {
-		return Emissions(l.Visit).GetEmissionYear(l.Visit.Ctx, &emissions.GetEmissionYearRequest{Year: year, Party: company})
-	}).GetFirm()
+	return core.Fetch(l, Emissions(l.Visit).GetEmissionYear,
+		&emissions.GetEmissionYearRequest{Year: year, Party: company}).GetFirm()
 }
 
 // FindParameters returns today's parameters, which it reads once for a page.
@@ -42,9 +41,7 @@ func FindOrder(l *core.Lookup, party, reference string) tx.OrderRecord {
 			return all, nil
 		})[reference]
 	}
-	return core.Remembered(l, []any{party, reference}, func() (*api.GetOrderResponse, error) {
-		return l.Visit.Client.GetOrder(l.Visit.Ctx, &api.GetOrderRequest{Party: party, Reference: reference})
-	}).GetOrder()
+	return core.Fetch(l, l.Visit.Client.GetOrder, &api.GetOrderRequest{Party: party, Reference: reference}).GetOrder()
 }
 
 func FindApplication(l *core.Lookup, applicant, number string) *tx.Application {
@@ -70,16 +67,12 @@ func FindPledge(l *core.Lookup, registration string) tx.PledgeRecord {
 }
 
 func FindSession(l *core.Lookup, name string) tx.BiddingSession {
-	return core.Remembered(l, name, func() (*api.GetSessionResponse, error) {
-		return l.Visit.Client.GetSession(l.Visit.Ctx, &api.GetSessionRequest{Session: name})
-	}).GetSession()
+	return core.Fetch(l, l.Visit.Client.GetSession, &api.GetSessionRequest{Session: name}).GetSession()
 }
 
 func FindObligation(l *core.Lookup, company string, year tx.Year) tx.Obligation {
-	found := core.Remembered(l, []any{company, year}, func() (*api.ListObligationsResponse, error) {
-		return l.Visit.Client.ListObligations(l.Visit.Ctx, &api.ListObligationsRequest{Year: year, Entity: company})
-	}).GetObligations()
-	return append(found, tx.Obligation{})[0]
+	out := core.Fetch(l, l.Visit.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: company})
+	return append(out.GetObligations(), tx.Obligation{})[0]
 }
 
 // FindTrades lists a day's trades of the desk's party.
@@ -124,9 +117,7 @@ func (l recordNames) Sector(company string, year tx.Year, facility string) tx.Se
 }
 
 func (l recordNames) Project(number tx.ProjectNumber) tx.Project {
-	return core.Remembered(l.Lookup, number, func() (*ccerdata.GetProjectResponse, error) {
-		return CCERData(l.Visit).GetProject(l.Visit.Ctx, &ccerdata.GetProjectRequest{Project: number})
-	}).GetProject()
+	return core.Fetch(l.Lookup, CCERData(l.Visit).GetProject, &ccerdata.GetProjectRequest{Project: number}).GetProject()
 }
 
 func (l recordNames) Methodology(code, version string) *tx.PublishMethodology {

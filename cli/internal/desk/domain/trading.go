@@ -15,6 +15,10 @@ func MarketData(v *core.Visit) marketdata.MarketDataClient {
 	return marketdata.NewMarketDataClient(v.Client.Conn())
 }
 
+func Trading(v *core.Visit) marketdata.TradingClient {
+	return marketdata.NewTradingClient(v.Client.Conn())
+}
+
 // TradingDay returns the open trading day, or else today.
 func TradingDay(v *core.Visit) tx.Day { return cmp.Or(v.Head.OpenDay, v.Head.Day) }
 
@@ -58,14 +62,10 @@ func OwnOrders(v *core.Visit) []tx.OrderRecord {
 	return core.List(v, v.Client.ListOrders, &api.ListOrdersRequest{Party: v.Self.Id}, (*api.ListOrdersResponse).GetOrders)
 }
 
-func OpenOrdersPage(v *core.Visit, in marketdata.ListOpenOrdersRequest) (*marketdata.ListOpenOrdersResponse, error) {
-	return marketdata.NewTradingClient(v.Client.Conn()).ListOpenOrders(v.Ctx, &in)
-}
-
 // OpenOrders lists the open orders, offers and bids of the desk's party.
 func OpenOrders(v *core.Visit) (open []tx.OrderRecord) {
 	read := func() {
-		open = core.List(v, marketdata.NewTradingClient(v.Client.Conn()).ListOpenOrders,
+		open = core.List(v, Trading(v).ListOpenOrders,
 			&marketdata.ListOpenOrdersRequest{Party: v.Self.Id}, (*marketdata.ListOpenOrdersResponse).GetOrders)
 	}
 	if v.Head.ProtocolVersion >= 3 {

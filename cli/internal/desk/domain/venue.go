@@ -51,7 +51,7 @@ func AnyBook(v *core.Visit, m Venue) tx.BookStatus {
 		return tx.BookStatus{}
 	}
 	in := &marketdata.ListBooksRequest{Market: m.ID, Limit: 1}
-	out, err := marketdata.NewTradingClient(v.Client.Conn()).ListBooks(v.Ctx, in)
+	out, err := Trading(v).ListBooks(v.Ctx, in)
 	v.Fail(err)
 	return append(out.GetBooks(), tx.BookStatus{})[0]
 }

@@ -116,6 +116,9 @@ func (p *Part) Operations() (all []tx.Operation) {
 	return all
 }
 
+// Sender returns the party on whose behalf the draft is signed.
+func (d *Draft) Sender() string { return d.Parts[0].Body.Party }
+
 // Signers returns the keys that have signed the draft.
 func (d *Draft) Signers() (keys []tx.PublicKey) {
 	for _, s := range d.Parts[0].signed.Signatures {

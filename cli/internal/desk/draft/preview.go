@@ -66,7 +66,7 @@ func (d *Draft) Missing() []preview.Signer {
 	}
 	party, role := cosigning.Cosigner(d.Obstacle)
 	if party == "" && role == tx.RoleUnspecified {
-		party = cmp.Or(d.Obstacle.Subject, d.Parts[0].Body.Party)
+		party = cmp.Or(d.Obstacle.Subject, d.Sender())
 	}
 	return []preview.Signer{{Party: party, Role: role}}
 }

@@ -135,3 +135,11 @@ func Wrap(message any) tx.Operation {
 	longtext.Divide(fields)
 	return op
 }
+
+// WrapAll is Wrap for several messages.
+func WrapAll[M any](messages []M) (operations []tx.Operation) {
+	for _, m := range messages {
+		operations = append(operations, Wrap(m))
+	}
+	return operations
+}

@@ -171,7 +171,7 @@ func scalarField(l page.Language, t reflect.Type, name, label string) page.Field
 		f.Hint = l.T("请填写%v。", "Enter %v.", s.expected)
 	}
 	if s.control == page.Select {
-		f.Options = []page.Option{{Label: l.T("请选择", "Choose")}}
+		f.Options = l.Choose()
 		for _, v := range enumValues(t) {
 			f.Options = append(f.Options, page.Option{Value: fmt.Sprintf("%d", v), Label: l.Term(v)})
 		}

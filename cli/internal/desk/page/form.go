@@ -115,6 +115,11 @@ type Field struct {
 // Option is a choice of a field.
 type Option struct{ Value, Label string }
 
+// Choose returns the options of a list in which nothing is chosen yet.
+func (l Language) Choose(options ...Option) []Option {
+	return append([]Option{{Label: l.T("请选择", "Choose")}}, options...)
+}
+
 // Button submits a form, with Value as the field "do".
 type Button struct {
 	Label, Value string

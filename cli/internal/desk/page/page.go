@@ -2,6 +2,8 @@
 // markup, so every text is escaped and all screens share one accessible layout.
 package page
 
+import "slices"
+
 // Page is one screen.
 type Page struct {
 	// Caption stands above the title, and Lead below it.
@@ -26,6 +28,9 @@ const (
 
 // Add appends blocks.
 func (p *Page) Add(blocks ...Block) { p.Blocks = append(p.Blocks, blocks...) }
+
+// Prepend inserts blocks at the top.
+func (p *Page) Prepend(blocks ...Block) { p.Blocks = slices.Concat(blocks, p.Blocks) }
 
 // Walk visits every block, including nested ones.
 func (p *Page) Walk(visit func(Block)) { walk(p.Blocks, visit) }

@@ -56,17 +56,17 @@ func submitAction(v *core.Visit) {
 
 // ProposeForm leads from an operation's form to the signing page. It does nothing if the form has a mistake.
 func ProposeForm(f *core.Form, messages ...any) {
-	from, own, input := NewOrigin(f.Visit), f.Details, InputDetails(f.Visit)
+	from, own, input := NewOrigin(f.Visit), f.Details, inputDetails(f.Visit)
 	from.Refused, from.Details = f.Refused, input
 	if own != nil {
 		from.Details = func(v *core.Visit) []page.Block { return append(own(v), input(v)...) }
 	}
-	ProposeFor(f.Visit, f.Sender, wrapAll(messages), from)
+	ProposeFor(f.Visit, f.Sender, form.WrapAll(messages), from)
 }
 
-// InputDetails shows what an operation does not keep of its form: how a table was read, and the names of the files of
+// inputDetails shows what an operation does not keep of its form: how a table was read, and the names of the files of
 // which only a hash is signed. With a document service, the page lists the files anyway.
-func InputDetails(v *core.Visit) func(*core.Visit) []page.Block {
+func inputDetails(v *core.Visit) func(*core.Visit) []page.Block {
 	var names []string
 	for field, files := range v.In.Files {
 		if strings.HasSuffix(field, "Sha256") && len(files) > 0 && v.Config.Documents == nil {

@@ -35,7 +35,7 @@ func AddPracticeTask(v *core.Visit, p *page.Page) {
 		blocks = append(blocks, &page.Message{Title: v.T("您已签署：%v", "You have signed: %v", v.Title(Effective(&last))),
 			Links: []page.Link{{Text: v.T("查看结果", "See the outcome"), Href: v.Link("check/" + last.ID)}}})
 	}
-	prepend(p, blocks...)
+	p.Prepend(blocks...)
 }
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

@@ -110,14 +110,14 @@ func withinOrderDay(expiry tx.Instant, operations []tx.Operation, first tx.Day) 
 // involve another province, because a mistyped row would show that one the whole table.
 func missingSigners(v *core.Visit, d *draft.Draft) []preview.Signer {
 	return slices.DeleteFunc(slices.Clone(d.Missing()), func(s preview.Signer) bool {
-		return v.Is(tx.RegionDepartment) && sender(d) != v.Self.Id && s.Party != v.Self.Id &&
+		return v.Is(tx.RegionDepartment) && d.Sender() != v.Self.Id && s.Party != v.Self.Id &&
 			slices.Contains(candidates(v, "", tx.RegionDepartment), s.Party)
 	})
 }
 
 // addressees returns the other parties that a draft must reach. Its page later offers to add any that it lacks.
 func addressees(v *core.Visit, d *draft.Draft) []string {
-	to := []string{sender(d)}
+	to := []string{d.Sender()}
 	for _, s := range missingSigners(v, d) {
 		if asked := candidates(v, s.Party, s.Role); len(asked) == 1 {
 			to = append(to, asked[0])

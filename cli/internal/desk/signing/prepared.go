@@ -128,7 +128,7 @@ func lookUpPrepared(v *core.Visit, from *Origin, field, party string, operations
 
 // Inspect looks up what others' transactions name only by a hash, and reports whether all of it can be shown.
 func Inspect(v *core.Visit, d *draft.Draft, field string, from *Origin) bool {
-	lookUpPrepared(v, from, field, sender(d), d.Operations())
+	lookUpPrepared(v, from, field, d.Sender(), d.Operations())
 	for _, check := range v.Catalog.Inspect {
 		check(v, field, d.Operations())
 	}

@@ -72,7 +72,7 @@ func unknownResult(v *core.Visit, d *draft.Draft, final []tx.Operation) *page.Me
 	m := &page.Message{Tone: page.Bad, Lines: []string{explanation(v, d.Preview)},
 		Title: v.T("此业务办理后不可撤销，且无法预览其结果。",
 			"This cannot be undone, and its result is not known: there is no preview.")}
-	parties := core.AppendNew(v.Catalog.Accounts(final), sender(d))
+	parties := core.AppendNew(v.Catalog.Accounts(final), d.Sender())
 	for _, party := range parties[:min(len(parties), MostForecast)] {
 		for _, held := range v.Catalog.AtStake {
 			m.Lines = append(m.Lines, held(v, party)...)

@@ -46,9 +46,6 @@ func OriginOf(d *draft.Draft) *Origin {
 	return &Origin{}
 }
 
-// sender returns the party on whose behalf a draft is signed.
-func sender(d *draft.Draft) string { return d.Parts[0].Body.Party }
-
 // staleQuote returns the screen's explanation of a rejection that a new quote resolves, or nil.
 func staleQuote(v *core.Visit, d *draft.Draft, no *tx.Rejection) *page.Message {
 	if stale := OriginOf(d).Stale; stale != nil {
@@ -91,14 +88,7 @@ func Propose(v *core.Visit, messages ...any) { ProposeWith(v, nil, messages...) 
 func ProposeWith(v *core.Visit, refused func(*tx.Rejection), messages ...any) {
 	from := NewOrigin(v)
 	from.Refused = refused
-	ProposeFor(v, v.Self.Id, wrapAll(messages), from)
-}
-
-func wrapAll(messages []any) (operations []tx.Operation) {
-	for _, m := range messages {
-		operations = append(operations, form.Wrap(m))
-	}
-	return operations
+	ProposeFor(v, v.Self.Id, form.WrapAll(messages), from)
 }
 
 // ProposeFor is like Propose, but takes the sending party and the origin from the caller.

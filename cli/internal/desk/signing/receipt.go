@@ -123,9 +123,7 @@ func carriedOut(o *core.Receipt) (done []tx.Operation) {
 				done = append(done, op)
 				continue
 			}
-			out := core.Remembered(o.Lookup, id, func() (*api.ListPreparedResponse, error) {
-				return o.Visit.Client.ListPrepared(o.Visit.Ctx, &api.ListPreparedRequest{Party: o.Party, Id: id})
-			})
+			out := core.Fetch(o.Lookup, o.Visit.Client.ListPrepared, &api.ListPreparedRequest{Party: o.Party, Id: id})
 			p := append(out.GetPrepared(), tx.Prepared{})[0]
 			if p.State == tx.PreparedCarriedOut {
 				o.SetTitle("已复核", "Approved")

@@ -136,7 +136,7 @@ func belongsTo(d *draft.Draft, request tx.ID) bool {
 // OtherRequests returns the open requests of a draft's party, apart from the draft's own.
 func OtherRequests(v *core.Visit, d *draft.Draft) []*Request {
 	return slices.DeleteFunc(slices.Clone(Requests(v, Briefly).All), func(r *Request) bool {
-		return r.State != inbox.Open || belongsTo(d, r.ID) || sender(&r.Content) != sender(d)
+		return r.State != inbox.Open || belongsTo(d, r.ID) || r.Content.Sender() != d.Sender()
 	})
 }
 
@@ -203,7 +203,7 @@ func bookedTwin(v *core.Visit, d *draft.Draft, asked intent, known *core.Lookup)
 		skipped = append(skipped, v.Drafts.Signed()...) // they were compared with their limits, which a booking may lack
 	}
 	err := eachRecentEvent(v, func(e *api.Event) {
-		if !e.Accepted || e.GetReceipt().GetParty() != sender(d) {
+		if !e.Accepted || e.GetReceipt().GetParty() != d.Sender() {
 			return
 		}
 		done := slices.DeleteFunc(e.Operations, IsApproval)
@@ -260,18 +260,18 @@ func Repeats(v *core.Visit, d *draft.Draft) bool {
 // AddRepetition warns of a draft's conflicts and its twin, and adds the box that confirms a twin to the signing form.
 func AddRepetition(v *core.Visit, p *page.Page, sign *page.Form, d *draft.Draft) {
 	t := twinOf(v, d)
-	prepend(p, conflicts(v, d)...)
+	p.Prepend(conflicts(v, d)...)
 	if t.id != "" {
 		m := &page.Message{Tone: page.Bad, Title: t.title, Lines: []string{t.detail}}
 		if t.href != "" {
 			m.Links = []page.Link{{Text: v.T("查看上一笔", "See the earlier one"), Href: t.href}}
 		}
-		prepend(p, m)
+		p.Prepend(m)
 		sign.Fields = append(sign.Fields,
 			page.Field{Name: "twin", Control: page.Hidden, Value: t.id},
 			page.Field{Name: "again", Control: page.Checkbox, Label: v.T("我确实要再办理一笔", "I do want to book it a second time")})
 	} else if t.unchecked || Requests(v, Briefly).Failure != nil {
-		prepend(p, &page.Message{Tone: page.Waiting,
+		p.Prepend(&page.Message{Tone: page.Waiting,
 			Title: v.T("无法核对同事是否已发起相同的业务。", "The desk cannot check whether a colleague has already started this."),
 			Lines: []string{v.T("无法读取待签业务或账户流水。请先向同事确认，以免重复登记。",
 				"The inbox or the statement cannot be read. Ask your colleagues first, so that it is not booked twice.")}})

@@ -117,9 +117,7 @@ func expireAtClose(v *core.Visit, r *Request) {
 
 // FindSettlement returns the settlement of a trading day. Its Day is 0 until that day is settled.
 func FindSettlement(l *core.Lookup, day tx.Day) tx.DaySettlement {
-	return core.Remembered(l, day, func() (*api.GetSettlementResponse, error) {
-		return l.Visit.Client.GetSettlement(l.Visit.Ctx, &api.GetSettlementRequest{Day: day})
-	}).GetSettlement()
+	return core.Fetch(l, l.Visit.Client.GetSettlement, &api.GetSettlementRequest{Day: day}).GetSettlement()
 }
 
 // fromLedger makes a request of a prepared transaction and its return slip, which may be nil.
@@ -142,7 +140,7 @@ func fromLedger(v *core.Visit, p *tx.Prepared, slip *inbox.Request) *Request {
 }
 
 func fromFile(d *draft.Draft) *Request {
-	return &Request{ID: d.RequestID(), State: inbox.Open, From: sender(d), Deadline: d.Parts[0].Body.Expiry,
+	return &Request{ID: d.RequestID(), State: inbox.Open, From: d.Sender(), Deadline: d.Parts[0].Body.Expiry,
 		Content: *d, signers: d.Signers()}
 }
 
@@ -231,7 +229,7 @@ func InFlight(v *core.Visit) (all []tx.Operation) {
 // TakesPart reports whether the desk's party has sent or signed a request, or is its sender on the ledger. Anybody may
 // address other requests to it.
 func TakesPart(v *core.Visit, r *Request) bool {
-	return r.From == v.Self.Id || sender(&r.Content) == v.Self.Id || signedFor(v, r, v.Self.Id) > 0
+	return r.From == v.Self.Id || r.Content.Sender() == v.Self.Id || signedFor(v, r, v.Self.Id) > 0
 }
 
 // FindRequest looks on the ledger and in the inbox. It returns nil if neither has the request, and the inbox's failure.

@@ -103,7 +103,7 @@ func MaySign(v *core.Visit, r *Request) bool {
 		for _, op := range r.Content.Operations() {
 			rights |= rule.For(&op).Right
 		}
-		if sender(&r.Content) != v.Self.Id {
+		if r.Content.Sender() != v.Self.Id {
 			rights |= tx.RightPrepare | tx.RightTrade
 		}
 	}

@@ -112,7 +112,7 @@ func blocksOf(v *core.Visit, d *draft.Draft, hooks ...core.DraftBlocks) (blocks 
 
 // NewLookup returns a lookup for a draft's sender and its effective operations.
 func NewLookup(v *core.Visit, d *draft.Draft) *core.Lookup {
-	return &core.Lookup{Visit: v, Operations: Effective(d), Party: sender(d)}
+	return &core.Lookup{Visit: v, Operations: Effective(d), Party: d.Sender()}
 }
 
 // envelope says for whom a draft is, and how long it holds.

@@ -114,7 +114,7 @@ func addUploadRefusal(v *core.Visit, p *page.Page, sign *page.Form, d *draft.Dra
 	if state := OriginOf(d).Uploads.Current(); state.refused() {
 		_, m := v.ExplainError(state.failure)
 		m.Lines = slices.Insert(m.Lines, 0, v.T("没有签署任何内容。", "Nothing was signed."))
-		prepend(p, m)
+		p.Prepend(m)
 		sign.Fields = append(sign.Fields, page.Field{Name: skipUploadField, Control: page.Checkbox,
 			Label: v.T("先签名，稍后补传文件", "Sign now, and upload the files later")})
 	}
@@ -152,7 +152,7 @@ func addUploadWarning(v *core.Visit, p *page.Page, d *draft.Draft) {
 
 // draftFiles lists the files that a draft names or approves, with their readers. Signers can open them there.
 func draftFiles(v *core.Visit, d *draft.Draft) []page.Block {
-	party, u := sender(d), cmp.Or(OriginOf(d).Uploads, &uploads{})
+	party, u := d.Sender(), cmp.Or(OriginOf(d).Uploads, &uploads{})
 	files := attachment.Sources{}.Named(party, Effective(d))
 	if len(files) == 0 || v.Config.Documents == nil {
 		return nil

@@ -15,7 +15,7 @@ import (
 // findSlips returns a draft's unusual values, followed by those that other checks have found.
 func findSlips(v *core.Visit, d *draft.Draft, found pitfall.Slips) (_ pitfall.Slips, complete bool) {
 	from := pitfall.Source{Founding: &v.Config.Founding, Client: v.Client, Reader: v.Config.Client.Party}
-	slips, complete := pitfall.FindSlips(v.Ctx, from, sender(d), Effective(d))
+	slips, complete := pitfall.FindSlips(v.Ctx, from, d.Sender(), Effective(d))
 	return append(slips, found...), complete
 }
 
@@ -36,7 +36,7 @@ func addSlips(v *core.Visit, p *page.Page, sign *page.Form, d *draft.Draft, foun
 		}
 		warning.Lines = append(warning.Lines, v.T(named(s.ZH), s.EN))
 	}
-	prepend(p, warning)
+	p.Prepend(warning)
 	label := v.T("我已核对上述异常数值，确认无误", "I have checked the unusual values, and they are right")
 	if !slips.OnlyValues() {
 		label = v.T("我已核实上述异常情况，仍要签名", "I have checked what is unusual, and sign nevertheless")
@@ -84,7 +84,7 @@ func pitfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 		}
 	}
 	warn(pitfall.ReplaceTitle, pitfall.Replacements(Effective(d)))
-	warn(pitfall.Title, pitfall.Check(v.Ctx, v.Client, &v.Head, v.Self.Id, sender(d), Effective(d)))
+	warn(pitfall.Title, pitfall.Check(v.Ctx, v.Client, &v.Head, v.Self.Id, d.Sender(), Effective(d)))
 	return blocks
 }
 
@@ -109,7 +109,7 @@ func nameReplacer(v *core.Visit, operations []tx.Operation) func(string) string 
 // conflicts warns of what a dry run does not see: a draft works against the party's other requests, obligations or orders.
 func conflicts(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	defer v.Tolerate()() // a key that cannot read can still sign
-	if sender(d) != v.Self.Id {
+	if d.Sender() != v.Self.Id {
 		return nil
 	}
 	for _, check := range v.Catalog.Conflicts {
@@ -142,5 +142,3 @@ func RaiseWarnings(p *page.Page) {
 	}
 	p.Blocks = append(top, rest...)
 }
-
-func prepend(p *page.Page, blocks ...page.Block) { p.Blocks = slices.Concat(blocks, p.Blocks) }

@@ -109,7 +109,7 @@ func readGenerated(f *projectForm) any {
 func (f *projectForm) offer(name string, options []page.Option) {
 	field, entry := f.Field(name), f.Catalog.Action(f.Generated.Rule.Operation)
 	field.Control, field.Hint = page.Select, f.Show(entry.Fields[name].Hint)
-	field.Options = append([]page.Option{{Label: f.T("请选择", "Choose")}}, options...)
+	field.Options = f.Choose(options...)
 	if len(options) == 1 {
 		field.Value = options[0].Value
 	}

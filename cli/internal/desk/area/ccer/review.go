@@ -79,8 +79,8 @@ func showReview(f *projectForm) {
 		return
 	}
 	if hasReviewed(f.Visit, &f.file) {
-		f.Page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: colleaguesTurn(f.Visit, &f.file),
-			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this submission already.")}}}, f.Page.Blocks...)
+		f.Page.Prepend(&page.Message{Tone: page.Waiting, Title: colleaguesTurn(f.Visit, &f.file),
+			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this submission already.")}})
 	}
 	f.Inputs.Title = signed.Reviews[done].In(f.Language)
 	f.Fix("Review", done+1)

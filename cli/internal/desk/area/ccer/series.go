@@ -77,7 +77,7 @@ func showSeries(v *core.Visit) *page.Page {
 // seriesChecks checks the documents and sensor series of the designs and reports that a draft endorses. The slips need
 // a confirmation.
 func seriesChecks(v *core.Visit, d *draft.Draft) (blocks []page.Block, slips pitfall.Slips) {
-	from := series.Source{Service: v.Config.Documents, Sender: d.Parts[0].Body.Party}
+	from := series.Source{Service: v.Config.Documents, Sender: d.Sender()}
 	from.Local = func(r *series.Report) (*series.Result, bool, error) { return checkChosen(signing.OriginOf(d), r) }
 	if d.Inbox && !signing.OriginOf(d).Proposed {
 		from.Route = inbox.FilesRoute(d.RequestID())

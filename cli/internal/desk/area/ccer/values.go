@@ -82,7 +82,7 @@ func (c *projectView) inputField(in *tx.MethodologyInput, name, value string, op
 		choices = []string{"yes", "no"}
 	}
 	if choices != nil {
-		field.Control, field.Options = page.Select, []page.Option{{Label: c.T("请选择", "Choose")}}
+		field.Control, field.Options = page.Select, c.Choose()
 		for _, choice := range core.AppendNew(choices, cmp.Or(value, choices[0])) {
 			field.Options = append(field.Options, page.Option{Value: choice, Label: signed.FactWord(c.Language, choice)})
 		}

@@ -45,8 +45,7 @@ func showAllocation(v *core.Visit) *page.Page {
 		Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
 			"Two people of the province and two of the registry sign an issue of allowances.")}
 	label := core.FieldLabel[tx.IssueAllowances]
-	instrument := page.Field{Name: "instrument", Label: label(v, "Instrument"), Control: page.Select,
-		Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
+	instrument := page.Field{Name: "instrument", Label: label(v, "Instrument"), Control: page.Select, Options: v.Choose()}
 	for _, l := range domain.Instruments(v) {
 		instrument.Options = append(instrument.Options, page.Option{Value: l.Instrument, Label: l.Instrument})
 	}

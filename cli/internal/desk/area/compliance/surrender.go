@@ -212,10 +212,10 @@ func provenDecisions(v *core.Visit, p *page.Page, o *tx.Obligation) *page.Table 
 			err = errors.New("the proven transaction does not approve this application")
 		}
 		if err != nil {
-			p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{
+			p.Prepend(&page.Message{
 				Tone: page.Bad, Title: v.T("未能核验申请%v的凭证。", "The proof for application %v could not be verified.", a.Application),
 				Lines: []string{exit.Message(err)},
-			}))
+			})
 		} else {
 			number = fmt.Sprint(c.Main.Index)
 		}

@@ -75,7 +75,7 @@ func filedSince(ctx context.Context, c *api.Client, d *draft.Draft, height uint6
 	}
 	var company string
 	var year tx.Year
-	basis, sender := map[month]bool{}, d.Parts[0].Body.Party
+	basis, sender := map[month]bool{}, d.Sender()
 	for _, op := range signing.Effective(d) { // a form makes operations of one company's year
 		if o := op.GetFileEvidence(); o != nil {
 			company, year, basis[month{o.Facility, o.Month}] = cmp.Or(o.Origin, sender), o.Year, true

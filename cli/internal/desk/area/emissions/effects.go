@@ -241,7 +241,7 @@ func estimatedMonths(v *core.Visit, d *draft.Draft) []page.Block {
 	if filings == nil {
 		return nil
 	}
-	y := yearWithoutMonths(v, cmp.Or(filings[0].Origin, d.Parts[0].Body.Party), filings[0].Year)
+	y := yearWithoutMonths(v, cmp.Or(filings[0].Origin, d.Sender()), filings[0].Year)
 	if y == nil {
 		return nil
 	}

@@ -97,7 +97,7 @@ func optionalChoice(name, label, none string, options []page.Option) page.Field 
 func evidenceInputs(v *core.Visit, year tx.Year) []page.Field {
 	label := core.FieldLabel[tx.FileEvidence]
 	month := page.Field{Name: "month", Label: label(v, "Month"), Control: page.Select,
-		Options: slices.Concat([]page.Option{{Label: v.T("请选择", "Choose")}}, monthChoices(v),
+		Options: slices.Concat(v.Choose(), monthChoices(v),
 			[]page.Option{{Value: "all", Label: v.T("表格中已填写的全部月份", "Every month that is filled in")}})}
 	fields := append([]page.Field{month}, domain.AttachmentInputs(v, v.T("佐证文件", "Evidence files"))...)
 	var open []tx.Finding
@@ -140,13 +140,9 @@ func sheetNotes(chinese, english []string) details {
 
 // propose is signing.Propose with details for the signing page.
 func propose[M any](v *core.Visit, shown details, messages ...*M) {
-	var operations []tx.Operation
-	for _, m := range messages {
-		operations = append(operations, form.Wrap(m))
-	}
 	from := signing.NewOrigin(v)
 	from.Details = shown
-	signing.ProposeFor(v, v.Self.Id, operations, from)
+	signing.ProposeFor(v, v.Self.Id, form.WrapAll(messages), from)
 }
 
 func uploadedSource(v *core.Visit) emission.WorkbookSource {

@@ -241,7 +241,7 @@ func (e *gridEditor) monthlyGrid(which gridRows, cell func(gridPlace) page.GridC
 func (e *gridEditor) moreRows() page.Block {
 	v := e.v
 	items := page.Field{Name: "item", Label: v.T("燃料、物料或工序", "Fuel, material or process"), Control: page.Select,
-		Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
+		Options: v.Choose()}
 	_, top, _ := e.y.edition.Forms(e.y.facility(e.Facility).Sector)
 	for _, item := range emissionname.Items(e.y.edition, top) {
 		items.Options = append(items.Options, page.Option{Value: item, Label: gridItem(v, item)})

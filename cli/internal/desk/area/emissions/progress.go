@@ -15,13 +15,6 @@ import (
 	"carbonledger/tx"
 )
 
-// stepOperations maps a step of a data year to the operation that completes it.
-var stepOperations = map[string]string{
-	"edition": "SetEdition", "facilities": "SetFacility", "plan": "FilePlan", "report": "FileReport",
-	"commission": "CommissionBody", "verification": "SubmitVerification", "confirmation": "ConfirmVerification",
-	"objection": "DecideObjection", "obligation": "SetObligation",
-}
-
 // stepLink leads to the form for a company's next step. It has no address if that step is somebody else's.
 func stepLink(v *core.Visit, p *tx.EmissionProgress) page.Link {
 	s, company, year := domain.StepOf(p.Next), p.Enrolment.Entity, p.Enrolment.Year
@@ -32,13 +25,13 @@ func stepLink(v *core.Visit, p *tx.EmissionProgress) page.Link {
 	if !v.Is(s.By) {
 		return link
 	}
-	switch operation := stepOperations[s.ID]; s.ID {
+	switch s.ID {
 	case "edition":
-		link.Href = v.Action(operation)
+		link.Href = v.Action(s.Operation)
 	case "commission", "verification", "objection":
-		link.Href = v.Action(operation, "Entity", company, "Year", year)
+		link.Href = v.Action(s.Operation, "Entity", company, "Year", year)
 	case "confirmation", "obligation":
-		link.Href = v.Action(operation, "Entity", company, "Year", year, "Tonnes", int64(p.Verified))
+		link.Href = v.Action(s.Operation, "Entity", company, "Year", year, "Tonnes", int64(p.Verified))
 	case "allocation":
 		link.Href = domain.DrawTableLink(v, year, tx.FinalAllocation, []string{company})
 	case "adjustment":
@@ -86,7 +79,7 @@ func stepTask(v *core.Visit, year tx.Year, s domain.YearStep, at []tx.EmissionPr
 // addStep adds a task for the companies at a step. Those for which somebody has begun it are listed as under way.
 func addStep(v *core.Visit, a *core.Agenda, year tx.Year, s domain.YearStep, at []tx.EmissionProgress) {
 	isBegun := func(p *tx.EmissionProgress) bool {
-		return a.Begun(stepOperations[s.ID], "Year", year, "Entity", p.Enrolment.Entity)
+		return a.Begun(s.Operation, "Year", year, "Entity", p.Enrolment.Entity)
 	}
 	switch s.ID {
 	case "allocation", "adjustment":

@@ -128,7 +128,7 @@ func abbreviateNames(v *core.Visit, r *signing.Request, names []string) string {
 	if len(names) > most {
 		return v.T("%v等%v家", "%v and others, %v in all", shown, len(names))
 	}
-	return cmp.Or(shown, v.Name(r.Content.Parts[0].Body.Party))
+	return cmp.Or(shown, v.Name(r.Content.Sender()))
 }
 
 func requestSum(v *core.Visit, r *signing.Request) string {

@@ -45,7 +45,7 @@ func showRequest(v *core.Visit) *page.Page {
 	} else {
 		offerCorrection(v, p, f, r)
 	}
-	if r.State == inbox.Booked && r.Content.Parts[0].Body.Party == v.Self.Id { // the earlier signers got no receipt
+	if r.State == inbox.Booked && r.Content.Sender() == v.Self.Id { // the earlier signers got no receipt
 		p.Add(signing.Confirmation(v, &r.Content)...)
 	}
 	if r.State == inbox.Booked && r.Stored != nil {
@@ -85,7 +85,7 @@ func offerSteps(v *core.Visit, p *page.Page, f *page.Form, r *signing.Request) {
 		to := page.Field{Name: "to", Control: page.Select, Label: v.T("会签单位", "Institution that must sign"),
 			Hint: v.T("对方将看到此业务的全部内容。", "It can then read the whole request.")}
 		if len(asked) > 1 {
-			to.Options = []page.Option{{Label: v.T("请选择", "Choose")}}
+			to.Options = v.Choose()
 		}
 		for _, id := range asked {
 			to.Options = append(to.Options, page.Option{Value: id, Label: v.Name(id)})

@@ -54,11 +54,6 @@ func readSources(v *core.Visit, read func(dir string) error) {
 	}
 }
 
-// selectField returns a list in which nothing is chosen yet.
-func selectField(v *core.Visit, name, label string) page.Field {
-	return page.Field{Name: name, Label: label, Control: page.Select, Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
-}
-
 // documentInput asks for the number of the document that orders the operation M.
 func documentInput[M any](f *core.Form) page.Field {
 	return page.Field{Name: "Document", Label: core.FieldLabel[M](f.Visit, "Document")}

@@ -126,7 +126,7 @@ func parameterValueField(v *core.Visit, s *setting.Setting) page.Field {
 
 // parameterMemberField asks which parameter of a family is meant.
 func parameterMemberField(v *core.Visit, s *setting.Setting) []page.Field {
-	f := selectField(v, "of", v.T("适用于", "Applies to"))
+	f := page.Field{Name: "of", Label: v.T("适用于", "Applies to"), Control: page.Select, Options: v.Choose()}
 	switch s.Member() {
 	case "":
 		return nil

@@ -128,7 +128,7 @@ func editionNotes(v *core.Visit, o *tx.SetEdition) []string {
 }
 
 func definitionFields(v *core.Visit, label string, terms []tx.PublishMethodology) []page.Field {
-	choice := selectField(v, "methodology", label)
+	choice := page.Field{Name: "methodology", Label: label, Control: page.Select, Options: v.Choose()}
 	for _, m := range terms {
 		id := m.Code + " " + m.Version
 		choice.Options = append(choice.Options, domain.Choice(v, id, domain.CCERMethodologyName(v, &m), id))

@@ -158,7 +158,7 @@ func showPolicy(v *core.Visit) *page.Page {
 		}
 	} else {
 		topic.Control = page.Select
-		topic.Options = append([]page.Option{{Label: v.T("请选择", "Choose")}}, operationChoices(v)...)
+		topic.Options = v.Choose(operationChoices(v)...)
 	}
 	persons := form.Field[uint32](v.Language, "persons", core.FieldLabel[tx.SetPolicy](v, "Persons"))
 	persons.Hint = v.T("此后变更密钥也须这么多人签署。"+

@@ -220,7 +220,7 @@ func showApply(v *core.Visit) *page.Page {
 	}
 	onlyEmitters := v.T("仅重点排放单位填写。", "Only for a company that must surrender allowances.")
 	province := page.Field{Name: "province", Control: page.Select, Label: label(v, "Region"), Hint: onlyEmitters,
-		Value: o.Region, Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
+		Value: o.Region, Options: v.Choose()}
 	for _, p := range v.Parties() {
 		if p.Role == tx.RegionDepartment && p.ClosedHeight == 0 {
 			province.Options = append(province.Options, page.Option{Value: p.Id, Label: v.Name(p.Id)})

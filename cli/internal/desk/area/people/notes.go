@@ -15,7 +15,7 @@ import (
 
 // keyNotes returns what a signer must know about a draft's changes to keys and policies.
 func keyNotes(v *core.Visit, d *draft.Draft) (notes []page.Block) {
-	own := d.Parts[0].Body.Party == v.Self.Id
+	own := d.Sender() == v.Self.Id
 	for _, op := range signing.Effective(d) {
 		switch o := op.Operation.(type) {
 		case *tx.Operation_OpenAccount:

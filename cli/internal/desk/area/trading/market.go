@@ -280,7 +280,7 @@ func removedOrders(v *core.Visit) (all []tx.OrderEvent) {
 		}
 		return all
 	}
-	out, err := domain.OpenOrdersPage(v, marketdata.ListOpenOrdersRequest{Party: v.Self.Id, Limit: 1})
+	out, err := domain.Trading(v).ListOpenOrders(v.Ctx, &marketdata.ListOpenOrdersRequest{Party: v.Self.Id, Limit: 1})
 	v.Fail(err)
 	if out.GetEvent() > 0 {
 		in := &marketdata.OrderEventsRequest{Party: v.Self.Id, After: out.Event - min(out.Event, searched), Once: true}

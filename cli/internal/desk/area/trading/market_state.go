@@ -126,7 +126,7 @@ const wholeMarket = ""
 // suspensions returns what is suspended in the party's market.
 func suspensions(v *core.Visit) (instruments []string) {
 	in := &marketdata.ListBooksRequest{Market: domain.VenueOf(v.Self.Role).ID}
-	client := marketdata.NewTradingClient(v.Client.Conn())
+	client := domain.Trading(v)
 	for _, b := range core.List(v, client.ListBooks, in, (*marketdata.ListBooksResponse).GetBooks) {
 		if b.MarketSuspended && len(instruments) == 0 {
 			instruments = append(instruments, wholeMarket)

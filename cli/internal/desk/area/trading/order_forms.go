@@ -60,8 +60,7 @@ func ownOrderOptions(v *core.Visit) (options []page.Option) {
 }
 
 func orderChoice(v *core.Visit, name, label string, options []page.Option) page.Field {
-	f := page.Field{Name: name, Label: label, Control: page.Select,
-		Options: append([]page.Option{{Label: v.T("请选择", "Choose")}}, options...)}
+	f := page.Field{Name: name, Label: label, Control: page.Select, Options: v.Choose(options...)}
 	if len(options) == 0 {
 		f.Hint = v.T("目前没有未成交的申报可供选择。", "There is no open order to choose.")
 	}

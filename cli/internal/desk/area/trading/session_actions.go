@@ -199,7 +199,7 @@ func (a *sessionAction) askForSession(f *core.Form) {
 		outside, _ := outsideSessions(v)
 		all = slices.Concat(readApplications(v), all, outside)
 	})
-	options := []page.Option{{Label: v.T("请选择", "Choose")}}
+	options := v.Choose()
 	for _, s := range all {
 		if a.applies(s) {
 			options = append(options, page.Option{Value: s.Session, Label: s.Session + " · " + s.summary(v)})

@@ -25,7 +25,7 @@ func supervisedOrders(v *core.Visit, instrument string) (all []tx.OrderRecord, c
 		return nil, false
 	}
 	err := paging.Each(func(cursor string) (api.Page, error) {
-		out, err := domain.OpenOrdersPage(v, marketdata.ListOpenOrdersRequest{Party: v.In.Values.Get("trader"),
+		out, err := domain.Trading(v).ListOpenOrders(v.Ctx, &marketdata.ListOpenOrdersRequest{Party: v.In.Values.Get("trader"),
 			Instrument: instrument, Cursor: cursor})
 		all, complete = append(all, out.GetOrders()...), out.GetPage().Complete
 		if len(all) >= mostSupervisedOrders {
