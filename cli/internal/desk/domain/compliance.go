@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/page"
@@ -17,27 +16,6 @@ import (
 // FirstYear is the first obligation year of the national market.
 const FirstYear = 2019
 
-// ObligationYears lists the years in which any company has an obligation, newest first.
-func ObligationYears(v *core.Visit) (years []tx.Year) {
-	for year := v.Head.Day.Year(); year >= FirstYear && v.Err == nil; year-- {
-		out, err := v.Client.GetYearObligation(v.Ctx, &api.GetYearObligationRequest{Year: year})
-		v.FailUnlessMissing(err)
-		if out.GetObligation().Entities > 0 {
-			years = append(years, year)
-		}
-	}
-	return years
-}
-
-// Obligations lists a company's non-zero obligations, newest first.
-func Obligations(v *core.Visit, company *tx.Party) (all []tx.Obligation) {
-	for _, year := range ObligationYears(v) {
-		all = append(all, core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: company.Id},
-			(*api.ListObligationsResponse).GetObligations)...)
-	}
-	return slices.DeleteFunc(all, func(o tx.Obligation) bool { return o.Due == 0 })
-}
-
 // SupervisedObligations lists a year's obligations. A province gets only those of its own companies.
 func SupervisedObligations(v *core.Visit, year tx.Year) []tx.Obligation {
 	return core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Region: OwnProvince(v)},
@@ -46,10 +24,6 @@ func SupervisedObligations(v *core.Visit, year tx.Year) []tx.Obligation {
 
 // Covered returns the tonnes of an obligation that are surrendered or offset.
 func Covered(o *tx.Obligation) tx.Tonnes { return o.Surrendered + o.Offset }
-
-func Risks(v *core.Visit, in api.ListRisksRequest) []tx.Risk {
-	return core.List(v, v.Client.ListRisks, &in, (*api.ListRisksResponse).GetRisks)
-}
 
 func Applications(v *core.Visit, in api.ListApplicationsRequest) []tx.Application {
 	return core.List(v, v.Client.ListApplications, &in, (*api.ListApplicationsResponse).GetApplications)
@@ -114,13 +88,6 @@ func TableTonnes(t *tx.AllocationTable) (sum tx.Tonnes) {
 		sum += t.Rows[i].Tonnes
 	}
 	return sum
-}
-
-// DrawTableLink returns the address of the form that draws an allocation table for some companies.
-func DrawTableLink(v *core.Visit, year tx.Year, stage tx.Stage, companies []string) string {
-	const mostRows = 100 // of one table
-	return v.Action("DrawTable", "Year", year, "Stage", int(stage), "Entries",
-		strings.Join(companies[:min(len(companies), mostRows)], "\n"))
 }
 
 // Custody determines which allowances pass through a province's account. It follows the rules of state/compliance.

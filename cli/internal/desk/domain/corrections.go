@@ -2,7 +2,6 @@ package domain
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"carbonledger/cli/internal/corrected"
@@ -44,14 +43,6 @@ func ClearIfSame[T comparable](value *T, present T) {
 	if *value == present {
 		*value = *new(T)
 	}
-}
-
-// CorrectionsPath returns the screen on which the desk's role sees corrections.
-func CorrectionsPath(v *core.Visit) string {
-	if v.Is(Holders...) {
-		return "account/corrections"
-	}
-	return "corrections"
 }
 
 // CorrectLink leads to the page that corrects one entry. scope has the pairs "party" and "year", if they apply.
@@ -124,77 +115,4 @@ func CorrectionsTable(v *core.Visit, title page.Text, records []tx.CorrectionRec
 		}
 	}
 	return t
-}
-
-// ObligationDetails returns the details of a company's obligation for a year, or for all years if year is 0.
-func ObligationDetails(v *core.Visit, company string, year tx.Year) []tx.ObligationDetail {
-	if !HasCorrections(v) {
-		return nil
-	}
-	details, err := corrected.Details(v.Ctx, v.Client, company, year)
-	v.Fail(err)
-	return details
-}
-
-// OpenSupplements returns the tonnes that corrections have added to an obligation and that are still due.
-func OpenSupplements(v *core.Visit, company string, year tx.Year) (sum tx.Tonnes) {
-	for _, d := range ObligationDetails(v, company, year) {
-		for _, s := range d.Supplements {
-			sum += s.Open
-		}
-	}
-	return sum
-}
-
-// NextDeadline returns the earliest deadline of a company's missing tonnes: that of a supplement, or else ofYear.
-func NextDeadline(v *core.Visit, company string, year tx.Year, missing tx.Tonnes, ofYear tx.Day) tx.Day {
-	var days []tx.Day
-	for _, d := range ObligationDetails(v, company, year) {
-		for _, s := range d.Supplements {
-			missing -= s.Open
-			if s.Open > 0 {
-				days = append(days, s.Deadline)
-			}
-		}
-	}
-	if len(days) == 0 || missing > 0 && ofYear != 0 {
-		days = append(days, ofYear)
-	}
-	return slices.Min(days)
-}
-
-// CorrectionNotes explains a company's supplements, credit and cuts of a year. Year 0 selects those that still matter.
-func CorrectionNotes(v *core.Visit, company string, year tx.Year) []page.Block {
-	if !HasCorrections(v) {
-		return nil
-	}
-	m, texts := &page.Message{Title: v.T("更正与核减", "Corrections and cuts")}, CorrectionTexts(v)
-	for _, d := range ObligationDetails(v, company, year) {
-		open := slices.ContainsFunc(d.Supplements, func(s tx.Supplement) bool { return s.Open > 0 })
-		if open {
-			m.Tone = page.Waiting
-		}
-		if open || year != 0 {
-			m.Lines = append(m.Lines, texts.Detail(d)...)
-		}
-	}
-	credit, err := corrected.Credit(v.Ctx, v.Client, company)
-	v.Fail(err)
-	if credit > 0 {
-		m.Lines = append(m.Lines, texts.Credit(credit))
-	}
-	cuts, err := corrected.Cuts(v.Ctx, v.Client, company, year)
-	v.Fail(err)
-	for _, c := range cuts {
-		if year != 0 || c.Year >= v.Head.Day.Year()-1 {
-			m.Lines = append(m.Lines, texts.Cut(c))
-		}
-	}
-	if m.Lines == nil {
-		return nil
-	}
-	if company == v.Self.Id {
-		m.Links = []page.Link{{Text: v.T("查看文号和理由", "See the documents and reasons"), Href: v.Link("account/corrections")}}
-	}
-	return []page.Block{m}
 }

@@ -6,7 +6,6 @@ import (
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/signed"
-	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -22,57 +21,6 @@ func FindEmissionYear(l *core.Lookup, company string, year tx.Year) tx.EmissionY
 // FindParameters returns today's parameters, which it reads once for a page.
 func FindParameters(l *core.Lookup) map[string]string {
 	return core.Remembered(l, "parameters", func() (map[string]string, error) { return Parameters(l.Visit), nil })
-}
-
-// IsCCER reports whether an instrument is not among the vintages of allowances.
-func IsCCER(l *core.Lookup, instrument string) bool {
-	vintages := core.Remembered(l, "", func() ([]tx.Listing, error) { return Instruments(l.Visit), nil })
-	return !slices.ContainsFunc(vintages, func(i tx.Listing) bool { return i.Instrument == instrument })
-}
-
-// FindOrder returns a party's order. Its Reference is empty if it cannot be read.
-func FindOrder(l *core.Lookup, party, reference string) tx.OrderRecord {
-	if l.ManyOrders && party == l.Visit.Self.Id {
-		return core.Remembered(l, party, func() (map[string]tx.OrderRecord, error) {
-			all := map[string]tx.OrderRecord{}
-			for _, o := range OwnOrders(l.Visit) {
-				all[o.Reference] = o
-			}
-			return all, nil
-		})[reference]
-	}
-	return core.Fetch(l, l.Visit.Client.GetOrder, &api.GetOrderRequest{Party: party, Reference: reference}).GetOrder()
-}
-
-func FindApplication(l *core.Lookup, applicant, number string) *tx.Application {
-	all := core.Remembered(l, applicant, func() ([]tx.Application, error) {
-		return Applications(l.Visit, api.ListApplicationsRequest{Applicant: applicant}), nil
-	})
-	for _, a := range all {
-		if a.Application == number {
-			return &a
-		}
-	}
-	return nil
-}
-
-func FindFreeze(l *core.Lookup, document string) Freeze {
-	all := core.Remembered(l, "", func() ([]Freeze, error) { return Freezes(l.Visit), nil })
-	return core.Find(all, func(f Freeze) bool { return f.Document == document })
-}
-
-func FindPledge(l *core.Lookup, registration string) tx.PledgeRecord {
-	all := core.Remembered(l, "", func() ([]tx.PledgeRecord, error) { return Pledges(l.Visit), nil })
-	return core.Find(all, func(p tx.PledgeRecord) bool { return p.Registration == registration })
-}
-
-func FindSession(l *core.Lookup, name string) tx.BiddingSession {
-	return core.Fetch(l, l.Visit.Client.GetSession, &api.GetSessionRequest{Session: name}).GetSession()
-}
-
-func FindObligation(l *core.Lookup, company string, year tx.Year) tx.Obligation {
-	out := core.Fetch(l, l.Visit.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: company})
-	return append(out.GetObligations(), tx.Obligation{})[0]
 }
 
 // FindTrades lists a day's trades of the desk's party.

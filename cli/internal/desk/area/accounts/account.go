@@ -94,7 +94,11 @@ func applicationsTable(v *core.Visit, party string) *page.Table {
 		case party != v.Self.Id && a.State == tx.ApplicationSubmitted && domain.Decides(v, &a):
 			action = page.Link{Text: v.T("审核", "Decide"), Href: v.Link("applications")}
 		case a.State == tx.ApplicationReversed:
-			action = page.Link{Text: v.T("查看更正", "See the correction"), Href: v.Link(domain.CorrectionsPath(v), "subject", key)}
+			path := "corrections"
+			if v.Is(domain.Holders...) {
+				path = "account/corrections"
+			}
+			action = page.Link{Text: v.T("查看更正", "See the correction"), Href: v.Link(path, "subject", key)}
 		case domain.Reversible(v, &a) && domain.Decides(v, &a) && v.MayAsk("ReverseSurrender"):
 			action = domain.CorrectLink(v, "surrenders", key, "party", a.Applicant, "year", domain.ListedYear(&a))
 		case party != v.Self.Id:

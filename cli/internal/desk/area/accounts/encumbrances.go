@@ -36,7 +36,7 @@ func freezesTable(v *core.Visit) *page.Table {
 
 func referToFreeze(r *core.Referent, op *tx.Operation) {
 	r.Title = r.Visit.T("所涉冻结", "The freeze")
-	if f := domain.FindFreeze(r.Lookup, op.GetUnfreeze().Freeze); f.Party != "" {
+	if f := findFreeze(r.Lookup, op.GetUnfreeze().Freeze); f.Party != "" {
 		r.Holder = f.Party
 		r.Fact("被冻结单位", "Holder", r.Account(f.Party))
 		r.Vintage(f.Instrument)
@@ -65,7 +65,7 @@ func freezeShortfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 
 func reportFreeze(r *core.Receipt, op *tx.Operation) {
 	m := op.GetFreeze()
-	if f := domain.FindFreeze(r.Lookup, m.Document); f.Sold > 0 {
+	if f := findFreeze(r.Lookup, m.Document); f.Sold > 0 {
 		r.SetTitle("未足额冻结", "Not frozen in full")
 		r.Results = append(r.Results, shortfallText(r.Visit, m.Tonnes, f.Sold))
 	} else if f.Document == "" {
@@ -106,7 +106,7 @@ func pledgeChoices(v *core.Visit) (options []page.Option) {
 
 func referToPledge(r *core.Referent, op *tx.Operation) {
 	r.Title = r.Visit.T("所涉质押", "The pledge")
-	if p := domain.FindPledge(r.Lookup, op.GetReleasePledge().Registration); p.Pledgor != "" {
+	if p := findPledge(r.Lookup, op.GetReleasePledge().Registration); p.Pledgor != "" {
 		r.Holder, r.Tonnes = p.Pledgor, p.Tonnes
 		r.Fact("出质人", "Pledgor", r.Account(p.Pledgor))
 		r.Vintage(p.Instrument)
@@ -116,5 +116,15 @@ func referToPledge(r *core.Referent, op *tx.Operation) {
 }
 
 func pledgeReleased(l *core.Lookup, op *tx.Operation) bool {
-	return domain.FindPledge(l, op.GetPledge().Registration).Released
+	return findPledge(l, op.GetPledge().Registration).Released
+}
+
+func findFreeze(l *core.Lookup, document string) domain.Freeze {
+	all := core.Remembered(l, "", func() ([]domain.Freeze, error) { return domain.Freezes(l.Visit), nil })
+	return core.Find(all, func(f domain.Freeze) bool { return f.Document == document })
+}
+
+func findPledge(l *core.Lookup, registration string) tx.PledgeRecord {
+	all := core.Remembered(l, "", func() ([]tx.PledgeRecord, error) { return domain.Pledges(l.Visit), nil })
+	return core.Find(all, func(p tx.PledgeRecord) bool { return p.Registration == registration })
 }

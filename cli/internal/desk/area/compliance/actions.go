@@ -148,7 +148,7 @@ func submittedChoices(v *core.Visit) (options []page.Option) {
 
 func referToYear(r *core.Referent, op *tx.Operation) {
 	o := op.GetCloseYear()
-	read := func() ([]tx.Risk, error) { return domain.Risks(r.Visit, api.ListRisksRequest{Year: o.Year}), nil }
+	read := func() ([]tx.Risk, error) { return listRisks(r.Visit, api.ListRisksRequest{Year: o.Year}), nil }
 	r.Title = r.Visit.T("所涉履约年度", "The obligation year")
 	if s := summarize(core.Remembered(r.Lookup, o.Year, read)); s.companies > 0 {
 		r.Fact("清缴期限", "Deadline", domain.Deadline(domain.FindParameters(r.Lookup), o.Year))
@@ -160,7 +160,7 @@ func referToYear(r *core.Referent, op *tx.Operation) {
 func referToObligation(r *core.Referent, op *tx.Operation) {
 	o := op.GetForceSurrender()
 	r.Title = r.Visit.T("所涉清缴义务", "The obligation")
-	if due := domain.FindObligation(r.Lookup, o.Entity, o.Year); due.Year != 0 {
+	if due := findObligation(r.Lookup, o.Entity, o.Year); due.Year != 0 {
 		r.Fact("应清缴", "Due", due.Due)
 		r.Fact("尚未清缴", "Not yet surrendered", stillDue(&due))
 	}

@@ -127,7 +127,7 @@ func adviseOnDebt(v *core.Visit, a *core.Agenda, d *debt) {
 }
 
 func addObligations(v *core.Visit, a *core.Agenda) {
-	all := domain.Obligations(v, &v.Self)
+	all := listObligations(v, &v.Self)
 	o := readOutlook(v, &v.Self, all)
 	for _, p := range o.positions {
 		if p.Year == currentObligation(all).Year {
@@ -146,7 +146,7 @@ func addObligations(v *core.Visit, a *core.Agenda) {
 	for _, d := range o.debts {
 		adviseOnDebt(v, a, d)
 	}
-	a.Top = append(a.Top, domain.CorrectionNotes(v, v.Self.Id, 0)...)
+	a.Top = append(a.Top, correctionNotes(v, v.Self.Id, 0)...)
 }
 
 // positionBlocks shows a position's key figures, and what they leave out.

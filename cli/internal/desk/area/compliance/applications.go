@@ -200,7 +200,7 @@ func needless(v *core.Visit, a *tx.Application) bool {
 
 func referToApplication(r *core.Referent, op *tx.Operation) {
 	r.Title = r.Visit.T("所涉申请", "The application")
-	if a := domain.FindApplication(r.Lookup, r.Party, op.GetWithdrawApplication().Application); a != nil {
+	if a := findApplication(r.Lookup, r.Party, op.GetWithdrawApplication().Application); a != nil {
 		r.Tonnes = a.Tonnes
 		r.Fact("申请事项", "Subject", domain.ApplicationSubject(r.Visit, a))
 		r.Vintage(a.Instrument + a.Batch)
@@ -211,14 +211,14 @@ func referToApplication(r *core.Referent, op *tx.Operation) {
 
 // applicationEnded reports whether an application was refused, withdrawn or reversed.
 func applicationEnded(l *core.Lookup, op *tx.Operation) bool {
-	a := domain.FindApplication(l, l.Party, *draft.OwnName(op))
+	a := findApplication(l, l.Party, *draft.OwnName(op))
 	return a != nil && a.State != tx.ApplicationSubmitted && a.State != tx.ApplicationApproved
 }
 
 func reportApplication(o *core.Receipt, op *tx.Operation) {
 	o.SetTitle("申请已提交", "Application submitted")
 	o.LinkScreen("account")
-	a := domain.FindApplication(o.Lookup, o.Party, *draft.OwnName(op))
+	a := findApplication(o.Lookup, o.Party, *draft.OwnName(op))
 	if a == nil {
 		o.Unread()
 		return
@@ -232,8 +232,20 @@ func reportApplication(o *core.Receipt, op *tx.Operation) {
 	if a.Beneficiary != o.Visit.Self.Id || a.Kind == tx.CarryOverApplication {
 		return
 	}
-	if due := domain.FindObligation(o.Lookup, o.Party, a.Year); stillDue(&due) > due.Submitted {
+	if due := findObligation(o.Lookup, o.Party, a.Year); stillDue(&due) > due.Submitted {
 		o.Step("%v年度还有%v须清缴。", "For %v, %v remain to be surrendered.", a.Year, stillDue(&due)-due.Submitted)
 		o.LinkScreen("surrender")
 	}
+}
+
+func findApplication(l *core.Lookup, applicant, number string) *tx.Application {
+	all := core.Remembered(l, applicant, func() ([]tx.Application, error) {
+		return domain.Applications(l.Visit, api.ListApplicationsRequest{Applicant: applicant}), nil
+	})
+	for _, a := range all {
+		if a.Application == number {
+			return &a
+		}
+	}
+	return nil
 }

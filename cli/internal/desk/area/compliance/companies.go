@@ -79,8 +79,8 @@ func riskFigures(v *core.Visit, year tx.Year, s riskSummary) page.Figures {
 }
 
 func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
-	for _, year := range domain.ObligationYears(v) {
-		risks := domain.Risks(v, api.ListRisksRequest{Year: year, Region: v.Self.Id})
+	for _, year := range obligationYears(v) {
+		risks := listRisks(v, api.ListRisksRequest{Year: year, Region: v.Self.Id})
 		s, held := summarize(risks), awaitingRelease(v, v.Self.Id, year, risks)
 		if len(a.Top) == 0 && s.companies > 0 {
 			a.Top = append(a.Top, riskFigures(v, year, s))
@@ -97,11 +97,11 @@ func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 
 // showCompanies lists a year's obligations. A national reader starts from the provinces.
 func showCompanies(v *core.Visit) *page.Page {
-	years := domain.ObligationYears(v)
+	years := obligationYears(v)
 	year := v.ChosenYear(append(years, v.Head.Day.Year())[0])
 	province, view := cmp.Or(domain.OwnProvince(v), v.In.Values.Get("province")), v.In.Values.Get("view")
 	byProvince := province == "" && view != "companies" && v.In.Values.Get(core.DownloadKey) != "firms"
-	risks := domain.Risks(v, api.ListRisksRequest{Year: year, Region: province})
+	risks := listRisks(v, api.ListRisksRequest{Year: year, Region: province})
 	p := &page.Page{Caption: v.Name(province), Title: v.T("履约情况", "Companies")}
 	v.AddYearTabs(p, "firms", years, year, "province", v.In.Values.Get("province"), "view", view)
 	p.Add(riskFigures(v, year, summarize(risks)))
@@ -168,4 +168,20 @@ func risksTable(v *core.Visit, year tx.Year, risks []tx.Risk, held map[string]bo
 		t.Rows[i][provinceColumn] = core.ProvinceCell(v, risks[i].Region)
 	}
 	return v.Downloadable("firms", t)
+}
+
+// obligationYears lists the years in which any company has an obligation, newest first.
+func obligationYears(v *core.Visit) (years []tx.Year) {
+	for year := v.Head.Day.Year(); year >= domain.FirstYear && v.Err == nil; year-- {
+		out, err := v.Client.GetYearObligation(v.Ctx, &api.GetYearObligationRequest{Year: year})
+		v.FailUnlessMissing(err)
+		if out.GetObligation().Entities > 0 {
+			years = append(years, year)
+		}
+	}
+	return years
+}
+
+func listRisks(v *core.Visit, in api.ListRisksRequest) []tx.Risk {
+	return core.List(v, v.Client.ListRisks, &in, (*api.ListRisksResponse).GetRisks)
 }

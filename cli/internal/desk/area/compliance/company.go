@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
@@ -25,7 +26,7 @@ func showCompany(v *core.Visit) *page.Page {
 	a, year := &out.Party, v.Head.Day.Year()-1
 	var obligations []tx.Obligation
 	if a.Role == tx.KeyEmittingEntity {
-		obligations = domain.Obligations(v, a)
+		obligations = listObligations(v, a)
 	}
 	if len(obligations) > 0 {
 		year = obligations[0].Year
@@ -63,12 +64,12 @@ func riskOf(v *core.Visit, a *tx.Party, year tx.Year) (*tx.Risk, tx.Day) {
 	if a.Role != tx.KeyEmittingEntity || !domain.ReadsHoldingsOf(v, a) {
 		return nil, 0
 	}
-	risks := domain.Risks(v, api.ListRisksRequest{Year: year, Entity: a.Id})
+	risks := listRisks(v, api.ListRisksRequest{Year: year, Entity: a.Id})
 	if len(risks) == 0 {
 		return nil, 0
 	}
 	r := &risks[0]
-	return r, domain.NextDeadline(v, a.Id, year, r.Due-r.Covered, domain.Deadline(domain.Parameters(v), year))
+	return r, nextDeadline(v, a.Id, year, r.Due-r.Covered, domain.Deadline(domain.Parameters(v), year))
 }
 
 func accountFacts(v *core.Visit, a *tx.Party) page.Facts {
@@ -105,7 +106,7 @@ func addCompliance(v *core.Visit, p *page.Page, r *tx.Risk, year tx.Year, due tx
 		{Label: v.T("可用配额", "Usable allowances"), Value: v.Show(r.Usable)},
 		gap,
 	}, facts)
-	p.Add(domain.CorrectionNotes(v, r.Entity, year)...)
+	p.Add(correctionNotes(v, r.Entity, year)...)
 	if v.Is(tx.RegionDepartment) && r.Standing != tx.StandingCovered {
 		p.Add(page.Buttons{{Text: v.T("生成提醒函", "Write a reminder"), Href: v.CompanyLink(r.Entity, "year", year, "letter", 1),
 			Primary: true}})
@@ -177,12 +178,12 @@ func fineRange(v *core.Visit, company string, year tx.Year) string {
 func reminderPage(v *core.Visit, company *tx.Party, year tx.Year, due tx.Day) *page.Page {
 	p := &page.Page{Caption: v.Self.Name,
 		Title: v.T("关于%v年度配额清缴的提醒函", "Reminder: surrender of allowances for %v", year)}
-	at := readOutlook(v, company, domain.Obligations(v, company)).of(year)
+	at := readOutlook(v, company, listObligations(v, company)).of(year)
 	body := reminderText(v, at)
 	if due != 0 {
 		body += v.T("清缴期限为%v。", " The deadline is %v.", due)
 	}
-	for _, d := range domain.ObligationDetails(v, company.Id, year) {
+	for _, d := range obligationDetails(v, company.Id, year) {
 		for _, line := range domain.CorrectionTexts(v).Detail(d) {
 			body += "\n" + line
 		}
@@ -232,4 +233,40 @@ func reminderDemand(v *core.Visit, p *position) string {
 		return awaited
 	}
 	return awaited + v.T("其余部分", " ") + demand
+}
+
+// correctionNotes explains a company's supplements, credit and cuts of a year. Year 0 selects those that still matter.
+func correctionNotes(v *core.Visit, company string, year tx.Year) []page.Block {
+	if !domain.HasCorrections(v) {
+		return nil
+	}
+	m, texts := &page.Message{Title: v.T("更正与核减", "Corrections and cuts")}, domain.CorrectionTexts(v)
+	for _, d := range obligationDetails(v, company, year) {
+		open := slices.ContainsFunc(d.Supplements, func(s tx.Supplement) bool { return s.Open > 0 })
+		if open {
+			m.Tone = page.Waiting
+		}
+		if open || year != 0 {
+			m.Lines = append(m.Lines, texts.Detail(d)...)
+		}
+	}
+	credit, err := corrected.Credit(v.Ctx, v.Client, company)
+	v.Fail(err)
+	if credit > 0 {
+		m.Lines = append(m.Lines, texts.Credit(credit))
+	}
+	cuts, err := corrected.Cuts(v.Ctx, v.Client, company, year)
+	v.Fail(err)
+	for _, c := range cuts {
+		if year != 0 || c.Year >= v.Head.Day.Year()-1 {
+			m.Lines = append(m.Lines, texts.Cut(c))
+		}
+	}
+	if m.Lines == nil {
+		return nil
+	}
+	if company == v.Self.Id {
+		m.Links = []page.Link{{Text: v.T("查看文号和理由", "See the documents and reasons"), Href: v.Link("account/corrections")}}
+	}
+	return []page.Block{m}
 }

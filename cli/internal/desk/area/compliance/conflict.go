@@ -30,7 +30,7 @@ func claimConflicts(v *core.Visit, d *draft.Draft) (blocks []*page.Message) {
 		}
 		var obligations []tx.Obligation
 		if v.Is(domain.Companies...) {
-			obligations = domain.Obligations(v, &v.Self)
+			obligations = listObligations(v, &v.Self)
 		}
 		add(doubleClaims(v, own, claimsOf(v, waiting), obligations))
 		if len(obligations) > 0 {

@@ -5,10 +5,12 @@ import (
 	"maps"
 	"slices"
 
+	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/cover"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/node/api"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -79,14 +81,14 @@ func outlookWith(v *core.Visit, company *tx.Party, obligations []tx.Obligation, 
 		p.Tonnes = max(0, stillDue(&o)-o.Submitted)
 		last := v.Head.Day.Year() - 1
 		expired := v.Head.ProtocolVersion >= domain.OwnYearSince && o.Year < last && !pays(s.parameters, o.Year, last)
-		replaceable := expired && stillDue(&o) > 0 && domain.OpenSupplements(v, company.Id, o.Year) == stillDue(&o)
+		replaceable := expired && stillDue(&o) > 0 && openSupplements(v, company.Id, o.Year) == stillDue(&o)
 		p.Accepts = func(vintage tx.Year) bool {
 			return pays(s.parameters, vintage, o.Year) || replaceable && pays(s.parameters, vintage, last)
 		}
 		share := domain.ParameterShare(s.parameters["offset.share"])
 		p.MaxCredits = tx.Tonnes(share.Of(int64(o.Due))) - o.Offset - o.OffsetSubmitted
 		if stillDue(&o) > 0 {
-			p.deadline = domain.NextDeadline(v, company.Id, o.Year, stillDue(&o), domain.Deadline(s.parameters, o.Year))
+			p.deadline = nextDeadline(v, company.Id, o.Year, stillDue(&o), domain.Deadline(s.parameters, o.Year))
 		}
 		s.positions = append(s.positions, p)
 	}
@@ -144,4 +146,55 @@ func (p *position) proposed(vintage tx.Year) (tonnes tx.Tonnes) {
 // awaited returns the tonnes that a position counts on, although an authority has yet to act.
 func (p *position) awaited() tx.Tonnes {
 	return p.From[cover.AtProvince] + p.From[cover.Carried] + p.From[cover.Allocation]
+}
+
+// listObligations lists a company's non-zero obligations, newest first.
+func listObligations(v *core.Visit, company *tx.Party) (all []tx.Obligation) {
+	for _, year := range obligationYears(v) {
+		all = append(all, core.List(v, v.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: company.Id},
+			(*api.ListObligationsResponse).GetObligations)...)
+	}
+	return slices.DeleteFunc(all, func(o tx.Obligation) bool { return o.Due == 0 })
+}
+
+func findObligation(l *core.Lookup, company string, year tx.Year) tx.Obligation {
+	out := core.Fetch(l, l.Visit.Client.ListObligations, &api.ListObligationsRequest{Year: year, Entity: company})
+	return append(out.GetObligations(), tx.Obligation{})[0]
+}
+
+// obligationDetails returns the details of a company's obligation for a year, or for all years if year is 0.
+func obligationDetails(v *core.Visit, company string, year tx.Year) []tx.ObligationDetail {
+	if !domain.HasCorrections(v) {
+		return nil
+	}
+	details, err := corrected.Details(v.Ctx, v.Client, company, year)
+	v.Fail(err)
+	return details
+}
+
+// openSupplements returns the tonnes that corrections have added to an obligation and that are still due.
+func openSupplements(v *core.Visit, company string, year tx.Year) (sum tx.Tonnes) {
+	for _, d := range obligationDetails(v, company, year) {
+		for _, s := range d.Supplements {
+			sum += s.Open
+		}
+	}
+	return sum
+}
+
+// nextDeadline returns the earliest deadline of a company's missing tonnes: that of a supplement, or else ofYear.
+func nextDeadline(v *core.Visit, company string, year tx.Year, missing tx.Tonnes, ofYear tx.Day) tx.Day {
+	var days []tx.Day
+	for _, d := range obligationDetails(v, company, year) {
+		for _, s := range d.Supplements {
+			missing -= s.Open
+			if s.Open > 0 {
+				days = append(days, s.Deadline)
+			}
+		}
+	}
+	if len(days) == 0 || missing > 0 && ofYear != 0 {
+		days = append(days, ofYear)
+	}
+	return slices.Min(days)
 }

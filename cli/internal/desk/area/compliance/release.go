@@ -99,7 +99,7 @@ func releases(v *core.Visit, province string) (all []release) {
 	for _, a := range heldBy(v, province) {
 		year := c.Vintages[a.Instrument]
 		if _, read := risks[year]; !read {
-			risks[year] = domain.Risks(v, api.ListRisksRequest{Year: year, Region: province})
+			risks[year] = listRisks(v, api.ListRisksRequest{Year: year, Region: province})
 		}
 		i := slices.IndexFunc(risks[year], func(r tx.Risk) bool { return r.Entity == a.Entity && r.Due > 0 })
 		fulfilled := i >= 0 && risks[year][i].Standing == tx.StandingCovered

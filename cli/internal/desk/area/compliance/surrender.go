@@ -39,7 +39,7 @@ func chosenObligation(v *core.Visit, all []tx.Obligation) *tx.Obligation {
 
 // chosenPosition returns the position of the chosen obligation, or nil, and the years that have an obligation.
 func chosenPosition(v *core.Visit) (chosen *position, years []tx.Year) {
-	all := domain.Obligations(v, &v.Self)
+	all := listObligations(v, &v.Self)
 	for _, o := range all {
 		years = append(years, o.Year)
 	}
@@ -68,7 +68,7 @@ func showSurrender(v *core.Visit) *page.Page {
 	o := &at.Obligation
 	v.AddYearTabs(p, "surrender", years, o.Year)
 	p.Add(positionBlocks(v, at)...)
-	p.Add(domain.CorrectionNotes(v, v.Self.Id, o.Year)...)
+	p.Add(correctionNotes(v, v.Self.Id, o.Year)...)
 	switch {
 	case o.Deducted > 0 && stillDue(o) == 0:
 		p.Add(&page.Message{Tone: page.Bad, Title: v.T("未清缴的%v将从以后年度的配额中核减。",
@@ -162,7 +162,7 @@ func submitSurrender(v *core.Visit) {
 
 // showCertificate states that a year's obligation is fulfilled, and names the decisions that prove it.
 func showCertificate(v *core.Visit) *page.Page {
-	o := chosenObligation(v, domain.Obligations(v, &v.Self))
+	o := chosenObligation(v, listObligations(v, &v.Self))
 	if o == nil {
 		return v.NotFound()
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -33,9 +34,9 @@ func stepLink(v *core.Visit, p *tx.EmissionProgress) page.Link {
 	case "confirmation", "obligation":
 		link.Href = v.Action(s.Operation, "Entity", company, "Year", year, "Tonnes", int64(p.Verified))
 	case "allocation":
-		link.Href = domain.DrawTableLink(v, year, tx.FinalAllocation, []string{company})
+		link.Href = drawTableLink(v, year, tx.FinalAllocation, []string{company})
 	case "adjustment":
-		link.Href = domain.DrawTableLink(v, year, tx.Adjustment, []string{company})
+		link.Href = drawTableLink(v, year, tx.Adjustment, []string{company})
 	case "evidence":
 		link.Href = filingGridLink(v, company, year).Href
 	default:
@@ -246,4 +247,11 @@ func reportOpenFindings(o *core.Receipt, company string, year tx.Year, href stri
 		o.Step("%v须答复这些问题，最早的期限为%v。",
 			"%v must answer the findings, the first by %v.", o.Account(company), slices.Min(deadlines))
 	}
+}
+
+// drawTableLink returns the address of the form that draws an allocation table for some companies.
+func drawTableLink(v *core.Visit, year tx.Year, stage tx.Stage, companies []string) string {
+	const mostRows = 100 // of one table
+	return v.Action("DrawTable", "Year", year, "Stage", int(stage), "Entries",
+		strings.Join(companies[:min(len(companies), mostRows)], "\n"))
 }

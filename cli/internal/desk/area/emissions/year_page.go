@@ -49,7 +49,7 @@ func showOverview(v *core.Visit) *page.Page {
 		buttons := page.Buttons{v.ActionLink("SetEnrolment", "Year", year)}
 		if len(ready) > 0 {
 			buttons = append(buttons, page.Link{Text: v.T("为待分配的单位编制分配表",
-				"Draw up a table for the companies that are ready"), Href: domain.DrawTableLink(v, year, tx.FinalAllocation, ready)})
+				"Draw up a table for the companies that are ready"), Href: drawTableLink(v, year, tx.FinalAllocation, ready)})
 		}
 		p.Add(buttons)
 	}

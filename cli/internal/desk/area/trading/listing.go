@@ -311,3 +311,9 @@ func unsaleable(v *core.Visit, held tx.Holding) string {
 func saleLimit(v *core.Visit, held tx.Holding) string {
 	return strings.TrimSpace(v.T("最多可卖出%v。%v", "You have %v to sell. %v", domain.Available(&held), unsaleable(v, held)))
 }
+
+// isCCER reports whether an instrument is not among the vintages of allowances.
+func isCCER(l *core.Lookup, instrument string) bool {
+	vintages := core.Remembered(l, "", func() ([]tx.Listing, error) { return domain.Instruments(l.Visit), nil })
+	return !slices.ContainsFunc(vintages, func(i tx.Listing) bool { return i.Instrument == instrument })
+}

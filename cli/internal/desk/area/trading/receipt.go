@@ -51,13 +51,13 @@ func ordersOpen(o *core.Receipt, done []tx.Operation) (open, known bool) {
 func reportSession(o *core.Receipt, op *tx.Operation) {
 	v, name := o.Visit, sessionNamedBy(form.Content(op))
 	if m := op.GetWithdrawOrder(); m != nil {
-		name = domain.FindOrder(o.Lookup, o.Party, m.Reference).Session
+		name = findOrder(o.Lookup, o.Party, m.Reference).Session
 	}
 	if name == "" || !v.Is(biddingRoles...) {
 		return
 	}
 	o.Links = slices.Insert(o.Links, 0, page.Link{Text: v.T("查看场次%v", "Go to session %v", name), Href: sessionLink(v, name)})
-	if record := domain.FindSession(o.Lookup, name); record.Session != "" {
+	if record := findSession(o.Lookup, name); record.Session != "" {
 		var next string
 		if v.Attempt(func() { next = nextStep(v, newSession(v, record), calendarOn(v, record.Day)) }) {
 			o.Steps = core.AppendNew(o.Steps, next)
@@ -66,7 +66,7 @@ func reportSession(o *core.Receipt, op *tx.Operation) {
 }
 
 func reportConclusion(o *core.Receipt, op *tx.Operation) {
-	if s := domain.FindSession(o.Lookup, op.GetConcludeBidding().Session); s.Session == "" {
+	if s := findSession(o.Lookup, op.GetConcludeBidding().Session); s.Session == "" {
 		o.Unread()
 	} else {
 		o.Result("本场成交%v。", "%v were sold in this session.", s.Sold)
@@ -93,7 +93,7 @@ func reportOrders(o *core.Receipt, done []tx.Operation) {
 		}
 		order, ok := booked[*reference]
 		if !ok {
-			record := domain.FindOrder(o.Lookup, o.Party, *reference)
+			record := findOrder(o.Lookup, o.Party, *reference)
 			order.Filled = record.Filled
 			if record.Reference == "" {
 				o.Unread()
@@ -109,7 +109,7 @@ func reportOrders(o *core.Receipt, done []tx.Operation) {
 			amount, fees = amount+cost, fees+fill.Fee
 		}
 		instrument := signed.Get[string](form.Message(&done[i]), "Instrument")
-		if instrument != "" && domain.IsCCER(o.Lookup, instrument) { // a bid names only its session
+		if instrument != "" && isCCER(o.Lookup, instrument) { // a bid names only its session
 			units = "CCER"
 		}
 		if instrument != "" && o.Visit.Is(domain.Holders...) {

@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/taking"
+	"carbonledger/node/api"
 	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 )
@@ -37,12 +38,12 @@ func sideVerb(zh, en string) func(page.Language, *tx.Operation) string {
 }
 
 func orderEnded(l *core.Lookup, op *tx.Operation) bool {
-	o := domain.FindOrder(l, l.Party, *op.OrderReference())
+	o := findOrder(l, l.Party, *op.OrderReference())
 	return o.Filled == 0 && (o.State == tx.OrderWithdrawn || o.State == tx.OrderLapsed && o.Session != "")
 }
 
 func sessionEnded(l *core.Lookup, op *tx.Operation) bool {
-	s := newSession(l.Visit, domain.FindSession(l, sessionNamedBy(form.Content(op))))
+	s := newSession(l.Visit, findSession(l, sessionNamedBy(form.Content(op))))
 	return s.Sold == 0 && s.in(phaseCancelled, phaseWithdrawn, phaseUnconcluded, phaseConcluded)
 }
 
@@ -130,7 +131,7 @@ func referToOffer(r *core.Referent, op *tx.Operation) {
 
 func referToOrder(r *core.Referent, op *tx.Operation) {
 	trader := cmp.Or(op.GetRemoveOrder().GetParty(), r.Party)
-	order := domain.FindOrder(r.Lookup, trader, signed.Get[string](form.Message(op), "Reference"))
+	order := findOrder(r.Lookup, trader, signed.Get[string](form.Message(op), "Reference"))
 	r.Title = r.Visit.T("所涉申报", "The order")
 	if order.Reference != "" {
 		r.Side, r.Tonnes = order.Side, order.Quantity-order.Filled
@@ -144,7 +145,7 @@ func referToOrder(r *core.Referent, op *tx.Operation) {
 
 func referToSession(r *core.Referent, op *tx.Operation) {
 	r.Title = r.Visit.T("所涉竞价场次", "The session")
-	if s := domain.FindSession(r.Lookup, signed.Get[string](form.Message(op), "Session")); s.Session != "" {
+	if s := findSession(r.Lookup, signed.Get[string](form.Message(op), "Session")); s.Session != "" {
 		if !s.Auction {
 			r.Holder = s.Seller
 		}
@@ -215,10 +216,10 @@ func afterSettlement(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 		if o := op.GetAcceptBlock(); o != nil {
 			side, _ = acceptance(l, o)
 		} else if o := op.GetBid(); o != nil {
-			s = domain.FindSession(l, o.Session)
+			s = findSession(l, o.Session)
 			instrument, side = s.Instrument, tx.Buy
 		}
-		rate := listing{ccer: domain.IsCCER(l, instrument)}.feeRate(domain.FindParameters(l), side)
+		rate := listing{ccer: isCCER(l, instrument)}.feeRate(domain.FindParameters(l), side)
 		limit := tx.Pick{Tonnes: signed.Get[tx.Tonnes](m, "Tonnes"), Price: signed.Get[tx.Fen](m, "Price")}
 		most, _ := sumOrder(rate, append(slices.Clone(op.GetTakeOrders().GetPicks()), limit)...)
 		for _, pick := range op.GetTakeOrders().GetPicks() {
@@ -324,7 +325,7 @@ func outlayFacts(l *core.Lookup, p *preview.PreviewResponse, o outlay, further t
 
 // heldWithUnsettled returns what the party will hold once its trades so far are settled.
 func heldWithUnsettled(l *core.Lookup, instrument string) (held tx.Tonnes) {
-	if domain.IsCCER(l, instrument) {
+	if isCCER(l, instrument) {
 		held = core.Find(domain.OwnCCER(l.Visit), func(h tx.ReductionHolding) bool { return h.Batch == instrument }).Tonnes
 	} else {
 		held = domain.HoldingOf(domain.Holdings(l.Visit, l.Party), instrument).Tonnes
@@ -339,4 +340,22 @@ func heldWithUnsettled(l *core.Lookup, instrument string) (held tx.Tonnes) {
 		}
 	}
 	return held
+}
+
+// findOrder returns a party's order. Its Reference is empty if it cannot be read.
+func findOrder(l *core.Lookup, party, reference string) tx.OrderRecord {
+	if l.ManyOrders && party == l.Visit.Self.Id {
+		return core.Remembered(l, party, func() (map[string]tx.OrderRecord, error) {
+			all := map[string]tx.OrderRecord{}
+			for _, o := range domain.OwnOrders(l.Visit) {
+				all[o.Reference] = o
+			}
+			return all, nil
+		})[reference]
+	}
+	return core.Fetch(l, l.Visit.Client.GetOrder, &api.GetOrderRequest{Party: party, Reference: reference}).GetOrder()
+}
+
+func findSession(l *core.Lookup, name string) tx.BiddingSession {
+	return core.Fetch(l, l.Visit.Client.GetSession, &api.GetSessionRequest{Session: name}).GetSession()
 }
