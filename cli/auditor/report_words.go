@@ -22,7 +22,8 @@ var reportVerdicts = map[string][2]bilingual.Text{
 // resumedMeaning replaces the meaning of "passed" for a resumed audit. It takes the first entry read, and the first executed.
 var resumedMeaning = bilingual.Text{
 	ZH: "本次审计接续同一目录中的此前审计：自第%d号条目起读取日志，自第%d号条目起重新执行。所读条目和各检查点均与已审计的历史一致，检查点满足验证策略。更早的条目系此前执行。",
-	EN: "This audit resumed an earlier one in the same directory. It read the log from entry %d, and executed it from entry %d. " +
+	EN: "This audit resumed an earlier one in the same directory. " +
+		"It read the log from entry %d, and executed it from entry %d. " +
 		"What it read and every checkpoint match the audited history, and the checkpoint satisfies the policy. " +
 		"Earlier entries were executed before.",
 }
@@ -41,7 +42,8 @@ var auditProves = []bilingual.Text{
 	{ZH: "没有任何一吨、一分凭空产生或消失；", EN: "no tonne and no fen appeared or vanished;"},
 	{ZH: "每份回执均由历史得出；", EN: "each receipt follows from the history;"},
 	{ZH: "日志以及过半数有投票权的验证节点所签署的正是这一历史。", EN: "and the log and more than half of the voters signed exactly this history."},
-	{ZH: "审计不能证明所签署的内容属实（排放量、银行资金），也不能证明在记入账本之前没有内容被扣留。",
+	{ZH: "审计不能证明所签署的内容属实（排放量、银行资金），" +
+		"也不能证明在记入账本之前没有内容被扣留。",
 		EN: "It does not prove that what was signed is true (emissions, money at the bank), nor that nothing was withheld before it reached the ledger."},
 	{ZH: "若有验证节点另行签署过别的历史，则已留下证据：请比对日志和副本。", EN: "A validator that also signed a conflicting history has left evidence: compare logs and copies."},
 }
@@ -91,7 +93,8 @@ var reportSections = []struct {
 	}, names: []string{"conservation"}},
 	{id: "counts", title: bilingual.Text{ZH: "数量", EN: "Counts"}, note: bilingual.Text{
 		ZH: "以下为本次审计在起始条目数之后重新执行的数量；起始条目数之前的部分，此前已在同一目录中审计。另载明续行条目数的，曾有审计中断：至该数为止的条目已在其中比对，未计入以下数量。审计未通过的，为止于差异之前的数量。",
-		EN: "These counts begin at the size at which this audit began; earlier entries were audited before, in the same directory. " +
+		EN: "These counts begin at the size at which this audit began; " +
+			"earlier entries were audited before, in the same directory. " +
 			"If it continued an interrupted audit, the entries that were already compared are not counted. " +
 			"If it failed, the counts end before the difference.",
 	}, names: []string{"read_from", "executed_from", "since_size", "resumed_size",
@@ -123,28 +126,35 @@ var reportNames = map[string]bilingual.Text{
 	"difference": {}, "entry": {ZH: "条目", EN: "Entry"}, "height": {ZH: "区块高度", EN: "Height"}, "transaction": {ZH: "区块内位置", EN: "Position in the block"},
 	"id": {ZH: "账本交易标识", EN: "Transaction id"}, "what": {ZH: "差异", EN: "What differs"},
 
-	"files_equal": {ZH: "一致", EN: "Equal"}, "files_damaged": {ZH: "损坏", EN: "Damaged"}, "files_not_supplied": {ZH: "未提供", EN: "Not supplied"},
+	"files_equal": {ZH: "一致", EN: "Equal"}, "files_damaged": {ZH: "损坏", EN: "Damaged"},
+	"files_not_supplied":            {ZH: "未提供", EN: "Not supplied"},
 	"files_superseded_not_supplied": {ZH: "已被替换且未提供", EN: "Superseded and not supplied"}, "files_withheld": {ZH: "拒绝提供", EN: "Withheld"},
 	"files_not_on_ledger": {ZH: "账本未记载", EN: "Not on the ledger"}, "files_not_checked": {ZH: "未能核对", EN: "Not checked"},
 	"files_verdict": {ZH: "比对结论", EN: "Result"}, "files_written_off": {ZH: "运营方已核销", EN: "Written off by the operator"},
 
-	"chain": {ZH: "链", EN: "Chain"}, "genesis_hash": {ZH: "创世文件SHA-256", EN: "SHA-256 of the genesis document"}, "clock": {ZH: "时钟", EN: "Clock"},
+	"chain": {ZH: "链", EN: "Chain"}, "genesis_hash": {ZH: "创世文件SHA-256", EN: "SHA-256 of the genesis document"},
+	"clock":  {ZH: "时钟", EN: "Clock"},
 	"origin": {ZH: "日志名称", EN: "Log (origin)"}, "logs": {ZH: "所给日志", EN: "Logs that were given"}, "log": {ZH: "所审计的日志", EN: "Log that was audited"},
 	"compared_with": {ZH: "与之比对的日志", EN: "Compared with"}, "checkpoints": {ZH: "各日志的检查点", EN: "Checkpoints of the logs"}, "checkpoint_size": {ZH: "检查点条目数", EN: "Size of the checkpoint"}, "logs_not_used": {ZH: "未能读取的日志", EN: "Logs that could not be read"}, "evidence": {ZH: "证据所在目录", EN: "Evidence"}, "size": {ZH: "条目数", EN: "Size"}, "root": {ZH: "根哈希", EN: "Root hash"},
 	"effects_up_to": {ZH: "状态影响已比对至高度", EN: "Effects compared up to height"},
 	"hash":          {ZH: "运行哈希", EN: "Running hash"}, "ledger_time": {ZH: "账本时间（UTC+8）", EN: "Ledger time (UTC+8)"},
 
 	"hashed_copies": {ZH: "已逐文件核对哈希的副本", EN: "Copies hashed in full"}, "not_checked": {ZH: "缺失或未核对的日终检查点", EN: "Days' checkpoints absent or not checked"},
-	"read_from": {ZH: "读取的起始条目", EN: "Read from entry"}, "executed_from": {ZH: "执行的起始条目", EN: "Executed from entry"},
-	"since_size": {ZH: "起始条目数", EN: "Began at size"}, "resumed_size": {ZH: "续行条目数", EN: "Resumed at size"}, "blocks": {ZH: "区块", EN: "Blocks"}, "transactions": {ZH: "账本交易", EN: "Transactions"},
-	"signatures": {ZH: "已验证签名", EN: "Signatures verified"}, "accepted": {ZH: "已接受", EN: "Accepted"}, "rejected": {ZH: "不予接受", EN: "Rejected"},
-	"rejections": {ZH: "不予接受的原因", EN: "Rejections by reason"}, "reason": {ZH: "原因", EN: "Reason"}, "count": {ZH: "数量", EN: "Count"},
+	"read_from":     {ZH: "读取的起始条目", EN: "Read from entry"},
+	"executed_from": {ZH: "执行的起始条目", EN: "Executed from entry"},
+	"since_size":    {ZH: "起始条目数", EN: "Began at size"}, "resumed_size": {ZH: "续行条目数", EN: "Resumed at size"}, "blocks": {ZH: "区块", EN: "Blocks"}, "transactions": {ZH: "账本交易", EN: "Transactions"},
+	"signatures": {ZH: "已验证签名", EN: "Signatures verified"}, "accepted": {ZH: "已接受", EN: "Accepted"},
+	"rejected":   {ZH: "不予接受", EN: "Rejected"},
+	"rejections": {ZH: "不予接受的原因", EN: "Rejections by reason"}, "reason": {ZH: "原因", EN: "Reason"},
+	"count": {ZH: "数量", EN: "Count"},
 
 	"conservation": {}, "instruments": {ZH: "配额（吨）", EN: "Allowances (tonnes)"}, "instrument": {ZH: "品种", EN: "Instrument"},
 	"brought_forward": {ZH: "期初", EN: "Brought forward"}, "issued": {ZH: "发放", EN: "Issued"}, "held": {ZH: "持有", EN: "Held"}, "surrendered": {ZH: "清缴", EN: "Surrendered"},
-	"clawed_back": {ZH: "收回", EN: "Clawed back"}, "cancelled": {ZH: "注销", EN: "Cancelled"}, "carried_over": {ZH: "结转", EN: "Carried over"},
-	"money_yuan": {ZH: "资金（元）", EN: "Money (yuan)"}, "deposited": {ZH: "入金", EN: "Deposited"}, "withdrawn": {ZH: "出金", EN: "Withdrawn"},
-	"ccer": {ZH: "CCER（吨）", EN: "CCER (tonnes)"}, "registered": {ZH: "登记", EN: "Registered"}, "for_national_offset": {ZH: "其中全国碳市场抵销", EN: "Of them for national offset"},
+	"clawed_back": {ZH: "收回", EN: "Clawed back"}, "cancelled": {ZH: "注销", EN: "Cancelled"},
+	"carried_over": {ZH: "结转", EN: "Carried over"},
+	"money_yuan":   {ZH: "资金（元）", EN: "Money (yuan)"}, "deposited": {ZH: "入金", EN: "Deposited"},
+	"withdrawn": {ZH: "出金", EN: "Withdrawn"},
+	"ccer":      {ZH: "CCER（吨）", EN: "CCER (tonnes)"}, "registered": {ZH: "登记", EN: "Registered"}, "for_national_offset": {ZH: "其中全国碳市场抵销", EN: "Of them for national offset"},
 	"submitted": {ZH: "抵销申请中", EN: "In applications for an offset"}, "breaks": {ZH: "不平之处", EN: "What does not add up"},
 
 	"trading": {ZH: "配额交易", EN: "Trading of allowances"},
@@ -162,13 +172,15 @@ var reportNames = map[string]bilingual.Text{
 	"drills": {}, "document": {ZH: "文件", EN: "Document"}, "kind": {ZH: "类型", EN: "Kind"}, "site": {ZH: "站点", EN: "Site"}, "ended": {ZH: "结束时间（UTC+8）", EN: "Ended (UTC+8)"},
 	"rto_ms": {ZH: "恢复用时（毫秒）", EN: "RTO (ms)"}, "rpo_records": {ZH: "丢失记录", EN: "RPO (records)"}, "drill_checkpoint": {ZH: "比对的检查点", EN: "Compared with size"}, "auditor": {ZH: "审计人", EN: "Auditor"},
 
-	"outages": {}, "number": {ZH: "序号", EN: "Number"}, "from": {ZH: "自（UTC+8）", EN: "From (UTC+8)"}, "until": {ZH: "至（UTC+8）", EN: "Until (UTC+8)"},
+	"outages": {}, "number": {ZH: "序号", EN: "Number"}, "from": {ZH: "自（UTC+8）", EN: "From (UTC+8)"},
+	"until":   {ZH: "至（UTC+8）", EN: "Until (UTC+8)"},
 	"seconds": {ZH: "时长（秒）", EN: "Seconds"}, "first_height": {ZH: "其后首个区块", EN: "First block after it"}, "last_height": {ZH: "时间追平的区块", EN: "Caught up at height"},
 
 	"epochs": {}, "day": {ZH: "日期", EN: "Day"}, "records": {ZH: "记录数", EN: "Records"},
 
 	"policy": {ZH: "法定数", EN: "Quorum"}, "group": {ZH: "组", EN: "Group"}, "need": {ZH: "须有", EN: "Needs"}, "of": {ZH: "共", EN: "Of"}, "members": {ZH: "成员", EN: "Members"},
-	"policy_text": {ZH: "验证策略全文", EN: "The policy's text"}, "cosignatures": {ZH: "联署", EN: "Cosignatures"}, "name": {ZH: "名称", EN: "Name"},
+	"policy_text": {ZH: "验证策略全文", EN: "The policy's text"}, "cosignatures": {ZH: "联署", EN: "Cosignatures"},
+	"name": {ZH: "名称", EN: "Name"},
 	"time": {ZH: "时间", EN: "Time"}, "checkpoint": {ZH: "检查点全文", EN: "The checkpoint's text"},
 
 	"began": {ZH: "审计开始（UTC+8）", EN: "Began (UTC+8)"}, "milliseconds": {ZH: "用时（毫秒）", EN: "Milliseconds"}, "program": {ZH: "程序版本", EN: "Version of the program"},

@@ -11,7 +11,8 @@ import (
 
 func init() {
 	maps.Copy(valueNames, map[any]bilingual.Text{
-		tx.CCERParticipant: {ZH: "自愿减排市场参与方", EN: "CCER participant"}, tx.MarketRegulator: {ZH: "市场监管部门", EN: "market regulator"},
+		tx.CCERParticipant:   {ZH: "自愿减排市场参与方", EN: "CCER participant"},
+		tx.MarketRegulator:   {ZH: "市场监管部门", EN: "market regulator"},
 		tx.CertificateCentre: {ZH: "绿证核发机构", EN: "green certificate centre"},
 
 		tx.Compensation: {ZH: "等量补偿", EN: "compensation"}, tx.TransferAbroad: {ZH: "跨境使用", EN: "use abroad"},

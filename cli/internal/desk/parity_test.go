@@ -81,7 +81,8 @@ func (r tableReader) agree(t *testing.T, file string, refusal ...string) (operat
 		must(t, err)
 		operations = append(operations, decoded.Body.Operations...)
 	}
-	if got := r.p.proposedOperations(id); !slices.EqualFunc(got, operations, func(a, b tx.Operation) bool { return a.Equal(&b) }) {
+	got := r.p.proposedOperations(id)
+	if !slices.EqualFunc(got, operations, func(a, b tx.Operation) bool { return a.Equal(&b) }) {
 		t.Fatalf("%s:\ncommand: %v\ndesk:    %v", r.command, operations, got)
 	}
 	return operations

@@ -12,7 +12,8 @@ var (
 		Text{EN: "This merger involves an enrolled company. A later confirmation or allocation table for %s counts only its own " +
 			"facilities, and erases the obligation and allocation that it took over.",
 			ZH: "此次合并涉及已纳入名录的单位。此后对%s的排放量确认或分配表只计其自有设施，其承继的清缴义务和配额分配将被抹去。"},
-		Text{EN: "Activate version 3 first, or merge only when both are confirmed and finally allocated, and no adjustment is expected.",
+		Text{EN: "Activate version 3 first, or merge only when both are confirmed and finally allocated, " +
+			"and no adjustment is expected.",
 			ZH: "请先启用协议版本3，或待两家单位均已确认排放量、完成核定分配且无需调整后再合并。"},
 	}
 	obligationReplaced = &fault{
@@ -27,7 +28,8 @@ var (
 		obligationReplaced.Remedy,
 	}
 	provinceKept = &fault{
-		Text{EN: "The enrolment of %s keeps its old province and city. That city can still read what the company files after the move.",
+		Text{EN: "The enrolment of %s keeps its old province and city. " +
+			"That city can still read what the company files after the move.",
 			ZH: "%s的名录记录仍保留原省份和地市，原地市仍可读取其迁出后报送的数据。"},
 		Text{EN: "Have the new province enrol the company again before it files more, or activate version 3 first.",
 			ZH: "请在该单位继续报送前由迁入省份重新将其纳入名录，或先启用协议版本3。"},

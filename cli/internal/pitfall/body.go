@@ -14,7 +14,8 @@ var (
 	}
 	banMissesCCER = &fault{
 		Text{EN: "The ban does not keep %s from validating and verifying CCER projects.", ZH: "此禁令不能阻止%s继续审定和核查CCER项目。"},
-		Text{EN: "Have the market regulator withdraw the body's approval too.", ZH: "请同时由市场监管部门撤销对该机构的批准。"},
+		Text{EN: "Have the market regulator withdraw the body's approval too.",
+			ZH: "请同时由市场监管部门撤销对该机构的批准。"},
 	}
 	bodyBanned = &fault{
 		Text{EN: "A banned body's opinion is accepted, and can lead to credits (%s).", ZH: "已被禁止从业的机构出具的意见仍会被受理，并可能据此签发减排量（%s）。"},

@@ -16,7 +16,8 @@ var (
 		removeOrders,
 	}
 	restrictedRetires = &fault{
-		Text{EN: "The restriction does not keep %s from cancelling or retiring its CCER.", ZH: "此限制不能阻止%s注销其持有的CCER。"},
+		Text{EN: "The restriction does not keep %s from cancelling or retiring its CCER.",
+			ZH: "此限制不能阻止%s注销其持有的CCER。"},
 		Text{EN: "If these units must stay, activate version 3.", ZH: "如须保全这些CCER，请启用协议版本3。"},
 	}
 	debtorSells = &fault{

@@ -25,7 +25,8 @@ var superseded = map[uint32]struct {
 		ZH: "该版会将真实的对账单和回执判为无效。",
 	}},
 	4: {"0e068f1e", Text{
-		EN: "Its document service stops, its commands call entries with new parts MALFORMED, and its desk panics on a new operation.",
+		EN: "Its document service stops, its commands call entries with new parts MALFORMED, " +
+			"and its desk panics on a new operation.",
 		ZH: "其文件服务将停止，命令会将含有新内容的记录判为MALFORMED，工作台遇到新操作时会崩溃。",
 	}},
 }

@@ -126,7 +126,8 @@ func (f *slipFinder) ccerPrice(batch string, fen tx.Fen) {
 		}
 	}
 	if slices.Sort(others); len(others) > 0 {
-		references = append(references, inYuan(others[len(others)/2], Text{EN: "the median price of other CCER", ZH: "其他CCER价格中位数"}))
+		references = append(references, inYuan(others[len(others)/2],
+			Text{EN: "the median price of other CCER", ZH: "其他CCER价格中位数"}))
 	}
 	if anyPresent(references) {
 		f.compare(price, ofPrices, references...)

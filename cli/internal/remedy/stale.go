@@ -3,8 +3,9 @@ package remedy
 import "carbonledger/internal/bilingual"
 
 var stale = map[string]bilingual.Text{
-	"objection-open":   {ZH: "复核申请尚未决定。", EN: "The objection is not decided."},
-	"objection-upheld": {ZH: "复核申请已获支持，须重新核查。", EN: "The objection was upheld, so the year must be verified again."},
+	"objection-open": {ZH: "复核申请尚未决定。", EN: "The objection is not decided."},
+	"objection-upheld": {ZH: "复核申请已获支持，须重新核查。",
+		EN: "The objection was upheld, so the year must be verified again."},
 	"revised": {ZH: "核查后月度数据、委托或公布的结果有变，须重新核查。",
 		EN: "A month, the commission or the published result has changed, so the year must be verified again."},
 	"facilities-changed": {ZH: "核查后设施有变，须重新报告并核查。",
