@@ -109,7 +109,7 @@ func brokenRules(v *core.Visit, y *companyYear, verified []emissionyear.Verified
 	if len(broken.Lines) == 0 {
 		return nil
 	}
-	return []page.Block{signing.TopWarning{broken}}
+	return []page.Block{signing.TopWarning{Message: broken}}
 }
 
 // addFacilityRows compares two results by facility and in total.
