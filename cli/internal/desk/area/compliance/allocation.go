@@ -68,10 +68,10 @@ func showAllocation(v *core.Visit) *page.Page {
 			Hint: v.T("按规定须经省级账户的配额，不勾选也发放至省级账户。",
 				"Where the rules require it, they go there even without this.")})
 	} else {
-		to := page.Field{Name: "to", Label: label(v, "To"), Control: page.Select,
+		to := page.Field{Name: "to", Label: v.T("代持省份", "Holding province"), Control: page.Select,
 			Options: append([]page.Option{{Label: v.T("不选", "None")}}, domain.AccountOptions(v, tx.RegionDepartment)...)}
 		f.Fields = append(f.Fields, domain.FoldedField(to,
-			v.T("发放至省级账户时，选择代持省份。", "Choose the holding province if its account receives the allowances.")))
+			v.T("发放至省级账户时选择。", "Choose one if its account receives the allowances.")))
 	}
 	drawn := v.Table(text("账本计算的分配表", "Tables that the ledger computed"),
 		text("分配表|状态|数量（吨）|单位数|阶段|省份", "Table|Status|Tonnes|Companies|Stage|Province"))

@@ -120,7 +120,7 @@ func freezeEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 func adaptFreeze(f *core.Form) {
 	askForTotal(f)
 	f.Inputs.Fields = append(f.Inputs.Fields, page.Field{Name: "Document", Optional: true,
-		Label: core.FieldLabel[tx.Freeze](f.Visit, "Document"), Hint: f.T("仅追加冻结时填写。", "Only for a further freeze.")})
+		Label: f.T("追加冻结的文号", "Document of a further freeze")})
 }
 
 func pledgeEntries(v *core.Visit, _ entryScope) (all []bookedEntry) {

@@ -105,8 +105,8 @@ func paymentForm(v *core.Visit, p *bookedPayment) entryForm {
 			if other.Control == page.Select {
 				other.Options[0].Label = v.T("账户无误", "The account is right")
 			}
-			hint := v.JoinSentences(v.T("账户有误时：正确的账户。", "If the account was wrong: the right account."), other.Hint)
-			f.Inputs.Fields = append(f.Inputs.Fields, domain.OptionalField(other, strings.TrimSpace(hint)))
+			other.Label, other.Optional = v.T("账户有误时：正确的账户", "If the account was wrong: the right account"), true
+			f.Inputs.Fields = append(f.Inputs.Fields, other)
 		},
 		finish: func(*core.Form) []any {
 			if form.Optional[string](v.In, "Party") != "" {

@@ -112,7 +112,6 @@ func reportInputs(v *core.Visit, document page.Field) []page.Field {
 	document.Label = label(v, "File")
 	writer := optionalChoice("writer", label(v, "Writer"), v.T("自行编制，或不在此列", "None, or not in this list"),
 		domain.BodyChoices(v))
-	writer.Hint = v.T("受托编制报告的机构。", "The consultant who wrote the report.")
 	return []page.Field{document, writer,
 		domain.OptionalField(form.Field[string](v.Language, "writer-code",
 			v.T("其他编制机构的统一社会信用代码", "Credit code of another consultant")), ""),

@@ -34,7 +34,7 @@ func actions() []*core.Action {
 			}},
 		{Op: new(tx.AddKey), Heading: domain.UnderAccounts, Verb: text("添加密钥", "add the key"),
 			Show: preferScreen("people/invite"), Result: reportAddedKey, NextScreens: []string{"people"},
-			Fields: core.Fields{"AddKey.Key": {Label: text("新密钥", "New key")}}},
+			Fields: core.Fields{"AddKey.Key": {Label: text("新密钥", "New key")}, "Person": {Label: text("姓名", "Name")}}},
 		{Op: new(tx.RevokeKey), Heading: domain.UnderAccounts, Verb: text("撤销密钥", "revoke the key"),
 			Meaning: text("该密钥将立即失效，不能再签名或查询。",
 				"The key stops working at once, for signing and for reading."),

@@ -15,8 +15,7 @@ var (
 	product    = core.Field{Choices: domain.ProductChoices}
 	quantity   = core.Field{Label: text("数量", "Quantity")}
 	limitPrice = core.Field{Label: text("限价（每吨）", "Limit price per tonne")}
-
-	document = core.Field{Label: text("文号", "Document")}
+	document   = core.Field{Label: text("文号", "Document")}
 )
 
 // actions returns the entries of the area's operations, apart from those in sessionActions.
@@ -29,7 +28,8 @@ func actions() []*core.Action {
 			Next:        text("由交易机构和结算银行报送日终对账单。", "The exchange and the bank state the day's totals."),
 			Fields:      core.Fields{"Day": tradingDay}},
 		{Op: new(tx.RecordTrade), Heading: domain.UnderTrading, Verb: text("登记成交", "record the trade"),
-			Show: marketForm(arrangeTradeRecord), Read: readTradeRecord},
+			Show: marketForm(arrangeTradeRecord), Read: readTradeRecord,
+			Fields: core.Fields{"Buy": {Label: text("买方申报", "Buy order")}, "Sell": {Label: text("卖方申报", "Sell order")}}},
 		{Op: new(tx.RegisterOrder), Heading: domain.UnderTrading, Verb: text("登记申报", "register the order"),
 			Fields: core.Fields{"Day": tradingDay, "Quantity": quantity, "LimitPrice": limitPrice,
 				"Kind":         {Label: text("交易方式", "Trade method")},
@@ -73,7 +73,7 @@ func actions() []*core.Action {
 			}},
 		{Op: new(tx.AcceptBlock), Heading: domain.UnderTrading, Verb: text("接受大宗协议报价", "accept the block offer"),
 			Show: marketForm(arrangeAcceptance), Read: readAcceptance, Ended: orderEnded, Referent: referToOffer,
-			Fields: core.Fields{"Day": tradingDay, "Order": {Label: text("对方报价", "Their offer")}, "Instrument": product}},
+			Fields: core.Fields{"Day": tradingDay, "Order": {Label: text("报价序号", "Offer number")}, "Instrument": product}},
 		{Op: new(tx.RemoveOrder), Heading: domain.UnderTrading, Verb: text("撤销申报", "remove the order"),
 			Shortcut: tx.Exchange, Show: marketForm(arrangeOrderRemoval), Read: readOrderRemoval, Referent: referToOrder},
 		{Op: new(tx.ExtendHours), Heading: domain.UnderTrading, Verb: text("延长交易时间", "extend the trading hours"),

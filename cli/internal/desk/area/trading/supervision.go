@@ -214,8 +214,8 @@ func arrangeTradeRecord(v *core.Visit, f *core.Form) {
 	f.Page.Lead = v.T("挂牌协议按先登记（序号较小）一方的价格成交。",
 		"A listed trade has the price of the order with the lower number.")
 	f.Omit("Kind", "Instrument")
-	traderOrderChoice(f, "Sell-", v.T("卖方申报", "Sell order"), bySide[tx.Sell])
-	traderOrderChoice(f, "Buy-", v.T("买方申报", "Buy order"), bySide[tx.Buy])
+	traderOrderChoice(f, "Sell-", core.FieldLabel[tx.RecordTrade](v, "Sell"), bySide[tx.Sell])
+	traderOrderChoice(f, "Buy-", core.FieldLabel[tx.RecordTrade](v, "Buy"), bySide[tx.Buy])
 }
 
 func readTradeRecord(f *core.Form) []any {
