@@ -10,18 +10,18 @@ import (
 const tools = "Tools"
 
 // helpGroups has the headings of each long list of commands, by the path of their parent. A test requires them for
-// lists of more than ten commands, and a heading for every command of such a list.
+// lists of more than ten commands, and a heading for every command of such a list. A command that a rule's row declares
+// has its heading there.
 var helpGroups = map[string][]struct{ title, commands string }{
 	"carbonledger": {
 		{"Try it on this machine", "practice demo bench"},
 		{"Daily work in a browser", "desk"},
-		{"Companies and traders", "emission ccer order bulk bidding holding surrender surrender-on-behalf offset carryover " +
-			"cancel pledge receivable transfer"},
-		{"Exchanges and banks", "day trade trading deposit withdraw payment"},
+		{"Companies and traders", "emission ccer order bulk bidding holding offset carryover pledge receivable"},
+		{"Exchanges and banks", "day trade trading payment"},
 		{"Provinces and verification bodies", "verification obligation allocation application deduction"},
-		{"Registry and courts", "account instrument issue force-surrender year transfer-by-law freeze unfreeze opening"},
-		{"Ministry", "parameter calendar auction notice validator protocol"},
-		{"Auditors", "audit archive reads take-state-root"},
+		{"Registry and courts", "account instrument issue year transfer-by-law opening"},
+		{"Ministry", "parameter calendar auction validator protocol"},
+		{"Auditors", "audit archive reads"},
 		{"Validator operators", "init node status membership introduction snapshot clock rebuild recover drill diverge web"},
 		{"Keys and signing", "keys key policy token inbox cosign approve prepared show submit"},
 		{"Queries, files and proofs", "query documents receipt prove statement"},
@@ -49,12 +49,12 @@ var helpGroups = map[string][]struct{ title, commands string }{
 		{"Queries", "status why evidence report findings table balance entities bodies"},
 	},
 	"carbonledger ccer": {
-		{"Project owners", "compute template publish-project publish-report answer apply withdraw end"},
-		{"Holders and the public", "retire cancel certificate comment"},
-		{"Verification bodies and the CCER registry", "check attest review register revoke order-compensation force-compensation"},
-		{"Changes and corrections", "transfer-project correct-project reopen correct-compensation reverse"},
-		{"CCER exchange", "set-price record-trade trade"},
-		{"Authorities", "publish-methodology set-limits grid-factor approve-body withdraw-body report-certificates"},
+		{"Project owners", "compute template publish-project publish-report"},
+		{"Holders and the public", "certificate"},
+		{"Verification bodies and the CCER registry", "check attest"},
+		{"Changes and corrections", "correct-project"},
+		{"CCER exchange", ""},
+		{"Authorities", "publish-methodology set-limits"},
 		{"Queries about projects", "projects files show comments green-certificates sanctions"},
 		{"Queries about credits", "products issues bulletins totals serials touched why"},
 		{"Queries about rules", "methodologies methodology grid-factors bodies"},
@@ -67,7 +67,7 @@ func groupCommands(parent *cobra.Command) {
 		parent.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
 		names := strings.Fields(g.commands)
 		for _, cmd := range parent.Commands() {
-			if slices.Contains(names, cmd.Name()) {
+			if slices.Contains(names, cmd.Name()) || cmd.Annotations["heading"] == g.title {
 				cmd.GroupID = g.title
 			}
 		}

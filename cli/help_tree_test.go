@@ -38,7 +38,7 @@ func TestHelpGroupsLongLists(t *testing.T) {
 		}
 		page := clitest.MustRun(t, append(strings.Fields(path), "--help")...)
 		if rest := section(page, "Commands"); rest != "" {
-			t.Errorf("%s: give these a heading in helpGroups:\n%s", cmd.CommandPath(), rest)
+			t.Errorf("%s: give these a Heading in their rule's row, or one in helpGroups:\n%s", cmd.CommandPath(), rest)
 		}
 		for _, g := range cmd.Groups() {
 			if section(page, g.Title) == "" {

@@ -37,7 +37,7 @@ var epochRules = []*rule.Rule{
 does. The next block publishes it, within a minute on a wall clock. To prove a holding or a
 statement against it, use the receipt's height: "prove holding --at HEIGHT". The parameter
 root.minutes sets the minimum time between two requests.`,
-			By: "auditor",
+			By: "auditor", Heading: "Auditors",
 		},
 		Source: "design: state roots at each close of a business day, and on request",
 		Promise: "Records a state root for this block, against which holdings can be proven. All requests in a block share one " +

@@ -3,6 +3,7 @@ package operation
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"reflect"
 	"regexp"
@@ -37,7 +38,8 @@ func addDeclared(g *access.Flags, all []*cobra.Command) []*cobra.Command {
 		}
 		i := slices.IndexFunc(all, func(c *cobra.Command) bool { return c.Name() == words[0] })
 		if i < 0 {
-			i, all = len(all), append(all, &cobra.Command{Use: words[0], Short: r.Command.Short})
+			group := &cobra.Command{Use: words[0], Short: cmd.Short, Annotations: maps.Clone(cmd.Annotations)}
+			i, all = len(all), append(all, group)
 		}
 		all[i].AddCommand(cmd)
 	}
@@ -54,7 +56,7 @@ func newDeclaredCommand(g *access.Flags, r *state.Rule) (words []string, cmd *co
 	name, _, _ := strings.Cut(place.ReplaceAllString(c.Use, "\x00"), "\x00")
 	words = strings.Fields(name)
 	cmd = &cobra.Command{
-		Use: words[len(words)-1], Short: c.Short, Long: c.Long,
+		Use: words[len(words)-1], Short: c.Short, Long: c.Long, Annotations: map[string]string{"heading": c.Heading},
 		Example: strings.Join(strings.Fields("  carbonledger "+strings.Join(words, " ")+" "+c.Example), " ") + asParty(c.By),
 	}
 	cmd.Example = "  " + cmd.Example

@@ -64,7 +64,10 @@ func addTable(cmd *cobra.Command, name string, kind *bulk.Kind) {
 		columns = append(columns, c.Name)
 	}
 	addTableFlags(cmd, "CSV or .xlsx `FILE` with one row for each operation")
-	cmd.Annotations = map[string]string{tableAnnotation: name}
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[tableAnnotation] = name
 	cmd.Long = strings.TrimSpace(fmt.Sprintf(`%s
 
 With --table, each row of a spreadsheet is one operation. All rows are checked and summed,

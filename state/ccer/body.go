@@ -27,7 +27,7 @@ var bodyRules = []*rule.Rule{
 			Use:     "ccer approve-body {Body} --field {Field|field of methodologies, such as 01} --document {Document|number of the approval}",
 			Short:   "Approve a verification body for a field (market regulator, with the ministry)",
 			Example: "verifier --field 01 --document A-1 --cosign regulator-2.key --cosign ministry.key --cosign ministry-2.key",
-			By:      "regulator",
+			By:      "regulator", Heading: "Authorities",
 		},
 		Source:  measures + ", Art. 30",
 		Promise: "Approves a verification body for one field, from today on. The ministry also signs.",
@@ -46,7 +46,7 @@ var bodyRules = []*rule.Rule{
 			Use:     "ccer withdraw-body {Body} [--field {Field|only this field (default: all)}] --document {Document|number of the decision}",
 			Short:   "Withdraw a body's approval (market regulator, with the ministry)",
 			Example: "verifier --document A-9 --cosign regulator-2.key --cosign ministry.key --cosign ministry-2.key",
-			By:      "regulator",
+			By:      "regulator", Heading: "Authorities",
 		},
 		Source: measures + ", Art. 44",
 		Promise: "Ends a body's approval for one field or all. Its submissions that are not yet registered can go no further. The " +

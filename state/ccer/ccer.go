@@ -25,7 +25,7 @@ var rules = []*rule.Rule{
 				"2017-03-14: for national offsets only until the day of the parameter ccer.old.until}]",
 			Short:   "Issue a batch of CCER to its owner (CCER registry)",
 			Example: "CCER-0017-2024 --project 'Wind farm' --to plant --tonnes 10,000 --document R-17 --cosign ccer-registry-2.key",
-			By:      "ccer-registry",
+			By:      "ccer-registry", Heading: "Verification bodies and the CCER registry",
 		},
 		Source:  "Measures Order 31",
 		Promise: "Issues a batch of CCER to a trading party.",
@@ -48,7 +48,7 @@ var rules = []*rule.Rule{
 			Long: `Record a CCER trade. Seller and buyer both sign, each with a key that has the trade right
 (--cosign, or "cosign" on their own machines). The CCER exchange settles the money.`,
 			Example: "CCER-0017-2024 --seller plant --buyer mill --tonnes 500 --price 85.00 --cosign plant.key --cosign mill.key",
-			By:      "ccer-exchange",
+			By:      "ccer-exchange", Heading: "CCER exchange",
 		},
 		Source: "Measures Order 31",
 		Promise: "Moves units of a batch from seller to buyer. Both sign with the trade right, and the CCER exchange settles the " +
@@ -72,7 +72,7 @@ var rules = []*rule.Rule{
 your own obligation, use "offset apply", which cancels only what counts towards it. Only
 "ccer reverse" undoes a cancellation, within its limits.`,
 			Example: "CCER-2024-88 --batch CCER-0017-2024 --tonnes 4,000 --for event",
-			By:      "plant",
+			By:      "plant", Heading: "Holders and the public",
 		},
 		Source: "Measures Order 31; domain of cancellations",
 		Promise: "Cancels units of a batch for a stated use. Each cancellation number can be used once. To cover an " +

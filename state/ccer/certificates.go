@@ -34,7 +34,7 @@ var certificateRules = []*rule.Rule{
 				"[--cancelled {CancelledMwh|MWh of the frozen ones that are cancelled}]",
 			Short:   "Report a project's green certificates for a month (green certificate centre)",
 			Example: "000002 --month 2024-03 --message G-1 --sold 1200 --frozen 70000 --cosign centre-2.key",
-			By:      "centre",
+			By:      "centre", Heading: "Authorities",
 		},
 		Source: "国能综通新能〔2024〕124号",
 		Promise: "States a month's totals, replacing earlier ones. MWh sold as certificates earn no CCER, and once CCER are issued " +

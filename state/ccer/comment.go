@@ -25,7 +25,7 @@ var commentRules = []*rule.Rule{
 			Long: `Comment on a design or report while its comment period runs. The ledger keeps the SHA-256:
 send the text to the owner and the CCER registry. The registry files comments of the public.`,
 			Example: "000002 --comment comment.pdf",
-			By:      "plant",
+			By:      "plant", Heading: "Holders and the public",
 		},
 		Source: measures + ", Art. 12 and 19",
 		Promise: "Records a comment that the owner must answer. A party can make at most 20 on a submission. The CCER registry " +
@@ -46,7 +46,7 @@ send the text to the owner and the CCER registry. The registry files comments of
 				"--answer {AnswerSha256|the answer's file, or its SHA-256}",
 			Short:   "Answer a comment (project owner)",
 			Example: "000002 --comment 1 --answer answer.pdf",
-			By:      "owner",
+			By:      "owner", Heading: "Project owners",
 		},
 		Source:  measures + ", Art. 13",
 		Promise: "Records the owner's answer to a comment, once.",

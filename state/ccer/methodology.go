@@ -52,7 +52,7 @@ var methodologyRules = []*rule.Rule{
 				"--document {Document|number of the notice}",
 			Short:   "Publish a regional grid's emission factors (ministry)",
 			Example: "east --year 2023 --om 0.7703 --bm 0.2030 --document N-17 --cosign ministry-2.key",
-			By:      "ministry",
+			By:      "ministry", Heading: "Authorities",
 		},
 		Source:  "CCER methodologies for grid-connected power",
 		Promise: "Publishes or corrects a grid's factors for a year. Reports that are already attested keep theirs.",

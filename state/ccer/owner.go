@@ -38,7 +38,7 @@ units stay where they are. If the owner's account is closed, the project's provi
 signs in its place. An ended project stays ended until "ccer reopen".`,
 			Example: "000002 --from owner --to plant --document T-1 --reason 'Sold' " +
 				"--cosign ccer-registry-2.key --cosign owner.key --cosign plant.key",
-			By: "ccer-registry",
+			By: "ccer-registry", Heading: "Changes and corrections",
 		},
 		Source: assumed,
 		Promise: "Moves a project, its open submissions and its unpaid compensation to an owner that is not banned. Both owners and " +

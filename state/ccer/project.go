@@ -56,7 +56,7 @@ var projectRules = []*rule.Rule{
 If it was registered, its facility can have no other project. From protocol version 3 on,
 "ccer reopen" continues it. To sell a project, use "ccer transfer-project" instead.`,
 			Example: "000002",
-			By:      "owner",
+			By:      "owner", Heading: "Project owners",
 		},
 		Source:  measures + ", Art. 16",
 		Promise: "Ends a project. A project that was never registered frees its facility, so the registry can remove a false claim.",

@@ -29,7 +29,7 @@ var reopenRules = []*rule.Rule{
 			Long: `Continue a registered project that was ended, with its credited periods and its open reports.
 For a revoked project, its province or the ministry also signs.`,
 			Example: "000002 --document T-2 --reason 'Ended by mistake' --cosign ccer-registry-2.key --cosign owner.key",
-			By:      "ccer-registry",
+			By:      "ccer-registry", Heading: "Changes and corrections",
 		},
 		Source: assumed,
 		Promise: "Undoes the end of a registered project. The owner and the CCER registry sign, and after a revocation also the " +

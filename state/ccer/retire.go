@@ -34,7 +34,7 @@ the batch's next serial numbers, and "ccer certificate" writes the proof. To cov
 obligation, use "offset apply". Only "ccer reverse" undoes a retirement, within its limits.
 From protocol version 4 on, the ministry also signs a transfer abroad (--cosign).`,
 			Example: "R-2025-1 --batch CCER.000002.2022 --tonnes 1,200 --for event --beneficiary 'Wuhan Marathon 2025'",
-			By:      "plant",
+			By:      "plant", Heading: "Holders and the public",
 		},
 		Source: measures + ", Art. 28, 29 and 43",
 		Promise: "Cancels units like CancelCCER, with a public beneficiary and purpose. It also pays compensation, and transfers units " +

@@ -36,7 +36,7 @@ voluntary. The holder signs too (--cosign), and the reversal is published. Other
 as is a cancellation from before protocol version 4. For an offset, see "application reverse".`,
 			Example: "R-2025-1 --holder plant --tonnes 9,000 --document V-1 --reason '1,000 t were meant' " +
 				"--cosign ccer-registry-2.key --cosign plant.key",
-			By: "ccer-registry",
+			By: "ccer-registry", Heading: "Changes and corrections",
 		},
 		Source: assumed,
 		Promise: "Returns all or part of a voluntary cancellation of the last 10 days to its holder, who signs too. Its serial " +

@@ -36,7 +36,7 @@ var reviewRules = []*rule.Rule{
 a project, or issues a report's tonnes to the owner. "ccer show" has the tonnes to name, and the
 findings. Return the report, or name each finding with --accept.`,
 			Example: "000002 --report 1 --review 3 --tonnes 857,000 --document R-3",
-			By:      "ccer-registry",
+			By:      "ccer-registry", Heading: "Verification bodies and the CCER registry",
 		},
 		Source: measures + ", Art. 15 and 22",
 		Promise: "Records one of three reviews, each by a different person. The third repeats the checks of publication, subtracts " +

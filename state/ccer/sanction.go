@@ -30,7 +30,7 @@ var sanctionRules = []*rule.Rule{
 			Use:     "ccer revoke {Project} --document {Document|number of the decision}",
 			Short:   "Revoke a project for forged data (CCER registry, with the province or ministry)",
 			Example: "000002 --document S-1" + sanctionExample,
-			By:      "ccer-registry",
+			By:      "ccer-registry", Heading: "Verification bodies and the CCER registry",
 		},
 		Source: measures + ", Art. 43",
 		Promise: "Ends a project, also one that its owner has ended, and bans the owner for ccer.ban.years. Buyers keep their " +
@@ -57,7 +57,7 @@ var sanctionRules = []*rule.Rule{
 				"--document {Document|number of the decision}",
 			Short:   "Order an owner to make up for false credits (CCER registry, with the province or ministry)",
 			Example: "000002 --tonnes 5,000 --by 2026-03-31 --document S-2" + sanctionExample,
-			By:      "ccer-registry",
+			By:      "ccer-registry", Heading: "Verification bodies and the CCER registry",
 		},
 		Source: measures + ", Art. 43",
 		Promise: "Makes the owner owe tonnes, at most those that the project was issued. Until they are paid, it can only buy CCER " +
@@ -90,7 +90,7 @@ var sanctionRules = []*rule.Rule{
 				"[--by {Deadline|new last day for all that the owner owes}]" + useReason,
 			Short:   "Lower an order to compensate, or move its deadline (CCER registry, with the province or ministry)",
 			Example: "000002 --less 4,500 --document S-4 --reason '500 t were meant'" + sanctionExample,
-			By:      "ccer-registry",
+			By:      "ccer-registry", Heading: "Changes and corrections",
 		},
 		Source: assumed,
 		Promise: "Lowers a project's orders to compensate, or sets its owner's deadline. Unpaid tonnes lapse, and paid ones are " +
@@ -117,7 +117,7 @@ var sanctionRules = []*rule.Rule{
 				"--document {Document|number of the decision}",
 			Short:   "Cancel an owner's units for overdue compensation (CCER registry)",
 			Example: "owner --batch CCER.000002.2022 --document S-3 --cosign ccer-registry-2.key",
-			By:      "ccer-registry",
+			By:      "ccer-registry", Heading: "Verification bodies and the CCER registry",
 		},
 		Source: measures + ", Art. 43",
 		Promise: "After the deadline, cancels the owner's units of up to 100 batches, up to what it owes, and bans it permanently. " +

@@ -28,7 +28,7 @@ var tradeRules = []*rule.Rule{
 exchange settles the money. "ccer products" shows today's price limits.`,
 			Example: "CCER.000002.2022 --method listed --seller owner --buyer plant --tonnes 500 --price 80.45 " +
 				"--cosign owner.key --cosign plant.key",
-			By: "ccer-exchange",
+			By: "ccer-exchange", Heading: "CCER exchange",
 		},
 		Source: tradingRules + ", Art. 16, 17 and 29",
 		Promise: "Moves units like TradeCCER. A product trades on trading days, within the limits around its base price, and not within " +
@@ -49,7 +49,7 @@ exchange settles the money. "ccer products" shows today's price limits.`,
 			Use:     "ccer set-price {Batch} --price {Price|price in yuan a tonne} --document {Document|number of the confirmation}",
 			Short:   "Set a product's first base price (CCER exchange)",
 			Example: "CCER.000002.2022 --price 80.00 --document P-1 --cosign ccer-exchange-2.key",
-			By:      "ccer-exchange",
+			By:      "ccer-exchange", Heading: "CCER exchange",
 		},
 		Source: tradingRules + ", Art. 17",
 		Promise: "Sets the base price of a product that has had no listed trade. It holds from the next trading day, and until then " +

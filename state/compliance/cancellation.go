@@ -26,7 +26,7 @@ var cancellationRules = []*rule.Rule{
 			Long: `Apply to cancel allowances from the registry holding for the public benefit.
 The registry decides. Cancellations are published with their purpose.`,
 			Example: "--instrument CEA22 --tonnes 100 --purpose 'Carbon neutral meeting' --application C-1",
-			By:      "plant",
+			By:      "plant", Heading: "Companies and traders",
 		},
 		Source: "Trial Measures, Art. 19",
 		Promise: "Applies to cancel available units of the registry holding for the public benefit. The registry decides, and the " +

@@ -30,7 +30,7 @@ var forceRules = []*rule.Rule{
 amount due. Whatever the province still holds is released to the company. The province signs
 the mandate (--cosign).`,
 			Example: "--entity plant --year 2023 --document HB-2024-99 --cosign registry-2.key --cosign hubei.key",
-			By:      "registry",
+			By:      "registry", Heading: "Registry and courts",
 		},
 		Source: "plan 国环规气候〔2024〕1号, part 6: differentiated allocation",
 		Promise: "Surrenders the units that the province holds for a company, then the company's own in the order of forced.order, " +

@@ -26,7 +26,7 @@ var surrenderRules = []*rule.Rule{
 pending until the province decides, and only it can reverse an approval. The parameter
 obligation.vintages says which vintages cover which year. What is overdue can be surrendered too.`,
 			Example: "--instrument CEA22 --tonnes 85,000 --year 2023 --application S-1",
-			By:      "plant",
+			By:      "plant", Heading: "Companies and traders",
 		},
 		Source: "Trial Measures, Art. 28; plan 国环规气候〔2024〕1号, part 7 and annex 6",
 		Promise: "Applies to surrender available units of the registry holding, before or after the deadline. They are pending " +
@@ -53,7 +53,7 @@ obligation.vintages says which vintages cover which year. What is overdue can be
 			Short:   "Apply to surrender allowances for another company's obligation (company)",
 			Long:    "Apply to surrender your allowances for another company's obligation, without a trade. Its province decides.",
 			Example: "--beneficiary mill --instrument CEA22 --tonnes 1,000 --year 2023 --application H-1",
-			By:      "plant",
+			By:      "plant", Heading: "Companies and traders",
 		},
 		Source: "plan 国环规气候〔2024〕1号: allowances provided by another company",
 		Promise: "Applies to surrender the sender's units for another company's obligation. This is not a trade: it has no price " +

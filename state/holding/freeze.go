@@ -30,7 +30,7 @@ orders and sessions then end or shrink, and --instrument can also name a batch o
 From version 4 on, units that are already sold are delivered to their buyer. The freeze
 records them as its shortfall, which "query freezes" shows. Before, such a sale failed.`,
 			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500",
-			By:      "court",
+			By:      "court", Heading: "Registry and courts",
 		},
 		Source: "registration rules: judicial freeze",
 		Promise: "Freezes available units of the registry holding, then those of the trading holding, then locked units. From " +
@@ -55,7 +55,7 @@ records them as its shortfall, which "query freezes" shows. Before, such a sale 
 			Use:     "unfreeze {Freeze|DOCUMENT} --tonnes {Tonnes}",
 			Short:   "Lift all or part of a freeze that you ordered (court)",
 			Example: "E-01-2024-77 --tonnes 500",
-			By:      "court",
+			By:      "court", Heading: "Registry and courts",
 		},
 		Source:  "registration rules: judicial freeze",
 		Promise: "Returns frozen units to the registry holding, in whole or in part. From version 3 on, an unsettled sale that lacks units gets them first.",

@@ -22,7 +22,7 @@ var transferRules = []*rule.Rule{
 			Short:   "Transfer allowances without a trade, on a test network (company)",
 			Long:    "Transfer allowances without a trade. This needs free_transfers = true in the genesis document, which is for tests only.",
 			Example: "--to mill --instrument CEA22 --tonnes 10",
-			By:      "plant",
+			By:      "plant", Heading: "Companies and traders",
 		},
 		Source:  "benchmark and test networks only: the law allows no free transfer (Trial Measures, Art. 23)",
 		Promise: "Moves available units of the sender's registry holding to another company, without a trade.",

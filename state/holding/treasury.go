@@ -21,7 +21,7 @@ var moneyRules = []*rule.Rule{
 			Use:     "deposit --to {Party|id of the company whose money it is} --yuan {Amount}",
 			Short:   "Record money that reached the settlement account (bank)",
 			Example: "--to 91420000MA49 --yuan 1,250,000.00 --cosign bank-2.key",
-			By:      "bank",
+			By:      "bank", Heading: "Exchanges and banks",
 		},
 		Source:  "Settlement Rules: a sub-ledger for each company's money",
 		Promise: "Credits a party with money that reached the settlement account.",
@@ -44,7 +44,7 @@ var moneyRules = []*rule.Rule{
 			Long: `Record money paid out of the settlement account. Pay only after the receipt: a dry run checks
 the balance, but not what orders lock, because that would reveal sealed bids.`,
 			Example: "--from 91420000MA49 --yuan 80,000.00 --cosign bank-2.key",
-			By:      "bank",
+			By:      "bank", Heading: "Exchanges and banks",
 		},
 		Source: "Settlement Rules: as Deposit",
 		Promise: "Records money paid out. Money locked for buy orders and unsettled purchases, and the proceeds of unsettled sales, " +

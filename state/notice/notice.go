@@ -40,7 +40,7 @@ var rules = []*rule.Rule{
 never be removed. To update or correct a notice, publish another with --replaces.
 The text has at most 100 paragraphs and 16,000 bytes. An incident report needs --began.`,
 			Example: `--document REG-2026-7 --kind general --title "Surrender deadline" --text notice.txt --cosign registry-2.key`,
-			By:      "registry",
+			By:      "registry", Heading: "Ministry",
 		},
 		Source: "design: public disclosure of rules and incidents (PFMI 23)",
 		Promise: "Publishes a plain text under the next notice number. It may replace one earlier notice of the same publisher, which stays readable. " +

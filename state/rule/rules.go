@@ -75,6 +75,8 @@ type Command struct {
 	Short, Long string
 	// Example is what follows the command's name, By the party that asks in it.
 	Example, By string
+	// Heading is the command's place in the help of its parent, if that has headings.
+	Heading string
 }
 
 // By runs a rule with the message that it reads.
