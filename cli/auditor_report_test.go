@@ -81,7 +81,7 @@ func reportLabels(t *testing.T) map[string]string {
 	_, table, _ := strings.Cut(string(source), "\nvar reportNames = ")
 	table, _, _ = strings.Cut(table, "\n}\n")
 	labels := map[string]string{}
-	for _, m := range regexp.MustCompile(`"(\w+)": +\{"(.*?)", "(.*?)"\}`).FindAllStringSubmatch(table, -1) {
+	for _, m := range regexp.MustCompile(`"(\w+)": +\{ZH: "(.*?)",\s+EN: "(.*?)"\}`).FindAllStringSubmatch(table, -1) {
 		labels[m[1]] = m[2] + " " + m[3]
 	}
 	if entries := strings.Count(table, "}") - strings.Count(table, "{}"); len(labels) == 0 || len(labels) != entries {
