@@ -241,8 +241,10 @@ func TestFollowAcrossARecovery(t *testing.T) {
 				longer := old.grown(t, 1100, 0)
 				follow(t, to, early, old)
 				if kind == "unpublished files" { // a round was interrupted before its checkpoint
+					memory.mu.Lock() // the follower may still be hashing the copy
 					maps.Copy(memory.files, longer.files)
 					memory.files[proof.CheckpointPath] = old.files[proof.CheckpointPath]
+					memory.mu.Unlock()
 				}
 				logs := []*madeLog{longer.recovered(t, 1, c.kept, c.first)}
 				if c.first < c.old {
