@@ -294,7 +294,7 @@ func TestReceipt(t *testing.T) {
 			}
 		}
 	}
-	clitest.MustFail(t, exit.Failed, "not yet at 99", "receipt", file, "--api", s.Address, "--min-height", "99", "--timeout", "2s")
+	clitest.MustFail(t, exit.Failed, "not yet at 99", "receipt", file, "--api", s.Address, "--min-height", "99")
 }
 
 // TestTypedAgain: the same command after a time-out has the first receipt, whatever it

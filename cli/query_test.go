@@ -202,13 +202,13 @@ func TestQueryRefuses(t *testing.T) {
 		"parties --region BAD!":     "region",
 		"bulletins --limit 5000000": "limit",
 	} {
-		if r := clitest.Run(append([]string{"query", "--api", s.Address, "--timeout", "2s"}, strings.Fields(command)...)...); r.Code != exit.Failed || !strings.Contains(r.Err, want) {
+		if r := clitest.Run(append([]string{"query", "--api", s.Address}, strings.Fields(command)...)...); r.Code != exit.Failed || !strings.Contains(r.Err, want) {
 			t.Errorf("query %s: %+v, want %q", command, r, want)
 		}
 	}
 	clitest.MustFail(t, exit.BadUsage, "is not a height", s.As("auditor", "query", "block", "0")...)
 	clitest.MustFail(t, exit.BadUsage, "is not a height", s.As("auditor", "query", "block", "1x")...)
-	clitest.MustFail(t, exit.Failed, "not yet at 1", s.As("auditor", "query", "block", "1", "--timeout", "2s")...)
+	clitest.MustFail(t, exit.Failed, "not yet at 1", s.As("auditor", "query", "block", "1")...)
 	clitest.MustFail(t, exit.BadUsage, "is not a role", "query", "parties", "--role", "boss", "--api", s.Address)
 	clitest.MustFail(t, exit.BadUsage, "is not an id", s.As("auditor", "query", "transaction", "12")...)
 	clitest.MustFail(t, exit.Failed, "may not read the data of entity-2", s.As("entity-1", "query", "money", "entity-2")...)

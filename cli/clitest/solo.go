@@ -166,10 +166,14 @@ func (s *Solo) View(ctx context.Context, minHeight uint64) (api.View, error) {
 	return v, err
 }
 
-// WaitHeight: nobody waits for a height here that is not reached at once.
+// WaitHeight succeeds only for a height that is already reached. A wait with a deadline times out immediately, so that
+// the server's answer does not race with the client's timeout.
 func (s *Solo) WaitHeight(ctx context.Context, height uint64) error {
 	if s.Ledger.Head().Height >= height {
 		return nil
+	}
+	if _, ok := ctx.Deadline(); ok {
+		return fmt.Errorf("wait for height %d: %w", height, context.DeadlineExceeded)
 	}
 	<-ctx.Done()
 	return fmt.Errorf("wait for height %d: %w", height, ctx.Err())

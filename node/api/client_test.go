@@ -141,15 +141,6 @@ func TestQueriesWaitForWhatWasWritten(t *testing.T) {
 	if err := <-got; err != nil {
 		t.Error(err)
 	}
-	_, err := reader.GetParty(brief(t), &GetPartyRequest{Id: "e00", MinHeight: 99})
-	info := infoOf(err)
-	if status.Code(err) != codes.Unavailable || info == nil || info.Reason != reasonHeightNotReached ||
-		info.Metadata["have"] != "1" || info.Metadata["want"] != "99" || !strings.Contains(err.Error(), "at height 1, not yet at 99") {
-		t.Errorf("a height that never comes: %v", err)
-	}
-	if _, err := reader.Check(brief(t), &CheckRequest{Transaction: s.sign(t, "bank", "r2", deposit("e00", 1)), MinHeight: 99}); infoOf(err) == nil || infoOf(err).Reason != reasonHeightNotReached {
-		t.Errorf("check at a height that never comes: %v", err)
-	}
 }
 
 // grow makes blocks of one deposit each.

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 )
 
@@ -130,6 +132,29 @@ func TestNodesThatRefuseHadNoEffect(t *testing.T) {
 		s.set(func() { s.refuse = fmt.Errorf("%w: lost the lead", ErrUnknownOutcome) })
 		if err := submit(l, closed); !errors.Is(err, ErrUnknownOutcome) || errors.Is(err, ErrWithoutEffect) {
 			t.Errorf("lost the lead: %v", err)
+		}
+	})
+}
+
+// TestHeightThatNeverComes checks that the node reports its height before the caller's deadline.
+func TestHeightThatNeverComes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSolo(t, 1)
+		s.grow(t, 1, 1)
+		server, l := inMemory(t, s)
+		go func() { _ = server.grpc.Serve(l) }()
+		dialer := grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return l.DialContext(ctx) })
+		reader := NewLedgerClient(dial(t, "passthrough:///n", ourCodec(), dialer))
+		raw := s.sign(t, "bank", "r", deposit("e00", 1))
+		_, query := reader.GetParty(brief(t), &GetPartyRequest{Id: "e00", MinHeight: 99})
+		_, check := reader.Check(brief(t), &CheckRequest{Transaction: raw, MinHeight: 99})
+		for name, err := range map[string]error{"query": query, "check": check} {
+			info := infoOf(err)
+			if status.Code(err) != codes.Unavailable || info.GetReason() != reasonHeightNotReached ||
+				info.Metadata["have"] != "1" || info.Metadata["want"] != "99" ||
+				!strings.Contains(err.Error(), "at height 1, not yet at 99") {
+				t.Errorf("%s: %v", name, err)
+			}
 		}
 	})
 }
