@@ -35,8 +35,8 @@ const (
 	// them; each further round gives it twice as long. A node that hangs or
 	// lags then costs little while others are well.
 	firstTry, longestTry = 3 * time.Second, 12 * time.Second
-	// leastTry is what must be left of a call for another attempt, once a node has said why not: one
-	// that is cut off would make a known outcome unknown.
+	// leastTry is what must be left of a call for another attempt, once a node has refused or all have failed.
+	// An attempt that is cut off would hide the cause, or make a known outcome unknown.
 	leastTry = 50 * time.Millisecond
 	// probeTime bounds the search for a current node after a stale answer.
 	probeTime = time.Second
@@ -302,8 +302,8 @@ func (c *Client) each(ctx context.Context, rounds int, f func(context.Context, *
 			if time.Now().Before(rests[i]) {
 				continue
 			}
-			if until, ok := ctx.Deadline(); ok && told != nil && time.Until(until) < leastTry {
-				return fmt.Errorf("%w (%w)", told, context.DeadlineExceeded)
+			if until, ok := ctx.Deadline(); ok && (told != nil || round > 1) && time.Until(until) < leastTry {
+				return fmt.Errorf("%w (%w)", cmp.Or(told, last), context.DeadlineExceeded)
 			}
 			err := c.greet(ctx, n)
 			if err == nil {

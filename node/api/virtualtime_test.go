@@ -194,6 +194,28 @@ func TestClientComesAgainWhenTold(t *testing.T) {
 	})
 }
 
+// TestDeadlineKeepsTheCause checks that a retry just before the deadline does not hide why the node is unreachable.
+func TestDeadlineKeepsTheCause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const dialTime = 20 * time.Millisecond
+		for timeout := dialTime + time.Millisecond; timeout < time.Second; timeout += time.Millisecond {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			_, err := attempts(ctx, 1, func(int) error {
+				select {
+				case <-time.After(dialTime):
+					return status.Error(codes.Unavailable, "connection refused")
+				case <-ctx.Done():
+					return status.FromContextError(ctx.Err()).Err()
+				}
+			})
+			cancel()
+			if status.Code(err) != codes.Unavailable || !strings.Contains(err.Error(), "connection refused") {
+				t.Fatalf("with a timeout of %v: %v", timeout, err)
+			}
+		}
+	})
+}
+
 // TestClientWaitsOutAnElection, but reports a lost quorum long before its own timeout.
 func TestClientWaitsOutAnElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
