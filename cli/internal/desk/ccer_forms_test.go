@@ -194,7 +194,7 @@ func TestCCERCorrectionsStartAtTheProject(t *testing.T) {
 	s = owner.ccerFollow(project, "更正本期数据")
 	contains(t, s.html, `value="148000"`)
 	high := owner.ccerSend(s, "y2023-exported_mwh=280000"+why)
-	contains(t, high.text(), "须逐项接受疑点")
+	contains(t, high.text(), "须逐项接受疑点", "已核实并接受疑点：报告电量超过")
 	contains(t, owner.ccerSend(high, "accept-HIGH_OUTPUT=yes accept-ABOVE_CERTIFICATES=yes").text(), "67,157吨 131,395吨 +64,238吨")
 	contains(t, owner.ccerSend(s, "do=calculate y2023-exported_mwh=140000").text(),
 		"67,157吨 63,264吨（−3,893吨）", "0吨 3,893吨")

@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/tx"
 )
 
@@ -45,17 +46,9 @@ func showCorrection(f *projectForm) {
 	}
 	f.Inputs.Fields = append(f.Inputs.Fields, page.Field{Name: "seen", Control: page.Hidden, Value: f.version()})
 	for _, name := range append(f.accepted(), findingsIn(f.In.Errors)...) {
-		known := slices.Concat(f.terms.Limits.GetChecks(), ledgerFindings, []tx.MethodologyCheck{{Name: name}})
+		known := append(slices.Clone(f.terms.Limits.GetChecks()), signed.LedgerFinding(name))
 		f.addAcceptance(core.Find(known, func(check tx.MethodologyCheck) bool { return check.Name == name }))
 	}
-}
-
-// ledgerFindings are the findings that no methodology defines. A refusal has only their names.
-var ledgerFindings = []tx.MethodologyCheck{
-	{Name: "GRID_CHOSEN", ChineseText: "无法由省份确定区域电网，请核对并网协议",
-		Text: "the province does not determine the grid"},
-	{Name: "NOT_STATED", ChineseText: "未填报扣减项（如无请填0）", Text: "deductions are left out (state 0 for none)"},
-	{Name: "NO_LIMITS", ChineseText: "该方法学尚未设定限值", Text: "the methodology has no limits yet"},
 }
 
 // version hashes the values that a correction starts from, to detect a concurrent correction.
