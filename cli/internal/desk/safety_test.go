@@ -102,7 +102,8 @@ func TestSecondTabMustConfirm(t *testing.T) {
 	p := n.person("entity-1")
 	surrender := []string{"year", "2023", "vintage-CEA23", "1,000"} // the desk makes up another application number in each tab
 	first, second := p.propose("en/surrender", surrender...), p.propose("en/surrender", surrender...)
-	contains(t, first.text(), "If this is wrong", "It can be withdrawn with", "withdrawal of an application", "until the decision")
+	contains(t, first.text(), "If this is wrong", "It can be withdrawn with", "withdrawal of an application", "until the decision",
+		"reversal of an approved application")
 	contains(t, p.get(strings.Replace(first.path, "en/", "zh/", 1)).text(), "如有错误", "限于决定作出前")
 	contains(t, p.post(first.path).text(), "Application submitted")
 	refused := p.post(second.path)

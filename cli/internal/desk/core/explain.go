@@ -144,7 +144,11 @@ func explainService(v *Visit, err error) (title, remedy string) {
 			title, remedy = v.T("已达到文件服务的限额", "A limit of the document service is reached"),
 				v.T("请先办结或撤回部分待签业务，或稍后重试。", "Complete or withdraw some requests, or try again later.")
 		}
-	case e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden:
+	case e.Status == http.StatusForbidden:
+		title, remedy = v.T("您的密钥或本单位没有此项权限", "Your key or your institution has no access"),
+			v.T("请核对密钥的权限。其他单位的文件，请向该单位索取。",
+				"Check the key's rights. If a file belongs to another institution, ask them for it.")
+	case e.Status == http.StatusUnauthorized:
 		title, remedy = v.T("您的密钥无权访问这些文件", "Your key has no access to these files"),
 			v.T("请核对密钥的权限和本机时间。", "Check the key's rights, and this computer's clock.")
 	default:

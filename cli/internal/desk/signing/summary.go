@@ -190,7 +190,7 @@ func WayOut(v *core.Visit, d *draft.Draft) *page.Message {
 		if len(kinds) > 1 {
 			line = v.T("%v：%v", "%v: %v", v.RuleName(r), line)
 		}
-		m.Lines = append(m.Lines, v.T(term.FromLedger(line, "").ZH, line))
+		m.Lines = append(m.Lines, term.FromLedger(line, line).In(v.Language))
 	}
 	if final == len(kinds) {
 		m.Tone, m.Title = page.Waiting, v.T("此业务办理后不可撤销。", "This cannot be undone.")

@@ -59,7 +59,7 @@ var yearActions = []*core.Action{
 		Screen: "emissions/file/report",
 		Fields: core.Fields{
 			"File":        {Label: text("年度排放报告文件", "The report's document")},
-			"Writer":      {Label: text("编制机构", "Consultant"), Choices: domain.BodyChoices},
+			"Writer":      {Label: text("编制机构", "Written by"), Choices: domain.BodyChoices},
 			"Explanation": {Is: form.MayBeEmpty},
 			"Declared":    {Label: text("本单位声明：报告真实、完整。", "We declare that the report is true and complete.")},
 		}},

@@ -110,7 +110,7 @@ func evidenceInputs(v *core.Visit, year tx.Year) []page.Field {
 func reportInputs(v *core.Visit, document page.Field) []page.Field {
 	label := core.FieldLabel[tx.FileReport]
 	document.Label = label(v, "File")
-	writer := optionalChoice("writer", label(v, "Writer"), v.T("自行编制，或不在此列", "None, or not in this list"),
+	writer := optionalChoice("writer", label(v, "Writer"), v.T("自行编制，或不在此列", "The company itself, or not in this list"),
 		domain.BodyChoices(v))
 	return []page.Field{document, writer,
 		domain.OptionalField(form.Field[string](v.Language, "writer-code",
