@@ -138,7 +138,13 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []*a
 		out.Add("transactions", len(r.Series))
 		out.Add("booked", r.Accepted)
 	}
-	out.Add("signed_by", signerLines(r, p))
+	var leftOut []string
+	if r.State == inbox.Booked && (in.unabridged || len(receipts) > 0) { // a list would need a query for each request
+		ctx, cancel := in.Flags.Patience(in.cmd)
+		defer cancel()
+		leftOut = r.LeftOut(ctx, in.ledger)
+	}
+	out.Add("signed_by", signerLines(r, p, leftOut))
 	signers := make([]output.Record, len(r.Signers))
 	for i, s := range r.Signers {
 		signers[i] = output.Record{Names: []string{"party", "person", "key", "time"}, Values: []any{s.Party, s.Person, s.Key, s.Time}}
@@ -220,12 +226,14 @@ func (in *inboxSession) operationLines(series inbox.Series) (lines output.Lines)
 	return append(lines, sentence.ControlTotal(all)...)
 }
 
-func signerLines(r *inbox.Request, p *inbox.Progress) output.Lines {
+func signerLines(r *inbox.Request, p *inbox.Progress, leftOut []string) output.Lines {
 	lines := output.Lines{}
 	for _, s := range r.Signers {
 		line := fmt.Sprintf("%s: %s, %s", s.Party, cmp.Or(s.Person, s.Key), s.Time)
 		if p != nil && slices.Contains(p.Void, s.Key) {
 			line += " (does not count: the key is revoked or not valid now)"
+		} else if slices.Contains(leftOut, s.Key) {
+			line += " (not in the booked transaction)"
 		}
 		lines = append(lines, line)
 	}

@@ -271,8 +271,16 @@ func TestInboxRevokedSigner(t *testing.T) {
 	p := o.seat("bank")
 	contains(t, p.get("en/review").text(), "bank-3 (does not count")
 	contains(t, p.approveAll().text(), "nothing is booked yet")
-	o.seat("bank-2").approveAll()
+	request := p.onlyRequest()
+	receipt := o.seat("bank-2").approveAll().text()
 	o.wantMoney("500.00")
+	leftOut := regexp.MustCompile(`bank-3[^(\n]{0,40} \(not in the booked transaction\)`)
+	printed := o.command("bank", "bank", "inbox show "+request[len(request)-64:])
+	for _, shown := range []string{receipt, p.get(request).text(), printed} {
+		if !leftOut.MatchString(shown) || strings.Count(shown, "not in the booked") != 1 {
+			t.Errorf("bank-3 alone should be marked as left out:\n%s", shown)
+		}
+	}
 }
 
 func TestInboxLostAnswers(t *testing.T) {

@@ -20,7 +20,8 @@ import (
 // maxTries bounds the dry runs and previews of one list. For further requests, who is next follows from who has signed.
 const maxTries = 50
 
-// TryRequests runs open requests dry and previews them, for as long as a page can afford it.
+// TryRequests runs open requests dry and previews them, and reads the signers of booked ones, for as long as a page
+// can afford it.
 func TryRequests(v *core.Visit, w Patience, requests ...*Request) {
 	ctx, cancel := context.WithTimeout(v.Ctx, w.limit(v))
 	defer cancel()
@@ -40,6 +41,9 @@ func TryRequests(v *core.Visit, w Patience, requests ...*Request) {
 				p.Incomplete = p.Incomplete || p.Refusal != nil && p.Refusal.Reason == tx.MissingRight
 				r.Progress = &p
 			}
+		case r.Stored != nil && r.State == inbox.Booked:
+			tries++
+			r.leftOut = r.Stored.LeftOut(ctx, v.Client)
 		case r.Prepared != nil && r.State == inbox.Open && r.signers[0].Equal(new(v.OwnKey())):
 			tries++
 			r.Content.Preview, _ = v.Drafts.InspectPrepared(ctx, r.Prepared)
@@ -233,6 +237,8 @@ func SignersText(v *core.Visit, r *Request) string {
 		name := signerName(v, &r.Content, key)
 		if isVoid(v, r, key) {
 			name += v.T("（密钥已失效，不计入）", " (does not count: the key is no longer valid)")
+		} else if slices.Contains(r.leftOut, key.String()) {
+			name += v.T("（已登记的交易不含此签名）", " (not in the booked transaction)")
 		}
 		count[name]++
 		names = core.AppendNew(names, name)

@@ -56,6 +56,27 @@ func (r *Request) Try(ctx context.Context, ledger *api.Client) (p Progress, err 
 	return p, err
 }
 
+// LeftOut returns the keys that signed a booked request but are not in the ledger's copy of its first transaction, such
+// as a key that was revoked meanwhile. It returns nil if that copy cannot be read: an addressee may have no access.
+func (r *Request) LeftOut(ctx context.Context, ledger *api.Client) (keys []string) {
+	id := r.Series[0].ID
+	out, err := ledger.GetTransaction(ctx, &api.GetTransactionRequest{Id: id[:]})
+	if err != nil {
+		return nil
+	}
+	booked, err := tx.ReadTransaction(out.Transaction)
+	if err != nil {
+		return nil
+	}
+	for _, signer := range r.Signers {
+		same := func(s tx.Signature) bool { return s.Key.String() == signer.Key }
+		if !slices.ContainsFunc(booked.Transaction.Signatures, same) {
+			keys = append(keys, signer.Key)
+		}
+	}
+	return keys
+}
+
 // missing reads from a refusal whose signature the ledger asks for.
 func (r *Request) missing(no *tx.Rejection) (string, tx.Role) {
 	switch {
