@@ -294,6 +294,7 @@ func TestReceipt(t *testing.T) {
 			}
 		}
 	}
+	s.NoWait.Store(true)
 	clitest.MustFail(t, exit.Failed, "not yet at 99", "receipt", file, "--api", s.Address, "--min-height", "99")
 }
 

@@ -195,6 +195,7 @@ func TestQueryRefuses(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
+	s.NoWait.Store(true)
 	for command, want := range map[string]string{
 		"party nobody":              "party nobody has no account (at height 0)",
 		"bulletin 2024-01-02":       "(at height 0)",

@@ -43,6 +43,8 @@ type Solo struct {
 	Domain  tx.Domain
 	// Confirmations counts the round trips that linearizable reads would have cost in a network.
 	Confirmations atomic.Int64
+	// NoWait makes a wait for a height time out immediately, so that the answer does not race with a client's deadline.
+	NoWait atomic.Bool
 
 	mu      sync.Mutex
 	Submits int   // requests that made a block
@@ -166,14 +168,13 @@ func (s *Solo) View(ctx context.Context, minHeight uint64) (api.View, error) {
 	return v, err
 }
 
-// WaitHeight succeeds only for a height that is already reached. A wait with a deadline times out immediately, so that
-// the server's answer does not race with the client's timeout.
+// WaitHeight: nobody waits for a height here that is not reached at once.
 func (s *Solo) WaitHeight(ctx context.Context, height uint64) error {
 	if s.Ledger.Head().Height >= height {
 		return nil
 	}
-	if _, ok := ctx.Deadline(); ok {
-		return fmt.Errorf("wait for height %d: %w", height, context.DeadlineExceeded)
+	if s.NoWait.Load() {
+		return context.DeadlineExceeded
 	}
 	<-ctx.Done()
 	return fmt.Errorf("wait for height %d: %w", height, ctx.Err())
