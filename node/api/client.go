@@ -302,8 +302,14 @@ func (c *Client) each(ctx context.Context, rounds int, f func(context.Context, *
 			if time.Now().Before(rests[i]) {
 				continue
 			}
-			if until, ok := ctx.Deadline(); ok && (told != nil || round > 1) && time.Until(until) < leastTry {
-				return fmt.Errorf("%w (%w)", cmp.Or(told, last), context.DeadlineExceeded)
+			if until, ok := ctx.Deadline(); ok && time.Until(until) < leastTry {
+				if told != nil {
+					return fmt.Errorf("%w (%w)", told, context.DeadlineExceeded)
+				}
+				if round > 1 {
+					<-ctx.Done() // callers recognise a timeout by their context
+					return last
+				}
 			}
 			err := c.greet(ctx, n)
 			if err == nil {
