@@ -32,7 +32,7 @@ func TestClientDistrustsAnswers(t *testing.T) {
 	if _, err := io.ReadAll(response.Body); !errors.Is(err, ErrMismatch) {
 		t.Errorf("another file: %v", err)
 	}
-	c.Patience = 10 * time.Millisecond
+	c = &Client{URLs: c.URLs, Patience: 10 * time.Millisecond}
 	if _, err := c.List(t.Context(), fileref.Notices); !Unavailable(err) {
 		t.Errorf("a hung service: %v", err)
 	}
