@@ -46,11 +46,12 @@ func StepLabel(l page.Language, name string) string { return cmp.Or(steps[name].
 
 // ledgerFindings are those that no methodology declares.
 var ledgerFindings = map[string]page.Text{
-	"NOT_STATED":       text("未填报扣减项（如无请填0）", "deductions are left out (state 0 for none)"),
+	"NOT_STATED":       text("未填报扣减项", "deductions are left out"),
 	"NO_LIMITS":        text("方法学未设限值", "the methodology has no limits"),
-	"GRID_CHOSEN":      text("无法由省份确定区域电网，请核对并网协议", "the province does not determine the grid"),
+	"GRID_CHOSEN":      text("无法由省份确定区域电网", "the province does not determine the grid"),
 	"LOSS_NOT_COUNTED": text("已公示的损失未计入", "a published loss is not counted"),
-	"FACILITY_SHARED":  text("同一设施其他项目的损失未计入", "losses of another project at this facility are not counted"),
+	"FACILITY_SHARED": text("同一设施的其他项目如有损失，未予计入",
+		"any losses of another project at this facility are not counted"),
 	"ABOVE_CERTIFICATES": text("报告电量超过已售和冻结绿证对应的电量",
 		"the reported output exceeds the green certificates sold and frozen"),
 }
