@@ -174,7 +174,7 @@ func (in *inboxSession) reviewRequest(r *inbox.Request) ([]tx.PrivateKey, error)
 	in.summary = strings.Join(notes, "\n")
 	in.requestFiles = inbox.FilesRoute(r.Series.ID())
 	ask := func(keys ...tx.PrivateKey) *previewed.Answer { return in.previewRequest(r, keys...) }
-	return in.review(in.cmd, &in.founding, signerLines(r, nil, nil), ask, bodies...)
+	return in.review(in.cmd, &in.founding, signerLines(r, nil), ask, bodies...)
 }
 
 // previewRequest previews the transactions that are not booked yet, without the signatures that are void.

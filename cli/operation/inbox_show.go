@@ -138,13 +138,14 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []*a
 		out.Add("transactions", len(r.Series))
 		out.Add("booked", r.Accepted)
 	}
-	var leftOut []string
+	out.Add("signed_by", signerLines(r, p))
 	if r.State == inbox.Booked && (in.unabridged || len(receipts) > 0) { // a list would need a query for each request
-		ctx, cancel := in.Flags.Patience(in.cmd)
-		defer cancel()
-		leftOut = r.LeftOut(ctx, in.ledger)
+		if lines, err := in.bookedSigners(r); err != nil {
+			out.Add("booked_signers_not_read", exit.Message(err))
+		} else {
+			out.Add("booked_signers", lines)
+		}
 	}
-	out.Add("signed_by", signerLines(r, p, leftOut))
 	signers := make([]output.Record, len(r.Signers))
 	for i, s := range r.Signers {
 		signers[i] = output.Record{Names: []string{"party", "person", "key", "time"}, Values: []any{s.Party, s.Person, s.Key, s.Time}}
@@ -226,18 +227,34 @@ func (in *inboxSession) operationLines(series inbox.Series) (lines output.Lines)
 	return append(lines, sentence.ControlTotal(all)...)
 }
 
-func signerLines(r *inbox.Request, p *inbox.Progress, leftOut []string) output.Lines {
+func signerLines(r *inbox.Request, p *inbox.Progress) output.Lines {
 	lines := output.Lines{}
 	for _, s := range r.Signers {
 		line := fmt.Sprintf("%s: %s, %s", s.Party, cmp.Or(s.Person, s.Key), s.Time)
 		if p != nil && slices.Contains(p.Void, s.Key) {
 			line += " (does not count: the key is revoked or not valid now)"
-		} else if slices.Contains(leftOut, s.Key) {
-			line += " (not in the booked transaction)"
 		}
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// bookedSigners names the signers in the ledger's copy of a request's first transaction.
+func (in *inboxSession) bookedSigners(r *inbox.Request) (lines output.Lines, err error) {
+	ctx, cancel := in.Flags.Patience(in.cmd)
+	defer cancel()
+	keys, err := inbox.BookedSigners(ctx, in.ledger, r.Series[0].ID)
+	if err != nil {
+		return nil, err
+	}
+	names := map[string]string{}
+	for _, s := range r.Signers {
+		names[s.Key] = s.Party + ": " + cmp.Or(s.Person, s.Key)
+	}
+	for _, key := range keys {
+		lines = append(lines, cmp.Or(names[key.String()], key.String()+" (signed outside the inbox)"))
+	}
+	return lines, nil
 }
 
 // nextStep says what an open request waits for.

@@ -1,6 +1,7 @@
 package desk_test
 
 import (
+	"encoding/json"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -122,6 +123,9 @@ func TestInboxAllocationNeedsNoFile(t *testing.T) {
 			last = p.approveAll()
 		}
 		contains(t, last.text(), "Receipt", "Signed by", "(2 people)")
+		if strings.Contains(last.text(), "not compared with the ledger") != (names[3] == "region-2") {
+			t.Errorf("only the province cannot read the transaction, but %s sees: %s", names[3], last.text())
+		}
 		contains(t, o.query("registry", "query holdings --json"), `"tonnes":100,`, `"tonnes":200,`)
 		contains(t, first.get(sent.path).text(), "Booked")
 		contains(t, first.get("en/review/finished").text(), "Booked", "(2 people)")
@@ -272,15 +276,36 @@ func TestInboxRevokedSigner(t *testing.T) {
 	contains(t, p.get("en/review").text(), "bank-3 (does not count")
 	contains(t, p.approveAll().text(), "nothing is booked yet")
 	request := p.onlyRequest()
-	receipt := o.seat("bank-2").approveAll().text()
+	receipt := o.seat("bank-2").approveAll()
 	o.wantMoney("500.00")
-	leftOut := regexp.MustCompile(`bank-3[^(\n]{0,40} \(not in the booked transaction\)`)
-	printed := o.command("bank", "bank", "inbox show "+request[len(request)-64:])
-	for _, shown := range []string{receipt, p.get(request).text(), printed} {
-		if !leftOut.MatchString(shown) || strings.Count(shown, "not in the booked") != 1 {
-			t.Errorf("bank-3 alone should be marked as left out:\n%s", shown)
-		}
+	for _, s := range []shown{receipt, p.get(request)} {
+		contains(t, s.text(), "Signed by")
+		p.doesNotSee(s, "bank-3", "not compared")
 	}
+	var printed struct {
+		Booked []string `json:"booked_signers"`
+	}
+	err := json.Unmarshal([]byte(o.command("bank", "bank", "inbox show --json "+request[len(request)-64:])), &printed)
+	if err != nil || len(printed.Booked) != 2 || slices.Contains(printed.Booked, "bank: bank-3") {
+		t.Errorf("booked signers %q: %v", printed.Booked, err)
+	}
+}
+
+func TestSignerOfAFileRevokedAfterBooking(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "")
+	n.addKey("registry", "registry-3", "prepare,approve,view")
+	p := n.person("registry-3")
+	last := p.sign("en/allocation", allocationOf300(t)...)
+	for _, name := range []string{"region", "region-2", "registry"} {
+		file := p.save(last)
+		p = n.person(name)
+		last = p.sign("en/review/file", "request-content", "@"+file)
+	}
+	n.submit("registry", "registry registry-2", &tx.RevokeKey{Key: n.key("registry-3").Public()})
+	receipt := p.get(last.path)
+	contains(t, receipt.text(), "Booked", "registry-3")
+	p.doesNotSee(receipt, "does not count", "not compared")
 }
 
 func TestInboxLostAnswers(t *testing.T) {

@@ -26,8 +26,8 @@ type Request struct {
 	// Content has the transactions. It has an ID only for a file.
 	Content draft.Draft
 	signers []tx.PublicKey
-	// leftOut are the signers whom the booked transaction is known to lack.
-	leftOut []string
+	// booked are the signers in the ledger's copy of the first transaction, if that was read.
+	booked []tx.PublicKey
 	// Stored is set for a request in the inbox, and Prepared for one on the ledger.
 	Stored   *inbox.Request
 	Prepared *tx.Prepared

@@ -41,9 +41,9 @@ func TryRequests(v *core.Visit, w Patience, requests ...*Request) {
 				p.Incomplete = p.Incomplete || p.Refusal != nil && p.Refusal.Reason == tx.MissingRight
 				r.Progress = &p
 			}
-		case r.Stored != nil && r.State == inbox.Booked:
+		case r.Prepared == nil && r.State == inbox.Booked:
 			tries++
-			r.leftOut = r.Stored.LeftOut(ctx, v.Client)
+			r.booked, _ = inbox.BookedSigners(ctx, v.Client, r.Content.Parts[0].ID) // ProgressFacts reports a failure
 		case r.Prepared != nil && r.State == inbox.Open && r.signers[0].Equal(new(v.OwnKey())):
 			tries++
 			r.Content.Preview, _ = v.Drafts.InspectPrepared(ctx, r.Prepared)
@@ -229,16 +229,17 @@ func signerName(v *core.Visit, d *draft.Draft, key tx.PublicKey) string {
 	return v.Name(party)
 }
 
-// SignersText says who has signed a request.
+// SignersText says who has signed a request. The ledger's copy counts, if it was read.
 func SignersText(v *core.Visit, r *Request) string {
 	var names []string
-	count := map[string]int{}
-	for _, key := range r.signers {
+	count, signers := map[string]int{}, r.signers
+	if r.booked != nil {
+		signers = r.booked
+	}
+	for _, key := range signers {
 		name := signerName(v, &r.Content, key)
 		if isVoid(v, r, key) {
 			name += v.T("（密钥已失效，不计入）", " (does not count: the key is no longer valid)")
-		} else if slices.Contains(r.leftOut, key.String()) {
-			name += v.T("（已登记的交易不含此签名）", " (not in the booked transaction)")
 		}
 		count[name]++
 		names = core.AppendNew(names, name)
@@ -310,7 +311,11 @@ func ProgressFacts(v *core.Visit, r *Request) (facts page.Facts) {
 			add("已登记部分", "Partly booked", v.T("%v笔，共%v笔", "%v of %v transactions", n, len(r.Content.Parts)))
 		}
 	}
-	add("已签名", "Signed by", SignersText(v, r))
+	signers := SignersText(v, r)
+	if r.State == inbox.Booked && r.Prepared == nil && r.booked == nil {
+		signers += v.T("（据收集的签名，未与账本核对）", " (as collected; not compared with the ledger)")
+	}
+	add("已签名", "Signed by", signers)
 	if r.State == inbox.Open && !r.IsFile() {
 		add("下一步", "Next", NextText(v, r))
 		if r.Deadline != 0 {
@@ -333,6 +338,9 @@ func requestProgress(v *core.Visit, d *draft.Draft) []page.Block {
 		r = fromFile(d)
 		if len(r.signers) == 0 || len(r.signers) == 1 && d.State == draft.Answered {
 			return nil
+		}
+		if receipt := d.Parts[0].Receipt; receipt != nil && receipt.Reason == tx.Accepted && d.State == draft.Answered {
+			r.State = inbox.Booked
 		}
 	}
 	TryRequests(v, Briefly, r)

@@ -56,25 +56,24 @@ func (r *Request) Try(ctx context.Context, ledger *api.Client) (p Progress, err 
 	return p, err
 }
 
-// LeftOut returns the keys that signed a booked request but are not in the ledger's copy of its first transaction, such
-// as a key that was revoked meanwhile. It returns nil if that copy cannot be read: an addressee may have no access.
-func (r *Request) LeftOut(ctx context.Context, ledger *api.Client) (keys []string) {
-	id := r.Series[0].ID
+// BookedSigners returns the keys in the ledger's copy of a transaction. They can differ from those that a request has
+// collected: a revoked key is left out, and others may have signed a file. An addressee may have no access to the copy.
+func BookedSigners(ctx context.Context, ledger *api.Client, id tx.ID) (keys []tx.PublicKey, err error) {
 	out, err := ledger.GetTransaction(ctx, &api.GetTransactionRequest{Id: id[:]})
 	if err != nil {
-		return nil
+		return nil, err
+	}
+	if len(out.Transaction) == 0 {
+		return nil, errors.New("you may read only an extract of the transaction")
 	}
 	booked, err := tx.ReadTransaction(out.Transaction)
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	for _, signer := range r.Signers {
-		same := func(s tx.Signature) bool { return s.Key.String() == signer.Key }
-		if !slices.ContainsFunc(booked.Transaction.Signatures, same) {
-			keys = append(keys, signer.Key)
-		}
+	for _, s := range booked.Transaction.Signatures {
+		keys = append(keys, s.Key)
 	}
-	return keys
+	return keys, nil
 }
 
 // missing reads from a refusal whose signature the ledger asks for.
