@@ -203,7 +203,8 @@ func TestQueryRefuses(t *testing.T) {
 		"parties --region BAD!":     "region",
 		"bulletins --limit 5000000": "limit",
 	} {
-		if r := clitest.Run(append([]string{"query", "--api", s.Address}, strings.Fields(command)...)...); r.Code != exit.Failed || !strings.Contains(r.Err, want) {
+		r := clitest.Run(append([]string{"query", "--api", s.Address}, strings.Fields(command)...)...)
+		if r.Code != exit.Failed || !strings.Contains(r.Err, want) {
 			t.Errorf("query %s: %+v, want %q", command, r, want)
 		}
 	}

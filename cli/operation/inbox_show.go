@@ -239,11 +239,15 @@ func signerLines(r *inbox.Request, p *inbox.Progress) output.Lines {
 	return lines
 }
 
-// bookedSigners names the signers in the ledger's copy of a request's first transaction.
+// bookedSigners names the signers of a booked request according to the ledger.
 func (in *inboxSession) bookedSigners(r *inbox.Request) (lines output.Lines, err error) {
 	ctx, cancel := in.Flags.Patience(in.cmd)
 	defer cancel()
-	keys, err := inbox.BookedSigners(ctx, in.ledger, r.Series[0].ID)
+	var ids []tx.ID
+	for _, t := range r.Series {
+		ids = append(ids, t.ID)
+	}
+	keys, err := inbox.BookedSigners(ctx, in.ledger, ids)
 	if err != nil {
 		return nil, err
 	}

@@ -291,6 +291,27 @@ func TestInboxRevokedSigner(t *testing.T) {
 	}
 }
 
+func TestBookedSignersOfSeveralTransactions(t *testing.T) {
+	t.Parallel()
+	o, dir := newOffice(newNetwork(t, "")), t.TempDir()
+	o.addKey("bank", "bank-3", "prepare,approve,treasury,view")
+	for _, yuan := range []string{"1", "2"} {
+		o.command("bank", "bank", "deposit --to entity-1 --yes --yuan "+yuan+" --out "+dir+"/"+yuan+".tx")
+	}
+	o.command("bank", "bank", "inbox send --to bank "+dir+"/1.tx "+dir+"/2.tx")
+	p := o.seat("bank")
+	request := p.onlyRequest()
+	for name, key := range map[string]string{"1": "bank-2", "2": "bank-3"} {
+		o.command("bank", key, "cosign --yes "+dir+"/"+name+".tx --out "+dir+"/signed-"+name+".tx")
+	}
+	o.command("bank", "bank", "submit "+dir+"/signed-1.tx "+dir+"/signed-2.tx")
+	contains(t, p.get(request).text(), "Booked", "bank-3")
+	printed := o.command("bank", "bank", "inbox show "+request[len(request)-64:])
+	if strings.Count(printed, "booked signers") != 3 || strings.Count(printed, "outside the inbox") != 2 {
+		t.Errorf("want three signers, two of them outside the inbox:\n%s", printed)
+	}
+}
+
 func TestSignerOfAFileRevokedAfterBooking(t *testing.T) {
 	t.Parallel()
 	n := newNetwork(t, "")

@@ -26,7 +26,7 @@ type Request struct {
 	// Content has the transactions. It has an ID only for a file.
 	Content draft.Draft
 	signers []tx.PublicKey
-	// booked are the signers in the ledger's copy of the first transaction, if that was read.
+	// booked are the signers according to the ledger, if they were read.
 	booked []tx.PublicKey
 	// Stored is set for a request in the inbox, and Prepared for one on the ledger.
 	Stored   *inbox.Request

@@ -43,7 +43,11 @@ func TryRequests(v *core.Visit, w Patience, requests ...*Request) {
 			}
 		case r.Prepared == nil && r.State == inbox.Booked:
 			tries++
-			r.booked, _ = inbox.BookedSigners(ctx, v.Client, r.Content.Parts[0].ID) // ProgressFacts reports a failure
+			var ids []tx.ID
+			for _, part := range r.Content.Parts {
+				ids = append(ids, part.ID)
+			}
+			r.booked, _ = inbox.BookedSigners(ctx, v.Client, ids) // ProgressFacts reports a failure
 		case r.Prepared != nil && r.State == inbox.Open && r.signers[0].Equal(new(v.OwnKey())):
 			tries++
 			r.Content.Preview, _ = v.Drafts.InspectPrepared(ctx, r.Prepared)
@@ -339,7 +343,7 @@ func requestProgress(v *core.Visit, d *draft.Draft) []page.Block {
 		if len(r.signers) == 0 || len(r.signers) == 1 && d.State == draft.Answered {
 			return nil
 		}
-		if receipt := d.Parts[0].Receipt; receipt != nil && receipt.Reason == tx.Accepted && d.State == draft.Answered {
+		if d.State == draft.Answered && d.Rejection() == nil {
 			r.State = inbox.Booked
 		}
 	}

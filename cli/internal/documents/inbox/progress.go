@@ -56,22 +56,25 @@ func (r *Request) Try(ctx context.Context, ledger *api.Client) (p Progress, err 
 	return p, err
 }
 
-// BookedSigners returns the keys in the ledger's copy of a transaction. They can differ from those that a request has
-// collected: a revoked key is left out, and others may have signed a file. An addressee may have no access to the copy.
-func BookedSigners(ctx context.Context, ledger *api.Client, id tx.ID) (keys []tx.PublicKey, err error) {
-	out, err := ledger.GetTransaction(ctx, &api.GetTransactionRequest{Id: id[:]})
-	if err != nil {
-		return nil, err
-	}
-	if len(out.Transaction) == 0 {
-		return nil, errors.New("you may read only an extract of the transaction")
-	}
-	booked, err := tx.ReadTransaction(out.Transaction)
-	if err != nil {
-		return nil, err
-	}
-	for _, s := range booked.Transaction.Signatures {
-		keys = append(keys, s.Key)
+// BookedSigners returns the keys that signed any of the transactions, according to the ledger. They can differ from
+// those that a request has collected: a revoked key is left out, and others may have signed a file.
+func BookedSigners(ctx context.Context, ledger *api.Client, ids []tx.ID) (keys []tx.PublicKey, err error) {
+	for _, id := range ids {
+		out, err := ledger.GetTransaction(ctx, &api.GetTransactionRequest{Id: id[:]})
+		if api.IsDenied(err) || err == nil && len(out.Transaction) == 0 {
+			return nil, errors.New("you have no read access to the whole transaction: ask its sender")
+		} else if err != nil {
+			return nil, err
+		}
+		booked, err := tx.ReadTransaction(out.Transaction)
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range booked.Transaction.Signatures {
+			if !slices.ContainsFunc(keys, func(key tx.PublicKey) bool { return key.Equal(&s.Key) }) {
+				keys = append(keys, s.Key)
+			}
+		}
 	}
 	return keys, nil
 }
