@@ -60,7 +60,7 @@ of the network: sites, lag, backups, drills and alarms. With the configuration t
 	}
 	f := cmd.Flags()
 	f.Uint16Var(&o.port, "port", 0, "`PORT` on 127.0.0.1 (default: any free one)")
-	f.StringVar(&o.pending, "pending", "", "directory that keeps signed transactions until their receipts arrive "+
+	f.StringVar(&o.pending, "pending", "", "directory for drafts, and for signed transactions until their receipts arrive "+
 		"(default: carbonledger/pending in the user's configuration directory)")
 	f.StringVar(&o.policy, "policy", "",
 		"`FILE` with the log's policy, for verifying proofs (default: the validators that a node lists)")

@@ -124,7 +124,7 @@ func TestGeneratedFormsInABrowser(t *testing.T) {
 	open("en/actions/CloseEnforcement")
 	b.fill("Company", "Entity 1").act("leave the field", `Entity.dispatchEvent(new Event('change', { bubbles: true }))`)
 	await(t, "the decisions are listed", func() bool { listed, _ := evaluate[bool](b, `Decision.length === 2`); return listed })
-	b.act("choose", `!!(Decision.value = '罚-1')`)
+	b.act("choose", `Decision.value = '罚-1'; Decision.dispatchEvent(new Event('input', { bubbles: true }))`)
 	b.click("中文").act("keep the choice", `Decision.value === '罚-1'`)
 
 	open("zh/actions/CommissionBody")

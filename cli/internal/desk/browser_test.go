@@ -131,7 +131,7 @@ func (b *tab) fill(pairs ...string) *tab {
 			if (control?.options) value = [...control.options].find(o => o.text.startsWith(value) || o.value === value)?.value;
 			if (!control || value === undefined) return false;
 			if (['checkbox', 'radio'].includes(control.type)) control.click(); else control.value = value;
-			return true;
+			return control.dispatchEvent(new Event('input', { bubbles: true }));
 		})(`+controlOfLabel+`, %s)`, pairs[i], pairs[i+1])
 	}
 	return b

@@ -151,10 +151,8 @@ func TestGridKeepsNewerFilings(t *testing.T) {
 	contains(t, n.emissionFigures(), "12 "+coal+" 102000", "12 generation 240001", "11 hours 601")
 
 	// As in an outage, the form is kept before the grid has read it.
-	id := p.editGrid(grid, gridCell(4, "generation"), "24192", gridCell(4, "")+"file", "@"+writeFile(t, "meter.txt", "meter"),
-		"cache-only", "1").html
-	resumed := p.get(gridForm + "&resume=" + id)
-	resumed.path = gridForm
+	p.autosave(grid, gridCell(4, "generation"), "24192", gridCell(4, "")+"file", "@"+writeFile(t, "meter.txt", "meter"))
+	resumed := p.get(gridForm)
 	check := p.editGrid(resumed).text()
 	top, _, _ := strings.Cut(check, "试运行通过")
 	contains(t, check, "试运行通过", "meter.txt", "规则的计算式")

@@ -19,11 +19,8 @@ func TestFormsInABrowser(t *testing.T) {
 	b.at(company).do(chromedp.Navigate(company.root + "en/emissions/file/evidence"))
 	b.act("open the options", `document.querySelector('details.options').open = true`)
 	b.fill("Month", "Month 2", "Data year", "x")
-	const addPassphrase = `document.forms[0].append(Object.assign(document.createElement('input'), { type: 'password', value: 'hush' }));`
-	b.act("store no passphrase", addPassphrase+`addEventListener('click', e => e.preventDefault(), { once: true });
-		translation.click(); !sessionStorage.typed.includes('hush')`)
-	b.click("中文").act("keep what was typed",
-		`month.value === '2' && document.getElementById('data-year').value === 'x' && !sessionStorage.typed`)
+	b.click("中文").act("keep what was typed, but not in the browser",
+		`month.value === '2' && document.getElementById('data-year').value === 'x' && !sessionStorage.length`)
 	b.fill("数据年度", "").upload("表格", editedCopy(t, sheet, "description",
 		"联系人")).click("下一步").shows("每行填写一个表头")
 	b.act("find the errors", `document.title.startsWith('有误') && document.activeElement.innerText.startsWith('请先更正')`)

@@ -45,14 +45,14 @@ func TestChosenFilesAreKept(t *testing.T) {
 	contains(t, failed.text(), "is a private key", "Keep the chosen file: a.txt")
 	translated := p.resumed(failed, "zh")
 	contains(t, translated.html, `value="Outage"`, "沿用已选文件：c.txt")
-	contains(t, p.get(translated.path+"&Title=Linked").html, `value="Linked"`)
+	contains(t, p.get(strings.Replace(translated.path, "=Old", "=Linked", 1)).html, `value="Linked"`)
 	kept := translated.keptFiles()
 	if len(kept) != 2*3 {
 		t.Fatalf("kept %v, want the three files without the key", kept)
 	}
 	colleague := n.personAt(url, "exchange-2")
 	contains(t, colleague.post(path, slices.Concat(notice, kept)...).text(), "Choose it again")
-	contains(t, colleague.get(translated.path).text(), "暂存的内容已")
+	contains(t, colleague.get(translated.path).text(), "不属于您")
 
 	back := p.resumed(p.propose(path, slices.Concat(notice, kept[:4], []string{"Files", file("b.txt", "new")})...), "en")
 	if kept = back.keptFiles(); len(kept) != 2*2 {

@@ -133,7 +133,11 @@ func TestLockHidesOpenPagesAndKeepsInput(t *testing.T) {
 	b, p := newBrowser(t), computer(t, t.TempDir())
 	p.importKey(shortFirm(t), "entity-1")
 	b.at(p).fill("Passphrase", passphrase).click("Unlock", "People", "Invite a colleague")
+	// Input that the desk has received needs no cover.
+	b.act("lose the saves", `window.reach = fetch;
+		window.fetch = (url, o) => o.method === 'POST' ? Promise.reject() : reach(url, o); true`)
 	b.do(chromedp.SendKeys(chromedp.CSS("#person"), "Wang"))
+	b.awaitText("The draft is not saved")
 	idle := b.newTab().at(p)
 	p.post("en/unlock", "passphrase", passphrase) // in another browser
 	idle.awaitText(locked)
@@ -143,6 +147,8 @@ func TestLockHidesOpenPagesAndKeepsInput(t *testing.T) {
 	idle.at(p).fill("Passphrase", passphrase).click("Unlock")
 	b.awaitText("Invite a colleague")
 	b.act("find the input", `document.getElementById('person').value === 'Wang'`)
+	b.act("let the saves through", `window.fetch = reach; true`)
+	b.awaitSaved()
 }
 
 func TestExitIsReportedBeforeItsPage(t *testing.T) {

@@ -4,8 +4,11 @@ package core
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"net/http"
+	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -48,7 +51,7 @@ type Config struct {
 	Documents *documents.Client
 	// MinHeight is the oldest height that the desk shows.
 	MinHeight uint64
-	// PendingDir keeps signed transactions until their receipts arrive. A validator's desk signs none, and needs none.
+	// PendingDir keeps signed transactions until their receipts arrive, and drafts. A validator's desk needs none.
 	PendingDir string
 	// Timeout bounds the queries of one page, and each submission.
 	Timeout time.Duration
@@ -98,9 +101,11 @@ type Desk struct {
 	secretKey atomic.Pointer[tx.PrivateKey]
 	// kept has the values of Kept, by their types.
 	kept sync.Map
-	// entered has the recent forms with their files, until the desk locks.
+	// entered has the files of recent forms, until the desk locks.
 	entered form.Cache
-
+	// saving guards the saved forms. Those that cannot outlast the desk are in scratchDir, under scratchSecret.
+	saving                    sync.Mutex
+	scratchDir, scratchSecret string
 	// running ends with the desk. spools waits until the files of all drafts are deleted.
 	running context.Context
 	stop    context.CancelFunc
@@ -117,6 +122,7 @@ type Desk struct {
 // newDesk adds a locked desk to the server.
 func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 	d := &Desk{server: s, prefix: s.prefix}
+	d.scratchDir, d.scratchSecret = filepath.Join(os.TempDir(), "carbonledger-desk-"+rand.Text()), rand.Text()
 	d.profile.Store(p)
 	if c.KeyFile != "" {
 		public, err := keyfile.ReadPublic(c.KeyFile)
@@ -179,13 +185,15 @@ func (d *Desk) close() error {
 	d.stop()
 	d.entered.Clear()
 	d.spools.Wait()
-	return d.client.Close()
+	return errors.Join(d.client.Close(), os.RemoveAll(d.scratchDir))
 }
+
+var errLocked = errors.New("the desk is locked")
 
 func (d *Desk) signIfUnlocked(message []byte) ([]byte, error) {
 	key := d.secretKey.Load()
 	if key == nil {
-		return nil, errors.New("the desk is locked")
+		return nil, errLocked
 	}
 	return key.Sign(message)
 }

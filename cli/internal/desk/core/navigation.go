@@ -29,8 +29,9 @@ type Screen struct {
 	Submit func(*Visit)
 	// Offline screens load the head themselves, if they need it.
 	Offline bool
-	// Local screens need neither an account nor a ledger.
-	Local bool
+	// Local screens need neither an account nor a ledger. Most take passphrases or keys, so their input is saved only
+	// with Autosaves.
+	Local, Autosaves bool
 }
 
 // Validator is the role of a desk that was opened with a validator's node key, which has no account.

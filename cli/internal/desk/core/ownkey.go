@@ -154,7 +154,7 @@ func showNetworkUpdate(v *Visit) *page.Page {
 	if own.ID() == "" {
 		return v.NotFound()
 	}
-	p := &page.Page{Title: v.T("更新网络文件", "Update the network file"), Lead: v.Show(draftsAreLost)}
+	p := &page.Page{Title: v.T("更新网络文件", "Update the network file"), Lead: v.Show(whatStays)}
 	if v.In.Values.Has("changed") && v.Request.Method == http.MethodGet {
 		p.Add(&page.Message{Tone: page.Good, Title: v.T("已更新。", "It is updated.")})
 	}

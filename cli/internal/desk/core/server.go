@@ -190,6 +190,7 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 	}
 	switch {
 	case v.Answered:
+		finishHandled(v)
 	case v.Err != nil:
 		writeFailure(v)
 	case v.In.Values.Has(DownloadKey) && !v.In.Failed():
@@ -206,6 +207,9 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Language, s *Screen) {
 	v := d.newVisit(w, r, l)
 	v.In, v.Err = form.Read(r, l, nil)
+	if v.Err == nil && s.Autosaves {
+		restoreInput(v)
+	}
 	recallSelf(v)
 	status := http.StatusOK
 	step := func(do func(*Visit)) {
@@ -230,20 +234,38 @@ func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Languag
 	if v.In.Failed() {
 		status = http.StatusUnprocessableEntity
 	}
-	if !v.Answered {
+	if v.Answered {
+		finishHandled(v)
+	} else {
 		v.write(status, cmp.Or(p, &page.Page{Title: v.T("无法显示此页", "This page cannot be shown")}))
 	}
 }
 
 // write completes a page, and sends it.
 func (v *Visit) write(status int, p *page.Page) {
-	frame := newFrame(v)
-	if id := CacheInput(v); id != "" {
-		frame.Translation = v.desk.prefix + string(v.Other()) + "/" + resumePath(v, id)
+	if v.work != nil {
+		keepInput(v, p)
+	}
+	if v.Answered {
+		return
 	}
 	refill(v, p)
 	arrangeLists(v, p)
-	page.Write(v.Response, status, frame, p)
+	page.Write(v.Response, status, addressedFrame(v), p)
+}
+
+// addressedFrame returns a frame that, after a submission, has the address that shows the same input again.
+func addressedFrame(v *Visit) *page.Frame {
+	f := newFrame(v)
+	if v.Request.Method != http.MethodPost {
+		return f
+	}
+	f.Address = v.Request.URL.RequestURI()
+	if v.work != nil && v.work.saved.ID != "" {
+		path := resumePath(&v.work.saved)
+		f.Address, f.Translation = v.Link("")+path, v.desk.prefix+string(v.Other())+"/"+path
+	}
+	return f
 }
 
 // writeFailure answers with the error page for v.Err.
@@ -252,11 +274,11 @@ func writeFailure(v *Visit) {
 	p := &page.Page{Title: v.T("无法显示此页", "This page cannot be shown"), Blocks: []page.Block{message}}
 	if v.Request.Method == http.MethodPost {
 		p.Title = v.T("未能办理", "Nothing was done")
-		if id := CacheInput(v); id != "" && v.Err != errNoPage {
+		if v.work != nil && v.Err != errNoPage && saveInput(v) == nil {
 			message.Lines = append(message.Lines,
 				v.T("没有签署任何内容。所填内容和文件已暂存。", "Nothing was signed. Your input and files are kept."))
 			message.Links = append(message.Links,
-				page.Link{Text: v.T("返回表单", "Return to the form"), Href: v.Link("") + resumePath(v, id)})
+				page.Link{Text: v.T("返回表单", "Return to the form"), Href: v.Link("") + resumePath(&v.work.saved)})
 		} else {
 			message.Lines = append(message.Lines, v.T("没有签署任何内容。可用浏览器的“后退”返回表单。",
 				"Nothing was signed. The browser's Back button returns to the form."))
@@ -271,7 +293,7 @@ func writeFailure(v *Visit) {
 	for _, d := range v.Drafts.InState(draft.Unconfirmed) {
 		message.Links = append(message.Links, unconfirmedTask(v, &d).Link)
 	}
-	page.Write(v.Response, status, newFrame(v), p)
+	page.Write(v.Response, status, addressedFrame(v), p)
 }
 
 // serveHeight tells live pages whether to reload. It needs no signature, so it does not occupy a hardware key.

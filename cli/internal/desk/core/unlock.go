@@ -21,7 +21,7 @@ import (
 func (s *Server) entranceScreens() []*Screen {
 	all := []*Screen{{Path: "unlock", Show: s.showUnlock, Submit: s.submitUnlock}}
 	if s.started.Exit != nil {
-		all = append(all, &Screen{Path: "exit", Show: showExit, Submit: s.submitExit})
+		all = append(all, &Screen{Path: "exit", Show: s.showExit, Submit: s.submitExit})
 	}
 	if s.started.Home != "" {
 		all = append(all,
@@ -187,14 +187,17 @@ func submitLock(v *Visit) {
 	}
 }
 
-var draftsAreLost = text("未签名的表单和未下载的会签文件不会保留。"+
-	"已提交的业务和未成交的申报不受影响。",
-	"Unsigned forms, and files to pass on that you have not downloaded, are discarded. Sent requests and open orders stay.")
+var whatStays = text("未下载的会签文件不会保留。已提交的业务和未成交的申报不受影响。",
+	"Files to pass on that you have not downloaded are discarded. Sent requests and open orders stay.")
 
-func showExit(v *Visit) *page.Page {
+func (s *Server) showExit(v *Visit) *page.Page {
+	drafts := v.T("草稿会保留到下次使用。", "Your drafts are kept for next time.")
+	if s.started.OnDevice() || s.started.PendingDir == "" {
+		drafts = v.T("使用此类密钥时，草稿在退出后不会保留。", "With this kind of key, your drafts are discarded.")
+	}
 	return &page.Page{
 		Title: v.T("退出工作台", "Exit the desk"),
-		Lead:  v.Show(draftsAreLost),
+		Lead:  v.JoinSentences(drafts, v.Show(whatStays)),
 		Blocks: []page.Block{&page.Form{
 			Buttons: []page.Button{{Label: v.T("退出", "Exit now")}}, Back: page.Link{Text: v.T("返回", "Go back"), Href: v.Link("")},
 		}},

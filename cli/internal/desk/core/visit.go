@@ -75,8 +75,8 @@ type Visit struct {
 
 	// desk holds the session and the secret key.
 	desk *Desk
-	// caches is set if the input may be kept in the desk's cache.
-	caches bool
+	// work is nil unless the input may be saved.
+	work *typedWork
 	// names is the desk's map of accounts, which is replaced but never modified.
 	names map[string]accountName
 }

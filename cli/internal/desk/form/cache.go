@@ -1,69 +1,72 @@
 package form
 
 import (
-	"crypto/rand"
+	"crypto/sha256"
+	"encoding/json"
 	"fmt"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"carbonledger/cli/internal/desk/page"
 )
 
 // Limits of a Cache. Its temporary files have at most MaxBytes. The oldest form goes first, and the newest always stays.
 const (
-	CacheLifetime  = 2 * time.Hour
 	maxCachedForms = 100
 	maxCachedBytes = 2 * MaxKeptBytes
 )
 
-// Cache keeps submitted forms, because a browser cannot fill in a file input again. The zero value is empty. It is safe
-// for concurrent use.
+// Cache holds the files that open pages refer to, because a browser cannot fill in a file input again. The zero value
+// is empty. It is safe for concurrent use.
 type Cache struct {
 	mu    sync.Mutex
 	forms []*cachedForm
 }
 
 type cachedForm struct {
-	id     string
-	values url.Values
-	files  map[string][]Upload
-	spool  Spool
-	expiry *time.Timer
+	id    string
+	files map[string][]Upload
+	spool Spool
 }
 
-// Put keeps a form without its pressed button and without private keys, and sets its CacheID.
+// cacheID is the same for the same files in the same fields.
+func cacheID(files map[string][]Upload) string {
+	encoded, _ := json.Marshal(files) // they are plain data
+	return fmt.Sprintf("%.16x", sha256.Sum256(encoded))
+}
+
+// Put keeps a form's files, if it has any, and sets its CacheID.
 func (c *Cache) Put(in *Input) {
-	f := &cachedForm{id: rand.Text(), values: url.Values{}, files: map[string][]Upload{}}
-	for name, values := range in.Values {
-		if name != "do" && name != page.ListButton && name != page.RedisplayButton {
-			f.values[name] = slices.Clone(values)
-		}
+	f := &cachedForm{files: in.cacheable()}
+	if len(f.files) == 0 {
+		return
 	}
-	for name := range in.Files {
-		if files := in.cacheable(name); len(files) > 0 {
-			f.files[name] = files
-			f.spool.Share(in.Spool, files...)
-		}
+	f.id = cacheID(f.files)
+	for _, files := range f.files {
+		f.spool.Share(in.Spool, files...)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	f.expiry = time.AfterFunc(CacheLifetime, func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.drop(f)
-	})
+	c.drop(c.find(f.id))
 	in.CacheID, c.forms = f.id, append(c.forms, f)
 	for len(c.forms) > 1 && c.overfull() {
 		c.drop(c.forms[0])
 	}
 }
 
-func (in *Input) cacheable(name string) []Upload {
-	return slices.DeleteFunc(slices.Clone(in.Files[name]), func(f Upload) bool { return f.secret })
+// cacheable returns a form's files without private keys.
+func (in *Input) cacheable() map[string][]Upload {
+	all := map[string][]Upload{}
+	for name, files := range in.Files {
+		for _, f := range files {
+			if !f.secret {
+				all[name] = append(all[name], f)
+			}
+		}
+	}
+	return all
 }
 
 // overfull counts content that several forms share once.
@@ -71,11 +74,6 @@ func (c *Cache) overfull() bool {
 	var memory, disk int64
 	contents, spooled := map[*byte]bool{}, map[*tempFile]bool{}
 	for _, f := range c.forms {
-		for name, values := range f.values {
-			for _, value := range values {
-				memory += int64(len(name) + len(value))
-			}
-		}
 		for _, files := range f.files {
 			for _, file := range files {
 				if memory += int64(len(file.Path)); len(file.Content) > 0 && !contents[&file.Content[0]] {
@@ -93,7 +91,6 @@ func (c *Cache) overfull() bool {
 }
 
 func (c *Cache) drop(f *cachedForm) {
-	f.expiry.Stop()
 	f.spool.Discard()
 	c.forms = slices.DeleteFunc(c.forms, func(other *cachedForm) bool { return other == f })
 }
@@ -115,21 +112,15 @@ func (c *Cache) find(id string) *cachedForm {
 	return &cachedForm{}
 }
 
-// Resume adds to an input what it lacks of a cached form, and reports whether the cache still has it.
-func (c *Cache) Resume(in *Input, id string) bool {
+// Restore adds all files of a cached form to an input, and reports whether the cache still has them.
+func (c *Cache) Restore(in *Input, id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := c.find(id)
-	for name, values := range f.values {
-		if !in.Values.Has(name) {
-			in.Values[name] = slices.Clone(values)
-		}
-	}
 	for name, files := range f.files {
 		in.Files[name] = slices.Clone(files)
 		in.Spool.Share(&f.spool, files...)
 	}
-	in.CacheID = f.id
 	return f.id != ""
 }
 
@@ -174,7 +165,7 @@ const maxListedFiles = 30
 
 // KeptFiles returns the checkboxes for the files of a field that the cache has.
 func (in *Input) KeptFiles(f *page.Field) (kept []page.Option) {
-	files := in.cacheable(f.Name)
+	files := slices.DeleteFunc(slices.Clone(in.Files[f.Name]), func(f Upload) bool { return f.secret })
 	if len(files) == 0 || in.CacheID == "" {
 		return nil
 	}

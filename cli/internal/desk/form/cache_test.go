@@ -1,43 +1,36 @@
 package form
 
 import (
-	"net/url"
+	"crypto/rand"
 	"testing"
-	"testing/synctest"
-	"time"
 )
 
 func TestCacheIsBounded(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var c Cache
-		defer c.Clear()
-		put := func(content []byte) string {
-			file := Upload{Content: content}
-			file.Length = int64(len(content))
-			in := &Input{Files: map[string][]Upload{"f": {file}}}
-			c.Put(in)
-			return in.CacheID
+	var c Cache
+	defer c.Clear()
+	put := func(content []byte) string {
+		file := Upload{Content: content}
+		file.Length = int64(len(content))
+		in := &Input{Files: map[string][]Upload{rand.Text(): {file}}}
+		c.Put(in)
+		return in.CacheID
+	}
+	want := func(id string, kept bool, when string) {
+		t.Helper()
+		if c.Restore(emptyInput(t), id) != kept {
+			t.Errorf("%s: kept is %v", when, !kept)
 		}
-		want := func(id string, kept bool, when string) {
-			t.Helper()
-			if c.Resume(&Input{Values: url.Values{}, Files: map[string][]Upload{}}, id) != kept {
-				t.Errorf("%s: kept is %v", when, !kept)
-			}
-		}
-		large := make([]byte, MaxKeptBytes)
-		first := put(large)
-		for range maxCachedForms - 1 {
-			put(large)
-		}
-		want(first, true, "with one file in all forms")
-		last := put(large)
-		want(first, false, "after too many forms")
-		put(large[1:])
-		newest := put(large[2:])
-		want(last, false, "after too many bytes")
-		time.Sleep(CacheLifetime - time.Second)
-		want(newest, true, "within its lifetime")
-		time.Sleep(2 * time.Second)
-		want(newest, false, "after its lifetime")
-	})
+	}
+	large := make([]byte, MaxKeptBytes)
+	first := put(large)
+	for range maxCachedForms - 1 {
+		put(large)
+	}
+	want(first, true, "with one file in all forms")
+	last := put(large)
+	want(first, false, "after too many forms")
+	put(large[1:])
+	newest := put(large[2:])
+	want(last, false, "after too many bytes")
+	want(newest, true, "as the newest")
 }

@@ -47,7 +47,7 @@ type Upload struct {
 	tx.FileDigest
 	// Path is the name, after the directories of a file that was chosen with its folder.
 	Path    string
-	Content []byte
+	Content []byte `json:"-"`
 	// secret marks a private key, which is neither spooled nor cached. restored marks a file from the cache.
 	secret, restored bool
 }
@@ -166,9 +166,7 @@ func (in *Input) Attach(field, name string, content []byte) error {
 	if in.Spool == nil {
 		return nil
 	}
-	size, err := in.Spool.Write(content)
-	in.Spool.endFile(file.Sha256, int64(size))
-	return err
+	return in.Spool.add(file.Sha256, content)
 }
 
 // FileNames returns the names of all files by their hexadecimal SHA-256.

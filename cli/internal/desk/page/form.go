@@ -20,8 +20,24 @@ type Form struct {
 	Back Link
 	// Failed moves the focus to the summary of the errors.
 	Failed bool
-	// Cached lets the script hand the chosen files to the desk before a change of language.
-	Cached bool
+	// Autosave is set by the desk's core, unless the form may have secrets.
+	Autosave *Autosave
+}
+
+// Autosave lets autosave.js save a form as a draft.
+type Autosave struct {
+	// The script sends these with the form.
+	Token, Title, Holder string
+	// Discard is the address that deletes the draft, if there is one. Restored says when a reopened draft was saved.
+	Discard, Restored string
+	// Failed is set if the page shows input that could not be saved.
+	Failed bool
+}
+
+// TakesInput reports whether a form has more than buttons and boxes that confirm them.
+func (f *Form) TakesInput() bool {
+	typed := func(field *Field) bool { return field.Control != Hidden && field.Control != Checkbox }
+	return !f.Search && (f.Table != nil || slices.ContainsFunc(f.AllFields(), typed))
 }
 
 // InputBlock is a block of a form that holds fields.

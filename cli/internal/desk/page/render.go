@@ -20,6 +20,8 @@ type Frame struct {
 	Menu      []Link
 	// Translation is the same page in the other language.
 	Translation string
+	// Address replaces that of a submission in the browser's history.
+	Address string
 	// Practice marks a network whose records have no legal effect. PracticeLinks are shown with the mark.
 	Practice      bool
 	PracticeLinks []Link

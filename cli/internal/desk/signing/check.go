@@ -146,6 +146,7 @@ func submitDraft(v *core.Visit) {
 	if !slipsConfirmed(v, id) {
 		return
 	}
+	defer finishInput(v, id)
 	switch err := uploadAndSign(v, id, choice); {
 	case errors.Is(err, draft.ErrDone):
 		v.Redirect(v.Link("check/"+id, "repeated", 1))

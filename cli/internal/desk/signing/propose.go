@@ -3,8 +3,6 @@ package signing
 import (
 	"cmp"
 	"errors"
-	"net/url"
-	"strings"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/draft"
@@ -18,6 +16,8 @@ import (
 type Origin struct {
 	// Back is the form's address below the language, with what was entered.
 	Back string
+	// saved is the token of the saved form.
+	saved string
 	// Details are shown beside the operations, in the language that the reader then has.
 	Details func(*core.Visit) []page.Block
 	// prepared are the transactions that the draft approves or withdraws, by ID. Their hashes are verified.
@@ -54,30 +54,18 @@ func staleQuote(v *core.Visit, d *draft.Draft, no *tx.Rejection) *page.Message {
 	return nil
 }
 
-// maxBackBytes bounds the part of an address that refills a form.
-const maxBackBytes = 16 << 10
-
 // NewOrigin records the submitted form, so that the signing page can lead back to it.
 func NewOrigin(v *core.Visit) *Origin {
-	o := &Origin{Back: v.Path()}
-	o.Entered = contentOf(v, o.Back)
-	// The address has the values where they fit, because it outlives the cache.
-	entered, complete := url.Values{}, len(v.In.Files) == 0
-	for name, values := range v.In.Values {
-		if v.In.Values.Get(name) == "" {
-			complete = false // the field may have a default
-		} else if name != "do" {
-			entered[name] = values
-		}
-	}
-	if len(entered.Encode()) >= maxBackBytes {
-		entered, complete = core.UnchangedQuery(v), false
-	}
-	if !complete && core.CacheInput(v) != "" {
-		entered.Set(core.ResumeKey, v.In.CacheID)
-	}
-	o.Back = strings.TrimSuffix(o.Back+"?"+entered.Encode(), "?")
+	o := &Origin{Entered: contentOf(v, v.Path())}
+	o.Back, o.saved = core.SaveInput(v)
 	return o
+}
+
+// finishInput takes a draft's form off the person's list once it is signed, unless the ledger has rejected it.
+func finishInput(v *core.Visit, id string) {
+	if d, _ := v.Drafts.Get(id); d.State != draft.Unsigned && d.Rejection() == nil && !d.Undelivered() {
+		core.FinishInput(v, OriginOf(&d).saved, d.State == draft.Answered)
+	}
 }
 
 // Propose tries the messages of a form, such as a *tx.Surrender, and leads to the page on which they are signed. It does

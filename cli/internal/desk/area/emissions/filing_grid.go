@@ -74,8 +74,8 @@ func showFilingGrid(v *core.Visit) *page.Page {
 		}
 	}
 	p.Lead = v.T("可直接填写，或从Excel复制一片单元格后粘贴。"+
-		"只提交有变动的月份；签名前离开此页，所填内容不会保存。",
-		"Type the values, or paste a block of cells from Excel. Only changed months are filed. Nothing is saved until you sign.")
+		"只提交有变动的月份；所填内容自动存为草稿。",
+		"Type the values, or paste a block of cells from Excel. Only changed months are filed. Your draft is saved as you type.")
 	if y.Report != nil {
 		p.Add(&page.Message{Tone: page.Waiting,
 			Title: v.T("年度报告已提交：除非设施变更后须重新报告，修改月度数据须作为对某个问题的答复。",

@@ -267,7 +267,7 @@ func (e *gridEditor) finish(p *page.Page, f *page.Form) {
 		page.Field{Name: gridShownField, Control: page.Hidden, Value: e.encode(e.shown)})
 	f.Below = append(f.Below, &page.KeptFiles{Field: page.Field{Name: gridFilesField, Label: v.T("佐证文件", "Evidence")}})
 	f.Buttons = append(v.ContinueButton(), page.Button{Label: v.T("计算排放量", "Calculate"), Value: "calculate", Secondary: true})
-	f.Back = page.Link{Text: v.T("放弃修改", "Discard the changes"),
+	f.Back = page.Link{Text: v.T("稍后再填", "Finish later"),
 		Href: yearLink(v, e.y.company, e.y.year, "facility", e.Facility)}
 	if e.pressed("", "calculate", "load") {
 		onPage := map[string]bool{}

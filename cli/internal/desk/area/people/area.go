@@ -26,7 +26,7 @@ func Register(c *core.Catalog) {
 		{Path: "progress", Local: true, Show: showProgress},
 		{Path: "progress/request", Local: true, Show: serveKeyRequest},
 		{Path: "progress/letter", Local: true, Show: showLetter},
-		{Path: "apply", Local: true, Show: showApply, Submit: submitApply},
+		{Path: "apply", Local: true, Autosaves: true, Show: showApply, Submit: submitApply},
 	})
 	c.AddActions(actions())
 	c.AddTasks(150, addOpeningTask, openers...)

@@ -50,7 +50,7 @@ async function update(changed, form) {
   const below = [...form.querySelectorAll('[data-dependent]')].filter(isControl)
     .filter(c => changed.compareDocumentPosition(c) & Node.DOCUMENT_POSITION_FOLLOWING);
   const address = new URL(location.href);
-  address.searchParams.delete('resume');
+  address.searchParams.set('resume', '');
   for (const c of [...form.querySelectorAll('[data-narrows], [type=hidden][name$="-rows"]')].filter(isControl)) {
     address.searchParams.set(c.name, c.value);
   }

@@ -1,5 +1,7 @@
 // Conveniences of the desk. Every page works without them, and nothing here is needed for safety.
 
+import { hasUnsaved, saveAll } from './autosave.js';
+
 /** How long a visible and a hidden page wait between two looks at the ledger, in milliseconds. */
 const pause = { visible: 1000, hidden: 5000 };
 
@@ -69,21 +71,20 @@ async function follow() {
 }
 
 /**
- * Takes the page off the screen when the desk locks or stops. A form with input is only covered, so that it is not lost.
+ * Takes the page off the screen when the desk locks or stops. Unsaved input is only covered, so that it is not lost.
  * @param {HTMLElement} cover
  */
 function watchLock(cover) {
   const { holder, url = '' } = cover.dataset;
   let used = false;
-  let edited = document.querySelector('form[data-failed]') !== null;
   for (const type of ['keydown', 'pointerdown', 'wheel']) addEventListener(type, () => { used = true; }, { passive: true });
-  addEventListener('input', () => { edited = true; });
   const check = async () => {
     const request = fetch(url, used ? { redirect: 'manual' } : background);
     used = false;
     // A request also fails when the person leaves the page, which a reload would interrupt.
     const now = await request.then(response => response.ok ? response.text() : '').catch(() => null);
-    if (now === holder || now === null || edited && !now) cover.toggleAttribute('open', !now);
+    if (now === holder) saveAll();
+    if (now === holder || now === null || hasUnsaved()) cover.toggleAttribute('open', now !== holder);
     else location.replace(location.pathname + location.search);
   };
   setInterval(check, pause.hidden);

@@ -1,0 +1,219 @@
+package core
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/vault"
+)
+
+// Typed work survives through one mechanism: autosave.js and every submission save a form, and opening the form's
+// address restores it.
+const (
+	// resumeKey in an address names the saved form that fills in the page. An empty value asks for none.
+	resumeKey = "resume"
+	// tokenField has the page's form.Saved.Token, and titleField lists the saved form under that title.
+	tokenField, titleField = "draft-token", "draft-title"
+	// autosaveField marks a form that is only to be saved. It names the key that the page was made for.
+	autosaveField = "autosave"
+	// sameFilesField leaves the saved files as they are, so that typing does not send them again.
+	sameFilesField = "same-files"
+)
+
+// typedWork is what a visit knows of its saved form.
+type typedWork struct {
+	token, title string
+	// saved has an ID once the input has been restored or saved.
+	saved form.Saved
+}
+
+// withSaved runs a function on the person's saved forms, unless the desk is locked. A device never reveals a secret
+// to derive a key from, so its forms last only until the desk stops.
+func (d *Desk) withSaved(use func(form.Store) error) error {
+	d.saving.Lock()
+	defer d.saving.Unlock()
+	key := d.secretKey.Load()
+	if key == nil {
+		return errLocked
+	}
+	dir, secret := filepath.Join(d.config.PendingDir, "drafts"), key.Secret()
+	if key.External() || d.config.PendingDir == "" {
+		dir, secret = d.scratchDir, []byte(d.scratchSecret)
+	}
+	opened, err := vault.Open(dir, secret, fmt.Sprintf("%x\n%s", d.config.Founding.Hash[:], d.config.Client.Party))
+	if err != nil {
+		return err
+	}
+	return use(form.Store{Vault: opened, Cache: &d.entered})
+}
+
+// restoreInput adds the saved form or the kept files that the request refers to, and answers an automatic save.
+func restoreInput(v *Visit) {
+	take := func(name string) string {
+		defer v.In.Values.Del(name)
+		return v.In.Values.Get(name)
+	}
+	id, holder, sameFiles := take(resumeKey), take(autosaveField), take(sameFilesField) != ""
+	v.work = &typedWork{token: take(tokenField), title: take(titleField)}
+	v.desk.entered.RestoreFiles(v.In)
+	switch posted := v.Request.Method == http.MethodPost; {
+	case posted && holder != "":
+		autosave(v, holder, sameFiles)
+	case !posted && id != "":
+		v.Fail(v.desk.withSaved(func(s form.Store) error {
+			saved := s.Get(id)
+			if saved.ID == "" || saved.Damaged {
+				v.Report = append(v.Report, goneMessage(v, &saved))
+				return nil
+			}
+			v.work.saved = saved
+			if lost := s.Restore(&saved, v.In); len(lost) > 0 {
+				v.Report = append(v.Report, lostFilesMessage(v, lost))
+			}
+			return nil
+		}))
+	}
+}
+
+// autosave answers with the page's new token, its address, and the address that discards the form.
+func autosave(v *Visit, holder string, sameFiles bool) {
+	v.Answered = true
+	if holder != v.desk.holder() || v.In.Failed() {
+		http.Error(v.Response, "the page is out of date", http.StatusGone)
+		return
+	}
+	if sameFiles {
+		v.In.Files = nil
+	}
+	if err := saveInput(v); err != nil {
+		http.Error(v.Response, err.Error(), http.StatusConflict)
+		return
+	}
+	saved := &v.work.saved
+	answer := map[string]string{"token": v.work.token, "address": v.Link("") + resumePath(saved),
+		"discard": discardLink(v, saved).Href}
+	_ = json.NewEncoder(v.Response).Encode(answer) // the browser has gone
+}
+
+func saveInput(v *Visit) error {
+	return v.desk.withSaved(func(s form.Store) error {
+		saved := s.Of(v.work.token)
+		saved.Address, saved.Title = formAddress(v, ""), cmp.Or(v.work.title, saved.Title)
+		err := s.Save(&saved, v.In)
+		if err == nil {
+			v.work.saved, v.work.token = saved, saved.Token(saved.Page)
+		}
+		return err
+	})
+}
+
+// maxAddressBytes bounds an address that carries a form's values.
+const maxAddressBytes = 16 << 10
+
+// SaveInput saves a posted form, and returns the address below the language that shows it again. If it cannot be saved,
+// the address carries the values, as far as they fit. Pass the token to FinishInput.
+func SaveInput(v *Visit) (address, token string) {
+	if v.work != nil && v.Request.Method == http.MethodPost && saveInput(v) == nil {
+		return resumePath(&v.work.saved), v.work.saved.Token("")
+	}
+	values := maps.Clone(v.In.Values)
+	values.Del("do")
+	if query := values.Encode(); len(query) < maxAddressBytes {
+		return v.Path() + "?" + query, ""
+	}
+	return formAddress(v, ""), ""
+}
+
+// FinishInput takes a saved form off the list, unless it has changed since. Until its action is done, it is kept, so
+// that a returned request can be edited.
+func FinishInput(v *Visit, token string, done bool) {
+	_ = v.desk.withSaved(func(s form.Store) error { // after a failure, the person can discard it
+		saved := s.Of(token)
+		if done || saved.Revision == "" {
+			return s.Vault.Remove(saved.ID)
+		}
+		saved.Title = ""
+		return s.Write(&saved)
+	})
+}
+
+// finishHandled discards a form that its screen has handled without a signing page, such as an upload.
+func finishHandled(v *Visit) {
+	if v.Request.Method == http.MethodPost && v.work != nil && v.work.token != "" && v.work.saved.ID == "" {
+		FinishInput(v, v.work.token, true)
+	}
+}
+
+// formAddress identifies the form with an action, in both languages.
+func formAddress(v *Visit, action string) string {
+	path, raw, _ := strings.Cut(cmp.Or(action, v.Request.URL.RequestURI()), "?")
+	query, _ := url.ParseQuery(raw) // like the request, it ignores malformed pairs
+	query.Del(resumeKey)
+	return strings.TrimSuffix(strings.TrimPrefix(path, v.Link(""))+"?"+query.Encode(), "?")
+}
+
+func resumePath(saved *form.Saved) string {
+	path, query, _ := strings.Cut(saved.Address, "?")
+	return path + "?" + strings.TrimPrefix(query+"&", "&") + resumeKey + "=" + saved.ID
+}
+
+// keepInput saves what was posted to a page, and lets its forms save themselves. If the page was opened afresh and one
+// of its forms has been saved before, it redirects there.
+func keepInput(v *Visit, p *page.Page) {
+	v.desk.entered.Put(v.In)
+	if v.desk.secretKey.Load() == nil { // locked during this request
+		v.desk.entered.Clear()
+	}
+	var forms []*page.Form
+	p.Walk(func(b page.Block) {
+		if f, ok := b.(*page.Form); ok && f.TakesInput() {
+			forms = append(forms, f)
+		}
+	})
+	posted, saved := v.Request.Method == http.MethodPost, &v.work.saved
+	failed := posted && len(forms) > 0 && saveInput(v) != nil
+	afresh := !posted && !v.Request.URL.Query().Has(resumeKey) && v.Request.Header.Get(backgroundHeader) == ""
+	for _, f := range forms {
+		f.Autosave = &page.Autosave{Token: saved.Token(""), Title: JoinNames(p.Title, p.Caption),
+			Holder: v.desk.holder(), Failed: failed}
+		if saved.Title != "" {
+			f.Autosave.Discard = discardLink(v, saved).Href
+			if !posted {
+				f.Autosave.Restored = savedAt(v, saved)
+			}
+		}
+		if afresh && !v.Answered {
+			reopen(v, f)
+		}
+	}
+}
+
+// reopen redirects to the latest saved input of a form, unless a link has filled that form in differently.
+func reopen(v *Visit, f *page.Form) {
+	all, _ := listedForms(v) // the home page reports a failure
+	address := formAddress(v, f.Action)
+	saved := Find(all, func(s form.Saved) bool { return s.Address == address })
+	if saved.ID == "" {
+		return
+	}
+	query := v.Request.URL.Query()
+	differs := func(field *page.Field) bool {
+		return query.Has(field.Name) && query.Get(field.Name) != saved.Values.Get(field.Name)
+	}
+	if address != formAddress(v, "") && slices.ContainsFunc(f.AllFields(), differs) {
+		v.Report = append(v.Report, &page.Message{Links: []page.Link{{Href: v.Link("") + resumePath(&saved),
+			Text: v.T("打开%v保存的草稿", "Open your draft of %v", savedAt(v, &saved))}}})
+		return
+	}
+	query.Set(resumeKey, saved.ID)
+	v.Redirect(v.Link(v.Path()) + "?" + query.Encode())
+}
