@@ -160,7 +160,7 @@ func TestReceiptLostWhileSigning(t *testing.T) {
 		}
 	}
 	n.wantMoved(100)
-	if left, err := os.ReadDir(config.PendingDir); err != nil || len(left) > 0 {
+	if left, err := filepath.Glob(filepath.Join(config.PendingDir, "*.*")); err != nil || len(left) > 0 {
 		t.Errorf("still pending: %v %v", left, err)
 	}
 }

@@ -96,6 +96,9 @@ type Desk struct {
 	// prefix starts the path of every screen.
 	prefix string
 
+	// revision rises before and after each form that the person posts.
+	revision atomic.Uint64
+
 	profile atomic.Pointer[profile.Profile]
 	// secretKey is nil while the desk is locked. The key in config only refers to it.
 	secretKey atomic.Pointer[tx.PrivateKey]

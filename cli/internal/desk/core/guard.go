@@ -73,14 +73,21 @@ func hasCookie(r *http.Request, name, value string) bool {
 	return slices.ContainsFunc(r.CookiesNamed(name), func(c *http.Cookie) bool { return equal(c.Value, value) })
 }
 
+// ByPerson reports whether the person made a request, rather than a page by itself.
+func ByPerson(r *http.Request) bool { return r.Header.Get(backgroundHeader) == "" }
+
 // unlocked passes on the requests of a browser that has unlocked the desk, and leads any other to the lock screen.
 func (s *Server) unlocked(next func(*Desk, http.ResponseWriter, *http.Request)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		byPerson := r.Header.Get(backgroundHeader) == ""
+		byPerson := ByPerson(r)
 		switch d := s.gate.enter(func(pass string) bool { return hasCookie(r, passCookie, pass) }, byPerson); {
 		case d != nil:
 			if byPerson {
 				defer s.gate.leave()
+			}
+			if byPerson && r.Method == http.MethodPost {
+				d.revision.Add(1)
+				defer d.revision.Add(1)
 			}
 			next(d, w, r)
 		case !byPerson:

@@ -16,12 +16,31 @@ import (
 
 // Agenda collects the home page from the parts of a role's work.
 type Agenda struct {
-	// Top is shown above the lists.
-	Top []page.Block
+	// Figures head the page. Top is shown between them and the lists, and Side beside the lists.
+	Figures   page.Figures
+	Top, Side []page.Block
 	// Todo has the user's own tasks, and Waiting those that somebody else must complete.
 	Todo, Waiting []page.Task
 	// InFlight is what the party has already begun, so that no task asks for it again.
 	InFlight []tx.Operation
+	// Incomplete is set if a part of the summary could not be read.
+	Incomplete bool
+}
+
+// AddSummary is like AddTasks, for figures and news. If add fails, the page omits its part and says so.
+func (c *Catalog) AddSummary(order int, add func(*Visit, *Agenda), roles ...tx.Role) {
+	c.AddTasks(order, func(v *Visit, a *Agenda) {
+		before := *a
+		if !v.Attempt(func() { add(v, a) }) {
+			*a = before
+			a.Incomplete = true
+		}
+	}, roles...)
+}
+
+// Figure adds a key number.
+func (a *Agenda) Figure(label, value, note string) {
+	a.Figures = append(a.Figures, page.Figure{Label: label, Value: value, Note: note})
 }
 
 func showHome(v *Visit) *page.Page {
@@ -46,12 +65,23 @@ func showHome(v *Visit) *page.Page {
 	moveBegun(v, &a)
 	urgency := map[page.Tone]int{page.Bad: -2, page.Waiting: -1}
 	slices.SortStableFunc(a.Todo, func(a, b page.Task) int { return urgency[a.Tone] - urgency[b.Tone] })
-	p.Add(a.Top...)
-	p.Add(&page.Tasks{Title: v.T("待我办理", "To do"),
-		Empty: v.T("目前没有待办事项。", "Nothing waits for you."), Items: a.Todo})
-	if len(a.Waiting) > 0 {
-		p.Add(&page.Tasks{Title: v.T("等待他人办理", "Waiting for others"), Items: a.Waiting})
+	if a.Incomplete {
+		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("部分数据或账户动态暂时无法读取，本页不完整。",
+			"Some figures or entries cannot be read at the moment, so this page is incomplete.")})
 	}
+	for row := range slices.Chunk(a.Figures, 4) {
+		p.Add(row)
+	}
+	p.Add(a.Top...)
+	lists := []page.Block{&page.Tasks{Title: v.T("待我办理", "To do"),
+		Empty: v.T("目前没有待办事项。", "Nothing waits for you."), Items: a.Todo}}
+	if len(a.Waiting) > 0 {
+		lists = append(lists, &page.Tasks{Title: v.T("等待他人办理", "Waiting for others"), Items: a.Waiting})
+	}
+	if len(a.Side) > 0 {
+		lists = []page.Block{&page.Columns{Left: lists, Right: a.Side}}
+	}
+	p.Add(lists...)
 	var buttons page.Buttons
 	for _, r := range v.OwnRules() {
 		if v.Is(v.Catalog.Action(r.Operation).Shortcut) {

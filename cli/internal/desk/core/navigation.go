@@ -15,8 +15,10 @@ type Screen struct {
 	Path string
 	// Menu is the screen's name in the menu; empty if it has no entry.
 	Menu page.Text
-	// Order is the entry's position in the menu.
+	// Order is the entry's position in the menu. From rareOrder on, entries are folded under "More".
 	Order int
+	// Count returns what is shown beside the entry, or "". It runs on every page.
+	Count func(*Visit) string
 	// Covers is the first path segment of further screens on which the entry is highlighted.
 	Covers string
 	// MenuRoles narrows who has the entry; nil means all who may open the screen.
@@ -33,6 +35,8 @@ type Screen struct {
 	// with Autosaves.
 	Local, Autosaves bool
 }
+
+const rareOrder = 180
 
 // Validator is the role of a desk that was opened with a validator's node key, which has no account.
 const Validator = tx.RoleUnspecified
@@ -72,13 +76,7 @@ func newFrame(v *Visit) *page.Frame {
 	if v.Self.Id != "" {
 		f.Footer = v.T("网络%v · 账本高度%v · 账本时间%v（北京时间）", "Network %v · height %v · ledger time %v (Beijing)",
 			v.Head.Chain.ChainId, v.Head.Height, v.Head.Time)
-		section, _, _ := strings.Cut(here, "/")
-		for _, s := range v.Catalog.screens {
-			if s.inMenuOf(v.Self.Role) && s.available(v) {
-				f.Menu = append(f.Menu, page.Link{Text: s.Menu.In(v.Language), Href: v.Link(s.Path),
-					Current: s.Path == section || s.Covers != "" && s.Covers == section})
-			}
-		}
+		addMenu(v, f)
 	}
 	if v.OnCopy() && v.Self.Id != "" {
 		f.Who = v.Label(tx.Auditor)
@@ -102,6 +100,25 @@ func newFrame(v *Visit) *page.Frame {
 		}
 	}
 	return f
+}
+
+func addMenu(v *Visit, f *page.Frame) {
+	section, _, _ := strings.Cut(v.Path(), "/")
+	for _, s := range v.Catalog.screens {
+		if !s.inMenuOf(v.Self.Role) || !s.available(v) {
+			continue
+		}
+		link := page.Link{Text: s.Menu.In(v.Language), Href: v.Link(s.Path),
+			Current: s.Path == section || s.Covers != "" && s.Covers == section}
+		if s.Count != nil {
+			link.Count = s.Count(v)
+		}
+		if s.Order >= rareOrder && len(f.Menu) > 0 {
+			f.More = append(f.More, link)
+		} else {
+			f.Menu = append(f.Menu, link)
+		}
+	}
 }
 
 // holderName names the account and the person whose key the desk has.

@@ -51,6 +51,8 @@ type Visit struct {
 	// desk's key lacks the right to view. On Offline and Local screens, both may be old or empty: see LoadSelf.
 	Head tx.Head
 	Self tx.Party
+	// Revision differs from that of an earlier visit if the person has posted a form since, and so may have signed.
+	Revision uint64
 
 	// For the screen to change.
 
@@ -82,7 +84,7 @@ type Visit struct {
 }
 
 func (d *Desk) newVisit(w http.ResponseWriter, r *http.Request, l page.Language) *Visit {
-	return &Visit{Language: l, Response: w, Request: r, desk: d,
+	return &Visit{Language: l, Response: w, Request: r, desk: d, Revision: d.revision.Load(),
 		Config: &d.config, Catalog: d.server.catalog, Client: d.client, Drafts: d.drafts}
 }
 

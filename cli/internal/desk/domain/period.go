@@ -111,8 +111,8 @@ func heightBefore(v *core.Visit, day tx.Day) uint64 {
 	return out.GetPage().Height
 }
 
-// statementSize counts the events of the desk's party up to a height.
-func statementSize(v *core.Visit, height uint64) uint64 {
+// StatementSize counts the events of the desk's party up to a height.
+func StatementSize(v *core.Visit, height uint64) uint64 {
 	if height == 0 || v.Err != nil {
 		return 0
 	}
@@ -129,7 +129,7 @@ func EachOwnEvent(v *core.Visit, r HeightRange, take func(*api.Event)) {
 	if r.After >= r.Until {
 		return
 	}
-	in := &api.EventsRequest{Party: v.Self.Id, After: statementSize(v, r.After), Once: true}
+	in := &api.EventsRequest{Party: v.Self.Id, After: StatementSize(v, r.After), Once: true}
 	if v.Err != nil {
 		return
 	}

@@ -77,6 +77,8 @@ type Link struct {
 	Text, Href string
 	// Current marks the page that is shown. Primary draws the link as the page's main button.
 	Current, Primary bool
+	// Count is how much waits behind a menu entry, or "?" if that is unknown.
+	Count string
 }
 
 // Heading starts a section.

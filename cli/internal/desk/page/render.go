@@ -17,7 +17,8 @@ type Frame struct {
 	Static string
 	// Home is the link in the header, and Who the line beside it.
 	Home, Who string
-	Menu      []Link
+	// Menu has the daily screens, and More the rare ones.
+	Menu, More []Link
 	// Translation is the same page in the other language.
 	Translation string
 	// Address replaces that of a submission in the browser's history.

@@ -34,9 +34,10 @@ func showAccounts(v *core.Visit) *page.Page {
 
 func showAccount(v *core.Visit) *page.Page {
 	p := domain.AccountPage(v, "account")
-	p.Add(moneyFigures(v, domain.OwnMoney(v), true))
-	if v.Is(domain.Traders...) {
-		p.Add(holdingsTable(v, v.Self.Id),
+	money, held := domain.OwnMoney(v), holdingsTable(v, v.Self.Id)
+	p.Add(moneyFigures(v, money, true), depositAdvice(v, money))
+	if len(held.Rows) > 0 {
+		p.Add(held,
 			page.Paragraph(v.T("清缴使用登记持仓，卖出使用交易持仓。",
 				"You surrender from the registry holding, and sell from the trading holding.")),
 			page.Buttons{
@@ -44,16 +45,35 @@ func showAccount(v *core.Visit) *page.Page {
 					Href: v.Action("MoveHolding", "To", int(tx.TradingAvailable))},
 				{Text: v.T("转入登记持仓", "Move to the registry holding"),
 					Href: v.Action("MoveHolding", "To", int(tx.RegistryAvailable))},
-			}, applicationsTable(v, v.Self.Id))
+			})
+	} else if v.Is(domain.Traders...) {
+		held.Empty = v.T("尚无配额。入金后可在“交易”中买入；重点排放单位还会收到省级主管部门分配的配额。",
+			"No allowances yet. Pay money in, and buy them under Trade. A covered company also gets its province's allocation.")
+		p.Add(held)
 	}
-	p.Add(domain.CCERHoldingTable(v))
-	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v)} {
+	credits := domain.CCERHoldingTable(v)
+	credits.Empty = v.T("尚无CCER。买入的CCER和本单位项目获签发的减排量会显示在这里。",
+		"No CCER yet. Those that you buy, or that are issued for your own project, appear here.")
+	p.Add(credits)
+	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v), applicationsTable(v, v.Self.Id)} {
 		if len(t.Rows) > 0 {
 			p.Add(t)
 		}
 	}
 	domain.AddSigningRules(v, p)
 	return p
+}
+
+// depositAdvice says how money gets into the account. It is folded once there is some.
+func depositAdvice(v *core.Visit, m tx.Money) page.Block {
+	title := v.T("如何入金", "How to pay money in")
+	advice := v.T("请向结算银行索取收款信息并转账，同时告知本单位的账户标识%v。银行登记后，资金即可使用。",
+		"Ask the settlement bank for its payment details, transfer the money, and give it your account ID, %v. "+
+			"You can spend the money once the bank has booked it.", v.Self.Id)
+	if m.Amount > 0 {
+		return &page.Fold{Label: title, Blocks: []page.Block{page.Paragraph(advice)}}
+	}
+	return &page.Message{Title: title, Lines: []string{advice}}
 }
 
 // moneyFigures shows an account's money. A bank may not read what is locked, because that would reveal sealed bids.

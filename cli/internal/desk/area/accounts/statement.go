@@ -56,6 +56,10 @@ func statementPage(v *core.Visit, p *page.Page, path, party string) *page.Page {
 	default:
 		var events []*api.Event
 		domain.EachOwnEvent(v, domain.HeightsOf(v, period), func(e *api.Event) { events = append(events, e) })
+		if !readSigners(v, events) {
+			p.Add(&page.Message{Tone: page.Waiting,
+				Title: v.T("部分流水的签署人暂时无法读取。", "The signers of some entries cannot be read at the moment.")})
+		}
 		records, known := domain.CorrectionRecords(v, v.Self.Id, ""), &core.Lookup{Visit: v, ManyOrders: true}
 		p.Add(append(balances, actions, entriesTable(v, s, events, known, records))...)
 		trades := pastTrades(v, events, known)
@@ -118,16 +122,8 @@ func statementBalances(
 			total.Amount(total.Opening), total.Amount(total.Increase), total.Amount(total.Decrease), total.Amount(total.Closing))
 	}
 	blocks := []page.Block{t}
-	part := func(tonnes tx.Tonnes, zh, en string) string {
-		if tonnes == 0 {
-			return ""
-		}
-		return v.T(zh, en, tonnes)
-	}
 	for _, h := range closingHoldings(v, party, p) {
-		bound := core.JoinSet(v.T("、", ", "), part(h.Frozen, "冻结%v", "%v frozen"), part(h.Pledged, "质押%v", "%v pledged"),
-			part(h.Pending, "申请中%v", "%v in applications"))
-		if bound != "" {
+		if bound := encumbered(v, h); bound != "" {
 			blocks = append(blocks, page.Paragraph(v.T("%v期末余额含%v。", "The closing balance of %v includes %v.", h.Instrument, bound)))
 		}
 	}

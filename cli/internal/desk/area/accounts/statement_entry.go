@@ -33,12 +33,9 @@ func entriesTable(
 	v *core.Visit, s *statement.Statement, events []*api.Event, known *core.Lookup, records []tx.CorrectionRecord,
 ) *page.Table {
 	t := v.Table(text("账户流水", "Entries"),
-		text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
-			"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
-	moved := map[uint64][]tx.Movement{}
-	for _, m := range s.Movements {
-		moved[m.RegistrationNumber] = append(moved[m.RegistrationNumber], m)
-	}
+		text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）|持仓变动（吨）",
+			"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)|Tonnes in or out"))
+	moved := movementsByEntry(s)
 	money := tx.Fen(s.Totals[0].Opening)
 	for _, e := range events {
 		var change any
@@ -70,10 +67,39 @@ func entriesTable(
 		if v.In.Values.Has(core.DownloadKey) {
 			evidence.Text = fmt.Sprintf("%x", e.Id)
 		}
-		t.Row(e.Time, eventCell(v, known, e, moved[e.Index]), result, strings.Join(held, v.T("；", "; ")), evidence, change, money)
+		t.Row(e.Time, eventCell(v, known, e, moved[e.Index]), result, strings.Join(held, v.T("；", "; ")),
+			evidence, change, money, tonnesMoved(v, moved[e.Index]))
 	}
 	slices.Reverse(t.Rows)
 	return v.Downloadable("statement", t)
+}
+
+func movementsByEntry(s *statement.Statement) map[uint64][]tx.Movement {
+	moved := map[uint64][]tx.Movement{}
+	for _, m := range s.Movements {
+		moved[m.RegistrationNumber] = append(moved[m.RegistrationNumber], m)
+	}
+	return moved
+}
+
+// tonnesMoved lists what an entry added to and took from each vintage and batch.
+func tonnesMoved(v *core.Visit, moved []tx.Movement) string {
+	in, out := movement.Balances{}, movement.Balances{}
+	for _, m := range moved {
+		asset := movement.Asset{Instrument: m.Instrument}
+		in[asset] += int64(max(m.Tonnes, 0))
+		out[asset] += int64(max(-m.Tonnes, 0))
+	}
+	var parts []string
+	for _, asset := range in.Assets() {
+		if in[asset] > 0 {
+			parts = append(parts, asset.Instrument+"\u00a0+"+tx.Grouped(in[asset]))
+		}
+		if out[asset] > 0 {
+			parts = append(parts, asset.Instrument+"\u00a0−"+tx.Grouped(out[asset]))
+		}
+	}
+	return cmp.Or(strings.Join(parts, v.T("；", "; ")), page.None)
 }
 
 // correctsEvent reports whether a record corrects the payment, surrender or verification of an event.
@@ -120,8 +146,12 @@ func eventCell(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movem
 	if known.Party != v.Self.Id && known.Party != "" {
 		cell.Note = core.JoinSet("\n", cell.Note, v.T("办理单位：%v", "By: %v", v.Name(known.Party)))
 	}
-	if len(moved) > 0 && moved[0].TradeDay == 0 && known.Party == v.Self.Id {
-		cell.Note = core.JoinSet("\n", cell.Note, signedBy(v, moved[0].Signers))
+	if known.Party == v.Self.Id {
+		signers, _ := signersOf(v, e)
+		if len(moved) > 0 && moved[0].TradeDay == 0 {
+			signers = moved[0].Signers
+		}
+		cell.Note = core.JoinSet("\n", cell.Note, signedBy(v, signers))
 	}
 	if e.Operations[0].GetPrepare() != nil {
 		cell.Text = v.T("提交复核：%v", "Send for approval: %v", title)

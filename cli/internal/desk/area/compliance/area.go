@@ -30,6 +30,7 @@ func Register(c *core.Catalog) {
 	c.AddTasks(40, addCompaniesAtRisk, tx.RegionDepartment)
 	c.AddTasks(50, addDecisions, domain.Deciders...)
 	c.AddTasks(60, addDrawnTables, domain.Deciders...)
+	c.AddSummary(40, addNationalFigures, tx.Registry, tx.Ministry, tx.Auditor)
 	c.OnCopy.Add("firms")
 	c.Inspect.Add(checkDrawnTables)
 	c.Conflicts.Add(claimConflicts)

@@ -82,8 +82,8 @@ func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 	for _, year := range obligationYears(v) {
 		risks := listRisks(v, api.ListRisksRequest{Year: year, Region: v.Self.Id})
 		s, held := summarize(risks), awaitingRelease(v, v.Self.Id, year, risks)
-		if len(a.Top) == 0 && s.companies > 0 {
-			a.Top = append(a.Top, riskFigures(v, year, s))
+		if len(a.Figures) == 0 && s.companies > 0 {
+			a.Figures = riskFigures(v, year, s)
 		}
 		if open := s.open() - len(held); open > 0 {
 			a.Todo = append(a.Todo, v.Task(v.T("督促%v年度清缴", "Follow up the surrenders for %v", year),
@@ -92,6 +92,14 @@ func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 					"Companies yet to apply in full: %v. Of these, short: %v.", open, s.short),
 				domain.Deadline(domain.Parameters(v), year)))
 		}
+	}
+}
+
+// addNationalFigures shows how far all companies are with the latest year's obligations.
+func addNationalFigures(v *core.Visit, a *core.Agenda) {
+	if years := obligationYears(v); len(years) > 0 {
+		s := summarize(listRisks(v, api.ListRisksRequest{Year: years[0]}))
+		a.Figures = append(a.Figures, riskFigures(v, years[0], s)...)
 	}
 }
 

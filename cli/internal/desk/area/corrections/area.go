@@ -10,7 +10,7 @@ import (
 // Register adds the area's screens, operations and hooks to a catalog.
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
-		{Path: "corrections", Menu: text("更正", "Corrections"), Order: 140, Roles: correctors, Show: showCorrections},
+		{Path: "corrections", Menu: text("更正", "Corrections"), Order: 185, Roles: correctors, Show: showCorrections},
 		{Path: "corrections/{kind}", Roles: correctors, Show: showBookedEntries},
 		{Path: "corrections/{kind}/entry", Roles: correctors, Show: showBookedEntry, Submit: submitBookedEntry},
 		{Path: "account/corrections", Roles: domain.Holders, Show: showOwnCorrections},

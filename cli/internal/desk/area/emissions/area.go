@@ -32,6 +32,7 @@ func Register(c *core.Catalog) {
 	c.AddActions(otherActions)
 	c.AddTasks(110, addSteps, domain.EmissionRoles...)
 	c.AddTasks(120, addFindings, domain.Reviewers...)
+	c.AddSummary(110, addYearFigures, tx.RegionDepartment, tx.CityDepartment, tx.VerificationBody)
 	c.OnCopy.Add("emissions")
 	c.Configure.Add(func(drafts *draft.Config, client *api.Client) {
 		drafts.Outdated = func(ctx context.Context, d *draft.Draft, height uint64) ([]preview.Figure, error) {

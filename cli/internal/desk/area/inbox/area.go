@@ -10,7 +10,7 @@ import (
 // Register adds the area's screens, operations, home-page tasks and hooks to a catalog.
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
-		{Path: "review", Menu: menuTitle, Order: 170, Show: showReview, Submit: submitRequest},
+		{Path: "review", Menu: menuTitle, Order: 170, Count: menuCount, Show: showReview, Submit: submitRequest},
 		{Path: "review/finished", Show: showFinished},
 		{Path: "review/return", Show: showReturn, Submit: submitReturn},
 		{Path: "review/download", Show: serveStoredRequest},

@@ -38,6 +38,7 @@ func showReview(v *core.Visit) *page.Page {
 	}
 	l := signing.Requests(v, signing.Patiently)
 	signing.TryRequests(v, signing.Briefly, l.All...)
+	storeCount(v, l)
 	columns := text("业务|涉及单位|数量与金额|已签名|下一步|期限", "Action|Concerns|Sum|Signed by|Next|Deadline")
 	mine := v.Table(text("待我办理", "Waiting for you"), columns)
 	theirs := v.Table(text("待他人办理", "Waiting for others"), columns)
@@ -161,6 +162,7 @@ func addTasks(v *core.Visit, a *core.Agenda) {
 			Links: []page.Link{{Text: v.T("打开复核与会签", "Open the inbox"), Href: v.Link("review")}}})
 	}
 	signing.TryRequests(v, signing.Briefly, l.All...)
+	storeCount(v, l)
 	var todo, waiting []page.Task
 	for _, r := range l.All {
 		detail := strings.TrimSuffix(requestParties(v, r)+" · "+requestSum(v, r), " · ")

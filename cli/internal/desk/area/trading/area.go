@@ -37,6 +37,10 @@ func Register(c *core.Catalog) {
 	c.AddTasks(80, addDayTasks, domain.Settlers...)
 	c.AddTasks(90, addApplicationTasks, tx.Exchange)
 	c.AddTasks(100, addSessionTasks, core.With(domain.Traders, tx.Exchange, tx.Ministry)...)
+	c.AddSummary(70, addPrice, core.With(marketRoles, tx.Registry, tx.Ministry, tx.Auditor)...)
+	c.AddSummary(71, addVolume, tx.Exchange, tx.Registry, tx.Ministry, tx.Auditor)
+	c.AddSummary(70, addBankFigures, tx.SettlementBank)
+	c.AddSummary(70, addClock, tx.Timekeeper)
 	c.OnCopy.Add("bidding")
 	c.TradesTable = tradesTable
 	c.Remedies.Add(addRemedy)
