@@ -107,6 +107,7 @@ func (b *tab) click(texts ...string) *tab {
 	b.t.Helper()
 	for _, text := range texts {
 		b.act("click "+text, `(text => {
+			document.querySelector('.menu details:not([open]) summary')?.click();
 			const all = [...document.querySelectorAll('main a, main button'), ...document.querySelectorAll('header a, header button')];
 			const found = all.find(e => e.innerText.replace(/\s/g, ' ').trim().startsWith(text));
 			window.left = true;

@@ -11,6 +11,12 @@ import (
 	"carbonledger/tx"
 )
 
+// tasks returns the text of the home page, up to the entries that others made.
+func (p *person) tasks() string {
+	text, _, _ := strings.Cut(p.get("en/").text(), "Latest entries by others")
+	return text
+}
+
 func wantNew(t *testing.T, s shown, want int) {
 	t.Helper()
 	if got := strings.Count(s.html, ">New</span>"); got != want {

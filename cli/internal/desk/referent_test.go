@@ -130,9 +130,9 @@ func TestHomeDropsARefusalOnceTheYearIsCovered(t *testing.T) {
 	n.run("verifier verification record --entity entity-2 --year 2023 --tonnes 10 --report "+zeroHash,
 		"region obligation set --entity entity-2 --year 2023 --tonnes 10",
 		apply+"A", "region application decide entity-2/A --refuse --remark Incomplete")
-	contains(t, clerk.get("en/").text(), "Incomplete")
+	contains(t, clerk.tasks(), "Incomplete")
 	n.run(apply+"B", "region application decide entity-2/B --approve")
-	lacks(t, clerk.get("en/").text(), "Incomplete")
+	lacks(t, clerk.tasks(), "Incomplete")
 }
 
 func TestStatementAfterAnUnnamedKeyIsRevoked(t *testing.T) {

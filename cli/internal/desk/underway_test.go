@@ -41,9 +41,9 @@ func TestHomeDropsARefusalOnceANewApplicationIsUnderWay(t *testing.T) {
 	n, apply := shortFirm(t), "entity-1 surrender --instrument CEA22 --tonnes 10 --year 2023 --application "
 	clerk := n.person("entity-1")
 	n.run(apply+"A", "region application decide entity-1/A --refuse --remark Incomplete")
-	contains(t, clerk.get("en/").text(), "Incomplete")
+	contains(t, clerk.tasks(), "Incomplete")
 	n.run(apply + "B")
-	if home := clerk.get("en/").text(); strings.Contains(home, "Incomplete") {
+	if home := clerk.tasks(); strings.Contains(home, "Incomplete") {
 		t.Errorf("the refusal is still a task: %s", home)
 	}
 }

@@ -56,7 +56,7 @@ func showAccount(v *core.Visit) *page.Page {
 		"No CCER yet. Those that you buy, or that are issued for your own project, appear here.")
 	p.Add(credits)
 	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v), applicationsTable(v, v.Self.Id)} {
-		if len(t.Rows) > 0 {
+		if len(t.Rows) > 0 || v.In.Values.Has(core.DownloadKey) {
 			p.Add(t)
 		}
 	}

@@ -23,7 +23,7 @@ func Register(c *core.Catalog) {
 		{Path: "proof/{id}", Show: serveProof},
 	})
 	c.AddActions(actions())
-	c.AddSummary(1, addOwnAssets, domain.Holders...)
+	c.AddSummary(15, addOwnAssets, domain.Holders...)
 	c.AddSummary(1, addFreezeFigures, tx.Court)
 	c.AddSummary(1000, addNews, domain.Holders...) // last, so that a page that fails marks nothing as seen
 	c.OnCopy.Add("accounts", "proof")

@@ -91,7 +91,7 @@ func isMarketRoutine(op tx.Operation) bool {
 		slices.Contains([]string{"SetClock", "CloseDay", "RegisterOrder", "RecordTrade", "RecordCCERTrade"}, op.Name())
 }
 
-// newsItems describes entries as the statement does, and links each to its day there.
+// newsItems describes entries as the statement does. They are not links, which would look like tasks.
 func newsItems(v *core.Visit, events []*api.Event, seen uint64) (items []page.Task) {
 	if len(events) == 0 {
 		return nil
@@ -99,8 +99,8 @@ func newsItems(v *core.Visit, events []*api.Event, seen uint64) (items []page.Ta
 	period := domain.Period{From: events[len(events)-1].Time.Day(), To: events[0].Time.Day()}
 	moved, known := movementsByEntry(readStatement(v, v.Self.Id, period)), &core.Lookup{Visit: v}
 	for _, e := range events {
-		c, day := eventCell(v, known, e, moved[e.Index]), e.Time.Day()
-		item := v.Task(c.Text, v.Link(statementPath, "from", day, "to", day), core.JoinNames(c.Note, v.Show(e.Time)), 0)
+		c := eventCell(v, known, e, moved[e.Index])
+		item := v.Task(core.JoinNames(v.Show(e.Time.Day()), c.Text), "", c.Note, 0)
 		if e.Number > seen {
 			item.Status = v.T("新", "New")
 		}

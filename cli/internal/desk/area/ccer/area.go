@@ -25,7 +25,7 @@ func Register(c *core.Catalog) {
 	c.AddActions(actions())
 	c.AddTasks(130, addTasks, readers...)
 	c.AddSummary(130, addFigures, tx.CCERRegistry, tx.CCERExchange, tx.MarketRegulator, tx.CertificateCentre,
-		tx.Ministry, tx.Auditor)
+		tx.VerificationBody, tx.Ministry, tx.Auditor)
 	c.OnCopy.Add("ccer")
 	c.Remedies.Add(retirementRemedy)
 	c.Checks.Add(seriesChecks)

@@ -15,6 +15,11 @@ func addFigures(v *core.Visit, a *core.Agenda) {
 	v.FailUnlessMissing(err)
 	totals := out.GetTotals()
 	switch v.Self.Role {
+	case tx.VerificationBody:
+		if files := ownFiles(v); len(files) > 0 {
+			a.Figure(v.T("承接的CCER审定与核查", "CCER submissions assigned to you"), v.Show(len(files)), "")
+		}
+		return
 	case tx.MarketRegulator:
 		valid := slices.DeleteFunc(listApprovals(v), func(b tx.BodyApproval) bool { return b.Withdrawn != 0 })
 		a.Figure(v.T("有效的机构批准", "Approvals of bodies in force"), v.Show(len(valid)), "")

@@ -27,6 +27,6 @@ func addYearFigures(v *core.Visit, a *core.Agenda) {
 	if len(companies) > 0 {
 		a.Figure(v.T("迄今已报告", "Reported so far"), v.Show(sum.Reported), "")
 		a.Figure(v.T("迄今已核查", "Verified so far"), v.Show(sum.Verified), "")
-		a.Figure(v.T("未关闭的问题", "Open findings"), v.Show(int(sum.FindingsOpen)), "")
+		a.Figure(v.T("%v年度未关闭的问题", "Open findings for %v", year), v.Show(int(sum.FindingsOpen)), "")
 	}
 }

@@ -46,7 +46,7 @@ func menuCount(v *core.Visit) string {
 	case c != nil && c.revision == v.Revision && time.Since(c.read) < countLifetime:
 		return c.text
 	}
-	ctx, cancel := context.WithTimeout(v.Request.Context(), v.Config.Timeout/30)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(v.Ctx), v.Config.Timeout/30) // a local screen has ended v.Ctx
 	defer cancel()
 	probe := *v
 	probe.Ctx, probe.Err = ctx, nil
