@@ -47,7 +47,7 @@ func showAccount(v *core.Visit) *page.Page {
 					Href: v.Action("MoveHolding", "To", int(tx.RegistryAvailable))},
 			})
 	} else if v.Is(domain.Traders...) {
-		held.Empty = v.T("尚无配额。入金后可在“交易”中买入；重点排放单位还会收到省级主管部门分配的配额。",
+		held.Empty = v.T("尚无配额。入金后可在“交易”中买入；重点排放单位还会获得分配的配额。",
 			"No allowances yet. Pay money in, and buy them under Trade. A covered company also gets its province's allocation.")
 		p.Add(held)
 	}
@@ -67,7 +67,7 @@ func showAccount(v *core.Visit) *page.Page {
 // depositAdvice says how money gets into the account. It is folded once there is some.
 func depositAdvice(v *core.Visit, m tx.Money) page.Block {
 	title := v.T("如何入金", "How to pay money in")
-	advice := v.T("请向结算银行索取收款信息并转账，同时告知本单位的账户标识%v。银行登记后，资金即可使用。",
+	advice := v.T("请向结算银行索取收款信息并转账，同时告知账户标识%v。银行登记后即可使用。",
 		"Ask the settlement bank for its payment details, transfer the money, and give it your account ID, %v. "+
 			"You can spend the money once the bank has booked it.", v.Self.Id)
 	if m.Amount > 0 {
