@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"carbonledger/cli/internal/candles"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/query"
 	"carbonledger/node/api"
@@ -65,7 +66,7 @@ type marketPage struct {
 	Year   tx.Year
 	Years  []tx.Year
 	Day    *trading
-	Charts []*chart
+	Charts []*candles.Chart
 	Totals *yearTotals
 	// Low and High are the year's closes.
 	Low, High *tx.Bulletin
@@ -142,7 +143,8 @@ func (s *Site) market(ctx context.Context, a *asked) (any, error) {
 			m.High = b
 		}
 	}
-	for _, c := range []*chart{newChart(a.language, "wide", 1072, 300, 60, days.Bulletins), newChart(a.language, "narrow", 358, 260, 24, days.Bulletins)} {
+	for _, c := range []*candles.Chart{newChart(a.language, "wide", 1072, 324, 60, days.Bulletins),
+		newChart(a.language, "narrow", 358, 284, 24, days.Bulletins)} {
 		if c != nil {
 			m.Charts = append(m.Charts, c)
 		}
