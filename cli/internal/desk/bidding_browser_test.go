@@ -73,7 +73,7 @@ func TestAmendedAuctionInABrowser(t *testing.T) {
 	}
 
 	b.at(ministry).click("Auctions", "Announce an auction").fill("Session number", "A-1", "Vintage", "CEA23", "Quantity", "100,000",
-		"Reserve", "70", "Trading day", "2024-02-01", "From", "10:00", "Until", "10:30", "Document", "M-1")
+		"Reserve", "70", "Bidding day", "2024-02-01", "From", "10:00", "Until", "10:30", "Document", "M-1")
 	allSign("100,000 t", "70.00")
 	b.at(ministry).click("Auctions", "Bidding")
 	inspect("sessions")
@@ -81,7 +81,7 @@ func TestAmendedAuctionInABrowser(t *testing.T) {
 	inspect("auctions")
 	b.click("A-1", "Amend").shows("No bid is affected")
 	inspect("amend")
-	b.fill("New quantity", "120,000", "New reserve", "72", "New trading day", "2024-02-02", "Document", "M-2", "Reason", "需求增加")
+	b.fill("New quantity", "120,000", "New reserve", "72", "New bidding day", "2024-02-02", "Document", "M-2", "Reason", "需求增加")
 	allSign("100,000 t 120,000 t", "70.00 yuan 72.00 yuan")
 
 	o.auctionClock("10:05")

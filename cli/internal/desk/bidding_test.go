@@ -27,7 +27,7 @@ func TestBiddingApplicationsAndAmendments(t *testing.T) {
 	n.run("exchange bidding schedule second --day 2024-02-01 --from 10:00 --until 10:30",
 		"exchange bidding amend second --tonnes 140,000 --document T-1 --reason slip --cosign "+n.keyPath("entity-2"))
 	moved := exchange.sign("en/actions/AmendBidding", "Session", "second", "Day", "2024-02-02", "Document", "T-2", "Reason", "slip")
-	contains(t, moved.text(), "Session second New trading day 2024-02-02 Document T-2")
+	contains(t, moved.text(), "Session second New bidding day 2024-02-02 Document T-2")
 	contains(t, n.person("exchange-2").sign("en/review/file", "request"+form.ContentSuffix, "@"+exchange.save(moved)).text(), "Booked")
 	n.run("exchange bidding cancel second --document T-3 --reason slip")
 	public := n.query("entity-1", "query sessions") + n.query("entity-1", "query session second") + n.query("entity-1", "query corrections")

@@ -58,7 +58,7 @@ func TestTicketOnVersion2(t *testing.T) {
 	buyer.cannotBuy("7,000", "71.00", "Buy 5,000 t instead", "the other 2,000 t")
 	buyer.buys("5,000", "71.00", "Buy CEA24 1,000 70.40")
 	n.run("entity-1 order place CEA24 sell 10 --price 70.55")
-	buyer.cannotBuy("2,000", "71.00", "Your own order at 70.55", "Withdraw that order", "Buy 1,000 t instead", "70.55 10 Yours")
+	buyer.cannotBuy("2,000", "71.00", "Your own order at 70.55", "Withdraw that order", "Buy 1,000 t instead", "70.55 10 1 10 t")
 	buyer.buys("1,000", "71.00", "Buy CEA24 1,000 70.50")
 	buyer.cannotBuy("10", "70.55", "Your own order at 70.55")
 }

@@ -53,7 +53,7 @@ func TestMarketTotalEqualsTheLedgers(t *testing.T) {
 	// The fees of the parts are 7.89, 18.44 and 9.30. Rounding their sum would give 35.64.
 	contains(t, buyer.get("en/market/total?side=buy&tonnes=1,500&price=79。5").text(),
 		"stands 1,110 t", "limit 390 t", "Amount 118,819.32 yuan Fee 35.63 yuan You pay 118,854.95 yuan")
-	buyer.buys("1,500", "79.50", "Money to spend 8,881,145.05 yuan", "Spread 0.50 yuan", "Wanted 79.50 390 Yours",
+	buyer.buys("1,500", "79.50", "Money to spend 8,881,145.05 yuan", "Spread 0.50 yuan", "Wanted 79.50 390 1 390 t",
 		"13:00:00 79.13 777 Listed 13:00:00 79.07 333", "Today's listed prices")
 	contains(t, seller.get("en/market?side=sell&tonnes=100&price=79").text(), "Fee 5.56 yuan You receive 7,944.44 yuan")
 	contains(t, seller.get("en/market?side=sell&tonnes=100").html, `value="79.50"`)
@@ -67,7 +67,7 @@ func TestMarketTotalEqualsTheLedgers(t *testing.T) {
 		contains(t, buyer.get("en/market/total?"+terms).text(), says)
 	}
 	n.run("timekeeper clock set 2024-01-03T15:30:00+08:00")
-	contains(t, buyer.get("en/market").text(), "Daily closing prices", "There are no orders")
+	contains(t, buyer.get("en/market").text(), "Daily prices", "There are no orders")
 }
 
 func TestMarketTradesCCER(t *testing.T) {
@@ -95,7 +95,7 @@ func TestMarketTradesCCER(t *testing.T) {
 	seller.signRow("en/market/offers", "OfferBlock", "Instrument", "WIND", "Side", "sell", "Tonnes", "100", "Price", "70")
 	fund.signRow("en/market/offers", "AcceptBlock")
 	n.run("timekeeper clock set 2024-01-03T15:30:00+08:00")
-	contains(t, fund.get("en/market").text(), "Tonnes to sell 0 t", "Daily average listed prices", "01-03 80.50 yuan")
+	contains(t, fund.get("en/market").text(), "Tonnes to sell 0 t", "Daily average listed prices", "01-03 80.50")
 	n.run("timekeeper clock set 2024-01-09T10:00:00+08:00")
 	for _, path := range []string{"en/market", "en/market/offers/total?Instrument=WIND&Side=sell"} {
 		contains(t, fund.get(path).text(), "Tonnes to sell 0 t", "can sell it from 2024-01-10")
@@ -128,7 +128,7 @@ func TestMarketOffersAreNegotiatedFromTheirRows(t *testing.T) {
 	stale := buyer.get(first)
 	contains(t, stale.text(), "was accepted or withdrawn", "No. 3: sell 100,000 t of CEA23 at 78.00")
 	buyer.sign(first, withHiddenFields(stale, "Order", "3")...)
-	contains(t, buyer.get(offers).text(), "Your offers None", "Buy CEA23 100,000 78.00")
+	contains(t, buyer.get(offers).text(), "Your offers You have no open offer", "Buy CEA23 100,000 78.00")
 
 	seller.sign("en/actions/OfferBlock", append(sale("100,000", "80"), "To", "entity-1")...)
 	contains(t, seller.get("en/actions/WithdrawOrder").text(), "sell 100,000 t of CEA23 at 80.00")
@@ -143,7 +143,7 @@ func TestMarketIsSupervisedFromItsRows(t *testing.T) {
 	n.run("entity-2 order place CEA23 sell 1,000 --price 86.00 --reference S", "entity-1 order take CEA23 buy 400 --up-to 86.00")
 	exchange := n.person("exchange")
 	contains(t, exchange.get("en/market/alerts").text(), "Price far from the last Entity 1 Entity 2 CEA23 86.00 yuan after")
-	contains(t, exchange.get("en/market/alerts?day=2024-01-02").text(), "Alerts None")
+	contains(t, exchange.get("en/market/alerts?day=2024-01-02").text(), "Alerts No alert")
 	contains(t, exchange.get("en/market?trader=entity-1").text(), "Open orders · Entity 1 None")
 	removal := exchange.get(exchange.addressWith(exchange.get("en/market"), "RemoveOrder"))
 	contains(t, removal.html, `value="entity-2/S" selected`)

@@ -20,6 +20,8 @@ func TestDeviceSignsOnceForAllPages(t *testing.T) {
 	config.Client.Key = &key
 	p := sit(t, config)
 	for path, want := range map[string]string{
+		"en/market/total?side=sell&price=79&instrument=CEA22": "Your balance covers 10,000 t",
+
 		"en/": "Short by", "en/market": "Money to spend", "en/account": "CEA22 10,000", "en/account/statement": "Record the deposit",
 	} {
 		contains(t, p.get(path).text(), want)

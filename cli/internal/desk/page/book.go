@@ -3,6 +3,7 @@ package page
 import (
 	"slices"
 
+	"carbonledger/cli/internal/candles"
 	"carbonledger/tx"
 )
 
@@ -65,5 +66,22 @@ func (t *OrderTotal) Warn(text string) {
 	}
 }
 
+// Panels are the parts of the trading screen, which market.css places by their names.
+type Panels []Panel
+
+// Panel is one of Panels. One with a Label scrolls, and keeps its position and the focus when its Live blocks change.
+type Panel struct {
+	Name, Label string
+	Blocks      []Block
+}
+
+// Prices is a price chart, drawn for a wide and for a narrow screen. It needs market.css.
+type Prices struct {
+	Title        string
+	Wide, Narrow candles.Chart
+}
+
+func (Panels) Kind() string      { return "panels" }
+func (*Prices) Kind() string     { return "prices" }
 func (*Book) Kind() string       { return "book" }
 func (*OrderTotal) Kind() string { return "order-total" }

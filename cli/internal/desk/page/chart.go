@@ -7,14 +7,12 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
-// Chart draws up to three series over the same labels. It draws nothing if no series has a value.
+// Chart draws up to three series of bars over the same labels. It draws nothing if no series has a value.
 type Chart struct {
 	// Title includes the unit. Summary is what a screen reader says in place of the picture.
 	Title, Summary string
-	// Bars draws bars from zero in place of lines.
-	Bars   bool
-	Labels []string
-	Series []Series
+	Labels         []string
+	Series         []Series
 }
 
 // Series has a point for each label of a chart.
@@ -37,10 +35,10 @@ type Plot struct {
 	Series         [][]Mark
 }
 
-// Mark is a label, a bar of a width and height, or the end of a line from (FromX, FromY).
+// Mark is a label, or a bar of a width and height.
 type Mark struct {
-	X, Y, Width, Height, FromX, FromY float32
-	Text                              string
+	X, Y, Width, Height float32
+	Text                string
 }
 
 // axisCharacters is how many characters of labels and gaps fit below a chart on a phone.
@@ -73,12 +71,8 @@ func (c *Chart) Plot() *Plot {
 				continue
 			}
 			m := Mark{X: (float32(i) + 0.5) * pitch, Y: y(point.Value), Text: c.Labels[i] + " " + series.Name + " " + point.Text}
-			if m.FromX, m.FromY = m.X, m.Y; c.Bars {
-				m.Width, m.Height = 0.7*pitch/float32(len(c.Series)), max(y(0)-m.Y, m.Y-y(0))
-				m.X, m.Y = m.X-0.35*pitch+float32(n)*m.Width, min(m.Y, y(0))
-			} else if len(marks) > 0 {
-				m.FromX, m.FromY = marks[len(marks)-1].X, marks[len(marks)-1].Y
-			}
+			m.Width, m.Height = 0.7*pitch/float32(len(c.Series)), max(y(0)-m.Y, m.Y-y(0))
+			m.X, m.Y = m.X-0.35*pitch+float32(n)*m.Width, min(m.Y, y(0))
 			marks = append(marks, m)
 		}
 		p.Series = append(p.Series, marks)
@@ -96,15 +90,11 @@ func (c *Chart) scale() (low, step float64, steps int) {
 			}
 		}
 	}
-	switch {
-	case low > high:
+	if low > high {
 		return 0, 0, 0
-	case c.Bars:
-		low, high = min(low, 0), max(high, 1)
-	case low == high:
-		low, high = low-1, high+1
 	}
-	rough := max((high-low)/5, 0.01)
+	low, high = min(low, 0), max(high, 1)
+	rough := (high - low) / 5
 	power := math.Pow(10, math.Floor(math.Log10(rough)))
 	for _, factor := range []float64{1, 2, 5, 10} {
 		if step = factor * power; step >= rough {

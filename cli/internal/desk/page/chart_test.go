@@ -7,17 +7,14 @@ import (
 
 func TestChartAxisHoldsEveryValue(t *testing.T) {
 	for _, c := range []struct {
-		bars   bool
 		values []float64
 		levels []string
 	}{
-		{true, []float64{197_000, 215_000}, []string{"0", "50,000", "100,000", "150,000", "200,000", "250,000"}},
-		{true, []float64{-3, 5}, []string{"-4", "-2", "0", "2", "4", "6"}},
-		{false, []float64{79.42, 80.1}, []string{"79.4", "79.6", "79.8", "80", "80.2"}},
-		{false, []float64{70, 70}, []string{"69", "69.5", "70", "70.5", "71"}},
+		{[]float64{197_000, 215_000}, []string{"0", "50,000", "100,000", "150,000", "200,000", "250,000"}},
+		{[]float64{-3, 5}, []string{"-4", "-2", "0", "2", "4", "6"}},
 	} {
 		points := []Point{{c.values[0], "first"}, {Value: 1e9}, {c.values[1], "last"}}
-		plot := (&Chart{Bars: c.bars, Labels: []string{"1", "2", "3"}, Series: []Series{{Points: points}}}).Plot()
+		plot := (&Chart{Labels: []string{"1", "2", "3"}, Series: []Series{{Points: points}}}).Plot()
 		var levels []string
 		for _, level := range plot.Levels {
 			levels = append(levels, level.Text)

@@ -140,6 +140,8 @@ func (l Language) Choose(options ...Option) []Option {
 type Button struct {
 	Label, Value string
 	Secondary    bool
+	// Sides complete the label of an order's button. market.css shows the one whose radio button is chosen.
+	Sides []Option
 }
 
 // Fill enters values and errors into the form, by field name.

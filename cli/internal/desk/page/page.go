@@ -43,6 +43,10 @@ func walk(blocks []Block, visit func(Block)) {
 			walk(b.Blocks, visit)
 		case *Fold:
 			walk(b.Blocks, visit)
+		case Panels:
+			for _, panel := range b {
+				walk(panel.Blocks, visit)
+			}
 		case *Columns:
 			walk(b.Left, visit)
 			walk(b.Right, visit)

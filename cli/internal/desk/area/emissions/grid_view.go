@@ -216,7 +216,7 @@ func (g *facilityGrid) valuesOf(f *tx.Finding) (places []gridPlace) {
 func monthsChart(v *core.Visit, g *facilityGrid, verified monthTonnes) *page.Chart {
 	year, before := g.y.year, &companyYear{EmissionYear: &tx.EmissionYear{}}
 	v.Attempt(func() { before.evidence = filedMonths(v, g.y.company, year-1, g.Id) })
-	chart := &page.Chart{Title: v.T("%v各月排放量（吨）", "Emissions of %v by month (t)", g.Id), Bars: true}
+	chart := &page.Chart{Title: v.T("%v各月排放量（吨）", "Emissions of %v by month (t)", g.Id)}
 	add := func(name string, tonnes monthTonnes) {
 		series, sum := page.Series{Name: name, Points: make([]page.Point, len(everyMonth))}, tx.Tonnes(0)
 		for month, t := range tonnes {

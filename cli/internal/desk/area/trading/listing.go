@@ -197,6 +197,9 @@ func listingChooser(v *core.Visit, chosen listing, all []listing) (blocks []page
 			batches.Options = append(batches.Options, page.Option{Value: l.Instrument, Label: l.name(v)})
 		}
 	}
+	if chosen.ccer { // the list of batches takes the room of the vintages
+		tabs.Links = []page.Link{{Text: v.T("配额", "Allowances"), Href: v.Link("market")}}
+	}
 	if tradesCCER(v) {
 		tabs.Links = append(tabs.Links, page.Link{Text: "CCER", Href: v.Link("market", "market", "ccer"), Current: chosen.ccer})
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/candles"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
@@ -58,34 +59,38 @@ func showMarket(v *core.Visit) *page.Page {
 		p.Add(page.Paragraph(v.T("暂无可交易的品种。%v", "There is nothing to trade yet. %v", when)))
 		return p
 	}
-	var own []tx.OrderRecord
-	var business []page.Block
-	if v.Is(exchanges...) {
-		business = oversight(v, l.Instrument)
-	} else {
-		own = domain.OpenOrders(v)
-		business = ownTrading(v, own)
+	switch {
+	case !matched && v.Is(exchanges...):
+		p.Add(append(oversight(v, l.Instrument), priceCharts(v, dailyPrices(v, l)))...)
+	case !matched:
+		p.Add(append(ownOrders(v, domain.OpenOrders(v)), todaysTrades(v), priceCharts(v, dailyPrices(v, l)))...)
+	case v.Is(exchanges...):
+		p.Add(newTicket(v, parameters, l).marketPanels(nil))
+		p.Add(oversight(v, l.Instrument)...)
+	default:
+		t, own := newTicket(v, parameters, l), domain.OpenOrders(v)
+		if v.Request.Method == http.MethodGet {
+			t.prefill()
+		}
+		p.Scripts = []string{"market.js"}
+		p.Add(t.marketPanels(own, panel("ticket", "", orderForm(v, t)),
+			panel("orders", v.T("我的申报", "Your orders"), ownOrders(v, own)...),
+			panel("fills", v.T("我的成交", "Your trades"), todaysTrades(v))))
 	}
-	if !matched {
-		p.Add(append(business, dailyPriceChart(v, l))...)
-		return p
-	}
-	t := newTicket(v, parameters, l)
-	book, trades := live("book", orderBook(v, &t.board, own)), live("tape", latestTrades(v, l.Instrument))
-	charts := live("prices", priceCharts(v, l)...)
-	p.Add(live("figures", t.figures()))
-	if v.Is(exchanges...) {
-		p.Add(columns(book, trades))
-		p.Add(append(business, charts)...)
-		return p
-	}
-	if v.Request.Method == http.MethodGet {
-		t.prefill()
-	}
-	p.Scripts = []string{"market.js"}
-	p.Add(columns(book, orderForm(v, t)))
-	p.Add(append(business, columns(charts, trades))...)
 	return p
+}
+
+func panel(name, label string, blocks ...page.Block) page.Panel {
+	return page.Panel{Name: name, Label: label, Blocks: blocks}
+}
+
+// marketPanels surrounds a trader's panels with the market's, in the order in which a phone shows them.
+func (t *ticket) marketPanels(own []tx.OrderRecord, traders ...page.Panel) page.Panels {
+	v, l := t.v, t.listing
+	first := page.Panels{panel("figures", "", live("figures", t.figures())),
+		panel("book", "", live("book", orderBook(v, &t.board, own)))}
+	return append(append(first, traders...), panel("chart", "", priceCharts(v, dailyPrices(v, l), todaysPrices(v, l))),
+		panel("tape", v.T("市场成交", "The market's trades"), live("tape", latestTrades(v, l.Instrument))))
 }
 
 var outsideMatching = text("本网络由交易机构的系统撮合，请在该系统中申报。",
@@ -213,53 +218,62 @@ func latestTrades(v *core.Visit, instrument string) *page.Table {
 	return t
 }
 
-func addPricePoint(v *core.Visit, c *page.Chart, label string, price tx.Fen) {
-	if c.Series == nil {
-		c.Series = make([]page.Series, 1)
+// priceCharts draws the charts that have prices side by side.
+func priceCharts(v *core.Visit, charts ...candles.Chart) *page.Live {
+	const panelWidth, phoneWidth, height, fewest = 720, 340, 180, 24
+	all := live("prices")
+	charts = slices.DeleteFunc(charts, func(c candles.Chart) bool { return len(c.Periods) == 0 })
+	for _, c := range charts {
+		summary := v.T("%v：从%v到%v", "%v: from %v to %v", c.Title, c.Periods[0].Open, c.Periods[len(c.Periods)-1].Close)
+		sized := func(class string, width int) candles.Chart {
+			return candles.Chart{Title: summary, Class: class, Width: width, Height: height, Fewest: fewest,
+				Periods: c.Periods, Joined: c.Joined}
+		}
+		all.Blocks = append(all.Blocks,
+			&page.Prices{Title: c.Title, Wide: sized("wide", panelWidth/len(charts)), Narrow: sized("narrow", phoneWidth)})
 	}
-	s := &c.Series[0]
-	c.Labels, s.Points = append(c.Labels, label), append(s.Points, page.Point{Value: float64(price) / 100, Text: v.Show(price)})
-	c.Summary = v.T("%v：从%v到%v", "%v: from %v to %v", c.Title, s.Points[0].Text, price)
+	if len(charts) == 0 {
+		return live("prices", page.Paragraph(v.T("近%v天没有挂牌成交。有成交后，这里显示价格走势。",
+			"There was no listed trade in the last %v days. The chart starts with the next one.", priceChartDays)))
+	}
+	return all
 }
 
-func priceCharts(v *core.Visit, l listing) []page.Block {
-	today, daily := &page.Chart{Title: v.T("今日挂牌成交价（元/吨）", "Today's listed prices (yuan/t)")}, dailyPriceChart(v, l)
+func todaysPrices(v *core.Visit, l listing) candles.Chart {
+	c := candles.Chart{Title: v.T("今日挂牌成交价（元/吨）", "Today's listed prices (yuan/t)")}
 	in := &marketdata.GetCandlesRequest{Instrument: l.Instrument, Day: domain.TradingDay(v), Minutes: 5}
-	for _, c := range core.List(v, domain.MarketData(v).GetCandles, in, (*marketdata.GetCandlesResponse).GetCandles) {
-		if today.Series == nil {
-			addPricePoint(v, today, v.T("开盘", "Open"), c.Open)
-		}
-		addPricePoint(v, today, strings.TrimSuffix(clockTime(v, c.Start), ":00"), c.Close)
+	for _, q := range core.List(v, domain.MarketData(v).GetCandles, in, (*marketdata.GetCandlesResponse).GetCandles) {
+		c.Periods = append(c.Periods, candles.Period{Label: strings.TrimSuffix(clockTime(v, q.Start), ":00"),
+			Open: q.Open, High: q.High, Low: q.Low, Close: q.Close, Tonnes: q.Tonnes})
 	}
-	heading := page.Heading(v.T("价格走势", "Prices"))
-	if today.Series == nil && daily.Series == nil {
-		return []page.Block{heading,
-			page.Paragraph(v.T("近%v天没有挂牌成交。", "There was no listed trade in the last %v days.", priceChartDays))}
-	}
-	return []page.Block{heading, today, daily}
+	return c
 }
 
 const priceChartDays = 90
 
-// dailyPriceChart plots the closing prices of a vintage, or the average listed prices of a batch.
-func dailyPriceChart(v *core.Visit, l listing) *page.Chart {
-	c, from := &page.Chart{Title: v.T("每日收盘价（元/吨）", "Daily closing prices (yuan/t)")}, v.DaysAgo(priceChartDays)
-	add := func(day tx.Day, price tx.Fen) { addPricePoint(v, c, day.String()[len("2006-"):], price) }
+// dailyPrices has the closed days. One without listed trades has only a close, and a batch only its average price.
+func dailyPrices(v *core.Visit, l listing) candles.Chart {
+	c, from := candles.Chart{Title: v.T("每日价格（元/吨）", "Daily prices (yuan/t)")}, v.DaysAgo(priceChartDays)
+	add := func(day tx.Day, q tx.Quote) {
+		c.Periods = append(c.Periods, candles.Period{Label: day.String()[len("2006-"):], Close: q.Close, Tonnes: q.ListedTonnes,
+			Open: cmp.Or(q.Open, q.Close), High: max(q.High, q.Close), Low: min(cmp.Or(q.Low, q.Close), q.Close)})
+	}
 	if l.ccer {
-		c.Title = v.T("每日挂牌成交均价（元/吨）", "Daily average listed prices (yuan/t)")
+		c.Title, c.Joined = v.T("每日挂牌成交均价（元/吨）", "Daily average listed prices (yuan/t)"), true
 		in := &ccerdata.ListCCERBulletinsRequest{From: from, ByBatch: true}
 		bulletins := core.List(v, domain.CCERData(v).ListCCERBulletins, in, (*ccerdata.ListCCERBulletinsResponse).GetBulletins)
 		for _, b := range bulletins {
 			if tonnes := tx.Fen(b.ListedTonnes); b.Batch == l.Instrument && tonnes > 0 && b.Day != v.Head.OpenDay {
-				add(b.Day, (b.ListedAmount+tonnes/2)/tonnes)
+				add(b.Day, tx.Quote{Close: (b.ListedAmount + tonnes/2) / tonnes, ListedTonnes: b.ListedTonnes})
 			}
 		}
 		return c
 	}
 	for _, b := range core.List(v, v.Client.ListBulletins, &api.ListBulletinsRequest{From: from, To: v.Head.Day},
 		(*api.ListBulletinsResponse).GetBulletins) {
-		if q := core.Find(b.Instruments, func(q tx.Quote) bool { return q.Instrument == l.Instrument }); b.Closed && q.Close > 0 {
-			add(b.Day, q.Close)
+		q := core.Find(b.Instruments, func(q tx.Quote) bool { return q.Instrument == l.Instrument })
+		if b.Closed && q.Close > 0 {
+			add(b.Day, q)
 		}
 	}
 	return c
@@ -294,11 +308,13 @@ func removedOrders(v *core.Visit) (all []tx.OrderEvent) {
 	return all
 }
 
-// ownTrading shows the party's orders and trades of the day, in all instruments.
-func ownTrading(v *core.Visit, open []tx.OrderRecord) []page.Block {
+// ownOrders shows the party's open and removed orders, in all instruments.
+func ownOrders(v *core.Visit, open []tx.OrderRecord) []page.Block {
 	index := newIndex(v)
 	t := v.Table(text("我的未成交申报", "Your open orders"),
 		text("申报|价格（元）|未成交（吨）|已成交（吨）|办理", "Order|Price (yuan)|Open (t)|Traded (t)|Action"))
+	t.Empty = v.T("没有未成交的申报。申报后未成交的部分列在这里，可以撤单。",
+		"No open orders. Place one: what does not trade waits here, where you can withdraw it.")
 	for _, o := range open {
 		name := index.cell(v.Label(o.Side), o.Instrument)
 		if o.Kind != tx.Listed {
@@ -309,10 +325,10 @@ func ownTrading(v *core.Visit, open []tx.OrderRecord) []page.Block {
 		}
 		t.Row(withLapse(v, name, &o), o.LimitPrice, o.Quantity-o.Filled, o.Filled, orderWithdrawal(v, &o))
 	}
-	// These blocks come and go in a part of their own, so that a refresh keeps what is typed into the lists' search fields.
-	occasional := live("removed")
+	// These blocks come and go in parts of their own, so that a refresh keeps what is typed into the lists' search fields.
+	occasional, tools := live("removed"), live("order-tools")
 	if len(open) > 1 && v.MayAsk("WithdrawAllOrders") {
-		occasional.Blocks = append(occasional.Blocks, page.Buttons{v.ActionLink("WithdrawAllOrders")})
+		tools.Blocks = append(tools.Blocks, page.Buttons{v.ActionLink("WithdrawAllOrders")})
 	}
 	removed := v.Table(text("今日被撤销的申报", "Removed from your orders today"),
 		text("申报|价格（元）|撤销量（吨）|原因", "Order|Price (yuan)|Removed (t)|Cause"))
@@ -325,8 +341,10 @@ func ownTrading(v *core.Visit, open []tx.OrderRecord) []page.Block {
 	}) || len(removed.Rows) > 0 {
 		removed.Empty = v.T("暂时无法读取，请稍后刷新。", "This could not be read. Reload the page later.")
 		occasional.Blocks = append(occasional.Blocks, removed)
+		tools.Blocks = append(tools.Blocks, &page.Message{Tone: page.Waiting,
+			Links: []page.Link{{Text: removed.Title, Href: "#removed"}}})
 	}
-	return []page.Block{live("own", t), occasional, todaysTrades(v)}
+	return []page.Block{live("own", t), occasional, tools}
 }
 
 func orderWithdrawal(v *core.Visit, o *tx.OrderRecord) page.Link {
@@ -334,7 +352,10 @@ func orderWithdrawal(v *core.Visit, o *tx.OrderRecord) page.Link {
 }
 
 func todaysTrades(v *core.Visit) *page.Live {
-	return live("fills", tradesTable(v, text("我的今日成交", "Your trades today"), domain.OwnTrades(v, v.Head.Day)))
+	t := tradesTable(v, text("我的今日成交", "Your trades today"), domain.OwnTrades(v, v.Head.Day))
+	t.Empty = v.T("今日尚无成交。以往的成交请在“账户”中查询。", "No trades yet today. Find earlier ones under Account.")
+	slices.Reverse(t.Rows)
+	return live("fills", t)
 }
 
 var tradeTones = map[tx.TradeState]page.Tone{

@@ -94,6 +94,8 @@ func offerCell(v *core.Visit, index *listingIndex, side, instrument string, numb
 func offersTable(v *core.Visit, parameters map[string]string, index *listingIndex, own []tx.OrderRecord) *page.Table {
 	t := v.Table(text("其他单位的报价", "Block offers of others"),
 		text("报价|价格（元）|数量（吨）|金额（元）|报价方|办理", "Offer|Price (yuan)|Tonnes|Amount (yuan)|From|Action"))
+	t.Empty = v.T("暂无可接受的报价。可点击“发出报价”寻找对手方。",
+		"There is no offer to accept. Make one to find a counterparty.")
 	states := map[string]marketState{}
 	for _, o := range domain.BlockOffers(v, "") {
 		l, to := index.get(o.Instrument), ""
@@ -126,6 +128,7 @@ func offersTable(v *core.Visit, parameters map[string]string, index *listingInde
 func ownOffersTable(v *core.Visit, index *listingIndex, own []tx.OrderRecord) *page.Table {
 	t := v.Table(text("我的报价", "Your offers"),
 		text("报价|价格（元）|数量（吨）|金额（元）|办理", "Offer|Price (yuan)|Tonnes|Amount (yuan)|Action"))
+	t.Empty = v.T("没有未成交的报价。买卖请点击“发出报价”。", "You have no open offer. Make one to buy or sell.")
 	for _, o := range own {
 		if o.Kind == tx.BlockTrade && o.Direct {
 			name := offerCell(v, index, v.Label(o.Side), o.Instrument, o.Number, offerAudience(v, o.Answers, o.To))

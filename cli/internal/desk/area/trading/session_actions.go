@@ -59,7 +59,8 @@ var (
 	sessionLabel     = text("场次", "Session")
 	newSessionNumber = core.Field{Label: text("场次编号", "Session number"), Is: form.NewName | form.Unique,
 		Hint: text("编号将公开。可以沿用建议的编号。", "It will be public. You can keep this suggestion.")}
-	sessionDay    = core.Field{Label: text("竞价日", "Trading day")}
+	sessionDay    = core.Field{Label: text("竞价日", "Bidding day")}
+	amendedDay    = core.Field{Label: text("新竞价日", "New bidding day")}
 	amendedTerm   = core.Field{Is: form.UnsetAtZero}
 	reserveHint   = text("每吨的最低出价。", "The lowest price per tonne that may be bid.")
 	newSlotEffect = text("其他条件不变。原有出价已失效，资金已解锁，买方须重新出价。",
@@ -103,7 +104,7 @@ var sessionActions = []*sessionAction{
 		Fields: core.Fields{"Day": sessionDay, "Document": document}},
 		auction: true, button: text("重新排期", "Set a new slot"), applies: auctionIn(phaseNotHeld), effect: newSlotEffect},
 	{Action: core.Action{Op: new(tx.AmendBidding), Verb: text("变更单向竞价", "amend the bidding session"),
-		Fields: core.Fields{"Tonnes": amendedTerm, "From": amendedTerm, "Until": amendedTerm, "Document": document,
+		Fields: core.Fields{"Day": amendedDay, "Tonnes": amendedTerm, "From": amendedTerm, "Until": amendedTerm, "Document": document,
 			"LowFloor": {Is: form.Checkbox | form.UnsetAtZero}, "CloseFloor": {Is: form.Checkbox | form.UnsetAtZero}}},
 		amends: true, button: text("变更", "Amend"), applies: sessionIn(phaseApplied, phaseComing),
 		effect: text("只能在竞价开始前变更，因此不影响任何出价。"+
@@ -111,7 +112,7 @@ var sessionActions = []*sessionAction{
 			"No bid is affected, because changes end when the slot begins. The seller signs too, except for a postponement "+
 				"while its application is valid. Its locked allowances are adjusted.")},
 	{Action: core.Action{Op: new(tx.AmendAuction), Verb: text("变更拍卖", "amend the auction"),
-		Fields: core.Fields{"Tonnes": amendedTerm, "From": amendedTerm, "Until": amendedTerm, "Document": document,
+		Fields: core.Fields{"Day": amendedDay, "Tonnes": amendedTerm, "From": amendedTerm, "Until": amendedTerm, "Document": document,
 			"Reserve": {Is: form.UnsetAtZero, Hint: reserveHint}}},
 		auction: true, amends: true, button: text("变更", "Amend"), applies: auctionIn(phaseComing),
 		effect: text("只能在竞价开始前变更，因此不影响任何出价。"+

@@ -73,6 +73,8 @@ func showAuctions(v *core.Visit) *page.Page {
 func applicationsTable(v *core.Visit, waiting []*session) *page.Table {
 	t := v.Table(text("待交易机构处理的申请", "Applications that wait for the exchange"), text(
 		"场次|出售方|品种|数量（吨）|申请日|有效期至|办理", "Session|Seller|Vintage|Tonnes|Applied|Valid until|Action"))
+	t.Empty = v.T("没有待处理的申请。卖方申请后，由交易机构在此排期。",
+		"No application waits. Once a seller applies, the exchange sets its day here.")
 	actions := ownSessionActions(v)
 	for _, s := range waiting {
 		var next any
@@ -89,8 +91,11 @@ func applicationsTable(v *core.Visit, waiting []*session) *page.Table {
 func sessionTables(v *core.Visit, all []*session, auctions bool) []page.Block {
 	coming := v.Table(text("进行中和即将举行", "Open and coming"),
 		text("场次|状态|竞价时段|品种|数量（吨）|底价", "Session|Status|Slot|Vintage|Tonnes|Floor"))
+	coming.Empty = v.T("暂无场次。公告后可在此查看条件，并在竞价时段内出价。",
+		"None is announced. Once one is, open it here for its terms and for bidding.")
 	past := v.Table(text("历史场次", "Past sessions"),
 		text("场次|状态|竞价日|品种|数量（吨）|成交量（吨）|成交价", "Session|Status|Day|Vintage|Tonnes|Sold (t)|Price"))
+	past.Empty = v.T("场次结束后，可在此查看结果。", "Results appear here once a session has ended.")
 	slices.SortStableFunc(all, byStart)
 	for _, s := range all {
 		name, status := page.Link{Text: s.Session, Href: sessionLink(v, s.Session)}, v.StateTag(s.phase.name, s.phase.tone)

@@ -337,6 +337,8 @@ func (c *calendar) shareLeft(s *session, bids []tx.OrderRecord) tx.Tonnes {
 func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
 	t := v.Table(text("我的出价", "Your bids"),
 		text("时间|出价（元/吨）|数量（吨）|成交（吨）|状态", "Time|Bid (yuan/t)|Tonnes|Won (t)|Status"))
+	t.Empty = v.T("尚未出价。请在竞价结束前填写数量和出价。",
+		"No bid yet. Enter a quantity and a price before the slot ends.")
 	for _, o := range bids {
 		status := page.Tag(v.T("未成交", "Not won"), "")
 		switch {

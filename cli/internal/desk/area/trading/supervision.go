@@ -108,6 +108,7 @@ func showAlerts(v *core.Visit) *page.Page {
 
 func alertsTable(v *core.Visit, title page.Text, day tx.Day) *page.Table {
 	t, index := v.Table(title, text("预警|单位|品种|情况", "Alert|Companies|Vintage|What was measured")), newIndex(v)
+	t.Empty = v.T("当日没有预警。预警标准见“参数”。", "No alert on this day. The thresholds are under Parameters.")
 	for _, a := range core.List(v, domain.MarketData(v).ListAlerts, &marketdata.ListAlertsRequest{Day: day},
 		(*marketdata.ListAlertsResponse).GetAlerts) {
 		l, companies, measured := index.get(a.Instrument), page.Cell{}, page.Cell{Text: alertMeasure(v, &a)}

@@ -3,6 +3,7 @@ package trading
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"sort"
@@ -37,6 +38,8 @@ type ticket struct {
 	takeable *tx.Tonnes
 	// later is set if others must sign, so that the book can change first.
 	later bool
+	// suggested is the quantity that was offered in place of a refused one.
+	suggested tx.Tonnes
 }
 
 func newTicket(v *core.Visit, parameters map[string]string, l listing) *ticket {
@@ -48,8 +51,7 @@ func newTicket(v *core.Visit, parameters map[string]string, l listing) *ticket {
 func orderForm(v *core.Visit, t *ticket) *page.Form {
 	l := &t.listing
 	price := form.Field[tx.Fen](v.Language, "price", core.FieldLabel[tx.PlaceOrder](v, "Price"))
-	price.Hint = v.T("盘口中不差于此价的申报立即成交，余量挂牌。",
-		"Orders in the book at this price or better trade at once. The rest is placed in the book.")
+	price.Hint = v.T("按此价或更优价成交，余量挂牌。", "Trades at this price or better. The rest waits.")
 	if l.ListedHighest != 0 {
 		price.Hint += v.T("今日价格范围：%v至%v。", " Today's range is %v to %v.", l.ListedLowest, l.ListedHighest)
 	}
@@ -59,10 +61,12 @@ func orderForm(v *core.Visit, t *ticket) *page.Form {
 		tonnes.Hint = v.T("买入或卖出后，自第%v个交易日起方可反向交易同一产品。",
 			"After buying or selling a product, you can do the opposite %v trading days later.", t.parameters["ccer.turn.days"])
 	}
-	side := page.Field{Name: "side", Control: page.Radios, Label: v.T("买入或卖出%v", "Buy or sell %v", l.name(v)),
+	side := page.Field{Name: "side", Control: page.Radios, Label: v.T("买入或卖出%v", "Buy or sell %v", l.Instrument),
 		Options: []page.Option{{Value: "buy", Label: v.T("买入", "Buy")}, {Value: "sell", Label: v.T("卖出", "Sell")}}}
-	return &page.Form{Title: v.T("申报", "Your order"), Action: v.Link("market", "instrument", l.Instrument),
-		Buttons: v.ContinueButton(), Below: []page.Block{t.total()},
+	buttons := v.ContinueButton()
+	buttons[0].Sides = []page.Option{{Value: "buy", Label: v.T("：买入", " to buy")},
+		{Value: "sell", Label: v.T("：卖出", " to sell")}}
+	return &page.Form{Action: v.Link("market", "instrument", l.Instrument), Buttons: buttons, Below: []page.Block{t.total()},
 		Fields: append([]page.Field{side, tonnes, price}, lapseFields[tx.PlaceOrder](v)...)}
 }
 
@@ -71,11 +75,15 @@ func (t *ticket) total() *page.OrderTotal {
 	v, o := t.v, &t.want
 	total := &page.OrderTotal{Source: v.Link("market/total", "instrument", o.Instrument)}
 	o.Tonnes, o.Price = core.TypedSoFar[tx.Tonnes](v, "tonnes"), core.TypedSoFar[tx.Fen](v, "price")
-	if v.Err != nil || o.Side == tx.SideUnspecified || o.Tonnes <= 0 || o.Price <= 0 {
+	priced := v.Err == nil && o.Side != tx.SideUnspecified && o.Price > 0
+	if priced {
+		t.readBook()
+		t.addMost(total)
+	}
+	if !priced || o.Tonnes <= 0 {
 		total.Prompt = v.Show(totalPrompt)
 		return total
 	}
-	t.readBook()
 	r := t.reach()
 	if r.Tonnes > 0 {
 		addLine(total, v.T("按当前盘口立即成交", "Trades at once, as the book stands"), v.Show(r.Tonnes))
@@ -95,14 +103,50 @@ func (t *ticket) total() *page.OrderTotal {
 		if money := spendable(v); net > money {
 			total.Warn(v.T("可用资金还差%v。", "You are %v short.", net-money))
 		}
-	default:
-		if held := saleable(v, t.listing); o.Tonnes > domain.Available(&held) {
-			total.Warn(saleLimit(v, held))
-		}
+	case o.Tonnes > domain.Available(&t.held):
+		total.Warn(saleLimit(v, t.held))
 	}
 	total.Warn(t.listing.sizeProblem(v, t.parameters, tx.Listed, o.Tonnes))
 	total.Warn(t.listing.priceProblem(v, tx.Listed, o.Price))
 	return total
+}
+
+// addMost states the largest order at the entered limit. Without dry runs, it claims only what the balance covers: a
+// hardware key would be asked at each keystroke, and a refresh of the whole page does not replace the form.
+func (t *ticket) addMost(total *page.OrderTotal) {
+	v := t.v
+	var covered tx.Tonnes
+	if t.want.Side == tx.Sell {
+		t.held = saleable(v, t.listing)
+		covered = min(t.largest(), t.turns.toSell(t.held))
+	} else {
+		covered = t.affordable(t.largest(), spendable(v))
+	}
+	if !v.Config.OnDevice() && (!core.InBackground(v) || v.Path() == "market/total") {
+		if most, known := t.mostAccepted(covered); known {
+			addLine(total, v.T("按此限价最多可%v", "Most you can %v at this limit", v.Term(t.want.Side)), v.Show(most))
+			return
+		}
+	}
+	addLine(total, v.T("余额足够申报", "Your balance covers"), v.Show(covered))
+}
+
+// mostAccepted tries a quantity on a copy of the ticket and follows its suggestions, so that every ledger rule counts.
+func (t *ticket) mostAccepted(tonnes tx.Tonnes) (most tx.Tonnes, known bool) {
+	v, trial := *t.v, *t
+	trial.v, trial.book.Barred, v.Report = &v, maps.Clone(t.book.Barred), nil
+	const maxSuggestions = 4 // the book's reach, the holding limit, the money and the least size
+	for i := 0; i <= maxSuggestions && tonnes > 0; i++ {
+		v.In = &form.Input{Language: v.Language, Errors: map[string]string{}}
+		trial.want.Tonnes, trial.suggested, trial.takeable = tonnes, 0, nil
+		trial.checkEntry()
+		trial.acceptedPlan()
+		if !v.In.Failed() {
+			return tonnes, v.Err == nil
+		}
+		tonnes = trial.suggested
+	}
+	return 0, tonnes == 0 && v.Err == nil
 }
 
 func showOrderTotal(v *core.Visit) *page.Page {
@@ -134,17 +178,23 @@ func submitOrder(v *core.Visit) {
 	}
 	t.held = saleable(v, l)
 	t.readBook()
-	const maxTrials = 8 // each can find one order of the party's group
-	operations := t.plan()
-	for i := 0; i < maxTrials && !t.failed() && t.learnFromTrial(operations); i++ {
-		operations = t.plan()
-	}
+	operations := t.acceptedPlan()
 	from := signing.NewOrigin(v)
 	from.Entered.Variant, from.Stale = t.want.Price.String(), changedBook
 	if t.later && t.reach().Tonnes > 0 {
 		from.Note = takingNote
 	}
 	signing.ProposeFor(v, v.Self.Id, operations, from)
+}
+
+// acceptedPlan returns operations that pass the ledger's dry run, or fails the form.
+func (t *ticket) acceptedPlan() []tx.Operation {
+	const maxTrials = 8 // each can find one order of the party's group
+	operations := t.plan()
+	for i := 0; i < maxTrials && !t.failed() && t.learnFromTrial(operations); i++ {
+		operations = t.plan()
+	}
+	return operations
 }
 
 // takingNote explains why an order that would need a colleague's signature only takes, and does not place the rest.
@@ -284,11 +334,17 @@ func (t *ticket) suggestAffordable() {
 	t.v.In.Fail("tonnes", "资金不足：含手续费共需%v，可用%v。请通过结算银行入金，或减少数量。",
 		"There is not enough money: this needs %v with fees, and you have %v. "+
 			"Pay money in at the settlement bank, or lower the quantity.", t.cost(r, t.want.Tonnes), money)
-	most := tx.Tonnes(sort.Search(int(t.want.Tonnes), func(n int) bool { return t.cost(r, tx.Tonnes(n+1)) > money }))
+	t.suggest(t.affordable(t.want.Tonnes, money))
+}
+
+// affordable returns how many of some tonnes the money buys, with fees.
+func (t *ticket) affordable(tonnes tx.Tonnes, money tx.Fen) tx.Tonnes {
+	r := t.book.Reach(*cmp.Or(t.takeable, &tonnes))
+	most := tx.Tonnes(sort.Search(int(tonnes), func(n int) bool { return t.cost(r, tx.Tonnes(n+1)) > money }))
 	if most-r.Tonnes < t.listing.least(t.parameters, tx.Listed) {
 		most = min(most, r.Tonnes)
 	}
-	t.suggest(most)
+	return most
 }
 
 // cost returns the money that buying a number of tonnes locks, with fees.
@@ -357,6 +413,7 @@ func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 // suggest links to the same order for fewer tonnes, and to other ways forward.
 func (t *ticket) suggest(tonnes tx.Tonnes, links ...page.Link) {
 	v := t.v
+	t.suggested = tonnes
 	if tonnes > 0 && t.want.Side != tx.SideUnspecified {
 		links = append(links, page.Link{Text: v.T("改为%v%v", "%v %v instead", v.Label(t.want.Side), tonnes),
 			Href: v.Link("market", "instrument", t.want.Instrument, "side", v.In.Values.Get("side"), "tonnes", int64(tonnes),
