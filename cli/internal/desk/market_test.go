@@ -134,7 +134,7 @@ func TestMarketOffersAreNegotiatedFromTheirRows(t *testing.T) {
 	contains(t, seller.get("en/actions/WithdrawOrder").text(), "sell 100,000 t of CEA23 at 80.00")
 	contains(t, buyer.get(offers).text(), "Only to Entity 1 80.00 100,000 8,000,000.00 Entity 2")
 	seller.signRow(offers, "WithdrawOrder")
-	contains(t, buyer.get(offers).text(), "Block offers of others None")
+	contains(t, buyer.get(offers).text(), "Block offers of others There is no offer")
 }
 
 func TestMarketIsSupervisedFromItsRows(t *testing.T) {

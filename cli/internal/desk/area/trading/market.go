@@ -353,7 +353,8 @@ func orderWithdrawal(v *core.Visit, o *tx.OrderRecord) page.Link {
 
 func todaysTrades(v *core.Visit) *page.Live {
 	t := tradesTable(v, text("我的今日成交", "Your trades today"), domain.OwnTrades(v, v.Head.Day))
-	t.Empty = v.T("今日尚无成交。以往的成交请在“账户”中查询。", "No trades yet today. Find earlier ones under Account.")
+	t.Empty = v.T("今日尚无成交。以往的成交请在“账户”中查询。",
+		"No trades yet today. Find earlier ones under Account.")
 	slices.Reverse(t.Rows)
 	return live("fills", t)
 }
