@@ -126,6 +126,3 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, zh, en string) {
 		Blocks: []page.Block{&page.Message{Tone: page.Bad, Title: l.T(zh, en), Lines: []string{remedy}}},
 	})
 }
-
-// InBackground reports whether a script, not the person, made the request.
-func InBackground(v *Visit) bool { return v.Request.Header.Get(backgroundHeader) != "" }

@@ -75,6 +75,7 @@ func showHome(v *Visit) *page.Page {
 	p.Add(a.Top...)
 	lists := []page.Block{&page.Tasks{Title: v.T("待我办理", "To do"),
 		Empty: v.T("目前没有待办事项。", "Nothing waits for you."), Items: a.Todo}}
+	lists = append(lists, savedForms(v)...)
 	if len(a.Waiting) > 0 {
 		lists = append(lists, &page.Tasks{Title: v.T("等待他人办理", "Waiting for others"), Items: a.Waiting})
 	}

@@ -181,7 +181,7 @@ func keepInput(v *Visit, p *page.Page) {
 	})
 	posted, saved := v.Request.Method == http.MethodPost, &v.work.saved
 	failed := posted && len(forms) > 0 && saveInput(v) != nil
-	afresh := !posted && !v.Request.URL.Query().Has(resumeKey) && v.Request.Header.Get(backgroundHeader) == ""
+	afresh := !posted && !v.Request.URL.Query().Has(resumeKey) && ByPerson(v.Request)
 	for _, f := range forms {
 		f.Autosave = &page.Autosave{Token: saved.Token(""), Title: JoinNames(p.Title, p.Caption),
 			Holder: v.desk.holder(), Failed: failed}

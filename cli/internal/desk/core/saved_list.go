@@ -26,12 +26,15 @@ func discardLink(v *Visit, saved *form.Saved) page.Link {
 	return page.Link{Text: v.T("删除草稿", "Discard the draft"), Href: v.Link("drafts/" + saved.ID)}
 }
 
-// addSavedForms lists the person's drafts on the home page.
-func addSavedForms(v *Visit, p *page.Page) {
+// savedForms lists the person's drafts on the home page.
+func savedForms(v *Visit) []page.Block {
 	all, err := listedForms(v)
 	if err != nil {
-		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("无法读取草稿。", "Your drafts cannot be read."),
-			Lines: []string{err.Error()}})
+		return []page.Block{&page.Message{Tone: page.Waiting, Title: v.T("无法读取草稿。", "Your drafts cannot be read."),
+			Lines: []string{err.Error()}}}
+	}
+	if len(all) == 0 {
+		return nil
 	}
 	t := v.Table(text("我的草稿（尚未签名）", "Your drafts, not signed yet"), text("表单|保存时间|操作", "Form|Saved|Action"))
 	for _, saved := range all {
@@ -41,9 +44,7 @@ func addSavedForms(v *Visit, p *page.Page) {
 		}
 		t.Row(page.Link{Text: saved.Title, Href: v.Link("") + resumePath(&saved)}, savedAt(v, &saved), discardLink(v, &saved))
 	}
-	if len(all) > 0 {
-		p.Add(t)
-	}
+	return []page.Block{t}
 }
 
 func requestedDraft(v *Visit) form.Saved {

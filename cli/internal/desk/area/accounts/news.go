@@ -66,7 +66,7 @@ func selectNews(v *core.Visit, events []*api.Event, seen uint64, expanded bool) 
 		}
 	}
 	for _, e := range slices.Backward(events) {
-		if !e.Accepted || bookedHere[string(e.Id)] || e.GetReceipt().GetParty() == v.Self.Id && !signedWithColleague(v, e) {
+		if !e.Accepted || bookedHere[string(e.Id)] || e.GetReceipt().GetParty() == v.Self.Id && !signedByColleague(v, e) {
 			continue
 		}
 		trade := len(e.Operations) == 0 || slices.ContainsFunc(e.Operations, isMarketRoutine)
@@ -80,10 +80,10 @@ func selectNews(v *core.Visit, events []*api.Event, seen uint64, expanded bool) 
 	return shown, hidden
 }
 
-func signedWithColleague(v *core.Visit, e *api.Event) bool {
+func signedByColleague(v *core.Visit, e *api.Event) bool {
 	signers, _ := signersOf(v, e)
 	me := v.KeyRecord(v.OwnKey()).GetPerson()
-	return len(signers) > 1 && slices.ContainsFunc(signers, func(s tx.Signatory) bool { return s.Person == me })
+	return slices.ContainsFunc(signers, func(s tx.Signatory) bool { return s.Person != me })
 }
 
 func isMarketRoutine(op tx.Operation) bool {

@@ -122,7 +122,7 @@ func (t *ticket) addMost(total *page.OrderTotal) {
 	} else {
 		covered = t.affordable(t.largest(), spendable(v))
 	}
-	if !v.Config.OnDevice() && (!core.InBackground(v) || v.Path() == "market/total") {
+	if !v.Config.OnDevice() && (core.ByPerson(v.Request) || v.Path() == "market/total") {
 		if most, known := t.mostAccepted(covered); known {
 			addLine(total, v.T("按此限价最多可%v", "Most you can %v at this limit", v.Term(t.want.Side)), v.Show(most))
 			return
