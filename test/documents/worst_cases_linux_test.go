@@ -141,6 +141,7 @@ func (s *site) worstCases() map[string]worstCase {
 	return map[string]worstCase{
 		"/":                       fixed(other(404, "GET /x"), bad(404, "GET /x"), with(bad(400, "GET /x"), manyHeaders+"z:")),
 		"GET /healthz":            fixed(anybody(200, "GET /healthz"), anybody(200, "GET /healthz")),
+		"GET /v1/due":             fixed(other(200, "GET /v1/due"), bad(200, "GET /v1/due")),
 		"GET /v1/uploads/{party}": fixed(other(200, "GET "+others), bad(200, "GET "+own)),
 		"PUT /v1/uploads/{party}/{sha256}": {
 			func() call { return upload(rand.Text()) },

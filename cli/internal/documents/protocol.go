@@ -57,6 +57,9 @@ type UnnamedFile struct {
 	NamedBy string `json:"named_by"`
 }
 
+// MaxDue is the number of files after which the list of those that are due ends.
+const MaxDue = 100
+
 // MaxRemovals is the number of uploads that one request can remove.
 const MaxRemovals = 50
 
@@ -114,6 +117,11 @@ func StatusOf(err error) int {
 // Unavailable reports whether the service or one of its stores is at fault, so that the same request may succeed later.
 func Unavailable(err error) bool {
 	return StatusOf(err) >= http.StatusInternalServerError || StatusOf(err) == http.StatusTooManyRequests
+}
+
+// Lacks reports whether a download failed because the file was never uploaded, or is lost.
+func Lacks(err error) bool {
+	return StatusOf(err) == http.StatusNotFound || StatusOf(err) == http.StatusGone
 }
 
 // FileURL is the address of a file at a service, which is given as URL or NAME=URL.

@@ -31,6 +31,7 @@ const (
 	keyCounters = fromLog + "counters"
 	mentions    = fromLog + "file/"    // FOLDER/SHA256/SENDER/RECORD NUL NAME: a documents.File
 	named       = fromLog + "named/"   // SENDER/SHA256: true
+	awaited     = fromLog + "awaited/" // SENDER/FOLDER/SHA256: true, if it was named before its upload
 	versions    = fromLog + "version/" // FOLDER/RECORD: the index of a replaceable record's newest version
 	stores      = "store/"             // NAME: true
 	uploads     = "upload/"            // PARTY/SHA256: an Upload
@@ -77,7 +78,7 @@ func Open(dir string) (*Catalog, error) {
 	if err == nil {
 		c.check, _, err = get[Check](c.db, keyCheck)
 		err = errors.Join(err, scan(c.db, uploads, "", func(id string, u Upload) error { c.count(id, u, 1); return nil }))
-		err = errors.Join(err, c.openRecord(dir))
+		err = errors.Join(err, c.openRecord(dir), c.indexAwaited())
 		if err == nil {
 			return c, nil
 		}
@@ -131,6 +132,8 @@ type Position struct {
 	Leaf []byte
 	// Cut is when the log was last found to have lost entries.
 	Cut time.Time
+	// Awaited is set if the index of awaited files is complete. Earlier releases drop it.
+	Awaited bool
 }
 
 // Position returns the zero value for a new catalog.
@@ -150,7 +153,7 @@ func (c *Catalog) Append(page *filedata.ScanFilesResponse) error {
 	if len(page.Operations) > 0 {
 		err = c.addMentions(b, page.Operations)
 	}
-	if err := errors.Join(err, put(b, keyPosition, Position{page.Next, page.LastLeaf, p.Cut})); err != nil {
+	if err := errors.Join(err, put(b, keyPosition, Position{page.Next, page.LastLeaf, p.Cut, true})); err != nil {
 		return err
 	}
 	return b.Commit(pebble.NoSync)
@@ -167,6 +170,7 @@ func (c *Catalog) addMentions(b *pebble.Batch, operations []filedata.FileOperati
 		for _, r := range append(passed, fileref.Named(o.Sender, &o.Operation, counters)...) {
 			key := mentions + strings.Join([]string{string(r.Folder), r.SHA256, r.Sender, r.Record}, "/") + "\x00" + r.Name
 			err = errors.Join(err, put(b, key, documents.File{Ref: r, Index: o.Index, Time: o.Time}), put(b, named+ID(&r), true))
+			err = errors.Join(err, c.await(b, documents.File{Ref: r}))
 			if r.Replaceable() {
 				err = errors.Join(err, put(b, versionKey(&r), o.Index))
 			}

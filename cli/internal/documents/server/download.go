@@ -67,15 +67,15 @@ func (s *Server) downloadOwn(w http.ResponseWriter, r *http.Request) error {
 	return s.send(w, r, caller.Party, []documents.File{{Ref: fileref.Ref{Record: "upload", SHA256: sum, Sender: caller.Party}}})
 }
 
-// downloadRequested lets a signer read a file before the booking, if it could read it afterwards.
+// downloadRequested lets a signer read a file before the booking, if it could read it afterwards or must vouch for it.
 func (s *Server) downloadRequested(w http.ResponseWriter, r *http.Request) error {
 	caller, err := s.authenticate(r)
 	if err != nil {
 		return err
 	}
-	ref, err := s.inbox.File(r.Context(), r.PathValue("id"), caller.Party, r.PathValue("sha256"))
+	ref, vouches, err := s.inbox.File(r.Context(), r.PathValue("id"), caller, r.PathValue("sha256"))
 	admission.Shrink(r.Context(), 0)
-	if err == nil && !ref.Folder.Public() && caller.Party != ref.Sender {
+	if err == nil && !ref.Folder.Public() && caller.Party != ref.Sender && !vouches {
 		_, err = s.authorize(r, accessTo(ref.Folder))
 	}
 	if err != nil {
@@ -196,10 +196,7 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request) error {
 				page.Next = page.Files[n-1].SHA256
 				return errPageFull
 			}
-			// The stores also have what another instance has received since the last sweep.
-			uploaded := s.known(mentions) || slices.ContainsFunc(candidates(mentions), func(f documents.File) bool {
-				return s.stores.Has(r.Context(), keyOf(catalog.ID(&f.Ref)))
-			})
+			uploaded := s.uploaded(r.Context(), mentions)
 			for _, file := range mentions {
 				file.Uploaded = uploaded
 				page.Files = append(page.Files, file)
@@ -211,4 +208,28 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request) error {
 		}
 		return documents.WriteJSON(w, page)
 	})
+}
+
+// uploaded also asks the stores, which have what another instance has received since the last sweep.
+func (s *Server) uploaded(ctx context.Context, mentions []documents.File) bool {
+	return s.known(mentions) || slices.ContainsFunc(candidates(mentions), func(f documents.File) bool {
+		return s.stores.Has(ctx, keyOf(catalog.ID(&f.Ref)))
+	})
+}
+
+// listDue shows a party the first files that it still has to upload.
+func (s *Server) listDue(w http.ResponseWriter, r *http.Request) error {
+	ctx := r.Context()
+	caller, err := s.authenticate(r)
+	if err != nil {
+		return err
+	}
+	if err := s.sync(ctx); err != nil {
+		return err
+	}
+	due, err := s.catalog.Due(ctx, caller.Party, documents.MaxDue, func(m []documents.File) bool { return s.uploaded(ctx, m) })
+	if err != nil {
+		return err
+	}
+	return documents.WriteJSON(w, documents.Listing{Files: due})
 }

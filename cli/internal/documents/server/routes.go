@@ -14,6 +14,7 @@ const healthRoute = "GET /healthz"
 func (s *Server) addRoutes() {
 	s.handle(healthRoute, admission.Message, s.health)
 	s.handle("GET /v1/uploads/{party}", admission.Message, s.listUnnamed)
+	s.handle("GET /v1/due", admission.Message, s.listDue)
 	s.handle("PUT /v1/uploads/{party}/{sha256}", admission.Transfer, s.upload)
 	s.handle("GET /v1/uploads/{party}/{sha256}", admission.Transfer, s.downloadOwn)
 	s.handle("DELETE /v1/uploads/{party}/{sha256}", admission.Message, s.removeOwn)

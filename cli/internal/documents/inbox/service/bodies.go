@@ -2,9 +2,11 @@ package service
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"io/fs"
 	"net/http"
+	"slices"
 	"time"
 
 	"carbonledger/cli/internal/documents"
@@ -63,45 +65,50 @@ func (s *Service) loadBodies(ctx context.Context, q *request) (bodies [][]byte, 
 	return nil, notFound("transactions of this request any more")
 }
 
-func (s *Service) eachFile(ctx context.Context, q *request, f func(fileref.Ref)) error {
+func (s *Service) eachFile(ctx context.Context, q *request, f func(fileref.Ref, *tx.Body)) error {
 	bodies, err := s.loadBodies(ctx, q)
 	if err != nil {
 		return err
 	}
 	return eachBody(ctx, bodies, func(one inbox.Series) error {
 		for _, file := range one.Files() {
-			f(file.Ref)
+			f(file.Ref, one[0].Body)
 		}
 		return nil
 	})
 }
 
 // File returns the mention of a hash by an open request that involves the reader. It prefers a public one.
-func (s *Service) File(ctx context.Context, id, reader, sum string) (found *fileref.Ref, err error) {
-	q, err := s.findRequest(ctx, id, reader)
+// vouches is set for a verification body that the file's sender asks to cosign a correction with this report.
+func (s *Service) File(ctx context.Context, id string, reader documents.Caller, sum string) (found *fileref.Ref, vouches bool, err error) {
+	q, err := s.findRequest(ctx, id, reader.Party)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	if q.State != inbox.Open {
-		return nil, documents.Errorf(http.StatusConflict, "CLOSED",
+		return nil, false, documents.Errorf(http.StatusConflict, "CLOSED",
 			"the request is %s: fetch the files of booked records by company and year, or by project", q.State)
 	}
-	err = s.eachFile(ctx, q, func(ref fileref.Ref) {
+	corrects := func(op tx.Operation) bool {
+		return hex.EncodeToString(op.GetCorrectEmissions().GetReportSha256()) == sum
+	}
+	err = s.eachFile(ctx, q, func(ref fileref.Ref, body *tx.Body) {
 		if ref.SHA256 == sum && (found == nil || ref.Folder.Public()) {
 			found = &ref
+			vouches = reader.Role == tx.VerificationBody && ref.Sender == q.sender && slices.ContainsFunc(body.Operations, corrects)
 		}
 	})
 	if err == nil && found == nil {
 		err = documents.Errorf(http.StatusNotFound, "NOT_NAMED", "the request does not name this file: check the hash")
 	}
-	return found, err
+	return found, vouches, err
 }
 
 // EachRequestedFile calls f for each hash that one of a party's open requests names.
 func (s *Service) EachRequestedFile(ctx context.Context, party string, f func(sum, request string)) error {
 	open, err := s.openFrom(ctx, party)
 	for i := 0; err == nil && i < len(open); i++ {
-		err = s.eachFile(ctx, open[i], func(ref fileref.Ref) { f(ref.SHA256, open[i].ID) })
+		err = s.eachFile(ctx, open[i], func(ref fileref.Ref, _ *tx.Body) { f(ref.SHA256, open[i].ID) })
 	}
 	return err
 }
