@@ -137,7 +137,7 @@ func TestADesignThatIsNotUploaded(t *testing.T) {
 
 	registry := n.personAt(service.URL, "ccer-registry")
 	check := registry.propose("en/actions/ReviewFile", "Project", "2", "Review", "1", "Returned", "no", "Document", "R")
-	contains(t, check.text(), absent, "commitment of the owner")
+	contains(t, check.text(), absent, "rests on files that are not uploaded", "2 of 2")
 	contains(t, registry.post(check.path).text(), "Nothing was signed")
 	contains(t, registry.post(check.path, "slips", code, "unusual", "on").text(), "Booked")
 

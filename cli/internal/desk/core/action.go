@@ -63,6 +63,8 @@ type Action struct {
 	SumNote  page.Text
 	// WayOut corrects the rule's way out for one content: with another text, or by declaring it final.
 	WayOut func(*tx.Operation) (instead page.Text, final bool)
+	// RestsOnFiles is set if signers rely on the booked files of the year or the project's stage that the operation names.
+	RestsOnFiles bool
 	// Spends is set if the operation takes its Tonnes of its Instrument from the sender's registry holding.
 	Spends bool
 

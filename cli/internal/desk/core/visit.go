@@ -81,10 +81,12 @@ type Visit struct {
 	work *typedWork
 	// names is the desk's map of accounts, which is replaced but never modified.
 	names map[string]accountName
+	// values belong to PerVisit.
+	values *sync.Map
 }
 
 func (d *Desk) newVisit(w http.ResponseWriter, r *http.Request, l page.Language) *Visit {
-	return &Visit{Language: l, Response: w, Request: r, desk: d, Revision: d.revision.Load(),
+	return &Visit{Language: l, Response: w, Request: r, desk: d, Revision: d.revision.Load(), values: new(sync.Map),
 		Config: &d.config, Catalog: d.server.catalog, Client: d.client, Drafts: d.drafts}
 }
 
@@ -113,6 +115,12 @@ func SiteAddress(v *Visit) string {
 func Kept[T any](v *Visit) *T {
 	kept, _ := v.desk.kept.LoadOrStore(reflect.TypeFor[T](), new(T))
 	return kept.(*T)
+}
+
+// PerVisit is like Kept for a value that ends with the request.
+func PerVisit[T any](v *Visit) *T {
+	value, _ := v.values.LoadOrStore(reflect.TypeFor[T](), new(T))
+	return value.(*T)
 }
 
 // Background returns a context that ends with the desk, and a group for which the desk then waits.

@@ -76,3 +76,8 @@ func FolderLinks(v *core.Visit, folder fileref.Folder) []page.Link {
 	}
 	return []page.Link{{Text: v.T("全部文件", "All files"), Href: v.Link("files/" + string(folder))}}
 }
+
+// ArchiveButton downloads a whole folder. It needs a document service.
+func ArchiveButton(v *core.Visit, folder fileref.Folder) page.Buttons {
+	return page.Buttons{{Text: v.T("打包下载（ZIP）", "Download the files as ZIP"), Href: v.Link("archive/" + string(folder))}}
+}

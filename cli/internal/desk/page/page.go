@@ -79,6 +79,8 @@ const (
 // Link is a link. One without Href is plain text.
 type Link struct {
 	Text, Href string
+	// Mark is a warning that follows the text, such as that a file is absent.
+	Mark string
 	// Current marks the page that is shown. Primary draws the link as the page's main button.
 	Current, Primary bool
 	// Count is how much waits behind a menu entry, or "?" if that is unknown.
@@ -97,6 +99,8 @@ type Message struct {
 	Title string
 	Lines []string
 	Links []Link
+	// More are further links, which are folded.
+	More []Link
 }
 
 // Confirmation is the panel that ends a task.

@@ -31,7 +31,7 @@ type Table struct {
 
 // Cell is one cell. Row turns other values into cells.
 type Cell struct {
-	Text, Note, Href string
+	Text, Note, Href, Mark string
 	// Links follow the text, one on each line. One without an address is plain text.
 	Links []Link
 	// Fold hides the note behind this label until the reader opens it.
@@ -91,7 +91,7 @@ func cells(values []any) []Cell {
 		case Cell:
 			row[i] = v
 		case Link:
-			row[i] = Cell{Text: v.Text, Href: v.Href}
+			row[i] = Cell{Text: v.Text, Href: v.Href, Mark: v.Mark}
 		case tx.Fen:
 			row[i] = Cell{Text: bare(v), number: true, money: true, amount: int64(v)}
 		case tx.Tonnes, int, int64:

@@ -17,6 +17,7 @@ func Register(c *core.Catalog) {
 		{Path: "actions/{operation}", Show: showAction, Submit: submitAction},
 		{Path: "check/{draft}", Show: ShowDraft, Submit: submitDraft, Offline: true},
 	})
+	c.Details.Add(evidenceWarnings)
 	c.HomePage.Add(AddPracticeTask)
 	c.Configure.Add(func(drafts *draft.Config, _ *api.Client) {
 		drafts.Final = func(d *draft.Draft, version uint32) bool { return len(finalOperations(c, d, version)) > 0 }

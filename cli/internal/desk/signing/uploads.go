@@ -3,7 +3,7 @@ package signing
 import (
 	"cmp"
 	"context"
-	"net/http"
+	"io"
 	"net/url"
 	"slices"
 	"strings"
@@ -157,33 +157,18 @@ func draftFiles(v *core.Visit, d *draft.Draft) []page.Block {
 	if len(files) == 0 || v.Config.Documents == nil {
 		return nil
 	}
-	left := map[string]bool{}
-	for _, f := range u.Current().Left {
-		left[f.SHA256] = true
-	}
 	labels := NewLookup(v, d).Reader().FileLabels(Effective(d))
-	ctx, cancel := context.WithTimeout(v.Ctx, Briefly.limit(v)) // a silent service must not hold up the page
-	defer cancel()
 	t := v.Table(text("文件", "Files"), text("文件|登记后谁可查看|上传", "File|Readers once it is booked|Upload"))
 	for _, f := range files {
-		link, status := FileLink(v, "", f.SHA256, cmp.Or(f.Name, u.names[f.SHA256])), page.Tag(v.T("已上传", "Uploaded"), page.Good)
+		link, status := draftFileLink(v, d, f.Ref), page.Tag(v.T("已上传", "Uploaded"), page.Good)
 		name := page.Cell{Text: link.Text, Note: labels[f.SHA256]}
 		if f.Name == "" && u.names[f.SHA256] == "" {
 			name = page.Cell{Text: cmp.Or(name.Note, RecordName(v, &f.Ref))}
 		}
-		switch {
-		case left[f.SHA256] && d.State == draft.Unsigned:
+		if link.Mark != "" {
+			status = page.Tag(link.Mark, page.Waiting)
+		} else if u.Unsent(f.SHA256) != nil && d.State == draft.Unsigned {
 			status = page.Cell{Text: v.T("签名时上传至文件服务", "To the document service, when you sign")}
-		case left[f.SHA256]:
-			status = page.Tag(v.T("未上传", "Not uploaded"), page.Waiting)
-		case u.names[f.SHA256] == "":
-			status = uploadStatus(ctx, v, d, &f)
-		}
-		switch {
-		case left[f.SHA256], party != v.Self.Id && !d.Inbox:
-			link.Href = ""
-		case party != v.Self.Id:
-			link.Href = v.Link("file/"+f.SHA256, "request", d.RequestID(), "folder", f.Folder, "name", f.Name)
 		}
 		readers := page.Cell{Text: v.T("有权查看该单位本年度数据者", "Those who may read the company's year")}
 		if f.Folder.Public() {
@@ -197,34 +182,41 @@ func draftFiles(v *core.Visit, d *draft.Draft) []page.Block {
 	return []page.Block{t}
 }
 
-// uploadStatus asks the service for a file that was not chosen at this desk.
-func uploadStatus(ctx context.Context, v *core.Visit, d *draft.Draft, f *attachment.File) page.Cell {
-	unknown := page.Cell{Text: v.T("未能核对是否已上传", "Could not be checked")}
-	route := "/v1/uploads/" + url.PathEscape(f.Sender)
-	if f.Sender != v.Self.Id {
-		if !d.Inbox || OriginOf(d).Proposed {
-			return unknown
-		}
-		route = inbox.FilesRoute(d.RequestID())
-	}
-	response, err := v.Config.Documents.Do(ctx, documents.Request{Method: http.MethodHead, Path: route + "/" + f.SHA256})
-	if err == nil {
-		defer response.Body.Close()
-		return page.Tag(v.T("已上传", "Uploaded"), page.Good)
-	} else if documents.StatusOf(err) == http.StatusNotFound {
-		return page.Tag(v.T("未上传", "Not uploaded"), page.Waiting)
-	}
-	return unknown
+// Unsent returns a chosen file that is not uploaded yet, or nil. It is readable while the draft can be signed.
+func (u *uploads) Unsent(sum string) *io.SectionReader {
+	return core.Find(u.Current().Left, func(f attachment.File) bool { return f.SHA256 == sum }).Content
 }
 
-// FileLink leads to a file of a folder, or without a folder to the own party's upload. It has no address if the desk
-// has no document service.
-func FileLink(v *core.Visit, folder fileref.Folder, sum, name string) page.Link {
-	link := page.Link{Text: cmp.Or(name, v.T("文件%.8v", "File %.8v", sum))}
-	if v.Config.Documents != nil {
-		link.Href = v.Link("file/"+sum, "folder", folder, "name", name)
+// draftPresence checks a file that a draft names. One that signing will upload counts as present.
+func draftPresence(v *core.Visit, d *draft.Draft, f *fileref.Ref) presence {
+	c, u := checksOf(v), cmp.Or(OriginOf(d).Uploads, &uploads{})
+	switch {
+	case d.State != draft.Unsigned && u.Unsent(f.SHA256) != nil:
+		return absent
+	case u.names[f.SHA256] != "", c.files[string(f.Folder)+f.SHA256] == present:
+		return present
+	case f.Sender == v.Self.Id:
+		return c.atRoute(v, "/v1/uploads/"+url.PathEscape(f.Sender), f.SHA256)
+	case d.Inbox && !OriginOf(d).Proposed && !d.Closed && d.State != draft.Answered:
+		return c.atRoute(v, inbox.FilesRoute(d.RequestID()), f.SHA256)
 	}
-	return link
+	return c.inFolder(v, f.Folder, f.SHA256)
+}
+
+// draftFileLink is FileLink for a file that a draft names.
+func draftFileLink(v *core.Visit, d *draft.Draft, f fileref.Ref) page.Link {
+	u, found := cmp.Or(OriginOf(d).Uploads, &uploads{}), draftPresence(v, d, &f)
+	f.Name = cmp.Or(f.Name, u.names[f.SHA256])
+	switch {
+	case d.Refusal != nil && u.Unsent(f.SHA256) != nil:
+		return page.Link{Text: f.Name}
+	case checksOf(v).files[string(f.Folder)+f.SHA256] == present: // perhaps as a predecessor's upload
+	case f.Sender == v.Self.Id:
+		f.Folder = ""
+	case d.Inbox:
+		return linkTo(v, found, &f, "draft", d.ID, "request", d.RequestID())
+	}
+	return linkTo(v, found, &f, "draft", d.ID)
 }
 
 // RecordWords translate the parts of fileref.Ref.Record.
@@ -242,6 +234,22 @@ var SharedFolders = map[fileref.Folder]page.Text{
 	fileref.Notices:       text("公告附件", "Attachments of notices"),
 	fileref.Penalties:     text("处罚决定书", "Penalty decisions"),
 	fileref.Methodologies: text("方法学文本", "Texts of methodologies"),
+}
+
+// FolderName says whose files a folder has.
+func FolderName(v *core.Visit, folder fileref.Folder) string {
+	company, year := folder.Firm()
+	switch number, isProject := strings.CutPrefix(string(folder), "projects/"); {
+	case folder.Opening():
+		return v.T("%v · 开户证明材料", "%v · Proof for the opening", v.Name(company))
+	case company != "":
+		return v.T("%v · %v年度", "%v · %v", v.Name(company), year)
+	case number == "0":
+		return v.T("新的CCER项目", "New CCER project")
+	case isProject:
+		return v.T("CCER项目%06v", "CCER project %06v", number)
+	}
+	return SharedFolders[folder].In(v.Language)
 }
 
 // RecordName describes the record to which a file belongs.

@@ -80,7 +80,8 @@ func actions() []*core.Action {
 				"AnswerSha256": {Label: text("答复文件", "Answer")},
 			}},
 		{Op: new(tx.AttestFile), Heading: domain.UnderCCER, Decision: "Negative",
-			Show: showChosen(among(ownFiles), showOpinion), Read: readChosen(readOpinion), Result: fileResult,
+			RestsOnFiles: true,
+			Show:         showChosen(among(ownFiles), showOpinion), Read: readChosen(readOpinion), Result: fileResult,
 			Fields: core.Fields{
 				"Facts":  {Label: factsLabel},
 				"Report": {Is: form.MayBeEmpty},
@@ -91,9 +92,11 @@ func actions() []*core.Action {
 				"OwnerDays":     {Unit: text("天", "days"), Is: form.MayBeEmpty | form.UnsetAtZero | form.Rare},
 			}},
 		{Op: new(tx.ApplyFile), Heading: domain.UnderCCER, Verb: text("申请登记", "apply for registration"),
-			Show: showChosen(among(ownFiles), showFile), Read: readWith(readGenerated), Result: fileResult},
+			RestsOnFiles: true,
+			Show:         showChosen(among(ownFiles), showFile), Read: readWith(readGenerated), Result: fileResult},
 		{Op: new(tx.ReviewFile), Heading: domain.UnderCCER, Decision: "Returned",
-			Show: showChosen(among(ownFiles), showReview), Read: readChosen(readReview), Result: fileResult,
+			RestsOnFiles: true,
+			Show:         showChosen(among(ownFiles), showReview), Read: readChosen(readReview), Result: fileResult,
 			Fields: core.Fields{
 				"Review": {Is: form.Subject},
 				"Returned": {Label: domain.DecisionLabel, Yes: text("退回项目文件", "Return the file"),
@@ -155,7 +158,8 @@ func actions() []*core.Action {
 			Show: showChosen(amongProjects, showTransfer), Read: readWith(readGenerated), Result: projectResult,
 			Fields: core.Fields{"Document": document}},
 		{Op: new(tx.CorrectProject), Heading: domain.UnderCCER, Verb: text("更正项目数据", "correct the project"),
-			Show: showChosen(amongProjects, showCorrection), Read: readChosen(readCorrection), Result: projectResult,
+			RestsOnFiles: true,
+			Show:         showChosen(amongProjects, showCorrection), Read: readChosen(readCorrection), Result: projectResult,
 			Fields: withDesign(core.Fields{
 				"CorrectProject.Name": projectName, "Grid": grid, "Document": document, "Accept": accepted,
 				"Report": {Label: text("报告期次", "Report"), Is: form.UnsetAtZero},

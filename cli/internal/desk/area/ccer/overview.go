@@ -218,8 +218,9 @@ func methodologyTable(v *core.Visit, on tx.Day) *page.Table {
 		if on != 0 {
 			name.Href = v.Action("PublishProject", "Methodology", m.Code, "Version", m.Version)
 		}
-		if file := signing.FileLink(v, fileref.Methodologies, hex.EncodeToString(m.TextSha256), ""); file.Href != "" && on == 0 {
-			name.Links = []page.Link{{Text: v.T("方法学文本", "Official text"), Href: file.Href}}
+		if v.Config.Documents != nil && on == 0 {
+			name.Links = []page.Link{signing.FileLink(v, fileref.Methodologies, hex.EncodeToString(m.TextSha256), "")}
+			name.Links[0].Text = v.T("方法学文本", "Official text")
 		}
 		basis, period := v.T("按监测数据计算", "Computed"), v.T("%v起", "From %v", m.From)
 		if len(m.Steps) == 0 {

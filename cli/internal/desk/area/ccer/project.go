@@ -228,7 +228,7 @@ func (c *projectView) designFacts() page.Facts {
 // document leads to one of the project's files, if the desk has a document service.
 func (c *projectView) document(name string, sum []byte) page.Cell {
 	link := signing.FileLink(c.Visit, fileref.Project(c.project.Number), hex.EncodeToString(sum), "")
-	return page.Cell{Text: name, Href: link.Href}
+	return page.Cell{Text: name, Href: link.Href, Mark: link.Mark}
 }
 
 func (c *projectView) documents() *page.Table {

@@ -99,12 +99,6 @@ func seriesChecks(v *core.Visit, d *draft.Draft) (blocks []page.Block, slips pit
 }
 
 func reviewMessages(v *core.Visit, r *series.Review) (blocks []page.Block) {
-	if r.ListError != nil {
-		blocks = append(blocks, seriesMessage(v, page.Waiting,
-			text("未能核对文件是否已上传", "Could not check whether the documents are uploaded"), bilingual.Of(r.ListError)))
-	} else if len(r.Absent) > 0 {
-		blocks = append(blocks, seriesMessage(v, page.Bad, series.AbsentTitle, r.Absent...))
-	}
 	if r.SeriesError != nil {
 		blocks = append(blocks, seriesUnchecked(v, r.SeriesError))
 	} else if r.Result != nil {

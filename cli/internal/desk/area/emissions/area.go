@@ -18,7 +18,7 @@ import (
 func Register(c *core.Catalog) {
 	c.AddScreens([]*core.Screen{
 		{Path: "emissions", Menu: text("排放数据", "Emissions"), Order: 100, Roles: domain.EmissionReaders, Show: showOverview},
-		{Path: "emissions/grid", Roles: domain.Companies, Show: showFilingGrid,
+		{Path: "emissions/grid", Roles: domain.EmissionReaders, Show: showFilingGrid,
 			Submit: func(*core.Visit) {}}, // Show reads the grid, because showing it needs the same checks
 		{Path: "emissions/firm/{firm}", Roles: domain.EmissionReaders, Show: showYear},
 		{Path: "emissions/file/{step}", Roles: domain.Companies, Show: showFiling, Submit: submitFiling},

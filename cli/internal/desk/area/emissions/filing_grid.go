@@ -2,6 +2,7 @@ package emissions
 
 import (
 	"cmp"
+	"encoding/hex"
 	"maps"
 	"slices"
 	"strings"
@@ -53,6 +54,10 @@ func (e *gridEditor) filingGrid(facility string) *facilityGrid {
 
 func showFilingGrid(v *core.Visit) *page.Page {
 	year, _ := chosenDataYear(v)
+	if !v.Is(domain.Companies...) { // others get the read-only grid, or choose a company first
+		v.Redirect(yearHomeLink(v, filer(v), year))
+		return nil
+	}
 	p := &page.Page{Caption: yearName(v, filer(v), year), Title: filingGridLink(v, filer(v), year).Text}
 	y := enrolledYear(v, filer(v), year)
 	if y == nil || len(y.Facilities) == 0 || y.Plan == nil {
@@ -223,7 +228,7 @@ func (e *gridEditor) fileCell(at gridPlace) (c page.GridCell) {
 		c.Links = yearFiles(v, e.y, g.files[at]...).Links
 	}
 	for _, f := range chosen {
-		c.Tone, c.Links = page.Waiting, append(c.Links, page.Link{Text: f.Name})
+		c.Tone, c.Links = page.Waiting, append(c.Links, signing.ChosenFileLink(v, hex.EncodeToString(f.Sha256), f.Name))
 	}
 	return c
 }

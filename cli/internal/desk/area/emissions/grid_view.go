@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionyear"
+	"carbonledger/internal/fileref"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
@@ -72,6 +73,9 @@ func filedGrid(v *core.Visit, g *facilityGrid, findings []tx.Finding) []page.Blo
 	blocks = append(blocks, grid, page.Paragraph(v.T(
 		"点击月份可查看各数值的获取方式和佐证文件。黄色为核查更正，红色为有未关闭的问题。",
 		"Open a month for each value's method and evidence. Yellow marks a verification's correction, and red an open finding.")))
+	if v.Config.Documents != nil && y.Plan != nil {
+		blocks = append(blocks, domain.ArchiveButton(v, fileref.FirmYear(y.company, y.year)))
+	}
 	stated := slices.DeleteFunc(append(g.statedRows(""), g.statedRows(facilityPrefix)...), func(at gridPlace) bool {
 		return corrections[at].Field == "" && (g.values[at] == "" || strings.HasPrefix(at.field, facilityPrefix))
 	})
@@ -113,10 +117,15 @@ func evidenceRow(v *core.Visit, g *facilityGrid, months []uint32) page.GridRow {
 	const mostListed = 3
 	return page.GridRow{Label: v.T("佐证文件", "Evidence"), Cells: gridCells(months, func(month uint32) page.GridCell {
 		at := g.at(month, "")
-		if n := len(g.files[at]); n > mostListed {
-			return page.GridCell{Links: []page.Link{{Text: v.T("%v个文件", "%v files", n), Href: monthLink(v, g.y, at)}}}
+		links := yearFiles(v, g.y, g.files[at]...).Links
+		if len(links) > mostListed {
+			all := page.Link{Text: v.T("%v个文件", "%v files", len(links)), Href: monthLink(v, g.y, at)}
+			if marked := slices.DeleteFunc(links, func(l page.Link) bool { return l.Mark == "" }); len(marked) > 0 {
+				all.Mark = v.T("%v：%v个", "%v: %v", marked[0].Mark, len(marked))
+			}
+			links = []page.Link{all}
 		}
-		return page.GridCell{Links: yearFiles(v, g.y, g.files[at]...).Links}
+		return page.GridCell{Links: links}
 	})}
 }
 

@@ -18,10 +18,12 @@ func Register(c *core.Catalog) {
 		{Path: "check/{draft}/file", Show: serveRequestFile, Offline: true},
 		{Path: "files/{folder...}", Show: showFiles, Submit: submitFiles},
 		{Path: "file/{sha256}", Show: serveFile},
+		{Path: "archive/{folder...}", Show: serveArchive},
 	})
 	c.AddActions(actions())
 	c.AddTasks(0, addTasks, tx.Roles()...) // first, because it tells the other areas what is in flight
-	c.OnCopy.Add("files", "file")
+	c.AddTasks(100, addUploadTask, tx.Roles()...)
+	c.OnCopy.Add("files", "file", "archive")
 }
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
