@@ -17,6 +17,8 @@ import (
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
+
+	"github.com/chromedp/chromedp"
 )
 
 const evidenceYear, evidenceGrid = "en/emissions/firm/entity-1?year=2025", "en/emissions/grid?year=2025"
@@ -133,11 +135,19 @@ func TestEvidenceOfACorrectionOpensForItsVerifier(t *testing.T) {
 	o := newOffice(shortFirm(t))
 	o.seat("region").sign("en/actions/CorrectEmissions", "Entity", "entity-1", "Year", "2023", "Tonnes", "43000",
 		"ReportSha256", "@"+writeFile(t, "new.txt", "new"), "Document", "K", "Reason", "Typo")
-	verifier, province := o.seat("verifier"), o.seat("region")
+	verifier := o.seat("verifier")
 	request := verifier.onlyRequest()
 	verifier.opens(request, "new")
-	province.post(request, "do", "address", "to", "entity-2")
-	if o.seat("entity-2").get(verifier.fileLink(verifier.get(request), "new")).html == "new" {
+	id, err := tx.ParseID(request[len(request)-64:])
+	must(t, err)
+	c := inbox.Client{Service: documents.Client{URLs: []string{o.url}}.As(o.Domain, "region", o.key("region")), Domain: o.Domain}
+	stored, err := c.Get(t.Context(), id)
+	must(t, err)
+	_, err = c.Post(t.Context(), stored.Series, inbox.Envelope{To: []string{"entity-2"}})
+	must(t, err)
+	company := o.seat("entity-2")
+	company.onlyRequest()
+	if company.get(verifier.fileLink(verifier.get(request), "new")).html == "new" {
 		t.Error("a company that was addressed by mistake reads the report")
 	}
 }
@@ -169,4 +179,23 @@ func TestEvidenceOfManyCompanies(t *testing.T) {
 	})
 	p := o.seat("region-2")
 	contains(t, p.get(p.onlyRequest()).text(), "plant-100 · 2025: 1 of 1", "95 more", "plant-199 · 2025: 1 of 1", "10 of 200")
+}
+
+func TestEvidenceOpensBesideThePage(t *testing.T) {
+	b := newBrowser(t)
+	n, _, plan := enrolled(t)
+	firm := n.personAt(n.documents().URL, "entity-1")
+	b.at(firm).do(chromedp.Navigate(firm.root + firm.propose(planForm, plan("%PDF-1.4")...).path))
+	_, err := evaluate[bool](b, `!document.querySelector('main a[href*="/file/"]').click()`)
+	must(t, err)
+	await(t, "the panel opens", func() bool {
+		open, _ := evaluate[bool](b, `!!document.querySelector('body > #viewer iframe')`)
+		return open
+	})
+	visible, err := evaluate[bool](b, `document.body.insertAdjacentHTML('beforeend', '<dialog id="locked" open></dialog>'),
+		document.getElementById('viewer').checkVisibility()`)
+	must(t, err)
+	if visible {
+		t.Error("the lock's cover leaves the file on the screen")
+	}
 }

@@ -95,8 +95,8 @@ func evidenceWarnings(v *core.Visit, d *draft.Draft) []page.Block {
 			href = v.Link("files/" + string(folder))
 		}
 		if names := absentNames(v, files, found); len(names) > 0 {
-			lacking = append(lacking, page.Link{Href: href, Text: v.T("%[1]v：%[3]v个文件中缺%[2]v个（%[4]v）", "%v: %v of %v (%v)",
-				name, len(names), len(found), FirstFew(v, names))})
+			lacking = append(lacking, page.Link{Href: href, Text: v.T("%[1]v：%[3]v个文件中缺%[2]v个（%[4]v）",
+				"%v: %v of %v (%v)", name, len(names), len(found), FirstFew(v, names))})
 		}
 		// Without a service, nobody expects a draft's own files to be uploaded.
 		if slices.Contains(slices.Collect(maps.Values(found)), unchecked) && (HasInbox(v) || all[folder].stages != nil) {
@@ -115,7 +115,8 @@ func evidenceWarnings(v *core.Visit, d *draft.Draft) []page.Block {
 	}
 	return slices.Concat(
 		warnOf(v, page.Bad, lacking, text("此业务所依据的文件尚未上传", "This rests on files that are not uploaded"),
-			v.T("无人能打开这些文件。请先让提交单位补传。", "Nobody can open them. Have their senders upload them first.")),
+			v.T("无人能打开这些文件。请先让提交单位补传。",
+				"Nobody can open them. Have their senders upload them first.")),
 		warnOf(v, page.Waiting, unknown, text("未能核对所依据的文件", "The files that this rests on could not be checked"), cause),
 		warnOf(v, page.Waiting, reused, text("多个月份的佐证是同一个文件", "The same file is the evidence of several months"),
 			v.T("请核实该文件确实涵盖这些月份。", "Check that it covers each of them.")))

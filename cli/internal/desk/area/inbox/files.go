@@ -142,7 +142,8 @@ func showFiles(v *core.Visit) *page.Page {
 		Buttons: []page.Button{{Label: v.T("上传", "Upload")}},
 	}
 	if folder == "" {
-		p.Lead = v.T("只有本单位的记录所列的文件，他人才能打开。", "Others can open a file only if one of your records names it.")
+		p.Lead = v.T("只有本单位的记录所列的文件，他人才能打开。",
+			"Others can open a file only if one of your records names it.")
 		due, warning := dueFiles(v, signing.Patiently)
 		p.Add(warning...)
 		if len(due) > 0 {
