@@ -39,7 +39,8 @@ type archive struct {
 }
 
 func (a *archive) write(v *core.Visit, files []documents.File) error {
-	index := page.NewTable("", v.T("记录|文件|状态|路径|SHA-256|提交单位|登记时间", "Record|File|Status|Path|SHA-256|From|Booked"))
+	index := page.NewTable("", v.T("记录|文件|状态|路径|SHA-256|提交单位|登记时间",
+		"Record|File|Status|Path|SHA-256|From|Booked"))
 	for _, f := range files {
 		status := fileStatus(v, &f).Text
 		saved, err := a.add(v, &f)
