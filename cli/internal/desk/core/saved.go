@@ -166,13 +166,18 @@ func resumePath(saved *form.Saved) string {
 	return path + "?" + strings.TrimPrefix(query+"&", "&") + resumeKey + "=" + saved.ID
 }
 
-// keepInput saves what was posted to a page, and lets its forms save themselves. If the page was opened afresh and one
-// of its forms has been saved before, it redirects there.
-func keepInput(v *Visit, p *page.Page) {
+// CacheFiles keeps the input's files for the page that refers to them.
+func CacheFiles(v *Visit) {
 	v.desk.entered.Put(v.In)
 	if v.desk.secretKey.Load() == nil { // locked during this request
 		v.desk.entered.Clear()
 	}
+}
+
+// keepInput saves what was posted to a page, and lets its forms save themselves. If the page was opened afresh and one
+// of its forms has been saved before, it redirects there.
+func keepInput(v *Visit, p *page.Page) {
+	CacheFiles(v)
 	var forms []*page.Form
 	p.Walk(func(b page.Block) {
 		if f, ok := b.(*page.Form); ok && f.TakesInput() {

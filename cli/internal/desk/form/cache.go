@@ -124,16 +124,16 @@ func (c *Cache) Restore(in *Input, id string) bool {
 	return f.id != ""
 }
 
-// keptField names the checkboxes of kept files. A value is ID/INDEX/FIELD. Without an index it stands for all files
+// KeptField names the checkboxes of kept files. A value is ID/INDEX/FIELD. Without an index it stands for all files
 // of the field, and a new choice replaces them.
-const keptField = "kept-file"
+const KeptField = "kept-file"
 
 // RestoreFiles adds the files whose checkboxes are still ticked. One that the cache has dropped is an error of its
 // field, so that nothing is signed without an optional attachment.
 func (c *Cache) RestoreFiles(in *Input) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, token := range in.Values[keptField] {
+	for _, token := range in.Values[KeptField] {
 		id, rest, _ := strings.Cut(token, "/")
 		index, name, _ := strings.Cut(rest, "/")
 		if index == "" && len(in.Files[name]) > 0 {
@@ -157,7 +157,7 @@ func (c *Cache) RestoreFiles(in *Input) {
 		}
 		in.Spool.Share(&f.spool, files...)
 	}
-	in.Values.Del(keptField)
+	in.Values.Del(KeptField)
 }
 
 // maxListedFiles is the most files of a field that can be removed singly.
@@ -179,5 +179,8 @@ func (in *Input) KeptFiles(f *page.Field) (kept []page.Option) {
 	if len(files) > 1 {
 		label = in.Language.T("%v等%v个文件", "%v and others, %v files in all", label, len(files))
 	}
-	return []page.Option{{Value: in.CacheID + "//" + f.Name, Label: label}}
+	return []page.Option{{Value: in.KeptToken(f.Name), Label: label}}
 }
+
+// KeptToken returns the value of KeptField for all files of a field.
+func (in *Input) KeptToken(field string) string { return in.CacheID + "//" + field }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fileref"
@@ -140,14 +141,12 @@ func linkTo(v *core.Visit, p presence, f *fileref.Ref, pairs ...any) page.Link {
 	return link
 }
 
-// ChosenFileLink leads to a file that was chosen in the visit's form.
-func ChosenFileLink(v *core.Visit, sum, name string) page.Link {
-	type cachedForm struct{ id string }
-	cached := core.PerVisit[cachedForm](v)
-	if cached.id == "" {
-		cached.id = core.CacheInput(v)
+// ChosenFileLink leads to a file that was chosen in a field of the visit's form.
+func ChosenFileLink(v *core.Visit, field, sum, name string) page.Link {
+	if v.In.CacheID == "" {
+		core.CacheFiles(v)
 	}
-	return linkTo(v, present, &fileref.Ref{SHA256: sum, Name: name}, core.ResumeKey, cached.id)
+	return linkTo(v, present, &fileref.Ref{SHA256: sum, Name: name}, form.KeptField, v.In.KeptToken(field))
 }
 
 // UncheckedLink is FileLink for a caller that shows the file's status itself.

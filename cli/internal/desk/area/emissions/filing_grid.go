@@ -228,7 +228,8 @@ func (e *gridEditor) fileCell(at gridPlace) (c page.GridCell) {
 		c.Links = yearFiles(v, e.y, g.files[at]...).Links
 	}
 	for _, f := range chosen {
-		c.Tone, c.Links = page.Waiting, append(c.Links, signing.ChosenFileLink(v, hex.EncodeToString(f.Sha256), f.Name))
+		c.Tone = page.Waiting
+		c.Links = append(c.Links, signing.ChosenFileLink(v, gridFilesField, hex.EncodeToString(f.Sha256), f.Name))
 	}
 	return c
 }
