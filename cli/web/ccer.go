@@ -3,12 +3,16 @@ package web
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 
 	"carbonledger/cli/ccerview"
+	"carbonledger/cli/internal/ccervalues"
+	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/reversed"
+	"carbonledger/internal/methodfile"
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
@@ -46,6 +50,19 @@ func (ccerWords) Number(value string) string       { return ccerview.Number(valu
 func (ccerWords) Mean(b *tx.CCERBulletin) tx.Fen   { return ccerview.Mean(b.Amount(), b.Tonnes()) }
 
 func (ccerWords) Input(in *tx.MethodologyInput) string { return ccerview.InputName(in, 1) }
+
+// T implements bilingual.Language.
+func (w ccerWords) T(zh, en string, values ...any) string {
+	if len(values) == 0 {
+		return w.language.T(zh, en)
+	}
+	return fmt.Sprintf(w.language.T(zh, en), values...)
+}
+
+func (w ccerWords) InputLabel(name string) string { return ccervalues.InputLabel(w, name) }
+func (w ccerWords) StepLabel(name string) string  { return ccervalues.StepLabel(w, name) }
+func (w ccerWords) Unit(unit string) string       { return ccervalues.InputUnit(w, unit) }
+func (w ccerWords) Value(s string) string         { return emissionname.Grouped(ccervalues.FactWord(w, s)) }
 
 func (w ccerWords) Use(kind tx.CancellationKind) string { return w.term(kind) }
 
@@ -116,7 +133,19 @@ type ccerProjectPage struct {
 	Retired  []tx.SerialRange
 	More     bool
 
-	Corrections correctionList
+	Corrections    correctionList
+	CommentAddress string
+}
+
+// FactUnit returns the unit of one of the design's facts.
+func (p *ccerProjectPage) FactUnit(name string) string {
+	terms := methodfile.WithLimits(&p.Methodology.Terms)
+	for _, in := range slices.Concat(terms.Inputs, terms.Limits.GetSizes()) {
+		if in.Name == name && in.List == "" {
+			return p.Unit(ccerview.Range(terms, &in).Unit)
+		}
+	}
+	return ""
 }
 
 func (s *Site) ccerProject(ctx context.Context, a *asked) (any, error) {
@@ -145,7 +174,7 @@ func (s *Site) ccerProject(ctx context.Context, a *asked) (any, error) {
 	return &ccerProjectPage{
 		ccerWords: ccerWords{a.language}, GetProjectResponse: project, Files: files.Files, Products: products.Products,
 		File: &file.File, Years: file.Years, Comments: comments.Comments, Retired: retired.Ranges, Corrections: changed,
-		More: !files.Page.Complete || !comments.Page.Complete || !retired.Page.Complete,
+		More: !files.Page.Complete || !comments.Page.Complete || !retired.Page.Complete, CommentAddress: s.CommentAddress,
 	}, nil
 }
 

@@ -22,8 +22,8 @@ import (
 var ccerPages = []struct{ path, shows string }{
 	{"/ccer", "106|12,700,000|Past a deadline"},
 	{"/ccer/projects", "000100|Next page"},
-	{"/ccer/projects/000002", "DEMO-000002 (Jiangsu)|Example Renewables 02|Example Certification 2|the public|Example City Marathon"},
-	{"/ccer/projects/2?report=1", "428,500|net * factor|ccer check 000002 --report 1"},
+	{"/ccer/projects/000002", "<dt>Installed capacity</dt>| MW</dd>|DEMO-000002 (Jiangsu)|Example Renewables 02|Example Certification 2|the public|Example City Marathon"},
+	{"/ccer/projects/2?report=1", "Electricity exported|428,500|net * factor|ccer check 000002 --report 1"},
 	{"/ccer/methodologies", "CCER-01-002 V01|0.7703|Example Certification 1"},
 	{"/ccer/methodologies/CCER-10-001/V01", "min(measured, derived)"},
 	{"/ccer/trading", "Listed orders · CCER.000001.2022|82.20|81.80|Latest trades · 2025-03-24|95,000|OLD-holder-2"},
@@ -40,6 +40,7 @@ func TestVoluntaryMarket(t *testing.T) {
 	s := clitest.VoluntaryMarket(t)
 	url := site(t, s)
 	t.Run("trades are matched on the ledger", func(t *testing.T) { matchedOnLedger(t, url) })
+	t.Run("the public is told where to comment", func(t *testing.T) { invitesComments(t, s) })
 	for _, p := range ccerPages {
 		code, page := get(t, url+"/en"+p.path)
 		for want := range strings.SplitSeq(p.shows, "|") {
@@ -53,7 +54,7 @@ func TestVoluntaryMarket(t *testing.T) {
 			t.Errorf("%s: status %d", path, code)
 		}
 	}
-	if _, page := get(t, url+"/en/ccer/projects/2"); strings.Contains(page, "ccer comment") {
+	if _, page := get(t, url+"/en/ccer/projects/2"); strings.Contains(page, "To comment") {
 		t.Error("a registered design invites comments")
 	}
 	service := documents.Client{URLs: []string{documentstest.StartAsAuditor(t, s.Dir, s.Address, s.Domain).URL}}

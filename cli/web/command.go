@@ -34,7 +34,7 @@ import (
 
 // NewCommand makes the command that serves the public site.
 func NewCommand(g *access.Flags) *cobra.Command {
-	var listen, metrics, cert, key, publicURL string
+	var listen, metrics, cert, key, publicURL, commentAddress string
 	var logs, proxies, publicAPI, publicDocuments []string
 	cmd := &cobra.Command{
 		Use:   "web",
@@ -63,7 +63,7 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 			if err != nil {
 				return exit.Usage(fmt.Errorf("--trusted-proxy: %w", err))
 			}
-			s := &Site{proxies: trusted, publicURL: publicURL}
+			s := &Site{proxies: trusted, publicURL: publicURL, CommentAddress: commentAddress}
 			if g.Genesis != "" {
 				f, err := g.Founding()
 				if err != nil {
@@ -107,6 +107,7 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 		"`HOST:PORT` or NAME=HOST:PORT at which desks reach the validators; publishes them and --genesis in the network file")
 	f.StringSliceVar(&publicDocuments, "public-documents", nil, "`URL` at which desks reach the document service, for the network file")
 	f.StringVar(&publicURL, "public-url", "", "`URL` of this site, for the network file; desks print it on certificates as a QR code")
+	f.StringVar(&commentAddress, "comment-address", "", "postal or email `ADDRESS` at which the CCER registry receives public comments")
 	f.StringVar(&cert, "tls-cert", "", "PEM `FILE` with the site's certificate")
 	f.StringVar(&key, "tls-key", "", "PEM `FILE` with its key")
 	cmd.MarkFlagsRequiredTogether("tls-cert", "tls-key")

@@ -36,6 +36,8 @@ type Site struct {
 	Documents *documents.Client
 	// NetworkFile is what desks load at their first start; nil for none. It needs Founding.
 	NetworkFile []byte
+	// CommentAddress is where the CCER registry receives public comments; empty if the operator has not given it.
+	CommentAddress string
 	// Desks is the path of the demo's page that leads to the desks; empty on every other site.
 	Desks string
 	// Cities are those of a network that runs for show, Turn cuts the power of one or gives it back;

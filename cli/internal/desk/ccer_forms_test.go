@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/internal/ccervalues"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/internal/longtest"
 	"carbonledger/internal/methodfile"
 	"carbonledger/tx"
@@ -91,12 +91,12 @@ func TestCCERFormOfEveryMethodology(t *testing.T) {
 			t.Errorf("%s shows %q: %s", m.Code, word, text)
 		}
 		for _, in := range m.Inputs {
-			if signed.InputLabel(page.Chinese, in.Name) == in.Name {
+			if ccervalues.InputLabel(page.Chinese, in.Name) == in.Name {
 				t.Errorf("%s: %s has no label", m.Code, in.Name)
 			}
 		}
 		for _, step := range m.Steps {
-			if signed.StepLabel(page.Chinese, step.Name) == step.Name {
+			if ccervalues.StepLabel(page.Chinese, step.Name) == step.Name {
 				t.Errorf("%s: step %s has no label", m.Code, step.Name)
 			}
 		}

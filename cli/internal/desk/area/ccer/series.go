@@ -8,11 +8,11 @@ import (
 	"strconv"
 
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/ccervalues"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/pitfall"
@@ -62,7 +62,7 @@ func showSeries(v *core.Visit) *page.Page {
 	sums := v.Table(text("各年度合计", "Sums by year"),
 		text("年度|参数|单位|填报值|序列合计|差额|结果", "Year|Input|Unit|Filed|Series|Difference|Result"))
 	for _, s := range result.Sums {
-		sums.Row(s.Year, signed.InputLabel(v.Language, s.Input), signed.InputUnit(v.Language, s.Unit),
+		sums.Row(s.Year, ccervalues.InputLabel(v.Language, s.Input), ccervalues.InputUnit(v.Language, s.Unit),
 			page.Decimal(s.Filed), page.Decimal(s.Series), page.Decimal(s.Difference), v.Label(s.Verdict))
 	}
 	p.Add(page.Facts{

@@ -164,7 +164,7 @@ func (c *projectView) working(y *tx.ComputedYear) *page.Table {
 	t := page.NewTable(c.T("%v年", "%v", y.Year), c.T("参数|数值|单位|来源或算式", "Input|Value|Unit|Source or working"))
 	t.Whole = true
 	for _, in := range y.Inputs {
-		label := signed.InputLabel(c.Language, in.Name)
+		label := ccervalues.InputLabel(c.Language, in.Name)
 		if in.Name == c.terms.CertificateInput && y.SoldMwh > 0 {
 			label += c.T("（扣除绿证后）", ", less certificates")
 		}
@@ -173,7 +173,7 @@ func (c *projectView) working(y *tx.ComputedYear) *page.Table {
 		}
 	}
 	for _, s := range y.Steps {
-		t.Row(signed.StepLabel(c.Language, s.Name), page.Decimal(c.shownValue(s.Value)), signed.InputUnit(c.Language, s.Unit),
+		t.Row(ccervalues.StepLabel(c.Language, s.Name), page.Decimal(c.shownValue(s.Value)), ccervalues.InputUnit(c.Language, s.Unit),
 			arithmetic.Replace(c.T(signed.InChinese(s.Working), s.Working)))
 	}
 	t.Total(c.T("减排量", "Reduction"), y.Tonnes, c.T("吨", "t"), c.T("按年向下取整", "Rounded down for each year"))
@@ -181,7 +181,7 @@ func (c *projectView) working(y *tx.ComputedYear) *page.Table {
 }
 
 func (c *projectView) shownValue(value string) string {
-	return emissionname.Grouped(signed.FactWord(c.Language, ccerview.Number(value)))
+	return emissionname.Grouped(ccervalues.FactWord(c.Language, ccerview.Number(value)))
 }
 
 func checkText(v *core.Visit, c *tx.MethodologyCheck) string {
@@ -196,7 +196,7 @@ func obstaclesOf(v *core.Visit, terms *tx.PublishMethodology, y *tx.ComputedYear
 	}
 	for _, size := range y.MissingSizes {
 		all = append(all, v.T("须更正项目信息，补填%v", "The design must be corrected to state: %v",
-			signed.InputLabel(v.Language, size)))
+			ccervalues.InputLabel(v.Language, size)))
 	}
 	for _, f := range y.Findings {
 		all = append(all, v.T("疑点：", "Finding "+f.Name+": ")+checkText(v, &f))
@@ -210,7 +210,7 @@ var outOfRange = regexp.MustCompile(`^(?:\w+\.)?(\w+) is (\S+), outside (\S+) to
 func impossibleText(v *core.Visit, terms *tx.PublishMethodology, cause string) string {
 	if m := outOfRange.FindStringSubmatch(cause); m != nil {
 		return strings.TrimSpace(v.T("%v为%v，超出%v至%v%v的范围", "%v is %v, outside %v to %v %v",
-			signed.InputLabel(v.Language, m[1]), m[2], m[3], m[4], signed.InputUnit(v.Language, m[5])))
+			ccervalues.InputLabel(v.Language, m[1]), m[2], m[3], m[4], ccervalues.InputUnit(v.Language, m[5])))
 	}
 	name, _, _ := strings.Cut(cause, ":")
 	check := core.Find(terms.GetLimits().GetChecks(), func(c tx.MethodologyCheck) bool { return c.Name == name })

@@ -57,11 +57,11 @@ func formValues(facts []tx.MonitoredValue, years []tx.MonitoredYear) map[string]
 }
 
 func (c *projectView) inputUnit(in *tx.MethodologyInput) string {
-	return signed.InputUnit(c.Language, ccerview.Range(methodfile.WithLimits(c.terms), in).Unit)
+	return ccervalues.InputUnit(c.Language, ccerview.Range(methodfile.WithLimits(c.terms), in).Unit)
 }
 
 func (c *projectView) inputLabel(in *tx.MethodologyInput) string {
-	if label := signed.InputLabel(c.Language, in.Name); label != in.Name {
+	if label := ccervalues.InputLabel(c.Language, in.Name); label != in.Name {
 		return label
 	}
 	return cmp.Or(in.Meaning, in.Name)
@@ -84,7 +84,7 @@ func (c *projectView) inputField(in *tx.MethodologyInput, name, value string, op
 	if choices != nil {
 		field.Control, field.Options = page.Select, c.Choose()
 		for _, choice := range core.AppendNew(choices, cmp.Or(value, choices[0])) {
-			field.Options = append(field.Options, page.Option{Value: choice, Label: signed.FactWord(c.Language, choice)})
+			field.Options = append(field.Options, page.Option{Value: choice, Label: ccervalues.FactWord(c.Language, choice)})
 		}
 	}
 	switch r := ccerview.Range(c.terms, in); {
@@ -229,7 +229,7 @@ func (f *projectForm) addYears(hint string) {
 	for _, g := range f.groups(present) {
 		block := &page.ValueGroup{Legend: f.T("%v年", "%v", g.year)}
 		if g.list != "" {
-			block.Legend += f.T("：%v%v", ": %v %v", signed.InputLabel(f.Language, g.list), g.item)
+			block.Legend += f.T("：%v%v", ": %v %v", ccervalues.InputLabel(f.Language, g.list), g.item)
 		}
 		if g.spare {
 			block.Hint = f.T("如无请留空。填写后点击“试算”，可再添加一项。",
