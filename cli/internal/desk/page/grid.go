@@ -7,6 +7,8 @@ type Grid struct {
 	Title, Corner string
 	Columns       []Switch
 	Groups        []GridGroup
+	// Total heads a last column with each row's Total. If it is empty, there is no such column.
+	Total string
 	// Due is the column to fill in next, from 1, or 0. The script scrolls to it.
 	Due int
 }
@@ -19,7 +21,7 @@ type GridGroup struct {
 
 // GridRow has a cell for each column.
 type GridRow struct {
-	Label, Unit string
+	Label, Unit, Total string
 	// Minor marks a row about the one above, and Result a computed one.
 	Minor, Result bool
 	// Optional marks a row that not everybody fills in.
@@ -95,5 +97,5 @@ func (f *FieldGroup) Inputs() (all []*Field) {
 	return all
 }
 
-// Span is the number of columns, with the first.
+// Span is the number of columns, with the first but without the totals.
 func (g *Grid) Span() int { return len(g.Columns) + 1 }

@@ -153,6 +153,8 @@ type Tabs struct {
 type Directory struct {
 	Title string
 	Links []Link
+	// Notes explain some of the links, by their text.
+	Notes map[string]string
 }
 
 // Columns sets two lists of blocks side by side on a wide screen.

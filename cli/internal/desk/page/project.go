@@ -10,6 +10,7 @@ type Milestone struct {
 	Title, Status, Who string
 	Tone               Tone
 	Current            bool
+	Links              []Link
 }
 
 // ValueGroup sets short fields side by side under a legend. It needs project.css.

@@ -90,6 +90,7 @@ func answerLink(v *core.Visit, f *tx.Finding) string {
 // findingsTable lists findings. With toPick, each row has a checkbox and names its company.
 func findingsTable(v *core.Visit, all []tx.Finding, e *edition.Edition, toPick bool) *page.Table {
 	t := v.Table(text("问题", "Findings"), text("编号|状态|内容|答复|答复期限", "Finding|Status|Text|Answer|Answer by"))
+	t.Empty = v.T("规则检查或审核人员提出的问题在此列出。", "Findings that a rule or a reviewer raises appear here.")
 	if v.Err != nil {
 		return t
 	}

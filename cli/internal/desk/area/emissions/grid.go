@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/emissionyear"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
 )
@@ -315,6 +316,9 @@ func newGrid(v *core.Visit, y *companyYear, title string, rows []gridPlace, mont
 	cell func(gridPlace) page.GridCell,
 ) *page.Grid {
 	grid := &page.Grid{Title: title, Corner: v.T("参数", "Parameter"), Columns: make([]page.Switch, len(months))}
+	if len(months) == len(everyMonth) {
+		grid.Total = v.T("本年累计", "Year total")
+	}
 	for i, month := range months {
 		grid.Columns[i].Text = v.T("数值", "Value")
 		if month != 0 {
@@ -330,9 +334,40 @@ func newGrid(v *core.Visit, y *companyYear, title string, rows []gridPlace, mont
 			row.Label = v.T("%v：%v", "%v: %v", v.Label(y.inputAt(at.about("")).Label()), row.Label)
 		}
 		row.Cells = gridCells(months, func(month uint32) page.GridCell { return cell(at.in(month)) })
+		row.Total = rowTotal(y.inputAt(at), row.Cells)
 		group.Rows = append(group.Rows, row)
 	}
 	return grid
+}
+
+// additiveFields are quantities whose months add up. The unit does not show that: a stock and a mean weight are in tonnes too.
+var additiveFields = strings.Fields(`amount dry_amount bought sold used in out to_power mill_coal generation supplied heat
+	boiler_heat hours electricity bought_power waste_heat_power clinker carbide_slag alternative_fuel output crude_steel scrap
+	pig_iron_bought pig_iron_sold metal anodes blocks`)
+
+// rowTotal adds the values that a row shows. It is empty if they are not additive, or if one is not a number.
+func rowTotal(in emissionname.Input, cells []page.GridCell) (total string) {
+	if !slices.Contains(additiveFields, in.Field.GetId()) {
+		return ""
+	}
+	sum := new(big.Rat)
+	for _, c := range cells {
+		if c.Input != nil {
+			c.Text = c.Input.Value
+		}
+		if c.Text == "" || c.Text == page.None {
+			continue
+		}
+		n, err := parse.Quantity(c.Text, emissionname.UnitOf(in.Field, emissionname.ItemOf(in.Path)), -1)
+		if err != nil {
+			return ""
+		}
+		total = sum.Add(sum, n).FloatString(int(in.Field.Decimals))
+	}
+	if sum.IsInt() {
+		total, _, _ = strings.Cut(total, ".")
+	}
+	return emissionname.Grouped(total)
 }
 
 func gridCells(months []uint32, cell func(month uint32) page.GridCell) (all []page.GridCell) {
@@ -362,15 +397,25 @@ func tonnesOfMonths(months [12]*tx.Evidence) monthTonnes {
 // tonnesRows shows the filed tonnes by month. If other is not empty, it also shows those tonnes and the difference.
 func tonnesRows(v *core.Visit, months []uint32, filed, other monthTonnes, otherLabel string) (rows []page.GridRow) {
 	add := func(label, plus string, tonnes monthTonnes) {
-		rows = append(rows, page.GridRow{Label: label, Unit: v.T("吨", "t"), Result: true,
-			Cells: gridCells(months, func(month uint32) (c page.GridCell) {
-				if t, ok := tonnes[month]; t > 0 {
-					c.Text = plus + v.Show(int64(t))
-				} else if ok {
-					c.Text = v.Show(int64(t))
-				}
-				return c
-			})})
+		show := func(t tx.Tonnes) string {
+			if t > 0 {
+				return plus + v.Show(int64(t))
+			}
+			return v.Show(int64(t))
+		}
+		row, sum, partial := page.GridRow{Label: label, Unit: v.T("吨", "t"), Result: true}, tx.Tonnes(0), false
+		row.Cells = gridCells(months, func(month uint32) (c page.GridCell) {
+			if t, ok := tonnes[month]; ok {
+				c.Text, sum = show(t), sum+t
+			} else if filed[month] != 0 && plus == "" {
+				partial = true // the row lacks a filed month, so its sum is not the year's
+			}
+			return c
+		})
+		if len(tonnes) > 0 && !partial {
+			row.Total = show(sum)
+		}
+		rows = append(rows, row)
 	}
 	if len(filed) > 0 || len(other) == 0 {
 		add(v.T("已存证排放量", "Emissions as filed"), "", filed)

@@ -70,7 +70,9 @@ func stepTask(v *core.Visit, year tx.Year, s domain.YearStep, at []tx.EmissionPr
 		v.Name(first.Enrolment.Entity), first.Due)
 	switch {
 	case v.Is(domain.Companies...):
-		task.Detail = v.T("已存证%v个月，应存证%v个月。", "Months filed: %v of %v.", first.MonthsFiled, first.MonthsDue)
+		if s.ID == "evidence" {
+			task.Detail = v.T("已存证%v个月，应存证%v个月。", "Months filed: %v of %v.", first.MonthsFiled, first.MonthsDue)
+		}
 	case len(at) > 1:
 		task.Href, task.Detail = v.Link("emissions", "year", year, "step", s.ID), v.T("%v家单位", "%v companies", len(at))
 	}
@@ -99,6 +101,14 @@ func addStep(v *core.Visit, a *core.Agenda, year tx.Year, s domain.YearStep, at 
 	}
 	var begun, open []tx.EmissionProgress
 	for _, p := range at {
+		if s.ID == "evidence" { // only the desk's own company, and those that were merged into it
+			record, err := queryYear(v, p.Enrolment.Entity, year)
+			v.Fail(err)
+			if awaitsMonthEnd(v, record) {
+				continue
+			}
+			p.MonthsDue = monthsDue(v, record)
+		}
 		if isBegun(&p) {
 			begun = append(begun, p)
 		} else {
@@ -208,14 +218,16 @@ func reportProgress(o *core.Receipt, done []tx.Operation) {
 	if company == "" {
 		return
 	}
-	v, p := o.Visit, domain.FindEmissionYear(o.Lookup, company, year).Progress
+	record := domain.FindEmissionYear(o.Lookup, company, year)
+	v, p := o.Visit, record.Progress
 	if p.Next == "" {
 		o.Unread()
 		return
 	}
 	switch form.Content(&done[len(done)-1]).(type) {
 	case *tx.FileEvidence:
-		o.Result("月度存证：应提交%v份，已提交%v份。", "Monthly evidence: %[2]v of %[1]v filed.", p.MonthsDue, p.MonthsFiled)
+		o.Result("月度存证：应提交%v份，已提交%v份。", "Monthly evidence: %[2]v of %[1]v filed.",
+			monthsDue(v, &record), p.MonthsFiled)
 	case *tx.FileReport:
 		o.Result("%v年度报告排放量为%v。", "Reported emissions for %v: %v.", year, p.Reported)
 	case *tx.SubmitVerification, *tx.ConfirmVerification:
@@ -223,7 +235,7 @@ func reportProgress(o *core.Receipt, done []tx.Operation) {
 	}
 	href := yearHomeLink(v, company, year)
 	reportOpenFindings(o, company, year, href)
-	if next := stepLink(v, &p); p.Next != "done" && p.Next != "ended" {
+	if next := stepLink(v, &p); p.Next != "done" && p.Next != "ended" && !awaitsMonthEnd(v, &record) {
 		o.Step("%v年度的下一环节：%v。", "The next step for %v: %v.", year, next.Text)
 		o.Link(next.Text, next.Href)
 	}

@@ -203,6 +203,23 @@ func chosenDataYear(v *core.Visit) (chosen tx.Year, all []tx.Year) {
 	return v.ChosenYear(chosen), all
 }
 
+// chosenOwnYear is like chosenDataYear, but a company also gets this year and the next if it is enrolled for them, even
+// before they have an edition. If it is not enrolled for the default year, it starts at the first of those.
+func chosenOwnYear(v *core.Visit) (chosen tx.Year, all []tx.Year) {
+	chosen, all = chosenDataYear(v)
+	enrolled := func(year tx.Year) bool { return v.Is(domain.Companies...) && len(domain.EmissionProgress(v, year)) > 0 }
+	for year := v.Head.Day.Year(); year <= v.Head.Day.Year()+1; year++ {
+		if enrolled(year) {
+			all = core.AppendNew(all, year)
+			if year != chosen && !enrolled(chosen) {
+				chosen = year
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b tx.Year) int { return int(b - a) })
+	return v.ChosenYear(chosen), all
+}
+
 // mergedOrigin returns the company's ID unless it is the desk's own.
 func mergedOrigin(v *core.Visit, company string) string {
 	if company == v.Self.Id {

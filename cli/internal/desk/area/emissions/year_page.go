@@ -59,7 +59,7 @@ func showOverview(v *core.Visit) *page.Page {
 // showYear shows a data year of the company that the address names, or else of the desk's own.
 func showYear(v *core.Visit) *page.Page {
 	company := cmp.Or(v.Request.PathValue("firm"), v.Self.Id)
-	year, years := chosenDataYear(v)
+	year, years := chosenOwnYear(v)
 	p := &page.Page{Caption: v.Name(company), Title: v.T("%v年度排放数据", "Emissions of %v", year)}
 	v.AddYearTabs(p, "emissions/firm/"+url.PathEscape(company), years, year)
 	buttons := page.Buttons(domain.FolderLinks(v, fileref.FirmYear(company, year)))
@@ -78,58 +78,45 @@ func showYear(v *core.Visit) *page.Page {
 		if v.Is(domain.Companies...) && slices.Contains(years, year) {
 			buttons = append(buttons, filingLink(v, "trial", year))
 		}
-		if len(buttons) > 0 {
-			p.Add(buttons)
-		}
+		p.Add(buttons)
 		return p
 	}
-	progress := &record.Progress
-	due, tone := v.Due(progress.Due)
-	next := stepLink(v, progress)
-	p.Add(page.Figures{
-		{Label: v.T("已存证月数", "Months filed"), Value: fmt.Sprintf("%d / %d", progress.MonthsFiled, progress.MonthsDue)},
-		{Label: v.T("未关闭问题", "Open findings"), Value: v.Show(progress.FindingsOpen)},
-		{Label: v.T("报告排放量", "Reported"), Value: v.Show(progress.Reported)},
-		{Label: v.T("核查排放量", "Verified"), Value: v.Show(progress.Verified)},
-	}, &page.Tasks{Title: v.T("下一步", "Next step"), Items: []page.Task{
-		{Link: next, Detail: v.T(remedy.Stale(progress.Stale)), Status: due, Tone: tone},
-	}})
-	buttons = append(yearButtons(v, record), buttons...)
-	if len(buttons) > 0 {
-		p.Add(buttons)
+	next := primaryAction(v, record)
+	if v.Is(domain.Companies...) {
+		buttons = append(buttons, filingLink(v, "trial", year, "origin", mergedOrigin(v, company)))
 	}
-	if progress.Next != "edition" {
+	if next.Href != "" {
+		buttons = slices.Insert(buttons, 0, next)
+	}
+	p.Styles = append(p.Styles, "project.css")
+	p.Add(yearMilestones(v, record, next))
+	if why := v.T(remedy.Stale(record.Progress.Stale)); why != "" {
+		p.Add(&page.Message{Tone: page.Waiting, Lines: []string{why}})
+	}
+	if record.Progress.Next != "edition" {
+		p.Add(buttons, yearFigures(v, record))
 		addYearPart(v, p, withEdition(v, record))
+	} else if next.Href != "" {
+		p.Add(page.Buttons{next})
 	}
 	return p
 }
 
-// yearButtons links to the actions that the desk's role can take on a company's year.
-func yearButtons(v *core.Visit, y *tx.EmissionYear) (buttons page.Buttons) {
-	company, year, facility := y.Progress.Enrolment.Entity, y.Progress.Enrolment.Year, v.In.Values.Get("facility")
-	switch binding := confirmedOf(y); {
-	case v.Is(domain.Companies...):
-		if y.Plan != nil {
-			buttons = append(buttons, filingGridLink(v, company, year, "facility", facility))
-			buttons[0].Primary = y.Report == nil
+// yearFigures shows a dash for each figure that does not exist yet.
+func yearFigures(v *core.Visit, y *tx.EmissionYear) page.Figures {
+	figure := func(label string, exists bool, value any) page.Figure {
+		if !exists {
+			value = nil
 		}
-		for _, id := range []string{"evidence", "trial", "facilities", "plan", "report"} {
-			buttons = append(buttons, filingLink(v, id, year, "origin", mergedOrigin(v, company)))
-		}
-		if binding != nil && binding.Objection == nil {
-			buttons = append(buttons, v.ActionLink("FileObjection", "Year", year, "Origin", mergedOrigin(v, company)))
-		}
-	case v.Is(domain.Reviewers...):
-		if binding != nil && v.Is(domain.StepOf("commission").By) {
-			buttons = append(buttons, page.Link{Text: v.T("委托重新核查", "Commission a new verification"),
-				Href: v.Action("CommissionBody", "Entity", company, "Year", year)})
-		}
-		buttons = append(buttons, v.ActionLink("RaiseFinding", "Entity", company, "Year", year))
-	case y.Report != nil && y.Progress.Enrolment.Body == v.Self.Id:
-		buttons = append(buttons, page.Link{Text: v.T("核查并更正数据", "Verify and correct the values"),
-			Href: v.Action("SubmitVerification", "Entity", company, "Year", year, "facility", facility)})
+		return page.Figure{Label: label, Value: v.Show(value)}
 	}
-	return buttons
+	due := monthsDue(v, y)
+	return page.Figures{
+		figure(v.T("已存证月数", "Months filed"), due > 0, fmt.Sprintf("%d / %d", y.Progress.MonthsFiled, due)),
+		figure(v.T("未关闭问题", "Open findings"), true, y.Progress.FindingsOpen),
+		figure(v.T("报告排放量", "Reported"), y.Report != nil, y.Progress.Reported),
+		figure(v.T("核查排放量", "Verified"), len(y.Verifications) > 0, y.Progress.Verified),
+	}
 }
 
 // addYearPart adds tabs for the parts of a year, and the part that the address names.
@@ -162,7 +149,7 @@ func addYearPart(v *core.Visit, p *page.Page, y *companyYear) {
 		blocks := part.blocks(v, y)
 		p.Add(blocks...)
 		if len(blocks) == 0 {
-			p.Add(page.Paragraph(v.T("尚未提交。", "Not filed yet.")))
+			p.Add(page.Paragraph(v.T("尚未提交。单位提交后在此显示。", "Not filed yet. It appears here once the company files it.")))
 		}
 	}
 }
@@ -202,6 +189,7 @@ func evidencePart(v *core.Visit, y *companyYear) (blocks []page.Block) {
 func monthsPart(v *core.Visit, y *companyYear) []page.Block {
 	months := v.Table(text("月度存证", "Monthly evidence"),
 		text("设施与月份|排放量（吨）|触发规则|存证日|版本", "Facility and month|Emissions (t)|Rules broken|Filed|Version"))
+	months.Empty = v.T("各月结束并存证后在此列出。", "A month appears here once it is over and filed.")
 	for _, m := range filedMonths(v, y.company, y.year, "") {
 		href := monthLink(v, y, gridPlace{facility: m.Facility, month: m.Month})
 		whole, _, _ := strings.Cut(edition.ValueOf(m.Computed, "emission"), ".")

@@ -27,7 +27,7 @@ function gridFrom(grid, target) {
 }
 
 /**
- * Marks a cell as changed, and its column's results as outdated.
+ * Marks a cell as changed, and the results and totals that depend on it as outdated.
  * @param {Element} control
  */
 function gridChanged(control) {
@@ -35,6 +35,8 @@ function gridChanged(control) {
   if (!cell) return;
   cell.classList.add('is-waiting');
   for (const row of cell.closest('table')?.querySelectorAll('.result') ?? []) row.children[cell.cellIndex]?.classList.add('outdated');
+  for (const total of cell.closest('table')?.querySelectorAll('.result .total') ?? []) total.classList.add('outdated');
+  cell.parentElement?.querySelector('.total')?.classList.add('outdated');
 }
 
 /**
