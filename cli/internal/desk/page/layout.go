@@ -35,7 +35,7 @@ func (t *Table) Place(rows [][]Cell) [][]PlacedCell {
 	}
 	for i, row := range rows {
 		for _, c := range row[len(headings):] {
-			if c.Text != "" {
+			if c.Text != "" && c.Text != row[0].Note { // an account's ID is often its credit code
 				placed[i][0].Details = append(placed[i][0].Details, c.Text)
 			}
 		}
