@@ -2,6 +2,7 @@ package core
 
 import (
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/term"
@@ -12,9 +13,16 @@ import (
 
 func showActions(v *Visit) *page.Page {
 	links := make([][]page.Link, len(v.Catalog.Headings))
+	onScreen, notes := map[*Screen][]page.Link{}, map[string]string{}
 	for _, r := range v.OwnRules() {
-		i := slices.Index(v.Catalog.Headings, v.Catalog.Action(r.Operation).Heading)
-		links[i] = append(links[i], v.ActionLink(r.Operation))
+		a, link := v.Catalog.Action(r.Operation), v.ActionLink(r.Operation)
+		notes[link.Text] = v.Catalog.Distinctions[r.Operation].In(v.Language)
+		if s := offeringScreen(v, a); s != nil {
+			onScreen[s] = append(onScreen[s], link)
+			continue
+		}
+		i := slices.Index(v.Catalog.Headings, a.Heading)
+		links[i] = append(links[i], link)
 	}
 	other := &links[len(links)-1]
 	*other = append(*other, page.Link{Text: v.T("查看参数", "See the parameters"), Href: v.Link("parameters")})
@@ -23,17 +31,32 @@ func showActions(v *Visit) *page.Page {
 	}
 	p := &page.Page{
 		Title: v.T("全部业务", "All actions"),
-		Lead: v.T("每项业务经您核对并签名后才会登记。"+
+		Lead: v.T("日常业务请从菜单进入。每项业务经您核对并签名后才会登记。"+
 			"须多人签名的业务，账本在最后一人签名时才检查其内容。",
-			"Nothing is booked until you have checked and signed it. "+
+			"The menu leads to everyday work. Nothing is booked until you have checked and signed it. "+
 				"If several people sign, the ledger checks the content only at the last."),
 	}
 	for i, heading := range v.Catalog.Headings {
 		if len(links[i]) > 0 {
-			p.Add(&page.Directory{Title: heading.In(v.Language), Links: links[i]})
+			p.Add(&page.Directory{Title: heading.In(v.Language), Links: links[i], Notes: notes})
 		}
 	}
+	rest := &page.Fold{Label: v.T("其余业务（也可在菜单各页面中办理）", "Actions that the menu's screens also offer")}
+	for _, s := range v.Catalog.screens {
+		if len(onScreen[s]) > 0 {
+			rest.Blocks = append(rest.Blocks, &page.Directory{Title: s.Menu.In(v.Language), Links: onScreen[s], Notes: notes})
+		}
+	}
+	p.Add(rest)
 	return p
+}
+
+// offeringScreen returns the screen in the reader's menu that offers an operation, or nil.
+func offeringScreen(v *Visit, a *Action) *Screen {
+	return Find(v.Catalog.screens, func(s *Screen) bool {
+		return s.Path != "" && s.inMenuOf(v.Self.Role) && (strings.HasPrefix(a.Screen+"/", s.Path+"/") ||
+			slices.Contains(strings.Fields(v.Catalog.ScreenOperations[s.Path]), a.Name()))
+	})
 }
 
 // OwnRules returns the operations that the desk's role may ask for on this network.

@@ -42,6 +42,7 @@ var (
 // Register adds the headings and the common fields to a catalog.
 func Register(c *core.Catalog) {
 	c.Names = NamesOf
+	c.ScreenOperations, c.Distinctions = screenOperations, distinctions
 	c.Headings = []page.Text{UnderEmissions, UnderCompliance, UnderTrading, UnderBidding, UnderCCER, UnderMoney,
 		UnderTransfers, UnderNetwork, UnderAccounts, UnderOther}
 	c.Fields = core.Fields{
