@@ -45,6 +45,12 @@ func Certify(v *core.Visit, id []byte) (*certificate.Certificate, error) {
 	return c, err
 }
 
+// LedgerImprint identifies a document that the desk compiles from the ledger, and that no authority has issued.
+func LedgerImprint(v *core.Visit, number string, day tx.Day) page.Imprint {
+	return page.Imprint{Number: number, Date: v.Show(day),
+		Issuer: v.T("碳账本工作台，依据账本%v", "carbonledger desk, from the ledger %v", v.Head.Chain.ChainId)}
+}
+
 // SiteCode shows the address of a page of the public site and its QR code, if the desk knows the site. The path must be
 // escaped, omits the language prefix, and may have a query.
 func SiteCode(v *core.Visit, path string) []page.Block {

@@ -48,7 +48,8 @@ func statementPage(v *core.Visit, p *page.Page, path, party string) *page.Page {
 		p.Title, p.Blocks = v.T("对账单", "Statement"), balances
 		p.Lead = v.T("按%v的账本制作。成交在交收时入账，金额含手续费。",
 			"From the ledger as of %v. Trades are booked at settlement, with their fees.", v.Head.Time)
-		p.Add(append(assetTables(v, s), page.PrintButton{}, page.Buttons{back})...)
+		p.Add(assetTables(v, s)...)
+		p.AsDocument(domain.LedgerImprint(v, "", v.Head.Day), back)
 	case item >= 0:
 		p.Add(append(balances, append(actions, back), assetTable(v, s, s.Totals[item]))...)
 	case party != v.Self.Id:

@@ -158,6 +158,7 @@ func showMonth(f *projectForm) {
 func monthTable(v *core.Visit, title page.Text, in ccerdata.ListCertificateMonthsRequest) *page.Table {
 	t := v.Table(title, text("月份|已售（兆瓦时）|已冻结（兆瓦时）|已注销（兆瓦时）|CCER签发日",
 		"Month|Sold (MWh)|Frozen (MWh)|Cancelled (MWh)|CCER issued"))
+	t.Empty = v.T("绿证数据报送后在此列出。", "A month appears here once its green certificates are reported.")
 	for _, m := range listMonths(v, in) {
 		name := page.Cell{Text: m.Stated.Month}
 		if in.Project == 0 {

@@ -59,9 +59,7 @@ func showOverview(v *core.Visit) *page.Page {
 			buttons = append(buttons, v.ActionLink(operation))
 		}
 	}
-	if len(buttons) > 0 {
-		p.Add(buttons)
-	}
+	p.Add(buttons)
 	chosen.add(v, p)
 	return p
 }
@@ -107,6 +105,8 @@ func addFindings(v *core.Visit, p *page.Page, files []tx.ProjectFile) {
 
 func fileTable(v *core.Visit, title page.Text, files []tx.ProjectFile) *page.Table {
 	t := v.Table(title, text("文件|办理|状态|等待|期限|减排量（吨）", "Submission|Action|Status|Waits for|Due|Tonnes"))
+	t.Empty = v.T("与本单位有关的设计和报告公示后在此列出。",
+		"Designs and reports that concern you appear once published.")
 	for i, f := range files {
 		name := fileCell(v, &f)
 		name.Links = append(domain.FolderLinks(v, fileref.Project(f.Project)), seriesLinks(v, &f)...)
@@ -123,6 +123,7 @@ func projectCell(v *core.Visit, p *tx.Project) page.Cell {
 func ownProjectTable(v *core.Visit) *page.Table {
 	t := v.Table(text("我的项目", "Your projects"),
 		text("项目|办理|状态|方法学|已签发（吨）", "Project|Action|Status|Methodology|Issued (t)"))
+	t.Empty = v.T("还没有项目。请从“公示新项目”开始。", "You have no project yet. Start by publishing one.")
 	terms, offers := termsFinder(v), offersOf(v, "PublishReport")
 	for _, p := range listProjects(v, v.Self.Id) {
 		method := page.Cell{Text: p.Design.Methodology, Links: []page.Link{{Text: domain.CCERMethodologyName(v, terms(&p))}}}
@@ -137,6 +138,8 @@ func addProjects(v *core.Visit, p *page.Page) {
 	columns := text("项目|业主|状态|方法学|省级主管部门|已签发（吨）",
 		"Project|Owner|Status|Methodology|Province|Issued (t)")
 	own, others := v.Table(text("本省项目", "In your province"), columns), v.Table(text("项目", "Projects"), columns)
+	own.Empty = v.T("业主公示项目后在此列出。", "A project appears here once its owner publishes it.")
+	others.Empty = own.Empty
 	terms := termsFinder(v)
 	filter := func(value, label string) page.Cell {
 		return page.Cell{Text: label, Categories: []page.Option{{Value: value, Label: label}}}
@@ -179,6 +182,7 @@ func batchTable(v *core.Visit, project tx.ProjectNumber) *page.Table {
 	t := v.Table(text("已签发批次", "Issued batches"),
 		text("批次|办理|已签发（吨）|已注销（吨）|基准价（元/吨）",
 			"Batch|Action|Issued (t)|Retired (t)|Base price (yuan/t)"))
+	t.Empty = v.T("减排量通过终审后在此列出。", "A batch appears here once a report passes its final review.")
 	held, prices := map[string]bool{}, v.MayAsk("SetCCERPrice")
 	if v.Is(domain.Holders...) {
 		v.Attempt(func() {
@@ -237,6 +241,7 @@ func methodologyTable(v *core.Visit, on tx.Day) *page.Table {
 func addMethodologies(v *core.Visit, p *page.Page) {
 	t := v.Table(text("区域电网排放因子（吨二氧化碳/兆瓦时）", "Grid factors (tCO2/MWh)"),
 		text("区域电网|年度|电量边际|容量边际|文号", "Grid|Year|Operating margin|Build margin|Document"))
+	t.Empty = v.T("生态环境部发布后在此列出。", "The factors appear here once the ministry publishes them.")
 	for _, f := range slices.Backward(listGridFactors(v)) {
 		name := page.Cell{Text: signed.GridLabel(v.Language, f.Grid)}
 		if v.Is(tx.Ministry) {
@@ -252,6 +257,7 @@ func addMethodologies(v *core.Visit, p *page.Page) {
 func addBodies(v *core.Visit, p *page.Page) {
 	t := v.Table(text("机构批准情况", "Approvals of bodies"),
 		text("机构|领域|状态|日期|文号", "Body|Field|Status|Date|Document"))
+	t.Empty = v.T("机构获批后在此列出。", "A body appears here once it is approved.")
 	for _, a := range listApprovals(v) {
 		name := page.Cell{Text: v.Name(a.Body)}
 		if a.Withdrawn != 0 {
@@ -279,6 +285,7 @@ func banText(v *core.Visit, s *tx.OwnerStanding) string {
 func sanctionTable(v *core.Visit) *page.Table {
 	t := v.Table(text("业主的补偿与禁入", "Debts and bans of owners"),
 		text("业主|办理|待补偿（吨）|已补偿（吨）|期限|禁止申请", "Owner|Action|Unpaid (t)|Paid (t)|Deadline|Banned"))
+	t.Empty = v.T("没有业主须补偿或被禁入。", "No owner owes compensation or is banned.")
 	for _, s := range listSanctions(v) {
 		if s.Owed == 0 {
 			s.Deadline = 0

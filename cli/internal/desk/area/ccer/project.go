@@ -261,6 +261,7 @@ func (c *projectView) author(comment *tx.FileComment) string {
 // comments lists the file's comments. With actions, the owner gets a link to answer each open one.
 func (c *projectView) comments(actions bool) *page.Table {
 	t := c.Table(text("公示意见与答复", "Comments and answers"), text("意见|提出方|答复", "Comment|From|Answer"))
+	t.Empty = c.T("公示期内提交的意见在此列出。", "Comments filed during the comment period appear here.")
 	for _, m := range listComments(c.Visit, &c.file) {
 		comment := c.document(c.T("第%v条意见", "Comment %v", m.Number), m.CommentSha256)
 		answer := page.Tag(c.T("未答复", "Unanswered"), page.Waiting)

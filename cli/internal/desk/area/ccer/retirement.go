@@ -88,6 +88,7 @@ func retirementLink(v *core.Visit, number string) page.Link {
 func retirementsTable(v *core.Visit) *page.Table {
 	t := v.Table(text("注销记录", "Retirements"),
 		text("序列号|数量（吨）|用途|注销日|证明", "Serial numbers|Tonnes|For|Date|Certificate"))
+	t.Empty = v.T("注销CCER后，可在此打印证明。", "After you retire CCER, their certificate is here.")
 	all := core.List(v, v.Client.ListCancellations, &api.ListCancellationsRequest{Owner: v.Self.Id},
 		(*api.ListCancellationsResponse).GetCancellations)
 	slices.SortStableFunc(all, func(a, b tx.Cancellation) int { return cmp.Compare(b.Day, a.Day) })
@@ -118,7 +119,6 @@ func retirementCertificate(v *core.Visit, number string) *page.Page {
 		{Label: v.T("用途", "For"), Value: v.Label(r.Kind), Note: r.Purpose},
 		{Label: v.T("使用国", "Country of use"), Value: r.Country, Note: r.Authorisation},
 		{Label: v.T("注销日", "Date"), Value: v.Show(r.Day)},
-		{Label: v.T("注销编号", "Cancellation number"), Value: r.Cancellation},
 	}
 	if r.ReversibleUntil != 0 {
 		facts = append(facts, page.Fact{Label: v.T("可撤销截止日", "Reversible until"), Value: v.Show(r.ReversibleUntil)})
@@ -136,7 +136,7 @@ func retirementCertificate(v *core.Visit, number string) *page.Page {
 			"This page summarises the ledger and is not itself signed. Anyone can look up the serial numbers on the public site.")),
 	}}
 	p.Add(domain.SiteCode(v, "ccer/serial?q="+url.QueryEscape(r.Serials()))...)
-	p.Add(page.PrintButton{})
+	p.AsDocument(domain.LedgerImprint(v, r.Cancellation, r.Day))
 	return p
 }
 

@@ -75,6 +75,7 @@ func showAllocation(v *core.Visit) *page.Page {
 	}
 	drawn := v.Table(text("账本计算的分配表", "Tables that the ledger computed"),
 		text("分配表|状态|数量（吨）|单位数|阶段|省份", "Table|Status|Tonnes|Companies|Stage|Province"))
+	drawn.Empty = v.T("省级主管部门编制分配表后在此列出。", "A table appears here once a province has drawn it up.")
 	for _, year := range domain.DataYears(v) {
 		for _, t := range domain.DrawnTables(v, year, 0) {
 			status := page.Tag(v.T("待签发", "To be issued"), page.Waiting)

@@ -158,6 +158,7 @@ func risksTable(v *core.Visit, year tx.Year, risks []tx.Risk, held map[string]bo
 	})
 	t := v.Table(text("重点排放单位（吨）", "Obligations (tonnes)"),
 		text("单位|状态|缺口|应清缴|已清缴|待审核|可用配额", "Company|Status|Short by|Due|Surrendered|Applied for|Usable"))
+	t.Empty = v.T("核定应清缴量后，单位在此列出。", "A company appears here once its obligation is set.")
 	t.Searchable = true
 	ofYear := fmt.Sprint("?year=", year)
 	for _, r := range risks {

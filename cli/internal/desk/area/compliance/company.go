@@ -116,6 +116,7 @@ func addCompliance(v *core.Visit, p *page.Page, r *tx.Risk, year tx.Year, due tx
 func obligationsTable(v *core.Visit, a *tx.Party, all []tx.Obligation) *page.Table {
 	t := v.Table(text("各年度清缴（吨）", "Obligations (tonnes)"),
 		text("年度|状态|应清缴|已清缴", "Year|Status|Due|Surrendered"))
+	t.Empty = v.T("省级主管部门核定应清缴量后在此列出。", "A year appears once the province sets its obligation.")
 	corrects := a.Region == v.Self.Id && v.MayAsk("CorrectEmissions")
 	if corrects {
 		t.Columns = append(t.Columns, v.T("办理", "Action"))
@@ -176,8 +177,7 @@ func fineRange(v *core.Visit, company string, year tx.Year) string {
 
 // reminderPage returns a letter to print. It is not recorded on the ledger.
 func reminderPage(v *core.Visit, company *tx.Party, year tx.Year, due tx.Day) *page.Page {
-	p := &page.Page{Caption: v.Self.Name,
-		Title: v.T("关于%v年度配额清缴的提醒函", "Reminder: surrender of allowances for %v", year)}
+	p := &page.Page{Title: v.T("关于%v年度配额清缴的提醒函", "Reminder: surrender of allowances for %v", year)}
 	at := readOutlook(v, company, listObligations(v, company)).of(year)
 	body := reminderText(v, at)
 	if due != 0 {
@@ -189,7 +189,8 @@ func reminderPage(v *core.Visit, company *tx.Party, year tx.Year, due tx.Day) *p
 		}
 	}
 	p.Add(page.Paragraph(v.T("%v：", "To %v", company.Name)), page.Paragraph(body), page.Paragraph(reminderDemand(v, at)),
-		page.Paragraph(v.Self.Name+"\n"+v.Show(v.Head.Day)), page.PrintButton{})
+		page.Paragraph(v.Self.Name+"\n"+v.Show(v.Head.Day)))
+	p.AsDocument(page.Imprint{Issuer: v.Self.Name, Date: v.Show(v.Head.Day)})
 	return p
 }
 

@@ -190,6 +190,8 @@ func releaseTask(v *core.Visit, province string, all []release) page.Task {
 func heldPage(v *core.Visit, province string) *page.Page {
 	t := v.Table(text("代持明细", "Held for companies"),
 		text("单位|品种|数量（吨）|下一步", "Company|Vintage|Tonnes|Next step"))
+	t.Empty = v.T("发放至省级账户的配额，释放前在此列出。",
+		"Allowances in a province's account appear here until their release.")
 	for _, r := range releases(v, province) {
 		step := page.Cell{Text: r.step.Text, Href: r.step.Href}
 		if !r.ready {

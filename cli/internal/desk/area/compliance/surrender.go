@@ -135,9 +135,7 @@ func addWaysToCover(v *core.Visit, p *page.Page, at *position) {
 			buttons = append(buttons, buy)
 		}
 	}
-	if len(buttons) > 0 {
-		p.Add(buttons)
-	}
+	p.Add(buttons)
 }
 
 func vintageField(h vintageHolding) string { return "vintage-" + h.Instrument }
@@ -182,21 +180,28 @@ func showCertificate(v *core.Visit) *page.Page {
 			{Label: v.T("其中", "Of which"), Value: v.T("配额%v，CCER抵销%v", "%v in allowances, %v in CCER", o.Surrendered, o.Offset)},
 			{Label: v.T("完成日期", "Completed on"), Value: v.Show(o.Completed)},
 		})
-	if decisions := provenDecisions(v, p, o); len(decisions.Rows) > 0 {
+	decisions, issued := provenDecisions(v, p, o)
+	for _, r := range domain.CorrectionRecords(v, v.Self.Id, "") {
+		if r.Year == o.Year {
+			issued = max(issued, r.Day)
+		}
+	}
+	if len(decisions.Rows) > 0 {
 		p.Add(decisions)
 	}
 	p.Add(domain.SiteCode(v, "companies/"+url.PathEscape(v.Self.Id))...)
 	p.Add(page.Paragraph(v.T("本页是账本记录的摘要，本身没有签名。"+
 		"请连同各项凭证一并保存：任何人都可以在公众网站的“核验”页面核验凭证。",
 		"This page summarises the ledger and is not itself signed. "+
-			"Keep the proofs with it: anyone can check them on the public site, under Verify.")), page.PrintButton{})
+			"Keep the proofs with it: anyone can check them on the public site, under Verify.")))
+	p.AsDocument(domain.LedgerImprint(v, fmt.Sprintf("%d-%s", o.Year, v.Self.Id), max(issued, o.Completed)))
 	return p
 }
 
 // provenDecisions lists the approved applications of an obligation, and the registration numbers of the decisions. It
-// warns on the page of a decision whose proof it cannot verify.
-func provenDecisions(v *core.Visit, p *page.Page, o *tx.Obligation) *page.Table {
-	t := v.Table(text("批准记录", "Decisions"),
+// warns on the page of a decision whose proof it cannot verify. It also returns the day of the last decision.
+func provenDecisions(v *core.Visit, p *page.Page, o *tx.Obligation) (t *page.Table, last tx.Day) {
+	t = v.Table(text("批准记录", "Decisions"),
 		text("品种|数量（吨）|批准日|登记号|凭证", "Vintage|Tonnes|Approved on|Registration number|Evidence"))
 	in := api.ListApplicationsRequest{Beneficiary: v.Self.Id, State: tx.ApplicationApproved}
 	for _, a := range domain.Applications(v, in) {
@@ -220,6 +225,7 @@ func provenDecisions(v *core.Visit, p *page.Page, o *tx.Obligation) *page.Table 
 			number = fmt.Sprint(c.Main.Index)
 		}
 		t.Row(a.Instrument+a.Batch, a.Tonnes, a.Decided, number, signing.ProofLink(v, a.DecidedBy))
+		last = max(last, a.Decided)
 	}
-	return t
+	return t, last
 }

@@ -57,6 +57,7 @@ func showOwnCorrections(v *core.Visit) *page.Page {
 func correctionsMade(v *core.Visit, records []tx.CorrectionRecord) *page.Table {
 	t := v.Table(text("已作出的更正", "Corrections made"),
 		text("记录|类别|更正内容|理由和文号|办理日", "Entry|Kind|Changes|Reason and document|Made on"))
+	t.Empty = v.T("更正登记后在此列出。", "A correction appears here once it is booked.")
 	words, kinds := domain.CorrectionTexts(v), ownEntryKinds(v)
 	for _, r := range slices.Backward(records) {
 		if subject := v.In.Values.Get("subject"); subject != "" && subject != r.Subject {
@@ -143,6 +144,7 @@ func showBookedEntries(v *core.Visit) *page.Page {
 func bookedEntriesTable(v *core.Visit, k *entryKind, s entryScope, entries []bookedEntry) *page.Table {
 	t := v.Table(text("已登记的记录", "Booked entries"),
 		text("记录|"+k.value.ZH+"|状态|办理", "Entry|"+k.value.EN+"|Status|Action"))
+	t.Empty = v.T("所选范围内没有记录。登记后方可更正。", "This selection has no booked entry to correct.")
 	if k.about != nil {
 		t.Columns = slices.Insert(t.Columns, 0, v.T("单位", "Company"))
 	}

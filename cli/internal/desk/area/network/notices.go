@@ -60,7 +60,8 @@ func addLatestNotices(v *core.Visit, p *page.Page) {
 func showNotices(v *core.Visit) *page.Page {
 	const perPage = 50
 	all, extent := newestNotices(v, v.In.Values.Get("after"), perPage)
-	items := &page.Tasks{Title: v.T("按发布时间排列", "Newest first"), Empty: v.T("暂无公告。", "There are no notices.")}
+	items := &page.Tasks{Title: v.T("按发布时间排列", "Newest first"),
+		Empty: v.T("暂无公告。发布后在此列出。", "There are no notices. They appear here once published.")}
 	for i := range all {
 		items.Items = append(items.Items, noticeItem(v, &all[i]))
 	}

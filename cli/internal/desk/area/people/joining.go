@@ -192,8 +192,8 @@ func showLetter(v *core.Visit) *page.Page {
 	}
 	p.Add(facts,
 		page.Paragraph(v.T("\n法定代表人（签字）：\n\n单位（盖章）：\n\n日期：",
-			"\nSignature of the legal representative:\n\nSeal:\n\nDate:")),
-		page.PrintButton{}, page.Buttons{{Text: v.T("返回", "Go back"), Href: v.Link("progress")}})
+			"\nSignature of the legal representative:\n\nSeal:\n\nDate:")))
+	p.AsDocument(page.Imprint{Issuer: facts[0].Value}, page.Link{Text: v.T("返回", "Go back"), Href: v.Link("progress")})
 	return p
 }
 

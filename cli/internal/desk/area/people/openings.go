@@ -84,6 +84,7 @@ func showOpenings(v *core.Visit) *page.Page {
 	}
 	t := v.Table(text("待审核的申请", "Open applications"),
 		text("单位|统一社会信用代码|省级主管部门|收到时间|状态", "Applicant|Credit code|Province|Received|Status"))
+	t.Empty = v.T("单位从工作台提交开户申请后在此列出。", "Applications appear here when companies send them.")
 	begun := signing.InFlight(v)
 	for _, a := range all {
 		o, status := a.Form.Account, page.Tag(v.T("待审核", "To decide"), page.Waiting)
