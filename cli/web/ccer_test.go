@@ -40,7 +40,6 @@ func TestVoluntaryMarket(t *testing.T) {
 	s := clitest.VoluntaryMarket(t)
 	url := site(t, s)
 	t.Run("trades are matched on the ledger", func(t *testing.T) { matchedOnLedger(t, url) })
-	t.Run("the public is told where to comment", func(t *testing.T) { invitesComments(t, s) })
 	for _, p := range ccerPages {
 		code, page := get(t, url+"/en"+p.path)
 		for want := range strings.SplitSeq(p.shows, "|") {

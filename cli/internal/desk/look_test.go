@@ -1,12 +1,16 @@
 package desk_test
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"carbonledger/cli/internal/desk"
+	"carbonledger/cli/web"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -44,12 +48,12 @@ func TestOnlyEndedMonthsAreDue(t *testing.T) {
 	year := p.get("en/emissions")
 	contains(t, year.spaced(), "Months filed 0 / 3", "Reported – ", "Verified – ")
 	contains(t, year.html, `aria-current="step"><strong>Monthly evidence`)
-	wantPrimary(year, "File monthly evidence")
+	wantPrimary(year, "Fill in the months")
 
 	n.run("entity-1 emission file month --month 1,2,3 " + sheet)
 	p.get("en/").mustNotSay(t, "File monthly evidence")
 	year = p.get("en/emissions")
-	contains(t, year.spaced(), "Months filed 3 / 3", "The next month opens when it is over")
+	contains(t, year.spaced(), "Months filed 3 / 3", "The next opens when it is over")
 	wantPrimary(year, "Answer the findings") // January was late
 }
 
@@ -150,5 +154,20 @@ func TestDirectoryNamesKnownOperations(t *testing.T) {
 		if c.Action(name).Op == nil {
 			t.Errorf("%s is not an operation", name)
 		}
+	}
+}
+
+func TestSiteSaysWhereToComment(t *testing.T) {
+	t.Parallel()
+	n, _ := everyRole(t)
+	client, err := api.NewClient(api.ClientConfig{Addresses: []string{n.Address}})
+	must(t, err)
+	defer client.Close()
+	for address, want := range map[string]string{"": "does not have its address", "<a@b.example>": "Its address: <a@b.example>"} {
+		site, answer := &web.Site{Client: client, CommentAddress: address}, httptest.NewRecorder()
+		site.Handler().ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/en/ccer/projects/1", nil))
+		project := shown{html: answer.Body.String()}
+		contains(t, project.spaced(), want, "Installed capacity 400 MW")
+		project.mustNotSay(t, "ccer comment", "capacity_mw")
 	}
 }

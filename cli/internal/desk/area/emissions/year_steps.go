@@ -70,7 +70,7 @@ func yearMilestones(v *core.Visit, y *tx.EmissionYear, primary page.Link) page.B
 		case i > stage:
 			m.Status = v.T("后续环节", "To come")
 		case awaitsMonthEnd(v, y):
-			m.Status = v.T("暂无应存证的月份，月份结束后方可填写", "Nothing is due. The next month opens when it is over.")
+			m.Status = v.T("暂无应存证的月份，月份结束后方可填写", "No month is due. The next opens when it is over.")
 		default:
 			m.Status, m.Tone = v.Due(p.Due)
 			m.Status = strings.TrimSpace(v.T("下一步：%v\n%v", "Next: %v\n%v", domain.StepOf(p.Next).Name, m.Status))
@@ -113,6 +113,9 @@ func stageLinks(v *core.Visit, y *tx.EmissionYear) (links [6][]page.Link) {
 // primaryAction returns the reader's next action on a year. It has no address if there is nothing to do.
 func primaryAction(v *core.Visit, y *tx.EmissionYear) page.Link {
 	next, year := stepLink(v, &y.Progress), y.Progress.Enrolment.Year
+	if y.Progress.Next == "evidence" {
+		next.Text = filingGridLink(v, "", year).Text
+	}
 	switch {
 	case next.Href != "" && !awaitsMonthEnd(v, y):
 		return next
