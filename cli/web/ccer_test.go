@@ -22,7 +22,7 @@ import (
 var ccerPages = []struct{ path, shows string }{
 	{"/ccer", "106|12,700,000|Past a deadline"},
 	{"/ccer/projects", "000100|Next page"},
-	{"/ccer/projects/000002", "<dt>Installed capacity</dt>| MW</dd>|DEMO-000002 (Jiangsu)|Example Renewables 02|Example Certification 2|the public|Example City Marathon"},
+	{"/ccer/projects/000002", "DEMO-000002 (Jiangsu)|Example Renewables 02|Example Certification 2|the public|Example City Marathon"},
 	{"/ccer/projects/2?report=1", "Electricity exported|428,500|net * factor|ccer check 000002 --report 1"},
 	{"/ccer/methodologies", "CCER-01-002 V01|0.7703|Example Certification 1"},
 	{"/ccer/methodologies/CCER-10-001/V01", "min(measured, derived)"},

@@ -166,7 +166,8 @@ func (f *projectForm) markRefusal(no *tx.Rejection) {
 		f.In.Fail("", "该核算期的电网排放因子尚未发布，请联系生态环境部。",
 			"The period has no grid factors yet. Ask the ministry to publish them.")
 	case no.Reason == tx.ValueMissing && ccervalues.InputLabel(f.Language, name) != name:
-		f.In.Fail("", "%v：%v。请核对所填数值。", "%v: %v. Check the values.", f.Label(no.Reason), ccervalues.InputLabel(f.Language, name))
+		f.In.Fail("", "%v：%v。请核对所填数值。", "%v: %v. Check the values.",
+			f.Label(no.Reason), ccervalues.InputLabel(f.Language, name))
 	case no.Reason == tx.FindingNotAccepted:
 		for finding := range strings.SplitSeq(no.Subject, ",") {
 			f.In.Fail(acceptPrefix+finding, "签发前须逐项接受疑点，并在所依据的文件中说明理由。",
