@@ -10,8 +10,10 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
+	"carbonledger/cli/internal/yearparts"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -22,17 +24,15 @@ that the exchange operates, and so does every snapshot and archive of the log. T
 can read them without leaving a trace in the read log, and the values can never be deleted.
 Only contracts and the separation of duties protect against that.`
 
-// accountColumns are in a province's lists, but the ledger takes them from the accounts.
-var accountColumns = []string{"省份", "省", "所在省份", "行业", "所属行业", "行业类别", "province", "region", "sector"}
-
 // entityColumns are those of "emission entities", whose CSV can be read again.
 var entityColumns = []string{"entity", "region", "city", "sectors", "enrolled", "ended", "document", "body",
 	"verified_last_year", "verified_year_before", "successor"}
 
 // firmList adds --table to a command that names firms. The returned function yields each firm with its value of one
 // more column, or with the flag's value where the column has none.
-func firmList(cmd *cobra.Command, column table.Column, read func(r table.Row, column string) string,
+func firmList(cmd *cobra.Command, kind *bulk.Kind, read func(r table.Row, column string) string,
 ) func(args []string, flag string) ([][2]string, error) {
+	column := kind.Columns[1]
 	table.AddFlags(cmd.Flags())
 	path := cmd.Flags().String("table", "", fmt.Sprintf("`SHEET` with the columns entity and %s, in place of the arguments", column.Name))
 	return func(args []string, flag string) (all [][2]string, err error) {
@@ -45,15 +45,7 @@ func firmList(cmd *cobra.Command, column table.Column, read func(r table.Row, co
 		if *path == "" {
 			return all, nil
 		}
-		columns := []table.Column{
-			{Name: "entity", Aliases: []string{"账户", "firm", "party", "uscc", "统一社会信用代码"}, Required: true}, column,
-			{Name: "name", Aliases: []string{"单位名称", "企业名称", "重点排放单位名称"}}, {Name: "ended", Aliases: []string{"已移出"}},
-			{Name: "successor"},
-		}
-		unread := slices.DeleteFunc(slices.Concat(accountColumns, entityColumns), func(name string) bool {
-			return slices.ContainsFunc(columns, func(c table.Column) bool { return c.Name == name })
-		})
-		t, err := readTable(cmd, *path, table.Schema{Ignore: unread, Columns: columns})
+		t, err := readTable(cmd, *path, table.Schema{Ignore: kind.Ignore, Columns: kind.Columns})
 		if err != nil {
 			return nil, err
 		}
@@ -107,7 +99,7 @@ From protocol version 3 on it also restores an ended enrolment, at any stage; gi
 	reasonFlag(cmd, &o.Reason)
 	city := cmd.Flags().String("city", "", "id of the city department that reviews first (default: the province does)")
 	cmd.Flags().BoolVar(&o.Ended, "end", false, "end the enrolment; amounts can then be entered manually again")
-	firms := firmList(cmd, table.Column{Name: "city", Aliases: []string{"市级主管部门"}}, readParty)
+	firms := firmList(cmd, bulk.Enrolments, readParty)
 	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
 		rows, err := firms(args, *city)
 		var all []any
@@ -161,7 +153,7 @@ commission calls for a new verification, also after a result was confirmed.`,
 	yearFlag(cmd, &o.Year)
 	documentFlag(cmd, &o.Document)
 	body := cmd.Flags().String("body", "", "id of the verification body")
-	firms := firmList(cmd, table.Column{Name: "body", Aliases: []string{"核查机构"}}, readParty)
+	firms := firmList(cmd, bulk.Commissions, readParty)
 	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
 		rows, err := firms(args, *body)
 		var all []any
@@ -211,8 +203,7 @@ the surrender or the year's close. Say why with --reason. An adjustment table co
 	reasonFlag(cmd, &o.Reason)
 	var tonnes tx.Tonnes
 	cmd.Flags().Var(amount.TonnesFlag(&tonnes), "tonnes", "the verified emissions, in whole tonnes")
-	firms := firmList(cmd, table.Column{Name: "verified", Aliases: []string{"核查排放量", "tonnes"}, Kind: table.Tonnes, Required: true},
-		func(r table.Row, column string) string { return r.Tonnes(column).String() })
+	firms := firmList(cmd, bulk.Confirmations, func(r table.Row, column string) string { return r.Tonnes(column).String() })
 	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
 		if cmd.Flags().Changed("tonnes") != (len(args) == 1) {
 			return nil, exit.Usage(errors.New("name a company and give --tonnes, or give --table"))
@@ -230,7 +221,7 @@ the surrender or the year's close. Say why with --reason. An adjustment table co
 			o.Entity = row[0]
 			all = append(all, new(o))
 		}
-		if len(all) > confirmations && !offline(cmd) {
+		if len(all) > yearparts.Confirmations && !offline(cmd) {
 			err = c.ask(cmd, access.Named, func(l ledger) (err error) {
 				all, err = l.unconfirmed(cmd, o.Year, all)
 				return err
@@ -239,12 +230,9 @@ the surrender or the year's close. Say why with --reason. An adjustment table co
 		if err == nil && !offline(cmd) {
 			c.previewConfirmations(cmd, all)
 		}
-		return slices.Collect(slices.Chunk(all, confirmations)), err
+		return slices.Collect(slices.Chunk(all, yearparts.Confirmations)), err
 	})
 }
-
-// confirmations of the largest verifications fit the work limit of one transaction.
-const confirmations = 20
 
 // unconfirmed leaves out the confirmations that an interrupted command has booked.
 func (l ledger) unconfirmed(cmd *cobra.Command, year tx.Year, all []any) ([]any, error) {
@@ -252,8 +240,7 @@ func (l ledger) unconfirmed(cmd *cobra.Command, year tx.Year, all []any) ([]any,
 	return slices.DeleteFunc(all, func(message any) bool {
 		o := message.(*tx.ConfirmVerification)
 		booked := slices.ContainsFunc(firms, func(p tx.EmissionProgress) bool {
-			return p.Enrolment.Entity == o.Entity && p.Verified == o.Tonnes &&
-				slices.Contains([]string{"objection", "obligation", "allocation", "adjustment", "release", "done"}, p.Next)
+			return p.Enrolment.Entity == o.Entity && bulk.Confirmed(&p, o.Tonnes)
 		})
 		if booked {
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s is left out: this result is confirmed already.\n", o.Entity)

@@ -10,7 +10,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
-	"carbonledger/cli/internal/table"
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
@@ -35,7 +35,7 @@ of the province whose next step is the final allocation, or an adjustment.`,
 	share := cmd.Flags().String("share", "", "a lower share of pre-allocation, in whole per cent")
 	ready := cmd.Flags().Bool("ready", false, "all companies that wait for this stage")
 	held := cmd.Flags().StringSlice("to-province", nil, "companies whose rows the province's account receives")
-	firms := firmList(cmd, table.Column{Name: "share", Aliases: []string{"预分配比例"}, Kind: table.Number}, readShare)
+	firms := firmList(cmd, bulk.TableEntries, bulk.Share)
 	return c.signs(cmd, "year document stage", func(args []string) (all transactions, err error) {
 		if *ready {
 			if args, err = c.readyFirms(cmd, &o, args); err != nil {
@@ -74,18 +74,6 @@ of the province whose next step is the final allocation, or an adjustment.`,
 		}
 		return all, err
 	})
-}
-
-// readShare returns whole per cent, or "" for an empty cell.
-func readShare(r table.Row, column string) string {
-	n := r.Quantity(column, "%", 0)
-	if n == nil {
-		return ""
-	}
-	if n.Sign() <= 0 {
-		r.Reject(column, "比例应大于0；不予预分配的单位请勿列入", "give whole per cent above 0; for none, leave the company out")
-	}
-	return n.RatString()
 }
 
 func (c commands) readyFirms(cmd *cobra.Command, o *tx.DrawTable, args []string) (firms []string, err error) {

@@ -108,8 +108,14 @@ func addHolidays(cmd *cobra.Command) {
 		if err != nil {
 			return exit.Usage(err)
 		}
-		c, notes, err := bulk.Holidays(cmd.Flag("table").Value.String(), bulk.HolidaySchema.WithFlags(cmd.Flags()), year)
-		if printNotes(cmd, notes); err != nil {
+		path := cmd.Flag("table").Value.String()
+		content, err := table.ReadFile(path)
+		if err != nil {
+			return exit.Usage(err)
+		}
+		c, notes, err := bulk.Holidays(path, content, table.Schema{}.WithFlags(cmd.Flags()), year)
+		printNotes(cmd, bilingual.English(notes))
+		if err != nil {
 			return exit.Usage(err)
 		}
 		for flag, days := range map[string][]tx.Day{"closed": c.Closed, "working": c.Working} {

@@ -24,6 +24,8 @@ type Kind struct {
 	// Done is what has happened to a booked row, such as "issued".
 	Done    string
 	Columns []table.Column
+	// Ignore lists the columns that may be present, and are not read.
+	Ignore []string
 	// Flags are the command's flags that may accompany a table. One that is named like a column gives its value for
 	// all rows.
 	Flags []string
@@ -49,7 +51,7 @@ type Input struct {
 // Read sets the table from a file's content. The choice has the sheet to select and the columns to ignore.
 func (in *Input) Read(k *Kind, name string, content []byte, choice table.Schema) (err error) {
 	sum := sha256.Sum256(content)
-	choice.Columns = k.Columns
+	choice.Columns, choice.Ignore = k.Columns, slices.Concat(choice.Ignore, k.Ignore)
 	in.SHA256, in.schema = sum[:], choice
 	if in.Table, err = table.Parse(name, content, choice); err == nil && len(in.Table.Rows) == 0 {
 		return bilingual.Errorf("%s的表头下没有数据", "%s has no rows below its header", name)
@@ -83,6 +85,7 @@ func (k *Kind) Plan(ctx context.Context, c *api.Client, in Input) (items []Item,
 		case r.err != nil:
 			return nil, 0, r.err
 		case in.Table.Problems.Count > before || row.Faulty():
+		case op.Operation == nil && !done: // left out, with a note
 		case first[key] != 0:
 			row.Reject("", "%s在第%d行已经出现，请只保留一行", "%s is also in row %d: keep one", key, first[key])
 		case done:

@@ -13,8 +13,9 @@ import (
 	"carbonledger/tx"
 )
 
-// HolidaySchema describes a holiday file: days or ranges, each off or worked.
-var HolidaySchema = table.Schema{
+// Calendar describes a holiday file: days or ranges, each off or worked. Holidays reads it, in place of Plan.
+var Calendar = &Kind{
+	Flags: []string{"year"},
 	Columns: []table.Column{
 		{Name: "date", Aliases: []string{"日期", "开始日期", "day", "from", "start"}, Required: true},
 		{Name: "until", Aliases: []string{"结束日期", "to", "end"}},
@@ -36,11 +37,8 @@ func dayOff(s string) (bool, error) {
 }
 
 // Holidays reads a year's closed weekdays and working weekends from a table, or from a plain list of days off.
-func Holidays(path string, schema table.Schema, year tx.Year) (c tx.SetCalendar, notes []string, err error) {
-	content, err := table.ReadFile(path)
-	if err != nil {
-		return c, nil, err
-	}
+func Holidays(path string, content []byte, schema table.Schema, year tx.Year) (c tx.SetCalendar, notes []bilingual.Text, err error) {
+	schema.Columns, schema.Ignore = Calendar.Columns, slices.Concat(schema.Ignore, Calendar.Ignore)
 	if len(content) <= table.MaxCellBytes {
 		list := string(textfile.DecodeIfText(content))
 		if c.Closed, err = parse.Days(list); err == nil {
@@ -84,7 +82,7 @@ func Holidays(path string, schema table.Schema, year tx.Year) (c tx.SetCalendar,
 	if len(t.Rows) == 0 {
 		return c, nil, bilingual.Errorf("%s没有数据行", "%s has no rows", path)
 	}
-	return c, bilingual.English(t.Notes), t.Err()
+	return c, t.Notes, t.Err()
 }
 
 // longestHoliday is the number of days within which two dates can be the ends of one holiday.

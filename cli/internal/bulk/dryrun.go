@@ -10,8 +10,8 @@ import (
 	"carbonledger/tx"
 )
 
-// signerReasons are refusals that concern the signers, not a row.
-var signerReasons = []tx.Reason{
+// SignerReasons are refusals that concern the signers, not a row.
+var SignerReasons = []tx.Reason{
 	tx.UnknownParty, tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid, tx.NotSignedByParty, tx.WrongRole, tx.OpeningIncomplete,
 	tx.MissingSecondPerson, tx.MissingCosignature, tx.SamePerson,
 }
@@ -22,7 +22,7 @@ func Sift(t *table.Table, items []Item, try func([]tx.Operation) (*tx.Rejection,
 ) (rest []Item, stop *tx.Rejection, err error) {
 	for len(items) > 0 && t.Problems.Count < table.MaxProblems {
 		no, err := try(Operations(items))
-		if err != nil || no == nil || slices.Contains(signerReasons, no.Reason) || no.Reason == tx.WorkLimit && len(items) > 1 {
+		if err != nil || no == nil || slices.Contains(SignerReasons, no.Reason) || no.Reason == tx.WorkLimit && len(items) > 1 {
 			return items, no, err
 		}
 		items = Refuse(items, no)

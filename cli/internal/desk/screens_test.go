@@ -98,6 +98,7 @@ func TestEveryScreen(t *testing.T) {
 		province: {
 			"", "firms", "firms/entity-1", "firms/entity-1?letter=1", "applications", "allocation/obligations", "emissions",
 			"emissions/firm/entity-1?part=facilities", "emissions/firm/entity-1?part=plan",
+			"emissions/select/enrolment", "emissions/select/confirmation", "tables/SetEnrolment",
 			"emissions/firm/entity-1", "findings", "review/file",
 			draftOf(province.sign("en/allocation", "sheet-content", table, "instrument", "CEA23", "stage",
 				"3", "document", "HB-1")),

@@ -120,8 +120,7 @@ func TestComplianceYearInABrowser(t *testing.T) {
 		b.shows("The dry run passed").click("Sign and").shows("Receipt Booked")
 	}
 
-	b.at(officer).click("Emissions", "Enrolment").fill("Company", "Entity 1", "Year", "2025", "Document", "L-1",
-		"Enrol the company", "").click("Continue")
+	b.at(officer).click("Emissions", "Enrol companies", "2025").fill("Entity 1", "", "Document", "L-1").click("Continue")
 	approvedBy(colleague)
 	b.at(firm).click("Declare the facilities").upload("Spreadsheet", sheet)
 	submit()

@@ -99,7 +99,10 @@ func Tables(ctx context.Context, c emissions.EmissionsClient, o *tx.DrawTable) (
 	return tables, nil
 }
 
-// Split divides operations that fit one transaction by size, but may not by work: filings and tables.
+// Confirmations of the largest verifications fit the work limit of one transaction.
+const Confirmations = 20
+
+// Split divides operations that fit one transaction by size, but may not by work: filings, confirmations and tables.
 func Split(operations []tx.Operation) [][]tx.Operation {
 	// In values of a month. A filing costs some more, because it also reads other months.
 	const transaction, filing = 500, 40
@@ -107,6 +110,8 @@ func Split(operations []tx.Operation) [][]tx.Operation {
 		switch {
 		case o.GetFileEvidence() != nil:
 			return filing + len(o.GetFileEvidence().Readings)
+		case o.GetConfirmVerification() != nil:
+			return transaction / Confirmations
 		case o.GetDrawTable() != nil:
 			return transaction
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"reflect"
 
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
@@ -33,6 +34,8 @@ type Action struct {
 	FromAccount AccountLink
 	// Screen is the path of a screen that replaces the form, unless the address fills in the field FormWith.
 	Screen, FormWith string
+	// Sheet is set if the operation's command takes --table.
+	Sheet *Sheet
 	// Offered reports whether this network has the operation, beyond the roles and versions in its rule.
 	Offered func(*Visit) bool
 	// Implied operations have no form, because the desk adds them where they are needed. Like Preparatory ones, they
@@ -89,6 +92,21 @@ type Action struct {
 
 // Name returns the name of the operation, as in its rule.
 func (a *Action) Name() string { return reflect.TypeOf(a.Op).Elem().Name() }
+
+// Sheet describes the spreadsheet that can replace an operation's form.
+type Sheet struct {
+	Kind *bulk.Kind
+	// Hint explains the columns.
+	Hint page.Text
+	// Path is the screen that takes the spreadsheet, if that is not tables/OPERATION.
+	Path string
+}
+
+// SheetLink links to the screen for an operation's spreadsheet.
+func SheetLink(v *Visit, operation string, pairs ...any) page.Link {
+	path := cmp.Or(v.Catalog.Action(operation).Sheet.Path, "tables/"+operation)
+	return page.Link{Text: v.T("按表格批量办理", "Use a spreadsheet"), Href: v.Link(path, pairs...)}
+}
 
 // AccountLink leads from an account's page to a form in which Field names that account.
 type AccountLink struct {

@@ -1,5 +1,5 @@
 // Package domain has the ledger queries, roles, fields and page parts that several areas of the desk use. It has no
-// screens and no operations.
+// operations, and only the screen for spreadsheets.
 package domain
 
 import (
@@ -43,6 +43,7 @@ var (
 func Register(c *core.Catalog) {
 	c.Names = NamesOf
 	c.ScreenOperations, c.Distinctions = screenOperations, distinctions
+	c.AddScreens([]*core.Screen{SheetScreen("tables/{operation}", "")})
 	c.Headings = []page.Text{UnderEmissions, UnderCompliance, UnderTrading, UnderBidding, UnderCCER, UnderMoney,
 		UnderTransfers, UnderNetwork, UnderAccounts, UnderOther}
 	c.Fields = core.Fields{

@@ -1,18 +1,24 @@
 package domain
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/hex"
 	"errors"
-	"fmt"
+	"iter"
 	"maps"
 	"slices"
+	"strings"
 
+	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/table"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -56,12 +62,6 @@ func FoldedField(f page.Field, hint string) page.Field {
 	return OptionalField(f, hint)
 }
 
-// ForAllRows adds the hint that an input replaces a column of the spreadsheet.
-func ForAllRows(v *core.Visit, f page.Field) page.Field {
-	f.Hint = v.T("适用于所有行。表格有此列时可不填。", "For all rows. Leave it empty if the spreadsheet has this column.")
-	return f
-}
-
 // SheetFailed reports whether err is set. A ledger failure fails the page, and any other error fails the form.
 func SheetFailed(v *core.Visit, err error) bool {
 	if core.IsLedgerFailure(err) {
@@ -88,7 +88,7 @@ func ProposeRows(v *core.Visit, party string, kind *bulk.Kind, flags map[string]
 		return
 	}
 	maps.DeleteFunc(flags, func(_, value string) bool { return value == "" })
-	in := bulk.Input{Flags: flags, HashFile: Attachments(v).Sum}
+	in := bulk.Input{Flags: flags, HashFile: Attachments(v).Sum, ParseKeys: form.ParseKeys}
 	if SheetFailed(v, in.Read(kind, file.Name, file.Content, v.In.TableChoice())) {
 		return
 	}
@@ -96,7 +96,12 @@ func ProposeRows(v *core.Visit, party string, kind *bulk.Kind, flags map[string]
 	items, booked, err := kind.Plan(v.Ctx, v.Client, in)
 	routed := RouteIssues(v, bulk.Operations(items)...)
 	if err == nil && party == v.Self.Id {
-		tryRows(v, t, items)
+		for i, no := range Refusals(v, bulk.Operations(items)) {
+			bulk.Refuse(items[i:i+1], no)
+			if t.Problems.Count >= table.MaxProblems {
+				break
+			}
+		}
 	}
 	switch {
 	case core.IsLedgerFailure(err):
@@ -114,53 +119,130 @@ func ProposeRows(v *core.Visit, party string, kind *bulk.Kind, flags map[string]
 		m.Lines = form.Notes(v.Language, t.Notes)
 		return append(RoutedNote(v, routed), m)
 	}
-	signing.ProposeFor(v, party, bulk.Operations(items), from)
+	signing.ProposeFor(v, party, bulk.Join(items), from)
 }
 
-// tryRows records every row that the ledger would refuse, where the draft's own dry run would stop at the first.
-func tryRows(v *core.Visit, t *table.Table, items []bulk.Item) {
-	try := func(operations []tx.Operation) (*tx.Rejection, error) {
-		_, no, err := v.Drafts.Trial(v.Ctx, operations...)
-		if no != nil && no.Reason == tx.MissingRight { // the draft explains that
-			no = nil
+// Refusals yields the index of every operation that the ledger would refuse, where a draft's own dry run stops at the
+// first. The operations must not depend on each other. Refusals that concern the signers are left to the draft.
+func Refusals(v *core.Visit, operations []tx.Operation) iter.Seq2[int, *tx.Rejection] {
+	return func(yield func(int, *tx.Rejection) bool) {
+		for next := 0; next < len(operations) && v.Err == nil; {
+			group := draft.Split(operations[next:min(next+bulk.MostRows, len(operations))])[0]
+			_, no, err := v.Drafts.Trial(v.Ctx, group...)
+			v.Fail(err)
+			if no == nil || no.Reason == tx.MissingRight || no.Reason == tx.WorkLimit || slices.Contains(bulk.SignerReasons, no.Reason) {
+				next += len(group)
+				continue
+			}
+			next += min(int(no.Operation)+1, len(group))
+			if !yield(next-1, no) {
+				return
+			}
 		}
-		return no, err
 	}
-	for _, group := range bulk.Transactions(items, bulk.MostRows) {
-		_, stop, err := bulk.Sift(t, group, try)
-		v.Fail(err)
-		if err != nil || stop != nil {
-			return
+}
+
+// SheetScreen takes the spreadsheet of an operation. Without one, the path's wildcard names it.
+func SheetScreen(path, operation string) *core.Screen {
+	requested := func(v *core.Visit) (name string, sheet *core.Sheet) {
+		name = cmp.Or(operation, v.Request.PathValue("operation"))
+		return name, v.Catalog.Action(name).Sheet
+	}
+	show := func(v *core.Visit) *page.Page {
+		name, sheet := requested(v)
+		if sheet != nil && v.In.Values.Has("template") {
+			return sendTemplate(v, name, sheet.Kind)
+		} else if sheet == nil || !v.MayAsk(name) {
+			return v.NotFound()
 		}
+		return &page.Page{Caption: v.T("按表格批量办理", "From a spreadsheet"), Title: v.RuleName(rule.Named[name]),
+			Lead: v.Show(v.Catalog.Action(name).Fields["Entity"].Hint), Blocks: []page.Block{SheetForm(v, name)}}
 	}
+	return &core.Screen{Path: path, Show: show, Submit: func(v *core.Visit) {
+		switch name, sheet := requested(v); {
+		case sheet == nil || !v.MayAsk(name):
+		case sheet.Kind == bulk.Calendar:
+			proposeCalendar(v)
+		default:
+			ProposeRows(v, v.Self.Id, sheet.Kind, SheetFlags(v, name))
+		}
+	}}
 }
 
-// YearSheet is a screen for uploading one year's figures, such as a province's obligations.
-type YearSheet struct {
-	Kind        *bulk.Kind
-	Title, Hint page.Text
-	Attachments bool
+func sendTemplate(v *core.Visit, name string, kind *bulk.Kind) *page.Page {
+	var header []string
+	for _, c := range kind.Columns {
+		header = append(header, v.T(c.Chinese(), c.Name))
+	}
+	var content bytes.Buffer
+	err := table.WriteCSV(&content, [][]string{header})
+	return v.SendFile(name+".csv", content.Bytes(), err)
 }
 
-func (s *YearSheet) Show(v *core.Visit) *page.Page {
-	fields := append(form.TableOptions(v.Language), SheetInput(v, s.Hint.In(v.Language)),
-		ForAllRows(v, form.Field[tx.Year](v.Language, "year", v.T("年度", "Year"))))
-	if s.Attachments {
+// SheetForm returns the form for an operation's spreadsheet.
+func SheetForm(v *core.Visit, operation string) *page.Form {
+	sheet := v.Catalog.Action(operation).Sheet
+	fields := append([]page.Field{SheetInput(v, sheet.Hint.In(v.Language))}, flagInputs(v, operation)...)
+	if slices.Contains(sheet.Kind.Flags, "report") {
 		fields = append(fields, AttachmentInputs(v, v.T("核查报告", "Verification reports"))...)
 		fields = append(fields, FoldedField(page.Field{Name: "report", Control: page.File,
 			Label: v.T("所有行共用的核查报告", "One report for all rows")}, ""))
 	}
-	return &page.Page{Title: s.Title.In(v.Language),
-		Blocks: []page.Block{&page.Form{Fields: fields, Buttons: v.ContinueButton()}}}
+	return &page.Form{Fields: append(fields, form.TableOptions(v.Language)...), Buttons: v.ContinueButton(),
+		Back: page.Link{Text: v.T("下载空白表格", "Download a template"), Href: v.Link("tables/"+operation, "template", 1)}}
 }
 
-func (s *YearSheet) Submit(v *core.Visit) {
+// flagInputs returns the inputs of an operation's own form that can apply to all rows, under the names of their flags.
+func flagInputs(v *core.Visit, operation string) (inputs []page.Field) {
+	kind, own := v.Catalog.Action(operation).Sheet.Kind, core.NewForm(v, rule.Named[operation])
+	own.Omit("To", "Role", "Sector") // their flags take other values
+	if !HasCorrections(v) {
+		own.Omit("Reason")
+	}
+	for _, f := range own.Generated.Fields(v.Language) {
+		f.Name, f.Narrows, f.Dependent = strings.ToLower(f.Name), false, false
+		if slices.ContainsFunc(kind.Columns, func(c table.Column) bool { return c.Name == f.Name }) {
+			f = OptionalField(f, v.T("适用于所有行。表格有此列时可不填。",
+				"For all rows. Leave it empty if the spreadsheet has this column."))
+		} else if f.Name == "reason" {
+			f = FoldedField(f, v.T("理由将予公开。", "It is published."))
+		}
+		if slices.Contains(kind.Flags, f.Name) {
+			inputs = append(inputs, f)
+		}
+	}
+	return inputs
+}
+
+// SheetFlags reads the values that a SheetForm gives for all rows.
+func SheetFlags(v *core.Visit, operation string) map[string]string {
 	flags := map[string]string{}
-	if year := form.Optional[tx.Year](v.In, "year"); year != 0 {
-		flags["year"] = fmt.Sprint(year)
+	for _, f := range flagInputs(v, operation) {
+		read := form.Get[string]
+		if f.Optional {
+			read = form.Optional[string]
+		}
+		flags[f.Name] = read(v.In, f.Name)
+	}
+	if flags["stage"] != "" {
+		flags["stage"] = choice.Stages.Word(form.Get[tx.Stage](v.In, "stage"))
 	}
 	for _, report := range v.In.Digests("report") {
 		flags["report"] = hex.EncodeToString(report.Sha256)
 	}
-	ProposeRows(v, v.Self.Id, s.Kind, flags)
+	return flags
+}
+
+// proposeCalendar reads a holiday file, all of whose rows make one operation.
+func proposeCalendar(v *core.Visit) {
+	file, year := v.In.File(SheetField), form.Get[tx.Year](v.In, "year")
+	if v.In.Failed() {
+		return
+	}
+	calendar, notes, err := bulk.Holidays(file.Name, file.Content, v.In.TableChoice(), year)
+	calendar.Closed = slices.DeleteFunc(calendar.Closed, rule.Weekend)
+	calendar.Year, v.In.Notes = year, notes
+	if !SheetFailed(v, err) {
+		signing.ProposeForm(&core.Form{Visit: v, Sender: v.Self.Id}, &calendar)
+	}
 }

@@ -177,8 +177,8 @@ func MadeUp(name string) bool { return strings.HasPrefix(name, namePrefix) }
 
 func newID() string { return strings.ToLower(rand.Text()[:10]) }
 
-// split divides operations into as few lists as fit into a transaction each.
-func split(operations []tx.Operation) (lists [][]tx.Operation) {
+// Split divides operations into as few lists as fit into a transaction each.
+func Split(operations []tx.Operation) (lists [][]tx.Operation) {
 	if isPage(operations[len(operations)-1:]) {
 		return slices.Collect(slices.Chunk(operations, 1))
 	}

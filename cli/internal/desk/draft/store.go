@@ -94,7 +94,7 @@ func (s *Store) New(ctx context.Context, p Proposal) (Draft, error) {
 			*name = fmt.Sprintf("%s%s-%d", namePrefix, d.ID, i+1)
 		}
 	}
-	lists := slices.Concat(p.Before, split(operations))
+	lists := slices.Concat(p.Before, Split(operations))
 	err := s.try(ctx, &d, tx.Body{Party: p.Party}, lists)
 	if err == nil && d.Route == Circulate && d.Refusal == nil {
 		err = s.reroute(ctx, &d, p, lists)

@@ -47,3 +47,12 @@ func (in *Input) readKeyFiles(s *slot) {
 		*to = keys[0]
 	}
 }
+
+// ParseKeys reads public keys with their proofs, rights and persons.
+func ParseKeys(texts []string) (keys []tx.ProvenKey, err error) {
+	keys = make([]tx.ProvenKey, len(texts))
+	for i := 0; i < len(texts) && err == nil; i++ {
+		keys[i], err = parseProvenKey(texts[i])
+	}
+	return keys, err
+}

@@ -22,7 +22,7 @@ const (
 )
 
 // ListRequest is what a reader asks of the lists of a page. A list's keys are its name followed by ".q", ".sort",
-// ".page" or ".by" and a column.
+// ".page", ".pick" or ".by" and a column.
 type ListRequest struct {
 	Language Language
 	Path     string
@@ -63,6 +63,8 @@ type List struct {
 	// Headings sort by their columns.
 	Headings, Pages       []ListControl
 	Find, Clear, AllPages ListControl
+	// PickAll ticks the matching rows of all pages, and PickNone clears every tick.
+	PickAll, PickNone ListControl
 }
 
 // ListControl changes a list: a link with Href, a button with Value, or else plain text.
@@ -85,6 +87,9 @@ func (t *Table) Paginate(r ListRequest, inForm bool) {
 	t.Select(r)
 	t.addSearch(r)
 	t.addHeadings(r)
+	if inForm {
+		t.addPicking(r, all)
+	}
 	t.cutPage(r)
 	shown := map[string]bool{}
 	for _, row := range t.Rows {
@@ -95,6 +100,25 @@ func (t *Table) Paginate(r ListRequest, inForm bool) {
 			l.Selected = append(l.Selected, row)
 		}
 	}
+}
+
+// addPicking applies and offers the controls that tick many rows. The page then shows every ticked row, so that a form
+// is never submitted with a row that the reader was not shown.
+func (t *Table) addPicking(r ListRequest, all [][]Cell) {
+	key := t.key("pick")
+	switch r.Query.Get(key) {
+	case "all":
+		for _, row := range t.Rows {
+			row[0].Picked = row[0].Pick != ""
+		}
+	case "none":
+		for _, row := range all {
+			row[0].Picked = false
+		}
+	}
+	t.List.Kept.Set(key, "") // it applies once
+	t.List.PickAll = t.control(r, r.Language.T("全选符合条件的%v行", "Select all %v that match", len(t.Rows)), key, "all")
+	t.List.PickNone = t.control(r, r.Language.T("全部不选", "Clear the selection"), key, "none")
 }
 
 // Anchor is the ID of a list's heading.

@@ -31,6 +31,9 @@ func showAction(v *core.Visit) *page.Page {
 	if f == nil || v.Err != nil {
 		return nil
 	}
+	if a.Sheet != nil {
+		f.Page.Add(page.Buttons{core.SheetLink(v, a.Name(), "year", v.In.Values.Get("Year"))})
+	}
 	if a.Show != nil {
 		a.Show(f)
 	} else {

@@ -137,7 +137,7 @@ func tooFewPersons(v *core.Visit, d *draft.Draft) *page.Message {
 	return m
 }
 
-// maxFigures is the number of figures above which their table gets a search and pages.
+// maxFigures is the number of figures above which their table is folded.
 const maxFigures = 60
 
 // Effects shows what a draft will do or has done, as far as the ledger lets the desk read it.
@@ -166,7 +166,9 @@ func Effects(v *core.Visit, d *draft.Draft) []page.Block {
 	}
 	blocks := blocksOf(v, d, v.Catalog.Estimates...)
 	t.Whole = len(t.Rows) <= maxFigures
-	if len(t.Rows) > 0 {
+	if len(t.Rows) > 0 && !t.Whole {
+		blocks = append(blocks, &page.Fold{Label: t.Title, Blocks: []page.Block{t}})
+	} else if len(t.Rows) > 0 {
 		blocks = append(blocks, t)
 	}
 	if p.Omitted > 0 {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
@@ -111,6 +112,9 @@ func actions() []*core.Action {
 		{Op: new(tx.EndProject), Heading: domain.UnderCCER, Verb: text("注销项目", "end the project"),
 			Show: showChosen(amongProjects, showEnd), Read: readWith(readGenerated), Result: projectResult},
 		{Op: new(tx.ReportCertificates), Heading: domain.UnderCCER, Verb: text("报送绿证数据", "report green certificates"),
+			Sheet: &core.Sheet{Kind: bulk.Certificates, Hint: text(
+				"每个项目每月一行：“项目编号”“月份”“报文编号”“已售”“冻结”“已注销”（MWh）。",
+				"One row for each project and month: project, month, message, and the MWh sold, frozen and cancelled.")},
 			Shortcut: tx.CertificateCentre,
 			Show:     showChosen(amongProjects, showMonth), Read: readWith(readGenerated), Result: projectResult,
 			Fields: core.Fields{

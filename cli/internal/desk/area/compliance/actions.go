@@ -3,6 +3,7 @@ package compliance
 import (
 	"cmp"
 
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
@@ -16,6 +17,9 @@ import (
 func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.IssueAllowances), Heading: domain.UnderCompliance, Verb: text("发放配额", "issue allowances"),
+			Sheet: &core.Sheet{Kind: bulk.Issues, Path: "allocation", Hint: text(
+				"每个单位一行：“账户”或“统一社会信用代码”，以及“配额量”。已发放的行会自动略过。",
+				"One row for each company: entity or uscc, and tonnes. Rows that are already issued are left out.")},
 			VerbOf: domain.VerbIf(text("收回配额", "take allowances back"),
 				func(op *tx.Operation) bool { return op.GetIssueAllowances().Tonnes < 0 }),
 			Meaning: text("所列数量为全年核定量：已发放的计入其中，多发的予以收回。",
@@ -33,6 +37,9 @@ func actions() []*core.Action {
 			Ended: applicationEnded, Result: reportApplication,
 			Fields: core.Fields{"Batch": {Choices: offsetChoices}, "OrRest": {Is: form.Checkbox}}},
 		{Op: new(tx.SetObligation), Heading: domain.UnderCompliance, Verb: text("核定应清缴量", "set the obligation"),
+			Sheet: &core.Sheet{Kind: bulk.Obligations, Path: "allocation/obligations", Hint: text(
+				"每个单位一行：“账户”或“统一社会信用代码”，以及“应清缴量”。",
+				"One row for each company: entity or uscc, and tonnes.")},
 			FromAccount: core.AccountLink{Order: 70, Field: "Entity", Accounts: domain.AnyCompany},
 			NextScreens: []string{"firms"},
 			Next:        text("该单位须在截止日前清缴。", "The company must surrender by the deadline.")},
@@ -47,6 +54,9 @@ func actions() []*core.Action {
 			Verb: text("申请代为清缴", "surrender for another company"), Spends: true, Ended: applicationEnded, Result: reportApplication,
 			Fields: core.Fields{"Beneficiary": {Accounts: domain.Counterparties(domain.Companies...)}}},
 		{Op: new(tx.DecideApplication), Heading: domain.UnderCompliance, VerbOf: decisionVerb, SumLabel: decisionSum,
+			Sheet: &core.Sheet{Kind: bulk.Decisions, Hint: text(
+				"每项申请一行：“账户”“申请编号”和“审核结果”（同意或驳回）。",
+				"One row for each application: applicant, application (its number), and decision (approve or refuse).")},
 			WayOut: decisionWayOut, Screen: "applications", NextScreens: []string{"applications"},
 			Next:   text("申请单位可在其工作台看到决定。", "The applicant sees the decision at its desk."),
 			Fields: core.Fields{"Approved": {Yes: text("批准", "Approve"), No: text("退回", "Refuse")}}},
@@ -65,6 +75,9 @@ func actions() []*core.Action {
 		{Op: new(tx.FixBalance), Heading: domain.UnderCompliance, Verb: text("确定行业平衡值", "fix the balance point"),
 			Fields: core.Fields{"Point": {Is: form.MayBeEmpty}}},
 		{Op: new(tx.DrawTable), Heading: domain.UnderCompliance, Verb: text("编制配额分配表", "draw up the allocation table"),
+			Sheet: &core.Sheet{Kind: bulk.TableEntries, Hint: text(
+				"每个单位一行：“账户”或“统一社会信用代码”，可另填“预分配比例”（%）。",
+				"One row for each company: entity or uscc, and optionally share (per cent of the pre-allocation).")},
 			NextScreens: []string{"allocation"},
 			Next: text("配额尚未发放：请核对分配表，再会同注册登记机构发放。",
 				"Nothing is issued yet. Check the table, and then issue it with the registry."),

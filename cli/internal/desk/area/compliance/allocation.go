@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strconv"
 
-	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -44,24 +43,8 @@ func showAllocation(v *core.Visit) *page.Page {
 	p := &page.Page{Title: v.T("配额分配", "Allocation"),
 		Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
 			"Two people of the province and two of the registry sign an issue of allowances.")}
-	label := core.FieldLabel[tx.IssueAllowances]
-	instrument := page.Field{Name: "instrument", Label: label(v, "Instrument"), Control: page.Select, Options: v.Choose()}
-	for _, l := range domain.Instruments(v) {
-		instrument.Options = append(instrument.Options, page.Option{Value: l.Instrument, Label: l.Instrument})
-	}
-	f := &page.Form{Title: v.T("按表格发放", "Issue from a spreadsheet"), Buttons: v.ContinueButton(), Fields: []page.Field{
-		domain.SheetInput(v, v.T("每个单位一行，包含“账户”或“统一社会信用代码”，以及“配额量”。"+
-			"已发放的行会自动略过。",
-			"One row for each company, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")),
-		domain.ForAllRows(v, instrument),
-		domain.ForAllRows(v, form.Field[tx.Stage](v.Language, "stage", label(v, "Stage"))),
-		domain.ForAllRows(v, form.Field[string](v.Language, "document", label(v, "Document"))),
-	}}
-	f.Fields = append(f.Fields, form.TableOptions(v.Language)...)
-	if domain.HasCorrections(v) {
-		f.Fields = append(f.Fields, domain.FoldedField(form.Field[string](v.Language, "reason", label(v, "Reason")),
-			v.T("理由将予公开。", "It is published.")))
-	}
+	f := domain.SheetForm(v, "IssueAllowances")
+	f.Title = v.T("按表格发放", "Issue from a spreadsheet")
 	if v.Is(tx.RegionDepartment) {
 		f.Fields = append(f.Fields, page.Field{Name: "held", Control: page.Checkbox,
 			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the companies"),
@@ -95,29 +78,19 @@ func showAllocation(v *core.Visit) *page.Page {
 	p.Add(f, drawn)
 	if v.Is(tx.RegionDepartment) {
 		p.Add(page.Buttons{v.ActionLink("DrawTable"),
-			{Text: obligationSheet.Title.In(v.Language), Href: v.Link("allocation/obligations")}})
+			{Text: v.T("按表格核定应清缴量", "Set obligations from a spreadsheet"), Href: v.Link("allocation/obligations")}})
 	}
 	return p
 }
 
 func submitAllocation(v *core.Visit) {
-	flags := map[string]string{}
-	for _, name := range []string{"instrument", "document", "reason", "to"} {
-		flags[name] = form.Optional[string](v.In, name)
-	}
-	if stage := form.Optional[tx.Stage](v.In, "stage"); stage != tx.StageUnspecified {
-		flags["stage"] = choice.Stages.Word(stage)
-	}
+	flags := domain.SheetFlags(v, "IssueAllowances")
+	flags["to"] = form.Optional[string](v.In, "to")
 	if form.Get[bool](v.In, "held") {
 		flags["to"] = v.Self.Id
 	}
 	domain.ProposeRows(v, domain.RegistryID(v), bulk.Issues, flags)
 }
-
-var obligationSheet = domain.YearSheet{Kind: bulk.Obligations,
-	Title: text("按表格核定应清缴量", "Set obligations from a spreadsheet"),
-	Hint: text("每个单位一行，包含“账户”或“统一社会信用代码”，以及“应清缴量”。",
-		"One row for each company, with the columns entity or uscc, and tonnes.")}
 
 // readIssue addresses an issue to the province's account where the rules require that.
 func readIssue(f *core.Form) []any {

@@ -52,6 +52,7 @@ func addDecisions(v *core.Visit, a *core.Agenda) {
 
 func showApplications(v *core.Visit) *page.Page {
 	p := &page.Page{Title: v.T("申请审核", "Applications")}
+	p.Add(page.Buttons{core.SheetLink(v, "DecideApplication")})
 	open, inReview := undecided(v)
 	if inReview > 0 {
 		p.Add(&page.Message{Tone: page.Waiting, Links: []page.Link{{

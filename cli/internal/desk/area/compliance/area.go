@@ -20,8 +20,7 @@ func Register(c *core.Catalog) {
 			Submit: submitDecisions},
 		{Path: "allocation", Menu: text("配额分配", "Allocation"), Order: 90, Roles: domain.Deciders, Show: showAllocation,
 			Submit: submitAllocation},
-		{Path: "allocation/obligations", Roles: []tx.Role{tx.RegionDepartment}, Show: obligationSheet.Show,
-			Submit: obligationSheet.Submit},
+		domain.SheetScreen("allocation/obligations", "SetObligation"),
 		{Path: "allocation/{year}/{table}", Roles: domain.Deciders, Show: showDrawnTable, Submit: submitDrawnTable},
 	})
 	c.AddActions(actions())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
@@ -15,6 +16,9 @@ import (
 // yearActions advance one company's data year. Their receipts report on its progress.
 var yearActions = []*core.Action{
 	{Op: new(tx.SetEnrolment), Heading: domain.UnderEmissions, Decision: "Ended",
+		Sheet: &core.Sheet{Kind: bulk.Enrolments, Hint: text(
+			"每个单位一行：“账户”或“统一社会信用代码”，可另填“市级主管部门”的账户。",
+			"One row for each company: entity or uscc, and optionally city (an account ID).")},
 		Fields: core.Fields{
 			"Entity": {Hint: text(
 				"列入名录后，该单位的月度数据将以明文永久保存在所有验证节点上，节点运营方可以读取。",
@@ -66,6 +70,9 @@ var yearActions = []*core.Action{
 			"Declared":    {Label: text("本单位声明：报告真实、完整。", "We declare that the report is true and complete.")},
 		}},
 	{Op: new(tx.CommissionBody), Heading: domain.UnderEmissions,
+		Sheet: &core.Sheet{Kind: bulk.Commissions, Hint: text(
+			"每个单位一行：“账户”或“统一社会信用代码”，以及“核查机构”的账户。",
+			"One row for each company: entity or uscc, and body (an account ID).")},
 		Verb: text("委托核查机构", "commission the verification body")},
 	{Op: new(tx.SubmitVerification), Heading: domain.UnderEmissions,
 		RestsOnFiles: true,
@@ -80,7 +87,10 @@ var yearActions = []*core.Action{
 		}},
 	{Op: new(tx.ConfirmVerification), Heading: domain.UnderEmissions,
 		RestsOnFiles: true,
-		Verb:         text("确认核查结果", "confirm verified emissions"),
+		Sheet: &core.Sheet{Kind: bulk.Confirmations, Hint: text(
+			"每个单位一行：“账户”或“统一社会信用代码”，以及“核查排放量”（吨）。",
+			"One row for each company: entity or uscc, and verified (tonnes).")},
+		Verb: text("确认核查结果", "confirm verified emissions"),
 		Meaning: text("核查结果将生效并公开，据以确定应清缴量。",
 			"The result becomes binding and public, and sets the obligation.")},
 	{Op: new(tx.FileObjection), Heading: domain.UnderEmissions,
@@ -95,6 +105,9 @@ var yearActions = []*core.Action{
 
 var otherActions = []*core.Action{
 	{Op: new(tx.RecordVerification), Heading: domain.UnderEmissions,
+		Sheet: &core.Sheet{Kind: bulk.Verifications, Path: "emissions/verifications", Hint: text(
+			"每个单位一行：“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
+			"One row for each company: entity or uscc, tonnes, and report (a file name).")},
 		Verb: text("登记核查结果", "record verified emissions"), Shortcut: tx.VerificationBody,
 		FromAccount: core.AccountLink{Order: 60, Field: "Entity", Accounts: domain.AnyCompany},
 		NextScreens: []string{"emissions"}, Next: text("由省级主管部门核定应清缴量。", "The province sets the obligation.")},

@@ -4,7 +4,6 @@ package emissions
 import (
 	"context"
 
-	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
@@ -23,8 +22,8 @@ func Register(c *core.Catalog) {
 		{Path: "emissions/firm/{firm}", Roles: domain.EmissionReaders, Show: showYear},
 		{Path: "emissions/file/{step}", Roles: domain.Companies, Show: showFiling, Submit: submitFiling},
 		{Path: "emissions/template", Roles: domain.Companies, Show: serveTemplate},
-		{Path: "emissions/verifications", Roles: []tx.Role{tx.VerificationBody}, Show: verificationSheet.Show,
-			Submit: verificationSheet.Submit},
+		domain.SheetScreen("emissions/verifications", "RecordVerification"),
+		{Path: "emissions/select/{step}", Roles: []tx.Role{tx.RegionDepartment}, Show: showSelection, Submit: submitSelection},
 		{Path: "findings", Menu: text("问题处理", "Findings"), Order: 110,
 			Roles: domain.Reviewers, Show: showFindings, Submit: submitFindings},
 	})
@@ -41,14 +40,8 @@ func Register(c *core.Catalog) {
 	})
 	c.Prepare.Add(divideLargeOperations)
 	c.Details.Add(namedFindings, domain.ComputedEffects(monthEffects), domain.ComputedEffects(reportEffects),
-		domain.ComputedEffects(verificationEffects))
+		domain.ComputedEffects(resultEffects))
 	c.FollowUps.Add(reportProgress)
 }
-
-var verificationSheet = domain.YearSheet{Kind: bulk.Verifications,
-	Title: text("按表格登记核查结果", "Record verified emissions from a spreadsheet"), Attachments: true,
-	Hint: text("每个单位一行，"+
-		"包含“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
-		"One row for each company, with the columns entity or uscc, tonnes, and report (a file name).")}
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }

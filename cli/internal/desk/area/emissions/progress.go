@@ -6,12 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -75,8 +77,39 @@ func stepTask(v *core.Visit, year tx.Year, s domain.YearStep, at []tx.EmissionPr
 		}
 	case len(at) > 1:
 		task.Href, task.Detail = v.Link("emissions", "year", year, "step", s.ID), v.T("%v家单位", "%v companies", len(at))
+		if slices.Contains(selectableSteps, s) {
+			task.Href = v.Link("emissions/select/"+s.ID, "year", year)
+		}
 	}
 	return task
+}
+
+// resultCells returns the reported and the verified tonnes, or a dash where there are none yet. A result can be 0 t.
+func resultCells(p *tx.EmissionProgress) (reported, verified any) {
+	reported, verified = page.Decimal(""), page.Decimal("")
+	isVerified := p.Verified != 0 || p.Next == "confirmation" || bulk.Confirmed(p, 0)
+	if isVerified {
+		verified = p.Verified
+	}
+	if isVerified || p.Reported != 0 || p.Next == "commission" || p.Next == "verification" {
+		reported = p.Reported
+	}
+	return reported, verified
+}
+
+// enrolmentYears lists next year, this year and the last, and every earlier one with rules or an enrolment.
+func enrolmentYears(v *core.Visit) (years []tx.Year) {
+	isUsed := func(year tx.Year) bool {
+		out, err := domain.Emissions(v).ListEnrolments(v.Ctx, &emissions.ListEnrolmentsRequest{Year: year, Limit: 1})
+		v.FailUnlessMissing(err)
+		return len(out.GetEnrolments()) > 0 || len(domain.Editions(v, year)) > 0
+	}
+	for year := v.Head.Day.Year() + 1; year >= domain.FirstYear && v.Head.ProtocolVersion > 1; year-- {
+		if year >= v.Head.Day.Year()-1 || isUsed(year) {
+			years = append(years, year)
+		}
+	}
+	return years
 }
 
 // addStep adds a task for the companies at a step. Those for which somebody has begun it are listed as under way.

@@ -23,9 +23,9 @@ func showOverview(v *core.Visit) *page.Page {
 	if v.Is(domain.Companies...) {
 		return showYear(v)
 	}
-	year, years := chosenDataYear(v)
+	year, _ := chosenDataYear(v)
 	p := &page.Page{Title: v.T("排放数据", "Emissions")}
-	v.AddYearTabs(p, "emissions", years, year)
+	v.AddYearTabs(p, "emissions", enrolmentYears(v), year)
 	t := v.Table(text("列入名录的单位", "Enrolled companies"),
 		text("单位|下一步|期限|已存证月数|未关闭问题|报告排放量（吨）|核查排放量（吨）",
 			"Company|Next step|Due|Months filed|Open findings|Reported (t)|Verified (t)"))
@@ -33,26 +33,31 @@ func showOverview(v *core.Visit) *page.Page {
 	for _, f := range domain.EmissionProgress(v, year) {
 		if wanted := v.In.Values.Get("step"); wanted == "" || wanted == f.Next {
 			company := f.Enrolment.Entity
+			reported, verified := resultCells(&f)
 			t.Row(page.Cell{Text: v.Name(company), Href: yearLink(v, company, year), Account: company},
 				stepLink(v, &f), v.DueCell(f.Due),
-				f.MonthsFiled, f.FindingsOpen, f.Reported, f.Verified)
+				f.MonthsFiled, f.FindingsOpen, reported, verified)
 		}
 		if f.Next == "allocation" {
 			ready = append(ready, f.Enrolment.Entity)
 		}
 	}
-	p.Add(v.Downloadable("emissions", t))
 	switch {
 	case v.Is(tx.VerificationBody):
-		p.Add(page.Buttons{{Text: verificationSheet.Title.In(v.Language), Href: v.Link("emissions/verifications")}})
+		p.Add(page.Buttons{{Text: v.T("按表格登记核查结果", "Record verified emissions from a spreadsheet"),
+			Href: v.Link("emissions/verifications")}})
 	case v.Is(tx.RegionDepartment) && v.Head.ProtocolVersion > 1:
-		buttons := page.Buttons{v.ActionLink("SetEnrolment", "Year", year)}
+		var buttons page.Buttons
+		for _, s := range selectableSteps {
+			buttons = append(buttons, page.Link{Text: v.Show(s.Name), Href: v.Link("emissions/select/"+s.ID, "year", year)})
+		}
 		if len(ready) > 0 {
 			buttons = append(buttons, page.Link{Text: v.T("为待分配的单位编制分配表",
 				"Draw up a table for the companies that are ready"), Href: drawTableLink(v, year, tx.FinalAllocation, ready)})
 		}
 		p.Add(buttons)
 	}
+	p.Add(v.Downloadable("emissions", t))
 	return p
 }
 

@@ -1,6 +1,7 @@
 package network
 
 import (
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
@@ -126,6 +127,9 @@ func actions() []*core.Action {
 			Meaning: text("仅保留下列位置之前的历史，其后的记录将丢失。",
 				"History is kept up to the point below. Later records are lost.")},
 		{Op: new(tx.SetCalendar), Heading: domain.UnderNetwork, Verb: text("设置年度日历", "set the calendar"),
+			Sheet: &core.Sheet{Kind: bulk.Calendar, Hint: text(
+				"每个日期或区间一行：“日期”和“类型”（休或班）。将取代该年度现有的日历。",
+				"One row for each day or period: date, and type (off or work). It replaces the year's calendar.")},
 			Shortcut: tx.Ministry,
 			Fields: core.Fields{
 				"Closed": {Empty: text("无", "None"),
