@@ -180,7 +180,6 @@ func TestDemoDesks(t *testing.T) {
 	sit("A province")
 	v.follow("Switch to: A province, person 2")
 	v.follow("Approve a colleague")
-	v.press("Review and approve")
 	v.press("Sign and ")
 
 	sit("A company that is short")

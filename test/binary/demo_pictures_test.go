@@ -15,7 +15,7 @@ var rewritePictures = flag.Bool("rewrite-pictures", false, "do the demo's tasks 
 
 const (
 	signStep    = "; click 签名; "
-	approveStep = "; inbox; click 核对并签名" + signStep
+	approveStep = "; inbox" + signStep
 )
 
 // pictureTours follow the guides in docs/roles, each from a party's first desk. photographer.step explains the steps.
@@ -30,7 +30,7 @@ var pictureTours = []struct{ party, steps string }{
 	{"verifier", "save; click 提交核查结论; attach File verification.txt; click 下一步; shoot verifier" + signStep +
 		"sit verifier/2" + approveStep + "sit verifier/3" + approveStep},
 	{"hubei", "click 项申请; pick; set do approve; shoot province; click 下一步" + signStep +
-		"sit hubei/2; inbox; shoot inbox; click 核对并签名" + signStep + "sit practice-short/1; click 查看并打印履约证明"},
+		"sit hubei/2; inbox; shoot inbox" + signStep + "sit practice-short/1; click 查看并打印履约证明"},
 	{"registry", "click 审核1项申请; pick; set do approve; click 下一步; shoot registry" + signStep + "sit registry/2" + approveStep},
 	{"exchange", "click 待处理的单向竞价申请; click 排期; set Day 2025-02-18; set From 10:00; set Until 10:30; " +
 		"shoot exchange; click 下一步" + signStep},

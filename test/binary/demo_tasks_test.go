@@ -62,7 +62,6 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 				party, person, _ := strings.Cut(desk, "/")
 				v.sit(lobby, party, int(person[0]-'0'))
 				v.load(http.MethodGet, v.find(`(?s)<h2>待我办理.*?href="([^"]+/(?:review|inbox|request)[^"]*)"`)[1], "", "")
-				v.press("核对并签名")
 				v.press(sign)
 			}
 			v.find(signed)

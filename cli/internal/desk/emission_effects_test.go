@@ -38,7 +38,8 @@ func TestMonthsWithoutAPreview(t *testing.T) {
 		"sheet-content", "@"+changed))
 	page := func() string { return mainText(p.previewPage("entity-1", "en", filings...)) }
 	previewed := page()
-	tables := regexp.MustCompile(`unit-1 \(power\) by month .* unit-1, month 12 – 206,093`).FindString(previewed)
+	tables := regexp.MustCompile(`Facility and month .* unit-1, month 12 – 206,093 – unit-1 \(power\) by month .*? Evidence`).
+		FindString(previewed)
 	contains(t, tables, "month 3 194,315 194,315 0", "month 7 – 210,019")
 	const warning = "these will open findings unit-1, month 8: "
 	contains(t, previewed, warning)

@@ -154,7 +154,7 @@ func TestGridKeepsNewerFilings(t *testing.T) {
 	p.autosave(grid, gridCell(4, "generation"), "24192", gridCell(4, "")+"file", "@"+writeFile(t, "meter.txt", "meter"))
 	resumed := p.get(gridForm)
 	check := p.editGrid(resumed).text()
-	top, _, _ := strings.Cut(check, "试运行通过")
+	top, _, _ := strings.Cut(check, "各月排放量")
 	contains(t, check, "试运行通过", "meter.txt", "规则的计算式")
 	contains(t, top, "unit-1，4月：燃料消耗量远超产出")
 	if late := "存证时间超过"; strings.Contains(top, late) || strings.Count(check, late) != 1 {

@@ -76,7 +76,7 @@ func TestIssuingATableNamesItsCompanies(t *testing.T) {
 	officer := n.person("region")
 	officer.sign("en/actions/DrawTable", "Year", "2025", "Stage", "2", "Entries", "entity-1", "Document", "T-1")
 	n.person("region-2").approveAll()
-	heading := regexp.MustCompile(`(?s)<h1.*</h1>`).FindString(officer.propose("en/allocation/2025/1").html)
+	heading := regexp.MustCompile(`(?s)<p class="caption">.*</h1>`).FindString(officer.propose("en/allocation/2025/1").html)
 	contains(t, heading, ": Entity 1")
 }
 

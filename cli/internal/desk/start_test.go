@@ -101,7 +101,7 @@ func TestFromAnEmptyFolderToTheFirstPurchase(t *testing.T) {
 		b.fill("Your name", name, "New passphrase", passphrase, "Repeat", passphrase).click("Create the key")
 		return checkCode.FindString(b.text())
 	}
-	signSecond := func(p *person) { b.at(p).click("Approve a colleague", "Review and approve", "Sign and") }
+	signSecond := func(p *person) { b.at(p).click("Approve a colleague", "Sign and") }
 
 	b.do(chromedp.Navigate(site.URL + "/en/"))
 	b.click("Get started")
@@ -154,7 +154,7 @@ func TestFromAnEmptyFolderToTheFirstPurchase(t *testing.T) {
 	}
 	b.at(colleague).click("Open the desk", "Inbox")
 	inspect("inbox")
-	b.click("Home", "Approve a colleague", "Review and approve").shows("李伟", "1,000", "79,000.00")
+	b.click("Home", "Approve a colleague").shows("李伟", "1,000", "79,000.00")
 	inspect("sign-purchase")
 	b.click("Sign and").shows("Traded")
 	inspect("receipt")

@@ -99,7 +99,7 @@ func TestUnbookedRecordShowsNoDecision(t *testing.T) {
 		"Confirmed Not yet", "by document V1")
 	o.seat("entity-1").sign("en/actions/FileObjection"+about, "Text", "Scales")
 	decide(officer.propose("en/actions/DecideObjection"+about, "Text", "No proof", "Upheld", "no", "Document", "V2"),
-		"Once this is booked", "by document V2")
+		"Once this is booked", ", by document V2")
 }
 
 func TestConditionOfAPreviewComesFirst(t *testing.T) {
@@ -126,7 +126,7 @@ func TestMovedBalanceIsNoWarning(t *testing.T) {
 	check := colleague.propose(colleague.onlyRequest(), "do", "approve")
 	contains(t, check.text(), "Balances have moved", "was 1,250,000.00 yuan, is now 1,250,001.00 yuan",
 		"as far as you may read")
-	contains(t, check.firstMessage(), "good")
+	contains(t, check.html, `class="message good"`)
 	if strings.Contains(check.text(), hasChanged) {
 		t.Errorf("a moved balance is a warning: %s", check.text())
 	}

@@ -109,8 +109,7 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	submit := func() { b.click("Continue").shows("The dry run passed").click("Sign and").shows("Receipt") }
 	approvedBy := func(p *person) {
 		b.click("Sign and send for approval").shows("Sent for approval")
-		b.at(p).click("Approve a colleague's work", "Review and approve",
-			"Sign and").shows("Receipt Approved")
+		b.at(p).click("Approve a colleague's work", "Sign and").shows("Receipt Approved")
 	}
 	cosignedBy := func(seen string, people ...*person) {
 		for _, p := range people {
@@ -130,7 +129,7 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	b.at(firm).click("File monthly evidence").typeExampleYear(dir).click("Calculate").shows("Months to file 12")
 	inspect("filing")
 	b.click("Aug").inspect(string(axe), t.ArtifactDir(), "en-month")
-	b.click("Continue").shows("Opens a finding", "Filed later than 40 days", "103,315 104,280 94,625", "210,019 211,980")
+	b.click("Continue").shows("Opens a finding", "Filed later than 40 days", "103,315 104,280 94,625", "month 7 – 210,019", "month 8 – 211,980")
 	b.inspect(string(axe), t.ArtifactDir(), "en-signing")
 	b.click("Sign and").shows("12 items")
 	b.at(firm).click("Answer the findings", "Answer").fill("Text", "Sorry")

@@ -48,10 +48,12 @@ type Action struct {
 
 	// The signing page.
 
+	// Says replaces the rule's sentence, where that does not read well. It may also use {verb} and {total}.
+	Says page.Text
 	// Meaning explains what the operation does beyond its verb and fields. MeaningIf limits it to some contents.
 	Meaning   page.Text
 	MeaningIf func(*tx.Operation) bool
-	// FoldLists closes the operation's lists if the screen shows them in a form of its own.
+	// FoldLists closes the operation's lists and figures if the screen shows them in a form of its own.
 	FoldLists bool
 	// NamesOperations is set if a value can contain the identifier of an operation, which warnings must not translate.
 	NamesOperations bool

@@ -71,7 +71,7 @@ type Catalog struct {
 	Caveats Registry[func(*Visit, *draft.Draft) *page.Message]
 	// AtStake lists what a party holds, for an irreversible action that has no preview.
 	AtStake Registry[func(v *Visit, party string) []string]
-	// Details follow the signed fields. Estimates precede the figures before and after, and Consequences follow them.
+	// Details start the result. Estimates precede the figures before and after, and Consequences follow them.
 	// Notes come last, and only before signing.
 	Details, Estimates, Consequences, Notes Registry[DraftBlocks]
 	// Totals add to a receipt before the results of its single operations, and FollowUps after them.

@@ -161,21 +161,22 @@ func explainService(v *Visit, err error) (title, remedy string) {
 	return title, remedy
 }
 
-// plainReasons has English titles for the most frequent rejections that avoid the ledger's terminology.
-var plainReasons = map[tx.Reason]string{
-	tx.InsufficientMoney:   "There is not enough money",
-	tx.InsufficientHolding: "There are not enough allowances",
-	tx.MissingRight:        "Your key does not have the right to do this",
-	tx.SamePerson:          "Another person must sign",
-	tx.DayNotOpen:          "The market is closed",
-	tx.PriceOutOfLimit:     "The price is outside today's range",
+// plainReasons has titles for the most frequent rejections that avoid the ledger's terminology.
+var plainReasons = map[tx.Reason]page.Text{
+	tx.DocumentUsed:        text("该文号已被使用", "This document number has already been used"),
+	tx.InsufficientMoney:   {EN: "There is not enough money"},
+	tx.InsufficientHolding: {EN: "There are not enough allowances"},
+	tx.MissingRight:        {EN: "Your key does not have the right to do this"},
+	tx.SamePerson:          {EN: "Another person must sign"},
+	tx.DayNotOpen:          {EN: "The market is closed"},
+	tx.PriceOutOfLimit:     {EN: "The price is outside today's range"},
 }
 
 // ExplainRejection describes a rejection and its remedy. The operations, which may be nil, are those that no.Operation
 // indexes.
 func (v *Visit) ExplainRejection(no *tx.Rejection, operations []tx.Operation) *page.Message {
 	m := &page.Message{Tone: page.Bad,
-		Title: cmp.Or(v.T("", plainReasons[no.Reason]), v.Label(no.Reason))}
+		Title: cmp.Or(v.T(plainReasons[no.Reason].ZH, plainReasons[no.Reason].EN), v.Label(no.Reason))}
 	if numbers := refusal.Numbers(no); numbers.String() != "" {
 		m.Lines = append(m.Lines, v.T("%v。", "%v.", v.Label(numbers)))
 	}

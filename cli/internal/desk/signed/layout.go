@@ -91,7 +91,7 @@ func (l *layout) group(title string, records []record) (page.Facts, []page.Block
 	}
 	blocks := l.rest("", common, l.FoldLists)
 	tables := l.table(l.T("%v（%v项）", "%v (%v items)", title, len(rows)), rows)
-	if l.FoldLists && len(rows) > mostOpenLists && len(tables) > 1 {
+	if l.FoldLists && len(tables) > 1 {
 		tables = l.compactFilings(tables)
 	}
 	return facts(common), append(blocks, tables...)
@@ -112,7 +112,7 @@ func facts(r record) (all page.Facts) {
 // rest sets a record's technical values aside, and returns the tables of its lists.
 func (l *layout) rest(name string, r record, fold bool) (blocks []page.Block) {
 	for _, f := range r {
-		title := join(" · ", name, f.label)
+		title := join(" · ", name, cmp.Or(f.technicalLabel, f.label))
 		if f.technical != "" {
 			l.technical = append(l.technical, page.Fact{Label: title, Value: f.technical})
 		}

@@ -54,8 +54,8 @@ type field struct {
 	label, value, note string
 	// number marks a value whose note only spells it out.
 	number bool
-	// technical is what people need not read, such as a hash.
-	technical string
+	// technical is what people need not read, such as a hash. It may have its own label.
+	technical, technicalLabel string
 	// pairs are named values, and items the messages of a list.
 	pairs []field
 	items []record
@@ -138,7 +138,7 @@ func (r *Reader) fields(p *place, label string, v reflect.Value) record {
 		f.technical = x.String()
 		if p.message.Type().Name() == p.rule.Operation {
 			f.value = cmp.Or(r.Ledger.Person(x), r.T("持有人不详", "Person not known"))
-			f.note = code
+			f.note, f.technicalLabel = code, r.T("公钥", "Public key")
 		} else {
 			f.value = code
 		}

@@ -52,11 +52,11 @@ func DraftPage(v *core.Visit, d draft.Draft) *page.Page {
 
 func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 	back := page.Link{Text: v.T("返回修改", "Change"), Href: v.Link("") + OriginOf(d).Back}
-	if strings.HasPrefix(OriginOf(d).Back, "review") { // somebody else has entered it
+	if OriginOf(d).reviewed() {
 		back.Text = v.T("返回", "Go back")
 	}
 	if d.Refusal == nil {
-		p.Caption, p.Title = v.T("核对并签名", "Check and sign"), p.Caption
+		p.Caption, p.Title = core.JoinNames(v.T("核对并签名", "Check and sign"), p.Caption), Sentence(v, d)
 		var meanings []string
 		for _, op := range Effective(d) {
 			if a := v.Catalog.Of(&op); a.MeaningIf == nil || a.MeaningIf(&op) {
@@ -65,6 +65,7 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 		}
 		p.Lead = strings.TrimSpace(strings.Join(meanings, " "))
 	}
+	route := new(page.Message)
 	switch {
 	case d.Refusal != nil:
 		p.Title = v.T("账本不会受理此业务", "The ledger would reject this")
@@ -82,13 +83,17 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 		m.Lines = slices.Insert(m.Lines, 0, v.T("没有登记任何内容，可以再次签名。", "Nothing was booked. You can sign again."))
 		p.Add(m)
 	default:
-		p.Add(routeMessage(v, d))
+		route = routeMessage(v, d)
+		p.Add(route)
 	}
 	p.Add(Verdict(v, d)...)
 	back.Primary = true
+	if OriginOf(d).reviewed() && !d.Expired() { // the request's address would lead here again
+		back.Href = v.Link("review")
+	}
 	if d.Refusal != nil || d.Expired() {
-		p.Add(Summary(v, d)...)
 		p.Add(page.Buttons{back})
+		p.Add(slices.Concat(Progress(v, d), Summary(v, d))...)
 		RaiseWarnings(p)
 		return
 	}
@@ -100,14 +105,21 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 		sign.Fields = []page.Field{HeightField(d)}
 	}
 	p.Add(Summary(v, d, slices.Concat(Effects(v, d), blocksOf(v, d, v.Catalog.Notes...))...)...)
-	p.Add(WayOut(v, d))
-	RaiseWarnings(p)
+	warnings := RaiseWarnings(p)
+	columns := &page.Columns{Left: p.Blocks[warnings:], Right: append([]page.Block{WayOut(v, d), sign}, Progress(v, d)...)}
+	if columns.Left[0] == route {
+		columns.Left, columns.Right = columns.Left[1:], append([]page.Block{route}, columns.Right...)
+	}
 	checks, slips := runChecks(v, d)
-	p.Blocks = slices.Concat(pitfalls(v, d), checks, p.Blocks)
+	p.Blocks = slices.Concat(pitfalls(v, d), checks, p.Blocks[:warnings])
 	AddRepetition(v, p, sign, d)
 	addSlips(v, p, sign, d, slips)
 	addUploadRefusal(v, p, sign, d)
-	p.Add(sign)
+	if len(p.Blocks) > 0 && route.Tone == page.Good { // nothing is green below a warning
+		route.Tone = ""
+	}
+	p.Add(columns)
+	p.Styles = append(p.Styles, "signing.css")
 }
 
 // HeightField records in a form the height of the preview that its page shows.
@@ -182,8 +194,8 @@ func describeCirculating(v *core.Visit, p *page.Page, d *draft.Draft) {
 		Title: v.T("您已签名，但业务尚未登记。", "You have signed, but nothing is booked yet.")}
 	download := page.Link{Text: v.T("下载会签文件", "Download the file"), Href: v.Link("check/" + d.ID + "/file"), Primary: !d.Inbox}
 	dismiss := page.Button{Label: v.T("不再提醒", "Dismiss"), Value: "dismiss", Secondary: true}
-	onward := page.Buttons{{Text: v.T("查看进度", "See its progress"), Href: v.Link(RequestPath(d.RequestID()))},
-		v.HomeLink()}
+	onward := append(nextRequest(v, d),
+		page.Link{Text: v.T("查看进度", "See its progress"), Href: v.Link(RequestPath(d.RequestID()))}, v.HomeLink())
 	r := requestOf(v, d)
 	if r != nil && d.Obstacle == nil && d.Failure == nil {
 		TryRequests(v, Briefly, r)

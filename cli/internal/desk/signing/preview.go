@@ -166,7 +166,7 @@ func Effects(v *core.Visit, d *draft.Draft) []page.Block {
 	}
 	blocks := blocksOf(v, d, v.Catalog.Estimates...)
 	t.Whole = len(t.Rows) <= maxFigures
-	if len(t.Rows) > 0 && !t.Whole {
+	if len(t.Rows) > 0 && (!t.Whole || hasOwnView(v, d)) {
 		blocks = append(blocks, &page.Fold{Label: t.Title, Blocks: []page.Block{t}})
 	} else if len(t.Rows) > 0 {
 		blocks = append(blocks, t)

@@ -44,7 +44,6 @@ func describeReceipt(v *core.Visit, p *page.Page, d *draft.Draft) {
 	} else {
 		p.Add(Confirmation(v, d)...)
 	}
-	p.Add(page.Heading(v.T("签署内容", "What was signed")))
 	p.Add(Summary(v, d, Effects(v, d)...)...)
 	if accepted > 0 {
 		p.Add(WayOut(v, d))
@@ -66,7 +65,8 @@ const maxResults = 20
 // Confirmation says what an accepted draft has achieved, and what comes next.
 func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
 	last := d.Parts[len(d.Parts)-1]
-	o := &core.Receipt{Lookup: NewLookup(v, d), Draft: d, Earlier: last.Booking == api.BookingFound}
+	o := &core.Receipt{Lookup: NewLookup(v, d), Draft: d, Earlier: last.Booking == api.BookingFound,
+		Links: nextRequest(v, d)}
 	if last.Booking != api.BookingNew {
 		o.Repetition = &page.Message{Tone: page.Waiting, Title: v.T("已登记", "Booked")}
 	}

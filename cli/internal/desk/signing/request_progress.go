@@ -329,11 +329,8 @@ func ProgressFacts(v *core.Visit, r *Request) (facts page.Facts) {
 	return facts
 }
 
-// requestProgress says who has signed a draft, or what it approves, and who is next.
-func requestProgress(v *core.Visit, d *draft.Draft) []page.Block {
-	if d.ID == "" { // the request's own page has it above the content
-		return nil
-	}
+// Progress says who has signed a draft, or what it approves, and who is next.
+func Progress(v *core.Visit, d *draft.Draft) []page.Block {
 	var r *Request
 	if d.Failure == nil {
 		r = requestOf(v, d)
@@ -349,8 +346,30 @@ func requestProgress(v *core.Visit, d *draft.Draft) []page.Block {
 	}
 	TryRequests(v, Briefly, r)
 	blocks := []page.Block{page.Heading(v.T("签署进度", "Signatures")), ProgressFacts(v, r)}
-	if d.State == draft.Unsigned && r.State == inbox.Open && !r.IsFile() && HasInbox(v) {
-		blocks = append(blocks, page.Buttons{ReturnLink(v, r)})
+	if d.State != draft.Unsigned || r.State != inbox.Open || r.IsFile() {
+		return blocks
 	}
-	return blocks
+	other := page.Link{Text: v.T("其他操作", "Other options"), Href: v.Link("review", "id", r.ID, "options", 1)}
+	links := page.Buttons{ReturnLink(v, r), other}
+	if !HasInbox(v) {
+		links = page.Buttons{{Text: v.T("不同意", "Disagree"), Href: other.Href}}
+	}
+	return append([]page.Block{links}, blocks...)
+}
+
+// reviewed reports whether somebody else has entered the draft.
+func (o *Origin) reviewed() bool { return strings.HasPrefix(o.Back, "review") }
+
+// nextRequest leads from an approval to the most urgent request that still needs the desk's person, if there is one.
+func nextRequest(v *core.Visit, d *draft.Draft) page.Buttons {
+	defer v.Tolerate()()
+	if !OriginOf(d).reviewed() || d.Failure != nil {
+		return nil
+	}
+	for _, r := range Requests(v, Briefly).All {
+		if r.State == inbox.Open && !belongsTo(d, r.ID) && MyStep(v, r) != "" {
+			return page.Buttons{{Text: v.T("下一项：%v", "Next request: %v", Verb(v, &r.Content)), Href: RequestLink(v, r), Primary: true}}
+		}
+	}
+	return nil
 }

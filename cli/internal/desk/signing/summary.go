@@ -3,7 +3,6 @@ package signing
 import (
 	"cmp"
 	"encoding/hex"
-	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -43,21 +42,30 @@ func VerbOf(v *core.Visit, operations []tx.Operation) string {
 
 // Heading returns a draft's title: its verb, and whom it concerns.
 func Heading(v *core.Visit, d *draft.Draft) string {
-	names, known := map[string]bool{}, NewLookup(v, d)
-	for _, op := range v.Catalog.Principal(Described(d)) {
-		for _, name := range Concerned(known, &op) {
-			names[name] = true
-		}
-	}
-	whom := cmp.Or(strings.Join(slices.Sorted(maps.Keys(names)), v.T("、", ", ")), known.Account(known.Party))
-	if len(names) > 2 {
-		whom = v.T("%v家单位", "%v companies", len(names))
-	}
+	known := NewLookup(v, d)
+	whom := cmp.Or(concernedText(known, v.Catalog.Principal(Described(d))), known.Account(known.Party))
 	return v.T("%v：%v", "%v: %v", term.Capitalize(Verb(v, d)), whom)
 }
 
-// Concerned names the companies that an operation is about, unless that is only its sender.
-func Concerned(l *core.Lookup, op *tx.Operation) (names []string) {
+// concernedText names the companies that operations are about, or counts them if there are many.
+func concernedText(l *core.Lookup, operations []tx.Operation) string {
+	names := Concerned(l, operations...)
+	if len(names) > 2 {
+		return l.Visit.T("%v家单位", "%v companies", len(names))
+	}
+	return strings.Join(names, l.Visit.T("、", ", "))
+}
+
+// Concerned names the companies that operations are about, unless that is only their sender.
+func Concerned(l *core.Lookup, operations ...tx.Operation) (names []string) {
+	for _, op := range operations {
+		names = append(names, concernedBy(l, &op)...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func concernedBy(l *core.Lookup, op *tx.Operation) (names []string) {
 	v, message := l.Visit, form.Message(op)
 	if concerns := v.Catalog.Of(op).Concerns; concerns != nil {
 		return concerns(l, op)
@@ -80,7 +88,7 @@ func Concerned(l *core.Lookup, op *tx.Operation) (names []string) {
 	return names
 }
 
-// Summary shows everything that signing a draft authorizes, and then its effects. It is made from the signed bytes;
+// Summary shows a draft's effects, and then everything that signing it authorizes. That is made from the signed bytes;
 // only names and labels come from a node.
 func Summary(v *core.Visit, d *draft.Draft, effects ...page.Block) []page.Block {
 	from, known := OriginOf(d), NewLookup(v, d)
@@ -88,16 +96,28 @@ func Summary(v *core.Visit, d *draft.Draft, effects ...page.Block) []page.Block 
 	if from.Uploads != nil {
 		reader.FileNames = from.Uploads.names
 	}
-	reader.FoldLists = from.Details != nil && v.Catalog.Of(&operations[0]).FoldLists
+	reader.FoldLists = (from.Details != nil || len(known.Operations) > 1) && hasOwnView(v, d)
 	blocks, technical := reader.Blocks(operations)
-	blocks = slices.Concat([]page.Block{append(envelope(v, d, known), totalFacts(v, operations)...)}, blocks,
-		referents(known, operations), blocksOf(v, d, v.Catalog.Details...), effects, blocksOf(v, d, from.Note), draftFiles(v, d))
 	if from.Details != nil {
-		blocks = append(blocks, from.Details(v)...)
+		effects = append(effects, from.Details(v)...)
 	}
-	blocks = append(blocks, requestProgress(v, d)...)
+	heading := page.Heading(v.T("签署内容", "What was signed"))
+	if d.Signable() {
+		heading = page.Heading(v.T("签署内容", "What is signed"))
+	}
+	blocks = slices.Concat(blocksOf(v, d, v.Catalog.Details...), effects, blocksOf(v, d, from.Note), referents(known, operations),
+		[]page.Block{heading, append(envelope(v, d, known), totalFacts(v, operations)...)}, blocks, draftFiles(v, d))
+	if d.State != draft.Unsigned { // otherwise it is beside the buttons
+		blocks = append(blocks, Progress(v, d)...)
+	}
 	return append(blocks, &page.Fold{Label: v.T("技术信息：哈希、公钥和编号", "Technical details: hashes, keys and references"),
 		Blocks: []page.Block{append(technical, identifiers(v, d)...)}})
+}
+
+// hasOwnView reports whether an area shows the lists and figures of all of a draft's operations in its own way.
+func hasOwnView(v *core.Visit, d *draft.Draft) bool {
+	return !slices.ContainsFunc(Effective(d), func(op tx.Operation) bool { return !v.Catalog.Of(&op).FoldLists }) &&
+		len(Effective(d)) > 0
 }
 
 // blocksOf joins what some hooks show of a draft.

@@ -20,6 +20,8 @@ func actions() []*core.Action {
 			Sheet: &core.Sheet{Kind: bulk.Issues, Path: "allocation", Hint: text(
 				"每个单位一行：“账户”或“统一社会信用代码”，以及“配额量”。已发放的行会自动略过。",
 				"One row for each company: entity or uscc, and tonnes. Rows that are already issued are left out.")},
+			Says: text("向{To}分配{Instrument} {Tonnes}[，供{Beneficiary}履约]",
+				"allocate {Tonnes} of {Instrument} to {To}[ for {Beneficiary}]"),
 			VerbOf: domain.VerbIf(text("收回配额", "take allowances back"),
 				func(op *tx.Operation) bool { return op.GetIssueAllowances().Tonnes < 0 }),
 			Meaning: text("所列数量为全年核定量：已发放的计入其中，多发的予以收回。",
@@ -34,6 +36,8 @@ func actions() []*core.Action {
 		{Op: new(tx.Surrender), Heading: domain.UnderCompliance, Verb: text("申请清缴", "surrender allowances"), Spends: true,
 			Ended: applicationEnded, Result: reportApplication},
 		{Op: new(tx.Offset), Heading: domain.UnderCompliance, Verb: text("申请CCER抵销", "offset with CCER"),
+			Says: text("申请以{Batch}抵销{Year}年度应清缴量{OrRest?至多|}{Tonnes}",
+				"apply to offset {OrRest?up to |}{Tonnes} of its {Year} obligation with {Batch}"),
 			Ended: applicationEnded, Result: reportApplication,
 			Fields: core.Fields{"Batch": {Choices: offsetChoices}, "OrRest": {Is: form.Checkbox}}},
 		{Op: new(tx.SetObligation), Heading: domain.UnderCompliance, Verb: text("核定应清缴量", "set the obligation"),
@@ -57,6 +61,7 @@ func actions() []*core.Action {
 			Sheet: &core.Sheet{Kind: bulk.Decisions, Hint: text(
 				"每项申请一行：“账户”“申请编号”和“审核结果”（同意或驳回）。",
 				"One row for each application: applicant, application (its number), and decision (approve or refuse).")},
+			Says:   text("{Approved?批准|退回}{Applicant}的{Kind}申请（{Tonnes}）", "{verb} of {Tonnes} by {Applicant}"),
 			WayOut: decisionWayOut, Screen: "applications", NextScreens: []string{"applications"},
 			Next:   text("申请单位可在其工作台看到决定。", "The applicant sees the decision at its desk."),
 			Fields: core.Fields{"Approved": {Yes: text("批准", "Approve"), No: text("退回", "Refuse")}}},

@@ -29,6 +29,7 @@ func actions() []*core.Action {
 			Verb: text("更正行业平衡值", "correct the balance point"), Show: startFromEntry("balances"),
 			Fields: core.Fields{"Document": document}},
 		{Op: new(tx.ReverseSurrender), Heading: domain.UnderCompliance,
+			Says: text("撤销{Applicant}已获批准的一项申请", "reverse an approved application of {Applicant}"),
 			Verb: text("撤销已批准的申请", "reverse the application"), Show: startFromEntry("surrenders"),
 			Fields: core.Fields{"Application": {Choices: reversibleChoices}, "Document": document}},
 		{Op: new(tx.AmendInstrument), Heading: domain.UnderTrading, Verb: text("变更品种", "amend the vintage"),

@@ -19,6 +19,7 @@ var yearActions = []*core.Action{
 		Sheet: &core.Sheet{Kind: bulk.Enrolments, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，可另填“市级主管部门”的账户。",
 			"One row for each company: entity or uscc, and optionally city (an account ID).")},
+		Says: text("将{Entity}{Ended?移出|列入}{Year}年度名录", "{Ended?end the enrolment of|enrol} {Entity} for {Year}"),
 		Fields: core.Fields{
 			"Entity": {Hint: text(
 				"列入名录后，该单位的月度数据将以明文永久保存在所有验证节点上，节点运营方可以读取。",
@@ -41,6 +42,7 @@ var yearActions = []*core.Action{
 			"Reason": {Label: text("修订理由", "Reason")},
 		}},
 	{Op: new(tx.FileEvidence), Heading: domain.UnderEmissions, Verb: text("提交月度存证", "file monthly evidence"),
+		Says:   text("提交设施{Facility} {Year}年{Month}月的存证", "file the {Year} evidence of {Facility} for {Month}"),
 		Screen: "emissions/file/evidence", FoldLists: true,
 		Fields: core.Fields{
 			"Readings": {Label: text("存证数据", "Filed values")},
@@ -76,7 +78,7 @@ var yearActions = []*core.Action{
 		Verb: text("委托核查机构", "commission the verification body")},
 	{Op: new(tx.SubmitVerification), Heading: domain.UnderEmissions,
 		RestsOnFiles: true,
-		Verb:         text("提交核查结论", "submit the verification"), Show: showVerification, Read: readVerification,
+		Verb:         text("提交核查结论", "submit the verification"), Show: showVerification, Read: readVerification, FoldLists: true,
 		Fields: core.Fields{
 			"Corrections": {Label: text("更正", "Corrections")},
 			"Month":       {Empty: text("全年", "Whole year")},
@@ -90,6 +92,7 @@ var yearActions = []*core.Action{
 		Sheet: &core.Sheet{Kind: bulk.Confirmations, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，以及“核查排放量”（吨）。",
 			"One row for each company: entity or uscc, and verified (tonnes).")},
+		Says: text("确认{Entity} {Year}年度的排放量{Tonnes}", "confirm that {Entity} emitted {Tonnes} in {Year}"),
 		Verb: text("确认核查结果", "confirm verified emissions"),
 		Meaning: text("核查结果将生效并公开，据以确定应清缴量。",
 			"The result becomes binding and public, and sets the obligation.")},

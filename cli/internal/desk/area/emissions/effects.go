@@ -114,21 +114,20 @@ func comparedMonths(v *core.Visit, title page.Text, y *companyYear, months []pre
 	filings []*tx.FileEvidence,
 ) []page.Block {
 	t := v.Table(title, text("设施与月份|此前存证|本次存证|增减", "Facility and month|Filed before|This filing|Change"))
-	after := &companyYear{EmissionYear: y.EmissionYear}
+	var after []tx.Evidence
 	for _, c := range months {
 		name := monthName(v, c.After.Facility, c.After.Month)
 		t.Row(changeRow(name, emissionyear.Emission(c.Before), emissionyear.Emission(c.After))...)
-		after.evidence = append(after.evidence, *c.After)
+		after = append(after, *c.After)
 		if c.Before != nil {
 			y.evidence = append(y.evidence, *c.Before)
 		}
 	}
-	return slices.Concat(findingsWarning(v, y, after.evidence), signedGrids(v, y, after, filings), []page.Block{t})
+	return slices.Concat(findingsWarning(v, y, after), []page.Block{t}, signedGrids(v, y, filings))
 }
 
-// signedGrids shows filings as one grid for each facility. The year y holds the months that they replace, and the year
-// after holds their results.
-func signedGrids(v *core.Visit, y, after *companyYear, filings []*tx.FileEvidence) (blocks []page.Block) {
+// signedGrids shows filings as one grid for each facility. The year y holds the months that they replace.
+func signedGrids(v *core.Visit, y *companyYear, filings []*tx.FileEvidence) (blocks []page.Block) {
 	filed, months := newGridValues(), map[string][]uint32{}
 	for _, o := range filings {
 		if o.Year != y.year || y.facility(o.Facility) == nil || slices.Contains(months[o.Facility], o.Month) {
@@ -140,11 +139,13 @@ func signedGrids(v *core.Visit, y, after *companyYear, filings []*tx.FileEvidenc
 	places := sortedPlaces(filed.values)
 	for _, id := range slices.Sorted(maps.Keys(months)) {
 		g := y.grid(y.facility(id))
-		if len(filings) == 1 && g.months[filings[0].Month-1] == nil {
+		refiled := !slices.ContainsFunc(months[id], func(month uint32) bool { return g.months[month-1] == nil })
+		if len(filings) == 1 && !refiled {
 			return nil
 		}
 		rows := slices.DeleteFunc(g.monthlyRows(filledRows, nil, places...), func(at gridPlace) bool {
-			return len(filings) == 1 && filed.values[at.in(filings[0].Month)] == g.values[at.in(filings[0].Month)]
+			changed := func(month uint32) bool { return filed.values[at.in(month)] != g.values[at.in(month)] }
+			return refiled && !slices.ContainsFunc(months[id], changed)
 		})
 		grid := newGrid(v, y, gridTitle(v, g.Facility), rows, months[id], func(at gridPlace) (c page.GridCell) {
 			c.Text = gridText(v, y, at, filed.values[at])
@@ -160,12 +161,8 @@ func signedGrids(v *core.Visit, y, after *companyYear, filings []*tx.FileEvidenc
 				}
 				return c
 			})}}})
-		if len(filings) == 1 {
-			grid.Title = v.T("改动的数值", "Changed values")
-		} else {
-			grid.Groups = append(grid.Groups, page.GridGroup{
-				Rows: tonnesRows(v, months[id], tonnesOfMonths(g.months), tonnesOfMonths(after.grid(g.Facility).months),
-					v.T("本次存证排放量", "Emissions in this filing"))})
+		if refiled {
+			grid.Title = core.JoinNames(id, v.T("改动的数值", "Changed values"))
 		}
 		blocks = append(blocks, grid)
 	}

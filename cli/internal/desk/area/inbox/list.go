@@ -42,7 +42,12 @@ func showReview(v *core.Visit) *page.Page {
 	columns := text("业务|涉及单位|数量与金额|已签名|下一步|期限", "Action|Concerns|Sum|Signed by|Next|Deadline")
 	mine := v.Table(text("待我办理", "Waiting for you"), columns)
 	theirs := v.Table(text("待他人办理", "Waiting for others"), columns)
-	mine.Empty = v.T("没有待您签署的业务。", "Nothing waits for your signature.")
+	if l.Failure == nil {
+		mine.Empty = v.T("没有待您签署的业务。同事或其他单位发来的业务会显示在这里和首页。",
+			"Nothing waits for your signature. Requests that need it appear here and on your home page.")
+		theirs.Empty = v.T("请从首页或“全部业务”发起业务；还须他人签署的，可在此查看进度。",
+			"Start an action from Home or All actions. If others must sign it too, you can follow it here.")
+	}
 	failed := v.Table(text("被退回或未办成", "Returned or failed"), closedColumns)
 	for _, r := range l.All {
 		switch {
@@ -109,14 +114,9 @@ func requestTitle(v *core.Visit, r *signing.Request) string {
 }
 
 // concernedNames names the accounts that a request is about, unless that is only its sender.
-func concernedNames(v *core.Visit, r *signing.Request) (names []string) {
+func concernedNames(v *core.Visit, r *signing.Request) []string {
 	defer v.Tolerate()()
-	known := signing.NewLookup(v, &r.Content)
-	for _, op := range v.Catalog.Principal(r.Content.Operations()) {
-		names = append(names, signing.Concerned(known, &op)...)
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return signing.Concerned(signing.NewLookup(v, &r.Content), v.Catalog.Principal(r.Content.Operations())...)
 }
 
 func requestParties(v *core.Visit, r *signing.Request) string {

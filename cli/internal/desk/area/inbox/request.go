@@ -22,7 +22,8 @@ import (
 	"carbonledger/tx"
 )
 
-// showRequest shows one request, with what the desk's person can do about it. It does not use the key.
+// showRequest shows one request, with what the desk's person can do about it. If that is to sign it, it leads
+// straight to the signing page. The request stays readable, and can be returned, if the key fails the dry run.
 func showRequest(v *core.Visit) *page.Page {
 	r := signing.ChosenRequest(v)
 	if r == nil {
@@ -45,6 +46,19 @@ func showRequest(v *core.Visit) *page.Page {
 	} else {
 		offerCorrection(v, p, f, r)
 	}
+	if len(f.Buttons) > 0 && f.Buttons[0].Value == "approve" && v.Request.Method == http.MethodGet &&
+		!v.In.Values.Has("options") && !v.In.Values.Has("added") {
+		v.Attempt(func() {
+			approve(v, *r)
+			if v.Err != nil {
+				_, cause := v.ExplainError(v.Err)
+				p.Add(cause)
+			}
+		})
+		if v.Answered {
+			return nil
+		}
+	}
 	if r.State == inbox.Booked && r.Content.Sender() == v.Self.Id { // the earlier signers got no receipt
 		p.Add(signing.Confirmation(v, &r.Content)...)
 	}
@@ -54,7 +68,7 @@ func showRequest(v *core.Visit) *page.Page {
 	if !signing.KeyHas(v, ^tx.RightView) {
 		f.Fields, f.Buttons = nil, nil
 	}
-	p.Add(signing.ProgressFacts(v, r), f, page.Heading(v.T("业务内容", "Content")))
+	p.Add(signing.ProgressFacts(v, r), f)
 	defer v.Tolerate()() // a request that names what the reader cannot look up can still be returned
 	if r.State == inbox.Open {
 		signing.Inspect(v, &r.Content, "", &signing.Origin{})
@@ -177,7 +191,7 @@ func submitRequest(v *core.Visit) {
 	case do == "return":
 		v.Redirect(signing.ReturnLink(v, r).Href)
 	case r.Prepared != nil:
-		signing.ProposeAbout(v, r.ID, &tx.Approve{Prepared: r.ID[:]})
+		approve(v, *r)
 	case do == "withdraw":
 		withdrawRequest(v, r, signing.RequestLink(v, r))
 	case do == "address":
@@ -189,6 +203,15 @@ func submitRequest(v *core.Visit) {
 	case !signing.MaySign(v, r):
 		v.In.Fail("", "您的密钥无权签署此业务。", "Your key has no right to sign this.")
 	default:
+		approve(v, *r)
+	}
+}
+
+// approve leads to the signing page of an open request.
+func approve(v *core.Visit, r signing.Request) {
+	if r.Prepared != nil {
+		signing.ProposeAbout(v, r.ID, &tx.Approve{Prepared: r.ID[:]})
+	} else {
 		signing.ImportDraft(v, &r.Content, "", &signing.Origin{Back: signing.RequestPath(r.ID)})
 	}
 }

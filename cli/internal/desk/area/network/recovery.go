@@ -59,7 +59,8 @@ func recoveryPlanPage(v *core.Visit, d *draft.Draft) *page.Page {
 		_, cause := v.ExplainError(d.Failure)
 		p.Add(cause)
 	}
-	p.Add(signing.Summary(v, d)...)
+	p.Title = signing.Sentence(v, d)
+	p.Add(append(signing.Summary(v, d), signing.Progress(v, d)...)...)
 	p.Add(signing.WayOut(v, d),
 		&page.Form{Action: v.Link("check/" + d.ID + "/recovery"), Buttons: signing.SigningButtons(v, d)})
 	return p

@@ -40,10 +40,12 @@ func actions() []*core.Action {
 			Show: preferScreen("people/invite"), Result: reportAddedKey, NextScreens: []string{"people"},
 			Fields: core.Fields{"AddKey.Key": {Label: text("新密钥", "New key")}, "Person": {Label: text("姓名", "Name")}}},
 		{Op: new(tx.RevokeKey), Heading: domain.UnderAccounts, Verb: text("撤销密钥", "revoke the key"),
+			Says: text("撤销密钥（{Key}）", "revoke a key ({Key})"),
 			Meaning: text("该密钥将立即失效，不能再签名或查询。",
 				"The key stops working at once, for signing and for reading."),
 			Result: reportRevokedKey, NextScreens: []string{"people"}, Fields: core.Fields{"Key": key}},
 		{Op: new(tx.SetPolicy), Heading: domain.UnderAccounts, Verb: text("设置签署人数", "set the number of signers"),
+			Says: text("规定每项{Operation}须由{Persons}人签署", "set the number of signers for {Operation} to {Persons}"),
 			Show: preferScreen("people/policy"), NextScreens: []string{"people"},
 			Fields: core.Fields{
 				"Operation": {Label: text("业务", "Kind of action"), Choices: operationChoices},
@@ -60,10 +62,12 @@ func actions() []*core.Action {
 		{Op: new(tx.StopRecovery), Heading: domain.UnderAccounts,
 			Verb: text("终止密钥重置", "stop the replacement of keys")},
 		{Op: new(tx.SetKeyLimit), Heading: domain.UnderAccounts, Verb: text("设置限额", "set the limits"),
+			Says:    text("重新设置个人限额（{Key}）", "replace a person's limits ({Key})"),
 			Meaning: text("限额适用于此人的全部密钥；超出时须另一人签署。", "Above a limit, a second person must sign."),
 			NoSum:   true, NextScreens: []string{"people"},
 			Fields: core.Fields{"Key": key, "Tonnes": limit, "Amount": limit, "DayTonnes": limit, "DayAmount": limit}},
 		{Op: new(tx.SetKeyRights), Heading: domain.UnderAccounts, Verb: text("设置权限", "set the rights"),
+			Says: text("将密钥（{Key}）的权限改为：{Rights}", "set the rights of a key ({Key}) to: {Rights}"),
 			Show: preferScreen("people"), NextScreens: []string{"people"}, Fields: core.Fields{"Key": key}},
 	}
 }

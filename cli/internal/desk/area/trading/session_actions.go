@@ -71,7 +71,8 @@ var (
 
 // sessionActions are in the order of their buttons: the usual next step of a phase comes first.
 var sessionActions = []*sessionAction{
-	{Action: core.Action{Op: new(tx.ApplyBidding), Verb: text("申请单向竞价", "apply for a bidding session")},
+	{Action: core.Action{Op: new(tx.ApplyBidding), Verb: text("申请单向竞价", "apply for a bidding session"),
+		Says: text("", "apply to sell {Tonnes} of {Instrument} in the bidding session {Session}")},
 		effect: text("竞价日由交易机构确定。申请时不锁定配额，公告中不披露卖方。",
 			"The exchange sets the day. Applying locks no allowances, and the announcement does not name you.")},
 	{Action: core.Action{Op: new(tx.AnnounceAuction), Verb: text("公告拍卖", "announce the auction"),
@@ -80,6 +81,7 @@ var sessionActions = []*sessionAction{
 		effect: text("须由注册登记机构会签，登记后即向所有人公开。配额在买方付款时才发放。",
 			"The registry signs too, and the auction is then public. Allowances are issued only when the winners pay.")},
 	{Action: core.Action{Op: new(tx.Bid), Verb: text("提交竞买申报", "place the bid"), Concerns: domain.ConcernsSender,
+		Says:  text("在场次{Session}以每吨{Price}竞买{Tonnes}", "bid {Price} a tonne for {Tonnes} in the session {Session}"),
 		Ended: orderEnded, Fields: core.Fields{"Price": {Label: text("出价（每吨）", "Price per tonne")}}},
 		applies: (*session).takesBids, effect: bidEffect},
 	{Action: core.Action{Op: new(tx.ScheduleBidding), Verb: text("排定单向竞价", "schedule the bidding session"),
