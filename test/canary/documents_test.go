@@ -61,6 +61,7 @@ func (v visit) getDocuments() {
 		v.fetch("documents list", http.MethodGet, base+"folders/"+folder, nil)
 		v.fetch("documents check", http.MethodPost, base+"check?folder="+folder, nil)
 	}
+	v.fetch("documents list", http.MethodGet, base+"due", nil)
 	writer := v
 	writer.authorization = v.token(v.reader, "AuthorizeFiles")
 	for _, file := range v.uploads {

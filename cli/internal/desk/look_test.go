@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"carbonledger/cli/internal/desk"
 	"carbonledger/cli/web"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -137,22 +136,6 @@ func TestEmptyListsGuide(t *testing.T) {
 		p := n.person(party)
 		for path := range strings.FieldsSeq(paths) {
 			p.get("zh/"+path).mustNotSay(t, "暂无记录")
-		}
-	}
-}
-
-func TestDirectoryNamesKnownOperations(t *testing.T) {
-	c := desk.FullCatalog()
-	var names []string
-	for _, operations := range c.ScreenOperations {
-		names = append(names, strings.Fields(operations)...)
-	}
-	for name := range c.Distinctions {
-		names = append(names, name)
-	}
-	for _, name := range names {
-		if c.Action(name).Op == nil {
-			t.Errorf("%s is not an operation", name)
 		}
 	}
 }

@@ -5,11 +5,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"carbonledger/cli/internal/desk"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 
 	"github.com/chromedp/chromedp"
@@ -129,6 +131,26 @@ func TestAFailedSaveIsShownAndStopsNothing(t *testing.T) {
 	check := p.propose(path, move...)
 	contains(t, p.get(p.linkTo(check, "Change")).html, `value="100"`)
 	contains(t, p.post(check.path).text(), "Booked")
+}
+
+func TestADraftSelectsOnlyRowsThatWereShown(t *testing.T) {
+	t.Parallel()
+	const path = "en/emissions/select/enrolment?year=2025"
+	n := dataYear(t)
+	open := func(i int) {
+		account := n.account(tx.KeyEmittingEntity, plantID(i), plantID(i))
+		account.Sector, account.USCC = tx.Power, tx.PracticeUSCC(1000+i)
+		n.submit("registry", "registry registry-2", account)
+	}
+	for i := range 30 {
+		open(i)
+	}
+	p := n.person("region")
+	selected := p.pressButton(p.get(path), "Select all").ticks()
+	open(30)
+	if restored := p.get(path).ticks(); len(selected) < 2*30 || !slices.Equal(restored, selected) {
+		t.Errorf("selected %v, but the draft has %v", selected, restored)
+	}
 }
 
 // awaitSaved waits until the desk has what was typed.

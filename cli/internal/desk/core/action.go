@@ -34,6 +34,10 @@ type Action struct {
 	FromAccount AccountLink
 	// Screen is the path of a screen that replaces the form, unless the address fills in the field FormWith.
 	Screen, FormWith string
+	// OfferedOn is a menu screen that leads to the form, so that "All actions" can fold the operation away. There,
+	// Distinction tells it apart from operations with similar names.
+	OfferedOn   string
+	Distinction page.Text
 	// Sheet is set if the operation's command takes --table.
 	Sheet *Sheet
 	// Offered reports whether this network has the operation, beyond the roles and versions in its rule.

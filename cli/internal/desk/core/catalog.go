@@ -32,10 +32,6 @@ type Catalog struct {
 
 	// Headings are the sections of "All actions", in order. The last one also gets the links that are not operations.
 	Headings []page.Text
-	// ScreenOperations has, by path, the space-separated operations that a menu screen offers. "All actions" folds them
-	// away, and shows Distinctions below the names of operations.
-	ScreenOperations map[string]string
-	Distinctions     map[string]page.Text
 	// Fields has the common fields, which mean the same in every operation.
 	Fields Fields
 	// Names looks up the names of the records that operations identify.

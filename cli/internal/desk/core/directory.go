@@ -16,7 +16,7 @@ func showActions(v *Visit) *page.Page {
 	onScreen, notes := map[*Screen][]page.Link{}, map[string]string{}
 	for _, r := range v.OwnRules() {
 		a, link := v.Catalog.Action(r.Operation), v.ActionLink(r.Operation)
-		notes[link.Text] = v.Catalog.Distinctions[r.Operation].In(v.Language)
+		notes[link.Text] = a.Distinction.In(v.Language)
 		if s := offeringScreen(v, a); s != nil {
 			onScreen[s] = append(onScreen[s], link)
 			continue
@@ -31,10 +31,8 @@ func showActions(v *Visit) *page.Page {
 	}
 	p := &page.Page{
 		Title: v.T("全部业务", "All actions"),
-		Lead: v.T("日常业务请从菜单进入。每项业务经您核对并签名后才会登记。"+
-			"须多人签名的业务，账本在最后一人签名时才检查其内容。",
-			"The menu leads to everyday work. Nothing is booked until you have checked and signed it. "+
-				"If several people sign, the ledger checks the content only at the last."),
+		Lead: v.T("日常业务请从菜单进入。每项业务经您核对并签名后才会登记。",
+			"The menu leads to everyday work. Nothing is booked until you have checked and signed it."),
 	}
 	for i, heading := range v.Catalog.Headings {
 		if len(links[i]) > 0 {
@@ -54,8 +52,7 @@ func showActions(v *Visit) *page.Page {
 // offeringScreen returns the screen in the reader's menu that offers an operation, or nil.
 func offeringScreen(v *Visit, a *Action) *Screen {
 	return Find(v.Catalog.screens, func(s *Screen) bool {
-		return s.Path != "" && s.inMenuOf(v.Self.Role) && (strings.HasPrefix(a.Screen+"/", s.Path+"/") ||
-			slices.Contains(strings.Fields(v.Catalog.ScreenOperations[s.Path]), a.Name()))
+		return s.Path != "" && s.inMenuOf(v.Self.Role) && (strings.HasPrefix(a.Screen+"/", s.Path+"/") || a.OfferedOn == s.Path)
 	})
 }
 

@@ -130,7 +130,22 @@ func arrangeLists(v *Visit, p *page.Page) {
 			t.Download = r.Address(file)
 		}
 		if t.Long() && len(t.Rows) > 0 {
+			all := t.Rows
 			t.Paginate(r, inForm[t])
+			if inForm[t] {
+				recordPicks(v, t, all)
+			}
+		}
+	}
+}
+
+// recordPicks replaces "Select all" in the input by its rows, so that a draft never selects a row that came later.
+func recordPicks(v *Visit, t *page.Table, all [][]page.Cell) {
+	v.In.Values.Del(t.Name + ".pick")
+	v.In.Values.Del("pick")
+	for _, row := range all {
+		if row[0].Picked {
+			v.In.Values.Add("pick", row[0].Pick)
 		}
 	}
 }

@@ -177,7 +177,6 @@ func CacheFiles(v *Visit) {
 // keepInput saves what was posted to a page, and lets its forms save themselves. If the page was opened afresh and one
 // of its forms has been saved before, it redirects there.
 func keepInput(v *Visit, p *page.Page) {
-	CacheFiles(v)
 	var forms []*page.Form
 	p.Walk(func(b page.Block) {
 		if f, ok := b.(*page.Form); ok && f.TakesInput() {
@@ -197,13 +196,13 @@ func keepInput(v *Visit, p *page.Page) {
 			}
 		}
 		if afresh && !v.Answered {
-			reopen(v, f)
+			reopen(v, p, f)
 		}
 	}
 }
 
 // reopen redirects to the latest saved input of a form, unless a link has filled that form in differently.
-func reopen(v *Visit, f *page.Form) {
+func reopen(v *Visit, p *page.Page, f *page.Form) {
 	all, _ := listedForms(v) // the home page reports a failure
 	address := formAddress(v, f.Action)
 	saved := Find(all, func(s form.Saved) bool { return s.Address == address })
@@ -215,7 +214,7 @@ func reopen(v *Visit, f *page.Form) {
 		return query.Has(field.Name) && query.Get(field.Name) != saved.Values.Get(field.Name)
 	}
 	if address != formAddress(v, "") && slices.ContainsFunc(f.AllFields(), differs) {
-		v.Report = append(v.Report, &page.Message{Links: []page.Link{{Href: v.Link("") + resumePath(&saved),
+		p.Prepend(&page.Message{Links: []page.Link{{Href: v.Link("") + resumePath(&saved),
 			Text: v.T("打开%v保存的草稿", "Open your draft of %v", savedAt(v, &saved))}}})
 		return
 	}

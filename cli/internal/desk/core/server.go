@@ -244,14 +244,16 @@ func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Languag
 // write completes a page, and sends it.
 func (v *Visit) write(status int, p *page.Page) {
 	if v.work != nil {
-		keepInput(v, p)
-	}
-	if v.Answered {
-		return
+		CacheFiles(v)
 	}
 	refill(v, p)
 	arrangeLists(v, p)
-	page.Write(v.Response, status, addressedFrame(v), p)
+	if v.work != nil {
+		keepInput(v, p)
+	}
+	if !v.Answered {
+		page.Write(v.Response, status, addressedFrame(v), p)
+	}
 }
 
 // addressedFrame returns a frame that, after a submission, has the address that shows the same input again.

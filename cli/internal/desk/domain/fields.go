@@ -42,7 +42,6 @@ var (
 // Register adds the headings and the common fields to a catalog.
 func Register(c *core.Catalog) {
 	c.Names = NamesOf
-	c.ScreenOperations, c.Distinctions = screenOperations, distinctions
 	c.AddScreens([]*core.Screen{SheetScreen("tables/{operation}", "")})
 	c.Headings = []page.Text{UnderEmissions, UnderCompliance, UnderTrading, UnderBidding, UnderCCER, UnderMoney,
 		UnderTransfers, UnderNetwork, UnderAccounts, UnderOther}

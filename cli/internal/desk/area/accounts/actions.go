@@ -14,16 +14,19 @@ import (
 func actions() []*core.Action {
 	registryOnly := core.Field{Is: form.MayBeEmpty, For: []tx.Role{tx.Registry}}
 	return []*core.Action{
-		{Op: new(tx.MoveHolding), Heading: domain.UnderTrading, Verb: text("划转持仓", "move allowances"), Preparatory: true,
+		{Op: new(tx.MoveHolding), Heading: domain.UnderTrading, OfferedOn: "account",
+			Verb: text("划转持仓", "move allowances"), Preparatory: true,
 			NextScreens: []string{"account"}},
 		{Op: new(tx.Transfer), Heading: domain.UnderTransfers, Verb: text("划出配额", "transfer allowances"),
 			Says:    text("向{To}无偿划转{Instrument} {Tonnes}", "transfer {Tonnes} of {Instrument} to {To} without payment"),
 			Offered: func(v *core.Visit) bool { return v.Head.Chain.FreeTransfers }, Spends: true, NextScreens: []string{"account"},
 			Fields: core.Fields{"To": {Accounts: domain.Counterparties(domain.Traders...)}}},
-		{Op: new(tx.Freeze), Heading: domain.UnderTransfers, Verb: text("冻结持仓", "freeze the holding"), Shortcut: tx.Court,
+		{Op: new(tx.Freeze), Heading: domain.UnderTransfers, OfferedOn: "freezes",
+			Verb: text("冻结持仓", "freeze the holding"), Shortcut: tx.Court,
 			FromAccount: core.AccountLink{Order: 40, Field: "Party", Accounts: domain.AnyHolder}, Result: reportFreeze,
 			NextScreens: []string{"freezes"}, Fields: core.Fields{"Instrument": {Choices: domain.ProductChoices}}},
-		{Op: new(tx.Unfreeze), Heading: domain.UnderTransfers, Verb: text("解除冻结", "lift the freeze"), Shortcut: tx.Court,
+		{Op: new(tx.Unfreeze), Heading: domain.UnderTransfers, OfferedOn: "freezes",
+			Verb: text("解除冻结", "lift the freeze"), Shortcut: tx.Court,
 			Referent: referToFreeze, NextScreens: []string{"freezes"},
 			Fields: core.Fields{"Freeze": {Choices: domain.FreezeChoices(true)}}},
 		{Op: new(tx.Pledge), Heading: domain.UnderTransfers, Verb: text("质押持仓", "pledge the holding"),

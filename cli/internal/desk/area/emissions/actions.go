@@ -15,7 +15,7 @@ import (
 
 // yearActions advance one company's data year. Their receipts report on its progress.
 var yearActions = []*core.Action{
-	{Op: new(tx.SetEnrolment), Heading: domain.UnderEmissions, Decision: "Ended",
+	{Op: new(tx.SetEnrolment), Heading: domain.UnderEmissions, OfferedOn: "emissions", Decision: "Ended",
 		Sheet: &core.Sheet{Kind: bulk.Enrolments, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，可另填“市级主管部门”的账户。",
 			"One row for each company: entity or uscc, and optionally city (an account ID).")},
@@ -50,15 +50,16 @@ var yearActions = []*core.Action{
 			"Facts":    {Label: text("获取方式", "How it was found")},
 			"Finding":  {Label: text("以此次修改答复的问题", "Finding that this change answers"), Is: form.UnsetAtZero},
 		}},
-	{Op: new(tx.RaiseFinding), Heading: domain.UnderEmissions, Verb: text("提出问题", "raise the finding"),
+	{Op: new(tx.RaiseFinding), Heading: domain.UnderEmissions, OfferedOn: "emissions", Verb: text("提出问题", "raise the finding"),
 		Fields: core.Fields{
 			"Facility": {Is: form.MayBeEmpty, Choices: facilityChoices},
 			"Month":    {Is: form.MayBeEmpty | form.UnsetAtZero, Choices: monthChoices},
 		}},
-	{Op: new(tx.AnswerFinding), Heading: domain.UnderEmissions, Verb: text("答复问题", "answer the finding"),
+	{Op: new(tx.AnswerFinding), Heading: domain.UnderEmissions, OfferedOn: "emissions",
+		Verb:   text("答复问题", "answer the finding"),
 		Next:   text("由主管部门审阅答复并关闭问题。", "The reviewer reads the answer and closes the finding."),
 		Fields: core.Fields{"Finding": {Choices: findingChoices}, "Text": {Is: form.MayBeEmpty}}},
-	{Op: new(tx.CloseFinding), Heading: domain.UnderEmissions, Verb: text("关闭问题", "close the finding"),
+	{Op: new(tx.CloseFinding), Heading: domain.UnderEmissions, OfferedOn: "emissions", Verb: text("关闭问题", "close the finding"),
 		RestsOnFiles: true,
 		NextScreens:  []string{"findings"},
 		Fields:       core.Fields{"Finding": {Choices: findingChoices}, "Text": {Label: text("处理结论", "Conclusion")}}},
@@ -71,12 +72,12 @@ var yearActions = []*core.Action{
 			"Explanation": {Is: form.MayBeEmpty},
 			"Declared":    {Label: text("本单位声明：报告真实、完整。", "We declare that the report is true and complete.")},
 		}},
-	{Op: new(tx.CommissionBody), Heading: domain.UnderEmissions,
+	{Op: new(tx.CommissionBody), Heading: domain.UnderEmissions, OfferedOn: "emissions",
 		Sheet: &core.Sheet{Kind: bulk.Commissions, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，以及“核查机构”的账户。",
 			"One row for each company: entity or uscc, and body (an account ID).")},
 		Verb: text("委托核查机构", "commission the verification body")},
-	{Op: new(tx.SubmitVerification), Heading: domain.UnderEmissions,
+	{Op: new(tx.SubmitVerification), Heading: domain.UnderEmissions, OfferedOn: "emissions",
 		RestsOnFiles: true,
 		Verb:         text("提交核查结论", "submit the verification"), Show: showVerification, Read: readVerification, FoldLists: true,
 		Fields: core.Fields{
@@ -87,7 +88,7 @@ var yearActions = []*core.Action{
 			"Reason":      {Label: text("更正理由", "Reason")},
 			"File":        {Label: text("核查报告", "Verification report")},
 		}},
-	{Op: new(tx.ConfirmVerification), Heading: domain.UnderEmissions,
+	{Op: new(tx.ConfirmVerification), Heading: domain.UnderEmissions, OfferedOn: "emissions",
 		RestsOnFiles: true,
 		Sheet: &core.Sheet{Kind: bulk.Confirmations, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，以及“核查排放量”（吨）。",
@@ -96,9 +97,9 @@ var yearActions = []*core.Action{
 		Verb: text("确认核查结果", "confirm verified emissions"),
 		Meaning: text("核查结果将生效并公开，据以确定应清缴量。",
 			"The result becomes binding and public, and sets the obligation.")},
-	{Op: new(tx.FileObjection), Heading: domain.UnderEmissions,
+	{Op: new(tx.FileObjection), Heading: domain.UnderEmissions, OfferedOn: "emissions",
 		Verb: text("申请复核核查结果", "object to the verified result")},
-	{Op: new(tx.DecideObjection), Heading: domain.UnderEmissions, Decision: "Upheld",
+	{Op: new(tx.DecideObjection), Heading: domain.UnderEmissions, OfferedOn: "emissions", Decision: "Upheld",
 		RestsOnFiles: true,
 		Fields: core.Fields{
 			"Upheld": {Label: domain.DecisionLabel, Yes: text("支持复核申请", "Uphold the objection"),

@@ -204,5 +204,11 @@ func resultEffects(v *core.Visit, d *draft.Draft) []page.Block {
 			t.Row(page.Link{Text: v.Name(o.Entity), Href: yearLink(v, o.Entity, year)}, before, o.Tonnes, o.Tonnes-before)
 		}
 	}
-	return []page.Block{t}
+	if len(t.Rows) == 0 || !d.Signable() {
+		return []page.Block{t}
+	}
+	return []page.Block{t, &page.Message{Tone: page.Waiting,
+		Title: v.T("核查作了更正的单位：%v家", "Results that the verifier has changed: %v", len(t.Rows)),
+		Lines: []string{v.T("请打开下表中的单位，查看更正的数值及其触发的规则。",
+			"Open each in the table below, for the corrected values and any rules that they break.")}}}
 }

@@ -34,6 +34,9 @@ func showOverview(v *core.Visit) *page.Page {
 		if wanted := v.In.Values.Get("step"); wanted == "" || wanted == f.Next {
 			company := f.Enrolment.Entity
 			reported, verified := resultCells(&f)
+			if v.In.Values.Has(core.DownloadKey) { // programs expect numbers
+				reported, verified = f.Reported, f.Verified
+			}
 			t.Row(page.Cell{Text: v.Name(company), Href: yearLink(v, company, year), Account: company},
 				stepLink(v, &f), v.DueCell(f.Due),
 				f.MonthsFiled, f.FindingsOpen, reported, verified)

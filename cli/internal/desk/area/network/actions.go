@@ -140,7 +140,7 @@ func actions() []*core.Action {
 		{Op: new(tx.AbandonOpening), Heading: domain.UnderNetwork, Verb: text("撤销期初建账", "abandon the opening position")},
 		{Op: new(tx.SetLogKey), Heading: domain.UnderNetwork, Verb: text("更换日志密钥", "replace the log key"),
 			Show: showLogKey, Read: readLogKey, Fields: core.Fields{"Document": document}},
-		{Op: new(tx.PublishNotice), Heading: domain.UnderOther, Verb: text("发布公告", "publish the notice"),
+		{Op: new(tx.PublishNotice), Heading: domain.UnderOther, OfferedOn: "notices", Verb: text("发布公告", "publish the notice"),
 			NextScreens: []string{"notices"},
 			Fields: core.Fields{
 				"Paragraphs": {Is: form.Long, Hint: text("每行一段，纯文本。", "Plain text, with one paragraph on each line.")},

@@ -71,7 +71,8 @@ var (
 
 // sessionActions are in the order of their buttons: the usual next step of a phase comes first.
 var sessionActions = []*sessionAction{
-	{Action: core.Action{Op: new(tx.ApplyBidding), Verb: text("申请单向竞价", "apply for a bidding session"),
+	{Action: core.Action{Op: new(tx.ApplyBidding), OfferedOn: "market",
+		Verb: text("申请单向竞价", "apply for a bidding session"),
 		Says: text("", "apply to sell {Tonnes} of {Instrument} in the bidding session {Session}")},
 		effect: text("竞价日由交易机构确定。申请时不锁定配额，公告中不披露卖方。",
 			"The exchange sets the day. Applying locks no allowances, and the announcement does not name you.")},
@@ -80,7 +81,8 @@ var sessionActions = []*sessionAction{
 		auction: true,
 		effect: text("须由注册登记机构会签，登记后即向所有人公开。配额在买方付款时才发放。",
 			"The registry signs too, and the auction is then public. Allowances are issued only when the winners pay.")},
-	{Action: core.Action{Op: new(tx.Bid), Verb: text("提交竞买申报", "place the bid"), Concerns: domain.ConcernsSender,
+	{Action: core.Action{Op: new(tx.Bid), OfferedOn: "market",
+		Verb: text("提交竞买申报", "place the bid"), Concerns: domain.ConcernsSender,
 		Says:  text("在场次{Session}以每吨{Price}竞买{Tonnes}", "bid {Price} a tonne for {Tonnes} in the session {Session}"),
 		Ended: orderEnded, Fields: core.Fields{"Price": {Label: text("出价（每吨）", "Price per tonne")}}},
 		applies: (*session).takesBids, effect: bidEffect},
@@ -131,7 +133,8 @@ var sessionActions = []*sessionAction{
 		auction: true, button: text("取消拍卖", "Cancel the auction"), applies: auctionIn(phaseComing, phaseNotHeld),
 		effect: text("只能在没有有效出价时取消，不发放任何配额。须由注册登记机构会签。",
 			"This is possible only while no bid stands. Nothing is issued. The registry signs too.")},
-	{Action: core.Action{Op: new(tx.WithdrawBidding), Verb: text("撤回单向竞价申请", "withdraw the bidding application")},
+	{Action: core.Action{Op: new(tx.WithdrawBidding), OfferedOn: "market",
+		Verb: text("撤回单向竞价申请", "withdraw the bidding application")},
 		button: text("撤回申请", "Withdraw"), applies: sessionIn(phaseApplied),
 		effect: text("撤回后可以用新的编号重新申请。", "You can apply again under a new number.")},
 }

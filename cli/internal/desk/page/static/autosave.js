@@ -78,8 +78,9 @@ for (const form of document.forms) {
     unsaved.add(form);
     saveAll();
   });
-  form.addEventListener('submit', () => {
-    if (contentOf(form) === initial) form['draft-title']?.remove(); // nothing was typed, so no draft is listed
+  form.addEventListener('submit', ({ submitter }) => {
+    const entered = contentOf(form) !== initial || submitter?.matches('[value*=".pick=all"]');
+    if (!entered) form['draft-title']?.remove(); // no draft is listed
     unsaved.delete(form);
   });
 }
