@@ -104,6 +104,29 @@ func TestADraftEndsWithItsSignature(t *testing.T) {
 	contains(t, p.get(path).html, `value="8"`)
 }
 
+func TestAReturnedRequestKeepsItsFilesAcrossARestart(t *testing.T) {
+	t.Parallel()
+	const path = "en/actions/PublishNotice"
+	o := newOffice(newNetwork(t, ""))
+	config := withPassphrase(t, o.config("exchange"))
+	config.Documents = &documents.Client{URLs: []string{o.url}}
+	p := sit(t, config)
+	p.post("en/unlock", "passphrase", passphrase)
+	open := p.post(path, p.get(path).typed("Files", "@"+writeFile(t, "a.txt", "a"))...)
+	p.post("en/lock")
+	p.post("en/unlock", "passphrase", passphrase) // the page stays open
+	p.autosave(open, "kept-file", "unknown//Files")
+	p.wantDrafts(1)
+	p.sign(path, open.typed(append(open.keptFiles(), "Document", "N", "Kind", "1", "Title", "T", "Paragraphs", "P")...)...)
+	p.wantDrafts(0)
+	request := p.onlyRequest()
+	o.seat("exchange-2").post(below(request, "return"), "reason", "Too short")
+	p.stop()
+	p = sit(t, config)
+	p.post("en/unlock", "passphrase", passphrase)
+	contains(t, p.post(request, "do", "correct").text(), "Keep the chosen file: a.txt")
+}
+
 func TestTwoTabsKeepTheirOwnDrafts(t *testing.T) {
 	t.Parallel()
 	const path = "en/actions/MoveHolding?Tonnes=5"

@@ -78,8 +78,8 @@ type Catalog struct {
 func NewCatalog(areas ...func(*Catalog)) *Catalog {
 	c := &Catalog{actions: map[string]*Action{}}
 	c.AddScreens(keyScreens())
-	c.AddScreens([]*Screen{{Path: "drafts/{id}", Local: true, Show: showDiscard, Submit: submitDiscard}})
 	c.AddScreens([]*Screen{
+		{Path: "drafts/{id}", Local: true, Show: showDiscard, Submit: submitDiscard},
 		{Path: "", Menu: text("首页", "Home"), Roles: With(tx.Roles(), Validator), MenuRoles: tx.Roles(), Show: showHome},
 		{Path: "actions", Menu: text("全部业务", "All actions"), Order: 900, Show: showActions},
 	})

@@ -34,6 +34,8 @@ type typedWork struct {
 	token, title string
 	// saved has an ID once the input has been restored or saved.
 	saved form.Saved
+	// needed is set by an attempt to save, even if it fails.
+	needed bool
 }
 
 // withSaved runs a function on the person's saved forms, unless the desk is locked. A device never reveals a secret
@@ -53,6 +55,7 @@ func (d *Desk) withSaved(use func(form.Store) error) error {
 	if err != nil {
 		return err
 	}
+	defer d.clearIfLocked()
 	return use(form.Store{Vault: opened, Cache: &d.entered})
 }
 
@@ -64,6 +67,14 @@ func restoreInput(v *Visit) {
 	}
 	id, holder, sameFiles := take(resumeKey), take(autosaveField), take(sameFilesField) != ""
 	v.work = &typedWork{token: take(tokenField), title: take(titleField)}
+	if v.In.Values.Has(form.KeptField) { // the page may have stayed open across a lock
+		_ = v.desk.withSaved(func(s form.Store) error { // RestoreFiles reports what is missing
+			earlier := &form.Input{Values: url.Values{}, Files: map[string][]form.Upload{}, Spool: v.In.Spool}
+			s.Restore(new(s.Of(v.work.token)), earlier)
+			s.Cache.Put(earlier)
+			return nil
+		})
+	}
 	v.desk.entered.RestoreFiles(v.In)
 	switch posted := v.Request.Method == http.MethodPost; {
 	case posted && holder != "":
@@ -86,7 +97,7 @@ func restoreInput(v *Visit) {
 
 // autosave answers with the page's new token, its address, and the address that discards the form.
 func autosave(v *Visit, holder string, sameFiles bool) {
-	v.Answered = true
+	v.Answered, v.work.needed = true, true
 	if holder != v.desk.holder() || v.In.Failed() {
 		http.Error(v.Response, "the page is out of date", http.StatusGone)
 		return
@@ -105,9 +116,11 @@ func autosave(v *Visit, holder string, sameFiles bool) {
 }
 
 func saveInput(v *Visit) error {
+	v.work.needed = true
 	return v.desk.withSaved(func(s form.Store) error {
 		saved := s.Of(v.work.token)
 		saved.Address, saved.Title = formAddress(v, ""), cmp.Or(v.work.title, saved.Title)
+		saved.Request = ""
 		err := s.Save(&saved, v.In)
 		if err == nil {
 			v.work.saved, v.work.token = saved, saved.Token(saved.Page)
@@ -133,23 +146,32 @@ func SaveInput(v *Visit) (address, token string) {
 	return formAddress(v, ""), ""
 }
 
-// FinishInput takes a saved form off the list, unless it has changed since. Until its action is done, it is kept, so
-// that a returned request can be edited.
-func FinishInput(v *Visit, token string, done bool) {
+// FinishInput takes a saved form off the list, unless it has changed since. If it became a request, which may be
+// returned, it is kept under that request's ID.
+func FinishInput(v *Visit, token, request string) {
 	_ = v.desk.withSaved(func(s form.Store) error { // after a failure, the person can discard it
 		saved := s.Of(token)
-		if done || saved.Revision == "" {
+		if request == "" || saved.Revision == "" {
 			return s.Vault.Remove(saved.ID)
 		}
-		saved.Title = ""
+		saved.Title, saved.Request = "", request
 		return s.Write(&saved)
 	})
 }
 
+// InputOfRequest returns the address that restores the form from which a request was sent, or "".
+func InputOfRequest(v *Visit, request string) string {
+	all, _ := allForms(v) // the caller has another way
+	if saved := Find(all, func(s form.Saved) bool { return s.Request == request }); saved.ID != "" {
+		return v.Link("") + resumePath(&saved)
+	}
+	return ""
+}
+
 // finishHandled discards a form that its screen has handled without a signing page, such as an upload.
 func finishHandled(v *Visit) {
-	if v.Request.Method == http.MethodPost && v.work != nil && v.work.token != "" && v.work.saved.ID == "" {
-		FinishInput(v, v.work.token, true)
+	if v.Request.Method == http.MethodPost && v.work != nil && v.work.token != "" && !v.work.needed {
+		FinishInput(v, v.work.token, "")
 	}
 }
 
@@ -169,8 +191,13 @@ func resumePath(saved *form.Saved) string {
 // CacheFiles keeps the input's files for the page that refers to them.
 func CacheFiles(v *Visit) {
 	v.desk.entered.Put(v.In)
-	if v.desk.secretKey.Load() == nil { // locked during this request
-		v.desk.entered.Clear()
+	v.desk.clearIfLocked()
+}
+
+// clearIfLocked drops the files that a request has cached while the desk was being locked.
+func (d *Desk) clearIfLocked() {
+	if d.secretKey.Load() == nil {
+		d.entered.Clear()
 	}
 }
 
@@ -183,10 +210,14 @@ func keepInput(v *Visit, p *page.Page) {
 			forms = append(forms, f)
 		}
 	})
-	posted, saved := v.Request.Method == http.MethodPost, &v.work.saved
+	posted := v.Request.Method == http.MethodPost
 	failed := posted && len(forms) > 0 && saveInput(v) != nil
 	afresh := !posted && !v.Request.URL.Query().Has(resumeKey) && ByPerson(v.Request)
 	for _, f := range forms {
+		saved := &v.work.saved
+		if len(forms) > 1 && saved.Address != formAddress(v, f.Action) {
+			saved = &form.Saved{}
+		}
 		f.Autosave = &page.Autosave{Token: saved.Token(""), Title: JoinNames(p.Title, p.Caption),
 			Holder: v.desk.holder(), Failed: failed}
 		if saved.Title != "" {

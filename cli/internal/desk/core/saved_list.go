@@ -11,12 +11,17 @@ import (
 
 var damagedDraft = text("草稿已损坏，无法读取", "A damaged draft, which cannot be read")
 
-// listedForms returns the person's drafts, the newest first.
-func listedForms(v *Visit) (all []form.Saved, err error) {
+func allForms(v *Visit) (all []form.Saved, err error) {
 	err = v.desk.withSaved(func(s form.Store) error {
 		all, err = s.All()
 		return err
 	})
+	return all, err
+}
+
+// listedForms returns the person's drafts, the newest first.
+func listedForms(v *Visit) ([]form.Saved, error) {
+	all, err := allForms(v)
 	return slices.DeleteFunc(all, func(s form.Saved) bool { return s.Title == "" && !s.Damaged }), err
 }
 

@@ -34,7 +34,9 @@ type Saved struct {
 	// Address is the form's path and query below the language.
 	Address string
 	// Title is empty for an unlisted form, which only a link with its ID restores.
-	Title   string
+	Title string
+	// Request is the ID of the signature request that was sent from this revision, if any.
+	Request string
 	Time    time.Time
 	Values  url.Values
 	Files   map[string][]Upload

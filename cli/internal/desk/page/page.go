@@ -2,7 +2,10 @@
 // markup, so every text is escaped and all screens share one accessible layout.
 package page
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Page is one screen.
 type Page struct {
@@ -114,6 +117,9 @@ type Figure struct {
 	Label, Value, Note string
 	Tone               Tone
 }
+
+// Wrappable returns the value with a space before its unit at which a narrow column can break the line.
+func (f Figure) Wrappable() string { return strings.ReplaceAll(f.Value, "\u00a0", " ") }
 
 // Facts is a list of labelled values.
 type Facts []Fact

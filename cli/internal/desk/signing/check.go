@@ -99,9 +99,9 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 	}
 	sign := &page.Form{Action: v.Link("check/" + d.ID), Back: back, Buttons: SigningButtons(v, d)}
 	if d.Revised {
-		p.Prepend(TopWarning{&page.Message{Tone: page.Waiting,
+		p.Prepend(&page.Message{Tone: page.Waiting,
 			Title: v.T("签名页生成后账本已有变动，因此没有签名。请重新核对。",
-				"The ledger changed while this page was open, so nothing was signed. Check it again.")}})
+				"The ledger changed while this page was open, so nothing was signed. Check it again.")})
 		sign.Fields = []page.Field{HeightField(d)}
 	}
 	p.Add(Summary(v, d, slices.Concat(Effects(v, d), blocksOf(v, d, v.Catalog.Notes...))...)...)

@@ -164,6 +164,6 @@ func warnOf(v *core.Visit, tone page.Tone, folders []page.Link, title page.Text,
 		return nil
 	}
 	shown := min(len(folders), 5)
-	return []page.Block{TopWarning{&page.Message{Tone: tone, Title: v.Show(title), Lines: []string{advice},
-		Links: folders[:shown], More: folders[shown:]}}}
+	return []page.Block{&page.Message{Tone: tone, Title: v.Show(title), Lines: []string{advice},
+		Links: folders[:shown], More: folders[shown:]}}
 }

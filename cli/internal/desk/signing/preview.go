@@ -22,7 +22,7 @@ func Verdict(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	if p == nil || p.Booked {
 		return nil
 	}
-	warn := func(m *page.Message) { blocks = append(blocks, TopWarning{m}) }
+	warn := func(m *page.Message) { blocks = append(blocks, m) }
 	final := finalOperations(v.Catalog, d, v.Head.ProtocolVersion)
 	blind := d.Refusal == nil && p.Verdict == preview.NotChecked && len(final) > 0
 	if blind {
@@ -111,7 +111,7 @@ func changedFigures(v *core.Visit, d *draft.Draft, final []tx.Operation) (blocks
 	if warning.Lines != nil {
 		warning.Lines = append(warning.Lines, v.T("签名可能覆盖或忽略较新的数据，请先核对。",
 			"Signing may overwrite or overlook the newer data. Check them first."))
-		blocks = append(blocks, TopWarning{warning})
+		blocks = append(blocks, warning)
 	}
 	if note.Lines != nil {
 		blocks = append(blocks, note)

@@ -63,8 +63,12 @@ func NewOrigin(v *core.Visit) *Origin {
 
 // finishInput takes a draft's form off the person's list once it is signed, unless the ledger has rejected it.
 func finishInput(v *core.Visit, id string) {
-	if d, _ := v.Drafts.Get(id); d.State != draft.Unsigned && d.Rejection() == nil && !d.Undelivered() {
-		core.FinishInput(v, OriginOf(&d).saved, d.State == draft.Answered)
+	switch d, _ := v.Drafts.Get(id); {
+	case d.State == draft.Unsigned || d.Rejection() != nil || d.Undelivered():
+	case d.State == draft.Answered && d.Route != draft.Prepare:
+		core.FinishInput(v, OriginOf(&d).saved, "")
+	default:
+		core.FinishInput(v, OriginOf(&d).saved, d.RequestID().String())
 	}
 }
 

@@ -122,16 +122,11 @@ func conflicts(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-// TopWarning is a part of a summary that the signer must see first.
-type TopWarning struct{ *page.Message }
-
-// RaiseWarnings moves each TopWarning and each red or yellow message to the top, and counts them. No message below one is green.
+// RaiseWarnings moves each red or yellow message to the top, and counts them. No message below one is green.
 func RaiseWarnings(p *page.Page) int {
 	var top, rest []page.Block
 	for _, b := range p.Blocks {
-		if w, ok := b.(TopWarning); ok {
-			top = append(top, w.Message)
-		} else if m, ok := b.(*page.Message); ok && (m.Tone == page.Bad || m.Tone == page.Waiting) {
+		if m, ok := b.(*page.Message); ok && (m.Tone == page.Bad || m.Tone == page.Waiting) {
 			top = append(top, m)
 		} else {
 			rest = append(rest, b)

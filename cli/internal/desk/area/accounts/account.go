@@ -51,10 +51,7 @@ func showAccount(v *core.Visit) *page.Page {
 			"No allowances yet. Pay money in, and buy them under Trade. A covered company also gets its province's allocation.")
 		p.Add(held)
 	}
-	credits := domain.CCERHoldingTable(v)
-	credits.Empty = v.T("尚无CCER。买入的CCER和本单位项目获签发的减排量会显示在这里。",
-		"No CCER yet. Those that you buy, or that are issued for your own project, appear here.")
-	p.Add(credits)
+	p.Add(domain.CCERHoldingTable(v))
 	for _, t := range []*page.Table{freezesTable(v), pledgesTable(v), applicationsTable(v, v.Self.Id)} {
 		if len(t.Rows) > 0 || v.In.Values.Has(core.DownloadKey) {
 			p.Add(t)

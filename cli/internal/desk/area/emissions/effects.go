@@ -192,7 +192,7 @@ func findingsWarning(v *core.Visit, y *companyYear, filed []tx.Evidence) []page.
 	for _, name := range rules {
 		m.Lines = append(m.Lines, v.T("%v：%v", "%v: %v", strings.Join(months[name], v.T("；", "; ")), name))
 	}
-	return []page.Block{signing.TopWarning{Message: m}}
+	return []page.Block{m}
 }
 
 // Without a preview, as when a large company's filing or verification is too much work, the desk evaluates the edition.

@@ -9,7 +9,6 @@ import (
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/tx"
@@ -109,7 +108,7 @@ func brokenRules(v *core.Visit, y *companyYear, verified []emissionyear.Verified
 	if len(broken.Lines) == 0 {
 		return nil
 	}
-	return []page.Block{signing.TopWarning{Message: broken}}
+	return []page.Block{broken}
 }
 
 // addFacilityRows compares two results by facility and in total.

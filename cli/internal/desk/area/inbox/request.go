@@ -374,10 +374,8 @@ func originalFormLink(v *core.Visit, r *signing.Request) string {
 	if signing.EndedApplication.MatchString(r.Reason) {
 		return v.Link("openings")
 	}
-	for _, d := range slices.Concat(v.Drafts.InState(draft.Circulating), v.Drafts.InState(draft.Answered)) {
-		if from := signing.OriginOf(&d); d.RequestID() == r.ID && from.Entered.Sum != "" {
-			return v.Link("") + from.Back
-		}
+	if address := core.InputOfRequest(v, r.ID.String()); address != "" {
+		return address
 	}
 	operations := v.Catalog.Principal(r.Content.Operations())
 	last := &operations[len(operations)-1]

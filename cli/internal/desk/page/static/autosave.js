@@ -26,7 +26,8 @@ async function send(form) {
   if (withoutFiles) body.set('same-files', '1');
   sameFiles.add(form);
   try {
-    const response = await fetch(form.getAttribute('action') ?? location.href, { method: 'POST', body, redirect: 'error' });
+    const headers = { 'Desk-Background': '1' }; // retries must not keep the desk unlocked
+    const response = await fetch(form.getAttribute('action') ?? location.href, { method: 'POST', body, headers });
     return await response.json();
   } catch {
     sameFiles.delete(form);
@@ -85,9 +86,9 @@ for (const form of document.forms) {
   });
 }
 
-// Links and buttons wait for a save, so that the next page sees it. Enter in a field also clicks a button.
+// Links and buttons wait for a save, so that the next page sees it. Enter also clicks a button. The lock never waits.
 addEventListener('click', event => {
-  const control = event.target instanceof Element && event.target.closest('a, button');
+  const control = event.target instanceof Element && event.target.closest('a, main button');
   if (!saving || !(control instanceof HTMLElement) || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   event.stopPropagation();

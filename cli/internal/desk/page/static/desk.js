@@ -77,7 +77,7 @@ async function follow() {
 function watchLock(cover) {
   const { holder, url = '' } = cover.dataset;
   let used = false;
-  for (const type of ['keydown', 'pointerdown', 'wheel']) addEventListener(type, () => { used = true; }, { passive: true });
+  for (const type of ['keydown', 'pointerdown', 'wheel', 'input']) addEventListener(type, () => { used = true; }, { passive: true });
   const check = async () => {
     const request = fetch(url, used ? { redirect: 'manual' } : background);
     used = false;
