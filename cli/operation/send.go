@@ -126,7 +126,9 @@ func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, aga
 			continue // err: another command had its receipt just now
 		}
 		raw, err := ReadTransaction(filepath.Join(s.pending, e.Name()))
-		if err != nil {
+		if errors.Is(err, os.ErrNotExist) {
+			continue
+		} else if err != nil {
 			return err
 		}
 		// Anything else that has such a name is not ours.
