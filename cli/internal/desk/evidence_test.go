@@ -189,7 +189,7 @@ func TestEvidenceOpensBesideThePage(t *testing.T) {
 	_, err := evaluate[bool](b, `!document.querySelector('main a[href*="/file/"]').click()`)
 	must(t, err)
 	await(t, "the panel opens", func() bool {
-		open, _ := evaluate[bool](b, `!!document.querySelector('body > #viewer iframe')`)
+		open, _ := evaluate[bool](b, `!!document.querySelector('main:has(.viewed) ~ #viewer iframe')`)
 		return open
 	})
 	visible, err := evaluate[bool](b, `document.body.insertAdjacentHTML('beforeend', '<dialog id="locked" open></dialog>'),

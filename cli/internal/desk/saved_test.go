@@ -2,6 +2,7 @@ package desk_test
 
 import (
 	"fmt"
+	"html"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -29,8 +30,8 @@ func withPassphrase(t *testing.T, config desk.Config) desk.Config {
 
 // typed adds the fields with which a browser saves the form of a page.
 func (s shown) typed(pairs ...string) []string {
-	for _, m := range regexp.MustCompile(`name="(draft-\w+)" value="([^"]*)"`).FindAllStringSubmatch(s.html, 2) {
-		pairs = append(pairs, m[1], m[2])
+	for _, m := range regexp.MustCompile(`name="(draft-\w+)" value="([^"]*)"`).FindAllStringSubmatch(s.html, 3) {
+		pairs = append(pairs, m[1], html.UnescapeString(m[2]))
 	}
 	return pairs
 }
@@ -125,6 +126,41 @@ func TestAReturnedRequestKeepsItsFilesAcrossARestart(t *testing.T) {
 	p = sit(t, config)
 	p.post("en/unlock", "passphrase", passphrase)
 	contains(t, p.post(request, "do", "correct").text(), "Keep the chosen file: a.txt")
+	p.wantDrafts(1)
+}
+
+func TestUntouchedFieldsOfADraftFollowTheLedger(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	n.addKey("entity-1", "entity-1+clerk", "view,trade,treasury")
+	key, p := new(n.key("entity-1+clerk").Public()).String(), n.person("entity-1")
+	path := "en/people/" + key
+	p.autosave(p.get(path), "rights", "entered", "view", "yes", "trade", "yes", "approve", "yes", "Tonnes", "500")
+	address := p.get(path).path
+	n.run("entity-1 key rights " + key + " --rights view,treasury,prepare")
+	restored := p.get(address).html
+	contains(t, restored, `value="500"`)
+	for right, want := range map[string]bool{"trade": false, "prepare": true, "approve": true, "treasury": false} {
+		if ticked := regexp.MustCompile(`id="` + right + `"[^>]* checked`).MatchString(restored); ticked != want {
+			t.Errorf("%s is ticked: %v", right, ticked)
+		}
+	}
+}
+
+func TestADraftKeepsItsDecision(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	n.person("entity-1").sign("en/actions/Surrender", "Year", "2023", "Instrument", "CEA23", "Tonnes", "100")
+	p := n.person("region")
+	p.autosave(p.get("en/applications"), "do", "refuse")
+	contains(t, p.get("en/applications").html, `value="refuse" checked`)
+}
+
+func TestAKeyWithAPassphraseIsNotTakenForADevice(t *testing.T) {
+	t.Parallel()
+	p := sit(t, withPassphrase(t, shortFirm(t).config("entity-1")))
+	p.post("en/unlock", "passphrase", passphrase)
+	contains(t, p.get("en/market?instrument=CEA23&side=buy&price=79").text(), "Most you can buy")
 }
 
 func TestTwoTabsKeepTheirOwnDrafts(t *testing.T) {

@@ -63,9 +63,9 @@ type Config struct {
 	Practice *Practice
 }
 
-// OnDevice reports whether a person's key is in an external signer.
+// OnDevice reports whether a person's key is in an external signer. The key of a KeyFile only looks like one.
 func (c *Config) OnDevice() bool {
-	return c.Client.Key != nil && c.Client.Key.External() && c.PendingDir != ""
+	return c.KeyFile == "" && c.Client.Key != nil && c.Client.Key.External() && c.PendingDir != ""
 }
 
 // Backup is a copy of the transparency log.

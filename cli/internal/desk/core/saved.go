@@ -8,11 +8,9 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"carbonledger/cli/internal/desk/form"
-	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/vault"
 )
 
@@ -21,8 +19,8 @@ import (
 const (
 	// resumeKey in an address names the saved form that fills in the page. An empty value asks for none.
 	resumeKey = "resume"
-	// tokenField has the page's form.Saved.Token, and titleField lists the saved form under that title.
-	tokenField, titleField = "draft-token", "draft-title"
+	// These fields carry the page's token, title and defaults: see form.Saved.
+	tokenField, titleField, defaultsField = "draft-token", "draft-title", "draft-defaults"
 	// autosaveField marks a form that is only to be saved. It names the key that the page was made for.
 	autosaveField = "autosave"
 	// sameFilesField leaves the saved files as they are, so that typing does not send them again.
@@ -31,7 +29,9 @@ const (
 
 // typedWork is what a visit knows of its saved form.
 type typedWork struct {
-	token, title string
+	token, title, defaults string
+	// choice is the restored field "do". Only radio buttons get it, because a screen would take it for a pressed button.
+	choice string
 	// saved has an ID once the input has been restored or saved.
 	saved form.Saved
 	// needed is set by an attempt to save, even if it fails.
@@ -66,7 +66,7 @@ func restoreInput(v *Visit) {
 		return v.In.Values.Get(name)
 	}
 	id, holder, sameFiles := take(resumeKey), take(autosaveField), take(sameFilesField) != ""
-	v.work = &typedWork{token: take(tokenField), title: take(titleField)}
+	v.work = &typedWork{token: take(tokenField), title: take(titleField), defaults: take(defaultsField)}
 	if v.In.Values.Has(form.KeptField) { // the page may have stayed open across a lock
 		_ = v.desk.withSaved(func(s form.Store) error { // RestoreFiles reports what is missing
 			earlier := &form.Input{Values: url.Values{}, Files: map[string][]form.Upload{}, Spool: v.In.Spool}
@@ -90,6 +90,7 @@ func restoreInput(v *Visit) {
 			if lost := s.Restore(&saved, v.In); len(lost) > 0 {
 				v.Report = append(v.Report, lostFilesMessage(v, lost))
 			}
+			v.work.defaults, v.work.choice = saved.Defaults, take("do")
 			return nil
 		}))
 	}
@@ -120,7 +121,7 @@ func saveInput(v *Visit) error {
 	return v.desk.withSaved(func(s form.Store) error {
 		saved := s.Of(v.work.token)
 		saved.Address, saved.Title = formAddress(v, ""), cmp.Or(v.work.title, saved.Title)
-		saved.Request = ""
+		saved.Signed, saved.Request, saved.Defaults = false, "", v.work.defaults
 		err := s.Save(&saved, v.In)
 		if err == nil {
 			v.work.saved, v.work.token = saved, saved.Token(saved.Page)
@@ -154,18 +155,20 @@ func FinishInput(v *Visit, token, request string) {
 		if request == "" || saved.Revision == "" {
 			return s.Vault.Remove(saved.ID)
 		}
-		saved.Title, saved.Request = "", request
+		saved.Signed, saved.Request = true, request
 		return s.Write(&saved)
 	})
 }
 
-// InputOfRequest returns the address that restores the form from which a request was sent, or "".
-func InputOfRequest(v *Visit, request string) string {
+// ReopenInput lists the form from which a request was sent as a draft again. It returns its address, or "".
+func ReopenInput(v *Visit, request string) string {
 	all, _ := allForms(v) // the caller has another way
-	if saved := Find(all, func(s form.Saved) bool { return s.Request == request }); saved.ID != "" {
-		return v.Link("") + resumePath(&saved)
+	saved := Find(all, func(s form.Saved) bool { return s.Request == request })
+	saved.Signed, saved.Title = false, cmp.Or(saved.Title, v.T("待修改的业务", "A request to correct"))
+	if saved.ID == "" || v.desk.withSaved(func(s form.Store) error { return s.Write(&saved) }) != nil {
+		return ""
 	}
-	return ""
+	return v.Link("") + resumePath(&saved)
 }
 
 // finishHandled discards a form that its screen has handled without a signing page, such as an upload.
@@ -199,56 +202,4 @@ func (d *Desk) clearIfLocked() {
 	if d.secretKey.Load() == nil {
 		d.entered.Clear()
 	}
-}
-
-// keepInput saves what was posted to a page, and lets its forms save themselves. If the page was opened afresh and one
-// of its forms has been saved before, it redirects there.
-func keepInput(v *Visit, p *page.Page) {
-	var forms []*page.Form
-	p.Walk(func(b page.Block) {
-		if f, ok := b.(*page.Form); ok && f.TakesInput() {
-			forms = append(forms, f)
-		}
-	})
-	posted := v.Request.Method == http.MethodPost
-	failed := posted && len(forms) > 0 && saveInput(v) != nil
-	afresh := !posted && !v.Request.URL.Query().Has(resumeKey) && ByPerson(v.Request)
-	for _, f := range forms {
-		saved := &v.work.saved
-		if len(forms) > 1 && saved.Address != formAddress(v, f.Action) {
-			saved = &form.Saved{}
-		}
-		f.Autosave = &page.Autosave{Token: saved.Token(""), Title: JoinNames(p.Title, p.Caption),
-			Holder: v.desk.holder(), Failed: failed}
-		if saved.Title != "" {
-			f.Autosave.Discard = discardLink(v, saved).Href
-			if !posted {
-				f.Autosave.Restored = savedAt(v, saved)
-			}
-		}
-		if afresh && !v.Answered {
-			reopen(v, p, f)
-		}
-	}
-}
-
-// reopen redirects to the latest saved input of a form, unless a link has filled that form in differently.
-func reopen(v *Visit, p *page.Page, f *page.Form) {
-	all, _ := listedForms(v) // the home page reports a failure
-	address := formAddress(v, f.Action)
-	saved := Find(all, func(s form.Saved) bool { return s.Address == address })
-	if saved.ID == "" {
-		return
-	}
-	query := v.Request.URL.Query()
-	differs := func(field *page.Field) bool {
-		return query.Has(field.Name) && query.Get(field.Name) != saved.Values.Get(field.Name)
-	}
-	if address != formAddress(v, "") && slices.ContainsFunc(f.AllFields(), differs) {
-		p.Prepend(&page.Message{Links: []page.Link{{Href: v.Link("") + resumePath(&saved),
-			Text: v.T("打开%v保存的草稿", "Open your draft of %v", savedAt(v, &saved))}}})
-		return
-	}
-	query.Set(resumeKey, saved.ID)
-	v.Redirect(v.Link(v.Path()) + "?" + query.Encode())
 }

@@ -22,7 +22,7 @@ func allForms(v *Visit) (all []form.Saved, err error) {
 // listedForms returns the person's drafts, the newest first.
 func listedForms(v *Visit) ([]form.Saved, error) {
 	all, err := allForms(v)
-	return slices.DeleteFunc(all, func(s form.Saved) bool { return s.Title == "" && !s.Damaged }), err
+	return slices.DeleteFunc(all, func(s form.Saved) bool { return !s.Listed() }), err
 }
 
 func savedAt(v *Visit, saved *form.Saved) string { return v.Show(tx.Instant(saved.Time.UnixMilli())) }

@@ -184,6 +184,9 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 		!v.In.Values.Has(page.RedisplayButton) && !v.In.Failed() {
 		s.Submit(v)
 	}
+	if v.Err == nil {
+		refreshUntouched(v, s)
+	}
 	var p *page.Page
 	if v.Err == nil && !v.Answered {
 		p = s.Show(v)
@@ -245,6 +248,9 @@ func (d *Desk) serveLocal(w http.ResponseWriter, r *http.Request, l page.Languag
 func (v *Visit) write(status int, p *page.Page) {
 	if v.work != nil {
 		CacheFiles(v)
+		if v.work.choice != "" {
+			v.In.Values.Set("do", v.work.choice)
+		}
 	}
 	refill(v, p)
 	arrangeLists(v, p)

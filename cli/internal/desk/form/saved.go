@@ -33,15 +33,19 @@ type Saved struct {
 	ID, Revision, Page string
 	// Address is the form's path and query below the language.
 	Address string
-	// Title is empty for an unlisted form, which only a link with its ID restores.
-	Title string
-	// Request is the ID of the signature request that was sent from this revision, if any.
-	Request string
-	Time    time.Time
-	Values  url.Values
-	Files   map[string][]Upload
-	Damaged bool `json:"-"`
+	// Title is empty if nothing was typed. Signed forms are kept under the ID of their Request, which may be returned.
+	Title, Request string
+	Signed         bool
+	// Defaults are the values with which the form was opened, as a query.
+	Defaults string
+	Time     time.Time
+	Values   url.Values
+	Files    map[string][]Upload
+	Damaged  bool `json:"-"`
 }
+
+// Listed reports whether a form is offered as a draft. Any other is restored only by a link with its ID.
+func (s *Saved) Listed() bool { return s.Title != "" && !s.Signed || s.Damaged }
 
 // Token returns what a page that shows this revision sends with its saves. A new page has no name yet.
 func (s *Saved) Token(pageName string) string {
@@ -94,8 +98,7 @@ func (s Store) Of(token string) Saved {
 	return saved
 }
 
-// Save stores an input as a form's new revision, without the pressed button and without private keys. If the input's
-// Files are nil, the form keeps its own.
+// Save stores an input as a form's new revision, without private keys. If its Files are nil, the form keeps its own.
 func (s Store) Save(saved *Saved, in *Input) error {
 	if saved.Revision == "" {
 		if in.Files == nil {
@@ -106,9 +109,8 @@ func (s Store) Save(saved *Saved, in *Input) error {
 		}
 	}
 	saved.Revision, saved.Time, saved.Values = rand.Text(), time.Now(), maps.Clone(in.Values)
-	for _, button := range []string{"do", page.ListButton, page.RedisplayButton} {
-		saved.Values.Del(button)
-	}
+	saved.Values.Del(page.ListButton)
+	saved.Values.Del(page.RedisplayButton)
 	if in.Files == nil {
 		return s.Write(saved)
 	}
@@ -168,7 +170,7 @@ func (s Store) prune() error {
 	all, err := s.All()
 	left := len(all)
 	for _, old := range slices.Backward(all) {
-		if old.Title == "" && !old.Damaged && (left >= maxSavedForms || time.Since(old.Time) > unlistedLifetime) {
+		if !old.Listed() && (left >= maxSavedForms || time.Since(old.Time) > unlistedLifetime) {
 			err = errors.Join(err, s.Vault.Remove(old.ID))
 			left--
 		}

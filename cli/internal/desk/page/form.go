@@ -27,7 +27,7 @@ type Form struct {
 // Autosave lets autosave.js save a form as a draft.
 type Autosave struct {
 	// The script sends these with the form.
-	Token, Title, Holder string
+	Token, Title, Defaults, Holder string
 	// Discard is the address that deletes the draft, if there is one. Restored says when a reopened draft was saved.
 	Discard, Restored string
 	// Failed is set if the page shows input that could not be saved.

@@ -374,7 +374,7 @@ func originalFormLink(v *core.Visit, r *signing.Request) string {
 	if signing.EndedApplication.MatchString(r.Reason) {
 		return v.Link("openings")
 	}
-	if address := core.InputOfRequest(v, r.ID.String()); address != "" {
+	if address := core.ReopenInput(v, r.ID.String()); address != "" {
 		return address
 	}
 	operations := v.Catalog.Principal(r.Content.Operations())

@@ -7,11 +7,17 @@ const close = Object.assign(document.createElement('button'), { className: 'seco
 /** @type {HTMLAnchorElement | undefined} */
 let opener;
 
+function hide() {
+  panel.remove();
+  opener?.classList.remove('viewed');
+}
+
 /**
  * Shows a file in the panel, or else follows its link: to a download, or to the page that explains the failure.
  * @param {HTMLAnchorElement} link
  */
 async function show(link) {
+  hide(); // the earlier file must never pass for this one
   opener = link;
   const url = new URL(link.href);
   url.searchParams.set('view', '1');
@@ -26,12 +32,13 @@ async function show(link) {
   panel.replaceChildren(Object.assign(document.createElement('strong'), { textContent: name }),
     Object.assign(document.createElement('a'), { href: link.href, text: chinese ? '下载' : 'Download' }), close, content);
   document.body.append(panel);
+  link.classList.add('viewed');
   link.scrollIntoView({ block: 'nearest', inline: 'nearest' });
   close.focus();
 }
 
 close.addEventListener('click', () => {
-  panel.remove();
+  hide();
   opener?.focus();
 });
 addEventListener('keydown', event => { if (event.key === 'Escape' && panel.isConnected) close.click(); });
