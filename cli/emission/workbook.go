@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/table"
@@ -192,6 +193,8 @@ type CheckedMonth struct {
 	Refused bool
 	// Refusal is then the error that names the cell.
 	Refusal error
+	// Missing has the paths of all the values that a refused filing lacks.
+	Missing []string
 }
 
 // CheckedCell is a value of the spreadsheet.
@@ -298,6 +301,9 @@ func (s *sheet) checkMonth(filing *tx.FileEvidence, onLedger *tx.EmissionYear, f
 
 func (m *CheckedMonth) addRefusal(s *sheet, no *edition.Refusal) {
 	m.Refused, m.Refusal = true, s.refused(no, m.Filing.Facility, fmt.Sprint(m.Filing.Month))
+	for _, missing := range s.edition.Missing(no) {
+		m.Missing = append(m.Missing, strings.Fields(missing.Subject)[0])
+	}
 	rule, where := s.subjectOf(no, m.Filing.Facility)
 	if rule != nil {
 		m.addRule(rule, where, no.Detail)

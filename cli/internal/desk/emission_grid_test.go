@@ -104,7 +104,7 @@ func TestGridFilesWhatChanged(t *testing.T) {
 	raise := links[slices.IndexFunc(links, func(l string) bool { return strings.Contains(l, "Text=") })]
 	contains(t, officer.get(raise).html, `<option value="unit-1" selected>`)
 	officer.sign(raise)
-	contains(t, p.get(gridYear).text(), "104,280 答复11号")
+	contains(t, p.get(gridYear).text(), "104,280 答复问题11")
 	contains(t, p.get("zh/actions/AnswerFinding?Year=2025").text(), "第11号（unit-1，8月）：烟煤燃料消耗量")
 
 	august := p.editGrid(p.get(gridForm), gridCell(8, coal), "110000",
@@ -125,7 +125,7 @@ func TestGridFilesWhatChanged(t *testing.T) {
 		t.Fatalf("the amendment has the files %s", got)
 	}
 	p.post(check.path)
-	contains(t, officer.get(gridYear).text(), "110,000 11号已答复")
+	contains(t, officer.get(gridYear).text(), "110,000 问题11已答复")
 	officer.opens("en"+gridYear[2:], "count", "log", "month 8")
 	contains(t, officer.get(gridYear+"&download=months").html, "unit-1，12月")
 }

@@ -35,7 +35,7 @@ func TestFormsInABrowser(t *testing.T) {
 
 	n.run("entity-1 emission file report --declare " + sheet + " --file " + sheet)
 	b.at(verifier).click("Verify the report", "中文").paste(gridCell(8, coal), "110000\n")
-	b.fill("新增更正的理由", "库存盘点").upload("核查报告", sheet)
+	b.fill("统一更正理由", "库存盘点").upload("核查报告", sheet)
 	b.click("下一步").shows("+11,628")
 	inspect("verification")
 	n.run("verifier emission verify entity-1 --year 2025 --file " + sheet + " --cosign " + n.keyPath("verifier-3") + " --corrections " +

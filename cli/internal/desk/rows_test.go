@@ -146,7 +146,7 @@ func TestRowsProvinceConfirms200Companies(t *testing.T) {
 	s = count(clerk, clerk.pressButton(s, "Select all 200"))
 	s = count(clerk, clerk.pressButton(s, "Continue", s.ticks("Document", "V-1")...))
 	showsEveryCompany(s)
-	contains(t, s.text(), "Results to look at", "Results that the verifier has changed: 1")
+	contains(t, s.text(), "Results to look at", "Results changed in verification: 1")
 	sent := count(clerk, clerk.pressButton(s, "Sign and"))
 	approver.doesNotSee(approver.get(list), "Plant 0")
 	if next := o.plantProgress(0).Next; next != "confirmation" {

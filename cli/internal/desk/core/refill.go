@@ -3,6 +3,7 @@ package core
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 )
@@ -21,7 +22,7 @@ func refill(v *Visit, p *page.Page) {
 			field.Kept = v.In.KeptFiles(field)
 			if field.Error != "" {
 				summary.Links = append(summary.Links,
-					page.Link{Text: field.Label + v.T("：", ": ") + field.Error, Href: "#" + field.Name})
+					page.Link{Text: strings.TrimRight(field.Label, "。.") + v.T("：", ": ") + field.Error, Href: "#" + field.Name})
 				delete(unlisted, field.Name)
 			}
 		}

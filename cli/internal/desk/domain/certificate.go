@@ -85,5 +85,6 @@ func FolderLinks(v *core.Visit, folder fileref.Folder) []page.Link {
 
 // ArchiveButton downloads a whole folder. It needs a document service.
 func ArchiveButton(v *core.Visit, folder fileref.Folder) page.Buttons {
-	return page.Buttons{{Text: v.T("打包下载（ZIP）", "Download the files as ZIP"), Href: v.Link("archive/" + string(folder))}}
+	return page.Buttons{{Text: v.T("下载全部佐证文件（ZIP）", "Download all evidence files as ZIP"),
+		Href: v.Link("archive/" + string(folder))}}
 }

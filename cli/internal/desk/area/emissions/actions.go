@@ -56,7 +56,7 @@ var yearActions = []*core.Action{
 			"Month":    {Is: form.MayBeEmpty | form.UnsetAtZero, Choices: monthChoices},
 		}},
 	{Op: new(tx.AnswerFinding), Heading: domain.UnderEmissions, OfferedOn: "emissions",
-		Verb:   text("答复问题", "answer the finding"),
+		Verb: text("答复问题", "answer the finding"), Show: showAnswer,
 		Next:   text("由主管部门审阅答复并关闭问题。", "The reviewer reads the answer and closes the finding."),
 		Fields: core.Fields{"Finding": {Choices: findingChoices}, "Text": {Is: form.MayBeEmpty}}},
 	{Op: new(tx.CloseFinding), Heading: domain.UnderEmissions, OfferedOn: "emissions", Verb: text("关闭问题", "close the finding"),
@@ -76,10 +76,10 @@ var yearActions = []*core.Action{
 		Sheet: &core.Sheet{Kind: bulk.Commissions, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，以及“核查机构”的账户。",
 			"One row for each company: entity or uscc, and body (an account ID).")},
-		Verb: text("委托核查机构", "commission the verification body")},
+		Verb: text("委托核查机构", "commission the verification body"), Fields: core.Fields{"Body": {Label: text("核查机构", "Body")}}},
 	{Op: new(tx.SubmitVerification), Heading: domain.UnderEmissions, OfferedOn: "emissions",
-		RestsOnFiles: true,
-		Verb:         text("提交核查结论", "submit the verification"), Show: showVerification, Read: readVerification, FoldLists: true,
+		RestsOnFiles: true, Shortcut: tx.VerificationBody,
+		Verb: text("提交核查结论", "submit the verification"), Show: showVerification, Read: readVerification, FoldLists: true,
 		Fields: core.Fields{
 			"Corrections": {Label: text("更正", "Corrections")},
 			"Month":       {Empty: text("全年", "Whole year")},
@@ -107,12 +107,16 @@ var yearActions = []*core.Action{
 		}},
 }
 
+var onlyUnenrolled = text("仅用于未列入名录的单位；名录内的单位请用“提交核查结论”。",
+	"Only for a company that is not enrolled. For an enrolled one, submit the verification.")
+
 var otherActions = []*core.Action{
 	{Op: new(tx.RecordVerification), Heading: domain.UnderEmissions,
 		Sheet: &core.Sheet{Kind: bulk.Verifications, Path: "emissions/verifications", Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
 			"One row for each company: entity or uscc, tonnes, and report (a file name).")},
-		Verb: text("登记核查结果", "record verified emissions"), Shortcut: tx.VerificationBody,
+		Verb: text("登记核查结果", "record verified emissions"), Distinction: onlyUnenrolled,
+		Fields:      core.Fields{"Entity": {Hint: onlyUnenrolled}},
 		FromAccount: core.AccountLink{Order: 60, Field: "Entity", Accounts: domain.AnyCompany},
 		NextScreens: []string{"emissions"}, Next: text("由省级主管部门核定应清缴量。", "The province sets the obligation.")},
 	{Op: new(tx.EvaluateBody), Heading: domain.UnderEmissions,

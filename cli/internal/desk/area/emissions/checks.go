@@ -49,6 +49,7 @@ func checkedMonths(v *core.Visit, checked []emission.CheckedMonth, withRows bool
 		if len(m.Results) > 0 {
 			t.Row(v.T("本月整体", "The month as a whole"), "", ruleResults(v, m.Results), "")
 		}
+		broken := len(m.Results) > 0 || slices.ContainsFunc(m.Cells, func(c emission.CheckedCell) bool { return len(c.Results) > 0 })
 		shared, labels := sharedDelays(v, m)
 		for _, r := range shared {
 			t.Row(page.Cell{Fold: v.T("涉及%v个数值", "%v values", len(labels[r])), Note: strings.Join(labels[r], v.T("、", ", "))},
@@ -59,6 +60,8 @@ func checkedMonths(v *core.Visit, checked []emission.CheckedMonth, withRows bool
 			results := ruleResults(v, own)
 			if len(own) == 0 && (m.Refused || len(c.Results) > 0) { // checking ends at the first refusal
 				results = page.Cell{Text: page.None}
+			} else if len(own) == 0 && broken { // a rule can read any value through a computed one
+				results = page.Cell{Text: v.T("请一并核对", "Check this too")}
 			}
 			in := emissionname.Input{Path: c.Path, Field: c.Field}
 			t.Row(v.Label(in.Label()), filedValue(v, in, c.Value), results, c.Row)

@@ -28,7 +28,7 @@ func filingLink(v *core.Visit, id string, year tx.Year, pairs ...any) page.Link 
 	name := domain.StepOf(id).Name
 	switch id {
 	case "trial":
-		name = text("试算", "Trial calculation")
+		name = text("按表格试算", "Trial calculation from a workbook")
 	case "evidence":
 		name = text("按表格存证", "File from a workbook")
 	}
@@ -64,6 +64,11 @@ func showFiling(v *core.Visit) *page.Page {
 		if y != nil {
 			v.AddYearTabs(p, "emissions/file/report", years, year, "origin", mergedOrigin(v, y.company))
 			p.Caption = yearName(v, y.company, year)
+			if due, filed := y.Progress.MonthsDue, y.Progress.MonthsFiled; filed < due {
+				p.Add(&page.Message{Tone: page.Waiting, Links: []page.Link{filingGridLink(v, y.company, year)},
+					Title: v.T("还有%v份月度存证未提交，全部存证后方可提交年度报告。",
+						"Months still to file before the annual report: %v.", due-filed)})
+			}
 			p.Scripts, f.Above = []string{"grid.js"}, []page.Block{annualGrid(v, y)}
 			p.Lead = v.T("全年排放量由已存证的各月数据算出，签名前会显示。",
 				"The filed months give the year's tonnes, which you see before you sign.")

@@ -78,7 +78,7 @@ func showFilingGrid(v *core.Visit) *page.Page {
 			return nil
 		}
 	}
-	p.Lead = v.T("可直接填写，或从Excel复制一片单元格后粘贴。"+
+	p.Lead = v.T("可直接填写，或从Excel复制单元格区域后粘贴。"+
 		"只提交有变动的月份；所填内容自动存为草稿。",
 		"Type the values, or paste a block of cells from Excel. Only changed months are filed. Your draft is saved as you type.")
 	if y.Report != nil {
@@ -179,6 +179,9 @@ func (e *gridEditor) filingBlocks(checked []emission.CheckedMonth, findings []tx
 	})
 	grid.Due = 1 + slices.IndexFunc(e.months(),
 		func(month uint32) bool { return mayFile(v, g, month) && g.months[month-1] == nil })
+	if grid.Due > 0 {
+		grid.Columns[grid.Due-1].Text += v.T(" 待存证", " (due)")
+	}
 	evidence := page.GridRow{Label: v.T("本月佐证文件", "The month's evidence"),
 		Cells: gridCells(e.months(), func(month uint32) page.GridCell { return e.fileCell(g.at(month, "")) })}
 	footer := append([]page.GridRow{evidence}, tonnesRows(v, e.months(), tonnesOfMonths(g.months), tonnes,

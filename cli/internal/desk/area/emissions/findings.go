@@ -46,6 +46,7 @@ func answerDeadlines(findings []tx.Finding) (days []tx.Day) {
 
 func addOwnFindings(v *core.Visit, a *core.Agenda, company string, year tx.Year) {
 	unanswered, answered, due := 0, 0, tx.Day(0)
+	answer := v.Action("AnswerFinding", "Year", year, "Origin", mergedOrigin(v, company))
 	for _, f := range listFindings(v, year, company, true) {
 		if f.Answered != 0 {
 			answered++
@@ -60,7 +61,7 @@ func addOwnFindings(v *core.Visit, a *core.Agenda, company string, year tx.Year)
 	}
 	href := yearHomeLink(v, company, year)
 	if unanswered > 0 {
-		a.Todo = append(a.Todo, v.Task(v.T("答复%v年度的问题", "Answer the findings for %v", year), href,
+		a.Todo = append(a.Todo, v.Task(v.T("答复%v年度的问题", "Answer the findings for %v", year), answer,
 			v.T("待答复：%v项。", "Without an answer: %v.", unanswered), due))
 	}
 	if answered > 0 {
@@ -85,6 +86,22 @@ func addFindings(v *core.Visit, a *core.Agenda) {
 
 func answerLink(v *core.Visit, f *tx.Finding) string {
 	return v.Action("AnswerFinding", "Year", f.Year, "Finding", f.Number, "Origin", mergedOrigin(v, f.Entity))
+}
+
+// showAnswer puts the chosen finding above the form, or else all the open ones.
+func showAnswer(f *core.Form) {
+	f.Generate()
+	company, year := enteredCompanyYear(f.Visit)
+	f.Attempt(func() {
+		open, chosen := listFindings(f.Visit, year, company, true), f.In.Values.Get("Finding")
+		open = slices.DeleteFunc(open, func(x tx.Finding) bool { return chosen != "" && chosen != fmt.Sprint(x.Number) })
+		if len(open) == 1 {
+			f.Field("Finding").Value = fmt.Sprint(open[0].Number)
+		}
+		if len(open) > 0 {
+			f.Page.Add(findingsTable(f.Visit, open, domain.Edition(f.Visit, year), false))
+		}
+	})
 }
 
 // findingsTable lists findings. With toPick, each row has a checkbox and names its company.
@@ -167,6 +184,9 @@ func showFindings(v *core.Visit) *page.Page {
 	year, years := chosenDataYear(v)
 	p := &page.Page{Title: v.T("%v年度问题处理", "Findings for %v", year)}
 	v.AddYearTabs(p, "findings", years, year)
+	if v.MayAsk("RaiseFinding") {
+		p.Add(page.Buttons{v.ActionLink("RaiseFinding", "Year", year)})
+	}
 	open := listFindings(v, year, "", true)
 	if len(open) == 0 {
 		p.Add(page.Paragraph(v.T("没有未关闭的问题。", "No finding is open.")))

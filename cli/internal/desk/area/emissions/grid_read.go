@@ -204,4 +204,7 @@ func (e *gridEditor) placeRefusal(m emission.CheckedMonth) {
 		}
 		e.problems[at] = strings.TrimSpace(ruleResults(e.v, m.Results).Note)
 	}
+	for _, path := range m.Missing {
+		e.problems[gridPlace{at.facility, at.month, path, ""}] = e.v.Term(tx.ValueMissing)
+	}
 }

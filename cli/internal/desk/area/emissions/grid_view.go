@@ -166,14 +166,14 @@ func findingMarks(v *core.Visit, g *facilityGrid, findings []tx.Finding) cellMar
 			continue
 		}
 		places := []gridPlace{g.at(f.Month, "")}
-		link := page.Link{Text: v.T("%v号待答复", "%v: open", f.Number)}
+		link := page.Link{Text: v.T("问题%v待答复", "%v: open", f.Number)}
 		switch {
 		case f.Closed != 0:
-			link.Text = v.T("%v号已关闭", "%v: closed", f.Number)
+			link.Text = v.T("问题%v已关闭", "%v: closed", f.Number)
 		case f.Answered != 0:
-			link.Text = v.T("%v号已答复", "%v: answered", f.Number)
+			link.Text = v.T("问题%v已答复", "%v: answered", f.Number)
 		case v.Is(domain.Companies...):
-			link = page.Link{Text: v.T("答复%v号", "Answer %v", f.Number), Href: answerLink(v, &f)}
+			link = page.Link{Text: v.T("答复问题%v", "Answer %v", f.Number), Href: answerLink(v, &f)}
 		}
 		if f.Closed == 0 {
 			if values := g.valuesOf(&f); len(values) <= mostMarked {

@@ -3,6 +3,7 @@ package emissions
 import (
 	"cmp"
 	"fmt"
+	"math/bits"
 	"slices"
 	"strings"
 
@@ -133,6 +134,7 @@ func addStep(v *core.Visit, a *core.Agenda, year tx.Year, s domain.YearStep, at 
 		}
 	}
 	var begun, open []tx.EmissionProgress
+	var unfiled uint32 // a bit for each month, known from protocol version 3 on
 	for _, p := range at {
 		if s.ID == "evidence" { // only the desk's own company, and those that were merged into it
 			record, err := queryYear(v, p.Enrolment.Entity, year)
@@ -141,6 +143,9 @@ func addStep(v *core.Visit, a *core.Agenda, year tx.Year, s domain.YearStep, at 
 				continue
 			}
 			p.MonthsDue = monthsDue(v, record)
+			for _, m := range record.Months {
+				unfiled |= m.Due &^ m.Filed
+			}
 		}
 		if isBegun(&p) {
 			begun = append(begun, p)
@@ -152,7 +157,11 @@ func addStep(v *core.Visit, a *core.Agenda, year tx.Year, s domain.YearStep, at 
 		v.AddBegun(a, stepTask(v, year, s, begun))
 	}
 	if len(open) > 0 {
-		a.Todo = append(a.Todo, stepTask(v, year, s, open))
+		task := stepTask(v, year, s, open)
+		if month := uint32(bits.TrailingZeros32(unfiled)) + 1; unfiled != 0 && len(begun) == 0 {
+			task.Text = v.T("%v年度：请存证%v数据", "File monthly evidence for %[2]v %[1]v", year, gridMonth(v, month))
+		}
+		a.Todo = append(a.Todo, task)
 	}
 }
 

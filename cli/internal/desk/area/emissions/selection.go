@@ -83,8 +83,7 @@ func showSelection(v *core.Visit) *page.Page {
 	if s == nil {
 		return v.NotFound()
 	}
-	p := &page.Page{Caption: v.T("%v年度排放数据", "Emissions of %v", s.year), Title: v.Show(s.step.Name),
-		Lead: v.Show(v.Catalog.Action(s.step.Operation).Fields["Entity"].Hint)}
+	p := &page.Page{Caption: v.T("%v年度排放数据", "Emissions of %v", s.year), Title: v.Show(s.step.Name)}
 	v.AddYearTabs(p, v.Path(), enrolmentYears(v), s.year)
 	p.Add(page.Buttons{core.SheetLink(v, s.step.Operation, "year", s.year),
 		{Text: v.T("单独办理或更正", "Enter or correct one company"), Href: v.Action(s.step.Operation, "Year", s.year)}})
@@ -94,12 +93,15 @@ func showSelection(v *core.Visit) *page.Page {
 	}
 	if s.begun > 0 {
 		p.Add(&page.Message{Links: []page.Link{{Href: v.Link("review"),
-			Text: v.T("办理中、不再列出的单位：%v家", "Left out because they are in an open request: %v", s.begun)}}})
+			Text: v.T("另有%v家单位正在办理，未在此列出", "Left out because they are in an open request: %v", s.begun)}}})
 	}
 	if len(s.open) == 0 {
 		p.Add(page.Paragraph(v.T("本年度没有等待此环节的单位。", "No company waits for this step in this year.")))
 		return p
 	}
+	p.Lead = v.T("先勾选单位，再在列表下方填写文号等内容。",
+		"Tick the companies, then enter the document number below the list. ") +
+		v.Catalog.Action(s.step.Operation).Fields["Entity"].Hint.In(v.Language)
 	s.Generate()
 	s.Field("Reason").Folded = true
 	s.Inputs.Table = s.table()
@@ -109,18 +111,23 @@ func showSelection(v *core.Visit) *page.Page {
 
 func (s *selection) table() *page.Table {
 	t := s.Table(text("请勾选单位", "Select the companies"),
-		text("单位|报告排放量（吨）|核查排放量（吨）|增减（吨）|核查结论",
-			"Company|Reported (t)|Verified (t)|Change (t)|Verification"))
+		text("单位|报告排放量（吨）|核查排放量（吨）|增减（吨）|核查机构",
+			"Company|Reported (t)|Verified (t)|Change (t)|Verification body"))
 	columns := map[string]int{"enrolment": 1, "commission": 2}[s.step.ID]
 	t.Name, t.Columns = "companies", t.Columns[:cmp.Or(columns, len(t.Columns))]
 	for _, p := range s.open {
 		company := p.Enrolment.Entity
 		reported, verified := resultCells(&p)
 		row := []any{page.Cell{Text: s.Name(company), Account: company, Pick: s.key(&p)}, reported, verified,
-			p.Verified - p.Reported, page.Link{Text: s.Name(p.Enrolment.Body), Href: yearLink(s.Visit, company, s.year)}}
+			changeCell(s.Visit, p.Verified-p.Reported),
+			page.Link{Text: s.Name(p.Enrolment.Body), Href: yearLink(s.Visit, company, s.year)}}
 		t.Row(row[:len(t.Columns)]...)
 	}
 	return t
+}
+
+func changeCell(v *core.Visit, change tx.Tonnes) page.Cell {
+	return page.Decimal(strings.TrimRight(signing.WithSign(v, change), "吨\u00a0t")) // the heading has the unit
 }
 
 func submitSelection(v *core.Visit) {
@@ -201,14 +208,14 @@ func resultEffects(v *core.Visit, d *draft.Draft) []page.Block {
 	for _, op := range operations {
 		o := op.GetConfirmVerification()
 		if before := reported[o.Entity]; before != o.Tonnes || corrections[o.Entity] > 0 {
-			t.Row(page.Link{Text: v.Name(o.Entity), Href: yearLink(v, o.Entity, year)}, before, o.Tonnes, o.Tonnes-before)
+			t.Row(page.Link{Text: v.Name(o.Entity), Href: yearLink(v, o.Entity, year)}, before, o.Tonnes, changeCell(v, o.Tonnes-before))
 		}
 	}
 	if len(t.Rows) == 0 || !d.Signable() {
 		return []page.Block{t}
 	}
 	return []page.Block{t, &page.Message{Tone: page.Waiting,
-		Title: v.T("核查作了更正的单位：%v家", "Results that the verifier has changed: %v", len(t.Rows)),
+		Title: v.T("核查作了更正的单位：%v家", "Results changed in verification: %v", len(t.Rows)),
 		Lines: []string{v.T("请打开下表中的单位，查看更正的数值及其触发的规则。",
 			"Open each in the table below, for the corrected values and any rules that they break.")}}}
 }

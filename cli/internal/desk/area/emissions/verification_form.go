@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
+	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -70,6 +71,9 @@ func showVerification(f *core.Form) {
 	p.Lead = v.T("直接改写有误的数值，并填写理由；清空即删除该值。如有上次核查的更正，已预先填入。",
 		"Overwrite a wrong value, and give the reason. An emptied cell removes the value. "+
 			"The last verification's corrections are filled in.")
+	if v.Config.Documents != nil {
+		p.Add(domain.ArchiveButton(v, fileref.FirmYear(y.company, y.year)))
+	}
 	f.Inputs.Above = e.verifyBlocks(verified)
 	f.Inputs.Fields = append(e.reasonInputs(), f.Inputs.Fields...)
 	e.finish(p, f.Inputs)
@@ -224,7 +228,7 @@ func (e *gridEditor) reasonInputs() (fields []page.Field) {
 		}
 		fields = append(fields, *f)
 	}
-	return append(fields, page.Field{Name: newReasonField, Label: v.T("新增更正的理由", "Reason for new corrections"),
+	return append(fields, page.Field{Name: newReasonField, Label: v.T("统一更正理由", "Reason for new corrections"),
 		Hint: v.T("用于尚无理由的各项更正。点击“计算排放量”后可逐项修改。",
 			`For each correction that has none yet. After "Calculate" you can edit them singly.`)})
 }

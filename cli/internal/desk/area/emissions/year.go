@@ -190,6 +190,8 @@ func yearFiles(v *core.Visit, y *companyYear, files ...tx.FileDigest) page.Cell 
 func monthName(v *core.Visit, facility string, month uint32) string {
 	if month == 0 {
 		return v.T("%v，全年", "%v, year", facility)
+	} else if facility == "" {
+		return v.T("%v月", "month %v", month)
 	}
 	return v.T("%v，%v月", "%v, month %v", facility, month)
 }

@@ -23,12 +23,18 @@ func showOverview(v *core.Visit) *page.Page {
 	if v.Is(domain.Companies...) {
 		return showYear(v)
 	}
-	year, _ := chosenDataYear(v)
+	year, years := chosenDataYear(v)
+	if v.Is(tx.VerificationBody, tx.CityDepartment) { // unlike a province, they have nothing to do in an empty year
+		inUse := core.Find(years, func(y tx.Year) bool { return y <= year && len(domain.EmissionProgress(v, y)) > 0 })
+		year = v.ChosenYear(cmp.Or(inUse, year))
+	}
 	p := &page.Page{Title: v.T("排放数据", "Emissions")}
 	v.AddYearTabs(p, "emissions", enrolmentYears(v), year)
 	t := v.Table(text("列入名录的单位", "Enrolled companies"),
 		text("单位|下一步|期限|已存证月数|未关闭问题|报告排放量（吨）|核查排放量（吨）",
 			"Company|Next step|Due|Months filed|Open findings|Reported (t)|Verified (t)"))
+	t.Empty = v.T("暂无单位。省级主管部门列入名录或委托核查后在此列出，也可查看其他年度。",
+		"Companies appear once the province enrols them, or commissions you to verify them. Try another year too.")
 	var ready []string
 	for _, f := range domain.EmissionProgress(v, year) {
 		if wanted := v.In.Values.Get("step"); wanted == "" || wanted == f.Next {
@@ -197,6 +203,9 @@ func evidencePart(v *core.Visit, y *companyYear) (blocks []page.Block) {
 func monthsPart(v *core.Visit, y *companyYear) []page.Block {
 	months := v.Table(text("月度存证", "Monthly evidence"),
 		text("设施与月份|排放量（吨）|触发规则|存证日|版本", "Facility and month|Emissions (t)|Rules broken|Filed|Version"))
+	if !v.In.Values.Has(core.DownloadKey) { // programs rely on the file's headings
+		months.Columns[2] = v.T("触发规则数", "Rules broken")
+	}
 	months.Empty = v.T("各月结束并存证后在此列出。", "A month appears here once it is over and filed.")
 	for _, m := range filedMonths(v, y.company, y.year, "") {
 		href := monthLink(v, y, gridPlace{facility: m.Facility, month: m.Month})

@@ -67,6 +67,8 @@ func yearMilestones(v *core.Visit, y *tx.EmissionYear, primary page.Link) page.B
 		switch {
 		case i < stage:
 			m.Status, m.Tone = v.T("已完成", "Done"), page.Good
+		case i > stage && i == stageOfStep["report"]:
+			m.Status = v.T("各月全部存证后开放", "Opens once all months are filed")
 		case i > stage:
 			m.Status = v.T("后续环节", "To come")
 		case awaitsMonthEnd(v, y):
