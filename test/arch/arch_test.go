@@ -200,7 +200,7 @@ var mayImport = map[string][]string{
 	"cli/web":                   command("cli/access", "cli/ccerview", "cli/certificate", "cli/heap", "cli/query", "docs", "node/api/...", "node/remote", "node/secure", "state"),
 	"cli/desk":                  command("cli/access", "cli/auditor", "cli/status", "node/datadir"),
 	"cli/internal/desk/setting": {"state/rule", "tx"},
-	"cli/internal/desk/vault":   {},
+	"cli/internal/desk/vault":   {"tx/durable"},
 	"cli/internal/desk/profile": {"tx/..."},
 	"cli/internal/netfile":      {"cli/access", "genesis", "node/api", "tx/..."},
 	"cli/internal/checkcode":    {"tx"},

@@ -47,3 +47,13 @@ func TestHomeDropsARefusalOnceANewApplicationIsUnderWay(t *testing.T) {
 		t.Errorf("the refusal is still a task: %s", home)
 	}
 }
+
+func TestACorrectionUnderWayHidesNoMonthThatIsDue(t *testing.T) {
+	t.Parallel()
+	n, sheet := inApril(t)
+	n.addKey("entity-1", "entity-1+second", "view,approve")
+	n.run("entity-1 emission file month --month 1,2 "+sheet, "entity-1 policy set FileEvidence --persons 2")
+	p := n.person("entity-1")
+	p.post(p.editGrid(p.get(gridForm), gridCell(1, "hours"), "601").path)
+	contains(t, p.get("zh/").text(), "等待他人办理", "请存证3月数据")
+}

@@ -58,7 +58,7 @@ var (
 	texts = regexp.MustCompile(`(?:"[^"\n]*\p{Han}[^"\n]*"|'[^'"\n]*\p{Han}[^'\n]*'|` + "`[^`\"\\n]*\\p{Han}[^`\\n]*`" +
 		`)(?:[\s,+]+(?:EN: )?(?:` + literal + `))+|Text\{(?:[\s,+]*(?:(?:ZH|EN): )?(?:` + literal + `))+`)
 	// Identifiers and phrases in which a rejected word has another meaning.
-	exempt = regexp.MustCompile(`\$\{[^}]*\}|--\w+|\w+-\d|\w+=|\.REGION|columns? entity|[Gg]rid region|register of|` +
+	exempt = regexp.MustCompile(`\$\{[^}]*\}|\{Entity\}|--\w+|\w+-\d|\w+=|\.REGION|columns? entity|[Gg]rid region|register of|` +
 		`企业(层级|自愿抵销)|交易所[需在得涉列]`)
 )
 

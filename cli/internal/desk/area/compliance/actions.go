@@ -19,7 +19,7 @@ func actions() []*core.Action {
 		{Op: new(tx.IssueAllowances), Heading: domain.UnderCompliance, Verb: text("发放配额", "issue allowances"),
 			Sheet: &core.Sheet{Kind: bulk.Issues, Path: "allocation", Hint: text(
 				"每个单位一行：“账户”或“统一社会信用代码”，以及“配额量”。已发放的行会自动略过。",
-				"One row for each company: entity or uscc, and tonnes. Rows that are already issued are left out.")},
+				"One row for each company, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")},
 			Says: text("向{To}分配{Instrument} {Tonnes}[，供{Beneficiary}履约]",
 				"allocate {Tonnes} of {Instrument} to {To}[ for {Beneficiary}]"),
 			VerbOf: domain.VerbIf(text("收回配额", "take allowances back"),
@@ -44,7 +44,7 @@ func actions() []*core.Action {
 		{Op: new(tx.SetObligation), Heading: domain.UnderCompliance, Verb: text("核定应清缴量", "set the obligation"),
 			Sheet: &core.Sheet{Kind: bulk.Obligations, Path: "allocation/obligations", Hint: text(
 				"每个单位一行：“账户”或“统一社会信用代码”，以及“应清缴量”。",
-				"One row for each company: entity or uscc, and tonnes.")},
+				"One row for each company, with the columns entity or uscc, and tonnes.")},
 			FromAccount: core.AccountLink{Order: 70, Field: "Entity", Accounts: domain.AnyCompany},
 			NextScreens: []string{"firms"},
 			Next:        text("该单位须在截止日前清缴。", "The company must surrender by the deadline.")},
@@ -87,7 +87,7 @@ func actions() []*core.Action {
 			Verb: text("编制配额分配表", "draw up the allocation table"),
 			Sheet: &core.Sheet{Kind: bulk.TableEntries, Hint: text(
 				"每个单位一行：“账户”或“统一社会信用代码”，可另填“预分配比例”（%）。",
-				"One row for each company: entity or uscc, and optionally share (per cent of the pre-allocation).")},
+				"One row for each company, with the columns entity or uscc, and optionally share (per cent of the pre-allocation).")},
 			NextScreens: []string{"allocation"},
 			Next: text("配额尚未发放：请核对分配表，再会同注册登记机构发放。",
 				"Nothing is issued yet. Check the table, and then issue it with the registry."),

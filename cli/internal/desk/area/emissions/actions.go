@@ -18,7 +18,7 @@ var yearActions = []*core.Action{
 	{Op: new(tx.SetEnrolment), Heading: domain.UnderEmissions, OfferedOn: "emissions", Decision: "Ended",
 		Sheet: &core.Sheet{Kind: bulk.Enrolments, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，可另填“市级主管部门”的账户。",
-			"One row for each company: entity or uscc, and optionally city (an account ID).")},
+			"One row for each company, with the columns entity or uscc, and optionally city (an account ID).")},
 		Says: text("将{Entity}{Ended?移出|列入}{Year}年度名录", "{Ended?end the enrolment of|enrol} {Entity} for {Year}"),
 		Fields: core.Fields{
 			"Entity": {Hint: text(
@@ -75,7 +75,7 @@ var yearActions = []*core.Action{
 	{Op: new(tx.CommissionBody), Heading: domain.UnderEmissions, OfferedOn: "emissions",
 		Sheet: &core.Sheet{Kind: bulk.Commissions, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，以及“核查机构”的账户。",
-			"One row for each company: entity or uscc, and body (an account ID).")},
+			"One row for each company, with the columns entity or uscc, and body (an account ID).")},
 		Verb: text("委托核查机构", "commission the verification body"), Fields: core.Fields{"Body": {Label: text("核查机构", "Body")}}},
 	{Op: new(tx.SubmitVerification), Heading: domain.UnderEmissions, OfferedOn: "emissions",
 		RestsOnFiles: true, Shortcut: tx.VerificationBody,
@@ -92,7 +92,7 @@ var yearActions = []*core.Action{
 		RestsOnFiles: true,
 		Sheet: &core.Sheet{Kind: bulk.Confirmations, Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”，以及“核查排放量”（吨）。",
-			"One row for each company: entity or uscc, and verified (tonnes).")},
+			"One row for each company, with the columns entity or uscc, and verified (tonnes).")},
 		Says: text("确认{Entity} {Year}年度的排放量{Tonnes}", "confirm that {Entity} emitted {Tonnes} in {Year}"),
 		Verb: text("确认核查结果", "confirm verified emissions"),
 		Meaning: text("核查结果将生效并公开，据以确定应清缴量。",
@@ -114,7 +114,7 @@ var otherActions = []*core.Action{
 	{Op: new(tx.RecordVerification), Heading: domain.UnderEmissions,
 		Sheet: &core.Sheet{Kind: bulk.Verifications, Path: "emissions/verifications", Hint: text(
 			"每个单位一行：“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
-			"One row for each company: entity or uscc, tonnes, and report (a file name).")},
+			"One row for each company, with the columns entity or uscc, tonnes, and report (a file name).")},
 		Verb: text("登记核查结果", "record verified emissions"), Distinction: onlyUnenrolled,
 		Fields:      core.Fields{"Entity": {Hint: onlyUnenrolled}},
 		FromAccount: core.AccountLink{Order: 60, Field: "Entity", Accounts: domain.AnyCompany},

@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -118,23 +119,24 @@ func addStep(v *core.Visit, a *core.Agenda, year tx.Year, s domain.YearStep, at 
 	isBegun := func(p *tx.EmissionProgress) bool {
 		return a.Begun(s.Operation, "Year", year, "Entity", p.Enrolment.Entity)
 	}
+	months := map[string]bool{} // in flight
+	var unfiled uint32          // a bit for each other month that is due, known from protocol version 3 on
 	switch s.ID {
 	case "allocation", "adjustment":
 		drawn := inUnissuedTables(v, a, year, at)
 		isBegun = func(p *tx.EmissionProgress) bool { return drawn[p.Enrolment.Entity] }
 	case "evidence":
-		months := map[string]bool{}
 		for _, op := range a.InFlight {
 			if o := op.GetFileEvidence(); o.GetYear() == year {
 				months[fmt.Sprintf("%s/%d", o.Facility, o.Month)] = true
 			}
 		}
 		isBegun = func(p *tx.EmissionProgress) bool {
-			return len(months) > 0 && !slices.ContainsFunc(p.Overdue, func(month string) bool { return !months[month] })
+			return len(months) > 0 && unfiled == 0 &&
+				!slices.ContainsFunc(p.Overdue, func(month string) bool { return !months[month] })
 		}
 	}
 	var begun, open []tx.EmissionProgress
-	var unfiled uint32 // a bit for each month, known from protocol version 3 on
 	for _, p := range at {
 		if s.ID == "evidence" { // only the desk's own company, and those that were merged into it
 			record, err := queryYear(v, p.Enrolment.Entity, year)
@@ -144,7 +146,11 @@ func addStep(v *core.Visit, a *core.Agenda, year tx.Year, s domain.YearStep, at 
 			}
 			p.MonthsDue = monthsDue(v, record)
 			for _, m := range record.Months {
-				unfiled |= m.Due &^ m.Filed
+				for _, month := range everyMonth {
+					if v.Head.Day > edition.MonthEnd(year, month) && !months[fmt.Sprintf("%s/%d", m.Facility, month)] {
+						unfiled |= m.Due &^ m.Filed & (1 << (month - 1))
+					}
+				}
 			}
 		}
 		if isBegun(&p) {

@@ -20,7 +20,7 @@ func actions() []*core.Action {
 		{Op: new(tx.OpenAccount), Heading: domain.UnderAccounts, Verb: text("开立账户", "open the account"),
 			Sheet: &core.Sheet{Kind: bulk.Accounts, Hint: text(
 				"每个账户一行。“角色”填重点排放单位或其他机构；多人的“公钥及证明”用分号隔开。",
-				"One row for each account. The role is entity or other; proven has the keys with their proofs, separated by semicolons.")},
+				"One row for each account. The column proven has the keys with their proofs, separated by semicolons.")},
 			Shortcut: tx.Registry,
 			Concerns: func(_ *core.Lookup, op *tx.Operation) []string { return []string{op.GetOpenAccount().Name} },
 			Show:     showOpeningForm, Result: reportOpening, NextScreens: []string{"openings", "accounts"},

@@ -12,7 +12,7 @@ import (
 func showMoney(v *core.Visit) *page.Page {
 	t := v.Table(text("各单位资金（元）", "Money by account (yuan)"),
 		text("单位|余额|锁定|待交收卖出款|办理", "Account|Balance|Locked|Sales to be settled|Action"))
-	t.Empty = v.T("尚无交易账户。注册登记机构开户后方可入金。",
+	t.Empty = v.T("尚无交易主体。注册登记机构开户后方可入金。",
 		"Money can be paid in once the registry has opened a trader's account.")
 	var sum tx.Money
 	locked := v.T("不公开", "not shown") // it would reveal sealed bids
