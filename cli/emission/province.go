@@ -32,7 +32,7 @@ var entityColumns = []string{"entity", "region", "city", "sectors", "enrolled", 
 // more column, or with the flag's value where the column has none.
 func firmList(cmd *cobra.Command, kind *bulk.Kind, read func(r table.Row, column string) string,
 ) func(args []string, flag string) ([][2]string, error) {
-	column := kind.Columns[1]
+	column := kind.Offline.Columns[1]
 	table.AddFlags(cmd.Flags())
 	path := cmd.Flags().String("table", "", fmt.Sprintf("`SHEET` with the columns entity and %s, in place of the arguments", column.Name))
 	return func(args []string, flag string) (all [][2]string, err error) {
@@ -45,7 +45,7 @@ func firmList(cmd *cobra.Command, kind *bulk.Kind, read func(r table.Row, column
 		if *path == "" {
 			return all, nil
 		}
-		t, err := readTable(cmd, *path, table.Schema{Ignore: kind.Ignore, Columns: kind.Columns})
+		t, err := readTable(cmd, *path, kind.Offline)
 		if err != nil {
 			return nil, err
 		}

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/placeholder"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -116,7 +117,7 @@ func (w Wording) Briefly(op *tx.Operation, party string) string {
 // fill puts the fields of a message into a sentence: see state.Rule.Says.
 func (w Wording) fill(says string, message any, party string) []string {
 	s := sentence{w: w, message: reflect.ValueOf(message).Elem(), party: party}
-	text, _ := s.fill(says)
+	text, _ := placeholder.Fill(says, s.field)
 	return strings.Split(text, "\n")
 }
 
@@ -124,31 +125,6 @@ type sentence struct {
 	w       Wording
 	message reflect.Value
 	party   string
-}
-
-// fill also says whether all fields are set.
-func (s *sentence) fill(says string) (text string, whole bool) {
-	var out strings.Builder
-	whole = true
-	for {
-		i := strings.IndexAny(says, "[{")
-		if i < 0 {
-			return out.String() + says, whole
-		}
-		out.WriteString(says[:i])
-		end := strings.IndexByte(says[i:], map[byte]byte{'[': ']', '{': '}'}[says[i]]) + i
-		part := says[i+1 : end]
-		if says[i] == '[' {
-			if text, whole := s.fill(part); whole {
-				out.WriteString(text)
-			}
-		} else {
-			text, set := s.field(part)
-			out.WriteString(text)
-			whole = whole && set
-		}
-		says = says[end+1:]
-	}
 }
 
 // field is what stands in braces.

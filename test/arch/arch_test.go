@@ -203,6 +203,7 @@ var mayImport = map[string][]string{
 	"cli/internal/desk/vault":   {"tx/durable"},
 	"cli/internal/desk/profile": {"tx/..."},
 	"cli/internal/netfile":      {"cli/access", "genesis", "node/api", "tx/..."},
+	"cli/internal/placeholder":  {},
 	"cli/internal/checkcode":    {"tx"},
 	"cli/internal/desk/signed":  {"cli/amount", "cli/ccerview", "state/edition", "state/rule", "tx"},
 	"cli/internal/desk/draft":   {"node/api", "node/api/preview", "state", "state/rule", "tx/..."},

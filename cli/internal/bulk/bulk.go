@@ -29,6 +29,8 @@ type Kind struct {
 	// Flags are the command's flags that may accompany a table. One that is named like a column gives its value for
 	// all rows.
 	Flags []string
+	// Offline is what the command reads, if it cannot compare rows with the ledger.
+	Offline table.Schema
 
 	// row returns the operation of a row, a key that no other row may have, and whether the ledger has it already.
 	row func(*reader, table.Row) (op tx.Operation, key bilingual.Text, booked bool)
@@ -215,6 +217,15 @@ func firmColumns(id string, more ...table.Column) []table.Column {
 
 // firm finds the open account that a row is about. After a problem it returns an empty account.
 func (r *reader) firm(row table.Row, idColumn string) *tx.Party {
+	p := r.account(row, idColumn)
+	if p.ClosedHeight != 0 {
+		row.Reject("", "账户%s已注销", "the account %s is closed", p.Id)
+	}
+	return p
+}
+
+// account is like firm, but accepts a closed account: a merged company's data year continues.
+func (r *reader) account(row table.Row, idColumn string) *tx.Party {
 	if !r.Table.Has(idColumn) && !r.Table.Has("uscc") {
 		r.fail(bilingual.Errorf("%[1]s缺少标识单位的列，请增加“账户”或“统一社会信用代码”列",
 			"%s has no column that identifies the account: add %s (账户) or uscc (统一社会信用代码)",
@@ -232,9 +243,6 @@ func (r *reader) firm(row table.Row, idColumn string) *tx.Party {
 	}
 	if p == nil {
 		return &tx.Party{}
-	}
-	if p.ClosedHeight != 0 {
-		row.Reject("", "账户%s已注销", "the account %s is closed", p.Id)
 	}
 	if row.Has("name") && parse.Key(row.Cell("name")) != parse.Key(p.Name) {
 		row.Reject("name", "账户%s的名称是%s，不是%s",

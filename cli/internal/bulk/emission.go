@@ -15,7 +15,7 @@ import (
 	"carbonledger/tx"
 )
 
-// A province's lists of companies for a data year. Their commands use only the columns, because they also work offline.
+// A province's lists of companies for a data year. Their commands use only Kind.Offline.
 var (
 	Enrolments    = companyList(table.Column{Name: "city", Aliases: []string{"市级主管部门"}}, enrolmentRow, "city", "reason")
 	Commissions   = companyList(table.Column{Name: "body", Aliases: []string{"核查机构"}}, commissionRow, "body")
@@ -34,20 +34,24 @@ type listedCompany struct {
 	progress     *tx.EmissionProgress
 }
 
-// companyList describes a list whose second column is its own. It also accepts the CSV of "emission entities".
+// companyList describes a list with one column of its own. It also accepts the CSV of "emission entities".
 func companyList(own table.Column, read func(*reader, listedCompany) (tx.Operation, bool), flags ...string) *Kind {
-	k := &Kind{Flags: append(flags, "year", "document"), Columns: []table.Column{
-		{Name: "entity", Aliases: []string{"账户", "firm", "party", "uscc", "统一社会信用代码"}, Required: true}, own,
-		{Name: "name", Aliases: []string{"单位名称", "企业名称", "重点排放单位名称"}},
-		{Name: "ended", Aliases: []string{"已移出"}}, {Name: "successor", Aliases: []string{"存续单位"}},
-	}}
-	k.Ignore = slices.DeleteFunc([]string{"省份", "省", "所在省份", "行业", "所属行业", "行业类别", "province", "region",
-		"sector", "city", "sectors", "enrolled", "document", "body", "verified_last_year", "verified_year_before",
+	ended := table.Column{Name: "ended", Aliases: []string{"已移出"}}
+	successor := table.Column{Name: "successor", Aliases: []string{"存续单位"}}
+	k := &Kind{Flags: append(flags, "year", "document"), Columns: firmColumns("entity", own, ended, successor)}
+	k.Columns[0].Aliases = append(k.Columns[0].Aliases, "firm")
+	k.Ignore = slices.DeleteFunc([]string{
+		"所在省份", "city", "sectors", "enrolled", "document", "body", "verified_last_year", "verified_year_before",
 	}, func(name string) bool { return name == own.Name })
+	k.Offline.Columns = []table.Column{
+		{Name: "entity", Aliases: []string{"账户", "firm", "party", "uscc", "统一社会信用代码"}, Required: true}, own,
+		{Name: "name", Aliases: []string{"单位名称", "企业名称", "重点排放单位名称"}}, ended, successor,
+	}
+	k.Offline.Ignore = append([]string{"省份", "省", "行业", "所属行业", "行业类别", "province", "region", "sector"}, k.Ignore...)
 	k.row = func(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, booked bool) {
 		year, err := parse.Year(r.Flags["year"])
 		r.fail(err)
-		id := table.Value(row, "entity", r.accountID)
+		id := r.account(row, "entity").Id
 		if row.Bool("ended") {
 			row.Note("%s已移出名录，不予办理", "%s is left out: its enrolment is marked as ended", id)
 		} else {
@@ -78,17 +82,14 @@ func enrolmentRow(r *reader, c listedCompany) (tx.Operation, bool) {
 		return tx.Operation{}, false
 	}
 	o := &tx.SetEnrolment{Entity: c.id, Year: c.year, Document: c.document, Reason: r.Flags["reason"],
-		City: cmp.Or(table.Value(c.Row, "city", r.accountID), r.Flags["city"])}
+		City: optional(r, c.Row, "city", r.accountID)}
 	old := c.progress.GetEnrolment()
 	booked := !old.Ended && old.City == o.City && old.Document == o.Document
 	return tx.Operation{Operation: &tx.Operation_SetEnrolment{SetEnrolment: o}}, booked
 }
 
 func commissionRow(r *reader, c listedCompany) (tx.Operation, bool) {
-	o := &tx.CommissionBody{Entity: c.id, Year: c.year, Document: c.document, Body: table.Value(c.Row, "body", r.accountID)}
-	if !c.Has("body") {
-		o.Body = required(r, c.Row, "body", r.accountID)
-	}
+	o := &tx.CommissionBody{Entity: c.id, Year: c.year, Document: c.document, Body: required(r, c.Row, "body", r.accountID)}
 	old := c.progress.GetEnrolment()
 	booked := old.Body == o.Body && old.Commission == o.Document
 	return tx.Operation{Operation: &tx.Operation_CommissionBody{CommissionBody: o}}, booked

@@ -281,7 +281,7 @@ func TestRowsTablesAgreeWithTheirCommands(t *testing.T) {
 	csv := func(format string, values ...any) string {
 		return writeFile(t, "table.csv", fmt.Sprintf(format, values...))
 	}
-	province("enrol", "SetEnrolment").agree(t, csv("账户,省份,已移出\nentity-1,x,\nentity-2,x,是\n"))
+	province("enrol", "SetEnrolment").agree(t, csv("账户,省份,已移出\nentity-1,region,\nentity-2,region,是\n"))
 	province("commission --body verifier", "CommissionBody").with("", "body verifier").agree(t, csv("账户\nplant-000\nplant-001\n"))
 
 	const results = "账户,核查排放量\nplant-000,%d\nplant-001,%d\n"

@@ -53,7 +53,8 @@ type Action struct {
 	// The signing page.
 
 	// Says replaces the rule's sentence, where that does not read well. It may also use {verb} and {total}.
-	Says page.Text
+	// SaysOtherwise replaces it where VerbOf returns another verb. {-Tonnes} reverses the sign of a quantity.
+	Says, SaysOtherwise page.Text
 	// Meaning explains what the operation does beyond its verb and fields. MeaningIf limits it to some contents.
 	Meaning   page.Text
 	MeaningIf func(*tx.Operation) bool
@@ -73,7 +74,9 @@ type Action struct {
 	// WayOut corrects the rule's way out for one content: with another text, or by declaring it final.
 	WayOut func(*tx.Operation) (instead page.Text, final bool)
 	// RestsOnFiles is set if signers rely on the booked files of the year or the project's stage that the operation names.
-	RestsOnFiles bool
+	// RestsOnRecord instead names the one kind of record that they rely on, and is ignored without a document service.
+	RestsOnFiles  bool
+	RestsOnRecord string
 	// Spends is set if the operation takes its Tonnes of its Instrument from the sender's registry holding.
 	Spends bool
 

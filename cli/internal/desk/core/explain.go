@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -180,16 +181,21 @@ func (v *Visit) ExplainRejection(no *tx.Rejection, operations []tx.Operation) *p
 	if numbers := refusal.Numbers(no); numbers.String() != "" {
 		m.Lines = append(m.Lines, v.T("%v。", "%v.", v.Label(numbers)))
 	}
+	no, item := refusal.Inner(no)
+	var named string
+	mentioned := func(id string) bool { return slices.Contains(strings.Fields(no.Subject), id) }
+	if id := Find(v.Catalog.Accounts(operations), mentioned); id != "" {
+		v.Attempt(func() { named = v.Aside(v.Name(id)) })
+	}
 	op := &tx.Operation{}
 	if i := int(no.Operation); i < len(operations) {
 		op = &operations[i]
-		if len(operations) > 1 {
-			m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", i+1))
+		if len(operations) > 1 && (item <= 1 || op.GetApprove() != nil) { // otherwise item is the position in this list
+			m.Lines = append(m.Lines, v.T("问题出在第%v项%v。", "This concerns item %v%v.", i+1, named))
 		}
 	}
-	no, item := refusal.Inner(no)
 	if item > 1 {
-		m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", item))
+		m.Lines = append(m.Lines, v.T("问题出在第%v项%v。", "This concerns item %v%v.", item, named))
 	}
 	subject := refusal.Subject(no).In(v.Language)
 	if day, _, waits := strings.Cut(no.Subject, " waits for "); waits {

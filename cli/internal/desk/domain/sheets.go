@@ -202,8 +202,8 @@ func flagInputs(v *core.Visit, operation string) (inputs []page.Field) {
 	for _, f := range own.Generated.Fields(v.Language) {
 		f.Name, f.Narrows, f.Dependent = strings.ToLower(f.Name), false, false
 		if slices.ContainsFunc(kind.Columns, func(c table.Column) bool { return c.Name == f.Name }) {
-			f = OptionalField(f, v.T("适用于所有行。表格有此列时可不填。",
-				"For all rows. Leave it empty if the spreadsheet has this column."))
+			f = OptionalField(f, v.T("适用于所有行。表格有此列时可不填；如都填写，须一致。",
+				"For all rows. If the spreadsheet has this column, leave it empty or give the same value."))
 		} else if f.Name == "reason" {
 			f = FoldedField(f, v.T("理由将予公开。", "It is published."))
 		}

@@ -9,12 +9,10 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/placeholder"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
-
-// placeholder matches an optional part or a field of a template. rule.Rule.Says describes the syntax.
-var placeholder = regexp.MustCompile(`\[.*?\]|\{.*?\}`)
 
 // clause fills one template with operations of one kind.
 type clause struct {
@@ -30,31 +28,20 @@ type clause struct {
 // tells several operations apart: two lists would not show which values belong together.
 func (r *Reader) Clause(template string, operations []tx.Operation) string {
 	c := &clause{Reader: r, operations: operations, varying: map[string]bool{}}
-	filled, complete := c.fill(template)
+	filled, complete := placeholder.Fill(template, func(part string) (string, bool) {
+		value := c.field(strings.Trim(part, `"`))
+		return value, value != "" || strings.Contains(part, "?")
+	})
 	if !complete || c.inexact || len(operations) > 1 && len(c.varying) != 1 {
 		return ""
 	}
 	return filled
 }
 
-func (c *clause) fill(template string) (filled string, complete bool) {
-	complete = true
-	filled = placeholder.ReplaceAllStringFunc(template, func(part string) string {
-		if part[0] == '{' {
-			value := c.field(strings.Trim(part, `{"}`))
-			complete = complete && (value != "" || strings.Contains(part, "?"))
-			return value
-		} else if optional, set := c.fill(part[1 : len(part)-1]); set {
-			return optional
-		}
-		return ""
-	})
-	return filled, complete
-}
-
 // field returns the value that all operations share, or else their sum or list.
 func (c *clause) field(part string) string {
 	name, choice, chooses := strings.Cut(part, "?")
+	name, negated := strings.CutPrefix(name, "-")
 	yes, no, _ := strings.Cut(choice, "|")
 	var values []string
 	var p *place
@@ -66,6 +53,9 @@ func (c *clause) field(part string) string {
 		if !v.IsValid() || v.IsZero() {
 			values = append(values, no)
 			continue
+		}
+		if negated {
+			v = reflect.ValueOf(-v.Int()).Convert(v.Type())
 		}
 		values = append(values, cmp.Or(yes, c.value(p, v)))
 		if !chooses && (name == "Tonnes" || name == "Amount") {

@@ -20,7 +20,7 @@ import (
 type evidence struct {
 	// named are the draft's own files.
 	named []fileref.Ref
-	// stages are the parts of a project whose booked files count too. An empty one stands for the whole folder.
+	// stages are the parts of the folder whose booked files count too. An empty one stands for the whole folder.
 	stages []string
 }
 
@@ -30,12 +30,13 @@ func evidenceOf(v *core.Visit, d *draft.Draft) map[fileref.Folder]evidence {
 		for _, f := range fileref.Named(d.Sender(), &op, nil) {
 			all[f.Folder] = evidence{append(all[f.Folder].named, f), all[f.Folder].stages}
 		}
-		if !v.Catalog.Of(&op).RestsOnFiles {
+		a := v.Catalog.Of(&op)
+		if !a.RestsOnFiles && (a.RestsOnRecord == "" || !HasInbox(v)) {
 			continue
 		}
 		m := form.Message(&op)
 		company := cmp.Or(signed.Get[string](m, "Entity"), signed.Get[string](m, "Origin"), d.Sender())
-		folder, stage := fileref.FirmYear(company, signed.Get[tx.Year](m, "Year")), ""
+		folder, stage := fileref.FirmYear(company, signed.Get[tx.Year](m, "Year")), a.RestsOnRecord
 		if project := signed.Get[tx.ProjectNumber](m, "Project"); project != 0 {
 			folder, stage = fileref.Project(project), fileref.Stage(signed.Get[uint32](m, "Report"))
 		}

@@ -40,7 +40,11 @@ func clauseOf(l *core.Lookup, operations []tx.Operation) string {
 	if totals := addUp(v, operations); len(totals) == 1 && (totals[0].count > 1 || totals[0].moves()) {
 		sum = TotalFact(v, totals[0]).Value
 	}
-	template := strings.NewReplacer("{verb}", verb, "{total}", sum).Replace(v.T(a.Says.ZH, a.Says.EN))
+	says := a.Says
+	if verb != v.Show(a.Verb) && a.SaysOtherwise.EN != "" {
+		says, sum = a.SaysOtherwise, strings.ReplaceAll(sum, "−", "") // the verb gives the direction
+	}
+	template := strings.NewReplacer("{verb}", verb, "{total}", sum).Replace(v.T(says.ZH, says.EN))
 	if row := rule.For(op); template == "" && (a.VerbOf == nil || verb == v.Show(a.Verb)) {
 		template = saidElsewhere.ReplaceAllString(v.T(row.SaysChinese, row.Says), "")
 	}

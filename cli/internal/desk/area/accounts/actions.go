@@ -43,6 +43,8 @@ func actions() []*core.Action {
 			Referent: referToPledge, NextScreens: []string{"account"},
 			Fields: core.Fields{"Registration": {Choices: pledgeChoices}}},
 		{Op: new(tx.ChangeAccount), Heading: domain.UnderAccounts, Verb: text("变更账户信息", "change the account"),
+			Says: text("", "change the account {Party}[ by document {Document}][, new name {Name}][, new province {Region}]"+
+				"[, new credit code {USCC}][, new sector {Sector}][ and {MoreSectors}][, new contact {Contact}]"),
 			Shortcut: tx.Registry, FromAccount: core.AccountLink{Order: 110, Field: "Party"},
 			NextScreens: []string{"accounts", "account"},
 			Fields: core.Fields{

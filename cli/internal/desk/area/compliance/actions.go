@@ -22,10 +22,13 @@ func actions() []*core.Action {
 				"One row for each company, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")},
 			Says: text("向{To}分配{Instrument} {Tonnes}[，供{Beneficiary}履约]",
 				"allocate {Tonnes} of {Instrument} to {To}[ for {Beneficiary}]"),
+			SaysOtherwise: text("从{To}收回[为{Beneficiary}代持的]{Instrument} {-Tonnes}",
+				"take back {-Tonnes} of {Instrument} from {To}[, held for {Beneficiary}]"),
 			VerbOf: domain.VerbIf(text("收回配额", "take allowances back"),
 				func(op *tx.Operation) bool { return op.GetIssueAllowances().Tonnes < 0 }),
-			Meaning: text("所列数量为全年核定量：已发放的计入其中，多发的予以收回。",
-				"The quantity is the whole year's allocation. What was issued before counts towards it, and any excess is taken back."),
+			Meaning: text("“核定”阶段的数量为全年核定量：已发放的计入其中，多发的予以收回。",
+				"In a final allocation, the quantity is that of the whole year. "+
+					"What was issued before counts towards it, and any excess is taken back."),
 			MeaningIf: func(op *tx.Operation) bool { return op.GetIssueAllowances().Stage == tx.FinalAllocation },
 			Read:      readIssue, Concerns: issueRecipient, NextScreens: []string{"allocation"},
 			Fields: core.Fields{
@@ -42,6 +45,7 @@ func actions() []*core.Action {
 			Ended: applicationEnded, Result: reportApplication,
 			Fields: core.Fields{"Batch": {Choices: offsetChoices}, "OrRest": {Is: form.Checkbox}}},
 		{Op: new(tx.SetObligation), Heading: domain.UnderCompliance, Verb: text("核定应清缴量", "set the obligation"),
+			RestsOnRecord: "verification",
 			Sheet: &core.Sheet{Kind: bulk.Obligations, Path: "allocation/obligations", Hint: text(
 				"每个单位一行：“账户”或“统一社会信用代码”，以及“应清缴量”。",
 				"One row for each company, with the columns entity or uscc, and tonnes.")},
@@ -100,7 +104,11 @@ func actions() []*core.Action {
 			Verb: text("按分配表发放配额", "issue the allocation table"), Screen: "allocation", Concerns: tableRecipients,
 			NextScreens: []string{"allocation"}, Fields: core.Fields{"TableSha256": {Is: form.TypedHash}}},
 		{Op: new(tx.RecordEnforcement), Heading: domain.UnderCompliance,
-			Verb:        text("登记处理决定", "record the enforcement decision"),
+			Verb: text("登记处理决定", "record the enforcement decision"),
+			Says: text("公布因{Year}年度{Offence}[（{OtherOffence}）]对[{Kind}]{Entity}[（{Name}）]作出的决定{Document}"+
+				"[，罚款{Fine}]{Order?，责令改正|}，履行期限{Due}",
+				"publish the decision {Document} against [the {Kind} ]{Entity}[ ({Name})] for {Offence}[ ({OtherOffence})] in {Year}"+
+					"[, with a fine of {Fine}]{Order?, ordering a correction|}, due by {Due}"),
 			FromAccount: core.AccountLink{Order: 80, Field: "Entity", Accounts: domain.AnyCompany},
 			Fields: core.Fields{
 				"Entity":       {Accounts: offenders, Other: domain.UnlistedBody},

@@ -181,13 +181,21 @@ func showCertificate(v *core.Visit) *page.Page {
 			{Label: v.T("完成日期", "Completed on"), Value: v.Show(o.Completed)},
 		})
 	decisions, issued := provenDecisions(v, p, o)
+	var corrections []tx.CorrectionRecord
 	for _, r := range domain.CorrectionRecords(v, v.Self.Id, "") {
 		if r.Year == o.Year {
 			issued = max(issued, r.Day)
 		}
+		if r.Year == o.Year && slices.Contains([]string{"emissions", "surrender", "offset"}, r.Kind) {
+			corrections = append(corrections, r)
+		}
 	}
 	if len(decisions.Rows) > 0 {
 		p.Add(decisions)
+	}
+	if corrections != nil {
+		title := text("上述合计已计入以下更正", "The totals above include these corrections")
+		p.Add(domain.CorrectionsTable(v, title, corrections))
 	}
 	p.Add(domain.SiteCode(v, "companies/"+url.PathEscape(v.Self.Id))...)
 	p.Add(page.Paragraph(v.T("本页是账本记录的摘要，本身没有签名。"+

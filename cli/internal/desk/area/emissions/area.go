@@ -39,6 +39,7 @@ func Register(c *core.Catalog) {
 		}
 	})
 	c.Prepare.Add(divideLargeOperations)
+	c.Checks.Add(setbacks)
 	c.Details.Add(namedFindings, domain.ComputedEffects(monthEffects), domain.ComputedEffects(reportEffects),
 		domain.ComputedEffects(resultEffects))
 	c.FollowUps.Add(reportProgress)

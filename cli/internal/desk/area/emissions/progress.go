@@ -86,14 +86,18 @@ func stepTask(v *core.Visit, year tx.Year, s domain.YearStep, at []tx.EmissionPr
 	return task
 }
 
-// resultCells returns the reported and the verified tonnes, or a dash where there are none yet. A result can be 0 t.
+// isVerified reports whether a company has a result, which can be 0 t.
+func isVerified(p *tx.EmissionProgress) bool {
+	return p.Verified != 0 || p.Next == "confirmation" || bulk.Confirmed(p, 0)
+}
+
+// resultCells returns the reported and the verified tonnes, or a dash where there are none yet.
 func resultCells(p *tx.EmissionProgress) (reported, verified any) {
 	reported, verified = page.Decimal(""), page.Decimal("")
-	isVerified := p.Verified != 0 || p.Next == "confirmation" || bulk.Confirmed(p, 0)
-	if isVerified {
+	if isVerified(p) {
 		verified = p.Verified
 	}
-	if isVerified || p.Reported != 0 || p.Next == "commission" || p.Next == "verification" {
+	if isVerified(p) || p.Reported != 0 || p.Next == "commission" || p.Next == "verification" {
 		reported = p.Reported
 	}
 	return reported, verified
