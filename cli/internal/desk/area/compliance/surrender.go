@@ -194,8 +194,7 @@ func showCertificate(v *core.Visit) *page.Page {
 		p.Add(decisions)
 	}
 	if corrections != nil {
-		title := text("上述合计已计入以下更正", "The totals above include these corrections")
-		p.Add(domain.CorrectionsTable(v, title, corrections))
+		p.Add(domain.CorrectionsTable(v, text("合计已计入以下更正", "The totals include these corrections"), corrections))
 	}
 	p.Add(domain.SiteCode(v, "companies/"+url.PathEscape(v.Self.Id))...)
 	p.Add(page.Paragraph(v.T("本页是账本记录的摘要，本身没有签名。"+

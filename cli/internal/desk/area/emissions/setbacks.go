@@ -38,32 +38,28 @@ type yearMessage interface {
 // warnOfCompanies names the companies that a draft's messages of one type affect. It reads one list for each year.
 func warnOfCompanies[M yearMessage](v *core.Visit, d *draft.Draft, title page.Text,
 	affects func(M, *tx.EmissionProgress) bool,
-) []page.Block {
+) (warnings []page.Block) {
 	byYear := map[tx.Year][]M{}
 	for _, op := range signing.Effective(d) {
 		if o, ok := form.Content(&op).(M); ok {
 			byYear[o.GetYear()] = append(byYear[o.GetYear()], o)
 		}
 	}
-	m := &page.Message{Tone: page.Waiting, Title: v.Show(title)}
 	for _, year := range slices.Sorted(maps.Keys(byYear)) {
 		var names []string
-		read := v.Attempt(func() {
-			for _, p := range domain.EmissionProgress(v, year) {
-				if slices.ContainsFunc(byYear[year], func(o M) bool { return o.GetEntity() == p.Enrolment.Entity && affects(o, &p) }) {
-					names = append(names, v.Name(p.Enrolment.Entity))
-				}
-			}
-		})
-		if !read {
+		var all []tx.EmissionProgress
+		if !v.Attempt(func() { all = domain.EmissionProgress(v, year) }) {
 			names = []string{v.T("未能核对涉及哪些单位（如有）", "the desk could not check which companies, if any, this affects")}
 		}
+		for _, p := range all {
+			if slices.ContainsFunc(byYear[year], func(o M) bool { return o.GetEntity() == p.Enrolment.Entity && affects(o, &p) }) {
+				names = append(names, v.Name(p.Enrolment.Entity))
+			}
+		}
 		if names != nil {
-			m.Lines = append(m.Lines, v.T("%v年度：%v。", "%v: %v.", year, strings.Join(names, v.T("、", ", "))))
+			line := v.T("%v年度：%v。", "%v: %v.", year, strings.Join(names, v.T("、", ", ")))
+			warnings = append(warnings, &page.Message{Tone: page.Waiting, Title: v.Show(title), Lines: []string{line}})
 		}
 	}
-	if m.Lines == nil {
-		return nil
-	}
-	return []page.Block{m}
+	return warnings
 }
