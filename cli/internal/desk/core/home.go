@@ -154,7 +154,7 @@ func (v *Visit) DueCell(day tx.Day) page.Cell {
 }
 
 // AskSigners is the advice for a request that still lacks signatures near its deadline.
-var AskSigners = text("请立即跟进。", "Follow this up now.")
+var AskSigners = text("请尽快完成复核与会签。", "Get the remaining signatures now.")
 
 // AddWaiting lists a task that somebody else must complete. Near its deadline, it moves to the user's own list with the
 // advice in urgent, unless that is empty.
@@ -188,7 +188,7 @@ func (a *Agenda) Begun(operation string, pairs ...any) bool {
 // AddBegun lists a task that somebody has begun. It keeps its deadline, but no longer leads to a new form.
 func (v *Visit) AddBegun(a *Agenda, t page.Task) {
 	t.Text, t.Href = v.T("办理中：%v", "Under way: %v", t.Text), v.Link("review")
-	t.Detail = v.T("已经发起，办结后生效，无须重复办理。",
+	t.Detail = v.T("已经发起，办结后生效，无须重新填写。",
 		"This has been started, and takes effect once it is completed. Do not enter it again.")
 	AddWaiting(v, a, t, text("尚未办结", "Not completed yet"), AskSigners)
 }

@@ -132,10 +132,22 @@ func arrangeLists(v *Visit, p *page.Page) {
 		if t.Long() && len(t.Rows) > 0 {
 			all := t.Rows
 			t.Paginate(r, inForm[t])
+			reorder(t.List.Headings, t.ScreenOrder)
 			if inForm[t] {
 				recordPicks(v, t, all)
 			}
 		}
+		reorder(t.Columns, t.ScreenOrder)
+		for _, row := range t.Rows {
+			reorder(row, t.ScreenOrder)
+		}
+	}
+}
+
+func reorder[T any](items []T, order []int) {
+	before := slices.Clone(items[:len(order)])
+	for to, from := range order {
+		items[to] = before[from]
 	}
 }
 

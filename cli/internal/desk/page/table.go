@@ -18,6 +18,8 @@ type Table struct {
 	Totals       []Cell
 	// Details is how many of the last columns are shown below the row's name. In a file they are ordinary columns.
 	Details int
+	// ScreenOrder lists the columns as a page shows them, in a table without totals or ticks. Files and addresses ignore it.
+	ScreenOrder []int
 	// Name identifies the table in addresses, and names its file.
 	Name string
 	// Searchable and Downloadable give a short table what a long one has. Whole shows every row, in the given order.

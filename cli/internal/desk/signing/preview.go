@@ -166,7 +166,8 @@ func Effects(v *core.Visit, d *draft.Draft) []page.Block {
 	}
 	blocks := blocksOf(v, d, v.Catalog.Estimates...)
 	t.Whole = len(t.Rows) <= maxFigures
-	if len(t.Rows) > 0 && (!t.Whole || hasOwnView(v, d)) {
+	batch := len(known.Operations) > 2 && len(Concerned(known, known.Operations...)) > 1
+	if len(t.Rows) > 0 && (!t.Whole || batch || hasOwnView(v, d)) {
 		blocks = append(blocks, &page.Fold{Label: t.Title, Blocks: []page.Block{t}})
 	} else if len(t.Rows) > 0 {
 		blocks = append(blocks, t)

@@ -203,11 +203,14 @@ func NextText(v *core.Visit, r *Request) string {
 	}
 	var names []string
 	for _, party := range NextParties(v, r) {
-		if signedFor(v, r, party) > 0 {
-			names = append(names, v.T("%v的另一人", "Another person of %v", v.Name(party)))
-		} else {
-			names = append(names, v.Name(party))
+		name := v.Name(party)
+		if n := missingPersons(&r.Content, party); n > 0 {
+			name = v.T("%v还须%v签名", "%[2]v of %[1]v", name, v.Count(n, "%v人", "1 more person", "%v more people"))
 		}
+		if party == v.Self.Id && !SignedByMe(v, r) && MaySign(v, r) {
+			name += v.T("（您可以签名）", " (you can sign)")
+		}
+		names = append(names, name)
 	}
 	if asked := Unaddressed(v, r); len(asked) > 0 {
 		who := v.Name(asked[0])

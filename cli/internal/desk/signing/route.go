@@ -34,15 +34,21 @@ func routeMessage(v *core.Visit, d *draft.Draft) *page.Message {
 		return HeldMessage(v, d.Obstacle, d.Operations())
 	}
 	return &page.Message{Title: othersTitle(v, d), Lines: []string{v.JoinSentences(
-		v.T("您签名后，它会出现在以下各方的工作台上：%v。", "Once you sign, it is in the inbox of: %v.", missingText(v, d)),
+		v.T("签名后将转交%v。", "Once you sign, it is in the inbox of: %v.", missingText(v, d)),
 		whenChecked(v, d))}}
 }
 
 func othersTitle(v *core.Visit, d *draft.Draft) string {
-	if missingText(v, d) == v.T("本单位同事", "your colleagues") {
-		return v.T("此业务须由同事复核。", "A colleague must approve this.")
+	if n := missingPersons(d, v.Self.Id); n > 0 && missingText(v, d) == v.T("本单位同事", "your colleagues") {
+		return v.Count(n, "除您之外，还须%v位同事签名。",
+			"After you, 1 more colleague must sign.", "After you, %v more colleagues must sign.")
 	}
 	return v.T("此业务还须其他人会签。", "Other people must sign this too.")
+}
+
+// missingPersons returns how many more people of a party must sign, or 0 if the preview does not say.
+func missingPersons(d *draft.Draft, party string) int {
+	return int(core.Find(d.Preview.GetMissing(), func(s preview.Signer) bool { return s.Party == party }).Persons)
 }
 
 // missingText names who must sign after the desk's person: whom the ledger asks for, and whom the request waits for.
@@ -68,7 +74,7 @@ func missingText(v *core.Visit, d *draft.Draft) string {
 // whenChecked says how far the ledger has checked a draft that others must still sign.
 func whenChecked(v *core.Visit, d *draft.Draft) string {
 	if d.Preview.GetVerdict() == preview.Accepted && d.Preview.Explanation == "" {
-		return v.T("按现状账本会受理，最后一人签名时办理。",
+		return v.T("目前符合登记条件，签齐后即登记。",
 			"As things stand, the ledger accepts it, and carries it out when the last person signs.")
 	}
 	return v.T("最后一人签名时，账本会检查其内容；届时可能还须其他单位会签。",
@@ -79,12 +85,12 @@ func whenChecked(v *core.Visit, d *draft.Draft) string {
 func directRouteMessage(v *core.Visit, d *draft.Draft) *page.Message {
 	switch d.Route {
 	case draft.Prepare:
-		return &page.Message{Title: v.T("此业务须由同事复核。", "A colleague must approve this."), Lines: []string{
-			v.JoinSentences(v.T("您签名后，它会出现在同事的工作台上。", "Once you sign, it appears on your colleagues' desks."),
+		return &page.Message{Title: othersTitle(v, d), Lines: []string{
+			v.JoinSentences(v.T("签名后将转交本单位同事。", "Once you sign, it appears on your colleagues' desks."),
 				whenChecked(v, d)),
 		}}
 	case draft.Circulate:
-		return &page.Message{Title: v.T("此业务还须其他人会签。", "Other people must sign this too."), Lines: []string{
+		return &page.Message{Title: othersTitle(v, d), Lines: []string{
 			v.JoinSentences(v.T("您签名后会得到一个文件，请转交下一位签署人。", "Once you sign, you get a file to pass on."),
 				whenChecked(v, d)),
 		}}
@@ -122,6 +128,8 @@ func SigningButtons(v *core.Visit, d *draft.Draft) []page.Button {
 		return []page.Button{passOn, submit}
 	case d.Held():
 		submit.Label = v.T("签名并留待提交：%v", "Sign and keep for later: %v", verb)
+	case d.Inbox && len(allSigners(d)) > 0:
+		submit.Label = v.T("签名并转交下一人：%v", "Sign and send on: %v", verb)
 	case route == draft.Prepare || d.Inbox:
 		submit.Label = v.T("签名并提交复核：%v", "Sign and send for approval: %v", verb)
 	default:

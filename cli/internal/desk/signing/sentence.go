@@ -51,5 +51,8 @@ func clauseOf(l *core.Lookup, operations []tx.Operation) string {
 	if clause := l.Reader().Clause(template, operations); clause != "" {
 		return clause
 	}
+	if r := l.Referent(op); len(operations) == 1 && sum == "" && r.Side != 0 {
+		sum = v.T("%[1]v%[3]v，%[2]v", "%v %v of %v", v.Term(r.Side), r.Tonnes, r.Instrument)
+	}
 	return verb + v.Aside(core.JoinSet(v.T("，", ", "), concernedText(l, operations), sum))
 }

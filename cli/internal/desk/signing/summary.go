@@ -195,7 +195,7 @@ func WayOut(v *core.Visit, d *draft.Draft) *page.Message {
 	kinds, final := recourse.Kinds(operations), 0
 	for _, r := range kinds {
 		way, ways := recourse.Alone(r, v.Head.ProtocolVersion), r.WaysOut(max(v.Head.ProtocolVersion, r.Since))
-		line := way.In(v.Language)
+		line := v.JoinSentences(append([]string{way.In(v.Language)}, othersWaysOut(v, r)...)...)
 		instead, finals := ownWayOut(v, r, operations)
 		if instead.EN != "" {
 			line = v.Show(instead)
@@ -327,4 +327,23 @@ func totalFacts(v *core.Visit, operations []tx.Operation) (facts page.Facts) {
 		}
 	}
 	return facts
+}
+
+// othersWaysOut says who can take those ways out that the desk's role cannot.
+func othersWaysOut(v *core.Visit, r *rule.Rule) (sentences []string) {
+	for _, way := range r.WaysOut(max(v.Head.ProtocolVersion, r.Since)) {
+		for _, operation := range way.By {
+			if by := rule.Named[operation]; by.Roles != nil && !v.Is(by.Roles...) {
+				var roles []string
+				for _, role := range by.Roles {
+					if by.RolesSince[role] <= v.Head.ProtocolVersion {
+						roles = append(roles, v.Term(role))
+					}
+				}
+				sentences = core.AppendNew(sentences, v.T("“%[2]v”须由%[1]v办理。", `Only the %v can use "%v".`,
+					strings.Join(roles, v.T("或", " or the ")), text(by.Chinese, by.English)))
+			}
+		}
+	}
+	return sentences
 }

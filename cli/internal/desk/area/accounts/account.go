@@ -36,6 +36,12 @@ func showAccount(v *core.Visit) *page.Page {
 	p := domain.AccountPage(v, "account")
 	money, held := domain.OwnMoney(v), holdingsTable(v, v.Self.Id)
 	p.Add(moneyFigures(v, money, true), depositAdvice(v, money))
+	allowances, credits := unsettledPurchases(v)
+	if allowances+credits > 0 {
+		bought := core.JoinNames(unlessZero(v, allowances, "配额：%v", "Allowances: %v"),
+			unlessZero(v, credits, "CCER：%v", "CCER: %v"))
+		p.Add(&page.Message{Title: v.T("已买入，收市后到账", "Bought, and arriving at the close"), Lines: []string{bought}})
+	}
 	if len(held.Rows) > 0 {
 		p.Add(held,
 			page.Paragraph(v.T("清缴使用登记持仓，卖出使用交易持仓。",
@@ -46,7 +52,7 @@ func showAccount(v *core.Visit) *page.Page {
 				{Text: v.T("转入登记持仓", "Move to the registry holding"),
 					Href: v.Action("MoveHolding", "To", int(tx.RegistryAvailable))},
 			})
-	} else if v.Is(domain.Traders...) {
+	} else if v.Is(domain.Traders...) && (allowances == 0 || v.In.Values.Has(core.DownloadKey)) {
 		held.Empty = v.T("尚无配额。入金后可在“交易”中买入；重点排放单位还会获得分配的配额。",
 			"No allowances yet. Pay money in, and buy them under Trade. A covered company also gets its province's allocation.")
 		p.Add(held)

@@ -1,7 +1,7 @@
 package accounts
 
 import (
-	"fmt"
+	"slices"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
@@ -13,19 +13,20 @@ import (
 // addOwnAssets shows what a holder owns, and all that restricts it.
 func addOwnAssets(v *core.Visit, a *core.Agenda) {
 	var allowances, credits tx.Tonnes
+	newAllowances, newCredits := unsettledPurchases(v)
 	held := domain.Holdings(v, v.Self.Id)
 	for _, h := range held {
 		allowances += h.Tonnes
 	}
 	if v.Is(domain.Traders...) {
-		a.Figure(v.T("配额持仓", "Allowances"), v.Show(allowances), encumbered(v, held...))
+		a.Figure(v.T("配额持仓", "Allowances"), v.Show(allowances), holdingNote(v, newAllowances, held...))
 	}
 	for _, h := range domain.OwnCCER(v) {
 		credits += h.Tonnes
 	}
 	bound := core.List(v, v.Client.ListReductionHoldings, &api.ListReductionHoldingsRequest{Party: v.Self.Id},
 		(*api.ListReductionHoldingsResponse).GetEncumbered)
-	a.Figure(v.T("CCER持仓", "CCER"), v.Show(credits), encumbered(v, bound...))
+	a.Figure(v.T("CCER持仓", "CCER"), v.Show(credits), holdingNote(v, newCredits, bound...))
 	m := domain.OwnMoney(v)
 	a.Figure(v.T("可用资金", "Money to spend"), v.Show(domain.Spendable(m)), core.JoinNames(
 		unlessZero(v, m.Locked, "另有%v买入锁定", "%v more locked for purchases"),
@@ -35,8 +36,23 @@ func addOwnAssets(v *core.Visit, a *core.Agenda) {
 	}
 }
 
-// encumbered lists the parts of some holdings that their owner cannot use.
-func encumbered(v *core.Visit, held ...tx.Holding) string {
+// unsettledPurchases returns the tonnes that the desk's party has bought, and gets at the close.
+func unsettledPurchases(v *core.Visit) (allowances, credits tx.Tonnes) {
+	vintages := domain.Instruments(v)
+	for _, t := range domain.OwnTrades(v, domain.TradingDay(v)) {
+		switch {
+		case t.Buy.Party != v.Self.Id || t.State != tx.TradeRecorded:
+		case slices.ContainsFunc(vintages, func(l tx.Listing) bool { return l.Instrument == t.Instrument }):
+			allowances += t.Tonnes
+		default:
+			credits += t.Tonnes
+		}
+	}
+	return allowances, credits
+}
+
+// holdingNote lists the parts of some holdings that their owner cannot use, and what is yet to arrive.
+func holdingNote(v *core.Visit, bought tx.Tonnes, held ...tx.Holding) string {
 	var frozen, pledged, pending, locked tx.Tonnes
 	for _, h := range held {
 		frozen, pledged = frozen+h.Frozen, pledged+h.Pledged
@@ -44,7 +60,8 @@ func encumbered(v *core.Visit, held ...tx.Holding) string {
 	}
 	return core.JoinSet(v.T("、", ", "),
 		unlessZero(v, frozen, "冻结%v", "%v frozen"), unlessZero(v, pledged, "质押%v", "%v pledged"),
-		unlessZero(v, pending, "申请中%v", "%v in applications"), unlessZero(v, locked, "卖出锁定%v", "%v locked for sales"))
+		unlessZero(v, pending, "申请中%v", "%v in applications"), unlessZero(v, locked, "卖出锁定%v", "%v locked for sales"),
+		unlessZero(v, bought, "另已买入%v，收市后到账", "%v more bought, arriving at the close"))
 }
 
 func unlessZero[N tx.Tonnes | tx.Fen](v *core.Visit, n N, zh, en string) string {
@@ -68,7 +85,7 @@ func restrictions(v *core.Visit) *page.Message {
 		}
 	}
 	if len(m.Lines) > maxDetailLines {
-		m.Lines = append(m.Lines[:maxDetailLines], fmt.Sprintf("… (%d)", len(m.Lines)))
+		m.Lines = append(m.Lines[:maxDetailLines], v.T("另有%v项", "and %v more", len(m.Lines)-maxDetailLines))
 	}
 	return m
 }

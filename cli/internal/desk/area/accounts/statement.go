@@ -124,7 +124,7 @@ func statementBalances(
 	}
 	blocks := []page.Block{t}
 	for _, h := range closingHoldings(v, party, p) {
-		if bound := encumbered(v, h); bound != "" {
+		if bound := holdingNote(v, 0, h); bound != "" {
 			blocks = append(blocks, page.Paragraph(v.T("%v期末余额含%v。", "The closing balance of %v includes %v.", h.Instrument, bound)))
 		}
 	}
@@ -215,6 +215,8 @@ func signerNames(v *core.Visit, signers []tx.Signatory) string {
 		switch {
 		case s.Person == "":
 			names = append(names, v.Name(s.Party))
+		case s.Person == new(v.OwnKey()).String() && !v.In.Values.Has(core.DownloadKey) && !v.In.Values.Has("print"):
+			names = append(names, v.T("本人", "you"))
 		case s.Party == v.Self.Id:
 			names = append(names, movement.Person(s))
 		default:

@@ -35,6 +35,7 @@ func entriesTable(
 	t := v.Table(text("账户流水", "Entries"),
 		text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）|持仓变动（吨）",
 			"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)|Tonnes in or out"))
+	t.ScreenOrder = []int{0, 1, 2, 7, 3, 5, 6, 4} // each change before its balance, and the evidence last
 	moved := movementsByEntry(s)
 	money := tx.Fen(s.Totals[0].Opening)
 	for _, e := range events {
@@ -203,7 +204,7 @@ func signedBy(v *core.Visit, signers []tx.Signatory) string {
 func entryCell(v *core.Visit, title string, lines []string) page.Cell {
 	all := strings.Join(lines, "\n")
 	if len(lines) > maxDetailLines && !v.In.Values.Has(core.DownloadKey) {
-		lines = append(lines[:maxDetailLines], fmt.Sprintf("… (%d)", len(lines)))
+		lines = append(lines[:maxDetailLines], v.T("另有%v项", "and %v more", len(lines)-maxDetailLines))
 	}
 	return page.Cell{Text: term.Capitalize(title), Note: core.JoinSet("\n", lines...), Keywords: all}
 }
@@ -256,14 +257,16 @@ func operationLine(l *core.Lookup, op *tx.Operation) string {
 	return core.JoinSet(v.T("，", ", "), parts...)
 }
 
-// signedFacts lists the first fields of an operation with their labels.
+// signedFacts lists the first fields of an operation with their labels, except those that name the own account.
 func signedFacts(l *core.Lookup, op *tx.Operation) string {
 	var parts []string
 	blocks, _ := l.Reader().Blocks([]tx.Operation{*op})
 	for _, b := range blocks {
 		facts, _ := b.(page.Facts)
 		for _, f := range facts {
-			parts = append(parts, l.Visit.T("%v：%v", "%v: %v", f.Label, f.Value))
+			if f.Note != l.Visit.Self.Id {
+				parts = append(parts, l.Visit.T("%v：%v", "%v: %v", f.Label, f.Value))
+			}
 		}
 	}
 	if len(parts) > maxEntryFacts {

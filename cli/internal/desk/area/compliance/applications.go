@@ -99,8 +99,10 @@ func coverage(v *core.Visit, a *tx.Application, byYear map[tx.Year][]tx.Obligati
 		return page.None
 	}
 	o := &byYear[a.Year][i]
-	return v.T("该单位应清缴%[2]v，各项申请合计覆盖%[1]v", "Its applications cover %v of %v",
-		domain.Covered(o)+o.Submitted, o.Due)
+	if short := stillDue(o) - o.Submitted; short > 0 {
+		return v.T("应清缴%[2]v，全部批准后仍差%[1]v", "Its applications leave it %v short of %v", short, o.Due)
+	}
+	return v.T("应清缴%v，全部批准后即足额", "Its applications cover all %v", o.Due)
 }
 
 func submitDecisions(v *core.Visit) {

@@ -70,15 +70,16 @@ func riskFigures(v *core.Visit, year tx.Year, s riskSummary) page.Figures {
 		short.Tone = page.Bad
 	}
 	return page.Figures{
-		{Label: v.T("%v年度已足额", "Fulfilled for %v", year), Value: v.Show(s.fulfilled),
+		{Label: v.T("%v年度已足额单位", "Fulfilled for %v", year), Value: v.Show(s.fulfilled),
 			Note: v.T("共%v家", "of %v companies", s.companies)},
-		{Label: v.T("待审核", "Waiting for a decision"), Value: v.Show(s.applied)},
-		{Label: v.T("尚未足额申请", "Yet to apply in full"), Value: v.Show(s.open()), Note: due},
+		{Label: v.T("%v年度待审核单位", "Companies awaiting approval for %v", year), Value: v.Show(s.applied)},
+		{Label: v.T("尚未足额申请的单位", "Yet to apply in full"), Value: v.Show(s.open()), Note: due},
 		short,
 	}
 }
 
 func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
+	first := len(a.Todo) // earlier years are due earlier
 	for _, year := range obligationYears(v) {
 		risks := listRisks(v, api.ListRisksRequest{Year: year, Region: v.Self.Id})
 		s, held := summarize(risks), awaitingRelease(v, v.Self.Id, year, risks)
@@ -86,7 +87,7 @@ func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 			a.Figures = riskFigures(v, year, s)
 		}
 		if open := s.open() - len(held); open > 0 {
-			a.Todo = append(a.Todo, v.Task(v.T("督促%v年度清缴", "Follow up the surrenders for %v", year),
+			a.Todo = slices.Insert(a.Todo, first, v.Task(v.T("督促%v年度清缴", "Follow up the surrenders for %v", year),
 				v.Link("firms", "year", year),
 				v.T("尚未足额申请：%v家；其中配额不足：%v家。",
 					"Companies yet to apply in full: %v. Of these, short: %v.", open, s.short),

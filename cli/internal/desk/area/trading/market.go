@@ -197,7 +197,7 @@ func latestTrades(v *core.Visit, instrument string) *page.Table {
 	const shown = 10
 	t := v.Table(text("最新成交", "Latest trades"),
 		text("时间|价格（元）|数量（吨）|方式", "Time|Price (yuan)|Tonnes|Method"))
-	t.Whole, t.Empty = true, v.T("今日最近的成交中没有该品种。", "None among today's recent trades.")
+	t.Whole, t.Empty = true, v.T("暂无最新成交。", "No recent trades.")
 	var trades []tx.TapeTrade
 	for _, window := range []uint32{50, 1000} {
 		in := &marketdata.ListTapeRequest{Day: domain.TradingDay(v), Instrument: instrument, Last: window}
