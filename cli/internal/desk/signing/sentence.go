@@ -48,11 +48,11 @@ func clauseOf(l *core.Lookup, operations []tx.Operation) string {
 	if row := rule.For(op); template == "" && (a.VerbOf == nil || verb == v.Show(a.Verb)) {
 		template = saidElsewhere.ReplaceAllString(v.T(row.SaysChinese, row.Says), "")
 	}
-	if clause := l.Reader().Clause(template, operations); clause != "" {
-		return clause
-	}
+	// An order is known by its terms, not by its reference.
 	if r := l.Referent(op); len(operations) == 1 && sum == "" && r.Side != 0 {
 		sum = v.T("%[1]v%[3]v，%[2]v", "%v %v of %v", v.Term(r.Side), r.Tonnes, r.Instrument)
+	} else if clause := l.Reader().Clause(template, operations); clause != "" {
+		return clause
 	}
 	return verb + v.Aside(core.JoinSet(v.T("，", ", "), concernedText(l, operations), sum))
 }
