@@ -177,7 +177,7 @@ func TestPolicyOnPlacingAloneOnVersion2(t *testing.T) {
 	p.post(check.path)
 	check = p.propose("en/market", "side", "buy", "tonnes", "1,500", "price", "70")
 	contains(t, check.text(), "The dry run passed", "does not place the rest")
-	p.doesNotSee(check, "colleague must")
+	p.doesNotSee(check, "colleague must", "must sign")
 }
 
 // The first of two signers gets the same answers as one who signs alone.

@@ -95,7 +95,7 @@ func CCERRetireLink(v *core.Visit, batch string) string {
 func CCERHoldingTable(v *core.Visit) *page.Table {
 	t := v.Table(text("持有的CCER", "CCER held"),
 		text("批次|数量（吨）|办理|项目|可用（吨）", "Batch|Tonnes|Action|Project|Free (t)"))
-	t.Empty = v.T("买入或获签发的CCER到账后在此列出。", "CCER appear here once a purchase is settled or they are issued to you.")
+	t.Empty = v.T("买入或获签发的CCER到账后在此列出。", "CCER appear here once they are delivered or issued to you.")
 	held := OwnCCER(v)
 	if len(held) == 0 {
 		return t

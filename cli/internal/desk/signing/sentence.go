@@ -49,7 +49,7 @@ func clauseOf(l *core.Lookup, operations []tx.Operation) string {
 		template = saidElsewhere.ReplaceAllString(v.T(row.SaysChinese, row.Says), "")
 	}
 	// An order is known by its terms, not by its reference.
-	if r := l.Referent(op); len(operations) == 1 && sum == "" && r.Side != 0 {
+	if r := l.Referent(op); len(operations) == 1 && sum == "" && r.Side != 0 && r.Tonnes > 0 {
 		sum = v.T("%[1]v%[3]v，%[2]v", "%v %v of %v", v.Term(r.Side), r.Tonnes, r.Instrument)
 	} else if clause := l.Reader().Clause(template, operations); clause != "" {
 		return clause
