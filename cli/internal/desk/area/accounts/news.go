@@ -101,6 +101,9 @@ func newsItems(v *core.Visit, events []*api.Event, seen uint64) (items []page.Ta
 	for _, e := range events {
 		c := eventCell(v, known, e, moved[e.Index])
 		item := v.Task(core.JoinNames(v.Show(e.Time.Day()), c.Text), "", c.Note, 0)
+		if change := tonnesMoved(v, moved[e.Index]); change != page.None { // a transfer reads the same to both sides
+			item.Text += v.Aside(change)
+		}
 		if e.Number > seen {
 			item.Status = v.T("新", "New")
 		}
