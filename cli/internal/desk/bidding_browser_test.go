@@ -67,7 +67,7 @@ func TestAmendedAuctionInABrowser(t *testing.T) {
 		b.click("Continue").shows(seen...).click("Sign and")
 		for _, p := range others {
 			b.at(p).do(chromedp.Navigate(p.root + p.onlyRequest()))
-			b.click("Review and").shows(seen...).click("Sign and")
+			b.shows(seen...).click("Sign and")
 		}
 		b.shows("Go to session A-1")
 	}

@@ -97,7 +97,7 @@ func TestTicketQuotesAgainAfterTheBookChanges(t *testing.T) {
 	n.run("entity-1 order take CEA24 buy 500 --up-to 70.00")
 	refused := buyer.post(check.path)
 	contains(t, refused.text(), "The book has changed", "Get a new quote", "ORDER_OVERFILLED")
-	contains(t, buyer.get(buyer.addressWith(refused, "tonnes=")).text(), "Amount 140,200.00 yuan")
+	contains(t, buyer.get(buyer.linkTo(refused, "Get a new quote")).text(), "Amount 140,200.00 yuan")
 }
 
 func TestTicketShowsTheMarketsState(t *testing.T) {

@@ -156,9 +156,6 @@ func TestRowsProvinceConfirms200Companies(t *testing.T) {
 	s = count(approver, approver.get("en/"))
 	s = count(approver, approver.followLink(s, "review?id="))
 	showsEveryCompany(s)
-	if !strings.Contains(s.html, ">Sign and") {
-		s = count(approver, approver.pressButton(s, "Review and"))
-	}
 	for _, receipt := range []shown{count(approver, approver.pressButton(s, "Sign and")), count(clerk, clerk.get(sent.path))} {
 		contains(t, receipt.text(), "Booked")
 		showsEveryCompany(receipt)

@@ -167,7 +167,7 @@ func TestComplianceYearInABrowser(t *testing.T) {
 
 	b.at(firm).click("Surrender 2,366,974 t for 2025")
 	submit()
-	b.at(officer).click("Decide 1 application").shows("cover 2,366,974 t of 2,366,974 t").selectAll()
+	b.at(officer).click("Decide 1 application").shows("cover all 2,366,974 t").selectAll()
 	b.fill("Approve the selected", "").click("Continue")
 	approvedBy(colleague)
 	b.at(firm).click("See and print the compliance certificate").shows("Fulfilled",
@@ -220,7 +220,8 @@ func TestTwoDesksTradeLive(t *testing.T) {
 	order(buyer, "Buy", 700, "79.00", "Order placed")
 	seller.awaitText("Wanted 79.00 700")
 	order(buyer, "Buy", 5000, "79.50", "397,500.00 yuan in total")
-	seller.awaitText("Sell CEA23 5,000 79.50 397,500.00")
+	seller.awaitText("Sell CEA23 5,000 79.50")
+	seller.act("find the amount, which only a narrow window shows", `fills.textContent.includes("397,500.00")`)
 	stayed()
 
 	must(t, n.Server.Shutdown(t.Context()))

@@ -166,7 +166,9 @@ func (in *Input) Attach(field, name string, content []byte) error {
 	if in.Spool == nil {
 		return nil
 	}
-	return in.Spool.add(file.Sha256, content)
+	size, err := in.Spool.Write(content)
+	in.Spool.endFile(file.Sha256, int64(size))
+	return err
 }
 
 // FileNames returns the names of all files by their hexadecimal SHA-256.

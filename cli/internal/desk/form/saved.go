@@ -1,6 +1,7 @@
 package form
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/rand"
 	"encoding/hex"
@@ -63,11 +64,12 @@ const formEntry = "form"
 
 // Get returns a form. Its ID is empty if there is none.
 func (s Store) Get(id string) (saved Saved) {
-	encoded, err := s.Vault.Read(id, formEntry)
+	var encoded bytes.Buffer
+	err := s.Vault.Read(id, formEntry, &encoded)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Saved{}
 	}
-	if err != nil || json.Unmarshal(encoded, &saved) != nil {
+	if err != nil || json.Unmarshal(encoded.Bytes(), &saved) != nil {
 		return Saved{ID: id, Damaged: true}
 	}
 	return saved
@@ -132,7 +134,7 @@ func (s Store) Write(saved *Saved) error {
 	if err != nil {
 		return err
 	}
-	return s.Vault.Write(saved.ID, formEntry, encoded)
+	return s.Vault.Write(saved.ID, formEntry, bytes.NewReader(encoded))
 }
 
 // writeFiles stores the contents that the vault lacks, and returns the entries that the form needs.
@@ -148,13 +150,11 @@ func (s Store) writeFiles(saved *Saved, spool *Spool) (entries []string, err err
 			if s.Vault.Has(saved.ID, sum) {
 				continue
 			}
+			content := io.Reader(bytes.NewReader(f.Content))
 			if f.Content == nil {
-				f.Content, err = io.ReadAll(spool.Content(sum))
-				if err != nil {
-					return nil, err
-				}
+				content = spool.Content(sum)
 			}
-			if err := s.Vault.Write(saved.ID, sum, f.Content); err != nil {
+			if err := s.Vault.Write(saved.ID, sum, content); err != nil {
 				return nil, err
 			}
 		}
@@ -214,10 +214,15 @@ func (s Store) readFile(id, field string, f *Upload, spool *Spool) error {
 	if f.Length == 0 || !inMemory && spool == nil {
 		return nil
 	}
-	content, err := s.Vault.Read(id, hex.EncodeToString(f.Sha256))
-	if err != nil || inMemory {
-		f.Content = content
+	if inMemory {
+		var content bytes.Buffer
+		err := s.Vault.Read(id, hex.EncodeToString(f.Sha256), &content)
+		f.Content = content.Bytes()
 		return err
 	}
-	return spool.add(f.Sha256, content)
+	err := s.Vault.Read(id, hex.EncodeToString(f.Sha256), spool)
+	if err == nil {
+		spool.endFile(f.Sha256, f.Length)
+	}
+	return err
 }

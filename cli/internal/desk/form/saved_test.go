@@ -73,3 +73,20 @@ func TestFilesThatWereNotSavedAreReported(t *testing.T) {
 		s.Cache.Clear() // as the lock does
 	}
 }
+
+// The fixture is in the first stored format, which every later release must open.
+func TestAStoredDraftOpens(t *testing.T) {
+	v, err := vault.Open("testdata/drafts", []byte("secret"), "test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, in := Store{Vault: v, Cache: &Cache{}}, emptyInput(t)
+	all, err := s.All()
+	if err != nil || len(all) != 1 {
+		t.Fatalf("found %v: %v", all, err)
+	}
+	lost := s.Restore(&all[0], in)
+	if lost != nil || all[0].Title != "月度数据" || in.Values.Get("tonnes") != "7" || len(in.Files["f"]) != 1 {
+		t.Errorf("restored %+v from %+v, and lost %v", in, all[0], lost)
+	}
+}

@@ -67,12 +67,6 @@ func (s *Spool) endFile(sum []byte, size int64) {
 	}
 }
 
-func (s *Spool) add(sum, content []byte) error {
-	size, err := s.Write(content)
-	s.endFile(sum, int64(size))
-	return err
-}
-
 // Share adds files of another spool without copying them. It does nothing if either spool is nil.
 func (s *Spool) Share(from *Spool, files ...Upload) {
 	if s == nil || from == nil {

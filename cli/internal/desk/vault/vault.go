@@ -9,12 +9,15 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 
 	"carbonledger/tx/durable"
+
+	"filippo.io/age"
 )
 
 // Vault is the directory of one secret and purpose. A folder's name is a value of crypto/rand.Text.
@@ -72,27 +75,63 @@ func (v *Vault) Has(folder, entry string) bool {
 	return err == nil
 }
 
-// Read decrypts an entry. It fails if the file was changed or moved.
-func (v *Vault) Read(folder, entry string) ([]byte, error) {
+// entryKey wraps the key of an entry's age file, and binds it to the entry's place.
+type entryKey struct {
+	aead  cipher.AEAD
+	place string
+}
+
+func (k entryKey) Wrap(fileKey []byte) ([]*age.Stanza, error) {
+	return []*age.Stanza{{Type: "carbonledger-vault", Body: k.aead.Seal(nil, nil, fileKey, []byte(k.place))}}, nil
+}
+
+func (k entryKey) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
+	if len(stanzas) != 1 {
+		return nil, age.ErrIncorrectIdentity
+	}
+	return k.aead.Open(nil, nil, stanzas[0].Body, []byte(k.place))
+}
+
+// Read decrypts an entry into a writer. It fails if the file was changed or moved.
+func (v *Vault) Read(folder, entry string, to io.Writer) error {
 	if !folderName.MatchString(folder) {
-		return nil, fs.ErrNotExist
+		return fs.ErrNotExist
 	}
-	sealed, err := os.ReadFile(v.path(folder, entry))
+	file, err := os.Open(v.path(folder, entry))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return v.aead.Open(nil, nil, sealed, []byte(folder+"/"+entry))
+	defer file.Close()
+	content, err := age.Decrypt(file, entryKey{v.aead, folder + "/" + entry})
+	if err == nil {
+		_, err = io.Copy(to, content)
+	}
+	return err
 }
 
 // Write adds or replaces an entry atomically.
-func (v *Vault) Write(folder, entry string, content []byte) error {
+func (v *Vault) Write(folder, entry string, content io.Reader) error {
 	if !folderName.MatchString(folder) {
 		return fs.ErrInvalid
 	}
-	if err := os.MkdirAll(filepath.Join(v.dir, folder), 0o700); err != nil {
+	dir := filepath.Join(v.dir, folder)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	return durable.Replace(v.path(folder, entry), v.aead.Seal(nil, nil, content, []byte(folder+"/"+entry)), 0o600)
+	file, err := os.CreateTemp(dir, "")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(file.Name())
+	sealed, err := age.Encrypt(file, entryKey{v.aead, folder + "/" + entry})
+	if err == nil {
+		_, err = io.Copy(sealed, content)
+		err = errors.Join(err, sealed.Close(), file.Sync())
+	}
+	if err := errors.Join(err, file.Close()); err != nil {
+		return err
+	}
+	return errors.Join(os.Rename(file.Name(), v.path(folder, entry)), durable.SyncDirectory(dir))
 }
 
 // Retain deletes all other entries of a folder that has been written.
