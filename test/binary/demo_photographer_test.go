@@ -22,6 +22,8 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/test/process"
+
 	"github.com/chromedp/chromedp"
 )
 
@@ -32,8 +34,8 @@ type photographer struct {
 	lobby, desk, downloads string
 }
 
-// A guide's picture is about as wide as the site's text.
-const guideWidth, coverWidth, pictureHeight = 860, 1280, 1100
+// A guide's picture is a little wider than the site's text.
+const guideWidth, coverWidth, pictureHeight = 1000, 1280, 1100
 
 func (p *photographer) must(err error) {
 	p.t.Helper()
@@ -71,6 +73,8 @@ func (p *photographer) step(verb string, args []string) {
 		p.saveSamples()
 	case "attach": // to a field a saved sample
 		p.must(chromedp.Do(ctx, chromedp.SetUploadFiles(chromedp.CSS("#"+args[0]), []string{filepath.Join(p.downloads, args[1])})))
+	case "widen": // the window
+		p.must(chromedp.Do(ctx, chromedp.EmulateViewport(coverWidth, 720)))
 	case "shoot": // the page's content, under a name
 		p.shoot(ctx, "main", deskBlocks, "roles/"+args[0])
 	case "cover": // the desk's and the site's home pages in a language, for the READMEs
@@ -90,12 +94,19 @@ func (p *photographer) step(verb string, args []string) {
 }
 
 func (p *photographer) load(ctx context.Context, action chromedp.Action[chromedp.Void]) {
-	response, err := chromedp.RunResponse(ctx, action)
-	p.must(err)
+	// chromedp.RunResponse would take the new address of a saved draft for the next page.
+	p.must(chromedp.Do(ctx, script(`window.left = true`), action))
+	var status int
+	process.Until(p.t, "the next page is loaded", func() (err error) {
+		status, err = chromedp.Run(ctx, chromedp.Evaluate[int](`if (window.left || document.readyState !== 'complete') throw 'loading';
+			performance.getEntriesByType('navigation')[0].responseStatus`))
+		return err
+	})
 	text, err := chromedp.Run(ctx, chromedp.Evaluate[string](`document.body.innerText.replace(/\s+/g, ' ')`))
 	p.must(err)
-	if p.t.Log(text); response.Status != http.StatusOK {
-		p.t.Fatalf("status %d", response.Status)
+	p.t.Log(text)
+	if status != http.StatusOK {
+		p.t.Fatalf("status %d", status)
 	}
 }
 

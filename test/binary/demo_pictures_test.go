@@ -25,7 +25,7 @@ var pictureTours = []struct{ party, steps string }{
 	{"practice-filing", "save; click 开始办理; attach sheet-content emissions-2024.xlsx; attach attachments unit-1-2024-12.txt; " +
 		"shoot company-filing; click 下一步" + signStep},
 	{"practice-long", "click 开始办理; set price 97.59; click 下一步" + signStep},
-	{"practice-trader", "click 开始办理; shoot trader; click 下一步" + signStep},
+	{"practice-trader", "widen; click 开始办理; shoot trader; click 下一步" + signStep},
 	{"practice-city", "click 处理2024; pick; set conclusion 属实; shoot city; click 关闭" + signStep},
 	{"verifier", "save; click 提交核查结论; attach File verification.txt; click 下一步; shoot verifier" + signStep +
 		"sit verifier/2" + approveStep + "sit verifier/3" + approveStep},
