@@ -31,7 +31,7 @@ func TestCompanyIsLedThroughItsYear(t *testing.T) {
 	p, officer := n.person("entity-1"), n.person("region")
 	contains(t, p.get("zh/").text(), "请存证2月数据")
 	contains(t, p.get(gridForm).html, `<col span="2"><col class="due">`, "2月 待存证")
-	contains(t, p.get(gridYear).text(), "各月全部存证后开放")
+	contains(t, p.get(gridYear).text(), "全年各月存证后开放")
 	contains(t, p.get("zh/emissions/file/report").text(), "还有11份月度存证未提交")
 
 	question := strings.Repeat("请说明。", 12) + "附盘点记录"

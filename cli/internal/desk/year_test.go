@@ -129,7 +129,8 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	b.at(firm).click("File monthly evidence").typeExampleYear(dir).click("Calculate").shows("Months to file 12")
 	inspect("filing")
 	b.click("Aug").inspect(string(axe), t.ArtifactDir(), "en-month")
-	b.click("Continue").shows("Opens a finding", "Filed later than 40 days", "103,315 104,280 94,625", "month 7 – 210,019", "month 8 – 211,980")
+	b.click("Continue").shows("Opens a finding", "Filed later than 40 days",
+		"103,315 104,280 94,625", "month 7 – 210,019", "month 8 – 211,980")
 	b.inspect(string(axe), t.ArtifactDir(), "en-signing")
 	b.click("Sign and").shows("12 items")
 	b.at(firm).click("Answer the findings", "Answer").fill("Text", "Sorry")

@@ -41,7 +41,8 @@ func savedForms(v *Visit) []page.Block {
 	if len(all) == 0 {
 		return nil
 	}
-	t := v.Table(text("我的草稿（尚未签名）", "Your drafts, not signed yet"), text("表单|保存时间|操作", "Form|Saved|Action"))
+	t := v.Table(text("我的草稿（尚未签名）", "Your drafts, not signed yet"),
+		text("表单|保存时间|操作", "Form|Saved|Action"))
 	for _, saved := range all {
 		if saved.Damaged {
 			t.Row(v.Show(damagedDraft), page.None, discardLink(v, &saved))

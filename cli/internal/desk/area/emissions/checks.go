@@ -94,6 +94,9 @@ func ruleResults(v *core.Visit, results []emission.RuleResult) page.Cell {
 	worst := slices.MaxFunc(results, func(a, b emission.RuleResult) int { return cmp.Compare(a.Severity, b.Severity) })
 	cell := severityTag(v, worst.Severity)
 	for _, r := range results {
+		if r.Severity != worst.Severity {
+			cell.Note += severityTag(v, r.Severity).Text + v.T("：", ": ")
+		}
 		cell.Note += v.T(r.Chinese, term.Capitalize(r.English)) + v.Aside(describeRange(v, r.Detail)) + "\n"
 	}
 	return cell

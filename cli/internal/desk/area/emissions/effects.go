@@ -102,6 +102,9 @@ func monthEffects(v *core.Visit, d *draft.Draft) []page.Block {
 		return nil
 	}
 	blocks := comparedMonths(v, text("各月排放量（吨）", "Emissions by month (t)"), y, months, filingsOf(d))
+	if warning, ok := blocks[0].(*page.Message); ok && d.Preview.Booked {
+		warning.Title = v.T("以下情况已记为问题", "These have opened findings")
+	}
 	if d.Preview.Omitted > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("月份过多，此表可能不完整，请查看排放数据页面。",
 			"This table may lack some months, because there are so many. The company's year has them all.")))

@@ -68,7 +68,7 @@ func yearMilestones(v *core.Visit, y *tx.EmissionYear, primary page.Link) page.B
 		case i < stage:
 			m.Status, m.Tone = v.T("已完成", "Done"), page.Good
 		case i > stage && i == stageOfStep["report"]:
-			m.Status = v.T("各月全部存证后开放", "Opens once all months are filed")
+			m.Status = v.T("全年各月存证后开放", "Opens once the whole year is filed")
 		case i > stage:
 			m.Status = v.T("后续环节", "To come")
 		case awaitsMonthEnd(v, y):
