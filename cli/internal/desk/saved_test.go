@@ -90,6 +90,7 @@ func TestADraftEndsWithItsSignature(t *testing.T) {
 	p := shortFirm(t).person("entity-1")
 	check := p.propose(path, p.get(path).typed(move...)...)
 	p.wantDrafts(1)
+	p.doesNotSee(check, "You have edited")
 	back := p.linkTo(check, "Change")
 	if strings.Contains(back, "Tonnes") {
 		t.Errorf("the browser's history would keep the input: %s", back)
@@ -101,6 +102,7 @@ func TestADraftEndsWithItsSignature(t *testing.T) {
 	// What was typed after the signing page was opened has not been signed.
 	check = p.propose(path, p.get(path).typed(append([]string{"Tonnes", "7"}, move...)...)...)
 	p.autosave(p.get(path), "Tonnes", "8")
+	contains(t, p.get(check.path).text(), "You have edited the form since")
 	contains(t, p.post(check.path).text(), "Booked")
 	contains(t, p.get(path).html, `value="8"`)
 }

@@ -147,6 +147,15 @@ func SaveInput(v *Visit) (address, token string) {
 	return formAddress(v, ""), ""
 }
 
+// InputChanged reports whether a form has been edited since SaveInput.
+func InputChanged(v *Visit, token string) (changed bool) {
+	_ = v.desk.withSaved(func(s form.Store) error { // a locked desk signs nothing
+		changed = s.Changed(token)
+		return nil
+	})
+	return changed
+}
+
 // FinishInput takes a saved form off the list, unless it has changed since. If it became a request, which may be
 // returned, it is kept under that request's ID.
 func FinishInput(v *Visit, token, request string) {

@@ -100,6 +100,13 @@ func (s Store) Of(token string) Saved {
 	return saved
 }
 
+// Changed reports whether a form has a later revision than a token's.
+func (s Store) Changed(token string) bool {
+	_, shown, _ := strings.Cut(token, ".")
+	id, revision, _ := strings.Cut(shown, ".")
+	return cmp.Or(s.Get(id).Revision, revision) != revision
+}
+
 // Save stores an input as a form's new revision, without private keys. If its Files are nil, the form keeps its own.
 func (s Store) Save(saved *Saved, in *Input) error {
 	if saved.Revision == "" {

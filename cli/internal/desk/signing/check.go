@@ -98,6 +98,10 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 		return
 	}
 	sign := &page.Form{Action: v.Link("check/" + d.ID), Back: back, Buttons: SigningButtons(v, d)}
+	if core.InputChanged(v, OriginOf(d).saved) {
+		p.Prepend(&page.Message{Tone: page.Waiting, Title: v.T("您此后又修改过表单，本页不含这些修改。",
+			"You have edited the form since. This page does not include those changes.")})
+	}
 	if d.Revised {
 		p.Prepend(&page.Message{Tone: page.Waiting,
 			Title: v.T("签名页生成后账本已有变动，因此没有签名。请重新核对。",
