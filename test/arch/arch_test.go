@@ -243,7 +243,7 @@ var onlyHome = map[string][]string{
 	"github.com/miekg/pkcs11":                 {"cmd/carbonledger-pkcs11"},
 	"google.golang.org/grpc":                  {"node/api/...", "node"},
 	"github.com/spf13/":                       {"cli/...", "cmd/..."},
-	"filippo.io/age":                          {"tx/keyfile"},
+	"filippo.io/age":                          {"tx/keyfile", "cli/internal/desk/vault"},
 	"github.com/pelletier/go-toml":            {"genesis", "cli", "cli/auditor", "cli/operator", "cli/scenario", "cli/internal/practice", "internal/tomlfile"},
 	"github.com/prometheus/client_golang": {"node", "node/api", "cli/internal/backupmetrics",
 		"cli/internal/expiry", "cli/web", "cli/internal/documents/server"},
