@@ -107,6 +107,7 @@ func (n *network) activate(version uint32, behind *process.Validator) {
 	if behind == nil {
 		n.AwaitVersionKnown(version)
 	} else {
+		n.AwaitVersionKnown(version, behind.Name) // it has just restarted, and may be the one that is asked
 		set = append(set, "--without", behind.Name)
 	}
 	n.Does("ministry", set...).Want(0, "replace release "+releases[version-2].commit)
