@@ -387,6 +387,12 @@ func (v *View) Sessions(after string, limit int) (all []tx.BiddingSession, more 
 	return all, more, err
 }
 
+// UpcomingSessions is Sessions for those that wait for their slot, its end, or their keepers.
+func (v *View) UpcomingSessions(after string, limit int) (all []tx.BiddingSession, more bool, err error) {
+	err = v.marketData(v.public(), func(d market.Data) { all, more = d.UpcomingSessions(after, limit) })
+	return all, more, err
+}
+
 // Alerts are a day's surveillance alerts. After Only, they are those about at least one of its parties, and
 // the name of any other party is empty.
 func (v *View) Alerts(day tx.Day) (all []tx.Alert, err error) {

@@ -61,6 +61,8 @@ func (m *Operation) OrderReference() *string {
 		return &o.AcceptBlock.Reference
 	case *Operation_Bid:
 		return &o.Bid.Reference
+	case *Operation_SealedBid:
+		return &o.SealedBid.Reference
 	}
 	return nil
 }

@@ -51,7 +51,7 @@ func (a *access) hideSeller(s *tx.BiddingSession) (visible bool, err error) {
 		*s = tx.BiddingSession{
 			Session: s.Session, Instrument: s.Instrument, Tonnes: s.Tonnes, Mode: s.Mode, Floor: s.Floor, Ceiling: s.Ceiling,
 			Day: s.Day, Concluded: s.Concluded, Sold: s.Sold, Orders: s.Orders, Applied: s.Applied, LowFloor: s.LowFloor,
-			State: s.State, From: s.From, Until: s.Until, Document: s.Document, NotHeld: s.NotHeld,
+			State: s.State, From: s.From, Until: s.Until, Document: s.Document, NotHeld: s.NotHeld, Seal: s.Seal,
 		}
 	}
 	return whole || s.Day != 0, err

@@ -165,6 +165,7 @@ func (d Data) Session(name string) (tx.BiddingSession, bool) {
 	if s.State == tx.SessionOpen {
 		s.Orders = 0
 	}
+	d.refreshSeal(&s)
 	return s, true
 }
 

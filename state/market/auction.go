@@ -46,6 +46,11 @@ var auctionParameters = []*rule.Parameter{
 		Means: "maximum share of an auction's tonnes that one party may bid for", Source: assumed},
 }
 
+// auctionShare is the most that one party may bid for.
+func auctionShare(x *rule.Tx, s *tx.BiddingSession) tx.Tonnes {
+	return tx.Tonnes(x.ShareOn(parameterAuctionShare, s.Day).Of(int64(s.Tonnes)))
+}
+
 const rangeAuctioned byte = 0x49
 
 var auctionRecords = []rule.Record{

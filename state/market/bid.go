@@ -1,6 +1,8 @@
 package market
 
 import (
+	"slices"
+
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -11,7 +13,7 @@ var bidRules = []*rule.Rule{
 	{
 		Operation: "Bid", Chinese: "竞价申报", English: "sealed bid",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Withdraw("WithdrawOrder").Note("until the slot ends", "限于竞价时段结束前"),
+		WayOut:      bidWayOut,
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "bid {Price} a tonne for {Tonnes} in the session {Session}, as order {Reference} of {party}",
@@ -29,13 +31,17 @@ ministry, auditors and validators can. --reference also names the order, for "or
 		Promise: "Locks the money for a bid during the slot of a scheduled session or an auction. When the slot ends bids are " +
 			"filled by price, then by time, and the last may be filled in part. The feed and public queries show no bid before " +
 			"that.",
-		Reasons: []tx.Reason{
-			tx.UnknownSession, tx.AmountNotPositive, tx.SessionConcluded, tx.WrongEngine, tx.OutsideHours,
-			tx.TradingSuspended, tx.AccountRestricted, tx.SameParty, tx.PriceOutOfLimit, tx.OrderReferenceReused,
-			tx.TooMany, tx.BidOverShare, tx.HoldingLimit, tx.AmountOverflow, tx.InsufficientMoney,
-		},
-		Run: rule.By((*tx.Operation).GetBid, placeBid),
+		Reasons: bidReasons,
+		Run:     rule.By((*tx.Operation).GetBid, placeOpenBid),
 	},
+}
+
+var bidWayOut = wayout.Withdraw("WithdrawOrder").Note("until the slot ends", "限于竞价时段结束前")
+
+var bidReasons = []tx.Reason{
+	tx.UnknownSession, tx.AmountNotPositive, tx.SessionConcluded, tx.WrongEngine, tx.OutsideHours,
+	tx.TradingSuspended, tx.AccountRestricted, tx.SameParty, tx.PriceOutOfLimit, tx.OrderReferenceReused,
+	tx.TooMany, tx.BidOverShare, tx.HoldingLimit, tx.AmountOverflow, tx.InsufficientMoney,
 }
 
 const rangeBidder byte = 0x48
@@ -61,7 +67,10 @@ func bidderOf(x *rule.Tx, session, party string) bidder {
 
 func (b *bidder) put(x *rule.Tx) { x.Set(b.cell, rule.AppendNumbers(nil, b.bids, b.tonnes)) }
 
-func placeBid(x *rule.Tx, o *tx.Bid) *tx.Rejection {
+func placeOpenBid(x *rule.Tx, o *tx.Bid) *tx.Rejection { return placeBid(x, o, nil) }
+
+// placeBid enters a bid. If sealed is not nil, o has its bounds.
+func placeBid(x *rule.Tx, o *tx.Bid, sealed *tx.SealedBid) *tx.Rejection {
 	sessionCell, s := session(x, o.Session)
 	if !sessionCell.Exists() {
 		return rule.About(tx.UnknownSession, o.Session)
@@ -71,6 +80,12 @@ func placeBid(x *rule.Tx, o *tx.Bid) *tx.Rejection {
 	}
 	r := directOrder(x, tx.Bidding, o.Reference, s.Day, s.Instrument)
 	r.Side, r.LimitPrice, r.Quantity, r.Session = tx.Buy, o.Price, o.Tonnes, s.Session
+	if sealed != nil {
+		if n := checkSealed(x, &s, sealed); n != nil {
+			return n
+		}
+		r.Sealed, r.Commitment = true, sealed.Commitment
+	}
 	c, n := unusedReference(x, &r)
 	if n != nil {
 		return n
@@ -80,7 +95,7 @@ func placeBid(x *rule.Tx, o *tx.Bid) *tx.Rejection {
 		return rule.Counted(tx.TooMany, "bids", maxBids, b.bids+1)
 	}
 	if s.Auction {
-		if left := x.ShareOn(parameterAuctionShare, s.Day).Of(int64(s.Tonnes)) - b.tonnes; int64(o.Tonnes) > left {
+		if left := int64(auctionShare(x, &s)) - b.tonnes; int64(o.Tonnes) > left {
 			return rule.Counted(tx.BidOverShare, s.Session, left, o.Tonnes)
 		}
 	}
@@ -93,6 +108,9 @@ func placeBid(x *rule.Tx, o *tx.Bid) *tx.Rejection {
 	b.put(x)
 	s.Orders++
 	x.Set(x.Fresh(sessionOrderKey(x.Key(), s.Session, s.Orders)), []byte(c.Key[1:]))
+	if sealed != nil {
+		x.Set(envelopeOf(x, &r), slices.Clone(sealed.Envelope))
+	}
 	x.SetMessage(sessionCell, &s)
 	return nil
 }
@@ -105,7 +123,7 @@ func checkBid(x *rule.Tx, s *tx.BiddingSession, o *tx.Bid) *tx.Rejection {
 	switch open, now := allowanceMarket.openDay(x), x.Facts.Time; {
 	case s.State == tx.SessionNotHeld:
 		return rule.About(tx.SessionConcluded, s.Session+" was not held")
-	case s.Concluded || ended(x, s.Session), isOver(x, s):
+	case s.Concluded || ended(x, s.Session), isOver(x, s), s.Seal.GetKeysDue() != 0:
 		return rule.About(tx.SessionConcluded, s.Session)
 	case open != 0 && !ledgerMatches(x, tx.Bidding, open):
 		return wrongEngine(tx.Bidding)

@@ -1,6 +1,7 @@
 package market
 
 import (
+	"cmp"
 	"slices"
 
 	"carbonledger/state/book"
@@ -21,7 +22,7 @@ func nextWork(x *rule.Tx) tx.Instant {
 	waiting := schedule(x)
 	next := min(closeTime(x), openTime(x), breakTime(x), phaseTime(x), lapseTime(x), fundingTime(x, waiting))
 	for _, s := range waiting {
-		next = min(next, s.Ends, callOffTime(x, s))
+		next = min(next, cmp.Or(s.KeysDue, s.Ends), callOffTime(x, s), sealTime(x, s))
 	}
 	return next
 }
@@ -70,12 +71,15 @@ func tradingHours(x *rule.Tx, day tx.Day) (from, until tx.Instant) {
 	return day.At(span.from), day.At(span.until)
 }
 
-// closeTime is when the open clock day closes.
+// closeTime is when the open clock day closes. After its hours, it stays open for a session that waits for its keepers.
 func closeTime(x *rule.Tx) tx.Instant {
 	if x.Facts.OpenDay == 0 || !clockDay(x, x.Facts.OpenDay) {
 		return rule.Never
 	}
 	_, until := tradingHours(x, x.Facts.OpenDay)
+	if until <= x.Facts.Time && awaitsKeys(x) {
+		return rule.Never
+	}
 	return until
 }
 

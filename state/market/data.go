@@ -193,9 +193,32 @@ func (d Data) Sessions(after string, limit int) (all []tx.BiddingSession, more b
 		if len(all) == limit {
 			return all, true
 		}
+		d.refreshSeal(&s)
 		all = append(all, *publicSession(s))
 	}
 	return all, false
+}
+
+// UpcomingSessions is Sessions for those that are still in the schedule.
+func (d Data) UpcomingSessions(after string, limit int) (all []tx.BiddingSession, more bool) {
+	for _, waiting := range schedule(d.X) {
+		if waiting.Session <= after {
+			continue
+		}
+		if len(all) == limit {
+			return all, true
+		}
+		s, _ := d.Session(waiting.Session)
+		all = append(all, *publicSession(s))
+	}
+	return all, false
+}
+
+// refreshSeal applies new keepers or a forced recovery, which reach the stored record only when it is next written.
+func (d Data) refreshSeal(s *tx.BiddingSession) {
+	if !s.Concluded {
+		s.Seal = currentSeal(d.X, s)
+	}
 }
 
 // ConcealOrder turns a dry run's refusal into UNKNOWN_ORDER if it is about another party's bid, or an offer between

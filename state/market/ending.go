@@ -75,6 +75,9 @@ func (p *part) endSession(name string, why tx.NotHeldReason) bool {
 		}
 	}
 	p.did(kind, s.Day)
+	if s.Seal.Opened() && !s.Concluded && !progress.Exists() && !p.openBids(&s) {
+		return false
+	}
 	for step(x, &s); e.phase != phaseFinished; step(x, &s) {
 		if p.full() {
 			x.Set(progress, e.encode())

@@ -45,7 +45,7 @@ func eventOfOrder(kind tx.OrderEventKind, r *tx.OrderRecord, tonnes tx.Tonnes) t
 	return tx.OrderEvent{
 		Kind: kind, Party: r.Party, Day: r.Day, Reference: r.Reference, Order: r.Number, Method: r.Kind, Instrument: r.Instrument,
 		Side: r.Side, Price: r.LimitPrice, Tonnes: tonnes, Remaining: remaining(r), Session: r.Session, Counterparty: r.To,
-		Answers: r.Answers,
+		Answers: r.Answers, Sealed: r.Sealed,
 	}
 }
 

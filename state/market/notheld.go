@@ -43,12 +43,12 @@ func missedStart(x *rule.Tx, waiting tx.ScheduledSession) bool {
 	return missedAt(x, waiting) <= x.Facts.Time
 }
 
-// slotRuns finds the sessions whose slots have begun, of one instrument or, with "", of all.
+// slotRuns finds the sessions whose slots are running, of one instrument or, with "", of all.
 func slotRuns(instrument string) interruption {
 	return func(x *rule.Tx, waiting tx.ScheduledSession) bool {
 		x.Meter.Add(priceScheduled)
 		_, s := session(x, waiting.Session)
-		return s.Day.At(s.From) < x.Facts.Time && (instrument == "" || instrument == s.Instrument)
+		return waiting.KeysDue == 0 && s.Day.At(s.From) < x.Facts.Time && (instrument == "" || instrument == s.Instrument)
 	}
 }
 

@@ -368,6 +368,9 @@ func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen, trades ...tx.TradeRec
 func release(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, state tx.OrderState) {
 	r.State = state
 	freePlace(x, r)
+	if r.Sealed {
+		x.Set(envelopeOf(x, r), nil)
+	}
 	unlockPart(x, c, r, r.Quantity-r.Filled)
 }
 

@@ -51,6 +51,7 @@ func runPart(x *rule.Tx) []tx.WorkStep {
 		p.startActivation()
 	}
 	callOff(x, overlapsOutage, tx.NotHeldOutage)
+	p.advanceSeals()
 	endSlots(x, queueEnd)
 	// A settlement without a job began under version 2.
 	if !closing(x) && (closeTime(x) <= x.Facts.Time || settling(x)) {
@@ -96,6 +97,9 @@ func (p *part) runJob(job backlog.Job, totals func() dayTotals) bool {
 		return p.removeOrders(job)
 	case strings.HasPrefix(job.Name, selectionJob):
 		return p.withdrawSelected(job.Name)
+	case strings.HasPrefix(job.Name, slotEndJob):
+		p.did(tx.WorkEndBidding, p.x.Facts.LastDay)
+		return true
 	case job.Name == activationJob:
 		return p.activate()
 	case job.Name == adoptionJob:

@@ -37,8 +37,10 @@ func sharesDay(x *rule.Tx) bool {
 	return x.Version >= venuesSince && tradingDay(x) != 0 && runsCCERBook(x, x.Facts.OpenDay)
 }
 
-// hasClosed reports whether a market's hours are over while the other keeps the day open.
-func (v *venue) hasClosed(x *rule.Tx) bool { return sharesDay(x) && v.closeTime(x) <= x.Facts.Time }
+// hasClosed reports whether a market's hours are over while the other market, or a sealed session, keeps the day open.
+func (v *venue) hasClosed(x *rule.Tx) bool {
+	return (sharesDay(x) || awaitsKeys(x)) && v.closeTime(x) <= x.Facts.Time
+}
 
 func (v *venue) announcedPhase(x *rule.Tx) (*rule.Cell, tx.MarketPhase) {
 	c := x.At(append(rule.DayKey(x.Key(), rangePhase, x.Facts.OpenDay), v.name...))

@@ -90,6 +90,7 @@ func setSchedule(x *rule.Tx, all []tx.ScheduledSession) {
 
 // putSession writes a session whose state has changed, and publishes it.
 func putSession(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession) {
+	s.Seal = currentSeal(x, s)
 	x.SetMessage(c, s)
 	publish(x, tx.MarketEvent{Kind: tx.FeedSession, Day: s.Day, Instrument: s.Instrument, Session: publicSession(*s)})
 }
@@ -312,11 +313,12 @@ func (d *biddingDay) open(s *tx.BiddingSession) bool {
 	return true
 }
 
-// endSlots ends the sessions whose slots are over, by end time and then by name. It returns their days.
+// endSlots ends the sessions whose slots are over and that wait for no keeper, by end time and then by name. It returns
+// their days.
 func endSlots(x *rule.Tx, end func(x *rule.Tx, session string)) (days []tx.Day) {
 	var over, kept []tx.ScheduledSession
 	for _, s := range schedule(x) {
-		if s.Ends <= x.Facts.Time {
+		if s.Ends <= x.Facts.Time && s.KeysDue == 0 {
 			over = append(over, s)
 		} else {
 			kept = append(kept, s)

@@ -12,13 +12,15 @@ import (
 var Subject = rule.Subject{
 	Rules: slices.Concat(marketRules, orderRules, tradeRules, biddingRules, suspendRules, reconcileRules,
 		listedRules, bulkRules, scheduleRules, bidRules, auctionRules, rescheduleRules, extensionRules,
-		applicationRules, amendRules, cancelRules, instrumentRules, withdrawRules),
+		applicationRules, amendRules, cancelRules, instrumentRules, withdrawRules, sealedBidRules, keeperRules),
 	Parameters: slices.Concat(orderParameters, biddingParameters, marketParameters, hoursParameters,
 		engineParameters, directParameters, listedParameters, scheduleParameters, auctionParameters, alertParameters,
-		extensionParameters, applicationParameters, amendParameters, ccerParameters, feeParameters, graceParameters),
+		extensionParameters, applicationParameters, amendParameters, ccerParameters, feeParameters, graceParameters,
+		sealParameters),
 	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
 		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords,
 		indexRecords, adoptionRecords, applicationRecords, eventRecords, feeRecords, ccerRecords, breakRecords, queueRecords,
-		finalRecords, activationRecords, lapseRecords, crossingRecords, outsideRecords, overdueRecords, phaseRecords),
+		finalRecords, activationRecords, lapseRecords, crossingRecords, outsideRecords, overdueRecords, phaseRecords,
+		envelopeRecords),
 	Open: open, Opened: opened, Timer: timer, Business: business,
 }

@@ -167,7 +167,7 @@ func (w *sweep) visitOrder(x *rule.Tx, reference string) {
 	c, r := order(x, w.party, reference)
 	v := venueOf(x, r.Instrument)
 	switch cause := w.grounds.cause(v, r.Side); {
-	case r.State != tx.OrderOpen:
+	case r.State != tx.OrderOpen, isFinalBid(x, &r):
 	case cause != tx.EndCauseUnspecified || w.grounds&groundWithdrawn != 0:
 		endOrder(x, c, &r, cause)
 	case w.grounds&v.removed != 0:

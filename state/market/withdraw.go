@@ -137,7 +137,7 @@ func withdraw(x *rule.Tx, party, reference string) *tx.Rejection {
 		return rule.About(tx.UnknownOrder, name)
 	}
 	// After the end of its day or session, an open order only waits to be booked.
-	if r.State != tx.OrderOpen || r.Day != tradingDay(x) || ended(x, r.Session) {
+	if r.State != tx.OrderOpen || r.Day != tradingDay(x) || ended(x, r.Session) || slotEnded(x, &r) {
 		return rule.About(tx.OrderNotOpen, name)
 	}
 	if backlog.Has(x, adoptionJob) {
@@ -189,7 +189,7 @@ func (p *part) removeOrders(job backlog.Job) bool {
 	for n := progress.Number() + 1; n <= job.Argument; n++ {
 		c, r := orderOfDay(x, x.Facts.LastDay, n)
 		switch market := venueOf(x, r.Instrument).name; {
-		case r.State != tx.OrderOpen:
+		case r.State != tx.OrderOpen, isFinalBid(x, &r):
 		case job.Name == removalJob+market:
 			endOrder(x, c, &r, tx.EndedByRemoval)
 		case job.Name == expiryJob+market:

@@ -40,6 +40,8 @@ type Parameter struct {
 	Fixed func(x *Tx, of string) *tx.Rejection
 	// Check refuses a well-formed value that the state of the ledger does not allow. It may be nil.
 	Check func(*Tx, *tx.SetParameter) *tx.Rejection
+	// CheckGenesis is Check for a value in a genesis document. It may be nil.
+	CheckGenesis func(f *tx.Founding, value string) error
 	// Means is what it does, for people; Source says who decided on the default.
 	Means, Source string
 
@@ -130,6 +132,9 @@ func CheckParameter(f *tx.Founding, name, value string) (wrongName, wrongValue e
 	}
 	if !p.takes(c, of, value) {
 		return nil, fmt.Errorf("%q: use %s", value, p.Values.looks)
+	}
+	if p.CheckGenesis != nil {
+		return nil, p.CheckGenesis(f, value)
 	}
 	return nil, nil
 }

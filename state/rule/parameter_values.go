@@ -47,6 +47,17 @@ func ShareUpTo(percent int64) values {
 // AnAccount is the id of an account.
 var AnAccount = read("the id of an account", func(s string) (string, bool) { return s, ValidID(s) })
 
+// TwoOrThreeAccounts are the ids of different accounts, or "none".
+var TwoOrThreeAccounts = read("the ids of two or three accounts, separated by spaces, or none", func(s string) (string, bool) {
+	ids := strings.Split(s, " ")
+	for i, id := range ids {
+		if !ValidID(id) || slices.Contains(ids[:i], id) {
+			return s, false
+		}
+	}
+	return s, s == "none" || len(ids) == 2 || len(ids) == 3
+})
+
 var (
 	AShare   = read("a share such as 10/100 with terms up to 10000", parseShare)
 	ANumber  = read("a whole number such as 100000", func(s string) (int64, bool) { n, ok := ParseWhole(s); return n, ok && n <= maxWhole })

@@ -39,6 +39,7 @@ type pagedView interface {
 	TapePage(day tx.Day, instrument string, after int64, limit int) (_ []tx.TapeTrade, more bool, reached int64, _ error)
 	OffersPage(instrument string, public bool, after int64, limit int) (_ []tx.BulkOffer, more bool, reached int64, _ error)
 	SessionsPage(after string, limit int) (_ []tx.BiddingSession, more bool, reached string, _ error)
+	UpcomingSessions(after string, limit int) (_ []tx.BiddingSession, more bool, _ error)
 }
 
 // outageView is what the list of outages reads.
@@ -210,6 +211,11 @@ func (h *handlers) ListSessions(ctx context.Context, in *ListSessionsRequest) (*
 	sessions, page, err := api.List(ctx, h.server, in, "", func(v pagedView, cursor string, limit int) ([]tx.BiddingSession, int, string, error) {
 		m := readwork.FromContext(ctx)
 		start, position := m.Resume("sessions", cursor), func(s *tx.BiddingSession) string { return s.Session }
+		if in.Upcoming {
+			all, more, err := v.UpcomingSessions(start.After, pageLimit(m, limit))
+			countItems(m, all)
+			return paged(all, cursor, more, err, position)
+		}
 		all, more, reached, err := v.SessionsPage(start.After, pageLimit(m, limit))
 		if err == nil {
 			results, err = h.results.get(v, all)

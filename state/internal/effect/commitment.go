@@ -50,6 +50,8 @@ func Committed(o *tx.Operation) (c Commitment) {
 	case *tx.RegisterOrder:
 		order, _ := m.Order.Read() // Decode has refused an order that cannot be read
 		return priced(order.Quantity, order.LimitPrice)
+	case *tx.SealedBid:
+		return priced(m.MaxTonnes, m.MaxPrice)
 	case *tx.AmendBidding:
 		return Commitment{cmp.Or(max(m.Tonnes, 0), Unknown), Unknown}
 	case *tx.ApplyBidding:
