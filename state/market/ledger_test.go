@@ -46,6 +46,8 @@ type ledger struct {
 	options state.Options
 	// newest is a view that stays open until the next block.
 	newest *state.View
+	// mostPerPart replaces the constant if it is set.
+	mostPerPart int64
 }
 
 // participant may trade only CCER.
@@ -190,7 +192,7 @@ func (l *ledger) block(transactions ...[]byte) []tx.Receipt {
 	for _, r := range applied.Receipts {
 		timed -= r.Work
 	}
-	if head.ProtocolVersion >= 3 && timed > mostPerPart {
+	if head.ProtocolVersion >= 3 && timed > cmp.Or(l.mostPerPart, mostPerPart) {
 		l.t.Fatalf("block %d has %d units of time-driven work", head.Height+1, timed)
 	}
 	return applied.Receipts
