@@ -101,7 +101,7 @@ var (
 var endCauses = Of[tx.EndCause]{
 	{"restriction", tx.EndedByRestriction}, {"debt", tx.EndedByDebt}, {"freeze", tx.EndedByFreeze}, {"closing", tx.EndedByClosing},
 	{"cancellation", tx.EndedByCancellation}, {"withdrawal", tx.EndedByWithdrawal}, {"lapse", tx.EndedByLapse},
-	{"removal", tx.EndedByRemoval},
+	{"removal", tx.EndedByRemoval}, {"void", tx.EndedAsVoid},
 }
 
 // FileTurns are those whom a CCER file can wait for.

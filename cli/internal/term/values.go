@@ -136,6 +136,7 @@ var market = map[any]Text{
 	tx.EndedByWithdrawal:   {ZH: "因卖方撤回已撤销", EN: "ended: seller withdrew"},
 	tx.EndedByLapse:        {ZH: "因未获排期已失效", EN: "ended: not scheduled in time"},
 	tx.EndedByRemoval:      {ZH: "已由交易机构撤销", EN: "removed by the exchange"},
+	tx.EndedAsVoid:         {ZH: "加密申报无效", EN: "void"},
 
 	tx.TradeRecorded:  {ZH: "收市后交收", EN: "settles at the close"},
 	tx.TradeSettled:   {ZH: "已交收", EN: "settled"},
@@ -152,6 +153,8 @@ var market = map[any]Text{
 	tx.NotHeldOutage:       {ZH: "系统中断", EN: "outage"},
 	tx.NotHeldMarketClosed: {ZH: "未开市", EN: "market closed"},
 	tx.NotHeldSuspended:    {ZH: "暂停交易", EN: "trading suspended"},
+	tx.NotHeldKeeperAbsent: {ZH: "密钥保管方缺席", EN: "keeper absent"},
+	tx.NotHeldRecovery:     {ZH: "强制恢复", EN: "forced recovery"},
 
 	tx.PhaseOpen:    {ZH: "开市", EN: "open"},
 	tx.PhaseBreak:   {ZH: "盘间休市", EN: "break"},
@@ -186,6 +189,7 @@ var market = map[any]Text{
 	tx.EventFailed:     {ZH: "交收失败", EN: "not settled"},
 	tx.EventOffered:    {ZH: "收到报价", EN: "offer received"},
 	tx.EventOfferEnded: {ZH: "报价已结束", EN: "offer ended"},
+	tx.EventOpened:     {ZH: "已开启", EN: "opened"},
 }
 
 // The enumerations of the voluntary market.
