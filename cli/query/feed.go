@@ -110,6 +110,7 @@ func marketEventRecord(e *tx.MarketEvent) (r output.Record) {
 		if reason := notHeldReason(e.Session); reason != "" {
 			r.Add("reason", reason)
 		}
+		addSeal(&r, e.Session)
 	case tx.FeedExtension:
 		r.Add("day", e.Day)
 		r.Add("until", e.Until.String())
@@ -128,7 +129,7 @@ func (q *querying) orderEvents() *cobra.Command {
 		Short: "Order events: placed, filled, withdrawn and more (the party, registry, ministry, auditor)",
 		Long: `Print the order events of PARTY, by default your own, one on each line. They are numbered
 without gaps and are the same on every node, so --after resumes anywhere. With --json, each line
-is a JSON object. The ledger records them from protocol version 3 on.`,
+is a JSON object. The ledger records them from protocol version 3 on. "sealed" marks bounds.`,
 		Example: "  carbonledger query order-events --after 40 --follow --party plant --key plant.key",
 	}
 	return q.stream(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string, after uint64, once bool) error {
@@ -160,6 +161,7 @@ func orderEventRecord(e *tx.OrderEvent) (r output.Record) {
 	addIfSet(&r, "session", e.Session)
 	addIfSet(&r, "counterparty", e.Counterparty)
 	addIfSet(&r, "answers", e.Answers)
+	addIfSet(&r, "sealed", e.Sealed)
 	return r
 }
 

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
@@ -59,6 +60,14 @@ func sessionState(s *tx.BiddingSession) string { return wordsAfter("SESSION_STAT
 
 func notHeldReason(s *tx.BiddingSession) string {
 	return wordsAfter("NOT_HELD_REASON_", s.GetNotHeld())
+}
+
+func addSeal(r *output.Record, s *tx.BiddingSession) {
+	if s.GetSeal() != nil {
+		r.Add("keepers", s.Seal.Parties())
+		r.Add("keys_missing", output.List(term.MissingKeepers(s)))
+		r.Add("keys_due", sometime(s.Seal.KeysDue))
+	}
 }
 
 func (q *querying) board() *cobra.Command {
@@ -239,9 +248,10 @@ func (q *querying) offers(public bool) *cobra.Command {
 func (q *querying) sessions() *cobra.Command {
 	cmd := &cobra.Command{Use: "sessions", Args: cobra.NoArgs, Short: "The bidding sessions and auctions that the ledger runs (anyone)"}
 	cmd.Long = `List the bidding sessions and auctions that the ledger runs.
-"query bidding-applications" lists those without a slot.`
+"query bidding-applications" lists those without a slot. An open session with "keys_due"
+takes no more bids: it waits until then for the keepers in "keys_missing".`
 	columns := []string{"session", "day", "from", "until", "instrument", "tonnes", "mode", "auction", "floor", "ceiling", "state", "sold", "price",
-		"reason"}
+		"reason", "keepers", "keys_missing", "keys_due"}
 	return q.list(cmd, access.Anonymous, "sessions", columns, true,
 		func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 			out, err := marketClient(c).ListSessions(ctx, &marketdata.ListSessionsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -254,7 +264,8 @@ func (q *querying) sessions() *cobra.Command {
 				}
 				t.Row(s.Session, s.Day, s.From.String(), s.Until.String(), s.Instrument, s.Tonnes, choice.BiddingModes.Word(s.Mode),
 					s.Auction, output.Price(s.Floor), output.Price(s.Ceiling), sessionState(&s), s.Sold,
-					output.Price(Mean(out.Result(s.Session).Amount, s.Sold)), notHeldReason(&s))
+					output.Price(Mean(out.Result(s.Session).Amount, s.Sold)), notHeldReason(&s),
+					output.List(s.Seal.Parties()), output.List(term.MissingKeepers(&s)), sometime(s.Seal.GetKeysDue()))
 			}
 			return out.Page, nil
 		})

@@ -22,6 +22,7 @@ func (q *querying) order() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "order PARTY REFERENCE", Args: cobra.ExactArgs(2),
 		Short: "One order and its filled amount (the party, exchanges, registry, ministry, auditor)",
+		Long:  `Show one order. If it is "sealed", its limit and quantity are only upper bounds.`,
 	}
 	return q.one(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		out, err := c.GetOrder(ctx, &api.GetOrderRequest{Party: args[0], Reference: args[1], MinHeight: q.minHeight})
@@ -42,6 +43,7 @@ func (q *querying) order() *cobra.Command {
 		r.Add("instrument", o.Instrument)
 		r.Add("limit", output.Price(o.LimitPrice))
 		r.Add("quantity", o.Quantity)
+		addIfSet(&r, "sealed", o.Sealed)
 		r.Add("filled", o.Filled)
 		r.Add("state", choice.OrderStates.Word(o.State))
 		r.Add("key", o.Key.String())
@@ -170,6 +172,7 @@ exchange, the registry, the ministry and auditors see it before that, and see wh
 			r.Add("reason", notHeldReason(s))
 		}
 		addEndCause(&r, s.EndCause)
+		addSeal(&r, s)
 		return r, nil
 	})
 }

@@ -106,7 +106,7 @@ func (q *querying) openOrders() *cobra.Command {
 	}
 	instrument := cmd.Flags().String("instrument", "", "only this vintage or CCER product")
 	columns := []string{"order", "party", "reference", "kind", "instrument", "side", "price", "tonnes", "filled", "remaining",
-		"fee_locked_yuan", "session", "to", "lapses_at"}
+		"fee_locked_yuan", "session", "to", "lapses_at", "sealed"}
 	return q.list(cmd, access.Named, "orders", columns, true,
 		func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 			out, err := tradingClient(c).ListOpenOrders(ctx, &marketdata.ListOpenOrdersRequest{
@@ -117,7 +117,8 @@ func (q *querying) openOrders() *cobra.Command {
 			}
 			for _, o := range out.Orders {
 				t.Row(o.Number, o.Party, o.Reference, choice.TradeKinds.Word(o.Kind), o.Instrument, choice.Sides.Word(o.Side),
-					output.Price(o.LimitPrice), o.Quantity, o.Filled, o.Quantity-o.Filled, o.FeeLocked, o.Session, o.To, sometime(o.LapsesAt))
+					output.Price(o.LimitPrice), o.Quantity, o.Filled, o.Quantity-o.Filled, o.FeeLocked, o.Session, o.To,
+					sometime(o.LapsesAt), o.Sealed)
 			}
 			return out.Page, nil
 		})

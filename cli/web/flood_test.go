@@ -215,7 +215,7 @@ func (n *flooded) fieldValues() map[string][]any {
 		"Party Entity Applicant Beneficiary Owner Reader":                                                         {"e0", "e2"},
 		"Group Code Methodology Batch Cancellation Facility Reference Session Kind Subject":                       {"none"},
 		"Day From To Until InForce": {floodDay},
-		"Late Registered Open Uncancelled ByBatch Block Walk WithChain Backup Copy Opening": {true},
+		"Late Registered Open Uncancelled ByBatch Block Walk WithChain Backup Copy Opening Upcoming": {true},
 
 		"Height AtHeight":                     {n.receipt.Height - 1},
 		"Project Number Minutes Month Serial": {tx.ProjectNumber(1), uint32(1), int64(1), "2024-01"},

@@ -43,7 +43,8 @@ type tradingPage struct {
 type sessionRow struct {
 	tx.BiddingSession
 	// Price is what the winners paid on average, 0 without winners.
-	Price tx.Fen
+	Price          tx.Fen
+	MissingKeepers []string
 }
 
 func (s *Site) tradingNow(ctx context.Context, a *asked) (any, error) {
@@ -105,7 +106,7 @@ func newestSessions(ctx context.Context, market marketdata.MarketDataClient) (al
 	err = paging.Each(func(cursor string) (api.Page, error) {
 		out, err := market.ListSessions(ctx, &marketdata.ListSessionsRequest{Limit: 500, Cursor: cursor})
 		for _, session := range out.GetSessions() {
-			all = append(all, sessionRow{session, query.Mean(out.Result(session.Session).Amount, session.Sold)})
+			all = append(all, sessionRow{session, query.Mean(out.Result(session.Session).Amount, session.Sold), term.MissingKeepers(&session)})
 		}
 		if readwork.EndedEarly(out.GetPage().Cursor) {
 			shortPages++
@@ -150,6 +151,10 @@ func (l language) Progress(s sessionRow, now tx.Instant) string {
 		return l.T("未成交", "Unsold")
 	case s.Concluded:
 		return l.T("已成交", "Concluded")
+	case s.Seal.Opened():
+		return l.T("正在开启申报", "Opening the bids")
+	case s.Seal.GetKeysDue() != 0:
+		return l.T("等待密钥，截至", "Waiting for keys until ") + l.Clock(s.Seal.KeysDue)
 	case s.State == tx.SessionOpen && now >= s.Day.At(s.From):
 		return l.label(tx.SessionOpen)
 	}

@@ -29,6 +29,14 @@ func Capitalize(s string) string {
 	return strings.ToUpper(s[:size]) + s[size:]
 }
 
+// MissingKeepers lists the keepers for whom a session waits, or through whose absence it was not held.
+func MissingKeepers(s *tx.BiddingSession) []string {
+	if s.Concluded && s.NotHeld != tx.NotHeldKeeperAbsent {
+		return nil
+	}
+	return s.Seal.Awaited()
+}
+
 // Nouns that several screens share.
 var (
 	Account    = Text{ZH: "账户", EN: "account"}
