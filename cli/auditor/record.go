@@ -2,6 +2,7 @@ package auditor
 
 import (
 	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/node/audit"
@@ -65,6 +66,9 @@ func addReport(r *output.Record, a *audit.Report) {
 	addYears(r, a)
 	addTotals(r, a)
 	r.Add("outages", outages(a.Outages))
+	if len(a.Sealed) > 0 {
+		r.Add("sealed_sessions", sealedSessions(a.Sealed))
+	}
 	if a.Conservation == nil {
 		r.Add("conservation", output.Missing("not added up: the audit ended before"))
 		return
@@ -137,6 +141,18 @@ func addTotals(r *output.Record, a *audit.Report) {
 	r.Add("ccer_trading", trading)
 	r.Add("fees", fees)
 	r.Add("corrections", corrections)
+}
+
+func sealedSessions(all []audit.SealedSession) (rows []output.Record) {
+	for _, slot := range all {
+		s := &slot.Session
+		rows = append(rows, output.Record{
+			Names: []string{"session", "day", "was_held", "bids_opened", "bids_void", "sold", "keepers", "absent"},
+			Values: []any{s.Session, s.Day, s.State == tx.SessionEnded, slot.Opened, slot.Void, s.Sold,
+				s.Seal.Parties(), output.List(term.MissingKeepers(s))},
+		})
+	}
+	return rows
 }
 
 func outages(all []tx.Outage) []output.Record {

@@ -83,6 +83,10 @@ var reportSections = []struct {
 	{id: "recovery", title: bilingual.Text{ZH: "灾难恢复演练", EN: "Recovery drills"}, note: bilingual.Text{
 		ZH: "账本所载的演练，均由注册登记机构登记、审计人联署。", EN: "Each drill was recorded on the ledger by the registry, and cosigned by the auditor.",
 	}, names: []string{"drills"}},
+	{id: "sealed", title: bilingual.Text{ZH: "加密申报", EN: "Bids sealed to keepers"}, note: bilingual.Text{
+		ZH: "在本次执行的记录中结束的场次。已举行的，由审计重新开启申报并计算成交结果。",
+		EN: "Sessions that ended in this run's entries. For each that was held, the audit opened the bids and computed the award.",
+	}, names: []string{"sealed_sessions"}},
 	{id: "stops", title: bilingual.Text{ZH: "服务中断", EN: "Outages"}, note: bilingual.Text{
 		ZH: "账本超过两分钟未产生区块的时段，自协议版本3起记录。", EN: "Periods of more than two minutes without a block, recorded from protocol version 3 on.",
 	}, names: []string{"outages"}},
@@ -175,6 +179,10 @@ var reportNames = map[string]bilingual.Text{
 	"outages": {}, "number": {ZH: "序号", EN: "Number"}, "from": {ZH: "自（UTC+8）", EN: "From (UTC+8)"},
 	"until":   {ZH: "至（UTC+8）", EN: "Until (UTC+8)"},
 	"seconds": {ZH: "时长（秒）", EN: "Seconds"}, "first_height": {ZH: "其后首个区块", EN: "First block after it"}, "last_height": {ZH: "时间追平的区块", EN: "Caught up at height"},
+
+	"sealed_sessions": {}, "session": {ZH: "场次", EN: "Session"}, "sold": {ZH: "成交量（吨）", EN: "Sold (t)"},
+	"bids_opened": {ZH: "已开启的有效申报", EN: "Opened and valid"}, "bids_void": {ZH: "无效申报", EN: "Void"},
+	"keepers": {ZH: "密钥保管方", EN: "Keepers"}, "absent": {ZH: "缺席方", EN: "Absent"}, "was_held": {ZH: "举行", EN: "Held"},
 
 	"epochs": {}, "day": {ZH: "日期", EN: "Day"}, "records": {ZH: "记录数", EN: "Records"},
 

@@ -82,8 +82,9 @@ func TestPages(t *testing.T) {
 	ctx := browsertest.Start(t)
 	axe := axeSource(t)
 	pictures := t.ArtifactDir()
-	open := site(t, openMarket(t))
+	open, sealed := site(t, openMarket(t)), site(t, sealedMarket(t).Solo)
 	for _, lang := range []string{"", "/en"} {
+		look(t, ctx, sealed+lang+"/trading", axe, filepath.Join(pictures, "sealed market"+strings.ReplaceAll(lang, "/", "_")))
 		look(t, ctx, open+lang+"/trading", axe, filepath.Join(pictures, "open market"+strings.ReplaceAll(lang, "/", "_")))
 	}
 	for _, p := range []struct{ path, shows string }{

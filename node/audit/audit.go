@@ -104,6 +104,8 @@ type Report struct {
 	Drills []tx.DrillRecord
 	// Outages are those that the whole ledger records, oldest first.
 	Outages []tx.Outage
+	// Sealed are the slots with keepers that were awarded or not held in the entries from Resumed on.
+	Sealed []SealedSession
 	// Epochs are those of the whole ledger, in order of height.
 	Epochs []Epoch
 	// Log is the one that was audited, Checkpoint its signed note, and Cosigned
@@ -198,6 +200,8 @@ type auditor struct {
 	unread []error
 	// end is the newest block that was executed and compared.
 	end tx.Head
+	// feedStart is the size of the market feed before this run.
+	feedStart uint64
 	// records of the block that is being put together, and blocks that wait for
 	// execution with their records.
 	records []*tx.OutcomeRecord
@@ -292,7 +296,7 @@ func (a *auditor) run(ctx context.Context, logs []Log) error {
 	if updated, err := a.o.Policy.Updated(earlier.note); err == nil && earlier.Origin == a.o.Policy.Origin() {
 		a.o.Policy = updated // keys that an earlier audit saw replaced cannot extend the log
 	}
-	if a.report.Resumed, err = a.size(); err != nil {
+	if a.report.Resumed, a.feedStart, err = a.size(); err != nil {
 		return err
 	}
 	a.report.Since = max(1, min(a.report.Resumed, earlier.Size))
@@ -350,7 +354,7 @@ func (a *auditor) follow(ctx context.Context, heads []head) (best int, err error
 		}
 		h := &heads[best]
 		a.report.Log, a.report.Checkpoint, a.report.Cosigned = h.log.Name(), h.note, h.cosigned
-		since, err := a.size()
+		since, _, err := a.size()
 		if err != nil {
 			return best, err
 		}
@@ -396,14 +400,15 @@ func (a *auditor) evidence(heads []head) error {
 	return nil
 }
 
-// size of the auditor's own log.
-func (a *auditor) size() (uint64, error) {
+// size of the auditor's own log, and of its market feed.
+func (a *auditor) size() (entries, events uint64, err error) {
 	v, err := a.ledger.View()
 	if err != nil {
-		return 0, fmt.Errorf("audit: %w", err)
+		return 0, 0, fmt.Errorf("audit: %w", err)
 	}
 	defer v.Close()
-	return v.LogSize(), nil
+	_, events, err = v.MarketEvents(0, 0)
+	return v.LogSize(), events, err
 }
 
 // conclude compares the auditor's own tree with every checkpoint, of which the one
@@ -457,7 +462,7 @@ func (a *auditor) conclude(ctx context.Context, heads []head, best int, earlier 
 		return errors.Join(d, a.evidence(heads))
 	}
 	if a.report.Epochs, err = epochs(v); err == nil {
-		err = a.report.addYears(v)
+		err = errors.Join(a.report.addYears(v), a.report.addSealed(v, a.feedStart))
 	}
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)

@@ -19,13 +19,14 @@ type ccerLedger struct {
 	history
 	t      *testing.T
 	ledger *state.Ledger
+	fs     vfs.FS
 	// dir keeps the state of the audit that resumes.
 	dir  string
 	sent int
 }
 
 func newCCERLedger(t *testing.T, version uint32, parameters map[string]string) *ccerLedger {
-	l := &ccerLedger{history: history{f: founding()}, t: t, dir: t.TempDir()}
+	l := &ccerLedger{history: history{f: founding()}, t: t, fs: vfs.NewMem(), dir: t.TempDir()}
 	l.f.ProtocolVersion, l.f.ScriptClock = version, true
 	for _, p := range []tx.OpenAccount{
 		{Id: "clock", Role: tx.Timekeeper}, {Id: "court", Role: tx.Court}, {Id: "exchange", Role: tx.Exchange},
@@ -39,7 +40,7 @@ func newCCERLedger(t *testing.T, version uint32, parameters map[string]string) *
 		l.f.Parameters = append(l.f.Parameters, tx.SetParameter{Name: name, Value: value, From: l.f.Start.Day()})
 	}
 	var err error
-	l.ledger, err = state.Open("ledger", l.f, tx.NewVerifier(l.f.Hash), state.Options{FS: vfs.NewMem()})
+	l.ledger, err = state.Open("ledger", l.f, tx.NewVerifier(l.f.Hash), state.Options{FS: l.fs})
 	must(t, err)
 	t.Cleanup(func() { must(t, l.ledger.Close()) })
 	l.does("ccer-registry", &tx.RegisterReduction{Batch: "wind", Project: "Wind", To: "e0", Tonnes: 10_000, Document: "d"})

@@ -18,7 +18,8 @@ func init() {
 	maps.Copy(headings, map[string]string{
 		"operations.position": "交易内序号", "operation": "操作", "operations.party": "提交账户", "operations.subject": "所涉账户",
 		"operations.counterparty": "另一所涉账户", "operations.yuan": "金额（元）", "signers": "签名人（账户/人员）",
-		"fields": "全部字段（JSON）",
+		"fields": "全部字段（JSON）", "sealed_bid": "加密申报状态",
+		"opened_tonnes": "真实数量（吨）", "opened_price_yuan": "真实单价（元/吨）",
 	})
 }
 
@@ -36,14 +37,17 @@ type operation struct {
 	Year         *ordinal `parquet:"year,optional"`
 	Instrument   string   `parquet:"instrument,dict"`
 	// Tonnes and Yuan are empty in a rejected transaction and in the refusal of an application, so that a sum omits them.
-	Tonnes    *tx.Tonnes `parquet:"tonnes,optional"`
-	Yuan      *tx.Fen    `parquet:"yuan,decimal(2:18)"`
-	Price     *tx.Fen    `parquet:"price_yuan,decimal(2:18)"`
-	Document  string     `parquet:"document"`
-	Reference string     `parquet:"reference"`
-	Files     string     `parquet:"files"`
-	Signers   string     `parquet:"signers,dict"`
-	Fields    string     `parquet:"fields"`
+	Tonnes       *tx.Tonnes `parquet:"tonnes,optional"`
+	Yuan         *tx.Fen    `parquet:"yuan,decimal(2:18)"`
+	Price        *tx.Fen    `parquet:"price_yuan,decimal(2:18)"`
+	Document     string     `parquet:"document"`
+	Reference    string     `parquet:"reference"`
+	Files        string     `parquet:"files"`
+	Signers      string     `parquet:"signers,dict"`
+	Fields       string     `parquet:"fields"`
+	SealedBid    string     `parquet:"sealed_bid,dict"`
+	OpenedTonnes *tx.Tonnes `parquet:"opened_tonnes,optional"`
+	OpenedPrice  *tx.Fen    `parquet:"opened_price_yuan,decimal(2:18)"`
 }
 
 func (e *export) operations() error {
@@ -71,6 +75,9 @@ func (e *export) operationsOf(t *logged, take func(operation) error) error {
 			signers = ownSigners
 		}
 		row, err := operationRow(record.Receipt, done, signers)
+		if err == nil && row.Accepted && done.GetSealedBid() != nil {
+			err = e.addOpening(&row, done.GetSealedBid())
+		}
 		if err != nil {
 			return err
 		}
@@ -79,6 +86,18 @@ func (e *export) operationsOf(t *logged, take func(operation) error) error {
 		}
 	}
 	return nil
+}
+
+// addOpening adds what has become of a bid's envelope. Only an opened bid has its true terms.
+func (e *export) addOpening(row *operation, bid *tx.SealedBid) error {
+	r, _, err := e.v.Order(row.Party, bid.Reference)
+	row.SealedBid = "sealed"
+	if r.EndCause == tx.EndedAsVoid {
+		row.SealedBid = "void"
+	} else if !r.Sealed {
+		row.SealedBid, row.OpenedTonnes, row.OpenedPrice = "opened", &r.Quantity, &r.LimitPrice
+	}
+	return err
 }
 
 // operationRow finds the columns by the names and types of the message's fields, so a new operation needs no code.

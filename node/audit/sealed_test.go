@@ -1,0 +1,133 @@
+package audit_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"carbonledger/internal/envelope"
+	"carbonledger/node/audit"
+	"carbonledger/state"
+	"carbonledger/tx"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+const sealedDay tx.Day = 20240102
+
+// sealedAuction announces the auction A for 13:00 to 13:10, kept by the registry and the exchange.
+func sealedAuction(t *testing.T) *ccerLedger {
+	l := newCCERLedger(t, 4, map[string]string{
+		"engine.day": "ledger", "engine.bidding": "ledger", "bidding.notice": "0", "bidding.fund": "0",
+		"bidding.keepers": "registry exchange",
+	})
+	l.does("bank", &tx.Deposit{Party: "e0", Amount: 1e9})
+	l.does("ministry", &tx.AnnounceAuction{
+		Session: "A", Instrument: "CEA22", Tonnes: 100_000, Reserve: 6000, Day: sealedDay, From: 780, Until: 790, Document: "d",
+	}, "ministry", "ministry/2", "registry", "registry/2")
+	l.publishKeys()
+	l.does("clock", &tx.SetClock{Time: sealedDay.At(780)})
+	return l
+}
+
+func (l *ccerLedger) auction() tx.BiddingSession {
+	v, err := l.ledger.View()
+	must(l.t, err)
+	s, _, err := v.Session("A")
+	must(l.t, err, v.Close())
+	return s
+}
+
+func (l *ccerLedger) publishKeys() {
+	seal := l.auction().Seal
+	for _, keeper := range seal.Parties() {
+		public, _ := envelope.SlotKeys(nil, seal.Slot, keeper)
+		l.does(keeper, &tx.PublishSlotKey{Session: "A", Slot: seal.Slot, PublicKey: public})
+	}
+}
+
+// reveal ends the slot. Two empty blocks follow the keys: one for the award, and one that states its effects.
+func (l *ccerLedger) reveal(keepers ...string) {
+	s := l.auction()
+	l.does("clock", &tx.SetClock{Time: s.Day.At(s.Until)})
+	for _, keeper := range keepers {
+		_, private := envelope.SlotKeys(nil, s.Seal.Slot, keeper)
+		l.does(keeper, &tx.RevealSlotKey{Session: "A", Slot: s.Seal.Slot, PrivateKey: private})
+	}
+	extend(l.t, l.ledger, nil)
+	extend(l.t, l.ledger, nil)
+}
+
+func (l *ccerLedger) sealBid(reference string, price tx.Fen) {
+	seal := l.auction().Seal
+	bid := &tx.SealedBid{Reference: reference, Session: "A", MaxPrice: 9000, MaxTonnes: 2000, Seal: seal.Digest()}
+	must(l.t, envelope.Seal(seal, "e0", bid, tx.BidTerms{Price: price, Tonnes: 1000}))
+	l.does("e0", bid)
+}
+
+func (l *ccerLedger) auditIn(dir string) (*audit.Report, error) {
+	l.read(l.t, l.ledger)
+	l.note = l.checkpoint("n1", "n2")
+	return audit.Run(l.t.Context(), []audit.Log{&l.history}, audit.Options{Founding: l.f, Policy: policy(l.t), Dir: dir})
+}
+
+func (l *ccerLedger) wantSealed(dir string, want ...string) {
+	l.t.Helper()
+	r, err := l.auditIn(dir)
+	must(l.t, err)
+	var got []string
+	for _, s := range r.Sealed {
+		got = append(got, fmt.Sprintf("%d opened, %d void, %d t, absent %v", s.Opened, s.Void, s.Session.Sold, s.Session.Seal.Awaited()))
+	}
+	if !slices.Equal(got, want) {
+		l.t.Errorf("from entry %d: got %q, want %q", r.Resumed, got, want)
+	}
+}
+
+func TestSealedSessionsOfOneRun(t *testing.T) {
+	const notHeld, held = "0 opened, 0 void, 0 t, absent [exchange]", "2 opened, 1 void, 2500 t, absent []"
+	l := sealedAuction(t)
+	l.sealBid("lapses", 7000)
+	l.reveal("registry")
+	l.wantSealed(l.dir)
+	l.does("clock", &tx.SetClock{Time: sealedDay.At(795)})
+	l.does("ministry", &tx.RescheduleAuction{Session: "A", Day: sealedDay, From: 840, Until: 850, Document: "again"},
+		"ministry", "ministry/2", "registry", "registry/2")
+	l.publishKeys()
+	l.does("clock", &tx.SetClock{Time: sealedDay.At(840)})
+	l.sealBid("first", 7000)
+	l.sealBid("second", 7100)
+	l.sealBid("above-bound", 9001)
+	l.sealBid("withdrawn", 7200)
+	l.does("e0", &tx.WithdrawOrder{Reference: "withdrawn"})
+	l.does("e0", &tx.Bid{Reference: "open", Session: "A", Price: 7000, Tonnes: 500})
+	l.wantSealed(l.dir, notHeld)
+	l.reveal("registry", "exchange")
+	l.wantSealed(l.dir, held)
+	l.wantSealed(l.dir)
+	l.wantSealed(t.TempDir(), notHeld, held)
+}
+
+// TestForgedAwardFails lets the validators drop an envelope, so that they declare a valid bid void and sign the result.
+func TestForgedAwardFails(t *testing.T) {
+	l := sealedAuction(t)
+	l.sealBid("best", 8000)
+	l.sealBid("other", 7000)
+	must(t, l.ledger.Flush(), l.ledger.Close())
+	db, err := pebble.Open("ledger", &pebble.Options{FS: l.fs, FormatMajorVersion: pebble.FormatNewest})
+	must(t, err)
+	must(t, db.Delete([]byte("\xdde0\x00best"), pebble.Sync), db.Flush(), db.Close())
+	l.ledger, err = state.Open("ledger", l.f, tx.NewVerifier(l.f.Hash), state.Options{FS: l.fs})
+	must(t, err)
+	l.reveal("registry", "exchange")
+	if sold := l.auction().Sold; sold != 1000 {
+		t.Fatalf("the forgers sold %d t, want only the other bid's 1000", sold)
+	}
+	r, err := l.auditIn(l.dir)
+	var d *audit.Difference
+	if !errors.As(err, &d) || !strings.Contains(d.What, "the effects of this block differ") || len(r.Sealed) > 0 {
+		t.Errorf("the audit ends with %v, and reports %+v", err, r.Sealed)
+	}
+}
