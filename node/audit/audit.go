@@ -124,12 +124,6 @@ type Report struct {
 	Evidence string
 }
 
-// LogSize is the size of a log's checkpoint.
-type LogSize struct {
-	Log  string
-	Size uint64
-}
-
 // Epoch is a re-executed block that left a state root.
 type Epoch struct {
 	state.Epoch

@@ -12,6 +12,12 @@ import (
 	"carbonledger/tx/proof"
 )
 
+// LogSize is the size of a log's checkpoint.
+type LogSize struct {
+	Log  string
+	Size uint64
+}
+
 // head is a log's checkpoint.
 type head struct {
 	proof.Checkpoint
