@@ -131,3 +131,31 @@ func TestForgedAwardFails(t *testing.T) {
 		t.Errorf("the audit ends with %v, and reports %+v", err, r.Sealed)
 	}
 }
+
+// TestDelayedCloseReachesTheStatement has a day that stays open after its hours, until the keys arrive.
+func TestDelayedCloseReachesTheStatement(t *testing.T) {
+	l := sealedAuction(t)
+	l.does("clock", &tx.SetClock{Time: sealedDay.At(790)})
+	l.does("clock", &tx.SetClock{Time: sealedDay.At(795)})
+	l.does("ministry", &tx.RescheduleAuction{Session: "A", Day: sealedDay, From: 890, Until: 900, Document: "again"},
+		"ministry", "ministry/2", "registry", "registry/2")
+	l.publishKeys()
+	l.does("clock", &tx.SetClock{Time: sealedDay.At(890)})
+	l.sealBid("wins", 7000)
+	l.reveal("registry", "exchange")
+	l.read(t, l.ledger)
+	v, err := l.ledger.View()
+	must(t, err)
+	defer v.Close()
+	var settled []tx.SettledTrade
+	for _, entry := range l.entries[1:] {
+		record, err := tx.DecodeRecord(entry)
+		must(t, err)
+		trades, err := v.SettledTrades("e0", record, nil)
+		must(t, err)
+		settled = append(settled, trades...)
+	}
+	if len(settled) != 1 || settled[0].Trade.Amount != 1000*7000 || len(settled[0].Signers) == 0 {
+		t.Errorf("the statement has %+v, want one signed trade at the true terms", settled)
+	}
+}
