@@ -34,13 +34,14 @@ def stream(*numbers: int, tail: str = "", aborted: bool = False) -> bytes:
 
 
 class Fake(ThreadingHTTPServer):
-    """Answers Status by itself. Any other request gets the script's next raw response, and then none."""
+    """Answers Status and GetSession by itself. Any other request gets the script's next raw response, and then none."""
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
         self.url, self.genesis = f"http://127.0.0.1:{self.server_port}", GENESIS
         self.script: list[bytes | Callable[[bytes], bytes]] = []
         self.head = tx.Head(protocol_version=4)
+        self.session = tx.BiddingSession(day=20250303)
         self.paths: list[str] = []
         self.bodies: list[bytes] = []
         self.tokens: list[str] = []
@@ -57,6 +58,9 @@ class Handler(BaseHTTPRequestHandler):
             head = tx.Head(chain=tx.ChainInfo(genesis_hash=fake.genesis.hash))
             head.MergeFrom(fake.head)
             self.wfile.write(answer(api.StatusResponse(head=head)))
+            return
+        if self.path.endswith(api.GetSession.path):
+            self.wfile.write(answer(api.GetSessionResponse(session=fake.session)))
             return
         fake.paths.append(self.path)
         fake.bodies.append(body)

@@ -55,11 +55,12 @@ def submit(client: Client, *operations: Message) -> tx.Receipt:
 class Network:
     """Three validators on an open trading day with fees. entity-1 and entity-2 each have UNITS and MONEY."""
 
-    def __init__(self, directory: Path, cleanup: ExitStack, version: int = 0) -> None:
+    def __init__(self, directory: Path, cleanup: ExitStack, version: int = 0, keepers: str = "") -> None:
         self.dir, self._cleanup = directory / "net", cleanup
         flags = "--all 3 --clock script --start 2025-03-03T13:00:00+08:00 --instrument CEA23:2023:70.00"
         flags += " --instrument CEA22:2022:70.00"
-        run("carbonledger", "init", "--dir", self.dir, *flags.split(), *(f"--parameter={p}" for p in PARAMETERS))
+        parameters = [*PARAMETERS, f"bidding.keepers={keepers}"] if keepers else PARAMETERS
+        run("carbonledger", "init", "--dir", self.dir, *flags.split(), *(f"--parameter={p}" for p in parameters))
         if version:
             document = self.dir / "genesis.toml"
             document.write_text(

@@ -1,5 +1,6 @@
 """The trading calls against a scripted server, and with bad arguments."""
 
+import sys
 import time
 from collections.abc import Callable, Iterator
 from datetime import date, datetime, timedelta
@@ -12,6 +13,7 @@ import pytest
 from carbonledger import (
     ApiError,
     Client,
+    Error,
     Key,
     OutcomeUnknown,
     Position,
@@ -39,6 +41,15 @@ CALLS: list[Callable[[Client], object]] = [
 def client(fake: Fake, tmp_path: Path) -> Iterator[Client]:
     with Client(GENESIS, fake.url, "firm", KEY, pending=tmp_path) as client:
         yield client
+
+
+def test_sealing_names_the_missing_library(fake: Fake, client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(sys.modules, "cryptography.hazmat.primitives.hpke", None)
+    seal = tx.SessionSeal(slot=b"slot", keepers=[tx.SlotKeeper(party="bank", public_key=bytes(32))])
+    fake.session = tx.BiddingSession(ceiling=9000, seal=seal)
+    with pytest.raises(Error, match="install cryptography>=48"):
+        client.bid("D-7", 1, "70.00")
+    assert not fake.paths
 
 
 def sent(body: bytes) -> Transaction:

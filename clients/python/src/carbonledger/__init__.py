@@ -25,6 +25,7 @@ from ._policy import Policy
 from ._position import OpenOrder, Portfolio, Position
 from ._preview import Figure, Preview
 from ._receipt import Proof
+from ._sealed import bid_terms
 from ._trading import Client, DryRun
 from ._transaction import Transaction, prepare
 from ._wire import has_unknown_parts
@@ -60,6 +61,7 @@ __all__ = [
     "VersionNotActive",
     "VoidReceipt",
     "api",
+    "bid_terms",
     "fen",
     "has_unknown_parts",
     "market",

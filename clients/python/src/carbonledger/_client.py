@@ -356,6 +356,22 @@ class Connection:
         self._saw(getattr(getattr(response, "page", response), "height", 0))
         return response
 
+    def _agreed_session(self, name: str) -> tx.BiddingSession:
+        """Compares a session among the validators, because one could name its own keys. An unknown one is empty."""
+        request = api.GetSessionRequest(session=name).SerializeToString()
+
+        def read(headers: dict[str, str], endpoint: Endpoint, timeout: float) -> tx.BiddingSession:
+            try:
+                return post(endpoint, api.GetSession.path, request, api.GetSessionResponse, headers, timeout).session
+            except ApiError as error:
+                if error.reason != "NOT_FOUND":
+                    raise
+                return tx.BiddingSession()
+
+        first = self._cluster.call(partial(read, LINEARIZABLE))
+        ask = partial(read, {"Carbonledger-Allow-Stale": "true"})  # or an election would silence the others
+        return self._cluster.agreed(first, ask, lambda s: s.seal.slot and (s.seal, s.floor, s.ceiling, s.auction))
+
     def _signers(self, cosigners: Sequence[Signer]) -> list[Signer]:
         if self._signer is None:
             raise ValueError("this client cannot sign: create it with a party and a signer")

@@ -6,6 +6,7 @@ import random
 import threading
 import time
 from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
+from contextlib import suppress
 from http.client import HTTPResponse
 from typing import TypeVar
 from urllib.parse import urlencode
@@ -61,6 +62,19 @@ class Cluster:
                 self._current = endpoint
                 return result
         raise Unavailable("the client is closed")
+
+    def agreed(self, first: T, attempt: Callable[[Endpoint, float], T], key: Callable[[T], object]) -> T:
+        """Returns an answer whose key most validators give, or else all that answer: two, unless the key is empty."""
+        keys = []
+        for endpoint in sorted(self._endpoints, key=lambda e: e is not self._current):
+            with suppress(Broken, ApiError):
+                answer = attempt(endpoint, self._attempt) if len(self._endpoints) > 1 else first
+                keys.append(key(answer))
+                if 2 * keys.count(key(answer)) > len(self._endpoints):
+                    return first if key(first) == key(answer) else answer
+        if all(k == key(first) for k in keys) and (not key(first) or len(keys) > 1):
+            return first
+        raise Unavailable("too few validators agree on the keepers' keys: try again, or name more validators")
 
     def follow(
         self,

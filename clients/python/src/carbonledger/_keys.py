@@ -88,10 +88,13 @@ def signature(signer: Signer, message: bytes) -> bytes:
 
 def salt(signer: Signer, genesis: Genesis, party: str, reference: str) -> bytes:
     """Derives the salt as the command line does, so that the same request has the same bytes again."""
+    return hmac.digest(salt_secret(signer), genesis.message("salt", f"{party}\0{reference}".encode()), "sha256")[:16]
+
+
+def salt_secret(signer: Signer) -> bytes:
     if signer.public_key.scheme != tx.KeyScheme.ED25519:
         return os.urandom(16)  # SM2 signatures are randomized, so they yield no repeatable secret
-    secret = signer._seed if isinstance(signer, Key) else signature(signer, b"carbonledger/salt/v1\0")
-    return hmac.digest(secret, genesis.message("salt", f"{party}\0{reference}".encode()), "sha256")[:16]
+    return signer._seed if isinstance(signer, Key) else signature(signer, b"carbonledger/salt/v1\0")
 
 
 class Tokens:

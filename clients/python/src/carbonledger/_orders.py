@@ -2,7 +2,7 @@
 
 import uuid
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from decimal import Decimal
@@ -40,6 +40,7 @@ class Order:
     fills: tuple[market.Fill, ...]
     booking: market.Booking
     receipt: tx.Receipt = field(repr=False)
+    code: str = field(default="", repr=False)
 
 
 class Request:
@@ -50,10 +51,12 @@ class Request:
     ) -> None:
         self.now, self.day, self.expiry = now, day_at(now), deadline("expiry", expiry, now)
         self.reference = uuid.uuid4().hex if reference is None else reference
-        self.cosigners = cosigners
+        self.cosigners, self.code = cosigners, ""
 
 
 class Orders(ABC, Generic[Placed, Withdrawn]):
+    new_bid: Callable[..., tuple[Message, str]]
+
     def place(
         self,
         instrument: str,
@@ -111,15 +114,21 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
         tonnes: int,
         price: Decimal | str,
         *,
+        max_price: Decimal | str | None = None,
+        max_tonnes: int = 0,
+        seal: bool = True,
         reference: str | None = None,
         expiry: datetime | timedelta = _EXPIRY,
         cosigners: Sequence[Signer] = (),
     ) -> Placed:
-        """Makes a sealed bid in a bidding session or an auction. The other arguments are as in `place`."""
+        """Bids in a session or an auction, sealed to its keepers unless `seal` is False. See `new_bid` and `place`."""
         order = tx.Bid(session=session, tonnes=_tonnes(tonnes), price=fen(price))
         request = Request(self._now(), reference, expiry, cosigners)
         order.reference = request.reference
-        return self._order(request, order)
+        if seal is False and not (max_price or max_tonnes):
+            return self._order(request, order)
+        operation, request.code = self.new_bid(order, max_price, _tonnes(max_tonnes))
+        return self._order(request, operation)
 
     def withdraw(
         self,

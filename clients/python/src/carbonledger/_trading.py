@@ -3,15 +3,20 @@
 import time
 from collections.abc import Generator
 from contextlib import closing
+from dataclasses import replace
+from decimal import Decimal
 
 from google.protobuf.message import Message
 
 from . import api, market, tx
 from ._client import LINEARIZABLE, SILENCE, Answer, Connection
-from ._errors import NotSubmitted, RepeatedWithdrawal, VersionNotActive
+from ._errors import NotSubmitted, Rejected, RepeatedWithdrawal, VersionNotActive
+from ._keys import salt_secret
+from ._money import fen
 from ._orders import Order, Orders, Request
 from ._position import Portfolio
 from ._preview import Preview
+from ._sealed import refusal, seal_bid
 
 
 class Client(Connection, Orders[Order, tx.Receipt]):
@@ -44,6 +49,22 @@ class Client(Connection, Orders[Order, tx.Receipt]):
         with closing(self.order_events(after, once=once, silence=silence)) as events:
             yield from map(market.OrderEvent.of, events)
 
+    def new_bid(self, bid: tx.Bid, max_price: Decimal | str | None = None, max_tonnes: int = 0) -> tuple[Message, str]:
+        """Returns a tx.SealedBid with these bounds or default ones, and its code; without keepers, the bid and ""."""
+        s = self._agreed_session(bid.session)
+        if s.seal.slot:
+            sealed, code = seal_bid(s, self.party, salt_secret(self._signers(())[0]), bid)
+            sealed.MergeFrom(tx.SealedBid(max_price=fen(max_price or "0"), max_tonnes=max_tonnes))
+            if sealed.max_price < bid.price or sealed.max_tonnes < bid.tonnes:
+                raise ValueError("a bound is below the bid's price or tonnes: raise it, or leave it out")
+            return sealed, code
+        parameters = self.call(api.ListParameters).parameters if s.concluded or not s.day else ()
+        if any(p.name == "bidding.keepers" and p.value != "none" for p in parameters):  # the log would show the terms
+            raise refusal("SESSION_CONCLUDED" if s.concluded else "UNKNOWN_SESSION", bid)
+        if max_price or max_tonnes:
+            raise ValueError("the session has no keepers, so validators could read the bid: give no bounds")
+        return bid, ""
+
     def _read_head(self) -> tx.Head:
         self._head = head = self._query(api.Status, api.StatusRequest(), LINEARIZABLE).head
         return head
@@ -68,9 +89,9 @@ class Client(Connection, Orders[Order, tx.Receipt]):
 
     def _order(self, request: Request, operation: Message) -> Order:
         answer = self._book(request, operation)
-        order = next(o for o in answer.receipt.orders if (o.party, o.reference) == (self.party, request.reference))
-        fills, booking = tuple(map(market.Fill.of, order.fills)), market.Booking(answer.booking)
-        return Order(order.reference, order.number, order.filled, order.remaining, fills, booking, answer.receipt)
+        o = next(o for o in answer.receipt.orders if (o.party, o.reference) == (self.party, request.reference))
+        fills, booking = tuple(map(market.Fill.of, o.fills)), market.Booking(answer.booking)
+        return Order(o.reference, o.number, o.filled, o.remaining, fills, booking, answer.receipt, request.code)
 
     def _withdrawal(self, request: Request, operation: Message) -> tx.Receipt:
         answer = self._book(request, operation)
@@ -82,6 +103,14 @@ class Client(Connection, Orders[Order, tx.Receipt]):
         transaction = self.sign(request.reference, operation, cosigners=request.cosigners, expiry=request.expiry)
         try:
             return self.submit_detailed(transaction)
+        except Rejected as error:  # a repeated bid differs from the first in its envelope, which is randomized
+            if isinstance(operation, tx.SealedBid) and error.receipt.first_id:
+                first = replace(transaction, data=self.call(api.GetTransaction, id=error.receipt.first_id).transaction)
+                body = first.body
+                body.operations[0].sealed_bid.envelope = operation.envelope
+                if body == transaction.body:
+                    return self.submit_detailed(first)
+            raise
         except NotSubmitted as error:
             self.discard(transaction)
             raise error.__cause__ or error from None
@@ -91,7 +120,7 @@ class DryRun(Orders[Preview, Preview]):
     """The value of Client.dry_run. Each call takes the arguments of the client's, and books nothing."""
 
     def __init__(self, client: Client) -> None:
-        self._client = client
+        self._client, self.new_bid = client, client.new_bid
 
     def _now(self) -> int:
         return self._client._now()

@@ -14,6 +14,7 @@ from ._files import StrPath, read_bytes
 from ._genesis import Genesis
 
 _MAX_BYTES, _MAX_OPERATIONS = 60_000, 2_000
+_Order = tx.PlaceOrder | tx.TakeOrders | tx.TakeBest | tx.OfferBlock | tx.AcceptBlock | tx.Bid | tx.SealedBid
 _MEMBERS = {f.message_type.full_name: f.name for f in tx.Operation.DESCRIPTOR.fields if f.message_type}
 
 
@@ -125,7 +126,7 @@ def _wrap(operation: Message) -> tx.Operation:
     if not isinstance(operation, Message) or operation.DESCRIPTOR.full_name not in _MEMBERS:
         raise TypeError(f"{type(operation).__name__} is not an operation: pass a message such as tx.PlaceOrder(...)")
     # A validator would report these two omissions only as MALFORMED.
-    if isinstance(operation, tx.PlaceOrder | tx.TakeOrders | tx.TakeBest | tx.OfferBlock | tx.AcceptBlock | tx.Bid):
+    if isinstance(operation, _Order):
         _check_reference(operation.reference, type(operation).__name__)
         if getattr(operation, "side", tx.Side.BUY) not in (tx.Side.BUY, tx.Side.SELL):
             raise ValueError(f"{type(operation).__name__} needs a side: pass tx.Side.BUY or tx.Side.SELL")
