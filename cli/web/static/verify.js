@@ -186,8 +186,8 @@ async function operation(tag, party, o, later, prepared = false) {
     for (const s of [one.order.signature, ...one.order.cosignatures]) await holds(s.key, bytes(tag('order'), one.order.body), s.signature);
     const body = read('OrderBody', one.order.body, later, true);
     usual([1, 2].includes(body.side) && [10, 20, 21].includes(body.kind) && visible(body.reference), 'malformed order');
-  } else if (['place_order', 'take_orders', 'take_best', 'offer_block', 'accept_block', 'bid'].includes(name)) {
-    const sided = name === 'accept_block' || name === 'bid' || one.side;
+  } else if (['place_order', 'take_orders', 'take_best', 'offer_block', 'accept_block', 'bid', 'sealed_bid'].includes(name)) {
+    const sided = ['accept_block', 'bid', 'sealed_bid'].includes(name) || one.side;
     usual(visible(one.reference) && sided && !(name === 'offer_block' && one.to && one.answers), 'malformed direct order');
   } else if (name === 'prepare') {
     form(!prepared, 'prepared transactions cannot be nested');

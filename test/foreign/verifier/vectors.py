@@ -1,6 +1,6 @@
 """Try verify.py and state.py on the test vectors: docs/format.md, section 12. Every
 file of testdata/vectors is read, and every part of it is checked or named as unknown."""
-import contextlib, hmac, json, os, sys
+import contextlib, hmac, json, os, struct, sys
 import ed25519, state, verify, wire
 
 DIR = os.path.join(wire.HERE, *[".."] * 4, "testdata", "vectors")
@@ -236,8 +236,22 @@ def later(v: dict) -> None:
                 holds(c["name"], outcome(check, c["file"]))
             refuses("changed", lambda c: check(c["file"].replace(*c["change"], 1)), [c] if c["later"] else [])
 
+def sealed_bids(v):  # only the hashes: this verifier has no HPKE, so the Python client's tests open the envelopes
+    genesis = hexed(v.pop("genesis_hash"))
+    for s in v.pop("slots"):
+        slot = verify.sha(b"carbonledger/slot/v1\0" + genesis + s["session"].encode() + b"\0"
+                          + struct.pack(">qqI", s["starts"], s["ends"], s["recovery"]) + hexed(s["recovery_id"]))
+        keepers = b"".join(k["party"].encode() + b"\0" + hexed(k["public_key"]) for k in s["keepers"])
+        seal = verify.sha(b"carbonledger/seal/v1\0" + slot + keepers)
+        holds("slot and seal", (slot.hex(), seal.hex()) == (s["slot"], s["seal"]))
+        for b in s["bids"]:
+            if b["valid"]:
+                context = b"carbonledger/bid/v1\0" + seal + f"{b['party']}\0{b['reference']}\0".encode()
+                terms = struct.pack(">qq", b["price"], b["tonnes"]) + hexed(b["salt"])
+                holds("bid: " + b["name"], verify.sha(context + terms).hex() == b["commitment"])
+
 KNOWN = {"signed-messages.json": messages, "records.json": records, "log.json": log, "state.json": states, "validators.json": validators,
-         "recoveries.json": recoveries, "later.json": later}
+         "recoveries.json": recoveries, "later.json": later, "sealed-bids.json": sealed_bids}
 for name in sorted(os.listdir(DIR)):
     if name == "README.md":
         continue

@@ -43,8 +43,8 @@ def operation(tag, party, o, later, prepared=False):  # the table of (2)
             holds(s["key"], tag(b"order") + signed["body"], s["signature"])
         body = read_message("OrderBody", signed["body"], later, texts=True)
         need(later or body["side"] in (1, 2) and body["kind"] in (10, 20, 21) and visible(body["reference"]), "an order without form")
-    elif name in ("place_order", "take_orders", "take_best", "offer_block", "accept_block", "bid"):
-        sided = name in ("accept_block", "bid") or o["side"]
+    elif name in ("place_order", "take_orders", "take_best", "offer_block", "accept_block", "bid", "sealed_bid"):
+        sided = name in ("accept_block", "bid", "sealed_bid") or o["side"]
         need(later or visible(o["reference"]) and sided and not (name == "offer_block" and o["to"] and o["answers"]), "a malformed direct order")
     elif name == "prepare":
         need(not prepared, "a prepared operation that prepares")
