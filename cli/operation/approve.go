@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/bidterms"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/previewed"
@@ -39,7 +40,7 @@ To approve offline (--out), give the signed FILE that prepared the transaction.
 	}
 	cmd.Args = cobra.ArbitraryArgs
 	s := &Signing{Flags: g}
-	return s.command(cmd, nil, func(cmd *cobra.Command, args []string) (all []tx.Operation, err error) {
+	return s.command(bidterms.WithFlag(cmd), nil, func(cmd *cobra.Command, args []string) (all []tx.Operation, err error) {
 		if len(args) == 0 {
 			return nil, look(g, cmd, func(l *looking) error { return l.waiting(cmd, g) })
 		}
@@ -180,10 +181,7 @@ func (l *looking) waiting(cmd *cobra.Command, g *access.Flags) error {
 	found := 0
 	for i := range prepared {
 		p := &prepared[i]
-		signed := false
-		for k := range p.Signers {
-			signed = signed || p.Signers[k].Equal(&own)
-		}
+		signed := slices.ContainsFunc(p.Signers, func(k tx.PublicKey) bool { return k.Equal(&own) })
 		if signed || p.State != tx.PreparedWaiting || p.Lapses < status.Head.Time || len(p.Id) != len(tx.ID{}) {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
+	"carbonledger/cli/internal/bidterms"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/sentence"
@@ -53,7 +54,7 @@ To collect signatures without files, see "inbox".`,
 	s.addConfirmFlags(cmd)
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	_ = cmd.MarkFlagRequired("out")
-	return cmd
+	return bidterms.WithFlag(cmd)
 }
 
 func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []string) error {
@@ -105,7 +106,7 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 	if err := durable.Create(s.out, more, 0o644); err != nil {
 		return err
 	}
-	return printSigned(cmd, s.Flags.JSON, s.out, v.ID())
+	return s.printSigned(cmd, s.out, v.ID())
 }
 
 // review displays and checks transactions of one party that others have begun, and returns the keys once the signer
@@ -151,11 +152,9 @@ func (s *Signing) showPreviews(cmd *cobra.Command, f *tx.Founding, operations []
 		}
 		return s.reachable(cmd, f)
 	}
-	for _, outer := range operations {
-		for _, o := range slices.Concat([]tx.Operation{outer}, outer.GetPrepare().GetOperations()) {
-			if err := s.preview(cmd, &o, online); err != nil {
-				return fmt.Errorf("nothing was signed: %w", err)
-			}
+	for _, o := range flat(operations) {
+		if err := s.preview(cmd, o, online); err != nil {
+			return fmt.Errorf("nothing was signed: %w", err)
 		}
 	}
 	return nil

@@ -98,19 +98,23 @@ func newDeclaredCommand(g *access.Flags, r *state.Rule) (words []string, cmd *co
 	if needed < len(positions) {
 		cmd.Args = cobra.RangeArgs(needed, len(positions))
 	}
-	return words, verb(g, cmd, required, func(args []string) (tx.Operation, error) {
+	s := &Signing{Flags: g, bid: operation.GetBid()}
+	if s.bid != nil {
+		s.addBidFlags(cmd)
+	}
+	return words, s.command(cmd, required, func(_ *cobra.Command, args []string) ([]tx.Operation, error) {
 		for i, to := range positions[:len(args)] {
 			if err := to.Set(args[i]); err != nil {
-				return operation, exit.Usage(err)
+				return nil, exit.Usage(err)
 			}
 		}
 		if len(args) < len(positions) && !cmd.Flags().Changed("batch") { // only a batch can replace an argument
-			return operation, exit.Usage(errors.New("give PROJECT or --batch"))
+			return nil, exit.Usage(errors.New("give PROJECT or --batch"))
 		}
 		if policy := operation.GetSetPolicy(); policy != nil {
 			notePolicyCover(cmd.ErrOrStderr(), policy.Operation)
 		}
-		return operation, nil
+		return []tx.Operation{operation}, nil
 	})
 }
 

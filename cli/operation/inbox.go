@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
+	"carbonledger/cli/internal/bidterms"
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
@@ -121,7 +122,7 @@ that your signature is stored, but the ledger refuses the transaction for anothe
 	cmd.Flags().StringArrayVar(&s.cosign, "cosign", nil, personsUsage)
 	submit := cmd.Flags().Bool("submit", true, `with --submit=false, leave a complete request for "inbox submit"`)
 	s.addConfirmFlags(cmd)
-	return s.commandOnOpen(cmd, func(in *inboxSession, r *inbox.Request) error {
+	return s.commandOnOpen(bidterms.WithFlag(cmd), func(in *inboxSession, r *inbox.Request) error {
 		keys, err := in.reviewRequest(r)
 		if err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -102,6 +103,10 @@ func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed
 			if err != nil {
 				return err
 			}
+			if s.bidTerms.Tonnes != 0 { // the envelope differs with the reference, and an unsalted hash would betray the terms
+				context := []byte("fingerprint " + s.bid.Session + " " + s.reference)
+				id = tx.ID(s.typedTerms(cmd, context).Commitment(context))
+			}
 			sum.Write(id[:])
 		}
 		e := inbox.Envelope{Fingerprint: hex.EncodeToString(sum.Sum(nil)), Height: s.knownHead.GetHeight()}
@@ -111,6 +116,9 @@ func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed
 
 // dispatch posts a series, with dry-run signatures by those of the keys that have signed it.
 func (in *inboxSession) dispatch(series inbox.Series, keys []tx.PrivateKey, e inbox.Envelope) error {
+	if regexp.MustCompile(`\d-\d+\.\d\d-[[:xdigit:]]{32}`).MatchString(in.note) {
+		return exit.Usage(errors.New("nothing was sent: the note reveals a sealed bid's code: give that to the signers directly"))
+	}
 	e.Note = in.note
 	resolver := in.resolver(in.cmd, &in.founding)
 	for _, typed := range in.sendTo {

@@ -127,6 +127,7 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []*a
 	out.Add("from", r.From)
 	out.Add("to", output.List(r.To))
 	out.Add("reference", r.Series[0].Body.Reference)
+	in.addBidCode(&out)
 	out.Add("operations", in.operationLines(r.Series))
 	if len(r.Series.Files()) > 0 && r.State == inbox.Open {
 		out.Add("fetch", "carbonledger documents get --request "+r.ID)

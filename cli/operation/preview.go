@@ -209,6 +209,7 @@ func (s *Signing) printReceipt(cmd *cobra.Command, t *signed, a *answer) error {
 		return a.print(cmd.OutOrStdout())
 	}
 	out := a.record()
+	s.addBidCode(&out)
 	if len(recorded.Consequences) > 0 {
 		out.Add("corrections", corrected.JSON(recorded.Consequences))
 	}

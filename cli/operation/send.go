@@ -81,7 +81,7 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	if r.Reason != tx.Accepted && s.shown.Rejection != nil { // further signatures would not help
 		r = s.shown.Rejection
 	}
-	return errors.Join(err, booked.failure, outcome.Error(r))
+	return errors.Join(err, booked.failure, outcome.Error(r), s.boundsHint(r))
 }
 
 func withdrawsMoney(raw []byte) bool {
@@ -139,6 +139,7 @@ func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, aga
 	}
 	for i, b := range bodies {
 		at := slices.IndexFunc(waiting, func(w *tx.Body) bool {
+			w, _ = s.unsealed(cmd, w)
 			same := *w
 			if s.reference == "" {
 				same = *withReference(w, b.Reference)
@@ -148,6 +149,7 @@ func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, aga
 		})
 		if at >= 0 {
 			again[i], bodies[i] = true, waiting[at]
+			_, s.bidTerms = s.unsealed(cmd, waiting[at])
 			waiting = slices.Delete(waiting, at, at+1)
 			fmt.Fprintf(cmd.ErrOrStderr(), "This was signed before, and no receipt came: it is sent again, and booked once. For another one like it give a new --reference.\n")
 		}
@@ -205,7 +207,7 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 	if marketClosed(&a.Receipt) {
 		explainClosedMarket(cmd, c)
 	}
-	return errors.Join(err, a.failure, outcome.Error(&a.Receipt))
+	return errors.Join(err, a.failure, outcome.Error(&a.Receipt), s.boundsHint(&a.Receipt))
 }
 
 // unknown is the error of a submission whose outcome nobody told.

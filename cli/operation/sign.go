@@ -44,6 +44,10 @@ type Signing struct {
 	upload    uploadMode
 	Yes       bool
 
+	// bid is as typed in "bidding bid", and otherwise nil. bidTerms are zero unless it has been sealed.
+	bid      *tx.Bid
+	bidTerms tx.BidTerms
+	bounds   api.BidBounds
 	// unusual are the values that --confirm-unusual names.
 	unusual []string
 	// stopUnusual makes --yes stop for a gross value even without a terminal.
@@ -180,8 +184,14 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 			return err
 		}
 	}
+	if s.bid != nil && cmd.Flag("open").Value.String() != "true" && !again[0] {
+		if err := s.sealBid(cmd, &f, bodies[0]); err != nil {
+			return fmt.Errorf("nothing was signed: %w", err)
+		}
+	}
 	var series inbox.Series
-	for _, b := range bodies {
+	for i, b := range bodies {
+		lists[i] = b.Operations
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(b, f.Hash.String())))
 		series = append(series, inbox.Transaction{Body: b})
 	}
@@ -361,10 +371,14 @@ func (s *Signing) sign(d tx.Domain, b *tx.Body, keys []tx.PrivateKey) (signed, e
 func (s *Signing) write(cmd *cobra.Command, all []signed) error {
 	for i := range all {
 		path := s.outFile(i, len(all))
-		if err := durable.Create(path, all[i].raw, 0o644); err != nil {
+		err := durable.Create(path, all[i].raw, 0o644)
+		if err == nil && s.bidTerms.Tonnes != 0 {
+			err = durable.Replace(path+".code", []byte(s.bidTerms.Code()+"\n"), 0o600)
+		}
+		if err != nil {
 			return err
 		}
-		if err := printSigned(cmd, s.Flags.JSON, path, all[i].id); err != nil {
+		if err := s.printSigned(cmd, path, all[i].id); err != nil {
 			return err
 		}
 	}
@@ -379,11 +393,12 @@ func (s *Signing) outFile(i, n int) string {
 	return fmt.Sprintf("%s.%d", s.out, i+1)
 }
 
-func printSigned(cmd *cobra.Command, asJSON bool, path string, id tx.ID) error {
+func (s *Signing) printSigned(cmd *cobra.Command, path string, id tx.ID) error {
 	r := output.Record{Title: "signed"}
 	r.Add("file", path)
 	r.Add("transaction", id.String())
-	return r.Print(cmd.OutOrStdout(), asJSON)
+	s.addBidCode(&r)
+	return r.Print(cmd.OutOrStdout(), s.Flags.JSON)
 }
 
 func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey, all []signed) (err error) {

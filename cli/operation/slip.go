@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/bidterms"
 	"carbonledger/cli/internal/pitfall"
 	"carbonledger/cli/terminal"
 	"carbonledger/tx"
@@ -32,10 +33,16 @@ func (s *Signing) stopsFor(cmd *cobra.Command, slip pitfall.Slip) bool {
 	return !s.Yes || slip.Gross && (watched || s.stopUnusual)
 }
 
-// confirm shows the unusual values in what is about to be signed, has them confirmed, and then asks whether to sign.
-// Other checks pass the slips that they have found.
+// confirm shows the true terms of sealed bids and the unusual values in what is about to be signed, has those confirmed,
+// and then asks whether to sign. Other checks pass the slips that they have found.
 func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation, found ...pitfall.Slip) error {
-	slips := append(s.findSlips(cmd, f, sender, slices.Concat(operations, s.approved)), found...)
+	operations = slices.Concat(operations, s.approved)
+	bids, err := bidterms.Show(cmd, sender, operations, s.bidTerms)
+	if err != nil {
+		return fmt.Errorf("nothing was signed: %w", err)
+	}
+	s.showKeepers(cmd, f, operations)
+	slips := append(s.findSlips(cmd, f, sender, append(operations, bids...)), found...)
 	if len(slips) > 0 {
 		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning:", slips.Title().EN, slips.Title().ZH)
 	}

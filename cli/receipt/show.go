@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/bidterms"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
@@ -16,7 +17,7 @@ import (
 
 // NewShowCommand looks at signed transactions without any network.
 func NewShowCommand(g *access.Flags) *cobra.Command {
-	return &cobra.Command{
+	return bidterms.WithFlag(&cobra.Command{
 		Use:   "show FILE…",
 		Short: "Display files with signed transactions, orders or proofs (anyone)",
 		Long: `Display the content and signers of transaction and order files, offline. With --genesis,
@@ -37,7 +38,7 @@ that verifies it.`,
 				f = &founding
 			}
 			for _, path := range args {
-				r, err := showFile(path, f)
+				r, err := showFile(cmd, path, f)
 				if err != nil {
 					return err
 				}
@@ -47,10 +48,10 @@ that verifies it.`,
 			}
 			return nil
 		},
-	}
+	})
 }
 
-func showFile(path string, f *tx.Founding) (output.Record, error) {
+func showFile(cmd *cobra.Command, path string, f *tx.Founding) (output.Record, error) {
 	r := output.Record{Title: "file"}
 	r.Add("file", path)
 	raw, err := operation.ReadTransaction(path)
@@ -86,6 +87,9 @@ func showFile(path string, f *tx.Founding) (output.Record, error) {
 	}
 	r.Add("signatures", verdict)
 	AddTransaction(&r, d, sentence.Words)
+	if err == nil && cmd.Flags().Changed("bid-code") {
+		_, err = bidterms.Show(cmd, d.Body.Party, d.Body.Operations)
+	}
 	return r, err
 }
 

@@ -136,6 +136,7 @@ var mayImport = map[string][]string{
 	"cli/internal/accounts":   {"node/api", "tx"},
 	"cli/internal/listing":    {"cli/exit", "cli/output", "cli/terminal"},
 	"cli/internal/taking":     {"cli/internal/paging", "node/api/...", "tx"},
+	"cli/internal/bidterms":   {"cli/amount", "cli/exit", "cli/sentence", "cli/terminal", "tx/..."},
 	"cli/internal/paging":     {"node/api"},
 	"cli/internal/openorders": {"cli/internal/paging", "node/api/...", "tx"},
 	"cli/internal/resend":     {"node/api", "tx"},

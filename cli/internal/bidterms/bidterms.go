@@ -2,12 +2,22 @@
 package bidterms
 
 import (
+	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
+	"carbonledger/cli/amount"
+	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/sentence"
+	"carbonledger/cli/terminal"
 	"carbonledger/internal/bilingual"
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
+	"carbonledger/tx/limited"
+
+	"github.com/spf13/cobra"
 )
 
 // MaxBytes bounds a file of codes.
@@ -37,4 +47,45 @@ func Find(all []tx.BidTerms, party string, bid *tx.SealedBid) *tx.BidTerms {
 		}
 	}
 	return nil
+}
+
+// WithFlag lets a command take codes.
+func WithFlag(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().StringArray("bid-code", nil, "`CODE` with a sealed bid's true terms, or its file (repeatable)")
+	return cmd
+}
+
+// Show prints and returns the true bids behind a party's sealed ones. Each must match known terms, or a --bid-code.
+func Show(cmd *cobra.Command, party string, operations []tx.Operation, known ...tx.BidTerms) (bids []tx.Operation, _ error) {
+	given, _ := cmd.Flags().GetStringArray("bid-code")
+	for _, code := range given {
+		content, err := limited.ReadFile(code, MaxBytes)
+		if _, notCode := Parse([]byte(code)); notCode == nil {
+			content, err = []byte(code), nil
+		}
+		terms, malformed := Parse(content)
+		if err = errors.Join(err, malformed); err != nil {
+			return nil, exit.Usage(fmt.Errorf("--bid-code is neither a code nor a file with codes: %w", err))
+		}
+		known = append(known, terms...)
+	}
+	const termsText = "True terms, verified 真实条件（已核对）:\n  %s\n  %s\n  code, only for cosigners 核对码（请保密）: %s\n" +
+		"  locked by the bounds (--max-price, --max-tonnes), before fees 按上限锁定（不含手续费）: %s\n"
+	for _, outer := range operations {
+		for _, o := range slices.Concat([]tx.Operation{outer}, outer.GetPrepare().GetOperations()) {
+			if sealed := o.GetSealedBid(); sealed != nil {
+				terms := Find(known, party, sealed)
+				if terms == nil {
+					return nil, exit.Usage(fmt.Errorf("no code matches the sealed bid %s: give its bidder's --bid-code", sealed.Reference))
+				}
+				bid := tx.Bid{Reference: sealed.Reference, Session: sealed.Session, Price: terms.Price, Tonnes: terms.Tonnes}
+				o.Operation = &tx.Operation_Bid{Bid: &bid}
+				bids = append(bids, o)
+				locked, _ := tx.Amount(sealed.MaxTonnes, sealed.MaxPrice) // the ledger refuses an overflow
+				fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(fmt.Sprintf(termsText, sentence.Words.Describe(&o, party)[0],
+					sentence.Chinese.Describe(&o, party)[0], terms.Code(), amount.Yuan(locked))))
+			}
+		}
+	}
+	return bids, nil
 }

@@ -23,7 +23,7 @@ var byHand = map[string]string{
 	"OpenDay": "day open", "CloseDay": "day close", "StateTotals": "day state", "Reconcile": "day reconcile",
 	"RegisterOrder": "order register", "RecordTrade": "trade record", "PlaceOrder": "order place",
 	"TakeOrders": "order take", "TakeBest": "order take", "OfferBlock": "bulk offer", "AcceptBlock": "bulk accept",
-	"SuspendTrading": "trading suspend/resume", "WithdrawAllOrders": "order withdraw-all",
+	"SuspendTrading": "trading suspend/resume", "WithdrawAllOrders": "order withdraw-all", "SealedBid": "bidding bid",
 
 	"PublishMethodology": "ccer publish-methodology", "PublishProject": "ccer publish-project",
 	"PublishReport": "ccer publish-report", "AttestFile": "ccer attest", "CorrectProject": "ccer correct-project",
