@@ -69,7 +69,7 @@ func Show(cmd *cobra.Command, party string, operations []tx.Operation, known ...
 		}
 		known = append(known, terms...)
 	}
-	const termsText = "True terms, verified 真实条件（已核对）:\n  %s\n  %s\n  code, only for cosigners 核对码（请保密）: %s\n" +
+	const termsText = "True terms, verified 真实条件（已核对）:\n  %s\n  %s\n  code, keep secret 核对码（请保密）: %s\n" +
 		"  locked by the bounds (--max-price, --max-tonnes), before fees 按上限锁定（不含手续费）: %s\n"
 	for _, outer := range operations {
 		for _, o := range slices.Concat([]tx.Operation{outer}, outer.GetPrepare().GetOperations()) {

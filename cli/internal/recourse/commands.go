@@ -15,7 +15,7 @@ var byHand = map[string]string{
 
 	"BringForward": "opening bring-forward", "BringForwardPage": "opening page", "SetValidator": "validator set",
 	"RemoveValidator": "validator remove", "SetProtocolVersion": "protocol set", "RecordDrill": "drill record",
-	"Refound": "recover plan",
+	"Refound": "recover plan", "PublishSlotKey": "keeper", "ConfirmSlotEnd": "keeper", "RevealSlotKey": "keeper",
 
 	"IssueAllowances": "issue", "RecordVerification": "verification record", "DecideApplication": "application decide",
 	"TransferByLaw": "transfer-by-law",
