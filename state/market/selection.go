@@ -129,8 +129,8 @@ func (s *selection) step(x *rule.Tx) (complete bool) {
 	}
 	s.read++
 	switch c, r := order(x, s.party, string(orders.entry(x, s.read).Value)); {
-	case r.State != tx.OrderOpen, isFinalBid(x, &r):
-	case s.orders.Selects(&r):
+	case r.State != tx.OrderOpen:
+	case s.orders.Selects(&r) && !isFinalBid(x, &r):
 		endOrder(x, c, &r, tx.EndCauseUnspecified)
 	default:
 		s.kept++

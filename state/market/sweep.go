@@ -154,7 +154,7 @@ func (w *sweep) step(x *rule.Tx) (complete bool) {
 	if w.endPurchase(x, orders, n-sessions.size) {
 		return false
 	}
-	if w.grounds&groundWithdrawn != 0 { // a repeated withdrawal then costs nothing
+	if w.grounds&groundWithdrawn != 0 && !awaitsKeys(x) { // a repeat then costs nothing, but final bids must stay listed
 		orders.resize(x, 0)
 	}
 	if w.grounds.cause(allowanceMarket, tx.Sell) != tx.EndCauseUnspecified {
