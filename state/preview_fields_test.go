@@ -36,7 +36,8 @@ var unshownFields = strings.Fields(
 	FreezeRecord.Lifts Obligation.Completed Obligation.HandedIn Obligation.OffsetSubmitted ObligationDetail.Returned
 	OwnerStanding.LiveProjects Product.Issues Product.ListedDay Product.ListedFen Product.ListedTonnes Project.Excess
 	Project.FormerOwners Project.LossOrder Project.PendingLoss Project.PendingLossUntil Project.Periods Project.Reports
-	ProjectFile.Comments ProjectFile.CorrectedYears`)
+	ProjectFile.Comments ProjectFile.CorrectedYears SessionSeal.KeysDue SessionSeal.MaxTonnes SessionSeal.Recovery
+	SessionSeal.RecoveryId SessionSeal.Slot`)
 
 // checkReplacedFields fails if a transaction replaces the value of a field that has no figure. An older request could
 // undo such a change without a warning. A record with a version needs no other figure.

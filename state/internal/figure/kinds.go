@@ -16,7 +16,7 @@ const (
 // withoutFigures names the other records that a reader may know, by the query that says who. A preview needs this to
 // tell whether its result follows from what the reader may read. A record that is missing here is confidential.
 var withoutFigures = map[string]string{
-	public: `unified social credit code; governing parties; drill; public correction;
+	public: `unified social credit code; governing parties; drill; refounding; public correction;
 		money supply; supply of CCER; corrected obligation; part of an obligation; part of an allocation;
 		origins of a successor; merged firm; search for early mergers;
 		unsettled pre-allocation; search for unsettled pre-allocations; reversible cancellation; cut of a buyer;
@@ -38,6 +38,7 @@ var withoutFigures = map[string]string{
 		surrendered of a vintage; cover of an obligation; correction of a carry-over; pledges and freezes to lift`,
 	// The CCER registry reads the documents of CCER. A court learns what is sold from the shortfall of its freeze.
 	"ListFreezes": `document; sold and undelivered units; last session that ended for a holding`,
+	"ListOrders":  `envelope of a bid`,
 	"GetSession":  `locks adopted from version 2`,
 	credits:       `CCER of all batches`,
 	emissionData: `summary of a month; partial verification; confirmed intensities; reports of a consultant;

@@ -79,6 +79,10 @@ func order(s *sheet, o *tx.OrderRecord) {
 	s.party, s.subject = o.Party, o.Reference
 	s.chineseTitle = chinese + o.Instrument + "（每吨" + o.LimitPrice.String() + "元或更优）"
 	s.englishTitle = english + " " + o.Instrument + " at " + o.LimitPrice.String() + " yuan or better"
+	if o.Sealed {
+		s.chineseTitle = chinese + o.Instrument + "（加密申报，数量为上限）"
+		s.englishTitle = english + " " + o.Instrument + " (sealed to keepers; its tonnes are an upper bound)"
+	}
 	s.add("open", "%v的未成交量", "Still open: order to %v", open)
 	s.add("filled", "%v的已成交量", "Traded so far: order to %v", o.Filled)
 }
@@ -99,4 +103,10 @@ func session(s *sheet, b *tx.BiddingSession) {
 	}
 	s.add("over", "%v已结束", "Concluded: %v", b.Concluded)
 	s.add("sold", "%v的成交量", "Sold in %v", b.Sold)
+	s.addIfSet("keepers", "%v的密钥保管方", "Keepers of %v", strings.Join(b.Seal.Parties(), ", "))
+	for _, k := range b.Seal.GetKeepers() {
+		s.about("", "场次%v中%v", "%[2]v in session %[1]v", b.Session, k.Party)
+		s.addIfSet("slot_key", "%v的时段公钥（开头）", "Public key of %v (beginning)", shortHash(k.PublicKey))
+		s.addIfSet("revealed", "%v的时段私钥已公开", "Private key of %v revealed", len(k.PrivateKey) > 0)
+	}
 }
