@@ -188,3 +188,26 @@ func TestSitesAcknowledged(t *testing.T) {
 		t.Errorf("voters in Wuhan alone: %v", err)
 	}
 }
+
+// A mistyped keeper would keep every session from being held.
+func TestKeepers(t *testing.T) {
+	good, err := os.ReadFile(filepath.Join("testdata", "genesis.toml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ version, keepers, want string }{
+		{"4", "mee registry", ""},
+		{"4", "none", ""},
+		{"4", "mee registy", `"registy" is not an institution`},
+		{"4", "mee 91420000MA49", `"91420000MA49" is not an institution`},
+		{"4", "mee,registry", "separated by spaces"},
+		{"3", "mee registry", "parameters[5].name"},
+	} {
+		text := strings.Replace(string(good), "protocol_version = 1", "protocol_version = "+c.version, 1) +
+			"\n[[parameters]]\nname = 'bidding.keepers'\nfrom = '2024-01-01'\nvalue = '" + c.keepers + "'\n"
+		_, err := Parse([]byte(text))
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%q under version %s: %v, want %q", c.keepers, c.version, err, c.want)
+		}
+	}
+}

@@ -7,8 +7,8 @@ import (
 	"carbonledger/tx"
 )
 
-// The steps of TestChanges are lines of rule scripts without references. "at DAY MINUTE" moves the clock, and "edition"
-// publishes one. The business is e0's, and the changes happen to e0 and to its verification body.
+// The steps of TestChanges are lines of rule scripts without references. "at DAY MINUTE" moves the clock, "edition"
+// publishes one, and "block" begins one. The business is e0's, and the changes happen to e0 and to its verification body.
 
 // businessCase opens one kind of business.
 type businessCase struct {
@@ -16,6 +16,8 @@ type businessCase struct {
 	before, opens, next string
 	// inVersion2 follows opens if the change is the activation.
 	inVersion2 string
+	// afterVersion2 marks business that only later versions have. A rule script shows its activation.
+	afterVersion2 bool
 	// day is DAY, if that is not the second day.
 	day tx.Day
 	// changes replace those of changeSteps that would miss the business. moved replaces the step that heirs gives.
@@ -91,6 +93,14 @@ const (
 	applyToSell  = "\ne0: apply-bidding session=s of=CEA24 t=100000 mode=uniform"
 	scheduleSale = "\nexchange: schedule-bidding session=s day=DAY from=600 until=630"
 
+	// The verification body is the auction's only keeper.
+	keptAuction = withMarket + `
+		ministry: parameter name=bidding.keepers value=ministry_verifier from=DAY
+		ministry with=registry: announce-auction session=s of=CEA25 t=100000 reserve=1 day=DAY from=600 until=601 doc=d
+		block
+		verifier by=verifier/3: publish-slot-key session=s`
+	revealKey = "\nverifier by=verifier: reveal-slot-key session=s\nblock"
+
 	withObligation = `
 		verifier: verification of=e0 year=2025 t=10
 		hubei: obligation of=e0 year=2025 t=10
@@ -149,6 +159,23 @@ var businessCases = map[string]businessCase{
 			bank: deposit to=e0 fen=8000
 			ministry with=registry: announce-auction session=s of=CEA25 t=100000 reserve=1 day=DAY from=600 until=630 doc=d`,
 		opens: "e0: bid reference=o session=s price=8000 t=1", next: byFirm + "withdraw-order reference=o",
+	},
+	"bid that waits for keepers": {
+		afterVersion2: true, before: keptAuction + "\nbank: deposit to=e0 fen=9000",
+		opens: "e0: sealed-bid reference=o session=s price=8000 t=1 max-price=9000\nat DAY 601",
+		next:  revealKey + "\nat DAY 1440\nbank: withdraw party=ministry fen=8000",
+	},
+	"keeper's key": { // for the day after the change, because the keepers of an open day are fixed
+		afterVersion2: true, before: strings.ReplaceAll(keptAuction, "DAY", "20270106"),
+		next: "at 20270106 600\nat 20270106 601" + revealKey,
+		changes: stepsByKind{
+			change.KeyRevoked:    "verifier: revoke-key key=verifier/3",
+			change.PolicyChanged: "verifier: policy operation=PublishSlotKey n=2",
+			change.Restriction:   "registry: restrict party=verifier restriction=use doc=d => UNKNOWN_COUNTERPARTY",
+			change.Closing:       "registry: close party=verifier doc=d",
+			change.NewParameter:  "ministry: parameter name=bidding.keepers value=ministry_bank from=20270106",
+			change.Outage:        "at 20270106 615",
+		},
 	},
 	"unsettled trade": {
 		before: withUnits, opens: sellAll + takeAll, next: "at DAY 1440\ne2: move of=CEA24 t=100000 to=registry",

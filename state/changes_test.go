@@ -37,6 +37,9 @@ func TestChanges(t *testing.T) {
 					if len(outcomes) != 1 {
 						t.Fatalf("the pair needs one outcome, and has %q", outcomes)
 					}
+					if kind == change.Activation && c.afterVersion2 {
+						t.Skip("it cannot be open under version 2")
+					}
 					var p pair
 					if kind == change.Outage || kind == change.Activation {
 						p = c.openFor(t, kind)
@@ -149,6 +152,8 @@ func (p pair) try(steps string) (refusal string) {
 	for line := range strings.Lines(steps) {
 		switch w := strings.Fields(line); {
 		case len(w) == 0:
+		case w[0] == "block":
+			flush()
 		case w[0] == "edition":
 			flush()
 			d := &datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "2025"}}, Input: strings.Join(w[1:], " ")}

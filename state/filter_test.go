@@ -34,7 +34,7 @@ var confidentialLists = map[string]string{
 // the reader.
 var wholeLists = strings.Fields(`
 	Parties Validators Refoundings Parameters Drills DrillStandings
-	Bulletins Listings Volumes MarketEvents Tape TapePage Candles Sessions SessionsPage Outages Books RestingOrders
+	Bulletins Listings Volumes MarketEvents Tape TapePage Candles Sessions SessionsPage UpcomingSessions Outages Books RestingOrders
 	Obligations RegionObligations Verifications VoluntaryCancellations Cancellations Reductions
 	Editions Enrolments BalancePoints BodyEvaluations BodyBans Enforcements
 	CCER.Methodologies CCER.GridFactors CCER.Approvals CCER.Projects CCER.Files CCER.Comments CCER.Issues

@@ -64,6 +64,7 @@ func (s *script) operation(d *datadriven.TestData, asker, text string) tx.Operat
 		m := reflect.New(t.Field(0).Type.Elem())
 		v.Elem().Field(0).Set(m)
 		s.ccerDefaults(m.Interface(), a)
+		s.sealDefaults(m.Interface(), asker, a)
 		for field, value := range a {
 			s.setField(d, m.Elem(), field, value)
 		}

@@ -156,6 +156,10 @@ func (s *script) show(d *datadriven.TestData) string {
 	case "session":
 		b, _, err := v.Session(arg(1))
 		line(&b, err)
+	case "seals":
+		return s.showSeals(v, d.CmdArgs[1:])
+	case "bids":
+		return s.showBids(v, d.CmdArgs[1:])
 	case "amendments":
 		return s.amendments(v)
 	case "bidding-applications":
