@@ -22,7 +22,7 @@ var simChanges = map[string]change.Kind{
 
 // simRequired are the operations that the histories must carry out, besides those behind changes and deep states.
 const simRequired = `TakeOrders AcceptBlock RecordTrade WithdrawOrder WithdrawAllOrders RemoveOrder TakeBest RemoveAllOrders
-	ConcludeBidding Reconcile Approve CorrectEmissions ReverseSurrender ReverseCancellation CutAllocation
+	ConcludeBidding Reconcile Approve CorrectEmissions ReverseSurrender ReverseCancellation CutAllocation ConfirmSlotEnd
 	Surrender SurrenderOnBehalf Offset CancelVoluntarily RepayReceivable FixBalance RecordCCERTrade OrderCompensation`
 
 // noteCoverage counts what a block reached. Each state that it names must be reached by some history.
@@ -39,6 +39,7 @@ func (r *simRun) noteCoverage() {
 	r.noteFinal(note)
 	r.noteVenues(note)
 	r.noteOrders(note)
+	r.noteSealed(note)
 	before := &r.previous
 	note("activation with open orders", r.head.ProtocolVersion > r.blockVersion && len(r.orders) > 0)
 	for _, e := range r.events {

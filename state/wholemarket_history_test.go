@@ -37,6 +37,8 @@ const (
 type simWorld struct {
 	*simRun
 	random *rand.Rand
+	// sealing makes the choices of keepers and their bidders; nil in a history without them.
+	sealing *rand.Rand
 	// careful is set while nobody makes mistakes or prepares transactions: in the setup, and for the closing driver.
 	careful bool
 	nextDay tx.Day
@@ -55,12 +57,15 @@ func (w *simWorld) chance(percent int) bool { return !w.careful && w.random.IntN
 
 // generate plays a seed's history. Every third seed begins on version 2, and activates the later ones in turn.
 // Every fourth has a wall clock, because only that knows outages. It needs a block for every ten minutes, so it does
-// the business of all years within a month.
+// the business of all years within a month. Every second has keepers.
 func (r *simRun) generate(seed uint64) {
 	w := &simWorld{simRun: r, random: rand.New(rand.NewPCG(seed, 0)), careful: true}
 	version, activation, wall := r.version, -1, seed%4 == 0
 	if seed%3 == 0 && version > 2 {
 		version, activation = 2, 1+w.random.IntN(simDays/2)
+	}
+	if seed%2 == 0 {
+		w.sealing = rand.New(rand.NewPCG(seed, 1))
 	}
 	days, clock := []tx.Day{2026_01_05}, ""
 	if wall {
@@ -89,6 +94,7 @@ func (r *simRun) generate(seed uint64) {
 		activates := i == activation && version < r.version
 		w.prepareExchange(day)
 		w.prepareVenues(day)
+		w.nameKeepers(day)
 		if i == crowded {
 			w.setParameters(day, "bidding.fund=0")
 		}
@@ -134,13 +140,17 @@ func (w *simWorld) playHours(day tx.Day, crowded bool) {
 	}
 	phase()
 	w.reconcileSome(40)
+	w.keep()
 	w.moveClock(day, simSlot, w.chance(15))
+	w.sealBids()
 	phase()
 	if crowded {
 		w.crowd(day)
 	}
 	w.moveClock(day, simSlotEnd, w.chance(30))
+	w.disturbWait()
 	w.act(4)
+	w.keep()
 	for range 3 {
 		w.correctCompliance()
 	}

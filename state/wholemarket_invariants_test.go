@@ -29,6 +29,7 @@ var simInvariants = []struct {
 	{"final", simFinalVersion, (*simRun).checkFinal},
 	{"authority", simFinalVersion, (*simRun).checkAuthority},
 	{"orders", simFinalVersion, (*simRun).checkOrders},
+	{"sealed", simSealedVersion, (*simRun).checkSealed},
 }
 
 // checkPreview compares a transaction's booking with what its first signer was shown.
@@ -66,10 +67,13 @@ func (s *simSnapshot) whyBarred(party, code string, side tx.Side) string {
 }
 
 // checkCover: every standing order is covered, and its owner may trade. Orders may take a few blocks to end, but they
-// make no trade meanwhile.
+// make no trade meanwhile. A bid that waits for keepers is final, whatever happens to its bidder.
 func (r *simRun) checkCover() {
 	for _, t := range r.trades[len(r.previous.trades):] {
 		buyer, seller := r.previous.whyBarred(t.Buy.Party, t.Instrument, tx.Buy), r.previous.whyBarred(t.Sell.Party, t.Instrument, tx.Sell)
+		if r.previous.slotEnded(t.Session) {
+			buyer = ""
+		}
 		if why := cmp.Or(buyer, seller); why != "" {
 			r.failf("%s sold to %s, although one of them "+why, t.Sell.Party, t.Buy.Party)
 		}
@@ -82,7 +86,7 @@ func (r *simRun) checkCover() {
 	}
 	r.busyBlocks = 0
 	for _, o := range r.orders {
-		if why := r.whyBarred(o.Party, o.Instrument, o.Side); why != "" {
+		if why := r.whyBarred(o.Party, o.Instrument, o.Side); why != "" && !r.slotEnded(o.Session) {
 			r.failf("order %s stands, although %s "+why, o.Reference, o.Party)
 		}
 		if simIsCCER(o.Instrument) && slices.ContainsFunc(r.orders, func(other tx.OrderRecord) bool {

@@ -38,6 +38,8 @@ func (r *simRun) enterOrder(e simEvent) {
 		place(e.GetOfferBlock().Reference, e.GetOfferBlock().LapsesAt)
 	case "Bid":
 		place(e.GetBid().Reference, 0)
+	case "SealedBid":
+		place(e.GetSealedBid().Reference, 0)
 	case "RegisterOrder":
 		signed := &e.GetRegisterOrder().Order
 		body, _ := signed.Read()
@@ -49,7 +51,7 @@ func (r *simRun) enterOrder(e simEvent) {
 			own := r.books.order(open.Party, open.Reference)
 			signed := o.Key == nil || slices.ContainsFunc(own.keys, func(k tx.PublicKey) bool { return k.Equal(o.Key) })
 			if open.Party == e.sender && signed && (o.Instrument == "" || o.Instrument == open.Instrument) &&
-				(open.Kind != tx.Bidding || o.Bids || !limited) {
+				(open.Kind != tx.Bidding || o.Bids || !limited) && !r.slotEnded(open.Session) {
 				own.withdrawn = true
 			}
 		}
@@ -84,7 +86,8 @@ func (r *simRun) checkOrders() {
 		if o := r.books.order(open.Party, open.Reference); !r.busy && (o.withdrawn || o.hasLapsed(r.head.Time)) {
 			r.failf("order %s of %s stands after its end", open.Reference, open.Party)
 		}
-		if open.Direct && !r.busy && r.authorities.hasClosed(simVenueOf(open.Instrument), r.head.Time) {
+		if open.Direct && !r.busy && !r.slotEnded(open.Session) &&
+			r.authorities.hasClosed(simVenueOf(open.Instrument), r.head.Time) {
 			r.failf("order %s of %s stands after the close of its market", open.Reference, open.Party)
 		}
 		if open.Direct && open.Side == tx.Buy && !r.busy {

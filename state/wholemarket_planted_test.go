@@ -47,6 +47,15 @@ const (
 		exchange f: order name=e1/b of=CEA24 side=buy limit=9000 t=100
 		exchange g: trade kind=listed of=CEA24 price=9000 t=100 buy=e1/b sell=e0/s
 		exchange h: close-day day=20260105`
+	simAbsentKeeper = `
+		ministry a: parameter name=engine.bidding value=ledger from=20260105 ; parameter name=bidding.fund value=0 from=20260105
+		ministry b: parameter name=bidding.keepers value=ministry_bank from=20260105 ; parameter name=engine.day value=ledger from=20260105
+		ministry c with=registry: announce-auction session=s of=CEA24 t=100000 reserve=1 day=20260105 from=600 until=630 doc=d
+		bank d: deposit to=e1 fen=9000 ; publish-slot-key session=s
+		timekeeper e: clock minute=600
+		e1 f: sealed-bid reference=b session=s price=9000 t=1
+		timekeeper g: clock minute=630
+		timekeeper h: clock minute=635`
 	simFrozenCCER = `
 		ccer-registry a: reduction batch=typed project=wind to=e0 t=100 doc=d
 		court b: freeze party=e0 of=typed t=60 doc=d`
@@ -128,6 +137,12 @@ func TestWholeMarketCatchesFaults(t *testing.T) {
 					o.Instrument = "CEA25"
 				}
 			}
+		}},
+		{check: "sealed", want: "without all keys", steps: simAbsentKeeper, tamper: func(s *simSnapshot) {
+			s.orderEvents = simPlant(s.orderEvents, func(e *tx.OrderEvent) { e.Kind = tx.EventOpened })
+		}},
+		{check: "sealed", want: "changed after its slot", steps: simAbsentKeeper, tamper: func(s *simSnapshot) {
+			s.orderEvents = simPlant(s.orderEvents, func(e *tx.OrderEvent) { e.Kind = tx.EventWithdrawn })
 		}},
 		{check: "settled", want: "2024 closed with the pre-allocation of e0", steps: `
 			registry a with=hubei: issue to=e0 of=CEA24 t=100 stage=pre doc=d

@@ -47,6 +47,8 @@ func (r *simRun) checkStreams() {
 			continue
 		case e.Kind == tx.EventPlaced:
 			open[name] += e.Tonnes
+		case e.Kind == tx.EventOpened:
+			open[name] = min(open[name], e.Tonnes)
 		default:
 			open[name] -= e.Tonnes
 		}

@@ -131,8 +131,10 @@ func playLedger(t *testing.T, seed uint64) {
 // modelledElsewhere reports whether an operation belongs to emission reporting, CCER projects or notices. The first two
 // take months of ledger time and many roles, so state/emission and state/ccer play histories of their own. Notices
 // share no record with any other rule. The whole-market simulation keeps its own books of corrected obligations.
+// Sealed bids need days that the ledger runs, which that simulation and state/market play.
 func modelledElsewhere(operation string) bool {
-	if operation == "CorrectEmissions" || operation == "ReverseSurrender" {
+	switch operation {
+	case "CorrectEmissions", "ReverseSurrender", "SealedBid", "PublishSlotKey", "ConfirmSlotEnd", "RevealSlotKey":
 		return true
 	}
 	rules := slices.Concat(emission.Subject.Rules, ccer.Subject.Rules, notice.Subject.Rules)
