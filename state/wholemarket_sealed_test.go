@@ -68,6 +68,17 @@ func (w *simWorld) disturbWait() {
 	}
 }
 
+// outwaitKeepers mostly lets the keepers' time run out. On a wall clock a history skips hours by outages, each of
+// which renews that time and so keeps the day open.
+func (w *simWorld) outwaitKeepers() {
+	for _, s := range w.sessions {
+		due := s.Seal.GetKeysDue()
+		if !s.Concluded && due > w.head.Time && (w.careful || w.sealingChance(70)) {
+			w.moveClock(due.Day(), tx.Minute((due-due.Day().Start()+59_999)/60_000), false)
+		}
+	}
+}
+
 // slotEnded reports whether a session has keepers, and its bids are final.
 func (s *simSnapshot) slotEnded(session string) bool {
 	return s.session(session).Seal.GetKeysDue() != 0

@@ -29,6 +29,7 @@ func (w *simWorld) closeDay() {
 	if day := w.head.OpenDay; day == w.head.Day {
 		w.moveClock(day, simClose, true)
 	}
+	w.outwaitKeepers()
 	if day := w.head.OpenDay; day != 0 {
 		for _, s := range w.sessions {
 			if s.Day == day && !s.Concluded && s.State == tx.SessionStateUnspecified {
