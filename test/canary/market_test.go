@@ -24,6 +24,9 @@ func clockDay(n *network) {
 		&tx.SetParameter{Name: "engine.day", Value: "exchange", From: day.Next()})
 	n.send(partner, &tx.ApplyBidding{Session: "S-1", Instrument: instrument, Tonnes: 100_000, Mode: tx.UniformPrice})
 	n.send("exchange", &tx.ScheduleBidding{Session: "S-1", Day: day, From: 13 * 60, Until: 14 * 60})
+	if n.version >= 4 {
+		publishKeys(n, "S-1", day)
+	}
 	n.setClock(day, 13)
 
 	place := func(reference string) *tx.PlaceOrder {
@@ -49,6 +52,9 @@ func clockDay(n *network) {
 	})
 	n.send(canary, offer(n.text("public offer", orders), 100_000, ""), offer("K-2", n.tonnes("addressed offer", orders, partner), partner))
 	n.send(canary, &tx.Bid{Reference: "K-3", Session: "S-1", Price: 80_00, Tonnes: n.tonnes("sealed bid", orders)})
+	if n.version >= 4 {
+		sealAndOpen(n, "S-1", day)
+	}
 	n.setClock(day, 16)
 	n.days = append(n.days, day)
 }

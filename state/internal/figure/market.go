@@ -105,7 +105,7 @@ func session(s *sheet, b *tx.BiddingSession) {
 	s.add("sold", "%v的成交量", "Sold in %v", b.Sold)
 	s.addIfSet("keepers", "%v的密钥保管方", "Keepers of %v", strings.Join(b.Seal.Parties(), ", "))
 	for _, k := range b.Seal.GetKeepers() {
-		s.about("", "场次%v中%v", "%[2]v in session %[1]v", b.Session, k.Party)
+		s.chineseTitle, s.englishTitle = "场次"+b.Session+"中"+k.Party, k.Party+" in session "+b.Session
 		s.addIfSet("slot_key", "%v的时段公钥（开头）", "Public key of %v (beginning)", shortHash(k.PublicKey))
 		s.addIfSet("revealed", "%v的时段私钥已公开", "Private key of %v revealed", len(k.PrivateKey) > 0)
 	}
