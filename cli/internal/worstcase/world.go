@@ -19,6 +19,8 @@ type World struct {
 	accounts int
 	// last is the cost of the newest block.
 	last BlockCost
+	// extraTimed raises mostTimed for work whose parts are larger by design.
+	extraTimed int64
 }
 
 // failure is an error on its way out of a case.
@@ -97,7 +99,7 @@ func (w *World) runDueWork() (slowest BlockCost) {
 		if check(err); !ok || next > w.Now() {
 			return slowest
 		}
-		if w.block(false); w.last.Work > mostTimed {
+		if w.block(false); w.last.Work > mostTimed+w.extraTimed {
 			check(fmt.Errorf("a block of time-driven work used %d units: split it into parts of at most %d", w.last.Work, mostTimed))
 		}
 		if w.last.CPU > slowest.CPU {
