@@ -19,6 +19,10 @@ import (
 
 // impliedOperations have no entry, because the desk adds them to another action.
 var impliedOperations = map[string]string{
+	"SealedBid":      "the form of Bid makes it",
+	"PublishSlotKey": "only a keeper's service sends it",
+	"ConfirmSlotEnd": "only a keeper's service sends it",
+	"RevealSlotKey":  "only a keeper's service sends it",
 	"Prepare":        "wraps an action that a colleague must approve",
 	"SummarizeMonth": "precedes a FileReport that is too large for one transaction",
 	"VerifyFacility": "precedes a SubmitVerification that is too large for one transaction",

@@ -318,7 +318,10 @@ func TestEveryOperationIsReachable(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
 	n, reached := newNetwork(t, "other.institutions=on"), map[string]bool{"Prepare": true}
-	reached["SummarizeMonth"], reached["VerifyFacility"] = true, true // the desk adds them: see TestLargestFirm
+	reached["SummarizeMonth"], reached["VerifyFacility"] = true, true                              // the desk adds them: see TestLargestFirm
+	for name := range strings.FieldsSeq("SealedBid PublishSlotKey ConfirmSlotEnd RevealSlotKey") { // see impliedOperations
+		reached[name] = true
+	}
 	parties := strings.Fields("ministry region registry exchange bank auditor verifier ccer-registry ccer-exchange court entity-1 timekeeper")
 	for _, role := range []tx.Role{tx.CityDepartment, tx.MarketRegulator, tx.CertificateCentre} {
 		parties = append(parties, n.open(role, fmt.Sprintf("role%d", role), "An office"))

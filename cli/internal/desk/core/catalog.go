@@ -58,6 +58,10 @@ type Catalog struct {
 	Inspect Registry[func(v *Visit, field string, operations []tx.Operation)]
 	// RecoveryPage replaces the signing page of a forced recovery, for which there is no ledger.
 	RecoveryPage func(*Visit, *draft.Draft) *page.Page
+	// Revealed replaces encrypted operations with what they stand for, where it can. The result must never leave the desk.
+	Revealed func(*Visit, ...tx.Operation) []tx.Operation
+	// Prerequisite returns a form that the person must complete before signing, or nil.
+	Prerequisite func(*Visit, *draft.Draft) *page.Form
 	// Conflicts and Checks head the signing page. The signer must confirm the slips that Checks returns.
 	Conflicts Registry[func(*Visit, *draft.Draft) []*page.Message]
 	Checks    Registry[func(*Visit, *draft.Draft) ([]page.Block, pitfall.Slips)]

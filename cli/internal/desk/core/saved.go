@@ -38,9 +38,14 @@ type typedWork struct {
 	needed bool
 }
 
-// withSaved runs a function on the person's saved forms, unless the desk is locked. A device never reveals a secret
-// to derive a key from, so its forms last only until the desk stops.
-func (d *Desk) withSaved(use func(form.Store) error) error {
+func withSaved(v *Visit, use func(form.Store) error) error {
+	return WithVault(v, "", func(opened *vault.Vault) error { return use(form.Store{Vault: opened, Cache: &v.desk.entered}) })
+}
+
+// WithVault runs a function on one of the person's vaults, unless the desk is locked. A device never reveals a secret
+// to derive a key from, so its vaults last only until the desk stops.
+func WithVault(v *Visit, purpose string, use func(*vault.Vault) error) error {
+	d := v.desk
 	d.saving.Lock()
 	defer d.saving.Unlock()
 	key := d.secretKey.Load()
@@ -51,12 +56,12 @@ func (d *Desk) withSaved(use func(form.Store) error) error {
 	if key.External() || d.config.PendingDir == "" {
 		dir, secret = d.scratchDir, []byte(d.scratchSecret)
 	}
-	opened, err := vault.Open(dir, secret, fmt.Sprintf("%x\n%s", d.config.Founding.Hash[:], d.config.Client.Party))
+	opened, err := vault.Open(dir, secret, fmt.Sprintf("%x\n%s", d.config.Founding.Hash[:], d.config.Client.Party)+purpose)
 	if err != nil {
 		return err
 	}
 	defer d.clearIfLocked()
-	return use(form.Store{Vault: opened, Cache: &d.entered})
+	return use(opened)
 }
 
 // restoreInput adds the saved form or the kept files that the request refers to, and answers an automatic save.
@@ -68,7 +73,7 @@ func restoreInput(v *Visit) {
 	id, holder, sameFiles := take(resumeKey), take(autosaveField), take(sameFilesField) != ""
 	v.work = &typedWork{token: take(tokenField), title: take(titleField), defaults: take(defaultsField)}
 	if v.In.Values.Has(form.KeptField) { // the page may have stayed open across a lock
-		_ = v.desk.withSaved(func(s form.Store) error { // RestoreFiles reports what is missing
+		_ = withSaved(v, func(s form.Store) error { // RestoreFiles reports what is missing
 			earlier := &form.Input{Values: url.Values{}, Files: map[string][]form.Upload{}, Spool: v.In.Spool}
 			s.Restore(new(s.Of(v.work.token)), earlier)
 			s.Cache.Put(earlier)
@@ -80,7 +85,7 @@ func restoreInput(v *Visit) {
 	case posted && holder != "":
 		autosave(v, holder, sameFiles)
 	case !posted && id != "":
-		v.Fail(v.desk.withSaved(func(s form.Store) error {
+		v.Fail(withSaved(v, func(s form.Store) error {
 			saved := s.Get(id)
 			if saved.ID == "" || saved.Damaged {
 				v.Report = append(v.Report, goneMessage(v, &saved))
@@ -118,7 +123,7 @@ func autosave(v *Visit, holder string, sameFiles bool) {
 
 func saveInput(v *Visit) error {
 	v.work.needed = true
-	return v.desk.withSaved(func(s form.Store) error {
+	return withSaved(v, func(s form.Store) error {
 		saved := s.Of(v.work.token)
 		saved.Address, saved.Title = formAddress(v, ""), cmp.Or(v.work.title, saved.Title)
 		saved.Signed, saved.Request, saved.Defaults = false, "", v.work.defaults
@@ -149,7 +154,7 @@ func SaveInput(v *Visit) (address, token string) {
 
 // InputChanged reports whether a form has been edited since SaveInput.
 func InputChanged(v *Visit, token string) (changed bool) {
-	_ = v.desk.withSaved(func(s form.Store) error { // a locked desk signs nothing
+	_ = withSaved(v, func(s form.Store) error { // a locked desk signs nothing
 		changed = s.Changed(token)
 		return nil
 	})
@@ -159,7 +164,7 @@ func InputChanged(v *Visit, token string) (changed bool) {
 // FinishInput takes a saved form off the list, unless it has changed since. If it became a request, which may be
 // returned, it is kept under that request's ID.
 func FinishInput(v *Visit, token, request string) {
-	_ = v.desk.withSaved(func(s form.Store) error { // after a failure, the person can discard it
+	_ = withSaved(v, func(s form.Store) error { // after a failure, the person can discard it
 		saved := s.Of(token)
 		if request == "" || saved.Revision == "" {
 			return s.Vault.Remove(saved.ID)
@@ -174,7 +179,7 @@ func ReopenInput(v *Visit, request string) string {
 	all, _ := allForms(v) // the caller has another way
 	saved := Find(all, func(s form.Saved) bool { return s.Request == request })
 	saved.Signed, saved.Title = false, cmp.Or(saved.Title, v.T("待修改的业务", "A request to correct"))
-	if saved.ID == "" || v.desk.withSaved(func(s form.Store) error { return s.Write(&saved) }) != nil {
+	if saved.ID == "" || withSaved(v, func(s form.Store) error { return s.Write(&saved) }) != nil {
 		return ""
 	}
 	return v.Link("") + resumePath(&saved)

@@ -12,7 +12,7 @@ import (
 var damagedDraft = text("草稿已损坏，无法读取", "A damaged draft, which cannot be read")
 
 func allForms(v *Visit) (all []form.Saved, err error) {
-	err = v.desk.withSaved(func(s form.Store) error {
+	err = withSaved(v, func(s form.Store) error {
 		all, err = s.All()
 		return err
 	})
@@ -72,7 +72,7 @@ func showDiscard(v *Visit) *page.Page {
 
 func submitDiscard(v *Visit) {
 	saved := requestedDraft(v)
-	v.Fail(v.desk.withSaved(func(s form.Store) error { return s.Vault.Remove(saved.ID) }))
+	v.Fail(withSaved(v, func(s form.Store) error { return s.Vault.Remove(saved.ID) }))
 	if v.Err == nil {
 		v.Redirect(v.Link("") + saved.Address)
 	}

@@ -2,9 +2,12 @@ package domain
 
 import (
 	"cmp"
+	"encoding/base32"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/cli/internal/desk/vault"
 	"carbonledger/cli/internal/taking"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
@@ -91,4 +94,28 @@ func ListedOrderOf(operations []tx.Operation) (o taking.Terms, ok bool) {
 		o = part
 	}
 	return o, len(operations) > 0
+}
+
+// The true terms of sealed bids have a vault of their own, with a folder for each commitment.
+const termsVault = "\nbids"
+
+var termsFolder = base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString
+
+// KeepBidTerms stores the verified terms of a bid for the desk's person.
+func KeepBidTerms(v *core.Visit, bid *tx.SealedBid, terms *tx.BidTerms) {
+	v.Fail(core.WithVault(v, termsVault, func(store *vault.Vault) error {
+		return store.Write(termsFolder(bid.Commitment), bid.Reference, strings.NewReader(terms.Code()))
+	}))
+}
+
+// BidTerms returns the stored terms of a bid. They are zero if they are missing or damaged.
+func BidTerms(v *core.Visit, reference string, commitment []byte) (terms tx.BidTerms, known bool) {
+	var code strings.Builder
+	err := core.WithVault(v, termsVault, func(store *vault.Vault) error {
+		return store.Read(termsFolder(commitment), reference, &code)
+	})
+	if err == nil {
+		terms, err = tx.ParseBidTerms(code.String())
+	}
+	return terms, err == nil
 }

@@ -175,6 +175,9 @@ func OwnName(op *tx.Operation) *string {
 // MadeUp reports whether a desk has made up a name.
 func MadeUp(name string) bool { return strings.HasPrefix(name, namePrefix) }
 
+// NewName makes up a name for an operation that needs one before its draft exists.
+func NewName() string { return namePrefix + newID() }
+
 func newID() string { return strings.ToLower(rand.Text()[:10]) }
 
 // Split divides operations into as few lists as fit into a transaction each.

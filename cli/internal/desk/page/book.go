@@ -54,6 +54,7 @@ type OrderTotal struct {
 	Source string
 	Lines  Facts
 	Sum    Fact
+	Below  Facts // follow the sum
 	// Prompt says what to enter to get a total.
 	Prompt   string
 	Warnings []string

@@ -47,6 +47,8 @@ var subjects = []struct {
 		{"bidding.fund", "卖方须在竞价日前多久备足配额。", "How long before the session the seller must provide the allowances."},
 		{"bidding.lapse", "竞价须在此期限内举行，以申请当日的数值为准。",
 			"The session must be held within this time. The value on the day of applying counts."},
+		{"bidding.keepers", "出价加密给这些机构，须各方共同开启。任一方缺席，该场次不举行。",
+			"Bids are encrypted to these institutions, and only all together can open them. If one is absent, the session is not held."},
 		{"bidding.amend", "从变更条件到竞价日的最短间隔。", "The least time from a change of terms to the session or auction."},
 		{"hours.bidding", "可以提交竞买报价的时段（北京时间）。", "When bids are possible, in Beijing time."},
 		{"engine.bidding", "账本执行竞价仅适用于由账本开收市的交易日。",

@@ -51,6 +51,8 @@ var formats = []format{
 	newFormat(`instruments`, nil, "品种及其权重，如CEA22:3 CEA23:2", "vintages and their weights, such as CEA22:3 CEA23:2"),
 	newFormat(`up to 8 names`, nil, "区域电网，如“华北 东北”", `grids, such as "north northeast"`),
 	newFormat(`the id of an account`, nil, "列表中的一家交易机构", "an exchange from the list"),
+	newFormat(`the ids of two`, nil, "两至三家机构的账户标识，以空格分隔，或“无”",
+		`the account IDs of two or three institutions, separated by spaces, or "none"`),
 	newFormat(`none, or how many`, nil, "“无”，或所需签名数及各见证方公布的名称、公钥和网址",
 		`"none", or the number of signatures and each witness's published name, key and address`),
 }

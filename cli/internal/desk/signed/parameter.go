@@ -38,7 +38,7 @@ func (r *Reader) ParameterValue(name, value string) string {
 	switch {
 	case strings.HasSuffix(name, ".account"):
 		return r.Ledger.Account(value)
-	case name == "log.witnesses" && value != "none":
+	case (name == "log.witnesses" || name == "bidding.keepers") && value != "none":
 		return value
 	}
 	if n, err := strconv.ParseInt(value, 10, 64); err == nil && n > 9999 { // not a year
@@ -114,6 +114,7 @@ var parameters = map[string]page.Text{
 	"bidding.notice":        text("单向竞价须提前申请的工作日", "Working days' notice of a session"),
 	"bidding.fund":          text("竞价前备足配额的工作日", "Working days to fund a session"),
 	"bidding.lapse":         text("单向竞价申请有效天数", "Days until a bidding application lapses"),
+	"bidding.keepers":       text("密钥保管方", "Keepers of sealed bids"),
 	"bidding.amend":         text("变更竞价须提前的工作日", "Working days' notice of new terms"),
 	"composite.weights":     text("综合价格权重", "Weights of the composite price"),
 	"hours.listed":          text("挂牌协议交易时段", "Hours of listed trading"),

@@ -119,6 +119,9 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 	AddRepetition(v, p, sign, d)
 	addSlips(v, p, sign, d, slips)
 	addUploadRefusal(v, p, sign, d)
+	if first := v.Catalog.Prerequisite(v, d); first != nil {
+		*sign = *first
+	}
 	if len(p.Blocks) > 0 && route.Tone == page.Good { // nothing is green below a warning
 		route.Tone = ""
 	}
@@ -159,7 +162,10 @@ func submitDraft(v *core.Visit) {
 		}
 		twinOf(v, &d) // reads the open requests now, because an upload may use up the visit's time
 	}
-	if !slipsConfirmed(v, id) {
+	if ok && d.State == draft.Unsigned && v.Catalog.Prerequisite(v, &d) != nil {
+		v.In.Fail("", "没有签名。请先填写本页的表单。", "Nothing was signed. First complete the form on this page.")
+	}
+	if v.In.Failed() || !slipsConfirmed(v, id) {
 		return
 	}
 	defer finishInput(v, id)

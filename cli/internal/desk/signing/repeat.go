@@ -65,7 +65,7 @@ func intentOf(v *core.Visit, operations []tx.Operation, entered formContent) int
 	if !tx.KnownOperations(operations...) { // what cannot be read equals nothing
 		return intent{}
 	}
-	operations = v.Catalog.Principal(operations)
+	operations = v.Catalog.Principal(v.Catalog.Revealed(v, operations...))
 	if key, variant := combined(v, operations); key != "" {
 		return intent{key: {cmp.Or(entered.Variant, variant)}}
 	}
@@ -195,7 +195,7 @@ const (
 // It leaves out moves between holdings and actions without tonnes or money, which are often repeated on purpose.
 func bookedTwin(v *core.Visit, d *draft.Draft, asked intent, known *core.Lookup) (t twin) {
 	operations := slices.DeleteFunc(Effective(d), func(op tx.Operation) bool { return v.Catalog.Of(&op).Preparatory })
-	if !slices.ContainsFunc(addUp(v, operations), (*Total).moves) {
+	if !slices.ContainsFunc(addUp(v, v.Catalog.Revealed(v, operations...)), (*Total).moves) {
 		return t
 	}
 	skipped := []draft.Draft{*d}

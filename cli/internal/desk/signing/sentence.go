@@ -22,7 +22,7 @@ var saidElsewhere = regexp.MustCompile(strings.Join([]string{
 func Sentence(v *core.Visit, d *draft.Draft) string {
 	var kinds, clauses []string
 	groups, known := map[string][]tx.Operation{}, NewLookup(v, d)
-	for _, op := range Effective(d) {
+	for _, op := range v.Catalog.Revealed(v, Effective(d)...) {
 		kind := op.Name() + v.Catalog.Verb(v.Language, &op)
 		kinds, groups[kind] = core.AppendNew(kinds, kind), append(groups[kind], op)
 	}

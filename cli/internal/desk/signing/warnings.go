@@ -15,7 +15,7 @@ import (
 // findSlips returns a draft's unusual values, followed by those that other checks have found.
 func findSlips(v *core.Visit, d *draft.Draft, found pitfall.Slips) (_ pitfall.Slips, complete bool) {
 	from := pitfall.Source{Founding: &v.Config.Founding, Client: v.Client, Reader: v.Config.Client.Party}
-	slips, complete := pitfall.FindSlips(v.Ctx, from, d.Sender(), Effective(d))
+	slips, complete := pitfall.FindSlips(v.Ctx, from, d.Sender(), v.Catalog.Revealed(v, Effective(d)...))
 	return append(slips, found...), complete
 }
 

@@ -113,7 +113,7 @@ func spends(v *core.Visit, op *tx.Operation) (instrument string, tonnes tx.Tonne
 
 // termsOf describes an order of any kind. It returns the zero value for other messages, or if the offer or session is gone.
 func termsOf(v *core.Visit, op *tx.Operation) taking.Terms {
-	switch o := form.Content(op).(type) {
+	switch o := form.Content(&v.Catalog.Revealed(v, *op)[0]).(type) {
 	case *tx.AcceptBlock:
 		for _, offer := range domain.BlockOffers(v, "") {
 			if offer.Order == o.Order {

@@ -147,6 +147,9 @@ func (s *supply) addMarket() {
 	}
 	for _, o := range domain.OpenOrders(s.v) {
 		switch left := o.Quantity - o.Filled; {
+		case o.Sealed: // its bound would hide a shortfall
+			terms, _ := domain.BidTerms(s.v, o.Reference, o.Commitment)
+			s.add(cover.Ordered, s.vintage(o.Instrument), terms.Tonnes)
 		case o.Side == tx.Buy:
 			s.add(cover.Ordered, s.vintage(o.Instrument), left)
 		case o.Kind != tx.Bidding:

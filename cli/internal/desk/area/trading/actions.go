@@ -20,6 +20,7 @@ var (
 
 // actions returns the entries of the area's operations, apart from those in sessionActions.
 func actions() []*core.Action {
+	never := func(*core.Visit) bool { return false }
 	return []*core.Action{
 		{Op: new(tx.OpenDay), Heading: domain.UnderTrading, Verb: text("开市", "open the trading day"),
 			Says:        text("于{Day}开市", ""),
@@ -116,6 +117,16 @@ func actions() []*core.Action {
 				"AllTraders": {Is: form.Checkbox | form.UnsetAtZero},
 				"Document":   {Label: text("文件", "Document")},
 			}},
+		{Op: new(tx.SealedBid), Heading: domain.UnderBidding, Offered: never, Verb: text("提交加密申报", "place the sealed bid"),
+			Says: text("在场次{Session}提交加密申报", "place a sealed bid in the session {Session}"),
+			Meaning: text("开启前，运营方只能看到上限。重复检查不含您没有核对码的申报。",
+				"Operators see only the bounds until it is opened. The check for duplicates skips bids whose codes you lack."),
+			Concerns: domain.ConcernsSender, Referent: referToSession, Ended: orderEnded, Result: reportSession,
+			Fields: core.Fields{"Seal": {Is: form.Technical}, "Commitment": {Is: form.Technical}, "Envelope": {Is: form.Technical}}},
+		// Only a keeper's service sends these three. A dry run would disclose the private key.
+		{Op: new(tx.PublishSlotKey), Heading: domain.UnderBidding, Offered: never, Verb: text("公布时段公钥", "publish the slot's key")},
+		{Op: new(tx.ConfirmSlotEnd), Heading: domain.UnderBidding, Offered: never, Verb: text("确认时段结束", "confirm the slot's end")},
+		{Op: new(tx.RevealSlotKey), Heading: domain.UnderBidding, Offered: never, Verb: text("公开时段私钥", "reveal the slot's key")},
 		{Op: new(tx.Deposit), Heading: domain.UnderMoney, OfferedOn: "money", Verb: text("登记入金", "record the deposit"),
 			Shortcut: tx.SettlementBank, FromAccount: core.AccountLink{Order: 10, Field: "Party", Accounts: domain.AnyHolder},
 			NextScreens: []string{"money"}},

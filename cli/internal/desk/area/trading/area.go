@@ -5,6 +5,7 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/tx"
 )
 
@@ -23,6 +24,8 @@ func Register(c *core.Catalog) {
 			Roles: biddingRoles, MenuRoles: biddingOverseers, Show: showAuctions},
 		{Path: "bidding/session/{session}", Roles: biddingRoles, Show: showSession, Submit: submitBid},
 		{Path: "bidding/session/{session}/total", Roles: domain.Traders, Show: showBidTotal},
+		{Path: "bidding/code", Roles: domain.Traders, Show: serveCode},
+		{Path: "check/{draft}/code", Show: signing.ShowDraft, Submit: submitCode},
 		{Path: "day", Menu: text("交易日", "Trading day"), Order: 120, Roles: domain.Settlers, Show: showDay},
 		{Path: "money", Menu: text("资金", "Money"), Order: 130, Roles: []tx.Role{tx.SettlementBank}, Show: showMoney},
 		{Path: "practice", Show: showNextDay, Submit: submitNextDay},
@@ -45,8 +48,9 @@ func Register(c *core.Catalog) {
 	c.TradesTable = tradesTable
 	c.Remedies.Add(addRemedy)
 	c.Conflicts.Add(crossedOrders)
+	c.Revealed, c.Prerequisite = revealBids, codeForm
 	c.Caveats.Add(differenceCaveat)
-	c.Details.Add(comparisons)
+	c.Details.Add(describeSealedBids, comparisons)
 	c.Estimates.Add(afterSettlement)
 	c.Totals.Add(reportOrders)
 	c.FollowUps.Add(warnOfOpenOrders)

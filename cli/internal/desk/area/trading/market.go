@@ -289,7 +289,7 @@ func removedOrders(v *core.Visit) (all []tx.OrderEvent) {
 		for _, o := range domain.OwnOrders(v) {
 			if o.EndCause != tx.EndCauseUnspecified {
 				all = append(all, tx.OrderEvent{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: o.LimitPrice,
-					Tonnes: o.Quantity - o.Filled, Cause: o.EndCause})
+					Tonnes: o.Quantity - o.Filled, Cause: o.EndCause, Sealed: o.Sealed})
 			}
 		}
 		return all
@@ -323,7 +323,7 @@ func ownOrders(v *core.Visit, open []tx.OrderRecord) []page.Block {
 		if o.Kind == tx.Bidding {
 			name.Href = sessionLink(v, o.Session)
 		}
-		t.Row(withLapse(v, name, &o), o.LimitPrice, o.Quantity-o.Filled, o.Filled, orderWithdrawal(v, &o))
+		t.Row(withRemarks(v, name, &o), o.LimitPrice, o.Quantity-o.Filled, o.Filled, orderWithdrawal(v, &o))
 	}
 	// These blocks come and go in parts of their own, so that a refresh keeps what is typed into the lists' search fields.
 	occasional, tools := live("removed"), live("order-tools")
@@ -335,7 +335,8 @@ func ownOrders(v *core.Visit, open []tx.OrderRecord) []page.Block {
 	if !v.Attempt(func() {
 		for _, e := range removedOrders(v) {
 			if e.Day == v.Head.Day {
-				removed.Row(index.cell(v.Label(e.Side), e.Instrument), e.Price, e.Tonnes, v.StateTag(e.Cause, page.Bad))
+				name := withRemarks(v, index.cell(v.Label(e.Side), e.Instrument), &tx.OrderRecord{Sealed: e.Sealed})
+				removed.Row(name, e.Price, e.Tonnes, v.StateTag(e.Cause, page.Bad))
 			}
 		}
 	}) || len(removed.Rows) > 0 {

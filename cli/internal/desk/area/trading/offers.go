@@ -132,7 +132,7 @@ func ownOffersTable(v *core.Visit, index *listingIndex, own []tx.OrderRecord) *p
 	for _, o := range own {
 		if o.Kind == tx.BlockTrade && o.Direct {
 			name := offerCell(v, index, v.Label(o.Side), o.Instrument, o.Number, offerAudience(v, o.Answers, o.To))
-			t.Row(withLapse(v, name, &o), o.LimitPrice, o.Quantity, o.LimitPrice*tx.Fen(o.Quantity), orderWithdrawal(v, &o))
+			t.Row(withRemarks(v, name, &o), o.LimitPrice, o.Quantity, o.LimitPrice*tx.Fen(o.Quantity), orderWithdrawal(v, &o))
 		}
 	}
 	return t

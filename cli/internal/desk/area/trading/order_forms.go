@@ -46,7 +46,8 @@ func describeOrder(v *core.Visit, number int64, side tx.Side, instrument string,
 
 func describeOpenOrder(v *core.Visit, index *listingIndex, o *tx.OrderRecord) string {
 	name := cmp.Or(index.get(o.Instrument).name(v), o.Instrument)
-	return describeOrder(v, o.Number, o.Side, name, o.Quantity-o.Filled, o.LimitPrice) + " · " + v.Term(o.Kind)
+	return describeOrder(v, o.Number, o.Side, name, o.Quantity-o.Filled, o.LimitPrice) + " · " + v.Term(o.Kind) +
+		v.Aside(boundsNote(v, o))
 }
 
 func ownOrderOptions(v *core.Visit) (options []page.Option) {
@@ -109,8 +110,9 @@ func readLapse(v *core.Visit) tx.Instant {
 	return v.Head.Day.At(form.Get[tx.Minute](v.In, "lapses"))
 }
 
-// withLapse adds the time at which an order lapses to its name, unless it lapses at the close.
-func withLapse(v *core.Visit, name page.Cell, o *tx.OrderRecord) page.Cell {
+// withRemarks adds to an order's name whether its figures are bounds, and when it lapses unless that is the close.
+func withRemarks(v *core.Visit, name page.Cell, o *tx.OrderRecord) page.Cell {
+	name.Note = core.JoinNames(name.Note, boundsNote(v, o))
 	if o.LapsesAt != 0 && o.LapsesAt.Day() == o.Day {
 		name.Links = append(name.Links, page.Link{Text: v.T("%v失效", "Lapses at %v", clockTime(v, o.LapsesAt))})
 	}

@@ -88,7 +88,7 @@ func reportOrders(o *core.Receipt, done []tx.Operation) {
 	units := o.Visit.T("配额", "allowances")
 	for i := range done {
 		reference := done[i].OrderReference()
-		if reference == nil {
+		if reference == nil || done[i].GetSealedBid() != nil { // its figures are only bounds
 			continue
 		}
 		order, ok := booked[*reference]

@@ -190,6 +190,26 @@ func (s *session) priceText(v *core.Visit) string {
 	return page.None
 }
 
+// keepersText names a session's keepers, and those who are awaited or were absent.
+func (s *session) keepersText(v *core.Visit) string {
+	names := func(parties []string) string {
+		for i, id := range parties {
+			parties[i] = v.Name(id)
+		}
+		return core.JoinSet(v.T("、", ", "), parties...)
+	}
+	sealed := v.T("加密申报，保管方：%v。", "Sealed to keepers: %v.", names(s.Seal.Parties()))
+	switch awaited := names(s.Seal.Awaited()); {
+	case s.Seal == nil:
+		return ""
+	case s.in(phaseNotHeld) && s.NotHeld == tx.NotHeldKeeperAbsent:
+		return sealed + v.T("缺席：%v。", " Absent: %v.", awaited)
+	case awaited != "" && !s.Concluded:
+		return sealed + v.T("等待%v，截至%v。", " Awaiting the key of %v until %v.", awaited, cmp.Or(s.Seal.KeysDue, s.Day.At(s.From)))
+	}
+	return sealed
+}
+
 // summary describes a session in one line.
 func (s *session) summary(v *core.Visit) string {
 	summary := v.T("%[2]v %[1]v", "%v of %v", s.Tonnes, s.Instrument)

@@ -67,6 +67,10 @@ var (
 		"The other terms stay. Earlier bids have lapsed and their money is free, so bidders must bid again.")
 	bidEffect = text("出价后资金锁定，竞价结束前可撤回。其他交易主体看不到出价。",
 		"A bid locks its money, and can be withdrawn until the slot ends. No other trader sees it.")
+	codeAdvice = text("核对码含真实条件，同事凭此签名。请经内部渠道传递，切勿经“复核与会签”发送。",
+		"Any cosigner needs the code. It reveals the bid, so pass it on inside your company, never through the inbox.")
+	lowerBounds = text("资金和限额按上限计算。可在出价表单的“更多选项”中调低上限，最低至真实条件。",
+		`Money and limits apply to the bounds. Lower them under "More options" in the bid's form, at most to the true terms.`)
 )
 
 // sessionActions are in the order of their buttons: the usual next step of a phase comes first.
@@ -220,7 +224,9 @@ func (a *sessionAction) askForSession(f *core.Form) {
 
 // addHints explains the limits that the ledger will apply to the inputs.
 func (a *sessionAction) addHints(f *core.Form, s *session, c *calendar) {
-	if _, bids := a.Op.(*tx.Bid); !bids {
+	if _, bids := a.Op.(*tx.Bid); bids {
+		f.Inputs.Fields = append(f.Inputs.Fields, boundFields(f.Visit, s)...)
+	} else {
 		f.Field("Tonnes").Hint = f.T("至少%v。", "At least %v.", listing{}.least(c.parameters, tx.Bidding))
 	}
 	hours := f.T("北京时间，须在%v之内。", "Beijing time, within %v.", c.parameters["hours.bidding"])
@@ -272,8 +278,10 @@ func (s *session) terms() string {
 
 func (a *sessionAction) read(f *core.Form) []any {
 	v, message := f.Visit, f.Message()
-	if name := sessionNamedBy(message); a.applies == nil && !rule.ValidID(name) {
+	if name := sessionNamedBy(message); (a.applies == nil || a.Name() == "Bid") && !rule.ValidID(name) {
 		v.In.Fail("Session", "编号只能使用字母、数字和连字符，至多24位。", "Use at most 24 letters, digits and hyphens.")
+	} else if bid, ok := message.(*tx.Bid); ok {
+		message = sealBid(v, *bid)
 	} else if a.amends {
 		if s := readSession(v, name); s != nil {
 			keepChanges(v, message, s)

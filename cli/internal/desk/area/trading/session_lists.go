@@ -99,6 +99,7 @@ func sessionTables(v *core.Visit, all []*session, auctions bool) []page.Block {
 	slices.SortStableFunc(all, byStart)
 	for _, s := range all {
 		name, status := page.Link{Text: s.Session, Href: sessionLink(v, s.Session)}, v.StateTag(s.phase.name, s.phase.tone)
+		status.Note = s.keepersText(v)
 		switch {
 		case s.Auction != auctions:
 		case s.in(phaseComing, phaseOpen, phaseCounting):

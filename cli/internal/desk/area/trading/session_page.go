@@ -13,7 +13,9 @@ import (
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/term"
+	"carbonledger/node/api"
 	"carbonledger/node/api/corrections"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -28,7 +30,7 @@ func showSession(v *core.Visit) *page.Page {
 		p.Refresh = page.OnNewBlock
 	}
 	state := append([]page.Block{sessionFigures(v, s)}, sessionSteps(v, s, c)...)
-	if s.Concluded {
+	if s.Concluded || s.Seal.GetKeysDue() != 0 {
 		state = append(state, live("ended", sessionResult(v, s, bids)...))
 	}
 	p.Add(marketTabs(v, biddingTab(s.Auction)), live("state", state...))
@@ -76,7 +78,7 @@ func sessionTerms(v *core.Visit, s *session, c *calendar, bids []tx.OrderRecord)
 	if s.Auction {
 		add("公告文号", "Announcement", s.Document)
 	}
-	if s.Concluded { // today's parameters and balances say nothing about it
+	if s.Concluded || s.Seal.GetKeysDue() != 0 { // today's parameters and balances say nothing about it
 		return facts
 	}
 	if s.Auction {
@@ -116,6 +118,8 @@ func nextStep(v *core.Visit, s *session, c *calendar) string {
 		return v.T("买方可在%v前出价或撤回。届时账本按价格优先、时间优先确定结果，并解锁未成交的资金。",
 			"Buyers can bid or withdraw until %v. "+
 				"The ledger then picks the winners by price and time, and frees the other bids' money.", s.Until)
+	case s.in(phaseCounting) && len(s.Seal.Awaited()) > 0:
+		return v.T("出价已截止，不可撤回，待保管方开启。", "Bidding has ended. The bids are final, and await the keepers.")
 	case s.in(phaseCounting):
 		return v.T("出价已截止，账本正在确定结果。", "Bidding has ended. The ledger is picking the winners.")
 	case s.in(phaseNotHeld):
@@ -149,7 +153,7 @@ func explainNotHeld(v *core.Visit, s *session, last tx.Day) string {
 
 // sessionSteps shows who acts next, what waits for signatures, and what the reader can do.
 func sessionSteps(v *core.Visit, s *session, c *calendar) []page.Block {
-	next := &page.Message{Lines: []string{nextStep(v, s, c)}}
+	next := &page.Message{Title: s.keepersText(v), Lines: []string{nextStep(v, s, c)}}
 	buttons := sessionButtons(v, ownSessionActions(v), s)
 	if s.Seller == v.Self.Id && s.awaitsUnits() {
 		if t, short := fundingTasks(v, ownSales(v, readSchedule(v)))[s.Session]; short {
@@ -237,6 +241,7 @@ func bidForm(v *core.Visit, s *session, c *calendar) *page.Form {
 			form.Field[tx.Fen](v.Language, "price", core.FieldLabel[tx.Bid](v, "Price")),
 		}}
 	f.Fields[1].Hint = v.Show(bidEffect)
+	f.Fields = append(f.Fields, boundFields(v, s)...)
 	if s.Day > v.Head.Day {
 		f.Title, f.Search = v.T("试算所需资金", "Work out the money you need"), true
 		f.Buttons = []page.Button{{Label: v.T("试算", "Calculate"), Secondary: true}}
@@ -253,22 +258,27 @@ func bidTotal(v *core.Visit, s *session, c *calendar) *page.OrderTotal {
 			"Enter a quantity and a price to see the money that the bid locks.")
 		return total
 	}
-	rate := listing{}.feeRate(c.parameters, tx.Buy)
-	if s.Auction {
-		rate.Numerator = 0
-	}
+	rate := waiveInAuction(listing{}.feeRate(c.parameters, tx.Buy), s.Auction)
 	locked := addOrderSum(v, total, tx.Buy, rate, bid)
 	total.Sum.Label = v.T("最多支付", "You pay at most")
 	if v.In.Failed() { // the fields have their errors
 		return total
 	}
+	bounds, advice := bid, ""
+	if s.Seal != nil {
+		proposed := api.ProposeBounds(&s.BiddingSession, &tx.Bid{Price: bid.Price, Tonnes: bid.Tonnes})
+		bounds.Price = cmp.Or(core.TypedSoFar[tx.Fen](v, "max-price"), proposed.Price)
+		bounds.Tonnes = cmp.Or(core.TypedSoFar[tx.Tonnes](v, "max-tonnes"), proposed.Tonnes)
+		total.Below, locked = boundFacts(v, rate, bounds)
+		advice = v.T("%v", " %v", lowerBounds)
+	}
 	if money := spendable(v); locked > money {
-		total.Warn(v.T("可用资金还差%v。", "You are %v short.", locked-money))
+		total.Warn(v.T("可用资金还差%v。", "You are %v short.", locked-money) + advice)
 	}
 	if s.Auction {
-		if left := c.shareLeft(s, ownBids(v, s)); bid.Tonnes > left {
+		if left := c.shareLeft(s, ownBids(v, s)); bounds.Tonnes > left {
 			total.Warn(v.T("本单位尚可申报%v。请减少数量，或先撤回已有出价。",
-				"You may still bid for %v. Enter less, or first withdraw a bid.", left))
+				"You may still bid for %v. Enter less, or first withdraw a bid.", left) + advice)
 		}
 	} else if bid.Tonnes > s.Tonnes {
 		total.Warn(v.T("本场仅出售%v，请减少数量。", "Only %v are on offer. Enter less.", s.Tonnes))
@@ -279,6 +289,26 @@ func bidTotal(v *core.Visit, s *session, c *calendar) *page.OrderTotal {
 		total.Warn(v.T("每吨出价不得高于%v。", "Bid at most %v a tonne.", s.Ceiling))
 	}
 	return total
+}
+
+func waiveInAuction(fee rule.Share, auction bool) rule.Share {
+	if auction {
+		return rule.Share{Denominator: 1}
+	}
+	return fee
+}
+
+// boundFacts shows the bounds of a sealed bid, and the money that they lock. A session has no ceiling before its day.
+func boundFacts(v *core.Visit, rate rule.Share, bounds tx.Pick) (_ page.Facts, locked tx.Fen) {
+	label := v.T("开启前锁定资金", "Locked until opened")
+	sum, _ := sumOrder(rate, bounds)
+	if sum.amount <= 0 {
+		return page.Facts{{Label: label, Value: v.T("取决于单价上限", "Depends on the price bound")}}, 0
+	}
+	return page.Facts{
+		{Label: v.T("上限（运营方可见）", "Bounds that operators see"), Value: v.T("%v×%v", "%v at %v", bounds.Tonnes, bounds.Price)},
+		{Label: label, Value: v.Show(sum.amount + sum.fee)},
+	}, sum.amount + sum.fee
 }
 
 func showBidTotal(v *core.Visit) *page.Page {
@@ -295,12 +325,12 @@ func submitBid(v *core.Visit) {
 		v.NotFound()
 		return
 	}
-	bid := &tx.Bid{Session: s.Session, Tonnes: form.Get[tx.Tonnes](v.In, "tonnes"), Price: form.Get[tx.Fen](v.In, "price")}
+	bid := tx.Bid{Session: s.Session, Tonnes: form.Get[tx.Tonnes](v.In, "tonnes"), Price: form.Get[tx.Fen](v.In, "price")}
 	signing.ProposeWith(v, func(no *tx.Rejection) {
 		if no.Reason == tx.OutsideHours {
 			v.In.Fail("", "现在不能在此出价。%v", "You cannot bid here now. %v", nextStep(v, s, calendarOn(v, s.Day)))
 		}
-	}, bid)
+	}, sealBid(v, bid))
 }
 
 func isBidder(v *core.Visit, s *session) bool {
@@ -342,6 +372,8 @@ func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
 	for _, o := range bids {
 		status := page.Tag(v.T("未成交", "Not won"), "")
 		switch {
+		case o.State == tx.OrderOpen && s.Seal.GetKeysDue() != 0:
+			status = page.Tag(v.T("不可撤回", "Final"), page.Waiting)
 		case o.State == tx.OrderOpen:
 			status = page.Tag(v.T("已密封", "Sealed"), page.Waiting)
 			if s.in(phaseOpen) && o.Direct {
@@ -356,6 +388,12 @@ func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
 		case o.State == tx.OrderWithdrawn || !s.in(phaseConcluded) || o.Direct && o.Time < s.Day.At(s.From):
 			status = v.StateTag(o.State, "") // it did not compete
 		}
+		status.Note = boundsNote(v, &o)
+		if !o.Sealed && len(o.Commitment) > 0 {
+			status.Note = v.Label(tx.EventOpened)
+		} else if !o.Sealed && s.Seal != nil {
+			status.Note = v.T("未加密，运营方可见", "Not encrypted: operators can read it")
+		}
 		var when any = o.Time
 		if o.Time == 0 {
 			when = o.Day
@@ -363,6 +401,16 @@ func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
 		t.Row(when, o.LimitPrice, o.Quantity, o.Filled, status)
 	}
 	return t
+}
+
+// boundsNote marks an order whose figures are only bounds, and adds its true terms if the desk's person has them.
+func boundsNote(v *core.Visit, o *tx.OrderRecord) string {
+	if !o.Sealed {
+		return ""
+	} else if terms, known := domain.BidTerms(v, o.Reference, o.Commitment); known {
+		return v.T("所列量价为上限。真实条件：%v，每吨%v", "Figures are bounds. True terms: %v at %v", terms.Tonnes, terms.Price)
+	}
+	return v.T("所列量价为加密申报的上限", "Figures are bounds of a sealed bid")
 }
 
 // sessionTrades returns a session's trades that the reader may see. Those of an outside exchange name only their orders.

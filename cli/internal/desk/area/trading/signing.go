@@ -98,6 +98,10 @@ func addRemedy(v *core.Visit, m *page.Message, no *tx.Rejection, op *tx.Operatio
 		say(advice.ZH, advice.EN)
 	}
 	switch no.Reason {
+	case tx.InsufficientMoney, tx.HoldingLimit, tx.BidOverShare, tx.PriceOutOfLimit, tx.AmountOverflow:
+		if op.GetSealedBid() != nil {
+			say(lowerBounds.ZH, lowerBounds.EN)
+		}
 	case tx.BookTooThin:
 		if taking.TermsOf(op).Partial && m.Title == v.Label(no.Reason) { // that title advises a partial fill
 			m.Title = v.T("该价格内没有可摘牌的申报", "The book has nothing for you at this price")
@@ -140,6 +144,10 @@ func referToOrder(r *core.Referent, op *tx.Operation) {
 		r.Fact("价格", "Price", order.LimitPrice)
 		r.Fact("已成交", "Traded", order.Filled)
 		r.Fact("未成交", "Not traded", r.Tonnes)
+	}
+	if order.Sealed {
+		r.Tonnes = 0 // the page's title must not state a bound
+		r.Fact("加密申报", "Sealed to keepers", boundsNote(r.Visit, &order))
 	}
 }
 
@@ -204,7 +212,7 @@ func afterSettlement(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	var awaited tx.Fen // what the open part of sell orders will bring
 	differs, staysOpen := false, false
 	for _, op := range l.Operations {
-		if op.OrderReference() == nil || l.Party != v.Self.Id {
+		if op.OrderReference() == nil || op.GetSealedBid() != nil || l.Party != v.Self.Id {
 			continue
 		}
 		order := core.Find(p.GetOrders(), func(o tx.ReceiptOrder) bool {
@@ -219,16 +227,13 @@ func afterSettlement(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 			s = findSession(l, o.Session)
 			instrument, side = s.Instrument, tx.Buy
 		}
-		rate := listing{ccer: isCCER(l, instrument)}.feeRate(domain.FindParameters(l), side)
+		rate := waiveInAuction(listing{ccer: isCCER(l, instrument)}.feeRate(domain.FindParameters(l), side), s.Auction)
 		limit := tx.Pick{Tonnes: signed.Get[tx.Tonnes](m, "Tonnes"), Price: signed.Get[tx.Fen](m, "Price")}
 		most, _ := sumOrder(rate, append(slices.Clone(op.GetTakeOrders().GetPicks()), limit)...)
 		for _, pick := range op.GetTakeOrders().GetPicks() {
 			limit.Tonnes += pick.Tonnes
 		}
 		sum, _ := sumOrder(rate, tx.Pick{Tonnes: order.Remaining, Price: limit.Price})
-		if s.Auction {
-			sum.fee, most.fee = 0, 0
-		}
 		if side == tx.Sell {
 			awaited += sum.amount - sum.fee
 		}

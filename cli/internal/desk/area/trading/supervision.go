@@ -53,7 +53,7 @@ func supervisedOrdersTable(v *core.Visit, title page.Text, instrument string, ki
 		if removable {
 			remove = page.Link{Text: v.T("撤销", "Remove"), Href: v.Action("RemoveOrder", "Party", o.Party, "Reference", o.Reference)}
 		}
-		name := withLapse(v, offerCell(v, index, v.Label(o.Side), o.Instrument, o.Number, method), &o)
+		name := withRemarks(v, offerCell(v, index, v.Label(o.Side), o.Instrument, o.Number, method), &o)
 		t.Row(v.CompanyCell(o.Party), name, o.LimitPrice, o.Quantity-o.Filled, o.Filled, clockTime(v, o.Time), remove)
 	}
 	list, trader := live("orders", t), v.In.Values.Get("trader")
