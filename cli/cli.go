@@ -22,6 +22,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
 	documents "carbonledger/cli/internal/documents/command"
+	"carbonledger/cli/internal/keeper"
 	"carbonledger/cli/internal/practice"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/operator"
@@ -130,6 +131,7 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 		documents.New(g),
 		drill.NewCommand(g),
 		emission.NewCommand(g),
+		keeper.New(g),
 		operation.NewSubmitCommand(g), operation.NewCosignCommandWithPreview(g, emission.Preview(g)),
 		operation.NewInboxCommand(g, emission.Preview(g)),
 		operator.NewInitCommand(g), operator.NewNodeCommand(), operator.NewRecoverCommand(g),

@@ -23,7 +23,7 @@ var helpGroups = map[string][]struct{ title, commands string }{
 		{"Ministry", "parameter calendar auction validator protocol"},
 		{"Auditors", "audit archive reads"},
 		{"Validator operators", "init node status membership introduction snapshot clock rebuild recover drill diverge web"},
-		{"Keys and signing", "keys key policy token inbox cosign approve prepared show submit"},
+		{"Keys and signing", "keys key policy token inbox cosign approve prepared show submit keeper"},
 		{"Queries, files and proofs", "query documents receipt prove statement"},
 		{tools, "config version"},
 	},

@@ -19,9 +19,11 @@ contents:
   - {src: debian/carbonledger.service, dst: /lib/systemd/system/carbonledger.service}
   - {src: debian/carbonledger-backup.service, dst: /lib/systemd/system/carbonledger-backup.service}
   - {src: debian/carbonledger-documents.service, dst: /lib/systemd/system/carbonledger-documents.service}
+  - {src: debian/carbonledger-keeper.service, dst: /lib/systemd/system/carbonledger-keeper.service}
   - {src: debian/node.toml, dst: /etc/carbonledger/node.toml, type: config}
   - {src: debian/backup.toml, dst: /etc/carbonledger/backup.toml, type: config}
   - {src: debian/documents.toml, dst: /etc/carbonledger/documents.toml, type: config}
+  - {src: debian/keeper.toml, dst: /etc/carbonledger/keeper.toml, type: config}
   - {src: debian/needrestart.conf, dst: /etc/needrestart/conf.d/carbonledger.conf, type: config}
   - {src: monitoring, dst: /usr/share/carbonledger/monitoring, type: tree}
   - {src: docs, dst: /usr/share/doc/carbonledger/docs, type: tree}

@@ -3,6 +3,7 @@
 #
 # The rules take one Prometheus job to be one network, and expect the job's name to begin with "carbonledger".
 # The name of a backup's job begins with "backup-carbonledger", and that of the document service with "documents-carbonledger".
+# That of a keeper begins with "keeper-carbonledger".
 # The public site's begins with "site-carbonledger".
 groups:
   - name: carbonledger
@@ -532,3 +533,48 @@ groups:
           summary: The stored files have not been checked for eight days.
           description: "Damage to the files of {{ $labels.instance }} would go unnoticed."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentscheckoverdue"
+
+      - alert: CarbonledgerKeeperDown
+        expr: up{job=~"keeper-carbonledger.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A keeper does not run, or cannot be scraped.
+          description: "The keeper at {{ $labels.instance }} does not answer."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerkeeperdown"
+
+      # Only success at most validators counts, because one of them could feign it.
+      - alert: CarbonledgerKeeperFailing
+        expr: |
+          up{job=~"keeper-carbonledger.*"} == 1
+          unless on (job, instance) avg by (job, instance) (time() - carbonledger_keeper_success_timestamp_seconds < bool 120) > 0.5
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A keeper cannot show that it is able to work.
+          description: "{{ $labels.instance }} fails at half of its validators or more. Its log has the cause."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerkeeperfailing"
+
+      # One validator's report is enough, because another could hide the session.
+      - alert: CarbonledgerKeeperKeyPending
+        expr: max by (job, instance, state) (carbonledger_keeper_sessions{state!="missed"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A session lacks its keeper's key.
+          description: "{{ $value }} sessions of {{ $labels.instance }} have a key that is {{ $labels.state }}."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerkeeperkeypending"
+
+      # The count of a validator that no longer answers would never fall.
+      - alert: CarbonledgerKeeperMissed
+        expr: |
+          max by (job, instance) (
+            carbonledger_keeper_sessions{state="missed"}
+            unless ignoring (state) time() - carbonledger_keeper_success_timestamp_seconds > 600
+          ) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A session was not held because this keeper was absent.
+          description: "{{ $labels.instance }} missed {{ $value }} sessions of today or yesterday."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerkeepermissed"

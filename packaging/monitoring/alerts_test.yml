@@ -859,3 +859,123 @@ tests:
       - expr: *fired
         eval_time: 90m
         exp_samples: []
+
+  - name: a keeper is down
+    interval: 1m
+    input_series:
+      - series: 'up{job="keeper-carbonledger", instance="k"}'
+        values: 1 0x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerKeeperDown", severity="critical"}', value: 1}
+
+  - name: a keeper succeeds at only one of three validators
+    interval: 1m
+    input_series:
+      - series: 'up{job="keeper-carbonledger", instance="k"}'
+        values: 1x9
+      - series: 'carbonledger_keeper_success_timestamp_seconds{job="keeper-carbonledger", instance="k", node="a"}'
+        values: 0+60x9
+      - series: 'carbonledger_keeper_success_timestamp_seconds{job="keeper-carbonledger", instance="k", node="b"}'
+        values: 0x9
+      - series: 'carbonledger_keeper_success_timestamp_seconds{job="keeper-carbonledger", instance="k", node="c"}'
+        values: 0x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerKeeperFailing", severity="critical"}', value: 1}
+
+  - name: a keeper hangs
+    interval: 1m
+    input_series:
+      - series: 'up{job="keeper-carbonledger", instance="k"}'
+        values: 1x9
+      - series: 'carbonledger_keeper_success_timestamp_seconds{job="keeper-carbonledger", instance="k", node="a"}'
+        values: 0 60x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerKeeperFailing", severity="critical"}', value: 1}
+
+  - name: a keeper's target has no keeper's metrics
+    interval: 1m
+    input_series:
+      - series: 'up{job="keeper-carbonledger", instance="k"}'
+        values: 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerKeeperFailing", severity="critical"}', value: 1}
+
+  - name: a key stays unpublished, and one validator hides that
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_keeper_sessions{job="keeper-carbonledger", instance="k", node="a", state="unpublished"}'
+        values: 0x9
+      - series: 'carbonledger_keeper_sessions{job="keeper-carbonledger", instance="k", node="b", state="unpublished"}'
+        values: 0 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerKeeperKeyPending", severity="critical"}', value: 1}
+
+  - name: a key stays mismatched, and one validator hides that
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_keeper_sessions{job="keeper-carbonledger", instance="k", node="a", state="mismatched"}'
+        values: 0x9
+      - series: 'carbonledger_keeper_sessions{job="keeper-carbonledger", instance="k", node="b", state="mismatched"}'
+        values: 0 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerKeeperKeyPending", severity="critical"}', value: 1}
+
+  - name: a key stays unrevealed, and one validator hides that
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_keeper_sessions{job="keeper-carbonledger", instance="k", node="a", state="unrevealed"}'
+        values: 0x9
+      - series: 'carbonledger_keeper_sessions{job="keeper-carbonledger", instance="k", node="b", state="unrevealed"}'
+        values: 0 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerKeeperKeyPending", severity="critical"}', value: 1}
+
+  - name: a keeper missed a session
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_keeper_sessions{job="keeper-carbonledger", instance="k", node="a", state="missed"}'
+        values: 0 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerKeeperMissed", severity="warning"}', value: 1}
+
+  - name: a keeper works while one validator is down
+    interval: 1m
+    input_series:
+      - series: 'up{job="keeper-carbonledger", instance="k"}'
+        values: 1x9
+      - series: 'carbonledger_keeper_success_timestamp_seconds{job="keeper-carbonledger", instance="k", node="a"}'
+        values: 0+60x9
+      - series: 'carbonledger_keeper_success_timestamp_seconds{job="keeper-carbonledger", instance="k", node="b"}'
+        values: 0+60x9
+      - series: 'carbonledger_keeper_success_timestamp_seconds{job="keeper-carbonledger", instance="k", node="c"}'
+        values: 0x9
+      - series: 'carbonledger_keeper_sessions{job="keeper-carbonledger", instance="k", node="a", state="unrevealed"}'
+        values: 0 1 0x8
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 5m
+        exp_samples: []

@@ -36,3 +36,8 @@ scrape_configs:
   # - job_name: site-carbonledger
   #   static_configs:
   #     - targets: ["10.0.9.2:7084"]
+
+  # Every instance of your keeper, if your institution is one.
+  # - job_name: keeper-carbonledger
+  #   static_configs:
+  #     - targets: ["10.0.9.3:7085"]

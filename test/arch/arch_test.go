@@ -173,6 +173,7 @@ var mayImport = map[string][]string{
 	"cli/internal/documents/inbox":         {"node/api/...", "state", "tx"},
 	"cli/internal/documents/inbox/service": {"node/api", "state/party", "state/rule", "tx"},
 
+	"cli/internal/keeper":   command("cli/access", "cli/auditor", "node/api/..."),
 	"cli/internal/practice": command("cli/access", "cli/local", "cli/localnet", "cli/operator"),
 
 	"cli/internal/worstcase": {"state/...", "tx/..."},
@@ -249,7 +250,7 @@ var onlyHome = map[string][]string{
 	"github.com/cloudflare/circl":             {"internal/envelope"},
 	"filippo.io/age":                          {"tx/keyfile", "cli/internal/desk/vault"},
 	"github.com/pelletier/go-toml":            {"genesis", "cli", "cli/auditor", "cli/operator", "cli/scenario", "cli/internal/practice", "internal/tomlfile"},
-	"github.com/prometheus/client_golang": {"node", "node/api", "cli/internal/backupmetrics",
+	"github.com/prometheus/client_golang": {"node", "node/api", "cli/internal/backupmetrics", "cli/internal/keeper",
 		"cli/internal/expiry", "cli/web", "cli/internal/documents/server"},
 	"github.com/transparency-dev/":   {"tx/proof"},
 	"golang.org/x/mod/sumdb/note":    {"tx/proof", "node/audit"},

@@ -132,7 +132,7 @@ func metricsPage(metrics []metric) *page {
 	p.paragraph("A validator serves Prometheus metrics at `/metrics` on its `--metrics-listen` address, together with the " +
 		"standard `go_*` and `process_*` metrics. A metric with labels appears once it has a value. " +
 		"A continuous backup serves its own at `--backup-metrics-listen`, the document service at `--metrics`, " +
-		"and the public site at `--site-metrics-listen`. " +
+		"a keeper at `--keeper-metrics-listen`, and the public site at `--site-metrics-listen`. " +
 		"The [alerts](alerts.md) are built on them.")
 	var rows [][]string
 	for _, m := range metrics {
