@@ -28,6 +28,7 @@ var audienceRoles = map[string][]tx.Role{
 	"holder": holders, "trader": holders, "project owner": holders, "project owners": holders,
 	"creditor":  {tx.SettlementBank, tx.KeyEmittingEntity, tx.OtherInstitution},
 	"reviewers": {tx.CityDepartment, tx.RegionDepartment, tx.VerificationBody},
+	"keeper":    slices.DeleteFunc(tx.Roles(), func(r tx.Role) bool { return !r.Institution() }),
 }
 
 var (
