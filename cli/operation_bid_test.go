@@ -164,7 +164,7 @@ func TestSealedBidWithTwoPersons(t *testing.T) {
 	a.do(bidder, sealedBid+" --yes --price 74.14 --send-to "+bidder)
 	a.fails(exit.BadUsage, "neither a code", cobidder, sign, request.Request, "--bid-code", dir)
 	a.equal(clitest.Run(a.line(bidder, "inbox send", file+".code")...).Code, exit.BadUsage)
-	a.fails(exit.BadUsage, "reveals a sealed bid", bidder, sealedBid+" --yes --reference N --send-to "+bidder, "--send-note", request.Code)
+	a.fails(1, "reveals a sealed bid", bidder, sealedBid+" --yes --reference N --send-to "+bidder, "--send-note", request.Code)
 	a.equal(cosigns(request.Code, "inbox sign", request.Request).State, "booked")
 	a.contains(clitest.MustRun(t, a.line(bidder, "query orders")...), `"total":4`)
 

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -116,9 +115,6 @@ func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed
 
 // dispatch posts a series, with dry-run signatures by those of the keys that have signed it.
 func (in *inboxSession) dispatch(series inbox.Series, keys []tx.PrivateKey, e inbox.Envelope) error {
-	if regexp.MustCompile(`\d-\d+\.\d\d-[[:xdigit:]]{32}`).MatchString(in.note) {
-		return exit.Usage(errors.New("nothing was sent: the note reveals a sealed bid's code: give that to the signers directly"))
-	}
 	e.Note = in.note
 	resolver := in.resolver(in.cmd, &in.founding)
 	for _, typed := range in.sendTo {

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/tx"
 
 	"golang.org/x/sync/errgroup"
@@ -31,7 +32,7 @@ var ErrAltered = errors.New("the document service returned altered content: sign
 // Post creates a request, or adds the signatures and addressees to the request with the same transactions.
 func (c Client) Post(ctx context.Context, s Series, e Envelope) (*Request, error) {
 	parts, err := s.Parts()
-	if err != nil {
+	if err = cmp.Or(err, CheckRemark(e.Note)); err != nil {
 		return nil, err
 	}
 	return c.request(ctx, s.ID(), RequestsPath, Posting{e, parts})
@@ -44,12 +45,29 @@ func (c Client) Get(ctx context.Context, id tx.ID) (*Request, error) {
 
 // Return closes a request that the caller will not sign.
 func (c Client) Return(ctx context.Context, id tx.ID, reason string) (*Request, error) {
-	return c.request(ctx, id, RequestsPath+"/"+id.String()+"/return", Closing{reason})
+	return c.end(ctx, id, "/return", reason)
 }
 
 // Withdraw closes the caller's request, and takes it off the caller's list. Its signatures stay valid.
 func (c Client) Withdraw(ctx context.Context, id tx.ID, reason string) (*Request, error) {
-	return c.request(ctx, id, RequestsPath+"/"+id.String()+"/withdraw", Closing{reason})
+	return c.end(ctx, id, "/withdraw", reason)
+}
+
+func (c Client) end(ctx context.Context, id tx.ID, action, reason string) (*Request, error) {
+	if err := CheckRemark(reason); err != nil {
+		return nil, err
+	}
+	return c.request(ctx, id, RequestsPath+"/"+id.String()+action, Closing{reason})
+}
+
+var bidCode = regexp.MustCompile(`\d\.\d\d ?- ?[[:xdigit:]]{32}`)
+
+// CheckRemark refuses a note or a reason that contains the code of a sealed bid, which the service must not learn.
+func CheckRemark(text string) error {
+	if bidCode.MatchString(parse.Fold(text)) {
+		return errors.New("nothing was sent: the text reveals a sealed bid's code: give that to the signers directly")
+	}
+	return nil
 }
 
 // List returns the open requests, and the caller's own that failed, oldest first. With all it returns every one kept.

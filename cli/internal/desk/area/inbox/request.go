@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net/http"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -328,8 +327,6 @@ func showReturn(v *core.Visit) *page.Page {
 	return p
 }
 
-var bidCode = regexp.MustCompile(`\d ?- ?[[:xdigit:]]{32}`)
-
 func submitReturn(v *core.Visit) {
 	reason, err := parse.Paragraph(strings.Join(strings.Fields(v.In.Values.Get("reason")), " "))
 	switch {
@@ -338,7 +335,7 @@ func submitReturn(v *core.Visit) {
 			"The reason is too long. Shorten it to 1,000 letters, or 330 Chinese characters.")
 	case err != nil:
 		v.In.Fail("reason", "理由含有无法显示的字符，请删除。", "The reason has a character that cannot be shown. Remove it.")
-	case bidCode.MatchString(parse.Fold(reason)):
+	case inbox.CheckRemark(reason) != nil:
 		v.In.Fail("reason", "核对码会泄露出价，请删除。", "The reason contains a bid's code, which reveals the bid. Remove it.")
 	case reason == "":
 		v.In.Fail("reason", "请填写退回理由。", "Say why you return it.")
