@@ -43,7 +43,9 @@ func ProposeBounds(s *tx.BiddingSession, bid *tx.Bid) BidBounds {
 	for step := 0; b.Tonnes <= min(bid.Tonnes, math.MaxInt64/5); step++ {
 		b.Tonnes = b.Tonnes * []tx.Tonnes{4, 5, 4}[step%3] / 2
 	}
-	b.Tonnes = max(bid.Tonnes, min(b.Tonnes, s.Seal.GetMaxTonnes()))
+	if most := s.Seal.GetMaxTonnes(); bid.Tonnes <= most {
+		b.Tonnes = min(b.Tonnes, most)
+	}
 	return b
 }
 

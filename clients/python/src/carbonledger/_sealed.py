@@ -51,7 +51,8 @@ def seal_bid(s: tx.BiddingSession, party: str, secret: bytes, bid: tx.Bid) -> tu
     keepers = b"".join(k.party.encode() + b"\0" + k.public_key for k in s.seal.keepers)
     digest = sha256(b"carbonledger/seal/v1\0" + s.seal.slot + keepers).digest()
     sealed = tx.SealedBid(reference=bid.reference, session=bid.session, seal=digest)
-    sealed.max_price, sealed.max_tonnes = min(price, s.ceiling), max(bid.tonnes, min(tonnes, s.seal.max_tonnes))
+    sealed.max_price = min(price, s.ceiling)
+    sealed.max_tonnes = min(tonnes, s.seal.max_tonnes) if bid.tonnes <= s.seal.max_tonnes else tonnes
     try:
         from cryptography.hazmat.primitives.hpke import AEAD, KDF, KEM, Suite
     except ImportError:
