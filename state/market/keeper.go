@@ -13,7 +13,7 @@ import (
 	"carbonledger/tx"
 )
 
-// A keeper signs with the right to trade. An institution has no other use for it, so its service's key can do nothing else.
+// A keeper signs with the right to trade. An institution has no other use for it, so its service's key can book nothing else.
 var keeperRules = []*rule.Rule{
 	{
 		Operation: "PublishSlotKey", Chinese: "公布时段公钥", English: "publication of a slot's public key",

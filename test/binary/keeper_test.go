@@ -42,13 +42,17 @@ func (n keptAuction) must(errs ...error) {
 }
 
 func startKeptAuction(t *testing.T, validators int) keptAuction {
+	return startKeptAuctionOf(t, validators, 4, keeperParties)
+}
+
+func startKeptAuctionOf(t *testing.T, validators, companies int, keepers []string) keptAuction {
 	parties := []localnet.Party{
 		{ID: "ministry", Role: tx.Ministry}, {ID: "region", Role: tx.RegionDepartment}, {ID: "registry", Role: tx.Registry},
 		{ID: "exchange", Role: tx.Exchange}, {ID: "bank", Role: tx.SettlementBank}, {ID: "auditor", Role: tx.Auditor},
 		{ID: "timekeeper", Role: tx.Timekeeper},
 	}
 	var deposits []tx.Operation
-	for i := 1; i <= 4; i++ {
+	for i := 1; i <= companies; i++ {
 		id := fmt.Sprint("entity-", i)
 		parties = append(parties, localnet.Party{ID: id, Role: tx.KeyEmittingEntity, Region: "region", USCC: tx.PracticeUSCC(i)})
 		deposits = append(deposits, process.Deposit(id, 1e12))
@@ -69,14 +73,14 @@ func startKeptAuction(t *testing.T, validators int) keptAuction {
 			{From: day, Name: "bidding.notice", Value: "0"},
 			{From: day, Name: "bidding.fund", Value: "0"},
 			{From: day, Name: "auction.share", Value: "50/100"},
-			{From: day, Name: "bidding.keepers", Value: strings.Join(keeperParties, " ")},
+			{From: day, Name: "bidding.keepers", Value: strings.Join(keepers, " ")},
 		},
 	})}
 	n.Start(n.Validators...)
 	n.Commit(n.Sign("bank", deposits...))
 	n.with("registry", "region", "issue --stage final --to entity-1 --instrument CEA23 --tonnes 1000 --document D --table "+n.Genesis)
 	n.announce("A-1")
-	for _, party := range keeperParties {
+	for _, party := range keepers {
 		n.CLI.Run("keeper", "new-secret", n.Path(party+".secret")).Must()
 	}
 	return n
