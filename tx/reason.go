@@ -272,6 +272,7 @@ const (
 	WrongSeal      Reason = 291
 	BadSlotKey     Reason = 292
 	WrongSlotStage Reason = 293
+	BidFinal       Reason = 294
 
 	// Formulas and the values that they read.
 	BadFormula    Reason = 280
@@ -505,12 +506,14 @@ var reasons = map[Reason][5]string{
 	BlockFull: {"BLOCK_FULL", "the block reached its limit of work: submit the same transaction again", "区块的工作量已达上限，请重新提交同一笔交易"},
 
 	NotKeeper: {"NOT_KEEPER", "the sender is not a keeper of this session", "发起方不是该场次的密钥保管方"},
-	WrongSeal: {"WRONG_SEAL", "it was not made for the session's present slot and keys: make it again",
+	WrongSeal: {"WRONG_SEAL", "it does not fit the session's present slot and keys: create the transaction again",
 		"与该场次当前的时段或密钥不符，请重新生成"},
 	BadSlotKey: {"BAD_SLOT_KEY", "the key is not a valid X25519 key, or does not match the published one",
 		"密钥不是有效的X25519密钥，或与已公布的公钥不符"},
 	WrongSlotStage: {"WRONG_SLOT_STAGE", "a keeper publishes its key before the slot, and reveals it shortly after the end",
 		"保管方须在竞价时段开始前公布公钥，并在结束后及时公开私钥"},
+	BidFinal: {"BID_FINAL", "the slot has ended, so the bid is final and can still win",
+		"竞价时段已结束，出价不可撤回，仍可能成交"},
 
 	NotAmendable: {"NOT_AMENDABLE", "it cannot be changed in this way at its present stage", "当前阶段不能以此方式变更"},
 	NoticeTooShort: {"NOTICE_TOO_SHORT", "bidders need more notice of this change", "此变更须更早通知竞买方",

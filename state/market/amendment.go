@@ -45,6 +45,8 @@ func changeable(x *rule.Tx, name string, auction bool, document, reason string) 
 		n = rule.About(tx.NotAmendable, name+" is over")
 	case ended(x, name) || !auction && onHold(x, s.Seller):
 		n = rule.About(tx.NotAmendable, name+" while the ledger works on it: try again in a few seconds")
+	case !s.Concluded && s.Seal.GetKeysDue() != 0:
+		n = rule.About(tx.NotAmendable, name+" waits for its keepers, and its bids are final")
 	case hasBegun(x, &s):
 		n = rule.About(tx.NotAmendable, name+" has begun")
 	}

@@ -21,9 +21,12 @@ var bidRules = []*rule.Rule{
 		Command: rule.Command{
 			Use:   "bidding bid {Session} --tonnes {Tonnes} --price {Price|highest price to pay, in yuan a tonne}",
 			Short: "Place a sealed bid in a scheduled session or an auction (trader)",
-			Long: `Bid during the slot of a session ("query sessions"). If it has keepers, validators see only
-upper bounds, whose money is locked, and cosigners need the code that this prints. Otherwise
-validators can read the bid. --reference also names the order, for "order withdraw".`,
+			Long: `Bid during the slot of a session ("query sessions" lists them). Its money is locked until the
+winners are picked. --reference also names the order, for "order withdraw".
+
+If the session has keepers, the ledger sees and locks only upper bounds, and cosigners need the
+code that this prints. Otherwise the exchange, the registry, the ministry, auditors and validators
+can read the bid. Other traders never can.`,
 			Example: "D-2025-7 --tonnes 30,000 --price 74.00 --reference B-19",
 			By:      "plant",
 		},

@@ -42,7 +42,7 @@ var keeperRules = []*rule.Rule{
 		Fields:      map[string]rule.Field{"Session": sessionField, "Slot": slotField},
 		Source:      assumed,
 		Promise: "Changes nothing. It is accepted only while the session's bids are final and its keepers have at least a minute " +
-			"left, so its proof shows a keeper that it can reveal its key.",
+			"left, and only from signers who suffice for RevealSlotKey. So its proof shows a keeper that it can reveal its key.",
 		Reasons: keeperReasons,
 		Run:     rule.By((*tx.Operation).GetConfirmSlotEnd, confirmSlotEnd),
 	},
@@ -109,8 +109,8 @@ func publishSlotKey(x *rule.Tx, o *tx.PublishSlotKey) *tx.Rejection {
 	return nil
 }
 
-// endedSession is keptSession for a session whose bids are final.
-func endedSession(x *rule.Tx, name string, slot []byte) (*rule.Cell, tx.BiddingSession, *tx.Rejection) {
+// sessionAwaitingKeys is keptSession for a session whose bids are final.
+func sessionAwaitingKeys(x *rule.Tx, name string, slot []byte) (*rule.Cell, tx.BiddingSession, *tx.Rejection) {
 	c, s, n := keptSession(x, name, slot)
 	if n == nil && (s.Seal.KeysDue == 0 || backlog.Has(x, slotEndJob+name)) {
 		n = rule.About(tx.WrongSlotStage, name+" has not ended")
@@ -119,7 +119,11 @@ func endedSession(x *rule.Tx, name string, slot []byte) (*rule.Cell, tx.BiddingS
 }
 
 func confirmSlotEnd(x *rule.Tx, o *tx.ConfirmSlotEnd) *tx.Rejection {
-	_, s, n := endedSession(x, o.Session, o.Slot)
+	// A policy must not refuse the reveal after this is accepted: the log would keep the key.
+	if n := x.SignedBy(rule.Named["RevealSlotKey"]); n != nil {
+		return n
+	}
+	_, s, n := sessionAwaitingKeys(x, o.Session, o.Slot)
 	if n == nil && x.Facts.Time+envelope.Margin > s.Seal.KeysDue {
 		return rule.About(tx.WrongSlotStage, o.Session+" is too close to its deadline")
 	}
@@ -127,7 +131,7 @@ func confirmSlotEnd(x *rule.Tx, o *tx.ConfirmSlotEnd) *tx.Rejection {
 }
 
 func revealSlotKey(x *rule.Tx, o *tx.RevealSlotKey) *tx.Rejection {
-	c, s, n := endedSession(x, o.Session, o.Slot)
+	c, s, n := sessionAwaitingKeys(x, o.Session, o.Slot)
 	if n != nil {
 		return n
 	}

@@ -376,7 +376,7 @@ func release(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, state tx.OrderState) {
 
 // unlockPart writes an order that has ended or shrunk, and unlocks the cover of the tonnes that it gave up.
 func unlockPart(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, rest tx.Tonnes) {
-	fee := r.FeeLocked // a buy order never shrinks
+	fee := r.FeeLocked // a buy order shrinks only in shrinkBid
 	r.FeeLocked = 0
 	x.SetMessage(c, r)
 	reportReduced(x, r, rest)

@@ -26,8 +26,8 @@ const (
 var sealParameters = []*rule.Parameter{{
 	Name: parameterKeepers, Since: sealedSince, Default: noKeepers, Values: rule.TwoOrThreeAccounts,
 	Check: checkKeepers, CheckGenesis: checkGenesisKeepers, Source: rule.OperatorsChoice,
-	Means: "the institutions to whose keys bids are sealed, in sessions and auctions that the ledger runs; a seller does not " +
-		"keep its own session",
+	Means: "the institutions to whose keys bids are sealed, in sessions and auctions that the ledger runs; a seller is never " +
+		"a keeper of its own session",
 }}
 
 func parseKeepers(value string) []string {
@@ -115,9 +115,13 @@ func keylessAt(x *rule.Tx, waiting tx.ScheduledSession) tx.Instant {
 	return s.Day.At(s.From)
 }
 
-// waitInterrupted reports whether an outage has taken from the keepers' time.
+// waitInterrupted reports whether an outage, or a long backlog before the slot's end, has shortened the keepers' time.
 func waitInterrupted(x *rule.Tx, waiting tx.ScheduledSession) bool {
-	return waiting.KeysDue != 0 && outage.Last(x).GetUntil()+envelope.Wait > waiting.KeysDue
+	if waiting.KeysDue == 0 {
+		return false
+	}
+	began := waiting.KeysDue - envelope.Wait
+	return outage.Last(x).GetUntil() > began || x.Facts.Time > began+envelope.Margin && backlog.Has(x, slotEndJob+waiting.Session)
 }
 
 // sealTime is when advanceSeals has work for a session, apart from the end of its slot and of its wait.

@@ -222,8 +222,8 @@ func TestBidsAreFinalWhileKeepersAreAwaited(t *testing.T) {
 	l.reveal("s", "registry")
 	for _, party := range []string{"b0", "b1"} {
 		l.expect(tx.SessionConcluded, party, &tx.Bid{Reference: "late", Session: "s", Price: 7200, Tonnes: 1})
-		l.expect(tx.OrderNotOpen, party, &tx.WithdrawOrder{Reference: "b"})
-		l.expect(tx.OrderNotOpen, "exchange", &tx.RemoveOrder{Party: party, Reference: "b", Document: "d"})
+		l.expect(tx.BidFinal, party, &tx.WithdrawOrder{Reference: "b"})
+		l.expect(tx.BidFinal, "exchange", &tx.RemoveOrder{Party: party, Reference: "b", Document: "d"})
 		l.accept(party, &tx.PlaceOrder{Reference: "o", Day: monday, Instrument: cea, Side: tx.Buy, Price: 7000, Tonnes: 1})
 		l.accept("exchange", &tx.RemoveAllOrders{Party: party, Document: "d"})
 		if l.order(party, "o").State != tx.OrderWithdrawn {
@@ -243,15 +243,22 @@ func TestBidsAreFinalWhileKeepersAreAwaited(t *testing.T) {
 }
 
 func TestRemovalDuringTheSlotStillEndsItsBids(t *testing.T) {
-	l := crowdedSealedSession(t, crowd)
+	l := crowdedSealedSession(t, 2*crowd)
 	l.acceptAll([][]byte{
 		l.sign("exchange", &tx.RemoveAllOrders{AllTraders: true, Document: "d"}),
 		l.sign("timekeeper", &tx.SetClock{Time: monday.At(14 * 60)}),
+		l.sign("timekeeper", &tx.SetClock{Time: monday.At(14*60) + envelope.Wait}), // the keepers are not to blame for this time
 	})
 	l.expect(tx.WrongSlotStage, "bank", &tx.ConfirmSlotEnd{Session: "s", Slot: l.sessionRecord("s").Seal.Slot})
 	l.drain()
 	l.reveal("s", "registry", "exchange", "bank")
 	l.expectSold(0)
+}
+
+func TestKeepersThatCannotRevealGetNoConfirmation(t *testing.T) {
+	l := withTwoBids(t, 14*60, map[string]string{"persons.RevealSlotKey": "2"})
+	l.Keys = func(party string) []tx.PrivateKey { return persons(party)[:1] }
+	l.expect(tx.MissingSecondPerson, "registry", &tx.ConfirmSlotEnd{Session: "s", Slot: l.sessionRecord("s").Seal.Slot})
 }
 
 func TestTheCloseWaitsForKeepers(t *testing.T) {

@@ -88,7 +88,8 @@ func (p *part) openBids(s *tx.BiddingSession) bool {
 				endOrder(x, c, &r, tx.EndedAsVoid)
 			}
 		}
-		if x.Meter.Used()-p.began >= openingWork || n == s.Orders && p.full() {
+		noRoomToRank := n == s.Orders && p.full()
+		if noRoomToRank || x.Meter.Used()-p.began >= openingWork {
 			x.SetNumber(progress, n)
 			return false
 		}

@@ -28,7 +28,7 @@ var withdrawRules = []*rule.Rule{
 		Source:  "exchange's trading rules",
 		Promise: "Withdraws an open order of the sender, and unlocks its unfilled part.",
 		Reasons: []tx.Reason{
-			tx.UnknownOrder, tx.OrderNotOpen,
+			tx.UnknownOrder, tx.BidFinal, tx.OrderNotOpen,
 		},
 		Run: rule.By((*tx.Operation).GetWithdrawOrder, withdrawOrder),
 	},
@@ -74,7 +74,7 @@ var withdrawRules = []*rule.Rule{
 		Promise: "Withdraws an open order on its trader's behalf, and unlocks its unfilled part. Each exchange controls only its " +
 			"own market.",
 		Reasons: []tx.Reason{
-			tx.BadDocument, tx.UnknownOrder, tx.OrderNotOpen,
+			tx.BadDocument, tx.UnknownOrder, tx.BidFinal, tx.OrderNotOpen,
 		},
 		Run: rule.By((*tx.Operation).GetRemoveOrder, removeOrder),
 	},
@@ -136,8 +136,11 @@ func withdraw(x *rule.Tx, party, reference string) *tx.Rejection {
 	if !c.Exists() || removal && venueOf(x, r.Instrument) != ownVenue(x) {
 		return rule.About(tx.UnknownOrder, name)
 	}
+	if r.State == tx.OrderOpen && slotEnded(x, &r) {
+		return rule.About(tx.BidFinal, name)
+	}
 	// After the end of its day or session, an open order only waits to be booked.
-	if r.State != tx.OrderOpen || r.Day != tradingDay(x) || ended(x, r.Session) || slotEnded(x, &r) {
+	if r.State != tx.OrderOpen || r.Day != tradingDay(x) || ended(x, r.Session) {
 		return rule.About(tx.OrderNotOpen, name)
 	}
 	if backlog.Has(x, adoptionJob) {
