@@ -390,7 +390,7 @@ func TestKeeperReportsBadSetup(t *testing.T) {
 	}
 	unable := n.keeper("registry", "--key", key("view"))
 	unable.awaitMetric(`state="unpublished"} 1`)
-	fails(unable, "with the right trade")
+	fails(unable, "needs the right to trade")
 	healthy := n.keeper("registry", "--key", key("trade,view"))
 	healthy.awaitMetric(keeperWorks)
 	healthy.Stop()
@@ -402,7 +402,12 @@ func TestKeeperReportsBadSetup(t *testing.T) {
 	mismatched := n.keeper("registry", "--secret-file", secret)
 	mismatched.awaitMetric(`state="mismatched"} 1`)
 	fails(mismatched, "the key of another secret")
-	n.keeper("registry", "--secret-file", secret, "--replace-keys").AwaitLog("key published")
+	replacing := n.keeper("registry", "--secret-file", secret, "--replace-keys")
+	replacing.AwaitLog("key published")
+	n.keeper("registry", "--replace-keys").AwaitLog("key published")
+	replacing.awaitMetric(`state="mismatched"} 1`)
+	n.Does("auditor", "policy", "set", "RevealSlotKey", "--persons", "2")
+	fails(n.keeper("auditor"), "must be able to sign alone")
 
 	line, secretErr := os.ReadFile(secret)
 	policy, err := os.ReadFile(other.Path("policy.txt"))

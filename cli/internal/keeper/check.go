@@ -1,7 +1,6 @@
 package keeper
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -39,28 +38,51 @@ func (k *keeper) check(ctx context.Context, n *node) error {
 		return err
 	}
 	if r := out.Receipt; r.Reason != tx.NotKeeper && r.Reason != tx.WrongSeal && r.Reason != tx.SessionConcluded {
-		return fmt.Errorf("the key must be able to sign alone, with the right trade: %s", out.Explanation)
+		return fmt.Errorf("the key must be able to sign alone, and needs the right to trade: %s", out.Explanation)
 	}
 	probe.Reference = k.instance + time.Now().Format("060102") // so the log gets one refused transaction a day
-	_, unproven := k.book(ctx, n, probe)
-	sessions, unlisted := n.sessions(ctx, false)
-	parameters, err := n.ListParameters(ctx, &api.ListParametersRequest{})
-	if err := cmp.Or(unproven, unlisted, err); err != nil {
+	if _, err := k.book(ctx, n, probe); err != nil {
 		return fmt.Errorf("self-test: %w", err)
 	}
-	today, named := out.Receipt.Time.Day(), false
+	today := out.Receipt.Time.Day()
+	if err := k.countMissed(ctx, n, today); err != nil {
+		return err
+	}
+	if err := k.checkNamed(ctx, n, today); err != nil {
+		return err
+	}
+	n.checked = time.Now()
+	return nil
+}
+
+func (k *keeper) countMissed(ctx context.Context, n *node, today tx.Day) error {
+	sessions, err := n.sessions(ctx, false)
+	if err != nil {
+		return err
+	}
 	missed := slices.DeleteFunc(sessions, func(s tx.BiddingSession) bool {
 		return s.NotHeld != tx.NotHeldKeeperAbsent || s.Day.Next() < today || !slices.Contains(s.Seal.Awaited(), k.party)
 	})
 	sessionCount.WithLabelValues(n.address, "missed").Set(float64(len(missed)))
-	for _, p := range parameters.Parameters {
-		if p.Name == "bidding.keepers" { // by date: today's value counts, and later ones
-			named = named && p.From > today || slices.Contains(strings.Fields(p.Value), k.party)
+	return nil
+}
+
+// checkNamed checks that the party is a keeper today, or from a later day on.
+func (k *keeper) checkNamed(ctx context.Context, n *node, today tx.Day) error {
+	out, err := n.ListParameters(ctx, &api.ListParametersRequest{})
+	if err != nil {
+		return err
+	}
+	for _, p := range slices.Backward(out.Parameters) { // the latest value first
+		if p.Name != "bidding.keepers" {
+			continue
+		}
+		if slices.Contains(strings.Fields(p.Value), k.party) {
+			return nil
+		}
+		if p.From <= today {
+			break
 		}
 	}
-	if !named {
-		return fmt.Errorf("%s is not a keeper: check --party, and the parameter bidding.keepers", k.party)
-	}
-	n.checked = time.Now()
-	return nil
+	return fmt.Errorf("%s is not a keeper: check --party, and the parameter bidding.keepers", k.party)
 }

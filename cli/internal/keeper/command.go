@@ -2,17 +2,16 @@
 package keeper
 
 import (
-	"cmp"
 	"crypto/rand"
 	"errors"
 	"log/slog"
-	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/service"
 	"carbonledger/node/api"
+	"carbonledger/tx/proof"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/spf13/cobra"
@@ -53,12 +52,7 @@ func New(g *access.Flags) *cobra.Command {
 				}
 				defer func() { _ = stop() }()
 			}
-			for i := 0; cmd.Context().Err() == nil; i++ {
-				if n := k.nodes[i%len(k.nodes)]; time.Now().After(n.due) {
-					k.turn(cmd.Context(), n)
-				}
-				time.Sleep(time.Second / 2)
-			}
+			k.run(cmd.Context())
 			return nil
 		},
 	}
@@ -80,16 +74,27 @@ func (k *keeper) load(g *access.Flags, secretFile, policyFile string) error {
 	if secretFile == "" || g.Party == "" || g.Key == "" || len(g.API) == 0 || g.OnCopy() {
 		return errors.New("give --secret-file, --party, --key, --genesis and the validators' --api")
 	}
-	secret, secretErr := readSecret(secretFile)
-	network, genesisErr := g.Founding()
-	policy, err := auditor.PolicyOf(g, policyFile)
-	if err := cmp.Or(secretErr, genesisErr, err); err != nil {
+	secret, err := readSecret(secretFile)
+	if err != nil {
 		return err
 	}
-	if r := policy.Rules(); len(r) != 1 || 2*r[0].Need <= len(r[0].Members) || r[0].Name == r[0].Members[0] {
+	network, err := g.Founding()
+	if err != nil {
+		return err
+	}
+	policy, err := auditor.PolicyOf(g, policyFile)
+	if err != nil {
+		return err
+	}
+	if !isMajority(policy.Rules()) {
 		return errors.New(`the policy's quorum must be a majority of one group, the validators: use that of "query policy"`)
 	}
 	k.secret, k.network = secret, network
 	k.policy.Store(policy)
 	return nil
+}
+
+// isMajority reports whether a quorum is most members of one group. A single witness appears as a group of itself.
+func isMajority(rules []proof.Rule) bool {
+	return len(rules) == 1 && 2*rules[0].Need > len(rules[0].Members) && rules[0].Name != rules[0].Members[0]
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -38,6 +39,8 @@ type keeper struct {
 	policy          atomic.Pointer[proof.Policy]
 	nodes           []*node
 	log             *slog.Logger
+	// published has the slots whose keys this instance has set. It replaces none again, or two instances would take turns.
+	published sync.Map
 }
 
 // node is a validator. Each has its own turns, so that none can hide a session.
@@ -46,6 +49,15 @@ type node struct {
 	address      string
 	backoff      time.Duration
 	due, checked time.Time
+}
+
+func (k *keeper) run(ctx context.Context) {
+	for i := 0; ctx.Err() == nil; i++ {
+		if n := k.nodes[i%len(k.nodes)]; time.Now().After(n.due) {
+			k.turn(ctx, n)
+		}
+		time.Sleep(time.Second / 2)
+	}
 }
 
 func (k *keeper) turn(ctx context.Context, n *node) {
@@ -77,11 +89,13 @@ func (k *keeper) serve(ctx context.Context, n *node) (int, error) {
 		}
 		slot := s.SlotID(k.network.Hash, s.Seal)
 		public, private := envelope.SlotKeys(k.secret, slot, k.party)
+		_, published := k.published.Load(string(slot))
 		switch {
-		case len(own.PublicKey) == 0, k.replace && !bytes.Equal(own.PublicKey, public):
+		case len(own.PublicKey) == 0, k.replace && !published && !bytes.Equal(own.PublicKey, public):
 			unpublished++
-			op := &tx.Operation_PublishSlotKey{PublishSlotKey: &tx.PublishSlotKey{Session: s.Session, Slot: slot, PublicKey: public}}
-			work.Go(func() error { return k.sendKey(ctx, n, s.Session, "key published", tx.Operation{Operation: op}) })
+			work.Go(func() error {
+				return k.publish(ctx, n, &tx.PublishSlotKey{Session: s.Session, Slot: slot, PublicKey: public})
+			})
 		case !bytes.Equal(own.PublicKey, public):
 			mismatched++
 			err = fmt.Errorf("%s has the key of another secret: restore that secret, or give --replace-keys", s.Session)
@@ -99,6 +113,14 @@ func (k *keeper) serve(ctx context.Context, n *node) (int, error) {
 func (n *node) sessions(ctx context.Context, upcoming bool) ([]tx.BiddingSession, error) {
 	list := marketdata.NewMarketDataClient(n.Conn()).ListSessions
 	return paging.List(ctx, list, &marketdata.ListSessionsRequest{Upcoming: upcoming}, (*marketdata.ListSessionsResponse).GetSessions)
+}
+
+func (k *keeper) publish(ctx context.Context, n *node, op *tx.PublishSlotKey) error {
+	err := k.sendKey(ctx, n, op.Session, "key published", tx.Operation{Operation: &tx.Operation_PublishSlotKey{PublishSlotKey: op}})
+	if err == nil && k.replace {
+		k.published.Store(string(op.Slot), true)
+	}
+	return err
 }
 
 func (k *keeper) reveal(ctx context.Context, n *node, s *tx.BiddingSession, slot, private []byte) error {
