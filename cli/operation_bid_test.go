@@ -104,6 +104,26 @@ func TestSealedBidIsBookedOnce(t *testing.T) {
 	a.contains(orders(), "74.13")
 }
 
+func TestSealedBidAfterItsSlot(t *testing.T) {
+	a := newSealedAuction(t)
+	stderr := func(words string) string { return clitest.Run(a.line(bidder, words+" --yes --pending", a.pending)...).Err }
+	const stays = "does NOT end the bids in A-1"
+	a.contains(stderr(sealedBid+" --open"), "is not sealed to the keepers of A-1")
+	a.equal(strings.Contains(stderr("order withdraw-all"), stays), false)
+	first := a.signs(bidder, sealedBid+" --reference B-1")
+	a.Does("timekeeper", "clock", "set", "2024-01-02T13:30:00+08:00")
+
+	height := a.Height() // the keys may be public now, so only a repeat is sent
+	a.contains(stderr(sealedBid+" --reference B-2"), "nothing was signed: SESSION_CONCLUDED")
+	a.contains(stderr(sealedBid+" --reference B-1 --price 75.00"), "nothing was signed: SESSION_CONCLUDED")
+	a.equal(a.Height(), height)
+	a.equal(a.signs(bidder, sealedBid+" --reference B-1").ID, first.ID)
+
+	a.contains(stderr("order withdraw B-1"), "BID_FINAL")
+	a.contains(stderr("order withdraw-all"), stays)
+	a.equal(strings.Contains(stderr("order withdraw-all --own"), stays), false)
+}
+
 func TestSealedBidRefusals(t *testing.T) {
 	a := newSealedAuction(t)
 	fails := func(code int, message, words string) {
@@ -119,7 +139,7 @@ func TestSealedBidRefusals(t *testing.T) {
 	a.equal(a.Height(), height)
 
 	const lower = "lower them with --max-price or --max-tonnes"
-	fails(exit.Rejected, "INSUFFICIENT_MONEY; that counts the bid's bounds", sealedBid+" --max-price 5,000") // and is not unusual
+	fails(exit.Rejected, "INSUFFICIENT_MONEY; this limit applies to the bounds", sealedBid+" --max-price 5,000") // and is not unusual
 	fails(exit.Rejected, lower, sealedBid+" --max-tonnes 500,001 --dry-run")
 	a.Does(bidder, "key", "limit", a.keyFile(bidder), "--tonnes", "40,000", "--cosign", a.keyFile(cobidder))
 	fails(exit.Rejected, lower, sealedBid)

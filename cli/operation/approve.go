@@ -181,7 +181,10 @@ func (l *looking) waiting(cmd *cobra.Command, g *access.Flags) error {
 	found := 0
 	for i := range prepared {
 		p := &prepared[i]
-		signed := slices.ContainsFunc(p.Signers, func(k tx.PublicKey) bool { return k.Equal(&own) })
+		signed := false
+		for k := range p.Signers {
+			signed = signed || p.Signers[k].Equal(&own)
+		}
 		if signed || p.State != tx.PreparedWaiting || p.Lapses < status.Head.Time || len(p.Id) != len(tx.ID{}) {
 			continue
 		}

@@ -3,13 +3,16 @@ package operation
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/bidterms"
 	"carbonledger/cli/output"
+	"carbonledger/internal/refusal"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -26,7 +29,8 @@ func (s *Signing) addBidFlags(cmd *cobra.Command) {
 
 // sealBid seals the typed bid in a body if its session has keepers. It comes before anything that sends the body.
 func (s *Signing) sealBid(cmd *cobra.Command, f *tx.Founding, body *tx.Body) error {
-	if s.out != "" && s.reachable(cmd, f) != nil {
+	sameChain := func(ctx context.Context, c *api.Client) error { return access.SameChain(ctx, c, f) }
+	if s.offline(cmd) || s.out != "" && s.Flags.Ask(cmd, access.Anonymous, sameChain) != nil {
 		keepers := func(p tx.SetParameter) bool { return p.Name == "bidding.keepers" && p.Value != "none" }
 		const cause = "a bid cannot be sealed to keepers offline: give an --api that answers, or --open to let validators read it"
 		if slices.ContainsFunc(f.Parameters, keepers) || s.bounds != (api.BidBounds{}) {
@@ -36,15 +40,21 @@ func (s *Signing) sealBid(cmd *cobra.Command, f *tx.Founding, body *tx.Body) err
 		return nil
 	}
 	return s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
+		if err := sameChain(ctx, c); err != nil {
+			return err
+		}
 		key, err := s.Flags.OpenKey(cmd, s.Flags.Key)
-		if err = errors.Join(err, access.SameChain(ctx, c, f)); err != nil {
+		if err != nil {
 			return err
 		}
 		op := flat(body.Operations)[0]
 		sealed, terms, err := c.NewBid(ctx, body.Party, &key, op.GetBid(), s.bounds)
-		if terms != nil {
+		switch no, refused := errors.AsType[*tx.Rejection](err); {
+		case terms != nil:
 			*op, s.bidTerms = sealed, *terms
-		} else if errors.Is(err, api.ErrBidBounds) || errors.Is(err, api.ErrNoKeepers) {
+		case refused:
+			return exit.With(exit.Rejected, fmt.Errorf("%s: %s", no.Reason, refusal.Sentence(no).EN))
+		case errors.Is(err, api.ErrBidBounds), errors.Is(err, api.ErrNoKeepers):
 			return exit.Usage(err)
 		}
 		return err
@@ -101,9 +111,9 @@ func (s *Signing) addBidCode(r *output.Record) {
 
 // boundsHint is the remedy for a refusal that the bounds may have caused, or nil.
 func (s *Signing) boundsHint(r *tx.Receipt) error {
-	limits := []tx.Reason{tx.InsufficientMoney, tx.BidOverShare, tx.HoldingLimit, tx.PriceOutOfLimit, tx.AmountOverflow}
-	if s.bidTerms.Tonnes != 0 && (slices.Contains(limits, r.Reason) || strings.Contains(r.Subject, "key limit: ")) {
-		return errors.New("that counts the bid's bounds: lower them with --max-price or --max-tonnes")
+	if s.bidTerms.Tonnes != 0 && bidterms.CausedByBounds(r.Reason, r.Subject) {
+		return errors.New("this limit applies to the bounds of all your bids: lower them with --max-price or --max-tonnes, " +
+			"or first withdraw an earlier bid")
 	}
 	return nil
 }

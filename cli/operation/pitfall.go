@@ -46,6 +46,18 @@ func (s *Signing) warnOfPitfalls(cmd *cobra.Command, f *tx.Founding, sender stri
 	printWarnings(cmd, pitfall.Title, pitfall.Check(ctx, c, head, reader, sender, operations))
 }
 
+// warnOfKeepers prints the warnings of pitfall.CheckKeepers, if a node answers promptly.
+func (s *Signing) warnOfKeepers(cmd *cobra.Command, f *tx.Founding, operations, revealed []tx.Operation) {
+	if !pitfall.ConcernsKeepers(operations) || s.offline(cmd) {
+		return
+	}
+	head := s.head(cmd, f)
+	_ = s.Flags.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+		printWarnings(cmd, pitfall.KeepersTitle, pitfall.CheckKeepers(ctx, c, head, operations, revealed))
+		return nil
+	})
+}
+
 func printWarnings(cmd *cobra.Command, title pitfall.Text, warnings []pitfall.Warning) {
 	for _, w := range warnings {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(fmt.Sprintf("carbonledger: warning: %s %s\n  %s\n  %s\n  %s\n  %s\n",

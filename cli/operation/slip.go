@@ -42,6 +42,7 @@ func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, ope
 		return fmt.Errorf("nothing was signed: %w", err)
 	}
 	s.showKeepers(cmd, f, operations)
+	s.warnOfKeepers(cmd, f, operations, bids)
 	slips := append(s.findSlips(cmd, f, sender, append(operations, bids...)), found...)
 	if len(slips) > 0 {
 		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning:", slips.Title().EN, slips.Title().ZH)

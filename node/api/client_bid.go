@@ -30,9 +30,9 @@ var (
 
 // ProposeBounds returns bounds that say little about a bid in a session with keepers. The price is the session's
 // ceiling. For an auction, it is the reserve price, raised by half until it exceeds the bid. The tonnes are the next
-// greater of 1, 2, 5, 10, 20 and so on, up to what one party can win.
+// greater of 1, 2, 5, 10, 20 and so on, but no more than one party can win unless the bid is.
 func ProposeBounds(s *tx.BiddingSession, bid *tx.Bid) BidBounds {
-	b := BidBounds{Price: s.Ceiling, Tonnes: 1}
+	b := BidBounds{Price: s.Ceiling, Tonnes: nextRoundNumber(bid.Tonnes)}
 	if s.Auction {
 		price := max(s.Floor, 1)
 		for price <= min(bid.Price, math.MaxInt64/2) {
@@ -40,13 +40,21 @@ func ProposeBounds(s *tx.BiddingSession, bid *tx.Bid) BidBounds {
 		}
 		b.Price = min(price, s.Ceiling)
 	}
-	for step := 0; b.Tonnes <= min(bid.Tonnes, math.MaxInt64/5); step++ {
-		b.Tonnes = b.Tonnes * []tx.Tonnes{4, 5, 4}[step%3] / 2
-	}
 	if most := s.Seal.GetMaxTonnes(); bid.Tonnes <= most {
 		b.Tonnes = min(b.Tonnes, most)
 	}
 	return b
+}
+
+func nextRoundNumber(n tx.Tonnes) tx.Tonnes {
+	for power := tx.Tonnes(1); power <= math.MaxInt64/10; power *= 10 {
+		for _, round := range []tx.Tonnes{power, 2 * power, 5 * power} {
+			if round > n {
+				return round
+			}
+		}
+	}
+	return n
 }
 
 // NewBid returns the operation for a party's bid, which needs its reference. If the session has keepers, that is a
@@ -87,7 +95,18 @@ func (c *Client) NewBid(ctx context.Context, party string, key *tx.PrivateKey, b
 	if err := envelope.Seal(s.Seal, party, sealed, salted); err != nil {
 		return op, nil, fmt.Errorf("api: %w", err)
 	}
+	if keysMayBePublic(s) && !c.hasBid(ctx, party, sealed) {
+		return op, nil, &tx.Rejection{Reason: tx.SessionConcluded, Subject: bid.Session}
+	}
 	return tx.Operation{Operation: &tx.Operation_SealedBid{SealedBid: sealed}}, &salted, nil
+}
+
+func keysMayBePublic(s *tx.BiddingSession) bool { return s.Concluded || s.Seal.KeysDue != 0 }
+
+// hasBid reports whether the ledger has this very bid, so that repeating it reveals nothing.
+func (c *Client) hasBid(ctx context.Context, party string, bid *tx.SealedBid) bool {
+	out, err := c.GetOrder(ctx, &GetOrderRequest{Party: party, Reference: bid.Reference})
+	return err == nil && slices.Equal(out.Order.Commitment, bid.Commitment)
 }
 
 // checkTerms makes the checks that the ledger can make only after the slot, when a mistake has voided the bid.
@@ -158,7 +177,7 @@ func (c *Client) agreedSession(ctx context.Context, name string) (*tx.BiddingSes
 		case 2*votes[terms] <= len(c.nodes):
 		case terms == sealingTerms(first):
 			return first, nil
-		default:
+		case s.Seal != nil: // stale answers must not turn a sealed bid into an open one
 			return s, nil
 		}
 	}
@@ -166,7 +185,7 @@ func (c *Client) agreedSession(ctx context.Context, name string) (*tx.BiddingSes
 		return first, nil
 	}
 	return nil, status.Errorf(codes.Unavailable, "too few validators agree on the keepers' keys of the session %q, "+
-		"so the bid was not sent: try again, or name more validators", name)
+		"so the bid was not sent: try again, with the addresses of all running validators and no others", name)
 }
 
 func sessionOrEmpty(out *GetSessionResponse, err error) (*tx.BiddingSession, error) {
@@ -181,5 +200,6 @@ func sealingTerms(s *tx.BiddingSession) string {
 	if s.Seal == nil {
 		return ""
 	}
-	return fmt.Sprintf("%x %q %d %d %d %t", s.Seal.Digest(), s.Seal.Parties(), s.Floor, s.Ceiling, s.Seal.MaxTonnes, s.Auction)
+	return fmt.Sprintf("%x %q %d %d %d %t %t",
+		s.Seal.Digest(), s.Seal.Parties(), s.Floor, s.Ceiling, s.Seal.MaxTonnes, s.Auction, keysMayBePublic(s))
 }

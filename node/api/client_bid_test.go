@@ -72,20 +72,24 @@ func auctionSealedWith(secret string) *tx.BiddingSession {
 
 func TestOneValidatorCannotChooseTheKeys(t *testing.T) {
 	genuine, forged, open := auctionSealedWith("keeper"), auctionSealedWith("operator"), auctionSealedWith("")
+	ended := auctionSealedWith("keeper")
+	ended.Seal.KeysDue = 1
 	type nodes = []*tx.BiddingSession
 	for name, c := range map[string]struct {
 		nodes nodes
 		want  string
 	}{
-		"its own keys":              {nodes{forged, genuine, genuine}, "SealedBid"},
-		"no keepers":                {nodes{open, genuine, genuine}, "SealedBid"},
-		"no such session":           {nodes{{}, genuine, genuine}, "SealedBid"},
-		"one against one":           {nodes{forged, genuine, nil}, ""},
-		"no keepers, against one":   {nodes{open, genuine}, ""},
-		"the only one that answers": {nodes{forged, nil, nil}, ""},
-		"two of five answer":        {nodes{nil, genuine, nil, genuine, nil}, "SealedBid"},
-		"a network without keepers": {nodes{nil, open, nil}, "Bid"},
-		"the only one that is used": {nodes{genuine}, "SealedBid"},
+		"its own keys":               {nodes{forged, genuine, genuine}, "SealedBid"},
+		"no keepers":                 {nodes{open, genuine, genuine}, "SealedBid"},
+		"no such session":            {nodes{{}, genuine, genuine}, "SealedBid"},
+		"a majority without keepers": {nodes{genuine, open, open}, ""},
+		"a slot that has ended":      {nodes{genuine, ended, ended}, ""},
+		"one against one":            {nodes{forged, genuine, nil}, ""},
+		"no keepers, against one":    {nodes{open, genuine}, ""},
+		"the only one that answers":  {nodes{forged, nil, nil}, ""},
+		"two of five answer":         {nodes{nil, genuine, nil, genuine, nil}, "SealedBid"},
+		"a network without keepers":  {nodes{nil, open, nil}, "Bid"},
+		"the only one that is used":  {nodes{genuine}, "SealedBid"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bid := &tx.Bid{Reference: "b", Session: "A", Price: 74_00, Tonnes: 3000}
@@ -127,7 +131,7 @@ func TestBidsThatCannotCountAreNotSent(t *testing.T) {
 func TestProposedBounds(t *testing.T) {
 	for terms, want := range map[BidBounds]BidBounds{
 		{60_00, 1}: {90_00, 2}, {89_99, 4999}: {90_00, 5000}, {90_00, 5000}: {135_00, 10_000}, {74_00, 20_000}: {90_00, 25_000},
-		{74_00, 31_007}: {90_00, 50_000}, {math.MaxInt64, math.MaxInt64}: {1e12, 2e18},
+		{74_00, 31_007}: {90_00, 50_000}, {math.MaxInt64, math.MaxInt64}: {1e12, math.MaxInt64},
 	} {
 		if got := ProposeBounds(auctionSealedWith("keeper"), &tx.Bid{Price: terms.Price, Tonnes: terms.Tonnes}); got != want {
 			t.Errorf("%v: got %v, want %v", terms, got, want)

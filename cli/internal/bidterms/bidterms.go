@@ -2,8 +2,8 @@
 package bidterms
 
 import (
-	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -20,12 +20,12 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// MaxBytes bounds a file of codes.
-const MaxBytes = 64 << 10
+// maxBytes bounds a file of codes.
+const maxBytes = 64 << 10
 
 // Parse reads a file or a pasted text with one code on each line. Its errors quote nothing, because codes are confidential.
 func Parse(content []byte) (all []tx.BidTerms, err error) {
-	if len(content) > MaxBytes {
+	if len(content) > maxBytes {
 		return nil, bilingual.Errorf("文件超过64 KiB，不是核对码文件", "this is over 64 KiB, so it is not a file of bid codes")
 	}
 	for i, code := range strings.Fields(string(textfile.DecodeIfText(content))) {
@@ -49,6 +49,24 @@ func Find(all []tx.BidTerms, party string, bid *tx.SealedBid) *tx.BidTerms {
 	return nil
 }
 
+// CausedByBounds reports whether lower bounds could avoid the refusal of a sealed bid.
+func CausedByBounds(reason tx.Reason, subject string) bool {
+	limits := []tx.Reason{tx.InsufficientMoney, tx.BidOverShare, tx.HoldingLimit, tx.PriceOutOfLimit, tx.AmountOverflow}
+	return slices.Contains(limits, reason) || strings.Contains(subject, "key limit: ")
+}
+
+// readArgument reads a file of codes, or else the argument itself. No error names a missing file: it may be a mistyped code.
+func readArgument(argument string) ([]tx.BidTerms, error) {
+	if _, err := os.Lstat(argument); err != nil {
+		return Parse([]byte(argument))
+	}
+	content, err := limited.ReadFile(argument, maxBytes)
+	if err != nil {
+		return nil, err
+	}
+	return Parse(content)
+}
+
 // WithFlag lets a command take codes.
 func WithFlag(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().StringArray("bid-code", nil, "`CODE` with a sealed bid's true terms, or its file (repeatable)")
@@ -59,12 +77,8 @@ func WithFlag(cmd *cobra.Command) *cobra.Command {
 func Show(cmd *cobra.Command, party string, operations []tx.Operation, known ...tx.BidTerms) (bids []tx.Operation, _ error) {
 	given, _ := cmd.Flags().GetStringArray("bid-code")
 	for _, code := range given {
-		content, err := limited.ReadFile(code, MaxBytes)
-		if _, notCode := Parse([]byte(code)); notCode == nil {
-			content, err = []byte(code), nil
-		}
-		terms, malformed := Parse(content)
-		if err = errors.Join(err, malformed); err != nil {
+		terms, err := readArgument(code)
+		if err != nil {
 			return nil, exit.Usage(fmt.Errorf("--bid-code is neither a code nor a file with codes: %w", err))
 		}
 		known = append(known, terms...)

@@ -267,6 +267,7 @@ func TestSealedSessionNamesItsAbsentKeeper(t *testing.T) {
 	a := announceKeptAuction(t).begin()
 	a.clock("10:30")
 	a.reveal("exchange")
+	contains(t, a.person("entity-1").propose("en/actions/WithdrawAllOrders").text(), "does NOT end the bids")
 	a.clock("10:36")
 	p := a.person("registry")
 	contains(t, p.get(sealedSession).text(), "Absent: Registry.", "not held (keeper absent)")

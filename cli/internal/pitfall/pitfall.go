@@ -2,7 +2,7 @@
 //
 // Check finds operations to which protocol version 2 gives a known wrong outcome. Released rules never change, so until
 // a network activates version 3 only its users can avoid them. FindSlips finds likely typing errors, on every version.
-// Replacements names the releases that must be replaced before an activation.
+// Replacements names the releases that must be replaced before an activation. CheckKeepers is about sealed bids.
 package pitfall
 
 import (
@@ -62,7 +62,7 @@ func Relevant(operations []tx.Operation) bool {
 // Check returns the warnings for operations of a sender. The client reads as the party reader, or anonymously if that
 // is empty. For an approval, pass the approved operations. Check never fails: if the state that decides a warning
 // cannot be read, the warning says so.
-func Check(ctx context.Context, client *api.Client, head *tx.Head, reader, sender string, operations []tx.Operation) (all []Warning) {
+func Check(ctx context.Context, client *api.Client, head *tx.Head, reader, sender string, operations []tx.Operation) []Warning {
 	if head.ProtocolVersion != Version {
 		return nil
 	}
@@ -74,6 +74,10 @@ func Check(ctx context.Context, client *api.Client, head *tx.Head, reader, sende
 			check()
 		}
 	}
+	return c.warnings()
+}
+
+func (c *checker) warnings() (all []Warning) {
 	for _, f := range c.findings {
 		all = append(all, f.warning())
 	}

@@ -148,6 +148,13 @@ def test_validators_open_a_bid(tmp_path: Path, cleanup: ExitStack) -> None:
     assert firm.bid("A-1", 7, "70.00", seal=False).remaining == 7
 
     net.cli("clock set 2025-03-03T13:30:00+08:00 --yes", "timekeeper")
+    net.converge()
+    with pytest.raises(Rejected, match="SESSION_CONCLUDED") as refused:
+        firm.bid("A-1", 1, "74.13")
+    assert not refused.value.receipt.id  # the keys may be public by now
+    assert firm.new_bid(tx.Bid(reference="B-1", session="A-1", tonnes=31_007, price=7413))[1] == first.code
+    with pytest.warns(UserWarning, match="bids in A-1 were not withdrawn"):
+        firm.withdraw(bids=True, all_keys=True)
     for keeper, key in keys.items():
         submit(keeper, tx.RevealSlotKey(session="A-1", slot=slot, private_key=key.private_bytes_raw()))
     event = next(e for e in firm.events() if e.kind == market.OrderEventKind.OPENED)

@@ -85,6 +85,7 @@ func pitfalls(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	}
 	warn(pitfall.ReplaceTitle, pitfall.Replacements(Effective(d)))
 	warn(pitfall.Title, pitfall.Check(v.Ctx, v.Client, &v.Head, v.Self.Id, d.Sender(), Effective(d)))
+	warn(pitfall.KeepersTitle, pitfall.CheckKeepers(v.Ctx, v.Client, &v.Head, Effective(d), v.Catalog.Revealed(v, Effective(d)...)))
 	return blocks
 }
 

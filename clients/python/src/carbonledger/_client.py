@@ -370,7 +370,9 @@ class Connection:
 
         first = self._cluster.call(partial(read, LINEARIZABLE))
         ask = partial(read, {"Carbonledger-Allow-Stale": "true"})  # or an election would silence the others
-        return self._cluster.agreed(first, ask, lambda s: s.seal.slot and (s.seal, s.floor, s.ceiling, s.auction))
+        return self._cluster.agreed(
+            first, ask, lambda s: s.seal.slot and (s.seal, s.floor, s.ceiling, s.auction, s.concluded)
+        )
 
     def _signers(self, cosigners: Sequence[Signer]) -> list[Signer]:
         if self._signer is None:

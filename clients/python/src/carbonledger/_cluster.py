@@ -64,17 +64,21 @@ class Cluster:
         raise Unavailable("the client is closed")
 
     def agreed(self, first: T, attempt: Callable[[Endpoint, float], T], key: Callable[[T], object]) -> T:
-        """Returns an answer whose key most validators give, or else all that answer: two, unless the key is empty."""
+        """Returns the answer whose key most validators give.
+
+        Without a majority, all that answer must agree with `first`, and a key that is not empty needs two of them.
+        An empty key never overrules `first`.
+        """
         keys = []
         for endpoint in sorted(self._endpoints, key=lambda e: e is not self._current):
             with suppress(Broken, ApiError):
                 answer = attempt(endpoint, self._attempt) if len(self._endpoints) > 1 else first
                 keys.append(key(answer))
-                if 2 * keys.count(key(answer)) > len(self._endpoints):
+                if 2 * keys.count(key(answer)) > len(self._endpoints) and (key(answer) or not key(first)):
                     return first if key(first) == key(answer) else answer
         if all(k == key(first) for k in keys) and (not key(first) or len(keys) > 1):
             return first
-        raise Unavailable("too few validators agree on the keepers' keys: try again, or name more validators")
+        raise Unavailable("too few validators agree on the keepers' keys: name all running validators, and no others")
 
     def follow(
         self,

@@ -2,7 +2,7 @@
 
 import uuid
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from decimal import Decimal
@@ -51,12 +51,11 @@ class Request:
     ) -> None:
         self.now, self.day, self.expiry = now, day_at(now), deadline("expiry", expiry, now)
         self.reference = uuid.uuid4().hex if reference is None else reference
-        self.cosigners, self.code = cosigners, ""
+        self.cosigners = cosigners
+        self.code = ""
 
 
 class Orders(ABC, Generic[Placed, Withdrawn]):
-    new_bid: Callable[..., tuple[Message, str]]
-
     def place(
         self,
         instrument: str,
@@ -125,9 +124,11 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
         order = tx.Bid(session=session, tonnes=_tonnes(tonnes), price=fen(price))
         request = Request(self._now(), reference, expiry, cosigners)
         order.reference = request.reference
-        if seal is False and not (max_price or max_tonnes):
+        if seal is False:
+            if max_price or max_tonnes:
+                raise ValueError("an open bid has no bounds: leave out either them or seal=False")
             return self._order(request, order)
-        operation, request.code = self.new_bid(order, max_price, _tonnes(max_tonnes))
+        operation, request.code = self._new_bid(order, max_price, _tonnes(max_tonnes))
         return self._order(request, operation)
 
     def withdraw(
@@ -150,7 +151,7 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
         Args:
             order: Only this order, or the one with this reference, whichever key signed it.
             instrument: Only the orders in this instrument.
-            bids: Sealed bids too.
+            bids: Bids too. Those that wait for keepers are final and stay, which gives a UserWarning.
             all_keys: The orders of the party's other keys too. Without an instrument, it needs `bids`.
             reference: Names the withdrawal's own transaction. It and the rest are as in `place`.
         """
@@ -183,6 +184,9 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
 
     @abstractmethod
     def _require(self, version: int, feature: str, remedy: str) -> None: ...
+
+    @abstractmethod
+    def _new_bid(self, bid: tx.Bid, max_price: Decimal | str | None, max_tonnes: int) -> tuple[Message, str]: ...
 
     @abstractmethod
     def _order(self, request: Request, operation: Message) -> Placed: ...

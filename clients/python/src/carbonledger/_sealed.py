@@ -41,7 +41,8 @@ def seal_bid(s: tx.BiddingSession, party: str, secret: bytes, bid: tx.Bid) -> tu
     if not (s.ceiling and s.seal.keepers and all(k.public_key for k in s.seal.keepers)):
         raise refusal("SESSION_CONCLUDED" if s.concluded else "OUTSIDE_HOURS", bid)
     if not s.floor <= bid.price <= s.ceiling:
-        raise refusal("PRICE_OUT_OF_LIMIT", bid, f"bid from {yuan(s.floor)} to {yuan(s.ceiling)} yuan")
+        limit = f"at least {yuan(s.floor)}" if bid.price < s.floor else f"at most {yuan(s.ceiling)}"
+        raise refusal("PRICE_OUT_OF_LIMIT", bid, f"bid {limit} yuan")
     if s.auction and bid.tonnes > s.seal.max_tonnes:
         raise refusal("BID_OVER_SHARE", bid, f"bid for at most {s.seal.max_tonnes:,} t")
     price = max(s.floor, 1) if s.auction else s.ceiling

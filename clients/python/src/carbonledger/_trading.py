@@ -2,15 +2,16 @@
 
 import time
 from collections.abc import Generator
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import replace
 from decimal import Decimal
+from warnings import warn
 
 from google.protobuf.message import Message
 
 from . import api, market, tx
 from ._client import LINEARIZABLE, SILENCE, Answer, Connection
-from ._errors import NotSubmitted, Rejected, RepeatedWithdrawal, VersionNotActive
+from ._errors import ApiError, Error, NotSubmitted, Rejected, RepeatedWithdrawal, VersionNotActive
 from ._keys import salt_secret
 from ._money import fen
 from ._orders import Order, Orders, Request
@@ -57,6 +58,8 @@ class Client(Connection, Orders[Order, tx.Receipt]):
             sealed.MergeFrom(tx.SealedBid(max_price=fen(max_price or "0"), max_tonnes=max_tonnes))
             if sealed.max_price < bid.price or sealed.max_tonnes < bid.tonnes:
                 raise ValueError("a bound is below the bid's price or tonnes: raise it, or leave it out")
+            if (s.concluded or s.seal.keys_due) and not self._has_bid(sealed):  # the keys may be public
+                raise refusal("SESSION_CONCLUDED", bid)
             return sealed, code
         parameters = self.call(api.ListParameters).parameters if s.concluded or not s.day else ()
         if any(p.name == "bidding.keepers" and p.value != "none" for p in parameters):  # the log would show the terms
@@ -64,6 +67,20 @@ class Client(Connection, Orders[Order, tx.Receipt]):
         if max_price or max_tonnes:
             raise ValueError("the session has no keepers, so validators could read the bid: give no bounds")
         return bid, ""
+
+    _new_bid = new_bid
+
+    def _has_bid(self, bid: tx.SealedBid) -> bool:
+        try:
+            return self.call(api.GetOrder, party=self.party, reference=bid.reference).order.commitment == bid.commitment
+        except ApiError:
+            return False
+
+    def _warn_of_final_bids(self) -> None:
+        with suppress(Error):  # the withdrawal is booked, so its receipt must not be lost
+            sessions = self.call(api.ListSessions, upcoming=True, limit=200).sessions
+            if names := ", ".join(s.session for s in sessions if s.seal.keys_due):
+                warn(f"any bids in {names} were not withdrawn: the slot is over, and they can still win", stacklevel=4)
 
     def _read_head(self) -> tx.Head:
         self._head = head = self._query(api.Status, api.StatusRequest(), LINEARIZABLE).head
@@ -89,14 +106,18 @@ class Client(Connection, Orders[Order, tx.Receipt]):
 
     def _order(self, request: Request, operation: Message) -> Order:
         answer = self._book(request, operation)
-        o = next(o for o in answer.receipt.orders if (o.party, o.reference) == (self.party, request.reference))
-        fills, booking = tuple(map(market.Fill.of, o.fills)), market.Booking(answer.booking)
-        return Order(o.reference, o.number, o.filled, o.remaining, fills, booking, answer.receipt, request.code)
+        order = next(o for o in answer.receipt.orders if (o.party, o.reference) == (self.party, request.reference))
+        fills, booking = tuple(map(market.Fill.of, order.fills)), market.Booking(answer.booking)
+        return Order(
+            order.reference, order.number, order.filled, order.remaining, fills, booking, answer.receipt, request.code
+        )
 
     def _withdrawal(self, request: Request, operation: Message) -> tx.Receipt:
         answer = self._book(request, operation)
         if answer.booking == api.Booking.FOUND:
             raise RepeatedWithdrawal(answer.receipt, "a reference works only once")
+        if isinstance(operation, tx.WithdrawAllOrders) and (operation.bids or operation == tx.WithdrawAllOrders()):
+            self._warn_of_final_bids()
         return answer.receipt
 
     def _book(self, request: Request, operation: Message) -> Answer:
@@ -120,7 +141,10 @@ class DryRun(Orders[Preview, Preview]):
     """The value of Client.dry_run. Each call takes the arguments of the client's, and books nothing."""
 
     def __init__(self, client: Client) -> None:
-        self._client, self.new_bid = client, client.new_bid
+        self._client = client
+
+    def _new_bid(self, bid: tx.Bid, max_price: Decimal | str | None, max_tonnes: int) -> tuple[Message, str]:
+        return self._client.new_bid(bid, max_price, max_tonnes)
 
     def _now(self) -> int:
         return self._client._now()

@@ -317,6 +317,10 @@ func showReturn(v *core.Visit) *page.Page {
 		p.Add(page.Paragraph(v.T("下一步请签名，从账本上撤回该制单。",
 			"On the next page you sign its withdrawal from the ledger.")))
 	}
+	if slices.ContainsFunc(signing.Effective(&r.Content), func(op tx.Operation) bool { return op.GetSealedBid() != nil }) {
+		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("请勿写明真实单价或数量：文件服务的运营方可以读取理由。",
+			"Do not state the true price or tonnes: the document service's operators can read the reason.")})
+	}
 	p.Add(&page.Form{
 		Action: signing.ReturnLink(v, r).Href, Back: page.Link{Text: v.T("取消", "Cancel"), Href: signing.RequestLink(v, r)},
 		Fields: []page.Field{{Name: "reason", Control: page.Lines, Label: v.T("退回理由", "Reason"),

@@ -16,6 +16,15 @@ import (
 	"carbonledger/tx"
 )
 
+var (
+	codeAdvice = text("核对码含真实条件，同事凭此签名。请经内部渠道传递，切勿经“复核与会签”发送。",
+		"Any cosigner needs the code. It reveals the bid, so pass it on inside your company, never through the inbox.")
+	lowerBounds = text("资金和限额按各笔出价的上限计算。可在出价表单的“更多选项”中调低上限，"+
+		"或先撤回已有出价。上限越接近真实条件，运营方能推知的越多。",
+		`Money and limits apply to the bounds of all your bids. Lower them under "More options" in the bid's form, `+
+			"or first withdraw an earlier bid. Bounds close to the true terms reveal them.")
+)
+
 // boundFields are the inputs that sealBid reads. A session without keepers has none.
 func boundFields(v *core.Visit, s *session) []page.Field {
 	if s.Seal == nil {
@@ -44,10 +53,12 @@ func sealBid(v *core.Visit, bid tx.Bid) any {
 	case terms != nil:
 		domain.KeepBidTerms(v, op.GetSealedBid(), terms)
 		return op.GetSealedBid()
+	case err == nil:
+		return &bid
 	default:
 		v.Fail(err)
 	}
-	return &bid
+	return &tx.Bid{Session: bid.Session} // without the terms, so that no caller can send them
 }
 
 // revealBids replaces the own party's sealed bids with open ones, if the desk's person has their terms.

@@ -67,10 +67,6 @@ var (
 		"The other terms stay. Earlier bids have lapsed and their money is free, so bidders must bid again.")
 	bidEffect = text("出价后资金锁定，竞价结束前可撤回。其他交易主体看不到出价。",
 		"A bid locks its money, and can be withdrawn until the slot ends. No other trader sees it.")
-	codeAdvice = text("核对码含真实条件，同事凭此签名。请经内部渠道传递，切勿经“复核与会签”发送。",
-		"Any cosigner needs the code. It reveals the bid, so pass it on inside your company, never through the inbox.")
-	lowerBounds = text("资金和限额按上限计算。可在出价表单的“更多选项”中调低上限，最低至真实条件。",
-		`Money and limits apply to the bounds. Lower them under "More options" in the bid's form, at most to the true terms.`)
 )
 
 // sessionActions are in the order of their buttons: the usual next step of a phase comes first.

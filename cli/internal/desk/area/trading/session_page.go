@@ -374,6 +374,8 @@ func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
 		switch {
 		case o.State == tx.OrderOpen && s.Seal.GetKeysDue() != 0:
 			status = page.Tag(v.T("不可撤回", "Final"), page.Waiting)
+		case o.State == tx.OrderOpen && s.Seal != nil && !o.Sealed:
+			status = page.Tag(v.T("已申报", "Placed"), page.Waiting)
 		case o.State == tx.OrderOpen:
 			status = page.Tag(v.T("已密封", "Sealed"), page.Waiting)
 			if s.in(phaseOpen) && o.Direct {
@@ -389,7 +391,9 @@ func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
 			status = v.StateTag(o.State, "") // it did not compete
 		}
 		status.Note = boundsNote(v, &o)
-		if !o.Sealed && len(o.Commitment) > 0 {
+		if o.EndCause == tx.EndedAsVoid {
+			status.Note += v.T("。密文无法开启，或真实条件超出上限、低于底价", ". It did not open, or broke its bounds or the floor")
+		} else if !o.Sealed && len(o.Commitment) > 0 {
 			status.Note = v.Label(tx.EventOpened)
 		} else if !o.Sealed && s.Seal != nil {
 			status.Note = v.T("未加密，运营方可见", "Not encrypted: operators can read it")

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/bidterms"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/draft"
@@ -97,11 +98,10 @@ func addRemedy(v *core.Visit, m *page.Message, no *tx.Rejection, op *tx.Operatio
 	if advice, ok := orderRemedies[no.Reason]; ok && v.Is(domain.Holders...) {
 		say(advice.ZH, advice.EN)
 	}
+	if op.GetSealedBid() != nil && bidterms.CausedByBounds(no.Reason, no.Subject) {
+		say(lowerBounds.ZH, lowerBounds.EN)
+	}
 	switch no.Reason {
-	case tx.InsufficientMoney, tx.HoldingLimit, tx.BidOverShare, tx.PriceOutOfLimit, tx.AmountOverflow:
-		if op.GetSealedBid() != nil {
-			say(lowerBounds.ZH, lowerBounds.EN)
-		}
 	case tx.BookTooThin:
 		if taking.TermsOf(op).Partial && m.Title == v.Label(no.Reason) { // that title advises a partial fill
 			m.Title = v.T("该价格内没有可摘牌的申报", "The book has nothing for you at this price")
