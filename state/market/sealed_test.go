@@ -257,7 +257,7 @@ func TestRemovalDuringTheSlotStillEndsItsBids(t *testing.T) {
 
 func TestKeepersThatCannotRevealGetNoConfirmation(t *testing.T) {
 	l := withTwoBids(t, 14*60, map[string]string{"persons.RevealSlotKey": "2"})
-	l.Keys = func(party string) []tx.PrivateKey { return persons(party)[:1] }
+	l.Keyring["registry"] = persons("registry")[:1]
 	l.expect(tx.MissingSecondPerson, "registry", &tx.ConfirmSlotEnd{Session: "s", Slot: l.sessionRecord("s").Seal.Slot})
 }
 
