@@ -9,6 +9,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/cloudflare/circl/hpke"
 	"github.com/cloudflare/circl/kem"
@@ -98,7 +99,11 @@ func wrap(public, context, content []byte) ([]byte, error) {
 }
 
 // Opener opens the envelopes of one slot.
-type Opener struct{ keys []kem.PrivateKey }
+type Opener struct {
+	keys []kem.PrivateKey
+	// rawKeys identifies the keys in the cache.
+	rawKeys string
+}
 
 // NewOpener takes the keepers' private keys from a seal.
 func NewOpener(seal *tx.SessionSeal) (*Opener, error) {
@@ -109,6 +114,7 @@ func NewOpener(seal *tx.SessionSeal) (*Opener, error) {
 			return nil, fmt.Errorf("the private key of %q: %w", k.Party, err)
 		}
 		o.keys = append(o.keys, key)
+		o.rawKeys += string(k.PrivateKey)
 	}
 	return o, nil
 }
@@ -116,10 +122,7 @@ func NewOpener(seal *tx.SessionSeal) (*Opener, error) {
 // Open returns the terms of a party's bid. It reports false if the envelope does not open, or if the terms do not
 // match the commitment and the bounds.
 func (o *Opener) Open(party string, bid *tx.SealedBid) (terms tx.BidTerms, ok bool) {
-	context, content := bid.Context(party), bid.Envelope
-	for _, key := range o.keys {
-		content = unwrap(key, context, content)
-	}
+	content := o.content(bid.Context(party), bid.Envelope)
 	if len(content) != termsBytes {
 		return terms, false
 	}
@@ -127,6 +130,33 @@ func (o *Opener) Open(party string, bid *tx.SealedBid) (terms tx.BidTerms, ok bo
 	terms.Tonnes = tx.Tonnes(binary.BigEndian.Uint64(content[8:]))
 	copy(terms.Salt[:], content[16:])
 	return terms, terms.Match(party, bid)
+}
+
+// recent has the contents of the envelopes that were opened last, by keys, context and envelope. A leader tries each
+// block before it executes it, and dry runs repeat the block's time-driven work.
+var (
+	recent   = map[[3]string][]byte{}
+	recentMu sync.Mutex
+)
+
+const maxRecent = 4096
+
+// content removes all layers, or returns nil.
+func (o *Opener) content(context, envelope []byte) []byte {
+	recentMu.Lock()
+	defer recentMu.Unlock()
+	input := [3]string{o.rawKeys, string(context), string(envelope)}
+	if content, ok := recent[input]; ok {
+		return content
+	}
+	for _, key := range o.keys {
+		envelope = unwrap(key, context, envelope)
+	}
+	if len(recent) == maxRecent {
+		clear(recent)
+	}
+	recent[input] = envelope
+	return envelope
 }
 
 // unwrap removes one layer, or returns nil.

@@ -146,6 +146,9 @@ func TestEveryKeeperIsNeeded(t *testing.T) {
 	for absent := range 3 {
 		seal := newSeal(0, "registry", "exchange", "auditor")
 		bid := sealed(t, seal, terms)
+		if !open(t, seal, "plant", bid) { // this also caches its content
+			t.Fatal("the bid does not open with all keys")
+		}
 		k := &seal.Keepers[absent]
 		_, k.PrivateKey = SlotKeys(secretOf(k.Party), newSeal(1).Slot, k.Party) // its key for the slot after a recovery
 		if open(t, seal, "plant", bid) {
