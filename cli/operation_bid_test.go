@@ -106,8 +106,10 @@ func TestSealedBidIsBookedOnce(t *testing.T) {
 
 func TestSealedBidAfterItsSlot(t *testing.T) {
 	a := newSealedAuction(t)
-	stderr := func(words string) string { return clitest.Run(a.line(bidder, words+" --yes --pending", a.pending)...).Err }
-	const stays = "does NOT end the bids in A-1"
+	stderr := func(words string) string {
+		return clitest.Run(a.line(bidder, words+" --yes --pending", a.pending)...).Err
+	}
+	const stays = "does NOT end any bids in A-1"
 	a.contains(stderr(sealedBid+" --open"), "is not sealed to the keepers of A-1")
 	a.equal(strings.Contains(stderr("order withdraw-all"), stays), false)
 	first := a.signs(bidder, sealedBid+" --reference B-1")
@@ -119,6 +121,8 @@ func TestSealedBidAfterItsSlot(t *testing.T) {
 	a.equal(a.Height(), height)
 	a.equal(a.signs(bidder, sealedBid+" --reference B-1").ID, first.ID)
 
+	restrict := a.line("registry", "account restrict "+bidder+" --restriction trading --document R --dry-run --yes")
+	a.contains(clitest.Run(restrict...).Err, "does NOT end any bids of this account in A-1")
 	a.contains(stderr("order withdraw B-1"), "BID_FINAL")
 	a.contains(stderr("order withdraw-all"), stays)
 	a.equal(strings.Contains(stderr("order withdraw-all --own"), stays), false)
@@ -148,7 +152,9 @@ func TestSealedBidRefusals(t *testing.T) {
 	offline := append(strings.Fields(sealedBid), "--yes", "--out", filepath.Join(t.TempDir(), "bid.tx"),
 		"--genesis", a.Genesis, "--party", bidder, "--key", a.keyFile(bidder))
 	clitest.MustFail(t, exit.BadUsage, "cannot be sealed to keepers offline", offline...)
-	clitest.MustRun(t, append(offline, "--open")...)
+	open := clitest.Run(append(offline, "--open")...)
+	a.equal(open.Code, exit.Done)
+	a.contains(open.Err, "operators can read")
 }
 
 func TestSealedBidWithTwoPersons(t *testing.T) {

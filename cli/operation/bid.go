@@ -36,8 +36,7 @@ func (s *Signing) sealBid(cmd *cobra.Command, f *tx.Founding, body *tx.Body) err
 		if slices.ContainsFunc(f.Parameters, keepers) || s.bounds != (api.BidBounds{}) {
 			return exit.Usage(errors.New(cause))
 		}
-		notify(cmd, "carbonledger: note: this bid is open; %s", cause)
-		return nil
+		return nil // warnOfKeepers says that the bid is open
 	}
 	return s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
 		if err := sameChain(ctx, c); err != nil {

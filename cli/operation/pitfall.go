@@ -48,7 +48,13 @@ func (s *Signing) warnOfPitfalls(cmd *cobra.Command, f *tx.Founding, sender stri
 
 // warnOfKeepers prints the warnings of pitfall.CheckKeepers, if a node answers promptly.
 func (s *Signing) warnOfKeepers(cmd *cobra.Command, f *tx.Founding, operations, revealed []tx.Operation) {
-	if !pitfall.ConcernsKeepers(operations) || s.offline(cmd) {
+	if !pitfall.ConcernsKeepers(operations) {
+		return
+	}
+	if s.reachable(cmd, f) != nil {
+		if slices.ContainsFunc(flat(operations), func(op *tx.Operation) bool { return op.GetBid() != nil }) {
+			notify(cmd, "carbonledger: note: this bid is not sealed to keepers, so the validators' operators can read it")
+		}
 		return
 	}
 	head := s.head(cmd, f)

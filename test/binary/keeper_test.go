@@ -406,6 +406,9 @@ func TestKeeperReportsBadSetup(t *testing.T) {
 	replacing.AwaitLog("key published")
 	n.keeper("registry", "--replace-keys").AwaitLog("key published")
 	replacing.awaitMetric(`state="mismatched"} 1`)
+	n.keeper("auditor").AwaitLog("key published")
+	n.clock("10:00")
+	n.keeper("registry", "--secret-file", secret, "--replace-keys").awaitMetric(`state="mismatched"} 1`)
 	n.Does("auditor", "policy", "set", "RevealSlotKey", "--persons", "2")
 	fails(n.keeper("auditor"), "must be able to sign alone")
 

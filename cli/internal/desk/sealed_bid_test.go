@@ -267,7 +267,7 @@ func TestSealedSessionNamesItsAbsentKeeper(t *testing.T) {
 	a := announceKeptAuction(t).begin()
 	a.clock("10:30")
 	a.reveal("exchange")
-	contains(t, a.person("entity-1").propose("en/actions/WithdrawAllOrders").text(), "does NOT end the bids")
+	contains(t, a.person("entity-1").propose("en/actions/WithdrawAllOrders").text(), "does NOT end any bids")
 	a.clock("10:36")
 	p := a.person("registry")
 	contains(t, p.get(sealedSession).text(), "Absent: Registry.", "not held (keeper absent)")
@@ -303,4 +303,6 @@ func TestSealedBidInABrowser(t *testing.T) {
 	inspect("final")
 	b.click("Auctions")
 	inspect("list")
+	p := a.person("entity-1")
+	contains(t, p.sign("en/actions/WithdrawAllOrders").text(), "Your bids in A were not withdrawn")
 }

@@ -39,8 +39,9 @@ type keeper struct {
 	policy          atomic.Pointer[proof.Policy]
 	nodes           []*node
 	log             *slog.Logger
-	// published has the slots whose keys this instance has set. It replaces none again, or two instances would take turns.
-	published sync.Map
+	// replaced has the slots whose keys this instance has set, or was too late to set. It does not try them again, or
+	// two instances would take turns.
+	replaced sync.Map
 }
 
 // node is a validator. Each has its own turns, so that none can hide a session.
@@ -89,16 +90,17 @@ func (k *keeper) serve(ctx context.Context, n *node) (int, error) {
 		}
 		slot := s.SlotID(k.network.Hash, s.Seal)
 		public, private := envelope.SlotKeys(k.secret, slot, k.party)
-		_, published := k.published.Load(string(slot))
+		_, replaced := k.replaced.Load(string(slot))
 		switch {
-		case len(own.PublicKey) == 0, k.replace && !published && !bytes.Equal(own.PublicKey, public):
+		case len(own.PublicKey) == 0, k.replace && !replaced && !bytes.Equal(own.PublicKey, public):
 			unpublished++
 			work.Go(func() error {
 				return k.publish(ctx, n, &tx.PublishSlotKey{Session: s.Session, Slot: slot, PublicKey: public})
 			})
 		case !bytes.Equal(own.PublicKey, public):
 			mismatched++
-			err = fmt.Errorf("%s has the key of another secret: restore that secret, or give --replace-keys", s.Session)
+			err = fmt.Errorf("%s has the key of another secret: restore that secret or, before the slot begins, "+
+				"stop all other instances and restart with --replace-keys", s.Session)
 		case s.Seal.KeysDue != 0 && len(own.PrivateKey) == 0:
 			unrevealed++
 			work.Go(func() error { return k.reveal(ctx, n, &s, slot, private) })
@@ -117,8 +119,8 @@ func (n *node) sessions(ctx context.Context, upcoming bool) ([]tx.BiddingSession
 
 func (k *keeper) publish(ctx context.Context, n *node, op *tx.PublishSlotKey) error {
 	err := k.sendKey(ctx, n, op.Session, "key published", tx.Operation{Operation: &tx.Operation_PublishSlotKey{PublishSlotKey: op}})
-	if err == nil && k.replace {
-		k.published.Store(string(op.Slot), true)
+	if no, refused := errors.AsType[*tx.Rejection](err); k.replace && (err == nil || refused && no.Reason == tx.WrongSlotStage) {
+		k.replaced.Store(string(op.Slot), true)
 	}
 	return err
 }

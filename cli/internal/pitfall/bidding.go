@@ -16,9 +16,16 @@ const keepersSince = 4
 
 var (
 	bidsFinal = &fault{
-		Text{EN: "This does NOT end the bids in %s: its slot is over, so they are final and can still win.",
+		Text{EN: "This does NOT end any bids in %s: after the slot, they are final and can still win.",
 			ZH: "此操作不会撤销场次%s的出价：竞价时段已结束，出价不可撤回，仍可能成交。"},
-		Text{EN: "Check the session's result once its keepers have revealed their keys.", ZH: "请在保管方公开私钥后查看该场次的结果。"},
+		Text{EN: "Check the session's result once its keepers have revealed their keys.",
+			ZH: "请在保管方公开私钥后查看该场次的结果。"},
+	}
+	restrictedBidsFinal = &fault{
+		Text{EN: "A restriction does NOT end any bids of this account in %s: after the slot, they are final and can still win.",
+			ZH: "限制账户不会撤销其在场次%s的出价：竞价时段已结束，出价不可撤回，仍可能成交。"},
+		Text{EN: "It can still withdraw a session in which the account is the seller.",
+			ZH: "该账户作为出售方的场次仍可能因此撤回。"},
 	}
 	bidReadable = &fault{
 		Text{EN: "This bid is not sealed to the keepers of %s, so the validators' operators can read it.",
@@ -26,7 +33,8 @@ var (
 		Text{EN: "To hide your terms, place a sealed bid with other ones.", ZH: "如须保密，请另定条件，改用加密申报。"},
 	}
 	bidVoid = &fault{
-		Text{EN: "The true price is below the floor of %s, so the bid will be void.", ZH: "真实单价低于场次%s的底价，申报将无效。"},
+		Text{EN: "The true price is below the floor of %s, so the bid will be void.",
+			ZH: "真实单价低于场次%s的底价，申报将无效。"},
 		Text{EN: "Have the bidder make it again.", ZH: "请经办人重新申报。"},
 	}
 )
@@ -36,14 +44,15 @@ func stopsBids(op tx.Operation) bool {
 	if o := op.GetWithdrawAllOrders(); o != nil {
 		return o.Bids || !o.Limited()
 	}
-	return op.GetRemoveAllOrders() != nil || op.GetSuspendTrading().GetSuspended() ||
-		op.GetRestrictAccount().GetRestriction() >= tx.NoTrading
+	return op.GetRemoveAllOrders() != nil || op.GetSuspendTrading().GetSuspended()
 }
+
+func restricts(op tx.Operation) bool { return op.GetRestrictAccount().GetRestriction() >= tx.NoTrading }
 
 // ConcernsKeepers reports whether CheckKeepers can warn of any of the operations. It needs no network.
 func ConcernsKeepers(operations []tx.Operation) bool {
 	return slices.ContainsFunc(unwrap(operations), func(op tx.Operation) bool {
-		return stopsBids(op) || op.GetBid() != nil || op.GetSealedBid() != nil
+		return stopsBids(op) || restricts(op) || op.GetBid() != nil || op.GetSealedBid() != nil
 	})
 }
 
@@ -65,6 +74,7 @@ func CheckKeepers(ctx context.Context, client *api.Client, head *tx.Head, operat
 		bids := func(op tx.Operation) bool { return op.GetBid().GetSession() == s.Session }
 		tooLow := func(op tx.Operation) bool { return bids(op) && op.GetBid().Price < s.Floor }
 		c.warn(bidsFinal, s.Session, func() bool { return s.Seal.KeysDue != 0 && slices.ContainsFunc(c.operations, stopsBids) })
+		c.warn(restrictedBidsFinal, s.Session, func() bool { return s.Seal.KeysDue != 0 && slices.ContainsFunc(c.operations, restricts) })
 		c.warn(bidReadable, s.Session, func() bool { return slices.ContainsFunc(c.operations, bids) })
 		c.warn(bidVoid, s.Session, func() bool { return slices.ContainsFunc(revealed, tooLow) })
 	}

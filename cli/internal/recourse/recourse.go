@@ -124,7 +124,7 @@ func Lines(kinds []*rule.Rule, oldest, newest uint32) string {
 		for i, version := range versions {
 			title := Title
 			if len(kinds) > 1 {
-				title = bilingual.Text{EN: title.EN + " (" + r.English + ")", ZH: r.Chinese + title.ZH}
+				title = bilingual.Text{EN: title.EN + " (" + term.FromLedger("", r.English).EN + ")", ZH: r.Chinese + title.ZH}
 			}
 			if i > 0 {
 				title.EN += fmt.Sprintf(", from protocol version %d on", version)

@@ -40,6 +40,7 @@ var ledgerWords = map[string]string{
 	"CCER file":             "CCER submission",
 	"bulk":                  "block",
 	"bulk agreement":        "block trade",
+	"sealed bid":            "bid", // the released name of a bid that validators can read
 }
 
 // ledgerWord matches other English words too, so that "confirm" is not taken for "firm".

@@ -99,7 +99,8 @@ func (w *World) runDueWork() (slowest BlockCost) {
 		if check(err); !ok || next > w.Now() {
 			return slowest
 		}
-		if w.block(false); w.last.Work > mostTimed+w.extraTimed {
+		w.block(false)
+		if w.last.Work > mostTimed+w.extraTimed {
 			check(fmt.Errorf("a block of time-driven work used %d units: split it into parts of at most %d", w.last.Work, mostTimed))
 		}
 		if w.last.CPU > slowest.CPU {

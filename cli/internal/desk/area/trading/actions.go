@@ -98,7 +98,7 @@ func actions() []*core.Action {
 			Verb: text("全部撤单", "withdraw all orders"),
 			VerbOf: domain.VerbIf(text("撤销所选申报", "withdraw the selected orders"),
 				func(op *tx.Operation) bool { return signed.Selects(op.GetWithdrawAllOrders()) }),
-			Show: marketForm(arrangeWithdrawal), Repeatable: true, NextScreens: []string{"market"},
+			Show: marketForm(arrangeWithdrawal), Repeatable: true, NextScreens: []string{"market"}, Result: reportFinalBids,
 			Fields: core.Fields{
 				"Instrument": {Label: text("仅限品种", "Only this vintage or batch"), Choices: domain.ProductChoices},
 				"Key":        {Is: form.FixedList, Choices: orderKeyOptions},

@@ -392,7 +392,8 @@ func bidsTable(v *core.Visit, s *session, bids []tx.OrderRecord) *page.Table {
 		}
 		status.Note = boundsNote(v, &o)
 		if o.EndCause == tx.EndedAsVoid {
-			status.Note += v.T("。密文无法开启，或真实条件超出上限、低于底价", ". It did not open, or broke its bounds or the floor")
+			status.Note += v.T("。密文无法开启，或真实条件超出上限、低于底价",
+				". It did not open, or broke its bounds or the floor")
 		} else if !o.Sealed && len(o.Commitment) > 0 {
 			status.Note = v.Label(tx.EventOpened)
 		} else if !o.Sealed && s.Seal != nil {
