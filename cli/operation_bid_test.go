@@ -122,7 +122,7 @@ func TestSealedBidAfterItsSlot(t *testing.T) {
 	a.equal(a.signs(bidder, sealedBid+" --reference B-1").ID, first.ID)
 
 	restrict := a.line("registry", "account restrict "+bidder+" --restriction trading --document R --dry-run --yes")
-	a.contains(clitest.Run(restrict...).Err, "does NOT end any bids of this account in A-1")
+	a.contains(clitest.Run(restrict...).Err, "has bids in A-1, the restriction does NOT end them")
 	a.contains(stderr("order withdraw B-1"), "BID_FINAL")
 	a.contains(stderr("order withdraw-all"), stays)
 	a.equal(strings.Contains(stderr("order withdraw-all --own"), stays), false)

@@ -53,7 +53,8 @@ func (s *Signing) warnOfKeepers(cmd *cobra.Command, f *tx.Founding, operations, 
 	}
 	if s.reachable(cmd, f) != nil {
 		if slices.ContainsFunc(flat(operations), func(op *tx.Operation) bool { return op.GetBid() != nil }) {
-			notify(cmd, "carbonledger: note: this bid is not sealed to keepers, so the validators' operators can read it")
+			notify(cmd, "carbonledger: note: this bid is not sealed to keepers, so the validators' operators can read it "+
+				"此申报未加密，验证节点的运营方可以读取")
 		}
 		return
 	}

@@ -22,10 +22,10 @@ var (
 			ZH: "请在保管方公开私钥后查看该场次的结果。"},
 	}
 	restrictedBidsFinal = &fault{
-		Text{EN: "A restriction does NOT end any bids of this account in %s: after the slot, they are final and can still win.",
-			ZH: "限制账户不会撤销其在场次%s的出价：竞价时段已结束，出价不可撤回，仍可能成交。"},
-		Text{EN: "It can still withdraw a session in which the account is the seller.",
-			ZH: "该账户作为出售方的场次仍可能因此撤回。"},
+		Text{EN: "If this account has bids in %s, the restriction does NOT end them: after the slot, they are final and can still win.",
+			ZH: "如该账户在场次%s有出价，限制不会使其失效：竞价时段已结束，出价不可撤回，仍可能成交。"},
+		Text{EN: "If the account is the seller, the restriction withdraws the session.",
+			ZH: "如该账户是出售方，场次将因此撤回。"},
 	}
 	bidReadable = &fault{
 		Text{EN: "This bid is not sealed to the keepers of %s, so the validators' operators can read it.",

@@ -20,7 +20,8 @@ func warnOfOpenOrders(o *core.Receipt, done []tx.Operation) {
 	if m == nil {
 		return
 	}
-	switch open, known := ordersOpen(o, done); {
+	open, known := ordersOpen(o, done)
+	switch {
 	case open && o.Earlier:
 		m.Tone, m.Lines = page.Bad, []string{v.T("仍有未成交申报，本次未撤销任何申报。如需撤销，请重新发起撤单。",
 			"Orders are open, and this withdrew nothing now. To end them, sign a new withdrawal.")}
@@ -29,6 +30,9 @@ func warnOfOpenOrders(o *core.Receipt, done []tx.Operation) {
 			"Orders are open. To end them, sign a new withdrawal.")}
 	case !known:
 		m.Lines = []string{v.T("未能核对是否仍有未成交申报。", "The desk could not check whether orders are open.")}
+	}
+	if open && v.Is(domain.Traders...) {
+		m.Lines = append(m.Lines, finalBids(o)...)
 	}
 }
 

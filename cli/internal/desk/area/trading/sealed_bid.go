@@ -150,13 +150,18 @@ func submitCode(v *core.Visit) {
 	}
 }
 
-// reportFinalBids names the sessions in which a withdrawal of all orders has left bids.
 func reportFinalBids(o *core.Receipt, _ *tx.Operation) {
+	o.Results = append(o.Results, finalBids(o)...)
+}
+
+// finalBids has a line for each session in which a withdrawal of all orders has left bids.
+func finalBids(o *core.Receipt) (lines []string) {
 	defer o.Visit.Tolerate()() // a key that cannot read can still withdraw
 	for _, order := range domain.OpenOrders(o.Visit) {
 		if order.Session != "" && findSession(o.Lookup, order.Session).Seal.GetKeysDue() != 0 {
-			o.Result("场次%v的出价未撤销：竞价时段已结束，仍可能成交。",
-				"Your bids in %v were not withdrawn: the slot is over, and they can still win.", order.Session)
+			lines = core.AppendNew(lines, o.Visit.T("场次%v的出价未撤销：竞价时段已结束，仍可能成交。",
+				"Your bids in %v were not withdrawn: the slot is over, and they can still win.", order.Session))
 		}
 	}
+	return lines
 }
