@@ -280,6 +280,26 @@ func TestSealedSessionNamesItsAbsentKeeper(t *testing.T) {
 		"From", "2024-03-01").text(), "核对并签名", "密钥保管方", "exchange bank")
 }
 
+func TestWithdrawalReceiptNamesFinalBidsOfItsTime(t *testing.T) {
+	t.Parallel()
+	const withdraw, stayed = "en/actions/WithdrawAllOrders", "Your bids in A were not withdrawn"
+	a := announceKeptAuction(t).begin()
+	p := a.person("entity-1")
+	before := p.sign(withdraw)
+	a.run("entity-1 bidding bid A --tonnes 31,337 --price 73.21")
+	a.clock("10:30")
+	during := p.sign(withdraw)
+	contains(t, during.text(), stayed)
+	if text := p.get(before.path).text(); strings.Contains(text, stayed) {
+		t.Errorf("a receipt names a later bid: %s", text)
+	}
+	a.reveal("exchange")
+	a.reveal("registry")
+	a.clock("10:40")
+	contains(t, p.get(sealedSession).text(), "Status Concluded")
+	contains(t, p.get(during.path).text(), stayed)
+}
+
 func TestSealedBidInABrowser(t *testing.T) {
 	b, a := newBrowser(t), announceKeptAuction(t).begin()
 	axe, err := os.ReadFile(axeFile)
