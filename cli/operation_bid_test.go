@@ -128,6 +128,31 @@ func TestSealedBidAfterItsSlot(t *testing.T) {
 	a.equal(strings.Contains(stderr("order withdraw-all --own"), stays), false)
 }
 
+func TestWithdrawalResultNamesFinalBids(t *testing.T) {
+	a := newSealedAuction(t)
+	const withdraw, final = "order withdraw-all --yes", `"bids_final_in":["A-1"]`
+	out := func(words string, more ...string) string {
+		return clitest.MustRun(t, a.line(bidder, words, more...)...)
+	}
+	a.equal(strings.Contains(out(withdraw+" --pending", a.pending), "bids_final_in"), false)
+	file := filepath.Join(t.TempDir(), "withdraw.tx")
+	out(withdraw+" --out", file)
+	a.signs(bidder, sealedBid)
+	a.Does("timekeeper", "clock", "set", "2024-01-02T13:30:00+08:00")
+
+	submitted := clitest.Run(a.line(bidder, "submit", file)...)
+	a.equal(submitted.Code, exit.Done)
+	a.contains(submitted.Out, final)
+	a.contains(submitted.Err, "open bids in A-1 are final")
+	a.fails(exit.Failed, "to end open orders other than final bids", bidder, "submit", file)
+	a.contains(out(withdraw+" --pending", a.pending), final)
+	a.equal(strings.Contains(out(withdraw+" --own --pending", a.pending), "bids_final_in"), false)
+
+	var prepared bidResult
+	a.must(json.Unmarshal([]byte(out(withdraw+" --prepare --pending", a.pending)), &prepared))
+	a.contains(clitest.MustRun(t, a.line(cobidder, "approve --yes "+prepared.ID+" --pending", a.pending)...), final)
+}
+
 func TestSealedBidRefusals(t *testing.T) {
 	a := newSealedAuction(t)
 	fails := func(code int, message, words string) {

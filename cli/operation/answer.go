@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/openorders"
+	"carbonledger/cli/internal/pitfall"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/internal/protection"
@@ -26,6 +28,8 @@ type answer struct {
 	booking api.Booking
 	// ordersOpen is yes, no or unknown for a withdrawal of all orders that may be an old one, and otherwise empty.
 	ordersOpen string
+	// bidsFinalIn names the sessions whose bids the transaction cannot end.
+	bidsFinalIn []string
 	// failure is set for an old withdrawal after which orders are open.
 	failure error
 	// prepared is the present record of what an old transaction prepared or approved, if it could be read.
@@ -44,7 +48,11 @@ func heightNow(ctx context.Context, c *api.Client) uint64 {
 // attempt, or 0.
 func judge(g *access.Flags, cmd *cobra.Command, series inbox.Series, received *api.Answer, before uint64) *answer {
 	a := &answer{Answer: received, booking: received.Booking(before)}
-	if len(series) == 0 || a.Reason != tx.Accepted || a.booking == api.BookingNew {
+	if len(series) == 0 || a.Reason != tx.Accepted {
+		return a
+	}
+	a.checkFinalBids(g, cmd, series)
+	if a.booking == api.BookingNew {
 		return a
 	}
 	sender, reference := series.Sender(), series[len(series)-1].Body.Reference
@@ -57,7 +65,10 @@ func judge(g *access.Flags, cmd *cobra.Command, series inbox.Series, received *a
 			break
 		}
 	}
-	const remedy = "to end open orders, sign it again with a new --reference"
+	remedy := "to end open orders, sign it again with a new --reference"
+	if len(a.bidsFinalIn) > 0 {
+		remedy = "to end open orders other than final bids, sign it again with a new --reference"
+	}
 	if a.ordersOpen == "yes" && a.booking == api.BookingFound {
 		a.failure = fmt.Errorf("%s was booked earlier, at %s, and withdrew nothing now: %v; %s",
 			reference, a.Time, cause, remedy)
@@ -65,6 +76,34 @@ func judge(g *access.Flags, cmd *cobra.Command, series inbox.Series, received *a
 		notify(cmd, "carbonledger: warning: %v after %s; %s", cause, reference, remedy)
 	}
 	return a
+}
+
+// checkFinalBids warns if a series was meant to end bids while some are final. The warning before signing is not
+// enough, because a slot can end between signing and booking.
+func (a *answer) checkFinalBids(g *access.Flags, cmd *cobra.Command, series inbox.Series) {
+	mayEndBids := func(o tx.Operation) bool { return pitfall.EndsBids(o) || o.GetApprove() != nil }
+	relevant := false
+	for _, t := range series {
+		relevant = relevant || slices.ContainsFunc(t.Body.Operations, mayEndBids)
+	}
+	if !relevant {
+		return
+	}
+	var sessions []string
+	err := g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) (err error) {
+		sessions, err = pitfall.SessionsWithFinalBids(ctx, c, a.Height)
+		return err
+	})
+	if err == nil && len(sessions) == 0 || !slices.ContainsFunc(a.carriedOut(g, cmd, series), pitfall.EndsBids) {
+		return
+	}
+	if err != nil {
+		notify(cmd, "carbonledger: warning: could not check whether final bids remain: %v", err)
+		return
+	}
+	a.bidsFinalIn = sessions
+	notify(cmd, "carbonledger: warning: any open bids in %[1]s are final and can still win "+
+		"场次%[1]s的未结出价不可撤回，仍可能成交", strings.Join(sessions, ", "))
 }
 
 // carriedOut returns a series' operations, and those that it prepared or approved, unless they still wait or
@@ -163,6 +202,9 @@ func (a *answer) record() output.Record {
 	rec.Add("booking", strings.ToLower(strings.TrimPrefix(a.booking.String(), "BOOKING_")))
 	if a.ordersOpen != "" {
 		rec.Add("orders_open", a.ordersOpen)
+	}
+	if len(a.bidsFinalIn) > 0 {
+		rec.AddJSON("bids_final_in", a.bidsFinalIn)
 	}
 	return rec
 }

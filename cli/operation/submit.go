@@ -450,6 +450,9 @@ func (r *sending) recall(t *signed, e journalEntry) error {
 		if a.ordersOpen != "" {
 			record["orders_open"] = a.ordersOpen
 		}
+		if len(a.bidsFinalIn) > 0 {
+			record["bids_final_in"] = a.bidsFinalIn
+		}
 		return json.NewEncoder(to).Encode(record)
 	}
 	_, err := fmt.Fprintf(to, "%s: %s (from the journal)\n", t.file, e.Text)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
@@ -24,8 +25,8 @@ var (
 	restrictedBidsFinal = &fault{
 		Text{EN: "If this account has bids in %s, the restriction does NOT end them: after the slot, they are final and can still win.",
 			ZH: "如该账户在场次%s有出价，限制不会使其失效：竞价时段已结束，出价不可撤回，仍可能成交。"},
-		Text{EN: "If the account is the seller, the restriction withdraws the session.",
-			ZH: "如该账户是出售方，场次将因此撤回。"},
+		Text{EN: "If the account is the seller and the restriction covers allowances, it withdraws the session.",
+			ZH: "如该账户是出售方，且限制适用于配额，场次将因此撤回。"},
 	}
 	bidReadable = &fault{
 		Text{EN: "This bid is not sealed to the keepers of %s, so the validators' operators can read it.",
@@ -49,10 +50,36 @@ func stopsBids(op tx.Operation) bool {
 
 func restricts(op tx.Operation) bool { return op.GetRestrictAccount().GetRestriction() >= tx.NoTrading }
 
+// EndsBids reports whether an operation can end bids that are not yet final.
+func EndsBids(op tx.Operation) bool { return stopsBids(op) || restricts(op) }
+
+// SessionsWithFinalBids names the sessions that wait for their keepers' private keys, at a height or later.
+func SessionsWithFinalBids(ctx context.Context, client *api.Client, height uint64) (names []string, err error) {
+	head, err := client.Head(ctx)
+	if head.GetProtocolVersion() < keepersSince {
+		return nil, err
+	}
+	upcoming, err := upcomingSessions(ctx, client, height)
+	for _, s := range upcoming {
+		if s.Seal.GetKeysDue() != 0 {
+			names = append(names, s.Session)
+		}
+	}
+	return names, err
+}
+
+func upcomingSessions(ctx context.Context, client *api.Client, height uint64) ([]tx.BiddingSession, error) {
+	return paging.All(func(cursor string) ([]tx.BiddingSession, api.Page, error) {
+		in := &marketdata.ListSessionsRequest{Upcoming: true, Cursor: cursor, MinHeight: height}
+		out, err := marketdata.NewMarketDataClient(client.Conn()).ListSessions(ctx, in)
+		return out.GetSessions(), out.GetPage(), err
+	})
+}
+
 // ConcernsKeepers reports whether CheckKeepers can warn of any of the operations. It needs no network.
 func ConcernsKeepers(operations []tx.Operation) bool {
 	return slices.ContainsFunc(unwrap(operations), func(op tx.Operation) bool {
-		return stopsBids(op) || restricts(op) || op.GetBid() != nil || op.GetSealedBid() != nil
+		return EndsBids(op) || op.GetBid() != nil || op.GetSealedBid() != nil
 	})
 }
 
@@ -63,10 +90,7 @@ func CheckKeepers(ctx context.Context, client *api.Client, head *tx.Head, operat
 		return nil
 	}
 	c := &checker{ledger: newLedger(ctx, client, head, ""), operations: unwrap(operations)}
-	upcoming := list(c.ledger, "upcoming", func(cursor string) ([]tx.BiddingSession, api.Page, error) {
-		out, err := c.market.ListSessions(ctx, &marketdata.ListSessionsRequest{Upcoming: true, Cursor: cursor})
-		return out.GetSessions(), out.GetPage(), err
-	})
+	upcoming := get(c.ledger, "upcoming", func() ([]tx.BiddingSession, error) { return upcomingSessions(ctx, client, 0) })
 	for _, s := range upcoming {
 		if s.Seal == nil {
 			continue
