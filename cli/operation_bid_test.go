@@ -151,6 +151,12 @@ func TestWithdrawalResultNamesFinalBids(t *testing.T) {
 	var prepared bidResult
 	a.must(json.Unmarshal([]byte(out(withdraw+" --prepare --pending", a.pending)), &prepared))
 	a.contains(clitest.MustRun(t, a.line(cobidder, "approve --yes "+prepared.ID+" --pending", a.pending)...), final)
+
+	// Without a key, submit cannot read what an approval carries out.
+	a.must(json.Unmarshal([]byte(out(withdraw+" --prepare --pending", a.pending)), &prepared))
+	approval := filepath.Join(t.TempDir(), "approval.tx")
+	a.do(cobidder, "approve --yes "+prepared.ID+" --out", approval)
+	a.contains(clitest.MustRun(t, "submit", approval, "--json", "--api", a.Address), final)
 }
 
 func TestSealedBidRefusals(t *testing.T) {

@@ -94,7 +94,11 @@ func (a *answer) checkFinalBids(g *access.Flags, cmd *cobra.Command, series inbo
 		sessions, err = pitfall.SessionsWithFinalBids(ctx, c, a.Height)
 		return err
 	})
-	if err == nil && len(sessions) == 0 || !slices.ContainsFunc(a.carriedOut(g, cmd, series), pitfall.EndsBids) {
+	if err == nil && len(sessions) == 0 {
+		return
+	}
+	done := a.carriedOut(g, cmd, series)
+	if a.prepared != nil && !slices.ContainsFunc(done, pitfall.EndsBids) { // an unread approval may be a withdrawal
 		return
 	}
 	if err != nil {

@@ -44,24 +44,34 @@ func announceKeptAuction(t *testing.T) *keptAuction {
 	n := newNetwork(t, biddingOnLedger+" auction.share=50/100", "--parameter", "bidding.keepers=registry exchange")
 	n.run("ministry auction announce A --instrument CEA23 --tonnes 400,000 --reserve 70 --document M"+biddingSlot+n.cosign("registry"),
 		"bank deposit --to entity-1 --yuan 12,000,000")
-	client, err := api.NewClient(api.ClientConfig{Addresses: []string{n.Address}})
-	must(t, err)
+	a := &keptAuction{network: n}
+	a.readSeal()
+	return a
+}
+
+func (a *keptAuction) readSeal() {
+	client, err := api.NewClient(api.ClientConfig{Addresses: []string{a.Address}})
+	must(a.T, err)
 	defer client.Close()
-	out, err := client.GetSession(t.Context(), &api.GetSessionRequest{Session: "A"})
-	must(t, err)
-	return &keptAuction{n, out.Session.Seal}
+	out, err := client.GetSession(a.T.Context(), &api.GetSessionRequest{Session: "A"})
+	must(a.T, err)
+	a.seal = out.Session.Seal
 }
 
 func (a *keptAuction) clock(time string) {
 	a.run("timekeeper clock set 2024-02-01T" + time + ":00+08:00")
 }
 
-func (a *keptAuction) begin() *keptAuction {
+func (a *keptAuction) publishKeys() {
 	for i := range a.seal.Keepers {
 		k := &a.seal.Keepers[i]
 		k.PublicKey, k.PrivateKey = envelope.SlotKeys([]byte(zeroHash), a.seal.Slot, k.Party)
 		a.submit(k.Party, k.Party, &tx.PublishSlotKey{Session: "A", Slot: a.seal.Slot, PublicKey: k.PublicKey})
 	}
+}
+
+func (a *keptAuction) begin() *keptAuction {
+	a.publishKeys()
 	a.clock("10:05")
 	return a
 }
@@ -297,7 +307,23 @@ func TestWithdrawalReceiptNamesFinalBidsOfItsTime(t *testing.T) {
 	a.reveal("registry")
 	a.clock("10:40")
 	contains(t, p.get(sealedSession).text(), "Status Concluded")
-	contains(t, p.get(during.path).text(), stayed)
+	contains(t, p.get(during.path).text(), stayed, "they have won")
+}
+
+func TestWithdrawalReceiptOmitsEndedBids(t *testing.T) {
+	t.Parallel()
+	a := announceKeptAuction(t).begin()
+	a.run("entity-1 bidding bid A --tonnes 31,337 --price 73.21")
+	a.clock("10:30")
+	a.clock("10:36")
+	a.run("ministry auction reschedule A --day 2024-02-01 --from 11:00 --until 11:10 --document N" + a.cosign("registry"))
+	a.readSeal()
+	a.publishKeys()
+	a.clock("11:00")
+	a.clock("11:10")
+	if text := a.person("entity-1").sign("en/actions/WithdrawAllOrders").text(); strings.Contains(text, "not withdrawn") {
+		t.Errorf("a receipt names a bid of an earlier slot: %s", text)
+	}
 }
 
 func TestSealedBidInABrowser(t *testing.T) {

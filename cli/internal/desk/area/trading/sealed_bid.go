@@ -154,19 +154,25 @@ func reportFinalBids(o *core.Receipt, _ *tx.Operation) {
 	o.Results = append(o.Results, finalBids(o)...)
 }
 
-// finalBids has a line for each session in which the party's bids were final when the withdrawal was booked.
+// finalBids has a line for each session in which the party's open or winning bids were final when the withdrawal was booked.
 // It sees only the orders of the current trading day.
 func finalBids(o *core.Receipt) (lines []string) {
 	defer o.Visit.Tolerate()() // a key that cannot read can still withdraw
 	booked := o.Draft.Parts[len(o.Draft.Parts)-1].Receipt.GetTime()
 	for _, order := range domain.OwnOrders(o.Visit) {
-		if order.Session == "" || order.Side != tx.Buy || order.State == tx.OrderWithdrawn {
+		if order.Session == "" || order.Side != tx.Buy {
 			continue
 		}
 		s := findSession(o.Lookup, order.Session)
-		if s.Day.At(s.Until) <= booked && booked < s.Seal.GetKeysDue() {
-			lines = core.AppendNew(lines, o.Visit.T("场次%v的出价未撤销：竞价时段已结束。是否成交，请查看该场次。",
-				"Your bids in %v were not withdrawn: the slot was over. See the session for whether they win.", s.Session))
+		if booked < s.Day.At(s.Until) || booked >= s.Seal.GetKeysDue() {
+			continue
+		}
+		if order.Filled > 0 {
+			lines = core.AppendNew(lines, o.Visit.T("场次%v的出价未撤销：竞价时段已结束，且已有成交。",
+				"Your bids in %v were not withdrawn: the slot was over, and they have won allowances.", s.Session))
+		} else if order.State == tx.OrderOpen {
+			lines = core.AppendNew(lines, o.Visit.T("场次%v的出价未撤销：竞价时段已结束，仍可能成交。",
+				"Your bids in %v were not withdrawn: the slot is over, and they can still win.", s.Session))
 		}
 	}
 	return lines
