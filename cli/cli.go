@@ -116,6 +116,8 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 	}
 	f := root.PersistentFlags()
 	f.StringVar(&c.path, "config", "", "configuration `FILE` (default: $CARBONLEDGER_CONFIG, or ./carbonledger.toml)")
+	f.BoolVar(&c.groupReadableKeys, "group-readable-keys", false,
+		"accept key files that a group of this process can read or write, as on a Kubernetes volume")
 	g.AddFlags(f)
 	root.AddCommand(operation.Commands(g)...)
 	voluntary, _, _ := root.Find([]string{"ccer"})

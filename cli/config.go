@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/tomlfile"
+	"carbonledger/tx/keyfile"
 	"carbonledger/tx/limited"
 
 	"github.com/pelletier/go-toml/v2"
@@ -74,8 +75,9 @@ func variable(flag string) string {
 type configuration struct {
 	*access.Flags
 	// path is that of --config.
-	path string
-	file *settings
+	path              string
+	groupReadableKeys bool
+	file              *settings
 	// sources say where each flag's value is from.
 	sources map[string]source
 }
@@ -116,6 +118,7 @@ func (c *configuration) load(cmd *cobra.Command) error {
 	if len(problems) > 0 {
 		return exit.Usage(eachOnALine(problems))
 	}
+	keyfile.AllowOwnGroup(c.groupReadableKeys)
 	return c.chooseKey()
 }
 

@@ -8,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"runtime"
 	"runtime/debug"
 	"strings"
 
@@ -152,9 +151,8 @@ func open(path string) (file, error) {
 	if info.Size() > maxFileBytes || !info.Mode().IsRegular() {
 		return f, fmt.Errorf("keyfile: %s: %w", path, ErrNoKey)
 	}
-	// Windows shows no mode of who else may read: a file there takes that from its folder.
-	if open := info.Mode().Perm() &^ keyMode; open != 0 && runtime.GOOS != "windows" {
-		return f, fmt.Errorf("keyfile: %s can be read by others (mode %04o): run chmod 600 %s", path, info.Mode().Perm(), path)
+	if err := checkMode(path, info); err != nil {
+		return f, err
 	}
 	content, err := os.ReadFile(path)
 	if err != nil {
