@@ -71,7 +71,7 @@ func TestNetworkOfSeveralOperators(t *testing.T) {
 	if len(f.Parameters) != 2 || f.Parameters[0].From != 20240101 || f.Parameters[1].From != 20240102 || f.Start != tx.Day(20240101).Start() {
 		t.Errorf("parameters %v, start %v", f.Parameters, f.Start)
 	}
-	clitest.MustFail(t, exit.Failed, "exists", args...)
+	clitest.MustFail(t, exit.Failed, "exists", append(args, "--chain-id", "other")...)
 }
 
 func TestInitNodeRefuses(t *testing.T) {
@@ -98,7 +98,7 @@ func TestInitNodeRefuses(t *testing.T) {
 		t.Errorf("a refusal made the directory: %v", err)
 	}
 	clitest.MustRun(t, with()...)
-	clitest.MustFail(t, exit.Failed, "never overwritten", with()...)
+	clitest.MustFail(t, exit.Failed, "never overwritten", with("--name", "wuhan-2")...)
 }
 
 func TestInitGenesisRefuses(t *testing.T) {

@@ -54,7 +54,8 @@ func (n *Node) openChain(f *tx.Founding) {
 		refoundings = int(n.refounding.Number)
 	}
 	n.chain = chainkeeper.New(chainkeeper.Config{
-		Self: n.dir.Validator(), Origin: cmp.Or(n.refounding.At(*f).LogOrigin, fmt.Sprintf("%x", n.network(f))),
+		Self: n.dir.Validator(), Moved: n.dir.Moved(),
+		Origin: cmp.Or(n.refounding.At(*f).LogOrigin, fmt.Sprintf("%x", n.network(f))),
 		HasLog: f.LogOrigin != "", Beginning: voterchain.Beginning(f, n.refounding.Operation()), Refoundings: refoundings,
 		Keys: keys, Dir: n.dir.Path(), Gossip: n.host.Gossip, Logger: n.log,
 	})

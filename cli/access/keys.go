@@ -30,6 +30,7 @@ The last two need the proof that "keys prove" prints.`,
 	}
 	cmd.AddCommand(newKeysNewCommand(g), newKeysShowCommand(g), newKeysProveCommand(g), newKeysPassphraseCommand(g))
 	cmd.AddCommand(newKeysImportCommand(g), newKeysConvertCommand(g), newKeysListCommand(g), newKeysLinkCommand(g))
+	cmd.AddCommand(newKeysWrapCommand(g))
 	return cmd
 }
 

@@ -1,16 +1,20 @@
 package operator
 
 import (
+	"bytes"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/ceremony"
 	"carbonledger/cli/output"
 	"carbonledger/genesis"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
+	"carbonledger/tx/durable"
 	"carbonledger/tx/keyfile"
 
 	"github.com/spf13/cobra"
@@ -23,12 +27,15 @@ func NewInitCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init",
 		Short: "Create a data directory, a genesis document or a practice network (anyone)",
-		Long: `Create the files that a network starts with. In production, each operator runs "init node" on
-the validator's own machine and sends the descriptor line that it prints. The author of the
-genesis document combines these lines and the institutions' keys with "init genesis".
-Everybody then compares the document's hash.
+		Long: `Create the files that a network starts with. In production, operators run "init node" and
+"init service" on their machines, and each institution collects the printed lines and its persons'
+keys in one file with "init party". One author combines these files with "init genesis".
+Everybody checks and installs the result with "init join".
 
-With --all N this does both on one machine, configures a document service, and makes
+Each step can be repeated: with the same arguments it writes nothing and prints the same result.
+Arguments that contradict what exists are refused.
+
+With --all N this does all of it on one machine, configures a document service, and makes
 keys without a passphrase for the institutions. Use it only for practice networks;
 "practice start" also starts one.`,
 		Example: `  carbonledger init --all 5 --dir net
@@ -43,7 +50,8 @@ keys without a passphrase for the institutions. Use it only for practice network
 		},
 	}
 	o.addFlags(cmd)
-	cmd.AddCommand(newInitNodeCommand(g), newInitTLSCommand(g), newInitGenesisCommand(g))
+	cmd.AddCommand(newInitNodeCommand(g), newInitServiceCommand(g), newInitPartyCommand(g))
+	cmd.AddCommand(newInitGenesisCommand(g), newInitJoinCommand(g), newInitAddressCommand(g))
 	cmd.AddCommand(newRotationCommands(g)...)
 	return cmd
 }
@@ -60,6 +68,9 @@ writes the genesis document or admits the validator. The line holds no secret.
 
 With --signer, the node key and the cosigning key are Ed25519 keys of that program, and
 the directory holds only their public keys. The TLS key is always a file.
+
+Repeated with the same arguments, it checks the keys and prints the current line, also while the
+validator runs. An empty directory always gets a new incarnation.
 
 Never copy the directory to a second machine, and never run it from a backup: a
 validator that forgot what it voted would vote twice. Make a new one instead.`,
@@ -81,6 +92,12 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 			if o.CosignKey, err = externalKey(cmd, g, "cosign-key", cosignKey); err != nil {
 				return err
 			}
+			if _, err := datadir.ReadLine(dir); err == nil {
+				return repeatInitNode(cmd, g, dir, &o)
+			}
+			if _, err := generatePassphrase(cmd); err != nil {
+				return err
+			}
 			if o.Passphrase, err = access.ReadPassphrase(cmd, "the keys in "+dir, true); err != nil {
 				return err
 			}
@@ -96,17 +113,76 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&dir, "dir", "", "data directory to make; it must not exist, or be empty (lost+found is ignored)")
+	f.StringVar(&dir, "dir", "", "data directory to make; at first it must not exist, or be empty (lost+found is ignored)")
 	f.StringVar(&o.Name, "name", "", "name of the validator, such as wuhan-1")
 	f.StringVar(&o.Site, "site", "", "city of the validator, such as Wuhan: losing a site must not lose the majority")
-	f.StringVar(&o.P2PAddress, "p2p", "", "multiaddr at which the other validators reach this one, such as /ip4/10.1.2.3/tcp/7001")
+	f.StringVar(&o.P2PAddress, "p2p", "", "multiaddr at which the other validators reach this one, such as /dns4/wuhan-1.example/tcp/7001")
 	f.StringVar(&nodeKey, "node-key", "node", "`NAME` of the node key in --signer")
 	f.StringVar(&cosignKey, "cosign-key", "cosign", "`NAME` of the cosigning key in --signer")
 	access.AddPassphraseFlags(cmd, &o.Keys)
+	addGeneratePassphraseFlag(cmd)
 	for _, name := range []string{"dir", "name", "site", "p2p"} {
 		_ = cmd.MarkFlagRequired(name)
 	}
 	return cmd
+}
+
+// repeatInitNode prints the descriptor of an existing directory, if these options would have created it.
+func repeatInitNode(cmd *cobra.Command, g *access.Flags, dir string, o *datadir.Options) error {
+	v, err := datadir.ReadLine(dir)
+	if err != nil {
+		return err
+	}
+	sameKey := func(external *tx.PrivateKey, file string, public []byte) bool {
+		return keyfile.IsLink(file) == (external != nil) && (external == nil || bytes.Equal(external.Public().Key, public))
+	}
+	var other string
+	switch {
+	case v.Name != o.Name:
+		other = "the name " + v.Name
+	case v.Site != o.Site:
+		other = "the site " + v.Site
+	case v.Address != o.P2PAddress:
+		other = "the address " + v.Address + `, which "init address" changes`
+	case !sameKey(o.NodeKey, datadir.NodeKeyFile(dir), v.NodeKey):
+		other = "another node key"
+	case !sameKey(o.CosignKey, datadir.CosignKeyFile(dir), v.CosignKey):
+		other = "another cosigning key"
+	}
+	if other != "" {
+		return fmt.Errorf("%s is not empty: it holds a validator with %s; a node's identity is never overwritten, "+
+			"so repeat its arguments or choose another directory", dir, other)
+	}
+	passphrase, err := access.NodePassphrase(cmd, dir)
+	if err != nil {
+		return err
+	}
+	if passphrase == "" {
+		return fmt.Errorf("%s is not empty: it holds keys without a passphrase; choose another directory", dir)
+	}
+	if _, err := datadir.Verify(dir, passphrase); err != nil {
+		return err
+	}
+	return printLine(cmd, g, dir, &v)
+}
+
+const generatePassphraseFlag = "generate-passphrase"
+
+func addGeneratePassphraseFlag(cmd *cobra.Command) {
+	cmd.Flags().Bool(generatePassphraseFlag, false,
+		"for new keys, write a random passphrase to --passphrase-file if that file does not exist")
+}
+
+// generatePassphrase carries out --generate-passphrase, and returns the file if it created one.
+func generatePassphrase(cmd *cobra.Command) (string, error) {
+	path := cmd.Flag(access.PassphraseFlag).Value.String()
+	if wanted, _ := cmd.Flags().GetBool(generatePassphraseFlag); !wanted || ceremony.Exists(path) {
+		return "", nil
+	}
+	if path == "" {
+		return "", exit.Usage(errors.New("--generate-passphrase needs --passphrase-file, the file to write"))
+	}
+	return path, durable.Create(path, []byte(rand.Text()+"\n"), 0o600)
 }
 
 // externalKey returns the key of --signer that a flag names, or nil if there is no signer.
@@ -119,43 +195,6 @@ func externalKey(cmd *cobra.Command, g *access.Flags, flag, name string) (*tx.Pr
 		return nil, fmt.Errorf("--%s: %w", flag, err)
 	}
 	return &key, nil
-}
-
-func newInitTLSCommand(g *access.Flags) *cobra.Command {
-	var dir string
-	var o keyfile.Options
-	cmd := &cobra.Command{
-		Use:   "tls",
-		Short: "Give a validator a new TLS key, if the old one may be compromised (operator)",
-		Long: `Give a validator's data directory a new TLS key, and print its new line. Stop the
-node first. The ministry then sets the line ("carbonledger validator set"). Until then,
-clients distrust this node and use others.
-
-The TLS key lets its holder impersonate the node to clients, and nothing else. Clients
-keep accepting the keys of their genesis document: to withdraw a disclosed one, give
-them a validator's validators.json for --introduce.`,
-		Example: "  sudo carbonledger init tls --dir /var/lib/carbonledger/data",
-		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			passphrase, err := access.NodePassphrase(cmd, dir)
-			if err != nil {
-				return err
-			}
-			var v tx.Validator
-			err = asOwner(dir, func(dir string) (err error) {
-				v, err = datadir.RenewTLS(dir, passphrase, o)
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			return printLine(cmd, g, dir, &v)
-		},
-	}
-	cmd.Flags().StringVar(&dir, "dir", "", "data directory of the validator")
-	access.AddPassphraseFlags(cmd, &o)
-	_ = cmd.MarkFlagRequired("dir")
-	return cmd
 }
 
 // printLine shows a validator's public line.

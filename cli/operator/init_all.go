@@ -8,11 +8,13 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/ceremony"
 	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/terminal"
 	"carbonledger/genesis"
 	"carbonledger/internal/userdir"
+	"carbonledger/node/datadir"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -39,11 +41,63 @@ func (o *allOptions) addFlags(cmd *cobra.Command) {
 	f.IntVar(&o.basePort, "base-port", 0, "p2p port of the first validator on 127.0.0.1, the next ones follow (default: free ports)")
 }
 
-// initAll plays every operator and every institution.
-func initAll(cmd *cobra.Command, g *access.Flags, o *allOptions) error {
+// initAll creates a practice network, unless an earlier run with the same arguments has done so.
+func initAll(cmd *cobra.Command, g *access.Flags, o *allOptions) (err error) {
 	if err := o.check(); err != nil {
 		return exit.Usage(err)
 	}
+	given := o.dir
+	// Its configurations hold from every directory.
+	if o.dir, err = filepath.Abs(o.dir); err != nil {
+		return fmt.Errorf("find the network's directory: %w", err)
+	}
+	arguments := ceremony.File{
+		Path: filepath.Join(o.dir, "init-arguments"),
+		Content: fmt.Appendf(nil, "%q %q %t %q %q %q %q %q %d\n", o.chainID, o.clock, o.freeTransfers, o.start,
+			o.instruments, o.closedDays, o.parameters, o.sites, o.basePort),
+	}
+	if entries, _ := userdir.Read(o.dir); len(entries) == 0 {
+		if err := o.create(); err != nil {
+			return err
+		}
+		if err := ceremony.WriteOnce(arguments); err != nil {
+			return err
+		}
+	} else if !ceremony.Exists(arguments.Path) || ceremony.CheckUnchanged(arguments) != nil {
+		return exit.Usage(fmt.Errorf("%s is not empty: a network is never overwritten; choose another --dir", given))
+	}
+	return o.print(cmd, g)
+}
+
+// print checks that the network's validators exist, and says how to start them.
+func (o *allOptions) print(cmd *cobra.Command, g *access.Flags) error {
+	path := datadir.GenesisFile(o.dir)
+	d, err := genesis.Read(path)
+	if err != nil {
+		return err
+	}
+	for _, v := range d.Validators {
+		if _, err := datadir.ReadLine(filepath.Join(o.dir, "nodes", v.Name)); err != nil {
+			return fmt.Errorf("the network in %s has lost %s: choose another --dir", o.dir, v.Name)
+		}
+	}
+	if err := printFounding(cmd, g.JSON, path, d); err != nil || g.JSON {
+		return err
+	}
+	out := cmd.OutOrStdout()
+	fmt.Fprintf(out, "\nThe keys in %s and of the validators have no passphrase: for tests and demonstrations only.\nStart the validators, each in a terminal of its own:\n\n", localnet.PartyKeyPath(o.dir, "PARTY"))
+	config := func(name string) string { return terminal.ShellLine([]string{filepath.Join(o.dir, name+".toml")}) }
+	for _, node := range d.Validators {
+		fmt.Fprintf(out, "  carbonledger node --config %s\n", config(node.Name))
+	}
+	fmt.Fprintf(out, "\nTo store the files that records name, also start the document service:\n\n  carbonledger documents serve --config %s\n",
+		config(localnet.Documents))
+	fmt.Fprintf(out, "\nThen ask the validators, as the operator of one:\n\n  carbonledger status --config %s\n", config(d.Validators[0].Name))
+	return nil
+}
+
+// create plays every operator and every institution.
+func (o *allOptions) create() error {
 	f, err := o.founding()
 	if err != nil {
 		return err
@@ -55,10 +109,6 @@ func initAll(cmd *cobra.Command, g *access.Flags, o *allOptions) error {
 	parties, err := institutions(f.ScriptClock)
 	if err != nil {
 		return err
-	}
-	// Its configurations hold from every directory.
-	if o.dir, err = filepath.Abs(o.dir); err != nil {
-		return fmt.Errorf("find the network's directory: %w", err)
 	}
 	if err := os.MkdirAll(o.dir, 0o700); err != nil {
 		return fmt.Errorf("make the network's directory: %w", err)
@@ -75,22 +125,7 @@ func initAll(cmd *cobra.Command, g *access.Flags, o *allOptions) error {
 	if err != nil {
 		return err
 	}
-	if err := l.WriteConfigs(); err != nil {
-		return err
-	}
-	if err := printFounding(cmd, g.JSON, n.Genesis, n.Document); err != nil || g.JSON {
-		return err
-	}
-	out := cmd.OutOrStdout()
-	fmt.Fprintf(out, "\nThe keys in %s and of the validators have no passphrase: for tests and demonstrations only.\nStart the validators, each in a terminal of its own:\n\n", localnet.PartyKeyPath(o.dir, "PARTY"))
-	config := func(name string) string { return terminal.ShellLine([]string{l.Config(name)}) }
-	for _, node := range n.Nodes {
-		fmt.Fprintf(out, "  carbonledger node --config %s\n", config(node.Name))
-	}
-	fmt.Fprintf(out, "\nTo store the files that records name, also start the document service:\n\n  carbonledger documents serve --config %s\n",
-		config(localnet.Documents))
-	fmt.Fprintf(out, "\nThen ask the validators, as the operator of one:\n\n  carbonledger status --config %s\n", config(n.Nodes[0].Name))
-	return nil
+	return l.WriteConfigs()
 }
 
 // check fills in what --all leaves open.
@@ -122,9 +157,6 @@ func (o *allOptions) check() error {
 	}
 	if len(o.instruments) == 0 {
 		o.instruments = []string{"CEA22:2022", "CEA23:2023"}
-	}
-	if entries, err := userdir.Read(o.dir); err == nil && len(entries) > 0 {
-		return fmt.Errorf("%s is not empty: a network is never overwritten; choose another --dir", o.dir)
 	}
 	return nil
 }

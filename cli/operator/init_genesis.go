@@ -9,15 +9,12 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/ceremony"
 	"carbonledger/cli/internal/parse"
-	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
-	"carbonledger/internal/textfile"
-	"carbonledger/node/datadir"
 	"carbonledger/node/publish"
 	"carbonledger/tx"
-	"carbonledger/tx/durable"
-	"carbonledger/tx/limited"
+	"carbonledger/tx/keyfile"
 
 	"github.com/spf13/cobra"
 )
@@ -117,85 +114,6 @@ func parseParameter(s string, first tx.Day) (tx.SetParameter, error) {
 	return p, nil
 }
 
-// parseParty reads ID:ROLE:NAME:KEY[,KEY], where the name may have colons, and
-// ROLE of an entity is entity@REGION@USCC, that of others other@@USCC.
-func parseParty(s string) (tx.OpenAccount, error) {
-	bad := fmt.Errorf("--party %q: use ID:ROLE:NAME:KEY[,KEY], such as mee:ministry:Ministry:ed25519:…, with entity@REGION@USCC for the role of a company, other@@USCC for another institution", s)
-	parts := strings.SplitN(s, ":", 3)
-	if len(parts) != 3 {
-		return tx.OpenAccount{}, bad
-	}
-	role, region, _ := strings.Cut(parts[1], "@")
-	region, uscc, _ := strings.Cut(region, "@")
-	a := tx.OpenAccount{Id: parts[0], Region: region, USCC: uscc}
-	var err error
-	if a.Role, err = genesis.ParseRole(role); err != nil {
-		return a, fmt.Errorf("--party %q: %w", s, err)
-	}
-	// The keys begin at the first colon before a scheme's name.
-	at := -1
-	for _, scheme := range []string{":ed25519:", ":sm2:"} {
-		if i := strings.Index(parts[2], scheme); i >= 0 && (at < 0 || i < at) {
-			at = i
-		}
-	}
-	if at < 0 {
-		return a, bad
-	}
-	a.Name = parts[2][:at]
-	for k := range strings.SplitSeq(parts[2][at+1:], ",") {
-		public, err := tx.ParsePublicKey(k)
-		if err != nil {
-			return a, fmt.Errorf("--party %q: %w", s, err)
-		}
-		a.Keys = append(a.Keys, tx.ProvenKey{Key: public})
-	}
-	return a, nil
-}
-
-// readLines reads validators' lines: arguments, and files named as @FILE. A
-// line that the shell took apart, because it was not quoted, is put together.
-func readLines(args []string) ([]tx.Validator, error) {
-	var words []string
-	for _, a := range args {
-		if path, ok := strings.CutPrefix(a, "@"); ok {
-			b, err := textfile.ReadFile(path, limited.MaxSettingsBytes)
-			if err != nil {
-				return nil, fmt.Errorf("read validators' lines: %w", err)
-			}
-			a = withoutComments(string(b))
-		}
-		words = append(words, strings.Fields(a)...)
-	}
-	var all []tx.Validator
-	for len(words) > 0 {
-		end := 1
-		for end < len(words) && words[end] != datadir.LineTag {
-			end++
-		}
-		v, err := datadir.ParseLine(strings.Join(words[:end], " "))
-		if err != nil {
-			return nil, fmt.Errorf("validator %d of the list: %w", len(all)+1, err)
-		}
-		v.Voter = true
-		all, words = append(all, v), words[end:]
-	}
-	if len(all) == 0 {
-		return nil, exit.Usage(errors.New("no validators: give the lines that \"carbonledger init node\" printed, or @FILE with them"))
-	}
-	return all, nil
-}
-
-func withoutComments(s string) string {
-	var lines []string
-	for line := range strings.Lines(s) {
-		if !strings.HasPrefix(strings.TrimSpace(line), "#") {
-			lines = append(lines, line)
-		}
-	}
-	return strings.Join(lines, "")
-}
-
 // foundedLog reads the flags of the log.
 func foundedLog(f *tx.Founding, origin, key string) error {
 	if (origin == "") != (key == "") {
@@ -215,70 +133,154 @@ func foundedLog(f *tx.Founding, origin, key string) error {
 	return nil
 }
 
-func newInitGenesisCommand(g *access.Flags) *cobra.Command {
-	var o foundingFlags
-	var parties, files []string
-	var out, origin, logKey, policy string
-	cmd := &cobra.Command{
-		Use:   "genesis LINE…",
-		Short: "Write a genesis document from validator descriptors and institutions' keys (anyone)",
-		Long: `Write a genesis document from the descriptor lines that "init node" printed and from the
-institutions' public keys. @FILE reads lines from a file. The document can be edited
-until its hash is agreed; "config check" prints the hash.
+// genesisOptions are the flags of init genesis.
+type genesisOptions struct {
+	foundingFlags
+	parties, files, founders   []string
+	origin, logKey, logKeyFile string
+	out, policy, bundle        string
+	keys                       keyfile.Options
+}
 
---log-origin and --log-key are the transparency log's name and public key. Create that key
-with "carbonledger keys new", and give it to every validator as origin.key in its data
-directory, encrypted with that directory's passphrase. The --policy file says
-whose signatures make a checkpoint valid.`,
-		Example: `  carbonledger init genesis @lines.txt --chain-id cn-ets --out genesis.toml \
+func newInitGenesisCommand(g *access.Flags) *cobra.Command {
+	var o genesisOptions
+	cmd := &cobra.Command{
+		Use:   "genesis [LINE…]",
+		Short: "Write a genesis document from validator descriptors and institutions' keys (anyone)",
+		Long: `Write a genesis document from the institutions' --founder files, or from the descriptor lines
+that "init node" printed and public keys. @FILE reads lines from a file. The --policy file says
+whose signatures make a checkpoint valid.
+
+--log-origin names the transparency log. Its key is --log-key-file, which is created if it does
+not exist. --bundle then writes the one file that goes back to everybody, for "init join": the
+document, and the log key encrypted to each validator. For a key in HSMs, give --log-key instead.
+
+The document, or its copy in the bundle, can be edited until its hash is agreed.`,
+		Example: `  carbonledger init genesis --founder ministry.founder --founder registry.founder --chain-id cn-ets \
+    --instrument CEA22:2022:79.42 --log-origin ledger.example/log --log-key-file origin.key --bundle network.bundle
+  carbonledger init genesis @lines.txt --chain-id cn-ets --out genesis.toml \
     --party 'mee:ministry:Ministry of Ecology and Environment:ed25519:…' \
     --party 'registry:registry:Carbon Registry:sm2:…,ed25519:…' \
     --parties regions.toml --instrument CEA22:2022:79.42`,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			f, err := o.founding()
-			if err != nil {
-				return err
-			}
-			if f.Validators, err = readLines(args); err != nil {
-				return err
-			}
-			for _, s := range parties {
-				p, err := parseParty(s)
-				if err != nil {
-					return exit.Usage(err)
-				}
-				f.Parties = append(f.Parties, p)
-			}
-			for _, path := range files {
-				all, err := genesis.ReadParties(path)
-				if err != nil {
-					return err
-				}
-				f.Parties = append(f.Parties, all...)
-			}
-			if err := foundedLog(&f, origin, logKey); err != nil {
-				return exit.Usage(err)
-			}
-			d, err := localnet.WriteGenesis(out, &f)
-			if err != nil {
-				return err
-			}
-			if f.LogOrigin != "" {
-				if err := durable.Create(policy, []byte(publish.PolicyText(f.LogOrigin, f.LogKey, f.Validators)), 0o644); err != nil {
-					return err
-				}
-			}
-			return printFounding(cmd, g.JSON, out, d)
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd, g, args) },
 	}
 	o.addFlags(cmd)
 	fl := cmd.Flags()
-	fl.StringArrayVar(&parties, "party", nil, "founding party as ID:ROLE:NAME:KEY[,KEY]; ROLE: ministry, region, registry, exchange, bank, auditor, ccer-registry, ccer-exchange, verifier, court, timekeeper, entity@REGION@USCC, other@@USCC (repeatable). Each key belongs to a different person; an institution needs two")
-	fl.StringArrayVar(&files, "parties", nil, "TOML file with [[parties]] as in a genesis document (repeatable)")
-	fl.StringVar(&out, "out", "genesis.toml", "file to write; it must not exist")
-	fl.StringVar(&origin, "log-origin", "", "name of the transparency log, such as ledger.example/cn-ets (default: publish no log)")
-	fl.StringVar(&logKey, "log-key", "", "public key of the log, as ed25519:…")
-	fl.StringVar(&policy, "policy", "policy.txt", "file to write the log's policy to; it must not exist")
+	fl.StringArrayVar(&o.parties, "party", nil, "founding party as ID:ROLE:NAME:KEY[,KEY]; ROLE: ministry, region, registry, exchange, bank, auditor, ccer-registry, ccer-exchange, verifier, court, timekeeper, entity@REGION@USCC, other@@USCC (repeatable). Each key belongs to a different person; an institution needs two")
+	fl.StringArrayVar(&o.files, "parties", nil, "TOML file with [[parties]] as in a genesis document (repeatable)")
+	fl.StringVar(&o.out, "out", "genesis.toml", "file to write")
+	fl.StringVar(&o.origin, "log-origin", "", "name of the transparency log, such as ledger.example/cn-ets (default: publish no log)")
+	fl.StringVar(&o.logKey, "log-key", "", "public key of the log, as ed25519:…")
+	fl.StringVar(&o.policy, "policy", "policy.txt", "file to write the log's policy to")
+	fl.StringArrayVar(&o.founders, "founder", nil, "`FILE` that an institution wrote with \"init party\" (repeatable)")
+	fl.StringVar(&o.logKeyFile, "log-key-file", "", "key `FILE` of the log, in place of --log-key")
+	fl.StringVar(&o.bundle, "bundle", "", "`FILE` to write for \"init join\"")
+	access.AddPassphraseFlags(cmd, &o.keys)
 	_ = cmd.MarkFlagRequired("chain-id")
 	return cmd
+}
+
+func (o *genesisOptions) run(cmd *cobra.Command, g *access.Flags, lines []string) error {
+	if earlier, err := genesis.Read(o.out); err == nil && o.start == "" {
+		o.start = earlier.Start // "now" is the time of the first run
+	}
+	f, err := o.founding()
+	if err != nil {
+		return err
+	}
+	if err := o.addMembers(&f, lines); err != nil {
+		return err
+	}
+	var b ceremony.Bundle
+	if o.logKeyFile != "" {
+		if b.WrappedKey, err = o.wrapLogKey(cmd, f.Validators); err != nil {
+			return err
+		}
+	}
+	if err := foundedLog(&f, o.origin, o.logKey); err != nil {
+		return exit.Usage(err)
+	}
+	if b.Genesis, err = genesis.Encode(&f); err != nil {
+		return err
+	}
+	d, err := genesis.Parse(b.Genesis)
+	if err != nil {
+		return err
+	}
+	files := publicFiles(&f, b.Genesis, o.out, o.policy)
+	if o.bundle != "" {
+		files = append(files, ceremony.File{Path: o.bundle, Content: b.Bytes()})
+	}
+	if err := ceremony.WriteOnce(files...); err != nil {
+		return err
+	}
+	return printFounding(cmd, g.JSON, o.out, d)
+}
+
+// addMembers adds the validators and the parties.
+func (o *genesisOptions) addMembers(f *tx.Founding, lines []string) (err error) {
+	if len(lines) > 0 || len(o.founders) == 0 {
+		if f.Validators, err = ceremony.ReadLines(lines); err != nil {
+			return err
+		}
+	}
+	for _, path := range o.founders {
+		founder, err := ceremony.ReadFounder(path)
+		if err != nil {
+			return err
+		}
+		f.Parties = append(f.Parties, founder.Party)
+		f.Validators = append(f.Validators, founder.Validators...)
+	}
+	for _, s := range o.parties {
+		p, err := ceremony.ParseParty(s)
+		if err != nil {
+			return exit.Usage(err)
+		}
+		f.Parties = append(f.Parties, p)
+	}
+	for _, path := range o.files {
+		all, err := genesis.ReadParties(path)
+		if err != nil {
+			return err
+		}
+		f.Parties = append(f.Parties, all...)
+	}
+	if len(f.Validators) == 0 {
+		return errors.New(`no founder file has a validator: give the lines of "init node" to "init party"`)
+	}
+	for _, service := range ceremony.Services {
+		if _, err := service.Key(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// wrapLogKey opens or creates --log-key-file, and sets --log-key.
+func (o *genesisOptions) wrapLogKey(cmd *cobra.Command, validators []tx.Validator) ([]byte, error) {
+	if o.origin == "" || o.logKey != "" {
+		return nil, exit.Usage(errors.New("give --log-key-file with --log-origin, and without --log-key"))
+	}
+	maker := keyMaker{options: o.keys, scheme: tx.Ed25519, result: o.out}
+	key, err := maker.open(cmd, o.logKeyFile)
+	if err != nil {
+		return nil, err
+	}
+	o.logKey = key.Public().String()
+	// Encryption is randomized. The bundle's document names the key and its recipients, so comparing that is enough.
+	if earlier, err := ceremony.ReadBundle(o.bundle); err == nil && earlier.WrappedKey != nil {
+		return earlier.WrappedKey, nil
+	}
+	return ceremony.Wrap(key, validators)
+}
+
+// publicFiles are a genesis document and, if the network has a log, its policy.
+func publicFiles(f *tx.Founding, document []byte, genesisPath, policyPath string) []ceremony.File {
+	files := []ceremony.File{{Path: genesisPath, Content: document}}
+	if f.LogOrigin == "" {
+		return files
+	}
+	policy := publish.PolicyText(f.LogOrigin, f.LogKey, f.Validators)
+	return append(files, ceremony.File{Path: policyPath, Content: []byte(policy)})
 }

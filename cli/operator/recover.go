@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
 	"carbonledger/cli/internal/asowner"
+	"carbonledger/cli/internal/ceremony"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
 	"carbonledger/node/datadir"
@@ -155,7 +156,7 @@ func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err 
 		return err
 	}
 	if len(p.lines) > 0 {
-		if p.Validators, err = readLines(p.lines); err != nil {
+		if p.Validators, err = ceremony.ReadLines(p.lines); err != nil {
 			return err
 		}
 	}

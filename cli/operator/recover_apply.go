@@ -7,6 +7,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/heap"
 	"carbonledger/cli/internal/asowner"
+	"carbonledger/cli/internal/ceremony"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
 	"carbonledger/genesis"
@@ -43,6 +44,16 @@ func (t *recoveryTarget) addFlags(cmd *cobra.Command, data string) {
 func (t *recoveryTarget) secrets(cmd *cobra.Command) (passphrase string, logKey *tx.PrivateKey, err error) {
 	if passphrase, err = access.NodePassphrase(cmd, t.data); err != nil || t.logKey == "" {
 		return passphrase, nil, err
+	}
+	if !access.IsExternal(t.logKey) {
+		b, err := ceremony.ReadBundle(t.logKey)
+		if err != nil {
+			return "", nil, err
+		}
+		if b.WrappedKey != nil {
+			key, err := unwrapLogKey(b, t.data, passphrase)
+			return passphrase, &key, err
+		}
 	}
 	if t.logKeyPassphrase != "" {
 		if err := cmd.Flags().Set(access.PassphraseFlag, t.logKeyPassphrase); err != nil {

@@ -25,6 +25,17 @@ func UnlistedKey(validator string) Warning {
 	}
 }
 
+// UnlistedAddress warns that peers and clients look for a validator at another address than its descriptor's. Nothing
+// else shows that, because the validator still dials its peers.
+func UnlistedAddress(validator, listed, own string) Warning {
+	return Warning{
+		Kind: KindUnlistedAddress, Subject: validator,
+		Text: fmt.Sprintf("the ledger lists %s at %s, but its data directory has %s", validator, listed, own),
+		Remedy: `have the ministry run "validator set" with the line in the file "validator" of its data directory; ` +
+			`if the ledger is right, run "init address"`,
+	}
+}
+
 // Pending warns of the steps that Raft has yet to take after a change of validators. Until then it counts other votes.
 func Pending(steps []string) []Warning {
 	if len(steps) == 0 {

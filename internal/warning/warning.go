@@ -19,10 +19,11 @@ const (
 	KindDay          = "unreconciled_day"
 	KindCalendar     = "missing_calendar"
 
-	KindUnsignedChange = "unsigned_change"
-	KindUnlistedKey    = "unlisted_key"
-	KindStalled        = "stalled"
-	KindSnapshot       = "snapshot"
+	KindUnsignedChange  = "unsigned_change"
+	KindUnlistedKey     = "unlisted_key"
+	KindUnlistedAddress = "unlisted_address"
+	KindStalled         = "stalled"
+	KindSnapshot        = "snapshot"
 
 	KindFork        = "fork"
 	KindDiffer      = "replicas_differ"
@@ -53,7 +54,7 @@ func Kinds() []string {
 	return []string{
 		KindPanic,
 		KindClockJump, KindLedgerAhead, KindLedgerBehind, KindClockOffset, KindOldPrograms, KindDay, KindCalendar,
-		KindUnsignedChange, KindUnlistedKey,
+		KindUnsignedChange, KindUnlistedKey, KindUnlistedAddress,
 		KindStalled, KindSnapshot,
 		KindFork, KindDiffer, KindUnbalanced, KindLogKey, KindLog, KindUnchecked, KindIgnored, KindTwoLeaders, KindMembership,
 		KindRemoved, KindNotReady, KindUnreachable, KindLink, KindRepaired, KindArchive, KindReadLog, KindNoReceipts,

@@ -195,6 +195,9 @@ func OpenWith(dir, passphrase string, signer keyfile.Signer) (*Dir, error) {
 	if err := d.readIdentity(passphrase, signer); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
+	if err := os.RemoveAll(UnusedKeysDir(dir)); err != nil {
+		return nil, errors.Join(fmt.Errorf("datadir: %w", err), d.Close())
+	}
 	return d, nil
 }
 

@@ -78,6 +78,23 @@ func CheckKeys(dir string, v tx.Validator) error {
 	return err
 }
 
+// Verify is CheckKeys that also decrypts the keys, except those in a signer. It returns the directory's descriptor.
+func Verify(dir, passphrase string) (tx.Validator, error) {
+	v, err := ReadLine(dir)
+	if err != nil {
+		return v, err
+	}
+	if err := CheckKeys(dir, v); err != nil {
+		return v, err
+	}
+	for _, path := range []string{NodeKeyFile(dir), CosignKeyFile(dir)} {
+		if _, err := keyfile.Read(path, passphrase); err != nil && !errors.Is(err, keyfile.ErrLink) {
+			return v, err
+		}
+	}
+	return v, (&Dir{path: dir, validator: v}).readTLS(passphrase)
+}
+
 func notOwnKey(path string) error {
 	return fmt.Errorf("datadir: %s is not the key of the public line beside it: restore it, or repeat an interrupted rotation", path)
 }

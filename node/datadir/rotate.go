@@ -23,6 +23,21 @@ const (
 	oldKeysDir = "old-keys"
 )
 
+// UnusedKeysDir is where a command may note that it has created a key. Open removes the directory.
+func UnusedKeysDir(dir string) string { return filepath.Join(dir, "unused-keys") }
+
+// holds reports whether a file has a key, intact and in the same form: as a secret or as a link.
+func holds(path string, key tx.PrivateKey, passphrase string) bool {
+	if public, err := keyfile.ReadPublic(path); err != nil || !bytes.Equal(public.Key, key.Public().Key) {
+		return false
+	}
+	if key.External() {
+		return keyfile.IsLink(path)
+	}
+	_, err := keyfile.Read(path, passphrase)
+	return err == nil
+}
+
 // ExtraKeys returns the replaced cosigning keys, and the keys of AddLogKey.
 func (d *Dir) ExtraKeys() []tx.PrivateKey { return slices.Clone(d.extraKeys) }
 
@@ -74,6 +89,11 @@ func RenewNodeKey(dir string, key *tx.PrivateKey, passphrase string, o keyfile.O
 // renew keeps the old key first and writes the line last. After a crash Open refuses the directory, and renewing
 // again repairs it.
 func renew(dir, file string, given *tx.PrivateKey, passphrase string, o keyfile.Options) (v tx.Validator, err error) {
+	if given != nil && holds(filepath.Join(dir, file), *given, passphrase) {
+		if v, err := Verify(dir, passphrase); err == nil {
+			return v, nil
+		}
+	}
 	d, err := Hold(dir)
 	if err != nil {
 		return v, err
@@ -135,6 +155,9 @@ func AddLogKey(dir string, key tx.PrivateKey, passphrase string, o keyfile.Optio
 	path, err := extraKeyFile(dir, logKeysDir, key.Public().Key, "log.key")
 	if err != nil {
 		return fmt.Errorf("datadir: %w", err)
+	}
+	if holds(path, key, passphrase) {
+		return nil
 	}
 	return keyfile.Replace(path, key, passphrase, o)
 }

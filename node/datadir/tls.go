@@ -81,18 +81,25 @@ func RenewTLS(dir, passphrase string, o keyfile.Options) (v tx.Validator, err er
 	return v, nil
 }
 
-func (d *Dir) readTLS(passphrase string) error {
+func (d *Dir) readTLSKey(passphrase string) (key secure.Key, err error) {
 	path := filepath.Join(d.path, tlsKeyFile)
 	public, secret, err := keyfile.ReadSecret(path, passphrase)
 	if err != nil {
-		return err
+		return key, err
 	}
-	key, err := secure.KeyOf(secret)
-	if err != nil {
-		return fmt.Errorf("datadir: %s: %w", path, err)
+	if key, err = secure.KeyOf(secret); err != nil {
+		return key, fmt.Errorf("datadir: %s: %w", path, err)
 	}
 	if own, err := key.Hash(); err != nil || !bytes.Equal(own, d.validator.TlsKeySha256) || public != tlsPublic(&d.validator) {
-		return fmt.Errorf("datadir: %s is not the key of the public line beside it", path)
+		return key, fmt.Errorf("datadir: %s is not the key of the public line beside it", path)
+	}
+	return key, nil
+}
+
+func (d *Dir) readTLS(passphrase string) error {
+	key, err := d.readTLSKey(passphrase)
+	if err != nil {
+		return err
 	}
 	certificate, err := os.ReadFile(filepath.Join(d.path, tlsFile))
 	if err != nil {

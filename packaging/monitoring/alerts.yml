@@ -397,7 +397,7 @@ groups:
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdayunreconciled"
 
       - alert: CarbonledgerValidatorChangeUnfinished
-        expr: max by (job) (carbonledger_warnings{kind="unsigned_change"} or carbonledger_warnings{kind="unlisted_key"}) > 0
+        expr: max by (job) (carbonledger_warnings{kind=~"unsigned_change|unlisted_key|unlisted_address"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -78,7 +78,7 @@ func TestConfigCheck(t *testing.T) {
 	if len(hash) != 64 {
 		t.Errorf("the genesis hash is %q", hash)
 	}
-	process.Run(t, "init", "--all", "3", "--dir", dir).Want(2, dir+" is not empty")
+	process.Run(t, "init", "--all", "5", "--dir", dir).Want(2, dir+" is not empty")
 
 	content, err := os.ReadFile(good)
 	if err != nil {

@@ -31,6 +31,8 @@ const (
 type Config struct {
 	// Self is the validator as its data directory describes it.
 	Self tx.Validator
+	// Moved is true if the operator has ever changed the address of Self.
+	Moved bool
 	// Origin is the log's name, or another name of the network if it has no log.
 	Origin    string
 	HasLog    bool

@@ -93,6 +93,12 @@ func (k *Keeper) Warnings(ledgerTime tx.Instant) (all []warning.Warning) {
 		if !bytes.Equal(self.CosignKey, k.c.Self.CosignKey) || !bytes.Equal(self.TlsKeySha256, k.c.Self.TlsKeySha256) {
 			all = append(all, warning.UnlistedKey(self.Name))
 		}
+		if self.Address != k.c.Self.Address {
+			w := warning.UnlistedAddress(self.Name, self.Address, k.c.Self.Address)
+			// Earlier releases could change an address only on the ledger, so there the descriptor is the outdated one.
+			w.Advisory = !k.c.Moved
+			all = append(all, w)
+		}
 	}
 	// A rolling upgrade waits for a clean status after each validator, and completes the signatures by itself.
 	upgrading := slices.ContainsFunc(k.own.Chain.Last().Voters, func(v voterchain.Voter) bool {

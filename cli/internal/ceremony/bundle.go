@@ -1,0 +1,90 @@
+package ceremony
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"io"
+
+	"carbonledger/internal/textfile"
+	"carbonledger/tx"
+	"carbonledger/tx/limited"
+
+	"filippo.io/age"
+	"filippo.io/age/agessh"
+	"filippo.io/age/armor"
+	"golang.org/x/crypto/ssh"
+)
+
+// Bundle is a wrapped log key followed by the exact bytes of a genesis document. Either may be empty.
+// It is not signed: the genesis hash authenticates the document, and the document or the ledger the key.
+type Bundle struct{ WrappedKey, Genesis []byte }
+
+// ReadBundle splits a file into its two parts, and checks neither.
+func ReadBundle(path string) (Bundle, error) {
+	content, err := limited.ReadFile(path, maxFileBytes)
+	if err != nil {
+		return Bundle{}, err
+	}
+	if !bytes.HasPrefix(textfile.DecodeIfText(content), []byte(armor.Header)) {
+		return Bundle{Genesis: content}, nil
+	}
+	_, document, complete := bytes.Cut(content, []byte(armor.Footer+"\n"))
+	if !complete {
+		return Bundle{}, fmt.Errorf("%s is incomplete or was converted: copy the original again, byte for byte", path)
+	}
+	return Bundle{WrappedKey: content[:len(content)-len(document)], Genesis: document}, nil
+}
+
+// Bytes returns the content of the bundle's file.
+func (b Bundle) Bytes() []byte { return append(bytes.Clone(b.WrappedKey), b.Genesis...) }
+
+// Wrap encrypts a log key with age to the node keys of validators.
+func Wrap(key tx.PrivateKey, validators []tx.Validator) ([]byte, error) {
+	if key.Scheme() != tx.Ed25519 || key.External() {
+		return nil, errors.New("only an Ed25519 key file can be wrapped: transfer a key in an HSM with its vendor's tools")
+	}
+	var recipients []age.Recipient
+	for _, v := range validators {
+		public, err := ssh.NewPublicKey(ed25519.PublicKey(v.NodeKey))
+		if err != nil {
+			return nil, err
+		}
+		recipient, err := agessh.NewEd25519Recipient(public)
+		if err != nil {
+			return nil, fmt.Errorf("the node key of %s: %w: ask for its descriptor again", v.Name, err)
+		}
+		recipients = append(recipients, recipient)
+	}
+	var wrapped bytes.Buffer
+	armored := armor.NewWriter(&wrapped)
+	w, err := age.Encrypt(armored, recipients...)
+	if err != nil {
+		return nil, err
+	}
+	_, err = w.Write(key.Secret())
+	err = errors.Join(err, w.Close(), armored.Close())
+	return wrapped.Bytes(), err
+}
+
+// Unwrap decrypts the log key with a node key that is not external.
+func (b Bundle) Unwrap(nodeKey tx.PrivateKey) (key tx.PrivateKey, err error) {
+	identity, err := agessh.NewEd25519Identity(ed25519.NewKeyFromSeed(nodeKey.Secret()))
+	if err != nil {
+		return key, err
+	}
+	r, err := age.Decrypt(armor.NewReader(bytes.NewReader(b.WrappedKey)), identity)
+	if _, other := errors.AsType[*age.NoIdentityMatchError](err); other {
+		return key, errors.New(`the log key is not encrypted to this validator: ` +
+			`send its descriptor to the key's holder, who runs "carbonledger keys wrap"`)
+	}
+	var secret []byte
+	if err == nil {
+		secret, err = io.ReadAll(r)
+	}
+	if err != nil {
+		return key, fmt.Errorf("the wrapped log key is damaged (%w): copy the file again", err)
+	}
+	return tx.NewPrivateKey(tx.Ed25519, secret)
+}
