@@ -21,16 +21,16 @@ scrape_configs:
     tls_config:
       ca_file: /etc/prometheus/carbonledger-validators.pem
     static_configs:
-      - targets: ["10.0.1.1:7081", "10.0.1.2:7081", "10.0.2.1:7081", "10.0.2.2:7081", "10.0.3.1:7081"]
+      - targets: ["wuhan-1.example:7081", "wuhan-2.example:7081", "shanghai-1.example:7081", "shanghai-2.example:7081", "beijing-1.example:7081"]
 
   - job_name: backup-carbonledger
     static_configs:
-      - targets: ["10.0.9.1:7082"]
+      - targets: ["backup.example:7082"]
 
   # Every instance of the document service. Delete this job if you run none.
   - job_name: documents-carbonledger
     static_configs:
-      - targets: ["10.0.1.8:7083"]
+      - targets: ["documents.example:7083"]
 
   # The public site, if it has its own certificate and site-metrics-listen.
   # - job_name: site-carbonledger

@@ -28,7 +28,7 @@ const (
 	backupUnit    = "carbonledger-backup"
 )
 
-// manualPage holds the bash blocks of a page of the operators' manual, and records which of them were used.
+// manualPage holds the commands and settings of a page of the operators' manual, and records which of them were used.
 type manualPage struct {
 	blocks []string
 	used   sync.Map
@@ -37,7 +37,7 @@ type manualPage struct {
 func readManualPage(t *testing.T, name string) *manualPage {
 	p := &manualPage{}
 	text := repositoryFile(t, "docs/operators/"+name)
-	for _, m := range regexp.MustCompile("(?s)```bash\n(.*?)```").FindAllStringSubmatch(text, -1) {
+	for _, m := range regexp.MustCompile("(?s)```(?:bash|toml|ini)\n(.*?)```").FindAllStringSubmatch(text, -1) {
 		p.blocks = append(p.blocks, m[1])
 	}
 	return p
@@ -83,7 +83,9 @@ func newMachine(t *testing.T, name, site, genesis string) *machine {
 	for _, dir := range []string{m.etc(""), m.data(), m.work("")} {
 		m.must(os.MkdirAll(dir, 0o700))
 	}
-	m.copy(genesis, m.etc("genesis.toml"))
+	if genesis != "" {
+		m.copy(genesis, m.etc("genesis.toml"))
+	}
 	m.write(m.root+"/exported", "")
 	return m
 }
@@ -154,7 +156,7 @@ func (m *machine) shell(commands string, replacements ...string) process.Result 
 	m.t.Helper()
 	script := m.localize(commands)
 	script = strings.NewReplacer(append(replacements, "127.0.0.1:7071", m.api())...).Replace(script)
-	if address := regexp.MustCompile(`\b10\.0\.\d+\.\d+`).FindString(script); address != "" {
+	if address := regexp.MustCompile(`\b10\.0\.\d+\.\d+|\S+\.example:\d+`).FindString(script); address != "" {
 		m.t.Fatalf("the test does not replace the address %s in:\n%s", address, script)
 	}
 	script = shellFunctions + script + "\nexport -p >../exported"

@@ -274,7 +274,10 @@ func (d *deployment) addValidators(survivor *machine) {
 	added := []*machine{survivor, d.newValidatorMachine("xian-3", "Xian")}
 	for _, m := range added {
 		names := []string{"shanghai-3", m.name, "Shanghai", m.site, "/ip4/10.0.2.2/tcp/7001", m.p2p(), "10.0.3.2:7071", leader.api()}
-		m.carry(leader, "refounding.tx", "refounding.tx.applied", "origin-2.key", "log-key.secret")
+		m.shell(d.block("--name shanghai-3"), names...)
+		leader.carry(m, m.name+".line")
+		leader.shell(d.block("keys wrap"), names...)
+		m.carry(leader, "refounding.tx", "refounding.tx.applied", m.name+".wrapped")
 		m.shell(d.block("recover join"), names...)
 		d.office.carry(m, m.name+".line")
 		d.office.shell(d.block("validator set"), names...)

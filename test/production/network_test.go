@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -131,7 +132,10 @@ func newNetwork(t *testing.T) *network {
 	genesis := strings.Fields("init genesis --chain-id script-production --clock script --start 2025-03-03T13:00:00+08:00 " +
 		"--instrument CEA23:2023:70.00 --parameter engine.day=ledger --parameter engine.listed=ledger " +
 		"--parameter obligation.deadline.2023=2025-12-31 --log-origin production.test/log")
-	n.command(append(append(genesis, n.createValidators(t)...), n.createParties(t)...)...)
+	hash := n.CLI.Run(slices.Concat(genesis, n.createValidators(t), n.createParties(t))...).Must().Field("genesis hash")
+	for _, v := range n.Validators {
+		n.as(v.Name, "init join genesis.toml --genesis-hash "+hash)
+	}
 	n.Start(n.Validators...)
 	n.awaitHealthy(t)
 	n.startBackup(t)
@@ -166,7 +170,7 @@ func (n *network) createValidators(t *testing.T) (args []string) {
 		n.run("softhsm2-util", "--import", "log.pem", "--token", v.Name+"-hsm", "--pin", "123456", "--label", "log", "--id", "99")
 		n.write(v.Name+".line", n.as(v.Name, fmt.Sprintf(
 			"init node --dir %s --name %[1]s --site %s --p2p /ip4/127.0.0.1/tcp/%d --work-factor 2", v.Name, v.Site, v.PeerPort)))
-		logKey = n.as(v.Name, "keys link log "+v.Name+"/origin.key")
+		logKey = n.as(v.Name, "init log-key signer:log --dir "+v.Name)
 		args = append(args, "@"+v.Name+".line")
 	}
 	if err := os.Remove(n.Path("log.pem")); err != nil {

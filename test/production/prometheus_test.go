@@ -38,11 +38,11 @@ func (n *network) startPrometheus(t *testing.T) *prometheus {
 	n.write("validators.pem", certificates)
 	config := strings.NewReplacer(
 		"/usr/share/carbonledger/monitoring", must(filepath.Abs(monitoring)),
-		"/etc/prometheus/carbonledger-validators.pem", n.Path("validators.pem"), "15s", "1s", "10.0.9.1:7082", n.backupMetrics,
-		"10.0.1.8:7083", n.documentsMetrics,
+		"/etc/prometheus/carbonledger-validators.pem", n.Path("validators.pem"), "15s", "1s", "backup.example:7082", n.backupMetrics,
+		"documents.example:7083", n.documentsMetrics,
 	).Replace(string(must(os.ReadFile(monitoring + "/prometheus.yml"))))
 	config = regexp.MustCompile(`(?s)alerting:.*?\n\n`).ReplaceAllString(config, "")
-	config = regexp.MustCompile(`targets: \["10.0.1.1.*\]`).ReplaceAllString(config, "targets: "+string(must(json.Marshal(targets))))
+	config = regexp.MustCompile(`targets: \["wuhan-1.example.*\]`).ReplaceAllString(config, "targets: "+string(must(json.Marshal(targets))))
 	n.write("prometheus.yml", config)
 	p := &prometheus{process.FreeAddress(t)}
 	n.tool("prometheus").Spawn("prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--web.listen-address="+p.address)
