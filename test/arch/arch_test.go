@@ -173,6 +173,7 @@ var mayImport = map[string][]string{
 	"cli/internal/documents/inbox":         {"node/api/...", "state", "tx"},
 	"cli/internal/documents/inbox/service": {"node/api", "state/party", "state/rule", "tx"},
 
+	"cli/internal/ceremony": {"cli/exit", "genesis", "node/datadir", "tx/..."},
 	"cli/internal/keeper":   command("cli/access", "cli/auditor", "node/api/..."),
 	"cli/internal/practice": command("cli/access", "cli/local", "cli/localnet", "cli/operator"),
 
@@ -219,7 +220,7 @@ var mayImport = map[string][]string{
 	"cli/scenario":              {"tx", "tx/limited", "cli/position"},
 	"cli/demo":                  command("cli/access", "cli/ccerdemo", "cli/auditor", "cli/emission/yearplay", "cli/local", "cli/localnet", "cli/scenario", "cli/status", "cli/web", "genesis", "node/api/...", "state/edition", "node/audit", "node/datadir", "node/remote"),
 	"cli/bench":                 command("cli/access", "cli/auditor", "cli/local", "cli/localnet", "cli/status", "genesis", "node/api", "node/audit", "state"),
-	"cli":                       {"cli/...", "genesis", "node", "node/audit", "node/datadir", "tx/limited"},
+	"cli":                       {"cli/...", "genesis", "node", "node/audit", "node/datadir", "tx/keyfile", "tx/limited"},
 
 	"node/api/movements/movementstest": {"genesis", "node/api/movements", "node/audit", "state", "tx"},
 
@@ -242,13 +243,13 @@ var onlyHome = map[string][]string{
 	"github.com/cockroachdb/pebble": {"cli/internal/documents/catalog", "cli/internal/documents/store", "state",
 		"state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
 	"github.com/cosmos/gogoproto":             {"tx", "node/api/..."},
-	"github.com/oasisprotocol/curve25519-voi": {"tx"},
+	"github.com/oasisprotocol/curve25519-voi": {"tx", "cli/internal/ceremony"},
 	"github.com/emmansun/gmsm":                {"tx", "cmd/carbonledger-pkcs11"},
 	"github.com/miekg/pkcs11":                 {"cmd/carbonledger-pkcs11"},
 	"google.golang.org/grpc":                  {"node/api/...", "node"},
 	"github.com/spf13/":                       {"cli/...", "cmd/..."},
 	"github.com/cloudflare/circl":             {"internal/envelope"},
-	"filippo.io/age":                          {"tx/keyfile", "cli/internal/desk/vault"},
+	"filippo.io/age":                          {"tx/keyfile", "cli/internal/ceremony", "cli/internal/desk/vault"},
 	"github.com/pelletier/go-toml":            {"genesis", "cli", "cli/auditor", "cli/operator", "cli/scenario", "cli/internal/practice", "internal/tomlfile"},
 	"github.com/prometheus/client_golang": {"node", "node/api", "cli/internal/backupmetrics", "cli/internal/keeper",
 		"cli/internal/expiry", "cli/web", "cli/internal/documents/server"},
