@@ -40,7 +40,7 @@ and the file of the passphrase, and must own the data directory:
   sudo chown -R carbonledger: /var/lib/carbonledger /etc/carbonledger/passphrase
 
 Then "sudo systemctl enable --now carbonledger" starts it, and "journalctl -u
-carbonledger" shows its log. The Debian package brings its own unit.`,
+carbonledger" shows its log. The package brings its own unit.`,
 		Example: `  sudo carbonledger config unit /etc/carbonledger/node.toml | sudo tee /etc/systemd/system/carbonledger.service`,
 		Args:    cobra.ExactArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {

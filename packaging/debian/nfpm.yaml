@@ -27,6 +27,7 @@ contents:
   - {src: debian/keeper.toml, dst: /etc/carbonledger/keeper.toml, type: config|noreplace}
   - {src: debian/needrestart.conf, dst: /etc/needrestart/conf.d/carbonledger.conf, type: config, packager: deb}
   - {src: monitoring, dst: /usr/share/carbonledger/monitoring, type: tree}
+  - {src: kubernetes, dst: /usr/share/carbonledger/kubernetes, type: tree}
   - {src: docs, dst: /usr/share/doc/carbonledger/docs, type: tree}
   - {src: README.md, dst: /usr/share/doc/carbonledger/README.md}
   - {src: CHANGELOG.md, dst: /usr/share/doc/carbonledger/CHANGELOG.md}
