@@ -120,7 +120,8 @@ func TestCeremonyRefuses(t *testing.T) {
 	w.refuses(1, "does not list", "init join network.bundle --key registry.key"+agreed)
 	w.write("converted", strings.ReplaceAll(w.read("network.bundle"), "\n", "\r\n"))
 	w.refuses(1, "byte for byte", "init join converted --data a"+agreed)
-	w.run("keys wrap registry.key @a.line --genesis genesis.toml --out swapped")
+	w.run("keys new other.key")
+	w.run("keys wrap other.key @a.line --genesis genesis.toml --out swapped")
 	w.refuses(1, "not the log key", "init join swapped --data a"+agreed)
 	w.must(os.RemoveAll("a"))
 	w.run(initNode("a"))
@@ -138,4 +139,28 @@ func TestLaterValidatorGetsAWrappedKey(t *testing.T) {
 		t.Errorf("installed %s, not %s, or none in c", installed, public)
 	}
 	w.refuses(1, "not encrypted to this validator", "init log-key later --dir b")
+}
+
+func TestCeremonyWithMixedUpFiles(t *testing.T) {
+	w, agreed := holdCeremony(t)
+	w.refuses(1, "a key of the party registry", "keys wrap registry.key @a.line --genesis genesis.toml --out x")
+	w.refuses(1, "key.line exists", "init service documents --config backup/toml")
+	for _, file := range []string{"incarnation", "cosign.key", "tls.pem", "validator"} {
+		own := w.read("a/" + file)
+		w.write("a/"+file, w.read("b/"+file))
+		w.refuses(1, "datadir", "init join network.bundle --data a"+agreed)
+		w.write("a/"+file, own)
+	}
+
+	document := w.read("genesis.toml")
+	w.must(os.Remove("genesis.toml"))
+	w.twice(writeBundle)
+	if w.read("genesis.toml") != document {
+		t.Error("the missing document was not restored")
+	}
+
+	bundle := w.read("network.bundle")
+	w.write("network.bundle", bundle[:200]+"AAAAA"+bundle[205:])
+	w.refuses(1, "network.bundle exists", writeBundle)
+	w.refuses(1, "damaged", "init join network.bundle --founder registry.founder")
 }

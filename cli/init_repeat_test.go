@@ -152,7 +152,7 @@ func TestRepeatInitAllAndConfig(t *testing.T) {
 	for _, other := range []string{"--all 3", "--clock script", "--base-port 7000", "--instrument A:2020"} {
 		w.refuses(2, "never overwritten", line+" "+other)
 	}
-	w.must(os.RemoveAll("net/nodes/wuhan-1"))
+	w.must(os.Remove("net/nodes/wuhan-1/node.key"))
 	w.refuses(1, "wuhan-1", line)
 }
 

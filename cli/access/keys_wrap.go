@@ -1,6 +1,7 @@
 package access
 
 import (
+	"fmt"
 	"os"
 
 	"carbonledger/cli/internal/ceremony"
@@ -18,7 +19,8 @@ func newKeysWrapCommand(g *Flags) *cobra.Command {
 a file. Only those validators can decrypt it, with "init log-key", so first confirm each line with
 its operator. A node key in an HSM cannot decrypt.
 
-With --genesis the result also has that document, and is a bundle for "init join".`,
+With --genesis the result also has that document, and is a bundle for "init join". A founding
+party's key is then refused.`,
 		Example: "  carbonledger keys wrap origin.key @beijing-2.line --genesis genesis.toml --out beijing-2.bundle",
 		Args:    cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -28,7 +30,7 @@ With --genesis the result also has that document, and is a bundle for "init join
 			}
 			var b ceremony.Bundle
 			if g.Genesis != "" {
-				if _, err := g.Founding(); err != nil {
+				if err := refusePartyKey(cmd, g, args[0]); err != nil {
 					return err
 				}
 				if b.Genesis, err = os.ReadFile(g.Genesis); err != nil {
@@ -52,4 +54,24 @@ With --genesis the result also has that document, and is a bundle for "init join
 	cmd.Flags().String(PassphraseFlag, "", "file with the passphrase of the key file")
 	_ = cmd.MarkFlagRequired("out")
 	return cmd
+}
+
+// refusePartyKey keeps a mistaken file name from disclosing a person's key to validators.
+func refusePartyKey(cmd *cobra.Command, g *Flags, path string) error {
+	f, err := g.Founding()
+	if err != nil {
+		return err
+	}
+	public, err := PublicKey(cmd, path)
+	if err != nil {
+		return err
+	}
+	for _, p := range f.Parties {
+		for _, k := range p.Keys {
+			if k.Key.Equal(&public) {
+				return fmt.Errorf("%s is a key of the party %s: name the file of the log key", path, p.Id)
+			}
+		}
+	}
+	return nil
 }

@@ -92,8 +92,8 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 			if o.CosignKey, err = externalKey(cmd, g, "cosign-key", cosignKey); err != nil {
 				return err
 			}
-			if _, err := datadir.ReadLine(dir); err == nil {
-				return repeatInitNode(cmd, g, dir, &o)
+			if v, err := datadir.ReadLine(dir); err == nil {
+				return repeatInitNode(cmd, g, dir, v, &o)
 			}
 			if _, err := generatePassphrase(cmd); err != nil {
 				return err
@@ -128,11 +128,7 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 }
 
 // repeatInitNode prints the descriptor of an existing directory, if these options would have created it.
-func repeatInitNode(cmd *cobra.Command, g *access.Flags, dir string, o *datadir.Options) error {
-	v, err := datadir.ReadLine(dir)
-	if err != nil {
-		return err
-	}
+func repeatInitNode(cmd *cobra.Command, g *access.Flags, dir string, v tx.Validator, o *datadir.Options) error {
 	sameKey := func(external *tx.PrivateKey, file string, public []byte) bool {
 		return keyfile.IsLink(file) == (external != nil) && (external == nil || bytes.Equal(external.Public().Key, public))
 	}

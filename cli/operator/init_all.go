@@ -77,8 +77,13 @@ func (o *allOptions) print(cmd *cobra.Command, g *access.Flags) error {
 		return err
 	}
 	for _, v := range d.Validators {
-		if _, err := datadir.ReadLine(filepath.Join(o.dir, "nodes", v.Name)); err != nil {
-			return fmt.Errorf("the network in %s has lost %s: choose another --dir", o.dir, v.Name)
+		dir := filepath.Join(o.dir, "nodes", v.Name)
+		own, err := datadir.ReadLine(dir)
+		if err == nil {
+			err = datadir.CheckKeys(dir, own)
+		}
+		if err != nil {
+			return fmt.Errorf("the network in %s has lost %s (%w): choose another --dir", o.dir, v.Name, err)
 		}
 	}
 	if err := printFounding(cmd, g.JSON, path, d); err != nil || g.JSON {

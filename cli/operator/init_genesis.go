@@ -181,8 +181,11 @@ The document, or its copy in the bundle, can be edited until its hash is agreed.
 }
 
 func (o *genesisOptions) run(cmd *cobra.Command, g *access.Flags, lines []string) error {
-	if earlier, err := genesis.Read(o.out); err == nil && o.start == "" {
-		o.start = earlier.Start // "now" is the time of the first run
+	for _, path := range []string{o.out, o.bundle} {
+		earlier, _ := ceremony.ReadBundle(path) // WriteOnce reports a file that exists and is unreadable
+		if d, err := genesis.Parse(earlier.Genesis); err == nil && o.start == "" {
+			o.start = d.Start // "now" is the time of the first run
+		}
 	}
 	f, err := o.founding()
 	if err != nil {

@@ -66,14 +66,14 @@ service check their keys, and derive the export token that they share.`,
 
 func (j *joining) run(path string) (err error) {
 	join, directory := j.asValidator, j.data
-	switch _, noValidator := datadir.ReadLine(j.data); {
+	switch {
 	case j.founder != "":
 		join, directory = j.asInstitution, "."
 	case j.data == "" && j.g.Key == "":
 		return exit.Usage(errors.New("give --founder for an institution, or the --config of a validator or a service"))
 	case j.hash == "":
 		return exit.Usage(errors.New("give --genesis-hash, from the minutes of the founding"))
-	case noValidator != nil && j.g.Key != "":
+	case j.g.Key != "" && !ceremony.Exists(datadir.NodeKeyFile(j.data)):
 		join, directory = j.asService, "."
 	}
 	if j.bundle, err = ceremony.ReadBundle(path); err != nil {
@@ -169,6 +169,9 @@ func (j *joining) asValidator() error {
 	if err != nil {
 		return err
 	}
+	if err := datadir.CheckKeys(j.data, own); err != nil {
+		return err
+	}
 	f := &j.founding
 	i := slices.IndexFunc(f.Validators, func(v tx.Validator) bool { return v.Name == own.Name })
 	founding := i >= 0
@@ -195,6 +198,9 @@ func (j *joining) asValidator() error {
 func (j *joining) installLogKey(founding bool) error {
 	passphrase, err := access.NodePassphrase(j.cmd, j.data)
 	if err != nil {
+		return err
+	}
+	if _, err := datadir.Verify(j.data, passphrase); err != nil {
 		return err
 	}
 	key, err := unwrapLogKey(j.bundle, j.data, passphrase)

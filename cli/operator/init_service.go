@@ -20,8 +20,8 @@ func newInitServiceCommand(g *access.Flags) *cobra.Command {
 		Use:   "service backup|documents",
 		Short: "Create the key of the backup or the document service before the founding (operator)",
 		Long: `Create the key file --key on the service's own machine, and print a line for "init party" of
---party. The line holds no secret. The genesis document gives the key only the right to view.
-Run as root, it gives the files that it creates to the user of the packaged service.
+--party. The line holds no secret, and is kept in KEY.line. The key gets only the right to view.
+Run as root, it gives the secrets that it creates to the user of the packaged service.
 
 For a network that already runs, or a key in an HSM, use "key add" instead.`,
 		Example: "  sudo carbonledger init service backup --config /etc/carbonledger/backup.toml --generate-passphrase",
@@ -43,6 +43,9 @@ For a network that already runs, or a key in an HSM, use "key add" instead.`,
 				return fmt.Errorf("%s is not an Ed25519 key: name a new file as --key", g.Key)
 			}
 			line := fmt.Sprintf("%s %s %s %s", ceremony.ServiceTag, args[0], g.Party, key.Public())
+			if err := ceremony.WriteOnce(ceremony.File{Path: g.Key + ".line", Content: []byte(line + "\n")}); err != nil {
+				return err
+			}
 			if !g.JSON {
 				_, err := fmt.Fprintln(cmd.OutOrStdout(), line)
 				return err

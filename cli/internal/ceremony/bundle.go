@@ -3,9 +3,11 @@ package ceremony
 import (
 	"bytes"
 	"crypto/ed25519"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
@@ -21,7 +23,7 @@ import (
 // It is not signed: the genesis hash authenticates the document, and the document or the ledger the key.
 type Bundle struct{ WrappedKey, Genesis []byte }
 
-// ReadBundle splits a file into its two parts, and checks neither.
+// ReadBundle splits a file into its two parts. It does not parse the document.
 func ReadBundle(path string) (Bundle, error) {
 	content, err := limited.ReadFile(path, maxFileBytes)
 	if err != nil {
@@ -30,15 +32,27 @@ func ReadBundle(path string) (Bundle, error) {
 	if !bytes.HasPrefix(textfile.DecodeIfText(content), []byte(armor.Header)) {
 		return Bundle{Genesis: content}, nil
 	}
-	_, document, complete := bytes.Cut(content, []byte(armor.Footer+"\n"))
-	if !complete {
-		return Bundle{}, fmt.Errorf("%s is incomplete or was converted: copy the original again, byte for byte", path)
+	_, rest, _ := bytes.Cut(content, []byte(armor.Footer+"\n"))
+	wrapped := content[:len(content)-len(rest)]
+	document, intact := bytes.CutPrefix(rest, checksumLine(wrapped))
+	if !intact {
+		return Bundle{}, fmt.Errorf("%s is damaged or was converted: copy the original again, byte for byte", path)
 	}
-	return Bundle{WrappedKey: content[:len(content)-len(document)], Genesis: document}, nil
+	return Bundle{WrappedKey: wrapped, Genesis: document}, nil
 }
 
 // Bytes returns the content of the bundle's file.
-func (b Bundle) Bytes() []byte { return append(bytes.Clone(b.WrappedKey), b.Genesis...) }
+func (b Bundle) Bytes() []byte {
+	if b.WrappedKey == nil {
+		return b.Genesis
+	}
+	return slices.Concat(b.WrappedKey, checksumLine(b.WrappedKey), b.Genesis)
+}
+
+// checksumLine lets those who cannot decrypt a wrapped key notice that it is damaged.
+func checksumLine(wrapped []byte) []byte {
+	return fmt.Appendf(nil, "sha256 %x\n", sha256.Sum256(wrapped))
+}
 
 // Wrap encrypts a log key with age to the node keys of validators.
 func Wrap(key tx.PrivateKey, validators []tx.Validator) ([]byte, error) {
