@@ -51,7 +51,7 @@ func TestCannotStart(t *testing.T) {
 		v.Dir+" is in use by process "+strconv.Itoa(v.Process().PID())+": stop that node first")
 	empty := t.TempDir()
 	process.Run(t, "node", "--data", empty).Want(1, empty+" is not a validator's data directory", "carbonledger init node --dir")
-	process.Run(t, "init", "node", "--dir", v.Dir, "--name", "x-1", "--site", "X", "--p2p", peer).Want(2, "--passphrase-file", "CARBONLEDGER_PASSPHRASE")
+	process.Run(t, "init", "node", "--dir", t.TempDir(), "--name", "x-1", "--site", "X", "--p2p", peer).Want(2, "--passphrase-file", "CARBONLEDGER_PASSPHRASE")
 	process.Run(t, "init", "node", "--dir", v.Dir, "--name", "x-1", "--site", "X", "--p2p", peer, "--passphrase-file", secretFile(t), "--work-factor", "10").Want(1, v.Dir+" is not empty", "choose another directory")
 	n.AwaitServing(v)
 	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
