@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"path"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -202,21 +201,10 @@ func sha256Of(b [32]byte) [32]byte { return sha256.Sum256(b[:]) }
 
 func (n *Node) nodeKey() tx.PrivateKey { return n.dir.Keys().Node }
 
-// listenAddress is where a validator listens by default: at its IP address, or on all interfaces if it has a host name.
-func listenAddress(address string) string {
-	switch {
-	case strings.HasPrefix(address, "/dns6/"):
-		return "/ip6/::/tcp/" + path.Base(address)
-	case strings.HasPrefix(address, "/dns"):
-		return "/ip4/0.0.0.0/tcp/" + path.Base(address)
-	}
-	return address
-}
-
 func (n *Node) openHost(f *tx.Founding) (err error) {
 	listen := n.config.P2PListen
 	if len(listen) == 0 {
-		listen = []string{listenAddress(n.dir.P2PAddress())}
+		listen = []string{n.dir.P2PAddress()}
 	}
 	n.host, err = p2p.New(p2p.Config{
 		Name: n.dir.Name(), Signer: n.nodeKey().Signer(), Listen: listen, Network: n.network(f), Version: state.ProtocolVersion, Logger: n.log,

@@ -93,8 +93,7 @@ func AddNodeFlags(f *pflag.FlagSet, c *node.Config) {
 	f.StringVar(&c.Data, "data", "", "data directory `DIR` of this validator")
 	f.StringVar(&c.Genesis, "genesis", "", "`FILE` with the genesis document (default: genesis.toml in the data directory)")
 	f.StringVar(&c.Introduce, "introduce", "", "`FILE` with an introduction (signed validator-set update), for a node whose own list is out of date (see \"carbonledger introduction\")")
-	f.StringArrayVar(&c.P2PListen, "p2p-listen", nil,
-		"multiaddr to listen on for peers (default: the address of init node; for a host name, all interfaces)")
+	f.StringArrayVar(&c.P2PListen, "p2p-listen", nil, "multiaddr to listen on for peers (default: the address of init node)")
 	f.StringVar(&c.APIListen, "api-listen", "127.0.0.1:7071", "host:port of the API; connections from other machines must use TLS")
 	f.StringVar(&c.TLSCert, "tls-cert", "",
 		"PEM `FILE` with a CA-issued certificate, for clients that do not know the node's own key from the genesis document")

@@ -4,6 +4,7 @@ package binary
 
 import (
 	"fmt"
+	"net"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -25,7 +26,14 @@ func TestChangeAddress(t *testing.T) {
 	}
 	for _, host := range []string{"/ip4/127.0.0.2", "/dns4/localhost"} {
 		load.AwaitReceipts(5)
-		move := []string{"init", "address", "--dir", v.Dir, "--p2p", fmt.Sprint(host, "/tcp/", process.Ports(t, 1))}
+		port := process.Ports(t, 1)
+		// A validator listens only at its own address, so another program can have the same port at another one.
+		neighbour, err := net.Listen("tcp", fmt.Sprint("127.0.0.3:", port))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = neighbour.Close() })
+		move := []string{"init", "address", "--dir", v.Dir, "--p2p", fmt.Sprint(host, "/tcp/", port)}
 		process.Run(t, move...).Want(1, "stop that node first")
 		n.Stop(v)
 		descriptor := process.Run(t, move...).Must().Text()

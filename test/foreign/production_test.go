@@ -140,6 +140,7 @@ func (r *rollout) edit(m *machine, file, text string, settings map[string]any, e
 	r.steps += 2
 	metrics := process.Loopback(m.port + 3)
 	local := strings.NewReplacer(append([]string{
+		"0.0.0.0/tcp/7001", fmt.Sprint("127.0.0.1/tcp/", m.port),
 		"0.0.0.0:7071", m.api(), "0.0.0.0:7095", m.api(), "0.0.0.0:7091", m.http(),
 		"0.0.0.0:7081", metrics, "0.0.0.0:7082", metrics, "0.0.0.0:7083", metrics,
 	}, r.local...)...)
