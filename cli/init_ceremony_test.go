@@ -164,3 +164,31 @@ func TestCeremonyWithMixedUpFiles(t *testing.T) {
 	w.refuses(1, "network.bundle exists", writeBundle)
 	w.refuses(1, "damaged", "init join network.bundle --founder registry.founder")
 }
+
+func TestJoinKeepsAChangedExportToken(t *testing.T) {
+	w, agreed := holdCeremony(t)
+	join := "init join network.bundle --config backup/toml" + agreed
+	w.write("backup/export.token", "the token of another network")
+	w.refuses(1, "export.token exists", join)
+	w.must(os.Remove("backup/export.token"))
+
+	first := w.run(join)
+	const changed = "a token that replaces a disclosed one"
+	w.write("backup/export.token", changed)
+	if w.twice(join) != first || w.read("backup/export.token") != changed {
+		t.Error("a repeated join noticed or replaced the operator's token")
+	}
+}
+
+func TestServiceJoinsFromAnyDirectory(t *testing.T) {
+	w, agreed := holdCeremony(t)
+	w.write("node.key", w.read("a/node.key"))
+	w.twice("init join network.bundle --config backup/toml" + agreed)
+}
+
+func TestWrappedKeyIsOnlyALogKey(t *testing.T) {
+	w, _ := holdCeremony(t)
+	for _, kind := range []string{"cosign-key", "node-key"} {
+		w.refuses(1, "network.bundle", "init "+kind+" network.bundle --dir a")
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"carbonledger/cli/internal/ceremony"
+	"carbonledger/tx"
 	"carbonledger/tx/durable"
 
 	"github.com/spf13/cobra"
@@ -28,18 +29,18 @@ party's key is then refused.`,
 			if err != nil {
 				return err
 			}
+			key, err := OpenKey(cmd, args[0])
+			if err != nil {
+				return err
+			}
 			var b ceremony.Bundle
 			if g.Genesis != "" {
-				if err := refusePartyKey(cmd, g, args[0]); err != nil {
+				if err := refusePartyKey(g, args[0], key.Public()); err != nil {
 					return err
 				}
 				if b.Genesis, err = os.ReadFile(g.Genesis); err != nil {
 					return err
 				}
-			}
-			key, err := OpenKey(cmd, args[0])
-			if err != nil {
-				return err
 			}
 			if b.WrappedKey, err = ceremony.Wrap(key, validators); err != nil {
 				return err
@@ -57,12 +58,8 @@ party's key is then refused.`,
 }
 
 // refusePartyKey keeps a mistaken file name from disclosing a person's key to validators.
-func refusePartyKey(cmd *cobra.Command, g *Flags, path string) error {
+func refusePartyKey(g *Flags, path string, public tx.PublicKey) error {
 	f, err := g.Founding()
-	if err != nil {
-		return err
-	}
-	public, err := PublicKey(cmd, path)
 	if err != nil {
 		return err
 	}

@@ -32,8 +32,9 @@ func NewInitCommand(g *access.Flags) *cobra.Command {
 keys in one file with "init party". One author combines these files with "init genesis".
 Everybody checks and installs the result with "init join".
 
-Each step can be repeated: with the same arguments it writes nothing and prints the same result.
-Arguments that contradict what exists are refused.
+Each of these steps can be repeated: with the same arguments it writes nothing and prints the same
+result. Arguments that contradict what exists are refused. A command that rotates a key does so
+again once the validator has started.
 
 With --all N this does all of it on one machine, configures a document service, and makes
 keys without a passphrase for the institutions. Use it only for practice networks;

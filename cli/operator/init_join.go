@@ -73,7 +73,7 @@ func (j *joining) run(path string) (err error) {
 		return exit.Usage(errors.New("give --founder for an institution, or the --config of a validator or a service"))
 	case j.hash == "":
 		return exit.Usage(errors.New("give --genesis-hash, from the minutes of the founding"))
-	case j.g.Key != "" && !ceremony.Exists(datadir.NodeKeyFile(j.data)):
+	case j.data == "", j.g.Key != "" && !ceremony.Exists(datadir.NodeKeyFile(j.data)):
 		join, directory = j.asService, "."
 	}
 	if j.bundle, err = ceremony.ReadBundle(path); err != nil {
@@ -157,8 +157,10 @@ func (j *joining) writeExportToken(service ceremony.Service, key tx.PrivateKey) 
 	}
 	path := cmp.Or(j.exportFile, j.besideGenesis("export.token"))
 	j.result.Add("export_token_file", path)
-	existed := ceremony.Exists(path)
-	if err := ceremony.WriteOnce(ceremony.File{Path: path, Content: token, Secret: true}); err != nil || existed {
+	if ceremony.Exists(path) && ceremony.Exists(j.g.Genesis) {
+		return nil // the service has joined, and its operator may have replaced the token since
+	}
+	if err := ceremony.WriteOnce(ceremony.File{Path: path, Content: token, Secret: true}); err != nil {
 		return err
 	}
 	return service.Own(path)

@@ -106,7 +106,7 @@ func repeatable(cmd *cobra.Command, install installKey) installKey {
 }
 
 func withKey(cmd *cobra.Command, install installKey, report func(*cobra.Command, string, *tx.PrivateKey, *tx.Validator) error) *cobra.Command {
-	var t recoveryTarget
+	t := recoveryTarget{ownKey: cmd.Name() != "log-key"}
 	var o keyfile.Options
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) > 0 {

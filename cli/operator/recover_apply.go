@@ -29,7 +29,11 @@ func foundingOf(g *access.Flags, data string) (tx.Founding, error) {
 }
 
 // recoveryTarget holds the flags of the commands that store a refounding in a data directory.
-type recoveryTarget struct{ data, logKey, logKeyPassphrase string }
+type recoveryTarget struct {
+	data, logKey, logKeyPassphrase string
+	// ownKey is set if logKey names a key of this validator alone. A wrapped key is shared, so it cannot be one.
+	ownKey bool
+}
 
 func (t *recoveryTarget) addFlags(cmd *cobra.Command, data string) {
 	f := cmd.Flags()
@@ -45,7 +49,7 @@ func (t *recoveryTarget) secrets(cmd *cobra.Command) (passphrase string, logKey 
 	if passphrase, err = access.NodePassphrase(cmd, t.data); err != nil || t.logKey == "" {
 		return passphrase, nil, err
 	}
-	if !access.IsExternal(t.logKey) {
+	if !t.ownKey && !access.IsExternal(t.logKey) {
 		b, err := ceremony.ReadBundle(t.logKey)
 		if err != nil {
 			return "", nil, err

@@ -82,7 +82,7 @@ func (f *Founder) addService(name, party, key string) error {
 	}
 	if party != f.Party.Id {
 		return fmt.Errorf(`the service %s is configured for the party %q, not %s: set party in its configuration, `+
-			`and repeat "init service"`, name, party, f.Party.Id)
+			`remove the .line file beside its key, and repeat "init service"`, name, party, f.Party.Id)
 	}
 	public, err := tx.ParsePublicKey(key)
 	if err != nil {
