@@ -192,3 +192,38 @@ func TestWrappedKeyIsOnlyALogKey(t *testing.T) {
 		w.refuses(1, "network.bundle", "init "+kind+" network.bundle --dir a")
 	}
 }
+
+func TestCeremonyNoticesSlips(t *testing.T) {
+	w, _ := holdCeremony(t)
+	w.refuses(1, "b is listed twice", initParty("registry", "@b.line @b.line --out x"))
+	w.refuses(1, `"b.line"`, initParty("registry", "b.line --out x"))
+	w.refuses(2, "--founder", "init join network.bundle --founder registry.founder --data b")
+
+	const everywhere = " --p2p /ip4/0.0.0.0/tcp/7001"
+	w.refuses(2, "cannot dial", "init address --dir a"+everywhere)
+	r := clitest.Run(strings.Fields(initNode("c") + everywhere)...)
+	if r.Code != 0 || !strings.Contains(r.Err, "cannot dial") {
+		t.Errorf("init node exits with %d: %s", r.Code, r.Err)
+	}
+	w.write("c.line", r.Out)
+	w.refuses(1, "cannot dial", initParty("registry", "@c.line --out x"))
+}
+
+// TestConfigCheckAcceptsTheGuidesFiles has the settings of docs/operators/production.md.
+func TestConfigCheckAcceptsTheGuidesFiles(t *testing.T) {
+	w, agreed := holdCeremony(t)
+	w.run("init join network.bundle --config backup/toml" + agreed)
+	w.write("backup/toml", w.read("backup/toml")+"\nprivate-to = ['copy']\nexport-token-file = 'export.token'")
+	w.twice("config check backup/toml")
+
+	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SHARED_CREDENTIALS_FILE"} {
+		t.Setenv(name, "")
+	}
+	t.Setenv("HOME", t.TempDir())
+	w.run("init join network.bundle --data a" + agreed)
+	w.write("node.toml", "data = 'a'\nbackup = 's3://127.0.0.1:9/registry'")
+	w.write("environment", "# AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=secret\n")
+	w.refuses(1, "there are no keys", "config check node.toml")
+	w.write("environment", "LOGS=a=b c=d\nAWS_ACCESS_KEY_ID=\"id\"\r\nAWS_SECRET_ACCESS_KEY=secret")
+	w.twice("config check node.toml")
+}

@@ -213,6 +213,11 @@ func (n *Node) openHost(f *tx.Founding) (err error) {
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return fmt.Errorf("node: %v is in use: stop the other program, or choose another address with --p2p-listen: %w", listen, err)
 	}
+	// Many systems resolve their own host name to a loopback address.
+	byName := strings.HasPrefix(listen[0], "/dns") && !strings.Contains(listen[0], "/localhost/")
+	if err == nil && byName && strings.HasPrefix(n.host.Address(), "/ip4/127.") {
+		n.log.Warn("peers on other machines cannot dial this validator: set p2p-listen", "listen", n.host.Address())
+	}
 	return err
 }
 

@@ -87,6 +87,9 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 					return exit.Usage(fmt.Errorf("%s %w", c.flag, c.err))
 				}
 			}
+			if err := ceremony.CheckDialable(o.P2PAddress); err != nil {
+				fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning:", err) // a sole validator works with it
+			}
 			if o.NodeKey, err = externalKey(cmd, g, "node-key", nodeKey); err != nil {
 				return err
 			}

@@ -1,10 +1,12 @@
 package operator
 
 import (
+	"cmp"
 	"fmt"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/ceremony"
 	"carbonledger/genesis"
 	"carbonledger/node/datadir"
 
@@ -22,7 +24,7 @@ line ("carbonledger validator set"). Until then, "status --check" fails. Move on
 		Example: "  sudo carbonledger init address --dir /var/lib/carbonledger/data --p2p /dns4/wuhan-1.example/tcp/7001",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := genesis.CheckAddress(address); err != nil {
+			if err := cmp.Or(genesis.CheckAddress(address), ceremony.CheckDialable(address)); err != nil {
 				return exit.Usage(fmt.Errorf("--p2p %w", err))
 			}
 			passphrase, err := access.NodePassphrase(cmd, dir)

@@ -67,6 +67,8 @@ service check their keys, and derive the export token that they share.`,
 func (j *joining) run(path string) (err error) {
 	join, directory := j.asValidator, j.data
 	switch {
+	case j.founder != "" && j.data != "":
+		return exit.Usage(errors.New("--founder is for an institution's office: on a machine, give only --genesis-hash"))
 	case j.founder != "":
 		join, directory = j.asInstitution, "."
 	case j.data == "" && j.g.Key == "":
@@ -119,6 +121,7 @@ func (j *joining) asInstitution() error {
 	for _, v := range j.founding.Validators {
 		validators = append(validators, v.Name+":"+v.Site)
 	}
+	j.result.Add("start", j.founding.Start)
 	j.result.Add("all_parties", parties)
 	j.result.Add("all_validators", validators)
 	j.result.Add("checked", "the party, keys and validators of "+j.founder)
@@ -180,7 +183,10 @@ func (j *joining) asValidator() error {
 	j.result.Add("validator", own.Name)
 	j.result.Add("founding_validator", founding)
 	if state, _ := userdir.Read(datadir.StateDir(j.data)); len(state) > 0 && ceremony.Exists(j.g.Genesis) {
-		return nil // it has run, so it may have other keys by now, and a destroyed log key must not return
+		// It may have other keys by now, and a destroyed log key must not return.
+		fmt.Fprintln(j.cmd.ErrOrStderr(),
+			`carbonledger: note: this validator has run, so no key was installed: use "init log-key" for that`)
+		return nil
 	}
 	switch {
 	case founding && datadir.FormatLine(f.Validators[i]) != datadir.FormatLine(own):

@@ -30,7 +30,7 @@ var problems = map[string]Warning{
 	KindRemoved:     {Advisory: true, Remedy: "stop NAME, and remove its address from every client's settings"},
 	KindNotReady:    {Advisory: true},
 	KindUnreachable: {Advisory: true, Remedy: "start NAME, or repair the network link to it"},
-	KindLink:        {Advisory: true, Remedy: "repair that network link of NAME"},
+	KindLink:        {Advisory: true, Remedy: "repair that network link of NAME, or correct p2p-listen at either end"},
 	KindRepaired:    {Advisory: true, Remedy: "replace the disk of NAME"},
 	KindArchive:     {Advisory: true, Remedy: "check the archive of NAME"},
 	KindReadLog:     {Advisory: true, Remedy: "find out who changed the read log of NAME"},

@@ -63,15 +63,33 @@ func ParseFounder(text string) (f *Founder, err error) {
 				return nil, err
 			}
 		default:
-			v, err := datadir.ParseLine(line)
-			if err != nil {
-				return nil, err
+			if err := f.addValidator(line); err != nil {
+				return nil, fmt.Errorf("the line %.40q: %w", line, err)
 			}
-			v.Voter = true
-			f.Validators = append(f.Validators, v)
 		}
 	}
 	return f, nil
+}
+
+func (f *Founder) addValidator(line string) error {
+	v, err := datadir.ParseLine(line)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(f.Validators, func(other tx.Validator) bool { return other.Name == v.Name }) {
+		return fmt.Errorf("%s is listed twice: give each validator's line once", v.Name)
+	}
+	v.Voter = true
+	f.Validators = append(f.Validators, v)
+	return CheckDialable(v.Address)
+}
+
+// CheckDialable refuses a multiaddr that stands for all interfaces, and so belongs in p2p-listen.
+func CheckDialable(address string) error {
+	if strings.HasPrefix(address, "/ip4/0.0.0.0/") || strings.HasPrefix(address, "/ip6/::/") {
+		return fmt.Errorf(`peers cannot dial %s: give "init address" the machine's host name or IP address`, address)
+	}
+	return nil
 }
 
 func (f *Founder) addService(name, party, key string) error {
@@ -94,7 +112,7 @@ func (f *Founder) addService(name, party, key string) error {
 
 // Check returns an error unless a document has the founder's party and validators, unchanged.
 func (f *Founder) Check(document *tx.Founding) error {
-	const remedy = "do not agree to its hash, and ask its author to correct it"
+	const remedy = "do not agree to its hash; if your copy of the bundle is whole, ask its author to correct it"
 	if !slices.ContainsFunc(document.Parties, func(p tx.OpenAccount) bool { return p.Equal(&f.Party) }) {
 		return fmt.Errorf("the genesis document lacks the party %s, or changes its name, role, keys or rights: %s",
 			f.Party.Id, remedy)
