@@ -31,5 +31,19 @@ func (d *restoreDrill) checkReads(ctx context.Context, b *privatebackup.Backup, 
 		return fmt.Errorf("the backup lacks the read logs %v: give it the address of every validator", lacking)
 	}
 	d.found.Add("reads_verdict", "passed")
+	d.found.Add("reads_gaps", logsWithGaps(logs, readbackup.IDs(validators)))
 	return nil
+}
+
+// logsWithGaps lists the logs that lack a period, or whose validator left before its log was copied to the end.
+// Nothing can fill such a gap, so it does not fail the drill.
+func logsWithGaps(logs map[string]*readbackup.Index, current []string) []string {
+	ids := []string{}
+	for id, log := range logs {
+		if len(log.Gaps) > 0 || !log.Ended && !slices.Contains(current, id) {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
 }

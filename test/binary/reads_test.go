@@ -108,7 +108,7 @@ func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
 	n.Kill(lost, survivor)
 	whole.Stop()
 	drill := func() process.Result { return process.Run(t, "drill", "restore", backup, "--json") }
-	drill().Want(0, `"reads_verdict":"passed"`)
+	drill().Want(0, `"reads_verdict":"passed"`, `"reads_gaps":[]`)
 	for _, pattern := range []string{"logs.list", removed.Name + "/*/*/*.jsonl"} {
 		files, _ := filepath.Glob(filepath.Join(backup, "reads", pattern))
 		aside := filepath.Join(t.TempDir(), "aside")
@@ -124,6 +124,27 @@ func TestReadsOfLostValidatorsComeFromTheBackup(t *testing.T) {
 	}
 	answer, _ := companyReads(n, survivor)
 	answer.Want(1, removed.Name+" was a validator", lost.Name+" was a validator")
+}
+
+func TestDrillNamesTheReadLogOfALostValidator(t *testing.T) {
+	t.Parallel()
+	n := process.Start(t, three())
+	lost, backup := n.Others(n.Leader())[0], t.TempDir()
+	args := []string{"archive", "--follow", "500ms", "--private-to", backup, "--genesis", n.Genesis,
+		"--token-file", n.Path("keys", "auditor.token")}
+	for _, v := range n.Validators {
+		args = append(args, "http://"+v.HTTP)
+	}
+	n.CLI.Spawn("backup", args...).AwaitLog(`"part is up to date" part=reads`)
+	n.Kill(lost)
+	n.Remove(lost)
+	process.Until(t, "the drill passes, and names the gap", func() error {
+		r := process.Run(t, "drill", "restore", backup, "--json")
+		if r.Code != 0 || !strings.Contains(r.Stdout, `"reads_gaps":["`+lost.Name+"/") {
+			return errors.New(r.Stdout + r.Stderr)
+		}
+		return nil
+	})
 }
 
 // The survivor was cut off and never heard from the non-voter, which the others had started.
