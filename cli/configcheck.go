@@ -18,6 +18,7 @@ import (
 	"carbonledger/internal/textfile"
 	"carbonledger/node"
 	"carbonledger/node/datadir"
+	"carbonledger/tx/limited"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -33,6 +34,7 @@ Prints every effective setting with its source (flag, environment or file), and 
 summary of the genesis document. If the file has settings for "node", also checks
 the form of its addresses, the profile, the lease and the certificate, that the files of the data
 directory belong together, and that a voter has the log's key. It opens no port and decrypts no key.
+A bucket's keys may be in the file "environment" beside FILE, from which the systemd unit reads them.
 Settings for "documents serve" are checked too, without contacting a store. A tls-cert that is not
 valid now fails the check; from 60 days before its end, it gets a warning.`,
 		Example: "  sudo carbonledger config check /etc/carbonledger/node.toml\n  carbonledger config check --genesis genesis.toml",
@@ -153,6 +155,9 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	if n.Data == "" {
 		return c.Genesis, nil
 	}
+	if err := loadBucketKeys(filepath.Join(filepath.Dir(c.file.path), "environment")); err != nil {
+		return "", err
+	}
 	if err := n.CheckFiles(); err != nil {
 		return "", err
 	}
@@ -166,6 +171,18 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	}
 	f := d.Founding()
 	return document, n.CheckIdentity(&f)
+}
+
+// loadBucketKeys sets the unset AWS_ variables from a unit's environment file, if there is a readable one.
+func loadBucketKeys(path string) (err error) {
+	content, _ := limited.ReadFile(path, limited.MaxSettingsBytes)
+	for line := range strings.Lines(string(content)) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		if strings.HasPrefix(name, "AWS_") && os.Getenv(name) == "" {
+			err = errors.Join(err, os.Setenv(name, strings.Trim(value, `"'`)))
+		}
+	}
+	return err
 }
 
 // checkValues tries every setting on each command that has the flag: one of

@@ -37,8 +37,10 @@ func (c *configuration) checkDocuments() (*pflag.FlagSet, error) {
 // directory that is not a validator's.
 func (c *configuration) isForDocuments(serve *cobra.Command) (is bool) {
 	node, _, _ := serve.Root().Find([]string{"node"})
+	backup, _, _ := serve.Root().Find([]string{"archive"})
 	serve.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		is = is || f.Name != "listen" && node.Flags().Lookup(f.Name) == nil && c.value(f.Name) != ""
+		shared := f.Name == "listen" || node.Flags().Lookup(f.Name) != nil || backup.Flags().Lookup(f.Name) != nil
+		is = is || !shared && c.value(f.Name) != ""
 	})
 	if is || c.value("listen") == "" || c.value("data") == "" {
 		return is
