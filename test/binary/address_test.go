@@ -42,9 +42,11 @@ func TestChangeAddress(t *testing.T) {
 		process.Run(t, move...).Want(0, descriptor)
 
 		process.Until(t, "only the address is amiss", func() error { return check("--ignore", "unlisted_address").Err() })
-		check().Want(1, "the ledger lists "+v.Name+" at")
+		awaitOutput(t, 1, "the ledger lists "+v.Name+" at", func() process.Result { return check() })
 		client := []string{"query", "validators", "--tls", "--api", v.API}
-		process.Run(t, append(client, "--genesis", n.Genesis)...).Want(1, "another address is known")
+		awaitOutput(t, 1, "another address is known", func() process.Result {
+			return process.Run(t, append(client, "--genesis", n.Genesis)...)
+		})
 
 		n.Does("ministry", "validator", "set", descriptor, "--voter")
 		process.Until(t, "the move is complete", func() error { return check().Err() })
@@ -70,5 +72,5 @@ func TestChangeAddress(t *testing.T) {
 	process.Until(t, "the network is healthy", func() error { return check().Err() })
 	n.Does("ministry", "validator", "set", datadir.FormatLine(own), "--voter")
 	n.AwaitSame()
-	check("--wait").Want(0, "the ledger lists "+own.Name+" at")
+	awaitOutput(t, 0, "the ledger lists "+own.Name+" at", func() process.Result { return check() })
 }

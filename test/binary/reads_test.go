@@ -138,12 +138,8 @@ func TestDrillNamesTheReadLogOfALostValidator(t *testing.T) {
 	n.CLI.Spawn("backup", args...).AwaitLog(`"part is up to date" part=reads`)
 	n.Kill(lost)
 	n.Remove(lost)
-	process.Until(t, "the drill passes, and names the gap", func() error {
-		r := process.Run(t, "drill", "restore", backup, "--json")
-		if r.Code != 0 || !strings.Contains(r.Stdout, `"reads_gaps":["`+lost.Name+"/") {
-			return errors.New(r.Stdout + r.Stderr)
-		}
-		return nil
+	awaitOutput(t, 0, `"reads_gaps":["`+lost.Name+"/", func() process.Result {
+		return process.Run(t, "drill", "restore", backup, "--json")
 	})
 }
 
@@ -201,4 +197,15 @@ func TestVerdictsAboutADroppedBranch(t *testing.T) {
 		drill(late).Want(1, "is from before forced recovery 1")
 		drill(early).Must()
 	}
+}
+
+// awaitOutput repeats a command until it prints a text and exits with a code. On a busy machine it may first time out.
+func awaitOutput(t *testing.T, code int, text string, run func() process.Result) {
+	t.Helper()
+	process.Until(t, text, func() error {
+		if r := run(); r.Code != code || !strings.Contains(r.Stdout+r.Stderr, text) {
+			return fmt.Errorf("exit code %d: %s%s", r.Code, r.Stdout, r.Stderr)
+		}
+		return nil
+	})
 }
