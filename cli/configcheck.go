@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -95,6 +96,13 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 	if c.Signer != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), `carbonledger: note: the signer was not started: test it with "carbonledger keys list", as the user who will run it`)
 	}
+	if checked.HasFlags() {
+		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note: the document service's key, ports and stores were not tried")
+	}
+	if c.value("follow")+c.value("private-to") != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(),
+			`carbonledger: note: the backup's settings were not checked beyond their types: start it, and run "drill restore"`)
+	}
 	if document != "" {
 		d, err := genesis.Read(document)
 		if err != nil {
@@ -155,11 +163,10 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	if n.Data == "" {
 		return c.Genesis, nil
 	}
-	if err := loadBucketKeys(filepath.Join(filepath.Dir(c.file.path), "environment")); err != nil {
-		return "", err
-	}
+	// Only root can read the unit's environment, and most configurations do not need it.
+	unreadable := loadBucketKeys(filepath.Join(filepath.Dir(c.file.path), "environment"))
 	if err := n.CheckFiles(); err != nil {
-		return "", err
+		return "", errors.Join(err, unreadable)
 	}
 	if protected, _ := datadir.Protected(n.Data); protected { // CheckIdentity reports an unreadable key
 		fmt.Fprintln(root.ErrOrStderr(), "carbonledger: note: the passphrase of the keys was not tried")
@@ -173,13 +180,20 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	return document, n.CheckIdentity(&f)
 }
 
-// loadBucketKeys sets the unset AWS_ variables from a unit's environment file, if there is a readable one.
-func loadBucketKeys(path string) (err error) {
-	content, _ := limited.ReadFile(path, limited.MaxSettingsBytes)
+// loadBucketKeys sets the unset AWS_ variables from a unit's environment file, if there is one.
+func loadBucketKeys(path string) error {
+	content, err := limited.ReadFile(path, limited.MaxSettingsBytes)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	variables := map[string]string{} // as in systemd, the last line with a name counts
 	for line := range strings.Lines(string(content)) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		variables[name] = strings.Trim(value, `"'`)
+	}
+	for name, value := range variables {
 		if strings.HasPrefix(name, "AWS_") && os.Getenv(name) == "" {
-			err = errors.Join(err, os.Setenv(name, strings.Trim(value, `"'`)))
+			err = errors.Join(err, os.Setenv(name, value))
 		}
 	}
 	return err

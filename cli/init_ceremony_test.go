@@ -196,7 +196,9 @@ func TestWrappedKeyIsOnlyALogKey(t *testing.T) {
 func TestCeremonyNoticesSlips(t *testing.T) {
 	w, _ := holdCeremony(t)
 	w.refuses(1, "b is listed twice", initParty("registry", "@b.line @b.line --out x"))
-	w.refuses(1, `"b.line"`, initParty("registry", "b.line --out x"))
+	w.refuses(1, "documents is listed twice", initParty("registry", "@documents.line @documents.line --out x"))
+	w.refuses(1, "write @b.line", initParty("registry", "b.line --out x"))
+	w.refuses(1, "write @b.line", "keys wrap origin.key b.line --out x")
 	w.refuses(2, "--founder", "init join network.bundle --founder registry.founder --data b")
 
 	const everywhere = " --p2p /ip4/0.0.0.0/tcp/7001"
@@ -215,6 +217,16 @@ func TestConfigCheckAcceptsTheGuidesFiles(t *testing.T) {
 	w.run("init join network.bundle --config backup/toml" + agreed)
 	w.write("backup/toml", w.read("backup/toml")+"\nprivate-to = ['copy']\nexport-token-file = 'export.token'")
 	w.twice("config check backup/toml")
+	wantNote := func(file, note string) {
+		t.Helper()
+		if r := clitest.Run("config", "check", file); r.Code != 0 || !strings.Contains(r.Err, note) {
+			t.Errorf("config check %s exits with %d: %s", file, r.Code, r.Err)
+		}
+	}
+	wantNote("backup/toml", "backup's settings were not checked")
+	w.run("init join network.bundle --config documents/toml" + agreed)
+	w.write("documents/toml", w.read("documents/toml")+"\ndata = 'data'\nstore = 'files'")
+	wantNote("documents/toml", "were not tried")
 
 	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SHARED_CREDENTIALS_FILE"} {
 		t.Setenv(name, "")
@@ -222,8 +234,13 @@ func TestConfigCheckAcceptsTheGuidesFiles(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	w.run("init join network.bundle --data a" + agreed)
 	w.write("node.toml", "data = 'a'\nbackup = 's3://127.0.0.1:9/registry'")
-	w.write("environment", "# AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=secret\n")
-	w.refuses(1, "there are no keys", "config check node.toml")
+	w.must(os.Mkdir("environment", 0o700))
+	w.refuses(1, "environment", "config check node.toml")
+	w.must(os.Remove("environment"))
+	for _, id := range []string{"# AWS_ACCESS_KEY_ID=id", "AWS_ACCESS_KEY_ID=id\nAWS_ACCESS_KEY_ID="} {
+		w.write("environment", "AWS_SECRET_ACCESS_KEY=secret\n"+id)
+		w.refuses(1, "there are no keys", "config check node.toml")
+	}
 	w.write("environment", "LOGS=a=b c=d\nAWS_ACCESS_KEY_ID=\"id\"\r\nAWS_SECRET_ACCESS_KEY=secret")
 	w.twice("config check node.toml")
 }

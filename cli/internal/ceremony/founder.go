@@ -102,6 +102,9 @@ func (f *Founder) addService(name, party, key string) error {
 		return fmt.Errorf(`the service %s is configured for the party %q, not %s: set party in its configuration, `+
 			`remove the .line file beside its key, and repeat "init service"`, name, party, f.Party.Id)
 	}
+	if slices.ContainsFunc(f.Party.Keys, func(k tx.ProvenKey) bool { return k.Person == s.Person }) {
+		return fmt.Errorf("the service %s is listed twice: give its line once", name)
+	}
 	public, err := tx.ParsePublicKey(key)
 	if err != nil {
 		return fmt.Errorf("the key of the service %s: %w", name, err)

@@ -94,6 +94,10 @@ func withoutComments(s string) string {
 // Expand returns an argument, or for @FILE the lines of that file.
 func Expand(argument string) (string, error) {
 	path, isFile := strings.CutPrefix(argument, "@")
+	partOfLine := argument == datadir.LineTag || strings.ContainsAny(argument, "= ")
+	if !isFile && !partOfLine && Exists(argument) {
+		return "", fmt.Errorf("%s is a file: write @%[1]s to read its lines", argument)
+	}
 	if !isFile {
 		return argument, nil
 	}
