@@ -99,7 +99,7 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 	if checked.HasFlags() {
 		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note: the document service's key, ports and stores were not tried")
 	}
-	if c.value("follow")+c.value("private-to") != "" {
+	if c.value("follow")+c.value("to")+c.value("private-to") != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(),
 			`carbonledger: note: the backup's settings were not checked beyond their types: start it, and run "drill restore"`)
 	}
@@ -168,6 +168,10 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	if err := n.CheckFiles(); err != nil {
 		return "", errors.Join(err, unreadable)
 	}
+	if strings.HasPrefix(n.Backup, "s3://") || strings.HasPrefix(n.Archive, "s3://") {
+		fmt.Fprintln(root.ErrOrStderr(),
+			"carbonledger: note: no bucket was contacted, and a service does not get keys that only this shell has")
+	}
 	if protected, _ := datadir.Protected(n.Data); protected { // CheckIdentity reports an unreadable key
 		fmt.Fprintln(root.ErrOrStderr(), "carbonledger: note: the passphrase of the keys was not tried")
 	}
@@ -188,8 +192,8 @@ func loadBucketKeys(path string) error {
 	}
 	variables := map[string]string{} // as in systemd, the last line with a name counts
 	for line := range strings.Lines(string(content)) {
-		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		variables[name] = strings.Trim(value, `"'`)
+		name, value, _ := strings.Cut(line, "=")
+		variables[strings.TrimSpace(name)] = strings.Trim(strings.TrimSpace(value), `"'`)
 	}
 	for name, value := range variables {
 		if strings.HasPrefix(name, "AWS_") && os.Getenv(name) == "" {

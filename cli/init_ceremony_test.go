@@ -215,7 +215,7 @@ func TestCeremonyNoticesSlips(t *testing.T) {
 func TestConfigCheckAcceptsTheGuidesFiles(t *testing.T) {
 	w, agreed := holdCeremony(t)
 	w.run("init join network.bundle --config backup/toml" + agreed)
-	w.write("backup/toml", w.read("backup/toml")+"\nprivate-to = ['copy']\nexport-token-file = 'export.token'")
+	w.write("backup/toml", w.read("backup/toml")+"\nto = ['copy']\nexport-token-file = 'export.token'")
 	w.twice("config check backup/toml")
 	wantNote := func(file, note string) {
 		t.Helper()
@@ -237,10 +237,11 @@ func TestConfigCheckAcceptsTheGuidesFiles(t *testing.T) {
 	w.must(os.Mkdir("environment", 0o700))
 	w.refuses(1, "environment", "config check node.toml")
 	w.must(os.Remove("environment"))
-	for _, id := range []string{"# AWS_ACCESS_KEY_ID=id", "AWS_ACCESS_KEY_ID=id\nAWS_ACCESS_KEY_ID="} {
+	for _, id := range []string{"# AWS_ACCESS_KEY_ID=id", "AWS_ACCESS_KEY_ID=id\nAWS_ACCESS_KEY_ID ="} {
 		w.write("environment", "AWS_SECRET_ACCESS_KEY=secret\n"+id)
 		w.refuses(1, "there are no keys", "config check node.toml")
 	}
 	w.write("environment", "LOGS=a=b c=d\nAWS_ACCESS_KEY_ID=\"id\"\r\nAWS_SECRET_ACCESS_KEY=secret")
 	w.twice("config check node.toml")
+	wantNote("node.toml", "no bucket was contacted")
 }

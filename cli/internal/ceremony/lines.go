@@ -96,7 +96,7 @@ func Expand(argument string) (string, error) {
 	path, isFile := strings.CutPrefix(argument, "@")
 	partOfLine := argument == datadir.LineTag || strings.ContainsAny(argument, "= ")
 	if !isFile && !partOfLine && Exists(argument) {
-		return "", fmt.Errorf("%s is a file: write @%[1]s to read its lines", argument)
+		return "", fmt.Errorf("%s is a file: write @%[1]s to read its lines, or --founder for a founder file", argument)
 	}
 	if !isFile {
 		return argument, nil
