@@ -144,7 +144,7 @@ func (n *network) tradingDay(t *testing.T) {
 
 // checkKeyFiles requires that the TLS keys are the validators' only secret keys on disk. Parties have no files to sign with.
 func (n *network) checkKeyFiles(t *testing.T) {
-	files := must(filepath.Glob(n.Path("*/*.key")))
+	files := append(must(filepath.Glob(n.Path("*/*.key"))), must(filepath.Glob(n.Path("*/log-keys/*.key")))...)
 	for _, file := range files {
 		if keyfile.IsLink(file) == (filepath.Base(file) == "tls.key") {
 			t.Errorf("%s: link %v", file, keyfile.IsLink(file))
