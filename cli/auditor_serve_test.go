@@ -281,13 +281,16 @@ func (b *browser) get(path string) (status int, body string) {
 	return response.StatusCode, string(text)
 }
 
-// crawl follows every link from the home page, and returns the pages by their addresses. All must open, or
-// say where their files are.
+// idleAccount matches 99 % of the thousands of accounts that the CCER demo only opens, whose pages are all alike.
+var idleAccount = regexp.MustCompile(`participant-\d\d(0[1-9]|[1-9]\d)`)
+
+// crawl follows every link from the home page, except to idle accounts, and returns the pages by their addresses.
+// All must open, or say where their files are.
 func (b *browser) crawl() map[string]string {
 	pages, links := map[string]string{}, regexp.MustCompile(`href="`+b.root+`([^"#]*)`)
 	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
 		path := queue[0]
-		if _, seen := pages[path]; seen || path == "exit" || strings.Contains(path, "sort=") {
+		if _, seen := pages[path]; seen || path == "exit" || strings.Contains(path, "sort=") || idleAccount.MatchString(path) {
 			continue
 		}
 		status, body := b.get(path)
