@@ -12,6 +12,7 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/localnet"
 	"carbonledger/tx"
 )
 
@@ -188,7 +189,7 @@ func (d *demo) follow(ctx context.Context, site string, cut bool, began time.Tim
 	missing := 0
 	for _, n := range d.net.At(site) {
 		if err == nil {
-			err = d.net.WaitServing(ctx, n)
+			err = d.awaitReturn(ctx, n)
 		}
 		if err == nil {
 			var m int
@@ -202,6 +203,18 @@ func (d *demo) follow(ctx context.Context, site string, cut bool, began time.Tim
 		d.tell("%s", exit.FirstLine(err))
 	default:
 		d.tell("%s is back: %d of %s transactions are missing there.", site, missing, amount.Grouped(int64(len(d.played))))
+	}
+}
+
+// awaitReturn waits for a restarted validator for as long as it runs. On a slow machine, it can need more than the
+// deadline of a start to catch up.
+func (d *demo) awaitReturn(ctx context.Context, n *localnet.Node) error {
+	for {
+		err := d.net.WaitServing(ctx, n)
+		if err == nil || ctx.Err() != nil || !n.Running() {
+			return err
+		}
+		d.tell("Still waiting: %s", exit.FirstLine(err))
 	}
 }
 

@@ -174,7 +174,7 @@ func (l *Network) WaitServing(ctx context.Context, n *Node) error {
 			return nil
 		case err == nil:
 			last = s.Problem
-		default:
+		case last == "" || ctx.Err() == nil: // the deadline's own error would hide the reason
 			last = err.Error()
 		}
 		select {

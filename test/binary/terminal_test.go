@@ -244,7 +244,7 @@ func TestDemoAtTerminal(t *testing.T) {
 		t.Errorf("%s has power:\n%s", city, screen)
 	}
 	s.press(t, key)
-	s.await(t, city+" is back: 0 of ")
+	s.awaitWithin(t, playTimeout, city+" is back: 0 of ") // its validators may replay the year
 	s.end(t, 0, "demo-2031.html")
 	page, err := os.ReadFile(filepath.Join(s.dir, "demo-2031.html"))
 	if rows := strings.Count(string(page), `<th scope="row">`); err != nil || rows != 21 || !strings.Contains(string(page), "</html>") {
