@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -58,6 +59,7 @@ func TestLost(t *testing.T) {
 // part at first counts further than the directory that it was made of, and is found out
 // all the same; the directory itself may start as often as it likes.
 func TestStartsOfACopy(t *testing.T) {
+	longtest.Sequential(t)
 	begun := func(fs vfs.FS, admitted bool) *memory {
 		t.Helper()
 		log := openLog(t, fs)

@@ -319,6 +319,7 @@ func TestBadSnapshots(t *testing.T) {
 // TestFlippedSnapshot: a byte that changes on the way or on the disk, below
 // Raft's own checksum, makes no other ledger.
 func TestFlippedSnapshot(t *testing.T) {
+	longtest.Sequential(t)
 	h := newHistory(t, 64)
 	good := leaders(t, h, 50).content
 	r, refused := rand.New(rand.NewPCG(3, 3)), 0

@@ -243,6 +243,7 @@ func sameItems(a, b reflect.Value) bool {
 
 // TestSourceIsClosedByDefault reads ranges as a module's query does that forgets about confidentiality.
 func TestSourceIsClosedByDefault(t *testing.T) {
+	longtest.Sequential(t)
 	s := newScript(t)
 	playRules(t, "testdata/rules/emission-filing.txt", func(_ *testing.T, d *datadriven.TestData) string { return s.run(d) })
 	defer s.close()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -107,6 +108,7 @@ func (s *script) comparePast() {
 // TestPast: whatever a crash loses, the past of every height is what that height
 // was; and an instant finds the newest height that is not after it.
 func TestPast(t *testing.T) {
+	longtest.Sequential(t)
 	made, blocks := history(t, 5, 90)
 	r := rand.New(rand.NewPCG(5, 1))
 	fs := vfs.NewCrashableMem()

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -38,6 +39,7 @@ func hashesFile(version uint32) string { return fmt.Sprintf("testdata/version%d-
 // TestGoldenVersions replays what each release from protocol version 2 on made of all data-driven tests, with their
 // refusals, and of a random history. The files never change. TestGolden pins version 1.
 func TestGoldenVersions(t *testing.T) {
+	longtest.Sequential(t)
 	for version := uint32(2); version <= lastReleasedVersion; version++ {
 		packed, err := os.ReadFile(blocksFile(version))
 		noError(t, err)

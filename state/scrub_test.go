@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/state/disk"
 	"carbonledger/state/disk/disktest"
@@ -16,6 +17,7 @@ import (
 // TestScrubOfIndexes: a changed byte of what leads to the log's entries, the entries of
 // a statement and the ends of blocks, is found, with good checksums too.
 func TestScrubOfIndexes(t *testing.T) {
+	longtest.Sequential(t)
 	s, blocks := history(t, 11, 40)
 	s.open()
 	for _, e := range entriesOf(blocks) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -55,6 +56,7 @@ func inName(t testing.TB, d dated, party string) string {
 // for, and one of every block that changed something in its name; what it says was
 // written is what the ledger has; and it has nothing else.
 func TestStatements(t *testing.T) {
+	longtest.Sequential(t)
 	s, blocks := history(t, 11, 120)
 	s.open()
 	defer s.close()

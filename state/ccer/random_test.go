@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"carbonledger/internal/driver"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -164,6 +165,7 @@ func (h *history) check(t *testing.T) {
 }
 
 func TestRandomHistories(t *testing.T) {
+	longtest.Sequential(t)
 	accepted := map[string]int{}
 	for seed := range *seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

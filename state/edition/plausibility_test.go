@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 
@@ -13,6 +14,7 @@ import (
 
 // TestPlausibility runs "PLANT [year=YEAR]" with the changes below it, as plant.edited reads them.
 func TestPlausibility(t *testing.T) {
+	longtest.Sequential(t)
 	byYear := map[int]map[string]plant{}
 	datadriven.RunTest(t, "testdata/plausibility.txt", func(t *testing.T, d *datadriven.TestData) string {
 		year := 2025
@@ -39,6 +41,7 @@ func TestStandstill(t *testing.T) {
 }
 
 func TestCheckRanges(t *testing.T) {
+	longtest.Sequential(t)
 	for name, spoil := range map[string]func(*tx.EditionField, *tx.EditionRule){
 		"no unit":       func(f *tx.EditionField, _ *tx.EditionRule) { f.Unit = " " },
 		"no range":      func(_ *tx.EditionField, r *tx.EditionRule) { r.Id = "other" },

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"carbonledger/internal/emissionsample"
+	"carbonledger/internal/longtest"
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
@@ -23,6 +24,7 @@ var oddValues = []string{
 // Values, flags, refusals and the work at a cut-off are part of the protocol. The digest was recorded with records in
 // maps and numbers in math/big. Only a change of the bundled edition or of the plants may change it.
 func TestOddFilingsGiveTheRecordedResults(t *testing.T) {
+	longtest.Sequential(t)
 	e, r, digest := bundled(t, 2025), rand.New(rand.NewPCG(5, 6)), sha256.New()
 	odd := func() string { return oddValues[r.IntN(len(oddValues))] }
 	all := plants(t, e, 700, 13)

@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/emissionsample"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
@@ -21,6 +22,7 @@ func TestBundledEditionsFitTheLimit(t *testing.T) {
 
 // TestPartsGiveTheWholeResult compares the ledger with a computation of all months from all their values.
 func TestPartsGiveTheWholeResult(t *testing.T) {
+	longtest.Sequential(t)
 	l, works := newLedger(t, 2024_12_02, tx.Steel), plants[1]
 	l.fileYear(2025, []emissionsample.Plant{works})
 	o := &tx.SubmitVerification{Entity: "firm", Year: 2025, File: emissionsample.File("v"), Corrections: []tx.ValueCorrection{

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state/internal/meter"
 )
 
@@ -40,6 +41,7 @@ func randomFormula(r *rand.Rand, class rune, depth int) string {
 // Results, errors and the work at a cut-off are part of the protocol. The digest was recorded with an evaluator that
 // used only math/big.
 func TestRandomFormulasGiveTheRecordedResults(t *testing.T) {
+	longtest.Sequential(t)
 	r, digest := rand.New(rand.NewPCG(3, 4)), sha256.New()
 	integer := func() *big.Int {
 		n := new(big.Int).Lsh(big.NewInt(1), []uint{1, 1, 2, 2, 3, 3, 10, 20, 31, 32, 62, 63, 64, 300}[r.IntN(14)])

@@ -112,6 +112,7 @@ func (l *ledger) voidBid(random *rand.Rand, party string, bid tx.Bid, other *tx.
 // TestSealedAwardsEqualOpenOnes plays the same true bids on a ledger with keepers and on one without. Only the first
 // also gets void bids.
 func TestSealedAwardsEqualOpenOnes(t *testing.T) {
+	longtest.Sequential(t)
 	const days, sessionsADay, bidders = 20, 100, 8
 	for seed := range days {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -308,6 +309,7 @@ func crowdedSealedSession(t testing.TB, bidders int) *ledger {
 }
 
 func TestOpeningResumesAfterEveryPart(t *testing.T) {
+	longtest.Sequential(t)
 	l := crowdedSealedSession(t, 25)
 	l.moveTo(monday.At(14 * 60))
 	l.reveal("s", "registry", "exchange", "bank")

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -21,6 +22,7 @@ var vectorFile = flag.String("vectors", "", "run this file of vectors instead of
 
 // TestVectors plays files of cases as signed transactions. Each file's "about" describes its format.
 func TestVectors(t *testing.T) {
+	longtest.Sequential(t)
 	files, err := filepath.Glob("testdata/*.json")
 	if err != nil {
 		t.Fatal(err)
