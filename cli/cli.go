@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 
 	"carbonledger/cli/access"
@@ -53,7 +54,7 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	ctx, stopSigners := access.WithSigners(ctx)
 	defer stopSigners()
 	started := false
-	root := newRoot(&started)
+	root := rootFor(args, &started)
 	root.SetArgs(args)
 	root.SetIn(in)
 	show := &terminal.Writer{To: out}
@@ -87,11 +88,25 @@ func readsTables(cmd *cobra.Command) bool {
 }
 
 // Commands returns the tree of all commands, for tools that describe it. Use Run to execute one.
-func Commands() *cobra.Command { return newRoot(new(bool)) }
+func Commands() *cobra.Command { return newRoot("", new(bool)) }
 
-func newRoot(started *bool) *cobra.Command {
+// rootFor returns a tree that can execute a command line. Building the flags of every command takes longer than most
+// commands do, so a line that begins with a command's name gets only that one in full.
+func rootFor(args []string, started *bool) *cobra.Command {
+	if len(args) > 0 && args[0] != "config" { // it checks settings against other commands
+		root := newRoot(args[0], started)
+		if slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == args[0] }) {
+			return root
+		}
+	}
+	return newRoot("", started)
+}
+
+// newRoot builds the tree of commands. If only is not empty, other top-level commands can be incomplete or missing.
+func newRoot(only string, started *bool) *cobra.Command {
+	wanted := func(name string) bool { return only == "" || only == name }
 	g := &access.Flags{}
-	c := &configuration{Flags: g}
+	c := &configuration{Flags: g, partialTree: only != ""}
 	root := &cobra.Command{
 		Use:   "carbonledger",
 		Short: "A replicated ledger for a national carbon market",
@@ -119,9 +134,17 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 	f.BoolVar(&c.groupReadableKeys, "group-readable-keys", false,
 		"accept key files that a group of this process can read or write, as on a Kubernetes volume")
 	g.AddFlags(f)
-	root.AddCommand(operation.Commands(g)...)
-	voluntary, _, _ := root.Find([]string{"ccer"})
-	ccer.Complete(voluntary, g)
+	root.AddCommand(operation.CommandsFor(g, only)...)
+	if wanted("ccer") {
+		voluntary, _, _ := root.Find([]string{"ccer"})
+		ccer.Complete(voluntary, g)
+	}
+	if wanted("emission") {
+		root.AddCommand(emission.NewCommand(g))
+	}
+	if wanted("query") {
+		root.AddCommand(query.NewCommand(g))
+	}
 	clock, _, _ := root.Find([]string{"clock"})
 	clock.AddCommand(operator.NewClockConfirmCommand(g))
 	root.AddCommand(
@@ -132,14 +155,13 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 		desk.NewCommand(g),
 		documents.New(g),
 		drill.NewCommand(g),
-		emission.NewCommand(g),
 		keeper.New(g),
 		operation.NewSubmitCommand(g), operation.NewCosignCommandWithPreview(g, emission.Preview(g)),
 		operation.NewInboxCommand(g, emission.Preview(g)),
 		operator.NewInitCommand(g), operator.NewNodeCommand(), operator.NewRecoverCommand(g),
 		operator.NewIntroductionCommand(g), operator.NewDivergeCommand(g), operator.NewSnapshotCommand(g),
 		practice.New(g, run),
-		query.NewCommand(g), query.NewReadsCommand(g),
+		query.NewReadsCommand(g),
 		receipt.NewCommand(g), receipt.NewShowCommand(g), receipt.NewProveCommand(g), receipt.NewStatementCommand(g),
 		status.NewCommand(g), status.NewMembershipCommand(g),
 		web.NewCommand(g),
@@ -147,7 +169,7 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 	)
 	addHelp(root)
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exit.Usage(err) })
-	addRetired(root)
+	addRetired(root, wanted)
 	noteStart(root, started)
 	return root
 }

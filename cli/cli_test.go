@@ -44,8 +44,7 @@ func TestUsageErrors(t *testing.T) {
 // TestHelp: every command says what it does, and every one that does something
 // with arguments or flags of its own shows an example or explains itself.
 func TestHelp(t *testing.T) {
-	started := false
-	root := cli.NewRoot(&started)
+	root := cli.Commands()
 	var walk func(*cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		if cmd.Hidden || cmd.IsAdditionalHelpTopicCommand() || cmd.Name() == "help" || cmd.Name() == "completion" {
@@ -73,8 +72,7 @@ var quoted = regexp.MustCompile(`"[^"$]*"`)
 
 // TestExamplesParse: every flag in an example exists.
 func TestExamplesParse(t *testing.T) {
-	started := false
-	root := cli.NewRoot(&started)
+	root := cli.Commands()
 	var walk func(*cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		for _, line := range strings.Split(strings.ReplaceAll(cmd.Example, "\\\n", ""), "\n") {
@@ -117,7 +115,7 @@ func TestVersion(t *testing.T) {
 // TestPassphraseFlags: whatever may ask for the key's passphrase takes it from a file,
 // which the refusal speaks of.
 func TestPassphraseFlags(t *testing.T) {
-	root := cli.NewRoot(new(bool))
+	root := cli.Commands()
 	for _, name := range []string{"query holdings", "prove holding", "statement", "receipt get", "diverge", "transfer", "cosign", "keys new"} {
 		cmd, _, err := root.Find(strings.Fields(name))
 		if err != nil || cmd.CommandPath() != "carbonledger "+name {

@@ -74,6 +74,9 @@ func variable(flag string) string {
 // configuration is what load found.
 type configuration struct {
 	*access.Flags
+	// partialTree is set if the running command's tree lacks the flags of other commands.
+	partialTree bool
+
 	// path is that of --config.
 	path              string
 	groupReadableKeys bool
@@ -85,7 +88,7 @@ type configuration struct {
 // load fills in the flags that the command line left out, from the environment,
 // then from the configuration file. Its errors name the setting.
 func (c *configuration) load(cmd *cobra.Command) error {
-	file, err := readSettings(cmd.Root(), c.path)
+	file, err := c.readSettings(cmd.Root())
 	if err != nil {
 		return exit.Usage(err)
 	}
@@ -157,8 +160,8 @@ func (s *setting) apply(flags *pflag.FlagSet) error {
 
 // readSettings reads a configuration file: names of flags of any command, and
 // their values. Its error names every line that is wrong.
-func readSettings(root *cobra.Command, path string) (*settings, error) {
-	named := path != ""
+func (c *configuration) readSettings(root *cobra.Command) (*settings, error) {
+	path, named := c.path, c.path != ""
 	if !named {
 		if path, named = os.LookupEnv(configVariable); !named {
 			path = defaultConfig
@@ -182,6 +185,9 @@ func readSettings(root *cobra.Command, path string) (*settings, error) {
 			return nil, fmt.Errorf("configuration: %s:%d: %w%s", path, line, err, tomlfile.Hint(content, line))
 		}
 		return nil, fmt.Errorf("configuration: %s: %w", path, err)
+	}
+	if c.partialTree {
+		root = Commands()
 	}
 	known := map[string]bool{}
 	flagNames(root, known)

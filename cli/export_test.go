@@ -3,5 +3,3 @@ package cli
 // What the tests of commands look at.
 const ConfigVariable = configVariable
 const DefaultConfig = defaultConfig
-
-var NewRoot = newRoot

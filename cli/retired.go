@@ -46,8 +46,11 @@ func (f *retiredFlag) Set(value string) error {
 }
 
 // addRetired adds the flags and commands of earlier releases, hidden.
-func addRetired(root *cobra.Command) {
+func addRetired(root *cobra.Command, wanted func(name string) bool) {
 	find := func(path string) *cobra.Command {
+		if first, _, _ := strings.Cut(path, " "); !wanted(first) {
+			return &cobra.Command{} // it may not have been built, and will not run
+		}
 		cmd, rest, err := root.Find(strings.Fields(path))
 		if err != nil || len(rest) > 0 {
 			panic("cli: no command " + path)

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"sync"
 
 	"carbonledger/cli/sentence"
 )
@@ -55,11 +56,13 @@ const formPrefix = "carbonledger certificate/v"
 //go:embed *.html
 var formFiles embed.FS
 
-var forms = map[int]*template.Template{
-	formV1: parseForm("form_v1.html", "style_v1.html"),
-	formV2: parseForm("form_v2.html", "style_v1.html"),
-	formV3: parseForm("form_v2.html", "style_v1.html"),
-}
+var forms = sync.OnceValue(func() map[int]*template.Template {
+	return map[int]*template.Template{
+		formV1: parseForm("form_v1.html", "style_v1.html"),
+		formV2: parseForm("form_v2.html", "style_v1.html"),
+		formV3: parseForm("form_v2.html", "style_v1.html"),
+	}
+})
 
 func parseForm(files ...string) *template.Template {
 	t := template.Must(template.ParseFS(formFiles, files...))

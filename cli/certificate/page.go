@@ -130,7 +130,7 @@ func (c *Certificate) Page() ([]byte, error) {
 		return nil, err
 	}
 	var b bytes.Buffer
-	if err := forms[form].Execute(&b, v); err != nil {
+	if err := forms()[form].Execute(&b, v); err != nil {
 		return nil, fmt.Errorf("write the certificate: %w", err)
 	}
 	if b.Len() > MaxBytes {
@@ -194,7 +194,7 @@ func certificateReceipt(page []byte) ([]byte, error) {
 	}
 	text := html.UnescapeString(string(inner))
 	var again bytes.Buffer
-	if err := forms[newestForm].ExecuteTemplate(&again, "proof", text); err != nil {
+	if err := forms()[newestForm].ExecuteTemplate(&again, "proof", text); err != nil {
 		return nil, err
 	}
 	if again.String() != proofMark+string(inner)+proofEnd {

@@ -14,13 +14,21 @@ import (
 )
 
 // Commands are the commands that ask the ledger for an operation.
-func Commands(g *access.Flags) []*cobra.Command {
+func Commands(g *access.Flags) []*cobra.Command { return CommandsFor(g, "") }
+
+// CommandsFor is a faster Commands, in which only the top-level command with this name is sure to be complete.
+// With an empty name, all are.
+func CommandsFor(g *access.Flags, name string) []*cobra.Command {
+	wanted := func(line string) bool {
+		first, _, _ := strings.Cut(line, " ")
+		return name == "" || first == name
+	}
 	group := func(use, short string, all ...*cobra.Command) *cobra.Command {
 		cmd := &cobra.Command{Use: use, Short: short}
 		cmd.AddCommand(all...)
 		return cmd
 	}
-	return addTables(addDeclared(g, []*cobra.Command{
+	return addTables(wanted, addDeclared(g, wanted, []*cobra.Command{
 		group("account", "Open, change, restrict, merge and close accounts",
 			newAccountOpenCommand(g), newAccountChangeCommand(g)),
 		group("key", "Add, change, limit, revoke and recover keys of a party", newKeyAddCommand(g), newKeyRevokeCommand(g), newKeyRecoverCommand(g),

@@ -26,9 +26,9 @@ import (
 
 // addDeclared adds the commands of operations whose row in the table of rules says how they
 // are typed. A group that has no command by hand is called after its first one.
-func addDeclared(g *access.Flags, all []*cobra.Command) []*cobra.Command {
+func addDeclared(g *access.Flags, wanted func(line string) bool, all []*cobra.Command) []*cobra.Command {
 	for _, r := range state.Rules() {
-		if r.Command.Use == "" {
+		if r.Command.Use == "" || !wanted(r.Command.Use) {
 			continue
 		}
 		words, cmd := newDeclaredCommand(g, &r)

@@ -35,7 +35,7 @@ var tableKinds = map[string]*bulk.Kind{
 const tableAnnotation = "table"
 
 // addTables gives --table to the commands that take one.
-func addTables(all []*cobra.Command) []*cobra.Command {
+func addTables(wanted func(line string) bool, all []*cobra.Command) []*cobra.Command {
 	find := func(name string) *cobra.Command {
 		cmd := &cobra.Command{}
 		for commands, words := all, strings.Fields(name); len(words) > 0; commands, words = cmd.Commands(), words[1:] {
@@ -44,9 +44,13 @@ func addTables(all []*cobra.Command) []*cobra.Command {
 		return cmd
 	}
 	for name, kind := range tableKinds {
-		addTable(find(name), name, kind)
+		if wanted(name) {
+			addTable(find(name), name, kind)
+		}
 	}
-	addHolidays(find("calendar set"))
+	if wanted("calendar") {
+		addHolidays(find("calendar set"))
+	}
 	return all
 }
 

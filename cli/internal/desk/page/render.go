@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"net/http"
 	"strings"
+	"sync"
 
 	"carbonledger/cli/internal/static"
 )
@@ -51,7 +52,10 @@ var sources embed.FS
 //go:embed static
 var assets embed.FS
 
-var templates = map[Language]*template.Template{Chinese: parse(Chinese), English: parse(English)}
+// templates are parsed on first use, because every command links this package.
+var templates = sync.OnceValue(func() map[Language]*template.Template {
+	return map[Language]*template.Template{Chinese: parse(Chinese), English: parse(English)}
+})
 
 func parse(l Language) *template.Template {
 	t := template.New("page.html")
@@ -85,7 +89,7 @@ func Write(w http.ResponseWriter, status int, frame *Frame, p *Page) {
 		*Frame
 		*Page
 	}{frame, p}
-	if err := templates[frame.Language].Execute(&b, view); err != nil {
+	if err := templates()[frame.Language].Execute(&b, view); err != nil {
 		http.Error(w, "cannot render the page: "+err.Error(), http.StatusInternalServerError)
 		return
 	}
