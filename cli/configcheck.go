@@ -206,7 +206,6 @@ func loadBucketKeys(path string) error {
 // checkValues tries every setting on each command that has the flag: one of
 // them must take it.
 func (c *configuration) checkValues() error {
-	root := Commands() // a tree of its own, so that nothing here takes effect
 	var problems []error
 	for _, s := range c.file.all {
 		var refused []error
@@ -227,7 +226,8 @@ func (c *configuration) checkValues() error {
 				try(sub)
 			}
 		}
-		try(root)
+		// A tree of commands of its own, so that nothing here takes effect.
+		try(Commands())
 		if !taken && len(refused) > 0 {
 			problems = append(problems, fmt.Errorf("configuration: %s:%d: %w", c.file.path, s.line, refused[0]))
 		}
