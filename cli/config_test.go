@@ -126,6 +126,8 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 		"archive = 'http://192.0.2.1'\narchive-token-file = 'token'": "unencrypted",
 		"tls-cert = 'cert.pem'":                                      "belong together",
 		"backup = 'https://192.0.2.1/backup'":                        "neither a directory nor a bucket",
+		"log-level = 'loud'":                                         "use debug, info, warn or error",
+		"log-format = 'xml'":                                         "use text or json",
 		"min-free-disk = 'much'":                                     "min-free-disk",
 	} {
 		file := clitest.TextFile(t, good+settings+"\n")
@@ -134,11 +136,17 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 		clitest.MustFail(t, exit.BadUsage, want, "node", "--config", file)
 	}
 	for settings, want := range map[string]string{
+		good + "p2p-listen = '127.0.0.1:7001'":                    "/ip4/0.0.0.0/tcp/7001",
+		good + "p2p-listen = '/ip4/127.0.0.1/udp/7001'":           "/ip4/0.0.0.0/tcp/7001",
+		good + "introduce = '/none.introduction'":                 "/none.introduction",
 		"data = '/nonexistent'":                                   "/nonexistent is not a validator's data directory",
 		"data = '" + filepath.Join(net, "nodes", "wuhan-1") + "'": "genesis.toml: no such file",
 		good + "tls-cert = '/none.pem'\ntls-key = '/none.pem'\n":  "/none.pem",
 	} {
 		clitest.MustFail(t, exit.Failed, want, "config", "check", clitest.TextFile(t, settings+"\n"))
+	}
+	if r := clitest.Run("config", "check", clitest.TextFile(t, "profile = 'wan'\n")); !strings.Contains(r.Err, "no data directory") {
+		t.Errorf("without a data directory, the check says: %s", r.Err)
 	}
 	t.Setenv("CARBONLEDGER_PROFILE", "moon")
 	clitest.MustFail(t, exit.BadUsage, "use wan or loopback", "config", "check")

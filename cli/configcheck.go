@@ -21,6 +21,7 @@ import (
 	"carbonledger/node/datadir"
 	"carbonledger/tx/limited"
 
+	"github.com/multiformats/go-multiaddr"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
@@ -97,7 +98,8 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 		fmt.Fprintln(cmd.ErrOrStderr(), `carbonledger: note: the signer was not started: test it with "carbonledger keys list", as the user who will run it`)
 	}
 	if checked.HasFlags() {
-		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note: the document service's key, ports and stores were not tried")
+		fmt.Fprintln(cmd.ErrOrStderr(),
+			"carbonledger: note: the document service's ports and stores, and the files that it names, were not tried")
 	}
 	if c.value("follow")+c.value("to")+c.value("private-to") != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(),
@@ -159,9 +161,20 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	if err = errors.Join(err, n.Check()); err != nil {
 		return "", exit.Usage(fmt.Errorf("configuration: %w", err))
 	}
+	if err := checkPeerListeners(n.P2PListen); err != nil {
+		return "", err
+	}
 	n.Signer = c.Signer
 	if n.Data == "" {
+		if c.value("api-listen")+c.value("p2p-listen")+c.value("profile") != "" { // other services share tls-cert and more
+			fmt.Fprintln(root.ErrOrStderr(), "carbonledger: note: no data directory is set, so no validator's files were checked")
+		}
 		return c.Genesis, nil
+	}
+	if file := c.value("introduce"); file != "" {
+		if _, err := genesis.ReadIntroduction(file); err != nil {
+			return "", err
+		}
 	}
 	// Only root can read the unit's environment, and most configurations do not need it.
 	unreadable := loadBucketKeys(filepath.Join(filepath.Dir(c.file.path), "environment"))
@@ -182,6 +195,19 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	}
 	f := d.Founding()
 	return document, n.CheckIdentity(&f)
+}
+
+func checkPeerListeners(addresses []string) error {
+	for _, text := range addresses {
+		address, err := multiaddr.NewMultiaddr(text)
+		if err == nil {
+			_, err = address.ValueForProtocol(multiaddr.P_TCP)
+		}
+		if err != nil {
+			return fmt.Errorf("configuration: p2p-listen %q is not a TCP multiaddr: write it like /ip4/0.0.0.0/tcp/7001", text)
+		}
+	}
+	return nil
 }
 
 // loadBucketKeys sets the unset AWS_ variables from a unit's environment file, if there is one.

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"carbonledger/cli/access"
@@ -27,7 +28,7 @@ import (
 func NewNodeCommand() *cobra.Command {
 	var c node.Config
 	var free, log uint64
-	var level, format string
+	level, format := logLevel{slog.LevelInfo}, logFormat("text")
 	var withStdin bool
 	cmd := &cobra.Command{
 		Use:   "node",
@@ -50,14 +51,11 @@ connections without a restart. If the log's reader stalls or exits, the node dro
 log lines and keeps running.`,
 		Example: `  carbonledger node --data /var/lib/carbonledger/data --api-listen 127.0.0.1:7071 --metrics-listen 127.0.0.1:7081`,
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if err := local.ValidatorsRun(); err != nil {
 				return err
 			}
-			logger, err := newLogger(cmd, level, format)
-			if err != nil {
-				return err
-			}
+			logger := access.AsService(cmd, level.Level, format == "json")
 			if err := c.Check(); err != nil && service.Missing(err) != service.Address {
 				return exit.Usage(err)
 			}
@@ -77,8 +75,8 @@ log lines and keeps running.`,
 	f.Uint64Var(&free, "min-free-disk", 1024, "MiB that must stay free; below it the node refuses writes and does not lead")
 	f.Uint64Var(&log, "max-raft-log", 128, "MiB of Raft log above which the node takes a snapshot and truncates the log")
 	f.String(access.PassphraseFlag, "", "`FILE` with the passphrase of the key files")
-	f.StringVar(&level, "log-level", "info", "debug, info, warn or error")
-	f.StringVar(&format, "log-format", "text", "text or json")
+	f.Var(&level, "log-level", "debug, info, warn or error")
+	f.Var(&format, "log-format", "text or json")
 	f.BoolVar(&c.CheckConservation, "check-conservation", false, "add up every account after every block (slow; for tests)")
 	f.BoolVar(&c.DrillBug, "drill-bug", false, "make a deposit of 666.66 yuan poison its block; refused unless the network has a script clock")
 	f.BoolVar(&withStdin, "stop-with-stdin", false, "stop when standard input ends: for a parent process")
@@ -113,15 +111,31 @@ func AddNodeFlags(f *pflag.FlagSet, c *node.Config) {
 	f.StringVar(&c.PrimarySite, "primary-site", "", "site that should hold the leader when it can")
 }
 
-func newLogger(cmd *cobra.Command, level, format string) (*slog.Logger, error) {
-	var l slog.Level
-	if err := l.UnmarshalText([]byte(level)); err != nil {
-		return nil, exit.Usage(fmt.Errorf("--log-level %q: use debug, info, warn or error", level))
+// logLevel and logFormat are flags that refuse a wrong value when it is set, so that "config check" finds it too.
+type (
+	logLevel  struct{ slog.Level }
+	logFormat string
+)
+
+func (l *logLevel) String() string { return strings.ToLower(l.Level.String()) }
+func (l *logLevel) Type() string   { return "string" }
+
+func (l *logLevel) Set(text string) error {
+	if l.UnmarshalText([]byte(text)) != nil {
+		return errors.New("use debug, info, warn or error")
 	}
-	if format != "text" && format != "json" {
-		return nil, exit.Usage(fmt.Errorf("--log-format %q: use text or json", format))
+	return nil
+}
+
+func (f *logFormat) String() string { return string(*f) }
+func (f *logFormat) Type() string   { return "string" }
+
+func (f *logFormat) Set(text string) error {
+	if text != "text" && text != "json" {
+		return errors.New("use text or json")
 	}
-	return access.AsService(cmd, l, format == "json"), nil
+	*f = logFormat(text)
+	return nil
 }
 
 // runNode runs until a signal, the end of the parent, or a failure.
