@@ -118,6 +118,7 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 	clitest.MustRun(t, "config", "check", clitest.TextFile(t, good))
 	clitest.MustRun(t, "config", "check", clitest.TextFile(t, "profile = 'loopback'\n"))
 	clitest.MustRun(t, "config", "check", clitest.TextFile(t, good+"api-listen = '0.0.0.0:7999'\nmetrics-listen = '0.0.0.0:7998'\n"))
+	clitest.MustRun(t, "config", "check", clitest.TextFile(t, good+"p2p-listen = ['/ip4/0.0.0.0/tcp/7001', '/ip6/::/tcp/7001']\n"))
 	for settings, want := range map[string]string{
 		"profile = 'wam'":                                            "use wan or loopback",
 		"api-listen = 'nonsense'":                                    "--api-listen",
@@ -136,8 +137,8 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 		clitest.MustFail(t, exit.BadUsage, want, "node", "--config", file)
 	}
 	for settings, want := range map[string]string{
-		good + "p2p-listen = '127.0.0.1:7001'":                    "/ip4/0.0.0.0/tcp/7001",
-		good + "p2p-listen = '/ip4/127.0.0.1/udp/7001'":           "/ip4/0.0.0.0/tcp/7001",
+		good + "p2p-listen = '127.0.0.1:7001'":                    "not a TCP address",
+		good + "p2p-listen = '/ip4/127.0.0.1/udp/7001'":           "not a TCP address",
 		good + "introduce = '/none.introduction'":                 "/none.introduction",
 		"data = '/nonexistent'":                                   "/nonexistent is not a validator's data directory",
 		"data = '" + filepath.Join(net, "nodes", "wuhan-1") + "'": "genesis.toml: no such file",

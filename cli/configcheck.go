@@ -21,7 +21,6 @@ import (
 	"carbonledger/node/datadir"
 	"carbonledger/tx/limited"
 
-	"github.com/multiformats/go-multiaddr"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
@@ -161,8 +160,10 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	if err = errors.Join(err, n.Check()); err != nil {
 		return "", exit.Usage(fmt.Errorf("configuration: %w", err))
 	}
-	if err := checkPeerListeners(n.P2PListen); err != nil {
-		return "", err
+	for _, address := range n.P2PListen {
+		if err := genesis.CheckAddress(address); err != nil {
+			return "", fmt.Errorf("configuration: p2p-listen %w", err)
+		}
 	}
 	n.Signer = c.Signer
 	if n.Data == "" {
@@ -195,19 +196,6 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	}
 	f := d.Founding()
 	return document, n.CheckIdentity(&f)
-}
-
-func checkPeerListeners(addresses []string) error {
-	for _, text := range addresses {
-		address, err := multiaddr.NewMultiaddr(text)
-		if err == nil {
-			_, err = address.ValueForProtocol(multiaddr.P_TCP)
-		}
-		if err != nil {
-			return fmt.Errorf("configuration: p2p-listen %q is not a TCP multiaddr: write it like /ip4/0.0.0.0/tcp/7001", text)
-		}
-	}
-	return nil
 }
 
 // loadBucketKeys sets the unset AWS_ variables from a unit's environment file, if there is one.
