@@ -1,16 +1,21 @@
 package cli_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/genesis"
 	"carbonledger/internal/longtest"
+	"carbonledger/internal/voterchain"
+	"carbonledger/tx"
 )
 
 // effective runs config check and returns setting → value and source.
@@ -119,6 +124,8 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 	clitest.MustRun(t, "config", "check", clitest.TextFile(t, "profile = 'loopback'\n"))
 	clitest.MustRun(t, "config", "check", clitest.TextFile(t, good+"api-listen = '0.0.0.0:7999'\nmetrics-listen = '0.0.0.0:7998'\n"))
 	clitest.MustRun(t, "config", "check", clitest.TextFile(t, good+"p2p-listen = ['/ip4/0.0.0.0/tcp/7001', '/ip6/::/tcp/7001']\n"))
+	clitest.MustRun(t, "config", "check",
+		clitest.TextFile(t, good+"p2p-listen = ['/ip4/127.0.0.1/tcp/0', '/ip6zone/lo/ip6/::1/tcp/7001/']\n"))
 	for settings, want := range map[string]string{
 		"profile = 'wam'":                                            "use wan or loopback",
 		"api-listen = 'nonsense'":                                    "--api-listen",
@@ -137,8 +144,9 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 		clitest.MustFail(t, exit.BadUsage, want, "node", "--config", file)
 	}
 	for settings, want := range map[string]string{
-		good + "p2p-listen = '127.0.0.1:7001'":                    "not a TCP address",
-		good + "p2p-listen = '/ip4/127.0.0.1/udp/7001'":           "not a TCP address",
+		good + "p2p-listen = '127.0.0.1:7001'":                    "write it like /ip4/",
+		good + "p2p-listen = '/ip4/127.0.0.1/udp/7001'":           "only TCP",
+		good + "p2p-listen = '/ip6/::ffff:127.0.0.1/tcp/7001'":    "no suitable address",
 		good + "introduce = '/none.introduction'":                 "/none.introduction",
 		"data = '/nonexistent'":                                   "/nonexistent is not a validator's data directory",
 		"data = '" + filepath.Join(net, "nodes", "wuhan-1") + "'": "genesis.toml: no such file",
@@ -149,8 +157,86 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 	if r := clitest.Run("config", "check", clitest.TextFile(t, "profile = 'wan'\n")); !strings.Contains(r.Err, "no data directory") {
 		t.Errorf("without a data directory, the check says: %s", r.Err)
 	}
+	for _, name := range []string{"CARBONLEDGER_LOG_LEVEL", "CARBONLEDGER_LOG_FORMAT", "CARBONLEDGER_MAX_RAFT_LOG"} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv(name, "wrong")
+			clitest.MustFail(t, exit.BadUsage, name, "config", "check", clitest.TextFile(t, good))
+		})
+	}
 	t.Setenv("CARBONLEDGER_PROFILE", "moon")
 	clitest.MustFail(t, exit.BadUsage, "use wan or loopback", "config", "check")
+}
+
+// introducedNode is the only validator of a network. Its configuration names an introduction.
+type introducedNode struct {
+	data, config, introduction string
+	founding                   tx.Founding
+}
+
+func newIntroducedNode(t *testing.T, hasLog bool) introducedNode {
+	t.Helper()
+	net := filepath.Join(t.TempDir(), "net")
+	clitest.MustRun(t, "init", "--all", "1", "--dir", net)
+	text, err := os.ReadFile(filepath.Join(net, "genesis.toml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !hasLog {
+		text = regexp.MustCompile(`(?m)^\[log\]\n(.+\n)*`).ReplaceAll(text, nil)
+	}
+	document := clitest.TextFile(t, string(text))
+	d, err := genesis.Read(document)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := introducedNode{
+		data:         filepath.Join(net, "nodes", "wuhan-1"),
+		introduction: filepath.Join(net, "introduction.toml"),
+		founding:     d.Founding(),
+	}
+	n.config = clitest.TextFile(t, "data = '"+n.data+"'\ngenesis = '"+document+"'\nintroduce = '"+n.introduction+"'\n")
+	return n
+}
+
+// introduce writes an unsigned introduction of the first validators.
+func (n introducedNode) introduce(t *testing.T, network tx.Domain) {
+	t.Helper()
+	introduction := genesis.NewIntroduction(network)
+	introduction.Add(n.founding.Validators)
+	if err := introduction.Write(n.introduction); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestConfigCheckVerifiesTheIntroduction(t *testing.T) {
+	n := newIntroducedNode(t, true)
+	n.introduce(t, tx.Domain{1})
+	clitest.MustFail(t, exit.Failed, "use that of this network", "config", "check", n.config)
+	n.introduce(t, n.founding.Hash)
+	clitest.MustFail(t, exit.Failed, "signed by 0 of the 1", "config", "check", n.config)
+}
+
+// The voters of genesis no longer count once the data directory knows others, with or without a log.
+func TestConfigCheckRefusesAnOutdatedIntroduction(t *testing.T) {
+	for _, hasLog := range []bool{true, false} {
+		n := newIntroducedNode(t, hasLog)
+		n.introduce(t, n.founding.Hash)
+		clitest.MustRun(t, "introduction", "sign", n.introduction, "--data", n.data, "--yes")
+		clitest.MustRun(t, "config", "check", n.config)
+
+		first := voterchain.Beginning(&n.founding, nil)
+		later := first
+		later.Height, later.Size, later.Validators = 5, 6, newIntroducedNode(t, hasLog).founding.Validators
+		origin := cmp.Or(n.founding.LogOrigin, n.founding.Hash.String())
+		roster, err := json.Marshal(voterchain.NewRoster(origin, []voterchain.Period{first, later}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(n.data, "validators.json"), roster, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		clitest.MustFail(t, exit.Failed, "signed by 0 of the 1", "config", "check", n.config)
+	}
 }
 
 // TestConfigCheckDoubtsAStartFarFromNow where time comes from the wall.

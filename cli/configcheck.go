@@ -33,8 +33,9 @@ func newConfigCommand(c *configuration) *cobra.Command {
 		Long: `Check a configuration file: FILE, the one named by --config, or ./carbonledger.toml.
 Prints every effective setting with its source (flag, environment or file), and a
 summary of the genesis document. If the file has settings for "node", also checks
-the form of its addresses, the profile, the lease and the certificate, that the files of the data
-directory belong together, and that a voter has the log's key. It opens no port and decrypts no key.
+its addresses, profile, lease, certificate and introduction, that the files of the data
+directory belong together, and that a voter has the log's key. It decrypts no key, and opens
+no port, so it passes an address that is in use or that belongs to another machine.
 A bucket's keys may be in the file "environment" beside FILE, from which the systemd unit reads them.
 Settings for "documents serve" are checked too, without contacting a store. A tls-cert that is not
 valid now fails the check; from 60 days before its end, it gets a warning.`,
@@ -149,7 +150,8 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 		}
 		own := checked.Lookup(f.Name) == nil
 		if value, ok := os.LookupEnv(variable(f.Name)); ok {
-			is, err = is || own, errors.Join(err, flags.Set(f.Name, value))
+			is = is || own
+			_ = flags.Set(f.Name, value) // checkNodeVariables reports a wrong value
 		} else if s, ok := c.file.find(f.Name); ok {
 			is, err = is || own, errors.Join(err, s.apply(flags))
 		}
@@ -157,13 +159,11 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	if !is {
 		return c.Genesis, nil
 	}
-	if err = errors.Join(err, n.Check()); err != nil {
+	if err = errors.Join(err, checkNodeVariables(), n.Check()); err != nil {
 		return "", exit.Usage(fmt.Errorf("configuration: %w", err))
 	}
-	for _, address := range n.P2PListen {
-		if err := genesis.CheckAddress(address); err != nil {
-			return "", fmt.Errorf("configuration: p2p-listen %w", err)
-		}
+	if err := n.CheckP2PListen(); err != nil {
+		return "", err
 	}
 	n.Signer = c.Signer
 	if n.Data == "" {
@@ -172,11 +172,7 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 		}
 		return c.Genesis, nil
 	}
-	if file := c.value("introduce"); file != "" {
-		if _, err := genesis.ReadIntroduction(file); err != nil {
-			return "", err
-		}
-	}
+	n.Introduce = c.value("introduce")
 	// Only root can read the unit's environment, and most configurations do not need it.
 	unreadable := loadBucketKeys(filepath.Join(filepath.Dir(c.file.path), "environment"))
 	if err := n.CheckFiles(); err != nil {
@@ -196,6 +192,21 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	}
 	f := d.Founding()
 	return document, n.CheckIdentity(&f)
+}
+
+// checkNodeVariables refuses the environment variables whose values "node" would refuse.
+func checkNodeVariables() (err error) {
+	flags := operator.NewNodeCommand().Flags()
+	flags.VisitAll(func(f *pflag.Flag) {
+		value, ok := os.LookupEnv(variable(f.Name))
+		if !ok {
+			return
+		}
+		if refused := flags.Set(f.Name, value); refused != nil {
+			err = errors.Join(err, fmt.Errorf("environment variable %s: %w", variable(f.Name), refused))
+		}
+	})
+	return err
 }
 
 // loadBucketKeys sets the unset AWS_ variables from a unit's environment file, if there is one.

@@ -20,24 +20,38 @@ import (
 	"carbonledger/tx"
 )
 
-// checkLogKey fails if the data directory is that of a voter, as far as its files tell, and lacks the log's current
-// key. Such a node starts, but cannot lead.
-func (c *Config) checkLogKey(f *tx.Founding, self tx.Validator) error {
-	if f.LogOrigin == "" {
-		return nil
-	}
+// rosterOrigin names the network in its rosters: by the log's origin, or by its ID if it has no log.
+func rosterOrigin(f *tx.Founding, r *genesis.Refounding) string {
+	return cmp.Or(r.At(*f).LogOrigin, fmt.Sprintf("%x", networkID(f, r)))
+}
+
+// storedValidators returns the current validators and the log's key, as far as the data directory's files tell.
+func (c *Config) storedValidators(f *tx.Founding) (validators []tx.Validator, logKey []byte, err error) {
 	refounding, err := genesis.ReadRefounding(datadir.RefoundingFile(c.Data), f.Hash)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
+		return nil, nil, err
 	}
 	first := voterchain.Beginning(f, refounding.Operation())
 	validators, key := first.Validators, first.LogKey
 	stored, _ := chainkeeper.Read(c.Data) // a running node restores what is damaged
-	if r := stored.Roster; r != nil && r.Origin == refounding.At(*f).LogOrigin {
+	if r := stored.Roster; r != nil && r.Origin == rosterOrigin(f, refounding) {
 		validators, key = r.Validators, r.Chain.Last().LogKey
 	}
+	return validators, key[:], nil
+}
+
+// checkLogKey fails if the data directory is that of a voter and lacks the log's current key.
+// Such a node starts, but cannot lead.
+func (c *Config) checkLogKey(f *tx.Founding, self tx.Validator) error {
+	if f.LogOrigin == "" {
+		return nil
+	}
+	validators, key, err := c.storedValidators(f)
+	if err != nil {
+		return err
+	}
 	votes := slices.ContainsFunc(validators, func(v tx.Validator) bool { return v.Name == self.Name && v.Voter })
-	if votes && !datadir.HasLogKey(c.Data, key[:]) {
+	if votes && !datadir.HasLogKey(c.Data, key) {
 		return errors.New(warning.NoLogKey(self.Name)[0].String())
 	}
 	return nil
@@ -55,7 +69,7 @@ func (n *Node) openChain(f *tx.Founding) {
 	}
 	n.chain = chainkeeper.New(chainkeeper.Config{
 		Self: n.dir.Validator(), Moved: n.dir.Moved(),
-		Origin: cmp.Or(n.refounding.At(*f).LogOrigin, fmt.Sprintf("%x", n.network(f))),
+		Origin: rosterOrigin(f, n.refounding),
 		HasLog: f.LogOrigin != "", Beginning: voterchain.Beginning(f, n.refounding.Operation()), Refoundings: refoundings,
 		Keys: keys, Dir: n.dir.Path(), Gossip: n.host.Gossip, Logger: n.log,
 	})

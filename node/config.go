@@ -17,6 +17,7 @@ import (
 	"carbonledger/node/datadir"
 	"carbonledger/node/remote"
 	"carbonledger/node/secure"
+	"carbonledger/p2p"
 	"carbonledger/state/disk"
 )
 
@@ -163,6 +164,17 @@ func (c *Config) checkArchive() error {
 	}
 	if u.Scheme == "http" && c.ArchiveTokenFile != "" && !secure.IsLoopback(u.Hostname()) {
 		return fmt.Errorf("node: --archive %s would send the token of --archive-token-file unencrypted: use https://", c.Archive)
+	}
+	return nil
+}
+
+// CheckP2PListen refuses addresses that are malformed or do not resolve. [Start] does not call it, because a name may
+// begin to resolve while the node waits for its keys.
+func (c *Config) CheckP2PListen() error {
+	for _, address := range c.P2PListen {
+		if err := p2p.CheckListen(address); err != nil {
+			return fmt.Errorf("node: --p2p-listen: %w", err)
+		}
 	}
 	return nil
 }

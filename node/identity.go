@@ -4,17 +4,39 @@ import (
 	"errors"
 	"fmt"
 
+	"carbonledger/genesis"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
 )
 
-// CheckIdentity refuses a data directory that lacks a key, or that belongs to another network. It needs no passphrase.
+// CheckIdentity refuses a data directory that lacks a key, that belongs to another network, or whose voters did not
+// sign the introduction. It needs no passphrase.
 func (c *Config) CheckIdentity(f *tx.Founding) error {
 	self, err := datadir.ReadLine(c.Data)
 	if err != nil {
 		return err
 	}
-	return errors.Join(datadir.CheckKeys(c.Data, self), c.checkIdentity(f, self, false), c.checkLogKey(f, self))
+	return errors.Join(datadir.CheckKeys(c.Data, self), c.checkIdentity(f, self, false), c.checkLogKey(f, self),
+		c.checkIntroduction(f))
+}
+
+func (c *Config) checkIntroduction(f *tx.Founding) error {
+	if c.Introduce == "" {
+		return nil
+	}
+	introduction, err := genesis.ReadIntroduction(c.Introduce)
+	if err != nil {
+		return err
+	}
+	trusted, _, err := c.storedValidators(f)
+	if err != nil {
+		return err
+	}
+	if _, err := introduction.Current(f.Hash, trusted); err != nil {
+		return fmt.Errorf("node: --introduce %s: %w; or remove the setting, if this validator has caught up",
+			c.Introduce, err)
+	}
+	return nil
 }
 
 // checkIdentity refuses a data directory that is not the one which genesis

@@ -207,7 +207,7 @@ func (n *Node) openHost(f *tx.Founding) (err error) {
 		listen = []string{n.dir.P2PAddress()}
 	}
 	n.host, err = p2p.New(p2p.Config{
-		Name: n.dir.Name(), Signer: n.nodeKey().Signer(), Listen: listen, Network: n.network(f), Version: state.ProtocolVersion, Logger: n.log,
+		Name: n.dir.Name(), Signer: n.nodeKey().Signer(), Listen: listen, Network: networkID(f, n.refounding), Version: state.ProtocolVersion, Logger: n.log,
 		OnReport: n.hearPeer,
 	})
 	if errors.Is(err, syscall.EADDRINUSE) {

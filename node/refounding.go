@@ -188,10 +188,10 @@ func (n *Node) announce() {
 	n.host.SetNews(n.refounding.Raw, proof)
 }
 
-// network names this one among validators: those from before a refounding cannot open its streams.
-func (n *Node) network(f *tx.Founding) [32]byte {
-	if n.refounding != nil {
-		return n.refounding.ID
+// networkID identifies the network to its peers, so that validators from before a refounding cannot open streams.
+func networkID(f *tx.Founding, r *genesis.Refounding) [32]byte {
+	if r != nil {
+		return r.ID
 	}
 	return f.Hash
 }

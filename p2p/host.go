@@ -28,6 +28,7 @@ import (
 	libp2ptls "github.com/libp2p/go-libp2p/p2p/security/tls"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	"github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
 	"github.com/multiformats/go-multistream"
 )
 
@@ -174,11 +175,38 @@ func (h *Host) open() error {
 	return h.listen()
 }
 
+// CheckListen refuses an address that [Config.Listen] cannot have. It resolves a host name, but opens no port.
+func CheckListen(address string) error {
+	parsed, err := listenAddress(address)
+	if err != nil {
+		return err
+	}
+	family, hostPort, err := manet.DialArgs(parsed)
+	if err == nil {
+		_, err = net.ResolveTCPAddr(family, hostPort)
+	}
+	if err != nil {
+		return fmt.Errorf("p2p: listen on %s: %w: check the address", address, err)
+	}
+	return nil
+}
+
+func listenAddress(text string) (multiaddr.Multiaddr, error) {
+	address, err := multiaddr.NewMultiaddr(text)
+	if err != nil {
+		return nil, fmt.Errorf("p2p: listen on %q: %w: write it like /ip4/0.0.0.0/tcp/7001", text, err)
+	}
+	if address[len(address)-1].Code() != multiaddr.P_TCP {
+		return nil, fmt.Errorf("p2p: listen on %s: only TCP is supported: write it like /ip4/0.0.0.0/tcp/7001", text)
+	}
+	return address, nil
+}
+
 func (h *Host) listen() error {
 	for _, a := range h.config.Listen {
-		address, err := multiaddr.NewMultiaddr(a)
+		address, err := listenAddress(a)
 		if err != nil {
-			return fmt.Errorf("p2p: listen on %q: %w: write it like /ip4/0.0.0.0/tcp/7000", a, err)
+			return err
 		}
 		err = h.swarm.AddListenAddr(address)
 		switch {
@@ -186,8 +214,6 @@ func (h *Host) listen() error {
 			return fmt.Errorf("p2p: listen on %s: %w: another process holds this port (perhaps this node, started twice): stop it or choose another port", a, err)
 		case errors.Is(err, syscall.EADDRNOTAVAIL):
 			return fmt.Errorf("p2p: listen on %s: %w: this machine does not have that address: use one of its own, or /ip4/0.0.0.0/tcp/<port> for all", a, err)
-		case errors.Is(err, swarm.ErrNoTransport):
-			return fmt.Errorf("p2p: listen on %s: %w: only TCP is spoken: write it like /ip4/0.0.0.0/tcp/7000", a, err)
 		case err != nil:
 			return fmt.Errorf("p2p: listen on %s: %w: check the address and the right to open it", a, err)
 		}
