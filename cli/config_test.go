@@ -147,6 +147,7 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 		good + "p2p-listen = '127.0.0.1:7001'":                    "write it like /ip4/",
 		good + "p2p-listen = '/ip4/127.0.0.1/udp/7001'":           "only TCP",
 		good + "p2p-listen = '/ip6/::ffff:127.0.0.1/tcp/7001'":    "no suitable address",
+		good + "drill-bug = true":                                 "needs a practice network",
 		good + "introduce = '/none.introduction'":                 "/none.introduction",
 		"data = '/nonexistent'":                                   "/nonexistent is not a validator's data directory",
 		"data = '" + filepath.Join(net, "nodes", "wuhan-1") + "'": "genesis.toml: no such file",
@@ -165,6 +166,21 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 	}
 	t.Setenv("CARBONLEDGER_PROFILE", "moon")
 	clitest.MustFail(t, exit.BadUsage, "use wan or loopback", "config", "check")
+}
+
+// A wrong passphrase-file gets only a warning, because the systemd unit overrides the setting.
+func TestConfigCheckWarnsOfAnUnusablePassphraseFile(t *testing.T) {
+	net := filepath.Join(t.TempDir(), "net")
+	passphrase := clitest.TextFile(t, "right and long\n")
+	clitest.MustRun(t, "init", "--all", "1", "--dir", net)
+	data, _ := clitest.InitNode(t, "beijing-2", "beijing")
+	settings := "data = '" + data + "'\ngenesis = '" + filepath.Join(net, "genesis.toml") + "'\n"
+	for file, warns := range map[string]bool{passphrase: false, "/none.passphrase": true, clitest.TextFile(t, ""): true} {
+		r := clitest.Run("config", "check", clitest.TextFile(t, settings+"passphrase-file = '"+file+"'\n"))
+		if r.Code != exit.Done || strings.Contains(r.Err, "warning: passphrase-file") != warns {
+			t.Errorf("%s: want a warning: %t; exit code %d: %s", file, warns, r.Code, r.Err)
+		}
+	}
 }
 
 // introducedNode is the only validator of a network. Its configuration names an introduction.
@@ -222,7 +238,9 @@ func TestConfigCheckRefusesAnOutdatedIntroduction(t *testing.T) {
 		n := newIntroducedNode(t, hasLog)
 		n.introduce(t, n.founding.Hash)
 		clitest.MustRun(t, "introduction", "sign", n.introduction, "--data", n.data, "--yes")
-		clitest.MustRun(t, "config", "check", n.config)
+		if r := clitest.Run("config", "check", n.config); r.Code != exit.Done || !strings.Contains(r.Err, "validators.json") {
+			t.Errorf("the check should pass and say which voters it used; exit code %d: %s", r.Code, r.Err)
+		}
 
 		first := voterchain.Beginning(&n.founding, nil)
 		later := first

@@ -8,9 +8,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
+	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/expiry"
 	"carbonledger/cli/operator"
@@ -172,7 +174,11 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 		}
 		return c.Genesis, nil
 	}
-	n.Introduce = c.value("introduce")
+	n.DrillBug, _ = strconv.ParseBool(c.value("drill-bug")) // a wrong value was refused above
+	if n.Introduce = c.value("introduce"); n.Introduce != "" {
+		fmt.Fprintln(root.ErrOrStderr(), "carbonledger: note: the introduction is checked against the voters of validators.json, "+
+			"or else of genesis; if that file was lost or copied, the node's own ledger may list others")
+	}
 	// Only root can read the unit's environment, and most configurations do not need it.
 	unreadable := loadBucketKeys(filepath.Join(filepath.Dir(c.file.path), "environment"))
 	if err := n.CheckFiles(); err != nil {
@@ -184,6 +190,7 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	}
 	if protected, _ := datadir.Protected(n.Data); protected { // CheckIdentity reports an unreadable key
 		fmt.Fprintln(root.ErrOrStderr(), "carbonledger: note: the passphrase of the keys was not tried")
+		warnOfPassphraseFile(root.ErrOrStderr(), c.value(access.PassphraseFlag))
 	}
 	document = cmp.Or(c.Genesis, filepath.Join(n.Data, "genesis.toml"))
 	d, err := genesis.Read(document)
@@ -192,6 +199,18 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 	}
 	f := d.Founding()
 	return document, n.CheckIdentity(&f)
+}
+
+// warnOfPassphraseFile only warns, because the systemd unit overrides the setting with a credential.
+func warnOfPassphraseFile(to io.Writer, path string) {
+	if info, err := os.Stat(path); path == "" || err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+		return // reading would empty a pipe, or wait for a terminal
+	}
+	var cmd cobra.Command
+	cmd.Flags().String(access.PassphraseFlag, path, "")
+	if _, err := access.ReadPassphrase(&cmd, "the keys", false); err != nil {
+		fmt.Fprintf(to, "carbonledger: warning: passphrase-file: %v; the node starts only if its unit gives it another file\n", err)
+	}
 }
 
 // checkNodeVariables refuses the environment variables whose values "node" would refuse.

@@ -11,14 +11,19 @@ import (
 // drillAmount is the deposit that panics with Config.DrillBug.
 const drillAmount tx.Fen = 666_66
 
-// prepareDrill plants the bug of Config.DrillBug. The genesis document fixes the kind of clock, so no setting or
-// transaction can bring the bug onto a real network.
-func (n *Node) prepareDrill(f *tx.Founding) error {
-	if !n.config.DrillBug {
-		return nil
-	}
-	if !f.ScriptClock {
+// checkDrill refuses Config.DrillBug on a real network. The genesis document fixes the kind of clock, so no setting or
+// transaction can bring the bug there.
+func (c *Config) checkDrill(f *tx.Founding) error {
+	if c.DrillBug && !f.ScriptClock {
 		return errors.New(`node: --drill-bug needs a practice network with a script clock: leave it out, or use "init --all 3 --clock script"`)
+	}
+	return nil
+}
+
+// prepareDrill plants the bug of Config.DrillBug.
+func (n *Node) prepareDrill(f *tx.Founding) error {
+	if err := n.config.checkDrill(f); err != nil || !n.config.DrillBug {
+		return err
 	}
 	n.log.Warn("drill: a deposit of 666.66 yuan panics")
 	plantBug()

@@ -10,14 +10,14 @@ import (
 )
 
 // CheckIdentity refuses a data directory that lacks a key, that belongs to another network, or whose voters did not
-// sign the introduction. It needs no passphrase.
+// sign the introduction. It also refuses DrillBug on a real network. It needs no passphrase.
 func (c *Config) CheckIdentity(f *tx.Founding) error {
 	self, err := datadir.ReadLine(c.Data)
 	if err != nil {
 		return err
 	}
 	return errors.Join(datadir.CheckKeys(c.Data, self), c.checkIdentity(f, self, false), c.checkLogKey(f, self),
-		c.checkIntroduction(f))
+		c.checkIntroduction(f), c.checkDrill(f))
 }
 
 func (c *Config) checkIntroduction(f *tx.Founding) error {
