@@ -34,6 +34,17 @@ func effective(t *testing.T, args ...string) map[string][2]string {
 	return all
 }
 
+func TestConfigCheckListsTheVariablesOfANode(t *testing.T) {
+	t.Setenv("CARBONLEDGER_LOG_LEVEL", "debug")
+	t.Setenv("CARBONLEDGER_LOG_FORMAT", "json")
+	got := effective(t, clitest.TextFile(t, "log-level = 'warn'\n"))
+	for name, value := range map[string]string{"log-level": "debug", "log-format": "json"} {
+		if want := [2]string{value, "environment"}; got[name] != want {
+			t.Errorf("%s is %q, want %q", name, got[name], want)
+		}
+	}
+}
+
 func TestFlagBeforeEnvironmentBeforeFile(t *testing.T) {
 	net := filepath.Join(t.TempDir(), "net")
 	clitest.MustRun(t, "init", "--all", "1", "--dir", net)
@@ -228,6 +239,7 @@ func TestConfigCheckVerifiesTheIntroduction(t *testing.T) {
 	n := newIntroducedNode(t, true)
 	n.introduce(t, tx.Domain{1})
 	clitest.MustFail(t, exit.Failed, "use that of this network", "config", "check", n.config)
+	clitest.MustFail(t, exit.Failed, "/none.introduction", "config", "check", n.config, "--introduce", "/none.introduction")
 	n.introduce(t, n.founding.Hash)
 	clitest.MustFail(t, exit.Failed, "signed by 0 of the 1", "config", "check", n.config)
 }

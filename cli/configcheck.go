@@ -80,10 +80,21 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 		note(f.Name, strings.Trim(f.Value.String(), "[]"), from)
 	})
 	for _, s := range c.file.all {
-		if cmd.Root().PersistentFlags().Lookup(s.name) == nil {
+		if cmd.Root().PersistentFlags().Lookup(s.name) != nil {
+			continue
+		}
+		if value, ok := os.LookupEnv(variable(s.name)); ok {
+			note(s.name, value, fromEnvironment)
+		} else {
 			note(s.name, strings.Join(s.values, ","), fromFile)
 		}
 	}
+	operator.NewNodeCommand().Flags().VisitAll(func(f *pflag.Flag) {
+		_, inFile := c.file.find(f.Name)
+		if value, ok := os.LookupEnv(variable(f.Name)); ok && !inFile && cmd.Root().PersistentFlags().Lookup(f.Name) == nil {
+			note(f.Name, value, fromEnvironment)
+		}
+	})
 	r.Add("settings", all)
 	checked, err := c.checkDocuments()
 	if err != nil {
@@ -175,9 +186,10 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 		return c.Genesis, nil
 	}
 	n.DrillBug, _ = strconv.ParseBool(c.value("drill-bug")) // a wrong value was refused above
-	if n.Introduce = c.value("introduce"); n.Introduce != "" {
-		fmt.Fprintln(root.ErrOrStderr(), "carbonledger: note: the introduction is checked against the voters of validators.json, "+
-			"or else of genesis; if that file was lost or copied, the node's own ledger may list others")
+	if n.Introduce = root.Flag("introduce").Value.String(); n.Introduce != "" {
+		fmt.Fprintln(root.ErrOrStderr(), "carbonledger: note: the introduction is checked against the data directory's "+
+			"validators.json, or genesis without one. The node uses its ledger, so if validators.json was lost "+
+			"or comes from another validator, only a start can tell")
 	}
 	// Only root can read the unit's environment, and most configurations do not need it.
 	unreadable := loadBucketKeys(filepath.Join(filepath.Dir(c.file.path), "environment"))
@@ -203,7 +215,10 @@ func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (
 
 // warnOfPassphraseFile only warns, because the systemd unit overrides the setting with a credential.
 func warnOfPassphraseFile(to io.Writer, path string) {
-	if info, err := os.Stat(path); path == "" || err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+	if path == "" {
+		return
+	}
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
 		return // reading would empty a pipe, or wait for a terminal
 	}
 	var cmd cobra.Command
