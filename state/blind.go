@@ -1,8 +1,7 @@
 package state
 
 import (
-	"crypto/sha256"
-
+	"carbonledger/internal/digest"
 	"carbonledger/state/rule"
 	"carbonledger/tx/proof"
 )
@@ -36,7 +35,7 @@ func mixSalt(x *rule.Tx, salt []byte) {
 	}
 	c := x.At(append(x.Key(), rangeSeed))
 	var room [128]byte
-	seed := sha256.Sum256(append(append(append(room[:0], seedTag...), c.Value...), salt...))
+	seed := digest.Sum(append(append(append(room[:0], seedTag...), c.Value...), salt...))
 	x.Set(c, append(x.Room(len(seed))[:0], seed[:]...))
 }
 
@@ -46,9 +45,9 @@ func blind(x *rule.Tx, plain *proof.StateTree) *proof.StateTree {
 	if x.Version < blindedSince {
 		return plain
 	}
-	digest := plain.Digest()
-	b := append(rule.AppendNumbers([]byte(rootSecretTag), int64(x.Height)), digest[:]...)
-	secret := sha256.Sum256(append(b, x.At(append(x.Key(), rangeSeed)).Value...))
+	leaves := plain.Digest()
+	b := append(rule.AppendNumbers([]byte(rootSecretTag), int64(x.Height)), leaves[:]...)
+	secret := digest.Sum(append(b, x.At(append(x.Key(), rangeSeed)).Value...))
 	x.Set(x.At(rule.HeightKey(rangeRootSecret, x.Height)), secret[:])
 	return plain.Blind(secret)
 }

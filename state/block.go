@@ -1,15 +1,13 @@
 package state
 
 import (
-	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
-	"hash"
-	"io"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"carbonledger/internal/bug"
+	"carbonledger/internal/digest"
 	"carbonledger/state/governance"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/outage"
@@ -32,28 +30,19 @@ const hashedAtOnce = 2 << 10
 // after its length as uvarint. For h = 0 the genesis hash stands for hash(h−1)
 // and no bytes for the block.
 func runningHash(previous tx.ID, block []byte, writes []*rule.Cell) tx.ID {
-	h := sha256.New()
-	b := make([]byte, 0, 2*hashedAtOnce)
-	for _, c := range writes {
-		b = proof.AppendPut(append(b, putTag), c.Key, c.Value)
-		if len(b) > hashedAtOnce {
-			b = write(h, b)[:0]
+	puts := digest.Stream(func(write func([]byte)) {
+		b := make([]byte, 0, 2*hashedAtOnce)
+		for _, c := range writes {
+			b = proof.AppendPut(append(b, putTag), c.Key, c.Value)
+			if len(b) > hashedAtOnce {
+				write(b)
+				b = b[:0]
+			}
 		}
-	}
-	write(h, b)
-	puts, raw := h.Sum(nil), sha256.Sum256(block)
-	h.Reset()
-	_, _ = io.WriteString(h, runningTag)
-	write(h, previous[:])
-	write(h, raw[:])
-	write(h, puts)
-	return tx.ID(h.Sum(nil))
-}
-
-// write exists because hash.Hash never fails.
-func write(h hash.Hash, b []byte) []byte {
-	_, _ = h.Write(b)
-	return b
+		write(b)
+	})
+	raw := digest.Sum(block)
+	return digest.Sum([]byte(runningTag), previous[:], raw[:], puts[:])
 }
 
 // work is a block on its way: what came, and what its verification said.

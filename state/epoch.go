@@ -1,17 +1,14 @@
 package state
 
 import (
-	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"iter"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"carbonledger/internal/digest"
 	"carbonledger/internal/readwork"
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
@@ -114,31 +111,6 @@ func takeStateRoot(x *rule.Tx, _ *tx.TakeStateRoot) *tx.Rejection {
 // minuteLength in milliseconds.
 const minuteLength = 60 * 1000
 
-// newestTree is the tree of the newest epoch, and which of its records blocks have written
-// since. A close then reads those alone. Without a tree it reads all: the root is the same.
-type newestTree struct {
-	*proof.StateTree
-	written map[string]struct{}
-}
-
-// wrote notes what a block has written.
-func (t *newestTree) wrote(writes []*rule.Cell) {
-	if t.StateTree == nil {
-		return
-	}
-	for _, c := range writes {
-		if !rule.Chosen(c.Key[0]) {
-			continue
-		}
-		if _, noted := t.written[c.Key]; !noted {
-			t.written[strings.Clone(c.Key)] = struct{}{}
-		}
-	}
-	if len(t.written) > t.Records()/2 { // to read all costs no more
-		*t = newestTree{}
-	}
-}
-
 func endsEpoch(x *rule.Tx) bool { return x.Closed != 0 || x.RootAsked }
 
 // endEpoch writes the root of the state that the block leaves.
@@ -146,31 +118,6 @@ func endEpoch(x *rule.Tx, t *newestTree) {
 	t.update(x)
 	e := Epoch{Day: x.Closed, Records: uint64(t.Records()), Root: blind(x, t.StateTree).Root()}
 	x.Set(x.At(rule.HeightKey(rangeEpoch, x.Height)), e.encode())
-}
-
-// update makes t the tree of the state that x leaves.
-func (t *newestTree) update(x *rule.Tx) {
-	var scanErr, err error
-	if t.wrote(x.Written()); t.StateTree == nil {
-		t.StateTree, err = proof.BuildStateTree(func(yield func([]byte, proof.Hash) bool) {
-			scanErr = eachChosen(x, func(key, value []byte) bool { return yield(key, sha256.Sum256(value)) })
-		})
-	} else {
-		t.StateTree, err = t.With(func(yield func([]byte, proof.Hash) bool) {
-			for _, key := range slices.Sorted(maps.Keys(t.written)) {
-				if !yield([]byte(key), sha256.Sum256(x.At([]byte(key)).Value)) {
-					return
-				}
-			}
-		})
-	}
-	if scanErr != nil {
-		panic(rule.Failure{Err: fmt.Errorf("state: read the epoch: %w", scanErr)})
-	}
-	if err != nil {
-		panic(fmt.Sprintf("state: %v", err))
-	}
-	t.written = map[string]struct{}{}
 }
 
 // stateRoot is the root that a block left, for the record behind it: there a
@@ -186,43 +133,6 @@ func stateRoot(x *rule.Tx, after *position) *tx.StateRoot {
 	}
 	e := decodeEpoch(key[1:], c.Value)
 	return &tx.StateRoot{Height: e.Height, Day: e.Day, Records: e.Records, Root: e.Root[:]}
-}
-
-// eachChosen yields the records of the chosen ranges as the block leaves them, in
-// order of key: those of the store, and what the block wrote in place of them or
-// between them.
-func eachChosen(x *rule.Tx, yield func(key, value []byte) bool) error {
-	written := x.Written()
-	// next yields what the block wrote before a key, and whether also that key.
-	next := func(key []byte) (there, more bool) {
-		for len(written) > 0 && (key == nil || written[0].Key <= string(key)) {
-			c := written[0]
-			written = written[1:]
-			if !rule.Chosen(c.Key[0]) {
-				continue
-			}
-			there = c.Key == string(key)
-			if c.Exists() && !yield([]byte(c.Key), c.Value) {
-				return there, false
-			}
-		}
-		return there, true
-	}
-	for _, r := range rule.ChosenRanges {
-		more := true
-		err := scan(storeOf(x), []byte{r}, func(key, value []byte) bool {
-			var there bool
-			if there, more = next(key); more && !there {
-				more = yield(key, value)
-			}
-			return more
-		})
-		if err != nil || !more {
-			return err
-		}
-	}
-	next(nil)
-	return nil
 }
 
 // Epochs lists epochs above a height, up to a limit.
@@ -356,7 +266,7 @@ func (r *reader) chosen(err *error) iter.Seq2[[]byte, proof.Hash] {
 		for _, of := range rule.ChosenRanges {
 			for key, value := range r.unfiltered().each([]byte{of}, err) {
 				whole = append(append(whole[:0], of), key...)
-				if !yield(whole, sha256.Sum256(value)) {
+				if !yield(whole, digest.Sum(value)) {
 					return
 				}
 			}

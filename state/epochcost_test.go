@@ -42,13 +42,15 @@ func BenchmarkEpoch(b *testing.B) {
 			x := newTx(c, db, rule.Facts{Version: ProtocolVersion})
 			for _, changed := range []int{0, records / 20} {
 				b.Run(fmt.Sprint("changed ", changed), func(b *testing.B) {
-					newest := &newestTree{written: map[string]struct{}{}}
+					newest := new(newestTree)
+					newest.update(x)
 					for b.Loop() {
 						if changed == 0 {
 							*newest = newestTree{} // as after a start
 						}
 						for i := range changed {
-							newest.written[string(rule.KeyOf2(nil, book.RangeHolding, fmt.Sprintf("entity-%d", i*4), "CEA20"))] = struct{}{}
+							key := rule.KeyOf2(nil, book.RangeHolding, fmt.Sprintf("entity-%d", i*4), "CEA20")
+							x.Set(x.At(key), new(book.Holding).Encode(nil))
 						}
 						x.Height++
 						x.Closed = 20240102

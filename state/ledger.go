@@ -276,6 +276,9 @@ func (l *Ledger) Apply(entries []Entry) ([]Applied, error) {
 		if applied[i], l.failed = l.applyOne(todo[i]); l.failed != nil {
 			return applied[:i], l.failed
 		}
+		if l.failed = l.prepareRoot(); l.failed != nil {
+			return applied[:i+1], l.failed
+		}
 	}
 	return applied, nil
 }

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
-	"sort"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -289,7 +289,46 @@ func endOf(height uint64, get func([]byte) ([]byte, error)) (e blockEnd, err err
 
 // blockEnd is endOf for who reads the past, too: ends have none.
 func (r *reader) blockEnd(height uint64) (blockEnd, error) {
-	return endOf(height, func(key []byte) ([]byte, error) { return getFrom(r.store, key) })
+	if e, known := r.ends.get(height); known {
+		return e, nil
+	}
+	e, err := endOf(height, func(key []byte) ([]byte, error) { return getFrom(r.store, key) })
+	if err == nil {
+		r.ends.put(height, e)
+	}
+	return e, err
+}
+
+// blockEnds are those that a view has read: its searches by halving ask for the same ones again and again. A new view
+// reads the store, so that the scrub still finds damage.
+type blockEnds struct {
+	mu       sync.Mutex
+	byHeight map[uint64]blockEnd
+}
+
+// maxBlockEnds bounds the ends that a view keeps.
+const maxBlockEnds = 1 << 14
+
+func (c *blockEnds) get(height uint64) (e blockEnd, known bool) {
+	if c == nil {
+		return e, false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e, known = c.byHeight[height]
+	return e, known
+}
+
+func (c *blockEnds) put(height uint64, e blockEnd) {
+	if c == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.byHeight == nil || len(c.byHeight) == maxBlockEnds {
+		c.byHeight = map[uint64]blockEnd{}
+	}
+	c.byHeight[height] = e
 }
 
 // LogSize is how many entries the log has. Every block ends at one.
@@ -359,15 +398,11 @@ func (v *View) EndsBlock(size uint64) (err error) {
 	}
 	// Every block ends above the one before. Entries are not asked: they may be
 	// in an archive.
-	height := sort.Search(int(v.at.height), func(h int) bool {
-		end, readErr := v.SizeAt(uint64(h))
-		err = errors.Join(err, readErr)
-		return end >= size
-	})
+	height, err := v.blockOf(size-1, v.at.height)
 	if err != nil {
 		return err
 	}
-	if end, err := v.SizeAt(uint64(height)); err != nil || end != size {
+	if end, err := v.SizeAt(height); err != nil || end != size {
 		return fmt.Errorf("state: size %d is not where block %d ends", size, height)
 	}
 	return nil

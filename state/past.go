@@ -17,6 +17,15 @@ var ErrNoHeight = errors.New("state: the ledger has no block of that height or t
 // version is what a record was after the block of a height, and the block that left it so; ok is
 // false where it did not exist. stored is the record as the store has it now.
 func (r *reader) version(key, stored []byte, height uint64) (value []byte, at uint64, ok bool, err error) {
+	if value, at, ok, err = r.stamped(key, stored, height); ok && key[0] == rangeStatement {
+		at, err = r.blockOf(at, height)
+	}
+	return value, at, ok && err == nil, err
+}
+
+// stamped is version with the stamp of the history's node, which for a statement is an index of the log. That spares
+// the search for its block.
+func (r *reader) stamped(key, stored []byte, height uint64) (value []byte, stamp uint64, ok bool, err error) {
 	if !rule.Versioned(key[0]) {
 		panic(fmt.Sprintf("state: the past of %x is not kept", key))
 	}
@@ -40,9 +49,9 @@ func (r *reader) version(key, stored []byte, height uint64) (value []byte, at ui
 	return n.payload, n.stamp, true, nil
 }
 
-// statementAt is version for the record of a statement: its last entry up to the height says
+// statementAt is stamped for the record of a statement: its last entry up to the height says
 // how many there were, and the head.
-func (r *reader) statementAt(trail rule.Trail, height uint64) (value []byte, at uint64, ok bool, err error) {
+func (r *reader) statementAt(trail rule.Trail, height uint64) (value []byte, index uint64, ok bool, err error) {
 	end, err := r.blockEnd(height)
 	if err != nil {
 		return nil, 0, false, err
@@ -51,12 +60,17 @@ func (r *reader) statementAt(trail rule.Trail, height uint64) (value []byte, at 
 	if err != nil || !ok {
 		return nil, 0, false, err
 	}
-	at = uint64(sort.Search(int(height), func(h int) bool {
+	return append(binary.BigEndian.AppendUint64(nil, n.number()), n.payload[:hashBytes]...), n.stamp, true, nil
+}
+
+// blockOf returns the height of the block that has an entry of the log, or highest if no lower one has it.
+func (r *reader) blockOf(index, highest uint64) (height uint64, err error) {
+	height = uint64(sort.Search(int(highest), func(h int) bool {
 		e, readErr := r.blockEnd(uint64(h))
 		err = errors.Join(err, readErr)
-		return readErr != nil || e.size > n.stamp
+		return readErr != nil || e.size > index
 	}))
-	return append(binary.BigEndian.AppendUint64(nil, n.number()), n.payload[:hashBytes]...), at, err == nil, err
+	return height, err
 }
 
 // Past is what a block left: accounts, holdings, money and validators as they were
@@ -76,7 +90,7 @@ func (v *View) At(height uint64) (*Past, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Past{reader{store: v.store, past: true, height: height, whose: v.whose}, end}, nil
+	return &Past{reader{store: v.store, past: true, height: height, whose: v.whose, ends: v.ends}, end}, nil
 }
 
 // Height of the block that left it.

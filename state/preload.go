@@ -23,8 +23,8 @@ func (l *Ledger) preload() (err error) {
 	if err != nil {
 		return err
 	}
-	if l.now.facts.OpenDay != 0 { // its close takes a state root
-		l.newest.update(l.x)
+	if err := l.prepareRoot(); err != nil {
+		return err
 	}
 	return l.db.Preload(prefixes)
 }

@@ -25,6 +25,8 @@ type reader struct {
 	whose func(party string) bool
 	// instruments is the addition of AlsoInstruments, nil for none.
 	instruments func(instrument string) bool
+	// ends may be nil.
+	ends *blockEnds
 }
 
 // get reads a copy of a record, nil where there is none.
@@ -34,7 +36,7 @@ func (r *reader) get(key []byte) ([]byte, error) {
 		return nil, err
 	}
 	if r.past {
-		value, _, _, err := r.version(key, stored, r.height)
+		value, _, _, err := r.stamped(key, stored, r.height)
 		return value, err
 	}
 	value, _ := rule.Split(key[0], stored)
@@ -96,7 +98,7 @@ func (r *reader) walk(prefix, from []byte, stopped func(last []byte), err *error
 			last = append(last[:0], key...)
 			value, exists := current(key, stored)
 			if r.past { // a record whose past is kept leaves its key, so every key of the past is among today's
-				if value, _, exists, failed = r.version(key, stored, r.height); failed != nil {
+				if value, _, exists, failed = r.stamped(key, stored, r.height); failed != nil {
 					return false
 				}
 			}

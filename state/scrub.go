@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -148,17 +147,14 @@ func (w *writtenBlock) add(e *proof.StatementEntry) error {
 		if err := w.check(); err != nil {
 			return err
 		}
-		var failed error
-		w.height += 1 + uint64(sort.Search(int(w.v.at.height-w.height), func(i int) bool {
-			size, err := w.v.SizeAt(w.height + 1 + uint64(i))
-			failed = errors.Join(failed, err)
-			return err != nil || size > e.Index
-		}))
-		size, err := w.v.SizeAt(min(w.height, w.v.at.height))
-		if failed = errors.Join(failed, err); failed != nil {
-			return failed
+		height, err := w.v.blockOf(e.Index, w.v.at.height)
+		if err != nil {
+			return err
 		}
-		w.size = size
+		w.height = height
+		if w.size, err = w.v.SizeAt(height); err != nil {
+			return err
+		}
 	}
 	puts, err := proof.DecodePuts(e.Puts)
 	if err != nil {
@@ -185,7 +181,7 @@ func (w *writtenBlock) check() error {
 		if err != nil {
 			return err
 		}
-		version, _, _, err := w.v.version(p.Key, stored, w.height)
+		version, _, _, err := w.v.stamped(p.Key, stored, w.height)
 		if err != nil {
 			return err
 		}
@@ -205,7 +201,7 @@ func (v *View) CheckState(rest Rest) (err error) {
 	for _, r := range rule.ChosenRanges {
 		err := scanStored(v.store, []byte{r}, []byte{r}, func(key, stored []byte) bool {
 			value, _ := rule.Split(r, stored)
-			last, _, _, err := v.version(key, stored, v.at.height)
+			last, _, _, err := v.stamped(key, stored, v.at.height)
 			if err == nil && !bytes.Equal(last, value) {
 				err = fmt.Errorf("state: the record %x is not the one that was written last", key)
 			}

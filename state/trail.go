@@ -84,10 +84,10 @@ const (
 )
 
 func readNode(store taped, place uint64) (n node, err error) {
-	damaged := fmt.Errorf("state: the history at %d: %w", place, disk.ErrDamaged)
+	damaged := func() error { return fmt.Errorf("state: the history at %d: %w", place, disk.ErrDamaged) }
 	tape := store.Tape(tapeHistory)
 	if place >= tape.Written() {
-		return n, damaged
+		return n, damaged()
 	}
 	b := make([]byte, min(nodeBytes, tape.Written()-place))
 	if err := tape.Read(b, place); err != nil {
@@ -95,15 +95,15 @@ func readNode(store taped, place uint64) (n node, err error) {
 	}
 	stamp, used := binary.Uvarint(b)
 	if used <= 0 {
-		return n, damaged
+		return n, damaged()
 	}
 	before, rest, err := rule.ReadTrail(b[used:])
 	if err != nil {
-		return n, damaged
+		return n, damaged()
 	}
 	length, used := binary.Uvarint(rest)
 	if used <= 0 || length > maxNode {
-		return n, damaged
+		return n, damaged()
 	}
 	if err := spend(store, priceTapeRead, int(length)); err != nil {
 		return n, err
@@ -112,14 +112,14 @@ func readNode(store taped, place uint64) (n node, err error) {
 	if most := min(uint64(start)+length+length/8+1+4, tape.Written()-place); most > uint64(len(b)) {
 		more := make([]byte, most-uint64(len(b)))
 		if err := tape.Read(more, place+uint64(len(b))); err != nil {
-			return n, errors.Join(damaged, err)
+			return n, errors.Join(damaged(), err)
 		}
 		b = append(b, more...)
 	}
 	payload, rest := unpack(b[start:], int(length))
 	end := len(b) - len(rest)
 	if len(rest) < 4 || crc32.Checksum(b[:end], castagnoli) != binary.BigEndian.Uint32(rest) {
-		return n, damaged
+		return n, damaged()
 	}
 	return node{stamp, before, payload, place + uint64(end) + 4}, nil
 }

@@ -70,7 +70,7 @@ func (l *Ledger) LogView() (*View, error) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return &View{reader: reader{store: l.db}, ledger: l, at: l.now, archive: archive}, nil
+	return &View{reader: reader{store: l.db, ends: new(blockEnds)}, ledger: l, at: l.now, archive: archive}, nil
 }
 
 // Source lets a module's queries read the view.

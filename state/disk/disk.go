@@ -54,6 +54,7 @@ type Options struct {
 	BufferBytes int
 	// FilteredRanges are first bytes of keys. A buffered store keeps a Bloom filter of each such range in memory, which
 	// answers most reads of absent keys. Open reads their keys; a range with more than 2^20 gets no filter.
+	// If there are any, the other ranges that are small at Open share one more filter.
 	FilteredRanges []byte
 	// Indexed gives the store an index (Mark, Find), which takes the keys from 0xfd on.
 	Indexed bool
@@ -200,8 +201,8 @@ func (d *DB) open(o Options) error {
 		// Replicas write the same bytes: with the same bound they would all drain at once.
 		unwritten := max(1, o.BufferBytes/16)
 		d.buffer = &buffer{mostUnwritten: unwritten/2 + rand.IntN(unwritten), mostKept: o.BufferBytes}
-		for _, r := range o.FilteredRanges {
-			if d.buffer.tables[r].filter, err = readFilter(d.db, r, filterKeys); err != nil {
+		if len(o.FilteredRanges) > 0 {
+			if err := d.buffer.readFilters(d.db, o.FilteredRanges); err != nil {
 				return errors.Join(err, d.db.Close(), d.eachTape((*Tape).close))
 			}
 		}

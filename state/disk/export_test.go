@@ -17,8 +17,11 @@ func (d *DB) Buffered() (bytes, evicted int) {
 
 // GetsFilter reports whether Open would build a range's filter, if it read no more keys than limit.
 func (d *DB) GetsFilter(r byte, limit int) (bool, error) {
-	f, err := readFilter(d.db, r, limit)
-	return f != nil, err
+	i, err := d.db.NewIter(nil)
+	if err != nil {
+		return false, err
+	}
+	return new(keyFilter).addRange(i, r, limit), i.Close()
 }
 
 // AwaitDrain waits for the end of a background drain.

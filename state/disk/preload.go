@@ -40,20 +40,40 @@ func (f *keyFilter) excludes(hash uint64) bool {
 	return *word&bits != bits
 }
 
-// readFilter builds the filter of a range. It returns nil if the range has more than limit keys.
-func readFilter(db *pebble.DB, r byte, limit int) (*keyFilter, error) {
+// sharedFilterKeys is the most that Open reads of a range that has no filter of its own.
+const sharedFilterKeys = 1 << 10
+
+// readFilters gives each of the own ranges a filter, and all others one to share. A range with too many keys gets none.
+func (b *buffer) readFilters(db *pebble.DB, own []byte) error {
 	i, err := db.NewIter(nil)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	f := new(keyFilter)
+	shared := new(keyFilter)
+	for r := range byte(rangePage) {
+		f, limit := shared, sharedFilterKeys
+		if slices.Contains(own, r) {
+			f, limit = new(keyFilter), filterKeys
+		}
+		if f.addRange(i, r, limit) {
+			b.tables[r].filter = f
+		}
+		if i.Error() != nil { // the next seek would clear it
+			break
+		}
+	}
+	return i.Close()
+}
+
+// addRange adds the keys of a range, and reports whether it has at most limit.
+func (f *keyFilter) addRange(i *pebble.Iterator, r byte, limit int) bool {
 	for ok := i.SeekGE([]byte{r}); ok && i.Key()[0] == r; ok = i.Next() {
 		if limit--; limit < 0 {
-			return nil, i.Close()
+			return false
 		}
 		f.add(hashOf(i.Key()))
 	}
-	return f, i.Close()
+	return true
 }
 
 // Preload reads the records that begin with one of the prefixes into the cache of a buffered store, until it is full.

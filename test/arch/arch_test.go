@@ -34,14 +34,15 @@ var mayImport = map[string][]string{
 	"tx/durable":                   {},
 	"tx/limited":                   {},
 	"tx/keyfile":                   {"tx", "tx/durable"},
-	"tx/proof":                     {"tx", "internal/voterchain", "internal/extractpage"},
+	"tx/proof":                     {"tx", "internal/voterchain", "internal/extractpage", "internal/digest"},
+	"internal/digest":              {}, // part of the protocol
 	"internal/extractpage":         {},
 	"internal/envelope":            {"tx"}, // part of the protocol
 	"internal/voterchain":          {"tx"}, // part of the protocol
 	"node/internal/chainkeeper":    {"state", "tx/..."},
 	"tx/quorum":                    {},
 	"state/disk":                   {},
-	"state": {"tx", "tx/proof", "state/...", "internal/voterchain", "internal/bug",
+	"state": {"tx", "tx/proof", "state/...", "internal/voterchain", "internal/bug", "internal/digest",
 		"internal/readwork", "internal/protection", "internal/correcting", "internal/bilingual", "internal/previewing"},
 	"state/rule": {"tx", "tx/proof", "state/internal/meter",
 		"state/internal/change", "state/internal/effect", "state/internal/wayout"},

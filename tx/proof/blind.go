@@ -5,9 +5,11 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"errors"
-	"hash"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"carbonledger/internal/digest"
 )
 
 // A balance has few possible values, so its plain leaf hash can be reversed by trying them all. From protocol
@@ -22,49 +24,31 @@ const commitmentTag = "\x00blinded\x00"
 // it as an unknown field.
 const proofOpening protowire.Number = 15
 
-// blinding is what a blinded tree needs to open its commitments.
-type blinding struct {
-	secret Hash
-	plain  []Hash // leaves of the plain tree
-}
-
 // Blind returns the tree over commitments to t's records. The salt of a record is HMAC-SHA-256(secret, key).
 // Use a new secret for each root, or two proofs show which other records changed between them.
 func (t *StateTree) Blind(secret Hash) *StateTree {
-	plain := t.plainLeaves()
-	leaves, mac := make([]Hash, len(plain)), hmac.New(sha256.New, secret[:])
-	var salt, value []byte
-	for i, key := range t.keys {
-		salt = appendSalt(salt[:0], mac, key)
-		value = appendCommitment(value[:0], Hash(salt), plain[i])
-		leaves[i] = recordHash(key, sha256.Sum256(value))
-	}
-	return &StateTree{keys: t.keys, levels: new(StateTree).above(leaves), blinding: &blinding{secret, plain}}
+	return &StateTree{keys: t.keys, plain: t.plain, secret: &secret}
+}
+
+// blind sets leaves to the blinded ones of these keys and plain leaves. Each step hashes the results of the one before.
+func (h *treeHasher) blind(leaves []Hash, keys [][]byte, plain []Hash) {
+	h.salts.Each(leaves, func(b []byte, i int) []byte { return append(b, keys[i]...) })
+	h.batch.Each(leaves, func(b []byte, i int) []byte { return append(append(b, leaves[i][:]...), plain[i][:]...) })
+	h.batch.Each(leaves, func(b []byte, i int) []byte { return append(append(b, commitmentTag...), leaves[i][:]...) })
+	h.batch.Each(leaves, func(b []byte, i int) []byte { return appendLeaf(b, keys[i], &leaves[i]) })
 }
 
 // Digest is the SHA-256 of all plain leaves. Unlike the root, it cannot be computed from a proof.
 func (t *StateTree) Digest() Hash {
-	h, leaves := sha256.New(), t.plainLeaves()
-	for i := range leaves {
-		_, _ = h.Write(leaves[i][:])
-	}
-	return Hash(h.Sum(nil))
-}
-
-func (t *StateTree) plainLeaves() []Hash {
-	switch {
-	case t.blinding != nil:
-		return t.blinding.plain
-	case len(t.levels) == 0:
-		return nil
-	}
-	return t.levels[0]
-}
-
-func appendSalt(b []byte, mac hash.Hash, key []byte) []byte {
-	mac.Reset()
-	_, _ = mac.Write(key)
-	return mac.Sum(b)
+	return digest.Stream(func(write func([]byte)) {
+		b := make([]byte, subtreeLeaves*sha256.Size)
+		for leaves := range slices.Chunk(t.plain, subtreeLeaves) {
+			for i := range leaves {
+				*(*Hash)(b[i*sha256.Size:]) = leaves[i]
+			}
+			write(b[:len(leaves)*sha256.Size])
+		}
+	})
 }
 
 // appendCommitment appends commitmentTag ‖ SHA-256(salt ‖ plain leaf hash).
@@ -77,8 +61,10 @@ func appendCommitment(b []byte, salt, leaf Hash) []byte {
 }
 
 // commit replaces the value of e by its commitment, and keeps the opening.
-func (b *blinding) commit(e *existence) {
-	salt := appendSalt(nil, hmac.New(sha256.New, b.secret[:]), e.key)
+func (e *existence) commit(secret Hash) {
+	mac := hmac.New(sha256.New, secret[:])
+	_, _ = mac.Write(e.key)
+	salt := mac.Sum(nil)
 	commitment := appendCommitment(nil, Hash(salt), e.leaf())
 	e.opening, e.value = append(salt, e.value...), commitment
 }

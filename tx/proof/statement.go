@@ -1,9 +1,10 @@
 package proof
 
 import (
-	"crypto/sha256"
 	"encoding/binary"
 	"errors"
+
+	"carbonledger/internal/digest"
 )
 
 // statementTag begins what a statement's head hashes.
@@ -25,10 +26,10 @@ func StatementHead(head Hash, entries ...StatementEntry) Hash {
 	b := make([]byte, 0, len(statementTag)+8+3*len(head))
 	for i := range entries {
 		e := &entries[i]
-		puts := sha256.Sum256(e.Puts)
+		puts := digest.Sum(e.Puts)
 		b = append(append(b[:0], statementTag...), head[:]...)
 		b = append(binary.BigEndian.AppendUint64(b, e.Index), e.Leaf[:]...)
-		head = sha256.Sum256(append(b, puts[:]...))
+		head = digest.Sum(append(b, puts[:]...))
 	}
 	return head
 }

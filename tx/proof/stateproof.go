@@ -3,13 +3,10 @@ package proof
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"iter"
 	"slices"
 
-	"github.com/transparency-dev/merkle/rfc6962"
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
@@ -46,115 +43,6 @@ const (
 	// and 32 bytes, which follow.
 	leftSibling = "\x08\x01\x12\x21\x01"
 )
-
-// hashOfNothing is the root of an empty tree (RFC 6962, 2.1), and no record's
-// value hash.
-var hashOfNothing = sha256.Sum256(nil)
-
-// StateTree is the RFC 6962 tree over the records of a state in order of their
-// keys. The data of a leaf is uvarint(len(key)) ‖ key ‖ 0x20 ‖ SHA-256(value),
-// so that the root is one of ICS-23's TendermintSpec as well. A tree never
-// changes: goroutines may share it.
-type StateTree struct {
-	keys   [][]byte
-	levels [][]Hash // from the leaves to the root
-	// blinding is nil in a plain tree.
-	blinding *blinding
-}
-
-// BuildStateTree makes a tree of each record's key and the SHA-256 of its value.
-// It copies the keys. An error names the first key that does not come after the
-// one before it, and the first record without a key or a value: ICS-23 has no
-// proof for those.
-func BuildStateTree(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
-	return new(StateTree).With(records)
-}
-
-// With is the tree once these records are added or have these values. It is the one that
-// BuildStateTree makes of all records, for the work of those that changed. It is never blinded.
-func (t *StateTree) With(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
-	old := t.plainLeaves()
-	keys, leaves := make([][]byte, 0, len(t.keys)), make([]Hash, 0, len(old))
-	at, last := 0, []byte(nil) // of t, up to at, all stands in keys
-	for key, valueHash := range records {
-		switch {
-		case len(key) == 0:
-			return nil, fmt.Errorf("state tree: record %d has no key", len(keys))
-		case valueHash == hashOfNothing:
-			return nil, fmt.Errorf("state tree: record %x has no value", key)
-		case bytes.Compare(last, key) >= 0:
-			return nil, fmt.Errorf("state tree: record %x comes after %x", key, last)
-		}
-		before, there := slices.BinarySearchFunc(t.keys[at:], key, bytes.Compare)
-		before += at
-		keys, leaves = append(keys, t.keys[at:before]...), append(leaves, old[at:before]...)
-		if at = before; there {
-			at++
-		}
-		last = bytes.Clone(key)
-		keys, leaves = append(keys, last), append(leaves, recordHash(key, valueHash))
-	}
-	keys, leaves = append(keys, t.keys[at:]...), append(leaves, old[at:]...)
-	return &StateTree{keys: keys, levels: t.above(leaves)}, nil
-}
-
-// above makes all levels over these leaves, with the nodes of t where both nodes below are the same.
-func (t *StateTree) above(level []Hash) [][]Hash {
-	levels := [][]Hash{level}
-	for n := 0; len(level) > 1; n++ {
-		var old, oldParents []Hash
-		if n+1 < len(t.levels) {
-			old, oldParents = t.levels[n], t.levels[n+1]
-		}
-		level = parents(level, old, oldParents)
-		levels = append(levels, level)
-	}
-	return levels
-}
-
-// parents is the level above: a node without a sibling rises as it is, which
-// splits every subtree at the largest power of two below its size.
-func parents(level, old, oldParents []Hash) []Hash {
-	above := make([]Hash, (len(level)+1)/2)
-	for i := range above {
-		switch l := 2 * i; {
-		case l+1 == len(level):
-			above[i] = level[l]
-		case l+1 < len(old) && level[l] == old[l] && level[l+1] == old[l+1]:
-			above[i] = oldParents[i]
-		default:
-			above[i] = nodeHash(level[l], level[l+1])
-		}
-	}
-	return above
-}
-
-func recordHash(key []byte, valueHash Hash) Hash {
-	data := make([]byte, 0, binary.MaxVarintLen64+len(key)+1+sha256.Size)
-	data = binary.AppendUvarint(data, uint64(len(key)))
-	data = append(append(data, key...), sha256.Size)
-	return LeafHash(append(data, valueHash[:]...))
-}
-
-// nodeHash is SHA-256(0x01 ‖ left ‖ right), RFC 6962 section 2.1. A close asks for thousands.
-func nodeHash(left, right Hash) Hash {
-	var b [1 + 2*sha256.Size]byte
-	b[0] = rfc6962.RFC6962NodeHashPrefix
-	copy(b[1:], left[:])
-	copy(b[1+sha256.Size:], right[:])
-	return sha256.Sum256(b[:])
-}
-
-// Records is how many the tree has.
-func (t *StateTree) Records() int { return len(t.keys) }
-
-// Root of the tree; SHA-256 of nothing where it has no records.
-func (t *StateTree) Root() Hash {
-	if len(t.keys) == 0 {
-		return hashOfNothing
-	}
-	return t.levels[len(t.levels)-1][0]
-}
 
 // Prove encodes the proof that a record with this key exists, or that none does,
 // as a cosmos.ics23.v1.CommitmentProof. It asks value for what is stored under a
@@ -196,18 +84,13 @@ func (t *StateTree) existence(at int, value func([]byte) ([]byte, error)) (*exis
 	if err != nil {
 		return nil, fmt.Errorf("state proof: read %x: %w", key, err)
 	}
-	e := &existence{key: key, value: v}
-	if t.blinding != nil {
-		t.blinding.commit(e)
+	leaf, path := t.path(at)
+	e := &existence{key: key, value: v, path: path}
+	if t.secret != nil {
+		e.commit(*t.secret)
 	}
-	if e.leaf() != t.levels[0][at] {
+	if e.leaf() != leaf {
 		return nil, fmt.Errorf("state proof: the value of %x is not the one in the tree", key)
-	}
-	for _, level := range t.levels {
-		if beside := at ^ 1; beside < len(level) {
-			e.path = append(e.path, sibling{hash: level[beside], left: beside < at})
-		}
-		at /= 2
 	}
 	return e, nil
 }

@@ -9,7 +9,6 @@ import (
 	"iter"
 	"maps"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -440,7 +439,7 @@ func TestStateTreeWith(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !reflect.DeepEqual(tree.levels, whole.levels) || !slices.EqualFunc(tree.keys, whole.keys, bytes.Equal) {
+		if tree.Root() != whole.Root() || !slices.EqualFunc(tree.keys, whole.keys, bytes.Equal) {
 			t.Fatalf("after step %d the root is %x, of all records %x", step, tree.Root(), whole.Root())
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"github.com/transparency-dev/merkle/compact"
 	"github.com/transparency-dev/merkle/proof"
 	"github.com/transparency-dev/merkle/rfc6962"
+
+	"carbonledger/internal/digest"
 )
 
 // Hash is a node of a tree: SHA-256.
@@ -20,12 +22,7 @@ var factory = compact.RangeFactory{Hash: func(left, right []byte) []byte {
 
 // LeafHash is SHA-256(0x00 ‖ data), RFC 6962 section 2.1.
 func LeafHash(data []byte) Hash {
-	var leaf Hash
-	h := sha256.New()
-	_, _ = h.Write([]byte{rfc6962.RFC6962LeafHashPrefix})
-	_, _ = h.Write(data)
-	h.Sum(leaf[:0])
-	return leaf
+	return digest.Sum([]byte{rfc6962.RFC6962LeafHashPrefix}, data)
 }
 
 // TileHeight is how many levels of the tree a tile holds, and TileWidth how many
