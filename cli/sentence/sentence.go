@@ -102,6 +102,11 @@ func (w Wording) later(op *tx.Operation) string {
 
 // Briefly is Describe in one line. A trade says between whom, an order whose it is.
 func (w Wording) Briefly(op *tx.Operation, party string) string {
+	if o := op.GetFileEvidence(); o != nil && len(o.Readings) > 1 { // they stand on later lines, and take long to describe
+		brief := *o
+		brief.Readings = o.Readings[:1]
+		op = &tx.Operation{Operation: &tx.Operation_FileEvidence{FileEvidence: &brief}}
+	}
 	lines := w.Describe(op, party)
 	switch {
 	case op.GetRecordTrade() != nil:

@@ -2,6 +2,7 @@ package export
 
 import (
 	"reflect"
+	"slices"
 	"strconv"
 
 	"carbonledger/tx"
@@ -10,63 +11,123 @@ import (
 // ordinal numbers things: nobody adds it up, and it has no separators.
 type ordinal int64
 
-// cellsOf returns a row's values in the order of its columns. A nil pointer is an empty cell, and an *int32 is a date.
-func cellsOf(r row) []any {
-	return appendCells(nil, reflect.ValueOf(r))
+// cell is a value of a row. Texts and decimals are in text, all other kinds in number.
+type cell struct {
+	kind   cellKind
+	text   string
+	number int64
 }
 
-func appendCells(cells []any, r reflect.Value) []any {
-	for i := range r.NumField() {
-		field := r.Field(i)
+type cellKind int
+
+const (
+	emptyCell cellKind = iota
+	textCell
+	boolCell
+	decimalCell
+	countCell
+	ordinalCell
+	fenCell
+	dayCell
+	instantCell
+)
+
+// cellKinds has the types of columns. A pointer to one is an optional column. An int32 is a date: see dateOf.
+var cellKinds = map[reflect.Type]cellKind{
+	reflect.TypeFor[string]():     textCell,
+	reflect.TypeFor[bool]():       boolCell,
+	reflect.TypeFor[float64]():    decimalCell,
+	reflect.TypeFor[int64]():      countCell,
+	reflect.TypeFor[tx.Tonnes]():  countCell,
+	reflect.TypeFor[ordinal]():    ordinalCell,
+	reflect.TypeFor[tx.Fen]():     fenCell,
+	reflect.TypeFor[int32]():      dayCell,
+	reflect.TypeFor[tx.Instant](): instantCell,
+}
+
+// String is the cell as CSV shows it.
+func (c cell) String() string {
+	switch c.kind {
+	case textCell:
+		return Plain(c.text)
+	case boolCell:
+		return strconv.FormatBool(c.number != 0)
+	case countCell, ordinalCell:
+		return strconv.FormatInt(c.number, 10)
+	case fenCell: // in yuan
+		return tx.Fen(c.number).String()
+	case dayCell:
+		return tx.Day(c.number).String()
+	case instantCell:
+		return tx.Instant(c.number).String()
+	default:
+		return c.text
+	}
+}
+
+// cellReader reads rows of one type.
+type cellReader[R row] struct {
+	// paths and kinds are those of the columns' fields.
+	paths [][]int
+	kinds []cellKind
+	cells []cell
+}
+
+func newCellReader[R row]() *cellReader[R] {
+	r := new(cellReader[R])
+	r.addColumns(reflect.TypeFor[R](), nil)
+	return r
+}
+
+func (r *cellReader[R]) addColumns(of reflect.Type, above []int) {
+	for field := range of.Fields() {
+		t, path := field.Type, slices.Concat(above, field.Index)
+		if t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
 		switch {
-		case field.Kind() == reflect.Struct: // embedded
-			cells = appendCells(cells, field)
-		case !field.CanInterface():
-		case field.Kind() == reflect.Pointer && field.IsNil():
-			cells = append(cells, nil)
-		case field.Type() == reflect.TypeFor[*int32]():
-			cells = append(cells, dayOf(int32(field.Elem().Int())))
+		case field.Type.Kind() == reflect.Struct: // embedded
+			r.addColumns(t, path)
+		case !field.IsExported():
+		case cellKinds[t] == emptyCell:
+			panic("export: no kind of cell for " + t.String())
 		default:
-			cells = append(cells, reflect.Indirect(field).Interface())
+			r.paths, r.kinds = append(r.paths, path), append(r.kinds, cellKinds[t])
 		}
 	}
-	return cells
 }
 
-// texts are cells as CSV shows them. A cell is nil, a string, a bool, a number, or an
-// ordinal, tx.Tonnes, tx.Fen, tx.Day or tx.Instant: whoever writes it knows its form by
-// its type.
-func texts(cells []any) []string {
-	all := make([]string, len(cells))
-	for i, v := range cells {
-		switch v := v.(type) {
-		case nil:
-		case string:
-			all[i] = Plain(v)
-		case bool:
-			all[i] = strconv.FormatBool(v)
-		case int64:
-			all[i] = strconv.FormatInt(v, 10)
-		case float64:
-			all[i] = strconv.FormatFloat(v, 'f', -1, 64)
-		case ordinal:
-			all[i] = strconv.FormatInt(int64(v), 10)
-		case tx.Tonnes:
-			all[i] = v.String()
-		case tx.Fen: // in yuan
-			all[i] = v.String()
-		case tx.Day:
-			if v != 0 {
-				all[i] = v.String()
-			}
-		case tx.Instant:
-			all[i] = v.String()
-		default:
-			panic("export: a cell of an unknown type")
-		}
+// of returns a row's cells in the order of its columns. The next call overwrites them.
+func (r *cellReader[R]) of(row *R) []cell {
+	fields := reflect.ValueOf(row).Elem()
+	r.cells = r.cells[:0]
+	for i, path := range r.paths {
+		r.cells = append(r.cells, cellOf(r.kinds[i], reflect.Indirect(fields.FieldByIndex(path))))
 	}
-	return all
+	return r.cells
 }
+
+func cellOf(kind cellKind, v reflect.Value) cell {
+	c := cell{kind: kind}
+	switch {
+	case !v.IsValid(): // a nil pointer
+		c.kind = emptyCell
+	case kind == textCell:
+		c.text = v.String()
+	case kind == decimalCell:
+		c.text = strconv.FormatFloat(v.Float(), 'f', -1, 64)
+	case kind == dayCell:
+		c.number = int64(dayOf(int32(v.Int())))
+	case kind != boolCell:
+		c.number = v.Int()
+	case v.Bool():
+		c.number = 1
+	}
+	return c
+}
+
+// hour in milliseconds.
+const hour = 3_600_000
 
 // dateOf is a day as Parquet counts it, from 1970-01-01 on and without a time zone;
 // nil for none.
@@ -74,7 +135,6 @@ func dateOf(d tx.Day) *int32 {
 	if d == 0 {
 		return nil
 	}
-	const hour = 3_600_000
 	days := int32((d.Start() + 8*hour) / (24 * hour))
 	return &days
 }

@@ -215,7 +215,10 @@ func (e *export) evidence() error {
 		return e.eachEnrolment(func(n *tx.Enrolment) error {
 			return list[tx.Evidence](func(after string, limit int) ([]tx.Evidence, int, string, error) {
 				return e.v.Evidence(n.Year, n.Entity, "", 0, after, limit)
-			}).each(func(month *tx.Evidence) error { return takeMonth(month, take) })
+			}).each(func(month *tx.Evidence) error {
+				e.advance(1)
+				return takeMonth(month, take)
+			})
 		})
 	})
 }

@@ -24,10 +24,12 @@ type Options struct {
 	Seed   string
 	// Words says what an operation of a party asks for; nil for tables without words.
 	Words func(o *tx.Operation, party string) string
-	// Compared produces the table "files", and is called twice; nil for no such table.
+	// Compared produces the table "files"; nil for no such table.
 	Compared func(take func(ComparedFile) error) error
 	// Progress is told how many of a table's rows are written; nil for silence.
 	Progress func(table string, done, of uint64)
+	// Overall is told how much of the whole export is done, and which table it is at; nil for silence.
+	Overall func(table string, done, of uint64)
 }
 
 // workbookName is the file with all tables.
@@ -74,9 +76,6 @@ func Write(ctx context.Context, v *state.View, dir string, o Options) (r Result,
 	e.sampledTrades = sampler[trade]{table: "trades", seed: o.Seed, size: o.Sample}
 	e.sampledTransactions = sampler[transaction]{table: "transactions", seed: o.Seed, size: o.Sample}
 	defer func() {
-		if e.book != nil {
-			err = errors.Join(err, e.book.close())
-		}
 		if err != nil {
 			r, err = Result{}, fmt.Errorf("export: %w", errors.Join(err, e.discard()))
 		}
@@ -121,6 +120,7 @@ type export struct {
 	sampledTrades       sampler[trade]
 	sampledTransactions sampler[transaction]
 	tables              []Table
+	progress            progress
 }
 
 // begin reads what all tables need, and opens the workbook.
@@ -134,6 +134,9 @@ func (e *export) begin() (err error) {
 	if err := e.readParties(); err != nil {
 		return err
 	}
+	if err := e.planProgress(); err != nil {
+		return err
+	}
 	err = e.readHistory()
 	if err != nil || !e.o.Excel {
 		return err
@@ -142,8 +145,8 @@ func (e *export) begin() (err error) {
 	if err != nil {
 		return err
 	}
-	e.book, err = newWorkbook(p, e.dir, e.v.Head().Time)
-	return err
+	e.book = newWorkbook(p, e.v.Head().Time)
+	return nil
 }
 
 // prepare makes the directory, and refuses one that holds anything: it may be an

@@ -315,8 +315,13 @@ func TestFiles(t *testing.T) {
 		}
 		told[table] = done
 	}
+	var overall []float64
+	o.Overall = func(_ string, done, of uint64) { overall = append(overall, float64(done)/float64(of)) }
 	wrote, err := export.Write(t.Context(), v, dir, o)
 	must(t, err)
+	if n := len(overall); n == 0 || !slices.IsSorted(overall) || overall[n-1] < 0.75 || overall[n-1] >= 1 {
+		t.Errorf("the whole export's progress is %v", overall)
+	}
 	_, again := write(t, v)
 	if !slices.Equal(wrote.Files, again.Files) {
 		t.Errorf("%v\nare not %v", again.Files, wrote.Files)

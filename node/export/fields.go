@@ -1,11 +1,16 @@
 package export
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
+	"strconv"
 	"strings"
+	"sync"
 
 	"carbonledger/tx"
 )
@@ -13,16 +18,26 @@ import (
 // fieldsJSON shows all fields of a message under their names in the schema. Amounts have their unit in the name, and
 // yuan are strings, because readers of JSON round long numbers. Empty texts, lists and dates are left out.
 func fieldsJSON(message reflect.Value) (string, error) {
-	var text strings.Builder
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false)
-	err := encoder.Encode(jsonObject(message))
-	return strings.TrimSuffix(text.String(), "\n"), err
+	w := jsonWriter{b: make([]byte, 0, 512)}
+	w.object(message)
+	return string(w.b), w.err
 }
 
-func jsonObject(message reflect.Value) map[string]any {
-	object := map[string]any{}
-	for field, value := range message.Fields() {
+// jsonField is a member of a message's object.
+type jsonField struct {
+	name  string
+	index int
+}
+
+// jsonFields caches the members of each type of message, in order of name.
+var jsonFields sync.Map
+
+func jsonFieldsOf(message reflect.Type) []jsonField {
+	if known, ok := jsonFields.Load(message); ok {
+		return known.([]jsonField)
+	}
+	var all []jsonField
+	for field := range message.Fields() {
 		_, name, _ := strings.Cut(field.Tag.Get("protobuf"), ",name=")
 		name, _, _ = strings.Cut(name, ",")
 		if field.Type == reflect.TypeFor[tx.Fen]() {
@@ -30,60 +45,109 @@ func jsonObject(message reflect.Value) map[string]any {
 		} else if field.Type == reflect.TypeFor[tx.Tonnes]() && !strings.Contains(name, "tonnes") {
 			name += "_tonnes"
 		}
-		v := jsonValue(value)
-		if v != nil {
-			object[name] = v
-		}
+		all = append(all, jsonField{name, field.Index[0]})
 	}
-	// Show the messages that are stored as bytes. Bytes that are no valid message stay hexadecimal.
-	switch m := message.Interface().(type) {
-	case tx.SignedOrder:
-		body, ok := m.Read()
-		if ok {
-			object["body"] = jsonObject(reflect.ValueOf(body))
-		}
-	case tx.BringForwardPage:
-		page, ok := tx.DecodeOpeningPage(m.Page)
-		if ok {
-			object["page"] = jsonObject(reflect.ValueOf(*page))
-		}
-	}
-	return object
+	slices.SortFunc(all, func(a, b jsonField) int { return strings.Compare(a.name, b.name) })
+	jsonFields.Store(message, all)
+	return all
 }
 
-// jsonValue returns nil for a value that is left out.
-func jsonValue(v reflect.Value) any {
-	switch v.Interface().(type) {
-	case string, tx.Day, tx.Instant:
-		if v.IsZero() {
-			return nil
+// jsonWriter encodes messages without building maps of them, which took a tenth of an export's time.
+type jsonWriter struct {
+	b   []byte
+	err error
+}
+
+func (w *jsonWriter) object(message reflect.Value) {
+	w.b = append(w.b, '{')
+	empty := len(w.b)
+	for _, field := range jsonFieldsOf(message.Type()) {
+		v := decodedField(message, field)
+		if leftOut(v) {
+			continue
+		}
+		if len(w.b) > empty {
+			w.b = append(w.b, ',')
+		}
+		w.text(field.name)
+		w.b = append(w.b, ':')
+		w.value(v)
+	}
+	w.b = append(w.b, '}')
+}
+
+// decodedField returns a field, or the message that is stored in it as bytes. Bytes that are no valid message stay bytes.
+func decodedField(message reflect.Value, field jsonField) reflect.Value {
+	v := message.Field(field.index)
+	switch {
+	case field.name == "body" && message.Type() == reflect.TypeFor[tx.SignedOrder]():
+		order := message.Interface().(tx.SignedOrder)
+		if body, ok := order.Read(); ok {
+			return reflect.ValueOf(body)
+		}
+	case field.name == "page" && message.Type() == reflect.TypeFor[tx.BringForwardPage]():
+		if page, ok := tx.DecodeOpeningPage(v.Bytes()); ok {
+			return reflect.ValueOf(page)
 		}
 	}
-	if v.Kind() == reflect.Slice && v.Len() == 0 || v.Kind() == reflect.Pointer && v.IsNil() {
-		return nil
+	return v
+}
+
+func leftOut(v reflect.Value) bool {
+	switch v.Type() {
+	case reflect.TypeFor[string](), reflect.TypeFor[tx.Day](), reflect.TypeFor[tx.Instant]():
+		return v.IsZero()
+	}
+	return v.Kind() == reflect.Slice && v.Len() == 0 || v.Kind() == reflect.Pointer && v.IsNil()
+}
+
+func (w *jsonWriter) value(v reflect.Value) {
+	if leftOut(v) { // an item of a list
+		w.b = append(w.b, "null"...)
+		return
 	}
 	v = reflect.Indirect(v)
-	switch value := v.Interface().(type) {
-	case tx.Tonnes, tx.Year:
-		return v.Int()
-	case []byte:
-		return hex.EncodeToString(value)
-	case tx.Operation:
-		return map[string]any{"operation": value.Name(), "fields": jsonObject(messageOf(&value))}
-	case fmt.Stringer: // money, dates, keys and enumerations
-		return value.String()
-	}
-	switch v.Kind() {
-	case reflect.Struct:
-		return jsonObject(v)
-	case reflect.Slice:
-		items := make([]any, v.Len())
-		for i := range items {
-			items[i] = jsonValue(v.Index(i))
+	switch t := v.Type(); {
+	case t == reflect.TypeFor[string]():
+		w.text(v.String())
+	case t == reflect.TypeFor[tx.Tonnes](), t == reflect.TypeFor[tx.Year]():
+		w.b = strconv.AppendInt(w.b, v.Int(), 10)
+	case t == reflect.TypeFor[[]byte]():
+		w.b = append(hex.AppendEncode(append(w.b, '"'), v.Bytes()), '"')
+	case t == reflect.TypeFor[tx.Operation]():
+		o := v.Interface().(tx.Operation)
+		w.b = append(w.b, `{"fields":`...)
+		w.object(messageOf(&o))
+		w.b = append(w.b, `,"operation":"`+o.Name()+`"}`...)
+	case t.Implements(reflect.TypeFor[fmt.Stringer]()): // money, dates, keys and enumerations
+		w.text(v.Interface().(fmt.Stringer).String())
+	case v.Kind() == reflect.Struct:
+		w.object(v)
+	case v.Kind() == reflect.Slice:
+		for i := range v.Len() {
+			w.b = append(w.b, "[,"[min(i, 1)])
+			w.value(v.Index(i))
 		}
-		return items
+		w.b = append(w.b, ']')
+	default:
+		w.encode(v.Interface())
 	}
-	return v.Interface()
+}
+
+func (w *jsonWriter) text(s string) {
+	if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || r == '"' || r == '\\' }) {
+		w.encode(s)
+		return
+	}
+	w.b = append(append(append(w.b, '"'), s...), '"')
+}
+
+func (w *jsonWriter) encode(value any) {
+	b := bytes.NewBuffer(w.b)
+	encoder := json.NewEncoder(b)
+	encoder.SetEscapeHTML(false)
+	w.err = cmp.Or(w.err, encoder.Encode(value))
+	w.b = bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }
 
 // messageOf returns the struct of an operation's message, such as a tx.Deposit.

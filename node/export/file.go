@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/parquet-go/parquet-go"
 )
@@ -20,7 +21,9 @@ type part struct {
 	File
 	path string // where it is now
 	f    *os.File
-	sum  hash.Hash
+	// buffer gathers small writes for f and sum.
+	buffer *bufio.Writer
+	sum    hash.Hash
 }
 
 func (e *export) create(name string) (*part, error) {
@@ -30,18 +33,18 @@ func (e *export) create(name string) (*part, error) {
 		return nil, err
 	}
 	p := &part{File: File{Name: name}, path: path, f: f, sum: sha256.New()}
+	p.buffer = bufio.NewWriterSize(io.MultiWriter(f, p.sum), 64<<10)
 	e.parts = append(e.parts, p)
 	return p, nil
 }
 
-func (p *part) Write(b []byte) (int, error) {
-	n, err := p.f.Write(b)
-	p.sum.Write(b[:n])
-	return n, err
-}
+func (p *part) Write(b []byte) (int, error) { return p.buffer.Write(b) }
 
 // complete puts the content on disk.
 func (p *part) complete(rows uint64) error {
+	if err := p.buffer.Flush(); err != nil {
+		return err
+	}
 	p.Rows, p.SHA256 = rows, hex.EncodeToString(p.sum.Sum(nil))
 	if err := p.f.Sync(); err != nil {
 		return err
@@ -94,23 +97,28 @@ const mark = "\ufeff"
 // csvSink writes RFC 4180: UTF-8 behind a byte order mark, a header, lines that end in
 // CRLF, cells in quotes where they need them. Texts are as Plain has them.
 type csvSink[R row] struct {
-	w    *csv.Writer
-	rows uint64
+	w     *csv.Writer
+	cells *cellReader[R]
+	rows  uint64
 }
 
 func newCSV[R row](to io.Writer) (*csvSink[R], error) {
-	buffered := bufio.NewWriterSize(to, 64<<10) // which csv.Writer takes as its own
-	if _, err := buffered.WriteString(mark); err != nil {
+	if _, err := io.WriteString(to, mark); err != nil {
 		return nil, err
 	}
-	s := &csvSink[R]{w: csv.NewWriter(buffered)}
+	s := &csvSink[R]{w: csv.NewWriter(to), cells: newCellReader[R]()}
 	s.w.UseCRLF = true
 	return s, s.w.Write(columns[R]())
 }
 
 func (s *csvSink[R]) write(rows []R) error {
-	for _, r := range rows {
-		if err := s.w.Write(texts(cellsOf(r))); err != nil {
+	var texts []string
+	for i := range rows {
+		texts = texts[:0]
+		for _, c := range s.cells.of(&rows[i]) {
+			texts = append(texts, c.String())
+		}
+		if err := s.w.Write(texts); err != nil {
 			return err
 		}
 		s.rows++
@@ -133,7 +141,7 @@ const formulas = "=+-@＝＋－＠\t\r\n"
 // with an apostrophe has one too many, and any other is the text itself. Numbers
 // stay as they are.
 func Plain(text string) string {
-	if strings.HasPrefix(text, "'") || strings.IndexAny(text, formulas) == 0 {
+	if first, _ := utf8.DecodeRuneInString(text); first == '\'' || strings.ContainsRune(formulas, first) {
 		return "'" + text
 	}
 	return text

@@ -3,13 +3,14 @@ package export
 import (
 	"bytes"
 	"encoding/csv"
-	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
-	"unicode/utf8"
+	"unicode/utf16"
 
+	"carbonledger/node/export/internal/xlsx"
 	"carbonledger/tx"
 
 	"github.com/parquet-go/parquet-go"
@@ -126,10 +127,7 @@ func TestLongTable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, err := newWorkbook(p, e.dir, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := newWorkbook(p, 0)
 	w.most = 3 // the header and two rows
 	s := newSheets[account](w, "money")
 	for i := range 5 {
@@ -140,7 +138,7 @@ func TestLongTable(t *testing.T) {
 	if n, err := s.end(); n != 5 || err != nil {
 		t.Fatal(n, err)
 	}
-	if err := errors.Join(w.complete(), w.close()); err != nil {
+	if err := w.complete(); err != nil {
 		t.Fatal(err)
 	}
 	f, err := excelize.OpenFile(p.path)
@@ -164,19 +162,21 @@ func TestLongTable(t *testing.T) {
 
 // TestHardCells: what a spreadsheet cannot hold as it is says so, or is a text.
 func TestHardCells(t *testing.T) {
-	for _, c := range []struct {
-		of   any
-		want any
-	}{
-		{tx.Fen(999_999_999_999_999), 9_999_999_999_999.99}, {tx.Fen(1_234_567_890_123_456), "12345678901234.56"}, {tx.Fen(-5), -0.05},
-		{"=HYPERLINK(1)", "'=HYPERLINK(1)"}, {tx.Day(0), nil},
+	for of, want := range map[cell]xlsx.Cell{
+		{kind: fenCell, number: 999_999_999_999_999}:                  {Style: xlsx.Money, Value: "9999999999999.99"},
+		{kind: fenCell, number: 1_234_567_890_123_456}:                {Style: xlsx.Text, Value: "12345678901234.56"},
+		{kind: fenCell, number: -5}:                                   {Style: xlsx.Money, Value: "-0.05"},
+		{kind: textCell, text: "=HYPERLINK(1)"}:                       {Style: xlsx.Text, Value: "'=HYPERLINK(1)"},
+		cellOf(dayCell, reflect.Indirect(reflect.ValueOf(dateOf(0)))): {},
 	} {
-		if got, _, _ := value(c.of); got != c.want {
-			t.Errorf("%v is %v, want %v", c.of, got, c.want)
+		if got := of.inSheet(); got != want {
+			t.Errorf("%v is %v, want %v", of, got, want)
 		}
 	}
-	got, _, _ := value(strings.Repeat("湖", excelize.TotalCellChars+1))
-	if s := got.(string); utf8.RuneCountInString(s) > excelize.TotalCellChars || !strings.HasSuffix(s, "(CSV has all)") {
-		t.Errorf("a long text ends in %q", s[len(s)-30:])
+	for _, long := range []string{strings.Repeat("湖", excelize.TotalCellChars+1), strings.Repeat("𠀀", 20_000)} {
+		s := cell{kind: textCell, text: long}.inSheet().Value
+		if len(utf16.Encode([]rune(s))) > excelize.TotalCellChars || !strings.HasSuffix(s, "(CSV has all)") {
+			t.Errorf("a long text ends in %q", s[len(s)-30:])
+		}
 	}
 }

@@ -63,6 +63,8 @@ func (e *export) noteOperation(r *tx.Receipt, o *tx.Operation) error {
 		e.history.outside[day] = append(e.history.outside[day], outsideTrade{block, r.Height})
 	case *tx.CloseDay:
 		e.history.recorded[o.Day] = math.MaxInt32
+	case *tx.FileEvidence:
+		e.progress.of++
 	case *tx.StateTotals:
 		e.statements = append(e.statements, dayStatement{r, o})
 	case *tx.ChangeAccount:

@@ -42,7 +42,12 @@ type movementRow struct {
 func (e *export) movements() error {
 	return writeTable(e, "movements", uncounted, func(take func(movementRow) error) error {
 		parties := slices.Sorted(maps.Keys(e.named))
-		return movements.Each(e.v, parties, false, func(m tx.Movement) error { return take(movementRowOf(&m)) })
+		start, share := e.progress.done, e.v.Head().Transactions
+		return movements.Each(e.v, parties, false, func(m tx.Movement) error {
+			before, _ := slices.BinarySearch(parties, m.Account)
+			e.advance(max(e.progress.done, start+share*uint64(before)/uint64(len(parties))) - e.progress.done)
+			return take(movementRowOf(&m))
+		})
 	})
 }
 

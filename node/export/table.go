@@ -1,8 +1,11 @@
 package export
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+
+	"golang.org/x/sync/errgroup"
 )
 
 const (
@@ -22,38 +25,42 @@ type table[R row] struct {
 	of    uint64
 	parts []*part
 	sinks []sink[R]
-	batch []R
-	done  uint64
+	// batch is being filled while the sinks write the one before, spare, on another goroutine.
+	batch, spare []R
+	writing      errgroup.Group
+	// done counts the rows that were handed to the sinks.
+	done uint64
 }
 
 // writeTable writes a table whose rows produce hands to take, and of which the
 // ledger counts so many: another number is an error.
 func writeTable[R row](e *export, name string, of uint64, produce func(take func(R) error) error) error {
-	t := &table[R]{e: e, name: name, of: of, batch: make([]R, 0, batchRows)}
+	t := &table[R]{e: e, name: name, of: of}
 	if err := t.open(); err != nil {
 		return err
 	}
-	if err := produce(t.add); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	if err := t.end(); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	e.tables = append(e.tables, Table{Name: name, Rows: t.done})
-	return nil
+	return t.write(produce)
 }
 
-// writeIfAny counts a table's rows first, because the ledger keeps no count of them. It writes no empty table.
+// writeIfAny is writeTable for rows of which the ledger keeps no count. It writes no empty table.
 func writeIfAny[R row](e *export, name string, produce func(take func(R) error) error) error {
-	var rows uint64
-	err := produce(func(R) error {
-		rows++
-		return e.ctx.Err()
-	})
-	if err != nil || rows == 0 {
-		return err
+	return (&table[R]{e: e, name: name, of: uncounted}).write(produce)
+}
+
+// write fills the table. One that is not open yet is opened by its first row.
+func (t *table[R]) write(produce func(take func(R) error) error) error {
+	t.e.progress.table = t.name
+	err := produce(t.add)
+	if err == nil && t.sinks != nil {
+		err = t.end()
 	}
-	return writeTable(e, name, rows, produce)
+	if err = cmp.Or(err, t.writing.Wait()); err != nil {
+		return fmt.Errorf("%s: %w", t.name, err)
+	}
+	if t.sinks != nil {
+		t.e.tables = append(t.e.tables, Table{Name: t.name, Rows: t.done})
+	}
+	return nil
 }
 
 // writeList writes a row for each item of a list, or no table if the list is empty.
@@ -101,6 +108,11 @@ func (t *table[R]) open() error {
 }
 
 func (t *table[R]) add(r R) error {
+	if t.sinks == nil {
+		if err := t.open(); err != nil {
+			return err
+		}
+	}
 	if t.batch = append(t.batch, r); len(t.batch) < batchRows {
 		return nil
 	}
@@ -108,17 +120,20 @@ func (t *table[R]) add(r R) error {
 }
 
 func (t *table[R]) flush() error {
-	if err := t.e.ctx.Err(); err != nil {
+	if err := cmp.Or(t.writing.Wait(), t.e.ctx.Err()); err != nil {
 		return err
 	}
-	for _, s := range t.sinks {
-		if err := s.write(t.batch); err != nil {
-			return err
+	rows := t.batch
+	t.writing.Go(func() error {
+		for _, s := range t.sinks {
+			if err := s.write(rows); err != nil {
+				return err
+			}
 		}
-	}
-	t.done += uint64(len(t.batch))
-	clear(t.batch)
-	t.batch = t.batch[:0]
+		return nil
+	})
+	t.done += uint64(len(rows))
+	t.batch, t.spare = t.spare[:0], rows
 	if t.e.o.Progress != nil && t.of != uncounted {
 		t.e.o.Progress(t.name, t.done, t.of)
 	}
@@ -130,7 +145,7 @@ func (t *table[R]) end() error {
 	if t.of == uncounted {
 		t.of = t.done + uint64(len(t.batch))
 	}
-	if err := t.flush(); err != nil {
+	if err := cmp.Or(t.flush(), t.writing.Wait()); err != nil {
 		return err
 	}
 	if t.done != t.of {

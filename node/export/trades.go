@@ -148,6 +148,7 @@ func (e *export) day(b *tx.Bulletin, take func(trade) error) error {
 		if t.State == tx.TradeException {
 			exceptions++
 		}
+		e.advance(1)
 		r := e.trade(t)
 		look.trade(t)
 		look.groups(t, &r)

@@ -54,6 +54,7 @@ func (e *export) eachTransaction(take func(*logged) error) error {
 		t, err := decodeLogged(index, entry)
 		if err == nil && t != nil {
 			err = take(t)
+			e.advance(1)
 		}
 		if err != nil {
 			return fmt.Errorf("log entry %d: %w", index, err)
@@ -71,8 +72,11 @@ func decodeLogged(index uint64, entry []byte) (*logged, error) {
 	if record.Receipt.Index != index {
 		return nil, fmt.Errorf("its receipt says %d", record.Receipt.Index)
 	}
-	decoded, err := tx.Decode(record.Transaction)
-	if err != nil {
+	decoded := new(tx.Decoded) // execution has checked its form
+	if err := decoded.Transaction.Unmarshal(record.Transaction); err != nil {
+		return nil, err
+	}
+	if err := decoded.Body.Unmarshal(decoded.Transaction.Body); err != nil {
 		return nil, err
 	}
 	done, err := record.Done(&decoded.Body)
