@@ -240,7 +240,9 @@ func (v *View) StateRoot(height uint64) (proof.Hash, error) {
 // build makes the tree over the past.
 func (p *Past) build() (*proof.StateTree, error) {
 	var scanErr error
-	tree, err := proof.BuildStateTree(p.chosen(&scanErr))
+	r := p.reader
+	r.store = paged(r.store)
+	tree, err := proof.BuildStateTree(r.chosen(&scanErr))
 	if err := errors.Join(scanErr, err); err != nil {
 		return nil, err
 	}

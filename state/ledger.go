@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -21,6 +22,10 @@ const (
 	// memTableBytes are written before they go into a table. Every write and read
 	// searches there: in larger ones it misses the processor's caches.
 	memTableBytes = 4 << 20
+	// Under Options.Replay the caches are smaller, and larger tables are merged less often.
+	replayCacheBytes    = 16<<20 + 2*replayMemTableBytes // Pebble takes its memtables out of the cache
+	replayBufferBytes   = 48 << 20
+	replayMemTableBytes = 12 << 20
 )
 
 var (
@@ -45,6 +50,9 @@ type Options struct {
 	// CheckConservation adds up every account after each block and panics
 	// where a tonne or a fen is missing: for tests.
 	CheckConservation bool
+	// Replay is for a ledger that only re-executes a log. Its caches are smaller, and it does not remember what recent
+	// transactions changed.
+	Replay bool
 }
 
 // Entry is a committed entry of Raft's log that holds a block.
@@ -141,6 +149,10 @@ func openWithBuffer(dir string, f tx.Founding, v *tx.Verifier, o Options, buffer
 		FS: o.FS, ReadOnly: o.ReadOnly, OnFailure: o.OnFailure, DisableWAL: true, Filters: true, Buffered: true, Indexed: true,
 		Tapes: tapes, Apart: []byte{rule.RangeReference, rule.LocalRanges}, MemTableBytes: memTableBytes, CacheBytes: cacheBytes,
 		BufferBytes: bufferBytes,
+	}
+	if o.Replay {
+		store.CacheBytes, store.BufferBytes = replayCacheBytes, cmp.Or(bufferBytes, replayBufferBytes)
+		store.MemTableBytes = replayMemTableBytes
 	}
 	if !o.ReadOnly {
 		store.FilteredRanges = filteredRanges()
@@ -337,7 +349,9 @@ func (l *Ledger) applyOne(w *work) (a Applied, err error) {
 		index: w.entry.Index, facts: l.x.Facts, chain: l.x.Chain, accounts: l.x.Accounts.Changes, noRoot: !endsEpoch(l.x),
 	}
 	c.history, c.written, c.next = l.x.History, w.written, next
-	l.recent.add(l.now.size, next.size, w.written)
+	if !l.options.Replay {
+		l.recent.add(l.now.size, next.size, w.written)
+	}
 	if err := l.commit(&c); err != nil {
 		return a, err
 	}

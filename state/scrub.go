@@ -39,8 +39,9 @@ func (l *Ledger) Scrub(rest Rest) error {
 	if err := cmp.Or(err, l.db.CheckTables()); err != nil {
 		return fmt.Errorf("state: read the store: %w", err)
 	}
+	store := paged(l.db)
 	for place := uint64(len(historyBegins)); place < v.at.history; {
-		n, err := readNode(l.db, place)
+		n, err := readNode(store, place)
 		if err := cmp.Or(err, l.step(rest)); err != nil {
 			return err
 		}
@@ -197,6 +198,8 @@ func (w *writtenBlock) check() error {
 // versions with the root of the newest epoch, which is in the log, and statements with
 // their entries.
 func (v *View) CheckState(rest Rest) (err error) {
+	v = &View{reader: v.reader, ledger: v.ledger, at: v.at, archive: v.archive}
+	v.store = paged(v.store)
 	var differs error
 	for _, r := range rule.ChosenRanges {
 		err := scanStored(v.store, []byte{r}, []byte{r}, func(key, stored []byte) bool {

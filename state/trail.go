@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"math/bits"
 	"slices"
 
 	"carbonledger/state/disk"
@@ -47,14 +48,14 @@ func addNode(x *rule.Tx, t *rule.Trail, stamp uint64, payload []byte) {
 // stands a byte whose bits say which of them follow, the lowest for the first.
 func pack(b, payload []byte) []byte {
 	for eight := range slices.Chunk(payload, 8) {
-		bits := len(b)
+		mask := len(b)
 		if b = append(b, 0); len(eight) == 8 && binary.LittleEndian.Uint64(eight) == 0 {
 			continue
 		}
 		for i, c := range eight {
 			if c != 0 {
 				b = append(b, c)
-				b[bits] |= 1 << i
+				b[mask] |= 1 << i
 			}
 		}
 	}
@@ -64,13 +65,17 @@ func pack(b, payload []byte) []byte {
 // unpack reads a payload of a length, and returns what is behind it: nothing where b is too short.
 func unpack(b []byte, length int) (payload, rest []byte) {
 	payload = make([]byte, length)
-	var bits byte
-	for i := range payload {
-		if i%8 == 0 && len(b) > 0 {
-			bits, b = b[0], b[1:]
+	for eight := range slices.Chunk(payload, 8) {
+		if len(b) == 0 {
+			break
 		}
-		if bits>>(i%8)&1 != 0 && len(b) > 0 {
-			payload[i], b = b[0], b[1:]
+		present := b[0] & (1<<len(eight) - 1)
+		if b = b[1:]; present == 0xff {
+			b = b[copy(eight, b):]
+			continue
+		}
+		for ; present != 0 && len(b) > 0; present &= present - 1 {
+			eight[bits.TrailingZeros8(present)], b = b[0], b[1:]
 		}
 	}
 	return payload, b
@@ -90,7 +95,7 @@ func readNode(store taped, place uint64) (n node, err error) {
 		return n, damaged()
 	}
 	b := make([]byte, min(nodeBytes, tape.Written()-place))
-	if err := tape.Read(b, place); err != nil {
+	if err := readHistory(store, b, place); err != nil {
 		return n, err
 	}
 	stamp, used := binary.Uvarint(b)
@@ -111,7 +116,7 @@ func readNode(store taped, place uint64) (n node, err error) {
 	start := len(b) - len(rest) + used
 	if most := min(uint64(start)+length+length/8+1+4, tape.Written()-place); most > uint64(len(b)) {
 		more := make([]byte, most-uint64(len(b)))
-		if err := tape.Read(more, place+uint64(len(b))); err != nil {
+		if err := readHistory(store, more, place+uint64(len(b))); err != nil {
 			return n, errors.Join(damaged(), err)
 		}
 		b = append(b, more...)

@@ -47,6 +47,8 @@ const (
 	// garbage is what may lie about before it is collected, however much less is in use:
 	// somebody who sends large requests makes a lot of it.
 	garbage = 224 << 20
+	// replayGarbage is the same for a replay of the log, which runs on an auditor's own computer.
+	replayGarbage = 160 << 20
 	// garbageEvery is how often it is looked how much is in use.
 	garbageEvery = time.Second
 )
@@ -54,7 +56,23 @@ const (
 // Bound keeps the process below a bound that grows with what it uses. One that did
 // not grow would leave a large ledger no time for anything but collecting. GOMEMLIMIT, where
 // an operator sets it, rules alone.
-func Bound(ctx context.Context) {
+func Bound(ctx context.Context) { bound(ctx, garbage) }
+
+// Replay is CollectRarely and a tighter Bound, until stop is called. It is for commands that re-execute the log.
+func Replay() (stop func()) {
+	CollectRarely()
+	ctx, cancel := context.WithCancel(context.Background())
+	before := debug.SetMemoryLimit(-1)
+	var watching sync.WaitGroup
+	watching.Go(func() { bound(ctx, replayGarbage) })
+	return func() {
+		cancel()
+		watching.Wait()
+		debug.SetMemoryLimit(before)
+	}
+}
+
+func bound(ctx context.Context, garbage int64) {
 	if os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}

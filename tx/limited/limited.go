@@ -4,6 +4,7 @@
 package limited
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -26,10 +27,15 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := io.ReadAll(io.LimitReader(f, limit+1))
+	var content bytes.Buffer
+	if info, err := f.Stat(); err == nil { // its size is only a hint
+		content.Grow(int(max(0, min(info.Size(), limit))) + bytes.MinRead)
+	}
+	_, err = content.ReadFrom(io.LimitReader(f, limit+1))
 	if err = errors.Join(err, f.Close()); err != nil {
 		return nil, err
 	}
+	b := content.Bytes()
 	if int64(len(b)) > limit {
 		return nil, fmt.Errorf("%s has more than %d bytes: %w", path, limit, ErrTooLong)
 	}
