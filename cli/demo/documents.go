@@ -13,9 +13,11 @@ import (
 	"carbonledger/cli/local"
 	"carbonledger/internal/fileref"
 	"carbonledger/tx"
+
+	"golang.org/x/sync/errgroup"
 )
 
-const parallelUploads = 8
+const parallelUploads = 32
 
 // uploader gives the document service the files that the demo's transactions name.
 type uploader struct {
@@ -24,11 +26,23 @@ type uploader struct {
 	domain  tx.Domain
 	keys    keyring
 
-	mu     sync.Mutex
+	mu sync.Mutex
+	// stored has the files that are uploaded, or on their way.
 	stored map[upload]bool
+
+	// background runs the uploads of the steps, one step at a time.
+	background errgroup.Group
+	turn       sync.Mutex
 }
 
 type upload struct{ sender, sha256 string }
+
+// dueUpload has a file's content, and the client of its sender.
+type dueUpload struct {
+	upload
+	client  *documents.Client
+	content []byte
+}
 
 // startDocuments starts the service, which waits for the validators by itself.
 func (d *demo) startDocuments(keys keyring) error {
@@ -52,34 +66,60 @@ func (d *demo) keysOfYears(party string) ([]tx.PrivateKey, error) {
 
 // store uploads what accepted transactions name, each file as its sender. contents are by SHA-256.
 func (u *uploader) store(ctx context.Context, transactions [][]byte, contents map[string][]byte) error {
-	u.mu.Lock()
-	defer u.mu.Unlock()
 	due, err := u.missing(transactions, contents)
-	if err != nil || len(due) == 0 {
+	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	var all sync.WaitGroup
-	slots := make(chan struct{}, parallelUploads)
-	for file, sender := range due {
-		slots <- struct{}{}
-		all.Go(func() {
-			if err := u.put(ctx, sender, file, contents[file.sha256]); err != nil {
-				cancel(fmt.Errorf("upload a file of %s: %w", file.sender, err))
-			}
-			<-slots
-		})
-	}
-	all.Wait()
-	for file := range due {
-		u.stored[file] = ctx.Err() == nil
-	}
-	return context.Cause(ctx)
+	return u.putAll(ctx, due)
 }
 
-// missing returns the named files that are not stored yet, each with its sender's client.
-func (u *uploader) missing(transactions [][]byte, contents map[string][]byte) (map[upload]*documents.Client, error) {
+// storeLater is store in the background: an upload mostly waits for the disk. background.Wait returns its error.
+func (u *uploader) storeLater(ctx context.Context, transactions [][]byte, contents map[string][]byte) error {
+	due, err := u.missing(transactions, contents)
+	if len(due) > 0 {
+		u.background.Go(func() error { return u.putAll(ctx, due) })
+	}
+	return err
+}
+
+// beforeClosures waits for the uploads if the transactions close an account, which could not upload afterwards.
+func (u *uploader) beforeClosures(transactions [][]byte) error {
+	for _, raw := range transactions {
+		var signed tx.Transaction
+		var body tx.Body
+		if signed.Unmarshal(raw) != nil || body.Unmarshal(signed.Body) != nil {
+			continue // the ledger rejects it
+		}
+		for _, o := range body.Operations {
+			if o.GetMergeAccounts() != nil || o.GetCloseAccount() != nil {
+				return u.background.Wait()
+			}
+		}
+	}
+	return nil
+}
+
+func (u *uploader) putAll(ctx context.Context, due []dueUpload) error {
+	u.turn.Lock()
+	defer u.turn.Unlock()
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(parallelUploads)
+	for _, file := range due {
+		all.Go(func() error {
+			if err := u.put(ctx, file); err != nil {
+				u.mu.Lock()
+				defer u.mu.Unlock()
+				delete(u.stored, file.upload)
+				return fmt.Errorf("upload a file of %s: %w", file.sender, err)
+			}
+			return nil
+		})
+	}
+	return all.Wait()
+}
+
+// missing returns the named files that are not stored yet, and marks them as stored.
+func (u *uploader) missing(transactions [][]byte, contents map[string][]byte) (due []dueUpload, _ error) {
 	var named []fileref.Ref
 	for _, raw := range transactions {
 		decoded, err := tx.Decode(raw)
@@ -90,7 +130,9 @@ func (u *uploader) missing(transactions [][]byte, contents map[string][]byte) (m
 			named = append(named, fileref.Named(decoded.Body.Party, &decoded.Body.Operations[i], nil)...)
 		}
 	}
-	due, clients := map[upload]*documents.Client{}, map[string]*documents.Client{}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	clients := map[string]*documents.Client{}
 	for _, ref := range named {
 		file := upload{ref.Sender, ref.SHA256}
 		if u.stored[file] {
@@ -106,17 +148,17 @@ func (u *uploader) missing(transactions [][]byte, contents map[string][]byte) (m
 			}
 			clients[ref.Sender] = u.client.As(u.domain, ref.Sender, keys[0])
 		}
-		due[file] = clients[ref.Sender]
+		due, u.stored[file] = append(due, dueUpload{file, clients[ref.Sender], contents[ref.SHA256]}), true
 	}
 	return due, nil
 }
 
 // put retries while the service starts, or while its validator is down or does not know the sender yet.
-func (u *uploader) put(ctx context.Context, sender *documents.Client, file upload, content []byte) error {
+func (u *uploader) put(ctx context.Context, file dueUpload) error {
 	ctx, cancel := context.WithTimeout(ctx, submitPatience)
 	defer cancel()
 	for {
-		err := sender.Upload(ctx, file.sender, file.sha256, bytes.NewReader(content), int64(len(content)))
+		err := file.client.Upload(ctx, file.sender, file.sha256, bytes.NewReader(file.content), int64(len(file.content)))
 		if !documents.Unavailable(err) && documents.StatusOf(err) != http.StatusUnauthorized {
 			return err
 		}

@@ -31,7 +31,7 @@ func (l *lights) follow(ctx context.Context) (wait func()) {
 	var all sync.WaitGroup
 	for i, n := range l.net.Validators {
 		all.Go(func() {
-			every(ctx, 200*time.Millisecond, func() {
+			every(ctx, 500*time.Millisecond, func() {
 				var answer *api.StatusResponse
 				if n.Running() {
 					answer, _ = l.net.Status(ctx, n)

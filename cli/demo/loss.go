@@ -95,7 +95,7 @@ func (d *demo) restoreSite() error {
 }
 
 // askers is how many questions are asked at once.
-const askers = 8
+const askers = 32
 
 // countLost asks the nodes that lost power, or the first node where none did,
 // for every transaction that was acknowledged.

@@ -80,6 +80,9 @@ func (d *demo) conclude(ctx context.Context) (*demoResult, error) {
 
 // verify looks for lost transactions and audits the log.
 func (d *demo) verify(ctx context.Context, r *demoResult) (err error) {
+	if err := d.files.background.Wait(); err != nil {
+		return err
+	}
 	if r.lost, err = d.countLost(ctx); err != nil {
 		return err
 	}
