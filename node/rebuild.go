@@ -29,8 +29,8 @@ type RebuildConfig struct {
 	Refounding *genesis.Refounding
 	// Archive is a log in static form.
 	Archive audit.Log
-	// Progress is told how far it is; nil for silence.
-	Progress func(entry, size uint64)
+	// Hashing is told how far the archive is hashed, and then Progress how far it is executed; nil for silence.
+	Hashing, Progress func(entry, size uint64)
 	// Finished, if not nil, gets the rebuilt ledger before it is installed.
 	Finished func(*audit.View) error
 }
@@ -67,7 +67,7 @@ func Rebuild(ctx context.Context, c RebuildConfig) (report *audit.Report, err er
 	}
 	report, err = audit.Run(ctx, []audit.Log{c.Archive}, audit.Options{
 		Founding: c.Founding, Policy: c.Policy, Refounding: c.Refounding.Operation(), Dir: work,
-		Progress: c.Progress, Finished: c.Finished,
+		Hashing: c.Hashing, Progress: c.Progress, Finished: c.Finished,
 	})
 	if err != nil {
 		return report, err

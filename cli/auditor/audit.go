@@ -234,8 +234,8 @@ func (a *auditing) once(cmd *cobra.Command, g *access.Flags, logs []audit.Log, o
 
 // Run audits and shows how far it is.
 func Run(cmd *cobra.Command, bar *terminal.Progress, logs []audit.Log, o audit.Options) (*audit.Report, error) {
-	heap.CollectRarely()
+	defer heap.Replay()()
 	defer bar.End()
-	o.Progress = bar.Set
+	o.Hashing, o.Progress = bar.Step("hash the copy"), bar.Step("audit")
 	return audit.Run(cmd.Context(), logs, o)
 }

@@ -95,9 +95,9 @@ func (e *exporting) finished(cmd *cobra.Command) func(*audit.View) error {
 			CSV: slices.Contains(e.formats, "csv"), Parquet: slices.Contains(e.formats, "parquet"), Excel: slices.Contains(e.formats, "xlsx"),
 			Sample: e.sample, Seed: e.seed, Compared: e.compared,
 			Words: sentence.Figures.Briefly,
-			Progress: func(table string, done, of uint64) {
+			Overall: func(table string, done, of uint64) {
 				bar.Describe("export " + table)
-				bar.Set(done, max(of, 1))
+				bar.Set(done, of)
 			},
 		})
 		if err == nil {

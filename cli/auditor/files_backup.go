@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"carbonledger/cli/access"
@@ -17,6 +18,7 @@ import (
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/privatebackup"
 	"carbonledger/cli/output"
+	"carbonledger/cli/terminal"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
@@ -36,8 +38,9 @@ type backupArea struct {
 }
 
 func restoreArea(
-	ctx context.Context, b *privatebackup.Backup, name string, to *store.Set, now documents.Clocks,
+	cmd *cobra.Command, b *privatebackup.Backup, name string, to *store.Set, now documents.Clocks,
 ) (a *backupArea, err error) {
+	ctx := cmd.Context()
 	a = &backupArea{stores: to}
 	if a.Area, err = stored.ReadArea(ctx, b.Root, name); err != nil {
 		return nil, err
@@ -49,8 +52,16 @@ func restoreArea(
 			entries = append(entries, e)
 		}
 	}
+	bar := terminal.NewProgress(cmd, "restore the "+name)
+	defer bar.End()
+	var counting sync.Mutex
+	var fetched uint64
 	lost, err := stored.Restore(ctx, entries, func(ctx context.Context, e stored.Entry) error {
 		_, err := stored.Fetch(ctx, b.Root, e.Key, to)
+		counting.Lock()
+		defer counting.Unlock()
+		fetched++
+		bar.Set(fetched, uint64(len(entries)))
 		return err
 	})
 	a.count, a.failure = len(entries)-len(lost), a.Damage
@@ -159,11 +170,11 @@ func RestoreDocuments(cmd *cobra.Command, b *privatebackup.Backup, dir string, v
 		return err
 	}
 	now := documents.Clocks{Local: time.Now(), Ledger: v.Head().Time}
-	inbox, err := restoreArea(ctx, b, stored.Inbox, stores, now)
+	inbox, err := restoreArea(cmd, b, stored.Inbox, stores, now)
 	if err != nil {
 		return err
 	}
-	files, err := restoreArea(ctx, b, stored.Uploads, stores, now)
+	files, err := restoreArea(cmd, b, stored.Uploads, stores, now)
 	if err != nil {
 		return err
 	}

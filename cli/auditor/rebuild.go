@@ -44,12 +44,15 @@ the entry, height and transaction, exits with 1 and creates no node state.`,
 				return err
 			}
 			began := time.Now()
-			heap.CollectRarely()
+			defer heap.Replay()()
 			bar := terminal.NewProgress(cmd, "rebuild")
 			defer bar.End()
 			var report *audit.Report
 			err = asowner.Do(data, func() (err error) {
-				report, err = node.Rebuild(cmd.Context(), node.RebuildConfig{Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: logs[0], Progress: bar.Set})
+				report, err = node.Rebuild(cmd.Context(), node.RebuildConfig{
+					Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: logs[0],
+					Hashing: bar.Step("hash the copy"), Progress: bar.Step("rebuild"),
+				})
 				return err
 			})
 			bar.End()

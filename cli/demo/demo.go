@@ -171,7 +171,9 @@ func (d *demo) progress(what string) *terminal.Progress {
 	if d.screen == nil {
 		return terminal.NewProgress(d.cmd, what)
 	}
-	return &terminal.Progress{Tell: func(percent uint64) { d.tell("%s: %d %%", what, percent) }}
+	bar := new(terminal.Progress)
+	bar.Tell = func(percent uint64) { d.tell("%s: %d %%%s", what, percent, bar.Left()) }
+	return bar
 }
 
 func (d *demo) run(ctx context.Context) (err error) {
@@ -353,10 +355,13 @@ func (d *demo) play(ctx context.Context) error {
 	return d.ask(ctx)
 }
 
-// submit commits a step's transactions, each of which must be accepted, and uploads the files that they name.
+// submit commits a step's transactions, each of which must be accepted, and starts to upload the files that they name.
 func (d *demo) submit(ctx context.Context, step scenario.Step) error {
 	if len(step.Transactions) == 0 {
 		return nil
+	}
+	if err := d.files.beforeClosures(step.Transactions); err != nil {
+		return err
 	}
 	receipts, err := resend.Submit(ctx, d.client, step.Transactions, submitPatience)
 	if err != nil {
@@ -370,5 +375,5 @@ func (d *demo) submit(ctx context.Context, step scenario.Step) error {
 		d.played = append(d.played, acknowledged{receipts[i].Id, receipts[i].Height})
 		d.logSize = max(d.logSize, receipts[i].Index+1)
 	}
-	return d.files.store(ctx, step.Transactions, step.Files)
+	return d.files.storeLater(ctx, step.Transactions, step.Files)
 }

@@ -155,7 +155,10 @@ func (d *refoundDrill) goOn(cmd *cobra.Command, b *before, source, data string, 
 		if err != nil {
 			return nil, accepted, err
 		}
-		c := node.RebuildConfig{Data: data, Founding: b.founding, Policy: b.policy, Refounding: refounding, Archive: b.copied, Progress: bar.Set}
+		c := node.RebuildConfig{
+			Data: data, Founding: b.founding, Policy: b.policy, Refounding: refounding, Archive: b.copied,
+			Hashing: bar.Step("hash the copy"), Progress: bar.Step("restore the ledger"),
+		}
 		if _, err := node.Rebuild(cmd.Context(), c); err != nil {
 			return nil, accepted, exit.Ended(cmd, "", brokenCopy(b.copied, err))
 		}

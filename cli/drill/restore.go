@@ -101,7 +101,8 @@ func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
 	bar := terminal.NewProgress(cmd, "drill")
 	defer bar.End()
 	report, err := node.Rebuild(cmd.Context(), node.RebuildConfig{
-		Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: copied, Progress: bar.Set,
+		Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: copied,
+		Hashing: bar.Step("hash the copy"), Progress: bar.Step("restore the ledger"),
 		Finished: func(v *audit.View) error {
 			bar.End()
 			d.restoreParts(cmd, backup, scratch, v)

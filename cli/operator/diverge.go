@@ -53,8 +53,7 @@ Exit code 0 if they agree up to the lower height; 1 if they differ or cannot be 
 			bar := terminal.NewProgress(cmd, "diverge")
 			defer bar.End()
 			report, err := diverge.Find(cmd.Context(), replicas[0], replicas[1], func(what string, walked uint64) {
-				bar.Describe(what)
-				bar.Set(walked, walked+1)
+				bar.Describe(fmt.Sprintf("%s (%d)", what, walked)) // the total is not known
 			})
 			if err != nil {
 				return err

@@ -166,7 +166,7 @@ func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err 
 	if err := p.readReceipts(); err != nil {
 		return err
 	}
-	heap.CollectRarely()
+	defer heap.Replay()()
 	bar := terminal.NewProgress(cmd, "recover")
 	defer bar.End()
 	p.Progress = bar.Describe

@@ -132,7 +132,7 @@ entries since the plan, and warns of one that it cannot read. A plan that was ma
 			}
 			a.Earlier, _ = g.Refounded() // it is rarely needed, and a configuration may name a file that is written later
 			copies.giveTo(cmd, g, &a)
-			heap.CollectRarely()
+			defer heap.Replay()()
 			bar := terminal.NewProgress(cmd, "recover")
 			defer bar.End()
 			a.Step = bar.Describe

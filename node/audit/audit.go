@@ -53,6 +53,8 @@ type Options struct {
 	Finished func(*View) error
 	// Progress is told how far the audit is; nil for silence.
 	Progress func(entry, size uint64)
+	// Hashing is the same for the files of each copy, which are hashed first.
+	Hashing func(entry, size uint64)
 }
 
 // View is the ledger that an audit has re-executed.
@@ -255,7 +257,9 @@ func Run(ctx context.Context, logs []Log, o Options) (report *Report, err error)
 		}
 	}()
 	verifier := tx.NewVerifier(o.Founding.Hash)
-	ledger, err := state.Open(filepath.Join(o.Dir, LedgerDir), o.Founding, verifier, o.Store)
+	store := o.Store
+	store.Replay = true
+	ledger, err := state.Open(filepath.Join(o.Dir, LedgerDir), o.Founding, verifier, store)
 	if err != nil {
 		return nil, err
 	}

@@ -22,6 +22,11 @@ import (
 //
 // A day's checkpoint is optional. The days whose checkpoint is absent, or not valid by this policy, are returned.
 func VerifyCopy(ctx context.Context, log Log, checkpoint []byte, p *proof.Policy) (unchecked []tx.Day, err error) {
+	return verifyCopy(ctx, log, checkpoint, p, nil)
+}
+
+func verifyCopy(ctx context.Context, log Log, checkpoint []byte, p *proof.Policy, progress func(entry, size uint64),
+) (unchecked []tx.Day, err error) {
 	h, err := keptHead(log, checkpoint, p)
 	if err != nil {
 		return nil, err
@@ -33,6 +38,7 @@ func VerifyCopy(ctx context.Context, log Log, checkpoint []byte, p *proof.Policy
 	if err != nil {
 		return nil, err
 	}
+	t.progress = progress
 	all, err := t.walk(ctx, 0, discard)
 	if err != nil {
 		return nil, err
@@ -173,7 +179,7 @@ func (a *auditor) hashCopies(ctx context.Context, heads []head) error {
 		if !isCopy(h.log) {
 			continue
 		}
-		unchecked, err := VerifyCopy(ctx, h.log, h.note, a.o.Policy)
+		unchecked, err := verifyCopy(ctx, h.log, h.note, a.o.Policy, a.o.Hashing)
 		damage, damaged := errors.AsType[*DamageError](err)
 		switch {
 		case damaged:
