@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"carbonledger/state/internal/figure"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -76,3 +78,27 @@ func (l *Ledger) ForgetReplaced() error {
 	b := l.db.NewBatch()
 	return errors.Join(b.Delete([]byte{localReplaced}, nil), l.db.CommitWithTapes(b))
 }
+
+// countingStore counts the look-ups and scans that pass the overlay.
+type countingStore struct {
+	taped
+	reads *uint64
+}
+
+func (s countingStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
+	*s.reads++
+	return s.taped.Read(into, key, keep)
+}
+
+func (s countingStore) Find(key []byte) ([]uint64, error) {
+	*s.reads++
+	return s.taped.Find(key)
+}
+
+func (s countingStore) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
+	*s.reads++
+	return s.taped.NewIter(o)
+}
+
+// CountReads makes execution count its reads of the store.
+func (l *Ledger) CountReads(reads *uint64) { l.x.Store = ledgerStore{countingStore{l.db, reads}} }
