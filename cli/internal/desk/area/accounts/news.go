@@ -29,6 +29,10 @@ func addNews(v *core.Visit, a *core.Agenda) {
 	size, marker := domain.StatementSize(v, v.Head.Height), markerOf(v)
 	seen := marker.load(size)
 	searched := min(max(size-seen, leastSearched), mostSearched, size)
+	expanded := v.In.Values.Has("entries")
+	if seen == 0 && !expanded { // else a key's first page would take longer every year
+		searched = min(leastSearched, size)
+	}
 	var events []*api.Event
 	in := &api.EventsRequest{Party: v.Self.Id, After: size - searched, Once: true}
 	v.Fail(v.Client.EachEvent(v.Ctx, in, func(e *api.Event) error {
@@ -36,7 +40,7 @@ func addNews(v *core.Visit, a *core.Agenda) {
 		return nil
 	}))
 	a.Incomplete = !readSigners(v, events) || a.Incomplete
-	expanded, skipped := v.In.Values.Has("entries"), in.After > seen
+	skipped := in.After > seen
 	shown, hidden := selectNews(v, events, seen, expanded)
 	links := page.Buttons{{Text: v.T("查看对账单", "See the statement"), Href: v.Link(statementPath)}}
 	more := page.Link{Text: v.T("标为已读", "Mark as seen"), Href: v.Link("", "entries", "all")}
