@@ -8,31 +8,51 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 )
 
-// auditArchive times the audit of the emission year. The program exits with 0 only if it reproduces the log's hashes.
-func auditArchive(ctx context.Context, s settings) (figures, error) {
-	cmd := command(ctx, s.program, "audit", "copy", "--genesis=genesis.toml", "--policy=policy.txt", "--json")
-	cmd.Dir = s.archive
+// The demo's scenarios, as --scenario names them.
+const marketYears, emissionYear = "2024,2025", "emissions"
+
+// timed runs the program in a directory. It exits with 0 only if all of its own checks pass.
+func timed(ctx context.Context, program, dir string, arguments ...string) (figures, error) {
+	cmd := command(ctx, program, arguments...)
+	cmd.Dir = dir
 	began := time.Now()
-	out, err := output(cmd)
-	if err != nil {
+	if _, err := output(cmd); err != nil {
 		return nil, err
 	}
-	f, err := numbers(out)
-	if err != nil {
-		return nil, err
-	}
-	f["audit_s"] = time.Since(began).Seconds()
-	f["cpu_s"] = (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
-	return f, nil
+	ended := cmd.ProcessState
+	return figures{
+		seconds: time.Since(began).Seconds(),
+		"cpu_s": (ended.UserTime() + ended.SystemTime()).Seconds(),
+		memory:  float64(ended.SysUsage().(*syscall.Rusage).Maxrss) * 1024 / 1e6, // Linux counts in KiB
+	}, nil
 }
 
-// ensureArchive has a program play the emission year, unless the archive already holds it. An archive consists of
+// demo times a scenario of the demo.
+func demo(scenario string) measure {
+	return func(ctx context.Context, s settings) (figures, error) {
+		return timed(ctx, s.program, s.dir, "demo", "--scenario", scenario)
+	}
+}
+
+// audit times the audit of a scenario's log from a copy.
+func audit(scenario string, export bool) workload {
+	return workload{archive: scenario, measure: func(ctx context.Context, s settings) (figures, error) {
+		arguments := []string{"audit", "copy", "--genesis=genesis.toml", "--policy=policy.txt"}
+		if export {
+			arguments = append(arguments, "--export", s.dir)
+		}
+		return timed(ctx, s.program, filepath.Join(s.archive, scenario), arguments...)
+	}}
+}
+
+// ensureArchive has a program play a scenario, unless the archive already holds it. An archive consists of
 // genesis.toml, policy.txt and the log in copy/, which appears last.
-func ensureArchive(ctx context.Context, program, archive, scratch string) error {
-	saved, network := filepath.Join(archive, "copy"), filepath.Join(scratch, "emissions")
+func ensureArchive(ctx context.Context, program, scenario, archive, scratch string) error {
+	saved, network := filepath.Join(archive, "copy"), filepath.Join(scratch, scenario)
 	if _, err := os.Stat(saved); !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
@@ -40,7 +60,7 @@ func ensureArchive(ctx context.Context, program, archive, scratch string) error 
 	if err := errors.Join(os.MkdirAll(archive, 0o755), os.RemoveAll(partial)); err != nil {
 		return err
 	}
-	stop, err := playEmissions(ctx, program, network)
+	stop, err := play(ctx, program, scenario, network)
 	if err != nil {
 		return err
 	}
@@ -61,10 +81,10 @@ func ensureArchive(ctx context.Context, program, archive, scratch string) error 
 	return os.Rename(partial, saved)
 }
 
-// playEmissions returns when the demo has played its scenario. Its network runs until stop is called.
-func playEmissions(ctx context.Context, program, dir string) (stop func(), err error) {
+// play returns when the demo has played its scenario. Its network runs until stop is called.
+func play(ctx context.Context, program, scenario, dir string) (stop func(), err error) {
 	ctx, cancel := context.WithCancel(ctx)
-	cmd := command(ctx, program, "demo", "--scenario", "emissions", "--data", dir, "--keep")
+	cmd := command(ctx, program, "demo", "--scenario", scenario, "--data", dir, "--keep")
 	stop = func() {
 		cancel()
 		_ = cmd.Wait() // the signal is its error

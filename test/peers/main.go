@@ -26,7 +26,7 @@ type settings struct {
 	// dir is an empty directory for its data.
 	dir    string
 	length time.Duration
-	// program is the carbonledger binary to measure, and archive the directory of the emission year.
+	// program is the carbonledger binary to measure, and archive the directory with the logs of the demo's scenarios.
 	program, archive string
 }
 
@@ -60,6 +60,7 @@ Relative paths start in test/peers.
 
   go run -C test/peers . --quick
   go run -C test/peers . --quick --baseline /tmp/carbonledger-old
+  go run -C test/peers . --quick --rows waiting:
   go run -C test/peers . --rows etcd
   go run -C test/peers . --outages
   go run -C test/peers . --outages --times 2 --systems carbonledger --events 'power|kill'
@@ -75,7 +76,7 @@ func main() {
 	flag.StringVar(&o.curves, "curves", "", "also draw curves, into this directory")
 	flag.StringVar(&o.program, "program", "", "measure this `binary` instead of building the checkout without cgo")
 	flag.StringVar(&o.baseline, "baseline", "", "also measure this carbonledger `binary`, in turn with the program")
-	flag.StringVar(&o.archive, "archive", "", "keep the log of the emission year in this `directory`, and reuse it; the baseline writes it")
+	flag.StringVar(&o.archive, "archive", "", "keep the logs of the demo's scenarios in this `directory`, and reuse them; the baseline writes them")
 	o.outages.register()
 	quick := flag.Bool("quick", false, "measure the main rows; sets --rounds=3, --length=3s and --rows unless they are given")
 	flag.Usage = func() {
@@ -121,9 +122,12 @@ func run(ctx context.Context, o options) (err error) {
 		return o.outages.measure(ctx, o.program, scratch)
 	}
 	t := newTable(only, o)
-	if t.needs(emissionAudit) {
-		if err := ensureArchive(ctx, cmp.Or(o.baseline, o.program), o.archive, scratch); err != nil {
-			return fmt.Errorf("write the emission year: %w", err)
+	for _, work := range t.works {
+		if scenario := workloads[work].archive; scenario != "" {
+			err := ensureArchive(ctx, cmp.Or(o.baseline, o.program), scenario, filepath.Join(o.archive, scenario), scratch)
+			if err != nil {
+				return fmt.Errorf("write the log of %s: %w", scenario, err)
+			}
 		}
 	}
 	err = t.measure(ctx, o.rounds, o.settings)

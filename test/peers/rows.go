@@ -13,16 +13,20 @@ const (
 	speed  = "signed_tx_per_s"
 	p99    = "p99_ms"
 	memory = "peak_memory_mb"
+	// seconds is the time of a whole command.
+	seconds = "seconds"
 )
 
-// Names of workloads that need more than a row.
-const emissionAudit, longHistory = "emission audit", "4 million before"
+// longHistory names a workload that also gives a curve.
+const longHistory = "4 million before"
 
 // workload is one measurement of a round.
 type workload struct {
 	measure measure
 	// peer marks another system. It runs once in a round, and not once for each build.
 	peer bool
+	// archive is the scenario whose log it needs, if any.
+	archive string
 }
 
 var workloads = func() map[string]workload {
@@ -35,7 +39,12 @@ var workloads = func() map[string]workload {
 
 		"carbonledger, three sites": {measure: withDelay(receipts)},
 		"market":                    {measure: market},
-		emissionAudit:               {measure: auditArchive},
+		"demo":                      {measure: demo(marketYears)},
+		"emission demo":             {measure: demo(emissionYear)},
+		"market audit":              audit(marketYears, false),
+		"emission audit":            audit(emissionYear, false),
+		"emission export":           audit(emissionYear, true),
+		"large close":               {measure: bench("--market", "--accounts=37000", "--day-trades=2000", "--seconds=1", "--warm-up=0")},
 		"requests":                  {measure: bench()},
 		"requests, audited":         {measure: bench("--audit")},
 		"requests, 37,000 accounts": {measure: bench("--accounts=37000")},
@@ -85,8 +94,6 @@ var comparisonRows = slices.Concat(callerRows(1, "carbonledger", "etcd"), siteRo
 	{name: "market: whole settlement, s", work: "market", figure: "settlement_s"},
 	{name: "market: audit of the day, s", work: "market", figure: "audit_s"},
 	{name: "market: memory of a node, MB", work: "market", figure: memory},
-	{name: "audit of the emission year, s", work: emissionAudit, figure: "audit_s"},
-	{name: "audit of the emission year, CPU s", work: emissionAudit, figure: "cpu_s"},
 	{name: "raw gRPC calls, 256 in flight, per second", work: "raw calls", figure: speed},
 	{name: "raw gRPC calls, 256 in flight, p99 in ms", work: "raw calls", figure: p99},
 	{name: "raw gRPC calls ÷ etcd, 256 in flight", work: "raw calls", figure: speed, by: at("etcd", 256)},
@@ -106,6 +113,15 @@ var mainRows = slices.Concat(
 )
 
 var rows = slices.Concat(mainRows, []row{
+	{name: "waiting: demo, s", work: "demo", figure: seconds},
+	{name: "waiting: demo of emissions, s", work: "emission demo", figure: seconds},
+	{name: "waiting: audit of two market years, s", work: "market audit", figure: seconds},
+	{name: "waiting: audit of the emission year, s", work: "emission audit", figure: seconds},
+	{name: "waiting: audit of the emission year, CPU s", work: "emission audit", figure: "cpu_s"},
+	{name: "waiting: audit of the emission year, MB", work: "emission audit", figure: memory},
+	{name: "waiting: the same with an export, s", work: "emission export", figure: seconds},
+	{name: "waiting: the same with an export, MB", work: "emission export", figure: memory},
+	{name: "waiting: longest block of a close with 37,000 accounts, ms", work: "large close", figure: "longest_block_ms"},
 	{name: "64 streams ÷ etcd, 256 in flight", work: "streams", figure: speed, by: at("etcd", 256)},
 	{name: "p99 at 7,300 a second, ms", work: "7,300 a second", figure: p99},
 	{name: "audit from a copy ÷ limit", work: "requests, audited", figure: "audit_ratio"},
