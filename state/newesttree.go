@@ -14,8 +14,8 @@ import (
 // maxUnhashed is the number of written records from which a block adds them to the tree, so that a close finds few.
 const maxUnhashed = 1 << 14
 
-// newestTree is the plain tree of a recent block, and the records that blocks have written since. A close then reads
-// nothing. Without a tree it reads all records: the root is the same.
+// newestTree is the plain tree of a recent block, and the records that blocks have written since. A root then reads
+// nothing from the store. Without a tree it reads all records: the root is the same.
 type newestTree struct {
 	*proof.StateTree
 	written []rule.Put

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/cli/internal/documents"
@@ -33,6 +34,7 @@ type uploader struct {
 	// background runs the uploads of the steps, one step at a time.
 	background errgroup.Group
 	turn       sync.Mutex
+	failed     atomic.Bool
 }
 
 type upload struct{ sender, sha256 string }
@@ -73,11 +75,19 @@ func (u *uploader) store(ctx context.Context, transactions [][]byte, contents ma
 	return u.putAll(ctx, due)
 }
 
-// storeLater is store in the background: an upload mostly waits for the disk. background.Wait returns its error.
+// storeLater is store in the background: an upload mostly waits for the disk. A later call, or background.Wait,
+// returns its error.
 func (u *uploader) storeLater(ctx context.Context, transactions [][]byte, contents map[string][]byte) error {
+	if u.failed.Load() {
+		return u.background.Wait()
+	}
 	due, err := u.missing(transactions, contents)
 	if len(due) > 0 {
-		u.background.Go(func() error { return u.putAll(ctx, due) })
+		u.background.Go(func() error {
+			err := u.putAll(ctx, due)
+			u.failed.CompareAndSwap(false, err != nil)
+			return err
+		})
 	}
 	return err
 }

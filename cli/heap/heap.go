@@ -3,6 +3,7 @@ package heap
 
 import (
 	"context"
+	"math"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -62,13 +63,14 @@ func Bound(ctx context.Context) { bound(ctx, garbage) }
 func Replay() (stop func()) {
 	CollectRarely()
 	ctx, cancel := context.WithCancel(context.Background())
-	before := debug.SetMemoryLimit(-1)
 	var watching sync.WaitGroup
 	watching.Go(func() { bound(ctx, replayGarbage) })
 	return func() {
 		cancel()
 		watching.Wait()
-		debug.SetMemoryLimit(before)
+		if os.Getenv("GOMEMLIMIT") == "" {
+			debug.SetMemoryLimit(math.MaxInt64)
+		}
 	}
 }
 

@@ -3,8 +3,10 @@
 package digest
 
 import (
+	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/binary"
+	"hash"
 	"sync/atomic"
 )
 
@@ -117,10 +119,19 @@ func (b *Batch) pad(l *lane, m []byte) int {
 }
 
 // MAC is a Batch for HMAC-SHA-256 (RFC 2104).
-type MAC struct{ inner, outer *Batch }
+type MAC struct {
+	inner, outer *Batch
+	// plain replaces them without a kernel, where they would hash the key for every message.
+	plain hash.Hash
+}
 
 // NewMAC returns a MAC with the given key.
-func NewMAC(key [Size]byte) MAC { return MAC{keyed(key, 0x36), keyed(key, 0x5c)} }
+func NewMAC(key [Size]byte) MAC {
+	if fastest == nil {
+		return MAC{plain: hmac.New(sha256.New, key[:])}
+	}
+	return MAC{inner: keyed(key, 0x36), outer: keyed(key, 0x5c)}
+}
 
 // keyed returns a Batch whose messages follow the padded key.
 func keyed(key [Size]byte, pad byte) *Batch {
@@ -129,16 +140,27 @@ func keyed(key [Size]byte, pad byte) *Batch {
 	for i := range b.prefix {
 		b.prefix[i] ^= pad
 	}
-	if b.kernel != nil {
-		copy(b.messages[0][:], b.prefix)
-		b.kernel(&b.sums, &b.start, &b.messages, 1)
-		b.start = b.sums[0]
-	}
+	copy(b.messages[0][:], b.prefix)
+	b.kernel(&b.sums, &b.start, &b.messages, 1)
+	b.start = b.sums[0]
 	return b
 }
 
 // Each sets every sums[i] to the HMAC of message i.
 func (m MAC) Each(sums [][Size]byte, message Message) {
+	if m.plain != nil {
+		var b []byte
+		length := len(sums) * (2*sha256.BlockSize + Size) // as a kernel counts
+		for i := range sums {
+			b = append(b[:0], message(b[:0], i)...)
+			m.plain.Reset()
+			_, _ = m.plain.Write(b)
+			m.plain.Sum(sums[i][:0])
+			length += len(b)
+		}
+		hashed.Add(uint64(length))
+		return
+	}
 	m.inner.Each(sums, message)
 	m.outer.Each(sums, func(b []byte, i int) []byte { return append(b, sums[i][:]...) })
 }

@@ -26,7 +26,8 @@ type Options struct {
 	Words func(o *tx.Operation, party string) string
 	// Compared produces the table "files"; nil for no such table.
 	Compared func(take func(ComparedFile) error) error
-	// Progress is told how many of a table's rows are written; nil for silence.
+	// Progress is told how many of a table's rows are written; nil for silence. A table whose rows the ledger does not
+	// count reports only at its end.
 	Progress func(table string, done, of uint64)
 	// Overall is told how much of the whole export is done, and which table it is at; nil for silence.
 	Overall func(table string, done, of uint64)

@@ -52,7 +52,7 @@ func jsonFieldsOf(message reflect.Type) []jsonField {
 	return all
 }
 
-// jsonWriter encodes messages without building maps of them, which took a tenth of an export's time.
+// jsonWriter encodes messages without building maps of them.
 type jsonWriter struct {
 	b   []byte
 	err error

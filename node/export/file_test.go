@@ -10,7 +10,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"carbonledger/node/export/internal/xlsx"
+	"carbonledger/node/internal/xlsx"
 	"carbonledger/tx"
 
 	"github.com/parquet-go/parquet-go"

@@ -120,7 +120,7 @@ func (t *table[R]) add(r R) error {
 }
 
 func (t *table[R]) flush() error {
-	if err := cmp.Or(t.writing.Wait(), t.e.ctx.Err()); err != nil {
+	if err := cmp.Or(t.wait(), t.e.ctx.Err()); err != nil {
 		return err
 	}
 	rows := t.batch
@@ -134,10 +134,16 @@ func (t *table[R]) flush() error {
 	})
 	t.done += uint64(len(rows))
 	t.batch, t.spare = t.spare[:0], rows
-	if t.e.o.Progress != nil && t.of != uncounted {
+	return nil
+}
+
+// wait returns when the sinks have written all rows that they were handed.
+func (t *table[R]) wait() error {
+	err := t.writing.Wait()
+	if err == nil && t.e.o.Progress != nil && t.of != uncounted {
 		t.e.o.Progress(t.name, t.done, t.of)
 	}
-	return nil
+	return err
 }
 
 // end completes the files if each has all rows.
@@ -145,7 +151,7 @@ func (t *table[R]) end() error {
 	if t.of == uncounted {
 		t.of = t.done + uint64(len(t.batch))
 	}
-	if err := cmp.Or(t.flush(), t.writing.Wait()); err != nil {
+	if err := cmp.Or(t.flush(), t.wait()); err != nil {
 		return err
 	}
 	if t.done != t.of {

@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"carbonledger/node/export/internal/xlsx"
+	"carbonledger/node/internal/xlsx"
 	"carbonledger/tx"
 )
 

@@ -260,7 +260,7 @@ var onlyHome = map[string][]string{
 	"rsc.io/qr":                      {"cli/certificate"},
 	"github.com/yuin/goldmark":       {"cli/web"},
 	"github.com/parquet-go/":         {"node/export"},
-	"github.com/xuri/excelize":       {"node/export", "cli/internal/table", "cli/internal/workbook"},
+	"github.com/xuri/excelize":       {"cli/internal/table", "cli/internal/workbook"},
 	"github.com/minio/minio-go":      {"node/bucket"},
 }
 

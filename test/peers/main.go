@@ -76,7 +76,8 @@ func main() {
 	flag.StringVar(&o.curves, "curves", "", "also draw curves, into this directory")
 	flag.StringVar(&o.program, "program", "", "measure this `binary` instead of building the checkout without cgo")
 	flag.StringVar(&o.baseline, "baseline", "", "also measure this carbonledger `binary`, in turn with the program")
-	flag.StringVar(&o.archive, "archive", "", "keep the logs of the demo's scenarios in this `directory`, and reuse them; the baseline writes them")
+	flag.StringVar(&o.archive, "archive", "",
+		"keep the logs of the demo's scenarios in this `directory`, and reuse them; the baseline writes them")
 	o.outages.register()
 	quick := flag.Bool("quick", false, "measure the main rows; sets --rounds=3, --length=3s and --rows unless they are given")
 	flag.Usage = func() {

@@ -22,8 +22,11 @@ import (
 	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/scenario"
+	"carbonledger/internal/policytext"
 	"carbonledger/node/api"
+	"carbonledger/node/remote"
 	"carbonledger/tx"
+	"carbonledger/tx/proof"
 )
 
 var (
@@ -115,7 +118,7 @@ func (m *meter) measure(year tx.Year) {
 	closeTime := m.closes[len(m.closes)/2]
 	m.closes = nil
 
-	time.Sleep(time.Second) // for a checkpoint of the last block
+	m.awaitCheckpoint()
 	audit, auditMemory := m.command("audit", m.net.LogURLs()[0], "--policy", m.net.Policy, "--token-file", m.net.Token,
 		"--dir", filepath.Join(m.net.Dir, "audit"))
 	statement := median(func() time.Duration {
@@ -134,6 +137,21 @@ func (m *meter) measure(year tx.Year) {
 	fmt.Printf("| %d | %d | %.1f | %d | %.2f | %.1f | %d | %d | %d | %d | %d |\n", year, m.size, audit.Seconds(), auditMemory,
 		restart.Seconds(), closeTime.Seconds()*1000, statement.Milliseconds(), company.Milliseconds(), registry.Milliseconds(),
 		peak, memory(node.Process.Load().PID(), "VmRSS"))
+}
+
+// awaitCheckpoint waits until the published log has the last block.
+func (m *meter) awaitCheckpoint() {
+	log := remote.Log{URL: m.net.LogURLs()[0], Client: http.DefaultClient}
+	for range 600 {
+		note, err := log.Get(m.Context(), proof.CheckpointPath)
+		m.must(err)
+		c, err := policytext.Claimed(note)
+		if m.must(err); c.Size >= m.size {
+			return
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	m.Fatal("the last block is not published")
 }
 
 func median(measure func() time.Duration) time.Duration {

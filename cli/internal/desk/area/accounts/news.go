@@ -19,6 +19,7 @@ import (
 
 const (
 	// The home page searches the statement's unseen entries, but at least and at most so many of its last ones.
+	// Until a key has seen some, it searches the least.
 	leastSearched, mostSearched = 300, 5000
 	// newsPerKind limits trades and other entries separately, so that a busy market hides no authority's decision.
 	newsPerKind = 3
@@ -30,7 +31,7 @@ func addNews(v *core.Visit, a *core.Agenda) {
 	seen := marker.load(size)
 	searched := min(max(size-seen, leastSearched), mostSearched, size)
 	expanded := v.In.Values.Has("entries")
-	if seen == 0 && !expanded { // else a key's first page would take longer every year
+	if seen == 0 && !expanded {
 		searched = min(leastSearched, size)
 	}
 	var events []*api.Event
