@@ -86,14 +86,14 @@ func (b *buffer) read(db *pebble.DB, into, key []byte, keep bool) (value []byte,
 	if keep {
 		b.cache(t)
 	}
-	if t.filter.excludes(hash) {
-		b.mu.Unlock()
-		return into, false, nil
-	}
 	if h, _ := t.find(hash, key); h != nil {
 		value, ok = append(into, h.value()...), h[0]&isAbsent == 0
 		b.mu.Unlock()
 		return value, ok, nil
+	}
+	if t.filter.excludes(hash) {
+		b.mu.Unlock()
+		return into, false, nil
 	}
 	first := t.first
 	b.misses++

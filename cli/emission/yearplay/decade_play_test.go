@@ -33,7 +33,8 @@ type decade struct {
 	settled tx.DaySettlement
 }
 
-// newDecade has one more data year than whole calendar years, because a year is verified and surrendered in the next one.
+// newDecade has a data year before the whole calendar years and one after them: a year is enrolled in the one before,
+// and verified and surrendered in the next.
 func newDecade(firms, years int) (*decade, error) {
 	y, err := New(1, firms)
 	if err != nil {
@@ -51,7 +52,7 @@ func newDecade(firms, years int) (*decade, error) {
 	set("engine.day", "ledger", 2025_01_01)
 	set("engine.listed", "ledger", 2025_01_01)
 	set("allocation.unverified", "any", firstDay)
-	for year := firstYear + 1; year <= firstYear+tx.Year(years); year++ {
+	for year := firstYear + 1; year <= firstYear+tx.Year(years)+1; year++ {
 		p := &period{year: year, instrument: fmt.Sprint("CEA", year%100), points: map[tx.Sector]string{}}
 		if p.edition, err = repeatedEdition(year); err != nil {
 			return nil, err
@@ -87,7 +88,7 @@ func repeatedEdition(year tx.Year) (*edition.Edition, error) {
 // play yields the steps, and calls ended after each calendar year.
 func (d *decade) play(chainID string, domain tx.Domain, yield func(scenario.Step, error) bool, ended func(tx.Year)) {
 	p := &player{Year: d.Year, chainID: chainID, domain: domain, yield: yield, step: scenario.Step{Day: firstDay}}
-	last := d.periods[len(d.periods)-1].year
+	last := d.periods[len(d.periods)-2].year
 	for _, e := range d.calendar(p) {
 		if year := p.step.Day.Year(); e.day.Year() > year && year >= firstYear {
 			p.flush()
