@@ -27,7 +27,8 @@ func TestTimeLeft(t *testing.T) {
 			{audit, 925, "audit, about 31 s left"},
 		} {
 			screen.Reset()
-			if c.set(c.done, 1000); !strings.Contains(screen.String(), c.want) {
+			c.set(c.done, 1000)
+			if !strings.Contains(screen.String(), c.want) {
 				t.Errorf("at %d the bar is %q, want %q", c.done, screen.String(), c.want)
 			}
 			time.Sleep(10 * time.Second)

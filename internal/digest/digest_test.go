@@ -16,7 +16,7 @@ func use(t testing.TB, k kernel) {
 	t.Cleanup(func() { fastest = usual })
 }
 
-// Every length up to three blocks stands in every lane, beside other lengths, and in batches of any size.
+// Every length up to three blocks is hashed in every lane, beside other lengths, and in batches of any size.
 func TestAgainstStandardLibrary(t *testing.T) {
 	for name, k := range kernels {
 		t.Run(name, func(t *testing.T) {

@@ -92,12 +92,14 @@ func (d *decade) play(chainID string, domain tx.Domain, yield func(scenario.Step
 	for _, e := range d.calendar(p) {
 		if year := p.step.Day.Year(); e.day.Year() > year && year >= firstYear {
 			p.flush()
-			if ended(year); year == last {
+			ended(year)
+			if year == last {
 				return
 			}
 		}
 		p.period, p.files = e.period, samplefile.Set{}
-		if p.begin(e.what); e.day != p.step.Day {
+		p.begin(e.what)
+		if e.day != p.step.Day {
 			p.step.Day = e.day
 			p.send(scenario.Timekeeper, &tx.SetClock{Time: e.day.At(10 * 60)})
 			p.flush()

@@ -146,7 +146,8 @@ func (m *meter) awaitCheckpoint() {
 		note, err := log.Get(m.Context(), proof.CheckpointPath)
 		m.must(err)
 		c, err := policytext.Claimed(note)
-		if m.must(err); c.Size >= m.size {
+		m.must(err)
+		if c.Size >= m.size {
 			return
 		}
 		time.Sleep(100 * time.Millisecond)

@@ -156,7 +156,8 @@ func (s *sheet) lastColumn() string { return s.letters[len(s.letters)-1] }
 
 // create ends the open part and starts another.
 func (w *Writer) create(name string) {
-	if w.flush(); w.err == nil {
+	w.flush()
+	if w.err == nil {
 		w.part, w.err = w.zip.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate})
 	}
 	w.xml, w.written = append(w.xml, `<?xml version="1.0" encoding="UTF-8" standalone="yes"?>`+"\n"...), 0
@@ -176,7 +177,8 @@ func (w *Writer) Close(created time.Time) error {
 		w.create(p.name)
 		w.xml = append(w.xml, p.xml...)
 	}
-	if w.flush(); w.err != nil {
+	w.flush()
+	if w.err != nil {
 		return w.err
 	}
 	return w.zip.Close()
