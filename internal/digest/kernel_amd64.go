@@ -2,7 +2,10 @@
 
 package digest
 
-import "golang.org/x/sys/cpu"
+import (
+	"github.com/klauspost/cpuid/v2"
+	"golang.org/x/sys/cpu"
+)
 
 // fastest is the kernel for this processor. GODEBUG=cpu.avx2=off selects none.
 var fastest = func() kernel {
@@ -11,6 +14,8 @@ var fastest = func() kernel {
 		return nil
 	case cpu.X86.HasAVX512F && cpu.X86.HasAVX512VL:
 		return sumAVX512
+	case cpuid.CPU.Has(cpuid.SHA):
+		return sumSHA
 	}
 	return sumAVX2
 }()
@@ -20,6 +25,9 @@ func sumAVX2(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]lane, 
 
 //go:noescape
 func sumAVX512(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]lane, blocks int)
+
+//go:noescape
+func sumSHA(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]lane, blocks int)
 
 // roundConstants are those of FIPS 180-4, section 4.2.2.
 //
