@@ -78,11 +78,9 @@ func (d *demo) conclude(ctx context.Context) (*demoResult, error) {
 	return r, d.verify(ctx, r)
 }
 
-// verify looks for lost transactions and audits the log.
+// verify looks for lost transactions and audits the log. The last files are uploaded meanwhile: the document service
+// limits each party's rate, and one verification body sends nearly all of them.
 func (d *demo) verify(ctx context.Context, r *demoResult) (err error) {
-	if err := d.files.background.Wait(); err != nil {
-		return err
-	}
 	if r.lost, err = d.countLost(ctx); err != nil {
 		return err
 	}
@@ -92,7 +90,8 @@ func (d *demo) verify(ctx context.Context, r *demoResult) (err error) {
 	if r.auditTime = time.Since(began); r.report == nil {
 		return r.audited
 	}
-	return nil
+	d.tell("Uploading the last files.")
+	return d.files.background.Wait()
 }
 
 // audit is what an auditor with a token does: every validator's log is compared.
