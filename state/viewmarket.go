@@ -328,8 +328,11 @@ func (v *View) marketData(r *reader, query func(market.Data)) (err error) {
 
 // MarketEvents are the events of the market feed behind a number, and the number of the newest. A LogView suffices.
 func (v *View) MarketEvents(after uint64, limit int) (all []tx.MarketEvent, newest uint64, err error) {
-	err = v.marketData(v.public(), func(d market.Data) { all, newest = d.Events(after, limit), d.FeedSize() })
-	return all, newest, err
+	defer rule.Recover(&err)
+	x, release := v.rulesForList()
+	defer release(&err)
+	d := market.Data{X: x}
+	return d.Events(after, limit), d.FeedSize(), nil
 }
 
 // Board is the top of the order book of an allowance or a batch of CCER; false for an unknown instrument.

@@ -13,21 +13,42 @@ import (
 // thousands of parties, mostly in order, then does not open every level's table for each of them.
 type seekingStore struct {
 	taped
-	iterators [256]*pebble.Iterator
-	limit     []byte
+	iterators [256]*seeker
+}
+
+// seeker is an iterator that has passed every key below the one last looked up, and no other.
+type seeker struct {
+	*pebble.Iterator
+	// limit is the successor of that key. It keeps a miss from walking over the deleted keys that follow.
+	limit []byte
+}
+
+// find moves to a key. It first tries the next record: a step is much cheaper than a seek, and a party's records of
+// successive vintages are neighbours.
+func (i *seeker) find(key []byte) bool {
+	ahead := i.limit != nil && bytes.Compare(key, i.limit) >= 0
+	behind := func() bool { return i.Valid() && bytes.Compare(i.Key(), key) < 0 }
+	i.limit = append(append(i.limit[:0], key...), 0)
+	if ahead && (!i.Valid() || behind()) {
+		i.NextWithLimit(i.limit)
+	}
+	if !ahead || behind() {
+		i.SeekGEWithLimit(key, i.limit)
+	}
+	return i.Valid() && bytes.Equal(i.Key(), key)
 }
 
 func (s *seekingStore) Read(into, key []byte, _ bool) (value []byte, ok bool, err error) {
 	i := s.iterators[key[0]]
 	if i == nil {
 		prefix := []byte{key[0]}
-		if i, err = s.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: rule.After(prefix)}); err != nil {
+		i = new(seeker)
+		if i.Iterator, err = s.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: rule.After(prefix)}); err != nil {
 			return nil, false, err
 		}
 		s.iterators[key[0]] = i
 	}
-	s.limit = append(append(s.limit[:0], key...), 0) // a miss must not walk over the deleted keys that follow
-	if i.SeekGEWithLimit(key, s.limit) != pebble.IterValid || !bytes.Equal(i.Key(), key) {
+	if !i.find(key) {
 		return into, false, i.Error()
 	}
 	value, err = i.ValueAndErr()
@@ -46,8 +67,11 @@ func (s *seekingStore) release(err *error) {
 	}
 }
 
-// rulesForList is rules for a query of many parties. The caller defers release.
+// rulesForList is rules for a query of many records. The caller defers release.
 func (v *View) rulesForList() (x *rule.Tx, release func(*error)) {
+	if v.snapshot == nil { // an iterator would make the store write out its buffer
+		return v.rules(), func(*error) {}
+	}
 	s := &seekingStore{taped: withMeter(v.store, nil)}
 	return v.rulesOn(withMeter(s, meterOf(v.store))), s.release
 }

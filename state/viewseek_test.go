@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -46,8 +47,14 @@ func TestSeekingStoreReadsWhatWasWritten(t *testing.T) {
 		}
 	}
 	s := &seekingStore{taped: iteratorsOnly{db: db}}
-	for range 20_000 {
-		key := someKey()
+	keys := make([][]byte, 40_000)
+	for i := range keys {
+		keys[i] = someKey()
+	}
+	for run := range slices.Chunk(keys[20_000:], 1000) { // most of these follow the one before closely
+		slices.SortFunc(run, bytes.Compare)
+	}
+	for _, key := range keys {
 		want, exists := written[string(key)]
 		if got, ok, err := s.Read(nil, key, false); err != nil || ok != exists || !bytes.Equal(got, want) {
 			t.Fatalf("%x: got %x, %v, %v; want %x, %v", key, got, ok, err, want, exists)
