@@ -183,9 +183,10 @@ func risksTable(v *core.Visit, year tx.Year, risks []tx.Risk, held map[string]bo
 // obligationYears lists the years in which any company has an obligation, newest first.
 func obligationYears(v *core.Visit) (years []tx.Year) {
 	for year := v.Head.Day.Year(); year >= domain.FirstYear && v.Err == nil; year-- {
-		out, err := v.Client.GetYearObligation(v.Ctx, &api.GetYearObligationRequest{Year: year})
+		// GetYearObligation would also read the allocations of all years.
+		out, err := v.Client.ListRegionObligations(v.Ctx, &api.ListRegionObligationsRequest{Year: year})
 		v.FailUnlessMissing(err)
-		if out.GetObligation().Entities > 0 {
+		if len(out.GetRegions()) > 0 {
 			years = append(years, year)
 		}
 	}
