@@ -16,23 +16,23 @@ type seekingStore struct {
 	iterators [256]*seeker
 }
 
-// seeker is an iterator that has passed every key below the one last looked up, and no other.
+// seeker is an iterator that rests at the key last looked up, or has paused before the next one.
 type seeker struct {
 	*pebble.Iterator
 	// limit is the successor of that key. It keeps a miss from walking over the deleted keys that follow.
 	limit []byte
 }
 
-// find moves to a key. It first tries the next record: a step is much cheaper than a seek, and a party's records of
-// successive vintages are neighbours.
+// find moves to a key. If it differs from the last one only at its end, as successive vintages and numbers do, it is
+// probably the next record. A step is then much cheaper than a seek.
 func (i *seeker) find(key []byte) bool {
-	ahead := i.limit != nil && bytes.Compare(key, i.limit) >= 0
+	near := i.limit != nil && bytes.Compare(key, i.limit) >= 0 && bytes.HasPrefix(i.limit, key[:max(0, len(key)-2)])
 	behind := func() bool { return i.Valid() && bytes.Compare(i.Key(), key) < 0 }
 	i.limit = append(append(i.limit[:0], key...), 0)
-	if ahead && (!i.Valid() || behind()) {
+	if near && (!i.Valid() || behind()) { // Pebble may ignore a limit, and be at the key already
 		i.NextWithLimit(i.limit)
 	}
-	if !ahead || behind() {
+	if !near || behind() {
 		i.SeekGEWithLimit(key, i.limit)
 	}
 	return i.Valid() && bytes.Equal(i.Key(), key)
@@ -69,7 +69,7 @@ func (s *seekingStore) release(err *error) {
 
 // rulesForList is rules for a query of many records. The caller defers release.
 func (v *View) rulesForList() (x *rule.Tx, release func(*error)) {
-	if v.snapshot == nil { // an iterator would make the store write out its buffer
+	if v.snapshot == nil { // in a LogView, an iterator would make the store write out its buffer
 		return v.rules(), func(*error) {}
 	}
 	s := &seekingStore{taped: withMeter(v.store, nil)}

@@ -5,7 +5,7 @@
 // SHA-256 with the processor's SHA extensions. One message leaves their unit idle half of the time, so two lanes run
 // interleaved.
 //
-// The first has its working variables in X1 (a, b, e, f) and X2 (c, d, g, h), and the last 16 words of its message
+// The first lane has its working variables in X1 (a, b, e, f) and X2 (c, d, g, h), and the last 16 words of its message
 // schedule in X3 to X6. The second uses X7 to X12. X0 and X13 are scratch. The frame holds both hash values.
 
 // The first mask reverses the bytes of each word, and the second those of a whole vector.
