@@ -75,7 +75,7 @@ func (u *uploader) store(ctx context.Context, transactions [][]byte, contents ma
 	return u.putAll(ctx, due)
 }
 
-// storeLater is store in the background: an upload mostly waits. A later call, or background.Wait, returns its error.
+// storeLater is store in the background. A later call, or background.Wait, returns its error.
 func (u *uploader) storeLater(ctx context.Context, transactions [][]byte, contents map[string][]byte) error {
 	if u.failed.Load() {
 		return u.background.Wait()

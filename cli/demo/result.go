@@ -90,8 +90,12 @@ func (d *demo) verify(ctx context.Context, r *demoResult) (err error) {
 	if r.auditTime = time.Since(began); r.report == nil {
 		return r.audited
 	}
+	d.say("waiting for the last uploads")
 	d.tell("Uploading the last files.")
-	return d.files.background.Wait()
+	if err := d.files.background.Wait(); err != nil {
+		return errors.Join(err, r.verdict())
+	}
+	return nil
 }
 
 // audit is what an auditor with a token does: every validator's log is compared.
