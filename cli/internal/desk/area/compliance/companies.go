@@ -185,7 +185,7 @@ func obligationYears(v *core.Visit) (years []tx.Year) {
 	for year := v.Head.Day.Year(); year >= domain.FirstYear && v.Err == nil; year-- {
 		// GetYearObligation would also read the allocations of all years.
 		out, err := v.Client.ListRegionObligations(v.Ctx, &api.ListRegionObligationsRequest{Year: year})
-		v.FailUnlessMissing(err)
+		v.Fail(err)
 		if len(out.GetRegions()) > 0 {
 			years = append(years, year)
 		}
