@@ -75,7 +75,7 @@ func (u *uploader) store(ctx context.Context, transactions [][]byte, contents ma
 	return u.putAll(ctx, due)
 }
 
-// storeLater is store in the background. A later call, or background.Wait, returns its error.
+// storeLater is store in the background. A later call, or finish, returns its error.
 func (u *uploader) storeLater(ctx context.Context, transactions [][]byte, contents map[string][]byte) error {
 	if u.failed.Load() {
 		return u.background.Wait()
@@ -89,6 +89,18 @@ func (u *uploader) storeLater(ctx context.Context, transactions [][]byte, conten
 		})
 	}
 	return err
+}
+
+// finish waits for all uploads. It also fails if the service has stopped since: nobody could fetch the files.
+func (u *uploader) finish() error {
+	if err := u.background.Wait(); err != nil || u.service.Running() {
+		return err
+	}
+	return u.stopped()
+}
+
+func (u *uploader) stopped() error {
+	return errors.New("the document service has stopped:\n" + u.service.Tail())
 }
 
 // beforeClosures waits for the uploads if the transactions close an account, which could not upload afterwards.
@@ -175,7 +187,7 @@ func (u *uploader) put(ctx context.Context, file dueUpload) error {
 		case <-ctx.Done():
 			return err
 		case <-u.service.Done():
-			return errors.New("the document service has stopped:\n" + u.service.Tail())
+			return u.stopped()
 		case <-time.After(100 * time.Millisecond):
 		}
 	}

@@ -92,7 +92,7 @@ func (d *demo) verify(ctx context.Context, r *demoResult) (err error) {
 	}
 	d.say("waiting for the last uploads")
 	d.tell("Uploading the last files.")
-	if err := d.files.background.Wait(); err != nil {
+	if err := d.files.finish(); err != nil {
 		return errors.Join(err, r.verdict())
 	}
 	return nil
