@@ -43,6 +43,10 @@ const (
 
 // inSheet is the cell as a spreadsheet has it.
 func (c cell) inSheet() xlsx.Cell {
+	// A spreadsheet keeps 15 digits, so it would round a longer number.
+	if c.kind != instantCell && (c.number >= 1e15 || c.number <= -1e15) {
+		return xlsx.Cell{Style: xlsx.Text, Value: c.String()}
+	}
 	style := xlsx.General
 	switch c.kind {
 	case textCell:
@@ -59,12 +63,7 @@ func (c cell) inSheet() xlsx.Cell {
 	case countCell:
 		style = xlsx.Grouped
 	case fenCell:
-		// A spreadsheet counts with 15 digits: a longer amount would come out wrong. A
-		// shorter one comes out as these decimals, digit by digit.
-		if c.number < 1e15 && c.number > -1e15 {
-			return xlsx.Cell{Style: xlsx.Money, Value: strconv.FormatFloat(float64(c.number)/100, 'f', -1, 64)}
-		}
-		style = xlsx.Text
+		return xlsx.Cell{Style: xlsx.Money, Value: strconv.FormatFloat(float64(c.number)/100, 'f', -1, 64)}
 	case emptyCell, decimalCell:
 	}
 	return xlsx.Cell{Style: style, Value: c.String()}
