@@ -157,7 +157,7 @@ func (s service) GetStateProof(ctx context.Context, in *GetStateProofRequest) (*
 			return nil, noProof(err)
 		}
 		if p.entry, err = v.RootEntry(p.epoch); err != nil {
-			return nil, noProof(fmt.Errorf("%w; ask again in a minute", err))
+			return nil, noProof(fmt.Errorf("%w; ask again in a minute, or on a script clock after the next transaction", err))
 		}
 		switch {
 		case in.Year != 0:

@@ -87,6 +87,9 @@ func (n *network) prepare(ctx context.Context, s setup, validators int) error {
 	if err := n.writeFiles(ctx, s, validators); err != nil {
 		return err
 	}
+	if err := n.setPrimarySite(s.PrimarySite); err != nil {
+		return err
+	}
 	if err := n.start(ctx); err != nil {
 		return err
 	}
@@ -94,6 +97,9 @@ func (n *network) prepare(ctx context.Context, s setup, validators int) error {
 		if err := n.runStep(ctx, step); err != nil {
 			return fmt.Errorf("prepare the network with %q: %w", step.Run, err)
 		}
+	}
+	if err := n.awaitLeaderAt(ctx, s.PrimarySite); err != nil {
+		return err
 	}
 	if len(s.Steps) > 0 {
 		if err := n.awaitCheckpoints(ctx); err != nil {

@@ -21,7 +21,9 @@ type setup struct {
 	// Creates lists the sample files and directories that the steps write.
 	Creates []string
 	// Start is the first time of the script clock.
-	Start                   string
+	Start string
+	// PrimarySite holds the leader whenever it can.
+	PrimarySite             string `toml:"primary-site"`
 	Instruments, Parameters []string
 	Steps                   []step
 }
@@ -57,6 +59,7 @@ func (s setup) with(more setup) setup {
 		s.Parameters = append(slices.DeleteFunc(s.Parameters, func(old string) bool { return strings.HasPrefix(old, name+"=") }), p)
 	}
 	s.Start, s.Instruments = cmp.Or(more.Start, s.Start), append(s.Instruments, more.Instruments...)
+	s.PrimarySite = cmp.Or(more.PrimarySite, s.PrimarySite)
 	s.Creates, s.Steps = append(s.Creates, more.Creates...), append(s.Steps, more.Steps...)
 	return s
 }
