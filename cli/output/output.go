@@ -298,6 +298,9 @@ func (t *Table) PrintRows(to io.Writer) error {
 	return w.Flush()
 }
 
+// itemNouns names the items of the lists whose JSON key is not a plural noun.
+var itemNouns = map[string]string{"money": "balances", "prepared": "prepared transactions", "voter_sets": "voter sets"}
+
 // extent says how much of the list this is.
 func (t *Table) extent() string {
 	rest := "complete"
@@ -315,7 +318,8 @@ func (t *Table) extent() string {
 			at += fmt.Sprintf(", counted at %d", t.From)
 		}
 	}
-	return fmt.Sprintf("%s%s %s %s; %s", amount.Grouped(int64(t.shown())), of, t.Name, at, rest)
+	items := cmp.Or(itemNouns[t.Name], t.Name)
+	return fmt.Sprintf("%s%s %s %s; %s", amount.Grouped(int64(t.shown())), of, items, at, rest)
 }
 
 func (t *Table) printJSON(to io.Writer) error {

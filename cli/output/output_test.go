@@ -110,3 +110,16 @@ func TestEscapedOutput(t *testing.T) {
 		}
 	}
 }
+
+func TestListsNameTheirItems(t *testing.T) {
+	for name, want := range map[string]string{
+		"money":      "0 balances at height 7; complete",
+		"prepared":   "0 prepared transactions at height 7; complete",
+		"voter_sets": "0 voter sets at height 7; complete",
+	} {
+		list := Table{Name: name, Page: api.Page{Height: 7, Complete: true}}
+		if got := list.extent(); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
