@@ -1,4 +1,4 @@
-#- before: practice stop
+#- end
 carbonledger desk --party entity-1 --key net/keys/entity-1.key --no-browser --pending pending >desk.log 2>&1 &
 desk=$!
 t_await grep http:// desk.log
