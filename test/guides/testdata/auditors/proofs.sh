@@ -1,0 +1,9 @@
+#- end
+sed 's/^index .*/index 0/' deposit.tlog-proof >forged
+carbonledger receipt verify forged --policy net/policy.txt  # exit code 1
+carbonledger statement verify entity-1.statement --policy net/policy.txt --format xlsx --out entity-1.xlsx
+carbonledger reads --entity entity-1 --party auditor --key net/keys/auditor.key
+#- output
+...
+...entity-1...GetStateProof...entity-1...
+...
