@@ -3,3 +3,5 @@ carbonledger status --config net/wuhan-1.toml --check --ignore old_programs,miss
 curl -fsS "http://$(t_setting wuhan-1 metrics-listen)/metrics" | grep '^carbonledger_serving'
 #- output
 carbonledger_serving 1
+#- end
+carbonledger practice stop
