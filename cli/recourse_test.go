@@ -45,9 +45,9 @@ func (p waysOutPage) text(zh, en string) string {
 	return t.EN
 }
 
-func (p waysOutPage) cell(r *rule.Rule, version uint32) string {
+func (p waysOutPage) cell(r *rule.Rule) string {
 	var all []string
-	for _, way := range r.WaysOut(version) {
+	for _, way := range r.WaysOut(state.ProtocolVersion) {
 		text, separator := "**"+p.text(chineseWays[way.Kind], way.Kind)+"**", p.text("：", ": ")
 		for _, operation := range way.By {
 			text, separator = text+separator+"`"+recourse.ByCommand(rule.Named[operation]).EN+"`", p.text("、", ", ")
@@ -63,22 +63,17 @@ func (p waysOutPage) cell(r *rule.Rule, version uint32) string {
 func (p waysOutPage) table() string {
 	var rows []string
 	for _, r := range state.Rules() {
-		now, before := p.cell(&r, state.ProtocolVersion), p.cell(&r, 2)
-		if r.Since > 2 {
-			before = p.text("无此操作", "not available")
-		} else if before == now {
-			before = ""
-		}
-		rows = append(rows, fmt.Sprintf("| `%s` | %s | %s | %s |\n", recourse.ByCommand(&r).EN, p.text(r.Chinese, r.English), now, before))
+		command, operation := recourse.ByCommand(&r).EN, p.text(r.Chinese, r.English)
+		rows = append(rows, fmt.Sprintf("| `%s` | %s | %s |\n", command, operation, p.cell(&r)))
 	}
 	slices.Sort(rows)
-	return p.header + "\n|---|---|---|---|\n" + strings.Join(rows, "")
+	return p.header + "\n|---|---|---|\n" + strings.Join(rows, "")
 }
 
 func TestWaysOutPage(t *testing.T) {
 	for _, p := range []waysOutPage{
-		{path: "docs/corrections.md", header: "| Command | Operation | Remedy | In version 2, if different |"},
-		{path: "docs/corrections.zh.md", header: "| 命令 | 操作 | 补救方式 | 协议版本 2（如有不同） |", chinese: true},
+		{path: "docs/corrections.md", header: "| Command | Operation | Remedy |"},
+		{path: "docs/corrections.zh.md", header: "| 命令 | 操作 | 补救方式 |", chinese: true},
 	} {
 		page, err := os.ReadFile("../" + p.path)
 		if err != nil {
