@@ -313,6 +313,9 @@ func document() string {
 		if p.Exchange {
 			by = tx.Exchange
 		}
+		if p.CCERExchange {
+			by = tx.CCERExchange
+		}
 		say("| `%s` | %s | %s | %s | %s | %d | %s |",
 			p.Name, p.Means, plainValues.Replace(p.Takes()), defaults(&p), roleNames[by][0], max(1, p.Since), p.Source)
 	}

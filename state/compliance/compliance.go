@@ -35,7 +35,7 @@ var complianceRules = []*rule.Rule{
 		Source: "Interim Regulations, Art. 12 and 14",
 		Promise: "Records the tonnes that a company must cover: its verified emissions of the year. From version 3 on, a successor " +
 			"owes the sum of its own obligation and those of the merged companies, and the verification body must still be " +
-			"independent and not banned. From version 4 on, only CorrectEmissions changes a manually entered obligation.",
+			"independent and not banned. From version 4 on, only CorrectEmissions changes the obligation of a typed result.",
 		Reasons: []tx.Reason{
 			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.YearClosed, tx.DiffersFromVerified,
 			tx.AlreadyVerified, tx.BodyBanned, tx.BodyWroteReports, tx.ObligationCovered, tx.OffsetOverLimit, tx.AmountOverflow,

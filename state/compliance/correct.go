@@ -46,7 +46,7 @@ An enrolled company is verified again, and "emission confirm" corrects its resul
 			By: "hubei",
 		},
 		Source: "Interim Regulations, Art. 12 and 22; the consequences are assumed",
-		Promise: "Replaces a manually entered result, with the signatures of an independent verification body. More tonnes are a " +
+		Promise: "Replaces a typed result, with the signatures of an independent verification body. More tonnes are a " +
 			"supplement with its own deadline. Fewer tonnes first end what is still owed; then surrendered units return. From " +
 			"version 4 on, both stay in their own year and vintage, and offsets, deductions and the carry-over follow. Version 3 " +
 			"books the supplement of a closed year in the open one, and gives a credit for what it cannot return.",
