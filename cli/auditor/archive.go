@@ -42,7 +42,8 @@ serve it. For files and inbox, give --export-token-file, and every instance of t
 with --documents. Every command that reads a copy of the log also takes a registry backup.
 
 A bucket is s3://HOST/BUCKET/PREFIX, optionally followed by ?style=path|virtual and
-&region=REGION. Its keys come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+&region=REGION. Its keys come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. With
+&profile=NAME, they come from the file that AWS_SHARED_CREDENTIALS_FILE names.
 
 The entries are confidential: a validator requires an auditor's token, and a server that
 publishes the archive must require one too.`,

@@ -70,11 +70,13 @@ credit code. --sample 25 --seed TEXT adds reproducible samples. --position DIR w
 opening position for another ledger; no trading day may be open and no application pending.
 
 --files DIR compares every file that the log names with DIR/COMPANY/YEAR, DIR/projects/NUMBER,
-DIR/notices, DIR/penalties and DIR/methodologies. It fails if one differs, and lists those
-that are missing on either side. --files URL downloads and hashes them from a document
-service. It fails if one is changed or lost, or if the service cannot rule that out. Files
-that were never uploaded are only listed. --files BACKUP checks those of a registry backup
-in the same way. --export adds the result as the table "files".
+DIR/accounts/ID, DIR/notices, DIR/penalties and DIR/methodologies. It fails if one differs,
+and lists those that are missing on either side.
+
+--files URL downloads and hashes them from a document service. It fails if one is changed or
+lost, or if the service cannot rule that out. Files that were never uploaded are only listed.
+--files BACKUP checks those of a registry backup in the same way.
+--export adds the result as the table "files".
 
 --serve DIR answers every query from the audited state, after the audit has passed and until
 Ctrl-C. It is read-only, listens on loopback, and needs no validator or key. Commands and the

@@ -52,7 +52,7 @@ log had beyond SOURCE when the drill began.
 With --party and --key the drill is recorded on the ledger. Without them the command
 that does it is printed.`,
 		Example: `  carbonledger drill refound backup/ --log https://wuhan:7091 --genesis genesis.toml --policy policy.txt
-  carbonledger drill refound /mnt/shanghai-1 --genesis genesis.toml --document DR-2026-3 --out drill.tx --cosign registry-2.key` + operation.AsRegistry,
+  carbonledger drill refound /mnt/shanghai-1 --document DR-2026-3 --out drill.tx --cosign registry-2.key` + operation.AsRegistry,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return d.measure(cmd, args[0]) },
 	}

@@ -98,7 +98,7 @@ From protocol version 3 on it also restores an ended enrolment, at any stage; gi
 	documentFlag(cmd, &o.Document)
 	reasonFlag(cmd, &o.Reason)
 	city := cmd.Flags().String("city", "", "id of the city department that reviews first (default: the province does)")
-	cmd.Flags().BoolVar(&o.Ended, "end", false, "end the enrolment; amounts can then be entered manually again")
+	cmd.Flags().BoolVar(&o.Ended, "end", false, "end the enrolment; the company can then have a typed result again")
 	firms := firmList(cmd, bulk.Enrolments, readParty)
 	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
 		rows, err := firms(args, *city)

@@ -98,14 +98,15 @@ func (c commands) status() *cobra.Command {
 		Short: "Next steps, overdue months and findings (company, its reviewers, registry, ministry, auditor)",
 		Long: `Show where the data year stands for each company that you may read. The steps are, in order: edition,
 facilities, plan, evidence, findings, report, commission, verification, confirmation, objection,
-obligation, allocation, adjustment and release. After the last one a company is done.
+obligation, allocation, adjustment and release. After the last one a company is done. An ended enrolment
+shows ended, or settlement while its pre-allocation is unsettled.
 
 The column unreleased has the company's allowances that are still in the province's account. The company
 cannot surrender them before "transfer-by-law --kind release". Before protocol version 3, such a
 company is shown as done.
 
 The column stale says why a verified result is not final: objection-open, objection-upheld, revised
-(a corrected month, a new commission or a manual result), facilities-changed, body-banned,
+(a corrected month, a new commission or a typed result), facilities-changed, body-banned,
 body-conflicted, new-ban, new-edition or finding-open. With balance-corrected, only the allocation is outdated.
 With uncharged-months, an ended enrolment has filed months without a current result and obligation.`,
 		Example: example("status 2025", "hubei", 1),

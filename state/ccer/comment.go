@@ -22,8 +22,9 @@ var commentRules = []*rule.Rule{
 		Command: rule.Command{
 			Use:   "ccer comment " + useFile + " --comment {CommentSha256|the comment's file, or its SHA-256}",
 			Short: "Comment on a design or report (any party)",
-			Long: `Comment on a design or report while its comment period runs. The ledger keeps the SHA-256:
-send the text to the owner and the CCER registry. The registry files comments of the public.`,
+			Long: `Comment on a design or report while its comment period runs. The ledger keeps the SHA-256,
+and a document service the file. Without one, send the text to the owner and the CCER registry.
+The registry files comments of the public.`,
 			Example: "000002 --comment comment.pdf",
 			By:      "plant", Heading: "Holders and the public",
 		},

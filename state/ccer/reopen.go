@@ -27,7 +27,8 @@ var reopenRules = []*rule.Rule{
 				useReason,
 			Short: "Continue a registered project that was ended (project owner and CCER registry)",
 			Long: `Continue a registered project that was ended, with its credited periods and its open reports.
-For a revoked project, its province or the ministry also signs.`,
+For a revoked project, its province or the ministry also signs. The ministry must sign if it
+signed the revocation.`,
 			Example: "000002 --document T-2 --reason 'Ended by mistake' --cosign ccer-registry-2.key --cosign owner.key",
 			By:      "ccer-registry", Heading: "Changes and corrections",
 		},

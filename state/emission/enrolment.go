@@ -36,7 +36,7 @@ var enrolmentRules = []*rule.Rule{
 		Source: "Interim Regulations, Art. 8",
 		Promise: "Puts a company on the public list of a data year, changes its city department, or ends the enrolment. While it is " +
 			"enrolled, the ledger computes its verified emissions and its allocation, and refuses typed ones. From " +
-			"version 3 on, an ended enrolment can be restored at any stage. A result that was entered manually meanwhile is " +
+			"version 3 on, an ended enrolment can be restored at any stage. A typed result from that time is " +
 			"verified again. From version 4 on, a merged company is restored only for a year that it has reported.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.NotEnrolled, tx.NoReport, tx.AlreadyVerified,
