@@ -40,3 +40,17 @@ func TestEveryReasonHasARemedy(t *testing.T) {
 		}
 	}
 }
+
+// TestGuidesNameNoVersion keeps the differences of older networks and programs in docs/versions and the upgrade guide.
+func TestGuidesNameNoVersion(t *testing.T) {
+	guide := regexp.MustCompile(`^((institutions|auditors|operators|roles)/|corrections|quickstart|practice)`)
+	version := regexp.MustCompile(`(?i)\bversions?\s+[1-9]\b|协议版本 ?[1-9]|\breleases?\s+0\.\d+|f66bc66[^.]|e3f1a5c|4f746d7|0e068f1`)
+	for name, page := range readAll(t, docs.Files, ".md") {
+		if !guide.MatchString(name) || name == "operators/upgrade.md" || name == "operators/migrate-f66bc66.md" {
+			continue
+		}
+		for _, mention := range version.FindAllString(page, -1) {
+			t.Errorf("%s names %q: describe the newest version, and move differences to docs/versions", name, mention)
+		}
+	}
+}

@@ -56,6 +56,9 @@ func TestTranslations(t *testing.T) {
 	pages := readAll(t, repository, ".md")
 	for name, page := range pages {
 		if original, translated := strings.CutSuffix(name, ".zh.md"); translated {
+			if !strings.Contains(page, "本页由模型翻译") {
+				t.Errorf("%s does not say that a model translated it", name)
+			}
 			for _, problem := range differences(pages[original+".md"], page) {
 				t.Errorf("%s %s", name, problem)
 			}
