@@ -61,7 +61,7 @@ type Timing struct {
 	// write plus a full queue of blocks), because heartbeats are answered
 	// there: see docs/adr/001.
 	Lease time.Duration
-	// Commit is how long a follower may be left without news of commits. Receipts do not wait for it: see ADR 041.
+	// Commit is how long a follower may be left without news of commits. Receipts do not wait for it: see ADR 071.
 	Commit time.Duration
 	// Idle is how long a leader of a wall-clock network waits before it
 	// proposes an empty block, so that ledger time moves.

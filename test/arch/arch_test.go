@@ -365,7 +365,7 @@ func TestImportsPointDown(t *testing.T) {
 			allowed = append(slices.Clone(allowed), "internal/...", layer(f.pkg)+"/internal/...")
 		}
 		if !known {
-			t.Errorf("%s: package %s is not in the import table: add it to test/arch and to docs/ARCHITECTURE.md, with a reason", f.path, f.pkg)
+			t.Errorf("%s: package %s is not in the import table: add it to test/arch, with a reason", f.path, f.pkg)
 			continue
 		}
 		for _, p := range imports(f) {

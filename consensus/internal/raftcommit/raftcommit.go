@@ -1,4 +1,4 @@
-// Package raftcommit tells followers of a commit as early as is safe (ADR 041 and ADR 071).
+// Package raftcommit tells followers of a commit as early as is safe (ADR 071).
 //
 // hashicorp/raft sends the commit index with the next entry, or when its CommitTimeout fires. A Notifier sends the
 // timer's message early. Such a notice is an AppendEntries request without entries that names one entry both as the
