@@ -89,7 +89,7 @@ func (t *trial) run(filed []tx.MonitoredYear) (years []tx.ComputedYear, _ error)
 			}
 		}
 		if m.UsesGrid() && in.Grid == nil {
-			return nil, exit.Usage(fmt.Errorf("%s needs grid factors for %d: give --grid with a grid that has them, such as east",
+			return nil, exit.Usage(fmt.Errorf("%s needs grid factors for %d: give --grid with a grid that has them, or add grid_factors to --file",
 				t.terms.Code, y.Year))
 		}
 		year, n := m.Compute(in)

@@ -68,7 +68,7 @@ func readTerms(path, code string) (*tx.PublishMethodology, error) {
 func publishMethodology(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "publish-methodology CODE", Args: cobra.ExactArgs(1), Short: "Publish a methodology (ministry)",
-		Long: `Publish a version of a methodology. Projects can use it from the next block on, without a new
+		Long: `Publish a version of a methodology. Projects can use it once it is in force, without a new
 release. The bundled methodologies are transcribed from public copies: compare their formulas with
 the official text before you sign. docs/reference/methodologies.md has the format of --file.`,
 		Example: "  carbonledger ccer publish-methodology CCER-01-002 --text CCER-01-002.pdf --cosign ministry-2.key \\\n" +
