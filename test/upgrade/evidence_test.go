@@ -22,7 +22,7 @@ type evidence struct {
 	refusal string
 }
 
-// What earlier releases say of genuine evidence. docs/operators/upgrade.md lists the same.
+// What earlier releases say of genuine evidence. docs/reference/compatibility.md lists the same.
 const (
 	notInLog     = "is not in the log"
 	altered      = "its text was altered"

@@ -11,7 +11,7 @@ import (
 var ReplaceTitle = Text{EN: "Replace old programs before the activation", ZH: "启用前须更换旧程序"}
 
 // superseded lists, for each protocol version, the last release that lacks it, and what then fails in that release.
-// docs/operators/upgrade.md has the details.
+// docs/reference/compatibility.md has the details.
 var superseded = map[uint32]struct {
 	release string
 	failure Text
