@@ -86,6 +86,16 @@ func (d *disaster) size() uint64 {
 	return v.LogSize()
 }
 
+func TestApplyNamesTheFlagForTheLogKeysPassphrase(t *testing.T) {
+	s := clitest.NewSolo(t)
+	d, secret := newDisaster(t, s, true), clitest.TextFile(t, "one of its own\n")
+	d.logKey = filepath.Join(t.TempDir(), "origin-2.key")
+	clitest.MustRun(t, "keys", "new", d.logKey, "--passphrase-file", secret, "--work-factor", "2")
+	apply := d.apply(d.planned(d.config("genesis", s.Genesis)))
+	clitest.MustFail(t, exit.Failed, "--log-key-passphrase-file", apply...)
+	clitest.MustRun(t, append(apply, "--log-key-passphrase-file", secret)...)
+}
+
 // TestRecoveryTakesWhatTheBackupHas: the backup has five acknowledged transactions that the survivor lacks.
 func TestRecoveryTakesWhatTheBackupHas(t *testing.T) {
 	longtest.Slow(t)

@@ -1,6 +1,8 @@
 package operator
 
 import (
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 
@@ -65,6 +67,9 @@ func (t *recoveryTarget) secrets(cmd *cobra.Command) (passphrase string, logKey 
 		}
 	}
 	key, err := access.OpenKey(cmd, t.logKey)
+	if errors.Is(err, keyfile.ErrPassphrase) && t.logKeyPassphrase == "" {
+		err = fmt.Errorf("%w: if it has its own passphrase, give --log-key-passphrase-file", err)
+	}
 	return passphrase, &key, err
 }
 
