@@ -23,7 +23,7 @@ func NewIntroductionCommand(g *access.Flags) *cobra.Command {
 		Use:   "introduction",
 		Short: "Sign validator-set updates for nodes and clients with an outdated list",
 		Long: `Nodes and clients follow changes of validators by themselves. Those of earlier releases
-do not, and nobody can follow a change that "carbonledger query voters" shows as unsigned.
+do not, and nobody can follow a change that "carbonledger query voters" shows as not verified.
 They need an introduction: a file that lists the current validators, signed by a majority
 of the previous ones. Each change adds a list to the file.
 
