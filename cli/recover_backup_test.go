@@ -88,6 +88,7 @@ func (d *disaster) size() uint64 {
 
 func TestApplyNamesTheFlagForTheLogKeysPassphrase(t *testing.T) {
 	s := clitest.NewSolo(t)
+	depositMany(t, s, 1)
 	d, secret := newDisaster(t, s, true), clitest.TextFile(t, "one of its own\n")
 	d.logKey = filepath.Join(t.TempDir(), "origin-2.key")
 	clitest.MustRun(t, "keys", "new", d.logKey, "--passphrase-file", secret, "--work-factor", "2")
