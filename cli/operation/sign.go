@@ -93,7 +93,7 @@ func (s *Signing) AddFlags(cmd *cobra.Command) {
 	f.Lookup("resend").Hidden = true
 	f.Var(&s.upload, "upload", uploadUsage)
 	s.addConfirmFlags(cmd)
-	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt arrives; repeating the command resubmits it")
+	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt arrives; after a timeout, submit that file")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key files")
 }
 

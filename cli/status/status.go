@@ -61,10 +61,10 @@ only with --strict, and advisory ones never. --ignore exempts kinds of warning.
 With --watch the answers are shown again when they change, until Ctrl-C: in place at a
 terminal, else as new lines.
 
-These details are for validators, the ministry and auditors. Others see only whether a
-node is ready, and its height. A validator asks with the node key of its data directory
-(--data, or the node's own configuration with --config), which may be in use; others
-with --party, --key and --genesis.`,
+These details are for validators, the ministry and auditors. Others see the chain, ledger
+time, and each node's readiness and height. A validator asks with the node key of its
+data directory (--data, or the node's own configuration with --config), which may be in
+use; others with --party, --key and --genesis.`,
 		Example: `  sudo carbonledger status --config /etc/carbonledger/node.toml --api wuhan:7071,shanghai:7071,beijing:7071
   carbonledger status --api wuhan:7071,shanghai:7071,beijing:7071 --genesis genesis.toml
   sudo carbonledger status --config /etc/carbonledger/node.toml --check --json`,
