@@ -87,7 +87,7 @@ var sanctionRules = []*rule.Rule{
 		}),
 		Command: rule.Command{
 			Use: "ccer correct-compensation [{Project}]" + useBatch + " [--less {Tonnes|tonnes that were ordered in excess}] " +
-				"[--by {Deadline|new last day for all that the owner owes}]" + useReason,
+				"[--by {Deadline|new last day for what the owner owes for this project}]" + useReason,
 			Short:   "Lower an order to compensate, or move its deadline (CCER registry, with the province or ministry)",
 			Example: "000002 --less 4,500 --document S-4 --reason '500 t were meant'" + sanctionExample,
 			By:      "ccer-registry", Heading: "Changes and corrections",

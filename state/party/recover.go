@@ -40,8 +40,8 @@ var recoveryRules = []*rule.Rule{
 			Use:   "key keep",
 			Short: "Stop a recovery of the ministry's keys (ministry)",
 			Long: `Stop a recovery of the ministry's keys that were not lost. Any one key of the ministry can
-do this within 14 days of the request. "query party" shows a pending recovery as keys that
-expire and keys that are not yet valid.`,
+do this within 14 days of the request, unless a policy demands more persons. "query party"
+shows a pending recovery as keys that expire and keys that are not yet valid.`,
 			By: "ministry",
 		},
 		Source: "design: the ministry's keys were not lost",
