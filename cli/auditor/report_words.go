@@ -37,11 +37,13 @@ var filesNotChecked = bilingual.Text{ZH: "日志审计通过，部分文件未�
 // auditProves says what an audit proves and what it does not, in the words of
 // docs/auditors/audit.md.
 var auditProves = []bilingual.Text{
-	{ZH: "审计通过即证明：一切结果均可追溯至当时有权之公钥的签名；", EN: "An audit that passes proves: every change traces to signatures of keys that were authorized at the time;"},
-	{ZH: "每笔账本交易均遵守规则；", EN: "every transaction followed the rules;"},
+	{ZH: "审计通过即证明：每笔被接受的账本交易均由当时有权的密钥签名；",
+		EN: "An audit that passes proves: every accepted transaction was signed with keys that were authorized at the time;"},
+	{ZH: "每项变动均遵守规则；", EN: "every change followed the rules;"},
 	{ZH: "没有任何一吨、一分凭空产生或消失；", EN: "no tonne and no fen appeared or vanished;"},
 	{ZH: "每份回执均由历史得出；", EN: "each receipt follows from the history;"},
-	{ZH: "日志以及过半数有投票权的验证节点所签署的正是这一历史。", EN: "and the log and more than half of the voters signed exactly this history."},
+	{ZH: "验证策略要求的签名方所签署的正是这一历史。",
+		EN: "and the signers that the policy requires signed exactly this history."},
 	{ZH: "审计不能证明所签署的内容属实（排放量、银行资金），" +
 		"也不能证明在记入账本之前没有内容被扣留。",
 		EN: "It does not prove that what was signed is true (emissions, money at the bank), nor that nothing was withheld before it reached the ledger."},
