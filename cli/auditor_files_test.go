@@ -87,9 +87,10 @@ func TestFilesOfAService(t *testing.T) {
 	t.Parallel()
 	y, tables := newFiledYear(t), filepath.Join(t.TempDir(), "tables")
 	audit := y.audit(y.service, "--dir", t.TempDir()) // later runs resume, and must still cover the whole log
-	y.expect("auditor", audit, 0, `"files_equal":5,`, "firms/entity-1/2025 findings: photo.jpg (from region", `"files_verdict":"passed"`)
+	y.expect("auditor", audit, 0, `"files_equal":5,`, "firms/entity-1/2025 findings: photo.jpg (from region",
+		`"files_verdict":"not checked"`)
 	y.uploadPhoto()
-	y.expect("auditor", audit, 0, `"files_equal":6,`)
+	y.expect("auditor", audit, 0, `"files_equal":6,`, `"files_verdict":"passed"`)
 	withoutDraft := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for _, content := range []string{"plan", "final", "photo", "answer", "annex"} {
 			if strings.HasSuffix(r.URL.Path, fmt.Sprintf("%x", sha256.Sum256([]byte(content)))) {
@@ -100,7 +101,8 @@ func TestFilesOfAService(t *testing.T) {
 		http.Error(w, `{"reason":"NOT_UPLOADED"}`, http.StatusNotFound)
 	}))
 	defer withoutDraft.Close()
-	y.expect("auditor", y.audit(withoutDraft.URL), 0, `"files_superseded_not_supplied":["firms/entity-1/2025 evidence/unit-1/01`)
+	y.expect("auditor", y.audit(withoutDraft.URL), 0, `"files_superseded_not_supplied":["firms/entity-1/2025 evidence/unit-1/01`,
+		`"files_verdict":"passed"`)
 	y.expect("auditor", y.audit(y.service, "--files-year", "2025", "--export", tables), 0, `"files_equal":5,`)
 	findings, _ := os.ReadFile(filepath.Join(tables, "findings.csv"))
 	clitest.RequireShown(t, string(findings), fmt.Sprintf("photo.jpg %x,answer.txt ", sha256.Sum256([]byte("photo"))))

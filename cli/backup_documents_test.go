@@ -390,6 +390,9 @@ func TestDrillOnDamagedBackups(t *testing.T) {
 	} {
 		contains(t, out, want)
 	}
+	// The backup is whole, but an auditor has not seen the file that nobody uploaded.
+	contains(t, clitest.MustRun(t, "audit", r.dest, "--files", r.dest, "--policy", filepath.Join(r.Dir, "policy.txt"),
+		"--genesis", r.Genesis, "--json"), `"files_verdict":"not checked"`)
 	if strings.Contains(out, "drill record") {
 		t.Errorf("an RPO that was not compared can be recorded: %s", out)
 	}

@@ -64,7 +64,7 @@ func TestLostFilesNeverPass(t *testing.T) {
 		// state is that of "new" in the audit's table.
 		state, verdict string
 	}{
-		"healthy":               {nil, nil, "equal", "passed"},
+		"healthy":               {nil, nil, "equal", "not checked"}, // because of "never"
 		"one file":              {[]string{newFile}, nil, "lost", "failed"},
 		"old store":             {nil, []string{"files"}, "lost", "failed"},
 		"everything":            {[]string{"."}, nil, "not checked", "not checked"},
@@ -98,7 +98,7 @@ func TestLostFilesNeverPass(t *testing.T) {
 			for _, path := range c.restored {
 				m.must(os.CopyFS(filepath.Join(m.data, path), os.DirFS(filepath.Join(backup, path))))
 			}
-			healthy := c.verdict == "passed"
+			healthy := c.state == "equal"
 			for range 2 {
 				m.restart()
 				if ran := clitest.Run(m.check()...); (ran.Code == 0) != healthy || !healthy && !strings.Contains(ran.Out, hash("new")) {
@@ -117,6 +117,26 @@ func TestLostFilesNeverPass(t *testing.T) {
 			m.must(err)
 			contains(t, string(table), "new.txt,registry,"+hash("new")+","+c.state)
 		})
+	}
+}
+
+func TestAuditThatSawNoFileHasNotPassed(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	m := &machine{fixture: newFixture(t), data: t.TempDir()}
+	m.restart()
+	m.notice("never")
+	tables := t.TempDir()
+	report := filepath.Join(t.TempDir(), "report.html")
+	contains(t, clitest.MustRun(t, m.audit("--export", tables, "--export-format", "csv", "--report", report)...),
+		`"files_verdict":"not checked"`, `"files_equal":0`, `"files_not_supplied":["notices`)
+	for file, want := range map[string]string{
+		filepath.Join(tables, "files.csv"): hash("never") + ",not uploaded",
+		report:                             "LOG PASSED, FILES NOT CHECKED",
+	} {
+		content, err := os.ReadFile(file)
+		m.must(err)
+		contains(t, string(content), want)
 	}
 }
 

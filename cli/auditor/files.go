@@ -29,7 +29,9 @@ type evidenceFiles struct {
 	// service and backup are nil if source is a directory.
 	service *documents.Client
 	backup  *backupArea
-	index   fileIndex
+	// restoring is set in a drill, which judges the backup and not the parties: it needs only the files that were uploaded.
+	restoring bool
+	index     fileIndex
 	// dirs are the directory's folders, with their paths.
 	dirs map[fileref.Folder][]string
 	// found is nil until the log's files are listed.

@@ -178,7 +178,7 @@ func RestoreDocuments(cmd *cobra.Command, b *privatebackup.Backup, dir string, v
 	if err != nil {
 		return err
 	}
-	e := &evidenceFiles{backup: files, index: fileIndex{lateFrom: files.LogSize, late: map[string]bool{}}}
+	e := &evidenceFiles{backup: files, restoring: true, index: fileIndex{lateFrom: files.LogSize, late: map[string]bool{}}}
 	defer e.index.remove()
 	e.failure = e.compare(cmd, v)
 	if files.Damage != nil && inbox.Damage != nil && len(files.Entries)+len(inbox.Entries) == 0 { // it copies no service

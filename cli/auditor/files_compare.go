@@ -154,13 +154,13 @@ func (e *evidenceFiles) conclude() error {
 	return nil
 }
 
-// verdict is "passed" only if no file that may exist was left unseen.
+// verdict is "passed" only if every current file was seen, and every superseded one that may exist.
 func (e *evidenceFiles) verdict() string {
 	switch f := e.found; {
 	case f != nil && len(f.damaged()) > 0, e.backup != nil && e.backup.failure != nil:
 		return "failed"
 	case e.failure != nil, f.count[fileNotSupplied]+f.count[fileWithheld]+f.count[fileWrittenOff] > 0,
-		e.directory() && f.count[fileSuperseded] > 0:
+		!e.restoring && f.count[fileNotUploaded] > 0, e.directory() && f.count[fileSuperseded] > 0:
 		return "not checked"
 	}
 	return "passed"
