@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"carbonledger/internal/voterchain"
+	"carbonledger/internal/warning"
 	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -93,6 +94,24 @@ func readableCheckpoint(ctx context.Context, signed []byte) []byte {
 		header = "1"
 	}
 	return voterchain.Readable(signed, header, proof.MaxCheckpointBytes)
+}
+
+// withoutKeyExpiry turns the expiry of a party's key into an advisory for the Go client of release 0e068f1e, whose
+// check of the network fails on every warning.
+func withoutKeyExpiry(ctx context.Context, r *StatusResponse) *StatusResponse {
+	if !sent(ctx, "user-agent", userAgent) || sent(ctx, "user-agent", userAgent+" "+voterchain.ReadsAll) {
+		return r
+	}
+	var kept []Warning
+	for _, w := range r.Warnings {
+		if w.Kind == warning.KindKeyExpiry {
+			r.Advisories = append(r.Advisories, w)
+		} else {
+			kept = append(kept, w)
+		}
+	}
+	r.Warnings = kept
+	return r
 }
 
 func sent(ctx context.Context, name, prefix string) bool {

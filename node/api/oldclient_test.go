@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
+	"carbonledger/internal/voterchain"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -145,5 +146,28 @@ func (s *solo) activate(t *testing.T, version uint32) {
 		set := &tx.SetProtocolVersion{Version: next, From: day, Known: []tx.KnownVersion{known}}
 		s.must(t, "ministry", reference, tx.Operation{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: set}})
 		s.must(t, "timekeeper", reference, tx.Operation{Operation: &tx.Operation_SetClock{SetClock: &tx.SetClock{Time: day.Start()}}})
+	}
+}
+
+// Release 0e068f1e fails "status --check" on every warning, and does not read advisories.
+func TestKeyExpiryDoesNotFailAnEarlierCheck(t *testing.T) {
+	for agent, want := range map[string]string{
+		userAgent + " grpc-go/1.80":           "[stalled] [key_expiry]",
+		userAgent + " " + voterchain.ReadsAll: "[key_expiry stalled] []",
+		"grpc-java-netty/1.70":                "[key_expiry stalled] []",
+	} {
+		s := newSolo(t, 2)
+		s.status.Warnings = []Warning{{Kind: "key_expiry", Critical: true}, {Kind: "stalled"}}
+		server := &Server{backend: s}
+		r := server.status(metadata.NewIncomingContext(t.Context(), metadata.Pairs("user-agent", agent)), true)
+		kinds := func(all []Warning) (kinds []string) {
+			for _, w := range all {
+				kinds = append(kinds, w.Kind)
+			}
+			return kinds
+		}
+		if have := fmt.Sprint(kinds(r.Warnings), kinds(r.Advisories)); have != want {
+			t.Errorf("%s gets the warnings and advisories %s, want %s", agent, have, want)
+		}
 	}
 }

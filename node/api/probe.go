@@ -37,5 +37,5 @@ func (s *Server) status(ctx context.Context, whole bool) *StatusResponse {
 	if !whole {
 		r = StatusResponse{Head: r.Head, Serving: r.Serving}
 	}
-	return &r
+	return withoutKeyExpiry(ctx, &r)
 }

@@ -40,12 +40,12 @@ func awaitCritical(t *testing.T, address, kind string) {
 	awaitMetric(t, address, `carbonledger_warnings\{.*kind="`+kind+`".*severity="critical"\} 1`)
 }
 
-// addDatedKey gives the auditor a key that ends in some days, and returns its file.
-func addDatedKey(n *process.Network, name, rights string, days int) string {
+// addDatedKey gives a party a key that ends in some days, and returns its file.
+func addDatedKey(n *process.Network, party, name, rights string, days int) string {
 	file := filepath.Join(n.T.TempDir(), name+".key")
 	n.CLI.Run("keys", "new", file, "--work-factor", "2").Must()
-	proven := n.CLI.Run("keys", "prove", file, "--party", "auditor", "--genesis", n.Genesis).Must().Text()
-	n.Does("auditor", "key", "add", proven, "--person", name, "--rights", rights,
+	proven := n.CLI.Run("keys", "prove", file, "--party", party, "--genesis", n.Genesis).Must().Text()
+	n.Does(party, "key", "add", proven, "--person", name, "--rights", rights,
 		"--until", time.Now().AddDate(0, 0, days).Format(time.DateOnly))
 	return file
 }
@@ -64,7 +64,7 @@ func TestEndDatesAreReported(t *testing.T) {
 	n.As("auditor", "status", "--check").Want(1, "a certificate in the TLS chain of wuhan-1 expires at", "--ignore certificate_expiry")
 	awaitCritical(t, v.Metrics, "certificate_expiry")
 
-	viewer := []string{"--genesis", n.Genesis, "--party", "auditor", "--key", addDatedKey(n, "Services", "view", 10)}
+	viewer := []string{"--genesis", n.Genesis, "--party", "auditor", "--key", addDatedKey(n, "auditor", "Services", "view", 10)}
 	spare := n.As("auditor", "status", "--check", "--ignore", "certificate_expiry")
 	if !strings.Contains(spare.Stdout, "a key of auditor expires at") || strings.Contains(spare.Stderr, "key_expiry") {
 		t.Errorf("a key that governance does not need must warn, and not fail the check: %s", spare.Output())
@@ -93,11 +93,23 @@ func TestEndDatesAreReported(t *testing.T) {
 	}
 	awaitMetric(t, v.Metrics, `carbonledger_warnings\{.*kind="certificate_expiry".*severity="critical"\} 0`)
 
-	first, second := addDatedKey(n, "Li", "prepare,approve", 5), addDatedKey(n, "Wang", "prepare,approve", 5)
+	first := addDatedKey(n, "auditor", "Li", "prepare,approve", 5)
+	second := addDatedKey(n, "auditor", "Wang", "prepare,approve", 5)
 	n.CLI.Run("key", "revoke", n.CLI.Run("keys", "show", n.KeyFile("auditor")).Must().Text(), "--yes",
 		"--api", v.API, "--genesis", n.Genesis, "--party", "auditor", "--key", first, "--cosign", second).Must()
-	n.As("ministry", "status", "--check").Want(1, "some or all of what the auditor must sign", "--ignore key_expiry")
+	n.As("ministry", "status", "--strict").Want(1, "some or all of what the auditor must sign", "--ignore key_expiry")
 	awaitCritical(t, v.Metrics, "key_expiry")
+}
+
+func TestExpiringKeyDoesNotStopARestart(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	n := process.Start(t, process.Options{Sites: process.ThreeSites(), Env: []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase}})
+	addDatedKey(n, "exchange", "Clerk", "prepare,approve", 10)
+	n.Does("exchange", "key", "revoke", n.CLI.Run("keys", "show", n.KeyFile("exchange-2")).Must().Text())
+	n.AwaitSame()
+	n.As("auditor", "status", "--wait", "--check").Want(0, "critical: a key of exchange expires", "Any one site may fail")
+	n.As("auditor", "status", "--strict").Want(1, "--ignore key_expiry")
 }
 
 func TestConfigCheckReadsTheWholeChain(t *testing.T) {
