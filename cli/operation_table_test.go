@@ -57,6 +57,19 @@ func runTable(t *testing.T, s *clitest.Solo, party, file string, command []strin
 	}
 }
 
+// A script of release 0.1214.0 books these tables.
+func TestTablesWithCellsThatAreNotRead(t *testing.T) {
+	s := clitest.NewSolo(t)
+	region := []string{"--cosign", localnet.PartyKeyPath(s.Dir, "region"), "--cosign", localnet.PartyKeyPath(s.Dir, "region-2")}
+	for file, flags := range map[string]string{
+		"total-formula.xlsx": "--dry-run",
+		"unit-column.csv":    "--dry-run --ignore-column 产量 --ignore-column 单位",
+	} {
+		command := slices.Concat(issueFinal, region, strings.Fields(flags))
+		runTable(t, s, "registry", filepath.Join("internal", "table", "testdata", file), command, exit.Done, "117,000")
+	}
+}
+
 // openFirms opens accounts from an entity list, and returns their allocation table.
 func openFirms(t *testing.T, s *clitest.Solo, n int) [][]string {
 	list := [][]string{{"重点排放单位名录"}, {"序号", "企业名称", "统一社会信用代码", "账户", "行业", "公钥"}}

@@ -31,7 +31,7 @@ func (t *Table) readBody(s *sheet, from int) {
 			t.requireResults(&l)
 			t.note("第%d行是重复的表头", "row %d repeats the header", l.number)
 		case t.onlyLabel(&l, label) && totalLabel.MatchString(labelKey(l.cells[label])):
-			t.requireResults(&l)
+			t.requireResult(&l, label) // nothing is booked from its other cells
 			t.note("第%d行是合计", "row %d is a total", l.number)
 			t.addTotal(&l, len(t.Rows))
 		case t.isRemark(&l, label):
@@ -61,10 +61,16 @@ func (t *Table) readBody(s *sheet, from int) {
 
 // requireResults refuses uncalculated formulas in a row that is not data. With their results, it could be.
 func (t *Table) requireResults(l *line) {
-	for i, c := range l.cells {
-		if c.fault == noResult && (i == l.first() || t.columnAt(i) != nil) {
-			t.fail(l.number, letters(i), faults[noResult])
+	for i := range l.cells {
+		if i == l.first() || t.columnAt(i) != nil {
+			t.requireResult(l, i)
 		}
+	}
+}
+
+func (t *Table) requireResult(l *line, column int) {
+	if l.cells[column].fault == noResult {
+		t.fail(l.number, letters(column), faults[noResult])
 	}
 }
 

@@ -32,7 +32,6 @@ func TestStaleResultsAreNotRead(t *testing.T) {
 		"title":           {"<sheetData>", "<sheetData><row>" + textResult("单位：吨") + "</row>", ` r="2"`, ""},
 		"units":           {`<row r="2">`, "<row><c/>" + textResult("吨") + "</row><row>"},
 		"empty row":       below(textResult("") + textResult("")),
-		"total":           below(inline("合计") + `<c><f>B2</f><v>82000</v></c>`),
 		"total's label":   below(textResult("合计") + amountCell),
 		"remark":          below(textResult("注：无")),
 		"repeated header": below(textResult("账户") + inline("配额量") + inline("备注")),
@@ -60,6 +59,19 @@ func TestStaleResultsAreNotRead(t *testing.T) {
 	}
 	unsaved := append(spill("array", ""), calculation(`fullCalcOnLoad="1"`)...)
 	expect(t, "array without cells", amounts(t, rawWorkbook(t, unsaved...), Tonnes, ""), "!(文号): the cell has a formula")
+}
+
+func TestStaleTotalIsNotChecked(t *testing.T) {
+	for name, formula := range map[string]string{
+		"right result": `<c><f>B2</f><v>82000</v></c>`,
+		"old result":   `<c><f>B2</f><v>1</v></c>`,
+		"no result":    `<c><f>B2</f></c>`,
+	} {
+		content := rawWorkbook(t, "<calcPr/>", `<calcPr fullCalcOnLoad="1"/>`,
+			amountCell, amountCell+"</row><row>"+inline("合计")+formula)
+		expect(t, name, amounts(t, content, Tonnes, ""), "82000")
+		expect(t, name, notesOf(t, content), "!a total in column B is not checked")
+	}
 }
 
 func TestStaleSumOfMonthsIsNotCompared(t *testing.T) {

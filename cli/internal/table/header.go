@@ -68,7 +68,8 @@ func (t *Table) readHeader(s *sheet, m *matcher) (next int) {
 
 func (t *Table) bind(i int, header cell, m *matcher) {
 	h, row, quoted := m.match(header.text), t.header.number, parse.Quote(header.text)
-	if h.column == nil && t.describesAmounts(HeaderKey(header.text), m) {
+	t.named[i] = h.named
+	if h.column == nil && !h.named && t.describesAmounts(HeaderKey(header.text), m) {
 		t.remarks = append(t.remarks, i)
 	}
 	switch {

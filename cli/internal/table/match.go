@@ -24,6 +24,7 @@ type matcher struct {
 	schema  Schema
 	columns map[string]*Column
 	months  map[int]*Column
+	// ignored has the headers of Schema.Ignore.
 	ignored map[string]bool
 	// recognize replaces the schema in a Stream.
 	recognize Recognizer
@@ -51,7 +52,7 @@ func newMatcher(schema Schema) *matcher {
 			m.columns[HeaderKey(c.Name)] = c // a name takes precedence over another column's alias
 		}
 	}
-	for _, name := range slices.Concat(alwaysIgnored, schema.Ignore) {
+	for _, name := range schema.Ignore {
 		m.ignored[HeaderKey(name)] = true
 	}
 	return m
@@ -67,8 +68,9 @@ func (m *matcher) names() bilingual.Text {
 
 // heading is what a header cell says.
 type heading struct {
-	column  *Column
-	ignored bool
+	column *Column
+	// ignored is set for a column that is not read, and named if Schema.Ignore says so.
+	ignored, named bool
 	// addition follows the name, as in 持有量（万吨）.
 	addition string
 	// year is that of a month, if it has one.
@@ -98,11 +100,14 @@ func (m *matcher) byName(name string) heading {
 	if c := m.columns[key]; c != nil {
 		return heading{column: c}
 	}
-	if len(m.months) > 0 && !m.ignored[key] {
+	if m.ignored[key] || slices.Contains(alwaysIgnored, key) {
+		return heading{ignored: true, named: m.ignored[key]}
+	}
+	if len(m.months) > 0 {
 		year, month, _ := parse.Month(name)
 		return heading{column: m.months[month], year: year}
 	}
-	return heading{ignored: m.ignored[key]}
+	return heading{}
 }
 
 // headers returns a row as a header. In a header of two rows, a column without a group has its name in the upper one.

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"iter"
 	"math/big"
 	"slices"
 	"strings"
@@ -48,17 +49,18 @@ func (r Row) Has(column string) bool {
 	return one.fault != 0 || !parse.Blank(one.text)
 }
 
-// Unread returns the texts in the row's ignored columns.
-func (r Row) Unread() (texts []string) {
-	var c cell
-	for i, rest, ignored := 0, r.cells, r.table.ignored; rest != "" && len(ignored) > 0; i++ {
-		if c, rest = rest.next(r.table.shared); i == ignored[0] {
-			if ignored = ignored[1:]; c.text != "" {
-				texts = append(texts, c.text)
+// Unread returns the texts in the row's ignored columns, each with its column's index.
+func (r Row) Unread() iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		var c cell
+		for i, rest, ignored := 0, r.cells, r.table.ignored; rest != "" && len(ignored) > 0; i++ {
+			if c, rest = rest.next(r.table.shared); i == ignored[0] {
+				if ignored = ignored[1:]; c.text != "" && !yield(i, c.text) {
+					return
+				}
 			}
 		}
 	}
-	return texts
 }
 
 // Faulty reports whether the row had a problem before any accessor was called, such as an error in a cell.

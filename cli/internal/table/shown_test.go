@@ -15,9 +15,9 @@ import (
 )
 
 // amounts returns the amounts of a file, each in a unit, or its problems.
-func amounts(t *testing.T, content []byte, kind Kind, unit string) string {
+func amounts(t *testing.T, content []byte, kind Kind, unit string, ignore ...string) string {
 	t.Helper()
-	schema := Schema{Ignore: []string{"year"}, Columns: []Column{
+	schema := Schema{Ignore: append(ignore, "year"), Columns: []Column{
 		{Name: "party", Aliases: []string{"账户", "entity", "name"}, Required: true},
 		{Name: "value", Aliases: []string{"配额量", "排放量", "核查排放量", "tonnes"}, Kind: kind, Required: true},
 		{Name: "unit", Kind: Unit}, {Name: "document", Aliases: []string{"文号"}},

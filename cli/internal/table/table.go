@@ -111,7 +111,7 @@ func MonthColumns() (all []Column) {
 type Schema struct {
 	Columns []Column
 	// Ignore lists headers of columns that may be present and are not read, besides row numbers and remarks. Any
-	// other unknown column is a problem.
+	// other unknown column is a problem. The cells of a listed column never contradict the unit in a header.
 	Ignore []string
 	// Sheet selects a workbook's sheet. If it is empty, exactly one visible sheet must have the table.
 	Sheet string
@@ -136,8 +136,9 @@ type Table struct {
 	header  line
 	columns map[string]*boundColumn
 	bound   []*boundColumn // in the file's order
-	// ignored lists the columns that are not read, and headed marks all that have a header.
+	// ignored lists the columns that are not read. named marks those in Schema.Ignore, and headed all that have a header.
 	ignored  []int
+	named    [MaxColumns]bool
 	headed   [MaxColumns]bool
 	mentions []mention
 	shared   *sharedStrings
@@ -145,7 +146,7 @@ type Table struct {
 	titleYears []string
 	totals     []total
 	points     points
-	// remarks lists the ignored columns that hold remarks or units.
+	// remarks lists the ignored columns that hold remarks or units, and are not named.
 	remarks []int
 	// streamed is set for the table of a Stream. It changes these rules:
 	//   - Unknown and repeated columns are left to the reader (bind).

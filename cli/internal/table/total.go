@@ -50,7 +50,9 @@ func (t *Table) addTotal(l *line, after int) {
 	one.row = Row{Number: l.number, table: t, cells: pack(l.cells)}
 	t.totals = append(t.totals, one)
 	for i, c := range l.cells {
-		if column := t.columnAt(i); i != one.label && digit.MatchString(c.text) && (column == nil || !column.summed()) {
+		column := t.columnAt(i)
+		notSummed := digit.MatchString(c.text) && (column == nil || !column.summed())
+		if i != one.label && (notSummed || c.fault == noResult) {
 			t.noteUnchecked(i)
 		}
 	}

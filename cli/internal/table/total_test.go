@@ -33,6 +33,22 @@ func TestUnitsThatDifferFromTheHeader(t *testing.T) {
 	}
 }
 
+func TestIgnoredColumnDoesNotContradictAHeader(t *testing.T) {
+	for content, want := range map[string]string{
+		"账户,配额量（吨）,产量单位\na,8,万吨":   "8",
+		"账户,配额量（吨）,UOM\na,8,万吨":    "8",
+		"账户,配额量（吨）,说明\na,8,单位：万吨":  "8",
+		"账户,配额量（吨）,Note\na,8,万吨":   "8",
+		"账户,配额量（吨）,备注\na,8,万吨":     "!mentions a unit", // nobody has named this column
+		"账户,配额量,UOM\na,8,万吨":       "!mentions a unit",
+		"单位：吨\n账户,配额量,UOM\na,8,万吨": "!mentions a unit",
+	} {
+		for _, kind := range []Kind{Tonnes, Measure} {
+			expect(t, content, amounts(t, []byte(content), kind, "t", "产量单位", "UOM", "说明", "note"), want)
+		}
+	}
+}
+
 func notesOf(t *testing.T, content []byte) string {
 	t.Helper()
 	table, err := Parse("f", content, Schema{Ignore: []string{"year"}, Columns: []Column{

@@ -110,10 +110,12 @@ func (t *Table) noteUnit(c *boundColumn, row int) {
 	t.note("%s列以%s为单位（见第%d行）", "column %s is read in %s, as row %d states", c.label(), c.unit, row)
 }
 
-// mentions returns the statements of a unit in the row's cells that are not read, such as a remark 万吨.
-func (r Row) mentions() (all []mention) {
-	for _, text := range r.Unread() {
-		all = append(all, unitsInRemark(text)...)
+// mentions returns what the row's cells that are not read, such as a remark 万吨, may say about the unit of a column.
+func (r Row) mentions(about *boundColumn) (all []mention) {
+	for i, text := range r.Unread() {
+		if !r.table.named[i] || !about.headerHasUnit() {
+			all = append(all, unitsInRemark(text)...)
+		}
 	}
 	for _, c := range r.table.bound {
 		if c.Explains {
@@ -166,7 +168,7 @@ func (r Row) withUnit(c *boundColumn, one cell) (string, error) {
 // objection returns a statement in the row that contradicts a column's unit.
 func (r Row) objection(c *boundColumn) (against *mention) {
 	if !c.headerHasUnit() {
-		_, _, against = settle(r.mentions(), c.wanted(), c.unit)
+		_, _, against = settle(r.mentions(c), c.wanted(), c.unit)
 	}
 	for _, i := range r.table.remarks {
 		against = cmp.Or(against, r.table.contradiction(c, unitsInRemark(r.cell(i).text)))
@@ -220,7 +222,7 @@ func (r Row) mentionsFor(c *boundColumn, one cell) []mention {
 	if one.hasUnit() {
 		return nil
 	}
-	all := r.mentions()
+	all := r.mentions(c)
 	for _, m := range r.table.mentions {
 		if m.labelled || m.binding || c.unit == "" {
 			all = append(all, m)
