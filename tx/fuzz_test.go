@@ -106,3 +106,34 @@ func FuzzDecodeRecord(f *testing.F) {
 		}
 	})
 }
+
+// FuzzLenientReaders: a reader accepts more than the strict decoder only if the bytes have a part of a later release.
+func FuzzLenientReaders(f *testing.F) {
+	extract := &Extract{Party: "plant", Leaf: make([]byte, 32), Receipt: &Receipt{Id: make([]byte, 32)}}
+	seeds := append(everyTransaction(f), encode(f, extract))
+	for _, r := range goodRecords() {
+		seeds = append(seeds, encode(f, r))
+	}
+	const unknownField = "\xf8\x7f\x01"
+	for _, raw := range seeds {
+		f.Add(raw)
+		f.Add(append(bytes.Clone(raw), unknownField...))
+	}
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		_, strict := DecodeUnsigned(raw)
+		if _, err := ReadTransaction(raw); err == nil && strict != nil && !HasUnknownParts(new(Transaction), raw) {
+			t.Errorf("a malformed transaction is read: %v", strict)
+		}
+		_, strict = DecodeRecord(raw)
+		if _, err := ReadRecord(raw); err == nil && strict != nil && !HasUnknownParts(new(OutcomeRecord), raw) {
+			t.Errorf("a malformed record is read: %v", strict)
+		}
+		e, strict := DecodeExtract(raw)
+		if strict == nil && !bytes.Equal(encode(t, e), raw) {
+			t.Error("an accepted extract encodes differently")
+		}
+		if _, err := ReadExtract(raw); err == nil && strict != nil && !HasUnknownParts(new(Extract), raw) {
+			t.Errorf("a malformed extract is read: %v", strict)
+		}
+	})
+}

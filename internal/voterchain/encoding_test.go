@@ -2,9 +2,12 @@ package voterchain
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"testing"
+
+	"carbonledger/tx"
 )
 
 // replacements is a chain of five voters in which each change replaces one, with signatures of the right size.
@@ -48,6 +51,28 @@ func FuzzDecode(f *testing.F) {
 		bare, text := Cut(c.Attach([]byte("note\n")))
 		if again, err := DecodeText(text); err != nil || string(bare) != "note\n" || !bytes.Equal(again.Encode(), b) {
 			t.Errorf("the chain changed in a checkpoint: %v", err)
+		}
+	})
+}
+
+// FuzzParseRoster: a client follows no list that the voters it trusts have not signed. Nobody has their private keys.
+func FuzzParseRoster(f *testing.F) {
+	chain := replacements(2)
+	var trusted []tx.Validator
+	for _, v := range chain[0].Voters {
+		trusted = append(trusted, tx.Validator{Name: v.Name, CosignKey: v.Key[:], Voter: true})
+	}
+	for _, c := range []Chain{chain[:1], chain} {
+		seed, err := json.Marshal(Roster{Origin: "log.test/1", Chain: c, Validators: trusted, Signatures: chain[1].Signatures})
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		r, err := ParseRoster(b)
+		if err == nil && r.Succeeds("log.test/1", trusted) == nil {
+			t.Errorf("an unsigned list is followed: %s", b)
 		}
 	})
 }
