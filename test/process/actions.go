@@ -14,7 +14,8 @@ import (
 	"carbonledger/tx"
 )
 
-// Start starts validators, and returns when they serve and follow one leader.
+// Start starts validators. It returns when they serve and follow one leader, and when they and their active peers have
+// heard from each other. A test that needs an earlier moment, or has cut a link, calls Launch and AwaitServing.
 func (n *Network) Start(all ...*Validator) {
 	n.T.Helper()
 	if n.options.PrimarySite != "" && len(n.Active()) == 0 && len(all) > 2 {
@@ -24,6 +25,40 @@ func (n *Network) Start(all ...*Validator) {
 		n.Launch(all...)
 	}
 	n.AwaitServing(all...)
+	for _, v := range all {
+		n.awaitPeers(v)
+	}
+}
+
+// awaitPeers waits until a validator and each active peer that it lists have each other's report.
+func (n *Network) awaitPeers(v *Validator) {
+	n.T.Helper()
+	Until(n.T, v.Name+" and its peers hear each other", func() error {
+		own, err := n.status(v)
+		if err != nil {
+			return err
+		}
+		for _, peer := range n.Active() {
+			if !lists(own, peer) {
+				continue
+			}
+			theirs, err := peer.Status()
+			if err != nil {
+				return err
+			}
+			if !hasHeard(own, theirs) || !hasHeard(theirs, own) {
+				return fmt.Errorf("%s sees %v, and %s sees %v", v.Name, own.Peers, peer.Name, theirs.Peers)
+			}
+		}
+		return nil
+	})
+}
+
+// hasHeard compares versions too, because a report may be from before the sender's program was replaced.
+func hasHeard(receiver, sender *api.StatusResponse) bool {
+	return slices.ContainsFunc(receiver.Peers, func(p api.PeerStatus) bool {
+		return p.Name == sender.Node && p.Reachable && p.Known.Version == sender.Known.Version
+	})
 }
 
 // Launch starts validators and does not wait. Use it for one that cannot serve yet, or that must refuse to start.

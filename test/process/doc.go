@@ -20,9 +20,9 @@
 //
 // # Actions and waits
 //
-// An action returns when it has taken effect: after [Network.Start] the validator serves, after [Network.Kill] it is
-// gone, and after [Network.Remove] no running peer admits it. Tests wait for progress, with [Await] or
-// [Load.AwaitReceipts]. The only wait for a fixed time is [HoldFault].
+// An action returns when it has taken effect: after [Network.Start] the validator serves and has exchanged reports with
+// its running peers, after [Network.Kill] it is gone, and after [Network.Remove] no running peer admits it. Tests wait
+// for progress, with [Await] or [Load.AwaitReceipts]. The only wait for a fixed time is [HoldFault].
 //
 // # Elections
 //

@@ -46,10 +46,22 @@ func TestActions(t *testing.T) {
 		n.must(err)
 		return s
 	}
+	wantPeersHeard := func() {
+		t.Helper()
+		for _, v := range n.Validators {
+			for _, peer := range status(v).Peers {
+				if !peer.Reachable || peer.Known.Version == 0 {
+					t.Errorf("%s has not heard from %s", v.Name, peer.Name)
+				}
+			}
+		}
+	}
+	wantPeersHeard()
 	old := n.Leader()
 	if leader := n.MoveLeader(); leader == old || !leads(status(leader)) || !status(old).Serving {
 		t.Errorf("after %s, %s leads: %v", old.Name, leader.Name, status(old))
 	}
+	wantPeersHeard()
 	if n.Pause(old); slices.Contains(n.Active(), old) {
 		t.Error("a paused validator is active")
 	}
@@ -58,6 +70,7 @@ func TestActions(t *testing.T) {
 
 	joined := n.Admit("chengdu-1", "Chengdu")
 	n.Start(joined)
+	wantPeersHeard()
 	n.Promote(joined)
 	if s := status(n.Leader()); len(s.MembershipPending) > 0 || !status(joined).Voter {
 		t.Errorf("after the promotion: %v", s)
