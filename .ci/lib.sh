@@ -45,3 +45,11 @@ suite_tags=container,foreign,nginx,production,upgrade
 long_suites() {
   git grep --untracked -l 'MainWithSmoke(m,' -- '*_test.go' | sed 's|^|carbonledger/|; s|/[^/]*$||'
 }
+
+# The commit of each release, by the protocol version that it closed.
+releases=([1]=e3f1a5c [2]=4f746d7 [3]=0e068f1e [4]=994735b3)
+
+# tested_versions prints the oldest and the newest released version, or with --all-releases every one.
+tested_versions() {
+  if [ "${CI_ALL_RELEASES:-}" = true ]; then echo "${!releases[@]}"; else echo 1 "${#releases[@]}"; fi
+}

@@ -158,7 +158,7 @@ func TestRevisedDefault(t *testing.T) {
 }
 
 // lastReleasedVersion is the newest protocol version that a release has closed.
-const lastReleasedVersion = 3
+const lastReleasedVersion = 4
 
 // firstNewRange is the first key range that protocol version 1 does not use.
 const firstNewRange = 0x3a

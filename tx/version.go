@@ -10,7 +10,7 @@ import (
 )
 
 // firstOperations has the number in message Operation at which each protocol version's operations begin.
-var firstOperations = []int{1: 1, 2: 63, 3: 118, 4: 148}
+var firstOperations = []int{1: 1, 2: 63, 3: 118, 4: 148, 5: 155}
 
 // additions is the version table: what each protocol version added to the messages and enumerations of version 1.
 // A field is listed as "Message.field_name" and an enumeration value as "Enum.VALUE_NAME". An operation's entry follows

@@ -14,7 +14,7 @@ import (
 const protoPackage = "carbonledger.tx.v1"
 
 // releases are the frozen sets of test/compat, by the protocol version that each closed.
-var releases = map[uint32]string{1: "e3f1a5c", 2: "4f746d7", 3: "0e068f1e"}
+var releases = map[uint32]string{1: "e3f1a5c", 2: "4f746d7", 3: "0e068f1e", 4: "994735b3"}
 
 // releasedNames reads the messages, enumerations, fields and values of a release: "Name" and "Name NUMBER".
 func releasedNames(t *testing.T, release string) map[string]bool {

@@ -25,6 +25,8 @@ const (
 	Version2 = "4f746d7"
 	// Version3 is the release that fixed protocol version 3.
 	Version3 = "0e068f1e"
+	// Version4 is the release that fixed protocol version 4.
+	Version4 = "994735b3"
 )
 
 // Checkout writes the files of a commit into dir. The repository is the one that contains the

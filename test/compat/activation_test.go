@@ -19,10 +19,13 @@ type openBusiness struct {
 	set string
 	// version is the protocol version of the stored network.
 	version uint32
+	// nextDay are steps, as in questions.txt, that follow the start of the next day.
+	nextDay []string
 	// finish ends the business on the next day. newer follows it only under the next version, and changes no list.
 	finish, newer []string
 	// lists show the result, besides commonLists.
-	lists []string
+	lists      []string
+	auditFlags []string
 }
 
 const regionCosigns = " --cosign net/keys/region.key --cosign net/keys/region-2.key"
@@ -33,7 +36,7 @@ var commonLists = []string{
 	"@auditor query reduction-holdings", "ccer sanctions",
 }
 
-// Both networks have resting orders, bulk offers, sealed bids, an unsettled trade, a drawn allocation table and a CCER
+// All networks have resting orders, bulk offers, sealed bids, an unsettled trade, a drawn allocation table and a CCER
 // design that waits for comments.
 var commonFinish = []string{
 	"@timekeeper clock set 2026-03-04T09:01:00+08:00",
@@ -41,11 +44,13 @@ var commonFinish = []string{
 	"@mill ccer retire R-4 --batch CCER.000001.2023 --tonnes 50 --for voluntary",
 	"@mill ccer comment 2 --comment files/values.csv",
 	"@owner ccer answer 2 --comment 1 --answer files/values.csv",
-	"@mill holding move --instrument CEA24 --tonnes 20,000 --to registry", // won in the auction A-2
 }
+
+const moveAuctioned = "@mill holding move --instrument CEA24 --tonnes 20,000 --to registry" // won in the auction A-2
 
 var storedBusiness = []openBusiness{{
 	set: release.Version2, version: 2,
+	finish: []string{moveAuctioned},
 	newer: []string{ // its wind farm gets limits and a capacity, and keeps its credits
 		"@@ministry ccer set-limits CCER-01-002 --document L-1",
 		"@@ccer-registry ccer correct-project 1 --fact capacity_mw=400 --document C-1 --reason capacity " +
@@ -55,6 +60,7 @@ var storedBusiness = []openBusiness{{
 	// It also has an extended day, resting CCER orders, fees, a pledge and a freeze of CCER, a merger and corrections.
 	set: release.Version3, version: 3,
 	finish: []string{
+		moveAuctioned,
 		"@@court unfreeze E-7 --tonnes 300",
 		"@@bank pledge release L-1",
 		"@@bank payment correct P-7 --of entity-1 --recorded 500,000.00 --yuan 50,000.00 --document V-5 --reason Again",
@@ -64,6 +70,28 @@ var storedBusiness = []openBusiness{{
 	lists: []string{
 		"@auditor query pledges", "@auditor query freezes", "@auditor query obligations 2023", "query corrections",
 		"@exchange query fees --month 2026-03", "@ccer-exchange query fees --month 2026-03", "ccer serials",
+	},
+}, {
+	// It has had a forced recovery. It also has orders that lapse, three restrictions of one account, a freeze with a
+	// shortfall and a supplement for a closed year. Its keepers open the sealed bids after the activation.
+	set: release.Version4, version: 4,
+	nextDay: []string{
+		"spawn registry keeper --party registry --key net/keys/registry-keeper.key --secret-file net/keys/registry.secret",
+		"spawn auditor keeper --party auditor --key net/keys/auditor-keeper.key --secret-file net/keys/auditor.secret",
+		"await 2026-03-03 query settlement 2026-03-03",
+		"stop registry auditor",
+	},
+	auditFlags: []string{"--refounding", "files/recovery/refounding.tx"},
+	finish: []string{
+		"@@court unfreeze E-7 --tonnes 300",
+		"@@bank pledge release L-1",
+		"@@exchange account restrict buyer --restriction none --document X-4",
+		"@mill surrender --instrument CEA23 --tonnes 600 --year 2023 --application S-2",
+		"@@region application decide mill/S-2 --approve",
+	},
+	lists: []string{
+		"@auditor query pledges", "@auditor query freezes", "@auditor query obligations 2023", "@auditor query supplements",
+		"@auditor query parties", "@exchange query fees --month 2026-03", "ccer serials",
 	},
 }}
 
@@ -96,13 +124,16 @@ func (b openBusiness) finishUnder(t *testing.T, version uint32) map[string]any {
 		n.step("documents", nil)
 	}
 	if version > b.version {
-		n.AwaitVersionKnown(version)
 		ask(fmt.Sprintf("@@ministry protocol set %d --from 2026-03-04 --yes", version))
 		steps = append(steps, b.newer...)
 	}
 	ask("@timekeeper clock set 2026-03-04T09:00:00+08:00 --yes")
 	if have := n.AwaitSame().ProtocolVersion; have != version {
 		t.Fatalf("the ledger follows version %d", have)
+	}
+	for _, line := range b.nextDay {
+		words := strings.Fields(line)
+		n.step(words[0], words[1:])
 	}
 	for i, line := range steps {
 		ask(fmt.Sprintf("%s --reference finish-%d --yes", line, i))
@@ -111,7 +142,7 @@ func (b openBusiness) finishUnder(t *testing.T, version uint32) map[string]any {
 		follower := n.Others(n.Leader())[0]
 		n.Kill(follower)
 		n.Start(follower)
-		awaitAudit(t, n)
+		awaitAudit(t, n, b.auditFlags...)
 	}
 
 	lists := map[string]any{}
@@ -137,9 +168,9 @@ func asking(t *testing.T, n *network) func(line string) map[string]any {
 	}
 }
 
-func awaitAudit(t *testing.T, n *network) {
+func awaitAudit(t *testing.T, n *network, flags ...string) {
 	head := n.AwaitSame()
 	token := n.CLI.Run("token", "--party", "auditor", "--key", n.KeyFile("auditor")).Must().Stdout
 	must(t, os.WriteFile(n.Path("keys", "auditor.token"), []byte(token), 0o600))
-	n.AwaitAudited(head.Height, n.Validators)
+	n.AwaitAudited(head.Height, n.Validators, flags...)
 }

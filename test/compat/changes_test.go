@@ -33,7 +33,6 @@ func TestChangesAfterActivation(t *testing.T) {
 			t.Errorf("query %s lacks %s: %s", query, want, have)
 		}
 	}
-	n.AwaitVersionKnown(3)
 	do("@entity-2 bidding apply D-8 --instrument CEA23 --tonnes 100,000 --mode uniform",
 		"@exchange bidding schedule D-8 --day 2026-03-17 --from 10:00 --until 10:30",
 		"@@ministry protocol set 3 --from 2026-03-12",

@@ -23,11 +23,15 @@ const (
 
 // typeOnly are the keys of timings, build information and sentences for people.
 var typeOnly = []string{
-	"program", "go", "platform", "milliseconds", "said", "text", "text_zh", "explanation", "en", "zh", "next", "proves",
+	"program", "go", "platform", "milliseconds", "said", "text", "text_zh", "explanation", "explanation_zh",
+	"en", "zh", "next", "proves",
 }
 
 // sentenceKeys hold a sentence for people in some answers, and a name or number in others.
-var sentenceKeys = []string{"operations", "order", "cut", "change", "result", "refusal", "outcome"}
+var sentenceKeys = []string{
+	"operations", "order", "cut", "change", "result", "refusal", "outcome", "note", "warning", "label", "checked", "annex",
+	"signatures", "id_and_signatures", "closed_day", "to_close_of", "booked_signers_not_read", "finding", "data_of",
+}
 
 func placeholder(v any) string {
 	switch v.(type) {

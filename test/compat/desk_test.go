@@ -109,6 +109,18 @@ func (n *network) signAtDesk(signer []string, file string) map[string]any {
 	return map[string]any{"opened": opened, "status": number(status)}
 }
 
+// readAtDesk reports for each text whether a page of a party's desk has it.
+func (n *network) readAtDesk(signer []string, path string, texts []string) map[string]any {
+	d := n.startDesk(signer...)
+	defer d.Stop()
+	body := d.visit(d.first+path, nil).body
+	found := map[string]any{}
+	for _, text := range texts {
+		found[text] = bytes.Contains(body, []byte(text))
+	}
+	return found
+}
+
 // unlockDesk unlocks one key of a desk's home directory.
 func (n *network) unlockDesk(home, profile string) map[string]any {
 	d := n.startDesk("--home", home, "--no-browser")

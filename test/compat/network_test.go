@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/csv"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -58,8 +59,8 @@ type network struct {
 	*process.Network
 	set    string
 	tokens map[string]string
-	// documents is the document service, while it runs.
-	documents *process.Process
+	// services are the running programs other than validators, by name.
+	services map[string]*process.Process
 }
 
 func unpack(t *testing.T, set string) *network {
@@ -78,32 +79,34 @@ func unpack(t *testing.T, set string) *network {
 		Passphrase: passphrase, Env: []string{"CARBONLEDGER_PASSPHRASE=" + passphrase},
 	}, validators...)
 	n.CLI.Dir = dir
-	return &network{Network: n, set: set, tokens: map[string]string{}}
+	return &network{Network: n, set: set, tokens: map[string]string{}, services: map[string]*process.Process{}}
 }
 
 func (n *network) file(name string) string { return filepath.Join(n.CLI.Dir, name) }
 
 // step carries out a line that begins with "!".
 func (n *network) step(verb string, args []string) {
-	named := func() (all []*process.Validator) {
-		for _, name := range args {
-			all = append(all, n.Validator(name))
-		}
-		return all
-	}
 	switch verb {
 	case "start":
-		n.Start(named()...)
+		var validators []*process.Validator
+		for _, name := range args {
+			validators = append(validators, n.Validator(name))
+		}
+		n.Start(validators...)
 	case "stop":
-		if args[0] == "documents" {
-			n.documents.Stop()
-			n.documents, args = nil, args[1:]
-		}
-		if len(args) > 0 {
-			n.Stop(named()...)
-		}
+		n.stop(args)
+	case "spawn":
+		n.services[args[0]] = n.CLI.Spawn(args[0], args[1:]...)
+	case "await":
+		pattern := regexp.MustCompile(args[0])
+		process.Until(n.T, "output that matches "+args[0], func() error {
+			if r := n.CLI.Run(args[1:]...); !pattern.MatchString(r.Stdout) {
+				return errors.New(r.Output())
+			}
+			return nil
+		})
 	case "documents":
-		n.documents = n.CLI.Spawn("documents", "documents", "serve", "--config", "net/documents.toml")
+		n.step("spawn", append([]string{"documents", "documents", "serve", "--config", "net/documents.toml"}, args...))
 		process.Until(n.T, "the document service is ready", func() error {
 			return process.Get("http://" + process.Loopback(documentsPort) + "/healthz")
 		})
@@ -134,6 +137,22 @@ func (n *network) step(verb string, args []string) {
 	}
 }
 
+// stop ends services, and then validators.
+func (n *network) stop(names []string) {
+	var validators []*process.Validator
+	for _, name := range names {
+		if service := n.services[name]; service != nil {
+			service.Stop()
+			delete(n.services, name)
+		} else {
+			validators = append(validators, n.Validator(name))
+		}
+	}
+	if len(validators) > 0 {
+		n.Stop(validators...)
+	}
+}
+
 // answer asks one question. It also returns the command's standard error.
 func (n *network) answer(words []string) (map[string]any, string) {
 	var signer []string
@@ -156,6 +175,8 @@ func (n *network) answer(words []string) (map[string]any, string) {
 		return n.tables(words[1]), ""
 	case "DESK":
 		return n.signAtDesk(signer, words[1]), ""
+	case "PAGE":
+		return n.readAtDesk(signer, words[1], words[2:]), ""
 	case "HOME":
 		return n.unlockDesk(words[1], words[2]), ""
 	case "LOAD":

@@ -28,7 +28,6 @@ func TestActivationKeepsRestrictions(t *testing.T) {
 		}
 	}
 	ask("@@exchange account restrict entity-1 --restriction trading --document EX-1 --yes")
-	n.AwaitVersionKnown(4)
 	ask("@@ministry protocol set 4 --from 2026-03-04 --yes")
 	ask("@timekeeper clock set 2026-03-04T09:00:00+08:00 --yes")
 	if have := n.AwaitSame().ProtocolVersion; have != 4 {

@@ -21,7 +21,7 @@ import (
 
 // surfaces list what the running program offers, in the form of the files in surface/.
 var surfaces = map[string]func(*network) []string{
-	"cli":     func(n *network) []string { return n.commands(nil) },
+	"cli":     (*network).allCommands,
 	"grpc":    (*network).methods,
 	"proto":   (*network).fields,
 	"json":    (*network).routes,
@@ -38,6 +38,16 @@ var (
 func (n *network) help(path []string, more ...string) (stdout, stderr string) {
 	r := n.CLI.Run(slices.Concat(path, []string{"--help"}, more)...)
 	return r.Stdout, r.Stderr
+}
+
+// listedCommands depend only on the program, so all sets share them.
+var listedCommands []string
+
+func (n *network) allCommands() []string {
+	if listedCommands == nil {
+		listedCommands = n.commands(nil)
+	}
+	return slices.Clone(listedCommands)
 }
 
 // commands are a command and all below it, each with its flags.
@@ -191,7 +201,7 @@ var (
 
 func (n *network) metrics() (all []string) {
 	ports := []int{metricsPort, metricsPort + 1, metricsPort + 2}
-	if n.documents != nil {
+	if n.services["documents"] != nil {
 		ports = append(ports, documentsMetricsPort)
 	}
 	for _, port := range ports {

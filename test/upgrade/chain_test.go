@@ -12,7 +12,10 @@ import (
 
 // A change from before the upgrade is signed afterwards, and the earlier release reads checkpoints that carry the chain.
 func TestChangeBeforeTheUpgrade(t *testing.T) {
-	old := releases[1] // the last one that does not sign changes
+	old := releases[0]
+	if *allReleases {
+		old = releases[1] // the last one that does not sign changes
+	}
 	n := &network{old: old, Network: process.Start(t, process.Options{Sites: process.ThreeSites(), Program: old.program})}
 	founders := n.Validators
 	newcomer := n.Admit("chengdu-1", "Chengdu")

@@ -95,7 +95,7 @@ func (n *network) checkClients(at ...*process.Validator) {
 		current.checkProofs(e)
 		current.checkBatch(e, 0)
 	}
-	for _, r := range releases {
+	for _, r := range tested {
 		c := company{n, r.program, at}
 		if r.version == 1 && n.old.version >= 3 { // it cannot read the genesis document
 			c.run("query transaction %s", e.single).Want(1, "accounts: there is no such field")

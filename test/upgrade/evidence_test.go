@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/cli/exit"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 )
@@ -71,10 +72,16 @@ func (n *network) checkEvidence(e entries, version uint32) {
 		n.AwaitSame()
 		all = append(all, write(3, unknown, "receipt get %s", correction), write(3, unknown, statement, e.after+1, root))
 		// It makes no difference which program fetches the statement.
-		company{n, releases[1].program, n.Validators}.fetch(byDefault, e.after+1, root).Want(1, unknown)
-		company{n, releases[2].program, n.Validators}.fetch(byDefault, e.after+1, root).Want(0, "CorrectPayment")
+		for _, r := range tested[1:] {
+			result := company{n, r.program, n.Validators}.fetch(byDefault, e.after+1, root)
+			if r.version < 3 {
+				result.Want(1, unknown)
+			} else {
+				result.Want(0, "CorrectPayment")
+			}
+		}
 	}
-	for _, r := range releases {
+	for _, r := range tested {
 		for _, f := range all {
 			recipient := process.Runner{T: n.T, Program: r.program, Dir: n.Dir}
 			result := recipient.Run(f.command, "verify", f.file, "--policy", "policy.txt")
@@ -107,7 +114,11 @@ func (n *network) checkFollowers() {
 	if n.old.version == 2 { // it cannot decode the due work with which version 3 begins
 		refusal = "the history is wrong"
 	}
-	n.Audit(n.Validators[:1]).Want(1, refusal)
+	code := exit.Failed
+	if n.old.version >= 4 {
+		code = exit.Later
+	}
+	n.Audit(n.Validators[:1]).Want(code, refusal)
 	if n.old.version >= 3 { // earlier releases have no document service
 		service := n.CLI.Spawn("documents", n.PartyArgs(n.Validators, "auditor",
 			"documents", "serve", "--data", n.T.TempDir(), "--listen", process.FreeAddress(n.T))...)
@@ -118,6 +129,7 @@ func (n *network) checkFollowers() {
 
 // The receipt is validly signed, and its operation has a field that no release knows.
 func TestVersion3ReleaseRefusesLaterFields(t *testing.T) {
+	requireAllReleases(t)
 	old := process.Runner{T: t, Program: releases[2].program, Dir: "testdata"}
 	old.Run("receipt", "verify", "later-field.tlog-proof", "--policy", "later-policy.txt").Want(1, "MALFORMED")
 }

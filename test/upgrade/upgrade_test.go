@@ -27,7 +27,7 @@ type network struct {
 // TestUpgrade takes a network from each earlier release to the newest protocol version, one validator at a time and
 // under load. On the way each program leads validators of the other, and is sent everything that later versions add.
 func TestUpgrade(t *testing.T) {
-	for _, old := range releases {
+	for _, old := range tested {
 		t.Run(old.commit, func(t *testing.T) { upgrade(t, old) })
 	}
 }
@@ -70,11 +70,12 @@ func upgrade(t *testing.T, old *released) {
 	n.checkClients(n.Validators...)
 	if old.version == 1 {
 		n.checkLists(old)
+	}
+	if old.version == 1 && *allReleases {
 		n.checkExtractsForOldClients()
 	}
 
 	t.Log("the next version begins without one validator, which stops until it is upgraded")
-	n.AwaitVersionKnown(old.version + 1)
 	behind := n.Others(n.Leader())[0]
 	n.replace(behind, old.program)
 	n.underLoad(func() { n.activate(old.version+1, behind) })
@@ -104,10 +105,7 @@ func (n *network) activate(version uint32, behind *process.Validator) {
 	current := process.Program()
 	day := n.AwaitStatus(n.Leader(), "answers", func(*api.StatusResponse) bool { return true }).Head.Time.Day().Next()
 	set := []string{"protocol", "set", fmt.Sprint(version), "--from", day.String()}
-	if behind == nil {
-		n.AwaitVersionKnown(version)
-	} else {
-		n.AwaitVersionKnown(version, behind.Name) // it has just restarted, and may be the one that is asked
+	if behind != nil {
 		set = append(set, "--without", behind.Name)
 	}
 	n.Does("ministry", set...).Want(0, "replace release "+releases[version-2].commit)

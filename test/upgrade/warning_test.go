@@ -14,7 +14,7 @@ import (
 
 // Two of three validators go back to an earlier release after the next protocol version was planned.
 func TestWarningOfOldPrograms(t *testing.T) {
-	for _, old := range releases {
+	for _, old := range tested {
 		t.Run(old.commit, func(t *testing.T) {
 			n := &network{old: old, Network: process.Start(t, process.Options{
 				Sites: process.ThreeSites(), Program: old.program,
@@ -25,7 +25,6 @@ func TestWarningOfOldPrograms(t *testing.T) {
 			for _, v := range n.Validators {
 				n.replace(v, current)
 			}
-			n.AwaitVersionKnown(old.version + 1)
 			n.does(current, "ministry", fmt.Sprintf("protocol set %d --from 2024-02-01", old.version+1))
 			upgraded, others := n.Validators[0], n.Validators[1:]
 			for _, v := range others {

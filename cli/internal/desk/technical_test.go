@@ -153,7 +153,7 @@ func TestNetworkChangesNameTheirRisks(t *testing.T) {
 	tableReader{n, p, "protocol set 3 --from 2024-02-01 --without shanghai-2", "actions/SetProtocolVersion",
 		"From 2024-02-01 without-shanghai-2 yes"}.agree(t, writeFile(t, "unused", "x"))
 	plan := p.propose("en/actions/SetProtocolVersion", "From", "2024-02-01", "without-shanghai-2", "yes")
-	contains(t, plan.text(), "release 4f746d7 (0.677)")
+	contains(t, plan.text(), "release 4f746d7 (0.677.0)")
 	contains(t, p.propose("en/actions/RemoveValidator", "Name", "wuhan-1").text(), "LAST_VOTER")
 	removal := tx.Body{Party: "ministry", Operations: []tx.Operation{form.Wrap(&tx.RemoveValidator{Name: "wuhan-1"})}}
 	contains(t, mainText(p.signingPage("en", removal)), "Too few voters")

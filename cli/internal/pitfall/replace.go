@@ -16,18 +16,22 @@ var superseded = map[uint32]struct {
 	release string
 	failure Text
 }{
-	2: {"e3f1a5c (0.646)", Text{
+	2: {"e3f1a5c (0.646.0)", Text{
 		EN: "It calls genuine state proofs and statements invalid.",
 		ZH: "该版会将真实的状态证明和对账单判为无效。",
 	}},
-	3: {"4f746d7 (0.677)", Text{
+	3: {"4f746d7 (0.677.0)", Text{
 		EN: "It calls genuine statements and receipts invalid.",
 		ZH: "该版会将真实的对账单和回执判为无效。",
 	}},
-	4: {"0e068f1e (0.1214)", Text{
+	4: {"0e068f1e (0.1214.0)", Text{
 		EN: "Its document service stops, its commands call entries with new parts MALFORMED, " +
 			"and its desk panics on a new operation.",
 		ZH: "其文件服务将停止，命令会将含有新内容的记录判为MALFORMED，工作台遇到新操作时会崩溃。",
+	}},
+	5: {"994735b3 (0.1870.0)", Text{
+		EN: "Its document service stops too.",
+		ZH: "其文件服务也将停止。",
 	}},
 }
 
