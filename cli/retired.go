@@ -38,7 +38,7 @@ func (f *retiredFlag) Type() string   { return "string" }
 func (f *retiredFlag) Set(value string) error {
 	switch {
 	case f.removed != "":
-		return errors.New("it was removed after release f66bc66 (0.321): " + f.removed)
+		return errors.New("it was removed after release f66bc66 (0.321.0): " + f.removed)
 	case f.renamed != "" && !f.flags.Changed(f.renamed):
 		return f.flags.Set(f.renamed, value)
 	}
@@ -65,7 +65,7 @@ func addRetired(root *cobra.Command, wanted func(name string) bool) {
 	find("bidding announce").SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		name, _ := strings.CutPrefix(err.Error(), "unknown flag: --")
 		if slices.Contains([]string{"seller", "instrument", "tonnes", "mode", "low-floor"}, name) {
-			return exit.Usage(fmt.Errorf(`--%s was removed after release f66bc66 (0.321): the seller now gives the terms with `+
+			return exit.Usage(fmt.Errorf(`--%s was removed after release f66bc66 (0.321.0): the seller now gives the terms with `+
 				`"carbonledger bidding apply"; then announce the session by its name alone`, name))
 		}
 		return cmd.Root().FlagErrorFunc()(cmd, err)
@@ -77,7 +77,7 @@ func addRetired(root *cobra.Command, wanted func(name string) bool) {
 		Example:            "  carbonledger help offset apply",
 		DisableFlagParsing: true,
 		RunE: func(*cobra.Command, []string) error {
-			return exit.Usage(fmt.Errorf("offset book was removed after release f66bc66 (0.321): %s", useOffsetApply))
+			return exit.Usage(fmt.Errorf("offset book was removed after release f66bc66 (0.321.0): %s", useOffsetApply))
 		},
 	})
 	explainOldFiles(root)

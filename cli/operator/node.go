@@ -99,7 +99,7 @@ func AddNodeFlags(f *pflag.FlagSet, c *node.Config) {
 	f.StringVar(&c.MetricsListen, "metrics-listen", "", "host:port of the Prometheus page; empty for none")
 	f.StringVar(&c.HTTPListen, "http-listen", "", "host:port of JSON and the transparency log, for browsers, scripts and auditors; empty for none")
 	f.BoolVar(&c.ExtractsForOldClients, "extracts-for-old-clients", false,
-		"under protocol version 1, send extracts to clients of release 0.677; set it once no client runs 0.646, which cannot read them")
+		"under protocol version 1, send extracts to clients of release 0.677.0; set it once no client runs 0.646.0, which cannot read them")
 	f.StringSliceVar(&c.TrustedProxies, "trusted-proxy", nil, "IP `ADDRESS` or CIDR range of a reverse proxy whose X-Forwarded-For header names the client; limits then apply to each client")
 	f.StringVar(&c.Archive, "archive", "", "`URL` of an archive of the log, or s3://HOST/BUCKET/PREFIX: the node deletes entries that the archive holds (see \"carbonledger archive\"); empty: keep all")
 	f.StringVar(&c.ArchiveTokenFile, "archive-token-file", "", "`FILE` with a token for the archive's entries")

@@ -1,4 +1,4 @@
-// Command migrate carries a ledger of release f66bc66 (0.321) into a new network. Run it inside a git clone of the
+// Command migrate carries a ledger of release f66bc66 (0.321.0) into a new network. Run it inside a git clone of the
 // repository: it builds the old release from history. See docs/operators/migrate-f66bc66.md.
 package main
 
@@ -22,8 +22,8 @@ import (
 func main() {
 	root := &cobra.Command{
 		Use:          "migrate",
-		Short:        "Carry a ledger of release f66bc66 (0.321) into a new network",
-		Long:         "Carry a ledger of release f66bc66 (0.321) into a new network: docs/operators/migrate-f66bc66.md.",
+		Short:        "Carry a ledger of release f66bc66 (0.321.0) into a new network",
+		Long:         "Carry a ledger of release f66bc66 (0.321.0) into a new network: docs/operators/migrate-f66bc66.md.",
 		SilenceUsage: true, CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
 	root.SetErrPrefix("migrate:")
@@ -54,7 +54,7 @@ func newReaderCommand() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:   "reader",
-		Short: "Build the program of release 0.321, which verifies the old log, receipts and statements",
+		Short: "Build the program of release 0.321.0, which verifies the old log, receipts and statements",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := mustBeNew(out); err != nil {

@@ -47,7 +47,7 @@ func (k Kind) Explanation() string {
 	case Token:
 		remedy = `tokens are now signed with a party's key: make one with "carbonledger token --party ID --key FILE"`
 	}
-	return fmt.Sprintf("%s in the format of the older release f66bc66 (0.321); %s (%s)", string(k), remedy, guide)
+	return fmt.Sprintf("%s in the format of the older release f66bc66 (0.321.0); %s (%s)", string(k), remedy, guide)
 }
 
 // Error reports a file of the old release.

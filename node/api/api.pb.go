@@ -297,7 +297,7 @@ type SubmitResponse struct {
 	// Only in a stream, instead of receipts: why the request was refused. It had
 	// no effect, and the stream continues.
 	Refused *tx.Receipt `protobuf:"bytes,2,opt,name=refused,proto3" json:"refused,omitempty"`
-	// One for each receipt. Release 0.1214 and earlier ones send none.
+	// One for each receipt. Release 0.1214.0 and earlier ones send none.
 	Bookings []Booking `protobuf:"varint,3,rep,packed,name=bookings,proto3,enum=carbonledger.api.v1.Booking" json:"bookings,omitempty"`
 	// A sentence for each receipt (empty if it is accepted), or one for refused. The lists are empty if nothing was
 	// rejected, and end early where the answer would exceed 4 MiB.

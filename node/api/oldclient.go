@@ -53,7 +53,7 @@ func (e extractSupport) check() error {
 	return failure{
 		code: codes.FailedPrecondition, reason: reasonClientTooOld,
 		text: "this answer needs an extract, because its log entry holds data that you may not read, and this client " +
-			"does not say that it reads extracts (release e3f1a5c cannot): install a release newer than 4f746d7 (0.677)",
+			"does not say that it reads extracts (release e3f1a5c cannot): install a release newer than 4f746d7 (0.677.0)",
 	}.err()
 }
 

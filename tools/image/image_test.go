@@ -22,7 +22,7 @@ func stage(t *testing.T, machine elf.Machine, mode os.FileMode, modified time.Ti
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := release{dir: t.TempDir(), version: "0.7+gabc", commit: "abc", created: time.Unix(1e9, 0).UTC()}
+	r := release{dir: t.TempDir(), version: "0.7.0+gabc", commit: "abc", created: time.Unix(1e9, 0).UTC()}
 	for _, name := range []string{"carbonledger", "LICENSE", "THIRD-PARTY-NOTICES.txt"} {
 		file := filepath.Join(r.dir, name)
 		if err := os.WriteFile(file, content, mode); err != nil {
@@ -59,7 +59,7 @@ func TestMetadata(t *testing.T) {
 			`"architecture":"` + arch + `"`,
 			`"User":"65532:65532"`,
 			`"created":"2001-09-09T01:46:40Z"`,
-			`"io.containerd.image.name":"localhost/carbonledger:0.7-gabc"`,
+			`"io.containerd.image.name":"localhost/carbonledger:0.7.0-gabc"`,
 		} {
 			if !strings.Contains(image, want) {
 				t.Errorf("the %s image lacks %s", arch, want)
