@@ -74,6 +74,23 @@ func TestStaleTotalIsNotChecked(t *testing.T) {
 	}
 }
 
+// The sum is not known, but its row can still show that the rows above are in another unit.
+func TestStaleTotalKeepsItsUnit(t *testing.T) {
+	const sum = `<c><f>B2</f><v>82000</v></c>`
+	for name, c := range map[string]struct{ header, total, want string }{
+		"remark":               {"配额量", sum + inline("万吨"), "!mentions a unit"},
+		"remark, no result":    {"配额量", `<c><f>B2</f></c>` + inline("万吨"), "!mentions a unit"},
+		"column with no name":  {"配额量", sum + "<c/>" + inline("万吨"), "!mentions a unit"},
+		"in the result":        {"配额量", textResult("82000万吨"), "!the rows add up to"},
+		"converted":            {"配额量", textResult("8.2万吨"), "82000"},
+		"header with its unit": {"配额量（吨）", textResult("1万吨"), "82000"},
+	} {
+		content := rawWorkbook(t, "<calcPr/>", `<calcPr fullCalcOnLoad="1"/>`, "配额量", c.header,
+			amountCell, amountCell+"</row><row>"+inline("合计")+c.total)
+		expect(t, name, amounts(t, content, Tonnes, ""), c.want)
+	}
+}
+
 func TestStaleSumOfMonthsIsNotCompared(t *testing.T) {
 	var header, row string
 	for _, c := range MonthColumns() {

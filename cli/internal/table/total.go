@@ -46,13 +46,29 @@ func (t *Table) addTotal(l *line, after int) {
 	if n := len(t.totals); n > 0 && t.totals[n-1].after == after {
 		one.level = t.totals[n-1].level + 1
 	}
+	t.readStaleTotals(l)
 	t.readLabel(l, label)
 	one.row = Row{Number: l.number, table: t, cells: pack(l.cells)}
 	t.totals = append(t.totals, one)
 	for i, c := range l.cells {
-		column := t.columnAt(i)
-		notSummed := digit.MatchString(c.text) && (column == nil || !column.summed())
-		if i != one.label && (notSummed || c.fault == noResult) {
+		if column := t.columnAt(i); i != one.label && digit.MatchString(c.text) && (column == nil || !column.summed()) {
+			t.noteUnchecked(i)
+		}
+	}
+}
+
+// readStaleTotals notes the totals whose formulas have no current result. They are not compared with the rows, so a
+// unit in their row, which could be meant for the data, must count in another way.
+func (t *Table) readStaleTotals(l *line) {
+	for i, c := range l.cells {
+		if c.fault != noResult {
+			continue
+		}
+		t.addMentions(l.joined(), l.number, false)
+		_, unit := parse.CutUnit(c.text)
+		if column := t.columnAt(i); column != nil && column.summed() && !column.headerHasUnit() && unit != "" {
+			l.cells[i].fault = 0 // only the saved result can show that the rows are not in this unit too
+		} else {
 			t.noteUnchecked(i)
 		}
 	}
