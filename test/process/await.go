@@ -23,17 +23,18 @@ func Await[A any](t *testing.T, what string, ask func() (A, error)) A {
 // AwaitWithin is Await with another limit, for something that may rightly take longer.
 func AwaitWithin[A any](t *testing.T, limit time.Duration, what string, ask func() (A, error)) A {
 	t.Helper()
-	deadline := time.Now().Add(limit)
+	began := time.Now()
 	for {
 		a, err := ask()
 		if err == nil {
 			return a
 		}
-		if time.Now().After(deadline) {
+		if time.Since(began) > limit {
 			fail(t, "%s: not after %s: %v", what, limit, err)
 			t.FailNow()
 		}
-		time.Sleep(20 * time.Millisecond)
+		// A question can cost a process, so a long wait asks less often.
+		time.Sleep(min(20*time.Millisecond+time.Since(began)/10, 150*time.Millisecond))
 	}
 }
 
