@@ -41,11 +41,17 @@ func noErrors(t *testing.T, errs ...error) {
 // depositMany adds a block of this many entries.
 func depositMany(t *testing.T, s *clitest.Solo, count int) {
 	t.Helper()
+	_, err := s.Submit(t.Context(), signDeposits(t, s, count, 1))
+	noErrors(t, err)
+}
+
+// signDeposits returns deposits for entity-1, signed by two persons of the bank.
+func signDeposits(t *testing.T, s *clitest.Solo, count int, amount tx.Fen) (raws [][]byte) {
+	t.Helper()
 	first, err := keyfile.Read(localnet.PartyKeyPath(s.Dir, "bank"), "")
 	second, err2 := keyfile.Read(localnet.PartyKeyPath(s.Dir, "bank-2"), "")
 	noErrors(t, err, err2)
-	deposit := tx.Operation{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: "entity-1", Amount: 1}}}
-	var raws [][]byte
+	deposit := tx.Operation{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: "entity-1", Amount: amount}}}
 	for i := range count {
 		body := &tx.Body{ChainId: "script-test", Party: "bank", Reference: fmt.Sprint("many-", s.Height(), "-", i),
 			Operations: []tx.Operation{deposit}}
@@ -53,8 +59,7 @@ func depositMany(t *testing.T, s *clitest.Solo, count int) {
 		noErrors(t, err)
 		raws = append(raws, raw)
 	}
-	_, err = s.Submit(t.Context(), raws)
-	noErrors(t, err)
+	return raws
 }
 
 // withKeptDay publishes the log, with its checkpoint also as that of the closed day.

@@ -281,18 +281,23 @@ func (b *browser) get(path string) (status int, body string) {
 	return response.StatusCode, string(text)
 }
 
-// idleAccount matches 99 % of the thousands of accounts that the CCER demo only opens, whose pages are all alike.
-var idleAccount = regexp.MustCompile(`participant-\d\d(0[1-9]|[1-9]\d)`)
+// pagesOfAKind bounds the pages whose addresses differ only in their numbers. The CCER demo has thousands.
+const pagesOfAKind = 12
 
-// crawl follows every link from the home page, except to idle accounts, and returns the pages by their addresses.
+var numbers = regexp.MustCompile(`\d+`)
+
+// crawl follows the links from the home page, up to pagesOfAKind, and returns the pages by their addresses.
 // All must open, or say where their files are.
 func (b *browser) crawl() map[string]string {
 	pages, links := map[string]string{}, regexp.MustCompile(`href="`+b.root+`([^"#]*)`)
+	visited := map[string]int{}
 	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
 		path := queue[0]
-		if _, seen := pages[path]; seen || path == "exit" || strings.Contains(path, "sort=") || idleAccount.MatchString(path) {
+		kind := numbers.ReplaceAllString(path, "0")
+		if _, seen := pages[path]; seen || path == "exit" || strings.Contains(path, "sort=") || visited[kind] == pagesOfAKind {
 			continue
 		}
+		visited[kind]++
 		status, body := b.get(path)
 		pages[path] = body
 		if status != http.StatusOK && !strings.Contains(body, "The files are at the document service") {

@@ -146,14 +146,11 @@ func TestSubmitResumes(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	dir := t.TempDir()
-	for i := range 600 {
-		party, args := "bank", []string{"deposit", "--to", "entity-1", "--yuan", "1"}
-		if i == 3 {
-			party, args = "entity-1", []string{"transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "9"}
-		}
-		args = append(args, "--yes", "--out", filepath.Join(dir, fmt.Sprintf("%03d.tx", i)))
-		clitest.MustRun(t, s.As(party, args...)...)
+	for i, raw := range signDeposits(t, s, 600, 1_00) {
+		must(t, os.WriteFile(filepath.Join(dir, fmt.Sprintf("%03d.tx", i)), raw, 0o600))
 	}
+	rejected := s.Signs("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "9")
+	must(t, os.Rename(rejected, filepath.Join(dir, "003.tx")))
 	if err := os.WriteFile(filepath.Join(dir, "note.txt"), []byte("no transaction"), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -12,8 +12,11 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/localnet"
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
+	"carbonledger/tx"
+	"carbonledger/tx/keyfile"
 )
 
 // failingViews is a backend that fails once it has given out a number of views.
@@ -33,8 +36,18 @@ func TestInterruptedReplayDoesNotLookComplete(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
+	key, err := keyfile.Read(localnet.PartyKeyPath(m.Dir, "entity-1"), "")
+	must(t, err)
 	for i := range 260 { // more than one chunk
-		m.does("entity-1", fmt.Sprintf("order place CEA23 sell 1 --price 79.00 --reference o%d", i))
+		order := &tx.PlaceOrder{Reference: fmt.Sprint("o", i), Day: 2024_01_02, Instrument: "CEA23", Side: tx.Sell, Price: 79_00, Tonnes: 1}
+		body := &tx.Body{ChainId: "script-test", Party: "entity-1", Reference: order.Reference,
+			Operations: []tx.Operation{{Operation: &tx.Operation_PlaceOrder{PlaceOrder: order}}}}
+		raw, err := tx.NewTransaction(m.Domain, body, key)
+		must(t, err)
+		receipts, err := m.Submit(t.Context(), [][]byte{raw})
+		if err != nil || receipts[0].Reason != tx.Accepted {
+			t.Fatal(receipts, err)
+		}
 	}
 	backend := &failingViews{Solo: m.Solo}
 	server, err := api.NewServer(api.Config{Listen: "127.0.0.1:0"}, backend)

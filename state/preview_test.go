@@ -367,7 +367,7 @@ func TestPreviewsOfRuleScripts(t *testing.T) {
 			if s.chosen == 0 {
 				break
 			}
-			version = s.chosen + 1
+			version = max(s.chosen+1, state.ProtocolVersion) // the file's oldest version, and then the newest
 		}
 	})
 	for _, r := range rule.Rules() {

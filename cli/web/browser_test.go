@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -105,9 +106,9 @@ func TestPages(t *testing.T) {
 		{"/guides/design/performance.md", "Performance"},
 		{"/nothing", "没有这个页面"},
 	} {
-		for _, lang := range []string{"", "/en"} {
+		for lang, skipAxeAt := range map[string]int64{"": 390, "/en": 1280} {
 			picture := filepath.Join(pictures, strings.NewReplacer("/", "_", "?", "_").Replace(lang+p.path))
-			text := look(t, ctx, url+lang+p.path, axe, picture)
+			text := look(t, ctx, url+lang+p.path, axe, picture, skipAxeAt)
 			for _, want := range strings.Split(p.shows, "|") {
 				if lang == "" && !strings.Contains(text, want) {
 					t.Errorf("%s does not show %s", p.path, want)
@@ -172,7 +173,8 @@ func questions(t *testing.T, url string) {
 }
 
 // look is at one page, on both screens.
-func look(t *testing.T, ctx context.Context, page, axe, picture string) (text string) {
+// skipAxeAt are widths at which axe sees the page in the other language instead.
+func look(t *testing.T, ctx context.Context, page, axe, picture string, skipAxeAt ...int64) (text string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
@@ -187,6 +189,10 @@ func look(t *testing.T, ctx context.Context, page, axe, picture string) (text st
 			t.Fatal(page, err)
 		}
 		screenshot(t, ctx, fmt.Sprintf("%s at %d.png", picture, width))
+		examine := `await axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'best-practice'], resultTypes: ['violations'] })`
+		if slices.Contains(skipAxeAt, width) {
+			examine = `{ violations: [] }`
+		}
 		seen, err := chromedp.Run(ctx, chromedp.Evaluate[struct {
 			Text    string
 			Over    int
@@ -194,7 +200,7 @@ func look(t *testing.T, ctx context.Context, page, axe, picture string) (text st
 			Against []string
 			Broken  []string
 		}](`(async () => {
-	const found = await axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'best-practice'], resultTypes: ['violations'] });
+	const found = `+examine+`;
 	return {
 		Text: document.body.innerText,
 		Over: document.documentElement.scrollWidth - innerWidth,

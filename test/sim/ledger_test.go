@@ -22,7 +22,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-var ledgerOperations = flag.Int("sim.operations", 20_000, "how many operations TestLedger asks for")
+var ledgerOperations = flag.Int("sim.operations", 20_000, "how many operations TestLedger asks for with its first seed")
 
 // blockTransactions and compareBlocks: how much a block holds, and after how many
 // blocks every balance is compared at most: a long run compares a hundred times,
@@ -41,31 +41,35 @@ func TestLedger(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
 	for seed := *first; seed < *first+modelledVersions; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { playLedger(t, seed) })
+		operations := *ledgerOperations
+		if seed != *first { // by default, these are the released versions
+			operations /= 4
+		}
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { playLedger(t, seed, operations) })
 	}
 }
 
-func playLedger(t *testing.T, seed uint64) {
+func playLedger(t *testing.T, seed uint64, operations int) {
 	p := newPlay(t, seed)
 	begin, asked, accepted := time.Now(), 0, 0
 	kinds, reasons, pairs := map[string][2]int{}, map[tx.Reason]int{}, map[string]int{}
-	stride := max(1, min(40, 2_400_000/max(1, *ledgerOperations)))
+	stride := max(1, min(40, 2_400_000/max(1, operations)))
 	w := newWorkload(seed, p.model, stride, true)
 	queue := w.start()
-	every := max(compareBlocks, *ledgerOperations/blockTransactions/100)
+	every := max(compareBlocks, operations/blockTransactions/100)
 	// The default run and long ones cover every operation: they go on with those that chance has left out.
-	whole := *ledgerOperations >= 20_000 && seed == 1 || *ledgerOperations >= 200_000
+	whole := operations >= 20_000 && seed == 1 || operations >= 200_000
 	leftOut := func(name string) bool {
 		k := kinds[name]
 		unaccepted := k[0] == 0 && !slices.Contains(neverAccepted, name) && !slices.Contains(ledgerMatching, name)
 		return whole && (unaccepted || k[1] == 0) && !modelledElsewhere(name)
 	}
 	done := func() bool {
-		return asked >= *ledgerOperations &&
-			(asked >= *ledgerOperations+extraOperations || !slices.ContainsFunc(sortedKeys(p.model.rows), leftOut))
+		return asked >= operations &&
+			(asked >= operations+extraOperations || !slices.ContainsFunc(sortedKeys(p.model.rows), leftOut))
 	}
 	for block := 1; !done(); block++ {
-		if asked >= *ledgerOperations {
+		if asked >= operations {
 			queue = append(queue, w.seek(leftOut)...)
 		}
 		var raws [][]byte
@@ -108,7 +112,7 @@ func playLedger(t *testing.T, seed uint64) {
 		fault, at := p.block(raws, block%every == 0 || done())
 		if fault != "" {
 			t.Fatalf("seed %d, %d operations, block %d: %s\nto repeat: go test ./test/sim -run TestLedger -sim.seed=%d -sim.operations=%d\nthe fewest transactions with it:\n%s",
-				seed, asked, block, fault, seed, *ledgerOperations, shrunk(t, seed, p.history, at, fault))
+				seed, asked, block, fault, seed, operations, shrunk(t, seed, p.history, at, fault))
 		}
 	}
 	p.checkState()

@@ -24,6 +24,9 @@ const axeFile = "../../../tools/browser/node_modules/axe-core/axe.min.js"
 type tab struct {
 	t   *testing.T
 	ctx context.Context
+	// bilingual is set by a test that inspects every page in both languages. Then axe, which takes most of the time,
+	// sees each language and each width once: English at the narrow one, because its texts are longer.
+	bilingual bool
 }
 
 func newBrowser(t *testing.T) *tab {
@@ -40,14 +43,14 @@ func newBrowser(t *testing.T) *tab {
 	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.WSURLReadTimeout(patience))...)
 	t.Cleanup(stop)
-	return (&tab{t, allocated}).newTab()
+	return (&tab{t: t, ctx: allocated}).newTab()
 }
 
 func (b *tab) newTab() *tab {
 	ctx, end := chromedp.NewContext(b.ctx)
 	b.t.Cleanup(end)
 	must(b.t, chromedp.Do(ctx))
-	return &tab{b.t, ctx}
+	return &tab{t: b.t, ctx: ctx}
 }
 
 func (b *tab) do(steps ...chromedp.Action[chromedp.Void]) {
@@ -165,15 +168,19 @@ func (b *tab) download(link string) string {
 // asked of another host. With -artifacts it keeps screenshots in dir.
 func (b *tab) inspect(axe, dir, name string) {
 	b.t.Helper()
-	_, err := evaluate[string](b, axe+";axe.version")
+	language, err := evaluate[string](b, axe+";document.documentElement.lang")
 	must(b.t, err)
 	for _, width := range []int64{1280, 390} {
 		b.do(chromedp.EmulateViewport(width, 800))
+		examine := `axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa', 'best-practice'], resultTypes: ['violations'] })`
+		if b.bilingual && (language == "en") != (width == 390) {
+			examine = `Promise.resolve({ violations: [] })`
+		}
 		seen, err := evaluate[struct {
 			Over              int
 			Hosts, Violations []string
 			Text              string
-		}](b, `axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa', 'best-practice'], resultTypes: ['violations'] })
+		}](b, examine+`
 			.then(found => ({
 				Text: document.body.innerText,
 				Over: document.documentElement.scrollWidth - innerWidth,

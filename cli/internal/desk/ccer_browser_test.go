@@ -67,6 +67,7 @@ func TestCCERProjectInABrowser(t *testing.T) {
 	config := n.config("entity-1")
 	config.Network = &netfile.Network{Site: "https://site.example"}
 	owner, registry := sit(t, config), n.person("ccer-registry")
+	b.bilingual = true
 	look := func(name string) *tab {
 		t.Helper()
 		address, err := evaluate[string](b, `location.href`)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/emissionsample"
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -206,12 +207,12 @@ func TestGridReportAndVerification(t *testing.T) {
 func TestGridOfTheLargestFacility(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	n, sheet, plan := dataYear(t), largestSheet(t, 1), filepath.Join(t.TempDir(), "plan.csv")
+	n, sheet, plan := dataYear(t), largestSheet(t, emissionsample.MostFacilities, 1), filepath.Join(t.TempDir(), "plan.csv")
 	mill := n.account(tx.KeyEmittingEntity, "mill", "Mill")
 	mill.Sector, mill.USCC = tx.Steel, tx.PracticeUSCC(77)
 	n.submit("registry", "registry registry-2", mill)
 	clitest.MustRun(t, "emission", "template", plan, "--sector", "steel", "--year", "2025", "--example")
-	n.run("region emission enrol mill --year 2025 --document L-1", "mill emission file facilities "+largestSheet(t),
+	n.run("region emission enrol mill --year 2025 --document L-1", "mill emission file facilities "+largestSheet(t, 0),
 		"mill emission file plan "+plan+" --file "+plan, endOfYear, "mill emission file month --month 1 --facility works-0 "+sheet)
 	p := n.person("mill")
 	s := p.get(gridForm)

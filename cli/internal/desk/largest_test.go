@@ -17,14 +17,19 @@ import (
 )
 
 // largestSheet writes the facilities and some months of the largest lawful firm.
-func largestSheet(t *testing.T, months ...uint32) string {
+// Only the first full facilities have the largest months, and the others have ordinary ones.
+func largestSheet(t *testing.T, full int, months ...uint32) string {
 	var b strings.Builder
 	b.WriteString("facility,period,field,value,method,rank,file\n,year,data_year,2025,,,\n")
 	for i := range emissionsample.MostFacilities {
 		p := emissionsample.Works(i)
 		fmt.Fprintf(&b, "%s,facility,sector,steel,,,\n%[1]s,facility,started,2015-06-01,,,\n%[1]s,year,iron_capacity,401,,,\n", p.ID)
 		for _, month := range months {
-			for _, r := range p.LargestMonth(2025, month).Readings {
+			evidence := p.Month(2025, month)
+			if i < full {
+				evidence = p.LargestMonth(2025, month)
+			}
+			for _, r := range evidence.Readings {
 				origin := ",,"
 				if r.Facts != nil {
 					origin = "measured,1,e"
@@ -52,17 +57,18 @@ func (n *network) millProgress() tx.EmissionProgress {
 func TestLargestFirm(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
+	const full = 8 // facilities with the largest months, which are enough to exceed the limit of work
 	n := wrap(t, clitest.NewSoloOn(t, 2, "--instrument", "CEA25:2025:70.00"))
 	n.addKey("verifier", "verifier-3", "all")
 	mill := n.account(tx.KeyEmittingEntity, "mill", "Mill")
 	mill.Sector, mill.USCC = tx.Steel, tx.PracticeUSCC(77)
 	n.submit("registry", "registry registry-2", mill)
-	sheet, plan, document := largestSheet(t), filepath.Join(t.TempDir(), "plan.csv"), " --file "+writeFile(t, "document", "text")
+	sheet, plan, document := largestSheet(t, full), filepath.Join(t.TempDir(), "plan.csv"), " --file "+writeFile(t, "document", "text")
 	clitest.MustRun(t, "emission", "template", plan, "--sector", "steel", "--year", "2025", "--example")
 	n.run("ministry emission edition publish --year 2025 --document E-1", "region emission enrol mill --year 2025 --document L-1",
 		"mill emission file facilities "+sheet, "mill emission file plan "+plan+document, endOfYear)
 	file := func(month uint32) {
-		n.run(fmt.Sprintf("mill emission file month --month %d %s", month, largestSheet(t, month)))
+		n.run(fmt.Sprintf("mill emission file month --month %d %s", month, largestSheet(t, full, month)))
 	}
 	for month := uint32(1); month <= 10; month++ {
 		file(month)
@@ -75,12 +81,12 @@ func TestLargestFirm(t *testing.T) {
 	n.submit("ministry", "ministry ministry-2", &tx.SetProtocolVersion{Version: 3, From: 2026_01_06, Known: []tx.KnownVersion{known}})
 	n.run("timekeeper clock set 2026-01-06T09:00:00+08:00", "timekeeper clock set 2026-01-06T09:01:00+08:00")
 	file(11)
-	n.run("mill emission file month --month 12 --facility works-0 " + largestSheet(t, 12))
+	n.run("mill emission file month --month 12 --facility works-0 " + largestSheet(t, full, 12))
 	before := n.Ledger.Head().Height
 	if file(12); n.Ledger.Head().Height-before != emissionsample.MostFacilities-1 {
 		t.Error("a repeated filing does not continue where it ended")
 	}
-	n.run("mill emission file month --month 1 --facility works-0 " + largestSheet(t, 1))
+	n.run("mill emission file month --month 1 --facility works-0 " + largestSheet(t, full, 1))
 	closure := "region emission finding close mill --year 2025 --text Accepted"
 	for i := range n.millProgress().FindingsOpen {
 		closure += fmt.Sprint(" ", i+1)
@@ -94,7 +100,11 @@ func TestLargestFirm(t *testing.T) {
 	n.run("region emission commission mill --year 2025 --body verifier --document C-1")
 	var corrections string
 	for i := range emissionsample.MostFacilities {
-		corrections += emissionsample.Works(i).ID + ",1,fuels.coke.bought,9000,Stock count\n"
+		bought := 200_000
+		if i < full {
+			bought = 9000
+		}
+		corrections += fmt.Sprintf("%s,1,fuels.coke.bought,%d,Stock count\n", emissionsample.Works(i).ID, bought)
 	}
 	corrected := " --corrections " + clitest.TextFile(t, "facility,period,field,value,reason\n"+corrections)
 	// The parts alone are what an interrupted command leaves.

@@ -56,6 +56,7 @@ func busyNetwork(t *testing.T, dir string) *network {
 // TestEveryScreen inspects each kind of screen in both languages and at both widths.
 func TestEveryScreen(t *testing.T) {
 	b, dir, pictures := newBrowser(t), exampleYear(t), t.ArtifactDir()
+	b.bilingual = true
 	axe, err := os.ReadFile(axeFile)
 	must(t, err)
 	n, year := busyNetwork(t, dir), yearOnTheCommandLine(t, dir)

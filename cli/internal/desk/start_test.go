@@ -83,6 +83,7 @@ func (p *person) linkTo(s shown, text string) string {
 // TestFromAnEmptyFolderToTheFirstPurchase uses only a browser once the market runs, and inspects the screens on the way.
 func TestFromAnEmptyFolderToTheFirstPurchase(t *testing.T) {
 	b, n, pictures := newBrowser(t), shortFirm(t), t.ArtifactDir()
+	b.bilingual = true
 	axe, err := os.ReadFile(axeFile)
 	must(t, err)
 	inspect := func(name string) {
