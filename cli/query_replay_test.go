@@ -39,7 +39,9 @@ func TestInterruptedReplayDoesNotLookComplete(t *testing.T) {
 	key, err := keyfile.Read(localnet.PartyKeyPath(m.Dir, "entity-1"), "")
 	must(t, err)
 	for i := range 260 { // more than one chunk
-		order := &tx.PlaceOrder{Reference: fmt.Sprint("o", i), Day: 2024_01_02, Instrument: "CEA23", Side: tx.Sell, Price: 79_00, Tonnes: 1}
+		order := &tx.PlaceOrder{
+			Reference: fmt.Sprint("o", i), Day: 2024_01_02, Instrument: "CEA23", Side: tx.Sell, Price: 79_00, Tonnes: 1,
+		}
 		body := &tx.Body{ChainId: "script-test", Party: "entity-1", Reference: order.Reference,
 			Operations: []tx.Operation{{Operation: &tx.Operation_PlaceOrder{PlaceOrder: order}}}}
 		raw, err := tx.NewTransaction(m.Domain, body, key)

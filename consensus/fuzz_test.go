@@ -36,8 +36,9 @@ func FuzzAppendFrames(f *testing.F) {
 		codec.NewEncoderBytes(&body, frameFormat).MustEncode(&frame)
 		return body
 	}
-	f.Add(encode(1), encode(2))
-	f.Add(encode(1), []byte("\xdd\xff\xff\xff\xff")) // an array of four billion values
+	genuine := encode(1)
+	f.Add(genuine, encode(2))
+	f.Add(genuine, []byte("\xdd\xff\xff\xff\xff")) // an array of four billion values
 	f.Fuzz(func(t *testing.T, first, second []byte) {
 		var stream []byte
 		for _, body := range [][]byte{first, second} {
@@ -48,6 +49,9 @@ func FuzzAppendFrames(f *testing.F) {
 		readFrames(t.Context(), replayedConn{content: bytes.NewReader(stream)}, semaphore.NewWeighted(maxRequestBytes), arrived)
 		frame := <-arrived
 		if frame == nil {
+			if bytes.Equal(first, genuine) {
+				t.Error("a genuine frame is refused")
+			}
 			return
 		}
 		if next := <-arrived; next != nil && frame.merge(next) && frame.size != int64(len(first)+len(second)) {

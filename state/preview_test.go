@@ -367,7 +367,7 @@ func TestPreviewsOfRuleScripts(t *testing.T) {
 			if s.chosen == 0 {
 				break
 			}
-			version = max(s.chosen+1, state.ProtocolVersion) // the file's oldest version, and then the newest
+			version = max(s.chosen+1, lastReleasedVersion) // after the file's oldest version, those that are current
 		}
 	})
 	for _, r := range rule.Rules() {

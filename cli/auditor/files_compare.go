@@ -160,7 +160,8 @@ func (e *evidenceFiles) verdict() string {
 	case f != nil && len(f.damaged()) > 0, e.backup != nil && e.backup.failure != nil:
 		return "failed"
 	case e.failure != nil, f.count[fileNotSupplied]+f.count[fileWithheld]+f.count[fileWrittenOff] > 0,
-		!e.restoring && f.count[fileNotUploaded] > 0, e.directory() && f.count[fileSuperseded] > 0:
+		!e.restoring && f.count[fileNotUploaded] > 0,
+		e.directory() && f.count[fileSuperseded] > 0:
 		return "not checked"
 	}
 	return "passed"

@@ -83,6 +83,7 @@ func TestPages(t *testing.T) {
 	ctx := browsertest.Start(t)
 	axe := axeSource(t)
 	pictures := t.ArtifactDir()
+	skipAxeAt := map[string]int64{"": 390, "/en": 1280}
 	open, sealed := site(t, openMarket(t)), site(t, sealedMarket(t).Solo)
 	for _, lang := range []string{"", "/en"} {
 		look(t, ctx, sealed+lang+"/trading", axe, filepath.Join(pictures, "sealed market"+strings.ReplaceAll(lang, "/", "_")))
@@ -106,9 +107,9 @@ func TestPages(t *testing.T) {
 		{"/guides/design/performance.md", "Performance"},
 		{"/nothing", "没有这个页面"},
 	} {
-		for lang, skipAxeAt := range map[string]int64{"": 390, "/en": 1280} {
+		for _, lang := range []string{"", "/en"} {
 			picture := filepath.Join(pictures, strings.NewReplacer("/", "_", "?", "_").Replace(lang+p.path))
-			text := look(t, ctx, url+lang+p.path, axe, picture, skipAxeAt)
+			text := look(t, ctx, url+lang+p.path, axe, picture, skipAxeAt[lang])
 			for _, want := range strings.Split(p.shows, "|") {
 				if lang == "" && !strings.Contains(text, want) {
 					t.Errorf("%s does not show %s", p.path, want)
@@ -189,7 +190,8 @@ func look(t *testing.T, ctx context.Context, page, axe, picture string, skipAxeA
 			t.Fatal(page, err)
 		}
 		screenshot(t, ctx, fmt.Sprintf("%s at %d.png", picture, width))
-		examine := `await axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'best-practice'], resultTypes: ['violations'] })`
+		examine := `await axe.run(document, {
+			runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'best-practice'], resultTypes: ['violations'] })`
 		if slices.Contains(skipAxeAt, width) {
 			examine = `{ violations: [] }`
 		}

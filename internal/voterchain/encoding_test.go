@@ -64,8 +64,8 @@ func FuzzParseRoster(f *testing.F) {
 	}
 	for _, c := range []Chain{chain[:1], chain} {
 		seed, err := json.Marshal(Roster{Origin: "log.test/1", Chain: c, Validators: trusted, Signatures: chain[1].Signatures})
-		if err != nil {
-			f.Fatal(err)
+		if _, parseErr := ParseRoster(seed); err != nil || parseErr != nil {
+			f.Fatal(err, parseErr)
 		}
 		f.Add(seed)
 	}

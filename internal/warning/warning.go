@@ -75,7 +75,7 @@ const (
 // Concerns classifies a kind of warning.
 func Concerns(kind string) string {
 	switch {
-	case kind == KindDay, kind == KindCalendar, kind == KindKeyExpiry, kind == KindNoRenewal:
+	case kind == KindDay, kind == KindCalendar, kind == KindKeyExpiry:
 		return ConcernsBusiness
 	case slices.Contains(Kinds(), kind):
 		return ConcernsNetwork

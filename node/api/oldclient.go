@@ -97,9 +97,10 @@ func readableCheckpoint(ctx context.Context, signed []byte) []byte {
 }
 
 // withoutKeyExpiry turns the expiry of a party's key into an advisory for the Go client of release 0e068f1e, whose
-// check of the network fails on every warning.
+// check of the network fails on every warning. That client ignores advisories, and its own validators sent no such
+// warning. It is the only release whose user agent has no suffix.
 func withoutKeyExpiry(ctx context.Context, r *StatusResponse) *StatusResponse {
-	if !sent(ctx, "user-agent", userAgent) || sent(ctx, "user-agent", userAgent+" "+voterchain.ReadsAll) {
+	if !sent(ctx, "user-agent", userAgent+" grpc-go/") {
 		return r
 	}
 	var kept []Warning

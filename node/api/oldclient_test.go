@@ -152,7 +152,7 @@ func (s *solo) activate(t *testing.T, version uint32) {
 // Release 0e068f1e fails "status --check" on every warning, and does not read advisories.
 func TestKeyExpiryDoesNotFailAnEarlierCheck(t *testing.T) {
 	for agent, want := range map[string]string{
-		userAgent + " grpc-go/1.80":           "[stalled] [key_expiry]",
+		userAgent + " grpc-go/1.80.0":         "[stalled] [key_expiry]",
 		userAgent + " " + voterchain.ReadsAll: "[key_expiry stalled] []",
 		"grpc-java-netty/1.70":                "[key_expiry stalled] []",
 	} {

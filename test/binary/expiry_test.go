@@ -104,7 +104,9 @@ func TestEndDatesAreReported(t *testing.T) {
 func TestExpiringKeyDoesNotStopARestart(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	n := process.Start(t, process.Options{Sites: process.ThreeSites(), Env: []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase}})
+	n := process.Start(t, process.Options{
+		Sites: process.ThreeSites(), Env: []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase},
+	})
 	addDatedKey(n, "exchange", "Clerk", "prepare,approve", 10)
 	n.Does("exchange", "key", "revoke", n.CLI.Run("keys", "show", n.KeyFile("exchange-2")).Must().Text())
 	n.AwaitSame()

@@ -12,10 +12,14 @@ import (
 
 // A change from before the upgrade is signed afterwards, and the earlier release reads checkpoints that carry the chain.
 func TestChangeBeforeTheUpgrade(t *testing.T) {
-	old := releases[0]
-	if *allReleases {
-		old = releases[1] // the last one that does not sign changes
+	for _, old := range tested {
+		if old.version <= 2 { // later releases sign changes
+			t.Run(old.commit, func(t *testing.T) { changeBeforeTheUpgrade(t, old) })
+		}
 	}
+}
+
+func changeBeforeTheUpgrade(t *testing.T, old *released) {
 	n := &network{old: old, Network: process.Start(t, process.Options{Sites: process.ThreeSites(), Program: old.program})}
 	founders := n.Validators
 	newcomer := n.Admit("chengdu-1", "Chengdu")

@@ -84,7 +84,7 @@ func (c company) fetch(format string, a ...any) process.Result {
 	return c.run("%s verify %s --policy policy.txt", strings.Fields(format)[0], file)
 }
 
-// checkClients uses this build and every release as a company's client of validators of this build.
+// checkClients uses this build and each tested release as a company's client of validators of this build.
 func (n *network) checkClients(at ...*process.Validator) {
 	e, version := n.addEntries(), n.AwaitSame().ProtocolVersion
 	// A majority of validators must sign an extract, and those of the first release cannot.

@@ -32,7 +32,7 @@ const (
 	otherFormat  = "not written as its format says"
 )
 
-// checkEvidence has every release verify the files that this build writes under a protocol version.
+// checkEvidence has each tested release verify the files that this build writes under a protocol version.
 func (n *network) checkEvidence(e entries, version uint32) {
 	current := company{n, process.Program(), n.Validators}
 	write := func(since uint32, refusal, format string, a ...any) evidence {

@@ -24,7 +24,7 @@ type network struct {
 	receipts []tx.Receipt
 }
 
-// TestUpgrade takes a network from each earlier release to the newest protocol version, one validator at a time and
+// TestUpgrade takes a network from each tested release to the newest protocol version, one validator at a time and
 // under load. On the way each program leads validators of the other, and is sent everything that later versions add.
 func TestUpgrade(t *testing.T) {
 	for _, old := range tested {
@@ -70,9 +70,11 @@ func upgrade(t *testing.T, old *released) {
 	n.checkClients(n.Validators...)
 	if old.version == 1 {
 		n.checkLists(old)
-	}
-	if old.version == 1 && *allReleases {
-		n.checkExtractsForOldClients()
+		if *allReleases {
+			n.checkExtractsForOldClients()
+		} else {
+			t.Log("--extracts-for-old-clients is checked only with -all-releases")
+		}
 	}
 
 	t.Log("the next version begins without one validator, which stops until it is upgraded")

@@ -19,7 +19,8 @@ func FuzzAnnex(f *testing.F) {
 	statement := c.statement(f)
 	f.Fuzz(func(t *testing.T, annex []byte, sign bool) {
 		if sign {
-			signature := tx.ExtractSignature{Validator: "n1", Signature: ed25519.Sign(c.cosign, ExtractMessage(closedOrigin, annex))}
+			message := ExtractMessage(closedOrigin, annex)
+			signature := tx.ExtractSignature{Validator: "n1", Signature: ed25519.Sign(c.cosign, message)}
 			annex = must((&tx.SignedExtract{Extract: annex, Signatures: []tx.ExtractSignature{signature}}).Marshal())
 		}
 		s := *statement

@@ -27,6 +27,9 @@ func FuzzBundle(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
+	if _, err := (Bundle{WrappedKey: wrapped}).Unwrap(nodeKey); err != nil {
+		f.Fatal(err)
+	}
 	f.Add(Bundle{WrappedKey: wrapped, Genesis: []byte("chain-id = 'test'\n")}.Bytes())
 	f.Add(wrapped)
 	path := filepath.Join(f.TempDir(), "network.bundle")

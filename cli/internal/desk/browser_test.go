@@ -25,7 +25,7 @@ type tab struct {
 	t   *testing.T
 	ctx context.Context
 	// bilingual is set by a test that inspects every page in both languages. Then axe, which takes most of the time,
-	// sees each language and each width once: English at the narrow one, because its texts are longer.
+	// sees each language and each width once.
 	bilingual bool
 }
 
@@ -164,16 +164,23 @@ func (b *tab) download(link string) string {
 	return writeFile(b.t, "download", content)
 }
 
+// axeWidths has the width at which axe sees each language in a bilingual test. English texts are the longer ones.
+var axeWidths = map[string]int64{"zh-Hans": 1280, "en": 390}
+
 // inspect checks the present page at both widths: nobody is shut out (axe), nothing scrolls sideways, and nothing is
 // asked of another host. With -artifacts it keeps screenshots in dir.
 func (b *tab) inspect(axe, dir, name string) {
 	b.t.Helper()
 	language, err := evaluate[string](b, axe+";document.documentElement.lang")
 	must(b.t, err)
+	if b.bilingual && axeWidths[language] == 0 {
+		b.t.Errorf("%s has the language %q", name, language)
+	}
 	for _, width := range []int64{1280, 390} {
 		b.do(chromedp.EmulateViewport(width, 800))
-		examine := `axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa', 'best-practice'], resultTypes: ['violations'] })`
-		if b.bilingual && (language == "en") != (width == 390) {
+		examine := `axe.run(document, {
+			runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa', 'best-practice'], resultTypes: ['violations'] })`
+		if b.bilingual && width != axeWidths[language] {
 			examine = `Promise.resolve({ violations: [] })`
 		}
 		seen, err := evaluate[struct {

@@ -17,7 +17,7 @@ import (
 )
 
 // largestSheet writes the facilities and some months of the largest lawful firm.
-// Only the first full facilities have the largest months, and the others have ordinary ones.
+// full is the number of facilities whose months have the most values. The others have ordinary months.
 func largestSheet(t *testing.T, full int, months ...uint32) string {
 	var b strings.Builder
 	b.WriteString("facility,period,field,value,method,rank,file\n,year,data_year,2025,,,\n")
@@ -52,7 +52,7 @@ func (n *network) millProgress() tx.EmissionProgress {
 	return y.Progress
 }
 
-// TestLargestFirm takes 50 steel enterprises with 400 values a month through their year, by commands and at desks.
+// TestLargestFirm takes 50 steel enterprises, some with 400 values a month, through their year, by commands and at desks.
 // Protocol version 3 begins after October is filed.
 func TestLargestFirm(t *testing.T) {
 	longtest.Slow(t)

@@ -55,7 +55,8 @@ func (r Row) Unread() iter.Seq2[int, string] {
 		var c cell
 		for i, rest, ignored := 0, r.cells, r.table.ignored; rest != "" && len(ignored) > 0; i++ {
 			if c, rest = rest.next(r.table.shared); i == ignored[0] {
-				if ignored = ignored[1:]; c.text != "" && !yield(i, c.text) {
+				ignored = ignored[1:]
+				if c.text != "" && !yield(i, c.text) {
 					return
 				}
 			}

@@ -60,11 +60,13 @@ func (t *Table) addTotal(l *line, after int) {
 // readStaleTotals notes the totals whose formulas have no current result. They are not compared with the rows, so a
 // unit in their row, which could be meant for the data, must count in another way.
 func (t *Table) readStaleTotals(l *line) {
+	if slices.ContainsFunc(l.cells, func(c cell) bool { return c.fault == noResult }) {
+		t.addMentions(l.joined(), l.number, false)
+	}
 	for i, c := range l.cells {
 		if c.fault != noResult {
 			continue
 		}
-		t.addMentions(l.joined(), l.number, false)
 		_, unit := parse.CutUnit(c.text)
 		if column := t.columnAt(i); column != nil && column.summed() && !column.headerHasUnit() && unit != "" {
 			l.cells[i].fault = 0 // only the saved result can show that the rows are not in this unit too

@@ -17,12 +17,16 @@ func FuzzSignedInput(f *testing.F) {
 		f.Fatal(err)
 	}
 	proven, proofErr := tx.ProveKey(domain, "plant", key)
-	form := inbox.Form{Account: &tx.OpenAccount{Id: "plant", Name: "Plant", Role: tx.KeyEmittingEntity, Keys: []tx.ProvenKey{proven}}}
+	form := inbox.Form{Account: &tx.OpenAccount{
+		Id: "plant", Name: "Plant", Role: tx.KeyEmittingEntity, Keys: []tx.ProvenKey{proven},
+	}}
 	body := &tx.Body{ChainId: "test", Party: "registry", Reference: "R-1", Operations: []tx.Operation{form.Opening()}}
 	application, formErr := form.Sign(domain, "test", key)
 	signed, signErr := tx.NewTransaction(domain, body, key)
 	request, err := cosigning.Encode([]cosigning.Part{{Signed: signed}}, nil, 7)
-	if err := errors.Join(proofErr, formErr, signErr, err); err != nil {
+	_, _, readErr := application.Read(domain)
+	_, seriesErr := inbox.ReadSeries(domain, []cosigning.Part{{Signed: signed}})
+	if err := errors.Join(proofErr, formErr, signErr, err, readErr, seriesErr); err != nil {
 		f.Fatal(err)
 	}
 	for _, seed := range [][]byte{application.Signed, signed, request} {
