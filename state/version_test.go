@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -32,7 +33,10 @@ func eachReleasedVersion(t *testing.T, check func(t *testing.T, version uint32))
 
 // TestNewerOperationsLeaveNoRecord: a block with an operation that is newer than the ledger, alone or prepared, gives
 // the hash of a block with a transaction that cannot be decoded, which is all that an older program sees.
-func TestNewerOperationsLeaveNoRecord(t *testing.T) { eachReleasedVersion(t, checkNewerOperations) }
+func TestNewerOperationsLeaveNoRecord(t *testing.T) {
+	longtest.Sequential(t)
+	eachReleasedVersion(t, checkNewerOperations)
+}
 
 func checkNewerOperations(t *testing.T, version uint32) {
 	newer, older := ledgerOfVersion(t, version), ledgerOfVersion(t, version)

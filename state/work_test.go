@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -22,6 +23,7 @@ func issues(reference string, count int) string {
 const tooManyIssues = 950
 
 func TestTransactionIsCutOffFromVersion3(t *testing.T) {
+	longtest.Sequential(t)
 	newLargeScript(t, 2, tooManyIssues).accept("%s", issues("a", tooManyIssues))
 	needed := 5 * newLargeScript(t, 3, tooManyIssues/5).accept("%s", issues("a", tooManyIssues/5))
 	s := newLargeScript(t, 3, tooManyIssues)

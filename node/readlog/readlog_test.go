@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -211,6 +212,7 @@ func TestOldDaysGo(t *testing.T) {
 
 // TestRepeatedReads take one line a minute, and one reader cannot fill the disk.
 func TestRepeatedReads(t *testing.T) {
+	longtest.Sequential(t)
 	dir, c := t.TempDir(), noon(20261216)
 	l := open(t, dir, c)
 	defer func() { closed(t, l) }()

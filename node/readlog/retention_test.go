@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -34,6 +35,7 @@ func fileNames(t *testing.T, dir string) (names []string) {
 }
 
 func TestWrongClockDeletesNothing(t *testing.T) {
+	longtest.Sequential(t)
 	for name, c := range map[string]struct {
 		years   int
 		restart bool

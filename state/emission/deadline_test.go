@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/emissionsample"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
@@ -45,6 +46,7 @@ func enrolled(t *testing.T) (*ledger, emissionsample.Plant, *tx.FilePlan) {
 }
 
 func TestPlanCanBeExtended(t *testing.T) {
+	longtest.Sequential(t)
 	l, _, plan := enrolled(t)
 	l.setDay(l.extend(l.year(2025).Progress.Due))
 	if l.accept("firm", plan); len(l.findings()) > 0 {

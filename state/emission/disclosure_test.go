@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"carbonledger/internal/emissionsample"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -47,6 +48,7 @@ func (l *ledger) confirmCementFirm(number, kilns int) {
 }
 
 func TestBalanceOfFewFirmsIsConfidential(t *testing.T) {
+	longtest.Sequential(t)
 	for name, c := range map[string]struct {
 		kilns       []int
 		given, want bool

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"carbonledger/internal/editionfile"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
 // TestYearBeforeItsFigures files and verifies 2027, and allocates it once a second edition has the figures.
 func TestYearBeforeItsFigures(t *testing.T) {
+	longtest.Sequential(t)
 	l := newLedger(t, 2026_12_01, tx.Power, tx.Steel, tx.Cement, tx.Aluminium)
 	l.accept("body", &tx.RecordVerification{Entity: "firm", Year: 2026, Tonnes: 1000, ReportSha256: someHash})
 	l.fileYear(2027, plants)

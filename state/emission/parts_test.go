@@ -14,6 +14,7 @@ import (
 )
 
 func TestBundledEditionsFitTheLimit(t *testing.T) {
+	longtest.Sequential(t)
 	l := newLedger(t, 2026_01_05)
 	for year := tx.Year(2023); year <= 2026; year++ {
 		l.publish(bundled(t, year).Content)
@@ -103,6 +104,7 @@ func TestReportWithoutDeclarationIsCheap(t *testing.T) {
 
 // TestDrawnTableCanBeIssued uses an edition whose rows are as expensive as those of large firms.
 func TestDrawnTableCanBeIssued(t *testing.T) {
+	longtest.Sequential(t)
 	l := newLedger(t, 2025_06_03)
 	content, err := editionfile.Build(editionfile.Bundled(), 2025)
 	must(t, err)

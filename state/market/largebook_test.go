@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -115,6 +116,7 @@ func TestLargestTakingFitsOneTransaction(t *testing.T) {
 const largeBook = 1500
 
 func TestRemovingAMarketsOrdersInParts(t *testing.T) {
+	longtest.Sequential(t)
 	for _, c := range []struct{ exchange, cleared, other string }{{"exchange", cea, wind}, {"ccer-exchange", wind, cea}} {
 		t.Run(c.exchange, func(t *testing.T) {
 			l := newTwoMarkets(t, "A", "B", "C")
@@ -152,6 +154,7 @@ func TestRemovingAMarketsOrdersInParts(t *testing.T) {
 }
 
 func TestRemovingATradersOrdersInParts(t *testing.T) {
+	longtest.Sequential(t)
 	l := newTwoMarkets(t, "A", "B", "C")
 	l.sellMany("A", cea, 100)
 	l.sellMany("A", wind, largeBook)
@@ -174,6 +177,7 @@ func TestRemovingATradersOrdersInParts(t *testing.T) {
 
 // A limited withdrawal goes on after a restart. None of the trader's orders trades meanwhile, and the others remain.
 func TestLimitedWithdrawalInParts(t *testing.T) {
+	longtest.Sequential(t)
 	l := newTwoMarkets(t, "A", "B")
 	l.sellMany("A", wind, largeBook)
 	l.sellMany("A", cea, 100)
@@ -213,6 +217,7 @@ func TestRemovedBidDoesNotWin(t *testing.T) {
 
 // A version begins at midnight, so the ledger's own orders are then open only if their settlement is unfinished.
 func TestActivationWithRestingOrders(t *testing.T) {
+	longtest.Sequential(t)
 	const orders = 2500
 	l := newMarketOf(t, 2, nil)
 	l.manyTrades(1, orders)

@@ -185,6 +185,7 @@ func (l *ledger) activate() {
 }
 
 func TestActivationWithSealedBids(t *testing.T) {
+	longtest.Sequential(t)
 	c := largeSession{mode: tx.UniformPrice, outside: true}
 	before, after := c.fill(t, 2), c.fill(t, 2)
 	c.end(before)
@@ -208,6 +209,7 @@ func TestConcludedSessionIsFinalWhileTheDayGoesOn(t *testing.T) {
 }
 
 func TestActivationDuringASettlement(t *testing.T) {
+	longtest.Sequential(t)
 	l := newMarketOf(t, 2, nil)
 	l.manyTrades(1, 2500)
 	l.activate()

@@ -244,6 +244,7 @@ func TestBidsAreFinalWhileKeepersAreAwaited(t *testing.T) {
 }
 
 func TestRemovalDuringTheSlotStillEndsItsBids(t *testing.T) {
+	longtest.Sequential(t)
 	l := crowdedSealedSession(t, 2*crowd)
 	l.acceptAll([][]byte{
 		l.sign("exchange", &tx.RemoveAllOrders{AllTraders: true, Document: "d"}),

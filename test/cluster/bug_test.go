@@ -12,6 +12,7 @@ import (
 
 	"carbonledger/consensus"
 	"carbonledger/internal/bug"
+	"carbonledger/internal/longtest"
 	"carbonledger/state/market"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -187,6 +188,7 @@ func TestPoisonedBlockIsReported(t *testing.T) {
 }
 
 func TestDueWorkThatPanicsIsNotProposed(t *testing.T) {
+	longtest.Slow(t)
 	withBugs(t, true, func(t *testing.T, b *buggy) {
 		b.pay("n1", "before")
 		b.dueAt.Store(time.Now().Add(time.Second).UnixMilli())

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/warning"
 	"carbonledger/node/publish"
 	"carbonledger/tx"
@@ -218,6 +219,7 @@ var proofFaults = []proofFault{
 // TestCheckKeepsItsPromise breaks up to three validators in ways that cost votes, cosignatures or the log's key, and
 // checks at once or a little later. Every site that is called survivable is then stopped, whether the check passed or not.
 func TestCheckKeepsItsPromise(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {

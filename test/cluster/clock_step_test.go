@@ -5,10 +5,13 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"carbonledger/internal/longtest"
 )
 
 // Voters follow a step of all clocks at different moments. The blocks in between are no fault of the leader.
 func TestSmallStepKeepsTheLeader(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, step := range []time.Duration{37 * time.Second, -37 * time.Second} {
 		// Staggered restarts decide whether the leader follows the step before or after the others.

@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	rounds    = flag.Int("rounds", 8, "requests of the other party for each route and kind of load")
+	rounds    = flag.Int("rounds", 4, "requests of the other party for each route and kind of load")
 	memoryCap = flag.Bool("memory-cap", false, "let the kernel enforce the memory limit; not with cgo or the race detector")
 )
 

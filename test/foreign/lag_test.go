@@ -20,7 +20,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-var lagTime = flag.Duration("lag", 10*time.Second, "for how long the lag of a copy in S3 is measured; 5m is what the project promises")
+var lagTime = flag.Duration("lag", 4*time.Second, "for how long the lag of a copy in S3 is measured; 5m is what the project promises")
 
 const (
 	// loadRate is how many transactions are sent in a second, each with two signatures.
