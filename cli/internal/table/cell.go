@@ -26,6 +26,7 @@ const (
 	mergedDown   cellFlags = 1 << iota // repeats the cell above
 	mergedAcross                       // is covered by a cell to its left
 	formatUnit                         // its number format added the unit
+	unseenUnit                         // it has no saved result, and its formula or number format may add a unit
 	rejected                           // its problem is recorded, so accessors skip it
 )
 

@@ -82,11 +82,13 @@ func TestStaleTotalKeepsItsUnit(t *testing.T) {
 		"remark, no result":    {"配额量", `<c><f>B2</f></c>` + inline("万吨"), "!mentions a unit"},
 		"column with no name":  {"配额量", sum + "<c/>" + inline("万吨"), "!mentions a unit"},
 		"in the result":        {"配额量", textResult("82000万吨"), "!the rows add up to"},
+		"in the formula":       {"配额量", `<c><f>B2&amp;"万吨"</f></c>`, refusedFormula},
+		"in the format":        {"配额量", `<c s="1"><f>B2</f></c>`, refusedFormula},
 		"converted":            {"配额量", textResult("8.2万吨"), "82000"},
 		"header with its unit": {"配额量（吨）", textResult("1万吨"), "82000"},
 	} {
 		content := rawWorkbook(t, "<calcPr/>", `<calcPr fullCalcOnLoad="1"/>`, "配额量", c.header,
-			amountCell, amountCell+"</row><row>"+inline("合计")+c.total)
+			`"General"`, `"0&quot;万吨&quot;"`, amountCell, "<c><v>82000</v></c></row><row>"+inline("合计")+c.total)
 		expect(t, name, amounts(t, content, Tonnes, ""), c.want)
 	}
 }

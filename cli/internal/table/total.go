@@ -68,9 +68,14 @@ func (t *Table) readStaleTotals(l *line) {
 			continue
 		}
 		_, unit := parse.CutUnit(c.text)
-		if column := t.columnAt(i); column != nil && column.summed() && !column.headerHasUnit() && unit != "" {
+		column := t.columnAt(i)
+		rowsLackUnit := column != nil && column.summed() && !column.headerHasUnit()
+		switch {
+		case rowsLackUnit && c.flags&unseenUnit != 0:
+			t.requireResult(l, i)
+		case rowsLackUnit && unit != "":
 			l.cells[i].fault = 0 // only the saved result can show that the rows are not in this unit too
-		} else {
+		default:
 			t.noteUnchecked(i)
 		}
 	}

@@ -206,6 +206,9 @@ func (w *workbook) show(s *storedCell, st style) (c cell) {
 	if w.stale || missing || zero && (!w.calculated || positiveFormula.MatchString(s.formula)) {
 		c.fault = noResult
 	}
+	if missing && (strings.Contains(s.formula, `"`) || st.format.showNumber("1", false).flags&formatUnit != 0) {
+		c.flags |= unseenUnit
+	}
 	return c
 }
 
