@@ -165,7 +165,7 @@ func (b *tab) download(link string) string {
 }
 
 // axeWidths has the width at which axe sees each language in a bilingual test. English texts are the longer ones.
-var axeWidths = map[string]int64{"zh-Hans": 1280, "en": 390}
+var axeWidths = map[string]int64{"zh-Hans": 1280, "zh-CN": 1280, "en": 390}
 
 // inspect checks the present page at both widths: nobody is shut out (axe), nothing scrolls sideways, and nothing is
 // asked of another host. With -artifacts it keeps screenshots in dir.
