@@ -147,6 +147,9 @@ type Config struct {
 	BugKnown func() bool
 	// NoRoutineTrials makes the leader try blocks only once a bug is known, as under peak load. It is for drills.
 	NoRoutineTrials bool
+	// AwaitExaminer makes Health count this validator as not ready until SetExaminer is called. Without it, a peer's
+	// check could pass on the part of the warnings that consensus knows.
+	AwaitExaminer bool
 	// Observer is told what metrics need; nil for none.
 	Observer Observer
 	Logger   *slog.Logger

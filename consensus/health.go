@@ -123,11 +123,14 @@ func (n *Node) healthReport(depth Depth) *warning.Report {
 // warnings are this validator's own, the most urgent first.
 func (n *Node) warnings(s *Status) []warning.Warning {
 	all := slices.Concat(warning.Stalled(s.Name, s.Stalled), warning.About(warning.KindSnapshot, s.Name, s.SnapshotProblem), s.concerns)
+	examiner := n.examiner.Load()
 	switch {
 	case s.Removed:
 		all = append(all, warning.About(warning.KindRemoved, s.Name, s.Problem)...)
 	case !s.Serving:
 		all = append(all, warning.About(warning.KindNotReady, s.Name, s.Problem)...)
+	case examiner == nil && n.cfg.AwaitExaminer:
+		all = append(all, warning.About(warning.KindNotReady, s.Name, "it is still starting")...)
 	default:
 		all = append(all, warning.About(warning.KindNoReceipts, s.Name, n.refusesBlocks())...)
 		all = append(all, warning.Pending(s.Pending)...)
@@ -137,8 +140,8 @@ func (n *Node) warnings(s *Status) []warning.Warning {
 			all = append(all, warning.Peer(s.Name, p.Name, p.Reachable, p.Agrees)...)
 		}
 	}
-	if e := n.examiner.Load(); e != nil {
-		all = append(all, (*e).Warnings(s)...)
+	if examiner != nil {
+		all = append(all, (*examiner).Warnings(s)...)
 	}
 	warning.Sort(all)
 	return all

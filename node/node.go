@@ -256,6 +256,7 @@ func (n *Node) startConsensus(f tx.Founding) error {
 		OnPanic:           n.notePanic,
 		BugKnown:          n.bugKnown,
 		NoRoutineTrials:   n.config.DrillBug,
+		AwaitExaminer:     true,
 		Observer:          n.metrics.observer(),
 		Logger:            n.log,
 	})

@@ -49,6 +49,7 @@ func newPromises(t *testing.T, o Options) *promises {
 		f.LogKey = p.logKey.Public().(ed25519.PublicKey)
 		found(f)
 	}
+	o.configure = func(c *consensus.Config) { c.AwaitExaminer = true }
 	o.beside = p.publish
 	p.Cluster = New(t, o)
 	return p
@@ -296,5 +297,32 @@ func TestCheckNamesTheCause(t *testing.T) {
 			}
 			repair()
 		}
+	})
+}
+
+// TestCheckWhileAValidatorStarts: a validator votes before its publisher runs, and cannot cosign until then.
+func TestCheckWhileAValidatorStarts(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		p := newPromises(t, Options{Voters: 3, Entities: 1, ScriptClock: true, NoConservation: true, Found: threeSites})
+		p.awaitPass("n1")
+		p.must(p.Lead("n1"))
+		p.Stop("n3")
+		p.options.beside = func(c *Cluster, n *Node) (stop func()) {
+			time.Sleep(3 * time.Second)
+			if !n.Status().Serving {
+				t.Error("n3 does not serve yet, so the check would fail for another cause")
+			}
+			h, passes := p.check("n1")
+			named := slices.ContainsFunc(h.All, func(w warning.Warning) bool {
+				return w.Kind == warning.KindNotReady && w.Subject == "n3"
+			})
+			if passes || !named || strings.Join(h.CriticalSites, " ") != "Shanghai Wuhan" {
+				t.Errorf("passes %v, critical sites %v, warnings %q", passes, h.CriticalSites, h.All)
+			}
+			return p.publish(c, n)
+		}
+		p.Start("n3")
+		p.awaitPass("n1")
 	})
 }
