@@ -50,12 +50,12 @@ func (n *Node) SetExaminer(e Examiner) { n.examiner.Store(&e) }
 // Health examines this validator and, by depth, the others. It takes a round trip or two, and two seconds at most.
 func (n *Node) Health(ctx context.Context, depth Depth) Health {
 	var reports []warning.Report
-	var silent []string
+	var peers turnout
 	leader := n.leader()
 	if depth != Local {
-		reports, silent = n.survey(ctx, depth, depth == Probe)
+		reports, peers = n.survey(ctx, depth, depth == Probe)
 	}
-	h := Health{Status: n.status(silent)}
+	h := Health{Status: n.status(peers)}
 	h.Own = n.warnings(&h.Status)
 	if depth == Probe && h.Serving && h.Leader != leader {
 		untried := "it became the leader during the check, so its cosigners and witnesses were not tried"
@@ -79,9 +79,20 @@ func (n *Node) probe(ctx context.Context) {
 	}
 }
 
-// survey returns the reports of the reachable peers, and the names of those that did not answer. At the depth Local they
-// answer without a report. With probe, this node probes meanwhile.
-func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []warning.Report, silent []string) {
+// turnout says how the peers took part in a survey. The zero value stands for no survey.
+type turnout struct {
+	surveyed bool
+	// answered and silent were asked. A peer in neither list was unreachable when the survey began.
+	answered, silent []string
+}
+
+// missed reports whether there was a survey without a peer's answer, so that the peer's warnings are not known.
+func (t turnout) missed(name string) bool { return t.surveyed && !slices.Contains(t.answered, name) }
+
+// survey returns the reports of the reachable peers, and who answered. At the depth Local they answer without a report.
+// With probe, this node probes meanwhile.
+func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []warning.Report, _ turnout) {
+	var answered, silent []string
 	var probing sync.WaitGroup
 	defer probing.Wait()
 	if probe {
@@ -95,6 +106,7 @@ func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []w
 	asked := slices.DeleteFunc(slices.Clone(n.Validators()), func(v tx.Validator) bool { return !slices.Contains(silent, v.Name) })
 	for s, a := range poll(ctx, servers(asked), n.asking(ctx, question{Health: depth})) {
 		name := string(s.Address)
+		answered = append(answered, name)
 		silent = slices.DeleteFunc(silent, func(other string) bool { return other == name })
 		if r := a.Health; r != nil { // an earlier release sends none
 			r.Validator, r.Warnings = name, r.Warnings[:min(len(r.Warnings), maxPeerWarnings)]
@@ -105,18 +117,18 @@ func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []w
 		}
 	}
 	slices.SortFunc(reports, func(a, b warning.Report) int { return strings.Compare(a.Validator, b.Validator) })
-	return reports, silent
+	return reports, turnout{surveyed: true, answered: answered, silent: silent}
 }
 
 // healthReport answers a peer's survey.
 func (n *Node) healthReport(depth Depth) *warning.Report {
-	var silent []string
+	var peers turnout
 	if depth == Probe {
 		ctx, cancel := context.WithTimeout(n.ctx, probeTime)
 		defer cancel()
-		_, silent = n.survey(ctx, Local, true)
+		_, peers = n.survey(ctx, Local, true)
 	}
-	s := n.status(silent)
+	s := n.status(peers)
 	return &warning.Report{Ready: s.Serving, Warnings: n.warnings(&s)}
 }
 

@@ -70,10 +70,10 @@ type PeerStatus struct {
 }
 
 // Status of this node now.
-func (n *Node) Status() Status { return n.status(nil) }
+func (n *Node) Status() Status { return n.status(turnout{}) }
 
-// status counts the silent validators as unreachable, although they reported a moment ago.
-func (n *Node) status(silent []string) Status {
+// status counts a peer that a survey missed as unreachable, even if it reported a moment ago or has just reconnected.
+func (n *Node) status(peers turnout) Status {
 	s := Status{Name: n.cfg.Name, Known: n.knows, Role: "Starting", LogBytes: n.cfg.Log.Bytes(), Pool: n.pool.size(), AppliedIndex: n.Ledger().AppliedIndex()}
 	if me, ok := n.validator(n.cfg.Name); ok {
 		s.Site, s.Voter = me.Site, me.Voter
@@ -102,8 +102,8 @@ func (n *Node) status(silent []string) Status {
 			continue
 		}
 		p := n.agreement.peer(v.Name)
-		heard[v.Name] = n.fresh(p) && !slices.Contains(silent, v.Name)
-		up[v.Name] = heard[v.Name] && p.streams > 0
+		heard[v.Name] = n.fresh(p) && !slices.Contains(peers.silent, v.Name)
+		up[v.Name] = heard[v.Name] && p.streams > 0 && !peers.missed(v.Name)
 		s.Peers = append(s.Peers, PeerStatus{
 			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height, Agrees: p.differs == 0,
 			Known: p.known, ClockOffset: n.peerOffset(p),
@@ -112,7 +112,7 @@ func (n *Node) status(silent []string) Status {
 	removal := n.removal()
 	s.Removed, s.Problem = removal != "", cmp.Or(removal, n.trouble(s, heard))
 	s.Serving = s.Problem == ""
-	if len(silent) == 0 {
+	if len(peers.silent) == 0 {
 		n.agreement.served = s.Serving
 	}
 	s.concerns = n.gate.warnings()

@@ -286,8 +286,8 @@ func TestCheckNamesTheCause(t *testing.T) {
 			p.awaitPass("n1")
 			p.must(p.Lead("n1"))
 			repair := fault.do(p, "n3", "n2")
-			if _, passes := p.check("n1"); passes {
-				t.Errorf("%s: the check passes in the first moment", fault.name)
+			if h, passes := p.check("n1"); passes {
+				t.Errorf("%s: the check passes in the first moment, with the warnings %q", fault.name, h.All)
 			}
 			time.Sleep(3 * time.Second)
 			h, passes := p.check("n1")
@@ -324,5 +324,44 @@ func TestCheckWhileAValidatorStarts(t *testing.T) {
 		}
 		p.Start("n3")
 		p.awaitPass("n1")
+	})
+}
+
+// slowProbe is an examiner whose probe first runs a function.
+type slowProbe struct {
+	examiner
+	first func()
+}
+
+func (e slowProbe) Probe(ctx context.Context) {
+	e.first()
+	e.examiner.Probe(ctx)
+}
+
+// TestCheckWhileAValidatorReconnects: a validator that returns during a check was not asked, so it must not count.
+func TestCheckWhileAValidatorReconnects(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		p := newPromises(t, Options{Voters: 3, Entities: 1, ScriptClock: true, NoConservation: true, Found: threeSites})
+		p.awaitPass("n1")
+		p.must(p.Lead("n1"))
+		p.keyless["n3"] = true
+		p.Stop("n3")
+		p.Start("n3")
+		p.Wire.Cut("n1", "n3")
+		time.Sleep(3 * time.Second)
+
+		n1 := p.Nodes["n1"]
+		n1.SetExaminer(slowProbe{examiner{p.publishers["n1"]}, func() {
+			time.Sleep(10 * time.Millisecond) // until the questions are sent
+			p.Wire.Heal()
+			time.Sleep(500 * time.Millisecond)
+			if slices.ContainsFunc(n1.Status().Peers, func(peer consensus.PeerStatus) bool { return !peer.Reachable }) {
+				t.Error("n3 has not reconnected during the check")
+			}
+		}})
+		if h, passes := p.check("n1"); passes {
+			t.Errorf("the check passes although n3 lacks the log's key, with the warnings %q", h.All)
+		}
 	})
 }
