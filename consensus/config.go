@@ -147,8 +147,8 @@ type Config struct {
 	BugKnown func() bool
 	// NoRoutineTrials makes the leader try blocks only once a bug is known, as under peak load. It is for drills.
 	NoRoutineTrials bool
-	// AwaitExaminer makes Health count this validator as not ready until SetExaminer is called. Without it, a peer's
-	// check could pass on the part of the warnings that consensus knows.
+	// AwaitExaminer makes Health count this validator as not ready until SetExaminer is called. Set it if there will
+	// be an Examiner: peers ask for this validator's warnings as soon as it runs.
 	AwaitExaminer bool
 	// Observer is told what metrics need; nil for none.
 	Observer Observer

@@ -24,7 +24,7 @@ type Depth int
 const (
 	// Local asks nobody.
 	Local Depth = iota
-	// Survey asks every reachable validator for its warnings. One that does not answer counts as unreachable.
+	// Survey asks every reachable validator for its warnings. One without an answer counts as unreachable.
 	Survey
 	// Probe is a Survey before which each validator tries its links, and the leader publishes a checkpoint.
 	Probe
@@ -44,19 +44,23 @@ type Examiner interface {
 	Warnings(*Status) []warning.Warning
 }
 
-// SetExaminer completes the warnings from now on.
+// SetExaminer completes the warnings from now on. See Config.AwaitExaminer for the time before.
 func (n *Node) SetExaminer(e Examiner) { n.examiner.Store(&e) }
+
+// starting reports whether the examiner is still awaited. Read it before a probe, which does nothing without one.
+func (n *Node) starting() bool { return n.cfg.AwaitExaminer && n.examiner.Load() == nil }
 
 // Health examines this validator and, by depth, the others. It takes a round trip or two, and two seconds at most.
 func (n *Node) Health(ctx context.Context, depth Depth) Health {
 	var reports []warning.Report
-	var peers turnout
+	var peers surveyResult
 	leader := n.leader()
+	starting := n.starting()
 	if depth != Local {
 		reports, peers = n.survey(ctx, depth, depth == Probe)
 	}
 	h := Health{Status: n.status(peers)}
-	h.Own = n.warnings(&h.Status)
+	h.Own = n.warnings(&h.Status, starting)
 	if depth == Probe && h.Serving && h.Leader != leader {
 		untried := "it became the leader during the check, so its cosigners and witnesses were not tried"
 		h.Own = append(h.Own, warning.About(warning.KindUnchecked, h.Leader, untried)...)
@@ -79,20 +83,22 @@ func (n *Node) probe(ctx context.Context) {
 	}
 }
 
-// turnout says how the peers took part in a survey. The zero value stands for no survey.
-type turnout struct {
+// surveyResult says how the peers took part in a survey. The zero value stands for no survey.
+type surveyResult struct {
 	surveyed bool
 	// answered and silent were asked. A peer in neither list was unreachable when the survey began.
 	answered, silent []string
 }
 
-// missed reports whether there was a survey without a peer's answer, so that the peer's warnings are not known.
-func (t turnout) missed(name string) bool { return t.surveyed && !slices.Contains(t.answered, name) }
+// missed reports whether a survey ran, and a peer did not answer or was not asked.
+func (r surveyResult) missed(name string) bool {
+	return r.surveyed && !slices.Contains(r.answered, name)
+}
 
 // survey returns the reports of the reachable peers, and who answered. At the depth Local they answer without a report.
 // With probe, this node probes meanwhile.
-func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []warning.Report, _ turnout) {
-	var answered, silent []string
+func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []warning.Report, peers surveyResult) {
+	peers.surveyed = true
 	var probing sync.WaitGroup
 	defer probing.Wait()
 	if probe {
@@ -100,14 +106,16 @@ func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []w
 	}
 	for _, p := range n.Status().Peers {
 		if p.Reachable {
-			silent = append(silent, p.Name)
+			peers.silent = append(peers.silent, p.Name)
 		}
 	}
-	asked := slices.DeleteFunc(slices.Clone(n.Validators()), func(v tx.Validator) bool { return !slices.Contains(silent, v.Name) })
+	asked := slices.DeleteFunc(slices.Clone(n.Validators()), func(v tx.Validator) bool {
+		return !slices.Contains(peers.silent, v.Name)
+	})
 	for s, a := range poll(ctx, servers(asked), n.asking(ctx, question{Health: depth})) {
 		name := string(s.Address)
-		answered = append(answered, name)
-		silent = slices.DeleteFunc(silent, func(other string) bool { return other == name })
+		peers.answered = append(peers.answered, name)
+		peers.silent = slices.DeleteFunc(peers.silent, func(other string) bool { return other == name })
 		if r := a.Health; r != nil { // an earlier release sends none
 			r.Validator, r.Warnings = name, r.Warnings[:min(len(r.Warnings), maxPeerWarnings)]
 			r.Warnings = slices.DeleteFunc(r.Warnings, func(w warning.Warning) bool {
@@ -117,31 +125,32 @@ func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []w
 		}
 	}
 	slices.SortFunc(reports, func(a, b warning.Report) int { return strings.Compare(a.Validator, b.Validator) })
-	return reports, turnout{surveyed: true, answered: answered, silent: silent}
+	return reports, peers
 }
 
 // healthReport answers a peer's survey.
 func (n *Node) healthReport(depth Depth) *warning.Report {
-	var peers turnout
+	var peers surveyResult
+	starting := n.starting()
 	if depth == Probe {
 		ctx, cancel := context.WithTimeout(n.ctx, probeTime)
 		defer cancel()
 		_, peers = n.survey(ctx, Local, true)
 	}
 	s := n.status(peers)
-	return &warning.Report{Ready: s.Serving, Warnings: n.warnings(&s)}
+	all := n.warnings(&s, starting)
+	return &warning.Report{Ready: s.Serving && !warning.Has(all, warning.KindNotReady), Warnings: all}
 }
 
 // warnings are this validator's own, the most urgent first.
-func (n *Node) warnings(s *Status) []warning.Warning {
+func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
 	all := slices.Concat(warning.Stalled(s.Name, s.Stalled), warning.About(warning.KindSnapshot, s.Name, s.SnapshotProblem), s.concerns)
-	examiner := n.examiner.Load()
 	switch {
 	case s.Removed:
 		all = append(all, warning.About(warning.KindRemoved, s.Name, s.Problem)...)
 	case !s.Serving:
 		all = append(all, warning.About(warning.KindNotReady, s.Name, s.Problem)...)
-	case examiner == nil && n.cfg.AwaitExaminer:
+	case starting:
 		all = append(all, warning.About(warning.KindNotReady, s.Name, "it is still starting")...)
 	default:
 		all = append(all, warning.About(warning.KindNoReceipts, s.Name, n.refusesBlocks())...)
@@ -152,8 +161,8 @@ func (n *Node) warnings(s *Status) []warning.Warning {
 			all = append(all, warning.Peer(s.Name, p.Name, p.Reachable, p.Agrees)...)
 		}
 	}
-	if examiner != nil {
-		all = append(all, (*examiner).Warnings(s)...)
+	if e := n.examiner.Load(); e != nil {
+		all = append(all, (*e).Warnings(s)...)
 	}
 	warning.Sort(all)
 	return all

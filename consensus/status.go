@@ -70,10 +70,10 @@ type PeerStatus struct {
 }
 
 // Status of this node now.
-func (n *Node) Status() Status { return n.status(turnout{}) }
+func (n *Node) Status() Status { return n.status(surveyResult{}) }
 
 // status counts a peer that a survey missed as unreachable, even if it reported a moment ago or has just reconnected.
-func (n *Node) status(peers turnout) Status {
+func (n *Node) status(peers surveyResult) Status {
 	s := Status{Name: n.cfg.Name, Known: n.knows, Role: "Starting", LogBytes: n.cfg.Log.Bytes(), Pool: n.pool.size(), AppliedIndex: n.Ledger().AppliedIndex()}
 	if me, ok := n.validator(n.cfg.Name); ok {
 		s.Site, s.Voter = me.Site, me.Voter
@@ -102,6 +102,7 @@ func (n *Node) status(peers turnout) Status {
 			continue
 		}
 		p := n.agreement.peer(v.Name)
+		// A peer that was not asked may only be reconnecting. That costs redundancy, but not this node's readiness.
 		heard[v.Name] = n.fresh(p) && !slices.Contains(peers.silent, v.Name)
 		up[v.Name] = heard[v.Name] && p.streams > 0 && !peers.missed(v.Name)
 		s.Peers = append(s.Peers, PeerStatus{

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"time"
 
 	"carbonledger/consensus"
@@ -21,3 +22,11 @@ func (n *Node) Snapshot() error { return n.consensus.Snapshot() }
 
 // CheckBooks adds up every account now, which otherwise only the hour does.
 func (n *Node) CheckBooks() error { return n.checkBooks() }
+
+// Check is what "status --check" asks of a node.
+func (n *Node) Check() consensus.Health {
+	return n.consensus.Health(context.Background(), consensus.Probe)
+}
+
+// Stopping is closed when Stop begins.
+func (n *Node) Stopping() <-chan struct{} { return n.stopping }

@@ -191,10 +191,12 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err := n.checkRefounding(); err != nil {
 		return err
 	}
-	err = n.startPublisher(&founding)
+	if err := n.startPublisher(&founding); err != nil {
+		return err
+	}
 	n.consensus.SetExaminer(examiner{n})
 	n.prepareHTTP()
-	return err
+	return nil
 }
 
 func sha256Of(b [32]byte) [32]byte { return sha256.Sum256(b[:]) }

@@ -42,6 +42,13 @@ func (n examiner) Warnings(s *consensus.Status) []warning.Warning {
 		all = slices.Concat(all, market, n.chain.Warnings(head.Time))
 	}
 	all = append(all, n.expiryWarnings(s.Name, s.Serving)...)
+	select {
+	case <-n.stopping:
+		if s.Serving { // it answers its peers to the end, but stops cosigning earlier
+			all = append(all, warning.About(warning.KindNotReady, s.Name, "it is stopping")...)
+		}
+	default:
+	}
 	return all
 }
 

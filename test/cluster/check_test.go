@@ -49,7 +49,6 @@ func newPromises(t *testing.T, o Options) *promises {
 		f.LogKey = p.logKey.Public().(ed25519.PublicKey)
 		found(f)
 	}
-	o.configure = func(c *consensus.Config) { c.AwaitExaminer = true }
 	o.beside = p.publish
 	p.Cluster = New(t, o)
 	return p
@@ -103,6 +102,11 @@ func (p *promises) check(at string) (h consensus.Health, passes bool) {
 	h = p.Nodes[at].Health(context.Background(), consensus.Probe)
 	failing := slices.ContainsFunc(h.All, func(w warning.Warning) bool { return !w.Advisory })
 	return h, h.Serving && !failing && len(h.CriticalSites) == 0
+}
+
+// warns reports whether a node's answer has a warning about a validator.
+func warns(h consensus.Health, kind, validator string) bool {
+	return slices.ContainsFunc(h.All, func(w warning.Warning) bool { return w.Kind == kind && w.Subject == validator })
 }
 
 // provenBound is the longest wait for a proven receipt: an election, a handover to a voter with the log's key, and a
@@ -291,7 +295,7 @@ func TestCheckNamesTheCause(t *testing.T) {
 			}
 			time.Sleep(3 * time.Second)
 			h, passes := p.check("n1")
-			named := slices.ContainsFunc(h.All, func(w warning.Warning) bool { return w.Kind == want[fault.name].kind && w.Subject == "n3" })
+			named := warns(h, want[fault.name].kind, "n3")
 			if passes || !named || strings.Join(h.CriticalSites, " ") != want[fault.name].critical {
 				t.Errorf("%s: passes %v, critical sites %v, warnings %q", fault.name, passes, h.CriticalSites, h.All)
 			}
@@ -314,9 +318,7 @@ func TestCheckWhileAValidatorStarts(t *testing.T) {
 				t.Error("n3 does not serve yet, so the check would fail for another cause")
 			}
 			h, passes := p.check("n1")
-			named := slices.ContainsFunc(h.All, func(w warning.Warning) bool {
-				return w.Kind == warning.KindNotReady && w.Subject == "n3"
-			})
+			named := warns(h, warning.KindNotReady, "n3")
 			if passes || !named || strings.Join(h.CriticalSites, " ") != "Shanghai Wuhan" {
 				t.Errorf("passes %v, critical sites %v, warnings %q", passes, h.CriticalSites, h.All)
 			}
@@ -360,8 +362,8 @@ func TestCheckWhileAValidatorReconnects(t *testing.T) {
 				t.Error("n3 has not reconnected during the check")
 			}
 		}})
-		if h, passes := p.check("n1"); passes {
-			t.Errorf("the check passes although n3 lacks the log's key, with the warnings %q", h.All)
+		if h, passes := p.check("n1"); passes || !warns(h, warning.KindUnreachable, "n3") {
+			t.Errorf("passes %v, warnings %q", passes, h.All)
 		}
 	})
 }

@@ -51,7 +51,7 @@ type Options struct {
 	signers bool
 	// configure changes each node's configuration. It may be nil.
 	configure func(*consensus.Config)
-	// beside starts what runs with each node, and returns how to stop it. It may be nil.
+	// beside starts what runs with each node, sets its examiner, and returns how to stop it. It may be nil.
 	beside func(*Cluster, *Node) (stop func())
 }
 
@@ -267,6 +267,7 @@ func (c *Cluster) TryStart(name string) error {
 		Now: n.now, Asleep: n.asleep, ClockConfirmed: func(time.Time) bool { return n.Confirms.Swap(false) },
 		FreeDisk: n.freeDisk, MinFreeDisk: minFreeDisk,
 		Introduce:        n.introduce(),
+		AwaitExaminer:    c.options.beside != nil,
 		OnValidators:     func(all, introduced []tx.Validator) { c.Wire.admit(name, all, introduced) },
 		SnapshotLogBytes: c.options.SnapshotLogBytes, TrailingLogs: c.options.TrailingLogs,
 		SnapshotBytesPerSecond: c.options.SnapshotBytesPerSecond, CheckConservation: !c.options.NoConservation, Logger: logger,
