@@ -29,8 +29,8 @@ var (
 )
 
 // ProposeBounds returns bounds that say little about a bid in a session with keepers. The price is the session's
-// ceiling. For an auction, it is the reserve price, raised by half until it exceeds the bid. The tonnes are the next
-// greater of 1, 2, 5, 10, 20 and so on, but no more than one party can win unless the bid is.
+// ceiling. For an auction, it is the reserve price, raised by half until it exceeds the bid. The tonnes are rounded up
+// to 1, 2, 5, 10, 20 and so on, but are no more than one party can win unless the bid is.
 func ProposeBounds(s *tx.BiddingSession, bid *tx.Bid) BidBounds {
 	b := BidBounds{Price: s.Ceiling, Tonnes: nextRoundNumber(bid.Tonnes)}
 	if s.Auction {
@@ -49,7 +49,7 @@ func ProposeBounds(s *tx.BiddingSession, bid *tx.Bid) BidBounds {
 func nextRoundNumber(n tx.Tonnes) tx.Tonnes {
 	for power := tx.Tonnes(1); power <= math.MaxInt64/10; power *= 10 {
 		for _, round := range []tx.Tonnes{power, 2 * power, 5 * power} {
-			if round > n {
+			if round >= n {
 				return round
 			}
 		}
@@ -95,18 +95,40 @@ func (c *Client) NewBid(ctx context.Context, party string, key *tx.PrivateKey, b
 	if err := envelope.Seal(s.Seal, party, sealed, salted); err != nil {
 		return op, nil, fmt.Errorf("api: %w", err)
 	}
-	if keysMayBePublic(s) && !c.hasBid(ctx, party, sealed) {
+	booked := c.bookedBid(ctx, party, sealed)
+	if booked == nil && keysMayBePublic(s) { // only a repetition reveals nothing
 		return op, nil, &tx.Rejection{Reason: tx.SessionConcluded, Subject: bid.Session}
+	}
+	if booked != nil && bounds.Tonnes == 0 {
+		// Earlier releases raised a round number to the next one. A repetition must have the first bid's bound.
+		first := c.boundOf(ctx, booked)
+		sealed.MaxTonnes = max(sealed.MaxTonnes, min(first, nextRoundNumber(bid.Tonnes+1)))
 	}
 	return tx.Operation{Operation: &tx.Operation_SealedBid{SealedBid: sealed}}, &salted, nil
 }
 
 func keysMayBePublic(s *tx.BiddingSession) bool { return s.Concluded || s.Seal.KeysDue != 0 }
 
-// hasBid reports whether the ledger has this very bid, so that repeating it reveals nothing.
-func (c *Client) hasBid(ctx context.Context, party string, bid *tx.SealedBid) bool {
+// bookedBid returns the record of this very bid, if the ledger has it and the client may read it.
+func (c *Client) bookedBid(ctx context.Context, party string, bid *tx.SealedBid) *tx.OrderRecord {
 	out, err := c.GetOrder(ctx, &GetOrderRequest{Party: party, Reference: bid.Reference})
-	return err == nil && slices.Equal(out.Order.Commitment, bid.Commitment)
+	if err != nil || !slices.Equal(out.Order.Commitment, bid.Commitment) {
+		return nil
+	}
+	return &out.Order
+}
+
+// boundOf returns the tonnes that a sealed bid showed. Once it is opened, only its transaction has them.
+func (c *Client) boundOf(ctx context.Context, bid *tx.OrderRecord) tx.Tonnes {
+	if bid.Sealed {
+		return bid.Quantity
+	}
+	out, _ := c.GetTransaction(ctx, &GetTransactionRequest{Id: bid.OrderId})
+	first, err := tx.Decode(out.GetTransaction())
+	if err != nil {
+		return 0
+	}
+	return first.Body.Operations[0].GetSealedBid().GetMaxTonnes()
 }
 
 // checkTerms makes the checks that the ledger can make only after the slot, when a mistake has voided the bid.

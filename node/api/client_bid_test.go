@@ -130,7 +130,7 @@ func TestBidsThatCannotCountAreNotSent(t *testing.T) {
 
 func TestProposedBounds(t *testing.T) {
 	for terms, want := range map[BidBounds]BidBounds{
-		{60_00, 1}: {90_00, 2}, {89_99, 4999}: {90_00, 5000}, {90_00, 5000}: {135_00, 10_000}, {74_00, 20_000}: {90_00, 25_000},
+		{60_00, 1}: {90_00, 1}, {89_99, 4999}: {90_00, 5000}, {90_00, 5000}: {135_00, 5000}, {74_00, 20_001}: {90_00, 25_000},
 		{74_00, 31_007}: {90_00, 50_000}, {math.MaxInt64, math.MaxInt64}: {1e12, math.MaxInt64},
 	} {
 		if got := ProposeBounds(auctionSealedWith("keeper"), &tx.Bid{Price: terms.Price, Tonnes: terms.Tonnes}); got != want {

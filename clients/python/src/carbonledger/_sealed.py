@@ -48,7 +48,7 @@ def seal_bid(s: tx.BiddingSession, party: str, secret: bytes, bid: tx.Bid) -> tu
     price = max(s.floor, 1) if s.auction else s.ceiling
     while price <= bid.price:
         price += (price + 1) // 2
-    tonnes = next(n * 10**e for e in range(20) for n in (1, 2, 5) if n * 10**e > bid.tonnes)
+    tonnes = next(n * 10**e for e in range(20) for n in (1, 2, 5) if n * 10**e >= bid.tonnes)
     keepers = b"".join(k.party.encode() + b"\0" + k.public_key for k in s.seal.keepers)
     digest = sha256(b"carbonledger/seal/v1\0" + s.seal.slot + keepers).digest()
     sealed = tx.SealedBid(reference=bid.reference, session=bid.session, seal=digest)
