@@ -49,13 +49,17 @@ type repeating struct {
 func newRepeating(t *testing.T, older bool) repeating {
 	longtest.Slow(t)
 	t.Parallel()
-	m := repeating{market: newMarketOn(t, 3), dir: t.TempDir()}
-	m.node = &detailed{Solo: m.Solo}
-	if !older {
-		server := startBackend(t, m.node)
-		server.SetProblem("")
-		m.Address = server.Address()
+	if older {
+		return repeating{market: newMarketOn(t, 3), dir: t.TempDir()}
 	}
+	return repeatingOn(t, newMarketOn(t, 3))
+}
+
+func repeatingOn(t *testing.T, on market) repeating {
+	m := repeating{market: on, node: &detailed{Solo: on.Solo}, dir: t.TempDir()}
+	server := startBackend(t, m.node)
+	server.SetProblem("")
+	m.Address = server.Address()
 	return m
 }
 

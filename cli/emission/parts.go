@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/cli/operation"
@@ -104,6 +105,7 @@ func (l ledger) unfiled(cmd *cobra.Command, firm string, year tx.Year, all trans
 		}
 	}
 	if len(rest) < len(all) {
+		pending.Continue(cmd)
 		fmt.Fprintf(cmd.ErrOrStderr(), "%d of %d months are left out: the ledger has them already.\n", len(all)-len(rest), len(all))
 	}
 	return rest, nil

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/access"
+	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/openorders"
@@ -34,6 +35,29 @@ type answer struct {
 	failure error
 	// prepared is the present record of what an old transaction prepared or approved, if it could be read.
 	prepared *tx.Prepared
+	// firstAccepted is the outcome of the transaction that has used the reference, if it could be read.
+	firstAccepted *bool
+	// order is the present record of an order that the receipt does not describe, or nil.
+	order *tx.OrderRecord
+}
+
+// wasAccepted returns the outcome of a recorded transaction, which anybody may read. It is nil if no node tells it.
+func wasAccepted(g *access.Flags, cmd *cobra.Command, id []byte) (accepted *bool) {
+	_ = g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+		out, err := c.GetReceipt(ctx, &api.GetReceiptRequest{Id: id})
+		if out.GetFound() {
+			accepted = &out.Accepted
+		}
+		return err
+	})
+	return accepted
+}
+
+func acceptedOrRefused(accepted bool) string {
+	if accepted {
+		return "accepted"
+	}
+	return "refused"
 }
 
 // heightNow is the height for api.Answer.Booking. It is 0 unless a validator is current.
@@ -48,6 +72,9 @@ func heightNow(ctx context.Context, c *api.Client) uint64 {
 // attempt, or 0.
 func judge(g *access.Flags, cmd *cobra.Command, series inbox.Series, received *api.Answer, before uint64) *answer {
 	a := &answer{Answer: received, booking: received.Booking(before)}
+	if len(a.FirstId) > 0 {
+		a.firstAccepted = wasAccepted(g, cmd, a.FirstId)
+	}
 	if len(series) == 0 || a.Reason != tx.Accepted {
 		return a
 	}
@@ -173,11 +200,17 @@ func openOrders(g *access.Flags, cmd *cobra.Command, sender, trader string, of *
 
 // note follows the receipt, after a separator, unless the receipt is new as far as anybody knows.
 func (a *answer) note(separator string) string {
+	verb := "booked"
+	if a.Reason != tx.Accepted {
+		verb = "refused"
+	}
 	switch {
+	case a.firstAccepted != nil:
+		return separator + "the transaction that has this reference was " + acceptedOrRefused(*a.firstAccepted)
 	case a.booking == api.BookingFound:
-		return fmt.Sprintf("%sbooked earlier, at %s: this request changed nothing", separator, a.Time)
+		return fmt.Sprintf("%s%s earlier, at %s: this request changed nothing", separator, verb, a.Time)
 	case a.booking == api.BookingUnknown && a.Retried && a.Index > 0:
-		return fmt.Sprintf("%sbooked at %s, by this attempt or an earlier one", separator, a.Time)
+		return fmt.Sprintf("%s%s at %s, by this attempt or an earlier one", separator, verb, a.Time)
 	}
 	return ""
 }
@@ -189,15 +222,21 @@ func (a *answer) line() string {
 	return outcome.Line(&a.Receipt) + a.note("; ")
 }
 
-// print leaves a failure to the command's error.
+// print leaves a failure to the command's error. It writes once, because a reader such as "head" may leave early.
 func (a *answer) print(to io.Writer) error {
 	if a.failure != nil {
 		return nil
 	}
-	err := outcome.Print(to, &a.Receipt, false)
-	if note := a.note("  "); note != "" && err == nil {
-		_, err = fmt.Fprintln(to, note)
+	var text strings.Builder
+	_ = outcome.Print(&text, &a.Receipt, false)
+	if note := a.note("  "); note != "" {
+		fmt.Fprintln(&text, note)
 	}
+	if o := a.order; o != nil {
+		fmt.Fprintf(&text, "  order %d (%s) is %s: %s of %s traded\n",
+			o.Number, o.Reference, choice.OrderStates.Word(o.State), amount.Tonnes(o.Filled), amount.Tonnes(o.Quantity))
+	}
+	_, err := io.WriteString(to, text.String())
 	return err
 }
 
@@ -206,6 +245,15 @@ func (a *answer) record() output.Record {
 	rec.Add("booking", strings.ToLower(strings.TrimPrefix(a.booking.String(), "BOOKING_")))
 	if a.ordersOpen != "" {
 		rec.Add("orders_open", a.ordersOpen)
+	}
+	if a.firstAccepted != nil {
+		rec.Add("first_accepted", *a.firstAccepted)
+	}
+	if o := a.order; o != nil {
+		rec.Add("order", output.Record{
+			Names:  []string{"reference", "number", "state", "tonnes", "filled"},
+			Values: []any{o.Reference, o.Number, choice.OrderStates.Word(o.State), o.Quantity, o.Filled},
+		})
 	}
 	if len(a.bidsFinalIn) > 0 {
 		rec.AddJSON("bids_final_in", a.bidsFinalIn)

@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -74,7 +75,9 @@ func (s *Signing) unsealed(cmd *cobra.Command, body *tx.Body) (_ *tx.Body, terms
 	for _, op := range flat(body.Operations) {
 		if sealed := op.GetSealedBid(); sealed != nil && s.bid != nil {
 			terms = s.typedTerms(cmd, sealed.Context(body.Party))
-			if sealed.Session == s.bid.Session && terms.Match(body.Party, sealed) {
+			typedBounds := s.reference == "" || cmp.Or(s.bounds.Price, sealed.MaxPrice) == sealed.MaxPrice &&
+				cmp.Or(s.bounds.Tonnes, sealed.MaxTonnes) == sealed.MaxTonnes
+			if sealed.Session == s.bid.Session && typedBounds && terms.Match(body.Party, sealed) {
 				op.Operation = &tx.Operation_Bid{Bid: s.bid}
 			}
 		}

@@ -95,18 +95,32 @@ func (s *Signing) commandOnID(cmd *cobra.Command, collection string, run func(*i
 
 // commandOnOpen completes a command that advances a request. Repeating it after the booking only shows the request.
 func (s *Signing) commandOnOpen(cmd *cobra.Command, run func(*inboxSession, *inbox.Request) error) *cobra.Command {
-	return s.commandOnID(cmd, inbox.RequestsPath, func(in *inboxSession, id tx.ID) error {
-		switch r, err := in.Get(cmd.Context(), id); {
-		case err != nil:
+	var known bool
+	s.commandOnID(cmd, inbox.RequestsPath, func(in *inboxSession, id tx.ID) error {
+		surviveClosedPipe()
+		r, err := in.Get(cmd.Context(), id)
+		if err != nil {
 			return err
-		case r.State == inbox.Open:
+		}
+		known = true
+		switch r.State {
+		case inbox.Open:
 			return run(in, r)
-		case r.State == inbox.Booked:
+		case inbox.Booked:
 			return in.showRepeated(r)
 		default:
 			return errors.Join(in.show(r), fmt.Errorf("the request is %s: %s must send a new one", r.State, r.From))
 		}
 	})
+	inner := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		err := inner(cmd, args)
+		if !known && documents.Unavailable(err) {
+			return exit.With(exit.Unknown, fmt.Errorf("cannot tell whether the request is booked: %w; repeating the command is safe", err))
+		}
+		return err
+	}
+	return cmd
 }
 
 func newInboxSignCommand(g *access.Flags, preview Preview) *cobra.Command {
@@ -236,7 +250,11 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 				err = exit.With(exit.Rejected, fmt.Errorf("the ledger would reject it (%s); the signatures are stored, "+
 					"so remove the cause and run:\n  carbonledger inbox submit %s", p.Refusal.Reason, r.ID))
 			}
-			return errors.Join(in.print(r, &p, receipts), err)
+			unprinted := in.print(r, &p, receipts)
+			if len(receipts) > 0 {
+				unprinted = unreported(unprinted)
+			}
+			return errors.Join(unprinted, err)
 		}
 		var answers []api.Answer
 		var before uint64
@@ -270,7 +288,7 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 			r.State = inbox.Booked
 		}
 	}
-	return errors.Join(in.print(r, nil, receipts), failure)
+	return errors.Join(unreported(in.print(r, nil, receipts)), failure)
 }
 
 func (in *inboxSession) try(r *inbox.Request) (inbox.Progress, error) {

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/tx"
@@ -181,7 +182,8 @@ name, so first have the company confirm the application's ID through a channel y
 			a.Form.Account.Document, a.Form.Account.Files = proof.Document, proof.Files
 			return []tx.Operation{a.Form.Opening()}, nil
 		case a.State == inbox.Booked:
-			return nil, printApplication(cmd, g, a)
+			pending.Continue(cmd)
+			return nil, unreported(printApplication(cmd, g, a))
 		default:
 			return nil, fmt.Errorf(`nothing was signed: the application is %s; "inbox account list" shows the open ones`, a.State)
 		}

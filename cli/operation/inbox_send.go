@@ -85,7 +85,7 @@ func (s *Signing) expireWithRequest(cmd *cobra.Command, f *tx.Founding, bodies [
 }
 
 // request is all that --send-to does with signed transactions.
-func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed) error {
+func (s *Signing) request(cmd *cobra.Command, f *tx.Founding, keys []tx.PrivateKey, all []signed) error {
 	return s.withInbox(cmd, func(in *inboxSession) error {
 		var parts []cosigning.Part
 		for _, t := range all {
@@ -93,6 +93,15 @@ func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed
 		}
 		series, err := inbox.ReadSeries(in.Domain, parts)
 		if err != nil {
+			return err
+		}
+		if all[len(all)-1].recorded != nil {
+			r, err := in.Get(cmd.Context(), series.ID())
+			if err != nil || r.State != inbox.Booked { // it did not go through the inbox, or was rejected
+				return s.send(cmd, f, keys[0], all)
+			}
+			err = in.showRepeated(r)
+			s.answered = exit.CodeOf(err) != exit.Unknown
 			return err
 		}
 		// The fingerprint leaves out what differs when a command is repeated.
@@ -106,10 +115,19 @@ func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed
 				context := []byte("fingerprint " + s.bid.Session + " " + s.reference)
 				id = tx.ID(s.typedTerms(cmd, context).Commitment(context))
 			}
+			op := flat(t.Body.Operations)[0]
+			if day, _ := timesOf(op); day != nil && (op.GetTakeOrders() != nil || lapsesAfterDuration(cmd)) {
+				id = sha256.Sum256([]byte(s.digest + day.String()))
+			}
 			sum.Write(id[:])
 		}
+		for i := range all {
+			_ = s.keep(cmd, f, &all[i]) // without the file, the fingerprint still stops a second open request
+		}
 		e := inbox.Envelope{Fingerprint: hex.EncodeToString(sum.Sum(nil)), Height: s.knownHead.GetHeight()}
-		return in.dispatch(series, keys, e)
+		err = in.dispatch(series, keys, e)
+		s.answered = documents.StatusOf(err) != 0 && !documents.Unavailable(err) // the service has refused it
+		return err
 	})
 }
 
@@ -135,7 +153,7 @@ func (in *inboxSession) dispatch(series inbox.Series, keys []tx.PrivateKey, e in
 	for _, warning := range in.absentFiles(r) {
 		notify(in.cmd, "%s", warning)
 	}
-	return in.showWithPreview(r)
+	return unreported(in.showWithPreview(r))
 }
 
 func (in *inboxSession) post(series inbox.Series, e inbox.Envelope) (*inbox.Request, error) {

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
@@ -75,8 +76,20 @@ request for "cosign" or, if the name ends in .json, for a desk.`,
 			return err
 		}
 		in.unabridged, s.out = true, "" // this command asks a node in any case
-		return in.showWithPreview(r)
+		if err := in.showWithPreview(r); err != nil {
+			return err
+		}
+		in.forgetRequest(r)
+		return nil
 	})
+}
+
+// forgetRequest removes the pending files of a request that has been shown, so that an equal one is new.
+func (in *inboxSession) forgetRequest(r *inbox.Request) {
+	files, _ := requestStore(&in.founding).List()
+	forget(in.cmd, slices.DeleteFunc(files, func(file *pending.File) bool {
+		return !slices.ContainsFunc(r.Series, func(t inbox.Transaction) bool { return t.ID == file.ID }) || !file.Hold()
+	}))
 }
 
 // showWithPreview is show for a command that has printed no preview before.
@@ -300,8 +313,8 @@ func (in *inboxSession) showRepeated(r *inbox.Request) error {
 	out, err := in.ledger.GetReceipt(ctx, &api.GetReceiptRequest{Id: id})
 	if err != nil || out.Receipt == nil {
 		judge(in.Flags, in.cmd, r.Series, &api.Answer{Receipt: tx.Receipt{Id: id}}, 0) // it only warns
-		return in.print(r, nil, nil)
+		return unreported(in.print(r, nil, nil))
 	}
 	a := judge(in.Flags, in.cmd, r.Series, &api.Answer{Receipt: *out.Receipt}, out.Receipt.Height)
-	return errors.Join(in.print(r, nil, []*answer{a}), a.failure)
+	return errors.Join(unreported(in.print(r, nil, []*answer{a})), a.failure)
 }

@@ -3,6 +3,7 @@ package operation
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"carbonledger/tx"
@@ -35,7 +37,7 @@ type journalEntry struct {
 const (
 	entrySent    = "sent"
 	entryReceipt = "receipt"
-	// entryWithdrawn: what was sent surely had no effect.
+	// entryWithdrawn: what was sent surely had no effect, or its receipt is void and was given up.
 	entryWithdrawn = "withdrawn"
 )
 
@@ -138,7 +140,10 @@ func (j *journal) note(e journalEntry) {
 			j.before[e.ID] = e.Height
 		}
 		j.sent[e.ID] = true
-	case e.State == entryWithdrawn, e.Reason == tx.RuleFailed: // a corrected program can still execute it
+	case e.State == entryWithdrawn:
+		delete(j.sent, e.ID)
+		delete(j.receipts, e.ID)
+	case e.Reason == tx.RuleFailed: // a corrected program can still execute it
 		delete(j.sent, e.ID)
 	default:
 		delete(j.sent, e.ID)
@@ -148,8 +153,8 @@ func (j *journal) note(e journalEntry) {
 }
 
 // recount forgets receipts that a later refounding made void, or that came from the other side of a fork: what had them is sent
-// again. It returns how many.
-func (j *journal) recount(refoundings []tx.Refounding) (void int) {
+// again. It returns them, oldest first.
+func (j *journal) recount(refoundings []tx.Refounding) (void []journalEntry) {
 	clear(j.before) // a refounding uses heights again
 	j.height = 0
 	for id, e := range j.receipts {
@@ -159,7 +164,7 @@ func (j *journal) recount(refoundings []tx.Refounding) (void int) {
 			if otherSide || r.Number > e.Refounding && e.Height > r.Kept.Height {
 				delete(j.receipts, id)
 				j.sent[id] = true
-				void++
+				void = append(void, e)
 				break
 			}
 		}
@@ -167,6 +172,9 @@ func (j *journal) recount(refoundings []tx.Refounding) (void int) {
 	for _, e := range j.receipts {
 		j.height = max(j.height, e.Height)
 	}
+	slices.SortFunc(void, func(a, b journalEntry) int {
+		return cmp.Or(cmp.Compare(a.Height, b.Height), cmp.Compare(a.File, b.File))
+	})
 	return void
 }
 

@@ -52,34 +52,9 @@ func ledgerNow(g *access.Flags, cmd *cobra.Command) (now tx.Instant, err error) 
 	return now, err
 }
 
-// lapseOf points to the time of lapse of an order, also a prepared one. It is nil for any other transaction.
-func lapseOf(operations []tx.Operation) *tx.Instant {
-	if len(operations) != 1 {
-		return nil
-	}
-	switch o := operations[0].Operation.(type) {
-	case *tx.Operation_Prepare:
-		return lapseOf(o.Prepare.Operations)
-	case *tx.Operation_PlaceOrder:
-		return &o.PlaceOrder.LapsesAt
-	case *tx.Operation_OfferBlock:
-		return &o.OfferBlock.LapsesAt
-	}
-	return nil
-}
-
 // lapsesAfterDuration reports whether the flag is a duration, which gives another time whenever the command is repeated.
 func lapsesAfterDuration(cmd *cobra.Command) bool {
 	text, _ := cmd.Flags().GetString(lapseFlag) // most commands lack the flag
 	_, err := time.ParseDuration(text)
 	return err == nil
-}
-
-// equalButForLapse reports whether two bodies differ at most in when their order lapses.
-func equalButForLapse(a, b *tx.Body) bool {
-	if own, other := lapseOf(a.Operations), lapseOf(b.Operations); own != nil && other != nil && *own != 0 && *other != 0 {
-		defer func(at tx.Instant) { *own = at }(*own)
-		*own = *other
-	}
-	return a.Equal(b)
 }

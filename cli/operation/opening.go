@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/internal/accounts"
 	"carbonledger/cli/internal/openingpages"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/output"
 	"carbonledger/cli/position"
 	"carbonledger/cli/terminal"
@@ -290,6 +291,9 @@ signs all of them without asking a node.
 			} else if s.out == "" {
 				if first, err = bookedPages(cmd, g, p.Position, len(pages)); err != nil {
 					return err
+				}
+				if first > 0 {
+					pending.Continue(cmd)
 				}
 			}
 			return s.bookPages(cmd, pages, first, end)

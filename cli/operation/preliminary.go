@@ -6,5 +6,6 @@ func (s *Signing) Preliminary() *Signing {
 	p := *s
 	p.reference, p.prepare, p.wait = "", false, true
 	p.sendTo, p.note = nil, ""
+	p.preliminary = true
 	return &p
 }

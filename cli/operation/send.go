@@ -4,15 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"carbonledger/cli/access"
+	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/internal/resend"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/terminal"
@@ -20,7 +19,6 @@ import (
 	"carbonledger/node/api/preview"
 	"carbonledger/state"
 	"carbonledger/tx"
-	"carbonledger/tx/durable"
 
 	"github.com/spf13/cobra"
 )
@@ -89,80 +87,54 @@ func withdrawsMoney(raw []byte) bool {
 	return err == nil && slices.ContainsFunc(d.Body.Operations, func(o tx.Operation) bool { return o.GetWithdraw() != nil })
 }
 
-// pendingName is that of the file which holds a signed transaction until its receipt is
-// here.
-func pendingName(id tx.ID) string { return id.String()[:16] + FileSuffix }
-
-func (s *Signing) pendingFile(id tx.ID) string { return filepath.Join(s.pending, pendingName(id)) }
-
-// answeredMode is that of a signed file whose receipt was printed: it can be sent again as
-// often as anybody likes, but the same request typed again is a new one.
-const answeredMode = 0o444
-
-// Answered notes that the receipt of a file is here, where the file waits for it.
+// Answered notes that the receipt of a file was printed, so that the same request typed again is a new one.
 func Answered(cmd *cobra.Command, file string, id tx.ID) {
-	if filepath.Base(file) != pendingName(id) {
-		return
-	}
-	if err := os.Chmod(file, answeredMode); err != nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: remove %s before you ask for the same again: %v\n", file, err)
+	if err := pending.Answered(file, FileSuffix, id); err != nil {
+		notify(cmd, "carbonledger: %v", err)
 	}
 }
 
-// resume takes, in place of a new body, that of the same request which was signed before
-// and has no receipt: it may be on the ledger, and nobody wants it there twice. Another
-// expiry or time of lapse makes no other request, because one such as 2h from now always differs.
-func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, again []bool) error {
-	entries, err := os.ReadDir(s.pending)
+// submit sends a transaction, and prints its receipt.
+func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, f *tx.Founding, c *api.Client, t *signed) error {
+	s.answered = false
+	a, err := s.deliver(ctx, cmd, f, c, t)
 	if err != nil {
-		return fmt.Errorf("look for pending transactions (see --pending): %w", err)
+		return err
 	}
-	var waiting []*tx.Body
-	for _, e := range entries {
-		if len(e.Name()) != len(pendingName(tx.ID{})) || !strings.HasSuffix(e.Name(), FileSuffix) {
-			continue
-		}
-		if info, err := e.Info(); err != nil || !info.Mode().IsRegular() || info.Mode() == answeredMode {
-			continue // err: another command had its receipt just now
-		}
-		raw, err := ReadTransaction(filepath.Join(s.pending, e.Name()))
-		if errors.Is(err, os.ErrNotExist) {
-			continue
-		} else if err != nil {
-			return err
-		}
-		// Anything else that has such a name is not ours.
-		if id, err := tx.TransactionID(d, raw); err == nil && pendingName(id) == e.Name() {
-			t, _ := tx.Decode(raw)
-			waiting = append(waiting, &t.Body)
-		}
+	if a.Reason == tx.ReferenceReused && s.doubt != nil {
+		s.answered = true // these bytes can never be booked
+		return s.doubt
 	}
-	for i, b := range bodies {
-		at := slices.IndexFunc(waiting, func(w *tx.Body) bool {
-			w, _ = s.unsealed(cmd, w)
-			same := *w
-			if s.reference == "" {
-				same = *withReference(w, b.Reference)
-			}
-			same.Expiry, same.Salt = b.Expiry, b.Salt
-			return same.Equal(b) || lapsesAfterDuration(cmd) && equalButForLapse(&same, b)
-		})
-		if at >= 0 {
-			again[i], bodies[i] = true, waiting[at]
-			_, s.bidTerms = s.unsealed(cmd, waiting[at])
-			waiting = slices.Delete(waiting, at, at+1)
-			fmt.Fprintf(cmd.ErrOrStderr(), "This was signed before, and no receipt came: it is sent again, and booked once. For another one like it give a new --reference.\n")
-		}
+	s.bookedAt = a.Height
+	err = s.printReceipt(cmd, t, a)
+	if err != nil && a.Reason == tx.Accepted && a.failure == nil {
+		return unreported(err)
 	}
-	return nil
+	s.answered = true
+	t.reported = true
+	if s.wait && a.Reason == tx.Accepted {
+		warnOfBreaks(cmd, c, &a.Receipt, slices.Concat(t.body.Operations, s.approved))
+	}
+	if o := t.body.Operations[0].GetTakeBest(); o != nil && len(a.Orders) > 0 && a.Orders[0].Filled < o.Tonnes {
+		notify(cmd, "carbonledger: note: %s of the %s traded, and the rest has lapsed",
+			amount.Tonnes(a.Orders[0].Filled), amount.Tonnes(o.Tonnes))
+	}
+	if s.prepare && !s.Flags.JSON && a.Reason == tx.Accepted {
+		fmt.Fprintf(cmd.OutOrStdout(), "  %s\n", a.waiting())
+	}
+	if marketClosed(&a.Receipt) {
+		explainClosedMarket(cmd, c)
+	}
+	return errors.Join(err, a.failure, outcome.Error(&a.Receipt), s.boundsHint(&a.Receipt))
 }
 
-// submit sends a transaction once its bytes are on disk: whatever happens then,
-// the same file can be sent again.
-func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client, t *signed) error {
-	t.file = s.pendingFile(t.id)
-	if err := durable.Replace(t.file, t.raw, 0o644); err != nil {
-		return fmt.Errorf("keep the signed transaction until its receipt arrives (see --pending): %w", err)
+// deliver returns the answer to a transaction, or to the earlier attempt that the ledger has in its place.
+func (s *Signing) deliver(ctx context.Context, cmd *cobra.Command, f *tx.Founding, c *api.Client, t *signed) (*answer, error) {
+	if t.recorded != nil {
+		return judge(s.Flags, cmd, seriesOf(*t), &api.Answer{Receipt: *t.recorded}, t.recorded.Height), nil
+	}
+	if err := s.keep(cmd, f, t); err != nil {
+		return nil, err
 	}
 	before := uint64(0)
 	if !t.again {
@@ -180,42 +152,30 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 	} else {
 		answers, err = c.SubmitDetailed(ctx, [][]byte{t.raw})
 	}
-	if err != nil && t.again || errors.Is(err, api.ErrUnknownOutcome) {
-		return unknown(s.Flags, err, []string{t.file}, "--again")
-	}
-	// The outcome is known: the file has done its duty.
-	if gone := os.Remove(t.file); gone != nil && !errors.Is(gone, os.ErrNotExist) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: the signed file is not needed any more: %v\n", gone)
-	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	answers[0].Retried = answers[0].Retried || t.again
-	a := judge(s.Flags, cmd, seriesOf(*t), &answers[0], before)
-	s.bookedAt = a.Height
-	err = s.printReceipt(cmd, t, a)
-	if reference := orderOf(t.raw); reference != "" && s.wait && !s.Flags.JSON && a.Reason == tx.Accepted {
-		showOrder(ctx, cmd, c, &a.Receipt, reference)
+	received := &answers[0]
+	if received.Reason == tx.ReferenceReused {
+		s.resumeRecorded(cmd, f, t, received.FirstId)
+		if t.recorded != nil {
+			return s.deliver(ctx, cmd, f, c, t)
+		}
 	}
-	if d, failed := tx.Decode(t.raw); failed == nil && s.wait && a.Reason == tx.Accepted {
-		warnOfBreaks(cmd, c, &a.Receipt, slices.Concat(d.Body.Operations, s.approved))
-	}
-	if s.prepare && !s.Flags.JSON && a.Reason == tx.Accepted {
-		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  %s\n", a.waiting())
-		err = errors.Join(err, said)
-	}
-	if marketClosed(&a.Receipt) {
-		explainClosedMarket(cmd, c)
-	}
-	return errors.Join(err, a.failure, outcome.Error(&a.Receipt), s.boundsHint(&a.Receipt))
+	received.Retried = received.Retried || t.again
+	return judge(s.Flags, cmd, seriesOf(*t), received, before), nil
+}
+
+// submitLine is the command that sends files to the same nodes.
+func submitLine(g *access.Flags, files []string, flags ...string) []string {
+	return slices.Concat([]string{"carbonledger", "submit"}, g.ConnectionFlags(), flags, files)
 }
 
 // unknown is the error of a submission whose outcome nobody told.
 func unknown(g *access.Flags, err error, files []string, flags ...string) error {
-	command := append([]string{"carbonledger", "submit"}, g.ConnectionFlags()...)
-	command = append(append(command, flags...), files...)
 	if !errors.Is(err, api.ErrUnknownOutcome) {
 		err = fmt.Errorf("%w (%w)", api.ErrUnknownOutcome, err)
 	}
-	return exit.With(exit.Unknown, fmt.Errorf("%w; that is always safe:\n  %s", err, terminal.ShellLine(command)))
+	line := terminal.ShellLine(submitLine(g, files, flags...))
+	return exit.With(exit.Unknown, fmt.Errorf("%w; that is always safe:\n  %s", err, line))
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/internal/previewed"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
@@ -75,6 +75,11 @@ type Signing struct {
 	// knownHead is nil if no node answered.
 	knownHead *tx.Head
 	askedHead bool
+	// preliminary is set by Preliminary.
+	preliminary bool
+	// report prints the command's own result after the receipts, and may be nil.
+	report func() error
+	attempt
 }
 
 // AddFlags registers them.
@@ -93,8 +98,17 @@ func (s *Signing) AddFlags(cmd *cobra.Command) {
 	f.Lookup("resend").Hidden = true
 	f.Var(&s.upload, "upload", uploadUsage)
 	s.addConfirmFlags(cmd)
-	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt arrives; after a timeout, submit that file")
+	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt is printed; "+
+		"without this flag, a repeated command also finds the file from another directory")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key files")
+	check := cmd.PreRunE
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		cmd.RunE = s.guard(cmd.RunE) // callers set RunE after the flags
+		if check == nil {
+			return nil
+		}
+		return check(cmd, args)
+	}
 }
 
 // verb completes the command of an operation: required are the flags that it
@@ -142,8 +156,14 @@ type signed struct {
 	id   tx.ID
 	raw  []byte
 	file string
-	// again: it may be on the ledger already.
-	again bool
+	body *tx.Body
+	// kept is its pending file, once it has one.
+	kept *pending.File
+	// again: it may be on the ledger already. recorded is its receipt if it was found there.
+	again    bool
+	recorded *tx.Receipt
+	// reported is set once its receipt is printed.
+	reported bool
 	// preview is what a dry run prints as JSON.
 	preview *previewed.Answer
 }
@@ -169,54 +189,73 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 			lists[i] = []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: lists[i]}}}}
 		}
 	}
+	if err := s.skipRecorded(cmd, &f, lists[0]); err != nil {
+		return err
+	}
 	bodies, err := s.bodies(&f, lists, s.requestHeight(cmd, &f))
 	if err != nil {
 		return err
 	}
-	again := make([]bool, len(bodies))
 	if s.requesting() {
 		if err := s.reachInbox(cmd); err != nil {
 			return fmt.Errorf("nothing was signed: %w; %s", err, withoutInbox)
 		}
 		s.expireWithRequest(cmd, &f, bodies)
-	} else if s.out == "" && !s.dryRun {
-		if err := s.resume(cmd, f.Hash, bodies, again); err != nil {
-			return err
-		}
 	}
-	if s.bid != nil && cmd.Flag("open").Value.String() != "true" && !again[0] {
-		if err := s.sealBid(cmd, &f, bodies[0]); err != nil {
+	all := make([]signed, len(bodies))
+	for i := range all {
+		all[i].body = bodies[i]
+	}
+	err = s.findEarlier(cmd, &f, all)
+	if err == nil {
+		err = s.signAndSend(cmd, &f, all)
+	}
+	if s.report != nil && (err == nil || s.accepted > 0) {
+		failed := s.report()
+		if err == nil && failed != nil {
+			s.answered = false
+		}
+		err = errors.Join(err, failed)
+	}
+	return s.conclude(cmd, all, err)
+}
+
+// signAndSend shows the transactions, asks for a confirmation, and signs and delivers them.
+func (s *Signing) signAndSend(cmd *cobra.Command, f *tx.Founding, all []signed) error {
+	if s.bid != nil && cmd.Flag("open").Value.String() != "true" && !all[0].again {
+		if err := s.sealBid(cmd, f, all[0].body); err != nil {
 			return fmt.Errorf("nothing was signed: %w", err)
 		}
 	}
 	var series inbox.Series
-	for i, b := range bodies {
-		lists[i] = b.Operations
-		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(b, f.Hash.String())))
-		series = append(series, inbox.Transaction{Body: b})
+	var operations []tx.Operation
+	for _, t := range all {
+		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(t.body, f.Hash.String())))
+		series = append(series, inbox.Transaction{Body: t.body})
+		operations = append(operations, t.body.Operations...)
 	}
-	s.showWaysOut(cmd, &f, slices.Concat(lists...))
-	if !tx.KnownOperations(slices.Concat(lists...)...) { // they can repeat an order or a record of a later release
+	s.showWaysOut(cmd, f, operations)
+	if !tx.KnownOperations(operations...) { // they can repeat an order or a record of a later release
 		return cosigning.ErrLater
 	}
-	ask := func(keys ...tx.PrivateKey) *previewed.Answer { return s.askPreview(cmd, &f, series, 0, keys...) }
-	if err := s.showPreview(cmd, &f, ask); err != nil {
+	ask := func(keys ...tx.PrivateKey) *previewed.Answer { return s.askPreview(cmd, f, series, 0, keys...) }
+	if err := s.showPreview(cmd, f, ask); err != nil {
 		return err
 	}
 	if s.approved != nil {
-		s.outdated = append(s.shown.Since(), s.conflictingApprovals(cmd, &f, *bodies[0])...)
+		s.outdated = append(s.shown.Since(), s.conflictingApprovals(cmd, f, *all[0].body)...)
 	}
 	s.suggestSigners(cmd)
-	files, err := s.planUploads(cmd, slices.Concat(lists...))
+	files, err := s.planUploads(cmd, operations)
 	if err != nil {
 		return err
 	}
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
-	slips := s.checkSeries(cmd, &f, s.Flags.Party, slices.Concat(lists...))
-	s.warnOfPitfalls(cmd, &f, s.Flags.Party, slices.Concat(lists...))
-	if err := s.confirm(cmd, &f, s.Flags.Party, slices.Concat(lists...), slips...); err != nil {
+	slips := s.checkSeries(cmd, f, s.Flags.Party, operations)
+	s.warnOfPitfalls(cmd, f, s.Flags.Party, operations)
+	if err := s.confirm(cmd, f, s.Flags.Party, operations, slips...); err != nil {
 		return err
 	}
 	keys, err := s.Keys(cmd)
@@ -224,25 +263,27 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 		return err
 	}
 	if err := files.send(cmd); err != nil {
-		return s.unresolved(err, f.Hash, bodies, again)
+		return err
 	}
-	all := make([]signed, len(bodies))
-	for i, b := range bodies {
-		if all[i], err = s.sign(f.Hash, b, keys); err != nil {
-			return err
+	for i := range all {
+		if all[i].recorded == nil || s.dryRun { // a body that came from a node is never signed for booking
+			if err := s.sign(f.Hash, &all[i], keys); err != nil {
+				return err
+			}
 		}
-		all[i].again, all[i].preview = again[i], s.shown
+		all[i].preview = s.shown
 		if s.dryRun && s.Flags.JSON && len(all) > 1 { // each is checked and printed alone
-			all[i].preview = s.askPreview(cmd, &f, series[i:i+1], 0, keys...)
+			all[i].preview = s.askPreview(cmd, f, series[i:i+1], 0, keys...)
 		}
-	}
-	if s.requesting() {
-		return s.request(cmd, keys, all)
 	}
 	if s.out != "" {
 		return s.write(cmd, all)
 	}
-	return s.send(cmd, &f, keys[0], all)
+	surviveClosedPipe()
+	if s.requesting() {
+		return s.request(cmd, f, keys, all)
+	}
+	return s.send(cmd, f, keys[0], all)
 }
 
 // Check refuses flags with which nothing can be signed.
@@ -351,20 +392,22 @@ func (s *Signing) Keys(cmd *cobra.Command) ([]tx.PrivateKey, error) {
 }
 
 // sign refuses what no ledger would take for its form alone.
-func (s *Signing) sign(d tx.Domain, b *tx.Body, keys []tx.PrivateKey) (signed, error) {
+func (s *Signing) sign(d tx.Domain, t *signed, keys []tx.PrivateKey) error {
 	make, verify := tx.NewTransaction, tx.NewVerifier(d).Verify
 	if s.dryRun {
 		make, verify = tx.NewDryRun, tx.NewVerifier(d).EnterDry
 	}
-	raw, err := make(d, b, keys...)
+	raw, err := make(d, t.body, keys...)
 	if err != nil {
-		return signed{}, err
+		return err
 	}
 	v, err := verify(raw)
 	if err != nil {
-		return signed{}, exit.Usage(fmt.Errorf("nothing was sent: %w", err))
+		return exit.Usage(fmt.Errorf("nothing was sent: %w", err))
 	}
-	return signed{id: v.ID(), raw: raw}, nil
+	t.id = v.ID()
+	t.raw = raw
+	return nil
 }
 
 // write is all that --out does.
@@ -401,13 +444,12 @@ func (s *Signing) printSigned(cmd *cobra.Command, path string, id tx.ID) error {
 	return r.Print(cmd.OutOrStdout(), s.Flags.JSON)
 }
 
-func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey, all []signed) (err error) {
+func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey, all []signed) error {
 	config, err := s.Flags.ClientConfig(cmd, access.Anonymous)
 	if err != nil {
 		return err
 	}
-	// The numbers of a dry run, and an order that is read back, need the party's key.
-	if s.dryRun || orderOf(all[0].raw) != "" {
+	if s.dryRun { // its numbers need the party's key
 		config.Party, config.Key, config.Domain = s.Flags.Party, &reader, f.Hash
 	}
 	c, err := api.NewClient(config)
@@ -415,13 +457,10 @@ func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey,
 		return err
 	}
 	c.SetDomain(f.Hash)
-	defer func() { err = errors.Join(err, c.Close()) }()
+	defer func() { _ = c.Close() }()
 	ctx, cancel := s.Flags.Patience(cmd)
 	defer func() { cancel() }()
 	if err := access.SameChain(ctx, c, f); err != nil {
-		if i := slices.IndexFunc(all, func(t signed) bool { return t.again }); i >= 0 {
-			return unknown(s.Flags, err, []string{s.pendingFile(all[i].id)}, "--again")
-		}
 		return err
 	}
 	if !s.dryRun && s.wait {
@@ -436,7 +475,7 @@ func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey,
 		if s.dryRun {
 			err = s.ask(ctx, cmd, c, &all[i], i)
 		} else {
-			err = s.submit(ctx, cmd, c, &all[i])
+			err = s.submit(ctx, cmd, f, c, &all[i])
 		}
 		if err != nil && i > 0 && !s.dryRun {
 			return fmt.Errorf("%d of %d transactions were booked; for the next one: %w", i, len(all), err)

@@ -41,6 +41,7 @@ type submission struct {
 	g       *access.Flags
 	journal string
 	again   bool
+	giveUp  bool
 	args    []string
 }
 
@@ -59,8 +60,10 @@ made, and at a terminal it asks whether to go on.
 
 With --journal, every file is recorded on disk before it is sent, and so is its receipt.
 After a failure, the same command resumes: files that have a receipt are not sent again.
+After a forced recovery, it names the journal's files whose receipts are void.
 
-Exit code 3 if the ledger rejected any of them, 4 if the outcome of any is unknown.
+Exit code 3 if the ledger rejected any of them. Exit code 4 if the outcome of any is unknown
+or could not be printed, or while a void file is neither sent again nor given up.
 Exit code 1 if a withdrawal of all orders was booked earlier, and its sender's
 --party, --key and --genesis show that orders are open.`,
 		Example: "  carbonledger submit signed/ --journal issue-2024.journal --api wuhan:7071,shanghai:7071 --ca ca.pem",
@@ -72,11 +75,15 @@ Exit code 1 if a withdrawal of all orders was booked earlier, and its sender's
 	}
 	cmd.Flags().StringVar(&s.journal, "journal", "", "file that records what was sent and answered")
 	cmd.Flags().BoolVar(&s.again, "again", false, "the files were sent before: without a receipt their outcome stays unknown, exit code 4")
+	cmd.Flags().BoolVar(&s.giveUp, "give-up-void", false, "give up the void files of --journal that are not among the arguments")
 	cmd.Flags().String(access.PassphraseFlag, "", "file with the passphrase of --key, which only reads the figures")
 	return cmd
 }
 
 func (s *submission) run(cmd *cobra.Command) (err error) {
+	if s.giveUp && s.journal == "" {
+		return exit.Usage(errors.New("--give-up-void needs --journal"))
+	}
 	files, err := listFiles(s.args)
 	if err != nil {
 		return err
@@ -95,6 +102,10 @@ func (s *submission) run(cmd *cobra.Command) (err error) {
 	defer func() { err = errors.Join(err, c.Close()) }()
 	ctx, cancel := s.g.Patience(cmd)
 	domain, chain, err := ServedChain(ctx, s.g, c)
+	var recoveries *api.ListRefoundingsResponse
+	if err == nil && j != nil && c.Refounding() > 0 {
+		recoveries, err = c.ListRefoundings(ctx, &api.ListRefoundingsRequest{})
+	}
 	cancel()
 	if err != nil {
 		if s.again || j != nil && len(j.sent) > 0 {
@@ -103,34 +114,20 @@ func (s *submission) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	c.SetDomain(domain)
-	if j != nil && c.Refounding() > 0 {
-		if err := s.recount(cmd, c, j); err != nil {
-			return err
-		}
-	}
 	all, err := readSigned(files, domain, chain)
 	if err != nil {
 		return err
+	}
+	var open error
+	if recoveries != nil {
+		open = s.checkVoid(cmd, j, j.recount(recoveries.Refoundings), all)
 	}
 	run := newSending(cmd, s, c, j, len(all))
 	if err := run.review(all); err != nil {
 		return err
 	}
-	return run.all(cmd.Context(), all)
-}
-
-// recount compares a journal with the refoundings of the register.
-func (s *submission) recount(cmd *cobra.Command, c *api.Client, j *journal) error {
-	ctx, cancel := s.g.Patience(cmd)
-	defer cancel()
-	out, err := c.ListRefoundings(ctx, &api.ListRefoundingsRequest{})
-	if err != nil {
-		return err
-	}
-	if void := j.recount(out.Refoundings); void > 0 {
-		fmt.Fprintf(cmd.ErrOrStderr(), "After refounding %d, %d receipts of this journal are void. Their transactions are sent again.\n", c.Refounding(), void)
-	}
-	return nil
+	surviveClosedPipe()
+	return errors.Join(run.all(cmd.Context(), all), open)
 }
 
 // ServedChain is the one that the nodes serve, which must be that of --genesis where
@@ -301,7 +298,7 @@ func (r *sending) all(ctx context.Context, all []signed) error {
 		if r.journal != nil {
 			if e, ok := r.journal.receipts[all[i].id.String()]; ok {
 				if err := r.recall(&all[i], e); err != nil {
-					return err
+					return r.unknown(err, all)
 				}
 				continue
 			}
@@ -395,10 +392,10 @@ func (r *sending) batch(ctx context.Context, all []signed) error {
 		}
 	}
 	for i := range receipts {
-		Answered(r.cmd, all[i].file, all[i].id)
 		if err := r.show(&all[i], answers[i]); err != nil {
-			return err
+			return fmt.Errorf("%w: the receipts arrived, but could not be printed (%w)", api.ErrUnknownOutcome, err)
 		}
+		Answered(r.cmd, all[i].file, all[i].id)
 		r.showEffects(&all[i], &answers[i].Receipt)
 	}
 	return unnoted

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
@@ -193,17 +194,26 @@ func (s *Signing) runTable(cmd *cobra.Command, kind *bulk.Kind) error {
 	for _, group := range groups {
 		lists = append(lists, bulk.Operations(group))
 	}
-	if len(lists) > 0 {
-		s.summary = fmt.Sprintf("%s: %d of %d rows to sign, %d already %s", in.Table.File, len(items), len(in.Table.Rows), before, kind.Done)
-		s.summary = strings.Join(append([]string{s.summary}, sentence.ControlTotal(bulk.Operations(items))...), "; ")
-		if err = s.Run(cmd, lists); err != nil && s.accepted == 0 {
+	if before > 0 {
+		pending.Continue(cmd)
+	}
+	s.report = func() error {
+		now := len(items)
+		if s.accepted > 0 {
+			now = len(slices.Concat(groups[:s.accepted]...))
+		}
+		err := s.printTableResult(cmd, kind, len(in.Table.Rows), before, now)
+		if s.dryRun || s.out != "" {
 			return err
 		}
+		return unreported(err)
 	}
-	if err == nil {
-		s.accepted = len(groups)
+	if len(lists) == 0 {
+		return s.report()
 	}
-	return errors.Join(err, s.printTableResult(cmd, kind, len(in.Table.Rows), before, len(slices.Concat(groups[:s.accepted]...))))
+	s.summary = fmt.Sprintf("%s: %d of %d rows to sign, %d already %s", in.Table.File, len(items), len(in.Table.Rows), before, kind.Done)
+	s.summary = strings.Join(append([]string{s.summary}, sentence.ControlTotal(bulk.Operations(items))...), "; ")
+	return s.Run(cmd, lists)
 }
 
 func (s *Signing) printTableResult(cmd *cobra.Command, kind *bulk.Kind, rows, before, now int) error {

@@ -117,7 +117,8 @@ if one has gone. --pick names the orders by hand; together with --day it needs n
 	f.Var(amount.YuanFlag(&downTo), "down-to", "sell: lowest price to accept, in yuan a tonne")
 	f.StringArrayVar(&picked, "pick", nil, "an order to take, as NUMBER:PRICE:TONNES; repeat it, best price first")
 	f.BoolVar(&partial, "partial", false, "accept fewer tonnes if the book does not have all of them")
-	return verbSeeing(g, cmd, nil, func(cmd *cobra.Command, args []string) (_ []tx.Operation, err error) {
+	s := &Signing{Flags: g}
+	return s.command(cmd, nil, func(cmd *cobra.Command, args []string) (_ []tx.Operation, err error) {
 		limit, flag := upTo, "--up-to"
 		if args[1] == "sell" {
 			limit, flag = downTo, "--down-to"
@@ -129,11 +130,8 @@ if one has gone. --pick names the orders by hand; together with --day it needs n
 			return nil, err
 		}
 		if limit != 0 {
-			o, err := t.planTaking(g, cmd, limit, partial)
-			if err != nil {
-				return repeatOrder(g, cmd, err, func(op *tx.Operation) bool { return t.permits(op, limit, partial) })
-			}
-			return []tx.Operation{o}, nil
+			o, err := s.planTaking(cmd, &t, limit, partial)
+			return []tx.Operation{o}, err
 		}
 		o := &tx.TakeOrders{Day: t.day, Instrument: t.instrument, Side: t.side, Partial: partial}
 		o.Picks, err = parsePicks(picked, t.tonnes)
@@ -141,37 +139,38 @@ if one has gone. --pick names the orders by hand; together with --day it needs n
 	})
 }
 
-// planTaking returns the operation that takes the best orders within a limit, unless the book has too little.
-func (t *terms) planTaking(g *access.Flags, cmd *cobra.Command, limit tx.Fen, partial bool) (tx.Operation, error) {
+// planTaking returns the operation that takes the best orders within a limit. A book with too little is an obstacle.
+func (s *Signing) planTaking(cmd *cobra.Command, t *terms, limit tx.Fen, partial bool) (tx.Operation, error) {
 	if t.tonnes <= 0 {
 		return tx.Operation{}, exit.Usage(errors.New("give at least one tonne"))
 	}
+	want := taking.Terms{Day: t.day, Instrument: t.instrument, Side: t.side, Price: limit, Tonnes: t.tonnes, Partial: partial}
 	var plan taking.Plan
-	err := g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+	err := s.Flags.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
 		head, err := c.Head(ctx)
 		if err != nil {
 			return err
 		}
-		want := taking.Terms{Day: t.day, Instrument: t.instrument, Side: t.side, Price: limit, Tonnes: t.tonnes, Partial: partial}
 		if head.ProtocolVersion >= taking.BestSince {
 			plan, err = taking.Best(ctx, c, want, nil)
 		} else {
-			plan, err = taking.Picks(ctx, c, want, ownOrders(g, cmd, t.instrument))
+			plan, err = taking.Picks(ctx, c, want, ownOrders(s.Flags, cmd, t.instrument))
 		}
 		return err
 	})
+	s.sameTerms = func(earlier *tx.Operation, loose bool) bool { return plan.Repeats(want, earlier, loose) }
 	switch {
 	case err != nil:
 	case plan.Day != t.day:
-		err = fmt.Errorf("trading on %s is not open: nothing was signed", t.day)
+		s.obstacle = fmt.Errorf("trading on %s is not open: nothing was signed", t.day)
 	case plan.Tonnes == 0:
-		err = fmt.Errorf(`the book has no order at %s or better: nothing was signed; see "query board %s", or use "order place"`,
+		s.obstacle = fmt.Errorf(`the book has no order at %s or better: nothing was signed; see "query board %s", or use "order place"`,
 			limit, t.instrument)
 	case plan.Tonnes < t.tonnes && !partial:
-		err = fmt.Errorf("one taking can get only %s at %s or better: nothing was signed; add --partial to take them",
+		s.obstacle = fmt.Errorf("one taking can get only %s at %s or better: nothing was signed; add --partial to take them",
 			amount.Tonnes(plan.Tonnes), limit)
 	case plan.Tonnes < t.tonnes:
-		notify(cmd, "carbonledger: note: one taking can get only %s of the %s at %s or better, so the order is for those",
+		notify(cmd, "carbonledger: note: one taking can get only %s of the %s at %s or better now",
 			amount.Tonnes(plan.Tonnes), amount.Tonnes(t.tonnes), limit)
 	}
 	return plan.Operation, err
@@ -259,7 +258,8 @@ no network.`,
 	f := cmd.Flags()
 	f.StringVar(&o.Instrument, "instrument", "", "the offer's vintage, such as CEA23")
 	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "the offer's tonnes")
-	return verbSeeing(g, cmd, nil, func(cmd *cobra.Command, args []string) (_ []tx.Operation, err error) {
+	s := &Signing{Flags: g}
+	return s.command(cmd, nil, func(cmd *cobra.Command, args []string) (_ []tx.Operation, err error) {
 		if o.Order, err = strconv.ParseInt(args[0], 10, 64); err != nil {
 			return nil, exit.Usage(fmt.Errorf("%q is not an order number: see \"query offers\"", args[0]))
 		}
@@ -267,18 +267,22 @@ no network.`,
 			return nil, err
 		}
 		if o.Day = t.day; o.Instrument == "" || o.Price == 0 || o.Tonnes == 0 {
-			if err := completeTerms(g, cmd, o); err != nil {
-				return repeatOrder(g, cmd, err, func(op *tx.Operation) bool { return completes(op, o) })
-			}
+			err = s.completeTerms(cmd, o)
 		}
-		return []tx.Operation{{Operation: &tx.Operation_AcceptBlock{AcceptBlock: o}}}, nil
+		return []tx.Operation{{Operation: &tx.Operation_AcceptBlock{AcceptBlock: o}}}, err
 	})
 }
 
 // completeTerms fills in what the trader left out from the offer. Only an offer that is not public needs the key.
-func completeTerms(g *access.Flags, cmd *cobra.Command, o *tx.AcceptBlock) error {
+func (s *Signing) completeTerms(cmd *cobra.Command, o *tx.AcceptBlock) error {
+	typed := *o
+	s.sameTerms = func(earlier *tx.Operation, _ bool) bool {
+		e := earlier.GetAcceptBlock()
+		return e != nil && e.Order == typed.Order && e.Instrument == cmp.Or(typed.Instrument, e.Instrument) &&
+			e.Price == cmp.Or(typed.Price, e.Price) && e.Tonnes == cmp.Or(typed.Tonnes, e.Tonnes)
+	}
 	for _, identity := range []access.Identity{access.Anonymous, access.Named} {
-		offer, err := findOffer(g, cmd, identity, o.Order)
+		offer, err := findOffer(s.Flags, cmd, identity, o.Order)
 		if err != nil {
 			return err
 		}
@@ -288,7 +292,9 @@ func completeTerms(g *access.Flags, cmd *cobra.Command, o *tx.AcceptBlock) error
 			return nil
 		}
 	}
-	return fmt.Errorf("order %d is not an open block offer that %s may accept: nothing was signed; see \"query offers\"", o.Order, g.Party)
+	s.obstacle = fmt.Errorf(`order %d is not an open block offer that %s may accept: nothing was signed; see "query offers"`,
+		o.Order, s.Flags.Party)
+	return nil
 }
 
 func findOffer(g *access.Flags, cmd *cobra.Command, identity access.Identity, number int64) (offer *tx.BulkOffer, err error) {
@@ -309,28 +315,29 @@ func findOffer(g *access.Flags, cmd *cobra.Command, identity access.Identity, nu
 	return offer, err
 }
 
-// orderOf is the reference of the direct order that a signed transaction makes; "" for none.
-func orderOf(raw []byte) string {
-	if d, err := tx.Decode(raw); err == nil {
-		if reference := d.Body.Operations[0].OrderReference(); reference != nil {
-			return *reference
+// readOrder returns the order of a withdrawal, so that the trader sees how much of it traded. It also returns a new order
+// if the receipt came from an earlier release and lacks it. The receipt stands without it, so a failure is only a note.
+func (s *Signing) readOrder(cmd *cobra.Command, b *tx.Body, r *tx.Receipt) (order *tx.OrderRecord) {
+	reference := b.Operations[0].OrderReference()
+	withdrawal := b.Operations[0].GetWithdrawOrder()
+	if withdrawal != nil {
+		reference = &withdrawal.Reference
+	}
+	exists := r.Reason == tx.Accepted || withdrawal != nil && r.Reason == tx.OrderNotOpen
+	if reference == nil || !exists || len(r.Orders) > 0 || !s.wait {
+		return nil
+	}
+	err := s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
+		ctx, cancel := context.WithTimeout(ctx, hintTimeout)
+		defer cancel()
+		out, err := c.GetOrder(ctx, &api.GetOrderRequest{Party: r.Party, Reference: *reference, MinHeight: r.Height})
+		if err == nil {
+			order = &out.Order
 		}
-	}
-	return ""
-}
-
-// showOrder tells a trader the number of an accepted order and how much of it was traded, if the receipt came from
-// an earlier release and lacks that. The receipt is already printed and stands, so a failure is only a note.
-func showOrder(ctx context.Context, cmd *cobra.Command, c *api.Client, r *tx.Receipt, reference string) {
-	if len(r.Orders) > 0 {
-		return
-	}
-	out, err := c.GetOrder(ctx, &api.GetOrderRequest{Party: r.Party, Reference: reference, MinHeight: r.Height})
+		return err
+	})
 	if err != nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: the order was accepted, but reading it back failed: %v\n", err)
-		return
+		notify(cmd, "carbonledger: note: the order could not be read back: %s", exit.Message(err))
 	}
-	o := &out.Order
-	fmt.Fprintf(cmd.OutOrStdout(), "  order %d (%s) is %s: %s of %s traded\n",
-		o.Number, o.Reference, choice.OrderStates.Word(o.State), amount.Tonnes(o.Filled), amount.Tonnes(o.Quantity))
+	return order
 }

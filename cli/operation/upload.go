@@ -124,17 +124,6 @@ func (u uploads) send(cmd *cobra.Command) error {
 	return nil
 }
 
-// unresolved returns the error of a command that stops before signing. If it repeats a transaction that has no
-// receipt, that one may be booked, so the outcome is unknown.
-func (s *Signing) unresolved(cause error, d tx.Domain, bodies []*tx.Body, again []bool) error {
-	i := slices.Index(again, true)
-	if i < 0 {
-		return cause
-	}
-	id, err := tx.BodyID(d, bodies[i])
-	return unknown(s.Flags, errors.Join(cause, err), []string{s.pendingFile(id)}, "--again")
-}
-
 // maxListedFiles are named one by one in a suggested command.
 const maxListedFiles = 20
 

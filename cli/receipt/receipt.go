@@ -53,11 +53,15 @@ file again with "carbonledger submit" also returns it.`,
 				if !out.Found {
 					return explainVoid(ctx, c, id, notSeen(cmd, g, id, out.Height))
 				}
-				operation.Answered(cmd, args[0], id)
 				if out.Receipt == nil {
-					return printOutcome(cmd, g, out)
+					err = printOutcome(cmd, g, out)
+				} else {
+					err = errors.Join(outcome.Print(cmd.OutOrStdout(), out.Receipt, g.JSON), outcome.Error(out.Receipt))
 				}
-				return errors.Join(outcome.Print(cmd.OutOrStdout(), out.Receipt, g.JSON), outcome.Error(out.Receipt))
+				if err == nil || exit.CodeOf(err) == exit.Rejected {
+					operation.Answered(cmd, args[0], id)
+				}
+				return err
 			})
 		},
 	}

@@ -18,6 +18,11 @@ func NewReference(height uint64) string {
 	return fmt.Sprintf("cli-%x-h%d", random[:6], height)
 }
 
+var randomReference = regexp.MustCompile(`^cli-([0-9a-f]{24}|[0-9a-f]{12}-h\d+)(-\d+)?$`)
+
+// IsRandom reports whether a reference came from NewReference.
+func IsRandom(reference string) bool { return randomReference.MatchString(reference) }
+
 var withHeight = regexp.MustCompile(`^cli-[0-9a-f]{12}-h(\d+)(-\d+)?$`)
 
 // HeightOf returns the height that NewReference has put into a reference, or 0.

@@ -20,7 +20,7 @@ var moneyRules = []*rule.Rule{
 		Command: rule.Command{
 			Use:     "deposit --to {Party|id of the company whose money it is} --yuan {Amount}",
 			Short:   "Record money that reached the settlement account (bank)",
-			Example: "--to 91420000MA49 --yuan 1,250,000.00 --cosign bank-2.key",
+			Example: "--to 91420000MA49 --yuan 1,250,000.00 --reference SLIP-20417 --cosign bank-2.key",
 			By:      "bank", Heading: "Exchanges and banks",
 		},
 		Source:  "Settlement Rules: a sub-ledger for each company's money",
@@ -43,7 +43,7 @@ var moneyRules = []*rule.Rule{
 			Short: "Record money paid out of the settlement account (bank)",
 			Long: `Record money paid out of the settlement account. Pay only after the receipt: a dry run checks
 the balance, but not what orders lock, because that would reveal sealed bids.`,
-			Example: "--from 91420000MA49 --yuan 80,000.00 --cosign bank-2.key",
+			Example: "--from 91420000MA49 --yuan 80,000.00 --reference SLIP-20418 --cosign bank-2.key",
 			By:      "bank", Heading: "Exchanges and banks",
 		},
 		Source: "Settlement Rules: as Deposit",

@@ -147,6 +147,20 @@ func TestGoBackBeforeAJump(t *testing.T) {
 	for _, v := range others {
 		n.CLI.Spawn(v.Name, v.Args()...).AwaitLog("retired")
 	}
+	journal, err := os.ReadFile(path("journal"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path("second journal"), journal, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	withoutVoid := []string{"submit", kept, "--api", on.API, "--journal", path("second journal")}
+	for range 2 {
+		run(withoutVoid...).Want(4, dropped, "--give-up-void")
+	}
+	run(append(withoutVoid, "--give-up-void")...).Want(0, dropped)
+	run(withoutVoid...).Want(0)
+	n.As("auditor", "query", "money", "entity-1").Want(0, "301.00")
 	run("submit", kept, dropped, "--api", on.API, "--journal", path("journal")).Want(0, "1 receipts of this journal are void")
 	run("submit", path("dropped"), "--api", on.API).Want(0, "accepted")
 	n.As("auditor", "query", "money", "entity-1").Want(0, "321.00")

@@ -5,6 +5,7 @@ package taking
 import (
 	"cmp"
 	"context"
+	"strconv"
 
 	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
@@ -19,9 +20,26 @@ const BestSince = 3
 type Plan struct {
 	// Day is the open trading day, or 0.
 	Day tx.Day
-	// Operation takes Tonnes, which can be fewer than were wanted, or 0.
+	// Tonnes are what Operation would get. They can be fewer than were wanted, or 0.
 	Tonnes    tx.Tonnes
 	Operation tx.Operation
+}
+
+// Repeats reports whether an earlier operation, of any day, was planned for the same terms. Picks, and the partial
+// takings of earlier releases, do not state what was wanted. They count only if loose is set.
+func (p Plan) Repeats(want Terms, earlier *tx.Operation, loose bool) bool {
+	o := TermsOf(earlier)
+	if !o.Takes() || o.Instrument != want.Instrument || o.Side != want.Side || o.Partial != want.Partial ||
+		!withinLimit(&want, o.Price) {
+		return false
+	}
+	planned := TermsOf(&p.Operation)
+	samePrice := o.Price == want.Price || o.Price == planned.Price || o.Day != p.Day // that day's band is unknown
+	sameTonnes := o.Tonnes == want.Tonnes || o.Tonnes == planned.Tonnes
+	if o.Kind == AtBest && samePrice && sameTonnes {
+		return true
+	}
+	return loose && (samePrice || o.Kind == Picked) && (o.Tonnes == want.Tonnes || o.Partial && o.Tonnes < want.Tonnes)
 }
 
 type search struct {
@@ -50,7 +68,8 @@ func (s *search) take(order int64, price tx.Fen, tonnes tx.Tonnes) tx.Tonnes {
 	return tonnes
 }
 
-// Best plans to take what it can reach in the book, apart from the taker's own orders.
+// Best plans a TakeBest, and counts what it can reach in the book, apart from the taker's own orders. The operation does
+// not depend on that count, so that a repeated request gives the same one.
 func Best(ctx context.Context, c *api.Client, want Terms, own []tx.OrderRecord) (Plan, error) {
 	s := newSearch(want, own)
 	var status tx.BookStatus
@@ -69,12 +88,28 @@ func Best(ctx context.Context, c *api.Client, want Terms, own []tx.OrderRecord) 
 	})
 	// The ledger refuses a limit beyond the day's band. Whatever the node says, the limit only gets stricter.
 	o := want
-	if o.Tonnes = s.found; o.Side == tx.Buy {
+	if o.Side == tx.Buy {
 		o.Price = min(o.Price, cmp.Or(status.Highest, o.Price))
 	} else {
 		o.Price = max(o.Price, status.Lowest)
 	}
+	if err == nil && o.Partial && status.Market != "ccer" {
+		o.Tonnes, err = withinLargestOrder(ctx, c, o)
+	}
 	return Plan{status.Day, s.found, o.BestOperation()}, err
+}
+
+// withinLargestOrder cuts the tonnes of an order for allowances to what the ledger accepts in one listed order.
+func withinLargestOrder(ctx context.Context, c *api.Client, o Terms) (tx.Tonnes, error) {
+	out, err := c.ListParameters(ctx, &api.ListParametersRequest{})
+	tonnes := o.Tonnes
+	for _, p := range out.GetParameters() { // in order of their days
+		below, invalid := strconv.ParseInt(p.Value, 10, 64)
+		if p.Name == "order.listed.below" && p.From <= o.Day && invalid == nil {
+			tonnes = min(o.Tonnes, tx.Tonnes(below-1))
+		}
+	}
+	return tonnes, err
 }
 
 // Picks plans a TakeOrders of the oldest orders at the five best prices, apart from the taker's own.
