@@ -144,6 +144,11 @@ def test_validators_open_a_bid(tmp_path: Path, cleanup: ExitStack) -> None:
     assert (again.receipt.id, again.code, again.booking) == (first.receipt.id, first.code, market.Booking.FOUND)
     with pytest.raises(Rejected, match="REFERENCE_REUSED"):
         firm.bid("A-1", 31_007, "74.14", reference="B-1")
+    assert firm.bid("A-1", 20, "70.00").remaining == 20
+    earlier_release = firm.bid("A-1", 10, "70.00", reference="B-2", max_tonnes=20)
+    assert firm.bid("A-1", 10, "70.00", reference="B-2").receipt.id == earlier_release.receipt.id
+    with pytest.raises(Rejected, match="REFERENCE_REUSED"):
+        firm.bid("A-1", 10, "70.00", reference="B-2", max_tonnes=50)
     assert firm.bid("A-1", 7, "70.00", max_tonnes=8).remaining == 8
     assert firm.bid("A-1", 7, "70.00", seal=False).remaining == 7
 

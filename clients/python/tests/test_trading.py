@@ -9,6 +9,7 @@ import pytest
 
 from carbonledger import (
     Client,
+    Order,
     OutcomeUnknown,
     Position,
     Rejected,
@@ -131,9 +132,59 @@ def test_a_repeat_is_not_a_new_success(own_net: Network) -> None:
     assert second == replace(first, booking=market.Booking.FOUND) != first
     with pytest.raises(RepeatedWithdrawal, match="orders are open"):
         own_net.client("entity-1").withdraw(reference=stop)
-    with pytest.raises(Rejected, match="REFERENCE_REUSED"):
+    with pytest.raises(RepeatedWithdrawal, match="orders are open"):
         firm.withdraw(reference=stop, expiry=timedelta(minutes=1))
+    with pytest.raises(Rejected, match="REFERENCE_REUSED"):
+        firm.withdraw(reference=stop, instrument="CEA23")
     firm.withdraw(name)
+
+
+def test_a_repeated_call_is_found_when_the_clock_has_moved(own_net: Network) -> None:
+    seller, buyer = own_net.client("entity-1"), own_net.client("entity-2")
+
+    def calls(seller: Client) -> list[Order]:
+        placed = seller.place("CEA23", "sell", 600, "70.00", reference="S", lapses=timedelta(hours=1))
+        return [placed, buyer.take("CEA23", "buy", 1000, "70.00", partial=True, reference="B")]
+
+    first = calls(seller)
+    with pytest.raises(Rejected, match="BOOK_TOO_THIN"):
+        buyer.take("CEA23", "buy", 1, "70.00", reference="thin")
+    found = [replace(order, booking=market.Booking.FOUND) for order in first]
+    for now in "03T13:01", "04T13:01":
+        own_net.cli(f"clock set 2025-03-{now}:00+08:00 --yes", "timekeeper")
+        assert calls(seller) == found
+    assert calls(own_net.colleague("entity-1")) == found
+    with pytest.raises(Rejected, match="BOOK_TOO_THIN"):
+        buyer.take("CEA23", "buy", 1, "70.00", reference="thin")
+    for reference, outcome in ("B", "accepted"), ("thin", "refused"):
+        with pytest.raises(Rejected, match=f"^REFERENCE_REUSED: .* was {outcome}$"):
+            buyer.take("CEA23", "buy", 999, "70.00", partial=True, reference=reference)
+    with pytest.raises(Rejected, match="REFERENCE_REUSED"):
+        seller.place("CEA23", "sell", 600, "70.00", reference="S")
+    assert not seller.pending() and not buyer.pending()
+
+
+def test_a_repeated_call_resumes_its_pending_transaction(own_net: Network, fake: Fake, tmp_path: Path) -> None:
+    fake.genesis, fake.head = own_net.genesis, own_net.client("entity-1").call(api.Status).head
+    fake.script = [DROP, OVER_QUOTA]
+    with pytest.raises(OutcomeUnknown) as caught:
+        own_net.client("entity-1", fake.url, pending=tmp_path / "pending").place(
+            "CEA23", "sell", 1, "76", reference="S"
+        )
+    own_net.cli("clock set 2025-03-03T13:00:10+08:00 --yes", "timekeeper")
+    restarted = own_net.client("entity-1", pending=tmp_path / "pending")
+    assert restarted.place("CEA23", "sell", 1, "76", reference="S").receipt.id == caught.value.transaction.id
+    assert not restarted.pending()
+
+
+def test_a_withdrawal_says_what_traded(own_net: Network) -> None:
+    seller = own_net.client("entity-1")
+    filled, partly = (seller.place("CEA23", "sell", 10, "70.00") for _ in range(2))
+    own_net.client("entity-2").take("CEA23", "buy", 14, "70.00")
+    assert seller.withdraw(partly).orders[0].filled == 4
+    for order, text in (filled, "it is filled, and 10 t"), (partly, "it is withdrawn, and 4 t"):
+        with pytest.raises(Rejected, match=f"^ORDER_NOT_OPEN: .*{text} of 10 t traded"):
+            seller.withdraw(order)
 
 
 def test_version_3_withdraws_no_more_than_was_asked(version_3: Network) -> None:

@@ -3,7 +3,7 @@
 import logging
 import ssl
 import threading
-from collections.abc import Generator, Iterator, Mapping, Sequence
+from collections.abc import Collection, Generator, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass
 from functools import partial
@@ -25,6 +25,7 @@ from ._pending import Pending
 from ._policy import Policy
 from ._preview import Preview
 from ._receipt import Proof, origin_of, require_kept
+from ._repeat import same_request, sealed_by_another_key
 from ._transaction import Transaction, dry_run, unsigned
 from ._wire import Fields, Item, ListMethod, M, Method
 
@@ -154,6 +155,17 @@ class Connection:
             raise TypeError("submit takes a signed transaction: pass client.sign(reference, operation)")
         if transaction.genesis.hash != self.genesis.hash:
             raise ValueError("the transaction was signed for another genesis document")
+        return self._submit(transaction, ())
+
+    def _submit(self, transaction: Transaction, derived: Collection[str]) -> Answer:
+        """Books a request once: finds its earlier attempt first, and forgets it last.
+
+        `derived` names the fields that a trading call filled in. It is empty if the caller built the transaction.
+        """
+        if derived:
+            body = transaction.body
+            earlier = self._pending.under(body.reference)
+            transaction = next((t for t in earlier if same_request(t.body, body, derived)), transaction)
         request = api.SubmitRequest(transactions=[transaction.data]).SerializeToString()
         entry = self._pending.add(transaction, self._seen)
         retried, in_doubt = entry.doubts > 1, False  # in_doubt: an attempt of this call may have arrived
@@ -190,9 +202,11 @@ class Connection:
             # Not the error's text, which may say that its own attempt submitted nothing.
             last = getattr(error, "reason", "") or "no validator is available"
             raise OutcomeUnknown(transaction, f"an attempt may have arrived; then: {last}") from error
-        self._pending.remove(transaction)
         receipt = answer.receipts[0]
         self._saw(receipt.height)
+        if receipt.first_id:
+            return self._answer_of_first(transaction, answer, derived)
+        self._pending.remove(transaction)
         if receipt.reason:
             raise Rejected(receipt, *answer.explanations[:1], *answer.explanations_chinese[:1])
         booking = api.Booking(next((b for b in answer.bookings if b in list(api.Booking)), 0))
@@ -203,6 +217,33 @@ class Connection:
                 booking = api.Booking.UNKNOWN
             self._check_withdrawals(transaction, receipt, booking == api.Booking.FOUND)
         return Answer(receipt, booking)
+
+    def _answer_of_first(
+        self, transaction: Transaction, refusal: api.SubmitResponse, derived: Collection[str]
+    ) -> Answer:
+        """Returns the answer to the transaction that has used the reference, if that is the same request."""
+        rejected = Rejected(refusal.receipts[0], *refusal.explanations[:1], *refusal.explanations_chinese[:1])
+        first_id = rejected.receipt.first_id
+        first = next((t for t in self.pending() if t.id == first_id), None)
+        try:
+            outcome = self.call(api.GetReceipt, id=first_id)
+            rejected.first_accepted = outcome.accepted if outcome.found else None
+            first = first or Transaction(self.genesis, self.call(api.GetTransaction, id=first_id).transaction)
+        except (Unavailable, ApiError) as error:
+            # A key may lack the right to read. Then only a trading call has cause to think that it repeats itself.
+            if not first and rejected.first_accepted is not False and (derived or isinstance(error, Unavailable)):
+                raise OutcomeUnknown(transaction, f"its reference is used, perhaps by this request: {error}") from error
+            first = None
+        if first and outcome.accepted and derived and sealed_by_another_key(first.body, transaction.body):
+            raise OutcomeUnknown(transaction, "its reference is used by a bid that only its own key recognizes")
+        self._pending.remove(transaction)
+        if not first or not outcome.HasField("receipt") or not same_request(first.body, transaction.body, derived):
+            raise rejected
+        self._pending.remove(first)
+        if outcome.accepted:
+            self._check_withdrawals(first, outcome.receipt, found=True)
+            return Answer(outcome.receipt, api.Booking.FOUND)
+        raise Rejected(outcome.receipt, outcome.explanation, outcome.explanation_chinese) if derived else rejected
 
     def _check_withdrawals(self, transaction: Transaction, receipt: tx.Receipt, found: bool) -> None:
         """Looks for orders that a withdrawal of all orders would cover if it were new. An exchange sees its market."""

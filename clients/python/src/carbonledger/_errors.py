@@ -59,7 +59,10 @@ class Rejected(Error):
     """The ledger rejected a transaction. Match on reason, such as INSUFFICIENT_HOLDING.
 
     `explanation` and `explanation_chinese` are the sentences of the command line, and `receipt` has the raw figures.
+    After REFERENCE_REUSED, `first_accepted` is the outcome of the transaction that has the reference, if it is known.
     """
+
+    first_accepted: bool | None = None
 
     def __init__(self, receipt: tx.Receipt, explanation: str = "", explanation_chinese: str = "") -> None:
         super().__init__(receipt)
@@ -70,7 +73,10 @@ class Rejected(Error):
         r = self.receipt
         _, meaning = REASONS.get(r.reason, ("", "a validator explains this reason at /v1/reasons"))
         figures = f"raw figures: have={r.have}, want={r.want}" if r.have or r.want else ""
-        return f"{self.reason}: " + (self.explanation or "; ".join(filter(None, [meaning, r.subject, figures])))
+        text = self.explanation or "; ".join(filter(None, [meaning, r.subject, figures]))
+        if self.first_accepted is not None:
+            text += f"; that transaction was {'accepted' if self.first_accepted else 'refused'}"
+        return f"{self.reason}: {text}"
 
 
 class OutcomeUnknown(Error):

@@ -53,6 +53,7 @@ class Request:
         self.reference = uuid.uuid4().hex if reference is None else reference
         self.cosigners = cosigners
         self.code = ""
+        self.derived = ["day"]  # the operation's fields in which a repeated call may differ
 
 
 class Orders(ABC, Generic[Placed, Withdrawn]):
@@ -74,7 +75,8 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
             side: A Side, "buy" or "sell".
             price: Yuan a tonne.
             lapses: When the order ends by itself, if before the close. It needs protocol version 4.
-            reference: Names the order and its transaction. A party uses each once. The default is random.
+            reference: Names the order and its transaction. A repeated call with it returns the first result. The
+                default is random, so that every call is a new order.
             expiry: The ledger rejects the transaction if it arrives later than this.
             cosigners: Further keys, if the party's policy needs several persons.
         """
@@ -83,6 +85,8 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
         order.reference, order.day = request.reference, request.day
         if lapses is not None:
             order.lapses_at = deadline("lapses", lapses, request.now)
+            if isinstance(lapses, timedelta):
+                request.derived.append("lapses_at")
             self._require(4, "an order that lapses", "leave out `lapses`, and withdraw the order yourself")
         return self._order(request, order)
 
@@ -128,6 +132,8 @@ class Orders(ABC, Generic[Placed, Withdrawn]):
             if max_price or max_tonnes:
                 raise ValueError("an open bid has no bounds: leave out either them or seal=False")
             return self._order(request, order)
+        if not max_tonnes:  # earlier releases chose another default
+            request.derived.append("max_tonnes")
         operation, request.code = self._new_bid(order, max_price, _tonnes(max_tonnes))
         return self._order(request, operation)
 

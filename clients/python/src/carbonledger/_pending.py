@@ -2,7 +2,7 @@
 
 import os
 import threading
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from ._errors import FileError
@@ -17,6 +17,10 @@ class Entry:
     transaction: Transaction
     seen: tuple[int, int] = 0, 0  # the client's forced recovery and height before the first attempt
     doubts: int = 1  # the calls that may have delivered it, including those in progress
+    reference: str = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.reference = self.transaction.body.reference
 
 
 class Pending:
@@ -40,6 +44,10 @@ class Pending:
     def all(self) -> list[Transaction]:
         with self._lock:
             return [entry.transaction for entry in self._transactions.values()]
+
+    def under(self, reference: str) -> list[Transaction]:
+        with self._lock:
+            return [entry.transaction for entry in self._transactions.values() if entry.reference == reference]
 
     def add(self, transaction: Transaction, seen: tuple[int, int]) -> Entry:
         """Notes a call that is about to send a transaction."""

@@ -3,7 +3,6 @@
 import time
 from collections.abc import Generator
 from contextlib import closing, suppress
-from dataclasses import replace
 from decimal import Decimal
 from warnings import warn
 
@@ -113,27 +112,38 @@ class Client(Connection, Orders[Order, tx.Receipt]):
         )
 
     def _withdrawal(self, request: Request, operation: Message) -> tx.Receipt:
-        answer = self._book(request, operation)
+        try:
+            answer = self._book(request, operation)
+        except Rejected as error:
+            if error.reason == "ORDER_NOT_OPEN" and (order := self._add_order(operation, error.receipt)):
+                state = tx.OrderState(order.state).name.lower()
+                error.explanation += f"; it is {state}, and {order.filled:,} t of {order.quantity:,} t traded"
+            raise
+        self._add_order(operation, answer.receipt)
         if answer.booking == api.Booking.FOUND:
             raise RepeatedWithdrawal(answer.receipt, "a reference works only once")
         if isinstance(operation, tx.WithdrawAllOrders) and (operation.bids or operation == tx.WithdrawAllOrders()):
             self._warn_of_final_bids()
         return answer.receipt
 
+    def _add_order(self, withdrawal: Message, receipt: tx.Receipt) -> tx.OrderRecord | None:
+        """Adds to the receipt of one order's withdrawal how much of it traded, if the order can be read."""
+        if isinstance(withdrawal, tx.WithdrawOrder):
+            with suppress(Error):  # the receipt must not be lost
+                order = self.call(api.GetOrder, party=self.party, reference=withdrawal.reference).order
+                traded = tx.ReceiptOrder(
+                    party=order.party, reference=order.reference, number=order.number, filled=order.filled
+                )
+                receipt.orders.append(traded)
+                return order
+        return None
+
     def _book(self, request: Request, operation: Message) -> Answer:
         transaction = self.sign(request.reference, operation, cosigners=request.cosigners, expiry=request.expiry)
         try:
-            return self.submit_detailed(transaction)
-        except Rejected as error:  # a repeated bid differs from the first in its envelope, which is randomized
-            if isinstance(operation, tx.SealedBid) and error.receipt.first_id:
-                first = replace(transaction, data=self.call(api.GetTransaction, id=error.receipt.first_id).transaction)
-                body = first.body
-                body.operations[0].sealed_bid.envelope = operation.envelope
-                if body == transaction.body:
-                    return self.submit_detailed(first)
-            raise
+            return self._submit(transaction, request.derived)
         except NotSubmitted as error:
-            self.discard(transaction)
+            self.discard(error.transaction)
             raise error.__cause__ or error from None
 
 
