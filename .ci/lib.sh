@@ -39,7 +39,7 @@ staticcheck_in() {
 
 # The build tags of the suites that have their own steps. They select no product code.
 # shellcheck disable=SC2034 # the steps use it
-suite_tags=container,foreign,nginx,production,upgrade
+suite_tags=container,foreign,nginx,production,retries,upgrade
 
 # long_suites prints the packages that run only their smoke tests without -long.
 long_suites() {
