@@ -128,6 +128,13 @@ func TestTakingIsFoundWhateverTheBookHas(t *testing.T) {
 				m.expect("entity-2", second+" --up-to 80.00", exit.Rejected, "REFERENCE_REUSED")
 			}
 			m.shows("", "tape", `"total":3`)
+			if reference != "" {
+				m.does("entity-2", "order take CEA23 buy 10 --up-to 80.00 --reference B-3")
+				m.does("timekeeper", "clock set 2024-01-03T10:00:00+08:00")
+				m.expect("entity-2", second, exit.Done, bookedEarlier)
+				m.expect("entity-2", "order take CEA23 buy 10 --up-to 80.00 --reference B-3", exit.Done, bookedEarlier)
+				m.expect("entity-2", "order take CEA23 buy 10 --up-to 81.00 --reference B-3", exit.Failed, "other terms")
+			}
 			m.nothingPending()
 		})
 	}
@@ -274,6 +281,20 @@ func TestRunningCommandHoldsItsFile(t *testing.T) {
 	m.paid("2000.00")
 }
 
+func TestSubmitHoldsAPendingFile(t *testing.T) {
+	m := newRepeating(t, false)
+	again := strings.Fields(m.lost("bank", pay))
+	direct := m.args("bank", pay)
+	m.hook(func(int64) error {
+		if r := clitest.Run(direct...); r.Code != exit.Done || !strings.Contains(r.Err, "in addition") {
+			t.Errorf("an equal deposit meanwhile: %+v", r)
+		}
+		return nil
+	})
+	clitest.MustRun(t, "submit", "--again", again[len(again)-1], "--api", m.Address)
+	m.paid("2000.00")
+}
+
 func TestRepeatedFromAnotherDirectory(t *testing.T) {
 	longtest.Slow(t)
 	for _, name := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
@@ -320,6 +341,15 @@ func TestInterruptedTableGoesOnUnderItsReference(t *testing.T) {
 	m.expect("registry", table, exit.Rejected, resumed, "1 of 2 transactions were booked", "T-2 of registry")
 	m.expect("registry", table, exit.Done, "501 of 501 opened", "T-3 of registry")
 	m.nothingPending()
+
+	// Another table does not continue that series, although one of its rows is booked.
+	const open = "account open --role entity --region region --table "
+	row := func(i int) string {
+		return fmt.Sprintf("%s,Firm,%s\n", tx.PracticeUSCC(i), proven(t, m.Solo, tx.PracticeUSCC(i)))
+	}
+	booked := "uscc,name,proven\n" + row(900)
+	m.expect("registry", open+clitest.TextFile(t, booked), exit.Done)
+	m.expect("registry", open+clitest.TextFile(t, booked+row(901))+" --reference T", exit.Done, "T of registry")
 }
 
 func TestTableForgetsTheRowsThatItFindsBooked(t *testing.T) {

@@ -105,7 +105,7 @@ func (l ledger) unfiled(cmd *cobra.Command, firm string, year tx.Year, all trans
 		}
 	}
 	if len(rest) < len(all) {
-		pending.Continue(cmd)
+		pending.Continue(cmd, len(all)-len(rest))
 		fmt.Fprintf(cmd.ErrOrStderr(), "%d of %d months are left out: the ledger has them already.\n", len(all)-len(rest), len(all))
 	}
 	return rest, nil

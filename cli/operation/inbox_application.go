@@ -182,7 +182,7 @@ name, so first have the company confirm the application's ID through a channel y
 			a.Form.Account.Document, a.Form.Account.Files = proof.Document, proof.Files
 			return []tx.Operation{a.Form.Opening()}, nil
 		case a.State == inbox.Booked:
-			pending.Continue(cmd)
+			pending.Continue(cmd, 1)
 			return nil, unreported(printApplication(cmd, g, a))
 		default:
 			return nil, fmt.Errorf(`nothing was signed: the application is %s; "inbox account list" shows the open ones`, a.State)

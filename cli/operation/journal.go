@@ -152,8 +152,8 @@ func (j *journal) note(e journalEntry) {
 	}
 }
 
-// recount forgets receipts that a later refounding made void, or that came from the other side of a fork: what had them is sent
-// again. It returns them, oldest first.
+// recount forgets receipts that a later refounding made void, or that came from the other side of a fork, so that their
+// transactions can be sent again. It returns them, oldest first.
 func (j *journal) recount(refoundings []tx.Refounding) (void []journalEntry) {
 	clear(j.before) // a refounding uses heights again
 	j.height = 0

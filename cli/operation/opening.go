@@ -292,9 +292,7 @@ signs all of them without asking a node.
 				if first, err = bookedPages(cmd, g, p.Position, len(pages)); err != nil {
 					return err
 				}
-				if first > 0 {
-					pending.Continue(cmd)
-				}
+				pending.Continue(cmd, first)
 			}
 			return s.bookPages(cmd, pages, first, end)
 		},

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"carbonledger/cli/access"
@@ -80,11 +79,15 @@ func (s *Signing) resumeRecorded(cmd *cobra.Command, f *tx.Founding, t *signed, 
 	if err == nil && s.sealedByAnotherKey(cmd, f, first.body) {
 		err = errors.New("only the key that sealed a bid recognizes it")
 	}
-	if accepted := wasAccepted(s.Flags, cmd, id); err != nil && (accepted == nil || *accepted) {
+	if err == nil {
+		if t.raw == nil { // after the submission, the refusal says it
+			notify(cmd, "carbonledger: note: %s", describeFirst(first.recorded))
+		}
+		return
+	}
+	if accepted := wasAccepted(s.Flags, cmd, id); accepted == nil || *accepted {
 		s.doubt = exit.With(exit.Unknown, fmt.Errorf("the reference %s is used, perhaps by this request: the terms cannot be "+
 			"compared (%w); before you give a new reference, see:\n  carbonledger query transaction %x", t.body.Reference, err, id))
-	} else if err == nil && t.raw == nil { // after the submission, the refusal says it
-		notify(cmd, "carbonledger: note: %s", describeFirst(first.recorded))
 	}
 }
 
@@ -106,9 +109,13 @@ func describeFirst(r *tx.Receipt) string {
 		r.Reference, acceptedOrRefused(r.Reason == tx.Accepted), r.Time)
 }
 
-// skipRecorded lets the rest of an interrupted series go on under its next unused references.
-func (s *Signing) skipRecorded(cmd *cobra.Command, f *tx.Founding, next []tx.Operation) error {
-	for s.reference != "" && s.out == "" && pending.Continues(cmd) {
+// skipRecorded lets the rest of an interrupted series go on under its next references. It skips only as many
+// transactions as can hold the operations that the command has left out.
+func (s *Signing) skipRecorded(cmd *cobra.Command, f *tx.Founding) error {
+	if s.reference == "" || s.out != "" || s.skipped > 0 {
+		return nil
+	}
+	for left := pending.LeftOut(cmd); left > 0; s.skipped++ {
 		id, err := s.firstUnder(cmd, f, fmt.Sprintf("%s-%d", s.reference, s.skipped+1), s.Flags.Timeout)
 		if id == nil {
 			return err
@@ -117,10 +124,10 @@ func (s *Signing) skipRecorded(cmd *cobra.Command, f *tx.Founding, next []tx.Ope
 		if err != nil {
 			return err
 		}
-		if slices.EqualFunc(first.body.Operations, next, func(a, b tx.Operation) bool { return a.Equal(&b) }) {
-			break // it arrived after the command had read the ledger
+		left -= len(first.body.Operations)
+		if left < 0 || first.recorded.Reason != tx.Accepted {
+			break
 		}
-		s.skipped++
 	}
 	return nil
 }

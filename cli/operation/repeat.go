@@ -3,16 +3,11 @@ package operation
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"os"
-	"os/signal"
 	"slices"
-	"syscall"
 	"time"
 
 	"carbonledger/cli/access"
-	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/terminal"
 	"carbonledger/internal/previewing"
@@ -32,15 +27,15 @@ type attempt struct {
 	// digest identifies the command line.
 	digest string
 	// sameTerms replaces the comparison of operations if the command completes its operation from the order book.
-	// With loose set, any operation that the command could have made is the same.
-	sameTerms func(earlier *tx.Operation, loose bool) bool
+	// anyFewer also allows a taking that was cut to what the book had, which does not show the tonnes that were typed.
+	sameTerms func(earlier *tx.Operation, anyFewer bool) bool
 	// obstacle stops a new request, but not a repetition: the first attempt may have caused it.
 	obstacle error
 	// doubt is set if the reference belongs to a transaction that may be this request.
 	doubt error
 	// searched is set once the pending files were compared with the request.
 	searched bool
-	// answered is set while the last transaction that was sent has a known and reported outcome.
+	// answered is set while nothing that was sent can still take effect unreported.
 	answered bool
 }
 
@@ -93,12 +88,15 @@ func (s *Signing) findEarlier(cmd *cobra.Command, f *tx.Founding, all []signed) 
 		if t.again || !mayBeUsed {
 			continue
 		}
-		// A failure is ignored, because the answer to the submission names the first transaction too.
+		// The answer to a submission names the first transaction too, so a command that will submit need not wait.
 		patience := hintTimeout
-		if s.obstacle != nil || s.requesting() { // there will be no submission
+		if s.obstacle != nil || s.requesting() {
 			patience = s.Flags.Timeout
 		}
-		first, _ := s.firstUnder(cmd, f, t.body.Reference, patience)
+		first, err := s.firstUnder(cmd, f, t.body.Reference, patience)
+		if s.obstacle != nil && api.IsUnavailable(err) {
+			return s.unsettled(err, nil)
+		}
 		if first != nil {
 			s.resumeRecorded(cmd, f, t, first)
 		}
@@ -116,7 +114,8 @@ func (s *Signing) resumePending(cmd *cobra.Command, t *signed, files []*pending.
 		if !s.repeats(cmd, file.Body, t.body, file.Command == "" || file.Command == s.digest) {
 			continue
 		}
-		if !file.Hold() && s.reference == "" { // a running command has an equal request of its own
+		if !file.Hold() && s.reference == "" {
+			notify(cmd, "carbonledger: note: a running command is sending an equal request, and this one is booked in addition")
 			continue
 		}
 		recent, err := s.isRecent(cmd, file)
@@ -185,103 +184,3 @@ func (s *Signing) tooOld(file *pending.File) error {
 	return fmt.Errorf("nothing was signed: %s has an equal request of an earlier day, without a receipt. "+
 		"If you mean a new one, give a --reference. If you mean that one, %s", file.Path, settle)
 }
-
-// keep puts a transaction on disk before it is sent: whatever happens then, it can be found and sent again.
-func (s *Signing) keep(cmd *cobra.Command, f *tx.Founding, t *signed) (err error) {
-	if t.kept != nil || t.recorded != nil {
-		return nil
-	}
-	note := pending.Note{Day: s.head(cmd, f).GetDay(), Command: s.digest}
-	if t.kept, err = s.store(cmd, f).Keep(t.id, t.raw, note); err != nil {
-		return fmt.Errorf("keep the signed transaction until its receipt arrives (see --pending): %w", err)
-	}
-	return nil
-}
-
-// conclude forgets a request's transactions if its outcome is known and reported. Otherwise it leaves them for the next
-// attempt, and makes sure that the exit code does not deny a booking.
-func (s *Signing) conclude(cmd *cobra.Command, all []signed, err error) error {
-	var files []*pending.File
-	for _, t := range all {
-		if t.kept != nil {
-			files = append(files, t.kept)
-			defer t.kept.Release()
-		}
-	}
-	code := exit.CodeOf(err)
-	mayBeBooked := slices.ContainsFunc(all, func(t signed) bool { return t.again && !t.reported })
-	switch {
-	case s.dryRun:
-		return err
-	case err == nil || s.answered:
-	case code == exit.BadUsage || code == exit.Later:
-		return err
-	case code == exit.Unknown || mayBeBooked:
-		return s.unsettled(err, files)
-	case s.doubt != nil:
-		err = errors.Join(s.doubt, err)
-	}
-	forget(cmd, files)
-	return err
-}
-
-func forget(cmd *cobra.Command, files []*pending.File) {
-	for _, file := range files {
-		if err := file.Forget(); err != nil {
-			notify(cmd, "carbonledger: %v", err)
-		}
-	}
-}
-
-// unsettled is the error of a request that may be booked.
-func (s *Signing) unsettled(cause error, files []*pending.File) error {
-	if len(files) == 0 || s.requesting() {
-		return exit.With(exit.Unknown, fmt.Errorf("the request may have taken effect, and repeating the command is safe: %w", cause))
-	}
-	var paths []string
-	for _, file := range files {
-		paths = append(paths, file.Path)
-	}
-	return unknown(s.Flags, cause, paths, "--again")
-}
-
-// guard wraps a command for the cases that findEarlier cannot see, because the command has no operations to compare: it
-// failed while it read the ledger, or found its work done there. It knows their pending files by the command line.
-func (s *Signing) guard(run func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
-	return func(cmd *cobra.Command, args []string) error {
-		s.digest = s.digestOf(cmd, args)
-		err := run(cmd, args)
-		failedEarly := err != nil && exit.CodeOf(err) == exit.Failed && !s.searched
-		finished := err == nil && pending.Continues(cmd)
-		if !failedEarly && !finished {
-			return err
-		}
-		f, _ := s.Flags.Founding() // without it, no file is of this network
-		files, _ := s.pendingFiles(cmd, &f)
-		files = slices.DeleteFunc(files, func(file *pending.File) bool {
-			return file.Command != s.digest || failedEarly && !s.recentByWallClock(file) || !file.Hold()
-		})
-		if finished {
-			forget(cmd, files)
-			return nil
-		}
-		if len(files) == 0 {
-			return err
-		}
-		for _, file := range files {
-			file.Release()
-		}
-		return s.unsettled(err, files)
-	}
-}
-
-// unreported is the error of a command that has taken effect, and could not print that.
-func unreported(err error) error {
-	if err == nil {
-		return nil
-	}
-	return exit.With(exit.Unknown, fmt.Errorf("it has taken effect, but the result could not be printed: %w", err))
-}
-
-// surviveClosedPipe turns a write to a closed pipe into an error, so that the command can still choose its exit code.
-func surviveClosedPipe() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }

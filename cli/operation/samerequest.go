@@ -13,8 +13,8 @@ import (
 
 // repeats reports whether an earlier body has the same request as a new one. They may differ in what the command
 // derived, and the user did not type: a random reference, a salt, a time from now, an envelope, or what it read from the
-// ledger. For loose, see attempt.sameTerms.
-func (s *Signing) repeats(cmd *cobra.Command, earlier, b *tx.Body, loose bool) bool {
+// ledger. For anyFewer, see attempt.sameTerms.
+func (s *Signing) repeats(cmd *cobra.Command, earlier, b *tx.Body, anyFewer bool) bool {
 	if s.reference != "" && earlier.Reference != b.Reference {
 		return false
 	}
@@ -28,13 +28,13 @@ func (s *Signing) repeats(cmd *cobra.Command, earlier, b *tx.Body, loose bool) b
 	same.Expiry = b.Expiry
 	same.Salt = b.Salt
 	if old, own := flat(same.Operations), flat(b.Operations); len(old) == 1 && len(own) == 1 {
-		s.copyDerived(cmd, old[0], own[0], loose)
+		s.copyDerived(cmd, old[0], own[0], anyFewer)
 	}
 	return same.Equal(b)
 }
 
 // copyDerived gives an earlier operation the values that the command derived for its own.
-func (s *Signing) copyDerived(cmd *cobra.Command, earlier, own *tx.Operation, loose bool) {
+func (s *Signing) copyDerived(cmd *cobra.Command, earlier, own *tx.Operation, anyFewer bool) {
 	if a, b := earlier.GetSetProtocolVersion(), own.GetSetProtocolVersion(); a != nil && b != nil {
 		a.Known = b.Known
 	}
@@ -43,7 +43,7 @@ func (s *Signing) copyDerived(cmd *cobra.Command, earlier, own *tx.Operation, lo
 	if earlierDay == nil || day == nil || *earlierDay != *day && cmd.Flags().Changed("day") {
 		return
 	}
-	if s.sameTerms != nil && s.sameTerms(earlier, loose) {
+	if s.sameTerms != nil && s.sameTerms(earlier, anyFewer) {
 		*earlier = *own
 		return
 	}

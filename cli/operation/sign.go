@@ -189,7 +189,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 			lists[i] = []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: lists[i]}}}}
 		}
 	}
-	if err := s.skipRecorded(cmd, &f, lists[0]); err != nil {
+	if err := s.skipRecorded(cmd, &f); err != nil {
 		return err
 	}
 	bodies, err := s.bodies(&f, lists, s.requestHeight(cmd, &f))

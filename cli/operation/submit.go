@@ -18,6 +18,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/cosigning"
+	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/outcome"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/userdir"
@@ -118,15 +119,20 @@ func (s *submission) run(cmd *cobra.Command) (err error) {
 	if err != nil {
 		return err
 	}
-	var open error
+	var void []journalEntry
 	if recoveries != nil {
-		open = s.checkVoid(cmd, j, j.recount(recoveries.Refoundings), all)
+		void = j.recount(recoveries.Refoundings)
+	}
+	for _, t := range all {
+		release := pending.Hold(t.file, FileSuffix, t.id)
+		defer release()
 	}
 	run := newSending(cmd, s, c, j, len(all))
 	if err := run.review(all); err != nil {
 		return err
 	}
 	surviveClosedPipe()
+	open := s.checkVoid(cmd, j, void, all)
 	return errors.Join(run.all(cmd.Context(), all), open)
 }
 

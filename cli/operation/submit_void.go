@@ -44,6 +44,6 @@ func (s *submission) checkVoid(cmd *cobra.Command, j *journal, void []journalEnt
 	}
 	line := terminal.ShellLine(submitLine(s.g, files, "--journal", s.journal))
 	return errors.Join(failed, exit.With(exit.Unknown, fmt.Errorf("a forced recovery undid %s of this journal, which this command "+
-		"did not send. Add --give-up-void to give up those that you leave out. This sends all of them again:\n  %s",
+		"did not send. To give them up, add --give-up-void. To send them again, run:\n  %s",
 		countFiles(len(files)), line)))
 }

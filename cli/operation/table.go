@@ -194,9 +194,7 @@ func (s *Signing) runTable(cmd *cobra.Command, kind *bulk.Kind) error {
 	for _, group := range groups {
 		lists = append(lists, bulk.Operations(group))
 	}
-	if before > 0 {
-		pending.Continue(cmd)
-	}
+	pending.Continue(cmd, before)
 	s.report = func() error {
 		now := len(items)
 		if s.accepted > 0 {

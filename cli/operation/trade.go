@@ -158,7 +158,7 @@ func (s *Signing) planTaking(cmd *cobra.Command, t *terms, limit tx.Fen, partial
 		}
 		return err
 	})
-	s.sameTerms = func(earlier *tx.Operation, loose bool) bool { return plan.Repeats(want, earlier, loose) }
+	s.sameTerms = func(earlier *tx.Operation, anyFewer bool) bool { return plan.Repeats(want, earlier, anyFewer) }
 	switch {
 	case err != nil:
 	case plan.Day != t.day:

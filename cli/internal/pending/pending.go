@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -121,7 +122,8 @@ func followPointers() (paths []string) {
 		if err != nil {
 			continue
 		}
-		if stat(string(path)) == nil {
+		info, err := os.Lstat(string(path))
+		if errors.Is(err, fs.ErrNotExist) || err == nil && info.Mode() == answeredMode {
 			_ = os.Remove(pointer)
 		} else {
 			paths = append(paths, string(path))
@@ -229,6 +231,9 @@ func (f *File) Forget() error {
 		return nil
 	}
 	err := os.Remove(f.Path)
+	if err != nil { // Windows cannot remove a file that another command is reading
+		err = os.Chmod(f.Path, answeredMode)
+	}
 	f.Release()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove %s before you ask for the same again: %w", f.Path, err)
@@ -238,6 +243,15 @@ func (f *File) Forget() error {
 		_ = followPointers() // which removes the one to this file
 	}
 	return nil
+}
+
+// Hold reserves a file that is about to be submitted, if it is the pending one of its transaction.
+func Hold(path, suffix string, id tx.ID) (release func()) {
+	f := &File{Path: path}
+	if filepath.Base(path) == name(id)+suffix && stat(path) != nil {
+		f.Hold()
+	}
+	return f.Release
 }
 
 // Answered notes that the receipt of a transaction was printed, if the file is its pending one. The file stays.
@@ -252,16 +266,19 @@ func Answered(path, suffix string, id tx.ID) error {
 	return nil
 }
 
-// continuesKey is an annotation of a running command.
-const continuesKey = "continues"
+// leftOutKey is an annotation of a running command.
+const leftOutKey = "left out"
 
-// Continue notes that a command has left out work which the ledger already has, because an earlier run booked it.
-func Continue(cmd *cobra.Command) {
+// Continue notes that a command continues an earlier run, and has left out this many operations that the ledger has.
+func Continue(cmd *cobra.Command, leftOut int) {
 	if cmd.Annotations == nil {
 		cmd.Annotations = map[string]string{}
 	}
-	cmd.Annotations[continuesKey] = "true"
+	cmd.Annotations[leftOutKey] = strconv.Itoa(leftOut)
 }
 
-// Continues reports whether Continue was called.
-func Continues(cmd *cobra.Command) bool { return cmd.Annotations[continuesKey] != "" }
+// LeftOut returns the number that was passed to Continue, or 0.
+func LeftOut(cmd *cobra.Command) int {
+	n, _ := strconv.Atoi(cmd.Annotations[leftOutKey])
+	return n
+}

@@ -26,20 +26,22 @@ type Plan struct {
 }
 
 // Repeats reports whether an earlier operation, of any day, was planned for the same terms. Picks, and the partial
-// takings of earlier releases, do not state what was wanted. They count only if loose is set.
-func (p Plan) Repeats(want Terms, earlier *tx.Operation, loose bool) bool {
+// takings of earlier releases, do not state what was wanted. They count only if anyFewer is set.
+func (p Plan) Repeats(want Terms, earlier *tx.Operation, anyFewer bool) bool {
 	o := TermsOf(earlier)
 	if !o.Takes() || o.Instrument != want.Instrument || o.Side != want.Side || o.Partial != want.Partial ||
 		!withinLimit(&want, o.Price) {
 		return false
 	}
 	planned := TermsOf(&p.Operation)
-	samePrice := o.Price == want.Price || o.Price == planned.Price || o.Day != p.Day // that day's band is unknown
+	// A limit beyond the band is cut to it, and the band of another day is not known.
+	beyondBand := planned.Kind == AtBest && planned.Price != want.Price
+	samePrice := o.Price == want.Price || beyondBand && (o.Price == planned.Price || o.Day != p.Day)
 	sameTonnes := o.Tonnes == want.Tonnes || o.Tonnes == planned.Tonnes
 	if o.Kind == AtBest && samePrice && sameTonnes {
 		return true
 	}
-	return loose && (samePrice || o.Kind == Picked) && (o.Tonnes == want.Tonnes || o.Partial && o.Tonnes < want.Tonnes)
+	return anyFewer && (samePrice || o.Kind == Picked) && (o.Tonnes == want.Tonnes || o.Partial && o.Tonnes < want.Tonnes)
 }
 
 type search struct {

@@ -168,6 +168,7 @@ class Connection:
             transaction = next((t for t in earlier if same_request(t.body, body, derived)), transaction)
         request = api.SubmitRequest(transactions=[transaction.data]).SerializeToString()
         entry = self._pending.add(transaction, self._seen)
+        entry.derived = derived or entry.derived
         retried, in_doubt = entry.doubts > 1, False  # in_doubt: an attempt of this call may have arrived
 
         def attempt(endpoint: Endpoint, timeout: float) -> api.SubmitResponse:
@@ -205,7 +206,7 @@ class Connection:
         receipt = answer.receipts[0]
         self._saw(receipt.height)
         if receipt.first_id:
-            return self._answer_of_first(transaction, answer, derived)
+            return self._answer_of_first(transaction, answer, entry.derived)
         self._pending.remove(transaction)
         if receipt.reason:
             raise Rejected(receipt, *answer.explanations[:1], *answer.explanations_chinese[:1])
@@ -225,15 +226,17 @@ class Connection:
         rejected = Rejected(refusal.receipts[0], *refusal.explanations[:1], *refusal.explanations_chinese[:1])
         first_id = rejected.receipt.first_id
         first = next((t for t in self.pending() if t.id == first_id), None)
+        outcome = api.GetReceiptResponse()
         try:
             outcome = self.call(api.GetReceipt, id=first_id)
             rejected.first_accepted = outcome.accepted if outcome.found else None
             first = first or Transaction(self.genesis, self.call(api.GetTransaction, id=first_id).transaction)
         except (Unavailable, ApiError) as error:
-            # A key may lack the right to read. Then only a trading call has cause to think that it repeats itself.
-            if not first and rejected.first_accepted is not False and (derived or isinstance(error, Unavailable)):
+            # If the key may not read the first one, only a trading call has cause to think that it repeats itself.
+            suspected = bool(derived) or isinstance(error, Unavailable)
+            may_be_same = same_request(first.body, transaction.body, derived) if first else suspected
+            if may_be_same and rejected.first_accepted is not False:
                 raise OutcomeUnknown(transaction, f"its reference is used, perhaps by this request: {error}") from error
-            first = None
         if first and outcome.accepted and derived and sealed_by_another_key(first.body, transaction.body):
             raise OutcomeUnknown(transaction, "its reference is used by a bid that only its own key recognizes")
         self._pending.remove(transaction)

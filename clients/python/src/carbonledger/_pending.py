@@ -2,6 +2,7 @@
 
 import os
 import threading
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -17,6 +18,7 @@ class Entry:
     transaction: Transaction
     seen: tuple[int, int] = 0, 0  # the client's forced recovery and height before the first attempt
     doubts: int = 1  # the calls that may have delivered it, including those in progress
+    derived: Collection[str] = ()  # the fields that its trading call filled in
     reference: str = field(init=False)
 
     def __post_init__(self) -> None:
