@@ -67,14 +67,13 @@ func notePath(path string) string {
 	return filepath.Join(filepath.Dir(path), "."+filepath.Base(path)+".note")
 }
 
-// UserDir returns the user's own directory for pending files, which the desk uses too. It creates it if necessary.
+// UserDir returns the user's own directory for pending files, which the desk uses too. It may not exist yet.
 func UserDir() (string, error) {
 	settings, err := os.UserConfigDir()
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(settings, "carbonledger", "pending")
-	return dir, os.MkdirAll(dir, 0o700)
+	return filepath.Join(settings, "carbonledger", "pending"), nil
 }
 
 // List returns the pending files, newest first.
@@ -167,6 +166,9 @@ func (s Store) read(path string) (*File, error) {
 
 // Keep writes a new transaction to disk, and holds it.
 func (s Store) Keep(id tx.ID, raw []byte, note Note) (*File, error) {
+	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
+		return nil, err
+	}
 	f := &File{Note: note, Path: filepath.Join(s.Dir, name(id)+s.Suffix), ID: id, perUser: s.PerUser}
 	if f.acquire() { // otherwise another command is sending the same transaction
 		content, _ := json.Marshal(note)
@@ -185,7 +187,7 @@ func (s Store) Keep(id tx.ID, raw []byte, note Note) (*File, error) {
 func writePointer(path string) error {
 	dir, errDir := UserDir()
 	absolute, errPath := filepath.Abs(path)
-	if err := errors.Join(errDir, errPath); err != nil {
+	if err := errors.Join(errDir, errPath, os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
 	return durable.Replace(filepath.Join(dir, filepath.Base(path)+pointerSuffix), []byte(absolute), 0o600)
