@@ -18,7 +18,7 @@ with Client(Genesis.read(genesis), addresses, party, Key.read(key), pending=pend
         terms = call["instrument"], "buy", call["tonnes"], call["price"]
         reference = call["reference"] or None
         try:
-            if call["settle"] and client.pending():
+            if not reference and client.pending():  # calling again would be a new order
                 receipt = client.submit(client.pending()[0])
             elif call["kind"] == "take":
                 receipt = client.take(*terms, partial=True, reference=reference).receipt

@@ -72,8 +72,8 @@ func (p *pythonClient) try(ctx context.Context, in *intention, a *attempt) (outc
 	}
 	running := p.command.Process
 	spare := context.AfterFunc(ctx, func() { _ = running.Kill() })
-	const form = `{"kind": %q, "instrument": %q, "tonnes": %d, "price": "%s", "reference": %q, "settle": %t}` + "\n"
-	call := fmt.Sprintf(form, in.kind, in.instrument, orderTonnes, in.price(), in.reference, *settle && in.reference == "")
+	const form = `{"kind": %q, "instrument": %q, "tonnes": %d, "price": "%s", "reference": %q}` + "\n"
+	call := fmt.Sprintf(form, in.kind, in.instrument, orderTonnes, in.price(), in.reference)
 	_, writeErr := io.WriteString(p.calls, call)
 	line, readErr := p.answers.ReadString('\n')
 	if !spare() || a.killed() {

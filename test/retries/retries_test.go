@@ -29,7 +29,6 @@ var (
 	intentions  = flag.Int("intentions", fewestIntentions, "number of payments and orders")
 	seed        = flag.Uint64("seed", 1, "seed of the intentions and their faults")
 	python      = flag.String("python", "python3", "Python interpreter that has the package carbonledger")
-	settle      = flag.Bool("python-settles", false, "without a reference, submit client.pending() and do not call again")
 	scriptClock = flag.Bool("script-clock", false, "use the moving script clock of a weekend on any day")
 	histories   = flag.Int("histories", 1, "number of intentions whose attempts are printed for each kind of failure")
 )
