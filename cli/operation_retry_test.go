@@ -84,7 +84,7 @@ func TestReferenceBooksOnceAtAnyAge(t *testing.T) {
 	m.expect("bank", slip+" --expiry 3h --dry-run", exit.Done, bookedEarlier)
 	colleague := append(m.args("bank", slip), "--key", m.Dir+"/keys/bank-2.key", "--cosign", m.Dir+"/keys/bank.key")
 	m.contains(slip, clitest.MustRun(t, colleague...), []string{bookedEarlier})
-	m.expect("entity-1", place, exit.Done, bookedEarlier)
+	m.expect("entity-1", place, exit.Done, bookedEarlier, "(S-1) is now lapsed")
 	m.paid("1000.00")
 
 	m.expect("bank", slip+" --yuan 2.00", exit.Rejected, "REFERENCE_REUSED", "was accepted")
@@ -95,6 +95,38 @@ func TestReferenceBooksOnceAtAnyAge(t *testing.T) {
 	m.expect("bank", overdraft, exit.Rejected, "INSUFFICIENT_MONEY", "refused earlier")
 	m.expect("bank", overdraft+" --yuan 5", exit.Rejected, "REFERENCE_REUSED", "was refused")
 	m.nothingPending()
+}
+
+func TestShorterLapseIsAnotherRequest(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	m := repeatingOn(t, newMarket(t))
+	const place = placeOrder + " --reference S --lapses-at "
+	m.expect("entity-1", place+"1h", exit.Done)
+	m.does("timekeeper", "clock set 2024-01-02T13:05:00+08:00")
+	m.expect("entity-1", place+"1h", exit.Done, bookedEarlier)
+	m.expect("entity-1", place+"1m", exit.Rejected, "REFERENCE_REUSED")
+}
+
+func TestFileThatWasSignedAgain(t *testing.T) {
+	m := newRepeating(t, false)
+	sign := func(flags string) string {
+		return "submit " + m.Signs("bank", strings.Fields(pay+" --reference R "+flags)...)
+	}
+	m.expect("bank", sign("--expiry 1h"), exit.Done)
+	m.expect("bank", sign("--expiry 2h"), exit.Done, bookedEarlier)
+	m.expect("", sign("--expiry 2h"), exit.Rejected, "was accepted")
+	m.expect("bank", sign("--yuan 2"), exit.Rejected, "was accepted")
+	m.paid("1000.00")
+}
+
+// Such a command cannot compare operations, and its failure may come from its own first run.
+func TestEarlyFailureUnderAUsedReference(t *testing.T) {
+	m := newRepeating(t, false)
+	const take = "order take CEA99 buy 1 --up-to 80.00 --reference R"
+	m.expect("entity-1", take, exit.Failed)
+	m.expect("entity-1", placeOrder+" --reference R", exit.Done)
+	m.expect("entity-1", take, exit.Unknown, "cannot be compared", "no instrument")
 }
 
 func TestKeyThatCannotReadTheFirstAttempt(t *testing.T) {
@@ -150,6 +182,10 @@ func TestPendingTakingOfAnEarlierRelease(t *testing.T) {
 		world{Solo: m.Solo}.must(os.Remove(note))
 	}
 	m.expect("entity-2", takePartial, exit.Done, resumed, "600 t at 79.00")
+
+	const take = "order take CEA23 buy %d --up-to 80.00 --partial --reference B"
+	m.does("entity-2", fmt.Sprintf(take, 5000))
+	m.expect("entity-2", fmt.Sprintf(take, 6000), exit.Done, bookedEarlier)
 }
 
 func TestPartialTakingAboveTheLargestOrder(t *testing.T) {
@@ -385,6 +421,14 @@ func TestRepeatedRequestInTheInbox(t *testing.T) {
 	again = w.do("bank", request+" --reference R --expiry 2h")
 	w.equal(again.Request+again.State, id+"booked")
 	market{w.Solo}.shows("bank", "money entity-1", `"yuan":"1000.00"`)
+
+	// The same request was booked directly while it waited.
+	waiting := w.do("bank", request+" --reference Q").Request
+	w.Does("bank", strings.Fields(deposit+" --reference Q")...)
+	w.shows(w.says(exit.Done, "bank/bank-2", sign, waiting).Out, bookedEarlier)
+	waiting = w.do("bank", request+" --reference P").Request
+	w.Does("bank", strings.Fields(deposit+" --reference P --yuan 1")...)
+	w.fails(exit.Rejected, "inbox withdraw", "bank/bank-2", sign, waiting)
 
 	line := w.line("bank", "inbox submit", id, "--timeout", "200ms")
 	line[slices.Index(line, w.service.URL)] = "http://127.0.0.1:1"

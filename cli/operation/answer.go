@@ -233,8 +233,12 @@ func (a *answer) print(to io.Writer) error {
 		fmt.Fprintln(&text, note)
 	}
 	if o := a.order; o != nil {
+		state := choice.OrderStates.Word(o.State)
+		if len(a.Orders) > 0 { // the receipt has shown its state at the booking
+			state = "now " + state
+		}
 		fmt.Fprintf(&text, "  order %d (%s) is %s: %s of %s traded\n",
-			o.Number, o.Reference, choice.OrderStates.Word(o.State), amount.Tonnes(o.Filled), amount.Tonnes(o.Quantity))
+			o.Number, o.Reference, state, amount.Tonnes(o.Filled), amount.Tonnes(o.Quantity))
 	}
 	_, err := io.WriteString(to, text.String())
 	return err

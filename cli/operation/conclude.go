@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,7 @@ import (
 
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/pending"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -95,13 +97,26 @@ func (s *Signing) guard(run func(*cobra.Command, []string) error) func(*cobra.Co
 			return nil
 		}
 		if len(files) == 0 {
-			return err
+			return cmp.Or(s.doubtAfterFailure(cmd, &f, err), err)
 		}
 		for _, file := range files {
 			file.Release()
 		}
 		return s.unsettled(err, files)
 	}
+}
+
+// doubtAfterFailure looks for an earlier run whose booking may have caused a failure. A table leaves out what is booked.
+func (s *Signing) doubtAfterFailure(cmd *cobra.Command, f *tx.Founding, cause error) error {
+	if s.reference == "" || s.out != "" || s.dryRun || tableKind(cmd) != nil || api.IsUnavailable(cause) {
+		return nil
+	}
+	for _, reference := range []string{s.reference, s.reference + "-1"} {
+		if id, _ := s.firstUnder(cmd, f, reference, hintTimeout); id != nil {
+			return s.doubtOf(cmd, id, cause)
+		}
+	}
+	return nil
 }
 
 // unreported is the error of a command that has taken effect, and could not print that.

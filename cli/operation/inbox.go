@@ -245,6 +245,9 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 	defer func() { in.showBooked(in.cmd, &in.founding, r.Series[first:r.Accepted]) }()
 	for r.State == inbox.Open {
 		p, err := in.try(r)
+		if err == nil && p.Refusal != nil && p.Refusal.Reason == tx.ReferenceReused {
+			return errors.Join(in.reportUsedReference(r, &p, receipts), failure)
+		}
 		if err == nil && p.Refusal != nil && !force {
 			if !p.Incomplete {
 				err = exit.With(exit.Rejected, fmt.Errorf("the ledger would reject it (%s); the signatures are stored, "+
@@ -289,6 +292,18 @@ func (in *inboxSession) book(r *inbox.Request, force bool) error {
 		}
 	}
 	return errors.Join(unreported(in.print(r, nil, receipts)), failure)
+}
+
+// reportUsedReference ends a request that can never be booked, because another transaction has its reference.
+func (in *inboxSession) reportUsedReference(r *inbox.Request, p *inbox.Progress, receipts []*answer) error {
+	body := r.Series[r.Accepted].Body
+	if a := bookedInstead(in.Flags, in.cmd, body); a != nil && r.Accepted == len(r.Series)-1 {
+		notify(in.cmd, `carbonledger: note: the same was booked in another way; close this request with "inbox withdraw"`)
+		return errors.Join(unreported(in.print(r, nil, append(receipts, a))), a.failure)
+	}
+	return errors.Join(in.print(r, p, receipts), exit.With(exit.Rejected, fmt.Errorf("the ledger would reject it (%s): "+
+		`%s must look at its transaction %s, which may be the same request, and close this one with "inbox withdraw"`,
+		tx.ReferenceReused, body.Party, body.Reference)))
 }
 
 func (in *inboxSession) try(r *inbox.Request) (inbox.Progress, error) {

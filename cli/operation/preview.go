@@ -204,7 +204,7 @@ func (s *Signing) printReceipt(cmd *cobra.Command, t *signed, a *answer) error {
 			return err
 		})
 	}
-	a.order = s.readOrder(cmd, t.body, &a.Receipt)
+	a.order = s.readOrder(cmd, t.body, a)
 	if !s.Flags.JSON {
 		defer printLines(cmd, recorded.Effects())
 		return a.print(cmd.OutOrStdout())

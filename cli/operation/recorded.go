@@ -70,7 +70,7 @@ func (s *Signing) readRecorded(cmd *cobra.Command, f *tx.Founding, id []byte) (t
 func (s *Signing) resumeRecorded(cmd *cobra.Command, f *tx.Founding, t *signed, id []byte) {
 	s.doubt = nil
 	first, err := s.readRecorded(cmd, f, id)
-	if err == nil && s.repeats(cmd, first.body, t.body, flat(first.body.Operations)[0].GetTakeOrders() != nil) {
+	if err == nil && s.repeats(cmd, first.body, t.body, s.mayBeCut(first)) {
 		first.kept = t.kept
 		*t = first
 		s.resume(cmd, t, first.body)
@@ -85,10 +85,46 @@ func (s *Signing) resumeRecorded(cmd *cobra.Command, f *tx.Founding, t *signed, 
 		}
 		return
 	}
-	if accepted := wasAccepted(s.Flags, cmd, id); accepted == nil || *accepted {
-		s.doubt = exit.With(exit.Unknown, fmt.Errorf("the reference %s is used, perhaps by this request: the terms cannot be "+
-			"compared (%w); before you give a new reference, see:\n  carbonledger query transaction %x", t.body.Reference, err, id))
+	s.doubt = s.doubtOf(cmd, id, err)
+}
+
+// mayBeCut reports whether a recorded taking may have fewer tonnes than were typed. Picks may. So may a filled taking
+// of an earlier release, which counts only if the book has nothing for a new one.
+func (s *Signing) mayBeCut(first signed) bool {
+	op := flat(first.body.Operations)[0]
+	orders := first.recorded.Orders
+	filled := len(orders) > 0 && orders[0].Filled == op.GetTakeBest().GetTonnes()
+	return op.GetTakeOrders() != nil || filled && s.obstacle != nil
+}
+
+// doubtOf is the error of a request that cannot be compared with the transaction under its reference. It is nil if that
+// one was refused.
+func (s *Signing) doubtOf(cmd *cobra.Command, id []byte, cause error) error {
+	if accepted := wasAccepted(s.Flags, cmd, id); accepted != nil && !*accepted {
+		return nil
 	}
+	return exit.With(exit.Unknown, fmt.Errorf("the reference is used, perhaps by this request: the terms cannot be "+
+		"compared (%w); before you give a new reference, see:\n  carbonledger query transaction %x", cause, id))
+}
+
+// bookedInstead returns the receipt of the transaction that has used a signed body's reference, if that is the same
+// request and was accepted. Only the body's party can compare them.
+func bookedInstead(g *access.Flags, cmd *cobra.Command, b *tx.Body) *answer {
+	f, err := g.Founding()
+	if err != nil || g.Party != b.Party || g.Key == "" {
+		return nil
+	}
+	s := &Signing{Flags: g, reference: b.Reference}
+	id, _ := s.firstUnder(cmd, &f, b.Reference, g.Timeout)
+	first, err := s.readRecorded(cmd, &f, id)
+	if err != nil || first.recorded.Reason != tx.Accepted || !s.repeats(cmd, first.body, b, false) {
+		return nil
+	}
+	return judgeRecorded(g, cmd, first)
+}
+
+func judgeRecorded(g *access.Flags, cmd *cobra.Command, t signed) *answer {
+	return judge(g, cmd, seriesOf(t), &api.Answer{Receipt: *t.recorded}, t.recorded.Height)
 }
 
 func (s *Signing) sealedByAnotherKey(cmd *cobra.Command, f *tx.Founding, first *tx.Body) bool {

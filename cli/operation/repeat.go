@@ -73,13 +73,13 @@ func (s *Signing) findEarlier(cmd *cobra.Command, f *tx.Founding, all []signed) 
 	if err != nil {
 		return err
 	}
-	if s.bid != nil && len(files) > 0 { // only the key recognizes a sealed bid
+	mayBeUsed := s.reference != "" && s.out == ""
+	if mayBeUsed || s.bid != nil && len(files) > 0 { // the key asks the ledger, and recognizes a sealed bid
 		if _, err := s.Flags.OpenKey(cmd, s.Flags.Key); err != nil {
 			return err
 		}
 	}
 	s.searched = true
-	mayBeUsed := s.reference != "" && s.out == ""
 	for i := range all {
 		t := &all[i]
 		if err := s.resumePending(cmd, t, files); err != nil {

@@ -11,6 +11,9 @@ import (
 	"github.com/spf13/pflag"
 )
 
+// clockSkew is how far ahead the clock of an earlier attempt's machine may be, in milliseconds.
+const clockSkew = 60_000
+
 // repeats reports whether an earlier body has the same request as a new one. They may differ in what the command
 // derived, and the user did not type: a random reference, a salt, a time from now, an envelope, or what it read from the
 // ledger. For anyFewer, see attempt.sameTerms.
@@ -48,7 +51,7 @@ func (s *Signing) copyDerived(cmd *cobra.Command, earlier, own *tx.Operation, an
 		return
 	}
 	bothLapse := earlierLapse != nil && lapse != nil && *earlierLapse != 0 && *lapse != 0
-	if bothLapse && (lapsesAfterDuration(cmd) || *earlierLapse-earlierDay.Start() == *lapse-day.Start()) {
+	if bothLapse && (lapsesAfterDuration(cmd) && *earlierLapse <= *lapse+clockSkew || *earlierLapse-earlierDay.Start() == *lapse-day.Start()) {
 		*earlierLapse = *lapse
 	}
 	*earlierDay = *day

@@ -131,7 +131,7 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, f *tx.Founding
 // deliver returns the answer to a transaction, or to the earlier attempt that the ledger has in its place.
 func (s *Signing) deliver(ctx context.Context, cmd *cobra.Command, f *tx.Founding, c *api.Client, t *signed) (*answer, error) {
 	if t.recorded != nil {
-		return judge(s.Flags, cmd, seriesOf(*t), &api.Answer{Receipt: *t.recorded}, t.recorded.Height), nil
+		return judgeRecorded(s.Flags, cmd, *t), nil
 	}
 	if err := s.keep(cmd, f, t); err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package operation
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -384,6 +385,9 @@ func (r *sending) batch(ctx context.Context, all []signed) error {
 			height = r.journal.before[notes[i].ID]
 		}
 		a := judge(r.s.g, r.cmd, seriesOf(all[i]), &receipts[i], height)
+		if a.Reason == tx.ReferenceReused {
+			a = cmp.Or(bookedInstead(r.s.g, r.cmd, seriesOf(all[i])[0].Body), a)
+		}
 		answers[i] = a
 		notes[i].Refounding, notes[i].RefoundingID = r.client.Refounding(), r.client.RefoundingID()
 		notes[i].State, notes[i].Height, notes[i].Reason, notes[i].Text = entryReceipt, a.Height, a.Reason, a.line()

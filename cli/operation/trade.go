@@ -316,15 +316,16 @@ func findOffer(g *access.Flags, cmd *cobra.Command, identity access.Identity, nu
 }
 
 // readOrder returns the order of a withdrawal, so that the trader sees how much of it traded. It also returns a new order
-// if the receipt came from an earlier release and lacks it. The receipt stands without it, so a failure is only a note.
-func (s *Signing) readOrder(cmd *cobra.Command, b *tx.Body, r *tx.Receipt) (order *tx.OrderRecord) {
+// if the receipt is an old one, or comes from an earlier release that leaves it out. A failure is only a note.
+func (s *Signing) readOrder(cmd *cobra.Command, b *tx.Body, r *answer) (order *tx.OrderRecord) {
 	reference := b.Operations[0].OrderReference()
 	withdrawal := b.Operations[0].GetWithdrawOrder()
 	if withdrawal != nil {
 		reference = &withdrawal.Reference
 	}
 	exists := r.Reason == tx.Accepted || withdrawal != nil && r.Reason == tx.OrderNotOpen
-	if reference == nil || !exists || len(r.Orders) > 0 || !s.wait {
+	current := len(r.Orders) > 0 && (r.booking == api.BookingNew || r.Orders[0].Remaining == 0)
+	if reference == nil || !exists || current || !s.wait {
 		return nil
 	}
 	err := s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {

@@ -149,6 +149,8 @@ def test_a_repeated_call_is_found_when_the_clock_has_moved(own_net: Network) -> 
     first = calls(seller)
     with pytest.raises(Rejected, match="BOOK_TOO_THIN"):
         buyer.take("CEA23", "buy", 1, "70.00", reference="thin")
+    with pytest.raises(Rejected, match="REFERENCE_REUSED"):
+        seller.place("CEA23", "sell", 600, "70.00", reference="S", lapses=timedelta(minutes=1))
     found = [replace(order, booking=market.Booking.FOUND) for order in first]
     for now in "03T13:01", "04T13:01":
         own_net.cli(f"clock set 2025-03-{now}:00+08:00 --yes", "timekeeper")
