@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/pending"
 	"carbonledger/node/api"
 	"carbonledger/tx"
+	"carbonledger/tx/keyfile"
 
 	"github.com/spf13/cobra"
 )
@@ -108,7 +109,8 @@ func (s *Signing) guard(run func(*cobra.Command, []string) error) func(*cobra.Co
 
 // doubtAfterFailure looks for an earlier run whose booking may have caused a failure. A table leaves out what is booked.
 func (s *Signing) doubtAfterFailure(cmd *cobra.Command, f *tx.Founding, cause error) error {
-	if s.reference == "" || s.out != "" || s.dryRun || tableKind(cmd) != nil || api.IsUnavailable(cause) {
+	cannotAsk := api.IsUnavailable(cause) || errors.Is(cause, keyfile.ErrPassphrase)
+	if s.reference == "" || s.out != "" || s.dryRun || tableKind(cmd) != nil || cannotAsk {
 		return nil
 	}
 	for _, reference := range []string{s.reference, s.reference + "-1"} {
