@@ -105,6 +105,7 @@ func TestShorterLapseIsAnotherRequest(t *testing.T) {
 	m.expect("entity-1", place+"1h", exit.Done)
 	m.does("timekeeper", "clock set 2024-01-02T13:05:00+08:00")
 	m.expect("entity-1", place+"1h", exit.Done, bookedEarlier)
+	m.expect("entity-1", "submit "+m.Signs("entity-1", strings.Fields(place+"1h")...), exit.Done, bookedEarlier)
 	m.expect("entity-1", place+"1m", exit.Rejected, "REFERENCE_REUSED")
 }
 
@@ -115,7 +116,9 @@ func TestFileThatWasSignedAgain(t *testing.T) {
 	}
 	m.expect("bank", sign("--expiry 1h"), exit.Done)
 	m.expect("bank", sign("--expiry 2h"), exit.Done, bookedEarlier)
-	m.expect("", sign("--expiry 2h"), exit.Rejected, "was accepted")
+	again := sign("--expiry 2h") + " --journal DIR/journal"
+	m.expect("", again, exit.Rejected, "was accepted", "give the sender's --party")
+	m.expect("bank", again, exit.Done, bookedEarlier)
 	m.expect("bank", sign("--yuan 2"), exit.Rejected, "was accepted")
 	m.paid("1000.00")
 }
@@ -185,7 +188,7 @@ func TestPendingTakingOfAnEarlierRelease(t *testing.T) {
 
 	const take = "order take CEA23 buy %d --up-to 80.00 --partial --reference B"
 	m.does("entity-2", fmt.Sprintf(take, 5000))
-	m.expect("entity-2", fmt.Sprintf(take, 6000), exit.Done, bookedEarlier)
+	m.expect("entity-2", fmt.Sprintf(take, 6000), exit.Done, bookedEarlier, "5,000 t, and not for 6,000 t")
 }
 
 func TestPartialTakingAboveTheLargestOrder(t *testing.T) {
@@ -410,9 +413,11 @@ func TestRepeatedRequestInTheInbox(t *testing.T) {
 	again := w.do("bank", request)
 	w.equal(again.Request+again.State, id+"booked")
 
-	// Whoever has seen the request means a new one next.
+	// Once the sender has seen the request, an equal one is new.
 	wantUnknownOnFullDisk(t, w.line("bank", request)...)
 	id = w.list("bank", "inbox list")[0].Request
+	w.do("bank/bank-2", "inbox show", id)
+	wantUnknownOnFullDisk(t, w.line("bank", request)...)
 	w.do("bank", "inbox show", id)
 	w.fails(exit.Failed, "asks for the same", "bank", request)
 
@@ -426,6 +431,7 @@ func TestRepeatedRequestInTheInbox(t *testing.T) {
 	waiting := w.do("bank", request+" --reference Q").Request
 	w.Does("bank", strings.Fields(deposit+" --reference Q")...)
 	w.shows(w.says(exit.Done, "bank/bank-2", sign, waiting).Out, bookedEarlier)
+	w.shows(w.says(exit.Done, "bank", "inbox submit", waiting).Out, bookedEarlier)
 	waiting = w.do("bank", request+" --reference P").Request
 	w.Does("bank", strings.Fields(deposit+" --reference P --yuan 1")...)
 	w.fails(exit.Rejected, "inbox withdraw", "bank/bank-2", sign, waiting)

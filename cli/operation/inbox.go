@@ -299,7 +299,9 @@ func (in *inboxSession) reportUsedReference(r *inbox.Request, p *inbox.Progress,
 	body := r.Series[r.Accepted].Body
 	if a := bookedInstead(in.Flags, in.cmd, body); a != nil && r.Accepted == len(r.Series)-1 {
 		notify(in.cmd, `carbonledger: note: the same was booked in another way; close this request with "inbox withdraw"`)
-		return errors.Join(unreported(in.print(r, nil, append(receipts, a))), a.failure)
+		err := in.print(r, nil, append(receipts, a))
+		r.State = inbox.Booked // for this command's exit code
+		return errors.Join(unreported(err), a.failure)
 	}
 	return errors.Join(in.print(r, p, receipts), exit.With(exit.Rejected, fmt.Errorf("the ledger would reject it (%s): "+
 		`%s must look at its transaction %s, which may be the same request, and close this one with "inbox withdraw"`,

@@ -84,11 +84,15 @@ request for "cosign" or, if the name ends in .json, for a desk.`,
 	})
 }
 
-// forgetRequest removes the pending files of a request that has been shown, so that an equal one is new.
+// forgetRequest removes the pending files of a request that its sender has seen, so that an equal one is new.
 func (in *inboxSession) forgetRequest(r *inbox.Request) {
 	files, _ := requestStore(&in.founding).List()
+	key, _ := in.Flags.OpenKey(in.cmd, in.Flags.Key) // the session has opened it
+	public := key.Public()
 	forget(in.cmd, slices.DeleteFunc(files, func(file *pending.File) bool {
-		return !slices.ContainsFunc(r.Series, func(t inbox.Transaction) bool { return t.ID == file.ID }) || !file.Hold()
+		shown := slices.ContainsFunc(r.Series, func(t inbox.Transaction) bool { return t.ID == file.ID })
+		own := slices.ContainsFunc(file.Signers, func(s tx.Signature) bool { return s.Key.Equal(&public) })
+		return !shown || !own || !file.Hold()
 	}))
 }
 

@@ -143,7 +143,8 @@ func (j *journal) note(e journalEntry) {
 	case e.State == entryWithdrawn:
 		delete(j.sent, e.ID)
 		delete(j.receipts, e.ID)
-	case e.Reason == tx.RuleFailed: // a corrected program can still execute it
+	case e.Reason == tx.RuleFailed, e.Reason == tx.ReferenceReused:
+		// A corrected program can still execute the one, and the sender's key may find the other booked.
 		delete(j.sent, e.ID)
 	default:
 		delete(j.sent, e.ID)

@@ -112,6 +112,8 @@ func (s *Signing) doubtOf(cmd *cobra.Command, id []byte, cause error) error {
 func bookedInstead(g *access.Flags, cmd *cobra.Command, b *tx.Body) *answer {
 	f, err := g.Founding()
 	if err != nil || g.Party != b.Party || g.Key == "" {
+		notify(cmd, "carbonledger: note: %s may be booked already, with another expiry or signer. "+
+			"To compare the terms, give the sender's --party, --key and --genesis", b.Reference)
 		return nil
 	}
 	s := &Signing{Flags: g, reference: b.Reference}

@@ -51,7 +51,8 @@ func (s *Signing) copyDerived(cmd *cobra.Command, earlier, own *tx.Operation, an
 		return
 	}
 	bothLapse := earlierLapse != nil && lapse != nil && *earlierLapse != 0 && *lapse != 0
-	if bothLapse && (lapsesAfterDuration(cmd) && *earlierLapse <= *lapse+clockSkew || *earlierLapse-earlierDay.Start() == *lapse-day.Start()) {
+	fromNow := lapsesAfterDuration(cmd) || cmd.Flag(lapseFlag) == nil // a signed file does not show what was typed
+	if bothLapse && (fromNow && *earlierLapse <= *lapse+clockSkew || *earlierLapse-earlierDay.Start() == *lapse-day.Start()) {
 		*earlierLapse = *lapse
 	}
 	*earlierDay = *day

@@ -385,7 +385,7 @@ func (r *sending) batch(ctx context.Context, all []signed) error {
 			height = r.journal.before[notes[i].ID]
 		}
 		a := judge(r.s.g, r.cmd, seriesOf(all[i]), &receipts[i], height)
-		if a.Reason == tx.ReferenceReused {
+		if a.Reason == tx.ReferenceReused && (a.firstAccepted == nil || *a.firstAccepted) {
 			a = cmp.Or(bookedInstead(r.s.g, r.cmd, seriesOf(all[i])[0].Body), a)
 		}
 		answers[i] = a

@@ -158,7 +158,14 @@ func (s *Signing) planTaking(cmd *cobra.Command, t *terms, limit tx.Fen, partial
 		}
 		return err
 	})
-	s.sameTerms = func(earlier *tx.Operation, anyFewer bool) bool { return plan.Repeats(want, earlier, anyFewer) }
+	s.sameTerms = func(earlier *tx.Operation, anyFewer bool) bool {
+		same := plan.Repeats(want, earlier, anyFewer)
+		if tonnes := taking.TermsOf(earlier).Tonnes; same && tonnes != t.tonnes {
+			notify(cmd, "carbonledger: note: the earlier attempt was signed for %s, and not for %s, as when the book had no more",
+				amount.Tonnes(tonnes), amount.Tonnes(t.tonnes))
+		}
+		return same
+	}
 	switch {
 	case err != nil:
 	case plan.Day != t.day:

@@ -45,6 +45,7 @@ type File struct {
 	Path    string
 	ID      tx.ID
 	Body    *tx.Body
+	Signers []tx.Signature
 	Written time.Time
 	perUser bool
 	// held is set while this command has the file. lock is nil if the note could not be opened.
@@ -157,7 +158,10 @@ func (s Store) read(path string) (*File, error) {
 	if errID != nil || errBody != nil || name(id)+s.Suffix != filepath.Base(path) {
 		return nil, nil
 	}
-	f := &File{Path: path, ID: id, Body: &decoded.Body, Written: info.ModTime(), perUser: s.PerUser}
+	f := &File{
+		Path: path, ID: id, Body: &decoded.Body, Signers: decoded.Transaction.Signatures,
+		Written: info.ModTime(), perUser: s.PerUser,
+	}
 	if note, err := limited.ReadFile(notePath(path), maxNoteBytes); err == nil {
 		_ = json.Unmarshal(note, &f.Note) // a damaged note counts as none
 	}
