@@ -68,7 +68,8 @@ func forget(cmd *cobra.Command, files []*pending.File) {
 // unsettled is the error of a request that may be booked.
 func (s *Signing) unsettled(cause error, files []*pending.File) error {
 	if len(files) == 0 || s.requesting() {
-		return exit.With(exit.Unknown, fmt.Errorf("the request may have taken effect, and repeating the command is safe: %w", cause))
+		err := fmt.Errorf("the request may have taken effect, and repeating the command is safe: %w", cause)
+		return exit.With(exit.Unknown, err)
 	}
 	var paths []string
 	for _, file := range files {

@@ -116,7 +116,8 @@ func (s *Signing) commandOnOpen(cmd *cobra.Command, run func(*inboxSession, *inb
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		err := inner(cmd, args)
 		if !known && documents.Unavailable(err) {
-			return exit.With(exit.Unknown, fmt.Errorf("cannot tell whether the request is booked: %w; repeating the command is safe", err))
+			err = fmt.Errorf("cannot tell whether the request is booked: %w; repeating the command is safe", err)
+			return exit.With(exit.Unknown, err)
 		}
 		return err
 	}

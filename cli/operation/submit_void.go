@@ -30,7 +30,8 @@ func (s *submission) checkVoid(cmd *cobra.Command, j *journal, void []journalEnt
 		}
 	}
 	if resent > 0 {
-		notify(cmd, "Among the given files, %d receipts of this journal are void after a forced recovery. Those are sent again.", resent)
+		notify(cmd, "Among the given files, %d receipts of this journal are void after a forced recovery. "+
+			"Those are sent again.", resent)
 	}
 	if len(files) == 0 {
 		return nil

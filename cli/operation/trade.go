@@ -171,8 +171,8 @@ func (s *Signing) planTaking(cmd *cobra.Command, t *terms, limit tx.Fen, partial
 	case plan.Day != t.day:
 		s.obstacle = fmt.Errorf("trading on %s is not open: nothing was signed", t.day)
 	case plan.Tonnes == 0:
-		s.obstacle = fmt.Errorf(`the book has no order at %s or better: nothing was signed; see "query board %s", or use "order place"`,
-			limit, t.instrument)
+		s.obstacle = fmt.Errorf(`the book has no order at %s or better: nothing was signed; `+
+			`see "query board %s", or use "order place"`, limit, t.instrument)
 	case plan.Tonnes < t.tonnes && !partial:
 		s.obstacle = fmt.Errorf("one taking can get only %s at %s or better: nothing was signed; add --partial to take them",
 			amount.Tonnes(plan.Tonnes), limit)
