@@ -203,7 +203,11 @@ func sha256Of(b [32]byte) [32]byte { return sha256.Sum256(b[:]) }
 
 func (n *Node) nodeKey() tx.PrivateKey { return n.dir.Keys().Node }
 
-func (n *Node) openHost(f *tx.Founding) (err error) {
+func (n *Node) openHost(f *tx.Founding) error {
+	timing, err := n.config.timing()
+	if err != nil {
+		return err
+	}
 	listen := n.config.P2PListen
 	if len(listen) == 0 {
 		listen = []string{n.dir.P2PAddress()}
@@ -211,6 +215,8 @@ func (n *Node) openHost(f *tx.Founding) (err error) {
 	n.host, err = p2p.New(p2p.Config{
 		Name: n.dir.Name(), Signer: n.nodeKey().Signer(), Listen: listen, Network: networkID(f, n.refounding), Version: state.ProtocolVersion, Logger: n.log,
 		OnReport: n.hearPeer,
+		// With the default lease, the extra quarter lets an idle connection outlast one lost probe.
+		Silence: 2*timing.Lease + timing.Lease/4,
 	})
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return fmt.Errorf("node: %v is in use: stop the other program, or choose another address with --p2p-listen: %w", listen, err)

@@ -15,7 +15,8 @@
 //     refounding, cannot mix their streams. A hello brings news along ([Config.News]): so those before it hear of it.
 //   - [Host.Dial] says why it failed: [ErrNotAdmitted], [ErrOtherGenesis], [ErrOtherVersion], [ErrUnreachable]. It never
 //     backs off: a peer that is back is reached by the next Dial. Pacing is the caller's.
-//   - A silent connection is closed within [keepAlive] plus [writeTimeout].
+//   - On Linux, a connection whose packets are lost is closed after [Config.Silence], at both ends. Any other silent
+//     connection, such as that of a frozen process, is closed within [keepAlive] plus [writeTimeout].
 //
 // It promises no delivery: a closed or reset connection may lose what was written to it.
 package p2p

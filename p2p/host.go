@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	stdcrypto "crypto"
 	"crypto/ed25519"
 	"encoding/hex"
@@ -13,6 +14,7 @@ import (
 	"slices"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -62,6 +64,9 @@ type Config struct {
 	OnReport func(Report)
 	// Signer, if not nil, replaces Key. Its key is Ed25519. It signs once, in New: the certificate of a temporary TLS key.
 	Signer stdcrypto.Signer
+	// Silence is how long the peer's machine may acknowledge nothing before its connection is closed. 0 means 15 s, and
+	// less than a second counts as a second.
+	Silence time.Duration
 }
 
 // A Host is this node's end of the network. Its methods are safe for concurrent use.
@@ -136,12 +141,16 @@ func (h *Host) open() error {
 	if err != nil {
 		return fmt.Errorf("p2p: make the TLS identity: %w", err)
 	}
-	up, err := upgrader.New([]sec.SecureTransport{secure}, muxers, nil, h.limits, h.gate, upgrader.WithAcceptTimeout(acceptTimeout))
+	silence := silenceLimit(max(cmp.Or(h.config.Silence, keepAlive+writeTimeout), shortestSilence))
+	watched := []sec.SecureTransport{watchedSecurity{secure, silence}}
+	up, err := upgrader.New(watched, muxers, nil, h.limits, h.gate, upgrader.WithAcceptTimeout(acceptTimeout))
 	if err != nil {
 		return fmt.Errorf("p2p: make the upgrader: %w", err)
 	}
+	dialer := func(multiaddr.Multiaddr) (tcp.ContextDialer, error) { return silence, nil }
 	// With SO_REUSEPORT a second process would silently share our port.
-	transport, err := tcp.NewTCPTransport(up, h.limits, nil, tcp.DisableReuseport(), tcp.WithConnectionTimeout(acceptTimeout))
+	transport, err := tcp.NewTCPTransport(up, h.limits, nil,
+		tcp.DisableReuseport(), tcp.WithConnectionTimeout(acceptTimeout), tcp.WithDialerForAddr(dialer))
 	if err != nil {
 		return fmt.Errorf("p2p: make the TCP transport: %w", err)
 	}

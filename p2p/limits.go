@@ -32,6 +32,7 @@ const (
 	dialTimeout      = 10 * time.Second // one Dial, whatever its context says
 	keepAlive        = 5 * time.Second
 	writeTimeout     = 10 * time.Second
+	shortestSilence  = time.Second // leaves TCP time for two retransmissions
 )
 
 func newResourceManager() (network.ResourceManager, error) {
