@@ -55,7 +55,7 @@ func (p *Proof) Verify(d tx.Domain, recoveries []tx.Refound) error {
 }
 
 // Voided reports whether an attestation may be of a block that one of the recoveries dropped. current is an
-// attestation of the history that went on, at the same height or above.
+// attestation of the history that went on.
 //
 // An attestation names no recovery, but it has a position in Raft's log. A recovery writes its block behind the last
 // entry that the continuing validator had, and each later block takes an entry. So current bounds the entry of the
@@ -68,6 +68,9 @@ func Voided(a *tx.Attestation, nodeKey []byte, current *tx.Attestation, recoveri
 		})
 		if !continued || a.Height <= r.Kept.Height {
 			return false
+		}
+		if current.Height <= r.Kept.Height { // nothing shows yet where the recovery is in the log
+			return true
 		}
 		blocksSince := current.Height - r.Kept.Height - 1
 		return a.Stored.Executed < entry-min(entry, blocksSince)
