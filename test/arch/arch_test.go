@@ -36,7 +36,7 @@ var mayImport = map[string][]string{
 	"tx/keyfile":                   {"tx", "tx/durable"},
 	"tx/proof":                     {"tx", "internal/voterchain", "internal/extractpage", "internal/digest"},
 	"internal/digest":              {}, // part of the protocol
-	"internal/doublesign":          {"tx"},
+	"internal/doublesign":          {"tx", "tx/proof"},
 	"internal/extractpage":         {},
 	"internal/envelope":            {"tx"}, // part of the protocol
 	"internal/voterchain":          {"tx"}, // part of the protocol
