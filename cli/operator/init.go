@@ -12,6 +12,8 @@ import (
 	"carbonledger/cli/internal/ceremony"
 	"carbonledger/cli/output"
 	"carbonledger/genesis"
+	"carbonledger/internal/doublesign"
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -237,6 +239,7 @@ func FoundingRecord(path string, d *genesis.Document) output.Record {
 	r.Add("clock", d.Clock)
 	r.Add("free_transfers", f.FreeTransfers)
 	r.Add("validators", len(f.Validators))
+	r.Add("dishonest_voters_to_undo_a_receipt", doublesign.VotersToFork(len(voterchain.VotersOf(f.Validators))))
 	r.Add("parties", len(f.Parties))
 	r.Add("instruments", len(f.Instruments))
 	return r

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/health"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/doublesign"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/warning"
 	"carbonledger/node/api"
@@ -47,6 +48,9 @@ It changes nothing. A validator that is down now counts as down; an added one co
 up, and has no vote unless --vote names it. The exit code is 1 if a site that may fail
 before may not fail afterwards, or if you plan a change while the ledger does not work,
 unless you give --yes.
+
+It also shows how many voters must sign two histories to undo a receipt during a
+partition: one of 3 or 5 voters, and two of 4 or 6.
 
 It asks the nodes of --api as "carbonledger status" does: validators with --data DIR,
 the ministry and auditors with --party, --key and --genesis.`,
@@ -242,6 +246,7 @@ func lossesRecord(all []quorum.Member, sites int) output.Record {
 	r.Add("voters", voters)
 	r.Add("voters_up", up)
 	r.Add("voters_to_spare", max(l.Voters, 0))
+	r.Add("dishonest_voters_to_undo_a_receipt", doublesign.VotersToFork(voters))
 	r.Add("survivable_sites", output.List(l.Sites))
 	r.Add("survivable_pairs", pairs)
 	r.Add("critical_sites", output.List(l.Critical))
