@@ -63,6 +63,10 @@ a resumed audit of a validator skips old entries: see "read from" and "executed 
 the result. --known gives a receipt or a checkpoint from elsewhere, so that a first audit
 also notices a log that was rolled back or has forked.
 
+After a fork, "cosigned both" names the validators that cosigned both checkpoints. The
+audit also fetches each validator's proofs of double signing, and lists those that it can
+verify under "double signing". Such a proof alone changes neither verdict nor exit code.
+
 --export DIR writes DIR/carbonledger.xlsx, with sheets for trades, holdings, money,
 obligations, transactions, accounts and exceptions, and the same tables as CSV files.
 Open the workbook in Excel, not the CSV files: from CSV, Excel keeps only 15 digits of a

@@ -1,6 +1,8 @@
 package auditor
 
 import (
+	"fmt"
+
 	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/term"
 	"carbonledger/cli/outcome"
@@ -74,6 +76,27 @@ func addReport(r *output.Record, a *audit.Report) {
 		return
 	}
 	r.Add("conservation", Conservation(a.Conservation))
+}
+
+// addDoubleSigning adds the verified proofs, if there are any. People get lines, because a table is printed last.
+func addDoubleSigning(r *output.Record, all []audit.DoubleSigning, asJSON bool) {
+	var lines output.Lines
+	var records []output.Record
+	for _, d := range all {
+		lines = append(lines, fmt.Sprintf("WARNING: %s signed two hashes at height %d", d.Validator, d.Height))
+		one := output.Record{}
+		one.Add("validator", d.Validator)
+		one.Add("height", d.Height)
+		one.AddJSON("proof", d.Proof)
+		records = append(records, one)
+	}
+	switch {
+	case len(all) == 0:
+	case asJSON:
+		r.Add("double_signing", records)
+	default:
+		r.Add("double_signing", lines)
+	}
 }
 
 // addYears adds the market's sums by year, and the recovery drills.

@@ -22,6 +22,7 @@ import (
 	"carbonledger/cli/terminal"
 	"carbonledger/internal/bilingual"
 	"carbonledger/internal/correctiontext"
+	"carbonledger/internal/doublesign"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -84,6 +85,10 @@ func (f *finding) record(asJSON bool) output.Record {
 		verdict = "failed"
 	}
 	r.Add("verdict", verdict)
+	if both, forked := errors.AsType[doublesign.Signers](f.Failed); forked {
+		r.Add("cosigned_both", output.List(both))
+	}
+	addDoubleSigning(&r, f.report.DoubleSigning, asJSON)
 	r.Add("milliseconds", f.took.Milliseconds())
 	addReport(&r, f.report)
 	if f.difference != nil && asJSON {

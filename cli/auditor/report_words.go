@@ -63,7 +63,13 @@ var reportSections = []struct {
 	// annex holds hashes, keys and settings.
 	annex bool
 }{
-	{id: "first", title: bilingual.Text{ZH: "首个差异", EN: "The first difference"}, names: []string{"difference"}},
+	{id: "first", title: bilingual.Text{ZH: "首个差异", EN: "The first difference"},
+		names: []string{"difference", "cosigned_both"}},
+	{id: "twice", title: bilingual.Text{ZH: "警告：双重签名", EN: "Warning: double signing"}, note: bilingual.Text{
+		ZH: "下列验证节点对同一高度签署了两个运行哈希。这不能证明故意：因故障而偏离、后经修复的节点也是如此。审计结论不因此改变。",
+		EN: "Each of these validators signed two running hashes for one height. That does not show intent: " +
+			"a replica that was repaired after a fault has done so too. It does not change the verdict.",
+	}, names: []string{"double_signing"}},
 	{id: "files", title: bilingual.Text{ZH: "文件比对", EN: "File comparison"}, names: []string{
 		"files_verdict", "files_equal", "files_damaged", "files_not_supplied",
 		"files_superseded_not_supplied", "files_not_on_ledger", "files_withheld",
@@ -131,6 +137,9 @@ var reportValues = map[string]string{
 var reportNames = map[string]bilingual.Text{
 	"difference": {}, "entry": {ZH: "条目", EN: "Entry"}, "height": {ZH: "区块高度", EN: "Height"}, "transaction": {ZH: "区块内位置", EN: "Position in the block"},
 	"id": {ZH: "账本交易标识", EN: "Transaction id"}, "what": {ZH: "差异", EN: "What differs"},
+
+	"cosigned_both":  {ZH: "联署了两段历史的验证节点", EN: "Validators that cosigned both histories"},
+	"double_signing": {}, "validator": {ZH: "验证节点", EN: "Validator"},
 
 	"files_equal": {ZH: "一致", EN: "Equal"}, "files_damaged": {ZH: "损坏", EN: "Damaged"},
 	"files_not_supplied":            {ZH: "未提供", EN: "Not supplied"},

@@ -69,7 +69,11 @@ type Difference struct {
 	Transaction int
 	ID          string
 	What        string
+	fork        error
 }
+
+// Unwrap returns an error that wraps ErrFork if the difference is a fork, and otherwise nil.
+func (d *Difference) Unwrap() error { return d.fork }
 
 // Error names entry, height, transaction and what differs, in one line.
 func (d *Difference) Error() string {
@@ -203,7 +207,7 @@ func Run(ctx context.Context, logs []Log, o Options) (report *Report, err error)
 // checkpointFile keeps the newest verified checkpoint in the auditor's directory.
 const checkpointFile = "checkpoint"
 
-func (a *auditor) run(ctx context.Context, logs []Log) error {
+func (a *auditor) run(ctx context.Context, logs []Log) (err error) {
 	if err := a.sameLog(); err != nil {
 		return err
 	}
@@ -227,6 +231,11 @@ func (a *auditor) run(ctx context.Context, logs []Log) error {
 	if err != nil {
 		return err
 	}
+	defer func() { // also after a fork, for which a proof may be the only evidence against a validator
+		if unread := a.addDoubleSigning(fetchProofs(ctx, heads)); unread != nil {
+			err = errors.Join(err, fmt.Errorf("audit: check the proofs of double signing: %w", unread))
+		}
+	}()
 	if err := a.hashCopies(ctx, heads); err != nil {
 		return err
 	}
@@ -337,17 +346,17 @@ func (a *auditor) conclude(ctx context.Context, heads []head, best int, earlier 
 		return fmt.Errorf("audit: %w", err)
 	}
 	defer v.Close()
-	check := func(name string, c proof.Checkpoint) error {
+	check := func(c head) error {
 		if c.Size == 0 || c.Size > v.LogSize() {
-			return &Difference{Entry: v.LogSize(), Transaction: -1, What: fmt.Sprintf("%s signed size %d, re-execution ends at %d", name, c.Size, v.LogSize())}
+			what := fmt.Sprintf("%s signed size %d, re-execution ends at %d", c.log.Name(), c.Size, v.LogSize())
+			return &Difference{Entry: v.LogSize(), Transaction: -1, What: what}
 		}
 		root, err := proof.Root(c.Size, v.Nodes)
 		if err != nil {
 			return fmt.Errorf("audit: %w", err)
 		}
 		if root != c.Root {
-			what := fmt.Sprintf("%v: %s signed root %x at size %d, re-execution gives %x: another history", ErrFork, name, c.Root, c.Size, root)
-			return &Difference{Entry: c.Size - 1, Transaction: -1, What: what}
+			return misfit(v, c, heads[best], root)
 		}
 		return nil
 	}
@@ -355,7 +364,7 @@ func (a *auditor) conclude(ctx context.Context, heads []head, best int, earlier 
 		if heads[i].unread && heads[i].Size > v.LogSize() {
 			continue // nobody gives its entries
 		}
-		if err := check(heads[i].log.Name(), heads[i].Checkpoint); err != nil {
+		if err := check(heads[i]); err != nil {
 			return errors.Join(err, a.evidence(heads))
 		}
 		if i != best && !(heads[i].unread && isCopy(heads[i].log)) {
@@ -366,7 +375,7 @@ func (a *auditor) conclude(ctx context.Context, heads []head, best int, earlier 
 		if k.Size == 0 {
 			continue
 		}
-		if err := check(k.log.Name(), k.Checkpoint); err != nil {
+		if err := check(k); err != nil {
 			return errors.Join(err, a.evidence(append(heads, k)))
 		}
 	}

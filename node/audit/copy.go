@@ -112,7 +112,13 @@ func keptHead(log Log, checkpoint []byte, p *proof.Policy) (head, error) {
 	if err != nil {
 		return head{}, &DamageError{Log: log.Name(), Path: proof.CheckpointPath, why: err}
 	}
-	return head{Checkpoint: c, log: log, note: checkpoint}, nil
+	return signedHead(log, c, checkpoint, p), nil
+}
+
+// signedHead adds to a stored checkpoint the cosignatures that the policy can verify, even if they are too few.
+func signedHead(log Log, c proof.Checkpoint, checkpoint []byte, p *proof.Policy) head {
+	_, cosigned, _ := p.Open(checkpoint)
+	return head{Checkpoint: c, log: log, note: checkpoint, cosigned: cosigned}
 }
 
 var errOtherLog = errors.New("it names another log")
@@ -158,7 +164,7 @@ func (t *tree) checkDay(ctx context.Context, log Log, day tx.Day, checkpoint []b
 			}
 		}
 		if valid {
-			return false, forked(head{Checkpoint: c, log: log}, t.head, root)
+			return false, forked(signedHead(log, c, checkpoint, p), t.head, root)
 		}
 		why = errors.New("its root is not the one of the log")
 	}

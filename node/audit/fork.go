@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 
+	"carbonledger/internal/doublesign"
 	"carbonledger/tx/proof"
 )
 
@@ -14,8 +15,23 @@ var ErrFork = errors.New("the log has forked")
 
 // forked describes a shorter checkpoint whose root is not the one that a longer log had at that size.
 func forked(short, long head, root proof.Hash) error {
-	return fmt.Errorf("%w: %s signed root %x at size %d, and %s has another history with root %x there: keep both as evidence",
-		ErrFork, short.log.Name(), short.Root, short.Size, long.log.Name(), root)
+	return fmt.Errorf("%w: %s signed root %x at size %d, and %s has another history with root %x there; %w; "+
+		"keep both as evidence", ErrFork, short.log.Name(), short.Root, short.Size, long.log.Name(), root,
+		doublesign.Cosigners(long.Origin, short.cosigned, long.cosigned))
+}
+
+// misfit is the finding for a checkpoint whose root is not the one of the re-executed log. It names cosigners only if
+// the audited checkpoint is of that log, because only then the two checkpoints are known to conflict.
+func misfit(v *View, h, audited head, root proof.Hash) error {
+	var both doublesign.Signers
+	if h.Size <= audited.Size && audited.Size <= v.LogSize() {
+		if own, err := proof.Root(audited.Size, v.Nodes); err == nil && own == audited.Root {
+			both = doublesign.Cosigners(audited.Origin, h.cosigned, audited.cosigned)
+		}
+	}
+	fork := fmt.Errorf("%w: %s signed root %x at size %d, re-execution gives %x: another history; %w",
+		ErrFork, h.log.Name(), h.Root, h.Size, root, both)
+	return &Difference{Entry: h.Size - 1, Transaction: -1, What: fork.Error(), fork: fork}
 }
 
 // sameHistory returns ErrFork unless one checkpoint continues the other. It reads a few tiles of the longer log.
@@ -73,14 +89,14 @@ type Known struct {
 // openKnown verifies the checkpoints of Options.Known.
 func (a *auditor) openKnown() error {
 	for _, k := range a.o.Known {
-		c, _, err := a.o.Policy.Open(k.Checkpoint)
+		c, cosigned, err := a.o.Policy.Open(k.Checkpoint)
 		if err != nil {
 			return fmt.Errorf("audit: %s is not valid by this policy, so no log can be compared with it: %w", k.Name, err)
 		}
 		if updated, err := a.o.Policy.Updated(k.Checkpoint); err == nil {
 			a.o.Policy = updated
 		}
-		a.known = append(a.known, head{Checkpoint: c, log: ownLog{name: k.Name}, note: k.Checkpoint})
+		a.known = append(a.known, head{Checkpoint: c, log: ownLog{name: k.Name}, note: k.Checkpoint, cosigned: cosigned})
 	}
 	return nil
 }
@@ -126,5 +142,5 @@ func (a *auditor) compareKept(ctx context.Context, heads []head, earlier head) e
 
 // forkFinding is a fork within the first size entries as the result of an audit.
 func (a *auditor) forkFinding(fork error, size uint64, heads []head) error {
-	return errors.Join(&Difference{Entry: size - 1, Transaction: -1, What: fork.Error()}, a.evidence(heads))
+	return errors.Join(&Difference{Entry: size - 1, Transaction: -1, What: fork.Error(), fork: fork}, a.evidence(heads))
 }

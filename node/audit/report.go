@@ -67,6 +67,8 @@ type Report struct {
 	Sizes    []LogSize
 	// Unused says of each log that could not be read why.
 	Unused []string
+	// DoubleSigning are the proofs that validators among the logs served, once for each signer and height.
+	DoubleSigning []DoubleSigning
 	// Evidence is a directory with the signed checkpoints, where the audit found
 	// something wrong. It stays, also where no directory was named.
 	Evidence string

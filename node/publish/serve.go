@@ -2,18 +2,23 @@ package publish
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 
 	"carbonledger/internal/checkpointhttp"
+	"carbonledger/internal/doublesign"
 	"carbonledger/internal/voterchain"
 	"carbonledger/node/remote"
 	"carbonledger/state"
 	"carbonledger/tx"
+	"carbonledger/tx/limited"
 	"carbonledger/tx/proof"
 )
 
@@ -41,6 +46,7 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 		checkpointhttp.Write(w, r, signed)
 	})
 	mux.HandleFunc("GET /checkpoints/{day}", p.serveKept)
+	mux.HandleFunc("GET /"+doublesign.Path, p.serveDoubleSigning)
 	mux.HandleFunc("GET /tile/", func(w http.ResponseWriter, r *http.Request) {
 		t, ok := proof.ParseTile(strings.TrimPrefix(r.URL.Path, "/"))
 		c := p.latest()
@@ -92,6 +98,21 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 		_, _ = w.Write(b)
 	})
 	return named
+}
+
+// serveDoubleSigning lists the readable proofs of double signing in the evidence directory.
+func (p *Publisher) serveDoubleSigning(w http.ResponseWriter, _ *http.Request) {
+	names, _ := fs.Glob(os.DirFS(p.c.Evidence), doublesign.FilePattern) // it fails only for a malformed pattern
+	all := []doublesign.Proof{}
+	for _, name := range names[:min(len(names), doublesign.MaxProofs)] {
+		if text, err := limited.ReadFile(filepath.Join(p.c.Evidence, name), doublesign.MaxBytes); err == nil {
+			proofs, _ := doublesign.Parse(text)
+			all = append(all, proofs...)
+		}
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-cache")
+	_ = json.NewEncoder(w).Encode(all[:min(len(all), doublesign.MaxProofs)])
 }
 
 // serveKept shows the checkpoint that was kept for a business day.
