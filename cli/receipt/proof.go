@@ -2,9 +2,11 @@ package receipt
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strconv"
 	"strings"
 	"time"
@@ -118,8 +120,30 @@ func receiptOfLog(g *access.Flags, cmd *cobra.Command, number, log, token string
 func newReceiptVerifyCommand(g *access.Flags) *cobra.Command {
 	var policy, leaf, transaction string
 	var online bool
+	verify := func(cmd *cobra.Command, p *proof.Policy, path string, file []byte) (*provenFile, error) {
+		r, proven, err := verifyFile(path, file, leaf, p)
+		if errors.Is(err, proof.ErrLacking) && !strings.Contains(err.Error(), "validators have changed") && !strings.Contains(err.Error(), "query policy") {
+			return nil, fmt.Errorf(`%w; if the validators have changed, "carbonledger query policy" prints a policy for receipts of any date`, err)
+		}
+		if proven == nil {
+			return nil, err
+		}
+		verified := &provenFile{Proven: proven, receipt: r, unchecked: err}
+		if err := errors.Join(sameTransaction(g, proven, transaction), stands(cmd, g, p, r.Index, proven.Checkpoint)); err != nil {
+			return nil, err
+		}
+		check, err := outcomes(g, proven.Checkpoint.Origin)
+		if err != nil {
+			return nil, err
+		}
+		err = check(proven.Record, proven.Extract)
+		if err == nil && online {
+			err = receiptNotReversed(cmd, g, proven)
+		}
+		return verified, err
+	}
 	cmd := &cobra.Command{
-		Use:   "verify RECEIPT|CERTIFICATE",
+		Use:   "verify RECEIPT|CERTIFICATE|PROOF.json [SECOND]",
 		Short: "Verify a receipt offline (anyone)",
 		Long: `Verify offline that a receipt's outcome is in the log, and that its checkpoint satisfies the
 policy: the log's own signature and enough cosignatures. --tx also checks that the receipt
@@ -135,38 +159,48 @@ recovery ("query policy"), or --refounding, can tell.
 
 The exit code is 0 if the receipt is valid, whatever its outcome, also if a later release wrote
 parts that are not shown. It is 5 if the receipt is genuine, but only a later release can read
-it or check its certificate's text. Otherwise it is 1, and the first failed check is printed.`,
-		Example: "  carbonledger receipt verify r.tlog-proof --policy policy.txt --tx surrender.tx",
-		Args:    cobra.ExactArgs(1),
+it or check its certificate's text. Otherwise it is 1, and the first failed check is printed.
+
+Two receipts are verified and compared. They conflict if one registration number has two
+entries, or if their paths show that neither checkpoint continues the other. The command
+then names the validators that cosigned both, and exits with 1. Receipts on either side of
+a forced recovery are not compared.
+
+PROOF.json is a validator's proof of double signing, and needs --genesis. The signer's name
+comes from there, or from --introduce or --refounding, and never from the file. Such a file
+is not a receipt, so the exit code is 1 even if it is genuine: read the verdict.`,
+		Example: `  carbonledger receipt verify r.tlog-proof --policy policy.txt --tx surrender.tx
+  carbonledger receipt verify mine.tlog-proof theirs.tlog-proof --policy policy.txt
+  carbonledger receipt verify double-signing-wuhan-2-4711.json --genesis genesis.toml`,
+		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 2 && (leaf != "" || transaction != "") {
+				return exit.Usage(errors.New("--leaf and --tx belong to one receipt: give one file, or leave them out"))
+			}
+			file, unread := textfile.ReadFile(args[0], certificate.MaxBytes)
+			if len(args) == 1 && doubleSigningStart.Match(file) {
+				return verifyDoubleSigning(cmd, g, args[0], file)
+			}
 			p, err := policyOf(cmd, g, policy)
+			if err != nil || unread != nil {
+				return cmp.Or(err, unread)
+			}
+			first, err := verify(cmd, p, args[0], file)
 			if err != nil {
 				return err
 			}
-			index, proven, err := verifyFile(args[0], leaf, p)
-			if errors.Is(err, proof.ErrLacking) && !strings.Contains(err.Error(), "validators have changed") && !strings.Contains(err.Error(), "query policy") {
-				return fmt.Errorf(`%w; if the validators have changed, "carbonledger query policy" prints a policy for receipts of any date`, err)
+			if len(args) == 1 {
+				return errors.Join(printProven(cmd.OutOrStdout(), g, first), first.unchecked)
 			}
-			if proven == nil {
-				return err
-			}
-			unchecked := err // the text of a later release's certificate
-			if err := errors.Join(sameTransaction(g, proven, transaction), stands(cmd, g, p, index, proven.Checkpoint)); err != nil {
-				return err
-			}
-			check, err := outcomes(g, proven.Checkpoint.Origin)
+			file, err = textfile.ReadFile(args[1], certificate.MaxBytes)
 			if err != nil {
 				return err
 			}
-			if err := check(proven.Record, proven.Extract); err != nil {
+			second, err := verify(cmd, p, args[1], file)
+			if err != nil {
 				return err
 			}
-			if online {
-				if err := receiptNotReversed(cmd, g, proven); err != nil {
-					return err
-				}
-			}
-			return errors.Join(printProven(cmd, g, index, proven, unchecked == nil), unchecked)
+			return printCompared(cmd, g, first, second)
 		},
 	}
 	f := cmd.Flags()
@@ -180,30 +214,27 @@ it or check its certificate's text. Otherwise it is 1, and the first failed chec
 // verifyFile checks a receipt, or a certificate with the receipt in it, whose
 // text must be what follows from that. If only a later release can check the text, it returns both
 // the proven receipt and an error.
-func verifyFile(path, leaf string, p *proof.Policy) (uint64, *proof.Proven, error) {
-	file, err := textfile.ReadFile(path, certificate.MaxBytes)
-	if err != nil {
-		return 0, nil, err
-	}
+func verifyFile(path string, file []byte, leaf string, p *proof.Policy) (_ *proof.Receipt, _ *proof.Proven, err error) {
 	if bytes.HasPrefix(file, []byte("<!DOCTYPE html>")) {
 		var record []byte
 		if leaf != "" {
 			if record, err = limited.ReadFile(leaf, proof.MaxExtractBytes); err != nil {
-				return 0, nil, err
+				return nil, nil, err
 			}
 		}
 		c, err := certificate.Check(file, record, p)
 		if c == nil || err != nil && !errors.Is(err, tx.ErrLaterRelease) {
-			return 0, nil, inFile(path, err)
+			return nil, nil, inFile(path, err)
 		}
-		return c.Main.Index, c.Main.Proven, inFile(path, err)
+		r, _ := proof.ParseReceipt(c.Main.File()) // Check has parsed it
+		return r, c.Main.Proven, inFile(path, err)
 	}
 	r, err := readReceipt(path, leaf)
 	if err != nil {
-		return 0, nil, err
+		return nil, nil, err
 	}
 	proven, err := r.Verify(p)
-	return r.Index, proven, inFile(path, err)
+	return r, proven, inFile(path, err)
 }
 
 // readReceipt reads a receipt's file, and its record from another one if named.
@@ -228,11 +259,15 @@ const policyUsage = "file with the log's policy (tlog-policy); by default that o
 
 // policyOf returns the policy for evidence, and warns of a refounding that may only have been signed.
 func policyOf(cmd *cobra.Command, g *access.Flags, path string) (*proof.Policy, error) {
-	if r, _ := g.Refounded(); r != nil && r.Applied == nil { // PolicyOf reports an error
+	warnUnapplied(cmd, g)
+	return auditor.PolicyOf(g, path)
+}
+
+func warnUnapplied(cmd *cobra.Command, g *access.Flags) {
+	if r, _ := g.Refounded(); r != nil && r.Applied == nil { // the caller reports an error
 		cmd.PrintErrln("carbonledger: warning: --refounding has no proof of application beside it: " +
 			"if that plan was signed but never applied, leave it out, because it makes nothing void")
 	}
-	return auditor.PolicyOf(g, path)
 }
 
 // stands prints a note if verified evidence is from after a forced recovery that the policy followed. It returns an
@@ -395,16 +430,16 @@ func signaturesChecked(g *access.Flags, later bool) string {
 	return "checked"
 }
 
-// printProven prints a verified receipt. whole is false if the text of its certificate was not checked.
-func printProven(cmd *cobra.Command, g *access.Flags, index uint64, p *proof.Proven, whole bool) error {
+// printProven prints a verified receipt.
+func printProven(to io.Writer, g *access.Flags, p *provenFile) error {
 	out := output.Record{Title: "receipt"}
-	if whole {
+	if p.unchecked == nil {
 		out.Add("verdict", "verified")
 	} else {
 		out.Add("verdict", "not checked: the certificate's text; its receipt is genuine, and is shown here")
 	}
 	noteLater(&out, p.Later)
-	out.Add("registration_number", index)
+	out.Add("registration_number", p.receipt.Index)
 	out.Add("log", p.Checkpoint.Origin)
 	out.Add("size", p.Checkpoint.Size)
 	out.Add("root", fmt.Sprintf("%x", p.Checkpoint.Root))
@@ -421,7 +456,7 @@ func printProven(cmd *cobra.Command, g *access.Flags, index uint64, p *proof.Pro
 	}
 	if p.Record.Receipt == nil {
 		out.Add("record", withoutReceipt(p.Record, p.Later))
-		return out.Print(cmd.OutOrStdout(), g.JSON)
+		return out.Print(to, g.JSON)
 	}
 	out.Add("id_and_signatures", checked)
 	said, err := inSentences(p.Record, p.Extract)
@@ -431,14 +466,14 @@ func printProven(cmd *cobra.Command, g *access.Flags, index uint64, p *proof.Pro
 	if g.JSON { // a proven receipt may be a rejection: programs need what it says
 		out.Add("said", said)
 		out.Add("receipt", outcome.Record(p.Record.Receipt))
-		return out.Print(cmd.OutOrStdout(), true)
+		return out.Print(to, true)
 	}
 	// First what was done, for people; then what proves it.
-	if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s\n\n", strings.Join(said, "\n")); err != nil {
+	if _, err := fmt.Fprintf(to, "%s\n\n", strings.Join(said, "\n")); err != nil {
 		return err
 	}
-	if err := out.Print(cmd.OutOrStdout(), false); err != nil {
+	if err := out.Print(to, false); err != nil {
 		return err
 	}
-	return outcome.Print(cmd.OutOrStdout(), p.Record.Receipt, false)
+	return outcome.Print(to, p.Record.Receipt, false)
 }
