@@ -52,7 +52,8 @@ func TestAgreedHeight(t *testing.T) {
 		{3, 0, 9, []uint64{9, 9}, 4, 0},
 	} {
 		n := member(t, test.voters, test.others)
-		n.agreement.own.Height, n.agreement.disputed = test.own, test.disputed
+		n.agreement.own.Height = test.own
+		n.arbiter.book.Doubt(test.disputed)
 		for i, h := range test.agreed {
 			n.agreement.peer(fmt.Sprint("n", i+2)).agreed = h
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"carbonledger/consensus/internal/dispute"
 	"carbonledger/consensus/internal/streampool"
 	"carbonledger/internal/warning"
 	"carbonledger/tx"
@@ -45,6 +46,8 @@ type question struct {
 	Position bool `json:"position,omitempty"`
 	// Health asks for the peer's warnings.
 	Health Depth `json:"health,omitempty"`
+	// Testimony asks for the peer's in return.
+	Testimony *dispute.Testimony `json:"testimony,omitempty"`
 }
 
 type answer struct {
@@ -61,11 +64,14 @@ type answer struct {
 	Validators []tx.Validator `json:"validators,omitempty"`
 	Height     uint64         `json:"height,omitempty"`
 	// These answer the questions of the same names.
-	Standing *standing        `json:"standing,omitempty"`
-	Position *readAnswer      `json:"position,omitempty"`
-	Vitals   vitals           `json:"vitals,omitzero"`
-	Health   *warning.Report  `json:"health,omitempty"`
-	Refusal  *snapshotRefusal `json:"refusal,omitempty"`
+	Standing  *standing         `json:"standing,omitempty"`
+	Position  *readAnswer       `json:"position,omitempty"`
+	Vitals    vitals            `json:"vitals,omitzero"`
+	Health    *warning.Report   `json:"health,omitempty"`
+	Refusal   *snapshotRefusal  `json:"refusal,omitempty"`
+	Testimony dispute.Testimony `json:"testimony,omitzero"`
+	// Input comes with Trace, and is a digest of what was executed: the block, and the running hash before it.
+	Input []byte `json:"input,omitempty"`
 	// Missing says why the question has no answer here.
 	Missing string `json:"missing,omitempty"`
 	// More: the stream takes another question. An earlier release closes it.
@@ -204,6 +210,8 @@ func (n *Node) answer(from string, q question) (a answer) {
 		if a.Signature, err = n.vouch(q.Vouch); err != nil {
 			a.Missing = err.Error()
 		}
+	case q.Testimony != nil:
+		a.Testimony = n.arbiter.answer(from, *q.Testimony)
 	case q.Vitals:
 		a.Vitals = n.vitalsFor(from)
 	case q.Health != Local:
@@ -222,6 +230,11 @@ func (n *Node) answer(from string, q question) (a answer) {
 	case q.Entry != 0:
 		a.Term, _ = n.termOf(q.Entry)
 		a.Holding = holdingOf(n, q.Entry)
+		if v, ok := n.known(from); ok {
+			if said, ok := n.memory.of(server(v).ID); ok {
+				a.Seen = &said
+			}
+		}
 	case q.Standing:
 		if _, banned := n.gate.banOf(from); !banned {
 			a.Standing = n.failover.standing(n.ctx)
@@ -241,6 +254,7 @@ func (n *Node) answer(from string, q question) (a answer) {
 		if a.Trace = t.Transactions; err != nil || !ok {
 			a.Missing = fmt.Sprintf("no trace of block %d: %v", q.Trace, err)
 		}
+		a.Input = n.inputOf(q.Trace)
 	}
 	return a
 }

@@ -3,95 +3,90 @@ package consensus
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
-	"time"
+	"math/rand/v2"
+	"slices"
 
-	"carbonledger/state"
 	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// dispute begins to find out who is wrong at a height where a peer's running
-// hash is not ours. Callers hold the agreement's lock.
-func (n *Node) dispute(name string, height uint64) {
-	n.cfg.Logger.Error("consensus: replicas differ", "peer", name, "height", height)
-	if n.agreement.disputed == 0 {
-		n.agreement.disputed = height
-		_, n.agreement.disputedFrom = n.gate.sentBy()
-		n.run(func(ctx context.Context) { n.settle(ctx, height) })
+// judge stops this replica if a majority has signed another history, unless this one may have receipts. It is decided by
+// count, never by office. height is one at which the histories differ.
+func (a *arbiter) judge(ctx context.Context, height uint64) {
+	n, voters := a.n, a.n.voters()
+	against := slices.DeleteFunc(slices.Clone(voters), func(v tx.Validator) bool {
+		return v.Name == n.cfg.Name || !a.book.Opposes(v)
+	})
+	if len(against) <= len(voters)/2 {
+		return
+	}
+	n.handOverAsDiverged(ctx)
+	d, err := n.firstDifference(ctx, height, against[rand.IntN(len(against))].Name) // one of them may lie, or be gone
+	if err != nil {
+		n.cfg.Logger.Debug("consensus: look for the first difference", "error", err)
+		return
+	}
+	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.book.Agreed(v) >= d.Height })
+	// The other voters, and one of these that cheats, could have been a majority for this history.
+	mayHaveReceipts := len(voters)-len(against)+1 > len(voters)/2
+	if !mayHaveReceipts || n.executedAlike(ctx, against, d.Height) > len(voters)/2 {
+		n.diverged(ctx, d)
 	}
 }
 
-// settle asks every voter for its hash at the height until a majority has the
-// same one. It is decided by count, never by office: with the majority this
-// replica goes on, against it it stops.
-func (n *Node) settle(ctx context.Context, height uint64) {
-	for ctx.Err() == nil {
-		own, ok, err := n.hashAt(height)
-		if err != nil && !errors.Is(err, state.ErrClosed) || err == nil && !ok {
-			n.fail(fmt.Errorf("consensus: read the hash of height %d: %w", height, err))
-			return
+// executedAlike counts the validators that executed this replica's block on this replica's state. If their hashes differ
+// all the same, that is a fault of execution, and no fork: their history has the same transactions.
+func (n *Node) executedAlike(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
+	own := n.inputOf(height)
+	for _, a := range poll(ctx, servers(validators), n.asking(ctx, question{Trace: height})) {
+		if a.Input == nil || bytes.Equal(a.Input, own) { // an earlier release does not say
+			count++
 		}
-		var winner []byte
-		var friend string
-		if err == nil { // else a restore is replacing the ledger
-			winner, friend = n.tally(ctx, height)
-		}
-		switch {
-		case winner == nil:
-			// No majority is known: replicate on, acknowledge nothing.
-		case bytes.Equal(winner, own[:]):
-			n.agreement.mu.Lock()
-			n.agreement.disputed = 0
-			for _, p := range n.agreement.peers {
-				if p.differs != 0 {
-					p.refuted = time.Now()
-				}
-			}
-			n.agreement.wake()
-			n.agreement.mu.Unlock()
-			return
-		default:
-			n.diverged(ctx, height, friend)
-			return
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(n.cfg.Timing.Lease / 2):
-		}
+	}
+	return count
+}
+
+// inputOf is a digest of a block and the running hash before it. It is nil if they cannot be read.
+func (n *Node) inputOf(height uint64) []byte {
+	before, _, err := n.hashAt(height - 1)
+	block, found := n.blockAt(height)
+	if err != nil || !found {
+		return nil
+	}
+	digest := sha256.Sum256(append(before[:], block...))
+	return digest[:]
+}
+
+func (n *Node) blockAt(height uint64) ([]byte, bool) {
+	v, err := n.Ledger().View()
+	if err != nil {
+		return nil, false
+	}
+	defer v.Close()
+	record, found, err := v.Block(height)
+	return record.Block, found && err == nil
+}
+
+func (n *Node) handOverAsDiverged(ctx context.Context) {
+	if !n.Leads() {
+		return
+	}
+	if others := n.fasterMajority(ctx, math.MaxInt64, true); others != nil {
+		n.handover.urgent(others, ErrDiverged.Error())
 	}
 }
 
-// tally asks all voters at once and counts their hashes at a height. It returns
-// the majority's as soon as there is one, else nil, and a peer that has it.
-func (n *Node) tally(ctx context.Context, height uint64) (winner []byte, friend string) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	voters, count := servers(n.voters()), map[string]int{}
-	for s, a := range poll(ctx, voters, n.asking(ctx, question{Hash: &height})) {
-		count[string(a.Hash)]++
-		if a.Hash != nil && count[string(a.Hash)] > len(voters)/2 {
-			return a.Hash, string(s.Address)
-		}
-	}
-	return nil, ""
-}
-
-// diverged stops this replica: it is wrong. A leader first stops proposing and
-// acknowledging, and hands over. Then it finds the first transaction that
-// differs and leaves a file that names it.
-func (n *Node) diverged(ctx context.Context, height uint64, friend string) {
+// diverged stops this replica, and leaves a file that names the first transaction that differs.
+func (n *Node) diverged(ctx context.Context, d difference) {
 	n.stopProposing()
-	if n.Leads() {
-		if others := n.fasterMajority(ctx, math.MaxInt64, true); others != nil {
-			n.handover.urgent(others, ErrDiverged.Error())
-		}
-	}
-	d := n.firstDifference(ctx, height, friend)
+	n.handOverAsDiverged(ctx)
+	d.Position, d.Transaction = n.firstTransaction(ctx, d.Height, d.Peer)
 	text := fmt.Sprintf("height %d", d.Height)
 	if d.Transaction != "" {
 		text += ", transaction " + d.Transaction
@@ -105,8 +100,8 @@ func (n *Node) diverged(ctx context.Context, height uint64, friend string) {
 		n.cfg.Logger.Error("consensus: keep the diverged state", "error", err)
 	}
 	n.fail(fmt.Errorf("consensus: %s: %w: first at %s (%s has %s, this node has %s). Its data is kept for inspection "+
-		"(\"carbonledger diverge\" names the record); to rejoin, move its state directory away and start it: it replays its log. If it stops again, its snapshot differs as well: "+
-		"make a new data directory (\"carbonledger init node\")",
+		"(\"carbonledger diverge\" names the record); to rejoin, move its state directory away and start it: it replays its log. "+
+		"If it stops again, its snapshot or log differs as well: keep this directory, and make a new one (\"carbonledger init node\")",
 		n.cfg.Name, ErrDiverged, text, d.Peer, d.Theirs, d.Ours))
 }
 
@@ -122,27 +117,23 @@ type difference struct {
 
 // firstDifference bisects the heights up to one that differs: hashes are
 // chained, so they agree below the first difference and nowhere above.
-func (n *Node) firstDifference(ctx context.Context, height uint64, friend string) difference {
-	low, high := uint64(0), height
-	for low+1 < high {
-		middle := low + (high-low)/2
-		own, theirs, err := n.hashes(ctx, middle, friend)
-		switch {
-		case err != nil:
-			n.cfg.Logger.Error("consensus: look for the first difference", "height", middle, "error", err)
-			low = high - 1
-		case own == theirs:
-			low = middle
-		default:
-			high = middle
+func (n *Node) firstDifference(ctx context.Context, height uint64, friend string) (d difference, err error) {
+	for low, high, probe := uint64(0), height, height; low < high && probe > low; probe = low + (high-low)/2 {
+		own, theirs, err := n.hashes(ctx, probe, friend)
+		if err != nil {
+			return d, err
 		}
+		if own == theirs {
+			low = probe
+			continue
+		}
+		high = probe
+		d = difference{Height: high, Peer: friend, Ours: own.String(), Theirs: theirs.String()}
 	}
-	d := difference{Height: high, Peer: friend, Position: -1}
-	if own, theirs, err := n.hashes(ctx, high, friend); err == nil {
-		d.Ours, d.Theirs = own.String(), theirs.String()
+	if d.Height == 0 {
+		return d, fmt.Errorf("consensus: %s has the same hash at height %d", friend, height)
 	}
-	d.Position, d.Transaction = n.firstTransaction(ctx, high, friend)
-	return d
+	return d, nil
 }
 
 func (n *Node) hashes(ctx context.Context, height uint64, friend string) (own, theirs tx.ID, err error) {
@@ -171,17 +162,9 @@ func (n *Node) firstTransaction(ctx context.Context, height uint64, friend strin
 		if i < len(a.Trace) && own.Transactions[i] == a.Trace[i] {
 			continue
 		}
-		v, err := n.Ledger().View()
-		if err != nil {
-			return i, ""
-		}
-		defer v.Close()
-		record, ok, err := v.Block(height)
-		if err != nil || !ok {
-			return i, ""
-		}
-		block, ok := tx.DecodeBlock(record.Block, height)
-		if !ok {
+		raw, _ := n.blockAt(height)
+		block, ok := tx.DecodeBlock(raw, height)
+		if raw == nil || !ok {
 			return i, ""
 		}
 		// Time-driven work has the first trace entry, and no transaction.
@@ -225,7 +208,11 @@ func (n *Node) writeJSON(name string, v any) error {
 	if err := fs.Rename(path+".tmp", path); err != nil {
 		return err
 	}
-	dir, err := fs.OpenDir(fs.PathDir(path))
+	return n.syncDir(fs.PathDir(path))
+}
+
+func (n *Node) syncDir(path string) error {
+	dir, err := n.cfg.FS.OpenDir(path)
 	if err != nil {
 		return err
 	}

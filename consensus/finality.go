@@ -64,6 +64,9 @@ func (g *gate) final(entry, term uint64) bool {
 	defer cancel()
 	voters, executed, most, during := n.raftVoters(), 0, 0, map[uint64]int{}
 	for _, a := range poll(ctx, voters, n.asking(ctx, question{Entry: entry})) {
+		if self, _ := n.validator(n.cfg.Name); a.Seen != nil && a.Seen.Stored.Executed >= entry && n.signed(self, a.Seen) {
+			return true // this node executed it before a power cut, and must not sign another block in its place
+		}
 		if a.Term != term {
 			continue
 		}

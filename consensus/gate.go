@@ -167,15 +167,27 @@ func (g *gate) stand(ctx context.Context, term uint64, still func() bool) {
 	}
 }
 
+// replay makes Raft hand over the entries that were executed before this start, without waiting for a leader. Their
+// blocks may have receipts, and a leader of another history would never confirm them. It precedes all other messages.
+func (g *gate) replay(ctx context.Context) {
+	own := g.n.memory.mine()
+	if g.n.Ledger().AppliedIndex() >= own.Executed {
+		return
+	}
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
+	commit := &raft.AppendEntriesRequest{RPCHeader: header, Term: own.Term, LeaderCommitIndex: own.Executed}
+	select {
+	case g.passed <- raft.RPC{Command: commit, RespChan: make(chan raft.RPCResponse, 1)}:
+	case <-ctx.Done():
+	}
+}
+
 // refuse notes why a validator is not heard, in the log once a minute. In a conflict the
-// others are asked which history is theirs: with a majority against it this replica stops.
+// others are asked which history is theirs.
 func (g *gate) refuse(from string, why error) {
 	c, conflicts := why.(conflict)
 	if conflicts {
-		a := g.n.agreement
-		a.mu.Lock()
-		g.n.dispute(from, a.own.Height)
-		a.mu.Unlock()
+		g.n.arbiter.doubt(from, g.n.attested().Height)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -194,7 +206,7 @@ func (g *gate) refuse(from string, why error) {
 	}
 }
 
-// parted says how to go on where a leader's history is not the one here; empty if there is
+// parted says that a leader's history is not the one here; empty if there is
 // no such leader.
 func (g *gate) parted() string {
 	g.mu.Lock()
@@ -202,7 +214,7 @@ func (g *gate) parted() string {
 	if g.conflict == nil {
 		return ""
 	}
-	return fmt.Sprintf("; a leader's entry %d conflicts with the local history: if other validators are ready, the local history is wrong: rejoin with a new data directory (\"carbonledger init node\")", g.conflict.entry)
+	return fmt.Sprintf("; a leader's entry %d conflicts with the local history: keep this data directory", g.conflict.entry)
 }
 
 // credit notes who sent the newest entries, before Raft stores them; the function returned

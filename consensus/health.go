@@ -119,7 +119,8 @@ func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []w
 		if r := a.Health; r != nil { // an earlier release sends none
 			r.Validator, r.Warnings = name, r.Warnings[:min(len(r.Warnings), maxPeerWarnings)]
 			r.Warnings = slices.DeleteFunc(r.Warnings, func(w warning.Warning) bool {
-				return len(w.Kind)+len(w.Subject)+len(w.Text)+len(w.Remedy) > maxWarningBytes
+				accuses := w.Kind == warning.KindFork && w.Subject != "" && w.Subject != name // that takes a proof
+				return accuses || len(w.Kind)+len(w.Subject)+len(w.Text)+len(w.Remedy) > maxWarningBytes
 			})
 			reports = append(reports, *r)
 		}
@@ -145,6 +146,7 @@ func (n *Node) healthReport(depth Depth) *warning.Report {
 // warnings are this validator's own, the most urgent first.
 func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
 	all := slices.Concat(warning.Stalled(s.Name, s.Stalled), warning.About(warning.KindSnapshot, s.Name, s.SnapshotProblem), s.concerns)
+	all = append(all, n.arbiter.warnings()...)
 	switch {
 	case s.Removed:
 		all = append(all, warning.About(warning.KindRemoved, s.Name, s.Problem)...)

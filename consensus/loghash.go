@@ -74,9 +74,7 @@ func (n *Node) disputeMismatch(m logMismatch) error {
 	if err := n.writeJSON(overruledFile, m); err != nil {
 		return fmt.Errorf("consensus: write %s: %w", overruledFile, err)
 	}
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	n.dispute(fmt.Sprintf("%.64q", m.Proposer), m.Height)
+	n.arbiter.doubt(fmt.Sprintf("%.64q", m.Proposer), m.Height)
 	return nil
 }
 

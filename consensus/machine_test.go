@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/consensus/internal/dispute"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -129,6 +130,7 @@ func newMachine(fs vfs.FS) (*machine, error) {
 	c.Now, c.OnValidators = time.Now, func(_, _ []tx.Validator) {}
 	n := &Node{cfg: c, agreement: newAgreement(), done: make(chan struct{}),
 		memory: &memory{known: map[raft.ServerID]tx.Attestation{}}, reporting: map[string]context.CancelFunc{}}
+	n.arbiter = newArbiter(n, dispute.Saved{})
 	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	if n.stores, err = openStores(&n.cfg, n.fail); err != nil {

@@ -25,6 +25,7 @@ type Node struct {
 	pool      *pool
 	memory    *memory
 	agreement *agreement
+	arbiter   *arbiter
 	gate      *gate
 	pace      *pace
 	handover  *handover
@@ -156,6 +157,7 @@ func Start(cfg Config) (*Node, error) {
 	if n.memory, err = newMemory(cfg.Log); err != nil {
 		return nil, err
 	}
+	n.arbiter = newArbiter(n, n.memory.disputes())
 	if n.stores, err = openStores(&n.cfg, n.fail); err != nil {
 		return nil, err
 	}
@@ -168,6 +170,7 @@ func Start(cfg Config) (*Node, error) {
 	if n.reloadValidators(); n.validators.Load() == nil { // the store is damaged just there
 		return nil, errors.Join(n.Err(), n.end(), n.stores.close())
 	}
+	n.memory.disputes = n.arbiter.book.Save
 	if r := cfg.Refounding; r != nil && n.Ledger().Head().Height <= r.Kept.Height {
 		n.setIntroduced(r.Validators)
 	}
@@ -186,6 +189,7 @@ func Start(cfg Config) (*Node, error) {
 		return nil, errors.Join(err, n.end(), n.stores.close())
 	}
 	n.advanced()
+	n.run(n.arbiter.run)
 	n.run(n.takePart)
 	return n, nil
 }
@@ -288,6 +292,7 @@ func (n *Node) takePart(ctx context.Context) {
 	}
 	r.RegisterObserver(raft.NewObserver(nil, false, n.leaderChanges.observe))
 	n.raft = r
+	n.gate.replay(ctx)
 	close(n.started)
 	n.transport.prepareStreams()
 	n.run(n.followOffice)

@@ -1,22 +1,17 @@
 package consensus
 
 import (
-	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net"
 	"slices"
 	"sync"
 	"time"
 
 	"carbonledger/tx"
 )
-
-// maxReportBytes bounds what a peer can make this node read for one report.
-const maxReportBytes = 16 << 10
 
 const (
 	// keptReports of a peer wait for this replica to reach their heights.
@@ -38,8 +33,11 @@ type peer struct {
 	// said is its last report, known the rules that its program knows.
 	said  tx.Attestation
 	known tx.KnownVersion
-	// agreed is the greatest height at which its running hash is ours.
-	agreed uint64
+	// key has signed said.
+	key []byte
+	// matched is the greatest height at which its running hash is ours. agreed follows it unless the peer is in a dispute.
+	matched, agreed uint64
+	disputed        bool
 	// differs is a height at which it is not; 0 while none is known.
 	differs uint64
 	// backlog is the height here when it last came back: it has caught up once it has executed that.
@@ -50,8 +48,6 @@ type peer struct {
 	returned chan struct{}
 	// refuses: it does not admit this node.
 	refuses bool
-	// refuted is when a majority last decided against it.
-	refuted time.Time
 }
 
 // agreement counts which validators executed what.
@@ -62,11 +58,6 @@ type agreement struct {
 	peers        map[string]*peer
 	attestations map[string][]tx.Attestation
 	own          tx.Attestation
-	// disputed is a height at which replicas differ and no majority is known
-	// yet: nothing is acknowledged meanwhile.
-	disputed uint64
-	// disputedFrom sent the newest block when that began; empty where this node led.
-	disputedFrom string
 	// leaders are the names by which validators follow different leaders, since when.
 	leaders string
 	since   time.Time
@@ -117,8 +108,7 @@ func (a *agreement) keep(at tx.Attestation) {
 	a.attestations[at.Validator] = append(all[max(0, len(all)-keptAttestations+1):], at)
 }
 
-// advanced signs this replica's new head and compares it with what the others
-// reported.
+// advanced attests this replica's new head, and wakes those who wait for agreement.
 func (n *Node) advanced() {
 	if err := n.attest(); err != nil {
 		if !errors.Is(err, tx.ErrSigner) { // upkeep tries a signer again
@@ -126,16 +116,13 @@ func (n *Node) advanced() {
 		}
 		return
 	}
-	a := n.agreement
-	a.mu.Lock()
-	for name, p := range a.peers {
-		n.compare(name, p)
-	}
-	a.wake()
-	a.mu.Unlock()
+	n.agreement.mu.Lock()
+	defer n.agreement.mu.Unlock()
+	n.agreement.wake()
 }
 
-// attest signs this replica's head and what it has stored, where either is new.
+// attest signs this replica's head and what it has stored, where either is new. It compares a new head with the peers'
+// reports before anybody sees it.
 func (n *Node) attest() error {
 	n.attesting.Lock() // so that no older head takes the place of a newer one
 	defer n.attesting.Unlock()
@@ -161,6 +148,10 @@ func (n *Node) attest() error {
 	}
 	a.own = own
 	a.keep(own)
+	n.arbiter.book.Advance(own, n.cfg.Key.Public().Key)
+	for name, p := range a.peers {
+		n.compare(name, p)
+	}
 	return nil
 }
 
@@ -185,22 +176,33 @@ func (n *Node) compare(name string, p *peer) {
 	for len(p.waiting) > 0 && p.waiting[0].Height <= n.agreement.own.Height {
 		r := p.waiting[0]
 		p.waiting = p.waiting[1:]
-		hash, ok, err := n.hashAt(r.Height)
-		switch {
-		case err != nil || !ok:
-			continue
-		case bytes.Equal(hash[:], r.Hash):
-			if p.agreed = max(p.agreed, r.Height); p.differs != 0 {
-				// It was restored from a snapshot of the majority.
+		switch ours, known := n.arbiter.book.Observe(r, p.key); {
+		case ours:
+			p.matched = max(p.matched, r.Height)
+			if r.Height >= p.differs { // it was repaired
 				p.differs = 0
 			}
-		case p.differs == 0:
+		case known && p.differs == 0:
 			p.differs = r.Height
-			// Who has no vote decides nothing, and who was wrong holds up nobody again.
-			if v, ok := n.validator(name); ok && v.Voter && time.Since(p.refuted) > distrust {
-				n.dispute(name, r.Height)
-			}
+			n.cfg.Logger.Error("consensus: replicas differ", "peer", name, "height", r.Height)
 		}
+	}
+	if !p.disputed {
+		p.agreed = max(p.agreed, p.matched)
+	}
+}
+
+// await queues a report until this replica has reached its height. The lowest are kept as well as the highest, because
+// a replica that is far behind reaches them first.
+func (p *peer) await(a tx.Attestation) {
+	at, found := slices.BinarySearchFunc(p.waiting, a, func(x, y tx.Attestation) int {
+		return cmp.Or(cmp.Compare(x.Height, y.Height), bytes.Compare(x.Hash, y.Hash))
+	})
+	if !found {
+		p.waiting = slices.Insert(p.waiting, at, a)
+	}
+	if len(p.waiting) > keptReports {
+		p.waiting = slices.Delete(p.waiting, keptReports/2, keptReports/2+1)
 	}
 }
 
@@ -242,17 +244,17 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 		p.kept = n.clock.originOf(time.UnixMilli(r.NetworkTime))
 	}
 	p.sync, p.leader, p.said = time.Duration(r.Sync), r.Leader, r.Attestation
-	if last := len(p.waiting); r.Attestation.Height < p.height || last > 0 && p.waiting[last-1].Height >= r.Attestation.Height {
+	p.key = v.NodeKey
+	repeated := r.Attestation.Height == last.Height && bytes.Equal(r.Attestation.Hash, last.Hash)
+	if repeated && r.Disputed == p.disputed && (p.matched >= last.Height || p.differs != 0) {
 		return
 	}
-	if r.Attestation.Height == p.height && (p.agreed == p.height || p.differs != 0) {
-		return
-	}
+	p.disputed = r.Disputed
 	if r.Attestation.Height > p.height {
 		n.refusals.overcome(from)
 	}
-	p.height = r.Attestation.Height
-	p.waiting = append(p.waiting[max(0, len(p.waiting)-keptReports+1):], r.Attestation)
+	p.height = max(p.height, r.Attestation.Height)
+	p.await(r.Attestation)
 	a.keep(r.Attestation)
 	n.compare(from, p)
 	a.wake()
@@ -263,7 +265,7 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 // 0 while replicas are in dispute. Callers hold the lock.
 func (n *Node) agreedHeight() uint64 {
 	a := n.agreement
-	if a.disputed != 0 {
+	if n.arbiter.holds() {
 		return 0
 	}
 	var heights []uint64
@@ -289,7 +291,7 @@ func (n *Node) agreedHeight() uint64 {
 func (n *Node) AgreedHeight() (uint64, bool) {
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
-	return n.agreedHeight(), n.agreement.disputed == 0
+	return n.agreedHeight(), !n.arbiter.holds()
 }
 
 // waitAgreed waits until a majority executed the height alike, at as many sites as the
@@ -313,149 +315,6 @@ func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
 			return n.Err()
 		case <-changed:
 		}
-	}
-}
-
-// reportTo keeps one peer informed: at once when the head moved, else four
-// times a lease.
-func (n *Node) reportTo(ctx context.Context, name string) {
-	for ctx.Err() == nil {
-		if !n.signerDown() {
-			conn, err := n.dial(ctx, name, reportStream)
-			n.agreement.mu.Lock()
-			n.agreement.peer(name).refuses = notAdmitted(err)
-			n.agreement.mu.Unlock()
-			if err == nil {
-				n.reportOver(ctx, conn)
-				conn.Close()
-			}
-		}
-		n.agreement.awaitReturn(ctx, name, n.cfg.Timing.Lease/4)
-	}
-}
-
-// awaitReturn pauses before another attempt to reach a peer, but not beyond the moment at which that peer connects.
-func (a *agreement) awaitReturn(ctx context.Context, name string, limit time.Duration) {
-	a.mu.Lock()
-	p := a.peer(name)
-	if p.returned == nil {
-		p.returned = make(chan struct{})
-	}
-	returned := p.returned
-	a.mu.Unlock()
-	select {
-	case <-ctx.Done():
-	case <-returned:
-	case <-time.After(limit):
-	}
-}
-
-func (n *Node) dial(ctx context.Context, to, name string) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.Timing.Lease)
-	defer cancel()
-	return n.cfg.Network.Dial(ctx, to, name)
-}
-
-func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
-	stop := context.AfterFunc(ctx, func() { conn.Close() })
-	defer stop()
-	// Nothing comes back but the end: a peer that stood still for long hangs up, and a
-	// write does not notice until the peer's window is full, a minute later.
-	n.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
-	to, every := bufio.NewWriter(conn), n.cfg.Timing.Lease/4
-	tick := time.NewTimer(every)
-	defer tick.Stop()
-	for moved := true; ; {
-		if !moved {
-			// All peers are due at the same moments: to wake up costs more than a report.
-			now := time.Now()
-			tick.Reset(every - now.Sub(now.Truncate(every)))
-			// What is stored may be more than the last head says.
-			if err := n.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
-				n.fail(err)
-				return
-			}
-		}
-		if n.signerDown() {
-			return
-		}
-		own := n.attested()
-		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))
-		report := tx.PeerReport{
-			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.unfitToLead(),
-			Sync: int64(n.syncs.usual()), Leader: n.leader(), Known: n.knows,
-		}
-		if now, state := n.clock.read(); state == clockKept {
-			report.NetworkTime = now.UnixMilli()
-		}
-		raw, err := report.Marshal()
-		if err != nil {
-			panic(fmt.Sprintf("consensus: encode a report: %v", err))
-		}
-		if writeList(to, [][]byte{raw}); to.Flush() != nil {
-			return
-		}
-		if moved = n.waitOwnMove(ctx, own.Height, tick.C); ctx.Err() != nil {
-			return
-		}
-	}
-}
-
-// waitOwnMove returns when this replica is above the height, which is true, or when
-// the tick is due or ctx ends.
-func (n *Node) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.Time) bool {
-	for {
-		n.agreement.mu.Lock()
-		moved, changed := n.agreement.own.Height > height, n.agreement.moved
-		n.agreement.mu.Unlock()
-		if moved {
-			return true
-		}
-		select {
-		case <-ctx.Done():
-			return false
-		case <-tick:
-			return false
-		case <-changed:
-		}
-	}
-}
-
-func (n *Node) hearReports(conn net.Conn) {
-	defer conn.Close()
-	limited := &io.LimitedReader{R: conn}
-	from, name := bufio.NewReader(limited), conn.RemoteAddr().String()
-	next := func() bool {
-		limited.N = maxReportBytes
-		_ = conn.SetReadDeadline(time.Now().Add(8 * n.cfg.Timing.Lease))
-		var r tx.PeerReport
-		if list, err := readList(from); err != nil || len(list) != 1 || r.Unmarshal(list[0]) != nil {
-			return false
-		}
-		n.receiveReport(name, r)
-		return true
-	}
-	if !next() {
-		return
-	}
-	n.agreement.addStreams(name, 1)
-	defer n.agreement.addStreams(name, -1)
-	defer n.verifyDeferred()
-	if n.running() != nil {
-		n.transport.prepareStreams()
-	}
-	for next() {
-	}
-}
-
-func (a *agreement) addStreams(name string, delta int) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	p := a.peer(name)
-	p.streams += delta
-	if delta > 0 && p.returned != nil {
-		close(p.returned)
-		p.returned = nil
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"carbonledger/consensus/internal/dispute"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -31,6 +32,8 @@ type memory struct {
 	log Log
 	// saving keeps the writes of the saved state in order.
 	saving chan struct{}
+	// disputes is saved with the rest. It returns what was read until the arbiter replaces it.
+	disputes func() dispute.Saved
 
 	mu    sync.Mutex
 	known map[raft.ServerID]tx.Attestation
@@ -59,8 +62,9 @@ var memoryKey = []byte("carbonledger/seen")
 type saved struct {
 	Known map[raft.ServerID]tx.Attestation `json:"known"`
 	// Executed is the newest entry that this node had executed.
-	Executed uint64   `json:"executed"`
-	Ends     termEnds `json:"term_ends,omitempty"`
+	Executed uint64        `json:"executed"`
+	Ends     termEnds      `json:"term_ends,omitempty"`
+	Disputes dispute.Saved `json:"disputes,omitzero"`
 }
 
 // newMemory reads what was seen before, and counts this start.
@@ -77,6 +81,7 @@ func newMemory(log Log) (*memory, error) {
 		}
 	}
 	m.known, m.own.Executed, m.ends = s.Known, s.Executed, s.Ends
+	m.disputes = func() dispute.Saved { return s.Disputes }
 	if m.own.Start, err = countBoot(log); err != nil {
 		return nil, err
 	}
@@ -175,12 +180,13 @@ func (m *memory) save() error { return m.saveBy(m.log.Set, false) }
 func (m *memory) saveBy(set func(key, value []byte) error, evenIfUnchanged bool) error {
 	m.saving <- struct{}{}
 	defer func() { <-m.saving }()
+	disputes := m.disputes()
 	m.mu.Lock()
 	if !m.dirty && !evenIfUnchanged {
 		m.mu.Unlock()
 		return nil
 	}
-	b, err := json.Marshal(saved{m.known, m.own.Executed, m.ends})
+	b, err := json.Marshal(saved{m.known, m.own.Executed, m.ends, disputes})
 	m.dirty = false
 	m.mu.Unlock()
 	if err == nil {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"time"
 
+	"carbonledger/state"
 	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -209,10 +210,16 @@ func (n *Node) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line 
 // and restore what it has stored at each start, whole or not. Once the file is given out
 // the state is made of it and checked; a crash before leaves what the next start sweeps.
 func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.Reader) (file io.ReadCloser, err error) {
+	if err := n.awaitReplay(); err != nil {
+		return nil, err
+	}
 	line, head, err := n.vouchedFor(m, content)
 	held := errors.Is(err, errSnapshotHeld)
 	if err != nil && !held {
 		return nil, err
+	}
+	if sender, _ := n.validator(from); !held && n.arbiter.book.Opposes(sender) {
+		return nil, errOtherHistory
 	}
 	// It is stored here, made a state of, and stored by Raft: the one that is stored already needs no room.
 	if stored, _, _ := n.cfg.Snapshots.Newest(); n.cfg.FreeDisk != nil && (!held || m.Size != stored) {
@@ -244,7 +251,7 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 		err = fmt.Errorf("the transfer ended after %d of %d bytes", size, m.Size)
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
-		err = s.prepare(name, head)
+		err = s.prepare(name, head, func(l *state.Ledger) error { return n.continuedBy(l, from) })
 	}
 	if err == nil {
 		f, err = s.fs.Open(name)
@@ -253,6 +260,31 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 		return nil, errors.Join(err, s.fs.Remove(name))
 	}
 	return &arrived{f, func() error { defer end(); return s.fs.Remove(name) }}, nil
+}
+
+// awaitReplay returns once the ledger has every block that was executed before this start, and that the log still has.
+func (n *Node) awaitReplay() error {
+	for n.ctx.Err() == nil {
+		last, err := n.lastBlock(min(n.memory.mine().Executed, n.raft.LastIndex()))
+		if err != nil || last <= n.Ledger().AppliedIndex() || !n.Ledger().IndexKnown() {
+			return nil // a snapshot also replaces a log that cannot be read
+		}
+		pause(n.ctx, n.cfg.Timing.Lease/16)
+	}
+	return ErrStopping
+}
+
+var errOtherHistory = errors.New("the snapshot conflicts with the local history")
+
+// continuedBy refuses a snapshot's state unless it has this replica's head, whose blocks may have receipts.
+func (n *Node) continuedBy(snapshot *state.Ledger, from string) error {
+	head := n.Ledger().Head()
+	hash, known, err := snapshot.HashAt(head.Height)
+	if err != nil || !known || bytes.Equal(hash[:], head.Hash) {
+		return err
+	}
+	n.arbiter.doubt(from, head.Height)
+	return errOtherHistory
 }
 
 // arrived is a snapshot's file, which is gone once it is closed.

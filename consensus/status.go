@@ -49,6 +49,8 @@ type Status struct {
 	SnapshotProblem string
 	// Removed: this validator was one of the network, and is not any more.
 	Removed bool
+	// DoubleSigners are the validators against which this node holds a proof that they signed two histories.
+	DoubleSigners []string
 
 	members []quorum.Member
 	// concerns do not keep this node from serving.
@@ -90,6 +92,7 @@ func (n *Node) status(peers surveyResult) Status {
 		}
 	}
 	s.Clock, s.SnapshotProblem = n.clockStatus(), n.snapshotProblem()
+	s.DoubleSigners = n.arbiter.doubleSigners()
 	if !n.signerDown() { // which has its own text and alert
 		s.Stalled = n.stallCause()
 	}
@@ -192,15 +195,15 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 		}
 	}
 	_, listed := n.validator(n.cfg.Name)
-	switch full := n.diskFull(); {
+	switch fork, full := n.arbiter.problem(), n.diskFull(); {
+	case fork != "":
+		return fork
 	case alive <= len(voters)/2 && !listed:
 		return fmt.Sprintf("is not on the ledger's list of height %d: it is not admitted yet, or has not caught up", n.agreement.own.Height)
 	case alive <= len(voters)/2:
 		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(n.whoLeads(), n.needsIntroduction()))
 	case s.Leader == "":
 		return "no leader is known" + n.gate.parted() + n.whoLeads()
-	case n.agreement.disputed != 0:
-		return fmt.Sprintf("fork: replicas differ at height %d and no majority is known%s", n.agreement.disputed, n.whoDiffers())
 	case full != nil:
 		return full.Error()
 	case s.Role == raft.Follower.String() && time.Since(n.raft.LastContact()) > 2*n.cfg.Timing.Lease:
@@ -212,7 +215,7 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 	if lacks := n.secondSite(); lacks != nil {
 		return lacks.Error()
 	}
-	// After a start the newest entries are executed again, once a leader says that they count.
+	// After a start the newest entries are executed again.
 	if at, was := n.Ledger().AppliedIndex(), n.memory.mine().Executed; at < was {
 		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, n.needsIntroduction())
 	}
@@ -333,20 +336,6 @@ func (n *Node) watchLeaders() {
 	if a.leaders = strings.Join(all, "; "); was == "" {
 		a.since = time.Now()
 	}
-}
-
-// whoDiffers names the validators that signed another hash, and who sent the blocks here:
-// a leader that tells two histories is named by all. Callers hold the agreement's lock.
-func (n *Node) whoDiffers() (text string) {
-	if from := n.agreement.disputedFrom; from != "" {
-		text = "; the newest blocks here came from " + from
-	}
-	for _, v := range n.Validators() {
-		if p := n.agreement.peer(v.Name); p.differs != 0 {
-			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differs)
-		}
-	}
-	return text
 }
 
 // leader is the name of the leader as Raft knows it, empty while none is.

@@ -301,7 +301,7 @@ type ready struct {
 
 // prepare makes a state of a snapshot's file before Raft stores it: the newest stored one
 // is what the next start restores, so that it must be whole.
-func (s *stores) prepare(file string, head snapshotHead) error {
+func (s *stores) prepare(file string, head snapshotHead, accept func(*state.Ledger) error) error {
 	s.preparing.Lock()
 	defer s.preparing.Unlock()
 	s.takeReady(snapshotHead{}) // of one that Raft did not take
@@ -316,6 +316,9 @@ func (s *stores) prepare(file string, head snapshotHead) error {
 	l, err := s.unpack(head, f)
 	if err != nil {
 		return err
+	}
+	if err := accept(l); err != nil {
+		return errors.Join(err, l.Close())
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -110,7 +110,7 @@ func (c statusCollector) Describe(to chan<- *prometheus.Desc) {
 		descLeader, descServing, descTerm, descHeight, descIndex, descLag, descReach, descAgrees, descSites, descPool,
 		descLog, descLogDisk, descState, descSnap, descSnapAt, descDisk, descBuild, descMember,
 		descSize, descPublished, descTrouble, descFrom, descArchive, descRepaired, descDiffering, descDrill, descOverdue,
-		descWarnings, descClockOffset, descLedgerLag,
+		descWarnings, descDoubleSigner, descClockOffset, descLedgerLag,
 	} {
 		to <- d
 	}

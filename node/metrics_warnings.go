@@ -13,6 +13,9 @@ var (
 	descWarnings = prometheus.NewDesc("carbonledger_warnings",
 		"Warnings by or about this validator, by kind and by severity: warning or critical. The status has their texts.",
 		[]string{"kind", "severity"}, nil)
+	descDoubleSigner = prometheus.NewDesc("carbonledger_double_signer",
+		"1 for each validator against which this node holds a proof that it signed two histories.",
+		[]string{"validator"}, nil)
 	descClockOffset = prometheus.NewDesc("carbonledger_clock_offset_seconds",
 		"This machine's clock minus network time; 0 on a script clock.", nil, nil)
 	descLedgerLag = prometheus.NewDesc("carbonledger_ledger_lag_seconds",
@@ -25,6 +28,9 @@ var (
 func collectWarnings(out gauges, s *consensus.Health) {
 	out.set(descClockOffset, s.Clock.Offset.Seconds())
 	out.set(descLedgerLag, s.Clock.LedgerLag.Seconds())
+	for _, name := range s.DoubleSigners {
+		out.set(descDoubleSigner, 1, name)
+	}
 	counts := map[warning.Warning]float64{}
 	for _, kind := range warning.Kinds() {
 		counts[warning.Warning{Kind: kind}], counts[warning.Warning{Kind: kind, Critical: true}] = 0, 0

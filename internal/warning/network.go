@@ -14,7 +14,7 @@ type Report struct {
 }
 
 // Merge lists each condition once, the most urgent first. While any validator is ready, one that is not may be out of
-// date, and counts only for what it says about itself.
+// date, and counts only for what it says about itself and about a fork.
 func Merge(reports []Report) (merged []Warning) {
 	ready := map[string]bool{}
 	for _, r := range reports {
@@ -26,7 +26,7 @@ func Merge(reports []Report) (merged []Warning) {
 	for _, r := range reports {
 		for _, w := range r.Warnings {
 			switch {
-			case !r.Ready && len(ready) > 0 && w.Subject != r.Validator:
+			case !r.Ready && len(ready) > 0 && w.Subject != r.Validator && w.Kind != KindFork:
 			case w.Kind == KindUnreachable && ready[w.Subject]:
 				all = append(all, About(KindLink, r.Validator, "cannot reach "+w.Subject+", which is ready")...)
 			default:
@@ -59,8 +59,10 @@ func Weigh(members []quorum.Member, all []Warning) []quorum.Member {
 		switch w.Kind {
 		case KindUnreachable:
 			members[i].Up = false
-		case KindNotReady, KindRemoved, KindLog, KindFork, KindIgnored:
+		case KindNotReady, KindRemoved, KindLog, KindIgnored:
 			members[i].Behind = true
+		case KindFork:
+			members[i].Behind = members[i].Behind || !w.Advisory
 		case KindLogKey:
 			members[i].CannotLead = true
 		case KindLink:

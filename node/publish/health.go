@@ -69,6 +69,7 @@ func (p *Publisher) Warnings(voter bool) []warning.Warning {
 	s, name := p.Status(), p.c.Name
 	_, known := p.signer.shown()
 	hasKey, leads := p.c.originSigner() != nil, p.c.Leads()
+	_, undisputed := p.c.Agreed()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var all []warning.Warning
@@ -84,8 +85,10 @@ func (p *Publisher) Warnings(voter bool) []warning.Warning {
 		all[i].Advisory = !voter
 	}
 	all = append(all, warning.Storage(name, s.Repaired, s.Compared.Differing, s.ArchiveProblem)...)
-	if p.fork {
+	if p.fork && undisputed {
 		all = append(all, warning.About(warning.KindFork, name, p.problem)...)
+	} else if p.fork { // consensus reports the fork, and names only the validator that caused it
+		all = append(all, warning.About(warning.KindLog, name, p.problem)...)
 	}
 	if !leads {
 		return all

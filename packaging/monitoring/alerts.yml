@@ -245,6 +245,14 @@ groups:
           description: "{{ $labels.job }} has forked."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerforked"
 
+      - alert: CarbonledgerDoubleSigning
+        expr: max by (job, validator) (carbonledger_double_signer) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: A validator has signed two histories.
+          description: "{{ $labels.validator }} of {{ $labels.job }} has signed two different hashes for one height."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdoublesigning"
+
       - alert: CarbonledgerCheckpointStale
         expr: |
           time() - max by (job) (carbonledger_checkpoint_timestamp_seconds) > 300

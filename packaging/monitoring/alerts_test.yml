@@ -323,6 +323,8 @@ tests:
         values: 1 0
       - series: 'carbonledger_refounding_conflict{job="carbonledger", instance="shanghai-1"}'
         values: 0 1
+      - series: 'carbonledger_double_signer{job="carbonledger", instance="shanghai-1", validator="wuhan-2"}'
+        values: _ 1
     promql_expr_test:
       - expr: *fired
         eval_time: 0m
@@ -333,6 +335,7 @@ tests:
           - {labels: '{alertname="CarbonledgerConservationBroken"}', value: 1}
           - {labels: '{alertname="CarbonledgerReplicasDiffer"}', value: 1}
           - {labels: '{alertname="CarbonledgerForked"}', value: 1}
+          - {labels: '{alertname="CarbonledgerDoubleSigning", validator="wuhan-2"}', value: 1}
 
   - name: state roots differ
     interval: 1m

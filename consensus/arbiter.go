@@ -1,0 +1,212 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"carbonledger/consensus/internal/dispute"
+	"carbonledger/tx"
+	"carbonledger/tx/limited"
+)
+
+// arbiter connects the book of disputes to the network and the disk. It exchanges testimony with the peers, keeps the
+// evidence (evidence.go), and stops a replica that is wrong by itself (divergence.go). Package dispute has the rules and
+// the safety argument.
+type arbiter struct {
+	n    *Node
+	book *dispute.Book
+	// nudged holds one signal that there is something to do before the next tick.
+	nudged chan struct{}
+	// exchanges overlap, so that one that hangs on a broken link does not delay the next.
+	exchanges limited.Turns
+	judging   atomic.Bool
+	// kept summarizes the verdict and the proofs at their last save.
+	kept string
+
+	mu sync.Mutex
+	// told names the proofs that each peer has been shown since it connected.
+	told map[string][]string
+	// source sent the newest block when the dispute began; it is empty if this node led.
+	source string
+}
+
+func newArbiter(n *Node, saved dispute.Saved) *arbiter {
+	a := &arbiter{n: n, nudged: make(chan struct{}, 1), told: map[string][]string{}}
+	a.exchanges.Most = 3
+	a.book = dispute.Open(dispute.Replica{
+		Domain: n.cfg.Founding.Hash, HashAt: n.hashAt, Validator: n.validator, Voters: n.voters,
+		Recoveries: a.recoveries, Changed: func() { nudge(a.nudged) },
+	}, saved)
+	return a
+}
+
+// holds reports whether receipts are held back.
+func (a *arbiter) holds() bool { return a.book.Verdict().Height != 0 }
+
+// doubt holds receipts after a conflict with a peer, until a majority has signed this history at the height.
+func (a *arbiter) doubt(peer string, height uint64) {
+	a.n.cfg.Logger.Error("consensus: replicas differ", "peer", peer, "height", height)
+	a.book.Doubt(height)
+}
+
+// connected repeats at once what a peer may have missed.
+func (a *arbiter) connected(peer string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	delete(a.told, peer)
+	nudge(a.nudged)
+}
+
+func (a *arbiter) run(ctx context.Context) {
+	n := a.n
+	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
+	defer tick.Stop()
+	for held := a.holds(); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-n.done:
+			return
+		case <-a.nudged:
+		case <-tick.C:
+			a.book.Expire(n.cfg.Timing.Lease)
+		}
+		verdict := a.book.Verdict()
+		if held != (verdict.Height != 0) {
+			held = !held
+			a.turned()
+		}
+		a.startExchanges(held)
+		if held && !a.judging.Swap(true) {
+			n.run(func(ctx context.Context) {
+				defer a.judging.Store(false)
+				a.judge(ctx, verdict.Height)
+			})
+		}
+		if err := a.keep(verdict); err != nil {
+			n.fail(err)
+		}
+	}
+}
+
+// turned is called when a dispute has begun or ended.
+func (a *arbiter) turned() {
+	_, source := a.n.gate.sentBy()
+	a.mu.Lock()
+	a.source = source
+	a.mu.Unlock()
+	a.n.agreement.mu.Lock()
+	defer a.n.agreement.mu.Unlock()
+	a.n.agreement.wake()
+}
+
+// startExchanges addresses every peer during a dispute, and otherwise opponents and those that lack a proof.
+func (a *arbiter) startExchanges(held bool) {
+	n := a.n
+	proofs := fileNames(a.book.Proofs())
+	for _, v := range n.Validators() {
+		a.mu.Lock()
+		untold := len(proofs) > 0 && !slices.Equal(a.told[v.Name], proofs)
+		a.mu.Unlock()
+		due := held || (untold || a.book.Opposes(v)) && n.agreement.silence(v.Name) < 2*n.cfg.Timing.Lease
+		if !due || v.Name == n.cfg.Name {
+			continue
+		}
+		if end, ok := a.exchanges.Take(v.Name); ok {
+			n.run(func(ctx context.Context) {
+				defer end()
+				a.exchange(ctx, v)
+			})
+		}
+	}
+}
+
+func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
+	ctx, cancel := context.WithTimeout(ctx, a.n.cfg.Timing.Lease)
+	defer cancel()
+	a.n.verifyDeferred()
+	t, height := a.book.Question(with)
+	t.Ours = append(t.Ours, a.sign(height)...)
+	var reply answer
+	if a.n.ask(ctx, with.Name, question{Testimony: &t}, &reply) != nil {
+		return
+	}
+	a.book.Hear(with.Name, reply.Testimony) // an earlier release has none
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.told[with.Name] = fileNames(t.Proofs)
+}
+
+// answer is the other side of an exchange.
+func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
+	a.n.verifyDeferred()
+	a.book.Hear(from, t)
+	reply := a.book.Answer()
+	reply.Ours = append(reply.Ours, a.sign(t.Sign)...)
+	return reply
+}
+
+// sign attests a block of this replica's history, or its head if that is lower. It returns nothing if it cannot.
+func (a *arbiter) sign(height uint64) []tx.Attestation {
+	n := a.n
+	height = min(height, n.attested().Height)
+	hash, known, err := n.hashAt(height)
+	if height == 0 || !known || err != nil {
+		return nil
+	}
+	own := tx.Attestation{Validator: n.cfg.Name, Height: height, Hash: hash[:], Stored: n.memory.mine()}
+	if own.Signature, err = n.cfg.Key.Sign(tx.AttestMessage(n.cfg.Founding.Hash, &own)); err != nil {
+		return nil
+	}
+	return []tx.Attestation{own}
+}
+
+// recoveries are those in the ledger, and the one that this replica may not have reached yet.
+func (a *arbiter) recoveries() (all []tx.Refound, err error) {
+	v, err := a.n.Ledger().LogView()
+	if err != nil {
+		return nil, err
+	}
+	recorded, err := v.Refoundings()
+	for _, r := range recorded {
+		all = append(all, r.Refound)
+	}
+	if r := a.n.cfg.Refounding; r != nil {
+		all = append(all, *r)
+	}
+	return all, errors.Join(err, v.Close())
+}
+
+// problem describes the dispute that holds receipts; it is empty if there is none. Callers hold the agreement's lock.
+func (a *arbiter) problem() string {
+	height := a.book.Verdict().Height
+	if height == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("fork: replicas differ at height %d and no majority is known", height)
+	a.mu.Lock()
+	if a.source != "" {
+		text += "; the newest blocks here came from " + a.source
+	}
+	a.mu.Unlock()
+	undisputed := 0
+	for _, v := range a.n.Validators() {
+		p := a.n.agreement.peer(v.Name)
+		if p.differs != 0 {
+			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differs)
+		}
+		if v.Voter && a.n.fresh(p) && !p.disputed {
+			undisputed++
+		}
+	}
+	text += "; keep this data directory, because its blocks may have receipts"
+	if undisputed > len(a.n.voters())/2 {
+		text += `; if the majority goes on without this validator, a new one ("carbonledger init node") can join it`
+	}
+	return text
+}

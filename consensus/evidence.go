@@ -1,0 +1,89 @@
+package consensus
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"carbonledger/consensus/internal/dispute"
+	"carbonledger/internal/doublesign"
+	"carbonledger/internal/warning"
+)
+
+// evidenceDir is beside the state directory. It has a file for each proof of double signing.
+const evidenceDir = "evidence"
+
+func fileNames(proofs []doublesign.Proof) (names []string) {
+	for _, p := range proofs {
+		names = append(names, p.FileName())
+	}
+	return names
+}
+
+// keep stores a new verdict or proof at once. The rest of the book is saved with the node's memory, once a second.
+func (a *arbiter) keep(verdict dispute.Verdict) error {
+	filed := false
+	for _, p := range a.book.Proofs() {
+		wrote, err := a.file(p, verdict.Height != 0)
+		if err != nil {
+			return fmt.Errorf("consensus: keep the proof that %s signed two histories: %w", p.Validator(), err)
+		}
+		filed = filed || wrote
+	}
+	summary := fmt.Sprint(verdict.Height != 0, verdict.Excluded, fileNames(a.book.Proofs()))
+	if summary == a.kept && !filed {
+		return nil
+	}
+	a.kept = summary
+	return a.n.memory.saveBy(a.n.cfg.Log.Set, true)
+}
+
+// file writes a proof's file if that is missing. An operator who moves it away outside a dispute dismisses the proof.
+func (a *arbiter) file(p doublesign.Proof, held bool) (wrote bool, err error) {
+	n := a.n
+	name := n.cfg.FS.PathJoin(evidenceDir, p.FileName())
+	if a.book.Filed(p.Validator()) {
+		if _, err := n.cfg.FS.Stat(n.besideState(name)); !errors.Is(err, fs.ErrNotExist) {
+			return false, nil
+		}
+		if !held {
+			n.cfg.Logger.Warn("consensus: a proof of double signing was dismissed", "validator", p.Validator())
+			a.book.Dismiss(p)
+			return false, nil
+		}
+	}
+	n.cfg.Logger.Error("consensus: a validator has signed two histories",
+		"validator", p.Validator(), "height", p.Height(), "proof", n.besideState(name))
+	if err := n.cfg.FS.MkdirAll(n.besideState(evidenceDir), 0o700); err != nil {
+		return false, err
+	}
+	if err := errors.Join(n.syncDir(n.besideState("")), n.writeJSON(name, p)); err != nil {
+		return false, err
+	}
+	a.book.SetFiled(p)
+	return true, nil
+}
+
+// doubleSigners are the validators against which this node holds a proof.
+func (a *arbiter) doubleSigners() (names []string) {
+	for _, p := range a.book.Proofs() {
+		names = append(names, p.Validator())
+	}
+	return names
+}
+
+// warnings name a validator only by a proof. A dispute without one is reported without a name.
+func (a *arbiter) warnings() (all []warning.Warning) {
+	verdict, explained := a.book.Verdict(), false
+	for _, p := range a.book.Proofs() {
+		v, _ := a.n.validator(p.Validator())
+		disputed := verdict.Height != 0 && (slices.Contains(verdict.Excluded, v.Name) || a.book.Opposes(v))
+		all = append(all, warning.DoubleSigned(p.Validator(), p.Height(), evidenceDir+"/"+p.FileName(), disputed))
+		explained = explained || disputed
+	}
+	if verdict.Height != 0 && !explained {
+		all = append(all, warning.Fork(a.n.cfg.Name, verdict.Height))
+	}
+	return all
+}

@@ -1,0 +1,127 @@
+package dispute
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"time"
+
+	"carbonledger/internal/doublesign"
+	"carbonledger/tx"
+)
+
+// maxTestimony is how many attestations of a testimony are read, and maxProofs how many proofs.
+const (
+	maxTestimony = 512
+	maxProofs    = 32
+)
+
+// Testimony is what two validators tell each other during a dispute.
+type Testimony struct {
+	// Ours are attestations of the sender's history, by any validator.
+	Ours   []tx.Attestation   `json:"ours,omitempty"`
+	Proofs []doublesign.Proof `json:"proofs,omitempty"`
+	// Sign asks for the receiver's attestation of this height, or of its head if that is lower.
+	Sign uint64 `json:"sign,omitempty"`
+}
+
+// Opposes reports whether a validator's highest attestation is of another history.
+func (b *Book) Opposes(v tx.Validator) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.signer(v.Name, v.NodeKey).parted != 0
+}
+
+// Question is the testimony that opens an exchange. The caller adds its own attestation of the returned height, which
+// the peer has reached and can therefore check.
+func (b *Book) Question(to tx.Validator) (t Testimony, height uint64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	s := b.signer(to.Name, to.NodeKey)
+	t = b.testimony()
+	// A validator that has signed both histories completes the proof if it signs the lower height again.
+	t.Sign = cmp.Or(min(s.ours.top.Height, s.theirs.top.Height), b.head.Height)
+	return t, max(s.ours.top.Height, s.theirs.top.Height)
+}
+
+// Answer is the testimony that ends an exchange. It has all attestations that could complete a proof.
+func (b *Book) Answer() Testimony {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	t := b.testimony()
+	for _, name := range b.verdict.Excluded {
+		if _, proven := b.saved.Proofs[name]; !proven {
+			t.Ours = append(t.Ours, b.signers[name].ours.recent...)
+		}
+	}
+	return t
+}
+
+func (b *Book) testimony() Testimony {
+	t := Testimony{Proofs: b.proofs()}
+	for _, s := range b.signers {
+		if s.ours.top.Height > 0 {
+			t.Ours = append(t.Ours, s.ours.top)
+		}
+	}
+	return t
+}
+
+// Hear takes a validator's testimony. Nothing in it counts without a valid signature.
+func (b *Book) Hear(from string, t Testimony) {
+	recoveries, err := b.replica.Recoveries()
+	if err != nil {
+		return // the next exchange repeats it
+	}
+	var verified []signed // outside the lock, which every block needs
+	for _, a := range t.Ours[:min(len(t.Ours), maxTestimony)] {
+		v, known := b.replica.Validator(a.Validator)
+		if known && tx.VerifyAttestation(b.replica.Domain, &a, v.NodeKey) {
+			verified = append(verified, signed{Key: v.NodeKey, Attestation: a})
+		}
+	}
+	proofs := slices.DeleteFunc(t.Proofs[:min(len(t.Proofs), maxProofs)], func(p doublesign.Proof) bool {
+		v, known := b.replica.Validator(p.Validator())
+		return !known || !bytes.Equal(v.NodeKey, p.NodeKey) || p.Verify(b.replica.Domain, recoveries) != nil
+	})
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	defer b.decide()
+	for _, p := range proofs {
+		b.keep(p)
+		b.sort(b.signer(p.Validator(), p.NodeKey), p.First)
+		b.sort(b.signer(p.Validator(), p.NodeKey), p.Second)
+	}
+	verified = slices.DeleteFunc(verified, func(s signed) bool {
+		return doublesign.Voided(&s.Attestation, s.Key, &b.head, recoveries)
+	})
+	for _, s := range verified {
+		b.sort(b.signer(s.Validator, s.Key), s.Attestation)
+	}
+	sender := b.signers[from]
+	if sender == nil {
+		return
+	}
+	sender.awaited = false
+	if sender.parted == 0 || time.Since(sender.misled) < patience {
+		return
+	}
+	for _, s := range verified {
+		claims := b.signer(s.Validator, s.Key).claims
+		earlier, claimed := claims[from]
+		if s.Height > b.head.Height && s.Validator != from && (!claimed || s.Height < earlier.Height) {
+			claims[from] = s.Attestation
+		}
+	}
+}
+
+// Expire ends the waits for testimony that have lasted for the limit.
+func (b *Book) Expire(limit time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, s := range b.signers {
+		s.awaited = s.awaited && time.Since(s.waited) < limit
+	}
+	b.decide()
+}

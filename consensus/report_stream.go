@@ -1,0 +1,160 @@
+package consensus
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"time"
+
+	"carbonledger/tx"
+)
+
+// maxReportBytes bounds what a peer can make this node read for one report.
+const maxReportBytes = 16 << 10
+
+// reportTo keeps one peer informed: at once when the head moved, else four
+// times a lease.
+func (n *Node) reportTo(ctx context.Context, name string) {
+	for ctx.Err() == nil {
+		if !n.signerDown() {
+			conn, err := n.dial(ctx, name, reportStream)
+			n.agreement.mu.Lock()
+			n.agreement.peer(name).refuses = notAdmitted(err)
+			n.agreement.mu.Unlock()
+			if err == nil {
+				n.reportOver(ctx, conn)
+				conn.Close()
+			}
+		}
+		n.agreement.awaitReturn(ctx, name, n.cfg.Timing.Lease/4)
+	}
+}
+
+// awaitReturn pauses before another attempt to reach a peer, but not beyond the moment at which that peer connects.
+func (a *agreement) awaitReturn(ctx context.Context, name string, limit time.Duration) {
+	a.mu.Lock()
+	p := a.peer(name)
+	if p.returned == nil {
+		p.returned = make(chan struct{})
+	}
+	returned := p.returned
+	a.mu.Unlock()
+	select {
+	case <-ctx.Done():
+	case <-returned:
+	case <-time.After(limit):
+	}
+}
+
+func (n *Node) dial(ctx context.Context, to, name string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.Timing.Lease)
+	defer cancel()
+	return n.cfg.Network.Dial(ctx, to, name)
+}
+
+func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
+	stop := context.AfterFunc(ctx, func() { conn.Close() })
+	defer stop()
+	// Nothing comes back but the end: a peer that stood still for long hangs up, and a
+	// write does not notice until the peer's window is full, a minute later.
+	n.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
+	to, every := bufio.NewWriter(conn), n.cfg.Timing.Lease/4
+	tick := time.NewTimer(every)
+	defer tick.Stop()
+	for moved := true; ; {
+		if !moved {
+			// All peers are due at the same moments: to wake up costs more than a report.
+			now := time.Now()
+			tick.Reset(every - now.Sub(now.Truncate(every)))
+			// What is stored may be more than the last head says.
+			if err := n.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
+				n.fail(err)
+				return
+			}
+		}
+		if n.signerDown() {
+			return
+		}
+		own := n.attested()
+		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))
+		report := tx.PeerReport{
+			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.unfitToLead(),
+			Sync: int64(n.syncs.usual()), Leader: n.leader(), Known: n.knows, Disputed: n.arbiter.holds(),
+		}
+		if now, state := n.clock.read(); state == clockKept {
+			report.NetworkTime = now.UnixMilli()
+		}
+		raw, err := report.Marshal()
+		if err != nil {
+			panic(fmt.Sprintf("consensus: encode a report: %v", err))
+		}
+		if writeList(to, [][]byte{raw}); to.Flush() != nil {
+			return
+		}
+		if moved = n.waitOwnMove(ctx, own.Height, tick.C); ctx.Err() != nil {
+			return
+		}
+	}
+}
+
+// waitOwnMove returns when this replica is above the height, which is true, or when
+// the tick is due or ctx ends.
+func (n *Node) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.Time) bool {
+	for {
+		n.agreement.mu.Lock()
+		moved, changed := n.agreement.own.Height > height, n.agreement.moved
+		n.agreement.mu.Unlock()
+		if moved {
+			return true
+		}
+		select {
+		case <-ctx.Done():
+			return false
+		case <-tick:
+			return false
+		case <-changed:
+		}
+	}
+}
+
+func (n *Node) hearReports(conn net.Conn) {
+	defer conn.Close()
+	limited := &io.LimitedReader{R: conn}
+	from, name := bufio.NewReader(limited), conn.RemoteAddr().String()
+	next := func() bool {
+		limited.N = maxReportBytes
+		_ = conn.SetReadDeadline(time.Now().Add(8 * n.cfg.Timing.Lease))
+		var r tx.PeerReport
+		if list, err := readList(from); err != nil || len(list) != 1 || r.Unmarshal(list[0]) != nil {
+			return false
+		}
+		n.receiveReport(name, r)
+		return true
+	}
+	if !next() {
+		return
+	}
+	n.agreement.addStreams(name, 1)
+	defer n.agreement.addStreams(name, -1)
+	defer n.verifyDeferred()
+	n.arbiter.connected(name)
+	if n.running() != nil {
+		n.transport.prepareStreams()
+	}
+	for next() {
+	}
+}
+
+func (a *agreement) addStreams(name string, delta int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	p := a.peer(name)
+	p.streams += delta
+	if delta > 0 && p.returned != nil {
+		close(p.returned)
+		p.returned = nil
+	}
+}
