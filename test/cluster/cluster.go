@@ -260,7 +260,7 @@ func (c *Cluster) TryStart(name string) error {
 		return errors.Join(err, log.Close())
 	}
 	config := consensus.Config{
-		Name: name, Incarnation: Incarnation(name, n.Generation), Key: c.nodeKey(n),
+		Name: n.Name, Incarnation: Incarnation(n.Name, n.Generation), Key: c.nodeKey(n),
 		Founding: c.Founding, Verifier: tx.NewVerifier(c.Domain),
 		StateDir: "state", FS: disk, Log: lateLog{log, n}, Snapshots: kept, Network: c.Wire.At(name),
 		Timing: cmp.Or(c.options.timing, consensus.LoopbackTiming), PrimarySite: c.options.PrimarySite,
