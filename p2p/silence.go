@@ -13,8 +13,8 @@ import (
 // silenceLimit keeps TCP's back-off short. TCP doubles its pause after each lost packet, so it would leave a link that
 // is back unused for as long as the link was down.
 //
-// The kernel measures the silence, and any acknowledgement ends it. So a slow link, a paused process at either end, and
-// an idle peer of any release all keep their connection. Each end decides for itself.
+// The kernel measures the silence, and any acknowledgement ends it. So a slow link and an idle peer of any release keep
+// their connection, and so does a paused process until its receive buffer is full. Each end decides for itself.
 type silenceLimit time.Duration
 
 // attemptsPerLimit is how many connection attempts begin within one limit.
