@@ -58,6 +58,7 @@ func TestPacketLoss(t *testing.T) {
 						v = w.Others(v)[0]
 					}
 					repair := fault.cause(v)
+					t.Cleanup(repair) // after a failure, the next fault needs a working network
 					broken := time.Now()
 					w.holdLoss(v, length)
 					repair()
