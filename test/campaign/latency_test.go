@@ -5,13 +5,20 @@ package campaign
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"carbonledger/test/process"
 )
 
-var latencyFor = flag.Duration("latency", 0, "least time for which TestThreeSites measures")
+var (
+	latencyFor = flag.Duration("latency", 0, "least time for which TestThreeSites and TestLayouts measure")
+	layouts    = flag.String("layouts", "", "voters at each site in the layouts of TestLayouts, as in 1,1,1/2,2,1")
+)
 
 // TestThreeSites has a client at each of five validators in the recommended layout, with 30 ms between the sites. Every site gets
 // receipts, and the loss of Wuhan loses nothing that was acknowledged. With -v it prints the latency of a receipt, which
@@ -40,6 +47,46 @@ func TestThreeSites(t *testing.T) {
 			t.Errorf("without Wuhan, %d of %d %s are lost", c.lost, c.told, kind)
 		}
 	}
+}
+
+// TestLayouts prints the latency of a receipt for a single caller, at the leader and then at a follower of another site.
+// The round trip between sites is 30 ms.
+func TestLayouts(t *testing.T) {
+	if *layouts == "" {
+		t.Skip("this measurement runs only with -layouts")
+	}
+	for range *runs {
+		for layout := range strings.SplitSeq(*layouts, "/") {
+			t.Run(layout, func(t *testing.T) { measureLayout(t, layout) })
+		}
+	}
+}
+
+func measureLayout(t *testing.T, layout string) {
+	var sites []string
+	for i, field := range strings.Split(layout, ",") {
+		voters, err := strconv.Atoi(field)
+		must(t, err)
+		sites = append(sites, slices.Repeat([]string{fmt.Sprint("Site", i+1)}, voters)...)
+	}
+	n := found(t, process.Options{Sites: sites, NodeFlags: []string{"--profile", "wan"}})
+	// The last site starts last, so that it never has the leader. The others must be a majority.
+	last := n.At(sites[len(sites)-1])
+	n.Start(n.Others(last...)...)
+	n.Start(last...)
+	leader := n.Leader()
+	measure := func(place string, at *validator) {
+		l := n.begin(at)
+		began := time.Now()
+		for more := true; more; more = time.Since(began) < *latencyFor {
+			l.awaitReceipts(20, at)
+		}
+		l.stop()
+		took := l.times(at.Site)
+		t.Logf("%s: median %.1f ms of %d receipts", place, part(took, 50).Seconds()*1000, len(took))
+	}
+	measure("leader", leader)
+	measure("remote follower", n.Others(n.At(leader.Site)...)[0])
 }
 
 // latencies summarises the payments sent since a time, by where their client is. The leader's site is the leader
