@@ -45,10 +45,10 @@ func newArbiter(n *Node, saved dispute.Saved) *arbiter {
 	return a
 }
 
-// holds reports whether receipts are held back.
+// holds reports whether receipts are withheld.
 func (a *arbiter) holds() bool { return a.book.Verdict().Height != 0 }
 
-// doubt holds receipts after a conflict with a peer, until a majority has signed this history at the height.
+// doubt withholds receipts after a conflict with a peer, until a majority has signed this history at the height.
 func (a *arbiter) doubt(peer string, height uint64) {
 	a.n.cfg.Logger.Error("consensus: replicas differ", "peer", peer, "height", height)
 	a.book.Doubt(height)
@@ -73,13 +73,14 @@ func (a *arbiter) run(ctx context.Context) {
 		case <-n.done:
 			return
 		case <-a.nudged:
+			a.wakeWaiters() // a dispute may have begun and ended since the last pass
 		case <-tick.C:
 			a.book.Expire(n.cfg.Timing.Lease)
 		}
 		verdict := a.book.Verdict()
 		if held != (verdict.Height != 0) {
 			held = !held
-			a.turned()
+			a.noteSource()
 		}
 		a.startExchanges(held)
 		if held && !a.judging.Swap(true) {
@@ -94,12 +95,15 @@ func (a *arbiter) run(ctx context.Context) {
 	}
 }
 
-// turned is called when a dispute has begun or ended.
-func (a *arbiter) turned() {
+// noteSource is called when a dispute has begun or ended.
+func (a *arbiter) noteSource() {
 	_, source := a.n.gate.sentBy()
 	a.mu.Lock()
+	defer a.mu.Unlock()
 	a.source = source
-	a.mu.Unlock()
+}
+
+func (a *arbiter) wakeWaiters() {
 	a.n.agreement.mu.Lock()
 	defer a.n.agreement.mu.Unlock()
 	a.n.agreement.wake()
@@ -147,7 +151,9 @@ func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
 	a.n.verifyDeferred()
 	a.book.Hear(from, t)
 	reply := a.book.Answer()
-	reply.Ours = append(reply.Ours, a.sign(t.Sign)...)
+	for _, height := range t.Sign {
+		reply.Ours = append(reply.Ours, a.sign(height)...)
+	}
 	return reply
 }
 
@@ -182,7 +188,7 @@ func (a *arbiter) recoveries() (all []tx.Refound, err error) {
 	return all, errors.Join(err, v.Close())
 }
 
-// problem describes the dispute that holds receipts; it is empty if there is none. Callers hold the agreement's lock.
+// problem describes the dispute that withholds receipts; it is empty if there is none. Callers hold the agreement's lock.
 func (a *arbiter) problem() string {
 	height := a.book.Verdict().Height
 	if height == 0 {

@@ -254,7 +254,9 @@ func (n *Node) answer(from string, q question) (a answer) {
 		if a.Trace = t.Transactions; err != nil || !ok {
 			a.Missing = fmt.Sprintf("no trace of block %d: %v", q.Trace, err)
 		}
-		a.Input = n.inputOf(q.Trace)
+		if a.Input = n.inputOf(q.Trace); a.Input == nil {
+			a.Missing = fmt.Sprintf("cannot read block %d", q.Trace)
+		}
 	}
 	return a
 }

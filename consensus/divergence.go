@@ -35,17 +35,18 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.book.Agreed(v) >= d.Height })
 	// The other voters, and one of these that cheats, could have been a majority for this history.
 	mayHaveReceipts := len(voters)-len(against)+1 > len(voters)/2
-	if !mayHaveReceipts || n.executedAlike(ctx, against, d.Height) > len(voters)/2 {
+	if !mayHaveReceipts || n.sameInput(ctx, against, d.Height) > len(voters)/2 {
 		n.diverged(ctx, d)
 	}
 }
 
-// executedAlike counts the validators that executed this replica's block on this replica's state. If their hashes differ
+// sameInput counts the validators that executed this replica's block on this replica's state. If their hashes differ
 // all the same, that is a fault of execution, and no fork: their history has the same transactions.
-func (n *Node) executedAlike(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
+func (n *Node) sameInput(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
 	own := n.inputOf(height)
 	for _, a := range poll(ctx, servers(validators), n.asking(ctx, question{Trace: height})) {
-		if a.Input == nil || bytes.Equal(a.Input, own) { // an earlier release does not say
+		earlierRelease := a.Input == nil && a.Missing == "" // which does not say
+		if earlierRelease || own != nil && bytes.Equal(a.Input, own) {
 			count++
 		}
 	}
@@ -208,13 +209,5 @@ func (n *Node) writeJSON(name string, v any) error {
 	if err := fs.Rename(path+".tmp", path); err != nil {
 		return err
 	}
-	return n.syncDir(fs.PathDir(path))
-}
-
-func (n *Node) syncDir(path string) error {
-	dir, err := n.cfg.FS.OpenDir(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return syncDir(fs, fs.PathDir(path))
 }

@@ -58,7 +58,7 @@ func (a *arbiter) file(p doublesign.Proof, held bool) (wrote bool, err error) {
 	if err := n.cfg.FS.MkdirAll(n.besideState(evidenceDir), 0o700); err != nil {
 		return false, err
 	}
-	if err := errors.Join(n.syncDir(n.besideState("")), n.writeJSON(name, p)); err != nil {
+	if err := errors.Join(syncDir(n.cfg.FS, n.besideState("")), n.writeJSON(name, p)); err != nil {
 		return false, err
 	}
 	a.book.SetFiled(p)

@@ -4,7 +4,7 @@ import "fmt"
 
 const resolveFork = `keep every data directory, and follow "Two histories" in docs/design/failure-model.md`
 
-// DoubleSigned names a validator against which there is a proof, in the given file. With disputed, receipts are held.
+// DoubleSigned names a validator against which there is a proof, in the given file. With disputed, receipts are withheld.
 func DoubleSigned(validator string, height uint64, file string, disputed bool) Warning {
 	w := Warning{
 		Kind: KindFork, Subject: validator, Critical: disputed, Advisory: !disputed,
@@ -17,7 +17,7 @@ func DoubleSigned(validator string, height uint64, file string, disputed bool) W
 	return w
 }
 
-// Fork warns of two histories where no proof names anybody. reporter is the validator that holds its receipts.
+// Fork warns of two histories where no proof names anybody. reporter is the validator that withholds receipts.
 func Fork(reporter string, height uint64) Warning {
 	return Warning{
 		Kind: KindFork, Critical: true, Remedy: resolveFork,

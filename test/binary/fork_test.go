@@ -129,7 +129,7 @@ func (f *forked) firstDropped(above string) []string {
 func TestGoOnAfterAFork(t *testing.T) {
 	t.Parallel()
 	t.Run("keep the chosen branch", func(t *testing.T) { goOnAfterAFork(t, true) })
-	t.Run("go back to the parting", func(t *testing.T) { goOnAfterAFork(t, false) })
+	t.Run("go back to the fork point", func(t *testing.T) { goOnAfterAFork(t, false) })
 }
 
 func goOnAfterAFork(t *testing.T, keep bool) {
@@ -142,11 +142,11 @@ func goOnAfterAFork(t *testing.T, keep bool) {
 	n.Stop(f.twin)
 	audited := n.Audit([]*process.Validator{f.chosen}).Must().Field("height")
 	n.Stop(f.chosen, f.other)
-	parting := f.run("diverge", f.chosen.Dir, f.other.Dir).Want(1).Field("height")
+	forkPoint := f.run("diverge", f.chosen.Dir, f.other.Dir).Want(1).Field("height")
 	n.Forget(f.twin, f.other)
 
 	// Steps 5 and 6: force a recovery, and add validators.
-	flags := []string{"--before", parting}
+	flags := []string{"--before", forkPoint}
 	if keep {
 		flags = f.firstDropped(audited)
 	}

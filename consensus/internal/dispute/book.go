@@ -49,15 +49,17 @@ type signer struct {
 	parted uint64
 	// claims are its attestations above the head, by the opponent that showed each.
 	claims map[string]tx.Attestation
-	// awaited is set until its testimony has come or is overdue, and insistent while its word alone holds receipts.
-	awaited, insistent bool
+	// awaited is set until its testimony has come or is overdue.
+	awaited bool
+	// insistent is set if its opposition alone withholds receipts until a majority has confirmed ours.
+	insistent bool
 	// waited is when it last caused a wait, and misled when a claim by it last proved false.
 	waited, misled time.Time
 }
 
 // Verdict is the state of all disputes.
 type Verdict struct {
-	// Height is the lowest height that is in dispute. Receipts are held unless it is 0.
+	// Height is the lowest height that is in dispute. Receipts are withheld unless it is 0.
 	Height uint64
 	// Excluded are the voters that count for neither side, because they signed both.
 	Excluded []string
@@ -80,11 +82,11 @@ func (b *Book) Advance(head tx.Attestation, key []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.head = head
-	b.file(b.signer(head.Validator, key), head, true)
+	b.record(b.signer(head.Validator, key), head, true)
 	b.restore()
 	for _, s := range b.signers {
 		for by, claim := range s.claims {
-			ours, known := b.sort(s, claim)
+			ours, known := b.classify(s, claim)
 			if known {
 				delete(s.claims, by)
 			}
@@ -102,10 +104,10 @@ func (b *Book) Observe(a tx.Attestation, key []byte) (ours, known bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	defer b.decide()
-	return b.sort(b.signer(a.Validator, key), a)
+	return b.classify(b.signer(a.Validator, key), a)
 }
 
-// Doubt holds receipts until a majority has signed ours at the height. It is for conflicts that carry no signature.
+// Doubt withholds receipts until a majority has signed ours at the height. It is for conflicts that carry no signature.
 func (b *Book) Doubt(height uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -119,10 +121,18 @@ func (b *Book) Doubt(height uint64) {
 func (b *Book) Agreed(v tx.Validator) uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.signer(v.Name, v.NodeKey).ours.top.Height
+	return b.lookUp(v).ours.top.Height
 }
 
-// signer forgets what was signed with another key under the same name.
+// lookUp returns a copy of a validator's record, which is empty if its key has signed nothing.
+func (b *Book) lookUp(v tx.Validator) signer {
+	if s := b.signers[v.Name]; s != nil && bytes.Equal(s.key, v.NodeKey) {
+		return *s
+	}
+	return signer{}
+}
+
+// signer returns the record to add to. It forgets what was signed with another key under the same name.
 func (b *Book) signer(name string, key []byte) *signer {
 	s := b.signers[name]
 	if s == nil || !bytes.Equal(s.key, key) {
@@ -132,8 +142,8 @@ func (b *Book) signer(name string, key []byte) *signer {
 	return s
 }
 
-// sort compares an attestation with this replica's history, and files it.
-func (b *Book) sort(s *signer, a tx.Attestation) (ours, known bool) {
+// classify compares an attestation with this replica's history, and records it.
+func (b *Book) classify(s *signer, a tx.Attestation) (ours, known bool) {
 	if a.Height > b.head.Height {
 		return false, false
 	}
@@ -142,11 +152,13 @@ func (b *Book) sort(s *signer, a tx.Attestation) (ours, known bool) {
 		return false, false
 	}
 	ours = bytes.Equal(hash[:], a.Hash)
-	b.file(s, a, ours)
+	b.record(s, a, ours)
 	return ours, true
 }
 
-func (b *Book) file(s *signer, a tx.Attestation, ours bool) {
+// record adds an attestation to its signer's trails, and keeps the proof that it completes. A signer whose highest
+// attestation is now theirs becomes an opponent.
+func (b *Book) record(s *signer, a tx.Attestation, ours bool) {
 	if rival, found := s.theirs.rival(a); found {
 		b.prove(doublesign.Proof{NodeKey: s.key, First: rival, Second: a})
 	}
@@ -173,7 +185,9 @@ func (b *Book) file(s *signer, a tx.Attestation, ours bool) {
 	b.replica.Changed()
 }
 
-// decide works out the verdict.
+// decide works out the verdict. An opponent withholds receipts while its testimony is awaited, and then until a majority
+// without the excluded voters has confirmed ours. One that has recently caused a wait needs a second opponent, or an
+// excluded voter, for that.
 func (b *Book) decide() {
 	var v Verdict
 	hold := func(height uint64) {

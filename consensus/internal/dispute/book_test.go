@@ -202,3 +202,38 @@ func TestRecoveryVoidsAttestations(t *testing.T) {
 	})
 	r.want("with what the survivor signed before the recovery", false)
 }
+
+// TestRepairIsSeenFromFarBehind: the repaired replica's reports are above the head, so only an exchange can clear it.
+func TestRepairIsSeenFromFarBehind(t *testing.T) {
+	r := newReplica(t, 3, 12)
+	repaired := r.voters[1]
+	r.report("ours", parting-1, "n2")
+	r.report("theirs", parting, "n2")
+	question, _ := r.Question(repaired)
+	for _, height := range question.Sign {
+		r.hear("n2", sign("n2", "ours", height), sign("n3", "ours", 1000))
+	}
+	if r.Opposes(repaired) {
+		t.Errorf("n2 is still an opponent after it has signed the heights %v", question.Sign)
+	}
+}
+
+func TestDismissalDuringReplayLasts(t *testing.T) {
+	r := newReplica(t, 3, 5)
+	proof := doublesign.Proof{NodeKey: r.voters[1].NodeKey, First: sign("n2", "ours", 12), Second: sign("n2", "theirs", 12)}
+	r.Hear("n3", Testimony{Proofs: []doublesign.Proof{proof}})
+	r.want("with the proof", false, "n2")
+	r.Dismiss(proof)
+	r.Hear("n3", Testimony{Proofs: []doublesign.Proof{proof}})
+	r.want("when a peer repeats it", false)
+}
+
+func TestQueryWithAnotherKeyChangesNothing(t *testing.T) {
+	r := newReplica(t, 3, 12)
+	r.report("theirs", 12, "n2")
+	replaced := tx.Validator{Name: "n2", NodeKey: keyOf("other").Public().Key}
+	r.Question(replaced)
+	if r.Opposes(replaced) || r.Agreed(replaced) != 0 || !r.Opposes(r.voters[1]) {
+		t.Error("the records of two keys were mixed up")
+	}
+}

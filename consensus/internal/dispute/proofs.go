@@ -38,7 +38,8 @@ func (b *Book) keep(p doublesign.Proof) {
 	}
 }
 
-// wants bounds the number of proofs: one replaces another only if that is from before an opponent's dispute.
+// wants bounds the proofs to one for each validator. The first is kept, unless it is from before a current dispute and
+// the new one belongs to that dispute.
 func (b *Book) wants(p *doublesign.Proof) bool {
 	old, proven := b.saved.Proofs[p.Validator()]
 	if !proven {
@@ -69,10 +70,10 @@ func (b *Book) SetFiled(p doublesign.Proof) {
 	}
 }
 
-// Dismiss drops a validator's proof, and refuses all others of it up to the current height.
+// Dismiss drops a validator's proof, and refuses all others of it up to that proof's height or the head.
 func (b *Book) Dismiss(p doublesign.Proof) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.saved.Proofs, p.Validator())
-	b.saved.Dismissed[p.Validator()] = b.head.Height
+	b.saved.Dismissed[p.Validator()] = max(b.head.Height, p.Height())
 }

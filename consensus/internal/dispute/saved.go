@@ -11,9 +11,9 @@ import (
 
 // Saved is the part of a book that outlasts a restart, as JSON.
 type Saved struct {
-	// Signed is sorted again after a restart, because the replica may have been repaired meanwhile.
+	// Signed is classified again after a restart, because the replica may have been repaired meanwhile.
 	Signed []signed `json:"signed,omitempty"`
-	// Disputed is the height of the verdict. It holds receipts until Signed is sorted.
+	// Disputed is the height of the verdict. It withholds receipts until Signed is classified.
 	Disputed  uint64            `json:"disputed,omitempty"`
 	Proofs    map[string]held   `json:"proofs,omitempty"`
 	Dismissed map[string]uint64 `json:"dismissed,omitempty"`
@@ -77,7 +77,7 @@ func (b *Book) restore() {
 			s.claims[a.ClaimedBy] = a.Attestation
 			return true
 		}
-		_, known := b.sort(s, a.Attestation)
+		_, known := b.classify(s, a.Attestation)
 		return known
 	})
 	if len(b.saved.Signed) == 0 {

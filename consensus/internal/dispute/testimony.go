@@ -2,7 +2,6 @@ package dispute
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 	"time"
 
@@ -21,15 +20,15 @@ type Testimony struct {
 	// Ours are attestations of the sender's history, by any validator.
 	Ours   []tx.Attestation   `json:"ours,omitempty"`
 	Proofs []doublesign.Proof `json:"proofs,omitempty"`
-	// Sign asks for the receiver's attestation of this height, or of its head if that is lower.
-	Sign uint64 `json:"sign,omitempty"`
+	// Sign asks for the receiver's attestations of these heights, or of its head if that is lower. 0 asks for none.
+	Sign [2]uint64 `json:"sign,omitzero"`
 }
 
 // Opposes reports whether a validator's highest attestation is of another history.
 func (b *Book) Opposes(v tx.Validator) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.signer(v.Name, v.NodeKey).parted != 0
+	return b.lookUp(v).parted != 0
 }
 
 // Question is the testimony that opens an exchange. The caller adds its own attestation of the returned height, which
@@ -37,10 +36,11 @@ func (b *Book) Opposes(v tx.Validator) bool {
 func (b *Book) Question(to tx.Validator) (t Testimony, height uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	s := b.signer(to.Name, to.NodeKey)
+	s := b.lookUp(to)
 	t = b.testimony()
-	// A validator that has signed both histories completes the proof if it signs the lower height again.
-	t.Sign = cmp.Or(min(s.ours.top.Height, s.theirs.top.Height), b.head.Height)
+	// A validator that has signed both histories completes the proof if it signs the lower height again. One that has
+	// been repaired shows that by signing the head.
+	t.Sign = [2]uint64{min(s.ours.top.Height, s.theirs.top.Height), b.head.Height}
 	return t, max(s.ours.top.Height, s.theirs.top.Height)
 }
 
@@ -90,14 +90,14 @@ func (b *Book) Hear(from string, t Testimony) {
 	defer b.decide()
 	for _, p := range proofs {
 		b.keep(p)
-		b.sort(b.signer(p.Validator(), p.NodeKey), p.First)
-		b.sort(b.signer(p.Validator(), p.NodeKey), p.Second)
+		b.classify(b.signer(p.Validator(), p.NodeKey), p.First)
+		b.classify(b.signer(p.Validator(), p.NodeKey), p.Second)
 	}
 	verified = slices.DeleteFunc(verified, func(s signed) bool {
 		return doublesign.Voided(&s.Attestation, s.Key, &b.head, recoveries)
 	})
 	for _, s := range verified {
-		b.sort(b.signer(s.Validator, s.Key), s.Attestation)
+		b.classify(b.signer(s.Validator, s.Key), s.Attestation)
 	}
 	sender := b.signers[from]
 	if sender == nil {
