@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"time"
 
 	"carbonledger/state"
@@ -259,7 +260,7 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 	if err != nil {
 		return nil, errors.Join(err, s.fs.Remove(name))
 	}
-	return &arrived{f, func() error { defer end(); return s.fs.Remove(name) }}, nil
+	return &arrived{file: f, remove: func() error { defer end(); return s.fs.Remove(name) }}, nil
 }
 
 // awaitReplay returns once the ledger has every block that was executed before this start, and that the log still has.
@@ -287,10 +288,27 @@ func (n *Node) continuedBy(snapshot *state.Ledger, from string) error {
 	return errOtherHistory
 }
 
-// arrived is a snapshot's file, which is gone once it is closed.
+// arrived is a snapshot's file, which is gone once it is closed. Raft may still be reading it when the node stops.
 type arrived struct {
-	vfs.File
 	remove func() error
+
+	mu     sync.Mutex
+	file   vfs.File
+	closed bool
 }
 
-func (a *arrived) Close() error { return errors.Join(a.File.Close(), a.remove()) }
+func (a *arrived) Read(p []byte) (int, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.closed {
+		return 0, ErrStopping
+	}
+	return a.file.Read(p)
+}
+
+func (a *arrived) Close() error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.closed = true
+	return errors.Join(a.file.Close(), a.remove())
+}
