@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -33,8 +34,15 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 		return
 	}
 	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.book.Agreed(v) >= d.Height })
+	// Opponents with yet another hash may have left this history earlier, at a block that has receipts.
+	united := 0
+	for _, answer := range poll(ctx, servers(against), n.asking(ctx, question{Hash: &d.Height})) {
+		if hex.EncodeToString(answer.Hash) == d.Theirs {
+			united++
+		}
+	}
 	// The other voters, and one of these that cheats, could have been a majority for this history.
-	mayHaveReceipts := len(voters)-len(against)+1 > len(voters)/2
+	mayHaveReceipts := len(voters)-united+1 > len(voters)/2
 	if !mayHaveReceipts || n.sameInput(ctx, against, d.Height) > len(voters)/2 {
 		n.diverged(ctx, d)
 	}

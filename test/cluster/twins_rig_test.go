@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -55,6 +56,17 @@ func newTwinCluster(t *testing.T, voters int, seed uint64, log *slog.Logger) *tw
 	c.honest = slices.Clone(c.Names[1:])
 	c.Add(copied, 1).Name = original
 	return c
+}
+
+// logIfFailed returns a logger whose output is printed if the test fails.
+func logIfFailed(t *testing.T) *slog.Logger {
+	var logs bytes.Buffer
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("logs:\n%s", &logs)
+		}
+	})
+	return slog.New(slog.NewTextHandler(&logs, nil))
 }
 
 // twinPort shows both twins under the original's name.

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"bytes"
 	"errors"
 	"flag"
 	"fmt"
@@ -34,13 +33,7 @@ func TestTwinsSimulation(t *testing.T) {
 		for i := range *twinSeeds {
 			seed := *firstSeed + i
 			t.Run(fmt.Sprintf("voters=%d/seed=%d", voters, seed), func(t *testing.T) {
-				var logs bytes.Buffer
-				defer func() {
-					if t.Failed() {
-						t.Logf("logs:\n%s", &logs)
-					}
-				}()
-				log := slog.New(slog.NewTextHandler(&logs, nil))
+				log := logIfFailed(t)
 				synctest.Test(t, func(t *testing.T) { simulateTwins(t, voters, seed, log, &sum) })
 			})
 		}
