@@ -56,7 +56,8 @@ type loggedWarning struct {
 // update takes the present warnings. A node that is not ready omits some, so nothing clears meanwhile.
 func (l *warningLog) update(present []warning.Warning, ready bool, now time.Time) {
 	for _, w := range present {
-		i := slices.IndexFunc(l.active, func(a loggedWarning) bool { return a.Same(w) })
+		// Two warnings of one kind can have the same subject, and each needs its own entry.
+		i := slices.IndexFunc(l.active, func(a loggedWarning) bool { return a.Same(w) && !a.lastSeen.Equal(now) })
 		if i < 0 {
 			i, l.active = len(l.active), append(l.active, loggedWarning{})
 		}

@@ -53,3 +53,15 @@ func TestWarningsAreLoggedOncePerChange(t *testing.T) {
 	step(time.Second, true, day("waits for one", false), "waits for one")
 	step(time.Second, true, day("waits for one", true), "level=ERROR")
 }
+
+func TestTwoWarningsOfOneKindAreLoggedOnce(t *testing.T) {
+	var out strings.Builder
+	log := warningLog{log: slog.New(slog.NewTextHandler(&out, nil))}
+	both := append(warning.About(warning.KindFork, "n1", "contradicted"), warning.DoubleSigned("n1", 2, "proof", true))
+	for second := range int64(3) {
+		log.update(both, true, time.Unix(second, 0))
+	}
+	if lines := strings.Count(out.String(), "\n"); lines != 2 {
+		t.Errorf("%d lines:\n%s", lines, &out)
+	}
+}
