@@ -17,6 +17,8 @@ type ban struct {
 	since time.Time
 	// clock: its blocks had the wrong time. Such a ban ends early once the clocks agree.
 	clock bool
+	// conflict: its history is not the one here. Both may be honest.
+	conflict bool
 }
 
 func (b ban) holds() bool { return time.Since(b.since) < distrust }
@@ -24,6 +26,9 @@ func (b ban) holds() bool { return time.Since(b.since) < distrust }
 func (b ban) describe(name string) string {
 	if b.clock {
 		return fmt.Sprintf("ignores %s until their clocks agree, because it did not keep ledger time as the leader", name)
+	}
+	if b.conflict {
+		return fmt.Sprintf("ignores %s for ten minutes because their histories conflict, although both may be honest", name)
 	}
 	return fmt.Sprintf("ignores %s for ten minutes after a protocol violation", name)
 }
@@ -47,7 +52,11 @@ func (g *gate) Distrusted() []string {
 func (g *gate) warnings() (all []warning.Warning) {
 	for _, name := range g.Distrusted() {
 		b, _ := g.banOf(name)
-		all = append(all, warning.About(warning.KindIgnored, name, g.n.cfg.Name+" "+b.describe(name)+" (see its log)")...)
+		w := warning.About(warning.KindIgnored, name, g.n.cfg.Name+" "+b.describe(name)+" (see its log)")[0]
+		if b.conflict {
+			w.Remedy = warning.ResolveFork
+		}
+		all = append(all, w)
 	}
 	return all
 }

@@ -193,7 +193,7 @@ func (g *gate) refuse(from string, why error) {
 	defer g.mu.Unlock()
 	now, before := time.Now(), g.bans[from]
 	if _, lies := why.(lie); lies || conflicts {
-		g.bans[from] = ban{since: now}
+		g.bans[from] = ban{since: now, conflict: conflicts}
 	} else if _, clock := why.(untimely); clock && !g.bans[from].holds() {
 		g.bans[from] = ban{since: now, clock: true}
 	}

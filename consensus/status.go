@@ -93,6 +93,7 @@ func (n *Node) status(peers surveyResult) Status {
 	}
 	s.Clock, s.SnapshotProblem = n.clockStatus(), n.snapshotProblem()
 	s.DoubleSigners = n.arbiter.doubleSigners()
+	excluded := n.arbiter.book.Verdict().Excluded
 	if !n.signerDown() { // which has its own text and alert
 		s.Stalled = n.stallCause()
 	}
@@ -108,9 +109,10 @@ func (n *Node) status(peers surveyResult) Status {
 		// A peer that was not asked may only be reconnecting. That costs redundancy, but not this node's readiness.
 		heard[v.Name] = n.fresh(p) && !slices.Contains(peers.silent, v.Name)
 		up[v.Name] = heard[v.Name] && p.streams > 0 && !peers.missed(v.Name)
+		signedBoth := slices.Contains(s.DoubleSigners, v.Name) && slices.Contains(excluded, v.Name)
 		s.Peers = append(s.Peers, PeerStatus{
-			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height, Agrees: p.differs == 0,
-			Known: p.known, ClockOffset: n.peerOffset(p),
+			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height,
+			Agrees: p.differs == 0 && !signedBoth, Known: p.known, ClockOffset: n.peerOffset(p),
 		})
 	}
 	removal := n.removal()

@@ -2,7 +2,8 @@ package warning
 
 import "fmt"
 
-const resolveFork = `keep every data directory, and follow "Two histories" in docs/design/failure-model.md`
+// ResolveFork is the remedy where two histories exist.
+const ResolveFork = `keep every data directory, and follow "Two histories" in docs/design/failure-model.md`
 
 // DoubleSigned names a validator against which there is a proof, in the given file. With disputed, receipts are withheld.
 func DoubleSigned(validator string, height uint64, file string, disputed bool) Warning {
@@ -12,7 +13,7 @@ func DoubleSigned(validator string, height uint64, file string, disputed bool) W
 		Remedy: "find out why; once that is settled, move the proof out of each validator's data directory",
 	}
 	if disputed {
-		w.Remedy = resolveFork
+		w.Remedy = ResolveFork
 	}
 	return w
 }
@@ -20,7 +21,7 @@ func DoubleSigned(validator string, height uint64, file string, disputed bool) W
 // Fork warns of two histories where no proof names anybody. reporter is the validator that withholds receipts.
 func Fork(reporter string, height uint64) Warning {
 	return Warning{
-		Kind: KindFork, Critical: true, Remedy: resolveFork,
+		Kind: KindFork, Critical: true, Remedy: ResolveFork,
 		Text: fmt.Sprintf("the histories differ at height %d, and %s has no majority for its own", height, reporter),
 	}
 }
