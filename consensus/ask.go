@@ -230,11 +230,7 @@ func (n *Node) answer(from string, q question) (a answer) {
 	case q.Entry != 0:
 		a.Term, _ = n.termOf(q.Entry)
 		a.Holding = holdingOf(n, q.Entry)
-		if v, ok := n.known(from); ok {
-			if said, ok := n.memory.of(server(v).ID); ok {
-				a.Seen = &said
-			}
-		}
+		a.Seen = n.agreement.highest(from)
 	case q.Standing:
 		if _, banned := n.gate.banOf(from); !banned {
 			a.Standing = n.failover.standing(n.ctx)

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +10,7 @@ import (
 	"carbonledger/consensus/internal/dispute"
 	"carbonledger/internal/doublesign"
 	"carbonledger/internal/warning"
+	"carbonledger/tx"
 )
 
 // evidenceDir is beside the state directory. It has a file for each proof of double signing.
@@ -37,6 +39,33 @@ func (a *arbiter) keep(verdict dispute.Verdict) error {
 	}
 	a.kept = summary
 	return a.n.memory.saveBy(a.n.cfg.Log.Set, true)
+}
+
+// saveUnconfirmed saves early while a voter does not confirm this replica's blocks, because that voter may follow another
+// history. A replica that forgot its blocks in a crash could follow that too, and would then have signed both.
+func (a *arbiter) saveUnconfirmed(ctx context.Context) {
+	n := a.n
+	for {
+		n.agreement.mu.Lock()
+		height := n.agreement.own.Height
+		changed := n.agreement.changed // also by a report, which is saved as evidence
+		n.agreement.mu.Unlock()
+		if !pause(ctx, n.cfg.Timing.Lease/16) {
+			return
+		}
+		unconfirmed := func(v tx.Validator) bool { return a.book.Agreed(v) < height }
+		if slices.ContainsFunc(n.voters(), unconfirmed) {
+			if err := n.memory.save(); err != nil {
+				n.fail(err)
+				return
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+		}
+	}
 }
 
 // file writes a proof's file if that is missing. An operator who moves it away outside a dispute dismisses the proof.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"sort"
+
+	"carbonledger/tx"
 )
 
 // After a power cut no validator may remember that the last entries were committed, and a Byzantine one could speak
@@ -64,8 +66,10 @@ func (g *gate) final(entry, term uint64) bool {
 	defer cancel()
 	voters, executed, most, during := n.raftVoters(), 0, 0, map[uint64]int{}
 	for _, a := range poll(ctx, voters, n.asking(ctx, question{Entry: entry})) {
-		if self, _ := n.validator(n.cfg.Name); a.Seen != nil && a.Seen.Stored.Executed >= entry && n.signed(self, a.Seen) {
-			return true // this node executed it before a power cut, and must not sign another block in its place
+		if n.provesExecuted(a.Seen, entry) { // this node must not sign another block in its place
+			n.memory.executed(a.Seen.Stored.Executed)
+			g.replay(n.ctx)
+			return true
 		}
 		if a.Term != term {
 			continue
@@ -80,4 +84,14 @@ func (g *gate) final(entry, term uint64) bool {
 		}
 	}
 	return executed+most > len(voters)/2
+}
+
+// provesExecuted reports whether this node signed, before a crash, that it had executed an entry of its present log.
+func (n *Node) provesExecuted(said *tx.Attestation, entry uint64) bool {
+	if said == nil || said.Stored.Executed < entry {
+		return false
+	}
+	self, _ := n.validator(n.cfg.Name)
+	term, err := n.termOf(said.Stored.Entry)
+	return err == nil && term == said.Stored.EntryTerm && n.signed(self, said)
 }

@@ -297,6 +297,7 @@ func (n *Node) takePart(ctx context.Context) {
 	n.transport.prepareStreams()
 	n.run(n.followOffice)
 	n.run(n.upkeep)
+	n.run(n.arbiter.saveUnconfirmed)
 	n.run(n.watchProgress)
 	n.run(n.failover.run)
 	n.run(n.scrubSnapshots)

@@ -108,6 +108,17 @@ func (a *agreement) keep(at tx.Attestation) {
 	a.attestations[at.Validator] = append(all[max(0, len(all)-keptAttestations+1):], at)
 }
 
+// highest is a validator's attestation of the greatest height, or nil. After a crash its newest one can be lower.
+func (a *agreement) highest(name string) *tx.Attestation {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	all := a.attestations[name]
+	if len(all) == 0 {
+		return nil
+	}
+	return new(all[len(all)-1])
+}
+
 // advanced attests this replica's new head, and wakes those who wait for agreement.
 func (n *Node) advanced() {
 	if err := n.attest(); err != nil {

@@ -49,7 +49,7 @@ func TestTwinIsStopped(t *testing.T) {
 	for _, test := range []struct{ voters, lead int }{{3, 0}, {5, 0}, {3, 100}, {5, 100}} {
 		t.Run(fmt.Sprintf("voters=%d/lead=%d", test.voters, test.lead), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := newTwinCluster(t, test.voters, 1, nil)
+				c := newTwinCluster(t, test.voters, 1, logIfFailed(t))
 				first, second := c.honest[:test.voters/2], c.honest[test.voters/2:]
 				c.connect(nil, false)
 				c.must(c.Lead(original))
@@ -77,6 +77,57 @@ func TestTwinIsStopped(t *testing.T) {
 					}
 				}
 				c.wantNamed("after the restarts", c.honest...)
+			})
+		})
+	}
+}
+
+// TestCrashAfterAReceipt: the honest holder of the first history loses power before its periodic save. It must not follow
+// the second history, because it would then have signed both. Either it has saved early, because the other honest voter
+// did not confirm the block, or that voter remembers its attestation.
+func TestCrashAfterAReceipt(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	for name, apart := range map[string]bool{"connected": false, "apart": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newTwinCluster(t, 3, 1, logIfFailed(t))
+				c.connect(nil, false)
+				c.must(c.Lead(original))
+				c.Level(c.pay(original, "before").Height, c.honest...)
+				time.Sleep(2 * time.Second)
+				c.copyDisk(original, copied)
+				c.connect([]string{"n3"}, apart)
+				receipt := c.pay("n2", "first")
+				hash := c.Nodes["n2"].Ledger().Head().Hash
+				if apart {
+					time.Sleep(consensus.LoopbackTiming.Lease / 4)
+				} else {
+					time.Sleep(hop)
+				}
+				c.end("n2", true)
+				c.Stop(original)
+
+				c.Start(copied)
+				time.Sleep(3 * time.Second)
+				if len(c.receipts("n3")) == 0 {
+					t.Fatal("the second history has no receipt")
+				}
+				c.connect(c.honest, false)
+				c.Start("n2")
+				time.Sleep(5 * time.Second)
+				if got, _, _ := c.Nodes["n2"].Ledger().HashAt(receipt.Height); !bytes.Equal(got[:], hash) {
+					t.Errorf("n2 has lost the block of its receipt")
+				}
+				for _, name := range c.honest {
+					reported, named := c.forkWarnings(name)
+					if err := c.Nodes[name].Err(); !reported || slices.Contains(named, "n2") || err != nil {
+						t.Errorf("%s reports a fork: %v, names %q, and has stopped with %v", name, reported, named, err)
+					}
+				}
+				if apart { // otherwise the crash took the twin's signature
+					c.wantNamed("after the restart", c.honest...)
+				}
 			})
 		})
 	}
