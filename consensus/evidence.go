@@ -11,6 +11,8 @@ import (
 	"carbonledger/internal/doublesign"
 	"carbonledger/internal/warning"
 	"carbonledger/tx"
+
+	"golang.org/x/time/rate"
 )
 
 // evidenceDir is beside the state directory. It has a file for each proof of double signing.
@@ -45,17 +47,24 @@ func (a *arbiter) keep(verdict dispute.Verdict) error {
 // history. A replica that forgot its blocks in a crash could follow that too, and would then have signed both.
 func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 	n := a.n
+	interval := n.cfg.Timing.Lease / 16
+	saves := rate.NewLimiter(rate.Every(interval), 8) // each delays the Raft log by a sync
+	astray := func(v tx.Validator) bool {
+		p := n.agreement.peer(v.Name)
+		return v.Name != n.cfg.Name && (!n.fresh(p) || p.leader != n.leader())
+	}
 	for {
 		n.agreement.mu.Lock()
 		height := n.agreement.own.Height
 		changed := n.agreement.changed // also by a report, which is saved as evidence
+		expected := !slices.ContainsFunc(n.voters(), astray)
 		n.agreement.mu.Unlock()
-		if !pause(ctx, n.cfg.Timing.Lease/16) {
+		if expected && !pause(ctx, interval) { // the confirmations are on their way
 			return
 		}
 		unconfirmed := func(v tx.Validator) bool { return a.book.Agreed(v) < height }
-		if slices.ContainsFunc(n.voters(), unconfirmed) {
-			if err := n.memory.save(); err != nil {
+		if slices.ContainsFunc(n.voters(), unconfirmed) && saves.Wait(ctx) == nil {
+			if err := n.memory.saveBy(n.cfg.Log.Set, true); err != nil {
 				n.fail(err)
 				return
 			}

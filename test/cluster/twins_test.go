@@ -83,12 +83,21 @@ func TestTwinIsStopped(t *testing.T) {
 }
 
 // TestCrashAfterAReceipt: the honest holder of the first history loses power before its periodic save. It must not follow
-// the second history, because it would then have signed both. Either it has saved early, because the other honest voter
-// did not confirm the block, or that voter remembers its attestation.
+// the second history, because it would then have signed both. It saves early, because the other honest voter
+// does not confirm the block: at once if that has long been out of reach. Otherwise that voter remembers its attestation.
 func TestCrashAfterAReceipt(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	for name, apart := range map[string]bool{"connected": false, "apart": true} {
+	lease := consensus.LoopbackTiming.Lease
+	for name, test := range map[string]struct {
+		apart bool
+		// before passes between the partition and the receipt, and after between the receipt and the crash.
+		before, after time.Duration
+	}{
+		"connected":  {false, 0, hop},
+		"just apart": {true, 0, lease / 4},
+		"long apart": {true, 3 * lease, time.Millisecond},
+	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newTwinCluster(t, 3, 1, logIfFailed(t))
@@ -97,14 +106,11 @@ func TestCrashAfterAReceipt(t *testing.T) {
 				c.Level(c.pay(original, "before").Height, c.honest...)
 				time.Sleep(2 * time.Second)
 				c.copyDisk(original, copied)
-				c.connect([]string{"n3"}, apart)
+				c.connect([]string{"n3"}, test.apart)
+				time.Sleep(test.before)
 				receipt := c.pay("n2", "first")
 				hash := c.Nodes["n2"].Ledger().Head().Hash
-				if apart {
-					time.Sleep(consensus.LoopbackTiming.Lease / 4)
-				} else {
-					time.Sleep(hop)
-				}
+				time.Sleep(test.after)
 				c.end("n2", true)
 				c.Stop(original)
 
@@ -125,7 +131,7 @@ func TestCrashAfterAReceipt(t *testing.T) {
 						t.Errorf("%s reports a fork: %v, names %q, and has stopped with %v", name, reported, named, err)
 					}
 				}
-				if apart { // otherwise the crash took the twin's signature
+				if test.apart { // otherwise the crash took the twin's signature
 					c.wantNamed("after the restart", c.honest...)
 				}
 			})
