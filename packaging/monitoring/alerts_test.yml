@@ -335,7 +335,11 @@ tests:
           - {labels: '{alertname="CarbonledgerConservationBroken"}', value: 1}
           - {labels: '{alertname="CarbonledgerReplicasDiffer"}', value: 1}
           - {labels: '{alertname="CarbonledgerForked"}', value: 1}
-          - {labels: '{alertname="CarbonledgerDoubleSigning", validator="wuhan-2"}', value: 1}
+          - {labels: '{alertname="CarbonledgerDoubleSigning"}', value: 1}
+      - expr: group by (validator) (ALERTS{alertname="CarbonledgerDoubleSigning"})
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{validator="wuhan-2"}', value: 1}
 
   - name: state roots differ
     interval: 1m
