@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
@@ -29,7 +30,7 @@ func (v *View) Position() (o tx.BringForward, p tx.OpeningPage, err error) {
 	o.CumulativeTonnes, o.CumulativeAmount = all.Tonnes, all.Amount
 	for _, take := range []func(*rule.Tx, *tx.BringForward, *tx.OpeningPage) error{
 		v.positionOfUnits, v.positionOfMoney, v.positionOfClaims, v.positionOfCCER, v.positionOfDuties, v.positionOfMarket,
-		v.checkCorrectionsSettled,
+		v.checkCorrectionsSettled, v.checkDebtsPaid,
 	} {
 		err = errors.Join(err, take(x, &o, &p))
 	}
@@ -57,6 +58,14 @@ func (v *View) positionOfUnits(x *rule.Tx, o *tx.BringForward, p *tx.OpeningPage
 		a, _ := x.Account(party)
 		if end := book.EndOfYear(x, party, instrument, last); end.All() > end.Of[book.Pledged] && last >= rule.FirstYear && !a.Closed {
 			p.YearEnds = append(p.YearEnds, tx.OpeningYearEnd{Party: party, Instrument: instrument, Year: last, Tonnes: end.All() - end.Of[book.Pledged]})
+		}
+	}
+	// Before protocol version 3, a company could get a receivable without ever having a holding.
+	for key, value := range v.unfiltered().each([]byte{book.RangeReceivable}, &err) {
+		party, instrument := rule.CutKey(string(key))
+		if c, _ := book.HoldingOf(x, party, instrument); !c.Exists() && rule.Number(value) > 0 {
+			owed := tx.Tonnes(rule.Number(value))
+			p.Holdings = append(p.Holdings, tx.OpeningHolding{Party: party, Instrument: instrument, Receivable: owed})
 		}
 	}
 	for i := range x.Chain.Instruments {
@@ -208,6 +217,47 @@ func (v *View) checkCorrectionsSettled(x *rule.Tx, _ *tx.BringForward, _ *tx.Ope
 		if c.Percent > 0 && !slices.ContainsFunc(x.Chain.Instruments, borne) {
 			refuse("the allocation of %s for %d is cut: issue its final allocation first, or lift the cut and set it again "+
 				"on the new ledger", c.Entity, c.Year)
+		}
+	}
+	return errors.Join(append(open, err)...)
+}
+
+// checkDebtsPaid refuses a position that would lose an order to compensate, or money that a corrected payment has left
+// outstanding.
+func (v *View) checkDebtsPaid(_ *rule.Tx, _ *tx.BringForward, _ *tx.OpeningPage) (err error) {
+	var open []error
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.OwnerStanding]()}, &err) {
+		var s tx.OwnerStanding
+		rule.Decode(value, &s)
+		if s.Owed > 0 {
+			open = append(open, fmt.Errorf("state: no position while %s owes %d t of compensation (order %s): have it paid "+
+				"or forced, or lower the order to 0 t and give it again on the new ledger", s.Owner, s.Owed, s.Document))
+		}
+	}
+	// A debt can pass to a successor between two corrections, so a payment is identified without its party.
+	type payment struct{ bank, kind, reference string }
+	var payments []payment
+	outstanding := map[payment]int64{}
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.CorrectionRecord]()}, &err) {
+		var r tx.CorrectionRecord
+		rule.Decode(value, &r)
+		i := slices.IndexFunc(r.Changes, func(c tx.ValueChange) bool { return c.Name == "outstanding" && c.Unit == "fen" })
+		if i < 0 {
+			continue
+		}
+		before, e1 := strconv.ParseInt(r.Changes[i].Before, 10, 64)
+		after, e2 := strconv.ParseInt(r.Changes[i].After, 10, 64)
+		open = append(open, e1, e2)
+		p := payment{r.Sender, r.Kind, r.Subject}
+		if _, seen := outstanding[p]; !seen {
+			payments = append(payments, p)
+		}
+		outstanding[p] += after - before
+	}
+	for _, p := range payments {
+		if fen := tx.Fen(outstanding[p]); fen > 0 {
+			open = append(open, fmt.Errorf("state: no position while %s yuan are outstanding from the corrected %s %s of %s: "+
+				"collect them first, by correcting it again", fen, p.kind, p.reference, p.bank))
 		}
 	}
 	return errors.Join(append(open, err)...)
