@@ -75,6 +75,7 @@ func FindSlips(ctx context.Context, from Source, sender string, operations []tx.
 	for _, op := range unwrap(operations) {
 		f.checkPrices(&op)
 		f.checkAmounts(&op)
+		f.repeatedRelease(op.GetTransferByLaw())
 		f.checkFactors(&op)
 		f.checkLimits(&op)
 		f.checkTradingTerms(op.GetSetParameter())
@@ -89,6 +90,8 @@ type slipFinder struct {
 	founding *tx.Founding
 	sender   string
 	slips    Slips
+	// adjustments are those among the operations so far.
+	adjustments []tx.Lot
 }
 
 // figure is a value or a reference. One that is not above 0 is absent.

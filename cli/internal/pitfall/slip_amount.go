@@ -123,6 +123,9 @@ func (f *slipFinder) emitted(entity string, year tx.Year, tonnes tx.Tonnes) {
 func (f *slipFinder) allocated(o *tx.IssueAllowances) {
 	entity, year := cmp.Or(o.Beneficiary, o.To), f.listing(o.Instrument).Vintage
 	value := inTonnes(max(o.Tonnes, -o.Tonnes), textf("Allocation to %s of %s", "%s的%s分配量", entity, o.Instrument))
+	if o.Stage == tx.Adjustment {
+		f.repeatedAdjustment(o)
+	}
 	if o.Stage == tx.FinalAllocation {
 		f.yearly(value, entity, year, ofEmissions)
 	} else if !f.yearly(value, entity, year, ofParts) && o.Stage == tx.PreAllocation {

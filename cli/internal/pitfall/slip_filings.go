@@ -15,6 +15,13 @@ const monthlyShare = 0.99
 // typedResult checks manually entered emissions. Once an enrolment has ended, the ledger lets them override the filings.
 func (f *slipFinder) typedResult(value figure, entity string, year tx.Year) {
 	higher := f.filedAbove(value.number, entity, year)
+	if len(higher) == 0 && value.number == 0 { // it has no factor to any reference
+		f.slips = append(f.slips, Slip{Value: value.digits, Gross: true, Text: Text{
+			EN: value.name.EN + ": 0 t leaves nothing to surrender.",
+			ZH: value.name.ZH + "为0吨，该单位将无须清缴。",
+		}})
+		return
+	}
 	if len(higher) == 0 {
 		f.yearly(value, entity, year, ofEmissions)
 		return

@@ -1,0 +1,120 @@
+package pitfall
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/movement"
+	"carbonledger/node/api"
+	"carbonledger/node/api/corrections"
+	"carbonledger/node/api/movements"
+	"carbonledger/tx"
+)
+
+// The ledger recognizes a repeated adjustment or release only by its document number.
+
+// repeatedAdjustment finds an earlier adjustment of the same company, vintage and tonnes under another document. That
+// is gross if the table is the same, or if the numbers differ only in their punctuation.
+func (f *slipFinder) repeatedAdjustment(o *tx.IssueAllowances) {
+	company := cmp.Or(o.Beneficiary, o.To)
+	var document string
+	var gross bool
+	for _, l := range slices.Concat(f.lots(company, o.Instrument), f.adjustments) {
+		// A lot without a table comes from a cut or a correction.
+		if l.Stage != tx.Adjustment || len(l.TableSha256) == 0 || l.Instrument != o.Instrument ||
+			cmp.Or(l.Beneficiary, l.To) != company || l.Document == o.Document || f.stated(&l) != o.Tonnes {
+			continue
+		}
+		document = l.Document
+		gross = bytes.Equal(l.TableSha256, o.TableSha256) || withoutPunctuation(l.Document) == withoutPunctuation(o.Document)
+		if gross {
+			break
+		}
+	}
+	if document != "" {
+		f.repeats(textf("Adjustment of %s for %s", "%[2]s的%[1]s调整量", o.Instrument, company), o.Tonnes, document, gross)
+	}
+	f.adjustments = append(f.adjustments, tx.Lot{To: company, Instrument: o.Instrument, Tonnes: o.Tonnes, Stage: o.Stage,
+		Document: o.Document, TableSha256: o.TableSha256})
+}
+
+// stated returns the tonnes with which an adjustment was signed. Its lot has fewer if the allocation is cut.
+func (f *slipFinder) stated(l *tx.Lot) tx.Tonnes {
+	for _, r := range f.allocationCorrections(f.listing(l.Instrument).Vintage) {
+		if r.Height != l.Height || r.Subject != cmp.Or(l.Beneficiary, l.To) || r.Document != l.Document {
+			continue
+		}
+		change := find(r.Changes, func(c tx.ValueChange) bool { return c.Name == "allocation" })
+		before, e1 := strconv.ParseInt(change.Before, 10, 64)
+		after, e2 := strconv.ParseInt(change.After, 10, 64)
+		if e1 == nil && e2 == nil {
+			return tx.Tonnes(after - before)
+		}
+	}
+	return l.Tonnes
+}
+
+func withoutPunctuation(document string) string {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	return strings.Join(strings.FieldsFunc(parse.Key(document), isSeparator), " ")
+}
+
+// repeatedRelease finds an equal release to the company since its last issue. One before that issue says nothing,
+// because a pre-allocation is often exactly half of the whole.
+func (f *slipFinder) repeatedRelease(o *tx.TransferByLaw) {
+	if o.GetKind() != tx.Release {
+		return
+	}
+	for _, m := range slices.Backward(f.movements(o.From, o.Instrument)) {
+		switch {
+		case m.Kind == movement.Allocation && (m.Counterparty == o.To || m.Counterparty == ""): // a table names no company
+			return
+		case m.Kind == movement.Release && m.Counterparty == o.To && -m.Tonnes == o.Tonnes && m.Document != o.Document:
+			f.repeats(textf("Release of %s to %s", "向%[2]s释放%[1]s的数量", o.Instrument, o.To), o.Tonnes, m.Document, true)
+			return
+		}
+	}
+}
+
+func (f *slipFinder) repeats(name Text, tonnes tx.Tonnes, document string, gross bool) {
+	digits := tx.Grouped(int64(tonnes))
+	f.slips = append(f.slips, Slip{Value: digits, Gross: gross, Text: Text{
+		EN: fmt.Sprintf("%s: %s t repeats that of document %s.", name.EN, digits, document),
+		ZH: fmt.Sprintf("%s为%s吨，与文号%s重复。", name.ZH, digits, document),
+	}})
+}
+
+// lots returns those of all companies that the reader may see, if this company is one of them.
+func (l *ledger) lots(company, instrument string) []tx.Lot {
+	if !l.mayRead(company, tx.RegionDepartment) {
+		return nil
+	}
+	return list(l, instrument, func(cursor string) ([]tx.Lot, api.Page, error) {
+		out, err := l.client.ListLots(l.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
+		return out.GetLots(), out.GetPage(), err
+	})
+}
+
+func (l *ledger) allocationCorrections(year tx.Year) []tx.CorrectionRecord {
+	return get(l, year, func() ([]tx.CorrectionRecord, error) {
+		return corrected.OfParty(l.ctx, l.client, corrections.ListPartyCorrectionsRequest{Kind: "allocation", Year: year})
+	})
+}
+
+func (l *ledger) movements(party, instrument string) []tx.Movement {
+	if !l.mayRead(party) {
+		return nil
+	}
+	return list(l, []any{party, instrument}, func(cursor string) ([]tx.Movement, api.Page, error) {
+		in := &movements.ListMovementsRequest{Party: party, Instrument: instrument, Cursor: cursor}
+		out, err := movements.NewMovementsClient(l.client.Conn()).ListMovements(l.ctx, in)
+		return out.GetMovements(), out.GetPage(), err
+	})
+}
