@@ -46,6 +46,11 @@ func explain(r *tx.Rejection) bilingual.Text {
 	if chinese, english := remedy.For(r); english != "" {
 		return bilingual.New("%v；%v", "%v; %v", text, bilingual.Pair(chinese, english))
 	}
+	if r.Reason == tx.InsufficientHolding && strings.Contains(r.Subject, "CEA") { // the desk has its own advice
+		return bilingual.New("%v；配额在另一持仓中的，请用holding move划转；仍由省级账户代持的，须先释放",
+			`%v; if the units are in the other holding (registry or trading), use "holding move"; if the province still `+
+				`holds them, ask for their release ("transfer-by-law --kind release")`, text)
+	}
 	return text
 }
 

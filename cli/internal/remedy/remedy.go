@@ -2,6 +2,7 @@
 package remedy
 
 import (
+	"strconv"
 	"strings"
 
 	"carbonledger/internal/bilingual"
@@ -29,6 +30,9 @@ var openLimits = map[string]bilingual.Text{
 	"open.cancellations.yearly": {ZH: "请等到下一年", EN: "wait until next year"},
 }
 
+var applicationsWait = bilingual.Text{ZH: "尚有清缴或抵销申请待审核，请先由省级主管部门办结",
+	EN: `applications wait for their province's decision: "query applications --state submitted" lists them`}
+
 // bySubject has remedies for a reason whose subject contains a text. The first match counts.
 var bySubject = []struct {
 	reason                    tx.Reason
@@ -40,6 +44,9 @@ var bySubject = []struct {
 		"this is beyond your limits, so a colleague with the right to approve must sign too"},
 	{tx.InsufficientHolding, "CCER.", "已锁定、质押、冻结或尚未交收的数量不计入",
 		"tonnes that are locked in orders, pledged, frozen or not yet delivered do not count"},
+	{tx.DutyFirst, " of ", "该单位足额清缴后方可办理；代持的配额请以强制履约从省级账户清缴",
+		`the obligation must be covered first; "force-surrender" covers it with what the province holds`},
+	{tx.OpenBusiness, "submitted ", applicationsWait.ZH, applicationsWait.EN},
 	{tx.OpenBusiness, "enrolment ", "请先办结该年度的核查与分配；如终止名录登记，还须收回其预分配配额",
 		`finish that data year ("emission status" shows the next step), or end the enrolment and take its pre-allocation back`},
 	{tx.OpenBusiness, "running year ", "请先关闭该年度的问题，并将其设施划转给承继单位；未申报设施的，请移出名录",
@@ -135,6 +142,9 @@ func For(no *tx.Rejection) (chinese, english string) {
 		if no.Reason == r.reason && strings.Contains(no.Subject, r.subject) {
 			return r.chinese, r.english
 		}
+	}
+	if _, err := strconv.Atoi(no.Subject); no.Reason == tx.OpenBusiness && err == nil { // the year that was to be closed
+		return applicationsWait.ZH, applicationsWait.EN
 	}
 	if no.Reason == tx.UnknownParameter {
 		return forParameter(no.Subject)

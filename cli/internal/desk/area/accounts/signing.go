@@ -78,8 +78,9 @@ func accountRemedy(v *core.Visit, m *page.Message, no *tx.Rejection, op *tx.Oper
 			say("账户状态：%v。", "Account status: %v.", domain.AccountState(v, &v.Self).Text)
 		}
 	case tx.InsufficientHolding:
-		say("配额可能在另一持仓（登记或交易）中，或已被锁定、质押或冻结。",
-			"The allowances may be in your other holding (registry or trading), or locked, pledged or frozen.")
+		say("配额可能在另一持仓（登记或交易）中，仍由省级账户代持，或已被锁定、质押或冻结。",
+			"The allowances may be in your other holding (registry or trading), still held by the province, "+
+				"or locked, pledged or frozen.")
 		if v.Is(domain.Traders...) && op.GetMoveHolding() == nil {
 			m.Links = append(m.Links,
 				page.Link{Text: v.T("查看并划转持仓", "See and move your holdings"), Href: v.Link("account")})
