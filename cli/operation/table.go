@@ -10,9 +10,11 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/bulk"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/pending"
 	"carbonledger/cli/internal/table"
@@ -20,6 +22,7 @@ import (
 	"carbonledger/cli/sentence"
 	"carbonledger/internal/bilingual"
 	"carbonledger/node/api"
+	"carbonledger/node/api/preview"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -30,6 +33,7 @@ import (
 var tableKinds = map[string]*bulk.Kind{
 	"account open": bulk.Accounts, "issue": bulk.Issues, "verification record": bulk.Verifications,
 	"obligation set": bulk.Obligations, "application decide": bulk.Decisions, "ccer report-certificates": bulk.Certificates,
+	"transfer-by-law": bulk.Releases, "force-surrender": bulk.ForcedSurrenders, "deduction record": bulk.Deductions,
 }
 
 // tableAnnotation holds a command's key in tableKinds.
@@ -135,12 +139,22 @@ func addHolidays(cmd *cobra.Command) {
 	}
 }
 
+// singleFlags describe one operation, unless a kind of table accepts them.
+var singleFlags = []string{
+	"entity", "beneficiary", "to", "tonnes", "name", "uscc", "proven", "message", "sold", "frozen", "cancelled", "corrects", "freeze",
+}
+
 // readInput reads the table and the flags that apply to all of its rows.
 func readInput(cmd *cobra.Command, kind *bulk.Kind) (in bulk.Input, err error) {
 	path, f := cmd.Flag("table").Value.String(), cmd.Flags()
 	in = bulk.Input{Flags: map[string]string{}, ParseKeys: parseGrants}
-	for _, name := range []string{"entity", "beneficiary", "tonnes", "name", "uscc", "proven", "message", "sold", "frozen", "cancelled"} {
-		if f.Changed(name) {
+	if kind == bulk.Releases {
+		if chosen, _ := choice.TransferKinds.Find(f.Lookup("kind").Value.String()); chosen != tx.Release {
+			return in, errors.New("only releases take a table: give --kind release")
+		}
+	}
+	for _, name := range singleFlags {
+		if f.Changed(name) && !slices.Contains(kind.Flags, name) {
 			return in, fmt.Errorf("--%s is for a single operation: with --table, put it into a column", name)
 		}
 	}
@@ -263,7 +277,7 @@ func (s *Signing) checkTable(cmd *cobra.Command, kind *bulk.Kind, in bulk.Input)
 		}
 		groups = bulk.Transactions(items, bulk.MostRows)
 		for i := 0; i < len(groups); i++ {
-			more, err := s.tryRows(cmd, c, &f, keys, in.Table, &groups[i])
+			more, err := s.tryRows(cmd, c, &f, keys, kind, in.Table, &groups[i])
 			if errors.Is(err, errTooMuchWork) {
 				groups = slices.Replace(groups, i, i+1, bulk.Transactions(groups[i], (len(groups[i])+1)/2)...)
 				i--
@@ -280,9 +294,10 @@ var errTooMuchWork = errors.New("the rows need more than one transaction")
 
 // tryRows runs rows as one dry run, and again after it removed each row that is refused. It reports whether trying more
 // rows is of use.
-func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, keys []tx.PrivateKey, t *table.Table,
-	rows *[]bulk.Item,
+func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, keys []tx.PrivateKey, kind *bulk.Kind,
+	t *table.Table, rows *[]bulk.Item,
 ) (more bool, err error) {
+	othersSignLater := s.out != "" || s.prepare || s.requesting()
 	rest, no, err := bulk.Sift(t, *rows, func(operations []tx.Operation) (*tx.Rejection, error) {
 		bodies, err := (&Signing{Flags: s.Flags}).bodies(f, [][]tx.Operation{operations}, 0)
 		if err != nil {
@@ -298,7 +313,19 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 		if err != nil {
 			return nil, err
 		}
-		return out.Receipt.Rejection(), nil
+		no := out.Receipt.Rejection()
+		if no == nil || !cosigning.LacksSigners(no) || !kind.Final || !othersSignLater && !s.dryRun {
+			return no, nil
+		}
+		// A dry run stops at the missing signatures, but a preview assumes them.
+		foreseen, err := preview.Ask(ctx, c, &preview.PreviewRequest{Parts: []preview.Part{{DryRun: raw}}})
+		switch foreseen.GetVerdict() {
+		case preview.Accepted:
+			return nil, nil
+		case preview.Rejected:
+			return foreseen.Rejection.Rejection(), nil
+		}
+		return no, err
 	})
 	switch {
 	case no == nil:
@@ -306,7 +333,7 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 	case no.Reason == tx.WorkLimit:
 		*rows = rest
 		return false, errTooMuchWork
-	case (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare || s.requesting()):
+	case (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && othersSignLater:
 		// The preview tries the rows with the missing signatures.
 	default:
 		bulk.Refuse(rest, no)

@@ -17,7 +17,7 @@ var Accounts = &Kind{
 	Done: "opened", Flags: []string{"role", "region", "sector", "document"}, row: accountRow,
 	Columns: firmColumns("id",
 		table.Column{Name: "role", Aliases: []string{"角色"}},
-		table.Column{Name: "document", Aliases: []string{"文号", "文件编号"}},
+		documentColumn,
 		table.Column{Name: "proven", Aliases: []string{"公钥及证明", "公钥", "keys"}, Required: true}),
 }
 

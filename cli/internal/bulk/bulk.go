@@ -22,7 +22,10 @@ import (
 // Kind is a kind of table.
 type Kind struct {
 	// Done is what has happened to a booked row, such as "issued".
-	Done    string
+	Done string
+	// Final is set if the operations cannot be undone. A refused row then stops the table even while others have yet to
+	// sign. Other tables only warn, because a script may send them before what they depend on is booked.
+	Final   bool
 	Columns []table.Column
 	// Ignore lists the columns that may be present, and are not read.
 	Ignore []string
@@ -209,6 +212,11 @@ var (
 	yearColumn   = table.Column{Name: "year", Aliases: []string{"年度", "年份", "履约年度"}}
 )
 
+var (
+	instrumentColumn = table.Column{Name: "instrument", Aliases: []string{"标的", "品种", "配额品种"}}
+	documentColumn   = table.Column{Name: "document", Aliases: []string{"文号", "文件编号"}}
+)
+
 func firmColumns(id string, more ...table.Column) []table.Column {
 	return append([]table.Column{
 		{Name: id, Aliases: []string{"账户", "账号", "party", "account", "id"}}, codeColumn, nameColumn, regionColumn, sectorColumn,
@@ -244,13 +252,13 @@ func (r *reader) account(row table.Row, idColumn string) *tx.Party {
 	if p == nil {
 		return &tx.Party{}
 	}
-	if row.Has("name") && parse.Key(row.Cell("name")) != parse.Key(p.Name) {
+	// The desk's lists have the ID after the name.
+	names := []string{parse.Key(p.Name), parse.Key(p.Name + "(" + p.Id + ")")}
+	if row.Has("name") && !slices.Contains(names, parse.Key(row.Cell("name"))) {
 		row.Reject("name", "账户%s的名称是%s，不是%s",
 			"the account %s is named %s, not %s", p.Id, parse.Quote(p.Name), parse.Quote(row.Cell("name")))
 	}
-	if region := table.Value(row, "region", r.regionID); region != "" && region != p.Region {
-		row.Reject("region", "%s属于%s，不属于%s", "%s belongs to %s, not to %s", p.Id, p.Region, region)
-	}
+	r.checkProvince(row, p)
 	for _, sector := range table.Value(row, "sector", sectors) {
 		if sector != p.Sector && !slices.Contains(p.MoreSectors, sector) {
 			row.Reject("sector", "%s未登记在%s行业",
@@ -258,6 +266,17 @@ func (r *reader) account(row table.Row, idColumn string) *tx.Party {
 		}
 	}
 	return p
+}
+
+// checkProvince also accepts the name of the department's account, whatever that is: the desk's lists show it.
+func (r *reader) checkProvince(row table.Row, company *tx.Party) {
+	own, _ := r.directory.Find(company.Region)
+	if own != nil && parse.Key(row.Cell("region")) == parse.Key(own.Name) {
+		return
+	}
+	if region := table.Value(row, "region", r.regionID); region != "" && region != company.Region {
+		row.Reject("region", "%s属于%s，不属于%s", "%s belongs to %s, not to %s", company.Id, company.Region, region)
+	}
 }
 
 func (r *reader) entity(row table.Row) *tx.Party {
@@ -285,14 +304,18 @@ func (r *reader) regionID(s string) (string, error) {
 	return p.Id, nil
 }
 
-func (r *reader) instrument(s string) (string, error) {
-	all := indexed(r, "instruments", func(l *tx.Listing) string { return l.Instrument }, func(string) ([]tx.Listing, api.Page, error) {
+func (r *reader) instruments() map[string]*tx.Listing {
+	return indexed(r, "instruments", func(l *tx.Listing) string { return l.Instrument }, func(string) ([]tx.Listing, api.Page, error) {
 		out, err := r.client.ListInstruments(r.ctx, &api.ListInstrumentsRequest{})
 		if err != nil {
 			return nil, api.Page{}, err
 		}
 		return out.Instruments, api.Page{Complete: true}, nil
 	})
+}
+
+func (r *reader) instrument(s string) (string, error) {
+	all := r.instruments()
 	for _, code := range []string{parse.Fold(s), strings.ToUpper(parse.Fold(s))} {
 		if all[code] != nil {
 			return code, nil

@@ -23,9 +23,9 @@ var Issues = &Kind{
 	Columns: firmColumns("entity",
 		tonnesColumn("配额量", "配额", "配额数量", "分配量", "发放量", "发放配额量", "应发放配额量",
 			"核定配额量", "allocation"),
-		table.Column{Name: "instrument", Aliases: []string{"标的", "品种", "配额品种"}},
+		instrumentColumn,
 		table.Column{Name: "stage", Aliases: []string{"阶段", "分配阶段"}},
-		table.Column{Name: "document", Aliases: []string{"文号", "文件编号"}}),
+		documentColumn),
 }
 
 func issueRow(r *reader, row table.Row) (tx.Operation, bilingual.Text, bool) {
@@ -81,11 +81,11 @@ func lotKey(entity, instrument, document string) bilingual.Text {
 	return bilingual.New("%[2]s的%[1]s（文号%[3]s）", "%s of %s by document %s", instrument, entity, document)
 }
 
-// year reads the year of a row's tonnes, which their header must not contradict.
-func (r *reader) year(row table.Row) tx.Year {
-	year, stated := required(r, row, "year", parse.Year), r.Table.HeaderYear("tonnes")
+// year reads a row's year, which the header of its tonnes must not contradict.
+func (r *reader) year(row table.Row, tonnes string) tx.Year {
+	year, stated := required(r, row, "year", parse.Year), r.Table.HeaderYear(tonnes)
 	if year != 0 && stated != 0 && year != stated {
-		row.Reject("tonnes", "此列是%d年度的，不是%d年度的，请更正表头或年度",
+		row.Reject(tonnes, "此列是%d年度的，不是%d年度的，请更正表头或年度",
 			"the column is for %d, not %d: correct the header or the year", stated, year)
 	}
 	r.Table.NoteOtherYear(year)
@@ -114,7 +114,7 @@ var Verifications = &Kind{
 
 func verificationRow(r *reader, row table.Row) (tx.Operation, bilingual.Text, bool) {
 	o := &tx.RecordVerification{
-		Entity: r.entity(row).Id, Year: r.year(row), Tonnes: nonZero(row, parse.Tonnes),
+		Entity: r.entity(row).Id, Year: r.year(row, "tonnes"), Tonnes: nonZero(row, parse.Tonnes),
 		ReportSha256: required(r, row, "report", r.HashFile),
 	}
 	old := r.verifications(o.Year)[o.Entity]
@@ -143,7 +143,7 @@ var Obligations = &Kind{
 }
 
 func obligationRow(r *reader, row table.Row) (tx.Operation, bilingual.Text, bool) {
-	o := &tx.SetObligation{Entity: r.entity(row).Id, Year: r.year(row), Tonnes: nonZero(row, parse.Tonnes)}
+	o := &tx.SetObligation{Entity: r.entity(row).Id, Year: r.year(row, "tonnes"), Tonnes: nonZero(row, parse.Tonnes)}
 	old := r.obligations(o.Year)[o.Entity]
 	if r.successors[o.Entity] { // its obligation is a sum, which does not show whether its own part is set
 		old = nil

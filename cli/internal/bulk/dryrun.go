@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
 	"carbonledger/internal/refusal"
@@ -37,6 +38,9 @@ func Refuse(items []Item, no *tx.Rejection) []Item {
 		if detail.String() != "" {
 			text = bilingual.New("%s：%s", "%s: %s", text, detail)
 		}
+	}
+	if chinese, english := remedy.For(no); english != "" {
+		text = bilingual.New("%s；%s", "%s; %s", text, bilingual.Pair(chinese, english))
 	}
 	at := min(int(no.Operation), len(items)-1)
 	items[at].Row.Reject("", "账本会拒绝此行：%s", "the ledger would refuse it: %s", text)

@@ -109,12 +109,25 @@ type Sheet struct {
 	Hint page.Text
 	// Path is the screen that takes the spreadsheet, if that is not tables/OPERATION.
 	Path string
+	// Title is set if the spreadsheet serves only one use of the operation, and Role if only that role has this use.
+	Title page.Text
+	Role  tx.Role
+}
+
+// SheetOf returns the spreadsheet that the reader may use for an operation, or nil.
+func SheetOf(v *Visit, operation string) *Sheet {
+	sheet := v.Catalog.Action(operation).Sheet
+	if sheet == nil || !v.MayAsk(operation) || sheet.Role != tx.RoleUnspecified && !v.Is(sheet.Role) {
+		return nil
+	}
+	return sheet
 }
 
 // SheetLink links to the screen for an operation's spreadsheet.
 func SheetLink(v *Visit, operation string, pairs ...any) page.Link {
-	path := cmp.Or(v.Catalog.Action(operation).Sheet.Path, "tables/"+operation)
-	return page.Link{Text: v.T("按表格批量办理", "Use a spreadsheet"), Href: v.Link(path, pairs...)}
+	sheet := v.Catalog.Action(operation).Sheet
+	return page.Link{Text: cmp.Or(sheet.Title.In(v.Language), v.T("按表格批量办理", "Use a spreadsheet")),
+		Href: v.Link(cmp.Or(sheet.Path, "tables/"+operation), pairs...)}
 }
 
 // AccountLink leads from an account's page to a form in which Field names that account.

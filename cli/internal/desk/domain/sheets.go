@@ -152,15 +152,20 @@ func SheetScreen(path, operation string) *core.Screen {
 		name, sheet := requested(v)
 		if sheet != nil && v.In.Values.Has("template") {
 			return sendTemplate(v, name, sheet.Kind)
-		} else if sheet == nil || !v.MayAsk(name) {
+		} else if core.SheetOf(v, name) == nil {
 			return v.NotFound()
 		}
-		return &page.Page{Caption: v.T("按表格批量办理", "From a spreadsheet"), Title: v.RuleName(rule.Named[name]),
-			Lead: v.Show(v.Catalog.Action(name).Fields["Entity"].Hint), Blocks: []page.Block{SheetForm(v, name)}}
+		p := &page.Page{Title: sheet.Title.In(v.Language), Lead: v.Show(v.Catalog.Action(name).Fields["Entity"].Hint),
+			Blocks: []page.Block{SheetForm(v, name)}}
+		if p.Title == "" {
+			p.Caption = v.T("按表格批量办理", "From a spreadsheet")
+			p.Title = v.RuleName(rule.Named[name])
+		}
+		return p
 	}
 	return &core.Screen{Path: path, Show: show, Submit: func(v *core.Visit) {
 		switch name, sheet := requested(v); {
-		case sheet == nil || !v.MayAsk(name):
+		case core.SheetOf(v, name) == nil:
 		case sheet.Kind == bulk.Calendar:
 			proposeCalendar(v)
 		default:
@@ -195,7 +200,7 @@ func SheetForm(v *core.Visit, operation string) *page.Form {
 // flagInputs returns the inputs of an operation's own form that can apply to all rows, under the names of their flags.
 func flagInputs(v *core.Visit, operation string) (inputs []page.Field) {
 	kind, own := v.Catalog.Action(operation).Sheet.Kind, core.NewForm(v, rule.Named[operation])
-	own.Omit("To", "Role", "Sector") // their flags take other values
+	own.Omit("From", "To", "Role", "Sector") // their flags take other values
 	if !HasCorrections(v) {
 		own.Omit("Reason")
 	}

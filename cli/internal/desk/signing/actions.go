@@ -31,7 +31,7 @@ func showAction(v *core.Visit) *page.Page {
 	if f == nil || v.Err != nil {
 		return nil
 	}
-	if a.Sheet != nil {
+	if core.SheetOf(v, a.Name()) != nil {
 		f.Page.Add(page.Buttons{core.SheetLink(v, a.Name(), "year", v.In.Values.Get("Year"))})
 	}
 	if a.Show != nil {

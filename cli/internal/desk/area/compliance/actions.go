@@ -14,6 +14,9 @@ import (
 	"carbonledger/tx"
 )
 
+var shortfallHint = text("每个单位一行：“账户”或“统一社会信用代码”。可另填“欠缴量”，以便与账本核对。",
+	"One row for each company, with the columns entity or uscc. An optional column short is compared with what it owes.")
+
 func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.IssueAllowances), Heading: domain.UnderCompliance, Verb: text("发放配额", "issue allowances"),
@@ -57,6 +60,7 @@ func actions() []*core.Action {
 		{Op: new(tx.RepayReceivable), Heading: domain.UnderCompliance, Verb: text("退回多发配额", "return excess allowances"),
 			Spends: true, NextScreens: []string{"account"}},
 		{Op: new(tx.RecordDeduction), Heading: domain.UnderCompliance, Verb: text("登记等量核减", "record the deduction"),
+			Sheet:       &core.Sheet{Kind: bulk.Deductions, Hint: shortfallHint},
 			Meaning:     text("欠缴量将从以后的配额中核减。", "What was not surrendered is taken from a later allocation."),
 			FromAccount: core.AccountLink{Order: 90, Field: "Entity", Accounts: domain.AnyCompany}},
 		{Op: new(tx.SurrenderOnBehalf), Heading: domain.UnderCompliance,
@@ -76,6 +80,8 @@ func actions() []*core.Action {
 			Referent:    referToApplication, NextScreens: []string{"account"},
 			Fields: core.Fields{"Application": {Choices: submittedChoices}}},
 		{Op: new(tx.ForceSurrender), Heading: domain.UnderCompliance, Verb: text("强制履约", "force the surrender"),
+			Sheet: &core.Sheet{Kind: bulk.ForcedSurrenders, Hint: shortfallHint,
+				Title: text("按表格强制履约", "Force surrenders from a spreadsheet")},
 			Meaning: text("以代持及自有配额清缴，至应清缴量为止。",
 				"The company's allowances are surrendered, up to what is due."),
 			FromAccount: core.AccountLink{Order: 100, Field: "Entity", Accounts: domain.AnyCompany}, Referent: referToObligation},

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
@@ -85,8 +86,10 @@ type release struct {
 	step page.Link
 	// ready is false while the allowances are meant to stay.
 	ready bool
-	year  tx.Year
-	due   tx.Day
+	// action is the step as a spreadsheet names it.
+	action page.Text
+	year   tx.Year
+	due    tx.Day
 }
 
 var heldStatus = text("省级账户代持", "Held by the province")
@@ -108,13 +111,18 @@ func releases(v *core.Visit, province string) (all []release) {
 			Href: v.Action("TransferByLaw", "Kind", int(tx.Release), "From", province, "To", a.Entity,
 				"Instrument", a.Instrument, "Tonnes", int64(a.AtRegion)),
 		}}
+		r.action = bulk.ActionRelease
 		if !fulfilled {
 			r.due = domain.Deadline(c.Parameters, year)
 		}
 		if !fulfilled && c.UntilCovered(a.Entity, year) {
 			r.ready = i >= 0 && risks[year][i].Submitted == 0 // the ledger refuses it while an application waits
+			r.action = bulk.ActionSurrender
 			r.step = page.Link{Href: v.Action("ForceSurrender", "Entity", a.Entity, "Year", year),
 				Text: v.T("从省级账户清缴%v年度配额", "Surrender for %v from the province's account", year)}
+		}
+		if !r.ready {
+			r.action = bulk.ActionHold
 		}
 		if !v.Is(tx.Registry) {
 			r.step.Href = ""
@@ -192,15 +200,46 @@ func heldPage(v *core.Visit, province string) *page.Page {
 		text("单位|品种|数量（吨）|下一步", "Company|Vintage|Tonnes|Next step"))
 	t.Empty = v.T("发放至省级账户的配额，释放前在此列出。",
 		"Allowances in a province's account appear here until their release.")
-	for _, r := range releases(v, province) {
+	all := releases(v, province)
+	for _, r := range all {
 		step := page.Cell{Text: r.step.Text, Href: r.step.Href}
 		if !r.ready {
 			step.Note = v.T("为履约而代持，暂无须办理。", "Held to secure the surrender. Nothing is due yet.")
 		}
 		t.Row(v.CompanyCell(r.Entity), r.Instrument, r.AtRegion, step)
 	}
-	return &page.Page{Title: domain.CustodyLink(v, province).Text, Lead: v.Show(releaseSigners),
-		Blocks: []page.Block{v.Downloadable("held", t)}}
+	if v.In.Values.Has(core.DownloadKey) {
+		addSheetColumns(v, t, all)
+	}
+	p := &page.Page{Title: domain.CustodyLink(v, province).Text, Lead: v.Show(releaseSigners)}
+	if buttons := sheetButtons(v, all); len(buttons) > 0 && v.Is(tx.Registry) {
+		p.Lead += v.T("批量办理时，请下载下方列表，核对后上传。", " For many companies, download the list below, check it and upload it.")
+		p.Add(buttons)
+	}
+	p.Add(v.Downloadable("held", t))
+	return p
+}
+
+// addSheetColumns completes the download as a table of releases and of forced surrenders. Programs read the other
+// columns, so these come last.
+func addSheetColumns(v *core.Visit, t *page.Table, all []release) {
+	core.DescribeAccounts(v, t)
+	t.Columns = append(t.Columns, v.T("年度", "Year"), v.Show(bulk.ActionHeader))
+	for i, r := range all {
+		t.Rows[i] = append(t.Rows[i], page.Cell{Text: v.Show(r.year)}, page.Cell{Text: v.Show(r.action)})
+	}
+}
+
+// sheetButtons lead to the forms for the steps that are due.
+func sheetButtons(v *core.Visit, all []release) (buttons page.Buttons) {
+	add := func(action page.Text, operation string) {
+		if slices.ContainsFunc(all, func(r release) bool { return r.action == action }) {
+			buttons = append(buttons, core.SheetLink(v, operation))
+		}
+	}
+	add(bulk.ActionRelease, "TransferByLaw")
+	add(bulk.ActionSurrender, "ForceSurrender")
+	return buttons
 }
 
 // nextRelease links a receipt to what a province's account still holds after an issue or a release.
