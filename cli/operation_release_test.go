@@ -81,7 +81,7 @@ func TestReleaseTableBooksOnce(t *testing.T) {
 	s.allocate("entity-2", 400, 400)
 	const first, both = "entity,tonnes\nentity-1,300\n", "账户,释放量\nentity-1,300\nentity-2,400\n"
 	release := s.withProvince(releaseCEA23 + "R-1")
-	s.table("registry", first, release, exit.Done, "1 of 1 released\n")
+	s.table("registry", first, release, exit.Done, "1 of 1 released\n", "If this is wrong: It is final.")
 	s.table("registry", both, append(release, "--from", "region"), exit.Done, "2 of 2 released, 1 of them before")
 	s.table("registry", both, release, exit.Done, "2 of 2 released, 2 of them before")
 	s.table("registry", "entity,tonnes\nentity-1,301\n", release, exit.Failed, "was released before as 300 t")

@@ -57,15 +57,18 @@ func (s *shortfall) noteSettled() {
 
 // check compares the row's tonnes, which cannot limit the operation, with what it will take at most.
 func (s *shortfall) check() {
-	stated := s.Tonnes("short")
+	stated := table.Value(s.Row, "short", func(text string) (*tx.Tonnes, error) {
+		tonnes, err := parse.Tonnes(text)
+		return &tonnes, err
+	})
 	switch {
 	case s.Due == 0:
 	case s.Submitted > 0:
 		s.Reject("", "%s有清缴申请尚待审核，请先办结", "%s has an application that waits: have it decided first", s.Entity)
 	case s.Has("action"): // the desk's list has what the province holds
-	case s.Has("short") && stated != s.owed():
+	case stated != nil && *stated != s.owed():
 		s.Reject("short", "%[1]s的%[3]d年度欠缴量是%[2]s吨，不是%[4]s吨；此业务针对全部欠缴量",
-			"%s owes %s t for %d, not %s t, and this applies to all of it", s.Entity, s.owed(), s.Obligation.Year, stated)
+			"%s owes %s t for %d, not %s t, and this applies to all of it", s.Entity, s.owed(), s.Obligation.Year, *stated)
 	}
 }
 

@@ -33,7 +33,11 @@ var verbs = map[string]bilingual.Text{
 // calledPermanent are the operations whose released sentence calls permanent what a later version can correct.
 var calledPermanent = []string{"Surrender", "SurrenderOnBehalf", "DecideApplication", "FixBalance", "EndProject"}
 
-var finalCancellation, finalRetirement = final("CancelCCER"), final("RetireCCER")
+var (
+	finalCancellation = final("CancelCCER")
+	finalRetirement   = final("RetireCCER")
+	finalRelease      = final("TransferByLaw")
+)
 
 func final(operation string) *rule.Rule {
 	r := *rule.Named[operation]
@@ -41,13 +45,17 @@ func final(operation string) *rule.Rule {
 	return &r
 }
 
-// ruleOf returns an operation's rule. That of a CCER cancellation has no way out unless the cancellation is voluntary.
+// ruleOf returns an operation's rule. That of a release has no way out, nor has that of a CCER cancellation unless it is
+// voluntary.
 func ruleOf(op *tx.Operation) *rule.Rule {
 	if o := op.GetCancelCCER(); o != nil && !o.Kind.Voluntary() {
 		return finalCancellation
 	}
 	if o := op.GetRetireCCER(); o != nil && !o.Kind.Voluntary() {
 		return finalRetirement
+	}
+	if op.GetTransferByLaw().GetKind() == tx.Release {
+		return finalRelease
 	}
 	return rule.For(op)
 }
