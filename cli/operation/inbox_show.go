@@ -34,11 +34,19 @@ returned or rejected, or have expired, are listed until you withdraw them.`,
 	all := cmd.Flags().Bool("all", false, "list every request of the last 60 days")
 	return inboxCommand(cmd, cobra.NoArgs, func([]string) error {
 		return (&Signing{Flags: g}).withInbox(cmd, func(in *inboxSession) error {
-			requests, err := in.List(cmd.Context(), *all)
-			if err != nil {
+			count := 0
+			err := in.Each(cmd.Context(), *all, func(r *inbox.Request) error {
+				count++
+				err := in.show(r)
+				if err == nil && !g.JSON {
+					fmt.Fprintln(cmd.OutOrStdout())
+				}
 				return err
+			})
+			if err == nil {
+				fmt.Fprintf(cmd.ErrOrStderr(), "requests: %d\n", count)
 			}
-			return printEach(cmd, g, "requests", requests, in.show)
+			return err
 		})
 	})
 }
@@ -145,8 +153,11 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []*a
 	out.Add("to", output.List(r.To))
 	out.Add("reference", r.Series[0].Body.Reference)
 	in.addBidCode(&out)
-	out.Add("operations", in.operationLines(r.Series))
-	if len(r.Series.Files()) > 0 && r.State == inbox.Open {
+	out.Add("operations", in.operationLines(r))
+	if r.Abridged {
+		out.AddJSON("abridged", true)
+	}
+	if (r.Abridged || len(r.Series.Files()) > 0) && r.State == inbox.Open {
 		out.Add("fetch", "carbonledger documents get --request "+r.ID)
 	}
 	if r.Note != "" {
@@ -204,6 +215,8 @@ func (in *inboxSession) refusal(r *inbox.Request, p *inbox.Progress) string {
 		return ""
 	case p.Refusal != nil && !p.Incomplete:
 		return previewed.Refusal(p.Refusal)
+	case r.Abridged: // a preview needs all transactions
+		return ""
 	case in.shown != nil:
 		return in.shown.Refusal()
 	}
@@ -227,8 +240,9 @@ func statusRecord(kind string, s inbox.Status) output.Record {
 	return out
 }
 
-func (in *inboxSession) operationLines(series inbox.Series) (lines output.Lines) {
+func (in *inboxSession) operationLines(r *inbox.Request) (lines output.Lines) {
 	const brief = 5
+	series := r.Series
 	var all []tx.Operation
 	for _, t := range series {
 		all = append(all, t.Body.Operations...)
@@ -238,6 +252,9 @@ func (in *inboxSession) operationLines(series inbox.Series) (lines output.Lines)
 		if in.unabridged && !in.Flags.JSON {
 			lines = append(lines, sentence.Chinese.Describe(&all[i], series.Sender())...)
 		}
+	}
+	if r.Abridged { // a count or a total would be that of the sample
+		return append(lines[:min(len(lines), brief)], `… too large to describe or preview in a list: see "inbox show"`)
 	}
 	if more := len(lines) - brief; more > 1 && !in.unabridged && !in.Flags.JSON {
 		lines = append(lines[:brief], fmt.Sprintf(`… and %d more lines: see "inbox show"`, more))

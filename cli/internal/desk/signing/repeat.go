@@ -135,9 +135,13 @@ func belongsTo(d *draft.Draft, request tx.ID) bool {
 
 // OtherRequests returns the open requests of a draft's party, apart from the draft's own.
 func OtherRequests(v *core.Visit, d *draft.Draft) []*Request {
-	return slices.DeleteFunc(slices.Clone(Requests(v, Briefly).All), func(r *Request) bool {
-		return r.State != inbox.Open || belongsTo(d, r.ID) || r.Content.Sender() != d.Sender()
-	})
+	var others []*Request
+	for _, r := range Requests(v, Briefly).All {
+		if r.State == inbox.Open && !belongsTo(d, r.ID) && r.Content.Sender() == d.Sender() {
+			others = append(others, Whole(v, r))
+		}
+	}
+	return others
 }
 
 // twinOf finds the same action among those that this desk has signed, the party's open requests, or its bookings.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/draft"
@@ -35,6 +36,42 @@ type Request struct {
 	closedBy, Reason string
 	// Progress is nil unless a stored request has had a dry run.
 	Progress *inbox.Progress
+	// whole is the complete form of an abridged request, once Whole has read it.
+	whole *Request
+}
+
+// Abridged reports whether a list has left out operations. Content then has only the first few, or none.
+func (r *Request) Abridged() bool { return r.Stored != nil && r.Stored.Abridged }
+
+// Whole returns one of Requests with all its operations. If they cannot be read in a share of the page's time, it
+// returns the abridged request and sets the list's Failure.
+func Whole(v *core.Visit, r *Request) *Request {
+	l := Requests(v, Briefly)
+	switch {
+	case !r.Abridged() || r.whole != nil || l.StaysAbridged || l.Failure != nil:
+	case l.reading > Briefly.limit(v):
+		l.Failure = errInboxSilent
+	default:
+		start := time.Now()
+		var stored *inbox.Request
+		stored, l.Failure = StoredRequest(v, Briefly, r.ID)
+		if stored != nil {
+			r.whole = FromInbox(v, stored)
+		}
+		l.reading += time.Since(start)
+	}
+	return cmp.Or(r.whole, r)
+}
+
+// RequestVerb says what a request asks for. It does not take the start of an abridged one for all of it.
+func RequestVerb(v *core.Visit, r *Request) string {
+	switch {
+	case !r.Abridged():
+		return Verb(v, &r.Content)
+	case len(r.Content.Operations()) == 0:
+		return v.T("大批量业务", "a large request")
+	}
+	return v.T("大批量业务（开头为：%v）", "a large request that begins with: %v", VerbOf(v, r.Content.Operations()))
 }
 
 // IsFile reports whether the request is known only from a draft that this desk has signed.
@@ -150,6 +187,10 @@ func fromFile(d *draft.Draft) *Request {
 type RequestList struct {
 	All     []*Request
 	Failure error
+	// StaysAbridged keeps Whole from reading anything. A page that sets it must say what it may have missed.
+	StaysAbridged bool
+	// reading is the time that Whole has taken.
+	reading time.Duration
 }
 
 type currentRequestsKey struct{}
@@ -183,7 +224,7 @@ func ReadRequests(v *core.Visit, w Patience, history bool) *RequestList {
 	}
 	seen := map[tx.ID]bool{}
 	for id, s := range stored {
-		if r := FromInbox(v, s); len(r.Content.Operations()) > 0 {
+		if r := FromInbox(v, s); r.Abridged() || len(r.Content.Operations()) > 0 {
 			l.All, seen[id] = append(l.All, r), true
 		}
 	}
@@ -217,7 +258,7 @@ func InFlight(v *core.Visit) (all []tx.Operation) {
 	for _, r := range Requests(v, Briefly).All {
 		seen[r.ID] = true
 		if r.State == inbox.Open && TakesPart(v, r) {
-			all = append(all, r.Unbooked()...)
+			all = append(all, Whole(v, r).Unbooked()...)
 		}
 	}
 	for _, d := range v.Drafts.InState(draft.Unconfirmed) {

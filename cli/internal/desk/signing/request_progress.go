@@ -32,7 +32,9 @@ func TryRequests(v *core.Visit, w Patience, requests ...*Request) {
 			return
 		case r.Stored != nil && (r.State == inbox.Open || r.State == inbox.Rejected):
 			tries++
-			_ = v.Drafts.Inspect(ctx, &r.Content) // the list works without a preview
+			if !r.Abridged() {
+				_ = v.Drafts.Inspect(ctx, &r.Content) // the list works without a preview
+			}
 			if p, err := r.Stored.Try(ctx, v.Client); err == nil {
 				if p.Untried > 0 && p.Void == nil && r.Content.AnsweredByPreview() { // which counts real signatures too
 					p.Refusal, p.Untried = r.Content.Preview.AsSigned.Rejection(), 0
@@ -110,6 +112,9 @@ func MaySign(v *core.Visit, r *Request) bool {
 	if r.Prepared == nil && (approver || signedFor(v, r, v.Self.Id) == 0) {
 		for _, op := range r.Content.Operations() {
 			rights |= rule.For(&op).Right
+		}
+		if r.Abridged() { // the other operations may need any right
+			rights |= ^tx.RightView
 		}
 		if r.Content.Sender() != v.Self.Id {
 			rights |= tx.RightPrepare | tx.RightTrade
@@ -371,7 +376,8 @@ func nextRequest(v *core.Visit, d *draft.Draft) page.Buttons {
 	}
 	for _, r := range Requests(v, Briefly).All {
 		if r.State == inbox.Open && !belongsTo(d, r.ID) && MyStep(v, r) != "" {
-			return page.Buttons{{Text: v.T("下一项：%v", "Next request: %v", Verb(v, &r.Content)), Href: RequestLink(v, r), Primary: true}}
+			label := v.T("下一项：%v", "Next request: %v", RequestVerb(v, r))
+			return page.Buttons{{Text: label, Href: RequestLink(v, r), Primary: true}}
 		}
 	}
 	return nil

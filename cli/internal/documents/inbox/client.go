@@ -70,14 +70,6 @@ func CheckRemark(text string) error {
 	return nil
 }
 
-// List returns the open requests, and the caller's own that failed, oldest first. With all it returns every one kept.
-func (c Client) List(ctx context.Context, all bool) ([]*Request, error) {
-	requests, err := fetchAll(ctx, c, fmt.Sprint(RequestsPath, "?all=", all), c.Get)
-	requests = slices.DeleteFunc(requests, func(r *Request) bool { return !all && r.State == Booked })
-	slices.SortStableFunc(requests, func(a, b *Request) int { return cmp.Compare(a.Created, b.Created) })
-	return requests, err
-}
-
 var prefixSyntax = regexp.MustCompile(`^[[:xdigit:]]{8,64}$`)
 
 // IsPrefix reports whether a text is an ID, or enough of one for Resolve.
@@ -141,18 +133,31 @@ func fetchAll[T any](ctx context.Context, c Client, path string, get func(contex
 	return slices.DeleteFunc(all, func(item *T) bool { return item == nil }), nil
 }
 
-func (c Client) request(ctx context.Context, id tx.ID, path string, in any) (r *Request, err error) {
-	r = &Request{}
+func (c Client) request(ctx context.Context, id tx.ID, path string, in any) (*Request, error) {
+	r := &Request{}
 	if err := c.call(ctx, path, in, r); err != nil {
 		return nil, err
 	}
-	r.Series, err = ReadSeries(c.Domain, r.Parts)
-	readable := err == nil || errors.Is(err, tx.ErrLaterRelease)
-	if !readable || r.Series.ID() != id || !r.describes(id) || !r.consistent() {
+	if !r.describes(id) || len(r.IDs) > 0 || r.verify(c.Domain) != nil { // only a list accepts an abridged request
 		return nil, ErrAltered
 	}
-	r.From = cmp.Or(r.From, r.Series.Sender()) // an earlier service leaves it out
 	return r, nil
+}
+
+// verify decodes the transactions into Series, and checks them against the request's ID.
+func (r *Request) verify(d tx.Domain) (err error) {
+	r.Series, err = ReadSeries(d, r.Parts)
+	if errors.Is(err, tx.ErrLaterRelease) {
+		err = nil
+	}
+	if err == nil && len(r.IDs) > 0 {
+		err = r.abridge()
+	}
+	if err != nil || r.Series.ID().String() != r.ID || !r.consistent() {
+		return ErrAltered
+	}
+	r.From = cmp.Or(r.From, r.Series.Sender()) // an earlier service leaves it out
+	return nil
 }
 
 func (r *Request) consistent() bool {

@@ -108,8 +108,15 @@ type Request struct {
 	Accepted int `json:"accepted"`
 	// Applications are the IDs of those whose accounts it opens. Only the sender's party gets them.
 	Applications []string `json:"applications,omitempty"`
+	// IDs are those of all transactions. They are set only if Parts has just the Sampled ones.
+	IDs []string `json:"ids,omitempty"`
 	// Series is the verified content of Parts.
 	Series Series `json:"-"`
+	// Abridged is set in a list if Series has only a few leading operations, or none. It suffices for Try, but must
+	// not be signed or taken for the whole content: Get returns that.
+	Abridged bool `json:"-"`
+	// fields estimates the decoded size of a listed request that is whole.
+	fields int
 }
 
 // Involves reports whether a party is the sender or an addressee.

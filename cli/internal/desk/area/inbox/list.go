@@ -95,7 +95,8 @@ func addRequestRow(v *core.Visit, t *page.Table, r *signing.Request) {
 		status = page.Cell{Text: signing.NextText(v, r)}
 	} else if r.Failed() {
 		status.Tag, status.Note = new(page.Bad), signing.ClosingText(v, r)
-	} else if operations := r.Content.Operations(); r.LastDay() >= v.Head.Day && slices.ContainsFunc(operations, isOrder) {
+	} else if operations := r.Content.Operations(); !r.Abridged() && r.LastDay() >= v.Head.Day &&
+		slices.ContainsFunc(operations, isOrder) {
 		o := &core.Receipt{Lookup: signing.NewLookup(v, &r.Content), Draft: &r.Content}
 		for _, add := range v.Catalog.Totals { // show what was traded, since the sum is what was ordered
 			add(o, operations)
@@ -110,11 +111,14 @@ func addRequestRow(v *core.Visit, t *page.Table, r *signing.Request) {
 func isOrder(op tx.Operation) bool { return op.OrderReference() != nil }
 
 func requestTitle(v *core.Visit, r *signing.Request) string {
-	return term.Capitalize(signing.Verb(v, &r.Content))
+	return term.Capitalize(signing.RequestVerb(v, r))
 }
 
 // concernedNames names the accounts that a request is about, unless that is only its sender.
 func concernedNames(v *core.Visit, r *signing.Request) []string {
+	if r.Abridged() {
+		return []string{v.T("详见业务页面", "See the request")}
+	}
 	defer v.Tolerate()()
 	return signing.Concerned(signing.NewLookup(v, &r.Content), v.Catalog.Principal(r.Content.Operations())...)
 }
@@ -133,6 +137,9 @@ func abbreviateNames(v *core.Visit, r *signing.Request, names []string) string {
 }
 
 func requestSum(v *core.Visit, r *signing.Request) string {
+	if r.Abridged() {
+		return ""
+	}
 	operations := v.Catalog.Principal(r.Content.Operations())
 	if o := operations[0].GetIssueTable(); o != nil && len(operations) == 1 {
 		defer v.Tolerate()()
@@ -153,8 +160,16 @@ func requestSum(v *core.Visit, r *signing.Request) string {
 
 // addTasks lists the requests that wait for the desk's person, and those that they wait for.
 func addTasks(v *core.Visit, a *core.Agenda) {
-	a.InFlight = signing.InFlight(v)
 	l := signing.Requests(v, signing.Briefly)
+	l.StaysAbridged = true
+	a.InFlight = signing.InFlight(v)
+	if slices.ContainsFunc(l.All, func(r *signing.Request) bool {
+		return r.Abridged() && r.State == inbox.Open && signing.TakesPart(v, r)
+	}) {
+		a.Top = append(a.Top, &page.Message{Tone: page.Waiting,
+			Title: v.T("本页未计入待签的大批量业务，部分事项可能已在办理中。",
+				"This page does not count the content of large open requests, so some tasks may have been started already.")})
+	}
 	if l.Failure != nil {
 		a.Top = append(a.Top, &page.Message{Tone: page.Waiting,
 			Title: v.T("暂时无法读取待签业务，本页可能不完整。",
@@ -174,7 +189,7 @@ func addTasks(v *core.Visit, a *core.Agenda) {
 				a.Todo = append(a.Todo, task)
 			}
 		} else if step := signing.MyStep(v, r); step != "" {
-			task.Text = v.T("%v：%v", "%v: %v", step, signing.Verb(v, &r.Content))
+			task.Text = v.T("%v：%v", "%v: %v", step, signing.RequestVerb(v, r))
 			if r.Doomed() != nil {
 				task.Detail += " · " + signing.NextText(v, r)
 				task.Status, task.Tone = v.T("无法办成", "Cannot succeed"), page.Bad

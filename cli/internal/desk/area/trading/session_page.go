@@ -170,6 +170,9 @@ func sessionSteps(v *core.Visit, s *session, c *calendar) []page.Block {
 	}
 	v.Attempt(func() {
 		for _, r := range signing.Requests(v, signing.Briefly).All {
+			if r.State == inbox.Open && signing.TakesPart(v, r) {
+				r = signing.Whole(v, r)
+			}
 			if r.State == inbox.Open && slices.ContainsFunc(r.Unbooked(), func(op tx.Operation) bool {
 				return sessionNamedBy(form.Content(&op)) == s.Session
 			}) {

@@ -54,7 +54,7 @@ func (s *Service) loadBodies(ctx context.Context, q *request) (bodies [][]byte, 
 	if err := admission.Hold(ctx, memoryFor(sizeOf(objects)+sizeOf(q.signed))); err != nil {
 		return nil, err
 	}
-	err = s.get(ctx, q.Bodies, &bodies)
+	err = s.getAtPrice(ctx, q.Bodies, &bodies, admission.PriceJSONByte/4) // an answer pays the rest for those it has
 	switch {
 	case !errors.Is(err, fs.ErrNotExist):
 		return bodies, err

@@ -49,6 +49,7 @@ func (s *Service) current(ctx context.Context, dir, reader string) (open []*requ
 		case q == nil:
 		case q.State == inbox.Open:
 			q.signed = nil // a list does not hold memory for them
+			q.leading = nil
 			open = append(open, q)
 		default:
 			s.unlist(ctx, q)

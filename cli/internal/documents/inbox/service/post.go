@@ -76,7 +76,7 @@ func (s *Service) postRequest(r *http.Request, caller documents.Caller) (*inbox.
 	if err != nil {
 		return nil, err
 	}
-	return s.answer(ctx, id, caller.Party)
+	return s.answer(ctx, id, caller.Party, false)
 }
 
 func (s *Service) newRequest(ctx context.Context, caller documents.Caller, series inbox.Series, in inbox.Envelope) (q *request, err error) {
@@ -155,7 +155,7 @@ func (s *Service) extend(ctx context.Context, caller documents.Caller, q *reques
 	}
 	bodies := bodiesOf(series)
 	q.apply(e)
-	if _, fit, err := q.assemble(bodies); err != nil {
+	if _, fit, err := q.assemble(bodies, nil); err != nil {
 		return err
 	} else if len(q.signers) > min(len(fit), maxSigners) {
 		return documents.Invalid("a transaction has at most %d signers, and %d bytes with their signatures: divide its operations",

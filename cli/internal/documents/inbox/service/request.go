@@ -2,12 +2,14 @@ package service
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"io/fs"
 	"log/slog"
 	"net/http"
 	"path"
 	"slices"
+	"time"
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/admission"
@@ -45,8 +47,10 @@ type request struct {
 	sender string
 	to     []string
 	// signed are the events with signatures, which loadSigners reads into signers.
-	signed    []store.Object
-	signers   []signatures
+	signed  []store.Object
+	signers []signatures
+	// leading are the signatures of the first transaction alone, which need no loading.
+	leading   []signatures
 	accepted  int
 	withdrawn bool
 }
@@ -69,13 +73,20 @@ func (q *request) apply(e event) {
 	if e.signed != nil {
 		q.signed = append(q.signed, *e.signed)
 	}
-	for _, s := range e.Signatures {
-		if i := q.signer(s.Key); i < 0 {
-			q.signers = append(q.signers, s)
-		} else if q.signers[i].Dry == nil {
-			q.signers[i].Dry = s.Dry
+	q.signers = mergeSignatures(q.signers, e.Signatures)
+	q.leading = mergeSignatures(q.leading, e.leading)
+}
+
+func mergeSignatures(all, added []signatures) []signatures {
+	for _, s := range added {
+		i := slices.IndexFunc(all, func(known signatures) bool { return known.Key == s.Key })
+		if i < 0 {
+			all = append(all, s)
+		} else if all[i].Dry == nil {
+			all[i].Dry = s.Dry
 		}
 	}
+	return all
 }
 
 // loadRequest returns nil both if there is no such request and if it does not involve the reader.
@@ -177,7 +188,8 @@ func (s *Service) findRequest(ctx context.Context, id, reader string) (*request,
 }
 
 // answer reads a request from the stores, so that it includes what others have added meanwhile.
-func (s *Service) answer(ctx context.Context, id, reader string) (*inbox.Request, error) {
+// With brief, a large one has only the sampled transactions.
+func (s *Service) answer(ctx context.Context, id, reader string, brief bool) (*inbox.Request, error) {
 	q, err := s.findRequest(ctx, id, reader)
 	if err != nil {
 		return nil, err
@@ -186,10 +198,25 @@ func (s *Service) answer(ctx context.Context, id, reader string) (*inbox.Request
 	if err != nil {
 		return nil, err
 	}
-	if err := s.loadSigners(ctx, q); err != nil {
+	var places []int
+	size := 0
+	for i, body := range bodies {
+		places = append(places, i)
+		size += len(body)
+	}
+	brief = brief && inbox.TooLargeToList(size, len(bodies), len(q.leading))
+	if brief {
+		places = inbox.Sampled(len(bodies), q.accepted)
+	}
+	if brief && len(places) == 1 {
+		q.signers = q.leading
+	} else if err := s.loadSigners(ctx, q); err != nil {
 		return nil, err
 	}
-	series, signers, err := q.assemble(bodies)
+	for _, i := range places {
+		admission.Spend(ctx, time.Duration(len(bodies[i]))*admission.PriceJSONByte)
+	}
+	series, signers, err := q.assemble(bodies, places)
 	if err != nil {
 		return nil, err
 	}
@@ -203,16 +230,24 @@ func (s *Service) answer(ctx context.Context, id, reader string) (*inbox.Request
 	if reader == q.sender {
 		out.Applications = q.Applications
 	}
+	if brief {
+		for _, id := range q.IDs {
+			out.IDs = append(out.IDs, hex.EncodeToString(id))
+		}
+	}
 	out.Parts, err = series.Parts()
 	return out, err
 }
 
 // assemble attaches signatures to the bodies for as long as all transactions stay within the ledger's size limit.
-func (q *request) assemble(bodies [][]byte) (inbox.Series, []inbox.Signer, error) {
-	series, signers, size := make(inbox.Series, len(bodies)), []inbox.Signer{}, 0
-	for i, body := range bodies {
-		series[i].Signed.Body = body
-		size = max(size, series[i].Signed.Size())
+// It returns the transactions at the places.
+func (q *request) assemble(bodies [][]byte, places []int) (inbox.Series, []inbox.Signer, error) {
+	series, signers, size := make(inbox.Series, len(places)), []inbox.Signer{}, 0
+	for _, body := range bodies {
+		size = max(size, (&tx.Transaction{Body: body}).Size())
+	}
+	for i, place := range places {
+		series[i].Signed.Body = bodies[place]
 	}
 	for _, s := range q.signers {
 		key, err := tx.ParsePublicKey(s.Key)
@@ -223,18 +258,19 @@ func (q *request) assemble(bodies [][]byte) (inbox.Series, []inbox.Signer, error
 			break
 		}
 		signers = append(signers, s.Signer)
-		for i, signature := range s.Booking {
-			series[i].Signed.Signatures = append(series[i].Signed.Signatures, tx.Signature{Key: key, Signature: signature})
-		}
-		for i, signature := range s.Dry {
-			series[i].Dry = append(series[i].Dry, tx.Signature{Key: key, Signature: signature})
+		for i, place := range places {
+			t := &series[i]
+			t.Signed.Signatures = append(t.Signed.Signatures, tx.Signature{Key: key, Signature: s.Booking[place]})
+			if place < len(s.Dry) {
+				t.Dry = append(t.Dry, tx.Signature{Key: key, Signature: s.Dry[place]})
+			}
 		}
 	}
 	return series, signers, nil
 }
 
 func (s *Service) getRequest(r *http.Request, caller documents.Caller) (*inbox.Request, error) {
-	return s.answer(r.Context(), r.PathValue("id"), caller.Party)
+	return s.answer(r.Context(), r.PathValue("id"), caller.Party, r.URL.Query().Get("brief") == "true")
 }
 
 func (s *Service) returnRequest(r *http.Request, caller documents.Caller) (*inbox.Request, error) {
@@ -267,5 +303,5 @@ func (s *Service) closeRequest(r *http.Request, party string, state inbox.State)
 	q.apply(e)
 	q.State = state
 	s.unlist(ctx, q)
-	return s.answer(ctx, q.ID, party)
+	return s.answer(ctx, q.ID, party, false)
 }

@@ -51,6 +51,8 @@ type event struct {
 
 	// signed is the object from which outline has dropped signatures.
 	signed *store.Object
+	// leading are those of them that sign the first transaction.
+	leading []signatures
 }
 
 func (e event) creates() bool { return e.Request != nil || e.Application != nil }
@@ -67,6 +69,11 @@ func (s *Service) outline(ctx context.Context, o store.Object) (e event, err err
 		return e, err
 	}
 	err = s.get(ctx, o.Key, &e)
+	for _, all := range e.Signatures {
+		all.Booking = slices.Clone(all.Booking[:min(1, len(all.Booking))])
+		all.Dry = slices.Clone(all.Dry[:min(1, len(all.Dry))])
+		e.leading = append(e.leading, all)
+	}
 	if e.Signatures != nil {
 		e.Signatures, e.signed = nil, &o
 	}
@@ -144,8 +151,12 @@ func (s *Service) put(ctx context.Context, dir, id string, value any) (key strin
 	return s.Stores.PutBytes(ctx, dir+"/"+id, content)
 }
 
-// get reports a damaged object as absent, so that one lost item does not block every list that has it.
 func (s *Service) get(ctx context.Context, key string, into any) error {
+	return s.getAtPrice(ctx, key, into, admission.PriceJSONByte)
+}
+
+// getAtPrice reports a damaged object as absent, so that one lost item does not block every list that has it.
+func (s *Service) getAtPrice(ctx context.Context, key string, into any, perByte time.Duration) error {
 	content, err := s.Stores.GetBytes(ctx, key)
 	if errors.Is(err, store.ErrDamaged) {
 		s.Logger.Error("an inbox item has no good copy: restore it from a backup, or have a new one sent", "key", key)
@@ -153,7 +164,7 @@ func (s *Service) get(ctx context.Context, key string, into any) error {
 	} else if err != nil {
 		return err
 	}
-	admission.Spend(ctx, time.Duration(len(content))*admission.PriceJSONByte)
+	admission.Spend(ctx, time.Duration(len(content))*perByte)
 	return json.Unmarshal(content, into)
 }
 
