@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/localnet"
 )
 
 // season is a ledger on which the province receives the vintage 2023 for its companies.
@@ -83,7 +84,7 @@ func TestReleaseTableBooksOnce(t *testing.T) {
 	release := s.withProvince(releaseCEA23 + "R-1")
 	s.table("registry", first, release, exit.Done, "1 of 1 released\n", "If this is wrong: It is final.")
 	s.table("registry", both, append(release, "--from", "region"), exit.Done, "2 of 2 released, 1 of them before")
-	s.table("registry", both, release, exit.Done, "2 of 2 released, 2 of them before")
+	s.table("registry", both, release, exit.Done, "2 of 2 released, 2 of them before", "needs another document: entity-1\n")
 	s.table("registry", "entity,tonnes\nentity-1,301\n", release, exit.Failed, "was released before as 300 t")
 	s.table("registry", "entity,year,tonnes\nentity-1,2022,300\n", release, exit.Failed, "CEA23 is the vintage 2023")
 
@@ -95,8 +96,23 @@ func TestReleaseTableBooksOnce(t *testing.T) {
 
 	// After a further issue, an equal release is ordinary.
 	s.issue("entity-1", "adjustment", "A-2", 300)
+	s.table("registry", first, s.withProvince(releaseCEA23+"R_1 --stop-unusual"), exit.BadUsage, "repeats that of document R-1")
 	s.table("registry", first, other, exit.Done, "1 of 1 released\n")
 	s.holds("entity-1", 600)
+}
+
+// LibreOffice keeps the apostrophe that precedes an all-digit credit code in a download.
+func TestReleaseWorkbookOfAMergedCompany(t *testing.T) {
+	s := newSeason(t)
+	const code = "914200000000000030"
+	s.do("registry", "account open mill --role entity --name Mill --region region --uscc "+code, "--proven", proven(t, s.Solo, "mill"))
+	s.issue("mill", "final", "A-1", 500)
+	file, release := workbook(t, [][]string{{"统一社会信用代码", "释放量"}, {"'" + code, "500"}}), s.withProvince(releaseCEA23+"R-1")
+	runTable(t, s.Solo, "registry", file, release, exit.Done, "1 of 1 released\n")
+	s.Does("registry", append(s.withProvince("account merge --from mill --to entity-1 --document M"),
+		"--cosign", localnet.PartyKeyPath(s.Dir, "entity-1"))...)
+	runTable(t, s.Solo, "registry", file, release, exit.Done, "1 of 1 released, 1 of them before")
+	s.holds("entity-1", 500)
 }
 
 func TestReleaseTableRefusesOtherTransfers(t *testing.T) {
@@ -122,8 +138,8 @@ func TestRefusedRowsAreNamedBeforeTheProvinceSigns(t *testing.T) {
 		"row 3: the ledger would refuse it", "DUTY_FIRST", "force-surrender")
 
 	force := s.withProvince("force-surrender --year 2023 --document F-1")
-	s.table("registry", held, force, exit.Done, "2 of 2 surrendered\n")
-	s.table("registry", held, force, exit.Done, "2 of 2 surrendered, 2 of them before")
+	s.table("registry", held, force, exit.Done, "2 of 2 forced\n")
+	s.table("registry", held, force, exit.Done, "0 of 2 forced", "nothing is owed: entity-1, entity-2")
 	s.holds("region", 0)
 }
 
@@ -134,16 +150,20 @@ func TestForcedSurrendersAndDeductionsByTable(t *testing.T) {
 	obligations := func() string { return clitest.MustRun(t, s.As("region", "query", "obligations", "2023", "--csv")...) }
 	owing, force := obligations(), s.withProvince("force-surrender --document F-1")
 	s.table("registry", "账户,年度,欠缴量\nentity-1,2023,100\n", force, exit.Failed, "entity-1 owes 900 t for 2023, not 100 t")
+	const listed = "entity,year,tonnes,action\n"
+	s.table("registry", listed+"entity-1,2023,100,surrender\n", force, exit.Failed, "entity-1 owes 900 t for 2023, not 100 t")
+	s.table("registry", listed+"entity-1,2023,1000,surrender\nentity-1,2022,5,hold\n", force, exit.Failed,
+		"entity-1 cannot both surrender and hold")
 	s.table("registry", "entity,year\nentity-1,2022\n", force, exit.Failed, "NO_OBLIGATION")
-	s.table("registry", owing, force, exit.Done, "2 of 2 surrendered\n")
-	s.table("registry", owing, force, exit.Done, "2 of 2 surrendered, 2 of them before", "entity-2 still owes 150 t")
+	s.table("registry", owing, force, exit.Done, "2 of 2 forced\n")
+	s.table("registry", owing, force, exit.Done, "2 of 2 forced, 2 of them before", "no allowances to take: entity-2")
 	s.holds("entity-1", 100)
 	s.holds("region", 0)
 
 	s.do("timekeeper", "clock set 2024-02-01T09:00:00+08:00")
 	s.do("registry", "year close 2023")
 	owing, deduct := obligations(), strings.Fields("deduction record --document D-1")
-	s.table("region", owing, deduct, exit.Done, "1 of 2 recorded\n", "entity-1 owes nothing for 2023")
+	s.table("region", owing, deduct, exit.Done, "1 of 2 recorded\n", "nothing is owed: entity-1")
 	s.table("region", owing, deduct, exit.Done, "1 of 2 recorded, 1 of them before")
 }
 

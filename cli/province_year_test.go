@@ -189,15 +189,16 @@ func (p *provinceYear) confirmResults() {
 		p.queue(c.id, c.plant.Report(2025))
 	}
 	p.submit()
-	p.book(byProvince, "emission commission --year 2025 --body verifier --document C-1 --table", p.names(p.enrolled))
+	p.book(byProvince, "emission commission --year 2025 --body verifier --document C-1 --table",
+		p.download("emission status 2025 --next commission"))
 	for _, c := range p.enrolled {
 		p.queue("verifier", &tx.SubmitVerification{Entity: c.id, Year: 2025, File: emissionsample.File("verified.txt")})
 	}
 	p.submit()
-	emitted := func(c *yearCompany) tx.Tonnes { return c.emitted }
-	p.book(byProvince, "emission confirm --year 2025 --document V-1 --table", p.amounts(p.enrolled, emitted))
+	p.book(byProvince, "emission confirm --year 2025 --document V-1 --table",
+		p.download("emission status 2025 --next confirmation"))
 
-	typed := p.amounts(p.typed, emitted)
+	typed := p.amounts(p.typed, func(c *yearCompany) tx.Tonnes { return c.emitted })
 	p.recordResults("2025", typed)
 	p.book(byProvince, "obligation set --year 2025 --table", typed)
 	for _, c := range p.companies {
@@ -232,17 +233,13 @@ func (p *provinceYear) surrender() {
 		p.queue(c.id, &tx.Surrender{Instrument: "CEA25", Tonnes: c.expectSurrender(), Year: 2025, Application: "S-1"})
 	}
 	p.submit()
-	decisions := p.table("applicant,application,tonnes,decision", applicants, func(c *yearCompany) string {
-		return fmt.Sprintf("%s,S-1,%d,approve", c.id, c.want.Surrendered)
-	})
-	p.book(byProvince, "application decide --table", decisions)
+	p.book(byProvince, "application decide --approve --table", p.download("query applications --state submitted"))
 }
 
 func (p *provinceYear) forceSurrenders() {
-	// The table names only the defaulters. Other companies are short too, but have nothing left to take.
+	// Other companies are short too, but have nothing left to take.
 	defaulters := slices.DeleteFunc(slices.Clone(p.companies), func(c *yearCompany) bool { return !c.defaulter })
-	owing := p.amounts(defaulters, func(c *yearCompany) tx.Tonnes { return c.want.Short })
-	p.bookAndRepeat(byBoth, "force-surrender --year 2025 --document M-1 --table", owing)
+	p.bookAndRepeat(byBoth, "force-surrender --document M-1 --table", p.download("query obligations 2025"))
 	stillShort := 0
 	for _, c := range defaulters {
 		// What the province held is surrendered or passes to the company. Neither counts as a release.

@@ -47,9 +47,10 @@ func explain(r *tx.Rejection) bilingual.Text {
 		return bilingual.New("%v；%v", "%v; %v", text, bilingual.Pair(chinese, english))
 	}
 	if r.Reason == tx.InsufficientHolding && strings.Contains(r.Subject, "CEA") { // the desk has its own advice
-		return bilingual.New("%v；配额在另一持仓中的，请用holding move划转；仍由省级账户代持的，须先释放",
-			`%v; if the units are in the other holding (registry or trading), use "holding move"; if the province still `+
-				`holds them, ask for their release ("transfer-by-law --kind release")`, text)
+		return bilingual.New("%v；单位的配额可能在其另一持仓中（holding move），或仍在省级账户中，"+
+			"须由注册登记机构释放（transfer-by-law --kind release）或从该账户清缴（force-surrender）",
+			`%v; a company's units may be in its other holding ("holding move"), or still in its province's account, from which `+
+				`the registry releases them ("transfer-by-law --kind release") or surrenders them ("force-surrender")`, text)
 	}
 	return text
 }

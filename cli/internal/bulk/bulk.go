@@ -79,6 +79,7 @@ func (k *Kind) Plan(ctx context.Context, c *api.Client, in Input) (items []Item,
 	}
 	r := &reader{Input: in, ctx: ctx, client: c, directory: parse.NewDirectory(parties), lists: map[string]any{}}
 	r.columns, r.successors = k.Columns, map[string]bool{}
+	r.actions = map[[2]string]bool{}
 	for i := range parties {
 		r.successors[parties[i].Successor] = true
 	}
@@ -98,6 +99,9 @@ func (k *Kind) Plan(ctx context.Context, c *api.Client, in Input) (items []Item,
 		default:
 			first[key], items = row.Number, append(items, Item{row, op})
 		}
+	}
+	for _, g := range r.groups {
+		in.Table.Notes = append(in.Table.Notes, bilingual.New("%s：%s", "%s: %s", g.finding, strings.Join(g.companies, ", ")))
 	}
 	return items, booked, nil
 }
@@ -139,8 +143,27 @@ type reader struct {
 	directory  *parse.Directory
 	successors map[string]bool
 	lists      map[string]any
+	groups     []group
+	// actions has the pairs of a company and an action of the rows so far.
+	actions map[[2]string]bool
 	// err ends the plan.
 	err error
+}
+
+// group is one note about many companies. A note for each row would exceed the table's limit, and hide some.
+type group struct {
+	finding   bilingual.Text
+	companies []string
+}
+
+// note adds a company to the group with a finding.
+func (r *reader) note(finding bilingual.Text, company string) {
+	i := slices.IndexFunc(r.groups, func(g group) bool { return g.finding == finding })
+	if i < 0 {
+		i = len(r.groups)
+		r.groups = append(r.groups, group{finding: finding})
+	}
+	r.groups[i].companies = append(r.groups[i].companies, company)
 }
 
 func (r *reader) fail(err error) {

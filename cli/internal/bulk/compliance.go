@@ -166,9 +166,12 @@ func (r *reader) obligations(year tx.Year) map[string]*tx.Obligation {
 	})
 }
 
-// Decisions is a list of applications to approve or refuse.
+// Decisions is a list of applications to approve or refuse. It also accepts the CSV of "query applications".
 var Decisions = &Kind{
 	Done: "decided", Flags: []string{"approve", "refuse", "remark"}, row: decisionRow,
+	Ignore: []string{
+		"kind", "instrument", "beneficiary", "year", "purpose", "state", "submitted", "decided", "decider", "batch", "decided_by",
+	},
 	Columns: firmColumns("applicant",
 		table.Column{Name: "application", Aliases: []string{"申请编号", "申请号", "number"}, Required: true},
 		table.Column{Name: "decision", Aliases: []string{"审核结果", "审核意见", "决定", "是否同意", "approved"}},

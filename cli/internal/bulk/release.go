@@ -37,22 +37,32 @@ func heldColumns(more ...table.Column) []table.Column {
 	return all
 }
 
-// hasOtherAction reports whether a row is marked for another action than the table's, and notes that it is left out.
-func hasOtherAction(row table.Row, company string, own bilingual.Text) bool {
-	action := table.Value(row, "action", func(s string) (bilingual.Text, error) {
-		for _, known := range []bilingual.Text{ActionRelease, ActionSurrender, ActionHold} {
-			if key := parse.Key(s); key == known.ZH || key == known.EN {
-				return known, nil
-			}
-		}
-		return own, bilingual.Errorf("%s不是处理方式，可选：释放、清缴、继续代持",
-			"%s is not an action: use release, surrender or hold", parse.Quote(s))
-	})
-	if action.EN == "" || action == own {
-		return false
+// action reads the column action. It is that of the table if the cell is empty. Other rows are noted as left out.
+func (r *reader) action(row table.Row, company string, own bilingual.Text) bilingual.Text {
+	action := cmp.Or(table.Value(row, "action", parseAction), own)
+	if action != own {
+		r.note(bilingual.New("处理方式为“%s”，本次不予办理", "left out, because the action is %s", action), company)
 	}
-	row.Note("不予办理：%s的处理方式是“%s”", "is left out: the action for %s is %s", company, action)
-	return true
+	return action
+}
+
+func parseAction(s string) (bilingual.Text, error) {
+	for _, known := range []bilingual.Text{ActionRelease, ActionSurrender, ActionHold} {
+		if key := parse.Key(s); key == known.ZH || key == known.EN {
+			return known, nil
+		}
+	}
+	return bilingual.Text{}, bilingual.Errorf("%s不是处理方式，可选：释放、清缴、继续代持",
+		"%s is not an action: use release, surrender or hold", parse.Quote(s))
+}
+
+// held returns what a company's province holds for it.
+func (r *reader) held(company, instrument string) tx.Tonnes {
+	out, err := r.client.GetAllocation(r.ctx, &api.GetAllocationRequest{Entity: company, Instrument: instrument})
+	if !api.IsNotFound(err) {
+		r.fail(err)
+	}
+	return out.GetAllocation().AtRegion
 }
 
 // Releases is a list of allowances that provinces hand to their companies. It also accepts the CSV of "emission status".
@@ -61,13 +71,12 @@ var Releases = &Kind{
 	Columns: heldColumns(
 		tonnesColumn("释放量", "释放数量", "释放配额量", "配额量", "配额", "配额数量", "unreleased"),
 		instrumentColumn, documentColumn, yearColumn),
-	Ignore: []string{"下一步", "next step",
-		"next", "due", "months_filed", "months_due", "overdue", "findings", "reported", "verified", "body", "stale"},
+	Ignore: append([]string{"下一步", "next step"}, statusColumns...),
 }
 
 func releaseRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, booked bool) {
-	company := r.entity(row)
-	if hasOtherAction(row, company.Id, ActionRelease) {
+	company := r.account(row, "entity") // it may have merged since its release
+	if r.action(row, company.Id, ActionRelease) != ActionRelease {
 		return op, key, false
 	}
 	o := &tx.TransferByLaw{
@@ -90,18 +99,18 @@ func releaseRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, 
 	if from := optional(r, row, "from", r.regionID); from != "" && from != o.From {
 		row.Reject("", "%s属于%s，不属于%s", "%s belongs to %s, not to %s", o.To, o.From, from)
 	}
+	held := r.held(o.To, o.Instrument)
 	if earlier := r.releases(o.From)[lotKey(o.To, o.Instrument, o.Document).String()]; earlier != nil {
 		if released := -earlier.Tonnes; released != o.Tonnes {
 			row.Reject("", "%s此前已按此文号释放%s吨；如需继续释放，请使用新的文号",
 				"%s was released before as %s t under this document: release more under another one", key, released)
+		} else if held > 0 { // the row may be meant for a later issue of the same size
+			r.note(bilingual.Pair("此前已按此文号释放，但省级账户仍有代持；如需继续释放，请使用新的文号",
+				"released before under this document, but the province holds more, which needs another document"), o.To)
 		}
 		return op, key, true
 	}
-	out, err := r.client.GetAllocation(r.ctx, &api.GetAllocationRequest{Entity: o.To, Instrument: o.Instrument})
-	if !api.IsNotFound(err) {
-		r.fail(err)
-	}
-	if held := out.GetAllocation().AtRegion; held < o.Tonnes {
+	if held < o.Tonnes {
 		row.Reject("tonnes", "%[1]s为%[4]s代持的%[3]s只有%[2]s吨，请核对数量，以及是否尚未发放或已经释放",
 			"%s holds %s t of %s for %s: check the amount, and whether it is issued or was released already",
 			o.From, held, o.Instrument, o.To)

@@ -13,7 +13,7 @@ import (
 
 // Lists of companies that have not covered an obligation. They also accept the CSV of "query obligations".
 var (
-	ForcedSurrenders = shortfallList("surrendered", forcedRow)
+	ForcedSurrenders = shortfallList("forced", forcedRow)
 	Deductions       = shortfallList("recorded", deductionRow)
 )
 
@@ -30,67 +30,72 @@ func shortfallList(done string, row func(*reader, table.Row) (tx.Operation, bili
 // shortfall is a row with the obligation that it is about.
 type shortfall struct {
 	table.Row
-	// Obligation has only the company and the year if none is set. The ledger refuses such a row.
-	tx.Obligation
-	document string
+	entity, document string
+	year             tx.Year
+	// obligation is nil if none is set. The ledger refuses such a row.
+	obligation *tx.Obligation
 }
 
-func (r *reader) shortfall(row table.Row) *shortfall {
-	s := &shortfall{Row: row, document: required(r, row, "document", parse.Text)}
-	s.Entity = r.entity(row).Id
-	s.Obligation.Year = r.year(row, "short")
-	if o := r.obligations(s.Obligation.Year)[s.Entity]; o != nil {
-		s.Obligation = *o
+func (r *reader) shortfall(row table.Row) shortfall {
+	s := shortfall{
+		Row: row, entity: r.account(row, "entity").Id, year: r.year(row, "short"),
+		document: required(r, row, "document", parse.Text),
 	}
+	s.obligation = r.obligations(s.year)[s.entity]
 	return s
 }
 
-func (s *shortfall) key() bilingual.Text { return yearKey(s.Entity, s.Obligation.Year) }
+func owed(o *tx.Obligation) tx.Tonnes { return o.Due - o.Surrendered - o.Offset - o.Deducted }
 
-func (s *shortfall) owed() tx.Tonnes { return s.Due - s.Surrendered - s.Offset - s.Deducted }
+var owesNothing = bilingual.Pair("已无欠缴，本次不予办理", "left out, because nothing is owed")
 
-func (s *shortfall) settled() bool { return s.Due > 0 && s.owed() == 0 }
-
-func (s *shortfall) noteSettled() {
-	s.Note("不予办理：%s已无%d年度欠缴", "is left out: %s owes nothing for %d", s.Entity, s.Obligation.Year)
-}
-
-// check compares the row's tonnes, which cannot limit the operation, with what it will take at most.
-func (s *shortfall) check() {
-	stated := table.Value(s.Row, "short", func(text string) (*tx.Tonnes, error) {
-		tonnes, err := parse.Tonnes(text)
-		return &tonnes, err
-	})
-	switch {
-	case s.Due == 0:
-	case s.Submitted > 0:
-		s.Reject("", "%s有清缴申请尚待审核，请先办结", "%s has an application that waits: have it decided first", s.Entity)
-	case s.Has("action"): // the desk's list has what the province holds
-	case stated != nil && *stated != s.owed():
-		s.Reject("short", "%[1]s的%[3]d年度欠缴量是%[2]s吨，不是%[4]s吨；此业务针对全部欠缴量",
-			"%s owes %s t for %d, not %s t, and this applies to all of it", s.Entity, s.owed(), s.Obligation.Year, *stated)
+// checkShortfall refuses tonnes that are meant to limit the operation, which they cannot.
+func (r *reader) checkShortfall(s shortfall) {
+	if s.obligation.Submitted > 0 {
+		s.Reject("", "%s有清缴申请尚待审核，请先办结", "%s has an application that waits: have it decided first", s.entity)
 	}
+	before := r.Table.Problems.Count
+	stated := s.Tonnes("short")
+	if !s.Has("short") || r.Table.Problems.Count > before || stated == owed(s.obligation) {
+		return
+	}
+	for code, listing := range r.instruments() { // the desk's list has what the province holds
+		if s.Has("action") && listing.Vintage == s.year && stated == r.held(s.entity, code) {
+			return
+		}
+	}
+	s.Reject("short", "%[1]s的%[3]d年度欠缴量是%[2]s吨，不是%[4]s吨；此业务针对全部欠缴量",
+		"%s owes %s t for %d, not %s t, and this applies to all of it", s.entity, owed(s.obligation), s.year, stated)
 }
 
 func forcedRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, booked bool) {
 	s := r.shortfall(row)
-	switch {
-	case hasOtherAction(row, s.Entity, ActionSurrender):
-	case s.settled():
-		if s.Forced == 0 {
-			s.noteSettled()
-		}
-		booked = s.Deducted == 0
-	case s.Forced > 0 && !r.hasAllowances(&s.Obligation):
-		row.Note("不予办理：%s已被强制清缴，仍欠%s吨，但已无可用配额",
-			"is left out: %s still owes %s t after a forced surrender, and has no more allowances", s.Entity, s.owed())
-		booked = true
-	default:
-		s.check()
-		o := &tx.ForceSurrender{Entity: s.Entity, Year: s.Obligation.Year, Document: s.document}
-		op.Operation = &tx.Operation_ForceSurrender{ForceSurrender: o}
+	key = yearKey(s.entity, s.year)
+	action := r.action(row, s.entity, ActionSurrender)
+	r.actions[[2]string{s.entity, action.EN}] = true
+	if r.actions[[2]string{s.entity, ActionSurrender.EN}] && r.actions[[2]string{s.entity, ActionHold.EN}] {
+		row.Reject("action", "%s不能既清缴又继续代持：强制履约可动用各年度的代持配额，并释放其余部分；请删除其中一行",
+			"%s cannot both surrender and hold: a forced surrender may take other vintages, and releases the rest; "+
+				"delete one of its rows", s.entity)
 	}
-	return op, s.key(), booked
+	switch o := s.obligation; {
+	case action != ActionSurrender:
+		return op, key, false
+	case o == nil:
+	case owed(o) == 0:
+		if o.Forced == 0 {
+			r.note(owesNothing, s.entity)
+		}
+		return op, key, o.Forced > 0
+	case o.Submitted == 0 && !r.hasAllowances(o):
+		r.note(bilingual.Pair("仍有欠缴，但已无配额可供清缴，本次不予办理",
+			"left out, because they still owe tonnes but have no allowances to take"), s.entity)
+		return op, key, o.Forced > 0
+	default:
+		r.checkShortfall(s)
+	}
+	forced := &tx.ForceSurrender{Entity: s.entity, Year: s.year, Document: s.document}
+	return tx.Operation{Operation: &tx.Operation_ForceSurrender{ForceSurrender: forced}}, key, false
 }
 
 // hasAllowances reports whether a forced surrender may find something to take. That includes units in open orders.
@@ -98,24 +103,28 @@ func (r *reader) hasAllowances(o *tx.Obligation) bool {
 	risks, err := paging.List(r.ctx, r.client.ListRisks, &api.ListRisksRequest{Year: o.Year, Entity: o.Entity},
 		(*api.ListRisksResponse).GetRisks)
 	r.fail(err)
+	if slices.ContainsFunc(risks, func(risk tx.Risk) bool { return risk.Usable > 0 }) {
+		return true
+	}
 	holdings, err := paging.List(r.ctx, r.client.ListHoldings, &api.ListHoldingsRequest{Party: o.Entity},
 		(*api.ListHoldingsResponse).GetHoldings)
 	r.fail(err)
-	return slices.ContainsFunc(risks, func(risk tx.Risk) bool { return risk.Usable > 0 }) ||
-		slices.ContainsFunc(holdings, func(h tx.Holding) bool { return h.Locked > 0 })
+	return slices.ContainsFunc(holdings, func(h tx.Holding) bool { return h.Locked > 0 })
 }
 
 func deductionRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, booked bool) {
 	s := r.shortfall(row)
-	switch {
-	case s.settled() && s.Deducted > 0:
-		booked = true
-	case s.settled():
-		s.noteSettled()
+	key = yearKey(s.entity, s.year)
+	switch o := s.obligation; {
+	case o == nil:
+	case owed(o) == 0:
+		if o.Deducted == 0 {
+			r.note(owesNothing, s.entity)
+		}
+		return op, key, o.Deducted > 0
 	default:
-		s.check()
-		o := &tx.RecordDeduction{Entity: s.Entity, Year: s.Obligation.Year, Document: s.document}
-		op.Operation = &tx.Operation_RecordDeduction{RecordDeduction: o}
+		r.checkShortfall(s)
 	}
-	return op, s.key(), booked
+	deduction := &tx.RecordDeduction{Entity: s.entity, Year: s.year, Document: s.document}
+	return tx.Operation{Operation: &tx.Operation_RecordDeduction{RecordDeduction: deduction}}, key, false
 }

@@ -13,4 +13,5 @@ func TestHeldAllowancesInABrowser(t *testing.T) {
 	must(t, err)
 	b.at(n.person("entity-1")).click("中文").shows("比报告多").inspect(string(axe), t.ArtifactDir(), "objection")
 	b.at(n.person("registry")).click("中文", "配额分配", "Region代持的配额").inspect(string(axe), t.ArtifactDir(), "held")
+	b.click("按表格释放配额").inspect(string(axe), t.ArtifactDir(), "releases")
 }

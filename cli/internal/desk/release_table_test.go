@@ -44,11 +44,12 @@ func TestHeldListIsTheTableOfReleasesAndSurrenders(t *testing.T) {
 
 			check := registry.propose(releases, "sheet-content", file, "document", "R-1")
 			contains(t, check.text(), "12,700", "mill")
+			contains(t, registry.get(strings.Replace(check.path, "zh/", "en/", 1)).text(), "Release allowances: Entity 1, Entity 2")
 			registry.post(check.path)
 			o.complete()
 			contains(t, o.query("registry", "query holdings entity-1"), "12,500")
 			again := registry.post(strings.Replace(releases, "zh/", "en/", 1), "sheet-content", file, "document", "R-1")
-			contains(t, again.text(), "There is nothing to book", "Already on the ledger: 2")
+			contains(t, again.text(), "There is nothing to book", "Already on the ledger: 2", "because the action is surrender: mill")
 
 			registry.sign(surrenders, "sheet-content", file, "document", "F-1")
 			o.complete()

@@ -236,6 +236,8 @@ func TestRowsEveryTableFlagHasAScreen(t *testing.T) {
 		"emission commission": "region CommissionBody", "emission confirm": "region ConfirmVerification",
 		"emission draw-table": "region DrawTable", "emission enrol": "region SetEnrolment", "issue": "registry IssueAllowances",
 		"obligation set": "region SetObligation", "verification record": "verifier RecordVerification",
+		"transfer-by-law": "registry TransferByLaw", "force-surrender": "registry ForceSurrender",
+		"deduction record": "region RecordDeduction",
 	}
 	n := newNetwork(t, "")
 	n.open(tx.CertificateCentre, "centre", "Centre")
@@ -254,7 +256,8 @@ func TestRowsEveryTableFlagHasAScreen(t *testing.T) {
 			return
 		}
 		p := n.person(party)
-		link := regexp.MustCompile(`/(en/[^"]*)"[^>]*>Use a spreadsheet`).FindStringSubmatch(p.get("en/actions/" + operation).html)
+		link := regexp.MustCompile(`/(en/[^"]*)"[^>]*>(?:Use|[\w ]+ from) a spreadsheet`).
+			FindStringSubmatch(p.get("en/actions/" + operation).html)
 		if link == nil {
 			t.Fatalf("the form of %s does not link to its table", operation)
 		}

@@ -25,7 +25,7 @@ func errRounded(s string) error {
 // CreditCode reads a unified social credit code (GB 32100-2015) in any case and with spaces or hyphens, and verifies
 // its check character.
 func CreditCode(s string) (string, error) {
-	text := Fold(s)
+	text := strings.TrimPrefix(Fold(s), "'") // a spreadsheet keeps the apostrophe that protects the code in a CSV file
 	if roundedCode.MatchString(text) {
 		return "", errRounded(s)
 	}

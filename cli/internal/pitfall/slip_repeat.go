@@ -66,17 +66,19 @@ func withoutPunctuation(document string) string {
 	return strings.Join(strings.FieldsFunc(parse.Key(document), isSeparator), " ")
 }
 
-// repeatedRelease finds an equal release to the company since its last issue. One before that issue says nothing,
-// because a pre-allocation is often exactly half of the whole.
+// repeatedRelease finds an equal release to the company. One before the company's last issue counts only under the same
+// number with other punctuation, because a pre-allocation is often exactly half of the whole.
 func (f *slipFinder) repeatedRelease(o *tx.TransferByLaw) {
 	if o.GetKind() != tx.Release {
 		return
 	}
+	issuedSince := false
 	for _, m := range slices.Backward(f.movements(o.From, o.Instrument)) {
-		switch {
-		case m.Kind == movement.Allocation && (m.Counterparty == o.To || m.Counterparty == ""): // a table names no company
-			return
-		case m.Kind == movement.Release && m.Counterparty == o.To && -m.Tonnes == o.Tonnes && m.Document != o.Document:
+		if m.Kind == movement.Allocation && (m.Counterparty == o.To || m.Counterparty == "") { // a table names no company
+			issuedSince = true
+		}
+		equal := m.Kind == movement.Release && m.Counterparty == o.To && -m.Tonnes == o.Tonnes && m.Document != o.Document
+		if equal && (!issuedSince || withoutPunctuation(m.Document) == withoutPunctuation(o.Document)) {
 			f.repeats(textf("Release of %s to %s", "向%[2]s释放%[1]s的数量", o.Instrument, o.To), o.Tonnes, m.Document, true)
 			return
 		}

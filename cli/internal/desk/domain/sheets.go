@@ -111,11 +111,15 @@ func ProposeRows(v *core.Visit, party string, kind *bulk.Kind, flags map[string]
 	case len(items) == 0:
 		v.In.Fail(SheetField, "没有需要登记的行：表格共%v行，其中%v行已在账本中。",
 			"There is nothing to book. Rows in the file: %v. Already on the ledger: %v.", len(t.Rows), booked)
+		if len(t.Notes) > 0 {
+			v.Report = append(v.Report, &page.Message{Title: v.T("表格说明", "Notes on the spreadsheet"),
+				Lines: form.Notes(v.Language, t.Notes)})
+		}
 	}
 	from := signing.NewOrigin(v)
 	from.Details = func(v *core.Visit) []page.Block {
 		m := &page.Message{Title: v.T("%v：共%v行，其中%v行此前已登记，本次不再办理。",
-			"%v: %v rows, of which %v were booked before and are left out.", file.Name, len(items)+booked, booked)}
+			"%v: %v rows, of which %v were booked before and are left out.", file.Name, len(t.Rows), booked)}
 		m.Lines = form.Notes(v.Language, t.Notes)
 		return append(RoutedNote(v, routed), m)
 	}
@@ -207,8 +211,8 @@ func flagInputs(v *core.Visit, operation string) (inputs []page.Field) {
 	for _, f := range own.Generated.Fields(v.Language) {
 		f.Name, f.Narrows, f.Dependent = strings.ToLower(f.Name), false, false
 		if slices.ContainsFunc(kind.Columns, func(c table.Column) bool { return c.Name == f.Name }) {
-			f = OptionalField(f, v.T("适用于所有行。表格有此列时可不填；如都填写，须一致。",
-				"For all rows. If the spreadsheet has this column, leave it empty or give the same value."))
+			f = OptionalField(f, v.T("表格没有此列时在此填写，适用于所有行。如都填写，须一致。",
+				"For all rows, if the spreadsheet has no such column. If both are given, they must agree."))
 		} else if f.Name == "reason" {
 			f = FoldedField(f, v.T("理由将予公开。", "It is published."))
 		}

@@ -213,7 +213,8 @@ func heldPage(v *core.Visit, province string) *page.Page {
 	}
 	p := &page.Page{Title: domain.CustodyLink(v, province).Text, Lead: v.Show(releaseSigners)}
 	if buttons := sheetButtons(v, all); len(buttons) > 0 && v.Is(tx.Registry) {
-		p.Lead += v.T("批量办理时，请下载下方列表，核对后上传。", " For many companies, download the list below, check it and upload it.")
+		p.Lead += v.T("批量办理时，请先点击“导出到Excel”，核对后上传。",
+			` For many companies, choose "Download for Excel", check the list and upload it.`)
 		p.Add(buttons)
 	}
 	p.Add(v.Downloadable("held", t))
@@ -224,9 +225,9 @@ func heldPage(v *core.Visit, province string) *page.Page {
 // columns, so these come last.
 func addSheetColumns(v *core.Visit, t *page.Table, all []release) {
 	core.DescribeAccounts(v, t)
-	t.Columns = append(t.Columns, v.T("年度", "Year"), v.Show(bulk.ActionHeader))
+	t.Columns = append(t.Columns, v.T("账户", "Account"), v.T("年度", "Year"), v.Show(bulk.ActionHeader))
 	for i, r := range all {
-		t.Rows[i] = append(t.Rows[i], page.Cell{Text: v.Show(r.year)}, page.Cell{Text: v.Show(r.action)})
+		t.Rows[i] = append(t.Rows[i], page.Cell{Text: r.Entity}, page.Cell{Text: v.Show(r.year)}, page.Cell{Text: v.Show(r.action)})
 	}
 }
 

@@ -47,6 +47,7 @@ func actions() []*core.Action {
 				"Document": document,
 			}},
 		{Op: new(tx.TransferByLaw), Heading: domain.UnderTransfers, Verb: text("办理非交易过户", "transfer by law"),
+			VerbOf: domain.VerbIf(text("释放配额", "release allowances"), isRelease), Concerns: transferParties,
 			Sheet: &core.Sheet{Kind: bulk.Releases, Role: tx.Registry,
 				Title: text("按表格释放配额", "Release allowances from a spreadsheet"),
 				Hint: text("每个单位一行：“账户”或“统一社会信用代码”，以及“释放量”。可直接使用下载的代持明细。已释放的行会自动略过。",
@@ -61,6 +62,17 @@ func actions() []*core.Action {
 				"Freeze":     {Is: form.MayBeEmpty, Choices: domain.FreezeChoices(true)},
 			}},
 	}
+}
+
+func isRelease(op *tx.Operation) bool { return op.GetTransferByLaw().Kind == tx.Release }
+
+// transferParties leaves out the province of a release, which would be counted as a company.
+func transferParties(l *core.Lookup, op *tx.Operation) []string {
+	o := op.GetTransferByLaw()
+	if isRelease(op) {
+		return []string{l.Account(o.To)}
+	}
+	return []string{l.Account(o.From), l.Account(o.To)}
 }
 
 // startFromEntry returns an Action.Show that recommends the list of entries of a kind, above the generated form.
