@@ -90,7 +90,13 @@ func TestReleaseTableBooksOnce(t *testing.T) {
 
 	other := s.withProvince(releaseCEA23 + "R-2 --stop-unusual")
 	s.table("registry", both, other, exit.Failed, "row 3, column B (释放量): region holds 0 t of CEA23 for entity-2")
-	s.table("registry", first, other, exit.BadUsage, "300 t repeats that of document R-1")
+	s.issue("entity-2", "adjustment", "A-2", 50)
+	s.table("registry", first+"entity-2,50\n", other, exit.BadUsage, "300 t repeats that of document R-1")
+	instalment := clitest.Run(s.As("registry", append(other, strings.Fields(
+		"--from region --to entity-1 --tonnes 300 --yes --out "+t.TempDir()+"/second.tx")...)...)...)
+	if instalment.Code != exit.Done || !strings.Contains(instalment.Err, "repeats that of document R-1") {
+		t.Errorf("a script's second instalment: exit code %d, want only a warning in %s", instalment.Code, instalment.Err)
+	}
 	s.holds("entity-1", 300)
 	s.holds("entity-2", 400)
 
@@ -107,7 +113,8 @@ func TestReleaseWorkbookOfAMergedCompany(t *testing.T) {
 	const code = "914200000000000030"
 	s.do("registry", "account open mill --role entity --name Mill --region region --uscc "+code, "--proven", proven(t, s.Solo, "mill"))
 	s.issue("mill", "final", "A-1", 500)
-	file, release := workbook(t, [][]string{{"统一社会信用代码", "释放量"}, {"'" + code, "500"}}), s.withProvince(releaseCEA23+"R-1")
+	file := workbook(t, [][]string{{"统一社会信用代码", "释放量"}, {"'" + code, "500"}})
+	release := s.withProvince(releaseCEA23 + "R-1")
 	runTable(t, s.Solo, "registry", file, release, exit.Done, "1 of 1 released\n")
 	s.Does("registry", append(s.withProvince("account merge --from mill --to entity-1 --document M"),
 		"--cosign", localnet.PartyKeyPath(s.Dir, "entity-1"))...)
@@ -148,7 +155,8 @@ func TestForcedSurrendersAndDeductionsByTable(t *testing.T) {
 	s.allocate("entity-1", 900, 1000)
 	s.allocate("entity-2", 400, 250)
 	obligations := func() string { return clitest.MustRun(t, s.As("region", "query", "obligations", "2023", "--csv")...) }
-	owing, force := obligations(), s.withProvince("force-surrender --document F-1")
+	owing := obligations()
+	force := s.withProvince("force-surrender --document F-1")
 	s.table("registry", "账户,年度,欠缴量\nentity-1,2023,100\n", force, exit.Failed, "entity-1 owes 900 t for 2023, not 100 t")
 	const listed = "entity,year,tonnes,action\n"
 	s.table("registry", listed+"entity-1,2023,100,surrender\n", force, exit.Failed, "entity-1 owes 900 t for 2023, not 100 t")
@@ -162,7 +170,9 @@ func TestForcedSurrendersAndDeductionsByTable(t *testing.T) {
 
 	s.do("timekeeper", "clock set 2024-02-01T09:00:00+08:00")
 	s.do("registry", "year close 2023")
-	owing, deduct := obligations(), strings.Fields("deduction record --document D-1")
+	owing = obligations()
+	deduct := strings.Fields("deduction record --document D-1")
+	s.table("region", "entity,year,action\nentity-2,2023,hold\n", deduct, exit.BadUsage, `unknown column "action"`)
 	s.table("region", owing, deduct, exit.Done, "1 of 2 recorded\n", "nothing is owed: entity-1")
 	s.table("region", owing, deduct, exit.Done, "1 of 2 recorded, 1 of them before")
 }
@@ -175,7 +185,8 @@ func TestRepeatedAdjustmentIsGross(t *testing.T) {
 	s.do("region", "emission enforcement record entity-2 --year 2022 --offence false-data --due 2024-02-28 --fine 5.00 --document E")
 	s.do("region", "allocation cut --entity entity-2 --year 2023 --percent 50 --decision E --document C --reason refused")
 	adjust := func(document string, more ...string) []string {
-		return append(s.withProvince("issue --stage adjustment --to region --instrument CEA23 --stop-unusual --document "+document), more...)
+		const line = "issue --stage adjustment --to region --instrument CEA23 --stop-unusual --document "
+		return append(s.withProvince(line+document), more...)
 	}
 	const rows = "entity,tonnes\nentity-1,-20000\nentity-2,30000\n"
 	s.table("registry", rows, adjust("HB〔2025〕31号"), exit.Done, "2 of 2 issued\n")

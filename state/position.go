@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -235,9 +236,7 @@ func (v *View) checkDebtsPaid(_ *rule.Tx, _ *tx.BringForward, _ *tx.OpeningPage)
 		}
 	}
 	// A debt can pass to a successor between two corrections, so a payment is identified without its party.
-	type payment struct{ bank, kind, reference string }
-	var payments []payment
-	outstanding := map[payment]int64{}
+	outstanding := map[string]int64{}
 	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.CorrectionRecord]()}, &err) {
 		var r tx.CorrectionRecord
 		rule.Decode(value, &r)
@@ -248,16 +247,12 @@ func (v *View) checkDebtsPaid(_ *rule.Tx, _ *tx.BringForward, _ *tx.OpeningPage)
 		before, e1 := strconv.ParseInt(r.Changes[i].Before, 10, 64)
 		after, e2 := strconv.ParseInt(r.Changes[i].After, 10, 64)
 		open = append(open, e1, e2)
-		p := payment{r.Sender, r.Kind, r.Subject}
-		if _, seen := outstanding[p]; !seen {
-			payments = append(payments, p)
-		}
-		outstanding[p] += after - before
+		outstanding[r.Kind+" "+r.Subject+" of "+r.Sender] += after - before
 	}
-	for _, p := range payments {
-		if fen := tx.Fen(outstanding[p]); fen > 0 {
-			open = append(open, fmt.Errorf("state: no position while %s yuan are outstanding from the corrected %s %s of %s: "+
-				"collect them first, by correcting it again", fen, p.kind, p.reference, p.bank))
+	for _, payment := range slices.Sorted(maps.Keys(outstanding)) {
+		if fen := tx.Fen(outstanding[payment]); fen > 0 {
+			open = append(open, fmt.Errorf("state: no position while %s yuan are outstanding from the corrected %s: "+
+				"collect them first, by correcting it again", fen, payment))
 		}
 	}
 	return errors.Join(append(open, err)...)

@@ -26,9 +26,10 @@ From protocol version 3 on, the CCER registry transfers CCER in the same way: na
 with --instrument.
 
 Of these kinds, only a release takes a table. Each company's province is then the holder.`,
-		Example: "  carbonledger transfer-by-law --kind division --from plant --to mill --instrument CEA22 --tonnes 500 --document HB-2024-61 --cosign registry-2.key --cosign hubei.key" + AsRegistry +
-			"\n  carbonledger transfer-by-law --kind release --table held.xlsx --instrument CEA25 --document HB-2026-44 --send-to hubei" +
-			AsRegistry,
+		Example: "  carbonledger transfer-by-law --kind division --from plant --to mill --instrument CEA22 --tonnes 500 " +
+			"--document HB-2024-61 --cosign registry-2.key --cosign hubei.key" + AsRegistry +
+			"\n  carbonledger transfer-by-law --kind release --table held.xlsx --instrument CEA25 " +
+			"--document HB-2026-44 --send-to hubei" + AsRegistry,
 	}
 	f := cmd.Flags()
 	f.StringVar(&kind, "kind", "", choice.TransferKinds.String())

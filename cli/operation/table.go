@@ -141,7 +141,8 @@ func addHolidays(cmd *cobra.Command) {
 
 // singleFlags describe one operation, unless a kind of table accepts them.
 var singleFlags = []string{
-	"entity", "beneficiary", "to", "tonnes", "name", "uscc", "proven", "message", "sold", "frozen", "cancelled", "corrects", "freeze",
+	"entity", "beneficiary", "to", "tonnes", "name", "uscc", "proven", "message", "sold", "frozen", "cancelled",
+	"corrects", "freeze",
 }
 
 // readInput reads the table and the flags that apply to all of its rows.
@@ -298,6 +299,7 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 	t *table.Table, rows *[]bulk.Item,
 ) (more bool, err error) {
 	othersSignLater := s.out != "" || s.prepare || s.requesting()
+	previews := kind.Final && (othersSignLater || s.dryRun)
 	rest, no, err := bulk.Sift(t, *rows, func(operations []tx.Operation) (*tx.Rejection, error) {
 		bodies, err := (&Signing{Flags: s.Flags}).bodies(f, [][]tx.Operation{operations}, 0)
 		if err != nil {
@@ -314,7 +316,7 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 			return nil, err
 		}
 		no := out.Receipt.Rejection()
-		if no == nil || !cosigning.LacksSigners(no) || !kind.Final || !othersSignLater && !s.dryRun {
+		if !previews || no == nil || !cosigning.LacksSigners(no) {
 			return no, nil
 		}
 		// A dry run stops at the missing signatures, but a preview assumes them.

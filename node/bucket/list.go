@@ -38,7 +38,7 @@ const pageSize = 1000
 
 var errRepeats = errors.New("the store repeats a page of its listing, so the rest cannot be read: use another store")
 
-// listing pages by itself, because the client library follows a store that repeats a page for ever.
+// listing pages by itself, because the client library follows a store that repeats a page endlessly.
 type listing struct {
 	minio.Core
 	bucket, dir, prefix, delimiter string

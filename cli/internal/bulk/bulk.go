@@ -79,7 +79,7 @@ func (k *Kind) Plan(ctx context.Context, c *api.Client, in Input) (items []Item,
 	}
 	r := &reader{Input: in, ctx: ctx, client: c, directory: parse.NewDirectory(parties), lists: map[string]any{}}
 	r.columns, r.successors = k.Columns, map[string]bool{}
-	r.actions = map[[2]string]bool{}
+	r.actions = map[string][]bilingual.Text{}
 	for i := range parties {
 		r.successors[parties[i].Successor] = true
 	}
@@ -144,8 +144,8 @@ type reader struct {
 	successors map[string]bool
 	lists      map[string]any
 	groups     []group
-	// actions has the pairs of a company and an action of the rows so far.
-	actions map[[2]string]bool
+	// actions has those of the rows so far, by company.
+	actions map[string][]bilingual.Text
 	// err ends the plan.
 	err error
 }
@@ -291,7 +291,7 @@ func (r *reader) account(row table.Row, idColumn string) *tx.Party {
 	return p
 }
 
-// checkProvince also accepts the name of the department's account, whatever that is: the desk's lists show it.
+// checkProvince compares the column region. The desk's lists have the name of the department's account there.
 func (r *reader) checkProvince(row table.Row, company *tx.Party) {
 	own, _ := r.directory.Find(company.Region)
 	if own != nil && parse.Key(row.Cell("region")) == parse.Key(own.Name) {
@@ -328,7 +328,8 @@ func (r *reader) regionID(s string) (string, error) {
 }
 
 func (r *reader) instruments() map[string]*tx.Listing {
-	return indexed(r, "instruments", func(l *tx.Listing) string { return l.Instrument }, func(string) ([]tx.Listing, api.Page, error) {
+	key := func(l *tx.Listing) string { return l.Instrument }
+	return indexed(r, "instruments", key, func(string) ([]tx.Listing, api.Page, error) {
 		out, err := r.client.ListInstruments(r.ctx, &api.ListInstrumentsRequest{})
 		if err != nil {
 			return nil, api.Page{}, err

@@ -83,7 +83,8 @@ func lotKey(entity, instrument, document string) bilingual.Text {
 
 // year reads a row's year, which the header of its tonnes must not contradict.
 func (r *reader) year(row table.Row, tonnes string) tx.Year {
-	year, stated := required(r, row, "year", parse.Year), r.Table.HeaderYear(tonnes)
+	year := required(r, row, "year", parse.Year)
+	stated := r.Table.HeaderYear(tonnes)
 	if year != 0 && stated != 0 && year != stated {
 		row.Reject(tonnes, "此列是%d年度的，不是%d年度的，请更正表头或年度",
 			"the column is for %d, not %d: correct the header or the year", stated, year)

@@ -37,7 +37,7 @@ func heldColumns(more ...table.Column) []table.Column {
 	return all
 }
 
-// action reads the column action. It is that of the table if the cell is empty. Other rows are noted as left out.
+// action returns a row's action, or the table's own for an empty cell. It notes a row with another one as left out.
 func (r *reader) action(row table.Row, company string, own bilingual.Text) bilingual.Text {
 	action := cmp.Or(table.Value(row, "action", parseAction), own)
 	if action != own {
@@ -85,7 +85,7 @@ func releaseRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, 
 		Document:   required(r, row, "document", parse.Text),
 	}
 	op.Operation = &tx.Operation_TransferByLaw{TransferByLaw: o}
-	// The document is no part of the key: two rows could otherwise release the same tonnes twice.
+	// The document is not part of the key: two rows could otherwise release the same tonnes twice.
 	key = bilingual.New("%[2]s的%[1]s", "%s of %s", o.Instrument, o.To)
 	if o.To == "" || o.Instrument == "" || o.Tonnes == 0 {
 		return op, key, false

@@ -11,21 +11,26 @@ import (
 	"carbonledger/tx"
 )
 
-// Lists of companies that have not covered an obligation. They also accept the CSV of "query obligations".
+// ForcedSurrenders and Deductions are lists of companies that have not covered an obligation. They also accept the CSV
+// of "query obligations".
 var (
-	ForcedSurrenders = shortfallList("forced", forcedRow)
-	Deductions       = shortfallList("recorded", deductionRow)
+	ForcedSurrenders = &Kind{
+		Done: "forced", Final: true, Flags: []string{"year", "document"}, row: forcedRow,
+		Columns: heldColumns(yearColumn, documentColumn, shortColumn),
+		Ignore:  append([]string{"下一步", "next step", "品种", "vintage"}, obligationColumns...),
+	}
+	Deductions = &Kind{
+		Done: "recorded", Final: true, Flags: []string{"year", "document"}, row: deductionRow,
+		Columns: firmColumns("entity", yearColumn, documentColumn, shortColumn),
+		Ignore:  obligationColumns,
+	}
 )
 
-func shortfallList(done string, row func(*reader, table.Row) (tx.Operation, bilingual.Text, bool)) *Kind {
-	short := table.Column{Name: "short", Aliases: []string{"欠缴量", "未清缴量", "数量", "tonnes"}, Kind: table.Tonnes}
-	return &Kind{
-		Done: done, Final: true, Flags: []string{"year", "document"}, row: row,
-		Columns: heldColumns(yearColumn, documentColumn, short),
-		Ignore: []string{"下一步", "next step", "品种", "vintage",
-			"due", "surrendered", "offset", "submitted", "state", "allocated", "surplus", "completed"},
-	}
-}
+var (
+	shortColumn = table.Column{Name: "short", Aliases: []string{"欠缴量", "未清缴量", "数量", "tonnes"}, Kind: table.Tonnes}
+
+	obligationColumns = []string{"due", "surrendered", "offset", "submitted", "state", "allocated", "surplus", "completed"}
+)
 
 // shortfall is a row with the obligation that it is about.
 type shortfall struct {
@@ -49,7 +54,7 @@ func owed(o *tx.Obligation) tx.Tonnes { return o.Due - o.Surrendered - o.Offset 
 
 var owesNothing = bilingual.Pair("已无欠缴，本次不予办理", "left out, because nothing is owed")
 
-// checkShortfall refuses tonnes that are meant to limit the operation, which they cannot.
+// checkShortfall compares a row's tonnes with the ledger. The operation has no amount, so a lower one would not limit it.
 func (r *reader) checkShortfall(s shortfall) {
 	if s.obligation.Submitted > 0 {
 		s.Reject("", "%s有清缴申请尚待审核，请先办结", "%s has an application that waits: have it decided first", s.entity)
@@ -72,9 +77,10 @@ func forcedRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, b
 	s := r.shortfall(row)
 	key = yearKey(s.entity, s.year)
 	action := r.action(row, s.entity, ActionSurrender)
-	r.actions[[2]string{s.entity, action.EN}] = true
-	if r.actions[[2]string{s.entity, ActionSurrender.EN}] && r.actions[[2]string{s.entity, ActionHold.EN}] {
-		row.Reject("action", "%s不能既清缴又继续代持：强制履约可动用各年度的代持配额，并释放其余部分；请删除其中一行",
+	r.actions[s.entity] = append(r.actions[s.entity], action)
+	if slices.Contains(r.actions[s.entity], ActionSurrender) && slices.Contains(r.actions[s.entity], ActionHold) {
+		row.Reject("action", "%s不能既清缴又继续代持："+
+			"强制履约可动用各年度的代持配额，并释放其余部分；请删除其中一行",
 			"%s cannot both surrender and hold: a forced surrender may take other vintages, and releases the rest; "+
 				"delete one of its rows", s.entity)
 	}
@@ -117,11 +123,15 @@ func deductionRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text
 	key = yearKey(s.entity, s.year)
 	switch o := s.obligation; {
 	case o == nil:
-	case owed(o) == 0:
-		if o.Deducted == 0 {
-			r.note(owesNothing, s.entity)
+	case o.Deducted > 0:
+		if owed(o) > 0 { // the first deduction spared a supplement that was not due yet
+			r.note(bilingual.Pair("此前已核减，但仍有补缴量未清缴；逾期后请单独办理核减",
+				"deducted before, but a supplement is still owed: deduct it singly once it is overdue"), s.entity)
 		}
-		return op, key, o.Deducted > 0
+		return op, key, true
+	case owed(o) == 0:
+		r.note(owesNothing, s.entity)
+		return op, key, false
 	default:
 		r.checkShortfall(s)
 	}

@@ -40,7 +40,8 @@ func TestHeldListIsTheTableOfReleasesAndSurrenders(t *testing.T) {
 			registry := o.seat("registry")
 			list := registry.get(registry.addressWith(registry.get(language+"/"), "/allocation?"))
 			file := "@" + writeFile(t, "held.csv", registry.get(registry.addressWith(list, "download=held")).html)
-			releases, surrenders := registry.addressWith(list, "tables/TransferByLaw"), registry.addressWith(list, "tables/ForceSurrender")
+			releases := registry.addressWith(list, "tables/TransferByLaw")
+			surrenders := registry.addressWith(list, "tables/ForceSurrender")
 
 			check := registry.propose(releases, "sheet-content", file, "document", "R-1")
 			contains(t, check.text(), "12,700", "mill")

@@ -72,10 +72,11 @@ func FindSlips(ctx context.Context, from Source, sender string, operations []tx.
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	f := &slipFinder{ledger: newLedger(ctx, from.Client, nil, from.Reader), founding: from.Founding, sender: sender}
-	for _, op := range unwrap(operations) {
+	operations = unwrap(operations)
+	for _, op := range operations {
 		f.checkPrices(&op)
 		f.checkAmounts(&op)
-		f.repeatedRelease(op.GetTransferByLaw())
+		f.repeatedRelease(op.GetTransferByLaw(), len(operations) > 1)
 		f.checkFactors(&op)
 		f.checkLimits(&op)
 		f.checkTradingTerms(op.GetSetParameter())

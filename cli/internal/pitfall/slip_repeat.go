@@ -26,10 +26,9 @@ func (f *slipFinder) repeatedAdjustment(o *tx.IssueAllowances) {
 	company := cmp.Or(o.Beneficiary, o.To)
 	var document string
 	var gross bool
-	for _, l := range slices.Concat(f.lots(company, o.Instrument), f.adjustments) {
-		// A lot without a table comes from a cut or a correction.
-		if l.Stage != tx.Adjustment || len(l.TableSha256) == 0 || l.Instrument != o.Instrument ||
-			cmp.Or(l.Beneficiary, l.To) != company || l.Document == o.Document || f.stated(&l) != o.Tonnes {
+	for _, l := range slices.Concat(f.adjustmentLots(company, o.Instrument), f.adjustments) {
+		if l.Instrument != o.Instrument || cmp.Or(l.Beneficiary, l.To) != company || l.Document == o.Document ||
+			f.stated(&l) != o.Tonnes {
 			continue
 		}
 		document = l.Document
@@ -41,7 +40,7 @@ func (f *slipFinder) repeatedAdjustment(o *tx.IssueAllowances) {
 	if document != "" {
 		f.repeats(textf("Adjustment of %s for %s", "%[2]s的%[1]s调整量", o.Instrument, company), o.Tonnes, document, gross)
 	}
-	f.adjustments = append(f.adjustments, tx.Lot{To: company, Instrument: o.Instrument, Tonnes: o.Tonnes, Stage: o.Stage,
+	f.adjustments = append(f.adjustments, tx.Lot{To: company, Instrument: o.Instrument, Tonnes: o.Tonnes,
 		Document: o.Document, TableSha256: o.TableSha256})
 }
 
@@ -68,7 +67,9 @@ func withoutPunctuation(document string) string {
 
 // repeatedRelease finds an equal release to the company. One before the company's last issue counts only under the same
 // number with other punctuation, because a pre-allocation is often exactly half of the whole.
-func (f *slipFinder) repeatedRelease(o *tx.TransferByLaw) {
+//
+// Scripts release instalments one by one, and must not be stopped. So an equal amount alone is gross only in a table.
+func (f *slipFinder) repeatedRelease(o *tx.TransferByLaw, inTable bool) {
 	if o.GetKind() != tx.Release {
 		return
 	}
@@ -78,8 +79,10 @@ func (f *slipFinder) repeatedRelease(o *tx.TransferByLaw) {
 			issuedSince = true
 		}
 		equal := m.Kind == movement.Release && m.Counterparty == o.To && -m.Tonnes == o.Tonnes && m.Document != o.Document
-		if equal && (!issuedSince || withoutPunctuation(m.Document) == withoutPunctuation(o.Document)) {
-			f.repeats(textf("Release of %s to %s", "向%[2]s释放%[1]s的数量", o.Instrument, o.To), o.Tonnes, m.Document, true)
+		sameNumber := equal && withoutPunctuation(m.Document) == withoutPunctuation(o.Document)
+		if sameNumber || (equal && !issuedSince) {
+			name := textf("Release of %s to %s", "向%[2]s释放%[1]s的数量", o.Instrument, o.To)
+			f.repeats(name, o.Tonnes, m.Document, sameNumber || inTable)
 			return
 		}
 	}
@@ -93,15 +96,22 @@ func (f *slipFinder) repeats(name Text, tonnes tx.Tonnes, document string, gross
 	}})
 }
 
-// lots returns those of all companies that the reader may see, if this company is one of them.
-func (l *ledger) lots(company, instrument string) []tx.Lot {
+// adjustmentLots returns a company's adjustments. One query serves all rows of a table.
+func (l *ledger) adjustmentLots(company, instrument string) (own []tx.Lot) {
 	if !l.mayRead(company, tx.RegionDepartment) {
 		return nil
 	}
-	return list(l, instrument, func(cursor string) ([]tx.Lot, api.Page, error) {
+	all := list(l, instrument, func(cursor string) ([]tx.Lot, api.Page, error) {
 		out, err := l.client.ListLots(l.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
 		return out.GetLots(), out.GetPage(), err
 	})
+	for _, lot := range all {
+		// A lot without a table comes from a cut or a correction.
+		if lot.Stage == tx.Adjustment && len(lot.TableSha256) > 0 && cmp.Or(lot.Beneficiary, lot.To) == company {
+			own = append(own, lot)
+		}
+	}
+	return own
 }
 
 func (l *ledger) allocationCorrections(year tx.Year) []tx.CorrectionRecord {

@@ -117,7 +117,10 @@ type Sheet struct {
 // SheetOf returns the spreadsheet that the reader may use for an operation, or nil.
 func SheetOf(v *Visit, operation string) *Sheet {
 	sheet := v.Catalog.Action(operation).Sheet
-	if sheet == nil || !v.MayAsk(operation) || sheet.Role != tx.RoleUnspecified && !v.Is(sheet.Role) {
+	if sheet == nil || !v.MayAsk(operation) {
+		return nil
+	}
+	if sheet.Role != tx.RoleUnspecified && !v.Is(sheet.Role) {
 		return nil
 	}
 	return sheet

@@ -118,8 +118,8 @@ func ProposeRows(v *core.Visit, party string, kind *bulk.Kind, flags map[string]
 	}
 	from := signing.NewOrigin(v)
 	from.Details = func(v *core.Visit) []page.Block {
-		m := &page.Message{Title: v.T("%v：共%v行，其中%v行此前已登记，本次不再办理。",
-			"%v: %v rows, of which %v were booked before and are left out.", file.Name, len(t.Rows), booked)}
+		m := &page.Message{Title: v.T("%v：共%v行，本次办理%v行，此前已登记%v行。",
+			"%v: %v rows. To sign now: %v. Booked before: %v.", file.Name, len(t.Rows), len(items), booked)}
 		m.Lines = form.Notes(v.Language, t.Notes)
 		return append(RoutedNote(v, routed), m)
 	}

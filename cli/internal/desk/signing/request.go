@@ -57,6 +57,8 @@ func Whole(v *core.Visit, r *Request) *Request {
 		stored, l.Failure = StoredRequest(v, Briefly, r.ID)
 		if stored != nil {
 			r.whole = FromInbox(v, stored)
+		} else if l.Failure == nil {
+			l.Failure = errInboxSilent
 		}
 		l.reading += time.Since(start)
 	}

@@ -134,6 +134,9 @@ func NextParties(v *core.Visit, r *Request) (next []string) {
 		return r.Stored.Awaited()
 	}
 	persons, involved := 1, append([]string{r.From}, r.Stored.To...)
+	if r.Abridged() { // the other operations may need a second person
+		persons = 2
+	}
 	for _, op := range r.Content.Operations() {
 		persons = max(persons, rule.For(&op).Persons)
 	}

@@ -158,7 +158,8 @@ func (r *Request) abridge() error {
 		failure = errors.Join(failure, err)
 		series[i] = Transaction{ID: id, Body: absent}
 	}
-	for i, place := range places { // with their own IDs, so the request's ID holds only if they belong there
+	// The sampled transactions bring their recomputed IDs, so the request's ID fails to verify if one is misplaced.
+	for i, place := range places {
 		series[place] = r.Series[i]
 	}
 	series.keepSample()

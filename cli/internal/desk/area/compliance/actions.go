@@ -14,7 +14,8 @@ import (
 	"carbonledger/tx"
 )
 
-var shortfallHint = text("每个单位一行：“账户”或“统一社会信用代码”。可另填“欠缴量”，以便与账本核对。",
+var shortfallHint = text(
+	"每个单位一行：“账户”或“统一社会信用代码”。可另填“欠缴量”，以便与账本核对。",
 	"One row for each company, with the columns entity or uscc. An optional column short is compared with what it owes.")
 
 func actions() []*core.Action {
@@ -82,7 +83,8 @@ func actions() []*core.Action {
 		{Op: new(tx.ForceSurrender), Heading: domain.UnderCompliance, Verb: text("强制履约", "force the surrender"),
 			Sheet: &core.Sheet{Kind: bulk.ForcedSurrenders, Hint: shortfallHint,
 				Title: text("按表格强制履约", "Force surrenders from a spreadsheet")},
-			Meaning: text("以代持及自有配额清缴，至应清缴量为止。可动用各可用年度的配额；足额后，其余代持配额全部释放。",
+			Meaning: text("以代持及自有配额清缴，至应清缴量为止。"+
+				"可动用各可用年度的配额；足额后，其余代持配额全部释放。",
 				"The company's allowances are surrendered, up to what is due. Any vintage that counts may be taken. "+
 					"Once the obligation is covered, all that the province still holds for the company is released."),
 			FromAccount: core.AccountLink{Order: 100, Field: "Entity", Accounts: domain.AnyCompany}, Referent: referToObligation},

@@ -198,8 +198,7 @@ func releaseTask(v *core.Visit, province string, all []release) page.Task {
 func heldPage(v *core.Visit, province string) *page.Page {
 	t := v.Table(text("代持明细", "Held for companies"),
 		text("单位|品种|数量（吨）|下一步", "Company|Vintage|Tonnes|Next step"))
-	t.Empty = v.T("发放至省级账户的配额，释放前在此列出。",
-		"Allowances in a province's account appear here until their release.")
+	t.Empty = v.T("该省级账户目前没有代持的配额。", "The province holds no allowances for its companies.")
 	all := releases(v, province)
 	for _, r := range all {
 		step := page.Cell{Text: r.step.Text, Href: r.step.Href}
@@ -227,7 +226,7 @@ func addSheetColumns(v *core.Visit, t *page.Table, all []release) {
 	core.DescribeAccounts(v, t)
 	t.Columns = append(t.Columns, v.T("账户", "Account"), v.T("年度", "Year"), v.Show(bulk.ActionHeader))
 	for i, r := range all {
-		t.Rows[i] = append(t.Rows[i], page.Cell{Text: r.Entity}, page.Cell{Text: v.Show(r.year)}, page.Cell{Text: v.Show(r.action)})
+		t.Rows[i] = append(t.Rows[i], []page.Cell{{Text: r.Entity}, {Text: v.Show(r.year)}, {Text: v.Show(r.action)}}...)
 	}
 }
 

@@ -50,7 +50,8 @@ func actions() []*core.Action {
 			VerbOf: domain.VerbIf(text("释放配额", "release allowances"), isRelease), Concerns: transferParties,
 			Sheet: &core.Sheet{Kind: bulk.Releases, Role: tx.Registry,
 				Title: text("按表格释放配额", "Release allowances from a spreadsheet"),
-				Hint: text("每个单位一行：“账户”或“统一社会信用代码”，以及“释放量”。可直接使用下载的代持明细。已释放的行会自动略过。",
+				Hint: text("每个单位一行：“账户”或“统一社会信用代码”，以及“释放量”。"+
+					"可直接使用下载的代持明细。已释放的行会自动略过。",
 					`One row for each company, with the columns entity or uscc, and tonnes. The download of "Held for companies" `+
 						"is such a table. Rows that are already released are left out.")},
 			Shortcut: tx.Registry, FromAccount: core.AccountLink{Order: 150, Field: "From", Accounts: domain.AnyHolder},

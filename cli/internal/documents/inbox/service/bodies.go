@@ -45,8 +45,8 @@ func bodiesOf(series inbox.Series) (bodies [][]byte) {
 	return bodies
 }
 
-// loadBodies holds the memory for a whole request, and returns its encoded bodies.
-func (s *Service) loadBodies(ctx context.Context, q *request) (bodies [][]byte, err error) {
+// loadBodies holds the memory for a whole request, and returns its encoded bodies. It charges the caller perByte.
+func (s *Service) loadBodies(ctx context.Context, q *request, perByte time.Duration) (bodies [][]byte, err error) {
 	objects, err := s.Stores.List(ctx, dirBodies+"/"+q.ID)
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func (s *Service) loadBodies(ctx context.Context, q *request) (bodies [][]byte, 
 	if err := admission.Hold(ctx, memoryFor(sizeOf(objects)+sizeOf(q.signed))); err != nil {
 		return nil, err
 	}
-	err = s.getAtPrice(ctx, q.Bodies, &bodies, admission.PriceJSONByte/4) // an answer pays the rest for those it has
+	err = s.getAtPrice(ctx, q.Bodies, &bodies, perByte)
 	switch {
 	case !errors.Is(err, fs.ErrNotExist):
 		return bodies, err
@@ -66,7 +66,7 @@ func (s *Service) loadBodies(ctx context.Context, q *request) (bodies [][]byte, 
 }
 
 func (s *Service) eachFile(ctx context.Context, q *request, f func(fileref.Ref, *tx.Body)) error {
-	bodies, err := s.loadBodies(ctx, q)
+	bodies, err := s.loadBodies(ctx, q, admission.PriceJSONByte)
 	if err != nil {
 		return err
 	}

@@ -194,7 +194,8 @@ func (s *Service) answer(ctx context.Context, id, reader string, brief bool) (*i
 	if err != nil {
 		return nil, err
 	}
-	bodies, err := s.loadBodies(ctx, q)
+	// Reading a body is cheap beside encoding it, so only those that the answer has are charged in full, below.
+	bodies, err := s.loadBodies(ctx, q, admission.PriceJSONByte/4)
 	if err != nil {
 		return nil, err
 	}
@@ -242,7 +243,9 @@ func (s *Service) answer(ctx context.Context, id, reader string, brief bool) (*i
 // assemble attaches signatures to the bodies for as long as all transactions stay within the ledger's size limit.
 // It returns the transactions at the places.
 func (q *request) assemble(bodies [][]byte, places []int) (inbox.Series, []inbox.Signer, error) {
-	series, signers, size := make(inbox.Series, len(places)), []inbox.Signer{}, 0
+	series := make(inbox.Series, len(places))
+	signers := []inbox.Signer{}
+	size := 0
 	for _, body := range bodies {
 		size = max(size, (&tx.Transaction{Body: body}).Size())
 	}
