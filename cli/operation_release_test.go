@@ -102,7 +102,7 @@ func TestReleaseTableBooksOnce(t *testing.T) {
 
 	// After a further issue, an equal release is ordinary.
 	s.issue("entity-1", "adjustment", "A-2", 300)
-	s.table("registry", first, s.withProvince(releaseCEA23+"R_1 --stop-unusual"), exit.BadUsage, "repeats that of document R-1")
+	s.table("registry", first, s.withProvince(releaseCEA23+"R1 --stop-unusual"), exit.BadUsage, "repeats that of document R-1")
 	s.table("registry", first, other, exit.Done, "1 of 1 released\n")
 	s.holds("entity-1", 600)
 }
@@ -119,6 +119,22 @@ func TestReleaseWorkbookOfAMergedCompany(t *testing.T) {
 	s.Does("registry", append(s.withProvince("account merge --from mill --to entity-1 --document M"),
 		"--cosign", localnet.PartyKeyPath(s.Dir, "entity-1"))...)
 	runTable(t, s.Solo, "registry", file, release, exit.Done, "1 of 1 released, 1 of them before")
+	s.holds("entity-1", 500)
+}
+
+func TestReleaseIsNotRepeatedByTheNextProvince(t *testing.T) {
+	s := newSeason(t)
+	s.issue("entity-1", "pre", "A-1", 500)
+	const rows = "entity,tonnes\nentity-1,500\n"
+	s.table("registry", rows, s.withProvince(releaseCEA23+"R-1"), exit.Done, "1 of 1 released\n")
+	w := world{Solo: s.Solo}
+	s.do("ministry", "account open hunan --role region --name Hunan", "--proven", w.newKey("hunan", "hunan"),
+		"--proven", w.newKey("hunan", "hunan-2"))
+	hunan := cosigners(s.Solo, "hunan")
+	s.Does("registry", append(s.withProvince("account change entity-1 --region hunan --document M"), hunan...)...)
+	s.do("registry", "issue --to hunan --beneficiary entity-1 --instrument CEA23 --stage final --document A-2 --tonnes 1000 "+
+		"--table "+anyHash, hunan...)
+	s.table("registry", rows, append(strings.Fields(releaseCEA23+"R-1"), hunan...), exit.Done, "1 of 1 released, 1 of them before")
 	s.holds("entity-1", 500)
 }
 
@@ -161,7 +177,9 @@ func TestForcedSurrendersAndDeductionsByTable(t *testing.T) {
 	const listed = "entity,year,tonnes,action\n"
 	s.table("registry", listed+"entity-1,2023,100,surrender\n", force, exit.Failed, "entity-1 owes 900 t for 2023, not 100 t")
 	s.table("registry", listed+"entity-1,2023,1000,surrender\nentity-1,2022,5,hold\n", force, exit.Failed,
-		"entity-1 cannot both surrender and hold")
+		"forcing entity-1 may take or release the allowances of its other row")
+	s.table("registry", listed+"entity-1,2022,5,surrender\nentity-1,2023,1000,release\n", force, exit.Failed,
+		"row 3, column D (action): forcing entity-1 may take")
 	s.table("registry", "entity,year\nentity-1,2022\n", force, exit.Failed, "NO_OBLIGATION")
 	s.table("registry", owing, force, exit.Done, "2 of 2 forced\n")
 	s.table("registry", owing, force, exit.Done, "2 of 2 forced, 2 of them before", "no allowances to take: entity-2")

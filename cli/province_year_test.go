@@ -189,8 +189,7 @@ func (p *provinceYear) confirmResults() {
 		p.queue(c.id, c.plant.Report(2025))
 	}
 	p.submit()
-	p.book(byProvince, "emission commission --year 2025 --body verifier --document C-1 --table",
-		p.download("emission status 2025 --next commission"))
+	p.book(byProvince, "emission commission --year 2025 --body verifier --document C-1 --table", p.names(p.enrolled))
 	for _, c := range p.enrolled {
 		p.queue("verifier", &tx.SubmitVerification{Entity: c.id, Year: 2025, File: emissionsample.File("verified.txt")})
 	}

@@ -157,7 +157,7 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []*a
 	if r.Abridged {
 		out.AddJSON("abridged", true)
 	}
-	if (r.Abridged || len(r.Series.Files()) > 0) && r.State == inbox.Open {
+	if len(r.Series.Files()) > 0 && r.State == inbox.Open {
 		out.Add("fetch", "carbonledger documents get --request "+r.ID)
 	}
 	if r.Note != "" {

@@ -39,16 +39,19 @@ var statusColumns = []string{
 	"next", "due", "months_filed", "months_due", "overdue", "findings", "reported", "verified", "body", "stale", "unreleased",
 }
 
-// companyList describes a list with one column of its own. It also accepts the CSV of "emission entities", and that of
-// "emission status".
+// companyList describes a list with one column of its own. It also accepts the CSV of "emission entities".
 func companyList(own table.Column, read func(*reader, listedCompany) (tx.Operation, bool), flags ...string) *Kind {
 	ended := table.Column{Name: "ended", Aliases: []string{"已移出"}}
 	successor := table.Column{Name: "successor", Aliases: []string{"存续单位"}}
 	k := &Kind{Flags: append(flags, "year", "document"), Columns: firmColumns("entity", own, ended, successor)}
 	k.Columns[0].Aliases = append(k.Columns[0].Aliases, "firm")
-	k.Ignore = append([]string{
-		"所在省份", "city", "sectors", "enrolled", "document", "verified_last_year", "verified_year_before",
-	}, statusColumns...)
+	k.Ignore = slices.DeleteFunc([]string{
+		"所在省份", "city", "sectors", "enrolled", "document", "body", "verified_last_year", "verified_year_before",
+	}, func(name string) bool { return name == own.Name })
+	// Only confirmations accept the CSV of "emission status". A new commission would reopen its confirmed results.
+	if own.Name == "verified" {
+		k.Ignore = append(k.Ignore, statusColumns...)
+	}
 	k.Offline.Columns = []table.Column{
 		{Name: "entity", Aliases: []string{"账户", "firm", "party", "uscc", "统一社会信用代码"}, Required: true}, own,
 		{Name: "name", Aliases: []string{"单位名称", "企业名称", "重点排放单位名称"}}, ended, successor,

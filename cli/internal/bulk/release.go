@@ -100,7 +100,7 @@ func releaseRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, 
 		row.Reject("", "%s属于%s，不属于%s", "%s belongs to %s, not to %s", o.To, o.From, from)
 	}
 	held := r.held(o.To, o.Instrument)
-	if earlier := r.releases(o.From)[lotKey(o.To, o.Instrument, o.Document).String()]; earlier != nil {
+	if earlier := r.earlierRelease(o); earlier != nil {
 		if released := -earlier.Tonnes; released != o.Tonnes {
 			row.Reject("", "%s此前已按此文号释放%s吨；如需继续释放，请使用新的文号",
 				"%s was released before as %s t under this document: release more under another one", key, released)
@@ -116,6 +116,23 @@ func releaseRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, 
 			o.From, held, o.Instrument, o.To)
 	}
 	return op, key, false
+}
+
+// earlierRelease returns the release with the same company, vintage and document, or nil. It asks every province that
+// has received units for the company: the ledger would accept the document again after the company has moved.
+func (r *reader) earlierRelease(o *tx.TransferByLaw) *tx.Movement {
+	provinces := []string{o.From}
+	for _, lot := range r.lots(o.Instrument) {
+		if lot.Beneficiary == o.To && !slices.Contains(provinces, lot.Region) {
+			provinces = append(provinces, lot.Region)
+		}
+	}
+	for _, province := range provinces {
+		if m := r.releases(province)[lotKey(o.To, o.Instrument, o.Document).String()]; m != nil {
+			return m
+		}
+	}
+	return nil
 }
 
 // releases returns a province's side of its releases, by lotKey. A validator that lists no movements yields none, and

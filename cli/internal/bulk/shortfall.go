@@ -64,25 +64,36 @@ func (r *reader) checkShortfall(s shortfall) {
 	if !s.Has("short") || r.Table.Problems.Count > before || stated == owed(s.obligation) {
 		return
 	}
-	for code, listing := range r.instruments() { // the desk's list has what the province holds
-		if s.Has("action") && listing.Vintage == s.year && stated == r.held(s.entity, code) {
-			return
-		}
+	if s.Has("action") && stated == r.heldOfYear(s) { // the desk's list has what the province holds
+		return
 	}
 	s.Reject("short", "%[1]s的%[3]d年度欠缴量是%[2]s吨，不是%[4]s吨；此业务针对全部欠缴量",
 		"%s owes %s t for %d, not %s t, and this applies to all of it", s.entity, owed(s.obligation), s.year, stated)
+}
+
+// heldOfYear returns what the province holds for a row's company of the vintage of its year.
+func (r *reader) heldOfYear(s shortfall) (tonnes tx.Tonnes) {
+	for code, listing := range r.instruments() {
+		if listing.Vintage == s.year && s.entity != "" {
+			tonnes += r.held(s.entity, code)
+		}
+	}
+	return tonnes
 }
 
 func forcedRow(r *reader, row table.Row) (op tx.Operation, key bilingual.Text, booked bool) {
 	s := r.shortfall(row)
 	key = yearKey(s.entity, s.year)
 	action := r.action(row, s.entity, ActionSurrender)
+	if action == ActionRelease && r.heldOfYear(s) > 0 { // until the release, these units are as exposed as held ones
+		action = ActionHold
+	}
 	r.actions[s.entity] = append(r.actions[s.entity], action)
 	if slices.Contains(r.actions[s.entity], ActionSurrender) && slices.Contains(r.actions[s.entity], ActionHold) {
-		row.Reject("action", "%s不能既清缴又继续代持："+
-			"强制履约可动用各年度的代持配额，并释放其余部分；请删除其中一行",
-			"%s cannot both surrender and hold: a forced surrender may take other vintages, and releases the rest; "+
-				"delete one of its rows", s.entity)
+		row.Reject("action", "对%s强制履约，可能动用或释放其另一行中的配额；"+
+			"请先办理释放，或删除其中一行",
+			"forcing %s may take or release the allowances of its other row: release those first, or delete one of its rows",
+			s.entity)
 	}
 	switch o := s.obligation; {
 	case action != ActionSurrender:

@@ -72,6 +72,7 @@ func FindSlips(ctx context.Context, from Source, sender string, operations []tx.
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	f := &slipFinder{ledger: newLedger(ctx, from.Client, nil, from.Reader), founding: from.Founding, sender: sender}
+	f.adjustments = map[string][]tx.Lot{}
 	operations = unwrap(operations)
 	for _, op := range operations {
 		f.checkPrices(&op)
@@ -91,8 +92,8 @@ type slipFinder struct {
 	founding *tx.Founding
 	sender   string
 	slips    Slips
-	// adjustments are those among the operations so far.
-	adjustments []tx.Lot
+	// adjustments are those among the operations so far, by company.
+	adjustments map[string][]tx.Lot
 }
 
 // figure is a value or a reference. One that is not above 0 is absent.

@@ -26,9 +26,17 @@ func (f *slipFinder) repeatedAdjustment(o *tx.IssueAllowances) {
 	company := cmp.Or(o.Beneficiary, o.To)
 	var document string
 	var gross bool
-	for _, l := range slices.Concat(f.adjustmentLots(company, o.Instrument), f.adjustments) {
-		if l.Instrument != o.Instrument || cmp.Or(l.Beneficiary, l.To) != company || l.Document == o.Document ||
-			f.stated(&l) != o.Tonnes {
+	earlier := f.adjustmentLots(company, o.Instrument)
+	var signed map[adjustment]tx.Tonnes
+	if len(earlier) > 0 {
+		signed = f.signedAdjustments(f.listing(o.Instrument).Vintage)
+	}
+	for _, l := range append(earlier, f.adjustments[company]...) {
+		if l.Instrument != o.Instrument || l.Document == o.Document {
+			continue
+		}
+		// A lot has fewer tonnes than were signed if the allocation is cut.
+		if cmp.Or(signed[adjustment{l.Height, company, l.Document}], l.Tonnes) != o.Tonnes {
 			continue
 		}
 		document = l.Document
@@ -40,29 +48,13 @@ func (f *slipFinder) repeatedAdjustment(o *tx.IssueAllowances) {
 	if document != "" {
 		f.repeats(textf("Adjustment of %s for %s", "%[2]s的%[1]s调整量", o.Instrument, company), o.Tonnes, document, gross)
 	}
-	f.adjustments = append(f.adjustments, tx.Lot{To: company, Instrument: o.Instrument, Tonnes: o.Tonnes,
+	f.adjustments[company] = append(f.adjustments[company], tx.Lot{Instrument: o.Instrument, Tonnes: o.Tonnes,
 		Document: o.Document, TableSha256: o.TableSha256})
-}
-
-// stated returns the tonnes with which an adjustment was signed. Its lot has fewer if the allocation is cut.
-func (f *slipFinder) stated(l *tx.Lot) tx.Tonnes {
-	for _, r := range f.allocationCorrections(f.listing(l.Instrument).Vintage) {
-		if r.Height != l.Height || r.Subject != cmp.Or(l.Beneficiary, l.To) || r.Document != l.Document {
-			continue
-		}
-		change := find(r.Changes, func(c tx.ValueChange) bool { return c.Name == "allocation" })
-		before, e1 := strconv.ParseInt(change.Before, 10, 64)
-		after, e2 := strconv.ParseInt(change.After, 10, 64)
-		if e1 == nil && e2 == nil {
-			return tx.Tonnes(after - before)
-		}
-	}
-	return l.Tonnes
 }
 
 func withoutPunctuation(document string) string {
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	return strings.Join(strings.FieldsFunc(parse.Key(document), isSeparator), " ")
+	return strings.Join(strings.FieldsFunc(parse.Key(document), isSeparator), "")
 }
 
 // repeatedRelease finds an equal release to the company. One before the company's last issue counts only under the same
@@ -114,9 +106,26 @@ func (l *ledger) adjustmentLots(company, instrument string) (own []tx.Lot) {
 	return own
 }
 
-func (l *ledger) allocationCorrections(year tx.Year) []tx.CorrectionRecord {
-	return get(l, year, func() ([]tx.CorrectionRecord, error) {
-		return corrected.OfParty(l.ctx, l.client, corrections.ListPartyCorrectionsRequest{Kind: "allocation", Year: year})
+type adjustment struct {
+	height            uint64
+	company, document string
+}
+
+// signedAdjustments returns by how much each correction has changed a year's allocations, before any cut.
+func (l *ledger) signedAdjustments(year tx.Year) map[adjustment]tx.Tonnes {
+	return get(l, year, func() (map[adjustment]tx.Tonnes, error) {
+		in := corrections.ListPartyCorrectionsRequest{Kind: "allocation", Year: year}
+		records, err := corrected.OfParty(l.ctx, l.client, in)
+		all := map[adjustment]tx.Tonnes{}
+		for _, r := range records {
+			change := find(r.Changes, func(c tx.ValueChange) bool { return c.Name == "allocation" })
+			before, e1 := strconv.ParseInt(change.Before, 10, 64)
+			after, e2 := strconv.ParseInt(change.After, 10, 64)
+			if e1 == nil && e2 == nil {
+				all[adjustment{r.Height, r.Subject, r.Document}] = tx.Tonnes(after - before)
+			}
+		}
+		return all, err
 	})
 }
 
