@@ -162,7 +162,7 @@ func TestRefusedRowsAreNamedBeforeTheProvinceSigns(t *testing.T) {
 
 	force := s.withProvince("force-surrender --year 2023 --document F-1")
 	s.table("registry", held, force, exit.Done, "2 of 2 forced\n")
-	s.table("registry", held, force, exit.Done, "0 of 2 forced", "nothing is owed: entity-1, entity-2")
+	s.table("registry", held, force, exit.Done, "0 of 2 forced", "covered or deducted: entity-1, entity-2")
 	s.holds("region", 0)
 }
 
@@ -191,7 +191,7 @@ func TestForcedSurrendersAndDeductionsByTable(t *testing.T) {
 	owing = obligations()
 	deduct := strings.Fields("deduction record --document D-1")
 	s.table("region", "entity,year,action\nentity-2,2023,hold\n", deduct, exit.BadUsage, `unknown column "action"`)
-	s.table("region", owing, deduct, exit.Done, "1 of 2 recorded\n", "nothing is owed: entity-1")
+	s.table("region", owing, deduct, exit.Done, "1 of 2 recorded\n", "covered or deducted: entity-1")
 	s.table("region", owing, deduct, exit.Done, "1 of 2 recorded, 1 of them before")
 }
 

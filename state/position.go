@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
@@ -237,6 +238,7 @@ func (v *View) checkDebtsPaid(_ *rule.Tx, _ *tx.BringForward, _ *tx.OpeningPage)
 	}
 	// A debt can pass to a successor between two corrections, so a payment is identified without its party.
 	outstanding := map[string]int64{}
+	parties := map[string][]string{}
 	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.CorrectionRecord]()}, &err) {
 		var r tx.CorrectionRecord
 		rule.Decode(value, &r)
@@ -247,12 +249,15 @@ func (v *View) checkDebtsPaid(_ *rule.Tx, _ *tx.BringForward, _ *tx.OpeningPage)
 		before, e1 := strconv.ParseInt(r.Changes[i].Before, 10, 64)
 		after, e2 := strconv.ParseInt(r.Changes[i].After, 10, 64)
 		open = append(open, e1, e2)
-		outstanding[r.Kind+" "+r.Subject+" of "+r.Sender] += after - before
+		payment := r.Kind + " " + r.Subject + " of " + r.Sender
+		outstanding[payment] += after - before
+		parties[payment] = append(parties[payment], r.Party)
 	}
 	for _, payment := range slices.Sorted(maps.Keys(outstanding)) {
 		if fen := tx.Fen(outstanding[payment]); fen > 0 {
-			open = append(open, fmt.Errorf("state: no position while %s yuan are outstanding from the corrected %s: "+
-				"collect them first, by correcting it again", fen, payment))
+			debtors := strings.Join(slices.Compact(parties[payment]), ", ") // records are sorted by party
+			open = append(open, fmt.Errorf("state: no position while %s yuan are outstanding from the corrected %s for %s: "+
+				"collect them first, by correcting it again", fen, payment, debtors))
 		}
 	}
 	return errors.Join(append(open, err)...)

@@ -52,7 +52,7 @@ func (r *reader) shortfall(row table.Row) shortfall {
 
 func owed(o *tx.Obligation) tx.Tonnes { return o.Due - o.Surrendered - o.Offset - o.Deducted }
 
-var owesNothing = bilingual.Pair("已无欠缴，本次不予办理", "left out, because nothing is owed")
+var owesNothing = bilingual.Pair("已清缴或已核减，本次不予办理", "left out, because all is covered or deducted")
 
 // checkShortfall compares a row's tonnes with the ledger. The operation has no amount, so a lower one would not limit it.
 func (r *reader) checkShortfall(s shortfall) {

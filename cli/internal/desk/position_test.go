@@ -17,7 +17,7 @@ func TestPositionDropsNoDebt(t *testing.T) {
 		"bank withdraw --from entity-2 --yuan 700.00",
 		correct+"1,000.00 --partial")
 	_, noPosition := n.exported()
-	contains(t, noPosition, "entity-1 owes 510 t of compensation", "600.00 yuan are outstanding from the corrected deposit paid")
+	contains(t, noPosition, "entity-1 owes 510 t of compensation", "600.00 yuan are outstanding from the corrected deposit paid of bank for entity-2")
 
 	n.run("entity-1 ccer retire C-1 --batch WIND --tonnes 510 --for compensation",
 		"bank deposit --to entity-2 --yuan 600.00",
