@@ -200,19 +200,26 @@ func (a *arbiter) problem() string {
 		text += "; the newest blocks here came from " + a.source
 	}
 	a.mu.Unlock()
-	undisputed := 0
+	continuing := 0
 	for _, v := range a.n.Validators() {
 		p := a.n.agreement.peer(v.Name)
 		if p.differs != 0 {
 			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differs)
 		}
-		if v.Voter && a.n.fresh(p) && !p.disputed {
-			undisputed++
+		if v.Voter && a.continuesElsewhere(v, p) {
+			continuing++
 		}
 	}
 	text += "; keep this data directory, because its blocks may have receipts"
-	if undisputed > len(a.n.voters())/2 {
+	if continuing > len(a.n.voters())/2 {
 		text += `; if the majority goes on without this validator, a new one ("carbonledger init node") can join it`
 	}
 	return text
+}
+
+// continuesElsewhere reports whether a peer gives receipts on another history. A peer on this history also reports no
+// dispute until it notices the fork, and so may the copy on this side of a validator that runs twice.
+func (a *arbiter) continuesElsewhere(v tx.Validator, p *peer) bool {
+	reportsThisHistory := p.said.Height <= p.matched
+	return a.n.fresh(p) && !p.disputed && !reportsThisHistory && a.book.Opposes(v)
 }
