@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode"
 
+	"carbonledger/internal/sector"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -195,29 +196,26 @@ func RoleName(r tx.Role) string {
 	return r.String()
 }
 
-// sectors by their names in the document.
-var sectors = map[string]tx.Sector{"power": tx.Power, "steel": tx.Steel, "cement": tx.Cement, "aluminium": tx.Aluminium}
-
 // ParseSector reads a sector's name; "" is none.
 func ParseSector(s string) (tx.Sector, error) {
-	sector, ok := sectors[s]
+	row, ok := sector.Named(s)
 	if !ok && s != "" {
-		return 0, fmt.Errorf("%q is not a sector: use power, steel, cement or aluminium", s)
+		return 0, fmt.Errorf("%q is not a sector: use %s", s, sector.Choices(sector.All()))
 	}
-	return sector, nil
+	return row.ID, nil
 }
 
 // ParseSectors reads an entity's sectors, the main one first, with commas between.
 func ParseSectors(s string) (first tx.Sector, more []tx.Sector, err error) {
 	for i, name := range strings.Split(s, ",") {
-		sector, err := ParseSector(name)
+		id, err := ParseSector(name)
 		if err != nil || i > 0 && name == "" {
-			return 0, nil, fmt.Errorf("%q is not a list of sectors: use power, steel, cement and aluminium separated by commas", s)
+			return 0, nil, fmt.Errorf("%q is not a list of sectors: use %s, separated by commas", s, sector.Choices(sector.All()))
 		}
 		if i == 0 {
-			first = sector
+			first = id
 		} else {
-			more = append(more, sector)
+			more = append(more, id)
 		}
 	}
 	return first, more, nil
@@ -234,15 +232,10 @@ func SectorNames(p *tx.Party) string {
 
 // SectorName is the sector's name in a document; "" for none, and the number for one of a later release.
 func SectorName(s tx.Sector) string {
-	for name, sector := range sectors {
-		if sector == s {
-			return name
-		}
-	}
 	if _, known := tx.Sector_name[int32(s)]; !known {
 		return s.String()
 	}
-	return ""
+	return sector.Of(s).Name
 }
 
 func (b *builder) parties(d *Document, f *tx.Founding) {

@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/operation"
 	"carbonledger/internal/editionfile"
+	"carbonledger/internal/sector"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -226,6 +227,10 @@ type enumFlag[E enumeration] struct {
 func addEnum[E enumeration](cmd *cobra.Command, name string, to *E, last E) {
 	f := enumFlag[E]{to, last}
 	cmd.Flags().Var(f, name, f.words())
+}
+
+func sectorFlag(cmd *cobra.Command, to *tx.Sector) {
+	addEnum(cmd, "sector", to, slices.Max(sector.IDs()))
 }
 
 func (f enumFlag[E]) Type() string { return "string" }

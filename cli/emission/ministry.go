@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
 	"carbonledger/internal/editionfile"
+	"carbonledger/internal/sector"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -98,7 +99,7 @@ func (c commands) reviewDraft(cmd *cobra.Command, e *edition.Edition) error {
 		}
 		warnings = append(warnings, err.Error())
 	}
-	for s := tx.Power; s <= tx.Aluminium; s++ {
+	for _, s := range sector.IDs() {
 		if !e.Allocates(s) {
 			warnings = append(warnings, fmt.Sprintf("%s has no allocation figures for %d: companies can file, and tables need a later edition",
 				word(s), e.Content.Year))
@@ -240,7 +241,7 @@ province runs "emission draw-table --ready --stage adjustment".`,
 func (c commands) pointFlags(cmd *cobra.Command, o *tx.FixBalance) func() error {
 	yearFlag(cmd, &o.Year)
 	documentFlag(cmd, &o.Document)
-	addEnum(cmd, "sector", &o.Sector, tx.Aluminium)
+	sectorFlag(cmd, &o.Sector)
 	cmd.Flags().StringVar(&o.Point, "point", "", "the point, with at most four decimals")
 	cmd.Flags().BoolVar(&o.Given, "given", false, "the document gives the point, and the ledger does not compute it")
 	return func() error {

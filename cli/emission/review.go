@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 
@@ -174,8 +175,11 @@ func warnOfCorrections(to io.Writer, e *edition.Edition, v *emissionyear.Verifie
 // type and unit in every sector that has it, except a capacity, for which the stated unit decides.
 func correctedInput(l *labels, r table.Row, period string) (input, bool) {
 	var found []input
-	for sector := tx.Power; sector <= tx.Aluminium && period != periodPlan; sector++ {
-		if in, ok := l.find(formOf(l.edition, sector, period), r); ok && in.filed() {
+	for _, s := range sector.IDs() {
+		if period == periodPlan {
+			break
+		}
+		if in, ok := l.find(formOf(l.edition, s, period), r); ok && in.filed() {
 			found = append(found, in)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/table"
+	"carbonledger/internal/sector"
 	"carbonledger/tx"
 )
 
@@ -72,9 +73,7 @@ var runningTotals = []string{"累计", "年累计"}
 
 // Cells that no form of an edition describes.
 var (
-	planMethod  = tx.EditionField{Type: tx.TextField, Words: []string{"measured", "default", "computed", "design"}}
-	sectorField = tx.EditionField{
-		Id: fieldSector, Chinese: "行业", Type: tx.TextField, Words: []string{"power", "steel", "cement", "aluminium"},
-	}
+	planMethod    = tx.EditionField{Type: tx.TextField, Words: []string{"measured", "default", "computed", "design"}}
+	sectorField   = tx.EditionField{Id: fieldSector, Chinese: "行业", Type: tx.TextField, Words: sector.Names(sector.All())}
 	dataYearField = tx.EditionField{Id: fieldDataYear, Chinese: "数据年度"}
 )

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/internal/workbook"
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 
@@ -336,7 +337,7 @@ func (s *sheetReader) readPlanItem(r table.Row) {
 // parameterOf returns the parameter of a row of the plan. Its name alone is enough if the firm has no other of that name.
 func (s *sheetReader) parameterOf(r table.Row) string {
 	key := parse.Key(r.Cell("field"))
-	for _, p := range s.edition.Parameters([]tx.Sector{tx.Power, tx.Steel, tx.Cement, tx.Aluminium}) {
+	for _, p := range s.edition.Parameters(sector.IDs()) {
 		if key == p.Id || key == parse.Key(emissionname.Parameter(&p)) || key == parse.Key(emissionname.EnglishParameter(&p)) {
 			return p.Id
 		}

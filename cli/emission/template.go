@@ -111,7 +111,7 @@ these are 柴油, 电石渣, 石灰石/碳酸盐, 烧结 and 烧结/焦炭.`,
   carbonledger emission template example/2025.csv --sector cement --year 2025 --example`,
 	}
 	f, load := cmd.Flags(), c.editionFlag(cmd, fromBundle)
-	addEnum(cmd, "sector", &sector, tx.Aluminium)
+	sectorFlag(cmd, &sector)
 	f.Var(amount.YearFlag(&year), "year", "data year")
 	f.StringSliceVar(&facilities, "facility", nil, "names of the facilities (default: one)")
 	f.StringSliceVar(&items, "item", nil, "the fuels, materials and processes (default: the sector's usual ones)")

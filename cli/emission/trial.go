@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/output"
 	"carbonledger/internal/bilingual"
@@ -40,7 +41,7 @@ The exit code is 1 if the ledger would refuse a filing. All missing values are n
 		Example: "  carbonledger emission trial\n  carbonledger emission trial --sector cement --balance cement=0.8500\n  carbonledger emission trial 2025.xlsx",
 	}
 	load := c.editionFlag(cmd, fromBundle)
-	addEnum(cmd, "sector", &sector, tx.Aluminium)
+	sectorFlag(cmd, &sector)
 	cmd.Flags().Var(amount.YearFlag(&year), "year", "data year of the invented plant, or of a sheet that names none")
 	table.AddFlags(cmd.Flags())
 	reads(cmd, access.Known)
@@ -63,8 +64,8 @@ The exit code is 1 if the ledger would refuse a filing. All missing values are n
 			return err
 		}
 		for name, point := range points {
-			var s tx.Sector
-			if n, err := formula.ParseFiled(point); (enumFlag[tx.Sector]{&s, tx.Aluminium}).Set(name) != nil || err != nil || n.Sign() <= 0 {
+			s, unknown := parse.Sector(name)
+			if n, err := formula.ParseFiled(point); unknown != nil || err != nil || n.Sign() <= 0 {
 				return exit.Usage(fmt.Errorf("--balance %s=%s: give a sector and a number above 0, such as cement=0.8500", name, point))
 			}
 			t.points[s] = point

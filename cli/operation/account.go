@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/genesis"
+	"carbonledger/internal/sector"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -37,6 +38,8 @@ opener, the ministry and auditors can fetch the files, with "documents get --fol
 	return verb(g, cmd, []string{"role", "name", "proven"}, addAccountFlags(cmd, o))
 }
 
+var sectorChoices = sector.Choices(sector.All())
+
 // addProofFlags registers the proof on which an account is opened.
 func addProofFlags(cmd *cobra.Command, o *tx.OpenAccount) {
 	f := cmd.Flags()
@@ -63,7 +66,7 @@ func addAccountFlags(cmd *cobra.Command, o *tx.OpenAccount) func(args []string) 
 	f.StringVar(&o.Name, "name", "", "name of the party")
 	f.StringVar(&o.Region, "region", "", "id or name of the province, for companies and city departments")
 	f.StringVar(&o.USCC, "uscc", "", "unified social credit code, for companies and others")
-	f.StringVar(&sector, "sector", "", "sectors of a company, comma-separated: power (default), steel, cement, aluminium")
+	f.StringVar(&sector, "sector", "", "sectors of a company (default power), comma-separated: "+sectorChoices)
 	f.StringArrayVar(&proven, "proven", nil, provenUsage)
 	return func(args []string) (op tx.Operation, err error) {
 		o.Id = args[0]
@@ -96,7 +99,7 @@ also cosigns a change of sectors, and each institution signs with two persons.`,
 	f.StringVar(&o.Name, "name", "", "new name")
 	f.StringVar(&o.Region, "region", "", "id of the new province")
 	f.StringVar(&o.USCC, "uscc", "", "new unified social credit code")
-	f.StringVar(&sector, "sector", "", "all sectors from now on, comma-separated: power, steel, cement, aluminium")
+	f.StringVar(&sector, "sector", "", "all sectors from now on, comma-separated: "+sectorChoices)
 	f.StringVar(&o.Contact, "contact", "", "contact person and details")
 	f.StringVar(&o.Document, "document", "", "document number; required for everything but --contact")
 	return verb(g, cmd, nil, func(args []string) (op tx.Operation, err error) {

@@ -4,18 +4,19 @@ import (
 	"fmt"
 
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/sector"
 	"carbonledger/tx"
 )
 
 // valueNames are the words for enumerations and for what is switched.
-var valueNames = map[any]bilingual.Text{
+var valueNames = sector.AddNames(map[any]bilingual.Text{
 	tx.RoleUnspecified: {ZH: "未指明", EN: "unspecified"}, tx.Ministry: {ZH: "生态环境部", EN: "ministry"}, tx.RegionDepartment: {ZH: "省级生态环境主管部门", EN: "provincial department"},
 	tx.Registry: {ZH: "注册登记机构", EN: "registration institution"}, tx.Exchange: {ZH: "交易机构", EN: "trading institution"}, tx.SettlementBank: {ZH: "结算银行", EN: "settlement bank"},
 	tx.KeyEmittingEntity: {ZH: "重点排放单位", EN: "key emitting entity"}, tx.Auditor: {ZH: "审计人", EN: "auditor"}, tx.Timekeeper: {ZH: "时钟设定人", EN: "timekeeper"},
 	tx.CCERRegistry: {ZH: "温室气体自愿减排注册登记机构", EN: "CCER registration institution"}, tx.CCERExchange: {ZH: "温室气体自愿减排交易机构", EN: "CCER trading institution"},
 	tx.VerificationBody: {ZH: "核查技术服务机构", EN: "verification body"}, tx.Court: {ZH: "人民法院", EN: "court"}, tx.OtherInstitution: {ZH: "其他交易主体", EN: "other institution"},
 
-	tx.SectorUnspecified: {ZH: "未指明", EN: "unspecified"}, tx.Power: {ZH: "发电", EN: "power"}, tx.Steel: {ZH: "钢铁", EN: "steel"}, tx.Cement: {ZH: "水泥", EN: "cement"}, tx.Aluminium: {ZH: "铝冶炼", EN: "aluminium"},
+	tx.SectorUnspecified: {ZH: "未指明", EN: "unspecified"},
 
 	tx.StageUnspecified: {ZH: "未指明", EN: "unspecified"}, tx.PreAllocation: {ZH: "预分配", EN: "pre-allocation"}, tx.FinalAllocation: {ZH: "核定", EN: "final allocation"}, tx.Adjustment: {ZH: "调整", EN: "adjustment"},
 
@@ -42,7 +43,7 @@ var valueNames = map[any]bilingual.Text{
 	tx.RefoundDrill: {ZH: "多数节点丧失后重建", EN: "refounded after the loss of a majority"},
 
 	true: {ZH: "是", EN: "yes"}, false: {ZH: "否", EN: "no"},
-}
+})
 
 // ValueName is the word for a value in both languages; the value itself where it has none.
 func ValueName(v any) string {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/sector"
 )
 
 // TestRules in package state fails for a kind or a name that a rule records and that has no label here.
@@ -113,14 +114,13 @@ var enumerated = map[string]bool{
 	"enrolment": true, "point": true, "basis": true, "mode": true, "floor": true, "state": true, "original": true,
 }
 
-var words = map[string]string{
-	"power": "发电", "steel": "钢铁", "cement": "水泥", "aluminium": "铝冶炼",
+var words = sector.AddChinese(map[string]string{
 	"enrolled": "已列入", "ended": "已移出", "confidential": "不公开", "computed": "账本计算", "given": "文件给定",
 	"uniform": "统一价格", "pay-as-bid": "按申报价", "below-close": "低于前收盘价", "previous-close": "前收盘价",
 	"applied": "已申请", "announced": "已公告", "not-held": "未举行", "cancelled": "已取消",
 
 	"account and amount as stated by the bank, not checked": "账户与金额由银行申报，未经核对",
-}
+})
 
 // reasons are those that protocol version 3 records for operations that state none.
 var reasons = map[string]string{

@@ -17,6 +17,7 @@ import (
 
 	"carbonledger/internal/bilingual"
 	"carbonledger/internal/jsonfile"
+	"carbonledger/internal/sector"
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 )
@@ -182,10 +183,9 @@ func (s *Source) Content(year tx.Year) (*tx.EditionContent, error) {
 // deadlines takes the calendar's days, and for a step that it lacks the usual ones.
 func (s *Source) deadlines(year tx.Year) (all []tx.EditionDeadline, err error) {
 	start := tx.Day(year) * 10000
-	for sector := tx.Power; sector <= tx.Aluminium; sector++ {
-		name := strings.ToLower(strings.TrimPrefix(sector.String(), "SECTOR_"))
+	for _, row := range sector.All() {
 		verification := start + 1_07_31
-		if sector == tx.Power {
+		if row.ID == tx.Power {
 			verification = start + 1_06_30
 		}
 		for _, d := range []struct {
@@ -193,13 +193,13 @@ func (s *Source) deadlines(year tx.Year) (all []tx.EditionDeadline, err error) {
 			day              tx.Day
 		}{{"plan", "quality-control plan", start - 1_00_00 + 12_31}, {"report", "report", start + 1_03_31}, {"verification", "verification told", verification}} {
 			for _, c := range s.factors.Calendar {
-				if c.DataYear == year && c.Step == d.inCalendar && (c.Sector == "all" || strings.Contains(c.Sector, name)) {
+				if c.DataYear == year && c.Step == d.inCalendar && (c.Sector == "all" || strings.Contains(c.Sector, row.Name)) {
 					if d.day, err = tx.ParseDay(c.Until); err != nil {
 						return nil, fmt.Errorf("factors.json: calendar: %w", err)
 					}
 				}
 			}
-			all = append(all, tx.EditionDeadline{Step: d.step, Sector: sector, Day: d.day})
+			all = append(all, tx.EditionDeadline{Step: d.step, Sector: row.ID, Day: d.day})
 		}
 	}
 	return all, nil

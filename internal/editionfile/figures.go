@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"carbonledger/internal/sector"
 	"carbonledger/tx"
 )
 
@@ -33,6 +34,6 @@ func (s *Source) withholdAllocation(c *tx.EditionContent) {
 		withhold("allocation.unit", "the benchmarks and peak.limit", "power")
 	}
 	if c.Year >= firstIndustryPlan && s.inYear("intensity.slope", c.Year) == "" {
-		withhold("allocation.line", "intensity.slope", "steel", "cement", "aluminium")
+		withhold("allocation.line", "intensity.slope", sector.Names(sector.ByIntensity())...)
 	}
 }

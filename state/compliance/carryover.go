@@ -3,6 +3,7 @@ package compliance
 import (
 	"cmp"
 	"math/big"
+	"slices"
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
@@ -60,33 +61,23 @@ const (
 	parameterCarryUntil  = "carryover.until"
 )
 
-var carryOverParameters = []*rule.Parameter{
+var carryOverParameters = slices.Concat([]*rule.Parameter{
 	{Name: parameterCarryYear, Default: "2025", Values: rule.AYear,
 		Means: "the vintage that a carry-over gives in exchange for older ones", Source: planAnnex5},
 	{Name: parameterCarrySince, Default: "2024", Values: rule.AYear,
 		Means: "the first year whose trades count towards the net sales in the carry-over limit", Source: planAnnex5},
 	{Name: parameterCarryDuties, Default: "2023", Values: rule.AYear,
 		Means: "the first year whose obligation a company must have covered on time to qualify for carry-over", Source: planAnnex5},
-	{Name: parameterCarryBase + "power", Default: "10000", Values: rule.ANumber,
-		Means: "base amount of the carry-over limit for a company in the power sector, in tonnes", Source: planAnnex5},
-	{Name: parameterCarryBase + "steel", Default: "100000", Values: rule.ANumber,
-		Means: "base amount of the carry-over limit for a company in the steel sector, in tonnes", Source: planNewSectors},
-	{Name: parameterCarryBase + "cement", Default: "100000", Values: rule.ANumber,
-		Means: "base amount of the carry-over limit for a company in the cement sector, in tonnes", Source: planNewSectors},
-	{Name: parameterCarryBase + "aluminium", Default: "100000", Values: rule.ANumber,
-		Means: "base amount of the carry-over limit for a company in the aluminium sector, in tonnes", Source: planNewSectors},
+}, carryBaseParameters, []*rule.Parameter{
 	{Name: parameterCarryRate, Default: "3/2", Values: rule.AShare,
 		Means: "tonnes that each tonne of net sales adds to a company's carry-over limit", Source: planAnnex5},
 	{Name: parameterCarryFrom, Default: "2026-01-31", Values: rule.ADay,
 		Means: "the first day to apply for carry-over", Source: planAnnex5},
 	{Name: parameterCarryUntil, Default: "2026-06-10", Values: rule.ADay, LastDay: true,
 		Means: "the last day to apply for carry-over", Source: planAnnex5},
-}
+})
 
-const (
-	planAnnex5     = "plan 国环规气候〔2024〕1号, annex 5"
-	planNewSectors = "plan 国环规气候〔2025〕2号, part 6"
-)
+const planAnnex5 = "plan 国环规气候〔2024〕1号, annex 5"
 
 const rangeCarriedOver byte = 0x2f
 
@@ -177,17 +168,14 @@ func carryStanding(x *rule.Tx, entity string) (s tx.CarryOverStanding, held tx.T
 	return s, held
 }
 
-// carryBase is what an entity may carry over without net sales: the sum over its sectors. One whose
-// sector the register does not know counts as power: it was on the list before there were other sectors.
+// carryBase is what an entity may carry over without net sales: the sum over its sectors.
 func carryBase(x *rule.Tx, entity string) (sum tx.Tonnes) {
 	a, _ := x.Account(entity)
 	for _, s := range a.Sectors {
-		sum += tx.Tonnes(x.WholeOn(parameterCarryBase+baseOf[s], x.Today()))
+		sum += tx.Tonnes(x.WholeOn(parameterCarryBase+sectorName(s), x.Today()))
 	}
 	return sum
 }
-
-var baseOf = map[tx.Sector]string{tx.SectorUnspecified: "power", tx.Power: "power", tx.Steel: "steel", tx.Cement: "cement", tx.Aluminium: "aluminium"}
 
 // missedDuty is the first of some years whose obligation the entity did not cover by its deadline,
 // 0 for none. A year without an obligation is not missed.

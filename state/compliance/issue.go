@@ -80,12 +80,7 @@ const (
 	parameterUnverified = "allocation.unverified"
 )
 
-const (
-	planPower  = "plans 国环规气候〔2024〕1号 and 〔2026〕1号, part 4"
-	planOthers = "plans 国环规气候〔2025〕2号 and 〔2026〕1号, part 4"
-)
-
-var issueParameters = []*rule.Parameter{
+var issueParameters = slices.Concat([]*rule.Parameter{
 	{Name: parameterVerified + "2024", Default: "steel cement aluminium", Values: rule.Sectors,
 		Means: "sectors whose allocation for 2024 equals their verified emissions of that year", Source: "环办气候函〔2025〕140号"},
 	{Name: parameterVerified + "YEAR", Of: rule.AYearIs, Values: rule.Sectors,
@@ -93,35 +88,11 @@ var issueParameters = []*rule.Parameter{
 	{Name: parameterProvince, Default: "2025", Values: rule.AYear,
 		Means:  "the first vintage that is issued to the province's account and released from there to the company",
 		Source: "plans 国环规气候〔2025〕2号, part 4, and 〔2026〕1号, part 4"},
-	{Name: parameterPre + "power", Default: "2019-2024:70/100 2025-9999:50/100", Values: rule.YearShares,
-		Means:  "maximum pre-allocation in the power sector, by vintage, as a share of the previous year's verified emissions",
-		Source: planPower},
-	{Name: parameterPre + "steel", Default: othersPre, Values: rule.YearShares,
-		Means:  "maximum pre-allocation in the steel sector, by vintage, as a share of the previous year's verified emissions",
-		Source: planOthers},
-	{Name: parameterPre + "cement", Default: othersPre, Values: rule.YearShares,
-		Means:  "maximum pre-allocation in the cement sector, by vintage, as a share of the previous year's verified emissions",
-		Source: planOthers},
-	{Name: parameterPre + "aluminium", Default: othersPre, Values: rule.YearShares,
-		Means:  "maximum pre-allocation in the aluminium sector, by vintage, as a share of the previous year's verified emissions",
-		Source: planOthers},
-	{Name: parameterFinal + "power", Default: "2019-9999:200/100", Values: rule.YearShares,
-		Means:  "maximum allocation in the power sector, by vintage, as a share of that year's verified emissions",
-		Source: "our choice: the benchmarks set no limit, and this one catches typing errors"},
-	{Name: parameterFinal + "steel", Default: othersFinal, Values: rule.YearShares,
-		Means:  "maximum allocation in the steel sector, by vintage, as a share of that year's verified emissions",
-		Source: planOthers + ": at most 3 % more than the emissions"},
-	{Name: parameterFinal + "cement", Default: othersFinal, Values: rule.YearShares,
-		Means: "maximum allocation in the cement sector, by vintage, as a share of that year's verified emissions", Source: planOthers},
-	{Name: parameterFinal + "aluminium", Default: othersFinal, Values: rule.YearShares,
-		Means:  "maximum allocation in the aluminium sector, by vintage, as a share of that year's verified emissions",
-		Source: planOthers},
+}, preParameters, finalParameters, []*rule.Parameter{
 	{Name: parameterUnverified, Default: "50000000", Values: rule.Most,
 		Means:  "maximum allocation of one vintage to a company without verified emissions, in tonnes; `any` means no limit",
 		Source: "our choice: no plant emits more"},
-}
-
-const othersPre, othersFinal = "2025:70/100 2026-9999:50/100", "2019-2024:100/100 2025-9999:103/100"
+})
 
 const (
 	rangeLot        byte = 0x21
@@ -407,7 +378,7 @@ func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocati
 	if verified > 0 || known && x.Version >= 3 { // of several sectors the most generous
 		most = 0
 		for _, s := range slices.Compact(slices.Sorted(slices.Values(sectors))) {
-			most = max(most, tx.Tonnes(x.YearShareOn(name+baseOf[s], x.Today(), year).Of(int64(verified))))
+			most = max(most, tx.Tonnes(x.YearShareOn(name+sectorName(s), x.Today(), year).Of(int64(verified))))
 		}
 	}
 	if o.Tonnes > 0 && all > most {

@@ -10,7 +10,7 @@ import (
 
 // allocationRecord fills a form of the allocation from a facility's yearly values.
 func (e *Edition) allocationRecord(id string, result *tx.FacilityYear) (r, year *record) {
-	r, year = e.newRecord(id, result.Facility+"."), e.restoreAll(sectorNames[result.Sector]+".year", result.Values)
+	r, year = e.newRecord(id, result.Facility+"."), e.restoreAll(SectorName(result.Sector)+".year", result.Values)
 	year.values.Set("verified", whole(result.Tonnes))
 	e.charge(fieldWork, len(r.form.Fields))
 	for _, field := range r.form.Fields {
@@ -24,7 +24,7 @@ func (e *Edition) allocationRecord(id string, result *tx.FacilityYear) (r, year 
 // Allocates reports whether the edition has a sector's allocation figures. One that is published before the
 // allocation plan has the rule allocation.figures.SECTOR, which refuses every row.
 func (e *Edition) Allocates(s tx.Sector) bool {
-	return e.Rule("allocation.figures."+sectorNames[s]) == nil
+	return e.Rule("allocation.figures."+SectorName(s)) == nil
 }
 
 // Allocate returns a firm's final allocation: the sum over its sectors. point returns a sector's balance point, or "".
@@ -35,7 +35,7 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 		result, id := &results[i], "allocation.line"
 		if result.Sector == tx.Power {
 			id = "allocation.unit"
-		} else if sectorNames[result.Sector] == "" { // a client can meet a sector of a later release
+		} else if SectorName(result.Sector) == "" { // a client can meet a sector of a later release
 			return 0, refuse(tx.ResultMissing, "forms of sector %d", result.Sector)
 		}
 		r, year := e.allocationRecord(id, result)
@@ -46,7 +46,7 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 			return 0, no
 		}
 		if result.Sector != tx.Power && r.values.Get("approved") == nil && r.values.Get("balance") == nil {
-			return 0, refuse(tx.ResultMissing, "balance point of %s", sectorNames[result.Sector])
+			return 0, refuse(tx.ResultMissing, "balance point of %s", SectorName(result.Sector))
 		}
 		approved, no := r.tonnes("approved")
 		if no == nil {
@@ -81,7 +81,7 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 func (e *Edition) checkRow(result *tx.FacilityYear, values formula.Record) *Refusal {
 	r := e.adopt("allocation", values)
 	r.path = result.Facility + "."
-	r.values.Set("sector", sectorNames[result.Sector])
+	r.values.Set("sector", SectorName(result.Sector))
 	return e.check(r, nil)
 }
 

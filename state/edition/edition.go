@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"carbonledger/internal/sector"
 	"carbonledger/state/formula"
 	"carbonledger/state/internal/fraction"
 	"carbonledger/state/internal/meter"
@@ -78,18 +79,15 @@ func refuse(reason tx.Reason, format string, args ...any) *Refusal {
 	return &Refusal{Rejection: tx.Rejection{Reason: reason, Subject: fmt.Sprintf(format, args...)}}
 }
 
-var sectorNames = map[tx.Sector]string{tx.Power: "power", tx.Steel: "steel", tx.Cement: "cement", tx.Aluminium: "aluminium"}
-
-var facilityForms = map[tx.Sector]string{
-	tx.Power: "power.unit", tx.Steel: "steel.enterprise", tx.Cement: "cement.line", tx.Aluminium: "aluminium.potline",
-}
-
 // SectorName returns the name with which a sector's forms begin, such as power; "" for no sector.
-func SectorName(s tx.Sector) string { return sectorNames[s] }
+func SectorName(s tx.Sector) string { return sector.Of(s).Name }
+
+// facilityForm returns the ID of the form of a sector's facilities.
+func facilityForm(s tx.Sector) string { return SectorName(s) + "." + sector.Of(s).Facility }
 
 // Forms returns the forms of a sector's facilities, months and years.
 func (e *Edition) Forms(s tx.Sector) (facility, month, year *tx.EditionForm) {
-	return e.Form(facilityForms[s]), e.Form(sectorNames[s] + ".month"), e.Form(sectorNames[s] + ".year")
+	return e.Form(facilityForm(s)), e.Form(SectorName(s) + ".month"), e.Form(SectorName(s) + ".year")
 }
 
 // Form returns a form by its id, or nil.
@@ -321,11 +319,11 @@ var periods = []string{
 
 func (e *Edition) checkComplete() error {
 	needed := []string{"value", "plan", "report", "allocation", "allocation.pre", "allocation.unit", "allocation.power", "allocation.line"}
-	for s := tx.Power; s <= tx.Aluminium; s++ {
-		needed = append(needed, facilityForms[s], sectorNames[s]+".month", sectorNames[s]+".year")
+	for _, s := range sector.IDs() {
+		needed = append(needed, facilityForm(s), SectorName(s)+".month", SectorName(s)+".year")
 		for _, step := range []string{"plan", "report", "verification"} {
 			if !e.Deadline(step, []tx.Sector{s}).Valid() {
-				return fmt.Errorf("the deadline of the %s of %s is missing", step, sectorNames[s])
+				return fmt.Errorf("the deadline of the %s of %s is missing", step, SectorName(s))
 			}
 		}
 	}

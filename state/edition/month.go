@@ -25,10 +25,10 @@ type Filing struct {
 
 // Facility checks a facility's values, and returns those that follow from them.
 func (e *Edition) Facility(sector tx.Sector, values []tx.FiledValue) ([]tx.FiledValue, *Refusal) {
-	if facilityForms[sector] == "" {
+	if SectorName(sector) == "" {
 		return nil, refuse(tx.BadValue, "sector: use power, steel, cement or aluminium")
 	}
-	r := e.newRecord(facilityForms[sector], "")
+	r := e.newRecord(facilityForm(sector), "")
 	if no := e.fileAll(r, values); no != nil {
 		return nil, no
 	}
@@ -40,7 +40,7 @@ func (e *Edition) Facility(sector tx.Sector, values []tx.FiledValue) ([]tx.Filed
 
 // facilitySupplier supplies the names that a month or a year takes from its facility.
 func (e *Edition) facilitySupplier(f *tx.Facility) supplier {
-	values := e.restoreAll(facilityForms[f.Sector], f.Values, f.Computed).values
+	values := e.restoreAll(facilityForm(f.Sector), f.Values, f.Computed).values
 	conventional, classified := values.Get("conventional").(bool)
 	return func(_ *record, name string) formula.Value {
 		if classified && name == "unconventional" {
@@ -72,7 +72,7 @@ func (e *Edition) month(in *Filing, flags *[]tx.RuleFlag) (*record, *Refusal) {
 	if len(in.Readings) > maxReadings {
 		return nil, refuse(tx.BadValue, "a month has at most %d values", maxReadings)
 	}
-	r := e.newRecord(sectorNames[in.Facility.Sector]+".month", "")
+	r := e.newRecord(SectorName(in.Facility.Sector)+".month", "")
 	all := make([]measured, 0, len(in.Readings))
 	for i := range in.Readings {
 		reading := &in.Readings[i]
@@ -113,7 +113,7 @@ func (e *Edition) month(in *Filing, flags *[]tx.RuleFlag) (*record, *Refusal) {
 // restoreMonth reads stored evidence; with items false only the month's own fields.
 func (e *Edition) restoreMonth(sector tx.Sector, evidence *tx.Evidence, items bool) *record {
 	e.charge(scanWork, len(evidence.Readings)+len(evidence.Computed))
-	r := e.newRecord(sectorNames[sector]+".month", "")
+	r := e.newRecord(SectorName(sector)+".month", "")
 	for _, reading := range evidence.Readings {
 		if items || !strings.Contains(reading.Field, ".") {
 			e.restore(r, reading.Field, reading.Value)

@@ -33,7 +33,7 @@ func (e *Edition) Year(in *Annual) (result tx.FacilityYear, flags []tx.RuleFlag,
 
 func (e *Edition) sum(in *Annual, flags *[]tx.RuleFlag) (tx.FacilityYear, *Refusal) {
 	f := in.Facility
-	r := e.newRecord(sectorNames[f.Sector]+".year", "")
+	r := e.newRecord(SectorName(f.Sector)+".year", "")
 	if no := e.fileAll(r, in.Stated); no != nil {
 		return tx.FacilityYear{}, no.within(f.Id)
 	}
@@ -192,7 +192,7 @@ func (e *Edition) Check(id string, values formula.Record) (flags []tx.RuleFlag, 
 // Parameters returns the parameters that a plan of these sectors can name, each with its field.
 func (e *Edition) Parameters(sectors []tx.Sector) (all []tx.EditionField) {
 	for _, f := range e.Content.Forms {
-		if !slices.ContainsFunc(sectors, func(s tx.Sector) bool { return strings.HasPrefix(f.Id, sectorNames[s]+".") }) {
+		if !slices.ContainsFunc(sectors, func(s tx.Sector) bool { return strings.HasPrefix(f.Id, SectorName(s)+".") }) {
 			continue
 		}
 		e.charge(nameWork, len(f.Fields))

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,20 +13,20 @@ import (
 
 // accounting has, for each sector, a digest of what in an edition decides a facility's verified year. Benchmarks,
 // deadlines, labels and rules that only flag a filing are not part of it.
-type accounting [tx.Aluminium + 1][sha256.Size]byte
+type accounting map[tx.Sector][sha256.Size]byte
 
 // accountings caches by the hash of an edition's content. An entry is smaller than the edition's own record.
 var accountings sync.Map
 
-func accountingOf(x *rule.Tx, year tx.Year, number uint32) *accounting {
+func accountingOf(x *rule.Tx, year tx.Year, number uint32) accounting {
 	record := get[tx.Edition](x, key(rangeEdition, year, number))
 	if a, ok := accountings.Load(string(record.Sha256)); ok {
-		return a.(*accounting)
+		return a.(accounting)
 	}
 	var content tx.EditionContent
 	rule.Decode(joinPages(x, record), &content)
-	a := new(accounting)
-	for s := tx.Power; s <= tx.Aluminium; s++ {
+	a := accounting{}
+	for _, s := range sector.IDs() {
 		a[s] = sha256.Sum256(rule.Encode(nil, accountingPart(&content, s)))
 	}
 	accountings.Store(string(record.Sha256), a)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
@@ -115,11 +116,11 @@ func correctBalance(x *rule.Tx, o *tx.CorrectBalance) *tx.Rejection {
 
 // balanceCorrected reports whether a point of a result's sectors was corrected after the firm's last table was drawn up.
 func (f *firm) balanceCorrected(v *tx.VerificationReport) bool {
-	for s := tx.Steel; s <= tx.Aluminium && len(f.Tables) > 0; s++ {
-		if !slices.ContainsFunc(v.Results, func(r tx.FacilityYear) bool { return r.Sector == s }) {
+	for _, s := range sector.ByIntensity() {
+		if len(f.Tables) == 0 || !slices.ContainsFunc(v.Results, func(r tx.FacilityYear) bool { return r.Sector == s.ID }) {
 			continue
 		}
-		if h := historyOf(f.x, f.Year, s); h.corrections > 0 && int64(f.Tables[len(f.Tables)-1]) <= h.tables {
+		if h := historyOf(f.x, f.Year, s.ID); h.corrections > 0 && int64(f.Tables[len(f.Tables)-1]) <= h.tables {
 			return true
 		}
 	}

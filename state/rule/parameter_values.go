@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"carbonledger/internal/sector"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -65,7 +66,7 @@ var (
 	ADay     = read("a day such as 2024-12-31", func(s string) (tx.Day, bool) { d, err := tx.ParseDay(s); return d, err == nil })
 	AYear    = read("a year of four digits", func(s string) (string, bool) { return s, validYear(s) })
 	Hours    = read("periods such as 09:30-11:30 13:00-15:00, one after the other", ParseHours)
-	Sectors  = read("power, steel, cement and aluminium with spaces between, or none", ParseSectors)
+	Sectors  = read(sector.List(sector.All(), "and")+" with spaces between, or none", ParseSectors)
 	Vintages = read("rows such as 2025-2026:2025-2026 or 2019-2024:2019-own, obligation years before vintages, with spaces between", ParsePayable)
 	// YearShares are read by ParseYearShares, Most is a number or no bound.
 	YearShares = read("rows such as 2019-2024:70/100 2025:50/100, years before a share, with spaces between", ParseYearShares)
@@ -148,9 +149,6 @@ func ParsePersons(s string) (int, bool) {
 	return int(n), ok && n >= 1 && n <= MaxPersons
 }
 
-// sectorNames as parameters write them.
-var sectorNames = map[string]tx.Sector{"power": tx.Power, "steel": tx.Steel, "cement": tx.Cement, "aluminium": tx.Aluminium}
-
 // ParseSectors reads names with spaces between, or "none".
 func ParseSectors(s string) ([]tx.Sector, bool) {
 	if s == "none" {
@@ -158,11 +156,11 @@ func ParseSectors(s string) ([]tx.Sector, bool) {
 	}
 	var all []tx.Sector
 	for name := range strings.SplitSeq(s, " ") {
-		sector, known := sectorNames[name]
-		if !known || slices.Contains(all, sector) {
+		row, known := sector.Named(name)
+		if !known || slices.Contains(all, row.ID) {
 			return nil, false
 		}
-		all = append(all, sector)
+		all = append(all, row.ID)
 	}
 	return all, true
 }

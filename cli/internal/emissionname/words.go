@@ -1,7 +1,9 @@
 package emissionname
 
+import "carbonledger/internal/sector"
+
 // words are the Chinese names of the values that fields allow. An edition labels its fields, but not these.
-var words = map[string]string{
+var words = sector.AddChinese(map[string]string{
 	// Fuels.
 	"crude-oil": "原油", "fuel-oil": "燃料油", "gasoline": "汽油", "diesel": "柴油", "kerosene": "煤油",
 	"other-oil-products": "其他石油制品", "lng": "液化天然气", "lpg": "液化石油气",
@@ -41,9 +43,8 @@ var words = map[string]string{
 	"aluminium-slag": "铝渣", "pyrite-cinder": "硫酸渣", "copper-slag": "铜渣", "lead-zinc-slag": "铅锌渣",
 	"coal-ash": "粉煤灰", "red-mud": "赤泥",
 
-	// Sectors, processes and roles of materials.
-	"power": "发电", "steel": "钢铁", "cement": "水泥", "aluminium": "铝冶炼", "coking": "焦化",
-	"sintering": "烧结", "pelletising": "球团", "ironmaking": "炼铁", "converter": "转炉炼钢",
+	// Processes, and roles of materials.
+	"coking": "焦化", "sintering": "烧结", "pelletising": "球团", "ironmaking": "炼铁", "converter": "转炉炼钢",
 	"electric": "电炉炼钢", "carbonate": "碳酸盐", "carbon-material": "含碳原料", "product": "含碳产品",
 
 	// Facilities.
@@ -65,7 +66,7 @@ var words = map[string]string{
 	"converted-boiler": "燃煤锅炉改造燃气机组", "igcc": "整体煤气化联合循环", "engine": "内燃机组",
 	"reserve": "应急备用", "hydrogen": "掺烧绿氢绿氨", "heat-only": "纯供热",
 	"oxygen-furnace": "富氢碳循环氧气高炉", "closed": "核定前关停", "small-entity": "年排放低于门槛",
-}
+})
 
 // lists name the forms of items, without their sector.
 var lists = map[string]string{

@@ -2,10 +2,12 @@ package parse
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/sector"
 	"carbonledger/tx"
 )
 
@@ -70,18 +72,17 @@ func Party(s string) (string, error) {
 
 // Sector reads a sector's English or Chinese name, or its industry code of GB/T 4754.
 func Sector(s string) (tx.Sector, error) {
-	switch strings.TrimSuffix(Key(s), "行业") {
-	case "power", "electricity", "发电", "电力", "火力发电", "热电联产", "4411", "4412", "4417":
-		return tx.Power, nil
-	case "steel", "钢铁", "炼铁", "炼钢", "3110", "3120":
-		return tx.Steel, nil
-	case "cement", "水泥", "水泥制造", "3011":
-		return tx.Cement, nil
-	case "aluminium", "aluminum", "铝冶炼", "电解铝", "3216":
-		return tx.Aluminium, nil
+	key := strings.TrimSuffix(Key(s), "行业")
+	var names []string
+	for _, row := range sector.All() {
+		words := append(strings.Fields(row.Aliases), row.Name, row.English(), row.Chinese)
+		if slices.ContainsFunc(words, func(word string) bool { return Key(word) == key }) {
+			return row.ID, nil
+		}
+		names = append(names, row.Chinese)
 	}
-	return 0, bilingual.Errorf("%s不是行业，可选：发电、钢铁、水泥、铝冶炼",
-		"%s is not a sector: use power, steel, cement or aluminium (发电, 钢铁, 水泥, 铝冶炼)", Quote(s))
+	choices := bilingual.Pair(strings.Join(names, "、"), sector.Choices(sector.All())+" ("+strings.Join(names, ", ")+")")
+	return 0, bilingual.Errorf("%s不是行业，可选：%s", "%s is not a sector: use %s", Quote(s), choices)
 }
 
 // Sectors reads a List of sectors, the main one first. An empty list has none.

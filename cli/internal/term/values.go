@@ -1,14 +1,12 @@
 package term
 
-import "carbonledger/tx"
+import (
+	"carbonledger/internal/sector"
+	"carbonledger/tx"
+)
 
 // The enumerations of accounts and their people.
-var accounts = map[any]Text{
-	tx.Power:     {ZH: "发电", EN: "power"},
-	tx.Steel:     {ZH: "钢铁", EN: "steel"},
-	tx.Cement:    {ZH: "水泥", EN: "cement"},
-	tx.Aluminium: {ZH: "铝冶炼", EN: "aluminium"},
-
+var accounts = sector.AddNames(map[any]Text{
 	tx.RightPrepare:  {ZH: "制单", EN: "prepare"},
 	tx.RightApprove:  {ZH: "复核", EN: "approve"},
 	tx.RightTrade:    {ZH: "交易", EN: "trade"},
@@ -34,7 +32,7 @@ var accounts = map[any]Text{
 	tx.Judicial:   {ZH: "司法扣划", EN: "judicial transfer"},
 	tx.Release:    {ZH: "省级释放", EN: "release by the province"},
 	tx.Correction: {ZH: "更正", EN: "correction"},
-}
+})
 
 // The enumerations of allocation, surrender and emission reports.
 var compliance = map[any]Text{

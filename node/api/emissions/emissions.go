@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	"carbonledger/internal/sector"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -226,8 +227,8 @@ func (h handlers) ComputeBalancePoint(ctx context.Context, in *ComputeBalancePoi
 	if err := api.CheckYear(in.Year); err != nil {
 		return nil, err
 	}
-	if in.Sector != tx.Steel && in.Sector != tx.Cement && in.Sector != tx.Aluminium {
-		return nil, api.BadRequest("sector: use steel, cement or aluminium")
+	if in.Sector == tx.Power || sector.Of(in.Sector).Name == "" {
+		return nil, api.BadRequest("sector: use %s", sector.Choices(sector.ByIntensity()))
 	}
 	return api.Query(ctx, h.server, in, "", func(v View, height uint64) (*ComputeBalancePointResponse, error) {
 		point, no, err := v.ComputeBalance(in.Year, in.Sector)

@@ -7,10 +7,8 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/term"
-	"carbonledger/tx"
+	"carbonledger/internal/sector"
 )
-
-var sectors = []tx.Sector{tx.Power, tx.Steel, tx.Cement, tx.Aluminium}
 
 // filed names an emission value by the year's edition. A path that the edition does not have stays as it is.
 func (r *Reader) filed(p *place, path, value string) field {
@@ -53,7 +51,7 @@ func (l *layout) compactFilings(blocks []page.Block) []page.Block {
 // planned names a parameter of a quality-control plan.
 func (r *Reader) planned(s scope, id string) string {
 	if e := r.Ledger.Edition(s.year); e != nil {
-		for _, f := range e.Parameters(sectors) {
+		for _, f := range e.Parameters(sector.IDs()) {
 			if f.Id == id {
 				form := strings.ReplaceAll(strings.TrimSuffix(emissionname.ItemOf(id), ".month"), ".", " / ")
 				return r.T(emissionname.Parameter(&f), term.Capitalize(r.within(form, cmp.Or(f.English, id))))

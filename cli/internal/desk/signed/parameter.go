@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/sector"
 )
 
 // Parameter names a parameter of the ledger. One that this program does not know keeps its identifier.
@@ -60,8 +61,8 @@ func ParameterWords(typed string) string {
 				}
 			}
 		}
-		if sector, err := parse.Sector(chinese); err == nil {
-			return strings.ToLower(strings.TrimPrefix(sector.String(), "SECTOR_"))
+		if id, err := parse.Sector(chinese); err == nil {
+			return sector.Of(id).Name
 		}
 		return chinese
 	})

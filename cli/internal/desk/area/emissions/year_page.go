@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/internal/term"
 	"carbonledger/internal/fileref"
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
@@ -288,7 +289,7 @@ func planPart(v *core.Visit, y *companyYear) []page.Block {
 		return nil
 	}
 	names := map[string]string{}
-	for _, p := range y.edition.Parameters([]tx.Sector{tx.Power, tx.Steel, tx.Cement, tx.Aluminium}) {
+	for _, p := range y.edition.Parameters(sector.IDs()) {
 		names[p.Id] = v.T(emissionname.Parameter(&p), term.Capitalize(emissionname.EnglishParameter(&p)))
 	}
 	t := v.Table(text("参数的确定方法", "How each parameter is determined"),

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/methodfile"
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
@@ -104,7 +105,7 @@ func editionGaps(v *core.Visit, e *edition.Edition, warnings []error) []page.Blo
 	for _, w := range warnings {
 		lines = append(lines, v.Cause(w))
 	}
-	for s := tx.Power; s <= tx.Aluminium; s++ {
+	for _, s := range sector.IDs() {
 		if !e.Allocates(s) {
 			lines = append(lines, v.T("%v：没有配额分配参数，可以报送，但不能编制分配表。",
 				"%v has no allocation figures. Companies can file, but no table can be drawn up.", v.Label(s)))
