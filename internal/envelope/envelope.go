@@ -51,8 +51,24 @@ func SlotKeys(secret, slot []byte, keeper string) (public, private []byte) {
 	return PublicKey(private), private
 }
 
-// PublicKey returns the public half of a private key, or nil if that has the wrong length.
+// PublicKey returns the public half of a private key, or nil if that has the wrong length or is Ambiguous.
 func PublicKey(private []byte) []byte {
+	if Ambiguous(private) {
+		return nil
+	}
+	return UncheckedPublicKey(private)
+}
+
+// Ambiguous reports whether a private key's clamped scalar is below 2^254 + 2^128. The scalars k and 8l - k, where l is
+// the order of the group, have the same public key, but open different envelopes whose point lies on the curve's
+// twist. Both are valid keys only within that range. A random key is in it with a probability of 2^-126.
+func Ambiguous(private []byte) bool {
+	// The scalar is little-endian. Clamping sets bit 254 and clears bit 255, so bits 128 to 253 decide.
+	return len(private) == keyBytes && [15]byte(private[16:31]) == [15]byte{} && private[31]&0x3f == 0
+}
+
+// UncheckedPublicKey is PublicKey that also accepts an Ambiguous key, as protocol version 4 does.
+func UncheckedPublicKey(private []byte) []byte {
 	key, err := scheme.UnmarshalBinaryPrivateKey(private)
 	if err != nil {
 		return nil

@@ -59,7 +59,8 @@ var keeperRules = []*rule.Rule{
 		},
 		Source: assumed,
 		Promise: "Records a keeper's private key. After the last one, the ledger opens the bids and picks the winners. A session " +
-			"that lacks one five minutes after its slot is not held.",
+			"that lacks one five minutes after its slot is not held. From version 5 on, it refuses a key whose clamped " +
+			"scalar is below 2^254 + 2^128, because its public key can have a second private key.",
 		Reasons: slices.Concat(keeperReasons, []tx.Reason{tx.BadSlotKey, tx.NothingChanged}),
 		Run:     rule.By((*tx.Operation).GetRevealSlotKey, revealSlotKey),
 	},
@@ -70,6 +71,9 @@ var (
 	keeperReasons = []tx.Reason{tx.NotKeeper, tx.SessionConcluded, tx.WrongSeal, tx.WrongSlotStage}
 	slotField     = rule.Field{Chinese: "时段标识", English: "Slot ID"}
 )
+
+// uniqueKeySince is the protocol version from which a keeper cannot choose between two private keys.
+const uniqueKeySince = 5
 
 // priceKeyExchange is one X25519 operation with its key derivation.
 const priceKeyExchange = 50 * meter.Unit
@@ -138,8 +142,10 @@ func revealSlotKey(x *rule.Tx, o *tx.RevealSlotKey) *tx.Rejection {
 	x.Meter.Add(priceKeyExchange)
 	keeper := s.Seal.Keeper(x.Asker.Id)
 	switch {
-	case !bytes.Equal(envelope.PublicKey(o.PrivateKey), keeper.PublicKey):
+	case !bytes.Equal(envelope.UncheckedPublicKey(o.PrivateKey), keeper.PublicKey):
 		return rule.About(tx.BadSlotKey, o.Session)
+	case x.Version >= uniqueKeySince && envelope.Ambiguous(o.PrivateKey):
+		return rule.About(tx.BadSlotKey, o.Session+": a scalar below 2^254 + 2^128 can share its public key with another")
 	case len(keeper.PrivateKey) > 0:
 		return rule.About(tx.NothingChanged, o.Session)
 	}
