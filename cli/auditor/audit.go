@@ -66,6 +66,7 @@ also notices a log that was rolled back or has forked.
 After a fork, "cosigned both" names the validators that cosigned both checkpoints. The
 audit also fetches each validator's proofs of double signing, and lists those that it can
 verify under "double signing". Such a proof alone changes neither verdict nor exit code.
+Nor does "ambiguous keys", which names keepers that could choose which sealed bids count.
 
 --export DIR writes DIR/carbonledger.xlsx, with sheets for trades, holdings, money,
 obligations, transactions, accounts and exceptions, and the same tables as CSV files.

@@ -78,7 +78,7 @@ func addReport(r *output.Record, a *audit.Report) {
 	r.Add("conservation", Conservation(a.Conservation))
 }
 
-// addDoubleSigning adds the verified proofs, if there are any. People get lines, because a table is printed last.
+// addDoubleSigning adds the verified proofs, if there are any.
 func addDoubleSigning(r *output.Record, all []audit.DoubleSigning, asJSON bool) {
 	var lines output.Lines
 	var records []output.Record
@@ -90,12 +90,28 @@ func addDoubleSigning(r *output.Record, all []audit.DoubleSigning, asJSON bool) 
 		one.AddJSON("proof", d.Proof)
 		records = append(records, one)
 	}
+	addWarnings(r, "double_signing", lines, records, asJSON)
+}
+
+// addAmbiguousKeys names the keepers that could choose between two private keys, if there are any.
+func addAmbiguousKeys(r *output.Record, all []audit.AmbiguousKey, asJSON bool) {
+	var lines output.Lines
+	var records []output.Record
+	for _, k := range all {
+		lines = append(lines, fmt.Sprintf("WARNING: %s revealed an ambiguous key in the session %s", k.Keeper, k.Session))
+		records = append(records, output.Record{Names: []string{"keeper", "session"}, Values: []any{k.Keeper, k.Session}})
+	}
+	addWarnings(r, "ambiguous_keys", lines, records, asJSON)
+}
+
+// addWarnings adds findings that do not change the verdict. People get lines, because a table is printed last.
+func addWarnings(r *output.Record, name string, lines output.Lines, records []output.Record, asJSON bool) {
 	switch {
-	case len(all) == 0:
+	case len(records) == 0:
 	case asJSON:
-		r.Add("double_signing", records)
+		r.Add(name, records)
 	default:
-		r.Add("double_signing", lines)
+		r.Add(name, lines)
 	}
 }
 

@@ -89,6 +89,7 @@ func (f *finding) record(asJSON bool) output.Record {
 		r.Add("cosigned_both", output.List(both))
 	}
 	addDoubleSigning(&r, f.report.DoubleSigning, asJSON)
+	addAmbiguousKeys(&r, f.report.AmbiguousKeys, asJSON)
 	r.Add("milliseconds", f.took.Milliseconds())
 	addReport(&r, f.report)
 	if f.difference != nil && asJSON {

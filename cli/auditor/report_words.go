@@ -70,6 +70,13 @@ var reportSections = []struct {
 		EN: "Each of these validators signed two running hashes for one height. That does not show intent: " +
 			"a replica that was repaired after a fault has done so too. It does not change the verdict.",
 	}, names: []string{"double_signing"}},
+	{id: "ambiguous", title: bilingual.Text{ZH: "警告：不唯一的私钥", EN: "Warning: ambiguous keys"}, note: bilingual.Text{
+		ZH: "下列密钥保管方公开的私钥，其公钥可能另有一个私钥，因而保管方可以选择串通方的申报是否有效。诚实的保管方不会持有此类私钥。" +
+			"协议版本4接受此类私钥，审计结论不因此改变。",
+		EN: "Each of these keepers revealed a private key whose public key can have a second one, so it could choose whether " +
+			"an accomplice's bid counts. An honest keeper never has such a key. Protocol version 4 accepts it, " +
+			"so it does not change the verdict.",
+	}, names: []string{"ambiguous_keys"}},
 	{id: "files", title: bilingual.Text{ZH: "文件比对", EN: "File comparison"}, names: []string{
 		"files_verdict", "files_equal", "files_damaged", "files_not_supplied",
 		"files_superseded_not_supplied", "files_not_on_ledger", "files_withheld",
@@ -140,6 +147,7 @@ var reportNames = map[string]bilingual.Text{
 
 	"cosigned_both":  {ZH: "联署了两段历史的验证节点", EN: "Validators that cosigned both histories"},
 	"double_signing": {}, "validator": {ZH: "验证节点", EN: "Validator"},
+	"ambiguous_keys": {}, "keeper": {ZH: "密钥保管方", EN: "Keeper"},
 
 	"files_equal": {ZH: "一致", EN: "Equal"}, "files_damaged": {ZH: "损坏", EN: "Damaged"},
 	"files_not_supplied":            {ZH: "未提供", EN: "Not supplied"},

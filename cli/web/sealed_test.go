@@ -95,6 +95,28 @@ func sealedMarket(t *testing.T) keptMarket {
 	return m
 }
 
+func TestAuditWarnsOfAnAmbiguousKey(t *testing.T) {
+	t.Parallel()
+	m := keptMarket{clitest.NewSoloOn(t, 4, "--parameter", "engine.day=ledger", "--parameter", "engine.bidding=ledger",
+		"--parameter", "bidding.notice=0", "--parameter", "bidding.fund=0", "--parameter", "bidding.keepers=registry exchange")}
+	play(m.Solo, "timekeeper clock set 2024-01-02T13:00:00+08:00", "bank deposit --to entity-2 --yuan 1")
+	m.announce("A-1", "registry")
+	slot := m.seal("A-1").Slot
+	private := make([]byte, 32) // clamping makes it 2^254
+	m.send("exchange", "publish", &tx.PublishSlotKey{Session: "A-1", Slot: slot, PublicKey: envelope.UncheckedPublicKey(private)})
+	play(m.Solo, "timekeeper clock set 2024-01-02T13:05:00+08:00", "timekeeper clock set 2024-01-02T13:10:00+08:00")
+	m.send("exchange", "reveal", &tx.RevealSlotKey{Session: "A-1", Slot: slot, PrivateKey: private})
+
+	report := filepath.Join(t.TempDir(), "report.html")
+	audit := []string{"audit", m.Publish(), "--genesis", m.Genesis, "--report", report}
+	clitest.RequireShown(t, clitest.MustRun(t, audit...), "passed", "WARNING: exchange revealed an ambiguous key in the session A-1")
+	clitest.RequireShown(t, clitest.MustRun(t, append(audit, "--json")...),
+		`"verdict":"passed"`, `"ambiguous_keys":[{"keeper":"exchange","session":"A-1"}]`)
+	page, err := os.ReadFile(report)
+	m.must(err)
+	clitest.RequireShown(t, string(page), "Warning: ambiguous keys", "A-1")
+}
+
 // TestSealedSessionsAreShown compares the site, the queries, the audit and the export with one history.
 func TestSealedSessionsAreShown(t *testing.T) {
 	t.Parallel()

@@ -54,6 +54,8 @@ type Report struct {
 	Outages []tx.Outage
 	// Sealed are the slots with keepers that were awarded or not held in the entries from Resumed on.
 	Sealed []SealedSession
+	// AmbiguousKeys are those in Sealed, and in the latest slot of every session of the whole ledger.
+	AmbiguousKeys []AmbiguousKey
 	// Epochs are those of the whole ledger, in order of height.
 	Epochs []Epoch
 	// Log is the one that was audited, Checkpoint its signed note, and Cosigned

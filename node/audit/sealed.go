@@ -2,7 +2,9 @@ package audit
 
 import (
 	"cmp"
+	"slices"
 
+	"carbonledger/internal/envelope"
 	"carbonledger/tx"
 )
 
@@ -13,13 +15,19 @@ type SealedSession struct {
 	Opened, Void int64
 }
 
+// AmbiguousKey names a keeper that revealed a private key whose public key may have a second one, so that it could
+// choose which bids count. Only protocol version 4 accepts such a key.
+type AmbiguousKey struct {
+	Keeper, Session string
+}
+
 // addSealed lists the slots that ended after a position in the feed. A session's record shows only its latest slot.
 func (r *Report) addSealed(v *View, after uint64) error {
 	held := map[string]int{} // indexes of r.Sealed
 	for ; ; after += pageSize {
 		events, size, err := v.MarketEvents(after, pageSize)
 		if err != nil || after >= size {
-			return cmp.Or(err, r.countSealedBids(v, held))
+			return cmp.Or(err, r.countSealedBids(v, held), r.addAmbiguousKeys(v))
 		}
 		for _, e := range events {
 			if s := e.Session; s.GetSeal() != nil && (s.State == tx.SessionEnded || s.State == tx.SessionNotHeld) {
@@ -44,6 +52,31 @@ func (r *Report) countSealedBids(v *View, held map[string]int) (err error) {
 			} else if found && len(bid.Commitment) > 0 && !bid.Sealed {
 				r.Sealed[i].Opened++
 			}
+		})
+	}
+	return cmp.Or(err, decodeErr)
+}
+
+// addAmbiguousKeys checks the slots of this run, and then every session's record. The records add the sessions that
+// still wait for keys or were withdrawn, and those that an earlier audit passed, perhaps without this check.
+func (r *Report) addAmbiguousKeys(v *View) (err error) {
+	check := func(s *tx.BiddingSession) {
+		for _, k := range s.Seal.GetKeepers() {
+			found := AmbiguousKey{Keeper: k.Party, Session: s.Session}
+			if envelope.Ambiguous(k.PrivateKey) && !slices.Contains(r.AmbiguousKeys, found) {
+				r.AmbiguousKeys = append(r.AmbiguousKeys, found)
+			}
+		}
+	}
+	for i := range r.Sealed {
+		check(&r.Sealed[i].Session)
+	}
+	var decodeErr error
+	for after, more := "", true; more && err == nil; more = after != "" {
+		_, after, err = v.Records(&tx.BiddingSession{}, "", after, pageSize, func(value []byte) {
+			var s tx.BiddingSession
+			decodeErr = cmp.Or(decodeErr, s.Unmarshal(value))
+			check(&s)
 		})
 	}
 	return cmp.Or(err, decodeErr)

@@ -110,6 +110,40 @@ func TestSealedSessionsOfOneRun(t *testing.T) {
 	l.wantSealed(t.TempDir(), notHeld, held)
 }
 
+// TestAmbiguousKeyIsNamed has a keeper reveal the scalar 2^254 + 8 under protocol version 4.
+func TestAmbiguousKeyIsNamed(t *testing.T) {
+	l := sealedAuction(t)
+	want := func(dir string, keys ...audit.AmbiguousKey) {
+		t.Helper()
+		r, err := l.auditIn(dir)
+		must(t, err)
+		if !slices.Equal(r.AmbiguousKeys, keys) {
+			t.Errorf("from entry %d: got %v, want %v", r.Resumed, r.AmbiguousKeys, keys)
+		}
+	}
+	private := append([]byte{8}, make([]byte, 31)...)
+	cheat := func(keeper string, from tx.Minute, others ...string) {
+		l.does("ministry", &tx.RescheduleAuction{Session: "A", Day: sealedDay, From: from, Until: from + 10, Document: keeper},
+			"ministry", "ministry/2", "registry", "registry/2")
+		l.publishKeys()
+		slot := l.auction().Seal.Slot
+		l.does(keeper, &tx.PublishSlotKey{Session: "A", Slot: slot, PublicKey: envelope.UncheckedPublicKey(private)})
+		l.reveal(others...)
+		l.does(keeper, &tx.RevealSlotKey{Session: "A", Slot: slot, PrivateKey: private})
+		l.does("clock", &tx.SetClock{Time: sealedDay.At(from + 15)})
+	}
+	l.reveal("registry")
+	l.does("clock", &tx.SetClock{Time: sealedDay.At(795)})
+	want(l.dir)
+
+	cheat("registry", 810) // the exchange is absent
+	cheat("exchange", 840, "registry")
+	registry := audit.AmbiguousKey{Keeper: "registry", Session: "A"}
+	exchange := audit.AmbiguousKey{Keeper: "exchange", Session: "A"}
+	want(l.dir, registry, exchange)
+	want(l.dir, exchange) // a resumed audit still names the keeper of the slot that was held
+}
+
 // TestForgedAwardFails lets the validators drop an envelope, so that they declare a valid bid void and sign the result.
 func TestForgedAwardFails(t *testing.T) {
 	l := sealedAuction(t)
