@@ -6602,6 +6602,7 @@ func (m *BanBody) GetDocument() string {
 }
 
 // RecordEnforcement records a decision against a company or a service body: a fine, an order to correct, or both.
+// Since protocol version 5, it can name any account that trades allowances or CCER.
 type RecordEnforcement struct {
 	Entity  string  `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year    Year    `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`

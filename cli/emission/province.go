@@ -300,9 +300,12 @@ func (c commands) enforcement() *cobra.Command {
 func (c commands) recordEnforcement() *cobra.Command {
 	o := &tx.RecordEnforcement{}
 	cmd := &cobra.Command{
-		Use: "record COMPANY|BODY", Args: cobra.ExactArgs(1),
+		Use: "record TRADER|BODY", Args: cobra.ExactArgs(1),
 		Short: "Publish a fine or an order to correct (province, ministry)",
 		Long: `Publish a decision. It moves no money. "query penalty" shows the range of a fine for late surrender.
+
+TRADER is a company or, from protocol version 5 on, another institution or a CCER participant.
+A province can name only a trader that is registered in it.
 
 From protocol version 4 on, the ministry may record too, and --offence other takes a word of the
 year's edition. With --kind, the decision is against a service body.
@@ -316,7 +319,7 @@ year's edition. With --kind, the decision is against a service body.
 	addEnum(cmd, "kind", &o.Kind, tx.TestingBody)
 	cmd.Flags().StringVar(&o.Name, "name", "", "name of a body without an account")
 	cmd.Flags().Var(amount.YuanFlag(&o.Fine), "fine", "the fine, in yuan")
-	cmd.Flags().StringVar(&o.Order, "order", "", "what the company must correct; it is published")
+	cmd.Flags().StringVar(&o.Order, "order", "", "what the offender must correct; it is published")
 	cmd.Flags().Var(amount.DayFlag(&o.Due), "due", "the last day to pay and to correct")
 	cmd.Flags().Var(attachment.Flag(&o.File), "file", "`FILE` with the text of the decision, which is public (protocol version 3)")
 	return c.signs(cmd, "year document offence due", func(args []string) (transactions, error) {
@@ -328,7 +331,7 @@ year's edition. With --kind, the decision is against a service body.
 func (c commands) closeEnforcement() *cobra.Command {
 	o := &tx.CloseEnforcement{}
 	cmd := &cobra.Command{
-		Use: "close COMPANY|BODY DECISION", Args: cobra.ExactArgs(2),
+		Use: "close TRADER|BODY DECISION", Args: cobra.ExactArgs(2),
 		Short:   "Record that your decision was fulfilled or revoked (province, ministry)",
 		Example: example("enforcement close plant HB-2026-51 --day 2026-12-10 --document receipt-118", "hubei", 2),
 	}

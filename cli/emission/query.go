@@ -415,7 +415,7 @@ companies whose filings you may read.`,
 
 func (c commands) enforcements() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "list [COMPANY|BODY]", Args: cobra.MaximumNArgs(1),
+		Use: "list [TRADER|BODY]", Args: cobra.MaximumNArgs(1),
 		Short:   "Fines and orders to correct, and whether they were fulfilled (anyone)",
 		Example: "  carbonledger emission enforcement list plant",
 	}

@@ -257,6 +257,7 @@ func (a *asked) authority(provinces map[string]string, id string) string {
 
 type penaltyRow struct {
 	tx.Enforcement
+	// Name is empty for a trader that is not a company. Such a trader has no page.
 	Name, Kind, Authority, Offence, Status string
 }
 

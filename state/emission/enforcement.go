@@ -16,6 +16,9 @@ var (
 	enforcersSince = map[tx.Role]uint32{tx.Ministry: 4}
 )
 
+// anyTraderSince is the protocol version from which a decision can name a trader that is not a company.
+const anyTraderSince = 5
+
 var enforcementRules = []*rule.Rule{
 	{
 		Operation: "RecordEnforcement", Chinese: "登记处理决定", English: "enforcement decision",
@@ -37,7 +40,8 @@ var enforcementRules = []*rule.Rule{
 		Promise: "Publishes a fine, an order to correct, or both, for false data or late surrender. It moves no money and no units. " +
 			"The company need not be enrolled. From version 3 on, it may name a public file with the text of the decision. " +
 			"From version 4 on, the ministry may record too, the subject may be a service body, and the offence may be " +
-			"one that the year's edition lists.",
+			"one that the year's edition lists. From version 5 on, the subject may be any open account that trades allowances " +
+			"or CCER. A province names only those that are registered in it, and only a company can surrender late.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.BadValue, tx.DocumentUsed,
 			tx.NoEdition, tx.FileMissing, tx.TooMany},
 		Run: rule.By((*tx.Operation).GetRecordEnforcement, recordEnforcement),
@@ -105,12 +109,31 @@ func checkOffender(x *rule.Tx, o *tx.RecordEnforcement) (name string, n *tx.Reje
 		n = rule.About(tx.BadValue, "offence: a service body surrenders nothing; use another offence")
 	case o.Kind != tx.BodyKindUnspecified || o.Name != "":
 		name, n = bodyName(x, o.Entity, o.Name, o.Kind)
+	case x.Version >= anyTraderSince:
+		n = checkTrader(x, o)
 	case x.Asker.Role == tx.Ministry:
 		_, n = x.Entity(o.Entity)
 	default:
 		_, n = ownEntity(x, o.Entity)
 	}
 	return name, n
+}
+
+// checkTrader checks a subject that trades allowances or CCER. Only a company must have a province.
+func checkTrader(x *rule.Tx, o *tx.RecordEnforcement) *tx.Rejection {
+	a, n := x.CCERHolder(o.Entity) // every role that trades allowances can also hold CCER
+	byProvince := x.Asker.Role != tx.Ministry
+	switch {
+	case n != nil:
+		return n
+	case byProvince && a.Region == "":
+		return rule.About(tx.NotOwnEntity, a.Id+" is registered in no province: ask the ministry to record the decision")
+	case byProvince && a.Region != x.Asker.Id:
+		return rule.About(tx.NotOwnEntity, a.Id+" of "+a.Region)
+	case o.Offence == tx.LateSurrender && a.Role != tx.KeyEmittingEntity:
+		return rule.About(tx.BadValue, "offence: only a company surrenders; use another offence")
+	}
+	return nil
 }
 
 // checkOtherOffence reads nothing for the offences that exist before version 4.

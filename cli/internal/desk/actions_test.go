@@ -53,6 +53,23 @@ func TestMinistryPenalizesALaboratory(t *testing.T) {
 	contains(t, ministry.get("en/corrections/decisions").text(), "Fulfilled")
 }
 
+func TestMinistryPenalizesATrader(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "one.person=on")
+	n.submit("ccer-registry", "ccer-registry ccer-registry-2", n.account(tx.CCERParticipant, "fund", "A fund"))
+	ministry := n.person("ministry")
+	contains(t, ministry.get("en/actions/RecordEnforcement").html, `value="fund"`)
+	contains(t, ministry.get("en/firms/fund").html, "actions/RecordEnforcement")
+	if page := n.person("region").get("en/firms/fund"); strings.Contains(page.html, "actions/RecordEnforcement") {
+		t.Error("a province is offered a decision against a trader that is not registered in it")
+	}
+	ministry.sign("en/actions/RecordEnforcement", "Entity", "fund", "Year", "2023", "Offence", "1", "Fine", "50000",
+		"Due", "2024-06-01", "Document", "M-1")
+	contains(t, ministry.get("en/firms/fund").html, "corrections/decisions")
+	contains(t, ministry.get("en/corrections/decisions?party=fund").text(), "A fund", "M-1")
+	ministry.get("en/actions/CloseEnforcement?Entity=fund").offersExactly(t, "Decision", "M-1")
+}
+
 func TestGeneratedLists(t *testing.T) {
 	t.Parallel()
 	n := penalized(t)

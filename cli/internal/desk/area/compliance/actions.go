@@ -119,7 +119,7 @@ func actions() []*core.Action {
 				"[，罚款{Fine}]{Order?，责令改正|}，履行期限{Due}",
 				"publish the decision {Document} against [the {Kind} ]{Entity}[ ({Name})] for {Offence}[ ({OtherOffence})] in {Year}"+
 					"[, with a fine of {Fine}]{Order?, ordering a correction|}, due by {Due}"),
-			FromAccount: core.AccountLink{Order: 80, Field: "Entity", Accounts: domain.AnyCompany},
+			FromAccount: core.AccountLink{Order: 80, Field: "Entity", Accounts: ownOffenders},
 			Fields: core.Fields{
 				"Entity":       {Accounts: offenders, Other: domain.UnlistedBody},
 				"Fine":         {Is: form.MayBeEmpty},
@@ -169,9 +169,15 @@ func penaltyChoices(v *core.Visit) (all []page.Option) {
 	return all
 }
 
-// offenders offers the companies, and from protocol version 4 on also the verification bodies.
+// offenders offers the companies, from protocol version 4 on the verification bodies, and from version 5 on all traders.
 func offenders(v *core.Visit, p *tx.Party) bool {
-	return p.Role == tx.KeyEmittingEntity || p.Role == tx.VerificationBody && v.Head.ProtocolVersion >= 4
+	return p.Role == tx.KeyEmittingEntity || p.Role == tx.VerificationBody && v.Head.ProtocolVersion >= 4 ||
+		p.Role.HoldsCCER() && v.Head.ProtocolVersion >= 5
+}
+
+// ownOffenders selects the traders against which the desk's authority can record a decision.
+func ownOffenders(v *core.Visit, p *tx.Party) bool {
+	return p.Role.HoldsCCER() && offenders(v, p) && (v.Is(tx.Ministry) || p.Region == v.Self.Id)
 }
 
 func offsetChoices(v *core.Visit) []page.Option {

@@ -78,7 +78,7 @@ func entryKinds() []entryKind {
 			operations: []string{"CorrectWriter"}, about: domain.Companies, byYear: true, list: writerEntries},
 		{name: "decisions", title: text("处理决定", "Enforcement decisions"), value: text("罚款（元）", "Fine (yuan)"),
 			mistakes:   text("处理决定登记有误或已被撤销。", "A decision that is wrong or was set aside."),
-			operations: []string{"CloseEnforcement"}, about: domain.Companies, list: enforcementEntries},
+			operations: []string{"CloseEnforcement"}, about: domain.Holders, list: enforcementEntries},
 		{name: "cuts", title: text("配额核减", "Cuts of allocations"), value: text("核减比例", "Share"),
 			mistakes:   text("核减比例有误。", "A wrong share."),
 			operations: []string{"CutAllocation"}, records: "allocation-cut", about: domain.Companies, list: cutEntries},

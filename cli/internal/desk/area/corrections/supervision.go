@@ -93,7 +93,7 @@ func writerLabel(v *core.Visit, writer string) string {
 	return cmp.Or(v.Name(writer), v.T("单位自行编制", "The company itself"))
 }
 
-// enforcementEntries lists the desk's own decisions, and at a province all those against its companies.
+// enforcementEntries lists the desk's own decisions, and at a province all those against its traders.
 func enforcementEntries(v *core.Visit, s entryScope) (all []bookedEntry) {
 	for _, n := range domain.Enforcements(v, "") {
 		d := n.Decision
