@@ -41,7 +41,8 @@ decides.`,
 			"must have covered every obligation since carryover.duties.since on time. After the last day, only units that a court " +
 			"froze and has since released qualify; a freeze ordered under version 2 must have begun by the last day. From version 4 on, " +
 			"corrections and receivables count for that holding, and what a correction adds to the limit can be applied for " +
-			"within supplement.days. The new units first repay a receivable of their vintage.",
+			"within supplement.days. The new units first repay a receivable of their vintage. From version 5 on, what was carried " +
+			"into another vintage does not count against the limit.",
 		Reasons: []tx.Reason{
 			tx.CarryOverNotOpen, tx.UnknownInstrument, tx.AmountNotPositive, tx.VintageNotCarried, tx.CarryOverTooLate, tx.BadApplication,
 			tx.ApplicationExists, tx.AccountRestricted, tx.ReceivableOutstanding, tx.ObligationNotInTime, tx.CarryOverOverMaximum, tx.InsufficientHolding,
@@ -78,12 +79,6 @@ var carryOverParameters = slices.Concat([]*rule.Parameter{
 })
 
 const planAnnex5 = "plan 国环规气候〔2024〕1号, annex 5"
-
-const rangeCarriedOver byte = 0x2f
-
-var carryoverRecords = []rule.Record{
-	{Range: rangeCarriedOver, Name: "carried over", Key: "party", Numbers: "tonnes"}, // applied for and not refused
-}
 
 // carryRules are the parameters of carry-over on a day.
 type carryRules struct {
@@ -194,11 +189,6 @@ func missedDuty(x *rule.Tx, entity string, from, until tx.Year) tx.Year {
 	return 0
 }
 
-// CarriedOver is what an entity applied for and was not refused.
-func CarriedOver(x *rule.Tx, entity string) *rule.Cell {
-	return x.At(rule.KeyOf1(x.Key(), rangeCarriedOver, entity))
-}
-
 // applyCarryOver applies to exchange old vintages (plan 国环规气候〔2024〕1号,
 // annex 5).
 func applyCarryOver(x *rule.Tx, o *tx.ApplyCarryOver) *tx.Rejection {
@@ -305,7 +295,8 @@ func checkExchange(x *rule.Tx, a *tx.Application) *tx.Rejection {
 // pending units are the caller's matter.
 func finishCarryOver(x *rule.Tx, a *tx.Application, approved bool) {
 	if !approved {
-		book.Add(x, CarriedOver(x, a.Applicant), -int64(a.Tonnes))
+		applied := carriedIn(x, a.Year, a.Applicant)
+		book.Add(x, applied, -min(applied.Number(), int64(a.Tonnes)))
 		if a.Freeze != "" {
 			c, r := freezeNamed(x, a.Freeze)
 			r.Carried -= a.Tonnes

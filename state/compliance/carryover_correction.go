@@ -241,7 +241,7 @@ func (c *booking) undoCarryOver(x *rule.Tx, holder rule.Account, old string, yea
 			return rule.About(tx.OpenBusiness, "applications for "+i.Code+" of "+holder.Id+": decide them first")
 		}
 	}
-	applied := CarriedOver(x, holder.Id)
+	applied := carriedIn(x, year, holder.Id)
 	c.note("carried-over", tx.Tonnes(applied.Number()), tx.Tonnes(applied.Number())-tonnes)
 	book.Add(x, applied, -int64(tonnes))
 	carried, exists := target(x, year)

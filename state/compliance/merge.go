@@ -42,10 +42,7 @@ func mergeAllocations(x *rule.Tx, e change.Event) {
 		}
 	}
 	mergeCarryCorrections(x, e.Party, e.To)
-	if c := CarriedOver(x, e.Party); c.Number() > 0 {
-		book.Add(x, CarriedOver(x, e.To), c.Number())
-		x.SetNumber(c, 0)
-	}
+	mergeCarried(x, e.Party, e.To)
 }
 
 // checkNoArrears refuses while an entity owes for a closed year. That year's record shows who was

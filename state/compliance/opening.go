@@ -132,7 +132,7 @@ func openCarryOver(x *rule.Tx, o *tx.OpeningCarryOver) *tx.Rejection {
 	if _, n := openOf(x, o.Entity, x.Today().Year(), o.Tonnes); n != nil {
 		return n
 	}
-	c := CarriedOver(x, o.Entity)
+	c := carriedInAllRounds(x, o.Entity)
 	if c.Exists() {
 		return rule.About(tx.BadOpening, "carried over by "+o.Entity)
 	}

@@ -230,7 +230,7 @@ func (r *undoing) cancellation() *tx.Rejection {
 
 func (r *undoing) carryOver() *tx.Rejection {
 	x, a := r.x, r.application
-	tonnes := min(a.Tonnes, tx.Tonnes(CarriedOver(x, r.applicant).Number()))
+	tonnes := min(a.Tonnes, tx.Tonnes(carriedIn(x, a.Year, r.applicant).Number()))
 	carried, _ := target(x, a.Year)
 	_, h := book.HoldingOf(x, r.applicant, carried.Code)
 	switch have := h.Of[book.RegistryAvailable]; {

@@ -28,12 +28,12 @@ var withoutFigures = map[string]string{
 		notice; number of notices; document number of a notice;
 		unfinished market job; settlement in progress; scheduled sessions; market event; market feed;
 		outage; number of outages, and catch-up; unreconciled day of a shut market;
-		announced phase of a market;` +
+		announced phase of a market; used of a vintage; count of what vintages have used;` +
 		// These are not public, but no result reveals them. Rules read only the keys that have signed, and only count
 		// corrections. They reach the others, and a supply's sum of trading holdings, only through a confidential record.
 		`key; corrections; supply; history of a balance point; validity of a bidding application;
 		market at the start of version 4; units taken over by succession`,
-	holdings: `holding brought forward; holding at the end of a year; net sales; carried over;
+	holdings: `holding brought forward; holding at the end of a year; net sales; carried over; carried over in a round;
 		carry-over before a merger; corrections of version 3; lateness before a correction;
 		surrendered of a vintage; cover of an obligation; correction of a carry-over; pledges and freezes to lift`,
 	// The CCER registry reads the documents of CCER. A court learns what is sold from the shortfall of its freeze.
