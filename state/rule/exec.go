@@ -60,7 +60,9 @@ type Tx struct {
 }
 
 func New(c *Chain, store Store, f Facts) *Tx {
-	return &Tx{Overlay: newOverlay(store), Chain: c, Facts: f, Version: f.Version, Accounts: newAccountCache()}
+	x := &Tx{Overlay: newOverlay(store), Chain: c, Facts: f, Version: f.Version, Accounts: newAccountCache()}
+	x.owner = x
+	return x
 }
 
 // Today is the ledger's day. Its calendar is worked out once for an instant:

@@ -22,7 +22,11 @@ func (x *Tx) Operation(o *tx.Operation) *tx.Rejection {
 	if n := x.useLimit(&x.Asker, r, x.Own, r.Right); n != nil {
 		return n
 	}
-	return r.Run(x, o)
+	written := len(x.Undo)
+	if n := r.Run(x, o); n != nil || r.Opening {
+		return n
+	}
+	return x.checkWritten(written)
 }
 
 // mayAsk checks version, opening position and role.

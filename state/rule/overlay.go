@@ -105,6 +105,8 @@ type Overlay struct {
 	Trace xxhash.Digest
 	// Meter counts every read and write. A rule adds only work that is out of proportion to them, such as formulas.
 	Meter meter.Meter
+	// owner is the Tx that a Watch is called with.
+	owner *Tx
 }
 
 // Put is a record on its way to the store.
@@ -197,10 +199,14 @@ func (o *Overlay) read(key []byte) []byte {
 // Set writes a record. The value belongs to the overlay from now on.
 func (o *Overlay) Set(c *Cell, value []byte) {
 	o.chargeWrite(c, value)
-	o.Undo = append(o.Undo, undo{c, c.Value, c.dirty})
+	before := c.Value
+	o.Undo = append(o.Undo, undo{c, before, c.dirty})
 	c.Value, c.dirty = value, true
 	_, _ = o.Trace.WriteString(c.Key)
 	_, _ = o.Trace.Write(value)
+	if written := watchers[c.Key[0]]; written != nil {
+		written(o.owner, c, before)
+	}
 }
 
 // Mark is the value of a record whose key says it all.

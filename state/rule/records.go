@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"carbonledger/tx"
 )
 
 // Record says what lies in a range of the key space. What people are shown of a record, whose
@@ -24,6 +26,9 @@ type Record struct {
 	// Parties returns the parties whose lists show a record, given its Message. Nil means the Owner alone. A record
 	// with neither appears only in public lists, and for readers who see every party. No hash depends on Parties.
 	Parties func(Message) []string
+	// Check, if set, can refuse an operation that has written the record. before is its value when the operation began.
+	// An opening position is not checked.
+	Check func(x *Tx, c *Cell, before []byte) *tx.Rejection
 
 	// What it holds: a message, numbers of 8 bytes, which are named, or something else.
 	Message func() Message

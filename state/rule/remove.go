@@ -38,19 +38,31 @@ func (o *Overlay) RemoveAll(r byte, limit int) int {
 // KeysWithPrefix returns the first keys that have a prefix, at most limit of them, with the block's own writes. The
 // store must be a Lister. Only the search is charged, so the caller reads each record or keeps the limit small.
 func (o *Overlay) KeysWithPrefix(prefix []byte, limit int) (keys []string) {
+	return o.keysFrom(prefix, string(prefix), limit)
+}
+
+// KeysAfter is KeysWithPrefix for the keys of a range that follow a key, which may be of any range.
+func (o *Overlay) KeysAfter(r byte, last string, limit int) []string {
+	if last != "" && last[0] > r {
+		return nil
+	}
+	return o.keysFrom([]byte{r}, max(string([]byte{r}), last+"\x00"), limit)
+}
+
+func (o *Overlay) keysFrom(prefix []byte, from string, limit int) (keys []string) {
 	o.Meter.Add(listing)
 	take := func(key []byte) bool {
 		if !bytes.HasPrefix(key, prefix) {
 			return bytes.Compare(key, prefix) < 0
 		}
-		if c, _ := o.cells.find(key); c == nil || !c.dirty {
+		if c, _ := o.cells.find(key); string(key) >= from && (c == nil || !c.dirty) {
 			keys = append(keys, string(key))
 		}
 		return len(keys) < limit
 	}
 	var err error
 	if store, seeks := o.Store.(seeker); seeks {
-		err = store.KeysFrom(prefix, take)
+		err = store.KeysFrom([]byte(from), take)
 	} else {
 		err = o.Store.(Lister).Keys(prefix[0], take)
 	}
@@ -59,7 +71,7 @@ func (o *Overlay) KeysWithPrefix(prefix []byte, limit int) (keys []string) {
 	}
 	start := string(prefix)
 	for _, c := range o.cells.all {
-		if c.dirty && c.Exists() && strings.HasPrefix(c.Key, start) {
+		if c.dirty && c.Exists() && strings.HasPrefix(c.Key, start) && c.Key >= from {
 			keys = append(keys, c.Key)
 		}
 	}

@@ -111,6 +111,8 @@ type Subject struct {
 	Timer *Timer
 	// Business declares what changes of circumstance do to the subject's open business.
 	Business []Business
+	// Watches returns the ranges that the subject follows. It is called once its records and all earlier ones are declared.
+	Watches func() []Watch
 }
 
 // tableOfRules is in the order of the operations' numbers; Named finds a row by the
@@ -141,6 +143,11 @@ func Declare(subjects ...Subject) {
 		businesses = append(businesses, s.Business...)
 		for i := range s.Records {
 			declareRecord(&s.Records[i])
+		}
+		if s.Watches != nil {
+			for _, w := range s.Watches() {
+				watchers[w.Range] = w.Written
+			}
 		}
 		if s.Open != nil {
 			openers = append(openers, s.Open)
