@@ -175,7 +175,7 @@ func tables(version uint32) (lines []string) {
 	for _, p := range state.Parameters() {
 		if first, later := p.Defaults(version); p.Since <= version {
 			lines = append(lines, fmt.Sprintf("parameter %s exchange=%t default=%q takes=%q",
-				p.Name, p.Exchange, defaults(&state.Parameter{Default: first, Later: later}), p.Takes()))
+				p.Name, p.Exchange, defaults(&state.Parameter{Default: first, Later: later}), p.TakesIn(version)))
 		}
 	}
 	for _, r := range state.Rules() {

@@ -112,6 +112,8 @@ const (
 	DocumentUsed      Reason = 119
 	BadDocument       Reason = 120
 	BadYear           Reason = 121
+	OverVintageCap    Reason = 122
+	SectorOnlyReports Reason = 123
 
 	// Governance.
 	TransfersNotFree Reason = 130
@@ -461,6 +463,8 @@ var reasons = map[Reason][5]string{
 	ObligationNotInTime:   {"OBLIGATION_NOT_IN_TIME", "an obligation was covered late or not at all: nothing is carried over", "该单位未按时足额清缴，不得结转"},
 	NotThroughProvince:    {"NOT_THROUGH_PROVINCE", "allowances of this vintage are issued to the province's account, for the entity", "该年度配额须先发放至省级账户"},
 	AllocationOverMost:    {"ALLOCATION_OVER_MOST", "more than the plan allows for the verified emissions", "超过按核查排放量可分配的数量", InTonnes, tooMuch},
+	OverVintageCap:        {"OVER_VINTAGE_CAP", "more than the vintage's cap leaves", "超过该年度配额总量的剩余额度", InTonnes, tooMuch},
+	SectorOnlyReports:     {"SECTOR_ONLY_REPORTS", "the ministry has set no allocation for this sector and year", "生态环境部尚未设定该行业该年度的配额分配参数"},
 	BiddingTooSoon:        {"BIDDING_TOO_SOON", "the seller applied too few working days ago", "出售方申请距公告的工作日数不足", "", "{have} of {want} working days have passed"},
 	BadInstrument:         {"BAD_INSTRUMENT", "an instrument has a code of 1 to 24 letters, digits or hyphens, a vintage, a first day, and a price that can be; there are 64 at most", "品种须有1至24个字母、数字或连字符的代码、年度、首个交易日及有效价格；至多64个品种"},
 	InstrumentExists:      {"INSTRUMENT_EXISTS", "an instrument has this code or this vintage", "该代码或该年度已有品种"},

@@ -12,12 +12,15 @@ import (
 // firstOperations has the number in message Operation at which each protocol version's operations begin.
 var firstOperations = []int{1: 1, 2: 63, 3: 118, 4: 148, 5: 155}
 
+// firstSectors has the value of Sector at which each protocol version's sectors begin.
+var firstSectors = []int32{1: 1, 2: 5, 3: 5, 4: 5, 5: 5}
+
 // additions is the version table: what each protocol version added to the messages and enumerations of version 1.
-// A field is listed as "Message.field_name" and an enumeration value as "Enum.VALUE_NAME". An operation's entry follows
-// from its number. A new message or enumeration needs no entry, because only a listed name can lead to it.
+// A field is listed as "Message.field_name" and an enumeration value as "Enum.VALUE_NAME". The entry of an operation or a
+// sector follows from its number. A new message or enumeration needs no entry, because only a listed name can lead to it.
 //
 // The entries of a released version never change.
-var additions = withOperations(map[string]uint32{
+var additions = withSectors(withOperations(map[string]uint32{
 	"Role.ROLE_CCER_PARTICIPANT": 2, "Role.ROLE_MARKET_REGULATOR": 2, "Role.ROLE_CERTIFICATE_CENTRE": 2,
 	"CancellationKind.CANCELLATION_KIND_COMPENSATION": 2, "CancellationKind.CANCELLATION_KIND_ABROAD": 2,
 	"Role.ROLE_CITY": 2,
@@ -34,7 +37,19 @@ var additions = withOperations(map[string]uint32{
 	"WithdrawAllOrders.instrument": 4, "WithdrawAllOrders.key": 4, "WithdrawAllOrders.bids": 4,
 	"Offence.OFFENCE_OTHER": 4, "RecordEnforcement.other_offence": 4, "RecordEnforcement.kind": 4,
 	"RecordEnforcement.name": 4,
-})
+}))
+
+// withSectors adds the sectors that version 1 lacks to a table.
+func withSectors(added map[string]uint32) map[string]uint32 {
+	for value, name := range Sector_name {
+		for version, first := range firstSectors {
+			if version > 1 && value >= first {
+				added["Sector."+name] = uint32(version)
+			}
+		}
+	}
+	return added
+}
 
 // withOperations adds the operations that version 1 lacks to a table, by the names of their messages.
 func withOperations(added map[string]uint32) map[string]uint32 {

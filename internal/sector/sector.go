@@ -2,6 +2,7 @@
 package sector
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,13 +16,15 @@ type Sector struct {
 	Chinese string
 	// Aliases are the other words that people may type, and the industry codes of GB/T 4754, separated by spaces.
 	Aliases string
-	// Facility ends the ID of the form that describes a facility.
+	// Facility ends the ID of the form that describes a facility. The default is "facility".
 	Facility string
 	// Pre, Final and CarryBase are for allocation.pre.NAME, allocation.final.NAME and carryover.base.NAME.
 	Pre, Final, CarryBase Default
 
 	// Name is the word in parameters, forms and files. It follows from the enumeration.
 	Name string
+	// Since is the first protocol version that has the sector. It follows from the version table.
+	Since uint32
 }
 
 // Default is the default value of a parameter, and who published it.
@@ -31,9 +34,12 @@ var all = complete(table)
 
 // complete fills in what follows from the enumeration.
 func complete(rows []Sector) []Sector {
+	added := tx.Additions()
 	for i := range rows {
 		s := &rows[i]
 		s.Name = strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(s.ID.String(), "SECTOR_"), "_", "-"))
+		s.Since = max(1, added["Sector."+s.ID.String()])
+		s.Facility = cmp.Or(s.Facility, "facility")
 	}
 	return rows
 }
@@ -48,6 +54,18 @@ func Of(id tx.Sector) Sector {
 	}
 	return all[id-1]
 }
+
+// OfCompany is Of, but a company without a sector counts as power: it was listed before there were other sectors.
+func OfCompany(id tx.Sector) Sector { return Of(cmp.Or(id, tx.Power)) }
+
+// InVersion returns the rows that a protocol version has.
+func InVersion(version uint32) []Sector {
+	return slices.DeleteFunc(slices.Clone(all), func(s Sector) bool { return s.Since > version })
+}
+
+// Published reports whether the sector has default parameters, and forms in every edition. Any other sector only
+// reports until the ministry sets its parameters.
+func (s Sector) Published() bool { return s.Final.Value != "" }
 
 // Named returns the sector with exactly this name.
 func Named(name string) (Sector, bool) {

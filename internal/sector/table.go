@@ -24,6 +24,12 @@ var table = []Sector{
 		ID: tx.Aluminium, Chinese: "铝冶炼", Facility: "potline", Aliases: "aluminum 电解铝 3216",
 		Pre: industryPre, Final: industryFinal, CarryBase: industryCarryBase,
 	},
+	{ID: tx.Petrochemicals, Chinese: "石化", Aliases: "petrochemical 石油化工 炼油 2511"},
+	{ID: tx.Chemicals, Chinese: "化工", Aliases: "chemical"},
+	{ID: tx.FlatGlass, Chinese: "平板玻璃", Aliases: "glass 玻璃 平板玻璃制造 3041"},
+	{ID: tx.Copper, Chinese: "铜冶炼", Aliases: "3211"},
+	{ID: tx.Paper, Chinese: "造纸", Aliases: "2211 2212 2221"},
+	{ID: tx.Aviation, Chinese: "民航", Aliases: "civil-aviation civilaviation 民用航空 5611 5612 5631"},
 }
 
 const industryPlans = "plans 国环规气候〔2025〕2号 and 〔2026〕1号, part 4"

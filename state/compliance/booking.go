@@ -55,7 +55,7 @@ func (bookkeeper) SetEmissions(x *rule.Tx, v *tx.Verification, r tx.CorrectionRe
 	x.SetMessage(cell, v)
 	c.OriginalHeight = before.Height
 	c.Changes = slices.Insert(c.Changes, 0, correction.Tonnes("emissions", before.Tonnes, v.Tonnes))
-	return c.setDue(x, &e, v.Year, v.Tonnes)
+	return c.setDue(x, &e, v.Year, correctedTo(x, &e, v))
 }
 
 // setDue replaces what is due for a firm's own emissions.

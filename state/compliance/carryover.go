@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"slices"
 
+	"carbonledger/internal/sector"
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/locks"
@@ -167,7 +168,8 @@ func carryStanding(x *rule.Tx, entity string) (s tx.CarryOverStanding, held tx.T
 func carryBase(x *rule.Tx, entity string) (sum tx.Tonnes) {
 	a, _ := x.Account(entity)
 	for _, s := range a.Sectors {
-		sum += tx.Tonnes(x.WholeOn(parameterCarryBase+sectorName(s), x.Today()))
+		base, _ := rule.ParseWhole(x.Parameter(parameterCarryBase+sector.OfCompany(s).Name, x.Today())) // 0 until it is set
+		sum += tx.Tonnes(base)
 	}
 	return sum
 }

@@ -140,7 +140,7 @@ func StillDue(o *tx.Obligation) tx.Tonnes { return o.Due - o.Surrendered - o.Off
 // setObligation records what an entity must cover: its verified emissions (Interim
 // Regulations, Art. 12 and 14). It may be corrected until the year is closed.
 func setObligation(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
-	if o.Tonnes <= 0 {
+	if o.Tonnes < 0 || o.Tonnes == 0 && !endsObligation(x, o) {
 		return rule.Counted(tx.AmountNotPositive, "tonnes", 0, o.Tonnes)
 	}
 	if n := x.CheckYear(o.Year); n != nil {
@@ -163,14 +163,15 @@ func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 		return rule.About(tx.YearClosed, rule.YearName(o.Year))
 	}
 	verified, v := verification(x, o.Year, e.Id)
-	if !verified.Exists() || v.Tonnes != o.Tonnes {
-		return rule.Counted(tx.DiffersFromVerified, e.Id, v.Tonnes, o.Tonnes)
+	want := dueOn(x, &e, &v, func() bool { return o.Tonnes > 0 })
+	if !verified.Exists() || want != o.Tonnes {
+		return rule.Counted(tx.DiffersFromVerified, e.Id, want, o.Tonnes)
 	}
 	c, obligation := ObligationOf(x, o.Year, e.Holder)
 	others := obligation.Due - merger.Due(x, e.Id, &obligation)
 	due := book.Capped(others, o.Tonnes)
 	// For a typed result, this step is the confirmation.
-	if x.Version >= change.Since && due != obligation.Due && !book.Enrolled(x, o.Year, e.Id) {
+	if x.Version >= change.Since && due != obligation.Due && !book.Enrolled(x, o.Year, e.Id) && o.Tonnes > 0 {
 		if x.Version >= ownYearSince && obligation.Due > others {
 			return rule.About(tx.AlreadyVerified, e.Id+" has an obligation")
 		}

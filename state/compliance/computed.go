@@ -17,10 +17,11 @@ func Determine(x *rule.Tx, v *tx.Verification) *tx.Rejection {
 	}
 	x.SetMessage(c, v)
 	e, _ := merger.FirmOf(x, v.Entity, v.Year)
-	if _, o := ObligationOf(x, v.Year, e.Holder); v.Tonnes == 0 && o.Due == 0 {
+	due := chargeable(x, &e, v)
+	if _, o := ObligationOf(x, v.Year, e.Holder); due == 0 && o.Due == 0 {
 		return nil
 	}
-	return setDue(x, &tx.SetObligation{Entity: v.Entity, Year: v.Year, Tonnes: v.Tonnes})
+	return setDue(x, &tx.SetObligation{Entity: v.Entity, Year: v.Year, Tonnes: due})
 }
 
 // Allocate issues a row of an allocation table, with the checks of IssueAllowances. The province's account receives

@@ -87,12 +87,13 @@ func correctEmissions(x *rule.Tx, o *tx.CorrectEmissions) *tx.Rejection {
 	if n != nil {
 		return n
 	}
+	result := &tx.Verification{
+		Entity: e.Id, Year: o.Year, Tonnes: o.Tonnes, ReportSha256: o.ReportSha256, Verifier: body, Height: x.Height,
+	}
 	// The months of an ended enrolment may need a new result, even if the figure stays.
 	_, v := verification(x, o.Year, e.Id)
-	if v.Tonnes == o.Tonnes && dueFor(x, &e, o.Year) == o.Tonnes && !predatesEnd(x, o.Year, e.Id) {
+	if v.Tonnes == o.Tonnes && dueFor(x, &e, o.Year) == correctedTo(x, &e, result) && !predatesEnd(x, o.Year, e.Id) {
 		return rule.About(tx.NothingChanged, e.Id)
 	}
-	return bookkeeper{}.SetEmissions(x, &tx.Verification{
-		Entity: e.Id, Year: o.Year, Tonnes: o.Tonnes, ReportSha256: o.ReportSha256, Verifier: body, Height: x.Height,
-	}, tx.CorrectionRecord{Document: o.Document, Reason: o.Reason})
+	return bookkeeper{}.SetEmissions(x, result, tx.CorrectionRecord{Document: o.Document, Reason: o.Reason})
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
+	"carbonledger/internal/coverage"
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/correction"
@@ -39,11 +40,12 @@ var issueRules = []*rule.Rule{
 			"to that account and is released from there. Sectors in allocation.verified.YEAR get exactly their verified emissions " +
 			"and no pre-allocation; from version 2 on, only the province's account can receive these units. From version 4 on, " +
 			"a final stage of 0 t with a reason takes a pre-allocation back, also from an enrolled company, and a closed year " +
-			"has no pre-allocation.",
+			"has no pre-allocation. From version 5 on, a sector without a share for the year gets nothing, and " +
+			"allocation.cap.YEAR limits the vintage.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.BadStage, tx.AmountNotPositive, tx.BadDocument, tx.BadTable, tx.UnknownCounterparty, tx.NotThroughProvince, tx.NotOwnEntity,
 			tx.EntityEnrolled, tx.MissingCosignature, tx.IssuedBefore, tx.NoPreAllocation, tx.DiffersFromVerified, tx.AllocationOverMost, tx.DocumentUsed, tx.AmountOverflow,
-			tx.NothingChanged, tx.OpenBusiness,
+			tx.NothingChanged, tx.OpenBusiness, tx.SectorOnlyReports, tx.OverVintageCap,
 		},
 		Run: rule.By((*tx.Operation).GetIssueAllowances, issueAllowances),
 	},
@@ -75,8 +77,8 @@ const (
 	parameterVerified = book.ParameterVerified
 	parameterProvince = "allocation.province.since"
 
-	parameterPre        = "allocation.pre."   // + sector
-	parameterFinal      = "allocation.final." // + sector
+	parameterPre        = coverage.Pre
+	parameterFinal      = coverage.Final
 	parameterUnverified = "allocation.unverified"
 )
 
@@ -373,13 +375,13 @@ func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocati
 			all = book.Capped(allocated(a), max(0, a.Adjusted), max(0, o.Tonnes)) + min(0, a.Adjusted)
 		}
 	}
+	if n := checkAllocates(x, name, sectors, year); n != nil && o.Tonnes > 0 {
+		return n
+	}
 	most := tx.Tonnes(x.MostOn(parameterUnverified, x.Today()))
 	// Before version 3, a verified 0 t counts as not verified.
-	if verified > 0 || known && x.Version >= 3 { // of several sectors the most generous
-		most = 0
-		for _, s := range slices.Compact(slices.Sorted(slices.Values(sectors))) {
-			most = max(most, tx.Tonnes(x.YearShareOn(name+sectorName(s), x.Today(), year).Of(int64(verified))))
-		}
+	if verified > 0 || known && x.Version >= 3 {
+		most = mostAllocated(x, name, sectors, year, verified)
 	}
 	if o.Tonnes > 0 && all > most {
 		return rule.Counted(tx.AllocationOverMost, o.Instrument+" of "+e.Id, most, all)

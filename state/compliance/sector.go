@@ -3,8 +3,13 @@ package compliance
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
+	"carbonledger/internal/coverage"
 	"carbonledger/internal/sector"
+	"carbonledger/state/book"
+	"carbonledger/state/internal/correction"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -34,12 +39,70 @@ func bySector(pattern rule.Parameter, defaultOf func(sector.Sector) sector.Defau
 		p.Name += s.Name
 		p.Means = fmt.Sprintf(p.Means, s.English())
 		p.Default = defaultOf(s).Value
-		p.Source = defaultOf(s).Source
+		p.Source = cmp.Or(defaultOf(s).Source, "no value is published yet")
+		if s.Since > 1 {
+			p.Since = s.Since
+		}
 		all = append(all, &p)
 	}
 	return all
 }
 
-// sectorName ends the names of a sector's parameters. A company without a sector counts as power: it was on the list
-// before there were other sectors.
-func sectorName(s tx.Sector) string { return sector.Of(cmp.Or(s, tx.Power)).Name }
+// mostAllocated returns the most that a stage allocates for verified emissions: of several sectors the most generous.
+func mostAllocated(x *rule.Tx, stage string, sectors []tx.Sector, year tx.Year, verified tx.Tonnes) (most tx.Tonnes) {
+	for _, s := range slices.Compact(slices.Sorted(slices.Values(sectors))) {
+		share, _ := coverage.Of(x).Share(stage, s, year)
+		most = max(most, tx.Tonnes(share.Of(int64(verified))))
+	}
+	return most
+}
+
+// checkAllocates refuses allowances for a company none of whose sectors has the parameter of a stage.
+func checkAllocates(x *rule.Tx, stage string, sectors []tx.Sector, year tx.Year) *tx.Rejection {
+	if slices.ContainsFunc(sectors, func(s tx.Sector) bool { return coverage.Of(x).Allocates(stage, s, year) }) {
+		return nil
+	}
+	return rule.About(tx.SectorOnlyReports, stage+sector.Of(sectors[0]).Name+" has no share for "+rule.YearName(year))
+}
+
+// canOnlyReport reports whether the protocol version has sectors that only report.
+func canOnlyReport(x *rule.Tx) bool { return x.Version >= 5 }
+
+// chargeable returns the part of a firm's verified emissions that it must cover. A result of the ledger loses the
+// facilities of the sectors that only report. A typed one names no facilities, so it counts wholly or not at all.
+func chargeable(x *rule.Tx, e *merger.Firm, v *tx.Verification) tx.Tonnes {
+	switch {
+	case !canOnlyReport(x):
+		return v.Tonnes
+	case book.Enrolled(x, v.Year, e.Id):
+		return max(0, v.Tonnes-correction.OnlyReported(x, v.Year, e.Id))
+	case coverage.Of(x).OnlyReports(e.Sectors, v.Year):
+		return 0
+	}
+	return v.Tonnes
+}
+
+// dueOn returns what a firm owes for a result: what is chargeable, but all of a typed result once its province has decided
+// on an obligation.
+func dueOn(x *rule.Tx, e *merger.Firm, v *tx.Verification, decided func() bool) tx.Tonnes {
+	due := chargeable(x, e, v)
+	if due != v.Tonnes && !book.Enrolled(x, v.Year, e.Id) && decided() {
+		return v.Tonnes
+	}
+	return due
+}
+
+// correctedTo is dueOn for a result that replaces another.
+func correctedTo(x *rule.Tx, e *merger.Firm, v *tx.Verification) tx.Tonnes {
+	return dueOn(x, e, v, func() bool { return dueFor(x, e, v.Year) > 0 })
+}
+
+// endsObligation reports whether an obligation of 0 t takes back that of a firm which only reports.
+func endsObligation(x *rule.Tx, o *tx.SetObligation) bool {
+	if !canOnlyReport(x) {
+		return false
+	}
+	e, n := merger.FirmOf(x, o.Entity, o.Year)
+	_, v := verification(x, o.Year, o.Entity)
+	return n == nil && v.Tonnes > 0 && chargeable(x, &e, &v) == 0 && dueFor(x, &e, o.Year) > 0
+}

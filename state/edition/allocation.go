@@ -37,6 +37,8 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 			id = "allocation.unit"
 		} else if SectorName(result.Sector) == "" { // a client can meet a sector of a later release
 			return 0, refuse(tx.ResultMissing, "forms of sector %d", result.Sector)
+		} else if !e.Covers(result.Sector) {
+			return 0, e.lacksForms(result.Sector)
 		}
 		r, year := e.allocationRecord(id, result)
 		if balance, ok := e.parseNumber(point(result.Sector)); ok {

@@ -90,6 +90,23 @@ func (e *Edition) Forms(s tx.Sector) (facility, month, year *tx.EditionForm) {
 	return e.Form(facilityForm(s)), e.Form(SectorName(s) + ".month"), e.Form(SectorName(s) + ".year")
 }
 
+// Covers reports whether the edition has a sector's three forms and its three deadlines.
+func (e *Edition) Covers(s tx.Sector) bool {
+	if sector.Of(s).Published() {
+		return true
+	}
+	facility, month, year := e.Forms(s)
+	lacks := func(step string) bool { return !e.Deadline(step, []tx.Sector{s}).Valid() }
+	return facility != nil && month != nil && year != nil && !slices.ContainsFunc(deadlineSteps, lacks)
+}
+
+var deadlineSteps = []string{"plan", "report", "verification"}
+
+// lacksForms refuses a sector that the edition does not cover.
+func (e *Edition) lacksForms(s tx.Sector) *Refusal {
+	return refuse(tx.NoEdition, "with the forms of %s for %d", SectorName(s), e.Content.Year)
+}
+
 // Form returns a form by its id, or nil.
 func (e *Edition) Form(id string) *tx.EditionForm {
 	if f := e.forms[id]; f != nil {
@@ -319,9 +336,13 @@ var periods = []string{
 
 func (e *Edition) checkComplete() error {
 	needed := []string{"value", "plan", "report", "allocation", "allocation.pre", "allocation.unit", "allocation.power", "allocation.line"}
-	for _, s := range sector.IDs() {
+	for _, row := range sector.All() {
+		s := row.ID
+		if !row.Published() {
+			continue
+		}
 		needed = append(needed, facilityForm(s), SectorName(s)+".month", SectorName(s)+".year")
-		for _, step := range []string{"plan", "report", "verification"} {
+		for _, step := range deadlineSteps {
 			if !e.Deadline(step, []tx.Sector{s}).Valid() {
 				return fmt.Errorf("the deadline of the %s of %s is missing", step, SectorName(s))
 			}

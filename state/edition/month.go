@@ -28,6 +28,9 @@ func (e *Edition) Facility(sector tx.Sector, values []tx.FiledValue) ([]tx.Filed
 	if SectorName(sector) == "" {
 		return nil, refuse(tx.BadValue, "sector: use power, steel, cement or aluminium")
 	}
+	if !e.Covers(sector) {
+		return nil, e.lacksForms(sector)
+	}
 	r := e.newRecord(facilityForm(sector), "")
 	if no := e.fileAll(r, values); no != nil {
 		return nil, no

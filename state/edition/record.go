@@ -1,6 +1,7 @@
 package edition
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/big"
@@ -25,8 +26,15 @@ type record struct {
 }
 
 func (e *Edition) newRecord(id, path string) *record {
-	return e.begin(e.forms[id].allocate(), path)
+	return e.begin(cmp.Or(e.forms[id], absent).allocate(), path)
 }
+
+// absent stands for a form that a later edition has dropped. It takes no value, and gives no result.
+var absent = func() *form {
+	f := &form{EditionForm: new(tx.EditionForm)}
+	f.index()
+	return f
+}()
 
 func (f *form) allocate() *record { return &record{form: f, values: f.layout.NewRecord()} }
 

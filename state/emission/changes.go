@@ -3,9 +3,9 @@ package emission
 import (
 	"slices"
 
+	"carbonledger/internal/coverage"
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
-	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -140,12 +140,12 @@ func checkYearDone(x *rule.Tx, kind change.Kind, year tx.Year, id string) *tx.Re
 // hasUnchargedMonths reports whether a firm has filed months for which nobody has an obligation. A result from
 // before the last change of the filings does not count.
 func (f *firm) hasUnchargedMonths() bool {
-	if _, filed := f.countMonths(); filed == 0 {
+	if _, filed := f.countMonths(); filed == 0 || coverage.Of(f.x).OnlyReports(f.enrolment.Sectors, f.Year) {
 		return false
 	}
 	result := publicVerification(f.x, f.Year, f.Entity)
 	switch {
-	case result == nil, correction.Books.Due(f.x, f.Entity, f.Year) < result.Tonnes:
+	case result == nil, f.undercharged(result):
 		return true
 	case f.typedSinceEnd():
 		return result.Height < f.EndedHeight // the enrolment was restored after it

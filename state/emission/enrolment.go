@@ -40,6 +40,7 @@ var enrolmentRules = []*rule.Rule{
 			"verified again. From version 4 on, a merged company is restored only for a year that it has reported.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.NotEnrolled, tx.NoReport, tx.AlreadyVerified,
+			tx.NoEdition,
 		},
 		Run: rule.By((*tx.Operation).GetSetEnrolment, setEnrolment),
 	},
@@ -82,6 +83,9 @@ func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
 	}
 	if city, ok := x.Account(o.City); o.City != "" && (!ok || city.Closed || city.Role != tx.CityDepartment || city.Region != e.Region) {
 		return rule.About(tx.UnknownCounterparty, o.City)
+	}
+	if n := checkEnrollable(x, o.Year, e.Sectors); n != nil && !o.Ended {
+		return n
 	}
 	x.Meter.Add(2 * firmWork)
 	switch enrolled := c.Exists() && !enrolment.Ended; {
@@ -217,6 +221,7 @@ func filingFirm(x *rule.Tx, year tx.Year, origin string) (*firm, *tx.Rejection) 
 func (f *firm) withEdition() (n *tx.Rejection) {
 	if f.edition, f.number, n = newestEdition(f.x, f.Year); n == nil {
 		f.edition = f.edition.Extended(f.extended)
+		n = f.checkForms()
 	}
 	return n
 }

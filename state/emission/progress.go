@@ -114,14 +114,25 @@ func (f *firm) nextStep(evidenceDue tx.Day, v *tx.VerificationReport, d doubt) (
 		return "findings", deadline("verification")
 	case v.Confirmed == 0:
 		return "confirmation", deadline("verification")
-	case f.lacksObligation(v):
+	case f.lacksObligation(v), f.coverageChanged(v) && !f.yearClosed():
 		return "obligation", 0
 	case !allocationOf(f.x, f.Year, f.Entity).Final:
-		return "allocation", 0
+		return f.stepBeforeAllocation(v), 0
 	case f.needsAdjustment(v):
 		return "adjustment", 0
 	}
 	return "done", 0
+}
+
+// stepBeforeAllocation is the next step of a confirmed firm without a final allocation.
+func (f *firm) stepBeforeAllocation(v *tx.VerificationReport) string {
+	switch {
+	case !f.onlyReports(v):
+		return "allocation"
+	case book.Unsettled(allocationOf(f.x, f.Year, f.Entity)):
+		return "settlement"
+	}
+	return "done"
 }
 
 // needsCommission reports whether the present commission allows no verification in place of v.
@@ -136,13 +147,14 @@ func (f *firm) lacksObligation(v *tx.VerificationReport) bool {
 		return false
 	}
 	_, sum := compliance.ObligationOf(f.x, f.Year, f.account.Holder)
-	return merger.Due(f.x, f.Entity, &sum) != v.Tonnes
+	return merger.Due(f.x, f.Entity, &sum) != f.chargeable(v)
 }
 
 // needsAdjustment reports whether the firm's last table no longer holds.
 func (f *firm) needsAdjustment(v *tx.VerificationReport) bool {
 	// A restored firm may have a typed allocation, and no table. So may one whose pre-allocation was taken back.
-	if f.Restored || f.x.Version >= transferSince && len(f.Tables) == 0 || f.balanceCorrected(v) {
+	// A sector may have joined the market since the last table.
+	if f.Restored || f.x.Version >= transferSince && len(f.Tables) == 0 || f.balanceCorrected(v) || hasUnpublished(v) {
 		var row tx.AllocationRow
 		if f.computeRow(tx.Adjustment, &row) != nil || row.Tonnes != 0 {
 			return true

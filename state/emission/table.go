@@ -7,6 +7,7 @@ import (
 	"math/big"
 	"slices"
 
+	"carbonledger/internal/coverage"
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
@@ -36,6 +37,7 @@ var tableRules = []*rule.Rule{
 			"no final row. From version 3 on, every result must be final, and the rows may take half of a transaction's work, so " +
 			"that the table can be issued.",
 		Reasons: []tx.Reason{
+			tx.SectorOnlyReports,
 			tx.BadDocument, tx.BadStage, tx.BadValue, tx.UnknownInstrument, tx.NoEdition, tx.NotEnrolled, tx.NotOwnEntity, tx.IssuedBefore, tx.ResultMissing,
 			tx.ObjectionOpen, tx.FindingOpen, tx.ShareTooHigh, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,
 		},
@@ -54,6 +56,7 @@ var tableRules = []*rule.Rule{
 		Promise: "Issues all rows of a table or none, with the province's signature and the checks of IssueAllowances. It computes the rows again, " +
 			"and is refused if an input has changed. Rows of 0 t are skipped, except that a final one still takes a pre-allocation back.",
 		Reasons: []tx.Reason{
+			tx.OverVintageCap,
 			tx.TableDiffers, tx.IssuedBefore, tx.MissingCosignature, tx.NoPreAllocation, tx.DiffersFromVerified, tx.AllocationOverMost, tx.DocumentUsed, tx.AmountOverflow,
 		},
 		Run: rule.By((*tx.Operation).GetIssueTable, issueTable),
@@ -157,6 +160,9 @@ func (f *firm) computeRow(stage tx.Stage, row *tx.AllocationRow) *tx.Rejection {
 	if n := f.checkFinal(v, "confirmed emissions"); n != nil {
 		return n
 	}
+	if n := f.checkCovered(v); n != nil {
+		return n
+	}
 	approved, no := f.approved(v)
 	row.Verified, row.Verification, row.Approved, row.Tonnes = v.Tonnes, v.Number, approved, approved
 	if stage == tx.Adjustment {
@@ -167,7 +173,8 @@ func (f *firm) computeRow(stage tx.Stage, row *tx.AllocationRow) *tx.Rejection {
 
 // approved returns the allocation that the formulas give for a result.
 func (f *firm) approved(v *tx.VerificationReport) (tx.Tonnes, *edition.Refusal) {
-	return f.edition.Allocate(v.Results, func(s tx.Sector) string {
+	results, _ := coverage.Of(f.x).Results(coverage.Final, v.Results, f.Year)
+	return f.edition.Allocate(results, func(s tx.Sector) string {
 		return get[tx.BalancePoint](f.x, balanceKey(f.Year, s)).GetPoint()
 	})
 }
@@ -212,11 +219,12 @@ func (f *firm) computePreAllocation(row *tx.AllocationRow) *tx.Rejection {
 	if own == nil && (results == nil || book.Enrolled(x, f.Year-1, f.Entity)) {
 		return rule.About(tx.ResultMissing, "verified emissions of "+rule.YearName(f.Year-1))
 	}
-	if results == nil { // no month was due in the year before
+	results, _ = coverage.Of(x).Results(coverage.Pre, results, f.Year)
+	if results == nil { // no month was due in the year before, or its sectors have no pre-allocation
 		return nil
 	}
 	tonnes, no := f.edition.PreAllocate(results, func(s tx.Sector) *big.Rat {
-		share := x.YearShareOn("allocation.pre."+edition.SectorName(s), x.Today(), f.Year)
+		share, _ := coverage.Of(x).Share(coverage.Pre, s, f.Year)
 		percent := big.NewRat(share.Numerator, share.Denominator)
 		return percent.Mul(percent, big.NewRat(100, 1))
 	}, row.Entry.Share)

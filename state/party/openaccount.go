@@ -3,6 +3,7 @@ package party
 import (
 	"slices"
 
+	"carbonledger/internal/sector"
 	"carbonledger/state/internal/attachment"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/renewal"
@@ -124,6 +125,11 @@ func CheckAccount(x *rule.Tx, o *tx.OpenAccount) *tx.Rejection {
 	}
 	if n := CheckUSCC(x, o.Id, o.Role, o.USCC); n != nil {
 		return n
+	}
+	// The version gate does not see a genesis document.
+	later := func(s tx.Sector) bool { return sector.Of(s).Since > x.Version }
+	if later(o.Sector) || slices.ContainsFunc(o.MoreSectors, later) {
+		return rule.About(tx.BadSector, o.Id)
 	}
 	if n := CheckSectors(o.Id, o.Role, o.Sector, o.MoreSectors); n != nil {
 		return n

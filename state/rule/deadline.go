@@ -11,7 +11,7 @@ func Extensions(prefix, means string) *Parameter {
 			day, err := tx.ParseDay(what)
 			return err == nil && day.String() == what
 		},
-		Values: values{"a day such as 2026-04-03, not before DAY", func(_ *Chain, of, value string) bool {
+		Values: values{looks: "a day such as 2026-04-03, not before DAY", holds: func(_ *Chain, of, value string) bool {
 			original, _ := tx.ParseDay(of)
 			day, err := tx.ParseDay(value)
 			return err == nil && day >= original

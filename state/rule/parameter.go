@@ -82,8 +82,11 @@ func (p *Parameter) SetBy() tx.Role {
 // Takes says in words what a value looks like.
 func (p *Parameter) Takes() string { return p.Values.looks }
 
-func (p *Parameter) takes(c *Chain, of, value string) bool {
-	return len(value) <= maxValue && p.Values.holds(c, of, value)
+// TakesIn is Takes for an earlier protocol version.
+func (p *Parameter) TakesIn(version uint32) string { return p.Values.in(version).looks }
+
+func (p *Parameter) takes(c *Chain, version uint32, of, value string) bool {
+	return len(value) <= maxValue && p.Values.in(version).holds(c, of, value)
 }
 
 const (
@@ -122,7 +125,8 @@ func CheckParameter(f *tx.Founding, name, value string) (wrongName, wrongValue e
 	for _, i := range f.Instruments {
 		c.Instrument[i.Code] = i
 	}
-	p, of := c.parameterNamed(name, max(1, f.ProtocolVersion))
+	version := max(1, f.ProtocolVersion)
+	p, of := c.parameterNamed(name, version)
 	if p == nil {
 		if newer, _ := c.parameterNamed(name, ProtocolVersion); newer != nil {
 			return fmt.Errorf("%q is not in protocol version %d: set protocol_version = %d, or remove it",
@@ -130,8 +134,8 @@ func CheckParameter(f *tx.Founding, name, value string) (wrongName, wrongValue e
 		}
 		return fmt.Errorf("%q is no parameter: docs/rules.md lists them", name), nil
 	}
-	if !p.takes(c, of, value) {
-		return nil, fmt.Errorf("%q: use %s", value, p.Values.looks)
+	if !p.takes(c, version, of, value) {
+		return nil, fmt.Errorf("%q: use %s", value, p.TakesIn(version))
 	}
 	if p.CheckGenesis != nil {
 		return nil, p.CheckGenesis(f, value)
@@ -148,7 +152,7 @@ func (x *Tx) CheckParameter(o *tx.SetParameter) (*Parameter, *tx.Rejection) {
 	if p == nil {
 		return nil, About(tx.UnknownParameter, o.Name)
 	}
-	if !p.takes(x.Chain, of, o.Value) {
+	if !p.takes(x.Chain, x.Version, of, o.Value) {
 		return nil, About(tx.BadParameterValue, o.Name)
 	}
 	return p, nil
@@ -208,11 +212,16 @@ func (x *Tx) ShareOn(name string, day tx.Day) Share {
 	return s
 }
 
-// YearShareOn is the share of a year in a table of them; none where it has no row.
-func (x *Tx) YearShareOn(name string, day tx.Day, year tx.Year) Share {
+// TableOn is Parameter for a value that the caller parses as a table, and charges for that.
+func (x *Tx) TableOn(name string, day tx.Day) string {
 	table := x.Parameter(name, day)
 	x.Meter.Add(meter.TableByte * meter.Work(len(table)))
-	all, ok := ParseYearShares(table)
+	return table
+}
+
+// YearShareOn is the share of a year in a table of them; none where it has no row.
+func (x *Tx) YearShareOn(name string, day tx.Day, year tx.Year) Share {
+	all, ok := ParseYearShares(x.TableOn(name, day))
 	if !ok {
 		panic("state: the parameter " + name + " holds no shares by year")
 	}

@@ -17,16 +17,36 @@ type values struct {
 	// looks follows "use" where a value is wrong.
 	looks string
 	holds func(c *Chain, of, value string) bool
+	// byVersion is set if the values depend on the protocol version. The other fields are then those of the newest.
+	byVersion func(version uint32) values
+}
+
+// in returns the values of a protocol version.
+func (v values) in(version uint32) values {
+	if v.byVersion == nil {
+		return v
+	}
+	return v.byVersion(version)
+}
+
+// sectorsIn are the lists of the sectors that a protocol version has.
+func sectorsIn(version uint32) values {
+	v := read(sector.List(sector.InVersion(version), "and")+" with spaces between, or none", func(s string) (any, bool) {
+		all, ok := ParseSectors(s)
+		return nil, ok && !slices.ContainsFunc(all, func(id tx.Sector) bool { return sector.Of(id).Since > version })
+	})
+	v.byVersion = sectorsIn
+	return v
 }
 
 // read are the values that a function reads.
 func read[V any](looks string, parse func(string) (V, bool)) values {
-	return values{looks, func(_ *Chain, _, value string) bool { _, ok := parse(value); return ok }}
+	return values{looks: looks, holds: func(_ *Chain, _, value string) bool { _, ok := parse(value); return ok }}
 }
 
 // Words are the only values.
 func Words(all ...string) values {
-	return values{strings.Join(all, " or "), func(_ *Chain, _, value string) bool { return slices.Contains(all, value) }}
+	return values{looks: strings.Join(all, " or "), holds: func(_ *Chain, _, value string) bool { return slices.Contains(all, value) }}
 }
 
 // UpTo are the whole numbers from 1 to most.
@@ -66,34 +86,39 @@ var (
 	ADay     = read("a day such as 2024-12-31", func(s string) (tx.Day, bool) { d, err := tx.ParseDay(s); return d, err == nil })
 	AYear    = read("a year of four digits", func(s string) (string, bool) { return s, validYear(s) })
 	Hours    = read("periods such as 09:30-11:30 13:00-15:00, one after the other", ParseHours)
-	Sectors  = read(sector.List(sector.All(), "and")+" with spaces between, or none", ParseSectors)
+	Sectors  = sectorsIn(ProtocolVersion)
 	Vintages = read("rows such as 2025-2026:2025-2026 or 2019-2024:2019-own, obligation years before vintages, with spaces between", ParsePayable)
 	// YearShares are read by ParseYearShares, Most is a number or no bound.
 	YearShares = read("rows such as 2019-2024:70/100 2025:50/100, years before a share, with spaces between", ParseYearShares)
 	Most       = read("a whole number such as 50000000, or any", ParseMost)
 	Weights    = values{
-		"instruments of this network, each once with a weight up to 10000, such as CEA22:3 CEA23:2",
-		func(c *Chain, _, value string) bool { _, ok := c.ParseWeights(value); return ok },
+		looks: "instruments of this network, each once with a weight up to 10000, such as CEA22:3 CEA23:2",
+		holds: func(c *Chain, _, value string) bool { _, ok := c.ParseWeights(value); return ok },
 	}
+	// ATotal is the tonnes of a whole market, which exceed what ANumber takes.
+	ATotal = read("a total in tonnes such as 8000000000, or none", func(s string) (int64, bool) {
+		n, ok := ParseWhole(s)
+		return n, ok && n <= maxTotal || s == "none"
+	})
 	// IDs are a few names that have the form of an account's id.
 	IDs = read("up to 8 names such as north northeast, with spaces between", func(s string) ([]string, bool) {
 		all := strings.Split(s, " ")
 		return all, len(all) <= 8 && !slices.ContainsFunc(all, func(id string) bool { return !ValidID(id) })
 	})
 	Witnesses = values{
-		"none, or how many of them must sign and for each its name, key and URL, such as: 1 omni omni.example+1a2b3c4d+Aa… https://omni.example",
-		func(_ *Chain, _, value string) bool { _, _, err := proof.ParseWitnesses(value); return err == nil },
+		looks: "none, or how many of them must sign and for each its name, key and URL, such as: 1 omni omni.example+1a2b3c4d+Aa… https://omni.example",
+		holds: func(_ *Chain, _, value string) bool { _, _, err := proof.ParseWitnesses(value); return err == nil },
 	}
 	persons = values{
-		"1 to 16 persons, and no fewer than the operation asks for by itself",
-		func(_ *Chain, operation, value string) bool {
+		looks: "1 to 16 persons, and no fewer than the operation asks for by itself",
+		holds: func(_ *Chain, operation, value string) bool {
 			n, ok := ParsePersons(value)
 			return ok && n >= Named[operation].Persons
 		},
 	}
 	onePersonWord = values{
-		"off; only a network with a script clock does without second persons",
-		func(c *Chain, _, value string) bool { return value == "off" || value == "on" && c.ScriptClock },
+		looks: "off; only a network with a script clock does without second persons",
+		holds: func(c *Chain, _, value string) bool { return value == "off" || value == "on" && c.ScriptClock },
 	}
 )
 
@@ -110,6 +135,9 @@ const (
 
 // maxWhole keeps whole numbers of parameters within what rules multiply.
 const maxWhole = 1_000_000_000
+
+// maxTotal is about twenty times what the world emits in a year.
+const maxTotal = 1_000_000_000_000
 
 func validYear(s string) bool {
 	n, err := strconv.Atoi(s)
