@@ -18,6 +18,7 @@ import (
 	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/renewal"
 	"carbonledger/state/internal/supplement"
+	"carbonledger/state/internal/vintagecap"
 	"carbonledger/state/market"
 	"carbonledger/state/notice"
 	"carbonledger/state/party"
@@ -67,5 +68,5 @@ func Describe(key, value []byte) (name, parts, text string) { return rule.Descri
 func init() {
 	rule.Declare(ledgerSubject, book.Subject, governance.Subject, party.Subject, account.Subject, holding.Subject, market.Subject, compliance.Subject, ccer.Subject,
 		emission.Subject, notice.Subject, outage.Subject, places.Subject, backlog.Subject, locks.Subject, correction.Subject, supplement.Subject,
-		product.Subject, renewal.Subject)
+		product.Subject, renewal.Subject, vintagecap.Subject)
 }

@@ -12,6 +12,7 @@ import (
 	"carbonledger/state/internal/cut"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/supplement"
+	"carbonledger/state/internal/vintagecap"
 	"carbonledger/state/market"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -143,7 +144,7 @@ func allocatedFor(x *rule.Tx, o *tx.Obligation, instrument string) (sum tx.Tonne
 			continue
 		}
 		a := merger.Allocation(x, id, instrument)
-		sum = book.Capped(sum, max(0, adjustedAllocation(&a)-cut.Of(x, o.Year, id).Withheld))
+		sum = book.Capped(sum, max(0, vintagecap.Allocated(&a)-cut.Of(x, o.Year, id).Withheld))
 	}
 	return sum, nil
 }
@@ -270,7 +271,7 @@ func (v *View) netAllocation(year tx.Year, issuedBefore tx.Tonnes) (sum tx.Tonne
 		if _, code := rule.CutKey(string(key)); v.at.chain.Instrument[code].Vintage == year {
 			var a tx.Allocation // a successor's includes those of the firms that merged into it
 			rule.Decode(value, &a)
-			sum, found = book.Capped(sum, adjustedAllocation(&a)), true
+			sum, found = book.Capped(sum, vintagecap.Allocated(&a)), true
 		}
 	}
 	if err != nil || !found {
@@ -284,13 +285,10 @@ func (v *View) netAllocation(year tx.Year, issuedBefore tx.Tonnes) (sum tx.Tonne
 	return sum, err
 }
 
-// adjustedAllocation is the newest stage of an allocation with its adjustments, before a cut.
-func adjustedAllocation(a *tx.Allocation) tx.Tonnes {
-	tonnes := a.PreTonnes
-	if a.Final {
-		tonnes = a.FinalTonnes
-	}
-	return max(0, book.Capped(tonnes, max(0, a.Adjusted))+min(0, a.Adjusted))
+// VintageCap returns a vintage's cap and what is used of it, or nil if the ledger does not count that yet.
+func (v *View) VintageCap(vintage tx.Year) (_ *tx.VintageCap, err error) {
+	defer rule.Recover(&err)
+	return vintagecap.Of(v.rules(), vintage), nil
 }
 
 // Listings are the instruments as the ledger's day finds them.

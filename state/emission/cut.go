@@ -51,7 +51,7 @@ Run the command again to change the share. Revoking the decision lifts the cut.`
 			"by any share. The authority that made the decision signs if another one lowers a cut, or cuts a buyer.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.UnknownDecision, tx.BadValue,
-			tx.DocumentUsed, tx.NothingChanged, tx.MissingCosignature, tx.AmountOverflow,
+			tx.DocumentUsed, tx.NothingChanged, tx.MissingCosignature, tx.AmountOverflow, tx.OverVintageCap,
 		},
 		Run: rule.By((*tx.Operation).GetCutAllocation, cutAllocation),
 	},

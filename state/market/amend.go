@@ -37,7 +37,7 @@ var amendRules = []*rule.Rule{
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.UnknownSession, tx.NotAmendable, tx.MissingCosignature, tx.AmountNotPositive,
 			tx.PriceOutOfLimit, tx.NothingChanged, tx.BlockTooSmall, tx.NotBusinessDay, tx.WrongEngine, tx.NotYetTraded,
-			tx.OutsideHours, tx.NoticeTooShort,
+			tx.OutsideHours, tx.NoticeTooShort, tx.OverVintageCap,
 		},
 		Run: rule.By((*tx.Operation).GetAmendAuction, amendAuction),
 	},

@@ -33,7 +33,7 @@ winning bid, and their units are issued when they pay. The registry signs too (-
 		Reasons: []tx.Reason{
 			tx.BadSession, tx.SessionExists, tx.UnknownInstrument, tx.AmountNotPositive, tx.BlockTooSmall, tx.BadDocument,
 			tx.MissingCosignature, tx.NotBusinessDay, tx.WrongEngine, tx.NotYetTraded, tx.BiddingTooSoon, tx.OutsideHours,
-			tx.PriceOutOfLimit, tx.TooMany,
+			tx.PriceOutOfLimit, tx.TooMany, tx.OverVintageCap,
 		},
 		Run: rule.By((*tx.Operation).GetAnnounceAuction, announceAuction),
 	},

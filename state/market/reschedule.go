@@ -1,6 +1,8 @@
 package market
 
 import (
+	"slices"
+
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
@@ -49,7 +51,7 @@ var rescheduleRules = []*rule.Rule{
 		Source: assumed,
 		Promise: "Reschedules an auction that was not held, at least 15 minutes ahead and at most 10 working days after the missed " +
 			"slot. Its tonnes and reserve price stay, so the registry does not sign again. Earlier bids do not count.",
-		Reasons: newSlotReasons,
+		Reasons: slices.Concat(newSlotReasons, []tx.Reason{tx.OverVintageCap}),
 		Run:     rule.By((*tx.Operation).GetRescheduleAuction, rescheduleAuction),
 	},
 }
