@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/emissionsample"
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 
@@ -32,7 +33,7 @@ func (s *script) bundledEdition(year tx.Year) *edition.Edition {
 
 // edition publishes the bundled edition of a year, and answers with the receipt of its last page. Each line of input
 // changes it: "step FORM NAME FORMULA" comes first in its form, "stop FORM FORMULA" is a rule, "drop FORM NAME" removes
-// steps or a rule, and "factor ID VALUE" replaces a factor.
+// steps or a rule, "factor ID VALUE" replaces a factor, and "sector NAME" gives a sector the forms of aluminium.
 //
 // New and small plants are special cases only if the command has the argument "special".
 func (s *script) edition(d *datadriven.TestData) string {
@@ -61,6 +62,8 @@ func (s *script) editionBlock(d *datadriven.TestData) []byte {
 		case "drop":
 			form.Steps = slices.DeleteFunc(form.Steps, func(s tx.EditionStep) bool { return s.Name == w[2] })
 			form.Rules = slices.DeleteFunc(form.Rules, func(r tx.EditionRule) bool { return r.Id == w[2] })
+		case "sector":
+			copyAluminium(content, sectorNamed(w[1]))
 		case "factor":
 			e.Content.Factors[slices.IndexFunc(e.Content.Factors, func(f tx.FiledValue) bool { return f.Field == w[1] })].Value = w[2]
 		}
@@ -81,6 +84,29 @@ func (s *script) editionBlock(d *datadriven.TestData) []byte {
 	raw, err := b.Marshal()
 	s.must(err)
 	return raw
+}
+
+func copyAluminium(c *tx.EditionContent, to tx.Sector) {
+	rename := strings.NewReplacer("aluminium.potline", sector.Of(to).Forms()[0], "aluminium", sector.Of(to).Name).Replace
+	for _, form := range c.Forms {
+		if !strings.HasPrefix(form.Id, "aluminium.") {
+			continue
+		}
+		form.Id, form.Fields, form.Rules = rename(form.Id), slices.Clone(form.Fields), slices.Clone(form.Rules)
+		for i := range form.Fields {
+			form.Fields[i].Items = rename(form.Fields[i].Items)
+		}
+		for i := range form.Rules {
+			form.Rules[i].Id = rename(form.Rules[i].Id)
+		}
+		c.Forms = append(c.Forms, form)
+	}
+	for _, d := range c.Deadlines {
+		if d.Sector == tx.Aluminium {
+			d.Sector = to
+			c.Deadlines = append(c.Deadlines, d)
+		}
+	}
 }
 
 // setEmissionField reads the fields of emission operations that a line cannot spell out. A file is its name, and
@@ -124,12 +150,16 @@ func (s *script) emissionOperation(verb string, a map[string]string) (tx.Operati
 	}
 	year := tx.Year(whole(a["year"]))
 	plant := emissionsample.Plant{ID: cmp.Or(a["facility"], "u1"), Sector: sectorNamed(cmp.Or(a["sector"], "power")), Size: 600}
+	declared := plant.Sector
+	if declared > tx.Aluminium {
+		plant.Sector = tx.Aluminium
+	}
 	plant.Excess = whole("0" + a["excess"])
 	changes := emissionsample.Values(strings.NewReplacer(",", " ", ":", "=").Replace(a["set"]))
 	switch verb {
 	case "set-facility":
 		o := plant.Facility(year)
-		o.Origin = a["origin"]
+		o.Origin, o.Sector = a["origin"], declared
 		for _, c := range changes {
 			if o.Values = slices.DeleteFunc(o.Values, func(v tx.FiledValue) bool { return v.Field == c.Field }); c.Value != "" {
 				o.Values = append(o.Values, c)
@@ -138,10 +168,16 @@ func (s *script) emissionOperation(verb string, a map[string]string) (tx.Operati
 		return op(&tx.Operation_SetFacility{SetFacility: o}), true
 	case "file-plan":
 		var sectors []tx.Sector
+		var copied []tx.EditionField
 		for name := range strings.SplitSeq(cmp.Or(a["sector"], "power"), ",") {
 			sectors = append(sectors, sectorNamed(name))
+			for _, p := range s.bundledEdition(year).Parameters([]tx.Sector{tx.Aluminium}) {
+				if p.Id = strings.Replace(p.Id, "aluminium", name, 1); sectorNamed(name) > tx.Aluminium {
+					copied = append(copied, p)
+				}
+			}
 		}
-		o := emissionsample.Plan(year, s.bundledEdition(year).Parameters(sectors))
+		o := emissionsample.Plan(year, append(s.bundledEdition(year).Parameters(sectors), copied...))
 		o.Origin = a["origin"]
 		setEmissionField(&o.File, cmp.Or(a["file"], "plan"))
 		o.Reason, o.Items[0].Method = a["reason"], cmp.Or(a["method"], "measured")

@@ -164,7 +164,7 @@ func (s *script) enumeration(d *datadriven.TestData, f reflect.Value, value stri
 }
 
 func sectorNamed(name string) tx.Sector {
-	return tx.Sector(tx.Sector_value["SECTOR_"+strings.ToUpper(name)])
+	return tx.Sector(tx.Sector_value["SECTOR_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_"))])
 }
 
 // setSlice reads bytes, or INSTRUMENT:TONNES with commas between.

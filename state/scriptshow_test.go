@@ -1,6 +1,7 @@
 package state_test
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
@@ -245,6 +246,9 @@ func (s *script) show(d *datadriven.TestData) string {
 	case "carry-over":
 		c, err := v.CarryOver(arg(1))
 		line(&c, err)
+	case "cap": // of a vintage
+		c, err := v.VintageCap(tx.Year(whole(arg(1))))
+		line(cmp.Or(c, new(tx.VintageCap)), err)
 	case "risks":
 		showList(s, line, func(after string, limit int) ([]tx.Risk, int, string, error) {
 			return v.Risks(tx.Year(whole(arg(1))), arg(2), arg(3), 0, after, limit)

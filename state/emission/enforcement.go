@@ -58,7 +58,7 @@ var enforcementRules = []*rule.Rule{
 		Source:      "Interim Regulations, Art. 21 to 26",
 		Promise: "Records that the sender's own decision was fulfilled or revoked. A fulfilled decision can still be revoked. " +
 			"That lifts its cut.",
-		Reasons: []tx.Reason{tx.BadDocument, tx.UnknownDecision, tx.NotOwnEntity, tx.BadValue},
+		Reasons: []tx.Reason{tx.BadDocument, tx.UnknownDecision, tx.NotOwnEntity, tx.BadValue, tx.OverVintageCap},
 		Run:     rule.By((*tx.Operation).GetCloseEnforcement, closeEnforcement),
 	},
 }

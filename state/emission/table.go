@@ -123,6 +123,9 @@ func computeTable(x *rule.Tx, t *tx.AllocationTable) *tx.Rejection {
 			return rule.About(tx.NotOwnEntity, a.Id+" of "+a.Region)
 		}
 		f.edition = e
+		if n := f.checkForms(); n != nil {
+			return n
+		}
 		if n := f.computeRow(t.Stage, row); n != nil {
 			n.Subject = f.Entity + ": " + n.Subject
 			return n
