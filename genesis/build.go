@@ -258,6 +258,10 @@ func (b *builder) parties(d *Document, f *tx.Founding) {
 		if regional := a.Role == tx.KeyEmittingEntity || a.Role == tx.CityDepartment; regional && !regions[p.Region] || !regional && p.Region != "" {
 			b.bad(at("region"), "%q: only a company or a city department names the id of a party with the role region, which comes before it", p.Region)
 		}
+		if version, since := max(1, d.ProtocolVersion), sector.Of(a.Sector).Since; since > version {
+			b.bad(at("sector"), "%q is not a sector: use %s, or set protocol_version = %d",
+				p.Sector, sector.Choices(sector.InVersion(version)), since)
+		}
 		if a.Role.Institution() && len(a.Keys) == 1 && !d.onePerson() {
 			b.bad(at("keys"), "one key: an institution has two persons at least, each with a key, so that no single one acts for it")
 		}

@@ -18,6 +18,9 @@ func (s *sheet) exampleFiles() []string {
 
 // WriteExampleFiles writes a ZIP archive of the files that go with the example of WriteTemplate.
 func WriteExampleFiles(w io.Writer, e *edition.Edition, sector tx.Sector) error {
+	if err := checkExample(sector); err != nil {
+		return err
+	}
 	archive := zip.NewWriter(w)
 	for _, name := range exampleSheet(e, sector).exampleFiles() {
 		file, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Now()})

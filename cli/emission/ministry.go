@@ -165,6 +165,10 @@ Confirmed emissions change only with a new verification, so a changed emission f
 		if err != nil {
 			return err
 		}
+		allocated, err := l.allocated(year)
+		if err != nil {
+			return err
+		}
 		firms, page, err := readAll(func(cursor string, height uint64) ([]tx.VerificationReport, api.Page, error) {
 			out, err := l.ListEmissionResults(l.ctx, &emissions.ListEmissionResultsRequest{Year: year, Cursor: cursor, MinHeight: height})
 			return out.GetResults(), out.GetPage(), err
@@ -175,8 +179,8 @@ Confirmed emissions change only with a new verification, so a changed emission f
 		t.Name, t.Page, t.Columns = "changes", page, []string{"entity", "verified", "now", "draft", "change", "refused"}
 		before, after := allocator(current, fixed, firms), allocator(draft, fixed, firms)
 		for _, v := range firms {
-			now, refusedNow := before(v.Results)
-			then, refused := after(v.Results)
+			now, refusedNow := before(allocated(v.Results))
+			then, refused := after(allocated(v.Results))
 			if refused != nil {
 				t.Row(v.Entity, v.Tonnes, now, output.Missing("-"), output.Missing("-"), explain(refused))
 			} else if then != now || refusedNow != nil {
@@ -208,7 +212,7 @@ func (c commands) fixBalance() *cobra.Command {
 	o := &tx.FixBalance{}
 	cmd := &cobra.Command{
 		Use: "fix-balance", Args: cobra.NoArgs, Short: "Fix a sector's balance point (ministry)",
-		Long: `Fix the balance point of steel, cement or aluminium. Without --point, the command asks the ledger
+		Long: `Fix the balance point of a sector other than power. Without --point, the command asks the ledger
 for it; every enrolled company of the sector must have a confirmed result. That point is right
 only if the whole sector is enrolled. Otherwise give the document's point with --point and --given.
 Only "emission correct-balance" can change it afterwards.`,

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/internal/bilingual"
 	"carbonledger/node/api"
 	"carbonledger/state/edition"
@@ -105,6 +106,10 @@ func (d *dossier) carryFacility(s *sheet, old *tx.Facility) {
 	values := d.corrected(old.Values, old.Id, 0, "facility.")
 	if closed := edition.ValueOf(values, "closed"); closed != "" && closed < fmt.Sprintf("%d-01-01", s.year) {
 		s.remark(bilingual.New("%s已于%s关停，未列入", "%s is left out: it closed on %s", old.Id, closed))
+		return
+	}
+	if err := emissionyear.CheckForms(s.edition, f.Sector); err != nil {
+		s.remark(bilingual.New("%s未列入：%s", "%s is left out: %s", old.Id, bilingual.Of(err)))
 		return
 	}
 	s.facilities = append(s.facilities, f)

@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/internal/listing"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/output"
+	"carbonledger/internal/coverage"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -285,6 +286,19 @@ func (l ledger) fixedPoints(year tx.Year) ([]tx.BalancePoint, api.Page, error) {
 	return out.GetPoints(), out.GetPage(), err
 }
 
+// allocated returns a function that leaves out the results of the sectors that only report in a year.
+func (l ledger) allocated(year tx.Year) (func([]tx.FacilityYear) []tx.FacilityYear, error) {
+	head, err := l.client.Head(l.ctx)
+	if err != nil {
+		return nil, err
+	}
+	out, err := l.client.ListParameters(l.ctx, &api.ListParametersRequest{})
+	return func(all []tx.FacilityYear) []tx.FacilityYear {
+		kept, _ := coverage.On(head.Day, out.GetParameters()).Results(coverage.Final, all, year)
+		return kept
+	}, err
+}
+
 func (l ledger) balancePoints(year tx.Year) (map[tx.Sector]string, error) {
 	all, _, err := l.fixedPoints(year)
 	points := map[tx.Sector]string{}
@@ -298,7 +312,7 @@ func (l ledger) balancePoints(year tx.Year) (map[tx.Sector]string, error) {
 
 func (c commands) balance() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "balance YEAR", Args: cobra.ExactArgs(1), Short: "The fixed balance points of steel, cement and aluminium (anyone)",
+		Use: "balance YEAR", Args: cobra.ExactArgs(1), Short: "The sectors' fixed balance points (anyone)",
 		Example: "  carbonledger emission balance 2025",
 	}
 	return c.listsYear(cmd, access.Known, func(l ledger, year tx.Year, _ []string, t *output.Table) error {

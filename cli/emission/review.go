@@ -176,8 +176,8 @@ func warnOfCorrections(to io.Writer, e *edition.Edition, v *emissionyear.Verifie
 func correctedInput(l *labels, r table.Row, period string) (input, bool) {
 	var found []input
 	for _, s := range sector.IDs() {
-		if period == periodPlan {
-			break
+		if period == periodPlan || !l.edition.Covers(s) {
+			continue
 		}
 		if in, ok := l.find(formOf(l.edition, s, period), r); ok && in.filed() {
 			found = append(found, in)

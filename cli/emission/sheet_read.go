@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/internal/workbook"
@@ -288,6 +289,11 @@ func (s *sheetReader) readFacilities(rows []table.Row, lacksPlan bool) error {
 		}
 		if lacksPlan {
 			s.plan = firm.Plan.GetItems()
+		}
+	}
+	for _, f := range s.facilities {
+		if err := emissionyear.CheckForms(s.edition, f.Sector); err != nil && f.Sector != tx.SectorUnspecified {
+			return exit.Usage(err)
 		}
 	}
 	return nil

@@ -14,9 +14,12 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
+	"carbonledger/internal/bilingual"
 	"carbonledger/internal/emissionsample"
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -32,9 +35,21 @@ var usualItems = map[tx.Sector][]string{
 }
 
 // examplePlant is the invented plant of "trial" and "template --example".
-func examplePlant(sector tx.Sector) emissionsample.Plant {
-	id := map[tx.Sector]string{tx.Power: "unit-1", tx.Steel: "works-1", tx.Cement: "line-1", tx.Aluminium: "potline-1"}[sector]
-	return emissionsample.Plant{ID: id, Sector: sector, Size: 600, Excess: 30}
+func examplePlant(s tx.Sector) emissionsample.Plant {
+	id := sector.Of(s).Facility + "-1"
+	if s == tx.Steel {
+		id = "works-1"
+	}
+	return emissionsample.Plant{ID: id, Sector: s, Size: 600, Excess: 30}
+}
+
+// checkExample refuses a sector whose forms are not bundled, because no invented plant can know them.
+func checkExample(s tx.Sector) error {
+	if row := sector.Of(s); !row.Published() {
+		return bilingual.Errorf("%s行业没有示例，请填写空白模板", "there is no invented plant of %s: fill in an empty template",
+			bilingual.Pair(row.Chinese, row.English()))
+	}
+	return nil
 }
 
 // exampleSheet returns the invented plant's year.
@@ -62,7 +77,13 @@ type blank struct {
 
 // start gives a template its facilities and items, or the invented plant.
 func (b *blank) start(e *edition.Edition, sector tx.Sector, facilities, items []string) error {
+	if err := emissionyear.CheckForms(e, sector); err != nil {
+		return err
+	}
 	if b.example {
+		if err := checkExample(sector); err != nil {
+			return err
+		}
 		b.sheet = exampleSheet(e, sector)
 		b.learn(b.facilities[0], &b.facilities[0].months)
 		return nil

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/output"
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
 	"carbonledger/tx"
@@ -33,7 +34,7 @@ func (c commands) trial() *cobra.Command {
 Nothing is signed, and no value leaves this machine. The months are taken as filed in time.
 For a table without facilities, give --party and --key: they are then read from the ledger.
 
-Steel, cement and aluminium need their sector's balance point. Give it with --balance, or
+Every sector but power needs its balance point. Give it with --balance, or
 read it with --edition ledger: the year's point once it is fixed, and until then that of the
 year before. Without a point, the allocation is shown as equal to the emissions.
 
@@ -53,6 +54,9 @@ The exit code is 1 if the ledger would refuse a filing. All missing values are n
 			from.givenYear = year
 		}
 		if len(args) == 0 {
+			if err := checkExample(sector); err != nil {
+				return exit.Usage(err)
+			}
 			e, err := load(year)
 			if err != nil {
 				return err
@@ -179,6 +183,12 @@ func (t *trial) run() (r output.Record, err error) {
 		if name := edition.ValueOf(result.Values, "special_case"); name != "" {
 			t.notes = append(t.notes, bilingual.New("%s属于特殊情形（%s），配额等于排放量",
 				"%s is a special case (%s), so its allowances equal its emissions", result.Facility, translated(name)))
+		}
+	}
+	for _, s := range sectors {
+		if !sector.Of(s).Published() {
+			t.notes = append(t.notes, bilingual.New("生态环境部设定%s行业的分配参数前，该行业只报告排放，没有配额和清缴义务",
+				"%s only reports, without allowances or an obligation, until the ministry sets its allocation", translated(word(s))))
 		}
 	}
 	var steps output.Lines

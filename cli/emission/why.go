@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/output"
+	"carbonledger/internal/sector"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
@@ -82,6 +83,9 @@ before, or else against the company's own report.`,
 			if w.points, err = l.balancePoints(w.year); err != nil {
 				return err
 			}
+			if w.allocated, err = l.allocated(w.year); err != nil {
+				return err
+			}
 			if err = w.readCorrections(args[0]); err != nil {
 				return err
 			}
@@ -116,6 +120,8 @@ type why struct {
 	points   map[tx.Sector]string
 	editions map[uint32]*edition.Edition
 	out      output.Record
+	// allocated leaves out the sectors that only report.
+	allocated func([]tx.FacilityYear) []tx.FacilityYear
 	// files are those of the records shown.
 	files []tx.FileDigest
 
@@ -216,7 +222,7 @@ func (w *why) showAllocation() error {
 			if l.Path == w.facility || l.Name == "approved" || l.Form == "allocation.power" && l.Name != "gap" {
 				steps = append(steps, stepLines(l)...)
 			}
-		}).Allocate(w.Verifications[i].Results, func(s tx.Sector) string { return points[edition.SectorName(s)] })
+		}).Allocate(w.allocated(w.Verifications[i].Results), func(s tx.Sector) string { return points[edition.SectorName(s)] })
 		if no == nil && approved == t.Rows[0].Approved {
 			if w.out.Add("formula", steps); age > 0 {
 				w.out.Add("outdated", outdated)
@@ -226,6 +232,11 @@ func (w *why) showAllocation() error {
 	}
 	if !known {
 		w.out.Add("outdated", outdated)
+		return nil
+	}
+	joinedLater := func(r tx.FacilityYear) bool { return !sector.Of(r.Sector).Published() }
+	if slices.ContainsFunc(w.Verifications[i].Results, joinedLater) && w.Progress.Next != "done" {
+		w.out.Add("outdated", fmt.Sprintf("a sector has joined or left the market since table %d", t.Number))
 		return nil
 	}
 	return fmt.Errorf("table %d has %s, but its inputs do not give that here: audit the ledger",
@@ -381,8 +392,8 @@ func (w *why) showChanges() error {
 	if err != nil {
 		return err
 	}
-	from, noFrom := e.Allocate(results, w.point)
-	if to, noTo := e.Allocate(v.Results, w.point); noFrom == nil && noTo == nil {
+	from, noFrom := e.Allocate(w.allocated(results), w.point)
+	if to, noTo := e.Allocate(w.allocated(v.Results), w.point); noFrom == nil && noTo == nil {
 		w.out.Add("allowances", moved(from, to))
 	}
 	var values, corrections output.Lines

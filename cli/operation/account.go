@@ -76,6 +76,9 @@ func addAccountFlags(cmd *cobra.Command, o *tx.OpenAccount) func(args []string) 
 		if o.Sector, o.MoreSectors, err = parse.Sectors(sector); err != nil {
 			return op, fmt.Errorf("--sector %w", err)
 		}
+		if o.Role == tx.KeyEmittingEntity && o.Sector == tx.SectorUnspecified {
+			printNotes(cmd, []string{"without --sector, the sector of " + o.Id + " will be power"})
+		}
 		o.Keys, err = parseGrants(proven)
 		return tx.Operation{Operation: &tx.Operation_OpenAccount{OpenAccount: o}}, err
 	}

@@ -25,6 +25,18 @@ func Of(x *rule.Tx) Parameters {
 	return func(name string) string { return x.TableOn(name, x.Today()) }
 }
 
+// On reads the parameters of a day from the answer of ListParameters.
+func On(day tx.Day, values []tx.ParameterValue) Parameters {
+	return func(name string) (value string) {
+		for _, v := range values {
+			if v.Name == name && v.From <= day {
+				value = v.Value
+			}
+		}
+		return value
+	}
+}
+
 // Share returns the most that a stage, Pre or Final, can allocate to a sector, as a share of its verified emissions.
 // It reports whether there is such a share for the year. A sector without defaults that gets exactly its emissions
 // needs no parameter of its own for that.

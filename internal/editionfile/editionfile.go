@@ -169,21 +169,45 @@ func (s *Source) Content(year tx.Year) (*tx.EditionContent, error) {
 	for _, name := range sortedKeys(s.checks.Parameters) {
 		c.Limits = append(c.Limits, tx.FiledValue{Field: strings.TrimPrefix(name, "limit."), Value: s.checks.Parameters[name].Default})
 	}
+	sectors, sectorErr := s.sectors()
 	var peakErr, deadlineErr, formErr error
 	c.Peak, peakErr = s.peakTable(year)
-	c.Deadlines, deadlineErr = s.deadlines(year)
+	c.Deadlines, deadlineErr = s.deadlines(year, sectors)
 	c.Forms, formErr = s.buildForms()
-	if err := errors.Join(peakErr, deadlineErr, formErr); err != nil {
+	if err := errors.Join(sectorErr, peakErr, deadlineErr, formErr); err != nil {
 		return nil, err
 	}
-	s.withholdAllocation(c)
+	s.withholdAllocation(c, sectors)
 	return c, nil
 }
 
-// deadlines takes the calendar's days, and for a step that it lacks the usual ones.
-func (s *Source) deadlines(year tx.Year) (all []tx.EditionDeadline, err error) {
-	start := tx.Day(year) * 10000
+// sectors returns the sectors that every edition has, and those for which the files add forms.
+func (s *Source) sectors() (all []sector.Sector, err error) {
+	records := slices.Concat(s.forms.Records, s.additions.Records)
 	for _, row := range sector.All() {
+		needed := row.Forms()
+		missing := slices.DeleteFunc(row.Forms(), func(id string) bool {
+			return slices.ContainsFunc(records, func(f form) bool { return f.ID == id })
+		})
+		switch {
+		case row.Published() || len(missing) == 0:
+			all = append(all, row)
+		case len(missing) < len(needed):
+			return nil, fmt.Errorf("the record %s is missing: a sector needs %s", missing[0], strings.Join(needed, ", "))
+		}
+	}
+	return all, nil
+}
+
+// names splits a list of sectors, however it is punctuated.
+func names(list string) []string {
+	return strings.FieldsFunc(list, func(r rune) bool { return r != '-' && (r < 'a' || r > 'z') })
+}
+
+// deadlines takes the calendar's days, and for a step that it lacks the usual ones.
+func (s *Source) deadlines(year tx.Year, sectors []sector.Sector) (all []tx.EditionDeadline, err error) {
+	start := tx.Day(year) * 10000
+	for _, row := range sectors {
 		verification := start + 1_07_31
 		if row.ID == tx.Power {
 			verification = start + 1_06_30
@@ -193,7 +217,7 @@ func (s *Source) deadlines(year tx.Year) (all []tx.EditionDeadline, err error) {
 			day              tx.Day
 		}{{"plan", "quality-control plan", start - 1_00_00 + 12_31}, {"report", "report", start + 1_03_31}, {"verification", "verification told", verification}} {
 			for _, c := range s.factors.Calendar {
-				if c.DataYear == year && c.Step == d.inCalendar && (c.Sector == "all" || strings.Contains(c.Sector, row.Name)) {
+				if c.DataYear == year && c.Step == d.inCalendar && (c.Sector == "all" || slices.Contains(names(c.Sector), row.Name)) {
 					if d.day, err = tx.ParseDay(c.Until); err != nil {
 						return nil, fmt.Errorf("factors.json: calendar: %w", err)
 					}

@@ -13,7 +13,7 @@ const firstIndustryPlan = 2025
 
 // withholdAllocation makes an edition refuse the allocation of each sector for which the files have no figures of its
 // year. Firms file long before the allocation plan appears, and another year's figures must not take its place.
-func (s *Source) withholdAllocation(c *tx.EditionContent) {
+func (s *Source) withholdAllocation(c *tx.EditionContent, all []sector.Sector) {
 	withhold := func(formID, needed string, sectors ...string) {
 		for i := range c.Forms {
 			switch f := &c.Forms[i]; f.Id {
@@ -34,6 +34,6 @@ func (s *Source) withholdAllocation(c *tx.EditionContent) {
 		withhold("allocation.unit", "the benchmarks and peak.limit", "power")
 	}
 	if c.Year >= firstIndustryPlan && s.inYear("intensity.slope", c.Year) == "" {
-		withhold("allocation.line", "intensity.slope", sector.Names(sector.ByIntensity())...)
+		withhold("allocation.line", "intensity.slope", sector.Names(all[1:])...) // all but power
 	}
 }

@@ -76,6 +76,11 @@ func Named(name string) (Sector, bool) {
 // English is the name in a sentence.
 func (s Sector) English() string { return strings.ReplaceAll(s.Name, "-", " ") }
 
+// Forms returns the IDs of the forms of a facility, its months and its year.
+func (s Sector) Forms() []string {
+	return []string{s.Name + "." + s.Facility, s.Name + ".month", s.Name + ".year"}
+}
+
 // IDs lists all sectors.
 func IDs() (ids []tx.Sector) {
 	for _, s := range all {

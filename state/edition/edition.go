@@ -341,7 +341,7 @@ func (e *Edition) checkComplete() error {
 		if !row.Published() {
 			continue
 		}
-		needed = append(needed, facilityForm(s), SectorName(s)+".month", SectorName(s)+".year")
+		needed = append(needed, row.Forms()...)
 		for _, step := range deadlineSteps {
 			if !e.Deadline(step, []tx.Sector{s}).Valid() {
 				return fmt.Errorf("the deadline of the %s of %s is missing", step, SectorName(s))

@@ -60,6 +60,8 @@ func accountRow(r *reader, row table.Row) (tx.Operation, bilingual.Text, bool) {
 		}
 		if all := read(r, row, "sector", sectors); all != nil {
 			o.Sector, o.MoreSectors = all[0], all[1:]
+		} else if !r.Table.Has("sector") {
+			r.note(bilingual.Pair("未填写行业，将登记为发电", "without a sector, these will be power companies"), o.Id)
 		}
 	} else {
 		o.Region = optional(r, row, "region", r.regionID)

@@ -7,6 +7,8 @@ import (
 	"math/big"
 	"slices"
 
+	"carbonledger/internal/bilingual"
+	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
 	"carbonledger/tx"
@@ -109,4 +111,14 @@ func CheckSectors(y *tx.EmissionYear) error {
 		}
 	}
 	return nil
+}
+
+// CheckForms refuses a sector for which an edition has no forms.
+func CheckForms(e *edition.Edition, s tx.Sector) error {
+	if e.Covers(s) {
+		return nil
+	}
+	return bilingual.Errorf("%[2]d年度的核算规则没有%[1]s行业的表单：请使用账本上的版本，或请生态环境部发布含该行业表单的版本",
+		"the edition has no forms of %s for %d: use the ledger's (--edition ledger), or ask the ministry to publish one with them",
+		bilingual.Pair(sector.Of(s).Chinese, sector.Of(s).English()), e.Content.Year)
 }

@@ -282,10 +282,12 @@ func (l *ledger) methodology(code, version string) *tx.PublishMethodology {
 	return &m.Terms
 }
 
-func (l *ledger) year() tx.Year {
-	return get(l, nil, func() (tx.Year, error) {
+func (l *ledger) year() tx.Year { return l.today().Year() }
+
+func (l *ledger) today() tx.Day {
+	return get(l, nil, func() (tx.Day, error) {
 		head, err := l.client.Head(l.ctx)
-		return head.GetDay().Year(), err
+		return head.GetDay(), err
 	})
 }
 

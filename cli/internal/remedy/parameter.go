@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -34,9 +35,14 @@ func forParameter(name string) (chinese, english string) {
 
 // forValue says what a parameter takes.
 func forValue(name string) (chinese, english string) {
-	p := rule.ParametersByName[name]
-	if p == nil || p.Default == "" {
+	p := cmp.Or(rule.ParametersByName[name], rule.ParametersByName[name[:strings.LastIndexByte(name, '.')+1]])
+	switch {
+	case p == nil:
 		return "", ""
+	case p.TakesIn(1) != p.Takes():
+		return "请核对取值；部分行业须待新的协议版本启用后方可使用", "use " + p.Takes() + "; some of these need a later protocol version"
+	case p.Default == "":
+		return "请核对取值的格式和范围", "use " + p.Takes()
 	}
 	return "请参照默认值" + p.Default + "的格式，并核对取值范围", "use " + p.Takes() + "; the default is " + p.Default
 }

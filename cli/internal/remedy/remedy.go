@@ -96,6 +96,10 @@ var bySubject = []struct {
 	{tx.ReportFiled, "", "请审核部门先提出问题，再更正设施（协议版本3起）或月度数据",
 		`ask a reviewer for a finding ("emission finding raise"); then file the month with --finding, ` +
 			"or from protocol version 3 on change the facilities"},
+	{tx.SectorOnlyReports, "", "须先由生态环境部设置该行业的参数allocation.pre或allocation.final",
+		`the ministry first sets allocation.pre.SECTOR or allocation.final.SECTOR, with "parameter set"`},
+	{tx.NoEdition, "with the forms of", "须先由生态环境部发布含该行业表单的版本；在此之前可由核查机构直接登记排放量",
+		`the ministry first publishes an edition with them; a company that is not enrolled gets its result with "verification record"`},
 	{tx.BalanceFixed, "", "协议版本3起，生态环境部可以更正行业平衡值",
 		`from protocol version 3 on, the ministry replaces it with "emission correct-balance"`},
 	{tx.ResultMissing, "fixed balance point", "请先确定行业平衡值", `fix it first, with "emission fix-balance"`},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"carbonledger/cli/internal/desk/core"
+	"carbonledger/internal/coverage"
 	"carbonledger/node/api"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -25,6 +26,12 @@ func ParametersOn(v *core.Visit, day tx.Day) map[string]string {
 		}
 	}
 	return values
+}
+
+// AllocatedResults returns a verification's results without those of the sectors that only report.
+func AllocatedResults(v *core.Visit, report *tx.VerificationReport) []tx.FacilityYear {
+	results, _ := coverage.On(v.Head.Day, ParameterValues(v)).Results(coverage.Final, report.Results, report.Year)
+	return results
 }
 
 // Deadline returns the surrender deadline of a year, or 0.

@@ -287,7 +287,7 @@ func (s *supply) computeAllocation(p *position, verifications []tx.VerificationR
 	if v.Err != nil {
 		return 0, false
 	}
-	total, refusal := rules.Allocate(binding.Results, func(sector tx.Sector) string {
+	total, refusal := rules.Allocate(domain.AllocatedResults(v, binding), func(sector tx.Sector) string {
 		return core.Find(points, func(b tx.BalancePoint) bool { return b.Sector == sector }).Point
 	})
 	return total, refusal == nil

@@ -80,6 +80,9 @@ func withEdition(v *core.Visit, record *tx.EmissionYear) *companyYear {
 	y := &companyYear{EmissionYear: record, company: record.Progress.Enrolment.Entity, year: record.Progress.Enrolment.Year}
 	v.Fail(emissionyear.CheckSectors(record))
 	y.edition, y.number = domain.NumberedEdition(v, y.year, 0)
+	for i := 0; i < len(record.Facilities) && v.Err == nil; i++ {
+		v.Fail(emissionyear.CheckForms(y.edition, record.Facilities[i].Sector))
+	}
 	if v.Err != nil {
 		return nil
 	}
