@@ -89,7 +89,8 @@ func TestDates(t *testing.T) {
 
 func TestWords(t *testing.T) {
 	check(t, Bool, map[string]string{"是": "true", "否": "false", "TRUE": "true", "maybe": "!yes or no"})
-	check(t, Sector, map[string]string{"发电": "SECTOR_POWER", "水泥行业": "SECTOR_CEMENT", "Steel": "SECTOR_STEEL", "化工": "!not a sector"})
+	check(t, Sector, map[string]string{"发电": "SECTOR_POWER", "水泥行业": "SECTOR_CEMENT", "Steel": "SECTOR_STEEL", "化工": "SECTOR_CHEMICALS",
+		"Flat glass": "SECTOR_FLAT_GLASS", "纺织": "!not a sector"})
 	check(t, Text, map[string]string{
 		" 青岚\u200b（示例）": "青岚（示例）", "a\nb": "!line break", "a\u202eb": "!U+202E", strings.Repeat("长", 86): "!too long",
 	})

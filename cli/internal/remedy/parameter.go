@@ -40,7 +40,7 @@ func forValue(name string) (chinese, english string) {
 	case p == nil:
 		return "", ""
 	case p.TakesIn(1) != p.Takes():
-		return "请核对取值；部分行业须待新的协议版本启用后方可使用", "use " + p.Takes() + "; some of these need a later protocol version"
+		return "请核对取值；部分行业须待新的协议版本启用后方可使用", "use " + p.Takes() + "; an older network has fewer"
 	case p.Default == "":
 		return "请核对取值的格式和范围", "use " + p.Takes()
 	}

@@ -15,9 +15,11 @@ func TestEveryOpenLimitHasARemedy(t *testing.T) {
 		if (text != "") != strings.HasPrefix(p.Name, "open.") {
 			t.Errorf("%s has the remedy %q", p.Name, text)
 		}
-		want := ""
-		if p.Default != "" {
-			want = "use " + p.Takes() + "; the default is " + p.Default
+		want := "use " + p.Takes()
+		if strings.HasPrefix(p.Name, "allocation.verified.") {
+			want += "; an older network has fewer"
+		} else if p.Default != "" {
+			want += "; the default is " + p.Default
 		}
 		if _, text := For(&tx.Rejection{Reason: tx.BadParameterValue, Subject: p.Name}); text != want {
 			t.Errorf("a bad value of %s has the remedy %q", p.Name, text)
