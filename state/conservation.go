@@ -2,10 +2,12 @@ package state
 
 import (
 	"fmt"
+	"iter"
 	"strings"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/vintagecap"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -69,6 +71,9 @@ func (v *View) Conservation() (tx.Conservation, error) {
 	}
 	if regionErr := v.conserveRegions(broken); regionErr != nil {
 		return c, regionErr
+	}
+	if capErr := v.conserveCaps(&c, broken); capErr != nil {
+		return c, capErr
 	}
 	if ccerErr := v.conserveCCER(&c, offsets, broken); ccerErr != nil {
 		return c, ccerErr
@@ -222,6 +227,18 @@ func (v *View) conserveRegions(broken func(string, ...any)) (err error) {
 			broken("%s has %d t of %s, and holds %d t for entities", of.region, h.Of[book.RegistryAvailable], of.instrument, sums[of])
 		}
 	}
+	return err
+}
+
+// conserveCaps adds each vintage's cap to its supply, and compares what it counts as used with the records.
+func (v *View) conserveCaps(c *tx.Conservation, broken func(string, ...any)) (err error) {
+	defer rule.Recover(&err)
+	x := v.rules()
+	for n, i := range v.at.chain.Instruments {
+		c.Instruments[n].Cap = vintagecap.Of(x, i.Vintage)
+	}
+	scan := func(prefix []byte) iter.Seq2[[]byte, []byte] { return v.unfiltered().each(prefix, &err) }
+	vintagecap.Compare(x, scan, broken)
 	return err
 }
 

@@ -258,6 +258,9 @@ func (s *script) show(d *datadriven.TestData) string {
 		line(fmt.Sprintf("found %v %s", found, &p), err)
 	case "conservation":
 		c, err := v.Conservation()
+		for i := range c.Instruments {
+			c.Instruments[i].Cap = nil // a script prints the same on every protocol version
+		}
 		line(&c, err)
 	default:
 		s.t.Fatalf("%s: nothing to show of %q", d.Pos, arg(0))

@@ -296,7 +296,9 @@ func (v *View) Listings() (all []tx.Listing, err error) {
 	defer rule.Recover(&err)
 	x := v.rules()
 	for i := range v.at.chain.Instruments {
-		all = append(all, market.ListingOf(x, &v.at.chain.Instruments[i]))
+		l := market.ListingOf(x, &v.at.chain.Instruments[i])
+		l.Cap = vintagecap.Of(x, l.Vintage)
+		all = append(all, l)
 	}
 	return all, nil
 }

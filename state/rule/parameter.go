@@ -249,3 +249,16 @@ func (x *Tx) WholeOn(name string, day tx.Day) int64 {
 	}
 	return n
 }
+
+// ParameterCap is followed by the year of the vintage that it limits.
+const ParameterCap = "allocation.cap."
+
+// CappedVintage returns the vintage whose cap a parameter is, or 0 for any other parameter.
+func CappedVintage(parameter string) tx.Year {
+	year, isCap := strings.CutPrefix(parameter, ParameterCap)
+	if !isCap || !validYear(year) {
+		return 0
+	}
+	n, _ := ParseWhole(year)
+	return tx.Year(n)
+}

@@ -14,13 +14,10 @@ import (
 // since is the first protocol version that counts what is used of a vintage.
 const since = 5
 
-// parameterCap is followed by the vintage's year.
-const parameterCap = "allocation.cap."
-
 // Subject declares the parameter and the counters.
 var Subject = rule.Subject{
 	Parameters: []*rule.Parameter{{
-		Name: parameterCap + "YEAR", Of: rule.AYearIs, Since: since, Values: rule.ATotal, Check: checkCounted,
+		Name: rule.ParameterCap + "YEAR", Of: rule.AYearIs, Since: since, Values: rule.ATotal, Check: checkCounted,
 		Means:  "cap of the vintage YEAR, in tonnes: its net allocations and what auctions have sold or announced",
 		Source: "the ministry's progress report announces a total cap by 2030",
 	}},
@@ -40,6 +37,11 @@ func Of(x *rule.Tx, vintage tx.Year) *tx.VintageCap {
 	return standing(x, vintage, usedCell(x, vintage).Value)
 }
 
+// OfRecord is Of for one value of a counter's record.
+func OfRecord(x *rule.Tx, key string, value []byte) *tx.VintageCap {
+	return standing(x, vintageOf(&rule.Cell{Key: key}), value)
+}
+
 func standing(x *rule.Tx, vintage tx.Year, record []byte) *tx.VintageCap {
 	u := decodeUsed(record)
 	c := &tx.VintageCap{Vintage: vintage, AllocatedNet: u.allocated.tonnes(), Auctioned: u.auctioned.tonnes()}
@@ -48,7 +50,7 @@ func standing(x *rule.Tx, vintage tx.Year, record []byte) *tx.VintageCap {
 		c.AllocatedNet = tx.Tonnes(year.IssuedBefore)
 	}
 	c.Used = book.Capped(c.AllocatedNet, c.Auctioned)
-	if total, set := rule.ParseWhole(x.Parameter(parameterCap+rule.YearName(vintage), x.Today())); set {
+	if total, set := rule.ParseWhole(x.Parameter(rule.ParameterCap+rule.YearName(vintage), x.Today())); set {
 		c.Capped = true
 		c.Cap = tx.Tonnes(total)
 		c.Left = max(0, c.Cap-c.Used)

@@ -2,6 +2,7 @@ package vintagecap
 
 import (
 	"encoding/binary"
+	"iter"
 	"math"
 	"math/bits"
 
@@ -123,8 +124,35 @@ func add(x *rule.Tx, p part, sign int64) {
 	}
 	c := usedCell(x, p.vintage)
 	u := decodeUsed(c.Value)
+	x.Set(c, u.with(p, sign).encode())
+}
+
+func (u used) with(p part, sign int64) used {
 	u.allocations += sign * p.allocations
 	u.allocated.add(tx.Tonnes(sign) * p.allocated)
 	u.auctioned.add(tx.Tonnes(sign) * p.auctioned)
-	x.Set(c, u.encode())
+	return u
+}
+
+// Compare reports each vintage whose counter differs from the sum of its records. It scans each source once, and none
+// while the ledger has no complete count.
+func Compare(x *rule.Tx, scan func(prefix []byte) iter.Seq2[[]byte, []byte], broken func(string, ...any)) {
+	if counted(x) != everything {
+		return
+	}
+	sums := map[tx.Year]used{}
+	for _, r := range sources() {
+		for _, value := range scan([]byte{r}) {
+			p := partOf(x.Chain, r, value)
+			sums[p.vintage] = sums[p.vintage].with(p, 1)
+		}
+	}
+	for _, i := range x.Chain.Instruments {
+		want := sums[i.Vintage]
+		if have := decodeUsed(usedCell(x, i.Vintage).Value); have != want {
+			broken("%s: %d allocations come to %d t and the auctions to %d t, the cap counts %d with %d t and %d t", i.Code,
+				want.allocations, want.allocated.tonnes(), want.auctioned.tonnes(),
+				have.allocations, have.allocated.tonnes(), have.auctioned.tonnes())
+		}
+	}
 }
