@@ -283,7 +283,7 @@ func (s *script) checkOutdated(d *datadriven.TestData, p *previewing.Result, sin
 		replaced := slices.ContainsFunc(p.Changes, func(c previewing.Figure) bool {
 			return c.Kind == f.Kind && c.Party == f.Party && c.Subject == f.Subject && c.Label == f.Label
 		})
-		if replaced && f.Kind != "order" {
+		if replaced && f.Kind != "order" && f.Kind != "cap" {
 			seen.outdated[f.Kind] = true
 			if !slices.Contains(p.Outdated, f) {
 				s.t.Errorf("%s: it replaces %v, which has changed, but only %v are outdated", d.Pos, f, p.Outdated)

@@ -51,7 +51,7 @@ var mayImport = map[string][]string{
 		"state/internal/change", "state/internal/effect", "state/internal/wayout"},
 	"state/internal/meter": {},
 	"state/internal/figure": {"tx", "state/rule", "state/book", "state/edition", "state/emission", "state/internal/merger",
-		"state/internal/places", "internal/correcting", "internal/previewing"},
+		"state/internal/places", "state/internal/vintagecap", "internal/correcting", "internal/previewing"},
 	"state/internal/fraction":   {},
 	"state/internal/slots":      {},
 	"state/internal/skim":       {"tx"},

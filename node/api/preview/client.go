@@ -83,7 +83,8 @@ func typed(unit, text string) any {
 // IsBasis reports whether a transaction may replace a figure or compute from it. The others are balances, which it
 // only adds to or takes from.
 func IsBasis(f Figure) bool {
-	return !slices.Contains([]string{"holding", "money", "ccer"}, f.Kind) && (f.Kind != "obligation" || f.Name == "due")
+	return !slices.Contains([]string{"holding", "money", "ccer", "cap"}, f.Kind) &&
+		(f.Kind != "obligation" || f.Name == "due")
 }
 
 // Change is a record before and after. Before is nil if the record is new.

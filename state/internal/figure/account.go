@@ -85,6 +85,7 @@ func parameter(s *sheet, value []byte) {
 			s.about("", "参数%v", "Parameter %v", v.Name)
 			day := v.From.String()
 			s.add("value", "%v（自"+day+"起）", "%v, from "+day, setting(x.Parameter(v.Name, v.From)))
+			s.addCapFrom(rule.CappedVintage(v.Name), day, x.Parameter(v.Name, v.From))
 		}
 	}
 }

@@ -117,7 +117,7 @@ func (v *Viewer) Figures(c Change) (all []previewing.Figure) {
 		return nil
 	}
 	list := func(value []byte) []entry {
-		s := sheet{key: c.Key, facts: v.Ledger.Facts, newest: c.After, audience: audience{method: k.method}}
+		s := sheet{key: c.Key, ledger: v.Ledger, facts: v.Ledger.Facts, newest: c.After, audience: audience{method: k.method}}
 		k.list(&s, value)
 		return s.entries
 	}

@@ -3,6 +3,7 @@ package figure
 import (
 	"encoding/binary"
 
+	"carbonledger/state/internal/vintagecap"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -64,7 +65,9 @@ var complianceKinds = map[string]Kind{
 		s.aboutYear(s.key[5:], tx.Year(binary.BigEndian.Uint32([]byte(s.key[1:]))))
 		s.add("deduction", "%v配额的等量核减量", "Shortfall to deduct from the allocation for %v", tx.Tonnes(rule.Number(value)))
 	}},
-	"lot": {appended: true},
+	// Every allocation in the country moves this record, which must not make other requests look outdated.
+	"used of a vintage": {name: "cap", method: public, list: usedOfCap, Transient: true},
+	"lot":               {appended: true},
 	"application": {name: "application", method: "ListApplications", list: message(func(s *sheet, a *tx.Application) {
 		s.about(a.Applicant, "申请%v", "application %v", a.Application)
 		s.add("tonnes", "%v的数量", "Tonnes of %v", a.Tonnes)
@@ -73,3 +76,33 @@ var complianceKinds = map[string]Kind{
 }
 
 func (s *sheet) aboutYear(party string, year tx.Year) { s.about(party, "%v年度", "%v", year) }
+
+// usedOfCap has no figures for a vintage without a cap. The cap is in the labels, because it does not change here.
+func usedOfCap(s *sheet, value []byte) {
+	c := vintagecap.OfRecord(s.ledger, s.key, value)
+	if !c.Capped {
+		return
+	}
+	total := tx.Grouped(int64(c.Cap))
+	s.about("", "%v年度配额总量（"+total+"吨）", "the %v cap of "+total+" t", c.Vintage)
+	s.add("used", "%v的已用量", "Used of %v", c.Used)
+	s.add("left", "%v的剩余量", "Left of %v", c.Left)
+	s.add("above", "已用量超出%v的部分", "Used above %v", max(0, c.Used-c.Cap))
+}
+
+// addCapFrom adds what a cap that applies from a day leaves of its vintage. The vintage is 0 for other parameters.
+func (s *sheet) addCapFrom(vintage tx.Year, day, value string) {
+	total, capped := rule.ParseWhole(value)
+	if vintage == 0 || !capped {
+		return
+	}
+	c := vintagecap.Of(s.ledger, vintage)
+	if c == nil {
+		return
+	}
+	used := tx.Grouped(int64(c.Used))
+	s.about("", "%v年度配额总量（自"+day+"起，已用"+used+"吨）", "the %v cap from "+day+", with "+used+" t used", vintage)
+	s.add("left", "%v的剩余量", "Left of %v", max(0, tx.Tonnes(total)-c.Used))
+	s.entries[len(s.entries)-1].zero = false // a new cap that leaves 0 t must say so
+	s.add("above", "已用量超出%v的部分", "Used above %v", max(0, c.Used-tx.Tonnes(total)))
+}

@@ -75,8 +75,10 @@ type audience struct {
 
 // sheet collects the figures of one record.
 type sheet struct {
-	key   string
-	facts rule.Facts
+	key string
+	// ledger has the present state, for figures that also depend on other records.
+	ledger *rule.Tx
+	facts  rule.Facts
 	// newest is the later of the two values that are being compared.
 	newest []byte
 

@@ -28,7 +28,7 @@ var withoutFigures = map[string]string{
 		notice; number of notices; document number of a notice;
 		unfinished market job; settlement in progress; scheduled sessions; market event; market feed;
 		outage; number of outages, and catch-up; unreconciled day of a shut market;
-		announced phase of a market; used of a vintage; count of what vintages have used;` +
+		announced phase of a market; count of what vintages have used;` +
 		// These are not public, but no result reveals them. Rules read only the keys that have signed, and only count
 		// corrections. They reach the others, and a supply's sum of trading holdings, only through a confidential record.
 		`key; corrections; supply; history of a balance point; validity of a bidding application;
