@@ -157,6 +157,8 @@ func sameFigure(name, shown string, v any) bool {
 		return ok && filepath.Base(shown) == filepath.Base(told)
 	}
 	switch x := v.(type) {
+	case nil:
+		return strings.HasPrefix(shown, "no cap ") || strings.HasPrefix(shown, "not counted ")
 	case []any:
 		if v = strings.Trim(fmt.Sprint(x), "[]"); len(x) == 0 {
 			v = "–"

@@ -18,6 +18,14 @@ func (v earlierView) YearObligation(year tx.Year) (tx.YearObligation, bool, erro
 	return y, ok, err
 }
 
+func (v earlierView) Listings() ([]tx.Listing, error) {
+	all, err := v.View.Listings()
+	for i := range all {
+		all[i].Cap = nil
+	}
+	return all, err
+}
+
 func TestYearShowsTheNetAllocation(t *testing.T) {
 	s := clitest.NewSolo(t)
 	hash := strings.Repeat("0", 64)

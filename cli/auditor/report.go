@@ -418,6 +418,8 @@ func reportCell(name string, v any) string {
 	switch word, _ := v.(string); {
 	case name == "corrected":
 		return word + " " + correctiontext.Chinese.Kind(word)
+	case v == noCap, v == notCounted:
+		return output.Cell(v) + " " + reportValues[output.Cell(v)]
 	case name == "status", name == "market":
 		return word + " " + reportValues[word]
 	}

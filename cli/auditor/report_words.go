@@ -135,9 +135,10 @@ var reportSections = []struct {
 	}, names: []string{"epochs"}, passed: true},
 }
 
-// reportValues translate the words in the columns "status" and "market".
+// reportValues translate the words in the columns "status" and "market", and the reasons why a cap has no figure.
 var reportValues = map[string]string{
 	"settled": "已交收", "failed": "交收失败", "pending": "待交收", "external": "外部撮合", "allowance": "配额", "ccer": "核证自愿减排量",
+	string(noCap): "未设总量", string(notCounted): "未统计",
 }
 
 // reportNames are the words for the names of a report's record.
@@ -179,6 +180,10 @@ var reportNames = map[string]bilingual.Text{
 	"withdrawn": {ZH: "出金", EN: "Withdrawn"},
 	"ccer":      {ZH: "CCER（吨）", EN: "CCER (tonnes)"}, "registered": {ZH: "登记", EN: "Registered"}, "for_national_offset": {ZH: "其中全国碳市场抵销", EN: "Of them for national offset"},
 	"submitted": {ZH: "抵销申请中", EN: "In applications for an offset"}, "breaks": {ZH: "不平之处", EN: "What does not add up"},
+
+	"caps": {ZH: "配额总量（吨）", EN: "Caps (tonnes)"}, "cap": {ZH: "总量", EN: "Cap"}, "used": {ZH: "已用", EN: "Used"},
+	"left": {ZH: "剩余", EN: "Left"}, "above_cap": {ZH: "超出总量", EN: "Above the cap"},
+	"allocated_net": {ZH: "净分配量", EN: "Allocated, net"}, "auctioned": {ZH: "拍卖已售或已公告", EN: "Auctioned or announced"},
 
 	"trading": {ZH: "配额交易", EN: "Trading of allowances"},
 	"year":    {ZH: "年度", EN: "Year"}, "trading_days": {ZH: "交易日", EN: "Trading days"}, "trades": {ZH: "成交笔数", EN: "Trades"}, "tonnes": {ZH: "成交量（吨）", EN: "Tonnes"},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"carbonledger/cli/access"
@@ -14,6 +15,7 @@ import (
 	"carbonledger/cli/internal/longtext"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -25,6 +27,7 @@ func normalize(cmd *cobra.Command, operations []tx.Operation, r *accounts.Resolv
 	for i := range operations {
 		switch o := operations[i].Operation.(type) {
 		case *tx.Operation_SetParameter: // its value may be longer than other text
+			ungroupCap(o.SetParameter)
 			continue
 		case *tx.Operation_SetCalendar:
 			dropWeekends(cmd, o.SetCalendar)
@@ -34,6 +37,13 @@ func normalize(cmd *cobra.Command, operations []tx.Operation, r *accounts.Resolv
 		}
 	}
 	return nil
+}
+
+// ungroupCap takes a cap as tonnes are typed elsewhere. It leaves any other value for the ledger's check.
+func ungroupCap(o *tx.SetParameter) {
+	if n, err := parse.Integer(o.Value); err == nil && rule.CappedVintage(o.Name) != 0 {
+		o.Value = strconv.FormatInt(n, 10)
+	}
 }
 
 // resolver knows the founding accounts when signing offline, and asks a node otherwise.

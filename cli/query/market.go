@@ -90,7 +90,8 @@ func (q *querying) year() *cobra.Command {
 	cmd := &cobra.Command{Use: "year YEAR", Short: "The totals of an obligation year (anyone)", Args: cobra.ExactArgs(1)}
 	cmd.Long = `Show the totals of an obligation year. "allocated net" is the sum of the companies'
 allocations; validators of earlier releases do not report it. "allocated" is all that was
-ever issued of the vintage, including what was taken back.`
+ever issued of the vintage, including what was taken back. If the ledger counts what is used
+of the vintage's cap, the last figures are those of "query instruments".`
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		year, err := amount.ParseYear(args[0])
 		if err != nil {
@@ -120,7 +121,14 @@ ever issued of the vintage, including what was taken back.`
 		if y.HasAllocatedNet {
 			r.Add("allocated_net", y.AllocatedNet)
 		}
-		return r, nil
+		listed, err := c.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: out.Height})
+		for _, l := range listed.GetInstruments() {
+			if l.Vintage == year && l.Cap != nil {
+				r.Names = append(r.Names, auditor.CapColumns...)
+				r.Values = append(r.Values, auditor.CapRow(l.Cap)...)
+			}
+		}
+		return r, err
 	})
 }
 
@@ -288,15 +296,22 @@ func (q *querying) parameters() *cobra.Command {
 }
 
 func (q *querying) instruments() *cobra.Command {
-	cmd := &cobra.Command{Use: "instruments", Short: "The vintages, with today's price limits (anyone)", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "instruments", Short: "The vintages, with today's price limits and caps (anyone)", Args: cobra.NoArgs}
+	cmd.Long = `List the vintages, with today's price limits and caps. "used" is the net allocation plus what
+auctions have sold or announced. "above cap" is the part of it that exceeds a lowered cap.
+"not counted" means that the network or the validator is older than protocol version 5, or that
+the ledger is still counting after its activation.`
 	columns := []string{"instrument", "vintage", "from", "previous_close", "listed_lowest", "listed_highest", "block_lowest", "block_highest", "suspended"}
+	columns = append(columns, auditor.CapColumns...)
 	return q.list(cmd, access.Anonymous, "instruments", columns, false, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: p.minHeight})
 		if err != nil {
 			return api.Page{}, err
 		}
 		for _, l := range out.Instruments {
-			t.Row(l.Instrument, int(l.Vintage), l.From, output.Price(l.PreviousClose), output.Price(l.ListedLowest), output.Price(l.ListedHighest), output.Price(l.BlockLowest), output.Price(l.BlockHighest), l.Suspended)
+			row := []any{l.Instrument, int(l.Vintage), l.From, output.Price(l.PreviousClose), output.Price(l.ListedLowest),
+				output.Price(l.ListedHighest), output.Price(l.BlockLowest), output.Price(l.BlockHighest), l.Suspended}
+			t.Row(append(row, auditor.CapRow(l.Cap)...)...)
 		}
 		return out.Page, nil
 	})
@@ -343,7 +358,8 @@ func (q *querying) conservation() *cobra.Command {
 		Use: "conservation", Short: "Check that the sums over all accounts balance (anyone)", Args: cobra.NoArgs,
 		Long: `Have a node add up all accounts. Units that were brought forward or issued must equal those held,
 surrendered, taken back, cancelled or carried over. Money that was brought forward or deposited
-must equal that held or withdrawn. The exit code is 1 if a sum differs.`,
+must equal that held or withdrawn. What a vintage's cap counts as used must equal the sum of its
+allocations and auctions. The exit code is 1 if a sum differs.`,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return q.g.Ask(cmd, access.Known, func(ctx context.Context, c *api.Client) error {

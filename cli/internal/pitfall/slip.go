@@ -81,6 +81,7 @@ func FindSlips(ctx context.Context, from Source, sender string, operations []tx.
 		f.checkFactors(&op)
 		f.checkLimits(&op)
 		f.checkTradingTerms(op.GetSetParameter())
+		f.checkCap(op.GetSetParameter())
 		f.checkCertificates(op.GetReportCertificates())
 		f.checkReport(op.GetCorrectProject())
 	}

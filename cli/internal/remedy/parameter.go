@@ -35,6 +35,9 @@ func forParameter(name string) (chinese, english string) {
 
 // forValue says what a parameter takes.
 func forValue(name string) (chinese, english string) {
+	if rule.CappedVintage(name) != 0 {
+		return "请填写不超过1万亿的整吨数，或填写none取消总量", "use whole tonnes up to 1,000,000,000,000, or none to remove the cap"
+	}
 	p := cmp.Or(rule.ParametersByName[name], rule.ParametersByName[name[:strings.LastIndexByte(name, '.')+1]])
 	switch {
 	case p == nil:

@@ -133,6 +133,9 @@ var bySubject = []struct {
 		`the province and a verification body change it together, with "obligation correct"`},
 	{tx.SurrenderOverDue, "", "补缴量须在其记入的年度清缴",
 		`a supplement is surrendered for the year that "query supplements" shows`},
+	{tx.OverVintageCap, "", "请减少数量，或由生态环境部提高配额总量、缩减或取消尚未开始的拍卖后，重新签署",
+		"ask for fewer tonnes, or sign again once the ministry has raised allocation.cap.YEAR, or has reduced or " +
+			"cancelled a coming auction"},
 	{tx.TableDiffers, "", "请由单位所在省份重新编制分配表", "have the company's province draw up the table again"},
 	{tx.UnknownFinding, "", "请核对编号；被合并单位的问题须注明该单位", "check the number, and name a merged company as the origin"},
 	{tx.OperationNotInVersion, "", "整笔账本交易均未生效，请去掉该操作后重新提交",
