@@ -2,6 +2,7 @@ package web
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -20,6 +21,8 @@ type compliancePage struct {
 	Done  tx.Tonnes
 	Rows  []regionRow
 	Tiles []tile
+	// Capped are the vintages that have a cap today.
+	Capped []tx.Listing
 
 	Corrections correctionList
 }
@@ -49,6 +52,11 @@ func (s *Site) compliance(ctx context.Context, a *asked) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	listed, err := s.Client.ListInstruments(ctx, &api.ListInstrumentsRequest{})
+	if err != nil {
+		return nil, err
+	}
+	c.Capped = slices.DeleteFunc(listed.Instruments, func(l tx.Listing) bool { return !l.Cap.GetCapped() })
 	// Obligations of a year are due at the end of the next one.
 	for y := a.Head.Day.Year(); y > a.Head.Day.Year()-8; y-- {
 		out, err := s.Client.GetYearObligation(ctx, &api.GetYearObligationRequest{Year: y})

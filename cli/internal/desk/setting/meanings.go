@@ -85,6 +85,8 @@ var subjects = []struct {
 		{"allocation.final.", "各年度配额占当年核查排放量的最高比例。", "By vintage, as a share of that year's verified emissions."},
 		{"allocation.unverified", "没有核查排放量的单位每个年度最多可获得的配额。",
 			"The most of one vintage for a company without verified emissions."},
+		{"allocation.cap.", "该年度净分配量与拍卖已售、已公告数量之和的上限。调低总量不收回已发配额。",
+			"The most that a vintage's net allocations and auctions may come to. Lowering it takes nothing back."},
 		{"deduction.missing", "省级主管部门可否从以后的配额中扣减欠缴量。",
 			"Whether a province may take unsurrendered tonnes from later allocations."},
 	}},

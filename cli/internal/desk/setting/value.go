@@ -37,6 +37,8 @@ var formats = []format{
 	newFormat(`(?:a whole number from )?1 to (\d+)`, whole, "1至${1}的整数", "a whole number from 1 to $1"),
 	newFormat(`a whole number.*or any`, whole, "整数，或“不限”", `a whole number, or "any"`),
 	newFormat(`a whole number`, whole, "整数", "a whole number"),
+	newFormat(`a total in tonnes`, whole, "不超过1万亿的整吨数，如8,000,000,000，或“无”",
+		`whole tonnes up to a trillion, such as 8,000,000,000, or "none"`),
 	newFormat(`a share from 0/1 to (\d+)/100`, nil, "0%至${1}%的比例，须带%或‰，如0.15%", "a share from 0% to $1% with its sign, such as 0.15%"),
 	newFormat(`a share`, nil, "比例，须带%或‰，如12.5%", "a share with its sign, such as 12.5%"),
 	newFormat(`a price`, spelled(parse.Yuan), "每吨价格（元），如79.42", "a price in yuan, such as 79.42"),

@@ -159,6 +159,7 @@ var parameters = map[string]page.Text{
 	"allocation.pre.":           text("预分配比例上限", "Largest pre-allocation"),
 	"allocation.final.":         text("核定配额比例上限", "Largest final allocation"),
 	"allocation.unverified":     text("未经核查单位的分配上限（吨）", "Largest allocation without verification (t)"),
+	"allocation.cap.":           text("年度配额总量（吨）", "Cap of a vintage (t)"),
 	"deduction.missing":         text("欠缴量等量核减", "Deduction of missing tonnes"),
 	"obligation.deadline.":      text("清缴截止日", "Surrender deadline"),
 	"obligation.vintages":       text("各年度可用于清缴的配额", "Vintages that count for each year"),

@@ -75,6 +75,7 @@ func showAllocation(v *core.Visit) *page.Page {
 	if len(held.Links) > 0 {
 		p.Add(held)
 	}
+	p.Add(domain.Caps(v)...)
 	p.Add(f, drawn)
 	if v.Is(tx.RegionDepartment) {
 		p.Add(page.Buttons{v.ActionLink("DrawTable"),

@@ -102,6 +102,12 @@ func addNationalFigures(v *core.Visit, a *core.Agenda) {
 		s := summarize(listRisks(v, api.ListRisksRequest{Year: years[0]}))
 		a.Figures = append(a.Figures, riskFigures(v, years[0], s)...)
 	}
+	if capped := domain.CappedVintages(v); len(capped) > 0 {
+		l := slices.MaxFunc(capped, func(a, b tx.Listing) int { return cmp.Compare(a.Vintage, b.Vintage) })
+		a.Figures = append(a.Figures, page.Figure{Value: v.Show(l.Cap.Left),
+			Label: v.T("%v总量剩余", "Left of the %v cap", l.Instrument),
+			Note:  v.T("总量%v，已用%v", "Cap %v, used %v", l.Cap.Cap, l.Cap.Used)})
+	}
 }
 
 // showCompanies lists a year's obligations. A national reader starts from the provinces.

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/state"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -64,6 +65,9 @@ func parameterPage(v *core.Visit, s *setting.Setting) *page.Page {
 		Title: parameterReader(v).Parameter(s.Name), Lead: s.Meaning.In(v.Language)}
 	if s.Member() == "" {
 		p.Add(parameterHistory(v, s))
+	}
+	if strings.HasPrefix(s.Name, rule.ParameterCap) {
+		p.Add(domain.CapsOf(v, domain.Instruments(v))...)
 	}
 	back := page.Link{Text: v.T("全部参数", "All parameters"), Href: v.Link("parameters")}
 	if !v.Is(s.Setter()) {

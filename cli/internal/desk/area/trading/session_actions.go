@@ -178,6 +178,9 @@ func (a *sessionAction) show(f *core.Form) {
 		f.Page.Caption, f.Inputs.Back.Href = s.title(v), sessionLink(v, s.Session)
 		f.Page.Add(sessionFigures(v, s))
 	}
+	if a.auction {
+		f.Page.Add(domain.Caps(v)...)
+	}
 	c := calendarOn(v, s.Day)
 	if a.applies != nil && !a.applies(s) {
 		f.Page.Add(&page.Message{Tone: page.Waiting, Lines: []string{nextStep(v, s, c)},

@@ -67,6 +67,7 @@ func showAuctions(v *core.Visit) *page.Page {
 		p.Add(page.Buttons{{Text: v.T("公告拍卖", "Announce an auction"), Href: v.Action("AnnounceAuction"), Primary: true}})
 	}
 	p.Add(sessionTables(v, readSchedule(v), true)...)
+	p.Add(domain.Caps(v)...)
 	return p
 }
 
