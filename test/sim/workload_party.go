@@ -173,7 +173,7 @@ func (w *workload) changeAccount() request {
 	case 2:
 		o.Sector = pick(w, tx.Steel, tx.Cement, tx.Power)
 		if w.some(40) {
-			o.MoreSectors = pick(w, []tx.Sector{tx.Aluminium}, []tx.Sector{tx.Aluminium, tx.Steel}, []tx.Sector{tx.Cement}, []tx.Sector{9})
+			o.MoreSectors = pick(w, []tx.Sector{tx.Aluminium}, []tx.Sector{tx.Aluminium, tx.Steel}, []tx.Sector{tx.Cement}, []tx.Sector{99})
 		}
 		if w.some(80) {
 			return ask("registry", o).and("hubei", "hunan")
