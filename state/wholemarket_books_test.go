@@ -16,6 +16,7 @@ type simBooks struct {
 	editions     map[tx.Year]string      // the newest changes to the bundled edition
 	gains        map[simReport]tx.Tonnes // as the owner reported them; a loss is negative
 	rates        []tx.SetParameter       // of fees
+	settings     []tx.SetParameter       // of allocation
 	paidOut      map[string]tx.Fen
 	orders       map[tx.OrderName]*simOrder
 	matchedUnder []uint32   // the protocol version of each trade
@@ -183,6 +184,8 @@ func (r *simRun) enter(e simEvent) {
 	case "SetParameter":
 		if o := e.GetSetParameter(); strings.HasPrefix(o.Name, "fee.") {
 			b.rates = append(b.rates, *o)
+		} else if strings.HasPrefix(o.Name, "allocation.") {
+			b.settings = append(b.settings, *o)
 		}
 	case "Withdraw":
 		b.paidOut[e.GetWithdraw().Party] += e.GetWithdraw().Amount

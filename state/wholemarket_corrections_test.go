@@ -68,7 +68,9 @@ func (r *simRun) enterCorrection(e simEvent) {
 	switch b := &r.books; e.Name() {
 	case "CorrectEmissions":
 		o := e.GetCorrectEmissions()
-		b.year(o.Entity, o.Year).due = o.Tonnes
+		if y := b.year(o.Entity, o.Year); y.due > 0 || !r.onlyReports(simFirmYear{o.Entity, o.Year}) {
+			y.due = o.Tonnes
+		}
 	case "CutAllocation":
 		o := e.GetCutAllocation()
 		b.year(o.Entity, o.Year).cut = *o

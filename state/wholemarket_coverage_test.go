@@ -23,7 +23,8 @@ var simChanges = map[string]change.Kind{
 // simRequired are the operations that the histories must carry out, besides those behind changes and deep states.
 const simRequired = `TakeOrders AcceptBlock RecordTrade WithdrawOrder WithdrawAllOrders RemoveOrder TakeBest RemoveAllOrders
 	ConcludeBidding Reconcile Approve CorrectEmissions ReverseSurrender ReverseCancellation CutAllocation ConfirmSlotEnd
-	Surrender SurrenderOnBehalf Offset CancelVoluntarily RepayReceivable FixBalance RecordCCERTrade OrderCompensation`
+	Surrender SurrenderOnBehalf Offset CancelVoluntarily RepayReceivable FixBalance RecordCCERTrade OrderCompensation
+	CancelAuction`
 
 // noteCoverage counts what a block reached. Each state that it names must be reached by some history.
 func (r *simRun) noteCoverage() {
@@ -40,6 +41,8 @@ func (r *simRun) noteCoverage() {
 	r.noteVenues(note)
 	r.noteOrders(note)
 	r.noteSealed(note)
+	r.noteCaps(note)
+	r.noteSectors(note)
 	before := &r.previous
 	note("activation with open orders", r.head.ProtocolVersion > r.blockVersion && len(r.orders) > 0)
 	for _, e := range r.events {

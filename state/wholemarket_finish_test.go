@@ -52,6 +52,7 @@ func (r *simRun) finish() {
 		w.nextDay = max(w.nextDay, s.Day)
 	}
 	w.setParameters(w.head.Day.Next(), "bidding.fund=0")
+	w.removeCaps()
 	refusals := map[string]tx.Receipt{}
 	for range days {
 		day := w.nextDay

@@ -39,6 +39,8 @@ type simWorld struct {
 	random *rand.Rand
 	// sealing makes the choices of keepers and their bidders; nil in a history without them.
 	sealing *rand.Rand
+	// capping makes the choices about caps and the companies of all sectors.
+	capping *rand.Rand
 	// careful is set while nobody makes mistakes or prepares transactions: in the setup, and for the closing driver.
 	careful bool
 	nextDay tx.Day
@@ -57,12 +59,17 @@ func (w *simWorld) chance(percent int) bool { return !w.careful && w.random.IntN
 
 // generate plays a seed's history. Every third seed begins on version 2, and activates the later ones in turn.
 // Every fourth has a wall clock, because only that knows outages. It needs a block for every ten minutes, so it does
-// the business of all years within a month. Every second has keepers.
+// the business of all years within a month. Every second has keepers. Every sixth begins on version 4.
 func (r *simRun) generate(seed uint64) {
 	w := &simWorld{simRun: r, random: rand.New(rand.NewPCG(seed, 0)), careful: true}
 	version, activation, wall := r.version, -1, seed%4 == 0
 	if seed%3 == 0 && version > 2 {
 		version, activation = 2, 1+w.random.IntN(simDays/2)
+	}
+	w.capping = rand.New(rand.NewPCG(seed, 2))
+	if seed%6 == 2 && version >= simCapVersion {
+		version = simCapVersion - 1
+		activation = 1 + w.capping.IntN(3)
 	}
 	if seed%2 == 0 {
 		w.sealing = rand.New(rand.NewPCG(seed, 1))
@@ -95,6 +102,7 @@ func (r *simRun) generate(seed uint64) {
 		w.prepareExchange(day)
 		w.prepareVenues(day)
 		w.nameKeepers(day)
+		w.withCaps(func() { w.planCaps(day) })
 		if i == crowded {
 			w.setParameters(day, "bidding.fund=0")
 		}
@@ -104,6 +112,9 @@ func (r *simRun) generate(seed uint64) {
 			w.correctClosedYear()
 			w.earnCredit()
 		}
+		if activates && version == simCapVersion-1 {
+			w.announceAuction(2025)
+		}
 		if activates {
 			version, activation = version+1, activation+3
 			w.activate(day, version)
@@ -111,6 +122,11 @@ func (r *simRun) generate(seed uint64) {
 			w.afterHours(day)
 		}
 		w.closeDay()
+		w.withCaps(func() {
+			w.pressOnCap()
+			w.useSectors()
+			w.useSectors()
+		})
 		if i == simDays-3 && seed%3 == 2 {
 			w.correctClosedYear()
 		}
@@ -286,17 +302,21 @@ func (w *simWorld) send(sender, format string, args ...any) bool {
 
 // sendComposed is send for operations whose figures come from the ledger.
 func (w *simWorld) sendComposed(sender string, operations func(*simRun) string) bool {
+	return w.play(w.newStep(sender, operations)) || w.repeatUnderHigherCap(sender, operations)
+}
+
+func (w *simWorld) newStep(sender string, operations func(*simRun) string) simStep {
 	w.serial++
 	words, name := strings.Fields(sender), fmt.Sprint("t", w.serial)
 	party := words[0]
-	return w.play(simStep{command: "block", compose: func(r *simRun) string {
+	return simStep{command: "block", compose: func(r *simRun) string {
 		head := slices.Concat([]string{party, name}, words[1:])
 		keys := strings.Join(r.keysOf(party), ",")
 		if keys != party && keys != "" && !slices.Contains(institutions, party) && !strings.Contains(sender, "by=") {
 			head = append(head, "by="+keys)
 		}
 		return strings.Join(head, " ") + ": " + strings.ReplaceAll(operations(r), "$", name)
-	}})
+	}}
 }
 
 // propose is send, except that one person sometimes only prepares the operation.

@@ -30,6 +30,7 @@ var simInvariants = []struct {
 	{"authority", simFinalVersion, (*simRun).checkAuthority},
 	{"orders", simFinalVersion, (*simRun).checkOrders},
 	{"sealed", simSealedVersion, (*simRun).checkSealed},
+	{"cap", simCapVersion, (*simRun).checkCap},
 }
 
 // checkPreview compares a transaction's booking with what its first signer was shown.

@@ -56,6 +56,10 @@ const (
 		e1 f: sealed-bid reference=b session=s price=9000 t=1
 		timekeeper g: clock minute=630
 		timekeeper h: clock minute=635`
+	simTightCap = `
+		ministry a: parameter name=allocation.cap.2024 value=100 from=20260105
+		registry b with=hubei: issue to=e0 of=CEA24 t=100 doc=b
+		registry c with=hubei: issue to=e0 of=CEA24 t=1 doc=c`
 	simFrozenCCER = `
 		ccer-registry a: reduction batch=typed project=wind to=e0 t=100 doc=d
 		court b: freeze party=e0 of=typed t=60 doc=d`
@@ -143,6 +147,21 @@ func TestWholeMarketCatchesFaults(t *testing.T) {
 		}},
 		{check: "sealed", want: "changed after its slot", steps: simAbsentKeeper, tamper: func(s *simSnapshot) {
 			s.orderEvents = simPlant(s.orderEvents, func(e *tx.OrderEvent) { e.Kind = tx.EventWithdrawn })
+		}},
+		{check: "cap", want: "the counter is", steps: simStandingOrder, tamper: func(s *simSnapshot) {
+			s.counters = simPlant(s.counters, func(c *simCounter) { c.Auctioned++ })
+		}},
+		{check: "cap", want: "above its cap", steps: simTightCap, tamper: func(s *simSnapshot) {
+			for _, e := range s.events {
+				if e.GetIssueAllowances() != nil { // the records and the counter agree on one tonne more
+					s.allocations = simPlant(s.allocations, func(a *tx.Allocation) { a.Adjusted++ })
+					s.counters[0].AllocatedNet++
+					s.counters[0].Used++
+				}
+			}
+		}},
+		{check: "cap", want: "without a share", steps: simStandingOrder, tamper: func(s *simSnapshot) {
+			s.parties = simPlant(s.parties, func(p *tx.Party) { p.Sector = tx.Paper })
 		}},
 		{check: "settled", want: "2024 closed with the pre-allocation of e0", steps: `
 			registry a with=hubei: issue to=e0 of=CEA24 t=100 stage=pre doc=d

@@ -21,6 +21,8 @@ type simStep struct {
 	// setup marks what the closing driver relies on.
 	setup   bool
 	refused bool
+	// repeats marks a step that the cap has refused, and that follows the raise of that cap.
+	repeats bool
 }
 
 // simFailure ends a history. Shrinking preserves its check and its kind.

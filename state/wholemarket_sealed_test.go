@@ -62,7 +62,7 @@ func (w *simWorld) disturbWait() {
 			w.send(o.Party, "withdraw-all-orders")
 		case w.sealingChance(10):
 			w.send("exchange", "remove-all-orders party=%s doc=$", o.Party)
-		case w.sealingChance(10) && w.party(o.Party).Restriction == tx.Unrestricted:
+		case w.sealingChance(30) && w.party(o.Party).Restriction == tx.Unrestricted:
 			w.send("exchange", "restrict party=%s restriction=trading doc=$", o.Party)
 		}
 	}

@@ -62,6 +62,7 @@ type simSnapshot struct {
 	details           []tx.ObligationDetail
 	obligationCredits []tx.ObligationCredit
 	cuts              []tx.AllocationCut
+	counters          []simCounter
 }
 
 // simPage is larger than any list of a history.
@@ -122,6 +123,8 @@ var (
 	simBoardRanges  = append(simRanges(market.Subject.Records, "level", "suspen"), rule.RangeOf[tx.OrderRecord]())
 	simGroundRanges = []byte{rule.RangeOf[tx.Party](), rule.RangeOf[tx.Enrolment](), rule.RangeOf[tx.BodyBan]()}
 	simStatusRanges = append(simRanges(emission.Subject.Records, ""), rule.RangeOf[tx.Party](), rule.RangeOf[tx.Allocation]())
+
+	simAllocationRanges = []byte{rule.RangeOf[tx.Allocation](), rule.RangeOf[tx.AllocationCut]()}
 )
 
 // updateList reads the written records of one range again, and drops those that read does not keep. It makes a new
@@ -214,6 +217,7 @@ func (r *simRun) observe(written simWrites) {
 		settled := simFind(r.settlements, func(s *tx.DaySettlement) bool { return s.Day == r.lastOpenDay }).Day
 		r.busy = backlog.Any(x) || head.OpenDay == 0 && settled != r.lastOpenDay
 		r.observeBalances(x, written)
+		r.observeCounters(v, newPhase || written.in(simAllocationRanges...) != nil)
 		if newPhase || written.in(simBoardRanges...) != nil {
 			r.boards = nil
 			for _, code := range simInstruments {

@@ -8,6 +8,7 @@ package state_test
 //	exchange, fees, streams                          the CCER book; the checks of fees and of order events
 //	final, authority, venues, orders, transfer       the actions and checks of version 4
 //	sealed                                           keepers and sealed bids
+//	cap, sectors                                     the actions and checks of version 5
 //	run, snapshot, books, invariants                 playing a step, and the checks after each block
 //	lapse                                            dated keys of the governing parties, and their end
 //	finish, shrink                                   the closing driver; reducing a failed history
@@ -33,7 +34,8 @@ var (
 	simFirstSeed = flag.Uint64("first-seed", 1, "seed of its first history")
 	simProtocol  = flag.Uint("protocol", uint(state.ProtocolVersion), "its protocol version; earlier versions have known faults")
 	simOnly      = flag.String("only", "",
-		"its only check: cover, streams, sums, once, stale, reads, work, preview, settled, final, authority, orders, sealed or dead-end")
+		"its only check: cover, streams, sums, once, stale, reads, work, preview, settled, final, authority, orders, "+
+			"sealed, cap or dead-end")
 	simReplays = flag.Int("shrink", 400, "most replays for shrinking its first failed history; 0 prints no script")
 )
 

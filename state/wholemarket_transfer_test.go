@@ -104,7 +104,7 @@ func (w *simWorld) passFacility(seller simFirmYear, id, to string) {
 // settlementChores take back the pre-allocations that no table will settle.
 func (w *simWorld) settlementChores() (all simChores) {
 	for _, year := range simDataYears {
-		for _, firm := range simFirms {
+		for _, firm := range slices.Concat(simFirms, w.sectorFirms()) {
 			y, open := w.books.year(firm, year), w.party(w.successor(firm)).ClosedHeight == 0
 			if y.unsettled() && !y.enrolled && open && w.head.ProtocolVersion >= simTransferVersion {
 				all.add(firm, fmt.Sprintf("pre-allocation for %d", year), func() {
