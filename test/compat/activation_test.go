@@ -19,6 +19,8 @@ type openBusiness struct {
 	set string
 	// version is the protocol version of the stored network.
 	version uint32
+	// more is business that the stored network lacks. It is opened under the release's version.
+	more []string
 	// nextDay are steps, as in questions.txt, that follow the start of the next day.
 	nextDay []string
 	// finish ends the business on the next day. newer follows it only under the next version, and changes no list.
@@ -26,6 +28,8 @@ type openBusiness struct {
 	// lists show the result, besides commonLists.
 	lists      []string
 	auditFlags []string
+	// then uses the next version after the lists have been read.
+	then func(*network)
 }
 
 const regionCosigns = " --cosign net/keys/region.key --cosign net/keys/region-2.key"
@@ -75,6 +79,11 @@ var storedBusiness = []openBusiness{{
 	// It has had a forced recovery. It also has orders that lapse, three restrictions of one account, a freeze with a
 	// shortfall and a supplement for a closed year. Its keepers open the sealed bids after the activation.
 	set: release.Version4, version: 4,
+	more: []string{
+		announcing("A-3", 2025, 150_000),
+		"@entity-1 carryover apply --instrument CEA23 --tonnes 4,000 --application K-1",
+	},
+	then: (*network).checkCaps,
 	nextDay: []string{
 		"spawn registry keeper --party registry --key net/keys/registry-keeper.key --secret-file net/keys/registry.secret",
 		"spawn auditor keeper --party auditor --key net/keys/auditor-keeper.key --secret-file net/keys/auditor.secret",
@@ -88,10 +97,12 @@ var storedBusiness = []openBusiness{{
 		"@@exchange account restrict buyer --restriction none --document X-4",
 		"@mill surrender --instrument CEA23 --tonnes 600 --year 2023 --application S-2",
 		"@@region application decide mill/S-2 --approve",
+		"@@registry application decide entity-1/K-1 --approve",
 	},
 	lists: []string{
 		"@auditor query pledges", "@auditor query freezes", "@auditor query obligations 2023", "@auditor query supplements",
 		"@auditor query parties", "@exchange query fees --month 2026-03", "ccer serials",
+		"@auditor query carry-over entity-1",
 	},
 }}
 
@@ -123,6 +134,9 @@ func (b openBusiness) finishUnder(t *testing.T, version uint32) map[string]any {
 	if b.version >= 3 { // its clients upload files
 		n.step("documents", nil)
 	}
+	for i, line := range b.more {
+		ask(fmt.Sprintf("%s --reference more-%d --yes", line, i))
+	}
 	if version > b.version {
 		ask(fmt.Sprintf("@@ministry protocol set %d --from 2026-03-04 --yes", version))
 		steps = append(steps, b.newer...)
@@ -138,17 +152,20 @@ func (b openBusiness) finishUnder(t *testing.T, version uint32) map[string]any {
 	for i, line := range steps {
 		ask(fmt.Sprintf("%s --reference finish-%d --yes", line, i))
 	}
-	if version > b.version { // a validator that starts again replays the activation
-		follower := n.Others(n.Leader())[0]
-		n.Kill(follower)
-		n.Start(follower)
-		awaitAudit(t, n, b.auditFlags...)
-	}
 
 	lists := map[string]any{}
 	for _, line := range slices.Concat(commonLists, b.lists) {
 		// The activation is one more block.
 		lists[line] = loosen(ask(line), []string{"height"}, nil, "")
+	}
+	if version > b.version && b.then != nil {
+		b.then(n)
+	}
+	if version > b.version { // a validator that starts again replays the activation
+		follower := n.Others(n.Leader())[0]
+		n.Kill(follower)
+		n.Start(follower)
+		awaitAudit(t, n, b.auditFlags...)
 	}
 	return lists
 }
