@@ -90,6 +90,9 @@ func upgrade(t *testing.T, old *released) {
 		n.underLoad(func() { n.activate(version, nil) })
 	}
 	n.finishBusiness()
+	if old.version == 4 {
+		n.checkNewSector()
+	}
 	n.checkDeposits()
 	n.audit(current)
 }
