@@ -30,8 +30,8 @@ var superseded = map[uint32]struct {
 		ZH: "其文件服务将停止，命令会将含有新内容的记录判为MALFORMED，工作台遇到新操作时会崩溃。",
 	}},
 	5: {"994735b3 (0.1870.0)", Text{
-		EN: "Its document service stops too.",
-		ZH: "其文件服务也将停止。",
+		EN: "Its document service stops too. It shows the six new sectors as numbers, and cannot open accounts in them.",
+		ZH: "其文件服务也将停止。该版将新增的六个行业显示为数字，且无法为这些行业开户。",
 	}},
 }
 
