@@ -12,10 +12,10 @@ import (
 	"carbonledger/cli/internal/listing"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/output"
-	"carbonledger/internal/coverage"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -294,7 +294,7 @@ func (l ledger) allocated(year tx.Year) (func([]tx.FacilityYear) []tx.FacilityYe
 	}
 	out, err := l.client.ListParameters(l.ctx, &api.ListParametersRequest{})
 	return func(all []tx.FacilityYear) []tx.FacilityYear {
-		kept, _ := coverage.On(head.Day, out.GetParameters()).Results(coverage.Final, all, year)
+		kept, _ := rule.CoverageOn(head.Day, out.GetParameters()).Results(rule.ParameterFinal, all, year)
 		return kept
 	}, err
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"carbonledger/internal/coverage"
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/correction"
@@ -77,8 +76,8 @@ const (
 	parameterVerified = book.ParameterVerified
 	parameterProvince = "allocation.province.since"
 
-	parameterPre        = coverage.Pre
-	parameterFinal      = coverage.Final
+	parameterPre        = rule.ParameterPre
+	parameterFinal      = rule.ParameterFinal
 	parameterUnverified = "allocation.unverified"
 )
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"carbonledger/internal/coverage"
 	"carbonledger/internal/sector"
 	"carbonledger/state/book"
 	"carbonledger/state/internal/correction"
@@ -51,7 +50,7 @@ func bySector(pattern rule.Parameter, defaultOf func(sector.Sector) sector.Defau
 // mostAllocated returns the most that a stage allocates for verified emissions: of several sectors the most generous.
 func mostAllocated(x *rule.Tx, stage string, sectors []tx.Sector, year tx.Year, verified tx.Tonnes) (most tx.Tonnes) {
 	for _, s := range slices.Compact(slices.Sorted(slices.Values(sectors))) {
-		share, _ := coverage.Of(x).Share(stage, s, year)
+		share, _ := x.Coverage().Share(stage, s, year)
 		most = max(most, tx.Tonnes(share.Of(int64(verified))))
 	}
 	return most
@@ -59,7 +58,7 @@ func mostAllocated(x *rule.Tx, stage string, sectors []tx.Sector, year tx.Year, 
 
 // checkAllocates refuses allowances for a company none of whose sectors has the parameter of a stage.
 func checkAllocates(x *rule.Tx, stage string, sectors []tx.Sector, year tx.Year) *tx.Rejection {
-	if slices.ContainsFunc(sectors, func(s tx.Sector) bool { return coverage.Of(x).Allocates(stage, s, year) }) {
+	if slices.ContainsFunc(sectors, func(s tx.Sector) bool { return x.Coverage().Allocates(stage, s, year) }) {
 		return nil
 	}
 	return rule.About(tx.SectorOnlyReports, stage+sector.Of(sectors[0]).Name+" has no share for "+rule.YearName(year))
@@ -76,7 +75,7 @@ func chargeable(x *rule.Tx, e *merger.Firm, v *tx.Verification) tx.Tonnes {
 		return v.Tonnes
 	case book.Enrolled(x, v.Year, e.Id):
 		return max(0, v.Tonnes-correction.OnlyReported(x, v.Year, e.Id))
-	case coverage.Of(x).OnlyReports(e.Sectors, v.Year):
+	case x.Coverage().OnlyReports(e.Sectors, v.Year):
 		return 0
 	}
 	return v.Tonnes

@@ -3,7 +3,6 @@ package emission
 import (
 	"slices"
 
-	"carbonledger/internal/coverage"
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/merger"
@@ -140,7 +139,7 @@ func checkYearDone(x *rule.Tx, kind change.Kind, year tx.Year, id string) *tx.Re
 // hasUnchargedMonths reports whether a firm has filed months for which nobody has an obligation. A result from
 // before the last change of the filings does not count.
 func (f *firm) hasUnchargedMonths() bool {
-	if _, filed := f.countMonths(); filed == 0 || coverage.Of(f.x).OnlyReports(f.enrolment.Sectors, f.Year) {
+	if _, filed := f.countMonths(); filed == 0 || f.x.Coverage().OnlyReports(f.enrolment.Sectors, f.Year) {
 		return false
 	}
 	result := publicVerification(f.x, f.Year, f.Entity)

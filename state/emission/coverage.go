@@ -3,7 +3,6 @@ package emission
 import (
 	"slices"
 
-	"carbonledger/internal/coverage"
 	"carbonledger/internal/sector"
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/correction"
@@ -30,16 +29,16 @@ func hasUnpublished(v *tx.VerificationReport) bool {
 
 // chargeable returns the tonnes of a result that the firm must cover.
 func (f *firm) chargeable(v *tx.VerificationReport) tx.Tonnes {
-	_, reported := coverage.Of(f.x).Results(coverage.Final, v.GetResults(), f.Year)
+	_, reported := f.x.Coverage().Results(rule.ParameterFinal, v.GetResults(), f.Year)
 	return v.GetTonnes() - reported
 }
 
 // onlyReports reports whether none of a result's facilities takes part in the market.
 func (f *firm) onlyReports(v *tx.VerificationReport) bool {
 	if len(v.Results) == 0 {
-		return coverage.Of(f.x).OnlyReports(f.account.Sectors, f.Year)
+		return f.x.Coverage().OnlyReports(f.account.Sectors, f.Year)
 	}
-	kept, _ := coverage.Of(f.x).Results(coverage.Final, v.Results, f.Year)
+	kept, _ := f.x.Coverage().Results(rule.ParameterFinal, v.Results, f.Year)
 	return len(kept) == 0
 }
 

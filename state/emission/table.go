@@ -7,7 +7,6 @@ import (
 	"math/big"
 	"slices"
 
-	"carbonledger/internal/coverage"
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
@@ -176,7 +175,7 @@ func (f *firm) computeRow(stage tx.Stage, row *tx.AllocationRow) *tx.Rejection {
 
 // approved returns the allocation that the formulas give for a result.
 func (f *firm) approved(v *tx.VerificationReport) (tx.Tonnes, *edition.Refusal) {
-	results, _ := coverage.Of(f.x).Results(coverage.Final, v.Results, f.Year)
+	results, _ := f.x.Coverage().Results(rule.ParameterFinal, v.Results, f.Year)
 	return f.edition.Allocate(results, func(s tx.Sector) string {
 		return get[tx.BalancePoint](f.x, balanceKey(f.Year, s)).GetPoint()
 	})
@@ -222,12 +221,12 @@ func (f *firm) computePreAllocation(row *tx.AllocationRow) *tx.Rejection {
 	if own == nil && (results == nil || book.Enrolled(x, f.Year-1, f.Entity)) {
 		return rule.About(tx.ResultMissing, "verified emissions of "+rule.YearName(f.Year-1))
 	}
-	results, _ = coverage.Of(x).Results(coverage.Pre, results, f.Year)
+	results, _ = x.Coverage().Results(rule.ParameterPre, results, f.Year)
 	if results == nil { // no month was due in the year before, or its sectors have no pre-allocation
 		return nil
 	}
 	tonnes, no := f.edition.PreAllocate(results, func(s tx.Sector) *big.Rat {
-		share, _ := coverage.Of(x).Share(coverage.Pre, s, f.Year)
+		share, _ := x.Coverage().Share(rule.ParameterPre, s, f.Year)
 		percent := big.NewRat(share.Numerator, share.Denominator)
 		return percent.Mul(percent, big.NewRat(100, 1))
 	}, row.Entry.Share)

@@ -39,7 +39,8 @@ DAY is the original last day. The last two need protocol version 3.`,
 		Source: "Interim Regulations, Art. 5 and 9",
 		Promise: "Sets a parameter from a given day, which must be neither past nor an open trading day. The ministry cannot " +
 			"require more persons than it has itself. From version 3 on, a deadline that is set from a past or open day applies at " +
-			"once. It cannot move back to a day that has passed, and a closed year keeps its deadline.",
+			"once. It cannot move back to a day that has passed, and a closed year keeps its deadline. A cap gets " +
+			"OPEN_BUSINESS while the ledger counts what is used, just after the activation of version 5.",
 		Reasons: []tx.Reason{
 			tx.BadParameterValue, tx.UnknownParameter, tx.WrongRole, tx.DateInPast, tx.DayOpen, tx.TooFewPersons, tx.YearClosed,
 			tx.TooMany,

@@ -212,8 +212,8 @@ func (x *Tx) ShareOn(name string, day tx.Day) Share {
 	return s
 }
 
-// TableOn is Parameter for a value that the caller parses as a table, and charges for that.
-func (x *Tx) TableOn(name string, day tx.Day) string {
+// tableOn is Parameter for a value that the caller parses as a table, and charges for that.
+func (x *Tx) tableOn(name string, day tx.Day) string {
 	table := x.Parameter(name, day)
 	x.Meter.Add(meter.TableByte * meter.Work(len(table)))
 	return table
@@ -221,7 +221,7 @@ func (x *Tx) TableOn(name string, day tx.Day) string {
 
 // YearShareOn is the share of a year in a table of them; none where it has no row.
 func (x *Tx) YearShareOn(name string, day tx.Day, year tx.Year) Share {
-	all, ok := ParseYearShares(x.TableOn(name, day))
+	all, ok := ParseYearShares(x.tableOn(name, day))
 	if !ok {
 		panic("state: the parameter " + name + " holds no shares by year")
 	}

@@ -36,7 +36,6 @@ var mayImport = map[string][]string{
 	"tx/keyfile":                   {"tx", "tx/durable"},
 	"tx/proof":                     {"tx", "internal/voterchain", "internal/extractpage", "internal/digest"},
 	"internal/sector":              {"tx", "internal/bilingual"}, // part of the protocol
-	"internal/coverage":            {"tx", "state/rule"},         // part of the protocol
 	"internal/digest":              {},                           // part of the protocol
 	"internal/doublesign":          {"tx", "tx/proof"},
 	"internal/extractpage":         {},
@@ -84,13 +83,13 @@ var mayImport = map[string][]string{
 	"state/internal/cut":        {"tx", "state/rule", "state/internal/correction"},
 	"state/internal/correction": {"tx", "state/rule"},
 	"state/internal/writers":    {"tx", "state/rule", "state/book"},
-	"state/compliance":          {"tx", "internal/coverage", "internal/sector", "state/internal/walk", "state/internal/payable", "state/internal/reversal", "state/internal/backlog", "state/rule", "state/book", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/merger", "state/internal/writers", "state/internal/correction", "state/internal/supplement", "state/internal/cut", "state/internal/locks"},
+	"state/compliance":          {"tx", "internal/sector", "state/internal/walk", "state/internal/payable", "state/internal/reversal", "state/internal/backlog", "state/rule", "state/book", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/merger", "state/internal/writers", "state/internal/correction", "state/internal/supplement", "state/internal/cut", "state/internal/locks"},
 	"state/ccer":                {"tx", "state/rule", "state/book", "state/compliance", "state/market", "state/formula", "state/methodology", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/correction", "state/internal/attachment", "state/internal/product", "state/internal/asset", "state/internal/reversal"},
 	"state/methodology":         {"tx", "internal/formulapath", "state/formula", "state/internal/meter"},
 	"node/api/ccerdata":         {"node/api", "state/ccer", "tx"},
 	"state/formula":             {"state/internal/meter", "state/internal/fraction", "state/internal/slots"},
 	"state/edition":             {"tx", "internal/sector", "internal/formulapath", "state/formula", "state/internal/meter", "state/internal/attachment", "state/internal/fraction", "state/internal/slots"},
-	"state/emission":            {"tx", "internal/coverage", "internal/sector", "state/rule", "state/book", "state/compliance", "state/formula", "state/edition", "state/internal/meter", "state/internal/places", "state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/merger", "state/internal/writers", "state/internal/correction", "state/internal/cut", "state/internal/attachment", "state/internal/skim"},
+	"state/emission":            {"tx", "internal/sector", "state/rule", "state/book", "state/compliance", "state/formula", "state/edition", "state/internal/meter", "state/internal/places", "state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/merger", "state/internal/writers", "state/internal/correction", "state/internal/cut", "state/internal/attachment", "state/internal/skim"},
 	"node/api/emissions":        {"node/api", "tx"},
 	"state/holding":             {"tx", "state/rule", "state/internal/product", "state/book", "state/compliance", "state/internal/places", "state/internal/locks", "state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/correction", "state/internal/asset"},
 	"state/account":             {"tx", "state/rule", "state/book", "state/party", "state/market", "state/compliance", "state/holding", "state/internal/meter", "state/internal/change", "state/internal/effect", "state/internal/wayout", "state/internal/correction"},

@@ -3,8 +3,8 @@ package pitfall
 import (
 	"slices"
 
-	"carbonledger/internal/coverage"
 	"carbonledger/internal/sector"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -13,7 +13,7 @@ func (f *slipFinder) onlyReports(o *tx.SetObligation) bool {
 	company := find(f.parties(tx.KeyEmittingEntity), func(p tx.Party) bool { return p.Id == o.Entity })
 	sectors := append([]tx.Sector{company.Sector}, company.MoreSectors...)
 	if slices.ContainsFunc(sectors, func(s tx.Sector) bool { return sector.OfCompany(s).Published() }) ||
-		!coverage.On(f.today(), f.parameters()).OnlyReports(sectors, o.Year) {
+		!rule.CoverageOn(f.today(), f.parameters()).OnlyReports(sectors, o.Year) {
 		return false
 	}
 	if o.Tonnes > 0 {

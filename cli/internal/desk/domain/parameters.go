@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"carbonledger/cli/internal/desk/core"
-	"carbonledger/internal/coverage"
 	"carbonledger/node/api"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -30,7 +29,7 @@ func ParametersOn(v *core.Visit, day tx.Day) map[string]string {
 
 // AllocatedResults returns a verification's results without those of the sectors that only report.
 func AllocatedResults(v *core.Visit, report *tx.VerificationReport) []tx.FacilityYear {
-	results, _ := coverage.On(v.Head.Day, ParameterValues(v)).Results(coverage.Final, report.Results, report.Year)
+	results, _ := rule.CoverageOn(v.Head.Day, ParameterValues(v)).Results(rule.ParameterFinal, report.Results, report.Year)
 	return results
 }
 

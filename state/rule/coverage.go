@@ -1,0 +1,80 @@
+package rule
+
+import (
+	"slices"
+
+	"carbonledger/internal/sector"
+	"carbonledger/tx"
+)
+
+// The stages of an allocation, as the prefixes of their parameters.
+const (
+	ParameterPre   = "allocation.pre."
+	ParameterFinal = "allocation.final."
+)
+
+// Coverage says whether a sector takes part in the market in a year, or only reports its emissions. It is a function
+// that returns today's value of a parameter, so that the ledger and its clients decide alike.
+type Coverage func(name string) string
+
+// Coverage reads the parameters from the ledger.
+func (x *Tx) Coverage() Coverage {
+	return func(name string) string { return x.tableOn(name, x.Today()) }
+}
+
+// CoverageOn reads the parameters of a day from the answer of ListParameters.
+func CoverageOn(day tx.Day, values []tx.ParameterValue) Coverage {
+	return func(name string) (value string) {
+		for _, v := range values {
+			if v.Name == name && v.From <= day {
+				value = v.Value
+			}
+		}
+		return value
+	}
+}
+
+// Share returns the most that a stage can allocate to a sector, as a share of its verified emissions.
+// It reports whether there is such a share for the year. A sector without defaults that gets exactly its emissions
+// needs no parameter of its own for that.
+func (p Coverage) Share(stage string, s tx.Sector, year tx.Year) (Share, bool) {
+	row := sector.OfCompany(s)
+	shares, _ := ParseYearShares(p(stage + row.Name))
+	for _, share := range shares {
+		if share.From <= year && year <= share.Until {
+			return share.Share, true
+		}
+	}
+	if stage == ParameterFinal && !row.Published() {
+		if listed, _ := ParseSectors(p("allocation.verified." + YearName(year))); slices.Contains(listed, s) {
+			return Share{Numerator: 1, Denominator: 1}, true
+		}
+	}
+	return Share{Denominator: 1}, false
+}
+
+// Allocates reports whether a stage applies to a sector. For a sector with defaults, it reads no parameter.
+func (p Coverage) Allocates(stage string, s tx.Sector, year tx.Year) bool {
+	if sector.OfCompany(s).Published() {
+		return true
+	}
+	_, set := p.Share(stage, s, year)
+	return set
+}
+
+// OnlyReports reports whether none of a company's sectors takes part in a year.
+func (p Coverage) OnlyReports(sectors []tx.Sector, year tx.Year) bool {
+	return !slices.ContainsFunc(sectors, func(s tx.Sector) bool { return p.Allocates(ParameterFinal, s, year) })
+}
+
+// Results returns the results of the facilities to which a stage applies, and the tonnes of the others.
+func (p Coverage) Results(stage string, all []tx.FacilityYear, year tx.Year) (kept []tx.FacilityYear, others tx.Tonnes) {
+	for _, r := range all {
+		if p.Allocates(stage, r.Sector, year) {
+			kept = append(kept, r)
+		} else {
+			others += r.Tonnes
+		}
+	}
+	return kept, others
+}
