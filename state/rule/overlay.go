@@ -128,7 +128,9 @@ func newOverlay(store Store) *Overlay {
 // those who hold them.
 func (o *Overlay) Reset() {
 	if len(o.cells.all) > manyCells {
+		owner := o.owner
 		*o = *newOverlay(o.Store)
+		o.owner = owner
 		return
 	}
 	o.cells.reset()
