@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"carbonledger/state/internal/figure"
+	"carbonledger/state/internal/vintagecap"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -102,3 +103,9 @@ func (s countingStore) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) 
 
 // CountReads makes execution count its reads of the store.
 func (l *Ledger) CountReads(reads *uint64) { l.x.Store = ledgerStore{countingStore{l.db, reads}} }
+
+// VintageCap returns a vintage's cap and what is used of it, or nil if the ledger does not count that yet.
+func (v *View) VintageCap(vintage tx.Year) (_ *tx.VintageCap, err error) {
+	defer rule.Recover(&err)
+	return vintagecap.Of(v.rules(), vintage), nil
+}

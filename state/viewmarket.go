@@ -285,12 +285,6 @@ func (v *View) netAllocation(year tx.Year, issuedBefore tx.Tonnes) (sum tx.Tonne
 	return sum, err
 }
 
-// VintageCap returns a vintage's cap and what is used of it, or nil if the ledger does not count that yet.
-func (v *View) VintageCap(vintage tx.Year) (_ *tx.VintageCap, err error) {
-	defer rule.Recover(&err)
-	return vintagecap.Of(v.rules(), vintage), nil
-}
-
 // Listings are the instruments as the ledger's day finds them.
 func (v *View) Listings() (all []tx.Listing, err error) {
 	defer rule.Recover(&err)

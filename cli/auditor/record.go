@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/captable"
 	"carbonledger/cli/internal/term"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
@@ -248,36 +249,16 @@ func Conservation(c *tx.Conservation) output.Record {
 	return r
 }
 
-// Reasons why a cap has no figure.
-const (
-	noCap      = output.Missing("no cap")
-	notCounted = output.Missing("not counted")
-)
-
-// CapColumns name the figures of a vintage's cap.
-var CapColumns = []string{"cap", "used", "left", "above_cap"}
-
-// CapRow has the values of CapColumns. A nil cap is one that the ledger or the validator does not count.
-func CapRow(c *tx.VintageCap) []any {
-	switch {
-	case c == nil:
-		return []any{notCounted, notCounted, notCounted, notCounted}
-	case !c.Capped:
-		return []any{noCap, c.Used, noCap, noCap}
-	}
-	return []any{c.Cap, c.Used, c.Left, max(0, c.Used-c.Cap)}
-}
-
-// caps is a table of all vintages, or notCounted.
+// caps is a table of all vintages, or captable.NotCounted.
 func caps(all []tx.Supply) any {
 	rows := []output.Record{}
 	for _, s := range all {
 		if s.Cap == nil {
-			return notCounted
+			return captable.NotCounted
 		}
 		rows = append(rows, output.Record{
-			Names:  slices.Concat([]string{"instrument"}, CapColumns, []string{"allocated_net", "auctioned"}),
-			Values: slices.Concat([]any{s.Instrument}, CapRow(s.Cap), []any{s.Cap.AllocatedNet, s.Cap.Auctioned}),
+			Names:  slices.Concat([]string{"instrument"}, captable.Columns, []string{"allocated_net", "auctioned"}),
+			Values: slices.Concat([]any{s.Instrument}, captable.Row(s.Cap), []any{s.Cap.AllocatedNet, s.Cap.Auctioned}),
 		})
 	}
 	return rows

@@ -18,6 +18,7 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/captable"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
 	"carbonledger/internal/bilingual"
@@ -418,7 +419,7 @@ func reportCell(name string, v any) string {
 	switch word, _ := v.(string); {
 	case name == "corrected":
 		return word + " " + correctiontext.Chinese.Kind(word)
-	case v == noCap, v == notCounted:
+	case v == captable.NoCap, v == captable.NotCounted:
 		return output.Cell(v) + " " + reportValues[output.Cell(v)]
 	case name == "status", name == "market":
 		return word + " " + reportValues[word]

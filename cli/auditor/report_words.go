@@ -1,6 +1,9 @@
 package auditor
 
-import "carbonledger/internal/bilingual"
+import (
+	"carbonledger/cli/internal/captable"
+	"carbonledger/internal/bilingual"
+)
 
 // reportVerdicts are the words for a verdict, and what it means.
 var reportVerdicts = map[string][2]bilingual.Text{
@@ -138,7 +141,7 @@ var reportSections = []struct {
 // reportValues translate the words in the columns "status" and "market", and the reasons why a cap has no figure.
 var reportValues = map[string]string{
 	"settled": "已交收", "failed": "交收失败", "pending": "待交收", "external": "外部撮合", "allowance": "配额", "ccer": "核证自愿减排量",
-	string(noCap): "未设总量", string(notCounted): "未统计",
+	string(captable.NoCap): "未设总量", string(captable.NotCounted): "未统计",
 }
 
 // reportNames are the words for the names of a report's record.

@@ -45,7 +45,7 @@ func examplePlant(s tx.Sector) emissionsample.Plant {
 
 // checkExample refuses a sector whose forms are not bundled, because no invented plant can know them.
 func checkExample(s tx.Sector) error {
-	if row := sector.Of(s); !row.Published() {
+	if row := sector.Of(s); !row.Original() {
 		return bilingual.Errorf("%s行业没有示例，请填写空白模板", "there is no invented plant of %s: fill in an empty template",
 			bilingual.Pair(row.Chinese, row.English()))
 	}

@@ -186,7 +186,7 @@ func (t *trial) run() (r output.Record, err error) {
 		}
 	}
 	for _, s := range sectors {
-		if !sector.Of(s).Published() {
+		if !sector.Of(s).Original() {
 			t.notes = append(t.notes, bilingual.New("生态环境部设定%s行业的分配参数前，该行业只报告排放，没有配额和清缴义务",
 				"%s only reports, without allowances or an obligation, until the ministry sets its allocation", translated(word(s))))
 		}

@@ -234,7 +234,7 @@ func (w *why) showAllocation() error {
 		w.out.Add("outdated", outdated)
 		return nil
 	}
-	joinedLater := func(r tx.FacilityYear) bool { return !sector.Of(r.Sector).Published() }
+	joinedLater := func(r tx.FacilityYear) bool { return !sector.Of(r.Sector).Original() }
 	if slices.ContainsFunc(w.Verifications[i].Results, joinedLater) && w.Progress.Next != "done" {
 		w.out.Add("outdated", fmt.Sprintf("a sector has joined or left the market since table %d", t.Number))
 		return nil

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/captable"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
@@ -124,8 +125,8 @@ of the vintage's cap, the last figures are those of "query instruments".`
 		listed, err := c.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: out.Height})
 		for _, l := range listed.GetInstruments() {
 			if l.Vintage == year && l.Cap != nil {
-				r.Names = append(r.Names, auditor.CapColumns...)
-				r.Values = append(r.Values, auditor.CapRow(l.Cap)...)
+				r.Names = append(r.Names, captable.Columns...)
+				r.Values = append(r.Values, captable.Row(l.Cap)...)
 			}
 		}
 		return r, err
@@ -302,7 +303,7 @@ auctions have sold or announced. "above cap" is the part of it that exceeds a lo
 "not counted" means that the network or the validator is older than protocol version 5, or that
 the ledger is still counting after its activation.`
 	columns := []string{"instrument", "vintage", "from", "previous_close", "listed_lowest", "listed_highest", "block_lowest", "block_highest", "suspended"}
-	columns = append(columns, auditor.CapColumns...)
+	columns = append(columns, captable.Columns...)
 	return q.list(cmd, access.Anonymous, "instruments", columns, false, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: p.minHeight})
 		if err != nil {
@@ -311,7 +312,7 @@ the ledger is still counting after its activation.`
 		for _, l := range out.Instruments {
 			row := []any{l.Instrument, int(l.Vintage), l.From, output.Price(l.PreviousClose), output.Price(l.ListedLowest),
 				output.Price(l.ListedHighest), output.Price(l.BlockLowest), output.Price(l.BlockHighest), l.Suspended}
-			t.Row(append(row, auditor.CapRow(l.Cap)...)...)
+			t.Row(append(row, captable.Row(l.Cap)...)...)
 		}
 		return out.Page, nil
 	})

@@ -190,7 +190,7 @@ func (s *Source) sectors() (all []sector.Sector, err error) {
 			return slices.ContainsFunc(records, func(f form) bool { return f.ID == id })
 		})
 		switch {
-		case row.Published() || len(missing) == 0:
+		case row.Original() || len(missing) == 0:
 			all = append(all, row)
 		case len(missing) < len(needed):
 			return nil, fmt.Errorf("the record %s is missing: a sector needs %s", missing[0], strings.Join(needed, ", "))

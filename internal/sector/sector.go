@@ -63,9 +63,9 @@ func InVersion(version uint32) []Sector {
 	return slices.DeleteFunc(slices.Clone(all), func(s Sector) bool { return s.Since > version })
 }
 
-// Published reports whether the sector has default parameters, and forms in every edition. Any other sector only
-// reports until the ministry sets its parameters.
-func (s Sector) Published() bool { return s.Final.Value != "" }
+// Original reports whether protocol version 1 has the sector. Only those have forms in every edition, and take part in
+// every year. Any other only reports until it has a share of a year's allocation.
+func (s Sector) Original() bool { return s.Since == 1 }
 
 // Named returns the sector with exactly this name.
 func Named(name string) (Sector, bool) {

@@ -1,8 +1,6 @@
 package book
 
 import (
-	"slices"
-
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,7 +9,7 @@ import (
 const ParameterVerified = "allocation.verified."
 
 // AsVerified says that all of an entity's sectors get exactly their verified emissions of a year. They
-// stay in the province's account, and are surrendered from there.
+// stay in the province's account, and are surrendered from there. A sector that only reports does not count.
 func AsVerified(x *rule.Tx, year tx.Year, of []tx.Sector) bool {
 	s := x.Parameter(ParameterVerified+rule.YearName(year), x.Facts.Day())
 	if s == "" {
@@ -21,7 +19,7 @@ func AsVerified(x *rule.Tx, year tx.Year, of []tx.Sector) bool {
 	if !ok {
 		panic("state: the sectors of " + rule.YearName(year) + " do not parse")
 	}
-	return !slices.ContainsFunc(of, func(s tx.Sector) bool { return !slices.Contains(sectors, s) })
+	return x.Coverage().AllIn(sectors, of, year)
 }
 
 // StaysAtProvince reports whether an entity's units of a vintage must be surrendered from the province's account.

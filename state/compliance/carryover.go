@@ -297,7 +297,7 @@ func checkExchange(x *rule.Tx, a *tx.Application) *tx.Rejection {
 // pending units are the caller's matter.
 func finishCarryOver(x *rule.Tx, a *tx.Application, approved bool) {
 	if !approved {
-		applied := carriedIn(x, a.Year, a.Applicant)
+		applied := carriedIn(x, a.Year, a.Applicant) // the division into rounds may have left it less
 		book.Add(x, applied, -min(applied.Number(), int64(a.Tonnes)))
 		if a.Freeze != "" {
 			c, r := freezeNamed(x, a.Freeze)

@@ -32,7 +32,7 @@ func CarriedOver(x *rule.Tx, entity string) *rule.Cell { return carriedIn(x, pre
 // presentRound stands for today's value of carryover.year.
 const presentRound tx.Year = 0
 
-// carriedIn is CarriedOver for any round.
+// carriedIn is CarriedOver for any round. Its first call divides an earlier total; a query discards those writes.
 func carriedIn(x *rule.Tx, round tx.Year, entity string) *rule.Cell {
 	total := carriedInAllRounds(x, entity)
 	if !hasRounds(x) {
@@ -64,10 +64,12 @@ const maxDivided = 1000
 // the newest round comes first: its limit must not be used twice. What no application explains came with the opening
 // position, in the round of the network's first day.
 func divideIntoRounds(x *rule.Tx, holder string, total *rule.Cell) {
-	applied, left := map[tx.Year]tx.Tonnes{}, maxDivided
+	applied := map[tx.Year]tx.Tonnes{}
+	left := maxDivided
 	for _, id := range append(merger.Origins(x, holder), holder) {
 		keys := x.KeysWithPrefix(rule.KeyOf2(nil, rangeApplication, id, ""), left)
-		if left -= len(keys); left == 0 {
+		left -= len(keys)
+		if left == 0 {
 			applied = map[tx.Year]tx.Tonnes{roundOn(x, x.Today()): tx.Tonnes(total.Number())}
 			break
 		}

@@ -163,7 +163,10 @@ func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 		return rule.About(tx.YearClosed, rule.YearName(o.Year))
 	}
 	verified, v := verification(x, o.Year, e.Id)
-	want := dueOn(x, &e, &v, func() bool { return o.Tonnes > 0 })
+	want := chargeable(x, &e, &v)
+	if o.Tonnes > 0 && typedOnlyReports(x, &e, &v) {
+		want = v.Tonnes
+	}
 	if !verified.Exists() || want != o.Tonnes {
 		return rule.Counted(tx.DiffersFromVerified, e.Id, want, o.Tonnes)
 	}

@@ -76,8 +76,6 @@ const (
 	parameterVerified = book.ParameterVerified
 	parameterProvince = "allocation.province.since"
 
-	parameterPre        = rule.ParameterPre
-	parameterFinal      = rule.ParameterFinal
 	parameterUnverified = "allocation.unverified"
 )
 
@@ -340,8 +338,12 @@ func checkStage(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocat
 		}
 		return nil
 	}
-	if c, v := verification(x, year, e.Id); verified && (!c.Exists() || v.Tonnes != o.Tonnes) {
-		return rule.Counted(tx.DiffersFromVerified, e.Id, v.Tonnes, o.Tonnes)
+	c, v := verification(x, year, e.Id)
+	if !verified {
+		return nil
+	}
+	if want := chargeable(x, e, &v); !c.Exists() || want != o.Tonnes {
+		return rule.Counted(tx.DiffersFromVerified, e.Id, want, o.Tonnes)
 	}
 	return nil
 }
@@ -351,7 +353,7 @@ func checkStage(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocat
 func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocation, year tx.Year) *tx.Rejection {
 	earlier, before := verification(x, year-1, e.Id)
 	current, own := verification(x, year, e.Id)
-	name, verified, all, known := parameterFinal, own.Tonnes, o.Tonnes, current.Exists()
+	name, verified, all, known := rule.ParameterFinal, own.Tonnes, o.Tonnes, current.Exists()
 	sectors, computed := e.Sectors, x.Version >= change.Since && book.Enrolled(x, year, e.Id)
 	if computed { // the facilities of that year may be of a sector that the firm has left
 		_, enrolment := book.EnrolmentOf(x, year, e.Id)
@@ -359,7 +361,7 @@ func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocati
 	}
 	switch {
 	case o.Stage == tx.PreAllocation:
-		name, verified, known = parameterPre, before.Tonnes, earlier.Exists()
+		name, verified, known = rule.ParameterPre, before.Tonnes, earlier.Exists()
 		for _, origin := range merger.Absorbed(x, e.Id, o.Instrument) {
 			if _, v := verification(x, year-1, origin); v.Tonnes > 0 {
 				merged, _ := x.Account(origin)
@@ -374,8 +376,10 @@ func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocati
 			all = book.Capped(allocated(a), max(0, a.Adjusted), max(0, o.Tonnes)) + min(0, a.Adjusted)
 		}
 	}
-	if n := checkAllocates(x, name, sectors, year); n != nil && o.Tonnes > 0 {
-		return n
+	if o.Tonnes > 0 {
+		if n := checkAllocates(x, name, sectors, year); n != nil {
+			return n
+		}
 	}
 	most := tx.Tonnes(x.MostOn(parameterUnverified, x.Today()))
 	// Before version 3, a verified 0 t counts as not verified.

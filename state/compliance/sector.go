@@ -16,12 +16,12 @@ import (
 // The parameters that each sector has.
 var (
 	preParameters = bySector(rule.Parameter{
-		Name: parameterPre, Values: rule.YearShares,
+		Name: rule.ParameterPre, Values: rule.YearShares,
 		Means: "maximum pre-allocation in the %s sector, by vintage, as a share of the previous year's verified emissions",
 	}, func(s sector.Sector) sector.Default { return s.Pre })
 
 	finalParameters = bySector(rule.Parameter{
-		Name: parameterFinal, Values: rule.YearShares,
+		Name: rule.ParameterFinal, Values: rule.YearShares,
 		Means: "maximum allocation in the %s sector, by vintage, as a share of that year's verified emissions",
 	}, func(s sector.Sector) sector.Default { return s.Final })
 
@@ -74,26 +74,24 @@ func chargeable(x *rule.Tx, e *merger.Firm, v *tx.Verification) tx.Tonnes {
 	case !canOnlyReport(x):
 		return v.Tonnes
 	case book.Enrolled(x, v.Year, e.Id):
-		return max(0, v.Tonnes-correction.OnlyReported(x, v.Year, e.Id))
+		return correction.Chargeable(x, v)
 	case x.Coverage().OnlyReports(e.Sectors, v.Year):
 		return 0
 	}
 	return v.Tonnes
 }
 
-// dueOn returns what a firm owes for a result: what is chargeable, but all of a typed result once its province has decided
-// on an obligation.
-func dueOn(x *rule.Tx, e *merger.Firm, v *tx.Verification, decided func() bool) tx.Tonnes {
-	due := chargeable(x, e, v)
-	if due != v.Tonnes && !book.Enrolled(x, v.Year, e.Id) && decided() {
-		return v.Tonnes
-	}
-	return due
+// typedOnlyReports reports whether a result is typed, and its firm only reports. The province can still charge all of it.
+func typedOnlyReports(x *rule.Tx, e *merger.Firm, v *tx.Verification) bool {
+	return chargeable(x, e, v) != v.Tonnes && !book.Enrolled(x, v.Year, e.Id)
 }
 
-// correctedTo is dueOn for a result that replaces another.
+// correctedTo returns what a firm owes for a result that replaces another.
 func correctedTo(x *rule.Tx, e *merger.Firm, v *tx.Verification) tx.Tonnes {
-	return dueOn(x, e, v, func() bool { return dueFor(x, e, v.Year) > 0 })
+	if typedOnlyReports(x, e, v) && dueFor(x, e, v.Year) > 0 {
+		return v.Tonnes
+	}
+	return chargeable(x, e, v)
 }
 
 // endsObligation reports whether an obligation of 0 t takes back that of a firm which only reports.

@@ -92,7 +92,7 @@ func (e *Edition) Forms(s tx.Sector) (facility, month, year *tx.EditionForm) {
 
 // Covers reports whether the edition has a sector's three forms and its three deadlines.
 func (e *Edition) Covers(s tx.Sector) bool {
-	if sector.Of(s).Published() {
+	if sector.Of(s).Original() {
 		return true
 	}
 	facility, month, year := e.Forms(s)
@@ -338,7 +338,7 @@ func (e *Edition) checkComplete() error {
 	needed := []string{"value", "plan", "report", "allocation", "allocation.pre", "allocation.unit", "allocation.power", "allocation.line"}
 	for _, row := range sector.All() {
 		s := row.ID
-		if !row.Published() {
+		if !row.Original() {
 			continue
 		}
 		needed = append(needed, row.Forms()...)

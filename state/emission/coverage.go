@@ -10,27 +10,33 @@ import (
 	"carbonledger/tx"
 )
 
-// A sector without published parameters has forms only if an edition adds them, and only reports until the ministry
-// sets its allocation. Nothing here reads a record for the other sectors, so earlier protocol versions are not affected.
+// A later sector has forms only if an edition adds them, and only reports until the ministry sets its allocation.
+// Nothing here reads a record for the original sectors, so earlier protocol versions are not affected.
 
 func init() {
-	correction.OnlyReported = func(x *rule.Tx, year tx.Year, entity string) tx.Tonnes {
-		f := loadFirm(x, year, entity)
-		v := f.verification(f.Confirmed)
-		return v.GetTonnes() - f.chargeable(v)
+	correction.Chargeable = func(x *rule.Tx, public *tx.Verification) tx.Tonnes {
+		return loadFirm(x, public.Year, public.Entity).chargeableOf(public)
 	}
 }
 
-func unpublished(s tx.Sector) bool { return !sector.OfCompany(s).Published() }
+func laterSector(s tx.Sector) bool { return !sector.OfCompany(s).Original() }
 
-func hasUnpublished(v *tx.VerificationReport) bool {
-	return slices.ContainsFunc(v.Results, func(r tx.FacilityYear) bool { return unpublished(r.Sector) })
+func hasLaterSector(v *tx.VerificationReport) bool {
+	return slices.ContainsFunc(v.Results, func(r tx.FacilityYear) bool { return laterSector(r.Sector) })
 }
 
 // chargeable returns the tonnes of a result that the firm must cover.
 func (f *firm) chargeable(v *tx.VerificationReport) tx.Tonnes {
 	_, reported := f.x.Coverage().Results(rule.ParameterFinal, v.GetResults(), f.Year)
 	return v.GetTonnes() - reported
+}
+
+// chargeableOf is chargeable for the public result. One that was typed while the enrolment had ended counts wholly.
+func (f *firm) chargeableOf(public *tx.Verification) tx.Tonnes {
+	if v := f.verification(f.Confirmed); v.GetTonnes() == public.Tonnes {
+		return f.chargeable(v)
+	}
+	return public.Tonnes
 }
 
 // onlyReports reports whether none of a result's facilities takes part in the market.
@@ -44,7 +50,7 @@ func (f *firm) onlyReports(v *tx.VerificationReport) bool {
 
 // coverageChanged reports whether a sector has joined or left the market since a result set the firm's obligation.
 func (f *firm) coverageChanged(v *tx.VerificationReport) bool {
-	return hasUnpublished(v) && correction.Books.Due(f.x, f.Entity, f.Year) != f.chargeable(v)
+	return hasLaterSector(v) && correction.Books.Due(f.x, f.Entity, f.Year) != f.chargeable(v)
 }
 
 // checkCovered refuses an allocation that does not match the firm's obligation.
@@ -60,7 +66,7 @@ func (f *firm) checkCovered(v *tx.VerificationReport) *tx.Rejection {
 
 // checkEnrollable refuses a firm none of whose sectors has forms in the year's edition.
 func checkEnrollable(x *rule.Tx, year tx.Year, sectors []tx.Sector) *tx.Rejection {
-	if slices.ContainsFunc(sectors, func(s tx.Sector) bool { return !unpublished(s) }) {
+	if slices.ContainsFunc(sectors, func(s tx.Sector) bool { return !laterSector(s) }) {
 		return nil
 	}
 	if e, _, n := newestEdition(x, year); n == nil && slices.ContainsFunc(sectors, e.Covers) {
@@ -73,7 +79,7 @@ func checkEnrollable(x *rule.Tx, year tx.Year, sectors []tx.Sector) *tx.Rejectio
 func (f *firm) checkForms() *tx.Rejection {
 	for _, s := range f.enrolment.Sectors {
 		ofSector := func(m tx.FacilityMonths) bool { return f.facility(m.Facility).Sector == s }
-		if unpublished(s) && !f.edition.Covers(s) && slices.ContainsFunc(f.Facilities, ofSector) {
+		if laterSector(s) && !f.edition.Covers(s) && slices.ContainsFunc(f.Facilities, ofSector) {
 			return lacksForms(s, f.Year)
 		}
 	}
@@ -86,10 +92,9 @@ func lacksForms(s tx.Sector, year tx.Year) *tx.Rejection {
 
 // undercharged reports whether a firm's obligation lacks tonnes of its public result.
 func (f *firm) undercharged(result *tx.Verification) bool {
-	due := correction.Books.Due(f.x, f.Entity, f.Year)
-	if due >= result.Tonnes || !slices.ContainsFunc(f.enrolment.Sectors, unpublished) {
-		return due < result.Tonnes
+	want := result.Tonnes
+	if slices.ContainsFunc(f.enrolment.Sectors, laterSector) {
+		want = f.chargeableOf(result)
 	}
-	v := f.verification(f.Confirmed)
-	return v.GetTonnes() != result.Tonnes || due < f.chargeable(v)
+	return correction.Books.Due(f.x, f.Entity, f.Year) < want
 }

@@ -84,8 +84,10 @@ func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
 	if city, ok := x.Account(o.City); o.City != "" && (!ok || city.Closed || city.Role != tx.CityDepartment || city.Region != e.Region) {
 		return rule.About(tx.UnknownCounterparty, o.City)
 	}
-	if n := checkEnrollable(x, o.Year, e.Sectors); n != nil && !o.Ended {
-		return n
+	if !o.Ended {
+		if n := checkEnrollable(x, o.Year, e.Sectors); n != nil {
+			return n
+		}
 	}
 	x.Meter.Add(2 * firmWork)
 	switch enrolled := c.Exists() && !enrolment.Ended; {

@@ -154,7 +154,7 @@ func (f *firm) lacksObligation(v *tx.VerificationReport) bool {
 func (f *firm) needsAdjustment(v *tx.VerificationReport) bool {
 	// A restored firm may have a typed allocation, and no table. So may one whose pre-allocation was taken back.
 	// A sector may have joined the market since the last table.
-	if f.Restored || f.x.Version >= transferSince && len(f.Tables) == 0 || f.balanceCorrected(v) || hasUnpublished(v) {
+	if f.Restored || f.x.Version >= transferSince && len(f.Tables) == 0 || f.balanceCorrected(v) || hasLaterSector(v) {
 		var row tx.AllocationRow
 		if f.computeRow(tx.Adjustment, &row) != nil || row.Tonnes != 0 {
 			return true

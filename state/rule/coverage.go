@@ -35,27 +35,22 @@ func CoverageOn(day tx.Day, values []tx.ParameterValue) Coverage {
 }
 
 // Share returns the most that a stage can allocate to a sector, as a share of its verified emissions.
-// It reports whether there is such a share for the year. A sector without defaults that gets exactly its emissions
+// It reports whether there is such a share for the year. A later sector that gets exactly its emissions
 // needs no parameter of its own for that.
 func (p Coverage) Share(stage string, s tx.Sector, year tx.Year) (Share, bool) {
 	row := sector.OfCompany(s)
-	shares, _ := ParseYearShares(p(stage + row.Name))
-	for _, share := range shares {
-		if share.From <= year && year <= share.Until {
-			return share.Share, true
-		}
-	}
-	if stage == ParameterFinal && !row.Published() {
+	share, set := shareOfYear(p(stage+row.Name), year)
+	if !set && stage == ParameterFinal && !row.Original() {
 		if listed, _ := ParseSectors(p("allocation.verified." + YearName(year))); slices.Contains(listed, s) {
-			return Share{Numerator: 1, Denominator: 1}, true
+			return Share{1, 1}, true
 		}
 	}
-	return Share{Denominator: 1}, false
+	return share, set
 }
 
-// Allocates reports whether a stage applies to a sector. For a sector with defaults, it reads no parameter.
+// Allocates reports whether a stage applies to a sector. For an original sector, it reads no parameter.
 func (p Coverage) Allocates(stage string, s tx.Sector, year tx.Year) bool {
-	if sector.OfCompany(s).Published() {
+	if sector.OfCompany(s).Original() {
 		return true
 	}
 	_, set := p.Share(stage, s, year)
@@ -65,6 +60,12 @@ func (p Coverage) Allocates(stage string, s tx.Sector, year tx.Year) bool {
 // OnlyReports reports whether none of a company's sectors takes part in a year.
 func (p Coverage) OnlyReports(sectors []tx.Sector, year tx.Year) bool {
 	return !slices.ContainsFunc(sectors, func(s tx.Sector) bool { return p.Allocates(ParameterFinal, s, year) })
+}
+
+// AllIn reports whether some of a company's sectors take part in a year, and a list has all that do.
+func (p Coverage) AllIn(list, sectors []tx.Sector, year tx.Year) bool {
+	unlisted := func(s tx.Sector) bool { return !slices.Contains(list, s) && p.Allocates(ParameterFinal, s, year) }
+	return !slices.ContainsFunc(sectors, unlisted) && !p.OnlyReports(sectors, year)
 }
 
 // Results returns the results of the facilities to which a stage applies, and the tonnes of the others.

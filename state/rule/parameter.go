@@ -221,16 +221,19 @@ func (x *Tx) tableOn(name string, day tx.Day) string {
 
 // YearShareOn is the share of a year in a table of them; none where it has no row.
 func (x *Tx) YearShareOn(name string, day tx.Day, year tx.Year) Share {
-	all, ok := ParseYearShares(x.tableOn(name, day))
-	if !ok {
-		panic("state: the parameter " + name + " holds no shares by year")
-	}
+	share, _ := shareOfYear(x.tableOn(name, day), year)
+	return share
+}
+
+// shareOfYear also reports whether the table has a row for the year.
+func shareOfYear(table string, year tx.Year) (Share, bool) {
+	all, _ := ParseYearShares(table)
 	for _, s := range all {
 		if s.From <= year && year <= s.Until {
-			return s.Share
+			return s.Share, true
 		}
 	}
-	return Share{0, 1}
+	return Share{0, 1}, false
 }
 
 // MostOn is a number, or the greatest where there is no bound.

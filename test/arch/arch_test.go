@@ -202,6 +202,7 @@ var mayImport = map[string][]string{
 	"cli/query":             command("state/rule", "cli/access", "cli/ccerview", "cli/auditor", "cli/receipt", "genesis", "node/api/...", "node/publish"),
 	"cli/drill":             command("cli/access", "cli/auditor", "cli/local", "cli/operation", "cli/status", "node", "node/api", "node/audit", "node/datadir", "node/recovery"),
 	"cli/emission":          command("cli/access", "cli/operation", "node/api/...", "state/edition", "state/formula", "state/rule"),
+	"cli/internal/captable": {"cli/output", "tx"},
 	"cli/emission/yearplay": {"cli/amount", "cli/localnet", "cli/scenario", "node/api/...", "state/edition", "tx"},
 	"cli/local":             {},
 	"cli/localnet":          {"cli/access", "cli/local", "cli/status", "genesis", "node/api", "node/datadir", "node/publish", "tx/..."},

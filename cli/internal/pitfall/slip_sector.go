@@ -12,7 +12,7 @@ import (
 func (f *slipFinder) onlyReports(o *tx.SetObligation) bool {
 	company := find(f.parties(tx.KeyEmittingEntity), func(p tx.Party) bool { return p.Id == o.Entity })
 	sectors := append([]tx.Sector{company.Sector}, company.MoreSectors...)
-	if slices.ContainsFunc(sectors, func(s tx.Sector) bool { return sector.OfCompany(s).Published() }) ||
+	if slices.ContainsFunc(sectors, func(s tx.Sector) bool { return sector.OfCompany(s).Original() }) ||
 		!rule.CoverageOn(f.today(), f.parameters()).OnlyReports(sectors, o.Year) {
 		return false
 	}

@@ -19,6 +19,6 @@ type Bookkeeper interface {
 // Books is set once, by state/compliance. It is declared here because that package's exported names are permanent.
 var Books Bookkeeper
 
-// OnlyReported returns the tonnes of a firm's binding result that belong to sectors which only report. It is set once,
-// by state/emission, which imports the package that needs it.
-var OnlyReported func(x *rule.Tx, year tx.Year, entity string) tx.Tonnes
+// Chargeable returns an enrolled firm's verified emissions without the facilities of the sectors that only report. It is
+// set once, by state/emission, which imports the package that needs it.
+var Chargeable func(*rule.Tx, *tx.Verification) tx.Tonnes

@@ -2,7 +2,6 @@ package domain
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 
 	"carbonledger/cli/internal/desk/core"
@@ -124,7 +123,11 @@ func (c *Custody) Required(company string, vintage tx.Year) bool {
 // AllocatedAsVerified reports whether a company with these sectors receives exactly its verified emissions.
 func AllocatedAsVerified(parameters map[string]string, year tx.Year, own []any) bool {
 	sectors, _ := rule.ParseSectors(parameters["allocation.verified."+rule.YearName(year)])
-	return len(own) > 0 && !slices.ContainsFunc(own, func(s any) bool { return !slices.Contains(sectors, s.(tx.Sector)) })
+	var ids []tx.Sector
+	for _, s := range own {
+		ids = append(ids, s.(tx.Sector))
+	}
+	return rule.Coverage(func(name string) string { return parameters[name] }).AllIn(sectors, ids, year)
 }
 
 // RouteIssues redirects, in place, the issues that must go to a province's account. It returns their number.

@@ -36,7 +36,7 @@ var YearSteps = []YearStep{
 	{"allocation", text("分配配额", "Allocate allowances"), tx.RegionDepartment, ""},
 	{"adjustment", text("调整配额", "Adjust the allocation"), tx.RegionDepartment, ""},
 	{"release", text("从省级账户释放配额", "Release the allowances from the province's account"), tx.RoleUnspecified, ""},
-	{"settlement", text("已移出名录：结清预分配配额", "No longer enrolled: settle the pre-allocation"), tx.RoleUnspecified, ""},
+	{"settlement", text("没有核定配额：结清预分配配额", "No final allocation: settle the pre-allocation"), tx.RoleUnspecified, ""},
 	{"done", text("已完成", "Done"), tx.RoleUnspecified, ""},
 	{"ended", text("已移出名录", "No longer enrolled"), tx.RoleUnspecified, ""},
 }
