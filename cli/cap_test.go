@@ -73,7 +73,7 @@ func TestPreviewShowsTheCap(t *testing.T) {
 		"Used of the 2023 cap of 500,000 t 2023年度配额总量（500,000吨）的已用量: 400,000 t -> 460,000 t",
 		"的剩余量: 100,000 t -> 40,000 t")
 	clitest.RefuseShown(t, preview("registry", n.issue("entity-2", "CEA22", "60,000")), " cap ")
-	wantAll(t, preview("registry", n.issue("entity-2", "CEA23", "100,001")), "OVER_VINTAGE_CAP", "raised allocation.cap.YEAR")
+	wantAll(t, preview("registry", n.issue("entity-2", "CEA23", "100,001")), "OVER_VINTAGE_CAP", "raised that vintage's cap")
 	wantAll(t, preview("ministry", setCap("350,000")), "Used above the 2023 cap from 2024-01-01, with 400,000 t used",
 		"0 t -> 50,000 t", "1/1.14 of what is used of 2023 (400,000 t)")
 	wantAll(t, preview("ministry", setCap("8,000,000,000")), "100,000 t -> 7,999,600,000 t", "16000 times the present cap")

@@ -264,8 +264,9 @@ func (v *View) YearObligation(year tx.Year) (tx.YearObligation, bool, error) {
 
 // netAllocation sums the companies' allocations of a vintage, less their cuts. The supply cannot tell that: it also
 // counts auctions and carry-overs, and misses what a company has yet to return. If an opening position brought only the
-// year's total, that is the result.
+// year's total, that is the result. From protocol version 5 on, later allocations are added to it.
 func (v *View) netAllocation(year tx.Year, issuedBefore tx.Tonnes) (sum tx.Tonnes, err error) {
+	defer rule.Recover(&err)
 	found := false
 	for key, value := range v.public().each([]byte{rule.RangeOf[tx.Allocation]()}, &err) {
 		if _, code := rule.CutKey(string(key)); v.at.chain.Instrument[code].Vintage == year {
@@ -282,7 +283,7 @@ func (v *View) netAllocation(year tx.Year, issuedBefore tx.Tonnes) (sum tx.Tonne
 		rule.Decode(value, &c)
 		sum = max(0, sum-c.Withheld)
 	}
-	return sum, err
+	return book.Capped(sum, vintagecap.OpeningTotal(v.rules(), year)), err
 }
 
 // Listings are the instruments as the ledger's day finds them.

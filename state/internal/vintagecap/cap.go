@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"carbonledger/state/book"
-	"carbonledger/state/compliance"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -26,7 +25,11 @@ var Subject = rule.Subject{
 		{Range: rangeCursor, Name: "count of what vintages have used", Value: "last key"},
 	},
 	Watches: watches,
-	Timer:   countTimer,
+	Opened: func(x *rule.Tx, _ *tx.BringForward) *tx.Rejection {
+		countOpening(x)
+		return nil
+	},
+	Timer: countTimer,
 }
 
 // Of returns a vintage's cap today, and what is used of it. It returns nil while the ledger has no complete count.
@@ -44,11 +47,8 @@ func OfRecord(x *rule.Tx, key string, value []byte) *tx.VintageCap {
 
 func standing(x *rule.Tx, vintage tx.Year, record []byte) *tx.VintageCap {
 	u := decodeUsed(record)
-	c := &tx.VintageCap{Vintage: vintage, AllocatedNet: u.allocated.tonnes(), Auctioned: u.auctioned.tonnes()}
-	if u.allocations == 0 { // an opening position may have brought only the year's total
-		_, year := compliance.YearOf(x, vintage)
-		c.AllocatedNet = tx.Tonnes(year.IssuedBefore)
-	}
+	c := &tx.VintageCap{Vintage: vintage, Auctioned: u.auctioned.tonnes()}
+	c.AllocatedNet = book.Capped(u.allocated.tonnes(), tx.Tonnes(u.opening))
 	c.Used = book.Capped(c.AllocatedNet, c.Auctioned)
 	if total, set := rule.ParseWhole(x.Parameter(rule.ParameterCap+rule.YearName(vintage), x.Today())); set {
 		c.Capped = true

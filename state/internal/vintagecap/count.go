@@ -1,6 +1,7 @@
 package vintagecap
 
 import (
+	"carbonledger/state/compliance"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -73,5 +74,27 @@ func countEarlierRecords(x *rule.Tx) []tx.WorkStep {
 		}
 	}
 	x.Set(cursor, []byte(everything))
+	countOpening(x)
 	return nil
+}
+
+// countOpening adds the totals that an opening position brought without allocations, once both it and the count are
+// complete. Later allocations come on top.
+func countOpening(x *rule.Tx) {
+	if counted(x) != everything || x.Facts.PagesMissing > 0 {
+		return
+	}
+	for _, i := range x.Chain.Instruments {
+		c := usedCell(x, i.Vintage)
+		u := decodeUsed(c.Value)
+		if _, year := compliance.YearOf(x, i.Vintage); u.allocations == 0 && year.IssuedBefore > 0 {
+			u.opening = year.IssuedBefore
+			x.Set(c, u.encode())
+		}
+	}
+}
+
+// OpeningTotal returns what countOpening has added to a vintage.
+func OpeningTotal(x *rule.Tx, vintage tx.Year) tx.Tonnes {
+	return tx.Tonnes(decodeUsed(usedCell(x, vintage).Value).opening)
 }

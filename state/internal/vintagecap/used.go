@@ -13,7 +13,7 @@ import (
 
 const (
 	rangeUsed   byte = 0xe0
-	usedNumbers      = "allocations allocated_high allocated_low auctioned_high auctioned_low"
+	usedNumbers      = "allocations allocated_high allocated_low auctioned_high auctioned_low opening"
 )
 
 // used is what a vintage's records add up to.
@@ -21,6 +21,8 @@ type used struct {
 	// allocations counts the records of allocations.
 	allocations          int64
 	allocated, auctioned sum
+	// opening is the year's total of an opening position that brought no allocations of the vintage.
+	opening int64
 }
 
 // sum has 128 bits, because nothing bounds the tonnes that auctions announce.
@@ -58,12 +60,12 @@ func usedCell(x *rule.Tx, vintage tx.Year) *rule.Cell {
 func vintageOf(c *rule.Cell) tx.Year { return tx.Year(binary.BigEndian.Uint32([]byte(c.Key[1:]))) }
 
 func decodeUsed(b []byte) (u used) {
-	rule.Numbers(b, &u.allocations, &u.allocated.high, &u.allocated.low, &u.auctioned.high, &u.auctioned.low)
+	rule.Numbers(b, &u.allocations, &u.allocated.high, &u.allocated.low, &u.auctioned.high, &u.auctioned.low, &u.opening)
 	return u
 }
 
 func (u used) encode() []byte {
-	return rule.AppendNumbers(nil, u.allocations, u.allocated.high, u.allocated.low, u.auctioned.high, u.auctioned.low)
+	return rule.AppendNumbers(nil, u.allocations, u.allocated.high, u.allocated.low, u.auctioned.high, u.auctioned.low, u.opening)
 }
 
 // part is what one record uses of a vintage.
@@ -148,8 +150,10 @@ func Compare(x *rule.Tx, scan func(prefix []byte) iter.Seq2[[]byte, []byte], bro
 		}
 	}
 	for _, i := range x.Chain.Instruments {
+		have := decodeUsed(usedCell(x, i.Vintage).Value)
 		want := sums[i.Vintage]
-		if have := decodeUsed(usedCell(x, i.Vintage).Value); have != want {
+		want.opening = have.opening
+		if have != want {
 			broken("%s: %d allocations come to %d t and the auctions to %d t, the cap counts %d with %d t and %d t", i.Code,
 				want.allocations, want.allocated.tonnes(), want.auctioned.tonnes(),
 				have.allocations, have.allocated.tonnes(), have.auctioned.tonnes())
