@@ -48,8 +48,10 @@ func paperSheet(t *testing.T) (sheet, evidence string) {
 	dir := t.TempDir()
 	text := "facility,period,field,value,method,rank,source,missing_rule,file\n,year,data_year,2025,,,,,\n" +
 		"mill,facility,sector,造纸,,,,,\nmill,facility,started,2015-06-01,,,,,\n"
-	for _, field := range []string{"coal", "output"} {
-		text += ",plan,paper.month." + field + ",,measured,1,scale,the highest month,\n"
+	for _, parameter := range []string{"paper.fuel.amount", "paper.month.output"} {
+		text += ",plan," + parameter + ",,measured,1,scale,the highest month,\n"
+	}
+	for _, field := range []string{"fuels.bituminous.amount", "output"} {
 		for month := 1; month <= 12; month++ {
 			text += fmt.Sprintf("mill,%d,%s,10000,measured,1,,,scale.txt\n", month, field)
 		}
@@ -71,8 +73,10 @@ func TestSectorWithoutForms(t *testing.T) {
 
 	draft := paperDraft(t)
 	clitest.MustFail(t, exit.BadUsage, "no invented plant of paper", append(template, "--edition", draft, "--example")...)
-	clitest.MustRun(t, append(template, "--edition", draft)...)
+	clitest.MustRun(t, append(template, "--edition", draft, "--item", "fuels.diesel")...)
 	additions := filepath.Join(draft, "additions.json")
+	must(t, os.Rename(edited(t, additions, `"id":"paper.fuel","key":["fuel"]`, `"id":"paper.fuel"`), additions))
+	clitest.MustFail(t, exit.BadUsage, `give it a "key"`, "emission", "trial", sheet, "--edition", draft)
 	must(t, os.Rename(edited(t, additions, `"paper.facility"`, `"paper.mill"`), additions))
 	clitest.MustFail(t, exit.BadUsage, "paper.facility is missing", "emission", "trial", sheet, "--edition", draft)
 }
@@ -101,10 +105,18 @@ func TestPaperMillFromEvidenceToSurrender(t *testing.T) {
 	contains(t, y.asks("region", "status 2025 --csv"), "entity-1,done")
 	contains(t, clitest.MustRun(t, y.As("registry", "query", "obligations", "2025", "--json")...), `"total":0`)
 
-	y.Does("ministry", "parameter", "set", "allocation.final.paper", "2025:103/100", "--from", "2026-01-05")
+	warning := func(party, line string) string {
+		return clitest.Run(y.As(party, append(strings.Fields(line), "--yes", "--stop-unusual")...)...).Err
+	}
+	contains(t, warning("ministry", "emission edition publish --year 2025 --document E-2 --dry-run"), "drops the forms of paper")
+	contains(t, warning("region", "emission enforcement record entity-1 --year 2025 --offence late-surrender --fine 500,000.00 "+
+		"--due 2026-03-01 --document F-0"), "had nothing to surrender")
+
+	// The mill has an intensity, but needs no balance point.
+	y.Does("ministry", "parameter", "set", "allocation.verified.2025", "paper", "--from", "2026-01-05")
 	contains(t, y.asks("region", "status 2025 --csv"), "entity-1,obligation")
+	contains(t, warning("registry", "year close 2025"), "The obligations of entity-1 for 2025 must be set first")
 	y.Does("region", "obligation", "set", "--entity", "entity-1", "--year", "2025", "--tonnes", "228,000")
-	y.does("ministry", "fix-balance --year 2025 --sector paper --document B-1")
 	y.does("region", "draw-table --ready --year 2025 --stage final --document T-1")
 	y.does("registry", "issue-table 1 --year 2025 --cosign", y.key("region"))
 	contains(t, y.asks("entity-1", "why entity-1 2025"), "final: 228,000 t")

@@ -11,7 +11,9 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/output"
+	"carbonledger/internal/bilingual"
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/sector"
 	"carbonledger/node/api"
@@ -104,6 +106,15 @@ func (c commands) reviewDraft(cmd *cobra.Command, e *edition.Edition) error {
 			warnings = append(warnings, fmt.Sprintf("%s has no allocation figures for %d: companies can file, and tables need a later edition",
 				word(s), e.Content.Year))
 		}
+	}
+	if !offline(cmd) {
+		_ = c.ask(cmd, access.Anonymous, func(l ledger) error { // a year's first edition replaces none
+			current, err := l.edition(e.Content.Year, 0)
+			if err == nil {
+				warnings = append(warnings, bilingual.English(emissionyear.DroppedForms(current, e))...)
+			}
+			return err
+		})
 	}
 	for _, w := range warnings {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w)

@@ -57,6 +57,11 @@ func (s *Source) buildForms() ([]tx.EditionForm, error) {
 	for _, id := range sortedKeys(sources) {
 		add(id)
 	}
+	for _, f := range all {
+		if s.isItem(f.Id) && len(f.Key) == 0 {
+			return nil, fmt.Errorf(`the record %s is an item of a list: give it a "key" with the field that names the item`, f.Id)
+		}
+	}
 	for _, c := range s.checks.Rules {
 		if c.Severity == atPublication {
 			continue

@@ -167,6 +167,9 @@ func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 	if o.Tonnes > 0 && typedOnlyReports(x, &e, &v) {
 		want = v.Tonnes
 	}
+	if want != v.Tonnes && want != o.Tonnes {
+		return rule.Counted(tx.DiffersFromVerified, e.Id+" without the sectors that only report", want, o.Tonnes)
+	}
 	if !verified.Exists() || want != o.Tonnes {
 		return rule.Counted(tx.DiffersFromVerified, e.Id, want, o.Tonnes)
 	}

@@ -114,7 +114,9 @@ func (f *firm) nextStep(evidenceDue tx.Day, v *tx.VerificationReport, d doubt) (
 		return "findings", deadline("verification")
 	case v.Confirmed == 0:
 		return "confirmation", deadline("verification")
-	case f.lacksObligation(v), f.coverageChanged(v) && !f.yearClosed():
+	case f.coverageChanged(v) && f.yearClosed(): // only a new result changes a closed year's obligation
+		return "commission", 0
+	case f.lacksObligation(v), f.coverageChanged(v):
 		return "obligation", 0
 	case !allocationOf(f.x, f.Year, f.Entity).Final:
 		return f.stepBeforeAllocation(v), 0

@@ -38,14 +38,20 @@ func CoverageOn(day tx.Day, values []tx.ParameterValue) Coverage {
 // It reports whether there is such a share for the year. A later sector that gets exactly its emissions
 // needs no parameter of its own for that.
 func (p Coverage) Share(stage string, s tx.Sector, year tx.Year) (Share, bool) {
-	row := sector.OfCompany(s)
-	share, set := shareOfYear(p(stage+row.Name), year)
-	if !set && stage == ParameterFinal && !row.Original() {
-		if listed, _ := ParseSectors(p("allocation.verified." + YearName(year))); slices.Contains(listed, s) {
-			return Share{1, 1}, true
-		}
+	share, set := shareOfYear(p(stage+sector.OfCompany(s).Name), year)
+	if !set && stage == ParameterFinal && p.exactly(s, year) {
+		return Share{1, 1}, true
 	}
 	return share, set
+}
+
+// exactly reports whether a later sector gets exactly its emissions of a year.
+func (p Coverage) exactly(s tx.Sector, year tx.Year) bool {
+	if sector.OfCompany(s).Original() {
+		return false
+	}
+	listed, _ := ParseSectors(p("allocation.verified." + YearName(year)))
+	return slices.Contains(listed, s)
 }
 
 // Allocates reports whether a stage applies to a sector. For an original sector, it reads no parameter.
@@ -68,9 +74,13 @@ func (p Coverage) AllIn(list, sectors []tx.Sector, year tx.Year) bool {
 	return !slices.ContainsFunc(sectors, unlisted) && !p.OnlyReports(sectors, year)
 }
 
-// Results returns the results of the facilities to which a stage applies, and the tonnes of the others.
+// Results returns the results of the facilities to which a stage applies, and the tonnes of the others. A result
+// that gets exactly its emissions loses its intensity, because an edition allocates that much to one without.
 func (p Coverage) Results(stage string, all []tx.FacilityYear, year tx.Year) (kept []tx.FacilityYear, others tx.Tonnes) {
 	for _, r := range all {
+		if p.exactly(r.Sector, year) {
+			r.Values = slices.DeleteFunc(slices.Clone(r.Values), func(v tx.FiledValue) bool { return v.Field == "intensity" })
+		}
 		if p.Allocates(stage, r.Sector, year) {
 			kept = append(kept, r)
 		} else {

@@ -118,7 +118,18 @@ func CheckForms(e *edition.Edition, s tx.Sector) error {
 	if e.Covers(s) {
 		return nil
 	}
-	return bilingual.Errorf("%[2]d年度的核算规则没有%[1]s行业的表单：请使用账本上的版本，或请生态环境部发布含该行业表单的版本",
-		"the edition has no forms of %s for %d: use the ledger's (--edition ledger), or ask the ministry to publish one with them",
+	return bilingual.Errorf("%[2]d年度的核算规则没有%[1]s行业的表单，须由生态环境部发布含该行业表单的版本",
+		"the edition has no forms of %s for %d: they are not bundled, and --edition ledger has them only if the ministry's newest does",
 		bilingual.Pair(sector.Of(s).Chinese, sector.Of(s).English()), e.Content.Year)
+}
+
+// DroppedForms warns of each sector that a year's current edition covers, and a draft does not.
+func DroppedForms(current, draft *edition.Edition) (warnings []bilingual.Text) {
+	for _, s := range sector.All() {
+		if current.Covers(s.ID) && !draft.Covers(s.ID) {
+			warnings = append(warnings, bilingual.New("此版本删除了%s行业的表单，有该行业设施的单位将无法继续办理",
+				"this drops the forms of %s, so companies with such a facility cannot go on", bilingual.Pair(s.Chinese, s.English())))
+		}
+	}
+	return warnings
 }

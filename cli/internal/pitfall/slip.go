@@ -80,6 +80,7 @@ func FindSlips(ctx context.Context, from Source, sender string, operations []tx.
 		f.repeatedRelease(op.GetTransferByLaw(), len(operations) > 1)
 		f.checkFactors(&op)
 		f.checkLimits(&op)
+		f.checkSectors(&op)
 		f.checkTradingTerms(op.GetSetParameter())
 		f.checkCap(op.GetSetParameter())
 		f.checkCertificates(op.GetReportCertificates())

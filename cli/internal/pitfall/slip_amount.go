@@ -45,7 +45,7 @@ func (f *slipFinder) checkAmounts(op *tx.Operation) {
 	case *tx.Operation_SetObligation:
 		s := o.SetObligation
 		value := inTonnes(s.Tonnes, textf("Obligation of %s for %d", "%s的%d年度应清缴量", s.Entity, s.Year))
-		if !f.onlyReports(s) {
+		if s.Tonnes > 0 || !f.onlyReports(s.Entity, s.Year) {
 			f.typedResult(value, s.Entity, s.Year)
 		}
 	case *tx.Operation_IssueAllowances:

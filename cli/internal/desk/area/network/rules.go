@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/methodfile"
 	"carbonledger/internal/sector"
@@ -109,6 +110,13 @@ func editionGaps(v *core.Visit, e *edition.Edition, warnings []error) []page.Blo
 		if !e.Allocates(s) {
 			lines = append(lines, v.T("%v：没有配额分配参数，可以报送，但不能编制分配表。",
 				"%v has no allocation figures. Companies can file, but no table can be drawn up.", v.Label(s)))
+		}
+	}
+	if slices.ContainsFunc(domain.Editions(v, e.Content.Year), func(r tx.Edition) bool { return r.Sha256 != nil }) {
+		if current := domain.Edition(v, e.Content.Year); v.Err == nil {
+			for _, w := range emissionyear.DroppedForms(current, e) {
+				lines = append(lines, v.T(w.ZH, w.EN))
+			}
 		}
 	}
 	if len(lines) == 0 {
