@@ -187,8 +187,8 @@ func (t *trial) run() (r output.Record, err error) {
 	}
 	for _, s := range sectors {
 		if !sector.Of(s).Original() {
-			t.notes = append(t.notes, bilingual.New("生态环境部设定%s行业的分配参数前，该行业只报告排放，没有配额和清缴义务",
-				"%s only reports, without allowances or an obligation, until the ministry sets its allocation", translated(word(s))))
+			t.notes = append(t.notes, bilingual.New("如生态环境部尚未设定%s行业的分配参数，该行业只报告排放，没有配额和清缴义务",
+				"%s only reports, without allowances or an obligation, unless the ministry has set its allocation", translated(word(s))))
 		}
 	}
 	var steps output.Lines
