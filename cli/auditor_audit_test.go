@@ -25,7 +25,7 @@ func TestAudit(t *testing.T) {
 			t.Errorf("the report lacks %q:\n%s", want, out)
 		}
 	}
-	if files, err := os.ReadDir(tables); err != nil || len(files) != 38 { // the offset brings ccer_retirements and ccer_holdings
+	if files, err := os.ReadDir(tables); err != nil || len(files) != 2*33 {
 		t.Errorf("the tables: %v %v", files, err)
 	}
 	var said map[string]any

@@ -51,7 +51,7 @@ func TestAuditToExcel(t *testing.T) {
 		}
 	}
 	err = json.Unmarshal([]byte(clitest.MustRun(t, append(audit, "--json", "--export", dir+"2", "--export-format", "xlsx")...)), &found)
-	if err != nil || len(found.Tables) != 19 || found.Tables[0].Table != "trades" || found.Tables[0].Rows == 0 || found.Tables[0].Sampled_from != nil {
+	if err != nil || len(found.Tables) != 33 || found.Tables[0].Table != "trades" || found.Tables[0].Rows == 0 || found.Tables[0].Sampled_from != nil {
 		t.Errorf("%+v, %v", found, err)
 	}
 

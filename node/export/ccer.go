@@ -152,7 +152,7 @@ func (e *export) ccerBulletins(q ccer.Queries) error {
 	})
 }
 
-// ccer writes the tables of the voluntary market that have rows.
+// ccer writes the tables of the voluntary market.
 func (e *export) ccer() error {
 	for _, write := range []func(ccer.Queries) error{e.ccerProjects, e.ccerFiles, e.ccerIssues, e.ccerRetirements, e.ccerBulletins} {
 		if err := write(e.v.CCER()); err != nil {
@@ -174,7 +174,7 @@ type ccerHolding struct {
 
 func (e *export) ccerHoldings() error {
 	all := listOf(e.v.ReductionHoldings)
-	return writeIfAny(e, "ccer_holdings", func(take func(ccerHolding) error) error {
+	return writeTable(e, "ccer_holdings", uncounted, func(take func(ccerHolding) error) error {
 		return all.each(func(h *tx.ReductionHolding) error {
 			split, err := e.v.Encumbered([]tx.ReductionHolding{*h})
 			if err != nil {

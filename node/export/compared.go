@@ -14,5 +14,5 @@ func (e *export) comparedFiles() error {
 	if e.o.Compared == nil {
 		return nil
 	}
-	return writeIfAny(e, "files", e.o.Compared)
+	return writeTable(e, "files", uncounted, e.o.Compared)
 }

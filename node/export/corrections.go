@@ -137,7 +137,7 @@ func (e *export) lookAtCorrections() error {
 }
 
 func (e *export) corrections() error {
-	return writeIfAny(e, "corrections", func(take func(correction) error) error {
+	return writeTable(e, "corrections", uncounted, func(take func(correction) error) error {
 		return e.eachCorrection(func(r *tx.CorrectionRecord) error {
 			row, err := e.correction(r)
 			if err != nil {
@@ -193,7 +193,7 @@ func changedAmounts[N ~int64](c *tx.ValueChange, unit string) (before, after *N)
 }
 
 func (e *export) supplements() error {
-	return writeIfAny(e, "supplements", func(take func(supplement) error) error {
+	return writeTable(e, "supplements", uncounted, func(take func(supplement) error) error {
 		return e.eachDetail(func(d *tx.ObligationDetail) error {
 			for _, s := range d.Supplements {
 				err := take(supplement{
@@ -209,7 +209,7 @@ func (e *export) supplements() error {
 }
 
 func (e *export) credits() error {
-	return writeIfAny(e, "credits", func(take func(credit) error) error {
+	return writeTable(e, "credits", uncounted, func(take func(credit) error) error {
 		err := e.eachDetail(func(d *tx.ObligationDetail) error {
 			c := credit{Credited: d.Credited, Returned: d.Returned, SurrenderedToCredit: d.SurrenderedToCredit, OffsetToCredit: d.OffsetToCredit}
 			if c == (credit{}) {
@@ -228,7 +228,7 @@ func (e *export) credits() error {
 }
 
 func (e *export) cuts() error {
-	return writeIfAny(e, "cuts", func(take func(cut) error) error {
+	return writeTable(e, "cuts", uncounted, func(take func(cut) error) error {
 		return list[tx.AllocationCut](func(after string, limit int) ([]tx.AllocationCut, int, string, error) {
 			return e.v.AllocationCuts(0, "", after, limit)
 		}).each(func(c *tx.AllocationCut) error {

@@ -164,7 +164,7 @@ func (e *export) eachEnrolment(take func(*tx.Enrolment) error) error {
 	}, take)
 }
 
-// emissionTables writes the tables of emission reporting that have rows.
+// emissionTables writes the tables of emission reporting.
 func (e *export) emissionTables() error {
 	for _, write := range []func() error{e.entities, e.evidence, e.verifierValues, e.findings, e.bodies, e.enforcement} {
 		if err := write(); err != nil {
@@ -181,7 +181,7 @@ func (e *export) entities() error {
 		year   tx.Year
 	}
 	enrolled := map[firmYear]bool{}
-	err := writeIfAny(e, "entities", func(take func(entity) error) error {
+	err := writeTable(e, "entities", uncounted, func(take func(entity) error) error {
 		return e.eachEnrolment(func(n *tx.Enrolment) error {
 			p := e.partyOn(n.Entity, n.Day)
 			enrolled[firmYear{n.Entity, n.Year}] = !n.Ended
@@ -191,7 +191,7 @@ func (e *export) entities() error {
 	if err != nil {
 		return err
 	}
-	return writeIfAny(e, "emissions", func(take func(verifiedEmission) error) error {
+	return writeTable(e, "emissions", uncounted, func(take func(verifiedEmission) error) error {
 		return eachYear(e, func(year tx.Year, after string, limit int) ([]tx.Verification, int, string, error) {
 			return e.v.Verifications(year, "", after, limit)
 		}, func(v *tx.Verification) error {
@@ -211,7 +211,7 @@ func valueOf(values []tx.FiledValue, field string) string {
 }
 
 func (e *export) evidence() error {
-	return writeIfAny(e, "evidence", func(take func(evidence) error) error {
+	return writeTable(e, "evidence", uncounted, func(take func(evidence) error) error {
 		return e.eachEnrolment(func(n *tx.Enrolment) error {
 			return list[tx.Evidence](func(after string, limit int) ([]tx.Evidence, int, string, error) {
 				return e.v.Evidence(n.Year, n.Entity, "", 0, after, limit)
@@ -276,7 +276,7 @@ func (e *export) verifierValues() error {
 }
 
 func (e *export) findings() error {
-	return writeIfAny(e, "findings", func(take func(finding) error) error {
+	return writeTable(e, "findings", uncounted, func(take func(finding) error) error {
 		return eachYear(e, func(year tx.Year, after string, limit int) ([]tx.Finding, int, string, error) {
 			return e.v.Findings(year, "", "", false, after, limit)
 		}, func(f *tx.Finding) error {
@@ -289,7 +289,7 @@ func (e *export) findings() error {
 }
 
 func (e *export) bodies() error {
-	return writeIfAny(e, "bodies", func(take func(bodyRecord) error) error {
+	return writeTable(e, "bodies", uncounted, func(take func(bodyRecord) error) error {
 		err := list[tx.BodyBan](e.v.BodyBans).each(func(b *tx.BodyBan) error {
 			return take(bodyRecord{
 				Body: b.Ban.Body, Name: b.Ban.Name, Kind: enumWord(b.Ban.Kind, "BODY_KIND_"), Record: "ban", Result: enumWord(b.Ban.Term, "BAN_TERM_"),
@@ -310,7 +310,7 @@ func (e *export) bodies() error {
 }
 
 func (e *export) enforcement() error {
-	return writeIfAny(e, "enforcement", func(take func(enforcement) error) error {
+	return writeTable(e, "enforcement", uncounted, func(take func(enforcement) error) error {
 		return listOf(e.v.Enforcements).each(func(n *tx.Enforcement) error {
 			d, kind := &n.Decision, ""
 			if d.Kind != tx.BodyKindUnspecified {

@@ -396,7 +396,7 @@ func TestRefused(t *testing.T) {
 	if wrote, err := export.Write(ctx, v, empty, stopping); !errors.Is(err, context.Canceled) || wrote.Files != nil || len(list(t, empty)) != 0 {
 		t.Errorf("stopped: %v, %v, %v", wrote, err, list(t, empty))
 	}
-	if wrote, err := export.Write(t.Context(), v, empty, export.Options{CSV: true}); err != nil || len(wrote.Files) != 16 {
+	if wrote, err := export.Write(t.Context(), v, empty, export.Options{CSV: true}); err != nil || len(wrote.Files) != 33 {
 		t.Errorf("the next one: %v, %v", wrote, err)
 	}
 }

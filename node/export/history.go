@@ -17,6 +17,8 @@ type history struct {
 	// placed has the heights of the orders that followed a change at the same ledger time, as under a script clock.
 	placed     map[tx.OrderName]uint64
 	lastChange tx.Instant
+	// keys has the rights and limits that operations gave to each public key. The ledger never adds a key twice.
+	keys map[string][]keyChange
 }
 
 // change is an account before one of its changes, and the place of that change in the history.
@@ -31,7 +33,7 @@ type change struct {
 func (e *export) readHistory() error {
 	e.history = history{
 		changes: map[string][]change{}, recorded: map[tx.Day]int64{}, placed: map[tx.OrderName]uint64{},
-		outside: map[tx.Day][]outsideTrade{},
+		outside: map[tx.Day][]outsideTrade{}, keys: map[string][]keyChange{},
 	}
 	return e.eachTransaction(func(t *logged) error {
 		e.operationCount += uint64(len(t.done))
@@ -67,6 +69,16 @@ func (e *export) noteOperation(r *tx.Receipt, o *tx.Operation) error {
 		e.progress.of++
 	case *tx.StateTotals:
 		e.statements = append(e.statements, dayStatement{r, o})
+	case *tx.OpenAccount:
+		e.history.noteRights(r, o.Keys...)
+	case *tx.RecoverKeys:
+		e.history.noteRights(r, o.Keys...)
+	case *tx.AddKey:
+		e.history.noteRights(r, o.Key)
+	case *tx.SetKeyRights:
+		e.history.noteRights(r, tx.ProvenKey{Key: o.Key, Rights: o.Rights})
+	case *tx.SetKeyLimit:
+		return e.noteLimit(r, o)
 	case *tx.ChangeAccount:
 		return e.noteChange(r, o.Party)
 	case *tx.SetGroup:

@@ -69,27 +69,3 @@ func (e *export) parties() error {
 		return e.eachParty(func(p *tx.Party) error { return take(e.named[p.Id]) })
 	})
 }
-
-// signingKey says whose a key is or was.
-type signingKey struct {
-	Key    string  `parquet:"key"`
-	Party  string  `parquet:"party"`
-	Person string  `parquet:"person"`
-	Added  ordinal `parquet:"added_height"`
-	// Revoked is 0 for a key that was not.
-	Revoked ordinal `parquet:"revoked_height"`
-}
-
-func (e *export) keys() error {
-	return writeTable(e, "keys", uncounted, func(take func(signingKey) error) error {
-		return e.eachParty(func(p *tx.Party) error {
-			for _, k := range p.Keys {
-				err := take(signingKey{k.Key.String(), p.Id, k.Person, ordinal(k.AddedHeight), ordinal(k.RevokedHeight)})
-				if err != nil {
-					return err
-				}
-			}
-			return nil
-		})
-	})
-}

@@ -32,40 +32,28 @@ type table[R row] struct {
 	done uint64
 }
 
-// writeTable writes a table whose rows produce hands to take, and of which the
-// ledger counts so many: another number is an error.
+// writeTable writes a table, also one without rows, whose rows produce hands to take. Unless of is uncounted, it is the
+// ledger's count of them, and another number is an error.
 func writeTable[R row](e *export, name string, of uint64, produce func(take func(R) error) error) error {
 	t := &table[R]{e: e, name: name, of: of}
 	if err := t.open(); err != nil {
 		return err
 	}
-	return t.write(produce)
-}
-
-// writeIfAny is writeTable for rows of which the ledger keeps no count. It writes no empty table.
-func writeIfAny[R row](e *export, name string, produce func(take func(R) error) error) error {
-	return (&table[R]{e: e, name: name, of: uncounted}).write(produce)
-}
-
-// write fills the table. One that is not open yet is opened by its first row.
-func (t *table[R]) write(produce func(take func(R) error) error) error {
-	t.e.progress.table = t.name
+	e.progress.table = name
 	err := produce(t.add)
-	if err == nil && t.sinks != nil {
+	if err == nil {
 		err = t.end()
 	}
 	if err = cmp.Or(err, t.writing.Wait()); err != nil {
-		return fmt.Errorf("%s: %w", t.name, err)
+		return fmt.Errorf("%s: %w", name, err)
 	}
-	if t.sinks != nil {
-		t.e.tables = append(t.e.tables, Table{Name: t.name, Rows: t.done})
-	}
+	e.tables = append(e.tables, Table{Name: name, Rows: t.done})
 	return nil
 }
 
-// writeList writes a row for each item of a list, or no table if the list is empty.
+// writeList writes a row for each item of a list.
 func writeList[T any, R row](e *export, name string, all list[T], toRow func(*T) R) error {
-	return writeIfAny(e, name, func(take func(R) error) error {
+	return writeTable(e, name, uncounted, func(take func(R) error) error {
 		return all.each(func(item *T) error { return take(toRow(item)) })
 	})
 }
@@ -108,11 +96,6 @@ func (t *table[R]) open() error {
 }
 
 func (t *table[R]) add(r R) error {
-	if t.sinks == nil {
-		if err := t.open(); err != nil {
-			return err
-		}
-	}
 	if t.batch = append(t.batch, r); len(t.batch) < batchRows {
 		return nil
 	}

@@ -4,7 +4,6 @@ package export
 var titles = map[string]string{
 	"about": "说明", "parties": "账户", "trades": "成交", "holdings": "配额持有", "money": "资金", "obligations": "清缴", "transactions": "交易记录",
 	"exceptions": "重点关注", "sample_trades": "成交抽样", "sample_transactions": "记录抽样", "files": "文件比对",
-	"keys": "密钥",
 }
 
 // headings are the columns' names for people: the workbook shows them above ours. A key TABLE.COLUMN applies
@@ -35,7 +34,6 @@ var headings = map[string]string{
 	"kind": "类别", "pick": "抽样序号", "seed": "抽样种子", "population": "总体数量", "sha256": "SHA-256",
 
 	"group": "所属集团", "seller_group": "卖方所属集团", "buyer_group": "买方所属集团",
-	"key": "公钥", "person": "人员", "added_height": "登记区块高度", "revoked_height": "撤销区块高度",
 
 	"folder": "文件夹", "file_name": "文件名",
 }
