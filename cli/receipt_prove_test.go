@@ -53,11 +53,15 @@ func TestDaysThatAreNotThere(t *testing.T) {
 func TestProveSaysWhatItProves(t *testing.T) {
 	longtest.Slow(t)
 	s := week(t)
+	const (
+		proven = "proof of the close of 2024-01-02 (height 13, normally 15:00 UTC+8; exact time not in the file)"
+		later  = "\nnot included: later bookings, even of the same day\n"
+	)
 	for at, want := range map[string]string{
-		"":           "proof of the close of 2024-01-02 (height 13)\n",
-		"16":         "proof of the close of 2024-01-02 (height 13)\n",
-		"2024-01-02": "proof of the close of 2024-01-02 (height 13)\n",
-		"2024-01-04": "proof of the close of 2024-01-02 (height 13), the newest up to 2024-01-04\n",
+		"":           proven + later,
+		"16":         proven + later,
+		"2024-01-02": proven + later,
+		"2024-01-04": proven + ", the newest up to 2024-01-04" + later,
 	} {
 		file := filepath.Join(t.TempDir(), "held.proof")
 		r := clitest.Run(s.As("entity-1", "prove", "holding", "entity-1", "CEA22", "--at", at, "--out", file)...)
@@ -94,19 +98,21 @@ func TestStatementEnds(t *testing.T) {
 	} {
 		clitest.MustFail(t, exit.BadUsage, c.want, ask("--from", c.from, "--to", c.to)...)
 	}
+	const closed = "the close of 2024-01-02 (height 13, 2024-01-02 09:30:00 UTC+8)"
 	for _, c := range []struct {
 		flags   []string
 		says    string
 		entries bool
 	}{
-		{nil, "from the founding to the close of 2024-01-02 (height 13): entries ", true},
-		{[]string{"--from", "2024-01-02"}, "from the founding to the close of 2024-01-02 (height 13): entries ", true},
-		{[]string{"--from", "2023-01-01", "--to", "2024-01-02"}, "from the founding to the close of 2024-01-02 (height 13): entries ", true},
-		{[]string{"--from", "2024-01-03", "--to", "2024-01-04"}, "from the close of 2024-01-02 (height 13) to the close of 2024-01-02 (height 13), the newest up to 2024-01-04: entries 0\n", false},
+		{nil, "from the founding to " + closed + ": entries ", true},
+		{[]string{"--from", "2024-01-02"}, "from the founding to " + closed + ": entries ", true},
+		{[]string{"--from", "2023-01-01", "--to", "2024-01-02"}, "from the founding to " + closed + ": entries ", true},
+		{[]string{"--from", "2024-01-03", "--to", "2024-01-04"},
+			"from " + closed + " to " + closed + ", the newest up to 2024-01-04: entries 0\n", false},
 	} {
 		file := filepath.Join(t.TempDir(), "p.statement")
 		r := clitest.Run(ask(append(c.flags, "--out", file)...)...)
-		if r.Code != exit.Done || r.Out != "" || !strings.HasPrefix(r.Err, "statement of entity-1 "+c.says) || c.entries == strings.HasSuffix(r.Err, ": entries 0\n") {
+		if r.Code != exit.Done || r.Out != "" || !strings.HasPrefix(r.Err, "statement of entity-1 "+c.says) || c.entries == strings.Contains(r.Err, ": entries 0\n") {
 			t.Errorf("%q: %+v, want %q", c.flags, r, c.says)
 		}
 		var said struct {

@@ -149,6 +149,7 @@ func (f *finding) Whole(logs []audit.Log, p *proof.Policy) output.Record {
 		one.Add("records", e.Records)
 		one.Add("root", e.Root[:])
 		one.Add("entry", e.Entry)
+		one.Add("ledger_time", e.Time)
 		epochs = append(epochs, one)
 	}
 	r.Add("epochs", epochs)

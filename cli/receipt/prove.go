@@ -12,7 +12,6 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
-	"carbonledger/tx"
 	"carbonledger/tx/durable"
 	"carbonledger/tx/proof"
 
@@ -38,6 +37,9 @@ close of a business day up to the end of DAY. --at HEIGHT uses the last root up 
 height, including those from "take-state-root". INSTRUMENT is a vintage or a batch of
 CCER. Of CCER the proof has the total, but does not say how much is pledged or frozen.
 
+The market normally closes at 15:00, and later bookings of that day are not in the proof.
+For the end of a day, use "statement verify --to DAY".
+
 It needs the key of the party, the registry, the ministry or an auditor. Only the last
 three get a proof that there was no holding, because it names the neighbouring records.
 Their file can also hold another party's transaction: to pass a proof on, use the
@@ -54,7 +56,8 @@ func newProveObligationCommand(g *access.Flags) *cobra.Command {
 		Use:   "obligation COMPANY YEAR",
 		Short: "Fetch the proof of a year's obligation and surrender (company, registry, ministry, auditor)",
 		Long: `Fetch the proof of what a company owed for a year and had surrendered: for a bank, a
-customer or a court. It can be verified offline, like the file of "prove holding".`,
+customer or a court. It can be verified offline, like the file of "prove holding". It is as
+of a state root: a surrender that is approved after the market's close is in the next one.`,
 		Example: "  carbonledger prove obligation plant 2024 --at 2025-12-31 --party plant --key plant.key --out fulfilled.proof",
 		Args:    cobra.ExactArgs(2),
 	}, func(args []string) (*api.GetStateProofRequest, error) {
@@ -88,21 +91,22 @@ func newProve(g *access.Flags, cmd *cobra.Command, asked func(args []string) (*a
 				return err
 			}
 			if out != "" {
-				root, err := rootOf(got.File)
+				root, err := momentOf(got.File)
 				if err == nil {
 					err = durable.Create(out, got.File, 0o600)
 				}
 				if err != nil {
 					return err
 				}
-				fmt.Fprintf(cmd.ErrOrStderr(), "proof of %s%s\n", leftBy(root), w.newest(root))
+				cmd.PrintErrf("proof of %s%s\nnot included: %s\n", &root, w.newest(root.StateRoot), laterBookings)
 				return nil
 			}
 			_, err = cmd.OutOrStdout().Write(got.File)
 			return err
 		})
 	}
-	cmd.Flags().StringVar(&at, "at", "", "as of a height, or of the end of a day (default: now)")
+	cmd.Flags().StringVar(&at, "at", "", "height or day: as of the last state root up to that height, "+
+		"or the last market close up to that day (default: the newest root)")
 	cmd.Flags().StringVar(&out, "out", "", "file to write; it must not exist (default: print)")
 	cmd.Flags().String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	return cmd
@@ -125,7 +129,8 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			s, err := proof.ParseStateReceipt(textfile.Tidy(b))
+			b = textfile.Tidy(b)
+			s, err := proof.ParseStateReceipt(b)
 			if err != nil {
 				return Unreadable("state proof", args[0], err)
 			}
@@ -141,7 +146,11 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 					return err
 				}
 			}
-			return printStateProven(cmd, g.JSON, proven)
+			root, err := momentOf(b)
+			if err != nil {
+				return err
+			}
+			return printStateProven(cmd, g.JSON, proven, root)
 		},
 	}
 	cmd.Flags().BoolVar(&online, "online", false, onlineUsage)
@@ -149,7 +158,7 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 	return cmd
 }
 
-func printStateProven(cmd *cobra.Command, asJSON bool, p *proof.StateProven) error {
+func printStateProven(cmd *cobra.Command, asJSON bool, p *proof.StateProven, root moment) error {
 	said, err := held(p.Root, p.Key, p.Value)
 	if err != nil {
 		return err
@@ -162,7 +171,9 @@ func printStateProven(cmd *cobra.Command, asJSON bool, p *proof.StateProven) err
 	} else {
 		fmt.Fprint(cmd.OutOrStdout(), said+"\n\n")
 	}
-	r.Add("closed_day", closeOf(p.Root))
+	r.Add("closed_day", root.closedDay())
+	r.Add("ledger_time", root.timeCell())
+	r.Add("not_included", laterBookings)
 	r.Add("height", p.Root.Height)
 	r.Add("log", p.Checkpoint.Origin)
 	r.Add("cosigned_by", output.List(auditor.Cosigners(p.Cosignatures)))
@@ -209,33 +220,4 @@ func printStateProven(cmd *cobra.Command, asJSON bool, p *proof.StateProven) err
 		r.Add("value", fmt.Sprintf("%x", p.Value))
 	}
 	return r.Print(cmd.OutOrStdout(), asJSON)
-}
-
-// rootOf is what the log's entry in the file of a state proof says of its root.
-func rootOf(file []byte) (tx.StateRoot, error) {
-	s, err := proof.ParseStateReceipt(file)
-	if err != nil {
-		return tx.StateRoot{}, err
-	}
-	r, _, err := decodeRecord(s.Receipt.Record)
-	if err != nil || r.StateRoot == nil {
-		return tx.StateRoot{}, fmt.Errorf("the node's proof names no state root: ask another one")
-	}
-	return *r.StateRoot, nil
-}
-
-// leftBy says what left a root.
-func leftBy(root tx.StateRoot) string {
-	if root.Day == 0 {
-		return fmt.Sprintf("the root that was asked for (height %d)", root.Height)
-	}
-	return fmt.Sprintf("the close of %s (height %d)", root.Day, root.Height)
-}
-
-// closeOf says which day's close left a root.
-func closeOf(root tx.StateRoot) string {
-	if root.Day == 0 {
-		return "none: the root was asked for"
-	}
-	return root.Day.String()
 }

@@ -94,7 +94,7 @@ func stateProofSays(file []byte) (output.Lines, error) {
 	if err != nil {
 		return nil, err
 	}
-	root, err := rootOf(file)
+	root, err := momentOf(file)
 	if err != nil {
 		return nil, err
 	}
@@ -102,11 +102,12 @@ func stateProofSays(file []byte) (output.Lines, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := held(root, s.Key, value)
+	text, err := held(root.StateRoot, s.Key, value)
+	said := output.Lines{text, "as of " + root.String(), "not included: " + laterBookings}
 	if laterRecord(proof.Put{Key: s.Key, Value: value}) {
-		return output.Lines{text, laterNote}, err
+		said = append(said, laterNote)
 	}
-	return output.Lines{text}, err
+	return said, err
 }
 
 func statementSays(file []byte) (output.Lines, error) {
@@ -116,7 +117,7 @@ func statementSays(file []byte) (output.Lines, error) {
 	}
 	text := fmt.Sprintf("%s transactions touched %s", amount.Grouped(int64(len(s.Entries))), s.Party)
 	if from, to, err := statementEnds(s); err == nil { // else its check says what is wrong
-		text += " from " + from + " to " + leftBy(to)
+		text += fmt.Sprintf(" from %s to %s", from, &to)
 	}
-	return output.Lines{text}, nil
+	return output.Lines{text, "not included: " + laterBookings}, nil
 }

@@ -12,7 +12,6 @@ import (
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/voterchain"
 	"carbonledger/node/api"
-	"carbonledger/tx"
 	"carbonledger/tx/durable"
 	"carbonledger/tx/proof"
 
@@ -31,7 +30,10 @@ func NewStatementCommand(g *access.Flags) *cobra.Command {
 		Long: `Fetch every recorded transaction that touched a party's account, whoever sent it, between the
 closes of two business days or between two heights. The file has state proofs of both ends,
 so "statement verify" detects any omission. With --out, the command prints the period covered.
-A day that is not closed yet is left out.
+
+The market normally closes at 15:00. Later bookings of that day, and a day that is not closed
+yet, are left out, and the command warns if --to DAY leaves out movements. To prove the end of
+a day, fetch the statement up to a later close, and run "statement verify --to DAY".
 
 Of a transaction that also concerns other parties, the party gets an extract: its own
 operations, signed by a majority of the validators. They also sign an annex with the opening
@@ -90,20 +92,33 @@ is then exactly the days given, closed or not.`,
 				if err != nil {
 					return err
 				}
-				if out != "" {
-					if err := durable.Create(out, b, 0o600); err != nil {
-						return err
-					}
-					return sayStatement(cmd, s, end)
+				first, last, err := statementEnds(s)
+				if err != nil {
+					return err
 				}
-				_, err = cmd.OutOrStdout().Write(b)
-				return err
+				if out == "" {
+					_, err = cmd.OutOrStdout().Write(b)
+				} else {
+					err = durable.Create(out, b, 0o600)
+				}
+				if err != nil {
+					return err
+				}
+				if out != "" {
+					cmd.PrintErrf("statement of %s from %s to %s%s: entries %d\n",
+						s.Party, first, &last, end.newest(last.StateRoot), len(s.Entries))
+				}
+				if end.day != 0 {
+					warnOfLaterMovements(ctx, c, cmd.ErrOrStderr(), s.Party, last, end.day)
+				}
+				return nil
 			})
 		},
 	}
 	f := cmd.Flags()
 	f.StringVar(&from, "from", "", "height or day: start at the last state root or close before it (genesis by default, and for days up to that of genesis)")
-	f.StringVar(&to, "to", "", "height or day: end at the last state root or close up to it (default: now)")
+	f.StringVar(&to, "to", "", "height or day: end at the last state root up to that height, "+
+		"or the last market close up to that day (default: the newest root)")
 	f.StringVar(&out, "out", "", "file to write; it must not exist (default: print)")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	f.BoolVar(&separate, "separate-signatures", false,
@@ -115,24 +130,6 @@ is then exactly the days given, closed or not.`,
 	return cmd
 }
 
-// statementEnds says which end a statement begins with, and gives the root of the other.
-func statementEnds(s *proof.StatementFile) (from string, to tx.StateRoot, err error) {
-	if to, err = rootOf([]byte(s.To)); err != nil || s.From == "" {
-		return "the founding", to, err
-	}
-	root, err := rootOf([]byte(s.From))
-	return leftBy(root), to, err
-}
-
-func sayStatement(cmd *cobra.Command, s *proof.StatementFile, end When) error {
-	from, to, err := statementEnds(s)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "statement of %s from %s to %s%s: entries %d\n", s.Party, from, leftBy(to), end.newest(to), len(s.Entries))
-	return nil
-}
-
 // fetchVerifiableStatement starts again if the validators changed while they signed extracts. Verifiers expect the
 // signatures of those that signed the statement's end.
 func fetchVerifiableStatement(ctx context.Context, g *access.Flags, c *api.Client, party string, from, to When, annex bool,
@@ -142,7 +139,7 @@ func fetchVerifiableStatement(ctx context.Context, g *access.Flags, c *api.Clien
 		if err != nil || !annex && !slices.ContainsFunc(s.Entries, func(e proof.Statement) bool { return proof.IsExtract(e.Record) }) {
 			return s, err
 		}
-		root, err := rootOf([]byte(s.To))
+		root, err := momentOf([]byte(s.To))
 		if err != nil {
 			return nil, err
 		}
@@ -223,7 +220,7 @@ func fetchStatement(ctx context.Context, g *access.Flags, c *api.Client, party s
 }
 
 func newStatementVerifyCommand(g *access.Flags) *cobra.Command {
-	var policy string
+	var policy, to string
 	var target statement.Target
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
@@ -234,6 +231,11 @@ or altered. The balances and movements are computed from the proven bytes. A fil
 annex shows the sum of each settlement instead of its trades, and marks opening balances that
 it does not prove. --format and --out write the statement as CSV, a workbook or a page to print.
 
+The closing balances are those of the last state root, normally a market close at 15:00.
+With --to, they are those at the end of DAY (24:00 UTC+8), and later entries are verified but
+not shown. DAY must be before the day of that root. A file that does not start at the founding
+also needs its annex, and must prove that it starts before DAY ends, as any entry up to DAY does.
+
 With --genesis, also from the configuration, the command verifies each transaction's id and
 signatures, and that the log is the one in the genesis document. Without it, you rely on the
 cosigners for these, and the output says so.
@@ -241,10 +243,15 @@ cosigners for these, and the output says so.
 An entry that a later release wrote is proven like any other, and is marked. The exit code is 5
 if only a later release can read one at all. It is 1 if verification fails, and the first
 invalid entry is printed.`,
-		Example: "  carbonledger statement verify plant.statement --policy policy.txt --genesis genesis.toml",
-		Args:    cobra.ExactArgs(1),
+		Example: `  carbonledger statement verify plant.statement --policy policy.txt --genesis genesis.toml
+  carbonledger statement verify plant.statement --policy policy.txt --to 2025-12-31 --format html --out 2025.html`,
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := target.Check(g.JSON); err != nil {
+				return err
+			}
+			day, err := dayToVerify(g, to)
+			if err != nil {
 				return err
 			}
 			p, err := policyOf(cmd, g, policy)
@@ -275,11 +282,12 @@ invalid entry is printed.`,
 					return fmt.Errorf("entry %d of the statement: %w", proven.Before+uint64(i)+1, err)
 				}
 			}
-			return printStatement(cmd, g, s, proven, target)
+			return printStatement(cmd, g, s, proven, day, target)
 		},
 	}
 	cmd.Flags().StringVar(&target.Format, "format", "text", "write the statement as "+statement.Formats)
 	cmd.Flags().StringVar(&target.Out, "out", "", "file to write; it must not exist (default: print)")
+	cmd.Flags().StringVar(&to, "to", "", "show the statement up to the end of this `DAY` (default: up to its last state root)")
 	cmd.Flags().StringVar(&policy, "policy", "", policyUsage)
 	return cmd
 }

@@ -18,51 +18,52 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile, p *proof.StatementProven, target statement.Target) error {
-	r := output.Record{Title: "statement"}
-	r.Add("verdict", "verified: nothing is missing")
-	r.Add("party", p.Party)
-	if p.From != nil {
-		r.Add("from_close_of", closeOf(p.From.Root))
+// printStatement prints a verified statement up to the end of a day, or up to its last root if day is 0.
+func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile, p *proof.StatementProven, day tx.Day,
+	target statement.Target,
+) error {
+	from, to, err := statementEnds(s)
+	if err != nil {
+		return err
 	}
-	r.Add("to_close_of", closeOf(p.To.Root))
-	r.Add("to_height", p.To.Root.Height)
+	entries, err := entriesOf(s, p)
+	if err != nil {
+		return err
+	}
+	later := make([]bool, len(entries))
+	for i := range entries {
+		later[i] = proof.IsLater(s.Entries[i].Record) || slices.ContainsFunc(entries[i].Puts, laterRecord)
+	}
+	if day != 0 {
+		entries, err = entriesUpTo(day, entries, p, from, to)
+		if err != nil {
+			return fmt.Errorf("--to %s: %w", day, err)
+		}
+	}
+	r := statementHeading(p.Party, from, to, day)
 	r.Add("entries_before", p.Before)
-	r.Add("entries", len(p.Records))
+	r.Add("entries", len(entries))
 	t := output.Table{Name: "entries", Columns: []string{"number", "index", "time", "by", "reference", "operations", "result", "holdings_after",
 		"ccer_after", "yuan_after"}}
 	var corrections []tx.CorrectionRecord
 	var movements []tx.Movement
 	account := movement.Account{Party: p.Party, Balances: movement.BalancesOf(p.Annex.GetOpening()), Partial: p.Annex == nil && p.Before > 0}
-	later := make([]bool, len(p.Records))
-	for i, one := range p.Records {
+	for i, entry := range entries {
+		one := entry.Record
 		var operations []string
-		all, err := operationsOf(one, p.Extracts[i])
-		if err != nil {
-			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
-		}
-		for _, o := range all {
+		for _, o := range entry.Operations {
 			operations = append(operations, o.Operation.Name())
 		}
 		if !g.JSON {
 			operations = counted(operations)
 		}
-		puts, err := proof.DecodePuts(s.Entries[i].Puts)
-		if err != nil {
-			return err
-		}
-		records, err := corrected.InStatement(puts)
+		records, err := corrected.InStatement(entry.Puts)
 		if err != nil {
 			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
 		}
 		corrections = append(corrections, records...)
-		entry := movement.Entry{Index: s.Entries[i].Index, Record: one, Operations: all, Puts: puts}
-		if p.Annex != nil {
-			entry.Annex = &p.Annex.Entries[i]
-		}
 		movements = append(movements, account.Enter(&entry)...)
-		allowances, ccer, money := balancesAfter(puts)
-		later[i] = proof.IsLater(s.Entries[i].Record) || slices.ContainsFunc(puts, laterRecord)
+		allowances, ccer, money := balancesAfter(entry.Puts)
 		receipt := one.Receipt
 		switch {
 		case receipt != nil:
@@ -83,8 +84,9 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 			output.List(operations), receipt.Reason.String(), output.List(allowances), output.List(ccer), money)
 	}
 	r.Add("ids_and_signatures", signaturesChecked(g, slices.Contains(later, true)))
-	if n := len(slices.DeleteFunc(slices.Clone(p.Extracts), func(e *tx.Extract) bool { return e == nil })); n > 0 {
-		r.Add("extracts", n)
+	extracts := slices.DeleteFunc(slices.Clone(p.Extracts[:len(entries)]), func(e *tx.Extract) bool { return e == nil })
+	if len(extracts) > 0 {
+		r.Add("extracts", len(extracts))
 	}
 	r.Add("annex", annexNote(p))
 	r.Add("log", p.To.Checkpoint.Origin)
@@ -114,6 +116,54 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 		_, err := fmt.Fprintf(to, "\ncorrections:\n%s\n", strings.Join(correctiontext.English.Lines(corrections...), "\n"))
 		return err
 	})
+}
+
+// entriesOf decodes the entries of a verified statement.
+func entriesOf(s *proof.StatementFile, p *proof.StatementProven) ([]movement.Entry, error) {
+	entries := make([]movement.Entry, len(p.Records))
+	for i, record := range p.Records {
+		operations, err := operationsOf(record, p.Extracts[i])
+		if err != nil {
+			return nil, fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
+		}
+		puts, err := proof.DecodePuts(s.Entries[i].Puts)
+		if err != nil {
+			return nil, err
+		}
+		entries[i] = movement.Entry{Index: s.Entries[i].Index, Record: record, Operations: operations, Puts: puts}
+		if p.Annex != nil {
+			entries[i].Annex = &p.Annex.Entries[i]
+		}
+	}
+	return entries, nil
+}
+
+// statementHeading says what was proven, and for which period.
+func statementHeading(party string, from *moment, to moment, day tx.Day) output.Record {
+	verdict := "verified: nothing is missing"
+	if day != 0 {
+		verdict += fmt.Sprintf(" up to the end of %s (24:00 UTC+8), and the closing balances are as of then", day)
+	}
+	r := output.Record{Title: "statement"}
+	r.Add("verdict", verdict)
+	r.Add("party", party)
+	if from != nil {
+		r.Add("from_close_of", from.closedDay())
+		r.Add("from_time", from.timeCell())
+	}
+	addRoot := r.Add
+	if day != 0 {
+		r.Add("to_end_of", day)
+		r.Add("proven_by", to.String())
+		addRoot = r.AddJSON // a reader could take the root for the end of the period
+	}
+	addRoot("to_close_of", to.closedDay())
+	addRoot("to_time", to.timeCell())
+	addRoot("to_height", to.Height)
+	if day == 0 {
+		r.Add("not_included", laterBookings)
+	}
+	return r
 }
 
 // annexNote says what the statement's movements lack.

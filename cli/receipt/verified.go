@@ -35,7 +35,7 @@ func withoutReceipt(r *tx.OutcomeRecord, later bool) string {
 		return fmt.Sprintf("work that fell due at %s: %s", r.Work.Time, strings.Join(dueWork(r.Work), ", "))
 	}
 	if r.Head == nil && r.StateRoot != nil {
-		return fmt.Sprintf("an extract with the state root of height %d", r.StateRoot.Height)
+		return fmt.Sprintf("an extract with a state root: %s", &moment{StateRoot: *r.StateRoot})
 	}
 	if later {
 		return fmt.Sprintf("an entry of block %d without a transaction", r.Height)

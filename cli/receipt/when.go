@@ -70,12 +70,8 @@ func (w When) Sure(ctx context.Context, g *access.Flags, c *api.Client) error {
 		return nil
 	}
 	if w.day != 0 {
-		f, err := g.Founding()
-		if err != nil {
+		if err := w.checkFounded(g); err != nil {
 			return err
-		}
-		if founded := f.Start.Day(); w.day < founded {
-			return exit.Usage(fmt.Errorf("--%s %s: the ledger was founded on %s: give a later day", w.flag, w.day, founded))
 		}
 	}
 	head, err := c.Head(ctx)
@@ -88,6 +84,18 @@ func (w When) Sure(ctx context.Context, g *access.Flags, c *api.Client) error {
 	case w.Height > head.Height:
 		return exit.Usage(fmt.Errorf("--%[1]s %[2]d is a height, which the ledger has not reached (it is at height %[3]d), or the day %[4]s without its hyphens: for the day write --%[1]s %[4]s",
 			w.flag, w.Height, head.Height, digits))
+	}
+	return nil
+}
+
+// checkFounded refuses a day before the ledger's founding.
+func (w When) checkFounded(g *access.Flags) error {
+	f, err := g.Founding()
+	if err != nil {
+		return err
+	}
+	if founded := f.Start.Day(); w.day < founded {
+		return exit.Usage(fmt.Errorf("--%s %s: the ledger was founded on %s: give a later day", w.flag, w.day, founded))
 	}
 	return nil
 }

@@ -37,6 +37,7 @@ func TestGreenOnlyForWhatWasCompared(t *testing.T) {
 	statement := func(flags ...string) string {
 		return clitest.MustRun(t, s.As("entity-1", append([]string{"statement", "entity-1"}, flags...)...)...)
 	}
+	holding := clitest.MustRun(t, s.As("auditor", "prove", "holding", "entity-1", "CEA22")...)
 
 	const (
 		compare = `await compare()`
@@ -72,7 +73,10 @@ func TestGreenOnlyForWhatWasCompared(t *testing.T) {
 		{"an earlier file ends later", genuine, overtaken, "", "text is NOT checked yet", "文字尚未核对"},
 		{"whole statement", statement(), "", "good", "from the start of the ledger up to", "自账本起始"},
 		{"later statement", statement("--from", strconv.FormatUint(since, 10)), "", "good",
-			"from the close of 2024-01-02 up to", "自2024-01-02日终"},
+			"from the close of 2024-01-02 (normally 15:00 UTC+8; exact time not in the file) up to", "自2024-01-02收市（通常为"},
+		{"statement with its settlement", statement("--to", "2024-01-02"), "", "good",
+			"(2024-01-02 09:30:00 UTC+8) is valid and complete. Later bookings are not", "收市（2024-01-02 09:30:00 UTC+8）"},
+		{"proof with a whole entry", holding, "", "good", "(2024-01-02 09:30:00 UTC+8). Later bookings", "此后的入账"},
 	}
 	for _, prefix := range []string{"/en", ""} {
 		err := chromedp.Do(ctx, chromedp.Navigate(url+prefix+"/verify"), chromedp.WaitReady("#check[data-ready]"))

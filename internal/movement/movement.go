@@ -121,14 +121,8 @@ type Entry struct {
 	Annex *tx.AnnexEntry
 }
 
-// time is when the entry's effects took place. A receipt has the time before the transaction set a script clock.
-func (e *Entry) time() tx.Instant {
-	at := cmp.Or(e.Record.Receipt.GetTime(), e.Record.Work.GetTime())
-	for _, o := range e.Operations {
-		at = max(at, o.GetSetClock().GetTime())
-	}
-	return at
-}
+// Time is when the entry's effects took place. The receipt of a transaction that set a script clock has the new time.
+func (e *Entry) Time() tx.Instant { return cmp.Or(e.Record.Receipt.GetTime(), e.Record.Work.GetTime()) }
 
 // Account follows an account's balances through its entries.
 type Account struct {
@@ -155,7 +149,7 @@ func (a *Account) Enter(e *Entry) []tx.Movement {
 		all = a.divide(after, slices.DeleteFunc(claims, func(c claim) bool { return c.TradeDay != 0 }))
 	}
 	maps.Copy(a.Balances, after)
-	at := e.time()
+	at := e.Time()
 	for i := range slices.Backward(all) {
 		m := &all[i]
 		m.Time, m.RegistrationNumber, m.Account = at, e.Index, a.Party

@@ -19,7 +19,11 @@ func epochs(v *View) (all []Epoch, err error) {
 		if next >= v.LogSize() {
 			next = 0
 		}
-		all = append(all, Epoch{e, next})
+		past, err := v.At(e.Height)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, Epoch{Epoch: e, Entry: next, Time: past.Time()})
 	}
 	return all, err
 }

@@ -82,6 +82,8 @@ type Epoch struct {
 	// Entry of the log that states the root, which was compared like every other; 0
 	// where the log ends before it.
 	Entry uint64
+	// Time is the ledger time at the end of the block.
+	Time tx.Instant
 }
 
 // ReasonCount counts the rejections for one reason.

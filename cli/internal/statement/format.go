@@ -167,7 +167,10 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 // chinese names the tables and their columns.
 var chinese = map[string]string{
 	"statement": "对账单", "item": "项目", "value": "内容",
-	"verdict": "结论", "party": "账户", "from": "起始日", "to": "截止日", "from_close_of": "自该日日终", "to_close_of": "至该日日终",
+	"verdict": "结论", "party": "账户", "from": "起始日", "to": "截止日",
+	"from_close_of": "自该日收市", "to_close_of": "至该日收市",
+	"from_time": "起始时点", "to_time": "截止时点", "not_included": "不含截止时点后的入账",
+	"to_end_of": "至该日24时", "proven_by": "所依据的状态根",
 	"to_height": "至高度", "entries_before": "此前笔数", "entries": "笔数", "ids_and_signatures": "标识与签名", "extracts": "摘录数",
 	"annex": "附件", "log": "账本日志", "last_entry_at": "末笔时间", "read_at": "查询时间", "height": "高度",
 	"balances": "余额", "instrument": "品种", "unit": "单位", "opening": "期初", "increase": "增加", "decrease": "减少", "closing": "期末",

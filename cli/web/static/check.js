@@ -215,37 +215,56 @@ function textOf(saved) {
  */
 const tidy = text => new TextEncoder().encode(text.trim().split('\n').map(line => line.trimEnd() + '\n').join(''));
 
+/**
+ * Names a state root by what left it, and by its time if the file proves that.
+ * @type {(end: {root: Record<string, any>, time?: bigint}) => string}
+ */
+function moment({ root, time }) {
+  const name = root.day ? t(day(root.day) + '收市', 'the close of ' + day(root.day))
+    : t('账本高度', 'height ') + root.height;
+  const unknown = root.day
+    ? t('通常为北京时间15:00，文件未载明确切时间', 'normally 15:00 UTC+8; exact time not in the file')
+    : t('文件未载明确切时间', 'exact time not in the file');
+  const clock = time ? when(time) : unknown;
+  return name + t(`（${clock}）`, ` (${clock})`);
+}
+
+const laterBookings = t('此后的入账即使在同一天，也不包含在内。', ' Later bookings are not included, even of the same day.');
+
 /** @param {string} text */
 async function judge(text) {
   const file = tidy(text), p = await policy(document.getElementById('policy').value), begin = utf8.decode(file.subarray(0, 64));
   if (begin.startsWith('carbonledger/state-proof@')) {
     const s = await stateFile(file, p), retired = s.key[0] === 0x58 && s.value;
     const later = s.at.later || (retired ? isLater('SerialRange', s.value) : s.key[0] === 6 && s.value?.length > 64);
-    if (retired) return { later, at: s.at, ...retirement(read('SerialRange', s.value, later)) };
-    const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day || '-']];
+    const asOf = [t('时点', 'As of'), moment(s)];
+    if (retired) {
+      const found = retirement(read('SerialRange', s.value, later));
+      return { later, at: s.at, ...found, rows: [...found.rows, asOf] };
+    }
+    const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], asOf];
     if (s.key[0] === 6 && s.value?.length >= 48) {
       const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记持仓', 'registry holding'), t('交易持仓', 'trading holding'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
       rows[1] = [t('持仓（吨）', 'Holding (t)'), names.map((n, i) => `${n} ${v.getBigInt64(8 * i)}`).join(', ')];
       const [holder, instrument] = utf8.decode(s.key.subarray(1)).split('\0');
-      return { rows, later, at: s.at, says: t(say`状态证明有效：它载明${account(holder)}在账本高度${s.root.height}的${instrument}持仓。`,
-        say`This state proof is valid: it shows the ${instrument} holding of ${account(holder)} at height ${s.root.height}.`) };
+      return { rows, later, at: s.at, says: t(say`状态证明有效：它载明${account(holder)}截至${moment(s)}的${instrument}持仓。${laterBookings}`,
+        say`This state proof is valid: it shows the ${instrument} holding of ${account(holder)} at ${moment(s)}.${laterBookings}`) };
     }
-    return { rows, later, at: s.at, says: t(say`状态证明有效：在账本高度${s.root.height}，该记录${s.value ? '存在' : '不存在'}。`,
-      say`This state proof is valid: the record ${s.value ? 'exists' : 'does NOT exist'} at height ${s.root.height}.`) };
+    return { rows, later, at: s.at, says: t(say`状态证明有效：截至${moment(s)}，该记录${s.value ? '存在' : '不存在'}。${laterBookings}`,
+      say`This state proof is valid: the record ${s.value ? 'exists' : 'does NOT exist'} at ${moment(s)}.${laterBookings}`) };
   }
   if (begin.startsWith('{')) {
     const s = await statement(file, p);
-    const end = ({ root }) => root.day ? t(day(root.day) + '日终', 'the close of ' + day(root.day))
-      : t('账本高度', 'height ') + root.height;
-    const since = s.from.root ? end(s.from) : t('账本起始', 'the start of the ledger');
-    const says = t(say`${account(s.party)}自${since}至${end(s.to)}的这份对账单真实且完整。`,
-      say`This statement of ${account(s.party)} from ${since} up to ${end(s.to)} is valid and complete.`);
+    const since = s.from.root ? moment(s.from) : t('账本起始', 'the start of the ledger');
+    const says = t(say`${account(s.party)}自${since}至${moment(s.to)}的这份对账单真实且完整。${laterBookings}`,
+      say`This statement of ${account(s.party)} from ${since} up to ${moment(s.to)} is valid and complete.${laterBookings}`);
     const later = s.records.some(r => r.later);
     return { says, later, at: s.to.at, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length],
       [t('此前笔数', 'Earlier transactions'), s.before],
       [t('期初余额、成交和签署人', 'Opening balances, trades and signers'), s.annexed ? t('已核验', 'verified') : t('未包含', 'not included')],
       [t('查看逐笔变动', 'To see the movements'), 'carbonledger statement verify'],
-      s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
+      [t('查看此前某日24时的余额', 'For the end of an earlier day'), 'carbonledger statement verify --to YYYY-MM-DD'],
+      [t('至', 'Up to'), moment(s.to)], [t('至高度', 'Up to height'), s.to.root.height]] };
   }
   if (begin.startsWith('<')) return certificate(text, p);
   return receipt(file, p);

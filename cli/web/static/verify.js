@@ -575,6 +575,9 @@ export async function proven(root, proof, key) {
   return null;
 }
 
+/** @type {(raw: Uint8Array) => boolean} reports whether a transaction sets a script clock */
+const setsClock = raw => read('Body', read('Transaction', raw, true).body, true).operations.some(o => o.set_clock);
+
 export async function stateFile(file, p) {
   let split = -1;
   for (let i = 0; i + 1 < file.length && split < 0; i++) if (file[i] === 10 && file[i + 1] === 10) split = i;
@@ -582,9 +585,12 @@ export async function stateFile(file, p) {
   need(lines.length === 3 && lines[0] === 'carbonledger/state-proof@v1' && lines[1].startsWith('key ') && lines[2].startsWith('proof '),
     '本页无法读取状态证明' + orLater.zh, 'this page cannot read the state proof' + orLater.en);
   const key = base64(lines[1].slice(4)), proof = base64(lines[2].slice(6)), at = await included(file.subarray(split + 2), p);
-  const root = (at.extract ?? await genuine(at.later, () => shape(at.raw, at.index, at.later))).state_root;
+  const entry = at.extract ?? await genuine(at.later, () => shape(at.raw, at.index, at.later)), root = entry.state_root;
   state(root, 'the entry has no state root');
-  return { key, value: await proven(root.root, proof, key), root, at };
+  // The entry is the first after the root, so the state lasted until its time, unless it moved a script clock.
+  const movedClock = entry.receipt?.script_clock && (at.later || setsClock(entry.transaction));
+  const time = movedClock ? undefined : (entry.receipt ?? entry.work)?.time;
+  return { key, value: await proven(root.root, proof, key), root, at, time };
 }
 
 /** A party's statement: every transaction that touched it between two days. */
@@ -602,9 +608,9 @@ export async function statement(file, p) {
   const own = `{\n "party": ${quote(s.party)},\n${s.from ? ` "from": ${quote(s.from)},\n` : ''} "to": ${quote(s.to)},\n "entries": [${s.entries.length ? '\n' + s.entries.map(line).join('') + ' ' : ''}]${annexLines}\n}\n`;
   need(own === whole, '本页无法读取对账单' + orLater.zh, 'the statement is not in canonical form' + orLater.en);
   const end = async one => {
-    const { key, value, root, at } = await stateFile(text.encode(one), p);
+    const { key, value, root, at, time } = await stateFile(text.encode(one), p);
     bad(same(key, bytes(0x31, s.party)) && (!value || value.length === 40), 'the opening or closing proof belongs to another statement');
-    return value ? { count: number(value), head: value.subarray(8), root, at } : { count: 0n, head: new Uint8Array(32), root, at };
+    return value ? { count: number(value), head: value.subarray(8), root, at, time } : { count: 0n, head: new Uint8Array(32), root, at, time };
   };
   const from = s.from ? await end(s.from) : { count: 0n, head: new Uint8Array(32) }, to = await end(s.to), records = [];
   let head = from.head;
@@ -628,5 +634,7 @@ export async function statement(file, p) {
   }
   bad(!annexes.length || covered === records.length, 'the annexes do not cover the entries');
   for (const r of records) r.entry ??= await genuine(r.later, () => read('OutcomeRecord', r.raw, r.later));
+  const last = records.at(-1);
+  if (last?.entry.height === to.root.height) to.time = (last.entry.receipt ?? last.entry.work)?.time;
   return { party: s.party, before: from.count, records, from, to, annexed: annexes.length > 0 };
 }
