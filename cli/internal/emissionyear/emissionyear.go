@@ -35,6 +35,18 @@ func Annuals(facilities []tx.Facility, months []tx.Evidence, stated []tx.Facilit
 	return all
 }
 
+// Total returns the tonnes that an annual report would have.
+func Total(e *edition.Edition, annuals []*edition.Annual) (sum tx.Tonnes, no *edition.Refusal) {
+	for _, in := range annuals {
+		result, _, no := e.Year(in)
+		if no != nil {
+			return 0, no
+		}
+		sum += result.Tonnes
+	}
+	return sum, nil
+}
+
 // Verified is a facility's year before and after a verification.
 type Verified struct {
 	Filed, Corrected *edition.Annual

@@ -165,6 +165,7 @@ func AddWaiting(v *Visit, a *Agenda, t page.Task, status, urgent page.Text) {
 		return
 	}
 	if t.Tone != page.Bad {
+		t.Detail = JoinSet("\n", t.Detail, t.Status) // the deadline stays in view
 		t.Status, t.Tone = v.Show(status), page.Waiting
 	}
 	a.Waiting = append(a.Waiting, t)

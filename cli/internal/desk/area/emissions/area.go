@@ -30,7 +30,6 @@ func Register(c *core.Catalog) {
 	c.AddActions(yearActions)
 	c.AddActions(otherActions)
 	c.AddTasks(110, addSteps, domain.EmissionRoles...)
-	c.AddTasks(120, addFindings, domain.Reviewers...)
 	c.AddSummary(110, addYearFigures, tx.RegionDepartment, tx.CityDepartment, tx.VerificationBody)
 	c.OnCopy.Add("emissions")
 	c.Configure.Add(func(drafts *draft.Config, client *api.Client) {
@@ -39,6 +38,7 @@ func Register(c *core.Catalog) {
 		}
 	})
 	c.Prepare.Add(divideLargeOperations)
+	c.Remedies.Add(linkToFindings)
 	c.Checks.Add(setbacks)
 	c.Details.Add(namedFindings, domain.ComputedEffects(monthEffects), domain.ComputedEffects(reportEffects),
 		domain.ComputedEffects(resultEffects))

@@ -24,10 +24,21 @@ func reportEffects(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 		t := v.Table(text("各设施排放量（吨）", "Emissions by facility (t)"),
 			text("范围|上一版报告|本报告|增减", "Scope|Previous version|This report|Change"))
 		addFacilityRows(v, t, c.Before.GetResults(), c.After.Results)
-		total := page.Figure{Label: v.T("%v年度报告排放量", "Reported for %v", c.After.Year), Value: v.Show(c.After.Tonnes)}
-		blocks = append(blocks, page.Figures{total}, t)
+		blocks = append(blocks, reportedFigure(v, c.After.Year, c.After.Tonnes), t)
+	}
+	if blocks != nil || !d.Signable() {
+		return blocks
+	}
+	for _, op := range signing.Effective(d) {
+		if o := op.GetFileReport(); o != nil {
+			blocks = append(blocks, estimatedReport(v, cmp.Or(o.Origin, d.Sender()), o)...)
+		}
 	}
 	return blocks
+}
+
+func reportedFigure(v *core.Visit, year tx.Year, tonnes tx.Tonnes) page.Figures {
+	return page.Figures{{Label: v.T("%v年度报告排放量", "Reported for %v", year), Value: v.Show(tonnes)}}
 }
 
 // resultFigures compares a verified result with the report, and with the confirmed result that it would replace.
@@ -199,6 +210,19 @@ func findingsWarning(v *core.Visit, y *companyYear, filed []tx.Evidence) []page.
 }
 
 // Without a preview, as when a large company's filing or verification is too much work, the desk evaluates the edition.
+
+// estimatedReport also serves a report that the ledger refuses for now, as while a finding is open.
+func estimatedReport(v *core.Visit, company string, o *tx.FileReport) []page.Block {
+	y := yearWithMonths(v, company, o.Year)
+	if y == nil {
+		return nil
+	}
+	sum, no := emissionyear.Total(y.edition, emissionyear.Annuals(y.Facilities, y.evidence, o.Facilities))
+	if no != nil {
+		return domain.NoResultWarning(v, refusalText(v, y, no))
+	}
+	return []page.Block{estimateNote(v), reportedFigure(v, o.Year, sum)}
+}
 
 func estimatedVerification(v *core.Visit, o *tx.SubmitVerification) []page.Block {
 	y := yearWithMonths(v, o.Entity, o.Year)

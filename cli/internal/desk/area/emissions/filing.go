@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signing"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
@@ -64,14 +65,8 @@ func showFiling(v *core.Visit) *page.Page {
 		if y != nil {
 			v.AddYearTabs(p, "emissions/file/report", years, year, "origin", mergedOrigin(v, y.company))
 			p.Caption = yearName(v, y.company, year)
-			if due, filed := y.Progress.MonthsDue, y.Progress.MonthsFiled; filed < due {
-				p.Add(&page.Message{Tone: page.Waiting, Links: []page.Link{filingGridLink(v, y.company, year)},
-					Title: v.T("还有%v份月度存证未提交，全部存证后方可提交年度报告。",
-						"Months still to file before the annual report: %v.", due-filed)})
-			}
+			p.Add(reportStatus(v, y)...)
 			p.Scripts, f.Above = []string{"grid.js"}, []page.Block{annualGrid(v, y)}
-			p.Lead = v.T("全年排放量由已存证的各月数据算出，签名前会显示。",
-				"The filed months give the year's tonnes, which you see before you sign.")
 			f.Fields[0] = domain.OptionalField(f.Fields[0], v.T("也可从表格读取年度数据，此时数据年度以表格为准。",
 				"In place of typing the annual values. The spreadsheet then names the data year."))
 		}
@@ -92,6 +87,27 @@ func showFiling(v *core.Visit) *page.Page {
 	}
 	p.Add(f, page.Heading(v.T("还没有表格？", "No spreadsheet yet?")), templateLinks(v, year, years))
 	return p
+}
+
+// reportStatus says what stands in the way of the annual report, and what the filed months add up to.
+func reportStatus(v *core.Visit, y *companyYear) (blocks []page.Block) {
+	if open := y.Progress.FindingsOpen; open > 0 {
+		blocks = append(blocks, &page.Message{Tone: page.Waiting, Links: []page.Link{findingsLink(v, y.company, y.year)},
+			Title: v.T("有%v项问题未关闭。全部关闭后，账本才受理年度报告。",
+				"Open findings: %v. The ledger accepts the annual report only once all are closed.", open)})
+	}
+	if due, filed := y.Progress.MonthsDue, y.Progress.MonthsFiled; filed < due {
+		return append(blocks, &page.Message{Tone: page.Waiting, Links: []page.Link{filingGridLink(v, y.company, y.year)},
+			Title: v.T("还有%v份月度存证未提交，全部存证后方可提交年度报告。",
+				"Months still to file before the annual report: %v.", due-filed)})
+	}
+	v.Attempt(func() { // the signing page has the total in any case
+		annuals := emissionyear.Annuals(y.Facilities, filedMonths(v, y.company, y.year, ""), y.Report.GetFiling().Facilities)
+		if sum, no := emissionyear.Total(y.edition, annuals); no == nil && v.Err == nil {
+			blocks = append(blocks, page.Figures{{Label: v.T("各月存证合计", "Total of the filed months"), Value: v.Show(sum)}})
+		}
+	})
+	return blocks
 }
 
 func optionalChoice(name, label, none string, options []page.Option) page.Field {

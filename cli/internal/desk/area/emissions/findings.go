@@ -70,18 +70,24 @@ func addOwnFindings(v *core.Visit, a *core.Agenda, company string, year tx.Year)
 	}
 }
 
-func addFindings(v *core.Visit, a *core.Agenda) {
-	for _, year := range domain.DataYears(v) {
-		open := slices.DeleteFunc(listFindings(v, year, "", true), func(f tx.Finding) bool {
-			return a.Begun("CloseFinding", "Year", year, "Entity", f.Entity, "Finding", f.Number)
-		})
-		if len(open) > 0 {
-			answered := len(open) - len(answerDeadlines(open))
-			a.Todo = append(a.Todo, v.Task(v.T("处理%v年度的问题", "Review the findings for %v", year),
-				v.Link("findings", "year", year),
-				v.T("未关闭%v项，其中已答复%v项。", "Open: %v. Of these, answered: %v.", len(open), answered), 0))
-		}
+// addFindings asks a reviewer to close a year's findings, by the first deadline that they block.
+func addFindings(v *core.Visit, a *core.Agenda, year tx.Year, all []tx.EmissionProgress) {
+	open := slices.DeleteFunc(listFindings(v, year, "", true), func(f tx.Finding) bool {
+		return a.Begun("CloseFinding", "Year", year, "Entity", f.Entity, "Finding", f.Number)
+	})
+	href := v.Link("findings", "year", year)
+	detail := v.T("未关闭%v项，其中已答复%v项。", "Open: %v. Of these, answered: %v.", len(open), len(open)-len(answerDeadlines(open)))
+	blocked, due := describeBlocked(v, all)
+	switch {
+	case len(open) > 0:
+	case due != 0:
+		href = v.Link("review")
+		detail = v.T("关闭问题的业务尚未签齐。", "Their closing still lacks signatures.")
+	default:
+		return
 	}
+	a.Todo = append(a.Todo,
+		v.Task(v.T("处理%v年度的问题", "Review the findings for %v", year), href, core.JoinSet("\n", detail, blocked), due))
 }
 
 func answerLink(v *core.Visit, f *tx.Finding) string {

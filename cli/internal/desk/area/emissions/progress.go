@@ -62,8 +62,11 @@ func addSteps(v *core.Visit, a *core.Agenda) {
 		if v.Is(domain.Companies...) {
 			for i := range all { // the company, and those that were merged into it
 				addOwnFindings(v, a, all[i].Enrolment.Entity, year)
+				addHeldUpStep(v, a, &all[i])
 				addRightToObject(v, a, &all[i])
 			}
+		} else if v.Is(domain.Reviewers...) {
+			addFindings(v, a, year, all)
 		}
 	}
 }
