@@ -202,11 +202,16 @@ func (b *tab) inspect(axe, dir, name string) {
 		if strings.Contains(seen.Text, "%!") || strings.Contains(seen.Text, "%v") {
 			b.t.Errorf("%s has a text that lacks its values:\n%s", name, seen.Text)
 		}
-		if flag.Lookup("test.artifacts").Value.String() == "true" {
-			picture, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
-			must(b.t, err)
-			must(b.t, os.WriteFile(filepath.Join(dir, fmt.Sprintf("%s-%d.png", name, width)), picture, 0o644))
-		}
+		b.keepPicture(dir, fmt.Sprintf("%s-%d", name, width))
+	}
+}
+
+// keepPicture saves a screenshot if the tests run with -artifacts.
+func (b *tab) keepPicture(dir, name string) {
+	if flag.Lookup("test.artifacts").Value.String() == "true" {
+		picture, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
+		must(b.t, err)
+		must(b.t, os.WriteFile(filepath.Join(dir, name+".png"), picture, 0o644))
 	}
 }
 

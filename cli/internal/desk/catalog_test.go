@@ -60,6 +60,8 @@ func TestEveryOperationHasAnEntry(t *testing.T) {
 		require(a.Decision == "" || own(a.Decision) == reflect.TypeFor[bool]() && a.Fields[a.Decision].Yes.EN != "",
 			"has a Decision that is not a boolean field with answers")
 		require(!a.Spends || own("Instrument") != nil && own("Tonnes") != nil, "spends without an instrument and tonnes")
+		mayDoLess := own("Partial") != nil || own("OrRest") != nil || op.OrderReference() != nil && op.GetAcceptBlock() == nil
+		require(!mayDoLess || a.Outcome != nil, "has no Outcome, although the operation can do less than it asks")
 		require(a.Shortcut == 0 || r.Roles == nil || slices.Contains(r.Roles, a.Shortcut), "has a shortcut for another role")
 		for _, name := range []string{a.FormWith, a.FromAccount.Field} {
 			require(name == "" || own(name) != nil, "names the unknown field "+name)

@@ -60,6 +60,8 @@ type Action struct {
 	MeaningIf func(*tx.Operation) bool
 	// FoldLists closes the operation's lists and figures if the screen shows them in a form of its own.
 	FoldLists bool
+	// OwnResult is set if the title and Catalog.Estimates say all that matters, so that the fields can be folded too.
+	OwnResult bool
 	// NamesOperations is set if a value can contain the identifier of an operation, which warnings must not translate.
 	NamesOperations bool
 	// Referent describes the record that the operation names only by its number.
@@ -97,6 +99,8 @@ type Action struct {
 	NextScreens []string
 	// Result reads from the ledger what the operation has achieved.
 	Result func(*Receipt, *tx.Operation)
+	// Outcome is required if the operation can do less than it asks. Entries in lists lead with it: see Booking.Outcome.
+	Outcome func(*Booking, *tx.Operation) string
 }
 
 // Name returns the name of the operation, as in its rule.

@@ -38,6 +38,8 @@ type Catalog struct {
 	Names func(*Lookup) signed.Ledger
 	// OnCopy has the first path segments of the screens that also work on an audited copy.
 	OnCopy Registry[string]
+	// OneDayForms has the paths of the forms for orders, whose drafts end with the day on which they were typed.
+	OneDayForms Registry[string]
 
 	// HomePage, OutagePage and AccountPage complete the home page, the page that says that no node
 	// answers, and another party's page.

@@ -111,6 +111,7 @@ func autosave(v *Visit, holder string, sameFiles bool) {
 	if sameFiles {
 		v.In.Files = nil
 	}
+	recallSelf(v) // for the ledger's day, without a query at each keystroke
 	if err := saveInput(v); err != nil {
 		http.Error(v.Response, err.Error(), http.StatusConflict)
 		return
@@ -127,6 +128,7 @@ func saveInput(v *Visit) error {
 		saved := s.Of(v.work.token)
 		saved.Address, saved.Title = formAddress(v, ""), cmp.Or(v.work.title, saved.Title)
 		saved.Signed, saved.Request, saved.Defaults = false, "", v.work.defaults
+		saved.Day = v.Head.Day
 		err := s.Save(&saved, v.In)
 		if err == nil {
 			v.work.saved, v.work.token = saved, saved.Token(saved.Page)

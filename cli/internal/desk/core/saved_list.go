@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,12 +12,26 @@ import (
 
 var damagedDraft = text("草稿已损坏，无法读取", "A damaged draft, which cannot be read")
 
+// allForms returns the person's saved forms, and deletes those that have lapsed.
 func allForms(v *Visit) (all []form.Saved, err error) {
 	err = withSaved(v, func(s form.Store) error {
 		all, err = s.All()
+		all = slices.DeleteFunc(all, func(saved form.Saved) bool {
+			if !lapsed(v, &saved) {
+				return false
+			}
+			_ = s.Vault.Remove(saved.ID) // the next call tries again
+			return true
+		})
 		return err
 	})
 	return all, err
+}
+
+// lapsed reports whether a saved form is an order of an earlier day.
+func lapsed(v *Visit, s *form.Saved) bool {
+	path, _, _ := strings.Cut(s.Address, "?")
+	return slices.Contains(v.Catalog.OneDayForms, path) && cmp.Or(s.Day, tx.Instant(s.Time.UnixMilli()).Day()) < v.Head.Day
 }
 
 // listedForms returns the person's drafts, the newest first.

@@ -17,6 +17,7 @@ import (
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/vault"
+	"carbonledger/tx"
 )
 
 // Limits of a Store. A form's files beyond them last only as long as the Cache has them.
@@ -40,9 +41,11 @@ type Saved struct {
 	// Defaults are the values with which the form was opened, as a query.
 	Defaults string
 	Time     time.Time
-	Values   url.Values
-	Files    map[string][]Upload
-	Damaged  bool `json:"-"`
+	// Day is the ledger's day at that time, or 0 if it is not known.
+	Day     tx.Day `json:",omitempty"`
+	Values  url.Values
+	Files   map[string][]Upload
+	Damaged bool `json:"-"`
 }
 
 // Listed reports whether a form is offered as a draft. Any other is restored only by a link with its ID.

@@ -35,6 +35,20 @@ func (p *Page) Add(blocks ...Block) { p.Blocks = append(p.Blocks, blocks...) }
 // Prepend inserts blocks at the top.
 func (p *Page) Prepend(blocks ...Block) { p.Blocks = slices.Concat(blocks, p.Blocks) }
 
+// WithList reports whether the page has a list, and no blocks side by side.
+func (p *Page) WithList() bool {
+	var list, sideBySide bool
+	p.Walk(func(b Block) {
+		switch b := b.(type) {
+		case *Table:
+			list = list || b.List != nil
+		case *Columns, Panels:
+			sideBySide = true
+		}
+	})
+	return list && !sideBySide
+}
+
 // Walk visits every block, including nested ones.
 func (p *Page) Walk(visit func(Block)) { walk(p.Blocks, visit) }
 
@@ -131,6 +145,8 @@ type Fact struct{ Label, Value, Note string }
 type Fold struct {
 	Label  string
 	Blocks []Block
+	// Printed folds are open on paper.
+	Printed bool
 }
 
 // Tasks is a list of things to do.

@@ -110,7 +110,7 @@ func describeUnsigned(v *core.Visit, p *page.Page, d *draft.Draft) {
 	}
 	p.Add(Summary(v, d, slices.Concat(Effects(v, d), blocksOf(v, d, v.Catalog.Notes...))...)...)
 	warnings := RaiseWarnings(p)
-	columns := &page.Columns{Left: p.Blocks[warnings:], Right: append([]page.Block{WayOut(v, d), sign}, Progress(v, d)...)}
+	columns := &page.Columns{Left: p.Blocks[warnings:], Right: slices.Concat(WayOut(v, d), []page.Block{sign}, Progress(v, d))}
 	if columns.Left[0] == route {
 		columns.Left, columns.Right = columns.Left[1:], append([]page.Block{route}, columns.Right...)
 	}

@@ -167,18 +167,13 @@ func Effects(v *core.Visit, d *draft.Draft) []page.Block {
 	blocks := blocksOf(v, d, v.Catalog.Estimates...)
 	t.Whole = len(t.Rows) <= maxFigures
 	batch := len(known.Operations) > 2 && len(Concerned(known, known.Operations...)) > 1
-	if len(t.Rows) > 0 && (!t.Whole || batch || hasOwnView(v, d)) {
+	if len(t.Rows) > 0 && (!t.Whole || batch || hasOwnView(v, d) || blocks != nil && hasOwnResult(v, d)) {
 		blocks = append(blocks, &page.Fold{Label: t.Title, Blocks: []page.Block{t}})
 	} else if len(t.Rows) > 0 {
 		blocks = append(blocks, t)
 	}
 	if p.Omitted > 0 {
 		blocks = append(blocks, page.Paragraph(v.T("另有%v项数值未显示。", "%v more figures are not shown.", p.Omitted)))
-	}
-	others := slices.ContainsFunc(v.Catalog.Accounts(known.Operations), func(id string) bool { return id != v.Self.Id })
-	if others && len(t.Rows) > 0 {
-		blocks = append(blocks, page.Paragraph(v.T("其他单位的数值仅在您的查阅权限内显示。",
-			"Other accounts' figures are shown only as far as you may read them.")))
 	}
 	if p.Booked && p.Explanation != "" { // before that, it is in the verdict
 		blocks = append(blocks, page.Paragraph(explanation(v, p)))

@@ -46,7 +46,7 @@ func describeReceipt(v *core.Visit, p *page.Page, d *draft.Draft) {
 	}
 	p.Add(Summary(v, d, Effects(v, d)...)...)
 	if accepted > 0 {
-		p.Add(WayOut(v, d))
+		p.Add(WayOut(v, d)...)
 	}
 	p.Add(receipts, page.PrintButton{})
 }

@@ -101,23 +101,48 @@ func Summary(v *core.Visit, d *draft.Draft, effects ...page.Block) []page.Block 
 	if from.Details != nil {
 		effects = append(effects, from.Details(v)...)
 	}
-	heading := page.Heading(v.T("签署内容", "What was signed"))
+	heading := v.T("签署内容", "What was signed")
 	if d.Signable() {
-		heading = page.Heading(v.T("签署内容", "What is signed"))
+		heading = v.T("签署内容", "What is signed")
 	}
-	blocks = slices.Concat(blocksOf(v, d, v.Catalog.Details...), effects, blocksOf(v, d, from.Note), referents(known, operations),
-		[]page.Block{heading, append(envelope(v, d, known), totalFacts(v, operations)...)}, blocks, draftFiles(v, d))
+	blocks = slices.Insert(blocks, 0, page.Block(append(envelope(v, d, known), totalFacts(v, operations)...)))
+	if effects != nil && hasOwnResult(v, d) {
+		blocks = []page.Block{&page.Fold{Label: heading, Blocks: blocks, Printed: true}}
+	} else {
+		blocks = slices.Insert(blocks, 0, page.Block(page.Heading(heading)))
+	}
+	blocks = slices.Concat(blocksOf(v, d, v.Catalog.Details...), blocksOf(v, d, from.Note), effects, referents(known, operations),
+		blocks, draftFiles(v, d))
 	if d.State != draft.Unsigned { // otherwise it is beside the buttons
 		blocks = append(blocks, Progress(v, d)...)
 	}
-	return append(blocks, &page.Fold{Label: v.T("技术信息：哈希、公钥和编号", "Technical details: hashes, keys and references"),
-		Blocks: []page.Block{append(technical, identifiers(v, d)...)}})
+	fold := &page.Fold{Label: v.T("技术信息：哈希、公钥和编号", "Technical details: hashes, keys and references"),
+		Blocks: []page.Block{append(technical, identifiers(v, d)...)}}
+	others := slices.ContainsFunc(v.Catalog.Accounts(known.Operations), func(id string) bool { return id != v.Self.Id })
+	if others && effects != nil {
+		fold.Blocks = append(fold.Blocks, page.Paragraph(v.T("其他单位的数值仅在您的查阅权限内显示。",
+			"Other accounts' figures are shown only as far as you may read them.")))
+	}
+	return append(blocks, fold)
 }
 
 // hasOwnView reports whether an area shows the lists and figures of all of a draft's operations in its own way.
 func hasOwnView(v *core.Visit, d *draft.Draft) bool {
 	return !slices.ContainsFunc(Effective(d), func(op tx.Operation) bool { return !v.Catalog.Of(&op).FoldLists }) &&
 		len(Effective(d)) > 0
+}
+
+// hasOwnResult reports whether a draft is one order of the desk's party, whose title and result say all that matters.
+// A batch is not, because its title only sums it up.
+func hasOwnResult(v *core.Visit, d *draft.Draft) bool {
+	var names []string
+	for _, op := range v.Catalog.Principal(Effective(d)) {
+		if !v.Catalog.Of(&op).OwnResult || slices.Contains(names, op.Name()) {
+			return false
+		}
+		names = append(names, op.Name())
+	}
+	return names != nil && d.Sender() == v.Self.Id
 }
 
 // blocksOf joins what some hooks show of a draft.
@@ -188,36 +213,41 @@ func referents(l *core.Lookup, operations []tx.Operation) (blocks []page.Block) 
 	return blocks
 }
 
-// WayOut says whether a draft, or what it approves, can be undone.
-func WayOut(v *core.Visit, d *draft.Draft) *page.Message {
-	m := &page.Message{Title: recourse.Title.In(v.Language)}
+// WayOut says whether a draft, or what it approves, can be undone. Only the warning that it cannot is not folded.
+func WayOut(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
+	ways := &page.Fold{Label: recourse.Title.In(v.Language)}
 	operations := v.Catalog.Principal(Effective(d))
 	kinds, final := recourse.Kinds(operations), 0
 	for _, r := range kinds {
-		way, ways := recourse.Alone(r, v.Head.ProtocolVersion), r.WaysOut(max(v.Head.ProtocolVersion, r.Since))
+		way, first := recourse.Alone(r, v.Head.ProtocolVersion), r.WaysOut(max(v.Head.ProtocolVersion, r.Since))[0]
 		line := v.JoinSentences(append([]string{way.In(v.Language)}, othersWaysOut(v, r)...)...)
 		instead, finals := ownWayOut(v, r, operations)
 		if instead.EN != "" {
 			line = v.Show(instead)
-		} else if len(ways[0].By) == 0 || finals > 0 {
+		} else if len(first.By) == 0 || finals > 0 {
 			final++
-			if len(kinds) == 1 && ways[0].English == "" || finals == len(operations) {
+			if len(kinds) == 1 && first.English == "" || finals == len(operations) {
 				continue
-			} else if len(kinds) == 1 && len(ways[0].By) == 0 { // the title has the rest
-				line = v.T("%v。", "%v.", text(ways[0].Chinese, term.Capitalize(ways[0].English)))
+			} else if len(kinds) == 1 && len(first.By) == 0 { // the title has the rest
+				line = v.T("%v。", "%v.", text(first.Chinese, term.Capitalize(first.English)))
 			}
 		}
 		if len(kinds) > 1 {
 			line = v.T("%v：%v", "%v: %v", v.RuleName(r), line)
 		}
-		m.Lines = append(m.Lines, term.FromLedger(line, line).In(v.Language))
+		ways.Blocks = append(ways.Blocks, page.Paragraph(term.FromLedger(line, line).In(v.Language)))
 	}
-	if final == len(kinds) {
-		m.Tone, m.Title = page.Waiting, v.T("此业务办理后不可撤销。", "This cannot be undone.")
-	} else if final > 0 {
-		m.Tone, m.Title = page.Waiting, v.T("其中部分业务办理后不可撤销。", "Part of this cannot be undone.")
+	if final > 0 {
+		m := &page.Message{Tone: page.Waiting, Title: v.T("此业务办理后不可撤销。", "This cannot be undone.")}
+		if final < len(kinds) {
+			m.Title = v.T("其中部分业务办理后不可撤销。", "Part of this cannot be undone.")
+		}
+		blocks = append(blocks, m)
 	}
-	return m
+	if ways.Blocks != nil {
+		blocks = append(blocks, ways)
+	}
+	return blocks
 }
 
 // ownWayOut applies Action.WayOut to the operations of one kind. It returns the text that replaces the rule's for all

@@ -24,6 +24,7 @@ func actions() []*core.Action {
 		{Op: new(tx.Freeze), Heading: domain.UnderTransfers, OfferedOn: "freezes",
 			Verb: text("冻结持仓", "freeze the holding"), Shortcut: tx.Court,
 			FromAccount: core.AccountLink{Order: 40, Field: "Party", Accounts: domain.AnyHolder}, Result: reportFreeze,
+			Outcome:     freezeOutcome,
 			NextScreens: []string{"freezes"}, Fields: core.Fields{"Instrument": {Choices: domain.ProductChoices}}},
 		{Op: new(tx.Unfreeze), Heading: domain.UnderTransfers, OfferedOn: "freezes",
 			Verb: text("解除冻结", "lift the freeze"), Shortcut: tx.Court,

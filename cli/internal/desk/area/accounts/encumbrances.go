@@ -73,6 +73,15 @@ func reportFreeze(r *core.Receipt, op *tx.Operation) {
 	}
 }
 
+func freezeOutcome(b *core.Booking, op *tx.Operation) string {
+	o := op.GetFreeze()
+	sold := findFreeze(b.Lookup, o.Document).Sold
+	if sold == 0 {
+		return ""
+	}
+	return b.Visit.T("实际冻结%v（要求%v）；其余已经卖出", "froze %v of %v; the rest was already sold", o.Tonnes-sold, o.Tonnes)
+}
+
 func shortfallText(v *core.Visit, asked, sold tx.Tonnes) string {
 	return v.T("要求冻结%v，实际冻结%v。其余%v已经卖出，将交付买方，"+
 		"此后也不会补冻；如需冻结更多，请另行办理。",

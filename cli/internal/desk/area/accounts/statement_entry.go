@@ -129,15 +129,11 @@ func eventCell(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movem
 	if approved := slices.DeleteFunc(slices.Clone(operations), signing.IsApproval); len(approved) > 0 {
 		operations = approved
 	}
-	title := signing.VerbOf(v, operations)
-	var lines []string
-	for i := range operations {
-		line := operationLine(known, &operations[i])
-		if verb := v.Catalog.Verb(v.Language, &operations[i]); verb != title {
-			line = core.JoinSet(v.T("：", ": "), term.Capitalize(verb), line)
-		}
-		lines = append(lines, line)
+	var booking *core.Booking
+	if e.Accepted && e.Operations[0].GetPrepare() == nil {
+		booking = &core.Booking{Lookup: known, Height: e.Height, Orders: e.GetReceipt().GetOrders()}
 	}
+	title, lines := describeOperations(known, booking, operations)
 	for i := range moved {
 		if moved[i].TradeDay != 0 { // the exchange closed the day
 			lines = append(lines, movementLine(v, &moved[i]))
@@ -158,6 +154,34 @@ func eventCell(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movem
 		cell.Text = v.T("提交复核：%v", "Send for approval: %v", title)
 	}
 	return cell
+}
+
+// describeOperations returns the title and the lines of an entry. booking is nil if the operations were not carried out.
+// The results of one action become the title. In a batch, the operations that have a result come first.
+func describeOperations(l *core.Lookup, booking *core.Booking, operations []tx.Operation) (title string, lines []string) {
+	const maxTitleResults = 2 // an order takes from the book, and places the rest
+	v := l.Visit
+	title = signing.VerbOf(v, operations)
+	var results, requests []string
+	for i := range operations {
+		line := operationLine(l, &operations[i])
+		if verb := v.Catalog.Verb(v.Language, &operations[i]); verb != title {
+			line = core.JoinSet(v.T("：", ": "), term.Capitalize(verb), line)
+		}
+		if result := booking.Outcome(&operations[i]); result != "" {
+			results = append(results, result)
+			requests = append(requests, v.T("原请求：%v", "Request: %v", line))
+		} else {
+			lines = append(lines, line)
+		}
+	}
+	if len(results) == len(v.Catalog.Principal(operations)) && len(results) <= maxTitleResults {
+		return strings.Join(results, v.T("；", "; ")), append(requests, lines...)
+	}
+	for i, result := range results {
+		requests[i] = v.T("%v。%v", "%v. %v", term.Capitalize(result), requests[i])
+	}
+	return title, append(requests, lines...)
 }
 
 // unreadableEntry describes an entry whose operations the account may not read: by its movements, or else by the

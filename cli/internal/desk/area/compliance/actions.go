@@ -21,6 +21,7 @@ var shortfallHint = text(
 func actions() []*core.Action {
 	return []*core.Action{
 		{Op: new(tx.IssueAllowances), Heading: domain.UnderCompliance, Verb: text("发放配额", "issue allowances"),
+			Outcome: issueOutcome,
 			Sheet: &core.Sheet{Kind: bulk.Issues, Path: "allocation", Hint: text(
 				"每个单位一行：“账户”或“统一社会信用代码”，以及“配额量”。已发放的行会自动略过。",
 				"One row for each company, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")},
@@ -46,7 +47,7 @@ func actions() []*core.Action {
 		{Op: new(tx.Offset), Heading: domain.UnderCompliance, Verb: text("申请CCER抵销", "offset with CCER"),
 			Says: text("申请以{Batch}抵销{Year}年度应清缴量{OrRest?至多|}{Tonnes}",
 				"apply to offset {OrRest?up to |}{Tonnes} of its {Year} obligation with {Batch}"),
-			Ended: applicationEnded, Result: reportApplication,
+			Ended: applicationEnded, Result: reportApplication, Outcome: offsetOutcome,
 			Fields: core.Fields{"Batch": {Choices: offsetChoices}, "OrRest": {Is: form.Checkbox}}},
 		{Op: new(tx.SetObligation), Heading: domain.UnderCompliance, Verb: text("核定应清缴量", "set the obligation"),
 			RestsOnRecord: "verification",

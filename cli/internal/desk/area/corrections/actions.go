@@ -37,7 +37,7 @@ func actions() []*core.Action {
 			Show:   startFromEntry("instruments"),
 			Fields: core.Fields{"Price": {Is: form.UnsetAtZero}, "Document": document}},
 		{Op: new(tx.CorrectPayment), Heading: domain.UnderMoney, Verb: text("更正出入金", "correct the payment"),
-			Show: startFromEntry("payments"), NextScreens: []string{"money"},
+			Show: startFromEntry("payments"), NextScreens: []string{"money"}, Outcome: paymentOutcome,
 			Fields: core.Fields{
 				"Original": {Label: text("原业务流水号", "Reference of the original"), Choices: paymentChoices,
 					Hint: text("见最后一位签署人回执的“技术信息”，不是登记号。",

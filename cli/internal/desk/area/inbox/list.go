@@ -11,7 +11,6 @@ import (
 	"carbonledger/cli/internal/desk/signing"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/term"
-	"carbonledger/tx"
 )
 
 var menuTitle = text("复核与会签", "Inbox")
@@ -39,7 +38,7 @@ func showReview(v *core.Visit) *page.Page {
 	l := signing.Requests(v, signing.Patiently)
 	signing.TryRequests(v, signing.Briefly, l.All...)
 	storeCount(v, l)
-	columns := text("业务|涉及单位|数量与金额|已签名|下一步|期限", "Action|Concerns|Sum|Signed by|Next|Deadline")
+	columns := requestColumns(v, text("下一步", "Next"))
 	mine := v.Table(text("待我办理", "Waiting for you"), columns)
 	theirs := v.Table(text("待他人办理", "Waiting for others"), columns)
 	if l.Failure == nil {
@@ -48,15 +47,16 @@ func showReview(v *core.Visit) *page.Page {
 		theirs.Empty = v.T("请从首页或“全部业务”发起业务；还须他人签署的，可在此查看进度。",
 			"Start an action from Home or All actions. If others must sign it too, you can follow it here.")
 	}
-	failed := v.Table(text("被退回或未办成", "Returned or failed"), closedColumns)
+	failed := v.Table(text("被退回或未办成", "Returned or failed"), requestColumns(v, outcomeColumn))
+	known := &core.Lookup{Visit: v}
 	for _, r := range l.All {
 		switch {
 		case r.State != inbox.Open:
-			addRequestRow(v, failed, r)
+			addRequestRow(known, failed, r)
 		case signing.MyStep(v, r) != "":
-			addRequestRow(v, mine, r)
+			addRequestRow(known, mine, r)
 		default:
-			addRequestRow(v, theirs, r)
+			addRequestRow(known, theirs, r)
 		}
 	}
 	p := listPage(v, l, false)
@@ -71,13 +71,23 @@ func showReview(v *core.Visit) *page.Page {
 	return p
 }
 
-var closedColumns = text("业务|涉及单位|数量与金额|已签名|结果|期限", "Action|Concerns|Sum|Signed by|Outcome|Deadline")
+var outcomeColumn = text("结果", "Outcome")
+
+func requestColumns(v *core.Visit, status page.Text) page.Text {
+	expiry := text("有效期至", "Expires")
+	if v.In.Values.Has(core.DownloadKey) { // the name of a file's column is released
+		expiry = text("期限", "Deadline")
+	}
+	return text("业务|涉及单位|数量与金额|已签名|"+status.ZH+"|"+expiry.ZH, "Action|Concerns|Sum|Signed by|"+status.EN+"|"+expiry.EN)
+}
 
 func showFinished(v *core.Visit) *page.Page {
-	l, t := signing.ReadRequests(v, signing.Patiently, true), v.Table(text("最近60天", "The last 60 days"), closedColumns)
+	l := signing.ReadRequests(v, signing.Patiently, true)
+	t := v.Table(text("最近60天", "The last 60 days"), requestColumns(v, outcomeColumn))
+	known := &core.Lookup{Visit: v, ManyOrders: len(l.All) > page.ShortRows}
 	for _, r := range slices.Backward(l.All) {
 		if r.State != inbox.Open && (r.Stored != nil || r.Deadline.Day() >= v.DaysAgo(60)) {
-			addRequestRow(v, t, r)
+			addRequestRow(known, t, r)
 		}
 	}
 	p := listPage(v, l, true)
@@ -85,7 +95,8 @@ func showFinished(v *core.Visit) *page.Page {
 	return p
 }
 
-func addRequestRow(v *core.Visit, t *page.Table, r *signing.Request) {
+func addRequestRow(known *core.Lookup, t *page.Table, r *signing.Request) {
+	v := known.Visit
 	action := page.Cell{Text: requestTitle(v, r), Href: signing.RequestLink(v, r)}
 	status := page.Tag(signing.RequestStates[r.State].In(v.Language), page.Good)
 	if r.From != v.Self.Id && !r.IsFile() {
@@ -95,20 +106,30 @@ func addRequestRow(v *core.Visit, t *page.Table, r *signing.Request) {
 		status = page.Cell{Text: signing.NextText(v, r)}
 	} else if r.Failed() {
 		status.Tag, status.Note = new(page.Bad), signing.ClosingText(v, r)
-	} else if operations := r.Content.Operations(); !r.Abridged() && r.LastDay() >= v.Head.Day &&
-		slices.ContainsFunc(operations, isOrder) {
-		o := &core.Receipt{Lookup: signing.NewLookup(v, &r.Content), Draft: &r.Content}
-		for _, add := range v.Catalog.Totals { // show what was traded, since the sum is what was ordered
-			add(o, operations)
-		}
-		status.Note = strings.Join(o.Results, "\n")
+	} else if !r.Abridged() {
+		status.Note = outcomes(known, r)
 	}
 	names := concernedNames(v, r)
 	concerned := page.Cell{Text: abbreviateNames(v, r, names), Keywords: strings.Join(names, " ")}
 	t.Row(action, concerned, cmp.Or(requestSum(v, r), page.None), signing.SignersText(v, r), status, r.LastDay())
 }
 
-func isOrder(op tx.Operation) bool { return op.OrderReference() != nil }
+// outcomes says what a booked request achieved, where that can differ from its sum.
+func outcomes(known *core.Lookup, r *signing.Request) string {
+	const most = 3
+	known.Party = r.Content.Sender()
+	booking := &core.Booking{Lookup: known}
+	var results []string
+	for _, op := range r.Content.Operations() {
+		if result := booking.Outcome(&op); result != "" {
+			results = append(results, term.Capitalize(result))
+		}
+	}
+	if len(results) > most {
+		results = append(results[:most], known.Visit.T("另有%v项", "and %v more", len(results)-most))
+	}
+	return strings.Join(results, "\n")
+}
 
 func requestTitle(v *core.Visit, r *signing.Request) string {
 	return term.Capitalize(signing.RequestVerb(v, r))
@@ -182,6 +203,9 @@ func addTasks(v *core.Visit, a *core.Agenda) {
 	for _, r := range l.All {
 		detail := strings.TrimSuffix(requestParties(v, r)+" · "+requestSum(v, r), " · ")
 		task := v.Task(requestTitle(v, r), signing.RequestLink(v, r), detail, r.LastDay())
+		if r.LastDay() != 0 { // the signatures expire then, whatever the deadline of the business is
+			task.Status = v.T("请求有效期至%v", "Expires %v", r.LastDay())
+		}
 		if r.State != inbox.Open {
 			if r.Failed() && signing.SignedByMe(v, r) {
 				task.Status, task.Tone = signing.RequestStates[r.State].In(v.Language), page.Bad

@@ -61,8 +61,8 @@ func recoveryPlanPage(v *core.Visit, d *draft.Draft) *page.Page {
 	}
 	p.Title = signing.Sentence(v, d)
 	p.Add(append(signing.Summary(v, d), signing.Progress(v, d)...)...)
-	p.Add(signing.WayOut(v, d),
-		&page.Form{Action: v.Link("check/" + d.ID + "/recovery"), Buttons: signing.SigningButtons(v, d)})
+	p.Add(signing.WayOut(v, d)...)
+	p.Add(&page.Form{Action: v.Link("check/" + d.ID + "/recovery"), Buttons: signing.SigningButtons(v, d)})
 	return p
 }
 

@@ -45,6 +45,8 @@ func Register(c *core.Catalog) {
 	c.AddSummary(70, addBankFigures, tx.SettlementBank)
 	c.AddSummary(70, addClock, tx.Timekeeper)
 	c.OnCopy.Add("bidding")
+	c.OneDayForms.Add("market", "market/file", "actions/PlaceOrder", "actions/TakeOrders", "actions/TakeBest",
+		"actions/OfferBlock", "actions/AcceptBlock")
 	c.TradesTable = tradesTable
 	c.Remedies.Add(addRemedy)
 	c.Conflicts.Add(crossedOrders)

@@ -88,7 +88,7 @@ func reportOrders(o *core.Receipt, done []tx.Operation) {
 	}
 	var asked signing.Total
 	var traded, open tx.Tonnes
-	var amount, fees tx.Fen
+	var fills []tx.Fill
 	units := o.Visit.T("配额", "allowances")
 	for i := range done {
 		reference := done[i].OrderReference()
@@ -108,10 +108,7 @@ func reportOrders(o *core.Receipt, done []tx.Operation) {
 		}
 		asked.Add(o.Visit, &done[i])
 		traded, open = traded+order.Filled, open+order.Remaining
-		for _, fill := range order.Fills {
-			cost, _ := tx.Amount(fill.Tonnes, fill.Price) // the ledger has computed it
-			amount, fees = amount+cost, fees+fill.Fee
-		}
+		fills = append(fills, order.Fills...)
 		instrument := signed.Get[string](form.Message(&done[i]), "Instrument")
 		if instrument != "" && isCCER(o.Lookup, instrument) { // a bid names only its session
 			units = "CCER"
@@ -126,7 +123,7 @@ func reportOrders(o *core.Receipt, done []tx.Operation) {
 			o.SetTitle("部分成交", "Partly traded")
 		}
 		o.SetTitle("已成交", "Traded")
-		if amount > 0 {
+		if amount, fees := sumFills(fills); amount > 0 {
 			o.Result("已成交%v，成交金额%v，手续费%v。", "%v traded for %v. Fees: %v.", traded, amount, fees)
 		} else {
 			o.Result("已成交%v。", "%v traded.", traded)

@@ -249,8 +249,11 @@ func afterSettlement(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 		differs = differs || most.amount != sum.amount
 		staysOpen = staysOpen || order.Remaining > 0
 	}
+	const maxOpenFills = 3 // more would push the page's end off a laptop's screen
 	var traded []page.Block
-	if len(fills.Rows) > 0 {
+	if len(fills.Rows) > maxOpenFills {
+		traded = append(traded, &page.Fold{Label: fills.Title, Blocks: []page.Block{fills}, Printed: true})
+	} else if len(fills.Rows) > 0 {
 		traded = append(traded, fills)
 	}
 	if p.GetBooked() {
@@ -267,12 +270,15 @@ func afterSettlement(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	if len(now.bought) == 0 {
 		return blocks
 	}
-	blocks = append(blocks, page.Heading(v.Show(title)), outlayFacts(l, p, now, awaited, paid, received))
+	expected := []page.Block{page.Heading(v.Show(title)), outlayFacts(l, p, now, awaited, paid, received)}
+	if differs {
+		expected = []page.Block{&page.Columns{Left: blocks, Right: expected}}
+	}
 	if staysOpen {
-		blocks = append(blocks, page.Paragraph(v.T("未成交部分按所列价格全部成交计算。",
+		expected = append(expected, page.Paragraph(v.T("未成交部分按所列价格全部成交计算。",
 			"This assumes that what stays open trades in full, at its price.")))
 	}
-	return append(blocks, traded...)
+	return append(expected, traded...)
 }
 
 // presentPosition replaces the forecast on a receipt, which can be opened when the order and the fees have changed.

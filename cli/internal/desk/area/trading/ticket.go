@@ -3,7 +3,6 @@ package trading
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"sort"
@@ -51,7 +50,7 @@ func newTicket(v *core.Visit, parameters map[string]string, l listing) *ticket {
 func orderForm(v *core.Visit, t *ticket) *page.Form {
 	l := &t.listing
 	price := form.Field[tx.Fen](v.Language, "price", core.FieldLabel[tx.PlaceOrder](v, "Price"))
-	price.Hint = v.T("按此价或更优价成交，余量挂牌。", "Trades at this price or better. The rest waits.")
+	price.Hint = v.T("按此价或更优价成交。", "Trades at this price or better.")
 	if l.ListedHighest != 0 {
 		price.Hint += v.T("今日价格范围：%v至%v。", " Today's range is %v to %v.", l.ListedLowest, l.ListedHighest)
 	}
@@ -68,93 +67,6 @@ func orderForm(v *core.Visit, t *ticket) *page.Form {
 		{Value: "sell", Label: v.T("：卖出", " to sell")}}
 	return &page.Form{Action: v.Link("market", "instrument", l.Instrument), Buttons: buttons, Below: []page.Block{t.total()},
 		Fields: append([]page.Field{side, tonnes, price}, lapseFields[tx.PlaceOrder](v)...)}
-}
-
-// total computes what the entered order would cost or bring in the present book.
-func (t *ticket) total() *page.OrderTotal {
-	v, o := t.v, &t.want
-	total := &page.OrderTotal{Source: v.Link("market/total", "instrument", o.Instrument)}
-	o.Tonnes, o.Price = core.TypedSoFar[tx.Tonnes](v, "tonnes"), core.TypedSoFar[tx.Fen](v, "price")
-	priced := v.Err == nil && o.Side != tx.SideUnspecified && o.Price > 0
-	if priced {
-		t.readBook()
-		t.addMost(total)
-	}
-	if !priced || o.Tonnes <= 0 {
-		total.Prompt = v.Show(totalPrompt)
-		return total
-	}
-	r := t.reach()
-	if r.Tonnes > 0 {
-		addLine(total, v.T("按当前盘口立即成交", "Trades at once, as the book stands"), v.Show(r.Tonnes))
-	}
-	if r.Cut {
-		total.Warn(v.T("一次至多成交%v，请分笔申报。", "One order can now reach only %v. Split it.", r.Tonnes))
-	} else if r.Tonnes < o.Tonnes {
-		addLine(total, v.T("按限价挂牌", "Waits at your limit"), v.Show(o.Tonnes-r.Tonnes))
-	}
-	net := addOrderSum(v, total, o.Side, t.listing.feeRate(t.parameters, o.Side), t.parts(r, o.Tonnes)...)
-	switch {
-	case v.In.Failed(): // the fields have their errors
-		return total
-	case t.turns[o.Side] != 0:
-		total.Warn(t.turns.problem(v, o.Side))
-	case o.Side == tx.Buy:
-		if money := spendable(v); net > money {
-			total.Warn(v.T("可用资金还差%v。", "You are %v short.", net-money))
-		}
-	case o.Tonnes > domain.Available(&t.held):
-		total.Warn(saleLimit(v, t.held))
-	}
-	total.Warn(t.listing.sizeProblem(v, t.parameters, tx.Listed, o.Tonnes))
-	total.Warn(t.listing.priceProblem(v, tx.Listed, o.Price))
-	return total
-}
-
-// addMost states the largest order at the entered limit. Without dry runs, it claims only what the balance covers: a
-// hardware key would be asked at each keystroke, and a refresh of the whole page does not replace the form.
-func (t *ticket) addMost(total *page.OrderTotal) {
-	v := t.v
-	var covered tx.Tonnes
-	if t.want.Side == tx.Sell {
-		t.held = saleable(v, t.listing)
-		covered = min(t.largest(), t.turns.toSell(t.held))
-	} else {
-		covered = t.affordable(t.largest(), spendable(v))
-	}
-	if !v.Config.OnDevice() && (core.ByPerson(v.Request) || v.Path() == "market/total") {
-		if most, known := t.mostAccepted(covered); known {
-			addLine(total, v.T("按此限价最多可%v", "Most you can %v at this limit", v.Term(t.want.Side)), v.Show(most))
-			return
-		}
-	}
-	addLine(total, v.T("余额足够申报", "Your balance covers"), v.Show(covered))
-}
-
-// mostAccepted tries a quantity on a copy of the ticket and follows its suggestions, so that every ledger rule counts.
-func (t *ticket) mostAccepted(tonnes tx.Tonnes) (most tx.Tonnes, known bool) {
-	v, trial := *t.v, *t
-	trial.v, trial.book.Barred, v.Report = &v, maps.Clone(t.book.Barred), nil
-	const maxSuggestions = 4 // the book's reach, the holding limit, the money and the least size
-	for i := 0; i <= maxSuggestions && tonnes > 0; i++ {
-		v.In = &form.Input{Language: v.Language, Errors: map[string]string{}}
-		trial.want.Tonnes, trial.suggested, trial.takeable = tonnes, 0, nil
-		trial.checkEntry()
-		trial.acceptedPlan()
-		if !v.In.Failed() {
-			return tonnes, v.Err == nil
-		}
-		tonnes = trial.suggested
-	}
-	return 0, tonnes == 0 && v.Err == nil
-}
-
-func showOrderTotal(v *core.Visit) *page.Page {
-	l, _ := chosenListing(v)
-	if l.Instrument == "" {
-		return v.NotFound()
-	}
-	return totalPage(v, newTicket(v, domain.Parameters(v), l).total())
 }
 
 // submitOrder takes what the book has within the limit, and places the rest.

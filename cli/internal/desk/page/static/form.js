@@ -15,6 +15,9 @@ function enable(selector, action) {
 }
 
 enable('[data-print]', () => print());
+addEventListener('beforeprint', () => {
+  for (const fold of document.querySelectorAll('[data-printed]')) fold.setAttribute('open', '');
+});
 enable('[data-pick-all]', button => {
   const boxes = [...button.closest('form')?.querySelectorAll('input') ?? []].filter(input => input.name === 'pick');
   const check = boxes.some(box => !box.checked);
