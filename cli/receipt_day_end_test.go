@@ -282,9 +282,23 @@ func TestRejectedClockProvesNoDay(t *testing.T) {
 	s.Does("auditor", "take-state-root")
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
 	file := fetchStatement(s)
-	wantWords(t, clitest.MustRun(t, verifyStatement(s, file)...), "SetClock", "to time exact time not in the file")
+	wantWords(t, clitest.MustRun(t, verifyStatement(s, file)...), "SetClock", "to time not before 2024-01-03 09:00:00 UTC+8")
 	if got := provenAt(s, file, "2024-01-02"); got["money"] != "5.00" || rejected.Code == exit.Done {
 		t.Errorf("proven %v after %+v", got, rejected)
 	}
 	clitest.MustFail(t, exit.Failed, "cannot prove that nothing else", verifyStatement(s, file, "--to", "2024-01-03")...)
+}
+
+func TestLateCloseIsNotCalledTheUsualOne(t *testing.T) {
+	s := clitest.NewSolo(t, "--start", "2025-03-03T09:00:00+08:00")
+	s.Does("exchange", "day", "open", "2025-03-03")
+	s.Does("timekeeper", "clock", "set", "2025-03-04T09:00:00+08:00")
+	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "4,000")
+	s.Does("exchange", "day", "close", "2025-03-03")
+	s.Does("timekeeper", "clock", "set", "2025-03-04T10:00:00+08:00")
+	file, notes := statementFile(s, "entity-1", "entity-1", "--to", "2025-03-04")
+	for _, shown := range []string{notes, clitest.MustRun(t, "show", file), clitest.MustRun(t, verifyStatement(s, file)...)} {
+		wantWords(t, shown, "not before 2025-03-04 09:00:00 UTC+8")
+	}
+	clitest.MustFail(t, exit.BadUsage, "use a day", verifyStatement(s, file, "--to", "")...)
 }

@@ -11,10 +11,8 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
-	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
-	"carbonledger/state/edition"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -215,29 +213,9 @@ that are filed. All of them must be there, and every finding must be closed.` + 
 		if o.File, err = attachment.Of(cmd).Digest(*file); err != nil {
 			return nil, err
 		}
-		c.showTotal(cmd, s.edition, o)
 		parts, err := c.reportParts(cmd, o.Origin, o.Year)
 		return append(parts, one(o)...), err
 	})
-}
-
-// showTotal prints the tonnes that a report declares. The ledger's preview lacks them while a finding is open, and
-// before a large company's parts are booked.
-func (c commands) showTotal(cmd *cobra.Command, e *edition.Edition, o *tx.FileReport) {
-	if offline(cmd) {
-		return
-	}
-	warn(cmd, c.ask(cmd, access.Named, func(l ledger) error {
-		d, err := l.dossier(cmp.Or(o.Origin, c.g.Party), o.Year)
-		if err != nil || d.Progress.MonthsFiled < d.Progress.MonthsDue {
-			return nil // the ledger refuses, and says why
-		}
-		sum, no := emissionyear.Total(e, emissionyear.Annuals(d.Facilities, d.months, o.Facilities))
-		if no == nil {
-			_, err = fmt.Fprintf(cmd.ErrOrStderr(), "The filed months of %d add up to %s.\n", o.Year, amount.Tonnes(sum))
-		}
-		return err
-	}))
 }
 
 func yearFlag(cmd *cobra.Command, to *tx.Year) {

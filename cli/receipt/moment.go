@@ -1,9 +1,11 @@
 package receipt
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"carbonledger/cli/output"
@@ -23,6 +25,8 @@ type moment struct {
 	tx.StateRoot
 	// at is a ledger time at which the ledger had this state. It is 0 if the file proves none.
 	at tx.Instant
+	// notBefore is the time of the last entry that a statement has before the root.
+	notBefore tx.Instant
 	// entry is the registration number of the first log entry after the root.
 	entry uint64
 }
@@ -55,8 +59,11 @@ func statementEnds(s *proof.StatementFile) (from *moment, to moment, err error) 
 	}
 	if n := len(s.Entries); n > 0 {
 		last, _, err := decodeRecord(s.Entries[n-1].Record)
-		if err == nil && last.Height == to.Height {
-			to.at = timeOf(last)
+		if err == nil {
+			to.notBefore = timeOf(last)
+			if last.Height == to.Height {
+				to.at = cmp.Or(to.notBefore, to.at)
+			}
 		}
 	}
 	if s.From == "" {
@@ -80,14 +87,21 @@ func (m *moment) String() string {
 }
 
 func (m *moment) timeText() string {
+	const unknown = "exact time not in the file"
+	const usualClose = tx.Minute(15 * 60)
 	switch {
 	case m.at != 0:
-		const offset = 8 * time.Hour
-		return time.UnixMilli(int64(m.at)).UTC().Add(offset).Format(time.DateTime) + " UTC+8"
+		return beijingTime(m.at)
+	case m.notBefore != 0 && (m.Day == 0 || m.notBefore > m.Day.At(usualClose)):
+		return "not before " + beijingTime(m.notBefore) + "; " + unknown
 	case m.Day == 0:
-		return "exact time not in the file"
+		return unknown
 	}
-	return "normally 15:00 UTC+8; exact time not in the file"
+	return "normally 15:00 UTC+8; " + unknown
+}
+
+func beijingTime(at tx.Instant) string {
+	return strings.Replace(at.String()[:len(time.DateTime)], "T", " ", 1) + " UTC+8"
 }
 
 // timeCell is the value of a field for the root's time. In JSON it is null unless it is proven.

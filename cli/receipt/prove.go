@@ -57,7 +57,7 @@ func newProveObligationCommand(g *access.Flags) *cobra.Command {
 		Short: "Fetch the proof of a year's obligation and surrender (company, registry, ministry, auditor)",
 		Long: `Fetch the proof of what a company owed for a year and had surrendered: for a bank, a
 customer or a court. It can be verified offline, like the file of "prove holding". It is as
-of a state root: a surrender that is approved after the market's close is in the next one.`,
+of a state root: a surrender that is approved after the market's close appears only in the next root.`,
 		Example: "  carbonledger prove obligation plant 2024 --at 2025-12-31 --party plant --key plant.key --out fulfilled.proof",
 		Args:    cobra.ExactArgs(2),
 	}, func(args []string) (*api.GetStateProofRequest, error) {

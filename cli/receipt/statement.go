@@ -233,8 +233,9 @@ it does not prove. --format and --out write the statement as CSV, a workbook or 
 
 The closing balances are those of the last state root, normally a market close at 15:00.
 With --to, they are those at the end of DAY (24:00 UTC+8), and later entries are verified but
-not shown. DAY must be before the day of that root. A file that does not start at the founding
-also needs its annex, and must prove that it starts before DAY ends, as any entry up to DAY does.
+not shown. The file must end at the close of a later day, or have an entry after DAY. If it does
+not start at the founding, it also needs its annex, and must prove that it starts before DAY ends,
+as any entry up to DAY does.
 
 With --genesis, also from the configuration, the command verifies each transaction's id and
 signatures, and that the log is the one in the genesis document. Without it, you rely on the
@@ -250,7 +251,7 @@ invalid entry is printed.`,
 			if err := target.Check(g.JSON); err != nil {
 				return err
 			}
-			day, err := dayToVerify(g, to)
+			day, err := dayToVerify(g, cmd.Flags().Changed("to"), to)
 			if err != nil {
 				return err
 			}

@@ -19,8 +19,8 @@ import (
 )
 
 // dayToVerify reads the --to of "statement verify". It returns 0 if there is none.
-func dayToVerify(g *access.Flags, text string) (tx.Day, error) {
-	if text == "" {
+func dayToVerify(g *access.Flags, given bool, text string) (tx.Day, error) {
+	if !given {
 		return 0, nil
 	}
 	day, err := parse.Day(text)

@@ -70,7 +70,8 @@ type keyChange struct {
 func (h *history) noteRights(r *tx.Receipt, keys ...tx.ProvenKey) {
 	for _, k := range keys {
 		rights := cmp.Or(tx.Right(k.Rights), tx.AllRights)
-		h.keys[k.Key.String()] = append(h.keys[k.Key.String()], keyChange{r.Time, new(ordinal(r.Index)), rights, nil})
+		change := keyChange{time: r.Time, number: new(ordinal(r.Index)), rights: rights}
+		h.keys[k.Key.String()] = append(h.keys[k.Key.String()], change)
 	}
 }
 
@@ -86,7 +87,8 @@ func (e *export) noteLimit(r *tx.Receipt, o *tx.SetKeyLimit) error {
 		changes := e.history.keys[k.Key.String()]
 		added := k.AddedHeight == 0 || len(changes) > 0 // p is the account at the block's end
 		if k.Person == person && added && (k.RevokedHeight == 0 || k.RevokedHeight == r.Height) {
-			e.history.keys[k.Key.String()] = append(changes, keyChange{r.Time, new(ordinal(r.Index)), 0, limit})
+			change := keyChange{time: r.Time, number: new(ordinal(r.Index)), limit: limit}
+			e.history.keys[k.Key.String()] = append(changes, change)
 		}
 	}
 	return nil
@@ -126,9 +128,12 @@ func (e *export) periodsOf(party string, k *tx.KeyRecord) ([]keyPeriod, error) {
 		rights = cmp.Or(c.rights, rights)
 		limit = cmp.Or(c.limit, limit)
 		terms := keyTerms{
-			rights.String(), unlessZero(limit.Tonnes), unlessZero(limit.Amount), unlessZero(limit.DayTonnes), unlessZero(limit.DayAmount),
+			Rights: rights.String(), Tonnes: unlessZero(limit.Tonnes), Yuan: unlessZero(limit.Amount),
+			DayTonnes: unlessZero(limit.DayTonnes), DayYuan: unlessZero(limit.DayAmount),
 		}
-		periods = append(periods, keyPeriod{k.Key.String(), party, k.Person, c.time, 0, terms, c.number})
+		periods = append(periods, keyPeriod{
+			Key: k.Key.String(), Party: party, Person: k.Person, From: c.time, keyTerms: terms, RegistrationNumber: c.number,
+		})
 	}
 	return periods, nil
 }

@@ -32,8 +32,8 @@ type table[R row] struct {
 	done uint64
 }
 
-// writeTable writes a table, also one without rows, whose rows produce hands to take. Unless of is uncounted, it is the
-// ledger's count of them, and another number is an error.
+// writeTable writes a table, even if it is empty. The function produce passes each row to take. Unless of is uncounted,
+// it is the ledger's count of the rows, and another number is an error.
 func writeTable[R row](e *export, name string, of uint64, produce func(take func(R) error) error) error {
 	t := &table[R]{e: e, name: name, of: of}
 	if err := t.open(); err != nil {

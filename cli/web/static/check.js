@@ -217,15 +217,18 @@ const tidy = text => new TextEncoder().encode(text.trim().split('\n').map(line =
 
 /**
  * Names a state root by what left it, and by its time if the file proves that.
- * @type {(end: {root: Record<string, any>, time?: bigint}) => string}
+ * @type {(end: {root: Record<string, any>, time?: bigint, notBefore?: bigint}) => string}
  */
-function moment({ root, time }) {
+function moment({ root, time, notBefore }) {
   const name = root.day ? t(day(root.day) + '收市', 'the close of ' + day(root.day))
     : t('账本高度', 'height ') + root.height;
   const unknown = root.day
     ? t('通常为北京时间15:00，文件未载明确切时间', 'normally 15:00 UTC+8; exact time not in the file')
     : t('文件未载明确切时间', 'exact time not in the file');
-  const clock = time ? when(time) : unknown;
+  const late = notBefore && (!root.day || Number(notBefore) > Date.parse(day(root.day) + 'T15:00+08:00'));
+  const bound = !late ? unknown
+    : t(`不早于${when(notBefore)}，文件未载明确切时间`, `not before ${when(notBefore)}; exact time not in the file`);
+  const clock = time ? when(time) : bound;
   return name + t(`（${clock}）`, ` (${clock})`);
 }
 

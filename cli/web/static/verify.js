@@ -585,7 +585,8 @@ export async function stateFile(file, p) {
   need(lines.length === 3 && lines[0] === 'carbonledger/state-proof@v1' && lines[1].startsWith('key ') && lines[2].startsWith('proof '),
     '本页无法读取状态证明' + orLater.zh, 'this page cannot read the state proof' + orLater.en);
   const key = base64(lines[1].slice(4)), proof = base64(lines[2].slice(6)), at = await included(file.subarray(split + 2), p);
-  const entry = at.extract ?? await genuine(at.later, () => shape(at.raw, at.index, at.later)), root = entry.state_root;
+  const entry = at.extract ?? await genuine(at.later, () => shape(at.raw, at.index, at.later));
+  const root = entry.state_root;
   state(root, 'the entry has no state root');
   // The entry is the first after the root, so the state lasted until its time, unless it moved a script clock.
   const movedClock = entry.receipt?.script_clock && (at.later || setsClock(entry.transaction));
@@ -635,6 +636,7 @@ export async function statement(file, p) {
   bad(!annexes.length || covered === records.length, 'the annexes do not cover the entries');
   for (const r of records) r.entry ??= await genuine(r.later, () => read('OutcomeRecord', r.raw, r.later));
   const last = records.at(-1);
-  if (last?.entry.height === to.root.height) to.time = (last.entry.receipt ?? last.entry.work)?.time;
+  to.notBefore = (last?.entry.receipt ?? last?.entry.work)?.time;
+  if (last?.entry.height === to.root.height) to.time = to.notBefore ?? to.time;
   return { party: s.party, before: from.count, records, from, to, annexed: annexes.length > 0 };
 }
