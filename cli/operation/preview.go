@@ -103,6 +103,9 @@ func (s *Signing) sendPreview(cmd *cobra.Command, f *tx.Founding, series inbox.S
 		if previewed.MovesAssets(out) && recourse.FromBalances(operations, s.head(cmd, f).GetProtocolVersion()) {
 			answer.FromBalances = true
 		}
+		if out.Verdict != preview.Accepted && !out.Booked {
+			answer.Estimates = append(answer.Estimates, reportTotals(ctx, c, series.Sender(), operations)...)
+		}
 		if out.Verdict == preview.NotChecked && len(part.DryRun) > 0 && s.mayCorrect(series[i].Body) {
 			records, _ := corrected.Preview(ctx, c, part.DryRun) // the answer says that there is no preview
 			answer.Consequences = append(answer.Consequences, records...)

@@ -2,6 +2,7 @@ package desk_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"carbonledger/internal/longtest"
@@ -26,7 +27,9 @@ func TestRequestOnAClockAheadOfTheWall(t *testing.T) {
 	p := o.seat("registry")
 	check := p.propose("en/actions/CreateInstrument", "Instrument", "CEA90", "Vintage", "2090", "Price", "70.00", "From", "2090-06-01")
 	contains(t, check.text(), "Other people must sign", "your colleagues; Ministry.")
-	contains(t, p.post(check.path).text(), "Expires 2090-03-31", "Deadline 2090-03-31")
+	if sent := p.post(check.path).text(); strings.Count(sent, "Expires 2090-03-31") != 2 {
+		t.Errorf("the transaction and its request do not both expire on 2090-03-31: %s", sent)
+	}
 }
 
 func TestEachSignerLearnsWhoRemains(t *testing.T) {
@@ -56,7 +59,6 @@ func TestFirstSignerLearnsWhatTraded(t *testing.T) {
 	clerk.sign("en/market", "instrument", "CEA23", "side", "buy", "tonnes", "1,500", "price", "79.00")
 	request := clerk.onlyRequest()
 	o.seat("entity-1+li").approveAll()
-	for _, path := range []string{request, "en/review/finished"} {
-		contains(t, clerk.get(path).text(), "1,000 t traded", "500 t did not trade")
-	}
+	contains(t, clerk.get(request).text(), "1,000 t traded", "500 t did not trade")
+	contains(t, clerk.get("en/review/finished").text(), "Bought 1,000 t of 1,500 t; the rest was not placed")
 }

@@ -155,6 +155,13 @@ func (b *tab) selectAll() *tab {
 	return b
 }
 
+// unfold opens all folds.
+func (b *tab) unfold() *tab {
+	b.t.Helper()
+	b.act("open the folds", `[...document.querySelectorAll('main .fold')].map(fold => fold.open = true).length > 0`)
+	return b
+}
+
 // download saves the text behind a link.
 func (b *tab) download(link string) string {
 	b.t.Helper()

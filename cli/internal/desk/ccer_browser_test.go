@@ -124,7 +124,7 @@ func TestCCERProjectInABrowser(t *testing.T) {
 
 	b.at(owner).click("CCER", "东沙海上风电", "Retire")
 	look("retirement").fill("Quantity", "1,200", page.English.Label(tx.EventNeutrality), "", "Beneficiary", "城市马拉松")
-	sign("within 10 days").click("Retirement certificate")
+	b.click("Continue").unfold().shows("within 10 days").click("Sign and").shows("Booked").click("Retirement certificate")
 	look("certificate").shows("CCER.000001.2023:1-1200", "城市马拉松", "https://site.example/en/ccer/serial?q=CCER.000001.2023%3A1-1200")
 	if pages := b.printedPages(); pages != 1 {
 		t.Errorf("the certificate has %d pages", pages)

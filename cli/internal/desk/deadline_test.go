@@ -2,6 +2,7 @@ package desk_test
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,10 +50,19 @@ func TestDeadlineStaysInViewWhileBlocked(t *testing.T) {
 
 	n.run("entity-1 emission file report --declare " + sheet + " --file " + sheet)
 	bothSee("Commission a verification body for 2025", "Due 2026-06-30")
-	n.run("region emission commission entity-1 --year 2025 --body verifier --document C-1",
-		"verifier emission verify entity-1 --year 2025 --file "+sheet+" --cosign "+n.keyPath("verifier-3"),
+	n.run("region emission commission entity-1 --year 2025 --body verifier --document C-1")
+	bothSee("Verify the report for 2025", "Due 2026-06-30")
+	n.run("verifier emission verify entity-1 --year 2025 --file "+sheet+" --cosign "+n.keyPath("verifier-3"),
 		"region emission finding raise entity-1 --year 2025 --text Why")
 	bothSee("the confirmation", "Due 2026-06-30")
+
+	// A finding after the confirmation blocks nothing that has a deadline.
+	n.run("region emission finding close entity-1 11 --year 2025 --text Fine",
+		"region emission confirm entity-1 --year 2025 --tonnes 2,355,346 --document V-1",
+		"region emission finding raise entity-1 --year 2025 --text Again")
+	for _, p := range []*person{company, province} {
+		p.get("en/").mustNotSay(t, "the confirmation", "2026-06-30")
+	}
 }
 
 func TestReportIsNotDeclaredWithoutItsTotal(t *testing.T) {
@@ -68,12 +78,15 @@ func TestReportIsNotDeclaredWithoutItsTotal(t *testing.T) {
 	refused := manager.followLink(manager.get("en/review"), "review?id=")
 	contains(t, refused.text(), "The ledger would reject this", "See the findings")
 
-	printed := clitest.Run(n.As("entity-1", "emission", "file", "report", sheet, "--file", sheet, "--declare", "--dry-run")...)
+	filing := clitest.Run(n.As("entity-1", "emission", "file", "report", sheet, "--file", sheet, "--declare", "--dry-run")...)
+	prepared := regexp.MustCompile(`[0-9a-f]{64}`).FindString(refused.text())
+	approval := clitest.Run(append(n.As("entity-1", "approve", prepared, "--dry-run"), "--key", n.keyPath("entity-1+manager"))...)
 	n.run("region emission finding close entity-1 1 --year 2025 --text Accepted")
 	_, reported, _ := strings.Cut(manager.approveAll().spaced(), "Reported emissions for 2025: ")
 	total, _, _ := strings.Cut(reported, ".")
 	contains(t, total, "2,3", " t")
-	contains(t, printed.Err, "The filed months of 2025 add up to "+total)
+	contains(t, filing.Err, "各月存证合计: "+total)
+	contains(t, approval.Err, "各月存证合计: "+total)
 	for _, s := range []shown{blank, check} {
 		contains(t, s.spaced(), total, "See the findings")
 		contains(t, clerk.get(clerk.linkTo(s, "See the findings")).text(), "Emissions of 2025")
@@ -82,4 +95,23 @@ func TestReportIsNotDeclaredWithoutItsTotal(t *testing.T) {
 		t.Errorf("the form does not begin with the findings: %s", text)
 	}
 	clerk.get(form).mustNotSay(t, "Open findings")
+}
+
+func TestMissingMonthDoesNotHideTheReportsDeadline(t *testing.T) {
+	t.Parallel()
+	n, sheet := inApril(t)
+	company, province := n.person("entity-1"), n.person("region")
+	company.get("en/").mustNotSay(t, "annual report")
+	n.run(endOfYear, "entity-1 emission file month --month 1,2,3,4,5,6,7,8,9,10,11 "+sheet,
+		"region emission finding close entity-1 1 2 3 4 5 6 7 8 9 10 --year 2025 --text Accepted",
+		"timekeeper clock set 2026-03-30T09:00:00+08:00")
+	contains(t, company.get("en/").text(), "Missing filings block the annual report for 2025", "Due 2026-03-31, tomorrow")
+	home := province.get("en/")
+	contains(t, home.text(), "Annual reports for 2025 are outstanding", "Due 2026-03-31, tomorrow")
+	home.mustNotSay(t, "Nothing waits for you")
+
+	n.run("ministry parameter set emission.deadline.2026-03-31 2026-04-15 --from 2026-03-31", "timekeeper clock set 2026-03-31T09:00:00+08:00")
+	for _, p := range []*person{company, province} {
+		contains(t, p.get("en/").text(), "Due 2026-04-15")
+	}
 }

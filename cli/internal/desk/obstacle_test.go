@@ -109,7 +109,7 @@ func TestPreparedOrderThatIsAffordableBelowItsLimit(t *testing.T) {
 	trader := o.person("entity-1")
 	check := trader.propose("en/market", purchase...)
 	trader.doesNotSee(check, willRefuse)
-	contains(t, trader.post(check.path).text(), "approve it by 2024-01-02", "Deadline 2024-01-02")
+	contains(t, trader.post(check.path).text(), "approve it by 2024-01-02", "Expires 2024-01-02")
 	o.run("timekeeper clock set 2024-01-02T15:30:00+08:00")
 	contains(t, trader.get("en/").text(), "trading day has closed")
 	o.run("timekeeper clock set 2024-01-03T08:00:00+08:00")

@@ -43,9 +43,9 @@ func TestOrderTakesTheBookAndPlacesTheRest(t *testing.T) {
 	contains(t, buyer.sign("en/market", "instrument", "CEA22", "side", "sell", "tonnes", "300", "price", "79.00").text(),
 		"Vintage CEA22 Move allowances Quantity 300 t")
 	contains(t, buyer.get("en/account").text(), "CEA22 10,000 9,700 0 300")
-	contains(t, buyer.get("en/account/statement").text(), "Record the deposit", "Place an order to sell",
+	contains(t, buyer.get("en/account/statement").text(), "Record the deposit", "Order to sell: nothing traded",
 		"Buy CEA23 2,000 79.50 159,000.00")
-	contains(t, buyer.get("zh/account/statement").text(), "挂牌买入：CEA23，1,000吨，共80,000.00元，每吨80.00元")
+	contains(t, buyer.get("zh/account/statement").text(), "原请求：挂牌买入：CEA23，1,000吨，共80,000.00元，每吨80.00元")
 }
 
 func TestProvinceDecidesManyAtOnce(t *testing.T) {

@@ -220,7 +220,7 @@ func TestTwoDesksTradeLive(t *testing.T) {
 	stayed = stay(seller)
 	order(buyer, "Buy", 700, "79.00", "Order placed")
 	seller.awaitText("Wanted 79.00 700")
-	order(buyer, "Buy", 5000, "79.50", "397,500.00 yuan in total")
+	order(buyer, "Buy", 5000, "79.50", "traded for 397,500.00 yuan")
 	seller.awaitText("Sell CEA23 5,000 79.50")
 	seller.act("find the amount, which only a narrow window shows", `fills.textContent.includes("397,500.00")`)
 	stayed()

@@ -21,6 +21,8 @@ type Answer struct {
 	preview.PreviewResponse
 	// Consequences are the corrections that the ledger's older query gives where there is no preview.
 	Consequences []tx.CorrectionRecord
+	// Estimates are lines with figures that the command has computed, because the preview lacks them.
+	Estimates []string
 	// FromBalances is set if the amounts follow from balances, so that a moved one outdates the request.
 	FromBalances bool
 }
@@ -35,11 +37,12 @@ func (a *Answer) Lines() (lines []string) {
 	explanation := strings.TrimSpace(a.Explanation + " " + a.ExplanationChinese)
 	switch {
 	case a.Verdict == preview.Rejected:
-		return []string{"carbonledger: warning: the ledger REFUSES this, whoever else signs: " + a.Refusal(),
+		lines = []string{"carbonledger: warning: the ledger REFUSES this, whoever else signs: " + a.Refusal(),
 			"  无论何人再签署，账本现均不受理：" + a.ExplanationChinese}
+		return append(lines, a.Estimates...)
 	case a.Verdict != preview.Accepted:
 		lines = []string{"carbonledger: note: there is no preview 无预览: " + explanation}
-		return slices.Concat(lines, a.signers(), a.Effects())
+		return slices.Concat(lines, a.signers(), a.Effects(), a.Estimates)
 	case a.Booked:
 		lines = []string{"This is booked already. 此业务已登记。"}
 	default:

@@ -8,6 +8,9 @@ type Booking struct {
 	// Height is 0, and Orders are nil, where the list does not have the receipt.
 	Height uint64
 	Orders []tx.ReceiptOrder
+	// Moved has the movements of the desk's own account, if InStatement is set.
+	Moved       []tx.Movement
+	InStatement bool
 }
 
 // Outcome returns what an operation achieved, or "" if the request says it all. In English it starts in lower case.

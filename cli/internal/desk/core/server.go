@@ -179,7 +179,7 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 		v.Err = nil // no node has answered yet, so the role is unknown
 	case v.Err == nil && (s == nil || !s.allows(v.Self.Role)):
 		v.Err = errNoPage
-	case v.Err == nil && lapsed(v, &v.work.saved): // as when a tab stayed open overnight
+	case v.Err == nil && lapsed(v, &v.work.saved): // as when yesterday's tab is reloaded
 		v.Redirect(v.Link("") + v.work.saved.Address)
 	}
 	if v.Err == nil && r.Method == http.MethodPost && !page.ApplyListButton(v.In.Values) &&

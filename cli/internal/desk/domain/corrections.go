@@ -2,6 +2,7 @@ package domain
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"carbonledger/cli/internal/corrected"
@@ -115,4 +116,17 @@ func CorrectionsTable(v *core.Visit, title page.Text, records []tx.CorrectionRec
 		}
 	}
 	return t
+}
+
+// CorrectedValue returns a whole number before and after a booking, from its record in the desk's statement. Both are 0
+// unless exactly one record of the kind matches.
+func CorrectedValue(b *core.Booking, kind, name string, matches func(*tx.CorrectionRecord) bool) (before, after int64) {
+	records := core.Remembered(b.Lookup, kind, func() ([]tx.CorrectionRecord, error) {
+		return CorrectionRecords(b.Visit, b.Visit.Self.Id, kind), nil
+	})
+	record := core.Only(records, func(r *tx.CorrectionRecord) bool { return b.MayBeAt(r.Height) && matches(r) })
+	change := core.Find(record.GetChanges(), func(c tx.ValueChange) bool { return c.Name == name })
+	before, _ = strconv.ParseInt(change.Before, 10, 64) // 0 if the record lacks the value
+	after, _ = strconv.ParseInt(change.After, 10, 64)
+	return before, after
 }

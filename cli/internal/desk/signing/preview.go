@@ -167,8 +167,9 @@ func Effects(v *core.Visit, d *draft.Draft) []page.Block {
 	blocks := blocksOf(v, d, v.Catalog.Estimates...)
 	t.Whole = len(t.Rows) <= maxFigures
 	batch := len(known.Operations) > 2 && len(Concerned(known, known.Operations...)) > 1
-	if len(t.Rows) > 0 && (!t.Whole || batch || hasOwnView(v, d) || blocks != nil && hasOwnResult(v, d)) {
-		blocks = append(blocks, &page.Fold{Label: t.Title, Blocks: []page.Block{t}})
+	ownResult := blocks != nil && hasOwnResult(v, d)
+	if len(t.Rows) > 0 && (!t.Whole || batch || hasOwnView(v, d) || ownResult) {
+		blocks = append(blocks, &page.Fold{Label: t.Title, Blocks: []page.Block{t}, Printed: ownResult})
 	} else if len(t.Rows) > 0 {
 		blocks = append(blocks, t)
 	}

@@ -7,6 +7,7 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -81,6 +82,10 @@ func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
 	if len(done) > maxResults && o.Results == nil {
 		o.Result("共%v项，明细见下。", "There are %v items, listed below.", len(done))
 	}
+	booking := &core.Booking{Lookup: o.Lookup}
+	if len(d.Parts) == 1 {
+		booking.Height = last.Receipt.GetHeight()
+	}
 	for i := range done {
 		a := v.Catalog.Of(&done[i])
 		o.LinkScreen(a.NextScreens...)
@@ -89,6 +94,8 @@ func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
 		}
 		if a.Result != nil && len(done) <= maxResults {
 			a.Result(o, &done[i])
+		} else if len(done) <= maxResults && done[i].OrderReference() == nil { // the totals have reported the orders
+			reportOutcome(o, booking, &done[i])
 		}
 	}
 	for _, add := range v.Catalog.FollowUps {
@@ -110,6 +117,14 @@ func Confirmation(v *core.Visit, d *draft.Draft) []page.Block {
 	next := append(page.Buttons(o.Links[:min(len(o.Links), 3)]), v.HomeLink())
 	next[0].Primary = true
 	return append(blocks, next)
+}
+
+func reportOutcome(o *core.Receipt, booking *core.Booking, op *tx.Operation) {
+	if result := booking.Outcome(op); result != "" {
+		o.Title = o.Visit.T("已登记，请核对结果", "Booked: check the result")
+		line := core.JoinSet(o.Visit.T("：", ": "), concernedText(o.Lookup, []tx.Operation{*op}), result)
+		o.Result("%v。", "%v.", term.Capitalize(line))
+	}
 }
 
 // carriedOut returns the operations of a draft that have taken effect, and reports on those that needed an approval.

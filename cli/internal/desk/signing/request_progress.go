@@ -334,7 +334,7 @@ func ProgressFacts(v *core.Visit, r *Request) (facts page.Facts) {
 	if r.State == inbox.Open && !r.IsFile() {
 		add("下一步", "Next", NextText(v, r))
 		if r.Deadline != 0 {
-			add("请求有效期至", "Expires", v.Show(r.Deadline))
+			add("签名有效期至", "Expires", v.Show(r.Deadline))
 		}
 	}
 	return facts

@@ -111,8 +111,8 @@ func Summary(v *core.Visit, d *draft.Draft, effects ...page.Block) []page.Block 
 	} else {
 		blocks = slices.Insert(blocks, 0, page.Block(page.Heading(heading)))
 	}
-	blocks = slices.Concat(blocksOf(v, d, v.Catalog.Details...), blocksOf(v, d, from.Note), effects, referents(known, operations),
-		blocks, draftFiles(v, d))
+	blocks = slices.Concat(blocksOf(v, d, v.Catalog.Details...), blocksOf(v, d, from.Note), effects,
+		referents(known, operations), blocks, draftFiles(v, d))
 	if d.State != draft.Unsigned { // otherwise it is beside the buttons
 		blocks = append(blocks, Progress(v, d)...)
 	}
@@ -215,11 +215,12 @@ func referents(l *core.Lookup, operations []tx.Operation) (blocks []page.Block) 
 
 // WayOut says whether a draft, or what it approves, can be undone. Only the warning that it cannot is not folded.
 func WayOut(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
-	ways := &page.Fold{Label: recourse.Title.In(v.Language)}
+	ways := &page.Fold{Label: recourse.Title.In(v.Language), Printed: true}
 	operations := v.Catalog.Principal(Effective(d))
 	kinds, final := recourse.Kinds(operations), 0
 	for _, r := range kinds {
-		way, first := recourse.Alone(r, v.Head.ProtocolVersion), r.WaysOut(max(v.Head.ProtocolVersion, r.Since))[0]
+		way := recourse.Alone(r, v.Head.ProtocolVersion)
+		first := r.WaysOut(max(v.Head.ProtocolVersion, r.Since))[0]
 		line := v.JoinSentences(append([]string{way.In(v.Language)}, othersWaysOut(v, r)...)...)
 		instead, finals := ownWayOut(v, r, operations)
 		if instead.EN != "" {

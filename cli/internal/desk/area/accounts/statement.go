@@ -61,7 +61,8 @@ func statementPage(v *core.Visit, p *page.Page, path, party string) *page.Page {
 			p.Add(&page.Message{Tone: page.Waiting,
 				Title: v.T("部分流水的签署人暂时无法读取。", "The signers of some entries cannot be read at the moment.")})
 		}
-		records, known := domain.CorrectionRecords(v, v.Self.Id, ""), &core.Lookup{Visit: v, ManyOrders: true}
+		records := domain.CorrectionRecords(v, v.Self.Id, "")
+		known := &core.Lookup{Visit: v, ManyOrders: len(events) > page.PageRows}
 		p.Add(append(balances, actions, entriesTable(v, s, events, known, records))...)
 		trades := pastTrades(v, events, known)
 		if v.Is(domain.Traders...) || len(trades.Rows) > 0 {

@@ -131,7 +131,8 @@ func eventCell(v *core.Visit, known *core.Lookup, e *api.Event, moved []tx.Movem
 	}
 	var booking *core.Booking
 	if e.Accepted && e.Operations[0].GetPrepare() == nil {
-		booking = &core.Booking{Lookup: known, Height: e.Height, Orders: e.GetReceipt().GetOrders()}
+		booking = &core.Booking{Lookup: known, Height: e.Height, Orders: e.GetReceipt().GetOrders(),
+			Moved: moved, InStatement: true}
 	}
 	title, lines := describeOperations(known, booking, operations)
 	for i := range moved {

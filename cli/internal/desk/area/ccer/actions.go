@@ -160,7 +160,7 @@ func actions() []*core.Action {
 			Show: showCompensation(showOrder), Read: readWith(readCompensation), Result: projectResult,
 			Fields: core.Fields{"Batch": anyBatch}},
 		{Op: new(tx.ForceCompensation), Heading: domain.UnderCCER, Verb: text("强制注销", "force the compensation"),
-			Show: showWith(showForce), Read: readWith(readForce)},
+			Show: showWith(showForce), Read: readWith(readForce), Outcome: forcedOutcome},
 		{Op: new(tx.PublishProject), Heading: domain.UnderCCER, OfferedOn: "ccer", Verb: text("公示项目", "publish the project"),
 			Concerns: domain.ConcernsSender,
 			Show:     showWith(showDesign), Read: readWith(readDesign), Result: designResult,

@@ -103,3 +103,13 @@ func retirementResult(o *core.Receipt, op *tx.Operation) {
 	}
 	o.LinkScreen("ccer")
 }
+
+// forcedOutcome says how far forced cancellations have paid an owner's debt. The ledger keeps only their sum.
+func forcedOutcome(b *core.Booking, op *tx.Operation) string {
+	owner := op.GetForceCompensation().Owner
+	s := core.Remembered(b.Lookup, owner, func() (tx.OwnerStanding, error) { return standingOf(b.Visit, owner), nil })
+	if s.Owner == "" {
+		return ""
+	}
+	return b.Visit.T("累计强制注销%v；现尚欠%v", "forced %v in all; still owed now: %v", s.Forced, s.Owed)
+}

@@ -82,6 +82,7 @@ func actions() []*core.Action {
 			Referent:    referToApplication, NextScreens: []string{"account"},
 			Fields: core.Fields{"Application": {Choices: submittedChoices}}},
 		{Op: new(tx.ForceSurrender), Heading: domain.UnderCompliance, Verb: text("强制履约", "force the surrender"),
+			Outcome: forcedOutcome,
 			Sheet: &core.Sheet{Kind: bulk.ForcedSurrenders, Hint: shortfallHint,
 				Title: text("按表格强制履约", "Force surrenders from a spreadsheet")},
 			Meaning: text("以代持及自有配额清缴，至应清缴量为止。"+

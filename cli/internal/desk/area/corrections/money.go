@@ -202,24 +202,18 @@ func addFigure[T ~int64](f *core.Form, name, label string, value T) {
 	f.Inputs.Fields = append(f.Inputs.Fields, field)
 }
 
-// paymentOutcome reports a correction that could not take back all the money.
+// paymentOutcome reports a correction that leaves money outstanding, or that only collects such money.
 func paymentOutcome(b *core.Booking, op *tx.Operation) string {
-	v, o := b.Visit, op.GetCorrectPayment()
-	if !o.Partial {
-		return ""
-	}
-	kind := domain.PaymentKind(o.Withdrawal)
-	records := core.Remembered(b.Lookup, kind, func() ([]tx.CorrectionRecord, error) {
-		return domain.CorrectionRecords(v, v.Self.Id, kind), nil
+	v := b.Visit
+	o := op.GetCorrectPayment()
+	before, after := domain.CorrectedValue(b, domain.PaymentKind(o.Withdrawal), "outstanding", func(r *tx.CorrectionRecord) bool {
+		return r.Subject == o.Original && r.Document == o.Document && (r.Party == o.Party || r.Party == b.Record(o.Party).Successor)
 	})
-	record := core.Only(records, func(r *tx.CorrectionRecord) bool {
-		return r.Subject == o.Original && r.Document == o.Document && b.MayBeAt(r.Height) &&
-			(r.Party == o.Party || r.Party == b.Record(o.Party).Successor)
-	})
-	change := core.Find(record.GetChanges(), func(c tx.ValueChange) bool { return c.Name == "outstanding" })
-	outstanding, _ := strconv.ParseInt(change.After, 10, 64) // 0 if the record has none
-	if outstanding == 0 {
-		return ""
+	switch {
+	case o.Amount == o.Recorded && before > after:
+		return v.T("已收回%v，尚余%v未收回", "recovered %v; %v not yet recovered", tx.Fen(before-after), tx.Fen(after))
+	case after > 0:
+		return v.T("仅部分更正：%v尚未收回", "corrected only in part: %v not yet recovered", tx.Fen(after))
 	}
-	return v.T("仅部分更正：%v尚未收回", "corrected only in part: %v are not recovered", tx.Fen(outstanding))
+	return ""
 }

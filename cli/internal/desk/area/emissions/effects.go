@@ -221,7 +221,11 @@ func estimatedReport(v *core.Visit, company string, o *tx.FileReport) []page.Blo
 	if no != nil {
 		return domain.NoResultWarning(v, refusalText(v, y, no))
 	}
-	return []page.Block{estimateNote(v), reportedFigure(v, o.Year, sum)}
+	figures := reportedFigure(v, o.Year, sum)
+	if missing := y.Progress.MonthsDue - y.Progress.MonthsFiled; missing > 0 {
+		figures[0].Note = v.T("尚缺%v份月度存证，未计入", "Months still to file, and not counted: %v", missing)
+	}
+	return []page.Block{estimateNote(v), figures}
 }
 
 func estimatedVerification(v *core.Visit, o *tx.SubmitVerification) []page.Block {

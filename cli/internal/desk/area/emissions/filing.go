@@ -89,7 +89,7 @@ func showFiling(v *core.Visit) *page.Page {
 	return p
 }
 
-// reportStatus says what stands in the way of the annual report, and what the filed months add up to.
+// reportStatus says what blocks the annual report, and what the filed months add up to.
 func reportStatus(v *core.Visit, y *companyYear) (blocks []page.Block) {
 	if open := y.Progress.FindingsOpen; open > 0 {
 		blocks = append(blocks, &page.Message{Tone: page.Waiting, Links: []page.Link{findingsLink(v, y.company, y.year)},
@@ -101,12 +101,12 @@ func reportStatus(v *core.Visit, y *companyYear) (blocks []page.Block) {
 			Title: v.T("还有%v份月度存证未提交，全部存证后方可提交年度报告。",
 				"Months still to file before the annual report: %v.", due-filed)})
 	}
-	v.Attempt(func() { // the signing page has the total in any case
-		annuals := emissionyear.Annuals(y.Facilities, filedMonths(v, y.company, y.year, ""), y.Report.GetFiling().Facilities)
-		if sum, no := emissionyear.Total(y.edition, annuals); no == nil && v.Err == nil {
-			blocks = append(blocks, page.Figures{{Label: v.T("各月存证合计", "Total of the filed months"), Value: v.Show(sum)}})
-		}
-	})
+	if !v.Attempt(func() { y.evidence = filedMonths(v, y.company, y.year, "") }) {
+		return blocks // the signing page has the total too
+	}
+	if sum, no := emissionyear.Total(y.edition, y.annuals()); no == nil {
+		blocks = append(blocks, page.Figures{{Label: v.T("各月存证合计", "Total of the filed months"), Value: v.Show(sum)}})
+	}
 	return blocks
 }
 

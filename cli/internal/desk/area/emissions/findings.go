@@ -76,13 +76,14 @@ func addFindings(v *core.Visit, a *core.Agenda, year tx.Year, all []tx.EmissionP
 		return a.Begun("CloseFinding", "Year", year, "Entity", f.Entity, "Finding", f.Number)
 	})
 	href := v.Link("findings", "year", year)
-	detail := v.T("未关闭%v项，其中已答复%v项。", "Open: %v. Of these, answered: %v.", len(open), len(open)-len(answerDeadlines(open)))
+	answered := len(open) - len(answerDeadlines(open))
+	detail := v.T("未关闭%v项，其中已答复%v项。", "Open: %v. Of these, answered: %v.", len(open), answered)
 	blocked, due := describeBlocked(v, all)
 	switch {
 	case len(open) > 0:
 	case due != 0:
 		href = v.Link("review")
-		detail = v.T("关闭问题的业务尚未签齐。", "Their closing still lacks signatures.")
+		detail = v.T("问题的关闭尚待签名。", "The request to close them still lacks signatures.")
 	default:
 		return
 	}

@@ -57,6 +57,8 @@ func addSteps(v *core.Visit, a *core.Agenda) {
 			at := slices.DeleteFunc(slices.Clone(all), func(p tx.EmissionProgress) bool { return p.Next != s.ID })
 			if len(at) > 0 && v.Is(s.By) {
 				addStep(v, a, year, s, at)
+			} else if len(at) > 0 {
+				addOthersStep(v, a, year, s, at)
 			}
 		}
 		if v.Is(domain.Companies...) {
@@ -67,6 +69,9 @@ func addSteps(v *core.Visit, a *core.Agenda) {
 			}
 		} else if v.Is(domain.Reviewers...) {
 			addFindings(v, a, year, all)
+		}
+		if v.Is(tx.RegionDepartment) {
+			addOutstandingReports(v, a, year, all)
 		}
 	}
 }
@@ -247,10 +252,7 @@ func lastDayToObject(v *core.Visit, r *tx.VerificationReport) tx.Day {
 			left--
 		}
 	}
-	if extended, err := tx.ParseDay(domain.Parameters(v)["emission.deadline."+day.String()]); err == nil {
-		return extended
-	}
-	return day
+	return extendedDeadline(domain.Parameters(v), day)
 }
 
 // reportProgress reports on the emission year that operations advance, if they are all about one.

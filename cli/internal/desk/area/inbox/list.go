@@ -78,13 +78,14 @@ func requestColumns(v *core.Visit, status page.Text) page.Text {
 	if v.In.Values.Has(core.DownloadKey) { // the name of a file's column is released
 		expiry = text("期限", "Deadline")
 	}
-	return text("业务|涉及单位|数量与金额|已签名|"+status.ZH+"|"+expiry.ZH, "Action|Concerns|Sum|Signed by|"+status.EN+"|"+expiry.EN)
+	return text("业务|涉及单位|数量与金额|已签名|"+status.ZH+"|"+expiry.ZH,
+		"Action|Concerns|Sum|Signed by|"+status.EN+"|"+expiry.EN)
 }
 
 func showFinished(v *core.Visit) *page.Page {
 	l := signing.ReadRequests(v, signing.Patiently, true)
 	t := v.Table(text("最近60天", "The last 60 days"), requestColumns(v, outcomeColumn))
-	known := &core.Lookup{Visit: v, ManyOrders: len(l.All) > page.ShortRows}
+	known := &core.Lookup{Visit: v, ManyOrders: len(l.All) > page.PageRows}
 	for _, r := range slices.Backward(l.All) {
 		if r.State != inbox.Open && (r.Stored != nil || r.Deadline.Day() >= v.DaysAgo(60)) {
 			addRequestRow(known, t, r)
@@ -204,7 +205,7 @@ func addTasks(v *core.Visit, a *core.Agenda) {
 		detail := strings.TrimSuffix(requestParties(v, r)+" · "+requestSum(v, r), " · ")
 		task := v.Task(requestTitle(v, r), signing.RequestLink(v, r), detail, r.LastDay())
 		if r.LastDay() != 0 { // the signatures expire then, whatever the deadline of the business is
-			task.Status = v.T("请求有效期至%v", "Expires %v", r.LastDay())
+			task.Status = v.T("签名有效期至%v", "Expires %v", r.LastDay())
 		}
 		if r.State != inbox.Open {
 			if r.Failed() && signing.SignedByMe(v, r) {

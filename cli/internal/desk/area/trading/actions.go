@@ -6,6 +6,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/taking"
 	"carbonledger/tx"
 )
 
@@ -17,6 +18,10 @@ var (
 	limitPrice = core.Field{Label: text("限价（每吨）", "Limit price per tonne")}
 	document   = core.Field{Label: text("文号", "Document")}
 )
+
+var restNotPlaced = text("此申报的余量不挂牌，可另行申报。", "The order does not place the rest, for which you can enter another one.")
+
+func isPartial(op *tx.Operation) bool { return taking.TermsOf(op).Partial }
 
 // actions returns the entries of the area's operations, apart from those in sessionActions.
 func actions() []*core.Action {
@@ -34,6 +39,7 @@ func actions() []*core.Action {
 			Show: marketForm(arrangeTradeRecord), Read: readTradeRecord,
 			Fields: core.Fields{"Buy": {Label: text("买方申报", "Buy order")}, "Sell": {Label: text("卖方申报", "Sell order")}}},
 		{Op: new(tx.RegisterOrder), Heading: domain.UnderTrading, Verb: text("登记申报", "register the order"),
+			Outcome: restingOutcome,
 			Fields: core.Fields{"Day": tradingDay, "Quantity": quantity, "LimitPrice": limitPrice,
 				"Kind":         {Label: text("交易方式", "Trade method")},
 				"Session":      {Label: text("竞价场次", "Bidding session")},
@@ -69,6 +75,7 @@ func actions() []*core.Action {
 		{Op: new(tx.TakeOrders), Heading: domain.UnderTrading,
 			Distinction: text("与自选的挂牌成交", "Trade with orders that you choose"),
 			VerbOf:      sideVerb("%v", "%v"), Screen: "market",
+			Meaning: restNotPlaced, MeaningIf: isPartial,
 			Says:     text("摘牌{Side}{Instrument} {total}", "{Side} {Instrument} from the book: {total}"),
 			FormWith: "Instrument", Combine: combineOrder, Ended: orderEnded, OwnResult: true, Outcome: takingOutcome,
 			Fields: core.Fields{"Day": tradingDay, "Instrument": product, "Order": {Label: text("申报序号", "Order number")},
@@ -112,6 +119,7 @@ func actions() []*core.Action {
 		{Op: new(tx.TakeBest), Heading: domain.UnderTrading, VerbOf: sideVerb("%v", "%v"), Screen: "market",
 			Says: text("以每吨{Price}或更优的价格{Side}{Instrument} {Partial?至多|}{Tonnes}",
 				"{Side} {Partial?up to |}{Tonnes} of {Instrument} at {Price} a tonne or better"),
+			Meaning: restNotPlaced, MeaningIf: isPartial,
 			FormWith: "Instrument", Combine: combineOrder, OwnResult: true, Outcome: takingOutcome,
 			SumNote: text("按限价计算，实际成交价可能更优。", "At the limit price. The prices that you get may be better."),
 			Ended:   orderEnded, Fields: core.Fields{"Instrument": product, "Price": limitPrice, "Tonnes": quantity}},

@@ -3,7 +3,6 @@ package trading
 import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/form"
-	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/taking"
 	"carbonledger/tx"
 )
@@ -12,10 +11,12 @@ var unreadOutcome = text("未能读取成交结果", "the result of this order c
 
 // takingOutcome says how much an order took from the book, and at what cost.
 func takingOutcome(b *core.Booking, op *tx.Operation) string {
-	v, asked, reference := b.Visit, taking.TermsOf(op), *op.OrderReference()
+	v := b.Visit
 	if b.Party != v.Self.Id {
 		return ""
 	}
+	asked := taking.TermsOf(op)
+	reference := *op.OrderReference()
 	order := core.Find(b.Orders, func(o tx.ReceiptOrder) bool { return o.Reference == reference })
 	if order.Reference == "" {
 		order.Filled = findOrder(b.Lookup, b.Party, reference).Filled
@@ -51,10 +52,15 @@ func sumFills(fills []tx.Fill) (amount, fees tx.Fen) {
 // entries of their own, so the text names the order and does not say "bought".
 func restingOutcome(b *core.Booking, op *tx.Operation) string {
 	v := b.Visit
-	if b.Party != v.Self.Id {
+	party, reference := b.Party, op.OrderReference()
+	if o := op.GetRegisterOrder(); o != nil {
+		signed, _ := o.Order.Read() // the ledger has accepted it
+		party, reference = signed.Party, &signed.Reference
+	}
+	if party != v.Self.Id {
 		return ""
 	}
-	order := findOrder(b.Lookup, b.Party, *op.OrderReference())
+	order := findOrder(b.Lookup, party, *reference)
 	if order.Reference == "" {
 		return v.Show(unreadOutcome)
 	}
@@ -64,29 +70,45 @@ func restingOutcome(b *core.Booking, op *tx.Operation) string {
 	} else if order.Kind == tx.BlockTrade {
 		name = v.T("大宗%v报价", "block offer to %v", v.Term(order.Side))
 	}
+	var cut string
+	if order.Cut > 0 {
+		cut = v.T("；冻结削减了%v", "; a freeze removed %v", order.Cut)
+	}
 	ordered := order.Quantity + order.Cut
 	switch {
-	case order.Sealed: // its quantity is only a bound
-		return v.T("%v：未成交，申报%v", "%v: nothing traded, and it %v", name, restFates[order.State])
 	case order.Filled == ordered:
 		return v.T("%v：%v全部成交", "%v: all %v traded", name, ordered)
+	case order.Filled == 0 && order.Cut == 0: // the quantity of a sealed bid is only a bound
+		return v.T("%v：未成交，%v", "%v: nothing traded, and it %v", name, fateOf(v, &order))
 	}
-	return v.T("%[1]v：%[3]v中成交%[2]v，余量%[4]v", "%v: %v of %v traded, and the rest %v",
-		name, order.Filled, ordered, restFates[order.State])
+	result := v.T("%[1]v：%[3]v中成交%[2]v", "%v: %v of %v traded", name, order.Filled, ordered) + cut
+	if order.State != tx.OrderFilled {
+		result += v.T("，余量%v", ", and the rest %v", fateOf(v, &order))
+	}
+	return result
 }
 
-var restFates = map[tx.OrderState]page.Text{
-	tx.OrderOpen:      text("仍然有效", "is open"),
-	tx.OrderWithdrawn: text("已撤销", "was withdrawn"),
-	tx.OrderLapsed:    text("已失效", "lapsed"),
-	tx.OrderFilled:    text("因冻结被削减", "was cut by a freeze"),
+// fateOf says what has become of the part of an order that has not traded.
+func fateOf(v *core.Visit, o *tx.OrderRecord) string {
+	switch {
+	case o.State == tx.OrderOpen:
+		return v.T("仍然有效", "is open")
+	case o.EndCause != tx.EndCauseUnspecified:
+		return v.T("已被撤销（%v）", "was removed (%v)", v.Term(o.EndCause))
+	case o.State == tx.OrderWithdrawn:
+		return v.T("已撤单", "was withdrawn")
+	}
+	return v.T("已失效", "lapsed")
 }
 
-// sessionOutcome says how much of its offer a session has sold, once it is concluded.
+// sessionOutcome says how a session has ended, once it has.
 func sessionOutcome(b *core.Booking, op *tx.Operation) string {
-	s := findSession(b.Lookup, sessionNamedBy(form.Content(op)))
-	if !s.Concluded {
-		return ""
+	v := b.Visit
+	switch s := newSession(v, findSession(b.Lookup, sessionNamedBy(form.Content(op)))); {
+	case s.in(phaseConcluded):
+		return v.T("场次%[1]v：%[3]v中成交%[2]v", "session %v: %v of %v sold", s.Session, s.Sold, s.Tonnes)
+	case s.in(phaseNotHeld, phaseCancelled, phaseWithdrawn):
+		return v.T("场次%v：未成交（%v）", "session %v: nothing sold (%v)", s.Session, v.Term(s.phase.name))
 	}
-	return b.Visit.T("场次%[1]v：%[3]v中成交%[2]v", "session %v: %v of %v sold", s.Session, s.Sold, s.Tonnes)
+	return ""
 }

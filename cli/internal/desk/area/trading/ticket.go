@@ -109,18 +109,17 @@ func (t *ticket) acceptedPlan() []tx.Operation {
 	return operations
 }
 
-// takingNote explains why an order that would need a colleague's signature only takes, and does not place the rest.
+// takingNote explains what an order takes if a colleague signs it later.
 func takingNote(v *core.Visit, d *draft.Draft) []page.Block {
-	note := v.T("此申报的余量不挂牌，可另行申报。", "The order does not place the rest, for which you can enter another one.")
-	if d.Route != draft.Send {
-		then := v.T("届时仍可成交的部分在限价内成交。", "The order takes what is then available within your limit.")
-		if v.Head.ProtocolVersion < taking.BestSince {
-			then = v.T("届时如有更优报价，须重新申报。", "If a better price appears by then, you must order again.")
-		}
-		note = v.JoinSentences(v.T("同事须在今日交易时间内签名。",
-			"Your colleague must sign during today's trading hours."), then, note)
+	if d.Route == draft.Send {
+		return nil
 	}
-	return []page.Block{page.Paragraph(note)}
+	then := v.T("届时仍可成交的部分在限价内成交。", "The order takes what is then available within your limit.")
+	if v.Head.ProtocolVersion < taking.BestSince {
+		then = v.T("届时如有更优报价，须重新申报。", "If a better price appears by then, you must order again.")
+	}
+	return []page.Block{page.Paragraph(v.JoinSentences(
+		v.T("同事须在今日交易时间内签名。", "Your colleague must sign during today's trading hours."), then))}
 }
 
 // changedBook explains a rejection after a successful dry run. It returns nil unless a change of the book is the cause.

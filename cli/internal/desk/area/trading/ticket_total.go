@@ -39,7 +39,13 @@ func (t *ticket) total() *page.OrderTotal {
 			counted = r.Tonnes
 		}
 	}
-	net := addOrderSum(v, total, o.Side, t.listing.feeRate(t.parameters, o.Side), t.parts(r, counted)...)
+	rate := t.listing.feeRate(t.parameters, o.Side)
+	net := addOrderSum(v, total, o.Side, rate, t.parts(r, counted)...)
+	if counted < o.Tonnes && t.book.Version >= taking.BestSince { // the order takes what appears until it is signed
+		if most, fits := sumOrder(rate, tx.Pick{Tonnes: o.Tonnes, Price: o.Price}); fits {
+			addLine(total, v.T("届时如全部成交，金额", "Amount if all trades by then"), v.Show(most.amount))
+		}
+	}
 	switch {
 	case v.In.Failed(): // the fields have their errors
 		return total
