@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -165,8 +166,13 @@ func TestPoisonedBlockIsReported(t *testing.T) {
 		b.must(err)
 		want := bug.Transaction{Position: 1, ID: id.String(), Party: "bank", Reference: "poison", Rule: "Deposit"}
 		for _, corrected := range []bool{false, true} { // the second round is the replay at start
-			for _, name := range b.Names {
-				<-b.Nodes[name].Done()
+			time.Sleep(time.Minute)
+			// The last validator may never learn that the block is committed, because the others stop first.
+			stopped := slices.DeleteFunc(slices.Clone(b.Names), func(name string) bool { return b.Nodes[name].Err() == nil })
+			if len(stopped) < 2 {
+				t.Fatalf("only %v have stopped", stopped)
+			}
+			for _, name := range stopped {
 				r, ok := errors.AsType[*bug.Report](b.Nodes[name].Err())
 				if !ok || r.KeptOut || r.Height != height || *r.Transaction != want || !strings.HasPrefix(r.Source, "cluster/bug_test.go:") {
 					t.Fatalf("%s stopped with %v", name, b.Nodes[name].Err())
