@@ -98,8 +98,36 @@ func TestEntriesOfAllocationsAndForcedSurrenders(t *testing.T) {
 		"timekeeper clock set 2024-02-05T09:00:00+08:00")
 	n.submit("registry", "registry registry-2 region region-2", &tx.ForceSurrender{Entity: "entity-1", Year: 2023, Document: "FS-1"})
 	contains(t, n.person("entity-2").get("en/account/statement").text(), "Took back 1,000 t of 4,000 t; the rest is owed",
-		"Delivered 1,000 t of 4,000 t; the rest repaid an earlier excess", "Took back 1,000 t of 1,500 t; the rest is owed")
-	contains(t, n.person("entity-1").get("en/").text(), "Forced 65,000 t in all for 2023; still due now: 20,000 t")
+		"Issued a net 1,000 t of 4,000 t; the rest repaid an earlier excess", "Took back 1,000 t of 1,500 t; the rest is owed")
+	contains(t, n.person("entity-1").get("en/").text(), "Took 65,000 t from your account for 2023; still due now: 20,000 t")
+}
+
+func TestTwoIssuesInOneEntryOweNothing(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	issue := func(stage tx.Stage, tonnes tx.Tonnes) *tx.IssueAllowances {
+		return &tx.IssueAllowances{To: "entity-2", Instrument: "CEA22", Stage: stage, Tonnes: tonnes, Document: stage.String(),
+			TableSha256: make([]byte, 32)}
+	}
+	n.submit("registry", "registry registry-2 region region-2", issue(tx.PreAllocation, 64_000), issue(tx.FinalAllocation, 63_000))
+	statement := n.person("entity-2").get("en/account/statement")
+	contains(t, statement.text(), "Lowered the allocation by 1,000 t")
+	statement.mustNotSay(t, "is owed", "earlier excess")
+}
+
+func TestProvinceLearnsWhatWasTakenBack(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	n.run("entity-1 transfer --to entity-2 --instrument CEA22 --tonnes 8,000")
+	o := newOffice(n)
+	o.seat("registry").sign("en/actions/IssueAllowances", "To", "entity-1", "Instrument", "CEA22", "Stage", "3", "Tonnes", "-5,000",
+		"Document", "A-1", "Reason", "slip", "TableSha256", "@"+writeFile(t, "table.csv", "table"))
+	for _, signer := range []string{"registry-2", "region", "region-2"} {
+		o.seat(signer).approveAll()
+	}
+	for _, party := range []string{"registry", "region"} {
+		contains(t, o.seat(party).get("en/review/finished").text(), "Took back 2,000 t of 5,000 t; the rest is owed")
+	}
 }
 
 func TestEntryOfAnOrderThatAFreezeCuts(t *testing.T) {
@@ -112,7 +140,7 @@ func TestEntryOfAnOrderThatAFreezeCuts(t *testing.T) {
 	}
 	n.run("entity-2 order place CEA23 sell 40,000 --price 79.00")
 	contains(t, freeze("J-1", 290_000), "0 t of 40,000 t traded; a freeze removed 30,000 t, and the rest is open")
-	contains(t, freeze("J-2", 10_000), "was removed (")
+	contains(t, freeze("J-2", 10_000), "was ended: allowances frozen")
 }
 
 func TestEntryOfAnOrderAtAnOutsideExchange(t *testing.T) {

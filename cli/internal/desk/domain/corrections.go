@@ -118,11 +118,11 @@ func CorrectionsTable(v *core.Visit, title page.Text, records []tx.CorrectionRec
 	return t
 }
 
-// CorrectedValue returns a whole number before and after a booking, from its record in the desk's statement. Both are 0
+// CorrectedValue returns a whole number before and after a booking, from its correction record. Both are 0
 // unless exactly one record of the kind matches.
 func CorrectedValue(b *core.Booking, kind, name string, matches func(*tx.CorrectionRecord) bool) (before, after int64) {
 	records := core.Remembered(b.Lookup, kind, func() ([]tx.CorrectionRecord, error) {
-		return CorrectionRecords(b.Visit, b.Visit.Self.Id, kind), nil
+		return CorrectionRecords(b.Visit, "", kind), nil
 	})
 	record := core.Only(records, func(r *tx.CorrectionRecord) bool { return b.MayBeAt(r.Height) && matches(r) })
 	change := core.Find(record.GetChanges(), func(c tx.ValueChange) bool { return c.Name == name })

@@ -26,15 +26,20 @@ func offsetOutcome(b *core.Booking, op *tx.Operation) string {
 func issueOutcome(b *core.Booking, op *tx.Operation) string {
 	v := b.Visit
 	o := op.GetIssueAllowances()
-	lot := findLot(b, o)
+	lots := lotsOf(b, o)
+	lot := core.Only(lots, func(l *tx.Lot) bool { return l.Document == o.Document && l.Stage == o.Stage && b.MayBeAt(l.Height) })
 	if lot == nil {
 		return ""
 	}
-	switch owed := changeOfReceivable(b, o, lot); {
+	var owed tx.Tonnes
+	if core.Only(lots, func(l *tx.Lot) bool { return l.Height == lot.Height }) != nil { // several lots share one movement
+		owed = changeOfReceivable(b, o, lot)
+	}
+	switch {
 	case owed > 0 && owed <= -lot.Tonnes:
 		return v.T("实际收回%v（应收回%v）；其余尚待退回", "took back %v of %v; the rest is owed", -lot.Tonnes-owed, -lot.Tonnes)
 	case owed < 0 && -owed <= lot.Tonnes:
-		return v.T("实际到账%v（发放%v）；其余抵还此前多发的配额", "delivered %v of %v; the rest repaid an earlier excess",
+		return v.T("净发放%v（应发%v）；其余抵还此前多发的配额", "issued a net %v of %v; the rest repaid an earlier excess",
 			lot.Tonnes+owed, lot.Tonnes)
 	case lot.Tonnes == o.Tonnes:
 		return ""
@@ -44,8 +49,8 @@ func issueOutcome(b *core.Booking, op *tx.Operation) string {
 	return v.T("实际发放%v（所填%v）", "issued %v (stated: %v)", lot.Tonnes, o.Tonnes)
 }
 
-// findLot returns the lot of an issue, or nil.
-func findLot(b *core.Booking, o *tx.IssueAllowances) *tx.Lot {
+// lotsOf returns all lots of an issue's company and vintage.
+func lotsOf(b *core.Booking, o *tx.IssueAllowances) []tx.Lot {
 	v := b.Visit
 	lots := core.Remembered(b.Lookup, o.Instrument, func() (map[string][]tx.Lot, error) {
 		byCompany := map[string][]tx.Lot{}
@@ -56,9 +61,7 @@ func findLot(b *core.Booking, o *tx.IssueAllowances) *tx.Lot {
 		}
 		return byCompany, nil
 	})
-	return core.Only(lots[cmp.Or(o.Beneficiary, o.To)], func(l *tx.Lot) bool {
-		return l.Document == o.Document && l.Stage == o.Stage && b.MayBeAt(l.Height)
-	})
+	return lots[cmp.Or(o.Beneficiary, o.To)]
 }
 
 // changeOfReceivable returns how much more a company owes after an issue, or 0 if the desk cannot tell. Only an
@@ -67,7 +70,7 @@ func changeOfReceivable(b *core.Booking, o *tx.IssueAllowances, lot *tx.Lot) tx.
 	if o.Stage != tx.Adjustment && b.InStatement && o.To == b.Visit.Self.Id && o.Beneficiary == "" {
 		var moved tx.Tonnes
 		for _, m := range b.Moved {
-			if m.Instrument == o.Instrument && m.Document == o.Document {
+			if m.Instrument == o.Instrument {
 				moved += m.Tonnes
 			}
 		}
@@ -79,7 +82,7 @@ func changeOfReceivable(b *core.Booking, o *tx.IssueAllowances, lot *tx.Lot) tx.
 	return tx.Tonnes(after - before)
 }
 
-// forcedOutcome says how far forced surrenders have covered an obligation. The ledger keeps only their sum.
+// forcedOutcome says what a forced surrender took from the desk's account, or else the ledger's sum for the obligation.
 func forcedOutcome(b *core.Booking, op *tx.Operation) string {
 	v := b.Visit
 	o := op.GetForceSurrender()
@@ -91,5 +94,15 @@ func forcedOutcome(b *core.Booking, op *tx.Operation) string {
 	if due.Forced == 0 {
 		return ""
 	}
-	return v.T("%[2]v年度累计强制清缴%[1]v；现尚欠%[3]v", "forced %v in all for %v; still due now: %v", due.Forced, o.Year, stillDue(&due))
+	var taken tx.Tonnes
+	for _, m := range b.Moved {
+		if m.Document == o.Document && o.Entity == v.Self.Id {
+			taken += max(0, -m.Tonnes)
+		}
+	}
+	result := v.T("%[2]v年度累计强制履约%[1]v", "forced %v in all for %v", due.Forced, o.Year)
+	if taken > 0 {
+		result = v.T("%[2]v年度强制履约，从本账户划扣%[1]v", "took %v from your account for %v", taken, o.Year)
+	}
+	return result + v.T("；现尚欠%v", "; still due now: %v", stillDue(&due))
 }

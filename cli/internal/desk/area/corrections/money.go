@@ -211,7 +211,7 @@ func paymentOutcome(b *core.Booking, op *tx.Operation) string {
 	})
 	switch {
 	case o.Amount == o.Recorded && before > after:
-		return v.T("已收回%v，尚余%v未收回", "recovered %v; %v not yet recovered", tx.Fen(before-after), tx.Fen(after))
+		return v.T("已收回%v（此前尚欠%v）", "recovered %v of the outstanding %v", tx.Fen(before-after), tx.Fen(before))
 	case after > 0:
 		return v.T("仅部分更正：%v尚未收回", "corrected only in part: %v not yet recovered", tx.Fen(after))
 	}

@@ -21,7 +21,7 @@ func blockedStep(l *core.Lookup, p *tx.EmissionProgress) (name page.Text, due tx
 		return name, 0
 	}
 	if p.Stale != "finding-open" {
-		return text("年度排放报告", "the annual report"), p.Due
+		return text("提交年度排放报告", "the annual report"), p.Due
 	}
 	// The progress has the deadline of the confirmation even if the finding was raised after that.
 	confirmed := core.Remembered(l, p.Enrolment.Year, func() ([]tx.Verification, error) {
@@ -31,7 +31,7 @@ func blockedStep(l *core.Lookup, p *tx.EmissionProgress) (name page.Text, due tx
 	if slices.ContainsFunc(confirmed, isNewest) {
 		return name, 0
 	}
-	return text("核查结果确认", "the confirmation of the verified emissions"), p.Due
+	return text("确认核查结果", "the confirmation of the verified emissions"), p.Due
 }
 
 // describeBlocked has a line for each step and deadline that findings block, the earliest first, and returns that day.
@@ -50,8 +50,7 @@ func describeBlocked(v *core.Visit, all []tx.EmissionProgress) (lines string, fi
 	byDue := func(a, b step) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.name.EN, b.name.EN)) }
 	var described []string
 	for _, s := range slices.SortedFunc(maps.Keys(companies), byDue) {
-		whose := v.Count(companies[s], "%v家单位", "1 company", "%v companies")
-		line := v.T("%[2]v的%[1]v因此无法办理。", "They block %v of %v.", s.name, whose)
+		line := v.T("%[2]v仅因此无法%[1]v。", "They alone block %v of %v.", s.name, companyCount(v, companies[s]))
 		if first == 0 {
 			first = s.due // the task's status shows it
 		} else {
@@ -68,7 +67,8 @@ func describeBlocked(v *core.Visit, all []tx.EmissionProgress) (lines string, fi
 func reportDeadlines(v *core.Visit, year tx.Year) func(*tx.EmissionProgress) tx.Day {
 	l := &core.Lookup{Visit: v}
 	return func(p *tx.EmissionProgress) tx.Day {
-		if year >= v.Head.Day.Year() || !slices.Contains([]string{"facilities", "plan", "evidence"}, p.Next) {
+		incomplete := slices.Contains([]string{"facilities", "plan", "evidence"}, p.Next)
+		if year >= v.Head.Day.Year() || !incomplete || p.Reported != 0 { // a reopened year has had its report
 			return 0
 		}
 		e := domain.NamesOf(l).Edition(year)
@@ -94,12 +94,12 @@ func addHeldUpStep(v *core.Visit, a *core.Agenda, p *tx.EmissionProgress) {
 	href := yearHomeLink(v, p.Enrolment.Entity, year)
 	stillApplies := v.T("期限不因此顺延。", "The deadline still applies.")
 	if due := reportDeadlines(v, year)(p); due != 0 {
-		t := v.Task(v.T("%v年度：申报不全，年度排放报告无法提交", "Missing filings block the annual report for %v", year),
+		t := v.Task(v.T("%v年度：申报不全，无法提交年度排放报告", "Missing filings block the annual report for %v", year),
 			href, stillApplies, due)
 		a.Todo = append(a.Todo, t)
 	}
 	if name, due := blockedStep(&core.Lookup{Visit: v}, p); due != 0 {
-		t := v.Task(v.T("%[2]v年度：问题未关闭，%[1]v无法办理", "Open findings block %v for %v", name, year), href, stillApplies, due)
+		t := v.Task(v.T("%[2]v年度：问题未关闭，无法%[1]v", "Open findings block %v for %v", name, year), href, stillApplies, due)
 		core.AddWaiting(v, a, t, text("待问题关闭", "Blocked"),
 			text("答复后请立即联系主管部门关闭问题。", "Once they are answered, ask the reviewer to close them now."))
 	}
@@ -133,9 +133,14 @@ func addOutstandingReports(v *core.Visit, a *core.Agenda, year tx.Year, all []tx
 	}
 	if len(days) > 0 {
 		t := v.Task(v.T("%v年度排放报告尚未提交", "Annual reports for %v are outstanding", year), v.Link("emissions", "year", year),
-			v.Count(len(days), "共%v家单位。", "1 company.", "%v companies."), slices.Min(days))
+			v.T("%v，不含仅因问题未关闭而受阻的单位。", "%v, besides any that only findings block.", companyCount(v, len(days))),
+			slices.Min(days))
 		core.AddWaiting(v, a, t, text("待单位提交", "With the companies"), text("请予以督促。", "Follow them up now."))
 	}
+}
+
+func companyCount(v *core.Visit, n int) string {
+	return v.Count(n, "%v家单位", "1 company", "%v companies")
 }
 
 func findingsLink(v *core.Visit, company string, year tx.Year) page.Link {

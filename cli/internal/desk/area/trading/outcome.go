@@ -94,7 +94,7 @@ func fateOf(v *core.Visit, o *tx.OrderRecord) string {
 	case o.State == tx.OrderOpen:
 		return v.T("仍然有效", "is open")
 	case o.EndCause != tx.EndCauseUnspecified:
-		return v.T("已被撤销（%v）", "was removed (%v)", v.Term(o.EndCause))
+		return v.T("%v", "was %v", v.Term(o.EndCause))
 	case o.State == tx.OrderWithdrawn:
 		return v.T("已撤单", "was withdrawn")
 	}

@@ -40,12 +40,12 @@ func (t *ticket) total() *page.OrderTotal {
 		}
 	}
 	rate := t.listing.feeRate(t.parameters, o.Side)
-	net := addOrderSum(v, total, o.Side, rate, t.parts(r, counted)...)
 	if counted < o.Tonnes && t.book.Version >= taking.BestSince { // the order takes what appears until it is signed
 		if most, fits := sumOrder(rate, tx.Pick{Tonnes: o.Tonnes, Price: o.Price}); fits {
 			addLine(total, v.T("届时如全部成交，金额", "Amount if all trades by then"), v.Show(most.amount))
 		}
 	}
+	net := addOrderSum(v, total, o.Side, rate, t.parts(r, counted)...)
 	switch {
 	case v.In.Failed(): // the fields have their errors
 		return total
