@@ -206,9 +206,11 @@ func addFigure[T ~int64](f *core.Form, name, label string, value T) {
 func paymentOutcome(b *core.Booking, op *tx.Operation) string {
 	v := b.Visit
 	o := op.GetCorrectPayment()
-	before, after := domain.CorrectedValue(b, domain.PaymentKind(o.Withdrawal), "outstanding", func(r *tx.CorrectionRecord) bool {
-		return r.Subject == o.Original && r.Document == o.Document && (r.Party == o.Party || r.Party == b.Record(o.Party).Successor)
-	})
+	matches := func(r *tx.CorrectionRecord) bool {
+		return r.Subject == o.Original && r.Document == o.Document &&
+			(r.Party == o.Party || r.Party == b.Record(o.Party).Successor)
+	}
+	before, after := domain.CorrectedValue(b, domain.PaymentKind(o.Withdrawal), "outstanding", matches)
 	switch {
 	case o.Amount == o.Recorded && before > after:
 		return v.T("已收回%v（此前尚欠%v）", "recovered %v of the outstanding %v", tx.Fen(before-after), tx.Fen(before))

@@ -19,7 +19,8 @@ var (
 	document   = core.Field{Label: text("文号", "Document")}
 )
 
-var restNotPlaced = text("此申报的余量不挂牌，可另行申报。", "The order does not place the rest, for which you can enter another one.")
+var restNotPlaced = text("此申报的余量不挂牌，可另行申报。",
+	"The order does not place the rest, for which you can enter another one.")
 
 func isPartial(op *tx.Operation) bool { return taking.TermsOf(op).Partial }
 

@@ -85,7 +85,8 @@ func (t *ticket) mayTry() bool {
 
 // try plans an order for some tonnes on a copy of the ticket and its visit, and returns that copy.
 func (t *ticket) try(tonnes tx.Tonnes) *ticket {
-	v, trial := *t.v, *t
+	v := *t.v
+	trial := *t
 	v.In = &form.Input{Language: v.Language, Errors: map[string]string{}}
 	v.Report = nil
 	trial.v = &v
