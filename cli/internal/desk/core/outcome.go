@@ -14,12 +14,12 @@ type Booking struct {
 }
 
 // Outcome returns what an operation achieved, or "" if the request says it all. In English it starts in lower case.
-// A nil booking has achieved nothing.
+// A nil booking has achieved nothing, and an operation with parts of a later release cannot be judged.
 func (b *Booking) Outcome(op *tx.Operation) string {
 	if b == nil {
 		return ""
 	}
-	if outcome := b.Visit.Catalog.Of(op).Outcome; outcome != nil {
+	if outcome := b.Visit.Catalog.Of(op).Outcome; outcome != nil && tx.KnownOperations(*op) {
 		return outcome(b, op)
 	}
 	return ""

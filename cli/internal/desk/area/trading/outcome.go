@@ -97,8 +97,10 @@ func fateOf(v *core.Visit, o *tx.OrderRecord) string {
 		return v.T("%v", "was %v", v.Term(o.EndCause))
 	case o.State == tx.OrderWithdrawn:
 		return v.T("已撤单", "was withdrawn")
+	case o.State == tx.OrderLapsed:
+		return v.T("已失效", "lapsed")
 	}
-	return v.T("已失效", "lapsed")
+	return v.T("状态为%v", "has the state %v", v.Term(o.State))
 }
 
 // sessionOutcome says how a session has ended, once it has.
