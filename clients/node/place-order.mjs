@@ -1,4 +1,4 @@
-// Signs a listed order and submits it, with Node.js 20 and no dependencies. docs/format.md defines every byte.
+// Signs a listed order and submits it, with Node.js 26 and no dependencies. docs/format.md defines every byte.
 import { Buffer } from 'node:buffer';
 import { createHash, createHmac, createPrivateKey, sign } from 'node:crypto';
 import { readFileSync } from 'node:fs';

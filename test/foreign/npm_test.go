@@ -18,7 +18,7 @@ func nodeModules(t *testing.T, of string) string {
 	t.Helper()
 	for _, program := range []string{"node", "npm"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Fatalf("%v: this test runs npm packages: install Node.js 18 or newer with npm (Debian: apt-get install nodejs npm)", err)
+			t.Fatalf("%v: this test runs npm packages: install Node.js 26 or later, with npm", err)
 		}
 	}
 	cache, err := os.UserCacheDir()
