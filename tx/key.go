@@ -7,6 +7,7 @@ import (
 	stded25519 "crypto/ed25519"
 	"crypto/elliptic"
 	"crypto/rand"
+	"encoding/asn1"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -162,13 +163,17 @@ func (k PrivateKey) Sign(message []byte) ([]byte, error) {
 	case Ed25519:
 		return ed25519.Sign(k.ed25519, message), nil
 	case SM2:
-		r, s, err := sm2.SignWithSM2(rand.Reader, &k.sm2.PrivateKey, sm2UserID, message)
+		var numbers sm2Signature
+		der, err := k.sm2.Sign(rand.Reader, message, sm2.NewSM2SignerOption(true, sm2UserID))
+		if err == nil {
+			_, err = asn1.Unmarshal(der, &numbers)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("tx: sign with SM2: %w", err)
 		}
 		sig := make([]byte, signatureBytes)
-		r.FillBytes(sig[:32])
-		s.FillBytes(sig[32:])
+		numbers.R.FillBytes(sig[:32])
+		numbers.S.FillBytes(sig[32:])
 		return sig, nil
 	}
 	return nil, errors.New("tx: an empty key cannot sign")
@@ -254,11 +259,15 @@ func sm2Point(compressed []byte) (*ecdsa.PublicKey, error) {
 	return &ecdsa.PublicKey{Curve: sm2.P256(), X: x, Y: y}, nil
 }
 
+// sm2Signature is the ASN.1 form of a signature, which the library uses. The ledger stores 32 bytes of each number.
+type sm2Signature struct{ R, S *big.Int }
+
 func verifySM2(key, message, sig []byte) bool {
 	public, err := sm2Point(key)
 	if err != nil || len(sig) != signatureBytes {
 		return false
 	}
 	r, s := new(big.Int).SetBytes(sig[:32]), new(big.Int).SetBytes(sig[32:])
-	return sm2.VerifyWithSM2(public, sm2UserID, message, r, s)
+	der, err := asn1.Marshal(sm2Signature{r, s})
+	return err == nil && sm2.VerifyASN1WithSM2(public, sm2UserID, message, der)
 }

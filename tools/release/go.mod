@@ -1,6 +1,6 @@
 module carbonledger/tools/release
 
-go 1.26.4
+go 1.27.3
 
 tool (
 	github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Selects the Go toolchain and the flags that build and check releases.
 # The go command downloads the toolchain like a module. To try another one, name its version in GOTOOLCHAIN.
-[[ ${GOTOOLCHAIN:-} =~ ^go1[.0-9a-z]*$ ]] || export GOTOOLCHAIN=go1.27.3
+[[ ${GOTOOLCHAIN:-} =~ ^go1[.0-9a-z]*$ ]] || export GOTOOLCHAIN=go1.27.5
 
 # Without paths, a build is reproducible, and all clones share the build cache. A release has no debug information.
 release_flags='-trimpath -buildvcs=false -gcflags=all=-dwarf=false'
