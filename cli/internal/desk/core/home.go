@@ -100,8 +100,8 @@ func showHome(v *Visit) *page.Page {
 
 func unconfirmedTask(v *Visit, d *draft.Draft) page.Task {
 	return page.Task{
-		Link: page.Link{Text: v.T("查询结果：%v", "Get the receipt: %v", v.Title(d.Operations())),
-			Href: v.Link("check/" + d.ID)},
+		Text: v.T("查询结果：%v", "Get the receipt: %v", v.Title(d.Operations())),
+		Href: v.Link("check/" + d.ID),
 		Detail: v.T("已于%v签名，未收到回执。", "It was signed at %v, but no receipt came.",
 			tx.Instant(d.Signed.UnixMilli())),
 		Status: v.T("结果未确认", "Outcome unknown"), Tone: page.Bad,
@@ -134,7 +134,7 @@ func (v *Visit) Due(day tx.Day) (string, page.Tone) {
 
 // Task returns a task with a deadline.
 func (v *Visit) Task(text, href, detail string, deadline tx.Day) page.Task {
-	t := page.Task{Link: page.Link{Text: text, Href: href}, Detail: detail}
+	t := page.Task{Text: text, Href: href, Detail: detail}
 	t.Status, t.Tone = v.Due(deadline)
 	return t
 }

@@ -42,12 +42,12 @@ func showOwnKey(v *Visit) *page.Page {
 			"This key is not a file with a passphrase, so the desk can neither back it up nor change that.")}
 	if own.KeyFile != "" {
 		facts = append(facts, page.Fact{Label: v.T("保存位置", "Stored in"), Value: own.KeyFile})
-		tasks.Items = []page.Task{BackupTask(v), {Link: page.Link{Text: v.T("更改口令", "Change the passphrase"),
-			Href: v.Link("key/passphrase")}}}
+		tasks.Items = []page.Task{BackupTask(v), {Text: v.T("更改口令", "Change the passphrase"),
+			Href: v.Link("key/passphrase")}}
 	}
 	if own.ID() != "" {
 		tasks.Items = append(tasks.Items, page.Task{
-			Link:   page.Link{Text: v.T("更新网络文件", "Update the network file"), Href: v.Link("key/network")},
+			Text: v.T("更新网络文件", "Update the network file"), Href: v.Link("key/network"),
 			Detail: v.T("网络的地址变更后使用。", "For when the network's addresses have changed."),
 		})
 	}
@@ -58,7 +58,7 @@ func showOwnKey(v *Visit) *page.Page {
 // BackupTask offers a backup of the desk's key, and shows whether one was made.
 func BackupTask(v *Visit) page.Task {
 	t := page.Task{
-		Link: page.Link{Text: v.T("下载密钥备份", "Download a backup of your key"), Href: v.Link("key/backup")},
+		Text: v.T("下载密钥备份", "Download a backup of your key"), Href: v.Link("key/backup"),
 		Detail: v.T("请存到本机以外的地方，如U盘，切勿交给他人。凭备份和口令可在另一台电脑上继续使用。",
 			"Keep it off this computer, such as on a USB stick, and give it to nobody. "+
 				"With your passphrase it works on another computer."),

@@ -57,7 +57,7 @@ func Serve(c Config, catalog *Catalog) (s *Server, err error) {
 	s.gate.idle = c.Idle
 	s.entrance = &Desk{server: s, prefix: s.prefix, config: Config{Timeout: c.Timeout, Practice: c.Practice}}
 	if c.Home == "" {
-		p := &profile.Profile{Identity: profile.Identity{Party: c.Client.Party}, Network: c.Network, KeyFile: c.KeyFile}
+		p := &profile.Profile{Party: c.Client.Party, Network: c.Network, KeyFile: c.KeyFile}
 		d, err := s.newDesk(c, p)
 		if err != nil {
 			return nil, err

@@ -149,7 +149,7 @@ func (s *Server) showPurposes(v *Visit) *page.Page {
 		return nil
 	}
 	choice := func(path string, title, detail page.Text) page.Task {
-		return page.Task{Link: page.Link{Text: v.Show(title), Href: v.Link("setup/" + path)}, Detail: v.Show(detail)}
+		return page.Task{Text: v.Show(title), Href: v.Link("setup/" + path), Detail: v.Show(detail)}
 	}
 	p := setupPage(v, "网络文件已载入", "The network is loaded")
 	p.Add(networkFacts(v, &step.Founding, step.Network), &page.Tasks{Title: v.T("您要办理什么？", "What do you want to do?"),

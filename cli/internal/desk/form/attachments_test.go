@@ -4,8 +4,6 @@ import (
 	"path"
 	"strings"
 	"testing"
-
-	"carbonledger/tx"
 )
 
 func TestAttachments(t *testing.T) {
@@ -14,7 +12,7 @@ func TestAttachments(t *testing.T) {
 		if path.Base(name) == "year.csv" {
 			content = "sheet"
 		}
-		return Upload{FileDigest: tx.FileDigest{Name: path.Base(name), Sha256: []byte(content), Length: 1}, Path: name}
+		return Upload{Name: path.Base(name), Sha256: []byte(content), Length: 1, Path: name}
 	}
 	for _, c := range []struct{ sent, named, want string }{ // want is for the last name, and empty for a refusal
 		{"lab.pdf", "lab.pdf ./lab.pdf", "lab.pdf"},

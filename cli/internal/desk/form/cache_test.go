@@ -9,8 +9,8 @@ func TestCacheIsBounded(t *testing.T) {
 	var c Cache
 	defer c.Clear()
 	put := func(content []byte) string {
-		file := Upload{Content: content}
-		file.Length = int64(len(content))
+		file := Upload{Content: content,
+			Length: int64(len(content))}
 		in := &Input{Files: map[string][]Upload{rand.Text(): {file}}}
 		c.Put(in)
 		return in.CacheID

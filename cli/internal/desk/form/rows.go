@@ -42,12 +42,12 @@ func (o *Operation) newRow(s *slot) (item reflect.Value, columns []slot) {
 		item = reflect.ValueOf(&period{}).Elem()
 		last := Spec{Label: text("末日", "Last day"), Hint: text("只有一天的不填。", "Leave it empty for a single day.")}
 		return item, []slot{
-			{field: "First", Spec: Spec{Label: text("首日", "First day")}, value: item.Field(0)},
+			{field: "First", Label: text("首日", "First day"), value: item.Field(0)},
 			{field: "Last", Spec: last, value: item.Field(1), optional: true},
 		}
 	}
 	if _, isScalar := scalarOf(item.Type()); isScalar {
-		return item, []slot{{message: s.message, field: s.field, Spec: Spec{Label: s.Label, Is: s.Is}, value: item}}
+		return item, []slot{{message: s.message, field: s.field, Label: s.Label, Is: s.Is, value: item}}
 	}
 	for i := range item.NumField() {
 		if _, isScalar := scalarOf(item.Field(i).Type()); isScalar {

@@ -159,7 +159,7 @@ func reportDecisions(o *core.Receipt, done []tx.Operation) {
 func addOwnApplications(v *core.Visit, a *core.Agenda) {
 	all := domain.Applications(v, api.ListApplicationsRequest{Applicant: v.Self.Id})
 	for _, app := range all {
-		task := page.Task{Link: page.Link{Text: domain.ApplicationSubject(v, &app), Href: v.Link("account")}}
+		task := page.Task{Text: domain.ApplicationSubject(v, &app), Href: v.Link("account")}
 		task.Detail = v.T("%v %v，%v提交。", "%[2]v of %[1]v, submitted on %[3]v.", app.Instrument+app.Batch,
 			app.Tonnes, app.Submitted)
 		switch {

@@ -40,7 +40,7 @@ func newSupply(v *core.Visit, company *tx.Party) *supply {
 		h := domain.HoldingOf(holdings, l.Instrument)
 		s.holdings = append(s.holdings, vintageHolding{h, l.Vintage})
 		s.free[l.Instrument] = domain.Available(&h)
-		s.owed[l.Vintage] = &debt{Need: cover.Need{Tonnes: h.Receivable}, instrument: l.Instrument, receivable: h.Receivable}
+		s.owed[l.Vintage] = &debt{Tonnes: h.Receivable, instrument: l.Instrument, receivable: h.Receivable}
 	}
 	slices.SortFunc(s.holdings, func(a, b vintageHolding) int { return cmp.Compare(a.vintage, b.vintage) })
 	return s

@@ -22,7 +22,7 @@ func showCorrections(v *core.Visit) *page.Page {
 	kinds := &page.Tasks{Title: v.T("查找有误的记录", "Find the entry that was wrong")}
 	add := func(title, detail page.Text, path string) {
 		kinds.Items = append(kinds.Items,
-			page.Task{Link: page.Link{Text: v.Show(title), Href: v.Link(path)}, Detail: v.Show(detail)})
+			page.Task{Text: v.Show(title), Href: v.Link(path), Detail: v.Show(detail)})
 	}
 	for _, k := range ownEntryKinds(v) {
 		add(k.title, k.mistakes, "corrections/"+k.name)

@@ -227,10 +227,10 @@ func (e *gridEditor) monthlyGrid(which gridRows, cell func(gridPlace) page.GridC
 	rows := g.monthlyRows(which, e.Items[g.Id], append(sortedPlaces(e.Values), sortedPlaces(e.problems)...)...)
 	rows, pages := gridPage(v, rows, e.Page, func(i int) page.Switch { return page.Switch{Do: fmt.Sprint("page:", i)} })
 	months := &page.Switches{Label: v.T("月份", "Month"),
-		Items: []page.Switch{{Link: page.Link{Text: v.T("全年", "Whole year"), Current: e.Month == 0}, Do: "month:0"}}}
+		Items: []page.Switch{{Text: v.T("全年", "Whole year"), Current: e.Month == 0, Do: "month:0"}}}
 	for _, m := range everyMonth {
 		months.Items = append(months.Items,
-			page.Switch{Link: page.Link{Text: gridMonth(v, m), Current: m == e.Month}, Do: fmt.Sprint("month:", m)})
+			page.Switch{Text: gridMonth(v, m), Current: m == e.Month, Do: fmt.Sprint("month:", m)})
 	}
 	facilities := facilitySwitches(v, e.y, g.Id, func(id string) page.Switch { return page.Switch{Do: "facility:" + id} })
 	return slices.Concat(facilities, []page.Block{months}, pages),
@@ -265,7 +265,7 @@ func (e *gridEditor) finish(p *page.Page, f *page.Form) {
 	e.save()
 	f.Fields = append(f.Fields, page.Field{Name: gridEditsField, Control: page.Hidden, Value: v.In.Values.Get(gridEditsField)},
 		page.Field{Name: gridShownField, Control: page.Hidden, Value: e.encode(e.shown)})
-	f.Below = append(f.Below, &page.KeptFiles{Field: page.Field{Name: gridFilesField, Label: v.T("佐证文件", "Evidence")}})
+	f.Below = append(f.Below, &page.KeptFiles{Name: gridFilesField, Label: v.T("佐证文件", "Evidence")})
 	f.Buttons = append(v.ContinueButton(), page.Button{Label: v.T("计算排放量", "Calculate"), Value: "calculate", Secondary: true})
 	f.Back = page.Link{Text: v.T("稍后再填", "Finish later"),
 		Href: yearLink(v, e.y.company, e.y.year, "facility", e.Facility)}

@@ -60,7 +60,7 @@ func filedGrid(v *core.Visit, g *facilityGrid, findings []tx.Finding) []page.Blo
 	}
 	number, _ := strconv.Atoi(v.In.Values.Get("rows"))
 	rows, blocks := gridPage(v, g.monthlyRows(which, nil, sortedPlaces(corrections)...), number, func(i int) page.Switch {
-		return page.Switch{Link: page.Link{Href: yearLink(v, y.company, y.year, "facility", g.Id, "rows", i)}}
+		return page.Switch{Href: yearLink(v, y.company, y.year, "facility", g.Id, "rows", i)}
 	})
 	grid := newGrid(v, y, gridTitle(v, g.Facility), rows, everyMonth, cell)
 	for i, m := range g.months {

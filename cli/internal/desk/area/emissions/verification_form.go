@@ -185,7 +185,7 @@ func (e *gridEditor) verifyBlocks(verified *emissionyear.Verified) (blocks []pag
 	marks := findingMarks(v, g, listFindings(v, y.year, y.company, false))
 	switches, grid := e.monthlyGrid(filledRows, func(at gridPlace) page.GridCell {
 		if at.fact != "" || g.months[at.month-1] == nil && e.Values[at] == "" {
-			return page.GridCell{Link: page.Link{Text: gridText(v, y, at, g.values[at])}}
+			return page.GridCell{Text: gridText(v, y, at, g.values[at])}
 		}
 		c := e.cell(at)
 		c.Tone, c.Links = cmp.Or(c.Tone, marks[at].Tone), marks[at].Links

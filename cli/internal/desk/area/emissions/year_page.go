@@ -179,7 +179,7 @@ func evidencePart(v *core.Visit, y *companyYear) (blocks []page.Block) {
 	if len(y.Facilities) > 0 {
 		g := loadGrid(v, y, cmp.Or(y.facility(id), &y.Facilities[0]))
 		blocks = facilitySwitches(v, y, g.Id, func(id string) page.Switch {
-			return page.Switch{Link: page.Link{Href: yearLink(v, y.company, y.year, "facility", id)}}
+			return page.Switch{Href: yearLink(v, y.company, y.year, "facility", id)}
 		})
 		for _, m := range g.months {
 			if m != nil && fmt.Sprint(m.Month) == month {

@@ -28,7 +28,7 @@ func noticeLink(v *core.Visit, number uint32) string { return v.Link(fmt.Sprint(
 
 func noticeItem(v *core.Visit, n *tx.Notice) page.Task {
 	item := page.Task{
-		Link:   page.Link{Text: n.Content.Title, Href: noticeLink(v, n.Number)},
+		Text: n.Content.Title, Href: noticeLink(v, n.Number),
 		Detail: v.T("%v · %v · %v", "%v · %v · %v", n.Published.Day(), v.Name(n.Publisher), n.Content.Document),
 	}
 	switch {

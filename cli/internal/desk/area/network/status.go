@@ -173,7 +173,7 @@ var alarmTitles = map[string]page.Text{
 func alarmTasks(v *core.Visit, nodes []nodeReport, backups []backupReport, newest *api.StatusResponse,
 	n health.Network) (all []page.Task) {
 	add := func(detail, zh, en string, values ...any) {
-		all = append(all, page.Task{Link: page.Link{Text: v.T(zh, en, values...)}, Detail: detail,
+		all = append(all, page.Task{Text: v.T(zh, en, values...), Detail: detail,
 			Status: v.T("告警", "Alarm"), Tone: page.Bad})
 	}
 	for _, n := range nodes {

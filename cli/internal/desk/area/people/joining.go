@@ -50,7 +50,7 @@ func showProgress(v *core.Visit) *page.Page {
 		return p
 	}
 	steps := &page.Tasks{Title: v.T("步骤", "Steps"),
-		Items: []page.Task{core.Done(v, page.Task{Link: page.Link{Text: v.T("创建密钥", "Create a key")}})}}
+		Items: []page.Task{core.Done(v, page.Task{Text: v.T("创建密钥", "Create a key")})}}
 	if own.KeyFile != "" {
 		steps.Items = append(steps.Items, core.BackupTask(v))
 	}
@@ -77,7 +77,7 @@ func showProgress(v *core.Visit) *page.Page {
 func isApplicant(p *profile.Profile) bool { return p.Purpose == profile.Apply || p.ID() == "" }
 
 func waitingStep(v *core.Visit, text, detail string) page.Task {
-	return page.Task{Link: page.Link{Text: text}, Detail: detail, Status: v.T("等待中", "Waiting"), Tone: page.Waiting}
+	return page.Task{Text: text, Detail: detail, Status: v.T("等待中", "Waiting"), Tone: page.Waiting}
 }
 
 func addJoiningSteps(v *core.Visit, steps *page.Tasks) {
@@ -116,7 +116,7 @@ func ownApplication(v *core.Visit) *inbox.Application {
 // addApplicationSteps lists an applicant's steps. It returns a message if the application has failed.
 func addApplicationSteps(v *core.Visit, steps *page.Tasks, a *inbox.Application) (problem []page.Block) {
 	byFile := !signing.HasInbox(v)
-	fill := page.Task{Link: page.Link{Text: v.T("填写开户申请", "Fill in the application"), Href: v.Link("apply")},
+	fill := page.Task{Text: v.T("填写开户申请", "Fill in the application"), Href: v.Link("apply"),
 		Status: v.T("待办理", "To do"), Tone: page.Waiting}
 	ended := func(title, remedy string) []page.Block {
 		return []page.Block{&page.Message{Tone: page.Bad, Title: title, Lines: []string{remedy}}}

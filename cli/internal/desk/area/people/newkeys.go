@@ -83,7 +83,7 @@ func addInvitation(v *core.Visit, p *page.Page) *page.Form {
 
 func serveInvitation(v *core.Visit) *page.Page {
 	f := profile.File{Format: profile.Invitation, Network: v.Config.Network,
-		Identity: profile.Identity{Party: v.Self.Id, Name: v.Self.Name}}
+		Party: v.Self.Id, Name: v.Self.Name}
 	if f.Network == nil {
 		return v.NotFound()
 	}

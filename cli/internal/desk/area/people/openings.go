@@ -27,7 +27,7 @@ func localApplication(v *core.Visit, signed []byte) *inbox.Application {
 	if err != nil {
 		return nil
 	}
-	return &inbox.Application{Status: inbox.Status{ID: id.String()}, SignedForm: envelope, Form: f}
+	return &inbox.Application{ID: id.String(), SignedForm: envelope, Form: f}
 }
 
 // beingOpened reports whether one of the operations opens an application's account.

@@ -73,7 +73,7 @@ func addDayTasks(v *core.Visit, a *core.Agenda) {
 		if !s.done && s.ready && v.Is(s.by) {
 			a.Todo = append(a.Todo, page.Task{Link: s.Link})
 		} else if !s.done && s.ready {
-			a.Waiting = append(a.Waiting, page.Task{Link: page.Link{Text: s.Text, Href: v.Link("day")}})
+			a.Waiting = append(a.Waiting, page.Task{Text: s.Text, Href: v.Link("day")})
 		}
 	}
 }
@@ -135,7 +135,7 @@ func routine(v *core.Visit, days []domain.MarketDay) *page.Tasks {
 	routine := &page.Tasks{Title: v.T("日常流程", "Daily routine"),
 		Empty: v.T("尚无须对账的交易日。", "There is no day to reconcile yet.")}
 	for _, s := range daySteps(v, days) {
-		task := page.Task{Link: page.Link{Text: s.Text}, Status: v.T("待办", "To do"), Tone: page.Waiting}
+		task := page.Task{Text: s.Text, Status: v.T("待办", "To do"), Tone: page.Waiting}
 		switch {
 		case s.done:
 			task.Status, task.Tone = v.T("已完成", "Done"), page.Good

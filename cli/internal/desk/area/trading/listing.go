@@ -116,9 +116,9 @@ func batchListings(v *core.Visit) (all []listing) {
 		return nil
 	}
 	for _, p := range domain.CCERBatches(v, 0) {
-		all = append(all, listing{ccer: true, project: p.ProjectName, Listing: tx.Listing{Instrument: p.Batch,
+		all = append(all, listing{ccer: true, project: p.ProjectName, Instrument: p.Batch,
 			PreviousClose: p.BasePrice, ListedLowest: p.ListedLow, ListedHighest: p.ListedHigh,
-			BlockLowest: p.BlockLow, BlockHighest: p.BlockHigh}})
+			BlockLowest: p.BlockLow, BlockHighest: p.BlockHigh})
 	}
 	return all
 }

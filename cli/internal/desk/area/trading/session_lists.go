@@ -158,7 +158,7 @@ func addSessionTasks(v *core.Visit, a *core.Agenda) {
 		all = append(all, readApplications(v)...)
 	}
 	for _, s := range all {
-		t := page.Task{Link: page.Link{Text: s.title(v), Href: sessionLink(v, s.Session)}, Detail: s.summary(v),
+		t := page.Task{Text: s.title(v), Href: sessionLink(v, s.Session), Detail: s.summary(v),
 			Status: v.Label(s.phase.name), Tone: s.phase.tone}
 		organizes, sells := s.Auction && v.Is(tx.Ministry) || !s.Auction && v.Is(tx.Exchange), slices.Contains(own, s)
 		switch move, short := funding[s.Session]; {
