@@ -52,7 +52,7 @@ func addHelp(root *cobra.Command) {
 		Use: "flags", Short: "Flags that every command accepts",
 		Long: `Every command accepts these flags:
 
-` + root.PersistentFlags().FlagUsagesWrapped(helpWidth) + `
+` + flagUsages(root.PersistentFlags()) + `
 Any flag of any command can also be set in the environment or in a TOML configuration file. For example,
 --min-free-disk is CARBONLEDGER_MIN_FREE_DISK in the environment and min-free-disk in the file. The command
 line overrides the environment, which overrides the file. "carbonledger config check" shows the result.`,
@@ -97,8 +97,8 @@ func usage(cmd *cobra.Command, atTerminal bool) string {
 	section("Commands", commandList(cmd, ""))
 	if cmd.HasParent() {
 		own, signing := SplitFlags(cmd)
-		section("Flags", own.FlagUsagesWrapped(helpWidth))
-		section("Signing Flags", signing.FlagUsagesWrapped(helpWidth))
+		section("Flags", flagUsages(own))
+		section("Signing Flags", flagUsages(signing))
 	}
 	if !atTerminal && len(cmd.Groups()) == 0 {
 		section("Global Flags", globalFlagNames(cmd))
@@ -109,6 +109,20 @@ func usage(cmd *cobra.Command, atTerminal bool) string {
 	}
 	b.WriteString("Run \"carbonledger help flags\" for global flags such as --api, --party, --key, --config and --json.\n")
 	return b.String()
+}
+
+// flagUsages describes flags. It hides from pflag which are switches, to which that would append "[=true|false]".
+func flagUsages(flags *pflag.FlagSet) string {
+	shown := pflag.NewFlagSet("", pflag.ContinueOnError)
+	shown.SortFlags = flags.SortFlags
+	flags.VisitAll(func(f *pflag.Flag) {
+		plain := *f
+		if f.Value.Type() == "bool" {
+			plain.Value = struct{ pflag.Value }{f.Value}
+		}
+		shown.AddFlag(&plain)
+	})
+	return shown.FlagUsagesWrapped(helpWidth)
 }
 
 func globalFlagNames(cmd *cobra.Command) string {

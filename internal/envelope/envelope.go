@@ -31,9 +31,12 @@ const (
 	Margin tx.Instant = 60 * 1000
 )
 
+//lint:ignore SA1019 Another KEM would change the envelopes of released protocol versions.
+const kemID = hpke.KEM_X25519_HKDF_SHA256
+
 var (
-	scheme = hpke.KEM_X25519_HKDF_SHA256.Scheme()
-	suite  = hpke.NewSuite(hpke.KEM_X25519_HKDF_SHA256, hpke.KDF_HKDF_SHA256, hpke.AEAD_AES128GCM)
+	scheme = kemID.Scheme()
+	suite  = hpke.NewSuite(kemID, hpke.KDF_HKDF_SHA256, hpke.AEAD_AES128GCM)
 )
 
 // Size is the length of every envelope under a seal.

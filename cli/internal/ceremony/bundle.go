@@ -65,6 +65,7 @@ func Wrap(key tx.PrivateKey, validators []tx.Validator) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
+		//lint:ignore SA1019 The recipient is the validator's node key, which is Ed25519 in every release.
 		recipient, err := agessh.NewEd25519Recipient(public)
 		if err != nil {
 			return nil, fmt.Errorf("the node key of %s: %w: ask for its descriptor again", v.Name, err)
