@@ -10,7 +10,7 @@
 //     RemoteAddr is the name that the allow list gives this peer. When a peer leaves the list, or its name or key changes,
 //     its connections close, and with them all its streams.
 //   - A stranger may connect and say hello, nothing else. It learns why it is refused and is then disconnected. At most
-//     [maxStrangers] strangers are connected at a time, each for at most [strangerLife] and [strangerStreams] streams.
+//     [maxUnlisted] strangers are connected at a time, each for at most [unlistedLifetime] and [unlistedStreams] streams.
 //   - The network's name is part of every protocol name but the hello's, so that two ledgers, or one before and after a
 //     refounding, cannot mix their streams. A hello brings news along ([Config.News]): so those before it hear of it.
 //   - [Host.Dial] says why it failed: [ErrNotAdmitted], [ErrOtherGenesis], [ErrOtherVersion], [ErrUnreachable]. It never

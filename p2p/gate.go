@@ -26,7 +26,7 @@ type member struct {
 	id         peer.ID
 	address    multiaddr.Multiaddr // nil when the list gives none that can be used; then addressErr says why
 	addressErr error
-	only       map[protocol.ID]bool // what it may open here; nil for everything
+	allowed    map[protocol.ID]bool // what it may open here; nil for everything
 	// offering guards offered, the time of the last offerGossip.
 	offering sync.Mutex
 	offered  time.Time
@@ -34,23 +34,23 @@ type member struct {
 
 // offeredTo is what an admitted peer may choose from.
 func (h *Host) offeredTo(m *member) *multistream.MultistreamMuxer[protocol.ID] {
-	if m.only == nil {
-		return h.inside
+	if m.allowed == nil {
+		return h.memberProtocols
 	}
 	offered := multistream.NewMultistreamMuxer[protocol.ID]()
 	h.offerPublic(offered)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for proto := range h.listeners {
-		if m.only[proto] {
+		if m.allowed[proto] {
 			offered.AddHandler(proto, nil)
 		}
 	}
 	return offered
 }
 
-// stranger is an open connection of a peer that is not on the allow list.
-type stranger struct {
+// unlistedConn is an open connection of a peer that is not on the allow list.
+type unlistedConn struct {
 	end     *time.Timer
 	streams int
 }
@@ -58,44 +58,44 @@ type stranger struct {
 // gate is the allow list and the watch over strangers. libp2p asks its Intercept methods for new connections only, which
 // is why SetPeers closes old ones, and why streams are judged again when they come.
 type gate struct {
-	log  *slog.Logger
-	life time.Duration // of a stranger's connection before its hello: strangerLife
+	log      *slog.Logger
+	lifetime time.Duration // of a stranger's connection before its hello: unlistedLifetime
 	// greeting holds the ids of peers outside the allow list that Greet is dialing.
 	greeting sync.Map
 
-	mu        sync.Mutex
-	byID      map[peer.ID]*member
-	byName    map[string]*member
-	strangers map[network.Conn]*stranger
-	quiet     time.Time // no log line about strangers before
-	unlogged  int
-	last      peer.ID // of that line
-	refusals  map[string]refusal
+	mu         sync.Mutex
+	byID       map[peer.ID]*member
+	byName     map[string]*member
+	unlisted   map[network.Conn]*unlistedConn
+	quietUntil time.Time // no log line about strangers before
+	unlogged   int
+	last       peer.ID // of that line
+	refusals   map[string]refusal
 }
 
 // refusal is what was logged of a member that does not serve us.
 type refusal struct {
-	why  string
-	said time.Time
+	why      string
+	loggedAt time.Time
 }
 
 const (
-	refusedSpan  = 10 * time.Second // between two lines about one member, or about strangers
-	refusedAgain = time.Hour        // until the same refusal is repeated
+	refusalLogInterval    = 10 * time.Second // between two lines about one member, or about strangers
+	refusalRepeatInterval = time.Hour        // until the same refusal is repeated
 )
 
-// refused logs why a member does not serve us: once, and again where the reason changes.
-func (g *gate) refused(m *member, why error) {
+// logRefusal logs why a member does not serve us: once, and again where the reason changes.
+func (g *gate) logRefusal(m *member, why error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if last, now := g.refusals[m.name], time.Now(); last.why != why.Error() && now.Sub(last.said) >= refusedSpan || now.Sub(last.said) >= refusedAgain {
+	if last, now := g.refusals[m.name], time.Now(); last.why != why.Error() && now.Sub(last.loggedAt) >= refusalLogInterval || now.Sub(last.loggedAt) >= refusalRepeatInterval {
 		g.refusals[m.name] = refusal{why.Error(), now}
 		g.log.Warn("peer refuses us", "peer", m.name, "reason", why)
 	}
 }
 
 func newGate(log *slog.Logger) *gate {
-	return &gate{log: log, life: strangerLife, strangers: make(map[network.Conn]*stranger), refusals: make(map[string]refusal)}
+	return &gate{log: log, lifetime: unlistedLifetime, unlisted: make(map[network.Conn]*unlistedConn), refusals: make(map[string]refusal)}
 }
 
 // SetPeers replaces the allow list and the address book. Open connections close for every peer that is not in the new
@@ -167,10 +167,10 @@ func (h *Host) member(p Peer) (*member, error) {
 		if err != nil {
 			return nil, fmt.Errorf("p2p: peer %s: %w", p.Name, err)
 		}
-		if m.only == nil {
-			m.only = map[protocol.ID]bool{}
+		if m.allowed == nil {
+			m.allowed = map[protocol.ID]bool{}
 		}
-		m.only[proto] = true
+		m.allowed[proto] = true
 	}
 	if p.Address == "" {
 		return m, nil
@@ -212,10 +212,10 @@ func (g *gate) replace(byID map[peer.ID]*member, byName map[string]*member) (gon
 		}
 	}
 	g.byID, g.byName = byID, byName
-	for c, s := range g.strangers {
+	for c, s := range g.unlisted {
 		if byID[c.RemotePeer()] != nil {
 			s.end.Stop()
-			delete(g.strangers, c)
+			delete(g.unlisted, c)
 		}
 	}
 	return gone
@@ -233,10 +233,10 @@ func (g *gate) member(name string) *member {
 	return g.byName[name]
 }
 
-func (g *gate) strangersNow() int {
+func (g *gate) unlistedCount() int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.strangers)
+	return len(g.unlisted)
 }
 
 // connected starts the watch over a stranger. A list that changed during the handshake is seen here: SetPeers
@@ -244,9 +244,9 @@ func (g *gate) strangersNow() int {
 func (g *gate) connected(c network.Conn) {
 	g.mu.Lock()
 	m := g.byID[c.RemotePeer()]
-	full := m == nil && len(g.strangers) >= maxStrangers // two handshakes at the last free place
+	full := m == nil && len(g.unlisted) >= maxUnlisted // two handshakes at the last free place
 	if m == nil && !full {
-		g.strangers[c] = &stranger{end: time.AfterFunc(g.life, func() { c.Close() })}
+		g.unlisted[c] = &unlistedConn{end: time.AfterFunc(g.lifetime, func() { c.Close() })}
 	}
 	g.mu.Unlock()
 	switch {
@@ -261,9 +261,9 @@ func (g *gate) connected(c network.Conn) {
 func (g *gate) disconnected(c network.Conn) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if s := g.strangers[c]; s != nil {
+	if s := g.unlisted[c]; s != nil {
 		s.end.Stop()
-		delete(g.strangers, c)
+		delete(g.unlisted, c)
 	}
 	m := g.byID[c.RemotePeer()]
 	if m != nil {
@@ -272,37 +272,37 @@ func (g *gate) disconnected(c network.Conn) bool {
 	return m != nil
 }
 
-// enter judges a new inbound stream: the peer when it is admitted, else whether it may still say hello.
-func (g *gate) enter(c network.Conn) (m *member, hello bool) {
+// admitStream judges a new inbound stream: the peer when it is admitted, else whether it may still say hello.
+func (g *gate) admitStream(c network.Conn) (m *member, hello bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if m := g.byID[c.RemotePeer()]; m != nil {
 		return m, true
 	}
-	s := g.strangers[c]
-	if s == nil || s.streams >= strangerStreams {
+	s := g.unlisted[c]
+	if s == nil || s.streams >= unlistedStreams {
 		return nil, false
 	}
 	s.streams++
 	return nil, true
 }
 
-// greeted leaves a stranger that has said hello the time to read the answer, and logs it, at most once in ten
+// rejectHello leaves a stranger that has said hello the time to read the answer, and logs it, at most once in ten
 // seconds; the same one again, such as a validator that was removed and still runs, once an hour.
-func (g *gate) greeted(c network.Conn, reason string, theirs hello) {
+func (g *gate) rejectHello(c network.Conn, reason string, theirs hello) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if s := g.strangers[c]; s != nil {
-		s.end.Reset(strangerGrace)
+	if s := g.unlisted[c]; s != nil {
+		s.end.Reset(unlistedGrace)
 	}
 	now := time.Now()
-	if now.Before(g.quiet) || g.last == c.RemotePeer() && now.Before(g.quiet.Add(refusedAgain)) {
+	if now.Before(g.quietUntil) || g.last == c.RemotePeer() && now.Before(g.quietUntil.Add(refusalRepeatInterval)) {
 		g.unlogged++
 		return
 	}
 	g.log.Warn("peer refused", "reason", reason, "key", keyText(c.RemotePeer()), "address", c.RemoteMultiaddr(),
 		"genesis", short(theirs.network), "version", theirs.version, "others since the last line", g.unlogged)
-	g.quiet, g.unlogged, g.last = now.Add(refusedSpan), 0, c.RemotePeer()
+	g.quietUntil, g.unlogged, g.last = now.Add(refusalLogInterval), 0, c.RemotePeer()
 }
 
 // keyText is the key inside a peer id, as configuration files write it.
@@ -342,7 +342,7 @@ func (g *gate) InterceptAccept(network.ConnMultiaddrs) bool {
 func (g *gate) InterceptSecured(d network.Direction, id peer.ID, _ network.ConnMultiaddrs) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.byID[id] != nil || (d == network.DirInbound || g.greets(id)) && len(g.strangers) < maxStrangers
+	return g.byID[id] != nil || (d == network.DirInbound || g.greets(id)) && len(g.unlisted) < maxUnlisted
 }
 
 // InterceptUpgraded has nothing left to ask.

@@ -23,8 +23,8 @@ const (
 type gossip struct {
 	protocol protocol.ID
 	handler  atomic.Pointer[gossipHandler]
-	// strangers is held while the document of a peer outside the allow list is verified.
-	strangers sync.Mutex
+	// unlistedMu is held while the document of a peer outside the allow list is verified.
+	unlistedMu sync.Mutex
 }
 
 type gossipHandler struct {
@@ -100,9 +100,9 @@ func (h *Host) answerGossip(s network.Stream, admitted bool) {
 	}
 	if admitted {
 		handler.receive(theirs)
-	} else if h.gossip.strangers.TryLock() { // the sender tries again
+	} else if h.gossip.unlistedMu.TryLock() { // the sender tries again
 		handler.receive(theirs)
-		h.gossip.strangers.Unlock()
+		h.gossip.unlistedMu.Unlock()
 	}
 	_, _ = s.Write(handler.ours())
 }

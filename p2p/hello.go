@@ -63,10 +63,10 @@ func decodeHello(b []byte) (hello, error) {
 	return h, nil
 }
 
-// sayHello writes our hello.
-func (h *Host) sayHello(s network.Stream, admitted bool) error {
+// writeHello writes our hello.
+func (h *Host) writeHello(s network.Stream, admitted bool) error {
 	ours := hello{admitted: admitted, version: h.config.Version, network: h.config.Network}
-	ours.news, ours.proof = h.toTell()
+	ours.news, ours.proof = h.currentNews()
 	b := ours.encode()
 	if len(ours.news) > 0 && s.Protocol() == provenHelloProtocol {
 		b = append(append(b, byte(len(ours.proof))), ours.proof...)
@@ -77,8 +77,8 @@ func (h *Host) sayHello(s network.Stream, admitted bool) error {
 	return nil
 }
 
-// hearHello reads theirs, and hands over the news that it brings.
-func (h *Host) hearHello(s network.Stream) (hello, error) {
+// readHello reads theirs, and hands over the news that it brings.
+func (h *Host) readHello(s network.Stream) (hello, error) {
 	b := make([]byte, helloSize)
 	if _, err := io.ReadFull(s, b); err != nil {
 		return hello{}, fmt.Errorf("hear hello: %w", err)
@@ -105,20 +105,20 @@ func (h *Host) hearHello(s network.Stream) (hello, error) {
 // answerHello serves one hello stream, whose deadline is set. It hears before it says, because the other side hangs up
 // as soon as it knows why it is refused, and what is then on its way gets lost.
 func (h *Host) answerHello(s network.Stream, admitted bool) {
-	theirs, err := h.hearHello(s)
+	theirs, err := h.readHello(s)
 	if err == nil {
-		err = h.sayHello(s, admitted)
+		err = h.writeHello(s, admitted)
 	}
 	switch {
 	case err != nil:
 		s.Reset()
-		h.gate.greeted(s.Conn(), err.Error(), theirs)
+		h.gate.rejectHello(s.Conn(), err.Error(), theirs)
 	case theirs.network != h.config.Network:
 		s.Close()
-		h.gate.greeted(s.Conn(), fmt.Sprintf("%v (ours %s)", ErrOtherGenesis, short(h.config.Network)), theirs)
+		h.gate.rejectHello(s.Conn(), fmt.Sprintf("%v (ours %s)", ErrOtherGenesis, short(h.config.Network)), theirs)
 	case !admitted:
 		s.Close()
-		h.gate.greeted(s.Conn(), ErrNotAdmitted.Error(), theirs)
+		h.gate.rejectHello(s.Conn(), ErrNotAdmitted.Error(), theirs)
 	default:
 		s.Close()
 	}
@@ -135,8 +135,8 @@ func (h *Host) exchangeHellos(ctx context.Context, c network.Conn, admitted bool
 	}
 	defer s.Close()
 	stop := context.AfterFunc(ctx, func() { s.Reset() })
-	if err = h.sayHello(s, admitted); err == nil {
-		theirs, err = h.hearHello(s)
+	if err = h.writeHello(s, admitted); err == nil {
+		theirs, err = h.readHello(s)
 	}
 	if !stop() {
 		return theirs, ctx.Err()
@@ -144,9 +144,9 @@ func (h *Host) exchangeHellos(ctx context.Context, c network.Conn, admitted bool
 	return theirs, err
 }
 
-// askWhy says hello over a connection on which a stream was refused. The error is the peer's reason; nil means
+// refusalReason says hello over a connection on which a stream was refused. The error is the peer's reason; nil means
 // that the peer would serve us.
-func (h *Host) askWhy(ctx context.Context, c network.Conn) error {
+func (h *Host) refusalReason(ctx context.Context, c network.Conn) error {
 	theirs, err := h.exchangeHellos(ctx, c, true)
 	if err != nil {
 		return err

@@ -71,15 +71,15 @@ type Config struct {
 
 // A Host is this node's end of the network. Its methods are safe for concurrent use.
 type Host struct {
-	config Config
-	log    *slog.Logger
-	gate   *gate
-	swarm  *swarm.Swarm
-	book   peerstore.Peerstore
-	limits network.ResourceManager
-	inside *multistream.MultistreamMuxer[protocol.ID] // protocols for admitted peers
-	porch  *multistream.MultistreamMuxer[protocol.ID] // protocols for strangers: hello and gossip
-	gossip gossip
+	config          Config
+	log             *slog.Logger
+	gate            *gate
+	swarm           *swarm.Swarm
+	book            peerstore.Peerstore
+	limits          network.ResourceManager
+	memberProtocols *multistream.MultistreamMuxer[protocol.ID] // protocols for admitted peers
+	publicProtocols *multistream.MultistreamMuxer[protocol.ID] // protocols for strangers: hello and gossip
+	gossip          gossip
 
 	peersMu sync.Mutex // one SetPeers at a time
 
@@ -101,16 +101,16 @@ func New(c Config) (*Host, error) {
 		c.Logger = slog.Default()
 	}
 	h := &Host{
-		config:    c,
-		log:       c.Logger,
-		news:      c.News,
-		inside:    multistream.NewMultistreamMuxer[protocol.ID](),
-		porch:     multistream.NewMultistreamMuxer[protocol.ID](),
-		listeners: make(map[protocol.ID]*listener),
+		config:          c,
+		log:             c.Logger,
+		news:            c.News,
+		memberProtocols: multistream.NewMultistreamMuxer[protocol.ID](),
+		publicProtocols: multistream.NewMultistreamMuxer[protocol.ID](),
+		listeners:       make(map[protocol.ID]*listener),
 	}
 	h.gossip.protocol, _ = h.protocol("validators") // the name is valid
-	h.offerPublic(h.inside)
-	h.offerPublic(h.porch)
+	h.offerPublic(h.memberProtocols)
+	h.offerPublic(h.publicProtocols)
 	h.gate = newGate(c.Logger)
 	if err := h.open(); err != nil {
 		h.Close()
@@ -241,7 +241,7 @@ func (h *Host) Address() string {
 // Stats is what the host is connected to at this moment.
 type Stats struct {
 	Peers     []string // names of the connected admitted peers, sorted
-	Strangers int      // connections of others, at most maxStrangers
+	Strangers int      // connections of others, at most maxUnlisted
 }
 
 // Stats reads the present connections.
@@ -253,7 +253,7 @@ func (h *Host) Stats() Stats {
 		}
 	}
 	slices.Sort(s.Peers)
-	s.Strangers = h.gate.strangersNow()
+	s.Strangers = h.gate.unlistedCount()
 	return s
 }
 

@@ -17,10 +17,10 @@ import (
 // What one host spends on others. Admitted peers are trusted to be few and well-meaning, so their limits only stop a bug
 // from spreading; strangers are not. A flood of half-open connections from many addresses is a firewall's work.
 const (
-	maxStrangers    = 16               // established connections of strangers
-	strangerLife    = 10 * time.Second // of a stranger's connection that says nothing
-	strangerGrace   = time.Second      // to read the answer to a hello
-	strangerStreams = 8                // a stranger's connection may open, all in all
+	maxUnlisted      = 16               // established connections of strangers
+	unlistedLifetime = 10 * time.Second // of a stranger's connection that says nothing
+	unlistedGrace    = time.Second      // to read the answer to a hello
+	unlistedStreams  = 8                // a stranger's connection may open, all in all
 
 	connsPerAddress  = 64 // connections of one IP address; loopback is exempt
 	connRate         = 10 // new connections per second of one IP address, after a burst of connsPerAddress; loopback is exempt

@@ -28,7 +28,7 @@ func (h *Host) SetNews(news, proof []byte) {
 	h.news, h.proof = news, proof[:min(len(proof), maxProof)]
 }
 
-func (h *Host) toTell() (news, proof []byte) {
+func (h *Host) currentNews() (news, proof []byte) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.news, h.proof
@@ -54,7 +54,7 @@ func (h *Host) deliverNews(from peer.ID, theirs hello) {
 	if len(theirs.news) == 0 {
 		return
 	}
-	news, proof := h.toTell()
+	news, proof := h.currentNews()
 	known := bytes.Equal(theirs.news, news)
 	if h.config.OnNews != nil && !known {
 		h.config.OnNews(theirs.news)

@@ -29,7 +29,7 @@ func intrude(t *testing.T, h *Host, to string) network.Conn {
 
 func TestStrangerLearnsWhyAndIsSentAway(t *testing.T) {
 	a, b := node(t, "a"), node(t, "b")
-	a.gate.life = time.Hour // nobody is connected yet; only the hello can end a stranger's connection
+	a.gate.lifetime = time.Hour // nobody is connected yet; only the hello can end a stranger's connection
 	b.SetPeers([]Peer{a.asPeer()})
 	echo(t, a, "raft")
 	refused(t, b, "a", "raft", ErrNotAdmitted, "the key of b, "+keyText(b.swarm.LocalPeer()))
@@ -46,7 +46,7 @@ func TestStrangerLearnsWhyAndIsSentAway(t *testing.T) {
 			t.Fatalf("a stranger has a stream of %s", proto)
 		}
 	}
-	if err := b.askWhy(t.Context(), c); err == nil {
+	if err := b.refusalReason(t.Context(), c); err == nil {
 		t.Fatal("a stranger is told that it would be served")
 	}
 	until(t, "the stranger is disconnected after its hello", func() bool { return a.Stats().Strangers == 0 && c.IsClosed() })
@@ -70,7 +70,7 @@ func TestStrangerAdmittedWhileConnectedStays(t *testing.T) {
 
 func TestSilentStrangerIsSentAway(t *testing.T) {
 	a, b := node(t, "a"), node(t, "b")
-	a.gate.life = time.Millisecond
+	a.gate.lifetime = time.Millisecond
 	b.SetPeers([]Peer{a.asPeer()})
 	c := intrude(t, b, "a")
 	until(t, "the stranger is disconnected", func() bool { return a.Stats().Strangers == 0 && c.IsClosed() })
@@ -81,27 +81,27 @@ func TestStrangerGetsFewStreams(t *testing.T) {
 	b.SetPeers([]Peer{a.asPeer()})
 	c := intrude(t, b, "a")
 	open := 0
-	for range 4 * strangerStreams {
+	for range 4 * unlistedStreams {
 		if _, err := openStream(t.Context(), c, helloProtocol); err == nil {
 			open++
 		}
 	}
-	if open != strangerStreams {
-		t.Fatalf("%d streams, want %d", open, strangerStreams)
+	if open != unlistedStreams {
+		t.Fatalf("%d streams, want %d", open, unlistedStreams)
 	}
 }
 
 func TestStrangersCannotKeepPeersOut(t *testing.T) {
 	a, b := node(t, "a"), node(t, "b")
-	a.gate.life = time.Hour // so that they stay however slow this machine is
+	a.gate.lifetime = time.Hour // so that they stay however slow this machine is
 	admit(a, b)
 	echo(t, a, "raft")
-	for i := range maxStrangers + 8 {
+	for i := range maxUnlisted + 8 {
 		s := node(t, fmt.Sprintf("stranger-%d", i), func(c *Config) { c.Listen = nil })
 		s.SetPeers([]Peer{a.asPeer()})
 		s.connect(t.Context(), s.gate.member("a"))
 	}
-	until(t, "all places for strangers are taken", func() bool { return a.Stats().Strangers == maxStrangers })
+	until(t, "all places for strangers are taken", func() bool { return a.Stats().Strangers == maxUnlisted })
 	dial(t, b, "a", "raft")
 	late := node(t, "late")
 	late.SetPeers([]Peer{a.asPeer()})
@@ -128,9 +128,9 @@ func TestOtherVersion(t *testing.T) {
 	l := listen(t, b, "other")
 	l.Close()
 
-	b.porch.RemoveHandler(provenHelloProtocol)
+	b.publicProtocols.RemoveHandler(provenHelloProtocol)
 	b.swarm.SetStreamHandler(func(s network.Stream) {
-		if proto, _, err := b.porch.Negotiate(s); err != nil || proto != helloProtocol {
+		if proto, _, err := b.publicProtocols.Negotiate(s); err != nil || proto != helloProtocol {
 			s.Reset()
 			return
 		}
@@ -139,7 +139,7 @@ func TestOtherVersion(t *testing.T) {
 	})
 	refused(t, a, "b", "other", ErrOtherVersion, "format 2, ours 1", "same release")
 
-	b.porch.RemoveHandler(helloProtocol)
+	b.publicProtocols.RemoveHandler(helloProtocol)
 	refused(t, a, "b", "other", ErrOtherVersion, "does not speak /carbonledger/hello/1")
 }
 

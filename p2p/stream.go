@@ -46,7 +46,7 @@ func (h *Host) Listen(name string) (net.Listener, error) {
 	}
 	l := &listener{host: h, proto: proto, waiting: make(chan *conn, acceptBacklog), done: make(chan struct{})}
 	h.listeners[proto] = l
-	h.inside.AddHandler(proto, nil)
+	h.memberProtocols.AddHandler(proto, nil)
 	return l, nil
 }
 
@@ -58,12 +58,12 @@ func (h *Host) handle(s network.Stream) {
 		return
 	}
 	defer h.handlers.Done()
-	from, ok := h.gate.enter(s.Conn())
+	from, ok := h.gate.admitStream(s.Conn())
 	if !ok || s.SetDeadline(time.Now().Add(negotiateTimeout)) != nil {
 		s.Reset()
 		return
 	}
-	offered := h.porch
+	offered := h.publicProtocols
 	if from != nil {
 		offered = h.offeredTo(from)
 	}
@@ -132,7 +132,7 @@ func (l *listener) Close() error {
 	l.host.mu.Lock()
 	if l.host.listeners[l.proto] == l {
 		delete(l.host.listeners, l.proto)
-		l.host.inside.RemoveHandler(l.proto)
+		l.host.memberProtocols.RemoveHandler(l.proto)
 	}
 	l.host.mu.Unlock()
 	l.shut()
@@ -181,14 +181,14 @@ func (c *conn) Read(b []byte) (int, error) {
 	c.reads.Lock()
 	defer c.reads.Unlock()
 	n, err := c.stream.Read(b)
-	return n, c.explain("read", err)
+	return n, c.netError("read", err)
 }
 
 func (c *conn) Write(b []byte) (int, error) {
 	c.writes.Lock()
 	defer c.writes.Unlock()
 	n, err := c.stream.Write(b)
-	return n, c.explain("write", err)
+	return n, c.netError("write", err)
 }
 
 func (c *conn) Close() error {
@@ -198,17 +198,17 @@ func (c *conn) Close() error {
 
 func (c *conn) LocalAddr() net.Addr           { return c.local }
 func (c *conn) RemoteAddr() net.Addr          { return c.remote }
-func (c *conn) SetDeadline(t time.Time) error { return c.explain("set", c.stream.SetDeadline(t)) }
+func (c *conn) SetDeadline(t time.Time) error { return c.netError("set", c.stream.SetDeadline(t)) }
 func (c *conn) SetReadDeadline(t time.Time) error {
-	return c.explain("set", c.stream.SetReadDeadline(t))
+	return c.netError("set", c.stream.SetReadDeadline(t))
 }
 func (c *conn) SetWriteDeadline(t time.Time) error {
-	return c.explain("set", c.stream.SetWriteDeadline(t))
+	return c.netError("set", c.stream.SetWriteDeadline(t))
 }
 
-// explain gives an error the form that users of net.Conn expect: after our Close it is net.ErrClosed, after the peer's
+// netError gives an error the form that users of net.Conn expect: after our Close it is net.ErrClosed, after the peer's
 // io.EOF, after a deadline os.ErrDeadlineExceeded.
-func (c *conn) explain(op string, err error) error {
+func (c *conn) netError(op string, err error) error {
 	var timeout interface{ Timeout() bool }
 	switch {
 	case err == nil:

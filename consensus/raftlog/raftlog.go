@@ -68,14 +68,14 @@ type Store struct {
 func Open(dir string, o Options) (*Store, error) {
 	db, err := disk.Open(dir, disk.Options{FS: o.FS, Synced: true, Queue: true, MemTableBytes: memTableBytes, Apart: []byte{stableRange}, OnFailure: o.OnFailure, Logger: o.Logger})
 	if err != nil {
-		return nil, fmt.Errorf("raftlog: %w", named(err))
+		return nil, fmt.Errorf("raftlog: %w", wrapDamage(err))
 	}
 	s := &Store{db: db, synced: o.Synced}
 	if s.synced == nil {
 		s.synced = func(time.Duration) {}
 	}
 	if err := s.readAll(); err != nil {
-		err = fmt.Errorf("raftlog: read %s: %w", dir, named(err))
+		err = fmt.Errorf("raftlog: read %s: %w", dir, wrapDamage(err))
 		if db.Err() == nil { // else Close says the same again
 			err = errors.Join(err, db.Close())
 		}
@@ -113,8 +113,8 @@ func (s *Store) readAll() error {
 	return i.Close()
 }
 
-// named makes what the store calls damage ErrDamaged.
-func named(err error) error {
+// wrapDamage makes what the store calls damage ErrDamaged.
+func wrapDamage(err error) error {
 	if !errors.Is(err, ErrDamaged) && disk.Damaged(err) {
 		return fmt.Errorf("%w (%w)", ErrDamaged, err)
 	}
@@ -186,7 +186,7 @@ func (s *Store) GetLog(index uint64, l *raft.Log) error {
 		return raft.ErrLogNotFound
 	}
 	if err != nil {
-		return fmt.Errorf("raftlog: read entry %d: %w", index, named(err))
+		return fmt.Errorf("raftlog: read entry %d: %w", index, wrapDamage(err))
 	}
 	err = decode(value, index, l)
 	return errors.Join(err, closer.Close())
@@ -319,7 +319,7 @@ func (s *Store) Get(key []byte) ([]byte, error) {
 		return nil, errNotFound
 	}
 	if err != nil {
-		return nil, fmt.Errorf("raftlog: read %q: %w", key, named(err))
+		return nil, fmt.Errorf("raftlog: read %q: %w", key, wrapDamage(err))
 	}
 	value = append([]byte{}, value...)
 	return value, closer.Close()

@@ -37,7 +37,7 @@ func (m *manifest) label() *raft.SnapshotMeta {
 	return &label
 }
 
-func seal(line []byte) []byte {
+func withChecksum(line []byte) []byte {
 	return fmt.Appendf(nil, "%s\n%08x\n", line, crc32.Checksum(line, castagnoli))
 }
 
@@ -47,7 +47,7 @@ func (k *Sink) writeManifest() error {
 	if err != nil {
 		return err
 	}
-	return writeFile(context.Background(), k.store.fs, k.store.fs.PathJoin(k.dir, manifestFile), bytes.NewReader(seal(line)))
+	return writeFile(context.Background(), k.store.fs, k.store.fs.PathJoin(k.dir, manifestFile), bytes.NewReader(withChecksum(line)))
 }
 
 func (s *Store) readManifest(id string) (*manifest, error) {
@@ -56,15 +56,15 @@ func (s *Store) readManifest(id string) (*manifest, error) {
 		return nil, err
 	}
 	line, _, _ := bytes.Cut(b, []byte("\n"))
-	if !bytes.Equal(b, seal(line)) {
+	if !bytes.Equal(b, withChecksum(line)) {
 		return nil, errChecksum
 	}
 	m := new(manifest)
 	return m, json.Unmarshal(line, m)
 }
 
-// named is the part of a label that follows from a snapshot's name.
-func named(id string) (label raft.SnapshotMeta) {
+// labelFromID is the part of a label that follows from a snapshot's name.
+func labelFromID(id string) (label raft.SnapshotMeta) {
 	label.Version, label.ID = 1, id
 	_, _ = fmt.Sscanf(id, "%d-%d-", &label.Term, &label.Index) // isID has matched
 	return label
@@ -91,7 +91,7 @@ func (s *Store) describe(id string) (*manifest, error) {
 // readLabel takes from the label file, which has no checksum, only what the name does not tell.
 func (s *Store) readLabel(id string) (raft.SnapshotMeta, error) {
 	var stored raft.SnapshotMeta
-	label, path := named(id), s.fs.PathJoin(s.dir, id, labelFile)
+	label, path := labelFromID(id), s.fs.PathJoin(s.dir, id, labelFile)
 	b, err := readFile(s.fs, path)
 	if err == nil {
 		err = json.Unmarshal(b, &stored)

@@ -41,10 +41,10 @@ func (s *Store) Unshare() {
 func (s *Store) scrub(ctx context.Context, id string) error {
 	s.mu.Lock()
 	m := s.known[id]
-	s.reading[id]++
+	s.readers[id]++
 	s.mu.Unlock()
 	if m == nil { // it has been removed meanwhile
-		return s.read(id)
+		return s.release(id)
 	}
 	name, err := s.verify(ctx, m)
 	if err != nil && ctx.Err() == nil && !errors.Is(err, ErrNoChecksums) {
@@ -53,7 +53,7 @@ func (s *Store) scrub(ctx context.Context, id string) error {
 		m.damaged = true
 		s.mu.Unlock()
 	}
-	return errors.Join(err, s.read(id))
+	return errors.Join(err, s.release(id))
 }
 
 // verify returns the first file that is not as the manifest describes it.
@@ -94,7 +94,7 @@ func (s *Store) checksum(ctx context.Context, name string) (uint32, error) {
 		if uncache(f, at, strideBytes); err != nil || n < strideBytes {
 			return sum.Sum32(), err
 		}
-		rest(ctx, began)
+		pause(ctx, began)
 	}
 	return 0, ctx.Err()
 }

@@ -24,7 +24,7 @@ type Sink struct {
 	store    *Store
 	dir      string
 	out      vfs.File
-	over     bool
+	done     bool
 	manifest manifest
 	// source is the store whose files it has copied.
 	source string
@@ -184,10 +184,10 @@ func (k *Sink) write(ctx context.Context, name string, content io.Reader) error 
 // Close puts the snapshot in its place. Before the rename a crash leaves none, after the sync a
 // whole one. Raft cuts its log next.
 func (k *Sink) Close() error {
-	if k.over {
+	if k.done {
 		return nil
 	}
-	k.over = true
+	k.done = true
 	fs, s := k.store.fs, k.store
 	err := errors.Join(k.writeLabel(), k.writeManifest())
 	if k.out != nil {
@@ -221,10 +221,10 @@ func (k *Sink) writeLabel() error {
 
 // Cancel removes an unfinished snapshot.
 func (k *Sink) Cancel() error {
-	if k.over {
+	if k.done {
 		return nil
 	}
-	k.over = true
+	k.done = true
 	var err error
 	if k.out != nil {
 		err = k.out.Close()

@@ -46,7 +46,7 @@ type Store struct {
 	dir string
 
 	mu      sync.Mutex
-	reading map[string]int // by the snapshot's name
+	readers map[string]int // by the snapshot's name
 	known   map[string]*manifest
 	// newest is the last snapshot that was taken here since the start, of the store source: names
 	// mean the same files there as long as it is open.
@@ -59,7 +59,7 @@ func Open(fs vfs.FS, dir string) (*Store, error) {
 	if fs == nil {
 		fs = vfs.Default
 	}
-	s := &Store{fs: fs, dir: dir, reading: map[string]int{}, known: map[string]*manifest{}}
+	s := &Store{fs: fs, dir: dir, readers: map[string]int{}, known: map[string]*manifest{}}
 	err := errors.Join(fs.MkdirAll(dir, 0o700), syncDir(fs, fs.PathDir(dir)))
 	if err != nil {
 		return nil, fmt.Errorf("snapshots: make %s: %w", dir, err)
@@ -94,7 +94,7 @@ func (s *Store) names() ([]string, error) {
 	names = slices.DeleteFunc(names, func(name string) bool { return !isID(name) || s.known[name] != nil })
 	names = slices.AppendSeq(names, maps.Keys(s.known))
 	slices.SortFunc(names, func(x, y string) int {
-		a, b := named(x), named(y)
+		a, b := labelFromID(x), labelFromID(y)
 		return cmp.Or(cmp.Compare(b.Term, a.Term), cmp.Compare(b.Index, a.Index), cmp.Compare(len(y), len(x)), cmp.Compare(y, x))
 	})
 	return names, nil
@@ -138,25 +138,25 @@ func (s *Store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 		return nil, nil, err
 	}
 	content := packed(s.fs, s.fs.PathJoin(s.dir, id), m)
-	s.reading[id]++
-	return m.label(), &reader{content, sync.OnceValue(func() error { return errors.Join(content.Close(), s.read(id)) })}, nil
+	s.readers[id]++
+	return m.label(), &reader{content, sync.OnceValue(func() error { return errors.Join(content.Close(), s.release(id)) })}, nil
 }
 
 // reader may be closed more than once: Raft closes what its user has closed.
 type reader struct {
 	io.Reader
-	over func() error
+	close func() error
 }
 
-func (r *reader) Close() error { return r.over() }
+func (r *reader) Close() error { return r.close() }
 
-func (s *Store) read(id string) error {
+func (s *Store) release(id string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.reading[id]--; s.reading[id] > 0 {
+	if s.readers[id]--; s.readers[id] > 0 {
 		return nil
 	}
-	delete(s.reading, id)
+	delete(s.readers, id)
 	return s.reap()
 }
 
@@ -166,7 +166,7 @@ func (s *Store) read(id string) error {
 func (s *Store) reap() error {
 	names, err := s.names()
 	for i, id := range names {
-		if m := s.known[id]; i == 0 || s.reading[id] > 0 || i < kept && (m == nil || !m.damaged) {
+		if m := s.known[id]; i == 0 || s.readers[id] > 0 || i < kept && (m == nil || !m.damaged) {
 			continue
 		}
 		delete(s.known, id)

@@ -12,11 +12,11 @@ import (
 const (
 	// strideBytes are written between two rests.
 	strideBytes = 4 << 20
-	// restShare is how many times as long as a stride took a copy rests. All validators take their
+	// pauseFactor is how many times as long as a stride took a copy rests. All validators take their
 	// snapshots at about the same entry: at full speed each would slow the register at the same time.
-	restShare = 3
-	// longestRest lets the copy keep up with the ledger on a slow disk too.
-	longestRest = 200 * time.Millisecond
+	pauseFactor = 3
+	// maxPause lets the copy keep up with the ledger on a slow disk too.
+	maxPause = 200 * time.Millisecond
 )
 
 // writeFile writes a file, and syncs it. It leaves most of the disk's time and of the page cache to
@@ -40,15 +40,15 @@ func writeStrides(ctx context.Context, out vfs.File, content io.Reader) error {
 		if before > 0 { // the stride before this one is on the disk by now
 			uncache(out, before-strideBytes, strideBytes)
 		}
-		rest(ctx, began)
+		pause(ctx, began)
 	}
 	return ctx.Err()
 }
 
-// rest pauses after a stride.
-func rest(ctx context.Context, began time.Time) {
+// pause pauses after a stride.
+func pause(ctx context.Context, began time.Time) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(min(restShare*time.Since(began), longestRest)):
+	case <-time.After(min(pauseFactor*time.Since(began), maxPause)):
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"carbonledger/tx"
 )
 
-// patience is how long a voter that has caused a wait, or made a false claim, cannot do so again.
-const patience = 10 * time.Minute
+// cooldown is how long a voter that has caused a wait, or made a false claim, cannot do so again.
+const cooldown = 10 * time.Minute
 
 // Replica is what a book reads of its validator.
 type Replica struct {
@@ -45,16 +45,16 @@ type Book struct {
 type signer struct {
 	key          []byte
 	ours, theirs trail
-	// parted is the lowest height above ours at which it is known to have signed theirs; 0 unless it is an opponent.
-	parted uint64
+	// divergedAt is the lowest height above ours at which it is known to have signed theirs; 0 unless it is an opponent.
+	divergedAt uint64
 	// claims are its attestations above the head, by the opponent that showed each.
 	claims map[string]tx.Attestation
 	// awaited is set until its testimony has come or is overdue.
 	awaited bool
 	// insistent is set if its opposition alone withholds receipts until a majority has confirmed ours.
 	insistent bool
-	// waited is when it last caused a wait, and misled when a claim by it last proved false.
-	waited, misled time.Time
+	// waitedAt is when it last caused a wait, and falseClaimAt when a claim by it last proved false.
+	waitedAt, falseClaimAt time.Time
 }
 
 // Verdict is the state of all disputes.
@@ -91,7 +91,7 @@ func (b *Book) Advance(head tx.Attestation, key []byte) {
 				delete(s.claims, by)
 			}
 			if claimant := b.signers[by]; ours && claimant != nil {
-				claimant.misled = time.Now()
+				claimant.falseClaimAt = time.Now()
 			}
 		}
 	}
@@ -159,28 +159,28 @@ func (b *Book) classify(s *signer, a tx.Attestation) (ours, known bool) {
 // record adds an attestation to its signer's trails, and keeps the proof that it completes. A signer whose highest
 // attestation is now theirs becomes an opponent.
 func (b *Book) record(s *signer, a tx.Attestation, ours bool) {
-	if rival, found := s.theirs.rival(a); found {
+	if rival, found := s.theirs.conflicting(a); found {
 		b.prove(doublesign.Proof{NodeKey: s.key, First: rival, Second: a})
 	}
 	if ours {
 		s.ours.add(a)
-		if a.Height >= s.parted {
-			s.parted = 0
+		if a.Height >= s.divergedAt {
+			s.divergedAt = 0
 		}
 	} else {
-		if rival, found := s.ours.rival(a); found {
+		if rival, found := s.ours.conflicting(a); found {
 			b.prove(doublesign.Proof{NodeKey: s.key, First: rival, Second: a})
 		}
 		s.theirs.add(a)
 	}
-	if s.parted != 0 || s.theirs.top.Height <= s.ours.top.Height {
+	if s.divergedAt != 0 || s.theirs.top.Height <= s.ours.top.Height {
 		return
 	}
-	s.parted = s.theirs.top.Height
-	s.insistent = time.Since(s.waited) > patience
+	s.divergedAt = s.theirs.top.Height
+	s.insistent = time.Since(s.waitedAt) > cooldown
 	if s.insistent {
 		s.awaited = true
-		s.waited = time.Now()
+		s.waitedAt = time.Now()
 	}
 	b.replica.Changed()
 }
@@ -206,15 +206,15 @@ func (b *Book) decide() {
 	}
 	var opponents []*signer
 	for name, s := range b.signers {
-		if s.parted != 0 && b.votes(name, s) {
+		if s.divergedAt != 0 && b.votes(name, s) {
 			opponents = append(opponents, s)
 		}
 	}
 	for _, s := range opponents {
 		excluded := b.excluded(s.ours.top.Height)
 		credible := s.insistent || len(excluded) > 0 || len(opponents) > 1
-		if s.awaited || credible && !b.confirmed(s.parted, excluded) {
-			hold(s.parted)
+		if s.awaited || credible && !b.confirmed(s.divergedAt, excluded) {
+			hold(s.divergedAt)
 			v.Excluded = append(v.Excluded, excluded...)
 		}
 	}

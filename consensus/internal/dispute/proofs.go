@@ -33,7 +33,7 @@ func (b *Book) prove(p doublesign.Proof) {
 
 func (b *Book) keep(p doublesign.Proof) {
 	if b.wants(&p) {
-		b.saved.Proofs[p.Validator()] = held{Proof: p}
+		b.saved.Proofs[p.Validator()] = storedProof{Proof: p}
 		b.replica.Changed()
 	}
 }
@@ -47,7 +47,7 @@ func (b *Book) wants(p *doublesign.Proof) bool {
 	}
 	for name, s := range b.signers {
 		floor := s.ours.top.Height
-		if s.parted != 0 && name != p.Validator() && old.Height() <= floor && floor < p.Height() {
+		if s.divergedAt != 0 && name != p.Validator() && old.Height() <= floor && floor < p.Height() {
 			return true
 		}
 	}
@@ -66,7 +66,7 @@ func (b *Book) SetFiled(p doublesign.Proof) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if kept := b.saved.Proofs[p.Validator()]; kept.Height() == p.Height() {
-		b.saved.Proofs[p.Validator()] = held{Proof: p, Filed: true}
+		b.saved.Proofs[p.Validator()] = storedProof{Proof: p, Filed: true}
 	}
 }
 

@@ -14,9 +14,9 @@ type Saved struct {
 	// Signed is classified again after a restart, because the replica may have been repaired meanwhile.
 	Signed []signed `json:"signed,omitempty"`
 	// Disputed is the height of the verdict. It withholds receipts until Signed is classified.
-	Disputed  uint64            `json:"disputed,omitempty"`
-	Proofs    map[string]held   `json:"proofs,omitempty"`
-	Dismissed map[string]uint64 `json:"dismissed,omitempty"`
+	Disputed  uint64                 `json:"disputed,omitempty"`
+	Proofs    map[string]storedProof `json:"proofs,omitempty"`
+	Dismissed map[string]uint64      `json:"dismissed,omitempty"`
 }
 
 // signed is a verified attestation.
@@ -27,13 +27,13 @@ type signed struct {
 	ClaimedBy string `json:"claimed_by,omitempty"`
 }
 
-type held struct {
+type storedProof struct {
 	doublesign.Proof
 	Filed bool `json:"filed,omitempty"`
 }
 
 func (s Saved) clone() Saved {
-	c := Saved{slices.Clone(s.Signed), s.Disputed, map[string]held{}, map[string]uint64{}}
+	c := Saved{slices.Clone(s.Signed), s.Disputed, map[string]storedProof{}, map[string]uint64{}}
 	maps.Copy(c.Proofs, s.Proofs)
 	maps.Copy(c.Dismissed, s.Dismissed)
 	return c

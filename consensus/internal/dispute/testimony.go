@@ -28,7 +28,7 @@ type Testimony struct {
 func (b *Book) Opposes(v tx.Validator) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.lookUp(v).parted != 0
+	return b.lookUp(v).divergedAt != 0
 }
 
 // Question is the testimony that opens an exchange. The caller adds its own attestation of the returned height, which
@@ -104,7 +104,7 @@ func (b *Book) Hear(from string, t Testimony) {
 		return
 	}
 	sender.awaited = false
-	if sender.parted == 0 || time.Since(sender.misled) < patience {
+	if sender.divergedAt == 0 || time.Since(sender.falseClaimAt) < cooldown {
 		return
 	}
 	for _, s := range verified {
@@ -121,7 +121,7 @@ func (b *Book) Expire(limit time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, s := range b.signers {
-		s.awaited = s.awaited && time.Since(s.waited) < limit
+		s.awaited = s.awaited && time.Since(s.waitedAt) < limit
 	}
 	b.decide()
 }

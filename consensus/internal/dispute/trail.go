@@ -27,8 +27,8 @@ func (t *trail) add(a tx.Attestation) {
 	t.recent = append(t.recent[max(0, len(t.recent)-trailLength+1):], a)
 }
 
-// rival finds an attestation of the same height with another hash.
-func (t *trail) rival(a tx.Attestation) (tx.Attestation, bool) {
+// conflicting finds an attestation of the same height with another hash.
+func (t *trail) conflicting(a tx.Attestation) (tx.Attestation, bool) {
 	for _, kept := range t.recent {
 		if kept.Height == a.Height && !bytes.Equal(kept.Hash, a.Hash) {
 			return kept, true

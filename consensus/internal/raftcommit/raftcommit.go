@@ -37,8 +37,8 @@ type follower struct {
 	id     raft.ServerID
 	header raft.RPCHeader
 	term   uint64
-	// sent is the last entry that reaches it before a notice, and told the highest commit index that it was sent.
-	sent, told uint64
+	// sent is the last entry that reaches it before a notice, and sentCommit the highest commit index that it was sent.
+	sent, sentCommit uint64
 	// sentCommand is the last command of this term among those entries, and storedCommand the last that it acknowledged.
 	sentCommand, storedCommand uint64
 	// sending limits it to one call of Send at a time, so that an unreachable follower holds one connection at most.
@@ -88,7 +88,7 @@ func (n *Notifier) record(id raft.ServerID, to raft.ServerAddress, r *raft.Appen
 		f = &follower{id: id, header: r.RPCHeader, term: r.Term}
 		n.followers[to] = f
 	}
-	f.sent, f.told = max(f.sent, last), max(f.told, min(r.LeaderCommitIndex, last))
+	f.sent, f.sentCommit = max(f.sent, last), max(f.sentCommit, min(r.LeaderCommitIndex, last))
 	f.sentCommand = max(f.sentCommand, lastCommand(r))
 	return f
 }
@@ -128,17 +128,17 @@ func (n *Notifier) completedBy(f *follower) uint64 {
 
 // notice returns what a follower may commit beyond what it was told, or nil. The caller must send it.
 func (n *Notifier) notice(f *follower) *raft.AppendEntriesRequest {
-	if f.told >= f.sent {
+	if f.sentCommit >= f.sent {
 		return nil
 	}
 	index, term := n.completedBy(f), f.term
 	if index < n.index && n.index <= f.sent && n.term <= f.term {
 		index, term = n.index, n.term
 	}
-	if index <= f.told {
+	if index <= f.sentCommit {
 		return nil
 	}
-	f.told = index
+	f.sentCommit = index
 	return &raft.AppendEntriesRequest{RPCHeader: f.header, Term: f.term, PrevLogEntry: index, PrevLogTerm: term, LeaderCommitIndex: index}
 }
 
