@@ -64,8 +64,8 @@ func (s *signature) read(c *claim, key *curve.EdwardsPoint, sha hash.Hash) bool 
 	return err == nil
 }
 
-// allHold verifies signatures in one equation.
-func allHold(all []signature) bool {
+// allValid verifies signatures in one equation.
+func allValid(all []signature) bool {
 	random := make([]byte, randomBytes*len(all))
 	_, _ = rand.Read(random) // never fails
 	numbers := make([]scalar.Scalar, 1+len(all), 1+2*len(all))
@@ -99,43 +99,43 @@ func allHold(all []signature) bool {
 	return sum.MultiscalarMulVartime(factors, points).IsSmallOrder()
 }
 
-// settle says of each signature whether it holds. Where not all do, parts are tried before
+// verifyBatch says of each signature whether it holds. Where not all do, parts are tried before
 // each alone: a false one among many costs less.
-func settle(all []signature, claims []claim, holds []bool) {
-	if len(all) > 1 && allHold(all) {
+func verifyBatch(all []signature, claims []claim, valid []bool) {
+	if len(all) > 1 && allValid(all) {
 		for i := range all {
-			holds[all[i].at] = true
+			valid[all[i].at] = true
 		}
 		return
 	}
 	size := (len(all) + batchParts - 1) / batchParts
 	for from := 0; from < len(all); from += size {
 		part := all[from:min(from+size, len(all))]
-		if len(all) > batchParts*batchParts && allHold(part) {
+		if len(all) > batchParts*batchParts && allValid(part) {
 			for i := range part {
-				holds[part[i].at] = true
+				valid[part[i].at] = true
 			}
 			continue
 		}
 		for i := range part {
 			c := &claims[part[i].at]
-			holds[part[i].at] = verifyOne(c.key, c.message, c.signature)
+			valid[part[i].at] = verifyOne(c.key, c.message, c.signature)
 		}
 	}
 }
 
-// points are the keys that signed lately, decompressed. They live for one to two
+// pointCache are the keys that signed lately, decompressed. They live for one to two
 // generations.
-type points struct {
+type pointCache struct {
 	mu         sync.Mutex
 	young, old map[[ed25519KeyBytes]byte]*curve.EdwardsPoint
 }
 
-// keptPoints is how many a generation has: 250 bytes each.
-const keptPoints = 1 << 15
+// pointsPerGeneration is how many a generation has: 250 bytes each.
+const pointsPerGeneration = 1 << 15
 
-// of is the point of a key; nil where it is none.
-func (p *points) of(key []byte) *curve.EdwardsPoint {
+// get is the point of a key; nil where it is none.
+func (p *pointCache) get(key []byte) *curve.EdwardsPoint {
 	k := [ed25519KeyBytes]byte(key)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -153,7 +153,7 @@ func (p *points) of(key []byte) *curve.EdwardsPoint {
 			return nil
 		}
 	}
-	if p.young == nil || len(p.young) == keptPoints {
+	if p.young == nil || len(p.young) == pointsPerGeneration {
 		p.old, p.young = p.young, map[[ed25519KeyBytes]byte]*curve.EdwardsPoint{}
 	}
 	p.young[k] = point

@@ -50,7 +50,7 @@ func Decode(raw []byte) (*Decoded, error) {
 			return nil, &Rejection{Reason: UnknownOperation, Operation: uint32(i)}
 		}
 	}
-	if !same(&d.Transaction, raw) || !same(&d.Body, d.Transaction.Body) {
+	if !encodesTo(&d.Transaction, raw) || !encodesTo(&d.Body, d.Transaction.Body) {
 		return nil, &Rejection{Reason: Malformed}
 	}
 	if r := d.checkFrame(); r != nil {
@@ -69,18 +69,18 @@ type encoded interface {
 	MarshalToSizedBuffer([]byte) (int, error)
 }
 
-// rooms are buffers for same: it is asked of everything that comes in.
-var rooms = sync.Pool{New: func() any { return new([]byte) }}
+// encodeBuffers are buffers for same: it is asked of everything that comes in.
+var encodeBuffers = sync.Pool{New: func() any { return new([]byte) }}
 
-// same reports whether m encodes to exactly raw.
-func same(m encoded, raw []byte) bool {
+// encodesTo reports whether m encodes to exactly raw.
+func encodesTo(m encoded, raw []byte) bool {
 	if m.Size() != len(raw) {
 		return false
 	}
-	room := rooms.Get().(*[]byte)
-	defer rooms.Put(room)
-	*room = slices.Grow(*room, len(raw))
-	b := (*room)[:len(raw)]
+	buffer := encodeBuffers.Get().(*[]byte)
+	defer encodeBuffers.Put(buffer)
+	*buffer = slices.Grow(*buffer, len(raw))
+	b := (*buffer)[:len(raw)]
 	n, err := m.MarshalToSizedBuffer(b)
 	return err == nil && n == len(raw) && bytes.Equal(b, raw)
 }
@@ -97,7 +97,7 @@ func (d *Decoded) checkFrame() *Rejection {
 		return &Rejection{Reason: BadReference}
 	case len(d.Body.Salt) != SaltBytes:
 		return &Rejection{Reason: BadSalt, Have: SaltBytes, Want: int64(len(d.Body.Salt))}
-	case !text(d.Body.ChainId, d.Body.Party):
+	case !validText(d.Body.ChainId, d.Body.Party):
 		return &Rejection{Reason: Malformed}
 	}
 	for i, s := range d.Transaction.Signatures {
@@ -135,8 +135,8 @@ func printable(s string, most int) bool {
 	return len(s) >= 1 && len(s) <= most
 }
 
-// text accepts UTF-8 that shows as it is, at most 256 bytes each.
-func text(all ...string) bool {
+// validText accepts UTF-8 that shows as it is, at most 256 bytes each.
+func validText(all ...string) bool {
 	for _, s := range all {
 		if len(s) > maxTextBytes || !shows(s) {
 			return false
@@ -145,20 +145,20 @@ func text(all ...string) bool {
 	return true
 }
 
-// showsAll is text for all that a message holds.
-func showsAll(v reflect.Value) bool {
+// allTextsValid is text for all that a message holds.
+func allTextsValid(v reflect.Value) bool {
 	switch {
 	case v.Kind() == reflect.String:
-		return text(v.String())
+		return validText(v.String())
 	case v.Kind() == reflect.Struct:
 		for i := range v.NumField() {
-			if !showsAll(v.Field(i)) {
+			if !allTextsValid(v.Field(i)) {
 				return false
 			}
 		}
 	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() != reflect.Uint8:
 		for i := range v.Len() {
-			if !showsAll(v.Index(i)) {
+			if !allTextsValid(v.Index(i)) {
 				return false
 			}
 		}
@@ -196,10 +196,10 @@ func Shows(r rune) bool {
 // encoding, or returns false.
 func DecodeOpeningPage(raw []byte) (*OpeningPage, bool) {
 	p := new(OpeningPage)
-	if p.Unmarshal(raw) != nil || !same(p, raw) {
+	if p.Unmarshal(raw) != nil || !encodesTo(p, raw) {
 		return nil, false
 	}
-	if !showsAll(reflect.ValueOf(p).Elem()) {
+	if !allTextsValid(reflect.ValueOf(p).Elem()) {
 		return nil, false
 	}
 	return p, true
@@ -208,7 +208,7 @@ func DecodeOpeningPage(raw []byte) (*OpeningPage, bool) {
 // DecodeBlock reads the block of a height in its one encoding, or returns false.
 func DecodeBlock(raw []byte, height uint64) (*Block, bool) {
 	b := new(Block)
-	if len(raw) > MaxBlockBytes || b.Unmarshal(raw) != nil || !same(b, raw) || !b.Head().formed(height) {
+	if len(raw) > MaxBlockBytes || b.Unmarshal(raw) != nil || !encodesTo(b, raw) || !b.Head().wellFormed(height) {
 		return nil, false
 	}
 	return b, true

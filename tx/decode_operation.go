@@ -66,16 +66,16 @@ func checkMessage(m reflect.Value) bool {
 	case *PublicKey:
 		return knownKey(m)
 	case *ProvenKey:
-		return knownKey(&m.Key) && len(m.Proof) <= signatureBytes && text(m.Person)
+		return knownKey(&m.Key) && len(m.Proof) <= signatureBytes && validText(m.Person)
 	case *SignedOrder:
 		_, ok := m.Read()
 		return ok
 	case *SetParameter:
-		return text(m.Name) && len(m.Value) <= maxValueBytes && shows(m.Value)
+		return validText(m.Name) && len(m.Value) <= maxValueBytes && shows(m.Value)
 	case *PublishNotice:
 		// Paragraphs may be longer than other texts. The rule bounds them, so that its refusal can name the limit.
 		_, known := NoticeKind_name[int32(m.Kind)]
-		return known && text(m.Document, m.Title, m.Replaces) && each(checkMessage)(reflect.ValueOf(m.Files)) &&
+		return known && validText(m.Document, m.Title, m.Replaces) && each(checkMessage)(reflect.ValueOf(m.Files)) &&
 			!slices.ContainsFunc(m.Paragraphs, func(p string) bool { return !shows(p) })
 	}
 	for _, f := range checkedFields()[m.Type()] {
@@ -121,7 +121,7 @@ func findCheckedFields() map[reflect.Type][]checkedField {
 				read(item.Elem())
 				check = func(v reflect.Value) bool { return v.IsNil() || checkMessage(v.Elem()) }
 			case item.Kind() == reflect.String:
-				check = func(v reflect.Value) bool { return text(v.String()) }
+				check = func(v reflect.Value) bool { return validText(v.String()) }
 			case item.Kind() == reflect.Struct:
 				read(item)
 				check = checkMessage
@@ -167,7 +167,7 @@ func each(check func(reflect.Value) bool) func(reflect.Value) bool {
 // Read is the order's body if its encoding is canonical, its texts show, and its
 // side, trade method and signature are of kinds that exist.
 func (s *SignedOrder) Read() (o OrderBody, ok bool) {
-	if o.Unmarshal(s.Body) != nil || !same(&o, s.Body) || !wellFormed(s.Signature) {
+	if o.Unmarshal(s.Body) != nil || !encodesTo(&o, s.Body) || !wellFormed(s.Signature) {
 		return o, false
 	}
 	if len(s.Cosignatures) > maxOrderCosignatures || slices.ContainsFunc(s.Cosignatures, func(c Signature) bool { return !wellFormed(c) }) {
@@ -175,5 +175,5 @@ func (s *SignedOrder) Read() (o OrderBody, ok bool) {
 	}
 	sides := o.Side == Buy || o.Side == Sell
 	kinds := o.Kind == Listed || o.Kind == BlockTrade || o.Kind == Bidding
-	return o, sides && kinds && text(o.ChainId, o.Party, o.Instrument, o.Session) && ValidReference(o.Reference)
+	return o, sides && kinds && validText(o.ChainId, o.Party, o.Instrument, o.Session) && ValidReference(o.Reference)
 }

@@ -29,10 +29,10 @@ func Glance(raw []byte) (Glimpse, error) {
 }
 
 const (
-	// enteringBytes are decoded at a time of what comes from outside.
-	enteringBytes = 256 << 10
-	// enteringKeys is how many keys one operation may bring: a party has no more.
-	enteringKeys = 64
+	// enterChunkBytes are decoded at a time of what comes from outside.
+	enterChunkBytes = 256 << 10
+	// maxKeysPerOperation is how many keys one operation may bring: a party has no more.
+	maxKeysPerOperation = 64
 )
 
 // Recall returns those of the transactions that were verified lately; the others are zero.
@@ -51,7 +51,7 @@ func (v *Verifier) Recall(raws [][]byte) []Verified {
 func (v *Verifier) Enter(raws [][]byte, may func(i int) error) (all []Verified, at int, err error) {
 	for from := 0; from < len(raws); {
 		to, size := from+1, len(raws[from])
-		for to < len(raws) && size+len(raws[to]) <= enteringBytes {
+		for to < len(raws) && size+len(raws[to]) <= enterChunkBytes {
 			size += len(raws[to])
 			to++
 		}
@@ -78,9 +78,9 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 	for _, raw := range raws {
 		size += len(raw)
 	}
-	if size > largeEntering {
-		v.gate.large <- struct{}{}
-		defer func() { <-v.gate.large }()
+	if size > largeRequestBytes {
+		v.batcher.large <- struct{}{}
+		defer func() { <-v.batcher.large }()
 	}
 	claims := make([]claim, 0, len(raws))
 	for i, raw := range raws {
@@ -94,7 +94,7 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 			claims = append(claims, claim{i, 0, s.Key, own, s.Signature, BadSignature})
 		}
 	}
-	if c := v.firstFalse(claims); c != nil {
+	if c := v.firstInvalid(claims); c != nil {
 		return nil, c.transaction, c.rejection()
 	}
 	all, nested := make([]Verified, len(raws)), claims[:0]
@@ -113,12 +113,12 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 		for op := range d.Body.Operations {
 			before := len(nested)
 			nested = v.nested(nested, i, op, d.Body.Party, &d.Body.Operations[op])
-			if n := len(nested) - before; n > enteringKeys && d.Body.Operations[op].GetPrepare() == nil {
-				return nil, i, &Rejection{Reason: TooManyKeys, Operation: uint32(op), Have: enteringKeys, Want: int64(n)}
+			if n := len(nested) - before; n > maxKeysPerOperation && d.Body.Operations[op].GetPrepare() == nil {
+				return nil, i, &Rejection{Reason: TooManyKeys, Operation: uint32(op), Have: maxKeysPerOperation, Want: int64(n)}
 			}
 		}
 	}
-	if c := v.firstFalse(nested); c != nil {
+	if c := v.firstInvalid(nested); c != nil {
 		return nil, c.transaction, c.rejection()
 	}
 	for k := range nested {
@@ -136,9 +136,9 @@ func (c *claim) rejection() *Rejection {
 	return &Rejection{Reason: c.reason, Operation: uint32(c.operation), Subject: c.key.String()}
 }
 
-// firstFalse is the first claim that does not hold, nil where all do.
-func (v *Verifier) firstFalse(claims []claim) *claim {
-	if i := slices.Index(v.together(claims), false); i >= 0 {
+// firstInvalid is the first claim that does not hold, nil where all do.
+func (v *Verifier) firstInvalid(claims []claim) *claim {
+	if i := slices.Index(v.checkTogether(claims), false); i >= 0 {
 		return &claims[i]
 	}
 	return nil

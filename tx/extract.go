@@ -8,7 +8,7 @@ import (
 // DecodeExtract decodes an extract. It accepts only the canonical encoding, and checks the form that Extract documents.
 func DecodeExtract(raw []byte) (*Extract, error) {
 	e := new(Extract)
-	if e.Unmarshal(raw) != nil || !same(e, raw) {
+	if e.Unmarshal(raw) != nil || !encodesTo(e, raw) {
 		return nil, errors.New("tx: the extract is malformed, or of a newer release: try a newer program")
 	}
 	r, root := e.Receipt, e.StateRoot
@@ -23,11 +23,11 @@ func DecodeExtract(raw []byte) (*Extract, error) {
 		return nil, errors.New("tx: the extract's state root is not that of the block before")
 	case r != nil && (r.Index != e.Index || r.Height != e.Height || len(r.Id) != len(ID{})):
 		return nil, errors.New("tx: the extract's receipt is of another log entry")
-	case !text(e.Party, e.ChainId) || r != nil && (!text(r.Party, r.Reference) || !shows(r.Subject)):
+	case !validText(e.Party, e.ChainId) || r != nil && (!validText(r.Party, r.Reference) || !shows(r.Subject)):
 		return nil, errors.New("tx: the extract has a text with hidden characters")
 	}
 	for i := range e.Operations {
-		if o := &e.Operations[i]; !text(o.Number) || o.Operation.Operation == nil || !checkOperation(&o.Operation) {
+		if o := &e.Operations[i]; !validText(o.Number) || o.Operation.Operation == nil || !checkOperation(&o.Operation) {
 			return nil, fmt.Errorf("tx: operation %d of the extract is malformed", i+1)
 		}
 	}

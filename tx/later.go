@@ -47,14 +47,14 @@ func ReadRecord(raw []byte) (*OutcomeRecord, error) {
 		return r, nil
 	}
 	r = new(OutcomeRecord)
-	if !readLater(r, raw) || !r.placed() {
+	if !readLater(r, raw) || !r.matchesBlock() {
 		return nil, err
 	}
 	return r, nil
 }
 
-// placed reports whether a record's receipt and state root belong to its block. No release can relax that.
-func (r *OutcomeRecord) placed() bool {
+// matchesBlock reports whether a record's receipt and state root belong to its block. No release can relax that.
+func (r *OutcomeRecord) matchesBlock() bool {
 	return (r.Receipt == nil || r.Receipt.Height == r.Height && len(r.Receipt.Id) == len(ID{})) &&
 		(r.StateRoot == nil || r.StateRoot.Height+1 == r.Height && len(r.StateRoot.Root) == 32)
 }
@@ -66,7 +66,7 @@ func ReadExtract(raw []byte) (*Extract, error) {
 		return e, nil
 	}
 	e = new(Extract)
-	if !readLater(e, raw) || len(e.Leaf) != 32 || !e.Record().placed() || e.Receipt != nil && e.Receipt.Index != e.Index {
+	if !readLater(e, raw) || len(e.Leaf) != 32 || !e.Record().matchesBlock() || e.Receipt != nil && e.Receipt.Index != e.Index {
 		return nil, err
 	}
 	return e, nil

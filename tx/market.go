@@ -86,8 +86,8 @@ func checkOrderForm(m *Operation) bool {
 	return true
 }
 
-// formed reports whether due work has a time and names only kinds that exist.
-func (w *DueWork) formed() bool {
+// wellFormed reports whether due work has a time and names only kinds that exist.
+func (w *DueWork) wellFormed() bool {
 	for _, s := range w.Steps {
 		if _, known := WorkKind_name[int32(s.Kind)]; !known || s.Kind == WorkKindUnspecified || !s.Day.Valid() {
 			return false

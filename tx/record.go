@@ -28,7 +28,7 @@ func DecodeRecord(raw []byte) (*OutcomeRecord, error) {
 	switch {
 	case len(raw) > MaxRecordBytes:
 		return nil, fmt.Errorf("tx: an outcome record of %d bytes: the limit is %d", len(raw), MaxRecordBytes)
-	case r.Unmarshal(raw) != nil || !same(r, raw):
+	case r.Unmarshal(raw) != nil || !encodesTo(r, raw):
 		return nil, fmt.Errorf("tx: the bytes are no outcome record")
 	case len(r.PreviousHash) != 32:
 		return nil, fmt.Errorf("tx: an outcome record with a previous hash of %d bytes", len(r.PreviousHash))
@@ -40,15 +40,15 @@ func DecodeRecord(raw []byte) (*OutcomeRecord, error) {
 		return nil, fmt.Errorf("tx: the founding's record has a block's content")
 	case r.Receipt != nil && (r.Receipt.Height != r.Height || (r.Receipt.Position == 0) != (r.Head != nil)):
 		return nil, fmt.Errorf("tx: an outcome record whose receipt is of another place")
-	case r.Receipt != nil && !r.Receipt.formed():
+	case r.Receipt != nil && !r.Receipt.wellFormed():
 		return nil, fmt.Errorf("tx: an outcome record whose receipt says what none in the log says: reason %s, an id of %d bytes, subject %.64q", r.Receipt.Reason, len(r.Receipt.Id), r.Receipt.Subject)
 	case len(r.CarriedOut) > 0 && (r.Receipt == nil || r.Receipt.Reason != Accepted):
 		return nil, fmt.Errorf("tx: an outcome record carries out what was prepared without being accepted")
-	case r.Work != nil && (r.Receipt != nil || r.Head == nil || r.Head.Refounding || !r.Work.formed()):
+	case r.Work != nil && (r.Receipt != nil || r.Head == nil || r.Head.Refounding || !r.Work.wellFormed()):
 		return nil, fmt.Errorf("tx: an outcome record with due work that is malformed or not alone at the start of a block")
 	case (r.Records > 0) != (r.Head != nil && (r.Receipt != nil || r.Work != nil)):
 		return nil, fmt.Errorf("tx: an outcome record counts the records of its block, and is not the first of them, or does not count them")
-	case r.Head != nil && !r.Head.formed(r.Height):
+	case r.Head != nil && !r.Head.wellFormed(r.Height):
 		return nil, fmt.Errorf("tx: an outcome record whose block's head names its proposer in what is no text, or no running hash of a height before %d", r.Height)
 	}
 	for i := range r.CarriedOut {
@@ -61,18 +61,18 @@ func DecodeRecord(raw []byte) (*OutcomeRecord, error) {
 	return r, nil
 }
 
-// formed is what docs/format.md says of a head: nobody has executed the block that is
+// wellFormed is what docs/format.md says of a head: nobody has executed the block that is
 // being proposed, or a later one.
-func (h *BlockHead) formed(height uint64) bool {
-	return text(h.Proposer) && len(h.AppliedHash) == 32 && h.AppliedHeight < height
+func (h *BlockHead) wellFormed(height uint64) bool {
+	return validText(h.Proposer) && len(h.AppliedHash) == 32 && h.AppliedHeight < height
 }
 
 // MaxSubjectBytes bounds the subject of a receipt that is in the log.
 const MaxSubjectBytes = 403
 
-// formed is what docs/format.md says of a receipt in the log, as far as its
+// wellFormed is what docs/format.md says of a receipt in the log, as far as its
 // transaction need not be read for it.
-func (r *Receipt) formed() bool {
+func (r *Receipt) wellFormed() bool {
 	if r.Work != 0 || r.Stored != 0 || len(r.Orders) != 0 {
 		return false
 	}
@@ -90,7 +90,7 @@ func (r *Receipt) formed() bool {
 			return false
 		}
 	}
-	return len(r.Id) == len(ID{}) && len(r.FirstId) == 0 && len(r.Subject) <= MaxSubjectBytes && shows(r.Subject) && text(r.Party) && ValidReference(r.Reference)
+	return len(r.Id) == len(ID{}) && len(r.FirstId) == 0 && len(r.Subject) <= MaxSubjectBytes && shows(r.Subject) && validText(r.Party) && ValidReference(r.Reference)
 }
 
 // Equal reports whether that is a Receipt, or a pointer to one, of the same outcome. It ignores Work, Stored and
@@ -111,10 +111,10 @@ func (r *Receipt) Equal(that any) bool {
 // Read is the body if its encoding is canonical, its texts show, and it is one that
 // prepares.
 func (c *CarriedOut) Read() (b Body, ok bool) {
-	if b.Unmarshal(c.Body) != nil || !same(&b, c.Body) || len(b.Operations) != 1 || b.Operations[0].GetPrepare() == nil {
+	if b.Unmarshal(c.Body) != nil || !encodesTo(&b, c.Body) || len(b.Operations) != 1 || b.Operations[0].GetPrepare() == nil {
 		return b, false
 	}
-	return b, text(b.ChainId, b.Party) && ValidReference(b.Reference) && len(b.Salt) == SaltBytes && checkOperation(&b.Operations[0])
+	return b, validText(b.ChainId, b.Party) && ValidReference(b.Reference) && len(b.Salt) == SaltBytes && checkOperation(&b.Operations[0])
 }
 
 // Body is that of the transaction which prepared: its hash is the id that an approval

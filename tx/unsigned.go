@@ -6,8 +6,8 @@ import "errors"
 // checks everything else that Decode checks. No ledger accepts a transaction without signatures.
 func DecodeUnsigned(raw []byte) (*Decoded, error) {
 	d, err := Decode(raw)
-	var no *Rejection
-	if !errors.As(err, &no) || no.Reason != NoSignature {
+	var rejection *Rejection
+	if !errors.As(err, &rejection) || rejection.Reason != NoSignature {
 		return d, err
 	}
 	var t Transaction

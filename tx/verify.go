@@ -85,9 +85,9 @@ func (v Verified) Order(d Domain, op int) Order {
 // and remembers what it verified until a block has it, so that a transaction that
 // came in through the API costs nothing again when its block is executed.
 type Verifier struct {
-	domain Domain
-	keys   points
-	gate   gate
+	domain  Domain
+	keys    pointCache
+	batcher batcher
 
 	// What is remembered is found by a short hash of its bytes, and then compared with them.
 	seed     maphash.Seed
@@ -99,7 +99,7 @@ type Verifier struct {
 
 // NewVerifier makes a verifier of the chain with this genesis hash.
 func NewVerifier(d Domain) *Verifier {
-	return &Verifier{domain: d, seed: maphash.MakeSeed(), young: map[uint64]Verified{}, gate: gate{large: make(chan struct{}, runtime.GOMAXPROCS(0))}}
+	return &Verifier{domain: d, seed: maphash.MakeSeed(), young: map[uint64]Verified{}, batcher: batcher{large: make(chan struct{}, runtime.GOMAXPROCS(0))}}
 }
 
 // Domain is the genesis hash that signatures must carry.
@@ -203,46 +203,46 @@ func (v *Verifier) nested(all []claim, i, op int, party string, o *Operation) []
 
 // check verifies claims in batches, on all cores where there are enough for more than one.
 func (v *Verifier) check(claims []claim) []bool {
-	holds := make([]bool, len(claims))
-	batches := max(1, min(runtime.GOMAXPROCS(0), len(claims)/leastBatch), (len(claims)+batchSignatures-1)/batchSignatures)
+	valid := make([]bool, len(claims))
+	batches := max(1, min(runtime.GOMAXPROCS(0), len(claims)/minBatchPerCore), (len(claims)+batchSignatures-1)/batchSignatures)
 	size := (len(claims) + batches - 1) / batches
 	var wg sync.WaitGroup
 	for from := 0; from < len(claims); from += size {
 		to := min(from+size, len(claims))
 		if to == len(claims) { // the last on this goroutine
-			v.checkBatch(claims[from:to], holds[from:to])
+			v.checkBatch(claims[from:to], valid[from:to])
 			break
 		}
-		wg.Go(func() { v.checkBatch(claims[from:to], holds[from:to]) })
+		wg.Go(func() { v.checkBatch(claims[from:to], valid[from:to]) })
 	}
 	wg.Wait()
-	return holds
+	return valid
 }
 
-// leastBatch is how many signatures are not worth a second core: in smaller batches each
+// minBatchPerCore is how many signatures are not worth a second core: in smaller batches each
 // costs more.
-const leastBatch = 512
+const minBatchPerCore = 512
 
-func (v *Verifier) checkBatch(claims []claim, holds []bool) {
+func (v *Verifier) checkBatch(claims []claim, valid []bool) {
 	var all []signature
 	sha := sha512.New()
 	for i := range claims {
 		c := &claims[i]
 		if c.key.Scheme != Ed25519 || len(c.key.Key) != ed25519KeyBytes || len(claims) == 1 {
-			holds[i] = verifyOne(c.key, c.message, c.signature)
+			valid[i] = verifyOne(c.key, c.message, c.signature)
 			continue
 		}
 		if all == nil {
 			all = make([]signature, 0, len(claims)-i)
 		}
-		if key := v.keys.of(c.key.Key); key != nil {
+		if key := v.keys.get(c.key.Key); key != nil {
 			all = append(all, signature{at: i})
 			if !all[len(all)-1].read(c, key, sha) {
 				all = all[:len(all)-1]
 			}
 		}
 	}
-	settle(all, claims, holds)
+	verifyBatch(all, claims, valid)
 }
 
 // verifyOne checks a single signature without any cache.

@@ -23,7 +23,7 @@ func Create(path string, content []byte, mode fs.FileMode) error {
 		return err
 	}
 	// A crash here leaves a file that may be cut short: nobody was told of it yet.
-	if err := fill(f, content); err != nil {
+	if err := writeAndClose(f, content); err != nil {
 		return errors.Join(err, os.Remove(path))
 	}
 	return SyncDirectory(filepath.Dir(path))
@@ -36,7 +36,7 @@ func Replace(path string, content []byte, mode fs.FileMode) error {
 	if err != nil {
 		return err
 	}
-	if err = errors.Join(f.Chmod(mode), fill(f, content)); err == nil {
+	if err = errors.Join(f.Chmod(mode), writeAndClose(f, content)); err == nil {
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
@@ -45,8 +45,8 @@ func Replace(path string, content []byte, mode fs.FileMode) error {
 	return SyncDirectory(filepath.Dir(path))
 }
 
-// fill writes, syncs and closes a file.
-func fill(f *os.File, content []byte) error {
+// writeAndClose writes, syncs and closes a file.
+func writeAndClose(f *os.File, content []byte) error {
 	_, err := f.Write(content)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return fmt.Errorf("write %s: %w", f.Name(), err)

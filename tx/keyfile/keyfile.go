@@ -27,16 +27,16 @@ var (
 )
 
 const (
-	firstLine       = "carbonledger key v1"
-	publicField     = "public: "
-	protectedField  = "protected: "
-	byPassphrase    = "passphrase"
-	notAtAll        = "no"
-	bySigner        = "signer"
-	keyMode         = 0o600
-	maxFileBytes    = 16 << 10
-	maxWorkFactor   = 22
-	usualWorkFactor = 18
+	firstLine         = "carbonledger key v1"
+	publicField       = "public: "
+	protectedField    = "protected: "
+	byPassphrase      = "passphrase"
+	unprotected       = "no"
+	bySigner          = "signer"
+	keyMode           = 0o600
+	maxFileBytes      = 16 << 10
+	maxWorkFactor     = 22
+	defaultWorkFactor = 18
 )
 
 // Options of Write.
@@ -88,7 +88,7 @@ func encode(public string, key []byte, passphrase string, o Options) ([]byte, er
 		if passphrase != "" {
 			return nil, errors.New("a passphrase is given for a key that is to be written without one")
 		}
-		fmt.Fprintf(&b, "%s\n%s%s\n%s%s\n%s", firstLine, publicField, public, protectedField, notAtAll, secret)
+		fmt.Fprintf(&b, "%s\n%s%s\n%s%s\n%s", firstLine, publicField, public, protectedField, unprotected, secret)
 		return b.Bytes(), nil
 	}
 	if passphrase == "" {
@@ -99,7 +99,7 @@ func encode(public string, key []byte, passphrase string, o Options) ([]byte, er
 		return nil, err
 	}
 	if o.WorkFactor == 0 {
-		o.WorkFactor = usualWorkFactor
+		o.WorkFactor = defaultWorkFactor
 	}
 	if o.WorkFactor < 1 || o.WorkFactor > maxWorkFactor {
 		return nil, fmt.Errorf("a work factor of %d: use 1 to %d; Read would refuse the key", o.WorkFactor, maxWorkFactor)
@@ -164,7 +164,7 @@ func open(path string) (file, error) {
 	}
 	public, ok1 := strings.CutPrefix(lines[1], publicField)
 	protected, ok2 := strings.CutPrefix(lines[2], protectedField)
-	if !ok1 || !ok2 || protected != byPassphrase && protected != notAtAll && protected != bySigner {
+	if !ok1 || !ok2 || protected != byPassphrase && protected != unprotected && protected != bySigner {
 		return f, fmt.Errorf("keyfile: %s: %w", path, ErrNoKey)
 	}
 	f.public, f.protected, f.rest = public, protected == byPassphrase, lines[3]

@@ -96,15 +96,15 @@ func (p *Policy) extractSigners(signed *tx.SignedExtract) (signers []string, err
 		}
 	}
 	for _, s := range signed.Signatures {
-		names, holds := validators[s.Validator], false
+		names, verified := validators[s.Validator], false
 		for _, name := range names {
 			key := p.witnessKeys[name]
 			if !present[name] && len(key) == ed25519.PublicKeySize && ed25519.Verify([]byte(key), message, s.Signature) {
-				present[name], holds = true, true
+				present[name], verified = true, true
 				signers = append(signers, CosignerName(p.Origin(), s.Validator))
 			}
 		}
-		if len(names) > 0 && !holds {
+		if len(names) > 0 && !verified {
 			return nil, fmt.Errorf("has an invalid or repeated signature of %s", s.Validator)
 		}
 	}

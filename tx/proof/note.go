@@ -183,7 +183,7 @@ type Cosignature struct {
 
 // ClaimedTime is that of the newest cosignature by a validator, or 0 for none. It verifies nothing.
 func ClaimedTime(checkpoint []byte) (newest tx.Instant) {
-	byValidator := "— " + CosignerName(claimed(checkpoint).Origin, "")
+	byValidator := "— " + CosignerName(parseUnverified(checkpoint).Origin, "")
 	for line := range strings.SplitSeq(string(checkpoint), "\n") {
 		rest, found := strings.CutPrefix(line, byValidator)
 		validator, signature, _ := strings.Cut(rest, " ")
@@ -200,35 +200,35 @@ func ClaimedTime(checkpoint []byte) (newest tx.Instant) {
 // VerifyCosignature finds a key's signature among lines over a checkpoint, and
 // ignores those of strangers: a witness may answer with more than its own.
 func (c *Checkpoint) VerifyCosignature(lines []byte, vkey string) (Cosignature, error) {
-	v, _, err := cosigner(vkey)
+	v, _, err := parseCosignerKey(vkey)
 	if err != nil {
 		return Cosignature{}, fmt.Errorf("proof: the key %q: %w", vkey, err)
 	}
-	n, err := note.Open(c.Note(lines), newOnce([]note.Verifier{v}))
+	n, err := note.Open(c.Note(lines), newSingleUseVerifiers([]note.Verifier{v}))
 	if err == nil && n.Text != c.Text() { // an empty line ends the text
 		err = errors.New("something stands before the signatures")
 	}
 	if err != nil {
 		return Cosignature{}, fmt.Errorf("proof: a cosignature of %s that does not hold: %w", v.Name(), err)
 	}
-	return cosignature(n.Sigs[0])
+	return parseCosignature(n.Sigs[0])
 }
 
-// cosigner reads a key of cosignatures, and gives its bytes as well. The library
+// parseCosignerKey reads a key of cosignatures, and gives its bytes as well. The library
 // takes keys of the log's type, any id, and newlines.
-func cosigner(text string) (v note.Verifier, key string, err error) {
+func parseCosignerKey(text string) (v note.Verifier, key string, err error) {
 	if v, err = cosig.NewVerifierForCosignatureV1(text); err != nil {
 		return nil, "", err
 	}
-	kind, raw, ok := plain(text)
+	kind, raw, ok := parseVKey(text)
 	if !ok || kind == typeEd25519 {
 		return nil, "", fmt.Errorf("the key of %s is none of cosignatures, or has another id", v.Name())
 	}
 	return v, string(raw), nil
 }
 
-// plain takes a key apart that is written as vkey does.
-func plain(text string) (kind byte, key []byte, ok bool) {
+// parseVKey takes a key apart that is written as vkey does.
+func parseVKey(text string) (kind byte, key []byte, ok bool) {
 	name, rest, _ := strings.Cut(text, "+")
 	_, rest, _ = strings.Cut(rest, "+")
 	raw, err := base64.StdEncoding.DecodeString(rest)
@@ -238,9 +238,9 @@ func plain(text string) (kind byte, key []byte, ok bool) {
 	return raw[0], raw[1:], true
 }
 
-// cosignature reads one that holds.
-func cosignature(s note.Signature) (Cosignature, error) {
-	if err := strict(s); err != nil {
+// parseCosignature reads one that holds.
+func parseCosignature(s note.Signature) (Cosignature, error) {
+	if err := checkStrictBase64(s); err != nil {
 		return Cosignature{}, err
 	}
 	at, err := cosig.CoSigV1Timestamp(s)
@@ -253,17 +253,17 @@ func cosignature(s note.Signature) (Cosignature, error) {
 	return Cosignature{Name: s.Name, Unix: uint64(at.Unix()), Line: []byte("— " + s.Name + " " + s.Base64 + "\n"), id: s.Hash}, nil
 }
 
-// strict refuses a second way to write a signature.
-func strict(s note.Signature) error {
+// checkStrictBase64 refuses a second way to write a signature.
+func checkStrictBase64(s note.Signature) error {
 	if _, err := base64.StdEncoding.Strict().DecodeString(s.Base64); err != nil {
 		return fmt.Errorf("proof: the signature of %s is not written as it must be: %w", s.Name, err)
 	}
 	return nil
 }
 
-// once is a list of keys that sign at most once: note.Open passes over a second
+// singleUseVerifiers is a list of keys that sign at most once: note.Open passes over a second
 // signature of a key without a look at it.
-type once struct {
+type singleUseVerifiers struct {
 	note.Verifiers
 	seen map[keyName]bool
 }
@@ -273,12 +273,12 @@ type keyName struct {
 	id   uint32
 }
 
-func newOnce(all []note.Verifier) once {
-	return once{note.VerifierList(all...), map[keyName]bool{}}
+func newSingleUseVerifiers(all []note.Verifier) singleUseVerifiers {
+	return singleUseVerifiers{note.VerifierList(all...), map[keyName]bool{}}
 }
 
 // Verifier is what note.Open asks for each signature.
-func (o once) Verifier(name string, id uint32) (note.Verifier, error) {
+func (o singleUseVerifiers) Verifier(name string, id uint32) (note.Verifier, error) {
 	v, err := o.Verifiers.Verifier(name, id)
 	if err == nil && o.seen[keyName{name, id}] {
 		return nil, fmt.Errorf("two signatures by one key of %s", name)

@@ -59,7 +59,7 @@ func ParsePolicy(text string) (*Policy, error) {
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
 		}
-		if err := p.line(words); err != nil {
+		if err := p.parseLine(words); err != nil {
 			return nil, fmt.Errorf("proof: the policy's line %d: %w", i+1, err)
 		}
 	}
@@ -75,33 +75,33 @@ func ParsePolicy(text string) (*Policy, error) {
 	return p, nil
 }
 
-func (p *Policy) line(words []string) (err error) {
+func (p *Policy) parseLine(words []string) (err error) {
 	switch kind, n := words[0], len(words); {
 	case kind == "log" && (n == 2 || n == 3) && p.log == nil:
 		if p.log, err = note.NewVerifier(words[1]); err != nil {
 			return err
 		}
-		_, key, ok := plain(words[1])
+		_, key, ok := parseVKey(words[1])
 		if !ok {
 			return fmt.Errorf("the key of %s is not written as it must be", p.log.Name())
 		}
 		copy(p.logKey[:], key)
 		return nil
 	case kind == "witness" && (n == 3 || n == 4):
-		v, key, err := cosigner(words[2])
+		v, key, err := parseCosignerKey(words[2])
 		if err != nil {
 			return err
 		}
 		if p.keys[key] {
 			return fmt.Errorf("the key of %s stands there twice", v.Name())
 		}
-		if err := p.free(words[1]); err != nil {
+		if err := p.checkNameFree(words[1]); err != nil {
 			return err
 		}
 		p.witnesses[words[1]], p.keys[key], p.witnessKeys[words[1]] = v, true, key
 		return nil
 	case kind == "group" && n >= 4:
-		return p.group(words[1], words[2], words[3:])
+		return p.parseGroup(words[1], words[2], words[3:])
 	case kind == "quorum" && n == 2 && p.quorum == "":
 		if p.quorum = words[1]; p.quorum != "none" && !p.known(p.quorum) {
 			return fmt.Errorf("the quorum %q is no witness and no group before it", p.quorum)
@@ -111,7 +111,7 @@ func (p *Policy) line(words []string) (err error) {
 	return fmt.Errorf("%q is none of: log VKEY [URL], witness NAME VKEY [URL], group NAME K MEMBER…, quorum NAME; log and quorum once", strings.Join(words, " "))
 }
 
-func (p *Policy) group(name, need string, members []string) error {
+func (p *Policy) parseGroup(name, need string, members []string) error {
 	g := group{members: members}
 	switch need {
 	case "any":
@@ -134,7 +134,7 @@ func (p *Policy) group(name, need string, members []string) error {
 		}
 		p.members[m] = true
 	}
-	if err := p.free(name); err != nil {
+	if err := p.checkNameFree(name); err != nil {
 		return err
 	}
 	p.groups[name] = g
@@ -146,7 +146,7 @@ func (p *Policy) known(name string) bool {
 	return group || p.witnesses[name] != nil
 }
 
-func (p *Policy) free(name string) error {
+func (p *Policy) checkNameFree(name string) error {
 	if slices.Contains([]string{"log", "witness", "group", "quorum", "any", "all", "none"}, name) || p.known(name) {
 		return fmt.Errorf("the name %q is taken", name)
 	}
@@ -207,7 +207,7 @@ func (p *Policy) Open(checkpoint []byte) (Checkpoint, []Cosignature, error) {
 }
 
 func (p *Policy) openPinned(checkpoint []byte) (Checkpoint, []Cosignature, error) {
-	c, all, err := p.signed(checkpoint)
+	c, all, err := p.verifySignatures(checkpoint)
 	if err != nil {
 		return c, nil, err
 	}
@@ -221,7 +221,7 @@ func (p *Policy) openPinned(checkpoint []byte) (Checkpoint, []Cosignature, error
 	return c, all, nil
 }
 
-func (p *Policy) signed(checkpoint []byte) (c Checkpoint, all []Cosignature, err error) {
+func (p *Policy) verifySignatures(checkpoint []byte) (c Checkpoint, all []Cosignature, err error) {
 	if len(checkpoint) > MaxCheckpointBytes {
 		return c, nil, fmt.Errorf("proof: a checkpoint of %d bytes: the limit is %d", len(checkpoint), MaxCheckpointBytes)
 	}
@@ -229,7 +229,7 @@ func (p *Policy) signed(checkpoint []byte) (c Checkpoint, all []Cosignature, err
 	for _, v := range p.witnesses {
 		verifiers = append(verifiers, v)
 	}
-	n, err := note.Open(checkpoint, newOnce(verifiers))
+	n, err := note.Open(checkpoint, newSingleUseVerifiers(verifiers))
 	if unknown := new(note.UnverifiedNoteError); errors.As(err, &unknown) {
 		if theirs, err := ParseCheckpoint(unknown.Note.Text); err == nil && theirs.Origin != p.Origin() {
 			return c, nil, fmt.Errorf("proof: the checkpoint is of another network: of the log %q, the policy is of %q", theirs.Origin, p.Origin())
@@ -244,12 +244,12 @@ func (p *Policy) signed(checkpoint []byte) (c Checkpoint, all []Cosignature, err
 	own := false
 	for _, s := range n.Sigs {
 		if s.Name == p.log.Name() && s.Hash == p.log.KeyHash() {
-			if own, err = true, strict(s); err != nil {
+			if own, err = true, checkStrictBase64(s); err != nil {
 				return c, nil, err
 			}
 			continue
 		}
-		one, err := cosignature(s)
+		one, err := parseCosignature(s)
 		if err != nil {
 			return c, nil, err
 		}

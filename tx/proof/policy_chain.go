@@ -69,7 +69,7 @@ func (p *Policy) Pinned() *Policy {
 // validators sign beyond the end of their period. After a forced recovery it is the policy of the new log. A program
 // that keeps reading a log should keep the result.
 func (p *Policy) Updated(checkpoint []byte) (_ *Policy, err error) {
-	if p, err = p.forOrigin(claimed(checkpoint).Origin, checkpoint); err != nil {
+	if p, err = p.forOrigin(parseUnverified(checkpoint).Origin, checkpoint); err != nil {
 		return nil, err
 	}
 	_, chain := voterchain.Cut(checkpoint)
@@ -79,8 +79,8 @@ func (p *Policy) Updated(checkpoint []byte) (_ *Policy, err error) {
 	return p.withSigners(checkpoint), nil
 }
 
-// claimed reads a checkpoint without verifying it. It is zero if the text is malformed.
-func claimed(checkpoint []byte) Checkpoint {
+// parseUnverified reads a checkpoint without verifying it. It is zero if the text is malformed.
+func parseUnverified(checkpoint []byte) Checkpoint {
 	text, _, _ := bytes.Cut(voterchain.Bare(checkpoint), []byte("\n\n"))
 	c, err := ParseCheckpoint(string(text) + "\n")
 	if err != nil {
@@ -93,7 +93,7 @@ func claimed(checkpoint []byte) Checkpoint {
 func (p *Policy) forOrigin(origin string, checkpoint []byte) (*Policy, error) {
 	switch {
 	case Succeeds(origin, p.Origin()):
-		return p.across(origin, checkpoint)
+		return p.followRecoveries(origin, checkpoint)
 	case Succeeds(p.Origin(), origin):
 		return nil, fmt.Errorf("proof: the checkpoint is of the log %q, the policy of %q: %w", origin, p.Origin(), ErrSuperseded)
 	}
@@ -147,7 +147,7 @@ func (p *Policy) withChain(text string) (updated *Policy, hint string, err error
 // resolve is Open. It also returns the pinned policy of the validators that signed.
 func (p *Policy) resolve(checkpoint []byte) (signers *Policy, c Checkpoint, all []Cosignature, err error) {
 	_, chain := voterchain.Cut(checkpoint)
-	bare, claimed := voterchain.Bare(checkpoint), claimed(checkpoint)
+	bare, claimed := voterchain.Bare(checkpoint), parseUnverified(checkpoint)
 	if p, err = p.forOrigin(claimed.Origin, checkpoint); err != nil {
 		return nil, c, nil, err
 	}
@@ -206,7 +206,7 @@ func (p *Policy) forSet(origin string, set voterchain.Set) (q *Policy, err error
 	validators := group{need: set.Majority()}
 	for _, v := range set.Voters {
 		name := "validator " + v.Name // no name in a policy's text has a space
-		if q.witnesses[name], q.witnessKeys[name], err = cosigner(CosignerVKey(CosignerName(origin, v.Name), v.Key[:])); err != nil {
+		if q.witnesses[name], q.witnessKeys[name], err = parseCosignerKey(CosignerVKey(CosignerName(origin, v.Name), v.Key[:])); err != nil {
 			return nil, err
 		}
 		validators.members = append(validators.members, name)

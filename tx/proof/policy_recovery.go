@@ -125,8 +125,8 @@ func (p *Policy) continued(r *tx.Refound, chain voterchain.Chain) (*Policy, erro
 	return q, nil
 }
 
-// across returns the policy for a later log, if the checkpoint has links that lead there.
-func (p *Policy) across(origin string, checkpoint []byte) (*Policy, error) {
+// followRecoveries returns the policy for a later log, if the checkpoint has links that lead there.
+func (p *Policy) followRecoveries(origin string, checkpoint []byte) (*Policy, error) {
 	refuse := func(why error) error {
 		return fmt.Errorf("proof: the checkpoint is of the log %q, which follows a forced recovery of %q: %w: %w",
 			origin, p.Origin(), why, ErrConsent)
@@ -193,7 +193,7 @@ func (p *Policy) Earlier(origin string) (policy *Policy, kept uint64) {
 
 // forEvidence returns the log of a checkpoint of any date. All entries of the current log are kept.
 func (p *Policy) forEvidence(checkpoint []byte) endedLog {
-	origin, found := claimed(checkpoint).Origin, endedLog{policy: p, kept: math.MaxUint64}
+	origin, found := parseUnverified(checkpoint).Origin, endedLog{policy: p, kept: math.MaxUint64}
 	for _, e := range p.lineage.ended {
 		if e.policy.Origin() == origin {
 			return e

@@ -115,9 +115,9 @@ func TestReceiptsThatProveNothing(t *testing.T) {
 	l, p := newTestLog(t), testPolicy(t, 2, "a", "b")
 	other := newTestLog(t)
 	other.block(5, []byte("nine"))
-	liar := newTestLog(t)
-	liar.addRaw(l.entries[3]) // which says that it is number 3
-	liar.addRaw([]byte("no record"))
+	faulty := newTestLog(t)
+	faulty.addRaw(l.entries[3]) // which says that it is number 3
+	faulty.addRaw([]byte("no record"))
 	foreign := &Checkpoint{"other.example/chain", l.tree.Size(), l.tree.Root()}
 	forged := l.checkpoint()
 	forged.Root = flipped(forged.Root, 0)
@@ -129,8 +129,8 @@ func TestReceiptsThatProveNothing(t *testing.T) {
 		"an index beyond the log":             {func(r *Receipt) { r.Index = 11 }, "beyond size"},
 		"another's record":                    {func(r *Receipt) { r.Record = l.entries[2] }, "is not in the log"},
 		"another's path":                      {func(r *Receipt) { r.Path = l.receipt(2).Path }, "is not in the log"},
-		"another's record, path and index":    {func(r *Receipt) { *r = *liar.receipt(11, "a", "b") }, "says that it is number 3, it is the log's number 11"},
-		"an entry that is no record":          {func(r *Receipt) { *r = *liar.receipt(12, "a", "b") }, "no outcome record"},
+		"another's record, path and index":    {func(r *Receipt) { *r = *faulty.receipt(11, "a", "b") }, "says that it is number 3, it is the log's number 11"},
+		"an entry that is no record":          {func(r *Receipt) { *r = *faulty.receipt(12, "a", "b") }, "no outcome record"},
 		"no path":                             {func(r *Receipt) { r.Path = nil }, "wrong proof size"},
 		"a path too long":                     {func(r *Receipt) { r.Path = append(r.Path, Hash{}) }, "wrong proof size"},
 		"a node for a record":                 {func(r *Receipt) { r.Record = slices.Concat([]byte{1}, r.Path[0][:], r.Path[1][:]) }, "is not in the log"},

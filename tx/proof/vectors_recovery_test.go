@@ -189,7 +189,7 @@ func (c *recoveryCases) after(links ...voterchain.Link) string {
 }
 
 func (c *recoveryCases) receipt(index uint64, note string) *Receipt {
-	path := must(Inclusion(index, claimed([]byte(note)).Size, c.nodes))
+	path := must(Inclusion(index, parseUnverified([]byte(note)).Size, c.nodes))
 	return &Receipt{Index: index, Path: path, Record: c.entries[index], Checkpoint: []byte(note)}
 }
 

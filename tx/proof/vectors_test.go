@@ -349,12 +349,12 @@ func (v *vectors) addRefused(l *testLog) {
 		{"a subject that does not show", size, refusal(func(r *tx.Receipt) { r.Reason, r.Subject = tx.InsufficientHolding, "\x1b[31mred" })},
 		{"a subject of 404 bytes", size, refusal(func(r *tx.Receipt) { r.Reason, r.Subject = tx.InsufficientHolding, strings.Repeat("x", 404) })},
 	} {
-		liar := &testLog{t: l.t, nodes: kept{}, tree: must(OpenTree(0, nil))}
+		faulty := &testLog{t: l.t, nodes: kept{}, tree: must(OpenTree(0, nil))}
 		for _, e := range l.entries[:bad.at] {
-			liar.addRaw(e)
+			faulty.addRaw(e)
 		}
-		liar.addRaw(bad.entry)
-		v.Refused.Receipts = append(v.Refused.Receipts, textVector{Name: bad.name, Text: string(liar.receipt(int(bad.at), "a", "b").Encode())})
+		faulty.addRaw(bad.entry)
+		v.Refused.Receipts = append(v.Refused.Receipts, textVector{Name: bad.name, Text: string(faulty.receipt(int(bad.at), "a", "b").Encode())})
 	}
 	v.Refused.Paths = []string{"tile/0/../000", "tile/00/000", "tile/0/001/234", "tile/0/x000/000", "tile/0/000.p/0", "tile/0/000.p/256", "tile/64/000", "tile/0/X001/000"}
 }

@@ -28,7 +28,7 @@ func ParseWitnesses(s string) (all []Witness, need int, err error) {
 			return nil, 0, fmt.Errorf("proof: the witness %q is not NAME VKEY URL", strings.Trim(one, " "))
 		}
 		w := Witness{words[0], words[1], strings.TrimRight(words[2], "/")}
-		_, key, err := cosigner(w.VKey)
+		_, key, err := parseCosignerKey(w.VKey)
 		if err != nil {
 			return nil, 0, fmt.Errorf("proof: the key of the witness %s: %w", w.Name, err)
 		}
@@ -66,20 +66,20 @@ func webAddress(s string) bool {
 	host, port, hasPort := strings.Cut(authority, ":")
 	if in, bracket := strings.CutPrefix(authority, "["); bracket {
 		var behind string
-		if host, behind, ok = strings.Cut(in, "]"); !ok || behind != "" && behind[0] != ':' || !made(host, "abcdefABCDEF0123456789:.") {
+		if host, behind, ok = strings.Cut(in, "]"); !ok || behind != "" && behind[0] != ':' || !consistsOf(host, "abcdefABCDEF0123456789:.") {
 			return false
 		}
 		port, hasPort = strings.CutPrefix(behind, ":")
-	} else if !made(host, letters+"-.") {
+	} else if !consistsOf(host, letters+"-.") {
 		return false
 	}
 	if n, err := strconv.Atoi(port); hasPort && (err != nil || n < 1 || n > 65535 || strconv.Itoa(n) != port) {
 		return false
 	}
-	return path == "" || made(path, letters+"-._~/")
+	return path == "" || consistsOf(path, letters+"-._~/")
 }
 
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
-// made accepts a text that is not empty and has no other bytes than these.
-func made(s, of string) bool { return s != "" && strings.Trim(s, of) == "" }
+// consistsOf accepts a text that is not empty and has no other bytes than these.
+func consistsOf(s, of string) bool { return s != "" && strings.Trim(s, of) == "" }

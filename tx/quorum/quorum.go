@@ -37,14 +37,14 @@ type Losses struct {
 func Bearable(all []Member, sites int) (l Losses) {
 	type count struct {
 		votes, up, leaders int
-		there              bool // it has something to lose
+		anyUp              bool // it has something to lose
 	}
-	named := names(all)
+	named := siteNames(all)
 	counts := make([]count, len(named))
 	voters, up, largest, leaders := 0, 0, 0, 0
 	for _, m := range all {
 		c := &counts[slices.Index(named, m.Site)]
-		c.there = c.there || m.Up
+		c.anyUp = c.anyUp || m.Up
 		if m.Voter {
 			voters++
 			c.votes++
@@ -59,7 +59,7 @@ func Bearable(all []Member, sites int) (l Losses) {
 			}
 		}
 	}
-	goesOn := func(lost ...string) bool {
+	survives := func(lost ...string) bool {
 		left, at, led := 0, 0, false
 		for i, c := range counts {
 			if c.up > 0 && !slices.Contains(lost, named[i]) {
@@ -73,16 +73,16 @@ func Bearable(all []Member, sites int) (l Losses) {
 		l.Voters = min(l.Voters, up-largest-1)
 	}
 	for i, site := range named {
-		switch goes := goesOn(site); {
-		case goes && counts[i].there:
+		switch survived := survives(site); {
+		case survived && counts[i].anyUp:
 			l.Sites = append(l.Sites, site)
-		case !goes && counts[i].votes > 0:
+		case !survived && counts[i].votes > 0:
 			l.Critical = append(l.Critical, site)
 		}
 	}
 	for i, a := range l.Sites {
 		for _, b := range l.Sites[i+1:] {
-			if goesOn(a, b) {
+			if survives(a, b) {
 				l.Pairs = append(l.Pairs, [2]string{a, b})
 			}
 		}
@@ -96,8 +96,8 @@ func NewlyCritical(before, after []Member, sites int) []string {
 	return slices.DeleteFunc(Bearable(after, sites).Critical, func(site string) bool { return slices.Contains(was, site) })
 }
 
-// names are those of the sites, in order.
-func names(all []Member) []string {
+// siteNames are those of the sites, in order.
+func siteNames(all []Member) []string {
 	sites := make([]string, 0, len(all))
 	for _, m := range all {
 		sites = append(sites, m.Site)
@@ -133,7 +133,7 @@ const (
 // step makes a site critical that is not.
 func Next(all []Member, sites int) Step {
 	now := Bearable(all, sites)
-	if down := mostUseful(all, sites); down.Name != "" {
+	if down := bestVoterToStart(all, sites); down.Name != "" {
 		step := Step{Do: Start, Names: []string{down.Name}}
 		for _, m := range all {
 			if now.Voters >= 0 && !m.Voter && m.Up && !m.Behind && m.Site == down.Site {
@@ -146,7 +146,7 @@ func Next(all []Member, sites int) Step {
 		return Step{Do: Await, Names: []string{all[i].Name}}
 	}
 	if len(now.Critical) > 0 {
-		return another(all, now.Critical)
+		return stepToAddVoter(all, now.Critical)
 	}
 	for _, m := range all {
 		if !m.Up {
@@ -156,8 +156,8 @@ func Next(all []Member, sites int) Step {
 	return Step{}
 }
 
-// mostUseful is the voter that is down with whose start the fewest sites are critical.
-func mostUseful(all []Member, sites int) (best Member) {
+// bestVoterToStart is the voter that is down with whose start the fewest sites are critical.
+func bestVoterToStart(all []Member, sites int) (best Member) {
 	fewest := 0
 	for i, m := range all {
 		if !m.Voter || m.Up {
@@ -172,10 +172,10 @@ func mostUseful(all []Member, sites int) (best Member) {
 	return best
 }
 
-// another finds one more vote. While fewer than three sites vote, it must be at a new one:
+// stepToAddVoter finds one more vote. While fewer than three sites vote, it must be at a new one:
 // of two sites the larger is always critical. Else any but the critical site helps, and
 // the one with the fewest votes most.
-func another(all []Member, critical []string) Step {
+func stepToAddVoter(all []Member, critical []string) Step {
 	votes, voting := map[string]int{}, 0
 	for _, m := range all {
 		if m.Voter {
@@ -212,7 +212,7 @@ func another(all []Member, critical []string) Step {
 		spare = slices.CompactFunc(spare, func(a, b Member) bool { return a.Site == b.Site })
 	}
 	if len(spare) < need {
-		return Step{Do: Add, Site: smallest(all, votes, fits)}
+		return Step{Do: Add, Site: smallestSite(all, votes, fits)}
 	}
 	step := Step{Do: Vote}
 	for _, m := range spare[:need] {
@@ -227,10 +227,10 @@ func another(all []Member, critical []string) Step {
 	return step
 }
 
-// smallest is the site with the fewest votes among those that have one and fit; empty for
+// smallestSite is the site with the fewest votes among those that have one and fit; empty for
 // none.
-func smallest(all []Member, votes map[string]int, fits func(string) bool) (name string) {
-	for _, site := range names(all) {
+func smallestSite(all []Member, votes map[string]int, fits func(string) bool) (name string) {
+	for _, site := range siteNames(all) {
 		if votes[site] > 0 && fits(site) && (name == "" || votes[site] < votes[name]) {
 			name = site
 		}

@@ -134,7 +134,7 @@ func TestNext(t *testing.T) {
 		layouts(false, func(all []Member) {
 			began := all
 			voting := slices.DeleteFunc(slices.Clone(all), func(m Member) bool { return !m.Voter })
-			if len(names(voting)) < sites {
+			if len(siteNames(voting)) < sites {
 				return // the ledger refuses to ask for more sites than vote
 			}
 			for steps := 0; ; steps++ {
