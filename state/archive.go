@@ -61,7 +61,7 @@ func (l *Ledger) DropEntries(to uint64, url string) error {
 	if err := l.keepReceipts(first, to); err != nil {
 		return err
 	}
-	err = l.local("drop entries", func(b *pebble.Batch) error {
+	err = l.writeLocal("drop entries", func(b *pebble.Batch) error {
 		return b.Set([]byte{rule.LocalArchive}, append(binary.BigEndian.AppendUint64(nil, to), url...), nil)
 	})
 	if err != nil {
@@ -78,7 +78,7 @@ func (l *Ledger) DropEntries(to uint64, url string) error {
 // leaves some of them there, which are right.
 func (l *Ledger) keepReceipts(from, to uint64) error {
 	for ; from < to; from += proof.TileWidth {
-		err := l.local("keep the receipts of entries", func(b *pebble.Batch) error {
+		err := l.writeLocal("keep the receipts of entries", func(b *pebble.Batch) error {
 			return eachEntry(l.db, from, from+proof.TileWidth, func(index uint64, entry []byte, whole bool) error {
 				if !whole {
 					return damagedEntry(index)
@@ -135,11 +135,11 @@ func (v *View) KeptCheckpoint(day tx.Day) ([]byte, error) {
 // KeepCheckpoint keeps a published checkpoint for a business day. Lost in a crash,
 // it is missing here: other validators have theirs.
 func (l *Ledger) KeepCheckpoint(day tx.Day, signed []byte) error {
-	return l.local("keep a checkpoint", func(b *pebble.Batch) error { return b.Set(rule.DayKey(nil, rule.LocalKept, day), signed, nil) })
+	return l.writeLocal("keep a checkpoint", func(b *pebble.Batch) error { return b.Set(rule.DayKey(nil, rule.LocalKept, day), signed, nil) })
 }
 
-// local writes what is no part of any block.
-func (l *Ledger) local(what string, fill func(*pebble.Batch) error) error {
+// writeLocal writes what is no part of any block.
+func (l *Ledger) writeLocal(what string, fill func(*pebble.Batch) error) error {
 	if !l.enter() {
 		return ErrClosed
 	}

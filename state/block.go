@@ -45,8 +45,8 @@ func runningHash(previous tx.ID, block []byte, writes []*rule.Cell) tx.ID {
 	return digest.Sum([]byte(runningTag), previous[:], raw[:], puts[:])
 }
 
-// work is a block on its way: what came, and what its verification said.
-type work struct {
+// pendingBlock is a block on its way: what came, and what its verification said.
+type pendingBlock struct {
 	entry     Entry
 	block     *tx.Block // nil: the bytes are no block
 	verified  []tx.Verified
@@ -54,7 +54,7 @@ type work struct {
 	// used is the work of executing it.
 	used meter.Work
 	// written are its changes of records with figures.
-	written []written
+	written []recordChange
 	// phase and running, the position of a transaction, say how far execution has come if it panics.
 	phase   string
 	running int
@@ -66,7 +66,7 @@ type changes struct {
 	outcomes []outcome
 	trace    []byte
 	history  []byte
-	written  []written
+	written  []recordChange
 	next     position
 }
 
@@ -97,7 +97,7 @@ func encodeOutcome(x *rule.Tx, r *tx.OutcomeRecord) outcome {
 
 // execute runs a block over an overlay. It writes nothing to disk. The
 // outcomes share memory with the receipts. Without a tree, it leaves no state root.
-func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.Receipt, outcomes []outcome, trace []byte) {
+func execute(x *rule.Tx, w *pendingBlock, now *position, t *newestTree) (receipts []tx.Receipt, outcomes []outcome, trace []byte) {
 	x.Height, x.Version, x.LogSize, x.Closed, x.RootAsked = now.height+1, x.Facts.Version, now.size, 0, false
 	x.Before, x.Refounding = now.hash, w.block != nil && w.block.Refounding
 	clear(x.Touched)
@@ -209,7 +209,7 @@ func runDueWork(x *rule.Tx, steps []tx.WorkStep) *tx.DueWork {
 // hint for the leader: a block that is being applied meanwhile may be seen in part.
 func (l *Ledger) NextWork() (at tx.Instant, ok bool, err error) {
 	at = rule.Never
-	err = l.look(func(x *rule.Tx) {
+	err = l.withLiveState(func(x *rule.Tx) {
 		x.Version = x.Facts.Version
 		if at = x.NextWork(); outage.CatchingUp(x) { // the block that ends it may open a day
 			at = x.Facts.Time
@@ -220,7 +220,7 @@ func (l *Ledger) NextWork() (at tx.Instant, ok bool, err error) {
 
 // history is what the history keeps of a block's bytes, and the running hash
 // covers.
-func (w *work) history(outcomes []outcome) []byte {
+func (w *pendingBlock) history(outcomes []outcome) []byte {
 	if w.block != nil && (len(w.block.Transactions) == 0 || outcomes[0].record.Receipt != nil && len(outcomes) == len(w.block.Transactions)) {
 		return w.entry.Block
 	}

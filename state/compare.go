@@ -18,7 +18,7 @@ import (
 // Compare reads records for a comparison at a height, those of the first keys: it
 // stops early above most bytes, behind one at least. Their bytes are the caller's.
 func (v *View) Compare(height uint64, keys [][]byte, most int) ([]tx.ReplicaRecord, error) {
-	c, err := v.comparing(height)
+	c, err := v.newComparison(height)
 	if err != nil {
 		return nil, err
 	}
@@ -47,18 +47,18 @@ func (v *View) Compare(height uint64, keys [][]byte, most int) ([]tx.ReplicaReco
 // far as versions or its trace tell; and those that are not what was written last.
 // It stops early above most bytes of findings. next is where the walk goes on, nil
 // at its end.
-func (v *View) Suspects(height uint64, wanted []uint32, behind []byte, limit, most int) (found []tx.ReplicaRecord, next []byte, err error) {
-	c, err := v.comparing(height)
+func (v *View) Suspects(height uint64, wanted []uint32, after []byte, limit, most int) (found []tx.ReplicaRecord, next []byte, err error) {
+	c, err := v.newComparison(height)
 	if err != nil {
 		return nil, nil, err
 	}
 	if err := c.want(v, wanted); err != nil {
 		return nil, nil, err
 	}
-	if found, next, err = c.walk(behind, limit, most); err != nil {
+	if found, next, err = c.walk(after, limit, most); err != nil {
 		return nil, nil, err
 	}
-	more, err := c.fromLog(behind, next)
+	more, err := c.fromLog(after, next)
 	found = append(found, more...)
 	slices.SortFunc(found, func(a, b tx.ReplicaRecord) int { return bytes.Compare(a.Key, b.Key) })
 	return found, next, err
@@ -66,8 +66,8 @@ func (v *View) Suspects(height uint64, wanted []uint32, behind []byte, limit, mo
 
 // fromLog are the wanted records that the block's entries stand for, behind one key and up to
 // another, or to the end where that is nil.
-func (c *comparing) fromLog(behind, last []byte) (found []tx.ReplicaRecord, err error) {
-	if c.height == 0 || len(behind) > 0 && behind[0] > rule.RangeReceipt || last != nil && last[0] < rule.RangeReference {
+func (c *comparison) fromLog(after, last []byte) (found []tx.ReplicaRecord, err error) {
+	if c.height == 0 || len(after) > 0 && after[0] > rule.RangeReceipt || last != nil && last[0] < rule.RangeReference {
 		return nil, nil
 	}
 	before, e1 := c.blockEnd(c.height - 1)
@@ -81,7 +81,7 @@ func (c *comparing) fromLog(behind, last []byte) (found []tx.ReplicaRecord, err 
 			continue // an empty block, or damage: what the others say is still evidence
 		}
 		for _, p := range loggedRecords(nil, &r) {
-			if c.wanted[keyDigest(p.Key)] && bytes.Compare(p.Key, behind) > 0 && (last == nil || bytes.Compare(p.Key, last) <= 0) {
+			if c.wanted[keyDigest(p.Key)] && bytes.Compare(p.Key, after) > 0 && (last == nil || bytes.Compare(p.Key, last) <= 0) {
 				found = append(found, tx.ReplicaRecord{Key: p.Key, Value: p.Value})
 			}
 		}
@@ -90,8 +90,8 @@ func (c *comparing) fromLog(behind, last []byte) (found []tx.ReplicaRecord, err 
 }
 
 // walk is Suspects for the records in the store.
-func (c *comparing) walk(behind []byte, limit, most int) (found []tx.ReplicaRecord, next []byte, err error) {
-	i, err := c.store.NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(behind), 0), UpperBound: []byte{0xff}})
+func (c *comparison) walk(after []byte, limit, most int) (found []tx.ReplicaRecord, next []byte, err error) {
+	i, err := c.store.NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(after), 0), UpperBound: []byte{0xff}})
 	if err != nil {
 		return nil, nil, fmt.Errorf("state: read the records: %w", err)
 	}
@@ -106,7 +106,7 @@ func (c *comparing) walk(behind []byte, limit, most int) (found []tx.ReplicaReco
 			return nil, nil, fmt.Errorf("state: read %x: %w", i.Key(), err)
 		}
 		value, _ := rule.Split(i.Key()[0], stored)
-		r, suspect, err := c.look(i.Key(), value)
+		r, suspect, err := c.examine(i.Key(), value)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -126,8 +126,8 @@ func skipLocal(i *pebble.Iterator) bool {
 	return i.Valid()
 }
 
-// comparing reads versions for a comparison at a height.
-type comparing struct {
+// comparison reads versions for a comparison at a height.
+type comparison struct {
 	reader
 	head   uint64 // the newest height
 	wanted map[uint32]bool
@@ -135,14 +135,14 @@ type comparing struct {
 	exact bool
 }
 
-func (v *View) comparing(height uint64) (*comparing, error) {
+func (v *View) newComparison(height uint64) (*comparison, error) {
 	if height > v.at.height {
 		return nil, fmt.Errorf("%w: height %d, the head is %d", ErrNoHeight, height, v.at.height)
 	}
-	return &comparing{reader: reader{store: v.store, past: true, height: height}, head: v.at.height}, nil
+	return &comparison{reader: reader{store: v.store, past: true, height: height}, head: v.at.height}, nil
 }
 
-func (c *comparing) want(v *View, wanted []uint32) error {
+func (c *comparison) want(v *View, wanted []uint32) error {
 	c.wanted, c.exact = map[uint32]bool{}, len(wanted) > 0
 	for _, d := range wanted {
 		c.wanted[d] = true
@@ -158,8 +158,8 @@ func (c *comparing) want(v *View, wanted []uint32) error {
 	return err
 }
 
-// look decides whether a record is one that a comparison asks for.
-func (c *comparing) look(key, value []byte) (r tx.ReplicaRecord, suspect bool, err error) {
+// examine decides whether a record is one that a comparison asks for.
+func (c *comparison) examine(key, value []byte) (r tx.ReplicaRecord, suspect bool, err error) {
 	suspect = c.exact && c.wanted[keyDigest(key)]
 	if rule.Versioned(key[0]) && !suspect {
 		at, newest, _, err := c.upTo(key, ^uint64(0)-1)
@@ -184,7 +184,7 @@ func (c *comparing) look(key, value []byte) (r tx.ReplicaRecord, suspect bool, e
 }
 
 // read completes a record with its versions.
-func (c *comparing) read(key, value []byte) (tx.ReplicaRecord, error) {
+func (c *comparison) read(key, value []byte) (tx.ReplicaRecord, error) {
 	r := tx.ReplicaRecord{Key: key, Value: value, Versioned: rule.Versioned(key[0])}
 	if !r.Versioned {
 		return r, nil
@@ -202,7 +202,7 @@ func (c *comparing) read(key, value []byte) (tx.ReplicaRecord, error) {
 }
 
 // upTo is the newest version of a record up to a height, and the height of that.
-func (c *comparing) upTo(key []byte, height uint64) (at uint64, value []byte, ok bool, err error) {
+func (c *comparison) upTo(key []byte, height uint64) (at uint64, value []byte, ok bool, err error) {
 	stored, err := getFrom(c.store, key)
 	if err != nil {
 		return 0, nil, false, err

@@ -206,7 +206,7 @@ func (v *View) ProveState(epoch uint64, key []byte) ([]byte, proof.Hash, error) 
 	if err != nil {
 		return nil, proof.Hash{}, err
 	}
-	tree, err := v.ledger.proven.of(e, func() (*proof.StateTree, error) {
+	tree, err := v.ledger.proofTrees.of(e, func() (*proof.StateTree, error) {
 		// Other requests wait for this tree, so it is charged but not cut off.
 		m, shared, count := meterOf(v.store), *past, new(readwork.Meter)
 		if smallOnly(m) {

@@ -15,7 +15,7 @@ import (
 // CheckBooked is Check for a transaction that is signed to be booked.
 func (v *View) CheckBooked(raw []byte) (tx.Receipt, error) {
 	verified, err := v.ledger.verifier.Verify(raw)
-	return v.answer(verified, err, raw)
+	return v.dryRunReceipt(verified, err, raw)
 }
 
 // OpenWithBuffer is Open with a bound for the write-back cache.
@@ -50,12 +50,12 @@ func (l *Ledger) WatchReads(read func(key []byte, size int)) {
 }
 
 type watchedStore struct {
-	taped
+	storeReader
 	read func(key []byte, size int)
 }
 
 func (s watchedStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
-	value, ok, err := s.taped.Read(into, key, keep)
+	value, ok, err := s.storeReader.Read(into, key, keep)
 	s.read(key, max(0, len(value)-len(into)))
 	return value, ok, err
 }
@@ -82,23 +82,23 @@ func (l *Ledger) ForgetReplaced() error {
 
 // countingStore counts the look-ups and scans that pass the overlay.
 type countingStore struct {
-	taped
+	storeReader
 	reads *uint64
 }
 
 func (s countingStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	*s.reads++
-	return s.taped.Read(into, key, keep)
+	return s.storeReader.Read(into, key, keep)
 }
 
 func (s countingStore) Find(key []byte) ([]uint64, error) {
 	*s.reads++
-	return s.taped.Find(key)
+	return s.storeReader.Find(key)
 }
 
 func (s countingStore) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
 	*s.reads++
-	return s.taped.NewIter(o)
+	return s.storeReader.NewIter(o)
 }
 
 // CountReads makes execution count its reads of the store.

@@ -12,7 +12,7 @@ import (
 
 // Only limits all later lists to the records of the parties that whose accepts. Totals and pages count only those.
 // Public lists stay whole.
-func (r *reader) Only(whose func(party string) bool) { r.whose = whose }
+func (r *reader) Only(whose func(party string) bool) { r.partyFilter = whose }
 
 // AlsoInstruments widens the filter of Only by every party's records that name an accepted instrument, such as orders,
 // trades and freezes. An alert about a whole market names "" for allowances and "CCER.*" for CCER.
@@ -25,22 +25,22 @@ func (r *reader) public() *reader { return r.unfiltered() }
 // make sure that its result reveals nothing confidential.
 func (r *reader) unfiltered() *reader {
 	whole := *r
-	whole.whose = nil
+	whole.partyFilter = nil
 	return &whole
 }
 
 // alsoFor returns a reader that also sees the records of the parties that more accepts.
 func (r *reader) alsoFor(more func(party string) bool) *reader {
 	wider := *r
-	if whose := r.whose; whose != nil {
-		wider.whose = func(party string) bool { return whose(party) || more(party) }
+	if whose := r.partyFilter; whose != nil {
+		wider.partyFilter = func(party string) bool { return whose(party) || more(party) }
 	}
 	return &wider
 }
 
 // shows reports whether the reader may see something about at least one of these parties.
 func (r *reader) shows(parties ...string) bool {
-	return r.whose == nil || slices.ContainsFunc(parties, r.whose)
+	return r.partyFilter == nil || slices.ContainsFunc(parties, r.partyFilter)
 }
 
 // showsIn is shows for something that names an instrument.
@@ -50,7 +50,7 @@ func (r *reader) showsIn(instrument string, parties ...string) bool {
 
 // showsRecord reports whether the reader may see a record. A filter hides a record that declares no party.
 func (r *reader) showsRecord(key, value []byte) bool {
-	if r.whose == nil {
+	if r.partyFilter == nil {
 		return true
 	}
 	if declared := &recordsByRange()[key[0]]; declared.Parties != nil || r.instruments != nil && declared.Message != nil {

@@ -24,36 +24,36 @@ type Foreseen struct {
 	Refused *tx.Rejection
 }
 
-// ahead looks at transactions before a block has them, for one caller after the other. What
+// precheck looks at transactions before a block has them, for one caller after the other. What
 // it has decoded of accounts and keys stays until a block changes one.
-type ahead struct {
+type precheck struct {
 	mu sync.Mutex
 	x  *rule.Tx
 	// accounts is the position's of which x has any.
 	accounts uint64
 }
 
-// look calls f with the ledger as it stands. It reads the store itself, and no snapshot of
+// withLiveState calls f with the ledger as it stands. It reads the store itself, and no snapshot of
 // it: a block that is written meanwhile may be seen in part, a transaction whole or not at all.
-func (l *Ledger) look(f func(x *rule.Tx)) (err error) {
+func (l *Ledger) withLiveState(f func(x *rule.Tx)) (err error) {
 	if !l.enter() {
 		return ErrClosed
 	}
 	defer l.leave()
-	l.ahead.mu.Lock()
-	defer l.ahead.mu.Unlock()
+	l.precheck.mu.Lock()
+	defer l.precheck.mu.Unlock()
 	l.mu.Lock()
 	now := l.now
 	l.mu.Unlock()
-	x := l.ahead.x
-	if x == nil || l.ahead.accounts != now.accounts {
+	x := l.precheck.x
+	if x == nil || l.precheck.accounts != now.accounts {
 		x = newTx(now.chain, l.db, now.facts)
-		l.ahead.x, l.ahead.accounts = x, now.accounts
+		l.precheck.x, l.precheck.accounts = x, now.accounts
 	}
 	x.Chain, x.Facts, x.Version, x.Height = now.chain, now.facts, now.facts.Version, now.height
 	defer func() {
 		if cause := recover(); cause != nil { // nothing is written here, so the node can go on
-			l.ahead.x, err = nil, fmt.Errorf("state: a pre-check panics at %s: see %s", bug.New(cause).Source, bug.Runbook)
+			l.precheck.x, err = nil, fmt.Errorf("state: a pre-check panics at %s: see %s", bug.New(cause).Source, bug.Runbook)
 		}
 	}()
 	defer rule.Recover(&err)
@@ -86,7 +86,7 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 			foreseen[i].First = new(first)
 		}
 	}
-	err = l.look(func(x *rule.Tx) {
+	err = l.withLiveState(func(x *rule.Tx) {
 		for i := range all {
 			first, id := foreseen[i].First, all[i].ID()
 			if first != nil && tx.ID(first.Id) == id {
@@ -126,7 +126,7 @@ type Sighted struct {
 // Sight looks at the senders of transactions of which nothing is verified yet.
 func (l *Ledger) Sight(all []tx.Glimpse) (sighted []Sighted, err error) {
 	sighted = make([]Sighted, len(all))
-	err = l.look(func(x *rule.Tx) {
+	err = l.withLiveState(func(x *rule.Tx) {
 		for i := range all {
 			sighted[i] = Sighted{admitBy(x, all[i].ChainID, all[i].Party, all[i].Signers), quota(x, all[i].Party)}
 		}

@@ -11,7 +11,7 @@ const (
 // pagedStore reads the history through a direct-mapped cache, for one goroutine that walks the whole state. Without it
 // every node costs a system call.
 type pagedStore struct {
-	taped
+	storeReader
 	pages map[uint64]*historyPage
 }
 
@@ -21,7 +21,7 @@ type historyPage struct {
 }
 
 // paged returns a store with that cache.
-func paged(store taped) taped {
+func paged(store storeReader) storeReader {
 	if m := meterOf(store); m != nil {
 		return withMeter(paged(withMeter(store, nil)), m)
 	}
@@ -32,7 +32,7 @@ func paged(store taped) taped {
 }
 
 // readHistory fills b from a place of the history.
-func readHistory(store taped, b []byte, place uint64) error {
+func readHistory(store storeReader, b []byte, place uint64) error {
 	tape := store.Tape(tapeHistory)
 	if s, ok := withMeter(store, nil).(*pagedStore); ok && len(b) <= nodeBytes {
 		return s.read(tape, b, place)

@@ -58,9 +58,9 @@ type Ledger struct {
 	failed      error    // of Apply, for good
 	passed      position // height and index that a rebuilt ledger has counted up to
 	newest      newestTree
-	proven      proven
+	proofTrees  treeCache
 	endedOffers endedOffers
-	ahead       ahead
+	precheck    precheck
 	recent      recentChanges
 
 	// publish makes a batch and the position that it leaves one step for those
@@ -71,7 +71,7 @@ type Ledger struct {
 	committing atomic.Uint64
 
 	mu     sync.Mutex
-	quiet  sync.Cond // users == 0
+	idle   sync.Cond // users == 0
 	users  int
 	now    position // what the newest block left
 	closed bool
@@ -119,7 +119,7 @@ func openWithBuffer(dir string, f tx.Founding, v *tx.Verifier, o Options, buffer
 		return nil, fmt.Errorf("state: open the ledger: %w", err)
 	}
 	l := &Ledger{db: db, chain: c, verifier: v, options: o}
-	l.quiet.L = &l.mu
+	l.idle.L = &l.mu
 	if o.ReadOnly {
 		l.failed = errReadOnly
 	}
@@ -229,7 +229,7 @@ func (l *Ledger) Apply(entries []Entry) ([]Applied, error) {
 		return nil, ErrClosed
 	}
 	defer l.leave()
-	passed, err := l.place(entries)
+	passed, err := l.skipRebuilt(entries)
 	if err != nil {
 		l.failed = err
 	}
@@ -254,8 +254,8 @@ func (l *Ledger) Apply(entries []Entry) ([]Applied, error) {
 
 // prepare decodes the entries that are not applied yet and verifies the
 // transactions of all of them together.
-func (l *Ledger) prepare(entries []Entry, passed int) ([]*work, []Applied) {
-	todo := make([]*work, len(entries))
+func (l *Ledger) prepare(entries []Entry, passed int) ([]*pendingBlock, []Applied) {
+	todo := make([]*pendingBlock, len(entries))
 	var raws [][]byte
 	index, height := l.now.index, l.now.height
 	for i, e := range entries {
@@ -264,7 +264,7 @@ func (l *Ledger) prepare(entries []Entry, passed int) ([]*work, []Applied) {
 		}
 		index = e.Index
 		height++
-		todo[i] = &work{entry: e}
+		todo[i] = &pendingBlock{entry: e}
 		if b, ok := tx.DecodeBlock(e.Block, height); ok {
 			todo[i].block = b
 			raws = append(raws, b.Transactions...)
@@ -282,7 +282,7 @@ func (l *Ledger) prepare(entries []Entry, passed int) ([]*work, []Applied) {
 	return todo, make([]Applied, len(entries))
 }
 
-func (l *Ledger) applyOne(w *work) (a Applied, err error) {
+func (l *Ledger) applyOne(w *pendingBlock) (a Applied, err error) {
 	if l.now.facts.Version > rule.ProtocolVersion {
 		return a, fmt.Errorf("%w (the ledger follows version %d from height %d on, this program knows up to %d)",
 			ErrVersion, l.now.facts.Version, l.now.height+1, rule.ProtocolVersion)
@@ -423,7 +423,7 @@ func (l *Ledger) Close() error {
 	}
 	l.closed = true
 	for l.users > 0 {
-		l.quiet.Wait()
+		l.idle.Wait()
 	}
 	l.mu.Unlock()
 	if err := l.db.Close(); err != nil {
@@ -447,7 +447,7 @@ func (l *Ledger) leave() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.users--; l.users == 0 {
-		l.quiet.Broadcast()
+		l.idle.Broadcast()
 	}
 }
 

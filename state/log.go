@@ -38,57 +38,57 @@ const (
 var tapes = []string{"entries", "places", "history"}
 
 const (
-	hashBytes  = len(proof.Hash{})
-	placeBytes = 8 + 4 + hashBytes
+	hashBytes     = len(proof.Hash{})
+	locationBytes = 8 + 4 + hashBytes
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// place is what a tape has of an entry.
-type place struct {
+// entryLocation is what a tape has of an entry.
+type entryLocation struct {
 	end  uint64
 	sum  uint32
 	leaf proof.Hash
 }
 
-func (p *place) encode(b []byte) []byte {
+func (p *entryLocation) encode(b []byte) []byte {
 	b = binary.BigEndian.AppendUint64(b, p.end)
 	b = binary.BigEndian.AppendUint32(b, p.sum)
 	return append(b, p.leaf[:]...)
 }
 
-func decodePlace(b []byte) place {
-	return place{binary.BigEndian.Uint64(b), binary.BigEndian.Uint32(b[8:]), proof.Hash(b[12:])}
+func decodeLocation(b []byte) entryLocation {
+	return entryLocation{binary.BigEndian.Uint64(b), binary.BigEndian.Uint32(b[8:]), proof.Hash(b[12:])}
 }
 
-// placesOf reads the places of entries that lie side by side.
-func placesOf(store taped, first uint64, count int) ([]place, error) {
-	b := make([]byte, count*placeBytes)
-	if err := store.Tape(tapePlaces).Read(b, first*uint64(placeBytes)); err != nil {
+// readLocations reads the places of entries that lie side by side.
+func readLocations(store storeReader, first uint64, count int) ([]entryLocation, error) {
+	b := make([]byte, count*locationBytes)
+	if err := store.Tape(tapePlaces).Read(b, first*uint64(locationBytes)); err != nil {
 		return nil, fmt.Errorf("state: read the log's places %d to %d: %w", first, first+uint64(count), err)
 	}
-	all := make([]place, count)
+	all := make([]entryLocation, count)
 	for i := range all {
-		all[i] = decodePlace(b[i*placeBytes:])
+		all[i] = decodeLocation(b[i*locationBytes:])
 	}
 	return all, nil
 }
 
 // startOf is where an entry begins on its tape: at the end of the one before.
-func startOf(store taped, index uint64) (uint64, error) {
+func startOf(store storeReader, index uint64) (uint64, error) {
 	if index == 0 {
 		return 0, nil
 	}
-	before, err := placesOf(store, index-1, 1)
+	before, err := readLocations(store, index-1, 1)
 	if err != nil {
 		return 0, err
 	}
 	return before[0].end, nil
 }
 
-func openLog(store taped, size uint64, published bool) (*log, error) {
+func openLog(store storeReader, size uint64, published bool) (*log, error) {
 	l := &log{size: size, entries: store.Tape(tapeEntries), places: store.Tape(tapePlaces)}
-	if err := l.places.SetSize(size * uint64(placeBytes)); err != nil {
+	if err := l.places.SetSize(size * uint64(locationBytes)); err != nil {
 		return nil, err
 	}
 	end, err := startOf(store, size)
@@ -109,8 +109,8 @@ func (l *log) fill(b *pebble.Batch, entries []outcome) (err error) {
 	for i := range entries {
 		e := &entries[i]
 		l.entries.Append(e.raw)
-		p := place{l.entries.Size(), crc32.Checksum(e.raw, castagnoli), e.leaf}
-		var encoded [placeBytes]byte
+		p := entryLocation{l.entries.Size(), crc32.Checksum(e.raw, castagnoli), e.leaf}
+		var encoded [locationBytes]byte
 		l.places.Append(p.encode(encoded[:0]))
 		l.size++
 		if l.tree == nil {
@@ -130,11 +130,11 @@ func nodeKey(level uint, index uint64) []byte {
 }
 
 // nodesOf reads the tree's kept hashes.
-func nodesOf(store taped) proof.Nodes {
+func nodesOf(store storeReader) proof.Nodes {
 	return func(level uint, first uint64, count int) ([]proof.Hash, error) {
 		all := make([]proof.Hash, 0, count)
 		if level == 0 {
-			places, err := placesOf(store, first, count)
+			places, err := readLocations(store, first, count)
 			for i := range places {
 				all = append(all, places[i].leaf)
 			}
@@ -161,7 +161,7 @@ func lacksNodes(level uint, first uint64, count int) error {
 
 // eachEntry calls take with entries from one index up to another, and whether each is what was
 // written. The bytes are good until the next call.
-func eachEntry(store taped, from, to uint64, take func(index uint64, entry []byte, whole bool) error) error {
+func eachEntry(store storeReader, from, to uint64, take func(index uint64, entry []byte, whole bool) error) error {
 	if from >= to {
 		return nil
 	}
@@ -170,7 +170,7 @@ func eachEntry(store taped, from, to uint64, take func(index uint64, entry []byt
 		return err
 	}
 	for from < to {
-		places, err := placesOf(store, from, int(min(to-from, proof.TileWidth)))
+		places, err := readLocations(store, from, int(min(to-from, proof.TileWidth)))
 		if err != nil {
 			return err
 		}
@@ -196,9 +196,9 @@ const readBytes = 1 << 20
 
 // readEntries reads entries that lie side by side: all at once, unless they are large or a place is
 // damaged. Then an entry that cannot be as long as it seems is nil.
-func readEntries(store taped, start uint64, places []place) ([][]byte, error) {
+func readEntries(store storeReader, start uint64, places []entryLocation) ([][]byte, error) {
 	entries, tape := make([][]byte, len(places)), store.Tape(tapeEntries)
-	inOrder := slices.IsSortedFunc(places, func(a, b place) int { return cmp.Compare(a.end, b.end) }) && places[0].end >= start
+	inOrder := slices.IsSortedFunc(places, func(a, b entryLocation) int { return cmp.Compare(a.end, b.end) }) && places[0].end >= start
 	if last := places[len(places)-1].end; inOrder && last-start <= readBytes {
 		all := make([]byte, last-start)
 		if err := tape.Read(all, start); err != nil {
@@ -224,7 +224,7 @@ func readEntries(store taped, start uint64, places []place) ([][]byte, error) {
 }
 
 // entryAt reads one entry that was not dropped.
-func entryAt(store taped, index uint64) (entry []byte, err error) {
+func entryAt(store storeReader, index uint64) (entry []byte, err error) {
 	err = eachEntry(store, index, index+1, func(_ uint64, e []byte, whole bool) error {
 		if entry = e; !whole {
 			return damagedEntry(index)
@@ -235,7 +235,7 @@ func entryAt(store taped, index uint64) (entry []byte, err error) {
 }
 
 // receiptAt is the receipt in an entry of the log, also of one that was dropped.
-func receiptAt(store taped, index uint64) (r tx.Receipt, err error) {
+func receiptAt(store storeReader, index uint64) (r tx.Receipt, err error) {
 	b, closer, err := store.Get(rule.HeightKey(rule.LocalReceipt, index))
 	switch {
 	case err == nil:
@@ -418,28 +418,28 @@ func (l *Ledger) RepairEntry(index uint64, entry []byte) error {
 	if err := l.db.Tape(tapeEntries).Repair(entry, start); err != nil {
 		return err
 	}
-	return l.repairPlace(index, place{start + uint64(len(entry)), crc32.Checksum(entry, castagnoli), proof.LeafHash(entry)})
+	return l.repairLocation(index, entryLocation{start + uint64(len(entry)), crc32.Checksum(entry, castagnoli), proof.LeafHash(entry)})
 }
 
 // RepairNode writes a node of the log's tree anew. Lost in a crash it is found damaged again.
 func (l *Ledger) RepairNode(level uint, index uint64, h proof.Hash) error {
 	if level > 0 {
-		return l.local("repair", func(b *pebble.Batch) error { return b.Set(nodeKey(level, index), h[:], nil) })
+		return l.writeLocal("repair", func(b *pebble.Batch) error { return b.Set(nodeKey(level, index), h[:], nil) })
 	}
-	is, err := placesOf(l.db, index, 1)
+	is, err := readLocations(l.db, index, 1)
 	if err != nil {
 		return err
 	}
 	is[0].leaf = h
-	return l.repairPlace(index, is[0])
+	return l.repairLocation(index, is[0])
 }
 
-func (l *Ledger) repairPlace(index uint64, p place) error {
+func (l *Ledger) repairLocation(index uint64, p entryLocation) error {
 	if !l.enter() {
 		return ErrClosed
 	}
 	defer l.leave()
-	return l.db.Tape(tapePlaces).Repair(p.encode(nil), index*uint64(placeBytes))
+	return l.db.Tape(tapePlaces).Repair(p.encode(nil), index*uint64(locationBytes))
 }
 
 // parameterWitnesses says who cosigns checkpoints; consensus reads it.

@@ -39,7 +39,7 @@ func (r *reader) stamped(key, stored []byte, height uint64) (value []byte, stamp
 	if key[0] == rangeStatement {
 		return r.statementAt(trail, height)
 	}
-	n, ok, err := newest(r.store, trail, func(n *node) bool { return n.stamp <= height })
+	n, ok, err := findNode(r.store, trail, func(n *node) bool { return n.stamp <= height })
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("state: read the past of %x: %w", key, err)
 	}
@@ -56,7 +56,7 @@ func (r *reader) statementAt(trail rule.Trail, height uint64) (value []byte, ind
 	if err != nil {
 		return nil, 0, false, err
 	}
-	n, ok, err := newest(r.store, trail, func(n *node) bool { return n.stamp < end.size })
+	n, ok, err := findNode(r.store, trail, func(n *node) bool { return n.stamp < end.size })
 	if err != nil || !ok {
 		return nil, 0, false, err
 	}
@@ -90,7 +90,7 @@ func (v *View) At(height uint64) (*Past, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Past{reader{store: v.store, past: true, height: height, whose: v.whose, ends: v.ends}, end}, nil
+	return &Past{reader{store: v.store, past: true, height: height, partyFilter: v.partyFilter, ends: v.ends}, end}, nil
 }
 
 // Height of the block that left it.

@@ -31,7 +31,7 @@ func (v *View) Position() (o tx.BringForward, p tx.OpeningPage, err error) {
 	all := market.Turnover(x)
 	o.CumulativeTonnes, o.CumulativeAmount = all.Tonnes, all.Amount
 	for _, take := range []func(*rule.Tx, *tx.BringForward, *tx.OpeningPage) error{
-		v.positionOfUnits, v.positionOfMoney, v.positionOfClaims, v.positionOfCCER, v.positionOfDuties, v.positionOfMarket,
+		v.positionOfUnits, v.positionOfMoney, v.positionOfClaims, v.positionOfCCER, v.positionOfCompliance, v.positionOfMarket,
 		v.checkCorrectionsSettled, v.checkDebtsPaid,
 	} {
 		err = errors.Join(err, take(x, &o, &p))
@@ -131,7 +131,7 @@ func (v *View) positionOfCCER(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage)
 	return err
 }
 
-func (v *View) positionOfDuties(x *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage) (err error) {
+func (v *View) positionOfCompliance(x *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage) (err error) {
 	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Verification]()}, &err) {
 		var r tx.Verification
 		rule.Decode(value, &r)

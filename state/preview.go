@@ -84,7 +84,7 @@ type series struct {
 	// asSigned is the answer to the first attempt of the newest part.
 	asSigned *tx.Receipt
 	// changes are those of all parts so far, in order. A record can occur several times.
-	changes []written
+	changes []recordChange
 	// restricted is set once a stand-in limits what the rules may read. checked counts the reads that were found allowed.
 	restricted bool
 	checked    int

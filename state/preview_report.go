@@ -47,7 +47,7 @@ func (s *series) report() {
 		return
 	}
 	if sender, _ := s.ledger.Account(s.sender); sender.Role == tx.SettlementBank && !s.viewer.ReadsAll() &&
-		slices.ContainsFunc(s.changes, written.LowersMoney) {
+		slices.ContainsFunc(s.changes, recordChange.LowersMoney) {
 		s.Note = noteLockedMoney
 	}
 	s.reportOutdated()
@@ -55,7 +55,7 @@ func (s *series) report() {
 }
 
 // merged returns one change for each record, from its first value to its last.
-func merged(changes []written) (all []figure.Change) {
+func merged(changes []recordChange) (all []figure.Change) {
 	at := map[string]int{}
 	for _, c := range changes {
 		if i, earlier := at[c.Key]; earlier {

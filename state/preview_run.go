@@ -53,7 +53,7 @@ func (v *View) beginPreview(reader previewing.Reader, size int) (*preview, error
 	p := &preview{
 		v: v, ledger: x, perTransaction: b.perTransaction, left: maxPreviewWork, byRole: map[tx.Role][]string{},
 		viewer: figure.Viewer{Reader: reader, Ledger: x},
-		store:  &previewStore{taped: withMeter(v.store, nil), writes: map[string][]byte{}, seen: map[string]bool{}},
+		store:  &previewStore{storeReader: withMeter(v.store, nil), writes: map[string][]byte{}, seen: map[string]bool{}},
 	}
 	if smallOnly(m) {
 		p.left = b.perTransaction
@@ -83,7 +83,7 @@ func (p *preview) cutOff() error {
 
 // previewStore is the view's store with the writes of the due work and of accepted attempts. It lists what is read.
 type previewStore struct {
-	taped
+	storeReader
 	// writes are encoded as in the store; nil stands for a removed record.
 	writes map[string][]byte
 	seen   map[string]bool
@@ -106,7 +106,7 @@ func (s *previewStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	if stored, written := s.writes[string(key)]; written {
 		return append(into, stored...), stored != nil, nil
 	}
-	return s.taped.Read(into, key, keep)
+	return s.storeReader.Read(into, key, keep)
 }
 
 func (s *previewStore) Find(key []byte) ([]uint64, error) {
@@ -116,7 +116,7 @@ func (s *previewStore) Find(key []byte) ([]uint64, error) {
 	if s.hiddenReference != nil && key[0] == rule.RangeReference {
 		s.read = append(s.read, string(key))
 	}
-	return s.taped.Find(key)
+	return s.storeReader.Find(key)
 }
 
 // keep lets later attempts begin where x has ended. Nothing is prepared for them, because the log would lack it.
@@ -145,7 +145,7 @@ func (p *preview) admit(part previewing.Part) (t partial, n *tx.Rejection) {
 	for _, given := range []struct {
 		raw    []byte
 		verify func([]byte) (tx.Verified, error)
-	}{{part.Signed, p.v.enter}, {part.DryRun, p.v.ledger.verifier.EnterDry}} {
+	}{{part.Signed, p.v.verifySigned}, {part.DryRun, p.v.ledger.verifier.EnterDry}} {
 		if len(given.raw) == 0 {
 			continue
 		}
@@ -187,8 +187,8 @@ func (p *preview) isBooked(raw []byte) bool {
 	return booked
 }
 
-// enter verifies a transaction with real signatures that comes from outside.
-func (v *View) enter(raw []byte) (tx.Verified, error) {
+// verifySigned verifies a transaction with real signatures that comes from outside.
+func (v *View) verifySigned(raw []byte) (tx.Verified, error) {
 	all, _, err := v.ledger.verifier.Enter([][]byte{raw}, func(int) error { return nil })
 	if err != nil {
 		return tx.Verified{}, err

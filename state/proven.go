@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// provenTrees are kept: a tree of 20,000 records has about 3 MB.
-	provenTrees = 4
-	// provenBuilds are built at once: each reads the whole state of its day, beside
+	// maxCachedTrees are kept: a tree of 20,000 records has about 3 MB.
+	maxCachedTrees = 4
+	// maxTreeBuilds are built at once: each reads the whole state of its day, beside
 	// the blocks.
-	provenBuilds = 2
+	maxTreeBuilds = 2
 )
 
 // ErrBusy: too many trees of other epochs are built for proofs; a moment later there
@@ -31,24 +31,24 @@ func (busy) Error() string {
 // Busy tells those who do not know this package that trying again helps.
 func (busy) Busy() {}
 
-// proven keeps the trees of the epochs that were asked for last: whoever asks for one
+// treeCache keeps the trees of the epochs that were asked for last: whoever asks for one
 // proof asks for more of the same day. A tree is built once for all who ask for it
 // meanwhile.
-type proven struct {
+type treeCache struct {
 	building singleflight.Group
 	mu       sync.Mutex
 	builds   int
-	trees    []provenTree // the one that was asked for last is the last one
+	trees    []cachedTree // the one that was asked for last is the last one
 }
 
-type provenTree struct {
+type cachedTree struct {
 	epoch Epoch
 	tree  *proof.StateTree
 }
 
 // of is the tree of an epoch, which build builds where it is not kept. Nothing is kept
 // of a build that fails.
-func (p *proven) of(e Epoch, build func() (*proof.StateTree, error)) (*proof.StateTree, error) {
+func (p *treeCache) of(e Epoch, build func() (*proof.StateTree, error)) (*proof.StateTree, error) {
 	if tree := p.kept(e); tree != nil {
 		return tree, nil
 	}
@@ -74,10 +74,10 @@ func (p *proven) of(e Epoch, build func() (*proof.StateTree, error)) (*proof.Sta
 }
 
 // kept is the tree of an epoch, nil where none is kept.
-func (p *proven) kept(e Epoch) *proof.StateTree {
+func (p *treeCache) kept(e Epoch) *proof.StateTree {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	i := slices.IndexFunc(p.trees, func(t provenTree) bool { return t.epoch == e })
+	i := slices.IndexFunc(p.trees, func(t cachedTree) bool { return t.epoch == e })
 	if i < 0 {
 		return nil
 	}
@@ -86,27 +86,27 @@ func (p *proven) kept(e Epoch) *proof.StateTree {
 	return t.tree
 }
 
-func (p *proven) keep(e Epoch, tree *proof.StateTree) {
+func (p *treeCache) keep(e Epoch, tree *proof.StateTree) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.trees) == provenTrees {
+	if len(p.trees) == maxCachedTrees {
 		p.trees = slices.Delete(p.trees, 0, 1)
 	}
-	p.trees = append(p.trees, provenTree{e, tree})
+	p.trees = append(p.trees, cachedTree{e, tree})
 }
 
 // begin takes the place of a build, false where all are taken.
-func (p *proven) begin() bool {
+func (p *treeCache) begin() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.builds == provenBuilds {
+	if p.builds == maxTreeBuilds {
 		return false
 	}
 	p.builds++
 	return true
 }
 
-func (p *proven) end() {
+func (p *treeCache) end() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.builds--

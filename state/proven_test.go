@@ -12,7 +12,7 @@ import (
 // for one day more displaces the tree that was asked for the longest ago, and what
 // fails is not kept.
 func TestProvenTrees(t *testing.T) {
-	var p proven
+	var p treeCache
 	builds := map[uint64]int{}
 	ask := func(height uint64) {
 		t.Helper()
@@ -25,14 +25,14 @@ func TestProvenTrees(t *testing.T) {
 		}
 	}
 	for range 3 {
-		for height := uint64(1); height <= provenTrees; height++ {
+		for height := uint64(1); height <= maxCachedTrees; height++ {
 			ask(height)
 		}
 	}
 	ask(1)
-	ask(provenTrees + 1) // displaces 2
+	ask(maxCachedTrees + 1) // displaces 2
 	ask(1)
-	if len(builds) != provenTrees+1 || len(p.trees) != provenTrees {
+	if len(builds) != maxCachedTrees+1 || len(p.trees) != maxCachedTrees {
 		t.Fatalf("%d trees, built %v", len(p.trees), builds)
 	}
 	for height, n := range builds {
@@ -44,7 +44,7 @@ func TestProvenTrees(t *testing.T) {
 		t.Errorf("the tree that was displaced was built %d times", builds[2])
 	}
 	damaged := errors.New("damaged")
-	for range 2 * provenBuilds {
+	for range 2 * maxTreeBuilds {
 		if _, err := p.of(Epoch{Height: 99}, func() (*proof.StateTree, error) { return nil, damaged }); !errors.Is(err, damaged) {
 			t.Fatal(err)
 		}
@@ -58,7 +58,7 @@ func TestProvenTrees(t *testing.T) {
 // TestProvenBuilds: all who ask for one day wait for one build, those who ask for a
 // day more than are built at once are told to try again, and then can.
 func TestProvenBuilds(t *testing.T) {
-	var p proven
+	var p treeCache
 	begun, release := make(chan struct{}), make(chan struct{})
 	var mu sync.Mutex
 	builds := 0
@@ -78,7 +78,7 @@ func TestProvenBuilds(t *testing.T) {
 			}
 		})
 	}
-	for height := range uint64(provenBuilds) {
+	for height := range uint64(maxTreeBuilds) {
 		ask(height)
 		<-begun
 	}
@@ -90,8 +90,8 @@ func TestProvenBuilds(t *testing.T) {
 	}
 	close(release)
 	askers.Wait()
-	if builds != provenBuilds {
-		t.Errorf("%d builds for %d days", builds, provenBuilds)
+	if builds != maxTreeBuilds {
+		t.Errorf("%d builds for %d days", builds, maxTreeBuilds)
 	}
 	if _, err := p.of(Epoch{Height: 50}, func() (*proof.StateTree, error) { return new(proof.StateTree), nil }); err != nil {
 		t.Errorf("when there is room: %v", err)

@@ -50,7 +50,7 @@ type Terms struct {
 // Terms returns those of each transaction, as the ledger stands.
 func (l *Ledger) Terms(all []tx.Verified) ([]Terms, error) {
 	terms := make([]Terms, len(all))
-	return terms, l.look(func(x *rule.Tx) {
+	return terms, l.withLiveState(func(x *rule.Tx) {
 		for i, v := range all {
 			terms[i] = Terms{quota(x, v.Body().Party), verificationWork(v).Units(), protects(x, v.Body().Operations)}
 		}

@@ -18,11 +18,11 @@ import (
 // reader reads the records of a snapshot: as they are, or as a past block left
 // them. Its queries answer for both.
 type reader struct {
-	store  taped
+	store  storeReader
 	past   bool
 	height uint64 // of the past
-	// whose is the filter of Only, nil for none.
-	whose func(party string) bool
+	// partyFilter is the filter of Only, nil for none.
+	partyFilter func(party string) bool
 	// instruments is the addition of AlsoInstruments, nil for none.
 	instruments func(instrument string) bool
 	// ends may be nil.
@@ -44,7 +44,7 @@ func (r *reader) get(key []byte) ([]byte, error) {
 }
 
 // getFrom reads a copy of a record as it is stored, nil where there is none.
-func getFrom(store taped, key []byte) ([]byte, error) {
+func getFrom(store storeReader, key []byte) ([]byte, error) {
 	keep := key[0] == governance.RangeValidators || key[0] == rule.LocalArchive // asked for after each block
 	b, ok, err := ledgerStore{store}.Read([]byte{}, key, keep)
 	if err != nil {
@@ -56,8 +56,8 @@ func getFrom(store taped, key []byte) ([]byte, error) {
 	return b, nil
 }
 
-// one reads a message, false where there is none.
-func one[M any, P interface {
+// readMessage reads a message, false where there is none.
+func readMessage[M any, P interface {
 	*M
 	rule.Message
 }](r *reader, key []byte) (M, bool, error) {
@@ -185,13 +185,13 @@ func (p *page[T]) add(cursor string, make func() T) bool {
 	return p.counts()
 }
 
-// mostCounted items are read for a total: more than the market has holdings. Lists that grow for
+// maxCounted items are read for a total: more than the market has holdings. Lists that grow for
 // ever, such as orders, would else make a first page slower each day.
-const mostCounted = 50_000
+const maxCounted = 50_000
 
 func (p *page[T]) counts() bool {
 	wanted := p.meter == nil || !p.meter.NoTotal
-	return p.after == "" && (p.next == "" || wanted && p.total <= mostCounted)
+	return p.after == "" && (p.next == "" || wanted && p.total <= maxCounted)
 }
 
 func (p *page[T]) result(err error) ([]T, int, string, error) {
@@ -248,14 +248,14 @@ func encodedSize(item any) int {
 
 // Party is an account, false where there is none.
 func (r *reader) Party(id string) (tx.Party, bool, error) {
-	return one[tx.Party](r, rule.KeyOf1(nil, rule.RangeOf[tx.Party](), id))
+	return readMessage[tx.Party](r, rule.KeyOf1(nil, rule.RangeOf[tx.Party](), id))
 }
 
 // Parties lists accounts in order of id, of one role unless it is unspecified,
 // and of one region unless it is empty.
 func (r *reader) Parties(role tx.Role, region, after string, limit int) ([]tx.Party, int, string, error) {
 	return records(r.public(), []byte{rule.RangeOf[tx.Party]()}, "", after, limit, where(role != tx.RoleUnspecified || region != "", func(p *tx.Party) bool {
-		return (role == tx.RoleUnspecified || p.Role == role) && of(region, p.Region)
+		return (role == tx.RoleUnspecified || p.Role == role) && matchesFilter(region, p.Region)
 	}))
 }
 
@@ -267,7 +267,7 @@ func (r *reader) Holdings(party, instrument, after string, limit int) ([]tx.Hold
 	var err error
 	for cursor, value := range p.scan(r, []byte{book.RangeHolding}, withinParty(party), &err) {
 		holder, code := rule.CutKey(cursor)
-		more := !of(instrument, code) || p.add(cursor, func() tx.Holding {
+		more := !matchesFilter(instrument, code) || p.add(cursor, func() tx.Holding {
 			h := book.DecodeHolding(value)
 			return tx.Holding{
 				Party: holder, Instrument: code, Tonnes: h.All(), RegistryAvailable: h.Of[book.RegistryAvailable], TradingAvailable: h.Of[book.TradingAvailable],
@@ -303,7 +303,7 @@ func (r *reader) Money(party, after string, limit int) ([]tx.Money, int, string,
 	p := page[tx.Money]{after: after, limit: limit}
 	var err error
 	for holder, value := range p.scan(r, []byte{book.RangeMoney}, party, &err) {
-		if !of(party, holder) {
+		if !matchesFilter(party, holder) {
 			break // an id that begins with the one asked for, which comes first
 		}
 		more := p.add(holder, func() tx.Money {

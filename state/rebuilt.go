@@ -73,9 +73,9 @@ func (l *Ledger) setIndex(index uint64) error {
 	return nil
 }
 
-// place counts entries of which a rebuilt ledger has the blocks, and returns how
+// skipRebuilt counts entries of which a rebuilt ledger has the blocks, and returns how
 // many of these entries it passed over.
-func (l *Ledger) place(entries []Entry) (passed int, err error) {
+func (l *Ledger) skipRebuilt(entries []Entry) (passed int, err error) {
 	for passed < len(entries) && !l.IndexKnown() {
 		e := entries[passed]
 		passed++

@@ -18,20 +18,20 @@ import (
 //   - In the store, the value that a block replaced, for the records with figures whose past the ledger does not keep.
 //     A request from an earlier height is compared with those.
 
-// written is a change that an entry of the log made.
-type written struct {
+// recordChange is a change that an entry of the log made.
+type recordChange struct {
 	index uint64
 	figure.Change
 }
 
 // changesOf appends what the running transaction has changed in records with figures, in the order of the first writes.
-func changesOf(all []written, x *rule.Tx, index uint64) []written {
+func changesOf(all []recordChange, x *rule.Tx, index uint64) []recordChange {
 	first := len(all)
 	cells := make([]*rule.Cell, 0, 16)
 	for _, u := range x.Undo {
 		if c := u.Cell; !c.Touched && figure.Of(c.Key).Shown() {
 			c.Touched = true
-			cells, all = append(cells, c), append(all, written{index, figure.Change{Key: c.Key, After: c.Value}})
+			cells, all = append(cells, c), append(all, recordChange{index, figure.Change{Key: c.Key, After: c.Value}})
 		}
 	}
 	x.AsBefore(func() {
@@ -55,11 +55,11 @@ type recentChanges struct {
 // recentBlock covers the log's entries from first to before end.
 type recentBlock struct {
 	first, end uint64
-	changes    []written
+	changes    []recordChange
 	bytes      int
 }
 
-func (r *recentChanges) add(first, end uint64, changes []written) {
+func (r *recentChanges) add(first, end uint64, changes []recordChange) {
 	const overhead = 256 // the values share their memory with others of the block
 	b := recentBlock{first, end, changes, overhead * int(end-first)}
 	for _, c := range changes {
@@ -76,7 +76,7 @@ func (r *recentChanges) add(first, end uint64, changes []written) {
 }
 
 // of returns the changes of an entry of the log. known is false if they are no longer here.
-func (r *recentChanges) of(index uint64) (changes []written, known bool) {
+func (r *recentChanges) of(index uint64) (changes []recordChange, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	i := sort.Search(len(r.blocks), func(i int) bool { return r.blocks[i].end > index })
@@ -100,7 +100,7 @@ func replacedPrefix(key string) []byte {
 }
 
 // replacedSpan returns the heights from which, and up to which, a store has all replaced values.
-func replacedSpan(store taped) (from, to uint64, err error) {
+func replacedSpan(store storeReader) (from, to uint64, err error) {
 	b, err := getFrom(store, []byte{localReplaced})
 	var first, last int64
 	rule.Numbers(b, &first, &last)
@@ -108,7 +108,7 @@ func replacedSpan(store taped) (from, to uint64, err error) {
 }
 
 // keepReplaced adds the values that a block replaces to its batch.
-func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []written) error {
+func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []recordChange) error {
 	from, to, err := replacedSpan(l.db)
 	if height > 0 && to != height-1 {
 		from = height - 1
@@ -124,8 +124,8 @@ func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []written)
 	return b.Set([]byte{localReplaced}, rule.AppendNumbers(nil, int64(from), int64(height)), nil)
 }
 
-// mostValuesBetween bounds the values that valuesSince returns after the first.
-const mostValuesBetween = 16
+// maxValuesBetween bounds the values that valuesSince returns after the first.
+const maxValuesBetween = 16
 
 // valuesSince returns the value that a record with figures had after a height, then some that it had in between, and
 // the one that it has now. Balances have none in between. A record that has not changed may have no earlier value.
@@ -140,13 +140,13 @@ func (v *View) valuesSince(key string, height uint64) (earlier [][]byte, now []b
 		from := binary.BigEndian.AppendUint64(slices.Clip(prefix), height+1)
 		err = scanStored(v.store, prefix, from, func(_, value []byte) bool {
 			earlier = append(earlier, slices.Clone(value))
-			return len(earlier) <= mostValuesBetween
+			return len(earlier) <= maxValuesBetween
 		})
 		return earlier, now, err
 	}
 	then, _, _, err := v.version([]byte(key), stored, height)
 	earlier = [][]byte{then}
-	for at := v.at.height; err == nil && at > height && len(earlier) <= mostValuesBetween && !figure.Of(key).Balance; {
+	for at := v.at.height; err == nil && at > height && len(earlier) <= maxValuesBetween && !figure.Of(key).Balance; {
 		var value []byte
 		value, at, _, err = v.version([]byte(key), stored, at)
 		earlier, at = append(earlier, value), max(at, 1)-1

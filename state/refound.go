@@ -189,7 +189,7 @@ func (v *View) Superseded(raw []byte) (without bool, err error) {
 // Refoundings of the register, in order.
 func (v *View) Refoundings() (all []tx.Refounding, err error) {
 	for n := uint64(1); ; n++ {
-		r, ok, err := one[tx.Refounding](&v.reader, rule.HeightKey(rangeRefounding, n))
+		r, ok, err := readMessage[tx.Refounding](&v.reader, rule.HeightKey(rangeRefounding, n))
 		if err != nil || !ok {
 			return all, err
 		}

@@ -16,8 +16,8 @@ import (
 // and its error ends the check. nil never rests.
 type Rest func() error
 
-// step rests, unless the ledger waits to be closed.
-func (l *Ledger) step(rest Rest) error {
+// pause rests, unless the ledger waits to be closed.
+func (l *Ledger) pause(rest Rest) error {
 	if !l.enter() {
 		return ErrClosed
 	}
@@ -42,7 +42,7 @@ func (l *Ledger) Scrub(rest Rest) error {
 	store := paged(l.db)
 	for place := uint64(len(historyBegins)); place < v.at.history; {
 		n, err := readNode(store, place)
-		if err := cmp.Or(err, l.step(rest)); err != nil {
+		if err := cmp.Or(err, l.pause(rest)); err != nil {
 			return err
 		}
 		place = n.next
@@ -116,7 +116,7 @@ func (v *View) checkStatements(rest Rest) (err error) {
 			}
 			is, after = proof.StatementHead(is, s.Entries...), after+uint64(len(s.Entries))
 			for i := range s.Entries {
-				if err := cmp.Or(past.add(&s.Entries[i]), v.ledger.step(rest)); err != nil {
+				if err := cmp.Or(past.add(&s.Entries[i]), v.ledger.pause(rest)); err != nil {
 					return err
 				}
 			}
@@ -208,7 +208,7 @@ func (v *View) CheckState(rest Rest) (err error) {
 			if err == nil && !bytes.Equal(last, value) {
 				err = fmt.Errorf("state: the record %x is not the one that was written last", key)
 			}
-			differs = cmp.Or(err, v.ledger.step(rest))
+			differs = cmp.Or(err, v.ledger.pause(rest))
 			return differs == nil
 		})
 		if err := errors.Join(err, differs); err != nil {

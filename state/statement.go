@@ -119,7 +119,7 @@ func (r *reader) Touched(party string, index uint64) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	n, ok, err := newest(r.store, trail, func(n *node) bool { return n.stamp <= index })
+	n, ok, err := findNode(r.store, trail, func(n *node) bool { return n.stamp <= index })
 	return ok && n.stamp == index, err
 }
 
@@ -141,9 +141,9 @@ func (r *reader) Statement(party string, after uint64, limit int) (s Statement, 
 		return failed(err)
 	}
 	last := after + min(uint64(limit), s.Size-after)
-	n, ok, err := newest(r.store, trail, func(n *node) bool { return n.number() <= last })
+	n, ok, err := findNode(r.store, trail, func(n *node) bool { return n.number() <= last })
 	for ; ok && err == nil; n, err = readNode(r.store, n.before.Last[0]) {
-		leaf, placeErr := placesOf(r.store, n.stamp, 1)
+		leaf, placeErr := readLocations(r.store, n.stamp, 1)
 		if placeErr != nil {
 			return failed(placeErr)
 		}

@@ -13,8 +13,8 @@ import (
 	"carbonledger/tx"
 )
 
-// taped is a store, or a snapshot of one, with its tapes and its index.
-type taped interface {
+// storeReader is a store, or a snapshot of one, with its tapes and its index.
+type storeReader interface {
 	pebble.Reader
 	Read(into, key []byte, keep bool) (value []byte, ok bool, err error)
 	Find(key []byte) ([]uint64, error)
@@ -25,7 +25,7 @@ type taped interface {
 // ledgerStore reads all records of the ledger. Two of each transaction, the use of its reference
 // and the index of its receipt, say nothing that its entry in the log does not. The store has
 // only marks that lead there (ADR 021).
-type ledgerStore struct{ taped }
+type ledgerStore struct{ storeReader }
 
 // logged reports whether the records of a range are read from the log.
 func logged(r byte) bool { return r == rule.RangeReference || r == rule.RangeReceipt }
@@ -57,7 +57,7 @@ var coldRanges = sync.OnceValue(func() *[256]bool {
 // Read is rule.Store's.
 func (s ledgerStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	if !logged(key[0]) {
-		return s.taped.Read(into, key, keep && !coldRanges()[key[0]])
+		return s.storeReader.Read(into, key, keep && !coldRanges()[key[0]])
 	}
 	if key[0] == rule.RangeReceipt {
 		// Rules ask only for that of a transaction which has one, so a single mark is its own. An
@@ -77,7 +77,7 @@ func (s ledgerStore) Keys(r byte, yield func(key []byte) bool) error {
 
 // KeysFrom is Keys from a key on.
 func (s ledgerStore) KeysFrom(from []byte, yield func(key []byte) bool) error {
-	return scanStored(s.taped, from[:1], from, func(key, stored []byte) bool {
+	return scanStored(s.storeReader, from[:1], from, func(key, stored []byte) bool {
 		_, exists := current(key, stored)
 		return !exists || yield(key)
 	})
@@ -90,7 +90,7 @@ func (s ledgerStore) find(key []byte) (_ tx.Receipt, value []byte, _ error) {
 		return tx.Receipt{}, nil, fmt.Errorf("state: look for %x: %w", key, err)
 	}
 	for _, index := range indices {
-		r, err := receiptAt(s.taped, index)
+		r, err := receiptAt(s.storeReader, index)
 		if err != nil {
 			return r, nil, err
 		}
@@ -104,7 +104,7 @@ func (s ledgerStore) find(key []byte) (_ tx.Receipt, value []byte, _ error) {
 }
 
 // newTx runs transactions over a store or a snapshot of one.
-func newTx(c *rule.Chain, store taped, f rule.Facts) *rule.Tx {
+func newTx(c *rule.Chain, store storeReader, f rule.Facts) *rule.Tx {
 	x := rule.New(c, ledgerStore{store}, f)
 	x.ReceiptAt = func(index uint64) tx.Receipt {
 		r, err := receiptAt(store, index)
@@ -120,4 +120,4 @@ func newTx(c *rule.Chain, store taped, f rule.Facts) *rule.Tx {
 }
 
 // storeOf is what newTx was given.
-func storeOf(x *rule.Tx) taped { return x.Store.(ledgerStore).taped }
+func storeOf(x *rule.Tx) storeReader { return x.Store.(ledgerStore).storeReader }

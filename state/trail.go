@@ -88,7 +88,7 @@ const (
 	maxNode = 64 << 20
 )
 
-func readNode(store taped, place uint64) (n node, err error) {
+func readNode(store storeReader, place uint64) (n node, err error) {
 	damaged := func() error { return fmt.Errorf("state: the history at %d: %w", place, disk.ErrDamaged) }
 	tape := store.Tape(tapeHistory)
 	if place >= tape.Written() {
@@ -129,9 +129,9 @@ func readNode(store taped, place uint64) (n node, err error) {
 	return node{stamp, before, payload, place + uint64(end) + 4}, nil
 }
 
-// newest is the newest node of a trail that is old enough; what is before such a node is too. ok
+// findNode is the newest node of a trail that is old enough; what is before such a node is too. ok
 // is false where none is.
-func newest(store taped, t rule.Trail, old func(*node) bool) (n node, ok bool, err error) {
+func findNode(store storeReader, t rule.Trail, old func(*node) bool) (n node, ok bool, err error) {
 	for level := rule.TrailLevels - 1; level >= 0; {
 		place := t.Last[level]
 		if place == 0 {

@@ -26,7 +26,7 @@ func tryOn(open func() (*View, error), stamp tx.Instant, all []tx.Verified) (err
 	if v.at.facts.Version > rule.ProtocolVersion {
 		return ErrVersion
 	}
-	w := &work{block: &tx.Block{Stamp: stamp}, rejection: make([]error, len(all))}
+	w := &pendingBlock{block: &tx.Block{Stamp: stamp}, rejection: make([]error, len(all))}
 	for _, t := range all {
 		// Apply reuses the decoded transaction. If a rule changed it here, this replica would diverge.
 		w.verified, w.block.Transactions = append(w.verified, t.Clone()), append(w.block.Transactions, t.Raw())
@@ -36,7 +36,7 @@ func tryOn(open func() (*View, error), stamp tx.Instant, all []tx.Verified) (err
 }
 
 // guard runs a block's execution, and turns a panic into a *bug.Report. The overlay is unusable after an error.
-func (w *work) guard(x *rule.Tx, execution func()) (err error) {
+func (w *pendingBlock) guard(x *rule.Tx, execution func()) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = w.report(x, cause)
@@ -48,7 +48,7 @@ func (w *work) guard(x *rule.Tx, execution func()) (err error) {
 	return nil
 }
 
-func (w *work) report(x *rule.Tx, cause any) *bug.Report {
+func (w *pendingBlock) report(x *rule.Tx, cause any) *bug.Report {
 	r := bug.New(cause)
 	r.Height, r.Phase, r.LedgerTime, r.ProtocolVersion = x.Height, w.phase, x.Facts.Time.String(), x.Version
 	if r.Block = w.entry.Block; r.Block == nil && w.block != nil {

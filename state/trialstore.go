@@ -12,7 +12,7 @@ var errOvertaken = errors.New("state: a block was committed during the trial")
 // trialStore reads the live store and its cache, which is far cheaper than a snapshot. Every read fails with
 // errOvertaken once the next commit has begun, so rules never see a mix of two heights.
 type trialStore struct {
-	taped
+	storeReader
 	height     uint64
 	committing *atomic.Uint64
 }
@@ -25,17 +25,17 @@ func (s trialStore) check(err error) error {
 }
 
 func (s trialStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
-	value, ok, err := s.taped.Read(into, key, keep)
+	value, ok, err := s.storeReader.Read(into, key, keep)
 	return value, ok, s.check(err)
 }
 
 func (s trialStore) Find(key []byte) ([]uint64, error) {
-	indices, err := s.taped.Find(key)
+	indices, err := s.storeReader.Find(key)
 	return indices, s.check(err)
 }
 
 func (s trialStore) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
-	i, err := s.taped.NewIter(o)
+	i, err := s.storeReader.NewIter(o)
 	if err != nil {
 		return nil, err
 	}

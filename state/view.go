@@ -223,7 +223,7 @@ func (v *View) Transaction(id tx.ID) ([]byte, bool, error) {
 
 // Order that was registered, and how much of it is filled.
 func (v *View) Order(party, reference string) (tx.OrderRecord, bool, error) {
-	return one[tx.OrderRecord](&v.reader, rule.KeyOf2(nil, rule.RangeOf[tx.OrderRecord](), party, reference))
+	return readMessage[tx.OrderRecord](&v.reader, rule.KeyOf2(nil, rule.RangeOf[tx.OrderRecord](), party, reference))
 }
 
 // Parameters lists the values by name and day: those that were set and, from the
@@ -262,20 +262,20 @@ func (v *View) Parameters() ([]tx.ParameterValue, error) {
 func (v *View) Check(raw []byte) (tx.Receipt, error) {
 	g, err := tx.Glance(raw)
 	if err != nil {
-		return v.answer(tx.Verified{}, err, raw)
+		return v.dryRunReceipt(tx.Verified{}, err, raw)
 	}
-	n, err := v.refuses(&g)
+	n, err := v.checkSender(&g)
 	if err != nil {
 		return tx.Receipt{}, err
 	}
 	if n != nil {
-		return v.answer(tx.Verified{}, n, raw)
+		return v.dryRunReceipt(tx.Verified{}, n, raw)
 	}
 	if m := meterOf(v.store); smallOnly(m) && len(raw) > smallDryRunBytes {
 		return tx.Receipt{}, m.CutOff()
 	}
 	verified, err := v.verifyDryRun(&g, raw)
-	return v.answer(verified, err, raw)
+	return v.dryRunReceipt(verified, err, raw)
 }
 
 func (v *View) verifyDryRun(g *tx.Glimpse, raw []byte) (tx.Verified, error) {
@@ -303,8 +303,8 @@ func smallOnly(m *readwork.Meter) bool {
 	return m != nil && m.Limit > 0 && m.Limit < readwork.Work(meter.PerTransaction)
 }
 
-// refuses says why the ledger takes nothing of a sender.
-func (v *View) refuses(g *tx.Glimpse) (n *tx.Rejection, err error) {
+// checkSender says why the ledger takes nothing of a sender.
+func (v *View) checkSender(g *tx.Glimpse) (n *tx.Rejection, err error) {
 	defer rule.Recover(&err)
 	return admitBy(v.rules(), g.ChainID, g.Party, g.Signers), nil
 }
@@ -325,8 +325,8 @@ func (v *View) beginDryRun() (*rule.Tx, *budget, error) {
 	return x, b, nil
 }
 
-// answer is the receipt that a block with one transaction would give.
-func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Receipt, err error) {
+// dryRunReceipt is the receipt that a block with one transaction would give.
+func (v *View) dryRunReceipt(verified tx.Verified, failed error, raw []byte) (r tx.Receipt, err error) {
 	defer rule.Recover(&err)
 	x, b, err := v.beginDryRun()
 	if err != nil {

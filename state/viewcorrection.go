@@ -87,7 +87,7 @@ func (v *View) ObligationDetails(year tx.Year, entity, after string, limit int,
 // ObligationCredits lists unused credits, of one entity unless it is empty.
 func (v *View) ObligationCredits(entity, after string, limit int) ([]tx.ObligationCredit, int, string, error) {
 	return records(&v.reader, []byte{rule.RangeOf[tx.ObligationCredit]()}, entity, after, limit,
-		func(c *tx.ObligationCredit) bool { return c.Tonnes > 0 && of(entity, c.Entity) })
+		func(c *tx.ObligationCredit) bool { return c.Tonnes > 0 && matchesFilter(entity, c.Entity) })
 }
 
 // AllocationCuts lists the cuts in force by year and entity, including those of an entity's origins. Zero values do

@@ -59,7 +59,7 @@ func eachEnrolled[T any](v *View, year tx.Year, party, delegate, after string, l
 	defer rule.Recover(&err)
 	x, p := v.rules(), page[T]{after: after, limit: limit}
 	for entity := range p.scan(v.delegated(x, year, delegate), yearPrefix[tx.Enrolment](year), party, &err) {
-		if of(party, entity) && has(x, entity) && !p.add(entity, func() T { return item(x, entity) }) {
+		if matchesFilter(party, entity) && has(x, entity) && !p.add(entity, func() T { return item(x, entity) }) {
 			break
 		}
 		x.Reset()

@@ -63,8 +63,8 @@ func (v *View) KeyOutlook(governors []string) (o KeyOutlook, err error) {
 				continue
 			}
 			then := max(min(k.ValidUntil, rule.MaxInstant)+1, x.Facts.Time)
-			standsIn := func(other governor) bool { return other.Role == g.Role && other.canSign(x, then) }
-			stopsRole := !slices.ContainsFunc(all, standsIn)
+			canReplace := func(other governor) bool { return other.Role == g.Role && other.canSign(x, then) }
+			stopsRole := !slices.ContainsFunc(all, canReplace)
 			o.Ends = append(o.Ends, KeyEnd{g.Id, g.Role, k.ValidUntil, !g.canSign(x, then), stopsRole, recovery})
 		}
 	}

@@ -20,7 +20,7 @@ import (
 
 // Bulletin of a day that was opened.
 func (v *View) Bulletin(day tx.Day) (tx.Bulletin, bool, error) {
-	return one[tx.Bulletin](&v.reader, rule.DayKey(nil, rule.RangeOf[tx.Bulletin](), day))
+	return readMessage[tx.Bulletin](&v.reader, rule.DayKey(nil, rule.RangeOf[tx.Bulletin](), day))
 }
 
 // Bulletins lists the bulletins of the days from … to. Its cursor is the day on which
@@ -53,7 +53,7 @@ func (v *View) Bulletins(from, to, cursor tx.Day, limit int) (all []tx.Bulletin,
 
 // YearTotals of a calendar year in which a day was opened.
 func (v *View) YearTotals(year tx.Year) (tx.YearTotals, bool, error) {
-	return one[tx.YearTotals](&v.reader, rule.YearKey(nil, rule.RangeOf[tx.YearTotals](), year))
+	return readMessage[tx.YearTotals](&v.reader, rule.YearKey(nil, rule.RangeOf[tx.YearTotals](), year))
 }
 
 // obligationRecords yields the records for a page of a year's obligations, of one region or entity unless these are
@@ -195,7 +195,7 @@ func (v *View) Obligations(year tx.Year, region, entity, after string, limit int
 		return p.result(err)
 	}
 	e, there, err := v.Party(entity)
-	if there && e.Role == tx.KeyEmittingEntity && of(region, e.Region) {
+	if there && e.Role == tx.KeyEmittingEntity && matchesFilter(region, e.Region) {
 		p.add(e.Region+"\x00"+e.Id, func() tx.Obligation {
 			return tx.Obligation{Entity: e.Id, Region: e.Region, Year: year, State: tx.ObligationNoDuty}
 		})

@@ -189,7 +189,7 @@ func (v *View) reportedTrades(party string, height uint64, times []tx.Instant,
 }
 
 func (v *View) trade(day tx.Day, number int64) (tx.TradeRecord, bool, error) {
-	return one[tx.TradeRecord](&v.reader, rule.NumberKey(nil, rule.RangeOf[tx.TradeRecord](), day, number))
+	return readMessage[tx.TradeRecord](&v.reader, rule.NumberKey(nil, rule.RangeOf[tx.TradeRecord](), day, number))
 }
 
 func (v *View) orderSigners(name tx.OrderName) ([]tx.Signatory, error) {

@@ -48,7 +48,7 @@ func (v *View) Records(message any, party, after string, limit int, take func(va
 	p := page[[]byte]{after: after, limit: limit}
 	for cursor, value := range p.scan(&v.reader, []byte{r}, rule.Begin(r, party), &err) {
 		owner, _ := rule.PartyOf(string(r) + cursor)
-		if !of(party, owner) {
+		if !matchesFilter(party, owner) {
 			continue
 		}
 		if !p.add(cursor, func() []byte { return bytes.Clone(value) }) {
@@ -70,13 +70,13 @@ func where[M any](filtered bool, keep func(*M) bool) func(*M) bool {
 	return nil
 }
 
-// of reports whether a filter is empty or is the value.
-func of(filter, value string) bool { return filter == "" || filter == value }
+// matchesFilter reports whether a filter is empty or is the value.
+func matchesFilter(filter, value string) bool { return filter == "" || filter == value }
 
 // Settlement is what a day's close settled, and its reconciliation; false: the day
 // has no close.
 func (v *View) Settlement(day tx.Day) (tx.DaySettlement, bool, error) {
-	return one[tx.DaySettlement](&v.reader, rule.DayKey(nil, rule.RangeOf[tx.DaySettlement](), day))
+	return readMessage[tx.DaySettlement](&v.reader, rule.DayKey(nil, rule.RangeOf[tx.DaySettlement](), day))
 }
 
 // Trades lists a day's trades in the order of settlement.
@@ -105,26 +105,26 @@ func (v *View) Outages(after string, limit int) ([]tx.Outage, int, string, error
 // its region) or of one instrument unless these are empty.
 func (v *View) Lots(entity, instrument, after string, limit int) ([]tx.Lot, int, string, error) {
 	return records(&v.reader, []byte{rule.RangeOf[tx.Lot]()}, "", after, limit, where(entity != "" || instrument != "", func(l *tx.Lot) bool {
-		return (of(entity, l.To) || l.Beneficiary == entity) && of(instrument, l.Instrument)
+		return (matchesFilter(entity, l.To) || l.Beneficiary == entity) && matchesFilter(instrument, l.Instrument)
 	}))
 }
 
 // Allocation is what an entity was allocated of a vintage; false: nothing.
 func (v *View) Allocation(entity, instrument string) (tx.Allocation, bool, error) {
-	return one[tx.Allocation](&v.reader, rule.KeyOf2(nil, rule.RangeOf[tx.Allocation](), entity, instrument))
+	return readMessage[tx.Allocation](&v.reader, rule.KeyOf2(nil, rule.RangeOf[tx.Allocation](), entity, instrument))
 }
 
 // Verifications lists a year's verified emissions by entity, of one unless it is
 // empty.
 func (v *View) Verifications(year tx.Year, entity, after string, limit int) ([]tx.Verification, int, string, error) {
-	return records(v.public(), rule.YearKey(nil, rule.RangeOf[tx.Verification](), year), entity, after, limit, where(entity != "", func(r *tx.Verification) bool { return of(entity, r.Entity) }))
+	return records(v.public(), rule.YearKey(nil, rule.RangeOf[tx.Verification](), year), entity, after, limit, where(entity != "", func(r *tx.Verification) bool { return matchesFilter(entity, r.Entity) }))
 }
 
 // Applications lists applications by applicant and number: of one applicant, for
 // the obligation of one entity, and in one state unless these are empty.
 func (v *View) Applications(applicant, beneficiary string, state tx.ApplicationState, after string, limit int) ([]tx.Application, int, string, error) {
 	return records(&v.reader, []byte{rule.RangeOf[tx.Application]()}, withinParty(applicant), after, limit, where(beneficiary != "" || state != tx.ApplicationStateUnspecified, func(a *tx.Application) bool {
-		return of(beneficiary, a.Beneficiary) && (state == tx.ApplicationStateUnspecified || a.State == state)
+		return matchesFilter(beneficiary, a.Beneficiary) && (state == tx.ApplicationStateUnspecified || a.State == state)
 	}))
 }
 
@@ -139,7 +139,7 @@ func (v *View) VoluntaryCancellations(after string, limit int) ([]tx.Application
 // Cancellations lists cancellations of CCER by number, of one owner unless it is
 // empty.
 func (v *View) Cancellations(owner, after string, limit int) ([]tx.Cancellation, int, string, error) {
-	return records(v.public(), []byte{rule.RangeOf[tx.Cancellation]()}, "", after, limit, where(owner != "", func(k *tx.Cancellation) bool { return of(owner, k.Owner) }))
+	return records(v.public(), []byte{rule.RangeOf[tx.Cancellation]()}, "", after, limit, where(owner != "", func(k *tx.Cancellation) bool { return matchesFilter(owner, k.Owner) }))
 }
 
 // Reductions lists the batches of CCER.
@@ -165,7 +165,7 @@ func (v *View) ReductionHoldingsAt(height uint64, party, after string, limit int
 // Prepared lists prepared transactions by id, of one party and only that with the id
 // unless these are empty.
 func (v *View) Prepared(party, id, after string, limit int) ([]tx.Prepared, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.Prepared]()}, id, after, limit, where(party != "", func(p *tx.Prepared) bool { return of(party, p.Party) }))
+	return records(&v.reader, []byte{rule.RangeOf[tx.Prepared]()}, id, after, limit, where(party != "", func(p *tx.Prepared) bool { return matchesFilter(party, p.Party) }))
 }
 
 // Freezes lists freezes by document, of one party's units or by one court unless it is
@@ -173,7 +173,7 @@ func (v *View) Prepared(party, id, after string, limit int) ([]tx.Prepared, int,
 // Those that were lifted are listed with nothing left.
 func (v *View) Freezes(party, after string, limit int) ([]tx.FreezeRecord, int, string, error) {
 	return records(&v.reader, []byte{rule.RangeOf[tx.FreezeRecord]()}, "", after, limit, where(party != "", func(r *tx.FreezeRecord) bool {
-		return of(party, r.Party) || r.Court == party
+		return matchesFilter(party, r.Party) || r.Court == party
 	}))
 }
 
@@ -181,7 +181,7 @@ func (v *View) Freezes(party, after string, limit int) ([]tx.FreezeRecord, int, 
 // empty.
 func (v *View) Pledges(party, after string, limit int) ([]tx.PledgeRecord, int, string, error) {
 	return records(&v.reader, []byte{rule.RangeOf[tx.PledgeRecord]()}, "", after, limit, where(party != "", func(r *tx.PledgeRecord) bool {
-		return of(party, r.Pledgor) || r.Pledgee == party
+		return matchesFilter(party, r.Pledgor) || r.Pledgee == party
 	}))
 }
 

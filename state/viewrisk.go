@@ -236,7 +236,7 @@ func eachMember[Key any](x *rule.Tx, group string, records iter.Seq2[Key, []byte
 	return func(yield func(rule.Account, tx.GroupMembership) bool) {
 		for _, value := range records {
 			var m tx.GroupMembership
-			if rule.Decode(value, &m); m.Group == "" || !of(group, m.Group) {
+			if rule.Decode(value, &m); m.Group == "" || !matchesFilter(group, m.Group) {
 				continue
 			}
 			if a, ok := x.Account(m.Party); ok && !a.Closed && !yield(a, m) {
@@ -251,7 +251,7 @@ func (v *View) GroupMembers(group, party, after string, limit int) (all []tx.Gro
 	defer rule.Recover(&err)
 	p := page[tx.GroupMembership]{after: after, limit: limit}
 	for _, m := range eachMember(v.rules(), group, p.scan(&v.reader, []byte{rule.RangeOf[tx.GroupMembership]()}, party, &err)) {
-		if of(party, m.Party) && !p.add(m.Party, func() tx.GroupMembership { return m }) {
+		if matchesFilter(party, m.Party) && !p.add(m.Party, func() tx.GroupMembership { return m }) {
 			break
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // seekingStore answers lookups in a snapshot from one open iterator for each range. A query that reads a few records of
 // thousands of parties, mostly in order, then does not open every level's table for each of them.
 type seekingStore struct {
-	taped
+	storeReader
 	iterators [256]*seeker
 }
 
@@ -72,6 +72,6 @@ func (v *View) rulesForList() (x *rule.Tx, release func(*error)) {
 	if v.snapshot == nil { // in a LogView, an iterator would make the store write out its buffer
 		return v.rules(), func(*error) {}
 	}
-	s := &seekingStore{taped: withMeter(v.store, nil)}
+	s := &seekingStore{storeReader: withMeter(v.store, nil)}
 	return v.rulesOn(withMeter(s, meterOf(v.store))), s.release
 }

@@ -12,7 +12,7 @@ import (
 )
 
 type iteratorsOnly struct {
-	taped
+	storeReader
 	db *pebble.DB
 }
 
@@ -46,7 +46,7 @@ func TestSeekingStoreReadsWhatWasWritten(t *testing.T) {
 			err = errors.Join(err, db.Set(key, written[string(key)], nil))
 		}
 	}
-	s := &seekingStore{taped: iteratorsOnly{db: db}}
+	s := &seekingStore{storeReader: iteratorsOnly{db: db}}
 	keys := make([][]byte, 40_000)
 	for i := range keys {
 		keys[i] = someKey()

@@ -25,11 +25,11 @@ func (v *View) Books(only, after string, limit int) (_ []tx.BookStatus, total in
 	d, p := market.Data{X: v.rules()}, page[tx.BookStatus]{after: after, limit: limit}
 	for _, code := range slices.Sorted(maps.Keys(v.at.chain.Instrument)) {
 		status := func() tx.BookStatus { s, _ := d.BookStatus(code); return s }
-		if of(only, "allowance") && !p.add("\x01"+code, status) { // the cursor sorts before every batch
+		if matchesFilter(only, "allowance") && !p.add("\x01"+code, status) { // the cursor sorts before every batch
 			return p.result(nil)
 		}
 	}
-	if !of(only, "ccer") {
+	if !matchesFilter(only, "ccer") {
 		return p.result(nil)
 	}
 	for batch := range p.scan(v.public(), []byte{rule.RangeOf[tx.Product]()}, "", &err) {
@@ -59,12 +59,12 @@ func (v *View) OpenOrders(party, instrument, after string, limit int) ([]tx.Orde
 	p := page[tx.OrderRecord]{after: after, limit: limit, meter: meterOf(v.store)}
 	start := p.meter.Resume("open orders "+party, after)
 	position := func(number int64) string { return fmt.Sprintf("%010d", number) }
-	behind, _ := strconv.ParseUint(start.After, 10, 32) // 0 without a cursor
+	afterNumber, _ := strconv.ParseUint(start.After, 10, 32) // 0 without a cursor
 	p.meter.Blur()
 	// The indexes name no party, so the filter applies to each order.
 	return p.result(v.marketData(v.unfiltered(), func(d market.Data) {
-		for number, r := range d.OpenOrders(party, int64(behind)) {
-			shown := r != nil && of(instrument, r.Instrument) && v.showsIn(r.Instrument, r.Party)
+		for number, r := range d.OpenOrders(party, int64(afterNumber)) {
+			shown := r != nil && matchesFilter(instrument, r.Instrument) && v.showsIn(r.Instrument, r.Party)
 			if shown && !p.add(position(number), func() tx.OrderRecord { return *r }) {
 				return
 			}

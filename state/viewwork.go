@@ -21,14 +21,14 @@ func (v *View) CountWork(m *readwork.Meter) { v.store = withMeter(v.store, m) }
 
 // meteredStore counts lookups. Iterators and tapes cannot be wrapped, so scanStored, eachEntry and readNode call spend.
 type meteredStore struct {
-	taped
+	storeReader
 	meter *readwork.Meter
 }
 
 // withMeter replaces a store's meter; nil removes it.
-func withMeter(store taped, m *readwork.Meter) taped {
+func withMeter(store storeReader, m *readwork.Meter) storeReader {
 	if s, ok := store.(*meteredStore); ok {
-		store = s.taped
+		store = s.storeReader
 	}
 	if m == nil {
 		return store
@@ -50,12 +50,12 @@ func spend(store any, price readwork.Work, bytes int) error {
 }
 
 func (s *meteredStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
-	value, ok, err := s.taped.Read(into, key, keep)
+	value, ok, err := s.storeReader.Read(into, key, keep)
 	return value, ok, cmp.Or(err, spend(s, priceLookup, max(0, len(value)-len(into))))
 }
 
 func (s *meteredStore) Find(key []byte) ([]uint64, error) {
-	indices, err := s.taped.Find(key)
+	indices, err := s.storeReader.Find(key)
 	return indices, cmp.Or(err, spend(s, priceLookup, 0))
 }
 
@@ -63,7 +63,7 @@ func (s *meteredStore) Find(key []byte) ([]uint64, error) {
 // A record is thus counted twice, which matches its cost: a snapshot lacks the buffer that blocks read from.
 func (v *View) rules() *rule.Tx { return v.rulesOn(v.store) }
 
-func (v *View) rulesOn(store taped) *rule.Tx {
+func (v *View) rulesOn(store storeReader) *rule.Tx {
 	x := newTx(v.at.chain, store, v.at.facts)
 	meterOf(store).Include(func() readwork.Work { return readwork.Work(x.Meter.Used()) })
 	return x

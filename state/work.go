@@ -142,7 +142,7 @@ func encodeUsage(outcomes []outcome) (b []byte) {
 }
 
 // addUsage adds the usage and the orders to a receipt from the log. They stay empty if an earlier release executed the block.
-func addUsage(store taped, r *tx.Receipt) error {
+func addUsage(store storeReader, r *tx.Receipt) error {
 	b, err := getFrom(store, rule.HeightKey(rule.LocalUsage, r.Height))
 	if err != nil {
 		return err
