@@ -13,29 +13,32 @@ import (
 	"github.com/multiformats/go-multistream"
 )
 
-// Why a Dial failed; test with errors.Is.
+// These errors are the reasons for which Dial fails. Test for them with errors.Is.
 var (
-	// ErrNotAdmitted: one of the two nodes does not have the other on its allow list.
+	// ErrNotAdmitted means that one of the two nodes does not have the other on its allow list.
 	ErrNotAdmitted error = notAdmitted{}
-	// ErrOtherGenesis: the peer runs another ledger. The message has the beginnings of both hashes.
+	// ErrOtherGenesis means that the peer has another network ID: it runs another ledger, or is on the other side of a
+	// forced recovery. Dial's message shows a prefix of both IDs.
 	ErrOtherGenesis = errors.New("it runs another genesis")
-	// ErrOtherVersion: the peer speaks no hello that we understand.
+	// ErrOtherVersion means that the peer supports no version of the hello message that this release understands.
 	ErrOtherVersion = errors.New("it speaks another version")
-	// ErrUnreachable: nobody with the peer's key answers at its address, or it does not serve this name now. Try again later.
+	// ErrUnreachable means that no host with the peer's key answers at its address, or that the peer is not listening
+	// for the stream name. The caller may retry later.
 	ErrUnreachable = errors.New("unreachable")
 )
 
-// notAdmitted is the type of ErrNotAdmitted, for those who ask by its method.
+// notAdmitted is the type of ErrNotAdmitted. Its method lets callers recognize the error without importing this
+// package.
 type notAdmitted struct{}
 
 func (notAdmitted) Error() string { return "not admitted" }
 
-// NotAdmitted tells this refusal from others where package p2p is not known.
+// NotAdmitted marks the error as an allow-list refusal, for packages that do not import p2p.
 func (notAdmitted) NotAdmitted() bool { return true }
 
-// Dial opens a stream of a name to a peer of the allow list, over an open connection or a new one. It takes at most
-// 10 seconds. The stream is served: the peer listened on this name when it was opened. The error wraps one of
-// ErrNotAdmitted, ErrOtherGenesis, ErrOtherVersion, ErrUnreachable, or net.ErrClosed after Close, and says what to do.
+// Dial opens a stream called name to the listed peer to, over an existing connection or a new one. It takes at most 10
+// seconds. Success means that the peer was listening for name when the stream was opened. The error includes a remedy,
+// and wraps ErrNotAdmitted, ErrOtherGenesis, ErrOtherVersion, ErrUnreachable, or net.ErrClosed after Close.
 func (h *Host) Dial(ctx context.Context, to, name string) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
@@ -58,7 +61,7 @@ func (h *Host) dial(ctx context.Context, to, name string) (network.Stream, error
 	if m == nil {
 		return nil, fmt.Errorf("%w: %s has no peer of this name on its allow list: check the name, or have it added", ErrNotAdmitted, h.config.Name)
 	}
-	// An open connection may be one whose peer is gone, and a refusal one that ends while we ask: hence a second try.
+	// Try twice: an existing connection may be stale, or the cause of a refusal may end while the reason is requested.
 	var last error
 	for range 2 {
 		c, err := h.connect(ctx, m)
@@ -91,8 +94,8 @@ func (h *Host) dial(ctx context.Context, to, name string) (network.Stream, error
 	return nil, last
 }
 
-// dialWithoutBackoff skips libp2p's back-off, which would keep us from a restarted peer for 5 seconds and more.
-// network.WithForceDirectDial does that too, but such a dial panics in libp2p if the swarm closes meanwhile.
+// dialWithoutBackoff connects to m without libp2p's back-off, which would delay reaching a restarted peer by 5 seconds
+// or more. network.WithForceDirectDial skips it too, but such a dial panics in libp2p if the swarm closes meanwhile.
 func (h *Host) dialWithoutBackoff(ctx context.Context, m *member) (network.Conn, error) {
 	for {
 		h.swarm.Backoff().Clear(m.id)
@@ -133,7 +136,7 @@ func (h *Host) connect(ctx context.Context, m *member) (network.Conn, error) {
 	return nil, fmt.Errorf("%w at %s: %w: check that it runs, its address, and the network between", ErrUnreachable, m.address, err)
 }
 
-// openStream opens a stream on this very connection and waits until the peer has agreed to one of the protocols.
+// openStream opens a stream on the connection c, and waits until the peer has agreed to one of the protocols.
 func openStream(ctx context.Context, c network.Conn, protos ...protocol.ID) (network.Stream, error) {
 	s, err := c.NewStream(ctx)
 	if err != nil {

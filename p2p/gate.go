@@ -24,15 +24,15 @@ import (
 type member struct {
 	name       string
 	id         peer.ID
-	address    multiaddr.Multiaddr // nil when the list gives none that can be used; then addressErr says why
+	address    multiaddr.Multiaddr // nil if the list gives none, or a malformed one, which addressErr then describes
 	addressErr error
-	allowed    map[protocol.ID]bool // what it may open here; nil for everything
+	allowed    map[protocol.ID]bool // the protocols that it may open; nil for all
 	// offering guards offered, the time of the last offerGossip.
 	offering sync.Mutex
 	offered  time.Time
 }
 
-// offeredTo is what an admitted peer may choose from.
+// offeredTo returns the protocols that the admitted peer m may negotiate on an inbound stream.
 func (h *Host) offeredTo(m *member) *multistream.MultistreamMuxer[protocol.ID] {
 	if m.allowed == nil {
 		return h.memberProtocols
@@ -55,11 +55,12 @@ type unlistedConn struct {
 	streams int
 }
 
-// gate is the allow list and the watch over strangers. libp2p asks its Intercept methods for new connections only, which
-// is why SetPeers closes old ones, and why streams are judged again when they come.
+// gate is the host's libp2p connection gater. It holds the allow list and limits the connections of unlisted peers.
+// libp2p calls its Intercept methods for new connections only. So SetPeers closes existing connections itself, and each
+// inbound stream is checked again.
 type gate struct {
 	log      *slog.Logger
-	lifetime time.Duration // of a stranger's connection before its hello: unlistedLifetime
+	lifetime time.Duration // of an unlisted peer's connection before its hello: unlistedLifetime
 	// greeting holds the ids of peers outside the allow list that Greet is dialing.
 	greeting sync.Map
 
@@ -67,24 +68,25 @@ type gate struct {
 	byID       map[peer.ID]*member
 	byName     map[string]*member
 	unlisted   map[network.Conn]*unlistedConn
-	quietUntil time.Time // no log line about strangers before
-	unlogged   int
-	last       peer.ID // of that line
+	quietUntil time.Time // rejectHello logs nothing before this time
+	unlogged   int       // rejected hellos since the last log line
+	last       peer.ID   // the peer that the last log line named
 	refusals   map[string]refusal
 }
 
-// refusal is what was logged of a member that does not serve us.
+// refusal records the last logged reason for which a peer on the allow list refused this host, and when it was logged.
 type refusal struct {
 	why      string
 	loggedAt time.Time
 }
 
 const (
-	refusalLogInterval    = 10 * time.Second // between two lines about one member, or about strangers
-	refusalRepeatInterval = time.Hour        // until the same refusal is repeated
+	refusalLogInterval    = 10 * time.Second // least time between log lines about one member, or about unlisted peers
+	refusalRepeatInterval = time.Hour        // least time before the same refusal is logged again
 )
 
-// logRefusal logs why a member does not serve us: once, and again where the reason changes.
+// logRefusal logs why the listed peer m refuses this host. It logs a changed reason at most every ten seconds, and
+// repeats the same reason once an hour.
 func (g *gate) logRefusal(m *member, why error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -98,10 +100,10 @@ func newGate(log *slog.Logger) *gate {
 	return &gate{log: log, lifetime: unlistedLifetime, unlisted: make(map[network.Conn]*unlistedConn), refusals: make(map[string]refusal)}
 }
 
-// SetPeers replaces the allow list and the address book. Open connections close for every peer that is not in the new
-// list under its old name and key; a stranger that is now in it may stay. Our own key is skipped. A peer whose key is
-// malformed, or whose key or name stands in the list twice, is left out and logged; one whose address is
-// malformed is admitted but can only dial us.
+// SetPeers replaces the allow list and the address book. It closes the connections of every listed peer that is not in
+// the new list under the same name and key. An unlisted peer that the new list admits keeps its connection. The host's
+// own key is skipped. An entry with a malformed key, or with the key or name of an earlier entry, is logged and left
+// out. A peer with a malformed address is admitted, but this host cannot dial it.
 func (h *Host) SetPeers(peers []Peer) {
 	h.peersMu.Lock()
 	defer h.peersMu.Unlock()
@@ -126,7 +128,7 @@ func (h *Host) SetPeers(peers []Peer) {
 		}
 		byID[m.id], byName[m.name] = m, m
 	}
-	for id, m := range byID { // without a moment in which an unchanged peer has no address
+	for id, m := range byID { // update in place, so that an unchanged peer is never without an address
 		old := h.gate.memberOf(id)
 		if m.address != nil {
 			h.book.AddAddr(id, m.address, peerstore.PermanentAddrTTL)
@@ -187,7 +189,7 @@ func (h *Host) member(p Peer) (*member, error) {
 	return m, nil
 }
 
-// tcpOnly takes an address that ends in /tcp/<port>, or in this and /p2p/<the peer's id>, which is cut off.
+// tcpOnly checks that a ends in /tcp/<port>, optionally followed by /p2p/<id>, and returns it without that suffix.
 func tcpOnly(a multiaddr.Multiaddr, id peer.ID) (multiaddr.Multiaddr, error) {
 	rest, theirs := peer.SplitAddr(a)
 	if theirs != "" && theirs != id {
@@ -202,7 +204,7 @@ func tcpOnly(a multiaddr.Multiaddr, id peer.ID) (multiaddr.Multiaddr, error) {
 	return rest, nil
 }
 
-// replace installs a list and returns the members whose connections must close.
+// replace installs a new allow list. It returns the members that were removed or renamed, whose connections must close.
 func (g *gate) replace(byID map[peer.ID]*member, byName map[string]*member) (gone []*member) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -239,12 +241,13 @@ func (g *gate) unlistedCount() int {
 	return len(g.unlisted)
 }
 
-// connected starts the watch over a stranger. A list that changed during the handshake is seen here: SetPeers
-// closes what is open after it has changed the list, and this runs after a connection counts as open.
+// connected handles a new connection. If the peer is unlisted, it starts the timer that closes the connection, or
+// closes it at once if maxUnlisted are open. No change of the allow list during the handshake is missed: SetPeers
+// closes open connections after it has changed the list, and connected runs after the connection counts as open.
 func (g *gate) connected(c network.Conn) {
 	g.mu.Lock()
 	m := g.byID[c.RemotePeer()]
-	full := m == nil && len(g.unlisted) >= maxUnlisted // two handshakes at the last free place
+	full := m == nil && len(g.unlisted) >= maxUnlisted // concurrent handshakes may race for the last slot
 	if m == nil && !full {
 		g.unlisted[c] = &unlistedConn{end: time.AfterFunc(g.lifetime, func() { c.Close() })}
 	}
@@ -257,7 +260,7 @@ func (g *gate) connected(c network.Conn) {
 	}
 }
 
-// disconnected ends the watch and tells whether the peer is admitted.
+// disconnected stops tracking a closed connection, and reports whether its peer is on the allow list.
 func (g *gate) disconnected(c network.Conn) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -272,7 +275,8 @@ func (g *gate) disconnected(c network.Conn) bool {
 	return m != nil
 }
 
-// admitStream judges a new inbound stream: the peer when it is admitted, else whether it may still say hello.
+// admitStream checks a new inbound stream on c. m is nil if the peer is not on the allow list. hello is false if the
+// stream must be reset, as when an unlisted peer has used up its streams.
 func (g *gate) admitStream(c network.Conn) (m *member, hello bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -287,8 +291,9 @@ func (g *gate) admitStream(c network.Conn) (m *member, hello bool) {
 	return nil, true
 }
 
-// rejectHello leaves a stranger that has said hello the time to read the answer, and logs it, at most once in ten
-// seconds; the same one again, such as a validator that was removed and still runs, once an hour.
+// rejectHello handles a hello that was refused or failed. An unlisted peer's connection closes after unlistedGrace,
+// which lets it read the reply. The reason is logged at most every ten seconds, and only once an hour if the same peer
+// keeps trying, as a removed validator that still runs does.
 func (g *gate) rejectHello(c network.Conn, reason string, theirs hello) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -305,7 +310,8 @@ func (g *gate) rejectHello(c network.Conn, reason string, theirs hello) {
 	g.quietUntil, g.unlogged, g.last = now.Add(refusalLogInterval), 0, c.RemotePeer()
 }
 
-// keyText is the key inside a peer id, as configuration files write it.
+// keyText returns the public key in a peer ID in the form "ed25519:HEX" of configuration files. For any other kind of
+// ID it returns the ID itself.
 func keyText(id peer.ID) string {
 	key, err := id.ExtractPublicKey()
 	if err != nil {
@@ -318,7 +324,7 @@ func keyText(id peer.ID) string {
 	return "ed25519:" + hex.EncodeToString(raw)
 }
 
-// InterceptPeerDial lets us dial admitted peers, and those that Greet is dialing.
+// InterceptPeerDial allows dials only to admitted peers, and to peers that Greet is dialing.
 func (g *gate) InterceptPeerDial(id peer.ID) bool { return g.memberOf(id) != nil || g.greets(id) }
 
 func (g *gate) greets(id peer.ID) bool {
@@ -326,24 +332,25 @@ func (g *gate) greets(id peer.ID) bool {
 	return ok
 }
 
-// InterceptAddrDial allows every address: the book has only those of the allow list and of Greet.
+// InterceptAddrDial allows every address, because only SetPeers and Greet add to the address book.
 func (g *gate) InterceptAddrDial(peer.ID, multiaddr.Multiaddr) bool { return true }
 
-// InterceptAccept allows every connection whose key we do not know yet; newResourceManager bounds their number. Before
-// the first list there is nobody to admit: a peer that dials a node which is starting finds it not there yet, and is
-// not told that it is a stranger.
+// InterceptAccept allows every inbound connection, whose key is not known yet; newResourceManager bounds their number.
+// Before the first SetPeers it refuses all, so that a starting node appears unreachable to its peers, instead of
+// replying that they are not admitted.
 func (g *gate) InterceptAccept(network.ConnMultiaddrs) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.byID != nil
 }
 
-// InterceptSecured turns strangers away at the door when there are too many inside.
+// InterceptSecured decides on a connection once the peer is authenticated. It allows an admitted peer. It allows an
+// unlisted peer only inbound or for Greet, and only while fewer than maxUnlisted such connections are open.
 func (g *gate) InterceptSecured(d network.Direction, id peer.ID, _ network.ConnMultiaddrs) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.byID[id] != nil || (d == network.DirInbound || g.greets(id)) && len(g.unlisted) < maxUnlisted
 }
 
-// InterceptUpgraded has nothing left to ask.
+// InterceptUpgraded allows every connection, because InterceptSecured has already checked the peer.
 func (g *gate) InterceptUpgraded(network.Conn) (bool, control.DisconnectReason) { return true, 0 }

@@ -14,16 +14,18 @@ import (
 
 const (
 	maxGossipBytes = 256 << 10
-	// offerEvery bounds how often a peer that refuses this host is sent its document.
+	// offerEvery is the minimum interval between two gossip exchanges with a peer that refuses this host.
 	offerEvery = time.Second
 )
 
-// gossip exchanges one public, self-authenticating document. It is open to peers outside the allow list, because the
-// document is how a host with an outdated list learns of them.
+// gossip is the state of a protocol in which two hosts swap one public, self-authenticating document each, such as a
+// signed list of validators. It is open to peers outside the allow list, because the document is how a host with an
+// outdated list learns of them.
 type gossip struct {
 	protocol protocol.ID
 	handler  atomic.Pointer[gossipHandler]
-	// unlistedMu is held while the document of a peer outside the allow list is verified.
+	// unlistedMu is held while an unlisted peer's document is verified. Documents that other unlisted peers send
+	// meanwhile are dropped.
 	unlistedMu sync.Mutex
 }
 
@@ -32,13 +34,13 @@ type gossipHandler struct {
 	receive func([]byte)
 }
 
-// SetGossip sets the source of this host's document, and the receiver of others'. Anybody can read the one and send
-// the other, up to 256 KiB.
+// SetGossip sets the callbacks of the gossip protocol: ours returns this host's document, and receive gets a peer's.
+// Any peer, admitted or not, can read the former and send the latter, up to 256 KiB.
 func (h *Host) SetGossip(ours func() []byte, receive func([]byte)) {
 	h.gossip.handler.Store(&gossipHandler{ours, receive})
 }
 
-// Gossip exchanges documents with a peer of the allow list, even if that peer does not admit this host.
+// Gossip swaps documents (see SetGossip) with the listed peer to, even if that peer does not admit this host.
 func (h *Host) Gossip(ctx context.Context, to string) error {
 	m := h.gate.member(to)
 	if m == nil {
@@ -51,7 +53,8 @@ func (h *Host) Gossip(ctx context.Context, to string) error {
 	return h.gossipOn(ctx, c)
 }
 
-// offerGossip sends the document to a peer that has just refused this host, before the connection closes.
+// offerGossip swaps gossip documents with a peer that has just refused this host, before the connection closes, so that
+// the peer can update an outdated allow list. It does so at most once per offerEvery.
 func (h *Host) offerGossip(ctx context.Context, m *member, c network.Conn) {
 	m.offering.Lock() // other refused dials wait here, and do not close the connection meanwhile
 	defer m.offering.Unlock()
@@ -90,7 +93,8 @@ func (h *Host) gossipOn(ctx context.Context, c network.Conn) error {
 	return err
 }
 
-// answerGossip serves one stream, whose deadline is set.
+// answerGossip serves an inbound gossip stream: it reads the peer's document and replies with this host's. The caller
+// has set the stream's deadline.
 func (h *Host) answerGossip(s network.Stream, admitted bool) {
 	defer s.Close()
 	theirs, err := io.ReadAll(io.LimitReader(s, maxGossipBytes))

@@ -12,25 +12,27 @@ import (
 	"github.com/multiformats/go-multistream"
 )
 
-// helloProtocol is open to strangers, and is the one protocol without the genesis hash.
+// helloProtocol is the first version of the hello, the message by which a peer learns why it is refused. It is open to
+// unlisted peers. Unlike other protocol names, it omits the network ID, so hosts of different networks can speak it.
 const helloProtocol protocol.ID = "/carbonledger/hello/1"
 
-// provenHelloProtocol is the same hello, except that news are followed by one length byte and a proof. Peers
-// prefer it, and fall back to helloProtocol with earlier releases.
+// provenHelloProtocol is the second version of the hello: an announcement is followed by one length byte and a proof.
+// Peers prefer it, and fall back to helloProtocol with earlier releases.
 const provenHelloProtocol protocol.ID = "/carbonledger/hello/2"
 
-// maxNews and maxProof bound what a hello may bring along.
+// maxNews and maxProof are the maximum sizes in bytes of the announcement in a hello and of its proof.
 const maxNews, maxProof = 256 << 10, 255
 
-// helloFormat is the major version of the hello message. Another one is the only version that is refused; what
-// the ledger's protocol version allows is the ledger's own decision. A later hello of format 1 may append bytes,
-// which are not read.
+// helloFormat is the major version of the hello message. A peer with another format is refused. No other version is
+// checked in this package: the ledger enforces its protocol version itself. A later release may append bytes to a hello
+// of format 1, and this release ignores them.
 const helloFormat = 1
 
 const helloSize = 42
 
-// hello is what each side of a hello stream sends once, the one that opened it at once, in 42 bytes: format, 1 when the receiver is
-// admitted else 0, version (4, big-endian), network (32), length of the news (4, big-endian); the news follow.
+// hello is the message that each side of a hello stream sends once, the dialer first. Its header has 42 bytes: the
+// format (1), 1 if the sender admits the receiver or else 0 (1), the protocol version (4, big-endian), the network ID
+// (32), and the length of the announcement (4, big-endian). The announcement follows.
 type hello struct {
 	admitted bool
 	version  uint32
@@ -63,7 +65,7 @@ func decodeHello(b []byte) (hello, error) {
 	return h, nil
 }
 
-// writeHello writes our hello.
+// writeHello sends this host's hello on s. admitted tells the receiver whether it is on this host's allow list.
 func (h *Host) writeHello(s network.Stream, admitted bool) error {
 	ours := hello{admitted: admitted, version: h.config.Version, network: h.config.Network}
 	ours.news, ours.proof = h.currentNews()
@@ -77,7 +79,7 @@ func (h *Host) writeHello(s network.Stream, admitted bool) error {
 	return nil
 }
 
-// readHello reads theirs, and hands over the news that it brings.
+// readHello reads the peer's hello from s, and passes any announcement in it to the configured callbacks.
 func (h *Host) readHello(s network.Stream) (hello, error) {
 	b := make([]byte, helloSize)
 	if _, err := io.ReadFull(s, b); err != nil {
@@ -102,8 +104,8 @@ func (h *Host) readHello(s network.Stream) (hello, error) {
 	return theirs, nil
 }
 
-// answerHello serves one hello stream, whose deadline is set. It hears before it says, because the other side hangs up
-// as soon as it knows why it is refused, and what is then on its way gets lost.
+// answerHello serves an inbound hello stream, whose deadline the caller has set. It reads before it writes, because the
+// peer disconnects as soon as it learns why it is refused, and data still in flight would be lost.
 func (h *Host) answerHello(s network.Stream, admitted bool) {
 	theirs, err := h.readHello(s)
 	if err == nil {
@@ -124,7 +126,8 @@ func (h *Host) answerHello(s network.Stream, admitted bool) {
 	}
 }
 
-// exchangeHellos says hello over a connection and returns the answer.
+// exchangeHellos sends a hello on a new stream of c, and returns the peer's reply. admitted tells the peer whether it
+// is on this host's allow list.
 func (h *Host) exchangeHellos(ctx context.Context, c network.Conn, admitted bool) (theirs hello, err error) {
 	s, err := openStream(ctx, c, provenHelloProtocol, helloProtocol)
 	if errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}) {
@@ -144,8 +147,8 @@ func (h *Host) exchangeHellos(ctx context.Context, c network.Conn, admitted bool
 	return theirs, err
 }
 
-// refusalReason says hello over a connection on which a stream was refused. The error is the peer's reason; nil means
-// that the peer would serve us.
+// refusalReason exchanges hellos over a connection on which a stream was refused, and returns the peer's reason or the
+// exchange's failure. It returns nil if the peer runs the same network and admits this host.
 func (h *Host) refusalReason(ctx context.Context, c network.Conn) error {
 	theirs, err := h.exchangeHellos(ctx, c, true)
 	if err != nil {

@@ -34,35 +34,37 @@ import (
 	"github.com/multiformats/go-multistream"
 )
 
-// libp2p logs to stderr, process-wide, and reports an orderly shutdown as an error. What matters is logged here; its own
-// lines come when its environment variable asks for them.
+// init silences libp2p's process-wide logger unless GOLOG_LOG_LEVEL is set. That logger writes to stderr and reports an
+// orderly shutdown as an error. This package logs the relevant events itself.
 func init() {
 	if os.Getenv("GOLOG_LOG_LEVEL") == "" {
 		gologshim.SetDefaultHandler(slog.DiscardHandler)
 	}
 }
 
-// A Peer is one line of the allow list.
+// A Peer is one entry of the allow list.
 type Peer struct {
-	Name    string            // what RemoteAddr shows and Dial takes; unique in a list
+	Name    string            // the name that RemoteAddr returns and Dial takes; unique in a list
 	Key     ed25519.PublicKey // 32 bytes; unique in a list
 	Address string            // multiaddr such as /ip4/10.1.2.3/tcp/7000 or /dns4/wuhan-1/tcp/7000; empty when only the peer dials
-	Streams []string          // names of the streams that it may open here, beside the hello; nil for all
+	Streams []string          // names of the streams that it may open, besides hello and gossip; nil for all
 }
 
-// Config is what a Host needs to know for its whole life.
+// Config holds the settings with which New creates a Host.
 type Config struct {
-	Name    string             // our own name, as others' allow lists should have it
-	Key     ed25519.PrivateKey // 64 bytes, as crypto/ed25519 has it; the caller keeps it
+	Name    string             // this host's name, as it should appear in its peers' allow lists
+	Key     ed25519.PrivateKey // this host's identity, in the 64 bytes of crypto/ed25519; the caller keeps it
 	Listen  []string           // multiaddrs, TCP only; port 0 takes a free port; none: this host only dials
-	Network [32]byte           // names the network: hash of the ledger's genesis document, or id of its last refounding
-	Version uint32             // highest ledger protocol version that this binary supports; told in the hello, never a reason to refuse
+	Network [32]byte           // network ID: the genesis hash, or the ID of the last refounding (forced recovery)
+	Version uint32             // highest ledger protocol version that this binary supports; sent in the hello, never a reason to refuse
 	Logger  *slog.Logger       // nil: slog.Default()
-	News    []byte             // what every hello brings along, to strangers too; at most 256 KiB
-	OnNews  func([]byte)       // hears what others' hellos bring: anything, by anybody; nil for nobody
-	// OnReport is like OnNews, with the proof and the sender. It may be nil.
+	News    []byte             // opaque announcement that every hello carries, also to unlisted peers; at most 256 KiB
+	OnNews  func([]byte)       // receives the announcements of any peer, unverified; may be nil
+	// OnReport receives the unverified announcement in any peer's hello, like OnNews, together with its proof and its
+	// sender. It may be nil.
 	OnReport func(Report)
-	// Signer, if not nil, replaces Key. Its key is Ed25519. It signs once, in New: the certificate of a temporary TLS key.
+	// Signer, if not nil, replaces Key, and must hold an Ed25519 key. It is used once, in New, to sign the certificate
+	// of a temporary TLS key.
 	Signer stdcrypto.Signer
 	// Silence is how long the peer's machine may acknowledge nothing before its connection is closed. 0 means 15 s, and
 	// less than a second counts as a second.
@@ -78,7 +80,7 @@ type Host struct {
 	book            peerstore.Peerstore
 	limits          network.ResourceManager
 	memberProtocols *multistream.MultistreamMuxer[protocol.ID] // protocols for admitted peers
-	publicProtocols *multistream.MultistreamMuxer[protocol.ID] // protocols for strangers: hello and gossip
+	publicProtocols *multistream.MultistreamMuxer[protocol.ID] // protocols for unlisted peers: hello and gossip
 	gossip          gossip
 
 	peersMu sync.Mutex // one SetPeers at a time
@@ -92,7 +94,8 @@ type Host struct {
 	closing   sync.Once
 }
 
-// New listens at once, but admits nobody before SetPeers. It fails when any of the addresses cannot be had.
+// New returns a host that is already listening, but admits no peer until SetPeers is called. It fails if it cannot
+// listen on any one of the addresses.
 func New(c Config) (*Host, error) {
 	if c.Signer == nil && len(c.Key) != ed25519.PrivateKeySize {
 		return nil, fmt.Errorf("p2p: the key of %s has %d bytes, want an Ed25519 private key of %d", c.Name, len(c.Key), ed25519.PrivateKeySize)
@@ -119,8 +122,8 @@ func New(c Config) (*Host, error) {
 	return h, nil
 }
 
-// open builds the libp2p parts by hand instead of through libp2p.New: a swarm without identify, ping, address
-// exchange and NAT services leaves a stranger nothing to talk to, and puts no address into the book but ours.
+// open assembles the libp2p swarm and starts listening. It avoids libp2p.New: without the identify, ping, address
+// exchange and NAT services, an unlisted peer has nothing to talk to, and only this package adds to the address book.
 func (h *Host) open() error {
 	key, err := h.config.identity()
 	if err != nil {
@@ -184,7 +187,7 @@ func (h *Host) open() error {
 	return h.listen()
 }
 
-// CheckListen refuses an address that [Config.Listen] cannot have. It resolves a host name, but opens no port.
+// CheckListen returns an error if address is not valid for [Config.Listen]. It resolves a host name, but opens no port.
 func CheckListen(address string) error {
 	parsed, err := listenAddress(address)
 	if err != nil {
@@ -230,7 +233,7 @@ func (h *Host) listen() error {
 	return nil
 }
 
-// Address is the first address that the host listens on, with its true port, as a multiaddr; empty when it does not listen.
+// Address returns a multiaddr on which the host listens, with the port actually bound, or "" if it does not listen.
 func (h *Host) Address() string {
 	for _, a := range h.swarm.ListenAddresses() {
 		return a.String()
@@ -238,13 +241,13 @@ func (h *Host) Address() string {
 	return ""
 }
 
-// Stats is what the host is connected to at this moment.
+// Stats describes a host's current connections.
 type Stats struct {
 	Peers     []string // names of the connected admitted peers, sorted
-	Strangers int      // connections of others, at most maxUnlisted
+	Strangers int      // connections of peers that are not on the allow list, at most maxUnlisted
 }
 
-// Stats reads the present connections.
+// Stats returns the host's current connections.
 func (h *Host) Stats() Stats {
 	var s Stats
 	for _, id := range h.swarm.Peers() {
@@ -282,7 +285,7 @@ func (h *Host) Close() error {
 	return nil
 }
 
-// begin counts a handler in, unless the host is closing.
+// begin registers a stream handler, for which Close will wait. It returns false if the host is closed or closing.
 func (h *Host) begin() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -302,5 +305,5 @@ func (h *Host) errClosed() error {
 	return nil
 }
 
-// short is the beginning of a hash, long enough to tell two of them apart.
+// short returns the first 8 bytes of a hash in hexadecimal, enough to tell two hashes apart in a message.
 func short(hash [32]byte) string { return hex.EncodeToString(hash[:8]) + "…" }

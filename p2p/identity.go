@@ -9,7 +9,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/crypto/pb"
 )
 
-// identity is the host's key in libp2p's form.
+// identity returns the host's private key in libp2p's form. It wraps Config.Signer if that is set.
 func (c *Config) identity() (crypto.PrivKey, error) {
 	if c.Signer == nil {
 		return crypto.UnmarshalEd25519PrivateKey(c.Key)
@@ -22,7 +22,7 @@ func (c *Config) identity() (crypto.PrivKey, error) {
 	return signerKey{c.Signer, public}, err
 }
 
-// signerKey is a libp2p key whose secret cannot be read.
+// signerKey adapts a crypto.Signer to libp2p's PrivKey. The private key cannot be exported.
 type signerKey struct {
 	signer stdcrypto.Signer
 	public crypto.PubKey

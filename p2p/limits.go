@@ -14,13 +14,14 @@ import (
 	yamuxwire "github.com/libp2p/go-yamux/v5"
 )
 
-// What one host spends on others. Admitted peers are trusted to be few and well-meaning, so their limits only stop a bug
-// from spreading; strangers are not. A flood of half-open connections from many addresses is a firewall's work.
+// These constants limit the resources that a host spends on other hosts. Admitted peers are assumed to be few and
+// benign, so their limits only contain bugs. Unlisted peers are not trusted. A flood of half-open connections from many
+// addresses is left to a firewall.
 const (
-	maxUnlisted      = 16               // established connections of strangers
-	unlistedLifetime = 10 * time.Second // of a stranger's connection that says nothing
-	unlistedGrace    = time.Second      // to read the answer to a hello
-	unlistedStreams  = 8                // a stranger's connection may open, all in all
+	maxUnlisted      = 16               // established connections of peers that are not on the allow list
+	unlistedLifetime = 10 * time.Second // how long such a connection stays open without a hello
+	unlistedGrace    = time.Second      // how long it stays open after a hello, so the reply can be read
+	unlistedStreams  = 8                // how many streams it may open in total
 
 	connsPerAddress  = 64 // connections of one IP address; loopback is exempt
 	connRate         = 10 // new connections per second of one IP address, after a burst of connsPerAddress; loopback is exempt
@@ -29,7 +30,7 @@ const (
 	acceptBacklog    = 64   // streams that wait in one listener; more are reset
 	acceptTimeout    = 5 * time.Second
 	negotiateTimeout = 5 * time.Second
-	dialTimeout      = 10 * time.Second // one Dial, whatever its context says
+	dialTimeout      = 10 * time.Second // bounds one Dial, even if its context allows longer
 	keepAlive        = 5 * time.Second
 	writeTimeout     = 10 * time.Second
 	shortestSilence  = time.Second // leaves TCP time for two retransmissions
@@ -60,12 +61,12 @@ func newResourceManager() (network.ResourceManager, error) {
 			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 64, ConnCount: connsPerAddress}}))
 }
 
-// newMuxer is libp2p's yamux with a shorter patience for a peer that went silent.
+// newMuxer returns libp2p's yamux multiplexer, configured to detect an unresponsive peer sooner than by default.
 func newMuxer() *yamux.Transport {
 	c := yamuxwire.DefaultConfig()
 	c.KeepAliveInterval = keepAlive
 	c.ConnectionWriteTimeout = writeTimeout
-	c.MaxStreamWindowSize = 16 << 20 // fills a line of 1 Gbit/s at 100 ms, as libp2p's own default
+	c.MaxStreamWindowSize = 16 << 20 // fills a link of 1 Gbit/s at 100 ms, like libp2p's own default
 	c.ReadBufSize = 0                // TLS buffers already
 	c.MaxIncomingStreams = math.MaxUint32
 	c.LogOutput = io.Discard

@@ -11,17 +11,17 @@ import (
 	"github.com/libp2p/go-libp2p/core/peerstore"
 )
 
-// Report is the news in a peer's hello. Any peer can send one, admitted or not.
+// Report is the announcement (see Config.News) that a peer sent in its hello. Any peer can send one, admitted or not.
 type Report struct {
 	News []byte
-	// Proof accompanies the news. Peers that speak only the first hello protocol send none.
+	// Proof is opaque evidence for News, such as a signature. Peers that speak only the first hello protocol send none.
 	Proof []byte
-	// Key is the sender's identity, authenticated by the connection. Network is the one it claims to run.
+	// Key is the sender's identity, authenticated by the connection. Network is the network ID that the sender claims.
 	Key     ed25519.PublicKey
 	Network [32]byte
 }
 
-// SetNews sets the news and its proof for every later hello. The proof has at most 255 bytes.
+// SetNews sets the announcement and its proof that every later hello carries. The proof is truncated to 255 bytes.
 func (h *Host) SetNews(news, proof []byte) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -34,8 +34,8 @@ func (h *Host) currentNews() (news, proof []byte) {
 	return h.news, h.proof
 }
 
-// Tell makes every hello from now on bring these news, and ends all connections: whoever opens a stream again says
-// hello first where that is refused. A proof that SetNews gave for the same news is kept.
+// Tell sets the announcement that every later hello carries, and closes all connections. A peer whose next stream is
+// refused then exchanges hellos, and so receives the announcement. A proof that SetNews set for the same news is kept.
 func (h *Host) Tell(news []byte) {
 	h.mu.Lock()
 	if !bytes.Equal(h.news, news) {
@@ -49,7 +49,8 @@ func (h *Host) Tell(news []byte) {
 	}
 }
 
-// deliverNews passes a peer's news to the callbacks, unless this host knows as much already.
+// deliverNews passes the announcement in a peer's hello to Config.OnNews and Config.OnReport. If it equals this host's
+// own announcement, OnNews is skipped, and OnReport is called only while this host lacks a proof.
 func (h *Host) deliverNews(from peer.ID, theirs hello) {
 	if len(theirs.news) == 0 {
 		return
@@ -69,8 +70,8 @@ func (h *Host) deliverNews(from peer.ID, theirs hello) {
 	h.config.OnReport(r)
 }
 
-// Greet exchanges hellos, and with them news, with a peer that is not on the allow list, and disconnects.
-// The peer gains no access by it. Greet does nothing for an admitted peer. It takes at most 10 seconds.
+// Greet exchanges hellos, and with them announcements, with a peer that is not on the allow list, and disconnects. The
+// peer gains no access by it. Greet does nothing for an admitted peer. It takes at most 10 seconds.
 func (h *Host) Greet(ctx context.Context, p Peer) error {
 	m, err := h.member(p)
 	if err != nil {

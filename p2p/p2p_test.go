@@ -15,7 +15,7 @@ import (
 
 var genesis = [32]byte{1, 2, 3}
 
-// node starts a host on a free loopback port; change may alter its configuration before.
+// node starts a host on a free loopback port. change may first alter its configuration.
 func node(t *testing.T, name string, change ...func(*Config)) *Host {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(nil)
@@ -61,7 +61,7 @@ func listen(t *testing.T, h *Host, name string) net.Listener {
 	return l
 }
 
-// echo serves a name until its listener closes.
+// echo echoes all streams of the given name until its listener closes.
 func echo(t *testing.T, h *Host, name string) {
 	t.Helper()
 	l := listen(t, h, name)
@@ -89,7 +89,7 @@ func dial(t *testing.T, h *Host, to, name string) net.Conn {
 	return c
 }
 
-// pipe is one stream from a to b: a's end and b's end.
+// pipe opens a stream from a to b, and returns a's end and b's end.
 func pipe(t *testing.T, a, b *Host) (net.Conn, net.Conn) {
 	t.Helper()
 	l := listen(t, b, "pipe")
@@ -135,7 +135,7 @@ func until(t *testing.T, what string, ok func() bool) {
 	t.Fatalf("never came true: %s", what)
 }
 
-// refused checks that a Dial fails for this reason, in words that name all of these.
+// refused checks that a Dial fails with the given error, and that its message contains all the given words.
 func refused(t *testing.T, h *Host, to, name string, reason error, words ...string) {
 	t.Helper()
 	c, err := h.Dial(t.Context(), to, name)

@@ -10,14 +10,15 @@ import (
 	"github.com/libp2p/go-libp2p/core/sec"
 )
 
-// silenceLimit keeps TCP's back-off short. TCP doubles its pause after each lost packet, so it would leave a link that
-// is back unused for as long as the link was down.
+// silenceLimit is how long a TCP connection may go without an acknowledgement before it is closed. The limit keeps
+// TCP's back-off short: TCP doubles its pause after each lost packet, so it would leave a restored link unused for as
+// long as the link was down.
 //
 // The kernel measures the silence, and any acknowledgement ends it. So a slow link and an idle peer of any release keep
 // their connection, and so does a paused process until its receive buffer is full. Each end decides for itself.
 type silenceLimit time.Duration
 
-// attemptsPerLimit is how many connection attempts begin within one limit.
+// attemptsPerLimit is how many TCP connection attempts DialContext starts within one silenceLimit.
 const attemptsPerLimit = 8
 
 // watch makes the kernel close a connection once it has been silent for the limit. If the system refuses an option,
@@ -30,7 +31,8 @@ func (l silenceLimit) watch(conn net.Conn) {
 	if !ok {
 		return
 	}
-	// Probes give an idle connection something to be acknowledged. Their period is rounded up to whole seconds.
+	// Keep-alive probes give the peer of an idle connection something to acknowledge. Their period is rounded up to
+	// whole seconds.
 	period := time.Duration(l) / 4
 	_ = socket.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: period, Interval: period, Count: 3})
 	if raw, err := socket.SyscallConn(); err == nil {
@@ -38,8 +40,9 @@ func (l silenceLimit) watch(conn net.Conn) {
 	}
 }
 
-// DialContext begins another attempt at short intervals, because TCP repeats a lost SYN only after a second or more.
-// Earlier attempts go on, so a long round trip does no harm. The first attempt that ends decides.
+// DialContext opens a TCP connection. It starts further attempts at short intervals, because TCP retransmits a lost SYN
+// only after a second or more. Earlier attempts continue, so a long round trip does no harm. It returns the result of
+// the first attempt to finish.
 func (l silenceLimit) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	type result struct {
 		conn net.Conn
@@ -74,7 +77,8 @@ func (l silenceLimit) DialContext(ctx context.Context, network, address string) 
 	}
 }
 
-// watchedSecurity applies the limit before each TLS handshake. That is after libp2p has set its own keep-alive period.
+// watchedSecurity is a TLS transport that applies a silenceLimit to each socket just before the handshake. By then
+// libp2p has set its own keep-alive period, so it cannot overwrite the limit's.
 type watchedSecurity struct {
 	sec.SecureTransport
 	limit silenceLimit

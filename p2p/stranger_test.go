@@ -17,7 +17,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 )
 
-// intrude connects without asking for anything.
+// intrude opens a connection without opening a stream.
 func intrude(t *testing.T, h *Host, to string) network.Conn {
 	t.Helper()
 	c, err := h.connect(t.Context(), h.gate.member(to))
@@ -29,7 +29,7 @@ func intrude(t *testing.T, h *Host, to string) network.Conn {
 
 func TestStrangerLearnsWhyAndIsSentAway(t *testing.T) {
 	a, b := node(t, "a"), node(t, "b")
-	a.gate.lifetime = time.Hour // nobody is connected yet; only the hello can end a stranger's connection
+	a.gate.lifetime = time.Hour // nobody is connected yet; only the hello can end an unlisted peer's connection
 	b.SetPeers([]Peer{a.asPeer()})
 	echo(t, a, "raft")
 	refused(t, b, "a", "raft", ErrNotAdmitted, "the key of b, "+keyText(b.swarm.LocalPeer()))
@@ -117,7 +117,7 @@ func TestOtherGenesis(t *testing.T) {
 	refused(t, a, "b", "raft", ErrOtherGenesis, "theirs 0908070000000000…", "ours 0102030000000000…", "ask its operator")
 	refused(t, b, "a", "raft", ErrOtherGenesis, "theirs 0102030000000000…", "ours 0908070000000000…")
 	a.SetPeers(nil)
-	refused(t, b, "a", "raft", ErrOtherGenesis, "theirs 0102030000000000…") // a stranger of another genesis learns the same
+	refused(t, b, "a", "raft", ErrOtherGenesis, "theirs 0102030000000000…") // an unlisted peer gets the same reason
 }
 
 func TestOtherVersion(t *testing.T) {
@@ -204,7 +204,7 @@ func TestNewNamesWhatItCannotListenOn(t *testing.T) {
 func TestSilentPeerDoesNotHoldDial(t *testing.T) {
 	a, b := node(t, "a"), node(t, "b")
 	admit(a, b)
-	b.swarm.SetStreamHandler(func(network.Stream) {}) // connected, and never a word
+	b.swarm.SetStreamHandler(func(network.Stream) {}) // accepts connections, but never replies
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if _, err := a.Dial(ctx, "b", "raft"); err == nil || !strings.Contains(err.Error(), "does not answer") {
@@ -240,8 +240,8 @@ var _ interface {
 	io.ReadWriteCloser
 } = (*conn)(nil)
 
-// TestLimitedPeer: a peer that is admitted to some streams only is reset on the
-// others, and lifted by a list that admits it to all.
+// TestLimitedPeer checks that a peer that is admitted to some streams only is reset on the others, until a new list
+// admits it to all.
 func TestLimitedPeer(t *testing.T) {
 	a, b := node(t, "wuhan-1"), node(t, "shanghai-1")
 	a.SetPeers([]Peer{b.asPeer()})
@@ -263,8 +263,7 @@ func TestLimitedPeer(t *testing.T) {
 	refused(t, a, "shanghai-1", "raft", ErrNotAdmitted)
 }
 
-// TestBeforeTheFirstList: a node that is starting is not there yet; nobody is
-// refused as a stranger, on either side.
+// TestBeforeTheFirstList checks that a starting node appears unreachable, and that neither side is refused as unlisted.
 func TestBeforeTheFirstList(t *testing.T) {
 	a := node(t, "wuhan-1")
 	_, key, err := ed25519.GenerateKey(nil)

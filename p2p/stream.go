@@ -15,7 +15,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 )
 
-// protocol is the wire name of a stream name.
+// protocol validates a stream name, and returns its libp2p protocol ID, which includes the network ID.
 func (h *Host) protocol(name string) (protocol.ID, error) {
 	for _, r := range name {
 		if (r < 'a' || r > 'z') && (r < '0' || r > '9') && r != '-' {
@@ -28,9 +28,9 @@ func (h *Host) protocol(name string) (protocol.ID, error) {
 	return protocol.ID("/carbonledger/" + hex.EncodeToString(h.config.Network[:]) + "/" + name + "/1"), nil
 }
 
-// Listen accepts the streams of a name from admitted peers. Streams that nobody accepts wait, at most 64 of them; more
-// are reset. Closing the listener resets the waiting ones, leaves accepted ones open, and ends Accept with net.ErrClosed.
-// A name can have one listener at a time.
+// Listen returns a listener for the streams called name that admitted peers open. Up to 64 streams wait to be accepted,
+// and further ones are reset. Closing the listener resets the waiting streams, leaves accepted ones open, and ends
+// Accept with net.ErrClosed. A name can have one listener at a time.
 func (h *Host) Listen(name string) (net.Listener, error) {
 	proto, err := h.protocol(name)
 	if err != nil {
@@ -50,8 +50,8 @@ func (h *Host) Listen(name string) (net.Listener, error) {
 	return l, nil
 }
 
-// handle takes an inbound stream from libp2p: it negotiates the protocol, of which strangers are offered only hello and gossip,
-// and hands the stream to hello or listener. It runs in a goroutine of its own.
+// handle serves an inbound stream, on a goroutine that libp2p starts for it. It negotiates the protocol, and passes the
+// stream to the hello handler, the gossip handler or a listener. Unlisted peers are offered only hello and gossip.
 func (h *Host) handle(s network.Stream) {
 	if !h.begin() {
 		s.Reset()
@@ -101,7 +101,7 @@ type listener struct {
 	closed bool
 }
 
-// deliver queues a stream, unless the queue is full or closed.
+// deliver queues a stream for Accept. It returns false if the queue is full or the listener is closed.
 func (l *listener) deliver(c *conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -163,9 +163,9 @@ type addr string
 func (a addr) Network() string { return "p2p" }
 func (a addr) String() string  { return string(a) }
 
-// conn is a stream as a net.Conn. Errors but io.EOF are *net.OpError and name both ends. Reads, and Writes, take turns:
-// two Writes at a time on one yamux stream overrun its window, on which the peer closes the whole connection
-// (go-yamux v5.1.0; nettest's RacyWrite shows it).
+// conn adapts a libp2p stream to net.Conn. Errors from Read and Write other than io.EOF are *net.OpError and name both
+// ends. Reads are serialized, and so are Writes: concurrent Writes overrun a yamux stream's window, and the peer then
+// closes the whole connection (go-yamux v5.1.0; nettest's RacyWrite shows it).
 type conn struct {
 	stream        network.Stream
 	local, remote addr
@@ -206,8 +206,8 @@ func (c *conn) SetWriteDeadline(t time.Time) error {
 	return c.netError("set", c.stream.SetWriteDeadline(t))
 }
 
-// netError gives an error the form that users of net.Conn expect: after our Close it is net.ErrClosed, after the peer's
-// io.EOF, after a deadline os.ErrDeadlineExceeded.
+// netError converts a stream error to the form that users of net.Conn expect: net.ErrClosed after a local Close, io.EOF
+// for a read after the peer's Close, and os.ErrDeadlineExceeded after a deadline.
 func (c *conn) netError(op string, err error) error {
 	var timeout interface{ Timeout() bool }
 	switch {
