@@ -36,7 +36,7 @@ func (m image) clone() image {
 
 func (m *image) last() uint64 { return m.first + uint64(len(m.terms)) - 1 }
 
-// step does something at random to a log and says what it then holds.
+// step applies a random operation to a log, and returns the expected content afterwards.
 func (m image) step(r *rand.Rand, size int) (after image, do func(*raftlog.Store) error) {
 	after = m.clone()
 	term := after.number/10 + 1
@@ -64,7 +64,7 @@ func (m image) step(r *rand.Rand, size int) (after image, do func(*raftlog.Store
 	return after, func(s *raftlog.Store) error { return s.SetUint64([]byte("n"), after.number) }
 }
 
-// differs says what of an image is not in the log on a disk, empty for nothing.
+// differs describes how the log on a disk differs from an image. It returns "" if they match.
 func (m *image) differs(fs vfs.FS, size int) string {
 	s, err := raftlog.Open(dir, raftlog.Options{FS: fs})
 	if err != nil {
@@ -111,7 +111,7 @@ func TestCrashAnywhere(t *testing.T) {
 		fs            vfs.FS
 		before, after image
 	}
-	var mu sync.Mutex // Pebble also writes beside the test
+	var mu sync.Mutex // Pebble also writes in the background
 	var crashes []crash
 	var before, after image
 	fs := errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -209,7 +209,7 @@ func TestCrashWhileFlushing(t *testing.T) {
 	}
 }
 
-// TestFailedSync: after a sync that failed nothing is believed any more.
+// TestFailedSync checks that after one failed sync the store keeps failing, even if the disk would accept the next.
 func TestFailedSync(t *testing.T) {
 	errEIO := errors.New("injected: input/output error")
 	disk := disktest.NewMem()
@@ -312,8 +312,7 @@ func list(t *testing.T, fs vfs.FS) (all []string) {
 	return all
 }
 
-// slurp reads a file. It is empty where Pebble has removed it, beside its work,
-// since it was listed.
+// slurp reads a file. The result is empty if Pebble has removed the file in the background since it was listed.
 func slurp(t *testing.T, fs vfs.FS, name string) []byte {
 	t.Helper()
 	f, err := fs.Open(name)
@@ -334,8 +333,7 @@ func spill(t *testing.T, fs vfs.FS, name string, b []byte) {
 	must(t, err, f.Sync(), f.Close())
 }
 
-// count opens a log and reads all of it: how many whole entries it holds, or
-// the error.
+// count opens a log, reads all of it, and returns the number of intact entries or the error.
 func count(fs vfs.FS, size int) (n uint64, err error) {
 	s, err := raftlog.Open(dir, raftlog.Options{FS: fs})
 	if err != nil {
@@ -358,8 +356,8 @@ func count(fs vfs.FS, size int) (n uint64, err error) {
 	return last, nil
 }
 
-// TestCutFreesTheDisk: tables of entries that were cut off are removed, and a crash at any write of
-// that leaves the whole log or the cut one.
+// TestCutFreesTheDisk checks that truncation removes the tables of the deleted entries, and that a crash at any of its
+// writes leaves either the whole log or the truncated one.
 func TestCutFreesTheDisk(t *testing.T) {
 	longtest.Slow(t)
 	const size, count, cut = 256 << 10, 40, 38

@@ -1,6 +1,6 @@
-// Package raftlog is Raft's log and stable store on Pebble: one store of its
-// own, one fsync for each call of StoreLogs.
+// Package raftlog implements Raft's log store and stable store in a Pebble database of their own. Each call of
+// StoreLogs costs one fsync.
 //
 // The log is contiguous: StoreLogs refuses a gap, and Open refuses a log that
-// has one, because a hole would make Raft skip blocks in silence.
+// has one, because a hole would make Raft silently skip blocks.
 package raftlog

@@ -8,9 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// An entry is its type (1 byte), term (8, big endian), time of the append (8,
-// nanoseconds since 1970, 0 for none), length of the extensions (4), the
-// extensions, and the data. Its index is its key.
+// entryHead is the size of an encoded entry's header: the type (1 byte), the term (8, big-endian), the time of the
+// append (8, nanoseconds since 1970, 0 for none) and the length of the extensions (4). The extensions and the data
+// follow. The index is stored only in the key.
 const entryHead = 1 + 8 + 8 + 4
 
 func encodedSize(l *raft.Log) int { return entryHead + len(l.Extensions) + len(l.Data) }

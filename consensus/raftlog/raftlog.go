@@ -17,20 +17,20 @@ import (
 )
 
 var (
-	// ErrDamaged: what is on disk is not what was written.
+	// ErrDamaged means that the stored log is corrupt: the disk does not hold what was written.
 	ErrDamaged = errors.New("raft's log is damaged: remove the node's data directory and let it rejoin as a new validator")
-	// errNotFound has the text that Raft compares with.
+	// errNotFound reports a missing key in the stable store. hashicorp/raft recognizes it by its exact text.
 	errNotFound = errors.New("not found")
 )
 
-// Options of a log.
+// Options configures a Store.
 type Options struct {
-	// FS holds the store; nil stands for the machine's.
+	// FS is the file system that holds the store. nil means the operating system's.
 	FS vfs.FS
-	// OnFailure is told the first failure of the disk, once: the node must stop.
+	// OnFailure is called once, with the first disk error. The node must then stop.
 	OnFailure func(error)
 	Logger    *slog.Logger
-	// Synced is told how long each write took, sync included; nil for nobody.
+	// Synced, if not nil, is called with the duration of each write, including its fsync.
 	Synced func(time.Duration)
 }
 
@@ -39,21 +39,20 @@ const (
 	stableRange byte = 's' // Raft's key → value
 )
 
-// memTableBytes are flushed at a time. All validators flush at the same entry, and the next sync
-// waits for it: it must be short.
+// memTableBytes is the size of Pebble's memtable, and so of one flush. It is small because all validators flush at the
+// same entry, and the next fsync waits for the flush.
 const memTableBytes = 4 << 20
 
-// Store implements raft.LogStore and raft.StableStore. Writes are synced and
-// follow one another: what a crash tears can then be told from damage.
+// Store implements raft.LogStore and raft.StableStore. Writes are serialized and each is synced, so a write that a
+// crash has torn can be told from corruption.
 type Store struct {
 	db     *disk.DB
 	synced func(time.Duration)
 
-	// writing is held during a write. mu is not, so that a slow disk does not
-	// hold up who asks how long the log is.
+	// writing serializes writes. mu is not held during disk I/O, so a slow disk does not block FirstIndex or LastIndex.
 	writing sync.Mutex
 
-	// reading is shared by those who read an entry, and guards closed.
+	// reading guards closed. GetLog holds it for reading, so Close waits for reads in progress.
 	reading sync.RWMutex
 	closed  bool
 
@@ -63,8 +62,8 @@ type Store struct {
 	bytes uint64   // sum of sizes
 }
 
-// Open opens the log in dir, or makes an empty one, and reads every entry once.
-// An error that wraps ErrDamaged says that an entry is missing or unreadable.
+// Open opens the log in dir, or creates an empty one, and reads every entry once. The error wraps ErrDamaged if an
+// entry is missing or unreadable.
 func Open(dir string, o Options) (*Store, error) {
 	db, err := disk.Open(dir, disk.Options{FS: o.FS, Synced: true, Queue: true, MemTableBytes: memTableBytes, Apart: []byte{stableRange}, OnFailure: o.OnFailure, Logger: o.Logger})
 	if err != nil {
@@ -76,7 +75,7 @@ func Open(dir string, o Options) (*Store, error) {
 	}
 	if err := s.readAll(); err != nil {
 		err = fmt.Errorf("raftlog: read %s: %w", dir, wrapDamage(err))
-		if db.Err() == nil { // else Close says the same again
+		if db.Err() == nil { // otherwise Close would repeat the error
 			err = errors.Join(err, db.Close())
 		}
 		return nil, err
@@ -113,7 +112,7 @@ func (s *Store) readAll() error {
 	return i.Close()
 }
 
-// wrapDamage makes what the store calls damage ErrDamaged.
+// wrapDamage wraps err in ErrDamaged if the database reports it as corruption. It returns other errors unchanged.
 func wrapDamage(err error) error {
 	if !errors.Is(err, ErrDamaged) && disk.Damaged(err) {
 		return fmt.Errorf("%w (%w)", ErrDamaged, err)
@@ -129,7 +128,7 @@ func (s *Store) add(size int) {
 // Close closes the store. GetLog may still be called: a leader's Raft reads the oldest entry
 // every ten seconds for a metric, and does not wait for that when it shuts down.
 func (s *Store) Close() error {
-	if s.db.Err() == nil { // a failed store stays open, and its readers may never come back
+	if s.db.Err() == nil { // a failed store stays open, and its readers may never return
 		s.reading.Lock()
 		s.closed = true
 		s.reading.Unlock()
@@ -140,27 +139,27 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// IsMonotonic tells Raft to empty the log before it goes on behind a gap.
+// IsMonotonic tells Raft that the log cannot have gaps, so Raft empties it after it installs a snapshot.
 func (s *Store) IsMonotonic() bool { return true }
 
-// Bytes of entries held.
+// Bytes returns the total encoded size of the entries in the log.
 func (s *Store) Bytes() uint64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.bytes
 }
 
-// DiskBytes is what the store takes on the disk.
+// DiskBytes returns the disk space that the store uses.
 func (s *Store) DiskBytes() uint64 { return s.db.Bytes() }
 
-// FirstIndex is the index of the oldest entry, 0 for none.
+// FirstIndex returns the index of the oldest entry, or 0 if the log is empty.
 func (s *Store) FirstIndex() (uint64, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.first, s.db.Err()
 }
 
-// LastIndex is the index of the newest entry, 0 for none.
+// LastIndex returns the index of the newest entry, or 0 if the log is empty.
 func (s *Store) LastIndex() (uint64, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -195,8 +194,8 @@ func (s *Store) GetLog(index uint64, l *raft.Log) error {
 // StoreLog stores one entry.
 func (s *Store) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
-// StoreLogs appends entries, all or none, and returns after they are on the
-// disk: a crash before that may lose them, and Raft has acknowledged nothing.
+// StoreLogs appends entries atomically, and returns once they are synced to disk. An earlier crash may lose them, which
+// is safe because Raft has not acknowledged them yet.
 func (s *Store) StoreLogs(logs []*raft.Log) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -234,8 +233,8 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// DeleteRange removes entries at the beginning (after a snapshot) or at the
-// end (a leader has others), both ends included. A crash keeps all or none.
+// DeleteRange atomically removes the entries with indexes in [from, to]. The range must be a prefix of the log
+// (compaction after a snapshot) or a suffix (entries that conflict with the leader's).
 func (s *Store) DeleteRange(from, to uint64) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -264,7 +263,7 @@ func (s *Store) DeleteRange(from, to uint64) error {
 	return nil
 }
 
-// forget takes entries that were removed out of the count.
+// forget updates the in-memory first index and sizes after the entries in [from, to] were deleted.
 func (s *Store) forget(from, to uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -291,12 +290,12 @@ func (s *Store) sync(b *pebble.Batch) error {
 // Set stores a value durably.
 func (s *Store) Set(key, value []byte) error { return s.set([2][]byte{key, value}) }
 
-// SetBoth is SetUint64 and Set in one write: a crash keeps both or neither.
+// SetBoth combines SetUint64(numberKey, number) and Set(key, value) in one atomic, synced write.
 func (s *Store) SetBoth(numberKey []byte, number uint64, key, value []byte) error {
 	return s.set([2][]byte{numberKey, binary.BigEndian.AppendUint64(nil, number)}, [2][]byte{key, value})
 }
 
-// set stores pairs of a key and a value.
+// set writes key-value pairs to the stable store in one atomic, synced batch.
 func (s *Store) set(pairs ...[2][]byte) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -312,7 +311,7 @@ func (s *Store) set(pairs ...[2][]byte) error {
 	return nil
 }
 
-// Get reads a value; an error with the text "not found" says there is none.
+// Get returns a value of the stable store. For a missing key the error has the text "not found", as Raft expects.
 func (s *Store) Get(key []byte) ([]byte, error) {
 	value, closer, err := s.db.Get(stableKey(key))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -330,8 +329,8 @@ func (s *Store) SetUint64(key []byte, n uint64) error {
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, n))
 }
 
-// GetUint64 reads a number; an error with the text "not found" says there is
-// none.
+// GetUint64 returns a number of the stable store. For a missing key the error has the text "not found", as Raft
+// expects.
 func (s *Store) GetUint64(key []byte) (uint64, error) {
 	b, err := s.Get(key)
 	if err != nil {

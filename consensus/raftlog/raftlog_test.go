@@ -34,7 +34,7 @@ func must(t *testing.T, errs ...error) {
 	}
 }
 
-// entry of a term: its content follows from both numbers.
+// entry returns a log entry whose content is derived from its index and term.
 func entry(index, term uint64, size int) *raft.Log {
 	return &raft.Log{
 		Index: index, Term: term, Type: raft.LogCommand, Extensions: []byte{byte(index)},
@@ -140,7 +140,7 @@ func TestLogStore(t *testing.T) {
 	must(t, s.Close())
 }
 
-// TestBytes: what Raft's log is cut by is the sum of what it holds.
+// TestBytes checks that Bytes, which decides when Raft's log is truncated, is the total size of the stored entries.
 func TestBytes(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	s := open(t, fs)
@@ -221,7 +221,7 @@ func TestAnyEntry(t *testing.T) {
 	must(t, s.Close())
 }
 
-// TestCloseUnderReader: a reader that outlives Raft gets an error, and spoils no stop.
+// TestCloseUnderReader: a reader that outlives Raft gets an error, and does not break the shutdown.
 func TestCloseUnderReader(t *testing.T) {
 	for range 20 {
 		s := open(t, vfs.NewMem())

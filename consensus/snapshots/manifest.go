@@ -11,26 +11,29 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// manifestFile is a line of JSON and a line with its checksum. Earlier releases neither write nor read it.
+// manifestFile names the file in a snapshot's directory that holds its manifest: a line of JSON, and a line with that
+// line's checksum. Earlier releases neither write nor read it.
 const manifestFile = "manifest"
 
-// maxHead bounds the first line that a manifest copies.
+// maxHead is the maximum size in bytes of the header line that a manifest copies from a received snapshot.
 const maxHead = 64 << 10
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// manifest describes a snapshot. It repeats the label and the first line, because a node cannot start without them.
+// manifest lists the checksums of a snapshot's files. It also holds copies of the label (Raft's metadata) and of the
+// header line, because a node cannot start without those two.
 type manifest struct {
 	Label raft.SnapshotMeta `json:"label"`
 	Head  []byte            `json:"head"`
-	// Sums are the CRC-32C of the other files, by their slash-separated paths. They are nil if there is no manifest.
+	// Sums holds the CRC-32C of each of the snapshot's other files, by slash-separated path. It is nil if the snapshot
+	// has no readable manifest file.
 	Sums map[string]uint32 `json:"sums"`
 
-	// damaged is set, under the store's lock, once Scrub has failed.
+	// damaged is set, under the store's lock, once Scrub has found the snapshot corrupt.
 	damaged bool
 }
 
-// label returns a copy, which the caller may change.
+// label returns a deep copy of the snapshot's Raft metadata, which the caller may change.
 func (m *manifest) label() *raft.SnapshotMeta {
 	label := m.Label
 	label.Configuration = label.Configuration.Clone()
@@ -63,15 +66,16 @@ func (s *Store) readManifest(id string) (*manifest, error) {
 	return m, json.Unmarshal(line, m)
 }
 
-// labelFromID is the part of a label that follows from a snapshot's name.
+// labelFromID returns the Raft metadata that a snapshot's ID (TERM-INDEX-NUMBER) implies: version, ID, term and index.
 func labelFromID(id string) (label raft.SnapshotMeta) {
 	label.Version, label.ID = 1, id
 	_, _ = fmt.Sscanf(id, "%d-%d-", &label.Term, &label.Index) // isID has matched
 	return label
 }
 
-// describe returns a snapshot's manifest, or else one that has only the label. It is kept in memory, so that damage
-// does not reach a running node. Callers hold the lock.
+// describe returns a snapshot's manifest. If the manifest file is unreadable, the result has only the Raft metadata
+// from the label file. The result is cached, so that later damage to those files does not affect a running node. The
+// caller must hold s.mu.
 func (s *Store) describe(id string) (*manifest, error) {
 	if m := s.known[id]; m != nil {
 		return m, nil
@@ -88,7 +92,8 @@ func (s *Store) describe(id string) (*manifest, error) {
 	return m, nil
 }
 
-// readLabel takes from the label file, which has no checksum, only what the name does not tell.
+// readLabel returns a snapshot's Raft metadata from its label file. That file has no checksum, so the term and the
+// index are taken from the ID instead.
 func (s *Store) readLabel(id string) (raft.SnapshotMeta, error) {
 	var stored raft.SnapshotMeta
 	label, path := labelFromID(id), s.fs.PathJoin(s.dir, id, labelFile)

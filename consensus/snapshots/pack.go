@@ -14,19 +14,20 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// A snapshot is sent as its line and a tar archive of its files.
+// A snapshot is sent as its header line and a tar archive of its files.
 
-// tarBlock is what a tar archive is made of. A file takes one for its name, and its content
-// rounded up; two end the archive.
+// tarBlock is the block size of a tar archive. Each file takes one header block, plus its content rounded up to whole
+// blocks. Two blocks end the archive.
 const tarBlock = 512
 
-// listFiles lists the files of a store, without the hidden ones that file managers and NFS leave.
+// listFiles lists the files in dir, without the hidden ones that file managers and NFS leave.
 func listFiles(fs vfs.FS, dir string) ([]string, error) {
 	names, err := fs.List(dir)
 	return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, ".") }), err
 }
 
-// packedSize is how long packed will be. Raft says it before it sends.
+// packedSize returns how many bytes packed will produce for the locally taken snapshot in dir. Raft announces the size
+// before it sends a snapshot.
 func packedSize(fs vfs.FS, dir string) (int64, error) {
 	head, err := fs.Stat(fs.PathJoin(dir, headFile))
 	if err != nil {
@@ -45,8 +46,9 @@ func packedSize(fs vfs.FS, dir string) (int64, error) {
 	return size, err
 }
 
-// packed packs a snapshot while it is read. The first line comes from the manifest, so it is readable whatever is
-// damaged. A snapshot that is too short ends with an error: its receiver would wait for the rest.
+// packed streams the snapshot in dir in its wire format: a header line and a tar archive. The header line comes from
+// the manifest, so it stays readable if files are damaged. A stream shorter than the recorded size ends with an error,
+// because the receiver would otherwise wait for the rest.
 func packed(fs vfs.FS, dir string, m *manifest) io.ReadCloser {
 	r, w := io.Pipe()
 	go func() {
@@ -133,13 +135,14 @@ func packFile(fs vfs.FS, full, name string, to *tar.Writer) error {
 	return err
 }
 
-// fileHeader is one block, however large the file is: this format promises that.
+// fileHeader returns the tar header of a file. In the GNU format it takes one block however large the file is, which
+// packedSize relies on.
 func fileHeader(name string, size int64) *tar.Header {
 	return &tar.Header{Format: tar.FormatGNU, Name: name, Mode: 0o600, Size: size}
 }
 
-// Unpack writes the archive's files into dir and syncs them and the directory: after it
-// returns, a crash finds them whole.
+// Unpack extracts a tar archive into dir, and syncs the files and the directory, so they survive a crash once it has
+// returned.
 func Unpack(fs vfs.FS, dir string, from io.Reader) error {
 	if err := fs.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("snapshots: make %s: %w", dir, err)

@@ -31,7 +31,8 @@ func (s *Store) Scrub(ctx context.Context) error {
 	return cmp.Or(ctx.Err(), err)
 }
 
-// Unshare makes the next snapshot copy every file from its source, and share none with the snapshot before.
+// Unshare makes the next snapshot copy every file from the database, instead of hard-linking unchanged files from the
+// previous snapshot.
 func (s *Store) Unshare() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -56,7 +57,8 @@ func (s *Store) scrub(ctx context.Context, id string) error {
 	return errors.Join(err, s.release(id))
 }
 
-// verify returns the first file that is not as the manifest describes it.
+// verify checks a snapshot against its manifest, and returns the name of the first file that is corrupt, missing or
+// unexpected. It returns ErrNoChecksums if the snapshot has no manifest file.
 func (s *Store) verify(ctx context.Context, m *manifest) (name string, err error) {
 	if _, err := s.readManifest(m.Label.ID); m.Sums == nil && (err == nil || errors.Is(err, os.ErrNotExist)) {
 		return "", ErrNoChecksums
@@ -79,7 +81,8 @@ func (s *Store) verify(ctx context.Context, m *manifest) (name string, err error
 	return "", nil
 }
 
-// checksum reads a file past the page cache, and leaves most of the disk's time to the ledger.
+// checksum returns a file's CRC-32C. It evicts the file from the page cache so as to read the disk itself, and pauses
+// between chunks to leave most of the disk's bandwidth to the ledger.
 func (s *Store) checksum(ctx context.Context, name string) (uint32, error) {
 	f, err := s.fs.Open(name)
 	if err != nil {

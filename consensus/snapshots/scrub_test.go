@@ -24,7 +24,7 @@ func received(t *testing.T) (*Store, raft.SnapshotMeta) {
 	return s, sink.(*Sink).Meta
 }
 
-// A flipped bit anywhere is found, and leaves the label right at the next start.
+// A flipped bit in any file is detected, and the Raft metadata is still correct at the next start.
 func TestScrubFindsEveryFlip(t *testing.T) {
 	s, label := received(t)
 	for _, name := range []string{labelFile, manifestFile, packedFile} {

@@ -16,8 +16,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Sink is a snapshot that is being made: of what a leader sends, written to it, or of what is
-// frozen here, given to Keep. Until it is closed a crash leaves what the next start removes.
+// Sink is a snapshot under construction, and implements raft.SnapshotSink. Write fills it with a snapshot from the
+// leader, and Keep with a local checkpoint. A crash before Close leaves a temporary directory, which Open removes.
 type Sink struct {
 	Meta raft.SnapshotMeta
 
@@ -26,13 +26,13 @@ type Sink struct {
 	out      vfs.File
 	done     bool
 	manifest manifest
-	// source is the store whose files it has copied.
+	// source identifies the database whose checkpoint Keep has copied. It is empty for a snapshot from the leader.
 	source string
 }
 
-// Create is Raft's.
+// Create starts a new snapshot, and returns a *Sink. It implements raft.SnapshotStore.
 func (s *Store) Create(version raft.SnapshotVersion, index, term uint64, c raft.Configuration, ci uint64, _ raft.Transport) (raft.SnapshotSink, error) {
-	if version != 1 { // a version 0 has a list of peers in the place of its configuration
+	if version != 1 { // version 0 has a list of peers instead of a configuration
 		return nil, fmt.Errorf("snapshots: a snapshot of version %d", version)
 	}
 	k := &Sink{store: s, Meta: raft.SnapshotMeta{Version: version, Index: index, Term: term, Configuration: c, ConfigurationIndex: ci}}
@@ -42,7 +42,7 @@ func (s *Store) Create(version raft.SnapshotVersion, index, term uint64, c raft.
 	if err != nil {
 		return nil, err
 	}
-	// Others may end with the same entry. This one must sort as the newest.
+	// Other snapshots may have the same term and index. This one must sort as the newest.
 	prefix, last := fmt.Sprintf("%d-%d-", term, index), 0
 	for _, name := range names {
 		if number, err := strconv.Atoi(strings.TrimPrefix(name, prefix)); err == nil {
@@ -57,10 +57,10 @@ func (s *Store) Create(version raft.SnapshotVersion, index, term uint64, c raft.
 	return k, nil
 }
 
-// ID is the snapshot's name.
+// ID returns the snapshot's ID, which is also the name of its directory.
 func (k *Sink) ID() string { return k.Meta.ID }
 
-// Write takes a part of what a leader sends.
+// Write appends the next bytes of a snapshot that the leader is sending.
 func (k *Sink) Write(b []byte) (int, error) {
 	if k.out == nil {
 		var err error
@@ -78,20 +78,21 @@ func (k *Sink) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// Frozen is a directory of files that do not change any more, of the store source.
+// Frozen is a database checkpoint: a directory of immutable files, which Sink.Keep copies into a snapshot.
 type Frozen struct {
 	fs          vfs.FS
 	dir, source string
 }
 
-// Freeze has a store write its checkpoint. A file that its later checkpoints have under the same
-// name, as long and not written since, is the same file.
+// Freeze calls write to create a database checkpoint in a temporary directory of the store. source identifies the
+// database. Between checkpoints of one source, a file with the same name and size that has not been modified counts as
+// unchanged, and is not copied again.
 func (s *Store) Freeze(source string, write func(dir string) error) (*Frozen, error) {
 	return s.FreezeAt(s.fs.PathJoin(s.dir, frozen), source, write)
 }
 
-// FreezeAt is Freeze into a given directory. On the source's file system a checkpoint needs only hard links, wherever
-// the snapshots are. The caller removes the directory after a crash.
+// FreezeAt is like Freeze, but creates the checkpoint in dir. If dir is on the database's file system, the checkpoint
+// needs only hard links, wherever the snapshots are. The caller must remove dir after a crash.
 func (s *Store) FreezeAt(dir, source string, write func(dir string) error) (*Frozen, error) {
 	f := &Frozen{s.fs, dir, source}
 	if err := s.fs.RemoveAll(f.dir); err != nil {
@@ -100,10 +101,10 @@ func (s *Store) FreezeAt(dir, source string, write func(dir string) error) (*Fro
 	return f, write(f.dir)
 }
 
-// Release removes the files.
+// Release removes the checkpoint's directory.
 func (f *Frozen) Release() { _ = f.fs.RemoveAll(f.dir) }
 
-// Keep makes the snapshot of a line and of frozen files. It writes until ctx ends.
+// Keep fills the snapshot with the header line head and a copy of the checkpoint f. It fails if ctx ends first.
 func (k *Sink) Keep(ctx context.Context, head []byte, f *Frozen) error {
 	fs, s := k.store.fs, k.store
 	s.mu.Lock()
@@ -111,7 +112,7 @@ func (k *Sink) Keep(ctx context.Context, head []byte, f *Frozen) error {
 	if s.source != f.source || before != nil && before.damaged {
 		before = nil
 	}
-	s.source = "" // until this one is whole
+	s.source = "" // share no files until this snapshot is complete
 	s.mu.Unlock()
 	k.manifest.Head = bytes.Clone(head)
 	err := k.write(ctx, headFile, bytes.NewReader(head))
@@ -128,8 +129,8 @@ func (k *Sink) Keep(ctx context.Context, head []byte, f *Frozen) error {
 	return nil
 }
 
-// copyFiles copies a directory. What the snapshot before has under the same name, and as long, is
-// shared with it; before may be nil. Everything is on the disk when it returns.
+// copyFiles copies the directory from into the snapshot, and syncs the copies. Files that are unchanged since the
+// previous snapshot, before, are hard-linked from it instead. before may be nil.
 func (k *Sink) copyFiles(ctx context.Context, from string, before *manifest) error {
 	fs := k.store.fs
 	to := fs.PathJoin(k.dir, filesDir)
@@ -173,7 +174,7 @@ func (k *Sink) copyFile(ctx context.Context, from, name string, before *manifest
 	return k.write(ctx, name, f)
 }
 
-// write adds a file and its checksum.
+// write adds a file to the snapshot, and records its checksum in the manifest.
 func (k *Sink) write(ctx context.Context, name string, content io.Reader) error {
 	sum := crc32.New(castagnoli)
 	err := writeFile(ctx, k.store.fs, k.store.fs.PathJoin(k.dir, name), io.TeeReader(content, sum))
@@ -181,8 +182,8 @@ func (k *Sink) write(ctx context.Context, name string, content io.Reader) error 
 	return err
 }
 
-// Close puts the snapshot in its place. Before the rename a crash leaves none, after the sync a
-// whole one. Raft cuts its log next.
+// Close commits the snapshot by renaming its directory, and removes old snapshots. A crash leaves either no snapshot or
+// a complete one. The snapshot must be durable on return, because Raft truncates its log next.
 func (k *Sink) Close() error {
 	if k.done {
 		return nil

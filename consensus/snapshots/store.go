@@ -1,8 +1,8 @@
 // Package snapshots keeps Raft's snapshots on the disk.
 //
-// A snapshot that was taken here has a copy of each of the ledger's files, so that damage to one
-// on the disk is not in both. The files never change: the next snapshot shares the copies, and
-// only what is new is written. It is packed while it is sent. A manifest has the checksum of every file.
+// A locally taken snapshot has its own copy of each of the ledger's files, so that disk damage does not affect both.
+// The files are immutable, so the next snapshot hard-links the existing copies and writes only new files. A snapshot is
+// packed into a tar archive while it is sent. A manifest has the checksum of every file.
 package snapshots
 
 import (
@@ -22,22 +22,24 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// kept is how many snapshots stay. Older ones go once nobody reads them.
+// kept is how many snapshots are retained. Older ones are removed once they have no reader.
 const kept = 2
 
-// A snapshot is a directory. While it is written its name has an ending.
+// These are the names in the store's directory. Each snapshot is a subdirectory, whose name has the suffix unfinished
+// until the snapshot is complete. frozen is the directory of a database checkpoint.
 const (
 	unfinished = ".tmp"
 	frozen     = "frozen" + unfinished
-	// labelFile is what Raft has to know of a snapshot: raft.SnapshotMeta as JSON.
+	// labelFile names the file that holds a snapshot's label: its raft.SnapshotMeta as JSON.
 	labelFile = "label.json"
-	// One that was taken here is a line, which is its caller's, and a directory of files.
+	// A locally taken snapshot consists of headFile, with a header line that the caller supplies, and filesDir, with
+	// the database's files.
 	headFile, filesDir = "head", "files"
-	// One that a leader sent is a file, as it came.
+	// packedFile holds a snapshot that was received from the leader, byte for byte as it was sent.
 	packedFile = "packed"
 )
 
-// isID matches the name of a snapshot. Other names in the directory, such as lost+found, are not ours.
+// isID reports whether a name is a snapshot ID. The store ignores other names in its directory, such as lost+found.
 var isID = regexp.MustCompile(`^\d+-\d+-\d+$`).MatchString
 
 // Store is a raft.SnapshotStore.
@@ -48,13 +50,14 @@ type Store struct {
 	mu      sync.Mutex
 	readers map[string]int // by the snapshot's name
 	known   map[string]*manifest
-	// newest is the last snapshot that was taken here since the start, of the store source: names
-	// mean the same files there as long as it is open.
+	// newest is the ID of the last snapshot taken locally since Open, and source identifies the database that it was
+	// copied from. The next snapshot of that source may share its files, because an open database does not reuse file
+	// names.
 	newest, source string
 }
 
-// Open opens the snapshots in a directory, or makes it. It removes what a crash has left
-// unfinished. A nil fs stands for the machine's.
+// Open opens the snapshot store in dir, and creates dir if needed. It removes unfinished snapshots that a crash has
+// left. A nil fs means the operating system's file system.
 func Open(fs vfs.FS, dir string) (*Store, error) {
 	if fs == nil {
 		fs = vfs.Default
@@ -76,7 +79,7 @@ func Open(fs vfs.FS, dir string) (*Store, error) {
 	return s, nil
 }
 
-// List is Raft's: the newest snapshot is the first.
+// List returns the metadata of the retained snapshots, newest first. It implements raft.SnapshotStore.
 func (s *Store) List() ([]*raft.SnapshotMeta, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -84,8 +87,8 @@ func (s *Store) List() ([]*raft.SnapshotMeta, error) {
 	return all[:min(len(all), kept)], err
 }
 
-// names are those of the snapshots, newest first. One that has vanished from the disk is still among them, as a damaged
-// one is. Callers hold the lock.
+// names returns the IDs of the snapshots, newest first. It includes damaged snapshots, and known ones that have
+// vanished from the disk. The caller must hold s.mu.
 func (s *Store) names() ([]string, error) {
 	names, err := s.fs.List(s.dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -100,8 +103,8 @@ func (s *Store) names() ([]string, error) {
 	return names, nil
 }
 
-// all are the labels, newest first. Only the newest is needed, so an older one that is damaged is left out. Callers hold
-// the lock: an old one may go.
+// all returns the metadata of all snapshots, newest first. It omits damaged older snapshots, because only the newest is
+// needed. The caller must hold s.mu, so that no snapshot is removed meanwhile.
 func (s *Store) all() (all []*raft.SnapshotMeta, err error) {
 	names, err := s.names()
 	for i, name := range names {
@@ -114,7 +117,8 @@ func (s *Store) all() (all []*raft.SnapshotMeta, err error) {
 	return all, err
 }
 
-// Newest is the size of the newest snapshot as it is sent, and when it was taken; 0 while there is none.
+// Newest returns the newest snapshot's size in bytes as sent to a peer, and the time at which it was written. The size
+// is 0 if there is no snapshot.
 func (s *Store) Newest() (size int64, at time.Time, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -129,7 +133,8 @@ func (s *Store) Newest() (size int64, at time.Time, err error) {
 	return all[0].Size, info.ModTime(), nil
 }
 
-// Open is Raft's: a snapshot as it is sent. Its files stay until the reader is closed.
+// Open returns a snapshot's metadata and its content in the wire format. The snapshot is not removed until the reader
+// is closed. Open implements raft.SnapshotStore.
 func (s *Store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -142,7 +147,7 @@ func (s *Store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return m.label(), &reader{content, sync.OnceValue(func() error { return errors.Join(content.Close(), s.release(id)) })}, nil
 }
 
-// reader may be closed more than once: Raft closes what its user has closed.
+// reader is the content of an open snapshot. Close is idempotent, because both Raft and the state machine call it.
 type reader struct {
 	io.Reader
 	close func() error
@@ -150,6 +155,7 @@ type reader struct {
 
 func (r *reader) Close() error { return r.close() }
 
+// release drops one reader of a snapshot. After the last reader, it removes the snapshots that are no longer needed.
 func (s *Store) release(id string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -160,9 +166,8 @@ func (s *Store) release(id string) error {
 	return s.reap()
 }
 
-// reap removes old snapshots, and damaged ones that have a successor, unless they are read.
-// A crash in between leaves some of a
-// snapshot's files: its label goes first, under a name that the next start removes.
+// reap removes old snapshots, and damaged ones that have a successor, unless they are being read. It first renames a
+// directory as unfinished, so that a crash cannot leave a partial snapshot under a valid ID. The caller must hold s.mu.
 func (s *Store) reap() error {
 	names, err := s.names()
 	for i, id := range names {

@@ -55,8 +55,8 @@ func names(t *testing.T, s *Store) []string {
 	return all
 }
 
-// TestReadWhileReplaced: a peer far away may take longer for a snapshot than the next two
-// take to be made.
+// TestReadWhileReplaced checks that an open snapshot stays readable, because sending it to a distant peer may take
+// longer than making the next two.
 func TestReadWhileReplaced(t *testing.T) {
 	s, err := Open(vfs.NewMem(), "snapshots")
 	must(t, err)
@@ -82,7 +82,7 @@ func TestReadWhileReplaced(t *testing.T) {
 	}
 }
 
-// TestListWhileReplaced: whoever asks for the newest snapshot meets none that is about to go.
+// TestListWhileReplaced checks that a request for the newest snapshot never meets one that is being removed.
 func TestListWhileReplaced(t *testing.T) {
 	s, err := Open(vfs.NewMem(), "snapshots")
 	must(t, err)
@@ -108,8 +108,8 @@ func TestListWhileReplaced(t *testing.T) {
 	}
 }
 
-// TestWritesOnce: a file is copied for the first snapshot that has it. Another store's files are
-// others, whatever their names are.
+// TestWritesOnce checks that a file is copied only for the first snapshot that has it. Files of another database are
+// never shared, even if their names match.
 func TestWritesOnce(t *testing.T) {
 	var written atomic.Int64
 	disk := vfs.NewMem()
@@ -141,7 +141,7 @@ func TestWritesOnce(t *testing.T) {
 	}
 }
 
-// TestUnfinished: what a crash left of a snapshot is gone at the next start, and the others are there.
+// TestUnfinished checks that Open removes a snapshot that a crash left unfinished, and keeps the others.
 func TestUnfinished(t *testing.T) {
 	s, err := Open(vfs.NewMem(), "snapshots")
 	must(t, err)
@@ -159,8 +159,8 @@ func TestUnfinished(t *testing.T) {
 	}
 }
 
-// TestHeaderIsOneBlock: packedSize counts on it, also for a file above the 8 GiB that the
-// oldest format can name.
+// TestHeaderIsOneBlock checks that a tar header takes one block, as packedSize assumes, even for a file above the 8 GiB
+// limit of the oldest tar format.
 func TestHeaderIsOneBlock(t *testing.T) {
 	var b bytes.Buffer
 	must(t, tar.NewWriter(&b).WriteHeader(fileHeader("history.0000000000000000", 9<<30)))

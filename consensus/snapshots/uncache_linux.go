@@ -5,8 +5,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// uncache tells the kernel that nobody will read a part of a file soon. It is advice: what is not
-// on the disk yet stays, and where it fails the copy is only slower.
+// uncache advises the kernel to drop a range of a file from the page cache. Pages that are not yet on the disk stay.
+// Errors are ignored, because a failure costs only speed.
 func uncache(f vfs.File, from, length int64) {
 	if fd := f.Fd(); fd != vfs.InvalidFd {
 		_ = unix.Fadvise(int(fd), from, length, unix.FADV_DONTNEED)

@@ -10,23 +10,23 @@ import (
 )
 
 const (
-	// strideBytes are written between two rests.
+	// strideBytes is the size of the chunks in which snapshot files are copied or checked, with a pause after each.
 	strideBytes = 4 << 20
-	// pauseFactor is how many times as long as a stride took a copy rests. All validators take their
-	// snapshots at about the same entry: at full speed each would slow the register at the same time.
+	// pauseFactor is the length of the pause after a chunk, as a multiple of the time that the chunk took. All
+	// validators take their snapshots at about the same entry, so copying at full speed would slow all of them at once.
 	pauseFactor = 3
-	// maxPause lets the copy keep up with the ledger on a slow disk too.
+	// maxPause caps the pause after a chunk, so that a snapshot keeps up with the ledger even on a slow disk.
 	maxPause = 200 * time.Millisecond
 )
 
-// writeFile writes a file, and syncs it. It leaves most of the disk's time and of the page cache to
-// the running ledger, and fails once ctx has ended: nobody waits for it at the end of a node.
+// writeFile writes and syncs a file. It throttles itself to leave most of the disk's bandwidth and the page cache to
+// the running ledger. It fails once ctx has ended, so that it does not delay a shutdown.
 func writeFile(ctx context.Context, fs vfs.FS, name string, content io.Reader) error {
 	out, err := fs.Create(name, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
-	// In small parts: Raft's log would wait behind one large sync.
+	// Sync in small parts, because the Raft log's fsync would wait behind one large sync.
 	out = vfs.NewSyncingFile(out, vfs.SyncingFileOptions{BytesPerSync: 512 << 10})
 	return errors.Join(writeStrides(ctx, out, content), out.Sync(), out.Close())
 }
@@ -45,7 +45,8 @@ func writeStrides(ctx context.Context, out vfs.File, content io.Reader) error {
 	return ctx.Err()
 }
 
-// pause pauses after a stride.
+// pause throttles disk I/O after a chunk that started at began. It sleeps pauseFactor times as long as the chunk took,
+// up to maxPause, or until ctx ends.
 func pause(ctx context.Context, began time.Time) {
 	select {
 	case <-ctx.Done():

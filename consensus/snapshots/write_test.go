@@ -14,7 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// slowDisk takes a time for each stride that is read.
+// slowDisk is a reader that delays each chunk of strideBytes.
 type slowDisk struct {
 	stride     time.Duration
 	read, size int
@@ -53,7 +53,7 @@ func TestCopyRests(t *testing.T) {
 	}
 }
 
-// TestCopyEndsWithItsNode: who stops a node does not wait for a rest.
+// TestCopyEndsWithItsNode checks that a shutdown does not wait for a copy's pause.
 func TestCopyEndsWithItsNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const stop = 60 * time.Millisecond
@@ -67,7 +67,7 @@ func TestCopyEndsWithItsNode(t *testing.T) {
 	})
 }
 
-// TestCopyIsWhole is on the machine's disk, whose cache is told to forget what was written.
+// TestCopyIsWhole uses the real file system, so that the copy evicts written data from the page cache.
 func TestCopyIsWhole(t *testing.T) {
 	content := make([]byte, 2*strideBytes+1)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(content)

@@ -10,74 +10,86 @@ import (
 	"carbonledger/tx"
 )
 
-// cooldown is how long a voter that has caused a wait, or made a false claim, cannot do so again.
+// cooldown is how long a voter must wait before it can again make this replica withhold receipts for its testimony, or
+// submit claims after one proved false. It bounds the delay that a Byzantine voter can cause.
 const cooldown = 10 * time.Minute
 
-// Replica is what a book reads of its validator.
+// Replica gives a Book read access to the local validator's ledger.
 type Replica struct {
 	Domain tx.Domain
-	// HashAt is the running hash at a height. It is false above the head.
+	// HashAt returns the local running hash at a height. It returns false for a height above the newest block.
 	HashAt func(height uint64) (tx.ID, bool, error)
 	// Validator finds a validator by its name.
 	Validator func(name string) (tx.Validator, bool)
 	Voters    func() []tx.Validator
-	// Recoveries are the forced recoveries that are known.
+	// Recoveries returns the forced recoveries that this validator knows.
 	Recoveries func() ([]tx.Refound, error)
-	// Changed is called under the book's lock when there is a new opponent, verdict or proof. It must not block.
+	// Changed is called, under the book's lock, when another validator is found to be on a conflicting history, the
+	// verdict changes, or a proof of double signing is added. It must not block.
 	Changed func()
 }
 
-// Book holds who signed which history. It is safe for concurrent use.
+// Book records which validators have signed the local history and which a conflicting one, and decides from that
+// whether receipts must be withheld. It is safe for concurrent use.
 type Book struct {
 	replica Replica
 
 	mu      sync.Mutex
 	head    tx.Attestation
 	signers map[string]*signer
-	// doubt is a height that a majority has yet to confirm; 0 for none.
+	// doubt is the height passed to Doubt. Receipts are withheld until a majority has signed the local history at that
+	// height. It is 0 if there is none.
 	doubt   uint64
 	verdict Verdict
-	// saved is what an earlier run knew. Its attestations leave it as the replica reaches their heights.
+	// saved holds the proofs of double signing, and the state from before the last restart. Its attestations are moved
+	// to signers once the replica reaches their heights.
 	saved Saved
 }
 
-// signer is what one validator has signed with one key.
+// signer records the attestations (signed running hashes) of one validator under one key. ours holds those that match
+// the local history, and theirs those that conflict with it.
 type signer struct {
 	key          []byte
 	ours, theirs trail
-	// divergedAt is the lowest height above ours at which it is known to have signed theirs; 0 unless it is an opponent.
+	// divergedAt is the height of the conflicting attestation that made the validator an opponent: one whose highest
+	// attestation conflicts with the local history. It is 0 if the validator is not an opponent.
 	divergedAt uint64
-	// claims are its attestations above the head, by the opponent that showed each.
+	// claims holds this validator's attestations that cannot be checked yet, because they are above the local head. The
+	// key is the name of the opponent (a validator on a conflicting history) that presented the attestation.
 	claims map[string]tx.Attestation
-	// awaited is set until its testimony has come or is overdue.
+	// awaited is set from the moment that the validator is found on a conflicting history until its Testimony arrives
+	// or times out. Receipts are withheld meanwhile.
 	awaited bool
-	// insistent is set if its opposition alone withholds receipts until a majority has confirmed ours.
+	// insistent is set if this validator's conflicting attestation is enough by itself to withhold receipts until a
+	// majority has signed the local history. It is false if the validator had caused a wait within the last cooldown.
 	insistent bool
-	// waitedAt is when it last caused a wait, and falseClaimAt when a claim by it last proved false.
+	// waitedAt is when the validator last made this replica wait for its Testimony. falseClaimAt is when an attestation
+	// that it presented as conflicting last turned out to match the local history.
 	waitedAt, falseClaimAt time.Time
 }
 
-// Verdict is the state of all disputes.
+// Verdict summarizes all open disputes about the history: whether receipts are withheld, and whose votes do not count.
 type Verdict struct {
 	// Height is the lowest height that is in dispute. Receipts are withheld unless it is 0.
 	Height uint64
-	// Excluded are the voters that count for neither side, because they signed both.
+	// Excluded names the voters that count for neither of two conflicting histories, because they signed both.
 	Excluded []string
 }
 
-// Open continues a saved book. Call Advance before anything else.
+// Open returns a book that resumes from saved, which may be empty. Call Advance before any other method.
 func Open(r Replica, saved Saved) *Book {
 	return &Book{replica: r, signers: map[string]*signer{}, saved: saved.clone()}
 }
 
-// Verdict returns the current state.
+// Verdict returns the current summary of all disputes.
 func (b *Book) Verdict() Verdict {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.verdict
 }
 
-// Advance takes the replica's own attestation of its new head.
+// Advance records this replica's own attestation of its newest block; key is its public node key. It then checks the
+// saved and claimed attestations that the new height covers, and updates the verdict.
 func (b *Book) Advance(head tx.Attestation, key []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -98,8 +110,8 @@ func (b *Book) Advance(head tx.Attestation, key []byte) {
 	b.decide()
 }
 
-// Observe takes a verified attestation from the validator that signed it, and reports whether it is ours. known is false
-// if this replica has no hash of that height.
+// Observe records a verified attestation that was received from its signer, whose public node key is key. ours reports
+// whether it matches the local history. known is false if this replica has no hash for that height.
 func (b *Book) Observe(a tx.Attestation, key []byte) (ours, known bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -107,7 +119,8 @@ func (b *Book) Observe(a tx.Attestation, key []byte) (ours, known bool) {
 	return b.classify(b.signer(a.Validator, key), a)
 }
 
-// Doubt withholds receipts until a majority has signed ours at the height. It is for conflicts that carry no signature.
+// Doubt withholds receipts until a majority has signed the local history at the height or above. It is for evidence of
+// a conflict that carries no signature.
 func (b *Book) Doubt(height uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -117,7 +130,7 @@ func (b *Book) Doubt(height uint64) {
 	b.decide()
 }
 
-// Agreed is the highest height at which a validator is known to have signed ours.
+// Agreed returns the highest height at which v is known to have signed the local history, or 0.
 func (b *Book) Agreed(v tx.Validator) uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -132,7 +145,7 @@ func (b *Book) lookUp(v tx.Validator) signer {
 	return signer{}
 }
 
-// signer returns the record to add to. It forgets what was signed with another key under the same name.
+// signer returns the named validator's record, and creates it if needed. A record under another key is discarded.
 func (b *Book) signer(name string, key []byte) *signer {
 	s := b.signers[name]
 	if s == nil || !bytes.Equal(s.key, key) {
@@ -142,7 +155,8 @@ func (b *Book) signer(name string, key []byte) *signer {
 	return s
 }
 
-// classify compares an attestation with this replica's history, and records it.
+// classify compares an attestation with the local history, and records it in s. ours reports whether the hashes match.
+// If the replica has no hash for that height, known is false and nothing is recorded.
 func (b *Book) classify(s *signer, a tx.Attestation) (ours, known bool) {
 	if a.Height > b.head.Height {
 		return false, false
@@ -156,8 +170,9 @@ func (b *Book) classify(s *signer, a tx.Attestation) (ours, known bool) {
 	return ours, true
 }
 
-// record adds an attestation to its signer's trails, and keeps the proof that it completes. A signer whose highest
-// attestation is now theirs becomes an opponent.
+// record adds an attestation to s; ours tells whether it matches the local history. If s has signed another hash at the
+// same height, the pair is kept as a proof of double signing. If the highest attestation of s now conflicts with the
+// local history, s becomes an opponent.
 func (b *Book) record(s *signer, a tx.Attestation, ours bool) {
 	if rival, found := s.theirs.conflicting(a); found {
 		b.prove(doublesign.Proof{NodeKey: s.key, First: rival, Second: a})
@@ -185,9 +200,9 @@ func (b *Book) record(s *signer, a tx.Attestation, ours bool) {
 	b.replica.Changed()
 }
 
-// decide works out the verdict. An opponent withholds receipts while its testimony is awaited, and then until a majority
-// without the excluded voters has confirmed ours. One that has recently caused a wait needs a second opponent, or an
-// excluded voter, for that.
+// decide recomputes the verdict. An opponent (a voter on a conflicting history) withholds receipts while its testimony
+// is awaited, and then until a majority without the excluded voters has signed the local history. An opponent that has
+// recently caused a wait withholds them only if there is a second opponent or an excluded voter.
 func (b *Book) decide() {
 	var v Verdict
 	hold := func(height uint64) {
@@ -231,7 +246,8 @@ func (b *Book) votes(name string, s *signer) bool {
 	return listed && v.Voter && bytes.Equal(v.NodeKey, s.key)
 }
 
-// excluded lists the voters that signed both histories above a floor, or are claimed to.
+// excluded returns the voters that signed both the local history and a conflicting one above the height floor. An
+// unchecked claim about a voter counts as its signature of a conflicting history.
 func (b *Book) excluded(floor uint64) (names []string) {
 	for name, s := range b.signers {
 		signedTheirs := s.theirs.top.Height > floor || len(s.claims) > 0
@@ -242,7 +258,8 @@ func (b *Book) excluded(floor uint64) (names []string) {
 	return names
 }
 
-// confirmed reports whether a majority without the excluded voters has signed ours at the height or above.
+// confirmed reports whether a majority of all voters has signed the local history at the height or above. The
+// signatures of the excluded voters do not count.
 func (b *Book) confirmed(height uint64, excluded []string) bool {
 	count := 0
 	for name, s := range b.signers {

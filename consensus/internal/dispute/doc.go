@@ -1,4 +1,4 @@
-// Package dispute decides whether a validator may give receipts after a voter has signed another history.
+// Package dispute decides whether a validator may give receipts after a voter has signed a conflicting history.
 //
 // A [Book] classifies each attestation as ours, if its hash is this replica's at that height, or else as theirs.
 // Running hashes are chained, so an attestation covers all earlier blocks too. The book reads the ledger through
@@ -8,7 +8,7 @@
 //     height at which it signed ours. That height is the floor of the dispute.
 //   - A voter that signed theirs above the floor is excluded from the dispute, whatever else it signed.
 //   - The dispute is settled once a majority without the excluded voters has signed ours past the fork point. Until then
-//     receipts are withheld. The book decides this anew with every attestation, so late evidence reopens a dispute.
+//     receipts are withheld. The book decides this again with every attestation, so late evidence reopens a dispute.
 //
 // # Safety
 //

@@ -7,7 +7,7 @@ import (
 	"carbonledger/internal/doublesign"
 )
 
-// Proofs are the proofs of double signing that have not been dismissed: one for each validator at most.
+// Proofs returns the proofs of double signing that have not been dismissed, at most one for each validator.
 func (b *Book) Proofs() []doublesign.Proof {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -21,7 +21,8 @@ func (b *Book) proofs() (all []doublesign.Proof) {
 	return all
 }
 
-// prove keeps a pair that this book has found, unless a recovery explains it.
+// prove stores two conflicting attestations as a proof of double signing, unless a forced recovery explains the
+// conflict or the book has no use for the proof.
 func (b *Book) prove(p doublesign.Proof) {
 	if !b.wants(&p) {
 		return
@@ -38,8 +39,9 @@ func (b *Book) keep(p doublesign.Proof) {
 	}
 }
 
-// wants bounds the proofs to one for each validator. The first is kept, unless it is from before a current dispute and
-// the new one belongs to that dispute.
+// wants reports whether the proof of double signing p should be stored. The book keeps one proof per validator, and
+// none at or below a dismissed height. The first proof stays, unless it predates a current dispute and p belongs to
+// that dispute.
 func (b *Book) wants(p *doublesign.Proof) bool {
 	old, proven := b.saved.Proofs[p.Validator()]
 	if !proven {
@@ -54,14 +56,14 @@ func (b *Book) wants(p *doublesign.Proof) bool {
 	return false
 }
 
-// Filed reports whether the file of a validator's proof has been written.
+// Filed reports whether the proof of double signing against the named validator has been written to a file.
 func (b *Book) Filed(name string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.saved.Proofs[name].Filed
 }
 
-// SetFiled notes that a proof's file has been written.
+// SetFiled records that the proof of double signing p has been written to a file.
 func (b *Book) SetFiled(p doublesign.Proof) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -70,7 +72,8 @@ func (b *Book) SetFiled(p doublesign.Proof) {
 	}
 }
 
-// Dismiss drops a validator's proof, and refuses all others of it up to that proof's height or the head.
+// Dismiss drops the proof of double signing against p's validator. Further proofs against that validator are ignored up
+// to p's height or the current head, whichever is higher.
 func (b *Book) Dismiss(p doublesign.Proof) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

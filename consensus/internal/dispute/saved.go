@@ -9,21 +9,24 @@ import (
 	"carbonledger/tx"
 )
 
-// Saved is the part of a book that outlasts a restart, as JSON.
+// Saved is the part of a Book that is persisted across restarts, as JSON.
 type Saved struct {
-	// Signed is classified again after a restart, because the replica may have been repaired meanwhile.
+	// Signed holds the validators' attestations. They are compared with the local history again after a restart,
+	// because the replica may have been repaired meanwhile.
 	Signed []signed `json:"signed,omitempty"`
-	// Disputed is the height of the verdict. It withholds receipts until Signed is classified.
+	// Disputed is the lowest height that was in dispute, or 0. After a restart, receipts stay withheld until all of
+	// Signed has been checked again.
 	Disputed  uint64                 `json:"disputed,omitempty"`
 	Proofs    map[string]storedProof `json:"proofs,omitempty"`
 	Dismissed map[string]uint64      `json:"dismissed,omitempty"`
 }
 
-// signed is a verified attestation.
+// signed is an attestation with the public key under which its signature was verified.
 type signed struct {
 	Key []byte `json:"key"`
 	tx.Attestation
-	// ClaimedBy is the opponent that showed it, if it is a claim.
+	// ClaimedBy names the validator that presented the attestation as evidence while it was above the local head, and
+	// so could not be checked. It is empty for all other attestations.
 	ClaimedBy string `json:"claimed_by,omitempty"`
 }
 
@@ -39,7 +42,7 @@ func (s Saved) clone() Saved {
 	return c
 }
 
-// Save returns what Open needs.
+// Save returns the state to persist, from which Open resumes after a restart.
 func (b *Book) Save() Saved {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -62,7 +65,8 @@ func (b *Book) Save() Saved {
 	return saved
 }
 
-// restore takes the saved attestations that the replica has reached again, and all claims.
+// restore moves saved attestations back into the book: those whose height the replica has reached again, and all claims
+// (attestations that other validators presented, and that are not yet checked).
 func (b *Book) restore() {
 	b.saved.Signed = slices.DeleteFunc(b.saved.Signed, func(a signed) bool {
 		if a.ClaimedBy == "" && a.Height > b.head.Height {

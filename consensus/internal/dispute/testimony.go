@@ -9,30 +9,31 @@ import (
 	"carbonledger/tx"
 )
 
-// maxTestimony is how many attestations of a testimony are read, and maxProofs how many proofs.
+// maxTestimony and maxProofs limit how many attestations and proofs Hear reads from one Testimony. The rest is ignored.
 const (
 	maxTestimony = 512
 	maxProofs    = 32
 )
 
-// Testimony is what two validators tell each other during a dispute.
+// Testimony is the signed evidence that two validators exchange when their histories conflict.
 type Testimony struct {
-	// Ours are attestations of the sender's history, by any validator.
+	// Ours holds attestations that match the sender's history, signed by any validator.
 	Ours   []tx.Attestation   `json:"ours,omitempty"`
 	Proofs []doublesign.Proof `json:"proofs,omitempty"`
-	// Sign asks for the receiver's attestations of these heights, or of its head if that is lower. 0 asks for none.
+	// Sign lists heights for which the sender requests the receiver's own attestation. A receiver that is below a
+	// height signs its newest block instead. A 0 requests nothing.
 	Sign [2]uint64 `json:"sign,omitzero"`
 }
 
-// Opposes reports whether a validator's highest attestation is of another history.
+// Opposes reports whether v's highest attestation conflicts with the local history.
 func (b *Book) Opposes(v tx.Validator) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.lookUp(v).divergedAt != 0
 }
 
-// Question is the testimony that opens an exchange. The caller adds its own attestation of the returned height, which
-// the peer has reached and can therefore check.
+// Question returns the testimony that opens an exchange of evidence with the validator to. The caller must add its own
+// attestation of the returned height, which the peer has reached and can therefore check.
 func (b *Book) Question(to tx.Validator) (t Testimony, height uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -44,7 +45,8 @@ func (b *Book) Question(to tx.Validator) (t Testimony, height uint64) {
 	return t, max(s.ours.top.Height, s.theirs.top.Height)
 }
 
-// Answer is the testimony that ends an exchange. It has all attestations that could complete a proof.
+// Answer returns the testimony with which to reply to a peer's Question. It includes all attestations that could
+// complete a proof of double signing against an excluded voter.
 func (b *Book) Answer() Testimony {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -67,7 +69,8 @@ func (b *Book) testimony() Testimony {
 	return t
 }
 
-// Hear takes a validator's testimony. Nothing in it counts without a valid signature.
+// Hear records the testimony that the validator from has sent, ends the wait for it, and updates the verdict. It
+// ignores attestations and proofs whose signatures are not valid.
 func (b *Book) Hear(from string, t Testimony) {
 	recoveries, err := b.replica.Recoveries()
 	if err != nil {
@@ -116,7 +119,8 @@ func (b *Book) Hear(from string, t Testimony) {
 	}
 }
 
-// Expire ends the waits for testimony that have lasted for the limit.
+// Expire stops waiting for each validator whose testimony has been outstanding for limit or longer, and updates the
+// verdict.
 func (b *Book) Expire(limit time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

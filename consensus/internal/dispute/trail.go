@@ -7,12 +7,12 @@ import (
 	"carbonledger/tx"
 )
 
-// trailLength is how many attestations a trail keeps.
+// trailLength is how many recent attestations of one validator a trail keeps for detecting double signing.
 const trailLength = 64
 
-// trail holds a validator's latest attestations, among which two of one height may be found.
+// trail holds a validator's latest attestations, so that a second signature for the same height can be detected.
 type trail struct {
-	// top is the highest; its height is 0 if there is none.
+	// top is the attestation with the greatest height. Its height is 0 if the trail is empty.
 	top    tx.Attestation
 	recent []tx.Attestation
 }
@@ -27,7 +27,7 @@ func (t *trail) add(a tx.Attestation) {
 	t.recent = append(t.recent[max(0, len(t.recent)-trailLength+1):], a)
 }
 
-// conflicting finds an attestation of the same height with another hash.
+// conflicting returns a recent attestation with the same height as a but another hash, and whether there is one.
 func (t *trail) conflicting(a tx.Attestation) (tx.Attestation, bool) {
 	for _, kept := range t.recent {
 		if kept.Height == a.Height && !bytes.Equal(kept.Hash, a.Hash) {

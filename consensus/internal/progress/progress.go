@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Meter times one stage. Set its fields before the first step. It is safe for concurrent use.
+// Meter measures the durations of the steps of one stage of work, such as disk writes. Set its fields before the first
+// step. It is safe for concurrent use.
 type Meter struct {
 	// Slow is the duration above which a step is slow, and Memory how long a finished step counts for Reading.Peak.
 	Slow, Memory time.Duration
@@ -19,20 +20,21 @@ type Meter struct {
 	streak, peak  time.Duration
 }
 
-// Reading is the state of a stage.
+// Reading is the state of a Meter at one moment: whether its steps are running, and how slow they have been.
 type Reading struct {
 	// Busy reports whether a step is running, and Running for how long the oldest one has been.
 	Busy    bool
 	Running time.Duration
 	// Streak is the time spent on slow steps since the last quick one. It includes a running step that is already slow.
 	Streak time.Duration
-	// Peak is the longest recent or running step.
+	// Peak is the duration of the longest step that is running or that ended recently (see Meter.Memory).
 	Peak time.Duration
 	// Age is the time since a step last ended.
 	Age time.Duration
 }
 
-// Begin starts a step. A step of several items is slow only if they are on average, once it has ended.
+// Begin starts timing a step that processes the given number of items, and returns the function that ends the step. A
+// finished step counts as slow only if its average time per item exceeds m.Slow.
 func (m *Meter) Begin(items int) (end func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -59,7 +61,7 @@ func (m *Meter) end(began time.Time, items int) {
 	}
 }
 
-// Read returns the state now.
+// Read returns the meter's current state, including the steps that are still running.
 func (m *Meter) Read() Reading {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -14,13 +14,15 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Send delivers a notice, after all requests that were passed to Sending.
+// Send delivers a commit notice (an AppendEntries request without entries) to a follower. The notice must arrive after
+// all requests to that follower that were passed to Notifier.Sending.
 type Send func(raft.ServerID, raft.ServerAddress, *raft.AppendEntriesRequest)
 
-// Servers returns the leader's latest configuration, or nil if the term is over.
+// Servers returns the leader's latest Raft configuration, or nil if the given term is over.
 type Servers func(term uint64) []raft.Server
 
-// Notifier watches a leader's requests and commits. It is safe for concurrent use.
+// Notifier tracks a leader's AppendEntries requests and commits, and sends each follower the commit index as early as
+// is safe. It is safe for concurrent use.
 type Notifier struct {
 	send    Send
 	servers Servers
@@ -37,11 +39,14 @@ type follower struct {
 	id     raft.ServerID
 	header raft.RPCHeader
 	term   uint64
-	// sent is the last entry that reaches it before a notice, and sentCommit the highest commit index that it was sent.
+	// sent is the index of the last entry that reaches the follower before any new notice does. sentCommit is the
+	// highest commit index that the follower was sent.
 	sent, sentCommit uint64
-	// sentCommand is the last command of this term among those entries, and storedCommand the last that it acknowledged.
+	// sentCommand is the index of the last command of this term that the follower was sent, and storedCommand that of
+	// the last one that it acknowledged.
 	sentCommand, storedCommand uint64
-	// sending limits it to one call of Send at a time, so that an unreachable follower holds one connection at most.
+	// sending is set while a call of Send to this follower runs. Only one runs at a time, so an unreachable follower
+	// holds at most one connection.
 	sending bool
 }
 
@@ -50,7 +55,8 @@ func New(send Send, servers Servers) *Notifier {
 	return &Notifier{send: send, servers: servers, start: func(f func()) { go f() }, followers: map[raft.ServerAddress]*follower{}}
 }
 
-// Sending records a request that enters an ordered stream. It returns the notice to send along with it, or nil.
+// Sending records an AppendEntries request that is about to be written to a follower's ordered stream. It returns the
+// commit notice to send along with the request, or nil.
 func (n *Notifier) Sending(id raft.ServerID, to raft.ServerAddress, r *raft.AppendEntriesRequest) *raft.AppendEntriesRequest {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -60,7 +66,8 @@ func (n *Notifier) Sending(id raft.ServerID, to raft.ServerAddress, r *raft.Appe
 	return nil
 }
 
-// Acknowledged records a request of Raft that the follower accepted.
+// Acknowledged records that a follower accepted one of Raft's AppendEntries requests, and sends any commit notices that
+// have become safe.
 func (n *Notifier) Acknowledged(id raft.ServerID, to raft.ServerAddress, r *raft.AppendEntriesRequest) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -70,7 +77,8 @@ func (n *Notifier) Acknowledged(id raft.ServerID, to raft.ServerAddress, r *raft
 	}
 }
 
-// Committed records a committed entry. Only a leader should call it. It does not wait for the network.
+// Committed records that an entry is committed, and notifies the followers in the background. Only a leader should call
+// it.
 func (n *Notifier) Committed(index, term uint64) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -78,7 +86,8 @@ func (n *Notifier) Committed(index, term uint64) {
 	n.notifyAll()
 }
 
-// record returns nil for a heartbeat, and for a request of an earlier term.
+// record updates a follower's progress with the request r, and returns that progress. It returns nil for a heartbeat,
+// and for a request of an earlier term.
 func (n *Notifier) record(id raft.ServerID, to raft.ServerAddress, r *raft.AppendEntriesRequest) *follower {
 	f, last := n.followers[to], r.PrevLogEntry+uint64(len(r.Entries))
 	if last == 0 || f != nil && r.Term < f.term {
@@ -93,8 +102,9 @@ func (n *Notifier) record(id raft.ServerID, to raft.ServerAddress, r *raft.Appen
 	return f
 }
 
-// lastCommand is the last entry of a request whose copies may be counted, or 0. An entry of an earlier term can be lost
-// although a majority has it (Raft paper, section 5.4.2), and Raft sends a configuration before it publishes it.
+// lastCommand returns the index of the last command in r that is of r's own term, or 0. Only the replicas of such
+// entries may be counted towards a commit. An entry of an earlier term can be lost although a majority has it (Raft
+// paper, section 5.4.2), and Raft sends a configuration entry before it publishes the configuration.
 func lastCommand(r *raft.AppendEntriesRequest) uint64 {
 	for _, e := range slices.Backward(r.Entries) {
 		if e.Term == r.Term && e.Type == raft.LogCommand {
@@ -104,8 +114,8 @@ func lastCommand(r *raft.AppendEntriesRequest) uint64 {
 	return 0
 }
 
-// completedBy is the last command that a majority has once f has stored what it was sent, or 0. The leader syncs an
-// entry before it sends it.
+// completedBy returns the index of the last command that a majority of voters will have once f has stored all that it
+// was sent, or 0. The leader's copy counts, because the leader syncs an entry before it sends it.
 func (n *Notifier) completedBy(f *follower) uint64 {
 	var stored []uint64
 	for _, s := range n.servers(f.term) {
@@ -126,7 +136,8 @@ func (n *Notifier) completedBy(f *follower) uint64 {
 	return stored[(len(stored)-1)/2]
 }
 
-// notice returns what a follower may commit beyond what it was told, or nil. The caller must send it.
+// notice returns a request that raises f's commit index as far as is safe, or nil if it cannot be raised. It records
+// the request as sent, so the caller must send it.
 func (n *Notifier) notice(f *follower) *raft.AppendEntriesRequest {
 	if f.sentCommit >= f.sent {
 		return nil

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// longest is the greatest measurement so far. The total never falls.
+// longest is the greatest suspended time measured so far, in nanoseconds. It keeps Total from decreasing.
 var longest atomic.Int64
 
 func total() time.Duration {

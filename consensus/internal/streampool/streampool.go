@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// maxIdle bounds the unused streams to one peer.
+// maxIdle is the maximum number of idle streams that the pool keeps to one peer.
 const maxIdle = 256
 
 // Pool holds the unused streams of one protocol. It is safe for concurrent use.
@@ -27,18 +27,19 @@ type Pool struct {
 
 type peer struct {
 	idle []*Stream
-	// serves is the outcome of the last dial, and failed the time of the last one that failed.
+	// serves reports whether the last dial of this peer succeeded. failed is the time of the last failed dial.
 	serves  bool
 	failed  time.Time
 	filling bool
 }
 
-// New returns a pool that pauses for retry after a failed dial. The owner of dial closes its streams at shutdown.
+// New returns a pool that opens streams with dial. After a failed dial, Fill skips that peer for the duration retry.
+// The pool has no Close: the owner of dial must close the streams at shutdown.
 func New(dial func(ctx context.Context, peer string) (net.Conn, error), retry time.Duration) *Pool {
 	return &Pool{dial: dial, retry: retry, peers: map[string]*peer{}}
 }
 
-// peer is called with the mutex held.
+// peer returns the state of the named peer, and creates it if needed. The caller must hold p.mu.
 func (p *Pool) peer(name string) *peer {
 	if p.peers[name] == nil {
 		p.peers[name] = new(peer)
@@ -46,7 +47,7 @@ func (p *Pool) peer(name string) *peer {
 	return p.peers[name]
 }
 
-// Fill opens streams in the background until count are unused.
+// Fill opens streams to the named peer in the background, until count of them are idle.
 func (p *Pool) Fill(ctx context.Context, name string, count int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -69,7 +70,7 @@ func (p *Pool) Fill(ctx context.Context, name string, count int) {
 	}(count - len(to.idle))
 }
 
-// Dial opens a new stream.
+// Dial opens a new stream to the named peer, and records whether that succeeded.
 func (p *Pool) Dial(ctx context.Context, name string) (*Stream, error) {
 	conn, err := p.dial(ctx, name)
 	if err != nil && ctx.Err() != nil {
@@ -85,7 +86,8 @@ func (p *Pool) Dial(ctx context.Context, name string) (*Stream, error) {
 	return &Stream{Conn: conn, peer: to, from: bufio.NewReader(conn)}, nil
 }
 
-// Take returns an unused stream or nil, without waiting. serves reports whether the last dial of the peer succeeded.
+// Take removes an idle stream to the named peer from the pool, or returns nil, without waiting. serves reports whether
+// the last dial of the peer succeeded.
 func (p *Pool) Take(name string) (s *Stream, serves bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -97,7 +99,8 @@ func (p *Pool) Take(name string) (s *Stream, serves bool) {
 	return s, to.serves
 }
 
-// Put returns a stream whose answers have all been read. It is dropped if the peer closes it or sends anything.
+// Put returns a stream to the pool. The caller must have read all responses on it. The pool drops an idle stream if the
+// peer closes it or sends anything.
 func (p *Pool) Put(s *Stream) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -114,7 +117,7 @@ func (p *Pool) Put(s *Stream) {
 	})
 }
 
-// remove reports whether the stream was unused.
+// remove takes s off the idle list, and reports whether it was on that list.
 func (p *Pool) remove(s *Stream) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -130,7 +133,8 @@ type Stream struct {
 	net.Conn
 	peer *peer
 	from *bufio.Reader
-	// watcher reads the first byte that arrives after Put.
+	// watcher tracks the goroutine that Put starts to detect a close or unexpected data. Read waits for it, so the two
+	// never read concurrently.
 	watcher sync.WaitGroup
 }
 
