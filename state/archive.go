@@ -45,7 +45,7 @@ func (v *View) Archive() (first uint64, url string, err error) {
 // of a tile's width.
 func (l *Ledger) DropEntries(to uint64, url string) error {
 	if !l.IndexKnown() {
-		return errors.New("state: a rebuilt ledger keeps its entries until it knows where it stands in Raft's log")
+		return errors.New("state: a rebuilt ledger cannot drop entries until it knows its Raft index")
 	}
 	v, err := l.View()
 	if err != nil {

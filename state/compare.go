@@ -28,7 +28,7 @@ func (v *View) Compare(height uint64, keys [][]byte, most int) ([]tx.ReplicaReco
 			break
 		}
 		if len(key) == 0 || rule.IsLocal(key[0]) {
-			err = fmt.Errorf("state: %x is no key of the ledger", key)
+			err = fmt.Errorf("state: %x is not a valid ledger key", key)
 			break
 		}
 		value, getErr := v.get(key)

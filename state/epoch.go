@@ -193,7 +193,7 @@ var ErrNoProof = errors.New("state: no state proof")
 // trees are built.
 func (v *View) ProveState(epoch uint64, key []byte) ([]byte, proof.Hash, error) {
 	if len(key) == 0 || !rule.Chosen(key[0]) {
-		return nil, proof.Hash{}, fmt.Errorf("%w: the key %.64x is of no range that epochs cover", ErrNoProof, key)
+		return nil, proof.Hash{}, fmt.Errorf("%w: the key %.64x is not in a range that state roots cover", ErrNoProof, key)
 	}
 	e, ok, err := v.EpochAt(epoch)
 	if err == nil && (!ok || e.Height != epoch) {
@@ -280,7 +280,7 @@ func (r *reader) chosen(err *error) iter.Seq2[[]byte, proof.Hash] {
 // first one of the block behind it. ErrNoProof is the error while there is none.
 func (v *View) RootEntry(epoch uint64) (uint64, error) {
 	if epoch >= v.at.height {
-		return 0, fmt.Errorf("%w: the block behind height %d, which names its root, is not there yet", ErrNoProof, epoch)
+		return 0, fmt.Errorf("%w: the block after height %d, which publishes its root, does not exist yet", ErrNoProof, epoch)
 	}
 	return v.SizeAt(epoch)
 }

@@ -22,7 +22,7 @@ var (
 	ErrClosed = errors.New("state: the ledger is closed")
 )
 
-var errReadOnly = errors.New("state: the ledger was opened for reading alone")
+var errReadOnly = errors.New("state: the ledger was opened read-only")
 
 // Entry is a committed entry of Raft's log that holds a block.
 type Entry struct {

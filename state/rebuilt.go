@@ -28,7 +28,7 @@ func (l *Ledger) MarkRebuilt() error {
 // could count: the next entry has a greater index.
 func (l *Ledger) StandAt(index uint64) error {
 	if err := l.setIndex(index); err != nil {
-		return fmt.Errorf("state: write where the rebuilt ledger stands: %w", err)
+		return fmt.Errorf("state: write the rebuilt ledger's Raft index: %w", err)
 	}
 	return nil
 }
@@ -88,7 +88,7 @@ func (l *Ledger) skipRebuilt(entries []Entry) (passed int, err error) {
 		}
 		if l.passed.height == l.now.height {
 			if err := l.setIndex(e.Index); err != nil {
-				return passed, fmt.Errorf("state: write where the rebuilt ledger stands: %w", err)
+				return passed, fmt.Errorf("state: write the rebuilt ledger's Raft index: %w", err)
 			}
 		}
 	}

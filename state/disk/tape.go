@@ -74,7 +74,7 @@ func (d *DB) openTape(fs vfs.FS, name string) (*Tape, error) {
 		}
 		start, err := strconv.ParseUint(place, 16, 64)
 		if err != nil {
-			return nil, fmt.Errorf("%w: %s is no part of a tape", ErrDamaged, f)
+			return nil, fmt.Errorf("%w: %s is not a valid tape file name", ErrDamaged, f)
 		}
 		file, err := fs.Open(fs.PathJoin(d.dir, f))
 		if err != nil {
