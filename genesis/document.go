@@ -162,7 +162,7 @@ func Parse(content []byte) (*Document, error) {
 		}
 		return nil, err
 	}
-	if line := d.olderRelease(content); line > 0 {
+	if line := d.legacyFormatLine(content); line > 0 {
 		return nil, &Error{Line: line, What: "no validator has a tls_key_sha256, so this is " + legacy.Genesis.Explanation()}
 	}
 	if err := d.build(newBuilder(content), sha256.Sum256(content)); err != nil {
@@ -171,8 +171,8 @@ func Parse(content []byte) (*Document, error) {
 	return d, nil
 }
 
-// olderRelease is the line of the first validator if release f66bc66 wrote the document, else 0.
-func (d *Document) olderRelease(content []byte) int {
+// legacyFormatLine is the line of the first validator if release f66bc66 wrote the document, else 0.
+func (d *Document) legacyFormatLine(content []byte) int {
 	if len(d.Validators) == 0 || slices.ContainsFunc(d.Validators, func(v Validator) bool { return v.TLSKey != "" || v.Incarnation == "" }) {
 		return 0
 	}

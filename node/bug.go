@@ -36,8 +36,8 @@ type bugState struct {
 
 func (n *Node) bugFile() string { return filepath.Join(n.config.Data, bug.File) }
 
-// recallBugs runs before consensus starts.
-func (n *Node) recallBugs() {
+// loadBugState runs before consensus starts.
+func (n *Node) loadBugState() {
 	n.checkBugFile()
 	if n.refounding == nil {
 		return

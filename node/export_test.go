@@ -21,7 +21,7 @@ func (c *Config) Timing() (consensus.Timing, error) { return c.timing() }
 func (n *Node) Snapshot() error { return n.consensus.Snapshot() }
 
 // CheckBooks adds up every account now, which otherwise only the hour does.
-func (n *Node) CheckBooks() error { return n.checkBooks() }
+func (n *Node) CheckBooks() error { return n.checkConservation() }
 
 // Check is what "status --check" asks of a node.
 func (n *Node) Check() consensus.Health {

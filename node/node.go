@@ -51,17 +51,17 @@ type Node struct {
 	// signer is nil if all keys are files.
 	signer *signer.Program
 	// certificate is what everybody sees who asks this node.
-	certificate secure.CertificateFunc
-	host        *p2p.Host
-	raftLog     *raftlog.Store
-	snapshots   *snapshots.Store
-	consensus   *consensus.Node
-	chain       *chainkeeper.Keeper
-	api         *api.Server
-	metrics     *metrics
-	pages       *http.Server
-	// pageListener is where pages are served; nil for nowhere.
-	pageListener net.Listener
+	certificate   secure.CertificateFunc
+	host          *p2p.Host
+	raftLog       *raftlog.Store
+	snapshots     *snapshots.Store
+	consensus     *consensus.Node
+	chain         *chainkeeper.Keeper
+	api           *api.Server
+	metrics       *metrics
+	metricsServer *http.Server
+	// metricsListener is where pages are served; nil for nowhere.
+	metricsListener net.Listener
 	// publisher is nil where the genesis document names no log, http where nobody is to ask here.
 	publisher    *publish.Publisher
 	http         *http.Server
@@ -71,7 +71,7 @@ type Node struct {
 	// without this node; nil for none.
 	refounding *genesis.Refounding
 	superseded atomic.Pointer[genesis.Refounding]
-	hearing    sync.Mutex
+	recoveryMu sync.Mutex
 	recovery   recoveryState
 	bugs       bugState
 	governors  governorWatch
@@ -118,8 +118,8 @@ func StartContext(ctx context.Context, c Config) (*Node, error) {
 	n.run(n.watchBackup)
 	n.run(n.importVoided)
 	n.run(n.serveSnapshotRequests)
-	n.run(func() { n.watchBooks(conservationEvery) })
-	n.run(n.servePages)
+	n.run(func() { n.watchConservation(conservationEvery) })
+	n.run(n.serveMetrics)
 	n.run(n.serveHTTP)
 	n.run(func() {
 		if err := n.api.Serve(); err != nil {
@@ -131,8 +131,8 @@ func StartContext(ctx context.Context, c Config) (*Node, error) {
 
 // open takes the data directory's lock and the ports before anything begins.
 func (n *Node) open(ctx context.Context) (err error) {
-	n.hearing.Lock() // news wait until there is a ledger that can judge them
-	defer n.hearing.Unlock()
+	n.recoveryMu.Lock() // news wait until there is a ledger that can judge them
+	defer n.recoveryMu.Unlock()
 	n.log.Info("starting: opening the keys and the ledger", "data", n.config.Data, "version", n.config.Version)
 	if err := n.openKeys(ctx); err != nil {
 		return err
@@ -169,7 +169,7 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := n.openPages(); err != nil {
+	if err := n.openMetrics(); err != nil {
 		return err
 	}
 	if n.reads, err = readlog.Open(readlog.Config{Dir: n.dir.Reads(), Room: n.roomForReads, RoomFor: n.roomForArchive, Now: time.Now, Logger: n.log}); err != nil {
@@ -214,7 +214,7 @@ func (n *Node) openHost(f *tx.Founding) error {
 	}
 	n.host, err = p2p.New(p2p.Config{
 		Name: n.dir.Name(), Signer: n.nodeKey().Signer(), Listen: listen, Network: networkID(f, n.refounding), Version: state.ProtocolVersion, Logger: n.log,
-		OnReport: n.hearPeer,
+		OnReport: n.onPeerReport,
 		// With the default lease, the extra quarter lets an idle connection outlast one lost probe.
 		Silence: 2*timing.Lease + timing.Lease/4,
 	})
@@ -245,7 +245,7 @@ func (n *Node) startConsensus(f tx.Founding) error {
 	if err := n.prepareDrill(&f); err != nil {
 		return err
 	}
-	n.recallBugs()
+	n.loadBugState()
 	n.consensus, err = consensus.Start(consensus.Config{
 		Name: n.dir.Name(), Incarnation: sha256Of(n.dir.Incarnation()), Key: n.nodeKey(), SignerUp: n.signerUp,
 		Founding: f, Verifier: tx.NewVerifier(f.Hash), PrimarySite: n.config.PrimarySite,
@@ -354,7 +354,7 @@ const servingEvery = 200 * time.Millisecond
 func (n *Node) watch() {
 	tick := time.NewTicker(servingEvery)
 	defer tick.Stop()
-	told := newTold(n.log, time.Now())
+	changes := newStatusLog(n.log, time.Now())
 	served := sync.OnceFunc(n.clearDiverged)
 	for {
 		select {
@@ -366,7 +366,7 @@ func (n *Node) watch() {
 			return
 		case <-tick.C:
 			s := n.consensus.Status()
-			told.tell(&s, n.consensus.Ledger().Head().Height, time.Now())
+			changes.update(&s, n.consensus.Ledger().Head().Height, time.Now())
 			if s.Serving {
 				s.Problem = "" // it is for operators
 				served()
@@ -412,10 +412,10 @@ func (n *Node) P2PAddress() string { return n.host.Address() }
 
 // MetricsAddress is host:port of the Prometheus page, empty for none.
 func (n *Node) MetricsAddress() string {
-	if n.pageListener == nil {
+	if n.metricsListener == nil {
 		return ""
 	}
-	return n.pageListener.Addr().String()
+	return n.metricsListener.Addr().String()
 }
 
 // Stop takes no more requests, lets those in progress finish, hands over
@@ -429,8 +429,8 @@ func (n *Node) Stop(ctx context.Context) error {
 		drained, cancel := context.WithTimeout(ctx, drainTime)
 		defer cancel()
 		err := n.api.Shutdown(drained)
-		if n.pages != nil {
-			err = errors.Join(err, n.pages.Close())
+		if n.metricsServer != nil {
+			err = errors.Join(err, n.metricsServer.Close())
 		}
 		err = errors.Join(err, n.stopLog())
 		n.flushLedger()
@@ -465,8 +465,8 @@ func (n *Node) abort() error {
 	if n.consensus != nil {
 		errs = append(errs, n.consensus.Shutdown(context.Background()))
 	}
-	if n.pageListener != nil {
-		errs = append(errs, n.pageListener.Close())
+	if n.metricsListener != nil {
+		errs = append(errs, n.metricsListener.Close())
 	}
 	if n.httpListener != nil {
 		errs = append(errs, n.httpListener.Close())

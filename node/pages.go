@@ -14,35 +14,37 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// openPages listens for the Prometheus page.
-func (n *Node) openPages() (err error) {
+// openMetrics listens for the Prometheus page.
+func (n *Node) openMetrics() (err error) {
 	n.metrics.registry.MustRegister(statusCollector{n}, ledgerCollector{n})
 	n.metrics.registry.MustRegister(n.api.Collectors()...)
 	if n.config.MetricsListen == "" {
 		return nil
 	}
-	if n.pageListener, err = listen("--metrics-listen", n.config.MetricsListen, n.certificate); err != nil {
+	if n.metricsListener, err = listen("--metrics-listen", n.config.MetricsListen, n.certificate); err != nil {
 		return err
 	}
-	n.pageListener = fdlimit.Listener(n.pageListener, fdlimit.MetricsConnections())
+	n.metricsListener = fdlimit.Listener(n.metricsListener, fdlimit.MetricsConnections())
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{}))
-	n.pages = &http.Server{
-		Handler: n.healthRoutes(mux), ErrorLog: n.strangersLog(),
+	n.metricsServer = &http.Server{
+		Handler: n.healthRoutes(mux), ErrorLog: n.connectionErrorLog(),
 		ReadTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 30 * time.Second,
 	}
 	return nil
 }
 
-// strangersLog is where net/http writes what is wrong with connections: anybody makes
+// connectionErrorLog is where net/http writes what is wrong with connections: anybody makes
 // as many as they like.
-func (n *Node) strangersLog() *log.Logger { return slog.NewLogLogger(n.log.Handler(), slog.LevelDebug) }
+func (n *Node) connectionErrorLog() *log.Logger {
+	return slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)
+}
 
-func (n *Node) servePages() {
-	if n.pages == nil {
+func (n *Node) serveMetrics() {
+	if n.metricsServer == nil {
 		return
 	}
-	if err := n.pages.Serve(n.pageListener); !errors.Is(err, http.ErrServerClosed) {
+	if err := n.metricsServer.Serve(n.metricsListener); !errors.Is(err, http.ErrServerClosed) {
 		n.log.Error("node: the metrics server stopped", "error", err)
 	}
 }

@@ -25,7 +25,7 @@ var ErrSuperseded = errors.New("the ledger continued without this validator")
 // recoveryState is what a node knows about forced recoveries, besides its own and the one that retired it.
 type recoveryState struct {
 	founding tx.Founding
-	// checked is set, under Node.hearing, once the files have been compared with the ledger.
+	// checked is set, under Node.recoveryMu, once the files have been compared with the ledger.
 	checked bool
 	// applied proves the node's own refounding. It is nil until the ledger has that refounding.
 	applied atomic.Pointer[[]byte]
@@ -129,7 +129,7 @@ func (n *Node) viewLedger(f func(*state.View, ledgerStanding) error) error {
 }
 
 // checkRefounding refuses to start where the files and the ledger disagree. It changes nothing, so the node
-// starts once the files are corrected. The caller holds n.hearing.
+// starts once the files are corrected. The caller holds n.recoveryMu.
 func (n *Node) checkRefounding() error {
 	n.metrics.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "carbonledger_refounding_conflict",

@@ -17,18 +17,18 @@ import (
 	"carbonledger/tx"
 )
 
-// hearPeer takes the news in a peer's hello.
-func (n *Node) hearPeer(r p2p.Report) {
-	if err := n.hearNews(r); err != nil {
+// onPeerReport takes the news in a peer's hello.
+func (n *Node) onPeerReport(r p2p.Report) {
+	if err := n.handleNews(r); err != nil {
 		n.log.Debug("node: ignored a peer's news", "error", err)
 	}
 }
 
-// hearNews judges a report of a refounding, from anybody. It acts only if the ledger accepts the signatures
+// handleNews judges a report of a refounding, from anybody. It acts only if the ledger accepts the signatures
 // and the report shows that the refounding was applied. The error is for the sender.
-func (n *Node) hearNews(report p2p.Report) error {
-	n.hearing.Lock()
-	defer n.hearing.Unlock()
+func (n *Node) handleNews(report p2p.Report) error {
+	n.recoveryMu.Lock()
+	defer n.recoveryMu.Unlock()
 	if !n.recovery.checked {
 		return errors.New("node: still starting: try again")
 	}
@@ -156,11 +156,11 @@ func (n *Node) watchRefounding() {
 			return
 		}
 	}
-	n.hearing.Lock()
+	n.recoveryMu.Lock()
 	if n.superseded.Load() == nil {
 		n.announce()
 	}
-	n.hearing.Unlock()
+	n.recoveryMu.Unlock()
 	for pause := firstGreetingPause; ; pause = min(2*pause, longestGreetingPause) {
 		if alarm := n.forkAlarm(); alarm != "" {
 			n.log.Error("node: ALARM", "because", alarm)
@@ -221,7 +221,7 @@ func (b *backend) Refounding() (number uint32, newest []byte) {
 func (b *backend) Hear(raw []byte) error { return b.HearApplied(raw, nil) }
 
 func (b *backend) HearApplied(raw, proof []byte) error {
-	return b.n.hearNews(p2p.Report{News: raw, Proof: proof})
+	return b.n.handleNews(p2p.Report{News: raw, Proof: proof})
 }
 
 func (b *backend) Recovery() (s api.RecoveryStatus) {

@@ -14,14 +14,14 @@ import (
 func TestTold(t *testing.T) {
 	var out bytes.Buffer
 	now := time.Unix(1_800_000_000, 0)
-	told := newTold(slog.New(slog.NewTextHandler(&out, nil)), now)
+	changes := newStatusLog(slog.New(slog.NewTextHandler(&out, nil)), now)
 	status := consensus.Status{Problem: "no leader is known", CriticalSites: []string{"Beijing", "Shanghai"}, Peers: []consensus.PeerStatus{
 		{Name: "wuhan-1", Site: "Wuhan", Reachable: true}, {Name: "beijing-1", Site: "Beijing", Reachable: true},
 	}}
 	// pass lets time go by as a node does, which looks five times a second.
 	pass := func(d time.Duration) {
 		for end := now.Add(d); now.Before(end); now = now.Add(servingEvery) {
-			told.tell(&status, 7, now)
+			changes.update(&status, 7, now)
 		}
 	}
 	for _, step := range []struct {
