@@ -11,35 +11,37 @@ import (
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
-// zip215 makes batch and single verification agree on every input (ZIP-215), so that no
-// two replicas can differ.
+// zip215 selects the Ed25519 validation rules of ZIP-215. Under them batch and single verification agree on every
+// input, so replicas cannot disagree about a signature.
 var zip215 = &ed25519.Options{Verify: ed25519.VerifyOptionsZIP_215}
 
-// Ed25519 signatures are verified many at a time, in one equation (ADR 018). With a random
-// number z of 128 bits and h = SHA-512(R ‖ A ‖ message) for each,
+// Ed25519 signatures are verified in batches, with one equation per batch (ADR 018). Each signature gets a random
+// 128-bit coefficient z. With h = SHA-512(R ‖ A ‖ message),
 //
 //	[8]( Σ [z]R + Σ [z·h]A − [Σ z·s]B ) = 0
 //
-// holds for signatures that hold, and else by a chance of 2⁻¹²⁵. The terms of one key are
-// one term: its numbers z·h are added up first.
+// holds if all signatures are valid, and otherwise with probability 2⁻¹²⁵. The terms that share a public key A are
+// combined into one by first summing their factors z·h.
 const (
-	// batchSignatures is how many are in one equation; the more there are, the more share a key.
+	// batchSignatures is the maximum number of signatures in one batch. The larger a batch, the more of its signatures
+	// share a key.
 	batchSignatures = 4096
-	// batchParts is into how many a batch is cut that holds a false signature, to find it.
+	// batchParts is the number of parts into which a failed batch is split, to locate the invalid signatures.
 	batchParts = 8
-	// randomBytes of z for each signature.
+	// randomBytes is the size of the random coefficient that each signature gets in the batch equation.
 	randomBytes = 16
 )
 
-// signature is an Ed25519 signature that can be true: its numbers and points.
+// signature is a well-formed Ed25519 signature, parsed into the points and scalars of the batch equation.
 type signature struct {
-	at   int // of its claim
+	at   int // index of the signature in the batch's claims
 	key  *curve.EdwardsPoint
 	r    curve.EdwardsPoint
 	s, h scalar.Scalar
 }
 
-// read takes a signature apart; false where it cannot hold.
+// read parses the signature of c into s. key is the signer's decompressed public key, and sha is a SHA-512 hasher to
+// reuse. read returns false if the signature is malformed, and therefore invalid.
 func (s *signature) read(c *claim, key *curve.EdwardsPoint, sha hash.Hash) bool {
 	var r curve.CompressedEdwardsY
 	if len(c.signature) != ed25519.SignatureSize || !scalar.ScMinimalVartime(c.signature[32:]) {
@@ -64,7 +66,7 @@ func (s *signature) read(c *claim, key *curve.EdwardsPoint, sha hash.Hash) bool 
 	return err == nil
 }
 
-// allValid verifies signatures in one equation.
+// allValid reports whether all signatures are valid, by evaluating a single batch equation.
 func allValid(all []signature) bool {
 	random := make([]byte, randomBytes*len(all))
 	_, _ = rand.Read(random) // never fails
@@ -77,7 +79,7 @@ func allValid(all []signature) bool {
 		copy(bits[:], random[randomBytes*i:randomBytes*(i+1)])
 		z := &numbers[1+i]
 		if _, err := z.SetBits(bits[:]); err != nil {
-			panic("tx: " + err.Error()) // they are 128 bits
+			panic("tx: " + err.Error()) // unreachable: a 128-bit number always fits
 		}
 		points[1+i] = &all[i].r
 		var part scalar.Scalar
@@ -99,8 +101,8 @@ func allValid(all []signature) bool {
 	return sum.MultiscalarMulVartime(factors, points).IsSmallOrder()
 }
 
-// verifyBatch says of each signature whether it holds. Where not all do, parts are tried before
-// each alone: a false one among many costs less.
+// verifyBatch sets valid[s.at] for each valid signature s in all. If a large batch fails, verifyBatch splits it and
+// verifies signatures individually only in the parts that fail, which is cheaper when few are invalid.
 func verifyBatch(all []signature, claims []claim, valid []bool) {
 	if len(all) > 1 && allValid(all) {
 		for i := range all {
@@ -124,17 +126,17 @@ func verifyBatch(all []signature, claims []claim, valid []bool) {
 	}
 }
 
-// pointCache are the keys that signed lately, decompressed. They live for one to two
-// generations.
+// pointCache caches the decompressed curve points of recently used Ed25519 public keys. It has two generations, and
+// drops the old one when the young one is full.
 type pointCache struct {
 	mu         sync.Mutex
 	young, old map[[ed25519KeyBytes]byte]*curve.EdwardsPoint
 }
 
-// pointsPerGeneration is how many a generation has: 250 bytes each.
+// pointsPerGeneration is the number of keys in a full generation of a pointCache. Each key takes about 250 bytes.
 const pointsPerGeneration = 1 << 15
 
-// get is the point of a key; nil where it is none.
+// get returns the decompressed curve point of an Ed25519 public key, or nil if key does not encode a point.
 func (p *pointCache) get(key []byte) *curve.EdwardsPoint {
 	k := [ed25519KeyBytes]byte(key)
 	p.mu.Lock()
@@ -160,8 +162,9 @@ func (p *pointCache) get(key []byte) *curve.EdwardsPoint {
 	return point
 }
 
-// PlainBatch verifies so many signatures of 64 keys as the library does alone, in one batch on one core,
-// each time it is called: what bench compares networks with.
+// PlainBatch returns a function that verifies the given number of signatures, made by up to 64 keys, in one batch on
+// one core. It uses the Ed25519 library's own batch verifier, and is the baseline with which the bench command compares
+// a network's throughput.
 func PlainBatch(signatures int) (verify func() bool, err error) {
 	batch := ed25519.NewBatchVerifierWithCapacity(signatures)
 	type signed struct {

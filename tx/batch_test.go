@@ -14,7 +14,7 @@ import (
 )
 
 // oddPoints are encodings on which implementations differ: of small order, and not canonical.
-// Source: "Taming the many EdDSAs", table 6; ZIP-215 takes all of them.
+// Source: "Taming the many EdDSAs", table 6; ZIP-215 accepts all of them.
 var oddPoints = []string{
 	"0100000000000000000000000000000000000000000000000000000000000000",
 	"ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
@@ -27,7 +27,7 @@ var oddPoints = []string{
 	"edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
 }
 
-// claimOf makes a claim of a kind: true, false in one of its parts, or odd.
+// claimOf returns a random Ed25519 claim: a valid one, one with a corrupted part, or an edge case of ZIP-215.
 func claimOf(t testing.TB, r *rand.Rand, keys []PrivateKey) claim {
 	k := keys[r.IntN(len(keys))]
 	message := []byte{byte(r.Uint32()), byte(r.Uint32())}
@@ -46,7 +46,7 @@ func claimOf(t testing.TB, r *rand.Rand, keys []PrivateKey) claim {
 		c.key.Key[r.IntN(32)] ^= 1 << r.IntN(8)
 	case 3:
 		c.signature = c.signature[:r.IntN(64)]
-	case 4: // s + L, which is the same number
+	case 4: // s + L, a non-canonical encoding of the same scalar
 		s := c.signature[32:]
 		carry := 0
 		for i, l := range unhex(t, groupOrder) {
@@ -55,13 +55,13 @@ func claimOf(t testing.TB, r *rand.Rand, keys []PrivateKey) claim {
 		}
 	case 5, 6, 7: // R and A of small order, s = 0: holds for every message
 		c.key.Key, c.signature = odd(), append(odd(), make([]byte, 32)...)
-	case 8: // R is off by a point of small order: holds, because eight times it is nothing
+	case 8: // R is off by a point of small order: valid, because the cofactor 8 cancels it
 		c.signature = shifted(k, message, odd())
 	}
 	return c
 }
 
-// shifted signs with a nonce of 0, so that R is what is added to it.
+// shifted signs message with a nonce of 0, and uses the point r in place of the signature's R.
 func shifted(k PrivateKey, message, r []byte) []byte {
 	digest := sha512.Sum512(k.Secret())
 	digest[0] &= 248
@@ -77,7 +77,8 @@ func shifted(k PrivateKey, message, r []byte) []byte {
 	return append(bytes.Clone(r), s...)
 }
 
-// TestBatchIsSingle: in a batch each signature is judged as the library judges it alone.
+// TestBatchIsSingle checks that each signature in a batch gets the same verdict as from the library's single
+// verification.
 func TestBatchIsSingle(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	var keys []PrivateKey
@@ -114,7 +115,7 @@ func TestBatchIsSingle(t *testing.T) {
 	}
 }
 
-// FuzzBatch compares a signature beside a true one with the same signature alone.
+// FuzzBatch checks that a signature gets the same verdict in a batch with a valid one as it gets alone.
 func FuzzBatch(f *testing.F) {
 	k := testKey(f, Ed25519, "a")
 	signature, _ := k.Sign([]byte("m"))
@@ -134,7 +135,7 @@ func FuzzBatch(f *testing.F) {
 	})
 }
 
-// TestGate: callers that come at once get their own answers, also beside false signatures.
+// TestGate checks that concurrent callers each get their own results, even if a shared batch has invalid signatures.
 func TestGate(t *testing.T) {
 	raws := manyTransfers(t, 200)
 	v := NewVerifier(testDomain)

@@ -2,8 +2,8 @@ package tx
 
 import "testing"
 
-// forget empties what a verifier remembers of transactions, and keeps its
-// expanded keys: the state in which a block of new transactions meets it.
+// forget empties the verifier's transaction cache but keeps its cache of keys, as when a block of new transactions
+// arrives.
 func (v *Verifier) forget() { v.young, v.old, v.youngLen = map[uint64]Verified{}, nil, 0 }
 
 func benchTransfers(b *testing.B, n int) [][]byte {
@@ -46,7 +46,7 @@ func BenchmarkVerifyAll(b *testing.B) {
 	perSignature(b, len(raws))
 }
 
-// BenchmarkVerifyAllRemembered is the second time: in the block, after the API.
+// BenchmarkVerifyAllRemembered measures cache hits: verifying a block whose transactions the API has already verified.
 func BenchmarkVerifyAllRemembered(b *testing.B) {
 	raws, v := benchTransfers(b, 1_000), NewVerifier(testDomain)
 	for b.Loop() {

@@ -35,7 +35,7 @@ type trap struct {
 	reason Reason
 }
 
-// wire holds the parts of one transaction, to be put together wrongly.
+// wire holds the encoded parts of one transaction, from which tests assemble malformed ones.
 type wire struct {
 	t         testing.TB
 	head      []byte // chain, party and reference of a body
@@ -53,10 +53,10 @@ func newWire(t testing.TB) *wire {
 	}
 }
 
-// body is the wire's head and one operation of these bytes.
+// body returns an encoded body with w's head and salt, and the given bytes as its only operation.
 func (w *wire) body(operation []byte) []byte { return join(w.head, field(5, operation), w.salt) }
 
-// transaction signs a body's bytes whatever they are.
+// transaction returns a signed transaction with the given body bytes, whether or not they are well formed.
 func (w *wire) transaction(body []byte) []byte {
 	sig, err := w.key.Sign(message(transactionTag, testDomain, body))
 	if err != nil {
@@ -299,8 +299,8 @@ func TestTraps(t *testing.T) {
 	}
 }
 
-// TestNotTraps holds what is canonical although it looks strange: amounts and
-// rights are rules of the ledger, not of the encoding.
+// TestNotTraps checks that Decode accepts canonical transactions with implausible content: amounts and rights are
+// checked by the ledger's rules, not by the decoder.
 func TestNotTraps(t *testing.T) {
 	w := newWire(t)
 	for name, raw := range map[string][]byte{

@@ -25,13 +25,14 @@ func ParseProjectNumber(s string) (ProjectNumber, error) {
 	return ProjectNumber(n), nil
 }
 
-// ProductName returns the name of the batch of a project and year, such as CCER.000002.2022. The name of a batch
-// that is typed in cannot contain a point.
+// ProductName returns the name of the CCER batch of a project and year, such as CCER.000002.2022. It cannot collide
+// with the name of a manually entered batch, which must not contain a dot.
 func ProductName(project ProjectNumber, year Year) string {
 	return fmt.Sprintf("CCER.%s.%04d", project, year)
 }
 
-// ParseProductName is the reverse of ProductName.
+// ParseProductName returns the project and year in a batch name such as CCER.000002.2022, and false if batch is not in
+// the form that ProductName returns.
 func ParseProductName(batch string) (ProjectNumber, Year, bool) {
 	number, digits, _ := strings.Cut(strings.TrimPrefix(batch, "CCER."), ".")
 	project, err := ParseProjectNumber(number)
@@ -43,7 +44,8 @@ func ParseProductName(batch string) (ProjectNumber, Year, bool) {
 // Tonnes returns how many serial numbers the range has.
 func (m *SerialRange) Tonnes() Tonnes { return Tonnes(m.Last - m.First + 1) }
 
-// Serials writes the range as BATCH:FIRST-LAST. If all of it was reversed, these are its void numbers.
+// Serials formats the range of CCER serial numbers as BATCH:FIRST-LAST. If the whole cancellation was reversed, it
+// formats the numbers that the reversal voided.
 func (m *SerialRange) Serials() string {
 	if m.Tonnes() == 0 {
 		return m.VoidSerials()
@@ -51,7 +53,7 @@ func (m *SerialRange) Serials() string {
 	return fmt.Sprintf("%s:%d-%d", m.Batch, m.First, m.Last)
 }
 
-// VoidSerials writes the numbers that a reversal made void, or "" if there are none.
+// VoidSerials formats the serial numbers that a reversal voided as BATCH:FIRST-LAST, or returns "" if there are none.
 func (m *SerialRange) VoidSerials() string {
 	if m.Reversed == 0 {
 		return ""
@@ -60,18 +62,19 @@ func (m *SerialRange) VoidSerials() string {
 }
 
 // ReversalDays is the number of calendar days after a voluntary cancellation in which it can be reversed, from protocol
-// version 4 on. It is our assumption. Certificates state it, so it is not a parameter.
+// version 4 on. The value is this project's assumption. Certificates state it, so it is a constant and not a parameter.
 const ReversalDays = 10
 
-// Voluntary reports whether a cancellation of this kind meets no duty, here or in another market.
+// Voluntary reports whether a CCER cancellation of this kind is voluntary, that is, fulfils no obligation in this or
+// another market.
 func (x CancellationKind) Voluntary() bool {
 	return x == EventNeutrality || x == CorporateOffset || x == VoluntaryBenefit
 }
 
-// Tonnes returns how much was issued.
+// Tonnes returns the number of tonnes of CCER that were issued.
 func (m *ProductIssue) Tonnes() Tonnes { return Tonnes(m.Last - m.First + 1) }
 
-// Name writes a design as its project's number, and a report as PROJECT/REPORT.
+// Name returns the project's number for a project design, and PROJECT/REPORT for a monitoring report.
 func (m *ProjectFile) Name() string {
 	if m.Report == 0 {
 		return m.Project.String()
@@ -89,7 +92,7 @@ func (m *CCERBulletin) Tonnes() Tonnes {
 	return min(m.ListedTonnes, math.MaxInt64-m.BlockTonnes) + m.BlockTonnes
 }
 
-// Amount returns the amount of listed and block trades together.
+// Amount returns the total value of listed and block trades.
 func (m *CCERBulletin) Amount() Fen {
 	return min(m.ListedAmount, math.MaxInt64-m.BlockAmount) + m.BlockAmount
 }

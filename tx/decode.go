@@ -12,14 +12,14 @@ const (
 	// MaxTransactionBytes bounds an encoded transaction, so that its outcome
 	// record fits a log entry of 65,535 bytes.
 	MaxTransactionBytes = 60_000
-	// MaxOperations bounds the operations of a transaction, so that what is
-	// remembered of it is in proportion to its bytes.
+	// MaxOperations bounds the number of operations in a transaction, so that the memory for a decoded transaction
+	// stays proportional to its encoded size.
 	MaxOperations = 2_000
 	// MaxBlockBytes bounds an encoded block.
 	MaxBlockBytes = 512 << 10
-	// MaxReferenceBytes bounds a client's reference.
+	// MaxReferenceBytes bounds a reference, the idempotency key that a client chooses.
 	MaxReferenceBytes = 32
-	// SaltBytes is what every body's salt has.
+	// SaltBytes is the required length of the salt in a transaction body.
 	SaltBytes    = 16
 	maxTextBytes = 256
 	// maxValueBytes bounds the value of a parameter.
@@ -33,10 +33,9 @@ type Decoded struct {
 	Body        Body
 }
 
-// Decode reads a transaction. It accepts bytes only if encoding what it read
-// gives the same bytes again, every text is UTF-8 that shows, and keys, sides
-// and trade methods are of kinds that exist. Its error is a *Rejection. It keeps
-// references into raw.
+// Decode decodes a transaction without verifying its signatures. It requires that re-encoding the result gives the same
+// bytes, that every string is UTF-8 without hidden characters, and that key schemes, sides and trade methods have known
+// values. Its error is a *Rejection. The result keeps references into raw.
 func Decode(raw []byte) (*Decoded, error) {
 	if len(raw) > MaxTransactionBytes {
 		return nil, &Rejection{Reason: TooLarge, Have: MaxTransactionBytes, Want: int64(len(raw))}
@@ -69,7 +68,7 @@ type encoded interface {
 	MarshalToSizedBuffer([]byte) (int, error)
 }
 
-// encodeBuffers are buffers for same: it is asked of everything that comes in.
+// encodeBuffers pools the scratch buffers of encodesTo, which re-encodes every incoming message.
 var encodeBuffers = sync.Pool{New: func() any { return new([]byte) }}
 
 // encodesTo reports whether m encodes to exactly raw.
@@ -115,17 +114,17 @@ func (d *Decoded) checkFrame() *Rejection {
 
 func wellFormed(s Signature) bool { return knownKey(&s.Key) && len(s.Signature) == signatureBytes }
 
-// knownKey accepts a key of a scheme that exists and of a size that it may have.
-// Whether it is a point of the curve is a rule of the ledger.
+// knownKey reports whether k has a known scheme and is no longer than the largest valid key. Whether k is a point on
+// the curve is checked later, by the ledger's rules.
 func knownKey(k *PublicKey) bool {
 	return (k.Scheme == Ed25519 || k.Scheme == SM2) && len(k.Key) <= sm2KeyBytes
 }
 
-// ValidReference reports whether s can be a reference, or the number of an
-// application: 1 to MaxReferenceBytes visible ASCII characters.
+// ValidReference reports whether s is a valid reference (idempotency key) or application number: 1 to MaxReferenceBytes
+// visible ASCII characters.
 func ValidReference(s string) bool { return printable(s, MaxReferenceBytes) }
 
-// printable accepts 1 to most bytes of visible ASCII.
+// printable reports whether s consists of visible ASCII characters, without spaces, and 1 <= len(s) <= most.
 func printable(s string, most int) bool {
 	for i := range len(s) {
 		if s[i] <= ' ' || s[i] > '~' {
@@ -135,7 +134,7 @@ func printable(s string, most int) bool {
 	return len(s) >= 1 && len(s) <= most
 }
 
-// validText accepts UTF-8 that shows as it is, at most 256 bytes each.
+// validText reports whether every string is valid UTF-8 of at most 256 bytes, without hidden characters.
 func validText(all ...string) bool {
 	for _, s := range all {
 		if len(s) > maxTextBytes || !shows(s) {
@@ -145,7 +144,7 @@ func validText(all ...string) bool {
 	return true
 }
 
-// allTextsValid is text for all that a message holds.
+// allTextsValid reports whether every string in v, including those in nested structs and slices, passes validText.
 func allTextsValid(v reflect.Value) bool {
 	switch {
 	case v.Kind() == reflect.String:
@@ -166,7 +165,8 @@ func allTextsValid(v reflect.Value) bool {
 	return true
 }
 
-// shows accepts UTF-8 whose characters all show: what is signed must read as it is.
+// shows reports whether s is valid UTF-8 without hidden characters, so that a signer sees exactly the text that is
+// signed.
 func shows(s string) bool {
 	for _, r := range s {
 		if !Shows(r) {
@@ -176,10 +176,9 @@ func shows(s string) bool {
 	return utf8.ValidString(s)
 }
 
-// Shows is false for control characters, line and paragraph separators, and the
-// invisible ones that change how their neighbours show. Which ones these are is
-// written down in hidden, because a replica that another Go release built must not
-// think otherwise.
+// Shows reports whether r is allowed in the ledger's texts. It returns false for control characters, line and paragraph
+// separators, and invisible characters that change how their neighbours are displayed. The table hidden fixes this set,
+// so that replicas built with different Go releases agree on it.
 func Shows(r rune) bool {
 	if r >= ' ' && r <= '~' {
 		return true
@@ -192,8 +191,8 @@ func Shows(r rune) bool {
 	return true
 }
 
-// DecodeOpeningPage reads the bytes of a BringForwardPage, in their one
-// encoding, or returns false.
+// DecodeOpeningPage decodes the page of opening balances that a BringForwardPage operation carries. It returns false if
+// raw is not canonically encoded or contains an invalid text.
 func DecodeOpeningPage(raw []byte) (*OpeningPage, bool) {
 	p := new(OpeningPage)
 	if p.Unmarshal(raw) != nil || !encodesTo(p, raw) {
@@ -205,7 +204,8 @@ func DecodeOpeningPage(raw []byte) (*OpeningPage, bool) {
 	return p, true
 }
 
-// DecodeBlock reads the block of a height in its one encoding, or returns false.
+// DecodeBlock decodes the block at the given height. It returns false if raw is too large or not canonically encoded,
+// or if the block's head is not valid for that height.
 func DecodeBlock(raw []byte, height uint64) (*Block, bool) {
 	b := new(Block)
 	if len(raw) > MaxBlockBytes || b.Unmarshal(raw) != nil || !encodesTo(b, raw) || !b.Head().wellFormed(height) {

@@ -10,9 +10,9 @@ import (
 	gogoproto "github.com/cosmos/gogoproto/proto"
 )
 
-// checkOperation checks what gogoproto's decoder does not: texts, enumerations, keys and
-// nested encodings. They are found by their types, so that no field of a new operation is
-// forgotten. Amounts and rights are rules of the ledger.
+// checkOperation reports whether o is well formed in the ways that gogoproto's decoder does not check: its texts,
+// enumerations, keys and nested encodings. It finds these fields by reflection, so that no field of a new operation can
+// be forgotten. Amounts and rights are left to the ledger's rules.
 func checkOperation(o *Operation) bool {
 	switch o := o.Operation.(type) {
 	case *Operation_BringForwardPage:
@@ -27,8 +27,8 @@ func checkOperation(o *Operation) bool {
 	return checkOrderForm(o) && checkMessage(reflect.ValueOf(o.Operation).Elem().Field(0).Elem())
 }
 
-// Name of what is asked for: that of its message, as in the table of rules. An operation of a later release is
-// "Unknown".
+// Name returns the name of the operation's message type, such as "Deposit", as the table of rules lists it. It returns
+// "Unknown" for an operation that only a later release knows.
 func (m *Operation) Name() string {
 	if m.Operation == nil {
 		return "Unknown"
@@ -37,7 +37,8 @@ func (m *Operation) Name() string {
 	return reflect.TypeOf(m.Operation).Elem().Field(0).Name
 }
 
-// NewOperation is an empty operation of a name, and its message for its fields to be set.
+// NewOperation returns an empty operation of the named type, and its inner message as a settable struct value. It
+// panics if no operation has that name.
 func NewOperation(name string) (o Operation, message reflect.Value) {
 	for _, w := range o.XXX_OneofWrappers() {
 		if kind := reflect.TypeOf(w).Elem(); kind.Field(0).Name == name {
@@ -50,7 +51,7 @@ func NewOperation(name string) (o Operation, message reflect.Value) {
 	panic("tx: there is no operation " + name)
 }
 
-// checkPrepared: a prepared operation stands for itself, never for others.
+// checkPrepared reports whether all operations inside p are known and well formed. None may itself be a Prepare.
 func checkPrepared(p *Prepare) bool {
 	for i := range p.Operations {
 		o := &p.Operations[i]
@@ -86,17 +87,19 @@ func checkMessage(m reflect.Value) bool {
 	return true
 }
 
-// checkedField is a field of a message that can hold what no transaction may.
+// checkedField identifies, by its struct index, a message field that can hold an invalid value. check reports whether a
+// value of the field is valid.
 type checkedField struct {
 	index int
 	check func(reflect.Value) bool
 }
 
-// checkedFields of all messages of operations, found when they are first needed: the
-// enumerations are registered before that.
+// checkedFields returns the fields to validate in each message type that an operation can contain. The map is built on
+// first use, by which time the protobuf enumerations have been registered.
 var checkedFields func() map[reflect.Type][]checkedField
 
-// init breaks a circle: the checks of a message look into the fields of others.
+// init assigns checkedFields here to avoid an initialization cycle: the checks that it returns call it for nested
+// messages.
 func init() { checkedFields = sync.OnceValue(findCheckedFields) }
 
 func findCheckedFields() map[reflect.Type][]checkedField {
@@ -142,7 +145,8 @@ func findCheckedFields() map[reflect.Type][]checkedField {
 	return all
 }
 
-// checkEnumeration accepts the values that have a name.
+// checkEnumeration returns a check that accepts only the defined values of the enumeration named in a protobuf struct
+// tag.
 func checkEnumeration(tag string) func(reflect.Value) bool {
 	_, name, _ := strings.Cut(tag, ",enum=")
 	name, _, _ = strings.Cut(name, ",")
@@ -164,8 +168,8 @@ func each(check func(reflect.Value) bool) func(reflect.Value) bool {
 	}
 }
 
-// Read is the order's body if its encoding is canonical, its texts show, and its
-// side, trade method and signature are of kinds that exist.
+// Read decodes the order's body, without verifying signatures. ok is false unless the encoding is canonical, the texts
+// and the reference are valid, the side and trade method are known, and the signatures are well formed.
 func (s *SignedOrder) Read() (o OrderBody, ok bool) {
 	if o.Unmarshal(s.Body) != nil || !encodesTo(&o, s.Body) || !wellFormed(s.Signature) {
 		return o, false

@@ -1,9 +1,8 @@
-// Package tx is the vocabulary of the ledger: what a registry institution may
-// ask, how that is encoded and signed, and what the ledger answers.
+// Package tx defines the ledger's messages: the operations that an institution can request, how they are encoded and
+// signed, and the ledger's responses.
 //
-// A transaction is the exact bytes of a Body and signatures over them. One
-// message has one encoding: Decode refuses every other. Verify is the only
-// maker of a Verified; whoever holds one need not look again at encoding or
-// signatures. Whether a key may act for a party is not decided here, since
-// that depends on the ledger at the moment of execution.
+// A transaction consists of the exact bytes of a Body and signatures over those bytes. Each message has one canonical
+// encoding, and Decode rejects every other. Only a Verifier creates a Verified, so code that holds a Verified need not
+// check the encoding or the signatures again. This package does not decide whether a key may act for a party, because
+// that depends on the ledger's state at the time of execution.
 package tx

@@ -1,6 +1,6 @@
 package tx
 
-// State returns open, fulfilled or revoked.
+// State returns the status of the enforcement decision: "open", "fulfilled" or "revoked".
 func (m *Enforcement) State() string {
 	switch {
 	case m.Revoked:

@@ -4,14 +4,15 @@ import (
 	"slices"
 )
 
-// Glimpse is what a transaction says of its sender, read before anything of it is
-// verified or its operations are decoded: a stranger costs no more than this.
+// Glimpse holds the network, sender and signing keys that a transaction claims. It is read without verifying signatures
+// or decoding operations, so that rejecting an unauthenticated client is cheap.
 type Glimpse struct {
 	ChainID, Party string
 	Signers        []PublicKey
 }
 
-// Glance reads a transaction's glimpse. Its error is a *Rejection.
+// Glance reads the claimed network, sender and signing keys of a transaction, as a cheap pre-check. It verifies
+// nothing. Its error is a *Rejection.
 func Glance(raw []byte) (Glimpse, error) {
 	var t Transaction
 	var head BodyHead
@@ -29,13 +30,14 @@ func Glance(raw []byte) (Glimpse, error) {
 }
 
 const (
-	// enterChunkBytes are decoded at a time of what comes from outside.
+	// enterChunkBytes bounds the total size of the client transactions that Verifier.Enter decodes at a time.
 	enterChunkBytes = 256 << 10
-	// maxKeysPerOperation is how many keys one operation may bring: a party has no more.
+	// maxKeysPerOperation bounds the key proofs in one operation that a client submits. No party can have more keys.
 	maxKeysPerOperation = 64
 )
 
-// Recall returns those of the transactions that were verified lately; the others are zero.
+// Recall looks up each encoded transaction in the cache of recently verified ones. The result has the length of raws,
+// with a zero Verified for each miss.
 func (v *Verifier) Recall(raws [][]byte) []Verified {
 	known := make([]Verified, len(raws))
 	for i, raw := range raws {
@@ -44,10 +46,9 @@ func (v *Verifier) Recall(raws [][]byte) []Verified {
 	return known
 }
 
-// Enter verifies transactions that come from outside, the cheap checks first: their own
-// signatures, what may says of them, their encoding, and then the signatures inside. It
-// ends at the first that does not hold, and returns its position and a *Rejection, or the
-// error of may.
+// Enter verifies transactions from untrusted clients, cheapest checks first: the transactions' own signatures, then the
+// caller's admission check may(i) and the encoding of each, and last the signatures nested in operations. It stops at
+// the first failure, and returns that transaction's index in at, with a *Rejection or the error from may.
 func (v *Verifier) Enter(raws [][]byte, may func(i int) error) (all []Verified, at int, err error) {
 	for from := 0; from < len(raws); {
 		to, size := from+1, len(raws[from])
@@ -64,7 +65,7 @@ func (v *Verifier) Enter(raws [][]byte, may func(i int) error) (all []Verified, 
 	return all, 0, nil
 }
 
-// EnterDry is Enter for one dry run (NewDryRun).
+// EnterDry is like Enter, but verifies a single dry run: a transaction that NewDryRun signed for simulation only.
 func (v *Verifier) EnterDry(raw []byte) (Verified, error) {
 	all, _, err := v.enter(dryTag, [][]byte{raw}, func(int) error { return nil })
 	if err != nil {
@@ -86,7 +87,7 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 	for i, raw := range raws {
 		var t Transaction
 		if len(raw) > MaxTransactionBytes || t.Unmarshal(raw) != nil {
-			_, err := Decode(raw) // says what it is
+			_, err := Decode(raw) // for the precise rejection
 			return nil, i, err
 		}
 		own := message(tag, v.domain, t.Body)
@@ -125,7 +126,7 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 		all[nested[k].transaction].count(&nested[k].key)
 	}
 	for i := range all {
-		if tag == transactionTag { // a dry run must not pass for one
+		if tag == transactionTag { // a cached dry run would later be accepted as a real transaction
 			v.remember(all[i])
 		}
 	}
@@ -136,7 +137,7 @@ func (c *claim) rejection() *Rejection {
 	return &Rejection{Reason: c.reason, Operation: uint32(c.operation), Subject: c.key.String()}
 }
 
-// firstInvalid is the first claim that does not hold, nil where all do.
+// firstInvalid verifies the claims and returns the first with an invalid signature, or nil if all are valid.
 func (v *Verifier) firstInvalid(claims []claim) *claim {
 	if i := slices.Index(v.checkTogether(claims), false); i >= 0 {
 		return &claims[i]

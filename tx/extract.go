@@ -5,7 +5,8 @@ import (
 	"fmt"
 )
 
-// DecodeExtract decodes an extract. It accepts only the canonical encoding, and checks the form that Extract documents.
+// DecodeExtract decodes an extract, the part of a log record that one party may read. It accepts only the canonical
+// encoding, and checks the constraints that Extract documents.
 func DecodeExtract(raw []byte) (*Extract, error) {
 	e := new(Extract)
 	if e.Unmarshal(raw) != nil || !encodesTo(e, raw) {
@@ -34,7 +35,7 @@ func DecodeExtract(raw []byte) (*Extract, error) {
 	return e, nil
 }
 
-// Record returns what the extract shows of its record: height, receipt and state root. It has no transaction.
+// Record returns a partial outcome record with the extract's height, receipt and state root. It has no transaction.
 func (e *Extract) Record() *OutcomeRecord {
 	return &OutcomeRecord{Height: e.Height, Receipt: e.Receipt, StateRoot: e.StateRoot}
 }

@@ -67,7 +67,7 @@ func (f *foreign) parts(message []byte) []part {
 	return all
 }
 
-// only is the one field of that number.
+// only returns the single field with the given number in an encoded message.
 func (f *foreign) only(message []byte, field uint64) part {
 	f.t.Helper()
 	var found part
@@ -79,8 +79,7 @@ func (f *foreign) only(message []byte, field uint64) part {
 	return found
 }
 
-// signature takes a Signature or a ProvenKey apart: both hold a PublicKey in
-// field 1 and 64 bytes in field 2.
+// signature decodes a Signature or a ProvenKey: both hold a PublicKey in field 1 and 64 bytes in field 2.
 func (f *foreign) signature(m []byte) (scheme uint64, key, signature []byte) {
 	f.t.Helper()
 	public := f.only(m, 1).bytes
@@ -210,8 +209,7 @@ func TestVectorsWithTheStandardLibrary(t *testing.T) {
 	}
 }
 
-// transaction takes a transaction apart and returns how many signatures its
-// body holds.
+// transaction checks an encoded transaction, and returns the number of signatures nested in its body.
 func (f *foreign) transaction(name string, body, raw, id []byte, signers []string) int {
 	f.t.Helper()
 	parts := f.parts(raw)

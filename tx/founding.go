@@ -1,34 +1,33 @@
 package tx
 
-// Founding is what the genesis document hands to the ledger: its state at
-// height 0.
+// Founding is the ledger's initial state, at height 0, as the genesis document defines it.
 type Founding struct {
 	ChainID         string
 	Hash            Domain
 	ProtocolVersion uint32
-	// ScriptClock: ledger time is set by transactions of the timekeeper.
+	// ScriptClock is set if ledger time is advanced by the timekeeper's transactions, and not by real time.
 	ScriptClock bool
-	// FreeTransfers allows Transfer: bench and test chains only.
+	// FreeTransfers enables the Transfer operation, which moves allowances without a trade. It is for benchmark and
+	// test networks only.
 	FreeTransfers bool
 	Start         Instant
 	Validators    []Validator
 	Parties       []OpenAccount
-	// Instruments in the order in which lists show them.
+	// Instruments are the initial allowance vintages, in display order.
 	Instruments []Instrument
 	// ClosedDays are the weekdays without trading.
 	ClosedDays []Day
 	Parameters []SetParameter
-	// LogOrigin names the transparency log, and LogKey is the Ed25519 key of its
-	// own signature (c2sp.org/tlog-checkpoint). Empty: this network keeps no
-	// tree and publishes nothing, which is for benches that measure what it
-	// costs.
+	// LogOrigin is the name of the transparency log, and LogKey is the Ed25519 public key of the log's own signature on
+	// checkpoints (c2sp.org/tlog-checkpoint). If they are empty, the network keeps no Merkle tree and publishes no log.
+	// Benchmarks use that to measure the log's cost.
 	LogOrigin string
 	LogKey    []byte
-	// Accounts are further settings of some of the Parties.
+	// Accounts holds additional settings, such as signing policies, for some of the Parties.
 	Accounts []AccountSettings
 }
 
-// AccountSettings are what a migrated account had set on its earlier ledger.
+// AccountSettings are the settings that a migrated account carries over from its previous ledger.
 type AccountSettings struct {
 	Party       string
 	Contact     string
@@ -42,8 +41,8 @@ type Instrument struct {
 	// Vintage is the (last) year of the allowances: it may cover obligations
 	// of that year and later.
 	Vintage Year
-	// ReferencePrice stands for the close until the first one.
+	// ReferencePrice is used as the previous closing price until the instrument has its first close.
 	ReferencePrice Fen
-	// From is its first trading day; 0: since the founding.
+	// From is the instrument's first trading day, or 0 if it trades from genesis.
 	From Day
 }

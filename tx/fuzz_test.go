@@ -71,8 +71,8 @@ func FuzzDecodeOpeningPage(f *testing.F) {
 	})
 }
 
-// FuzzDecodeRecord: what decodes encodes to the same bytes, and its parts join
-// to a block or to an error.
+// FuzzDecodeRecord checks that a decoded record re-encodes to the same bytes, and that JoinBlock returns a block or an
+// error for it.
 func FuzzDecodeRecord(f *testing.F) {
 	for _, r := range goodRecords() {
 		raw := encode(f, r)

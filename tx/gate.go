@@ -6,36 +6,38 @@ import (
 	"sync"
 )
 
-// batcher brings together the signatures of callers that come at the same time: while some are
-// verified, the next gather. One alone costs five times what it costs in a batch.
+// batcher combines the signatures of concurrent callers into shared batches: while one batch is verified, the next
+// accumulates. A signature costs five times as much to verify alone as in a batch.
 type batcher struct {
-	// work is held by the caller that verifies, for others too.
+	// work is held by the caller that is currently verifying a batch on behalf of all callers in it.
 	work sync.Mutex
 
 	mu      sync.Mutex
 	waiting []*caller
-	// unbatched is how many callers are still verified alone: see aloneAfter.
+	// unbatched is the number of further callers that must bypass the shared batch, because a recent one contained an
+	// invalid signature. See unbatchedAfterFailure.
 	unbatched int
 
-	// large has a place for each processor: what is decoded of a large request takes many times
-	// its size until its signatures are checked.
+	// large is a semaphore with one slot per processor. It limits how many large requests are verified at once, because
+	// a decoded request takes many times its encoded size until its signatures have been checked.
 	large chan struct{}
 }
 
-// largeRequestBytes is how large a request waits for such a place.
+// largeRequestBytes is the size above which a request must acquire the semaphore batcher.large before it is decoded.
 const largeRequestBytes = 64 << 10
 
+// caller is one goroutine's request to a batcher. Once done is set, valid has the result for each claim.
 type caller struct {
 	claims []claim
 	valid  []bool
 	done   bool
 }
 
-// unbatchedAfterFailure is how many callers are verified alone after one brought a false signature: who
-// sends such ones on purpose costs the others no more than their company.
+// unbatchedAfterFailure is the number of callers that are verified separately after a shared batch contained an invalid
+// signature. An attacker who sends invalid signatures thus costs other callers no more than the benefit of batching.
 const unbatchedAfterFailure = 64
 
-// checkTogether is check for claims that come from outside.
+// checkTogether verifies client signatures, batching concurrent calls. It reports for each claim whether it is valid.
 func (v *Verifier) checkTogether(claims []claim) []bool {
 	c := &caller{claims: claims}
 	if len(claims) == 0 || !v.batcher.join(c) {
@@ -52,7 +54,8 @@ func (v *Verifier) checkTogether(claims []claim) []bool {
 	return c.valid
 }
 
-// join lets a caller wait with others, unless they are apart now.
+// join queues c for a shared batch. It returns false if batching is suspended after an invalid signature, in which case
+// the caller must verify its claims itself.
 func (g *batcher) join(c *caller) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -64,7 +67,8 @@ func (g *batcher) join(c *caller) bool {
 	return true
 }
 
-// next takes those who wait, as many as the cores verify at once.
+// next dequeues the callers of the next shared batch, oldest first, until they have roundSignatures signatures per core
+// or the queue is empty.
 func (g *batcher) next() []*caller {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -98,9 +102,10 @@ func (v *Verifier) checkCallers(callers []*caller) {
 	}
 }
 
-// yields is how often who verifies lets others run first. On busy processors they have not come to
-// the gate yet, and each would be verified alone; on idle ones it costs nothing.
+// yields is how often a goroutine yields the processor before it verifies a shared batch. On busy processors this lets
+// other callers join the batch, which would otherwise be verified one by one. On idle processors it costs nothing.
 const yields = 3
 
-// roundSignatures for each core are verified before the next callers have their turn.
+// roundSignatures is the number of signatures per core at which a shared batch is full. Later callers wait for the next
+// batch.
 const roundSignatures = 1024

@@ -7,8 +7,8 @@ import (
 	"unicode"
 )
 
-// TestHidden: the ranges are part of the protocol and never change with Go; while
-// its tables are of the version that they were written from, they say the same.
+// TestHidden checks the table of hidden characters, which is part of the protocol and must not change with Go. While
+// Go's Unicode version is the one that the table was generated from, the two must agree.
 func TestHidden(t *testing.T) {
 	const pinned = "30a0d1eba7268c3388572714befa1f040986afb28dd5881a0d866b0707207d32"
 	if sum := fmt.Sprintf("%x", sha256.Sum256([]byte(fmt.Sprint(hiddenUnicode, hidden)))); sum != pinned {

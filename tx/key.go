@@ -21,7 +21,7 @@ import (
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
-// sm2UserID is the identity that enters every SM2 signature (GM/T 0009-2012).
+// sm2UserID is the default user ID of GM/T 0009-2012, which is hashed into every SM2 signature.
 var sm2UserID = []byte("1234567812345678")
 
 const (
@@ -31,13 +31,13 @@ const (
 	signatureBytes  = 64
 )
 
-// PrivateKey signs in one of the two schemes. The zero value cannot.
+// PrivateKey is an Ed25519 or SM2 signing key. The zero value cannot sign.
 type PrivateKey struct {
 	public  PublicKey
 	secret  []byte
 	ed25519 ed25519.PrivateKey
 	sm2     *sm2.PrivateKey
-	// external is set, and the fields above except public are not, if the secret is outside this process.
+	// external is set if the secret is held outside this process. Of the other fields, only public is then set.
 	external *externalKey
 }
 
@@ -98,14 +98,14 @@ func (s ed25519Signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts)
 // Verify reports whether signature is this key's signature of message, by the ledger's rules.
 func (m PublicKey) Verify(message, signature []byte) bool { return verifyOne(m, message, signature) }
 
-// GenerateKey makes a key from 32 random bytes of r.
+// GenerateKey generates a private key from 32 random bytes read from r.
 func GenerateKey(scheme KeyScheme, r io.Reader) (PrivateKey, error) {
 	secret := make([]byte, secretBytes)
 	for {
 		if _, err := io.ReadFull(r, secret); err != nil {
 			return PrivateKey{}, fmt.Errorf("tx: read randomness: %w", err)
 		}
-		// A scalar of SM2 must lie below the group order: all but 2^-32 do.
+		// An SM2 scalar must be below the group order. A random one is out of range with probability 2^-32: retry.
 		key, err := NewPrivateKey(scheme, secret)
 		if !errors.Is(err, errScalarRange) {
 			return key, err
@@ -115,8 +115,8 @@ func GenerateKey(scheme KeyScheme, r io.Reader) (PrivateKey, error) {
 
 var errScalarRange = errors.New("tx: the secret is not a scalar of SM2")
 
-// NewPrivateKey takes a 32-byte secret: the seed of Ed25519 or the scalar of
-// SM2, big endian. It keeps a copy.
+// NewPrivateKey returns the key with the given 32-byte secret: an Ed25519 seed or a big-endian SM2 scalar. It copies
+// secret.
 func NewPrivateKey(scheme KeyScheme, secret []byte) (PrivateKey, error) {
 	if len(secret) != secretBytes {
 		return PrivateKey{}, fmt.Errorf("tx: a secret has %d bytes, not %d", secretBytes, len(secret))
@@ -143,18 +143,18 @@ func NewPrivateKey(scheme KeyScheme, secret []byte) (PrivateKey, error) {
 	return k, nil
 }
 
-// Scheme of the key.
+// Scheme returns the key's signature scheme.
 func (k PrivateKey) Scheme() KeyScheme { return k.public.Scheme }
 
-// Secret is a copy of the 32 bytes that NewPrivateKey takes, or nil for an external key.
+// Secret returns a copy of the 32-byte secret that NewPrivateKey accepts, or nil for an external key.
 func (k PrivateKey) Secret() []byte { return bytes.Clone(k.secret) }
 
-// Public is the public half.
+// Public returns the corresponding public key.
 func (k PrivateKey) Public() PublicKey { return k.public }
 
-// Sign signs a message of at most any length; the result has 64 bytes. Callers
-// outside this package put a domain-tagged message together with AttestMessage
-// or use NewTransaction, NewOrder and ProveKey.
+// Sign returns a 64-byte signature of message, which may have any length. It adds no domain tag: callers outside this
+// package should build a tagged message with a function such as AttestMessage, or use NewTransaction, NewOrder or
+// ProveKey.
 func (k PrivateKey) Sign(message []byte) ([]byte, error) {
 	if k.external != nil {
 		return k.signExternally(message)
@@ -179,7 +179,7 @@ func (k PrivateKey) Sign(message []byte) ([]byte, error) {
 	return nil, errors.New("tx: an empty key cannot sign")
 }
 
-// String is the scheme and the key in hexadecimal: "ed25519:…" or "sm2:…".
+// String returns the scheme and the key in hexadecimal: "ed25519:…" or "sm2:…".
 func (m PublicKey) String() string { return schemeName(m.Scheme) + ":" + hex.EncodeToString(m.Key) }
 
 func schemeName(s KeyScheme) string {
@@ -192,7 +192,7 @@ func schemeName(s KeyScheme) string {
 	return fmt.Sprintf("scheme%d", s)
 }
 
-// ParseScheme reads "ed25519" or "sm2".
+// ParseScheme parses the name of a signature scheme: "ed25519" or "sm2".
 func ParseScheme(s string) (KeyScheme, error) {
 	switch s {
 	case "ed25519":
@@ -203,7 +203,7 @@ func ParseScheme(s string) (KeyScheme, error) {
 	return 0, fmt.Errorf("%q is no key scheme: use ed25519 or sm2", s)
 }
 
-// ParsePublicKey reads what String shows and validates the key.
+// ParsePublicKey parses a key in the form "ed25519:HEX" or "sm2:HEX", and validates it.
 func ParsePublicKey(s string) (PublicKey, error) {
 	name, digits, _ := strings.Cut(s, ":")
 	scheme, err := ParseScheme(name)
@@ -221,8 +221,8 @@ func ParsePublicKey(s string) (PublicKey, error) {
 	return p, nil
 }
 
-// Validate accepts a key only if it is canonical and not of small order: under
-// ZIP-215 one fixed signature of a small-order key fits every message.
+// Validate returns an error unless the key is a canonically encoded curve point that is not of small order. Under
+// ZIP-215, one fixed signature by a small-order Ed25519 key is valid for every message.
 func (m PublicKey) Validate() error {
 	switch m.Scheme {
 	case Ed25519:

@@ -92,8 +92,8 @@ func edwardsClaim(key, msg, sig []byte) claim {
 	return claim{key: PublicKey{Scheme: Ed25519, Key: key}, message: msg, signature: sig}
 }
 
-// agree checks claims alone, without cache, and in batches cut in every way
-// that the verifier may cut them.
+// agree checks that the claims get the verdicts in want, both when verified singly without a cache and in batches of
+// every split that the verifier may choose.
 func agree(t *testing.T, claims []claim, want []bool) {
 	t.Helper()
 	v := NewVerifier(testDomain)
@@ -154,8 +154,8 @@ func reverse(b []byte) []byte {
 	return r
 }
 
-// mixedOrder signs with the key a·B+T and the commitment r·B+U, T and U of
-// small order: what only a cofactored equation accepts.
+// mixedOrder signs with the key a·B+T and the commitment r·B+U, where T and U have small order. Only a cofactored
+// equation accepts such a signature.
 func mixedOrder(t *testing.T, torsionA, torsionR string, msg []byte) claim {
 	t.Helper()
 	a, _ := scalar.NewFromBytesModOrder(bytes.Repeat([]byte{3}, 32))

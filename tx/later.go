@@ -9,8 +9,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// This file has the decoders for readers. They accept what the strict decoders accept, and also messages with parts
-// that a later release added. They drop those parts, so nothing may execute, sign or re-encode what they return.
+// This file has the lenient decoders, for programs that only read the log. They accept what the strict decoders accept,
+// and also messages with parts that a later release added. They drop those parts, so their results must never be
+// executed, signed or re-encoded.
 
 // ErrLaterRelease reports data that this release cannot read in full. It does not mean that the data is forged.
 var ErrLaterRelease = errors.New("it appears to have been written by a later release: install a later release")
@@ -19,15 +20,16 @@ var ErrLaterRelease = errors.New("it appears to have been written by a later rel
 // or a rejection reason that this release does not know. It also looks into the messages that bytes fields hold.
 func HasUnknownParts(m gogoproto.Message, raw []byte) bool { return scan(m, raw).unknown }
 
-// KnownOperations reports whether this release knows the operations, with their enumeration values and all that they
-// prepare. An unknown operation decodes as an empty one.
+// KnownOperations reports whether this release knows all the operations, including their enumeration values and the
+// operations nested in a Prepare. An unknown operation decodes as an empty Operation.
 func KnownOperations(operations ...Operation) bool {
 	all := &Prepare{Operations: operations}
 	raw, err := all.Marshal()
 	return err == nil && !HasUnknownParts(all, raw)
 }
 
-// ReadTransaction is DecodeUnsigned for readers.
+// ReadTransaction is like DecodeUnsigned, but also accepts a transaction with parts that a later release added, and
+// drops those parts. The result must not be executed, signed or re-encoded.
 func ReadTransaction(raw []byte) (*Decoded, error) {
 	d, err := DecodeUnsigned(raw)
 	if err == nil {
@@ -40,7 +42,8 @@ func ReadTransaction(raw []byte) (*Decoded, error) {
 	return d, nil
 }
 
-// ReadRecord is DecodeRecord for readers. A record of a new kind has neither a receipt nor due work.
+// ReadRecord is like DecodeRecord, but also accepts a record with parts that a later release added, and drops those
+// parts. A record of a kind that this release does not know has neither Receipt nor Work.
 func ReadRecord(raw []byte) (*OutcomeRecord, error) {
 	r, err := DecodeRecord(raw)
 	if err == nil {
@@ -53,13 +56,15 @@ func ReadRecord(raw []byte) (*OutcomeRecord, error) {
 	return r, nil
 }
 
-// matchesBlock reports whether a record's receipt and state root belong to its block. No release can relax that.
+// matchesBlock reports whether the record's receipt and state root, if present, fit the record's height and have hashes
+// of the right length. No later release can relax this requirement.
 func (r *OutcomeRecord) matchesBlock() bool {
 	return (r.Receipt == nil || r.Receipt.Height == r.Height && len(r.Receipt.Id) == len(ID{})) &&
 		(r.StateRoot == nil || r.StateRoot.Height+1 == r.Height && len(r.StateRoot.Root) == 32)
 }
 
-// ReadExtract is DecodeExtract for readers.
+// ReadExtract is like DecodeExtract, but also accepts an extract with parts that a later release added, and drops those
+// parts.
 func ReadExtract(raw []byte) (*Extract, error) {
 	e, err := DecodeExtract(raw)
 	if err == nil {
@@ -72,7 +77,7 @@ func ReadExtract(raw []byte) (*Extract, error) {
 	return e, nil
 }
 
-// ID is the hash of the body's original bytes.
+// ID returns the transaction's ID in the given network. It hashes the body's original bytes, not a re-encoding.
 func (d *Decoded) ID(domain Domain) ID { return bodyID(domain, d.Transaction.Body) }
 
 // VerifySignatures verifies the signatures of a transaction from ReadTransaction on its original bytes. It skips
@@ -87,13 +92,15 @@ func (v *Verifier) VerifySignatures(d *Decoded) error {
 	return nil
 }
 
-// readLater decodes a message that has unknown parts, if its known parts are unambiguous and safe to show.
+// readLater decodes raw into m and returns true if raw has parts that only a later release knows, and its known parts
+// are unambiguous and safe to display. Otherwise it returns false.
 func readLater(m gogoproto.Message, raw []byte) bool {
 	s := scan(m, raw)
 	return s.unknown && !s.malformed && gogoproto.Unmarshal(raw, m) == nil
 }
 
-// scanner compares encoded bytes with the schema.
+// scanner walks an encoded protobuf message and compares it with this release's schema. It sets unknown if it finds a
+// field or value that the schema lacks.
 type scanner struct {
 	unknown bool
 	// malformed is set for bytes that no release writes: fields that are cut short, repeated or out of order, hidden
@@ -105,7 +112,7 @@ const maxScanDepth = 32
 
 const schemaPrefix = "carbonledger.tx.v1."
 
-// embedded has the bytes fields that hold encoded messages, and their types.
+// embedded maps each bytes field that holds an encoded message to that message's type.
 var embedded = map[protoreflect.FullName]protoreflect.FullName{
 	schemaPrefix + "SignedExtract.extract":     schemaPrefix + "Extract",
 	schemaPrefix + "OutcomeRecord.transaction": schemaPrefix + "Transaction",

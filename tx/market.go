@@ -7,9 +7,10 @@ import (
 
 // Limits of TakeOrders.
 const (
-	// MaxPicks is the most orders that one TakeOrders names.
+	// MaxPicks is the maximum number of resting orders that one TakeOrders operation may name.
 	MaxPicks = 50
-	// MaxPickedPrices is the most distinct prices among them, and the depth of the public board.
+	// MaxPickedPrices is the maximum number of distinct prices among the orders that one TakeOrders names. It is also
+	// the depth of the public order book.
 	MaxPickedPrices = 5
 )
 
@@ -34,7 +35,7 @@ func ParseMinute(s string) (Minute, error) {
 	return 0, fmt.Errorf("%q is not a time of day in the form 09:30", s)
 }
 
-// At is the instant at which a minute of the day begins.
+// At returns the instant at which minute m of the day begins, in UTC+8.
 func (d Day) At(m Minute) Instant { return d.Start() + Instant(m)*60_000 }
 
 // Opposite is the side of the counterparty.
@@ -45,8 +46,8 @@ func (s Side) Opposite() Side {
 	return Buy
 }
 
-// OrderReference points to the reference of the order that an operation creates in the ledger's own
-// matching. It is nil for every other operation.
+// OrderReference returns a pointer to the Reference field of an operation that creates an order in the ledger's own
+// matching engine, and nil for any other operation.
 func (m *Operation) OrderReference() *string {
 	switch o := m.Operation.(type) {
 	case *Operation_PlaceOrder:
@@ -67,8 +68,9 @@ func (m *Operation) OrderReference() *string {
 	return nil
 }
 
-// checkOrderForm holds a direct order to the form of a signed one: a valid reference and a side.
-// A bulk offer names an addressee or answers an offer, never both.
+// checkOrderForm reports whether an operation that places an order directly meets the same requirements as a
+// SignedOrder: a valid reference and a side. A block offer may name an addressee or answer another offer, but not both.
+// Other operations always pass.
 func checkOrderForm(m *Operation) bool {
 	if reference := m.OrderReference(); reference != nil && !ValidReference(*reference) {
 		return false
@@ -86,7 +88,8 @@ func checkOrderForm(m *Operation) bool {
 	return true
 }
 
-// wellFormed reports whether due work has a time and names only kinds that exist.
+// wellFormed reports whether w, the record of a block's time-driven work, has a non-negative time and at least one
+// step, and whether every step has a known kind and a valid day.
 func (w *DueWork) wellFormed() bool {
 	for _, s := range w.Steps {
 		if _, known := WorkKind_name[int32(s.Kind)]; !known || s.Kind == WorkKindUnspecified || !s.Day.Valid() {

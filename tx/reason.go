@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// Reason is why the ledger refused a transaction. Numbers are append-only: a
-// number keeps its meaning for ever, because receipts carry it.
+// Reason is the code for why the ledger rejected a transaction. Receipts store the number, so a number never changes
+// its meaning and is never reused.
 type Reason uint32
 
-// The order within an operation's rule in which reasons are checked is part of
-// the protocol: see state's rule files.
+// Rejection reasons. The order in which an operation's rule checks them is part of the protocol: see the rule files
+// under state.
 const (
 	Accepted Reason = 0
 
@@ -27,7 +27,7 @@ const (
 	BadProof         Reason = 10
 	BadSalt          Reason = 11
 
-	// Who asks, and when.
+	// The sender's identity and authorization, and the transaction's expiry, reference and protocol version.
 	UnknownParty          Reason = 20
 	UnknownKey            Reason = 21
 	KeyRevoked            Reason = 22
@@ -63,7 +63,7 @@ const (
 	BadRights       Reason = 58
 	TooFewPersons   Reason = 59
 
-	// The opening position.
+	// The opening position: the balances that a new ledger takes over from an earlier system.
 	NotFirstBlock       Reason = 60
 	OpeningIncomplete   Reason = 61
 	PageNotExpected     Reason = 62
@@ -125,10 +125,11 @@ const (
 	VersionNotKnown  Reason = 136
 	NoRecovery       Reason = 137
 	BadDrill         Reason = 138
-	// UnsafeValidatorChange is never recorded: the leader refuses with it before it proposes.
+	// UnsafeValidatorChange rejects a membership change that could stop the ledger. It never appears in the log,
+	// because the leader returns it instead of proposing the transaction.
 	UnsafeValidatorChange Reason = 139
 
-	// More on accounts.
+	// Account details, restrictions and signing policies.
 	BadUSCC           Reason = 140
 	USCCInUse         Reason = 141
 	BadSector         Reason = 142
@@ -139,7 +140,7 @@ const (
 	NothingChanged    Reason = 147
 	BadContact        Reason = 148
 
-	// Prepared transactions.
+	// Prepared transactions, which wait on the ledger for further persons to approve them.
 	NotPreparable    Reason = 150
 	UnknownPrepared  Reason = 151
 	PreparedDone     Reason = 152
@@ -210,10 +211,10 @@ const (
 	NotPledgee      Reason = 224
 	DutyFirst       Reason = 225
 
-	// More on carry-over.
+	// Carry-over of allowances by a company that did not meet an obligation in time.
 	ObligationNotInTime Reason = 226
 
-	// Refounding.
+	// Refounding (forced recovery after quorum loss).
 	NotARefounding Reason = 230
 	KeptDiffers    Reason = 231
 	BadRefounding  Reason = 232
@@ -226,7 +227,7 @@ const (
 	// Corporate groups.
 	BadGroup Reason = 243
 
-	// Matching on the ledger.
+	// Order matching by the ledger itself.
 	WrongEngine       Reason = 250
 	BetterPriceStands Reason = 251
 	BadPicks          Reason = 252
@@ -237,13 +238,14 @@ const (
 	TooMany           Reason = 257
 	BidOverShare      Reason = 258
 
-	// Outages. LedgerTimeBehind leaves no record: the same transaction can be submitted again.
+	// Outages. A LedgerTimeBehind rejection is not recorded in the log, so the same transaction can be resubmitted.
 	LedgerTimeBehind Reason = 259
 	NotReschedulable Reason = 260
 	BadNewSlot       Reason = 261
 	ExtensionTooLong Reason = 262
 
-	// Work. BlockFull leaves no record: the same transaction can be submitted again.
+	// Limits on work, the metered cost of execution. A BlockFull rejection is not recorded in the log, so the same
+	// transaction can be resubmitted.
 	WorkLimit Reason = 263
 	BlockFull Reason = 264
 
@@ -255,7 +257,8 @@ const (
 	UnknownPayment    Reason = 269
 	PaymentDiffers    Reason = 270
 
-	// RuleFailed is never recorded: the leader refuses with it a transaction whose execution panics.
+	// RuleFailed rejects a transaction whose execution panics. It never appears in the log, because the leader returns
+	// it instead of proposing the transaction.
 	RuleFailed Reason = 271
 
 	// The order book, from protocol version 3 on.
@@ -283,7 +286,7 @@ const (
 	ValueMissing  Reason = 283
 )
 
-// What the numbers of a rejection count; "" are mere numbers.
+// Units of a rejection's Have and Want, as Reason.Numbers returns them. The unit "" means plain numbers.
 const (
 	InTonnes   = "tonnes"
 	InFen      = "fen"
@@ -292,16 +295,16 @@ const (
 	InInstants = "milliseconds"
 )
 
-// How numbers are said: {have} and {want} as in Rejection, {more} and {less} are by how much want
-// is above or below have, {most} is the greater one.
+// Templates that put a rejection's numbers into words. {have} and {want} are the fields of Rejection, {more} is want −
+// have, {less} is have − want, and {most} is the greater of the two.
 const (
 	short     = "there were {have}, asked for {want}: short by {more}"
 	tooMuch   = "at most {have}, asked for {want}: {more} too much"
 	ofPersons = "{have} of {want} persons"
 )
 
-// reasons have a stable name, a sentence in English and in Chinese, and where there are numbers,
-// what they count and how they are said.
+// reasons holds five strings for each Reason: its stable name, an English sentence, a Chinese sentence and, optionally,
+// the unit of its Have and Want and the template that puts them into words.
 var reasons = map[Reason][5]string{
 	Accepted:              {"ACCEPTED", "accepted", "已登记"},
 	Malformed:             {"MALFORMED", "the bytes are not the canonical encoding of a transaction", "字节不是交易的规范编码"},
@@ -543,7 +546,7 @@ func (r Reason) String() string {
 	return fmt.Sprintf("REASON_%d", uint32(r))
 }
 
-// Text is one English sentence without a full stop.
+// Text returns an English sentence that explains the reason, without a full stop.
 func (r Reason) Text() string {
 	if s, ok := reasons[r]; ok {
 		return s[1]
@@ -551,7 +554,7 @@ func (r Reason) Text() string {
 	return "a reason of a newer protocol version"
 }
 
-// TextChinese is the same sentence in Chinese.
+// TextChinese returns a Chinese sentence that explains the reason.
 func (r Reason) TextChinese() string {
 	if s, ok := reasons[r]; ok {
 		return s[2]
@@ -559,7 +562,8 @@ func (r Reason) TextChinese() string {
 	return "较新协议版本的原因"
 }
 
-// Numbers is what the numbers of a rejection count, and the sentence that says them.
+// Numbers returns the unit of Have and Want in a rejection with this reason, such as InTonnes, and an English template
+// with placeholders such as {have} and {want} that puts them into words.
 func (r Reason) Numbers() (unit, said string) {
 	s := reasons[r]
 	if unit, said = s[3], s[4]; said == "" {
@@ -578,19 +582,19 @@ func Reasons() []Reason {
 	return all
 }
 
-// Rejection is the ledger's no as a value, and as the error of Decode and
-// Verify.
+// Rejection describes why the ledger rejected a transaction. It is also the error type of Decode and Verifier.Verify.
 type Rejection struct {
 	Reason Reason
-	// Operation that was refused, from 0.
+	// Operation is the index of the rejected operation in its transaction, from 0.
 	Operation uint32
-	// Subject names what the reason speaks of.
+	// Subject names what the rejection concerns, such as a party or a key. It may be empty.
 	Subject string
-	// Have and Want are the numbers of a shortage or a limit.
+	// Have and Want quantify a shortage or a limit: typically the amount available or allowed, and the amount
+	// requested.
 	Have, Want int64
 }
 
-// Error says the reason, its subject and its numbers.
+// Error returns the reason's name and text, followed by the subject and the numbers if they are set.
 func (r *Rejection) Error() string {
 	s := fmt.Sprintf("%s: %s", r.Reason, r.Reason.Text())
 	if r.Subject != "" {
@@ -602,7 +606,7 @@ func (r *Rejection) Error() string {
 	return s
 }
 
-// Rejection is the receipt's refusal, nil where it was accepted.
+// Rejection returns the rejection that the receipt records, or nil if the transaction was accepted.
 func (r *Receipt) Rejection() *Rejection {
 	if r.Reason == Accepted {
 		return nil

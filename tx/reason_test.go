@@ -21,9 +21,8 @@ var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
 
 const reasonsFile = "testdata/reasons.txt"
 
-// TestReasonsGolden: receipts carry the numbers for ever. A new reason is
-// added to the file by -rewrite; a number, name or text in the file is never
-// changed, even with -rewrite.
+// TestReasonsGolden pins the reasons, because receipts store their numbers permanently. -rewrite adds a new reason to
+// the file, but never changes an existing number, name or text.
 func TestReasonsGolden(t *testing.T) {
 	var b strings.Builder
 	for _, r := range Reasons() {

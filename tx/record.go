@@ -11,18 +11,18 @@ import (
 // tlog-tiles format (c2sp.org/tlog-tiles, "Log Entries").
 const MaxRecordBytes = 1<<16 - 1
 
-// FoundingRecord is entry 0 of a ledger's log.
+// FoundingRecord returns the genesis record, entry 0 of a ledger's log. It contains only the genesis hash.
 func FoundingRecord(genesis Domain) *OutcomeRecord {
 	return &OutcomeRecord{PreviousHash: genesis[:]}
 }
 
-// Head is the block without its transactions.
+// Head returns the block's header: all its fields except the transactions.
 func (b *Block) Head() *BlockHead {
 	return &BlockHead{Proposer: b.Proposer, Stamp: b.Stamp, AppliedHeight: b.AppliedHeight, AppliedHash: b.AppliedHash, Refounding: b.Refounding}
 }
 
-// DecodeRecord reads an outcome record. Like Decode it takes no bytes that it
-// would write otherwise, and it checks the form that OutcomeRecord promises.
+// DecodeRecord decodes an outcome record, which is one entry of the transparency log. It accepts only the canonical
+// encoding, and checks the constraints that OutcomeRecord documents.
 func DecodeRecord(raw []byte) (*OutcomeRecord, error) {
 	r := new(OutcomeRecord)
 	switch {
@@ -61,17 +61,17 @@ func DecodeRecord(raw []byte) (*OutcomeRecord, error) {
 	return r, nil
 }
 
-// wellFormed is what docs/format.md says of a head: nobody has executed the block that is
-// being proposed, or a later one.
+// wellFormed reports whether h is a valid header for a block at the given height, as docs/format.md specifies. In
+// particular AppliedHeight must be lower, because a proposer cannot have executed the block that it proposes.
 func (h *BlockHead) wellFormed(height uint64) bool {
 	return validText(h.Proposer) && len(h.AppliedHash) == 32 && h.AppliedHeight < height
 }
 
-// MaxSubjectBytes bounds the subject of a receipt that is in the log.
+// MaxSubjectBytes bounds Receipt.Subject, the text that says what a rejection concerns, in a log entry.
 const MaxSubjectBytes = 403
 
-// wellFormed is what docs/format.md says of a receipt in the log, as far as its
-// transaction need not be read for it.
+// wellFormed reports whether r meets the requirements of docs/format.md for a receipt in the log, except those that
+// need the transaction to be decoded.
 func (r *Receipt) wellFormed() bool {
 	if r.Work != 0 || r.Stored != 0 || len(r.Orders) != 0 {
 		return false
@@ -83,7 +83,7 @@ func (r *Receipt) wellFormed() bool {
 		}
 	case Malformed, TooLarge, UnknownOperation, BadSignature, WrongChain, BadReference, NoOperations, NoSignature, BadProof, BadSalt,
 		OperationNotInVersion, UnknownParty, NotSignedByParty, ReferenceReused, KeyNotValid, LedgerTimeBehind,
-		BlockFull: // which leave no record
+		BlockFull: // these rejections are never recorded in the log
 		return false
 	case Expired:
 		if r.Have == 0 || r.Have >= r.Want || r.Want != int64(r.Time) {
@@ -93,8 +93,8 @@ func (r *Receipt) wellFormed() bool {
 	return len(r.Id) == len(ID{}) && len(r.FirstId) == 0 && len(r.Subject) <= MaxSubjectBytes && shows(r.Subject) && validText(r.Party) && ValidReference(r.Reference)
 }
 
-// Equal reports whether that is a Receipt, or a pointer to one, of the same outcome. It ignores Work, Stored and
-// Orders, so that a validator's answer equals the receipt in the log.
+// Equal reports whether the argument is a Receipt or *Receipt with the same outcome as r. It ignores Work, Stored and
+// Orders, which the log omits, so that a validator's response equals the receipt in the log.
 func (r *Receipt) Equal(that any) bool {
 	other, ok := that.(*Receipt)
 	if value, isValue := that.(Receipt); isValue {
@@ -108,8 +108,8 @@ func (r *Receipt) Equal(that any) bool {
 	return bytes.Equal(r.Id, other.Id) && bytes.Equal(r.FirstId, other.FirstId) && reflect.DeepEqual(a, b)
 }
 
-// Read is the body if its encoding is canonical, its texts show, and it is one that
-// prepares.
+// Read decodes the body of the prepared transaction that was carried out. ok is false unless the body is canonically
+// encoded and well formed, and its only operation is a Prepare.
 func (c *CarriedOut) Read() (b Body, ok bool) {
 	if b.Unmarshal(c.Body) != nil || !encodesTo(&b, c.Body) || len(b.Operations) != 1 || b.Operations[0].GetPrepare() == nil {
 		return b, false
@@ -117,8 +117,8 @@ func (c *CarriedOut) Read() (b Body, ok bool) {
 	return b, validText(b.ChainId, b.Party) && ValidReference(b.Reference) && len(b.Salt) == SaltBytes && checkOperation(&b.Operations[0])
 }
 
-// Body is that of the transaction which prepared: its hash is the id that an approval
-// names.
+// Body reconstructs the body of the transaction that submitted the Prepare operation. Its ID is the one that an Approve
+// operation names.
 func (p *Prepared) Body(chainID string) *Body {
 	return &Body{
 		ChainId: chainID, Party: p.Party, Reference: p.Reference, Expiry: p.Expiry, Salt: p.Salt,
@@ -126,7 +126,8 @@ func (p *Prepared) Body(chainID string) *Body {
 	}
 }
 
-// Decision is one on the application as it is here, without a remark.
+// Decision returns an operation that approves or refuses the application. It repeats the application's terms, and has
+// no remark.
 func (a *Application) Decision(approved bool) *DecideApplication {
 	return &DecideApplication{
 		Applicant: a.Applicant, Application: a.Application, Approved: approved,
@@ -134,21 +135,22 @@ func (a *Application) Decision(approved bool) *DecideApplication {
 	}
 }
 
-// ID is that of the transaction which prepared: the Approve that carried it out names
-// it.
+// ID returns the ID of the prepared transaction, which the Approve operation that carried it out names.
 func (c *CarriedOut) ID(d Domain) ID { return bodyID(d, c.Body) }
 
-// Done is an operation that a record says: one of its transaction, or one that was
-// prepared and that an approval of it carried out.
+// Done is one operation of an outcome record: either an operation of the record's transaction, or a previously prepared
+// operation that an Approve in that transaction carried out.
 type Done struct {
-	Number string // 1, or 1.2 for the second one that operation 1 carried out
+	Number string // position from 1, such as "1", or "1.2" for the second operation that operation 1 carried out
 	*Operation
-	// CarriesOut says of an approval that it was the last: what it carried out follows.
+	// CarriesOut is set for the final Approve of a prepared transaction. The operations that it carried out follow it
+	// in the list.
 	CarriesOut bool
 }
 
-// Done are all operations that a record says, in order, where body is its transaction's; an
-// error where it carries out what that does not approve.
+// Done lists the operations of the record's transaction, whose body the caller passes, in order. Each final Approve is
+// followed by the prepared operations that it carried out. Done returns an error if r.CarriedOut does not match the
+// Approve operations in body.
 func (r *OutcomeRecord) Done(body *Body) (all []Done, err error) {
 	carried := r.CarriedOut
 	for i := range body.Operations {
@@ -175,8 +177,8 @@ func (r *OutcomeRecord) Done(body *Body) (all []Done, err error) {
 	return all, nil
 }
 
-// JoinBlock puts the block together whose records these are, from its first to
-// its last. ok is false where what Raft delivered was no block.
+// JoinBlock reconstructs a block from all of its outcome records, in log order. ok is false, with a nil error, if the
+// records show that the Raft entry at that height was not a valid block.
 func JoinBlock(records []*OutcomeRecord) (b *Block, ok bool, err error) {
 	if len(records) == 0 {
 		return nil, false, fmt.Errorf("tx: a block without records")

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// blockRecords are the records of a block with these transactions; of one
-// without any its bare record.
+// blockRecords returns the records of a block with these transactions. An empty block has a single record.
 func blockRecords(height uint64, transactions ...[]byte) []*OutcomeRecord {
 	b := &Block{Proposer: "wuhan-1", Stamp: 1_704_153_600_000, AppliedHeight: height - 1, AppliedHash: testDomain[:]}
 	previous := bytes.Repeat([]byte{byte(height)}, 32)
@@ -27,15 +26,15 @@ func blockRecords(height uint64, transactions ...[]byte) []*OutcomeRecord {
 	return all
 }
 
-// accept makes an acceptance of the refusal of blockRecords.
+// accept turns a rejection from blockRecords into an acceptance.
 func accept(r *Receipt) { r.Reason, r.Subject, r.Have, r.Want = Accepted, "", 0, 0 }
 
 func noBlock(height uint64) *OutcomeRecord {
 	return &OutcomeRecord{Height: height, PreviousHash: otherDomain[:]}
 }
 
-// carriedBy is what a transaction of blockRecords carries out: the first record's party
-// prepared it.
+// carriedBy returns the CarriedOut for a transaction from blockRecords: the operations, prepared by the first record's
+// party.
 func carriedBy(operations ...isOperation_Operation) []CarriedOut {
 	p := new(Prepare)
 	for _, o := range operations {
@@ -48,7 +47,7 @@ func carriedBy(operations ...isOperation_Operation) []CarriedOut {
 	return []CarriedOut{{Index: 3, Body: b}}
 }
 
-// goodRecords is one of each kind.
+// goodRecords returns one valid record of each kind.
 func goodRecords() []*OutcomeRecord {
 	all := append(blockRecords(7, []byte("one"), []byte("two"), []byte("three")), blockRecords(8)...)
 	carries := blockRecords(9, []byte("one"))[0]
@@ -210,7 +209,7 @@ func TestRecordsThatAreNone(t *testing.T) {
 	}
 }
 
-// TestBlocksJoin: the head and the transactions of a block come back.
+// TestBlocksJoin checks that JoinBlock restores a block's head and transactions from its records.
 func TestBlocksJoin(t *testing.T) {
 	for _, transactions := range [][][]byte{nil, {[]byte("one")}, {[]byte("one"), []byte("two"), []byte("three")}} {
 		records := blockRecords(7, transactions...)

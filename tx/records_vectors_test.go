@@ -65,8 +65,8 @@ func sampleHash(height uint64) []byte {
 	return h[:]
 }
 
-// sampleLog has the founding, a block of three transactions, of which two are
-// rejected, one that closed a day without one, and one that names that day's root.
+// sampleLog returns the genesis record, a block of three transactions of which two are rejected, a block that closes a
+// day without a transaction, and a block that publishes that day's state root.
 func sampleLog(t *testing.T) (names []string, all []*OutcomeRecord) {
 	t.Helper()
 	const stamp = Instant(1_704_153_600_000)
@@ -127,7 +127,7 @@ func makeRecordVectors(t *testing.T) *recordVectors {
 	return v
 }
 
-// refuse has what is no record, and no block; the reasons are added by refusals.
+// refuse adds vectors of invalid records and invalid blocks. Their reasons are filled in by refusals.
 func (v *recordVectors) refuse(t *testing.T, all []*OutcomeRecord) {
 	t.Helper()
 	raw := func(name string, index uint64, b []byte) {
@@ -190,7 +190,7 @@ func (v *recordVectors) refuse(t *testing.T, all []*OutcomeRecord) {
 	blocks("a record without a transaction before others", all[4], all[2])
 }
 
-// refusals calls each with the reason's place and what the code says.
+// refusals runs every invalid vector, and calls each with a pointer to its recorded reason and the actual error.
 func (v *recordVectors) refusals(t *testing.T, each func(what string, reason *string, err error)) {
 	t.Helper()
 	for i := range v.Refused.Records {
@@ -213,7 +213,7 @@ func (v *recordVectors) refusals(t *testing.T, each func(what string, reason *st
 	}
 }
 
-// TestRecordVectorsGolden: what a foreign implementer was given stays true.
+// TestRecordVectorsGolden checks that the record vectors published for other implementations stay valid.
 func TestRecordVectorsGolden(t *testing.T) {
 	made := makeRecordVectors(t)
 	made.refusals(t, func(what string, reason *string, err error) {

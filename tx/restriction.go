@@ -1,7 +1,7 @@
 package tx
 
-// RestrictionBy returns the restriction that one authority has set on the account. One that was set before protocol
-// version 4, or in the genesis document, is the registry's.
+// RestrictionBy returns the restriction that the given authority has placed on the account. A restriction from before
+// protocol version 4, or from the genesis document, counts as the registry's.
 func (m *Party) RestrictionBy(authority Role) Restriction {
 	if len(m.Restrictions) == 0 && authority == Registry {
 		return m.Restriction
@@ -14,7 +14,8 @@ func (m *Party) RestrictionBy(authority Role) Restriction {
 	return Unrestricted
 }
 
-// RestrictionAt returns the restriction that holds in an exchange's market: the stricter of its own and the registry's.
+// RestrictionAt returns the restriction that applies to the account in an exchange's market: the stricter of the
+// exchange's and the registry's.
 func (m *Party) RestrictionAt(exchange Role) Restriction {
 	return max(m.RestrictionBy(Registry), m.RestrictionBy(exchange))
 }

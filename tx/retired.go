@@ -10,7 +10,7 @@ const (
 	NotOwner            Reason = 207
 )
 
-// GetBooked is the CCER that count for obligations.
+// GetBooked returns the tonnes of CCER that were used to offset obligations.
 //
 // Deprecated: use GetNationalOffset. CCER are now cancelled only when they count.
 func (m *ReductionSupply) GetBooked() Tonnes { return m.GetNationalOffset() }

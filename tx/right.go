@@ -2,29 +2,29 @@ package tx
 
 import "strings"
 
-// Right is what a key may do for its party; rights add up.
+// Right is a bit set of the permissions that a key has within its party.
 type Right uint32
 
 // The rights of keys.
 const (
-	// RightPrepare asks for operations, and prepares them.
+	// RightPrepare allows a key to submit operations, or to prepare them for others to approve.
 	RightPrepare Right = 1
-	// RightApprove signs beside the one who asks, and approves what is prepared.
+	// RightApprove allows a key to sign as an additional person, and to approve prepared transactions.
 	RightApprove Right = 2
-	// RightTrade signs orders and trades.
+	// RightTrade allows a key to sign orders and trades.
 	RightTrade Right = 4
-	// RightTreasury records and asks for movements of money.
+	// RightTreasury allows a key to record deposits and withdrawals of money.
 	RightTreasury Right = 8
-	// RightView reads what is the party's own.
+	// RightView allows a key to read its party's data.
 	RightView Right = 16
-	// AllRights are all of these.
+	// AllRights is the union of all rights that a key can have.
 	AllRights Right = 31
 )
 
-// rightNames in ascending order of the rights.
+// rightNames holds the name of each right, indexed by its bit position.
 var rightNames = []string{"prepare", "approve", "trade", "treasury", "view"}
 
-// String is the rights' names, such as "prepare,trade".
+// String returns the names of the rights in r, separated by commas, such as "prepare,trade".
 func (r Right) String() string {
 	var names []string
 	for i, name := range rightNames {
@@ -35,7 +35,8 @@ func (r Right) String() string {
 	return strings.Join(names, ",")
 }
 
-// ParseRights reads names with commas between; "" and "all" are all rights.
+// ParseRights parses a comma-separated list of rights. Both "" and "all" mean AllRights. It returns false if a name is
+// unknown.
 func ParseRights(s string) (Right, bool) {
 	if s == "" || s == "all" {
 		return AllRights, true

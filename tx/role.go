@@ -2,8 +2,8 @@ package tx
 
 import "slices"
 
-// Institution reports whether a role acts for others or over them: no single person signs
-// for such a party what makes institutions, keys, money, units or rules.
+// Institution reports whether parties of the role act on behalf of other parties or supervise them. Such a party needs
+// more than one person to sign operations that create institutions, keys, money, units or rules.
 func (r Role) Institution() bool {
 	switch r {
 	case Ministry, RegionDepartment, Registry, Exchange, SettlementBank, Auditor, CCERRegistry, CCERExchange, VerificationBody, Court:

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// Tags separate what a key may ever sign. Each ends in a zero byte, so that no
-// tag is the beginning of another.
+// Domain-separation tags, one for each kind of signed message, so that a signature of one kind is never valid as
+// another. Each ends in a zero byte, so that no tag is a prefix of another.
 const (
 	transactionTag = "carbonledger/tx/v1\x00"
 	dryTag         = "carbonledger/dry/v1\x00"
@@ -32,8 +32,8 @@ func message(tag string, d Domain, body []byte) []byte {
 	return append(m, body...)
 }
 
-// NewTransaction encodes and signs a body: the result is what travels. A body without a
-// salt gets that of the first key.
+// NewTransaction signs body with all keys and returns the encoded transaction, ready to submit. If body has no salt,
+// one is derived from the first key.
 func NewTransaction(d Domain, body *Body, keys ...PrivateKey) ([]byte, error) {
 	raw, err := salted(d, body, keys)
 	if err != nil {
@@ -42,7 +42,7 @@ func NewTransaction(d Domain, body *Body, keys ...PrivateKey) ([]byte, error) {
 	return SignBody(d, raw, nil, keys...)
 }
 
-// salted encodes a body with its salt.
+// salted returns the encoding of body. If body has no salt, the encoding has one derived from the first key.
 func salted(d Domain, body *Body, keys []PrivateKey) ([]byte, error) {
 	if len(keys) == 0 {
 		return nil, errors.New("tx: a transaction needs a key to sign with")
@@ -62,16 +62,17 @@ func salted(d Domain, body *Body, keys []PrivateKey) ([]byte, error) {
 	return raw, nil
 }
 
-// salt is what nobody without the key can guess, and the same each time: so the same
-// request is the same transaction again.
+// salt derives a transaction's salt from secret. It is unpredictable without the secret, but deterministic, so that a
+// repeated request yields the same transaction.
 func salt(secret []byte, d Domain, party, reference string) []byte {
 	h := hmac.New(sha256.New, secret)
 	h.Write(message(saltTag, d, []byte(party+"\x00"+reference)))
 	return h.Sum(nil)[:SaltBytes]
 }
 
-// saltSecret is the key of salts. For an external key it is a signature that never leaves this process. Ed25519 gives
-// the same one each time. SM2 signatures are random, so salts repeat only while the process runs, and random bytes do.
+// saltSecret returns the HMAC key from which k's salts are derived: normally the private key itself. For an external
+// Ed25519 key it is a deterministic signature, which never leaves this process. SM2 signatures are randomized, so an
+// external SM2 key gets a random secret, and its salts are reproducible only while the process runs.
 func (k PrivateKey) saltSecret() (secret []byte, err error) {
 	e := k.external
 	if e == nil {
@@ -89,14 +90,14 @@ func (k PrivateKey) saltSecret() (secret []byte, err error) {
 	return e.saltSecret, err
 }
 
-// SignBody adds signatures to the exact bytes of a body, for keys that are not
-// all in one place.
+// SignBody returns an encoded transaction with the exact bytes of body, the existing signatures in have, and a new
+// signature by each key. It lets signers in different places sign in turn.
 func SignBody(d Domain, body []byte, have []Signature, keys ...PrivateKey) ([]byte, error) {
 	return signBody(transactionTag, d, body, have, keys...)
 }
 
-// NewDryRun is a transaction that only asks what the ledger would answer: its signatures hold
-// for nothing else, so that nobody who sees it can book it.
+// NewDryRun is like NewTransaction, but returns a transaction that only asks what the outcome would be. It is signed
+// under a different tag, so that nobody who sees it can submit it for execution.
 func NewDryRun(d Domain, body *Body, keys ...PrivateKey) ([]byte, error) {
 	raw, err := salted(d, body, keys)
 	if err != nil {
@@ -137,10 +138,12 @@ func NewOrder(d Domain, body *OrderBody, key PrivateKey) (SignedOrder, error) {
 	return SignedOrder{Body: raw, Signature: Signature{Key: key.Public(), Signature: sig}}, nil
 }
 
-// maxOrderCosignatures lets an order meet the strictest policy, of 16 persons.
+// maxOrderCosignatures bounds the signatures on an order besides the first. It is enough for the strictest signing
+// policy, which requires 16 persons.
 const maxOrderCosignatures = 15
 
-// Cosign adds the signature of a further person of the trader. The order's ID stays. It needs protocol version 3.
+// Cosign adds the signature of another person of the trading party. The order's ID does not change. Cosigned orders
+// need protocol version 3.
 func (s *SignedOrder) Cosign(d Domain, key PrivateKey) error {
 	public := key.Public()
 	same := func(c Signature) bool { return c.Key.Equal(&public) }
@@ -158,7 +161,8 @@ func (s *SignedOrder) Cosign(d Domain, key PrivateKey) error {
 	return nil
 }
 
-// ProveKey shows that the holder of key wants it to act for party.
+// ProveKey returns the public key with a proof of possession: a signature by which the key's holder agrees that it may
+// act for party.
 func ProveKey(d Domain, party string, key PrivateKey) (ProvenKey, error) {
 	sig, err := key.Sign(message(keyTag, d, []byte(party)))
 	if err != nil {
@@ -167,8 +171,8 @@ func ProveKey(d Domain, party string, key PrivateKey) (ProvenKey, error) {
 	return ProvenKey{Key: key.Public(), Proof: sig}, nil
 }
 
-// AttestMessage is what a validator signs with its node key to say that it had
-// the running hash at the height, and what it has stored.
+// AttestMessage returns the message that a validator signs with its node key to attest its running hash at a height,
+// and the Raft state that it has stored.
 func AttestMessage(d Domain, a *Attestation) []byte {
 	body := append(binary.BigEndian.AppendUint64(nil, a.Height), a.Hash...)
 	s := &a.Stored
@@ -184,21 +188,22 @@ func VerifyAttestation(d Domain, a *Attestation, nodeKey []byte) bool {
 	return len(a.Hash) == len(ID{}) && key.Validate() == nil && verifyOne(key, AttestMessage(d, a), a.Signature)
 }
 
-// NewKnownVersion signs with a validator's node key up to which version its program knows
-// the rules of the ledger.
+// NewKnownVersion returns a validator's statement, signed with its node key, that its program supports the ledger's
+// rules up to the given protocol version.
 func NewKnownVersion(d Domain, validator string, version uint32, nodeKey PrivateKey) (KnownVersion, error) {
 	signature, err := nodeKey.Sign(message(versionTag, d, binary.BigEndian.AppendUint32(nil, version)))
 	return KnownVersion{Validator: validator, Version: version, Signature: signature}, err
 }
 
-// VerifyKnownVersion checks it against the validator's node key.
+// VerifyKnownVersion reports whether k, a validator's statement of the newest protocol version that it supports, is
+// signed by nodeKey.
 func VerifyKnownVersion(d Domain, k *KnownVersion, nodeKey []byte) bool {
 	key := PublicKey{Scheme: Ed25519, Key: nodeKey}
 	return key.Validate() == nil && verifyOne(key, message(versionTag, d, binary.BigEndian.AppendUint32(nil, k.Version)), k.Signature)
 }
 
-// SnapshotMessage is what a validator signs with its node key to say that a
-// snapshot has a true label: see Snapshot.
+// SnapshotMessage returns the message that a validator signs with its node key to confirm that a snapshot's metadata is
+// correct.
 func SnapshotMessage(d Domain, s *Snapshot) []byte {
 	var body []byte
 	for _, n := range []uint64{s.Index, s.Term, s.ConfigurationIndex, s.Height} {
@@ -208,9 +213,8 @@ func SnapshotMessage(d Domain, s *Snapshot) []byte {
 	return message(snapshotTag, d, append(append(body, configuration[:]...), s.Hash...))
 }
 
-// Snapshot is what the label of a snapshot of a validator's state says: the newest
-// entry of Raft's log that it holds, the configuration of voters there, and the head
-// of the ledger.
+// Snapshot is the metadata of a state snapshot: the index and term of the last Raft entry that it includes, the Raft
+// configuration at that entry, and the ledger's height and running hash.
 type Snapshot struct {
 	Index, Term        uint64
 	ConfigurationIndex uint64
@@ -219,7 +223,7 @@ type Snapshot struct {
 	Hash               []byte
 }
 
-// VerifySnapshot checks a signature of a label against the validator's node key.
+// VerifySnapshot reports whether signature is nodeKey's signature of the snapshot metadata s.
 func VerifySnapshot(d Domain, s *Snapshot, signature, nodeKey []byte) bool {
 	key := PublicKey{Scheme: Ed25519, Key: nodeKey}
 	return len(s.Hash) == len(ID{}) && key.Validate() == nil && verifyOne(key, SnapshotMessage(d, s), signature)
@@ -234,13 +238,13 @@ func BodyID(d Domain, body *Body) (ID, error) {
 	return bodyID(d, raw), nil
 }
 
-// bodyID is the id of a transaction with this body.
+// bodyID returns the ID of the transaction with the given encoded body.
 func bodyID(d Domain, body []byte) ID { return sha256.Sum256(message(transactionTag, d, body)) }
 
-// IntroduceMessage is what a validator signs with its cosigning key to say that
-// these are the network's validators now: the tag "carbonledger/introduce/v1"
-// and a zero byte, the genesis hash, and SHA-256 of the encoded validators, each
-// after its length as uvarint, in ascending order of their names.
+// IntroduceMessage returns the message that a validator signs with its cosigning key for an introduction (a signed
+// validator-set update), which states that these are the network's current validators. It consists of the tag
+// "carbonledger/introduce/v1" and a zero byte, the genesis hash, and the SHA-256 of the encoded validators, sorted by
+// name and each prefixed with its length as a uvarint.
 func IntroduceMessage(d Domain, validators []Validator) ([]byte, error) {
 	sorted := slices.Clone(validators)
 	slices.SortFunc(sorted, func(a, b Validator) int { return strings.Compare(a.Name, b.Name) })
@@ -256,15 +260,15 @@ func IntroduceMessage(d Domain, validators []Validator) ([]byte, error) {
 	return message(introduceTag, d, sum[:]), nil
 }
 
-// VerifyIntroduction checks a signature over IntroduceMessage against a
-// validator's cosigning key.
+// VerifyIntroduction reports whether signature is cosignKey's signature of an introduction (a signed validator-set
+// update) that lists these validators. See IntroduceMessage.
 func VerifyIntroduction(d Domain, validators []Validator, cosignKey, signature []byte) bool {
 	m, err := IntroduceMessage(d, validators)
 	key := PublicKey{Scheme: Ed25519, Key: cosignKey}
 	return err == nil && key.Validate() == nil && verifyOne(key, m, signature)
 }
 
-// TransactionID reads the id of an encoded transaction, without verifying it.
+// TransactionID decodes a transaction and returns its ID, without verifying its signatures.
 func TransactionID(d Domain, raw []byte) (ID, error) {
 	t, err := Decode(raw)
 	if err != nil {

@@ -10,39 +10,40 @@ import (
 	"time"
 )
 
-// tokenTag marks a read token: it can never be taken for a transaction, nor for a signed
-// request.
+// tokenTag is the domain-separation tag of a read token. It keeps a token's signature from being valid for a
+// transaction or a signed read request.
 const tokenTag = "carbonledger/token/v1\x00"
 
 const (
-	// LongestToken is how long a token may be good.
+	// LongestToken is the maximum lifetime of a read token.
 	LongestToken  = 24 * time.Hour
 	maxTokenBytes = 4096
 )
 
-// Token lets whoever has it read as a party for some time, where a request cannot be
-// signed: it submits nothing. The key is looked up at each read, so that a token ends with
-// its key.
+// Token is an expiring bearer token with which a client that cannot sign each request reads as a party. It cannot
+// submit transactions. The signing key is looked up on each read, so revoking the key also invalidates the token.
 type Token struct {
 	Party string
 	Key   PublicKey
-	// Until it is good.
+	// Until is the time at which the token expires.
 	Until Instant
-	// Methods of the API that it opens; none: every one.
+	// Methods lists the API methods that the token permits. An empty list permits all.
 	Methods []string
 }
 
-// Opens reports whether the token is for a method.
+// Opens reports whether the token permits calls to the given API method.
 func (t *Token) Opens(method string) bool {
 	return len(t.Methods) == 0 || slices.Contains(t.Methods, method)
 }
 
-// claims is what is signed: four fields, none of which can hold a line feed.
+// claims returns the signed content of the token: party, key, expiry and methods, separated by line feeds. No field may
+// contain a line feed.
 func (t *Token) claims() string {
 	return strings.Join([]string{t.Party, t.Key.String(), strconv.FormatInt(int64(t.Until), 10), strings.Join(t.Methods, " ")}, "\n")
 }
 
-// NewToken signs a token for a party with one of its keys.
+// NewToken returns an encoded read token for party, signed with key, which must be one of the party's keys. The token
+// expires at until, and permits the given API methods, or all if none are given.
 func NewToken(d Domain, party string, key PrivateKey, until Instant, methods ...string) (string, error) {
 	t := Token{Party: party, Key: key.Public(), Until: until, Methods: methods}
 	claims := t.claims()
@@ -57,8 +58,8 @@ func NewToken(d Domain, party string, key PrivateKey, until Instant, methods ...
 	return text.EncodeToString([]byte(claims)) + "." + text.EncodeToString(signature), nil
 }
 
-// OpenToken reads a token and verifies its signature. Whether its time has come, and
-// whether the key is the party's, is for the caller to say.
+// OpenToken decodes a read token and verifies its signature. The caller must still check that the token has not
+// expired, and that the key belongs to the party.
 func OpenToken(d Domain, s string) (Token, error) {
 	var t Token
 	if len(s) > maxTokenBytes {

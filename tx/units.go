@@ -18,10 +18,10 @@ type Fen int64
 // Instant is ledger time in milliseconds since 1970-01-01T00:00:00Z.
 type Instant int64
 
-// Day is a business day in UTC+8 as the number YYYYMMDD; 0 is no day.
+// Day is a date in UTC+8, stored as the number YYYYMMDD. The zero value means that no date is set.
 type Day int32
 
-// Year is a calendar year: of compliance, of trading or of a vintage.
+// Year is a calendar year, such as a compliance year, a trading year or a vintage.
 type Year int32
 
 // ID names a transaction or an order: SHA-256 over its tag, the genesis hash
@@ -60,7 +60,7 @@ func (f Fen) String() string {
 	return fmt.Sprintf("%s%d.%02d", sign, n/100, n%100)
 }
 
-// ParseFen reads an amount of yuan with at most two decimals, exactly.
+// ParseFen parses an amount of yuan with at most two decimals, such as "95.96", without rounding.
 func ParseFen(yuan string) (Fen, error) {
 	whole, cents, _ := strings.Cut(yuan, ".")
 	if len(cents) > 2 || strings.Trim(whole, "-") == "" || strings.HasSuffix(yuan, ".") || strings.ContainsAny(yuan, "+_ ") {
@@ -113,8 +113,8 @@ func (d Day) String() string {
 	return fmt.Sprintf("%04d-%02d-%02d", d/10000, d/100%100, d%100)
 }
 
-// ParseDay reads 2024-01-02. Values of parameters are days: what is one must not
-// change with the Go release, as what time.Parse takes has.
+// ParseDay parses a date in the form 2024-01-02. It avoids time.Parse, whose accepted inputs have changed between Go
+// releases, because replicas use it to validate parameter values and must agree.
 func ParseDay(s string) (Day, error) {
 	d, ok := Day(0), len(s) == len("2024-01-02")
 	for i := 0; ok && i < len(s); i++ {
@@ -149,7 +149,7 @@ func ParseID(s string) (ID, error) {
 // String is the hash in hexadecimal.
 func (d Domain) String() string { return hex.EncodeToString(d[:]) }
 
-// Amount is tonnes × price in fen, or false where it does not fit.
+// Amount returns t × price, or false if the product overflows an int64.
 func Amount(t Tonnes, price Fen) (Fen, bool) {
 	n := new(big.Int).Mul(big.NewInt(int64(t)), big.NewInt(int64(price)))
 	if !n.IsInt64() {

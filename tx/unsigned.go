@@ -2,8 +2,8 @@ package tx
 
 import "errors"
 
-// DecodeUnsigned is Decode for a transaction that nobody may have signed yet, such as a recovery plan. It
-// checks everything else that Decode checks. No ledger accepts a transaction without signatures.
+// DecodeUnsigned is like Decode, but also accepts a transaction that has no signatures yet, such as a recovery plan.
+// The ledger itself never accepts such a transaction.
 func DecodeUnsigned(raw []byte) (*Decoded, error) {
 	d, err := Decode(raw)
 	var rejection *Rejection

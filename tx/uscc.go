@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// usccCharacters in order of their values: digits and capitals without I, O, S,
-// V and Z (GB 32100-2015, table of characters).
+// usccCharacters is the alphabet of unified social credit codes, indexed by value: digits, and capital letters except
+// I, O, S, V and Z (GB 32100-2015, table of characters).
 const usccCharacters = "0123456789ABCDEFGHJKLMNPQRTUWXY"
 
 // ValidUSCC reports whether s is a unified social credit code: 18 characters, the
@@ -20,8 +20,8 @@ func ValidUSCC(s string) bool {
 	return ok && s[17] == check
 }
 
-// CheckUSCC is the check character of the first 17 characters of a code; false
-// where they are no beginning of one.
+// CheckUSCC returns the check character for the first 17 characters of a unified social credit code. It returns false
+// if first17 has the wrong length or an invalid character.
 func CheckUSCC(first17 string) (byte, bool) {
 	if len(first17) != 17 {
 		return 0, false
@@ -37,8 +37,8 @@ func CheckUSCC(first17 string) (byte, bool) {
 	return usccCharacters[(31-sum%31)%31], true
 }
 
-// PracticeUSCC is a well formed code that belongs to nobody, another one for each
-// number below a thousand million: for networks of practice and tests.
+// PracticeUSCC returns a well-formed but fictitious unified social credit code, for practice networks and tests. Each
+// number below 10⁹ gives a different code.
 func PracticeUSCC(number int) string {
 	first := fmt.Sprintf("91420000%09d", number)
 	check, ok := CheckUSCC(first)

@@ -174,7 +174,7 @@ func makeVectors(t *testing.T) *vectors {
 	return v
 }
 
-// badSignatures have the form of a signature, and do not hold.
+// badSignatures returns signatures that are well formed but invalid.
 func badSignatures(t *testing.T, sm2 []byte) []trap {
 	t.Helper()
 	w := newWire(t)
@@ -240,8 +240,8 @@ func operationName(o isOperation_Operation) string {
 	return s
 }
 
-// TestVectorsGolden: what a foreign implementer was given stays true. SM2
-// signatures are checked, not compared.
+// TestVectorsGolden checks that the test vectors published for other implementations stay valid. SM2 signatures are
+// randomized, so they are verified and not compared.
 func TestVectorsGolden(t *testing.T) {
 	made := makeVectors(t)
 	golden, err := os.ReadFile(vectorsFile)

@@ -13,23 +13,23 @@ import (
 )
 
 const (
-	// verifiedBytes bounds one generation of remembered transactions: their raw
-	// bytes, and what a decoded operation takes beside them.
+	// verifiedBytes bounds the size of one generation of the cache of verified transactions. A transaction counts with
+	// its encoded size, plus operationBytes for each decoded operation.
 	verifiedBytes  = 32 << 20
 	operationBytes = 256
 )
 
-// Verified is a transaction whose encoding is canonical and whose signatures
-// all hold, nested ones too. Only a Verifier makes one.
+// Verified is a canonically encoded transaction whose signatures are all valid, including those nested in its
+// operations. Only a Verifier creates one.
 type Verified struct {
 	d   *Decoded
 	raw []byte
 	id  ID
-	// signatures counts those of the transaction and those within it, and sm2 the SM2 signatures among them.
+	// signatures is the number of the transaction's signatures, including nested ones. sm2 is how many of them use SM2.
 	signatures, sm2 uint16
 }
 
-// Clone returns a copy with a decoded body of its own.
+// Clone returns a copy of v that does not share its decoded body.
 func (v Verified) Clone() Verified {
 	if d, err := Decode(v.raw); err == nil { // only the zero value fails
 		v.d = d
@@ -46,13 +46,13 @@ func (v *Verified) count(signer *PublicKey) {
 	}
 }
 
-// ID of the transaction.
+// ID returns the transaction's ID.
 func (v Verified) ID() ID { return v.id }
 
-// Body is shared: do not change it.
+// Body returns the decoded body. It is shared, so the caller must not modify it.
 func (v Verified) Body() *Body { return &v.d.Body }
 
-// Raw is the encoded transaction; do not change it.
+// Raw returns the encoded transaction. The caller must not modify it.
 func (v Verified) Raw() []byte { return v.raw }
 
 // Signers are the keys that signed, in the order of the signatures.
@@ -64,14 +64,14 @@ func (v Verified) Signers() []PublicKey {
 	return keys
 }
 
-// Order is a trader's order whose signature holds.
+// Order is a trader's signed order whose signature has been verified. Key is the key that signed it.
 type Order struct {
 	OrderBody
 	ID  ID
 	Key PublicKey
 }
 
-// Order of operation op, which must be a RegisterOrder.
+// Order returns the signed order in the operation at index op, which must be a RegisterOrder.
 func (v Verified) Order(d Domain, op int) Order {
 	s := &v.d.Body.Operations[op].GetRegisterOrder().Order
 	body, ok := s.Read()
@@ -81,15 +81,15 @@ func (v Verified) Order(d Domain, op int) Order {
 	return Order{OrderBody: body, ID: sha256.Sum256(message(orderTag, d, s.Body)), Key: s.Signature.Key}
 }
 
-// Verifier verifies transactions of one chain. It is safe for concurrent use
-// and remembers what it verified until a block has it, so that a transaction that
-// came in through the API costs nothing again when its block is executed.
+// Verifier verifies the transactions of one network. It is safe for concurrent use. It caches each verified transaction
+// until it appears in a block, so that a transaction submitted through the API is not verified again for execution.
 type Verifier struct {
 	domain  Domain
 	keys    pointCache
 	batcher batcher
 
-	// What is remembered is found by a short hash of its bytes, and then compared with them.
+	// The cache of verified transactions has two generations, young and old. It is keyed by a 64-bit hash of the
+	// encoded transaction, so a lookup must also compare the bytes. youngLen is young's approximate size in bytes.
 	seed     maphash.Seed
 	mu       sync.Mutex
 	young    map[uint64]Verified
@@ -102,7 +102,7 @@ func NewVerifier(d Domain) *Verifier {
 	return &Verifier{domain: d, seed: maphash.MakeSeed(), young: map[uint64]Verified{}, batcher: batcher{large: make(chan struct{}, runtime.GOMAXPROCS(0))}}
 }
 
-// Domain is the genesis hash that signatures must carry.
+// Domain returns the genesis hash of the network whose signatures v accepts.
 func (v *Verifier) Domain() Domain { return v.domain }
 
 // Verify checks one transaction. Its error is a *Rejection.
@@ -111,7 +111,8 @@ func (v *Verifier) Verify(raw []byte) (Verified, error) {
 	return all[0], errs[0]
 }
 
-// claim is one signature that must hold.
+// claim is one signature to verify, with the indexes of its transaction and operation, and the rejection reason to
+// report if it is invalid.
 type claim struct {
 	transaction, operation int
 	key                    PublicKey
@@ -119,13 +120,13 @@ type claim struct {
 	reason                 Reason
 }
 
-// VerifyAll checks many transactions, their signatures in batches on all cores.
-// Both results have the length of raws; an error is a *Rejection. It keeps the
-// bytes of what it accepts: do not change them afterwards.
+// VerifyAll verifies many transactions, checking their signatures in batches on all cores. Both results have the length
+// of raws, and each non-nil error is a *Rejection. It retains the bytes of valid transactions, so the caller must not
+// modify them afterwards.
 func (v *Verifier) VerifyAll(raws [][]byte) ([]Verified, []error) { return v.verifyAll(raws, true) }
 
-// VerifyBlock is VerifyAll for transactions that are executed next: nobody asks for them
-// again, and they are forgotten.
+// VerifyBlock is like VerifyAll, for the transactions of a block that is about to be executed. They will not be
+// verified again, so it evicts them from the cache instead of adding them.
 func (v *Verifier) VerifyBlock(raws [][]byte) ([]Verified, []error) { return v.verifyAll(raws, false) }
 
 func (v *Verifier) verifyAll(raws [][]byte, keep bool) ([]Verified, []error) {
@@ -162,7 +163,8 @@ func (v *Verifier) verifyAll(raws [][]byte, keep bool) ([]Verified, []error) {
 	return out, errs
 }
 
-// claims appends the signatures of a transaction, its own and the nested ones.
+// claims appends to all a claim for each signature of d, including nested ones. i is the transaction's index, and own
+// is the message that the transaction's own signatures cover.
 func (v *Verifier) claims(all []claim, i int, d *Decoded, own []byte) []claim {
 	for _, s := range d.Transaction.Signatures {
 		all = append(all, claim{i, 0, s.Key, own, s.Signature, BadSignature})
@@ -173,7 +175,8 @@ func (v *Verifier) claims(all []claim, i int, d *Decoded, own []byte) []claim {
 	return all
 }
 
-// nested appends the signatures inside an operation: proofs of keys, and orders.
+// nested appends to all a claim for each key proof and order signature inside o, which is operation op of transaction
+// i, sent by party.
 func (v *Verifier) nested(all []claim, i, op int, party string, o *Operation) []claim {
 	prove := func(party string, keys []ProvenKey) {
 		for _, k := range keys {
@@ -201,7 +204,8 @@ func (v *Verifier) nested(all []claim, i, op int, party string, o *Operation) []
 	return all
 }
 
-// check verifies claims in batches, on all cores where there are enough for more than one.
+// check reports for each claim whether its signature is valid. It verifies them in batches, on several cores if there
+// are enough claims.
 func (v *Verifier) check(claims []claim) []bool {
 	valid := make([]bool, len(claims))
 	batches := max(1, min(runtime.GOMAXPROCS(0), len(claims)/minBatchPerCore), (len(claims)+batchSignatures-1)/batchSignatures)
@@ -209,7 +213,7 @@ func (v *Verifier) check(claims []claim) []bool {
 	var wg sync.WaitGroup
 	for from := 0; from < len(claims); from += size {
 		to := min(from+size, len(claims))
-		if to == len(claims) { // the last on this goroutine
+		if to == len(claims) { // verify the last batch on this goroutine
 			v.checkBatch(claims[from:to], valid[from:to])
 			break
 		}
@@ -219,8 +223,8 @@ func (v *Verifier) check(claims []claim) []bool {
 	return valid
 }
 
-// minBatchPerCore is how many signatures are not worth a second core: in smaller batches each
-// costs more.
+// minBatchPerCore is the smallest batch of signatures that is given a core of its own. In smaller batches each
+// signature costs more to verify.
 const minBatchPerCore = 512
 
 func (v *Verifier) checkBatch(claims []claim, valid []bool) {
@@ -256,7 +260,8 @@ func verifyOne(key PublicKey, message, sig []byte) bool {
 	return false
 }
 
-// recall returns what was verified lately, and forgets it unless it is kept.
+// recall looks up an encoded transaction in the cache of verified transactions, and reports whether it was found.
+// Unless keep is set, it also evicts the transaction.
 func (v *Verifier) recall(raw []byte, keep bool) (Verified, bool) {
 	sum := maphash.Bytes(v.seed, raw)
 	v.mu.Lock()
@@ -278,7 +283,7 @@ func (v *Verifier) recall(raw []byte, keep bool) (Verified, bool) {
 	return t, true
 }
 
-// size is what a remembered transaction takes, about.
+// size returns the approximate memory, in bytes, that the transaction occupies in the verifier's cache.
 func (v Verified) size() int {
 	size := len(v.raw) + operationBytes*len(v.d.Body.Operations)
 	for i := range v.d.Body.Operations {
@@ -289,7 +294,8 @@ func (v Verified) size() int {
 	return size
 }
 
-// remember keeps a verified transaction for one to two generations.
+// remember adds t to the young generation of the cache of verified transactions. If that generation is full, it first
+// replaces the old one, which is dropped.
 func (v *Verifier) remember(t Verified) {
 	sum := maphash.Bytes(v.seed, t.raw)
 	v.mu.Lock()

@@ -133,7 +133,7 @@ func TestCacheCountsPrepared(t *testing.T) {
 	}
 }
 
-// TestCacheIsBounded: two generations at most, and right answers after them.
+// TestCacheIsBounded checks that the cache holds at most two generations, and that results stay correct after eviction.
 func TestCacheIsBounded(t *testing.T) {
 	longtest.Slow(t)
 	v := NewVerifier(testDomain)
@@ -169,8 +169,7 @@ func TestCacheIsBounded(t *testing.T) {
 	}
 }
 
-// TestDomains: nothing that was signed for one chain, or as one kind of
-// message, holds for another.
+// TestDomains checks that a signature for one network, or for one kind of message, is not valid for another.
 func TestDomains(t *testing.T) {
 	a, b := testKey(t, Ed25519, "buyer"), testKey(t, SM2, "seller")
 	here, there := NewVerifier(testDomain), NewVerifier(otherDomain)
@@ -220,7 +219,7 @@ func TestDomains(t *testing.T) {
 	}
 }
 
-// innocent is an innocent operation to stand before the one under test.
+// innocent returns a valid operation to place before the one under test.
 func innocent() isOperation_Operation {
 	return &Operation_OpenDay{OpenDay: &OpenDay{Day: 2024_01_02}}
 }
@@ -419,8 +418,8 @@ func TestConcurrency(t *testing.T) {
 	wg.Wait()
 }
 
-// TestSalt: the same request has the same bytes each time, and nobody without the key
-// can put together what an id is the hash of.
+// TestSalt checks that a repeated request has the same bytes, and that the body behind an ID cannot be guessed without
+// the key.
 func TestSalt(t *testing.T) {
 	key, b := testKey(t, SM2, "a"), testBody(&Operation_Deposit{Deposit: &Deposit{Party: "buyer", Amount: 1}})
 	saltOf := func(d Domain, b *Body, keys ...PrivateKey) string {

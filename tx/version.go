@@ -9,10 +9,11 @@ import (
 	gogoproto "github.com/cosmos/gogoproto/proto"
 )
 
-// firstOperations has the number in message Operation at which each protocol version's operations begin.
+// firstOperations maps each protocol version to the field number, in the message Operation, of the first operation that
+// the version added.
 var firstOperations = []int{1: 1, 2: 63, 3: 118, 4: 148, 5: 155}
 
-// firstSectors has the value of Sector at which each protocol version's sectors begin.
+// firstSectors maps each protocol version to the Sector value at which the sectors added by that version begin.
 var firstSectors = []int32{1: 1, 2: 5, 3: 5, 4: 5, 5: 5}
 
 // additions is the version table: what each protocol version added to the messages and enumerations of version 1.
@@ -39,7 +40,8 @@ var additions = withSectors(withOperations(map[string]uint32{
 	"RecordEnforcement.name": 4,
 }))
 
-// withSectors adds the sectors that version 1 lacks to a table.
+// withSectors adds to the version table an entry for each sector introduced after protocol version 1, and returns the
+// table.
 func withSectors(added map[string]uint32) map[string]uint32 {
 	for value, name := range Sector_name {
 		for version, first := range firstSectors {
@@ -51,7 +53,8 @@ func withSectors(added map[string]uint32) map[string]uint32 {
 	return added
 }
 
-// withOperations adds the operations that version 1 lacks to a table, by the names of their messages.
+// withOperations adds to the version table an entry for each operation introduced after protocol version 1, keyed by
+// its message name, and returns the table.
 func withOperations(added map[string]uint32) map[string]uint32 {
 	for _, w := range (*Operation)(nil).XXX_OneofWrappers() {
 		member := reflect.TypeOf(w).Elem().Field(0)
@@ -73,12 +76,14 @@ func Additions() map[string]uint32 { return maps.Clone(additions) }
 // RequiredVersion returns the oldest protocol version whose programs can decode the operation, including the
 // operations that it prepares and the order that it carries.
 //
-// The content of an opening page does not count: every version accepts a page as bytes, and records its refusal.
+// The content of a page of opening balances is ignored: every version accepts a page as opaque bytes, and records a
+// rejection if it cannot decode them.
 func (m *Operation) RequiredVersion() uint32 { return versionGate().operation(m) }
 
 var versionGate = sync.OnceValue(func() *versionTable { return newVersionTable(additions) })
 
-// versionTable finds the newest name that a decoded message uses.
+// versionTable computes the protocol version that a decoded message requires: the highest version that introduced any
+// operation, field or enumeration value in it.
 type versionTable struct {
 	added map[string]uint32
 	// messages holds, for each message type, the fields that can require more than version 1.
@@ -89,9 +94,10 @@ type versionTable struct {
 
 type versionedField struct {
 	index int
-	// since is the version that added the field; 0 for a field of version 1.
+	// since is the protocol version that added the field, or 0 if version 1 already has it.
 	since uint32
-	// item returns the version that one value of the field requires; nil if no value requires any.
+	// item returns the protocol version that one value of the field requires. It is nil if no value can require a
+	// version after 1.
 	item func(reflect.Value) uint32
 }
 
@@ -106,7 +112,8 @@ func newVersionTable(added map[string]uint32) *versionTable {
 	return t
 }
 
-// plan records the fields of a message type that need a look.
+// plan records in t.messages which fields of a message type, and of the types nested in it, can require a protocol
+// version after 1.
 func (t *versionTable) plan(message reflect.Type) {
 	if _, done := t.messages[message]; done {
 		return
@@ -141,7 +148,8 @@ func tagOption(tag, key string) string {
 	return value
 }
 
-// enumeration returns the version lookup for the values of an enumeration, or nil if all are of version 1.
+// enumeration returns a function that gives the protocol version that added a value of the named enumeration. It
+// returns nil if version 1 has all the values.
 func (t *versionTable) enumeration(fullName string) func(reflect.Value) uint32 {
 	name := fullName[strings.LastIndexByte(fullName, '.')+1:]
 	since := map[int64]uint32{}

@@ -2,10 +2,11 @@ package tx
 
 import "slices"
 
-// Limited reports whether the withdrawal is limited to an instrument or a key. A nil one is not.
+// Limited reports whether m withdraws only the orders for one instrument or those signed by one key. It returns false
+// for a nil m.
 func (m *WithdrawAllOrders) Limited() bool { return m.GetInstrument() != "" || m.GetKey() != nil }
 
-// Selects reports whether the withdrawal ends an open order of its sender.
+// Selects reports whether m withdraws r, which must be an open order of m's sender.
 func (m *WithdrawAllOrders) Selects(r *OrderRecord) bool {
 	switch {
 	case !m.Limited():
