@@ -8,8 +8,9 @@ import (
 	"carbonledger/tx"
 )
 
-// openAnnexes verifies that the validators signed the statement's annexes for exactly its entries, and joins them.
-// before counts the entries before the file's, and leaves are those of its own.
+// openAnnexes verifies that the validators signed the statement's annexes (extra data for computing account movements)
+// for exactly its entries, and returns them merged, or nil if there are none. before is the number of the party's
+// entries that precede the file, and leaves holds the leaf hashes of the file's entries.
 func (s *StatementFile) openAnnexes(p *Policy, before uint64, leaves []Hash) (joined *tx.Annex, _ error) {
 	for i, raw := range s.Annexes {
 		e, err := p.openAnnex(raw)
@@ -21,7 +22,7 @@ func (s *StatementFile) openAnnexes(p *Policy, before uint64, leaves []Hash) (jo
 		}
 		after := before + uint64(len(joined.Entries))
 		joined.Entries = append(joined.Entries, e.Annex.Entries...)
-		var leaf []byte // none for a period without entries
+		var leaf []byte // stays nil for a period without entries
 		if n := len(joined.Entries); n > 0 && n <= len(leaves) {
 			leaf = leaves[n-1][:]
 		}
@@ -35,7 +36,8 @@ func (s *StatementFile) openAnnexes(p *Policy, before uint64, leaves []Hash) (jo
 	return joined, nil
 }
 
-// openAnnex returns errors that continue a sentence about the annex.
+// openAnnex decodes one signed annex of a statement and verifies its signatures. Its error text has no subject, such as
+// "cannot be decoded", so that the caller can put the annex's name in front.
 func (p *Policy) openAnnex(raw []byte) (*tx.Extract, error) {
 	e := new(tx.Extract)
 	signed, err := decodeSignedOfAnySize(raw)

@@ -16,21 +16,24 @@ import (
 // version 2 on, a state tree therefore holds a salted commitment in place of each value, and a proof opens only the
 // commitment of the record that it is about.
 
-// commitmentTag begins a commitment. No record's value has this prefix and length, so a blinded proof cannot pass for
-// a plain one, or the reverse.
+// commitmentTag is the prefix of a commitment, which replaces a record's value in a blinded state tree. No real value
+// has both this prefix and a commitment's length, so a blinded proof cannot be mistaken for a plain one, or the
+// reverse.
 const commitmentTag = "\x00blinded\x00"
 
-// proofOpening is the field that follows a blinded existence proof: the salt, then the value. ICS-23 libraries skip
-// it as an unknown field.
+// proofOpening is the number of the protobuf field that follows a blinded existence proof and opens its commitment. It
+// holds the salt, then the record's value. ICS-23 libraries skip it as an unknown field.
 const proofOpening protowire.Number = 15
 
-// Blind returns the tree over commitments to t's records. The salt of a record is HMAC-SHA-256(secret, key).
-// Use a new secret for each root, or two proofs show which other records changed between them.
+// Blind returns a tree with the same keys as t, in which each value is replaced by a salted commitment. The salt of a
+// record is HMAC-SHA-256(secret, key). Use a new secret for each root: otherwise two proofs reveal which other records
+// changed between them.
 func (t *StateTree) Blind(secret Hash) *StateTree {
 	return &StateTree{keys: t.keys, plain: t.plain, secret: &secret}
 }
 
-// blind sets leaves to the blinded ones of these keys and plain leaves. Each step hashes the results of the one before.
+// blind writes to leaves the blinded leaf hashes of the records with the given keys and unblinded leaf hashes. It works
+// in place, in four passes: salt, commitment, hash of the tagged commitment, and leaf hash.
 func (h *treeHasher) blind(leaves []Hash, keys [][]byte, plain []Hash) {
 	h.salts.Each(leaves, func(b []byte, i int) []byte { return append(b, keys[i]...) })
 	h.batch.Each(leaves, func(b []byte, i int) []byte { return append(append(b, leaves[i][:]...), plain[i][:]...) })
@@ -38,7 +41,8 @@ func (h *treeHasher) blind(leaves []Hash, keys [][]byte, plain []Hash) {
 	h.batch.Each(leaves, func(b []byte, i int) []byte { return appendLeaf(b, keys[i], &leaves[i]) })
 }
 
-// Digest is the SHA-256 of all plain leaves. Unlike the root, it cannot be computed from a proof.
+// Digest returns the SHA-256 of all unblinded leaf hashes, in order. Unlike the root, it cannot be computed from a
+// proof.
 func (t *StateTree) Digest() Hash {
 	return digest.Stream(func(write func([]byte)) {
 		b := make([]byte, subtreeLeaves*sha256.Size)
@@ -60,7 +64,8 @@ func appendCommitment(b []byte, salt, leaf Hash) []byte {
 	return append(append(b, commitmentTag...), sum[:]...)
 }
 
-// commit replaces the value of e by its commitment, and keeps the opening.
+// commit replaces e.value by its commitment, whose salt is derived from secret, and stores the salt and the real value
+// in e.opening.
 func (e *existence) commit(secret Hash) {
 	mac := hmac.New(sha256.New, secret[:])
 	_, _ = mac.Write(e.key)
@@ -69,7 +74,8 @@ func (e *existence) commit(secret Hash) {
 	e.opening, e.value = append(salt, e.value...), commitment
 }
 
-// open returns the record's value: that of the opening if the leaf holds a commitment, else the leaf's own.
+// open returns the real value of the proven record. If e.value is a commitment, open checks e.opening against it and
+// returns the value from the opening. Otherwise it returns e.value.
 func (e *existence) open() ([]byte, error) {
 	blinded := len(e.value) == len(commitmentTag)+sha256.Size && bytes.HasPrefix(e.value, []byte(commitmentTag))
 	switch {

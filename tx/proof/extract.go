@@ -11,28 +11,31 @@ import (
 	"carbonledger/tx"
 )
 
-// A party that may not read a whole log record gets an extract of it instead: its own operations and the record's
-// leaf hash, signed by a majority of the validators. A signed extract can stand wherever a file holds a record.
+// A party that may not read a whole log record gets an extract of it instead: its own operations and the record's leaf
+// hash, signed by a majority of the validators. Any proof file may hold a signed extract in place of a record.
 
-// extractTag begins the message that validators sign.
+// extractTag is the domain-separation tag of the message that validators sign for an extract of a log record.
 const extractTag = "carbonledger/extract/v1\x00"
 
-// extractPrefix is the tag of SignedExtract's first field. No OutcomeRecord begins with it.
+// extractPrefix is the protobuf tag of SignedExtract's first field. No encoded OutcomeRecord begins with it, so it
+// tells the two apart.
 const extractPrefix = "\xa2\x06"
 
 // MaxExtractBytes bounds an encoded SignedExtract.
 const MaxExtractBytes = 128 << 10
 
-// IsExtract reports whether the bytes in a record's place are a signed extract.
+// IsExtract reports whether record, taken from a proof file, is a signed extract (the part of a log record that one
+// party may read) and not a whole outcome record.
 func IsExtract(record []byte) bool { return bytes.HasPrefix(record, []byte(extractPrefix)) }
 
-// ExtractMessage returns what a validator of the log origin signs for an encoded Extract.
+// ExtractMessage returns the message that a validator signs to vouch for an encoded tx.Extract. origin is the log's
+// name.
 func ExtractMessage(origin string, extract []byte) []byte {
 	return append([]byte(extractTag+origin+"\x00"), extract...)
 }
 
-// DecodeExtract decodes a signed extract without verifying its signatures: use Policy.OpenExtract for that.
-// Both leave out what a later release added: see IsLater.
+// DecodeExtract decodes a signed extract without verifying its signatures: use Policy.OpenExtract for that. Both
+// functions drop any parts that a later release added: see IsLater.
 func DecodeExtract(record []byte) (*tx.Extract, error) {
 	signed, err := decodeSigned(record)
 	if err != nil {
@@ -59,9 +62,10 @@ func decodeSignedOfAnySize(record []byte) (*tx.SignedExtract, error) {
 	return signed, nil
 }
 
-// OpenExtract verifies a signed extract, and returns it with the names of the validators that signed it. More than
-// half of the policy's validators must have signed, and they must satisfy its quorum. External witnesses cannot read
-// the log and count as present here: they vouch for the checkpoint that covers the extract's leaf.
+// OpenExtract verifies a signed extract (the part of a log record that one party may read), and returns it with the
+// names of the validators that signed it. More than half of the policy's validators must have signed, and they must
+// satisfy its quorum. External witnesses cannot read the log, so they count as having signed: they vouch instead for
+// the checkpoint that covers the extract's leaf.
 func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
 	signed, err := decodeSigned(record)
 	if err != nil {
@@ -78,9 +82,10 @@ func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
 	return e, signers, unreadable(record, unread)
 }
 
-// extractSigners verifies the signatures of an extract. Its errors continue a sentence about the extract.
+// extractSigners verifies that enough of the policy's validators signed an extract, and returns their cosigner names.
+// Its error text has no subject, so that the caller can put the extract's name in front.
 func (p *Policy) extractSigners(signed *tx.SignedExtract) (signers []string, err error) {
-	present, validators := map[string]bool{}, map[string][]string{} // by the policy's names; those by validator
+	present, validators := map[string]bool{}, map[string][]string{} // witness name → signed; validator → witness names
 	count := 0
 	for name, v := range p.witnesses {
 		validator, ours := strings.CutPrefix(v.Name(), p.Origin()+"/")
@@ -114,7 +119,8 @@ func (p *Policy) extractSigners(signed *tx.SignedExtract) (signers []string, err
 	return signers, nil
 }
 
-// verifyExtract is Verify for a receipt that holds an extract, under a checkpoint that was verified.
+// verifyExtract verifies a receipt that holds a signed extract instead of a whole record: the extract's signatures, and
+// its inclusion under c. The caller has already verified c and its cosignatures.
 func (r *Receipt) verifyExtract(p *Policy, c Checkpoint, cosignatures []Cosignature) (*Proven, error) {
 	e, signers, err := p.OpenExtract(r.Record)
 	if err != nil {
@@ -132,7 +138,8 @@ func (r *Receipt) verifyExtract(p *Policy, c Checkpoint, cosignatures []Cosignat
 	}, nil
 }
 
-// open returns the leaf hash of a statement's entry, and its verified extract if it holds one.
+// open returns the leaf hash of a statement entry. If the entry holds an extract instead of a whole record, open
+// verifies that it is signed and is for party, and also returns it. Otherwise the extract is nil.
 func (s *Statement) open(p *Policy, party string) (*tx.Extract, Hash, error) {
 	if !IsExtract(s.Record) {
 		return nil, LeafHash(s.Record), nil

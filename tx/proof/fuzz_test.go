@@ -10,8 +10,8 @@ import (
 	"github.com/transparency-dev/formats/witness"
 )
 
-// FuzzParseReceipt: what parses encodes to the same bytes, and what verifies is
-// an entry of the one log that the keys signed.
+// FuzzParseReceipt checks that a parsed receipt re-encodes to the same bytes, and that it verifies only for an entry of
+// the log that the keys signed.
 func FuzzParseReceipt(f *testing.F) {
 	l, p := newTestLog(f), testPolicy(f, 1, "a", "b")
 	for i := range l.entries {
@@ -41,8 +41,8 @@ func FuzzParseReceipt(f *testing.F) {
 	})
 }
 
-// FuzzParsePolicy: formats takes what ParsePolicy takes, where it can: it wants
-// a URL behind each witness and no # in a line. Both want the same signatures.
+// FuzzParsePolicy checks that transparency-dev/formats accepts every policy that ParsePolicy accepts, and requires the
+// same signatures. That library needs a URL for each witness, and no # within a line.
 func FuzzParsePolicy(f *testing.F) {
 	head := "log " + testLogVKey() + "\nwitness a " + testVKey("a") + " https://a.invalid/\nwitness b " + testVKey("b") + " https://b.invalid/\nwitness c " + testVKey("c") + "\n"
 	for _, tail := range []string{
@@ -76,8 +76,8 @@ func FuzzParsePolicy(f *testing.F) {
 	})
 }
 
-// FuzzParseCheckpoint: what parses is written the same way, and formats reads
-// the same in it.
+// FuzzParseCheckpoint checks that a parsed checkpoint re-encodes to the same text, and that transparency-dev/formats
+// parses the same values.
 func FuzzParseCheckpoint(f *testing.F) {
 	good := testCheckpoint().Text()
 	for _, text := range []string{
@@ -101,7 +101,7 @@ func FuzzParseCheckpoint(f *testing.F) {
 	})
 }
 
-// FuzzParseTile: what parses has this path and no other, and leads nowhere else.
+// FuzzParseTile checks that a parsed tile has exactly the input path, and that the path stays inside the log.
 func FuzzParseTile(f *testing.F) {
 	for _, path := range []string{
 		"tile/0/x001/x234/067", "tile/entries/x001/x234/067.p/17", "tile/63/000.p/255", "tile/1/x001/000", "tile/0/x000/000", "tile/0/../000",
@@ -123,7 +123,7 @@ func FuzzParseTile(f *testing.F) {
 	})
 }
 
-// FuzzSplitBundle: what splits is joined to the same bytes.
+// FuzzSplitBundle checks that the entries of a split bundle join to the same bytes.
 func FuzzSplitBundle(f *testing.F) {
 	l := newTestLog(f)
 	var bundle []byte

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// TestCosignatureAmongLines over this text: what stands before the lines would
-// be another text. What is given back is one line in any case.
+// TestCosignatureAmongLines checks that VerifyCosignature returns exactly the key's line from among other signature
+// lines, and rejects input that would extend the signed text.
 func TestCosignatureAmongLines(t *testing.T) {
 	c := testCheckpoint()
 	name, vkey, line := CosignerName(testOrigin, "a"), testVKey("a"), cosignLine(c, "a")
@@ -69,7 +69,7 @@ func TestCosignatureTimes(t *testing.T) {
 	}
 }
 
-// badVKeys are keys of cosignatures that have something wrong.
+// badVKeys returns invalid verifier keys for cosigners.
 func badVKeys() map[string]string {
 	good := testVKey("a")
 	name, rest, _ := strings.Cut(good, "+")
@@ -193,7 +193,7 @@ func TestCheckOrigin(t *testing.T) {
 	}
 }
 
-// TestKeysAsOthersWriteThem: x/mod and formats write and read the same keys.
+// TestKeysAsOthersWriteThem checks that verifier keys are compatible with x/mod and transparency-dev/formats.
 func TestKeysAsOthersWriteThem(t *testing.T) {
 	for _, name := range []string{"a", testOrigin, CosignerName(testOrigin, "wuhan-1")} {
 		for i := range 100 {
@@ -215,8 +215,8 @@ func TestKeysAsOthersWriteThem(t *testing.T) {
 	}
 }
 
-// TestSignaturesForOthers: x/mod opens what the log signs, formats what a
-// cosigner signs, and both lines are those of the specifications' words.
+// TestSignaturesForOthers checks that x/mod verifies the log's signature, that transparency-dev/formats verifies a
+// cosignature, and that both lines match the specifications.
 func TestSignaturesForOthers(t *testing.T) {
 	for _, size := range []uint64{0, 1, 300, 1<<64 - 1} {
 		c := testCheckpoint()
@@ -247,7 +247,8 @@ func TestSignaturesForOthers(t *testing.T) {
 	}
 }
 
-// TestCosignaturesBindEverything: another text, key or name, and any bit.
+// TestCosignaturesBindEverything checks that a cosignature is invalid with another text, key or name, or any bit
+// flipped.
 func TestCosignaturesBindEverything(t *testing.T) {
 	c := testCheckpoint()
 	name, vkey, line := CosignerName(testOrigin, "a"), testVKey("a"), cosignLine(c, "a")
@@ -282,8 +283,8 @@ func TestCosignaturesBindEverything(t *testing.T) {
 	}
 }
 
-// TestOneKeyOfTwoCosigners: the message does not bind the name, so that one key
-// gives two lines which differ in name alone; a policy takes it once.
+// TestOneKeyOfTwoCosigners checks that a policy counts a key only once. The signed message does not include the name,
+// so one key can produce two lines that differ only in their name.
 func TestOneKeyOfTwoCosigners(t *testing.T) {
 	c := testCheckpoint()
 	key := publicOf(testKey("a"))

@@ -12,14 +12,14 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// Policy says when a checkpoint counts: the log's own signature, and enough
-// cosignatures (c2sp.org/tlog-policy). It is what a verifier believes in.
+// Policy is a verifier's trust configuration (c2sp.org/tlog-policy). It accepts a checkpoint that has the log's own
+// signature and a quorum of cosignatures.
 type Policy struct {
 	log       note.Verifier
 	witnesses map[string]note.Verifier
 	groups    map[string]group
-	members   map[string]bool // of any group
-	keys      map[string]bool // of witnesses
+	members   map[string]bool // names that are already a member of some group
+	keys      map[string]bool // raw public keys of all witnesses, to detect duplicates
 	quorum    string
 	text      string
 	// witnessKeys are the witnesses' public keys, by name.
@@ -37,8 +37,8 @@ type group struct {
 // MaxPolicyBytes bounds a policy's text.
 const MaxPolicyBytes = 64 << 10
 
-// ParsePolicy reads a policy with one log. No key stands there twice and no name
-// is a member twice, so that each witness counts in one way only.
+// ParsePolicy parses a policy, which must name exactly one log. It rejects a witness key that occurs twice and a name
+// that is a group member twice, so that no witness is counted more than once.
 func ParsePolicy(text string) (*Policy, error) {
 	if len(text) > MaxPolicyBytes {
 		return nil, fmt.Errorf("proof: a policy of %d bytes: the limit is %d", len(text), MaxPolicyBytes)
@@ -153,22 +153,22 @@ func (p *Policy) checkNameFree(name string) error {
 	return nil
 }
 
-// Origin of the log.
+// Origin returns the name of the log that the policy trusts.
 func (p *Policy) Origin() string { return p.log.Name() }
 
-// Text is the policy as it was read.
+// Text returns the text from which the policy was parsed.
 func (p *Policy) Text() string { return p.text }
 
-// Rule is one of a policy's groups: Need of the Members, which are witnesses or
-// groups, make it up.
+// Rule is a threshold group of a policy. It is satisfied if at least Need of its Members, which are witnesses or other
+// groups, are satisfied.
 type Rule struct {
 	Name    string
 	Need    int
 	Members []string
 }
 
-// Rules lists the quorum, and below it the groups that it is made of. A witness
-// alone is a group of itself. The quorum "none" has no rule.
+// Rules returns the policy's quorum group, followed by the groups nested in it. If the quorum is a single witness, the
+// result is one group with that member. If the quorum is "none", it is nil.
 func (p *Policy) Rules() []Rule {
 	if p.quorum == "none" {
 		return nil
@@ -191,16 +191,15 @@ func (p *Policy) rulesOf(name string) (all []Rule) {
 	return all
 }
 
-// ErrLacking: the log signed the checkpoint, but too few of the policy's cosigners did.
+// ErrLacking reports that too few of the policy's cosigners signed an otherwise valid checkpoint or extract.
 var ErrLacking = errors.New("lacks cosignatures")
 
-// Open verifies a checkpoint: the log's signature, its origin, and that the
-// quorum cosigned it. Signatures of strangers are ignored, as the format says;
-// one of a known key that does not hold, or a second one of it, is an error.
+// Open verifies a signed checkpoint: the log's signature, the origin, and that the quorum cosigned it. It ignores
+// signatures by unknown keys, as the format requires. An invalid or repeated signature by a known key is an error.
 //
-// A policy that asks for a majority of its validators follows the signed changes of validators
-// that the checkpoint carries, and then needs a majority of the validators of that time. It also follows proven forced
-// recoveries, so the checkpoint may be of a later log. One of an earlier log is ErrSuperseded.
+// A policy that requires a simple majority of its validators follows the signed validator changes that the checkpoint
+// carries, and then requires a majority of the validators at the checkpoint's size. It also follows proven forced
+// recoveries, so the checkpoint may belong to a later log. A checkpoint of an earlier log gives ErrSuperseded.
 func (p *Policy) Open(checkpoint []byte) (Checkpoint, []Cosignature, error) {
 	_, c, all, err := p.resolve(checkpoint)
 	return c, all, err
@@ -275,9 +274,10 @@ func (p *Policy) satisfied(name string, seen map[string]bool) bool {
 	return n >= g.need
 }
 
-// WritePolicy is the text of a policy: the log, and k of the cosigners with
-// these names and keys. A name has no slash, so that it does not meet a word of
-// the format. There are readers which want a URL behind each witness.
+// WritePolicy returns the text of a policy that trusts the log with the verifier key log, and requires k of the
+// validators with the given names and verifier keys. A name must not contain a slash. It gets the prefix "validator/",
+// so that it cannot collide with a keyword of the format. Each witness line gets a placeholder URL, because some
+// parsers require one.
 func WritePolicy(log string, names, vkeys []string, k int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# A checkpoint counts when %d of these %d validators cosigned it (c2sp.org/tlog-policy).\nlog %s\n", k, len(names), log)

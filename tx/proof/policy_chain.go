@@ -13,19 +13,22 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// succession is what a policy knows about changes of its validators. It is zero for a policy that follows none.
+// succession holds the state with which a policy follows signed changes of the validator set. It is zero for a policy
+// that does not follow changes.
 type succession struct {
-	// group has all of the policy's validators, and needs a majority of them.
+	// group is the name of the policy's group that consists of all its validators and requires a majority of them.
 	group string
-	// own is the set that the policy's text names.
+	// own is the validator set that the policy's text lists.
 	own voterchain.Set
-	// chain is empty until the policy's text or a checkpoint has supplied one. The sets from first on are trusted.
+	// chain is the known history of validator sets, of which chain[first:] is trusted. It is empty until the policy's
+	// text or a checkpoint supplies one.
 	chain voterchain.Chain
 	first int
 }
 
-// readSuccession decides whether a parsed policy follows changes. A majority signs each change, so following would
-// weaken a policy that asks more of its validators.
+// readSuccession sets p.follows if the policy requires exactly a simple majority of its validators. A majority signs
+// each validator change, so following changes would weaken a stricter policy. history holds the values of the policy's
+// validator-chain comments.
 func (p *Policy) readSuccession(history []string) (err error) {
 	own, members := voterchain.Set{LogKey: p.logKey}, []string(nil)
 	for name, v := range p.witnesses {
@@ -58,16 +61,17 @@ func (p *Policy) readSuccession(history []string) (err error) {
 	return nil
 }
 
-// Pinned returns a policy that accepts only the keys in its own log and witness lines.
+// Pinned returns a copy of the policy that accepts only the keys in its own log and witness lines, and follows neither
+// validator changes nor forced recoveries.
 func (p *Policy) Pinned() *Policy {
 	pinned := *p
 	pinned.follows, pinned.lineage.ended = succession{}, nil
 	return &pinned
 }
 
-// Updated returns a policy that also knows the signed changes of validators in a checkpoint. It refuses what replaced
-// validators sign beyond the end of their period. After a forced recovery it is the policy of the new log. A program
-// that keeps reading a log should keep the result.
+// Updated returns a policy that also knows the signed validator changes that a checkpoint carries. The new policy
+// rejects what replaced validators sign beyond the end of their period. If the checkpoint follows a forced recovery,
+// the result is the policy of the new log. A program that keeps reading a log should keep the result.
 func (p *Policy) Updated(checkpoint []byte) (_ *Policy, err error) {
 	if p, err = p.forOrigin(parseUnverified(checkpoint).Origin, checkpoint); err != nil {
 		return nil, err
@@ -79,7 +83,8 @@ func (p *Policy) Updated(checkpoint []byte) (_ *Policy, err error) {
 	return p.withSigners(checkpoint), nil
 }
 
-// parseUnverified reads a checkpoint without verifying it. It is zero if the text is malformed.
+// parseUnverified parses the body of a signed checkpoint without verifying any signature. It returns the zero value if
+// the body is malformed.
 func parseUnverified(checkpoint []byte) Checkpoint {
 	text, _, _ := bytes.Cut(voterchain.Bare(checkpoint), []byte("\n\n"))
 	c, err := ParseCheckpoint(string(text) + "\n")
@@ -89,7 +94,8 @@ func parseUnverified(checkpoint []byte) Checkpoint {
 	return c
 }
 
-// forOrigin follows the forced recoveries that lie between the policy and a checkpoint.
+// forOrigin returns the policy for a checkpoint of the log named origin. For a later log it follows the forced
+// recoveries that the checkpoint proves, and for an earlier log it returns ErrSuperseded. Otherwise it returns p.
 func (p *Policy) forOrigin(origin string, checkpoint []byte) (*Policy, error) {
 	switch {
 	case Succeeds(origin, p.Origin()):
@@ -100,12 +106,13 @@ func (p *Policy) forOrigin(origin string, checkpoint []byte) (*Policy, error) {
 	return p, nil
 }
 
-// endsAt reports whether set i of a chain is the newest that the policy knows.
+// endsAt reports whether c[i] is the newest validator set that the policy knows.
 func (s succession) endsAt(c voterchain.Chain, i int) bool {
 	return i == len(s.chain)-1 || s.chain == nil && c[i].SameKeys(s.own)
 }
 
-// withChain is Updated for the text of a chain. If the policy cannot follow all of it, hint says why.
+// withChain returns p extended by the signed validator changes in text, an encoded validator chain that may be empty.
+// If the policy cannot follow the whole chain, hint explains why, for use in an error message.
 func (p *Policy) withChain(text string) (updated *Policy, hint string, err error) {
 	const renew = `get the current policy with "carbonledger query policy"`
 	known := p.follows
@@ -144,7 +151,8 @@ func (p *Policy) withChain(text string) (updated *Policy, hint string, err error
 	return &next, hint, nil
 }
 
-// resolve is Open. It also returns the pinned policy of the validators that signed.
+// resolve verifies a checkpoint as Open does. It also returns signers, a policy fixed to the validator set that signed
+// the checkpoint.
 func (p *Policy) resolve(checkpoint []byte) (signers *Policy, c Checkpoint, all []Cosignature, err error) {
 	_, chain := voterchain.Cut(checkpoint)
 	bare, claimed := voterchain.Bare(checkpoint), parseUnverified(checkpoint)
@@ -152,7 +160,7 @@ func (p *Policy) resolve(checkpoint []byte) (signers *Policy, c Checkpoint, all 
 		return nil, c, nil, err
 	}
 	if claimed.Origin != p.Origin() {
-		c, all, err = p.openPinned(bare) // says what is wrong
+		c, all, err = p.openPinned(bare) // fails, with a precise error
 		return p, c, all, err
 	}
 	p, hint, err := p.withChain(chain)
@@ -178,8 +186,9 @@ func (p *Policy) resolve(checkpoint []byte) (signers *Policy, c Checkpoint, all 
 	return nil, c, all, err
 }
 
-// forSize returns the pinned policies that may sign a log of this size: that of its period, and the next, because
-// earlier releases sign with the newest validators even if the checkpoint ends just before the change.
+// forSize returns the policies under which a checkpoint of this size may be valid, each fixed to one validator set: the
+// set in force at that size, and the next one. The next is needed because earlier releases sign with the newest
+// validators even if the checkpoint ends just before the change.
 func (p *Policy) forSize(size uint64) (policies []*Policy, err error) {
 	trusted := p.follows.chain[p.follows.first:]
 	if len(trusted) == 0 {
@@ -196,7 +205,8 @@ func (p *Policy) forSize(size uint64) (policies []*Policy, err error) {
 	return policies, nil
 }
 
-// forSet returns a pinned policy with another set's log key and validators, and the same external witnesses.
+// forSet returns a policy for the log named origin that is fixed to the log key and validators of set. It keeps p's
+// external witnesses.
 func (p *Policy) forSet(origin string, set voterchain.Set) (q *Policy, err error) {
 	q = p.Pinned()
 	q.witnesses, q.witnessKeys, q.groups = maps.Clone(p.witnesses), maps.Clone(p.witnessKeys), maps.Clone(p.groups)

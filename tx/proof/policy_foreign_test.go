@@ -9,7 +9,7 @@ import (
 	"github.com/transparency-dev/formats/witness"
 )
 
-// randomPolicy is a policy's text over the validators. Many are wrong.
+// randomPolicy returns the text of a random policy over the validators. It is often invalid.
 func randomPolicy(r *rand.Rand, validators []string) string {
 	text := "log " + testLogVKey() + "\n"
 	names := []string{"none", "nobody"}
@@ -40,8 +40,8 @@ func randomPolicy(r *rand.Rand, validators []string) string {
 	return text + "quorum " + quorum + "\n"
 }
 
-// TestPoliciesAsFormatsReadsThem: what ParsePolicy takes, formats takes, and
-// every set of cosignatures is enough for both or for neither.
+// TestPoliciesAsFormatsReadsThem checks that transparency-dev/formats accepts every policy that ParsePolicy accepts,
+// and that both agree on which sets of cosignatures satisfy it.
 func TestPoliciesAsFormatsReadsThem(t *testing.T) {
 	r, c := rand.New(rand.NewPCG(1, 2)), testCheckpoint()
 	all := []string{"a", "b", "c", "d", "e"}
@@ -92,7 +92,7 @@ func TestPoliciesAsFormatsReadsThem(t *testing.T) {
 	}
 }
 
-// TestWrittenPolicies are read by formats as well, with the same quorum.
+// TestWrittenPolicies checks that transparency-dev/formats parses the output of WritePolicy, with the same quorum.
 func TestWrittenPolicies(t *testing.T) {
 	c := testCheckpoint()
 	all := []string{"wuhan-1", "beijing-1", "beijing-2", "shanghai-1", "guangzhou-1"}

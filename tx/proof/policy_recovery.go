@@ -13,43 +13,49 @@ import (
 )
 
 var (
-	// ErrVoid reports genuine evidence of an entry that a forced recovery did not keep.
+	// ErrVoid reports that a proof is genuine, but a forced recovery has discarded the log entry that it proves.
 	ErrVoid = errors.New("is void")
 	// ErrSuperseded reports a checkpoint of a log that a forced recovery has ended.
 	ErrSuperseded = errors.New("a forced recovery has ended that log")
-	// ErrConsent reports a checkpoint from after a forced recovery that the policy does not follow by itself.
+	// ErrConsent reports a checkpoint from after a forced recovery that the policy does not follow without the user's
+	// explicit consent. See Policy.Accept.
 	ErrConsent = errors.New(`if you accept that forced recovery, give its file with --refounding ("carbonledger query refoundings --out")`)
 )
 
-// never is the least kept size of a policy that follows no recovery.
+// never is the value of lineage.leastKept with which a policy follows no forced recovery automatically: no recovery can
+// keep that many log entries.
 const never = math.MaxUint64
 
 // Recovery is a forced recovery that a policy has followed.
 type Recovery struct {
 	Number uint32
-	// KeptHeight and KeptSize are the end of the history that it retained.
+	// KeptHeight and KeptSize are the block height and the log size up to which the recovery kept the old history.
 	KeptHeight, KeptSize uint64
-	// Transaction is the signed recovery, and Applied the proof that it was applied.
+	// Transaction is the signed recovery transaction. Applied is a validator's signature proving that it was applied.
 	Transaction, Applied []byte
 }
 
-// lineage is what a policy knows about forced recoveries.
+// lineage holds a policy's state about forced recoveries: the logs that they ended, and the recoveries that the policy
+// has followed.
 type lineage struct {
 	ended    []endedLog
 	followed []Recovery
-	// leastKept excludes recoveries that continue from a smaller log, whose signers may have been revoked since.
+	// leastKept is the smallest log size from which a recovery may continue for the policy to follow it. The keys that
+	// could authorize a recovery at a smaller size may have been revoked since.
 	leastKept uint64
 }
 
-// endedLog is an earlier log, of which a recovery kept some entries.
+// endedLog describes a log that a forced recovery has ended: the policy that verifies it, and the number of its entries
+// that the recovery kept.
 type endedLog struct {
 	policy *Policy
 	kept   uint64
-	// by names the recovery.
+	// by names the forced recovery that ended the log, for error messages.
 	by string
 }
 
-// readLineage reads the comments about recoveries, each of which may stand once.
+// readLineage sets p.lineage from the values of the policy's recoveries comment (earlier) and follow-recoveries comment
+// (follow). Each comment may occur at most once.
 func (p *Policy) readLineage(earlier, follow []string) (err error) {
 	if len(follow) == 1 && follow[0] == "never" {
 		p.lineage.leastKept = never
@@ -83,7 +89,8 @@ func (p *Policy) readLineage(earlier, follow []string) (err error) {
 	return nil
 }
 
-// forLog returns a policy with another log's name and validators, and the same external witnesses.
+// forLog returns a policy for the log named origin that trusts the given validator chain. It keeps p's external
+// witnesses.
 func (p *Policy) forLog(origin string, chain voterchain.Chain) (*Policy, error) {
 	q, err := p.forSet(origin, chain.Last())
 	if err != nil {
@@ -93,18 +100,19 @@ func (p *Policy) forLog(origin string, chain voterchain.Chain) (*Policy, error) 
 	return q, nil
 }
 
-// RequireConsent returns a policy that follows no further forced recovery by itself. See Accept.
+// RequireConsent returns a copy of the policy that does not follow further forced recoveries automatically. The caller
+// must pass each one to Accept.
 func (p *Policy) RequireConsent() *Policy {
 	q := *p
 	q.lineage.leastKept = never
 	return &q
 }
 
-// RequiresConsent reports whether the policy follows no forced recovery by itself.
+// RequiresConsent reports whether the policy follows a forced recovery only if it is passed to Accept.
 func (p *Policy) RequiresConsent() bool { return p.lineage.leastKept == never }
 
-// Accept returns the policy for the log after a recovery that the caller trusts. A policy that is already there, or
-// that follows no changes of validators, is returned as it is.
+// Accept returns the policy for the log that follows the forced recovery r, which the caller trusts. It returns p
+// unchanged if r is nil or does not lead to a later log, or if p does not follow validator changes.
 func (p *Policy) Accept(r *tx.Refound) (*Policy, error) {
 	if r == nil || p.follows.group == "" || !Succeeds(r.LogOrigin, p.Origin()) {
 		return p, nil
@@ -125,7 +133,8 @@ func (p *Policy) continued(r *tx.Refound, chain voterchain.Chain) (*Policy, erro
 	return q, nil
 }
 
-// followRecoveries returns the policy for a later log, if the checkpoint has links that lead there.
+// followRecoveries returns the policy for the later log named origin, after verifying the proofs of forced recovery
+// that the checkpoint carries. It fails if they do not lead from p's log to that one, or if p requires consent.
 func (p *Policy) followRecoveries(origin string, checkpoint []byte) (*Policy, error) {
 	refuse := func(why error) error {
 		return fmt.Errorf("proof: the checkpoint is of the log %q, which follows a forced recovery of %q: %w: %w",
@@ -166,7 +175,8 @@ func (p *Policy) followRecoveries(origin string, checkpoint []byte) (*Policy, er
 	return q, nil
 }
 
-// withSigners returns a policy that follows no recovery from before the newest signers that a checkpoint attests.
+// withSigners returns a copy of p that follows no forced recovery from before the latest change of recovery signers
+// (the keys that may authorize a recovery), as the voters attest it in the checkpoint.
 func (p *Policy) withSigners(checkpoint []byte) *Policy {
 	voters := p.follows.own
 	if p.follows.chain != nil {
@@ -191,7 +201,8 @@ func (p *Policy) Earlier(origin string) (policy *Policy, kept uint64) {
 	return nil, 0
 }
 
-// forEvidence returns the log of a checkpoint of any date. All entries of the current log are kept.
+// forEvidence returns the policy with which to verify a stored checkpoint, which may predate forced recoveries, and how
+// many entries of its log were kept. For the current log, all entries count as kept.
 func (p *Policy) forEvidence(checkpoint []byte) endedLog {
 	origin, found := parseUnverified(checkpoint).Origin, endedLog{policy: p, kept: math.MaxUint64}
 	for _, e := range p.lineage.ended {

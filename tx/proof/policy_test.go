@@ -12,8 +12,7 @@ import (
 
 const a, b = "a", "b"
 
-// TestOneKeyCountsOnce: two lines for one key, under other names too, are one
-// cosigner's word.
+// TestOneKeyCountsOnce checks that one key cannot count as two cosigners, even under different names.
 func TestOneKeyCountsOnce(t *testing.T) {
 	head := "log " + testLogVKey() + "\n"
 	again := CosignerVKey("other.example", publicOf(testKey(a)))
@@ -28,8 +27,8 @@ func TestOneKeyCountsOnce(t *testing.T) {
 	}
 }
 
-// TestOneNameOfTwoKeys: a cosigner that changes its key may stand there with
-// both, and each signature counts for its own.
+// TestOneNameOfTwoKeys checks that a cosigner that rotates its key may be listed with both keys, and that each
+// signature counts only for its own key.
 func TestOneNameOfTwoKeys(t *testing.T) {
 	c := testCheckpoint()
 	text := "log " + testLogVKey() + "\n"
@@ -54,7 +53,7 @@ func TestOneNameOfTwoKeys(t *testing.T) {
 	}
 }
 
-// TestOneMemberCountsOnce: who is in two groups would count in both.
+// TestOneMemberCountsOnce checks that a witness cannot be a member of two groups, where it would count twice.
 func TestOneMemberCountsOnce(t *testing.T) {
 	head := "log " + testLogVKey() + "\nwitness a " + testVKey(a) + "\nwitness b " + testVKey(b) + "\n"
 	for what, text := range map[string]string{
@@ -70,7 +69,7 @@ func TestOneMemberCountsOnce(t *testing.T) {
 	}
 }
 
-// TestPolicyCharacters: between words stand spaces and tabs and nothing else.
+// TestPolicyCharacters checks that only spaces and tabs separate the words of a policy.
 func TestPolicyCharacters(t *testing.T) {
 	text := " log\t" + testLogVKey() + " \n\n\t# ünïcode\n witness \t a " + testVKey(a) + " https://a/ü\nquorum a\t\n"
 	parsePolicy(t, text)
@@ -86,8 +85,7 @@ func TestPolicyCharacters(t *testing.T) {
 	}
 }
 
-// TestSignaturesHaveOneForm: a second signature by a known key is not passed
-// over, and base64 has no bits to spare.
+// TestSignaturesHaveOneForm checks that a second signature by a known key is rejected, as is non-canonical base64.
 func TestSignaturesHaveOneForm(t *testing.T) {
 	c, p := testCheckpoint(), testPolicy(t, 1, a, b)
 	good := signed(c, a)
@@ -176,7 +174,7 @@ func TestPoliciesThatAreNone(t *testing.T) {
 	}
 }
 
-// TestQuorums: who has cosigned, and whether that is enough.
+// TestQuorums checks which sets of cosigners satisfy which policies.
 func TestQuorums(t *testing.T) {
 	c := testCheckpoint()
 	head := "log " + testLogVKey() + " https://register.example/\n"
@@ -219,8 +217,7 @@ func TestQuorums(t *testing.T) {
 	}
 }
 
-// TestOpenIgnoresStrangers, as many as there are; of known keys it takes nothing
-// that does not hold.
+// TestOpenIgnoresStrangers checks that Open ignores signatures by unknown keys, up to the size limit of a checkpoint.
 func TestOpenIgnoresStrangers(t *testing.T) {
 	c, p := testCheckpoint(), testPolicy(t, 2, a, b)
 	var strangers [][]byte
@@ -247,7 +244,7 @@ func TestOpenIgnoresStrangers(t *testing.T) {
 	refused(t, "more than 16 KiB", err, "the limit is 16384")
 }
 
-// TestSixteenCosignatures and more: the format asks for that many.
+// TestSixteenCosignatures checks that a checkpoint may have 16 or more cosignatures, as the format requires.
 func TestSixteenCosignatures(t *testing.T) {
 	var names []string
 	for i := range 32 {
@@ -309,7 +306,7 @@ func TestCheckpointsThatAPolicyRefuses(t *testing.T) {
 	}
 }
 
-// TestPolicyRules: the rules say who is needed, the quorum first.
+// TestPolicyRules checks that Rules lists the required cosigners, starting with the quorum group.
 func TestPolicyRules(t *testing.T) {
 	text := "log " + testLogVKey() + "\nwitness a " + testVKey(a) + "\nwitness b " + testVKey(b) + "\nwitness c " + testVKey("c") + "\ngroup inner any a b\ngroup outer all inner c\n"
 	for quorum, want := range map[string][]Rule{

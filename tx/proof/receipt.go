@@ -14,8 +14,8 @@ import (
 // most 63 hashes, and a checkpoint.
 const MaxReceiptBytes = 160 << 10
 
-// maxExtraBytes is the longest record that stands in a receipt itself: readers
-// of the format take lines of at most 64 KiB.
+// maxExtraBytes is the size of the largest record that is embedded in a receipt file. The record takes one line in
+// base64, and parsers of the format accept lines of at most 64 KiB.
 const maxExtraBytes = 49_146
 
 // Receipt proves that an outcome record is in the log (c2sp.org/tlog-proof).
@@ -23,12 +23,12 @@ type Receipt struct {
 	Index      uint64
 	Path       []Hash
 	Checkpoint []byte
-	// Record is the encoded outcome record, or a signed extract of it (see IsExtract). It is
-	// empty where it is too long for the file: then it travels beside it.
+	// Record is the encoded outcome record, or a signed extract of it (see IsExtract). A record that is too long to
+	// embed in the receipt file is supplied as a separate file, and Record is then empty after parsing.
 	Record []byte
 }
 
-// Encode writes the file.
+// Encode returns the receipt as a c2sp.org/tlog-proof file. It omits a record that is too long to embed.
 func (r *Receipt) Encode() []byte {
 	p := tlog.TLogProof{Index: r.Index, Hashes: r.Path, Checkpoint: r.Checkpoint}
 	if len(r.Record) > 0 && len(r.Record) <= maxExtraBytes {
@@ -37,7 +37,7 @@ func (r *Receipt) Encode() []byte {
 	return p.Marshal()
 }
 
-// ParseReceipt reads a file that Encode could have written, and no other.
+// ParseReceipt parses a receipt file without verifying it. It accepts only the exact form that Receipt.Encode writes.
 func ParseReceipt(file []byte) (*Receipt, error) {
 	if len(file) > MaxReceiptBytes {
 		return nil, fmt.Errorf("proof: a receipt of %d bytes: the limit is %d", len(file), MaxReceiptBytes)
@@ -53,16 +53,17 @@ func ParseReceipt(file []byte) (*Receipt, error) {
 	return r, nil
 }
 
-// Proven is what a receipt proves.
+// Proven is the result of verifying a Receipt: the log record, and the checkpoint that includes it.
 type Proven struct {
 	Record       *tx.OutcomeRecord
 	Checkpoint   Checkpoint
 	Cosignatures []Cosignature
-	// Extract is set if the receipt holds an extract. Record then has no transaction, and
-	// ExtractSigners are the validators that vouch for the extract.
+	// Extract is set if the receipt holds only an extract, the part of a record that one party may read. Record then
+	// has no transaction, and ExtractSigners lists the validators that signed the extract.
 	Extract        *tx.Extract
 	ExtractSigners []string
-	// Later is set if a later release wrote the entry. It is proven, but has parts that are left out here.
+	// Later is set if a later release wrote the log entry. The entry is proven, but Record lacks the parts that this
+	// release does not know.
 	Later bool
 }
 
@@ -74,7 +75,8 @@ func IsLater(record []byte) bool {
 	return tx.HasUnknownParts(new(tx.OutcomeRecord), record)
 }
 
-// unreadable explains an error in decoding a record whose hashes and signatures hold.
+// unreadable turns err, from decoding a record that is proven to be genuine, into an error that suggests a later
+// release. It returns nil if err is nil.
 func unreadable(record []byte, err error) error {
 	switch {
 	case err == nil:
@@ -85,11 +87,12 @@ func unreadable(record []byte, err error) error {
 	return fmt.Errorf("%w: the validators signed it, so try a later release, which may allow this", err)
 }
 
-// orLater ends an error about bytes that no hash or signature covers, where damage looks like a later format.
+// orLater is the suffix of an error about undecodable bytes that no hash or signature covers, where corruption cannot
+// be told from a later release's format.
 const orLater = ": the file is damaged, or it needs a later release"
 
-// Verify checks everything that a policy asks for, offline. If the policy knows of a later forced recovery that did not
-// keep the entry, the error wraps ErrVoid.
+// Verify checks offline that the checkpoint satisfies p and includes the receipt's record. If p knows of a later forced
+// recovery that discarded the record, the error wraps ErrVoid.
 func (r *Receipt) Verify(p *Policy) (*Proven, error) {
 	log := p.forEvidence(r.Checkpoint)
 	proven, err := r.verify(log.policy)

@@ -10,7 +10,7 @@ import (
 	"carbonledger/internal/longtest"
 )
 
-// alterations calls try with every file that is one small step from this one.
+// alterations calls try with every variant of file that differs from it by one small edit.
 func alterations(file []byte, try func(how string, altered []byte)) {
 	for i := range file {
 		for bit := range 8 {
@@ -49,7 +49,7 @@ func alterations(file []byte, try func(how string, altered []byte)) {
 	}
 }
 
-// reordered says that two files differ in the order of signature lines alone.
+// reordered reports whether two files differ only in the order of their signature lines.
 func reordered(a, b []byte) bool {
 	one, two := strings.Split(string(a), "\n"), strings.Split(string(b), "\n")
 	if len(one) != len(two) {
@@ -65,8 +65,8 @@ func reordered(a, b []byte) bool {
 	return slices.Equal(one, two)
 }
 
-// TestAlteredReceipts: of all files one step away none verifies but those with
-// their signature lines in another order, which prove the same.
+// TestAlteredReceipts checks that no small edit of a receipt verifies, except a reordering of its signature lines,
+// which proves the same.
 func TestAlteredReceipts(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
@@ -105,8 +105,8 @@ func TestAlteredReceipts(t *testing.T) {
 	}
 }
 
-// TestSpareCosignature: where one more has cosigned than the policy asks for, an
-// altered file may verify without that one; it proves the same.
+// TestSpareCosignature checks a receipt with one more cosignature than the policy requires. An altered file may verify
+// without that cosignature, but must prove the same.
 func TestSpareCosignature(t *testing.T) {
 	t.Parallel()
 	l, p := newTestLog(t), testPolicy(t, 1, "a", "b")
@@ -133,8 +133,8 @@ func TestSpareCosignature(t *testing.T) {
 	t.Logf("%d altered files prove the same", n)
 }
 
-// TestAlteredRecordBeside: a record that is too long for the file is bound in
-// the same way.
+// TestAlteredRecordBeside checks that a record supplied separately, because it is too long to embed, cannot be altered
+// either.
 func TestAlteredRecordBeside(t *testing.T) {
 	l, p := newTestLog(t), testPolicy(t, 1, "a")
 	l.block(5, bytes.Repeat([]byte("long "), 10_000))

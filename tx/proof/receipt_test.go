@@ -20,8 +20,8 @@ type testLog struct {
 	tree    *Tree
 }
 
-// newTestLog has the founding, a block of three transactions, what was no block,
-// a block without any and one of five: entries 0, 1 to 3, 4, 5, 6 to 10.
+// newTestLog returns a log with the genesis record (entry 0), a block of three transactions (1 to 3), the record of an
+// invalid block (4), an empty block (5), and a block of five transactions (6 to 10).
 func newTestLog(t testing.TB) *testLog {
 	l := &testLog{t: t, nodes: kept{}, tree: must(OpenTree(0, nil))}
 	genesis := tx.Domain(LeafHash([]byte("a genesis document")))
@@ -64,13 +64,13 @@ func (l *testLog) checkpoint() *Checkpoint {
 	return &Checkpoint{testOrigin, l.tree.Size(), l.tree.Root()}
 }
 
-// receipt of an entry, with a checkpoint that validators cosigned.
+// receipt returns the receipt of an entry, with a checkpoint that the given validators cosigned.
 func (l *testLog) receipt(index int, validators ...string) *Receipt {
 	path := must(Inclusion(uint64(index), l.tree.Size(), l.nodes.nodes))
 	return &Receipt{Index: uint64(index), Path: path, Checkpoint: signed(l.checkpoint(), validators...), Record: l.entries[index]}
 }
 
-// verifyFile is what a holder of the file and the policy does.
+// verifyFile parses a receipt file and verifies it under p.
 func verifyFile(file []byte, p *Policy) (*Proven, error) {
 	r, err := ParseReceipt(file)
 	if err != nil {
@@ -79,7 +79,8 @@ func verifyFile(file []byte, p *Policy) (*Proven, error) {
 	return r.Verify(p)
 }
 
-// TestReceipts of every entry at every size verify, and formats reads them.
+// TestReceipts checks that the receipt of every entry verifies at every log size, and that transparency-dev/formats
+// parses it.
 func TestReceipts(t *testing.T) {
 	p := testPolicy(t, 2, "a", "b", "c")
 	whole := newTestLog(t)
@@ -160,8 +161,8 @@ func TestReceiptsThatProveNothing(t *testing.T) {
 	}
 }
 
-// TestReceiptOfAnotherChain: the same record under the same path in a log with
-// another name or key, or to whom believes in other validators.
+// TestReceiptOfAnotherChain checks that the same record and path do not verify in a log with another name or key, or
+// under a policy that trusts other validators.
 func TestReceiptOfAnotherChain(t *testing.T) {
 	l := newTestLog(t)
 	r := l.receipt(3, "a", "b")
@@ -182,7 +183,8 @@ func TestReceiptOfAnotherChain(t *testing.T) {
 	refused(t, "the same validator's name in another chain", err, "lacks cosignatures")
 }
 
-// TestLongRecordsTravelBeside: readers of the format take lines of 64 KiB.
+// TestLongRecordsTravelBeside checks that a long record is left out of the receipt file, because parsers of the format
+// accept lines of at most 64 KiB.
 func TestLongRecordsTravelBeside(t *testing.T) {
 	p := testPolicy(t, 1, "a")
 	grown := func(transaction int) *testLog {

@@ -30,7 +30,7 @@ func personKey(name string) tx.PrivateKey {
 	return must(tx.NewPrivateKey(tx.Ed25519, testKey(name).Seed()))
 }
 
-// sm2Signature is that of the key sm2 on firstPlan. SM2 signs at random, so it is recorded.
+// sm2Signature is the signature of firstPlan by the key sm2. It is recorded because SM2 signatures are randomized.
 const sm2Signature = "c64bb5094c04df86a7c87c45a40914cb9d769056c8f4db6598f5fdba00bd3ce9" +
 	"6991e5a50ccbcd04ab51ba19408a49b8ff9c9e92ba552386799a8ec5f27b64dc"
 
@@ -75,7 +75,7 @@ func attest(origin string, signers voterchain.Signers, by ...attested) voterchai
 	return t
 }
 
-// plan is all that goes into a link.
+// plan holds the inputs from which a test builds a link, the proof of one forced recovery.
 type plan struct {
 	origin           string
 	changes          []change

@@ -54,7 +54,7 @@ func testCheckpoint() *Checkpoint {
 	return &Checkpoint{Origin: testOrigin, Size: 300, Root: definition{}.root(0, 300)}
 }
 
-// must is for what never fails in a test.
+// must returns v, and panics if err is not nil.
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
@@ -68,7 +68,7 @@ func cosignLine(c *Checkpoint, validator string) []byte {
 	return must(c.Cosign(CosignerName(c.Origin, validator), testKey(validator), testTime))
 }
 
-// signed is a checkpoint with the log's signature and those of validators.
+// signed returns c as a note signed by the log and cosigned by the given validators.
 func signed(c *Checkpoint, validators ...string) []byte {
 	lines := [][]byte{originLine(c)}
 	for _, v := range validators {
@@ -77,8 +77,8 @@ func signed(c *Checkpoint, validators ...string) []byte {
 	return c.Note(lines...)
 }
 
-// lineByHand writes a signature line as c2sp.org/signed-note and
-// c2sp.org/tlog-cosignature say, with nothing of the package's.
+// lineByHand builds a signature line directly from c2sp.org/signed-note and c2sp.org/tlog-cosignature, without this
+// package's code.
 func lineByHand(kind byte, name string, key ed25519.PrivateKey, unix uint64, text string) []byte {
 	var sig []byte
 	if kind == 4 {
@@ -90,8 +90,7 @@ func lineByHand(kind byte, name string, key ed25519.PrivateKey, unix uint64, tex
 	return []byte("— " + name + " " + base64.StdEncoding.EncodeToString(append(id[:4], sig...)) + "\n")
 }
 
-// otherForm is a signature line with an unused bit of its base64 set: the bytes
-// are the same.
+// otherForm returns the signature line with an unused base64 bit set, so that it decodes to the same bytes.
 func otherForm(line []byte) []byte {
 	const digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 	text := strings.TrimRight(string(line), "=\n")
@@ -99,8 +98,7 @@ func otherForm(line []byte) []byte {
 	return []byte(text[:last] + digits[strings.IndexByte(digits, text[last])|1:][:1] + string(line[len(text):]))
 }
 
-// refused fails the test where there is no error, or one that does not say why
-// on one line.
+// refused fails the test unless err is a one-line error that contains want.
 func refused(t testing.TB, what string, err error, want string) {
 	t.Helper()
 	if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {

@@ -10,28 +10,29 @@ import (
 	"carbonledger/tx"
 )
 
-// stateHeader begins the file of a StateReceipt.
+// stateHeader is the first line of an encoded StateReceipt.
 const stateHeader = "carbonledger/state-proof@v1"
 
-// MaxStateReceiptBytes bounds such a file.
+// MaxStateReceiptBytes bounds the size of an encoded StateReceipt.
 const MaxStateReceiptBytes = MaxReceiptBytes + 2*MaxStateProofBytes
 
-// StateReceipt proves what one record of the state was when a business day was
-// closed: an ICS-23 proof to the root of that state, and a receipt of the log's
-// entry that names the root.
+// StateReceipt proves the value or the absence of one state record under a published state root, such as that of a
+// business day's close. It consists of an ICS-23 proof up to the root, and a receipt for the log entry that contains
+// the root.
 type StateReceipt struct {
 	Key, Proof []byte
 	Receipt    *Receipt
 }
 
-// Encode writes the file: a header, key and proof in base64, an empty line, and the
-// receipt's file.
+// Encode returns the state proof file: a header line, the key and the proof in base64, an empty line, and the encoded
+// receipt.
 func (s *StateReceipt) Encode() []byte {
 	b := fmt.Appendf(nil, "%s\nkey %s\nproof %s\n\n", stateHeader, base64.StdEncoding.EncodeToString(s.Key), base64.StdEncoding.EncodeToString(s.Proof))
 	return append(b, s.Receipt.Encode()...)
 }
 
-// ParseStateReceipt reads a file that Encode could have written, and no other.
+// ParseStateReceipt parses a state proof file without verifying it. It accepts only the exact form that
+// StateReceipt.Encode writes.
 func ParseStateReceipt(file []byte) (*StateReceipt, error) {
 	if len(file) > MaxStateReceiptBytes {
 		return nil, fmt.Errorf("proof: a state proof of %d bytes: the limit is %d", len(file), MaxStateReceiptBytes)
@@ -63,23 +64,25 @@ func ParseStateReceipt(file []byte) (*StateReceipt, error) {
 	return s, nil
 }
 
-// StateProven is what a StateReceipt proves.
+// StateProven is the result of verifying a StateReceipt: a record's value, or its absence, under a state root in the
+// log.
 type StateProven struct {
 	Key []byte
-	// Value of the record; Exists is false where there was none.
+	// Value is the value of the state record. Exists is false if the proof shows that no record has the key.
 	Value  []byte
 	Exists bool
-	// Root is that of the state, with the height and the day that was closed.
+	// Root is the state root that the proof leads to, with its block height and the business day that the block closed.
 	Root       tx.StateRoot
 	Checkpoint Checkpoint
-	// Index of the log's entry that names the root.
+	// Index is the index of the log entry that contains the state root.
 	Index        uint64
 	Cosignatures []Cosignature
 	// Later is set if a later release wrote the log entry that names the root.
 	Later bool
 }
 
-// Verify checks everything that a policy asks for, offline.
+// Verify checks offline that the receipt is valid under p, and that the ICS-23 proof leads to the state root in the
+// receipt's log entry.
 func (s *StateReceipt) Verify(p *Policy) (*StateProven, error) {
 	log, err := s.Receipt.Verify(p)
 	if err != nil {
@@ -97,13 +100,14 @@ func (s *StateReceipt) Verify(p *Policy) (*StateProven, error) {
 	return out, nil
 }
 
-// Absence says whether a state proof is one that there is no record.
+// Absence reports whether an encoded ICS-23 proof is a proof of absence and not of existence. It does not verify the
+// proof.
 func Absence(stateProof []byte) (bool, error) {
 	_, absent, err := decodeStateProof(stateProof)
 	return absent != nil, err
 }
 
-// Ranges of the state's keys (docs/format.md).
+// First bytes of state keys, which identify the kind of record (docs/format.md).
 const (
 	rangeHolding    = 0x06
 	rangeObligation = 0x15
@@ -111,7 +115,7 @@ const (
 	rangeSerial     = 0x58
 )
 
-// HoldingKey takes the key of a holding apart.
+// HoldingKey parses the state key of an allowance holding. ok is false if key is not such a key.
 func HoldingKey(key []byte) (party, instrument string, ok bool) {
 	if len(key) == 0 || key[0] != rangeHolding {
 		return "", "", false
@@ -120,8 +124,9 @@ func HoldingKey(key []byte) (party, instrument string, ok bool) {
 	return string(before), string(after), ok
 }
 
-// DecodeObligation reads an obligation's record, whose key has the year in 4 bytes, the region, a zero
-// byte and the entity. ok is false for another kind of record; without a value there was none.
+// DecodeObligation decodes the state record of a compliance obligation. Its key holds the year in 4 bytes, the region,
+// a zero byte and the entity. ok is false for another kind of record. An empty value means that no obligation exists,
+// and sets only the fields from the key.
 func DecodeObligation(key, value []byte) (o tx.Obligation, ok bool, err error) {
 	if len(key) < 5 || key[0] != rangeObligation {
 		return o, false, nil
@@ -134,7 +139,8 @@ func DecodeObligation(key, value []byte) (o tx.Obligation, ok bool, err error) {
 	return o, true, nil
 }
 
-// DecodeSerialRange reads the record of a CCER retirement. It returns nil for another kind of record, or for none.
+// DecodeSerialRange decodes the state record of a CCER retirement. It returns nil for another kind of record, or if
+// value is empty.
 func DecodeSerialRange(key, value []byte) (*tx.SerialRange, error) {
 	if len(key) == 0 || key[0] != rangeSerial || len(value) == 0 {
 		return nil, nil
@@ -146,7 +152,8 @@ func DecodeSerialRange(key, value []byte) (*tx.SerialRange, error) {
 	return r, nil
 }
 
-// StatementKey takes the key of a statement apart.
+// StatementKey returns the party whose statement head is stored under a state key. ok is false if key is not such a
+// key.
 func StatementKey(key []byte) (party string, ok bool) {
 	if len(key) == 0 || key[0] != rangeStatement {
 		return "", false
@@ -154,14 +161,14 @@ func StatementKey(key []byte) (party string, ok bool) {
 	return string(key[1:]), true
 }
 
-// DecodeHolding reads the value of a holding's record: six sub-balances and two
-// years, each a number of 8 bytes, big endian. It ignores numbers that a later release appends.
+// DecodeHolding decodes the state record of an allowance holding. The value has six sub-balances and two years, each as
+// 8 bytes, big endian. It ignores any numbers that a later release appends.
 func DecodeHolding(key, value []byte) (h tx.Holding, err error) {
 	party, instrument, ok := HoldingKey(key)
 	if !ok || len(value)%8 != 0 || len(value) < 8*8 && len(value) != 0 {
 		return h, fmt.Errorf("proof: the record is no holding")
 	}
-	if h.Party, h.Instrument = party, instrument; len(value) == 0 { // removed with an abandoned opening
+	if h.Party, h.Instrument = party, instrument; len(value) == 0 { // a removed record, as after AbandonOpening
 		return h, nil
 	}
 	for i, into := range []*tx.Tonnes{&h.RegistryAvailable, &h.TradingAvailable, &h.Locked, &h.Pending, &h.Pledged, &h.Frozen} {
@@ -171,36 +178,37 @@ func DecodeHolding(key, value []byte) (h tx.Holding, err error) {
 	return h, nil
 }
 
-// StatementFile is a party's statement between the closes of two business days: no
-// transaction that touched the party is missing.
+// StatementFile is a party's account statement between the closes of two business days, with proof that it omits no
+// transaction that affected the party.
 type StatementFile struct {
 	Party string `json:"party"`
-	// From proves how many entries there were before, and their head; empty for a
-	// statement from the beginning. To proves how many there are in the end.
+	// From and To are encoded StateReceipts that prove the statement's entry count and hash-chain head at the start and
+	// at the end of the period. From is empty for a statement that starts at genesis.
 	From    string      `json:"from,omitempty"`
 	To      string      `json:"to"`
 	Entries []Statement `json:"entries"`
-	// Annexes, if there are any, cover all entries in order. Each is an encoded tx.SignedExtract.
+	// Annexes hold extra data for computing account movements, each as an encoded tx.SignedExtract. If there are any,
+	// they cover all entries, in order.
 	Annexes [][]byte `json:"annexes,omitempty"`
 }
 
-// Statement is one entry of a file.
+// Statement is one entry of a StatementFile: a log record that affected the party, with its index in the log.
 type Statement struct {
 	Index uint64 `json:"index"`
-	// Record is the encoded outcome record or the party's signed extract of it, Puts the
-	// party's own records that the transaction wrote.
+	// Record is the encoded outcome record, or the party's signed extract of it. Puts holds the party's state records
+	// that the transaction wrote, as AppendPut encodes them.
 	Record []byte `json:"record"`
 	Puts   []byte `json:"puts"`
 }
 
-// MaxStatementFileBytes bounds such a file.
+// MaxStatementFileBytes bounds the size of an encoded StatementFile.
 const MaxStatementFileBytes = 256 << 20
 
-// Encode writes the file: JSON of one form (docs/format.md).
+// Encode returns the statement file in the canonical JSON form that docs/format.md specifies.
 func (s *StatementFile) Encode() ([]byte, error) {
 	one := *s
 	one.Entries = append([]Statement{}, s.Entries...)
-	for i := range one.Entries { // what is empty is written as such, never as null
+	for i := range one.Entries { // encode empty fields as "", never as null
 		if e := &one.Entries[i]; e.Record == nil {
 			e.Record = []byte{}
 		}
@@ -218,8 +226,8 @@ func (s *StatementFile) Encode() ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// ParseStatement reads a file that Encode could have written, and no other: what
-// is behind it, or in it twice, would be read by some and not by others.
+// ParseStatement parses a statement file without verifying it. It accepts only the exact form that StatementFile.Encode
+// writes, because JSON parsers disagree about trailing data and duplicate keys.
 func ParseStatement(file []byte) (*StatementFile, error) {
 	s := new(StatementFile)
 	if err := json.NewDecoder(bytes.NewReader(file)).Decode(s); err != nil {
@@ -235,24 +243,26 @@ func ParseStatement(file []byte) (*StatementFile, error) {
 	return s, nil
 }
 
-// StatementProven is what a StatementFile proves.
+// StatementProven is the result of verifying a StatementFile: the complete list of a party's log records in a period.
 type StatementProven struct {
 	Party string
-	// Before is how many entries come before the file's.
+	// Before is the number of the party's statement entries that precede those in the file.
 	Before uint64
-	From   *StateProven // nil: from the beginning
+	From   *StateProven // nil if the statement starts at genesis
 	To     *StateProven
-	// Records of the entries, in order. They lack what a later release added: see IsLater.
+	// Records holds the outcome record of each entry, in order, without any parts that a later release added: see
+	// IsLater.
 	Records []*tx.OutcomeRecord
-	// Extracts has an element for each entry: nil where the file holds the whole record.
-	// The record of an extract has no transaction.
+	// Extracts has one element per entry: its verified extract, or nil if the file holds the whole record. For an
+	// extract, the corresponding element of Records has no transaction.
 	Extracts []*tx.Extract
-	// Annex joins the file's annexes; nil if it has none.
+	// Annex merges the file's annexes, which hold extra data for computing account movements. It is nil if there are
+	// none.
 	Annex *tx.Annex
 }
 
-// Verify checks both ends by a policy, and that the entries lead from one to the
-// other: then none is missing, added, altered or out of order.
+// Verify checks the state proofs at the start and the end of the statement under p, and that the entries hash from one
+// proven head to the other. That proves that no entry is missing, added, altered or out of order.
 func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 	out := &StatementProven{Party: s.Party}
 	var last *Receipt
@@ -289,7 +299,7 @@ func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 		return nil, fmt.Errorf("proof: the statement of %s has %d entries, the file holds those from %d to %d", s.Party, size, out.Before+1, out.Before+uint64(len(s.Entries)))
 	}
 	p = p.forEvidence(last.Checkpoint).policy
-	if p, _, _, err = p.resolve(last.Checkpoint); err != nil { // its validators signed the extracts
+	if p, _, _, err = p.resolve(last.Checkpoint); err != nil { // that checkpoint's validators signed the extracts
 		return nil, err
 	}
 	leaves := make([]Hash, len(s.Entries))

@@ -10,8 +10,8 @@ import (
 
 const rangeCCERHolding = 0x27
 
-// DecodeCCERHolding reads the record of what a party owns of a batch of CCER, pledged and frozen units included. It
-// returns nil for another kind of record. Without a value the party owned none.
+// DecodeCCERHolding decodes the state record of a party's holding of one CCER batch, which includes pledged and frozen
+// units. It returns nil for another kind of record. An empty value gives a holding of 0 tonnes.
 func DecodeCCERHolding(key, value []byte) (*tx.ReductionHolding, error) {
 	if len(key) == 0 || key[0] != rangeCCERHolding {
 		return nil, nil

@@ -75,7 +75,7 @@ func newClosed(t testing.TB, count int) *closed {
 	return c
 }
 
-// entry of the statement that the transaction with a number leaves.
+// entry returns the statement entry for the transaction with index i.
 func (c *closed) entry(i int) StatementEntry {
 	return StatementEntry{Index: uint64(i + 1), Leaf: LeafHash(c.entries[i+1]), Puts: AppendPut(nil, "\x06plant\x00CEA24", []byte{byte(i)})}
 }
@@ -106,7 +106,7 @@ func (c *closed) prove(t testing.TB, key string) *StateReceipt {
 	return &StateReceipt{Key: []byte(key), Proof: b, Receipt: &Receipt{Index: last, Path: path, Checkpoint: point.Note(own, line), Record: c.entries[last]}}
 }
 
-// statement is the file with all entries.
+// statement returns the party's statement file with all entries.
 func (c *closed) statement(t testing.TB) *StatementFile {
 	s := &StatementFile{Party: "plant", To: string(c.prove(t, "\x31plant").Encode())}
 	for i := range len(c.entries) - 2 {
@@ -116,8 +116,8 @@ func (c *closed) statement(t testing.TB) *StatementFile {
 	return s
 }
 
-// TestStateReceipt: it proves a holding and that there is none, and no altered
-// byte of its file proves anything else.
+// TestStateReceipt checks the proofs of a holding and of an absent one, and that no altered byte of a file proves
+// anything else.
 func TestStateReceipt(t *testing.T) {
 	c := newClosed(t, 5)
 	p, err := c.prove(t, "\x06plant\x00CEA24").Verify(c.policy)
@@ -153,7 +153,7 @@ func TestStateReceipt(t *testing.T) {
 			}
 		}
 	}
-	// An entry that names no root, however well it is in the log.
+	// A log entry without a state root proves nothing, even with a valid receipt.
 	s := c.prove(t, "\x06plant\x00CEA24")
 	s.Receipt.Record = c.entries[1]
 	if _, err := s.Verify(c.policy); err == nil {
@@ -205,8 +205,8 @@ func TestStatementFile(t *testing.T) {
 	}
 }
 
-// TestStatementFileHasOneForm: a file is read as it is written, and with nothing
-// behind it, in it twice, or in it in other words.
+// TestStatementFileHasOneForm checks that ParseStatement rejects trailing data, duplicate keys and any other
+// non-canonical JSON.
 func TestStatementFileHasOneForm(t *testing.T) {
 	c := newClosed(t, 3)
 	whole, empty := c.statement(t), c.statement(t)
@@ -235,7 +235,7 @@ func TestStatementFileHasOneForm(t *testing.T) {
 	}
 }
 
-// malleable are other ways to write a statement that is not empty.
+// malleable returns non-canonical encodings of a non-empty statement file.
 func malleable(t testing.TB, file string) map[string]string {
 	edit := func(old, new string) string {
 		if !strings.Contains(file, old) {
@@ -263,8 +263,7 @@ func malleable(t testing.TB, file string) map[string]string {
 	}
 }
 
-// FuzzStateReceipt: what is read is written in the same bytes, and proves only
-// what is true.
+// FuzzStateReceipt checks that a parsed state proof re-encodes to the same bytes, and proves only true values.
 func FuzzStateReceipt(f *testing.F) {
 	c := newClosed(f, 4)
 	for k := range c.values {
@@ -284,8 +283,8 @@ func FuzzStateReceipt(f *testing.F) {
 	})
 }
 
-// FuzzStatement: no bytes make it panic, what is read is written in the same bytes,
-// and what verifies is the whole statement.
+// FuzzStatement checks that no input causes a panic, that a parsed statement re-encodes to the same bytes, and that
+// only the complete statement verifies.
 func FuzzStatement(f *testing.F) {
 	c := newClosed(f, 3)
 	f.Add(must(c.statement(f).Encode()))

@@ -7,21 +7,20 @@ import (
 	"carbonledger/internal/digest"
 )
 
-// statementTag begins what a statement's head hashes.
+// statementTag is the domain-separation tag in the hash chain of a party's account statement.
 const statementTag = "carbonledger/statement/v1\x00"
 
-// StatementEntry is what one recorded transaction left in a party's statement: the
-// complete list of those that touched it.
+// StatementEntry is one entry in a party's statement, the hash-chained list of all recorded transactions that affected
+// the party.
 type StatementEntry struct {
-	Index uint64 // of its outcome record in the log
-	Leaf  Hash   // LeafHash of that record
-	Puts  []byte // the party's own records that it wrote, by AppendPut in order of key
+	Index uint64 // log index of the transaction's outcome record
+	Leaf  Hash   // LeafHash of the transaction's outcome record
+	Puts  []byte // the party's state records that the transaction wrote, encoded by AppendPut in key order
 }
 
-// StatementHead appends entries to the statement with this head, 32 zero bytes for
-// an empty one. With an entry e the head h becomes SHA-256(tag ‖ h ‖ e.Index, 8
-// bytes big endian ‖ e.Leaf ‖ SHA-256(e.Puts)). Whoever has a party's head from a
-// proven state, and entries that lead to it, has all of them.
+// StatementHead returns the head of a statement's hash chain after appending entries. An empty statement's head is 32
+// zero bytes. An entry e changes the head h to SHA-256(tag ‖ h ‖ e.Index as 8 bytes, big endian ‖ e.Leaf ‖
+// SHA-256(e.Puts)). A list of entries that leads to a head proven in the state is therefore complete.
 func StatementHead(head Hash, entries ...StatementEntry) Hash {
 	b := make([]byte, 0, len(statementTag)+8+3*len(head))
 	for i := range entries {
@@ -34,17 +33,17 @@ func StatementHead(head Hash, entries ...StatementEntry) Hash {
 	return head
 }
 
-// AppendPut appends a record that was written: key and value, each after its length
-// as uvarint.
+// AppendPut appends the encoding of one state write to b: the key and the value, each prefixed with its length as a
+// uvarint.
 func AppendPut[K ~string | ~[]byte](b []byte, key K, value []byte) []byte {
 	b = append(binary.AppendUvarint(b, uint64(len(key))), key...)
 	return append(binary.AppendUvarint(b, uint64(len(value))), value...)
 }
 
-// Put is a record that was written.
+// Put is one write to the ledger's state: a record's key and its new value.
 type Put struct{ Key, Value []byte }
 
-// DecodePuts reads what AppendPut wrote. The puts share memory with b.
+// DecodePuts decodes a sequence of state writes that AppendPut encoded. The results share memory with b.
 func DecodePuts(b []byte) (all []Put, err error) {
 	cut := func() []byte {
 		n, used := binary.Uvarint(b)

@@ -18,8 +18,8 @@ func statement() []proof.StatementEntry {
 	}
 }
 
-// TestStatementHead: the head is what the format says, byte for byte, and every
-// byte of every entry and their order count.
+// TestStatementHead checks that the head matches the format's definition, and depends on every byte of every entry and
+// on their order.
 func TestStatementHead(t *testing.T) {
 	all := statement()
 	var want proof.Hash

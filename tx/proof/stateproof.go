@@ -13,7 +13,7 @@ import (
 const (
 	// MaxStateProofBytes bounds an encoded state proof.
 	MaxStateProofBytes = 64 << 10
-	// maxStatePath bounds the steps from a record to the root.
+	// maxStatePath bounds the number of sibling hashes in the Merkle path of a state proof.
 	maxStatePath = 64
 )
 
@@ -30,26 +30,26 @@ const (
 	nonexistRight protowire.Number = 3
 )
 
-// What TendermintSpec leaves to choose is a sibling's hash and its side, so its
-// operations are these bytes.
+// The encodings of ICS-23's leaf and inner operations. TendermintSpec fixes everything except a sibling's hash and
+// side, so they are constant byte strings.
 const (
-	// leafOp is its LeafOp: hash SHA256, prehash_key NO_HASH (the default, which
-	// is not written), prehash_value SHA256, length VAR_PROTO, prefix 00.
+	// leafOp is the encoded ICS-23 LeafOp of TendermintSpec: hash SHA256, prehash_key NO_HASH (the default, which is
+	// omitted), prehash_value SHA256, length VAR_PROTO, prefix 00.
 	leafOp = "\x08\x01\x18\x01\x20\x01\x2a\x01\x00"
-	// rightSibling begins an InnerOp, hash SHA256, prefix 01 and a suffix of 32
-	// bytes, which follow.
+	// rightSibling is the start of an encoded ICS-23 InnerOp whose sibling is on the right: hash SHA256, prefix 01, and
+	// a suffix that is the sibling's 32-byte hash. That hash follows.
 	rightSibling = "\x08\x01\x12\x01\x01\x1a\x20"
-	// leftSibling begins an InnerOp, hash SHA256, no suffix and a prefix of 01
-	// and 32 bytes, which follow.
+	// leftSibling is the start of an encoded ICS-23 InnerOp whose sibling is on the left: hash SHA256, no suffix, and a
+	// prefix of 01 and the sibling's 32-byte hash. That hash follows.
 	leftSibling = "\x08\x01\x12\x21\x01"
 )
 
-// Prove encodes the proof that a record with this key exists, or that none does,
-// as a cosmos.ics23.v1.CommitmentProof. It asks value for what is stored under a
-// key of the tree: the key itself, or its neighbours, whose keys are in a proof of
-// absence for all to read, and so are their values unless the tree is blinded. An error is value's own, or says that a
-// value is not the one in the tree, that the proof would be larger than
-// MaxStateProofBytes, or that ICS-23 has none: for no key, or in an empty tree.
+// Prove returns an encoded cosmos.ics23.v1.CommitmentProof that the record with this key exists, or that it does not.
+// It calls value to read the record or, for a proof of absence, its neighbours. A proof of absence reveals the
+// neighbours' keys, and also their values unless the tree is blinded.
+//
+// Prove fails if value fails or returns a value that is not the one in the tree, if the proof would exceed
+// MaxStateProofBytes, or if the key or the tree is empty, for which ICS-23 has no proof.
 func (t *StateTree) Prove(key []byte, value func(key []byte) ([]byte, error)) ([]byte, error) {
 	if len(key) == 0 || len(t.keys) == 0 {
 		return nil, errors.New("state proof: ICS-23 has none for an empty key or in an empty state")
@@ -77,7 +77,7 @@ func (t *StateTree) Prove(key []byte, value func(key []byte) ([]byte, error)) ([
 	return b, nil
 }
 
-// existence of the record at a position.
+// existence builds the existence proof for the record at index at. It calls value to read the record's value.
 func (t *StateTree) existence(at int, value func([]byte) ([]byte, error)) (*existence, error) {
 	key := t.keys[at]
 	v, err := value(key)
@@ -95,7 +95,8 @@ func (t *StateTree) existence(at int, value func([]byte) ([]byte, error)) (*exis
 	return e, nil
 }
 
-// absence of a key that would stand at a position.
+// absence builds the proof that key, which would be inserted at index at, is not in the tree. It calls value to read
+// the neighbours' values.
 func (t *StateTree) absence(at int, key []byte, value func([]byte) ([]byte, error)) (*absence, error) {
 	a := &absence{key: key}
 	var err error
@@ -112,13 +113,12 @@ func (t *StateTree) absence(at int, key []byte, value func([]byte) ([]byte, erro
 	return a, nil
 }
 
-// VerifyState says what a proof shows about a key in the state with this root:
-// the value of its record, which is a part of proof, or that it has none. It
-// accepts TendermintSpec to the letter and in the one encoding that Prove gives;
-// ICS-23's own verifiers take any leaf prefix that begins with 00, so that the
-// end of a key can pass for a key. An error means that nothing is shown, and says
-// what is wrong first. No proof is about an empty state, whose root is SHA-256 of
-// nothing.
+// VerifyState verifies an ICS-23 proof for key against a state root. It returns the record's value, which shares memory
+// with proof, or exists == false for a proof of absence. An error means that nothing is proven, and describes the first
+// problem found. No proof is valid for an empty state.
+//
+// VerifyState accepts only TendermintSpec exactly, in the encoding that StateTree.Prove writes. ICS-23's own verifiers
+// accept any leaf prefix that begins with 00, which lets the suffix of a key pass as a key.
 func VerifyState(root Hash, proof, key []byte) (value []byte, exists bool, err error) {
 	value, err = verifyState(root, proof, key)
 	if err != nil {
@@ -127,7 +127,7 @@ func VerifyState(root Hash, proof, key []byte) (value []byte, exists bool, err e
 	return value, value != nil, nil
 }
 
-// verifyState is the value of the record, or nil where it is shown to be absent.
+// verifyState verifies proof against root, and returns the value stored under key, or nil if the key is proven absent.
 func verifyState(root Hash, proof, key []byte) ([]byte, error) {
 	exist, absent, err := decodeStateProof(proof)
 	if err != nil {
@@ -145,23 +145,22 @@ func verifyState(root Hash, proof, key []byte) ([]byte, error) {
 	return exist.open()
 }
 
-// existence is an ExistenceProof: a record, and what stands beside its way from
-// the leaf to the root.
+// existence is a decoded ICS-23 ExistenceProof: a record, and the sibling hashes on the path from its leaf to the root.
 type existence struct {
 	key, value []byte
 	path       []sibling
 	opening    []byte // salt and value, if value is a commitment
 }
 
-// sibling is an InnerOp.
+// sibling is one step of a Merkle path (an ICS-23 InnerOp): the hash of the sibling node, and its side.
 type sibling struct {
 	hash Hash
-	left bool // the sibling's side
+	left bool // whether the sibling is the left child
 }
 
 func (e *existence) leaf() Hash { return recordHash(e.key, sha256.Sum256(e.value)) }
 
-// check that the way ends at this root.
+// check returns an error unless the record and its Merkle path hash to root.
 func (e *existence) check(root Hash) error {
 	node := e.leaf()
 	for _, s := range e.path {
@@ -177,15 +176,15 @@ func (e *existence) check(root Hash) error {
 	return nil
 }
 
-// absence is a NonExistenceProof: the neighbours of a key that has no record.
-// One of them is nil before the first record and after the last.
+// absence is a decoded ICS-23 NonExistenceProof: existence proofs for the two neighbours of a key that has no record.
+// left is nil if the key sorts before the first record, and right is nil if it sorts after the last.
 type absence struct {
 	key         []byte
 	left, right *existence
 }
 
-// check that both neighbours are in the tree, next to each other, with key
-// between them.
+// check returns an error unless a proves that key is absent under root: its neighbours must be in the tree and
+// adjacent, with key between them.
 func (a *absence) check(root Hash, key []byte) error {
 	if !bytes.Equal(a.key, key) {
 		return fmt.Errorf("it is about the absence of key %.64x", a.key)
@@ -219,15 +218,15 @@ func (a *absence) check(root Hash, key []byte) error {
 	return nil
 }
 
-// allSiblings reports whether all stand on one side: to the right of the first
-// leaf's way, to the left of the last one's.
+// allSiblings reports whether all siblings in path are on the left, or all on the right if left is false. The path of
+// the last leaf has only left siblings, and that of the first leaf only right ones.
 func allSiblings(path []sibling, left bool) bool {
 	return !slices.ContainsFunc(path, func(s sibling) bool { return s.left != left })
 }
 
-// adjacent reports whether two ways to one root begin at neighbouring leaves:
-// they part at a node, and come from the last leaf on its left and the first on
-// its right. In a tree that is not full they may differ in length.
+// adjacent reports whether two Merkle paths to the same root start at neighbouring leaves: below the node where they
+// diverge, left must lead to the last leaf of the left subtree, and right to the first leaf of the right subtree. In a
+// tree that is not full, the paths may differ in length.
 func adjacent(left, right []sibling) bool {
 	l, r := len(left)-1, len(right)-1
 	for l >= 0 && r >= 0 && left[l] == right[r] {
@@ -269,8 +268,8 @@ func (a *absence) encode() []byte {
 	return b
 }
 
-// cutField cuts a field of bytes off the front of b. It is false where b begins
-// otherwise than with this field in its shortest encoding.
+// cutField removes a length-delimited protobuf field from the front of b, and returns its value and the remaining
+// bytes. ok is false, and rest is b, unless b begins with that field number in its shortest encoding.
 func cutField(b []byte, number protowire.Number) (value, rest []byte, ok bool) {
 	found, kind, n := protowire.ConsumeTag(b)
 	if n < 0 || found != number || kind != protowire.BytesType {
@@ -283,8 +282,8 @@ func cutField(b []byte, number protowire.Number) (value, rest []byte, ok bool) {
 	return value, b[n+m:], true
 }
 
-// decodeStateProof reads a proof of either kind; the other is nil. It refuses
-// whatever does not encode to the same bytes.
+// decodeStateProof decodes an ICS-23 proof of existence or of absence, and returns nil for the other kind. It accepts
+// only the canonical encoding.
 func decodeStateProof(b []byte) (*existence, *absence, error) {
 	if len(b) > MaxStateProofBytes {
 		return nil, nil, fmt.Errorf("%d bytes, at most %d", len(b), MaxStateProofBytes)

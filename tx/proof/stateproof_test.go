@@ -35,7 +35,7 @@ func holdings(n int) records {
 	return r
 }
 
-// all records, each time in the same buffer, as an iterator of a store has it.
+// all iterates over the records. It reuses one buffer, as a store's iterator does.
 func (r records) all() iter.Seq2[[]byte, [32]byte] {
 	return func(yield func([]byte, [32]byte) bool) {
 		var buffer []byte
@@ -55,7 +55,7 @@ func (r records) value(key []byte) ([]byte, error) {
 	return nil, errors.New("asked for a key that is not in the tree")
 }
 
-// between is a key before record i and behind the one before it.
+// between returns a key that sorts between record i-1 and record i.
 func (r records) between(i int) []byte {
 	if i == 0 {
 		return []byte{0x06}
@@ -172,8 +172,7 @@ func TestStateProofBytes(t *testing.T) {
 	}
 }
 
-// TestStateProofsBindEveryBit: whatever bit of a proof, a key or a root differs,
-// nothing is shown.
+// TestStateProofsBindEveryBit checks that verification fails if any bit of the proof, the key or the root is flipped.
 func TestStateProofsBindEveryBit(t *testing.T) {
 	r := holdings(6)
 	tree := r.tree(t)
@@ -224,8 +223,8 @@ func TestStateProofRefusals(t *testing.T) {
 		return e
 	}
 	key, value, path := r.keys[4], r.values[4], at(4).path[0]
-	// last is the existence of the last record, which has a single left sibling, by other
-	// operations than ours.
+	// last builds the existence proof of the last record, which has a single left sibling, with non-standard
+	// operations.
 	last := func(leaf string, steps ...any) []byte {
 		return fields(1, slices.Concat(fields(1, key, 2, value, 3, leaf), fields(steps...)))
 	}
@@ -312,8 +311,8 @@ func TestStateProofRefusals(t *testing.T) {
 	}
 }
 
-// TestStateKeyWithinKey: the end of a key, where it looks like a length and a
-// key, is no key of its own. ICS-23's verifiers believe this proof.
+// TestStateKeyWithinKey checks that a key's suffix cannot be proven as a key, even if it looks like a length followed
+// by a key. ICS-23's own verifiers accept this proof.
 func TestStateKeyWithinKey(t *testing.T) {
 	r := records{keys: [][]byte{[]byte("\x06party\x00\x05CEA22")}, values: [][]byte{{1}}}
 	root := r.tree(t).Root()
@@ -329,8 +328,8 @@ func TestStateKeyWithinKey(t *testing.T) {
 	}
 }
 
-// TestStateOutOfOrder: in a tree that a liar did not sort, records that are next
-// to each other the wrong way round hide nothing between them.
+// TestStateOutOfOrder checks that in a maliciously unsorted tree, adjacent records in the wrong order do not prove the
+// absence of a key.
 func TestStateOutOfOrder(t *testing.T) {
 	first, second := recordHash([]byte("c"), sha256.Sum256([]byte{1})), recordHash([]byte("a"), sha256.Sum256([]byte{1}))
 	a := absence{
@@ -390,8 +389,8 @@ func TestProveRefuses(t *testing.T) {
 	}
 }
 
-// FuzzVerifyState: what is accepted encodes to the same bytes, and for the root
-// of a known state it is the truth.
+// FuzzVerifyState checks that an accepted proof re-encodes to the same bytes, and that under a known state's root it
+// proves only true values.
 func FuzzVerifyState(f *testing.F) {
 	r := holdings(11)
 	tree := r.tree(f)
@@ -420,8 +419,7 @@ func FuzzVerifyState(f *testing.F) {
 	})
 }
 
-// TestStateTreeWith: a tree that follows its records, change by change, is the one that is made
-// of all of them.
+// TestStateTreeWith checks that a tree updated incrementally equals the tree built from all records.
 func TestStateTreeWith(t *testing.T) {
 	random, now := rand.New(rand.NewPCG(1, 2)), map[string]string{}
 	tree := new(StateTree)

@@ -16,35 +16,33 @@ import (
 	"carbonledger/internal/digest"
 )
 
-// hashOfNothing is the root of an empty tree (RFC 6962, 2.1), and no record's
-// value hash.
+// hashOfNothing is the SHA-256 of the empty string. It is the root of an empty tree (RFC 6962, 2.1), and is never the
+// hash of a record's value, because values must not be empty.
 var hashOfNothing = sha256.Sum256(nil)
 
-// subtreeLeaves is the size of the subtrees that are hashed in parallel. A tree keeps only their roots, and a proof hashes
-// one of them again. It must be a power of two.
+// subtreeLeaves is the number of leaves in each of the subtrees that are hashed in parallel. A StateTree caches only
+// their roots, so a proof rehashes one subtree. It must be a power of two.
 const subtreeLeaves = 256
 
-// StateTree is the RFC 6962 tree over the records of a state in order of their
-// keys. The data of a leaf is uvarint(len(key)) ‖ key ‖ 0x20 ‖ SHA-256(value),
-// so that the root is one of ICS-23's TendermintSpec as well. A tree never
-// changes: goroutines may share it.
+// StateTree is the RFC 6962 Merkle tree over the state's records, in key order. The data of a leaf is uvarint(len(key))
+// ‖ key ‖ 0x20 ‖ SHA-256(value), which makes the tree compatible with ICS-23's TendermintSpec. A StateTree is immutable
+// and safe for concurrent use.
 type StateTree struct {
 	keys [][]byte
-	// plain are the leaves without blinding.
+	// plain holds the unblinded leaf hash of each record, in key order.
 	plain []Hash
-	// secret is nil in a plain tree.
+	// secret is the HMAC key from which the salts of a blinded tree are derived. It is nil in an unblinded tree.
 	secret *Hash
 
-	// upper has the levels from the roots of the subtrees to the root. They are computed on first use, because most
-	// plain trees only serve to be blinded.
+	// upper holds the tree's levels from the subtree roots up to the root. They are computed on first use, because most
+	// unblinded trees are only used as input to Blind.
 	upper     [][]Hash
 	hashUpper sync.Once
 }
 
-// BuildStateTree makes a tree of each record's key and the SHA-256 of its value.
-// It copies the keys. An error names the first key that does not come after the
-// one before it, and the first record without a key or a value: ICS-23 has no
-// proof for those.
+// BuildStateTree builds a tree from each record's key and the SHA-256 of its value. It copies the keys. It returns an
+// error if the keys are not strictly ascending, or if a key or a value is empty, because ICS-23 cannot prove such a
+// record.
 func BuildStateTree(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
 	t := new(StateTree)
 	var last []byte
@@ -64,8 +62,8 @@ func BuildStateTree(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
 	return t, nil
 }
 
-// With is the tree once these records are added or have these values. It is the one that
-// BuildStateTree makes of all records, for the work of those that changed. It is never blinded.
+// With returns a new, unblinded tree in which the given records, in key order, are added or updated. The result equals
+// what BuildStateTree builds from all records, but only the changed leaves are hashed.
 func (t *StateTree) With(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
 	changed, err := BuildStateTree(records)
 	if err != nil {
@@ -84,7 +82,8 @@ func (t *StateTree) With(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
 	return merged, nil
 }
 
-// merge returns a copy of old in which each changed item replaces, or precedes, the item at its place.
+// merge returns a copy of old in which changed[i] replaces old[places[i]] if replaces[i] is set, and is otherwise
+// inserted before it. added is the number of insertions.
 func merge[T any](old, changed []T, places []int, replaces []bool, added int) []T {
 	all, next := make([]T, 0, len(old)+added), 0
 	for i, item := range changed {
@@ -96,10 +95,10 @@ func merge[T any](old, changed []T, places []int, replaces []bool, added int) []
 	return append(all, old[next:]...)
 }
 
-// Records is how many the tree has.
+// Records returns the number of records in the tree.
 func (t *StateTree) Records() int { return len(t.keys) }
 
-// Root of the tree; SHA-256 of nothing where it has no records.
+// Root returns the tree's root hash. For an empty tree it is the SHA-256 of the empty string.
 func (t *StateTree) Root() Hash {
 	if len(t.keys) == 0 {
 		return hashOfNothing
@@ -133,7 +132,7 @@ func (t *StateTree) upperLevels() [][]Hash {
 	return t.upper
 }
 
-// path returns the leaf at a position, and its siblings up to the root.
+// path returns the hash of the leaf at index at, and the sibling hashes on the way from that leaf up to the root.
 func (t *StateTree) path(at int) (leaf Hash, path []sibling) {
 	h := t.newHasher()
 	lower := h.levels(h.leaves(at / subtreeLeaves))
@@ -151,7 +150,7 @@ func appendSiblings(path []sibling, levels [][]Hash, at int) []sibling {
 	return path
 }
 
-// treeHasher hashes parts of a tree for one goroutine.
+// treeHasher holds the buffers with which one goroutine hashes parts of a StateTree.
 type treeHasher struct {
 	tree    *StateTree
 	batch   *digest.Batch
@@ -167,7 +166,8 @@ func (t *StateTree) newHasher() *treeHasher {
 	return h
 }
 
-// leaves returns those of a subtree. The next call overwrites them.
+// leaves returns the leaf hashes of the subtree with the given index, blinded if the tree is. The next call overwrites
+// the result.
 func (h *treeHasher) leaves(subtree int) []Hash {
 	first := subtree * subtreeLeaves
 	leaves := h.scratch[:copy(h.scratch[:], h.tree.plain[first:])]
@@ -177,7 +177,7 @@ func (h *treeHasher) leaves(subtree int) []Hash {
 	return leaves
 }
 
-// levels returns a level and all above it.
+// levels returns the given level of node hashes, followed by each level above it up to the root.
 func (h *treeHasher) levels(level []Hash) [][]Hash {
 	all := [][]Hash{level}
 	for len(level) > 1 {
@@ -187,8 +187,9 @@ func (h *treeHasher) levels(level []Hash) [][]Hash {
 	return all
 }
 
-// parents writes the level above into a slice, which may be the level itself. A node without a sibling rises as it is,
-// which splits every subtree at the largest power of two below its size.
+// parents hashes the nodes of level in pairs, and returns the level above. The result is stored in into, which may be
+// level itself. A last node without a sibling is promoted unchanged, which splits every subtree at the largest power of
+// two below its size.
 func (h *treeHasher) parents(into, level []Hash) []Hash {
 	above := into[:len(level)/2]
 	h.batch.Each(above, func(b []byte, i int) []byte { return appendNode(b, &level[2*i], &level[2*i+1]) })
@@ -198,7 +199,7 @@ func (h *treeHasher) parents(into, level []Hash) []Hash {
 	return above
 }
 
-// appendLeaf appends what the hash of a record's leaf covers.
+// appendLeaf appends the preimage of a record's leaf hash: 0x00 ‖ uvarint(len(key)) ‖ key ‖ 0x20 ‖ valueHash.
 func appendLeaf(b, key []byte, valueHash *Hash) []byte {
 	b = binary.AppendUvarint(append(b, rfc6962.RFC6962LeafHashPrefix), uint64(len(key)))
 	return append(append(append(b, key...), sha256.Size), valueHash[:]...)

@@ -9,27 +9,27 @@ import (
 	"carbonledger/tx"
 )
 
-// The static form of a log (c2sp.org/tlog-tiles): what stands under which path.
+// This file maps a log to static files and their paths, as c2sp.org/tlog-tiles specifies.
 
-// CheckpointPath is where the newest checkpoint stands.
+// CheckpointPath is the path of the newest checkpoint among a log's static files.
 const CheckpointPath = "checkpoint"
 
-// KeptCheckpointPath is where the checkpoint stands that was kept for a business
-// day: a path of ours beside those of tlog-tiles. It is not below "checkpoint",
-// which is a file where a log is a directory.
+// KeptCheckpointPath returns the path of the checkpoint that is retained for a business day. The path is this project's
+// extension of tlog-tiles. It is not under "checkpoint", because that is a regular file when the log is stored in a
+// directory.
 func KeptCheckpointPath(day tx.Day) string { return "checkpoints/" + day.String() }
 
-// Tile is a path: the hashes of a tile, or the entries of a bundle.
+// Tile identifies one static file of a log (c2sp.org/tlog-tiles): a tile of Merkle hashes, or a bundle of entries.
 type Tile struct {
-	// Entries: a bundle; Level is 0 then.
+	// Entries is set for a bundle of log entries, and unset for a tile of hashes. A bundle has Level 0.
 	Entries bool
 	Level   uint // from 0 to 63
 	Index   uint64
-	// Width is how many hashes or entries it holds, from 1 to TileWidth.
+	// Width is the number of hashes or entries in the file, from 1 to TileWidth.
 	Width int
 }
 
-// Path of the tile, such as tile/0/x001/234.p/17.
+// Path returns the tile's path relative to the log's root, such as tile/0/x001/234.p/17.
 func (t Tile) Path() string {
 	s := fmt.Sprintf("%03d", t.Index%1000)
 	for n := t.Index / 1000; n > 0; n /= 1000 {
@@ -45,7 +45,8 @@ func (t Tile) Path() string {
 	return "tile/" + level + "/" + s
 }
 
-// ParseTile reads a path; false where it is none, or not written as Path does.
+// ParseTile parses the path of a tile or an entry bundle. ok is false unless path is exactly in the form that Tile.Path
+// returns.
 func ParseTile(path string) (t Tile, ok bool) {
 	rest, ok := strings.CutPrefix(path, "tile/")
 	level, rest, found := strings.Cut(rest, "/")
@@ -77,8 +78,7 @@ func ParseTile(path string) (t Tile, ok bool) {
 	return t, t.Path() == path && t.Width > 0
 }
 
-// TilesOf lists every tile and bundle of a log of this size from the entry
-// from on: what is new since a log of size from, and what was partial then.
+// TilesOf returns the tiles and entry bundles that are added or extended when a log grows from the size from to size.
 func TilesOf(from, size uint64) (all []Tile) {
 	add := func(t Tile, first, n uint64) {
 		for t.Index = first / TileWidth; t.Index*TileWidth < n; t.Index++ {
@@ -98,17 +98,17 @@ func TilesOf(from, size uint64) (all []Tile) {
 	return all
 }
 
-// MaxBundleBytes bounds a bundle: 256 entries at their longest, each after its length.
+// MaxBundleBytes bounds the size of an entry bundle: 256 entries of the maximum size, each with a 2-byte length prefix.
 const MaxBundleBytes = TileWidth * (2 + tx.MaxRecordBytes)
 
-// AppendEntry adds an entry to a bundle: its length in 2 bytes, big endian, and
-// its bytes. It must not be longer than 65,535.
+// AppendEntry appends a log entry to an entry bundle, prefixed with its length as 2 bytes, big endian. The entry must
+// not be longer than 65,535 bytes.
 func AppendEntry(bundle, entry []byte) []byte {
 	return append(binary.BigEndian.AppendUint16(bundle, uint16(len(entry))), entry...)
 }
 
-// SplitBundle takes a bundle apart that must hold so many entries. They share
-// its memory.
+// SplitBundle splits an entry bundle into its entries, of which it must have exactly width. They share memory with
+// bundle.
 func SplitBundle(bundle []byte, width int) ([][]byte, error) {
 	all := make([][]byte, 0, width)
 	for range width {
@@ -125,7 +125,7 @@ func SplitBundle(bundle []byte, width int) ([][]byte, error) {
 	return all, nil
 }
 
-// SplitTile takes a tile apart that must hold so many hashes.
+// SplitTile splits a tile into its hashes, of which it must have exactly width.
 func SplitTile(tile []byte, width int) ([]Hash, error) {
 	if len(tile) != width*len(Hash{}) {
 		return nil, fmt.Errorf("proof: a tile of %d hashes has %d bytes", width, len(tile))

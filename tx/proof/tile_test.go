@@ -78,8 +78,7 @@ func TestEveryTileHasOnePath(t *testing.T) {
 	}
 }
 
-// filesOf is every path of a log of this size, by hand: which of its hashes and
-// entries lie in it, from the first to the one behind the last.
+// filesOf returns the path of every file of a log of this size, computed independently of TilesOf.
 func filesOf(size int) map[string]bool {
 	all := map[string]bool{}
 	add := func(level string, n int) {
@@ -149,8 +148,7 @@ func compareTiles(t *testing.T, from, size int, before, after map[string]bool) i
 	return want
 }
 
-// TestTilesHoldTheTree: what is kept while a log grows, cut at the paths of its
-// size, is each tile whole.
+// TestTilesHoldTheTree checks that the hashes stored while a log grows make up exactly the tiles for its size.
 func TestTilesHoldTheTree(t *testing.T) {
 	k, d := kept{}, definition{}
 	growTree(t, k, nil, 66_000)

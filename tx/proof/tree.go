@@ -12,7 +12,7 @@ import (
 	"carbonledger/internal/digest"
 )
 
-// Hash is a node of a tree: SHA-256.
+// Hash is a SHA-256 hash, such as a node of a Merkle tree.
 type Hash = [sha256.Size]byte
 
 var factory = compact.RangeFactory{Hash: func(left, right []byte) []byte {
@@ -25,26 +25,25 @@ func LeafHash(data []byte) Hash {
 	return digest.Sum([]byte{rfc6962.RFC6962LeafHashPrefix}, data)
 }
 
-// TileHeight is how many levels of the tree a tile holds, and TileWidth how many
-// hashes (c2sp.org/tlog-tiles).
+// TileHeight is the number of tree levels that one tile spans, and TileWidth the number of hashes in a full tile
+// (c2sp.org/tlog-tiles).
 const (
 	TileHeight = 8
 	TileWidth  = 1 << TileHeight
 )
 
-// Nodes reads hashes of a tree that lie side by side at a level that is a
-// multiple of TileHeight: those are the ones that are kept, all others follow.
-// It returns count hashes from the one with index first on.
+// Nodes reads count consecutive node hashes of a Merkle tree at the given level, starting at index first. level is
+// always a multiple of TileHeight: only those levels are stored, and the others are computed from them.
 type Nodes func(level uint, first uint64, count int) ([]Hash, error)
 
-// Tree is the right edge of a growing tree. It is not for more than one
-// goroutine at a time.
+// Tree is an append-only Merkle tree. It holds only its right edge, which is enough to append leaves and compute the
+// root. It is not safe for concurrent use.
 type Tree struct{ edge *compact.Range }
 
-// NewTree is one without leaves.
+// NewTree returns an empty tree.
 func NewTree() *Tree { return &Tree{factory.NewEmptyRange(0)} }
 
-// OpenTree reads the right edge of a tree of this size.
+// OpenTree restores a tree with size leaves, by reading the hashes of its right edge from nodes.
 func OpenTree(size uint64, nodes Nodes) (*Tree, error) {
 	ids := compact.RangeNodes(0, size, nil)
 	hashes, err := readAll(ids, nodes)
@@ -61,7 +60,8 @@ func OpenTree(size uint64, nodes Nodes) (*Tree, error) {
 // Size is the number of leaves.
 func (t *Tree) Size() uint64 { return t.edge.End() }
 
-// Append adds a leaf and calls keep with each hash that Nodes must give later.
+// Append adds a leaf. It calls keep with each new hash that the caller must store, so that a Nodes function can return
+// it later.
 func (t *Tree) Append(leaf Hash, keep func(level uint, index uint64, h Hash)) {
 	keep(0, t.edge.End(), leaf)
 	err := t.edge.Append(leaf[:], func(id compact.NodeID, h []byte) {
@@ -70,11 +70,11 @@ func (t *Tree) Append(leaf Hash, keep func(level uint, index uint64, h Hash)) {
 		}
 	})
 	if err != nil {
-		panic(fmt.Sprintf("proof: append to a tree: %v", err)) // sizes that do not fit: our own fault
+		panic(fmt.Sprintf("proof: append to a tree: %v", err)) // inconsistent sizes: a bug in this package
 	}
 }
 
-// Root of the tree; of one without leaves SHA-256 of nothing.
+// Root returns the tree's root hash. For an empty tree it is the SHA-256 of the empty string.
 func (t *Tree) Root() Hash {
 	h, err := t.edge.GetRootHash(nil)
 	if err != nil {
@@ -86,7 +86,7 @@ func (t *Tree) Root() Hash {
 	return Hash(h)
 }
 
-// Root is that of the tree's first size leaves.
+// Root returns the root hash of the tree over the first size leaves, reading stored hashes from nodes.
 func Root(size uint64, nodes Nodes) (Hash, error) {
 	t, err := OpenTree(size, nodes)
 	if err != nil {
@@ -95,7 +95,7 @@ func Root(size uint64, nodes Nodes) (Hash, error) {
 	return t.Root(), nil
 }
 
-// Inclusion proves that the leaf with this index is in the tree of this size.
+// Inclusion returns the RFC 6962 inclusion proof for the leaf at index in the tree of the given size.
 func Inclusion(index, size uint64, nodes Nodes) ([]Hash, error) {
 	n, err := proof.Inclusion(index, size)
 	if err != nil {
@@ -104,7 +104,8 @@ func Inclusion(index, size uint64, nodes Nodes) ([]Hash, error) {
 	return fetch(n, nodes)
 }
 
-// Consistency proves that the tree of size old is a prefix of that of size.
+// Consistency returns the RFC 6962 consistency proof that the tree of size old is a prefix of the tree of the given
+// size.
 func Consistency(old, size uint64, nodes Nodes) ([]Hash, error) {
 	n, err := proof.Consistency(old, size)
 	if err != nil {
@@ -140,7 +141,7 @@ func readAll(ids []compact.NodeID, nodes Nodes) ([][]byte, error) {
 	return all, nil
 }
 
-// node is one hash at any level, from those at the tile level below it.
+// node returns the hash of the node id at any level. It computes the hash from the nearest stored level at or below it.
 func node(id compact.NodeID, nodes Nodes) (Hash, error) {
 	above := id.Level % TileHeight
 	hashes, err := nodes(id.Level-above, id.Index<<above, 1<<above)
@@ -153,11 +154,10 @@ func node(id compact.NodeID, nodes Nodes) (Hash, error) {
 	return Fold(hashes), nil
 }
 
-// Fold is the root over hashes whose number is a power of two, such as those of
-// a full tile.
+// Fold returns the Merkle root over hashes, such as those of a full tile. Their number must be a power of two.
 func Fold(hashes []Hash) Hash {
 	for len(hashes) > 1 {
-		above := make([]Hash, len(hashes)/2) // the reader's memory is not ours to write into
+		above := make([]Hash, len(hashes)/2) // do not overwrite the caller's slice
 		for i := range above {
 			above[i] = nodeHash(hashes[2*i], hashes[2*i+1])
 		}
@@ -166,8 +166,9 @@ func Fold(hashes []Hash) Hash {
 	return hashes[0]
 }
 
-// VerifyInclusion checks what Inclusion made. The size is bound by the
-// checkpoint alone: a path may have the same form in trees of two sizes.
+// VerifyInclusion verifies that path proves leaf to be at index in the tree with the given size and root. The proof
+// does not authenticate size, because a path can have the same shape in trees of different sizes: take size from a
+// verified checkpoint.
 func VerifyInclusion(index, size uint64, leaf Hash, path []Hash, root Hash) error {
 	if err := proof.VerifyInclusion(rfc6962.DefaultHasher, index, size, leaf[:], toSlices(path), root[:]); err != nil {
 		return fmt.Errorf("proof: the entry %d is not in the log of size %d: %w", index, size, oneLine(err))
@@ -175,10 +176,11 @@ func VerifyInclusion(index, size uint64, leaf Hash, path []Hash, root Hash) erro
 	return nil
 }
 
-// VerifyConsistency checks what Consistency made.
+// VerifyConsistency verifies that path proves the tree with size old and root oldRoot to be a prefix of the tree with
+// the given size and root.
 func VerifyConsistency(old, size uint64, path []Hash, oldRoot, root Hash) error {
 	err := proof.VerifyConsistency(rfc6962.DefaultHasher, old, size, toSlices(path), oldRoot[:], root[:])
-	if err == nil && old == 0 && oldRoot != hashOfNothing { // which the library does not ask
+	if err == nil && old == 0 && oldRoot != hashOfNothing { // the library does not check this
 		err = errors.New("the root of size 0 is not that of an empty tree")
 	}
 	if err != nil {
@@ -187,7 +189,8 @@ func VerifyConsistency(old, size uint64, path []Hash, oldRoot, root Hash) error 
 	return nil
 }
 
-// oneLine says shortly what the library says on four lines.
+// oneLine replaces the Merkle library's multi-line RootMismatchError by a one-line error. It returns other errors
+// unchanged.
 func oneLine(err error) error {
 	if mismatch := (proof.RootMismatchError{}); errors.As(err, &mismatch) {
 		return fmt.Errorf("the path leads to the root %x, not to %x", mismatch.CalculatedRoot, mismatch.ExpectedRoot)

@@ -12,8 +12,7 @@ import (
 // leafData is the entry with this index of every log in these tests.
 func leafData(i int) []byte { return fmt.Appendf(nil, "entry %d", i) }
 
-// kept is a log's tree as it is stored: the hashes of each level that is kept.
-// It gives its own memory away.
+// kept holds a tree's stored hashes, by level. Its reader returns its own slices, not copies.
 type kept map[uint][]Hash
 
 func (k kept) keep(level uint, index uint64, h Hash) {
@@ -103,8 +102,7 @@ func (d definition) subproof(m, from, to int, whole bool) []Hash {
 	return append(d.subproof(m-split(n), from+split(n), to, false), d.root(from, from+split(n)))
 }
 
-// TestReaderOfNodesKeepsItsMemory: who answers from memory has the same hashes
-// afterwards.
+// TestReaderOfNodesKeepsItsMemory checks that the slices returned by a Nodes function are not modified.
 func TestReaderOfNodesKeepsItsMemory(t *testing.T) {
 	k := kept{}
 	growTree(t, k, nil, 600)
@@ -150,7 +148,7 @@ func flipped(h Hash, bit int) Hash {
 	return h
 }
 
-// TestProofErrorsAreOneLine: they stand in answers and logs.
+// TestProofErrorsAreOneLine checks that errors have a single line, because they appear in responses and logs.
 func TestProofErrorsAreOneLine(t *testing.T) {
 	d := definition{}
 	for _, err := range []error{
@@ -165,8 +163,8 @@ func TestProofErrorsAreOneLine(t *testing.T) {
 
 func equal(a, b []Hash) bool { return slices.Equal(a, b) }
 
-// TestRootsAreRFC6962 at every size as the tree grows, and read back at every
-// earlier size.
+// TestRootsAreRFC6962 compares the root with the RFC's definition at every size as the tree grows, and again when each
+// earlier size is read back.
 func TestRootsAreRFC6962(t *testing.T) {
 	k, d := kept{}, definition{}
 	tree := growTree(t, k, nil, 0)
@@ -234,7 +232,7 @@ func compareConsistency(t *testing.T, d definition, k kept, old, size int) {
 	}
 }
 
-// TestThirdTileLevel: 65,536 hashes make one of the third level.
+// TestThirdTileLevel checks that 65,536 leaves produce one hash at the third tile level.
 func TestThirdTileLevel(t *testing.T) {
 	k, d := kept{}, definition{}
 	var tree *Tree
@@ -259,8 +257,7 @@ func TestThirdTileLevel(t *testing.T) {
 	}
 }
 
-// TestOpenedTreeContinues as the one that was never closed does, whatever its
-// size was.
+// TestOpenedTreeContinues checks that a tree reopened at any size grows exactly like one that was never closed.
 func TestOpenedTreeContinues(t *testing.T) {
 	whole := kept{}
 	want := growTree(t, whole, nil, 600).Root()
@@ -319,7 +316,8 @@ func TestReadersThatFail(t *testing.T) {
 	}
 }
 
-// TestEveryArgumentOfAnInclusionCounts but the size: its form alone does.
+// TestEveryArgumentOfAnInclusionCounts checks that changing any argument makes an inclusion proof fail, except for a
+// size that gives the path the same shape.
 func TestEveryArgumentOfAnInclusionCounts(t *testing.T) {
 	d, n := definition{}, 0
 	for size := 1; size <= 20; size++ {
@@ -350,7 +348,8 @@ func TestEveryArgumentOfAnInclusionCounts(t *testing.T) {
 	t.Logf("%d refused", n)
 }
 
-// TestEveryArgumentOfAConsistencyCounts but the size: its form alone does.
+// TestEveryArgumentOfAConsistencyCounts checks that changing any argument makes a consistency proof fail, except for a
+// size that gives the path the same shape.
 func TestEveryArgumentOfAConsistencyCounts(t *testing.T) {
 	d, n := definition{}, 0
 	for size := 1; size <= 20; size++ {
@@ -381,7 +380,7 @@ func TestEveryArgumentOfAConsistencyCounts(t *testing.T) {
 	t.Logf("%d refused", n)
 }
 
-// alteredPaths have a hash changed, left out, doubled, or in another's place.
+// alteredPaths returns variants of path with a hash changed, omitted, duplicated or moved.
 func alteredPaths(path []Hash, bit int) map[string][]Hash {
 	all := map[string][]Hash{"a hash too many": append(slices.Clone(path), Hash{})}
 	for i := range path {

@@ -44,7 +44,7 @@ const firstKeys, middleKeys, lastKeys = "log a b c", "log b c d", "log' d' e f"
 
 func voterOf(key string) string { return strings.TrimSuffix(key, "'") }
 
-// change is a set: from which size it counts, its keys, and which keys signed it.
+// change describes a validator set: the log size from which it applies, its keys, and the keys that signed it.
 type change struct {
 	size          uint64
 	keys, signers string
@@ -153,7 +153,7 @@ func (c *chainCases) note(size uint64, keys string) string {
 	return string(point.Note(lines...))
 }
 
-// receipt returns that of entry 1.
+// receipt returns the receipt file of entry 1.
 func (c *chainCases) receipt(record []byte, size uint64, note string) string {
 	return string((&Receipt{Index: 1, Path: must(Inclusion(1, size, c.nodes)), Record: record, Checkpoint: []byte(note)}).Encode())
 }
@@ -236,7 +236,8 @@ func (c *chainCases) forgeries() {
 	c.add("a change after another past", "genesis", middle+chainLine(replayed.Encode()), invalid)
 }
 
-// encodings appends to a checkpoint that counts without a chain, so only the chain's form can refuse it.
+// encodings adds cases that attach a chain to a checkpoint that is valid without one, so that only the chain's encoding
+// can cause a rejection.
 func (c *chainCases) encodings() {
 	note, first := c.note(2, "log a b"), chainOf(founders).Encode()
 	key := func(name string) string { return string(publicOf(testKey(name))) }

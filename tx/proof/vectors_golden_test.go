@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// refusals calls each with the reason's place and what the code says.
+// refusals runs every invalid vector, and calls each with a pointer to its recorded reason and the actual error.
 func (v *vectors) refusals(t *testing.T, each func(what string, reason *string, err error)) {
 	t.Helper()
 	policy := parsePolicy(t, v.Policy)
@@ -54,7 +54,7 @@ func (v *vectors) refusals(t *testing.T, each func(what string, reason *string, 
 	}
 }
 
-// refusedWith adds the reasons to what is refused.
+// refusedWith returns a callback that records each error's text as the reason of its invalid vector.
 func refusedWith(t *testing.T) func(what string, reason *string, err error) {
 	return func(what string, reason *string, err error) {
 		t.Helper()
@@ -70,7 +70,7 @@ func reasonOf(err error) string {
 	return strings.Replace(err.Error(), "field StatementFile.entries.0.", "field Statement.entries.", 1)
 }
 
-// sameReason demands the reason that the file has.
+// sameReason returns a callback that checks that each error's text equals the reason recorded in the file.
 func sameReason(t *testing.T) func(what string, reason *string, err error) {
 	return func(what string, reason *string, err error) {
 		t.Helper()
@@ -102,7 +102,7 @@ func golden(t *testing.T, name string, made, have any) {
 	}
 }
 
-// TestVectorsGolden: what a foreign implementer was given stays true.
+// TestVectorsGolden checks that the test vectors published for other implementations stay valid.
 func TestVectorsGolden(t *testing.T) {
 	made := makeVectors(t)
 	made.refusals(t, refusedWith(t))
@@ -112,7 +112,7 @@ func TestVectorsGolden(t *testing.T) {
 	v.refusals(t, sameReason(t))
 }
 
-// verify checks what the file says with the file's own words alone.
+// verify checks the vectors using only the data in the file.
 func (v *vectors) verify(t *testing.T) {
 	t.Helper()
 	k := kept{}

@@ -304,7 +304,7 @@ func (c *recoveryCases) policies() {
 	c.add("two forged recoveries, if the policy knows the first", "second", forged, needsConsent, notFollowed)
 }
 
-// altered adds the first recovery with one change. why is empty if it still counts.
+// altered adds a case for the first recovery with one change. why is the expected error, or "" if it is still valid.
 func (c *recoveryCases) altered(name, why string, alter func(*plan)) {
 	c.t.Helper()
 	p, verdict := firstPlan(), needsConsent

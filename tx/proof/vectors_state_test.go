@@ -235,7 +235,7 @@ func (c *closed) annex(party string, after, until uint64) []byte {
 	return must((&tx.SignedExtract{Extract: raw, Signatures: []tx.ExtractSignature{signature}}).Marshal())
 }
 
-// refusals calls each with the reason's place and what the code says.
+// refusals runs every invalid vector, and calls each with a pointer to its recorded reason and the actual error.
 func (v *stateVectors) refusals(t *testing.T, each func(what string, reason *string, err error)) {
 	t.Helper()
 	policy := parsePolicy(t, v.Policy)
@@ -266,7 +266,7 @@ func (v *stateVectors) refusals(t *testing.T, each func(what string, reason *str
 	}
 }
 
-// TestStateVectorsGolden: what a foreign implementer was given stays true.
+// TestStateVectorsGolden checks that the state vectors published for other implementations stay valid.
 func TestStateVectorsGolden(t *testing.T) {
 	made := makeStateVectors(t)
 	made.refusals(t, refusedWith(t))

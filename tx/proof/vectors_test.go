@@ -216,7 +216,7 @@ func (l *testLog) consistencyVector(old, size uint64) consistencyVector {
 	return consistencyVector{Old: old, Size: size, Path: hashes(must(Consistency(old, size, l.nodes.nodes))), OldRoot: oldRoot[:], Root: root[:]}
 }
 
-// addPolicies has what satisfies a policy, and what does not.
+// addPolicies adds vectors of cosigner sets that do and do not satisfy a policy.
 func (v *vectors) addPolicies(c *Checkpoint) {
 	head := "log " + testLogVKey() + "\n"
 	for _, name := range []string{"a", "b", "c"} {
@@ -249,7 +249,7 @@ func (v *vectors) addPolicies(c *Checkpoint) {
 	})
 }
 
-// addCounted has sizes around those at which tiles are full.
+// addCounted adds vectors for log sizes around those at which tiles become full.
 func (v *vectors) addCounted(t *testing.T) {
 	k := kept{}
 	growTree(t, k, nil, 65_537)
@@ -274,7 +274,7 @@ func (v *vectors) addCounted(t *testing.T) {
 	}
 }
 
-// tileContent is a tile of the log that is counted.
+// tileContent returns the bytes of a tile of the log whose entry N is the text "entry N".
 func tileContent(k kept, tile Tile) (b []byte) {
 	first := tile.Index * TileWidth
 	if tile.Entries {
@@ -289,7 +289,7 @@ func tileContent(k kept, tile Tile) (b []byte) {
 	return b
 }
 
-// addRefused has one of each kind; their reasons are added by refusals.
+// addRefused adds one invalid vector of each kind. Their reasons are filled in by refusals.
 func (v *vectors) addRefused(l *testLog) {
 	i := l.inclusionVector(3, 11)
 	i.Index = 2

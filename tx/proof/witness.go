@@ -9,10 +9,10 @@ import (
 // Witness is an independent cosigner outside the network (c2sp.org/tlog-witness).
 type Witness struct{ Name, VKey, URL string }
 
-// ParseWitnesses reads "K NAME VKEY URL, NAME VKEY URL, …": the witnesses, and
-// how many of them must cosign. No text, or "none", is no witness. All of it is
-// printable ASCII. The ledger decides by it whether a parameter can have a value, so
-// no rule of it follows the Go release, as those of strings.Fields and url.Parse do.
+// ParseWitnesses parses a list of the form "K NAME VKEY URL, NAME VKEY URL, …", which must be printable ASCII. It
+// returns the witnesses and K, the number that must cosign. "" and "none" mean no witnesses. Replicas use it to
+// validate a ledger parameter and must agree, so it avoids strings.Fields and url.Parse, whose rules depend on the Go
+// release.
 func ParseWitnesses(s string) (all []Witness, need int, err error) {
 	if s == "" || s == "none" {
 		return nil, 0, nil
@@ -52,9 +52,9 @@ func ParseWitnesses(s string) (all []Witness, need int, err error) {
 	return all, need, nil
 }
 
-// webAddress accepts http or https, a host of letters, digits, dots and hyphens or
-// an IPv6 address in brackets, a port, and a path of letters, digits, "-", ".", "_",
-// "~" and "/".
+// webAddress reports whether s is a simple http or https URL. The host must consist of letters, digits, dots and
+// hyphens, or be an IPv6 address in brackets. A port may follow, and a path of letters, digits, "-", ".", "_", "~" and
+// "/".
 func webAddress(s string) bool {
 	rest, ok := strings.CutPrefix(s, "https://")
 	if !ok {
@@ -81,5 +81,5 @@ func webAddress(s string) bool {
 
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
-// consistsOf accepts a text that is not empty and has no other bytes than these.
+// consistsOf reports whether s is not empty and contains only characters from the second argument.
 func consistsOf(s, of string) bool { return s != "" && strings.Trim(s, of) == "" }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestParseWitnesses: what a list of witnesses is.
+// TestParseWitnesses checks which lists of witnesses are accepted.
 func TestParseWitnesses(t *testing.T) {
 	key := func(name string) string {
 		seed := make([]byte, ed25519.SeedSize)

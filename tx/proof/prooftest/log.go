@@ -1,5 +1,5 @@
-// Package prooftest has a small transparency log for tests: what is booked in it has a
-// receipt that its policy accepts.
+// Package prooftest provides a small in-memory transparency log for tests. Every entry added to it has a receipt that
+// the log's policy accepts.
 package prooftest
 
 import (
@@ -13,19 +13,19 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// Log is a log with two cosigners, of which its policy asks for both.
+// Log is an in-memory transparency log with two cosigners. Its policy requires both.
 type Log struct {
 	t       *testing.T
 	Origin  string
 	Records [][]byte
-	// Script: its clock is a script's.
+	// Script marks the receipts of new transactions as coming from a network with a script clock (simulated time).
 	Script bool
 }
 
-// Domain is that of the log's network.
+// Domain is the genesis hash of the test log's network.
 var Domain = tx.Domain(sha256.Sum256([]byte("a genesis document")))
 
-// New is a log with the record of its founding.
+// New returns a log that contains only the genesis record.
 func New(t *testing.T) *Log {
 	l := &Log{t: t, Origin: "register.example/chain"}
 	l.Add(tx.FoundingRecord(Domain))
@@ -37,7 +37,7 @@ func secretOf(name string) ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(seed[:])
 }
 
-// Add returns the number of the entry.
+// Add appends r to the log and returns its index.
 func (l *Log) Add(r *tx.OutcomeRecord) uint64 {
 	l.t.Helper()
 	raw, err := r.Marshal()
@@ -48,13 +48,15 @@ func (l *Log) Add(r *tx.OutcomeRecord) uint64 {
 	return uint64(len(l.Records) - 1)
 }
 
-// Book adds a transaction of the party with its outcome, alone in its block.
+// Book appends a block with one transaction, in which party sends operations, and returns the record's index. outcome
+// is the transaction's receipt, whose identifying fields Book fills in.
 func (l *Log) Book(party string, outcome tx.Receipt, operations ...tx.Operation) uint64 {
 	l.t.Helper()
 	return l.BookCarried(party, outcome, nil, operations...)
 }
 
-// Approve books what the party prepares, and the approval that carries it out.
+// Approve appends a transaction in which party prepares the operations, and a second one that approves and carries them
+// out. It returns the index of the second.
 func (l *Log) Approve(party string, prepared ...tx.Operation) uint64 {
 	l.t.Helper()
 	index := l.Book(party, tx.Receipt{}, tx.Operation{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: prepared}}})
@@ -70,7 +72,7 @@ func (l *Log) Approve(party string, prepared ...tx.Operation) uint64 {
 	return l.BookCarried(party, tx.Receipt{}, carried, tx.Operation{Operation: &tx.Operation_Approve{Approve: &tx.Approve{Prepared: r.Receipt.Id}}})
 }
 
-// BookCarried is Book of a transaction that carries out others.
+// BookCarried is like Book, and also records the prepared transactions that the transaction carried out.
 func (l *Log) BookCarried(party string, outcome tx.Receipt, carried []tx.CarriedOut, operations ...tx.Operation) uint64 {
 	l.t.Helper()
 	secret := sha256.Sum256([]byte(party))
@@ -109,7 +111,7 @@ func (l *Log) nodes(level uint, first uint64, count int) ([]proof.Hash, error) {
 	return all, nil
 }
 
-// Receipt is the file with the receipt of an entry, in the log as it is.
+// Receipt returns the encoded receipt for the entry at index, under a checkpoint of the log's current size.
 func (l *Log) Receipt(index uint64) []byte {
 	l.t.Helper()
 	size := uint64(len(l.Records))
@@ -138,7 +140,7 @@ func (l *Log) Receipt(index uint64) []byte {
 	return r.Encode()
 }
 
-// PolicyText asks for both cosigners.
+// PolicyText returns the text of a policy that trusts this log and requires both of its cosigners.
 func (l *Log) PolicyText() string {
 	public := func(name string) ed25519.PublicKey { return secretOf(name).Public().(ed25519.PublicKey) }
 	names := []string{"wuhan-1", "shanghai-1"}
@@ -149,7 +151,7 @@ func (l *Log) PolicyText() string {
 	return proof.WritePolicy(proof.OriginVKey(l.Origin, public(l.Origin)), names, keys, 2)
 }
 
-// Policy is PolicyText as it is read.
+// Policy returns the parsed form of PolicyText.
 func (l *Log) Policy() *proof.Policy {
 	l.t.Helper()
 	p, err := proof.ParsePolicy(l.PolicyText())
