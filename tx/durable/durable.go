@@ -1,6 +1,6 @@
-// Package durable writes files that a crash or a power cut leaves whole: one that is
-// replaced is the old or the new one. When a function has returned without an error,
-// what it wrote is on the disk; before that a crash can leave a new file cut short.
+// Package durable writes files so that they survive a crash or a power failure. A replaced file has either its old or
+// its new content. Once a function has returned nil, its data is on stable storage. A crash before that can leave a
+// newly created file truncated.
 package durable
 
 import (
@@ -12,8 +12,8 @@ import (
 	"runtime"
 )
 
-// Create writes a file that must not exist; the error wraps fs.ErrExist where it does.
-// The umask takes from its mode.
+// Create writes and syncs a new file. If the file already exists, the error wraps fs.ErrExist. The umask applies to
+// mode.
 func Create(path string, content []byte, mode fs.FileMode) error {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, mode)
 	if errors.Is(err, fs.ErrExist) {
@@ -22,16 +22,16 @@ func Create(path string, content []byte, mode fs.FileMode) error {
 	if err != nil {
 		return err
 	}
-	// A crash here leaves a file that may be cut short: nobody was told of it yet.
+	// A crash here may leave a truncated file, but the write has not been acknowledged yet.
 	if err := writeAndClose(f, content); err != nil {
 		return errors.Join(err, os.Remove(path))
 	}
 	return SyncDirectory(filepath.Dir(path))
 }
 
-// Replace puts a file in the place of another, or where none is.
+// Replace atomically and durably replaces the file at path with content, or creates the file if it does not exist.
 func Replace(path string, content []byte, mode fs.FileMode) error {
-	// A crash before the rename leaves the old file, and a hidden one beside it.
+	// A crash before the rename leaves the old file intact, and a hidden temporary file beside it.
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-")
 	if err != nil {
 		return err
@@ -54,8 +54,8 @@ func writeAndClose(f *os.File, content []byte) error {
 	return nil
 }
 
-// SyncDirectory puts the names of a directory's new files on the disk. Windows cannot: its
-// file systems keep names whole by themselves, but a power cut may take the newest ones.
+// SyncDirectory syncs dir, so that the names of its new files are durable. It does nothing on Windows, which cannot
+// sync a directory: its file systems keep directories consistent, but a power failure may lose the newest entries.
 func SyncDirectory(dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil

@@ -23,8 +23,7 @@ func TestCreate(t *testing.T) {
 	}
 }
 
-// TestReplace: a file is replaced as a whole, and a failure leaves the old one and
-// nothing beside it.
+// TestReplace checks that a file is replaced atomically, and that a failure leaves the old file and no temporary one.
 func TestReplace(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "file")

@@ -8,16 +8,14 @@ import (
 	"syscall"
 )
 
-// Lock keeps a file for one program: nobody else gets its lock until f is closed or the
-// program ends. It does not wait; InUse tells that another one has it. Others can read the
-// file meanwhile.
+// Lock takes an exclusive lock on f, which lasts until f is closed or the process exits. It does not block: if another
+// process holds a lock, it returns an error for which InUse is true. Other processes can still read the file.
 func Lock(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) }
 
-// LockShared is Lock for those who only keep others out of Lock, and not each other.
+// LockShared is like Lock, but takes a shared lock, which excludes Lock but not other shared locks.
 func LockShared(f *os.File) error {
 	return syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB)
 }
 
-// InUse reports whether an error says that another program has a lock, also one that Pebble
-// asked for.
+// InUse reports whether err means that another process holds a file lock. It also recognizes that error from Pebble.
 func InUse(err error) bool { return errors.Is(err, syscall.EAGAIN) }

@@ -1,11 +1,9 @@
-// Package keyfile keeps a private key in a file of mode 0600. The file begins
-// with three lines that anybody may read:
+// Package keyfile stores a private key in a file of mode 0600. The file begins with three lines of plain text:
 //
 //	carbonledger key v1
 //	public: ed25519:…
 //	protected: passphrase
 //
-// and goes on with the secret, encrypted by age with the passphrase (scrypt).
-// A key that was written without a passphrase says "protected: no", and holds
-// the secret in hexadecimal: for tests and demonstrations only.
+// The secret follows, encrypted by age with the passphrase (scrypt). A file written without a passphrase has
+// "protected: no" and holds the secret in hexadecimal, which is for tests and demonstrations only.
 package keyfile

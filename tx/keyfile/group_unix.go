@@ -10,6 +10,6 @@ import (
 )
 
 func inOwnGroup(info fs.FileInfo) bool {
-	groups, _ := os.Getgroups() // without them, fewer files are accepted
+	groups, _ := os.Getgroups() // ignoring an error is safe: fewer files are accepted
 	return slices.Contains(append(groups, os.Getegid()), int(info.Sys().(*syscall.Stat_t).Gid))
 }

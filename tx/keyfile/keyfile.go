@@ -20,9 +20,9 @@ import (
 )
 
 var (
-	// ErrPassphrase: the passphrase does not open the key.
+	// ErrPassphrase is returned if the passphrase does not decrypt the key.
 	ErrPassphrase = errors.New("the passphrase does not open this key")
-	// ErrNoKey: the file holds no key in this form.
+	// ErrNoKey is returned if a file is not a valid key file.
 	ErrNoKey = errors.New("this is no carbonledger key file")
 )
 
@@ -39,18 +39,17 @@ const (
 	defaultWorkFactor = 18
 )
 
-// Options of Write.
+// Options controls how a key is protected when it is written to a file.
 type Options struct {
-	// Unprotected writes the key without a passphrase: for tests and demos.
+	// Unprotected stores the key unencrypted, without a passphrase. It is for tests and demonstrations.
 	Unprotected bool
-	// WorkFactor is scrypt's log2 N; 0 means 18, about a second to open.
+	// WorkFactor is the base-2 logarithm of scrypt's cost N. Zero means 18, with which decryption takes about a second.
 	WorkFactor int
 }
 
-// Write stores a key in a new file, and returns after it is on the disk. It
-// never overwrites. A crash right here leaves no file, a whole one, or the
-// beginning of one, which Read refuses with ErrNoKey and which is to be removed.
-// For an external key it writes a link: see Open.
+// Write stores key in a new file and syncs it. It never overwrites a file. A crash during Write can leave a truncated
+// file, which Read rejects with ErrNoKey and which must be removed. For an external key, Write stores only a link with
+// the public key: see Open.
 func Write(path string, key tx.PrivateKey, passphrase string, o Options) error {
 	if key.External() {
 		return writeNew(path, encodeLink(key.Public()))
@@ -58,8 +57,8 @@ func Write(path string, key tx.PrivateKey, passphrase string, o Options) error {
 	return WriteSecret(path, key.Public().String(), key.Secret(), passphrase, o)
 }
 
-// WriteSecret is Write for a key that signs no transactions: public is how others know
-// it, in one line.
+// WriteSecret is like Write for a secret that is not a transaction key, such as a TLS key. public is one line of text
+// that identifies the key, and is stored unencrypted.
 func WriteSecret(path, public string, secret []byte, passphrase string, o Options) error {
 	content, err := encode(public, secret, passphrase, o)
 	if err != nil {
@@ -68,8 +67,8 @@ func WriteSecret(path, public string, secret []byte, passphrase string, o Option
 	return writeNew(path, content)
 }
 
-// ReplaceSecret stores what ReadSecret read over its file in one rename: its readers
-// see the old file or the new one, whole.
+// ReplaceSecret is like WriteSecret, but atomically replaces an existing file: readers see either the old file or the
+// new one.
 func ReplaceSecret(path, public string, secret []byte, passphrase string, o Options) error {
 	content, err := encode(public, secret, passphrase, o)
 	if err != nil {
@@ -134,7 +133,7 @@ func writeNew(path string, content []byte) error {
 	return nil
 }
 
-// file is a key file's readable part and its rest.
+// file is a parsed key file: the values of its plain-text header, and in rest the secret as it is stored.
 type file struct {
 	public    string
 	protected bool
@@ -195,7 +194,7 @@ func Protected(path string) (bool, error) {
 	return f.protected, err
 }
 
-// Read opens a key. The passphrase of an unprotected one is not looked at.
+// Read reads and decrypts the private key in a key file. It ignores passphrase if the key is unprotected.
 func Read(path, passphrase string) (tx.PrivateKey, error) {
 	text, secret, err := ReadSecret(path, passphrase)
 	if err != nil {
@@ -215,8 +214,8 @@ func Read(path, passphrase string) (tx.PrivateKey, error) {
 	return key, nil
 }
 
-// ReadSecret opens what WriteSecret stored. Whether the two belong together, the caller
-// knows.
+// ReadSecret returns the public line and the decrypted secret of a file that WriteSecret wrote. It does not check that
+// the two match: that is up to the caller.
 func ReadSecret(path, passphrase string) (public string, secret []byte, err error) {
 	f, err := open(path)
 	if err != nil {
@@ -237,8 +236,8 @@ func ReadSecret(path, passphrase string) (public string, secret []byte, err erro
 	return f.public, secret, nil
 }
 
-// decrypt takes 256 MiB of memory with the usual work factor, and gives it back at once: a
-// validator opens four keys one after the other.
+// decrypt decrypts an ASCII-armored age message with passphrase. scrypt needs 256 MiB at the default work factor.
+// decrypt returns that memory to the OS at once, because a validator opens four keys in a row.
 func decrypt(armored, passphrase string) (string, error) {
 	defer debug.FreeOSMemory()
 	identity, err := age.NewScryptIdentity(passphrase)

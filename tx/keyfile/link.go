@@ -10,12 +10,13 @@ import (
 // A link is a key file with a public key and no secret: the key is in a signer. It does not name the signer's program,
 // so that opening a key file never runs anything that the user did not ask for.
 
-// ErrLink is returned where a link is opened without a signer, or its secret is asked for.
+// ErrLink is returned if a link (a key file for a key in an external signer) is opened without a signer, or if its
+// secret is requested.
 var ErrLink = errors.New("this file links to a key in an external signer and holds no secret: to sign with it, give --signer")
 
 // Signer holds keys outside this process.
 type Signer interface {
-	// Key returns the external key with this public half.
+	// Key returns a private key that signs through the external signer, given its public key.
 	Key(public tx.PublicKey) (tx.PrivateKey, error)
 }
 
@@ -29,7 +30,8 @@ func IsLink(path string) bool {
 	return err == nil && f.link
 }
 
-// Open is Read for a file that may be a link. signer may be nil.
+// Open is like Read, but if the file is a link to an external key, it gets the key from signer. If signer is nil, a
+// link gives ErrLink.
 func Open(path, passphrase string, signer Signer) (tx.PrivateKey, error) {
 	if signer == nil || !IsLink(path) {
 		return Read(path, passphrase)

@@ -1,6 +1,6 @@
-// Package limited bounds what others can make a program do. It reads files that people
-// name: a name can be mistaken for that of a disk image or of a device without an end, which
-// must cost an error and no memory. And it counts what each peer has begun.
+// Package limited bounds the resources that outside input can make a program use. ReadFile caps the size of a file that
+// a user names, so that naming a disk image or an endless device by mistake gives an error instead of exhausting
+// memory. Turns caps each peer's concurrent requests.
 package limited
 
 import (
@@ -11,17 +11,17 @@ import (
 	"os"
 )
 
-// Bounds of what people write themselves.
+// Size limits for the small files that users write by hand.
 const (
-	MaxSecretBytes   = 64 << 10 // a token, a passphrase
-	MaxSettingsBytes = 1 << 20  // a configuration, certificate authorities, lines of validators
+	MaxSecretBytes   = 64 << 10 // for a file with a token or a passphrase
+	MaxSettingsBytes = 1 << 20  // for a file with a configuration, CA certificates or validator descriptors
 )
 
-// ErrTooLong says that a file is longer than what was looked for can be.
+// ErrTooLong is wrapped by the error that ReadFile returns for a file that exceeds the size limit.
 var ErrTooLong = errors.New("too long to be what is read here")
 
-// ReadFile reads a whole file of at most limit bytes. It reads no more than that of a
-// longer one, of which its error wraps ErrTooLong.
+// ReadFile reads a whole file of at most limit bytes. If the file is longer, it stops reading and returns an error that
+// wraps ErrTooLong.
 func ReadFile(path string, limit int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -2,18 +2,18 @@ package limited
 
 import "sync"
 
-// Turns counts what each peer has begun: a liar among those who are let in must not hold
-// what all share.
+// Turns limits the number of concurrent requests per peer, so that one authenticated but Byzantine peer cannot exhaust
+// a resource that all peers share.
 type Turns struct {
-	// Most that one peer may have begun at a time.
+	// Most is the maximum number of requests that one peer may have in progress.
 	Most int
 
 	mu    sync.Mutex
 	taken map[string]int
 }
 
-// Take begins something for a peer, unless it has too much begun already. The caller ends
-// it once.
+// Take reserves a slot for one request of peer, or returns false if the peer is at its limit. On success the caller
+// must call end exactly once to release the slot.
 func (t *Turns) Take(peer string) (end func(), ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package quorum says which losses a network of validators survives, and what would make
-// it safer. It counts votes and knows nothing else.
+// Package quorum computes which failures of validators and sites a network can survive, and which step would make it
+// more fault-tolerant. It only counts votes.
 package quorum
 
 import (
@@ -7,37 +7,38 @@ import (
 	"slices"
 )
 
-// Member is a validator as its vote counts.
+// Member describes a validator for the purpose of counting votes.
 type Member struct {
 	Name, Site string
 	Voter      bool
 	Up         bool
-	// Behind: it is up, and has not caught up yet, so its vote cannot be relied on.
+	// Behind is set if the validator is up but has not caught up yet, so that its vote cannot be relied on.
 	Behind bool
-	// CannotLead: its vote counts, but with it as the leader there would be no proven receipts.
+	// CannotLead is set if the validator's vote counts, but clients would get no receipts with Merkle proofs while it
+	// was the leader.
 	CannotLead bool
 }
 
-// Losses are what may be lost now, and what may not.
+// Losses describes which further failures a network can survive in its current state, and which it cannot.
 type Losses struct {
-	// Voters is how many more may be lost at the same time, whichever they are. Below 0
-	// there is no majority now.
+	// Voters is the number of further voters that may fail at the same time, whichever they are. It is negative if the
+	// network has no quorum now.
 	Voters int
-	// Sites may be lost, each by itself, and Pairs both at the same time. A site that is down
-	// already cannot be lost again.
+	// Sites lists the sites whose failure the network survives, one at a time, and Pairs the pairs of sites that may
+	// fail together. Neither includes a site that is already down.
 	Sites []string
 	Pairs [][2]string
-	// Critical sites have a vote without which there is no majority.
+	// Critical lists the sites with a voter without which the network cannot operate.
 	Critical []string
 }
 
-// Bearable is what the members can lose without a stop: more than half of the voters must be
-// up, at as many sites as must have what is acknowledged, which is one or two, and one of them
-// must be able to lead. Names are in order.
+// Bearable returns the failures that a network of these members can survive. To operate, it needs more than half of its
+// voters up and caught up, one of them able to lead. They must be spread over at least as many sites as must store a
+// write before it is acknowledged, which the argument sites gives as 1 or 2. Site names in the result are sorted.
 func Bearable(all []Member, sites int) (l Losses) {
 	type count struct {
 		votes, up, leaders int
-		anyUp              bool // it has something to lose
+		anyUp              bool // some member at the site is up, so the site can still fail
 	}
 	named := siteNames(all)
 	counts := make([]count, len(named))
@@ -69,7 +70,7 @@ func Bearable(all []Member, sites int) (l Losses) {
 		return left > voters/2 && at >= sites && led
 	}
 	l.Voters = min(up-(voters/2+1), max(leaders-1, 0))
-	if sites > 1 && up > 0 { // the largest site must not be all that is left
+	if sites > 1 && up > 0 { // a voter outside the largest site must remain
 		l.Voters = min(l.Voters, up-largest-1)
 	}
 	for i, site := range named {
@@ -90,13 +91,14 @@ func Bearable(all []Member, sites int) (l Losses) {
 	return l
 }
 
-// NewlyCritical are the sites that may not fail after a change, and may before.
+// NewlyCritical returns the sites whose failure would stop the network after a membership change, but not before it.
+// sites is the number of sites that must store a write, as in Bearable.
 func NewlyCritical(before, after []Member, sites int) []string {
 	was := Bearable(before, sites).Critical
 	return slices.DeleteFunc(Bearable(after, sites).Critical, func(site string) bool { return slices.Contains(was, site) })
 }
 
-// siteNames are those of the sites, in order.
+// siteNames returns the distinct sites of the members, sorted.
 func siteNames(all []Member) []string {
 	sites := make([]string, 0, len(all))
 	for _, m := range all {
@@ -106,14 +108,15 @@ func siteNames(all []Member) []string {
 	return slices.Compact(sites)
 }
 
-// Step is one thing to do. The empty one is nothing.
+// Step is an action that an operator can take to improve fault tolerance. The zero value means that none is needed.
 type Step struct {
 	Do Do
-	// Names are validators: one, or two that must get their votes together.
+	// Names lists the validators that the step applies to: one, or two that must become voters together.
 	Names []string
-	// Instead of a voter that is down this one at its site can get the vote.
+	// Instead, in a step that starts a voter that is down, names a non-voter at the same site that could be promoted in
+	// its place. It is empty if there is none.
 	Instead string
-	// Site is where to add a validator; empty for one that has no voter yet.
+	// Site is the site at which to add a validator. Empty means any site that has no voter yet.
 	Site string
 }
 
@@ -123,14 +126,15 @@ type Do int
 // The kinds of steps.
 const (
 	Nothing Do = iota
-	Start      // a validator that is down
-	Await      // that a validator has caught up
-	Vote       // give one to validators that only follow
-	Add        // a validator, first without a vote
+	Start      // start a validator that is down
+	Await      // wait until a validator has caught up
+	Vote       // promote non-voters to voters
+	Add        // add a validator, initially as a non-voter
 )
 
-// Next is the most useful step towards a network that survives the loss of any site. No
-// step makes a site critical that is not.
+// Next returns the most useful step towards a network that survives the loss of any one site. No step makes a further
+// site critical, that is, a single point of failure. sites is the number of sites that must store a write, as in
+// Bearable.
 func Next(all []Member, sites int) Step {
 	now := Bearable(all, sites)
 	if down := bestVoterToStart(all, sites); down.Name != "" {
@@ -156,7 +160,8 @@ func Next(all []Member, sites int) Step {
 	return Step{}
 }
 
-// bestVoterToStart is the voter that is down with whose start the fewest sites are critical.
+// bestVoterToStart returns the voter that is down whose restart would leave the fewest critical sites (single points of
+// failure). It returns the zero Member if all voters are up.
 func bestVoterToStart(all []Member, sites int) (best Member) {
 	fewest := 0
 	for i, m := range all {
@@ -172,9 +177,9 @@ func bestVoterToStart(all []Member, sites int) (best Member) {
 	return best
 }
 
-// stepToAddVoter finds one more vote. While fewer than three sites vote, it must be at a new one:
-// of two sites the larger is always critical. Else any but the critical site helps, and
-// the one with the fewest votes most.
+// stepToAddVoter returns the next step towards one more voter, given the critical sites (single points of failure).
+// While fewer than three sites have voters, the voter must be at a new site, because the larger of two sites is always
+// critical. Otherwise any site that is not critical helps, and the one with the fewest voters helps most.
 func stepToAddVoter(all []Member, critical []string) Step {
 	votes, voting := map[string]int{}, 0
 	for _, m := range all {
@@ -205,7 +210,7 @@ func stepToAddVoter(all []Member, critical []string) Step {
 	slices.SortStableFunc(spare, func(a, b Member) int {
 		return cmp.Or(cmp.Compare(votes[a.Site], votes[b.Site]), cmp.Compare(rank(a), rank(b)))
 	})
-	// A second voter beside a single one would only be a second that must not fail.
+	// A quorum of two voters needs both, so go from one voter straight to three.
 	need := 1
 	if voting == 1 && votes[critical[0]] == 1 {
 		need = 2
@@ -227,8 +232,8 @@ func stepToAddVoter(all []Member, critical []string) Step {
 	return step
 }
 
-// smallestSite is the site with the fewest votes among those that have one and fit; empty for
-// none.
+// smallestSite returns the site with the fewest voters among those that have a voter and satisfy fits, or "" if there
+// is none. votes holds the number of voters at each site.
 func smallestSite(all []Member, votes map[string]int, fits func(string) bool) (name string) {
 	for _, site := range siteNames(all) {
 		if votes[site] > 0 && fits(site) && (name == "" || votes[site] < votes[name]) {

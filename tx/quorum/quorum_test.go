@@ -12,9 +12,8 @@ import (
 
 var places = []string{"A", "B", "C", "D"}
 
-// layouts calls f with every network of up to 7 voters in up to 4 sites, with each number of
-// them down where some may be, and at each site with no validator that only follows, with
-// one, and with one that is down.
+// layouts calls f with every network of up to 7 voters at up to 4 sites. If someDown is set, any number of the voters
+// may be down. Each site has no non-voter, one that is up, or one that is down.
 func layouts(someDown bool, f func([]Member)) {
 	var fill func(all []Member, site, left int)
 	fill = func(all []Member, site, left int) {
@@ -41,7 +40,7 @@ func layouts(someDown bool, f func([]Member)) {
 	fill(nil, 0, 7)
 }
 
-// TestBearable compares with all losses: each set of validators is lost once.
+// TestBearable compares Bearable with a brute-force search over every set of failed validators.
 func TestBearable(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
@@ -105,7 +104,7 @@ func compareLosses(t *testing.T, all []Member, sites int) {
 		}
 	}
 	got := Bearable(all, sites)
-	got.Voters = max(got.Voters, -1) // how many are missing is no loss
+	got.Voters = max(got.Voters, -1) // only the sign of a negative count matters
 	if !reflect.DeepEqual(got, want) {
 		t.Fatalf("%+v:\n%+v, all losses say\n%+v", all, got, want)
 	}
