@@ -10,37 +10,40 @@ import (
 	"carbonledger/tx"
 )
 
-// Grant limits one of a party's keys. What it leaves out is as without a grant.
+// Grant restricts one of a party's keys. An omitted field keeps the default: all rights, a person of its own, and no
+// time limit.
 type Grant struct {
 	Key string `toml:"key"`
-	// Rights are separated by commas, such as "approve,view".
+	// Rights lists the key's rights, separated by commas, such as "approve,view". Empty means all rights.
 	Rights string `toml:"rights,omitempty"`
-	// Person holds the key. Keys of one person count as one signer.
+	// Person names the key's holder. Keys of one person count as one signer.
 	Person string `toml:"person,omitempty"`
-	// ValidFrom and ValidUntil are RFC 3339 times.
+	// ValidFrom and ValidUntil limit when the key may be used. Each is an RFC 3339 time, or empty for no limit.
 	ValidFrom  string `toml:"valid_from,omitempty"`
 	ValidUntil string `toml:"valid_until,omitempty"`
 }
 
-// Account has the settings of a founding party that an account otherwise gets by transactions.
+// Account holds the initial settings of a party in the genesis document. Other accounts get such settings through
+// transactions.
 type Account struct {
 	Party string `toml:"party"`
-	// Grants are for keys that the party lists.
+	// Grants restrict keys of the party. Each key must also be in the party's Keys.
 	Grants  []Grant `toml:"grants,omitempty"`
 	Contact string  `toml:"contact,omitempty"`
-	// Restriction is "trading" or "use".
+	// Restriction is "trading" (the account may place no orders), "use" (nothing leaves the account except to cover its
+	// obligation), or empty for none.
 	Restriction string `toml:"restriction,omitempty"`
-	// Policies are the persons who must sign, by operation.
+	// Policies set how many of the party's persons must sign each operation.
 	Policies []Policy `toml:"policies,omitempty"`
 }
 
-// Policy requires several persons of a party for an operation.
+// Policy sets how many persons of a party must sign an operation.
 type Policy struct {
 	Operation string `toml:"operation"`
 	Persons   uint32 `toml:"persons"`
 }
 
-// restrictions are in the order of tx.Restriction.
+// restrictions holds the name of each account restriction in a genesis document, indexed by tx.Restriction.
 var restrictions = []string{"", "trading", "use"}
 
 func (b *builder) accounts(d *Document, f *tx.Founding) {
@@ -109,7 +112,8 @@ func (b *builder) grant(field string, party *tx.OpenAccount, g *Grant) {
 	}
 }
 
-// writtenAccounts are the grants and settings of a founding as a document has them.
+// writtenAccounts converts the key restrictions and account settings of f to the accounts section of a genesis
+// document.
 func writtenAccounts(f *tx.Founding) (all []Account) {
 	settings := map[string]tx.AccountSettings{}
 	for _, s := range f.Accounts {

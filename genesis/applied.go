@@ -17,17 +17,19 @@ import (
 	"carbonledger/tx/limited"
 )
 
-// maxAppliedFileBytes leaves room for line ends around the hexadecimal signature.
+// maxAppliedFileBytes is the maximum size of the file that AppliedFile names. It leaves room for line endings around
+// the hexadecimal signature.
 const maxAppliedFileBytes = 1 << 10
 
-// AppliedFile is the file beside a refounding's file that holds its proof of application. The proof has a
-// file of its own so that the refounding stays a plain transaction, which every release can read.
+// AppliedFile takes the path of a refounding (a forced-recovery transaction), and returns the path of the proof that it
+// was applied. The proof has its own file so that the refounding stays a plain transaction, which every release can
+// read.
 func AppliedFile(refounding string) string { return refounding + ".applied" }
 
 func (r *Refounding) appliedMessage() []byte { return voterchain.AppliedMessage(r.ID) }
 
-// provers are the keys that can prove the application: the new log key, which every later validator
-// holds, and the node keys of the validators that the refounding names.
+// provers returns the keys whose signature proves that the forced recovery was applied: the new log key, which every
+// later validator holds, and the node keys of the validators that the recovery names.
 func (r *Refounding) provers() []ed25519.PublicKey {
 	keys := []ed25519.PublicKey{r.LogKey}
 	for i := range r.Validators {
@@ -36,8 +38,9 @@ func (r *Refounding) provers() []ed25519.PublicKey {
 	return slices.DeleteFunc(keys, func(k ed25519.PublicKey) bool { return len(k) != ed25519.PublicKeySize })
 }
 
-// SignApplied returns a proof of application by the first of the keys that can give one, or nil if none can.
-// The caller must have found the refounding in its own ledger.
+// SignApplied signs a proof that the forced recovery was applied. It uses the first of keys that is the new log key or
+// the node key of one of the recovery's validators, and returns nil if there is none. The caller must have found the
+// recovery in its own ledger.
 func (r *Refounding) SignApplied(keys ...ed25519.PrivateKey) []byte {
 	for _, key := range keys {
 		if key != nil && slices.ContainsFunc(r.provers(), func(k ed25519.PublicKey) bool { return k.Equal(key.Public()) }) {
@@ -47,7 +50,8 @@ func (r *Refounding) SignApplied(keys ...ed25519.PrivateKey) []byte {
 	return nil
 }
 
-// SignAppliedWith is SignApplied for keys that may be external. Keys that are empty are skipped.
+// SignAppliedWith is like SignApplied, which signs a proof that the forced recovery was applied, but accepts keys that
+// an external signer holds. It skips empty keys.
 func (r *Refounding) SignAppliedWith(keys ...tx.PrivateKey) ([]byte, error) {
 	for _, key := range keys {
 		public := ed25519.PublicKey(key.Public().Key)
@@ -58,15 +62,16 @@ func (r *Refounding) SignAppliedWith(keys ...tx.PrivateKey) ([]byte, error) {
 	return nil, nil
 }
 
-// VerifyApplied reports whether proof shows that the refounding was applied. It means something only
-// if a ledger accepts the signatures of the refounding itself.
+// VerifyApplied reports whether proof is a valid signature stating that the forced recovery was applied. The result
+// means something only if a ledger accepts the signatures of the recovery transaction itself.
 func (r *Refounding) VerifyApplied(proof []byte) bool {
 	message := r.appliedMessage()
 	return len(proof) == ed25519.SignatureSize &&
 		slices.ContainsFunc(r.provers(), func(k ed25519.PublicKey) bool { return ed25519.Verify(k, message, proof) })
 }
 
-// Voter is the validator on which the refounding is applied. It is false if the refounding names none.
+// Voter returns the voter that the forced recovery names, which is the validator that applies it. It returns false if
+// the recovery names no voter.
 func (r *Refounding) Voter() (tx.Validator, bool) {
 	at := slices.IndexFunc(r.Validators, func(v tx.Validator) bool { return v.Voter })
 	if at < 0 {
@@ -75,8 +80,8 @@ func (r *Refounding) Voter() (tx.Validator, bool) {
 	return r.Validators[at], true
 }
 
-// readApplied sets Applied from the file beside the refounding. A proof that is missing, or is left
-// over from another refounding, proves nothing and is not an error.
+// readApplied sets r.Applied from the file AppliedFile(path). If that file is missing or does not hold a valid proof
+// for r, as when it is left over from another recovery, r.Applied is unchanged and there is no error.
 func (r *Refounding) readApplied(path string) error {
 	text, err := limited.ReadFile(AppliedFile(path), maxAppliedFileBytes)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -91,7 +96,8 @@ func (r *Refounding) readApplied(path string) error {
 	return nil
 }
 
-// WriteApplied stores a proof of application beside the refounding at path. Without a proof it removes the file.
+// WriteApplied writes the proof that a forced recovery was applied to AppliedFile(path). If proof is empty, it removes
+// that file.
 func WriteApplied(path string, proof []byte, mode fs.FileMode) error {
 	if len(proof) > 0 {
 		return durable.Replace(AppliedFile(path), []byte(hex.EncodeToString(proof)+"\n"), mode)
@@ -102,8 +108,8 @@ func WriteApplied(path string, proof []byte, mode fs.FileMode) error {
 	return nil
 }
 
-// Write stores the refounding at path and its proof beside it, replacing what is there. The proof is
-// written first, so that a crash never leaves an applied refounding without it.
+// Write stores the recovery transaction at path and r.Applied at AppliedFile(path), replacing both files. The proof is
+// written first, so that a crash never leaves an applied recovery without its proof.
 func (r *Refounding) Write(path string) error {
 	if err := WriteApplied(path, r.Applied, 0o600); err != nil {
 		return err

@@ -31,7 +31,7 @@ func TestBadDocuments(t *testing.T) {
 		field    string
 		what     string
 	}{
-		// What is no document.
+		// Malformed documents.
 		"no TOML":                   {"chain_id = ", "chain_id : ", 7, "", "expected"},
 		"text not closed":           {"'script-cn-ets'", "'cn-ets-test", 7, "", "literal string"},
 		"field named twice":         {"clock = 'script'", "clock = 'script'\nclock = 'wall'", 12, "clock", "already"},
@@ -173,7 +173,8 @@ func TestDocumentsThatLackMuch(t *testing.T) {
 	}
 }
 
-// TestSitesAcknowledged: a ledger that begins with two sites has voters at two.
+// TestSitesAcknowledged checks that a genesis document can require acknowledgement by two sites only if both have
+// voters.
 func TestSitesAcknowledged(t *testing.T) {
 	good, err := os.ReadFile(filepath.Join("testdata", "genesis.toml"))
 	if err != nil {

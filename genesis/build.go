@@ -12,14 +12,15 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// What the ledger takes at most: maxPrice is in fen a tonne.
+// These are the ledger's limits on the bytes of a party's name, the number of instruments, and a price in fen (0.01
+// yuan) per tonne.
 const (
 	maxPartyName   = 200
 	maxInstruments = 64
 	maxPrice       = 1_000_000_000_000
 )
 
-// builder turns a document into a founding and keeps the first problem.
+// builder validates a Document and converts it to a tx.Founding. It records only the first problem that it finds.
 type builder struct {
 	at      lines
 	problem *Error
@@ -43,7 +44,7 @@ func (b *builder) check(field string, err error) {
 	}
 }
 
-// once refuses what a document names twice.
+// once records a problem at field if the document has already used name for this kind of item.
 func (b *builder) once(field, kind, name string) {
 	if b.names[kind+" "+name] {
 		b.bad(field, "%s %q is named twice: remove one, or give it another name", kind, name)
@@ -51,7 +52,8 @@ func (b *builder) once(field, kind, name string) {
 	b.names[kind+" "+name] = true
 }
 
-// key reads a public key that nothing else in the document has.
+// key parses the public key s, whose owner is named by of. It records a problem at field if the key is malformed or
+// occurs twice in the document.
 func (b *builder) key(field, s, of string) tx.PublicKey {
 	k, err := tx.ParsePublicKey(s)
 	if err != nil {
@@ -65,7 +67,7 @@ func (b *builder) key(field, s, of string) tx.PublicKey {
 	return k
 }
 
-// build checks the document and fills in its founding.
+// build validates the document, whose SHA-256 is hash, and sets the value that Founding returns.
 func (d *Document) build(b *builder, hash tx.Domain) error {
 	f := &d.founding
 	*f = tx.Founding{ChainID: d.ChainID, Hash: hash, ProtocolVersion: d.ProtocolVersion, FreeTransfers: d.FreeTransfers, ScriptClock: d.Clock == ScriptClock}
@@ -97,7 +99,7 @@ func (d *Document) build(b *builder, hash tx.Domain) error {
 	return nil
 }
 
-// log checks the log's name and key.
+// log validates the name and the key of the transparency log, if the document has one, and sets them in f.
 func (b *builder) log(d *Document, f *tx.Founding) {
 	if d.Log == nil {
 		return
@@ -110,9 +112,8 @@ func (b *builder) log(d *Document, f *tx.Founding) {
 	f.LogOrigin, f.LogKey = d.Log.Origin, k.Key
 }
 
-// ScriptPrefix begins the chain id of every network with a script clock, and of
-// no other: who reads a transaction, a receipt or a report must see that its
-// time was set by hand.
+// ScriptPrefix starts the chain ID of every network whose time is set by a script, and of no other network. It shows
+// the reader of a transaction, a receipt or a report that its time is not real.
 const ScriptPrefix = "script-"
 
 func (b *builder) scriptChain(d *Document) {
@@ -124,8 +125,8 @@ func (b *builder) scriptChain(d *Document) {
 	}
 }
 
-// validators checks those of a list whose name in the file is given; one of
-// them must be a voter.
+// validators validates and converts a list of validators, at least one of which must be a voter. list is the list's
+// path in the file, for error messages.
 func (b *builder) validators(list string, all []Validator) (checked []tx.Validator) {
 	voters := 0
 	for i, v := range all {
@@ -167,7 +168,7 @@ func (b *builder) validators(list string, all []Validator) (checked []tx.Validat
 	return checked
 }
 
-// roles by their names in the document.
+// roles maps the role names of a genesis document to their values.
 var roles = map[string]tx.Role{
 	"ministry": tx.Ministry, "region": tx.RegionDepartment, "registry": tx.Registry, "exchange": tx.Exchange,
 	"bank": tx.SettlementBank, "entity": tx.KeyEmittingEntity, "auditor": tx.Auditor, "timekeeper": tx.Timekeeper,
@@ -176,7 +177,7 @@ var roles = map[string]tx.Role{
 	"certificate-centre": tx.CertificateCentre,
 }
 
-// ParseRole reads a role's name.
+// ParseRole returns the role with the name s, such as "ministry".
 func ParseRole(s string) (tx.Role, error) {
 	r, ok := roles[s]
 	if !ok {
@@ -186,7 +187,7 @@ func ParseRole(s string) (tx.Role, error) {
 	return r, nil
 }
 
-// RoleName is the role's name in a document.
+// RoleName returns the name of a role as a genesis document spells it.
 func RoleName(r tx.Role) string {
 	for name, role := range roles {
 		if role == r {
@@ -196,7 +197,7 @@ func RoleName(r tx.Role) string {
 	return r.String()
 }
 
-// ParseSector reads a sector's name; "" is none.
+// ParseSector returns the industry sector with the name s. The empty string means no sector.
 func ParseSector(s string) (tx.Sector, error) {
 	row, ok := sector.Named(s)
 	if !ok && s != "" {
@@ -205,7 +206,7 @@ func ParseSector(s string) (tx.Sector, error) {
 	return row.ID, nil
 }
 
-// ParseSectors reads an entity's sectors, the main one first, with commas between.
+// ParseSectors parses a comma-separated list of a company's industry sectors. The first is its main sector.
 func ParseSectors(s string) (first tx.Sector, more []tx.Sector, err error) {
 	for i, name := range strings.Split(s, ",") {
 		id, err := ParseSector(name)
@@ -221,7 +222,7 @@ func ParseSectors(s string) (first tx.Sector, more []tx.Sector, err error) {
 	return first, more, nil
 }
 
-// SectorNames are those of a party, the main one first; "" for none.
+// SectorNames returns a party's industry sectors as a comma-separated list, the main one first, or "" if it has none.
 func SectorNames(p *tx.Party) string {
 	names := []string{SectorName(p.Sector)}
 	for _, s := range p.MoreSectors {
@@ -230,7 +231,8 @@ func SectorNames(p *tx.Party) string {
 	return strings.Join(names, ",")
 }
 
-// SectorName is the sector's name in a document; "" for none, and the number for one of a later release.
+// SectorName returns the name of an industry sector as a genesis document spells it. It returns "" for no sector, and
+// the number for a sector that only a later release knows.
 func SectorName(s tx.Sector) string {
 	if _, known := tx.Sector_name[int32(s)]; !known {
 		return s.String()
@@ -276,7 +278,8 @@ func (b *builder) parties(d *Document, f *tx.Founding) {
 	b.regionsFirst(d)
 }
 
-// party checks what a party says by itself.
+// party validates and converts the document's i-th party. Checks that involve its relations to other parties or to the
+// network's settings are left to the caller.
 func (b *builder) party(i int, p *Party) tx.OpenAccount {
 	at := func(field string) string { return fmt.Sprintf("parties[%d].%s", i, field) }
 	b.check(at("id"), CheckName(p.ID))
@@ -302,7 +305,8 @@ func (b *builder) party(i int, p *Party) tx.OpenAccount {
 	return a
 }
 
-// uscc: trading parties have a unified social credit code of their own.
+// uscc validates a party's unified social credit code, which must be unique. Companies and other trading institutions
+// must have one, and for the remaining roles it is optional.
 func (b *builder) uscc(field string, role tx.Role, code string) {
 	switch trades := role == tx.KeyEmittingEntity || role == tx.OtherInstitution; {
 	case code == "" && !trades:
@@ -313,7 +317,8 @@ func (b *builder) uscc(field string, role tx.Role, code string) {
 	}
 }
 
-// regionsFirst: the ledger opens the accounts in the document's order.
+// regionsFirst checks that each company is listed after its province, because the ledger opens the accounts in the
+// document's order.
 func (b *builder) regionsFirst(d *Document) {
 	seen := map[string]bool{}
 	for i, p := range d.Parties {

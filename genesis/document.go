@@ -17,19 +17,22 @@ import (
 	"github.com/pelletier/go-toml/v2"
 )
 
-// Clock says where ledger time comes from.
+// These values of Document.Clock select the source of ledger time: the timestamps of blocks (WallClock), or
+// transactions of the party with the role timekeeper (ScriptClock).
 const (
-	WallClock   = "wall"   // from the stamps of blocks
+	WallClock   = "wall"   // from the timestamps of blocks
 	ScriptClock = "script" // from transactions of the timekeeper
 )
 
-// Document is what the file says. Amounts of money are yuan with two decimals.
+// Document is a parsed genesis file, which defines a network's initial state. Amounts of money are in yuan, with two
+// decimals.
 type Document struct {
 	ChainID         string `toml:"chain_id" comment:"Part of every transaction and of every order. It begins with script- if the clock is script, and only then."`
 	ProtocolVersion uint32 `toml:"protocol_version" comment:"The rules of the ledger at height 0."`
-	// Clock is WallClock or ScriptClock.
+	// Clock selects the source of ledger time. It is WallClock or ScriptClock.
 	Clock string `toml:"clock" comment:"wall: ledger time comes from the leader's clock; script: from transactions of the timekeeper (tests and demonstrations)."`
-	// FreeTransfers allows the operation transfer: bench and test chains only.
+	// FreeTransfers allows the transfer operation, which moves allowances without a trade. It is only for benchmarks
+	// and tests.
 	FreeTransfers bool `toml:"free_transfers" comment:"true allows transfers without a trade, which the law does not know: bench and test chains only."`
 	// Start is ledger time at height 0, RFC 3339 with milliseconds at most.
 	Start string `toml:"start" comment:"Ledger time at height 0."`
@@ -46,13 +49,13 @@ type Document struct {
 	founding tx.Founding
 }
 
-// Log is the transparency log that the network publishes.
+// Log holds the name (origin) and the public key of the transparency log that the network publishes.
 type Log struct {
 	Origin string `toml:"origin"`
 	Key    string `toml:"key"`
 }
 
-// Validator is one voter of the founding network.
+// Validator describes one validator in a genesis document or in an introduction (a signed validator-set update).
 type Validator struct {
 	Name        string `toml:"name"`
 	Site        string `toml:"site"`
@@ -61,7 +64,7 @@ type Validator struct {
 	CosignKey   string `toml:"cosign_key"`
 	Incarnation string `toml:"incarnation_sha256"`
 	TLSKey      string `toml:"tls_key_sha256"`
-	// Voter is true unless the file says otherwise.
+	// Voter tells whether the validator votes in Raft. nil, as when the file omits the field, means true.
 	Voter *bool `toml:"voter,omitempty"`
 }
 
@@ -71,40 +74,39 @@ type Party struct {
 	Role   string `toml:"role"`
 	Name   string `toml:"name"`
 	Region string `toml:"region,omitempty"`
-	// USCC is the unified social credit code.
+	// USCC is the party's unified social credit code, the identifier of an organization in China.
 	USCC   string `toml:"uscc,omitempty"`
 	Sector string `toml:"sector,omitempty"`
-	// Keys are each a person's of its own, with all rights.
+	// Keys are the party's public keys. Each counts as a different person with all rights, unless a Grant limits it.
 	Keys []string `toml:"keys"`
 }
 
-// Instrument is a vintage of allowances.
+// Instrument is a tradable vintage of emission allowances, such as CEA23.
 type Instrument struct {
 	Code string `toml:"code"`
-	// Vintage is the (last) year of the allowances.
+	// Vintage is the year of the allowances, or the last year if they cover several.
 	Vintage int `toml:"vintage"`
-	// ReferencePrice in yuan a tonne stands for the close until the first one;
-	// empty for none.
+	// ReferencePrice, in yuan per tonne, serves as the closing price until the instrument has its first one. It may be
+	// empty.
 	ReferencePrice string `toml:"reference_price,omitempty"`
 }
 
-// Calendar lists the weekdays without trading; Saturdays and Sundays never are
-// trading days.
+// Calendar lists the weekdays on which the market is closed. Saturdays and Sundays are never trading days.
 type Calendar struct {
 	ClosedDays []string `toml:"closed_days,multiline"`
 }
 
-// Parameter is a market parameter from a day on.
+// Parameter sets a market parameter to a value, starting on the day From.
 type Parameter struct {
 	Name  string `toml:"name"`
 	From  string `toml:"from"`
 	Value string `toml:"value"`
 }
 
-// maxBytes bounds a document.
+// maxBytes is the maximum size of a genesis document, a file of parties or an introduction.
 const maxBytes = 64 << 20
 
-// Read reads the document at path. Its error names file, line and field.
+// Read reads and validates the genesis document at path. A validation error names the file, the line and the field.
 func Read(path string) (*Document, error) {
 	content, err := limited.ReadFile(path, maxBytes)
 	if err != nil {
@@ -117,10 +119,9 @@ func Read(path string) (*Document, error) {
 	return d, nil
 }
 
-// ReadParties reads a file that has only the parties of a document, for the
-// institutions and entities that somebody else lists. Its error names file,
-// line and field. What the parties are among the others, such as an entity's
-// region, is checked when the document is written.
+// ReadParties reads a file that has only the parties section of a genesis document, so that the institutions and
+// companies can be listed separately. A validation error names the file, the line and the field. Relations between
+// parties, such as a company's province, are not checked until the document is encoded.
 func ReadParties(path string) ([]tx.OpenAccount, error) {
 	content, err := readFile(path)
 	if err != nil {
@@ -143,7 +144,8 @@ func ReadParties(path string) ([]tx.OpenAccount, error) {
 	return all, nil
 }
 
-// readFile reads a file whose exact bytes do not matter.
+// readFile reads a text file and normalizes its encoding. It is not for the genesis document, whose exact bytes are
+// hashed.
 func readFile(path string) ([]byte, error) {
 	content, err := textfile.ReadFile(path, maxBytes)
 	if err != nil {
@@ -152,7 +154,7 @@ func readFile(path string) ([]byte, error) {
 	return content, nil
 }
 
-// Parse reads a document. Its error is an *Error.
+// Parse decodes and validates a genesis document. A non-nil error is an *Error.
 func Parse(content []byte) (*Document, error) {
 	d := &Document{}
 	if err := decodeTOML(content, d); err != nil {
@@ -171,7 +173,8 @@ func Parse(content []byte) (*Document, error) {
 	return d, nil
 }
 
-// legacyFormatLine is the line of the first validator if release f66bc66 wrote the document, else 0.
+// legacyFormatLine detects a document in the format of release f66bc66, whose validators have no TLS keys. It returns
+// the line number of the first validator in such a document, and 0 for any other document.
 func (d *Document) legacyFormatLine(content []byte) int {
 	if len(d.Validators) == 0 || slices.ContainsFunc(d.Validators, func(v Validator) bool { return v.TLSKey != "" || v.Incarnation == "" }) {
 		return 0
@@ -179,8 +182,8 @@ func (d *Document) legacyFormatLine(content []byte) int {
 	return locate(content).of("validators[0]")
 }
 
-// decodeTOML reads a file of ours, with no field that it does not have. Its error
-// is an *Error.
+// decodeTOML decodes content into the struct that into points to, and rejects unknown fields. A non-nil error is an
+// *Error.
 func decodeTOML(content []byte, into any) error {
 	if line, key := tomlfile.ManyUnknown(content, into, 20); line > 0 {
 		return unknownField(line, key)
@@ -193,7 +196,7 @@ func decodeTOML(content []byte, into any) error {
 	return nil
 }
 
-// syntaxError names the line of what is no TOML, or no field of ours.
+// syntaxError converts a TOML decoder's error, for bad syntax or an unknown field, to an *Error with the line number.
 func syntaxError(content []byte, err error) error {
 	var unknown *toml.StrictMissingError
 	if errors.As(err, &unknown) && len(unknown.Errors) > 0 {
@@ -213,16 +216,17 @@ func unknownField(line int, key []string) error {
 		"docs/operators/deploy.md; if the network already runs with this document, install a later release instead"}
 }
 
-// Error is what is wrong with a document.
+// Error describes a problem at one line and field of a genesis document or a related TOML file.
 type Error struct {
-	// Line of the file, from 1.
+	// Line is the line number in the file, starting at 1.
 	Line int
-	// Field as parties[2].keys; empty for the document as a whole.
+	// Field is the path of the faulty field, such as parties[2].keys. It is empty if the problem concerns no single
+	// field.
 	Field string
 	What  string
 }
 
-// Error is "LINE: FIELD: what is wrong".
+// Error formats the problem as "LINE: FIELD: description", or without the field if there is none.
 func (e *Error) Error() string {
 	if e.Field == "" {
 		return fmt.Sprintf("%d: %s", e.Line, e.What)
@@ -230,8 +234,8 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%d: %s: %s", e.Line, e.Field, e.What)
 }
 
-// Founding is what the ledger begins with. Its slices are shared.
+// Founding returns the ledger's initial state, as the document defines it. The result shares its slices with d.
 func (d *Document) Founding() tx.Founding { return d.founding }
 
-// Hash is the SHA-256 of the document's bytes.
+// Hash returns the SHA-256 of the document's bytes, which identifies the network.
 func (d *Document) Hash() tx.Domain { return d.founding.Hash }

@@ -23,7 +23,7 @@ func key(t testing.TB, scheme tx.KeyScheme, n byte) tx.PublicKey {
 	return k.Public()
 }
 
-// founding has something of everything.
+// founding returns a Founding that uses every section of the document.
 func founding(t testing.TB) tx.Founding {
 	t.Helper()
 	f := tx.Founding{
@@ -84,7 +84,7 @@ func TestEncodeAndParse(t *testing.T) {
 	if d.Hash() != want.Hash {
 		t.Error("the hash is not the SHA-256 of the bytes")
 	}
-	// A comment more is another network.
+	// One more comment makes a different network.
 	other, err := Parse(append(bytes.Clone(content), "# hello\n"...))
 	if err != nil || other.Hash() == d.Hash() {
 		t.Errorf("another comment, the same hash: %v", err)
@@ -96,7 +96,7 @@ func TestEncodeAndParse(t *testing.T) {
 	}
 }
 
-// TestFormat keeps the written document as people know it.
+// TestFormat pins the text of an encoded document.
 func TestFormat(t *testing.T) {
 	path := filepath.Join("testdata", "genesis.toml")
 	content := encoded(t)
@@ -170,7 +170,7 @@ func FuzzParse(f *testing.F) {
 			}
 			return
 		}
-		// What is accepted can be written, and means the same.
+		// An accepted document can be encoded again, with the same meaning.
 		want := d.Founding()
 		again, err := Encode(&want)
 		if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 )
 
-// header is the comment at the top of a document that we write.
+// header is the comment that Encode writes at the top of a genesis document.
 const header = `# The founding document of a carbonledger network. Every operator and every
 # institution uses the same bytes: their SHA-256 is part of each signature and
 # of each connection between nodes. Change anything, a comment too, and it is
@@ -19,8 +19,8 @@ const header = `# The founding document of a carbonledger network. Every operato
 
 `
 
-// Encode writes a founding as a document that Parse reads back. The hash of the
-// founding is not looked at. Its error names the field.
+// Encode returns the genesis document for f, after checking that Parse accepts it. f.Hash is ignored. A validation
+// error names the field.
 func Encode(f *tx.Founding) ([]byte, error) {
 	for _, a := range f.Accounts {
 		if a.Restriction < 0 || int(a.Restriction) >= len(restrictions) {
@@ -63,7 +63,7 @@ func Encode(f *tx.Founding) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("genesis: write the document: %w", err)
 	}
-	// The line is one of a document that nobody has seen.
+	// Omit the line number, because it refers to a document that the caller never sees.
 	var bad *Error
 	if _, err := Parse(content); errors.As(err, &bad) {
 		return nil, fmt.Errorf("genesis: %s: %s", bad.Field, bad.What)
@@ -73,7 +73,7 @@ func Encode(f *tx.Founding) ([]byte, error) {
 	return content, nil
 }
 
-// encodeTOML writes a value below a comment.
+// encodeTOML returns comment followed by the TOML encoding of value.
 func encodeTOML(comment string, value any) ([]byte, error) {
 	var b bytes.Buffer
 	b.WriteString(comment)
@@ -85,7 +85,7 @@ func encodeTOML(comment string, value any) ([]byte, error) {
 	return []byte(strings.TrimSpace(b.String()) + "\n"), nil
 }
 
-// writtenValidators are validators as files have them.
+// writtenValidators converts validators to their form in a TOML file, with keys and hashes as text.
 func writtenValidators(all []tx.Validator) (written []Validator) {
 	for _, v := range all {
 		w := Validator{

@@ -10,11 +10,9 @@ import (
 	"carbonledger/tx/durable"
 )
 
-// Introduction leads a node from the validators that it trusts to those of
-// today. A node whose genesis document names validators that have all been
-// replaced knows nobody who could tell it of the new ones; an introduction does,
-// step by step: a majority of the voters of one list signs the next, with their
-// cosigning keys.
+// Introduction is a signed validator-set update. It lets a node find the current validators even if all those that it
+// knows have been replaced. It is a chain of validator lists: a majority of the voters of each list signs the next list
+// with their cosigning keys.
 type Introduction struct {
 	GenesisHash string             `toml:"genesis_hash" comment:"SHA-256 of the genesis document."`
 	Steps       []IntroductionStep `toml:"steps" comment:"Each list is signed by a majority of the voters of the list before; the first by those of genesis."`
@@ -23,14 +21,14 @@ type Introduction struct {
 	lists  [][]tx.Validator
 }
 
-// IntroductionStep is one list of validators and who vouches for it.
+// IntroductionStep is one list of validators in an Introduction, with the signatures of the preceding list's voters.
 type IntroductionStep struct {
 	Validators []Validator             `toml:"validators"`
 	Signatures []IntroductionSignature `toml:"signatures"`
 }
 
-// IntroductionSignature is by a validator of the list before, over
-// tx.IntroduceMessage.
+// IntroductionSignature is the signature by which a validator of the preceding list endorses a new validator list. The
+// signed bytes are those of tx.IntroduceMessage.
 type IntroductionSignature struct {
 	Validator string `toml:"validator"`
 	Signature string `toml:"signature"`
@@ -42,13 +40,13 @@ const introductionHeader = `# An introduction to the validators of a carbonledge
 
 `
 
-// NewIntroduction begins one for a chain, without steps.
+// NewIntroduction returns an empty validator-set update for the network whose genesis hash is d.
 func NewIntroduction(d tx.Domain) *Introduction {
 	return &Introduction{GenesisHash: d.String(), domain: d}
 }
 
-// ReadIntroduction reads the file at path. Its error names file, line and field.
-// What the signatures are worth only Current says.
+// ReadIntroduction reads the validator-set update at path. A validation error names the file, the line and the field.
+// It does not verify the signatures: Current does.
 func ReadIntroduction(path string) (*Introduction, error) {
 	content, err := readFile(path)
 	if err != nil {
@@ -64,7 +62,7 @@ func ReadIntroduction(path string) (*Introduction, error) {
 	}
 	n.domain = tx.Domain(sum)
 	for i, s := range n.Steps {
-		// Names and keys come back in the next step: each list is checked alone.
+		// Names and keys recur from step to step, so each list gets its own builder.
 		b := newBuilder(content)
 		n.lists = append(n.lists, b.validators(fmt.Sprintf("steps[%d].validators", i), s.Validators))
 		if b.problem != nil {
@@ -74,16 +72,16 @@ func ReadIntroduction(path string) (*Introduction, error) {
 	return n, nil
 }
 
-// Add appends a list that nobody has signed yet.
+// Add appends a step with the given validators and no signatures.
 func (n *Introduction) Add(validators []tx.Validator) {
 	n.Steps = append(n.Steps, IntroductionStep{Validators: writtenValidators(validators)})
 	n.lists = append(n.lists, validators)
 }
 
-// List is that of step i; do not change it.
+// List returns the validators of step i. The caller must not modify the result.
 func (n *Introduction) List(i int) []tx.Validator { return n.lists[i] }
 
-// Last is the newest list; nil where there is none.
+// Last returns the validators of the last step, or nil if there are no steps.
 func (n *Introduction) Last() []tx.Validator {
 	if len(n.lists) == 0 {
 		return nil
@@ -91,8 +89,8 @@ func (n *Introduction) Last() []tx.Validator {
 	return n.lists[len(n.lists)-1]
 }
 
-// Sign adds a validator's signature to the newest list; a second one of the same
-// validator replaces the first.
+// Sign signs the last step's validator list with the named validator's cosigning key. It replaces any earlier signature
+// of that validator on the step.
 func (n *Introduction) Sign(validator string, cosign tx.PrivateKey) error {
 	if len(n.Steps) == 0 {
 		return errors.New("genesis: the introduction has no list to sign")
@@ -111,7 +109,7 @@ func (n *Introduction) Sign(validator string, cosign tx.PrivateKey) error {
 	return nil
 }
 
-// Write makes the file at path, whole or not at all.
+// Write atomically writes the introduction to path as TOML.
 func (n *Introduction) Write(path string) error {
 	content, err := encodeTOML(introductionHeader, n)
 	if err != nil {
@@ -123,7 +121,8 @@ func (n *Introduction) Write(path string) error {
 	return nil
 }
 
-// Signers are the voters of a list that signed step i, and how many are needed.
+// Signers returns the names of the voters in trusted that have validly signed step i, and the number that makes a
+// majority of trusted's voters.
 func (n *Introduction) Signers(i int, trusted []tx.Validator) (signers []string, need int) {
 	voters := 0
 	for _, v := range trusted {
@@ -141,9 +140,9 @@ func (n *Introduction) Signers(i int, trusted []tx.Validator) (signers []string,
 	return signers, voters/2 + 1
 }
 
-// Current is the newest list, if the steps lead to it from the trusted one: that
-// of genesis, or of the ledger that a node has. Steps before the one that the
-// trusted voters signed are passed over.
+// Current verifies the chain of signatures, and returns the last step's validators. The chain starts at trusted, which
+// is the validator set of the genesis document or of the node's own ledger. Steps before the first one that a majority
+// of those voters signed are skipped. d is the expected genesis hash.
 func (n *Introduction) Current(d tx.Domain, trusted []tx.Validator) ([]tx.Validator, error) {
 	if n.domain != d {
 		return nil, fmt.Errorf("genesis: the introduction is for genesis %s, not %s: use that of this network", n.domain, d)

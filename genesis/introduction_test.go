@@ -55,7 +55,7 @@ func TestIntroduction(t *testing.T) {
 	}
 	n.Add(second)
 	// Two of three voters are needed; x1 has no vote, d is not of the list before,
-	// and a name with another's key is nobody.
+	// and a signature with another validator's key does not count.
 	g.sign(n, "x1", "d", "a")
 	if err := n.Sign("b", g.keys["d"]); err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ func TestIntroduction(t *testing.T) {
 	n.Add(third)
 	g.sign(n, "c", "e")
 
-	// What it says is the same after it went through a file.
+	// The result is the same after a round trip through a file.
 	path := filepath.Join(t.TempDir(), "introduction.toml")
 	if err := n.Write(path); err != nil {
 		t.Fatal(err)

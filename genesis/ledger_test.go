@@ -10,7 +10,7 @@ import (
 	"carbonledger/tx"
 )
 
-// TestTheLedgerTakesTheDocument: what is accepted here founds a ledger.
+// TestTheLedgerTakesTheDocument checks that a ledger can be opened from a document that Parse accepts.
 func TestTheLedgerTakesTheDocument(t *testing.T) {
 	d, err := genesis.Read(filepath.Join("testdata", "genesis.toml"))
 	if err != nil {

@@ -9,24 +9,25 @@ import (
 	"github.com/pelletier/go-toml/v2/unstable"
 )
 
-// lines says on which line of a document a field stands: "chain_id",
-// "parties[2]", "parties[2].keys".
+// lines maps the path of a field, such as "chain_id", "parties[2]" or "parties[2].keys", to its line number in a
+// document.
 type lines map[string]int
 
-// locate reads a document that has been decoded before, so it cannot fail.
+// locate returns the line number of each field in a TOML document. The document must have been decoded successfully
+// before, so locate reports no errors.
 func locate(content []byte) lines {
 	at := lines{}
 	counts := map[string]int{}
 	table := ""
 	var p unstable.Parser
 	p.Reset(content)
-	newest, seen := 1, 0 // the line of the newest expression, and how much was read for it
+	newest, seen := 1, 0 // the line and the byte offset of the last expression
 	for p.NextExpression() {
 		e := p.Expression()
 		names := keyOf(e)
 		line := 0
 		if k := e.Key(); k.Next() {
-			// The parser's own count begins at the first line each time.
+			// Count lines incrementally, because the parser would count from the first line each time.
 			offset := int(k.Node().Raw.Offset)
 			newest, seen = newest+bytes.Count(content[seen:offset], []byte("\n")), offset
 			line = newest
@@ -57,7 +58,7 @@ func keyOf(e *unstable.Node) []string {
 
 func fieldName(k toml.Key) string { return strings.Join(k, ".") }
 
-// of is the line of a field, or of the nearest thing around it.
+// of returns the line number of a field. If the field is absent, it returns that of the nearest enclosing table, or 1.
 func (l lines) of(field string) int {
 	for field != "" {
 		if n, ok := l[field]; ok {

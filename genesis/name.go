@@ -12,8 +12,8 @@ const (
 	maxAddress = 200
 )
 
-// CheckName says what is wrong with a name of a validator, a site, a party or
-// an instrument; the ledger takes no other.
+// CheckName returns an error unless s is a valid name for a validator, a site, a party or an instrument: 1 to 24 ASCII
+// letters, digits or hyphens. The ledger accepts no other names.
 func CheckName(s string) error {
 	if len(s) < 1 || len(s) > maxName || strings.ContainsFunc(s, func(c rune) bool { return c != '-' && !letterOrDigit(c) }) {
 		return fmt.Errorf("%q: use 1 to %d letters of ASCII, digits or hyphens", s, maxName)
@@ -25,8 +25,8 @@ func letterOrDigit(c rune) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
 }
 
-// CheckAddress says what is wrong with a validator's address: a multiaddr of
-// TCP over IPv4, IPv6 or a host name.
+// CheckAddress returns an error unless s is a valid validator address: a multiaddr of TCP over IPv4, IPv6 or a host
+// name.
 func CheckAddress(s string) error {
 	bad := func(what string) error {
 		return fmt.Errorf("%q: %s: use a multiaddr such as /ip4/10.1.2.3/tcp/7001 or /dns4/node.example.org/tcp/7001", s, what)

@@ -8,7 +8,8 @@ import (
 	"carbonledger/tx"
 )
 
-// parameters are checked by the ledger's own table: here the error has a line.
+// parameters validates the document's market parameters and adds them to f. It applies the ledger's own checks early,
+// so that an error can name the line.
 func (b *builder) parameters(d *Document, f *tx.Founding) {
 	for i, p := range d.Parameters {
 		at := func(field string) string { return fmt.Sprintf("parameters[%d].%s", i, field) }
@@ -35,7 +36,8 @@ func (d *Document) votingSites() int {
 	return len(sites)
 }
 
-// onePerson: a script network that does without second persons.
+// onePerson reports whether the document has a script clock and turns on the parameter one.person, which waives the
+// rule that an institution needs a second signer.
 func (d *Document) onePerson() bool {
 	return d.Clock == ScriptClock && slices.ContainsFunc(d.Parameters, func(p Parameter) bool { return p.Name == "one.person" && p.Value == "on" })
 }

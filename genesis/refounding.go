@@ -8,20 +8,21 @@ import (
 	"carbonledger/tx/limited"
 )
 
-// Refounding is a signed Refound. Beside the genesis document it is what a node must be
-// given: the validators, the log's name and key are its own from then on, and validators
-// from before it speak another language.
+// Refounding is a signed Refound transaction, which restarts the ledger after a permanent loss of quorum (a forced
+// recovery). A node needs it in addition to the genesis document. Its validators, log name and log key replace the
+// earlier ones, and validators from before it use a different network ID.
 type Refounding struct {
 	*tx.Refound
-	// ID of the transaction names the network among validators, as the genesis hash did.
+	// ID is the transaction's ID. After the recovery it replaces the genesis hash as the network ID among validators.
 	ID  tx.ID
 	Raw []byte
-	// Applied proves that the refounding was applied, and not only signed. It is nil without such proof.
+	// Applied is a signature that proves that the forced recovery was carried out, and not merely signed. It is nil if
+	// no such proof is known.
 	Applied []byte
 }
 
-// ReadRefounding reads a file, and the proof of application beside it if there is one. Only a ledger can
-// check who signed it.
+// ReadRefounding reads a forced-recovery transaction from path, and the proof that it was applied from
+// AppliedFile(path), if that exists. It does not verify the transaction's signatures, which only a ledger can do.
 func ReadRefounding(path string, d tx.Domain) (*Refounding, error) {
 	raw, err := limited.ReadFile(path, tx.MaxTransactionBytes)
 	if err != nil {
@@ -34,7 +35,8 @@ func ReadRefounding(path string, d tx.Domain) (*Refounding, error) {
 	return r, r.readApplied(path)
 }
 
-// DecodeRefounding reads the transaction with a refounding.
+// DecodeRefounding decodes a signed transaction whose only operation is a Refound (forced recovery). It does not verify
+// the signatures.
 func DecodeRefounding(raw []byte, d tx.Domain) (*Refounding, error) {
 	t, err := tx.Decode(raw)
 	if err != nil {
@@ -47,7 +49,7 @@ func DecodeRefounding(raw []byte, d tx.Domain) (*Refounding, error) {
 	return &Refounding{Refound: t.Body.Operations[0].GetRefound(), ID: id, Raw: raw}, err
 }
 
-// Operation is the Refound, nil where there is none.
+// Operation returns the Refound operation, or nil if r is nil.
 func (r *Refounding) Operation() *tx.Refound {
 	if r == nil {
 		return nil
@@ -55,7 +57,8 @@ func (r *Refounding) Operation() *tx.Refound {
 	return r.Refound
 }
 
-// At founds a network as it is after this refounding: its log has the new name and key.
+// At returns the genesis settings f as they are after this forced recovery: with the recovery's log name and log key.
+// It returns f unchanged if r is nil or the network has no log.
 func (r *Refounding) At(f tx.Founding) tx.Founding {
 	if r != nil && f.LogOrigin != "" {
 		f.LogOrigin, f.LogKey = r.LogOrigin, r.LogKey
