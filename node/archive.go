@@ -10,7 +10,8 @@ import (
 	"carbonledger/node/publish"
 )
 
-// archives reads those that a node has, and had: on web servers, and in buckets.
+// archives fetches files from a node's current and former archives (copies of the transparency log), on web servers or
+// in buckets.
 type archives struct {
 	web publish.ReadArchive
 
@@ -22,7 +23,7 @@ func newArchives(c *Config) *archives {
 	return &archives{web: publish.WebArchive(nil, c.Archive, c.ArchiveTokenFile), buckets: map[string]*bucket.Bucket{}}
 }
 
-// bucketTime bounds the fetch of a file, with all attempts.
+// bucketTime is the timeout for fetching one file from a bucket, including retries.
 const bucketTime = time.Minute
 
 func (a *archives) read(ctx context.Context, address, path string) ([]byte, error) {
@@ -38,7 +39,7 @@ func (a *archives) read(ctx context.Context, address, path string) ([]byte, erro
 	return b.Get(ctx, path)
 }
 
-// bucket opens each once: it keeps its connections.
+// bucket returns the client of the bucket at address. Clients are cached, so that their connections are reused.
 func (a *archives) bucket(address string) (b *bucket.Bucket, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -15,7 +15,7 @@ import (
 	"carbonledger/tx"
 )
 
-// backend shows the node to its API.
+// backend adapts a Node to the api.Backend interface.
 type backend struct{ n *Node }
 
 func (b *backend) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
@@ -44,8 +44,8 @@ func (b *backend) SubmitDetailed(ctx context.Context, raws [][]byte) (*api.Submi
 	return nil, err
 }
 
-// View opens a view; a restore may close the ledger in between, and then the
-// next one is asked.
+// View waits until minHeight is applied, and returns a read-only view of the ledger. If a snapshot restore has closed
+// the ledger, it retries with the new one.
 func (b *backend) View(ctx context.Context, minHeight uint64) (api.View, error) {
 	if err := b.WaitHeight(ctx, minHeight); err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func (b *backend) WaitCurrent(ctx context.Context) error { return b.n.consensus.
 
 func (b *backend) Height() uint64 { return b.n.consensus.Ledger().Head().Height }
 
-// Lease tells the API how soon the node notices that it is cut off.
+// Lease returns the leader lease, which tells the API how soon the node notices that it is cut off.
 func (b *backend) Lease() time.Duration {
 	timing, _ := b.n.config.timing() // checked when the node started
 	return timing.Lease

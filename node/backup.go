@@ -17,8 +17,8 @@ import (
 // maxFetches bounds the goroutines that a hung file system can hold for one fileSource.
 const maxFetches = 64
 
-// fileSource is an audit.Log in a directory, in a bucket or on a web server. It is opened at the first read, so one that
-// is unreachable does not prevent the start.
+// fileSource implements audit.Log for files in a directory, in a bucket or on a web server. It connects on the first
+// read, so an unreachable source does not keep the node from starting.
 type fileSource struct {
 	address string
 	remote  *archives
@@ -29,7 +29,7 @@ func (c *Config) fileSource(address string) *fileSource {
 	return &fileSource{address, newArchives(c), make(chan struct{}, maxFetches)}
 }
 
-// backupPart returns nil if no registry backup is named.
+// backupPart returns a source for one subdirectory of the registry backup, or nil if no backup is configured.
 func (c *Config) backupPart(part string) *fileSource {
 	if c.Backup == "" {
 		return nil
@@ -37,7 +37,7 @@ func (c *Config) backupPart(part string) *fileSource {
 	return c.fileSource(backuplayout.Join(c.Backup, part))
 }
 
-// openBackup prepares all that reads the registry backup. It sends no request.
+// openBackup sets up the components that read the registry backup. It does not access the backup yet.
 func (n *Node) openBackup(founding tx.Founding) {
 	f := n.refounding.At(founding)
 	n.backup.network = backupcheck.Network{Genesis: f.Hash, Origin: f.LogOrigin, ScriptClock: f.ScriptClock}
@@ -48,7 +48,8 @@ func (n *Node) openBackup(founding tx.Founding) {
 
 func (s *fileSource) Name() string { return s.address }
 
-// getExactly is Get for the root of a registry backup, which a bucket's Get would take for its copy of the log.
+// getExactly is like Get, but reads path literally. It is for files in the root of a registry backup, where a bucket's
+// Get may resolve the path within the backup's copy of the log instead.
 func (s *fileSource) getExactly(ctx context.Context, path string) ([]byte, error) {
 	if !strings.HasPrefix(s.address, bucket.Scheme) {
 		return s.Get(ctx, path)
@@ -65,7 +66,8 @@ func (s *fileSource) getExactly(ctx context.Context, path string) ([]byte, error
 	return io.ReadAll(io.LimitReader(body, remote.MaxFileBytes))
 }
 
-// Get returns when ctx ends, also if a file system ignores it. A nil source has no files.
+// Get reads the file at path. It returns when ctx ends, even if the file system hangs. A nil source returns
+// fs.ErrNotExist.
 func (s *fileSource) Get(ctx context.Context, path string) ([]byte, error) {
 	if s == nil {
 		return nil, fs.ErrNotExist
@@ -93,7 +95,7 @@ func (s *fileSource) Get(ctx context.Context, path string) ([]byte, error) {
 	}
 }
 
-// untilStopping returns the context for background work.
+// untilStopping returns a context for background work, which is cancelled when the node begins to stop.
 func (n *Node) untilStopping() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {

@@ -17,16 +17,18 @@ import (
 )
 
 const (
-	// cautionAfterCut is how long after the expiry of a plan that dropped blocks their transactions are expected back.
-	// Validators that join have no report of their own.
+	// cautionAfterCut is how long the leader test-executes every block after a forced recovery that dropped blocks,
+	// counted from the expiry of the recovery transaction. Clients may resubmit the dropped transactions, including one
+	// that panics, and validators that joined since have no panic report of their own to warn them.
 	cautionAfterCut = 30 * 24 * time.Hour
-	// bugLogEvery keeps a client that repeats a transaction from filling the log.
+	// bugLogEvery is the minimum interval between log lines about panics in the leader's trial execution. It keeps a
+	// client that repeats a transaction from filling the log.
 	bugLogEvery = 10 * time.Second
 )
 
-// bugState is what a node knows of panics in execution.
+// bugState is what a node knows about panics during the execution of blocks.
 type bugState struct {
-	// reported is set while the data directory has a report.
+	// reported is set while the data directory contains the report of a panic.
 	reported     atomic.Bool
 	cautiousTill time.Time
 
@@ -36,7 +38,8 @@ type bugState struct {
 
 func (n *Node) bugFile() string { return filepath.Join(n.config.Data, bug.File) }
 
-// loadBugState runs before consensus starts.
+// loadBugState initializes n.bugs from a panic report in the data directory, and from a forced recovery that dropped
+// blocks. It must run before consensus starts.
 func (n *Node) loadBugState() {
 	n.checkBugFile()
 	if n.refounding == nil {
@@ -49,7 +52,7 @@ func (n *Node) loadBugState() {
 	}
 }
 
-// checkBugFile notices when an operator has added or removed a report.
+// checkBugFile refreshes n.bugs.reported, because an operator may add or remove the panic report at any time.
 func (n *Node) checkBugFile() {
 	_, err := os.Stat(n.bugFile())
 	n.bugs.reported.Store(err == nil)
@@ -59,7 +62,8 @@ func (n *Node) bugKnown() bool {
 	return n.bugs.reported.Load() || time.Now().Before(n.bugs.cautiousTill)
 }
 
-// notePanic writes the report. One of a committed block replaces an earlier one; one of a trial does not.
+// notePanic writes the panic report in cause to the data directory. The report of a committed block replaces an earlier
+// report. That of the leader's trial execution, whose block was never proposed, does not.
 func (n *Node) notePanic(cause error) {
 	r, ok := errors.AsType[*bug.Report](cause)
 	if !ok {
@@ -83,13 +87,15 @@ func (n *Node) notePanic(cause error) {
 	n.checkBugFile()
 }
 
-// bugRemedy completes the error with which a poisoned block stops the node. The report is written, so it is not wrapped.
+// bugRemedy returns the error, with instructions, with which the node stops after a committed block has panicked. It
+// does not wrap r, because the report is already written to its file.
 func (n *Node) bugRemedy(r *bug.Report) error {
 	return fmt.Errorf("node: %s; this is a bug, and nothing acknowledged is lost: keep %s, and follow %s",
 		r.Error(), n.bugFile(), bug.Runbook)
 }
 
-// bugWarnings name no transaction, because anybody can read the status.
+// bugWarnings returns a critical warning while the data directory holds a panic report. The warning names no
+// transaction, because anybody can read the status.
 func (n *Node) bugWarnings() []warning.Warning {
 	if !n.bugs.reported.Load() {
 		return nil

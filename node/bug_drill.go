@@ -8,11 +8,11 @@ import (
 	"carbonledger/tx"
 )
 
-// drillAmount is the deposit that panics with Config.DrillBug.
+// drillAmount is the amount, 666.66 yuan, of the deposit that panics if Config.DrillBug is set.
 const drillAmount tx.Fen = 666_66
 
-// checkDrill refuses Config.DrillBug on a real network. The genesis document fixes the kind of clock, so no setting or
-// transaction can bring the bug there.
+// checkDrill returns an error if Config.DrillBug, which plants a panic, is set on a network without a script clock. The
+// genesis document fixes the kind of clock, so no setting or transaction can enable the bug in production.
 func (c *Config) checkDrill(f *tx.Founding) error {
 	if c.DrillBug && !f.ScriptClock {
 		return errors.New(`node: --drill-bug needs a practice network with a script clock: leave it out, or use "init --all 3 --clock script"`)
@@ -20,7 +20,8 @@ func (c *Config) checkDrill(f *tx.Founding) error {
 	return nil
 }
 
-// prepareDrill plants the bug of Config.DrillBug.
+// prepareDrill makes deposits of drillAmount panic if Config.DrillBug is set. It fails on a network without a script
+// clock.
 func (n *Node) prepareDrill(f *tx.Founding) error {
 	if err := n.config.checkDrill(f); err != nil || !n.config.DrillBug {
 		return err

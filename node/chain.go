@@ -19,12 +19,14 @@ import (
 	"carbonledger/tx"
 )
 
-// rosterOrigin names the network in its rosters: by the log's origin, or by its ID if it has no log.
+// rosterOrigin returns the name that identifies the network in its rosters (signed lists of validators): the
+// transparency log's origin, or the network ID in hexadecimal if there is no log.
 func rosterOrigin(f *tx.Founding, r *genesis.Refounding) string {
 	return cmp.Or(r.At(*f).LogOrigin, fmt.Sprintf("%x", networkID(f, r)))
 }
 
-// storedValidators returns the current validators and the log's key, as far as the data directory's files tell.
+// storedValidators returns the newest validator set and public log key that the data directory's files record, without
+// opening the ledger.
 func (c *Config) storedValidators(f *tx.Founding) (validators []tx.Validator, logKey []byte, err error) {
 	refounding, err := genesis.ReadRefounding(datadir.RefoundingFile(c.Data), f.Hash)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -56,7 +58,9 @@ func (c *Config) checkLogKey(f *tx.Founding, self tx.Validator) error {
 	return nil
 }
 
-// openChain prepares the validator chain, and adds the pinned key and the signed list of validators to TLS handshakes.
+// openChain creates the keeper of the validator chain (the signed history of voter sets). It also wraps n.certificate,
+// so that a TLS handshake carries the signed list of validators, and a client that pins the node's own key gets that
+// key.
 func (n *Node) openChain(f *tx.Founding) {
 	keys := append(n.dir.ExtraKeys(), n.dir.Keys().Cosign)
 	if key := n.dir.Keys().Origin; key.Signer() != nil {
@@ -85,8 +89,9 @@ func (n *Node) openChain(f *tx.Founding) {
 	}
 }
 
-// pinnedAs returns the descriptors by which release 0e068f1e recognizes this node's TLS key from the genesis document.
-// That release follows no forced recovery.
+// pinnedAs returns the validator descriptors with this node's TLS key that a client of release 0e068f1e can know from
+// the genesis document. That release cannot follow a forced recovery, so after one only the descriptors in the document
+// itself count.
 func (n *Node) pinnedAs(f *tx.Founding) []tx.Validator {
 	all := slices.Clone(f.Validators)
 	if n.refounding == nil {
@@ -106,10 +111,11 @@ func (n *Node) keepChain() {
 	n.chain.Run(ctx)
 }
 
-// ValidatorChain returns the encoded chain.
+// ValidatorChain returns the encoded validator chain: every voter set, each signed by a majority of the one before.
 func (b *backend) ValidatorChain() []byte { return b.n.chain.Chain().Encode() }
 
-// RecoveryLinks returns the encoded links across forced recoveries, and when the signers of the next one last changed.
+// RecoveryLinks returns the encoded proofs that carry a client's trust across forced recoveries. signersSince is the
+// log size at which the signers of the next recovery last changed, or 0 if no change is known.
 func (b *backend) RecoveryLinks() (links []byte, signersSince uint64) {
 	return b.n.chain.Links().Encode(), b.n.chain.SignersSince()
 }

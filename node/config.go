@@ -21,30 +21,30 @@ import (
 	"carbonledger/state/disk"
 )
 
-// Config is what an operator decides about a node. The names of the flags and
-// of the configuration file's keys are those of the fields in lower case with
-// hyphens.
+// Config holds an operator's settings for a node. The flags and the configuration file's keys have the names of the
+// fields, in lower case with hyphens.
 type Config struct {
-	// Data is the directory that "init node" made; the genesis document is
-	// Data/genesis.toml unless Genesis names another file.
+	// Data is the data directory, as created by "init node". The genesis document is Data/genesis.toml unless Genesis
+	// names another file.
 	Data    string
 	Genesis string
-	// Introduce is a file that leads from the validators that this node knows to
-	// those of today; empty for none.
+	// Introduce is the path of a signed validator-set update, for a node whose known validators have been replaced. It
+	// may be empty.
 	Introduce string
-	// Passphrase opens the key files.
+	// Passphrase decrypts the key files.
 	Passphrase string
-	// Signer is the command line of the program that holds the keys to which the data directory links; empty for none.
-	// SignerTimeout bounds each of its signatures; 0 means 2 seconds.
+	// Signer is the command line of an external program that signs with the keys to which the data directory only
+	// links. It may be empty. SignerTimeout bounds each of its signatures; 0 means 2 seconds.
 	Signer        string
 	SignerTimeout time.Duration
-	// P2PListen are multiaddrs; none: the address that genesis gives.
+	// P2PListen lists the multiaddrs on which to listen for other validators. If it is empty, the node listens on the
+	// address that its data directory records.
 	P2PListen []string
 	// APIListen is host:port of the gRPC service.
 	APIListen string
-	// TLSCert and TLSKey are PEM files with a certificate of an authority, for those who
-	// do not know the validators' own keys; empty: the node shows its own to all. Renewed files
-	// take effect without a restart.
+	// TLSCert and TLSKey are PEM files with a CA-issued certificate and its key, for clients that do not pin the
+	// validators' own keys. If they are empty, the node presents its own certificate to all clients. Renewed files take
+	// effect without a restart.
 	TLSCert, TLSKey string
 	// MetricsListen is host:port of the Prometheus page; empty for none.
 	MetricsListen string
@@ -57,32 +57,34 @@ type Config struct {
 	LogListen string
 	// TrustedProxies are the IP addresses or CIDR ranges of reverse proxies whose X-Forwarded-For header is trusted.
 	TrustedProxies []string
-	// ExtractsForOldClients is api.Config.ExtractsForOldClients.
+	// ExtractsForOldClients sends extracts (the parts of log records that one party may read) even to Go clients that
+	// do not declare support for them. It matters only under protocol version 1: see api.Config.
 	ExtractsForOldClients bool
-	// Archive is the URL, or the bucket, of a copy of the log (see "carbonledger archive"):
-	// entries that were found there are dropped here; empty: all are kept. ArchiveTokenFile
-	// holds a token for the entries of a URL; empty for none.
+	// Archive is the URL or bucket of a copy of the transparency log (see "carbonledger archive"). The node drops its
+	// own copies of entries that it has found there. If Archive is empty, it keeps all entries. ArchiveTokenFile
+	// optionally names a file with the access token for reading entries from the URL.
 	Archive, ArchiveTokenFile string
 	// Backup is the directory or bucket of the registry backup, which the node only reads; empty for none.
 	Backup string
-	// Profile is "wan" or "loopback": see consensus.Timing.
+	// Profile selects the timeouts: "wan" (the default), or "loopback" for a network on one machine. See
+	// consensus.Timing.
 	Profile string
-	// Lease, if not 0, replaces the profile's: for disks whose writes stall
-	// longer than half of it. The same on every validator, since one with a
-	// shorter lease than the leader's votes too early.
+	// Lease, if not 0, overrides the profile's leader lease, for disks whose writes stall longer than half of it. It
+	// must be the same on every validator, because one with a shorter lease than the leader's would vote too early.
 	Lease time.Duration
-	// PrimarySite is preferred for the leader; empty for no preference.
+	// PrimarySite is the site at which the leader should preferably run; empty for no preference.
 	PrimarySite string
-	// MinFreeDisk in bytes: below it the node refuses writes and does not lead.
+	// MinFreeDisk is the free disk space, in bytes, below which the node refuses writes and does not lead.
 	MinFreeDisk uint64
-	// MaxRaftLog in bytes: above it the node takes a snapshot and cuts the
-	// log; 0 for consensus's default.
+	// MaxRaftLog is the size of the Raft log, in bytes, above which the node takes a snapshot and truncates the log. 0
+	// means the default of package consensus.
 	MaxRaftLog uint64
-	// CheckConservation adds up every account after every block: for tests,
-	// it is slow.
+	// CheckConservation verifies after every block that the balances of all accounts add up. It is slow, and meant for
+	// tests.
 	CheckConservation bool
-	// DrillBug makes a deposit of 666.66 yuan panic, and lets the first one into a block. Start refuses it unless the
-	// network has a script clock. It affects all such ledgers in this process.
+	// DrillBug plants a bug for recovery drills: a deposit of 666.66 yuan panics, and the leader lets the first one
+	// into a block. Start refuses it unless the network has a script clock. It affects all such ledgers in this
+	// process.
 	DrillBug bool
 	Version  string
 	Logger   *slog.Logger
@@ -111,14 +113,14 @@ func (c *Config) timing() (consensus.Timing, error) {
 	return t, nil
 }
 
-// A shorter lease loses its leader to the scheduler of a busy machine; with a
-// longer one the market would wait a minute for a new leader.
+// shortestLease and longestLease bound Config.Lease. With a shorter lease, scheduling delays on a busy machine would
+// depose the leader. With a longer one, the market would wait a minute for a new leader.
 const (
 	shortestLease = 200 * time.Millisecond
 	longestLease  = 30 * time.Second
 )
 
-// Check finds settings with which no node starts, whatever the machine has.
+// Check returns an error for settings that are invalid on any machine. It reads no files: see CheckFiles.
 func (c *Config) Check() error {
 	if _, err := c.timing(); err != nil {
 		return err
@@ -168,8 +170,8 @@ func (c *Config) checkArchive() error {
 	return nil
 }
 
-// CheckP2PListen refuses addresses that are malformed or do not resolve. [Start] does not call it, because a name may
-// begin to resolve while the node waits for its keys.
+// CheckP2PListen returns an error if an address in P2PListen is malformed or does not resolve. [Start] does not call
+// it, because a name may begin to resolve while the node waits for its keys.
 func (c *Config) CheckP2PListen() error {
 	for _, address := range c.P2PListen {
 		if err := p2p.CheckListen(address); err != nil {
@@ -179,8 +181,8 @@ func (c *Config) CheckP2PListen() error {
 	return nil
 }
 
-// CheckFiles finds what would keep a node from starting in the files that the
-// settings name, the genesis document aside, without starting it.
+// CheckFiles returns an error if a file that the settings name would keep the node from starting. It does not check the
+// genesis document, and does not start the node.
 func (c *Config) CheckFiles() error {
 	if _, err := c.certificate(nil); err != nil {
 		return err
@@ -209,7 +211,8 @@ func (c *Config) CheckFiles() error {
 	return c.checkSigner()
 }
 
-// certificate is that of the files, or else the node's own.
+// certificate returns the source of the node's TLS certificate: the files TLSCert and TLSKey, reloaded when they
+// change, or own if they are not set.
 func (c *Config) certificate(own *tls.Certificate) (secure.CertificateFunc, error) {
 	if c.TLSCert == "" {
 		return secure.Fixed(own), nil
@@ -221,7 +224,8 @@ func (c *Config) certificate(own *tls.Certificate) (secure.CertificateFunc, erro
 	return get, nil
 }
 
-// listen opens the HTTP port of a flag. Without protocols it offers HTTP/1.1.
+// listen opens an HTTP port that accepts TLS with the given ALPN protocols, or HTTP/1.1 if there are none. flag is the
+// command-line flag that set address, for error messages.
 func listen(flag, address string, certificate secure.CertificateFunc, protocols ...string) (net.Listener, error) {
 	if len(protocols) == 0 {
 		protocols = []string{"http/1.1"}
@@ -236,7 +240,7 @@ func listen(flag, address string, certificate secure.CertificateFunc, protocols 
 	return secure.Listen(l, certificate, protocols...), nil
 }
 
-// freeDisk is how many bytes an ordinary user may still write below dir.
+// freeDisk returns how many bytes an unprivileged user may still write to the file system of dir.
 func freeDisk(dir string) (uint64, error) {
 	free, err := disk.Free(dir)
 	if err != nil {

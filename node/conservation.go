@@ -9,12 +9,12 @@ import (
 	"carbonledger/consensus"
 )
 
-// conservationEvery is how often a node adds up every account by itself.
+// conservationEvery is how often a node checks in the background that the balances of all accounts add up.
 const conservationEvery = time.Hour
 
-// watchConservation adds up every account once a period, over a view that no block
-// waits for. A break is an alarm and not a stop: it follows from the blocks, so
-// every replica has it, and one that has it alone is found by its running hash.
+// watchConservation checks at the given interval that the balances of all accounts add up, on a view that does not
+// delay blocks. A mismatch raises an alarm but does not stop the node: if the blocks caused it, every replica has it,
+// and if only this replica has it, its running hash reveals that.
 func (n *Node) watchConservation(every time.Duration) {
 	tick := time.NewTicker(every)
 	defer tick.Stop()
@@ -32,7 +32,8 @@ func (n *Node) watchConservation(every time.Duration) {
 	}
 }
 
-// checkConservation adds up once and shows the outcome in the metrics and the log.
+// checkConservation checks once that the balances of all accounts add up, and reports the result in the metrics and the
+// log. A mismatch is not returned as an error.
 func (n *Node) checkConservation() error {
 	v, err := (&backend{n}).View(context.Background(), 0)
 	if err != nil {

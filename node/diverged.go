@@ -7,7 +7,8 @@ import (
 	"carbonledger/node/datadir"
 )
 
-// noteDiverged leaves the reason for "status" if the validator stops because its state is wrong.
+// noteDiverged records reason in the data directory if it is a divergence of this replica's state, so that the "status"
+// command can show why the validator stopped.
 func (n *Node) noteDiverged(reason error) {
 	if !errors.Is(reason, consensus.ErrDiverged) {
 		return

@@ -6,8 +6,8 @@ import (
 	"carbonledger/tx"
 )
 
-// drills is how recovery drills stand by the ledger here; nothing where it cannot be read,
-// which the node says by itself.
+// drills returns the status of each kind of recovery drill, as the local ledger records it. It returns nil if the
+// ledger is stalled or unreadable, which the node reports elsewhere.
 func (n *Node) drills() []tx.DrillStanding {
 	if n.consensus.Status().Stalled != "" { // a view may wait for the disk
 		return nil

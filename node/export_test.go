@@ -10,20 +10,19 @@ import (
 // SetNow replaces the machine's clock.
 func (c *Config) SetNow(now func() time.Time) { c.now = now }
 
-// ClockStatus is that of consensus.
+// ClockStatus returns the clock status that consensus reports.
 func (n *Node) ClockStatus() consensus.ClockStatus { return n.consensus.Status().Clock }
 
-// Timing is what the settings make of the profile.
+// Timing returns the consensus timing that the profile and the lease select.
 func (c *Config) Timing() (consensus.Timing, error) { return c.timing() }
 
-// Snapshot makes the node take a snapshot now, which otherwise only the size of
-// its Raft log does.
+// Snapshot takes a snapshot now, without waiting for the Raft log to grow.
 func (n *Node) Snapshot() error { return n.consensus.Snapshot() }
 
-// CheckBooks adds up every account now, which otherwise only the hour does.
+// CheckBooks runs the hourly conservation check now.
 func (n *Node) CheckBooks() error { return n.checkConservation() }
 
-// Check is what "status --check" asks of a node.
+// Check returns the health that "status --check" requests from a node.
 func (n *Node) Check() consensus.Health {
 	return n.consensus.Health(context.Background(), consensus.Probe)
 }

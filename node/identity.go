@@ -9,8 +9,9 @@ import (
 	"carbonledger/tx"
 )
 
-// CheckIdentity refuses a data directory that lacks a key, that belongs to another network, or whose voters did not
-// sign the introduction. It also refuses DrillBug on a real network. It needs no passphrase.
+// CheckIdentity returns an error if the data directory lacks a key or does not match the genesis document f, or if the
+// voters that it knows did not sign the validator-set update in c.Introduce. It also refuses DrillBug on a network
+// without a script clock. It needs no passphrase.
 func (c *Config) CheckIdentity(f *tx.Founding) error {
 	self, err := datadir.ReadLine(c.Data)
 	if err != nil {
@@ -39,8 +40,8 @@ func (c *Config) checkIntroduction(f *tx.Founding) error {
 	return nil
 }
 
-// checkIdentity refuses a data directory that is not the one which genesis
-// names: its incarnation is another's, or its node key before the first start. Later, keys can be rotated.
+// checkIdentity returns an error if the genesis document lists a validator with self's name but another incarnation
+// (the random ID of a data directory). On the first start the node key must match too. Later it may have been rotated.
 func (c *Config) checkIdentity(f *tx.Founding, self tx.Validator, firstStart bool) error {
 	for _, v := range f.Validators {
 		otherKey := firstStart && string(v.NodeKey) != string(self.NodeKey)

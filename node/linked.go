@@ -10,8 +10,9 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// provenRefounding returns the newest forced recovery of a log: the one that its checkpoint proves from the genesis document
-// or from known, or else known, which may be nil. Whether the checkpoint itself is valid is for the caller to judge.
+// provenRefounding returns the newest forced recovery that the log's checkpoint proves, starting from the genesis
+// document or from the recovery known. If it proves none, the result is known, which may be nil. The caller must verify
+// the checkpoint itself.
 func provenRefounding(ctx context.Context, log audit.Log, f *tx.Founding, known *genesis.Refounding) *genesis.Refounding {
 	note, err := log.Get(ctx, proof.CheckpointPath)
 	if err != nil {

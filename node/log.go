@@ -15,7 +15,7 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// openHTTP listens for who reads the log, or asks in JSON.
+// openHTTP binds the port of the JSON API and the transparency log, if Config.HTTPListen is set.
 func (n *Node) openHTTP() (err error) {
 	if n.config.HTTPListen != "" {
 		n.httpListener, err = listen("--http-listen", n.config.HTTPListen, n.certificate, "h2", "http/1.1")
@@ -23,7 +23,8 @@ func (n *Node) openHTTP() (err error) {
 	return err
 }
 
-// startPublisher begins this validator's part in the log.
+// startPublisher starts cosigning and publishing the transparency log. It does nothing if the network has no log, or if
+// a forced recovery has retired this node.
 func (n *Node) startPublisher(founding *tx.Founding) (err error) {
 	if n.superseded.Load() != nil {
 		return nil
@@ -52,7 +53,7 @@ func (n *Node) startPublisher(founding *tx.Founding) (err error) {
 	return err
 }
 
-// prepareHTTP puts what this node serves over HTTP at one address: JSON, and the log if there is one.
+// prepareHTTP creates the HTTP server for the JSON API, the health checks and, if there is one, the transparency log.
 func (n *Node) prepareHTTP() {
 	if n.httpListener == nil {
 		return
@@ -74,7 +75,7 @@ func (n *Node) serveHTTP() {
 	}
 }
 
-// stopLog ends publication before consensus ends.
+// stopLog stops the HTTP server and the publisher of the transparency log. Call it before shutting down consensus.
 func (n *Node) stopLog() (err error) {
 	if n.http != nil {
 		err = n.http.Close()
@@ -85,7 +86,7 @@ func (n *Node) stopLog() (err error) {
 	return err
 }
 
-// HTTPAddress is host:port of JSON and the log, empty for none.
+// HTTPAddress returns the host:port of the JSON API and the transparency log, or "" if they are not served.
 func (n *Node) HTTPAddress() string {
 	if n.httpListener == nil {
 		return ""
@@ -112,7 +113,8 @@ func (n *Node) logStatus() (s api.LogStatus) {
 	return s
 }
 
-// awaitCheckpoint waits for a checkpoint of a size. If one is overdue, its error says whether the validators know of a fault.
+// awaitCheckpoint waits until a published checkpoint covers size entries of the transparency log. If that takes
+// unusually long, it polls the validators, so that its error can tell whether they know of a fault.
 func (n *Node) awaitCheckpoint(ctx context.Context, size uint64) error {
 	usual := 2 * publish.DefaultTiming.Interval
 	if deadline, ok := ctx.Deadline(); ok {
@@ -126,13 +128,14 @@ func (n *Node) awaitCheckpoint(ctx context.Context, size uint64) error {
 		n.surveying.Unlock()
 	}
 	err := n.publisher.Wait(ctx, size)
-	if err != nil && warning.Has(warnings, warning.KindNoReceipts) { // its text is for operators
+	if err != nil && warning.Has(warnings, warning.KindNoReceipts) { // the warning's own text is only for operators
 		return fmt.Errorf("the validators publish no checkpoints now: ask again when their operators have repaired that (%w)", err)
 	}
 	return err
 }
 
-// Proof shows an entry's place in the log under the newest checkpoint.
+// Proof returns the transparency log's entry at index, with a Merkle proof of its inclusion in the newest checkpoint.
+// It waits for a checkpoint that covers the entry.
 func (b *backend) Proof(ctx context.Context, index uint64) (*proof.Receipt, error) {
 	p := b.n.publisher
 	if p == nil {
@@ -142,7 +145,7 @@ func (b *backend) Proof(ctx context.Context, index uint64) (*proof.Receipt, erro
 	if err := b.n.awaitCheckpoint(ctx, max(index+1, b.n.chain.Chain().Last().Size)); err != nil {
 		return nil, fmt.Errorf("no checkpoint covers the entry %d yet: %w", index, err)
 	}
-	// First the checkpoint: a view has all that was published before it.
+	// Take the checkpoint first, so that the view is sure to contain all entries that it covers.
 	c, signed := p.Newest()
 	v, err := b.n.consensus.Ledger().View()
 	if err != nil {

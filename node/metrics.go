@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 )
 
-// metrics are what an operator's Prometheus scrapes. Names begin with
-// carbonledger_; durations are seconds, sizes bytes.
+// metrics holds the node's Prometheus registry and the metrics that events update. Names begin with carbonledger_.
+// Durations are in seconds, and sizes in bytes.
 type metrics struct {
 	registry     *prometheus.Registry
 	blocks       prometheus.Counter
@@ -26,7 +26,8 @@ type metrics struct {
 	apply, fsync prometheus.Histogram
 	work         prometheus.Histogram
 	stalls       *prometheus.CounterVec
-	// Of the last time that the accounts were added up.
+	// breaks is the number of totals that did not balance in the last conservation check of all accounts, and
+	// conservationHeight is the height of that check.
 	breaks, conservationHeight prometheus.Gauge
 }
 
@@ -47,7 +48,7 @@ func newMetrics() *metrics {
 		Buckets: prometheus.ExponentialBuckets(312.5, 4, 8),
 	})
 	for _, what := range consensus.Stalls() {
-		m.stalls.WithLabelValues(what) // so that the first one is an increase
+		m.stalls.WithLabelValues(what) // export a 0, so that the first stall shows as an increase
 	}
 	m.registry.MustRegister(m.blocks, m.transactions, m.rejections, m.apply, m.fsync, m.work, m.stalls, m.breaks, m.conservationHeight,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -69,7 +70,7 @@ func (m *metrics) observer() consensus.Observer {
 	}
 }
 
-// statusCollector reads the node's status when it is scraped.
+// statusCollector is a Prometheus collector that reads the node's status on each scrape.
 type statusCollector struct{ n *Node }
 
 var (
@@ -93,7 +94,8 @@ var (
 	descBuild   = prometheus.NewDesc("carbonledger_build_info", "Always 1; the labels name this validator and its program's version.", []string{"validator", "version"}, nil)
 	descMember  = prometheus.NewDesc("carbonledger_member_up", "For every validator, this one included: 1 while it takes part, as this node sees it.",
 		[]string{"member", "member_site", "voter"}, nil)
-	// Of the transparency log; absent where the network publishes none.
+	// descSize and the other checkpoint and log metrics below describe the transparency log. They are absent if the
+	// network publishes none.
 	descSize      = prometheus.NewDesc("carbonledger_checkpoint_size", "Entries of the log that the newest published checkpoint covers.", nil, nil)
 	descPublished = prometheus.NewDesc("carbonledger_checkpoint_timestamp_seconds", "When this node took the newest checkpoint, in seconds since 1970; absent before the first.", nil, nil)
 	descTrouble   = prometheus.NewDesc("carbonledger_log_trouble", "1 while this node does not cosign, or nothing is published: status says why.", nil, nil)
@@ -182,8 +184,7 @@ func (c statusCollector) Collect(to chan<- prometheus.Metric) {
 	to <- prometheus.MustNewConstMetric(descRepaired, prometheus.CounterValue, float64(log.Repaired))
 }
 
-// treeBytes is the size of all files below a directory. Files may come and go
-// meanwhile.
+// treeBytes returns the total size of the files under dir. It ignores files that are removed during the walk.
 func treeBytes(dir string) (total int64, err error) {
 	err = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {

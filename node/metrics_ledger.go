@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// ledgerCollector reads the ledger when it is scraped. The metrics page has no access control, so it shows only figures
-// that the API gives to anonymous clients.
+// ledgerCollector is a Prometheus collector that reads market and compliance figures from the ledger on each scrape.
+// The metrics page has no access control, so it shows only figures that the API gives to anonymous clients.
 type ledgerCollector struct{ n *Node }
 
 var (
@@ -36,9 +36,10 @@ var (
 )
 
 const (
-	// bulletinDays is how far back the latest trading day is looked for: longer than any holiday.
+	// bulletinDays is how many days the metrics search back for the latest trading day's bulletin. It is longer than
+	// any holiday.
 	bulletinDays = 31
-	// complianceYears is how many years before the current one count as recent.
+	// complianceYears is how many years before the current one the compliance metrics cover.
 	complianceYears = 3
 )
 
@@ -51,14 +52,15 @@ func (ledgerCollector) Describe(to chan<- *prometheus.Desc) {
 	}
 }
 
-// gauges sends values to a scrape.
+// gauges is the channel of a Prometheus scrape, with methods that send gauge values to it.
 type gauges chan<- prometheus.Metric
 
 func (to gauges) set(d *prometheus.Desc, value float64, labels ...string) {
 	to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 }
 
-// Collect omits what it cannot read: the node reports a damaged store by itself.
+// Collect implements prometheus.Collector. It omits figures that it cannot read, because the node reports a damaged
+// store elsewhere.
 func (c ledgerCollector) Collect(to chan<- prometheus.Metric) {
 	if c.n.consensus.Status().Stalled != "" { // a view may wait for the disk, and hold up the whole scrape
 		return

@@ -23,8 +23,8 @@ var (
 		nil, nil)
 )
 
-// collectWarnings counts the warnings by and about this validator. The metrics page has no access control, so it omits
-// their texts.
+// collectWarnings exports the number of warnings by and about this validator, the clock offsets, and the validators
+// that are proven to have double-signed. The metrics page has no access control, so it omits the warnings' texts.
 func collectWarnings(out gauges, s *consensus.Health) {
 	out.set(descClockOffset, s.Clock.Offset.Seconds())
 	out.set(descLedgerLag, s.Clock.LedgerLag.Seconds())

@@ -37,20 +37,20 @@ import (
 	"carbonledger/tx"
 )
 
-// Node is a validator that runs.
+// Node is a running validator.
 type Node struct {
 	config Config
 	log    *slog.Logger
 
 	dir   *datadir.Dir
 	reads *readlog.Log
-	// backupReads has the read logs of the registry backup; nil for none.
+	// backupReads fetches the backup's copies of the read logs, which record confidential reads; nil without a backup.
 	backupReads *fileSource
 	backup      backupWatch
 	voided      *voidedImport
-	// signer is nil if all keys are files.
+	// signer is the external program that holds private keys. It is nil if Config.Signer is empty.
 	signer *signer.Program
-	// certificate is what everybody sees who asks this node.
+	// certificate selects the TLS certificate that the node presents on its API, HTTP and metrics ports.
 	certificate   secure.CertificateFunc
 	host          *p2p.Host
 	raftLog       *raftlog.Store
@@ -60,29 +60,31 @@ type Node struct {
 	api           *api.Server
 	metrics       *metrics
 	metricsServer *http.Server
-	// metricsListener is where pages are served; nil for nowhere.
+	// metricsListener is the listener of the Prometheus page. It is nil if Config.MetricsListen is empty.
 	metricsListener net.Listener
-	// publisher is nil where the genesis document names no log, http where nobody is to ask here.
-	publisher    *publish.Publisher
+	// publisher publishes the transparency log. It is nil if the network has no log, or if a forced recovery has left
+	// this node out.
+	publisher *publish.Publisher
+	// http serves the JSON API and the transparency log. It is nil if Config.HTTPListen is empty.
 	http         *http.Server
 	httpListener net.Listener
 
-	// refounding is the newest one of this network, superseded the one by which it went on
-	// without this node; nil for none.
+	// refounding is the latest forced recovery that this node follows, or nil if there was none.
 	refounding *genesis.Refounding
+	// superseded is the forced recovery by which the network continued without this node, or nil.
 	superseded atomic.Pointer[genesis.Refounding]
 	recoveryMu sync.Mutex
 	recovery   recoveryState
 	bugs       bugState
 	governors  governorWatch
-	// unbalanced counts the sums that did not balance when the books were last added up.
+	// unbalanced is the number of totals that did not balance in the last conservation check of all accounts.
 	unbalanced atomic.Int64
-	// surveying lets clients cause only one survey of the validators at a time.
+	// surveying is held while a client's request polls all validators for warnings, so that one poll runs at a time.
 	surveying sync.Mutex
 	// serving is set while the API accepts reads.
 	serving atomic.Bool
 
-	// failed is closed when the node cannot go on; failure then says why.
+	// failed is closed when the node hits a fatal error, which failure then holds.
 	failed   chan struct{}
 	failOnce sync.Once
 	failure  error
@@ -90,11 +92,11 @@ type Node struct {
 	stopping chan struct{}
 }
 
-// Start opens everything in order. What was opened is closed again if a later
-// step fails. The node takes part as soon as its peers let it.
+// Start opens the data directory and the ports, and starts the validator. If a step fails, it closes what it has
+// opened. It does not wait for peers: the node joins consensus as soon as they admit it.
 func Start(c Config) (*Node, error) { return StartContext(context.Background(), c) }
 
-// StartContext is Start, but gives up on a signer that has not answered when ctx ends. ctx does not stop a running node.
+// StartContext is like Start, but stops waiting for an external signer when ctx ends. ctx does not stop a running node.
 func StartContext(ctx context.Context, c Config) (*Node, error) {
 	c.HTTPListen = cmp.Or(c.HTTPListen, c.LogListen)
 	if c.Logger == nil {
@@ -129,9 +131,9 @@ func StartContext(ctx context.Context, c Config) (*Node, error) {
 	return n, nil
 }
 
-// open takes the data directory's lock and the ports before anything begins.
+// open creates the node's components. It locks the data directory and binds the ports before it starts consensus.
 func (n *Node) open(ctx context.Context) (err error) {
-	n.recoveryMu.Lock() // news wait until there is a ledger that can judge them
+	n.recoveryMu.Lock() // reports of a forced recovery must wait for a ledger that can verify them
 	defer n.recoveryMu.Unlock()
 	n.log.Info("starting: opening the keys and the ledger", "data", n.config.Data, "version", n.config.Version)
 	if err := n.openKeys(ctx); err != nil {
@@ -274,14 +276,14 @@ func (n *Node) startConsensus(f tx.Founding) error {
 	return n.remedy(err)
 }
 
-// clockConfirmed reports whether network time may follow a jump of the clocks to now. A network on one machine always
-// does: in a virtual machine, a host that slept looks like a jump.
+// clockConfirmed reports whether network time may follow a jump of the system clocks to now, which an operator must
+// confirm. The loopback profile always allows it: in a virtual machine, a host that slept looks like a jump.
 func (n *Node) clockConfirmed(now time.Time) bool {
 	return n.config.Profile == "loopback" || clockconfirm.Take(n.dir.Path(), now)
 }
 
-// roomForReads keeps what is left of a full disk for the ledger: below the mark nothing is
-// written down, and so nothing is read that is not for everybody.
+// roomForReads returns an error if free disk space is below Config.MinFreeDisk, to keep the rest for the ledger. The
+// read log then records nothing, so reads of confidential data are refused.
 func (n *Node) roomForReads() error {
 	free, err := freeDisk(n.dir.Path())
 	if err == nil && free < n.config.MinFreeDisk {
@@ -290,15 +292,16 @@ func (n *Node) roomForReads() error {
 	return err
 }
 
-// roomForArchive keeps the log's entries readable almost until the disk is full, because an archive is what frees it.
+// roomForArchive reports whether the read r may be recorded, and so served, although disk space is low. Authorized
+// reads of log entries may until 32 MiB remain, because archiving those entries is what frees space.
 func (n *Node) roomForArchive(r readlog.Read) bool {
 	const reserve = 32 << 20
 	free, err := freeDisk(n.dir.Path())
 	return r.Method == "entries" && r.Allowed && err == nil && free >= reserve
 }
 
-// remedy says what helps against a damaged state, which nothing else depends
-// on. What helps against a damaged Raft log that says itself.
+// remedy adds repair instructions to err if it reports a panic in a rule or a damaged state directory, which can be
+// rebuilt. It returns other errors unchanged: that of a damaged Raft log has its own instructions.
 func (n *Node) remedy(err error) error {
 	if r, ok := errors.AsType[*bug.Report](err); ok {
 		return n.bugRemedy(r)
@@ -309,8 +312,8 @@ func (n *Node) remedy(err error) error {
 	return err
 }
 
-// setPeers admits the validators that the ledger lists, and those that were
-// introduced to blocks and snapshots alone.
+// setPeers updates the p2p allow list. Validators that the ledger lists may open every stream. Those known only from an
+// introduction (a signed validator-set update) may open only the streams needed to catch up.
 func (n *Node) setPeers(listed, introduced []tx.Validator) {
 	var peers []p2p.Peer
 	own := n.dir.Validator()
@@ -329,7 +332,8 @@ func (n *Node) setPeers(listed, introduced []tx.Validator) {
 	n.host.SetPeers(peers)
 }
 
-// introduction reads the file of --introduce, if there is one. The returned function also stores its result in list.
+// introduction reads the signed validator-set update that --introduce names, and returns nil if there is none. The
+// returned function verifies it against trusted validators, and both returns the new set and stores it in list.
 func (n *Node) introduction(f *tx.Founding, list *[]tx.Validator) (func([]tx.Validator) ([]tx.Validator, error), error) {
 	if n.config.Introduce == "" {
 		return nil, nil
@@ -346,11 +350,10 @@ func (n *Node) introduction(f *tx.Founding, list *[]tx.Validator) (func([]tx.Val
 
 func (n *Node) run(f func()) { n.work.Go(f) }
 
-// servingEvery is how often it is renewed what health checks and queries say of the node.
+// servingEvery is how often the node refreshes the readiness that health checks and the API report.
 const servingEvery = 200 * time.Millisecond
 
-// watch renews what the API and the log say of the node, and notices when consensus cannot
-// go on.
+// watch periodically passes the consensus status to the API and the status log. It fails the node if consensus stops.
 func (n *Node) watch() {
 	tick := time.NewTicker(servingEvery)
 	defer tick.Stop()
@@ -368,7 +371,7 @@ func (n *Node) watch() {
 			s := n.consensus.Status()
 			changes.update(&s, n.consensus.Ledger().Head().Height, time.Now())
 			if s.Serving {
-				s.Problem = "" // it is for operators
+				s.Problem = "" // a ready node's problem is only for operators
 				served()
 			}
 			if s.Removed {
@@ -380,7 +383,7 @@ func (n *Node) watch() {
 	}
 }
 
-// fail ends the node for good; the first reason counts.
+// fail marks the node as permanently failed, and closes the channel of Failed. Only the first error is kept.
 func (n *Node) fail(err error) {
 	n.failOnce.Do(func() {
 		n.failure = err
@@ -388,10 +391,10 @@ func (n *Node) fail(err error) {
 	})
 }
 
-// Failed is closed when the node cannot go on; Err then says why.
+// Failed returns a channel that is closed when the node hits a fatal error, which Err then returns.
 func (n *Node) Failed() <-chan struct{} { return n.failed }
 
-// Err is nil until Failed is closed.
+// Err returns the node's fatal error, or nil until the channel of Failed is closed.
 func (n *Node) Err() error {
 	select {
 	case <-n.failed:
@@ -401,16 +404,16 @@ func (n *Node) Err() error {
 	}
 }
 
-// Name of the validator.
+// Name returns the validator's name.
 func (n *Node) Name() string { return n.dir.Name() }
 
-// APIAddress is host:port of the gRPC service.
+// APIAddress returns the host:port of the gRPC service.
 func (n *Node) APIAddress() string { return n.api.Address() }
 
-// P2PAddress is the multiaddr that the host listens on.
+// P2PAddress returns the multiaddr on which the node listens for other validators.
 func (n *Node) P2PAddress() string { return n.host.Address() }
 
-// MetricsAddress is host:port of the Prometheus page, empty for none.
+// MetricsAddress returns the host:port of the Prometheus page, or "" if it is not served.
 func (n *Node) MetricsAddress() string {
 	if n.metricsListener == nil {
 		return ""
@@ -418,8 +421,8 @@ func (n *Node) MetricsAddress() string {
 	return n.metricsListener.Addr().String()
 }
 
-// Stop takes no more requests, lets those in progress finish, hands over
-// leadership and closes everything. When ctx is done it gives up and says so.
+// Stop refuses new requests, lets those in progress finish, hands over leadership and closes everything. If ctx ends
+// first, it stops waiting and returns an error.
 func (n *Node) Stop(ctx context.Context) error {
 	close(n.stopping)
 	n.api.SetProblem("stopping")
@@ -448,8 +451,8 @@ func (n *Node) Stop(ctx context.Context) error {
 
 const drainTime = 5 * time.Second
 
-// flushLedger stores the outcomes of the newest blocks, so that "recover plan --before" can list them without
-// executing anything. A failure loses nothing: the Raft log has the blocks.
+// flushLedger writes the state of the newest blocks to disk, so that "recover plan --before" can list their outcomes
+// without executing anything. A failure loses nothing, because the Raft log has the blocks.
 func (n *Node) flushLedger() {
 	if n.consensus.Err() != nil {
 		return
@@ -459,7 +462,7 @@ func (n *Node) flushLedger() {
 	}
 }
 
-// abort undoes what open did before it failed.
+// abort releases everything that a failed call of open had started or opened.
 func (n *Node) abort() error {
 	errs := []error{n.stopLog()}
 	if n.consensus != nil {
@@ -477,7 +480,7 @@ func (n *Node) abort() error {
 	return errors.Join(append(errs, n.close())...)
 }
 
-// close closes what is open, consensus aside, in the opposite order.
+// close closes the stores, the p2p host, the signer and the data directory. Consensus must be shut down already.
 func (n *Node) close() error {
 	var errs []error
 	if n.raftLog != nil {

@@ -267,7 +267,7 @@ func TestNetwork(t *testing.T) {
 	w.wantRead("ministry", "ListMoney")
 }
 
-// wantRead wants some validator to have written down who read what just now.
+// wantRead checks that some validator's read log has recorded a recent call of method by reader.
 func (w *network) wantRead(reader, method string) {
 	w.t.Helper()
 	now := time.Now()
@@ -287,7 +287,7 @@ func (w *network) wantRead(reader, method string) {
 	w.t.Errorf("nobody has written down that %s read %s", reader, method)
 }
 
-// TestAloneItSaysSo: a node that hears no other answers, and says that it is alone.
+// TestAloneItSaysSo checks that a node that reaches no peer still responds, and reports its isolation.
 func TestAloneItSaysSo(t *testing.T) {
 	w := newNetwork(t, 3)
 	n, err := node.Start(w.config(w.names()[0]))
@@ -309,7 +309,7 @@ func TestAloneItSaysSo(t *testing.T) {
 	})
 }
 
-// TestLease: an operator's lease replaces the profile's and nothing else of it.
+// TestLease checks that Config.Lease overrides the profile's lease and no other timing.
 func TestLease(t *testing.T) {
 	want := consensus.DefaultTiming
 	want.Lease = 3 * time.Second
@@ -367,7 +367,7 @@ func TestRefusesToStart(t *testing.T) {
 	}
 	awaitMetric(t, n, "carbonledger_serving", func(v float64) bool { return v == 1 })
 	must(t, n.Stop(t.Context()))
-	// What is not rebuilt is the state alone.
+	// If only the state is lost, the node rebuilds it.
 	must(t, os.RemoveAll(filepath.Join(w.dir, "nodes", name, "state")))
 	n, err = node.Start(w.config(name))
 	must(t, err)

@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// openMetrics listens for the Prometheus page.
+// openMetrics registers the Prometheus collectors, and binds the metrics port if Config.MetricsListen is set.
 func (n *Node) openMetrics() (err error) {
 	n.metrics.registry.MustRegister(statusCollector{n}, ledgerCollector{n})
 	n.metrics.registry.MustRegister(n.api.Collectors()...)
@@ -34,8 +34,8 @@ func (n *Node) openMetrics() (err error) {
 	return nil
 }
 
-// connectionErrorLog is where net/http writes what is wrong with connections: anybody makes
-// as many as they like.
+// connectionErrorLog returns the logger for net/http's connection errors. It logs at debug level, because
+// unauthenticated clients can cause any number of them.
 func (n *Node) connectionErrorLog() *log.Logger {
 	return slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)
 }
@@ -49,8 +49,9 @@ func (n *Node) serveMetrics() {
 	}
 }
 
-// healthRoutes answers /healthz and /readyz, and passes other requests on. Anybody may ask, so it names no cause. No
-// limit of the API applies: a load balancer must not drop a validator because its clients are busy.
+// healthRoutes returns a handler that serves /healthz and /readyz, and passes other requests to rest. The routes are
+// unauthenticated, so a failure names no cause. The API's limits do not apply: a load balancer must not drop a
+// validator because its clients are busy.
 func (n *Node) healthRoutes(rest http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var ok bool
@@ -72,7 +73,8 @@ func (n *Node) healthRoutes(rest http.Handler) http.Handler {
 	})
 }
 
-// ready confirms with a majority that this validator has every receipt, as a linearizable read does.
+// ready reports whether the node is serving and up to date. Like a linearizable read, it confirms with a majority that
+// this replica has executed every acknowledged transaction.
 func (n *Node) ready(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*(&backend{n}).Lease())
 	defer cancel()

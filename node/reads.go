@@ -12,15 +12,17 @@ import (
 	"carbonledger/node/readlog"
 )
 
-// backupTime bounds the reads from the backup for one answer. A client's first attempt lasts 3 seconds.
+// backupTime is the timeout for reading the backup on behalf of one API request. It is shorter than the 3 seconds of a
+// client's first attempt.
 const backupTime = 2500 * time.Millisecond
 
-// ReadLog returns the ID of the node's read log, and whether the node has a backup to read.
+// ReadLog returns the ID of the node's read log (its record of confidential reads), and whether a backup is configured.
 func (b *backend) ReadLog() (id string, backup bool) {
 	return readbackup.ID(b.n.dir.Validator()), b.n.backupReads != nil
 }
 
-// CopyReads returns the encoded readbackup.Page after a cursor.
+// CopyReads returns the part of the node's read log (its record of confidential reads) that follows cursor, as a
+// readbackup.Page in JSON, for copying to the backup.
 func (b *backend) CopyReads(cursor string) ([]byte, error) {
 	status := b.n.consensus.Status()
 	p, err := b.n.reads.Copy(cursor, status.Removed)
@@ -34,7 +36,8 @@ func (b *backend) CopyReads(cursor string) ([]byte, error) {
 	return json.Marshal(p)
 }
 
-// BackupReads returns a page of the backup's read logs.
+// BackupReads returns the page that q selects from the backup's copies of the read logs (records of confidential
+// reads), and the page's lines in parsed form.
 func (b *backend) BackupReads(ctx context.Context, q readbackup.Query) (page readbackup.Answer, reads []api.Read) {
 	ctx, cancel := context.WithTimeout(ctx, backupTime)
 	defer cancel()

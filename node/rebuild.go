@@ -19,25 +19,27 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// RebuildConfig says what a node's state is made from.
+// RebuildConfig holds the inputs from which Rebuild reconstructs a node's state.
 type RebuildConfig struct {
 	// Data is a data directory in which no node has run yet.
 	Data     string
 	Founding tx.Founding
 	Policy   *proof.Policy
-	// Refounding is the newest one of the ledger. It may be nil if the archive's checkpoint proves it.
+	// Refounding is the ledger's latest forced recovery. It may be nil if there was none, or if the archive's
+	// checkpoint proves it.
 	Refounding *genesis.Refounding
-	// Archive is a log in static form.
+	// Archive is the copy of the transparency log, as static files, that Rebuild re-executes.
 	Archive audit.Log
-	// Hashing is told how far the archive is hashed, and then Progress how far it is executed; nil for silence.
+	// Hashing and Progress, if not nil, are called with the current entry and the total while the archive is first
+	// hashed and then executed.
 	Hashing, Progress func(entry, size uint64)
-	// Finished, if not nil, gets the rebuilt ledger before it is installed.
+	// Finished, if not nil, is called with a view of the rebuilt ledger before that is moved into the state directory.
 	Finished func(*audit.View) error
 }
 
-// Rebuild re-executes an archive, as an audit does, into a data directory: a node
-// that starts there answers up to the archive's end at once, and goes on from there
-// when it meets the others. One that was broken off goes on where it ended.
+// Rebuild re-executes an archive of the transparency log, as an audit does, and installs the result in a new data
+// directory. A node that starts there can serve data up to the archive's end at once, and catches up from there when it
+// reaches its peers. An interrupted rebuild resumes where it stopped.
 func Rebuild(ctx context.Context, c RebuildConfig) (report *audit.Report, err error) {
 	d, err := datadir.Hold(c.Data)
 	if err != nil {
@@ -72,7 +74,7 @@ func Rebuild(ctx context.Context, c RebuildConfig) (report *audit.Report, err er
 	if err != nil {
 		return report, err
 	}
-	if r := c.Refounding; r != nil { // the node speaks the language of today's validators
+	if r := c.Refounding; r != nil { // the node needs the network ID of the current validators
 		if err := r.Write(datadir.RefoundingFile(c.Data)); err != nil {
 			return report, fmt.Errorf("node: %w", err)
 		}
@@ -80,12 +82,12 @@ func Rebuild(ctx context.Context, c RebuildConfig) (report *audit.Report, err er
 	return report, install(d, work, &c.Founding)
 }
 
-// rebuilt is where a whole state waits for its place: not where an audit would go
-// on with it, because it has forgotten its index.
+// rebuilt names the subdirectory that holds a completely rebuilt state until it is installed. The state is moved there
+// before its Raft index is cleared, so that a resumed audit cannot continue from it.
 const rebuilt = "rebuilt"
 
-// install moves what was rebuilt into its place. A crash before the state is there
-// leaves a rebuild to begin again, one after it a node that can start.
+// install moves the rebuilt state and its checkpoint from work into the data directory. After a crash, either the state
+// is in place and the node can start, or the rebuild must begin again.
 func install(d *datadir.Dir, work string, f *tx.Founding) error {
 	store := filepath.Join(work, rebuilt)
 	if err := os.Rename(filepath.Join(work, audit.LedgerDir), store); err != nil {
@@ -98,7 +100,7 @@ func install(d *datadir.Dir, work string, f *tx.Founding) error {
 	if err := errors.Join(l.MarkRebuilt(), l.Close()); err != nil {
 		return err
 	}
-	// The checkpoint first: the node serves the log under it before it meets anybody.
+	// Install the checkpoint first: the node serves the log under it before it has reached any peer.
 	note, err := os.ReadFile(filepath.Join(work, proof.CheckpointPath))
 	if err != nil {
 		return fmt.Errorf("node: %w", err)
@@ -112,7 +114,7 @@ func install(d *datadir.Dir, work string, f *tx.Founding) error {
 	return os.RemoveAll(work)
 }
 
-// installState moves a store into the state directory, or copies it if that is on another volume.
+// installState moves the database at store into the state directory dir, or copies it if dir is on another volume.
 func installState(dir, store string) error {
 	if err := consensus.InstallState(dir, store); !errors.Is(err, syscall.EXDEV) {
 		return err

@@ -18,24 +18,29 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// ErrSuperseded reports that a refounding was applied without this node, which has recorded that. Start the
-// node again: it then takes no part in consensus, and passes the refounding on to peers and clients.
+// ErrSuperseded reports that the network has had a forced recovery without this node, which has recorded that on disk.
+// After a restart the node takes no part in consensus, and passes the recovery on to peers and clients.
 var ErrSuperseded = errors.New("the ledger continued without this validator")
 
-// recoveryState is what a node knows about forced recoveries, besides its own and the one that retired it.
+// recoveryState holds a node's state about forced recoveries, other than Node.refounding and Node.superseded.
 type recoveryState struct {
 	founding tx.Founding
-	// checked is set, under Node.recoveryMu, once the files have been compared with the ledger.
+	// checked is set, under Node.recoveryMu, once the data directory's recovery files have been found to match the
+	// ledger.
 	checked bool
-	// applied proves the node's own refounding. It is nil until the ledger has that refounding.
+	// applied is the signed proof that the forced recovery which this node follows was applied. It is nil until the
+	// local ledger contains that recovery.
 	applied atomic.Pointer[[]byte]
-	// conflict is another applied refounding with the same number as the node's own.
+	// conflict is a different applied forced recovery with the same number as the one that this node follows, which
+	// means that the ledger has forked. It is nil if none is known.
 	conflict atomic.Pointer[genesis.Refounding]
-	// warned is set after the first warning about news that was ignored, since anybody can send news.
+	// warned is set after the first warning about an ignored report of a forced recovery. Later ones cause no warning,
+	// because anybody can send such reports.
 	warned atomic.Bool
 }
 
-// readRefounding reads the data directory's files about forced recoveries.
+// readRefounding loads the forced recoveries that the data directory records: the one that the node follows, one that
+// retired it, and a conflicting one. It fails if a recovery is half applied, or if the log key does not match.
 func (n *Node) readRefounding(f *tx.Founding) (err error) {
 	dir := n.dir.Path()
 	if _, err := os.Stat(datadir.BegunFile(dir)); err == nil {
@@ -53,7 +58,8 @@ func (n *Node) readRefounding(f *tx.Founding) (err error) {
 		}
 	}
 	own := n.refounding
-	// Only a later refounding retires a node. Earlier releases left the file of one that is no longer later.
+	// Only a later recovery retires a node. Earlier releases left the file even when its recovery was no longer later
+	// than the node's own.
 	if retiredBy != nil && (own == nil || retiredBy.Number > own.Number) {
 		n.superseded.Store(retiredBy)
 		return nil
@@ -64,7 +70,8 @@ func (n *Node) readRefounding(f *tx.Founding) (err error) {
 	return n.checkLogKey(own.At(*f).LogKey)
 }
 
-// checkLogKey refuses a log key that belongs to another period of the log than refounding.tx does.
+// checkLogKey returns an error if the data directory has a log key whose public key is not want, the key that the
+// latest forced recovery or else the genesis document names.
 func (n *Node) checkLogKey(want ed25519.PublicKey) error {
 	key, dir := n.dir.Keys().Origin.Signer(), n.dir.Path()
 	switch {
@@ -82,7 +89,7 @@ func joinRemedy(dir string) string {
 	return fmt.Sprintf("get the file with \"carbonledger query refoundings --out FILE\", run \"carbonledger recover join FILE --data %s --log-key KEYFILE\", and start the node again", dir)
 }
 
-// ledgerStanding is how this node's ledger relates to forced recoveries.
+// ledgerStanding holds the facts from the local ledger that decide how a forced recovery affects this node.
 type ledgerStanding struct {
 	height      uint64
 	refoundings []tx.Refounding
@@ -109,13 +116,13 @@ func (s ledgerStanding) has(r *genesis.Refounding) bool {
 	return slices.ContainsFunc(s.refoundings, func(o tx.Refounding) bool { return bytes.Equal(o.Id, r.ID[:]) })
 }
 
-// canJoin reports whether the directory is new as far as r is concerned: it was no validator before r, and
-// holds nothing that r discarded. Such a directory needs r's file, and is not retired by it.
+// canJoin reports whether this data directory can join the network after the forced recovery r: its ledger does not
+// list it as a validator, and has no block that r discarded. Such a directory needs r's file, and is not retired by r.
 func (s ledgerStanding) canJoin(r *genesis.Refounding) bool {
 	return !s.listed && s.height <= r.Kept.Height
 }
 
-// viewLedger calls f with a view of the ledger and its standing.
+// viewLedger calls f with a view of the ledger and the recovery facts read from that view, and then closes the view.
 func (n *Node) viewLedger(f func(*state.View, ledgerStanding) error) error {
 	v, err := n.consensus.Ledger().View()
 	if err != nil {
@@ -128,8 +135,8 @@ func (n *Node) viewLedger(f func(*state.View, ledgerStanding) error) error {
 	return errors.Join(err, v.Close())
 }
 
-// checkRefounding refuses to start where the files and the ledger disagree. It changes nothing, so the node
-// starts once the files are corrected. The caller holds n.recoveryMu.
+// checkRefounding returns an error if the data directory's forced-recovery files disagree with the ledger. It changes
+// no file, so the node starts once the files are corrected. The caller must hold n.recoveryMu.
 func (n *Node) checkRefounding() error {
 	n.metrics.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "carbonledger_refounding_conflict",
@@ -164,7 +171,7 @@ func (n *Node) checkRefounding() error {
 	return err
 }
 
-// needsFile is the error of a directory that lacks the file of the ledger's current refounding.
+// needsFile returns the error for a data directory that lacks the file of the forced recovery with the given number.
 func (n *Node) needsFile(number uint32) error {
 	what := "is missing"
 	if n.refounding != nil {
@@ -174,8 +181,8 @@ func (n *Node) needsFile(number uint32) error {
 		number, datadir.RefoundingFile(n.dir.Path()), what, joinRemedy(n.dir.Path()))
 }
 
-// announce starts telling peers and clients that the node's own refounding was applied. The caller has
-// found it in the ledger.
+// announce signs the proof that the node's forced recovery was applied, and starts passing both to peers and clients.
+// The caller must have found the recovery in the ledger.
 func (n *Node) announce() {
 	proof, err := n.refounding.SignAppliedWith(n.nodeKey(), n.dir.Keys().Origin)
 	if err != nil {
@@ -188,7 +195,8 @@ func (n *Node) announce() {
 	n.host.SetNews(n.refounding.Raw, proof)
 }
 
-// networkID identifies the network to its peers, so that validators from before a refounding cannot open streams.
+// networkID returns the ID of the network in p2p: that of the forced recovery r, or the genesis hash if r is nil.
+// Validators from before a recovery therefore cannot open streams.
 func networkID(f *tx.Founding, r *genesis.Refounding) [32]byte {
 	if r != nil {
 		return r.ID
@@ -203,7 +211,8 @@ func (n *Node) supersededBy() string {
 	return ""
 }
 
-// superseded explains a retirement to operators and clients.
+// superseded returns the message that tells operators and clients that the forced recovery r has retired this
+// validator.
 func superseded(r *genesis.Refounding) string {
 	voter, _ := r.Voter()
 	text := fmt.Sprintf("the ledger continued without this validator: refounding %d (%s) kept height %d and continues on %s; anything here above that height is void: "+

@@ -17,15 +17,16 @@ import (
 	"carbonledger/tx"
 )
 
-// onPeerReport takes the news in a peer's hello.
+// onPeerReport handles a forced recovery that a peer has announced in its p2p hello. Errors are only logged.
 func (n *Node) onPeerReport(r p2p.Report) {
 	if err := n.handleNews(r); err != nil {
 		n.log.Debug("node: ignored a peer's news", "error", err)
 	}
 }
 
-// handleNews judges a report of a refounding, from anybody. It acts only if the ledger accepts the signatures
-// and the report shows that the refounding was applied. The error is for the sender.
+// handleNews processes an untrusted report of a forced recovery, from a peer or a client. It acts only if the ledger
+// accepts the recovery's signatures and the report shows that it was applied. It then retires the node, records a fork,
+// or stops a node that lacks the recovery's file. The error is for the sender.
 func (n *Node) handleNews(report p2p.Report) error {
 	n.recoveryMu.Lock()
 	defer n.recoveryMu.Unlock()
@@ -49,7 +50,7 @@ func (n *Node) handleNews(report p2p.Report) error {
 		return v.VerifyRefounding(r.Raw)
 	})
 	if err != nil {
-		if s.canJoin(r) { // its ledger may be too old to know today's keys
+		if s.canJoin(r) { // its ledger may be too old to know the current keys
 			n.warnOnce("node: received a refounding that the ledger here cannot verify", "refounding", r.Number,
 				"remedy", "if it is real, "+datadir.RefoundingFile(n.dir.Path())+" is missing or outdated: "+joinRemedy(n.dir.Path()))
 		}
@@ -78,7 +79,8 @@ func (n *Node) warnOnce(message string, args ...any) {
 	}
 }
 
-// retire ends this node's part. The refounding is on disk before anybody is told, so a crash changes nothing.
+// retire permanently removes this node from consensus, because the forced recovery r continued without it. r is written
+// to disk before it is announced, so that a crash cannot undo the retirement.
 func (n *Node) retire(r *genesis.Refounding) error {
 	if err := r.Write(datadir.SupersededFile(n.dir.Path())); err != nil {
 		return fmt.Errorf("node: record the refounding: %w", err)
@@ -94,8 +96,9 @@ func (n *Node) retire(r *genesis.Refounding) error {
 	return nil
 }
 
-// noteConflict raises the alarm for a second applied refounding with the number of the node's own. The node
-// keeps serving: only people can decide which side counts, and the other may be gone already.
+// noteConflict records a fork and raises the alarm: r is a second applied forced recovery with the same number as the
+// node's own. The node keeps serving, because only people can decide which side counts, and the other side may be gone
+// already.
 func (n *Node) noteConflict(r *genesis.Refounding) error {
 	if n.recovery.conflict.Load() != nil || datadir.Withdrawn(n.dir.Path(), r.ID) {
 		return nil
@@ -108,7 +111,7 @@ func (n *Node) noteConflict(r *genesis.Refounding) error {
 	return nil
 }
 
-// forkAlarm is empty unless the node knows of a fork.
+// forkAlarm describes the fork if the node knows of two conflicting forced recoveries. Otherwise it returns "".
 func (n *Node) forkAlarm() string {
 	other := n.recovery.conflict.Load()
 	if other == nil {
@@ -117,11 +120,13 @@ func (n *Node) forkAlarm() string {
 	return api.DescribeFork(n.refounding.Refound, n.refounding.ID[:], other.Refound, other.ID[:])
 }
 
-// The pause between two greetings of the former validators doubles from the first to the longest.
+// After a forced recovery, a node repeatedly announces it to the former validators. The pause between two rounds
+// doubles from firstGreetingPause up to longestGreetingPause.
 const firstGreetingPause, longestGreetingPause = time.Second, time.Minute
 
-// watchRefounding announces the node's refounding once the ledger has it, and then keeps greeting the
-// validators from before. One that comes back retires; one that applied another refounding raises the alarm.
+// watchRefounding waits until the ledger contains the node's forced recovery, and then keeps announcing it to the
+// former validators. A former validator that comes back therefore retires, and one that applied a different recovery
+// raises the fork alarm.
 func (n *Node) watchRefounding() {
 	if n.refounding == nil || n.superseded.Load() != nil {
 		return
@@ -172,7 +177,7 @@ func (n *Node) watchRefounding() {
 	}
 }
 
-// formerValidators are those that the node's refounding removed.
+// formerValidators returns the validator set that the node's forced recovery replaced. It returns nil in a drill.
 func (n *Node) formerValidators(v *state.View) ([]tx.Validator, error) {
 	all, err := v.ValidatorsSince(0)
 	if err != nil || len(all) == 0 {
@@ -190,7 +195,8 @@ func (n *Node) formerValidators(v *state.View) ([]tx.Validator, error) {
 	return since[0], nil
 }
 
-// greet exchanges news with former validators whose address no current validator has taken over.
+// greet exchanges announcements of forced recoveries with the former validators, except those whose address a current
+// validator has taken over.
 func (n *Node) greet(ctx context.Context, former []tx.Validator) {
 	current := n.consensus.Validators()
 	var all sync.WaitGroup
@@ -207,7 +213,8 @@ func (n *Node) greet(ctx context.Context, former []tx.Validator) {
 	all.Wait()
 }
 
-// Refounding is the number of this network's newest one, and the newest that the node knows.
+// Refounding returns the number of the forced recovery that this node follows, or 0, and the signed transaction of the
+// newest recovery that it knows. That is a later recovery if one has retired the node.
 func (b *backend) Refounding() (number uint32, newest []byte) {
 	if r := b.n.refounding; r != nil {
 		number, newest = r.Number, r.Raw

@@ -1,6 +1,6 @@
 package node
 
-// LogAddress is host:port of the log, empty for none.
+// LogAddress returns the host:port of the transparency log, or "" if it is not served.
 //
 // Deprecated: use HTTPAddress.
 func (n *Node) LogAddress() string { return n.HTTPAddress() }

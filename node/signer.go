@@ -14,10 +14,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// defaultSignerTimeout is short because the execution of blocks waits for a signature.
+// defaultSignerTimeout is the default limit on one signature by the external signer. It is short because the execution
+// of blocks waits for a signature.
 const defaultSignerTimeout = 2 * time.Second
 
-// checkSigner finds a signer that is missing or malformed, without starting it.
+// checkSigner returns an error if the external signer's command is invalid, or if a key file needs a signer and none is
+// configured. It does not start the signer.
 func (c *Config) checkSigner() error {
 	if c.Signer != "" {
 		p, err := signer.New(signer.Config{Command: c.Signer, Timeout: c.SignerTimeout})
@@ -34,7 +36,8 @@ func (c *Config) checkSigner() error {
 	return nil
 }
 
-// openKeys locks the data directory and opens its keys. The signer starts only if one of them is a link.
+// openKeys locks the data directory and opens its keys. The external signer is started only if a key file links to a
+// key that the signer holds.
 func (n *Node) openKeys(ctx context.Context) (err error) {
 	if n.config.Signer == "" {
 		n.dir, err = datadir.Open(n.config.Data, n.config.Passphrase)

@@ -6,7 +6,8 @@ import (
 	"carbonledger/internal/snapshotrequest"
 )
 
-// serveSnapshotRequests takes the snapshots that "carbonledger snapshot" asks for, one at a time.
+// serveSnapshotRequests polls the data directory for requests from the command "carbonledger snapshot", and takes one
+// snapshot at a time.
 func (n *Node) serveSnapshotRequests() {
 	ctx, cancel := n.untilStopping()
 	defer cancel()

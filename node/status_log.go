@@ -8,36 +8,37 @@ import (
 	"carbonledger/consensus"
 )
 
-// statusLog writes into the log what an operator wants to know of a validator's day, one line a
-// change: whether it serves, who leads, and which validators are not heard. Raft and the
-// connections say the same a hundred times a minute, at the level for debugging.
+// statusLog logs one line for each change that matters to an operator: whether the node is ready, which validator
+// leads, and which peers are unreachable. Raft and p2p log the same events far more often, at debug level.
 type statusLog struct {
 	log *slog.Logger
-	// serving, problem and leader are what was said last; unheard names whose silence was.
+	// serving, problem and leader are the values that were last logged. unreachable marks the peers that were last
+	// logged as unreachable.
 	serving         bool
 	problem, leader string
 	unreachable     map[string]bool
-	// changedAt is since when something is other than what was said.
+	// changedAt holds, for each change that is not yet logged, the time at which it was first seen. The key is
+	// "serving" or a peer's name.
 	changedAt map[string]time.Time
-	// problemLoggedAt is when the problem was said.
+	// problemLoggedAt is when the node's problem was last logged.
 	problemLoggedAt time.Time
 }
 
 const (
-	// debounceTime is how long a change lasts before it is said: who leads after an election is
-	// news, the moment without a leader is none.
+	// debounceTime is how long a loss of readiness or a change in a peer's reachability must last before it is logged.
+	// It hides the brief gap during an election.
 	debounceTime = time.Second
-	// problemEvery is how often it is said how a problem goes on, such as how far a node has
-	// caught up.
+	// problemEvery is the minimum interval between log lines about a changing problem, such as the progress of catching
+	// up.
 	problemEvery = 10 * time.Second
 )
 
 func newStatusLog(log *slog.Logger, now time.Time) *statusLog {
-	// Why it not ready is said after two seconds: most begin to serve before.
+	// Delay the first "not ready" line by two seconds, because most nodes are ready sooner.
 	return &statusLog{log: log, unreachable: map[string]bool{}, changedAt: map[string]time.Time{}, problemLoggedAt: now.Add(2*time.Second - problemEvery)}
 }
 
-// update compares a status with what was said.
+// update logs how the status s differs from the last logged one.
 func (l *statusLog) update(s *consensus.Status, height uint64, now time.Time) {
 	switch {
 	case s.Serving && !l.serving:
@@ -80,7 +81,8 @@ func (l *statusLog) logProblem(s *consensus.Status) {
 	}
 }
 
-// debounce says whether something has been other than what was said for long enough.
+// debounce reports whether the item named what has differed from its logged value for at least debounceTime. differs
+// tells whether it differs now.
 func (l *statusLog) debounce(what string, differs bool, now time.Time) bool {
 	since, known := l.changedAt[what]
 	switch {
@@ -95,7 +97,7 @@ func (l *statusLog) debounce(what string, differs bool, now time.Time) bool {
 	return false
 }
 
-// describeCriticalSites names the sites whose loss would be one too many.
+// describeCriticalSites formats, for a log line, the sites whose loss would stop the cluster.
 func describeCriticalSites(sites []string) string {
 	if len(sites) == 0 {
 		return "no other site"

@@ -10,7 +10,7 @@ import (
 	"carbonledger/consensus"
 )
 
-// TestTold: what lasts is said once, what passes is not said.
+// TestTold checks that a lasting change is logged once, and a brief one not at all.
 func TestTold(t *testing.T) {
 	var out bytes.Buffer
 	now := time.Unix(1_800_000_000, 0)
@@ -18,7 +18,7 @@ func TestTold(t *testing.T) {
 	status := consensus.Status{Problem: "no leader is known", CriticalSites: []string{"Beijing", "Shanghai"}, Peers: []consensus.PeerStatus{
 		{Name: "wuhan-1", Site: "Wuhan", Reachable: true}, {Name: "beijing-1", Site: "Beijing", Reachable: true},
 	}}
-	// pass lets time go by as a node does, which looks five times a second.
+	// pass advances time, and updates the status log five times a second as a node does.
 	pass := func(d time.Duration) {
 		for end := now.Add(d); now.Before(end); now = now.Add(servingEvery) {
 			changes.update(&status, 7, now)

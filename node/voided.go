@@ -18,15 +18,16 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// voidedImport copies voided transactions from copies of the log into the data directory, so that no query waits for
-// a remote store.
+// voidedImport copies the transactions that forced recoveries discarded (voided) from the backup and the archive into
+// the data directory, so that no query waits for a remote store.
 type voidedImport struct {
 	data     string
 	founding tx.Founding
 	view     func() (*state.View, error)
-	// sources are the copies, by the names of their settings.
+	// sources holds the configured copies of the transparency log, under the keys "backup" and "archive".
 	sources map[string]audit.Log
-	// imported has the checkpoint that was last read for each recovery and source.
+	// imported holds the last checkpoint that was imported for each forced recovery and source, so that an unchanged
+	// copy is not read again.
 	imported map[string]proof.Checkpoint
 }
 
@@ -42,12 +43,14 @@ func (n *Node) newVoidedImport(founding tx.Founding) *voidedImport {
 	return &voidedImport{n.dir.Path(), founding, view, sources, map[string]proof.Checkpoint{}}
 }
 
-// Voided returns the lists of a recovery, and the sources that are configured.
+// Voided returns the imported lists of transactions that the forced recovery with the given ID discarded, and the names
+// of the configured sources of such lists.
 func (b *backend) Voided(recovery []byte) ([]voidlist.File, []string) {
 	return voidlist.Files(b.n.dir.Path(), recovery), slices.Sorted(maps.Keys(b.n.voided.sources))
 }
 
-// importVoided reads the sources again and again, because a backup may become reachable or follow a recovery at any time.
+// importVoided imports the transactions that forced recoveries discarded. It polls the backup and the archive until the
+// node stops, because either may become reachable or follow a recovery at any time.
 func (n *Node) importVoided() {
 	ctx, cancel := n.untilStopping()
 	defer cancel()
@@ -83,7 +86,8 @@ func (i *voidedImport) read(ctx context.Context, source string, log audit.Log) (
 	return failed
 }
 
-// readBranch imports what a copy holds of the log that a recovery ended. That log began with the recovery before.
+// readBranch imports the transactions that the forced recovery r discarded from one copy of the transparency log.
+// before is the preceding recovery, which began the log that r ended, or nil if r is the first.
 func (i *voidedImport) readBranch(ctx context.Context, source string, log audit.Log, before *tx.Refound, r tx.Refounding) error {
 	branch, err := audit.OpenBranch(ctx, log, r.Refound.Number)
 	if err != nil {
@@ -109,7 +113,8 @@ func (i *voidedImport) readBranch(ctx context.Context, source string, log audit.
 	return err
 }
 
-// shared verifies a branch's signatures, and returns how many of its entries the ledger has too.
+// shared verifies the signatures on the checkpoint of a log that a forced recovery ended, and returns how many leading
+// entries that log has in common with the local ledger. before is the recovery that began the log, or nil.
 func (i *voidedImport) shared(ctx context.Context, branch *audit.Branch, before *tx.Refound) (uint64, error) {
 	policy, err := policytext.Initial(&i.founding, before)
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"carbonledger/tx"
 )
 
-// examiner adds the rest of the node to the health that consensus reports. The status, the metrics and the log all
-// derive from that one list.
+// examiner implements consensus.Examiner: it adds the warnings of the node's other components to the health that
+// consensus reports. The status, the metrics and the log all derive from that one list.
 type examiner struct{ *Node }
 
 func (n examiner) Probe(ctx context.Context) {
@@ -69,7 +69,8 @@ func programWarnings(s *consensus.Status, head *tx.Head) []warning.Warning {
 	return warning.OldPrograms(head, programs)
 }
 
-// marketWarnings go by ledger time, as the market does.
+// marketWarnings returns warnings about the trading day and about missing trading calendars. It uses ledger time, as
+// the market does.
 func (n *Node) marketWarnings() ([]warning.Warning, error) {
 	v, err := n.consensus.Ledger().LogView() // a full view would flush the store's buffer
 	if err != nil {

@@ -12,16 +12,19 @@ import (
 
 const (
 	checkBackupEvery = time.Minute
-	// recheckBackupEvery lets the warning clear soon after the repair.
+	// recheckBackupEvery is the interval between checks of a backup that has a problem. It is short, so that the
+	// warning clears soon after the repair.
 	recheckBackupEvery = 5 * time.Second
 )
 
-// backupWatch finds out before a disaster whether the configured backup could serve in one.
+// backupWatch holds the state of the periodic check that the configured backup is current, so that a problem is found
+// before a disaster.
 type backupWatch struct {
 	network backupcheck.Network
-	// problem is nil while none is known.
+	// problem describes why the last check of the backup failed. It is nil if no problem is known.
 	problem atomic.Pointer[string]
-	// found wakes the log of warnings, so that a wrong setting is among the first lines after a start.
+	// found is signalled when a check of the backup fails. It wakes the goroutine that logs warnings, so that a wrong
+	// setting is among the first lines after a start.
 	found chan struct{}
 }
 

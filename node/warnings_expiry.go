@@ -13,7 +13,8 @@ import (
 	"carbonledger/tx"
 )
 
-// expiryWarnings cover this node's certificate, and the governing parties' keys if the replica is current.
+// expiryWarnings returns warnings about the expiry of this node's TLS certificate. If the replica is current, it adds
+// those about the keys of the governing parties, such as the ministry.
 func (n *Node) expiryWarnings(name string, current bool) []warning.Warning {
 	from, until := secure.Validity(n.certificate)
 	all := warning.Expiry(tx.Instant(time.Now().UnixMilli()), warning.CertificateEnd(name, from, until))
@@ -27,11 +28,12 @@ func (n *Node) expiryWarnings(name string, current bool) []warning.Warning {
 	return append(all, keys...)
 }
 
-// searchGovernorsEvery limits the search through all accounts. From protocol version 4 on, a new governing party is
-// known at once without it.
+// searchGovernorsEvery is the minimum interval between scans of all accounts for parties with a governing role. From
+// protocol version 4 on, a new governing party is known at once, without a scan.
 const searchGovernorsEvery = 15 * time.Second
 
-// governorWatch remembers which parties govern, so that a status request reads only their records.
+// governorWatch caches the IDs of the parties with a governing role, such as the ministry, so that a status request
+// reads only their records when it looks for expiring keys.
 type governorWatch struct {
 	mu       sync.Mutex
 	ids      []string
@@ -66,7 +68,9 @@ func (g *governorWatch) parties(v *state.View) (_ []string, err error) {
 	return g.ids, err
 }
 
-// keyWarnings gives each party's most urgent end. Operators may not read a party's keys, so it names no person and no key.
+// keyWarnings returns the most urgent key-expiry warning of each governing party, and a warning if governance could not
+// be restored once the keys have expired. Operators may not read a party's keys, so the warnings name no person and no
+// key.
 func keyWarnings(now tx.Instant, o state.KeyOutlook) (all []warning.Warning) {
 	var stopping, harmless []warning.Warning
 	for _, k := range o.Ends {

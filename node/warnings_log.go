@@ -12,11 +12,12 @@ import (
 
 const (
 	warningsEvery = time.Second
-	// warningClearsAfter keeps a measurement near its threshold from filling the log.
+	// warningClearsAfter is how long a warning must be absent before it is logged as cleared. The delay keeps a
+	// measurement near its threshold from filling the log.
 	warningClearsAfter = 5 * time.Second
 )
 
-// watchWarnings logs each change of the warnings.
+// watchWarnings polls the node's health warnings until it stops, and logs each change.
 func (n *Node) watchWarnings() {
 	tick := time.NewTicker(warningsEvery)
 	defer tick.Stop()
@@ -36,7 +37,8 @@ func (n *Node) watchWarnings() {
 	}
 }
 
-// loggedElsewhere are the kinds that come and go in planned work. Their causes have log lines of their own.
+// loggedElsewhere reports whether watchWarnings should skip w. The skipped kinds come and go during planned
+// maintenance, and their causes have log lines of their own.
 func loggedElsewhere(w warning.Warning) bool {
 	return slices.Contains([]string{
 		warning.KindNotReady, warning.KindRemoved, warning.KindUnreachable, warning.KindMembership, warning.KindNoReceipts,
@@ -54,7 +56,8 @@ type loggedWarning struct {
 	lastSeen time.Time
 }
 
-// update takes the present warnings. A node that is not ready omits some, so nothing clears meanwhile.
+// update logs how the present warnings differ from the earlier ones. A node that is not ready omits some warnings, so
+// none is logged as cleared unless ready is true.
 func (l *warningLog) update(present []warning.Warning, ready bool, now time.Time) {
 	for _, w := range present {
 		// Two warnings of one kind can have the same subject, and each needs its own entry.
