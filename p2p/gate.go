@@ -117,7 +117,7 @@ func (h *Host) SetPeers(peers []Peer) {
 		case byID[m.id] != nil:
 			err = fmt.Errorf("p2p: peer %s has the key of %s: give each its own", p.Name, byID[m.id].name)
 		case byName[m.name] != nil:
-			err = fmt.Errorf("p2p: peer %s stands in the list twice: give each key its own name", p.Name)
+			err = fmt.Errorf("p2p: peer %s is listed twice: give each key its own name", p.Name)
 		}
 		if err != nil {
 			h.log.Error("peer not admitted", "peer", p.Name, "err", err)

@@ -177,7 +177,7 @@ func Run(ctx context.Context, logs []Log, o Options) (report *Report, err error)
 			err = fmt.Errorf("%w; the rest is not checked: %w", err, tx.ErrLaterRelease)
 		}
 		if kept && state.Damaged(err) {
-			err = fmt.Errorf("%w; once the disk is good, remove %s: the next audit makes it anew", err, filepath.Join(o.Dir, LedgerDir))
+			err = fmt.Errorf("%w; once the disk is repaired, remove %s: the next audit rebuilds it", err, filepath.Join(o.Dir, LedgerDir))
 		}
 	}()
 	verifier := tx.NewVerifier(o.Founding.Hash)

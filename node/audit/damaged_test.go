@@ -33,7 +33,7 @@ func TestDamagedDirectory(t *testing.T) {
 	}
 	var d *audit.Difference
 	_, err = audit.Run(t.Context(), []audit.Log{h}, o)
-	if err == nil || errors.As(err, &d) || !strings.Contains(err.Error(), "remove "+ledger+": the next audit makes it anew") {
+	if err == nil || errors.As(err, &d) || !strings.Contains(err.Error(), "remove "+ledger+": the next audit rebuilds it") {
 		t.Fatalf("a damaged ledger: %v", err)
 	}
 	// Another process does so: a store that failed keeps its lock in this one.

@@ -46,7 +46,7 @@ func (d Directory) Get(_ context.Context, path string) ([]byte, error) {
 func readFile(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	if err == nil && info.Mode()&fs.ModeNamedPipe != 0 {
-		return nil, fmt.Errorf("audit: %s is a pipe and no file: make the copy of the log anew", path)
+		return nil, fmt.Errorf("audit: %s is a pipe, not a file: copy the log again", path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("audit: %w", err)

@@ -137,7 +137,7 @@ func (s *Salvaging) since(v *state.View) (uint64, error) {
 	}
 	switch r := s.Refounding; {
 	case r.Number > 0 && int(r.Number) <= len(known) && bytes.Equal(known[r.Number-1].Id, r.ID[:]):
-		return 0, fmt.Errorf("recovery: %s went on by refounding %d itself: nothing of it was left behind", s.Dir, r.Number)
+		return 0, fmt.Errorf("recovery: %s already includes forced recovery %d: it has nothing to salvage", s.Dir, r.Number)
 	case int(r.Number) > len(known)+1:
 		return 0, fmt.Errorf("recovery: %s is from before refounding %d: give that one", s.Dir, len(known)+1)
 	}

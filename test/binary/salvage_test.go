@@ -108,7 +108,7 @@ func TestSalvage(t *testing.T) {
 	}
 	n.AsAt(r.on, "auditor", "query", "money", "entity-1").Want(0, "21.00")
 	n.Kill(survivor)
-	r.salvage(survivor, filepath.Join(t.TempDir(), "f")).Want(1, "went on by refounding 1 itself")
+	r.salvage(survivor, filepath.Join(t.TempDir(), "f")).Want(1, "already includes forced recovery 1")
 }
 
 // TestSalvageFork: the leader had a transaction that nobody else heard of, and survives. The
