@@ -10,7 +10,7 @@ import (
 	"carbonledger/tx"
 )
 
-// amendments prints the register of corrections by party, one line for each record.
+// amendments prints the correction records by party, one on each line.
 func (s *script) amendments(v *state.View) string {
 	var out strings.Builder
 	_, _, err := v.Records(&tx.CorrectionRecord{}, "", "", 100, func(value []byte) {

@@ -12,8 +12,8 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// ErrArchived: an entry of the log was dropped here, after it had been found in
-// the log at URL byte for byte.
+// ErrArchived reports that the log entry at Index is not stored on this node. The node dropped the entry after it found
+// an identical copy in the archive at URL.
 type ErrArchived struct {
 	Index uint64
 	URL   string
@@ -24,11 +24,11 @@ func (e *ErrArchived) Error() string {
 	return fmt.Sprintf("the entry %d of the log is not on this node any more, it is in the archive %s", e.Index, e.URL)
 }
 
-// Archived is what the error holds, for packages that know no state.
+// Archived returns the entry's index and the archive's URL, for packages that do not import state.
 func (e *ErrArchived) Archived() (index uint64, url string) { return e.Index, e.URL }
 
-// Archive is the index of the first entry that is still here, 0 where all are, and
-// the URL of the log that has those before.
+// Archive returns the index of the first log entry that this node still stores, and the URL of the archive that has the
+// earlier entries. It returns 0 and "" if no entry was dropped.
 func (v *View) Archive() (first uint64, url string, err error) {
 	b := v.archive
 	if b == nil {
@@ -40,9 +40,8 @@ func (v *View) Archive() (first uint64, url string, err error) {
 	return binary.BigEndian.Uint64(b), string(b[8:]), nil
 }
 
-// DropEntries deletes the log's entries before an index, which the caller has
-// compared with those in the log at url; leaves and nodes stay. to is a multiple
-// of a tile's width.
+// DropEntries deletes the log entries before the index to, which must be a multiple of the tile width. The caller has
+// compared them with the archive at url. Their receipts and Merkle hashes are kept.
 func (l *Ledger) DropEntries(to uint64, url string) error {
 	if !l.IndexKnown() {
 		return errors.New("state: a rebuilt ledger cannot drop entries until it knows its Raft index")
@@ -67,15 +66,15 @@ func (l *Ledger) DropEntries(to uint64, url string) error {
 	if err != nil {
 		return err
 	}
-	// The record that says where they are is on the disk before a file of theirs is gone.
+	// The archive record must be on disk before any file of entries is deleted.
 	if err := l.Flush(); err != nil {
 		return err
 	}
 	return l.dropFiles(to)
 }
 
-// keepReceipts puts the receipts of entries into the store, some at a time. A crash in between
-// leaves some of them there, which are right.
+// keepReceipts copies the receipts of the log entries in [from, to) into the store, one tile per batch, so that they
+// outlive the entries. A crash leaves a partial copy, which is harmless.
 func (l *Ledger) keepReceipts(from, to uint64) error {
 	for ; from < to; from += proof.TileWidth {
 		err := l.writeLocal("keep the receipts of entries", func(b *pebble.Batch) error {
@@ -109,8 +108,8 @@ func (l *Ledger) dropFiles(to uint64) error {
 	return l.db.Tape(tapeEntries).Drop(start)
 }
 
-// ClosedDay is the newest business day whose state root is named in a log of this
-// size; false where there is none.
+// ClosedDay returns the newest closed business day whose state root is published in the first size entries of the log.
+// The bool is false if there is no such day.
 func (v *View) ClosedDay(size uint64) (tx.Day, bool, error) {
 	for height := v.at.height; height > 0; {
 		e, ok, err := v.CloseAt(height - 1)
@@ -126,19 +125,19 @@ func (v *View) ClosedDay(size uint64) (tx.Day, bool, error) {
 	return 0, false, nil
 }
 
-// KeptCheckpoint is the published checkpoint that was kept for a business day that
-// was closed, nil where none was.
+// KeptCheckpoint returns the signed log checkpoint that KeepCheckpoint stored for a closed business day, or nil.
 func (v *View) KeptCheckpoint(day tx.Day) ([]byte, error) {
 	return v.get(rule.DayKey(nil, rule.LocalKept, day))
 }
 
-// KeepCheckpoint keeps a published checkpoint for a business day. Lost in a crash,
-// it is missing here: other validators have theirs.
+// KeepCheckpoint stores a published log checkpoint for a business day. The write is not synced, so a crash can lose it;
+// the other validators keep their own copies.
 func (l *Ledger) KeepCheckpoint(day tx.Day, signed []byte) error {
 	return l.writeLocal("keep a checkpoint", func(b *pebble.Batch) error { return b.Set(rule.DayKey(nil, rule.LocalKept, day), signed, nil) })
 }
 
-// writeLocal writes what is no part of any block.
+// writeLocal commits, without syncing, a batch of node-local records that belongs to no block. fill adds the records,
+// and what names the action in errors.
 func (l *Ledger) writeLocal(what string, fill func(*pebble.Batch) error) error {
 	if !l.enter() {
 		return ErrClosed

@@ -11,8 +11,8 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// TestDropEntries: what was dropped is said to be in the archive, whoever asks;
-// all else is as before, in a copy of the store too, and the ledger goes on.
+// TestDropEntries checks that every read of a dropped entry points to the archive, that all other reads are unchanged,
+// also in a copy of the store, and that the ledger still applies blocks.
 func TestDropEntries(t *testing.T) {
 	s := newScript(t)
 	s.open()
@@ -113,8 +113,8 @@ func TestDropEntries(t *testing.T) {
 	deposits(1)
 }
 
-// TestKeptCheckpoints: a checkpoint is kept for the newest day whose root a log of
-// its size names, and for no block that closed none.
+// TestKeptCheckpoints checks that a checkpoint is stored for the newest closed day whose state root it covers, and not
+// for a block that closed no day.
 func TestKeptCheckpoints(t *testing.T) {
 	s := newScript(t)
 	s.open()

@@ -15,8 +15,7 @@ import (
 // benchBlock is how many transactions a block has.
 const benchBlock = 100
 
-// benchLedger is a ledger with business prepared, without the check of
-// conservation.
+// benchLedger returns a ledger that has executed the given script lines. It does not check conservation.
 func benchLedger(b *testing.B, lines ...string) (*script, *state.Ledger, *tx.Verifier) {
 	s := newScript(b)
 	v := tx.NewVerifier(s.f.Hash)
@@ -38,8 +37,8 @@ func benchBlockOf(s *script, lines []string) []byte {
 	return raw
 }
 
-// benchApply measures Apply of one block an iteration; verified says that the
-// transactions came in through this node's API before.
+// benchApply measures Apply with one block per iteration. If verified is set, the signatures were verified beforehand,
+// as for transactions that arrive through this node's API.
 func benchApply(b *testing.B, verified bool, line func(n int) string, prepare ...string) {
 	s, l, v := benchLedger(b, prepare...)
 	n := 0
@@ -81,8 +80,8 @@ func BenchmarkApplyTransfers(b *testing.B) {
 	}
 }
 
-// BenchmarkApplyOperations measures transactions of many operations: what one
-// operation costs without the frame of a transaction.
+// BenchmarkApplyOperations measures transactions with many operations, to show the cost of an operation without the
+// overhead of a transaction.
 func BenchmarkApplyOperations(b *testing.B) {
 	many := func(n int) string {
 		one := fmt.Sprintf("transfer to=e%d of=CEA22 t=1", (n+1)%3)

@@ -28,7 +28,7 @@ const (
 	rootSecretTag = "carbonledger/root-secret\x00"
 )
 
-// mixSalt adds the salt of a recorded transaction to the seed.
+// mixSalt hashes the salt of a recorded transaction into the seed from which state roots are blinded.
 func mixSalt(x *rule.Tx, salt []byte) {
 	if x.Version < blindedSince {
 		return
@@ -39,8 +39,9 @@ func mixSalt(x *rule.Tx, salt []byte) {
 	x.Set(c, append(x.Room(len(seed))[:0], seed[:]...))
 }
 
-// blind returns the tree whose root this block publishes, and stores its secret. The secret also covers the whole
-// state, because just after an upgrade one party may have sent every transaction that the seed has seen.
+// blind returns the blinded state tree whose root this block publishes, and stores the blinding secret. Before
+// blindedSince it returns plain. The secret is derived from the whole state as well as from the seed, because just
+// after an upgrade one party may have sent every transaction whose salt is in the seed.
 func blind(x *rule.Tx, plain *proof.StateTree) *proof.StateTree {
 	if x.Version < blindedSince {
 		return plain
@@ -52,7 +53,8 @@ func blind(x *rule.Tx, plain *proof.StateTree) *proof.StateTree {
 	return plain.Blind(secret)
 }
 
-// blinded returns the tree as the block of p published it: blinded if that block stored a secret, else as it is.
+// blinded returns the state tree as the block at p's height published it: blinded if that block stored a secret, and
+// otherwise plain.
 func (p *Past) blinded(plain *proof.StateTree) (*proof.StateTree, error) {
 	secret, err := getFrom(p.store, rule.HeightKey(rangeRootSecret, p.height))
 	if err != nil || secret == nil {

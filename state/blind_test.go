@@ -61,7 +61,7 @@ func TestNeighbourCannotBeGuessed(t *testing.T) {
 			continue
 		}
 
-		// The own salt does not open the neighbour either, even with the right value.
+		// A company's own salt does not reveal its neighbour's record either, even with the right value.
 		_, neighbour := prove(3, "e1")
 		for _, file := range [][]byte{left, right} {
 			salt, leaf := file[len(file)-len(value)-32:][:32], plainLeaf(state.HoldingKey("e1", "CEA22"), neighbour)

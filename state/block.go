@@ -16,19 +16,18 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// runningTag begins what the running hash hashes.
+// runningTag is the domain-separation prefix of the running hash.
 const runningTag = "carbonledger/running/v1\x00"
 
-// putTag marks a put among a block's writes. A removal is a put of an empty value.
+// putTag precedes each write in the input of the running hash. A deletion is hashed as a write of an empty value.
 const putTag = 1
 
-// hashedAtOnce bytes of writes stay in the nearest cache of the processor.
+// hashedAtOnce is how many bytes of writes are buffered before they are hashed. That many fit in the CPU's L1 cache.
 const hashedAtOnce = 2 << 10
 
-// runningHash is hash(h) = SHA-256(tag ‖ hash(h−1) ‖ SHA-256(block) ‖
-// SHA-256(writes in key order)). A write is putTag, the key and the value, each
-// after its length as uvarint. For h = 0 the genesis hash stands for hash(h−1)
-// and no bytes for the block.
+// runningHash returns hash(h) = SHA-256(tag ‖ hash(h−1) ‖ SHA-256(block) ‖ SHA-256(writes in key order)). A write is
+// encoded as putTag, the key and the value; key and value are each prefixed with their length as a uvarint. For h = 0,
+// previous is the genesis hash and block is empty.
 func runningHash(previous tx.ID, block []byte, writes []*rule.Cell) tx.ID {
 	puts := digest.Stream(func(write func([]byte)) {
 		b := make([]byte, 0, 2*hashedAtOnce)
@@ -45,24 +44,25 @@ func runningHash(previous tx.ID, block []byte, writes []*rule.Cell) tx.ID {
 	return digest.Sum([]byte(runningTag), previous[:], raw[:], puts[:])
 }
 
-// pendingBlock is a block on its way: what came, and what its verification said.
+// pendingBlock is a block that is being applied: its Raft entry, the result of verifying each of its transactions, and
+// the progress of its execution.
 type pendingBlock struct {
 	entry     Entry
-	block     *tx.Block // nil: the bytes are no block
+	block     *tx.Block // nil if the entry does not decode as a block
 	verified  []tx.Verified
 	rejection []error
-	// used is the work of executing it.
+	// used is the metered work of executing the block.
 	used meter.Work
-	// written are its changes of records with figures.
+	// written lists the block's changes to the records that previews show (see package figure).
 	written []recordChange
-	// phase and running, the position of a transaction, say how far execution has come if it panics.
+	// phase and running (the position of the current transaction) locate a panic for the bug report.
 	phase   string
 	running int
 }
 
-// changes are what a block leaves, ready for its batch.
+// changes holds the results of executing a block, ready to be committed in one batch.
 type changes struct {
-	writes   []*rule.Cell // in order of key
+	writes   []*rule.Cell // sorted by key
 	outcomes []outcome
 	trace    []byte
 	history  []byte
@@ -70,14 +70,15 @@ type changes struct {
 	next     position
 }
 
-// outcome is an entry of the log, encoded once.
+// outcome is an entry of the transparency log, with its encoding and leaf hash, so that both are computed only once.
 type outcome struct {
 	record *tx.OutcomeRecord
 	raw    []byte
 	leaf   proof.Hash
 }
 
-// encodeOutcome encodes a record into the arena, without the usage and the orders of its receipt.
+// encodeOutcome encodes a log entry into x's arena. It omits the receipt's Work, Stored and Orders, which are not part
+// of the log.
 func encodeOutcome(x *rule.Tx, r *tx.OutcomeRecord) outcome {
 	if answered := r.Receipt; answered != nil {
 		work, stored, orders := answered.Work, answered.Stored, answered.Orders
@@ -95,8 +96,9 @@ func encodeOutcome(x *rule.Tx, r *tx.OutcomeRecord) outcome {
 	return outcome{r, raw, proof.LeafHash(raw)}
 }
 
-// execute runs a block over an overlay. It writes nothing to disk. The
-// outcomes share memory with the receipts. Without a tree, it leaves no state root.
+// execute runs the block w in the overlay x, starting from the position now. It writes nothing to disk. It returns a
+// receipt for each transaction, the block's log entries, which share memory with the receipts, and the digests for
+// Trace.Transactions. If t is nil, it computes no state root.
 func execute(x *rule.Tx, w *pendingBlock, now *position, t *newestTree) (receipts []tx.Receipt, outcomes []outcome, trace []byte) {
 	x.Height, x.Version, x.LogSize, x.Closed, x.RootAsked = now.height+1, x.Facts.Version, now.size, 0, false
 	x.Before, x.Refounding = now.hash, w.block != nil && w.block.Refounding
@@ -112,7 +114,7 @@ func execute(x *rule.Tx, w *pendingBlock, now *position, t *newestTree) (receipt
 		if index < now.size {
 			return earlier(index)
 		}
-		return *records[index-now.size].Receipt // of this block
+		return *records[index-now.size].Receipt // recorded earlier in this block
 	}
 	record := func(raw []byte, r *tx.Receipt) {
 		o := &tx.OutcomeRecord{Height: x.Height, PreviousHash: now.hash[:], Transaction: raw, Receipt: r, CarriedOut: x.CarriedOut}
@@ -168,7 +170,8 @@ func execute(x *rule.Tx, w *pendingBlock, now *position, t *newestTree) (receipt
 	return receipts, outcomes, trace
 }
 
-// endBlock writes what follows from the whole block: the facts, if they differ from before, and a state root.
+// endBlock makes a block's final writes: the Facts record if it differs from before, and a state root if one is due and
+// t is not nil.
 func endBlock(x *rule.Tx, before rule.Facts, t *newestTree) {
 	governance.VersionBegins(&x.Facts)
 	if x.Facts != before {
@@ -180,7 +183,8 @@ func endBlock(x *rule.Tx, before rule.Facts, t *newestTree) {
 	x.Accounts.BlockEnds()
 }
 
-// advanceTime begins a block: it moves ledger time, and returns the step of an outage that begins or ends.
+// advanceTime begins a block by moving ledger time towards the block's timestamp. If an outage begins or ends with the
+// block, it returns the step that records this in the log.
 func advanceTime(x *rule.Tx, stamp tx.Instant) []tx.WorkStep {
 	x.Begin()
 	previous := x.Facts.Time
@@ -191,8 +195,9 @@ func advanceTime(x *rule.Tx, stamp tx.Instant) []tx.WorkStep {
 	return []tx.WorkStep{{Kind: tx.WorkRecordOutage, Day: x.Today()}}
 }
 
-// runDueWork runs time-driven work at the start of a block, and adds it to steps. It returns nil if there are none.
-// The block of a refounding holds nothing else, so its work waits for the next block.
+// runDueWork runs the time-driven work at the start of a block, and returns its steps appended to steps, or nil if
+// there are none. The block of a refounding (forced recovery) holds nothing else, so its due work waits for the next
+// block.
 func runDueWork(x *rule.Tx, steps []tx.WorkStep) *tx.DueWork {
 	if x.Meter.Reset(); x.Refounding {
 		return nil
@@ -205,21 +210,21 @@ func runDueWork(x *rule.Tx, steps []tx.WorkStep) *tx.DueWork {
 	return &tx.DueWork{Time: x.Facts.Time, Steps: steps}
 }
 
-// NextWork is the ledger time from which a block has time-driven work to do; false if none is in sight. It is a
-// hint for the leader: a block that is being applied meanwhile may be seen in part.
+// NextWork returns the ledger time from which a block has time-driven work to do. ok is false if none is scheduled. The
+// result is only a hint for the leader, because it may reflect part of a block that is being applied concurrently.
 func (l *Ledger) NextWork() (at tx.Instant, ok bool, err error) {
 	at = rule.Never
 	err = l.withLiveState(func(x *rule.Tx) {
 		x.Version = x.Facts.Version
-		if at = x.NextWork(); outage.CatchingUp(x) { // the block that ends it may open a day
+		if at = x.NextWork(); outage.CatchingUp(x) { // the block that finishes catching up may open a day
 			at = x.Facts.Time
 		}
 	})
 	return at, err == nil && at != rule.Never, err
 }
 
-// history is what the history keeps of a block's bytes, and the running hash
-// covers.
+// history returns the encoding of the block that the running hash covers. It has only the transactions that left a
+// record in outcomes; see historyBlock.
 func (w *pendingBlock) history(outcomes []outcome) []byte {
 	if w.block != nil && (len(w.block.Transactions) == 0 || outcomes[0].record.Receipt != nil && len(outcomes) == len(w.block.Transactions)) {
 		return w.entry.Block
@@ -235,9 +240,9 @@ func (w *pendingBlock) history(outcomes []outcome) []byte {
 	return b
 }
 
-// historyBlock is the block that the history keeps, and the running hash covers:
-// the one with the transactions that left a record, and no bytes where there was
-// none. What left no record had no effect, and anybody can make it.
+// historyBlock rebuilds a block's encoding from its log entries; this is the form that the running hash covers. It
+// returns nil for a Raft entry that did not decode as a block. Transactions that left no record are omitted, because
+// they had no effect and anyone can create them.
 func historyBlock(records []*tx.OutcomeRecord) ([]byte, error) {
 	b, ok, err := tx.JoinBlock(records)
 	if err != nil || !ok {
@@ -246,10 +251,9 @@ func historyBlock(records []*tx.OutcomeRecord) ([]byte, error) {
 	return b.Marshal()
 }
 
-// fill puts everything that a block changes into one batch, its entries of the
-// log and their tree as well. The applied index travels with the balances: a
-// crash before it reaches the disk loses both and Raft's log replays the block;
-// after it the entry is skipped.
+// fill adds all of a block's changes to one batch, including its log entries and their Merkle nodes. The applied index
+// is in the same batch as the state, so a crash either loses both, and Raft replays the block, or keeps both, and Apply
+// skips the entry.
 func (l *Ledger) fill(b *pebble.Batch, c *changes) error {
 	if err := l.log.fill(b, c.outcomes); err != nil {
 		return err
@@ -298,7 +302,7 @@ func (l *Ledger) fill(b *pebble.Batch, c *changes) error {
 	return nil
 }
 
-// setAll puts written records into a batch, but for those that the log has.
+// setAll adds written records to a batch, except the reference and receipt records, which are derived from the log.
 func setAll(b *pebble.Batch, writes []*rule.Cell) error {
 	var both []byte
 	for _, w := range writes {

@@ -66,7 +66,7 @@ func (s largeScript) view(read func(*state.View)) {
 	read(v)
 }
 
-// pageFirms have one row of money each on a page of the size that releases write.
+// pageFirms is the number of money rows, one for each company, on an opening page of the size that releases write.
 const pageFirms = 3_900
 
 // beginOpening signs an opening that has the same full page twice, and books the first.

@@ -61,7 +61,7 @@ func (s *countLedger) reached() (position int) {
 	return position
 }
 
-// The count takes several blocks. Meanwhile records change, and new ones appear, before, at and behind its position.
+// The count takes several blocks. Meanwhile records change, and new ones appear, before, at and after its position.
 func TestCountOfVintagesFollowsChanges(t *testing.T) {
 	longtest.Slow(t)
 	longtest.Sequential(t)

@@ -8,7 +8,7 @@ import (
 	"carbonledger/tx"
 )
 
-// recordsOf are the records of the log, decoded.
+// recordsOf returns the decoded entries of the log, and their sizes.
 func recordsOf(s *script) (all []*tx.OutcomeRecord, sizes []int) {
 	v, err := s.ledger.View()
 	s.must(err)
@@ -23,7 +23,7 @@ func recordsOf(s *script) (all []*tx.OutcomeRecord, sizes []int) {
 	return all, sizes
 }
 
-// preparedBy is the id of the transaction whose body a record carries.
+// preparedBy returns the ID of the prepared transaction whose body c holds.
 func preparedBy(s *script, c *tx.CarriedOut) tx.ID {
 	raw, err := (&tx.Transaction{Body: c.Body, Signatures: []tx.Signature{{Key: s.key("any").Public(), Signature: make([]byte, 64)}}}).Marshal()
 	s.must(err)
@@ -32,8 +32,8 @@ func preparedBy(s *script, c *tx.CarriedOut) tx.ID {
 	return id
 }
 
-// TestCarriedOut: the record of the approval that carries something out, and no
-// other, holds the body that was prepared, byte for byte as its id was made of it.
+// TestCarriedOut checks that only the log entry of the final approval holds the prepared body, with exactly the bytes
+// from which its ID was computed.
 func TestCarriedOut(t *testing.T) {
 	s := newScript(t)
 	s.open()
@@ -97,8 +97,8 @@ func TestCarriedOut(t *testing.T) {
 	}
 }
 
-// showPreparedTooLarge: what is prepared fits the record of the approval that carries
-// it out, with as much beside it as leaves the record within an entry of the log.
+// showPreparedTooLarge checks that a prepared transaction must fit into the log entry of the approval that carries it
+// out, together with the rest of that entry.
 func showPreparedTooLarge(t *testing.T, all asked) {
 	s := newFrameLedger(t, all)
 	defer s.close()

@@ -12,7 +12,8 @@ import (
 
 // businessCase opens one kind of business.
 type businessCase struct {
-	// before runs from the first day on, and opens in one block at 10:00 of DAY. next is the business's next step.
+	// before holds the steps that run from the first day on, and opens those that run in one block at 10:00 of DAY.
+	// next is the business's next step.
 	before, opens, next string
 	// inVersion2 follows opens if the change is the activation.
 	inVersion2 string
@@ -73,7 +74,7 @@ var changeSteps = stepsByKind{
 	change.Activation: "", // it follows the block that opens the business
 }
 
-// heirs give a step to the party that takes the business over.
+// heirs rewrite a step so that the party that takes the business over sends it.
 var heirs = map[change.Kind]*strings.Replacer{
 	change.Merger:      strings.NewReplacer(byFirm, "\ne1: ", "=e0", "=e1"),
 	change.NewProvince: strings.NewReplacer("hubei", "hunan"),

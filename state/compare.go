@@ -12,11 +12,12 @@ import (
 	"carbonledger/tx"
 )
 
-// A comparison of replicas reads records as a block left them, as they are now, and
-// as the block before left them. Ranges without versions answer for now alone.
+// To find where replicas diverge, a comparison reads three values of a record: before a given block, after that block,
+// and now. In key ranges without history, only the current value is available.
 
-// Compare reads records for a comparison at a height, those of the first keys: it
-// stops early above most bytes, behind one at least. Their bytes are the caller's.
+// Compare returns the records with the given keys, with their current values and those before and after the block at
+// height. It stops early once the result exceeds most bytes, but returns at least one record. The caller owns the
+// returned bytes.
 func (v *View) Compare(height uint64, keys [][]byte, most int) ([]tx.ReplicaRecord, error) {
 	c, err := v.newComparison(height)
 	if err != nil {
@@ -41,12 +42,14 @@ func (v *View) Compare(height uint64, keys [][]byte, most int) ([]tx.ReplicaReco
 	return all, err
 }
 
-// Suspects walks over at most so many records behind a key, of those that the
-// running hash covers, and returns those that may say where replicas differ: whose
-// KeyDigest is wanted, or, where none is, that the block of the height wrote, as
-// far as versions or its trace tell; and those that are not what was written last.
-// It stops early above most bytes of findings. next is where the walk goes on, nil
-// at its end.
+// Suspects searches for records that may explain a divergence between replicas. It scans up to limit records that the
+// running hash covers, starting after the key after, and returns:
+//
+//   - the records whose KeyDigest is in wanted or, if wanted is empty, those that the block at height wrote, as far
+//     as its trace or the history shows;
+//   - the records whose stored value differs from their newest version in the history.
+//
+// It stops early once the result exceeds most bytes. next is the value of after for the next call, or nil at the end.
 func (v *View) Suspects(height uint64, wanted []uint32, after []byte, limit, most int) (found []tx.ReplicaRecord, next []byte, err error) {
 	c, err := v.newComparison(height)
 	if err != nil {
@@ -64,8 +67,8 @@ func (v *View) Suspects(height uint64, wanted []uint32, after []byte, limit, mos
 	return found, next, err
 }
 
-// fromLog are the wanted records that the block's entries stand for, behind one key and up to
-// another, or to the end where that is nil.
+// fromLog returns the wanted reference and receipt records of the compared block, which are derived from its log
+// entries. It returns only keys in (after, last]. A nil last means no upper bound.
 func (c *comparison) fromLog(after, last []byte) (found []tx.ReplicaRecord, err error) {
 	if c.height == 0 || len(after) > 0 && after[0] > rule.RangeReceipt || last != nil && last[0] < rule.RangeReference {
 		return nil, nil
@@ -78,7 +81,7 @@ func (c *comparison) fromLog(after, last []byte) (found []tx.ReplicaRecord, err 
 	for index := before.size; index < end.size; index++ {
 		r, err := receiptAt(c.store, index)
 		if err != nil {
-			continue // an empty block, or damage: what the others say is still evidence
+			continue // an entry without a receipt, or damage: the other entries are still evidence
 		}
 		for _, p := range loggedRecords(nil, &r) {
 			if c.wanted[keyDigest(p.Key)] && bytes.Compare(p.Key, after) > 0 && (last == nil || bytes.Compare(p.Key, last) <= 0) {
@@ -89,7 +92,7 @@ func (c *comparison) fromLog(after, last []byte) (found []tx.ReplicaRecord, err 
 	return found, nil
 }
 
-// walk is Suspects for the records in the store.
+// walk implements Suspects for the records that are in the store, as opposed to those derived from the log.
 func (c *comparison) walk(after []byte, limit, most int) (found []tx.ReplicaRecord, next []byte, err error) {
 	i, err := c.store.NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(after), 0), UpperBound: []byte{0xff}})
 	if err != nil {
@@ -118,7 +121,7 @@ func (c *comparison) walk(after []byte, limit, most int) (found []tx.ReplicaReco
 	return found, nil, i.Error()
 }
 
-// skipLocal moves an iterator past the node's own ranges, and reports whether it is at a record.
+// skipLocal advances i past the node-local key ranges, and reports whether it is then at a record.
 func skipLocal(i *pebble.Iterator) bool {
 	for i.Valid() && rule.IsLocal(i.Key()[0]) {
 		i.SeekGE([]byte{i.Key()[0] + 1})
@@ -126,12 +129,12 @@ func skipLocal(i *pebble.Iterator) bool {
 	return i.Valid()
 }
 
-// comparison reads versions for a comparison at a height.
+// comparison reads the versions of records around the block at reader.height, to find where replicas diverge.
 type comparison struct {
 	reader
-	head   uint64 // the newest height
+	head   uint64 // the view's newest height
 	wanted map[uint32]bool
-	// exact: wanted are all that the block wrote, or that the caller asks for.
+	// exact is set if wanted is complete: it has the digests that the caller gave, or all those of the block's trace.
 	exact bool
 }
 
@@ -158,7 +161,8 @@ func (c *comparison) want(v *View, wanted []uint32) error {
 	return err
 }
 
-// examine decides whether a record is one that a comparison asks for.
+// examine reports whether Suspects should return the record with this key and current value. If so, r is the record
+// with its versions.
 func (c *comparison) examine(key, value []byte) (r tx.ReplicaRecord, suspect bool, err error) {
 	suspect = c.exact && c.wanted[keyDigest(key)]
 	if rule.Versioned(key[0]) && !suspect {
@@ -183,7 +187,8 @@ func (c *comparison) examine(key, value []byte) (r tx.ReplicaRecord, suspect boo
 	return r, true, err
 }
 
-// read completes a record with its versions.
+// read returns a record with its current value and, if its range has history, its values before and after the compared
+// block.
 func (c *comparison) read(key, value []byte) (tx.ReplicaRecord, error) {
 	r := tx.ReplicaRecord{Key: key, Value: value, Versioned: rule.Versioned(key[0])}
 	if !r.Versioned {
@@ -201,7 +206,8 @@ func (c *comparison) read(key, value []byte) (tx.ReplicaRecord, error) {
 	return r, err
 }
 
-// upTo is the newest version of a record up to a height, and the height of that.
+// upTo returns a record's newest version at or below height, and the height that wrote it. ok is false if the record
+// did not exist then.
 func (c *comparison) upTo(key []byte, height uint64) (at uint64, value []byte, ok bool, err error) {
 	stored, err := getFrom(c.store, key)
 	if err != nil {

@@ -49,7 +49,7 @@ func (mute) Infof(string, ...any)           {}
 func (mute) Errorf(string, ...any)          {}
 func (mute) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
 
-// suspects walks in small pages.
+// suspects collects all results of View.Suspects, in small pages.
 func suspects(t *testing.T, l *state.Ledger, height uint64, wanted ...uint32) (all []tx.ReplicaRecord) {
 	t.Helper()
 	v, err := l.View()
@@ -74,16 +74,15 @@ func suspects(t *testing.T, l *state.Ledger, height uint64, wanted ...uint32) (a
 	return all
 }
 
-// TestSuspects: a block's trace leads to every record that it changed, of all
-// ranges, with the value that it left and the one before; and the digests of two
-// blocks differ where their writes do.
+// TestSuspects checks that a block's trace finds every record that the block changed, in all ranges, with its old and
+// new values, and that the digests of two blocks differ where their writes do.
 func TestSuspects(t *testing.T) {
 	made, blocks := history(t, 9, 40)
 	fs := vfs.NewMem()
 	l := openAt(t, fs, made.f, "ledger")
 	defer closeLedger(t, l)
 	var before map[string]string
-	logged := map[string]string{} // the records that the log stands for
+	logged := map[string]string{} // the records that are derived from the log
 	for i, e := range entriesOf(blocks) {
 		applied, err := l.Apply([]state.Entry{e})
 		if err != nil {
@@ -126,8 +125,8 @@ func TestSuspects(t *testing.T) {
 	}
 }
 
-// TestReadOnly: a ledger that is only read shows what was flushed, finds a record
-// that no block left so, and does not change a byte.
+// TestReadOnly checks that a read-only ledger shows the flushed state, finds a record that was modified outside any
+// block, and changes nothing on disk.
 func TestReadOnly(t *testing.T) {
 	made, blocks := history(t, 9, 40)
 	fs := vfs.NewMem()
@@ -179,8 +178,8 @@ func TestReadOnly(t *testing.T) {
 	}
 }
 
-// TestConservationEncumbered: a tonne that moves from available to pledged or frozen
-// without a pledge or a freeze is found, though no sum changes.
+// TestConservationEncumbered checks that Conservation finds a tonne that became pledged or frozen without a pledge or
+// freeze, although no total changes.
 func TestConservationEncumbered(t *testing.T) {
 	made, blocks := history(t, 9, 40)
 	for what, sub := range map[string]int{"pledged": 4, "frozen": 5} {
@@ -259,8 +258,8 @@ func contents(t *testing.T, fs vfs.FS, dir string) map[string]string {
 	return all
 }
 
-// TestDescribe: every record of a history has a range with a name, and so has every
-// range of records.go; none reads as empty.
+// TestDescribe checks that every record of a generated history, and every range of records.go, has a range name, and
+// that no description is empty.
 func TestDescribe(t *testing.T) {
 	made, blocks := history(t, 3, 60)
 	fs := vfs.NewMem()
@@ -291,8 +290,8 @@ func TestDescribe(t *testing.T) {
 	}
 }
 
-// TestDescribeTexts: a record reads in one line of characters that show; keys, hashes
-// and damaged texts are in hexadecimal.
+// TestDescribeTexts checks that a description is one line of printable characters, with keys, hashes and corrupt texts
+// in hexadecimal.
 func TestDescribeTexts(t *testing.T) {
 	party := func(name string) []byte {
 		b, err := (&tx.Party{Id: "plant", Name: name, Keys: []tx.KeyRecord{{Key: tx.PublicKey{Scheme: tx.SM2, Key: append([]byte{2}, bytes.Repeat([]byte{0xe4}, 32)...)}}}}).Marshal()

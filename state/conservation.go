@@ -12,11 +12,12 @@ import (
 	"carbonledger/tx"
 )
 
-// Conservation adds up every account at the view's height and compares: per
-// instrument, brought forward + issued = held + clawed back + surrendered +
-// cancelled + carried over; in CCER, registered = held + submitted + cancelled; in money,
-// brought forward + deposited = held + withdrawn; and what was surrendered for
-// obligations is what left the holdings.
+// Conservation sums all accounts at the view's height, and lists in Breaks any violation of these equations:
+//
+//   - for each instrument: brought forward + issued = held + clawed back + surrendered + cancelled + carried over;
+//   - for CCER: registered = held + submitted + cancelled;
+//   - for money: brought forward + deposited = held + withdrawn;
+//   - the tonnes that obligations count as surrendered = the tonnes that were surrendered from holdings.
 func (v *View) Conservation() (tx.Conservation, error) {
 	c := tx.Conservation{Height: v.at.height}
 	broken := func(format string, args ...any) { c.Breaks = append(c.Breaks, fmt.Sprintf(format, args...)) }
@@ -84,9 +85,9 @@ func (v *View) Conservation() (tx.Conservation, error) {
 	return c, err
 }
 
-// conserveCompliance compares what left the holdings with what the obligations
-// count, by vintage too, and every offset tonne with the CCER cancellation that
-// it stands for. What an earlier register surrendered and offset left no holding here.
+// conserveCompliance checks that the tonnes surrendered from holdings equal the totals in the obligations and by
+// vintage, and that the offsets equal the booked CCER cancellations. It calls broken for each mismatch. Surrenders and
+// offsets from the opening position are excluded, because they left no holding on this ledger.
 func (v *View) conserveCompliance(surrendered tx.Tonnes, broken func(string, ...any)) (err error) {
 	var counted, offset, byVintage, booked, submitted, waiting, before tx.Tonnes
 	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Obligation]()}, &err) {
@@ -121,7 +122,8 @@ func (v *View) conserveCompliance(surrendered tx.Tonnes, broken func(string, ...
 	return err
 }
 
-// conserveApplications: what is pending is what undecided applications are for. It returns the undecided offsets.
+// conserveApplications checks that the pending tonnes in holdings equal the tonnes of undecided applications. sums has
+// the total holding of each instrument. It returns the undecided offset applications.
 func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(string, ...any),
 ) (offsets []tx.Application, err error) {
 	open := map[string]tx.Tonnes{}
@@ -132,7 +134,7 @@ func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(s
 		if rule.Decode(value, &a); a.State != tx.ApplicationSubmitted {
 			continue
 		}
-		open[a.Instrument] += a.Tonnes // an offset has none
+		open[a.Instrument] += a.Tonnes // an offset names no instrument
 		if a.Kind == tx.OffsetApplication {
 			offsets = append(offsets, a)
 		}
@@ -154,8 +156,8 @@ func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(s
 	return offsets, err
 }
 
-// conserveEncumbered: what a holder has pledged and frozen is what its open pledges
-// and freezes come to.
+// conserveEncumbered checks that each holder's pledged and frozen tonnes equal the sums of its open pledges and
+// freezes.
 func (v *View) conserveEncumbered(broken func(string, ...any)) (err error) {
 	type claims struct{ pledged, frozen tx.Tonnes }
 	open := map[string]claims{}
@@ -198,7 +200,7 @@ func (v *View) conserveEncumbered(broken func(string, ...any)) (err error) {
 	return err
 }
 
-// conserveRegions: a region's account has all that it holds for entities.
+// conserveRegions checks that each province's account has at least the allowances that it holds for its companies.
 func (v *View) conserveRegions(broken func(string, ...any)) (err error) {
 	type place struct{ region, instrument string }
 	var all []place
@@ -230,7 +232,7 @@ func (v *View) conserveRegions(broken func(string, ...any)) (err error) {
 	return err
 }
 
-// conserveCaps adds each vintage's cap to its supply, and compares what it counts as used with the records.
+// conserveCaps sets the cap of each vintage in c, and checks the cap's counters of used tonnes against the records.
 func (v *View) conserveCaps(c *tx.Conservation, broken func(string, ...any)) (err error) {
 	defer rule.Recover(&err)
 	x := v.rules()
@@ -242,7 +244,8 @@ func (v *View) conserveCaps(c *tx.Conservation, broken func(string, ...any)) (er
 	return err
 }
 
-// conserveCCER: registered = held + in applications + cancelled, also by batch.
+// conserveCCER checks that registered CCER = held + in offset applications + cancelled, in total and for each batch. It
+// sets c.Reductions.
 func (v *View) conserveCCER(c *tx.Conservation, offsets []tx.Application, broken func(string, ...any)) error {
 	b, err := v.get([]byte{book.RangeReductionSupply})
 	if err != nil {
@@ -298,7 +301,7 @@ func (v *View) conserveMoney(c *tx.Conservation) error {
 	return err
 }
 
-// mustConserve panics where the books do not balance: for tests.
+// mustConserve panics if Conservation finds a violation. It implements Options.CheckConservation, for tests.
 func (l *Ledger) mustConserve() error {
 	v, err := l.View()
 	if err != nil {

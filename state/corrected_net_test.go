@@ -130,7 +130,7 @@ func (c *twin) setResult(input [2]int) {
 	c.send("registry with=hubei", "issue to=%s of=CEA25 t=%d stage=%s doc=$", c.k.firm, tx.Tonnes(output-60_000)-y.allocated-y.adjusted, stage)
 }
 
-// live lets an event happen, if the ledger accepts it. Only the cut changes what the company has net.
+// live applies an event if the ledger accepts it. Only the cut changes the company's net position.
 func (c *twin) live(event int, percent tx.Tonnes) {
 	holder := c.successor(c.k.firm)
 	o := simFind(c.obligations, func(o *tx.Obligation) bool { return o.Entity == holder && simMissing(o) > 0 })

@@ -64,9 +64,10 @@ type habits struct {
 	// most is what they surrender for 2024 themselves. A helper surrenders the rest, or else the province deducts it.
 	most   tx.Tonnes
 	helped bool
-	// hoards: they buy expiring units after the end of 2025.
+	// hoards is set if the twins buy expiring units after the end of 2025.
 	hoards, carries bool
-	// wasteful: they pay a supplement with valid units, which can only leave the corrected company worse off.
+	// wasteful is set if the twins pay a supplement with valid units, which can only leave the corrected company worse
+	// off.
 	wasteful bool
 }
 

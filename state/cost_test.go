@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// cost counts what executing something takes, on any machine.
+// cost measures an execution in counts that do not depend on the machine.
 type cost struct{ allocations, storeReads, hashedBytes uint64 }
 
 // pinnedCosts are for one transaction in a block of costBlock, and for the close of a day with costFirms accounts.

@@ -63,12 +63,12 @@ var epochRecords = append([]rule.Record{
 	{Range: rangeRootAsked, Name: "newest request for a state root", Numbers: "time"}, // of the newest TakeStateRoot
 }, blindRecords...)
 
-// Epoch is a block that closed a business day, or in which a root was asked for,
-// with the root of the state that it left: the tree of proof.BuildStateTree over all
-// records of the chosen ranges, blinded from protocol version 2 on.
+// Epoch describes a block that produced a state root, because it closed a business day or contained a request for a
+// root. The root is that of proof.BuildStateTree over all provable records (rule.ChosenRanges) after the block. From
+// protocol version 2 on, the tree is blinded.
 type Epoch struct {
 	Height  uint64
-	Day     tx.Day // that it closed, the last one of several; 0 where it closed none
+	Day     tx.Day // the last business day that the block closed, or 0
 	Records uint64
 	Root    proof.Hash
 }
@@ -80,7 +80,7 @@ func (e *Epoch) encode() []byte {
 	return append(binary.BigEndian.AppendUint64(b, e.Records), e.Root[:]...)
 }
 
-// decodeEpoch reads a record whose key ends with height.
+// decodeEpoch decodes the epoch record b. height is the big-endian height from the record's key.
 func decodeEpoch(height, b []byte) Epoch {
 	if len(b) != epochBytes {
 		panic(fmt.Sprintf("state: an epoch's record has %d bytes", len(b)))
@@ -91,9 +91,8 @@ func decodeEpoch(height, b []byte) Epoch {
 	}
 }
 
-// takeStateRoot asks for the root of what this block leaves. A root costs a scan of
-// the whole state on every replica, so requests keep the distance of a parameter;
-// but one root answers all that a block asks for.
+// takeStateRoot makes the current block produce a state root. A root can cost a scan of the whole state on every
+// replica, so requests must be root.minutes apart. Requests in the same block share one root and are exempt.
 func takeStateRoot(x *rule.Tx, _ *tx.TakeStateRoot) *tx.Rejection {
 	c := x.At(append(x.Key(), rangeRootAsked))
 	if c.Exists() && !x.RootAsked {
@@ -108,20 +107,20 @@ func takeStateRoot(x *rule.Tx, _ *tx.TakeStateRoot) *tx.Rejection {
 	return nil
 }
 
-// minuteLength in milliseconds.
+// minuteLength is the length of a minute in milliseconds.
 const minuteLength = 60 * 1000
 
 func endsEpoch(x *rule.Tx) bool { return x.Closed != 0 || x.RootAsked }
 
-// endEpoch writes the root of the state that the block leaves.
+// endEpoch updates t to the state after the current block, and writes the epoch record with its root.
 func endEpoch(x *rule.Tx, t *newestTree) {
 	t.update(x)
 	e := Epoch{Day: x.Closed, Records: uint64(t.Records()), Root: blind(x, t.StateTree).Root()}
 	x.Set(x.At(rule.HeightKey(rangeEpoch, x.Height)), e.encode())
 }
 
-// stateRoot is the root that a block left, for the record behind it: there a
-// stranger finds it in the log. nil where the block left none.
+// stateRoot returns the state root that the block at the position after produced, or nil if it produced none. The next
+// block publishes the root in its first log entry, where anyone can find it.
 func stateRoot(x *rule.Tx, after *position) *tx.StateRoot {
 	if after.noRoot {
 		return nil
@@ -135,7 +134,7 @@ func stateRoot(x *rule.Tx, after *position) *tx.StateRoot {
 	return &tx.StateRoot{Height: e.Height, Day: e.Day, Records: e.Records, Root: e.Root[:]}
 }
 
-// Epochs lists epochs above a height, up to a limit.
+// Epochs returns up to limit epochs (blocks with a state root) above the height after, oldest first.
 func (v *View) Epochs(after uint64, limit int) (all []Epoch, err error) {
 	i, err := v.store.NewIter(&pebble.IterOptions{LowerBound: append(rule.HeightKey(rangeEpoch, after), 0), UpperBound: []byte{rangeEpoch + 1}})
 	if err != nil {
@@ -154,17 +153,17 @@ func (v *View) Epochs(after uint64, limit int) (all []Epoch, err error) {
 	return all, nil
 }
 
-// EpochAt is the newest epoch of a height or below it, CloseAt the newest one that
-// closed a business day; false if there is none.
+// EpochAt returns the newest epoch (block with a state root) at or below height. The bool is false if there is none.
 func (v *View) EpochAt(height uint64) (Epoch, bool, error) {
 	return v.epoch(height, func(*Epoch) bool { return true })
 }
 
+// CloseAt is like EpochAt, but considers only the epochs that closed a business day.
 func (v *View) CloseAt(height uint64) (Epoch, bool, error) {
 	return v.epoch(height, func(e *Epoch) bool { return e.Day != 0 })
 }
 
-// epoch is the newest one at or below a height that is wanted.
+// epoch returns the newest epoch at or below height that wanted accepts. ok is false if there is none.
 func (v *View) epoch(height uint64, wanted func(*Epoch) bool) (e Epoch, ok bool, err error) {
 	i, err := v.store.NewIter(&pebble.IterOptions{LowerBound: []byte{rangeEpoch}, UpperBound: append(rule.HeightKey(rangeEpoch, height), 0)})
 	if err != nil {
@@ -184,13 +183,12 @@ func (v *View) epoch(height uint64, wanted func(*Epoch) bool) (e Epoch, ok bool,
 	return e, ok, nil
 }
 
-// ErrNoProof: there is no state proof of that record at that height.
+// ErrNoProof means that no state proof exists for the requested record at the requested height.
 var ErrNoProof = errors.New("state: no state proof")
 
-// ProveState proves to the root of the epoch of a height what the record with a key
-// was, or that there was none: see proof.VerifyState. ErrNoProof is the error where
-// the height is no epoch's or the key is of no chosen range, ErrBusy where too many
-// trees are built.
+// ProveState returns a proof of the value or absence of the record with a key, and the state root against which
+// proof.VerifyState checks it. epoch is the height of the block that produced the root. The error is ErrNoProof if that
+// block produced no root or the key is not in a provable range, and ErrBusy if too many trees are being built.
 func (v *View) ProveState(epoch uint64, key []byte) ([]byte, proof.Hash, error) {
 	if len(key) == 0 || !rule.Chosen(key[0]) {
 		return nil, proof.Hash{}, fmt.Errorf("%w: the key %.64x is not in a range that state roots cover", ErrNoProof, key)
@@ -223,8 +221,8 @@ func (v *View) ProveState(epoch uint64, key []byte) ([]byte, proof.Hash, error) 
 	return b, e.Root, err
 }
 
-// StateRoot is the root of the state that the block of a height left, also where
-// that block left none in the log: replicas compare it. It reads the whole state.
+// StateRoot computes the root of the state after the block at height, even if that block published none, so that
+// replicas can compare it. It reads the whole state.
 func (v *View) StateRoot(height uint64) (proof.Hash, error) {
 	p, err := v.At(height)
 	if err != nil {
@@ -237,7 +235,7 @@ func (v *View) StateRoot(height uint64) (proof.Hash, error) {
 	return tree.Root(), nil
 }
 
-// build makes the tree over the past.
+// build builds the state tree at p's height from the history.
 func (p *Past) build() (*proof.StateTree, error) {
 	var scanErr error
 	r := p.reader
@@ -249,7 +247,8 @@ func (p *Past) build() (*proof.StateTree, error) {
 	return p.blinded(tree)
 }
 
-// tree over the past of an epoch, whose root must be the epoch's.
+// tree builds the state tree at p's height, which must be that of e. If the root differs from e's, it returns an error,
+// because the store is damaged.
 func (p *Past) tree(e *Epoch) (*proof.StateTree, error) {
 	tree, err := p.build()
 	if err != nil {
@@ -261,7 +260,8 @@ func (p *Past) tree(e *Epoch) (*proof.StateTree, error) {
 	return tree, nil
 }
 
-// chosen yields the keys and hashed values of all chosen records in order.
+// chosen yields the key and the hash of the value of every record that the state tree covers, in key order. It stores a
+// read error in *err.
 func (r *reader) chosen(err *error) iter.Seq2[[]byte, proof.Hash] {
 	return func(yield func([]byte, proof.Hash) bool) {
 		var whole []byte
@@ -276,8 +276,8 @@ func (r *reader) chosen(err *error) iter.Seq2[[]byte, proof.Hash] {
 	}
 }
 
-// RootEntry is the index of the log's entry that names the root of an epoch: the
-// first one of the block behind it. ErrNoProof is the error while there is none.
+// RootEntry returns the index of the log entry that publishes the state root of the block at the height epoch. That is
+// the first entry of the next block. It returns ErrNoProof until that block exists.
 func (v *View) RootEntry(epoch uint64) (uint64, error) {
 	if epoch >= v.at.height {
 		return 0, fmt.Errorf("%w: the block after height %d, which publishes its root, does not exist yet", ErrNoProof, epoch)
@@ -285,14 +285,16 @@ func (v *View) RootEntry(epoch uint64) (uint64, error) {
 	return v.SizeAt(epoch)
 }
 
-// HoldingKey and StatementKey are keys of records that epochs cover.
+// HoldingKey returns the key of a party's holding of an allowance, for ProveState.
 func HoldingKey(party, instrument string) []byte {
 	return rule.KeyOf2(nil, book.RangeHolding, party, instrument)
 }
+
+// StatementKey returns the key of the record with the size and head of a party's statement, for ProveState.
 func StatementKey(party string) []byte { return rule.KeyOf1(nil, rangeStatement, party) }
 
-// EpochHeight is the height of the newest epoch at or below a height, CloseHeight
-// that of the newest which closed a business day; ErrNoProof where there is none.
+// EpochHeight returns the height of the newest block at or below height that produced a state root, or ErrNoProof if
+// there is none.
 func (v *View) EpochHeight(height uint64) (uint64, error) {
 	e, ok, err := v.EpochAt(height)
 	if err == nil && !ok {
@@ -301,6 +303,8 @@ func (v *View) EpochHeight(height uint64) (uint64, error) {
 	return e.Height, err
 }
 
+// CloseHeight returns the height of the newest block at or below height that closed a business day, or ErrNoProof if
+// there is none.
 func (v *View) CloseHeight(height uint64) (uint64, error) {
 	e, ok, err := v.CloseAt(height)
 	if err == nil && !ok {
@@ -309,8 +313,8 @@ func (v *View) CloseHeight(height uint64) (uint64, error) {
 	return e.Height, err
 }
 
-// ProveHolding, ProveObligation and ProveStatement prove what a party held, how it stood with a year's
-// obligation, or how its statement stood, in an epoch. They return the record's key and its proof.
+// ProveHolding returns the key and the state proof of a party's holding at the height epoch. instrument is an allowance
+// or a batch of CCER. See ProveState.
 func (v *View) ProveHolding(epoch uint64, party, instrument string) (key, file []byte, err error) {
 	key = HoldingKey(party, instrument)
 	if !v.HasInstrument(instrument) { // a batch of CCER
@@ -320,8 +324,9 @@ func (v *View) ProveHolding(epoch uint64, party, instrument string) (key, file [
 	return key, file, err
 }
 
+// ProveObligation returns the key and the state proof of a company's obligation for a year, at the height epoch.
 func (v *View) ProveObligation(epoch uint64, entity string, year tx.Year) (key, file []byte, err error) {
-	p, _, err := v.PartyAt(epoch, entity) // the region that it was in then
+	p, _, err := v.PartyAt(epoch, entity) // the key includes the company's province at that height
 	if err != nil {
 		return nil, nil, err
 	}
@@ -330,13 +335,14 @@ func (v *View) ProveObligation(epoch uint64, entity string, year tx.Year) (key, 
 	return key, file, err
 }
 
+// ProveStatement returns the key and the state proof of the size and head of a party's statement, at the height epoch.
 func (v *View) ProveStatement(epoch uint64, party string) (key, file []byte, err error) {
 	key = StatementKey(party)
 	file, _, err = v.ProveState(epoch, key)
 	return key, file, err
 }
 
-// HoldingsAt, MoneyAt and StatementAt answer as of a height that the view has.
+// HoldingsAt is like Holdings, but reads the state after the block at height.
 func (v *View) HoldingsAt(height uint64, party, instrument, after string, limit int) ([]tx.Holding, int, string, error) {
 	p, err := v.At(height)
 	if err != nil {
@@ -345,7 +351,7 @@ func (v *View) HoldingsAt(height uint64, party, instrument, after string, limit 
 	return p.Holdings(party, instrument, after, limit)
 }
 
-// PartyAt is an account as a past block left it, false where there was none.
+// PartyAt returns a party's account as it was after the block at height. The bool is false if it did not exist then.
 func (v *View) PartyAt(height uint64, id string) (tx.Party, bool, error) {
 	p, err := v.At(height)
 	if err != nil {
@@ -354,6 +360,7 @@ func (v *View) PartyAt(height uint64, id string) (tx.Party, bool, error) {
 	return p.Party(id)
 }
 
+// MoneyAt is like Money, but reads the state after the block at height.
 func (v *View) MoneyAt(height uint64, party, after string, limit int) ([]tx.Money, int, string, error) {
 	p, err := v.At(height)
 	if err != nil {
@@ -362,6 +369,7 @@ func (v *View) MoneyAt(height uint64, party, after string, limit int) ([]tx.Mone
 	return p.Money(party, after, limit)
 }
 
+// StatementAt is like Statement, but reads the state after the block at height. size counts all entries up to then.
 func (v *View) StatementAt(height uint64, party string, after uint64, limit int) (size uint64, entries []proof.StatementEntry, err error) {
 	p, err := v.At(height)
 	if err != nil {

@@ -16,9 +16,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// TestEpochs: every block that closed a day has the root of what it left: the root
-// of the versions of its height, whatever a crash took in between; and the records
-// that are proven are those of the statements.
+// TestEpochs checks that every block that closed a day has the root of the history at its height, despite crashes, and
+// that the proven records agree with the statements.
 func TestEpochs(t *testing.T) {
 	longtest.Sequential(t)
 	made, blocks := history(t, 3, 150)
@@ -101,8 +100,8 @@ func proveEpoch(t *testing.T, v *state.View, e state.Epoch) {
 	}
 }
 
-// TestEpochOfBlock: a close that is taken back leaves no epoch, and an epoch covers
-// all of its block.
+// TestEpochOfBlock checks that a close that is rolled back produces no epoch, and that an epoch covers all writes of
+// its block.
 func TestEpochOfBlock(t *testing.T) {
 	s := newScript(t)
 	s.open()
@@ -139,8 +138,8 @@ func TestEpochOfBlock(t *testing.T) {
 	}
 }
 
-// TestRequestRefused: a request in a transaction that is refused, by itself or by what
-// an approval carries out, leaves no root and keeps no other request away.
+// TestRequestRefused checks that a request for a root in a rejected transaction, whether sent directly or carried out
+// by an approval, produces no root and does not block other requests.
 func TestRequestRefused(t *testing.T) {
 	s := newScript(t)
 	s.open()
@@ -172,8 +171,8 @@ func TestRequestRefused(t *testing.T) {
 	}
 }
 
-// TestRequestedRoot: a root that was asked for stands in the log behind its block,
-// without a day, proves what the block left, and is no close.
+// TestRequestedRoot checks that a requested root is published in the log after its block, has no day, proves the state
+// after that block, and does not count as a close.
 func TestRequestedRoot(t *testing.T) {
 	s := newScript(t)
 	s.open()

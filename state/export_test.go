@@ -12,7 +12,7 @@ import (
 	"carbonledger/tx"
 )
 
-// CheckBooked is Check for a transaction that is signed to be booked.
+// CheckBooked is like Check, but for a transaction that is signed for submission and not as a dry run.
 func (v *View) CheckBooked(raw []byte) (tx.Receipt, error) {
 	verified, err := v.ledger.verifier.Verify(raw)
 	return v.dryRunReceipt(verified, err, raw)

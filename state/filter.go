@@ -10,15 +10,16 @@ import (
 // Every list reads its records through reader.eachFrom, which leaves out those that the reader may not see. A list
 // therefore needs no check of its own, and one that shows more must say so with public, alsoFor or unfiltered.
 
-// Only limits all later lists to the records of the parties that whose accepts. Totals and pages count only those.
-// Public lists stay whole.
+// Only restricts all later lists to the records of the parties for which whose returns true. Totals and pages count
+// only those records. Public lists are not filtered.
 func (r *reader) Only(whose func(party string) bool) { r.partyFilter = whose }
 
-// AlsoInstruments widens the filter of Only by every party's records that name an accepted instrument, such as orders,
-// trades and freezes. An alert about a whole market names "" for allowances and "CCER.*" for CCER.
+// AlsoInstruments widens the filter set by Only: lists also include any party's records, such as orders, trades and
+// freezes, whose instrument accept approves. For an alert about a whole market, the instrument is "" for allowances and
+// "CCER.*" for CCER.
 func (v *View) AlsoInstruments(accept func(instrument string) bool) { v.instruments = accept }
 
-// public returns the reader of a list that everybody may read in full.
+// public returns a reader without the filter set by Only, for a list that everybody may read in full.
 func (r *reader) public() *reader { return r.unfiltered() }
 
 // unfiltered returns a reader of every party's records, for a computation over the whole ledger. The caller must
@@ -43,12 +44,13 @@ func (r *reader) shows(parties ...string) bool {
 	return r.partyFilter == nil || slices.ContainsFunc(parties, r.partyFilter)
 }
 
-// showsIn is shows for something that names an instrument.
+// showsIn reports whether the reader may see an item about this instrument and these parties: either AlsoInstruments
+// accepts the instrument, or Only accepts one of the parties.
 func (r *reader) showsIn(instrument string, parties ...string) bool {
 	return r.instruments != nil && r.instruments(instrument) || r.shows(parties...)
 }
 
-// showsRecord reports whether the reader may see a record. A filter hides a record that declares no party.
+// showsRecord reports whether the reader may see a record. If a filter is set, a record that names no party is hidden.
 func (r *reader) showsRecord(key, value []byte) bool {
 	if r.partyFilter == nil {
 		return true

@@ -11,30 +11,31 @@ import (
 	"carbonledger/tx"
 )
 
-// Foreseen is what the ledger can say of a transaction before any block holds
-// it. The zero value says that it belongs into a block.
+// Foreseen is the result of pre-checking a transaction before it is put into a block. The zero value means that the
+// transaction should be proposed.
 type Foreseen struct {
-	// First is the receipt that the ledger has of it already, or its refusal where another one has
-	// used its reference. No block could record it, whatever that opens.
+	// First is set if no block could record the transaction, whatever accounts or keys that block adds. It is the
+	// stored receipt if the transaction is a duplicate, or a rejection if another transaction has used its reference
+	// (idempotency key).
 	First *tx.Receipt
-	// Refused says why it would leave no record (see the frame, 1 and 3): a newer protocol version, another
-	// chain, a party or key that does not exist, a key that may not act for it.
-	// What comes before it in a block may change that, if it opens an account or
-	// adds a key. It is also set if verifying the transaction would take a block beyond its limit of work.
+	// Refused is the reason why the transaction would be rejected without a record (steps 1 and 3 in frame.go): it
+	// needs a newer protocol version, or names another chain, an unknown party or key, or a key that may not act for
+	// the party. An earlier transaction in the same block may change that by opening an account or adding a key.
+	// Refused is also set if verifying the transaction would alone exceed a transaction's limit of work.
 	Refused *tx.Rejection
 }
 
-// precheck looks at transactions before a block has them, for one caller after the other. What
-// it has decoded of accounts and keys stays until a block changes one.
+// precheck is the overlay that pre-checks of transactions share, one caller at a time. It caches decoded accounts and
+// keys until a block changes any of them.
 type precheck struct {
 	mu sync.Mutex
 	x  *rule.Tx
-	// accounts is the position's of which x has any.
+	// accounts is the value of position.accounts for which the accounts cached in x are valid.
 	accounts uint64
 }
 
-// withLiveState calls f with the ledger as it stands. It reads the store itself, and no snapshot of
-// it: a block that is written meanwhile may be seen in part, a transaction whole or not at all.
+// withLiveState calls f with an overlay on the current state, and discards f's writes. It reads the live store, not a
+// snapshot, so f may see part of a block that is being committed. Each transaction is seen entirely or not at all.
 func (l *Ledger) withLiveState(f func(x *rule.Tx)) (err error) {
 	if !l.enter() {
 		return ErrClosed
@@ -63,9 +64,9 @@ func (l *Ledger) withLiveState(f func(x *rule.Tx)) (err error) {
 	return nil
 }
 
-// Foresee looks at transactions as the ledger stands. A leader that asks keeps out of its
-// blocks, and so off every disk, what anybody can make in anybody's name, and what is there
-// already.
+// Foresee pre-checks transactions against the current state, and returns one result for each. The leader uses it to
+// keep duplicates, and transactions that anyone could create in any party's name, out of its blocks and so off every
+// disk.
 func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 	if !l.enter() {
 		return nil, ErrClosed
@@ -73,7 +74,7 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 	defer l.leave()
 	foreseen = make([]Foreseen, len(all))
 	var key []byte
-	for i := range all { // before look, where others would wait for the disk too
+	for i := range all { // outside withLiveState, whose lock would make other callers wait for these disk reads
 		key = rule.KeyOf2(key[:0], rule.RangeReference, all[i].Body().Party, all[i].Body().Reference)
 		first, id, err := ledgerStore{l.db}.find(key)
 		if err != nil {
@@ -103,7 +104,7 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 				Id: bytes.Clone(id[:]), Party: first.Party, Reference: first.Reference,
 				Height: max(x.Height, first.Height), Time: x.Facts.Time, ScriptClock: x.Chain.ScriptClock,
 			}
-			if refused != nil { // who may not act for the party is not told what used the reference
+			if refused != nil { // an unauthorized sender must not learn which transaction used the reference
 				refuse(r, refused)
 			} else {
 				r.Reason, r.FirstId = tx.ReferenceReused, first.Id
@@ -114,16 +115,16 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 	return foreseen, err
 }
 
-// Sighted is what the ledger says of a transaction's sender.
+// Sighted is the result of pre-checking a transaction's sender, before any signature is verified.
 type Sighted struct {
-	// Refused is as in Foreseen.
+	// Refused is the reason why the named keys may not act for the sender on this chain, or nil if they may.
 	Refused *tx.Rejection
-	// Quota is how many bytes of transactions the party may submit in an hour; 0 where
-	// nothing bounds it.
+	// Quota is how many bytes of transactions the party may submit in an hour. 0 means unlimited.
 	Quota int64
 }
 
-// Sight looks at the senders of transactions of which nothing is verified yet.
+// Sight pre-checks the chain, sender and signing keys of unverified transactions against the current state, and returns
+// one result for each.
 func (l *Ledger) Sight(all []tx.Glimpse) (sighted []Sighted, err error) {
 	sighted = make([]Sighted, len(all))
 	err = l.withLiveState(func(x *rule.Tx) {
@@ -134,9 +135,9 @@ func (l *Ledger) Sight(all []tx.Glimpse) (sighted []Sighted, err error) {
 	return sighted, err
 }
 
-// Openings are the parties that a transaction opens, and the keys that it gives to parties:
-// those behind it may be by them. What an approval carries out is not looked at: whoever
-// signs behind it waits for its receipt.
+// Openings returns the parties that a transaction creates or gives keys to, and those keys. Later transactions may use
+// them before this one is applied. The operations that an approval carries out are not examined, so a client that
+// depends on them must wait for the approval's receipt.
 func Openings(v tx.Verified) (parties []string, keys []tx.PublicKey) {
 	add := func(party string, proven ...tx.ProvenKey) {
 		parties = append(parties, party)

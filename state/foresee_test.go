@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// TestForesee: what is foreseen is what a block then says, for everything that
-// leaves no record; everything else belongs into a block.
+// TestForesee checks that the pre-check gives the same answer as a block for every transaction that leaves no record,
+// and lets all others through.
 func TestForesee(t *testing.T) {
 	s := newScript(t)
 	l := openAt(t, vfs.NewMem(), s.f, "foresee")
@@ -92,7 +92,8 @@ func TestForesee(t *testing.T) {
 	}
 }
 
-// TestForeseeReusedReference: it is answered as a block would, and needs none.
+// TestForeseeReusedReference checks that the pre-check rejects a reused reference as a block would, without needing
+// one.
 func TestForeseeReusedReference(t *testing.T) {
 	s := newScript(t)
 	s.open()
@@ -112,7 +113,7 @@ func TestForeseeReusedReference(t *testing.T) {
 	}
 }
 
-// TestReceiptSaidAt: whatever entry a leader names, the receipt is the ledger's own.
+// TestReceiptSaidAt checks that the ledger returns its own receipt, whatever log index a leader gives as a hint.
 func TestReceiptSaidAt(t *testing.T) {
 	s := newScript(t)
 	s.open()

@@ -13,8 +13,8 @@ import (
 	"carbonledger/tx"
 )
 
-// found writes height 0: what the genesis document says. It is one batch, so
-// that a crash leaves a founded ledger or an empty directory.
+// found initializes an empty store with height 0, the state that the genesis document describes. It uses one batch, so
+// a crash leaves either a complete ledger or none.
 func (l *Ledger) found() (err error) {
 	defer rule.Recover(&err)
 	x := newTx(l.chain, l.db, rule.Facts{Time: l.chain.Start, Version: l.chain.ProtocolVersion})
@@ -66,8 +66,8 @@ func (l *Ledger) found() (err error) {
 	return nil
 }
 
-// foundParty opens an account that genesis names, of any role. Its keys need no
-// proof: the document's hash is part of every signature.
+// foundParty opens an account from the genesis document, which may have any role. Its keys need no proof of possession,
+// because every signature covers the document's hash.
 func foundParty(x *rule.Tx, o *tx.OpenAccount) *tx.Rejection {
 	if !slices.Contains(tx.Roles(), o.Role) || o.Role.Since() > x.Version {
 		return rule.About(tx.RoleNotOpenable, o.Role.String())
@@ -104,8 +104,8 @@ func foundParameter(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 	return nil
 }
 
-// foundAccounts applies the genesis document's account settings, within the limits of the operations that
-// otherwise make them.
+// foundAccounts applies the genesis document's account settings (contact, restriction and policies), with the same
+// limits as the operations that change those settings later.
 func foundAccounts(x *rule.Tx, all []tx.AccountSettings) error {
 	for i := range all {
 		if n := foundAccount(x, &all[i]); n != nil {

@@ -11,28 +11,27 @@ import (
 	"carbonledger/tx"
 )
 
-// The frame is what every transaction passes before its operations' rules, in
-// this order, which is part of the protocol (DESIGN.md):
+// The frame is the sequence of checks that every transaction passes. Their order is part of the protocol (DESIGN.md):
 //
-//  1. Encoding and signatures hold, and the block's protocol version has everything that the
+//  1. The encoding and the signatures are valid, and the block's protocol version supports everything that the
 //     transaction contains.
-//  2. The same body has a receipt: that is the answer, for ever. Otherwise, from version 3 on, ledger time
-//     must have reached the block's stamp, and the block must have work left.
-//  3. Chain, party, keys: may these keys act for this party?
-//  4. The reference is free.
+//  2. If the same body already has a receipt, that receipt is always the answer. Otherwise, from version 3 on,
+//     ledger time must have reached the block's stamp, and the block must have work left.
+//  3. The chain ID matches, the party exists, and the signing keys may act for it.
+//  4. The reference (idempotency key) is unused.
 //
-// Up to here a no is an answer only: it consumes no reference and leaves no
-// record, because anybody can make such a transaction in anybody's name. From
-// here on the outcome is stored and the reference is used up:
+// A rejection up to this point is only returned to the client. It consumes no reference and leaves no record, because
+// anyone can create such a transaction in any party's name. From step 5 on, the outcome is stored and the reference is
+// consumed:
 //
 //  5. The expiry has not passed.
-//  6. Each operation, in order: opening position, role, right of the
-//     signing keys, number of persons, its rule. From version 3 on, they are cut off at the limit of work.
+//  6. Each operation, in order, passes the checks of the opening position, the role, the signing keys' rights and
+//     the number of persons, and then its rule. From version 3 on, operations are cut off at the limit of work.
 //  7. From version 4 on, the governing parties can still renew their keys.
 
-// run executes one transaction of a block, with what the block has recorded so
-// far, and answers with its receipt and whether that is a record of this block.
-// The receipt's bytes belong to the caller.
+// run executes one transaction of a block. recorded is the number of log entries that the block has so far, and stamp
+// is the block's timestamp. It returns the receipt, whose bytes the caller owns, and whether the transaction gets a log
+// entry in this block.
 func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int, stamp tx.Instant, b *budget) (tx.Receipt, bool) {
 	s := x.Save()
 	x.Meter.Reset()
@@ -76,17 +75,17 @@ func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int,
 	if noteUsage(x, &r); r.Reason == tx.BlockFull {
 		return r, false
 	}
-	// Past this point the outcome stands, accepted or not.
+	// Past this point the outcome is recorded, whether accepted or rejected.
 	x.Facts.Transactions++
 	r.Time, r.Index = x.Facts.Time, x.LogSize+uint64(recorded)
 	x.Set(reference, r.Id)
-	// Its reference was free, so no transaction with this id has a receipt.
+	// The reference was unused, so no transaction with this ID has a receipt.
 	x.SetNumber(x.Fresh(rule.ReceiptKey(x.Key(), &id)), int64(r.Index))
 	return r, true
 }
 
-// ellipsis ends a subject that was cut, so that the outcome record fits an entry of
-// the log; names of the market are far shorter.
+// ellipsis ends a rejection's Subject that was truncated so that the outcome record fits in a log entry. Legitimate
+// names are far shorter than the limit.
 const ellipsis = "…"
 
 func refuse(r *tx.Receipt, n *tx.Rejection) {
@@ -96,7 +95,7 @@ func refuse(r *tx.Receipt, n *tx.Rejection) {
 	}
 }
 
-// unverified answers a transaction whose encoding or signatures do not hold.
+// unverified fills in the receipt r of a transaction whose encoding or signatures are invalid.
 func unverified(x *rule.Tx, r *tx.Receipt, verifyError error, raw []byte) {
 	refuse(r, rejectionOf(verifyError))
 	if id, err := tx.TransactionID(x.Chain.Hash, raw); err == nil {
@@ -104,7 +103,8 @@ func unverified(x *rule.Tx, r *tx.Receipt, verifyError error, raw []byte) {
 	}
 }
 
-// rejectionOf returns the rejection in an error of verification. Any other error is a failure of this machine.
+// rejectionOf returns the rejection that a verification error wraps. Any other error is a local fault, for which it
+// panics with a rule.Failure.
 func rejectionOf(err error) *tx.Rejection {
 	n, is := errors.AsType[*tx.Rejection](err)
 	if !is {
@@ -113,8 +113,9 @@ func rejectionOf(err error) *tx.Rejection {
 	return n
 }
 
-// checkVersion is the version gate. A program that does not know an operation, field or enumeration value cannot
-// decode the transaction and records nothing, so no newer program may record anything before the version begins.
+// checkVersion rejects a transaction that needs a later protocol version than the block's. An older release cannot
+// decode an unknown operation, field or enumeration value, and records nothing. A newer release must therefore record
+// nothing either until that version is active.
 func checkVersion(x *rule.Tx, body *tx.Body) *tx.Rejection {
 	if x.Version == rule.ProtocolVersion {
 		return nil
@@ -127,7 +128,7 @@ func checkVersion(x *rule.Tx, body *tx.Body) *tx.Rejection {
 	return nil
 }
 
-// admit checks the protocol version, and whether the signing keys may act for the asking party.
+// admit checks the protocol version, and that the signing keys may act for the sender on this chain.
 func admit(x *rule.Tx, v tx.Verified) *tx.Rejection {
 	if n := checkVersion(x, v.Body()); n != nil {
 		return n
@@ -135,6 +136,8 @@ func admit(x *rule.Tx, v tx.Verified) *tx.Rejection {
 	return admitBy(x, v.Body().ChainId, v.Body().Party, v.Signers())
 }
 
+// admitBy checks the chain ID, that the party exists, that all signing keys are valid, and that at least one of them is
+// the party's. It stores the sender and the keys in x.Asker, x.Own and x.Others.
 func admitBy(x *rule.Tx, chain, party string, signers []tx.PublicKey) *tx.Rejection {
 	if chain != x.Chain.ChainID {
 		return rule.About(tx.WrongChain, chain)
@@ -165,7 +168,8 @@ func admitBy(x *rule.Tx, chain, party string, signers []tx.PublicKey) *tx.Reject
 	return nil
 }
 
-// operations runs all operations of a transaction, or returns the first no.
+// operations checks a transaction's expiry, runs its operations in order, and checks that the governing keys stay
+// renewable. It returns the first rejection, or nil.
 func operations(x *rule.Tx, body *tx.Body) *tx.Rejection {
 	if body.Expiry != 0 && body.Expiry < x.Facts.Time {
 		return rule.Counted(tx.Expired, "", body.Expiry, x.Facts.Time)

@@ -20,7 +20,8 @@ type frameLedger struct {
 	references int
 }
 
-// keysOfRole name the keys: P1, P2, P1 again, and P3 who views.
+// keysOfRole names each party's keys: those of person 1 and person 2, another of person 1, and person 3's view-only
+// key.
 var keysOfRole = []string{"first", "second", "first-again", "view"}
 
 func newFrameLedger(t *testing.T, all asked) *frameLedger {
@@ -70,12 +71,12 @@ func (s *frameLedger) twoPersonsEach() {
 
 func roleParty(role tx.Role) string { return fmt.Sprint("role-", int(role)) }
 
-// two are the keys of two persons of a party.
+// two returns the keys of two different persons of the party with a role.
 func (s *frameLedger) two(role tx.Role) []tx.PrivateKey {
 	return []tx.PrivateKey{s.key(roleParty(role) + "/first"), s.key(roleParty(role) + "/second")}
 }
 
-// expect applies a transaction of a party and demands its answer.
+// expect applies a transaction of the party with a role, and fails the test unless its reason is want.
 func (s *frameLedger) expect(want tx.Reason, role tx.Role, operations []tx.Operation, keys ...string) {
 	s.t.Helper()
 	var signing []tx.PrivateKey
@@ -140,7 +141,7 @@ func wrapperOf(operation string) any {
 	return all[slices.IndexFunc(all, func(w any) bool { return reflect.TypeOf(w).Elem().Field(0).Name == operation })]
 }
 
-// roleFor is a role that may ask; every role may where the table names none.
+// roleFor returns a role that may send the operation. If the rule names no roles, any may.
 func roleFor(r *state.Rule) tx.Role {
 	if r.Roles == nil {
 		return tx.Registry
@@ -148,8 +149,8 @@ func roleFor(r *state.Rule) tx.Role {
 	return r.Roles[0]
 }
 
-// showFrame shows of every row that its role, its right, its persons and the
-// opening position are asked for, whatever the rule itself says.
+// showFrame checks for every rule that the frame enforces its role, right, number of persons and the opening position,
+// whatever the rule's own checks do.
 func showFrame(t *testing.T, all asked) {
 	s := newFrameLedger(t, all)
 	defer s.close()
@@ -183,8 +184,7 @@ func showFrame(t *testing.T, all asked) {
 	}
 }
 
-// showTooManyKeys: a party has 64 keys in all its time, of which each rule that
-// brings keys keeps count.
+// showTooManyKeys checks that every rule that adds keys enforces the lifetime limit of 64 keys for a party.
 func showTooManyKeys(t *testing.T, all asked) {
 	s := newFrameLedger(t, all)
 	defer s.close()

@@ -4,12 +4,12 @@ import "carbonledger/state/disk"
 
 const (
 	historyPageBytes = 4 << 10
-	// historyPages is the size of the cache: 16 MiB at most.
+	// historyPages is the number of pages that a pagedStore caches: at most 16 MiB.
 	historyPages = 1 << 12
 )
 
-// pagedStore reads the history through a direct-mapped cache, for one goroutine that walks the whole state. Without it
-// every node costs a system call.
+// pagedStore reads the history file through a direct-mapped page cache, for one goroutine that scans the whole state.
+// Without the cache, every history node costs a system call.
 type pagedStore struct {
 	storeReader
 	pages map[uint64]*historyPage
@@ -20,7 +20,7 @@ type historyPage struct {
 	bytes []byte
 }
 
-// paged returns a store with that cache.
+// paged wraps store in a pagedStore, unless it is one already. It keeps the store's meter.
 func paged(store storeReader) storeReader {
 	if m := meterOf(store); m != nil {
 		return withMeter(paged(withMeter(store, nil)), m)
@@ -31,7 +31,7 @@ func paged(store storeReader) storeReader {
 	return &pagedStore{store, map[uint64]*historyPage{}}
 }
 
-// readHistory fills b from a place of the history.
+// readHistory fills b from the history file, starting at the byte offset place.
 func readHistory(store storeReader, b []byte, place uint64) error {
 	tape := store.Tape(tapeHistory)
 	if s, ok := withMeter(store, nil).(*pagedStore); ok && len(b) <= nodeBytes {
@@ -40,7 +40,8 @@ func readHistory(store storeReader, b []byte, place uint64) error {
 	return tape.Read(b, place)
 }
 
-// read needs only one page for the beginning of a node, because each overlaps the next by nodeBytes.
+// read fills b, which has at most nodeBytes, from the offset place through the cache. One page always suffices, because
+// each page overlaps the next by nodeBytes.
 func (s *pagedStore) read(tape *disk.Tape, b []byte, place uint64) error {
 	number, offset := place/historyPageBytes, int(place%historyPageBytes)
 	start := number * historyPageBytes

@@ -16,9 +16,9 @@ import (
 )
 
 var (
-	// ErrVersion: the ledger asks for rules that this program does not know.
+	// ErrVersion means that the ledger has activated a protocol version that this program does not support.
 	ErrVersion = errors.New("state: the ledger's protocol version is newer than this program: install a newer one, it goes on from here")
-	// ErrClosed: the ledger was closed, or replaced by a restored one.
+	// ErrClosed means that the ledger was closed, or replaced by one restored from a snapshot.
 	ErrClosed = errors.New("state: the ledger is closed")
 )
 
@@ -36,73 +36,71 @@ type Applied struct {
 	Hash   tx.ID
 	// Time is ledger time after the block.
 	Time tx.Instant
-	// Receipts has one receipt for each transaction, in order; none for bytes
-	// that are no block. A receipt is stored if and only if it consumed its
-	// reference (see frame.go).
+	// Receipts has one receipt for each transaction, in order, or none if the entry does not decode as a block. A
+	// receipt is stored if and only if its transaction consumed its reference (see frame.go).
 	Receipts []tx.Receipt
-	// Skipped: the entry had been applied before; nothing else is set.
+	// Skipped is true if the entry had already been applied. No other field is then set.
 	Skipped bool
-	// Work is the units that the block used, including time-driven work.
+	// Work is the metered work that the block used, in units, including time-driven work.
 	Work int64
 }
 
-// Ledger is the register on one machine. Apply and Checkpoint are called by one
-// goroutine; everything else by any.
+// Ledger is one replica of the state machine. Apply and Checkpoint must be called from a single goroutine. The other
+// methods may be called from any goroutine.
 type Ledger struct {
 	db          *disk.DB
-	chain       *rule.Chain // as genesis founded it
+	chain       *rule.Chain // the configuration at genesis; now.chain is the current one
 	verifier    *tx.Verifier
 	options     Options
 	x           *rule.Tx
 	log         *log
-	failed      error    // of Apply, for good
-	passed      position // height and index that a rebuilt ledger has counted up to
+	failed      error    // once set, Apply always returns this error
+	passed      position // the height and Raft index up to which a rebuilt ledger has skipped entries
 	newest      newestTree
 	proofTrees  treeCache
 	endedOffers endedOffers
 	precheck    precheck
 	recent      recentChanges
 
-	// publish makes a batch and the position that it leaves one step for those
-	// who open a view. It is held while the disk works; mu never is, so that a
-	// stalled disk does not keep anybody from asking where the ledger stands.
+	// publish makes committing a batch and updating now atomic for callers that open a view. It is held during disk
+	// I/O. mu never is, so that a stalled disk does not block callers that only read the position.
 	publish sync.Mutex
 	// committing is the height of the newest block whose commit has begun.
 	committing atomic.Uint64
 
 	mu     sync.Mutex
-	idle   sync.Cond // users == 0
+	idle   sync.Cond // signalled when users drops to 0
 	users  int
-	now    position // what the newest block left
+	now    position // the position after the newest block
 	closed bool
 }
 
-// position is where a ledger stands.
+// position describes a ledger after a block: its height, running hash, file sizes, Raft index and global state.
 type position struct {
 	height uint64
 	hash   tx.ID
-	size   uint64 // of the log
-	// history is how many bytes the history has.
+	size   uint64 // the number of entries in the transparency log
+	// history is the length of the history file in bytes.
 	history uint64
-	index   uint64 // of Raft
+	index   uint64 // the Raft index of the block
 	facts   rule.Facts
-	chain   *rule.Chain // with the instruments and calendars that there are
-	// accounts counts the blocks since the start that changed an account or a key.
+	chain   *rule.Chain // the genesis configuration, plus the instruments and calendars added since
+	// accounts counts the blocks since Open that changed an account or a key. Caches of accounts compare it.
 	accounts uint64
-	// noRoot is set where the newest block is known to have left no state root, which saves the next one a read.
+	// noRoot is set if the newest block is known to have produced no state root, which saves the next block a read.
 	noRoot bool
 }
 
-// Damaged tells whether an error says that the disk does not hold what was written.
+// Damaged reports whether err means that data on disk is corrupt.
 func Damaged(err error) bool { return disk.Damaged(err) }
 
-// Open opens the store in dir, and founds the ledger if there is none. v must
-// be a verifier of the founding's chain.
+// Open opens the ledger in dir, and initializes it from the genesis document f if dir has none. v must be a verifier
+// for the same genesis hash.
 func Open(dir string, f tx.Founding, v *tx.Verifier, o Options) (*Ledger, error) {
 	return openWithBuffer(dir, f, v, o, 0)
 }
 
-// openWithBuffer is Open with disk.Options.BufferBytes.
+// openWithBuffer is like Open, but sets the size of the write-back cache (disk.Options.BufferBytes). 0 is the default.
 func openWithBuffer(dir string, f tx.Founding, v *tx.Verifier, o Options, bufferBytes int) (*Ledger, error) {
 	if v.Domain() != f.Hash {
 		return nil, fmt.Errorf("state: the verifier is for genesis %s, the founding is of genesis %s", v.Domain(), f.Hash)
@@ -157,7 +155,7 @@ func formatError(dir string, format int64) error {
 		"docs/operators/migrate-f66bc66.md", dir, format, rule.FormatVersion)
 }
 
-// start reads where the ledger stands, or founds it.
+// start loads the ledger's position from the store, or writes the genesis state if the store is empty.
 func (l *Ledger) start(dir string) error {
 	format, err := l.get([]byte{rule.LocalFormat})
 	if err != nil {
@@ -167,7 +165,7 @@ func (l *Ledger) start(dir string) error {
 		return fmt.Errorf("state: %s holds no ledger: nothing of it was flushed", dir)
 	}
 	if format == nil {
-		// Of a founding that a crash took back, tapes may have something.
+		// A crash during an earlier initialization may have left data in the append-only files.
 		l.log, err = openLog(l.db, 0, l.chain.LogOrigin != "")
 		if err = errors.Join(err, l.db.Tape(tapeHistory).SetSize(0)); err != nil {
 			return err
@@ -217,13 +215,12 @@ func (l *Ledger) start(dir string) error {
 	return l.db.Tape(tapeHistory).SetSize(end.history)
 }
 
-// get reads a copy of a record, nil where there is none.
+// get returns a copy of the stored record with a key, or nil if there is none.
 func (l *Ledger) get(key []byte) ([]byte, error) { return getFrom(l.db, key) }
 
-// Apply executes committed entries in order and returns one Applied for each.
-// It is total: any bytes make a block. An error says that this machine failed,
-// needs a newer program (ErrVersion), or that a block panics; the entries before it
-// are applied, and the ledger accepts no more.
+// Apply executes committed entries in order and returns one Applied for each. Every new entry gets a height, even if it
+// does not decode as a block. An error means a local fault, an unsupported protocol version (ErrVersion), or a panic in
+// a block. The earlier entries are then applied, and the ledger accepts no more.
 func (l *Ledger) Apply(entries []Entry) ([]Applied, error) {
 	if !l.enter() {
 		return nil, ErrClosed
@@ -252,8 +249,8 @@ func (l *Ledger) Apply(entries []Entry) ([]Applied, error) {
 	return applied, nil
 }
 
-// prepare decodes the entries that are not applied yet and verifies the
-// transactions of all of them together.
+// prepare decodes the entries and verifies all their transactions in one batch. Both results are parallel to entries.
+// It leaves a nil block for each entry that is already applied, and for the leading entries that passed counts.
 func (l *Ledger) prepare(entries []Entry, passed int) ([]*pendingBlock, []Applied) {
 	todo := make([]*pendingBlock, len(entries))
 	var raws [][]byte
@@ -318,8 +315,8 @@ func (l *Ledger) applyOne(w *pendingBlock) (a Applied, err error) {
 	return Applied{Height: next.height, Hash: next.hash, Time: next.facts.Time, Receipts: receipts, Work: w.used.Units()}, nil
 }
 
-// commit writes a block without waiting for the disk, since Raft's log is the
-// durable copy, and publishes where the ledger stands in the same moment.
+// commit writes a block's changes and publishes the new position, atomically for new views. It does not sync, because
+// Raft's log is the durable copy.
 func (l *Ledger) commit(c *changes) error {
 	b := l.db.NewBatch()
 	if err := l.fill(b, c); err != nil {
@@ -343,7 +340,7 @@ func (l *Ledger) commit(c *changes) error {
 	return nil
 }
 
-// Head is where the ledger stands.
+// Head returns the ledger's current height, running hash, time and protocol version.
 func (l *Ledger) Head() tx.Head {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -362,14 +359,14 @@ func head(c *rule.Chain, p *position) tx.Head {
 	}
 }
 
-// AppliedIndex is Raft's index of the newest applied entry, 0 for none.
+// AppliedIndex returns the Raft index of the newest applied entry, or 0 if there is none.
 func (l *Ledger) AppliedIndex() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.now.index
 }
 
-// HashAt is the running hash after the block at a height, false above the head.
+// HashAt returns the running hash after the block at height. The bool is false if height is above the head.
 func (l *Ledger) HashAt(height uint64) (tx.ID, bool, error) {
 	if !l.enter() {
 		return tx.ID{}, false, ErrClosed
@@ -382,8 +379,7 @@ func (l *Ledger) HashAt(height uint64) (tx.ID, bool, error) {
 	return end.hash, err == nil, err
 }
 
-// Flush puts everything applied so far on the disk: for ledgers that no Raft log
-// replays.
+// Flush makes everything applied so far durable. It is for ledgers that have no Raft log to replay after a crash.
 func (l *Ledger) Flush() error {
 	if !l.enter() {
 		return ErrClosed
@@ -395,15 +391,14 @@ func (l *Ledger) Flush() error {
 	return nil
 }
 
-// Checkpoint writes a store of its own to dir, which must not exist, with
-// everything applied so far: a crash before it returns leaves a directory that
-// is to be removed.
+// Checkpoint writes a standalone copy of the store, with everything applied so far, to dir, which must not exist. After
+// a crash during the call, the caller must remove dir.
 func (l *Ledger) Checkpoint(dir string) error {
 	if !l.enter() {
 		return ErrClosed
 	}
 	defer l.leave()
-	// Without a write-ahead log what is not flushed would be missing.
+	// The store has no write-ahead log, so the checkpoint would lack unflushed writes.
 	if err := l.db.Flush(); err != nil {
 		return fmt.Errorf("state: flush before the checkpoint %s: %w", dir, err)
 	}
@@ -413,8 +408,7 @@ func (l *Ledger) Checkpoint(dir string) error {
 	return nil
 }
 
-// Close waits for open views and closes the store. What was not flushed is
-// replayed from Raft's log.
+// Close waits for open views and closes the store. Blocks that were not flushed are later replayed from Raft's log.
 func (l *Ledger) Close() error {
 	l.mu.Lock()
 	if l.closed {
@@ -432,7 +426,7 @@ func (l *Ledger) Close() error {
 	return nil
 }
 
-// enter counts one more user of the store, false if it is closed.
+// enter registers a user of the store, so that Close waits for its leave. It returns false if the ledger is closed.
 func (l *Ledger) enter() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

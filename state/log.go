@@ -17,18 +17,17 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// log is the transparency log's growing end: an RFC 6962 tree over the encoded outcome
-// records. They lie on a tape, and each has its place on another: where it ends there, 8 bytes,
-// its CRC-32C, 4 bytes, and its leaf hash. The store has the nodes above the leaves. This file
-// alone knows where what is kept.
+// log appends to the transparency log, an RFC 6962 Merkle tree over the encoded outcome records. The entries are in one
+// tape (append-only file). A second tape, "places", has an entryLocation for each: its end offset (8 bytes), its
+// CRC-32C (4 bytes) and its leaf hash. The interior nodes are in the store. Only this file depends on that layout.
 type log struct {
-	// tree is nil where the network publishes no log: then entries are kept alone.
+	// tree is nil if the network publishes no log. The entries are then stored without interior nodes.
 	tree            *proof.Tree
 	size            uint64
 	entries, places *disk.Tape
 }
 
-// The tapes of a ledger's store.
+// Indexes of the tapes (append-only files) in a ledger's store.
 const (
 	tapeEntries = iota
 	tapePlaces
@@ -44,7 +43,8 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// entryLocation is what a tape has of an entry.
+// entryLocation is the fixed-size index record of a log entry: the offset at which the entry ends in the entries file,
+// its checksum and its Merkle leaf hash.
 type entryLocation struct {
 	end  uint64
 	sum  uint32
@@ -61,7 +61,7 @@ func decodeLocation(b []byte) entryLocation {
 	return entryLocation{binary.BigEndian.Uint64(b), binary.BigEndian.Uint32(b[8:]), proof.Hash(b[12:])}
 }
 
-// readLocations reads the places of entries that lie side by side.
+// readLocations reads the index records of count consecutive log entries, starting with the entry first.
 func readLocations(store storeReader, first uint64, count int) ([]entryLocation, error) {
 	b := make([]byte, count*locationBytes)
 	if err := store.Tape(tapePlaces).Read(b, first*uint64(locationBytes)); err != nil {
@@ -74,7 +74,7 @@ func readLocations(store storeReader, first uint64, count int) ([]entryLocation,
 	return all, nil
 }
 
-// startOf is where an entry begins on its tape: at the end of the one before.
+// startOf returns the byte offset at which the log entry with an index begins in the entries file.
 func startOf(store storeReader, index uint64) (uint64, error) {
 	if index == 0 {
 		return 0, nil
@@ -104,7 +104,7 @@ func openLog(store storeReader, size uint64, published bool) (*log, error) {
 	return l, nil
 }
 
-// fill appends entries to the tree and to the tapes, and puts the nodes above into a batch.
+// fill appends entries to the log's files and Merkle tree, and adds the new interior nodes to b.
 func (l *log) fill(b *pebble.Batch, entries []outcome) (err error) {
 	for i := range entries {
 		e := &entries[i]
@@ -129,7 +129,7 @@ func nodeKey(level uint, index uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{rule.LocalNode, byte(level)}, index)
 }
 
-// nodesOf reads the tree's kept hashes.
+// nodesOf returns a function that reads the stored hashes of the log's Merkle tree.
 func nodesOf(store storeReader) proof.Nodes {
 	return func(level uint, first uint64, count int) ([]proof.Hash, error) {
 		all := make([]proof.Hash, 0, count)
@@ -159,8 +159,8 @@ func lacksNodes(level uint, first uint64, count int) error {
 	return fmt.Errorf("state: the log's tree lacks nodes of level %d between %d and %d", level, first, first+uint64(count))
 }
 
-// eachEntry calls take with entries from one index up to another, and whether each is what was
-// written. The bytes are good until the next call.
+// eachEntry calls take for each log entry in [from, to). whole is false if the entry is corrupt. The bytes are valid
+// until the next call.
 func eachEntry(store storeReader, from, to uint64, take func(index uint64, entry []byte, whole bool) error) error {
 	if from >= to {
 		return nil
@@ -191,11 +191,11 @@ func eachEntry(store storeReader, from, to uint64, take func(index uint64, entry
 	return nil
 }
 
-// readBytes of entries are read at once.
+// readBytes is the most bytes of consecutive log entries that are fetched in a single read.
 const readBytes = 1 << 20
 
-// readEntries reads entries that lie side by side: all at once, unless they are large or a place is
-// damaged. Then an entry that cannot be as long as it seems is nil.
+// readEntries reads consecutive log entries, given their locations and the offset of the first. It uses a single read
+// unless they are large or a location is corrupt. An entry whose location gives an impossible length is nil.
 func readEntries(store storeReader, start uint64, places []entryLocation) ([][]byte, error) {
 	entries, tape := make([][]byte, len(places)), store.Tape(tapeEntries)
 	inOrder := slices.IsSortedFunc(places, func(a, b entryLocation) int { return cmp.Compare(a.end, b.end) }) && places[0].end >= start
@@ -223,7 +223,7 @@ func readEntries(store storeReader, start uint64, places []entryLocation) ([][]b
 	return entries, nil
 }
 
-// entryAt reads one entry that was not dropped.
+// entryAt reads one log entry, which must not have been dropped by DropEntries.
 func entryAt(store storeReader, index uint64) (entry []byte, err error) {
 	err = eachEntry(store, index, index+1, func(_ uint64, e []byte, whole bool) error {
 		if entry = e; !whole {
@@ -234,7 +234,7 @@ func entryAt(store storeReader, index uint64) (entry []byte, err error) {
 	return entry, err
 }
 
-// receiptAt is the receipt in an entry of the log, also of one that was dropped.
+// receiptAt returns the receipt in the log entry with an index, even if DropEntries has dropped that entry.
 func receiptAt(store storeReader, index uint64) (r tx.Receipt, err error) {
 	b, closer, err := store.Get(rule.HeightKey(rule.LocalReceipt, index))
 	switch {
@@ -261,19 +261,19 @@ func damagedEntry(index uint64) error {
 	return fmt.Errorf("state: the entry %d of the log: %w", index, disk.ErrDamaged)
 }
 
-// blockEnd is where a block left the ledger.
+// blockEnd is the stored summary of the ledger after a block: its running hash, ledger time and file sizes.
 type blockEnd struct {
 	hash    tx.ID
-	size    uint64 // of the log
+	size    uint64 // the number of log entries
 	time    tx.Instant
-	history uint64 // bytes of the history
+	history uint64 // the length of the history file in bytes
 }
 
 func (e *blockEnd) encode() []byte {
 	return rule.AppendNumbers(append([]byte(nil), e.hash[:]...), int64(e.size), int64(e.time), int64(e.history))
 }
 
-// endOf reads the end of a block that the ledger has.
+// endOf uses get to read the summary of the ledger after the block at height. It fails if that block does not exist.
 func endOf(height uint64, get func([]byte) ([]byte, error)) (e blockEnd, err error) {
 	b, err := get(rule.HeightKey(rule.LocalEnd, height))
 	if err != nil {
@@ -287,7 +287,8 @@ func endOf(height uint64, get func([]byte) ([]byte, error)) (e blockEnd, err err
 	return e, nil
 }
 
-// blockEnd is endOf for who reads the past, too: ends have none.
+// blockEnd returns the summary of the ledger after the block at height, through the view's cache. It works for a
+// historical reader too, because these records have no versions.
 func (r *reader) blockEnd(height uint64) (blockEnd, error) {
 	if e, known := r.ends.get(height); known {
 		return e, nil
@@ -299,14 +300,14 @@ func (r *reader) blockEnd(height uint64) (blockEnd, error) {
 	return e, err
 }
 
-// blockEnds are those that a view has read: its searches by halving ask for the same ones again and again. A new view
-// reads the store, so that the scrub still finds damage.
+// blockEnds caches the block summaries that one view has read, because its binary searches read the same ones
+// repeatedly. Views do not share the cache, so that the scrub (the background integrity check) still finds corruption.
 type blockEnds struct {
 	mu       sync.Mutex
 	byHeight map[uint64]blockEnd
 }
 
-// maxBlockEnds bounds the ends that a view keeps.
+// maxBlockEnds is the most block summaries that a view caches.
 const maxBlockEnds = 1 << 14
 
 func (c *blockEnds) get(height uint64) (e blockEnd, known bool) {
@@ -331,20 +332,19 @@ func (c *blockEnds) put(height uint64, e blockEnd) {
 	c.byHeight[height] = e
 }
 
-// LogSize is how many entries the log has. Every block ends at one.
+// LogSize returns the number of entries in the transparency log. Every block adds at least one.
 func (v *View) LogSize() uint64 { return v.at.size }
 
-// Nodes reads the log's tree (see proof.Nodes).
+// Nodes returns count consecutive hashes from one level of the log's Merkle tree. See proof.Nodes.
 func (v *View) Nodes(level uint, first uint64, count int) ([]proof.Hash, error) {
 	if level > 0 && first+uint64(count) > v.at.size>>level {
 		return nil, lacksNodes(level, first, count)
 	}
-	return nodesOf(v.ledger.db)(level, first, count) // no block changes one, and the store has them in memory
+	return nodesOf(v.ledger.db)(level, first, count) // nodes never change, and the live store caches them
 }
 
-// Entries calls take with the log's entries from one index up to another, which
-// is not among them, in order. The bytes are good until the next call. The error
-// is an *ErrArchived where the first of them was dropped.
+// Entries calls take for each log entry in [from, to), in order. The bytes are valid until the next call. The error is
+// an *ErrArchived if the first of these entries was dropped.
 func (v *View) Entries(from, to uint64, take func(index uint64, entry []byte) error) error {
 	return v.Stored(from, to, func(index uint64, entry []byte, whole bool) error {
 		if !whole {
@@ -354,7 +354,8 @@ func (v *View) Entries(from, to uint64, take func(index uint64, entry []byte) er
 	})
 }
 
-// Stored is Entries for who repairs them: whole is false for one that the disk has damaged.
+// Stored is like Entries, but is meant for repairs: it passes a corrupt entry with whole set to false instead of
+// failing.
 func (v *View) Stored(from, to uint64, take func(index uint64, entry []byte, whole bool) error) error {
 	if from >= to {
 		return nil
@@ -368,7 +369,7 @@ func (v *View) Stored(from, to uint64, take func(index uint64, entry []byte, who
 	return eachEntry(v.store, from, to, take)
 }
 
-// Tile reads a tile of the log, or a bundle of its entries.
+// Tile returns the bytes of a tile of the transparency log: Merkle hashes or, if t.Entries is set, a bundle of entries.
 func (v *View) Tile(t proof.Tile) (b []byte, err error) {
 	first := t.Index * proof.TileWidth
 	if t.Entries {
@@ -385,19 +386,18 @@ func (v *View) Tile(t proof.Tile) (b []byte, err error) {
 	return b, err
 }
 
-// SizeAt is the log's size after the block at a height that the view has.
+// SizeAt returns the number of log entries after the block at height, which must not be above the view's head.
 func (v *View) SizeAt(height uint64) (uint64, error) {
 	e, err := v.blockEnd(height)
 	return e.size, err
 }
 
-// EndsBlock is an error unless a block, or the founding, ends at this size.
+// EndsBlock returns an error unless size is the log's size at the end of some block, or at genesis.
 func (v *View) EndsBlock(size uint64) (err error) {
 	if size == 0 || size > v.at.size {
 		return fmt.Errorf("state: the log has no size %d", size)
 	}
-	// Every block ends above the one before. Entries are not asked: they may be
-	// in an archive.
+	// The size grows with every block, so search the block summaries. The entries themselves may have been archived.
 	height, err := v.blockOf(size-1, v.at.height)
 	if err != nil {
 		return err
@@ -408,8 +408,8 @@ func (v *View) EndsBlock(size uint64) (err error) {
 	return nil
 }
 
-// RepairEntry writes an entry of the log and its leaf anew, after the disk has
-// damaged one of them. The caller has checked it against a published root.
+// RepairEntry rewrites a log entry and its leaf hash after either was corrupted on disk. The caller has verified entry
+// against a published root.
 func (l *Ledger) RepairEntry(index uint64, entry []byte) error {
 	start, err := startOf(l.db, index)
 	if err != nil {
@@ -421,7 +421,7 @@ func (l *Ledger) RepairEntry(index uint64, entry []byte) error {
 	return l.repairLocation(index, entryLocation{start + uint64(len(entry)), crc32.Checksum(entry, castagnoli), proof.LeafHash(entry)})
 }
 
-// RepairNode writes a node of the log's tree anew. Lost in a crash it is found damaged again.
+// RepairNode rewrites a corrupt hash in the log's Merkle tree. If a crash loses the repair, the damage is found again.
 func (l *Ledger) RepairNode(level uint, index uint64, h proof.Hash) error {
 	if level > 0 {
 		return l.writeLocal("repair", func(b *pebble.Batch) error { return b.Set(nodeKey(level, index), h[:], nil) })
@@ -442,7 +442,8 @@ func (l *Ledger) repairLocation(index uint64, p entryLocation) error {
 	return l.db.Tape(tapePlaces).Repair(p.encode(nil), index*uint64(locationBytes))
 }
 
-// parameterWitnesses says who cosigns checkpoints; consensus reads it.
+// parameterWitnesses names the parameter that lists the witnesses who cosign the log's checkpoints. Package
+// node/publish reads it.
 const parameterWitnesses = "log.witnesses"
 
 var logParameters = []*rule.Parameter{

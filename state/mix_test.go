@@ -21,8 +21,8 @@ import (
 // rewriteGolden shares datadriven's flag, which that package registers.
 func rewriteGolden() bool { return flag.Lookup("rewrite").Value.String() == "true" }
 
-// history makes blocks of random business, valid and not, from a seed. It is
-// the same for ever: the golden hash depends on it.
+// history generates blocks of random transactions, valid and invalid, from a seed. Its output must never change,
+// because the golden hash depends on it.
 func history(t testing.TB, seed uint64, blocks int) (*script, [][]byte) {
 	s := newScript(t)
 	s.open()
@@ -75,7 +75,7 @@ func history(t testing.TB, seed uint64, blocks int) (*script, [][]byte) {
 	return s, all[:blocks]
 }
 
-// reconciliation states what the ledger itself says of a day, if it closed.
+// reconciliation returns script lines that reconcile a day with the ledger's own totals, if the day is closed.
 func (s *script) reconciliation(n int, day tx.Day) []string {
 	v, err := s.ledger.View()
 	s.must(err)
@@ -158,8 +158,7 @@ func hashOf(l *state.Ledger) string {
 	return fmt.Sprintf("%d %s", h.Height, hex.EncodeToString(h.Hash))
 }
 
-// TestBatching: however the log arrives, and whatever crashes lose, the ledger
-// ends the same.
+// TestBatching checks that the final state does not depend on how entries are batched, or on what crashes lose.
 func TestBatching(t *testing.T) {
 	longtest.Slow(t)
 	for seed := range uint64(4) {
@@ -226,8 +225,8 @@ func sameApplied(a, b *state.Applied) bool {
 	return true
 }
 
-// TestGolden: a fixed history has fixed hashes. Where this fails the change is
-// ledger-changing: it needs a new protocol version, or a new chain.
+// TestGolden pins the hashes of a fixed history. A change that fails this test is ledger-changing: it needs a new
+// protocol version, or a new chain.
 func TestGolden(t *testing.T) {
 	longtest.Sequential(t)
 	s, blocks := history(t, 2024, 200)
@@ -284,8 +283,8 @@ func TestTooLarge(t *testing.T) {
 	}
 }
 
-// FuzzApply: any bytes make a block. The head advances by one, every
-// transaction has a receipt, and the books balance.
+// FuzzApply checks that Apply accepts any bytes as a block: the height advances by one, every transaction gets a
+// receipt, and conservation holds.
 func FuzzApply(f *testing.F) {
 	s, blocks := history(f, 1, 30)
 	for _, b := range blocks {

@@ -11,19 +11,21 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// maxUnhashed is the number of written records from which a block adds them to the tree, so that a close finds few.
+// maxUnhashed is the number of pending writes at which the cached state tree is updated ahead of time, so that the
+// close of a day has few left to hash.
 const maxUnhashed = 1 << 14
 
-// newestTree is the plain tree of a recent block, and the records that blocks have written since. A root then reads
-// nothing from the store. Without a tree it reads all records: the root is the same.
+// newestTree caches the unblinded state tree of a recent block and the records written since, so that the next state
+// root needs no reads from the store. If StateTree is nil, the same root is computed from a scan of all provable
+// records.
 type newestTree struct {
 	*proof.StateTree
 	written []rule.Put
-	// places has the position of each key in written.
+	// places maps each key to its index in written.
 	places map[string]int
 }
 
-// wrote notes what a block has written.
+// wrote records a block's writes for the next update of the cached tree.
 func (t *newestTree) wrote(writes []*rule.Cell) {
 	if t.StateTree == nil {
 		return
@@ -32,7 +34,7 @@ func (t *newestTree) wrote(writes []*rule.Cell) {
 		if !rule.Chosen(c.Key[0]) {
 			continue
 		}
-		if len(c.Value) == 0 { // a tree cannot lose a record
+		if len(c.Value) == 0 { // the tree does not support deletion, so it must be rebuilt
 			*t = newestTree{}
 			return
 		}
@@ -46,7 +48,7 @@ func (t *newestTree) wrote(writes []*rule.Cell) {
 	}
 }
 
-// changes yields the keys and hashed values of the written records, in order.
+// changes yields the key and the hash of the value of each record written since the last update, in key order.
 func (t *newestTree) changes(yield func([]byte, proof.Hash) bool) {
 	slices.SortFunc(t.written, func(a, b rule.Put) int { return bytes.Compare(a.Key, b.Key) })
 	hashes := make([]proof.Hash, len(t.written))
@@ -58,7 +60,7 @@ func (t *newestTree) changes(yield func([]byte, proof.Hash) bool) {
 	}
 }
 
-// update makes t the tree of the state that x leaves.
+// update brings t up to date with the state in x, including x's uncommitted writes.
 func (t *newestTree) update(x *rule.Tx) {
 	var scanErr, err error
 	if t.wrote(x.Written()); t.StateTree == nil {
@@ -77,12 +79,12 @@ func (t *newestTree) update(x *rule.Tx) {
 	t.written, t.places = nil, map[string]int{}
 }
 
-// eachChosen yields the records of the chosen ranges as the block leaves them, in
-// order of key: those of the store, and what the block wrote in place of them or
-// between them.
+// eachChosen yields the records that the state tree covers, in key order. It merges the stored records with the
+// uncommitted writes in x.
 func eachChosen(x *rule.Tx, yield func(key, value []byte) bool) error {
 	written := x.Written()
-	// next yields what the block wrote before a key, and whether also that key.
+	// next yields the block's writes up to and including key, or all that remain if key is nil. there reports whether
+	// the block wrote key itself.
 	next := func(key []byte) (there, more bool) {
 		for len(written) > 0 && (key == nil || written[0].Key <= string(key)) {
 			c := written[0]
@@ -114,7 +116,8 @@ func eachChosen(x *rule.Tx, yield func(key, value []byte) bool) error {
 	return nil
 }
 
-// prepareRoot does ahead of time what would hold up the next close. A ledger that has never opened a day needs no tree.
+// prepareRoot builds or updates the cached state tree ahead of time, so that this work does not delay the next close of
+// a day. It builds no tree for a ledger that has never opened a day.
 func (l *Ledger) prepareRoot() (err error) {
 	defer rule.Recover(&err)
 	if t := &l.newest; len(t.written) >= maxUnhashed || t.StateTree == nil && l.now.facts.LastDay != 0 {

@@ -10,29 +10,29 @@ import (
 )
 
 const (
-	// cacheBytes of the store's blocks are kept in memory.
+	// cacheBytes is the size of Pebble's block cache.
 	cacheBytes = 48 << 20
-	// memTableBytes are written before they go into a table. Every write and read
-	// searches there: in larger ones it misses the processor's caches.
+	// memTableBytes is the size of a Pebble memtable. Every read and write searches the memtable, and a larger one
+	// causes more CPU cache misses.
 	memTableBytes = 4 << 20
-	// Under Options.Replay the caches are smaller, and larger tables are merged less often.
+	// With Options.Replay, the caches are smaller, and the memtables are larger so that compactions are rarer.
 	replayCacheBytes    = 16<<20 + 2*replayMemTableBytes // Pebble takes its memtables out of the cache
 	replayBufferBytes   = 48 << 20
 	replayMemTableBytes = 12 << 20
 )
 
-// Options of a ledger. The zero value is good for a ledger on disk.
+// Options configures a ledger. The zero value is suitable for a ledger on disk.
 type Options struct {
-	// FS holds the store; nil stands for the machine's.
+	// FS is the file system that holds the store. nil means the operating system's.
 	FS vfs.FS
-	// OnFailure hears of errors that happen beside Apply, such as a failed
-	// flush; the node must stop. It may be called from any goroutine.
+	// OnFailure is called with errors that occur outside Apply, such as a failed background flush. The node must then
+	// stop. It may be called from any goroutine.
 	OnFailure func(error)
-	// ReadOnly opens a ledger that must exist, as far as it was flushed, and changes
-	// nothing on the disk: for evidence. It applies no block.
+	// ReadOnly opens an existing ledger as of its last flush and changes nothing on disk, so that it can be examined as
+	// evidence. Such a ledger applies no blocks.
 	ReadOnly bool
-	// CheckConservation adds up every account after each block and panics
-	// where a tonne or a fen is missing: for tests.
+	// CheckConservation sums all accounts after each block, and panics if units or money do not balance. It is for
+	// tests.
 	CheckConservation bool
 	// Replay is for a ledger that only re-executes a log. Its caches are smaller, and it does not remember what recent
 	// transactions changed.

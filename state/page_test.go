@@ -17,8 +17,8 @@ import (
 
 const pageYear, pageDay = tx.Year(2023), tx.Day(20240102)
 
-// longLists is a view of lists of n items each, which are found nowhere else: the
-// test is about which records a page reads.
+// longLists returns a view with n items in each list. The items have no counterparts in other records, because the
+// tests only check which records a page reads.
 func longLists(t testing.TB, n int) *View {
 	f := tx.Founding{ProtocolVersion: 1}
 	l, err := Open("lists", f, tx.NewVerifier(f.Hash), Options{FS: vfs.NewMem()})
@@ -157,7 +157,7 @@ var pagedLists = map[string]listed{
 	},
 }
 
-// filteredLists read what their filter leaves out.
+// filteredLists are the lists that also read the records that their filter rejects.
 var filteredLists = map[string]listed{
 	"parties of a region": func(v *View, after string, limit int) (int, int, string, error) {
 		return sized(v.Parties(0, "r1", after, limit))
@@ -209,7 +209,7 @@ var filteredLists = map[string]listed{
 	},
 }
 
-// bulletins has the cursors of other lists.
+// bulletins adapts View.Bulletins to the string cursors of the other lists.
 func bulletins(v *View, from, to tx.Day, after string, limit int) (int, int, string, error) {
 	var cursor tx.Day
 	if _, err := fmt.Sscan(after, (*int32)(&cursor)); after != "" && err != nil {
@@ -223,8 +223,8 @@ func bulletins(v *View, from, to tx.Day, after string, limit int) (int, int, str
 	return sized(all, total, next, err)
 }
 
-// TestTotal: the first page of every list has as its total the number of items that a
-// walk over its pages finds, whatever the pages' size; a page behind a cursor has none.
+// TestTotal checks that the total on the first page of every list equals the number of items on all pages, for any page
+// size, and that later pages have no total.
 func TestTotal(t *testing.T) {
 	const n = 60
 	v := longLists(t, n)
@@ -292,8 +292,8 @@ func TestPageReadsItself(t *testing.T) {
 	}
 }
 
-// TestPageOfAnotherFilter: a cursor that lies outside of what the filter asks for is
-// a place in the order all the same.
+// TestPageOfAnotherFilter checks that a cursor outside the filtered range still works as a position in the list's
+// order.
 func TestPageOfAnotherFilter(t *testing.T) {
 	v := longLists(t, 9)
 	for after, want := range map[string]int{"": 3, "r0\x00e000006": 3, "r1\x00e000001": 2, "r2\x00e000002": 0, "r1\x00": 3} {

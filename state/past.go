@@ -11,11 +11,11 @@ import (
 	"carbonledger/tx"
 )
 
-// ErrNoHeight: the ledger has no such height yet, or had none at that time.
+// ErrNoHeight means that the requested height is above the head, or that the requested time is before genesis.
 var ErrNoHeight = errors.New("state: the ledger has no block of that height or time")
 
-// version is what a record was after the block of a height, and the block that left it so; ok is
-// false where it did not exist. stored is the record as the store has it now.
+// version returns the value that a record had after the block at height, and the height of the block that wrote that
+// value. ok is false if the record did not exist then. stored is the record's current stored form.
 func (r *reader) version(key, stored []byte, height uint64) (value []byte, at uint64, ok bool, err error) {
 	if value, at, ok, err = r.stamped(key, stored, height); ok && key[0] == rangeStatement {
 		at, err = r.blockOf(at, height)
@@ -23,14 +23,14 @@ func (r *reader) version(key, stored []byte, height uint64) (value []byte, at ui
 	return value, at, ok && err == nil, err
 }
 
-// stamped is version with the stamp of the history's node, which for a statement is an index of the log. That spares
-// the search for its block.
+// stamped is like version, but returns the stamp of the history node instead of a height. The two differ only for a
+// statement, whose stamp is a log index; stamped saves the search for that entry's block.
 func (r *reader) stamped(key, stored []byte, height uint64) (value []byte, stamp uint64, ok bool, err error) {
 	if !rule.Versioned(key[0]) {
 		panic(fmt.Sprintf("state: the past of %x is not kept", key))
 	}
 	if stored == nil {
-		return nil, 0, false, nil // a removed record would have left its trail
+		return nil, 0, false, nil // a deleted record would still be stored, with its link to the history
 	}
 	trail, err := rule.TrailOf(key[0], stored)
 	if err != nil {
@@ -49,8 +49,8 @@ func (r *reader) stamped(key, stored []byte, height uint64) (value []byte, stamp
 	return n.payload, n.stamp, true, nil
 }
 
-// statementAt is stamped for the record of a statement: its last entry up to the height says
-// how many there were, and the head.
+// statementAt implements stamped for a statement's record. It rebuilds the record (size and head) from the statement's
+// last entry at or below height, and also returns that entry's log index.
 func (r *reader) statementAt(trail rule.Trail, height uint64) (value []byte, index uint64, ok bool, err error) {
 	end, err := r.blockEnd(height)
 	if err != nil {
@@ -63,7 +63,8 @@ func (r *reader) statementAt(trail rule.Trail, height uint64) (value []byte, ind
 	return append(binary.BigEndian.AppendUint64(nil, n.number()), n.payload[:hashBytes]...), n.stamp, true, nil
 }
 
-// blockOf returns the height of the block that has an entry of the log, or highest if no lower one has it.
+// blockOf returns the height of the block that contains the log entry with an index. It searches the heights below
+// highest, and returns highest if none of them contains the entry.
 func (r *reader) blockOf(index, highest uint64) (height uint64, err error) {
 	height = uint64(sort.Search(int(highest), func(h int) bool {
 		e, readErr := r.blockEnd(uint64(h))
@@ -73,15 +74,15 @@ func (r *reader) blockOf(index, highest uint64) (height uint64, err error) {
 	return height, err
 }
 
-// Past is what a block left: accounts, holdings, money and validators as they were
-// then. It lives as long as its view. Lists are the view's.
+// Past reads accounts, holdings, money and validators as they were after an earlier block. It is valid until its View
+// is closed. Its lists are paged and filtered like the View's.
 type Past struct {
 	reader
 	end blockEnd
 }
 
-// At is the past after the block of a height, 0 for the founding. ErrNoHeight is
-// the error above the view's head.
+// At returns a reader of the state after the block at height, where 0 is genesis. It returns ErrNoHeight if height is
+// above the view's head.
 func (v *View) At(height uint64) (*Past, error) {
 	if height > v.at.height {
 		return nil, fmt.Errorf("%w: height %d, the head is %d", ErrNoHeight, height, v.at.height)
@@ -93,14 +94,13 @@ func (v *View) At(height uint64) (*Past, error) {
 	return &Past{reader{store: v.store, past: true, height: height, partyFilter: v.partyFilter, ends: v.ends}, end}, nil
 }
 
-// Height of the block that left it.
+// Height returns the height of the block whose state p reads.
 func (p *Past) Height() uint64 { return p.height }
 
-// Time is ledger time after that block.
+// Time returns the ledger time after the block at p.Height.
 func (p *Past) Time() tx.Instant { return p.end.time }
 
-// ValidatorsSince are the lists of validators that the ledger has had from the block
-// of a height on, the oldest first.
+// ValidatorsSince returns the validator set in effect after the block at height, followed by every later one.
 func (v *View) ValidatorsSince(height uint64) (lists [][]tx.Validator, err error) {
 	key := []byte{governance.RangeValidators}
 	stored, err := getFrom(v.store, key)
@@ -119,13 +119,12 @@ func (v *View) ValidatorsSince(height uint64) (lists [][]tx.Validator, err error
 	}
 }
 
-// HeightAt is the newest height whose ledger time is not after an instant: with
-// the last millisecond of a day, how the ledger ended the day. ErrNoHeight is the
-// error before the founding; an instant after the head's answers with the head,
-// which later blocks of the same time may pass.
+// HeightAt returns the newest height whose ledger time is not after at. For the last millisecond of a day, that is the
+// day's final state. It returns ErrNoHeight if at is before genesis. If at is later than the head's time, it returns
+// the head, although future blocks may still qualify.
 func (v *View) HeightAt(at tx.Instant) (uint64, error) {
 	var failed error
-	// Ledger time never goes back, so that the first height after at is found by halving.
+	// Ledger time never decreases, so a binary search finds the first height after at.
 	n := sort.Search(int(v.at.height)+1, func(h int) bool {
 		end, err := v.blockEnd(uint64(h))
 		failed = errors.Join(failed, err)

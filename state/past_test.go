@@ -14,7 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// dated is what View and Past both answer.
+// dated has the queries that View and Past share.
 type dated interface {
 	Holdings(party, instrument, after string, limit int) ([]tx.Holding, int, string, error)
 	Money(party, after string, limit int) ([]tx.Money, int, string, error)
@@ -48,7 +48,7 @@ func pages[M any](t testing.TB, out *strings.Builder, list func(after string, li
 	}
 }
 
-// everything is all that a ledger answers with a date.
+// everything returns the results of all queries that can be asked about an earlier height.
 func everything(t testing.TB, d dated) string {
 	var out strings.Builder
 	pages(t, &out, func(after string, limit int) ([]tx.Holding, int, string, error) {
@@ -74,7 +74,7 @@ func everything(t testing.TB, d dated) string {
 	return out.String()
 }
 
-// remember keeps what the ledger answers now, for comparePast.
+// remember saves the ledger's current query results, for comparePast.
 func (s *script) remember() {
 	v, err := s.ledger.View()
 	s.must(err)
@@ -85,7 +85,7 @@ func (s *script) remember() {
 	s.past[v.Head().Height] = everything(s.t, v)
 }
 
-// comparePast asks for every height that was remembered.
+// comparePast checks the historical queries of every height against the results that remember saved.
 func (s *script) comparePast() {
 	v, err := s.ledger.View()
 	s.must(err)
@@ -105,8 +105,8 @@ func (s *script) comparePast() {
 	}
 }
 
-// TestPast: whatever a crash loses, the past of every height is what that height
-// was; and an instant finds the newest height that is not after it.
+// TestPast checks that, despite crashes, the history gives the state that each height had, and that an instant maps to
+// the newest height that is not after it.
 func TestPast(t *testing.T) {
 	longtest.Sequential(t)
 	made, blocks := history(t, 5, 90)
@@ -128,7 +128,7 @@ func TestPast(t *testing.T) {
 		case 0, 1, 2: // what is in a checkpoint survives
 			s.must(s.ledger.Checkpoint(fmt.Sprintf("copy-%d", copies)))
 			copies++
-		case 3: // a power cut, and the log from where it left the ledger
+		case 3: // a power cut, followed by a replay of the lost entries
 			after := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: r})
 			closeLedger(t, s.ledger)
 			fs = after

@@ -6,8 +6,8 @@ import (
 	"carbonledger/tx"
 )
 
-// TestFine: Interim Regulations, Art. 24: so many times the month's exact average
-// price × what is missing, half up to a fen.
+// TestFine checks the fine of the Interim Regulations, Art. 24: a multiple of the month's exact average price times the
+// shortfall, rounded half up to a fen.
 func TestFine(t *testing.T) {
 	const most = 1<<63 - 1
 	for _, c := range []struct {

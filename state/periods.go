@@ -9,7 +9,8 @@ import (
 	"carbonledger/state/rule"
 )
 
-// PeriodsAfter returns a period for each later block that wrote the validators or the log key, oldest first.
+// PeriodsAfter returns the periods of the validator chain that follow p, oldest first. A period begins at each block
+// that wrote the validator set or the log key.
 func (v *View) PeriodsAfter(p voterchain.Period) (all []voterchain.Period, err error) {
 	heights1, lists, err1 := v.versionsAfter(governance.RangeValidators, p.Height)
 	heights2, keys, err2 := v.versionsAfter(governance.RangeLogKey, p.Height)
@@ -31,7 +32,8 @@ func (v *View) PeriodsAfter(p voterchain.Period) (all []voterchain.Period, err e
 	return all, nil
 }
 
-// versionsAfter returns the values that blocks after a height gave to the one record of a range.
+// versionsAfter returns the heights above height that wrote the only record of keyRange, newest first, and the value
+// that each wrote.
 func (v *View) versionsAfter(keyRange byte, height uint64) (heights []uint64, values map[uint64][]byte, err error) {
 	key, values := []byte{keyRange}, map[uint64][]byte{}
 	stored, err := getFrom(v.store, key)

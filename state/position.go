@@ -18,9 +18,9 @@ import (
 	"carbonledger/tx"
 )
 
-// Position is all that another register needs to go on from here: what the ministry signs, and the
-// rows of all pages. While business is open there is none: what waits in an order, a settlement or
-// an application belongs to nobody's position.
+// Position exports the state as an opening position from which another ledger can continue: the operation that the
+// ministry signs, and the rows of all pages. It fails while business is open, because a position cannot represent units
+// or money that are tied up in an order, a settlement or an application.
 func (v *View) Position() (o tx.BringForward, p tx.OpeningPage, err error) {
 	defer rule.Recover(&err)
 	x := newTx(v.at.chain, v.store, v.at.facts)
@@ -55,7 +55,7 @@ func (v *View) positionOfUnits(x *rule.Tx, o *tx.BringForward, p *tx.OpeningPage
 			held[instrument] += row.Tonnes
 			p.Holdings = append(p.Holdings, row)
 		}
-		// Who carries over afterwards is asked what it held when the last year ended.
+		// A carry-over on the new ledger depends on the holding at the end of the last year.
 		last := x.Today().Year() - 1
 		a, _ := x.Account(party)
 		if end := book.EndOfYear(x, party, instrument, last); end.All() > end.Of[book.Pledged] && last >= rule.FirstYear && !a.Closed {
@@ -84,7 +84,7 @@ func (v *View) positionOfUnits(x *rule.Tx, o *tx.BringForward, p *tx.OpeningPage
 	return err
 }
 
-// yearOf is the year with which a key goes on behind its range.
+// yearOf decodes the year at the start of a key whose range byte has been removed.
 func yearOf(key []byte) tx.Year { return tx.Year(binary.BigEndian.Uint32(key)) }
 
 func (v *View) positionOfMoney(_ *rule.Tx, o *tx.BringForward, p *tx.OpeningPage) (err error) {
@@ -98,7 +98,7 @@ func (v *View) positionOfMoney(_ *rule.Tx, o *tx.BringForward, p *tx.OpeningPage
 	return err
 }
 
-// positionOfClaims has the open pledges and freezes.
+// positionOfClaims adds the open pledges and freezes to the opening position p.
 func (v *View) positionOfClaims(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage) (err error) {
 	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.PledgeRecord]()}, &err) {
 		var r tx.PledgeRecord
@@ -189,7 +189,8 @@ func (v *View) positionOfMarket(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPag
 	return err
 }
 
-// checkCorrectionsSettled refuses a position that would lose a credit, a supplement or a cut: its format has none of them.
+// checkCorrectionsSettled returns an error if an opening position would lose an unused credit, an unpaid supplement or
+// a pending cut of an allocation. The position's format cannot represent them.
 func (v *View) checkCorrectionsSettled(x *rule.Tx, _ *tx.BringForward, _ *tx.OpeningPage) (err error) {
 	var open []error
 	refuse := func(format string, a ...any) {
@@ -224,8 +225,8 @@ func (v *View) checkCorrectionsSettled(x *rule.Tx, _ *tx.BringForward, _ *tx.Ope
 	return errors.Join(append(open, err)...)
 }
 
-// checkDebtsPaid refuses a position that would lose an order to compensate, or money that a corrected payment has left
-// outstanding.
+// checkDebtsPaid returns an error if an opening position would lose an unpaid compensation order, or money that is
+// still owed after a payment was corrected.
 func (v *View) checkDebtsPaid(_ *rule.Tx, _ *tx.BringForward, _ *tx.OpeningPage) (err error) {
 	var open []error
 	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.OwnerStanding]()}, &err) {

@@ -9,13 +9,14 @@ import (
 	"carbonledger/tx"
 )
 
-// preloadedOrders bounds the orders that a start looks up. The cache has no room for more.
+// preloadedOrders is the most orders that Open loads into the cache, which has no room for more.
 const preloadedOrders = 1 << 18
 
-// filteredRanges are those in which each new order reads a key that is usually absent.
+// filteredRanges returns the key ranges that get a Bloom filter, because each new order looks up a key in them that is
+// usually absent.
 func filteredRanges() []byte { return []byte{rule.RangeOf[tx.OrderRecord](), orderindex.ByParty} }
 
-// preload restores what a ledger that had not stopped would have in memory. No result depends on it.
+// preload warms the caches after a restart, with the newest trading day and the state tree. It affects only speed.
 func (l *Ledger) preload() (err error) {
 	defer rule.Recover(&err)
 	defer l.x.Reset()
@@ -29,8 +30,9 @@ func (l *Ledger) preload() (err error) {
 	return l.db.Preload(prefixes)
 }
 
-// dayPrefixes covers the records of a trading day on both venues: all that are keyed by day, the day's orders, and the
-// indexes of the scheduled sessions. It names each of these ranges even if the day has no record in it.
+// dayPrefixes returns the key prefixes of a trading day's records in the allowance and CCER markets: all records that
+// are keyed by day, the day's orders, and the indexes of the scheduled sessions. It includes a prefix for each of these
+// ranges even if the day has no record in it.
 func (l *Ledger) dayPrefixes(day tx.Day) ([][]byte, error) {
 	orders := rule.RangeOf[tx.OrderRecord]()
 	prefixes := [][]byte{{orders, 0}, {orderindex.BySession, 0}}

@@ -12,13 +12,14 @@ import (
 	"carbonledger/tx"
 )
 
-// Preview says what transactions would do in the next block if everybody signed them, or what they did if they are
-// booked. Nothing is written. since is the height at which they were drafted, or 0.
+// Preview reports what transactions would do in the next block if everybody signed them, or what they did if they are
+// already booked (recorded). It writes nothing. since is the height at which they were drafted, or 0.
 //
-// The reader's own colleagues are assumed freely once one of them has signed: the party could learn the same with Check.
-// With any other stand-in, the rules may read only what the reader may read. Otherwise the result is withheld. Whether
-// that happens depends only on the records before the first confidential one, so it reveals nothing either. asCosigner
-// is the one exception.
+// Missing signatures are supplied by stand-ins (assumed signers). Once a person of the reader's party has signed,
+// stand-ins from that party are unrestricted, because the party could learn the same with Check. With any other
+// stand-in, the rules may read only the records that the reader may read; otherwise the result is withheld. Whether
+// that happens depends only on the records read before the first confidential one, so it reveals nothing either.
+// asCosigner is the one exception.
 func (v *View) Preview(parts []previewing.Part, since uint64, reader previewing.Reader) (_ *previewing.Result, err error) {
 	defer rule.Recover(&err)
 	size := 0
@@ -75,27 +76,29 @@ var (
 			"pay out only after the receipt")
 )
 
-// series previews transactions in order.
+// series is a preview of several transactions (its parts), each of which runs on the result of the ones before.
 type series struct {
 	*preview
-	// since is the height that the request gives. made is the earliest one that the parts themselves name.
+	// since is the drafting height that the caller gave. made is the earliest drafting height that the parts themselves
+	// name. 0 means unknown.
 	since, made uint64
 	references  map[string]bool
-	// asSigned is the answer to the first attempt of the newest part.
+	// asSigned is the receipt that the newest part gets with only its actual signatures.
 	asSigned *tx.Receipt
-	// changes are those of all parts so far, in order. A record can occur several times.
+	// changes lists the record changes of all parts so far, in order. A record can occur several times.
 	changes []recordChange
-	// restricted is set once a stand-in limits what the rules may read. checked counts the reads that were found allowed.
+	// restricted is set once an assumed signature limits the rules to the records that the reader may read. checked is
+	// how many keys of store.read have passed that check.
 	restricted bool
 	checked    int
-	// supervises is set for a reader that cosigns sanctions, which end orders that it may not read. A restricted attempt
-	// then leaves the orders out. locked is set once the rules have read a holding with locked units.
+	// supervises is set if the reader cosigns sanctions, which end orders that it may not read. A restricted attempt
+	// then skips those orders. locked is set once the rules have read a holding with locked units.
 	supervises, locked bool
-	// cosigns is set during asCosigner.
+	// cosigns is true while asCosigner runs its attempts, which do not skip any orders.
 	cosigns bool
 }
 
-// add previews the next part.
+// add previews part i of the series, and adds its outcome to the result.
 func (s *series) add(i int, part previewing.Part) {
 	t, n := s.admit(part)
 	if n == nil && s.references[t.Body().Reference] {
@@ -116,7 +119,7 @@ func (s *series) add(i int, part previewing.Part) {
 	if s.addBooked(i, t) {
 		return
 	}
-	if s.Booked { // the parts that are booked already are part of the present
+	if s.Booked { // the changes of the booked parts are already in the current state
 		s.Booked, s.changes, s.Orders, s.Note = false, nil, nil, bilingual.Text{}
 	}
 	s.asSigned = nil
@@ -144,7 +147,8 @@ func (s *series) add(i int, part previewing.Part) {
 	}
 }
 
-// attempts returns the function that tries a transaction with stand-ins.
+// attempts returns a function that runs t once with the given stand-ins (assumed signers), including the operations
+// that t prepares or approves.
 func (s *series) attempts(t partial) func([]standIn) *attempt {
 	return func(standIns []standIn) *attempt {
 		a := s.try(standIns, func(a *attempt) {
@@ -174,11 +178,13 @@ func must(err error) {
 	}
 }
 
-// addBooked adds a part that has a receipt, and reports whether it has one.
+// addBooked adds part i to the result from its stored receipt. It returns false if the part has no receipt, or has a
+// rejection that the reader may not see.
 func (s *series) addBooked(i int, t partial) bool {
 	r, booked, err := s.v.Receipt(t.ID())
 	must(err)
-	if !booked || r.Reason != tx.Accepted && s.store.hiddenReference != nil { // the body alone gives no right to the reason
+	// Knowing a transaction's body does not entitle the reader to the reason for its rejection.
+	if !booked || r.Reason != tx.Accepted && s.store.hiddenReference != nil {
 		return false
 	}
 	s.conclude(i, r, r)
@@ -193,7 +199,8 @@ func (s *series) addBooked(i int, t partial) bool {
 	return true
 }
 
-// conclude enters a part's answer to its present signatures, and that to all.
+// conclude records the receipts of part i in the result: asSigned is the one with its actual signatures, and complete
+// the one with all required signatures.
 func (s *series) conclude(i int, asSigned, complete tx.Receipt) {
 	if s.AsSigned.Reason == tx.Accepted {
 		s.AsSigned, s.AsSignedPart = asSigned, i

@@ -10,8 +10,9 @@ import (
 	"carbonledger/tx"
 )
 
-// reportComputation adds the computed years of a CCER report that gets new values, if there is exactly one. The ledger
-// stores only their sum. The query GetProjectFile has them once the values are booked, and they are public.
+// reportComputation adds the per-year results of a CCER report to the preview, if changes gives new values to exactly
+// one report. The ledger stores only their sum. They are public: GetProjectFile returns them once the values are
+// booked.
 func (s *series) reportComputation(changes []figure.Change) {
 	var keys []string
 	for _, c := range changes {

@@ -11,7 +11,7 @@ import (
 	"carbonledger/tx"
 )
 
-// conceal hides the orders that the sender may not read, as Check does.
+// conceal removes from an attempt's receipt the details of orders that the sender may not read, as Check does.
 func (s *series) conceal(a *attempt) {
 	a.receipt.Orders = nil
 	if a.x.DryRun {
@@ -19,7 +19,8 @@ func (s *series) conceal(a *attempt) {
 	}
 }
 
-// restricts reports whether an attempt assumes a signature that the reader cannot get from its own colleagues.
+// restricts reports whether an attempt must be limited to the records that the reader may read. That is so if it
+// assumes a signature of another party, or of the reader's party although none of its persons has signed t.
 func (s *series) restricts(a *attempt, t partial) bool {
 	reader := s.viewer.Reader.Party()
 	return !s.viewer.ReadsAll() && slices.ContainsFunc(a.standIns, func(k standIn) bool {
@@ -27,8 +28,8 @@ func (s *series) restricts(a *attempt, t partial) bool {
 	})
 }
 
-// accountEffects are those of the operations whose rules read keys, policies or contacts. Others use only the public
-// part of an account.
+// accountEffects are the effects of the operations whose rules read an account's keys, policies or contacts. Other
+// operations use only the public part of an account.
 const accountEffects = effect.ChangeSigners | effect.ChangeAccount | effect.CloseAccount | effect.SetRules
 
 // readsConfidential reports whether an attempt so far has read something that the reader may not read.
@@ -55,9 +56,10 @@ func (s *series) readsConfidential(t partial) bool {
 	return s.locked && s.store.skippedSweep // ending the orders could free units that the rule would take
 }
 
-// asCosigner returns the result of a withheld part after all, if the reader must sign it, it is accepted, and a person
-// of every party that must sign it has done so. Those persons have fixed its content, so the reader cannot vary it to
-// probe. The reader then learns no more than it will when their colleagues have signed. Otherwise it returns nil.
+// asCosigner reruns a transaction whose preview was withheld, for a reader that must cosign it. It returns the attempt
+// if the transaction is accepted and a person of every required party has signed, and otherwise nil. Those signatures
+// fix the content, so the reader cannot vary it to probe confidential data. The reader learns no more than it will once
+// the remaining persons have signed.
 func (s *series) asCosigner(t partial) *attempt {
 	reader, others := s.viewer.Reader.Party(), t
 	if reader == s.sender || !signedBy(t.signers, reader) || !signedBy(t.signers, s.sender) {
@@ -69,7 +71,7 @@ func (s *series) asCosigner(t partial) *attempt {
 	a := s.complete(s.attempts(others), never)
 	turn := slices.IndexFunc(a.standIns, func(k standIn) bool { return k.Party == reader })
 	needed, awaited := turn >= 0, a.standIns
-	// The registry reads everything, so its cosigners need not wait for those whom the rule asks after them.
+	// The registry may read everything, so its cosigners need not wait for the parties that the rule checks after them.
 	if sender, _ := s.ledger.Account(s.sender); needed && sender.Role == tx.Registry {
 		awaited = awaited[:turn]
 	}

@@ -11,13 +11,13 @@ import (
 	"carbonledger/tx"
 )
 
-// PreviewCorrections returns the records that a dry run (see Check) would write if everybody had signed it, including
-// those of operations that it prepares or approves. The caller checks who may read them. It serves programs that are
-// older than Preview.
+// PreviewCorrections returns the correction records that a dry run (see Check) would write if everybody had signed it,
+// including those of operations that it prepares or approves. The caller checks who may read them. It serves clients
+// that predate Preview.
 //
-// reads says whose dry runs the reader may repeat. One such party must have signed. Missing signatures must not let it
-// probe other parties' data, so only correcting operations run, and only those count that it sends or must agree to.
-// A transaction that is not admitted gives a *tx.Rejection.
+// reads reports whether the reader may repeat a party's dry runs. One such party must have signed. So that it cannot
+// use assumed signatures to probe other parties' data, only correcting operations run, and only those count that this
+// party sends or must agree to. A transaction that is not admitted gives a *tx.Rejection.
 func (v *View) PreviewCorrections(raw []byte, reads func(party string) bool) (all []tx.CorrectionRecord, err error) {
 	defer rule.Recover(&err)
 	p, err := v.beginPreview(onlyParty(""), len(raw))
@@ -70,7 +70,7 @@ func (v *View) PreviewCorrections(raw []byte, reads func(party string) bool) (al
 	return all, nil
 }
 
-// onlyParty is a reader that has a party, but no right to read.
+// onlyParty is a previewing.Reader that identifies a party but grants no read access.
 type onlyParty string
 
 func (r onlyParty) Party() string                         { return string(r) }

@@ -12,15 +12,17 @@ import (
 	"carbonledger/tx"
 )
 
-// Limits of an answer.
+// Limits on the size of a preview's result, and the cost of building it.
 const (
 	maxPreviewFigures     = 4000
 	maxPreviewRecordBytes = 2 << 20
-	// priceComparison is for listing the figures of a record twice, besides its bytes.
+	// priceComparison is the fixed work charged for comparing two values of a record. Their bytes are charged in
+	// addition.
 	priceComparison = 10 * meter.Unit
 )
 
-// report adds the figures that the reader may read.
+// report adds the changed figures (labelled values) and records to the preview's result, as far as the reader may read
+// them.
 func (s *series) report() {
 	if !s.Booked && s.Rejection != nil || s.Note == noteForgotten {
 		s.changes = nil
@@ -30,7 +32,7 @@ func (s *series) report() {
 	}
 	if !s.Booked && !s.viewer.ReadsAll() {
 		for i := range s.Orders {
-			s.Orders[i].Number = 0 // it would count the sealed bids
+			s.Orders[i].Number = 0 // the number would reveal how many sealed bids exist
 		}
 	}
 	room, changes := maxPreviewRecordBytes, merged(s.changes)
@@ -81,8 +83,8 @@ func (s *series) appendFigures(all, more []previewing.Figure) []previewing.Figur
 	return append(all, more[:room]...)
 }
 
-// noteHeight lowers the height at which the request was made to those that a part names: in its reference, or through
-// what it approves.
+// noteHeight lowers s.made to the earliest drafting height that t names, in its own reference or through a prepared
+// transaction that it approves.
 func (s *series) noteHeight(t partial) {
 	heights := []uint64{previewing.HeightOf(t.Body().Reference)}
 	for _, o := range t.Body().Operations {
@@ -99,7 +101,8 @@ func (s *series) noteHeight(t partial) {
 	}
 }
 
-// reportOutdated compares the records that the rules have read with what they were when the request was made.
+// reportOutdated adds to s.Outdated the figures that the rules read and that have changed since the request was
+// drafted.
 func (s *series) reportOutdated() {
 	since, head := cmp.Or(s.since, s.made), s.v.at.height
 	if since == 0 || since > head {

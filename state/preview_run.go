@@ -17,30 +17,31 @@ import (
 )
 
 const (
-	// maxPreviewWork bounds all attempts of one preview together.
+	// maxPreviewWork limits the total work of all trial executions (attempts) in one preview.
 	maxPreviewWork = 10 * meter.PerTransaction
-	// priceAttempt is for setting an attempt up.
+	// priceAttempt is the fixed work charged for setting up one trial execution in a preview.
 	priceAttempt = 50 * meter.Unit
 )
 
-// preview runs transactions on a block that is never stored.
+// preview holds the state of one preview, which runs transactions in a simulated block that is never stored.
 type preview struct {
 	previewing.Result
 	v      *View
 	viewer figure.Viewer
 	sender string
-	// ledger reads the view as it is after the due work. next has the facts and the chain for the next transaction.
+	// ledger reads the view's state after the time-driven work that is due. next supplies the Facts and Chain with
+	// which the next transaction starts.
 	ledger, next *rule.Tx
 	store        *previewStore
-	// perTransaction is the limit of one attempt, and left what remains for all.
+	// perTransaction is the work limit of one attempt, and left is the work that remains for the whole preview.
 	perTransaction, left meter.Work
-	// byRole has the parties that can stand in for a role.
+	// byRole caches, for each role, the parties whose signature the preview can assume.
 	byRole map[tx.Role][]string
-	// exhausted is set at the limit of work, and withheld once the result would be confidential.
+	// exhausted is set when the work limit is reached, and withheld once the result would reveal confidential data.
 	exhausted, withheld bool
 }
 
-// beginPreview prepares a preview of transactions that have so many bytes together.
+// beginPreview sets up a preview of transactions whose encodings total size bytes.
 func (v *View) beginPreview(reader previewing.Reader, size int) (*preview, error) {
 	m := meterOf(v.store)
 	if smallOnly(m) && size > smallDryRunBytes {
@@ -66,14 +67,15 @@ func (v *View) beginPreview(reader previewing.Reader, size int) (*preview, error
 
 func (p *preview) stopped() bool { return p.exhausted || p.withheld }
 
-// spend counts work against the preview's limit and the reader's.
+// spend charges w to both the preview's work limit and the query's meter.
 func (p *preview) spend(w meter.Work) {
 	meterOf(p.v.store).Add(readwork.Work(w))
 	p.left -= w
 	p.exhausted = p.exhausted || p.left < 0
 }
 
-// cutOff returns the error with which a small query asks to be repeated with the full limit, or nil for any other.
+// cutOff returns the error that makes the caller retry with the full work limit if the query runs under a reduced one
+// (see smallOnly). Otherwise it returns nil.
 func (p *preview) cutOff() error {
 	if m := meterOf(p.v.store); smallOnly(m) {
 		return m.CutOff()
@@ -81,17 +83,20 @@ func (p *preview) cutOff() error {
 	return nil
 }
 
-// previewStore is the view's store with the writes of the due work and of accepted attempts. It lists what is read.
+// previewStore overlays the view's store with the writes of the due work and of accepted attempts. It records which
+// keys are read.
 type previewStore struct {
 	storeReader
-	// writes are encoded as in the store; nil stands for a removed record.
+	// writes maps keys to values in their stored encoding. A nil value is a deleted record.
 	writes map[string][]byte
 	seen   map[string]bool
-	// read has the keys of seen, in order.
+	// read lists the keys that have been read, in the order of their first read.
 	read []string
-	// hiddenReference is the key of the transaction's reference, if the reader may not learn which ones are used.
+	// hiddenReference is the key of the transaction's reference record, which Find then reports as absent. It is set if
+	// the reader may not learn which references the sender has used.
 	hiddenReference []byte
-	// With noSweeps the rules find no orders to end, whether a party has any or not. skippedSweep says that they looked.
+	// noSweeps hides the records through which rules find a party's orders to end them, so every party seems to have
+	// none. skippedSweep is set once a rule has tried to read such a record.
 	noSweeps, skippedSweep bool
 }
 
@@ -119,7 +124,8 @@ func (s *previewStore) Find(key []byte) ([]uint64, error) {
 	return s.storeReader.Find(key)
 }
 
-// keep lets later attempts begin where x has ended. Nothing is prepared for them, because the log would lack it.
+// keep makes x's writes visible to later attempts. It omits prepared transactions, because approving one needs its log
+// entry, which a preview does not have.
 func (p *preview) keep(x *rule.Tx) {
 	for _, c := range x.Written() {
 		switch {
@@ -133,13 +139,14 @@ func (p *preview) keep(x *rule.Tx) {
 	p.next = x
 }
 
-// partial is a transaction whose signatures hold, although they may not suffice.
+// partial is a transaction whose signatures are valid, but may not include all the required ones.
 type partial struct {
 	tx.Verified
 	signers []rule.KeyFacts
 }
 
-// admit verifies a part, and finds whose keys have signed. As in Check, the keys are looked at before any signature.
+// admit verifies one transaction of a preview, and looks up the owners of its signing keys. Like Check, it checks the
+// keys before it spends work on any signature.
 func (p *preview) admit(part previewing.Part) (t partial, n *tx.Rejection) {
 	var keys []tx.PublicKey
 	for _, given := range []struct {
@@ -159,7 +166,8 @@ func (p *preview) admit(part previewing.Part) (t partial, n *tx.Rejection) {
 			}
 		}
 		n := admitBy(p.ledger, g.ChainID, g.Party, keys)
-		if n != nil && n.Reason != tx.NotSignedByParty && !p.isBooked(given.raw) { // it may have revoked its own keys
+		// A booked transaction may have revoked its own keys.
+		if n != nil && n.Reason != tx.NotSignedByParty && !p.isBooked(given.raw) {
 			return t, n
 		}
 		verified, err := given.verify(given.raw)
@@ -187,7 +195,7 @@ func (p *preview) isBooked(raw []byte) bool {
 	return booked
 }
 
-// verifySigned verifies a transaction with real signatures that comes from outside.
+// verifySigned verifies a client's transaction that is signed for submission, not as a dry run.
 func (v *View) verifySigned(raw []byte) (tx.Verified, error) {
 	all, _, err := v.ledger.verifier.Enter([][]byte{raw}, func(int) error { return nil })
 	if err != nil {
@@ -196,7 +204,8 @@ func (v *View) verifySigned(raw []byte) (tx.Verified, error) {
 	return all[0], nil
 }
 
-// try makes an attempt on the records that earlier ones have left.
+// try calls execute with a new attempt on the state that the preview's accepted transactions have left, charges its
+// work, and returns it.
 func (p *preview) try(standIns []standIn, execute func(*attempt)) *attempt {
 	x := newTx(p.next.Chain, p.store, p.next.Facts)
 	x.Height, x.LogSize, x.DryRun = p.ledger.Height, p.ledger.LogSize, !p.viewer.ReadsAll()
@@ -206,7 +215,8 @@ func (p *preview) try(standIns []standIn, execute func(*attempt)) *attempt {
 	return a
 }
 
-// sign makes the keys and the stand-ins the signers of an attempt.
+// sign sets the attempt's signers to keys plus its stand-ins (assumed signers), split into the sender's and the
+// others'.
 func (a *attempt) sign(sender string, keys []rule.KeyFacts) {
 	x := a.x
 	x.Own, x.Others, keys = nil, nil, slices.Clone(keys)
@@ -222,7 +232,7 @@ func (a *attempt) sign(sender string, keys []rule.KeyFacts) {
 	}
 }
 
-// within runs a part of an attempt under the limit of a transaction, and enters its refusal.
+// within calls execute under the work limit of one transaction, and stores any rejection in the attempt's receipt.
 func (p *preview) within(a *attempt, execute func() *tx.Rejection) {
 	n := rule.No(tx.WorkLimit)
 	a.x.Meter.Within(p.perTransaction, func() { n = execute() })
@@ -231,7 +241,7 @@ func (p *preview) within(a *attempt, execute func() *tx.Rejection) {
 	}
 }
 
-// execute runs a transaction as a block would.
+// execute runs t as a block would, but with the attempt's assumed signers added. It sets a.receipt.
 func (p *preview) execute(a *attempt, t partial) {
 	b := &budget{perTransaction: p.perTransaction, left: meter.Unlimited, admit: func() *tx.Rejection {
 		n := admit(a.x, t.Verified)
@@ -247,12 +257,13 @@ func (p *preview) execute(a *attempt, t partial) {
 	a.receipt, _ = run(a.x, t.Verified, nil, t.Raw(), 0, a.x.Facts.Time, b)
 }
 
-// signatureWork is what one more Ed25519 signature adds to the verification of a transaction of so many bytes.
+// signatureWork returns the work that one more Ed25519 signature adds to verifying a transaction of size bytes.
 func signatureWork(size int) meter.Work {
 	return meter.Signature + priceTransactionByte*bytesPerSignature + priceSignedByte*meter.Work(size)
 }
 
-// waiting returns what an operation of an accepted transaction has prepared or approved, unless it is carried out.
+// waiting returns the prepared transaction that operation op of t created or approved, if it still awaits approval.
+// Otherwise it returns nil.
 func waiting(x *rule.Tx, t partial, op int) *tx.Prepared {
 	o, id := &t.Body().Operations[op], t.ID()
 	if o.GetPrepare() == nil && o.GetApprove() == nil {
@@ -270,7 +281,8 @@ func waiting(x *rule.Tx, t partial, op int) *tx.Prepared {
 
 func preparedKey(id []byte) []byte { return append([]byte{rule.RangeOf[tx.Prepared]()}, id...) }
 
-// carryOut continues an accepted attempt with the last approval of everything that it leaves waiting.
+// carryOut simulates the final approval of every prepared transaction that the accepted attempt a leaves waiting, and
+// runs their operations. It returns the first rejection.
 func (p *preview) carryOut(a *attempt, t partial) (n *tx.Rejection) {
 	x, approved := a.x, slices.ContainsFunc(a.standIns, func(s standIn) bool { return s.Party == p.sender })
 	for x.Op = range t.Body().Operations {
@@ -297,7 +309,7 @@ func (p *preview) carryOut(a *attempt, t partial) (n *tx.Rejection) {
 	return nil
 }
 
-// unwrap returns what an operation prepares or approves, or else itself.
+// unwrap returns the operations that o prepares or approves, or otherwise o itself.
 func (p *preview) unwrap(o tx.Operation) []tx.Operation {
 	if prepare := o.GetPrepare(); prepare != nil {
 		return prepare.Operations

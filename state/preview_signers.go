@@ -10,27 +10,27 @@ import (
 	"carbonledger/tx"
 )
 
-// A preview runs the rules as they are, with stand-ins for the persons who have not signed. It adds one at a time, as
-// long as a refusal asks for a signature and the stand-in changes that refusal.
+// A preview runs the unmodified rules, with stand-ins for the persons who have not signed. It adds stand-ins one at a
+// time, for as long as the rejection asks for a signature and the new stand-in changes the rejection.
 
 // standIn is a person whose signature a preview assumes.
 type standIn struct {
 	rule.KeyFacts
-	// role is set if any party of that role could sign instead.
+	// role is set if any party with that role could sign instead of this one.
 	role tx.Role
 }
 
-// attempt is one run of a transaction, with the records as it left them.
+// attempt is one trial execution of a transaction in a preview. x holds its uncommitted writes.
 type attempt struct {
 	x        *rule.Tx
 	standIns []standIn
 	receipt  tx.Receipt
-	// approvers have signed the prepared transactions that it carries out.
+	// approvers are the keys that have already signed the prepared transactions that the attempt carries out.
 	approvers []rule.KeyFacts
 }
 
-// complete makes attempts with more and more stand-ins, and returns the last one that got further. It stops
-// before an attempt whose result the reader may not get.
+// complete calls run with more and more stand-ins (assumed signers), and returns the last attempt that changed the
+// outcome. If withholds reports that an attempt's result is confidential, complete sets p.withheld and stops.
 func (p *preview) complete(run func([]standIn) *attempt, withholds func(*attempt) bool) *attempt {
 	a := run(nil)
 	p.withheld = withholds(a)
@@ -57,10 +57,10 @@ func refusalOf(r *tx.Receipt) tx.Rejection {
 	return tx.Rejection{Reason: r.Reason, Operation: r.Operation, Subject: r.Subject, Have: r.Have, Want: r.Want}
 }
 
-// inPrepared begins the subject of a refused approval.
+// inPrepared is the prefix of a rejection's Subject when an approval fails in one of the prepared operations.
 const inPrepared = "prepared operation "
 
-// bareSubject is a refusal's subject without the number of a prepared operation.
+// bareSubject returns a receipt's Subject without the prefix "prepared operation N: ".
 func bareSubject(r *tx.Receipt) string {
 	if _, subject, found := strings.Cut(r.Subject, ": "); found && strings.HasPrefix(r.Subject, inPrepared) {
 		return subject
@@ -68,8 +68,8 @@ func bareSubject(r *tx.Receipt) string {
 	return r.Subject
 }
 
-// options yields the sets of stand-ins that might overcome an attempt's refusal, the most likely first. A role can have
-// thousands of parties, so each set is made when it is needed.
+// options yields the sets of stand-ins (assumed signers) that might overcome an attempt's rejection, the most likely
+// first. A role can have thousands of parties, so the sets are built lazily.
 func (p *preview) options(a *attempt, yield func([]standIn) bool) {
 	wanted := true
 	offer := func(earlier []standIn, role tx.Role, persons int, parties ...string) {
@@ -102,7 +102,7 @@ func (p *preview) options(a *attempt, yield func([]standIn) bool) {
 				offer(a.standIns, tx.Registry, p.ledger.Strictest(&registry), party)
 			}
 		}
-	default: // the rule may refuse the party that stands for a role, such as a body that is banned
+	default: // the rule may refuse the party chosen for a role, such as a banned verification body
 		if i := slices.IndexFunc(a.standIns, ofSubject); i >= 0 && a.standIns[i].role != tx.RoleUnspecified {
 			role = a.standIns[i].role
 			later := p.partiesOf(role)[slices.Index(p.partiesOf(role), subject)+1:]
@@ -111,8 +111,9 @@ func (p *preview) options(a *attempt, yield func([]standIn) bool) {
 	}
 }
 
-// standInsOf returns further persons of a party, or nil if it can have no more. If the reader may read the party's
-// keys, they have only the rights that one of those has.
+// standInsOf returns the given number of new stand-ins (assumed signers) for a party, to add to earlier. It returns nil
+// if the party is unknown, closed or has the most persons allowed. If the reader may read the party's keys, the
+// stand-ins have only the rights that those keys have.
 func (p *preview) standInsOf(party string, role tx.Role, persons int, earlier []standIn) (more []standIn) {
 	have, rights := 0, ^tx.Right(0)
 	for _, s := range earlier {
@@ -140,7 +141,7 @@ func (p *preview) standInsOf(party string, role tx.Role, persons int, earlier []
 	return more
 }
 
-// usableKeys are a party's keys that can sign now or later.
+// usableKeys returns a party's keys that are neither revoked nor expired.
 func (p *preview) usableKeys(party string) (keys []rule.KeyFacts) {
 	for _, k := range p.ledger.Party(party).Keys {
 		if k.RevokedHeight == 0 && (k.ValidUntil == 0 || k.ValidUntil >= p.ledger.Facts.Time) {
@@ -150,7 +151,7 @@ func (p *preview) usableKeys(party string) (keys []rule.KeyFacts) {
 	return keys
 }
 
-// partiesOf returns the open accounts that can sign for a role. The reader comes first.
+// partiesOf returns the IDs of the open accounts with a role. The reader's party comes first if it is among them.
 func (p *preview) partiesOf(role tx.Role) []string {
 	if _, searched := p.byRole[role]; !searched {
 		p.byRole[role] = nil
@@ -170,8 +171,8 @@ func (p *preview) partiesOf(role tx.Role) []string {
 	return p.byRole[role]
 }
 
-// noteMissing adds the stand-ins of one transaction to the signers that the result names. signed are the keys that
-// have signed it, or what it approves.
+// noteMissing adds the stand-ins that one transaction needed to the result's list of missing signers. signed are the
+// keys that have signed the transaction, or a prepared transaction that it approves.
 func (p *preview) noteMissing(standIns []standIn, signed []rule.KeyFacts) {
 	persons := map[string]uint32{}
 	for _, s := range standIns {
@@ -205,7 +206,7 @@ func (p *preview) personsLeft(party string, signed []rule.KeyFacts) int {
 	return len(left)
 }
 
-// signedBy reports whether one of the keys is a party's, and can do more than view.
+// signedBy reports whether keys includes a key of the party that has more than the right to view.
 func signedBy(keys []rule.KeyFacts, party string) bool {
 	return slices.ContainsFunc(keys, func(k rule.KeyFacts) bool { return k.Party == party && k.Rights&^tx.RightView != 0 })
 }

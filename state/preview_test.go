@@ -33,11 +33,12 @@ func (r readsOwn) Party() string                         { return string(r) }
 
 func (r readsOwn) Reads(_, party, _ string) (whole, part bool) { return party == string(r), false }
 
-// prediction is what previews said about a transaction before it was booked.
+// prediction holds the previews of a transaction from before it was booked.
 type prediction struct {
 	raw     []byte
 	decoded *tx.Decoded
-	// whole had all signatures. first had only the first one, and so had own, which the sender read.
+	// whole is the preview with all signatures. first and own have only the first signature, and own is the sender's
+	// view.
 	whole, first, own *previewing.Result
 	corrections       []tx.CorrectionRecord
 }

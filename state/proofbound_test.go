@@ -17,8 +17,8 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// provableValidators is up to how many validators docs/format.md says that every proof
-// is within its bound.
+// provableValidators is the number of validators up to which docs/format.md guarantees that every proof fits its size
+// limit.
 const provableValidators = 84
 
 // MostPolicies is how many policies a party can have: see twoPersonsEach.
@@ -27,7 +27,7 @@ const MostPolicies = 116
 // largestParty is an account of which every field is as long as the rules let it be.
 func largestParty(t *testing.T, last string) tx.Party {
 	id := strings.Repeat("z", 23) + last
-	// What tx.Decode lets pass of 64 characters.
+	// The longest 64 characters that tx.Decode accepts.
 	person := strings.Repeat("\U00020000", party.MaxPerson)
 	p := tx.Party{
 		Id: id, Role: tx.OtherInstitution, Name: strings.Repeat("n", rule.MaxName), Region: id, OpenedHeight: math.MaxUint64,
@@ -74,10 +74,9 @@ func largestValidators(n int) []byte {
 	return b
 }
 
-// TestLargestProofs: the proof that a record does not exist shows both beside it, and
-// is within the bound for the two largest accounts, and for the largest account beside
-// the longest list of validators that docs/format.md speaks of, whatever the tree's
-// height. Other records have no part that grows.
+// TestLargestProofs checks the size limit of proofs of absence, which include both neighbouring records. At any tree
+// height, it must hold for the two largest accounts, and for the largest account next to the longest validator list
+// that docs/format.md allows. No other record has a part that grows.
 func TestLargestProofs(t *testing.T) {
 	type record struct{ key, value []byte }
 	party := func(last string) record {
@@ -86,7 +85,7 @@ func TestLargestProofs(t *testing.T) {
 	}
 	a, c := party("a"), party("c")
 	validators := record{[]byte{governance.RangeValidators}, largestValidators(provableValidators)}
-	// The largest record that can stand right before and behind the validators.
+	// The largest record that can come directly before or after the validators.
 	id := strings.Repeat("z", 24)
 	obligation := record{rule.YearPartyKey(nil, rule.RangeOf[tx.Obligation](), math.MaxInt32, id+"\x00"+id), rule.Encode(nil, &tx.Obligation{
 		Entity: id, Region: id, Year: math.MaxInt32, Due: math.MaxInt64, Surrendered: math.MaxInt64, Offset: math.MaxInt64,

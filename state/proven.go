@@ -11,15 +11,14 @@ import (
 )
 
 const (
-	// maxCachedTrees are kept: a tree of 20,000 records has about 3 MB.
+	// maxCachedTrees is the number of state trees cached for proofs. A tree of 20,000 records takes about 3 MB.
 	maxCachedTrees = 4
-	// maxTreeBuilds are built at once: each reads the whole state of its day, beside
-	// the blocks.
+	// maxTreeBuilds is the most state trees that are built concurrently. Each build reads the whole state of its epoch,
+	// and competes with block execution.
 	maxTreeBuilds = 2
 )
 
-// ErrBusy: too many trees of other epochs are built for proofs; a moment later there
-// is room.
+// ErrBusy means that too many state trees are being built for proofs of other epochs. The caller should retry shortly.
 var ErrBusy error = busy{}
 
 type busy struct{}
@@ -28,17 +27,16 @@ func (busy) Error() string {
 	return "state: too many proofs of different days are made at once: try again"
 }
 
-// Busy tells those who do not know this package that trying again helps.
+// Busy marks the error as retryable, for callers that do not import this package.
 func (busy) Busy() {}
 
-// treeCache keeps the trees of the epochs that were asked for last: whoever asks for one
-// proof asks for more of the same day. A tree is built once for all who ask for it
-// meanwhile.
+// treeCache is an LRU cache of state trees by epoch, because a client that requests one proof usually requests more for
+// the same day. Concurrent requests for one tree share a single build.
 type treeCache struct {
 	building singleflight.Group
 	mu       sync.Mutex
 	builds   int
-	trees    []cachedTree // the one that was asked for last is the last one
+	trees    []cachedTree // least recently used first
 }
 
 type cachedTree struct {
@@ -46,15 +44,14 @@ type cachedTree struct {
 	tree  *proof.StateTree
 }
 
-// of is the tree of an epoch, which build builds where it is not kept. Nothing is kept
-// of a build that fails.
+// of returns the state tree of e, and calls build if it is not cached. A failed build is not cached.
 func (p *treeCache) of(e Epoch, build func() (*proof.StateTree, error)) (*proof.StateTree, error) {
 	if tree := p.kept(e); tree != nil {
 		return tree, nil
 	}
 	tree, err, _ := p.building.Do(strconv.FormatUint(e.Height, 10), func() (any, error) {
 		if tree := p.kept(e); tree != nil {
-			return tree, nil // it was built since
+			return tree, nil // another caller has built it in the meantime
 		}
 		if !p.begin() {
 			return nil, ErrBusy
@@ -73,7 +70,7 @@ func (p *treeCache) of(e Epoch, build func() (*proof.StateTree, error)) (*proof.
 	return tree.(*proof.StateTree), nil
 }
 
-// kept is the tree of an epoch, nil where none is kept.
+// kept returns the cached tree of e and marks it as recently used. It returns nil if the tree is not cached.
 func (p *treeCache) kept(e Epoch) *proof.StateTree {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -95,7 +92,7 @@ func (p *treeCache) keep(e Epoch, tree *proof.StateTree) {
 	p.trees = append(p.trees, cachedTree{e, tree})
 }
 
-// begin takes the place of a build, false where all are taken.
+// begin reserves one of the maxTreeBuilds slots for building a tree. It returns false if all are in use.
 func (p *treeCache) begin() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

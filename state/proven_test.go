@@ -8,9 +8,8 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// TestProvenTrees: readers of a few days do not make each other build, one who asks
-// for one day more displaces the tree that was asked for the longest ago, and what
-// fails is not kept.
+// TestProvenTrees checks that requests for a few days cause no rebuilds, that one more day evicts the least recently
+// used tree, and that a failed build is not cached.
 func TestProvenTrees(t *testing.T) {
 	var p treeCache
 	builds := map[uint64]int{}
@@ -55,8 +54,8 @@ func TestProvenTrees(t *testing.T) {
 	}
 }
 
-// TestProvenBuilds: all who ask for one day wait for one build, those who ask for a
-// day more than are built at once are told to try again, and then can.
+// TestProvenBuilds checks that concurrent requests for one day share a build, and that a request beyond the limit of
+// concurrent builds gets ErrBusy and succeeds when retried.
 func TestProvenBuilds(t *testing.T) {
 	var p treeCache
 	begun, release := make(chan struct{}), make(chan struct{})

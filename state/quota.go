@@ -25,8 +25,8 @@ var quotaParameters = []*rule.Parameter{
 	},
 }
 
-// quota is a party's, in bytes an hour. Registries and exchanges submit for others and have none. A party whose account
-// is still being opened has an entity's.
+// quota returns a party's quota in bytes per hour, or 0 for unlimited. Registries and exchanges are unlimited, because
+// they submit for others. A party whose account is still being opened gets a company's quota.
 func quota(x *rule.Tx, party string) int64 {
 	if x.Chain.ScriptClock {
 		return 0
@@ -40,14 +40,16 @@ func quota(x *rule.Tx, party string) int64 {
 	return x.WholeOn(parameterOfficeQuota, x.Today()) << 10
 }
 
-// Terms are what a leader needs to charge and schedule a transaction.
+// Terms holds the facts that the leader needs to charge a transaction to its sender's quota and to schedule it.
 type Terms struct {
-	// Quota is the sender's, as in Sighted. Verification is the work of decoding and signatures.
+	// Quota is the sender's quota in bytes per hour, or 0 for unlimited. Verification is the work, in units, of
+	// decoding the transaction and verifying its signatures.
 	Quota, Verification int64
 	Protects            protection.Kind
 }
 
-// Terms returns those of each transaction, as the ledger stands.
+// Terms returns the sender's quota, the verification work and the protection.Kind of each transaction, according to the
+// current state.
 func (l *Ledger) Terms(all []tx.Verified) ([]Terms, error) {
 	terms := make([]Terms, len(all))
 	return terms, l.withLiveState(func(x *rule.Tx) {
@@ -57,7 +59,8 @@ func (l *Ledger) Terms(all []tx.Verified) ([]Terms, error) {
 	})
 }
 
-// protects classifies a transaction. A single approval counts as what it approves.
+// protects returns the kind of risk that these operations reduce, if they do nothing else. Such transactions get a
+// queue and an allowance of their own. A lone approval is classified by the operations that it approves.
 func protects(x *rule.Tx, operations []tx.Operation) protection.Kind {
 	if len(operations) == 1 && operations[0].GetApprove() != nil {
 		operations = smallPrepared(x, operations[0].GetApprove().Prepared)
@@ -65,7 +68,8 @@ func protects(x *rule.Tx, operations []tx.Operation) protection.Kind {
 	return protection.Of(operations)
 }
 
-// smallPrepared returns the operations of a prepared transaction, unless it is too large to decode for free.
+// smallPrepared returns the operations of the prepared transaction with an ID. It returns nil if the record is missing,
+// or too large to decode without charging for the work.
 func smallPrepared(x *rule.Tx, id []byte) []tx.Operation {
 	const mostBytes = 4 << 10
 	var p tx.Prepared
@@ -75,8 +79,9 @@ func smallPrepared(x *rule.Tx, id []byte) []tx.Operation {
 	return p.Operations
 }
 
-// Try executes transactions in order until they have used so many units of work, and writes nothing. For each that ran to
-// its end, it returns the rejection or nil. It does not check references.
+// Try executes transactions in order on the view's state until they have used the given units of work, and writes
+// nothing. For each transaction that finished, it returns the rejection or nil. It does not check for reused
+// references.
 func (v *View) Try(all []tx.Verified, units int64) (outcomes []*tx.Rejection, err error) {
 	defer rule.Recover(&err)
 	x := newTx(v.at.chain, v.store, v.at.facts)

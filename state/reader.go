@@ -15,21 +15,21 @@ import (
 	"carbonledger/tx"
 )
 
-// reader reads the records of a snapshot: as they are, or as a past block left
-// them. Its queries answer for both.
+// reader reads ledger records, either their current values or, if past is set, their values after the block at height.
+// View and Past share its queries.
 type reader struct {
 	store  storeReader
 	past   bool
-	height uint64 // of the past
-	// partyFilter is the filter of Only, nil for none.
+	height uint64 // the height to read at, if past is set
+	// partyFilter is set by Only, and selects the parties whose records are listed. nil selects all.
 	partyFilter func(party string) bool
-	// instruments is the addition of AlsoInstruments, nil for none.
+	// instruments is set by AlsoInstruments, and selects instruments whose records bypass partyFilter. It may be nil.
 	instruments func(instrument string) bool
-	// ends may be nil.
+	// ends caches block summaries. It may be nil.
 	ends *blockEnds
 }
 
-// get reads a copy of a record, nil where there is none.
+// get returns a copy of a record's value at the reader's height, or nil if there is no such record.
 func (r *reader) get(key []byte) ([]byte, error) {
 	stored, err := getFrom(r.store, key)
 	if err != nil {
@@ -43,9 +43,10 @@ func (r *reader) get(key []byte) ([]byte, error) {
 	return value, nil
 }
 
-// getFrom reads a copy of a record as it is stored, nil where there is none.
+// getFrom returns a copy of a record in its stored form, including any link to its history, or nil if there is none.
 func getFrom(store storeReader, key []byte) ([]byte, error) {
-	keep := key[0] == governance.RangeValidators || key[0] == rule.LocalArchive // asked for after each block
+	// These records are cached, because they are read after every block.
+	keep := key[0] == governance.RangeValidators || key[0] == rule.LocalArchive
 	b, ok, err := ledgerStore{store}.Read([]byte{}, key, keep)
 	if err != nil {
 		return nil, fmt.Errorf("state: read %x: %w", key, err)
@@ -56,7 +57,7 @@ func getFrom(store storeReader, key []byte) ([]byte, error) {
 	return b, nil
 }
 
-// readMessage reads a message, false where there is none.
+// readMessage reads and decodes the record with a key. The bool is false if there is no such record.
 func readMessage[M any, P interface {
 	*M
 	rule.Message
@@ -72,19 +73,21 @@ func readMessage[M any, P interface {
 	return m, true, nil
 }
 
-// each yields, in order, the records whose keys begin with prefix and that the reader may see. The slices are valid
-// until the next step. A failure of the store ends it and is in *err.
+// each yields, in key order, the records whose keys begin with prefix and that the reader may see. The yielded keys
+// omit the prefix, and the slices are valid until the next iteration. A read error ends the iteration and is stored in
+// *err.
 func (r *reader) each(prefix []byte, err *error) iter.Seq2[[]byte, []byte] {
 	return r.eachFrom(prefix, prefix, err)
 }
 
-// eachFrom is each without the records before the key from, which are not read.
+// eachFrom is like each, but starts at the key from. It does not read the earlier records.
 func (r *reader) eachFrom(prefix, from []byte, err *error) iter.Seq2[[]byte, []byte] {
 	return r.walk(prefix, from, nil, err)
 }
 
-// walk is eachFrom that ends once the work of a page is used, unless stopped is nil. It then calls stopped with the key
-// of the last record read, without the prefix. It reads at least one, so that every page makes progress.
+// walk is like eachFrom, but if stopped is not nil, it ends once the query has used the work allowed for one page. It
+// then calls stopped with the key of the last record read, without the prefix. It reads at least one record, so that
+// every page makes progress.
 func (r *reader) walk(prefix, from []byte, stopped func(last []byte), err *error) iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {
 		var last []byte
@@ -97,7 +100,7 @@ func (r *reader) walk(prefix, from []byte, stopped func(last []byte), err *error
 			}
 			last = append(last[:0], key...)
 			value, exists := current(key, stored)
-			if r.past { // a record whose past is kept leaves its key, so every key of the past is among today's
+			if r.past { // a record with history is never deleted, so the current keys include all earlier ones
 				if value, _, exists, failed = r.stamped(key, stored, r.height); failed != nil {
 					return false
 				}
@@ -114,13 +117,14 @@ func (r *reader) walk(prefix, from []byte, stopped func(last []byte), err *error
 	}
 }
 
-// current is the value of a stored record; false if only its past is left.
+// current returns the value of a stored record. The bool is false if the record was deleted and only its history
+// remains.
 func current(key, stored []byte) ([]byte, bool) {
 	value, _ := rule.Split(key[0], stored)
 	return value, value != nil || !rule.Versioned(key[0])
 }
 
-// scan walks over the records whose keys begin with prefix until yield says no.
+// scan calls yield for each existing record whose key begins with prefix, in key order, until yield returns false.
 func scan(store pebble.Reader, prefix []byte, yield func(key, value []byte) bool) (err error) {
 	return scanStored(store, prefix, prefix, func(key, stored []byte) bool {
 		value, exists := current(key, stored)
@@ -128,14 +132,15 @@ func scan(store pebble.Reader, prefix []byte, yield func(key, value []byte) bool
 	})
 }
 
-// scanStored is scan for records as they are stored, from a key on.
+// scanStored is like scan, but starts at the key from, and yields values in their stored form. It includes deleted
+// records that are kept for their history.
 func scanStored(store pebble.Reader, prefix, from []byte, yield func(key, value []byte) bool) (err error) {
 	if bytes.Compare(from, prefix) < 0 {
 		from = prefix
 	}
 	end := rule.After(prefix)
 	if end != nil && bytes.Compare(from, end) >= 0 {
-		return nil // Pebble takes no bounds that cross
+		return nil // Pebble requires the lower bound to be below the upper one
 	}
 	i, err := store.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: end})
 	if err != nil {
@@ -155,8 +160,8 @@ func scanStored(store pebble.Reader, prefix, from []byte, yield func(key, value 
 	return nil
 }
 
-// page collects a part of a list: what lies after the cursor, up to a limit. The
-// first page, which has no cursor, counts the list.
+// page collects one page of a list: up to limit items after the cursor after. The first page, whose cursor is empty,
+// also counts the items of the whole list.
 type page[T any] struct {
 	after string
 	limit int
@@ -164,13 +169,14 @@ type page[T any] struct {
 	total int
 	next  string
 	last  string
-	// meter and endedEarly are set by scan.
+	// meter is the query's meter, and endedEarly reports that the page ran out of work before the list ended. scan sets
+	// both.
 	meter      *readwork.Meter
 	endedEarly bool
 }
 
-// add takes the next item of the list, and says whether the page wants to see more:
-// a full one only to count them. Cursors go up.
+// add offers the list's next item to the page, and calls make only if the page includes it. Cursors must be ascending.
+// It reports whether the caller should continue; a full page continues only to count the total.
 func (p *page[T]) add(cursor string, make func() T) bool {
 	if p.after != "" && cursor <= p.after {
 		return true
@@ -185,8 +191,8 @@ func (p *page[T]) add(cursor string, make func() T) bool {
 	return p.counts()
 }
 
-// maxCounted items are read for a total: more than the market has holdings. Lists that grow for
-// ever, such as orders, would else make a first page slower each day.
+// maxCounted is the most items that a first page reads to compute a list's total. It exceeds the number of holdings in
+// the market. Without it, the first page of an ever-growing list, such as the orders, would get slower each day.
 const maxCounted = 50_000
 
 func (p *page[T]) counts() bool {
@@ -204,12 +210,12 @@ func (p *page[T]) result(err error) ([]T, int, string, error) {
 	return p.items, p.total, p.next, nil
 }
 
-// notCounted is the total behind a cursor, and of a long list: no number of items, so that who takes it
-// for one sees it.
+// notCounted is the total of a page after the first, and of a list that is too long to count. It is negative so that it
+// cannot be mistaken for a count.
 const notCounted = -1
 
-// scan yields the records behind the page's cursor whose keys are base, within and a rest. A cursor is what follows
-// base in a key. If the work of a page is used before the list ends, the page ends early.
+// scan yields the records after the page's cursor whose keys begin with base followed by within. A record's cursor is
+// its key without base. The page ends early if it uses up its work before the list ends.
 func (p *page[T]) scan(r *reader, base []byte, within string, err *error) iter.Seq2[string, []byte] {
 	p.meter = meterOf(r.store)
 	prefix, from := append(bytes.Clone(base), within...), base
@@ -235,7 +241,7 @@ func (p *page[T]) scan(r *reader, base []byte, within string, err *error) iter.S
 	}
 }
 
-// encodedSize is the size of a message, or of an encoded one.
+// encodedSize returns the encoded size of a protobuf message, the length of a *[]byte, or 0 for any other item.
 func encodedSize(item any) int {
 	switch item := item.(type) {
 	case interface{ Size() int }:
@@ -246,22 +252,20 @@ func encodedSize(item any) int {
 	return 0
 }
 
-// Party is an account, false where there is none.
+// Party returns the account with an ID. The bool is false if there is none.
 func (r *reader) Party(id string) (tx.Party, bool, error) {
 	return readMessage[tx.Party](r, rule.KeyOf1(nil, rule.RangeOf[tx.Party](), id))
 }
 
-// Parties lists accounts in order of id, of one role unless it is unspecified,
-// and of one region unless it is empty.
+// Parties lists accounts in order of ID. role and region filter the list unless they are zero.
 func (r *reader) Parties(role tx.Role, region, after string, limit int) ([]tx.Party, int, string, error) {
 	return records(r.public(), []byte{rule.RangeOf[tx.Party]()}, "", after, limit, where(role != tx.RoleUnspecified || region != "", func(p *tx.Party) bool {
 		return (role == tx.RoleUnspecified || p.Role == role) && matchesFilter(region, p.Region)
 	}))
 }
 
-// Holdings lists holdings by party and instrument, of one party or one
-// instrument unless these are empty. Positions that came down to nothing are
-// listed too.
+// Holdings lists allowance holdings in order of party and instrument, including those that have dropped to zero. party
+// and instrument filter the list unless they are empty.
 func (r *reader) Holdings(party, instrument, after string, limit int) ([]tx.Holding, int, string, error) {
 	p := page[tx.Holding]{after: after, limit: limit}
 	var err error
@@ -289,8 +293,8 @@ func (r *reader) Holdings(party, instrument, after string, limit int) ([]tx.Hold
 	return p.result(err)
 }
 
-// withinParty begins the keys of one party in a range of party 0 something, and
-// every key where the party is empty.
+// withinParty returns the prefix that selects one party's keys among keys of the form party ‖ 0x00 ‖ rest. For an empty
+// party it returns "", which selects all.
 func withinParty(party string) string {
 	if party == "" {
 		return ""
@@ -298,13 +302,13 @@ func withinParty(party string) string {
 	return party + "\x00"
 }
 
-// Money lists money by party, of one party unless it is empty.
+// Money lists money balances in order of party. party filters the list unless it is empty.
 func (r *reader) Money(party, after string, limit int) ([]tx.Money, int, string, error) {
 	p := page[tx.Money]{after: after, limit: limit}
 	var err error
 	for holder, value := range p.scan(r, []byte{book.RangeMoney}, party, &err) {
 		if !matchesFilter(party, holder) {
-			break // an id that begins with the one asked for, which comes first
+			break // a longer ID with party as its prefix; the exact match sorts first
 		}
 		more := p.add(holder, func() tx.Money {
 			var m book.Money
@@ -323,8 +327,8 @@ func (r *reader) Money(party, after string, limit int) ([]tx.Money, int, string,
 	return p.result(err)
 }
 
-// ReductionHoldings lists holdings of CCER by party and batch, of one party unless
-// it is empty. Those that came down to nothing are listed too.
+// ReductionHoldings lists CCER holdings in order of party and batch, including those that have dropped to zero. party
+// filters the list unless it is empty.
 func (r *reader) ReductionHoldings(party, after string, limit int) ([]tx.ReductionHolding, int, string, error) {
 	p := page[tx.ReductionHolding]{after: after, limit: limit}
 	var err error

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestLongListIsNotCounted: a first page reads no more than it may count, and tells no wrong total.
+// TestLongListIsNotCounted checks that a first page stops counting at maxCounted, and then reports no total.
 func TestLongListIsNotCounted(t *testing.T) {
 	for length, want := range map[int]int{maxCounted: maxCounted, maxCounted + 1: notCounted, 3 * maxCounted: notCounted} {
 		p, read := page[int]{limit: 10}, 0

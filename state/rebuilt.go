@@ -8,15 +8,13 @@ import (
 	"carbonledger/tx"
 )
 
-// A ledger that was made from its log stands at a height without an index of
-// Raft's, which the log does not say: 0 is on the disk. Apply is total, every entry
-// of Raft's log that holds a block makes one height: so it counts entries from the
-// beginning of Raft's log, passes over those that it has the blocks of, and learns
-// the index from the last of them.
+// A ledger that was rebuilt from the transparency log has a height but no Raft index, because that log does not record
+// one. Its stored index is 0. Apply gives every Raft entry with a block exactly one height. So the ledger counts
+// entries from the start of Raft's log, skips those whose blocks it already has, and takes the index of the last one
+// skipped.
 
-// MarkRebuilt forgets Raft's index, on the disk, of a ledger that was made from its
-// log. A crash before it returns leaves the ledger with or without the mark: it is
-// to be called again.
+// MarkRebuilt durably clears the Raft index of a ledger that was rebuilt from the transparency log. After a crash
+// during the call, the index may or may not be cleared, so the caller must call it again.
 func (l *Ledger) MarkRebuilt() error {
 	if err := l.setIndex(0); err != nil {
 		return fmt.Errorf("state: mark the ledger as rebuilt: %w", err)
@@ -24,8 +22,8 @@ func (l *Ledger) MarkRebuilt() error {
 	return l.Flush()
 }
 
-// StandAt tells a rebuilt ledger where it stands, where there is no Raft log left that it
-// could count: the next entry has a greater index.
+// StandAt sets the Raft index of a rebuilt ledger directly, for when no Raft log is left whose entries it could count.
+// The next entry to apply must have a greater index.
 func (l *Ledger) StandAt(index uint64) error {
 	if err := l.setIndex(index); err != nil {
 		return fmt.Errorf("state: write the rebuilt ledger's Raft index: %w", err)
@@ -33,8 +31,8 @@ func (l *Ledger) StandAt(index uint64) error {
 	return nil
 }
 
-// CountFrom tells a rebuilt ledger that Raft's entries up to an index made the blocks up to a
-// height, which it has: it counts on from there. Lost in a crash it is told again.
+// CountFrom tells a rebuilt ledger that the Raft entries up to index produced the blocks up to height, which it already
+// has. The ledger resumes counting entries from there. This is not durable, and must be repeated after a crash.
 func (l *Ledger) CountFrom(height, index uint64) error {
 	if height == l.Head().Height {
 		return l.StandAt(index)
@@ -43,16 +41,16 @@ func (l *Ledger) CountFrom(height, index uint64) error {
 	return nil
 }
 
-// IndexKnown is false for a rebuilt ledger that has not learned yet where it stands
-// in Raft's log.
+// IndexKnown reports whether the ledger knows the Raft index of its head. It is false only for a ledger that was
+// rebuilt from the transparency log and has yet to find its position in Raft's log.
 func (l *Ledger) IndexKnown() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.now.height == 0 || l.now.index != 0
 }
 
-// setIndex writes Raft's index alone. Lost in a crash it is counted out again: Raft
-// cuts its log behind a snapshot only, which flushes first.
+// setIndex writes the applied Raft index, without syncing. If a crash loses the write, the entries can be counted
+// again, because Raft truncates its log only after a snapshot, and a snapshot flushes the ledger first.
 func (l *Ledger) setIndex(index uint64) error {
 	if !l.enter() {
 		return ErrClosed
@@ -73,8 +71,8 @@ func (l *Ledger) setIndex(index uint64) error {
 	return nil
 }
 
-// skipRebuilt counts entries of which a rebuilt ledger has the blocks, and returns how
-// many of these entries it passed over.
+// skipRebuilt returns how many leading entries to skip because a rebuilt ledger already has their blocks. When the
+// count reaches the ledger's height, it stores that entry's Raft index.
 func (l *Ledger) skipRebuilt(entries []Entry) (passed int, err error) {
 	for passed < len(entries) && !l.IndexKnown() {
 		e := entries[passed]
@@ -95,8 +93,8 @@ func (l *Ledger) skipRebuilt(entries []Entry) (passed int, err error) {
 	return passed, nil
 }
 
-// checkPassed compares an entry's head, with stamp and running hash, with the one
-// in the ledger's log: an entry of another history must not be passed over.
+// checkPassed checks that the block header in the Raft entry e, with its timestamp and running hash, equals the one
+// that the transparency log has at height. An entry from a fork must not be skipped.
 func (l *Ledger) checkPassed(height uint64, e Entry) error {
 	before, err := endOf(height-1, l.get)
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// recordedBlocks are the entries of a ledger's log as an audit puts them together:
-// blocks without what left no record, with their heights for an index.
+// recordedBlocks rebuilds a ledger's blocks from its log, as an audit does. They omit the transactions that left no
+// record, and use their heights as Raft indexes.
 func recordedBlocks(t *testing.T, l *state.Ledger) (all []state.Entry) {
 	t.Helper()
 	v, err := l.View()
@@ -25,7 +25,7 @@ func recordedBlocks(t *testing.T, l *state.Ledger) (all []state.Entry) {
 			t.Fatal(ok, err)
 		}
 		if b.Block == nil {
-			b.Block = []byte{0xff} // what was no block; audits refuse it
+			b.Block = []byte{0xff} // an undecodable block; audits refuse it
 		}
 		all = append(all, state.Entry{Index: h, Block: b.Block})
 	}
@@ -35,9 +35,8 @@ func recordedBlocks(t *testing.T, l *state.Ledger) (all []state.Entry) {
 	return all
 }
 
-// TestRebuilt: a ledger that was made from its log passes over the entries of
-// Raft's log that it has, however they come and whatever restarts do in between,
-// and goes on behind them as the one that executed all of it.
+// TestRebuilt checks that a ledger rebuilt from its log skips the Raft entries that it already has, across any batching
+// and restarts, and then continues like a ledger that executed them all.
 func TestRebuilt(t *testing.T) {
 	made, blocks := history(t, 9, 60)
 	entries := entriesOf(blocks)
@@ -85,7 +84,7 @@ func TestRebuilt(t *testing.T) {
 		closeLedger(t, l)
 		l = openAt(t, fs, made.f, "ledger")
 		apply(t, l, entries[:39], 39)
-		apply(t, l, entries[:39], 39) // what was handed over counts once
+		apply(t, l, entries[:39], 39) // an entry that is delivered again counts once
 		if l.IndexKnown() {
 			t.Fatal("it knows its index before the last of its blocks came")
 		}
@@ -93,7 +92,7 @@ func TestRebuilt(t *testing.T) {
 		if !l.IndexKnown() || l.AppliedIndex() != entries[44].Index {
 			t.Fatalf("it stands at index %d, want %d", l.AppliedIndex(), entries[44].Index)
 		}
-		// What it has learned is flushed with the blocks behind.
+		// The index that it has found is flushed with the following blocks.
 		if err := errors.Join(l.Flush(), l.Close()); err != nil {
 			t.Fatal(err)
 		}

@@ -12,19 +12,20 @@ import (
 	"carbonledger/state/rule"
 )
 
-// A validator remembers two things about changed records, for previews. Neither reaches a hash.
+// A validator keeps two kinds of data about changed records, for previews. Neither is hashed.
 //
-//   - In memory, what each of its newest transactions changed. Receipts show that.
-//   - In the store, the value that a block replaced, for the records with figures whose past the ledger does not keep.
-//     A request from an earlier height is compared with those.
+//   - In memory, the changes made by each of its newest transactions. Receipts show these.
+//   - In the store, the values that each block replaced, for records that previews show and that have no history.
+//     A request that was drafted at an earlier height is compared with these.
 
-// recordChange is a change that an entry of the log made.
+// recordChange is a change to one record, with the index of the log entry that made it.
 type recordChange struct {
 	index uint64
 	figure.Change
 }
 
-// changesOf appends what the running transaction has changed in records with figures, in the order of the first writes.
+// changesOf appends to all the current transaction's changes to the records that previews show, in order of first
+// write. index is the transaction's log index.
 func changesOf(all []recordChange, x *rule.Tx, index uint64) []recordChange {
 	first := len(all)
 	cells := make([]*rule.Cell, 0, 16)
@@ -45,14 +46,14 @@ func changesOf(all []recordChange, x *rule.Tx, index uint64) []recordChange {
 // recentBytes bounds the memory of recentChanges: about 20,000 transfers.
 const recentBytes = 24 << 20
 
-// recentChanges has the changes of the newest blocks.
+// recentChanges keeps the record changes of the newest blocks in memory, for previews of booked transactions.
 type recentChanges struct {
 	mu     sync.Mutex
 	blocks []recentBlock
 	bytes  int
 }
 
-// recentBlock covers the log's entries from first to before end.
+// recentBlock holds the record changes of one block, whose log entries are [first, end).
 type recentBlock struct {
 	first, end uint64
 	changes    []recordChange
@@ -75,7 +76,7 @@ func (r *recentChanges) add(first, end uint64, changes []recordChange) {
 	}
 }
 
-// of returns the changes of an entry of the log. known is false if they are no longer here.
+// of returns the record changes made by the log entry with an index. known is false if they are not in memory.
 func (r *recentChanges) of(index uint64) (changes []recordChange, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -91,15 +92,16 @@ func (r *recentChanges) of(index uint64) (changes []recordChange, known bool) {
 	return changes, true
 }
 
-// localReplaced is the local range of replaced values: a key's length, the key and a height lead to the value before
-// that block. The range's own key has the heights between which none is missing, because earlier releases write none.
+// localReplaced is the node-local key range of replaced values. It maps key length ‖ key ‖ height to the record's value
+// before that block. The key that consists of the range byte alone stores the span of heights that is covered without
+// gaps, because earlier releases write no replaced values.
 const localReplaced byte = 0x8f
 
 func replacedPrefix(key string) []byte {
 	return append(binary.AppendUvarint([]byte{localReplaced}, uint64(len(key))), key...)
 }
 
-// replacedSpan returns the heights from which, and up to which, a store has all replaced values.
+// replacedSpan returns the heights for which the store has all replaced values: those of the blocks in (from, to].
 func replacedSpan(store storeReader) (from, to uint64, err error) {
 	b, err := getFrom(store, []byte{localReplaced})
 	var first, last int64
@@ -107,13 +109,13 @@ func replacedSpan(store storeReader) (from, to uint64, err error) {
 	return uint64(first), uint64(last), err
 }
 
-// keepReplaced adds the values that a block replaces to its batch.
+// keepReplaced adds to a block's batch the previous values of the changed records that have no history, for previews.
 func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []recordChange) error {
 	from, to, err := replacedSpan(l.db)
 	if height > 0 && to != height-1 {
 		from = height - 1
 	}
-	for _, c := range slices.Backward(changes) { // of several changes of one record, the first stays
+	for _, c := range slices.Backward(changes) { // backwards, so that a record's first change in the block wins
 		if err == nil && !rule.Versioned(c.Key[0]) && !figure.Of(c.Key).Transient {
 			err = b.Set(binary.BigEndian.AppendUint64(replacedPrefix(c.Key), height), c.Before, nil)
 		}
@@ -124,11 +126,12 @@ func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []recordCh
 	return b.Set([]byte{localReplaced}, rule.AppendNumbers(nil, int64(from), int64(height)), nil)
 }
 
-// maxValuesBetween bounds the values that valuesSince returns after the first.
+// maxValuesBetween is the most intermediate values of a record that valuesSince returns.
 const maxValuesBetween = 16
 
-// valuesSince returns the value that a record with figures had after a height, then some that it had in between, and
-// the one that it has now. Balances have none in between. A record that has not changed may have no earlier value.
+// valuesSince returns the recent values of a record that previews show. earlier starts with the value after the block
+// at height, followed by some intermediate values, except for balances. It may be empty if the record has not changed.
+// now is the current value.
 func (v *View) valuesSince(key string, height uint64) (earlier [][]byte, now []byte, err error) {
 	stored, err := getFrom(v.store, []byte(key))
 	if err != nil {

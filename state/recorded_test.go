@@ -36,8 +36,8 @@ func blocksFile(version uint32) string {
 }
 func hashesFile(version uint32) string { return fmt.Sprintf("testdata/version%d-hashes.txt", version) }
 
-// TestGoldenVersions replays what each release from protocol version 2 on made of all data-driven tests, with their
-// refusals, and of a random history. The files never change. TestGolden pins version 1.
+// TestGoldenVersions replays the blocks that each release from protocol version 2 on recorded for all data-driven
+// tests, including their rejections, and for a random history. The files never change. TestGolden pins version 1.
 func TestGoldenVersions(t *testing.T) {
 	longtest.Sequential(t)
 	for version := uint32(2); version <= lastReleasedVersion; version++ {

@@ -9,7 +9,8 @@ import (
 	"carbonledger/tx"
 )
 
-// refoundingRoles each sign a forced recovery. The first sends it.
+// refoundingRoles are the roles that must all sign a refounding (forced recovery). The first role sends the
+// transaction.
 var refoundingRoles = []tx.Role{tx.Ministry, tx.Registry, tx.Auditor}
 
 // RecoveryParties returns the IDs of the parties with a role that signs forced recoveries. It reads every account.
@@ -74,7 +75,8 @@ func validKeys(x *rule.Tx, p *tx.Party) (keys []tx.PublicKey) {
 	return keys
 }
 
-// EndedChains returns, for each refounding, the validator chain of the log that it ended, as links without proof.
+// EndedChains returns, for each refounding (forced recovery), the chain of validator sets of the log that it ended. The
+// links carry no proofs.
 func (v *View) EndedChains() (links voterchain.Links, err error) {
 	all, err := v.Refoundings()
 	if err != nil || len(all) == 0 {

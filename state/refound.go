@@ -43,9 +43,9 @@ var refoundRecords = []rule.Record{
 	{Range: rangeRefounding, Name: "refounding", Key: "number", Message: rule.A[tx.Refounding]},
 }
 
-// refound ends the office of all validators, names new ones, and gives the log a new
-// name and key. It holds behind one history alone, and once: its own block is the next
-// height. The three institutions that sign it decide together where the register goes on.
+// refound executes a refounding (forced recovery): it replaces all validators, and gives the log a new name and key. It
+// is valid only in the block directly after the history that it names, and so only once. The ministry, the registry and
+// an auditor all sign it, and thereby decide together from where the ledger continues.
 func refound(x *rule.Tx, o *tx.Refound) *tx.Rejection {
 	switch {
 	case !x.Refounding:
@@ -68,7 +68,7 @@ func refound(x *rule.Tx, o *tx.Refound) *tx.Rejection {
 	if n := checkSuccessors(x, o.Validators); n != nil {
 		return n
 	}
-	// Past this point the register is refounded.
+	// Past this point the refounding is accepted.
 	governance.PutValidators(x, slices.Clone(o.Validators))
 	governance.AskOneSite(x)
 	id := x.Verified.ID()
@@ -76,7 +76,8 @@ func refound(x *rule.Tx, o *tx.Refound) *tx.Rejection {
 	return nil
 }
 
-// agreedRefounding: the ministry does not decide alone where the register goes on.
+// agreedRefounding checks that a registry and an auditor have cosigned a refounding (forced recovery), so that the
+// ministry cannot decide alone from where the ledger continues.
 func agreedRefounding(x *rule.Tx) *tx.Rejection {
 	for _, role := range []tx.Role{tx.Registry, tx.Auditor} {
 		if n := x.AgreesByRole(role, "Refound"); n != nil {
@@ -86,9 +87,9 @@ func agreedRefounding(x *rule.Tx) *tx.Rejection {
 	return nil
 }
 
-// checkSuccessors: the validator whose history is kept votes alone, since nobody else has that
-// history yet; the ministry gives the others their votes once they have caught up. They begin
-// with new directories: one from before may have executed what is not kept.
+// checkSuccessors checks the new validator set of a refounding (forced recovery). It must have exactly one voter,
+// because only the validator whose history is kept has that history yet. The ministry promotes the others once they
+// have caught up. They need new data directories, because an old one may have executed blocks that are being discarded.
 func checkSuccessors(x *rule.Tx, all []tx.Validator) *tx.Rejection {
 	before, voters := governance.Validators(x), 0
 	for i := range all {
@@ -112,7 +113,8 @@ func checkSuccessors(x *rule.Tx, all []tx.Validator) *tx.Rejection {
 	return nil
 }
 
-// checkKept compares the end of the history that is kept with that of this ledger.
+// checkKept checks that a refounding has the next number, and that the history that it keeps ends at this ledger's
+// head: height, running hash, log size and log root must match.
 func checkKept(x *rule.Tx, o *tx.Refound) *tx.Rejection {
 	next := uint32(1)
 	for x.At(rule.HeightKey(rangeRefounding, uint64(next))).Exists() {
@@ -155,9 +157,10 @@ func checkRefounding(x *rule.Tx, o *tx.Refound) *tx.Rejection {
 	return nil
 }
 
-// Superseded reports whether a transaction is a validly signed refounding that comes after all of this ledger's
-// own. Anything else but one of its own is an error. Histories are not compared, since this ledger may end
-// differently. The caller must still establish that the refounding was applied.
+// Superseded reports whether raw is a validly signed refounding (forced recovery) that is later than all that this
+// ledger has applied. It returns false for one of the ledger's own refoundings, and an error for anything else. It does
+// not compare histories, since this ledger may end differently. The caller must still establish that the refounding was
+// applied.
 func (v *View) Superseded(raw []byte) (without bool, err error) {
 	defer rule.Recover(&err)
 	verified, err := v.ledger.verifier.Verify(raw)
@@ -186,7 +189,7 @@ func (v *View) Superseded(raw []byte) (without bool, err error) {
 	return true, nil
 }
 
-// Refoundings of the register, in order.
+// Refoundings returns the ledger's refoundings (forced recoveries), oldest first.
 func (v *View) Refoundings() (all []tx.Refounding, err error) {
 	for n := uint64(1); ; n++ {
 		r, ok, err := readMessage[tx.Refounding](&v.reader, rule.HeightKey(rangeRefounding, n))
@@ -197,8 +200,8 @@ func (v *View) Refoundings() (all []tx.Refounding, err error) {
 	}
 }
 
-// Refound writes the block of a refounding behind what this ledger holds: for "recover
-// apply" alone, since every other block comes from a leader.
+// Refound applies a block that holds the refounding (forced recovery) raw on top of this ledger's head, as the Raft
+// entry index. Only "recover apply" may call it, since every other block comes from a leader.
 func (l *Ledger) Refound(index uint64, proposer string, stamp tx.Instant, raw []byte) (tx.Receipt, error) {
 	head := l.Head()
 	b := tx.Block{Proposer: proposer, Stamp: stamp, AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: [][]byte{raw}, Refounding: true}
@@ -213,9 +216,9 @@ func (l *Ledger) Refound(index uint64, proposer string, stamp tx.Instant, raw []
 	return applied[0].Receipts[0], nil
 }
 
-// VerifyRefounding checks that a transaction is a refounding, signed by enough persons of the ministry, a
-// registry and an auditor as this ledger knows them. It does not compare histories, and the signatures do not
-// show that the refounding was ever applied.
+// VerifyRefounding checks that raw is a refounding (forced recovery) signed by enough persons of the ministry, a
+// registry and an auditor, according to the keys on this ledger. It does not compare histories, and the signatures do
+// not show that the refounding was ever applied.
 func (v *View) VerifyRefounding(raw []byte) (err error) {
 	defer rule.Recover(&err)
 	verified, err := v.ledger.verifier.Verify(raw)
@@ -231,7 +234,8 @@ func (v *View) VerifyRefounding(raw []byte) (err error) {
 	return nil
 }
 
-// authorizeRefounding checks that these keys may decide a refounding in the name of a party.
+// authorizeRefounding checks that signers suffice for a refounding (forced recovery) that party sends, including the
+// cosignatures of a registry and an auditor.
 func authorizeRefounding(x *rule.Tx, chain, party string, signers []tx.PublicKey) *tx.Rejection {
 	if n := admitBy(x, chain, party, signers); n != nil {
 		return n
@@ -245,7 +249,7 @@ func authorizeRefounding(x *rule.Tx, chain, party string, signers []tx.PublicKey
 	return agreedRefounding(x)
 }
 
-// RefoundingSigner is a party that can sign a refounding, and how many of its persons must sign.
+// RefoundingSigner is a party that can sign a refounding (forced recovery), and how many of its persons must sign.
 type RefoundingSigner struct {
 	Party   string
 	Role    tx.Role
@@ -255,8 +259,8 @@ type RefoundingSigner struct {
 // maxSigningParties bounds how many parties of one role PlanRefounding considers.
 const maxSigningParties = 1000
 
-// PlanRefounding checks an unsigned refounding against the ledger, as if it were the next block at the given
-// ledger time. It returns every party whose valid keys suffice to sign it: ministries first, then registries,
+// PlanRefounding checks an unsigned refounding (forced recovery) against the ledger, as if it were the next block at
+// the given ledger time. It returns every party whose valid keys suffice to sign it: ministries first, then registries,
 // then auditors. The error names the first obstacle, and wraps a *tx.Rejection.
 func (v *View) PlanRefounding(o *tx.Refound, at tx.Instant) (signers []RefoundingSigner, err error) {
 	defer rule.Recover(&err)
@@ -287,7 +291,8 @@ func (v *View) PlanRefounding(o *tx.Refound, at tx.Instant) (signers []Refoundin
 	return signers, nil
 }
 
-// canSignRefounding checks whether all valid keys of a party together meet its policy for a refounding.
+// canSignRefounding returns how many of a party's persons must sign a refounding (forced recovery), and a rejection if
+// all its valid keys together do not suffice.
 func canSignRefounding(x *rule.Tx, p *tx.Party) (persons int, n *tx.Rejection) {
 	if n := admitBy(x, x.Chain.ChainID, p.Id, validKeys(x, p)); n != nil {
 		return 0, n
@@ -300,7 +305,8 @@ func canSignRefounding(x *rule.Tx, p *tx.Party) (persons int, n *tx.Rejection) {
 	return x.Needed(r, &x.Asker), x.Agrees(p.Id, r.Operation, rule.Consenting)
 }
 
-// lowerASCII does not depend on the Unicode tables of a Go release.
+// lowerASCII converts an ASCII letter to lower case. Unlike unicode.ToLower, it does not depend on the Unicode tables
+// of a Go release.
 func lowerASCII(r rune) rune {
 	if r >= 'A' && r <= 'Z' {
 		return r - 'A' + 'a'

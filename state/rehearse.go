@@ -9,12 +9,12 @@ import (
 	"carbonledger/tx"
 )
 
-// Rehearse turns a copy of a ledger into that of a drill, for ever. It belongs to the drill's
-// genesis document from now on: no node of the register opens it, and no signature is good in
-// both. The parties that the document lists have the keys that it gives them, and no others.
+// Rehearse irreversibly converts a copy of a ledger for use in a recovery drill. The copy then belongs to the drill's
+// genesis document, so no production node opens it, and no signature is valid on both ledgers. The parties listed in
+// that document get its keys, and lose all others.
 //
-// No block does this, so that the log never leads to it: an audit of the drill's log ends at
-// its first entry. The ledger is to be closed and opened by the drill's document.
+// The change is made outside any block, so no log can lead to it: an audit of the drill's log stops at its first entry.
+// The caller must close the ledger, and reopen it with the drill's document.
 func (l *Ledger) Rehearse(drill *tx.Founding) (err error) {
 	defer rule.Recover(&err)
 	if drill.Hash == l.chain.Hash {
@@ -38,7 +38,7 @@ func (l *Ledger) Rehearse(drill *tx.Founding) (err error) {
 		}
 		x.PutParty(&p)
 	}
-	// The witnesses are the register's: the drill asks none.
+	// The witnesses belong to the production ledger, so the drill must not contact them.
 	forget := func(key, _ []byte) bool { x.Set(x.At(key), []byte{}); return true }
 	forget(rule.KeyOf1(nil, rule.RangeParameter, parameterWitnesses), nil)
 	if err := scan(l.db, rule.KeyOf2(nil, rule.RangeParameter, parameterWitnesses, ""), forget); err != nil {

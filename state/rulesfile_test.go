@@ -81,7 +81,7 @@ func runRules(t *testing.T, path string, rewrite bool, run func(*testing.T, *dat
 	}
 }
 
-// between puts each answer below its question.
+// between interleaves the input lines with their answers.
 func between(asked, answers []string) (all []string) {
 	for i, question := range asked {
 		position, rest, _ := strings.Cut(answers[i], " ")

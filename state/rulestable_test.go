@@ -14,8 +14,8 @@ import (
 	"carbonledger/tx"
 )
 
-// asked counts, for each operation, the reasons that testdata/rules shows of its
-// own rule, and of its row of the table.
+// asked counts, for each operation, how often testdata/rules shows each reason, whether it comes from the operation's
+// own rule or from its row of the table.
 type asked map[string]map[tx.Reason]int
 
 func (a asked) count(operation string, r tx.Reason) {
@@ -57,8 +57,8 @@ func (a asked) note(s *script, block []byte, receipts []tx.Receipt) {
 	}
 }
 
-// refuser is the operation whose row a reason belongs to: an approval's, or that
-// of the prepared operation which the subject names.
+// refuser returns the operation to which a rejection belongs: the approval itself, or the prepared operation that the
+// subject names.
 func refuser(s *script, o *tx.Operation, subject string) string {
 	var n int
 	if a := o.GetApprove(); a != nil {
@@ -70,7 +70,7 @@ func refuser(s *script, o *tx.Operation, subject string) string {
 	return o.Name()
 }
 
-// frameOf are the reasons that an operation has from its row of the table.
+// frameOf returns the reasons for which the frame can reject an operation, according to its row of the table.
 func frameOf(r *state.Rule) []tx.Reason {
 	var all []tx.Reason
 	if !r.Opening {
@@ -85,8 +85,7 @@ func frameOf(r *state.Rule) []tx.Reason {
 	return append(all, tx.SamePerson, tx.MissingSecondPerson)
 }
 
-// cells are what a row of the table promises: acceptance, and each of its reasons
-// once.
+// cells returns the outcomes that a row of the table promises: acceptance, and each of its reasons once.
 func cells(r *state.Rule) []tx.Reason {
 	all := append([]tx.Reason{tx.Accepted}, frameOf(r)...)
 	for _, reason := range r.Reasons {
@@ -97,9 +96,8 @@ func cells(r *state.Rule) []tx.Reason {
 	return all
 }
 
-// check holds the table and the tests to each other: every reason of every
-// operation is shown, and none that the table lacks. It prints operations ×
-// reasons as it counted them.
+// check verifies that the tests show every reason that the table lists for each operation, and no other. It prints the
+// counts by operation and reason.
 func (a asked) check(t *testing.T) {
 	t.Helper()
 	var table strings.Builder
@@ -129,7 +127,7 @@ func (a asked) check(t *testing.T) {
 	}
 }
 
-// roleNames in the documents' words and in the registry's.
+// roleNames has each role's English and Chinese names, for the documentation.
 var roleNames = map[tx.Role][2]string{
 	tx.Ministry: {"ministry", "生态环境部"}, tx.RegionDepartment: {"province", "省级主管部门"},
 	tx.Registry: {"registry", "注册登记机构"}, tx.Exchange: {"exchange", "交易机构"},
@@ -361,7 +359,7 @@ func document() string {
 	return b.String()
 }
 
-// TestRulesDocument: docs/rules.md is what the tables say.
+// TestRulesDocument checks that docs/rules.md matches the tables.
 func TestRulesDocument(t *testing.T) {
 	const path = "../docs/rules.md"
 	want := document()
@@ -394,7 +392,7 @@ func TestRulesDocument(t *testing.T) {
 	}
 }
 
-// defaults are what holds where nobody has set a parameter, from when where that changes.
+// defaults describes a parameter's default values, with their start days if the default changes over time.
 func defaults(p *state.Parameter) string {
 	text := p.Default
 	for _, later := range p.Later {

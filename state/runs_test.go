@@ -9,12 +9,12 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// TestRuns: the hashes of leaves are read one by one and side by side, however the
-// blocks lie in the tiles, and one of them is written anew without its neighbours.
+// TestRuns checks that leaf hashes can be read singly and in runs, however blocks align with tiles, and that repairing
+// one leaves its neighbours unchanged.
 func TestRuns(t *testing.T) {
 	s := newScript(t)
 	s.open()
-	t.Cleanup(func() { s.must(s.ledger.Close()) }) // behind the views
+	t.Cleanup(func() { s.must(s.ledger.Close()) }) // after the views are closed
 	tree, leaves := proof.NewTree(), []proof.Hash(nil)
 	kept := map[uint][]proof.Hash{}
 	read := func() *state.View {

@@ -297,7 +297,7 @@ func (s *script) receipt(r *tx.Receipt) string {
 	return line + "\n"
 }
 
-// anonymous puts names for keys.
+// anonymous replaces the keys in text with their names.
 func (s *script) anonymous(text string) string {
 	for key, name := range s.names {
 		text = strings.ReplaceAll(text, key, name)
@@ -305,8 +305,8 @@ func (s *script) anonymous(text string) string {
 	return text
 }
 
-// transaction makes a transaction of a line; "again LABEL" repeats one, "hex …"
-// is bytes as they are.
+// transaction builds a transaction from a script line. "again LABEL" repeats an earlier one, and "hex …" gives raw
+// bytes.
 func (s *script) transaction(d *datadriven.TestData, line string) []byte {
 	head, tail, ok := strings.Cut(line, ":")
 	w := strings.Fields(head)
@@ -386,7 +386,7 @@ func whole(s string) int64 {
 	return n
 }
 
-// Rules whose reasons have a place elsewhere.
+// elsewhere lists the rejection reasons that other tests cover.
 var elsewhere = map[tx.Reason]string{
 	tx.TooLarge:              "FuzzApply's seeds and TestTooLarge: 60,001 bytes are no readable test data",
 	tx.RuleFailed:            "test/cluster: the leader refuses with it before any block",

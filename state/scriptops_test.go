@@ -17,7 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// shortNames of operations and fields in scripts.
+// shortNames maps the abbreviations that scripts use for operations and fields.
 var shortNames = map[string]string{
 	"issue": "issue-allowances", "obligation": "set-obligation", "clock": "set-clock", "parameter": "set-parameter",
 	"version": "set-protocol-version", "account": "open-account", "trade": "record-trade", "order": "register-order", "policy": "set-policy",
@@ -215,8 +215,8 @@ func (s *script) setSlice(d *datadriven.TestData, f reflect.Value, value string)
 	f.SetBytes(b)
 }
 
-// rarer reads the operations that carry keys, orders, pages or operations, and
-// gives an issue what all have in common.
+// rarer parses the operations that carry keys, orders, pages or other operations, and fills in the common fields of an
+// issue.
 func (s *script) rarer(d *datadriven.TestData, asker, verb string, a map[string]string, text string) (tx.Operation, bool) {
 	switch verb {
 	case "set-clock":
@@ -330,8 +330,8 @@ func (s *script) rarer(d *datadriven.TestData, asker, verb string, a map[string]
 	return tx.Operation{}, false
 }
 
-// seen is an application as it stands before the line that is being read: in a ledger of
-// the same blocks, and of this block's transactions so far.
+// seen returns an application as it is just before the current line, using a ledger with the same blocks and this
+// block's earlier transactions.
 func (s *script) seen(applicant, number string) (a tx.Application) {
 	l := s.ledger
 	if len(s.before) > 0 {
@@ -366,17 +366,15 @@ func (s *script) provenAll(party, names string) (all []tx.ProvenKey) {
 	return all
 }
 
-// op puts an operation into its envelope; its case of the oneof has no name
-// outside tx.
+// op wraps an operation message in a tx.Operation. Code outside package tx cannot name the case of the oneof.
 func op(o any) (operation tx.Operation) {
 	reflect.ValueOf(&operation.Operation).Elem().Set(reflect.ValueOf(o))
 	return operation
 }
 
-// proven proves a key for a party; "!k" spoils the proof, "small" is a key of
-// small order, with the proof of nobody. After the name, each after a colon:
-// rights as a number, the person, first and last instant of validity in
-// milliseconds after the founding.
+// proven returns a key with its proof of possession for a party. "!k" corrupts the proof, and "small" is a key of small
+// order with a proof that needs no private key. The name may be followed by these, each after a colon: the rights as a
+// number, the person, and the first and last instants of validity in milliseconds after genesis.
 func (s *script) proven(party, text string) tx.ProvenKey {
 	name, rest, _ := strings.Cut(text, ":")
 	bad := strings.HasPrefix(name, "!")
@@ -475,8 +473,8 @@ func (s *script) order(a map[string]string) tx.SignedOrder {
 	return signed
 }
 
-// refound keeps what the ledger has, unless a field says otherwise. A validator of the list
-// is NAME, or NAME+ for a voter.
+// refound builds a refounding (forced recovery) that keeps the ledger's whole history, unless a field says otherwise. A
+// validator in the list is NAME, or NAME+ for a voter.
 func (s *script) refound(a map[string]string) *tx.Refound {
 	v, err := s.ledger.View()
 	s.must(err)

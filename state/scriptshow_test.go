@@ -281,7 +281,7 @@ func showList[M any](s *script, line func(any, error), list func(after string, l
 		s.must(err)
 		want := total
 		if i > 0 {
-			want = -1 // behind a cursor
+			want = -1 // not the first page
 		}
 		if len(one) != 1 || n != want || !reflect.DeepEqual(one[0], all[i]) || (next == "") != (i == total-1) {
 			s.t.Fatalf("item %d of %d after the cursor %q is %v, the next cursor %q, the whole list has %v", i, n, after, one, next, all[i])
@@ -292,7 +292,7 @@ func showList[M any](s *script, line func(any, error), list func(after string, l
 	line(fmt.Sprintf("total %d", total), nil)
 }
 
-// partyFacts are what an account says beside what every account says.
+// partyFacts formats the fields of an account that not every account has.
 func partyFacts(p *tx.Party) (all string) {
 	say := func(given bool, format string, a ...any) {
 		if given {

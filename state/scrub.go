@@ -12,11 +12,12 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// Rest is called between the steps of a check that reads the whole history. It may take its time,
-// and its error ends the check. nil never rests.
+// Rest is a callback that throttles a check of the whole history. It is called between steps and may block. If it
+// returns an error, the check stops. A nil Rest does not throttle.
 type Rest func() error
 
-// pause rests, unless the ledger waits to be closed.
+// pause calls rest, unless it is nil, between two steps of a long check. It returns ErrClosed instead if Close has been
+// called.
 func (l *Ledger) pause(rest Rest) error {
 	if !l.enter() {
 		return ErrClosed
@@ -27,8 +28,8 @@ func (l *Ledger) pause(rest Rest) error {
 	return rest()
 }
 
-// Scrub reads every record, every block of every table and every node of the history, and so their
-// checksums. An error that is not rest's or ErrClosed says that this store is damaged.
+// Scrub reads every record, every block of every Pebble table and every history node, to verify their checksums. Any
+// error other than ErrClosed or one from rest means that the store is corrupt.
 func (l *Ledger) Scrub(rest Rest) error {
 	v, err := l.LogView()
 	if err != nil {
@@ -50,8 +51,8 @@ func (l *Ledger) Scrub(rest Rest) error {
 	return nil
 }
 
-// CheckRecord compares what the ledger would answer about an entry of its log,
-// its block, its receipt and the use of its reference, with the entry itself.
+// CheckRecord checks that the data derived from the log entry r at index agrees with it: the summaries of its block and
+// the previous one, the stored receipt, and the indexes by transaction ID and by reference.
 func (v *View) CheckRecord(index uint64, r *tx.OutcomeRecord) error {
 	if err := v.checkEnds(index, r); err != nil || r.Receipt == nil {
 		return err
@@ -62,7 +63,7 @@ func (v *View) CheckRecord(index uint64, r *tx.OutcomeRecord) error {
 	if err != nil {
 		return err
 	}
-	kept, err := v.get(rule.HeightKey(rule.LocalReceipt, index)) // it would be read in place of the entry
+	kept, err := v.get(rule.HeightKey(rule.LocalReceipt, index)) // a stored receipt takes precedence over the entry
 	if err != nil {
 		return err
 	}
@@ -79,9 +80,10 @@ func (v *View) CheckRecord(index uint64, r *tx.OutcomeRecord) error {
 	return nil
 }
 
-// checkEnds compares the ends of an entry's block and of the one before with the entry.
+// checkEnds checks the index, time and previous hash of a log entry against the stored summaries (blockEnd) of its
+// block and the previous one.
 func (v *View) checkEnds(index uint64, r *tx.OutcomeRecord) error {
-	if r.Height == 0 { // the founding's
+	if r.Height == 0 { // the genesis entry
 		return nil
 	}
 	before, err := v.blockEnd(r.Height - 1)
@@ -102,8 +104,8 @@ func (v *View) checkEnds(index uint64, r *tx.OutcomeRecord) error {
 	return nil
 }
 
-// checkStatements compares the entries of each statement with its head, which is state,
-// and what they wrote with the versions that are kept for queries of the past.
+// checkStatements checks that the entries of each party's statement hash to the head that is stored in the state, and
+// that the values they wrote match the history.
 func (v *View) checkStatements(rest Rest) (err error) {
 	for party, value := range v.unfiltered().each([]byte{rangeStatement}, &err) {
 		size, head := decodeStatement(value)
@@ -134,15 +136,16 @@ func (v *View) checkStatements(rest Rest) (err error) {
 // statementPage is how many entries of a statement are read at once.
 const statementPage = 256
 
-// writtenBlock is what the entries of a statement wrote in one block, as it left it.
+// writtenBlock collects the final values that one statement's entries wrote in one block, to check them against the
+// history.
 type writtenBlock struct {
 	v            *View
-	height, size uint64 // of the log after it
+	height, size uint64 // the block's height, and the log's size after it
 	puts         []proof.Put
 }
 
-// add takes the next entry of the statement; the block before is checked where it is of
-// a later one.
+// add collects the writes of the statement's next entry. If that entry starts a later block, add first checks the
+// previous block.
 func (w *writtenBlock) add(e *proof.StatementEntry) error {
 	if e.Index >= w.size {
 		if err := w.check(); err != nil {
@@ -175,7 +178,7 @@ func (w *writtenBlock) add(e *proof.StatementEntry) error {
 	return nil
 }
 
-// check compares what was written with the versions of that height.
+// check verifies that the collected writes match the history at the block's height, and clears them.
 func (w *writtenBlock) check() error {
 	for _, p := range w.puts {
 		stored, err := getFrom(w.v.store, p.Key)
@@ -194,9 +197,8 @@ func (w *writtenBlock) check() error {
 	return nil
 }
 
-// CheckState compares each record of the chosen ranges with its newest version, the
-// versions with the root of the newest epoch, which is in the log, and statements with
-// their entries.
+// CheckState checks the state for consistency. Each provable record must equal its newest version in the history, each
+// statement must match its entries, and the history must reproduce the newest state root, which the log publishes.
 func (v *View) CheckState(rest Rest) (err error) {
 	v = &View{reader: v.reader, ledger: v.ledger, at: v.at, archive: v.archive}
 	v.store = paged(v.store)

@@ -14,8 +14,8 @@ import (
 	"carbonledger/tx"
 )
 
-// TestScrubOfIndexes: a changed byte of what leads to the log's entries, the entries of
-// a statement and the ends of blocks, is found, with good checksums too.
+// TestScrubOfIndexes checks that the scrub finds a changed byte in the log's indexes, a statement's entries or the
+// block summaries, even if the checksums are valid.
 func TestScrubOfIndexes(t *testing.T) {
 	longtest.Sequential(t)
 	s, blocks := history(t, 11, 40)
@@ -25,7 +25,7 @@ func TestScrubOfIndexes(t *testing.T) {
 		s.must(err)
 	}
 	s.must(errors.Join(s.ledger.Flush(), s.ledger.Close()))
-	// look opens the ledger and reads everything that is its own, as the scrub does.
+	// look opens the ledger and checks all its local data, as the scrub does.
 	look := func() (found error) {
 		s.open()
 		defer func() { s.must(s.ledger.Close()) }()
@@ -69,7 +69,7 @@ func TestScrubOfIndexes(t *testing.T) {
 		}
 		flip(test.key, test.at)
 	}
-	// Wherever a bit of the history changes, somebody's past or statement does.
+	// Any changed bit of the history alters a record's earlier version or a statement.
 	size, err := disktest.SizeOf(s.fs, s.dir, "history")
 	s.must(err)
 	if size < 10_000 {
@@ -94,8 +94,7 @@ func TestScrubOfIndexes(t *testing.T) {
 	}
 }
 
-// TestWritesBesideBlocks: what others keep in the store while blocks are applied takes nothing of
-// theirs apart.
+// TestWritesBesideBlocks checks that local writes made concurrently with Apply do not corrupt the blocks' data.
 func TestWritesBesideBlocks(t *testing.T) {
 	s, blocks := history(t, 12, 150)
 	s.open()
@@ -124,7 +123,8 @@ func TestWritesBesideBlocks(t *testing.T) {
 	s.must(errors.Join(s.ledger.Scrub(nil), v.CheckState(nil), v.Entries(0, v.LogSize(), func(uint64, []byte) error { return nil }), v.Close(), s.ledger.Close()))
 }
 
-// TestScrubRests: both checks let their caller rest all along, and end when it says so.
+// TestScrubRests checks that Scrub and CheckState call their Rest callback throughout, and stop when it returns an
+// error.
 func TestScrubRests(t *testing.T) {
 	s, blocks := history(t, 11, 20)
 	s.open()

@@ -7,8 +7,8 @@ import (
 	"carbonledger/tx"
 )
 
-// stakes are the operations that make or take institutions, keys, money, units, parameters,
-// validators and versions, or freeze and close for good.
+// stakes are the high-risk operations: they create or remove institutions, keys, money, units, parameters, validators
+// or versions, or freeze or permanently close something.
 var stakes = []string{
 	"OpenAccount", "AddKey", "RevokeKey", "SetPolicy", "RecoverKeys", "CloseAccount", "MergeAccounts", "RestrictAccount",
 	"Deposit", "Withdraw", "BringForward", "AbandonOpening", "IssueAllowances", "RegisterReduction", "TransferByLaw", "ForceSurrender", "DecideApplication",
@@ -18,8 +18,8 @@ var stakes = []string{
 	"CorrectWriter", "PublishNotice", "RemoveOrder", "SuspendTrading", "ConfirmVerification", "DecideObjection", "SetLogKey",
 }
 
-// TestSecondPerson: no institution does any of these by one person, whatever its policies
-// say or leave open.
+// TestSecondPerson checks that no institution can send an operation in stakes with one person, whatever its policies
+// say.
 func TestSecondPerson(t *testing.T) {
 	s := newFrameLedger(t, asked{})
 	defer s.close()
@@ -44,8 +44,8 @@ func TestSecondPerson(t *testing.T) {
 	}
 }
 
-// TestOnePerson: a script network may do without second persons, and says so; no other
-// network can, and none can by a later decision.
+// TestOnePerson checks that genesis can waive the second person on a script clock, but not on a wall clock. No network
+// can waive it by a later decision.
 func TestOnePerson(t *testing.T) {
 	s := newFrameLedger(t, asked{})
 	s.close()

@@ -22,8 +22,8 @@ func newSigner(s *script) *signer {
 	return &signer{s: s, parties: []string{"e0", "registry", "exchange", "ministry", "hubei", "bank", "timekeeper", "e1", "nobody"}}
 }
 
-// transaction signs the operations of an encoded body for a party, and most of
-// the nested signatures too; nil where the bytes are no body.
+// transaction signs the operations of an encoded body for a party, including most nested signatures. It returns nil if
+// the bytes are not a valid body.
 func (g *signer) transaction(who uint8, encoded []byte) []byte {
 	var b tx.Body
 	if b.Unmarshal(encoded) != nil {
@@ -80,8 +80,7 @@ func (g *signer) nested(party string, o *tx.Operation) {
 	}
 }
 
-// strange are operations that no honest program writes, each signed by a party
-// that exists.
+// strange returns operations that no correct client creates. Each is signed by a party that exists.
 func strange() (all []tx.Operation) {
 	for _, scheme := range []tx.KeyScheme{0, 3, 257, 258, -255, 1 << 30} {
 		key := tx.PublicKey{Scheme: scheme, Key: make([]byte, 32)}
@@ -101,8 +100,8 @@ func strange() (all []tx.Operation) {
 	return all
 }
 
-// try applies one transaction to a ledger and holds the outcome to what every
-// outcome keeps to: Check foresaw it, its receipt is small, the books balance.
+// try applies one transaction, and checks what must hold for any outcome: Check predicted it, its receipt is small, and
+// conservation holds.
 func (g *signer) try(t *testing.T, l *state.Ledger, raw []byte) tx.Receipt {
 	t.Helper()
 	v, err := l.View()
@@ -135,8 +134,7 @@ func (g *signer) try(t *testing.T, l *state.Ledger, raw []byte) tx.Receipt {
 	return r
 }
 
-// TestStrange: signed operations with keys, days and amounts beyond all sense
-// have receipts like any other.
+// TestStrange checks that signed operations with absurd keys, days and amounts get ordinary receipts.
 func TestStrange(t *testing.T) {
 	s := newScript(t)
 	g := newSigner(s)
@@ -186,8 +184,7 @@ func FuzzSigned(f *testing.F) {
 	})
 }
 
-// TestTooManyKeys: a party has 64 keys in all its time, and its transactions stay
-// cheap.
+// TestTooManyKeys checks the lifetime limit of 64 keys for a party, and that its transactions stay cheap.
 func TestTooManyKeys(t *testing.T) {
 	s := newScript(t)
 	g := newSigner(s)

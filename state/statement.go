@@ -12,10 +12,9 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// A party's statement is the complete list of the recorded transactions that
-// touched it: those that it asked for, and those that wrote in its name. Its size
-// and head are state, so that nobody can leave an entry out unseen; the entries
-// are kept beside it.
+// A party's statement is the complete list of the recorded transactions that touched it: those that it sent, and those
+// that wrote a record that it owns. The statement's size and head hash are part of the state, so that an omitted entry
+// is detectable. The entries themselves are in the history file.
 
 const rangeStatement byte = 0x31
 
@@ -23,10 +22,9 @@ var statementRecords = []rule.Record{
 	{Range: rangeStatement, Name: "statement", Key: "party", Past: rule.KeptAndProven, Value: "size, 8 bytes, head"},
 }
 
-// touch remembers whom the transaction that has just ended touched, of which the undo
-// list knows what it wrote. Its entries are made when the block ends: they name the
-// leaves of its records, and the first record says how many there are. asker is empty
-// for a record without a transaction.
+// touch records which parties the transaction that has just ended touched, using its undo list. asker is its sender, or
+// "" for time-driven work. The statement entries are created only at the end of the block, because they include the
+// leaf hashes of its log entries, and the first log entry includes their count.
 func touch(x *rule.Tx, asker string) {
 	all := x.Touches
 	if asker != "" {
@@ -52,8 +50,8 @@ func touch(x *rule.Tx, asker string) {
 	x.Touched = append(x.Touched, all)
 }
 
-// intoStatements enters a transaction into the statement of every party that it
-// touched.
+// intoStatements appends the log entry with this index and leaf hash to the statement of every party in touches, which
+// must be sorted by party.
 func intoStatements(x *rule.Tx, touches []rule.Touch, index uint64, leaf proof.Hash) {
 	for rest := touches; len(rest) > 0; {
 		n := 1
@@ -65,8 +63,8 @@ func intoStatements(x *rule.Tx, touches []rule.Touch, index uint64, leaf proof.H
 	}
 }
 
-// intoStatement appends an entry to the statement of one party. The history gets the head that
-// it leads to, and what it wrote.
+// intoStatement appends an entry to the statement of the one party in touches. It updates the statement's size and
+// head, and adds a history node with the new head and the written values.
 func intoStatement(x *rule.Tx, touches []rule.Touch, index uint64, leaf proof.Hash) {
 	entry := append(x.Entry[:0], make([]byte, hashBytes)...)
 	for _, t := range touches {
@@ -83,7 +81,7 @@ func intoStatement(x *rule.Tx, touches []rule.Touch, index uint64, leaf proof.Ha
 	addNode(x, c.Trail(), index, entry)
 }
 
-// statementBytes is the size of a statement's record: its size and its head.
+// statementBytes is the length of a statement's record, which holds the number of entries and the head hash.
 const statementBytes = 8 + len(proof.Hash{})
 
 func decodeStatement(b []byte) (size uint64, head proof.Hash) {
@@ -96,14 +94,14 @@ func decodeStatement(b []byte) (size uint64, head proof.Hash) {
 	return binary.BigEndian.Uint64(b), proof.Hash(b[8:])
 }
 
-// Statement is a part of a party's statement.
+// Statement is one page of a party's statement, the hash-chained list of the transactions that touched the party.
 type Statement struct {
 	Size    uint64     // how many entries the whole statement has
-	Head    proof.Hash // what all of them lead to: see proof.StatementHead
+	Head    proof.Hash // the hash chain over all entries: see proof.StatementHead
 	Entries []proof.StatementEntry
 }
 
-// entries is the trail to the entries of a party's statement.
+// entries returns the trail (the links into the history file) that leads to the entries of a party's statement.
 func (r *reader) entries(party string) (t rule.Trail, err error) {
 	b, err := getFrom(r.store, rule.KeyOf1(nil, rangeStatement, party))
 	if err != nil {
@@ -112,8 +110,8 @@ func (r *reader) entries(party string) (t rule.Trail, err error) {
 	return rule.TrailOf(rangeStatement, b)
 }
 
-// Touched says whether the record at an index of the log touched a party: its statement has the
-// indices in ascending order.
+// Touched reports whether the log entry with an index is in a party's statement. It can search, because a statement is
+// ordered by log index.
 func (r *reader) Touched(party string, index uint64) (bool, error) {
 	trail, err := r.entries(party)
 	if err != nil {
@@ -123,8 +121,8 @@ func (r *reader) Touched(party string, index uint64) (bool, error) {
 	return ok && n.stamp == index, err
 }
 
-// Statement of a party: the entries behind the first so many, up to a limit. A
-// party that nothing touched, or that does not exist, has an empty one.
+// Statement returns up to limit entries of a party's statement, skipping the first after entries. The statement is
+// empty if the party does not exist or no transaction has touched it.
 func (r *reader) Statement(party string, after uint64, limit int) (s Statement, err error) {
 	b, err := r.get(rule.KeyOf1(nil, rangeStatement, party))
 	if err != nil {
@@ -169,7 +167,8 @@ func (v *View) FreezeHolder(document string) (string, error) {
 	return r.Party, err
 }
 
-// FreezeShortfall returns what the freeze with this document number could not take, because it was sold.
+// FreezeShortfall returns the units that the freeze with this document number could not take because they were already
+// sold.
 func (v *View) FreezeShortfall(document string) (tx.FreezeShortfall, error) {
 	var s tx.FreezeShortfall
 	err := v.lookUp(&s, document)
@@ -183,7 +182,8 @@ func (v *View) Pledgor(registration string) (string, error) {
 	return r.Pledgor, err
 }
 
-// lookUp decodes the record of a message's range whose key is name. It leaves the message empty if there is none.
+// lookUp decodes the record with the key name from the key range of into's message type. It leaves into unchanged if
+// there is no such record.
 func (v *View) lookUp(into rule.Message, name string) error {
 	b, err := v.get(rule.KeyOf1(nil, rule.RangeOfMessage(into), name))
 	if err != nil {

@@ -35,7 +35,7 @@ func statementOf(t testing.TB, d interface {
 	return whole
 }
 
-// inName is all that stands in a party's name at a height.
+// inName returns everything that a party owns at a height.
 func inName(t testing.TB, d dated, party string) string {
 	holdings, _, _, err := d.Holdings(party, "", "", 100)
 	if err != nil {
@@ -52,9 +52,8 @@ func inName(t testing.TB, d dated, party string) string {
 	return fmt.Sprint(holdings, money, &p)
 }
 
-// TestStatements: a statement has every recorded transaction that the party asked
-// for, and one of every block that changed something in its name; what it says was
-// written is what the ledger has; and it has nothing else.
+// TestStatements checks that a party's statement has exactly the recorded transactions that it sent and an entry for
+// every block that changed its records, and that the listed writes match the ledger.
 func TestStatements(t *testing.T) {
 	longtest.Sequential(t)
 	s, blocks := history(t, 11, 120)
@@ -147,7 +146,7 @@ func TestStatements(t *testing.T) {
 	s.must(comparePrefix(t, v))
 }
 
-// comparePrefix: a statement of the past is the beginning of today's.
+// comparePrefix checks that a statement at an earlier height is a prefix of the current one.
 func comparePrefix(t testing.TB, v *state.View) error {
 	now := statementOf(t, v, "e0")
 	for h := uint64(0); h <= v.Head().Height; h += 7 {

@@ -13,7 +13,8 @@ import (
 	"carbonledger/tx"
 )
 
-// storeReader is a store, or a snapshot of one, with its tapes and its index.
+// storeReader gives read access to a disk.DB or a snapshot of one: its records, its index from keys to log entries, and
+// its tapes (append-only files).
 type storeReader interface {
 	pebble.Reader
 	Read(into, key []byte, keep bool) (value []byte, ok bool, err error)
@@ -22,23 +23,24 @@ type storeReader interface {
 	Tape(i int) *disk.Tape
 }
 
-// ledgerStore reads all records of the ledger. Two of each transaction, the use of its reference
-// and the index of its receipt, say nothing that its entry in the log does not. The store has
-// only marks that lead there (ADR 021).
+// ledgerStore reads all records of the ledger, including the two of each transaction that are not stored: its reference
+// record and its receipt index. Both are derived from the transaction's log entry, to which the store keeps only an
+// index (ADR 021).
 type ledgerStore struct{ storeReader }
 
-// logged reports whether the records of a range are read from the log.
+// logged reports whether the records of the key range r are derived from the log instead of being stored.
 func logged(r byte) bool { return r == rule.RangeReference || r == rule.RangeReceipt }
 
-// loggedRecords are the two of a receipt. Their bytes are appended to b.
+// loggedRecords returns the two records that are derived from a receipt: reference → transaction ID, and transaction ID
+// → log index. It uses b as a buffer.
 func loggedRecords(b []byte, r *tx.Receipt) [2]rule.Put {
 	reference := rule.KeyOf2(b, rule.RangeReference, r.Party, r.Reference)
 	receipt := rule.ReceiptKey(reference[len(reference):], (*tx.ID)(r.Id))
 	return [2]rule.Put{{Key: reference, Value: r.Id}, {Key: receipt, Value: rule.AppendNumbers(receipt[len(receipt):], int64(r.Index))}}
 }
 
-// coldRanges are not cached. Opening accounts and allocating allowances read them about once for every firm, so on a
-// large ledger they would fill the cache and displace the balances.
+// coldRanges marks the key ranges whose reads are not cached. Opening accounts and allocating allowances read them
+// about once for every company, so on a large ledger they would fill the cache and displace the balances.
 var coldRanges = sync.OnceValue(func() *[256]bool {
 	var cold [256]bool
 	for _, name := range []string{
@@ -54,14 +56,14 @@ var coldRanges = sync.OnceValue(func() *[256]bool {
 	return &cold
 })
 
-// Read is rule.Store's.
+// Read implements rule.Store. It derives reference and receipt records from the log.
 func (s ledgerStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	if !logged(key[0]) {
 		return s.storeReader.Read(into, key, keep && !coldRanges()[key[0]])
 	}
 	if key[0] == rule.RangeReceipt {
-		// Rules ask only for that of a transaction which has one, so a single mark is its own. An
-		// approval then needs no old entry, which may be damaged here.
+		// Rules look up only receipts that exist, so a single match in the index must be the right one. An approval
+		// then does not need to read an old log entry, which may be corrupt on this node.
 		if indices, err := s.Find(key); err == nil && len(indices) == 1 {
 			return rule.AppendNumbers(into, int64(indices[0])), true, nil
 		}
@@ -75,7 +77,7 @@ func (s ledgerStore) Keys(r byte, yield func(key []byte) bool) error {
 	return s.KeysFrom([]byte{r}, yield)
 }
 
-// KeysFrom is Keys from a key on.
+// KeysFrom yields the keys of the existing records in from's key range, in order, starting at from.
 func (s ledgerStore) KeysFrom(from []byte, yield func(key []byte) bool) error {
 	return scanStored(s.storeReader, from[:1], from, func(key, stored []byte) bool {
 		_, exists := current(key, stored)
@@ -83,7 +85,8 @@ func (s ledgerStore) KeysFrom(from []byte, yield func(key []byte) bool) error {
 	})
 }
 
-// find is the value of a record that is read from the log, nil for none, and the receipt that has it.
+// find looks up a reference or receipt record in the log. It returns the receipt from which the record is derived, and
+// the record's value, which is nil if there is no such record.
 func (s ledgerStore) find(key []byte) (_ tx.Receipt, value []byte, _ error) {
 	indices, err := s.Find(key)
 	if err != nil {
@@ -103,7 +106,7 @@ func (s ledgerStore) find(key []byte) (_ tx.Receipt, value []byte, _ error) {
 	return tx.Receipt{}, nil, nil
 }
 
-// newTx runs transactions over a store or a snapshot of one.
+// newTx returns an overlay in which transactions run on top of store, with the chain c and the facts f.
 func newTx(c *rule.Chain, store storeReader, f rule.Facts) *rule.Tx {
 	x := rule.New(c, ledgerStore{store}, f)
 	x.ReceiptAt = func(index uint64) tx.Receipt {
@@ -119,5 +122,5 @@ func newTx(c *rule.Chain, store storeReader, f rule.Facts) *rule.Tx {
 	return x
 }
 
-// storeOf is what newTx was given.
+// storeOf returns the store that was passed to newTx to create x.
 func storeOf(x *rule.Tx) storeReader { return x.Store.(ledgerStore).storeReader }

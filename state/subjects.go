@@ -26,14 +26,14 @@ import (
 	"carbonledger/tx"
 )
 
-// ledgerSubject is what the ledger itself can be asked for.
+// ledgerSubject is the engine's own module: the rules, parameters and records that are defined in this package.
 var ledgerSubject = rule.Subject{
 	Rules:      slices.Concat(refoundRules, epochRules),
 	Parameters: slices.Concat(logParameters, epochParameters, quotaParameters, riskParameters),
 	Records:    slices.Concat(statementRecords, epochRecords, refoundRecords),
 }
 
-// What other packages ask of the tables: they import the engine, never a subject.
+// Aliases for the rows of the rule and parameter tables. Other packages import the engine, never a rule module.
 type (
 	Rule      = rule.Rule
 	Parameter = rule.Parameter
@@ -42,29 +42,29 @@ type (
 // ProtocolVersion is the newest rule set that this program knows.
 const ProtocolVersion = rule.ProtocolVersion
 
-// UndatedOnly ends the subject of a rejection that counts only keys without an end date.
+// UndatedOnly is the suffix of a rejection's Subject if the failed check counted only keys without an end date.
 const UndatedOnly = renewal.UndatedOnly
 
-// Rules is the table of what may be asked, by number of the operation.
+// Rules returns the rule of every operation, in order of operation number.
 func Rules() []Rule { return rule.Rules() }
 
-// Parameters is the table of the market's parameters, by subject.
+// Parameters returns the definitions of all ledger parameters, grouped by module.
 func Parameters() []Parameter { return rule.Parameters() }
 
-// CheckParameter says what is wrong with a parameter that a network is to be founded with:
-// with its name, or with its value.
+// CheckParameter validates a parameter for the genesis document f. It returns wrongName if the name is invalid, and
+// wrongValue if the value is.
 func CheckParameter(f *tx.Founding, name, value string) (wrongName, wrongValue error) {
 	return rule.CheckParameter(f, name, value)
 }
 
-// Openers says who opens accounts of a role; roles that it lacks exist by genesis only.
+// Openers returns the roles that may open an account with the role r. If there are none, such accounts can be created
+// only at genesis.
 func Openers(r tx.Role) []tx.Role { return party.Openers(r) }
 
-// Describe says for people what a record is: the name of its range, the parts of its key, and
-// its value.
+// Describe returns a human-readable form of a record: the name of its key range, the parts of its key, and its value.
 func Describe(key, value []byte) (name, parts, text string) { return rule.Describe(key, value) }
 
-// The list of subjects, in the order in which docs/rules.md has their parameters.
+// init registers the rule modules. docs/rules.md lists their parameters in this order.
 func init() {
 	rule.Declare(ledgerSubject, book.Subject, governance.Subject, party.Subject, account.Subject, holding.Subject, market.Subject, compliance.Subject, ccer.Subject,
 		emission.Subject, notice.Subject, outage.Subject, places.Subject, backlog.Subject, locks.Subject, correction.Subject, supplement.Subject,

@@ -10,26 +10,26 @@ import (
 	"carbonledger/tx"
 )
 
-// tracedBlocks is how far back traces answer.
+// tracedBlocks is the number of recent blocks whose Trace is kept.
 const tracedBlocks = 1000
 
-// Trace is what a block wrote, in short, so that replicas that differ find where.
+// Trace holds short digests of a block's writes, with which diverged replicas locate the difference.
 type Trace struct {
-	// Transactions has xxhash of what each recorded transaction wrote, in order.
+	// Transactions has an xxhash of the writes of each recorded transaction, in order. If the block ran time-driven
+	// work, its digest comes first.
 	Transactions []uint64
-	// Writes has a digest of each put of the block that its running hash covers, in
-	// order of key: see KeyDigest.
+	// Writes has a digest of each write that the block's running hash covers, in key order. See KeyDigest.
 	Writes []uint64
 }
 
-// KeyDigest is the part of a put's digest that is of its key; the lower half is of
-// its value.
+// KeyDigest returns the upper half of an element of Trace.Writes, which is a hash of the key. The lower half is a hash
+// of the value.
 func KeyDigest(write uint64) uint32 { return uint32(write >> 32) }
 
 func keyDigest(key []byte) uint32 { return uint32(xxhash.Sum64(key)) }
 
-// encodeTrace is a trace's record: how many transactions, 4 bytes, then 8 bytes for
-// each of them and for each write.
+// encodeTrace returns the stored form of a Trace: the number of transactions in 4 bytes, then 8 bytes for each
+// transaction and for each write.
 func encodeTrace(transactions []byte, writes []*rule.Cell) []byte {
 	b := make([]byte, 0, 4+len(transactions)+8*len(writes))
 	b = binary.BigEndian.AppendUint32(b, uint32(len(transactions)/8))
@@ -41,10 +41,10 @@ func encodeTrace(transactions []byte, writes []*rule.Cell) []byte {
 	return b
 }
 
-// traceOf reads a block's trace, false where it is kept no more.
+// traceOf uses get to read the trace of the block at height. ok is false if that trace is not stored.
 func traceOf(height uint64, get func([]byte) ([]byte, error)) (t Trace, ok bool, err error) {
 	b, err := get(rule.HeightKey(rule.LocalTrace, height))
-	if err != nil || len(b)%8 != 4 { // none, or one of an older program
+	if err != nil || len(b)%8 != 4 { // missing, or in an older release's format
 		return t, false, err
 	}
 	n := int(binary.BigEndian.Uint32(b))
@@ -58,7 +58,8 @@ func traceOf(height uint64, get func([]byte) ([]byte, error)) (t Trace, ok bool,
 	return Trace{all[:n], all[n:]}, true, nil
 }
 
-// Trace of a block, false where it is kept no more: the newest 1000 have one.
+// Trace returns the digests of the writes of the block at height. The bool is false if they are not stored: only the
+// newest 1000 blocks have a trace.
 func (l *Ledger) Trace(height uint64) (Trace, bool, error) {
 	if !l.enter() {
 		return Trace{}, false, ErrClosed
@@ -67,13 +68,13 @@ func (l *Ledger) Trace(height uint64) (Trace, bool, error) {
 	return traceOf(height, l.get)
 }
 
-// Traces is Trace of a view, in parts.
+// Traces is like Ledger.Trace, but reads from the view and returns the fields of the Trace separately.
 func (v *View) Traces(height uint64) (transactions, writes []uint64, ok bool, err error) {
 	t, ok, err := traceOf(height, v.get)
 	return t.Transactions, t.Writes, ok, err
 }
 
-// HashAt is the running hash after the block at a height, false above the view's.
+// HashAt returns the running hash after the block at height. The bool is false if height is above the view's head.
 func (v *View) HashAt(height uint64) (tx.ID, bool, error) {
 	if height > v.at.height {
 		return tx.ID{}, false, nil

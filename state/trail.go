@@ -12,30 +12,32 @@ import (
 	"carbonledger/state/rule"
 )
 
-// The history is a tape with what records were: a node for each block that changed one, with the
-// block's height and the value, and one for each entry of a statement, with the entry's index, the head
-// that it leads to and what it wrote. A node is
+// The history is a tape (append-only file) of the earlier values of records. It has a node for each record that a block
+// changed, with the block's height as its stamp and the value as its payload. It also has a node for each statement
+// entry, with the log index as its stamp, and the new head and the written values as its payload. A node is encoded as
 //
-//	uvarint stamp ‖ the trail before it ‖ uvarint length ‖ payload, packed ‖ CRC-32C of all that, 4 bytes
+//	uvarint stamp ‖ the record's previous trail ‖ uvarint length ‖ packed payload ‖ CRC-32C of all that, 4 bytes
 //
-// and is found by the trail of its record (rule.Trail).
+// A record's trail (rule.Trail) holds the offsets of its newest nodes, so the nodes form a backward skip list.
 
-// historyBegins is what the tape begins with, so that no node has the place 0.
+// historyBegins is the header of the history file. It keeps any node from having the offset 0, which means "none".
 const historyBegins = "history\n"
 
-// node of the history.
+// node is an entry of the history file: one version of a record, or one entry of a statement. Its stamp is the height
+// or the log index respectively, and before links to the record's earlier nodes.
 type node struct {
 	stamp   uint64
 	before  rule.Trail
 	payload []byte
-	// next is the place behind it.
+	// next is the file offset just after this node.
 	next uint64
 }
 
-// number of the node in its trail.
+// number returns the node's position among the nodes of its record, counting from 1.
 func (n *node) number() uint64 { return n.before.Nodes + 1 }
 
-// addNode appends a node to what a block adds to the history, and takes it into its trail.
+// addNode appends a node to the block's pending history, x.History, and makes it the newest node of the record's trail
+// t.
 func addNode(x *rule.Tx, t *rule.Trail, stamp uint64, payload []byte) {
 	start := len(x.History)
 	b := binary.AppendUvarint(x.History, stamp)
@@ -44,8 +46,8 @@ func addNode(x *rule.Tx, t *rule.Trail, stamp uint64, payload []byte) {
 	t.Add(x.HistorySize + uint64(start))
 }
 
-// pack appends a payload without its zero bytes, which are most of a balance. Before each eight
-// stands a byte whose bits say which of them follow, the lowest for the first.
+// pack appends payload to b without its zero bytes, which make up most of a balance. Each group of eight bytes is
+// preceded by a bit mask of its non-zero bytes, in which the lowest bit is for the first byte.
 func pack(b, payload []byte) []byte {
 	for eight := range slices.Chunk(payload, 8) {
 		mask := len(b)
@@ -62,7 +64,8 @@ func pack(b, payload []byte) []byte {
 	return b
 }
 
-// unpack reads a payload of a length, and returns what is behind it: nothing where b is too short.
+// unpack reverses pack for a payload whose unpacked size is length. It also returns the rest of b, which is empty if b
+// is too short.
 func unpack(b []byte, length int) (payload, rest []byte) {
 	payload = make([]byte, length)
 	for eight := range slices.Chunk(payload, 8) {
@@ -82,9 +85,10 @@ func unpack(b []byte, length int) (payload, rest []byte) {
 }
 
 const (
-	// nodeBytes are read at first: most nodes are shorter.
+	// nodeBytes is the size of the first read of a history node. Most nodes are shorter.
 	nodeBytes = 256
-	// maxNode is more than any has: a damaged length asks for no more memory.
+	// maxNode exceeds the payload length of any valid history node. It limits the allocation that a corrupt length can
+	// cause.
 	maxNode = 64 << 20
 )
 
@@ -129,8 +133,8 @@ func readNode(store storeReader, place uint64) (n node, err error) {
 	return node{stamp, before, payload, place + uint64(end) + 4}, nil
 }
 
-// findNode is the newest node of a trail that is old enough; what is before such a node is too. ok
-// is false where none is.
+// findNode returns the newest node in a record's trail t for which old returns true. old must then also be true for all
+// earlier nodes. ok is false if there is no such node.
 func findNode(store storeReader, t rule.Trail, old func(*node) bool) (n node, ok bool, err error) {
 	for level := rule.TrailLevels - 1; level >= 0; {
 		place := t.Last[level]
@@ -143,7 +147,7 @@ func findNode(store storeReader, t rule.Trail, old func(*node) bool) (n node, ok
 		}
 		switch {
 		case !old(&n):
-			t = n.before // all behind it are younger
+			t = n.before // this node and all later ones are too new
 		case level == 0:
 			return n, true, nil
 		default:
@@ -153,8 +157,8 @@ func findNode(store storeReader, t rule.Trail, old func(*node) bool) (n node, ok
 	return n, false, nil
 }
 
-// keepVersions adds what a block leaves of each record whose past is kept to the history. The
-// records of statements have their trail already, which leads to their entries.
+// keepVersions adds a history node for each written record whose key range has history. It skips statement records,
+// whose nodes intoStatement has already added.
 func keepVersions(x *rule.Tx, writes []*rule.Cell, height uint64) {
 	for _, w := range writes {
 		if rule.Versioned(w.Key[0]) && w.Key[0] != rangeStatement {

@@ -9,7 +9,8 @@ import (
 )
 
 // Try executes transactions as the next block, with the work that is due at stamp, and discards the result. It returns
-// the error that Apply would return if that block panics. It computes no state root, and may run beside Apply.
+// the error that Apply would return if that block panics. It computes no state root, and may run concurrently with
+// Apply.
 func (l *Ledger) Try(stamp tx.Instant, all []tx.Verified) error {
 	if err := tryOn(l.trialView, stamp, all); !errors.Is(err, errOvertaken) {
 		return err

@@ -9,8 +9,8 @@ import (
 
 var errOvertaken = errors.New("state: a block was committed during the trial")
 
-// trialStore reads the live store and its cache, which is far cheaper than a snapshot. Every read fails with
-// errOvertaken once the next commit has begun, so rules never see a mix of two heights.
+// trialStore lets a trial execution (Ledger.Try) read the live store and its cache, which is far cheaper than a
+// snapshot. Every read fails with errOvertaken once the next commit has begun, so rules never see a mix of two heights.
 type trialStore struct {
 	storeReader
 	height     uint64
@@ -47,7 +47,7 @@ func (s trialStore) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
 
 // trialView opens a view of the newest height over a trialStore.
 func (l *Ledger) trialView() (*View, error) {
-	l.publish.Lock() // a commit in progress would overtake it at once
+	l.publish.Lock() // wait for a commit in progress, which would invalidate the view at once
 	defer l.publish.Unlock()
 	v, err := l.LogView()
 	if err == nil {

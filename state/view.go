@@ -18,31 +18,29 @@ import (
 	"carbonledger/tx"
 )
 
-// View is the ledger at one height. Its methods may be called by any goroutine
-// until Close, which the caller owes: the ledger closes after its views.
+// View reads the ledger at one height. Its methods may be called from any goroutine until Close. The caller must call
+// Close, because Ledger.Close waits for all views.
 //
-// Lists take the cursor that the list before returned, "" for the beginning,
-// and a limit greater than 0; they return the items, how many the whole list has, and
-// the cursor of the rest, "" at the end. The first page counts a list of up to 50,000, else
-// its total is -1. So is that of a page behind a cursor,
-// and it reads from its cursor to its
-// last item, however long the list is. What a filter leaves out on the way is read
-// too, unless a key begins with what the filter asks for.
+// List methods take the cursor that the previous page returned, or "" for the first page, and a limit greater than 0.
+// They return the items, the total of the whole list, and the next cursor, which is "" at the end. Only the first page
+// of a list of up to 50,000 items has a total; otherwise the total is -1. A later page reads only from its cursor to
+// its last item, however long the list is. Records that a filter rejects are read too, unless the filter is a key
+// prefix.
 //
-// After Only, a list has only the records of the accepted parties, unless it is public. After CountWork, a page may
-// end early: it is then short or empty, and has a cursor but no total.
+// After Only, a list has only the records of the accepted parties, unless it is public. After CountWork, a page may end
+// early: it is then short or empty, and has a cursor but no total.
 type View struct {
 	reader
 	ledger   *Ledger
 	at       position
-	archive  []byte         // its record
+	archive  []byte         // the stored record that Archive decodes; nil if no entries were dropped
 	snapshot *disk.Snapshot // nil in a LogView
 	once     sync.Once
 }
 
 // View opens a view of the newest height.
 func (l *Ledger) View() (*View, error) {
-	l.publish.Lock() // no block comes between the position and the snapshot
+	l.publish.Lock() // no block may commit between reading the position and taking the snapshot
 	defer l.publish.Unlock()
 	v, err := l.LogView()
 	if err != nil {
@@ -56,9 +54,9 @@ func (l *Ledger) View() (*View, error) {
 	return v, nil
 }
 
-// LogView opens a view in which only the log and the past stand still. Any other record is read
-// as the newest block has left it, so two of them may be of different heights. It is for those who
-// come after every block: a View makes the store write out its buffer.
+// LogView opens a view without a snapshot, in which only the log and the history are fixed at one height. Other records
+// are read from the live store, so two reads may see different heights. It is for callers that run after every block,
+// because a View forces the store to write out its write-back cache.
 func (l *Ledger) LogView() (*View, error) {
 	if !l.enter() {
 		return nil, ErrClosed
@@ -73,7 +71,7 @@ func (l *Ledger) LogView() (*View, error) {
 	return &View{reader: reader{store: l.db, ends: new(blockEnds)}, ledger: l, at: l.now, archive: archive}, nil
 }
 
-// Source lets a module's queries read the view.
+// Source returns the interface through which the queries of a rule module read this view.
 func (v *View) Source() rule.Source {
 	x := v.rules()
 	s := v.source(x)
@@ -114,7 +112,7 @@ func (v *View) CCER() ccer.Queries { return ccer.Queries{Source: v.Source()} }
 // Notices returns the queries of published notices, for one goroutine.
 func (v *View) Notices() notice.Queries { return notice.Queries{Source: v.Source()} }
 
-// Ledger that the view is of: closed once a restore has replaced it.
+// Ledger returns the ledger that the view reads. That ledger is closed once a restore has replaced it.
 func (v *View) Ledger() *Ledger { return v.ledger }
 
 // Close ends the view. A second call does nothing.
@@ -128,22 +126,22 @@ func (v *View) Close() (err error) {
 	return err
 }
 
-// Head is where the ledger stood.
+// Head returns the height, running hash, time and protocol version of the ledger when the view was opened.
 func (v *View) Head() tx.Head { return head(v.at.chain, &v.at) }
 
-// AppliedIndex is the entry of Raft's log that the view's head came from.
+// AppliedIndex returns the Raft index of the view's newest block.
 func (v *View) AppliedIndex() uint64 { return v.at.index }
 
-// Founded is ledger time before the first block.
+// Founded returns the ledger time at genesis, before the first block.
 func (v *View) Founded() tx.Instant { return v.at.chain.Start }
 
-// HasInstrument says whether allowances of that code are registered here.
+// HasInstrument reports whether the ledger has an allowance instrument with this code.
 func (v *View) HasInstrument(code string) bool {
 	return slices.ContainsFunc(v.at.chain.Instruments, func(i tx.Instrument) bool { return i.Code == code })
 }
 
-// Accounts counts the holdings and the money accounts that the ledger has: a list of
-// all of them that was read page by page has as many.
+// Accounts counts all allowance holdings and all money accounts. A complete paged read of Holdings or Money returns
+// that many items.
 func (v *View) Accounts() (holdings, money uint64, err error) {
 	for range v.unfiltered().each([]byte{book.RangeHolding}, &err) {
 		holdings++
@@ -154,7 +152,7 @@ func (v *View) Accounts() (holdings, money uint64, err error) {
 	return holdings, money, err
 }
 
-// Receipt of a transaction; false: the ledger has not stored one.
+// Receipt returns the stored receipt of a transaction. The bool is false if there is none.
 func (v *View) Receipt(id tx.ID) (tx.Receipt, bool, error) {
 	r, value, err := ledgerStore{v.store}.find(rule.ReceiptKey(nil, &id))
 	if value == nil || r.Index >= v.at.size {
@@ -164,8 +162,8 @@ func (v *View) Receipt(id tx.ID) (tx.Receipt, bool, error) {
 	return r, err == nil, err
 }
 
-// ReceiptSaidAt is Receipt for a caller who was told the transaction's entry. That spares the
-// search where it is true, and changes nothing where it is not. Work, Stored and Orders may be left out.
+// ReceiptSaidAt is like Receipt, but takes an untrusted hint of the transaction's log index. A correct hint saves the
+// search, and a wrong one is harmless. The receipt may lack Work, Stored and Orders.
 func (v *View) ReceiptSaidAt(id tx.ID, index uint64) (tx.Receipt, bool, error) {
 	if leads, err := v.store.Leads(rule.ReceiptKey(nil, &id), index); err == nil && leads && index < v.at.size {
 		if r, err := receiptAt(v.store, index); err == nil && tx.ID(r.Id) == id {
@@ -175,7 +173,7 @@ func (v *View) ReceiptSaidAt(id tx.ID, index uint64) (tx.Receipt, bool, error) {
 	return v.Receipt(id)
 }
 
-// Block at a height from 1 on, false above the head.
+// Block returns the block at height, rebuilt from its log entries. The bool is false if height is 0 or above the head.
 func (v *View) Block(height uint64) (tx.BlockRecord, bool, error) {
 	if height == 0 || height > v.at.height {
 		return tx.BlockRecord{}, false, nil
@@ -204,7 +202,7 @@ func (v *View) Block(height uint64) (tx.BlockRecord, bool, error) {
 	return tx.BlockRecord{Height: height, Block: raw, Hash: end.hash[:], Time: end.time}, true, nil
 }
 
-// Transaction is the signed bytes of a transaction that has a receipt.
+// Transaction returns the signed encoding of a transaction. The bool is false if the transaction has no stored receipt.
 func (v *View) Transaction(id tx.ID) ([]byte, bool, error) {
 	r, ok, err := v.Receipt(id)
 	if err != nil || !ok {
@@ -221,13 +219,14 @@ func (v *View) Transaction(id tx.ID) ([]byte, bool, error) {
 	return record.Transaction, true, nil
 }
 
-// Order that was registered, and how much of it is filled.
+// Order returns the record of a party's order, including how much is filled. The bool is false if there is no such
+// order.
 func (v *View) Order(party, reference string) (tx.OrderRecord, bool, error) {
 	return readMessage[tx.OrderRecord](&v.reader, rule.KeyOf2(nil, rule.RangeOf[tx.OrderRecord](), party, reference))
 }
 
-// Parameters lists the values by name and day: those that were set and, from the
-// ledger's first day until one is set, the defaults.
+// Parameters returns the values of all parameters, sorted by name and start day. It includes the defaults that apply
+// from the ledger's first day until a value is set.
 func (v *View) Parameters() ([]tx.ParameterValue, error) {
 	var all []tx.ParameterValue
 	var err error
@@ -255,10 +254,10 @@ func (v *View) Parameters() ([]tx.ParameterValue, error) {
 	return all, err
 }
 
-// Check says what a transaction would answer if it were the only one of the
-// next block, in which no time passes but due work runs. Nothing is written. It is signed as a dry run
-// (tx.NewDryRun); who sends it is looked at before what it costs to verify. On every protocol version it is cut off
-// at MaxTransactionWork, and ignores the orders that its sender may not read.
+// Check returns the receipt that a transaction would get as the only one in the next block, in which due work runs but
+// no time passes. It writes nothing. raw must be signed as a dry run (tx.NewDryRun). The sender is checked before any
+// work is spent on signatures. On every protocol version, the dry run is cut off at MaxTransactionWork, and ignores the
+// orders that its sender may not read.
 func (v *View) Check(raw []byte) (tx.Receipt, error) {
 	g, err := tx.Glance(raw)
 	if err != nil {
@@ -286,36 +285,39 @@ func (v *View) verifyDryRun(g *tx.Glimpse, raw []byte) (tx.Verified, error) {
 	return verified, err
 }
 
-// failedVerificationWork bounds the work of signatures that did not hold. The engine counts only valid ones.
+// failedVerificationWork returns an upper bound on the work spent on a transaction whose verification failed. The
+// engine itself counts only valid signatures.
 func failedVerificationWork(g *tx.Glimpse, raw []byte) meter.Work {
 	return priceSignatureSM2 * meter.Work(len(g.Signers)+len(raw)/bytesPerSignature)
 }
 
 const (
-	// smallDryRunBytes bounds the signatures of a small dry run, whose verification cannot be cut off.
+	// smallDryRunBytes is the largest dry run that is verified under a reduced work limit (see smallOnly). It bounds
+	// the number of signatures, because their verification cannot be interrupted.
 	smallDryRunBytes = 2048
-	// bytesPerSignature is the least size of an order or key with a signature of its own.
+	// bytesPerSignature is the minimum encoded size of an order or key that carries its own signature.
 	bytesPerSignature = 100
 )
 
-// smallOnly reports whether a meter's limit is below that of a transaction.
+// smallOnly reports whether a query runs under a reduced work limit, lower than that of one transaction.
 func smallOnly(m *readwork.Meter) bool {
 	return m != nil && m.Limit > 0 && m.Limit < readwork.Work(meter.PerTransaction)
 }
 
-// checkSender says why the ledger takes nothing of a sender.
+// checkSender checks the chain ID, sender and signing keys of an unverified transaction. It returns the rejection, or
+// nil.
 func (v *View) checkSender(g *tx.Glimpse) (n *tx.Rejection, err error) {
 	defer rule.Recover(&err)
 	return admitBy(v.rules(), g.ChainID, g.Party, g.Signers), nil
 }
 
-// beginDryRun begins a block that is never stored, and runs its due work.
+// beginDryRun begins a simulated next block, and runs its due work. It returns the overlay and the work budget.
 func (v *View) beginDryRun() (*rule.Tx, *budget, error) {
 	m, b := meterOf(v.store), dryRunBudget()
 	if smallOnly(m) {
 		b.perTransaction = meter.Work(m.Limit)
 	}
-	x := newTx(v.at.chain, withMeter(v.store, nil), v.at.facts) // the engine counts
+	x := newTx(v.at.chain, withMeter(v.store, nil), v.at.facts) // x has its own meter
 	x.Height, x.LogSize, x.DryRun = v.at.height+1, v.at.size, true
 	if smallOnly(m) && x.NextWork() <= x.Facts.Time { // due work cannot be cut off
 		return nil, nil, m.CutOff()
@@ -325,7 +327,8 @@ func (v *View) beginDryRun() (*rule.Tx, *budget, error) {
 	return x, b, nil
 }
 
-// dryRunReceipt is the receipt that a block with one transaction would give.
+// dryRunReceipt returns the receipt that a transaction would get as the only one in the next block. failed is the error
+// from its verification, or nil.
 func (v *View) dryRunReceipt(verified tx.Verified, failed error, raw []byte) (r tx.Receipt, err error) {
 	defer rule.Recover(&err)
 	x, b, err := v.beginDryRun()

@@ -12,7 +12,8 @@ import (
 	"carbonledger/tx"
 )
 
-// WithOrigins returns a party and the firms that were merged into it; nothing for an empty id.
+// WithOrigins returns the IDs of the companies that were merged into a party, followed by the party's own. It returns
+// nil if party is empty.
 func (v *View) WithOrigins(party string) (ids []string, err error) {
 	defer rule.Recover(&err)
 	if party == "" {
@@ -21,8 +22,8 @@ func (v *View) WithOrigins(party string) (ids []string, err error) {
 	return append(merger.Origins(v.rules(), party), party), nil
 }
 
-// Predecessors returns the firms that were merged into a party, and the closed accounts whose units it took over by a
-// succession that is not corrected.
+// Predecessors returns the companies that were merged into a party, and the closed accounts whose units it took over by
+// a succession that no correction has undone.
 func (v *View) Predecessors(party string) (ids []string, err error) {
 	defer rule.Recover(&err)
 	var heirOf []string
@@ -44,21 +45,22 @@ func (v *View) Predecessors(party string) (ids []string, err error) {
 	return append(ids, merger.Origins(v.rules(), party)...), err
 }
 
-// PublicCorrections lists the public register, newest first. keep may be nil.
+// PublicCorrections lists the public records of corrections, newest first. keep filters them, and may be nil.
 func (v *View) PublicCorrections(keep func(*tx.CorrectionRecord) bool, after string, limit int,
 ) ([]tx.CorrectionRecord, int, string, error) {
 	return records(v.public(), []byte{correction.RangePublic}, "", after, limit, keep)
 }
 
-// Corrections lists whole records by party, oldest first: those whose party or sender the reader may see, or is one of
-// also. keep may be nil, and may remove changes from the record.
+// Corrections lists full correction records by party, oldest first. It includes those whose party or sender is visible
+// to the reader or is listed in also. keep filters the records and may remove changes from them; it may be nil.
 func (v *View) Corrections(also []string, keep func(*tx.CorrectionRecord) bool, after string, limit int,
 ) ([]tx.CorrectionRecord, int, string, error) {
 	r := v.alsoFor(func(party string) bool { return slices.Contains(also, party) })
 	return records(r, []byte{rule.RangeOf[tx.CorrectionRecord]()}, "", after, limit, keep)
 }
 
-// withinYear is what the keys of a year's records continue with; nothing for the year 0.
+// withinYear returns the key prefix, without the range byte, that selects a year's records. For year 0 it returns "",
+// which selects all.
 func withinYear(year tx.Year) string {
 	if year == 0 {
 		return ""
@@ -66,7 +68,8 @@ func withinYear(year tx.Year) string {
 	return string(rule.YearKey(nil, 0, year)[1:])
 }
 
-// ObligationDetails lists details by year and entity, with the deadlines that apply today. Zero values do not filter.
+// ObligationDetails lists the details of obligations by year and company, with the deadlines that apply today to their
+// supplements. year and entity filter the list unless they are zero.
 func (v *View) ObligationDetails(year tx.Year, entity, after string, limit int,
 ) (all []tx.ObligationDetail, total int, next string, err error) {
 	defer rule.Recover(&err)
@@ -84,14 +87,16 @@ func (v *View) ObligationDetails(year tx.Year, entity, after string, limit int,
 	return all, total, next, err
 }
 
-// ObligationCredits lists unused credits, of one entity unless it is empty.
+// ObligationCredits lists the unused credits for tonnes surrendered in excess. entity filters the list unless it is
+// empty.
 func (v *View) ObligationCredits(entity, after string, limit int) ([]tx.ObligationCredit, int, string, error) {
 	return records(&v.reader, []byte{rule.RangeOf[tx.ObligationCredit]()}, entity, after, limit,
 		func(c *tx.ObligationCredit) bool { return c.Tonnes > 0 && matchesFilter(entity, c.Entity) })
 }
 
-// AllocationCuts lists the cuts in force by year and entity, including those of an entity's origins. Zero values do
-// not filter. The caller checks who may read the tonnes withheld.
+// AllocationCuts lists the cuts of allocations that are in force, by year and company. year and entity filter the list
+// unless they are zero; entity also matches the companies merged into it. The caller checks who may read the tonnes
+// withheld.
 func (v *View) AllocationCuts(year tx.Year, entity, after string, limit int) ([]tx.AllocationCut, int, string, error) {
 	firms, err := v.WithOrigins(entity)
 	if err != nil {

@@ -7,23 +7,25 @@ import (
 	"carbonledger/tx"
 )
 
-// In the lists below, delegate is a reader that may also see the firms whose city department or commissioned body it is.
+// In the lists below, delegate is the ID of the reading party. It also sees the companies for which it is the city
+// department or the commissioned verification body.
 
 func yearPrefix[M any](year tx.Year) []byte { return rule.YearKey(nil, rule.RangeOf[M](), year) }
 
-// Editions lists the announced editions of a data year.
+// Editions lists the announced editions (versions of the accounting rules) of a data year.
 func (v *View) Editions(year tx.Year, after string, limit int) ([]tx.Edition, int, string, error) {
 	return records[tx.Edition](v.public(), yearPrefix[tx.Edition](year), "", after, limit, nil)
 }
 
-// Edition returns an edition in effect with its encoded content, or nil. Number 0 is the year's newest.
+// Edition returns an edition of a year's accounting rules and its encoded content, or nil if that edition is not in
+// effect. The number 0 selects the year's newest.
 func (v *View) Edition(year tx.Year, number uint32) (e *tx.Edition, content []byte, err error) {
 	defer rule.Recover(&err)
 	e, content = emission.EditionOf(v.rules(), year, number)
 	return e, content, nil
 }
 
-// Enrolments lists the firms of a data year, of one region unless it is empty.
+// Enrolments lists the companies that are enrolled for a data year. region filters the list unless it is empty.
 func (v *View) Enrolments(year tx.Year, region, after string, limit int) (all []tx.Enrolment, total int, next string, err error) {
 	defer rule.Recover(&err)
 	x := v.rules()
@@ -44,15 +46,17 @@ func (v *View) IsEmissionDelegate(year tx.Year, entity, reader string) (is bool,
 	return emission.IsDelegate(v.rules(), year, entity, reader), nil
 }
 
-// delegated returns a reader that also sees the firms whose delegate is given.
+// delegated returns a reader that also sees the companies for which delegate is the city department or the commissioned
+// verification body in a data year.
 func (v *View) delegated(x *rule.Tx, year tx.Year, delegate string) *reader {
 	return v.alsoFor(func(entity string) bool {
-		defer x.Reset() // a list can pass over too many firms to keep
+		defer x.Reset() // a list can visit too many companies to cache their records
 		return emission.IsDelegate(x, year, entity, delegate)
 	})
 }
 
-// eachEnrolled pages through what item makes of the enrolled firms that the reader may see. It skips a firm for which has is false.
+// eachEnrolled returns a page with the result of item for each enrolled company that the reader or delegate may see. It
+// skips the companies for which has returns false. party filters the list unless it is empty.
 func eachEnrolled[T any](v *View, year tx.Year, party, delegate, after string, limit int,
 	has func(x *rule.Tx, entity string) bool, item func(x *rule.Tx, entity string) T,
 ) (all []T, total int, next string, err error) {
@@ -67,7 +71,7 @@ func eachEnrolled[T any](v *View, year tx.Year, party, delegate, after string, l
 	return p.result(err)
 }
 
-// EmissionProgress lists where the data year of each firm stands.
+// EmissionProgress lists how far each company's emission reporting for a data year has progressed.
 func (v *View) EmissionProgress(year tx.Year, party, delegate, after string, limit int) ([]tx.EmissionProgress, int, string, error) {
 	return eachEnrolled(v, year, party, delegate, after, limit, func(*rule.Tx, string) bool { return true },
 		func(x *rule.Tx, entity string) tx.EmissionProgress { return emission.ProgressOf(x, year, entity) })
@@ -86,7 +90,8 @@ func (v *View) EmissionYear(year tx.Year, entity string) (y *tx.EmissionYear, er
 	return emission.YearOf(v.rules(), year, entity), nil
 }
 
-// Evidence lists the months that count for one firm, by facility. The caller checks who reads it, because that may be a delegate.
+// Evidence lists the monthly evidence that counts towards a company's data year, by facility. facility and month filter
+// the list unless they are zero. The caller checks who may read it, because the reader may be a delegate.
 func (v *View) Evidence(year tx.Year, entity, facility string, month uint32, after string, limit int,
 ) (_ []tx.Evidence, _ int, _ string, err error) {
 	defer rule.Recover(&err)
@@ -97,7 +102,8 @@ func (v *View) Evidence(year tx.Year, entity, facility string, month uint32, aft
 		}))
 }
 
-// Findings lists findings by firm and number; with open only those that are not closed.
+// Findings lists the findings (recorded doubts about filed data) of a year, by company and number. If open is set, it
+// omits the closed ones.
 func (v *View) Findings(year tx.Year, party, delegate string, open bool, after string, limit int) (all []tx.Finding, total int, next string, err error) {
 	defer rule.Recover(&err)
 	x := v.rules()
@@ -110,7 +116,8 @@ func (v *View) Findings(year tx.Year, party, delegate string, open bool, after s
 	return all, total, next, err
 }
 
-// AllocationTables lists the tables of the provinces that the reader may see; only one if its number is not 0.
+// AllocationTables lists a year's allocation tables of the provinces that the reader may see. number selects one table
+// unless it is 0.
 func (v *View) AllocationTables(year tx.Year, number uint32, after string, limit int) ([]tx.AllocationTable, int, string, error) {
 	return records(&v.reader, yearPrefix[tx.AllocationTable](year), "", after, limit,
 		where(number != 0, func(t *tx.AllocationTable) bool { return t.Number == number }))
@@ -121,14 +128,16 @@ func (v *View) BalancePoints(year tx.Year, after string, limit int) ([]tx.Balanc
 	return records[tx.BalancePoint](v.public(), yearPrefix[tx.BalancePoint](year), "", after, limit, nil)
 }
 
-// ConfidentialBalance reports whether a fixed point rests on too few firms to be public, and then returns its sector's firms.
+// ConfidentialBalance reports whether a sector's fixed balance point is computed from too few companies to be public.
+// If so, it also returns the sector's companies.
 func (v *View) ConfidentialBalance(year tx.Year, sector tx.Sector) (firms []string, confidential bool, err error) {
 	defer rule.Recover(&err)
 	firms, confidential = emission.ConfidentialBalance(v.rules(), year, sector)
 	return firms, confidential, nil
 }
 
-// ComputeBalance returns the balance point that FixBalance would accept now, or why there is none.
+// ComputeBalance returns the balance point that FixBalance would accept now, or the rejection that explains why there
+// is none.
 func (v *View) ComputeBalance(year tx.Year, sector tx.Sector) (point *tx.BalancePoint, no *tx.Rejection, err error) {
 	defer rule.Recover(&err)
 	point, no = emission.ComputeBalance(v.rules(), year, sector)
@@ -140,12 +149,12 @@ func (v *View) BodyEvaluations(after string, limit int) ([]tx.BodyEvaluation, in
 	return records[tx.BodyEvaluation](v.public(), []byte{rule.RangeOf[tx.BodyEvaluation]()}, "", after, limit, nil)
 }
 
-// BodyBans lists the newest ban of each service body, also if it has ended.
+// BodyBans lists the newest ban of each service body, even if the ban has ended.
 func (v *View) BodyBans(after string, limit int) ([]tx.BodyBan, int, string, error) {
 	return records[tx.BodyBan](v.public(), []byte{rule.RangeOf[tx.BodyBan]()}, "", after, limit, nil)
 }
 
-// Enforcements lists enforcement decisions by firm, of one firm unless it is empty.
+// Enforcements lists enforcement decisions by company. entity filters the list unless it is empty.
 func (v *View) Enforcements(entity, after string, limit int) ([]tx.Enforcement, int, string, error) {
 	return records[tx.Enforcement](v.public(), []byte{rule.RangeOf[tx.Enforcement]()}, withinParty(entity), after, limit, nil)
 }

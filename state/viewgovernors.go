@@ -21,27 +21,30 @@ func (v *View) GoverningParties() (ids []string, err error) {
 	return ids, err
 }
 
-// KeyOutlook is what the end dates of the governing parties' keys will do.
+// KeyOutlook describes the consequences of the expiry of the governing parties' keys.
 type KeyOutlook struct {
-	// Ends has an entry for each dated key that is not revoked: past ones, latest first, then future ones, earliest first.
+	// Ends has an entry for each unrevoked key with an end date: first the expired keys, latest first, and then the
+	// others, earliest first.
 	Ends []KeyEnd
-	// Renewable means that governance can be restored after all of them have passed.
+	// Renewable reports whether governance can be restored after all keys with an end date have expired.
 	Renewable bool
 }
 
-// KeyEnd is the last instant of a key.
+// KeyEnd describes the expiry of a governing party's key. At is the last instant at which the key is valid.
 type KeyEnd struct {
 	Party string
 	Role  tx.Role
 	At    tx.Instant
-	// StopsParty means that the party then has too few persons to govern or to sign a recovery, and StopsRole that
-	// every party of its role has. For an end that has passed, they describe the present.
+	// StopsParty means that after the expiry the party has too few persons to govern or to sign a forced recovery.
+	// StopsRole means that this is so for every party with its role. For a key that has already expired, both describe
+	// the present.
 	StopsParty, StopsRole bool
 	// Recovery is when a pending recovery of the party's keys takes effect; 0 if there is none.
 	Recovery tx.Instant
 }
 
-// KeyOutlook examines the governing parties that the rules know, and those given. A LogView suffices.
+// KeyOutlook reports on the key expiries of the governing parties that the rules track, and of those in governors. It
+// works on a LogView too.
 func (v *View) KeyOutlook(governors []string) (o KeyOutlook, err error) {
 	defer rule.Recover(&err)
 	x := v.rules()
@@ -83,7 +86,8 @@ type governor struct {
 	need int
 }
 
-// personsToGovern also counts parameters that are set for a later day.
+// personsToGovern returns how many of a governing party's persons must sign to renew its keys or to approve a forced
+// recovery, whichever is more. It also considers parameter values that take effect on a later day.
 func personsToGovern(x *rule.Tx, a *rule.Account) int {
 	if a.Role == tx.Exchange { // it does not sign a forced recovery
 		return x.PersonsToRenew(a)

@@ -18,13 +18,13 @@ import (
 	"carbonledger/tx"
 )
 
-// Bulletin of a day that was opened.
+// Bulletin returns the market bulletin of a trading day. The bool is false if that day was never opened.
 func (v *View) Bulletin(day tx.Day) (tx.Bulletin, bool, error) {
 	return readMessage[tx.Bulletin](&v.reader, rule.DayKey(nil, rule.RangeOf[tx.Bulletin](), day))
 }
 
-// Bulletins lists the bulletins of the days from … to. Its cursor is the day on which
-// the rest begins, 0 for the beginning and at the end.
+// Bulletins lists the market bulletins of the days in [from, to]. cursor is the day at which the page begins, or 0 for
+// the first page. next is the cursor of the following page, or 0 at the end.
 func (v *View) Bulletins(from, to, cursor tx.Day, limit int) (all []tx.Bulletin, total int, next tx.Day, err error) {
 	m := meterOf(v.store)
 	for key, value := range v.public().eachFrom([]byte{rule.RangeOf[tx.Bulletin]()}, rule.DayKey(nil, rule.RangeOf[tx.Bulletin](), max(from, cursor)), &err) {
@@ -51,13 +51,15 @@ func (v *View) Bulletins(from, to, cursor tx.Day, limit int) (all []tx.Bulletin,
 	return all, total, next, err
 }
 
-// YearTotals of a calendar year in which a day was opened.
+// YearTotals returns the trading totals of a calendar year. The bool is false if no trading day was opened in that
+// year.
 func (v *View) YearTotals(year tx.Year) (tx.YearTotals, bool, error) {
 	return readMessage[tx.YearTotals](&v.reader, rule.YearKey(nil, rule.RangeOf[tx.YearTotals](), year))
 }
 
-// obligationRecords yields the records for a page of a year's obligations, of one region or entity unless these are
-// empty. The cursor is the key: another separator than its zero byte would put "a-b" before "a".
+// obligationRecords yields the encoded obligations of a year for the page p. region and entity filter them unless they
+// are empty. The cursor is region ‖ 0x00 ‖ entity, as in the key, because any other separator would sort "a-b" before
+// "a".
 func obligationRecords[T any](p *page[T], r *reader, year tx.Year, region, entity string, err *error) iter.Seq2[string, []byte] {
 	base := yearPrefix[tx.Obligation](year)
 	if entity == "" {
@@ -88,7 +90,8 @@ func obligationRecords[T any](p *page[T], r *reader, year tx.Year, region, entit
 	}
 }
 
-// eachObligation decodes records of a year's obligations, and adds their state.
+// eachObligation decodes the given records of a year's obligations, and sets the State of each. It skips those with
+// nothing due.
 func eachObligation[Key any](v *View, year tx.Year, records iter.Seq2[Key, []byte], err *error) iter.Seq2[Key, *tx.Obligation] {
 	return func(yield func(Key, *tx.Obligation) bool) {
 		b, getErr := v.get(rule.YearKey(nil, compliance.RangeYear, year))
@@ -100,7 +103,7 @@ func eachObligation[Key any](v *View, year tx.Year, records iter.Seq2[Key, []byt
 		for cursor, value := range records {
 			var o tx.Obligation
 			if rule.Decode(value, &o); o.Due == 0 {
-				continue // it went to another region, or to a successor
+				continue // the obligation has moved to another province, or to a successor
 			}
 			overdue := closed
 			if closed && compliance.StillDue(&o) > 0 {
@@ -116,20 +119,20 @@ func eachObligation[Key any](v *View, year tx.Year, records iter.Seq2[Key, []byt
 	}
 }
 
-// deadline is compliance.Deadline at the view's height.
+// deadline returns the surrender deadline of a compliance year, or 0 if none is set.
 func (v *View) deadline(year tx.Year) (day tx.Day, err error) {
 	defer rule.Recover(&err)
 	return compliance.Deadline(v.rules(), year), nil
 }
 
-// overdue reports whether more is missing of a closed year's obligation than supplements that still have time.
+// overdue reports whether the unpaid part of a closed year's obligation exceeds its supplements that are not yet due.
 func (v *View) overdue(o *tx.Obligation) (_ bool, err error) {
 	defer rule.Recover(&err)
 	return compliance.StillDue(o) > supplement.Of(v.rules(), o).NotYetDue(), nil
 }
 
-// allocatedFor returns what the firms behind an obligation were allocated, less their cuts. A firm that merged after the
-// year's close keeps its own obligation, so its allocation counts there.
+// allocatedFor returns the allocations, less their cuts, of an obligation's company and the companies merged into it. A
+// company that merged after the year's close keeps its own obligation, so its allocation counts there instead.
 func allocatedFor(x *rule.Tx, o *tx.Obligation, instrument string) (sum tx.Tonnes, err error) {
 	defer rule.Recover(&err)
 	origins, apart := merger.Origins(x, o.Entity), []string(nil)
@@ -149,7 +152,8 @@ func allocatedFor(x *rule.Tx, o *tx.Obligation, instrument string) (sum tx.Tonne
 	return sum, nil
 }
 
-// obligationState is where an obligation stands.
+// obligationState classifies an obligation as open, complete, late and so on. closed means that any shortfall is
+// overdue. deadline is 0 if none is set.
 func obligationState(o *tx.Obligation, closed bool, deadline tx.Day) tx.ObligationState {
 	switch {
 	case o.Deducted > 0:
@@ -170,9 +174,8 @@ func obligationState(o *tx.Obligation, closed bool, deadline tx.Day) tx.Obligati
 	return tx.ObligationOpen
 }
 
-// Obligations lists a year's obligations by region and entity, of one region or
-// one entity unless these are empty. An entity asked for that has none of the year
-// is listed without duty.
+// Obligations lists a year's obligations by province and company. region and entity filter the list unless they are
+// empty. If the company entity has no obligation for the year, it is listed with the state ObligationNoDuty.
 func (v *View) Obligations(year tx.Year, region, entity, after string, limit int) ([]tx.Obligation, int, string, error) {
 	p := page[tx.Obligation]{after: after, limit: limit}
 	var err error
@@ -203,7 +206,7 @@ func (v *View) Obligations(year tx.Year, region, entity, after string, limit int
 	return p.result(err)
 }
 
-// RegionObligations sums a year by region, in order of their ids.
+// RegionObligations returns the totals of a year's obligations for each province, in order of ID.
 func (v *View) RegionObligations(year tx.Year) (all []tx.RegionObligation, err error) {
 	for _, o := range eachObligation(v, year, v.public().each(yearPrefix[tx.Obligation](year), &err), &err) {
 		if len(all) == 0 || all[len(all)-1].Region != o.Region {
@@ -222,7 +225,7 @@ func (v *View) RegionObligations(year tx.Year) (all []tx.RegionObligation, err e
 	return all, err
 }
 
-// YearObligation sums a year over all regions; false: it has no obligations.
+// YearObligation returns the totals of a year's obligations over all provinces. The bool is false if the year has none.
 func (v *View) YearObligation(year tx.Year) (tx.YearObligation, bool, error) {
 	y := tx.YearObligation{Year: year}
 	b, err := v.get(rule.YearKey(nil, compliance.RangeYear, year))
@@ -262,15 +265,16 @@ func (v *View) YearObligation(year tx.Year) (tx.YearObligation, bool, error) {
 	return y, err == nil, err
 }
 
-// netAllocation sums the companies' allocations of a vintage, less their cuts. The supply cannot tell that: it also
-// counts auctions and carry-overs, and misses what a company has yet to return. If an opening position brought only the
-// year's total, that is the result. From protocol version 5 on, later allocations are added to it.
+// netAllocation sums the companies' allocations of a vintage, less their cuts. The vintage's supply cannot be used for
+// this: it also counts auctions and carry-overs, and ignores what a company has yet to return. If the opening position
+// had only the year's total, issuedBefore, that is the result. From protocol version 5 on, later allocations are added
+// to it.
 func (v *View) netAllocation(year tx.Year, issuedBefore tx.Tonnes) (sum tx.Tonnes, err error) {
 	defer rule.Recover(&err)
 	found := false
 	for key, value := range v.public().each([]byte{rule.RangeOf[tx.Allocation]()}, &err) {
 		if _, code := rule.CutKey(string(key)); v.at.chain.Instrument[code].Vintage == year {
-			var a tx.Allocation // a successor's includes those of the firms that merged into it
+			var a tx.Allocation // a successor's allocation includes those of the companies that merged into it
 			rule.Decode(value, &a)
 			sum, found = book.Capped(sum, vintagecap.Allocated(&a)), true
 		}
@@ -286,7 +290,7 @@ func (v *View) netAllocation(year tx.Year, issuedBefore tx.Tonnes) (sum tx.Tonne
 	return book.Capped(sum, vintagecap.OpeningTotal(v.rules(), year)), err
 }
 
-// Listings are the instruments as the ledger's day finds them.
+// Listings returns the listing of each allowance instrument, with its vintage's cap, as of the ledger's current day.
 func (v *View) Listings() (all []tx.Listing, err error) {
 	defer rule.Recover(&err)
 	x := v.rules()
@@ -298,10 +302,10 @@ func (v *View) Listings() (all []tx.Listing, err error) {
 	return all, nil
 }
 
-// Calendar has a year's closed days and working weekends.
+// Calendar returns a year's closed days and working weekends.
 func (v *View) Calendar(year tx.Year) tx.SetCalendar { return v.at.chain.Calendar(year) }
 
-// Volumes are what was traded in a year, by quarter and instrument.
+// Volumes returns a year's trading volumes, by quarter and instrument.
 func (v *View) Volumes(year tx.Year) (all []tx.Volume, err error) {
 	for _, value := range v.public().each(rule.YearKey(nil, rule.RangeOf[tx.Volume](), year), &err) {
 		var m tx.Volume
@@ -311,7 +315,7 @@ func (v *View) Volumes(year tx.Year) (all []tx.Volume, err error) {
 	return all, err
 }
 
-// marketData runs a query of market data that scans the records that r sees. A failure of the store is its error.
+// marketData calls query with market data whose scans are filtered by r. It returns any error from reading the store.
 func (v *View) marketData(r *reader, query func(market.Data)) (err error) {
 	defer rule.Recover(&err)
 	query(market.Data{
@@ -321,7 +325,8 @@ func (v *View) marketData(r *reader, query func(market.Data)) (err error) {
 	return err
 }
 
-// MarketEvents are the events of the market feed behind a number, and the number of the newest. A LogView suffices.
+// MarketEvents returns up to limit events of the market feed with numbers above after, and the number of the newest
+// event. It works on a LogView too.
 func (v *View) MarketEvents(after uint64, limit int) (all []tx.MarketEvent, newest uint64, err error) {
 	defer rule.Recover(&err)
 	x, release := v.rulesForList()
@@ -330,7 +335,7 @@ func (v *View) MarketEvents(after uint64, limit int) (all []tx.MarketEvent, newe
 	return d.Events(after, limit), d.FeedSize(), nil
 }
 
-// Board is the top of the order book of an allowance or a batch of CCER; false for an unknown instrument.
+// Board returns the top of the order book of an allowance or a batch of CCER. ok is false for an unknown instrument.
 func (v *View) Board(instrument string) (b tx.Board, ok bool, err error) {
 	err = v.marketData(v.public(), func(d market.Data) {
 		b = d.Board(&tx.Instrument{Code: instrument})
@@ -339,39 +344,43 @@ func (v *View) Board(instrument string) (b tx.Board, ok bool, err error) {
 	return b, ok, err
 }
 
-// Tape lists a clock day's trades behind a number, without their parties. An empty instrument stands for all.
+// Tape lists the trades of a clock day (one that ledger time opens and closes) with numbers above after, without their
+// parties. An empty instrument selects all.
 func (v *View) Tape(day tx.Day, instrument string, after int64, limit int) (all []tx.TapeTrade, more bool, err error) {
 	err = v.marketData(v.public(), func(d market.Data) { all, more = d.Tape(day, instrument, after, limit) })
 	return all, more, err
 }
 
-// TradeCount is the number of a day's trades.
+// TradeCount returns the number of a day's trades.
 func (v *View) TradeCount(day tx.Day) (n int64, err error) {
 	err = v.marketData(v.public(), func(d market.Data) { n = d.TradeCount(day) })
 	return n, err
 }
 
-// SessionPrices are the lowest and the highest price that the winners of a session pay, and the sum.
+// SessionPrices returns the lowest and highest prices that the winners of a bidding session pay, and their total
+// payment.
 func (v *View) SessionPrices(session string) (lowest, highest, amount tx.Fen, err error) {
 	err = v.marketData(v.public(), func(d market.Data) { lowest, highest, amount = d.SessionPrices(session) })
 	return lowest, highest, amount, err
 }
 
-// Candles sums the listed trades of a clock day in intervals of so many milliseconds, which must be positive.
+// Candles aggregates the order-book trades of a clock day into candlesticks. every is their length in milliseconds, and
+// must be positive.
 func (v *View) Candles(day tx.Day, instrument string, every tx.Instant) (all []tx.Candle, err error) {
 	err = v.marketData(v.public(), func(d market.Data) { all = d.Candles(day, instrument, every) })
 	return all, err
 }
 
-// Offers lists open bulk offers behind an order number: the public ones without their parties, or else those from or
-// to a party of Only.
+// Offers lists the open block-trade offers with order numbers above after. If public is set, it lists the public offers
+// without their parties. Otherwise it lists the offers from or to a party that Only accepts.
 func (v *View) Offers(instrument string, public bool, after int64, limit int) (all []tx.BulkOffer, more bool, err error) {
 	mayRead := v.offerFilter(public)
 	err = v.marketData(v.unfiltered(), func(d market.Data) { all, more = d.Offers(instrument, mayRead, after, limit) })
 	return all, more, err
 }
 
-// offerFilter is applied to each order, because the index of offers names no party.
+// offerFilter returns the test of whether the reader may see a party's offers, or nil for the public list. The test is
+// applied to each order, because the index of offers names no party.
 func (v *View) offerFilter(public bool) func(party string) bool {
 	if public {
 		return nil
@@ -385,14 +394,15 @@ func (v *View) Sessions(after string, limit int) (all []tx.BiddingSession, more 
 	return all, more, err
 }
 
-// UpcomingSessions is Sessions for those that wait for their slot, its end, or their keepers.
+// UpcomingSessions is like Sessions, but lists only the sessions that wait for their time slot to begin or end, or for
+// the keepers of their sealed bids.
 func (v *View) UpcomingSessions(after string, limit int) (all []tx.BiddingSession, more bool, err error) {
 	err = v.marketData(v.public(), func(d market.Data) { all, more = d.UpcomingSessions(after, limit) })
 	return all, more, err
 }
 
-// Alerts are a day's surveillance alerts. After Only, they are those about at least one of its parties, and
-// the name of any other party is empty.
+// Alerts returns a day's market surveillance alerts. After Only, it returns those that involve at least one accepted
+// party, and blanks the names of the other parties.
 func (v *View) Alerts(day tx.Day) (all []tx.Alert, err error) {
 	// An alert compares a party with the whole market, so the filter applies to the results.
 	err = v.marketData(v.unfiltered(), func(d market.Data) { all = d.Alerts(day) })

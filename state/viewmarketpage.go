@@ -12,20 +12,23 @@ import (
 // The lists in this file are Tape, Offers and Sessions for a view that counts work. If the page ends early, reached is
 // the position of the last record read, which may be hidden from the reader. Otherwise it is zero.
 
-// TapePage is Tape within the work of one page.
+// TapePage is like Tape, but stops when the work allowed for one page is used. reached is then the number of the last
+// trade read, and otherwise 0.
 func (v *View) TapePage(day tx.Day, instrument string, after int64, limit int,
 ) (all []tx.TapeTrade, more bool, reached int64, err error) {
 	key, err := v.marketPage(nil, func(d market.Data) { all, more = d.Tape(day, instrument, after, limit) })
 	return all, more, rule.Number(key), err
 }
 
-// SessionsPage is Sessions within the work of one page.
+// SessionsPage is like Sessions, but stops when the work allowed for one page is used. reached is then the name of the
+// last session read, and otherwise "".
 func (v *View) SessionsPage(after string, limit int) (all []tx.BiddingSession, more bool, reached string, err error) {
 	key, err := v.marketPage(nil, func(d market.Data) { all, more = d.Sessions(after, limit) })
 	return all, more, string(key), err
 }
 
-// OffersPage is Offers within the work of one page.
+// OffersPage is like Offers, but stops when the work allowed for one page is used. reached is then the number of the
+// last offer read, which may be hidden from the reader, and otherwise 0.
 func (v *View) OffersPage(instrument string, public bool, after int64, limit int,
 ) (all []tx.BulkOffer, more bool, reached int64, err error) {
 	ended, day := &v.ledger.endedOffers, v.at.facts.OpenDay
@@ -39,7 +42,8 @@ func (v *View) OffersPage(instrument string, public bool, after int64, limit int
 	return all, more, rule.Number(key), err
 }
 
-// marketPage runs a query that scans one range, unfiltered, until the page is full. skip may be nil.
+// marketPage runs a query that scans one key range, unfiltered, until the work allowed for one page is used. If the
+// scan stops early, it returns the last key read. skip, which may be nil, selects keys to leave out.
 func (v *View) marketPage(skip func(key []byte) bool, query func(market.Data)) (reached []byte, err error) {
 	defer rule.Recover(&err)
 	meterOf(v.store).Blur()
@@ -55,12 +59,12 @@ func (v *View) marketPage(skip func(key []byte) bool, query func(market.Data)) (
 	return reached, err
 }
 
-// endedOffers remembers which of a day's offers queries have found ended. The ledger's index keeps them until the
-// close, and an offer never opens again, so each needs to be read only once.
+// endedOffers caches which of a day's block-trade offers are known to have ended. The ledger's index lists them until
+// the day closes, and an offer never reopens, so queries need to read each of them only once.
 type endedOffers struct {
 	mu  sync.Mutex
 	day tx.Day
-	// since has, by order number, a height at which the offer had ended; 0 if none is known.
+	// since maps an order number to a height by which that offer had ended, or to 0 if none is known.
 	since []uint64
 }
 

@@ -13,10 +13,11 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// This file finds what movements need besides the entries of a statement. Validators sign the results, so these must
-// not depend on the height of the view. They ignore the filter of Only.
+// This file has the queries that an account's movements need besides its statement entries. Validators sign the
+// results, so these must not depend on the height of the view. The queries ignore the filter set by Only.
 
-// Signers returns who signed the transaction of a record, after those who signed what it carried out.
+// Signers returns the persons who signed a log entry's transaction, preceded by those who signed any prepared
+// transactions that it carried out.
 func (v *View) Signers(record *tx.OutcomeRecord) ([]tx.Signatory, error) {
 	if record.Receipt == nil {
 		return nil, nil
@@ -64,8 +65,8 @@ func (v *View) recordAt(index uint64) (record *tx.OutcomeRecord, _ error) {
 	return record, err
 }
 
-// BalancesAfter returns the records of a party's money, allowances and CCER after so many entries of its statement.
-// Of two with the same key, the later one counts.
+// BalancesAfter returns the records of a party's money, allowances and CCER as they were after the given number of
+// entries of its statement. If a key occurs more than once, the last value counts.
 func (v *View) BalancesAfter(party string, entries uint64) (puts []proof.Put, err error) {
 	if entries == 0 {
 		return nil, nil
@@ -101,7 +102,8 @@ func (v *View) BalancesAfter(party string, entries uint64) (puts []proof.Put, er
 	return puts, err
 }
 
-// SettledTrades returns the trades of a party that a log entry delivered. operations are the entry's.
+// SettledTrades returns the party's trades that the log entry record settled. operations are the operations that this
+// entry executed.
 func (v *View) SettledTrades(party string, record *tx.OutcomeRecord, operations []tx.Done,
 ) (all []tx.SettledTrade, err error) {
 	defer rule.Recover(&err)
@@ -135,7 +137,7 @@ func (v *View) SettledTrades(party string, record *tx.OutcomeRecord, operations 
 	return all, nil
 }
 
-// settlementTimes are the ledger times at which an entry may have settled trades.
+// settlementTimes returns the ledger times at which a log entry may have settled trades.
 func settlementTimes(record *tx.OutcomeRecord, operations []tx.Done) (times []tx.Instant) {
 	if settledDay(record) != 0 {
 		return []tx.Instant{record.Work.Time}
@@ -152,7 +154,7 @@ func settlementTimes(record *tx.OutcomeRecord, operations []tx.Done) (times []tx
 	return times
 }
 
-// settledDay is the day of which a record's due work settled a part, or 0.
+// settledDay returns the trading day that a log entry's time-driven work settled in whole or in part, or 0.
 func settledDay(record *tx.OutcomeRecord) tx.Day {
 	for _, step := range record.GetWork().GetSteps() {
 		if step.Kind == tx.WorkSettlePart || step.Kind == tx.WorkSettleDay {
@@ -162,8 +164,9 @@ func settledDay(record *tx.OutcomeRecord) tx.Day {
 	return 0
 }
 
-// reportedTrades finds settled trades in a party's order events. reported is false if it had none up to the height, as
-// before protocol version 3.
+// reportedTrades uses a party's order events to find its trades that the block at height settled at one of the given
+// times. reported is false if the party had no order events up to that height, as is the case before protocol version
+// 3.
 func (v *View) reportedTrades(party string, height uint64, times []tx.Instant,
 ) (trades []tx.TradeRecord, reported bool, err error) {
 	data := market.Data{X: v.rules()}

@@ -10,7 +10,8 @@ import (
 // tradesPerPart is how many trades of a clock day one block settles in version 2.
 const tradesPerPart = 1000
 
-// tradesBeforeVersion3 returns the trades of all parties that an entry settled.
+// tradesBeforeVersion3 returns the trades of all parties that a log entry settled under protocol version 1 or 2. It
+// returns none if party is an exchange.
 func (v *View) tradesBeforeVersion3(party string, record *tx.OutcomeRecord, operations []tx.Done,
 ) (all []tx.TradeRecord, err error) {
 	account, _, err := v.Party(party)
@@ -34,7 +35,7 @@ func (v *View) tradesBeforeVersion3(party string, record *tx.OutcomeRecord, oper
 	return v.tradesFrom(day, part*tradesPerPart+1, tradesPerPart)
 }
 
-// tradesFrom reads so many trades of a day from a number on; all if count is negative.
+// tradesFrom returns up to count of a day's trades, starting with the number first. A negative count means all.
 func (v *View) tradesFrom(day tx.Day, first int64, count int) (all []tx.TradeRecord, err error) {
 	prefix := rule.DayKey(nil, rule.RangeOf[tx.TradeRecord](), day)
 	for _, value := range v.unfiltered().eachFrom(prefix, rule.NumberKey(nil, prefix[0], day, first), &err) {
@@ -48,7 +49,7 @@ func (v *View) tradesFrom(day tx.Day, first int64, count int) (all []tx.TradeRec
 	return all, err
 }
 
-// partsBefore counts the parts of a settlement before the due work of a record. Each block has one.
+// partsBefore returns how many parts of a day's settlement preceded the part in this log entry. Each block settles one.
 func (v *View) partsBefore(record *tx.OutcomeRecord) (parts int64, err error) {
 	for day := settledDay(record); err == nil && settledDay(record) == day; parts++ {
 		for _, step := range record.Work.Steps {
@@ -61,7 +62,7 @@ func (v *View) partsBefore(record *tx.OutcomeRecord) (parts int64, err error) {
 	return parts, err // the first part was in a SetClock
 }
 
-// dayClosedByClock is the day whose settlement a SetClock began in a block, or 0.
+// dayClosedByClock returns the day whose settlement a SetClock operation began in the block at height, or 0.
 func (v *View) dayClosedByClock(height uint64) (tx.Day, error) {
 	epoch, _, err := v.CloseAt(height)
 	if err != nil || epoch.Height == height {

@@ -32,9 +32,8 @@ var riskParameters = []*rule.Parameter{
 		Source: "Interim Regulations, Art. 24, can be read both ways"},
 }
 
-// Risks lists where a year's obligations stand, by region and entity, of one
-// region or entity unless these are empty, and of one standing unless it is unspecified.
-// An entity without an obligation has no risk.
+// Risks lists the shortfall and risk class of each of a year's obligations, by province and company. region, entity and
+// standing filter the list unless they are zero. A company without an obligation is not listed.
 func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, after string, limit int) (all []tx.Risk, total int, next string, err error) {
 	defer rule.Recover(&err)
 	x, release := v.rulesForList()
@@ -61,7 +60,7 @@ func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, 
 	return p.result(err)
 }
 
-// freeReductions is a party's CCER that are not locked, pledged or frozen.
+// freeReductions returns the tonnes of a party's CCER that are not locked, pledged or frozen.
 func (v *View) freeReductions(x *rule.Tx, party string) tx.Tonnes {
 	free := tx.Tonnes(book.ReductionTotal(x, party).Number())
 	if free > 0 {
@@ -73,7 +72,7 @@ func (v *View) freeReductions(x *rule.Tx, party string) tx.Tonnes {
 	return free
 }
 
-// payingVintages returns the vintages that count for a year's obligation.
+// payingVintages reports, for each vintage, whether it may be surrendered for a year's obligation.
 func payingVintages(x *rule.Tx, year tx.Year) map[tx.Year]bool {
 	pays := map[tx.Year]bool{}
 	for _, i := range x.Chain.Instruments {
@@ -82,7 +81,8 @@ func payingVintages(x *rule.Tx, year tx.Year) map[tx.Year]bool {
 	return pays
 }
 
-// risk of one obligation: what is missing, and whether money can buy it in time.
+// risk computes the shortfall of an obligation, and classifies it by whether the company can afford to buy it before
+// the deadline. pays marks the usable vintages, and reductions is the company's free CCER.
 func risk(x *rule.Tx, o *tx.Obligation, pays map[tx.Year]bool, deadline tx.Day, reductions tx.Tonnes) tx.Risk {
 	r := tx.Risk{Entity: o.Entity, Region: o.Region, Due: o.Due, Covered: o.Surrendered + o.Offset}
 	var price tx.Fen
@@ -144,10 +144,10 @@ func riskClass(x *rule.Tx, r *tx.Risk, price tx.Fen, deadline tx.Day) tx.RiskCla
 	return tx.RiskMedium
 }
 
-// Penalty is the range of the fine for what an entity did not surrender for a year
-// (Interim Regulations, Art. 24: 5 to 10 times the average price of the month
-// before the deadline), with the other way to read that month; false: the entity owes
-// nothing, or no deadline is set.
+// Penalty returns the range of the fine for a company's unsurrendered tonnes of a year: 5 to 10 times the average price
+// in the month before the deadline (Interim Regulations, Art. 24). That month has two interpretations: fine.window
+// selects one, and p.Other has the result for the other. found is false if the company owes nothing or no deadline is
+// set.
 func (v *View) Penalty(entity string, year tx.Year) (p tx.Penalty, found bool, err error) {
 	defer rule.Recover(&err)
 	x := v.rules()
@@ -175,8 +175,9 @@ func (v *View) Penalty(entity string, year tx.Year) (p tx.Penalty, found bool, e
 	return p, true, errors.Join(e1, e2)
 }
 
-// penalty by the prices of some days. The price is unknown, and MonthTonnes 0, if nothing was traded on them or if
-// one of them is a business day up to opened, the day of the opening position, whose trades the ledger does not have.
+// penalty computes the fine for missing tonnes from the average price of the days in [first, last]. The price is
+// unknown, and MonthTonnes is 0, if nothing was traded then, or if the period includes a business day up to opened.
+// That is the day of the opening position, up to which the ledger has no trades.
 func (v *View) penalty(first, last, opened tx.Day, missing tx.Tonnes) (tx.Penalty, error) {
 	p := tx.Penalty{Unsurrendered: missing, First: first, Last: last}
 	for day := first; day <= min(last, opened); day = day.Next() {
@@ -198,7 +199,7 @@ func (v *View) penalty(first, last, opened tx.Day, missing tx.Tonnes) (tx.Penalt
 	return p, nil
 }
 
-// fine is times × amount ÷ tonnes × unsurrendered, half up to a fen.
+// fine returns times × p.MonthAmount ÷ p.MonthTonnes × p.Unsurrendered, rounded half up to a fen.
 func fine(p *tx.Penalty, times int64) tx.Fen {
 	n := new(big.Int).Mul(big.NewInt(int64(p.MonthAmount)), big.NewInt(int64(p.Unsurrendered)))
 	n.Mul(n, big.NewInt(2*times)).Add(n, big.NewInt(int64(p.MonthTonnes)))
@@ -209,8 +210,7 @@ func fine(p *tx.Penalty, times int64) tx.Fen {
 	return tx.Fen(n.Int64())
 }
 
-// monthBefore is the first and the last day of the calendar month before the month
-// of a day.
+// monthBefore returns the first and last days of the calendar month before d's month.
 func monthBefore(d tx.Day) (first, last tx.Day) {
 	year, month := d/10000, d/100%100-1
 	if month == 0 {
@@ -222,7 +222,7 @@ func monthBefore(d tx.Day) (first, last tx.Day) {
 	return first, last
 }
 
-// monthUntil is the first day of the month that ends with a day.
+// monthUntil returns the first day of the one-month period that ends on d.
 func monthUntil(d tx.Day) tx.Day {
 	before, _ := monthBefore(d)
 	if same := before - 1 + d%100; same.Valid() {
@@ -231,7 +231,8 @@ func monthUntil(d tx.Day) tx.Day {
 	return d - d%100 + 1
 }
 
-// eachMember decodes records of memberships, and yields the open accounts that belong to a corporate group.
+// eachMember decodes membership records, and yields the open accounts that belong to the corporate group, or to any
+// group if group is empty.
 func eachMember[Key any](x *rule.Tx, group string, records iter.Seq2[Key, []byte]) iter.Seq2[rule.Account, tx.GroupMembership] {
 	return func(yield func(rule.Account, tx.GroupMembership) bool) {
 		for _, value := range records {

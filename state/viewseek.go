@@ -9,22 +9,24 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// seekingStore answers lookups in a snapshot from one open iterator for each range. A query that reads a few records of
-// thousands of parties, mostly in order, then does not open every level's table for each of them.
+// seekingStore serves point lookups in a snapshot from one open iterator for each key range. A query that reads a few
+// records for each of thousands of parties, mostly in key order, then avoids reopening a table on every Pebble level
+// for each lookup.
 type seekingStore struct {
 	storeReader
 	iterators [256]*seeker
 }
 
-// seeker is an iterator that rests at the key last looked up, or has paused before the next one.
+// seeker is a Pebble iterator for successive point lookups. It is positioned at the key last looked up or, after a
+// miss, paused before the next key.
 type seeker struct {
 	*pebble.Iterator
-	// limit is the successor of that key. It keeps a miss from walking over the deleted keys that follow.
+	// limit is the successor of the key last looked up. It keeps a miss from scanning the deleted keys that follow.
 	limit []byte
 }
 
-// find moves to a key. If it differs from the last one only at its end, as successive vintages and numbers do, it is
-// probably the next record. A step is then much cheaper than a seek.
+// find moves to key, and reports whether it exists. If key differs from the previous one only at its end, as successive
+// vintages and numbers do, it is probably the next record. find then tries a step, which is much cheaper than a seek.
 func (i *seeker) find(key []byte) bool {
 	near := i.limit != nil && bytes.Compare(key, i.limit) >= 0 && bytes.HasPrefix(i.limit, key[:max(0, len(key)-2)])
 	behind := func() bool { return i.Valid() && bytes.Compare(i.Key(), key) < 0 }
@@ -67,7 +69,8 @@ func (s *seekingStore) release(err *error) {
 	}
 }
 
-// rulesForList is rules for a query of many records. The caller defers release.
+// rulesForList is like View.rules, but uses a seekingStore to speed up a query of many records. The caller must defer
+// release.
 func (v *View) rulesForList() (x *rule.Tx, release func(*error)) {
 	if v.snapshot == nil { // in a LogView, an iterator would make the store write out its buffer
 		return v.rules(), func(*error) {}

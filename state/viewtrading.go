@@ -13,13 +13,15 @@ import (
 	"carbonledger/tx"
 )
 
-// BookStatus is the state of the order book of an allowance or a batch of CCER; false for an unknown instrument.
+// BookStatus returns the state of the order book of an allowance or a batch of CCER. ok is false for an unknown
+// instrument.
 func (v *View) BookStatus(instrument string) (s tx.BookStatus, ok bool, err error) {
 	err = v.marketData(v.public(), func(d market.Data) { s, ok = d.BookStatus(instrument) })
 	return s, ok, err
 }
 
-// Books lists the books of all allowances, and then of the CCER that have a price. only is "allowance", "ccer" or empty.
+// Books lists the status of the order books of all allowances, and then of the CCER that have a base price. only
+// restricts the list to "allowance" or "ccer" unless it is empty.
 func (v *View) Books(only, after string, limit int) (_ []tx.BookStatus, total int, next string, err error) {
 	defer rule.Recover(&err)
 	d, p := market.Data{X: v.rules()}, page[tx.BookStatus]{after: after, limit: limit}
@@ -54,7 +56,7 @@ func (v *View) RestingOrders(instrument, after string, limit int) (_ []tx.Restin
 	return p.result(err)
 }
 
-// OpenOrders lists open orders, offers and bids by number, of one party or instrument unless these are empty.
+// OpenOrders lists open orders, offers and bids by number. party and instrument filter the list unless they are empty.
 func (v *View) OpenOrders(party, instrument, after string, limit int) ([]tx.OrderRecord, int, string, error) {
 	p := page[tx.OrderRecord]{after: after, limit: limit, meter: meterOf(v.store)}
 	start := p.meter.Resume("open orders "+party, after)
@@ -78,7 +80,7 @@ func (v *View) OpenOrders(party, instrument, after string, limit int) ([]tx.Orde
 	}))
 }
 
-// Fees lists fee statements by month and payer, of one month (YYYY-MM) or payer unless these are empty.
+// Fees lists fee statements by month and payer. month (YYYY-MM) and party filter the list unless they are empty.
 func (v *View) Fees(month, party, after string, limit int) ([]tx.FeeStatement, int, string, error) {
 	within := ""
 	if month != "" {
@@ -88,7 +90,8 @@ func (v *View) Fees(month, party, after string, limit int) ([]tx.FeeStatement, i
 		where(party != "", func(s *tx.FeeStatement) bool { return s.Party == party }))
 }
 
-// OrderEvents are a party's order events behind a number, and the number of its newest.
+// OrderEvents returns up to limit of a party's order events with numbers above after, and the number of its newest
+// event.
 func (v *View) OrderEvents(party string, after uint64, limit int) (all []tx.OrderEvent, newest uint64, err error) {
 	if v.shows(party) {
 		err = v.marketData(&v.reader, func(d market.Data) { all, newest = d.OrderEvents(party, after, limit) })
@@ -96,12 +99,13 @@ func (v *View) OrderEvents(party string, after uint64, limit int) (all []tx.Orde
 	return all, newest, err
 }
 
-// Encumbered splits those of the holdings that have locked, pledged or frozen units.
+// Encumbered returns a breakdown into available, locked, pledged and frozen tonnes for each of the given CCER holdings
+// that is not fully available.
 func (v *View) Encumbered(holdings []tx.ReductionHolding) ([]tx.Holding, error) {
 	return v.EncumberedAt(v.at.height, holdings)
 }
 
-// EncumberedAt is Encumbered for the holdings of a height that the view has.
+// EncumberedAt is like Encumbered, but reads the state after the block at height.
 func (v *View) EncumberedAt(height uint64, holdings []tx.ReductionHolding) (all []tx.Holding, err error) {
 	r := &v.reader
 	if height != v.at.height {

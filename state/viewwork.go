@@ -8,24 +8,27 @@ import (
 	"carbonledger/state/rule"
 )
 
-// Prices of a view's reads, besides meter.ReadByte for each byte. They are not part of the protocol.
+// The fixed work charged for each kind of read in a query, in addition to meter.ReadByte for each byte. These prices
+// are not part of the protocol.
 const (
 	priceLookup   readwork.Work = 4_000
 	priceScanStep readwork.Work = 250
 	priceTapeRead readwork.Work = 2_000
 )
 
-// CountWork makes the view count its reads and obey the meter's limits. Any page may then be short or empty, and the
-// view is for one goroutine. The API calls it for each request; other views are unbounded.
+// CountWork makes the view charge its reads to m and obey m's limits. Any page may then be short or empty, and only one
+// goroutine may use the view. The API calls it for each request; other views are unlimited.
 func (v *View) CountWork(m *readwork.Meter) { v.store = withMeter(v.store, m) }
 
-// meteredStore counts lookups. Iterators and tapes cannot be wrapped, so scanStored, eachEntry and readNode call spend.
+// meteredStore charges each lookup to a query's meter. Iterators and tapes (append-only files) cannot be wrapped, so
+// scanStored, eachEntry and readNode call spend themselves.
 type meteredStore struct {
 	storeReader
 	meter *readwork.Meter
 }
 
-// withMeter replaces a store's meter; nil removes it.
+// withMeter returns store with its reads charged to m instead of any previous meter. If m is nil, the result is
+// unmetered.
 func withMeter(store storeReader, m *readwork.Meter) storeReader {
 	if s, ok := store.(*meteredStore); ok {
 		store = s.storeReader
@@ -44,7 +47,8 @@ func meterOf(store any) *readwork.Meter {
 	return nil
 }
 
-// spend counts one read of so many bytes.
+// spend charges the store's meter, if it has one, for a read of the given price and size. It returns an error if the
+// meter's limit is exceeded.
 func spend(store any, price readwork.Work, bytes int) error {
 	return meterOf(store).Spend(price + readwork.Work(meter.ReadByte)*readwork.Work(bytes))
 }
@@ -59,8 +63,9 @@ func (s *meteredStore) Find(key []byte) ([]uint64, error) {
 	return indices, cmp.Or(err, spend(s, priceLookup, 0))
 }
 
-// rules lets a query call the rules' functions. What they count, such as formulas, is part of the view's work.
-// A record is thus counted twice, which matches its cost: a snapshot lacks the buffer that blocks read from.
+// rules returns an overlay in which a query can call the rules' functions. The work that they meter, such as formulas,
+// is added to the view's. A record read is thus charged twice, which matches its cost: a snapshot lacks the write-back
+// cache that blocks read from.
 func (v *View) rules() *rule.Tx { return v.rulesOn(v.store) }
 
 func (v *View) rulesOn(store storeReader) *rule.Tx {

@@ -229,7 +229,8 @@ func (r *simRun) decidedControls(v *simVenue) simControls {
 	}
 }
 
-// checkAuthority: what an authority has decided stands until it decides otherwise, and every trade obeys it.
+// checkAuthority checks that an authority's decision stays in force until it decides otherwise, and that every trade
+// obeys it.
 func (r *simRun) checkAuthority() {
 	r.checkRestrictions()
 	for _, v := range simVenues {

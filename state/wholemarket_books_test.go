@@ -42,8 +42,8 @@ type simYear struct {
 	months             map[simMonth]float64 // emissions
 	verifier           string               // of the newest verification
 	outdated           string               // why the newest verification no longer holds
-	confirmed          bool                 // the newest verification is
-	earlierConfirmed   bool                 // an earlier one is, and only a new edition has outdated it
+	confirmed          bool                 // the newest verification is confirmed
+	earlierConfirmed   bool                 // an earlier verification is confirmed, and only a new edition has outdated it
 	newBenchmark       bool                 // since the newest table
 	objection          bool
 	cut                tx.CutAllocation

@@ -221,7 +221,8 @@ func (s *simSnapshot) origins(id string) (all []string) {
 	return all
 }
 
-// checkRepetition: what the cap has refused is accepted, and takes what the refusal has named, once the cap allows that.
+// checkRepetition checks that an operation that the cap refused is accepted once the cap is raised, and then uses the
+// amount that the refusal named.
 func (r *simRun) checkRepetition() {
 	n := len(r.steps)
 	if n < 3 || !r.steps[n-1].repeats || !r.steps[n-3].refused || r.steps[n-2].refused {

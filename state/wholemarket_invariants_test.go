@@ -435,7 +435,7 @@ func (r *simRun) probeReaders(v *state.View, x *rule.Tx, groundsChanged bool) (a
 	return all
 }
 
-// checkReadGrounds: a party reads another's data only while it has a ground.
+// checkReadGrounds checks that a party reads another's data only while it is entitled to.
 func (r *simRun) checkReadGrounds() {
 	for _, d := range r.disclosures {
 		ground := slices.ContainsFunc(d.parties, func(p string) bool { return p == d.reader || r.successor(p) == d.reader })

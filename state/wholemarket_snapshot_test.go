@@ -328,7 +328,7 @@ func (s *simSnapshot) party(id string) *tx.Party {
 	return simFind(s.parties, func(p *tx.Party) bool { return p.Id == id })
 }
 
-// successor is the account that stands for a party after all mergers.
+// successor returns the account that has replaced a party after all mergers.
 func (s *simSnapshot) successor(id string) string {
 	if next := s.party(id).Successor; next != "" {
 		return s.successor(next)

@@ -22,12 +22,13 @@ const (
 	priceTransaction     meter.Work = 20_000
 	priceTransactionByte meter.Work = 15
 	priceSignatureSM2    meter.Work = 150_000
-	// Each of the transaction's own signatures hashes its whole body.
+	// priceSignedByte is charged for each byte and each of a transaction's own signatures, which all hash the whole
+	// body.
 	priceSignedByte    meter.Work = 3
 	priceSignedByteSM2 meter.Work = 8
 )
 
-// verificationWork is the work of decoding a transaction and verifying its signatures.
+// verificationWork returns the work of decoding a transaction and verifying its signatures.
 func verificationWork(v tx.Verified) meter.Work {
 	if v.Raw() == nil {
 		return 0
@@ -45,9 +46,9 @@ func verificationWork(v tx.Verified) meter.Work {
 		meter.Signature*meter.Work(ed25519) + priceSignatureSM2*meter.Work(sm2)
 }
 
-// budget is what the transactions of a block may still use.
+// budget tracks the work that the transactions of a block may still use.
 type budget struct {
-	// perTransaction is the limit of each, and left what remains for executing them.
+	// perTransaction is the work limit of each transaction, and left is the work that remains for executing the block.
 	perTransaction, left meter.Work
 	// admit replaces the check of the signing keys in a preview. It is nil in a block.
 	admit func() *tx.Rejection
@@ -60,7 +61,9 @@ func (b *budget) admits(x *rule.Tx, v tx.Verified) *tx.Rejection {
 	return admit(x, v)
 }
 
-// blockBudget charges the verification of all transactions first, because it precedes the execution of any.
+// blockBudget returns the work budget of a block with these transactions. It deducts the verification of all of them
+// first, because that precedes the execution of any. The budget is unlimited before WorkLimitsSince, and in a
+// refounding (forced recovery).
 func blockBudget(x *rule.Tx, all []tx.Verified) *budget {
 	if x.Version < WorkLimitsSince || x.Refounding {
 		return &budget{perTransaction: meter.Unlimited, left: meter.Unlimited}
@@ -73,12 +76,13 @@ func blockBudget(x *rule.Tx, all []tx.Verified) *budget {
 	return b
 }
 
-// dryRunBudget applies on every protocol version.
+// dryRunBudget returns the work budget of a dry run, which has a transaction's limit on every protocol version.
 func dryRunBudget() *budget {
 	return &budget{perTransaction: meter.PerTransaction, left: meter.Unlimited}
 }
 
-// execute runs the operations of the admitted transaction, and returns the first rejection.
+// execute runs the operations of the admitted transaction x.Verified within the budget, and deducts their work. It
+// returns the first rejection, or nil.
 func (b *budget) execute(x *rule.Tx) (n *tx.Rejection) {
 	verification := verificationWork(x.Verified)
 	available := min(b.perTransaction-verification, b.left)
@@ -94,8 +98,8 @@ func (b *budget) execute(x *rule.Tx) (n *tx.Rejection) {
 	return workLimit(x, verification)
 }
 
-// workLimit is the rejection of a transaction that was cut off. It estimates the whole need from the operations
-// that began, and says how many of them fit.
+// workLimit returns the rejection of a transaction that exceeded its work limit. The rejection estimates the total work
+// from the operations that began, and says how many operations fit.
 func workLimit(x *rule.Tx, verification meter.Work) *tx.Rejection {
 	all := x.Verified.Body().Operations
 	needed := verification + (x.Meter.Used()-verification)*meter.Work(len(all))/meter.Work(x.Op+1)
@@ -124,15 +128,15 @@ func tooManySignatures(verification meter.Work) *tx.Rejection {
 // A receipt's Work and Stored stay out of the log, whose entries earlier clients must be able to verify. Each
 // validator keeps them in a local record for each block.
 
-// noteUsage enters the usage and the orders of the transaction that has just run.
+// noteUsage sets Work, Stored and Orders in the receipt of the transaction that has just run.
 func noteUsage(x *rule.Tx, r *tx.Receipt) {
 	r.Work, r.Stored = x.Meter.Used().Units(), max(0, x.Meter.Stored)+int64(x.CarriedBytes)
-	if !x.DryRun { // order numbers would count the sealed bids
+	if !x.DryRun { // order numbers would reveal how many sealed bids exist
 		r.Orders = x.Orders
 	}
 }
 
-// encodeUsage encodes the usage of a block's records, in their order.
+// encodeUsage encodes the receipt's Work and Stored for each of a block's log entries, in order, as uvarints.
 func encodeUsage(outcomes []outcome) (b []byte) {
 	for _, o := range outcomes {
 		r := o.record.Receipt
@@ -141,7 +145,8 @@ func encodeUsage(outcomes []outcome) (b []byte) {
 	return b
 }
 
-// addUsage adds the usage and the orders to a receipt from the log. They stay empty if an earlier release executed the block.
+// addUsage fills in Work, Stored and Orders, from node-local records, in a receipt that was read from the log. They
+// stay empty if an earlier release executed the block.
 func addUsage(store storeReader, r *tx.Receipt) error {
 	b, err := getFrom(store, rule.HeightKey(rule.LocalUsage, r.Height))
 	if err != nil {
