@@ -107,7 +107,7 @@ func (b *builder) log(d *Document, f *tx.Founding) {
 	b.check("log.origin", proof.CheckOrigin(d.Log.Origin))
 	k := b.key("log.key", d.Log.Key, "the log")
 	if b.problem == nil && k.Scheme != tx.Ed25519 {
-		b.bad("log.key", "the log's key is an Ed25519 key: the format of checkpoints knows no other")
+		b.bad("log.key", "the log's key must be an Ed25519 key: the checkpoint format supports no other")
 	}
 	f.LogOrigin, f.LogKey = d.Log.Origin, k.Key
 }

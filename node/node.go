@@ -287,7 +287,7 @@ func (n *Node) clockConfirmed(now time.Time) bool {
 func (n *Node) roomForReads() error {
 	free, err := freeDisk(n.dir.Path())
 	if err == nil && free < n.config.MinFreeDisk {
-		err = fmt.Errorf("node: the data directory has %d MiB free, --min-free-disk asks for %d", free>>20, n.config.MinFreeDisk>>20)
+		err = fmt.Errorf("node: the data directory has %d MiB free, --min-free-disk requires %d", free>>20, n.config.MinFreeDisk>>20)
 	}
 	return err
 }

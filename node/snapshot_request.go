@@ -18,7 +18,7 @@ func (n *Node) serveSnapshotRequests() {
 		case <-time.After(time.Second):
 		}
 		err := snapshotrequest.Serve(n.dir.Path(), func() (string, error) {
-			n.log.Info("an operator asks for a new snapshot")
+			n.log.Info("an operator requested a new snapshot")
 			return n.consensus.RenewSnapshot(ctx)
 		})
 		if err != nil {

@@ -112,7 +112,7 @@ func (l *listener) deliver(c *conn) bool {
 	case l.waiting <- c:
 		return true
 	default:
-		l.host.log.Warn("stream reset: nobody accepts", "peer", c.remote, "protocol", l.proto, "waiting", len(l.waiting))
+		l.host.log.Warn("stream reset: the accept queue is full", "peer", c.remote, "protocol", l.proto, "waiting", len(l.waiting))
 		return false
 	}
 }

@@ -128,7 +128,7 @@ func (s *Store) Newest() (size int64, at time.Time, err error) {
 	}
 	info, err := s.fs.Stat(s.fs.PathJoin(s.dir, all[0].ID, labelFile))
 	if err != nil {
-		return 0, at, fmt.Errorf("snapshots: look at the newest: %w", err)
+		return 0, at, fmt.Errorf("snapshots: stat the newest snapshot: %w", err)
 	}
 	return all[0].Size, info.ModTime(), nil
 }
