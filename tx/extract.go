@@ -23,7 +23,7 @@ func DecodeExtract(raw []byte) (*Extract, error) {
 	case root != nil && (root.Height+1 != e.Height || len(root.Root) != 32):
 		return nil, errors.New("tx: the extract's state root is not that of the block before")
 	case r != nil && (r.Index != e.Index || r.Height != e.Height || len(r.Id) != len(ID{})):
-		return nil, errors.New("tx: the extract's receipt is of another log entry")
+		return nil, errors.New("tx: the extract's receipt belongs to another log entry")
 	case !validText(e.Party, e.ChainId) || r != nil && (!validText(r.Party, r.Reference) || !shows(r.Subject)):
 		return nil, errors.New("tx: the extract has a text with hidden characters")
 	}

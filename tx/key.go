@@ -212,7 +212,7 @@ func ParsePublicKey(s string) (PublicKey, error) {
 	}
 	b, err := hex.DecodeString(digits)
 	if err != nil {
-		return PublicKey{}, fmt.Errorf("%q is no public key: %w", s, err)
+		return PublicKey{}, fmt.Errorf("%q is not a valid public key: %w", s, err)
 	}
 	p := PublicKey{Scheme: scheme, Key: b}
 	if err := p.Validate(); err != nil {
@@ -235,7 +235,7 @@ func (m PublicKey) Validate() error {
 			return errors.New("not the canonical encoding of a point of Ed25519")
 		}
 		if point.IsSmallOrder() {
-			return errors.New("an Ed25519 key of small order, which would fit every message")
+			return errors.New("an Ed25519 key of small order, for which one signature is valid for every message")
 		}
 		return nil
 	case SM2:

@@ -120,7 +120,7 @@ func signBody(tag string, d Domain, body []byte, have []Signature, keys ...Priva
 		return nil, fmt.Errorf("tx: encode the transaction: %w", err)
 	}
 	if len(raw) > MaxTransactionBytes {
-		return nil, fmt.Errorf("tx: the transaction has %d bytes, at most %d are taken: split its operations", len(raw), MaxTransactionBytes)
+		return nil, fmt.Errorf("tx: the transaction has %d bytes, at most %d are allowed: split its operations", len(raw), MaxTransactionBytes)
 	}
 	return raw, nil
 }

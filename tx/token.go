@@ -48,7 +48,7 @@ func NewToken(d Domain, party string, key PrivateKey, until Instant, methods ...
 	t := Token{Party: party, Key: key.Public(), Until: until, Methods: methods}
 	claims := t.claims()
 	if strings.Count(claims, "\n") != 3 {
-		return "", errors.New("tx: a token's party and methods are names")
+		return "", errors.New("tx: a token's party and methods must not contain line feeds")
 	}
 	signature, err := key.Sign(message(tokenTag, d, []byte(claims)))
 	if err != nil {
@@ -79,7 +79,7 @@ func OpenToken(d Domain, s string) (Token, error) {
 	}
 	until, err := strconv.ParseInt(fields[2], 10, 64)
 	if err != nil {
-		return t, fmt.Errorf("tx: a token's end: %w", err)
+		return t, fmt.Errorf("tx: a token's expiry: %w", err)
 	}
 	if key.Validate() != nil || !verifyOne(key, message(tokenTag, d, claims), signature) {
 		return t, errors.New("tx: the token's signature does not fit it, or it is of another network")

@@ -18,7 +18,7 @@ const (
 )
 
 // ErrTooLong is wrapped by the error that ReadFile returns for a file that exceeds the size limit.
-var ErrTooLong = errors.New("too long to be what is read here")
+var ErrTooLong = errors.New("too long for this kind of file")
 
 // ReadFile reads a whole file of at most limit bytes. If the file is longer, it stops reading and returns an error that
 // wraps ErrTooLong.

@@ -208,7 +208,7 @@ func (c *Checkpoint) VerifyCosignature(lines []byte, vkey string) (Cosignature, 
 	}
 	n, err := note.Open(c.Note(lines), newSingleUseVerifiers([]note.Verifier{v}))
 	if err == nil && n.Text != c.Text() { // an empty line in lines would extend the signed text
-		err = errors.New("something stands before the signatures")
+		err = errors.New("unexpected text before the signatures")
 	}
 	if err != nil {
 		return Cosignature{}, fmt.Errorf("proof: a cosignature of %s that does not hold: %w", v.Name(), err)

@@ -133,7 +133,7 @@ func DecodeObligation(key, value []byte) (o tx.Obligation, ok bool, err error) {
 	}
 	region, entity, _ := bytes.Cut(key[5:], []byte{0})
 	if err := o.Unmarshal(value); err != nil {
-		return o, true, fmt.Errorf("proof: the record is no obligation: %w", err)
+		return o, true, fmt.Errorf("proof: the record is not a valid obligation: %w", err)
 	}
 	o.Entity, o.Region, o.Year = string(entity), string(region), tx.Year(binary.BigEndian.Uint32(key[1:]))
 	return o, true, nil
@@ -166,7 +166,7 @@ func StatementKey(key []byte) (party string, ok bool) {
 func DecodeHolding(key, value []byte) (h tx.Holding, err error) {
 	party, instrument, ok := HoldingKey(key)
 	if !ok || len(value)%8 != 0 || len(value) < 8*8 && len(value) != 0 {
-		return h, fmt.Errorf("proof: the record is no holding")
+		return h, fmt.Errorf("proof: the record is not a valid holding")
 	}
 	if h.Party, h.Instrument = party, instrument; len(value) == 0 { // a removed record, as after AbandonOpening
 		return h, nil

@@ -202,7 +202,7 @@ func (a *absence) check(root Hash, key []byte) error {
 			return err
 		}
 		if bytes.Compare(key, a.right.key) >= 0 {
-			return fmt.Errorf("the right neighbour %.64x is not behind the key", a.right.key)
+			return fmt.Errorf("the right neighbour %.64x is not after the key", a.right.key)
 		}
 	}
 	switch {

@@ -18,7 +18,7 @@ func ParseWitnesses(s string) (all []Witness, need int, err error) {
 		return nil, 0, nil
 	}
 	if i := strings.IndexFunc(s, func(r rune) bool { return r < ' ' || r > '~' }); i >= 0 {
-		return nil, 0, fmt.Errorf("proof: the list of witnesses has a character at byte %d that is no printable ASCII", i)
+		return nil, 0, fmt.Errorf("proof: the list of witnesses has a character at byte %d that is not printable ASCII", i)
 	}
 	k, list, _ := strings.Cut(s, " ")
 	keys := map[string]bool{}
@@ -33,15 +33,15 @@ func ParseWitnesses(s string) (all []Witness, need int, err error) {
 			return nil, 0, fmt.Errorf("proof: the key of the witness %s: %w", w.Name, err)
 		}
 		if !webAddress(w.URL) {
-			return nil, 0, fmt.Errorf("proof: the address %q of the witness %s is no http or https URL such as https://witness.example:8443/log", w.URL, w.Name)
+			return nil, 0, fmt.Errorf("proof: the address %q of the witness %s is not a valid http or https URL such as https://witness.example:8443/log", w.URL, w.Name)
 		}
 		for _, other := range all {
 			if other.Name == w.Name {
-				return nil, 0, fmt.Errorf("proof: the witness %s stands there twice", w.Name)
+				return nil, 0, fmt.Errorf("proof: the witness %s is listed twice", w.Name)
 			}
 		}
 		if keys[key] {
-			return nil, 0, fmt.Errorf("proof: the key of the witness %s stands there twice", w.Name)
+			return nil, 0, fmt.Errorf("proof: the key of the witness %s is listed twice", w.Name)
 		}
 		keys[key] = true
 		all = append(all, w)
