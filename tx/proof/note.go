@@ -69,7 +69,7 @@ func ParseCheckpoint(text string) (Checkpoint, error) {
 // without spaces or plus signs.
 func CheckOrigin(name string) error {
 	if name == "" || len(name) > 200 || strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r == '+' || r > '~' }) {
-		return fmt.Errorf("proof: %q is no name of a log: use something like register.example/chain, without spaces and plus signs", name)
+		return fmt.Errorf("proof: %q is not a valid log name: use something like register.example/chain, without spaces and plus signs", name)
 	}
 	return nil
 }

@@ -189,7 +189,7 @@ func TestCheckOrigin(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"", " ", "a b", "a+b", "a\n", "a\tb", "ü.example", "a\x7f", "a\u00a0b", "a\xff", strings.Repeat("x", 201)} {
-		refused(t, name, CheckOrigin(name), "no name of a log")
+		refused(t, name, CheckOrigin(name), "not a valid log name")
 	}
 }
 
