@@ -164,7 +164,7 @@ func (l *Log) verify(f *file) (link []byte, breaks []gap, err error) {
 		_, previous, err := decode(b)
 		switch {
 		case err != nil:
-			breaks = append(breaks, gap{f.day, fmt.Sprintf("%s, line %d is no line of a read log", f.segment, number)})
+			breaks = append(breaks, gap{f.day, fmt.Sprintf("%s, line %d is not a valid line of a read log", f.segment, number)})
 		case number == 1:
 			link = previous
 		case !bytes.Equal(previous, last[:]):
