@@ -73,7 +73,7 @@ func (a *arbiter) run(ctx context.Context) {
 		case <-n.done:
 			return
 		case <-a.nudged:
-			a.wakeWaiters() // a dispute may have begun and ended since the last pass
+			n.agreement.wakeWaiters() // a dispute may have begun and ended since the last pass
 		case <-tick.C:
 			a.book.Expire(n.cfg.Timing.Lease)
 		}
@@ -101,12 +101,6 @@ func (a *arbiter) noteSource() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.source = source
-}
-
-func (a *arbiter) wakeWaiters() {
-	a.n.agreement.mu.Lock()
-	defer a.n.agreement.mu.Unlock()
-	a.n.agreement.wake()
 }
 
 // startExchanges addresses every peer during a dispute, and otherwise opponents and those that lack a proof.
@@ -188,8 +182,8 @@ func (a *arbiter) recoveries() (all []tx.Refound, err error) {
 	return all, errors.Join(err, v.Close())
 }
 
-// problem describes the dispute that withholds receipts; it is empty if there is none. Callers hold the agreement's lock.
-func (a *arbiter) problem() string {
+// problem describes the dispute that withholds receipts; it is empty if there is none.
+func (a *arbiter) problem(view peerView) string {
 	height := a.book.Verdict().Height
 	if height == 0 {
 		return ""
@@ -202,7 +196,7 @@ func (a *arbiter) problem() string {
 	a.mu.Unlock()
 	continuing := 0
 	for _, v := range a.n.Validators() {
-		p := a.n.agreement.peer(v.Name)
+		p := view.peer(v.Name)
 		if p.differs != 0 {
 			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differs)
 		}

@@ -61,7 +61,7 @@ func TestAdviceToRejoin(t *testing.T) {
 			if test.shown {
 				m.arbiter.book.Hear("n2", dispute.Testimony{Ours: []tx.Attestation{other("n4").Attestation}})
 			}
-			problem := m.arbiter.problem()
+			problem := m.arbiter.problem(m.view())
 			if !strings.Contains(problem, "keep this data directory") || strings.Contains(problem, "init node") != test.want {
 				t.Errorf("the problem is %q", problem)
 			}

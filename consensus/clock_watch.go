@@ -36,8 +36,7 @@ func (n *Node) clockStatus() ClockStatus {
 	return ClockStatus{Offset: n.clock.ownOffset(), Jump: n.clock.heldJump(), LedgerLag: n.ledgerLag(n.clock.now())}
 }
 
-// peerOffset is how far a peer's clock is ahead of network time; 0 if that is unknown or of no concern. Callers hold
-// the agreement's lock.
+// peerOffset is how far a peer's clock is ahead of network time; 0 if that is unknown or of no concern.
 func (n *Node) peerOffset(p *peer) time.Duration {
 	if n.cfg.Founding.ScriptClock || !n.fresh(p) {
 		return 0
@@ -60,9 +59,9 @@ func (n *Node) updateClock() bool {
 	}
 	voters := n.voters()
 	r := clockReadings{voters: len(voters), ledger: n.clock.originOf(time.UnixMilli(int64(n.Ledger().Head().Time)))}
-	n.agreement.mu.Lock()
+	view := n.view()
 	for _, v := range voters {
-		if p := n.agreement.peer(v.Name); v.Name == n.cfg.Name {
+		if p := view.peer(v.Name); v.Name == n.cfg.Name {
 			r.walls = append(r.walls, n.clock.originOf(n.cfg.Now()))
 		} else if n.fresh(p) {
 			if r.walls = append(r.walls, p.wall); !p.kept.IsZero() {
@@ -70,7 +69,6 @@ func (n *Node) updateClock() bool {
 			}
 		}
 	}
-	n.agreement.mu.Unlock()
 	before, state := n.clock.read()
 	n.clock.update(r, n.cfg.ClockConfirmed)
 	after, known := n.clock.read()
@@ -80,7 +78,7 @@ func (n *Node) updateClock() bool {
 	return known.stamps()
 }
 
-// timeOf is the time by which a peer stamps and judges blocks. Callers hold the agreement's lock.
+// timeOf is the time by which a peer stamps and judges blocks.
 func (n *Node) timeOf(p *peer) time.Time {
 	if p.kept.IsZero() { // it has just started, or runs an older program
 		return p.wall.Add(n.clock.uptime())
@@ -208,10 +206,9 @@ func (n *Node) watchLedgerTime(s *standstill) {
 
 // liftClockBans ends the ban of each validator whose time agrees with network time again.
 func (n *Node) liftClockBans() {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
+	view := n.view()
 	n.gate.pardon(func(name string) bool {
-		p := n.agreement.peer(name)
+		p := view.peer(name)
 		return n.fresh(p) && n.timeOf(p).Sub(n.clock.now()).Abs() <= maxSkew/2
 	})
 }

@@ -83,9 +83,7 @@ func (c *currentReads) try(ctx context.Context) error {
 		return errUnconfirmed
 	}
 	for round.err == nil {
-		n.agreement.mu.Lock()
-		moved := n.agreement.moved
-		n.agreement.mu.Unlock()
+		_, moved := n.agreement.watchHeight()
 		at := n.Ledger().AppliedIndex()
 		if at >= round.leader.Block {
 			return nil

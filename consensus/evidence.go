@@ -49,20 +49,17 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 	n := a.n
 	interval := n.cfg.Timing.Lease / 16
 	saves := rate.NewLimiter(rate.Every(interval), 8) // each delays the Raft log by a sync
-	astray := func(v tx.Validator) bool {
-		p := n.agreement.peer(v.Name)
-		return v.Name != n.cfg.Name && (!n.fresh(p) || p.leader != n.leader())
-	}
 	for {
-		n.agreement.mu.Lock()
-		height := n.agreement.own.Height
-		changed := n.agreement.changed // also by a report, which is saved as evidence
+		view := n.view()
+		astray := func(v tx.Validator) bool {
+			p := view.peer(v.Name)
+			return v.Name != n.cfg.Name && (!n.fresh(p) || p.leader != n.leader())
+		}
 		expected := !slices.ContainsFunc(n.voters(), astray)
-		n.agreement.mu.Unlock()
 		if expected && !pause(ctx, interval) { // the confirmations are on their way
 			return
 		}
-		unconfirmed := func(v tx.Validator) bool { return a.book.Agreed(v) < height }
+		unconfirmed := func(v tx.Validator) bool { return a.book.Agreed(v) < view.height }
 		if slices.ContainsFunc(n.voters(), unconfirmed) && saves.Wait(ctx) == nil {
 			if err := n.memory.saveBy(n.cfg.Log.Set, true); err != nil {
 				n.fail(err)
@@ -72,7 +69,7 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-changed:
+		case <-view.changed: // also by a report, which is saved as evidence
 		}
 	}
 }

@@ -108,10 +108,7 @@ func (n *Node) awaitConfiguration(ctx context.Context) {
 
 // checkForOlderLeader checks a request in place of a leader whose release may not. It cannot see other requests.
 func (n *Node) checkForOlderLeader(ctx context.Context, leader string, raws [][]byte) error {
-	n.agreement.mu.Lock()
-	version := n.agreement.peer(leader).known.Version
-	n.agreement.mu.Unlock()
-	if version != 1 {
+	if n.agreement.lookUp(leader).known.Version != 1 {
 		return nil
 	}
 	e, err := n.enter(raws)
@@ -123,9 +120,7 @@ func (n *Node) checkForOlderLeader(ctx context.Context, leader string, raws [][]
 		return nil
 	}
 	// An approval may refer to a block that is not executed here yet.
-	n.agreement.mu.Lock()
-	height := n.agreement.peer(leader).said.Height
-	n.agreement.mu.Unlock()
+	height := n.agreement.lookUp(leader).said.Height
 	if err := n.WaitHeight(ctx, height); err != nil {
 		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
@@ -205,11 +200,10 @@ func (n *Node) outcomesOf(request []tx.Verified) ([]membership, error) {
 // healthSince returns, by name, which validators have reported since a moment, and which of these are behind a height.
 func (n *Node) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
 	leader, distrusted := n.leader(), n.gate.Distrusted()
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
+	view := n.view()
 	health := map[string]quorum.Member{}
 	for _, v := range validators {
-		p := n.agreement.peer(v.Name)
+		p := view.peer(v.Name)
 		health[v.Name] = quorum.Member{
 			Up:     p.heard.After(since) && p.differs == 0 && !slices.Contains(distrusted, v.Name),
 			Behind: p.said.Height < height || p.leader != leader,

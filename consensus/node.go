@@ -7,6 +7,7 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"carbonledger/consensus/internal/streampool"
 	"carbonledger/internal/allowance"
@@ -106,6 +107,17 @@ type Node struct {
 	unverified atomic.Uint64
 	// staleEntry is one that Raft believes to have, and has not: see coverStaleTail.
 	staleEntry atomic.Uint64
+	// statusMu makes Status one step, and guards the fields below it.
+	statusMu sync.Mutex
+	// leaders are the names by which validators follow different leaders, since when.
+	leaders string
+	since   time.Time
+	// startIndex is the last command that may have been committed before this node started, once startKnown is set.
+	startIndex uint64
+	startKnown bool
+	// served is what Status said last: a node that serves may trail a little, one that does
+	// not must be level first.
+	served bool
 	// keptLog is the size of the log when it was last cut.
 	keptLog atomic.Uint64
 
@@ -356,9 +368,7 @@ func (n *Node) Ledger() *state.Ledger { return n.stores.ledger() }
 // WaitHeight waits until this replica has executed the height.
 func (n *Node) WaitHeight(ctx context.Context, height uint64) error {
 	for {
-		n.agreement.mu.Lock()
-		at, changed := n.agreement.own.Height, n.agreement.moved
-		n.agreement.mu.Unlock()
+		at, changed := n.agreement.watchHeight()
 		if at >= height {
 			return nil
 		}

@@ -20,36 +20,6 @@ const (
 	keptAttestations = 64
 )
 
-// peer is what this node knows of another validator.
-type peer struct {
-	heard   time.Time
-	height  uint64
-	unfit   bool
-	sync    time.Duration
-	leader  string
-	waiting []tx.Attestation
-	// wall and kept are the origins of its machine's clock and of its network time; kept is zero if it has none.
-	wall, kept time.Time
-	// said is its last report, known the rules that its program knows.
-	said  tx.Attestation
-	known tx.KnownVersion
-	// key has signed said.
-	key []byte
-	// matched is the greatest height at which its running hash is ours. agreed follows it unless the peer is in a dispute.
-	matched, agreed uint64
-	disputed        bool
-	// differs is a height at which it is not; 0 while none is known.
-	differs uint64
-	// backlog is the height here when it last came back: it has caught up once it has executed that.
-	backlog uint64
-	// streams counts its open streams that have delivered a report.
-	streams int
-	// returned is closed, and reset to nil, when another such stream opens.
-	returned chan struct{}
-	// refuses: it does not admit this node.
-	refuses bool
-}
-
 // agreement counts which validators executed what.
 type agreement struct {
 	inbox inbox
@@ -58,15 +28,6 @@ type agreement struct {
 	peers        map[string]*peer
 	attestations map[string][]tx.Attestation
 	own          tx.Attestation
-	// leaders are the names by which validators follow different leaders, since when.
-	leaders string
-	since   time.Time
-	// startIndex is the last command that may have been committed before this node started, once startKnown is set.
-	startIndex uint64
-	startKnown bool
-	// served is what Status said last: a node that serves may trail a little, one that does
-	// not must be level first.
-	served bool
 	// changed is closed and replaced when anything here changes, and moved when the height of own does.
 	changed, moved chan struct{}
 }
@@ -81,7 +42,7 @@ func newAgreement() *agreement {
 func (a *agreement) peer(name string) *peer {
 	p := a.peers[name]
 	if p == nil {
-		p = new(peer)
+		p = &peer{name: name}
 		a.peers[name] = p
 	}
 	return p
@@ -89,15 +50,26 @@ func (a *agreement) peer(name string) *peer {
 
 // silence is how long ago a peer's last report came.
 func (a *agreement) silence(name string) time.Duration {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return time.Since(a.peer(name).heard)
+	return time.Since(a.lookUp(name).heard)
 }
 
 // wake tells everyone who waits that something moved. Callers hold the lock.
 func (a *agreement) wake() {
 	close(a.changed)
 	a.changed = make(chan struct{})
+}
+
+func (a *agreement) wakeWaiters() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.wake()
+}
+
+// watchHeight returns this replica's attested height, and a channel that is closed when that changes.
+func (a *agreement) watchHeight() (uint64, <-chan struct{}) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.own.Height, a.moved
 }
 
 func (a *agreement) keep(at tx.Attestation) {
@@ -127,9 +99,7 @@ func (n *Node) advanced() {
 		}
 		return
 	}
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	n.agreement.wake()
+	n.agreement.wakeWaiters()
 }
 
 // attest signs this replica's head and what it has stored, where either is new. It compares a new head with the peers'

@@ -21,9 +21,7 @@ func (n *Node) reportTo(ctx context.Context, name string) {
 	for ctx.Err() == nil {
 		if !n.signerDown() {
 			conn, err := n.dial(ctx, name, reportStream)
-			n.agreement.mu.Lock()
-			n.agreement.peer(name).refuses = notAdmitted(err)
-			n.agreement.mu.Unlock()
+			n.agreement.setRefuses(name, notAdmitted(err))
 			if err == nil {
 				n.reportOver(ctx, conn)
 				conn.Close()
@@ -104,10 +102,8 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 // the tick is due or ctx ends.
 func (n *Node) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.Time) bool {
 	for {
-		n.agreement.mu.Lock()
-		moved, changed := n.agreement.own.Height > height, n.agreement.moved
-		n.agreement.mu.Unlock()
-		if moved {
+		at, changed := n.agreement.watchHeight()
+		if at > height {
 			return true
 		}
 		select {

@@ -135,7 +135,7 @@ func (n *Node) vitalsFor(asker string) vitals {
 		return vitals{Unable: true}
 	}
 	step, known := n.slowestStep()
-	connected := n.majorityAgrees(func(p *peer) bool { return p != n.agreement.peer(asker) })
+	connected := n.majorityAgrees(func(p *peer) bool { return p.name != asker })
 	return vitals{Step: step, Unable: !known || !connected, Unfit: n.unfitToLead(), Recovering: n.stalledLately()}
 }
 

@@ -97,15 +97,16 @@ func (n *Node) status(peers surveyResult) Status {
 	if !n.signerDown() { // which has its own text and alert
 		s.Stalled = n.stallCause()
 	}
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
+	n.statusMu.Lock()
+	defer n.statusMu.Unlock()
+	view := n.view()
 	up := map[string]bool{n.cfg.Name: n.running() != nil && !n.signerDown()}
 	heard := maps.Clone(up) // readiness outlasts a short disconnection, redundancy does not
 	for _, v := range n.Validators() {
 		if v.Name == n.cfg.Name {
 			continue
 		}
-		p := n.agreement.peer(v.Name)
+		p := view.peer(v.Name)
 		// A peer that was not asked may only be reconnecting. That costs redundancy, but not this node's readiness.
 		heard[v.Name] = n.fresh(p) && !slices.Contains(peers.silent, v.Name)
 		up[v.Name] = heard[v.Name] && p.streams > 0 && !peers.missed(v.Name)
@@ -116,10 +117,10 @@ func (n *Node) status(peers surveyResult) Status {
 		})
 	}
 	removal := n.removal()
-	s.Removed, s.Problem = removal != "", cmp.Or(removal, n.trouble(s, heard))
+	s.Removed, s.Problem = removal != "", cmp.Or(removal, n.trouble(s, view, heard))
 	s.Serving = s.Problem == ""
 	if len(peers.silent) == 0 {
-		n.agreement.served = s.Serving
+		n.served = s.Serving
 	}
 	s.concerns = n.gate.warnings()
 	if s.Serving {
@@ -128,13 +129,15 @@ func (n *Node) status(peers surveyResult) Status {
 	for _, w := range s.concerns {
 		s.Problem = strings.TrimPrefix(s.Problem+"; "+strings.TrimPrefix(w.String(), w.Subject+": "), "; ")
 	}
-	s.SitesAcknowledged, s.members = n.askedSites.Load(), n.members(up)
+	s.SitesAcknowledged, s.members = n.askedSites.Load(), n.members(view, up)
 	s.SurvivableSites, s.CriticalSites = warning.Losses(s.members, int(s.SitesAcknowledged), s.concerns)
 	return s
 }
 
-// removal says how this validator knows that it was removed; it is empty if it was not. Callers hold the agreement's lock.
+// removal says how this validator knows that it was removed; it is empty if it was not.
 func (n *Node) removal() string {
+	n.agreement.mu.Lock()
+	defer n.agreement.mu.Unlock()
 	if n.delisted.Load() {
 		return "was removed from the ledger's list of validators: stop it; " + afterRemoval
 	}
@@ -151,33 +154,26 @@ func (n *Node) removal() string {
 	return ""
 }
 
-func (n *Node) isRemoved() bool {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	return n.removal() != ""
-}
-
 // members are the validators as their votes count now. A peer that is catching up, or follows no leader, could not
-// take the place of a voter that fails. Callers hold the agreement's lock.
-func (n *Node) members(up map[string]bool) (all []quorum.Member) {
-	own := n.agreement.own.Height
+// take the place of a voter that fails.
+func (n *Node) members(view peerView, up map[string]bool) (all []quorum.Member) {
+	own := view.height
 	for _, v := range n.Validators() {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
-		if p := n.agreement.peer(v.Name); v.Name != n.cfg.Name {
+		if p := view.peer(v.Name); v.Name != n.cfg.Name {
 			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.leader() != ""
 			m.CannotLead = p.unfit
 		} else {
 			m.CannotLead = n.unfitness() != ""
-			m.Behind = own+maxLag < n.reached() || n.stall.yielded.Load()
+			m.Behind = own+maxLag < view.reached || n.stall.yielded.Load()
 		}
 		all = append(all, m)
 	}
 	return all
 }
 
-// trouble says why this node cannot take part; empty where it can. Callers
-// hold the agreement's lock.
-func (n *Node) trouble(s Status, up map[string]bool) string {
+// trouble says why this node cannot take part; empty where it can. Callers hold mu.
+func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
 	if err := n.Err(); err != nil {
 		return err.Error()
 	}
@@ -197,13 +193,13 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 		}
 	}
 	_, listed := n.validator(n.cfg.Name)
-	switch fork, full := n.arbiter.problem(), n.diskFull(); {
+	switch fork, full := n.arbiter.problem(view), n.diskFull(); {
 	case fork != "":
 		return fork
 	case alive <= len(voters)/2 && !listed:
-		return fmt.Sprintf("is not on the ledger's list of height %d: it is not admitted yet, or has not caught up", n.agreement.own.Height)
+		return fmt.Sprintf("is not on the ledger's list of height %d: it is not admitted yet, or has not caught up", view.height)
 	case alive <= len(voters)/2:
-		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(n.whoLeads(), n.needsIntroduction()))
+		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(n.whoLeads(), n.needsIntroduction(view.height)))
 	case s.Leader == "":
 		return "no leader is known" + n.gate.parted() + n.whoLeads()
 	case full != nil:
@@ -214,29 +210,29 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 	if _, state := n.clock.read(); state == clockDisputed {
 		return "the voters' clocks disagree, and no majority shows which is right: set the wrong clock, or start another voter"
 	}
-	if lacks := n.secondSite(); lacks != nil {
+	if lacks := n.lacksSite(); lacks != nil {
 		return lacks.Error()
 	}
-	// After a start the newest entries are executed again.
-	if at, was := n.Ledger().AppliedIndex(), n.memory.mine().Executed; at < was {
-		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, n.needsIntroduction())
+	// After a start the newest entries are executed again. The ledger is read second, because it advances first.
+	was := n.memory.mine().Executed
+	if at := n.Ledger().AppliedIndex(); at < was {
+		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, n.needsIntroduction(view.height))
 	}
 	// One that begins to serve is level: it would give the past for an answer.
-	if most := n.reached(); n.agreement.own.Height+maxLag < most || n.agreement.own.Height < most && !n.agreement.served {
-		return fmt.Sprintf("catching up: at height %d of %d%s", n.agreement.own.Height, most, n.needsIntroduction())
+	if view.height+maxLag < view.reached || view.height < view.reached && !n.served {
+		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.reached, n.needsIntroduction(view.height))
 	}
 	if !n.appliedEarlierTerms(s) {
-		return "catching up: waiting for the entries that were committed before this start" + n.needsIntroduction()
+		return "catching up: waiting for the entries that were committed before this start" + n.needsIntroduction(view.height)
 	}
 	return ""
 }
 
 // appliedEarlierTerms reports whether this node has applied everything that was committed before it started. After a
 // power cut every replica may be equally far behind, so heights do not tell. Raft knows the true commit index only once
-// an entry of the current term is committed. Callers hold the agreement's lock.
+// an entry of the current term is committed. Callers hold mu.
 func (n *Node) appliedEarlierTerms(s Status) bool {
-	a := n.agreement
-	if !a.startKnown {
+	if !n.startKnown {
 		if s.CommitIndex == 0 {
 			return false
 		}
@@ -250,29 +246,27 @@ func (n *Node) appliedEarlierTerms(s Status) bool {
 				return false
 			}
 			if entry.Type == raft.LogCommand {
-				a.startIndex = index
+				n.startIndex = index
 				break
 			}
 		}
-		a.startKnown = true
+		n.startKnown = true
 	}
-	return n.Ledger().AppliedIndex() >= a.startIndex
+	return n.Ledger().AppliedIndex() >= n.startIndex
 }
 
-// needsIntroduction names the remedy while this node is behind a snapshot that it could not verify. Callers hold the
-// agreement's lock.
-func (n *Node) needsIntroduction() string {
-	if n.unverified.Load() <= n.agreement.own.Height {
+// needsIntroduction names the remedy while this node is behind a snapshot that it could not verify.
+func (n *Node) needsIntroduction(height uint64) string {
+	if n.unverified.Load() <= height {
 		return ""
 	}
 	return `; too few of the voters known here signed the leader's snapshot: if this lasts, restart with --introduce (see "carbonledger introduction")`
 }
 
-// concern says what is wrong and does not keep this node from serving. Callers hold the
-// agreement's lock.
+// concern says what is wrong and does not keep this node from serving. Callers hold mu.
 func (n *Node) concern() string {
-	if a := n.agreement; a.leaders != "" && time.Since(a.since) > 4*n.cfg.Timing.Lease {
-		return "two leaders: " + a.leaders
+	if n.leaders != "" && time.Since(n.since) > 4*n.cfg.Timing.Lease {
+		return "two leaders: " + n.leaders
 	}
 	return ""
 }
@@ -317,15 +311,16 @@ func (n *Node) watchLeaders() {
 	if own != "" {
 		by[own] = []string{n.cfg.Name}
 	}
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
+	n.statusMu.Lock()
+	defer n.statusMu.Unlock()
+	view := n.view()
 	for _, v := range n.Validators() {
-		if p := n.agreement.peer(v.Name); v.Name != n.cfg.Name && p.leader != "" && n.fresh(p) {
+		if p := view.peer(v.Name); v.Name != n.cfg.Name && p.leader != "" && n.fresh(p) {
 			by[p.leader] = append(by[p.leader], v.Name)
 		}
 	}
-	a, was := n.agreement, n.agreement.leaders
-	if a.leaders = ""; len(by) < 2 {
+	was := n.leaders
+	if n.leaders = ""; len(by) < 2 {
 		return
 	}
 	var all []string
@@ -335,8 +330,8 @@ func (n *Node) watchLeaders() {
 		all = append(all, fmt.Sprintf("%s, according to %s", leader, strings.Join(names, " and ")))
 	}
 	slices.Sort(all)
-	if a.leaders = strings.Join(all, "; "); was == "" {
-		a.since = time.Now()
+	if n.leaders = strings.Join(all, "; "); was == "" {
+		n.since = time.Now()
 	}
 }
 

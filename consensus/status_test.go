@@ -84,8 +84,8 @@ func TestTwoLeaders(t *testing.T) {
 				n.watchLeaders()
 				time.Sleep(n.cfg.Timing.Lease / 2)
 			}
-			n.agreement.mu.Lock()
-			defer n.agreement.mu.Unlock()
+			n.statusMu.Lock()
+			defer n.statusMu.Unlock()
 			return n.concern()
 		}
 		if got := says("n2", "n2", ""); got != "" {

@@ -77,7 +77,7 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 		if !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrOneSite) && !unknown {
 			return nil, err
 		}
-		if !unknown && n.isRemoved() {
+		if !unknown && n.removal() != "" {
 			return nil, errRemoved
 		}
 		retry := nextAttempt(ctx)

@@ -83,9 +83,7 @@ const (
 // slowDisk says why this leader should hand over because of its disk, "" where it should not.
 // Each block waits for the leader's disk; of the other disks it waits for the fastest majority only.
 func (n *Node) slowDisk() string {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	own, usual := n.syncs.usual(), n.usualSync()
+	own, usual := n.syncs.usual(), n.usualSync(n.view())
 	switch {
 	case !isSlow(own, usual):
 		n.slow.since = time.Time{}
@@ -102,14 +100,14 @@ func isSlow(sync, usual time.Duration) bool {
 }
 
 // usualSync is the median of how long the voters' disks take, of the two in the middle the
-// shorter; 0 where fewer than a majority tell. Callers hold the agreement's lock.
-func (n *Node) usualSync() time.Duration {
+// shorter; 0 where fewer than a majority tell.
+func (n *Node) usualSync(view peerView) time.Duration {
 	var all []time.Duration
 	voters := n.voters()
 	for _, v := range voters {
 		took := n.syncs.usual()
-		if p := n.agreement.peers[v.Name]; v.Name != n.cfg.Name {
-			if p == nil || !n.fresh(p) {
+		if p := view.peer(v.Name); v.Name != n.cfg.Name {
+			if !n.fresh(p) {
 				continue
 			}
 			took = p.sync
@@ -134,16 +132,15 @@ func (n *Node) fittestVoter() string {
 // and level, its disk has room and is not slow, unless that is allowed, and its clock
 // agrees with the others'.
 func (n *Node) fitVoter(site string, slow bool) string {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	usual := n.usualSync()
+	view := n.view()
+	usual := n.usualSync(view)
 	for _, v := range n.voters() {
-		p := n.agreement.peers[v.Name]
-		if _, banned := n.gate.banOf(v.Name); banned || v.Name == n.cfg.Name || p == nil || site != "" && v.Site != site {
+		p := view.peer(v.Name)
+		if _, banned := n.gate.banOf(v.Name); banned || v.Name == n.cfg.Name || site != "" && v.Site != site {
 			continue
 		}
 		// After a restart a voter replays its log, from below the height that it had agreed on.
-		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= n.agreement.own.Height
+		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= view.height
 		if level && n.fresh(p) && !p.unfit && n.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
 			return v.Name
 		}
@@ -151,6 +148,5 @@ func (n *Node) fitVoter(site string, slow bool) string {
 	return ""
 }
 
-// fresh says whether a peer was heard within two leases. Callers hold the
-// agreement's lock.
+// fresh says whether a peer was heard within two leases.
 func (n *Node) fresh(p *peer) bool { return time.Since(p.heard) < 2*n.cfg.Timing.Lease }
