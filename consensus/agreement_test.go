@@ -256,10 +256,9 @@ func TestStalls(t *testing.T) {
 		slow := &slowLog{Log: openLog(t, vfs.NewMem())}
 		var stalls []string
 		n.cfg.Observer.Stalled = func(what string, took time.Duration) { stalls = append(stalls, fmt.Sprint(what, " ", took)) }
-		log := &watchedLog{Log: slow, n: n}
-		var err error
-		n.memory, err = newMemory(slow)
-		must(t, err)
+		log := n.log
+		log.Log = slow
+		n.memory.log, n.memory.saving = slow, make(chan struct{}, 1)
 		for _, slow.by = range []time.Duration{0, n.cfg.Timing.Lease / 2, n.cfg.Timing.Lease/2 + 1} {
 			must(t, log.StoreLog(entryOf(slow)), log.SetUint64(termKey, 3), log.Set([]byte("k"), nil), log.DeleteRange(1, 1))
 			n.stalled("apply", slow.by)

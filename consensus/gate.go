@@ -136,7 +136,7 @@ func (g *gate) mayStand() error {
 	if g.n.stall.yielded.Load() {
 		return errStalled
 	}
-	if g.n.stoppedProposing.Load() != nil {
+	if g.n.stoppedProposing.Load() {
 		return ErrStopping
 	}
 	return nil

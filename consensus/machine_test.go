@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -113,7 +112,6 @@ func newHistory(t *testing.T, n int) *history {
 // does, in batches.
 type machine struct {
 	*Node
-	fsm *fsm
 }
 
 // newMachine starts on a disk as a node does.
@@ -128,20 +126,21 @@ func newMachine(fs vfs.FS) (*machine, error) {
 	}
 	c.Asleep = func() time.Duration { return 0 }
 	c.Now, c.OnValidators = time.Now, func(_, _ []tx.Validator) {}
-	n := &Node{cfg: c, agreement: newAgreement(), done: make(chan struct{}),
-		memory: &memory{known: map[raft.ServerID]tx.Attestation{}}, reporting: map[string]context.CancelFunc{}}
-	n.arbiter = newArbiter(n, dispute.Saved{})
-	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
-	n.ctx, n.cancel = context.WithCancel(context.Background())
-	if n.stores, err = openStores(&n.cfg, n.fail); err != nil {
-		return nil, err
+	n := newNode(c, emptyMemory(), tx.KnownVersion{})
+	if err := n.stores.openLive(); err != nil {
+		return nil, errors.Join(err, n.end())
 	}
 	if err := restoreAtStart(n.stores, kept); err != nil {
-		return nil, errors.Join(err, n.stores.close())
+		return nil, errors.Join(err, n.end(), n.stores.close())
 	}
 	n.reloadValidators()
-	_, label, err := newestSnapshot(kept)
-	return &machine{n, &fsm{n: n, handed: label}}, err
+	_, n.fsm.handed, err = newestSnapshot(kept)
+	return &machine{n}, err
+}
+
+// emptyMemory has no log behind it.
+func emptyMemory() *memory {
+	return &memory{known: map[raft.ServerID]tx.Attestation{}, disputes: func() dispute.Saved { return dispute.Saved{} }}
 }
 
 // hand gives the entries from..to to the ledger.
@@ -182,7 +181,7 @@ func (m *machine) snapshot(label uint64) error {
 	return s.Persist(sink)
 }
 
-func (m *machine) close() error { m.cancel(); return m.stores.close() }
+func (m *machine) close() error { return errors.Join(m.end(), m.stores.close()) }
 
 // sent is a leader's snapshot on its way.
 type sent struct {

@@ -27,6 +27,8 @@ type Node struct {
 	memory    *memory
 	agreement *agreement
 	arbiter   *arbiter
+	fsm       *fsm
+	log       *watchedLog
 	gate      *gate
 	pace      *pace
 	handover  *handover
@@ -58,8 +60,8 @@ type Node struct {
 	// raft is nil until the peers have been asked what they remember.
 	raft    *raft.Raft
 	started chan struct{}
-	// stoppedProposing is not nil once this node must not propose any more.
-	stoppedProposing atomic.Pointer[string]
+	// stoppedProposing is set once this node must not propose any more.
+	stoppedProposing atomic.Bool
 	// halted is closed when Raft's main loop has ended because the disk failed.
 	halted   chan struct{}
 	haltOnce sync.Once
@@ -146,41 +148,35 @@ func Start(cfg Config) (*Node, error) {
 	if cfg.Network == nil {
 		return nil, errors.New("consensus: no network is given")
 	}
-	n := &Node{
-		cfg: cfg, agreement: newAgreement(),
-		membershipTurn: make(chan struct{}, 1),
-		started:        make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
-	}
-	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
-	n.pace, n.handover = newPace(), &handover{n: n, turn: make(chan struct{}, 1)}
-	n.failover, n.reads, n.askStreams = newFailover(n), newCurrentReads(n), newAskStreams(n)
-	n.requests.Most, n.streams.Most, n.arriving.Most = maxUnfinished, maxUnfinished, 1
-	n.ctx, n.cancel = context.WithCancel(context.Background())
-	n.initStages()
-	n.stall.active, n.stall.yield = context.WithCancel(context.Background())
-	n.scrub.suspect = make(chan struct{}, 1)
-	n.refusals.ours, n.refusals.peers = map[string]*snapshotRefusal{}, map[string]*snapshotRefusal{}
-	n.pool = newPool(cfg.PoolBytes, &n.quotas)
-	n.pool.shut(ErrNoLeader)
-	var err error
-	if n.knows, err = tx.NewKnownVersion(cfg.Founding.Hash, cfg.Name, state.ProtocolVersion, cfg.Key); err != nil {
+	knows, err := tx.NewKnownVersion(cfg.Founding.Hash, cfg.Name, state.ProtocolVersion, cfg.Key)
+	if err != nil {
 		return nil, err
 	}
-	if n.memory, err = newMemory(cfg.Log); err != nil {
+	memory, err := newMemory(cfg.Log)
+	if err != nil {
 		return nil, err
 	}
-	n.arbiter = newArbiter(n, n.memory.disputes())
-	if n.stores, err = openStores(&n.cfg, n.fail); err != nil {
-		return nil, err
+	n := newNode(cfg, memory, knows)
+	if err := n.stores.openLive(); err != nil {
+		return nil, errors.Join(err, n.end())
 	}
+	if err := n.start(); err != nil {
+		return nil, errors.Join(err, n.end(), n.stores.close())
+	}
+	return n, nil
+}
+
+// start brings the opened ledger up to the newest snapshot, learns the validators, and begins to serve the peers.
+func (n *Node) start() error {
+	cfg := &n.cfg
 	if err := errors.Join(restoreAtStart(n.stores, cfg.Snapshots), joinLog(cfg.Log, cfg.Snapshots)); err != nil {
-		return nil, errors.Join(err, n.stores.close())
+		return err
 	}
 	if cfg.Superseded != "" {
 		n.supersede(cfg.Superseded)
 	}
 	if n.reloadValidators(); n.validators.Load() == nil { // the store is damaged just there
-		return nil, errors.Join(n.Err(), n.end(), n.stores.close())
+		return n.Err()
 	}
 	n.memory.disputes = n.arbiter.book.Save
 	if r := cfg.Refounding; r != nil && n.Ledger().Head().Height <= r.Kept.Height {
@@ -189,21 +185,21 @@ func Start(cfg Config) (*Node, error) {
 	if cfg.Introduce != nil {
 		all, err := cfg.Introduce(n.electors())
 		if err != nil {
-			return nil, errors.Join(err, n.end(), n.stores.close())
+			return err
 		}
 		n.setIntroduced(all)
 	}
 	if n.superseded.Load() != nil {
 		n.advanced()
-		return n, nil
+		return nil
 	}
 	if err := errors.Join(n.recallFormer(), n.listen()); err != nil {
-		return nil, errors.Join(err, n.end(), n.stores.close())
+		return err
 	}
 	n.advanced()
 	n.run(n.arbiter.run)
 	n.run(n.takePart)
-	return n, nil
+	return nil
 }
 
 // run starts a goroutine that ends with the node. It is false, and nothing
@@ -228,9 +224,6 @@ func (n *Node) end() error {
 		_ = l.Close()
 	}
 	n.work.Wait()
-	if n.transport == nil {
-		return nil
-	}
 	n.transport.hangUp()
 	return n.transport.Close()
 }
@@ -261,7 +254,6 @@ func (n *Node) listen() error {
 		})
 		return nil
 	}
-	n.transport = newTransport(n)
 	return errors.Join(
 		serve(raftStream, func(c net.Conn) { n.serveRaft(n.ctx, c) }),
 		serve(appendStream, func(c net.Conn) { n.serveAppends(n.ctx, c) }),
@@ -290,14 +282,14 @@ func (n *Node) takePart(ctx context.Context) {
 		n.fail(err)
 		return
 	}
-	log := &watchedLog{Log: n.cfg.Log, n: n}
+	n.fsm.handed = label
 	// Raft reads each of the newest entries several times, and each read would copy a block.
-	newest, err := raft.NewLogCache(2*maxInFlight, log)
+	newest, err := raft.NewLogCache(2*maxInFlight, n.log)
 	if err != nil {
 		n.fail(err)
 		return
 	}
-	r, err := raft.NewRaft(n.cfg.raftConfig(), &fsm{n: n, handed: label}, newest, log, n.cfg.Snapshots, n.transport)
+	r, err := raft.NewRaft(n.cfg.raftConfig(), n.fsm, newest, n.log, n.cfg.Snapshots, n.transport)
 	if err != nil {
 		n.fail(fmt.Errorf("consensus: start Raft: %w", err))
 		return
@@ -404,8 +396,7 @@ func (n *Node) fail(err error) {
 		} else {
 			n.cfg.Logger.Error("consensus: stopping", "node", n.cfg.Name, "error", err)
 		}
-		reason := err.Error()
-		n.stoppedProposing.Store(&reason)
+		n.stoppedProposing.Store(true)
 		close(n.done)
 	})
 }

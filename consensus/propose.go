@@ -67,7 +67,7 @@ func (n *Node) holdOffice(ctx context.Context) (again bool) {
 
 // keepLeading leads until the office ends. It tries again after a failed block, or while there is no network time.
 func (n *Node) keepLeading(ctx context.Context) {
-	for ctx.Err() == nil && n.stoppedProposing.Load() == nil {
+	for ctx.Err() == nil && !n.stoppedProposing.Load() {
 		n.lead(ctx)
 		select {
 		case <-ctx.Done():
@@ -89,7 +89,7 @@ func (n *Node) takeOffice(ctx context.Context) bool {
 		return false
 	}
 	n.updateClock() // the executed blocks may break a tie between clocks
-	return ctx.Err() == nil && n.stoppedProposing.Load() == nil
+	return ctx.Err() == nil && !n.stoppedProposing.Load()
 }
 
 // lead proposes blocks until the office ends.
@@ -225,7 +225,7 @@ func (n *Node) emptyBlockDue(now, last time.Time) bool {
 func (n *Node) catchingUp(now time.Time) bool { return n.ledgerLag(now) > maxGap }
 
 func (n *Node) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
-	if n.stoppedProposing.Load() != nil {
+	if n.stoppedProposing.Load() {
 		return flight{}, ErrNoLeader
 	}
 	head := n.Ledger().Head()
@@ -297,7 +297,6 @@ func outcome(err error) error {
 
 // stopProposing makes a leader stop before it hands over.
 func (n *Node) stopProposing() {
-	reason := "this replica stopped proposing"
-	n.stoppedProposing.Store(&reason)
+	n.stoppedProposing.Store(true)
 	n.pool.shut(ErrNoLeader)
 }

@@ -43,7 +43,8 @@ func OpenSurvivorWhile(c Config, wanted func(head tx.Head, block []byte) bool) (
 	}
 	s = &Survivor{c: c}
 	var failed error
-	if s.stores, err = openStores(&c, func(err error) { failed = err }); err != nil {
+	s.stores = newStores(&c, func(err error) { failed = err })
+	if err := s.stores.openLive(); err != nil {
 		return nil, err
 	}
 	defer func(stores *stores) {
@@ -198,9 +199,7 @@ func (n *Node) Supersede(how string) {
 	// Raft is cut off, and runs on until Shutdown. Ended here, it would leave its queues
 	// unanswered, and a second call to end it would not wait before the stores are closed.
 	n.cancel()
-	if n.transport != nil {
-		n.transport.hangUp()
-	}
+	n.transport.hangUp()
 }
 
 // over is the error of whoever asks a node that was superseded for its part.

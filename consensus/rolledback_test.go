@@ -247,7 +247,8 @@ func TestVoteIsOneWrite(t *testing.T) {
 	writes := 0
 	store, err := raftlog.Open("log", raftlog.Options{FS: fs, Synced: func(time.Duration) { writes++ }})
 	must(t, err)
-	log := &watchedLog{Log: store, n: member(t, 1, 0)}
+	log := member(t, 1, 0).log
+	log.Log = store
 	afterCrash := func() string {
 		kept, err := raftlog.Open("log", raftlog.Options{FS: fs.CrashClone(vfs.CrashCloneCfg{})})
 		must(t, err)

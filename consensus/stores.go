@@ -53,8 +53,7 @@ func sweepable(name string) bool {
 	return generation || name == currentFile+".new" || name == frozenDir || strings.HasPrefix(name, arrivingPrefix)
 }
 
-// openStores opens the live generation, or founds the first.
-func openStores(c *Config, fail func(error)) (*stores, error) {
+func newStores(c *Config, fail func(error)) *stores {
 	s := &stores{fs: c.FS, dir: c.StateDir, fail: fail}
 	s.open = func(dir string) (*state.Ledger, error) {
 		return state.Open(dir, c.Founding, c.Verifier, state.Options{
@@ -65,9 +64,14 @@ func openStores(c *Config, fail func(error)) (*stores, error) {
 			},
 		})
 	}
+	return s
+}
+
+// openLive opens the live generation, or founds the first.
+func (s *stores) openLive() error {
 	// Its name is on the disk as well: else a crash would take all that was flushed.
 	if err := errors.Join(s.fs.MkdirAll(s.dir, 0o700), syncDir(s.fs, s.fs.PathDir(s.dir))); err != nil {
-		return nil, fmt.Errorf("consensus: make %s: %w", s.dir, err)
+		return fmt.Errorf("consensus: make %s: %w", s.dir, err)
 	}
 	generation, err := s.readCurrent()
 	if errors.Is(err, os.ErrNotExist) {
@@ -76,14 +80,14 @@ func openStores(c *Config, fail func(error)) (*stores, error) {
 		generation, err = 1, s.writeCurrent(1)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := s.sweep(generation); err != nil {
-		return nil, err
+		return err
 	}
 	s.generation = generation
 	s.live, err = s.open(s.path(generation))
-	return s, err
+	return err
 }
 
 func (s *stores) isLive(dir string) bool {

@@ -151,13 +151,12 @@ func TestUnreadSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		kept, err := snapshots.Open(vfs.NewMem(), "snapshots")
 		must(t, err)
-		n := &Node{
-			ctx: t.Context(), agreement: newAgreement(),
-			cfg: Config{Network: deafPeers{}, Snapshots: kept, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler)},
-		}
-		n.askStreams = newAskStreams(n)
-		to := newTransport(n)
-		defer to.Close()
+		n := newNode(Config{
+			Network: deafPeers{}, Snapshots: kept, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler),
+			Asleep: func() time.Duration { return 0 },
+		}, emptyMemory(), tx.KnownVersion{})
+		defer n.end()
+		to := n.transport
 		began := time.Now()
 		err = to.InstallSnapshot("n2", "n2", &raft.InstallSnapshotRequest{Size: 1 << 30}, &raft.InstallSnapshotResponse{}, bytes.NewReader(make([]byte, 1<<20)))
 		if took := time.Since(began); err == nil || took > 2*rpcTimeout {

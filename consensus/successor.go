@@ -22,7 +22,7 @@ func (n *Node) unfitness() string {
 
 // unfitToLead is what this node reports, so that no leader hands over to it. Without a majority it would not win.
 func (n *Node) unfitToLead() bool {
-	return n.diskFull() != nil || n.unfitness() != "" || n.stalledLately() || n.stoppedProposing.Load() != nil ||
+	return n.diskFull() != nil || n.unfitness() != "" || n.stalledLately() || n.stoppedProposing.Load() ||
 		!n.majorityAgrees(func(*peer) bool { return true })
 }
 
