@@ -111,7 +111,7 @@ func (n *Node) sight(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighte
 			return nil, nil, refusal(i, err)
 		}
 	}
-	sighted, err := n.Ledger().Sight(glimpses)
+	sighted, err := n.stores.ledger().Sight(glimpses)
 	if errors.Is(err, state.ErrClosed) {
 		return nil, nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
@@ -243,7 +243,7 @@ func unknownSender(r tx.Reason) bool {
 // refuses what is by no party and no key, unless the way for it is open.
 func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 	read := n.stages.reading.Begin(len(e.verified))
-	foreseen, err := n.Ledger().Foresee(e.verified)
+	foreseen, err := n.stores.ledger().Foresee(e.verified)
 	read()
 	if errors.Is(err, state.ErrClosed) {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
@@ -287,7 +287,7 @@ func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) 
 	if err != nil {
 		return nil, err
 	}
-	terms, err := n.Ledger().Terms(e.verified)
+	terms, err := n.stores.ledger().Terms(e.verified)
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}

@@ -26,7 +26,7 @@ func member(t *testing.T, voters, others int) *Node {
 		site := []string{"Wuhan", "Wuhan", "Shanghai", "Shanghai", "Beijing"}[min(i, 4)]
 		all = append(all, testValidator(fmt.Sprint("n", i+1), site, i < voters))
 	}
-	m.validators.Store(&all)
+	m.validators.listed.Store(&all)
 	return m.Node
 }
 
@@ -53,7 +53,7 @@ func TestAgreedHeight(t *testing.T) {
 	} {
 		n := member(t, test.voters, test.others)
 		n.agreement.own.Height = test.own
-		n.arbiter.book.Doubt(test.disputed)
+		n.disputes.book.Doubt(test.disputed)
 		for i, h := range test.agreed {
 			n.agreement.peer(fmt.Sprint("n", i+2)).agreed = h
 		}
@@ -85,7 +85,7 @@ func TestHear(t *testing.T) {
 	defer func() { must(t, m.close()) }()
 	n := m.Node
 	all := []tx.Validator{testValidator("n1", "Wuhan", true), testValidator("n2", "Wuhan", true), testValidator("n3", "Beijing", true)}
-	n.validators.Store(&all)
+	n.validators.listed.Store(&all)
 	at := func(entry uint64) (uint64, []byte) { return h.heads[entry].Height, h.heads[entry].Hash }
 
 	height, hash := at(10)
@@ -96,7 +96,7 @@ func TestHear(t *testing.T) {
 	m.hand(h, 1, 10)
 	// What a machine executes outside of Raft must not be reloaded from its
 	// ledger, which has one validator.
-	n.validators.Store(&all)
+	n.validators.listed.Store(&all)
 	n.advanced()
 	if got := n.agreedHeight(); got != height {
 		t.Errorf("agreed at %d, want %d", got, height)
@@ -261,7 +261,7 @@ func TestStalls(t *testing.T) {
 		n.memory.log, n.memory.saving = slow, make(chan struct{}, 1)
 		for _, slow.by = range []time.Duration{0, n.cfg.Timing.Lease / 2, n.cfg.Timing.Lease/2 + 1} {
 			must(t, log.StoreLog(entryOf(slow)), log.SetUint64(termKey, 3), log.Set([]byte("k"), nil), log.DeleteRange(1, 1))
-			n.stalled("apply", slow.by)
+			n.stages.stalled("apply", slow.by)
 		}
 		want := "[log 200.000001ms log 200.000001ms log 200.000001ms log 200.000001ms apply 200.000001ms]"
 		if got := fmt.Sprint(stalls); got != want {
@@ -316,7 +316,7 @@ func TestReportsAreVerifiedOnDemand(t *testing.T) {
 		defer func() { must(t, m.close()) }()
 		m.hand(h, 1, 20)
 		n := m.Node
-		n.validators.Store(&[]tx.Validator{testValidator("n1", "A", true), testValidator("n2", "B", true), testValidator("n3", "C", true)})
+		n.validators.listed.Store(&[]tx.Validator{testValidator("n1", "A", true), testValidator("n2", "B", true), testValidator("n3", "C", true)})
 		expect := func(when string, verified int, entry uint64) {
 			t.Helper()
 			agreed, _ := n.AgreedHeight()

@@ -15,13 +15,9 @@ import (
 )
 
 // arbiter connects the book of disputes to the network and the disk. It exchanges testimony with the peers, keeps the
-// evidence (evidence.go), and stops a replica that is wrong by itself (divergence.go). Package dispute has the rules and
-// the safety argument.
+// evidence (evidence.go), and stops a replica that is wrong by itself (divergence.go).
 type arbiter struct {
-	n    *Node
-	book *dispute.Book
-	// nudged holds one signal that there is something to do before the next tick.
-	nudged chan struct{}
+	n *Node
 	// exchanges overlap, so that one that hangs on a broken link does not delay the next.
 	exchanges limited.Turns
 	judging   atomic.Bool
@@ -35,62 +31,43 @@ type arbiter struct {
 	source string
 }
 
-func newArbiter(n *Node, saved dispute.Saved) *arbiter {
-	a := &arbiter{n: n, nudged: make(chan struct{}, 1), told: map[string][]string{}}
-	a.exchanges.Most = 3
-	a.book = dispute.Open(dispute.Replica{
-		Domain: n.cfg.Founding.Hash, HashAt: n.hashAt, Validator: n.validator, Voters: n.voters,
-		Recoveries: a.recoveries, Changed: func() { nudge(a.nudged) },
-	}, saved)
-	return a
-}
-
-// holds reports whether receipts are withheld.
-func (a *arbiter) holds() bool { return a.book.Verdict().Height != 0 }
-
-// doubt withholds receipts after a conflict with a peer, until a majority has signed this history at the height.
-func (a *arbiter) doubt(peer string, height uint64) {
-	a.n.cfg.Logger.Error("consensus: replicas differ", "peer", peer, "height", height)
-	a.book.Doubt(height)
-}
-
 // connected repeats at once what a peer may have missed.
 func (a *arbiter) connected(peer string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.told, peer)
-	nudge(a.nudged)
+	nudge(a.n.disputes.nudged)
 }
 
 func (a *arbiter) run(ctx context.Context) {
 	n := a.n
 	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
 	defer tick.Stop()
-	for held := a.holds(); ; {
+	for held := a.n.disputes.holds(); ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-n.done:
+		case <-n.life.done:
 			return
-		case <-a.nudged:
+		case <-a.n.disputes.nudged:
 			n.agreement.wakeWaiters() // a dispute may have begun and ended since the last pass
 		case <-tick.C:
-			a.book.Expire(n.cfg.Timing.Lease)
+			a.n.disputes.book.Expire(n.cfg.Timing.Lease)
 		}
-		verdict := a.book.Verdict()
+		verdict := a.n.disputes.book.Verdict()
 		if held != (verdict.Height != 0) {
 			held = !held
 			a.noteSource()
 		}
 		a.startExchanges(held)
 		if held && !a.judging.Swap(true) {
-			n.run(func(ctx context.Context) {
+			n.life.run(func(ctx context.Context) {
 				defer a.judging.Store(false)
 				a.judge(ctx, verdict.Height)
 			})
 		}
 		if err := a.keep(verdict); err != nil {
-			n.fail(err)
+			n.life.fail(err)
 		}
 	}
 }
@@ -106,17 +83,17 @@ func (a *arbiter) noteSource() {
 // startExchanges addresses every peer during a dispute, and otherwise opponents and those that lack a proof.
 func (a *arbiter) startExchanges(held bool) {
 	n := a.n
-	proofs := fileNames(a.book.Proofs())
-	for _, v := range n.Validators() {
+	proofs := fileNames(a.n.disputes.book.Proofs())
+	for _, v := range n.validators.all() {
 		a.mu.Lock()
 		untold := len(proofs) > 0 && !slices.Equal(a.told[v.Name], proofs)
 		a.mu.Unlock()
-		due := held || (untold || a.book.Opposes(v)) && n.agreement.silence(v.Name) < 2*n.cfg.Timing.Lease
+		due := held || (untold || a.n.disputes.book.Opposes(v)) && n.agreement.silence(v.Name) < 2*n.cfg.Timing.Lease
 		if !due || v.Name == n.cfg.Name {
 			continue
 		}
 		if end, ok := a.exchanges.Take(v.Name); ok {
-			n.run(func(ctx context.Context) {
+			n.life.run(func(ctx context.Context) {
 				defer end()
 				a.exchange(ctx, v)
 			})
@@ -128,13 +105,13 @@ func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
 	ctx, cancel := context.WithTimeout(ctx, a.n.cfg.Timing.Lease)
 	defer cancel()
 	a.n.verifyDeferred()
-	t, height := a.book.Question(with)
+	t, height := a.n.disputes.book.Question(with)
 	t.Ours = append(t.Ours, a.sign(height)...)
 	var reply answer
-	if a.n.ask(ctx, with.Name, question{Testimony: &t}, &reply) != nil {
+	if a.n.asker.ask(ctx, with.Name, question{Testimony: &t}, &reply) != nil {
 		return
 	}
-	a.book.Hear(with.Name, reply.Testimony) // an earlier release has none
+	a.n.disputes.book.Hear(with.Name, reply.Testimony) // an earlier release has none
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.told[with.Name] = fileNames(t.Proofs)
@@ -143,8 +120,8 @@ func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
 // answer is the other side of an exchange.
 func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
 	a.n.verifyDeferred()
-	a.book.Hear(from, t)
-	reply := a.book.Answer()
+	a.n.disputes.book.Hear(from, t)
+	reply := a.n.disputes.book.Answer()
 	for _, height := range t.Sign {
 		reply.Ours = append(reply.Ours, a.sign(height)...)
 	}
@@ -155,7 +132,7 @@ func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
 func (a *arbiter) sign(height uint64) []tx.Attestation {
 	n := a.n
 	height = min(height, n.attested().Height)
-	hash, known, err := n.hashAt(height)
+	hash, known, err := n.stores.hashAt(height)
 	if height == 0 || !known || err != nil {
 		return nil
 	}
@@ -166,25 +143,9 @@ func (a *arbiter) sign(height uint64) []tx.Attestation {
 	return []tx.Attestation{own}
 }
 
-// recoveries are those in the ledger, and the one that this replica may not have reached yet.
-func (a *arbiter) recoveries() (all []tx.Refound, err error) {
-	v, err := a.n.Ledger().LogView()
-	if err != nil {
-		return nil, err
-	}
-	recorded, err := v.Refoundings()
-	for _, r := range recorded {
-		all = append(all, r.Refound)
-	}
-	if r := a.n.cfg.Refounding; r != nil {
-		all = append(all, *r)
-	}
-	return all, errors.Join(err, v.Close())
-}
-
 // problem describes the dispute that withholds receipts; it is empty if there is none.
 func (a *arbiter) problem(view peerView) string {
-	height := a.book.Verdict().Height
+	height := a.n.disputes.book.Verdict().Height
 	if height == 0 {
 		return ""
 	}
@@ -195,7 +156,7 @@ func (a *arbiter) problem(view peerView) string {
 	}
 	a.mu.Unlock()
 	continuing := 0
-	for _, v := range a.n.Validators() {
+	for _, v := range a.n.validators.all() {
 		p := view.peer(v.Name)
 		if p.differs != 0 {
 			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differs)
@@ -205,7 +166,7 @@ func (a *arbiter) problem(view peerView) string {
 		}
 	}
 	text += "; keep this data directory, because its blocks may have receipts"
-	if continuing > len(a.n.voters())/2 {
+	if continuing > len(a.n.validators.voters())/2 {
 		text += `; if the majority goes on without this validator, a new one ("carbonledger init node") can join it`
 	}
 	return text
@@ -215,5 +176,30 @@ func (a *arbiter) problem(view peerView) string {
 // dispute until it notices the fork, and so may the copy on this side of a validator that runs twice.
 func (a *arbiter) continuesElsewhere(v tx.Validator, p *peer) bool {
 	reportsThisHistory := p.said.Height <= p.matched
-	return a.n.fresh(p) && !p.disputed && !reportsThisHistory && a.book.Opposes(v)
+	return a.n.fresh(p) && !p.disputed && !reportsThisHistory && a.n.disputes.book.Opposes(v)
+}
+
+// holds reports whether receipts are withheld.
+func (d *disputes) holds() bool { return d.book.Verdict().Height != 0 }
+
+// doubt withholds receipts after a conflict with a peer, until a majority has signed this history at the height.
+func (d *disputes) doubt(peer string, height uint64) {
+	d.cfg.Logger.Error("consensus: replicas differ", "peer", peer, "height", height)
+	d.book.Doubt(height)
+}
+
+// recoveries are those in the ledger, and the one that this replica may not have reached yet.
+func (d *disputes) recoveries() (all []tx.Refound, err error) {
+	v, err := d.stores.ledger().LogView()
+	if err != nil {
+		return nil, err
+	}
+	recorded, err := v.Refoundings()
+	for _, r := range recorded {
+		all = append(all, r.Refound)
+	}
+	if r := d.cfg.Refounding; r != nil {
+		all = append(all, *r)
+	}
+	return all, errors.Join(err, v.Close())
 }

@@ -52,14 +52,14 @@ func TestAdviceToRejoin(t *testing.T) {
 			for i := range 5 {
 				voters = append(voters, testValidator(fmt.Sprint("n", i+1), "Wuhan", true))
 			}
-			m.validators.Store(&voters)
+			m.validators.listed.Store(&voters)
 			m.advanced()
 
 			m.hear("n2", other("n2"))
 			m.hear("n3", other("n3"))
 			m.hear("n4", test.report("n4"))
 			if test.shown {
-				m.arbiter.book.Hear("n2", dispute.Testimony{Ours: []tx.Attestation{other("n4").Attestation}})
+				m.disputes.book.Hear("n2", dispute.Testimony{Ours: []tx.Attestation{other("n4").Attestation}})
 			}
 			problem := m.arbiter.problem(m.view())
 			if !strings.Contains(problem, "keep this data directory") || strings.Contains(problem, "init node") != test.want {

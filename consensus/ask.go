@@ -87,23 +87,34 @@ const (
 	maxAnswerBytes   = 4 << 20
 )
 
-func newAskStreams(n *Node) *streampool.Pool {
-	return streampool.New(func(ctx context.Context, peer string) (net.Conn, error) {
-		conn, err := n.cfg.Network.Dial(ctx, peer, askStream)
+func newAsker(cfg *Config, life *lifecycle) *asker {
+	dial := func(ctx context.Context, peer string) (net.Conn, error) {
+		conn, err := cfg.Network.Dial(ctx, peer, askStream)
 		if err != nil {
 			return nil, err
 		}
-		return tie(n.ctx, conn), nil
-	}, 0)
+		return tie(life.ctx, conn), nil
+	}
+	return &asker{cfg: cfg, streams: streampool.New(dial, 0)}
+}
+
+// asker sends questions to peers. A responder answers them.
+type asker struct {
+	cfg *Config
+
+	// streams stay open between questions.
+	streams *streampool.Pool
+	// local answers the questions that this node puts to itself.
+	local func(from string, q question) answer
 }
 
 // ask puts one question to a peer.
-func (n *Node) ask(ctx context.Context, to string, q question, a *answer) (err error) {
+func (ak *asker) ask(ctx context.Context, to string, q question, a *answer) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	conn, _ := n.askStreams.Take(to)
+	conn, _ := ak.streams.Take(to)
 	if conn == nil {
-		if conn, err = n.askStreams.Dial(ctx, to); err != nil {
+		if conn, err = ak.streams.Dial(ctx, to); err != nil {
 			return fmt.Errorf("consensus: ask %s: %w", to, err)
 		}
 	}
@@ -118,7 +129,7 @@ func (n *Node) ask(ctx context.Context, to string, q question, a *answer) (err e
 		return fmt.Errorf("consensus: answer of %s: %w", to, err)
 	}
 	if a.More && keep() {
-		n.askStreams.Put(conn)
+		ak.streams.Put(conn)
 	}
 	return nil
 }
@@ -133,12 +144,12 @@ func readLine(from io.Reader, limit int64, v any) error {
 }
 
 // asking returns a function for poll that puts a question to any validator, this one included.
-func (n *Node) asking(ctx context.Context, q question) func(to string, a *answer) error {
+func (ak *asker) asking(ctx context.Context, q question) func(to string, a *answer) error {
 	return func(to string, a *answer) error {
-		if to != n.cfg.Name {
-			return n.ask(ctx, to, q, a)
+		if to != ak.cfg.Name {
+			return ak.ask(ctx, to, q, a)
 		}
-		*a = n.answer(to, q)
+		*a = ak.local(to, q)
 		return nil
 	}
 }
@@ -178,7 +189,7 @@ func (n *Node) answerQuestions(conn net.Conn) {
 	from := bufio.NewReader(conn)
 	for {
 		var q question
-		if n.readRequest(conn, func() error { return readLine(from, maxQuestionBytes, &q) }) != nil {
+		if n.requests.readRequest(conn, func() error { return readLine(from, maxQuestionBytes, &q) }) != nil {
 			return
 		}
 		a := n.answer(conn.RemoteAddr().String(), q)
@@ -202,7 +213,7 @@ func (n *Node) answer(from string, q question) (a answer) {
 		if said, ok := n.memory.of(raft.ServerID(q.Seen)); ok {
 			a.Seen = &said
 		}
-		if v, ok := n.known(from); ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && n.signed(v, q.Report) {
+		if v, ok := n.validators.known(from); ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && n.validators.signed(v, q.Report) {
 			n.memory.remember(server(v).ID, *q.Report)
 		}
 	case q.Vouch != nil:
@@ -219,7 +230,7 @@ func (n *Node) answer(from string, q question) (a answer) {
 	case q.Refusal:
 		a.Refusal = n.refusals.tell(from)
 	case q.Hash != nil:
-		hash, ok, err := n.hashAt(*q.Hash)
+		hash, ok, err := n.stores.hashAt(*q.Hash)
 		if err != nil || !ok {
 			a.Missing = fmt.Sprintf("no hash at height %d: %v", *q.Hash, err)
 			break
@@ -228,12 +239,12 @@ func (n *Node) answer(from string, q question) (a answer) {
 	case q.Keys && n.cfg.Keeper != nil:
 		a.Keys = n.cfg.Keeper.PublicKeys()
 	case q.Entry != 0:
-		a.Term, _ = n.termOf(q.Entry)
-		a.Holding = holdingOf(n, q.Entry)
+		a.Term, _ = n.history.termOf(q.Entry)
+		a.Holding = n.history.holdingOf(q.Entry)
 		a.Seen = n.agreement.highest(from)
 	case q.Standing:
 		if _, banned := n.gate.banOf(from); !banned {
-			a.Standing = n.failover.standing(n.ctx)
+			a.Standing = n.failover.standing(n.life.ctx)
 		}
 	case q.Position:
 		var err error
@@ -242,15 +253,15 @@ func (n *Node) answer(from string, q question) (a answer) {
 		}
 	case q.Validators:
 		var err error
-		if a.Height, a.Validators, err = n.listedAt(); err != nil {
+		if a.Height, a.Validators, err = n.validators.listedAt(); err != nil {
 			a.Missing = err.Error()
 		}
 	case q.Trace != 0:
-		t, ok, err := n.Ledger().Trace(q.Trace)
+		t, ok, err := n.stores.ledger().Trace(q.Trace)
 		if a.Trace = t.Transactions; err != nil || !ok {
 			a.Missing = fmt.Sprintf("no trace of block %d: %v", q.Trace, err)
 		}
-		if a.Input = n.inputOf(q.Trace); a.Input == nil {
+		if a.Input = n.history.inputOf(q.Trace); a.Input == nil {
 			a.Missing = fmt.Sprintf("cannot read block %d", q.Trace)
 		}
 	}
@@ -258,4 +269,4 @@ func (n *Node) answer(from string, q question) (a answer) {
 }
 
 // hashAt is this replica's running hash at a height.
-func (n *Node) hashAt(height uint64) (tx.ID, bool, error) { return n.Ledger().HashAt(height) }
+func (s *stores) hashAt(height uint64) (tx.ID, bool, error) { return s.ledger().HashAt(height) }

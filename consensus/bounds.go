@@ -6,6 +6,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"carbonledger/tx/limited"
 )
 
 // What one validator may have in the air here: a liar with a key of the network must
@@ -18,14 +20,21 @@ const (
 	maxRequestBytes = 4 << 20
 )
 
+// requestReader limits how many questions and forwarded requests each peer may be sending at once, and for how long.
+type requestReader struct {
+	life *lifecycle
+
+	unfinished limited.Turns
+}
+
 // readRequest lets read take a request off a stream, as soon as its peer has few others
 // unfinished, and not for long. One that waits is held up where it is: with its sender.
-func (n *Node) readRequest(conn net.Conn, read func() error) error {
+func (rr *requestReader) readRequest(conn net.Conn, read func() error) error {
 	from, until := conn.RemoteAddr().String(), time.Now().Add(requestTime)
-	end, ok := n.requests.Take(from)
-	for ; !ok; end, ok = n.requests.Take(from) {
+	end, ok := rr.unfinished.Take(from)
+	for ; !ok; end, ok = rr.unfinished.Take(from) {
 		select {
-		case <-n.ctx.Done():
+		case <-rr.life.ctx.Done():
 			return ErrStopping
 		case <-time.After(retryAfter):
 		}

@@ -49,7 +49,7 @@ func (n *Node) ledgerLag(now time.Time) time.Duration {
 	if n.cfg.Founding.ScriptClock {
 		return 0
 	}
-	return now.Sub(time.UnixMilli(int64(n.Ledger().Head().Time)))
+	return now.Sub(time.UnixMilli(int64(n.stores.ledger().Head().Time)))
 }
 
 // updateClock corrects network time from the voters' reports, and returns whether this node can stamp blocks.
@@ -57,8 +57,8 @@ func (n *Node) updateClock() bool {
 	if n.cfg.Founding.ScriptClock {
 		return true
 	}
-	voters := n.voters()
-	r := clockReadings{voters: len(voters), ledger: n.clock.originOf(time.UnixMilli(int64(n.Ledger().Head().Time)))}
+	voters := n.validators.voters()
+	r := clockReadings{voters: len(voters), ledger: n.clock.originOf(time.UnixMilli(int64(n.stores.ledger().Head().Time)))}
 	view := n.view()
 	for _, v := range voters {
 		if p := view.peer(v.Name); v.Name == n.cfg.Name {
@@ -89,7 +89,7 @@ func (n *Node) timeOf(p *peer) time.Time {
 // majorityAgrees reports whether this node and enough reachable voters for a majority satisfy a condition. The
 // caller has checked this node.
 func (n *Node) majorityAgrees(holds func(*peer) bool) bool {
-	voters, count := n.voters(), 0
+	voters, count := n.validators.voters(), 0
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
 	for _, v := range voters {
@@ -171,7 +171,7 @@ func (n *Node) executedByOthers() uint64 {
 // trusted against a majority that lacks the entry. Entries of earlier terms may have been acknowledged, so they are
 // always replicated.
 func (n *Node) isNew(m *raft.AppendEntriesRequest, e *raft.Log) bool {
-	if e.Term != m.Term || !n.isVoter() {
+	if e.Term != m.Term || !n.validators.isVoter() {
 		return false
 	}
 	return e.Index > m.LeaderCommitIndex ||
@@ -188,16 +188,16 @@ type standstill struct {
 // watchLedgerTime makes a voter ignore a leader under which ledger time stands still. That covers a leader that sends
 // no block, or passes off its blocks as those of an earlier term.
 func (n *Node) watchLedgerTime(s *standstill) {
-	leader := n.leader()
+	leader := n.raft.leader()
 	now, state := n.clock.read()
 	lag, limit := n.ledgerLag(now), n.cfg.Timing.Idle*3/2
 	_, undisputed := n.AgreedHeight()
-	excused := leader == "" || leader == n.cfg.Name || !undisputed || !n.isVoter() || !n.level() || n.lacksSite() != nil
+	excused := leader == "" || leader == n.cfg.Name || !undisputed || !n.validators.isVoter() || !n.level() || n.lacksSite() != nil
 	if excused || !state.stamps() || lag <= limit || leader != s.leader || lag < s.lag {
 		*s = standstill{leader, time.Now(), lag}
 		return
 	}
-	if time.Since(s.since) > max(maxSkew, 4*n.cfg.Timing.Lease) && !n.executing.Load() &&
+	if time.Since(s.since) > max(maxSkew, 4*n.cfg.Timing.Lease) && !n.stages.applying.Load() &&
 		n.majorityAgrees(func(p *peer) bool { return n.ledgerLag(n.timeOf(p)) > limit }) {
 		n.gate.refuse(leader, untimely{fmt.Sprintf("it has not advanced ledger time for %v", lag.Round(time.Second))})
 		*s = standstill{}

@@ -57,7 +57,7 @@ func newCurrentReads(n *Node) *currentReads {
 // read after it sees every earlier receipt. It goes on through changes of leader until ctx ends. While a voter runs a
 // release that cannot take part, it may return sooner.
 func (n *Node) WaitCurrent(ctx context.Context) error {
-	if err := n.over(); err != nil {
+	if err := n.life.over(); err != nil {
 		return err
 	}
 	for {
@@ -65,7 +65,7 @@ func (n *Node) WaitCurrent(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		if n.Err() != nil {
+		if n.life.failure() != nil {
 			return ErrStopping
 		}
 		if !pause(ctx, retryAfter) {
@@ -84,11 +84,11 @@ func (c *currentReads) try(ctx context.Context) error {
 	}
 	for round.err == nil {
 		_, moved := n.agreement.watchHeight()
-		at := n.Ledger().AppliedIndex()
+		at := n.stores.ledger().AppliedIndex()
 		if at >= round.leader.Block {
 			return nil
 		}
-		if ctx.Err() != nil || n.Err() != nil || n.raft.CurrentTerm() > round.leader.Term {
+		if ctx.Err() != nil || n.life.failure() != nil || n.raft.CurrentTerm() > round.leader.Term {
 			return fmt.Errorf("catching up: at entry %d of %d", at, round.leader.Block)
 		}
 		select {
@@ -122,15 +122,15 @@ func (c *currentReads) run(round *readRound) {
 
 // confirmLeader believes only the leader that this node follows: any other voter could claim to lead.
 func (c *currentReads) confirmLeader() (readAnswer, error) {
-	n, name := c.n, c.n.leader()
+	n, name := c.n, c.n.raft.leader()
 	if name == "" {
 		return readAnswer{}, errUnconfirmed
 	}
-	ctx, stop := n.untilReplaced(n.ctx, name, 0)
+	ctx, stop := n.raft.untilReplaced(n.life.ctx, name, 0)
 	defer stop()
 	var leader readAnswer
 	var all []readAnswer
-	for s, a := range poll(ctx, n.raftVoters(), c.ask) {
+	for s, a := range poll(ctx, n.raft.voters(), c.ask) {
 		leads, older := string(s.Address) == name, a.Position == nil && a.Missing == ""
 		switch {
 		case older && leads:
@@ -157,7 +157,7 @@ func (c *currentReads) ask(to string, a *answer) error {
 		return ErrOverloaded
 	}
 	defer end()
-	return c.n.asking(c.n.ctx, question{Position: true})(to, a)
+	return c.n.asker.asking(c.n.life.ctx, question{Position: true})(to, a)
 }
 
 func (p readAnswer) confirmedBy(all []readAnswer) bool {
@@ -173,18 +173,18 @@ func (p readAnswer) confirmedBy(all []readAnswer) bool {
 // answer is this voter's part in a round.
 func (c *currentReads) answer() (*readAnswer, error) {
 	n := c.n
-	if n.running() == nil || n.Err() != nil {
+	if n.raft.running() == nil || n.life.failure() != nil {
 		return nil, errors.New("it takes no part in consensus")
 	}
 	p := &readAnswer{ID: n.cfg.serverID(), Term: n.raft.CurrentTerm()}
 	if n.raft.State() != raft.Leader {
 		return p, nil
 	}
-	for _, s := range n.raftVoters() {
+	for _, s := range n.raft.voters() {
 		p.Voters = append(p.Voters, s.ID)
 	}
 	var err error
-	if p.Block, err = n.lastBlock(n.raft.LastIndex()); err != nil {
+	if p.Block, err = n.history.lastBlock(n.raft.LastIndex()); err != nil {
 		return nil, err
 	}
 	if n.raft.CurrentTerm() != p.Term { // the log may be another leader's

@@ -20,9 +20,9 @@ import (
 // judge stops this replica if a majority has signed another history, unless this one may have receipts. It is decided by
 // count, never by office. height is one at which the histories differ.
 func (a *arbiter) judge(ctx context.Context, height uint64) {
-	n, voters := a.n, a.n.voters()
+	n, voters := a.n, a.n.validators.voters()
 	against := slices.DeleteFunc(slices.Clone(voters), func(v tx.Validator) bool {
-		return v.Name == n.cfg.Name || !a.book.Opposes(v)
+		return v.Name == n.cfg.Name || !a.n.disputes.book.Opposes(v)
 	})
 	if len(against) <= len(voters)/2 {
 		return
@@ -33,10 +33,10 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 		n.cfg.Logger.Debug("consensus: look for the first difference", "error", err)
 		return
 	}
-	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.book.Agreed(v) >= d.Height })
+	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.n.disputes.book.Agreed(v) >= d.Height })
 	// Opponents with yet another hash may have left this history earlier, at a block that has receipts.
 	united := 0
-	for _, answer := range poll(ctx, servers(against), n.asking(ctx, question{Hash: &d.Height})) {
+	for _, answer := range poll(ctx, servers(against), n.asker.asking(ctx, question{Hash: &d.Height})) {
 		if hex.EncodeToString(answer.Hash) == d.Theirs {
 			united++
 		}
@@ -51,8 +51,8 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 // sameInput counts the validators that executed this replica's block on this replica's state. If their hashes differ
 // all the same, that is a fault of execution, and no fork: their history has the same transactions.
 func (n *Node) sameInput(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
-	own := n.inputOf(height)
-	for _, a := range poll(ctx, servers(validators), n.asking(ctx, question{Trace: height})) {
+	own := n.history.inputOf(height)
+	for _, a := range poll(ctx, servers(validators), n.asker.asking(ctx, question{Trace: height})) {
 		earlierRelease := a.Input == nil && a.Missing == "" // which does not say
 		if earlierRelease || own != nil && bytes.Equal(a.Input, own) {
 			count++
@@ -62,9 +62,9 @@ func (n *Node) sameInput(ctx context.Context, validators []tx.Validator, height 
 }
 
 // inputOf is a digest of a block and the running hash before it. It is nil if they cannot be read.
-func (n *Node) inputOf(height uint64) []byte {
-	before, _, err := n.hashAt(height - 1)
-	block, found := n.blockAt(height)
+func (lh *localHistory) inputOf(height uint64) []byte {
+	before, _, err := lh.stores.hashAt(height - 1)
+	block, found := lh.blockAt(height)
 	if err != nil || !found {
 		return nil
 	}
@@ -72,8 +72,8 @@ func (n *Node) inputOf(height uint64) []byte {
 	return digest[:]
 }
 
-func (n *Node) blockAt(height uint64) ([]byte, bool) {
-	v, err := n.Ledger().View()
+func (lh *localHistory) blockAt(height uint64) ([]byte, bool) {
+	v, err := lh.stores.ledger().View()
 	if err != nil {
 		return nil, false
 	}
@@ -83,7 +83,7 @@ func (n *Node) blockAt(height uint64) ([]byte, bool) {
 }
 
 func (n *Node) handOverAsDiverged(ctx context.Context) {
-	if !n.Leads() {
+	if !n.raft.leads() {
 		return
 	}
 	if others := n.fasterMajority(ctx, math.MaxInt64, true); others != nil {
@@ -105,10 +105,10 @@ func (n *Node) diverged(ctx context.Context, d difference) {
 	}
 	// What is not flushed would be gone with the process, and with it the evidence. A
 	// crash here leaves less of it, and the next start finds the difference again.
-	if err := n.Ledger().Flush(); err != nil {
+	if err := n.stores.ledger().Flush(); err != nil {
 		n.cfg.Logger.Error("consensus: keep the diverged state", "error", err)
 	}
-	n.fail(fmt.Errorf("consensus: %s: %w: first at %s (%s has %s, this node has %s). Its data is kept for inspection "+
+	n.life.fail(fmt.Errorf("consensus: %s: %w: first at %s (%s has %s, this node has %s). Its data is kept for inspection "+
 		"(\"carbonledger diverge\" names the record); to rejoin, move its state directory away and start it: it replays its log. "+
 		"If it stops again, its snapshot or log differs as well: keep this directory, and make a new one (\"carbonledger init node\")",
 		n.cfg.Name, ErrDiverged, text, d.Peer, d.Theirs, d.Ours))
@@ -146,12 +146,12 @@ func (n *Node) firstDifference(ctx context.Context, height uint64, friend string
 }
 
 func (n *Node) hashes(ctx context.Context, height uint64, friend string) (own, theirs tx.ID, err error) {
-	own, ok, err := n.hashAt(height)
+	own, ok, err := n.stores.hashAt(height)
 	if err != nil || !ok {
 		return own, theirs, fmt.Errorf("consensus: no hash of height %d: %w", height, err)
 	}
 	var a answer
-	if err := n.ask(ctx, friend, question{Hash: &height}, &a); err != nil {
+	if err := n.asker.ask(ctx, friend, question{Hash: &height}, &a); err != nil {
 		return own, theirs, err
 	}
 	if len(a.Hash) != len(theirs) {
@@ -162,16 +162,16 @@ func (n *Node) hashes(ctx context.Context, height uint64, friend string) (own, t
 
 // firstTransaction compares what each transaction of a block wrote.
 func (n *Node) firstTransaction(ctx context.Context, height uint64, friend string) (int, string) {
-	own, ok, err := n.Ledger().Trace(height)
+	own, ok, err := n.stores.ledger().Trace(height)
 	var a answer
-	if err != nil || !ok || n.ask(ctx, friend, question{Trace: height}, &a) != nil || a.Missing != "" {
+	if err != nil || !ok || n.asker.ask(ctx, friend, question{Trace: height}, &a) != nil || a.Missing != "" {
 		return -1, ""
 	}
 	for i := range own.Transactions {
 		if i < len(a.Trace) && own.Transactions[i] == a.Trace[i] {
 			continue
 		}
-		raw, _ := n.blockAt(height)
+		raw, _ := n.history.blockAt(height)
 		block, ok := tx.DecodeBlock(raw, height)
 		if raw == nil || !ok {
 			return i, ""
@@ -191,21 +191,21 @@ func (n *Node) firstTransaction(ctx context.Context, height uint64, friend strin
 }
 
 func (n *Node) writeDivergence(d difference) error {
-	return n.writeJSON(fmt.Sprintf("divergence-%d.json", d.Height), d)
+	return n.stores.writeJSON(fmt.Sprintf("divergence-%d.json", d.Height), d)
 }
 
 // besideState is the path of a file in the directory that holds the state directory.
-func (n *Node) besideState(name string) string {
-	return n.cfg.FS.PathJoin(n.cfg.FS.PathDir(n.cfg.StateDir), name)
+func (s *stores) besideState(name string) string {
+	return s.fs.PathJoin(s.fs.PathDir(s.dir), name)
 }
 
 // writeJSON replaces a file beside the state directory, atomically and durably.
-func (n *Node) writeJSON(name string, v any) error {
+func (s *stores) writeJSON(name string, v any) error {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		return err
 	}
-	fs, path := n.cfg.FS, n.besideState(name)
+	fs, path := s.fs, s.besideState(name)
 	f, err := fs.Create(path+".tmp", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err

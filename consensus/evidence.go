@@ -28,14 +28,14 @@ func fileNames(proofs []doublesign.Proof) (names []string) {
 // keep stores a new verdict or proof at once. The rest of the book is saved with the node's memory, once a second.
 func (a *arbiter) keep(verdict dispute.Verdict) error {
 	filed := false
-	for _, p := range a.book.Proofs() {
+	for _, p := range a.n.disputes.book.Proofs() {
 		wrote, err := a.file(p, verdict.Height != 0)
 		if err != nil {
 			return fmt.Errorf("consensus: keep the proof that %s signed two histories: %w", p.Validator(), err)
 		}
 		filed = filed || wrote
 	}
-	summary := fmt.Sprint(verdict.Height != 0, verdict.Excluded, fileNames(a.book.Proofs()))
+	summary := fmt.Sprint(verdict.Height != 0, verdict.Excluded, fileNames(a.n.disputes.book.Proofs()))
 	if summary == a.kept && !filed {
 		return nil
 	}
@@ -53,16 +53,16 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 		view := n.view()
 		astray := func(v tx.Validator) bool {
 			p := view.peer(v.Name)
-			return v.Name != n.cfg.Name && (!n.fresh(p) || p.leader != n.leader())
+			return v.Name != n.cfg.Name && (!n.fresh(p) || p.leader != n.raft.leader())
 		}
-		expected := !slices.ContainsFunc(n.voters(), astray)
+		expected := !slices.ContainsFunc(n.validators.voters(), astray)
 		if expected && !pause(ctx, interval) { // the confirmations are on their way
 			return
 		}
-		unconfirmed := func(v tx.Validator) bool { return a.book.Agreed(v) < view.height }
-		if slices.ContainsFunc(n.voters(), unconfirmed) && saves.Wait(ctx) == nil {
+		unconfirmed := func(v tx.Validator) bool { return a.n.disputes.book.Agreed(v) < view.height }
+		if slices.ContainsFunc(n.validators.voters(), unconfirmed) && saves.Wait(ctx) == nil {
 			if err := n.memory.saveBy(n.cfg.Log.Set, true); err != nil {
-				n.fail(err)
+				n.life.fail(err)
 				return
 			}
 		}
@@ -78,47 +78,47 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 func (a *arbiter) file(p doublesign.Proof, held bool) (wrote bool, err error) {
 	n := a.n
 	name := n.cfg.FS.PathJoin(evidenceDir, p.FileName())
-	if a.book.Filed(p.Validator()) {
-		if _, err := n.cfg.FS.Stat(n.besideState(name)); !errors.Is(err, fs.ErrNotExist) {
+	if a.n.disputes.book.Filed(p.Validator()) {
+		if _, err := n.cfg.FS.Stat(n.stores.besideState(name)); !errors.Is(err, fs.ErrNotExist) {
 			return false, nil
 		}
 		if !held {
 			n.cfg.Logger.Warn("consensus: a proof of double signing was dismissed", "validator", p.Validator())
-			a.book.Dismiss(p)
+			a.n.disputes.book.Dismiss(p)
 			return false, nil
 		}
 	}
 	n.cfg.Logger.Error("consensus: a validator has signed two histories",
-		"validator", p.Validator(), "height", p.Height(), "proof", n.besideState(name))
-	if err := n.cfg.FS.MkdirAll(n.besideState(evidenceDir), 0o700); err != nil {
+		"validator", p.Validator(), "height", p.Height(), "proof", n.stores.besideState(name))
+	if err := n.cfg.FS.MkdirAll(n.stores.besideState(evidenceDir), 0o700); err != nil {
 		return false, err
 	}
-	if err := errors.Join(syncDir(n.cfg.FS, n.besideState("")), n.writeJSON(name, p)); err != nil {
+	if err := errors.Join(syncDir(n.cfg.FS, n.stores.besideState("")), n.stores.writeJSON(name, p)); err != nil {
 		return false, err
 	}
-	a.book.SetFiled(p)
+	a.n.disputes.book.SetFiled(p)
 	return true, nil
 }
 
 // doubleSigners are the validators against which this node holds a proof.
-func (a *arbiter) doubleSigners() (names []string) {
-	for _, p := range a.book.Proofs() {
+func (d *disputes) doubleSigners() (names []string) {
+	for _, p := range d.book.Proofs() {
 		names = append(names, p.Validator())
 	}
 	return names
 }
 
 // warnings name a validator only by a proof. A dispute without one is reported without a name.
-func (a *arbiter) warnings() (all []warning.Warning) {
-	verdict, explained := a.book.Verdict(), false
-	for _, p := range a.book.Proofs() {
-		v, _ := a.n.validator(p.Validator())
-		disputed := verdict.Height != 0 && (slices.Contains(verdict.Excluded, v.Name) || a.book.Opposes(v))
+func (d *disputes) warnings() (all []warning.Warning) {
+	verdict, explained := d.book.Verdict(), false
+	for _, p := range d.book.Proofs() {
+		v, _ := d.validators.validator(p.Validator())
+		disputed := verdict.Height != 0 && (slices.Contains(verdict.Excluded, v.Name) || d.book.Opposes(v))
 		all = append(all, warning.DoubleSigned(p.Validator(), p.Height(), evidenceDir+"/"+p.FileName(), disputed))
 		explained = explained || disputed
 	}
 	if verdict.Height != 0 && !explained {
-		all = append(all, warning.Fork(a.n.cfg.Name, verdict.Height))
+		all = append(all, warning.Fork(d.cfg.Name, verdict.Height))
 	}
 	return all
 }

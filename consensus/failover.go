@@ -58,7 +58,7 @@ func (f *failover) opened(peer string) (closed func()) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.streams[peer]--
-		if f.streams[peer] == 0 && peer == f.n.leader() {
+		if f.streams[peer] == 0 && peer == f.n.raft.leader() {
 			f.broken = f.contact()
 			nudge(f.reset)
 		}
@@ -91,7 +91,7 @@ func (f *failover) untilLost() time.Duration {
 // this node cannot vote.
 func (f *failover) standing(ctx context.Context) *standing {
 	n := f.n
-	if n.running() == nil || n.Err() != nil {
+	if n.raft.running() == nil || n.life.failure() != nil {
 		return nil
 	}
 	wait := f.untilLost()
@@ -153,17 +153,17 @@ func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
 	n, lease := f.n, f.n.cfg.Timing.Lease
 	ctx, cancel := context.WithTimeout(ctx, 3*lease/4)
 	defer cancel()
-	voters, leader := n.raftVoters(), n.leader()
+	voters, leader := n.raft.voters(), n.raft.leader()
 	own := slices.IndexFunc(voters, func(s raft.Server) bool { return s.ID == n.cfg.serverID() })
 	if own < 0 {
 		return -1
 	}
 	// Those that failed along with the leader would hold up the poll.
-	heard := slices.DeleteFunc(n.otherVoters(), func(s raft.Server) bool {
+	heard := slices.DeleteFunc(n.raft.otherVoters(), func(s raft.Server) bool {
 		return string(s.Address) == leader || n.agreement.silence(string(s.Address)) > lease/2
 	})
 	var all []standing
-	for s, a := range poll(ctx, append(heard, voters[own]), n.asking(ctx, question{Standing: true})) {
+	for s, a := range poll(ctx, append(heard, voters[own]), n.asker.asking(ctx, question{Standing: true})) {
 		if a.Standing != nil && a.Standing.Lost && a.Standing.Term <= term {
 			a.Standing.server = s
 			all = append(all, *a.Standing)
@@ -180,7 +180,7 @@ func (f *failover) ranking(all []standing, voters int) (electable []standing) {
 			electable = append(electable, s)
 		}
 	}
-	preference := func(s standing) int { return f.n.preference(s.server, s.Unfit) }
+	preference := func(s standing) int { return f.n.validators.preference(s.server, s.Unfit) }
 	slices.SortFunc(electable, func(a, b standing) int {
 		return cmp.Or(cmp.Compare(preference(b), preference(a)), b.compareLog(a), cmp.Compare(a.server.ID, b.server.ID))
 	})

@@ -38,9 +38,9 @@ type holding struct {
 	During []uint64 `json:"during,omitempty"`
 }
 
-func holdingOf(n *Node, entry uint64) holding {
-	term, last, err := lastEntry(n.cfg.Log, n.cfg.Snapshots)
-	ends, executed := n.memory.termEnds(termEnd{term, last})
+func (lh *localHistory) holdingOf(entry uint64) holding {
+	term, last, err := lastEntry(lh.cfg.Log, lh.cfg.Snapshots)
+	ends, executed := lh.memory.termEnds(termEnd{term, last})
 	h := holding{Executed: entry <= executed}
 	if err != nil || h.Executed {
 		return h
@@ -49,7 +49,7 @@ func holdingOf(n *Node, entry uint64) holding {
 		// The log may have lost some or all entries of that term since. Its terms never decrease.
 		count := min(end.Entry, last) + 1 - min(entry, end.Entry+1, last+1)
 		_, found := sort.Find(int(count), func(i int) int {
-			at, _ := n.termOf(entry + uint64(i))
+			at, _ := lh.termOf(entry + uint64(i))
 			return int(end.Term - at)
 		})
 		if found {
@@ -62,13 +62,13 @@ func holdingOf(n *Node, entry uint64) holding {
 // final reports whether the voters prove that an entry is committed.
 func (g *gate) final(entry, term uint64) bool {
 	n := g.n
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.Timing.Lease/2)
+	ctx, cancel := context.WithTimeout(n.life.ctx, n.cfg.Timing.Lease/2)
 	defer cancel()
-	voters, executed, most, during := n.raftVoters(), 0, 0, map[uint64]int{}
-	for _, a := range poll(ctx, voters, n.asking(ctx, question{Entry: entry})) {
+	voters, executed, most, during := n.raft.voters(), 0, 0, map[uint64]int{}
+	for _, a := range poll(ctx, voters, n.asker.asking(ctx, question{Entry: entry})) {
 		if n.provesExecuted(a.Seen, entry) { // this node must not sign another block in its place
 			n.memory.executed(a.Seen.Stored.Executed)
-			g.replay(n.ctx)
+			g.replay(n.life.ctx)
 			return true
 		}
 		if a.Term != term {
@@ -91,7 +91,7 @@ func (n *Node) provesExecuted(said *tx.Attestation, entry uint64) bool {
 	if said == nil || said.Stored.Executed < entry {
 		return false
 	}
-	self, _ := n.validator(n.cfg.Name)
-	term, err := n.termOf(said.Stored.Entry)
-	return err == nil && term == said.Stored.EntryTerm && n.signed(self, said)
+	self, _ := n.validators.validator(n.cfg.Name)
+	term, err := n.history.termOf(said.Stored.Entry)
+	return err == nil && term == said.Stored.EntryTerm && n.validators.signed(self, said)
 }

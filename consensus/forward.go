@@ -29,7 +29,7 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
-	asking, cancel := n.untilReplaced(ctx, leader, n.cfg.Timing.Lease/4) // one that handed over does answer
+	asking, cancel := n.raft.untilReplaced(ctx, leader, n.cfg.Timing.Lease/4) // one that handed over does answer
 	defer cancel()
 	keep := context.AfterFunc(asking, func() { conn.Close() })
 	code, list, err := exchange(conn, raws)
@@ -73,12 +73,12 @@ func (n *Node) streamToLeader(ctx context.Context, leader string, counts bool) (
 			return s, nil
 		}
 	}
-	ctx, stop := n.untilReplaced(ctx, leader, 0)
+	ctx, stop := n.raft.untilReplaced(ctx, leader, 0)
 	defer stop()
 	if serves {
 		return n.transport.forwardStreams.Dial(ctx, leader)
 	}
-	return n.dial(ctx, leader, submitStream)
+	return n.cfg.dial(ctx, leader, submitStream)
 }
 
 func exchange(conn net.Conn, raws [][]byte) (code byte, list [][]byte, err error) {
@@ -106,7 +106,7 @@ func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receip
 	if n.WaitHeight(ctx, newest) != nil {
 		return nil, fmt.Errorf("%w (%s reports height %d, which this node has not reached)", ErrUnknownOutcome, leader, newest)
 	}
-	v, err := n.Ledger().LogView()
+	v, err := n.stores.ledger().LogView()
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
 	}
@@ -153,14 +153,14 @@ func (n *Node) serveForwards(ctx context.Context, conn net.Conn) {
 // next request begins to arrive, or the error with which the stream ends.
 func (n *Node) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.Reader, when answerTime) <-chan error {
 	var raws [][]byte
-	err := n.readRequest(conn, func() (err error) {
+	err := n.requests.readRequest(conn, func() (err error) {
 		raws, err = readList(from)
 		return err
 	})
 	if err != nil {
 		return nil
 	}
-	ctx, cancel := n.untilYield(ctx)
+	ctx, cancel := n.stall.untilYield(ctx)
 	defer cancel()
 	next := make(chan error, 1)
 	go func() {
@@ -177,7 +177,7 @@ func (n *Node) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.R
 }
 
 func (n *Node) submitForOther(ctx context.Context, raws [][]byte, when answerTime) ([]Answer, error) {
-	if n.leader() != n.cfg.Name || n.signerDown() { // it is about to hand over
+	if n.raft.leader() != n.cfg.Name || n.signerDown() { // it is about to hand over
 		return nil, ErrNoLeader
 	}
 	if full := n.diskFull(); full != nil {

@@ -48,7 +48,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		return answers
 	}
 	defer f.n.stages.executing.Begin(len(entries))()
-	if last := logs[len(logs)-1]; f.n.Leads() { // before executing, so that the followers execute at the same time
+	if last := logs[len(logs)-1]; f.n.raft.leads() { // before executing, so that the followers execute at the same time
 		f.n.transport.commits.Committed(last.Index, last.Term)
 	}
 	began := time.Now()
@@ -72,9 +72,9 @@ func (f *fsm) apply(entries []state.Entry) ([]state.Applied, error) {
 	if f.failed != nil {
 		return nil, f.failed
 	}
-	f.n.executing.Store(true)
-	defer f.n.executing.Store(false)
-	applied, err := f.n.Ledger().Apply(entries)
+	f.n.stages.applying.Store(true)
+	defer f.n.stages.applying.Store(false)
+	applied, err := f.n.stores.ledger().Apply(entries)
 	if errors.As(err, new(*bug.Report)) {
 		f.n.cfg.OnPanic(err)
 	}
@@ -85,7 +85,7 @@ func (f *fsm) apply(entries []state.Entry) ([]state.Applied, error) {
 	}
 	if err != nil {
 		f.failed = err
-		f.n.fail(err)
+		f.n.life.fail(err)
 	}
 	return applied, err
 }
@@ -102,12 +102,12 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 		return nil, f.failed
 	}
 	n := f.n
-	if l := n.Ledger(); f.handed < l.AppliedIndex() || !l.IndexKnown() {
+	if l := n.stores.ledger(); f.handed < l.AppliedIndex() || !l.IndexKnown() {
 		return nil, errReplaying
 	}
-	defer func(began time.Time) { n.stalled("snapshot", time.Since(began)) }(time.Now())
+	defer func(began time.Time) { n.stages.stalled("snapshot", time.Since(began)) }(time.Now())
 	defer n.stages.executing.Begin(1)()
-	c, err := newCheckpoint(n.ctx, n.cfg.Snapshots, n.stores)
+	c, err := newCheckpoint(n.life.ctx, n.cfg.Snapshots, n.stores)
 	if err != nil {
 		return nil, err
 	}
@@ -121,18 +121,18 @@ func (f *fsm) Restore(from io.ReadCloser) error {
 	if f.failed != nil {
 		return f.failed
 	}
-	f.n.executing.Store(true)
-	defer f.n.executing.Store(false)
-	defer func(began time.Time) { f.n.stalled("restore", time.Since(began)) }(time.Now())
+	f.n.stages.applying.Store(true)
+	defer f.n.stages.applying.Store(false)
+	defer func(began time.Time) { f.n.stages.stalled("restore", time.Since(began)) }(time.Now())
 	err := f.n.stores.restore(from)
 	if err != nil {
 		// The old ledger is still the live one, but Raft will not go on with
 		// it: stop here.
 		f.failed = err
-		f.n.fail(err)
+		f.n.life.fail(err)
 		return err
 	}
-	f.handed = f.n.Ledger().AppliedIndex()
+	f.handed = f.n.stores.ledger().AppliedIndex()
 	f.n.memory.executed(f.handed)
 	f.n.reloadValidators()
 	f.n.advanced()
@@ -176,13 +176,13 @@ func restoreIfBehind(s *stores, snapshots raft.SnapshotStore, id string) error {
 
 // lastBlock is the index of the last block in the log up to an entry, or of the last executed block if that is later.
 // The ledger sees only blocks, and not Raft's own entries.
-func (n *Node) lastBlock(upTo uint64) (uint64, error) {
-	executed := n.Ledger().AppliedIndex()
+func (lh *localHistory) lastBlock(upTo uint64) (uint64, error) {
+	executed := lh.stores.ledger().AppliedIndex()
 	for index := upTo; index > executed; index-- {
 		var e raft.Log
-		err := n.cfg.Log.GetLog(index, &e)
-		if errors.Is(err, raft.ErrLogNotFound) && index <= n.raft.AppliedIndex() { // a snapshot has the rest
-			return n.Ledger().AppliedIndex(), nil
+		err := lh.cfg.Log.GetLog(index, &e)
+		if errors.Is(err, raft.ErrLogNotFound) && index <= lh.raft.AppliedIndex() { // a snapshot has the rest
+			return lh.stores.ledger().AppliedIndex(), nil
 		}
 		if err != nil || e.Type == raft.LogCommand {
 			return index, err
@@ -192,9 +192,9 @@ func (n *Node) lastBlock(upTo uint64) (uint64, error) {
 }
 
 // executedUpTo reports whether the ledger has executed every block in the log up to an entry.
-func (n *Node) executedUpTo(entry uint64) bool {
-	last, err := n.lastBlock(entry)
-	return err == nil && n.Ledger().IndexKnown() && last <= n.Ledger().AppliedIndex()
+func (lh *localHistory) executedUpTo(entry uint64) bool {
+	last, err := lh.lastBlock(entry)
+	return err == nil && lh.stores.ledger().IndexKnown() && last <= lh.stores.ledger().AppliedIndex()
 }
 
 // afterApply tells everyone who waits that blocks were executed.
@@ -218,7 +218,7 @@ func (n *Node) afterApply(applied []state.Applied, took time.Duration) {
 	if o := n.cfg.Observer.Applied; o != nil {
 		o(len(applied), transactions, rejected, took)
 	}
-	n.stalled("apply", took)
+	n.stages.stalled("apply", took)
 }
 
 // Stalls are the words that Observer.Stalled hears for what was held up.
@@ -226,12 +226,12 @@ func Stalls() []string { return []string{"apply", "log", "snapshot", "restore"} 
 
 // stalled reports what held up the loop that answers heartbeats for longer
 // than half the lease.
-func (n *Node) stalled(what string, took time.Duration) {
-	if took <= n.cfg.Timing.Lease/2 {
+func (st *stages) stalled(what string, took time.Duration) {
+	if took <= st.cfg.Timing.Lease/2 {
 		return
 	}
-	n.cfg.Logger.Warn("consensus: a stall of more than half the lease", "of", what, "took", took, "lease", n.cfg.Timing.Lease)
-	if o := n.cfg.Observer.Stalled; o != nil {
+	st.cfg.Logger.Warn("consensus: a stall of more than half the lease", "of", what, "took", took, "lease", st.cfg.Timing.Lease)
+	if o := st.cfg.Observer.Stalled; o != nil {
 		o(what, took)
 	}
 }

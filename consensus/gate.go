@@ -69,7 +69,7 @@ func (c conflict) Error() string {
 // stream is of no more use.
 func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 	select {
-	case <-g.n.started:
+	case <-g.n.raft.started:
 	case <-ctx.Done():
 		return false
 	}
@@ -79,7 +79,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 		if err == nil {
 			file, err = g.n.receive(m, from, rpc.Reader)
 		}
-		g.n.refusals.note(from, g.n.Ledger().Head().Height, err)
+		g.n.refusals.note(from, g.n.stores.ledger().Head().Height, err)
 		if errors.Is(err, errSnapshotHeld) {
 			term := g.n.memory.mine().Term
 			rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: m.ProtocolVersion}, Term: term, Success: m.Term >= term}, nil)
@@ -108,7 +108,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 	answer, refused := make(chan raft.RPCResponse, 1), func() {}
 	if m, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && len(m.Entries) > 0 {
 		refused = g.credit(from, m.Entries)
-		defer g.n.coverStaleTail(m.Entries[0].Index)()
+		defer g.n.history.coverStaleTail(m.Entries[0].Index)()
 	}
 	select {
 	case g.passed <- raft.RPC{Command: rpc.Command, Reader: rpc.Reader, RespChan: answer}:
@@ -136,7 +136,7 @@ func (g *gate) mayStand() error {
 	if g.n.stall.yielded.Load() {
 		return errStalled
 	}
-	if g.n.stoppedProposing.Load() {
+	if g.n.life.stoppedProposing.Load() {
 		return ErrStopping
 	}
 	return nil
@@ -171,7 +171,7 @@ func (g *gate) stand(ctx context.Context, term uint64, still func() bool) {
 // blocks may have receipts, and a leader of another history would never confirm them. It precedes all other messages.
 func (g *gate) replay(ctx context.Context) {
 	own := g.n.memory.mine()
-	if g.n.Ledger().AppliedIndex() >= own.Executed {
+	if g.n.stores.ledger().AppliedIndex() >= own.Executed {
 		return
 	}
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
@@ -187,7 +187,7 @@ func (g *gate) replay(ctx context.Context) {
 func (g *gate) refuse(from string, why error) {
 	c, conflicts := why.(conflict)
 	if conflicts {
-		g.n.arbiter.doubt(from, g.n.attested().Height)
+		g.n.disputes.doubt(from, g.n.attested().Height)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -244,14 +244,14 @@ func (g *gate) sentBy() (entries, block string) {
 // judge says why a message is not to be heard. It may hold back the end of the entries,
 // where this replica cannot judge them yet.
 func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
-	if err := g.n.over(); err != nil {
+	if err := g.n.life.over(); err != nil {
 		return false, err
 	}
 	if b, banned := g.banOf(from); banned {
 		return false, fmt.Errorf("%s %s", g.n.cfg.Name, b.describe(from))
 	}
 	if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {
-		if leader := g.n.leader(); from != leader {
+		if leader := g.n.raft.leader(); from != leader {
 			return false, fmt.Errorf("%s is not the leader and cannot transfer leadership", from)
 		}
 		return false, g.mayStand()
@@ -261,7 +261,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 		return false, fmt.Errorf("%T is not a Raft message", rpc.Command)
 	}
 	id := raft.ServerID(header.GetRPCHeader().ID)
-	if string(header.GetRPCHeader().Addr) != from || !g.n.votes(from, id) {
+	if string(header.GetRPCHeader().Addr) != from || !g.n.validators.votes(from, id) {
 		return false, fmt.Errorf("%s has no vote here, or uses the ID of another (%s)", from, id)
 	}
 	switch m := rpc.Command.(type) {
@@ -282,7 +282,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 			m.Entries = nil // they were not checked
 			return false, nil
 		}
-		adjoins, err := g.n.skipCut(m)
+		adjoins, err := g.n.history.skipCut(m)
 		if err != nil {
 			return false, err
 		}
@@ -333,7 +333,7 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 			if e.Index <= executed {
 				break // it stands here already
 			}
-			fits, err := n.configurationFits(e.Data)
+			fits, err := n.validators.configurationFits(e.Data)
 			if err != nil {
 				return false, err
 			}
@@ -375,7 +375,7 @@ func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint
 // only if all before the configuration are executed.
 func (g *gate) hold(m *raft.AppendEntriesRequest, from int) (bool, error) {
 	lease, executed := g.n.cfg.Timing.Lease, g.n.memory.mine().Executed
-	if now := (held{m.Entries[from].Index, executed, g.held.since}); now != g.held || g.n.executing.Load() {
+	if now := (held{m.Entries[from].Index, executed, g.held.since}); now != g.held || g.n.stages.applying.Load() {
 		now.since = time.Now()
 		g.held = now
 	}
@@ -383,8 +383,8 @@ func (g *gate) hold(m *raft.AppendEntriesRequest, from int) (bool, error) {
 	if from > 0 {
 		previous = m.Entries[from-1].Term
 	}
-	ours, _ := g.n.termOf(g.held.entry - 1)
-	if time.Since(g.held.since) > 10*lease && ours == previous && g.n.executedUpTo(g.held.entry-1) {
+	ours, _ := g.n.history.termOf(g.held.entry - 1)
+	if time.Since(g.held.since) > 10*lease && ours == previous && g.n.history.executedUpTo(g.held.entry-1) {
 		return false, lie{fmt.Sprintf("the configuration of voters in entry %d does not follow from the ledger", g.held.entry)}
 	}
 	if from == 0 {
@@ -404,12 +404,12 @@ func refounds(e *raft.Log) bool {
 // votes says whether a validator votes, under this id: by the ledger's list, by an
 // introduction, or by Raft's configuration, which is behind the ledger, or ahead of
 // what is executed here.
-func (n *Node) votes(name string, id raft.ServerID) bool {
+func (vs *validatorSet) votes(name string, id raft.ServerID) bool {
 	votes := func(v tx.Validator) bool { return v.Name == name && v.Voter && server(v).ID == id }
-	if slices.ContainsFunc(n.Validators(), votes) || slices.ContainsFunc(n.introduced(), votes) {
+	if slices.ContainsFunc(vs.all(), votes) || slices.ContainsFunc(vs.introduced(), votes) {
 		return true
 	}
-	return slices.Contains(n.raftVoters(), raft.Server{Suffrage: raft.Voter, ID: id, Address: raft.ServerAddress(name)})
+	return slices.Contains(vs.raft.voters(), raft.Server{Suffrage: raft.Voter, ID: id, Address: raft.ServerAddress(name)})
 }
 
 // termsPerSecond is how fast terms may rise. Elections need a few; a liar that calls for
@@ -429,7 +429,7 @@ func (n *Node) believes(from string, term uint64) error {
 // majority is the greatest number that a majority of voters has reached.
 func (n *Node) majority(reached func(name string, p *peer) uint64) uint64 {
 	var all []uint64
-	voters := n.electors()
+	voters := n.validators.electors()
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
 	for _, v := range voters {

@@ -24,7 +24,7 @@ type handover struct {
 
 // HandOver moves the leadership from this node to a voter, and returns when that voter leads. It fails if this node
 // does not lead, or the voter does not keep up. Writes pause for about three round trips.
-func (n *Node) HandOver(to string) error { return n.handover.planned(n.ctx, to) }
+func (n *Node) HandOver(to string) error { return n.handover.planned(n.life.ctx, to) }
 
 // planned hands over once the target has the whole log, and logs a failure. It takes four leases at most.
 func (h *handover) planned(ctx context.Context, name string) error {
@@ -43,17 +43,17 @@ func (h *handover) planned(ctx context.Context, name string) error {
 
 func (h *handover) transfer(ctx context.Context, name string) error {
 	n := h.n
-	if !n.Leads() {
+	if !n.raft.leads() {
 		return raft.ErrNotLeader
 	}
 	term, lease, followers := n.raft.CurrentTerm(), n.cfg.Timing.Lease, &n.transport.followers
-	voters := n.otherVoters()
+	voters := n.raft.otherVoters()
 	i := slices.IndexFunc(voters, func(s raft.Server) bool { return string(s.Address) == name })
 	if i < 0 {
 		return errors.New("it has no vote yet, or is not another validator")
 	}
 	to, began := voters[i], time.Now()
-	deposed := func() bool { return n.raft.CurrentTerm() != term || !n.Leads() }
+	deposed := func() bool { return n.raft.CurrentTerm() != term || !n.raft.leads() }
 	within := func(entries uint64) bool { return followers.storedIn(to.Address, term)+entries >= n.raft.LastIndex() }
 	keepsUp := func() bool { return within(maxInFlight) && followers.reachable(to.Address, time.Since(began)) }
 	if !waitUntil(ctx, lease, func() bool { return deposed() || keepsUp() }) {
@@ -73,7 +73,7 @@ func (h *handover) transfer(ctx context.Context, name string) error {
 	if err := h.callElection(ctx, to); err != nil {
 		return err
 	}
-	if !waitUntil(ctx, lease, func() bool { return n.leader() == name }) {
+	if !waitUntil(ctx, lease, func() bool { return n.raft.leader() == name }) {
 		return errors.New("it has not won the election")
 	}
 	return nil
@@ -83,13 +83,13 @@ func (h *handover) transfer(ctx context.Context, name string) error {
 // may hang. The caller has stopped proposing; if this fails, the followers replace the leader.
 func (h *handover) urgent(among []standby, why string) {
 	n := h.n
-	pause(n.ctx, n.stallUnit()/10) // entries on their way may still change who has the longest log
+	pause(n.life.ctx, n.cfg.stallUnit()/10) // entries on their way may still change who has the longest log
 	stored := n.transport.followers.stored
 	to := slices.MaxFunc(among, func(a, b standby) int {
 		return cmp.Or(cmp.Compare(stored(a.Address), stored(b.Address)),
-			cmp.Compare(n.preference(a.Server, a.Unfit), n.preference(b.Server, b.Unfit)))
+			cmp.Compare(n.validators.preference(a.Server, a.Unfit), n.validators.preference(b.Server, b.Unfit)))
 	})
-	ctx, cancel := context.WithTimeout(n.ctx, n.stallUnit())
+	ctx, cancel := context.WithTimeout(n.life.ctx, n.cfg.stallUnit())
 	defer cancel()
 	err := h.callElection(ctx, to.Server)
 	n.cfg.Logger.Warn("consensus: handing over leadership", "to", string(to.Address), "because", why)

@@ -54,7 +54,7 @@ func (n *Node) starting() bool { return n.cfg.AwaitExaminer && n.examiner.Load()
 func (n *Node) Health(ctx context.Context, depth Depth) Health {
 	var reports []warning.Report
 	var peers surveyResult
-	leader := n.leader()
+	leader := n.raft.leader()
 	starting := n.starting()
 	if depth != Local {
 		reports, peers = n.survey(ctx, depth, depth == Probe)
@@ -76,7 +76,7 @@ func (n *Node) Health(ctx context.Context, depth Depth) Health {
 }
 
 func (n *Node) probe(ctx context.Context) {
-	if e := n.examiner.Load(); e != nil && n.Leads() {
+	if e := n.examiner.Load(); e != nil && n.raft.leads() {
 		ctx, cancel := context.WithTimeout(ctx, probeTime)
 		defer cancel()
 		(*e).Probe(ctx)
@@ -109,10 +109,10 @@ func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []w
 			peers.silent = append(peers.silent, p.Name)
 		}
 	}
-	asked := slices.DeleteFunc(slices.Clone(n.Validators()), func(v tx.Validator) bool {
+	asked := slices.DeleteFunc(slices.Clone(n.validators.all()), func(v tx.Validator) bool {
 		return !slices.Contains(peers.silent, v.Name)
 	})
-	for s, a := range poll(ctx, servers(asked), n.asking(ctx, question{Health: depth})) {
+	for s, a := range poll(ctx, servers(asked), n.asker.asking(ctx, question{Health: depth})) {
 		name := string(s.Address)
 		peers.answered = append(peers.answered, name)
 		peers.silent = slices.DeleteFunc(peers.silent, func(other string) bool { return other == name })
@@ -134,7 +134,7 @@ func (n *Node) healthReport(depth Depth) *warning.Report {
 	var peers surveyResult
 	starting := n.starting()
 	if depth == Probe {
-		ctx, cancel := context.WithTimeout(n.ctx, probeTime)
+		ctx, cancel := context.WithTimeout(n.life.ctx, probeTime)
 		defer cancel()
 		_, peers = n.survey(ctx, Local, true)
 	}
@@ -146,7 +146,7 @@ func (n *Node) healthReport(depth Depth) *warning.Report {
 // warnings are this validator's own, the most urgent first.
 func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
 	all := slices.Concat(warning.Stalled(s.Name, s.Stalled), warning.About(warning.KindSnapshot, s.Name, s.SnapshotProblem), s.concerns)
-	all = append(all, n.arbiter.warnings()...)
+	all = append(all, n.disputes.warnings()...)
 	switch {
 	case s.Removed:
 		all = append(all, warning.About(warning.KindRemoved, s.Name, s.Problem)...)
@@ -173,9 +173,9 @@ func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
 // refusesBlocks says why this node proposes no transactions although it leads, or would not if it led.
 func (n *Node) refusesBlocks() string {
 	switch {
-	case n.dueWorkPanics.Load() > n.Ledger().Head().Height:
+	case n.dueWorkPanics.Load() > n.stores.ledger().Head().Height:
 		return errDueWork.Error()
-	case !n.Leads():
+	case !n.raft.leads():
 		return ""
 	case n.catchingUp(n.clock.now()):
 		return errLedgerTime.Error()

@@ -24,8 +24,8 @@ func IntroducedStreams() []string { return []string{raftStream, askStream} }
 
 // introduced are validators that the ledger here does not list, or lists with
 // other keys.
-func (n *Node) introduced() []tx.Validator {
-	if p := n.strangers.Load(); p != nil {
+func (vs *validatorSet) introduced() []tx.Validator {
+	if p := vs.strangers.Load(); p != nil {
 		return *p
 	}
 	return nil
@@ -33,44 +33,44 @@ func (n *Node) introduced() []tx.Validator {
 
 // electors are the voters as far as this node knows: those of an introduction, which is
 // newer than its own ledger, else those of the ledger.
-func (n *Node) electors() []tx.Validator {
-	all := n.introduced()
+func (vs *validatorSet) electors() []tx.Validator {
+	all := vs.introduced()
 	if len(all) == 0 {
-		return n.voters()
+		return vs.voters()
 	}
 	return votersOf(all)
 }
 
 // known is a validator by its name, as it is introduced, else as the ledger lists it.
-func (n *Node) known(name string) (tx.Validator, bool) {
-	for _, v := range n.introduced() {
+func (vs *validatorSet) known(name string) (tx.Validator, bool) {
+	for _, v := range vs.introduced() {
 		if v.Name == name {
 			return v, true
 		}
 	}
-	return n.validator(name)
+	return vs.validator(name)
 }
 
 // setIntroduced takes over a list of validators and tells the network.
-func (n *Node) setIntroduced(all []tx.Validator) {
-	n.listing.Lock()
-	defer n.listing.Unlock()
-	n.strangers.Store(&all)
-	n.tellValidators()
+func (vs *validatorSet) setIntroduced(all []tx.Validator) {
+	vs.listing.Lock()
+	defer vs.listing.Unlock()
+	vs.strangers.Store(&all)
+	vs.tellValidators()
 }
 
 // list takes over the ledger's list of validators. Whoever is not in it any more
 // leaves, and stays as well known as one that is introduced while Raft's configuration
 // has it.
-func (n *Node) list(all []tx.Validator) {
-	n.listing.Lock()
-	defer n.listing.Unlock()
-	if old := n.validators.Load(); old != nil {
-		n.former, n.leaving = unlisted(append(n.former, *old...), all), unlisted(append(n.leaving, *old...), all)
-		n.noteDelisted(*old, all)
+func (vs *validatorSet) list(all []tx.Validator) {
+	vs.listing.Lock()
+	defer vs.listing.Unlock()
+	if old := vs.listed.Load(); old != nil {
+		vs.former, vs.leaving = unlisted(append(vs.former, *old...), all), unlisted(append(vs.leaving, *old...), all)
+		vs.noteDelisted(*old, all)
 	}
-	n.validators.Store(&all)
-	n.tellValidators()
+	vs.listed.Store(&all)
+	vs.tellValidators()
 }
 
 // unlisted returns the validators whose name and key are not in the list; of several with one name or key, the last.
@@ -86,49 +86,49 @@ func unlisted(validators, list []tx.Validator) (rest []tx.Validator) {
 
 // recallFormer finds, at the start, the validators that the ledger listed recently. If the nodes stopped between a
 // removal on the ledger and the one in Raft, no leader can be elected without them.
-func (n *Node) recallFormer() error {
-	lists, err := n.recentLists()
+func (vs *validatorSet) recallFormer() error {
+	lists, err := vs.recentLists()
 	if err != nil {
 		return fmt.Errorf("consensus: read the recent lists of validators: %w", err)
 	}
-	n.listing.Lock()
-	defer n.listing.Unlock()
-	n.former = unlisted(slices.Concat(lists...), n.Validators())
-	n.noteDelisted(slices.Concat(lists...), n.Validators())
+	vs.listing.Lock()
+	defer vs.listing.Unlock()
+	vs.former = unlisted(slices.Concat(lists...), vs.all())
+	vs.noteDelisted(slices.Concat(lists...), vs.all())
 	return nil
 }
 
 // noteDelisted tells a validator that was removed from one that is not admitted yet. Callers hold listing.
-func (n *Node) noteDelisted(earlier, now []tx.Validator) {
-	self := func(v tx.Validator) bool { return server(v).ID == n.cfg.serverID() }
-	n.delisted.Store(!slices.ContainsFunc(now, self) && (n.delisted.Load() || slices.ContainsFunc(earlier, self)))
+func (vs *validatorSet) noteDelisted(earlier, now []tx.Validator) {
+	self := func(v tx.Validator) bool { return server(v).ID == vs.cfg.serverID() }
+	vs.delisted.Store(!slices.ContainsFunc(now, self) && (vs.delisted.Load() || slices.ContainsFunc(earlier, self)))
 }
 
 // dismiss admits the former validators that Raft's configuration has, and no others. A configuration that a new
 // leader takes back can bring one in again.
-func (n *Node) dismiss() {
-	r := n.running()
+func (vs *validatorSet) dismiss() {
+	r := vs.raft.running()
 	if r == nil {
 		return
 	}
-	n.listing.Lock()
-	defer n.listing.Unlock()
+	vs.listing.Lock()
+	defer vs.listing.Unlock()
 	servers := r.GetConfiguration().Configuration().Servers
-	leaving := slices.DeleteFunc(slices.Clone(n.former), func(v tx.Validator) bool {
+	leaving := slices.DeleteFunc(slices.Clone(vs.former), func(v tx.Validator) bool {
 		return !slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == server(v).ID })
 	})
-	if !slices.EqualFunc(leaving, n.leaving, func(a, b tx.Validator) bool { return a.Equal(&b) }) {
-		n.leaving = leaving
-		n.tellValidators()
+	if !slices.EqualFunc(leaving, vs.leaving, func(a, b tx.Validator) bool { return a.Equal(&b) }) {
+		vs.leaving = leaving
+		vs.tellValidators()
 	}
 }
 
 // tellValidators gives the network the ledger's list and who is introduced
 // beside it, or leaves. Callers hold listing.
-func (n *Node) tellValidators() {
-	listed := slices.Clone(n.Validators())
-	fresh := unlisted(n.leaving, n.introduced())
-	for _, v := range n.introduced() {
+func (vs *validatorSet) tellValidators() {
+	listed := slices.Clone(vs.all())
+	fresh := unlisted(vs.leaving, vs.introduced())
+	for _, v := range vs.introduced() {
 		// The introduction may be the older of the two: a listed validator keeps all its streams.
 		if i := slices.IndexFunc(listed, func(w tx.Validator) bool {
 			return w.Name == v.Name && sameDirectory(v, w) && string(v.NodeKey) == string(w.NodeKey)
@@ -142,47 +142,47 @@ func (n *Node) tellValidators() {
 	listed = slices.DeleteFunc(listed, func(w tx.Validator) bool {
 		return slices.ContainsFunc(fresh, func(v tx.Validator) bool { return v.Name == w.Name || string(v.NodeKey) == string(w.NodeKey) })
 	})
-	n.cfg.OnValidators(listed, fresh)
+	vs.cfg.OnValidators(listed, fresh)
 }
 
 // knowing is who this node asks at its start: the chain's newer list, the file's while its own
 // ledger does not name it, else the ledger's.
-func (n *Node) knowing() []tx.Validator {
-	if newer := n.followChain(); newer != nil {
+func (vs *validatorSet) knowing() []tx.Validator {
+	if newer := vs.followChain(); newer != nil {
 		return newer
 	}
-	if _, listed := n.validator(n.cfg.Name); !listed && len(n.introduced()) > 0 {
-		return n.introduced()
+	if _, listed := vs.validator(vs.cfg.Name); !listed && len(vs.introduced()) > 0 {
+		return vs.introduced()
 	}
-	return n.Validators()
+	return vs.all()
 }
 
 // acquaint asks the voters for the validators that they list, while this node hears no
 // leader, or is sent a snapshot that others have signed, and takes those that a majority of
 // them lists alike. Once it is as far as the others, its own ledger lists them all.
 func (n *Node) acquaint(ctx context.Context) {
-	leader := n.leader()
-	_, listed := n.validator(leader)
+	leader := n.raft.leader()
+	_, listed := n.validators.validator(leader)
 	switch {
-	case leader != "" && listed && n.hears() && !n.unsigned.Load():
-		if len(n.introduced()) > 0 && n.Status().Serving && n.level() {
-			n.setIntroduced(nil)
+	case leader != "" && listed && n.raft.hears() && !n.unsigned.Load():
+		if len(n.validators.introduced()) > 0 && n.Status().Serving && n.level() {
+			n.validators.setIntroduced(nil)
 		}
 		return
-	case leader != "" && n.hears() && !n.unsigned.Load() || n.acquainting.Swap(true):
+	case leader != "" && n.raft.hears() && !n.unsigned.Load() || n.acquainting.Swap(true):
 		return
 	}
 	n.unsigned.Store(false)
-	begun := n.run(func(ctx context.Context) {
+	begun := n.life.run(func(ctx context.Context) {
 		defer n.acquainting.Store(false)
-		if n.followChain() != nil {
+		if n.validators.followChain() != nil {
 			n.outdated.Store(nil)
 			return
 		}
 		found, outdated := n.askAround(ctx)
 		n.outdated.Store(&outdated)
 		if len(found) > 0 {
-			n.setIntroduced(found)
+			n.validators.setIntroduced(found)
 		}
 	})
 	if !begun {
@@ -191,18 +191,18 @@ func (n *Node) acquaint(ctx context.Context) {
 }
 
 // hears says whether this node leads, or heard the leader within two leases.
-func (n *Node) hears() bool {
-	r := n.running()
-	return r != nil && (r.State() == raft.Leader || time.Since(r.LastContact()) <= 2*n.cfg.Timing.Lease)
+func (rh *raftHandle) hears() bool {
+	r := rh.running()
+	return r != nil && (r.State() == raft.Leader || time.Since(r.LastContact()) <= 2*rh.cfg.Timing.Lease)
 }
 
 // whoLeft is what to add while this node waits for voters: one that is new knows
 // those of genesis, of the newest refounding or of an introduction, who may have left for good.
 func (n *Node) whoLeft() string {
 	switch {
-	case n.isVoter():
+	case n.validators.isVoter():
 		return ""
-	case len(n.introduced()) > 0:
+	case len(n.validators.introduced()) > 0:
 		return "; if that one is permanently lost, give this node the ledger before it starts: see \"carbonledger rebuild\""
 	}
 	return "; where validators have left the network, their successors contact this node once it is admitted with its right address; " +
@@ -221,8 +221,8 @@ func (n *Node) whoLeads() string {
 // node's ledger, at a lower height, lacks one of them; and what an operator must hear
 // where such are listed, but by too few.
 func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated string) {
-	own := n.Ledger().Head().Height
-	voters := n.voters()
+	own := n.stores.ledger().Head().Height
+	voters := n.validators.voters()
 	if r := n.cfg.Refounding; r != nil && own <= r.Kept.Height {
 		voters = votersOf(r.Validators) // the ledger here lists those that were lost
 	}
@@ -231,7 +231,7 @@ func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated st
 		count     int
 	}
 	var votes []vote
-	for s, a := range poll(ctx, servers(voters), n.asking(ctx, question{Validators: true})) {
+	for s, a := range poll(ctx, servers(voters), n.asker.asking(ctx, question{Validators: true})) {
 		if a.Height <= own || string(s.Address) == n.cfg.Name {
 			continue
 		}
@@ -246,7 +246,7 @@ func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated st
 			votes[at].count++
 		}
 	}
-	listed, news := n.Validators(), false
+	listed, news := n.validators.all(), false
 	for _, o := range votes {
 		known := slices.ContainsFunc(listed, func(w tx.Validator) bool { return w.Equal(&o.validator) })
 		switch {

@@ -37,12 +37,12 @@ func (l *leaderChanges) observe(o *raft.Observation) bool {
 
 // untilReplaced returns a context that ends once another validator has taken a leader's place, but not before the
 // grace period is over. A leader that hangs never answers.
-func (n *Node) untilReplaced(ctx context.Context, leader string, grace time.Duration) (_ context.Context, stop func()) {
+func (rh *raftHandle) untilReplaced(ctx context.Context, leader string, grace time.Duration) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	late := time.AfterFunc(grace, func() {
 		for ctx.Err() == nil {
-			changed := n.leaderChanges.next()
-			if now := n.leader(); now != "" && now != leader {
+			changed := rh.leaderChanges.next()
+			if now := rh.leader(); now != "" && now != leader {
 				cancel()
 			}
 			select {

@@ -44,14 +44,14 @@ func (n *Node) checkLogHashes(entries []state.Entry) error {
 		if block.Unmarshal(e.Block) != nil || len(block.AppliedHash) != len(tx.ID{}) {
 			continue // not a block
 		}
-		own, known, err := n.Ledger().HashAt(block.AppliedHeight)
+		own, known, err := n.stores.ledger().HashAt(block.AppliedHeight)
 		if err != nil {
 			return fmt.Errorf("consensus: read the hash of height %d: %w", block.AppliedHeight, err)
 		}
 		if known && bytes.Equal(own[:], block.AppliedHash) {
 			continue
 		}
-		head := n.Ledger().Head()
+		head := n.stores.ledger().Head()
 		m := logMismatch{
 			Entry: e.Index, Proposer: block.Proposer, AppliedHeight: block.AppliedHeight,
 			AppliedHash: hex.EncodeToString(block.AppliedHash), Height: head.Height, Hash: hex.EncodeToString(head.Hash),
@@ -71,10 +71,10 @@ func (n *Node) checkLogHashes(entries []state.Entry) error {
 // disputeMismatch starts a count. The note comes first: a replica that the majority agrees with must not stop at the
 // same block after a restart.
 func (n *Node) disputeMismatch(m logMismatch) error {
-	if err := n.writeJSON(overruledFile, m); err != nil {
+	if err := n.stores.writeJSON(overruledFile, m); err != nil {
 		return fmt.Errorf("consensus: write %s: %w", overruledFile, err)
 	}
-	n.arbiter.doubt(fmt.Sprintf("%.64q", m.Proposer), m.Height)
+	n.disputes.doubt(fmt.Sprintf("%.64q", m.Proposer), m.Height)
 	return nil
 }
 
@@ -85,12 +85,12 @@ func (n *Node) checkReplayedMismatch(m logMismatch, own tx.ID) error {
 		return fmt.Errorf("consensus: read %s: %w", overruledFile, err)
 	}
 	if m.Entry <= overruled.Entry {
-		hash, reached, err := n.Ledger().HashAt(overruled.Height)
+		hash, reached, err := n.stores.ledger().HashAt(overruled.Height)
 		if err != nil || !reached || hash.String() == overruled.Hash {
 			return err
 		}
 	}
-	if err := n.writeJSON(mismatchFile, m); err != nil {
+	if err := n.stores.writeJSON(mismatchFile, m); err != nil {
 		n.cfg.Logger.Error("consensus: write "+mismatchFile, "error", err)
 	}
 	return divergedFromLog{fmt.Sprintf("consensus: %s: execution disagrees with the log: entry %d records hash %s for height %d, "+
@@ -106,7 +106,7 @@ func (d divergedFromLog) Error() string        { return d.text }
 func (d divergedFromLog) Is(target error) bool { return target == ErrDiverged }
 
 func (n *Node) readOverruled() (m logMismatch, err error) {
-	f, err := n.cfg.FS.Open(n.besideState(overruledFile))
+	f, err := n.cfg.FS.Open(n.stores.besideState(overruledFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return m, nil
 	}

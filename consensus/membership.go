@@ -25,7 +25,7 @@ func (n *Node) changeMembership() {
 	running := func(s raft.Server) bool {
 		return s.ID == n.cfg.serverID() || n.transport.followers.reachable(s.Address, lease)
 	}
-	step, ok := nextStep(have, servers(n.Validators()), n.cfg.serverID(), running)
+	step, ok := nextStep(have, servers(n.validators.all()), n.cfg.serverID(), running)
 	// A removed voter must execute its removal in order to sign it.
 	if !ok || step.action == remove && running(step.Server) && n.cfg.Keeper != nil && n.cfg.Keeper.Signing() {
 		return
@@ -135,7 +135,7 @@ func nextStep(have, want []raft.Server, leader raft.ServerID, running func(raft.
 }
 
 func (n *Node) logChange(f raft.IndexFuture) {
-	if err := n.settled(f); err != nil {
+	if err := n.raft.settled(f); err != nil {
 		n.cfg.Logger.Warn("consensus: change the membership", "error", err)
 	}
 }
@@ -174,15 +174,15 @@ func pendingMembership(listed []tx.Validator, servers []raft.Server) (pending []
 // configurationFits says whether a configuration follows from the validators that the
 // ledger lists, or has listed a short time ago: it names nobody else, and leaves nobody
 // out who is long a voter.
-func (n *Node) configurationFits(data []byte) (fits bool, err error) {
-	if !n.Ledger().IndexKnown() {
+func (vs *validatorSet) configurationFits(data []byte) (fits bool, err error) {
+	if !vs.stores.ledger().IndexKnown() {
 		return true, nil // it hears entries of long ago, and votes nowhere
 	}
 	servers, err := decodeServers(data)
 	if err != nil {
 		return false, lie{err.Error()}
 	}
-	lists, err := n.recentLists()
+	lists, err := vs.recentLists()
 	if err != nil {
 		return false, err
 	}
@@ -190,8 +190,8 @@ func (n *Node) configurationFits(data []byte) (fits bool, err error) {
 }
 
 // recentLists are the ledger's lists of validators of the last settledBlocks, oldest first.
-func (n *Node) recentLists() ([][]tx.Validator, error) {
-	v, err := n.Ledger().View()
+func (vs *validatorSet) recentLists() ([][]tx.Validator, error) {
+	v, err := vs.stores.ledger().View()
 	if err != nil {
 		return nil, err
 	}

@@ -54,11 +54,11 @@ func (n *Node) submitMembership(ctx context.Context, e *entering) ([]Answer, err
 	}
 	var receipts []Answer
 	done := make(chan error, 1)
-	begun := n.run(func(life context.Context) {
+	begun := n.life.run(func(life context.Context) {
 		defer func() { <-n.membershipTurn }()
 		// The barrier executes blocks whose outcome was reported as unknown.
 		term := n.raft.CurrentTerm()
-		if n.settled(n.raft.Barrier(0)) != nil {
+		if n.raft.settled(n.raft.Barrier(0)) != nil {
 			done <- ErrNoLeader
 			return
 		}
@@ -67,8 +67,8 @@ func (n *Node) submitMembership(ctx context.Context, e *entering) ([]Answer, err
 			err = ErrNoLeader
 		}
 		if err == nil {
-			before := n.validators.Load()
-			if receipts, err = n.submitEntered(life, e, whenAgreed); err == nil && n.validators.Load() != before {
+			before := n.validators.listed.Load()
+			if receipts, err = n.submitEntered(life, e, whenAgreed); err == nil && n.validators.listed.Load() != before {
 				n.awaitConfiguration(ctx)
 			}
 		}
@@ -96,14 +96,14 @@ func (n *Node) submitMembership(ctx context.Context, e *entering) ([]Answer, err
 func (n *Node) awaitConfiguration(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, guardLeases*n.cfg.Timing.Lease)
 	defer cancel()
-	for n.Leads() && len(pendingMembership(n.Validators(), n.raft.GetConfiguration().Configuration().Servers)) > 0 {
+	for n.raft.leads() && len(pendingMembership(n.validators.all(), n.raft.GetConfiguration().Configuration().Servers)) > 0 {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(retryAfter):
 		}
 	}
-	_ = n.settled(n.raft.Barrier(0)) // commits the last step
+	_ = n.raft.settled(n.raft.Barrier(0)) // commits the last step
 }
 
 // checkForOlderLeader checks a request in place of a leader whose release may not. It cannot see other requests.
@@ -145,7 +145,7 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 			return refuse(then.transaction, err)
 		}
 	}
-	began, height := time.Now(), n.Ledger().Head().Height
+	began, height := time.Now(), n.stores.ledger().Head().Height
 	twoReports := n.cfg.Timing.Lease / 2
 	waiting, cancel := context.WithTimeout(ctx, max(reportWait, twoReports))
 	defer cancel()
@@ -179,7 +179,7 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 
 // outcomesOf is outcomes for the transactions of a request that the ledger has not answered yet.
 func (n *Node) outcomesOf(request []tx.Verified) ([]membership, error) {
-	foreseen, err := n.Ledger().Foresee(request)
+	foreseen, err := n.stores.ledger().Foresee(request)
 	if err != nil {
 		return nil, err
 	}
@@ -190,7 +190,7 @@ func (n *Node) outcomesOf(request []tx.Verified) ([]membership, error) {
 		}
 	}
 	var v *state.View
-	if v, err = n.Ledger().View(); err != nil {
+	if v, err = n.stores.ledger().View(); err != nil {
 		return nil, err
 	}
 	all, err := outcomes(v, transactions)
@@ -199,7 +199,7 @@ func (n *Node) outcomesOf(request []tx.Verified) ([]membership, error) {
 
 // healthSince returns, by name, which validators have reported since a moment, and which of these are behind a height.
 func (n *Node) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
-	leader, distrusted := n.leader(), n.gate.Distrusted()
+	leader, distrusted := n.raft.leader(), n.gate.Distrusted()
 	view := n.view()
 	health := map[string]quorum.Member{}
 	for _, v := range validators {

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"carbonledger/consensus/internal/streampool"
 	"carbonledger/internal/allowance"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -20,9 +19,20 @@ import (
 
 // Node is one validator's part in consensus.
 type Node struct {
-	cfg       Config
+	cfg        Config
+	life       *lifecycle
+	stall      *stall
+	raft       *raftHandle
+	stores     *stores
+	history    *localHistory
+	validators *validatorSet
+	asker      *asker
+	requests   *requestReader
+	stages     *stages
+	disputes   *disputes
+	// end of parts
+
 	knows     tx.KnownVersion
-	stores    *stores
 	pool      *pool
 	memory    *memory
 	agreement *agreement
@@ -34,53 +44,26 @@ type Node struct {
 	handover  *handover
 	failover  *failover
 	reads     *currentReads
-	// leaderChanges follows Raft.
-	leaderChanges leaderChanges
-	// askStreams stay open between questions.
-	askStreams *streampool.Pool
-	// requests that peers have unfinished here, and their streams to Raft.
-	requests, streams limited.Turns
+	// streams are those of each peer to Raft.
+	streams limited.Turns
 	// arriving are snapshots, one of each.
 	arriving limited.Turns
-	terms    terms
-	syncs    syncs
 	slow     slow
-	stages   stages
-	stall    stall
 	scrub    snapshotScrub
-	refusals snapshotRefusals
+	refusals *snapshotRefusals
 	clock    *networkClock
-	// executing: the ledger works on blocks or on a snapshot.
-	executing atomic.Bool
 	// attesting is held while the newest head is signed.
 	attesting sync.Mutex
 	// unattested is set while the newest head is not signed because an external signer failed.
 	unattested atomic.Bool
 
-	// raft is nil until the peers have been asked what they remember.
-	raft    *raft.Raft
-	started chan struct{}
-	// stoppedProposing is set once this node must not propose any more.
-	stoppedProposing atomic.Bool
-	// halted is closed when Raft's main loop has ended because the disk failed.
-	halted   chan struct{}
-	haltOnce sync.Once
-
 	// openings are on their way, quotas in use.
 	openings openings
-	quotas   quotas
+	quotas   *quotas
 	trials   trials
 	// refusedBytes counts large transactions of refused requests, by signing key.
 	refusedBytes allowance.Buckets[string]
 
-	validators atomic.Pointer[[]tx.Validator]
-	// askedSites is at how many sites must be what anybody is told: see sites.go.
-	askedSites atomic.Int64
-	// strangers are introduced; listing guards what the network is told of both.
-	strangers atomic.Pointer[[]tx.Validator]
-	listing   sync.Mutex
-	// former are validators that the ledger listed recently; leaving are those of them that Raft's configuration still has.
-	former, leaving []tx.Validator
 	// membershipTurn is held by the one request that may change the validators.
 	membershipTurn chan struct{}
 	acquainting    atomic.Bool
@@ -88,18 +71,13 @@ type Node struct {
 	unsigned atomic.Bool
 	// outdated says that the list here is old, where too few say so; empty else.
 	outdated atomic.Pointer[string]
-	problem  atomic.Pointer[string]
-	// superseded says that the register went on without this node, and how.
-	superseded atomic.Pointer[string]
-	disk       atomic.Pointer[error]
-	unfit      atomic.Pointer[string]
-	examiner   atomic.Pointer[Examiner]
+	disk     atomic.Pointer[error]
+	unfit    atomic.Pointer[string]
+	examiner atomic.Pointer[Examiner]
 	// dueWorkPanics is the height of the last block that this node could not propose, because its due work panicked.
 	dueWorkPanics atomic.Uint64
 	// idleLeader: this node leads, and has been refusing transactions for a lease.
 	idleLeader atomic.Bool
-	// delisted: the ledger here has removed this validator.
-	delisted atomic.Bool
 	// snapshotting: one snapshot is enough at a time.
 	snapshotting atomic.Bool
 	// resigning is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.
@@ -107,8 +85,6 @@ type Node struct {
 	voucherCheck voucherCheck
 	// unverified is the height of the last snapshot that too few known voters had signed.
 	unverified atomic.Uint64
-	// staleEntry is one that Raft believes to have, and has not: see coverStaleTail.
-	staleEntry atomic.Uint64
 	// statusMu makes Status one step, and guards the fields below it.
 	statusMu sync.Mutex
 	// leaders are the names by which validators follow different leaders, since when.
@@ -123,19 +99,9 @@ type Node struct {
 	// keptLog is the size of the log when it was last cut.
 	keptLog atomic.Uint64
 
-	ctx    context.Context
-	cancel context.CancelFunc
-	// beginning is held where work begins and where it is told to end, so that
-	// nothing begins afterwards.
-	beginning sync.Mutex
-	work      sync.WaitGroup
 	listeners []net.Listener
 	transport *transport
 	reporting map[string]context.CancelFunc
-
-	failOnce sync.Once
-	done     chan struct{}
-	err      error
 }
 
 // Start opens the ledger and begins to take part. It returns as soon as the
@@ -173,57 +139,55 @@ func (n *Node) start() error {
 		return err
 	}
 	if cfg.Superseded != "" {
-		n.supersede(cfg.Superseded)
+		n.life.supersede(cfg.Superseded)
 	}
-	if n.reloadValidators(); n.validators.Load() == nil { // the store is damaged just there
-		return n.Err()
+	if n.reloadValidators(); n.validators.listed.Load() == nil { // the store is damaged just there
+		return n.life.failure()
 	}
-	n.memory.disputes = n.arbiter.book.Save
-	if r := cfg.Refounding; r != nil && n.Ledger().Head().Height <= r.Kept.Height {
-		n.setIntroduced(r.Validators)
+	n.memory.disputes = n.disputes.book.Save
+	if r := cfg.Refounding; r != nil && n.stores.ledger().Head().Height <= r.Kept.Height {
+		n.validators.setIntroduced(r.Validators)
 	}
 	if cfg.Introduce != nil {
-		all, err := cfg.Introduce(n.electors())
+		all, err := cfg.Introduce(n.validators.electors())
 		if err != nil {
 			return err
 		}
-		n.setIntroduced(all)
+		n.validators.setIntroduced(all)
 	}
-	if n.superseded.Load() != nil {
+	if n.life.superseded.Load() != nil {
 		n.advanced()
 		return nil
 	}
-	if err := errors.Join(n.recallFormer(), n.listen()); err != nil {
+	if err := errors.Join(n.validators.recallFormer(), n.listen()); err != nil {
 		return err
 	}
 	n.advanced()
-	n.run(n.arbiter.run)
-	n.run(n.takePart)
+	n.life.run(n.arbiter.run)
+	n.life.run(n.takePart)
 	return nil
 }
 
 // run starts a goroutine that ends with the node. It is false, and nothing
 // starts, when the node is ending already.
-func (n *Node) run(f func(context.Context)) bool {
-	n.beginning.Lock()
-	defer n.beginning.Unlock()
-	if n.ctx.Err() != nil {
+func (lc *lifecycle) run(f func(context.Context)) bool {
+	lc.beginning.Lock()
+	defer lc.beginning.Unlock()
+	if lc.ctx.Err() != nil {
 		return false
 	}
-	n.work.Add(1)
-	go func() { defer n.work.Done(); f(n.ctx) }()
+	lc.work.Add(1)
+	go func() { defer lc.work.Done(); f(lc.ctx) }()
 	return true
 }
 
 // end ends everything that run started.
 func (n *Node) end() error {
-	n.beginning.Lock()
-	n.cancel()
-	n.beginning.Unlock()
+	n.life.stop()
 	for _, l := range n.listeners {
 		_ = l.Close()
 	}
-	n.work.Wait()
+	n.life.work.Wait()
 	n.transport.hangUp()
 	return n.transport.Close()
 }
@@ -235,13 +199,13 @@ func (n *Node) listen() error {
 			return fmt.Errorf("consensus: listen for %s: %w", name, err)
 		}
 		n.listeners = append(n.listeners, l)
-		n.run(func(ctx context.Context) {
+		n.life.run(func(ctx context.Context) {
 			for {
 				conn, err := l.Accept()
 				if err != nil {
 					return
 				}
-				begun := n.run(func(ctx context.Context) {
+				begun := n.life.run(func(ctx context.Context) {
 					stop := context.AfterFunc(ctx, func() { conn.Close() })
 					defer stop()
 					defer n.failover.opened(conn.RemoteAddr().String())()
@@ -255,10 +219,10 @@ func (n *Node) listen() error {
 		return nil
 	}
 	return errors.Join(
-		serve(raftStream, func(c net.Conn) { n.serveRaft(n.ctx, c) }),
-		serve(appendStream, func(c net.Conn) { n.serveAppends(n.ctx, c) }),
-		serve(submitStream, func(c net.Conn) { n.serveSubmit(n.ctx, c) }),
-		serve(forwardStream, func(c net.Conn) { n.serveForwards(n.ctx, c) }),
+		serve(raftStream, func(c net.Conn) { n.serveRaft(n.life.ctx, c) }),
+		serve(appendStream, func(c net.Conn) { n.serveAppends(n.life.ctx, c) }),
+		serve(submitStream, func(c net.Conn) { n.serveSubmit(n.life.ctx, c) }),
+		serve(forwardStream, func(c net.Conn) { n.serveForwards(n.life.ctx, c) }),
 		serve(reportStream, n.hearReports),
 		serve(askStream, n.answerQuestions),
 	)
@@ -268,43 +232,43 @@ func (n *Node) listen() error {
 func (n *Node) takePart(ctx context.Context) {
 	if err := n.recall(ctx); err != nil {
 		if ctx.Err() == nil {
-			n.fail(err)
+			n.life.fail(err)
 		}
 		return
 	}
-	n.setProblem("")
+	n.life.setProblem("")
 	if err := n.found(); err != nil {
-		n.fail(err)
+		n.life.fail(err)
 		return
 	}
 	_, label, err := newestSnapshot(n.cfg.Snapshots)
 	if err != nil {
-		n.fail(err)
+		n.life.fail(err)
 		return
 	}
 	n.fsm.handed = label
 	// Raft reads each of the newest entries several times, and each read would copy a block.
 	newest, err := raft.NewLogCache(2*maxInFlight, n.log)
 	if err != nil {
-		n.fail(err)
+		n.life.fail(err)
 		return
 	}
 	r, err := raft.NewRaft(n.cfg.raftConfig(), n.fsm, newest, n.log, n.cfg.Snapshots, n.transport)
 	if err != nil {
-		n.fail(fmt.Errorf("consensus: start Raft: %w", err))
+		n.life.fail(fmt.Errorf("consensus: start Raft: %w", err))
 		return
 	}
-	r.RegisterObserver(raft.NewObserver(nil, false, n.leaderChanges.observe))
-	n.raft = r
+	r.RegisterObserver(raft.NewObserver(nil, false, n.raft.leaderChanges.observe))
+	n.raft.Raft = r
 	n.gate.replay(ctx)
-	close(n.started)
+	close(n.raft.started)
 	n.transport.prepareStreams()
-	n.run(n.followOffice)
-	n.run(n.upkeep)
-	n.run(n.arbiter.saveUnconfirmed)
-	n.run(n.watchProgress)
-	n.run(n.failover.run)
-	n.run(n.scrubSnapshots)
+	n.life.run(n.followOffice)
+	n.life.run(n.upkeep)
+	n.life.run(n.arbiter.saveUnconfirmed)
+	n.life.run(n.watchProgress)
+	n.life.run(n.failover.run)
+	n.life.run(n.scrubSnapshots)
 }
 
 // found writes the first configuration into an empty log, alike on every
@@ -326,7 +290,7 @@ func (n *Node) found() error {
 	if existing || !founder {
 		return nil
 	}
-	if !n.Ledger().IndexKnown() {
+	if !n.stores.ledger().IndexKnown() {
 		// All founders with rebuilt ledgers would begin a second log, whose first
 		// blocks would pass for those that they have.
 		return n.lostMemory("its Raft log is empty, its state was rebuilt from an archive")
@@ -353,10 +317,6 @@ func servers(validators []tx.Validator) (all []raft.Server) {
 	return all
 }
 
-// Ledger is the live ledger. A restore may close it under its reader, whose
-// next read then asks for it again.
-func (n *Node) Ledger() *state.Ledger { return n.stores.ledger() }
-
 // WaitHeight waits until this replica has executed the height.
 func (n *Node) WaitHeight(ctx context.Context, height uint64) error {
 	for {
@@ -367,52 +327,49 @@ func (n *Node) WaitHeight(ctx context.Context, height uint64) error {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("consensus: wait for height %d, at height %d: %w", height, at, ctx.Err())
-		case <-n.done:
+		case <-n.life.done:
 			return ErrStopping
 		case <-changed:
 		}
 	}
 }
 
-// Done is closed when the node cannot go on; Err then says why.
-func (n *Node) Done() <-chan struct{} { return n.done }
-
-// Err is nil until Done is closed.
-func (n *Node) Err() error {
+// failure implements Node.Err.
+func (lc *lifecycle) failure() error {
 	select {
-	case <-n.done:
-		return n.err
+	case <-lc.done:
+		return lc.err
 	default:
 		return nil
 	}
 }
 
 // fail ends the node's part for good. The first reason counts.
-func (n *Node) fail(err error) {
-	n.failOnce.Do(func() {
-		n.err = err
+func (lc *lifecycle) fail(err error) {
+	lc.failOnce.Do(func() {
+		lc.err = err
 		if errors.Is(err, ErrStopping) {
-			n.cfg.Logger.Debug("consensus: stopping", "node", n.cfg.Name)
+			lc.cfg.Logger.Debug("consensus: stopping", "node", lc.cfg.Name)
 		} else {
-			n.cfg.Logger.Error("consensus: stopping", "node", n.cfg.Name, "error", err)
+			lc.cfg.Logger.Error("consensus: stopping", "node", lc.cfg.Name, "error", err)
 		}
-		n.stoppedProposing.Store(true)
-		close(n.done)
+		lc.stoppedProposing.Store(true)
+		close(lc.done)
 	})
 }
 
 // Shutdown hands over leadership, lets no more in and stops. The ledger's last
 // writes need not reach the disk: the Raft log replays them.
 func (n *Node) Shutdown(ctx context.Context) error {
-	if n.Leads() && n.Err() == nil && ctx.Err() == nil {
+	if n.raft.leads() && n.life.failure() == nil && ctx.Err() == nil {
 		n.leave(ctx)
 	}
 	n.stopProposing()
-	n.fail(ErrStopping)
+	n.life.fail(ErrStopping)
 	// Everyone who waits for Raft ends while Raft still runs: what it finds in
 	// its queues when it ends it never answers.
 	errs := []error{n.end()}
-	if r := n.running(); r != nil {
+	if r := n.raft.running(); r != nil {
 		errs = append(errs, r.Shutdown().Error())
 	}
 	errs = append(errs, n.memory.save(), n.stores.close())
@@ -422,7 +379,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 // leave hands over leadership, and gives up with ctx. If it fails, the followers notice the closed connections.
 func (n *Node) leave(ctx context.Context) {
 	to := n.fittestVoter()
-	for _, s := range n.otherVoters() {
+	for _, s := range n.raft.otherVoters() {
 		if to == "" && n.transport.followers.reachable(s.Address, n.cfg.Timing.Lease) {
 			to = string(s.Address)
 		}
@@ -434,25 +391,25 @@ func (n *Node) leave(ctx context.Context) {
 
 // settled waits for an answer of Raft's. A main loop that ended with the disk
 // gives none.
-func (n *Node) settled(f raft.Future) error {
+func (rh *raftHandle) settled(f raft.Future) error {
 	answer := make(chan error, 1)
 	go func() { answer <- f.Error() }()
 	select {
 	case err := <-answer:
 		return err
-	case <-n.halted:
+	case <-rh.halted:
 		return errHalted
 	}
 }
 
 // running is Raft once it runs, else nil.
-func (n *Node) running() *raft.Raft {
+func (rh *raftHandle) running() *raft.Raft {
 	select {
-	case <-n.started:
-		return n.raft
+	case <-rh.started:
+		return rh.Raft
 	default:
 		return nil
 	}
 }
 
-func (n *Node) setProblem(text string) { n.problem.Store(&text) }
+func (lc *lifecycle) setProblem(text string) { lc.problem.Store(&text) }

@@ -67,7 +67,7 @@ func (n *Node) holdOffice(ctx context.Context) (again bool) {
 
 // keepLeading leads until the office ends. It tries again after a failed block, or while there is no network time.
 func (n *Node) keepLeading(ctx context.Context) {
-	for ctx.Err() == nil && !n.stoppedProposing.Load() {
+	for ctx.Err() == nil && !n.life.stoppedProposing.Load() {
 		n.lead(ctx)
 		select {
 		case <-ctx.Done():
@@ -85,11 +85,11 @@ func (n *Node) takeOffice(ctx context.Context) bool {
 	// After a handover there is usually nothing left to execute, and waiting would cost two round trips. The barrier is
 	// written anyway, because a node that has restarted can take no snapshot before such an entry.
 	barrier := n.raft.Barrier(0)
-	if !n.executedUpTo(n.raft.LastIndex()) && n.settled(barrier) != nil {
+	if !n.history.executedUpTo(n.raft.LastIndex()) && n.raft.settled(barrier) != nil {
 		return false
 	}
 	n.updateClock() // the executed blocks may break a tie between clocks
-	return ctx.Err() == nil && !n.stoppedProposing.Load()
+	return ctx.Err() == nil && !n.life.stoppedProposing.Load()
 }
 
 // lead proposes blocks until the office ends.
@@ -97,7 +97,7 @@ func (n *Node) lead(ctx context.Context) {
 	if !n.takeOffice(ctx) {
 		return
 	}
-	n.cfg.Logger.Debug("consensus: leads", "node", n.cfg.Name, "height", n.Ledger().Head().Height)
+	n.cfg.Logger.Debug("consensus: leads", "node", n.cfg.Name, "height", n.stores.ledger().Head().Height)
 	n.pool.open()
 	ctx, cancel := context.WithCancel(ctx)
 	flights := make(chan flight, maxInFlight)
@@ -168,7 +168,7 @@ func (n *Node) untilWork(ask bool) time.Duration {
 	if !ask || n.lacksSite() != nil {
 		return noWork
 	}
-	ledger := n.Ledger()
+	ledger := n.stores.ledger()
 	at, ok, err := ledger.NextWork()
 	switch {
 	case err != nil || !ok: // a failing store stops the node when it applies the next block
@@ -202,7 +202,7 @@ func (n *Node) awaitBusiness(ctx context.Context, pace *pace, idle <-chan time.T
 func (n *Node) trailed() bool {
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
-	return slices.ContainsFunc(n.Validators(), func(v tx.Validator) bool {
+	return slices.ContainsFunc(n.validators.all(), func(v tx.Validator) bool {
 		p := n.agreement.peer(v.Name)
 		return v.Name != n.cfg.Name && n.fresh(p) && p.height+maxLag < n.agreement.own.Height
 	})
@@ -225,10 +225,10 @@ func (n *Node) emptyBlockDue(now, last time.Time) bool {
 func (n *Node) catchingUp(now time.Time) bool { return n.ledgerLag(now) > maxGap }
 
 func (n *Node) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
-	if n.stoppedProposing.Load() {
+	if n.life.stoppedProposing.Load() {
 		return flight{}, ErrNoLeader
 	}
-	head := n.Ledger().Head()
+	head := n.stores.ledger().Head()
 	block := tx.Block{
 		Proposer:      n.cfg.Name,
 		Stamp:         tx.Instant(stamp.UnixMilli()),
@@ -248,7 +248,7 @@ func (n *Node) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 
 // awaitExecution runs beside land, so that forwarded requests do not wait for the agreement on earlier blocks.
 func (n *Node) awaitExecution(f flight, future raft.ApplyFuture) error {
-	if err := n.settled(future); err != nil {
+	if err := n.raft.settled(future); err != nil {
 		n.cfg.Logger.Warn("consensus: a block was not committed here", "error", err)
 		return outcome(err)
 	}
@@ -266,7 +266,7 @@ func (n *Node) awaitExecution(f flight, future raft.ApplyFuture) error {
 // only when a majority executed the block alike.
 func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-chan flight, pace *pace) {
 	// After a handover, the reports on the last blocks are still on their way.
-	agreeing, giveUp := context.WithCancel(n.ctx)
+	agreeing, giveUp := context.WithCancel(n.life.ctx)
 	defer giveUp()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(n.cfg.Timing.Lease/8, giveUp) })()
 	for f := range flights {
@@ -297,6 +297,6 @@ func outcome(err error) error {
 
 // stopProposing makes a leader stop before it hands over.
 func (n *Node) stopProposing() {
-	n.stoppedProposing.Store(true)
+	n.life.stoppedProposing.Store(true)
 	n.pool.shut(ErrNoLeader)
 }

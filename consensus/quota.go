@@ -182,7 +182,7 @@ func (n *Node) tryProtective(b bucket, all []tx.Verified) error {
 	trying, _ := n.quotas.trying.LoadOrStore(b, new(sync.Mutex))
 	trying.(*sync.Mutex).Lock()
 	defer trying.(*sync.Mutex).Unlock()
-	v, err := n.Ledger().View()
+	v, err := n.stores.ledger().View()
 	if err != nil {
 		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}

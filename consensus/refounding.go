@@ -185,26 +185,26 @@ func (s *Survivor) LastEntry() (term, index uint64) { return s.entryTerm, s.inde
 var errOver = errors.New("consensus: this node no longer takes part")
 
 // supersede ends this node's part in consensus: the register goes on elsewhere.
-func (n *Node) supersede(how string) {
-	n.superseded.Store(&how)
-	n.setProblem(how)
+func (lc *lifecycle) supersede(how string) {
+	lc.superseded.Store(&how)
+	lc.setProblem(how)
 }
 
 // Supersede ends this node's part at once: it hears nothing of Raft's any more, and gives no
 // receipt. Its caller then shuts it down. A node that starts again is told by its
 // configuration.
 func (n *Node) Supersede(how string) {
-	n.supersede(how)
-	n.fail(fmt.Errorf("%w: %s", errOver, how))
+	n.life.supersede(how)
+	n.life.fail(fmt.Errorf("%w: %s", errOver, how))
 	// Raft is cut off, and runs on until Shutdown. Ended here, it would leave its queues
 	// unanswered, and a second call to end it would not wait before the stores are closed.
-	n.cancel()
+	n.life.cancel()
 	n.transport.hangUp()
 }
 
 // over is the error of whoever asks a node that was superseded for its part.
-func (n *Node) over() error {
-	if how := n.superseded.Load(); how != nil {
+func (lc *lifecycle) over() error {
+	if how := lc.superseded.Load(); how != nil {
 		return fmt.Errorf("%w: %s", ErrSuperseded, *how)
 	}
 	return nil

@@ -55,7 +55,7 @@ func (n *Node) recorded(raw []byte) bool {
 	if err != nil {
 		return false
 	}
-	v, err := n.Ledger().LogView()
+	v, err := n.stores.ledger().LogView()
 	if err != nil {
 		return false
 	}

@@ -95,7 +95,7 @@ func (a *agreement) highest(name string) *tx.Attestation {
 func (n *Node) advanced() {
 	if err := n.attest(); err != nil {
 		if !errors.Is(err, tx.ErrSigner) { // upkeep tries a signer again
-			n.fail(err)
+			n.life.fail(err)
 		}
 		return
 	}
@@ -107,7 +107,7 @@ func (n *Node) advanced() {
 func (n *Node) attest() error {
 	n.attesting.Lock() // so that no older head takes the place of a newer one
 	defer n.attesting.Unlock()
-	head := n.Ledger().Head()
+	head := n.stores.ledger().Head()
 	own := tx.Attestation{Validator: n.cfg.Name, Height: head.Height, Hash: head.Hash, Stored: n.memory.mine()}
 	last := n.attested()
 	if own.Signature = last.Signature; own.Equal(&last) {
@@ -129,7 +129,7 @@ func (n *Node) attest() error {
 	}
 	a.own = own
 	a.keep(own)
-	n.arbiter.book.Advance(own, n.cfg.Key.Public().Key)
+	n.disputes.book.Advance(own, n.cfg.Key.Public().Key)
 	for name, p := range a.peers {
 		n.compare(name, p)
 	}
@@ -157,7 +157,7 @@ func (n *Node) compare(name string, p *peer) {
 	for len(p.waiting) > 0 && p.waiting[0].Height <= n.agreement.own.Height {
 		r := p.waiting[0]
 		p.waiting = p.waiting[1:]
-		switch ours, known := n.arbiter.book.Observe(r, p.key); {
+		switch ours, known := n.disputes.book.Observe(r, p.key); {
 		case ours:
 			p.matched = max(p.matched, r.Height)
 			if r.Height >= p.differs { // it was repaired
@@ -188,13 +188,13 @@ func (p *peer) await(a tx.Attestation) {
 }
 
 // signed says whether a validator signed the attestation.
-func (n *Node) signed(v tx.Validator, a *tx.Attestation) bool {
-	return a.Validator == v.Name && tx.VerifyAttestation(n.cfg.Founding.Hash, a, v.NodeKey)
+func (vs *validatorSet) signed(v tx.Validator, a *tx.Attestation) bool {
+	return a.Validator == v.Name && tx.VerifyAttestation(vs.cfg.Founding.Hash, a, v.NodeKey)
 }
 
 // hear takes a peer's report.
 func (n *Node) hear(from string, r tx.PeerReport) {
-	v, ok := n.known(from)
+	v, ok := n.validators.known(from)
 	if !ok {
 		return
 	}
@@ -206,7 +206,7 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 		r.Known = known
 	}
 	if !r.Attestation.Equal(&last) {
-		if !n.signed(v, &r.Attestation) {
+		if !n.validators.signed(v, &r.Attestation) {
 			n.cfg.Logger.Warn("consensus: peer report has an invalid signature", "from", from, "height", r.Attestation.Height)
 			return
 		}
@@ -246,11 +246,11 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 // 0 while replicas are in dispute. Callers hold the lock.
 func (n *Node) agreedHeight() uint64 {
 	a := n.agreement
-	if n.arbiter.holds() {
+	if n.disputes.holds() {
 		return 0
 	}
 	var heights []uint64
-	voters := n.voters()
+	voters := n.validators.voters()
 	for _, v := range voters {
 		switch {
 		case v.Name == n.cfg.Name:
@@ -272,7 +272,7 @@ func (n *Node) agreedHeight() uint64 {
 func (n *Node) AgreedHeight() (uint64, bool) {
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
-	return n.agreedHeight(), !n.arbiter.holds()
+	return n.agreedHeight(), !n.disputes.holds()
 }
 
 // waitAgreed waits until a majority executed the height alike, at as many sites as the
@@ -283,7 +283,7 @@ func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
 		n.agreement.mu.Lock()
 		agreed, changed := n.agreedHeight(), n.agreement.changed
 		n.agreement.mu.Unlock()
-		if err := n.over(); err != nil {
+		if err := n.life.over(); err != nil {
 			return err
 		}
 		if agreed >= height {
@@ -292,8 +292,8 @@ func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-n.done:
-			return n.Err()
+		case <-n.life.done:
+			return n.life.failure()
 		case <-changed:
 		}
 	}
@@ -307,7 +307,7 @@ func (n *Node) Attestations() []tx.Attestation {
 	a := n.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	need, held := len(n.voters())/2+1, n.sitesHeight()
+	need, held := len(n.validators.voters())/2+1, n.sitesHeight()
 	var best []tx.Attestation
 	for i := len(a.attestations[n.cfg.Name]) - 1; i >= 0; i-- {
 		own := a.attestations[n.cfg.Name][i]

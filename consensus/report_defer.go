@@ -47,7 +47,7 @@ func (n *Node) receiveReport(from string, r tx.PeerReport) {
 	}
 	if in.deferred = append(in.deferred, deferredReport{from, r}); !in.scheduled {
 		in.scheduled = true
-		time.AfterFunc(reportDelay, func() { n.run(func(context.Context) { n.verifyDeferred() }) })
+		time.AfterFunc(reportDelay, func() { n.life.run(func(context.Context) { n.verifyDeferred() }) })
 	}
 }
 

@@ -20,7 +20,7 @@ const maxReportBytes = 16 << 10
 func (n *Node) reportTo(ctx context.Context, name string) {
 	for ctx.Err() == nil {
 		if !n.signerDown() {
-			conn, err := n.dial(ctx, name, reportStream)
+			conn, err := n.cfg.dial(ctx, name, reportStream)
 			n.agreement.setRefuses(name, notAdmitted(err))
 			if err == nil {
 				n.reportOver(ctx, conn)
@@ -47,10 +47,10 @@ func (a *agreement) awaitReturn(ctx context.Context, name string, limit time.Dur
 	}
 }
 
-func (n *Node) dial(ctx context.Context, to, name string) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.Timing.Lease)
+func (c *Config) dial(ctx context.Context, to, name string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.Timing.Lease)
 	defer cancel()
-	return n.cfg.Network.Dial(ctx, to, name)
+	return c.Network.Dial(ctx, to, name)
 }
 
 func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
@@ -58,7 +58,7 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 	defer stop()
 	// Nothing comes back but the end: a peer that stood still for long hangs up, and a
 	// write does not notice until the peer's window is full, a minute later.
-	n.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
+	n.life.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
 	to, every := bufio.NewWriter(conn), n.cfg.Timing.Lease/4
 	tick := time.NewTimer(every)
 	defer tick.Stop()
@@ -69,7 +69,7 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 			tick.Reset(every - now.Sub(now.Truncate(every)))
 			// What is stored may be more than the last head says.
 			if err := n.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
-				n.fail(err)
+				n.life.fail(err)
 				return
 			}
 		}
@@ -80,7 +80,7 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))
 		report := tx.PeerReport{
 			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.unfitToLead(),
-			Sync: int64(n.syncs.usual()), Leader: n.leader(), Known: n.knows, Disputed: n.arbiter.holds(),
+			Sync: int64(n.stages.syncs.usual()), Leader: n.raft.leader(), Known: n.knows, Disputed: n.disputes.holds(),
 		}
 		if now, state := n.clock.read(); state == clockKept {
 			report.NetworkTime = now.UnixMilli()
@@ -137,7 +137,7 @@ func (n *Node) hearReports(conn net.Conn) {
 	defer n.agreement.addStreams(name, -1)
 	defer n.verifyDeferred()
 	n.arbiter.connected(name)
-	if n.running() != nil {
+	if n.raft.running() != nil {
 		n.transport.prepareStreams()
 	}
 	for next() {

@@ -40,7 +40,7 @@ func (r *retry) awaitFollower() bool {
 }
 
 func (r *retry) wanted() bool {
-	member := slices.ContainsFunc(r.t.n.serversIn(r.heartbeat.Term), func(s raft.Server) bool { return s.ID == r.id })
+	member := slices.ContainsFunc(r.t.n.raft.serversIn(r.heartbeat.Term), func(s raft.Server) bool { return s.ID == r.id })
 	return member && r.t.n.raft.State() == raft.Leader
 }
 

@@ -288,11 +288,11 @@ func (n *Node) recall(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if applied := n.Ledger().AppliedIndex(); applied > index {
+	if applied := n.stores.ledger().AppliedIndex(); applied > index {
 		return n.lostMemory(fmt.Sprintf("its Raft log ends at entry %d, its state has executed entry %d", index, applied))
 	}
 	n.memory.wrote(term, index, term) // the leader of the current term may not have it
-	n.memory.executed(n.Ledger().AppliedIndex())
+	n.memory.executed(n.stores.ledger().AppliedIndex())
 	if err := n.attest(); err != nil {
 		return err
 	}
@@ -303,11 +303,11 @@ func (n *Node) recall(ctx context.Context) error {
 	}
 	answered := map[string]bool{}
 	for {
-		known := n.knowing()
+		known := n.validators.knowing()
 		maps.DeleteFunc(answered, func(name string, _ bool) bool { _, listed := named(known, name); return !listed })
 		voters := len(votersOf(known))
 		need := voters/2 + 1
-		if self, _ := named(known, n.cfg.Name); self.Voter && n.isVoter() {
+		if self, _ := named(known, n.cfg.Name); self.Voter && n.validators.isVoter() {
 			need--
 		}
 		last, refused := "", 0
@@ -336,7 +336,7 @@ func (n *Node) recall(ctx context.Context) error {
 		if len(answered) >= need {
 			return n.memory.admitted()
 		}
-		n.setProblem(n.notYet(need-len(answered), refused, voters, last))
+		n.life.setProblem(n.notYet(need-len(answered), refused, voters, last))
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -348,7 +348,7 @@ func (n *Node) recall(ctx context.Context) error {
 // notYet says why this node does not take part yet: so many validators are missing, and so
 // many voters refused it.
 func (n *Node) notYet(missing, refused, voters int, last string) string {
-	switch self, listed := n.validator(n.cfg.Name); {
+	switch self, listed := n.validators.validator(n.cfg.Name); {
 	case refused > 0 && listed && string(self.NodeKey) != string(n.cfg.Key.Public().Key):
 		return `has a new node key: peers refuse it until the ministry sets its new line ("carbonledger validator set")`
 	case refused > voters/2 && !listed:
@@ -377,15 +377,15 @@ func (n *Node) askForMemory(ctx context.Context, peer string) (said tx.Stored, m
 	own := n.attested()
 	said = own.Stored
 	var a answer
-	if err := n.ask(ctx, peer, question{Seen: string(n.cfg.serverID()), Report: &own}, &a); err != nil || a.Missing != "" {
+	if err := n.asker.ask(ctx, peer, question{Seen: string(n.cfg.serverID()), Report: &own}, &a); err != nil || a.Missing != "" {
 		return said, a.Missing, err
 	}
 	if a.Seen == nil {
 		return said, "", nil
 	}
-	self, listed := n.validator(n.cfg.Name) // just after a rotation, the local ledger still has the previous node key
+	self, listed := n.validators.validator(n.cfg.Name) // just after a rotation, the local ledger still has the previous node key
 	if a.Seen.Validator != n.cfg.Name ||
-		!tx.VerifyAttestation(n.cfg.Founding.Hash, a.Seen, n.cfg.Key.Public().Key) && (!listed || !n.signed(self, a.Seen)) {
+		!tx.VerifyAttestation(n.cfg.Founding.Hash, a.Seen, n.cfg.Key.Public().Key) && (!listed || !n.validators.signed(self, a.Seen)) {
 		n.cfg.Logger.Error("consensus: peer returned a report that this node did not sign; the peer is faulty", "peer", peer)
 		return said, "", nil
 	}

@@ -157,7 +157,7 @@ func TestMemory(t *testing.T) {
 // under its own signature.
 func TestTellsOnlyOwners(t *testing.T) {
 	n := member(t, 4, 0)
-	v, _ := n.validator("n2")
+	v, _ := n.validators.validator("n2")
 	id := server(v).ID
 	n.memory.remember(id, attest("n2", 1, make([]byte, 32), tx.Stored{Start: 1, Run: 1, EntryTerm: 1, Entry: 5, Office: 1}).Attestation)
 	next := attest("n2", 1, make([]byte, 32), tx.Stored{Start: 2, Run: 2, EntryTerm: 1, Entry: 5, Office: 1}).Attestation

@@ -25,14 +25,14 @@ type chainKeeper interface {
 }
 
 // followChain admits the validators that the chain leads to, and returns them. It returns nil if the ledger is current.
-func (n *Node) followChain() []tx.Validator {
-	if n.cfg.Keeper == nil {
+func (vs *validatorSet) followChain() []tx.Validator {
+	if vs.cfg.Keeper == nil {
 		return nil
 	}
-	newer := n.cfg.Keeper.Newer()
-	if newer != nil && !slices.EqualFunc(newer, n.introduced(), func(a, b tx.Validator) bool { return a.Equal(&b) }) {
-		n.cfg.Logger.Info("consensus: learned the current validators from the validator chain", "validators", len(newer))
-		n.setIntroduced(newer)
+	newer := vs.cfg.Keeper.Newer()
+	if newer != nil && !slices.EqualFunc(newer, vs.introduced(), func(a, b tx.Validator) bool { return a.Equal(&b) }) {
+		vs.cfg.Logger.Info("consensus: learned the current validators from the validator chain", "validators", len(newer))
+		vs.setIntroduced(newer)
 	}
 	return newer
 }
@@ -62,7 +62,7 @@ func (n *Node) checkKeys(ctx context.Context, now membership, outcomes []members
 		})
 	}
 	for _, then := range outcomes {
-		if n.Ledger().Head().ProtocolVersion < 3 {
+		if n.stores.ledger().Head().ProtocolVersion < 3 {
 			then.logKey = nil // the ledger refuses it, and names the version
 		}
 		if then.logKey == nil && logKey != (voterchain.Key{}) && !publishes(then) && publishes(now) {
@@ -94,7 +94,7 @@ func (n *Node) heldKeys(ctx context.Context, validators []tx.Validator) map[stri
 	ctx, cancel := context.WithTimeout(ctx, reportWait/2)
 	defer cancel()
 	held := map[string][][]byte{n.cfg.Name: n.cfg.Keeper.PublicKeys()}
-	for s, a := range poll(ctx, servers(validators), n.asking(ctx, question{Keys: true})) {
+	for s, a := range poll(ctx, servers(validators), n.asker.asking(ctx, question{Keys: true})) {
 		held[string(s.Address)] = a.Keys
 	}
 	return held
@@ -118,10 +118,10 @@ type voucherCheck struct {
 // signedByOldKeys reports whether a voter has rotated its node key since it signed a snapshot.
 func (n *Node) signedByOldKeys(snapshot string) bool {
 	c := &n.voucherCheck
-	if c.snapshot == snapshot && c.validators == n.validators.Load() {
+	if c.snapshot == snapshot && c.validators == n.validators.listed.Load() {
 		return c.stale
 	}
-	*c = voucherCheck{snapshot: snapshot, validators: n.validators.Load()}
+	*c = voucherCheck{snapshot: snapshot, validators: n.validators.listed.Load()}
 	m, content, err := n.cfg.Snapshots.Open(snapshot)
 	if err != nil {
 		return false // the scrub replaces a damaged snapshot
@@ -129,7 +129,7 @@ func (n *Node) signedByOldKeys(snapshot string) bool {
 	defer content.Close()
 	_, head, err := readSnapshotHead(content)
 	label := labelOf(m, &head)
-	c.stale = err == nil && slices.ContainsFunc(n.voters(), func(v tx.Validator) bool {
+	c.stale = err == nil && slices.ContainsFunc(n.validators.voters(), func(v tx.Validator) bool {
 		signature := head.Vouchers[v.Name]
 		return signature != nil && !tx.VerifySnapshot(n.cfg.Founding.Hash, &label, signature, v.NodeKey)
 	})

@@ -24,14 +24,14 @@ var ErrOneSite = errors.New("no voter of a second site answers")
 
 // majoritySite is the site that has a majority of the votes by itself; empty for none. Raft's
 // configuration counts, by which blocks are committed: the ledger's list may be ahead of it.
-func (n *Node) majoritySite() string {
-	voters := n.raftVoters()
-	if n.running() == nil {
-		voters = servers(n.voters())
+func (vs *validatorSet) majoritySite() string {
+	voters := vs.raft.voters()
+	if vs.raft.running() == nil {
+		voters = servers(vs.voters())
 	}
 	at := map[string]int{}
 	for _, s := range voters {
-		v, _ := n.known(string(s.Address))
+		v, _ := vs.known(string(s.Address))
 		at[v.Site]++
 	}
 	for site, count := range at {
@@ -44,12 +44,12 @@ func (n *Node) majoritySite() string {
 
 // elsewhere is that site, and the voters of all others, one of which must have executed what
 // anybody is told; no site where nobody has to wait for another.
-func (n *Node) elsewhere() (site string, others []tx.Validator) {
-	if n.askedSites.Load() < 2 {
+func (vs *validatorSet) elsewhere() (site string, others []tx.Validator) {
+	if vs.askedSites.Load() < 2 {
 		return "", nil
 	}
-	if site = n.majoritySite(); site != "" {
-		others = slices.DeleteFunc(n.voters(), func(v tx.Validator) bool { return v.Site == site })
+	if site = vs.majoritySite(); site != "" {
+		others = slices.DeleteFunc(vs.voters(), func(v tx.Validator) bool { return v.Site == site })
 	}
 	return site, others
 }
@@ -57,7 +57,7 @@ func (n *Node) elsewhere() (site string, others []tx.Validator) {
 // sitesHeight is the greatest height that surely is at as many sites as the ledger asks for.
 // Callers hold the agreement's lock.
 func (n *Node) sitesHeight() (height uint64) {
-	site, others := n.elsewhere()
+	site, others := n.validators.elsewhere()
 	if site == "" {
 		return math.MaxUint64
 	}
@@ -73,7 +73,7 @@ func (n *Node) sitesHeight() (height uint64) {
 // secondSite says that no second site answers, and what to do; nil where one does, or none
 // is asked for. Callers hold the agreement's lock.
 func (n *Node) secondSite() error {
-	site, others := n.elsewhere()
+	site, others := n.validators.elsewhere()
 	if site == "" {
 		return nil
 	}
@@ -113,7 +113,7 @@ func (n *Node) WaitSites(ctx context.Context, height uint64) error {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("consensus: height %d is not yet at a second site, which is at %d: ask again", height, held)
-		case <-n.done:
+		case <-n.life.done:
 			return ErrStopping
 		case <-changed:
 		case <-time.After(n.cfg.Timing.Lease / 2): // who falls silent changes nothing

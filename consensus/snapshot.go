@@ -112,7 +112,7 @@ func (n *Node) snapshotDue() bool {
 func (n *Node) takeSnapshot(cut bool) error {
 	n.resigning.Store(!cut)
 	defer n.resigning.Store(false)
-	return n.settled(n.raft.Snapshot())
+	return n.raft.settled(n.raft.Snapshot())
 }
 
 // snapshot is takeSnapshot for upkeep, which tries again after a failure.
@@ -122,7 +122,7 @@ func (n *Node) snapshot(cut bool) {
 		if cut {
 			n.keptLog.Store(n.cfg.Log.Bytes())
 		}
-	case n.ctx.Err() != nil, tooEarly(err):
+	case n.life.ctx.Err() != nil, tooEarly(err):
 		n.cfg.Logger.Debug("consensus: no snapshot now", "because", err)
 	default:
 		n.cfg.Logger.Error("consensus: take a snapshot", "error", err)
@@ -131,11 +131,11 @@ func (n *Node) snapshot(cut bool) {
 
 // Snapshot takes a snapshot now and lets Raft cut its log.
 func (n *Node) Snapshot() error {
-	r := n.running()
+	r := n.raft.running()
 	if r == nil {
 		return ErrNoLeader
 	}
-	if err := n.settled(r.Snapshot()); err != nil {
+	if err := n.raft.settled(r.Snapshot()); err != nil {
 		return fmt.Errorf("consensus: take a snapshot: %w", err)
 	}
 	return nil
@@ -144,12 +144,12 @@ func (n *Node) Snapshot() error {
 // skipCut leaves out the entries of a request that are in the newest snapshot and no longer in the log. They are
 // committed, so the leader has the same. Raft could not compare them, would refuse, and be sent an older snapshot. It
 // reports whether the rest follows on that snapshot, where the log cannot confirm this.
-func (n *Node) skipCut(m *raft.AppendEntriesRequest) (adjoins bool, err error) {
-	first, err := n.cfg.Log.FirstIndex()
+func (lh *localHistory) skipCut(m *raft.AppendEntriesRequest) (adjoins bool, err error) {
+	first, err := lh.cfg.Log.FirstIndex()
 	if err != nil || m.PrevLogEntry == 0 && len(m.Entries) == 0 || first != 0 && m.PrevLogEntry+1 > first {
 		return false, err
 	}
-	term, cut, err := newestSnapshot(n.cfg.Snapshots)
+	term, cut, err := newestSnapshot(lh.cfg.Snapshots)
 	if err != nil || cut == 0 || m.PrevLogEntry > cut {
 		return false, err
 	}
@@ -166,20 +166,20 @@ func (n *Node) skipCut(m *raft.AppendEntriesRequest) (adjoins bool, err error) {
 // coverStaleTail works around hashicorp/raft#697. A snapshot empties the log, but Raft still remembers its old end. If
 // that lies beyond the snapshot, Raft looks for the next entry, does not find it, and refuses every append. Until the
 // returned function is called, it finds a conflicting entry instead, which it replaces.
-func (n *Node) coverStaleTail(entry uint64) (done func()) {
-	if last, err := n.cfg.Log.LastIndex(); err == nil && last == 0 && entry <= n.raft.LastIndex() {
-		if _, cut, err := newestSnapshot(n.cfg.Snapshots); err == nil && entry == cut+1 {
-			n.staleEntry.Store(entry)
+func (lh *localHistory) coverStaleTail(entry uint64) (done func()) {
+	if last, err := lh.cfg.Log.LastIndex(); err == nil && last == 0 && entry <= lh.raft.LastIndex() {
+		if _, cut, err := newestSnapshot(lh.cfg.Snapshots); err == nil && entry == cut+1 {
+			lh.staleEntry.Store(entry)
 		}
 	}
-	return func() { n.staleEntry.Store(0) }
+	return func() { lh.staleEntry.Store(0) }
 }
 
 // votersChanged reports whether the newest snapshot was signed by other voters than today's. A node that knows today's
 // would refuse it.
 func (n *Node) votersChanged() bool {
 	all, err := n.cfg.Snapshots.List()
-	if err != nil || len(all) == 0 || !n.hears() {
+	if err != nil || len(all) == 0 || !n.raft.hears() {
 		return false
 	}
 	voters := func(servers []raft.Server) (ids []raft.ServerID) {
@@ -193,5 +193,5 @@ func (n *Node) votersChanged() bool {
 	}
 	now := n.raft.GetConfiguration().Configuration().Servers
 	changed := !slices.Equal(voters(all[0].Configuration.Servers), voters(now)) || n.signedByOldKeys(all[0].ID)
-	return changed && len(pendingMembership(n.Validators(), now)) == 0 && n.level()
+	return changed && len(pendingMembership(n.validators.all(), now)) == 0 && n.level()
 }

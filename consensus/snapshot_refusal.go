@@ -113,7 +113,7 @@ func printable(text string) string {
 // transferFailed finds out why a snapshot did not arrive, and has it checked: an earlier release gives no reason.
 func (n *Node) transferFailed(ctx context.Context, receiver, snapshot string) {
 	var a answer
-	if n.ask(ctx, receiver, question{Refusal: true}, &a) != nil {
+	if n.asker.ask(ctx, receiver, question{Refusal: true}, &a) != nil {
 		return // it is unreachable
 	}
 	if r := a.Refusal; r != nil {

@@ -47,7 +47,7 @@ func (n *Node) scrubSnapshots(ctx context.Context) {
 		found := n.cfg.Snapshots.Scrub(ctx)
 		took := time.Since(began)
 		// Checksums do not show what was damaged before it was copied.
-		if name := n.scrub.reported.Swap(nil); name != nil && *name == n.snapshotName() && found == nil && time.Since(believed) > hearsayGap {
+		if name := n.scrub.reported.Swap(nil); name != nil && *name == n.history.snapshotName() && found == nil && time.Since(believed) > hearsayGap {
 			found, believed = errors.New("a peer found the snapshot damaged"), time.Now()
 		}
 		for wait := shortestScrubGap; found != nil && ctx.Err() == nil && !n.replaceSnapshot(ctx, found); wait = min(2*wait, time.Hour) {
@@ -99,12 +99,12 @@ func tooEarly(err error) bool {
 // name. Unlike Snapshot it shares no file with an earlier one, and does not cut the log. A majority of voters must be
 // reachable to sign it.
 func (n *Node) RenewSnapshot(ctx context.Context) (name string, err error) {
-	if n.running() == nil {
+	if n.raft.running() == nil {
 		return "", errTooEarly
 	}
 	// Shutdown waits for this work, because Raft does not answer once it has ended.
 	done := make(chan struct{})
-	if !n.run(func(running context.Context) {
+	if !n.life.run(func(running context.Context) {
 		defer close(done)
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
@@ -122,7 +122,7 @@ func (n *Node) renewSnapshot(ctx context.Context) (name string, err error) {
 		return "", err
 	}
 	for began := time.Now(); ; pause(ctx, n.cfg.Timing.Lease) {
-		if err := cmp.Or(ctx.Err(), n.Err()); err != nil {
+		if err := cmp.Or(ctx.Err(), n.life.failure()); err != nil {
 			return "", err
 		}
 		if n.snapshotting.Swap(true) {
@@ -146,14 +146,14 @@ func (n *Node) renewSnapshot(ctx context.Context) (name string, err error) {
 		return "", fmt.Errorf("consensus: read the new snapshot back: %w", err)
 	}
 	n.scrub.problem.Store(nil)
-	name = n.snapshotName()
+	name = n.history.snapshotName()
 	n.cfg.Logger.Info("consensus: took a new snapshot", "name", name)
 	return name, nil
 }
 
 // snapshotName is the name of the newest snapshot, or empty.
-func (n *Node) snapshotName() string {
-	if all, err := n.cfg.Snapshots.List(); err == nil && len(all) > 0 {
+func (lh *localHistory) snapshotName() string {
+	if all, err := lh.cfg.Snapshots.List(); err == nil && len(all) > 0 {
 		return all[0].ID
 	}
 	return ""
@@ -167,7 +167,7 @@ func (n *Node) checkBeforeCopy(ctx context.Context) error {
 			return fmt.Errorf("consensus: a new snapshot needs %d MiB of free disk space, and there are %d: free some", need>>20+1, free>>20)
 		}
 	}
-	if err := n.Ledger().Scrub(ctx.Err); err != nil {
+	if err := n.stores.ledger().Scrub(ctx.Err); err != nil {
 		return fmt.Errorf("consensus: check the state before a snapshot: %w", err)
 	}
 	return nil
@@ -175,7 +175,7 @@ func (n *Node) checkBeforeCopy(ctx context.Context) error {
 
 // snapshotProblem describes damaged and refused snapshots; it is empty if there are none.
 func (n *Node) snapshotProblem() string {
-	all := n.refusals.describe(n.Ledger().Head().Height)
+	all := n.refusals.describe(n.stores.ledger().Head().Height)
 	if p := n.scrub.problem.Load(); p != nil {
 		all = append(all, *p)
 	}

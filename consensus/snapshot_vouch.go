@@ -31,7 +31,7 @@ func (n *Node) vouchers(ctx context.Context, label tx.Snapshot) (map[string][]by
 	defer cancel()
 	signed, why := map[string][]byte{}, error(nil)
 	for {
-		voters := n.voters()
+		voters := n.validators.voters()
 		type vote struct {
 			name      string
 			signature []byte
@@ -81,7 +81,7 @@ func (n *Node) askToVouch(ctx context.Context, v tx.Validator, label *tx.Snapsho
 		return n.cfg.Key.Sign(tx.SnapshotMessage(n.cfg.Founding.Hash, label))
 	}
 	var a answer
-	if err := n.ask(ctx, v.Name, question{Vouch: label}, &a); err != nil {
+	if err := n.asker.ask(ctx, v.Name, question{Vouch: label}, &a); err != nil {
 		return nil, err
 	}
 	if a.Missing != "" || !tx.VerifySnapshot(n.cfg.Founding.Hash, label, a.Signature, v.NodeKey) {
@@ -93,11 +93,11 @@ func (n *Node) askToVouch(ctx context.Context, v tx.Validator, label *tx.Snapsho
 // vouch signs the label of a snapshot if it is what this replica knows: the entry and
 // the configuration by its log or its own newest snapshot, the head by its ledger.
 func (n *Node) vouch(s *tx.Snapshot) ([]byte, error) {
-	hash, ok, err := n.hashAt(s.Height)
+	hash, ok, err := n.stores.hashAt(s.Height)
 	if err != nil || !ok || !bytes.Equal(hash[:], s.Hash) {
 		return nil, errors.Join(fmt.Errorf("consensus: the running hash of height %d is unknown here, or differs", s.Height), err)
 	}
-	r := n.running()
+	r := n.raft.running()
 	if r == nil || !bytes.Equal(raft.EncodeConfiguration(r.GetConfiguration().Configuration()), s.Configuration) {
 		return nil, errors.New("consensus: the local voter configuration differs")
 	}
@@ -107,10 +107,10 @@ func (n *Node) vouch(s *tx.Snapshot) ([]byte, error) {
 	} else if len(all) > 0 {
 		own = *all[0]
 	}
-	if term, err := n.termOf(s.Index); err != nil || term == 0 || term != s.Term {
+	if term, err := n.history.termOf(s.Index); err != nil || term == 0 || term != s.Term {
 		return nil, errors.Join(fmt.Errorf("consensus: entry %d is of term %d here", s.Index, term), err)
 	}
-	if height, err := n.heightAfter(s.Index); err != nil || height != s.Height {
+	if height, err := n.history.heightAfter(s.Index); err != nil || height != s.Height {
 		return nil, errors.Join(fmt.Errorf("consensus: entry %d leaves height %d here", s.Index, height), err)
 	}
 	var e raft.Log
@@ -126,24 +126,24 @@ func (n *Node) vouch(s *tx.Snapshot) ([]byte, error) {
 }
 
 // termOf is the term of an entry, 0 where it is not known any more, or not yet.
-func (n *Node) termOf(entry uint64) (uint64, error) {
+func (lh *localHistory) termOf(entry uint64) (uint64, error) {
 	var e raft.Log
-	switch err := n.cfg.Log.GetLog(entry, &e); {
+	switch err := lh.cfg.Log.GetLog(entry, &e); {
 	case err == nil:
 		return e.Term, nil
 	case !errors.Is(err, raft.ErrLogNotFound):
 		return 0, fmt.Errorf("consensus: read entry %d: %w", entry, err)
 	}
-	if term, index, err := newestSnapshot(n.cfg.Snapshots); err != nil || index == entry {
+	if term, index, err := newestSnapshot(lh.cfg.Snapshots); err != nil || index == entry {
 		return term, err
 	}
-	return n.terms.of(entry), nil
+	return lh.terms.of(entry), nil
 }
 
 // heightAfter is the height that an entry left, counted back from the newest that was
 // executed: each block has one.
-func (n *Node) heightAfter(entry uint64) (height uint64, err error) {
-	v, err := n.Ledger().View()
+func (lh *localHistory) heightAfter(entry uint64) (height uint64, err error) {
+	v, err := lh.stores.ledger().View()
 	if err != nil {
 		return 0, err
 	}
@@ -153,7 +153,7 @@ func (n *Node) heightAfter(entry uint64) (height uint64, err error) {
 	}
 	for ; at > entry; at-- {
 		var e raft.Log
-		if err := n.cfg.Log.GetLog(at, &e); err != nil {
+		if err := lh.cfg.Log.GetLog(at, &e); err != nil {
 			return 0, fmt.Errorf("consensus: read entry %d: %w", at, err)
 		}
 		if e.Type == raft.LogCommand {
@@ -176,7 +176,7 @@ func (n *Node) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line 
 	label := tx.Snapshot{
 		Index: m.LastLogIndex, Term: m.LastLogTerm, ConfigurationIndex: m.ConfigurationIndex, Configuration: m.Configuration, Height: head.Height, Hash: head.Hash,
 	}
-	voters, count := n.electors(), 0
+	voters, count := n.validators.electors(), 0
 	if r := n.cfg.Refounding; r != nil && head.Height == r.Kept.Height+1 {
 		voters = votersOf(r.Validators) // nobody else was there to sign that one
 	}
@@ -190,18 +190,18 @@ func (n *Node) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line 
 		n.unsigned.Store(true) // there may be others today
 		return nil, head, fmt.Errorf("the snapshot of height %d is signed by %d of the %d voters that are known here", head.Height, count, len(voters))
 	}
-	if term, err := n.termOf(m.LastLogIndex); err != nil {
+	if term, err := n.history.termOf(m.LastLogIndex); err != nil {
 		return nil, head, err
 	} else if term == m.LastLogTerm {
 		return line, head, errSnapshotHeld
 	}
-	own := n.Ledger().Head().Height
+	own := n.stores.ledger().Head().Height
 	if head.Height <= own {
-		if own, ok, err := n.hashAt(head.Height); err != nil || !ok || !bytes.Equal(own[:], head.Hash) {
+		if own, ok, err := n.stores.hashAt(head.Height); err != nil || !ok || !bytes.Equal(own[:], head.Hash) {
 			return nil, head, errors.Join(fmt.Errorf("snapshot at height %d conflicts with the local history", head.Height), err)
 		}
 	}
-	if head.Height < own && n.Ledger().IndexKnown() { // later blocks were executed here
+	if head.Height < own && n.stores.ledger().IndexKnown() { // later blocks were executed here
 		return line, head, errSnapshotHeld
 	}
 	return line, head, nil
@@ -219,7 +219,7 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 	if err != nil && !held {
 		return nil, err
 	}
-	if sender, _ := n.validator(from); !held && n.arbiter.book.Opposes(sender) {
+	if sender, _ := n.validators.validator(from); !held && n.disputes.book.Opposes(sender) {
 		return nil, errOtherHistory
 	}
 	// It is stored here, made a state of, and stored by Raft: the one that is stored already needs no room.
@@ -265,12 +265,12 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 
 // awaitReplay returns once the ledger has every block that was executed before this start, and that the log still has.
 func (n *Node) awaitReplay() error {
-	for n.ctx.Err() == nil {
-		last, err := n.lastBlock(min(n.memory.mine().Executed, n.raft.LastIndex()))
-		if err != nil || last <= n.Ledger().AppliedIndex() || !n.Ledger().IndexKnown() {
+	for n.life.ctx.Err() == nil {
+		last, err := n.history.lastBlock(min(n.memory.mine().Executed, n.raft.LastIndex()))
+		if err != nil || last <= n.stores.ledger().AppliedIndex() || !n.stores.ledger().IndexKnown() {
 			return nil // a snapshot also replaces a log that cannot be read
 		}
-		pause(n.ctx, n.cfg.Timing.Lease/16)
+		pause(n.life.ctx, n.cfg.Timing.Lease/16)
 	}
 	return ErrStopping
 }
@@ -279,12 +279,12 @@ var errOtherHistory = errors.New("the snapshot conflicts with the local history"
 
 // continuedBy refuses a snapshot's state unless it has this replica's head, whose blocks may have receipts.
 func (n *Node) continuedBy(snapshot *state.Ledger, from string) error {
-	head := n.Ledger().Head()
+	head := n.stores.ledger().Head()
 	hash, known, err := snapshot.HashAt(head.Height)
 	if err != nil || !known || bytes.Equal(hash[:], head.Hash) {
 		return err
 	}
-	n.arbiter.doubt(from, head.Height)
+	n.disputes.doubt(from, head.Height)
 	return errOtherHistory
 }
 

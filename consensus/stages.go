@@ -21,39 +21,50 @@ type stage struct {
 }
 
 // stages are what watchProgress measures.
-type stages struct{ writing, signing, reading, executing stage }
+type stages struct {
+	cfg    *Config
+	life   *lifecycle
+	stores *stores
+
+	writing, signing, reading, executing stage
+	// applying is set while the ledger executes blocks or restores a snapshot.
+	applying atomic.Bool
+	syncs    syncs
+}
 
 // all lists the stages. Execution comes last, because it also waits for the others.
-func (s *stages) all() []*stage { return []*stage{&s.writing, &s.signing, &s.reading, &s.executing} }
+func (st *stages) all() []*stage {
+	return []*stage{&st.writing, &st.signing, &st.reading, &st.executing}
+}
 
 // stallUnit is the lease, but at least a second: a shorter pause may be nothing but a busy processor.
-func (n *Node) stallUnit() time.Duration { return max(n.cfg.Timing.Lease, time.Second) }
+func (c *Config) stallUnit() time.Duration { return max(c.Timing.Lease, time.Second) }
 
 // probeText is stored and signed by probes. No verifier accepts a message with this tag.
 var probeText = []byte("carbonledger/probe/v1\x00")
 
-func (n *Node) initStages() {
-	unit := n.stallUnit()
+func (st *stages) define() {
+	unit := st.cfg.stallUnit()
 	define := func(s *stage, name string, hangsAfter time.Duration, probe func()) {
 		s.Slow, s.Memory, s.name, s.hangsAfter, s.probe = unit/2, 5*unit, name, hangsAfter, probe
 	}
-	define(&n.stages.writing, "writing the Raft log", 5*unit, func() {
-		if err := n.cfg.Log.Set(probeText, nil); err != nil {
-			n.fail(fmt.Errorf("consensus: Raft's log: %w", err))
+	define(&st.writing, "writing the Raft log", 5*unit, func() {
+		if err := st.cfg.Log.Set(probeText, nil); err != nil {
+			st.life.fail(fmt.Errorf("consensus: Raft's log: %w", err))
 		}
 	})
 	// The signer and the state report their own failures.
-	define(&n.stages.signing, "signing", 5*unit, func() { _, _ = n.cfg.Key.Sign(probeText) })
-	define(&n.stages.reading, "reading from disk", 15*unit, func() { _, _, _ = n.Ledger().NextWork() })
-	define(&n.stages.executing, "executing blocks", 15*unit, nil)
+	define(&st.signing, "signing", 5*unit, func() { _, _ = st.cfg.Key.Sign(probeText) })
+	define(&st.reading, "reading from disk", 15*unit, func() { _, _, _ = st.stores.ledger().NextWork() })
+	define(&st.executing, "executing blocks", 15*unit, nil)
 }
 
 // startProbe measures an idle stage in the background.
-func (n *Node) startProbe(s *stage) {
+func (st *stages) startProbe(s *stage) {
 	if s.probe == nil || s.Read().Busy || s.probing.Swap(true) {
 		return
 	}
-	n.run(func(context.Context) {
+	st.life.run(func(context.Context) {
 		defer s.probing.Store(false)
 		defer s.Begin(1)()
 		s.probe()
@@ -62,17 +73,17 @@ func (n *Node) startProbe(s *stage) {
 
 // retrySlowStages measures again the stages whose last step was slow, and reports whether there are any. A stage
 // without a probe counts as recovered once it has been idle for a while.
-func (n *Node) retrySlowStages() (slow bool) {
-	for _, s := range n.stages.all() {
+func (st *stages) retrySlowStages() (slow bool) {
+	for _, s := range st.all() {
 		r := s.Read()
 		if r.Streak == 0 {
 			continue
 		}
-		if slow = true; !r.Busy && r.Age > 2*n.stallUnit() {
+		if slow = true; !r.Busy && r.Age > 2*st.cfg.stallUnit() {
 			if s.probe == nil {
 				s.Begin(1)()
 			}
-			n.startProbe(s)
+			st.startProbe(s)
 		}
 	}
 	return slow
@@ -88,7 +99,7 @@ type holdup struct {
 
 // holdup returns the zero value unless a stage has been slow for two leases, and still is.
 func (n *Node) holdup() holdup {
-	if n.signerDown() && !n.Leads() { // its steps fail quickly; a leader hands over in upkeep
+	if n.signerDown() && !n.raft.leads() { // its steps fail quickly; a leader hands over in upkeep
 		return holdup{cause: n.stages.signing.name, step: n.stages.signing.hangsAfter}
 	}
 	var h holdup
@@ -98,7 +109,7 @@ func (n *Node) holdup() holdup {
 		if r.Streak > 0 && h.cause == "" {
 			h.cause = s.name
 		}
-		if r.Running > s.Slow && r.Streak > 2*n.stallUnit() {
+		if r.Running > s.Slow && r.Streak > 2*n.cfg.stallUnit() {
 			stalled, h.step, h.hangs = true, max(h.step, r.Peak), h.hangs || r.Running > s.hangsAfter
 		}
 	}
@@ -110,18 +121,18 @@ func (n *Node) holdup() holdup {
 
 // slowestStep is the longest recent step of any stage. Idle stages are probed first, because a follower has not yet
 // tried the write that its leader hangs in. It is false if that takes too long.
-func (n *Node) slowestStep() (longest time.Duration, known bool) {
-	unit := n.stallUnit()
+func (st *stages) slowestStep() (longest time.Duration, known bool) {
+	unit := st.cfg.stallUnit()
 	for began := time.Now(); ; time.Sleep(unit / 50) {
 		known = true
-		for _, s := range n.stages.all() {
+		for _, s := range st.all() {
 			r := s.Read()
 			if longest = max(longest, r.Peak); s.probe != nil && r.Age > unit && r.Peak <= s.Slow {
 				known = false
-				n.startProbe(s)
+				st.startProbe(s)
 			}
 		}
-		if known || time.Since(began) > unit/2 || n.ctx.Err() != nil {
+		if known || time.Since(began) > unit/2 || st.life.ctx.Err() != nil {
 			return longest, known
 		}
 	}

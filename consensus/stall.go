@@ -15,6 +15,8 @@ import (
 
 // stall is the verdict of watchProgress.
 type stall struct {
+	cfg *Config
+
 	// yielded is set while this node neither leads nor stands for election. It still votes and replicates if it can.
 	yielded atomic.Bool
 	// submitted is set by each submission.
@@ -30,21 +32,25 @@ type stall struct {
 	yield  context.CancelFunc
 }
 
+func newStall(cfg *Config) *stall {
+	active, yield := context.WithCancel(context.Background())
+	return &stall{cfg: cfg, active: active, yield: yield}
+}
+
 // stallCause names the work that this node is stalled in; it is empty if there is none.
-func (n *Node) stallCause() string {
-	n.stall.mu.Lock()
-	defer n.stall.mu.Unlock()
-	return n.stall.cause
+func (s *stall) stallCause() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.cause
 }
 
-func (n *Node) stalledLately() bool {
-	n.stall.mu.Lock()
-	defer n.stall.mu.Unlock()
-	return n.stall.cause != "" || time.Now().Before(n.stall.avoidUntil)
+func (s *stall) stalledLately() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.cause != "" || time.Now().Before(s.avoidUntil)
 }
 
-func (n *Node) setStall(cause string, yielded bool) {
-	s := &n.stall
+func (s *stall) setStall(cause string, yielded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cause = cause
@@ -52,24 +58,24 @@ func (n *Node) setStall(cause string, yielded bool) {
 		s.yield()
 	} else if was && !yielded {
 		s.active, s.yield = context.WithCancel(context.Background())
-		s.avoidUntil = time.Now().Add(10 * n.cfg.Timing.Lease)
+		s.avoidUntil = time.Now().Add(10 * s.cfg.Timing.Lease)
 	}
 }
 
 // untilYield returns a context for a submission, which also ends when this node yields.
-func (n *Node) untilYield(ctx context.Context) (context.Context, context.CancelFunc) {
-	n.stall.submitted.Store(true)
-	n.stall.mu.Lock()
-	defer n.stall.mu.Unlock()
+func (s *stall) untilYield(ctx context.Context) (context.Context, context.CancelFunc) {
+	s.submitted.Store(true)
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	ctx, cancel := context.WithCancelCause(ctx)
-	stop := context.AfterFunc(n.stall.active, func() { cancel(errStalled) })
+	stop := context.AfterFunc(s.active, func() { cancel(errStalled) })
 	return ctx, func() { stop(); cancel(nil) }
 }
 
 // watchProgress decides whether this node is stalled. It must never wait for a disk, the signer, Raft's main loop or the
 // agreement's lock, and it logs only after it has acted.
 func (n *Node) watchProgress(ctx context.Context) {
-	unit := n.stallUnit()
+	unit := n.cfg.stallUnit()
 	tick := time.NewTicker(unit / 4)
 	defer tick.Stop()
 	var step time.Duration // of the holdup for which this node yielded
@@ -80,18 +86,18 @@ func (n *Node) watchProgress(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		if n.stall.submitted.Swap(false) && n.Leads() { // requests that hang in admission lead to no block
-			n.startProbe(&n.stages.reading)
+		if n.stall.submitted.Swap(false) && n.raft.leads() { // requests that hang in admission lead to no block
+			n.stages.startProbe(&n.stages.reading)
 		}
-		h, slow, yielded := n.holdup(), n.retrySlowStages(), n.stall.yielded.Load()
+		h, slow, yielded := n.holdup(), n.stages.retrySlowStages(), n.stall.yielded.Load()
 		switch {
 		case !slow && !n.signerDown(), !yielded && h.cause == "":
-			n.setStall("", false)
+			n.stall.setStall("", false)
 		case yielded:
 			if step = max(step, h.step); n.fasterMajority(ctx, step, true) != nil {
 				dispensable = time.Now()
 			} else if time.Since(dispensable) > 2*unit && !h.hangs { // it may hold the only log that can win an election
-				n.setStall("", false)
+				n.stall.setStall("", false)
 			}
 		default:
 			if n.tryYield(ctx, h) {
@@ -108,13 +114,13 @@ func (n *Node) tryYield(ctx context.Context, h holdup) bool {
 		if !h.hangs {
 			h.cause = ""
 		}
-		n.setStall(h.cause, false)
+		n.stall.setStall(h.cause, false)
 		return false
 	}
-	led := n.Leads()
-	if n.setStall(h.cause, true); led {
+	led := n.raft.leads()
+	if n.stall.setStall(h.cause, true); led {
 		why := fmt.Sprintf("%s has taken %v", h.cause, h.step.Round(time.Millisecond))
-		n.run(func(context.Context) { n.handover.urgent(others, why) })
+		n.life.run(func(context.Context) { n.handover.urgent(others, why) })
 	}
 	return true
 }
@@ -131,12 +137,12 @@ type vitals struct {
 }
 
 func (n *Node) vitalsFor(asker string) vitals {
-	if n.running() == nil || n.Err() != nil || n.signerDown() || n.stallCause() != "" {
+	if n.raft.running() == nil || n.life.failure() != nil || n.signerDown() || n.stall.stallCause() != "" {
 		return vitals{Unable: true}
 	}
-	step, known := n.slowestStep()
+	step, known := n.stages.slowestStep()
 	connected := n.majorityAgrees(func(p *peer) bool { return p.name != asker })
-	return vitals{Step: step, Unable: !known || !connected, Unfit: n.unfitToLead(), Recovering: n.stalledLately()}
+	return vitals{Step: step, Unable: !known || !connected, Unfit: n.unfitToLead(), Recovering: n.stall.stalledLately()}
 }
 
 // standby is a voter that works much faster than this node.
@@ -148,10 +154,10 @@ type standby struct {
 // fasterMajority returns a majority of voters whose steps take a fraction of the given one, or nil. Leaving out those
 // that are recovering keeps leadership from circling when it is the leader's load that slows a node down.
 func (n *Node) fasterMajority(ctx context.Context, step time.Duration, withRecovering bool) (faster []standby) {
-	ctx, cancel := context.WithTimeout(ctx, n.stallUnit())
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.stallUnit())
 	defer cancel()
-	voters := n.raftVoters()
-	for s, a := range poll(ctx, n.otherVoters(), n.asking(ctx, question{Vitals: true})) {
+	voters := n.raft.voters()
+	for s, a := range poll(ctx, n.raft.otherVoters(), n.asker.asking(ctx, question{Vitals: true})) {
 		if v := a.Vitals; !v.Unable && v.Step < step/slowTimes && (withRecovering || !v.Recovering) {
 			faster = append(faster, standby{s, v})
 		}

@@ -76,33 +76,33 @@ func (n *Node) Status() Status { return n.status(surveyResult{}) }
 
 // status counts a peer that a survey missed as unreachable, even if it reported a moment ago or has just reconnected.
 func (n *Node) status(peers surveyResult) Status {
-	s := Status{Name: n.cfg.Name, Known: n.knows, Role: "Starting", LogBytes: n.cfg.Log.Bytes(), Pool: n.pool.size(), AppliedIndex: n.Ledger().AppliedIndex()}
-	if me, ok := n.validator(n.cfg.Name); ok {
+	s := Status{Name: n.cfg.Name, Known: n.knows, Role: "Starting", LogBytes: n.cfg.Log.Bytes(), Pool: n.pool.size(), AppliedIndex: n.stores.ledger().AppliedIndex()}
+	if me, ok := n.validators.validator(n.cfg.Name); ok {
 		s.Site, s.Voter = me.Site, me.Voter
 	}
-	if r := n.running(); r != nil {
-		s.Role, s.Leader = r.State().String(), n.leader()
+	if r := n.raft.running(); r != nil {
+		s.Role, s.Leader = r.State().String(), n.raft.leader()
 		if n.stall.yielded.Load() { // Raft's main loop may hang, and not know yet
 			s.Role = raft.Follower.String()
 		}
 		s.LastLogIndex, s.CommitIndex = r.LastIndex(), r.CommitIndex()
 		s.Term, _ = strconv.ParseUint(r.Stats()["term"], 10, 64)
 		if future := r.GetConfiguration(); future.Error() == nil {
-			s.Pending = pendingMembership(n.Validators(), future.Configuration().Servers)
+			s.Pending = pendingMembership(n.validators.all(), future.Configuration().Servers)
 		}
 	}
 	s.Clock, s.SnapshotProblem = n.clockStatus(), n.snapshotProblem()
-	s.DoubleSigners = n.arbiter.doubleSigners()
-	excluded := n.arbiter.book.Verdict().Excluded
+	s.DoubleSigners = n.disputes.doubleSigners()
+	excluded := n.disputes.book.Verdict().Excluded
 	if !n.signerDown() { // which has its own text and alert
-		s.Stalled = n.stallCause()
+		s.Stalled = n.stall.stallCause()
 	}
 	n.statusMu.Lock()
 	defer n.statusMu.Unlock()
 	view := n.view()
-	up := map[string]bool{n.cfg.Name: n.running() != nil && !n.signerDown()}
+	up := map[string]bool{n.cfg.Name: n.raft.running() != nil && !n.signerDown()}
 	heard := maps.Clone(up) // readiness outlasts a short disconnection, redundancy does not
-	for _, v := range n.Validators() {
+	for _, v := range n.validators.all() {
 		if v.Name == n.cfg.Name {
 			continue
 		}
@@ -129,7 +129,7 @@ func (n *Node) status(peers surveyResult) Status {
 	for _, w := range s.concerns {
 		s.Problem = strings.TrimPrefix(s.Problem+"; "+strings.TrimPrefix(w.String(), w.Subject+": "), "; ")
 	}
-	s.SitesAcknowledged, s.members = n.askedSites.Load(), n.members(view, up)
+	s.SitesAcknowledged, s.members = n.validators.askedSites.Load(), n.members(view, up)
 	s.SurvivableSites, s.CriticalSites = warning.Losses(s.members, int(s.SitesAcknowledged), s.concerns)
 	return s
 }
@@ -138,11 +138,11 @@ func (n *Node) status(peers surveyResult) Status {
 func (n *Node) removal() string {
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
-	if n.delisted.Load() {
+	if n.validators.delisted.Load() {
 		return "was removed from the ledger's list of validators: stop it; " + afterRemoval
 	}
-	self, listed := n.validator(n.cfg.Name)
-	voters, refused := n.voters(), 0
+	self, listed := n.validators.validator(n.cfg.Name)
+	voters, refused := n.validators.voters(), 0
 	for _, v := range voters {
 		if n.agreement.peer(v.Name).refuses {
 			refused++
@@ -158,10 +158,10 @@ func (n *Node) removal() string {
 // take the place of a voter that fails.
 func (n *Node) members(view peerView, up map[string]bool) (all []quorum.Member) {
 	own := view.height
-	for _, v := range n.Validators() {
+	for _, v := range n.validators.all() {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
 		if p := view.peer(v.Name); v.Name != n.cfg.Name {
-			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.leader() != ""
+			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.raft.leader() != ""
 			m.CannotLead = p.unfit
 		} else {
 			m.CannotLead = n.unfitness() != ""
@@ -174,10 +174,10 @@ func (n *Node) members(view peerView, up map[string]bool) (all []quorum.Member) 
 
 // trouble says why this node cannot take part; empty where it can. Callers hold mu.
 func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
-	if err := n.Err(); err != nil {
+	if err := n.life.failure(); err != nil {
 		return err.Error()
 	}
-	if p := n.problem.Load(); p != nil && *p != "" {
+	if p := n.life.problem.Load(); p != nil && *p != "" {
 		return *p
 	}
 	if n.signerDown() {
@@ -186,13 +186,13 @@ func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
 	if s.Stalled != "" {
 		return "stalled: " + s.Stalled + " takes too long"
 	}
-	alive, voters := 0, n.voters()
+	alive, voters := 0, n.validators.voters()
 	for _, v := range voters {
 		if up[v.Name] {
 			alive++
 		}
 	}
-	_, listed := n.validator(n.cfg.Name)
+	_, listed := n.validators.validator(n.cfg.Name)
 	switch fork, full := n.arbiter.problem(view), n.diskFull(); {
 	case fork != "":
 		return fork
@@ -215,7 +215,7 @@ func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
 	}
 	// After a start the newest entries are executed again. The ledger is read second, because it advances first.
 	was := n.memory.mine().Executed
-	if at := n.Ledger().AppliedIndex(); at < was {
+	if at := n.stores.ledger().AppliedIndex(); at < was {
 		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, n.needsIntroduction(view.height))
 	}
 	// One that begins to serve is level: it would give the past for an answer.
@@ -252,7 +252,7 @@ func (n *Node) appliedEarlierTerms(s Status) bool {
 		}
 		n.startKnown = true
 	}
-	return n.Ledger().AppliedIndex() >= n.startIndex
+	return n.stores.ledger().AppliedIndex() >= n.startIndex
 }
 
 // needsIntroduction names the remedy while this node is behind a snapshot that it could not verify.
@@ -279,7 +279,7 @@ const maxLag = 4 * maxInFlight
 // does not know yet how far behind it is. Callers hold the agreement's lock.
 func (n *Node) reached() uint64 {
 	var heights []uint64
-	voters := n.voters()
+	voters := n.validators.voters()
 	for _, v := range voters {
 		switch p := n.agreement.peer(v.Name); {
 		case v.Name == n.cfg.Name:
@@ -307,14 +307,14 @@ func (n *Node) level() bool {
 // watchLeaders notes when validators that are heard follow different leaders: for a moment
 // they do after each election.
 func (n *Node) watchLeaders() {
-	by, own := map[string][]string{}, n.leader()
+	by, own := map[string][]string{}, n.raft.leader()
 	if own != "" {
 		by[own] = []string{n.cfg.Name}
 	}
 	n.statusMu.Lock()
 	defer n.statusMu.Unlock()
 	view := n.view()
-	for _, v := range n.Validators() {
+	for _, v := range n.validators.all() {
 		if p := view.peer(v.Name); v.Name != n.cfg.Name && p.leader != "" && n.fresh(p) {
 			by[p.leader] = append(by[p.leader], v.Name)
 		}
@@ -336,20 +336,20 @@ func (n *Node) watchLeaders() {
 }
 
 // leader is the name of the leader as Raft knows it, empty while none is.
-func (n *Node) leader() string {
-	r := n.running()
+func (rh *raftHandle) leader() string {
+	r := rh.running()
 	if r == nil || r.State() == raft.Candidate { // Raft can leave a candidate with the name of its lost leader
 		return ""
 	}
 	address, _ := r.LeaderWithID()
-	if string(address) == n.cfg.Name && n.stall.yielded.Load() {
+	if string(address) == rh.cfg.Name && rh.stall.yielded.Load() {
 		return ""
 	}
 	return string(address)
 }
 
-// Leads says whether this node leads, as Status does, and asks nothing else for it.
-func (n *Node) Leads() bool {
-	r := n.running()
-	return r != nil && r.State() == raft.Leader && !n.stall.yielded.Load()
+// leads implements Node.Leads.
+func (rh *raftHandle) leads() bool {
+	r := rh.running()
+	return r != nil && r.State() == raft.Leader && !rh.stall.yielded.Load()
 }

@@ -40,28 +40,28 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 	if len(raws) == 0 {
 		return nil, nil
 	}
-	if err := errors.Join(n.over(), checkSizes(raws)); err != nil {
+	if err := errors.Join(n.life.over(), checkSizes(raws)); err != nil {
 		return nil, err
 	}
 	if n.stall.yielded.Load() && !n.signerDown() {
 		return nil, errStalled
 	}
-	if n.delisted.Load() {
+	if n.validators.delisted.Load() {
 		return nil, errRemoved
 	}
-	ctx, cancel := n.untilYield(ctx)
+	ctx, cancel := n.stall.untilYield(ctx)
 	defer cancel()
-	if !n.Leads() { // which checks it when it submits
+	if !n.raft.leads() { // which checks it when it submits
 		var large []largeTransaction
 		if large, err = n.checkAhead(raws); err != nil {
 			return nil, err
 		}
 		defer func() { n.noteRefusal(large, err) }()
 	}
-	arrival, unknown := n.Ledger().Head().Height, false
+	arrival, unknown := n.stores.ledger().Head().Height, false
 	var cause unavailable // it outlasts the changes of leader that it brings about
 	for {
-		newLeader := n.leaderChanges.next()
+		newLeader := n.raft.leaderChanges.next()
 		receipts, err := n.submitOnce(ctx, raws, unknown)
 		if err == nil {
 			for i := range receipts {
@@ -95,7 +95,7 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 				err = fmt.Errorf("no majority of voters is reachable: %w", err)
 			}
 			return nil, fmt.Errorf("consensus: %w", err)
-		case <-n.done:
+		case <-n.life.done:
 			if unknown {
 				return nil, fmt.Errorf("consensus: %w: the node stopped", ErrUnknownOutcome)
 			}
@@ -109,7 +109,7 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 
 // unanswered adds to the reason for giving up what this node was waiting for.
 func (n *Node) unanswered(reason error) error {
-	switch leader := n.leader(); {
+	switch leader := n.raft.leader(); {
 	case !n.majorityReachable():
 		return fmt.Errorf("no majority of voters is reachable: %w", reason)
 	case leader == "":
@@ -152,7 +152,7 @@ func (n *Node) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]An
 	if n.signerDown() {
 		return nil, errSigner
 	}
-	switch leader := n.leader(); leader {
+	switch leader := n.raft.leader(); leader {
 	case "":
 		return nil, ErrNoLeader
 	case n.cfg.Name:

@@ -22,16 +22,16 @@ func (n *Node) unfitness() string {
 
 // unfitToLead is what this node reports, so that no leader hands over to it. Without a majority it would not win.
 func (n *Node) unfitToLead() bool {
-	return n.diskFull() != nil || n.unfitness() != "" || n.stalledLately() || n.stoppedProposing.Load() ||
+	return n.diskFull() != nil || n.unfitness() != "" || n.stall.stalledLately() || n.life.stoppedProposing.Load() ||
 		!n.majorityAgrees(func(*peer) bool { return true })
 }
 
 // preference is higher for a voter that should rather lead.
-func (n *Node) preference(s raft.Server, unfit bool) int {
-	switch v, _ := n.known(string(s.Address)); {
+func (vs *validatorSet) preference(s raft.Server, unfit bool) int {
+	switch v, _ := vs.known(string(s.Address)); {
 	case unfit:
 		return 0
-	case v.Site != n.cfg.PrimarySite:
+	case v.Site != vs.cfg.PrimarySite:
 		return 1
 	}
 	return 2
@@ -62,7 +62,7 @@ func (n *Node) successor(inOffice time.Duration) (to, why string) {
 		}
 		return to, why
 	}
-	me, listed := n.validator(n.cfg.Name)
+	me, listed := n.validators.validator(n.cfg.Name)
 	if n.cfg.PrimarySite == "" || inOffice < 10*n.cfg.Timing.Lease || !listed || me.Site == n.cfg.PrimarySite {
 		return "", ""
 	}
@@ -83,7 +83,7 @@ const (
 // slowDisk says why this leader should hand over because of its disk, "" where it should not.
 // Each block waits for the leader's disk; of the other disks it waits for the fastest majority only.
 func (n *Node) slowDisk() string {
-	own, usual := n.syncs.usual(), n.usualSync(n.view())
+	own, usual := n.stages.syncs.usual(), n.usualSync(n.view())
 	switch {
 	case !isSlow(own, usual):
 		n.slow.since = time.Time{}
@@ -103,9 +103,9 @@ func isSlow(sync, usual time.Duration) bool {
 // shorter; 0 where fewer than a majority tell.
 func (n *Node) usualSync(view peerView) time.Duration {
 	var all []time.Duration
-	voters := n.voters()
+	voters := n.validators.voters()
 	for _, v := range voters {
-		took := n.syncs.usual()
+		took := n.stages.syncs.usual()
 		if p := view.peer(v.Name); v.Name != n.cfg.Name {
 			if !n.fresh(p) {
 				continue
@@ -134,7 +134,7 @@ func (n *Node) fittestVoter() string {
 func (n *Node) fitVoter(site string, slow bool) string {
 	view := n.view()
 	usual := n.usualSync(view)
-	for _, v := range n.voters() {
+	for _, v := range n.validators.voters() {
 		p := view.peer(v.Name)
 		if _, banned := n.gate.banOf(v.Name); banned || v.Name == n.cfg.Name || site != "" && v.Site != site {
 			continue

@@ -79,7 +79,7 @@ func newTransport(n *Node) *transport {
 		limit: rate.NewLimiter(rate.Limit(n.cfg.SnapshotBytesPerSecond), 256<<10),
 	}
 	t.NetworkTransport = newNetworkTransport(&n.cfg, &dialer{newOneStream(n.cfg.Name, nil), t})
-	t.commits = raftcommit.New(t.sendNotice, n.serversIn)
+	t.commits = raftcommit.New(t.sendNotice, n.raft.serversIn)
 	t.raftStreams, t.appendStreams, t.forwardStreams = t.newPool(raftStream), t.newPool(appendStream), t.newPool(forwardStream)
 	return t
 }
@@ -96,13 +96,13 @@ func (t *transport) prepareStreams() {
 	if follows {
 		t.CloseStreams()
 	}
-	for _, s := range n.otherVoters() {
+	for _, s := range n.raft.otherVoters() {
 		peer := string(s.Address)
-		if peer != n.leader() && n.agreement.silence(peer) > n.cfg.Timing.Lease {
+		if peer != n.raft.leader() && n.agreement.silence(peer) > n.cfg.Timing.Lease {
 			continue
 		}
 		t.forwardStreams.Fill(t.ctx, peer, spareStreams)
-		if follows && n.isVoter() {
+		if follows && n.validators.isVoter() {
 			t.raftStreams.Fill(t.ctx, peer, 2)
 			t.appendStreams.Fill(t.ctx, peer, 1)
 		}
@@ -111,7 +111,7 @@ func (t *transport) prepareStreams() {
 
 func (t *transport) newPool(stream string) *streampool.Pool {
 	return streampool.New(func(ctx context.Context, peer string) (net.Conn, error) {
-		conn, err := t.n.dial(ctx, peer, stream)
+		conn, err := t.n.cfg.dial(ctx, peer, stream)
 		if err != nil {
 			return nil, err
 		}
@@ -120,8 +120,8 @@ func (t *transport) newPool(stream string) *streampool.Pool {
 }
 
 // serversIn is Raft's latest configuration, or nil if the term is over.
-func (n *Node) serversIn(term uint64) []raft.Server {
-	r := n.running()
+func (rh *raftHandle) serversIn(term uint64) []raft.Server {
+	r := rh.running()
 	if r == nil {
 		return nil
 	}
@@ -205,7 +205,7 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 
 // silenced reports whether this node has yielded (stall.go) or failed. It then sends no heartbeats, entries or requests
 // for votes, so that the others replace it even if its handover fails.
-func (t *transport) silenced() bool { return t.n.stall.yielded.Load() || t.n.Err() != nil }
+func (t *transport) silenced() bool { return t.n.stall.yielded.Load() || t.n.life.failure() != nil }
 
 // outlived reports whether a request's term is over here. Raft's sender may then have read it from a log that another
 // leader has rewritten, and a follower would take that for a protocol violation.
@@ -224,7 +224,7 @@ func (t *transport) appended(id raft.ServerID, to raft.ServerAddress, m *raft.Ap
 func (t *transport) roundTrip() (longest time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, v := range t.n.voters() {
+	for _, v := range t.n.validators.voters() {
 		longest = max(longest, t.trips[raft.ServerAddress(v.Name)])
 	}
 	return longest
@@ -260,9 +260,9 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	}
 	sent := t.followers.sending(target, args)
 	defer sent()
-	name := t.n.snapshotName()
+	name := t.n.history.snapshotName()
 	var has answer
-	if t.n.ask(t.ctx, string(target), question{Entry: args.LastLogIndex}, &has) == nil && has.Term == args.LastLogTerm {
+	if t.n.asker.ask(t.ctx, string(target), question{Entry: args.LastLogIndex}, &has) == nil && has.Term == args.LastLogTerm {
 		*resp = raft.InstallSnapshotResponse{Term: args.Term, Success: true}
 		// Raft does not back off after a success, and would spin on a follower that goes on to refuse entries.
 		select {
@@ -291,10 +291,10 @@ func (t *transport) answered(id raft.ServerID, from raft.ServerAddress, asked, t
 		return nil
 	}
 	err := t.n.believes(string(from), term)
-	if !t.n.votes(string(from), id) {
+	if !t.n.validators.votes(string(from), id) {
 		// It may have entered that term just before it lost its vote, and would never follow this one.
 		if _, ok := t.demoted.LoadAndDelete(id); ok && err == nil {
-			t.n.run(func(ctx context.Context) { t.n.gate.stand(ctx, term, t.n.Leads) })
+			t.n.life.run(func(ctx context.Context) { t.n.gate.stand(ctx, term, t.n.raft.leads) })
 		}
 		err = fmt.Errorf("%s has no vote, and answers with the higher term %d", from, term)
 	}
@@ -370,7 +370,7 @@ func (d *dialer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error) 
 	if s, _ := t.raftStreams.Take(string(to)); s != nil {
 		return s, nil
 	}
-	ctx, cancel := context.WithTimeout(t.ctx, t.n.stallUnit())
+	ctx, cancel := context.WithTimeout(t.ctx, t.n.cfg.stallUnit())
 	defer cancel()
 	c, err := t.n.cfg.Network.Dial(ctx, string(to), raftStream)
 	if err != nil {

@@ -117,7 +117,7 @@ func (n *Node) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone
 		// The shortest beginning of the block that panics ends with the cause.
 		count := sort.Search(len(rest), func(count int) bool { return try(rest[:count]) != nil })
 		if count == 0 {
-			n.dueWorkPanics.Store(n.Ledger().Head().Height + 1)
+			n.dueWorkPanics.Store(n.stores.ledger().Head().Height + 1)
 			return errDueWork
 		}
 		b.withhold(rest[count-1], 0)
@@ -131,10 +131,10 @@ func (n *Node) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Verified
 	if n.cautious() {
 		defer n.stages.reading.Begin(1)()
 	} else {
-		giveUp = time.After(n.stallUnit())
+		giveUp = time.After(n.cfg.stallUnit())
 	}
 	result := make(chan error, 1)
-	go func() { result <- n.Ledger().Try(stamp, all) }() // closing the ledger waits for it
+	go func() { result <- n.stores.ledger().Try(stamp, all) }() // closing the ledger waits for it
 	select {
 	case err := <-result:
 		report, _ := errors.AsType[*bug.Report](err) // any other error stops the node when it applies the block
@@ -153,7 +153,7 @@ func (n *Node) yieldAfterPanic(ctx context.Context) {
 	n.pace.release() // the handover waits for the blocks in flight, and this is none
 	if pause(ctx, stuckLeases*n.cfg.Timing.Lease) {
 		// Raft's own choice would pass the office back and forth between two validators.
-		voters := n.voters()
+		voters := n.validators.voters()
 		own := slices.IndexFunc(voters, func(v tx.Validator) bool { return v.Name == n.cfg.Name })
 		for i := 1; i < len(voters) && ctx.Err() == nil; i++ {
 			if n.HandOver(voters[(own+i)%len(voters)].Name) == nil {

@@ -18,12 +18,12 @@ func (n *Node) upkeep(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-n.done:
+		case <-n.life.done:
 			return
 		case <-tick.C:
 		}
 		n.watchDisk()
-		if n.signerDown() || n.attested().Height < n.Ledger().Head().Height && n.cfg.Key.External() {
+		if n.signerDown() || n.attested().Height < n.stores.ledger().Head().Height && n.cfg.Key.External() {
 			n.advanced()
 		}
 		n.updateClock()
@@ -31,23 +31,23 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.liftClockBans()
 		if time.Since(saved) >= time.Second {
 			if err := n.memory.save(); err != nil {
-				n.fail(err)
+				n.life.fail(err)
 				return
 			}
 			saved = time.Now()
 		}
 		if due := n.snapshotDue(); (due || n.votersChanged()) && !n.snapshotting.Swap(true) {
-			n.run(func(context.Context) { defer n.snapshotting.Store(false); n.snapshot(due) })
+			n.life.run(func(context.Context) { defer n.snapshotting.Store(false); n.snapshot(due) })
 		}
 		n.acquaint(ctx)
-		n.dismiss()
+		n.validators.dismiss()
 		n.watchLeaders()
 		n.transport.prepareStreams()
-		if !n.Leads() || n.pool.refusal() == nil {
+		if !n.raft.leads() || n.pool.refusal() == nil {
 			open = time.Now()
 		}
 		n.idleLeader.Store(time.Since(open) > n.cfg.Timing.Lease)
-		if !n.Leads() {
+		if !n.raft.leads() {
 			office = time.Time{}
 			continue
 		}

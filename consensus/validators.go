@@ -1,45 +1,83 @@
 package consensus
 
 import (
-	"carbonledger/state"
-	"carbonledger/tx"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
+
+	"carbonledger/state"
+	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
 )
 
-// reloadValidators reads the list from the ledger, and tells the network and
-// the reporters where it changed. A list that changed goes to the disk.
+// reloadValidators reads the ledger's list of validators, and adapts the report streams to a new one.
 func (n *Node) reloadValidators() {
-	list, sites, err := n.listedValidators()
+	if n.validators.reload() {
+		n.followValidators()
+	}
+}
+
+// validatorSet knows who the validators are: those that the local ledger lists, newer ones that this node has learned
+// of in another way, and removed ones that Raft still counts. It tells the network whom to admit.
+type validatorSet struct {
+	cfg    *Config
+	life   *lifecycle
+	raft   *raftHandle
+	stores *stores
+
+	// listed is the local ledger's list. The pointer changes exactly when the list does.
+	listed atomic.Pointer[[]tx.Validator]
+	// strangers is a verified list that is newer than the local ledger's, if this node has one.
+	strangers atomic.Pointer[[]tx.Validator]
+	// askedSites is the parameter sites.acknowledged: the number of sites that must have a block before it is acknowledged.
+	askedSites atomic.Int64
+	// delisted is set once the local ledger has removed this validator.
+	delisted atomic.Bool
+
+	// listing orders the changes of the lists and the calls of Config.OnValidators, and guards the fields below it.
+	listing sync.Mutex
+	// former are the validators that the ledger removed recently; leaving are those that Raft's configuration still has.
+	former, leaving []tx.Validator
+}
+
+// reload reads the list from the ledger, and reports whether it has changed on a node that still takes part. A new list
+// is passed to the network, and flushed to disk.
+func (vs *validatorSet) reload() (changed bool) {
+	list, sites, err := vs.listedValidators()
 	if err != nil {
-		n.fail(fmt.Errorf("consensus: read the validators: %w", err))
-		return
+		vs.life.fail(fmt.Errorf("consensus: read the validators: %w", err))
+		return false
 	}
-	n.askedSites.Store(int64(sites))
-	old := n.validators.Load()
+	vs.askedSites.Store(int64(sites))
+	old := vs.listed.Load()
 	if old != nil && slices.EqualFunc(*old, list, func(a, b tx.Validator) bool { return a.Equal(&b) }) {
-		return
+		return false
 	}
-	n.list(list)
-	if n.superseded.Load() != nil {
-		return // it tells nobody anything
+	vs.list(list)
+	if vs.life.superseded.Load() != nil {
+		return false // it tells nobody anything
 	}
 	if old != nil {
-		n.run(func(context.Context) { n.keepValidators() })
+		vs.life.run(func(context.Context) { vs.keepValidators() })
 	}
+	return true
+}
+
+// followValidators starts a sender for each listed peer that has none, and stops the senders to removed ones.
+func (n *Node) followValidators() {
 	keep := map[string]bool{}
-	for _, v := range list {
+	for _, v := range n.validators.all() {
 		keep[v.Name] = true
 		if v.Name == n.cfg.Name || n.reporting[v.Name] != nil {
 			continue
 		}
-		ctx, cancel := context.WithCancel(n.ctx)
+		ctx, cancel := context.WithCancel(n.life.ctx)
 		n.reporting[v.Name] = cancel
-		n.run(func(context.Context) { n.reportTo(ctx, v.Name) }) // false only at the end
+		n.life.run(func(context.Context) { n.reportTo(ctx, v.Name) }) // false only at the end
 	}
 	for name, cancel := range n.reporting {
 		if !keep[name] {
@@ -52,15 +90,15 @@ func (n *Node) reloadValidators() {
 // keepValidators puts the state with a new list on the disk, beside the blocks that
 // follow. Raft's log would replay it, but only once a leader is heard: a node that
 // came back with the list of weeks ago might know none of those who could lead.
-func (n *Node) keepValidators() {
-	if err := n.Ledger().Flush(); err != nil && !errors.Is(err, state.ErrClosed) {
-		n.fail(fmt.Errorf("consensus: keep the list of validators: %w", err))
+func (vs *validatorSet) keepValidators() {
+	if err := vs.stores.ledger().Flush(); err != nil && !errors.Is(err, state.ErrClosed) {
+		vs.life.fail(fmt.Errorf("consensus: keep the list of validators: %w", err))
 	}
 }
 
 // listedValidators are the ledger's list, and how many sites it asks for (sites.go).
-func (n *Node) listedValidators() (list []tx.Validator, sites int, err error) {
-	v, err := n.Ledger().LogView()
+func (vs *validatorSet) listedValidators() (list []tx.Validator, sites int, err error) {
+	v, err := vs.stores.ledger().LogView()
 	if err != nil {
 		return nil, 0, err
 	}
@@ -70,8 +108,8 @@ func (n *Node) listedValidators() (list []tx.Validator, sites int, err error) {
 }
 
 // listedAt is the ledger's list of validators, and the height of that list.
-func (n *Node) listedAt() (uint64, []tx.Validator, error) {
-	v, err := n.Ledger().View()
+func (vs *validatorSet) listedAt() (uint64, []tx.Validator, error) {
+	v, err := vs.stores.ledger().View()
 	if err != nil {
 		return 0, nil, err
 	}
@@ -79,17 +117,11 @@ func (n *Node) listedAt() (uint64, []tx.Validator, error) {
 	return v.Head().Height, list, errors.Join(err, v.Close())
 }
 
-// Validators are those that the ledger lists.
-func (n *Node) Validators() []tx.Validator { return *n.validators.Load() }
+// all implements Node.Validators.
+func (vs *validatorSet) all() []tx.Validator { return *vs.listed.Load() }
 
-// HasReportFrom reports whether this node has ever had a report from a validator, also from one that was removed since.
-func (n *Node) HasReportFrom(v tx.Validator) bool {
-	_, heard := n.memory.of(server(v).ID)
-	return heard
-}
-
-func (n *Node) validator(name string) (tx.Validator, bool) {
-	for _, v := range n.Validators() {
+func (vs *validatorSet) validator(name string) (tx.Validator, bool) {
+	for _, v := range vs.all() {
 		if v.Name == name {
 			return v, true
 		}
@@ -97,11 +129,11 @@ func (n *Node) validator(name string) (tx.Validator, bool) {
 	return tx.Validator{}, false
 }
 
-func (n *Node) voters() []tx.Validator { return votersOf(n.Validators()) }
+func (vs *validatorSet) voters() []tx.Validator { return votersOf(vs.all()) }
 
-// raftVoters are the voters in Raft's latest configuration, by which it counts majorities.
-func (n *Node) raftVoters() []raft.Server {
-	r := n.running()
+// voters are the voters in Raft's latest configuration, by which it counts majorities.
+func (rh *raftHandle) voters() []raft.Server {
+	r := rh.running()
 	if r == nil {
 		return nil
 	}
@@ -110,8 +142,8 @@ func (n *Node) raftVoters() []raft.Server {
 }
 
 // otherVoters are raftVoters without this node.
-func (n *Node) otherVoters() []raft.Server {
-	return slices.DeleteFunc(n.raftVoters(), func(s raft.Server) bool { return s.ID == n.cfg.serverID() })
+func (rh *raftHandle) otherVoters() []raft.Server {
+	return slices.DeleteFunc(rh.voters(), func(s raft.Server) bool { return s.ID == rh.cfg.serverID() })
 }
 
 func votersOf(all []tx.Validator) []tx.Validator {
@@ -119,7 +151,7 @@ func votersOf(all []tx.Validator) []tx.Validator {
 }
 
 // isVoter says whether the ledger lists this very data directory as a voter.
-func (n *Node) isVoter() bool {
-	v, ok := n.validator(n.cfg.Name)
-	return ok && v.Voter && server(v).ID == n.cfg.serverID()
+func (vs *validatorSet) isVoter() bool {
+	v, ok := vs.validator(vs.cfg.Name)
+	return ok && v.Voter && server(v).ID == vs.cfg.serverID()
 }

@@ -40,11 +40,11 @@ func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
 	}
 	began := time.Now()
 	err := l.measured(func() error { return l.Log.StoreLogs(entries) })
-	l.n.syncs.took(time.Since(began))
+	l.n.stages.syncs.took(time.Since(began))
 	if err == nil && len(entries) > 0 {
 		last := entries[len(entries)-1]
 		l.n.memory.wrote(last.Term, last.Index, l.n.memory.mine().Term)
-		l.n.terms.stored(entries)
+		l.n.history.terms.stored(entries)
 	}
 	return err
 }
@@ -167,12 +167,12 @@ func setBoth(log Log, numberKey []byte, number uint64, key, value []byte) error 
 func (l *watchedLog) GetLog(index uint64, e *raft.Log) error {
 	defer l.n.stages.reading.Begin(1)()
 	err := l.Log.GetLog(index, e)
-	if errors.Is(err, raft.ErrLogNotFound) && index != 0 && l.n.staleEntry.CompareAndSwap(index, 0) {
+	if errors.Is(err, raft.ErrLogNotFound) && index != 0 && l.n.history.staleEntry.CompareAndSwap(index, 0) {
 		*e = raft.Log{Index: index, Type: raft.LogNoop} // no real entry has term 0
 		return nil
 	}
 	if err != nil && !errors.Is(err, raft.ErrLogNotFound) {
-		l.n.fail(fmt.Errorf("consensus: Raft's log: %w", err))
+		l.n.life.fail(fmt.Errorf("consensus: Raft's log: %w", err))
 		l.halt()
 	}
 	return err
@@ -182,9 +182,9 @@ func (l *watchedLog) measured(write func() error) error {
 	defer l.n.stages.writing.Begin(1)()
 	began := time.Now()
 	err := write()
-	l.n.stalled("log", time.Since(began))
+	l.n.stages.stalled("log", time.Since(began))
 	if err != nil {
-		l.n.fail(fmt.Errorf("consensus: Raft's log: %w", err))
+		l.n.life.fail(fmt.Errorf("consensus: Raft's log: %w", err))
 	}
 	return err
 }
@@ -192,7 +192,7 @@ func (l *watchedLog) measured(write func() error) error {
 // halt ends the goroutine that called Raft's log, its deferred calls included:
 // the main loop, or one that sends to a peer. The node has failed before.
 func (l *watchedLog) halt() {
-	l.n.haltOnce.Do(func() { close(l.n.halted) })
+	l.n.raft.halt()
 	runtime.Goexit()
 }
 
@@ -298,7 +298,7 @@ func (n *Node) cutUpTo(first, last uint64) uint64 {
 			return first - 1
 		}
 	}
-	if !n.Leads() { // a follower deletes entries that it must not keep
+	if !n.raft.leads() { // a follower deletes entries that it must not keep
 		return last
 	}
 	needed, snapshotBytes := n.transport.followers.needed(first)

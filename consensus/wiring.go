@@ -4,28 +4,41 @@ import (
 	"context"
 
 	"carbonledger/tx"
+	"carbonledger/tx/limited"
 )
 
 // newNode builds the parts and connects them. It opens nothing, and the caller ends the node with end.
-func newNode(cfg Config, memory *memory, knows tx.KnownVersion) *Node {
-	n := &Node{
-		cfg: cfg, memory: memory, knows: knows, agreement: newAgreement(),
-		membershipTurn: make(chan struct{}, 1),
-		started:        make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
-	}
-	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
-	n.pace, n.handover = newPace(), &handover{n: n, turn: make(chan struct{}, 1)}
-	n.failover, n.reads, n.askStreams = newFailover(n), newCurrentReads(n), newAskStreams(n)
-	n.requests.Most, n.streams.Most, n.arriving.Most = maxUnfinished, maxUnfinished, 1
-	n.ctx, n.cancel = context.WithCancel(context.Background())
-	n.initStages()
-	n.stall.active, n.stall.yield = context.WithCancel(context.Background())
-	n.scrub.suspect = make(chan struct{}, 1)
-	n.refusals.ours, n.refusals.peers = map[string]*snapshotRefusal{}, map[string]*snapshotRefusal{}
-	n.pool = newPool(cfg.PoolBytes, &n.quotas)
+func newNode(config Config, memory *memory, knows tx.KnownVersion) *Node {
+	n := &Node{cfg: config, memory: memory, knows: knows, quotas: new(quotas), pace: newPace()}
+	cfg := &n.cfg
+	n.clock = newNetworkClock(cfg)
+	n.refusals = &snapshotRefusals{ours: map[string]*snapshotRefusal{}, peers: map[string]*snapshotRefusal{}}
+	n.pool = newPool(cfg.PoolBytes, n.quotas)
 	n.pool.shut(ErrNoLeader)
-	n.arbiter = newArbiter(n, memory.disputes())
-	n.stores = newStores(&n.cfg, n.fail)
+	n.life = newLifecycle(cfg)
+	n.stall = newStall(cfg)
+	n.stores = newStores(cfg, n.life.fail)
+	n.asker = newAsker(cfg, n.life)
+	n.raft = &raftHandle{cfg: cfg, stall: n.stall, started: make(chan struct{}), halted: make(chan struct{})}
+	n.history = &localHistory{cfg: cfg, raft: n.raft, stores: n.stores, memory: n.memory}
+	n.validators = &validatorSet{cfg: cfg, life: n.life, raft: n.raft, stores: n.stores}
+	n.requests = &requestReader{life: n.life, unfinished: limited.Turns{Most: maxUnfinished}}
+	n.stages = &stages{cfg: cfg, life: n.life, stores: n.stores}
+	// end of parts
+	n.stages.define()
+	n.disputes = newDisputes(cfg, n.stores, n.validators, memory.disputes())
+	n.asker.local = n.answer
+	n.agreement = newAgreement()
+	n.membershipTurn = make(chan struct{}, 1)
+	n.reporting = map[string]context.CancelFunc{}
+	n.streams.Most = maxUnfinished
+	n.arriving.Most = 1
+	n.scrub.suspect = make(chan struct{}, 1)
+	n.gate = newGate(n)
+	n.handover = &handover{n: n, turn: make(chan struct{}, 1)}
+	n.failover = newFailover(n)
+	n.reads = newCurrentReads(n)
+	n.arbiter = &arbiter{n: n, exchanges: limited.Turns{Most: 3}, told: map[string][]string{}}
 	n.transport = newTransport(n)
 	n.fsm = &fsm{n: n}
 	n.log = &watchedLog{Log: cfg.Log, n: n}
