@@ -267,7 +267,7 @@ func (n *Node) submitHere(ctx context.Context, raws [][]byte, when answerTime) (
 		return nil, err
 	}
 	// Keys and protocol versions are checked at ledger time, which is still in the past.
-	if n.catchingUp(n.clock.now()) {
+	if n.timekeeper.catchingUp(n.clock.now()) {
 		return nil, errLedgerTime
 	}
 	e, err := n.enter(raws)
@@ -296,7 +296,7 @@ func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) 
 	for i, v := range e.verified {
 		if first := foreseen[i].First; first != nil {
 			// Executed here; acknowledged only once a majority executed it alike.
-			if n.waitAgreed(ctx, first.Height) != nil {
+			if n.agreement.waitAgreed(ctx, first.Height) != nil {
 				return nil, ErrUnknownOutcome
 			}
 		} else if _, repeated := itemOf[v.ID()]; !repeated {
@@ -344,7 +344,7 @@ func (n *Node) propose(ctx context.Context, items []item, when answerTime) ([]An
 		return nil, nil
 	}
 	// What would wait for another site without end is not begun: its fate is known.
-	if lacks := n.lacksSite(); lacks != nil {
+	if lacks := n.agreement.lacksSite(); lacks != nil {
 		return nil, fmt.Errorf("%w: nothing was submitted", lacks)
 	}
 	if err := n.reserve(items); err != nil {

@@ -57,7 +57,7 @@ func TestAgreedHeight(t *testing.T) {
 		for i, h := range test.agreed {
 			n.agreement.peer(fmt.Sprint("n", i+2)).agreed = h
 		}
-		if got := n.agreedHeight(); got != test.want {
+		if got := n.agreement.agreedHeight(); got != test.want {
 			t.Errorf("%+v: %d", test, got)
 		}
 	}
@@ -89,38 +89,38 @@ func TestHear(t *testing.T) {
 	at := func(entry uint64) (uint64, []byte) { return h.heads[entry].Height, h.heads[entry].Hash }
 
 	height, hash := at(10)
-	n.hear("n2", attest("n2", height, hash)) // ahead of us: it waits
-	if got := n.agreedHeight(); got != 0 {
+	n.agreement.hear("n2", attest("n2", height, hash)) // ahead of us: it waits
+	if got := n.agreement.agreedHeight(); got != 0 {
 		t.Errorf("agreed at %d before anything was executed", got)
 	}
 	m.hand(h, 1, 10)
 	// What a machine executes outside of Raft must not be reloaded from its
 	// ledger, which has one validator.
 	n.validators.listed.Store(&all)
-	n.advanced()
-	if got := n.agreedHeight(); got != height {
+	n.agreement.advanced()
+	if got := n.agreement.agreedHeight(); got != height {
 		t.Errorf("agreed at %d, want %d", got, height)
 	}
 	// Forged: another's key, another's name, nobody's.
 	height, hash = at(9)
 	forged := attest("n2", height+5, hash)
 	for from, r := range map[string]tx.PeerReport{"n3": attest("n2", height, hash), "stranger": attest("stranger", height, hash)} {
-		n.hear(from, r)
+		n.agreement.hear(from, r)
 	}
 	forged.Attestation.Validator = "n3"
-	n.hear("n3", forged)
+	n.agreement.hear("n3", forged)
 	if p := n.agreement.peer("n3"); p.agreed != 0 || p.height != 0 {
 		t.Errorf("a forged report counts: %+v", p)
 	}
 	// Reports that are late do not take back what was agreed.
 	height, hash = at(5)
-	n.hear("n2", attest("n2", height, hash))
+	n.agreement.hear("n2", attest("n2", height, hash))
 	if got, _ := at(10); n.agreement.peer("n2").agreed != got {
 		t.Errorf("agreed went back to %d", n.agreement.peer("n2").agreed)
 	}
 	// What was stored is remembered of whoever reports it.
 	r := attest("n3", height, hash, tx.Stored{EntryTerm: 2, Entry: 7, Office: 2, Start: 1, Run: 5})
-	n.hear("n3", r)
+	n.agreement.hear("n3", r)
 	if got, _ := n.memory.of(server(all[2]).ID); !got.Equal(&r.Attestation) {
 		t.Errorf("remembered %+v", got)
 	}
@@ -133,7 +133,7 @@ func TestHear(t *testing.T) {
 func TestReportsAreBounded(t *testing.T) {
 	n := member(t, 3, 0)
 	for height := uint64(1); height <= 10*keptReports; height++ {
-		n.hear("n2", attest("n2", height, make([]byte, 32)))
+		n.agreement.hear("n2", attest("n2", height, make([]byte, 32)))
 	}
 	if p := n.agreement.peer("n2"); len(p.waiting) != keptReports || p.waiting[keptReports-1].Height != 10*keptReports {
 		t.Errorf("%d reports wait", len(p.waiting))
@@ -227,12 +227,12 @@ func TestSuccessor(t *testing.T) {
 					p.wall = n.clock.originOf(time.Now().Add(test.offsets[i]))
 				}
 			}
-			n.updateClock()
+			n.timekeeper.updateClock()
 			if test.peers != nil {
 				test.peers(n.agreement.peers)
 			}
 			if test.full {
-				n.disk.Store(&full)
+				n.fitness.disk.Store(&full)
 			}
 			n.SetUnfit(test.unfit)
 			to, why := n.successor(time.Hour)
@@ -331,11 +331,11 @@ func TestReportsAreVerifiedOnDemand(t *testing.T) {
 			return attest(from, h.heads[entry].Height, h.heads[entry].Hash)
 		}
 		for entry := uint64(5); entry <= 15; entry++ {
-			n.receiveReport("n2", report("n2", entry))
-			n.receiveReport("n3", report("n3", entry))
+			n.agreement.receiveReport("n2", report("n2", entry))
+			n.agreement.receiveReport("n3", report("n3", entry))
 		}
 		expect("while nobody waits", 2, 5)
-		must(t, n.waitAgreed(t.Context(), h.heads[10].Height))
+		must(t, n.agreement.waitAgreed(t.Context(), h.heads[10].Height))
 		expect("for a receipt", 3, 15)
 		time.Sleep(reportDelay)
 		synctest.Wait()
@@ -343,11 +343,11 @@ func TestReportsAreVerifiedOnDemand(t *testing.T) {
 
 		forged := report("n2", 20)
 		forged.Attestation.Signature[0]++
-		n.receiveReport("n2", forged)
-		n.receiveReport("n2", forged)
-		n.verifyUpTo(h.heads[20].Height)
+		n.agreement.receiveReport("n2", forged)
+		n.agreement.receiveReport("n2", forged)
+		n.agreement.verifyUpTo(h.heads[20].Height)
 		expect("with a false signature", 4, 15)
-		n.receiveReport("n2", report("n2", 20))
+		n.agreement.receiveReport("n2", report("n2", 20))
 		expect("while a receipt waits", 5, 20)
 	})
 }

@@ -1,6 +1,8 @@
 package consensus
 
 import (
+	"context"
+
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -26,3 +28,38 @@ func (n *Node) Leads() bool { return n.raft.leads() }
 
 // Validators are those that the ledger lists.
 func (n *Node) Validators() []tx.Validator { return n.validators.all() }
+
+// WaitHeight waits until this replica has executed the height.
+func (n *Node) WaitHeight(ctx context.Context, height uint64) error {
+	return n.agreement.waitHeight(ctx, height)
+}
+
+// AgreedHeight is the greatest height that a majority of voters, this one among
+// them, executed alike, at as many sites as the ledger asks for; false while replicas
+// are in dispute.
+func (n *Node) AgreedHeight() (uint64, bool) { return n.agreement.agreed() }
+
+// Attestations are those of the newest height that a majority of voters has
+// signed alike, or of the newest height at all where there is no such one. What too few
+// sites have is not among them.
+func (n *Node) Attestations() []tx.Attestation { return n.agreement.newestAttestations() }
+
+// WaitSites waits until the height, which was executed here, is at as many sites as the
+// ledger asks for: only then may anybody be told of it.
+func (n *Node) WaitSites(ctx context.Context, height uint64) error {
+	return n.agreement.waitSites(ctx, height)
+}
+
+// Snapshot takes a snapshot now and lets Raft cut its log.
+func (n *Node) Snapshot() error { return n.snapshotter.snapshotNow() }
+
+// RenewSnapshot checks the state, copies all of it into a new snapshot, and reads that back. It returns the snapshot's
+// name. Unlike Snapshot it shares no file with an earlier one, and does not cut the log. A majority of voters must be
+// reachable to sign it.
+func (n *Node) RenewSnapshot(ctx context.Context) (name string, err error) {
+	return n.snapshotter.renew(ctx)
+}
+
+// SetUnfit says why this node should not lead, for a reason that consensus does not
+// see; empty where there is none any more.
+func (n *Node) SetUnfit(why string) { n.fitness.setUnfit(why) }

@@ -104,7 +104,7 @@ func (a *arbiter) startExchanges(held bool) {
 func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
 	ctx, cancel := context.WithTimeout(ctx, a.n.cfg.Timing.Lease)
 	defer cancel()
-	a.n.verifyDeferred()
+	a.n.agreement.verifyDeferred()
 	t, height := a.n.disputes.book.Question(with)
 	t.Ours = append(t.Ours, a.sign(height)...)
 	var reply answer
@@ -119,7 +119,7 @@ func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
 
 // answer is the other side of an exchange.
 func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
-	a.n.verifyDeferred()
+	a.n.agreement.verifyDeferred()
 	a.n.disputes.book.Hear(from, t)
 	reply := a.n.disputes.book.Answer()
 	for _, height := range t.Sign {
@@ -131,7 +131,7 @@ func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
 // sign attests a block of this replica's history, or its head if that is lower. It returns nothing if it cannot.
 func (a *arbiter) sign(height uint64) []tx.Attestation {
 	n := a.n
-	height = min(height, n.attested().Height)
+	height = min(height, n.agreement.attested().Height)
 	hash, known, err := n.stores.hashAt(height)
 	if height == 0 || !known || err != nil {
 		return nil
@@ -176,7 +176,7 @@ func (a *arbiter) problem(view peerView) string {
 // dispute until it notices the fork, and so may the copy on this side of a validator that runs twice.
 func (a *arbiter) continuesElsewhere(v tx.Validator, p *peer) bool {
 	reportsThisHistory := p.said.Height <= p.matched
-	return a.n.fresh(p) && !p.disputed && !reportsThisHistory && a.n.disputes.book.Opposes(v)
+	return a.n.agreement.fresh(p) && !p.disputed && !reportsThisHistory && a.n.disputes.book.Opposes(v)
 }
 
 // holds reports whether receipts are withheld.

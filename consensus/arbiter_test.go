@@ -53,15 +53,15 @@ func TestAdviceToRejoin(t *testing.T) {
 				voters = append(voters, testValidator(fmt.Sprint("n", i+1), "Wuhan", true))
 			}
 			m.validators.listed.Store(&voters)
-			m.advanced()
+			m.agreement.advanced()
 
-			m.hear("n2", other("n2"))
-			m.hear("n3", other("n3"))
-			m.hear("n4", test.report("n4"))
+			m.agreement.hear("n2", other("n2"))
+			m.agreement.hear("n3", other("n3"))
+			m.agreement.hear("n4", test.report("n4"))
 			if test.shown {
 				m.disputes.book.Hear("n2", dispute.Testimony{Ours: []tx.Attestation{other("n4").Attestation}})
 			}
-			problem := m.arbiter.problem(m.view())
+			problem := m.arbiter.problem(m.agreement.view())
 			if !strings.Contains(problem, "keep this data directory") || strings.Contains(problem, "init node") != test.want {
 				t.Errorf("the problem is %q", problem)
 			}

@@ -209,7 +209,7 @@ func (n *Node) answer(from string, q question) (a answer) {
 	case q.Seen != "" && !strings.HasPrefix(q.Seen, from+"#"):
 		a.Missing = "a voter's peer state is returned only to that voter"
 	case q.Seen != "":
-		n.verifyDeferred()
+		n.agreement.verifyDeferred()
 		if said, ok := n.memory.of(raft.ServerID(q.Seen)); ok {
 			a.Seen = &said
 		}
@@ -218,7 +218,7 @@ func (n *Node) answer(from string, q question) (a answer) {
 		}
 	case q.Vouch != nil:
 		var err error
-		if a.Signature, err = n.vouch(q.Vouch); err != nil {
+		if a.Signature, err = n.snapshotter.vouch(q.Vouch); err != nil {
 			a.Missing = err.Error()
 		}
 	case q.Testimony != nil:

@@ -61,11 +61,16 @@ func (g *gate) warnings() (all []warning.Warning) {
 	return all
 }
 
-// pardon ends the clock bans of the validators that agree. Each ban lasts long enough for an election.
-func (g *gate) pardon(agrees func(name string) bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	maps.DeleteFunc(g.bans, func(name string, b ban) bool {
-		return b.clock && time.Since(b.since) > 5*g.n.cfg.Timing.Lease && agrees(name)
+// reviewClocks bans a leader under which ledger time stands still, and ends the clock bans of validators whose time is
+// right again. Each ban lasts long enough for an election.
+func (n *Node) reviewClocks() {
+	if leader, err := n.timekeeper.watchLedgerTime(); err != nil {
+		n.gate.refuse(leader, err)
+	}
+	inStep := n.timekeeper.inStep()
+	n.gate.mu.Lock()
+	defer n.gate.mu.Unlock()
+	maps.DeleteFunc(n.gate.bans, func(name string, b ban) bool {
+		return b.clock && time.Since(b.since) > 5*n.cfg.Timing.Lease && slices.Contains(inStep, name)
 	})
 }

@@ -29,71 +29,86 @@ type ClockStatus struct {
 // Now is network time. On a script clock, and until enough voters have been heard, it is this validator's clock.
 func (n *Node) Now() time.Time { return n.clock.now() }
 
-func (n *Node) clockStatus() ClockStatus {
-	if n.cfg.Founding.ScriptClock {
+// timekeeper corrects network time from the voters' reports, and judges the stamps of a leader's blocks by it.
+type timekeeper struct {
+	cfg        *Config
+	raft       *raftHandle
+	stores     *stores
+	validators *validatorSet
+	stages     *stages
+	clock      *networkClock
+	agreement  *agreement
+
+	// late is used only while the message filter handles a message, and still only by upkeep.
+	late  lateBlocks
+	still standstill
+}
+
+func (tk *timekeeper) clockStatus() ClockStatus {
+	if tk.cfg.Founding.ScriptClock {
 		return ClockStatus{}
 	}
-	return ClockStatus{Offset: n.clock.ownOffset(), Jump: n.clock.heldJump(), LedgerLag: n.ledgerLag(n.clock.now())}
+	return ClockStatus{Offset: tk.clock.ownOffset(), Jump: tk.clock.heldJump(), LedgerLag: tk.ledgerLag(tk.clock.now())}
 }
 
 // peerOffset is how far a peer's clock is ahead of network time; 0 if that is unknown or of no concern.
-func (n *Node) peerOffset(p *peer) time.Duration {
-	if n.cfg.Founding.ScriptClock || !n.fresh(p) {
+func (tk *timekeeper) peerOffset(p *peer) time.Duration {
+	if tk.cfg.Founding.ScriptClock || !tk.agreement.fresh(p) {
 		return 0
 	}
-	return n.clock.offset(p.wall)
+	return tk.clock.offset(p.wall)
 }
 
 // ledgerLag is how far ledger time is behind now; 0 on a script clock.
-func (n *Node) ledgerLag(now time.Time) time.Duration {
-	if n.cfg.Founding.ScriptClock {
+func (tk *timekeeper) ledgerLag(now time.Time) time.Duration {
+	if tk.cfg.Founding.ScriptClock {
 		return 0
 	}
-	return now.Sub(time.UnixMilli(int64(n.stores.ledger().Head().Time)))
+	return now.Sub(time.UnixMilli(int64(tk.stores.ledger().Head().Time)))
 }
 
 // updateClock corrects network time from the voters' reports, and returns whether this node can stamp blocks.
-func (n *Node) updateClock() bool {
-	if n.cfg.Founding.ScriptClock {
+func (tk *timekeeper) updateClock() bool {
+	if tk.cfg.Founding.ScriptClock {
 		return true
 	}
-	voters := n.validators.voters()
-	r := clockReadings{voters: len(voters), ledger: n.clock.originOf(time.UnixMilli(int64(n.stores.ledger().Head().Time)))}
-	view := n.view()
+	voters := tk.validators.voters()
+	r := clockReadings{voters: len(voters), ledger: tk.clock.originOf(time.UnixMilli(int64(tk.stores.ledger().Head().Time)))}
+	view := tk.agreement.view()
 	for _, v := range voters {
-		if p := view.peer(v.Name); v.Name == n.cfg.Name {
-			r.walls = append(r.walls, n.clock.originOf(n.cfg.Now()))
-		} else if n.fresh(p) {
+		if p := view.peer(v.Name); v.Name == tk.cfg.Name {
+			r.walls = append(r.walls, tk.clock.originOf(tk.cfg.Now()))
+		} else if tk.agreement.fresh(p) {
 			if r.walls = append(r.walls, p.wall); !p.kept.IsZero() {
 				r.kept = append(r.kept, p.kept)
 			}
 		}
 	}
-	before, state := n.clock.read()
-	n.clock.update(r, n.cfg.ClockConfirmed)
-	after, known := n.clock.read()
+	before, state := tk.clock.read()
+	tk.clock.update(r, tk.cfg.ClockConfirmed)
+	after, known := tk.clock.read()
 	if by := after.Sub(before); state.stamps() && by.Abs() > maxClockOffset {
-		n.cfg.Logger.Warn("consensus: network time follows the voters' clocks", "by", by.Round(time.Second))
+		tk.cfg.Logger.Warn("consensus: network time follows the voters' clocks", "by", by.Round(time.Second))
 	}
 	return known.stamps()
 }
 
 // timeOf is the time by which a peer stamps and judges blocks.
-func (n *Node) timeOf(p *peer) time.Time {
+func (tk *timekeeper) timeOf(p *peer) time.Time {
 	if p.kept.IsZero() { // it has just started, or runs an older program
-		return p.wall.Add(n.clock.uptime())
+		return p.wall.Add(tk.clock.uptime())
 	}
-	return p.kept.Add(n.clock.uptime())
+	return p.kept.Add(tk.clock.uptime())
 }
 
 // majorityAgrees reports whether this node and enough reachable voters for a majority satisfy a condition. The
 // caller has checked this node.
-func (n *Node) majorityAgrees(holds func(*peer) bool) bool {
-	voters, count := n.validators.voters(), 0
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
+func (a *agreement) majorityAgrees(holds func(*peer) bool) bool {
+	voters, count := a.validators.voters(), 0
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	for _, v := range voters {
-		if p := n.agreement.peer(v.Name); v.Name == n.cfg.Name || n.fresh(p) && holds(p) {
+		if p := a.peer(v.Name); v.Name == a.cfg.Name || a.fresh(p) && holds(p) {
 			count++
 		}
 	}
@@ -107,24 +122,24 @@ func (u untimely) Error() string { return u.what }
 
 // judgeStamp refuses a block that is stamped too far ahead of network time, and a new block that is stamped too far
 // behind it. Bytes that are no block have no time.
-func (n *Node) judgeStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
+func (tk *timekeeper) judgeStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
 	var head tx.BlockHead
-	if n.cfg.Founding.ScriptClock || head.Unmarshal(e.Data) != nil {
+	if tk.cfg.Founding.ScriptClock || head.Unmarshal(e.Data) != nil {
 		return nil
 	}
-	now, state := n.clock.read()
+	now, state := tk.clock.read()
 	stamp := time.UnixMilli(int64(head.Stamp))
 	// A network with a long lease has disks on which a block may wait that long.
-	maxAge := max(maxSkew, 4*n.cfg.Timing.Lease)
+	maxAge := max(maxSkew, 4*tk.cfg.Timing.Lease)
 	timely := func(at time.Time) bool { return at.Sub(stamp) <= maxAge && stamp.Sub(at) <= maxSkew }
-	if timely(now) || slices.ContainsFunc(n.clock.acrossStep(), timely) || e.Index <= n.executedByOthers() {
+	if timely(now) || slices.ContainsFunc(tk.clock.acrossStep(), timely) || e.Index <= tk.agreement.executedByOthers() {
 		return nil
 	}
 	off := stamp.Sub(now)
 	if off < 0 {
-		if n.isNew(m, e) && n.majorityAgrees(func(p *peer) bool { return n.timeOf(p).Sub(stamp) > maxAge }) {
+		if tk.isNew(m, e) && tk.agreement.majorityAgrees(func(p *peer) bool { return tk.timeOf(p).Sub(stamp) > maxAge }) {
 			what := fmt.Sprintf("its new block %d is stamped %v behind the voters' time", e.Index, off.Abs().Round(time.Second))
-			return n.gate.late.refusal(m.Term, n.cfg.Timing.Lease, what)
+			return tk.late.refusal(m.Term, tk.cfg.Timing.Lease, what)
 		}
 		return nil
 	}
@@ -132,7 +147,7 @@ func (n *Node) judgeStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
 		return nil // it is from before this start, and may show that the clock here is behind
 	}
 	what := fmt.Sprintf("its block %d is stamped %v ahead of the time here", e.Index, off.Round(time.Second))
-	if n.majorityAgrees(func(p *peer) bool { return stamp.Sub(n.timeOf(p)) > maxSkew }) {
+	if tk.agreement.majorityAgrees(func(p *peer) bool { return stamp.Sub(tk.timeOf(p)) > maxSkew }) {
 		return untimely{what}
 	}
 	return fmt.Errorf("%s, and too few peers are reachable to know whose clock is wrong", what)
@@ -158,9 +173,9 @@ func (l *lateBlocks) refusal(term uint64, lease time.Duration, what string) erro
 
 // executedByOthers is the newest entry that a majority has executed without this node. It is in the ledger, whatever
 // the clocks showed then.
-func (n *Node) executedByOthers() uint64 {
-	return n.majority(func(name string, p *peer) uint64 {
-		if name == n.cfg.Name {
+func (a *agreement) executedByOthers() uint64 {
+	return a.majority(func(name string, p *peer) uint64 {
+		if name == a.cfg.Name {
 			return 0
 		}
 		return p.said.Stored.Executed
@@ -170,12 +185,12 @@ func (n *Node) executedByOthers() uint64 {
 // isNew reports whether an entry is the leader's own and not yet committed. The leader's commit index is not
 // trusted against a majority that lacks the entry. Entries of earlier terms may have been acknowledged, so they are
 // always replicated.
-func (n *Node) isNew(m *raft.AppendEntriesRequest, e *raft.Log) bool {
-	if e.Term != m.Term || !n.validators.isVoter() {
+func (tk *timekeeper) isNew(m *raft.AppendEntriesRequest, e *raft.Log) bool {
+	if e.Term != m.Term || !tk.validators.isVoter() {
 		return false
 	}
 	return e.Index > m.LeaderCommitIndex ||
-		e.Index > n.raft.LastIndex() && n.majorityAgrees(func(p *peer) bool { return p.said.Stored.Entry < e.Index })
+		e.Index > tk.raft.LastIndex() && tk.agreement.majorityAgrees(func(p *peer) bool { return p.said.Stored.Entry < e.Index })
 }
 
 // standstill is a follower's observation that ledger time does not gain on network time under a leader.
@@ -185,30 +200,33 @@ type standstill struct {
 	lag    time.Duration
 }
 
-// watchLedgerTime makes a voter ignore a leader under which ledger time stands still. That covers a leader that sends
-// no block, or passes off its blocks as those of an earlier term.
-func (n *Node) watchLedgerTime(s *standstill) {
-	leader := n.raft.leader()
-	now, state := n.clock.read()
-	lag, limit := n.ledgerLag(now), n.cfg.Timing.Idle*3/2
-	_, undisputed := n.AgreedHeight()
-	excused := leader == "" || leader == n.cfg.Name || !undisputed || !n.validators.isVoter() || !n.level() || n.lacksSite() != nil
+// watchLedgerTime returns an untimely error for a leader under which ledger time stands still. That covers a leader
+// that sends no block, or passes off its blocks as those of an earlier term.
+func (tk *timekeeper) watchLedgerTime() (leader string, err error) {
+	s := &tk.still
+	leader = tk.raft.leader()
+	now, state := tk.clock.read()
+	lag, limit := tk.ledgerLag(now), tk.cfg.Timing.Idle*3/2
+	_, undisputed := tk.agreement.agreed()
+	excused := leader == "" || leader == tk.cfg.Name || !undisputed || !tk.validators.isVoter() || !tk.agreement.level() || tk.agreement.lacksSite() != nil
 	if excused || !state.stamps() || lag <= limit || leader != s.leader || lag < s.lag {
 		*s = standstill{leader, time.Now(), lag}
-		return
+		return leader, nil
 	}
-	if time.Since(s.since) > max(maxSkew, 4*n.cfg.Timing.Lease) && !n.stages.applying.Load() &&
-		n.majorityAgrees(func(p *peer) bool { return n.ledgerLag(n.timeOf(p)) > limit }) {
-		n.gate.refuse(leader, untimely{fmt.Sprintf("it has not advanced ledger time for %v", lag.Round(time.Second))})
+	if time.Since(s.since) > max(maxSkew, 4*tk.cfg.Timing.Lease) && !tk.stages.applying.Load() &&
+		tk.agreement.majorityAgrees(func(p *peer) bool { return tk.ledgerLag(tk.timeOf(p)) > limit }) {
 		*s = standstill{}
+		return leader, untimely{fmt.Sprintf("it has not advanced ledger time for %v", lag.Round(time.Second))}
 	}
+	return leader, nil
 }
 
-// liftClockBans ends the ban of each validator whose time agrees with network time again.
-func (n *Node) liftClockBans() {
-	view := n.view()
-	n.gate.pardon(func(name string) bool {
-		p := view.peer(name)
-		return n.fresh(p) && n.timeOf(p).Sub(n.clock.now()).Abs() <= maxSkew/2
-	})
+// inStep lists the reachable peers whose time agrees with network time.
+func (tk *timekeeper) inStep() (names []string) {
+	for name, p := range tk.agreement.view().peers {
+		if tk.agreement.fresh(&p) && tk.timeOf(&p).Sub(tk.clock.now()).Abs() <= maxSkew/2 {
+			names = append(names, name)
+		}
+	}
+	return names
 }

@@ -50,10 +50,10 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 	interval := n.cfg.Timing.Lease / 16
 	saves := rate.NewLimiter(rate.Every(interval), 8) // each delays the Raft log by a sync
 	for {
-		view := n.view()
+		view := n.agreement.view()
 		astray := func(v tx.Validator) bool {
 			p := view.peer(v.Name)
-			return v.Name != n.cfg.Name && (!n.fresh(p) || p.leader != n.raft.leader())
+			return v.Name != n.cfg.Name && (!n.agreement.fresh(p) || p.leader != n.raft.leader())
 		}
 		expected := !slices.ContainsFunc(n.validators.voters(), astray)
 		if expected && !pause(ctx, interval) { // the confirmations are on their way

@@ -103,7 +103,7 @@ func (f *failover) standing(ctx context.Context) *standing {
 	if err != nil {
 		return nil
 	}
-	return &standing{Lost: f.untilLost() <= 0, Term: n.raft.CurrentTerm(), Entry: entry, EntryTerm: term, Unfit: n.unfitToLead()}
+	return &standing{Lost: f.untilLost() <= 0, Term: n.raft.CurrentTerm(), Entry: entry, EntryTerm: term, Unfit: n.fitness.unfitToLead()}
 }
 
 // run polls a quarter of a lease ahead of the loss, so that the answers are on their way when it happens.

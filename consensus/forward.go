@@ -43,7 +43,7 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts
 	if err == nil {
 		receipts, err = n.confirm(ctx, leader, raws, receipts)
 	}
-	if _, undisputed := n.AgreedHeight(); err == nil && !undisputed { // these are this replica's receipts
+	if _, undisputed := n.agreement.agreed(); err == nil && !undisputed { // these are this replica's receipts
 		return nil, fmt.Errorf("%w (replicas differ)", ErrUnknownOutcome)
 	}
 	if err != nil || !counts {
@@ -52,15 +52,15 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts
 	// If the reports do not come, the next attempt lets the leader count.
 	ctx, stop := context.WithTimeout(ctx, 2*n.cfg.Timing.Lease)
 	defer stop()
-	if err := n.waitAgreed(ctx, newestHeight(receipts)); err != nil {
+	if err := n.agreement.waitAgreed(ctx, newestHeight(receipts)); err != nil {
 		return nil, fmt.Errorf("%w (no majority has confirmed the block: %v)", ErrUnknownOutcome, err)
 	}
 	return receipts, nil
 }
 
 // majorityReachable reports whether this node gets the reports that a receipt needs.
-func (n *Node) majorityReachable() bool {
-	return n.majorityAgrees(func(*peer) bool { return true }) && n.lacksSite() == nil
+func (a *agreement) majorityReachable() bool {
+	return a.majorityAgrees(func(*peer) bool { return true }) && a.lacksSite() == nil
 }
 
 // streamToLeader prefers an open forward stream. A leader that has fallen silent is dialled instead: if that fails,
@@ -103,7 +103,7 @@ func newestHeight(receipts []Answer) (height uint64) {
 // is worth no less than its own. What leaves no record only says that nothing happened.
 func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receipts []Answer) ([]Answer, error) {
 	newest := newestHeight(receipts)
-	if n.WaitHeight(ctx, newest) != nil {
+	if n.agreement.waitHeight(ctx, newest) != nil {
 		return nil, fmt.Errorf("%w (%s reports height %d, which this node has not reached)", ErrUnknownOutcome, leader, newest)
 	}
 	v, err := n.stores.ledger().LogView()
@@ -177,10 +177,10 @@ func (n *Node) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.R
 }
 
 func (n *Node) submitForOther(ctx context.Context, raws [][]byte, when answerTime) ([]Answer, error) {
-	if n.raft.leader() != n.cfg.Name || n.signerDown() { // it is about to hand over
+	if n.raft.leader() != n.cfg.Name || n.agreement.signerDown() { // it is about to hand over
 		return nil, ErrNoLeader
 	}
-	if full := n.diskFull(); full != nil {
+	if full := n.fitness.diskFull(); full != nil {
 		return nil, full
 	}
 	return n.submitHere(ctx, raws, when)

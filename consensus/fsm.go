@@ -111,7 +111,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.vouched = n.vouchers
+	c.vouched = n.snapshotter.vouchers
 	return c, nil
 }
 
@@ -135,7 +135,7 @@ func (f *fsm) Restore(from io.ReadCloser) error {
 	f.handed = f.n.stores.ledger().AppliedIndex()
 	f.n.memory.executed(f.handed)
 	f.n.reloadValidators()
-	f.n.advanced()
+	f.n.agreement.advanced()
 	return nil
 }
 
@@ -214,7 +214,7 @@ func (n *Node) afterApply(applied []state.Applied, took time.Duration) {
 		}
 	}
 	n.reloadValidators()
-	n.advanced()
+	n.agreement.advanced()
 	if o := n.cfg.Observer.Applied; o != nil {
 		o(len(applied), transactions, rejected, took)
 	}

@@ -28,7 +28,6 @@ type gate struct {
 	// handling has room for the message that is being handled.
 	handling chan struct{}
 	held     held
-	late     lateBlocks
 
 	mu sync.Mutex
 	// bans are of those who sent what no honest leader sends.
@@ -77,7 +76,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 		_, err := g.judge(from, &rpc)
 		var file io.ReadCloser
 		if err == nil {
-			file, err = g.n.receive(m, from, rpc.Reader)
+			file, err = g.n.receiver.receive(m, from, rpc.Reader)
 		}
 		g.n.refusals.note(from, g.n.stores.ledger().Head().Height, err)
 		if errors.Is(err, errSnapshotHeld) {
@@ -187,7 +186,7 @@ func (g *gate) replay(ctx context.Context) {
 func (g *gate) refuse(from string, why error) {
 	c, conflicts := why.(conflict)
 	if conflicts {
-		g.n.disputes.doubt(from, g.n.attested().Height)
+		g.n.disputes.doubt(from, g.n.agreement.attested().Height)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -326,7 +325,7 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 			if refounds(e) {
 				return false, lie{fmt.Sprintf("its entry %d is a refounding, which no leader writes", e.Index)}
 			}
-			if err := n.judgeStamp(m, e); err != nil {
+			if err := n.timekeeper.judgeStamp(m, e); err != nil {
 				return false, err
 			}
 		case raft.LogConfiguration:
@@ -427,13 +426,13 @@ func (n *Node) believes(from string, term uint64) error {
 }
 
 // majority is the greatest number that a majority of voters has reached.
-func (n *Node) majority(reached func(name string, p *peer) uint64) uint64 {
+func (a *agreement) majority(reached func(name string, p *peer) uint64) uint64 {
 	var all []uint64
-	voters := n.validators.electors()
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
+	voters := a.validators.electors()
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	for _, v := range voters {
-		all = append(all, reached(v.Name, n.agreement.peer(v.Name)))
+		all = append(all, reached(v.Name, a.peer(v.Name)))
 	}
 	if len(all) == 0 {
 		return 0

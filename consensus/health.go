@@ -177,7 +177,7 @@ func (n *Node) refusesBlocks() string {
 		return errDueWork.Error()
 	case !n.raft.leads():
 		return ""
-	case n.catchingUp(n.clock.now()):
+	case n.timekeeper.catchingUp(n.clock.now()):
 		return errLedgerTime.Error()
 	case n.idleLeader.Load():
 		return fmt.Sprintf("it leads, but has accepted no transaction for over %v", n.cfg.Timing.Lease)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/tx"
@@ -157,36 +158,56 @@ func (vs *validatorSet) knowing() []tx.Validator {
 	return vs.all()
 }
 
+// discovery learns the current validators while the local ledger's list is too old to follow the leader.
+type discovery struct {
+	cfg        *Config
+	life       *lifecycle
+	raft       *raftHandle
+	stores     *stores
+	validators *validatorSet
+	asker      *asker
+	agreement  *agreement
+
+	// acquainting is set while a search runs.
+	acquainting atomic.Bool
+	// unsigned asks for a search, because too few known voters had signed a snapshot.
+	unsigned atomic.Bool
+	// unverified is the height of the last such snapshot.
+	unverified atomic.Uint64
+	// outdated is advice for the operator if a minority of voters lists unknown validators; otherwise nil or empty.
+	outdated atomic.Pointer[string]
+}
+
 // acquaint asks the voters for the validators that they list, while this node hears no
 // leader, or is sent a snapshot that others have signed, and takes those that a majority of
 // them lists alike. Once it is as far as the others, its own ledger lists them all.
-func (n *Node) acquaint(ctx context.Context) {
-	leader := n.raft.leader()
-	_, listed := n.validators.validator(leader)
+func (d *discovery) acquaint(serving func() bool) {
+	leader := d.raft.leader()
+	_, listed := d.validators.validator(leader)
 	switch {
-	case leader != "" && listed && n.raft.hears() && !n.unsigned.Load():
-		if len(n.validators.introduced()) > 0 && n.Status().Serving && n.level() {
-			n.validators.setIntroduced(nil)
+	case leader != "" && listed && d.raft.hears() && !d.unsigned.Load():
+		if len(d.validators.introduced()) > 0 && serving() && d.agreement.level() {
+			d.validators.setIntroduced(nil)
 		}
 		return
-	case leader != "" && n.raft.hears() && !n.unsigned.Load() || n.acquainting.Swap(true):
+	case leader != "" && d.raft.hears() && !d.unsigned.Load() || d.acquainting.Swap(true):
 		return
 	}
-	n.unsigned.Store(false)
-	begun := n.life.run(func(ctx context.Context) {
-		defer n.acquainting.Store(false)
-		if n.validators.followChain() != nil {
-			n.outdated.Store(nil)
+	d.unsigned.Store(false)
+	begun := d.life.run(func(ctx context.Context) {
+		defer d.acquainting.Store(false)
+		if d.validators.followChain() != nil {
+			d.outdated.Store(nil)
 			return
 		}
-		found, outdated := n.askAround(ctx)
-		n.outdated.Store(&outdated)
+		found, outdated := d.askAround(ctx)
+		d.outdated.Store(&outdated)
 		if len(found) > 0 {
-			n.validators.setIntroduced(found)
+			d.validators.setIntroduced(found)
 		}
 	})
 	if !begun {
-		n.acquainting.Store(false)
+		d.acquainting.Store(false)
 	}
 }
 
@@ -198,11 +219,11 @@ func (rh *raftHandle) hears() bool {
 
 // whoLeft is what to add while this node waits for voters: one that is new knows
 // those of genesis, of the newest refounding or of an introduction, who may have left for good.
-func (n *Node) whoLeft() string {
+func (rc *rollbackCheck) whoLeft() string {
 	switch {
-	case n.validators.isVoter():
+	case rc.validators.isVoter():
 		return ""
-	case len(n.validators.introduced()) > 0:
+	case len(rc.validators.introduced()) > 0:
 		return "; if that one is permanently lost, give this node the ledger before it starts: see \"carbonledger rebuild\""
 	}
 	return "; where validators have left the network, their successors contact this node once it is admitted with its right address; " +
@@ -210,8 +231,8 @@ func (n *Node) whoLeft() string {
 }
 
 // whoLeads is what to add where no leader is heard: too few know better who could be.
-func (n *Node) whoLeads() string {
-	if p := n.outdated.Load(); p != nil {
+func (d *discovery) whoLeads() string {
+	if p := d.outdated.Load(); p != nil {
 		return *p
 	}
 	return ""
@@ -220,10 +241,10 @@ func (n *Node) whoLeads() string {
 // askAround returns the validators that a majority of the voters lists alike, if this
 // node's ledger, at a lower height, lacks one of them; and what an operator must hear
 // where such are listed, but by too few.
-func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated string) {
-	own := n.stores.ledger().Head().Height
-	voters := n.validators.voters()
-	if r := n.cfg.Refounding; r != nil && own <= r.Kept.Height {
+func (d *discovery) askAround(ctx context.Context) (found []tx.Validator, outdated string) {
+	own := d.stores.ledger().Head().Height
+	voters := d.validators.voters()
+	if r := d.cfg.Refounding; r != nil && own <= r.Kept.Height {
 		voters = votersOf(r.Validators) // the ledger here lists those that were lost
 	}
 	type vote struct {
@@ -231,8 +252,8 @@ func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated st
 		count     int
 	}
 	var votes []vote
-	for s, a := range poll(ctx, servers(voters), n.asker.asking(ctx, question{Validators: true})) {
-		if a.Height <= own || string(s.Address) == n.cfg.Name {
+	for s, a := range poll(ctx, servers(voters), d.asker.asking(ctx, question{Validators: true})) {
+		if a.Height <= own || string(s.Address) == d.cfg.Name {
 			continue
 		}
 		for i, v := range a.Validators {
@@ -246,14 +267,14 @@ func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated st
 			votes[at].count++
 		}
 	}
-	listed, news := n.validators.all(), false
+	listed, news := d.validators.all(), false
 	for _, o := range votes {
 		known := slices.ContainsFunc(listed, func(w tx.Validator) bool { return w.Equal(&o.validator) })
 		switch {
 		case o.count > len(voters)/2:
 			found = append(found, o.validator)
 			if !known {
-				n.cfg.Logger.Info("consensus: introduced", "validator", o.validator.Name, "by", o.count, "of", len(voters))
+				d.cfg.Logger.Info("consensus: introduced", "validator", o.validator.Name, "by", o.count, "of", len(voters))
 				news = true
 			}
 		case known:
@@ -266,4 +287,10 @@ func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated st
 		return found, ""
 	}
 	return nil, outdated
+}
+
+// snapshotUnverified records that too few known voters had signed a snapshot. The voters may have changed since.
+func (d *discovery) snapshotUnverified(height uint64) {
+	d.unverified.Store(height)
+	d.unsigned.Store(true)
 }

@@ -121,7 +121,7 @@ func (n *Node) checkForOlderLeader(ctx context.Context, leader string, raws [][]
 	}
 	// An approval may refer to a block that is not executed here yet.
 	height := n.agreement.lookUp(leader).said.Height
-	if err := n.WaitHeight(ctx, height); err != nil {
+	if err := n.agreement.waitHeight(ctx, height); err != nil {
 		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
 	return n.checkMembership(ctx, e.verified)
@@ -200,7 +200,7 @@ func (n *Node) outcomesOf(request []tx.Verified) ([]membership, error) {
 // healthSince returns, by name, which validators have reported since a moment, and which of these are behind a height.
 func (n *Node) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
 	leader, distrusted := n.raft.leader(), n.gate.Distrusted()
-	view := n.view()
+	view := n.agreement.view()
 	health := map[string]quorum.Member{}
 	for _, v := range validators {
 		p := view.peer(v.Name)

@@ -19,43 +19,42 @@ import (
 
 // Node is one validator's part in consensus.
 type Node struct {
-	cfg        Config
-	life       *lifecycle
-	stall      *stall
-	raft       *raftHandle
-	stores     *stores
-	history    *localHistory
-	validators *validatorSet
-	asker      *asker
-	requests   *requestReader
-	stages     *stages
-	disputes   *disputes
+	cfg         Config
+	life        *lifecycle
+	stall       *stall
+	raft        *raftHandle
+	stores      *stores
+	history     *localHistory
+	validators  *validatorSet
+	asker       *asker
+	requests    *requestReader
+	stages      *stages
+	disputes    *disputes
+	agreement   *agreement
+	timekeeper  *timekeeper
+	fitness     *fitness
+	discovery   *discovery
+	rollback    *rollbackCheck
+	snapshotter *snapshotter
+	receiver    *snapshotReceiver
 	// end of parts
 
-	knows     tx.KnownVersion
-	pool      *pool
-	memory    *memory
-	agreement *agreement
-	arbiter   *arbiter
-	fsm       *fsm
-	log       *watchedLog
-	gate      *gate
-	pace      *pace
-	handover  *handover
-	failover  *failover
-	reads     *currentReads
+	knows    tx.KnownVersion
+	pool     *pool
+	memory   *memory
+	arbiter  *arbiter
+	fsm      *fsm
+	log      *watchedLog
+	gate     *gate
+	pace     *pace
+	handover *handover
+	failover *failover
+	reads    *currentReads
 	// streams are those of each peer to Raft.
-	streams limited.Turns
-	// arriving are snapshots, one of each.
-	arriving limited.Turns
+	streams  limited.Turns
 	slow     slow
-	scrub    snapshotScrub
 	refusals *snapshotRefusals
 	clock    *networkClock
-	// attesting is held while the newest head is signed.
-	attesting sync.Mutex
-	// unattested is set while the newest head is not signed because an external signer failed.
-	unattested atomic.Bool
 
 	// openings are on their way, quotas in use.
 	openings openings
@@ -66,25 +65,11 @@ type Node struct {
 
 	// membershipTurn is held by the one request that may change the validators.
 	membershipTurn chan struct{}
-	acquainting    atomic.Bool
-	// unsigned: a snapshot came with too few signatures of those who are known here.
-	unsigned atomic.Bool
-	// outdated says that the list here is old, where too few say so; empty else.
-	outdated atomic.Pointer[string]
-	disk     atomic.Pointer[error]
-	unfit    atomic.Pointer[string]
-	examiner atomic.Pointer[Examiner]
+	examiner       atomic.Pointer[Examiner]
 	// dueWorkPanics is the height of the last block that this node could not propose, because its due work panicked.
 	dueWorkPanics atomic.Uint64
 	// idleLeader: this node leads, and has been refusing transactions for a lease.
 	idleLeader atomic.Bool
-	// snapshotting: one snapshot is enough at a time.
-	snapshotting atomic.Bool
-	// resigning is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.
-	resigning    atomic.Bool
-	voucherCheck voucherCheck
-	// unverified is the height of the last snapshot that too few known voters had signed.
-	unverified atomic.Uint64
 	// statusMu makes Status one step, and guards the fields below it.
 	statusMu sync.Mutex
 	// leaders are the names by which validators follow different leaders, since when.
@@ -96,8 +81,6 @@ type Node struct {
 	// served is what Status said last: a node that serves may trail a little, one that does
 	// not must be level first.
 	served bool
-	// keptLog is the size of the log when it was last cut.
-	keptLog atomic.Uint64
 
 	listeners []net.Listener
 	transport *transport
@@ -156,13 +139,13 @@ func (n *Node) start() error {
 		n.validators.setIntroduced(all)
 	}
 	if n.life.superseded.Load() != nil {
-		n.advanced()
+		n.agreement.advanced()
 		return nil
 	}
 	if err := errors.Join(n.validators.recallFormer(), n.listen()); err != nil {
 		return err
 	}
-	n.advanced()
+	n.agreement.advanced()
 	n.life.run(n.arbiter.run)
 	n.life.run(n.takePart)
 	return nil
@@ -230,7 +213,7 @@ func (n *Node) listen() error {
 
 // takePart asks the peers what they remember of this node, then starts Raft.
 func (n *Node) takePart(ctx context.Context) {
-	if err := n.recall(ctx); err != nil {
+	if err := n.rollback.recall(ctx); err != nil {
 		if ctx.Err() == nil {
 			n.life.fail(err)
 		}
@@ -268,7 +251,7 @@ func (n *Node) takePart(ctx context.Context) {
 	n.life.run(n.arbiter.saveUnconfirmed)
 	n.life.run(n.watchProgress)
 	n.life.run(n.failover.run)
-	n.life.run(n.scrubSnapshots)
+	n.life.run(n.snapshotter.scrubSnapshots)
 }
 
 // found writes the first configuration into an empty log, alike on every
@@ -293,7 +276,7 @@ func (n *Node) found() error {
 	if !n.stores.ledger().IndexKnown() {
 		// All founders with rebuilt ledgers would begin a second log, whose first
 		// blocks would pass for those that they have.
-		return n.lostMemory("its Raft log is empty, its state was rebuilt from an archive")
+		return n.rollback.lostMemory("its Raft log is empty, its state was rebuilt from an archive")
 	}
 	err = raft.BootstrapCluster(n.cfg.raftConfig(), n.cfg.Log, n.cfg.Log, n.cfg.Snapshots, n.transport, raft.Configuration{Servers: servers})
 	if err != nil {
@@ -317,17 +300,17 @@ func servers(validators []tx.Validator) (all []raft.Server) {
 	return all
 }
 
-// WaitHeight waits until this replica has executed the height.
-func (n *Node) WaitHeight(ctx context.Context, height uint64) error {
+// waitHeight implements Node.WaitHeight.
+func (a *agreement) waitHeight(ctx context.Context, height uint64) error {
 	for {
-		at, changed := n.agreement.watchHeight()
+		at, changed := a.watchHeight()
 		if at >= height {
 			return nil
 		}
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("consensus: wait for height %d, at height %d: %w", height, at, ctx.Err())
-		case <-n.life.done:
+		case <-a.life.done:
 			return ErrStopping
 		case <-changed:
 		}

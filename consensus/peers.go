@@ -49,11 +49,10 @@ type peerView struct {
 // peer returns a validator's record, which is empty if it has sent no report.
 func (v peerView) peer(name string) *peer { return new(v.peers[name]) }
 
-func (n *Node) view() peerView {
-	a := n.agreement
+func (a *agreement) view() peerView {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	v := peerView{peers: map[string]peer{}, height: a.own.Height, reached: n.reached(), changed: a.changed}
+	v := peerView{peers: map[string]peer{}, height: a.own.Height, reached: a.reached(), changed: a.changed}
 	for name, p := range a.peers {
 		v.peers[name] = *p
 	}

@@ -79,7 +79,7 @@ func (n *Node) keepLeading(ctx context.Context) {
 // takeOffice reports whether this leader can propose. It needs network time, and first executes everything that
 // earlier leaders committed, so that the head stamped into blocks is its own.
 func (n *Node) takeOffice(ctx context.Context) bool {
-	if !n.updateClock() {
+	if !n.timekeeper.updateClock() {
 		return false
 	}
 	// After a handover there is usually nothing left to execute, and waiting would cost two round trips. The barrier is
@@ -88,7 +88,7 @@ func (n *Node) takeOffice(ctx context.Context) bool {
 	if !n.history.executedUpTo(n.raft.LastIndex()) && n.raft.settled(barrier) != nil {
 		return false
 	}
-	n.updateClock() // the executed blocks may break a tie between clocks
+	n.timekeeper.updateClock() // the executed blocks may break a tie between clocks
 	return ctx.Err() == nil && !n.life.stoppedProposing.Load()
 }
 
@@ -111,7 +111,7 @@ func (n *Node) lead(ctx context.Context) {
 	defer idle.Stop()
 	last, behind := time.Now().Add(-n.cfg.Timing.Idle/4), time.Time{}
 	for {
-		if n.trailed() {
+		if n.agreement.trailed() {
 			behind = time.Now()
 		}
 		if time.Since(behind) < caughtUp && !pause(ctx, unhurried-time.Since(last)) {
@@ -119,7 +119,7 @@ func (n *Node) lead(ctx context.Context) {
 		}
 		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
 		stamp := n.clock.now()
-		catchingUp := n.catchingUp(stamp)
+		catchingUp := n.timekeeper.catchingUp(stamp)
 		if n.cautious() && !pace.idle() || !pace.begin(catchingUp) {
 			select {
 			case <-ctx.Done():
@@ -165,7 +165,7 @@ const noWork = time.Duration(math.MaxInt64)
 
 // untilWork is how long it is until time-driven work needs an empty block; 0 or less if it does now.
 func (n *Node) untilWork(ask bool) time.Duration {
-	if !ask || n.lacksSite() != nil {
+	if !ask || n.agreement.lacksSite() != nil {
 		return noWork
 	}
 	ledger := n.stores.ledger()
@@ -199,12 +199,12 @@ func (n *Node) awaitBusiness(ctx context.Context, pace *pace, idle <-chan time.T
 }
 
 // trailed says whether a validator that is heard has yet to catch up.
-func (n *Node) trailed() bool {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	return slices.ContainsFunc(n.validators.all(), func(v tx.Validator) bool {
-		p := n.agreement.peer(v.Name)
-		return v.Name != n.cfg.Name && n.fresh(p) && p.height+maxLag < n.agreement.own.Height
+func (a *agreement) trailed() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.ContainsFunc(a.validators.all(), func(v tx.Validator) bool {
+		p := a.peer(v.Name)
+		return v.Name != a.cfg.Name && a.fresh(p) && p.height+maxLag < a.own.Height
 	})
 }
 
@@ -212,17 +212,17 @@ func (n *Node) trailed() bool {
 // only on a wall clock, when idle for a minute or far behind. Nobody could be shown the
 // state that it leaves where a second site is asked for and does not answer.
 func (n *Node) emptyBlockDue(now, last time.Time) bool {
-	if n.cfg.Founding.ScriptClock || n.lacksSite() != nil {
+	if n.cfg.Founding.ScriptClock || n.agreement.lacksSite() != nil {
 		return false
 	}
 	// The lag counts too, so that changes of leader do not put the next block off. It is settled only once the last
 	// block has landed.
 	idle := n.cfg.Timing.Idle
-	return time.Since(last) >= idle || n.ledgerLag(now) > idle && time.Since(last) >= idle/4 || n.catchingUp(now)
+	return time.Since(last) >= idle || n.timekeeper.ledgerLag(now) > idle && time.Since(last) >= idle/4 || n.timekeeper.catchingUp(now)
 }
 
 // catchingUp reports whether a block stamped now would trail its stamp. Such a block takes no transactions.
-func (n *Node) catchingUp(now time.Time) bool { return n.ledgerLag(now) > maxGap }
+func (tk *timekeeper) catchingUp(now time.Time) bool { return tk.ledgerLag(now) > maxGap }
 
 func (n *Node) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 	if n.life.stoppedProposing.Load() {
@@ -271,7 +271,7 @@ func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-ch
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(n.cfg.Timing.Lease/8, giveUp) })()
 	for f := range flights {
 		err := <-f.executed
-		if err == nil && n.waitAgreed(agreeing, f.applied.Height) != nil {
+		if err == nil && n.agreement.waitAgreed(agreeing, f.applied.Height) != nil {
 			err = ErrUnknownOutcome
 		}
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/tx"
@@ -22,6 +23,21 @@ const (
 
 // agreement counts which validators executed what.
 type agreement struct {
+	cfg        *Config
+	life       *lifecycle
+	stores     *stores
+	memory     *memory
+	validators *validatorSet
+	stages     *stages
+	disputes   *disputes
+	clock      *networkClock
+	refusals   *snapshotRefusals
+
+	// attesting is held while the head is signed, so that an older head never replaces a newer one.
+	attesting sync.Mutex
+	// unattested is set while the newest head is not signed because an external signer failed.
+	unattested atomic.Bool
+
 	inbox inbox
 
 	mu           sync.Mutex
@@ -30,13 +46,6 @@ type agreement struct {
 	own          tx.Attestation
 	// changed is closed and replaced when anything here changes, and moved when the height of own does.
 	changed, moved chan struct{}
-}
-
-func newAgreement() *agreement {
-	return &agreement{
-		peers: map[string]*peer{}, attestations: map[string][]tx.Attestation{},
-		changed: make(chan struct{}), moved: make(chan struct{}), inbox: inbox{arrived: map[string]time.Time{}},
-	}
 }
 
 func (a *agreement) peer(name string) *peer {
@@ -92,35 +101,34 @@ func (a *agreement) highest(name string) *tx.Attestation {
 }
 
 // advanced attests this replica's new head, and wakes those who wait for agreement.
-func (n *Node) advanced() {
-	if err := n.attest(); err != nil {
+func (a *agreement) advanced() {
+	if err := a.attest(); err != nil {
 		if !errors.Is(err, tx.ErrSigner) { // upkeep tries a signer again
-			n.life.fail(err)
+			a.life.fail(err)
 		}
 		return
 	}
-	n.agreement.wakeWaiters()
+	a.wakeWaiters()
 }
 
 // attest signs this replica's head and what it has stored, where either is new. It compares a new head with the peers'
 // reports before anybody sees it.
-func (n *Node) attest() error {
-	n.attesting.Lock() // so that no older head takes the place of a newer one
-	defer n.attesting.Unlock()
-	head := n.stores.ledger().Head()
-	own := tx.Attestation{Validator: n.cfg.Name, Height: head.Height, Hash: head.Hash, Stored: n.memory.mine()}
-	last := n.attested()
+func (a *agreement) attest() error {
+	a.attesting.Lock() // so that no older head takes the place of a newer one
+	defer a.attesting.Unlock()
+	head := a.stores.ledger().Head()
+	own := tx.Attestation{Validator: a.cfg.Name, Height: head.Height, Hash: head.Hash, Stored: a.memory.mine()}
+	last := a.attested()
 	if own.Signature = last.Signature; own.Equal(&last) {
 		return nil
 	}
 	var err error
-	signed := n.stages.signing.Begin(1)
-	own.Signature, err = n.cfg.Key.Sign(tx.AttestMessage(n.cfg.Founding.Hash, &own))
+	signed := a.stages.signing.Begin(1)
+	own.Signature, err = a.cfg.Key.Sign(tx.AttestMessage(a.cfg.Founding.Hash, &own))
 	signed()
-	if n.unattested.Store(err != nil); err != nil {
+	if a.unattested.Store(err != nil); err != nil {
 		return err
 	}
-	a := n.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if own.Height != a.own.Height {
@@ -129,9 +137,9 @@ func (n *Node) attest() error {
 	}
 	a.own = own
 	a.keep(own)
-	n.disputes.book.Advance(own, n.cfg.Key.Public().Key)
+	a.disputes.book.Advance(own, a.cfg.Key.Public().Key)
 	for name, p := range a.peers {
-		n.compare(name, p)
+		a.compare(name, p)
 	}
 	return nil
 }
@@ -141,23 +149,23 @@ var errSigner = fmt.Errorf("%w: this node cannot sign with its key; see its log,
 
 // signerDown reports whether this node cannot sign. It then keeps replicating, but sends no reports and accepts no
 // transactions, so that nobody counts on it for an acknowledgement.
-func (n *Node) signerDown() bool {
-	return n.unattested.Load() || n.cfg.SignerUp != nil && !n.cfg.SignerUp()
+func (a *agreement) signerDown() bool {
+	return a.unattested.Load() || a.cfg.SignerUp != nil && !a.cfg.SignerUp()
 }
 
 // attested is what this replica signed last.
-func (n *Node) attested() tx.Attestation {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	return n.agreement.own
+func (a *agreement) attested() tx.Attestation {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.own
 }
 
 // compare checks a peer's reports up to our own height. Callers hold the lock.
-func (n *Node) compare(name string, p *peer) {
-	for len(p.waiting) > 0 && p.waiting[0].Height <= n.agreement.own.Height {
+func (a *agreement) compare(name string, p *peer) {
+	for len(p.waiting) > 0 && p.waiting[0].Height <= a.own.Height {
 		r := p.waiting[0]
 		p.waiting = p.waiting[1:]
-		switch ours, known := n.disputes.book.Observe(r, p.key); {
+		switch ours, known := a.disputes.book.Observe(r, p.key); {
 		case ours:
 			p.matched = max(p.matched, r.Height)
 			if r.Height >= p.differs { // it was repaired
@@ -165,7 +173,7 @@ func (n *Node) compare(name string, p *peer) {
 			}
 		case known && p.differs == 0:
 			p.differs = r.Height
-			n.cfg.Logger.Error("consensus: replicas differ", "peer", name, "height", r.Height)
+			a.cfg.Logger.Error("consensus: replicas differ", "peer", name, "height", r.Height)
 		}
 	}
 	if !p.disputed {
@@ -193,36 +201,35 @@ func (vs *validatorSet) signed(v tx.Validator, a *tx.Attestation) bool {
 }
 
 // hear takes a peer's report.
-func (n *Node) hear(from string, r tx.PeerReport) {
-	v, ok := n.validators.known(from)
+func (a *agreement) hear(from string, r tx.PeerReport) {
+	v, ok := a.validators.known(from)
 	if !ok {
 		return
 	}
-	a := n.agreement
 	a.mu.Lock()
 	last, known := a.peer(from).said, a.peer(from).known
 	a.mu.Unlock()
-	if !r.Known.Equal(&known) && (r.Known.Validator != from || !tx.VerifyKnownVersion(n.cfg.Founding.Hash, &r.Known, v.NodeKey)) {
+	if !r.Known.Equal(&known) && (r.Known.Validator != from || !tx.VerifyKnownVersion(a.cfg.Founding.Hash, &r.Known, v.NodeKey)) {
 		r.Known = known
 	}
 	if !r.Attestation.Equal(&last) {
-		if !n.validators.signed(v, &r.Attestation) {
-			n.cfg.Logger.Warn("consensus: peer report has an invalid signature", "from", from, "height", r.Attestation.Height)
+		if !a.validators.signed(v, &r.Attestation) {
+			a.cfg.Logger.Warn("consensus: peer report has an invalid signature", "from", from, "height", r.Attestation.Height)
 			return
 		}
-		n.memory.remember(server(v).ID, r.Attestation)
+		a.memory.remember(server(v).ID, r.Attestation)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	p := a.peer(from)
 	p.known = r.Known
-	if !n.fresh(p) || p.said.Stored.Run != r.Attestation.Stored.Run {
+	if !a.fresh(p) || p.said.Stored.Run != r.Attestation.Stored.Run {
 		p.backlog = a.own.Height
 	}
 	p.heard, p.unfit = time.Now(), r.Unfit
-	p.wall, p.kept = n.clock.originOf(time.UnixMilli(r.Clock)), time.Time{}
+	p.wall, p.kept = a.clock.originOf(time.UnixMilli(r.Clock)), time.Time{}
 	if r.NetworkTime != 0 {
-		p.kept = n.clock.originOf(time.UnixMilli(r.NetworkTime))
+		p.kept = a.clock.originOf(time.UnixMilli(r.NetworkTime))
 	}
 	p.sync, p.leader, p.said = time.Duration(r.Sync), r.Leader, r.Attestation
 	p.key = v.NodeKey
@@ -232,28 +239,27 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 	}
 	p.disputed = r.Disputed
 	if r.Attestation.Height > p.height {
-		n.refusals.overcome(from)
+		a.refusals.overcome(from)
 	}
 	p.height = max(p.height, r.Attestation.Height)
 	p.await(r.Attestation)
 	a.keep(r.Attestation)
-	n.compare(from, p)
+	a.compare(from, p)
 	a.wake()
 }
 
 // agreedHeight is the greatest height whose running hash a majority of voters,
 // this one among them, has reported alike, at as many sites as the ledger asks for;
 // 0 while replicas are in dispute. Callers hold the lock.
-func (n *Node) agreedHeight() uint64 {
-	a := n.agreement
-	if n.disputes.holds() {
+func (a *agreement) agreedHeight() uint64 {
+	if a.disputes.holds() {
 		return 0
 	}
 	var heights []uint64
-	voters := n.validators.voters()
+	voters := a.validators.voters()
 	for _, v := range voters {
 		switch {
-		case v.Name == n.cfg.Name:
+		case v.Name == a.cfg.Name:
 			heights = append(heights, a.own.Height)
 		default:
 			heights = append(heights, a.peer(v.Name).agreed)
@@ -263,27 +269,25 @@ func (n *Node) agreedHeight() uint64 {
 	if len(heights) == 0 {
 		return 0
 	}
-	return min(heights[len(heights)-(len(voters)/2+1)], n.sitesHeight())
+	return min(heights[len(heights)-(len(voters)/2+1)], a.sitesHeight())
 }
 
-// AgreedHeight is the greatest height that a majority of voters, this one among
-// them, executed alike, at as many sites as the ledger asks for; false while replicas
-// are in dispute.
-func (n *Node) AgreedHeight() (uint64, bool) {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	return n.agreedHeight(), !n.disputes.holds()
+// agreed implements Node.AgreedHeight.
+func (a *agreement) agreed() (uint64, bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.agreedHeight(), !a.disputes.holds()
 }
 
 // waitAgreed waits until a majority executed the height alike, at as many sites as the
 // ledger asks for.
-func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
-	n.verifyUpTo(height)
+func (a *agreement) waitAgreed(ctx context.Context, height uint64) error {
+	a.verifyUpTo(height)
 	for {
-		n.agreement.mu.Lock()
-		agreed, changed := n.agreedHeight(), n.agreement.changed
-		n.agreement.mu.Unlock()
-		if err := n.life.over(); err != nil {
+		a.mu.Lock()
+		agreed, changed := a.agreedHeight(), a.changed
+		a.mu.Unlock()
+		if err := a.life.over(); err != nil {
 			return err
 		}
 		if agreed >= height {
@@ -292,32 +296,29 @@ func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-n.life.done:
-			return n.life.failure()
+		case <-a.life.done:
+			return a.life.failure()
 		case <-changed:
 		}
 	}
 }
 
-// Attestations are those of the newest height that a majority of voters has
-// signed alike, or of the newest height at all where there is no such one. What too few
-// sites have is not among them.
-func (n *Node) Attestations() []tx.Attestation {
-	n.verifyDeferred()
-	a := n.agreement
+// newestAttestations implements Node.Attestations.
+func (a *agreement) newestAttestations() []tx.Attestation {
+	a.verifyDeferred()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	need, held := len(n.validators.voters())/2+1, n.sitesHeight()
+	need, held := len(a.validators.voters())/2+1, a.sitesHeight()
 	var best []tx.Attestation
-	for i := len(a.attestations[n.cfg.Name]) - 1; i >= 0; i-- {
-		own := a.attestations[n.cfg.Name][i]
+	for i := len(a.attestations[a.cfg.Name]) - 1; i >= 0; i-- {
+		own := a.attestations[a.cfg.Name][i]
 		if own.Height > held {
 			continue
 		}
 		same := []tx.Attestation{own}
 		for name, all := range a.attestations {
 			for k := range all {
-				if name != n.cfg.Name && all[k].Height == own.Height && bytes.Equal(all[k].Hash, own.Hash) {
+				if name != a.cfg.Name && all[k].Height == own.Height && bytes.Equal(all[k].Hash, own.Hash) {
 					same = append(same, all[k])
 				}
 			}

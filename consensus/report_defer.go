@@ -35,47 +35,47 @@ type deferredReport struct {
 }
 
 // receiveReport verifies a report at once if a receipt may need it, or if the peer has been quiet.
-func (n *Node) receiveReport(from string, r tx.PeerReport) {
-	in := &n.agreement.inbox
+func (a *agreement) receiveReport(from string, r tx.PeerReport) {
+	in := &a.inbox
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.deferred = slices.DeleteFunc(in.deferred, func(d deferredReport) bool { return d.from == from })
 	quiet := time.Since(in.arrived[from]) >= reportDelay
-	if in.arrived[from] = time.Now(); quiet || n.awaitsReports() {
-		n.hear(from, r)
+	if in.arrived[from] = time.Now(); quiet || a.awaitsReports() {
+		a.hear(from, r)
 		return
 	}
 	if in.deferred = append(in.deferred, deferredReport{from, r}); !in.scheduled {
 		in.scheduled = true
-		time.AfterFunc(reportDelay, func() { n.life.run(func(context.Context) { n.verifyDeferred() }) })
+		time.AfterFunc(reportDelay, func() { a.life.run(func(context.Context) { a.verifyDeferred() }) })
 	}
 }
 
 // awaitsReports is called with the inbox's lock held.
-func (n *Node) awaitsReports() bool {
-	agreed, _ := n.AgreedHeight()
-	return agreed < n.agreement.inbox.wanted
+func (a *agreement) awaitsReports() bool {
+	agreed, _ := a.agreed()
+	return agreed < a.inbox.wanted
 }
 
 // verifyUpTo verifies reports, now and as they arrive, until a majority has agreed on the height.
-func (n *Node) verifyUpTo(height uint64) {
-	in := &n.agreement.inbox
+func (a *agreement) verifyUpTo(height uint64) {
+	in := &a.inbox
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.wanted = max(in.wanted, height)
-	for last := len(in.deferred) - 1; last >= 0 && n.awaitsReports(); last-- {
-		n.hear(in.deferred[last].from, in.deferred[last].report)
+	for last := len(in.deferred) - 1; last >= 0 && a.awaitsReports(); last-- {
+		a.hear(in.deferred[last].from, in.deferred[last].report)
 		in.deferred = in.deferred[:last]
 	}
 }
 
 // verifyDeferred verifies all reports that wait.
-func (n *Node) verifyDeferred() {
-	in := &n.agreement.inbox
+func (a *agreement) verifyDeferred() {
+	in := &a.inbox
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for _, d := range in.deferred {
-		n.hear(d.from, d.report)
+		a.hear(d.from, d.report)
 	}
 	in.deferred, in.scheduled = in.deferred[:0], false
 }

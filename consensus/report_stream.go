@@ -19,7 +19,7 @@ const maxReportBytes = 16 << 10
 // times a lease.
 func (n *Node) reportTo(ctx context.Context, name string) {
 	for ctx.Err() == nil {
-		if !n.signerDown() {
+		if !n.agreement.signerDown() {
 			conn, err := n.cfg.dial(ctx, name, reportStream)
 			n.agreement.setRefuses(name, notAdmitted(err))
 			if err == nil {
@@ -68,18 +68,18 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 			now := time.Now()
 			tick.Reset(every - now.Sub(now.Truncate(every)))
 			// What is stored may be more than the last head says.
-			if err := n.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
+			if err := n.agreement.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
 				n.life.fail(err)
 				return
 			}
 		}
-		if n.signerDown() {
+		if n.agreement.signerDown() {
 			return
 		}
-		own := n.attested()
+		own := n.agreement.attested()
 		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))
 		report := tx.PeerReport{
-			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.unfitToLead(),
+			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.fitness.unfitToLead(),
 			Sync: int64(n.stages.syncs.usual()), Leader: n.raft.leader(), Known: n.knows, Disputed: n.disputes.holds(),
 		}
 		if now, state := n.clock.read(); state == clockKept {
@@ -127,7 +127,7 @@ func (n *Node) hearReports(conn net.Conn) {
 		if list, err := readList(from); err != nil || len(list) != 1 || r.Unmarshal(list[0]) != nil {
 			return false
 		}
-		n.receiveReport(name, r)
+		n.agreement.receiveReport(name, r)
 		return true
 	}
 	if !next() {
@@ -135,7 +135,7 @@ func (n *Node) hearReports(conn net.Conn) {
 	}
 	n.agreement.addStreams(name, 1)
 	defer n.agreement.addStreams(name, -1)
-	defer n.verifyDeferred()
+	defer n.agreement.verifyDeferred()
 	n.arbiter.connected(name)
 	if n.raft.running() != nil {
 		n.transport.prepareStreams()

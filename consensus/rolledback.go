@@ -280,44 +280,56 @@ func lost(had, has *tx.Stored, starts []start) string {
 	return ""
 }
 
+// rollbackCheck runs before Raft starts. It stops a voter whose data directory has less than the voter once signed for,
+// because such a voter could vote twice in a term, or elect a leader that lacks committed entries.
+type rollbackCheck struct {
+	cfg        *Config
+	life       *lifecycle
+	stores     *stores
+	memory     *memory
+	validators *validatorSet
+	asker      *asker
+	agreement  *agreement
+}
+
 // recall asks the peers what they have seen of this voter until so many
 // answered that the ones asked and this node make a majority, and compares it
 // with what this node's log holds.
-func (n *Node) recall(ctx context.Context) error {
-	term, index, err := lastEntry(n.cfg.Log, n.cfg.Snapshots)
+func (rc *rollbackCheck) recall(ctx context.Context) error {
+	term, index, err := lastEntry(rc.cfg.Log, rc.cfg.Snapshots)
 	if err != nil {
 		return err
 	}
-	if applied := n.stores.ledger().AppliedIndex(); applied > index {
-		return n.lostMemory(fmt.Sprintf("its Raft log ends at entry %d, its state has executed entry %d", index, applied))
+	if applied := rc.stores.ledger().AppliedIndex(); applied > index {
+		return rc.lostMemory(fmt.Sprintf("its Raft log ends at entry %d, its state has executed entry %d", index, applied))
 	}
-	n.memory.wrote(term, index, term) // the leader of the current term may not have it
-	n.memory.executed(n.stores.ledger().AppliedIndex())
-	if err := n.attest(); err != nil {
+	rc.memory.wrote(term, index, term) // the leader of the current term may not have it
+	rc.memory.executed(rc.stores.ledger().AppliedIndex())
+	if err := rc.agreement.attest(); err != nil {
 		return err
 	}
-	if what, err := n.cfg.Log.Get(lostKey); err == nil {
-		return n.lostMemory(string(what))
+	if what, err := rc.cfg.Log.Get(lostKey); err == nil {
+		return rc.lostMemory(string(what))
 	} else if !absent(err) {
 		return fmt.Errorf("consensus: read whether this directory lost what it acknowledged: %w", err)
 	}
 	answered := map[string]bool{}
 	for {
-		known := n.validators.knowing()
+		known := rc.validators.knowing()
 		maps.DeleteFunc(answered, func(name string, _ bool) bool { _, listed := named(known, name); return !listed })
 		voters := len(votersOf(known))
 		need := voters/2 + 1
-		if self, _ := named(known, n.cfg.Name); self.Voter && n.validators.isVoter() {
+		if self, _ := named(known, rc.cfg.Name); self.Voter && rc.validators.isVoter() {
 			need--
 		}
 		last, refused := "", 0
 		for _, v := range known {
-			if v.Name == n.cfg.Name || answered[v.Name] || len(answered) >= need {
+			if v.Name == rc.cfg.Name || answered[v.Name] || len(answered) >= need {
 				continue
 			}
-			said, missing, err := n.askForMemory(ctx, v.Name)
+			said, missing, err := rc.askForMemory(ctx, v.Name)
 			if err != nil || missing != "" {
-				n.cfg.Logger.Debug("consensus: peer not reachable yet", "peer", v.Name, "error", err, "answer", missing)
+				rc.cfg.Logger.Debug("consensus: peer not reachable yet", "peer", v.Name, "error", err, "answer", missing)
 				if last = v.Name + " " + missing; err != nil {
 					last = err.Error()
 				}
@@ -326,17 +338,17 @@ func (n *Node) recall(ctx context.Context) error {
 				}
 				continue
 			}
-			own := n.memory.mine()
-			if what := lost(&said, &own, n.memory.starts); what != "" {
-				return n.lostForGood(v.Name + " " + what)
+			own := rc.memory.mine()
+			if what := lost(&said, &own, rc.memory.starts); what != "" {
+				return rc.lostForGood(v.Name + " " + what)
 			}
-			n.memory.executed(said.Executed)
+			rc.memory.executed(said.Executed)
 			answered[v.Name] = true
 		}
 		if len(answered) >= need {
-			return n.memory.admitted()
+			return rc.memory.admitted()
 		}
-		n.life.setProblem(n.notYet(need-len(answered), refused, voters, last))
+		rc.life.setProblem(rc.notYet(need-len(answered), refused, voters, last))
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -347,18 +359,18 @@ func (n *Node) recall(ctx context.Context) error {
 
 // notYet says why this node does not take part yet: so many validators are missing, and so
 // many voters refused it.
-func (n *Node) notYet(missing, refused, voters int, last string) string {
-	switch self, listed := n.validators.validator(n.cfg.Name); {
-	case refused > 0 && listed && string(self.NodeKey) != string(n.cfg.Key.Public().Key):
+func (rc *rollbackCheck) notYet(missing, refused, voters int, last string) string {
+	switch self, listed := rc.validators.validator(rc.cfg.Name); {
+	case refused > 0 && listed && string(self.NodeKey) != string(rc.cfg.Key.Public().Key):
 		return `has a new node key: peers refuse it until the ministry sets its new line ("carbonledger validator set")`
 	case refused > voters/2 && !listed:
-		return fmt.Sprintf("is not admitted: %d of %d voters refuse it until the ministry lists it (\"carbonledger validator set\")%s", refused, voters, n.whoLeft())
+		return fmt.Sprintf("is not admitted: %d of %d voters refuse it until the ministry lists it (\"carbonledger validator set\")%s", refused, voters, rc.whoLeft())
 	}
 	validators := "validators"
 	if missing == 1 {
 		validators = "validator"
 	}
-	return fmt.Sprintf("waits for %d more %s before it takes part: %s%s", missing, validators, last, n.whoLeft())
+	return fmt.Sprintf("waits for %d more %s before it takes part: %s%s", missing, validators, last, rc.whoLeft())
 }
 
 // afterRemoval is what a removed validator's operator does.
@@ -373,20 +385,20 @@ func notAdmitted(err error) bool {
 // askForMemory asks a peer for the last report that it has of this node, and shows it
 // this start. A report counts only under our own signature: one liar could bar every
 // voter otherwise. Nothing is what an honest peer answers that never heard of us.
-func (n *Node) askForMemory(ctx context.Context, peer string) (said tx.Stored, missing string, err error) {
-	own := n.attested()
+func (rc *rollbackCheck) askForMemory(ctx context.Context, peer string) (said tx.Stored, missing string, err error) {
+	own := rc.agreement.attested()
 	said = own.Stored
 	var a answer
-	if err := n.asker.ask(ctx, peer, question{Seen: string(n.cfg.serverID()), Report: &own}, &a); err != nil || a.Missing != "" {
+	if err := rc.asker.ask(ctx, peer, question{Seen: string(rc.cfg.serverID()), Report: &own}, &a); err != nil || a.Missing != "" {
 		return said, a.Missing, err
 	}
 	if a.Seen == nil {
 		return said, "", nil
 	}
-	self, listed := n.validators.validator(n.cfg.Name) // just after a rotation, the local ledger still has the previous node key
-	if a.Seen.Validator != n.cfg.Name ||
-		!tx.VerifyAttestation(n.cfg.Founding.Hash, a.Seen, n.cfg.Key.Public().Key) && (!listed || !n.validators.signed(self, a.Seen)) {
-		n.cfg.Logger.Error("consensus: peer returned a report that this node did not sign; the peer is faulty", "peer", peer)
+	self, listed := rc.validators.validator(rc.cfg.Name) // just after a rotation, the local ledger still has the previous node key
+	if a.Seen.Validator != rc.cfg.Name ||
+		!tx.VerifyAttestation(rc.cfg.Founding.Hash, a.Seen, rc.cfg.Key.Public().Key) && (!listed || !rc.validators.signed(self, a.Seen)) {
+		rc.cfg.Logger.Error("consensus: peer returned a report that this node did not sign; the peer is faulty", "peer", peer)
 		return said, "", nil
 	}
 	return a.Seen.Stored, "", nil
@@ -396,14 +408,14 @@ var lostKey = []byte("carbonledger/lost")
 
 // lostForGood notes, synced, that this directory must never vote again: the start
 // that found it out has counted itself, so that the next one could pass for whole.
-func (n *Node) lostForGood(what string) error {
-	return errors.Join(n.lostMemory(what), n.cfg.Log.Set(lostKey, []byte(what)))
+func (rc *rollbackCheck) lostForGood(what string) error {
+	return errors.Join(rc.lostMemory(what), rc.cfg.Log.Set(lostKey, []byte(what)))
 }
 
-func (n *Node) lostMemory(what string) error {
+func (rc *rollbackCheck) lostMemory(what string) error {
 	return fmt.Errorf("consensus: %s: %w: %s. It must not vote again under this identity: run \"carbonledger init node\" "+
 		"with an empty data directory and a new name, and have the ministry admit the new public line as a non-voter "+
-		"(carbonledger validator set --voter=false), then as a voter once it has caught up", n.cfg.Name, ErrLostMemory, what)
+		"(carbonledger validator set --voter=false), then as a voter once it has caught up", rc.cfg.Name, ErrLostMemory, what)
 }
 
 // joinLog makes Raft's log and its newest snapshot one history. A log that ends

@@ -116,22 +116,22 @@ type voucherCheck struct {
 }
 
 // signedByOldKeys reports whether a voter has rotated its node key since it signed a snapshot.
-func (n *Node) signedByOldKeys(snapshot string) bool {
-	c := &n.voucherCheck
-	if c.snapshot == snapshot && c.validators == n.validators.listed.Load() {
+func (sn *snapshotter) signedByOldKeys(snapshot string) bool {
+	c := &sn.voucherCheck
+	if c.snapshot == snapshot && c.validators == sn.validators.listed.Load() {
 		return c.stale
 	}
-	*c = voucherCheck{snapshot: snapshot, validators: n.validators.listed.Load()}
-	m, content, err := n.cfg.Snapshots.Open(snapshot)
+	*c = voucherCheck{snapshot: snapshot, validators: sn.validators.listed.Load()}
+	m, content, err := sn.cfg.Snapshots.Open(snapshot)
 	if err != nil {
 		return false // the scrub replaces a damaged snapshot
 	}
 	defer content.Close()
 	_, head, err := readSnapshotHead(content)
 	label := labelOf(m, &head)
-	c.stale = err == nil && slices.ContainsFunc(n.validators.voters(), func(v tx.Validator) bool {
+	c.stale = err == nil && slices.ContainsFunc(sn.validators.voters(), func(v tx.Validator) bool {
 		signature := head.Vouchers[v.Name]
-		return signature != nil && !tx.VerifySnapshot(n.cfg.Founding.Hash, &label, signature, v.NodeKey)
+		return signature != nil && !tx.VerifySnapshot(sn.cfg.Founding.Hash, &label, signature, v.NodeKey)
 	})
 	return c.stale
 }

@@ -56,30 +56,30 @@ func (vs *validatorSet) elsewhere() (site string, others []tx.Validator) {
 
 // sitesHeight is the greatest height that surely is at as many sites as the ledger asks for.
 // Callers hold the agreement's lock.
-func (n *Node) sitesHeight() (height uint64) {
-	site, others := n.validators.elsewhere()
+func (a *agreement) sitesHeight() (height uint64) {
+	site, others := a.validators.elsewhere()
 	if site == "" {
 		return math.MaxUint64
 	}
 	for _, v := range others {
-		if v.Name == n.cfg.Name {
-			return n.agreement.own.Height
+		if v.Name == a.cfg.Name {
+			return a.own.Height
 		}
-		height = max(height, n.agreement.peer(v.Name).agreed)
+		height = max(height, a.peer(v.Name).agreed)
 	}
 	return height
 }
 
 // secondSite says that no second site answers, and what to do; nil where one does, or none
 // is asked for. Callers hold the agreement's lock.
-func (n *Node) secondSite() error {
-	site, others := n.validators.elsewhere()
+func (a *agreement) secondSite() error {
+	site, others := a.validators.elsewhere()
 	if site == "" {
 		return nil
 	}
 	var silent []string
 	for _, v := range others {
-		if v.Name == n.cfg.Name || n.fresh(n.agreement.peer(v.Name)) {
+		if v.Name == a.cfg.Name || a.fresh(a.peer(v.Name)) {
 			return nil
 		}
 		silent = append(silent, v.Site)
@@ -90,33 +90,32 @@ func (n *Node) secondSite() error {
 }
 
 // lacksSite is secondSite for callers without the lock.
-func (n *Node) lacksSite() error {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	return n.secondSite()
+func (a *agreement) lacksSite() error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.secondSite()
 }
 
-// WaitSites waits until the height, which was executed here, is at as many sites as the
-// ledger asks for: only then may anybody be told of it.
-func (n *Node) WaitSites(ctx context.Context, height uint64) error {
+// waitSites implements Node.WaitSites.
+func (a *agreement) waitSites(ctx context.Context, height uint64) error {
 	for {
-		n.agreement.mu.Lock()
-		held, lacks, changed := n.sitesHeight(), n.secondSite(), n.agreement.changed
-		n.agreement.mu.Unlock()
+		a.mu.Lock()
+		held, lacks, changed := a.sitesHeight(), a.secondSite(), a.changed
+		a.mu.Unlock()
 		if held >= height {
 			return nil
 		}
 		if lacks != nil {
 			return lacks
 		}
-		n.verifyUpTo(height)
+		a.verifyUpTo(height)
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("consensus: height %d is not yet at a second site, which is at %d: ask again", height, held)
-		case <-n.life.done:
+		case <-a.life.done:
 			return ErrStopping
 		case <-changed:
-		case <-time.After(n.cfg.Timing.Lease / 2): // who falls silent changes nothing
+		case <-time.After(a.cfg.Timing.Lease / 2): // who falls silent changes nothing
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync/atomic"
 
 	"carbonledger/consensus/snapshots"
 	"carbonledger/tx"
@@ -99,43 +100,76 @@ func labelOf(m *raft.SnapshotMeta, head *snapshotHead) tx.Snapshot {
 	}
 }
 
+// snapshotter decides when to take a snapshot, has a majority of voters sign it, and replaces a damaged one.
+type snapshotter struct {
+	cfg        *Config
+	life       *lifecycle
+	raft       *raftHandle
+	stores     *stores
+	history    *localHistory
+	validators *validatorSet
+	asker      *asker
+	refusals   *snapshotRefusals
+	agreement  *agreement
+
+	// snapshotting is set while upkeep or a renewal takes a snapshot.
+	snapshotting atomic.Bool
+	// resigning is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.
+	resigning atomic.Bool
+	// keptLog is the size of the Raft log in bytes after it was last cut.
+	keptLog      atomic.Uint64
+	voucherCheck voucherCheck
+	scrub        snapshotScrub
+}
+
+// snapshotIfDue starts a snapshot in the background if the log has grown enough, or the voters have changed.
+func (sn *snapshotter) snapshotIfDue() {
+	due := sn.snapshotDue()
+	if (due || sn.votersChanged()) && !sn.snapshotting.Swap(true) {
+		sn.life.run(func(context.Context) {
+			defer sn.snapshotting.Store(false)
+			sn.snapshot(due)
+		})
+	}
+}
+
 // snapshotDue says whether the log has grown enough since it was last cut. What
 // stays behind a snapshot may be as much as that.
-func (n *Node) snapshotDue() bool {
-	now := n.cfg.Log.Bytes()
-	kept := min(n.keptLog.Load(), now)
-	n.keptLog.Store(kept)
-	return now-kept > n.cfg.SnapshotLogBytes
+func (sn *snapshotter) snapshotDue() bool {
+	now := sn.cfg.Log.Bytes()
+	kept := min(sn.keptLog.Load(), now)
+	sn.keptLog.Store(kept)
+	return now-kept > sn.cfg.SnapshotLogBytes
 }
 
 // takeSnapshot freezes the state and, if cut is set, lets Raft cut its log. The caller has set snapshotting.
-func (n *Node) takeSnapshot(cut bool) error {
-	n.resigning.Store(!cut)
-	defer n.resigning.Store(false)
-	return n.raft.settled(n.raft.Snapshot())
+func (sn *snapshotter) takeSnapshot(cut bool) error {
+	sn.resigning.Store(!cut)
+	defer sn.resigning.Store(false)
+	return sn.raft.settled(sn.raft.Snapshot())
 }
 
 // snapshot is takeSnapshot for upkeep, which tries again after a failure.
-func (n *Node) snapshot(cut bool) {
-	switch err := n.takeSnapshot(cut); {
+func (sn *snapshotter) snapshot(cut bool) {
+	switch err := sn.takeSnapshot(cut); {
 	case err == nil:
 		if cut {
-			n.keptLog.Store(n.cfg.Log.Bytes())
+			sn.keptLog.Store(sn.cfg.Log.Bytes())
 		}
-	case n.life.ctx.Err() != nil, tooEarly(err):
-		n.cfg.Logger.Debug("consensus: no snapshot now", "because", err)
+	case sn.life.ctx.Err() != nil, tooEarly(err):
+		sn.cfg.Logger.Debug("consensus: no snapshot now", "because", err)
 	default:
-		n.cfg.Logger.Error("consensus: take a snapshot", "error", err)
+		sn.cfg.Logger.Error("consensus: take a snapshot", "error", err)
 	}
 }
 
-// Snapshot takes a snapshot now and lets Raft cut its log.
-func (n *Node) Snapshot() error {
-	r := n.raft.running()
+// snapshotNow implements Node.Snapshot.
+func (sn *snapshotter) snapshotNow() error {
+	r := sn.raft.running()
 	if r == nil {
 		return ErrNoLeader
 	}
-	if err := n.raft.settled(r.Snapshot()); err != nil {
+	if err := sn.raft.settled(r.Snapshot()); err != nil {
 		return fmt.Errorf("consensus: take a snapshot: %w", err)
 	}
 	return nil
@@ -177,9 +211,9 @@ func (lh *localHistory) coverStaleTail(entry uint64) (done func()) {
 
 // votersChanged reports whether the newest snapshot was signed by other voters than today's. A node that knows today's
 // would refuse it.
-func (n *Node) votersChanged() bool {
-	all, err := n.cfg.Snapshots.List()
-	if err != nil || len(all) == 0 || !n.raft.hears() {
+func (sn *snapshotter) votersChanged() bool {
+	all, err := sn.cfg.Snapshots.List()
+	if err != nil || len(all) == 0 || !sn.raft.hears() {
 		return false
 	}
 	voters := func(servers []raft.Server) (ids []raft.ServerID) {
@@ -191,7 +225,7 @@ func (n *Node) votersChanged() bool {
 		slices.Sort(ids)
 		return ids
 	}
-	now := n.raft.GetConfiguration().Configuration().Servers
-	changed := !slices.Equal(voters(all[0].Configuration.Servers), voters(now)) || n.signedByOldKeys(all[0].ID)
-	return changed && len(pendingMembership(n.validators.all(), now)) == 0 && n.level()
+	now := sn.raft.GetConfiguration().Configuration().Servers
+	changed := !slices.Equal(voters(all[0].Configuration.Servers), voters(now)) || sn.signedByOldKeys(all[0].ID)
+	return changed && len(pendingMembership(sn.validators.all(), now)) == 0 && sn.agreement.level()
 }

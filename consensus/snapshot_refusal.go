@@ -111,21 +111,21 @@ func printable(text string) string {
 }
 
 // transferFailed finds out why a snapshot did not arrive, and has it checked: an earlier release gives no reason.
-func (n *Node) transferFailed(ctx context.Context, receiver, snapshot string) {
+func (sn *snapshotter) transferFailed(ctx context.Context, receiver, snapshot string) {
 	var a answer
-	if n.asker.ask(ctx, receiver, question{Refusal: true}, &a) != nil {
+	if sn.asker.ask(ctx, receiver, question{Refusal: true}, &a) != nil {
 		return // it is unreachable
 	}
 	if r := a.Refusal; r != nil {
-		if reason := printable(r.Reason); n.refusals.hear(receiver, reason) {
-			n.cfg.Logger.Warn("consensus: snapshot transfer failed", "because", refusedBy(receiver, reason))
+		if reason := printable(r.Reason); sn.refusals.hear(receiver, reason) {
+			sn.cfg.Logger.Warn("consensus: snapshot transfer failed", "because", refusedBy(receiver, reason))
 		}
 		if r.Damaged {
-			n.scrub.reported.Store(&snapshot)
+			sn.scrub.reported.Store(&snapshot)
 		}
 	}
 	select {
-	case n.scrub.suspect <- struct{}{}:
+	case sn.scrub.suspect <- struct{}{}:
 	default:
 	}
 }

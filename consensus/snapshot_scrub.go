@@ -34,29 +34,29 @@ type snapshotScrub struct {
 
 // scrubSnapshots checks the snapshots after the start, from time to time and after a failed transfer, and replaces a bad
 // one.
-func (n *Node) scrubSnapshots(ctx context.Context) {
+func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 	var believed time.Time
-	for gap := 10 * n.cfg.Timing.Lease; ; {
+	for gap := 10 * sn.cfg.Timing.Lease; ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-n.scrub.suspect:
+		case <-sn.scrub.suspect:
 		case <-time.After(gap):
 		}
 		began := time.Now()
-		found := n.cfg.Snapshots.Scrub(ctx)
+		found := sn.cfg.Snapshots.Scrub(ctx)
 		took := time.Since(began)
 		// Checksums do not show what was damaged before it was copied.
-		if name := n.scrub.reported.Swap(nil); name != nil && *name == n.history.snapshotName() && found == nil && time.Since(believed) > hearsayGap {
+		if name := sn.scrub.reported.Swap(nil); name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(believed) > hearsayGap {
 			found, believed = errors.New("a peer found the snapshot damaged"), time.Now()
 		}
-		for wait := shortestScrubGap; found != nil && ctx.Err() == nil && !n.replaceSnapshot(ctx, found); wait = min(2*wait, time.Hour) {
+		for wait := shortestScrubGap; found != nil && ctx.Err() == nil && !sn.replaceSnapshot(ctx, found); wait = min(2*wait, time.Hour) {
 			pause(ctx, wait)
-			found = n.cfg.Snapshots.Scrub(ctx)
+			found = sn.cfg.Snapshots.Scrub(ctx)
 		}
-		n.scrub.problem.Store(nil)
+		sn.scrub.problem.Store(nil)
 		gap = min(max(scrubRest*took, shortestScrubGap), longestScrubGap)
-		pause(ctx, max(10*took, 10*n.cfg.Timing.Lease)) // bounds what failed transfers cost
+		pause(ctx, max(10*took, 10*sn.cfg.Timing.Lease)) // bounds what failed transfers cost
 	}
 }
 
@@ -71,18 +71,18 @@ func pause(ctx context.Context, length time.Duration) bool {
 }
 
 // replaceSnapshot acts on a finding of the scrub, and reports whether it succeeded.
-func (n *Node) replaceSnapshot(ctx context.Context, found error) bool {
+func (sn *snapshotter) replaceSnapshot(ctx context.Context, found error) bool {
 	damaged := !errors.Is(found, snapshots.ErrNoChecksums)
 	if damaged {
-		n.scrub.problem.Store(new(found.Error() + "; a new snapshot is being taken"))
-		n.cfg.Logger.Warn("consensus: replacing a damaged snapshot", "because", found)
+		sn.scrub.problem.Store(new(found.Error() + "; a new snapshot is being taken"))
+		sn.cfg.Logger.Warn("consensus: replacing a damaged snapshot", "because", found)
 	} else {
-		n.cfg.Logger.Warn("consensus: replacing a snapshot without a manifest; unless it is from before an upgrade, check the disk")
+		sn.cfg.Logger.Warn("consensus: replacing a snapshot without a manifest; unless it is from before an upgrade, check the disk")
 	}
-	_, err := n.renewSnapshot(ctx)
+	_, err := sn.renewSnapshot(ctx)
 	if err != nil && ctx.Err() == nil && (damaged || !errors.Is(err, errTooEarly)) {
-		n.scrub.problem.Store(new(fmt.Sprintf("%v; taking a new snapshot failed: %v", found, err)))
-		n.cfg.Logger.Warn("consensus: cannot replace the snapshot yet", "error", err)
+		sn.scrub.problem.Store(new(fmt.Sprintf("%v; taking a new snapshot failed: %v", found, err)))
+		sn.cfg.Logger.Warn("consensus: cannot replace the snapshot yet", "error", err)
 	}
 	return err == nil
 }
@@ -95,21 +95,19 @@ func tooEarly(err error) bool {
 	return errors.Is(err, raft.ErrNothingNewToSnapshot) || err != nil && strings.Contains(err.Error(), errReplaying.Error())
 }
 
-// RenewSnapshot checks the state, copies all of it into a new snapshot, and reads that back. It returns the snapshot's
-// name. Unlike Snapshot it shares no file with an earlier one, and does not cut the log. A majority of voters must be
-// reachable to sign it.
-func (n *Node) RenewSnapshot(ctx context.Context) (name string, err error) {
-	if n.raft.running() == nil {
+// renew implements Node.RenewSnapshot.
+func (sn *snapshotter) renew(ctx context.Context) (name string, err error) {
+	if sn.raft.running() == nil {
 		return "", errTooEarly
 	}
 	// Shutdown waits for this work, because Raft does not answer once it has ended.
 	done := make(chan struct{})
-	if !n.life.run(func(running context.Context) {
+	if !sn.life.run(func(running context.Context) {
 		defer close(done)
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		defer context.AfterFunc(running, cancel)()
-		name, err = n.renewSnapshot(ctx)
+		name, err = sn.renewSnapshot(ctx)
 	}) {
 		return "", ErrStopping
 	}
@@ -117,37 +115,37 @@ func (n *Node) RenewSnapshot(ctx context.Context) (name string, err error) {
 	return name, err
 }
 
-func (n *Node) renewSnapshot(ctx context.Context) (name string, err error) {
-	if err := n.checkBeforeCopy(ctx); err != nil {
+func (sn *snapshotter) renewSnapshot(ctx context.Context) (name string, err error) {
+	if err := sn.checkBeforeCopy(ctx); err != nil {
 		return "", err
 	}
-	for began := time.Now(); ; pause(ctx, n.cfg.Timing.Lease) {
-		if err := cmp.Or(ctx.Err(), n.life.failure()); err != nil {
+	for began := time.Now(); ; pause(ctx, sn.cfg.Timing.Lease) {
+		if err := cmp.Or(ctx.Err(), sn.life.failure()); err != nil {
 			return "", err
 		}
-		if n.snapshotting.Swap(true) {
+		if sn.snapshotting.Swap(true) {
 			continue
 		}
-		n.cfg.Snapshots.Unshare()
-		err := n.takeSnapshot(false)
-		if n.snapshotting.Store(false); err == nil {
+		sn.cfg.Snapshots.Unshare()
+		err := sn.takeSnapshot(false)
+		if sn.snapshotting.Store(false); err == nil {
 			break
 		} else if !tooEarly(err) {
 			return "", fmt.Errorf("consensus: take a snapshot: %w", err)
-		} else if time.Since(began) > 2*n.cfg.Timing.Idle {
+		} else if time.Since(began) > 2*sn.cfg.Timing.Idle {
 			return "", errTooEarly
 		}
 	}
-	if err = n.cfg.Snapshots.Scrub(ctx); err != nil && ctx.Err() == nil {
-		n.cfg.Logger.Warn("consensus: a snapshot is damaged", "error", err)
-		err = n.cfg.Snapshots.Scrub(ctx) // if it was the one before, it is gone now
+	if err = sn.cfg.Snapshots.Scrub(ctx); err != nil && ctx.Err() == nil {
+		sn.cfg.Logger.Warn("consensus: a snapshot is damaged", "error", err)
+		err = sn.cfg.Snapshots.Scrub(ctx) // if it was the one before, it is gone now
 	}
 	if err != nil {
 		return "", fmt.Errorf("consensus: read the new snapshot back: %w", err)
 	}
-	n.scrub.problem.Store(nil)
-	name = n.history.snapshotName()
-	n.cfg.Logger.Info("consensus: took a new snapshot", "name", name)
+	sn.scrub.problem.Store(nil)
+	name = sn.history.snapshotName()
+	sn.cfg.Logger.Info("consensus: took a new snapshot", "name", name)
 	return name, nil
 }
 
@@ -160,23 +158,23 @@ func (lh *localHistory) snapshotName() string {
 }
 
 // checkBeforeCopy makes sure that the state is sound, and that a copy leaves the ledger its minimum of free space.
-func (n *Node) checkBeforeCopy(ctx context.Context) error {
-	if n.cfg.FreeDisk != nil {
-		free, err := n.cfg.FreeDisk()
-		if need := n.stores.liveBytes() + n.cfg.MinFreeDisk; err == nil && free < need {
+func (sn *snapshotter) checkBeforeCopy(ctx context.Context) error {
+	if sn.cfg.FreeDisk != nil {
+		free, err := sn.cfg.FreeDisk()
+		if need := sn.stores.liveBytes() + sn.cfg.MinFreeDisk; err == nil && free < need {
 			return fmt.Errorf("consensus: a new snapshot needs %d MiB of free disk space, and there are %d: free some", need>>20+1, free>>20)
 		}
 	}
-	if err := n.stores.ledger().Scrub(ctx.Err); err != nil {
+	if err := sn.stores.ledger().Scrub(ctx.Err); err != nil {
 		return fmt.Errorf("consensus: check the state before a snapshot: %w", err)
 	}
 	return nil
 }
 
 // snapshotProblem describes damaged and refused snapshots; it is empty if there are none.
-func (n *Node) snapshotProblem() string {
-	all := n.refusals.describe(n.stores.ledger().Head().Height)
-	if p := n.scrub.problem.Load(); p != nil {
+func (sn *snapshotter) snapshotProblem() string {
+	all := sn.refusals.describe(sn.stores.ledger().Head().Height)
+	if p := sn.scrub.problem.Load(); p != nil {
 		all = append(all, *p)
 	}
 	return strings.Join(all, "; ")

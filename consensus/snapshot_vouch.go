@@ -26,12 +26,12 @@ import (
 const vouchPatience = 30 * time.Second
 
 // vouchers asks the voters to sign a label until a majority has.
-func (n *Node) vouchers(ctx context.Context, label tx.Snapshot) (map[string][]byte, error) {
+func (sn *snapshotter) vouchers(ctx context.Context, label tx.Snapshot) (map[string][]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, vouchPatience)
 	defer cancel()
 	signed, why := map[string][]byte{}, error(nil)
 	for {
-		voters := n.validators.voters()
+		voters := sn.validators.voters()
 		type vote struct {
 			name      string
 			signature []byte
@@ -44,7 +44,7 @@ func (n *Node) vouchers(ctx context.Context, label tx.Snapshot) (map[string][]by
 					votes <- vote{v.Name, signed[v.Name], nil}
 					return
 				}
-				signature, err := n.askToVouch(ctx, v, &label)
+				signature, err := sn.askToVouch(ctx, v, &label)
 				votes <- vote{v.Name, signature, err}
 			}()
 		}
@@ -69,22 +69,22 @@ func (n *Node) vouchers(ctx context.Context, label tx.Snapshot) (map[string][]by
 		select {
 		case <-ctx.Done():
 			return nil, fmt.Errorf("%w: %d of %d voters signed entry %d: %w", errNoVouchers, count, len(voters), label.Index, why)
-		case <-time.After(n.cfg.Timing.Lease / 8):
+		case <-time.After(sn.cfg.Timing.Lease / 8):
 		}
 	}
 }
 
 var errNoVouchers = errors.New("consensus: no snapshot without a majority's signatures")
 
-func (n *Node) askToVouch(ctx context.Context, v tx.Validator, label *tx.Snapshot) ([]byte, error) {
-	if v.Name == n.cfg.Name {
-		return n.cfg.Key.Sign(tx.SnapshotMessage(n.cfg.Founding.Hash, label))
+func (sn *snapshotter) askToVouch(ctx context.Context, v tx.Validator, label *tx.Snapshot) ([]byte, error) {
+	if v.Name == sn.cfg.Name {
+		return sn.cfg.Key.Sign(tx.SnapshotMessage(sn.cfg.Founding.Hash, label))
 	}
 	var a answer
-	if err := n.asker.ask(ctx, v.Name, question{Vouch: label}, &a); err != nil {
+	if err := sn.asker.ask(ctx, v.Name, question{Vouch: label}, &a); err != nil {
 		return nil, err
 	}
-	if a.Missing != "" || !tx.VerifySnapshot(n.cfg.Founding.Hash, label, a.Signature, v.NodeKey) {
+	if a.Missing != "" || !tx.VerifySnapshot(sn.cfg.Founding.Hash, label, a.Signature, v.NodeKey) {
 		return nil, fmt.Errorf("consensus: %s does not sign: %s", v.Name, a.Missing)
 	}
 	return a.Signature, nil
@@ -92,29 +92,29 @@ func (n *Node) askToVouch(ctx context.Context, v tx.Validator, label *tx.Snapsho
 
 // vouch signs the label of a snapshot if it is what this replica knows: the entry and
 // the configuration by its log or its own newest snapshot, the head by its ledger.
-func (n *Node) vouch(s *tx.Snapshot) ([]byte, error) {
-	hash, ok, err := n.stores.hashAt(s.Height)
+func (sn *snapshotter) vouch(s *tx.Snapshot) ([]byte, error) {
+	hash, ok, err := sn.stores.hashAt(s.Height)
 	if err != nil || !ok || !bytes.Equal(hash[:], s.Hash) {
 		return nil, errors.Join(fmt.Errorf("consensus: the running hash of height %d is unknown here, or differs", s.Height), err)
 	}
-	r := n.raft.running()
+	r := sn.raft.running()
 	if r == nil || !bytes.Equal(raft.EncodeConfiguration(r.GetConfiguration().Configuration()), s.Configuration) {
 		return nil, errors.New("consensus: the local voter configuration differs")
 	}
 	own := raft.SnapshotMeta{}
-	if all, err := n.cfg.Snapshots.List(); err != nil {
+	if all, err := sn.cfg.Snapshots.List(); err != nil {
 		return nil, fmt.Errorf("consensus: list the snapshots: %w", err)
 	} else if len(all) > 0 {
 		own = *all[0]
 	}
-	if term, err := n.history.termOf(s.Index); err != nil || term == 0 || term != s.Term {
+	if term, err := sn.history.termOf(s.Index); err != nil || term == 0 || term != s.Term {
 		return nil, errors.Join(fmt.Errorf("consensus: entry %d is of term %d here", s.Index, term), err)
 	}
-	if height, err := n.history.heightAfter(s.Index); err != nil || height != s.Height {
+	if height, err := sn.history.heightAfter(s.Index); err != nil || height != s.Height {
 		return nil, errors.Join(fmt.Errorf("consensus: entry %d leaves height %d here", s.Index, height), err)
 	}
 	var e raft.Log
-	if err := n.cfg.Log.GetLog(s.ConfigurationIndex, &e); errors.Is(err, raft.ErrLogNotFound) && own.ConfigurationIndex == s.ConfigurationIndex {
+	if err := sn.cfg.Log.GetLog(s.ConfigurationIndex, &e); errors.Is(err, raft.ErrLogNotFound) && own.ConfigurationIndex == s.ConfigurationIndex {
 		e.Type, e.Data = raft.LogConfiguration, raft.EncodeConfiguration(own.Configuration)
 	} else if err != nil {
 		return nil, fmt.Errorf("consensus: read the configuration of entry %d: %w", s.ConfigurationIndex, err)
@@ -122,7 +122,7 @@ func (n *Node) vouch(s *tx.Snapshot) ([]byte, error) {
 	if e.Type != raft.LogConfiguration || !bytes.Equal(e.Data, s.Configuration) {
 		return nil, fmt.Errorf("consensus: entry %d is not this configuration here", s.ConfigurationIndex)
 	}
-	return n.cfg.Key.Sign(tx.SnapshotMessage(n.cfg.Founding.Hash, s))
+	return sn.cfg.Key.Sign(tx.SnapshotMessage(sn.cfg.Founding.Hash, s))
 }
 
 // termOf is the term of an entry, 0 where it is not known any more, or not yet.
@@ -169,39 +169,38 @@ var errSnapshotHeld = errors.New("consensus: the snapshot's last entry is stored
 
 // vouchedFor reads a snapshot's head, and refuses one whose label a majority of voters
 // has not signed, or whose history is not the one that was executed here.
-func (n *Node) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line []byte, head snapshotHead, err error) {
+func (sr *snapshotReceiver) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line []byte, head snapshotHead, err error) {
 	if line, head, err = readSnapshotHead(from); err != nil {
 		return nil, head, err
 	}
 	label := tx.Snapshot{
 		Index: m.LastLogIndex, Term: m.LastLogTerm, ConfigurationIndex: m.ConfigurationIndex, Configuration: m.Configuration, Height: head.Height, Hash: head.Hash,
 	}
-	voters, count := n.validators.electors(), 0
-	if r := n.cfg.Refounding; r != nil && head.Height == r.Kept.Height+1 {
+	voters, count := sr.validators.electors(), 0
+	if r := sr.cfg.Refounding; r != nil && head.Height == r.Kept.Height+1 {
 		voters = votersOf(r.Validators) // nobody else was there to sign that one
 	}
 	for _, v := range voters {
-		if s := head.Vouchers[v.Name]; s != nil && tx.VerifySnapshot(n.cfg.Founding.Hash, &label, s, v.NodeKey) {
+		if s := head.Vouchers[v.Name]; s != nil && tx.VerifySnapshot(sr.cfg.Founding.Hash, &label, s, v.NodeKey) {
 			count++
 		}
 	}
 	if count <= len(voters)/2 || head.Index > m.LastLogIndex {
-		n.unverified.Store(head.Height)
-		n.unsigned.Store(true) // there may be others today
+		sr.discovery.snapshotUnverified(head.Height)
 		return nil, head, fmt.Errorf("the snapshot of height %d is signed by %d of the %d voters that are known here", head.Height, count, len(voters))
 	}
-	if term, err := n.history.termOf(m.LastLogIndex); err != nil {
+	if term, err := sr.history.termOf(m.LastLogIndex); err != nil {
 		return nil, head, err
 	} else if term == m.LastLogTerm {
 		return line, head, errSnapshotHeld
 	}
-	own := n.stores.ledger().Head().Height
+	own := sr.stores.ledger().Head().Height
 	if head.Height <= own {
-		if own, ok, err := n.stores.hashAt(head.Height); err != nil || !ok || !bytes.Equal(own[:], head.Hash) {
+		if own, ok, err := sr.stores.hashAt(head.Height); err != nil || !ok || !bytes.Equal(own[:], head.Hash) {
 			return nil, head, errors.Join(fmt.Errorf("snapshot at height %d conflicts with the local history", head.Height), err)
 		}
 	}
-	if head.Height < own && n.stores.ledger().IndexKnown() { // later blocks were executed here
+	if head.Height < own && sr.stores.ledger().IndexKnown() { // later blocks were executed here
 		return line, head, errSnapshotHeld
 	}
 	return line, head, nil
@@ -210,21 +209,21 @@ func (n *Node) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line 
 // receive takes a snapshot in before Raft hears of it: Raft would wait for a slow sender,
 // and restore what it has stored at each start, whole or not. Once the file is given out
 // the state is made of it and checked; a crash before leaves what the next start sweeps.
-func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.Reader) (file io.ReadCloser, err error) {
-	if err := n.awaitReplay(); err != nil {
+func (sr *snapshotReceiver) receive(m *raft.InstallSnapshotRequest, from string, content io.Reader) (file io.ReadCloser, err error) {
+	if err := sr.awaitReplay(); err != nil {
 		return nil, err
 	}
-	line, head, err := n.vouchedFor(m, content)
+	line, head, err := sr.vouchedFor(m, content)
 	held := errors.Is(err, errSnapshotHeld)
 	if err != nil && !held {
 		return nil, err
 	}
-	if sender, _ := n.validators.validator(from); !held && n.disputes.book.Opposes(sender) {
+	if sender, _ := sr.validators.validator(from); !held && sr.disputes.book.Opposes(sender) {
 		return nil, errOtherHistory
 	}
 	// It is stored here, made a state of, and stored by Raft: the one that is stored already needs no room.
-	if stored, _, _ := n.cfg.Snapshots.Newest(); n.cfg.FreeDisk != nil && (!held || m.Size != stored) {
-		if room, err := n.cfg.FreeDisk(); err != nil || m.Size < 0 || uint64(m.Size) > room/3 {
+	if stored, _, _ := sr.cfg.Snapshots.Newest(); sr.cfg.FreeDisk != nil && (!held || m.Size != stored) {
+		if room, err := sr.cfg.FreeDisk(); err != nil || m.Size < 0 || uint64(m.Size) > room/3 {
 			return nil, errors.Join(fmt.Errorf("not enough disk space for a snapshot of %d MiB", m.Size>>20), err)
 		}
 	}
@@ -232,7 +231,7 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 		_, err := io.Copy(io.Discard, content) // the leader reads the reply only after it has sent everything
 		return nil, cmp.Or(err, errSnapshotHeld)
 	}
-	end, ok := n.arriving.Take(from)
+	end, ok := sr.arriving.Take(from)
 	if !ok {
 		return nil, fmt.Errorf("another snapshot from %s is arriving", from)
 	}
@@ -241,7 +240,7 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 			end()
 		}
 	}()
-	s := n.stores
+	s := sr.stores
 	name := s.fs.PathJoin(s.dir, arrivingPrefix+from)
 	f, err := s.fs.Create(name, vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -252,7 +251,7 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 		err = fmt.Errorf("the transfer ended after %d of %d bytes", size, m.Size)
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
-		err = s.prepare(name, head, func(l *state.Ledger) error { return n.continuedBy(l, from) })
+		err = s.prepare(name, head, func(l *state.Ledger) error { return sr.continuedBy(l, from) })
 	}
 	if err == nil {
 		f, err = s.fs.Open(name)
@@ -264,13 +263,13 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 }
 
 // awaitReplay returns once the ledger has every block that was executed before this start, and that the log still has.
-func (n *Node) awaitReplay() error {
-	for n.life.ctx.Err() == nil {
-		last, err := n.history.lastBlock(min(n.memory.mine().Executed, n.raft.LastIndex()))
-		if err != nil || last <= n.stores.ledger().AppliedIndex() || !n.stores.ledger().IndexKnown() {
+func (sr *snapshotReceiver) awaitReplay() error {
+	for sr.life.ctx.Err() == nil {
+		last, err := sr.history.lastBlock(min(sr.memory.mine().Executed, sr.raft.LastIndex()))
+		if err != nil || last <= sr.stores.ledger().AppliedIndex() || !sr.stores.ledger().IndexKnown() {
 			return nil // a snapshot also replaces a log that cannot be read
 		}
-		pause(n.life.ctx, n.cfg.Timing.Lease/16)
+		pause(sr.life.ctx, sr.cfg.Timing.Lease/16)
 	}
 	return ErrStopping
 }
@@ -278,13 +277,13 @@ func (n *Node) awaitReplay() error {
 var errOtherHistory = errors.New("the snapshot conflicts with the local history")
 
 // continuedBy refuses a snapshot's state unless it has this replica's head, whose blocks may have receipts.
-func (n *Node) continuedBy(snapshot *state.Ledger, from string) error {
-	head := n.stores.ledger().Head()
+func (sr *snapshotReceiver) continuedBy(snapshot *state.Ledger, from string) error {
+	head := sr.stores.ledger().Head()
 	hash, known, err := snapshot.HashAt(head.Height)
 	if err != nil || !known || bytes.Equal(hash[:], head.Hash) {
 		return err
 	}
-	n.disputes.doubt(from, head.Height)
+	sr.disputes.doubt(from, head.Height)
 	return errOtherHistory
 }
 

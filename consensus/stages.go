@@ -99,7 +99,7 @@ type holdup struct {
 
 // holdup returns the zero value unless a stage has been slow for two leases, and still is.
 func (n *Node) holdup() holdup {
-	if n.signerDown() && !n.raft.leads() { // its steps fail quickly; a leader hands over in upkeep
+	if n.agreement.signerDown() && !n.raft.leads() { // its steps fail quickly; a leader hands over in upkeep
 		return holdup{cause: n.stages.signing.name, step: n.stages.signing.hangsAfter}
 	}
 	var h holdup

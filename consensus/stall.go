@@ -91,7 +91,7 @@ func (n *Node) watchProgress(ctx context.Context) {
 		}
 		h, slow, yielded := n.holdup(), n.stages.retrySlowStages(), n.stall.yielded.Load()
 		switch {
-		case !slow && !n.signerDown(), !yielded && h.cause == "":
+		case !slow && !n.agreement.signerDown(), !yielded && h.cause == "":
 			n.stall.setStall("", false)
 		case yielded:
 			if step = max(step, h.step); n.fasterMajority(ctx, step, true) != nil {
@@ -137,12 +137,12 @@ type vitals struct {
 }
 
 func (n *Node) vitalsFor(asker string) vitals {
-	if n.raft.running() == nil || n.life.failure() != nil || n.signerDown() || n.stall.stallCause() != "" {
+	if n.raft.running() == nil || n.life.failure() != nil || n.agreement.signerDown() || n.stall.stallCause() != "" {
 		return vitals{Unable: true}
 	}
 	step, known := n.stages.slowestStep()
-	connected := n.majorityAgrees(func(p *peer) bool { return p.name != asker })
-	return vitals{Step: step, Unable: !known || !connected, Unfit: n.unfitToLead(), Recovering: n.stall.stalledLately()}
+	connected := n.agreement.majorityAgrees(func(p *peer) bool { return p.name != asker })
+	return vitals{Step: step, Unable: !known || !connected, Unfit: n.fitness.unfitToLead(), Recovering: n.stall.stalledLately()}
 }
 
 // standby is a voter that works much faster than this node.

@@ -91,16 +91,16 @@ func (n *Node) status(peers surveyResult) Status {
 			s.Pending = pendingMembership(n.validators.all(), future.Configuration().Servers)
 		}
 	}
-	s.Clock, s.SnapshotProblem = n.clockStatus(), n.snapshotProblem()
+	s.Clock, s.SnapshotProblem = n.timekeeper.clockStatus(), n.snapshotter.snapshotProblem()
 	s.DoubleSigners = n.disputes.doubleSigners()
 	excluded := n.disputes.book.Verdict().Excluded
-	if !n.signerDown() { // which has its own text and alert
+	if !n.agreement.signerDown() { // which has its own text and alert
 		s.Stalled = n.stall.stallCause()
 	}
 	n.statusMu.Lock()
 	defer n.statusMu.Unlock()
-	view := n.view()
-	up := map[string]bool{n.cfg.Name: n.raft.running() != nil && !n.signerDown()}
+	view := n.agreement.view()
+	up := map[string]bool{n.cfg.Name: n.raft.running() != nil && !n.agreement.signerDown()}
 	heard := maps.Clone(up) // readiness outlasts a short disconnection, redundancy does not
 	for _, v := range n.validators.all() {
 		if v.Name == n.cfg.Name {
@@ -108,15 +108,15 @@ func (n *Node) status(peers surveyResult) Status {
 		}
 		p := view.peer(v.Name)
 		// A peer that was not asked may only be reconnecting. That costs redundancy, but not this node's readiness.
-		heard[v.Name] = n.fresh(p) && !slices.Contains(peers.silent, v.Name)
+		heard[v.Name] = n.agreement.fresh(p) && !slices.Contains(peers.silent, v.Name)
 		up[v.Name] = heard[v.Name] && p.streams > 0 && !peers.missed(v.Name)
 		signedBoth := slices.Contains(s.DoubleSigners, v.Name) && slices.Contains(excluded, v.Name)
 		s.Peers = append(s.Peers, PeerStatus{
 			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height,
-			Agrees: p.differs == 0 && !signedBoth, Known: p.known, ClockOffset: n.peerOffset(p),
+			Agrees: p.differs == 0 && !signedBoth, Known: p.known, ClockOffset: n.timekeeper.peerOffset(p),
 		})
 	}
-	removal := n.removal()
+	removal := n.agreement.removal()
 	s.Removed, s.Problem = removal != "", cmp.Or(removal, n.trouble(s, view, heard))
 	s.Serving = s.Problem == ""
 	if len(peers.silent) == 0 {
@@ -135,20 +135,20 @@ func (n *Node) status(peers surveyResult) Status {
 }
 
 // removal says how this validator knows that it was removed; it is empty if it was not.
-func (n *Node) removal() string {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	if n.validators.delisted.Load() {
+func (a *agreement) removal() string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.validators.delisted.Load() {
 		return "was removed from the ledger's list of validators: stop it; " + afterRemoval
 	}
-	self, listed := n.validators.validator(n.cfg.Name)
-	voters, refused := n.validators.voters(), 0
+	self, listed := a.validators.validator(a.cfg.Name)
+	voters, refused := a.validators.voters(), 0
 	for _, v := range voters {
-		if n.agreement.peer(v.Name).refuses {
+		if a.peer(v.Name).refuses {
 			refused++
 		}
 	}
-	if listed && refused > len(voters)/2 && string(self.NodeKey) == string(n.cfg.Key.Public().Key) {
+	if listed && refused > len(voters)/2 && string(self.NodeKey) == string(a.cfg.Key.Public().Key) {
 		return fmt.Sprintf("was removed while it was down: %d of %d voters refuse it: stop it; %s", refused, len(voters), afterRemoval)
 	}
 	return ""
@@ -164,7 +164,7 @@ func (n *Node) members(view peerView, up map[string]bool) (all []quorum.Member) 
 			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.raft.leader() != ""
 			m.CannotLead = p.unfit
 		} else {
-			m.CannotLead = n.unfitness() != ""
+			m.CannotLead = n.fitness.unfitness() != ""
 			m.Behind = own+maxLag < view.reached || n.stall.yielded.Load()
 		}
 		all = append(all, m)
@@ -180,7 +180,7 @@ func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
 	if p := n.life.problem.Load(); p != nil && *p != "" {
 		return *p
 	}
-	if n.signerDown() {
+	if n.agreement.signerDown() {
 		return errSigner.Error()
 	}
 	if s.Stalled != "" {
@@ -193,15 +193,15 @@ func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
 		}
 	}
 	_, listed := n.validators.validator(n.cfg.Name)
-	switch fork, full := n.arbiter.problem(view), n.diskFull(); {
+	switch fork, full := n.arbiter.problem(view), n.fitness.diskFull(); {
 	case fork != "":
 		return fork
 	case alive <= len(voters)/2 && !listed:
 		return fmt.Sprintf("is not on the ledger's list of height %d: it is not admitted yet, or has not caught up", view.height)
 	case alive <= len(voters)/2:
-		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(n.whoLeads(), n.needsIntroduction(view.height)))
+		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(n.discovery.whoLeads(), n.discovery.needsIntroduction(view.height)))
 	case s.Leader == "":
-		return "no leader is known" + n.gate.parted() + n.whoLeads()
+		return "no leader is known" + n.gate.parted() + n.discovery.whoLeads()
 	case full != nil:
 		return full.Error()
 	case s.Role == raft.Follower.String() && time.Since(n.raft.LastContact()) > 2*n.cfg.Timing.Lease:
@@ -210,20 +210,20 @@ func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
 	if _, state := n.clock.read(); state == clockDisputed {
 		return "the voters' clocks disagree, and no majority shows which is right: set the wrong clock, or start another voter"
 	}
-	if lacks := n.lacksSite(); lacks != nil {
+	if lacks := n.agreement.lacksSite(); lacks != nil {
 		return lacks.Error()
 	}
 	// After a start the newest entries are executed again. The ledger is read second, because it advances first.
 	was := n.memory.mine().Executed
 	if at := n.stores.ledger().AppliedIndex(); at < was {
-		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, n.needsIntroduction(view.height))
+		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, n.discovery.needsIntroduction(view.height))
 	}
 	// One that begins to serve is level: it would give the past for an answer.
 	if view.height+maxLag < view.reached || view.height < view.reached && !n.served {
-		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.reached, n.needsIntroduction(view.height))
+		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.reached, n.discovery.needsIntroduction(view.height))
 	}
 	if !n.appliedEarlierTerms(s) {
-		return "catching up: waiting for the entries that were committed before this start" + n.needsIntroduction(view.height)
+		return "catching up: waiting for the entries that were committed before this start" + n.discovery.needsIntroduction(view.height)
 	}
 	return ""
 }
@@ -256,8 +256,8 @@ func (n *Node) appliedEarlierTerms(s Status) bool {
 }
 
 // needsIntroduction names the remedy while this node is behind a snapshot that it could not verify.
-func (n *Node) needsIntroduction(height uint64) string {
-	if n.unverified.Load() <= height {
+func (d *discovery) needsIntroduction(height uint64) string {
+	if d.unverified.Load() <= height {
 		return ""
 	}
 	return `; too few of the voters known here signed the leader's snapshot: if this lasts, restart with --introduce (see "carbonledger introduction")`
@@ -277,31 +277,31 @@ const maxLag = 4 * maxInFlight
 // reached is the greatest height that a majority of voters may have reached. One that is
 // not heard may have reached any: a node that has heard one peer of two since its start
 // does not know yet how far behind it is. Callers hold the agreement's lock.
-func (n *Node) reached() uint64 {
+func (a *agreement) reached() uint64 {
 	var heights []uint64
-	voters := n.validators.voters()
+	voters := a.validators.voters()
 	for _, v := range voters {
-		switch p := n.agreement.peer(v.Name); {
-		case v.Name == n.cfg.Name:
-			heights = append(heights, n.agreement.own.Height)
-		case n.fresh(p):
+		switch p := a.peer(v.Name); {
+		case v.Name == a.cfg.Name:
+			heights = append(heights, a.own.Height)
+		case a.fresh(p):
 			heights = append(heights, p.height)
 		}
 	}
 	slices.Sort(heights)
 	need := len(voters)/2 + 1 - (len(voters) - len(heights))
 	if need < 1 || len(heights) == 0 {
-		return n.agreement.own.Height // there is no quorum, which is worse
+		return a.own.Height // there is no quorum, which is worse
 	}
 	return heights[len(heights)-need]
 }
 
 // level says whether this replica is as far as a majority, to the block: its list of
 // validators is today's.
-func (n *Node) level() bool {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	return n.agreement.own.Height >= n.reached()
+func (a *agreement) level() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.own.Height >= a.reached()
 }
 
 // watchLeaders notes when validators that are heard follow different leaders: for a moment
@@ -313,9 +313,9 @@ func (n *Node) watchLeaders() {
 	}
 	n.statusMu.Lock()
 	defer n.statusMu.Unlock()
-	view := n.view()
+	view := n.agreement.view()
 	for _, v := range n.validators.all() {
-		if p := view.peer(v.Name); v.Name != n.cfg.Name && p.leader != "" && n.fresh(p) {
+		if p := view.peer(v.Name); v.Name != n.cfg.Name && p.leader != "" && n.agreement.fresh(p) {
 			by[p.leader] = append(by[p.leader], v.Name)
 		}
 	}

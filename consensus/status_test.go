@@ -64,7 +64,7 @@ func TestReached(t *testing.T) {
 					p.heard, p.height = time.Now(), h
 				}
 			}
-			if got := n.reached(); got != test.want {
+			if got := n.agreement.reached(); got != test.want {
 				t.Errorf("%+v: %d", test, got)
 			}
 		}

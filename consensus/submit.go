@@ -43,7 +43,7 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 	if err := errors.Join(n.life.over(), checkSizes(raws)); err != nil {
 		return nil, err
 	}
-	if n.stall.yielded.Load() && !n.signerDown() {
+	if n.stall.yielded.Load() && !n.agreement.signerDown() {
 		return nil, errStalled
 	}
 	if n.validators.delisted.Load() {
@@ -77,7 +77,7 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 		if !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrOneSite) && !unknown {
 			return nil, err
 		}
-		if !unknown && n.removal() != "" {
+		if !unknown && n.agreement.removal() != "" {
 			return nil, errRemoved
 		}
 		retry := nextAttempt(ctx)
@@ -87,11 +87,11 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 		select {
 		case <-ctx.Done():
 			if unknown {
-				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(n.lacksSite(), n.unanswered(context.Cause(ctx))))
+				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(n.agreement.lacksSite(), n.unanswered(context.Cause(ctx))))
 			}
 			if cause != "" {
 				err = cause
-			} else if err == ErrNoLeader && !n.majorityAgrees(func(*peer) bool { return true }) {
+			} else if err == ErrNoLeader && !n.agreement.majorityAgrees(func(*peer) bool { return true }) {
 				err = fmt.Errorf("no majority of voters is reachable: %w", err)
 			}
 			return nil, fmt.Errorf("consensus: %w", err)
@@ -110,7 +110,7 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 // unanswered adds to the reason for giving up what this node was waiting for.
 func (n *Node) unanswered(reason error) error {
 	switch leader := n.raft.leader(); {
-	case !n.majorityReachable():
+	case !n.agreement.majorityReachable():
 		return fmt.Errorf("no majority of voters is reachable: %w", reason)
 	case leader == "":
 		return fmt.Errorf("no leader is known: %w", reason)
@@ -146,10 +146,10 @@ func nextAttempt(ctx context.Context) <-chan time.Time {
 }
 
 func (n *Node) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]Answer, error) {
-	if full := n.diskFull(); full != nil {
+	if full := n.fitness.diskFull(); full != nil {
 		return nil, full
 	}
-	if n.signerDown() {
+	if n.agreement.signerDown() {
 		return nil, errSigner
 	}
 	switch leader := n.raft.leader(); leader {
@@ -161,6 +161,6 @@ func (n *Node) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]An
 		if err := n.checkForOlderLeader(ctx, leader, raws); err != nil {
 			return nil, err
 		}
-		return n.forward(ctx, leader, raws, !repeat && n.majorityReachable())
+		return n.forward(ctx, leader, raws, !repeat && n.agreement.majorityReachable())
 	}
 }

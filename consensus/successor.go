@@ -9,21 +9,20 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// SetUnfit says why this node should not lead, for a reason that consensus does not
-// see; empty where there is none any more.
-func (n *Node) SetUnfit(why string) { n.unfit.Store(&why) }
+// setUnfit implements Node.SetUnfit.
+func (ft *fitness) setUnfit(why string) { ft.unfit.Store(&why) }
 
-func (n *Node) unfitness() string {
-	if why := n.unfit.Load(); why != nil {
+func (ft *fitness) unfitness() string {
+	if why := ft.unfit.Load(); why != nil {
 		return *why
 	}
 	return ""
 }
 
 // unfitToLead is what this node reports, so that no leader hands over to it. Without a majority it would not win.
-func (n *Node) unfitToLead() bool {
-	return n.diskFull() != nil || n.unfitness() != "" || n.stall.stalledLately() || n.life.stoppedProposing.Load() ||
-		!n.majorityAgrees(func(*peer) bool { return true })
+func (ft *fitness) unfitToLead() bool {
+	return ft.diskFull() != nil || ft.unfitness() != "" || ft.stall.stalledLately() || ft.life.stoppedProposing.Load() ||
+		!ft.agreement.majorityAgrees(func(*peer) bool { return true })
 }
 
 // preference is higher for a voter that should rather lead.
@@ -44,14 +43,14 @@ func (vs *validatorSet) preference(s raft.Server, unfit bool) int {
 // nobody better. Were the choice Raft's, two leaders that are both unfit would hand over to
 // each other for ever.
 func (n *Node) successor(inOffice time.Duration) (to, why string) {
-	if full := n.diskFull(); full != nil {
+	if full := n.fitness.diskFull(); full != nil {
 		why = full.Error()
-	} else if n.signerDown() {
+	} else if n.agreement.signerDown() {
 		why = "its signer failed"
-	} else if off := n.clockStatus().Offset; off.Abs() > maxClockOffset {
+	} else if off := n.timekeeper.clockStatus().Offset; off.Abs() > maxClockOffset {
 		why = fmt.Sprintf("its clock is %v off network time", off)
 	} else {
-		why = n.unfitness()
+		why = n.fitness.unfitness()
 	}
 	if why != "" {
 		return n.fittestVoter(), why
@@ -83,7 +82,7 @@ const (
 // slowDisk says why this leader should hand over because of its disk, "" where it should not.
 // Each block waits for the leader's disk; of the other disks it waits for the fastest majority only.
 func (n *Node) slowDisk() string {
-	own, usual := n.stages.syncs.usual(), n.usualSync(n.view())
+	own, usual := n.stages.syncs.usual(), n.usualSync(n.agreement.view())
 	switch {
 	case !isSlow(own, usual):
 		n.slow.since = time.Time{}
@@ -107,7 +106,7 @@ func (n *Node) usualSync(view peerView) time.Duration {
 	for _, v := range voters {
 		took := n.stages.syncs.usual()
 		if p := view.peer(v.Name); v.Name != n.cfg.Name {
-			if !n.fresh(p) {
+			if !n.agreement.fresh(p) {
 				continue
 			}
 			took = p.sync
@@ -132,7 +131,7 @@ func (n *Node) fittestVoter() string {
 // and level, its disk has room and is not slow, unless that is allowed, and its clock
 // agrees with the others'.
 func (n *Node) fitVoter(site string, slow bool) string {
-	view := n.view()
+	view := n.agreement.view()
 	usual := n.usualSync(view)
 	for _, v := range n.validators.voters() {
 		p := view.peer(v.Name)
@@ -141,7 +140,7 @@ func (n *Node) fitVoter(site string, slow bool) string {
 		}
 		// After a restart a voter replays its log, from below the height that it had agreed on.
 		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= view.height
-		if level && n.fresh(p) && !p.unfit && n.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
+		if level && n.agreement.fresh(p) && !p.unfit && n.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
 			return v.Name
 		}
 	}
@@ -149,4 +148,4 @@ func (n *Node) fitVoter(site string, slow bool) string {
 }
 
 // fresh says whether a peer was heard within two leases.
-func (n *Node) fresh(p *peer) bool { return time.Since(p.heard) < 2*n.cfg.Timing.Lease }
+func (a *agreement) fresh(p *peer) bool { return time.Since(p.heard) < 2*a.cfg.Timing.Lease }

@@ -272,7 +272,7 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		return nil
 	}
 	if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, &limitedReader{t.ctx, data, t.limit}); err != nil {
-		t.n.transferFailed(t.ctx, string(target), name)
+		t.n.snapshotter.transferFailed(t.ctx, string(target), name)
 		sent() // neither the log nor the snapshot is kept while the follower is away
 		if snapshot, ok := data.(io.Closer); ok {
 			_ = snapshot.Close() // Raft closes it again

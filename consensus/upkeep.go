@@ -13,7 +13,6 @@ func (n *Node) upkeep(ctx context.Context) {
 	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
 	defer tick.Stop()
 	office, saved, open := time.Time{}, time.Now(), time.Now()
-	var still standstill
 	for {
 		select {
 		case <-ctx.Done():
@@ -22,13 +21,12 @@ func (n *Node) upkeep(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		n.watchDisk()
-		if n.signerDown() || n.attested().Height < n.stores.ledger().Head().Height && n.cfg.Key.External() {
-			n.advanced()
+		n.fitness.watchDisk()
+		if n.agreement.signerDown() || n.agreement.attested().Height < n.stores.ledger().Head().Height && n.cfg.Key.External() {
+			n.agreement.advanced()
 		}
-		n.updateClock()
-		n.watchLedgerTime(&still)
-		n.liftClockBans()
+		n.timekeeper.updateClock()
+		n.reviewClocks()
 		if time.Since(saved) >= time.Second {
 			if err := n.memory.save(); err != nil {
 				n.life.fail(err)
@@ -36,10 +34,8 @@ func (n *Node) upkeep(ctx context.Context) {
 			}
 			saved = time.Now()
 		}
-		if due := n.snapshotDue(); (due || n.votersChanged()) && !n.snapshotting.Swap(true) {
-			n.life.run(func(context.Context) { defer n.snapshotting.Store(false); n.snapshot(due) })
-		}
-		n.acquaint(ctx)
+		n.snapshotter.snapshotIfDue()
+		n.discovery.acquaint(func() bool { return n.Status().Serving })
 		n.validators.dismiss()
 		n.watchLeaders()
 		n.transport.prepareStreams()
@@ -54,7 +50,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		if office.IsZero() {
 			office = time.Now()
 		}
-		if n.catchingUp(n.clock.now()) {
+		if n.timekeeper.catchingUp(n.clock.now()) {
 			n.pool.wake() // an idle leader has slept, or followed a jump
 		}
 		n.changeMembership()
@@ -69,22 +65,22 @@ func (n *Node) upkeep(ctx context.Context) {
 
 // watchDisk refuses submissions while the disk is nearly full; freeing space
 // heals it.
-func (n *Node) watchDisk() {
-	if n.cfg.FreeDisk == nil {
+func (ft *fitness) watchDisk() {
+	if ft.cfg.FreeDisk == nil {
 		return
 	}
-	free, err := n.cfg.FreeDisk()
-	if err == nil && free < n.cfg.MinFreeDisk {
+	free, err := ft.cfg.FreeDisk()
+	if err == nil && free < ft.cfg.MinFreeDisk {
 		err = fmt.Errorf("consensus: %w: the data directory of %s has %d MiB free, the minimum is %d MiB: free some space, or submit to another node",
-			ErrDiskFull, n.cfg.Name, free>>20, n.cfg.MinFreeDisk>>20)
+			ErrDiskFull, ft.cfg.Name, free>>20, ft.cfg.MinFreeDisk>>20)
 	} else if err != nil {
 		err = fmt.Errorf("consensus: %w: the free space of the data directory is not known: %v", ErrDiskFull, err)
 	}
-	n.disk.Store(&err)
+	ft.disk.Store(&err)
 }
 
-func (n *Node) diskFull() error {
-	if p := n.disk.Load(); p != nil {
+func (ft *fitness) diskFull() error {
+	if p := ft.disk.Load(); p != nil {
 		return *p
 	}
 	return nil

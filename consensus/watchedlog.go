@@ -293,7 +293,7 @@ func (f *followers) needed(first uint64) (oldest, snapshotBytes uint64) {
 // cutUpTo returns up to which entry to cut the log, where Raft asks for the entries from first to last.
 func (n *Node) cutUpTo(first, last uint64) uint64 {
 	// A node that missed a change of voters cannot verify the new snapshot. Only a cut leaves the log's end alone.
-	if n.resigning.Load() && first > 0 {
+	if n.snapshotter.resigning.Load() && first > 0 {
 		if end, err := n.cfg.Log.LastIndex(); err == nil && last < end {
 			return first - 1
 		}
