@@ -235,12 +235,12 @@ func TestSuccessor(t *testing.T) {
 				n.fitness.disk.Store(&full)
 			}
 			n.SetUnfit(test.unfit)
-			to, why := n.successor(time.Hour)
+			to, why := n.succession.successor(time.Hour)
 			if to != test.to || !strings.Contains(why, test.why) || test.why == "" && why != "" {
 				t.Errorf("%s: to %q because %q, want %q because %q", test.name, to, why, test.to, test.why)
 			}
 			if test.site != "" && !test.full {
-				if to, _ := n.successor(time.Second); to != "" {
+				if to, _ := n.succession.successor(time.Second); to != "" {
 					t.Errorf("%s: hands over to %s at once", test.name, to)
 				}
 			}

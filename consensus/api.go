@@ -63,3 +63,12 @@ func (n *Node) RenewSnapshot(ctx context.Context) (name string, err error) {
 // SetUnfit says why this node should not lead, for a reason that consensus does not
 // see; empty where there is none any more.
 func (n *Node) SetUnfit(why string) { n.fitness.setUnfit(why) }
+
+// HandOver moves the leadership from this node to a voter, and returns when that voter leads. It fails if this node
+// does not lead, or the voter does not keep up. Writes pause for about three round trips.
+func (n *Node) HandOver(to string) error { return n.handover.planned(n.life.ctx, to) }
+
+// WaitCurrent waits until this replica has executed all that any validator had executed when the call began, so that a
+// read after it sees every earlier receipt. It goes on through changes of leader until ctx ends. While a voter runs a
+// release that cannot take part, it may return sooner.
+func (n *Node) WaitCurrent(ctx context.Context) error { return n.reads.waitCurrent(ctx) }

@@ -224,7 +224,7 @@ func (n *Node) answer(from string, q question) (a answer) {
 	case q.Testimony != nil:
 		a.Testimony = n.arbiter.answer(from, *q.Testimony)
 	case q.Vitals:
-		a.Vitals = n.vitalsFor(from)
+		a.Vitals = n.watchdog.vitalsFor(from)
 	case q.Health != Local:
 		a.Health = n.healthReport(q.Health)
 	case q.Refusal:

@@ -52,7 +52,7 @@ func (g *gate) Distrusted() []string {
 func (g *gate) warnings() (all []warning.Warning) {
 	for _, name := range g.Distrusted() {
 		b, _ := g.banOf(name)
-		w := warning.About(warning.KindIgnored, name, g.n.cfg.Name+" "+b.describe(name)+" (see its log)")[0]
+		w := warning.About(warning.KindIgnored, name, g.cfg.Name+" "+b.describe(name)+" (see its log)")[0]
 		if b.conflict {
 			w.Remedy = warning.ResolveFork
 		}
@@ -63,14 +63,14 @@ func (g *gate) warnings() (all []warning.Warning) {
 
 // reviewClocks bans a leader under which ledger time stands still, and ends the clock bans of validators whose time is
 // right again. Each ban lasts long enough for an election.
-func (n *Node) reviewClocks() {
-	if leader, err := n.timekeeper.watchLedgerTime(); err != nil {
-		n.gate.refuse(leader, err)
+func (g *gate) reviewClocks() {
+	if leader, err := g.timekeeper.watchLedgerTime(); err != nil {
+		g.refuse(leader, err)
 	}
-	inStep := n.timekeeper.inStep()
-	n.gate.mu.Lock()
-	defer n.gate.mu.Unlock()
-	maps.DeleteFunc(n.gate.bans, func(name string, b ban) bool {
-		return b.clock && time.Since(b.since) > 5*n.cfg.Timing.Lease && slices.Contains(inStep, name)
+	inStep := g.timekeeper.inStep()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	maps.DeleteFunc(g.bans, func(name string, b ban) bool {
+		return b.clock && time.Since(b.since) > 5*g.cfg.Timing.Lease && slices.Contains(inStep, name)
 	})
 }

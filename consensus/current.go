@@ -20,7 +20,14 @@ import (
 // by then is therefore in that leader's log, and the read waits until the block is executed here. The leader's commit
 // index would be too low, because a follower may execute an entry, and give its receipt, first (package raftcommit).
 type currentReads struct {
-	n *Node
+	cfg       *Config
+	life      *lifecycle
+	raft      *raftHandle
+	stores    *stores
+	history   *localHistory
+	asker     *asker
+	agreement *agreement
+
 	// unanswered bounds the questions that a slow voter still owes from earlier rounds.
 	unanswered limited.Turns
 	// running is held during a round.
@@ -49,23 +56,17 @@ type readAnswer struct {
 
 var errUnconfirmed = errors.New("no majority of voters has confirmed a leader")
 
-func newCurrentReads(n *Node) *currentReads {
-	return &currentReads{n: n, unanswered: limited.Turns{Most: maxUnfinished / 2}, running: make(chan struct{}, 1)}
-}
-
-// WaitCurrent waits until this replica has executed all that any validator had executed when the call began, so that a
-// read after it sees every earlier receipt. It goes on through changes of leader until ctx ends. While a voter runs a
-// release that cannot take part, it may return sooner.
-func (n *Node) WaitCurrent(ctx context.Context) error {
-	if err := n.life.over(); err != nil {
+// waitCurrent implements Node.WaitCurrent.
+func (c *currentReads) waitCurrent(ctx context.Context) error {
+	if err := c.life.over(); err != nil {
 		return err
 	}
 	for {
-		err := n.reads.try(ctx)
+		err := c.try(ctx)
 		if err == nil {
 			return nil
 		}
-		if n.life.failure() != nil {
+		if c.life.failure() != nil {
 			return ErrStopping
 		}
 		if !pause(ctx, retryAfter) {
@@ -76,19 +77,19 @@ func (n *Node) WaitCurrent(ctx context.Context) error {
 
 // try takes part in one round, and waits for its block. A later leader may drop that block.
 func (c *currentReads) try(ctx context.Context) error {
-	n, round := c.n, c.join()
+	round := c.join()
 	select {
 	case <-round.done:
 	case <-ctx.Done():
 		return errUnconfirmed
 	}
 	for round.err == nil {
-		_, moved := n.agreement.watchHeight()
-		at := n.stores.ledger().AppliedIndex()
+		_, moved := c.agreement.watchHeight()
+		at := c.stores.ledger().AppliedIndex()
 		if at >= round.leader.Block {
 			return nil
 		}
-		if ctx.Err() != nil || n.life.failure() != nil || n.raft.CurrentTerm() > round.leader.Term {
+		if ctx.Err() != nil || c.life.failure() != nil || c.raft.CurrentTerm() > round.leader.Term {
 			return fmt.Errorf("catching up: at entry %d of %d", at, round.leader.Block)
 		}
 		select {
@@ -122,15 +123,15 @@ func (c *currentReads) run(round *readRound) {
 
 // confirmLeader believes only the leader that this node follows: any other voter could claim to lead.
 func (c *currentReads) confirmLeader() (readAnswer, error) {
-	n, name := c.n, c.n.raft.leader()
+	name := c.raft.leader()
 	if name == "" {
 		return readAnswer{}, errUnconfirmed
 	}
-	ctx, stop := n.raft.untilReplaced(n.life.ctx, name, 0)
+	ctx, stop := c.raft.untilReplaced(c.life.ctx, name, 0)
 	defer stop()
 	var leader readAnswer
 	var all []readAnswer
-	for s, a := range poll(ctx, n.raft.voters(), c.ask) {
+	for s, a := range poll(ctx, c.raft.voters(), c.ask) {
 		leads, older := string(s.Address) == name, a.Position == nil && a.Missing == ""
 		switch {
 		case older && leads:
@@ -157,7 +158,7 @@ func (c *currentReads) ask(to string, a *answer) error {
 		return ErrOverloaded
 	}
 	defer end()
-	return c.n.asker.asking(c.n.life.ctx, question{Position: true})(to, a)
+	return c.asker.asking(c.life.ctx, question{Position: true})(to, a)
 }
 
 func (p readAnswer) confirmedBy(all []readAnswer) bool {
@@ -172,22 +173,21 @@ func (p readAnswer) confirmedBy(all []readAnswer) bool {
 
 // answer is this voter's part in a round.
 func (c *currentReads) answer() (*readAnswer, error) {
-	n := c.n
-	if n.raft.running() == nil || n.life.failure() != nil {
+	if c.raft.running() == nil || c.life.failure() != nil {
 		return nil, errors.New("it takes no part in consensus")
 	}
-	p := &readAnswer{ID: n.cfg.serverID(), Term: n.raft.CurrentTerm()}
-	if n.raft.State() != raft.Leader {
+	p := &readAnswer{ID: c.cfg.serverID(), Term: c.raft.CurrentTerm()}
+	if c.raft.State() != raft.Leader {
 		return p, nil
 	}
-	for _, s := range n.raft.voters() {
+	for _, s := range c.raft.voters() {
 		p.Voters = append(p.Voters, s.ID)
 	}
 	var err error
-	if p.Block, err = n.history.lastBlock(n.raft.LastIndex()); err != nil {
+	if p.Block, err = c.history.lastBlock(c.raft.LastIndex()); err != nil {
 		return nil, err
 	}
-	if n.raft.CurrentTerm() != p.Term { // the log may be another leader's
+	if c.raft.CurrentTerm() != p.Term { // the log may be another leader's
 		return nil, raft.ErrLeadershipLost
 	}
 	return p, nil

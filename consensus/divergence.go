@@ -86,7 +86,7 @@ func (n *Node) handOverAsDiverged(ctx context.Context) {
 	if !n.raft.leads() {
 		return
 	}
-	if others := n.fasterMajority(ctx, math.MaxInt64, true); others != nil {
+	if others := n.handover.fasterMajority(ctx, math.MaxInt64, true); others != nil {
 		n.handover.urgent(others, ErrDiverged.Error())
 	}
 }

@@ -17,7 +17,15 @@ import (
 // depose a live leader. The poll takes the pre-vote's place: a majority must have lost the leader, and have no longer
 // log. A voter stands this way once a lease at most.
 type failover struct {
-	n       *Node
+	cfg        *Config
+	life       *lifecycle
+	raft       *raftHandle
+	validators *validatorSet
+	asker      *asker
+	agreement  *agreement
+	fitness    *fitness
+	gate       *gate
+
 	started time.Time
 	// reset wakes run.
 	reset chan struct{}
@@ -45,10 +53,6 @@ func (s standing) compareLog(other standing) int {
 	return cmp.Or(cmp.Compare(s.EntryTerm, other.EntryTerm), cmp.Compare(s.Entry, other.Entry))
 }
 
-func newFailover(n *Node) *failover {
-	return &failover{n: n, started: time.Now(), reset: make(chan struct{}, 1), streams: map[string]int{}}
-}
-
 // opened counts a peer's stream until the returned function is called.
 func (f *failover) opened(peer string) (closed func()) {
 	f.mu.Lock()
@@ -58,7 +62,7 @@ func (f *failover) opened(peer string) (closed func()) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.streams[peer]--
-		if f.streams[peer] == 0 && peer == f.n.raft.leader() {
+		if f.streams[peer] == 0 && peer == f.raft.leader() {
 			f.broken = f.contact()
 			nudge(f.reset)
 		}
@@ -67,7 +71,7 @@ func (f *failover) opened(peer string) (closed func()) {
 
 // contact is when this node last accepted a leader's request, granted a vote, or led.
 func (f *failover) contact() time.Time {
-	if last := f.n.raft.LastContact(); last.After(f.started) {
+	if last := f.raft.LastContact(); last.After(f.started) {
 		return last
 	}
 	return f.started
@@ -77,8 +81,8 @@ func (f *failover) contact() time.Time {
 func (f *failover) untilLost() time.Duration {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	switch contact, lease := f.contact(), f.n.cfg.Timing.Lease; {
-	case f.n.raft.State() == raft.Leader:
+	switch contact, lease := f.contact(), f.cfg.Timing.Lease; {
+	case f.raft.State() == raft.Leader:
 		return lease
 	case contact.Equal(f.broken):
 		return 0
@@ -90,25 +94,24 @@ func (f *failover) untilLost() time.Duration {
 // standing waits for a loss that is near, because the voters notice it at slightly different times. It returns nil if
 // this node cannot vote.
 func (f *failover) standing(ctx context.Context) *standing {
-	n := f.n
-	if n.raft.running() == nil || n.life.failure() != nil {
+	if f.raft.running() == nil || f.life.failure() != nil {
 		return nil
 	}
 	wait := f.untilLost()
-	if wait > n.cfg.Timing.Lease/2 {
-		wait = n.cfg.Timing.Lease / 20 // a reset may be on its way
+	if wait > f.cfg.Timing.Lease/2 {
+		wait = f.cfg.Timing.Lease / 20 // a reset may be on its way
 	}
 	pause(ctx, wait)
-	term, entry, err := lastEntry(n.cfg.Log, n.cfg.Snapshots)
+	term, entry, err := lastEntry(f.cfg.Log, f.cfg.Snapshots)
 	if err != nil {
 		return nil
 	}
-	return &standing{Lost: f.untilLost() <= 0, Term: n.raft.CurrentTerm(), Entry: entry, EntryTerm: term, Unfit: n.fitness.unfitToLead()}
+	return &standing{Lost: f.untilLost() <= 0, Term: f.raft.CurrentTerm(), Entry: entry, EntryTerm: term, Unfit: f.fitness.unfitToLead()}
 }
 
 // run polls a quarter of a lease ahead of the loss, so that the answers are on their way when it happens.
 func (f *failover) run(ctx context.Context) {
-	lease := f.n.cfg.Timing.Lease
+	lease := f.cfg.Timing.Lease
 	for tried := (time.Time{}); ctx.Err() == nil; {
 		contact, wait := f.contact(), f.untilLost()-lease/4
 		if contact.Equal(tried) {
@@ -130,11 +133,11 @@ func (f *failover) run(ctx context.Context) {
 // replaceLeader polls until this node stands, or has contact again, or Raft's timers have taken over. Each voter that
 // is better placed gets a quarter of a lease to stand first.
 func (f *failover) replaceLeader(ctx context.Context, contact time.Time) {
-	n, lease := f.n, f.n.cfg.Timing.Lease
+	lease := f.cfg.Timing.Lease
 	ctx, cancel := context.WithTimeout(ctx, 3*lease)
 	defer cancel()
-	term := n.raft.CurrentTerm()
-	for waited := 0; ctx.Err() == nil && f.contact().Equal(contact) && n.raft.CurrentTerm() == term; {
+	term := f.raft.CurrentTerm()
+	for waited := 0; ctx.Err() == nil && f.contact().Equal(contact) && f.raft.CurrentTerm() == term; {
 		switch rank := f.poll(ctx, term); {
 		case rank < 0:
 			pause(ctx, lease/20)
@@ -142,7 +145,7 @@ func (f *failover) replaceLeader(ctx context.Context, contact time.Time) {
 			waited++
 			pause(ctx, lease/4)
 		default:
-			n.gate.stand(ctx, term, func() bool { return f.untilLost() <= 0 })
+			f.gate.stand(ctx, term, func() bool { return f.untilLost() <= 0 })
 			return
 		}
 	}
@@ -150,20 +153,20 @@ func (f *failover) replaceLeader(ctx context.Context, contact time.Time) {
 
 // poll returns how many voters are better placed than this one, or -1 if it must not stand.
 func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
-	n, lease := f.n, f.n.cfg.Timing.Lease
+	lease := f.cfg.Timing.Lease
 	ctx, cancel := context.WithTimeout(ctx, 3*lease/4)
 	defer cancel()
-	voters, leader := n.raft.voters(), n.raft.leader()
-	own := slices.IndexFunc(voters, func(s raft.Server) bool { return s.ID == n.cfg.serverID() })
+	voters, leader := f.raft.voters(), f.raft.leader()
+	own := slices.IndexFunc(voters, func(s raft.Server) bool { return s.ID == f.cfg.serverID() })
 	if own < 0 {
 		return -1
 	}
 	// Those that failed along with the leader would hold up the poll.
-	heard := slices.DeleteFunc(n.raft.otherVoters(), func(s raft.Server) bool {
-		return string(s.Address) == leader || n.agreement.silence(string(s.Address)) > lease/2
+	heard := slices.DeleteFunc(f.raft.otherVoters(), func(s raft.Server) bool {
+		return string(s.Address) == leader || f.agreement.silence(string(s.Address)) > lease/2
 	})
 	var all []standing
-	for s, a := range poll(ctx, append(heard, voters[own]), n.asker.asking(ctx, question{Standing: true})) {
+	for s, a := range poll(ctx, append(heard, voters[own]), f.asker.asking(ctx, question{Standing: true})) {
 		if a.Standing != nil && a.Standing.Lost && a.Standing.Term <= term {
 			a.Standing.server = s
 			all = append(all, *a.Standing)
@@ -180,7 +183,7 @@ func (f *failover) ranking(all []standing, voters int) (electable []standing) {
 			electable = append(electable, s)
 		}
 	}
-	preference := func(s standing) int { return f.n.validators.preference(s.server, s.Unfit) }
+	preference := func(s standing) int { return f.validators.preference(s.server, s.Unfit) }
 	slices.SortFunc(electable, func(a, b standing) int {
 		return cmp.Or(cmp.Compare(preference(b), preference(a)), b.compareLog(a), cmp.Compare(a.server.ID, b.server.ID))
 	})

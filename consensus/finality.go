@@ -61,14 +61,13 @@ func (lh *localHistory) holdingOf(entry uint64) holding {
 
 // final reports whether the voters prove that an entry is committed.
 func (g *gate) final(entry, term uint64) bool {
-	n := g.n
-	ctx, cancel := context.WithTimeout(n.life.ctx, n.cfg.Timing.Lease/2)
+	ctx, cancel := context.WithTimeout(g.life.ctx, g.cfg.Timing.Lease/2)
 	defer cancel()
-	voters, executed, most, during := n.raft.voters(), 0, 0, map[uint64]int{}
-	for _, a := range poll(ctx, voters, n.asker.asking(ctx, question{Entry: entry})) {
-		if n.provesExecuted(a.Seen, entry) { // this node must not sign another block in its place
-			n.memory.executed(a.Seen.Stored.Executed)
-			g.replay(n.life.ctx)
+	voters, executed, most, during := g.raft.voters(), 0, 0, map[uint64]int{}
+	for _, a := range poll(ctx, voters, g.asker.asking(ctx, question{Entry: entry})) {
+		if g.provesExecuted(a.Seen, entry) { // this node must not sign another block in its place
+			g.memory.executed(a.Seen.Stored.Executed)
+			g.replay(g.life.ctx)
 			return true
 		}
 		if a.Term != term {
@@ -87,11 +86,11 @@ func (g *gate) final(entry, term uint64) bool {
 }
 
 // provesExecuted reports whether this node signed, before a crash, that it had executed an entry of its present log.
-func (n *Node) provesExecuted(said *tx.Attestation, entry uint64) bool {
+func (g *gate) provesExecuted(said *tx.Attestation, entry uint64) bool {
 	if said == nil || said.Stored.Executed < entry {
 		return false
 	}
-	self, _ := n.validators.validator(n.cfg.Name)
-	term, err := n.history.termOf(said.Stored.Entry)
-	return err == nil && term == said.Stored.EntryTerm && n.validators.signed(self, said)
+	self, _ := g.validators.validator(g.cfg.Name)
+	term, err := g.history.termOf(said.Stored.Entry)
+	return err == nil && term == said.Stored.EntryTerm && g.validators.signed(self, said)
 }

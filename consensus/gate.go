@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"carbonledger/tx"
+	"carbonledger/tx/limited"
 
 	"github.com/hashicorp/raft"
 )
@@ -21,7 +22,25 @@ import (
 // Raft handles one message at a time, and so does the gate: what it found true is still
 // true when Raft acts on it.
 type gate struct {
-	n *Node
+	cfg        *Config
+	life       *lifecycle
+	stall      *stall
+	raft       *raftHandle
+	stores     *stores
+	memory     *memory
+	history    *localHistory
+	validators *validatorSet
+	asker      *asker
+	stages     *stages
+	disputes   *disputes
+	refusals   *snapshotRefusals
+	agreement  *agreement
+	timekeeper *timekeeper
+	receiver   *snapshotReceiver
+
+	// streams counts each peer's open streams to Raft.
+	streams limited.Turns
+
 	// passed is what Raft reads.
 	passed chan raft.RPC
 
@@ -44,13 +63,6 @@ type held struct {
 	since           time.Time
 }
 
-func newGate(n *Node) *gate {
-	return &gate{
-		n: n, passed: make(chan raft.RPC), handling: make(chan struct{}, 1),
-		bans: map[string]ban{}, logged: map[string]time.Time{},
-	}
-}
-
 // lie is what only a validator sends that does not run this program as it is.
 type lie struct{ what string }
 
@@ -68,7 +80,7 @@ func (c conflict) Error() string {
 // stream is of no more use.
 func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 	select {
-	case <-g.n.raft.started:
+	case <-g.raft.started:
 	case <-ctx.Done():
 		return false
 	}
@@ -76,11 +88,11 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 		_, err := g.judge(from, &rpc)
 		var file io.ReadCloser
 		if err == nil {
-			file, err = g.n.receiver.receive(m, from, rpc.Reader)
+			file, err = g.receiver.receive(m, from, rpc.Reader)
 		}
-		g.n.refusals.note(from, g.n.stores.ledger().Head().Height, err)
+		g.refusals.note(from, g.stores.ledger().Head().Height, err)
 		if errors.Is(err, errSnapshotHeld) {
-			term := g.n.memory.mine().Term
+			term := g.memory.mine().Term
 			rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: m.ProtocolVersion}, Term: term, Success: m.Term >= term}, nil)
 			return true
 		}
@@ -107,7 +119,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 	answer, refused := make(chan raft.RPCResponse, 1), func() {}
 	if m, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && len(m.Entries) > 0 {
 		refused = g.credit(from, m.Entries)
-		defer g.n.history.coverStaleTail(m.Entries[0].Index)()
+		defer g.history.coverStaleTail(m.Entries[0].Index)()
 	}
 	select {
 	case g.passed <- raft.RPC{Command: rpc.Command, Reader: rpc.Reader, RespChan: answer}:
@@ -121,7 +133,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 			refused()
 		case ok && held:
 			// Not a no, after which a leader sends older entries: the same again, please.
-			r.Response, r.Error = nil, fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d", g.n.cfg.Name, g.held.entry)
+			r.Response, r.Error = nil, fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d", g.cfg.Name, g.held.entry)
 		}
 		rpc.Respond(r.Response, r.Error)
 		return true
@@ -132,10 +144,10 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 
 // mayStand says why this node must not stand for election.
 func (g *gate) mayStand() error {
-	if g.n.stall.yielded.Load() {
+	if g.stall.yielded.Load() {
 		return errStalled
 	}
-	if g.n.life.stoppedProposing.Load() {
+	if g.life.stoppedProposing.Load() {
 		return ErrStopping
 	}
 	return nil
@@ -149,13 +161,13 @@ func (g *gate) stand(ctx context.Context, term uint64, still func() bool) {
 	case <-ctx.Done():
 		return
 	}
-	if g.mayStand() != nil || g.n.raft.CurrentTerm() > term || !still() {
+	if g.mayStand() != nil || g.raft.CurrentTerm() > term || !still() {
 		return
 	}
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
 	commands := []any{&raft.TimeoutNowRequest{RPCHeader: header}}
 	// An empty append makes Raft a follower in that term. A candidate, whose timer fired first, would ignore TimeoutNow.
-	if g.n.raft.State() != raft.Follower {
+	if g.raft.State() != raft.Follower {
 		commands = slices.Insert(commands, 0, any(&raft.AppendEntriesRequest{RPCHeader: header, Term: term}))
 	}
 	for _, command := range commands {
@@ -169,8 +181,8 @@ func (g *gate) stand(ctx context.Context, term uint64, still func() bool) {
 // replay makes Raft hand over the entries that were executed before this start, without waiting for a leader. Their
 // blocks may have receipts, and a leader of another history would never confirm them. It precedes all other messages.
 func (g *gate) replay(ctx context.Context) {
-	own := g.n.memory.mine()
-	if g.n.stores.ledger().AppliedIndex() >= own.Executed {
+	own := g.memory.mine()
+	if g.stores.ledger().AppliedIndex() >= own.Executed {
 		return
 	}
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
@@ -186,7 +198,7 @@ func (g *gate) replay(ctx context.Context) {
 func (g *gate) refuse(from string, why error) {
 	c, conflicts := why.(conflict)
 	if conflicts {
-		g.n.disputes.doubt(from, g.n.agreement.attested().Height)
+		g.disputes.doubt(from, g.agreement.attested().Height)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -201,7 +213,7 @@ func (g *gate) refuse(from string, why error) {
 	}
 	if banned := g.bans[from].holds(); banned && !before.holds() || now.Sub(g.logged[from]) >= time.Minute {
 		g.logged[from] = now
-		g.n.cfg.Logger.Warn("consensus: message refused", "from", from, "because", why, "banned", banned)
+		g.cfg.Logger.Warn("consensus: message refused", "from", from, "because", why, "banned", banned)
 	}
 }
 
@@ -243,14 +255,14 @@ func (g *gate) sentBy() (entries, block string) {
 // judge says why a message is not to be heard. It may hold back the end of the entries,
 // where this replica cannot judge them yet.
 func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
-	if err := g.n.life.over(); err != nil {
+	if err := g.life.over(); err != nil {
 		return false, err
 	}
 	if b, banned := g.banOf(from); banned {
-		return false, fmt.Errorf("%s %s", g.n.cfg.Name, b.describe(from))
+		return false, fmt.Errorf("%s %s", g.cfg.Name, b.describe(from))
 	}
 	if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {
-		if leader := g.n.raft.leader(); from != leader {
+		if leader := g.raft.leader(); from != leader {
 			return false, fmt.Errorf("%s is not the leader and cannot transfer leadership", from)
 		}
 		return false, g.mayStand()
@@ -260,28 +272,28 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 		return false, fmt.Errorf("%T is not a Raft message", rpc.Command)
 	}
 	id := raft.ServerID(header.GetRPCHeader().ID)
-	if string(header.GetRPCHeader().Addr) != from || !g.n.validators.votes(from, id) {
+	if string(header.GetRPCHeader().Addr) != from || !g.validators.votes(from, id) {
 		return false, fmt.Errorf("%s has no vote here, or uses the ID of another (%s)", from, id)
 	}
 	switch m := rpc.Command.(type) {
 	case *raft.RequestVoteRequest:
-		return false, g.n.believes(from, max(m.Term, m.LastLogTerm))
+		return false, g.believes(from, max(m.Term, m.LastLogTerm))
 	case *raft.RequestPreVoteRequest:
-		return false, g.n.believes(from, max(m.Term, m.LastLogTerm))
+		return false, g.believes(from, max(m.Term, m.LastLogTerm))
 	case *raft.InstallSnapshotRequest:
 		if m.SnapshotVersion != raft.SnapshotVersionMax {
 			return false, fmt.Errorf("a snapshot of version %d has no signed configuration", m.SnapshotVersion)
 		}
-		return false, g.n.believes(from, max(m.Term, m.LastLogTerm))
+		return false, g.believes(from, max(m.Term, m.LastLogTerm))
 	case *raft.AppendEntriesRequest:
-		if err := g.n.believes(from, m.Term); err != nil {
+		if err := g.believes(from, m.Term); err != nil {
 			return false, err
 		}
-		if m.Term < g.n.memory.mine().Term { // Raft says so, and does nothing else
+		if m.Term < g.memory.mine().Term { // Raft says so, and does nothing else
 			m.Entries = nil // they were not checked
 			return false, nil
 		}
-		adjoins, err := g.n.history.skipCut(m)
+		adjoins, err := g.history.skipCut(m)
 		if err != nil {
 			return false, err
 		}
@@ -300,8 +312,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 // of the right time, configurations that the ledger has brought about, and
 // nothing in the place of what was executed here.
 func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
-	n := g.n
-	executed, term := max(n.memory.mine().Executed, n.raft.CommitIndex()), m.PrevLogTerm
+	executed, term := max(g.memory.mine().Executed, g.raft.CommitIndex()), m.PrevLogTerm
 	replacing := false // if one entry may be replaced, so may those after it
 	for i, e := range m.Entries {
 		if e == nil || e.Index != m.PrevLogEntry+1+uint64(i) || e.Term < term {
@@ -325,14 +336,14 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 			if refounds(e) {
 				return false, lie{fmt.Sprintf("its entry %d is a refounding, which no leader writes", e.Index)}
 			}
-			if err := n.timekeeper.judgeStamp(m, e); err != nil {
+			if err := g.timekeeper.judgeStamp(m, e); err != nil {
 				return false, err
 			}
 		case raft.LogConfiguration:
 			if e.Index <= executed {
 				break // it stands here already
 			}
-			fits, err := n.validators.configurationFits(e.Data)
+			fits, err := g.validators.configurationFits(e.Data)
 			if err != nil {
 				return false, err
 			}
@@ -349,15 +360,14 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 // replaces reports whether an entry takes the place of another. It refuses that if the other is known to be committed,
 // or came from this term's leader. Where it was another who sent it, one of the two lies, and the others know which.
 func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint64) (bool, error) {
-	n := g.n
-	if e.Index > n.raft.LastIndex() {
+	if e.Index > g.raft.LastIndex() {
 		return false, nil
 	}
 	var ours raft.Log
-	if n.cfg.Log.GetLog(e.Index, &ours) != nil || ours.Term == e.Term {
+	if g.cfg.Log.GetLog(e.Index, &ours) != nil || ours.Term == e.Term {
 		return false, nil // Raft skips it, or cannot compare it
 	}
-	if own := n.memory.mine(); own.Office == m.Term && own.Entry >= e.Index {
+	if own := g.memory.mine(); own.Office == m.Term && own.Entry >= e.Index {
 		if sender, _ := g.sentBy(); sender == string(m.Addr) {
 			return true, lie{fmt.Sprintf("it retracts its own entry %d", e.Index)}
 		}
@@ -373,8 +383,8 @@ func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint
 // not account for: the block that does may be among them, and not be executed yet. There is no such block
 // only if all before the configuration are executed.
 func (g *gate) hold(m *raft.AppendEntriesRequest, from int) (bool, error) {
-	lease, executed := g.n.cfg.Timing.Lease, g.n.memory.mine().Executed
-	if now := (held{m.Entries[from].Index, executed, g.held.since}); now != g.held || g.n.stages.applying.Load() {
+	lease, executed := g.cfg.Timing.Lease, g.memory.mine().Executed
+	if now := (held{m.Entries[from].Index, executed, g.held.since}); now != g.held || g.stages.applying.Load() {
 		now.since = time.Now()
 		g.held = now
 	}
@@ -382,8 +392,8 @@ func (g *gate) hold(m *raft.AppendEntriesRequest, from int) (bool, error) {
 	if from > 0 {
 		previous = m.Entries[from-1].Term
 	}
-	ours, _ := g.n.history.termOf(g.held.entry - 1)
-	if time.Since(g.held.since) > 10*lease && ours == previous && g.n.history.executedUpTo(g.held.entry-1) {
+	ours, _ := g.history.termOf(g.held.entry - 1)
+	if time.Since(g.held.since) > 10*lease && ours == previous && g.history.executedUpTo(g.held.entry-1) {
 		return false, lie{fmt.Sprintf("the configuration of voters in entry %d does not follow from the ledger", g.held.entry)}
 	}
 	if from == 0 {
@@ -418,8 +428,8 @@ const termsPerSecond = 10
 // believes refuses a term that no honest validator can have reached since Raft exists. Every
 // other one counts, however far ahead it is: who refused it would part from those who have
 // entered it (docs/adr/010).
-func (n *Node) believes(from string, term uint64) error {
-	if most := termsPerSecond * uint64(max(n.cfg.Now().Unix(), 1<<31)); term > max(most, n.memory.mine().Term+1) {
+func (g *gate) believes(from string, term uint64) error {
+	if most := termsPerSecond * uint64(max(g.cfg.Now().Unix(), 1<<31)); term > max(most, g.memory.mine().Term+1) {
 		return fmt.Errorf("%s sent the impossible term %d", from, term)
 	}
 	return nil

@@ -17,14 +17,18 @@ import (
 // All it sends is TimeoutNow, which starts an ordinary election, so safety does not depend on it. Each wait is bounded,
 // and the only state is the hold on new blocks, which ends with the call.
 type handover struct {
-	n *Node
+	cfg        *Config
+	life       *lifecycle
+	raft       *raftHandle
+	validators *validatorSet
+	asker      *asker
+	followers  *followers
+	pace       *pace
+	transport  *transport
+
 	// turn is held by the one planned handover that is under way.
 	turn chan struct{}
 }
-
-// HandOver moves the leadership from this node to a voter, and returns when that voter leads. It fails if this node
-// does not lead, or the voter does not keep up. Writes pause for about three round trips.
-func (n *Node) HandOver(to string) error { return n.handover.planned(n.life.ctx, to) }
 
 // planned hands over once the target has the whole log, and logs a failure. It takes four leases at most.
 func (h *handover) planned(ctx context.Context, name string) error {
@@ -35,33 +39,33 @@ func (h *handover) planned(ctx context.Context, name string) error {
 		return ctx.Err()
 	}
 	if err := h.transfer(ctx, name); err != nil {
-		h.n.cfg.Logger.Warn("consensus: hand over", "to", name, "error", err)
+		h.cfg.Logger.Warn("consensus: hand over", "to", name, "error", err)
 		return fmt.Errorf("consensus: hand over to %s: %w", name, err)
 	}
 	return nil
 }
 
 func (h *handover) transfer(ctx context.Context, name string) error {
-	n := h.n
-	if !n.raft.leads() {
+	if !h.raft.leads() {
 		return raft.ErrNotLeader
 	}
-	term, lease, followers := n.raft.CurrentTerm(), n.cfg.Timing.Lease, &n.transport.followers
-	voters := n.raft.otherVoters()
+	term := h.raft.CurrentTerm()
+	lease := h.cfg.Timing.Lease
+	voters := h.raft.otherVoters()
 	i := slices.IndexFunc(voters, func(s raft.Server) bool { return string(s.Address) == name })
 	if i < 0 {
 		return errors.New("it has no vote yet, or is not another validator")
 	}
 	to, began := voters[i], time.Now()
-	deposed := func() bool { return n.raft.CurrentTerm() != term || !n.raft.leads() }
-	within := func(entries uint64) bool { return followers.storedIn(to.Address, term)+entries >= n.raft.LastIndex() }
-	keepsUp := func() bool { return within(maxInFlight) && followers.reachable(to.Address, time.Since(began)) }
+	deposed := func() bool { return h.raft.CurrentTerm() != term || !h.raft.leads() }
+	within := func(entries uint64) bool { return h.followers.storedIn(to.Address, term)+entries >= h.raft.LastIndex() }
+	keepsUp := func() bool { return within(maxInFlight) && h.followers.reachable(to.Address, time.Since(began)) }
 	if !waitUntil(ctx, lease, func() bool { return deposed() || keepsUp() }) {
 		return errors.New("it does not answer, or is too far behind")
 	}
 
-	defer n.pace.hold()()
-	waitUntil(ctx, lease, n.pace.allExecuted) // otherwise their outcome would be unknown here
+	defer h.pace.hold()()
+	waitUntil(ctx, lease, h.pace.allExecuted) // otherwise their outcome would be unknown here
 	if !waitUntil(ctx, lease/2, func() bool { return deposed() || within(0) }) {
 		return errors.New("it has not stored the last entry")
 	}
@@ -73,7 +77,7 @@ func (h *handover) transfer(ctx context.Context, name string) error {
 	if err := h.callElection(ctx, to); err != nil {
 		return err
 	}
-	if !waitUntil(ctx, lease, func() bool { return n.raft.leader() == name }) {
+	if !waitUntil(ctx, lease, func() bool { return h.raft.leader() == name }) {
 		return errors.New("it has not won the election")
 	}
 	return nil
@@ -82,28 +86,27 @@ func (h *handover) transfer(ctx context.Context, name string) error {
 // urgent hands over to the standby with the longest log. It waits neither for that log nor for Raft's main loop, which
 // may hang. The caller has stopped proposing; if this fails, the followers replace the leader.
 func (h *handover) urgent(among []standby, why string) {
-	n := h.n
-	pause(n.life.ctx, n.cfg.stallUnit()/10) // entries on their way may still change who has the longest log
-	stored := n.transport.followers.stored
+	pause(h.life.ctx, h.cfg.stallUnit()/10) // entries on their way may still change who has the longest log
+	stored := h.followers.stored
 	to := slices.MaxFunc(among, func(a, b standby) int {
 		return cmp.Or(cmp.Compare(stored(a.Address), stored(b.Address)),
-			cmp.Compare(n.validators.preference(a.Server, a.Unfit), n.validators.preference(b.Server, b.Unfit)))
+			cmp.Compare(h.validators.preference(a.Server, a.Unfit), h.validators.preference(b.Server, b.Unfit)))
 	})
-	ctx, cancel := context.WithTimeout(n.life.ctx, n.cfg.stallUnit())
+	ctx, cancel := context.WithTimeout(h.life.ctx, h.cfg.stallUnit())
 	defer cancel()
 	err := h.callElection(ctx, to.Server)
-	n.cfg.Logger.Warn("consensus: handing over leadership", "to", string(to.Address), "because", why)
+	h.cfg.Logger.Warn("consensus: handing over leadership", "to", string(to.Address), "because", why)
 	if err != nil {
-		n.cfg.Logger.Warn("consensus: hand over", "error", err)
+		h.cfg.Logger.Warn("consensus: hand over", "error", err)
 	}
 }
 
 // callElection makes a voter stand at once.
 func (h *handover) callElection(ctx context.Context, to raft.Server) error {
-	n, sent := h.n, make(chan error, 1)
-	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.cfg.serverID()), Addr: []byte(n.cfg.Name)}
+	sent := make(chan error, 1)
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(h.cfg.serverID()), Addr: []byte(h.cfg.Name)}
 	go func() { // it ends with the transport
-		sent <- n.transport.TimeoutNow(to.ID, to.Address, &raft.TimeoutNowRequest{RPCHeader: header}, new(raft.TimeoutNowResponse))
+		sent <- h.transport.TimeoutNow(to.ID, to.Address, &raft.TimeoutNowRequest{RPCHeader: header}, new(raft.TimeoutNowResponse))
 	}()
 	select {
 	case err := <-sent:

@@ -23,7 +23,7 @@ const settledBlocks = 4096
 func (n *Node) changeMembership() {
 	have, lease := n.raft.GetConfiguration().Configuration().Servers, n.cfg.Timing.Lease
 	running := func(s raft.Server) bool {
-		return s.ID == n.cfg.serverID() || n.transport.followers.reachable(s.Address, lease)
+		return s.ID == n.cfg.serverID() || n.followers.reachable(s.Address, lease)
 	}
 	step, ok := nextStep(have, servers(n.validators.all()), n.cfg.serverID(), running)
 	// A removed voter must execute its removal in order to sign it.

@@ -12,7 +12,6 @@ import (
 	"carbonledger/internal/allowance"
 	"carbonledger/state"
 	"carbonledger/tx"
-	"carbonledger/tx/limited"
 
 	"github.com/hashicorp/raft"
 )
@@ -37,24 +36,25 @@ type Node struct {
 	rollback    *rollbackCheck
 	snapshotter *snapshotter
 	receiver    *snapshotReceiver
+	gate        *gate
+	transport   *transport
+	log         *watchedLog
+	handover    *handover
+	succession  *succession
+	watchdog    *watchdog
+	failover    *failover
+	reads       *currentReads
 	// end of parts
 
-	knows    tx.KnownVersion
-	pool     *pool
-	memory   *memory
-	arbiter  *arbiter
-	fsm      *fsm
-	log      *watchedLog
-	gate     *gate
-	pace     *pace
-	handover *handover
-	failover *failover
-	reads    *currentReads
-	// streams are those of each peer to Raft.
-	streams  limited.Turns
-	slow     slow
-	refusals *snapshotRefusals
-	clock    *networkClock
+	knows     tx.KnownVersion
+	pool      *pool
+	memory    *memory
+	arbiter   *arbiter
+	fsm       *fsm
+	followers *followers
+	pace      *pace
+	refusals  *snapshotRefusals
+	clock     *networkClock
 
 	// openings are on their way, quotas in use.
 	openings openings
@@ -83,7 +83,6 @@ type Node struct {
 	served bool
 
 	listeners []net.Listener
-	transport *transport
 	reporting map[string]context.CancelFunc
 }
 
@@ -202,8 +201,8 @@ func (n *Node) listen() error {
 		return nil
 	}
 	return errors.Join(
-		serve(raftStream, func(c net.Conn) { n.serveRaft(n.life.ctx, c) }),
-		serve(appendStream, func(c net.Conn) { n.serveAppends(n.life.ctx, c) }),
+		serve(raftStream, func(c net.Conn) { n.gate.serveRaft(n.life.ctx, c) }),
+		serve(appendStream, func(c net.Conn) { n.gate.serveAppends(n.life.ctx, c) }),
 		serve(submitStream, func(c net.Conn) { n.serveSubmit(n.life.ctx, c) }),
 		serve(forwardStream, func(c net.Conn) { n.serveForwards(n.life.ctx, c) }),
 		serve(reportStream, n.hearReports),
@@ -249,7 +248,7 @@ func (n *Node) takePart(ctx context.Context) {
 	n.life.run(n.followOffice)
 	n.life.run(n.upkeep)
 	n.life.run(n.arbiter.saveUnconfirmed)
-	n.life.run(n.watchProgress)
+	n.life.run(n.watchdog.watchProgress)
 	n.life.run(n.failover.run)
 	n.life.run(n.snapshotter.scrubSnapshots)
 }
@@ -345,7 +344,7 @@ func (lc *lifecycle) fail(err error) {
 // writes need not reach the disk: the Raft log replays them.
 func (n *Node) Shutdown(ctx context.Context) error {
 	if n.raft.leads() && n.life.failure() == nil && ctx.Err() == nil {
-		n.leave(ctx)
+		n.succession.leave(ctx)
 	}
 	n.stopProposing()
 	n.life.fail(ErrStopping)
@@ -360,15 +359,15 @@ func (n *Node) Shutdown(ctx context.Context) error {
 }
 
 // leave hands over leadership, and gives up with ctx. If it fails, the followers notice the closed connections.
-func (n *Node) leave(ctx context.Context) {
-	to := n.fittestVoter()
-	for _, s := range n.raft.otherVoters() {
-		if to == "" && n.transport.followers.reachable(s.Address, n.cfg.Timing.Lease) {
+func (sc *succession) leave(ctx context.Context) {
+	to := sc.fittestVoter()
+	for _, s := range sc.raft.otherVoters() {
+		if to == "" && sc.followers.reachable(s.Address, sc.cfg.Timing.Lease) {
 			to = string(s.Address)
 		}
 	}
-	if n.transport.followers.reachable(raft.ServerAddress(to), n.cfg.Timing.Lease) {
-		_ = n.handover.planned(ctx, to)
+	if sc.followers.reachable(raft.ServerAddress(to), sc.cfg.Timing.Lease) {
+		_ = sc.handover.planned(ctx, to)
 	}
 }
 

@@ -49,7 +49,7 @@ type pipeline struct {
 // AppendEntriesPipeline returns a pipeline if the follower has caught up and a stream is ready. Raft asks again after
 // each single request. In a pipeline it sends one batch for each new entry, which is too slow for catching up.
 func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
-	if r := t.n.raft.running(); r == nil || t.followers.stored(target)+maxAppendEntries <= r.LastIndex() {
+	if r := t.raft.running(); r == nil || t.followers.stored(target)+maxAppendEntries <= r.LastIndex() {
 		return nil, raft.ErrPipelineReplicationNotSupported
 	}
 	conn, _ := t.appendStreams.Take(string(target))

@@ -23,10 +23,10 @@ type receivedFrames struct {
 }
 
 // serveAppends hands the frames of an append stream to the message filter. Those that arrive during a sync share the next one.
-func (n *Node) serveAppends(ctx context.Context, conn net.Conn) {
+func (g *gate) serveAppends(ctx context.Context, conn net.Conn) {
 	defer conn.Close()
 	from := conn.RemoteAddr().String()
-	end, ok := n.admitRaftStream(from)
+	end, ok := g.admitRaftStream(from)
 	if !ok {
 		return
 	}
@@ -43,7 +43,7 @@ func (n *Node) serveAppends(ctx context.Context, conn net.Conn) {
 			}
 		}
 		if f.Append != nil {
-			if !n.gate.accepts(ctx, from, f.Append) {
+			if !g.accepts(ctx, from, f.Append) {
 				return
 			}
 			_ = conn.SetWriteDeadline(time.Now().Add(requestTime))
@@ -51,7 +51,7 @@ func (n *Node) serveAppends(ctx context.Context, conn net.Conn) {
 				return
 			}
 		}
-		if f.Notice != nil && !n.gate.accepts(ctx, from, f.Notice) {
+		if f.Notice != nil && !g.accepts(ctx, from, f.Notice) {
 			return
 		}
 		room.Release(f.size)

@@ -28,8 +28,8 @@ func (t *transport) newRetry(id raft.ServerID, target raft.ServerAddress, header
 // awaitFollower returns true once the follower answers again, and false once Raft no longer replicates to it.
 func (r *retry) awaitFollower() bool {
 	for {
-		r.pause = min(max(2*r.pause, 5*time.Millisecond), r.t.n.cfg.Timing.Lease/4)
-		r.t.n.agreement.awaitReturn(r.t.ctx, string(r.target), r.pause)
+		r.pause = min(max(2*r.pause, 5*time.Millisecond), r.t.cfg.Timing.Lease/4)
+		r.t.agreement.awaitReturn(r.t.ctx, string(r.target), r.pause)
 		if r.t.ctx.Err() != nil || !r.wanted() {
 			return false
 		}
@@ -40,8 +40,8 @@ func (r *retry) awaitFollower() bool {
 }
 
 func (r *retry) wanted() bool {
-	member := slices.ContainsFunc(r.t.n.raft.serversIn(r.heartbeat.Term), func(s raft.Server) bool { return s.ID == r.id })
-	return member && r.t.n.raft.State() == raft.Leader
+	member := slices.ContainsFunc(r.t.raft.serversIn(r.heartbeat.Term), func(s raft.Server) bool { return s.ID == r.id })
+	return member && r.t.raft.State() == raft.Leader
 }
 
 // send returns an error only if Raft no longer replicates to the follower.
@@ -54,7 +54,7 @@ func (r *retry) send(request raft.AppendEntriesRequest, resp *raft.AppendEntries
 		}
 		// The follower's filter needs today's commit index to accept an old block, or a configuration. After a restart
 		// Raft has forgotten the commits that this node had executed.
-		request.LeaderCommitIndex = max(r.t.n.raft.CommitIndex(), r.t.n.memory.mine().Executed)
+		request.LeaderCommitIndex = max(r.t.raft.CommitIndex(), r.t.memory.mine().Executed)
 	}
 }
 

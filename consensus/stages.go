@@ -98,18 +98,18 @@ type holdup struct {
 }
 
 // holdup returns the zero value unless a stage has been slow for two leases, and still is.
-func (n *Node) holdup() holdup {
-	if n.agreement.signerDown() && !n.raft.leads() { // its steps fail quickly; a leader hands over in upkeep
-		return holdup{cause: n.stages.signing.name, step: n.stages.signing.hangsAfter}
+func (w *watchdog) holdup() holdup {
+	if w.agreement.signerDown() && !w.raft.leads() { // its steps fail quickly; a leader hands over in upkeep
+		return holdup{cause: w.stages.signing.name, step: w.stages.signing.hangsAfter}
 	}
 	var h holdup
 	stalled := false
-	for _, s := range n.stages.all() {
+	for _, s := range w.stages.all() {
 		r := s.Read()
 		if r.Streak > 0 && h.cause == "" {
 			h.cause = s.name
 		}
-		if r.Running > s.Slow && r.Streak > 2*n.cfg.stallUnit() {
+		if r.Running > s.Slow && r.Streak > 2*w.cfg.stallUnit() {
 			stalled, h.step, h.hangs = true, max(h.step, r.Peak), h.hangs || r.Running > s.hangsAfter
 		}
 	}

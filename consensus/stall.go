@@ -72,10 +72,22 @@ func (s *stall) untilYield(ctx context.Context) (context.Context, context.Cancel
 	return ctx, func() { stop(); cancel(nil) }
 }
 
+// watchdog watches this node's own progress, and makes it yield if a majority of voters does better without it.
+type watchdog struct {
+	cfg       *Config
+	life      *lifecycle
+	stall     *stall
+	raft      *raftHandle
+	stages    *stages
+	agreement *agreement
+	fitness   *fitness
+	handover  *handover
+}
+
 // watchProgress decides whether this node is stalled. It must never wait for a disk, the signer, Raft's main loop or the
 // agreement's lock, and it logs only after it has acted.
-func (n *Node) watchProgress(ctx context.Context) {
-	unit := n.cfg.stallUnit()
+func (w *watchdog) watchProgress(ctx context.Context) {
+	unit := w.cfg.stallUnit()
 	tick := time.NewTicker(unit / 4)
 	defer tick.Stop()
 	var step time.Duration // of the holdup for which this node yielded
@@ -86,21 +98,21 @@ func (n *Node) watchProgress(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		if n.stall.submitted.Swap(false) && n.raft.leads() { // requests that hang in admission lead to no block
-			n.stages.startProbe(&n.stages.reading)
+		if w.stall.submitted.Swap(false) && w.raft.leads() { // requests that hang in admission lead to no block
+			w.stages.startProbe(&w.stages.reading)
 		}
-		h, slow, yielded := n.holdup(), n.stages.retrySlowStages(), n.stall.yielded.Load()
+		h, slow, yielded := w.holdup(), w.stages.retrySlowStages(), w.stall.yielded.Load()
 		switch {
-		case !slow && !n.agreement.signerDown(), !yielded && h.cause == "":
-			n.stall.setStall("", false)
+		case !slow && !w.agreement.signerDown(), !yielded && h.cause == "":
+			w.stall.setStall("", false)
 		case yielded:
-			if step = max(step, h.step); n.fasterMajority(ctx, step, true) != nil {
+			if step = max(step, h.step); w.handover.fasterMajority(ctx, step, true) != nil {
 				dispensable = time.Now()
 			} else if time.Since(dispensable) > 2*unit && !h.hangs { // it may hold the only log that can win an election
-				n.stall.setStall("", false)
+				w.stall.setStall("", false)
 			}
 		default:
-			if n.tryYield(ctx, h) {
+			if w.tryYield(ctx, h) {
 				step, dispensable = h.step, time.Now()
 			}
 		}
@@ -108,19 +120,19 @@ func (n *Node) watchProgress(ctx context.Context) {
 }
 
 // tryYield yields if the others can do better, and reports whether it did.
-func (n *Node) tryYield(ctx context.Context, h holdup) bool {
-	others := n.fasterMajority(ctx, h.step, false)
-	if h = n.holdup(); others == nil || h.cause == "" {
+func (w *watchdog) tryYield(ctx context.Context, h holdup) bool {
+	others := w.handover.fasterMajority(ctx, h.step, false)
+	if h = w.holdup(); others == nil || h.cause == "" {
 		if !h.hangs {
 			h.cause = ""
 		}
-		n.stall.setStall(h.cause, false)
+		w.stall.setStall(h.cause, false)
 		return false
 	}
-	led := n.raft.leads()
-	if n.stall.setStall(h.cause, true); led {
+	led := w.raft.leads()
+	if w.stall.setStall(h.cause, true); led {
 		why := fmt.Sprintf("%s has taken %v", h.cause, h.step.Round(time.Millisecond))
-		n.life.run(func(context.Context) { n.handover.urgent(others, why) })
+		w.life.run(func(context.Context) { w.handover.urgent(others, why) })
 	}
 	return true
 }
@@ -136,13 +148,13 @@ type vitals struct {
 	Recovering bool `json:"recovering,omitempty"`
 }
 
-func (n *Node) vitalsFor(asker string) vitals {
-	if n.raft.running() == nil || n.life.failure() != nil || n.agreement.signerDown() || n.stall.stallCause() != "" {
+func (w *watchdog) vitalsFor(asker string) vitals {
+	if w.raft.running() == nil || w.life.failure() != nil || w.agreement.signerDown() || w.stall.stallCause() != "" {
 		return vitals{Unable: true}
 	}
-	step, known := n.stages.slowestStep()
-	connected := n.agreement.majorityAgrees(func(p *peer) bool { return p.name != asker })
-	return vitals{Step: step, Unable: !known || !connected, Unfit: n.fitness.unfitToLead(), Recovering: n.stall.stalledLately()}
+	step, known := w.stages.slowestStep()
+	connected := w.agreement.majorityAgrees(func(p *peer) bool { return p.name != asker })
+	return vitals{Step: step, Unable: !known || !connected, Unfit: w.fitness.unfitToLead(), Recovering: w.stall.stalledLately()}
 }
 
 // standby is a voter that works much faster than this node.
@@ -153,11 +165,11 @@ type standby struct {
 
 // fasterMajority returns a majority of voters whose steps take a fraction of the given one, or nil. Leaving out those
 // that are recovering keeps leadership from circling when it is the leader's load that slows a node down.
-func (n *Node) fasterMajority(ctx context.Context, step time.Duration, withRecovering bool) (faster []standby) {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.stallUnit())
+func (h *handover) fasterMajority(ctx context.Context, step time.Duration, withRecovering bool) (faster []standby) {
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.stallUnit())
 	defer cancel()
-	voters := n.raft.voters()
-	for s, a := range poll(ctx, n.raft.otherVoters(), n.asker.asking(ctx, question{Vitals: true})) {
+	voters := h.raft.voters()
+	for s, a := range poll(ctx, h.raft.otherVoters(), h.asker.asking(ctx, question{Vitals: true})) {
 		if v := a.Vitals; !v.Unable && v.Step < step/slowTimes && (withRecovering || !v.Recovering) {
 			faster = append(faster, standby{s, v})
 		}

@@ -119,7 +119,7 @@ func TestSlowDisk(t *testing.T) {
 					p := n.agreement.peer(name)
 					p.heard, p.agreed, p.said.Height, p.sync = time.Now(), 10, 10, sync
 				}
-				to, _ = n.successor(time.Hour)
+				to, _ = n.succession.successor(time.Hour)
 			}
 			return to
 		}

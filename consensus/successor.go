@@ -36,36 +36,53 @@ func (vs *validatorSet) preference(s raft.Server, unfit bool) int {
 	return 2
 }
 
+// succession decides when this leader should hand over, and to which voter.
+type succession struct {
+	cfg        *Config
+	raft       *raftHandle
+	validators *validatorSet
+	stages     *stages
+	followers  *followers
+	agreement  *agreement
+	timekeeper *timekeeper
+	fitness    *fitness
+	gate       *gate
+	handover   *handover
+
+	// slow is used only by upkeep.
+	slow slow
+}
+
 // successor names a voter that should lead instead of this leader, and why: this one's disk
 // is full or slow, its clock is wrong, its log is damaged (SetUnfit, by node/publish), or a
 // voter of the primary site can lead. A leader that differs from the others (divergence.go),
 // stalls (stall.go) or shuts down (node.go) hands over too. The name is empty where there is no reason, or
 // nobody better. Were the choice Raft's, two leaders that are both unfit would hand over to
 // each other for ever.
-func (n *Node) successor(inOffice time.Duration) (to, why string) {
-	if full := n.fitness.diskFull(); full != nil {
+func (sc *succession) successor(inOffice time.Duration) (to, why string) {
+	if full := sc.fitness.diskFull(); full != nil {
 		why = full.Error()
-	} else if n.agreement.signerDown() {
+	} else if sc.agreement.signerDown() {
 		why = "its signer failed"
-	} else if off := n.timekeeper.clockStatus().Offset; off.Abs() > maxClockOffset {
+	} else if off := sc.timekeeper.clockStatus().Offset; off.Abs() > maxClockOffset {
 		why = fmt.Sprintf("its clock is %v off network time", off)
 	} else {
-		why = n.fitness.unfitness()
+		why = sc.fitness.unfitness()
 	}
 	if why != "" {
-		return n.fittestVoter(), why
+		return sc.fittestVoter(), why
 	}
-	if why = n.slowDisk(); why != "" {
-		if to = n.fitVoter("", false); to != "" {
-			n.slow.handedOver = time.Now()
+	if why = sc.slowDisk(); why != "" {
+		if to = sc.fitVoter("", false); to != "" {
+			sc.slow.handedOver = time.Now()
 		}
 		return to, why
 	}
-	me, listed := n.validators.validator(n.cfg.Name)
-	if n.cfg.PrimarySite == "" || inOffice < 10*n.cfg.Timing.Lease || !listed || me.Site == n.cfg.PrimarySite {
+	me, listed := sc.validators.validator(sc.cfg.Name)
+	if sc.cfg.PrimarySite == "" || inOffice < 10*sc.cfg.Timing.Lease || !listed || me.Site == sc.cfg.PrimarySite {
 		return "", ""
 	}
-	return n.fitVoter(n.cfg.PrimarySite, false), "a voter of the primary site can lead"
+	return sc.fitVoter(sc.cfg.PrimarySite, false), "a voter of the primary site can lead"
 }
 
 // slow is since when this leader's disk is slow, and when it last handed over for that.
@@ -81,14 +98,14 @@ const (
 
 // slowDisk says why this leader should hand over because of its disk, "" where it should not.
 // Each block waits for the leader's disk; of the other disks it waits for the fastest majority only.
-func (n *Node) slowDisk() string {
-	own, usual := n.stages.syncs.usual(), n.usualSync(n.agreement.view())
+func (sc *succession) slowDisk() string {
+	own, usual := sc.stages.syncs.usual(), sc.usualSync(sc.agreement.view())
 	switch {
 	case !isSlow(own, usual):
-		n.slow.since = time.Time{}
-	case n.slow.since.IsZero():
-		n.slow.since = time.Now()
-	case time.Since(n.slow.since) >= slowPatience && time.Since(n.slow.handedOver) >= slowPause:
+		sc.slow.since = time.Time{}
+	case sc.slow.since.IsZero():
+		sc.slow.since = time.Now()
+	case time.Since(sc.slow.since) >= slowPatience && time.Since(sc.slow.handedOver) >= slowPause:
 		return fmt.Sprintf("its disk takes %v for a write, the others' %v", own.Round(time.Millisecond), usual.Round(time.Millisecond))
 	}
 	return ""
@@ -100,13 +117,13 @@ func isSlow(sync, usual time.Duration) bool {
 
 // usualSync is the median of how long the voters' disks take, of the two in the middle the
 // shorter; 0 where fewer than a majority tell.
-func (n *Node) usualSync(view peerView) time.Duration {
+func (sc *succession) usualSync(view peerView) time.Duration {
 	var all []time.Duration
-	voters := n.validators.voters()
+	voters := sc.validators.voters()
 	for _, v := range voters {
-		took := n.stages.syncs.usual()
-		if p := view.peer(v.Name); v.Name != n.cfg.Name {
-			if !n.agreement.fresh(p) {
+		took := sc.stages.syncs.usual()
+		if p := view.peer(v.Name); v.Name != sc.cfg.Name {
+			if !sc.agreement.fresh(p) {
 				continue
 			}
 			took = p.sync
@@ -123,24 +140,24 @@ func (n *Node) usualSync(view peerView) time.Duration {
 }
 
 // fittestVoter is the voter that should follow a leader that must go; empty if none is fit.
-func (n *Node) fittestVoter() string {
-	return cmp.Or(n.fitVoter(n.cfg.PrimarySite, false), n.fitVoter("", false), n.fitVoter("", true))
+func (sc *succession) fittestVoter() string {
+	return cmp.Or(sc.fitVoter(sc.cfg.PrimarySite, false), sc.fitVoter("", false), sc.fitVoter("", true))
 }
 
 // fitVoter is a voter, of the given site if one is given, that could lead: it is heard
 // and level, its disk has room and is not slow, unless that is allowed, and its clock
 // agrees with the others'.
-func (n *Node) fitVoter(site string, slow bool) string {
-	view := n.agreement.view()
-	usual := n.usualSync(view)
-	for _, v := range n.validators.voters() {
+func (sc *succession) fitVoter(site string, slow bool) string {
+	view := sc.agreement.view()
+	usual := sc.usualSync(view)
+	for _, v := range sc.validators.voters() {
 		p := view.peer(v.Name)
-		if _, banned := n.gate.banOf(v.Name); banned || v.Name == n.cfg.Name || site != "" && v.Site != site {
+		if _, banned := sc.gate.banOf(v.Name); banned || v.Name == sc.cfg.Name || site != "" && v.Site != site {
 			continue
 		}
 		// After a restart a voter replays its log, from below the height that it had agreed on.
 		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= view.height
-		if level && n.agreement.fresh(p) && !p.unfit && n.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
+		if level && sc.agreement.fresh(p) && !p.unfit && sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
 			return v.Name
 		}
 	}

@@ -53,13 +53,25 @@ const rpcTimeout = 10 * time.Second
 // snapshot.
 type transport struct {
 	*raft.NetworkTransport
-	n      *Node
+	cfg         *Config
+	life        *lifecycle
+	stall       *stall
+	raft        *raftHandle
+	memory      *memory
+	history     *localHistory
+	validators  *validatorSet
+	asker       *asker
+	refusals    *snapshotRefusals
+	followers   *followers
+	agreement   *agreement
+	snapshotter *snapshotter
+	gate        *gate
+
 	limit  *rate.Limiter
 	ctx    context.Context
 	hangUp context.CancelFunc
 
-	followers followers
-	commits   *raftcommit.Notifier
+	commits *raftcommit.Notifier
 	// pipelines has the current *pipeline of each raft.ServerAddress.
 	pipelines sync.Map
 	// demoted has the raft.ServerID of each voter whose vote this node has taken, until its higher term is believed once.
@@ -72,16 +84,16 @@ type transport struct {
 	trips map[raft.ServerAddress]time.Duration
 }
 
-func newTransport(n *Node) *transport {
-	ctx, cancel := context.WithCancel(context.Background())
-	t := &transport{
-		ctx: ctx, hangUp: cancel, n: n, trips: map[raft.ServerAddress]time.Duration{},
-		limit: rate.NewLimiter(rate.Limit(n.cfg.SnapshotBytesPerSecond), 256<<10),
-	}
-	t.NetworkTransport = newNetworkTransport(&n.cfg, &dialer{newOneStream(n.cfg.Name, nil), t})
-	t.commits = raftcommit.New(t.sendNotice, n.raft.serversIn)
-	t.raftStreams, t.appendStreams, t.forwardStreams = t.newPool(raftStream), t.newPool(appendStream), t.newPool(forwardStream)
-	return t
+// connect creates the library's transport and the pools of streams. It completes a transport whose parts are set.
+func (t *transport) connect() {
+	t.ctx, t.hangUp = context.WithCancel(context.Background())
+	t.trips = map[raft.ServerAddress]time.Duration{}
+	t.limit = rate.NewLimiter(rate.Limit(t.cfg.SnapshotBytesPerSecond), 256<<10)
+	t.NetworkTransport = newNetworkTransport(t.cfg, &dialer{newOneStream(t.cfg.Name, nil), t})
+	t.commits = raftcommit.New(t.sendNotice, t.raft.serversIn)
+	t.raftStreams = t.newPool(raftStream)
+	t.appendStreams = t.newPool(appendStream)
+	t.forwardStreams = t.newPool(forwardStream)
 }
 
 // spareStreams for forwarding are opened ahead of need.
@@ -91,18 +103,17 @@ const spareStreams = 4
 // follower it closes Raft's own spare streams: Raft would not notice that a peer has restarted since, and does not
 // repeat a request for a vote.
 func (t *transport) prepareStreams() {
-	n := t.n
-	follows := n.raft.State() == raft.Follower
+	follows := t.raft.State() == raft.Follower
 	if follows {
 		t.CloseStreams()
 	}
-	for _, s := range n.raft.otherVoters() {
+	for _, s := range t.raft.otherVoters() {
 		peer := string(s.Address)
-		if peer != n.raft.leader() && n.agreement.silence(peer) > n.cfg.Timing.Lease {
+		if peer != t.raft.leader() && t.agreement.silence(peer) > t.cfg.Timing.Lease {
 			continue
 		}
 		t.forwardStreams.Fill(t.ctx, peer, spareStreams)
-		if follows && n.validators.isVoter() {
+		if follows && t.validators.isVoter() {
 			t.raftStreams.Fill(t.ctx, peer, 2)
 			t.appendStreams.Fill(t.ctx, peer, 1)
 		}
@@ -111,12 +122,12 @@ func (t *transport) prepareStreams() {
 
 func (t *transport) newPool(stream string) *streampool.Pool {
 	return streampool.New(func(ctx context.Context, peer string) (net.Conn, error) {
-		conn, err := t.n.cfg.dial(ctx, peer, stream)
+		conn, err := t.cfg.dial(ctx, peer, stream)
 		if err != nil {
 			return nil, err
 		}
 		return tie(t.ctx, conn), nil
-	}, t.n.cfg.Timing.Lease/4)
+	}, t.cfg.Timing.Lease/4)
 }
 
 // serversIn is Raft's latest configuration, or nil if the term is over.
@@ -139,7 +150,7 @@ func newNetworkTransport(c *Config, s raft.StreamLayer) *raft.NetworkTransport {
 }
 
 // Consumer is what the gate lets through.
-func (t *transport) Consumer() <-chan raft.RPC { return t.n.gate.passed }
+func (t *transport) Consumer() <-chan raft.RPC { return t.gate.passed }
 
 // SetHeartbeatHandler ignores the fast path, as raft.Transport allows.
 func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
@@ -205,12 +216,12 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 
 // silenced reports whether this node has yielded (stall.go) or failed. It then sends no heartbeats, entries or requests
 // for votes, so that the others replace it even if its handover fails.
-func (t *transport) silenced() bool { return t.n.stall.yielded.Load() || t.n.life.failure() != nil }
+func (t *transport) silenced() bool { return t.stall.yielded.Load() || t.life.failure() != nil }
 
 // outlived reports whether a request's term is over here. Raft's sender may then have read it from a log that another
 // leader has rewritten, and a follower would take that for a protocol violation.
 func (t *transport) outlived(m *raft.AppendEntriesRequest) bool {
-	return t.n.memory.mine().Term != m.Term
+	return t.memory.mine().Term != m.Term
 }
 
 // appended records the outcome of a request to append entries.
@@ -224,7 +235,7 @@ func (t *transport) appended(id raft.ServerID, to raft.ServerAddress, m *raft.Ap
 func (t *transport) roundTrip() (longest time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, v := range t.n.validators.voters() {
+	for _, v := range t.validators.voters() {
 		longest = max(longest, t.trips[raft.ServerAddress(v.Name)])
 	}
 	return longest
@@ -260,19 +271,19 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	}
 	sent := t.followers.sending(target, args)
 	defer sent()
-	name := t.n.history.snapshotName()
+	name := t.history.snapshotName()
 	var has answer
-	if t.n.asker.ask(t.ctx, string(target), question{Entry: args.LastLogIndex}, &has) == nil && has.Term == args.LastLogTerm {
+	if t.asker.ask(t.ctx, string(target), question{Entry: args.LastLogIndex}, &has) == nil && has.Term == args.LastLogTerm {
 		*resp = raft.InstallSnapshotResponse{Term: args.Term, Success: true}
 		// Raft does not back off after a success, and would spin on a follower that goes on to refuse entries.
 		select {
 		case <-t.ctx.Done():
-		case <-time.After(t.n.cfg.Timing.Lease / 4):
+		case <-time.After(t.cfg.Timing.Lease / 4):
 		}
 		return nil
 	}
 	if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, &limitedReader{t.ctx, data, t.limit}); err != nil {
-		t.n.snapshotter.transferFailed(t.ctx, string(target), name)
+		t.snapshotter.transferFailed(t.ctx, string(target), name)
 		sent() // neither the log nor the snapshot is kept while the follower is away
 		if snapshot, ok := data.(io.Closer); ok {
 			_ = snapshot.Close() // Raft closes it again
@@ -280,7 +291,7 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		t.newRetry(id, target, args.RPCHeader, args.Term).awaitFollower() // so that Raft counts one failure
 		return err
 	}
-	t.n.refusals.overcome(string(target))
+	t.refusals.overcome(string(target))
 	return t.answered(id, target, args.Term, resp.Term)
 }
 
@@ -290,40 +301,40 @@ func (t *transport) answered(id raft.ServerID, from raft.ServerAddress, asked, t
 	if term <= asked {
 		return nil
 	}
-	err := t.n.believes(string(from), term)
-	if !t.n.validators.votes(string(from), id) {
+	err := t.gate.believes(string(from), term)
+	if !t.validators.votes(string(from), id) {
 		// It may have entered that term just before it lost its vote, and would never follow this one.
 		if _, ok := t.demoted.LoadAndDelete(id); ok && err == nil {
-			t.n.life.run(func(ctx context.Context) { t.n.gate.stand(ctx, term, t.n.raft.leads) })
+			t.life.run(func(ctx context.Context) { t.gate.stand(ctx, term, t.raft.leads) })
 		}
 		err = fmt.Errorf("%s has no vote, and answers with the higher term %d", from, term)
 	}
 	if err != nil {
-		t.n.gate.refuse(string(from), err)
+		t.gate.refuse(string(from), err)
 	}
 	return err
 }
 
 // admitRaftStream counts a peer's stream until end is called. An honest peer has one each for its pipeline, single
 // requests, heartbeats, commits, votes and a snapshot, and three spare ones.
-func (n *Node) admitRaftStream(from string) (end func(), ok bool) {
-	if end, ok = n.streams.Take(from); !ok {
-		n.gate.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))
+func (g *gate) admitRaftStream(from string) (end func(), ok bool) {
+	if end, ok = g.streams.Take(from); !ok {
+		g.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))
 	}
 	return end, ok
 }
 
 // serveRaft hands the messages of one stream to the gate.
-func (n *Node) serveRaft(ctx context.Context, conn net.Conn) {
+func (g *gate) serveRaft(ctx context.Context, conn net.Conn) {
 	from := conn.RemoteAddr().String()
-	end, ok := n.admitRaftStream(from)
+	end, ok := g.admitRaftStream(from)
 	if !ok {
 		conn.Close()
 		return
 	}
 	defer end()
 	c := &inbound{Conn: conn, closed: make(chan struct{})}
-	t := newNetworkTransport(&n.cfg, newOneStream(n.cfg.Name, c))
+	t := newNetworkTransport(g.cfg, newOneStream(g.cfg.Name, c))
 	defer func() { _, _ = c.Close(), t.Close() }()
 	for {
 		select {
@@ -331,7 +342,7 @@ func (n *Node) serveRaft(ctx context.Context, conn net.Conn) {
 			if m, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
 				c.expect(m.Size)
 			}
-			if !n.gate.pass(ctx, from, rpc) {
+			if !g.pass(ctx, from, rpc) {
 				return
 			}
 		case <-c.closed:
@@ -370,9 +381,9 @@ func (d *dialer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error) 
 	if s, _ := t.raftStreams.Take(string(to)); s != nil {
 		return s, nil
 	}
-	ctx, cancel := context.WithTimeout(t.ctx, t.n.cfg.stallUnit())
+	ctx, cancel := context.WithTimeout(t.ctx, t.cfg.stallUnit())
 	defer cancel()
-	c, err := t.n.cfg.Network.Dial(ctx, string(to), raftStream)
+	c, err := t.cfg.Network.Dial(ctx, string(to), raftStream)
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func (n *Node) upkeep(ctx context.Context) {
 			n.agreement.advanced()
 		}
 		n.timekeeper.updateClock()
-		n.reviewClocks()
+		n.gate.reviewClocks()
 		if time.Since(saved) >= time.Second {
 			if err := n.memory.save(); err != nil {
 				n.life.fail(err)
@@ -54,7 +54,7 @@ func (n *Node) upkeep(ctx context.Context) {
 			n.pool.wake() // an idle leader has slept, or followed a jump
 		}
 		n.changeMembership()
-		if to, why := n.successor(time.Since(office)); to != "" {
+		if to, why := n.succession.successor(time.Since(office)); to != "" {
 			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
 			if n.HandOver(to) != nil {
 				office = time.Now() // the primary site can wait, and each attempt may pause writes

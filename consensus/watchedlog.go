@@ -18,7 +18,15 @@ import (
 // loop, where Raft itself would panic or go on.
 type watchedLog struct {
 	Log
-	n *Node
+	cfg         *Config
+	life        *lifecycle
+	raft        *raftHandle
+	memory      *memory
+	history     *localHistory
+	stages      *stages
+	followers   *followers
+	snapshotter *snapshotter
+
 	// voteTerm waits for the second half of a vote. Only Raft's main loop uses it.
 	voteTerm uint64
 }
@@ -34,17 +42,17 @@ func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
 	// Save the executed index first. After a power cut, a follower takes a configuration only from a leader that knows
 	// its block to be committed.
 	if slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogConfiguration }) {
-		if err := l.measured(l.n.memory.save); err != nil {
+		if err := l.measured(l.memory.save); err != nil {
 			return err
 		}
 	}
 	began := time.Now()
 	err := l.measured(func() error { return l.Log.StoreLogs(entries) })
-	l.n.stages.syncs.took(time.Since(began))
+	l.stages.syncs.took(time.Since(began))
 	if err == nil && len(entries) > 0 {
 		last := entries[len(entries)-1]
-		l.n.memory.wrote(last.Term, last.Index, l.n.memory.mine().Term)
-		l.n.history.terms.stored(entries)
+		l.memory.wrote(last.Term, last.Index, l.memory.mine().Term)
+		l.history.terms.stored(entries)
 	}
 	return err
 }
@@ -118,7 +126,7 @@ func (s *syncs) usual() time.Duration {
 
 // DeleteRange keeps what lagging followers need: see cutUpTo.
 func (l *watchedLog) DeleteRange(from, to uint64) error {
-	if to = l.n.cutUpTo(from, to); to < from {
+	if to = l.cutUpTo(from, to); to < from {
 		return nil
 	}
 	return l.measured(func() error { return l.Log.DeleteRange(from, to) })
@@ -140,8 +148,8 @@ func (l *watchedLog) SetUint64(key []byte, value uint64) error {
 	case bytes.Equal(key, voteTermKey):
 		l.voteTerm = value
 		return nil
-	case bytes.Equal(key, termKey) && value > l.n.memory.mine().Term:
-		write = func() error { return l.n.memory.enter(value, l.n.cfg.Snapshots) }
+	case bytes.Equal(key, termKey) && value > l.memory.mine().Term:
+		write = func() error { return l.memory.enter(value, l.cfg.Snapshots) }
 	}
 	if l.measured(write) != nil {
 		l.halt()
@@ -165,26 +173,26 @@ func setBoth(log Log, numberKey []byte, number uint64, key, value []byte) error 
 
 // GetLog does not return where the disk fails: Raft would panic.
 func (l *watchedLog) GetLog(index uint64, e *raft.Log) error {
-	defer l.n.stages.reading.Begin(1)()
+	defer l.stages.reading.Begin(1)()
 	err := l.Log.GetLog(index, e)
-	if errors.Is(err, raft.ErrLogNotFound) && index != 0 && l.n.history.staleEntry.CompareAndSwap(index, 0) {
+	if errors.Is(err, raft.ErrLogNotFound) && index != 0 && l.history.staleEntry.CompareAndSwap(index, 0) {
 		*e = raft.Log{Index: index, Type: raft.LogNoop} // no real entry has term 0
 		return nil
 	}
 	if err != nil && !errors.Is(err, raft.ErrLogNotFound) {
-		l.n.life.fail(fmt.Errorf("consensus: Raft's log: %w", err))
+		l.life.fail(fmt.Errorf("consensus: Raft's log: %w", err))
 		l.halt()
 	}
 	return err
 }
 
 func (l *watchedLog) measured(write func() error) error {
-	defer l.n.stages.writing.Begin(1)()
+	defer l.stages.writing.Begin(1)()
 	began := time.Now()
 	err := write()
-	l.n.stages.stalled("log", time.Since(began))
+	l.stages.stalled("log", time.Since(began))
 	if err != nil {
-		l.n.life.fail(fmt.Errorf("consensus: Raft's log: %w", err))
+		l.life.fail(fmt.Errorf("consensus: Raft's log: %w", err))
 	}
 	return err
 }
@@ -192,7 +200,7 @@ func (l *watchedLog) measured(write func() error) error {
 // halt ends the goroutine that called Raft's log, its deferred calls included:
 // the main loop, or one that sends to a peer. The node has failed before.
 func (l *watchedLog) halt() {
-	l.n.raft.halt()
+	l.raft.halt()
 	runtime.Goexit()
 }
 
@@ -291,28 +299,28 @@ func (f *followers) needed(first uint64) (oldest, snapshotBytes uint64) {
 }
 
 // cutUpTo returns up to which entry to cut the log, where Raft asks for the entries from first to last.
-func (n *Node) cutUpTo(first, last uint64) uint64 {
+func (l *watchedLog) cutUpTo(first, last uint64) uint64 {
 	// A node that missed a change of voters cannot verify the new snapshot. Only a cut leaves the log's end alone.
-	if n.snapshotter.resigning.Load() && first > 0 {
-		if end, err := n.cfg.Log.LastIndex(); err == nil && last < end {
+	if l.snapshotter.resigning.Load() && first > 0 {
+		if end, err := l.cfg.Log.LastIndex(); err == nil && last < end {
 			return first - 1
 		}
 	}
-	if !n.raft.leads() { // a follower deletes entries that it must not keep
+	if !l.raft.leads() { // a follower deletes entries that it must not keep
 		return last
 	}
-	needed, snapshotBytes := n.transport.followers.needed(first)
+	needed, snapshotBytes := l.followers.needed(first)
 	if needed > last {
 		return last
 	}
-	size, fits := n.cfg.Log.Bytes(), true
-	if n.cfg.FreeDisk != nil { // the log grows by SnapshotLogBytes before it is cut again
-		free, err := n.cfg.FreeDisk()
-		fits = err == nil && free >= n.cfg.MinFreeDisk+2*n.cfg.SnapshotLogBytes
+	size, fits := l.cfg.Log.Bytes(), true
+	if l.cfg.FreeDisk != nil { // the log grows by SnapshotLogBytes before it is cut again
+		free, err := l.cfg.FreeDisk()
+		fits = err == nil && free >= l.cfg.MinFreeDisk+2*l.cfg.SnapshotLogBytes
 	}
 	// A log that outgrows the snapshot means that the follower receives more slowly than the leader writes.
-	if !fits || size > max(8*n.cfg.SnapshotLogBytes, 2*snapshotBytes) {
-		n.cfg.Logger.Warn("consensus: no room to keep the log for a lagging follower; it will need another snapshot", "entry", needed, "log_bytes", size)
+	if !fits || size > max(8*l.cfg.SnapshotLogBytes, 2*snapshotBytes) {
+		l.cfg.Logger.Warn("consensus: no room to keep the log for a lagging follower; it will need another snapshot", "entry", needed, "log_bytes", size)
 		return last
 	}
 	return needed - 1

@@ -6,11 +6,13 @@ import (
 
 	"carbonledger/tx"
 	"carbonledger/tx/limited"
+
+	"github.com/hashicorp/raft"
 )
 
 // newNode builds the parts and connects them. It opens nothing, and the caller ends the node with end.
 func newNode(config Config, memory *memory, knows tx.KnownVersion) *Node {
-	n := &Node{cfg: config, memory: memory, knows: knows, quotas: new(quotas), pace: newPace()}
+	n := &Node{cfg: config, memory: memory, knows: knows, quotas: new(quotas), pace: newPace(), followers: new(followers)}
 	cfg := &n.cfg
 	n.clock = newNetworkClock(cfg)
 	n.refusals = &snapshotRefusals{ours: map[string]*snapshotRefusal{}, peers: map[string]*snapshotRefusal{}}
@@ -56,18 +58,52 @@ func newNode(config Config, memory *memory, knows tx.KnownVersion) *Node {
 		validators: n.validators, disputes: n.disputes, discovery: n.discovery,
 		arriving: limited.Turns{Most: 1},
 	}
+	n.gate = &gate{
+		cfg: cfg, life: n.life, stall: n.stall, raft: n.raft, stores: n.stores, memory: n.memory, history: n.history,
+		validators: n.validators, asker: n.asker, stages: n.stages, disputes: n.disputes, refusals: n.refusals,
+		agreement: n.agreement, timekeeper: n.timekeeper, receiver: n.receiver,
+		streams: limited.Turns{Most: maxUnfinished}, passed: make(chan raft.RPC), handling: make(chan struct{}, 1),
+		bans: map[string]ban{}, logged: map[string]time.Time{},
+	}
+	n.transport = &transport{
+		cfg: cfg, life: n.life, stall: n.stall, raft: n.raft, memory: n.memory, history: n.history,
+		validators: n.validators, asker: n.asker, refusals: n.refusals, followers: n.followers, agreement: n.agreement,
+		snapshotter: n.snapshotter, gate: n.gate,
+	}
+	n.log = &watchedLog{
+		cfg: cfg, life: n.life, raft: n.raft, memory: n.memory, history: n.history, stages: n.stages,
+		followers: n.followers, snapshotter: n.snapshotter,
+		Log: cfg.Log,
+	}
+	n.handover = &handover{
+		cfg: cfg, life: n.life, raft: n.raft, validators: n.validators, asker: n.asker, followers: n.followers,
+		pace: n.pace, transport: n.transport,
+		turn: make(chan struct{}, 1),
+	}
+	n.succession = &succession{
+		cfg: cfg, raft: n.raft, validators: n.validators, stages: n.stages, followers: n.followers,
+		agreement: n.agreement, timekeeper: n.timekeeper, fitness: n.fitness, gate: n.gate, handover: n.handover,
+	}
+	n.watchdog = &watchdog{
+		cfg: cfg, life: n.life, stall: n.stall, raft: n.raft, stages: n.stages, agreement: n.agreement,
+		fitness: n.fitness, handover: n.handover,
+	}
+	n.failover = &failover{
+		cfg: cfg, life: n.life, raft: n.raft, validators: n.validators, asker: n.asker, agreement: n.agreement,
+		fitness: n.fitness, gate: n.gate,
+		started: time.Now(), reset: make(chan struct{}, 1), streams: map[string]int{},
+	}
+	n.reads = &currentReads{
+		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, history: n.history, asker: n.asker,
+		agreement:  n.agreement,
+		unanswered: limited.Turns{Most: maxUnfinished / 2}, running: make(chan struct{}, 1),
+	}
 	// end of parts
 	n.asker.local = n.answer
 	n.membershipTurn = make(chan struct{}, 1)
 	n.reporting = map[string]context.CancelFunc{}
-	n.streams.Most = maxUnfinished
-	n.gate = newGate(n)
-	n.handover = &handover{n: n, turn: make(chan struct{}, 1)}
-	n.failover = newFailover(n)
-	n.reads = newCurrentReads(n)
 	n.arbiter = &arbiter{n: n, exchanges: limited.Turns{Most: 3}, told: map[string][]string{}}
-	n.transport = newTransport(n)
+	n.transport.connect()
 	n.fsm = &fsm{n: n}
-	n.log = &watchedLog{Log: cfg.Log, n: n}
 	return n
 }
