@@ -178,7 +178,7 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 }
 
 // outcomesOf is outcomes for the transactions of a request that the ledger has not answered yet.
-func (n *Node) outcomesOf(request []tx.Verified) ([]membership, error) {
+func (n *Node) outcomesOf(request []tx.Verified) ([]clusterConfig, error) {
 	foreseen, err := n.stores.ledger().Foresee(request)
 	if err != nil {
 		return nil, err
@@ -226,7 +226,7 @@ func sameDirectory(a, b tx.Validator) bool {
 
 // checkIdentities refuses a new data directory under the name of a voter or of a validator of genesis, with which it
 // cannot start, and a vote for a validator that has not followed the ledger without one.
-func checkIdentities(genesis []tx.Validator, now, then membership) error {
+func checkIdentities(genesis []tx.Validator, now, then clusterConfig) error {
 	for _, v := range then.validators {
 		old, listed := named(now.validators, v.Name)
 		if listed && sameDirectory(old, v) {
@@ -243,7 +243,7 @@ func checkIdentities(genesis []tx.Validator, now, then membership) error {
 }
 
 // checkRunning refuses a vote for a validator that is not running, and a membership whose running voters cannot commit.
-func checkRunning(now, then membership, health map[string]quorum.Member) error {
+func checkRunning(now, then clusterConfig, health map[string]quorum.Member) error {
 	var members []quorum.Member
 	var missing, moved []string
 	for _, v := range votersOf(then.validators) {
@@ -279,8 +279,8 @@ func checkRunning(now, then membership, health map[string]quorum.Member) error {
 	return fmt.Errorf("%d of %d voters would be running, which is %s: first start or remove %s", running, len(members), lack, strings.Join(missing, ", "))
 }
 
-// membership is what decides whether the ledger can commit: the validators, and at how many sites voters must run.
-type membership struct {
+// clusterConfig is what decides whether the ledger can commit: the validators, and at how many sites voters must run.
+type clusterConfig struct {
 	validators []tx.Validator
 	sites      int
 	// logKey is nil unless the request sets it.
@@ -308,7 +308,7 @@ func concernsMembership(o tx.Operation) bool {
 }
 
 // after applies operations as the ledger would. It returns false where the ledger is sure to reject them.
-func (m membership) after(operations ...tx.Operation) (membership, bool) {
+func (m clusterConfig) after(operations ...tx.Operation) (clusterConfig, bool) {
 	without := func(name string) []tx.Validator {
 		return slices.DeleteFunc(slices.Clone(m.validators), func(v tx.Validator) bool { return v.Name == name })
 	}
@@ -330,7 +330,7 @@ func (m membership) after(operations ...tx.Operation) (membership, bool) {
 	return m, true
 }
 
-func (m membership) votingSites() int {
+func (m clusterConfig) votingSites() int {
 	sites := map[string]bool{}
 	for _, v := range votersOf(m.validators) {
 		sites[v.Site] = true
@@ -338,14 +338,14 @@ func (m membership) votingSites() int {
 	return len(sites)
 }
 
-func (m membership) equal(other membership) bool {
+func (m clusterConfig) equal(other clusterConfig) bool {
 	return m.sites == other.sites && bytes.Equal(m.logKey, other.logKey) && len(m.validators) == len(other.validators) && !slices.ContainsFunc(m.validators, func(v tx.Validator) bool {
 		return !slices.ContainsFunc(other.validators, func(w tx.Validator) bool { return v.Equal(&w) })
 	})
 }
 
 // merge adds to a set of memberships those that it lacks.
-func merge(set []membership, more ...membership) []membership {
+func merge(set []clusterConfig, more ...clusterConfig) []clusterConfig {
 	for _, m := range more {
 		if !slices.ContainsFunc(set, m.equal) {
 			set = append(set, m)
@@ -357,18 +357,18 @@ func merge(set []membership, more ...membership) []membership {
 // outcomes returns today's membership, followed by every other that the transactions can lead to. Any of them may be
 // rejected or lost with its leader, and an approval may or may not be the last one needed, so no change may rely on an
 // earlier transaction. The map has the transactions by their position in the request.
-func outcomes(v *state.View, transactions map[int]tx.Verified) ([]membership, error) {
+func outcomes(v *state.View, transactions map[int]tx.Verified) ([]clusterConfig, error) {
 	validators, err1 := v.Validators()
 	sites, err2 := v.AcknowledgedSites()
 	if err := errors.Join(err1, err2); err != nil {
 		return nil, err
 	}
-	all := []membership{{validators: validators, sites: sites}}
+	all := []clusterConfig{{validators: validators, sites: sites}}
 	prepared := map[string][]tx.Operation{}
 	for _, position := range slices.Sorted(maps.Keys(transactions)) {
 		t, reached := transactions[position], slices.Clone(all)
 		for _, o := range t.Body().Operations {
-			operations, next := []tx.Operation{o}, []membership(nil)
+			operations, next := []tx.Operation{o}, []clusterConfig(nil)
 			if p := o.GetPrepare(); p != nil {
 				id := t.ID()
 				prepared[string(id[:])] = p.Operations

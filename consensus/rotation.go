@@ -39,7 +39,7 @@ func (vs *validatorSet) followChain() []tx.Validator {
 
 // checkKeys refuses a key that its validators do not hold. Checkpoints would stop, and a set that cannot sign would
 // break the validator chain for good.
-func (n *Node) checkKeys(ctx context.Context, now membership, outcomes []membership) (position int, err error) {
+func (n *Node) checkKeys(ctx context.Context, now clusterConfig, outcomes []clusterConfig) (position int, err error) {
 	if n.cfg.Keeper == nil {
 		return 0, nil
 	}
@@ -52,7 +52,7 @@ func (n *Node) checkKeys(ctx context.Context, now membership, outcomes []members
 		return !slices.ContainsFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })
 	}
 	logKey := n.cfg.Keeper.Chain().Last().LogKey
-	publishes := func(m membership) bool {
+	publishes := func(m clusterConfig) bool {
 		if self, _ := named(m.validators, n.cfg.Name); self.Voter && !lacks(self.Name, logKey[:]) {
 			return true // without asking
 		}
@@ -101,7 +101,7 @@ func (n *Node) heldKeys(ctx context.Context, validators []tx.Validator) map[stri
 }
 
 // otherNodeKeys reports whether a validator has another node key in then.
-func (m membership) otherNodeKeys(then membership) bool {
+func (m clusterConfig) otherNodeKeys(then clusterConfig) bool {
 	return slices.ContainsFunc(then.validators, func(v tx.Validator) bool {
 		old, listed := named(m.validators, v.Name)
 		return listed && !bytes.Equal(old.NodeKey, v.NodeKey)
