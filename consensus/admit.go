@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync"
 
+	"carbonledger/internal/allowance"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -98,9 +99,21 @@ type entering struct {
 	large  []largeTransaction
 }
 
+// admission checks the senders, signatures and quotas of a request before it may wait for a block.
+type admission struct {
+	cfg    *Config
+	stores *stores
+	stages *stages
+	quotas *quotas
+
+	openings openings
+	// refusedBytes counts large transactions of refused requests, by signing key.
+	refusedBytes allowance.Buckets[string]
+}
+
 // sight reads who sent the transactions that are not verified yet, and what the ledger
 // says of them.
-func (n *Node) sight(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighted, error) {
+func (ad *admission) sight(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighted, error) {
 	if len(missing) == 0 {
 		return nil, nil, nil
 	}
@@ -111,7 +124,7 @@ func (n *Node) sight(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighte
 			return nil, nil, refusal(i, err)
 		}
 	}
-	sighted, err := n.stores.ledger().Sight(glimpses)
+	sighted, err := ad.stores.ledger().Sight(glimpses)
 	if errors.Is(err, state.ErrClosed) {
 		return nil, nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
@@ -119,7 +132,7 @@ func (n *Node) sight(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighte
 		return nil, nil, fmt.Errorf("consensus: check the senders of transactions: %w", err)
 	}
 	for k, i := range missing { // a repeat gets its first receipt, even if a key has ended since
-		if r := sighted[k].Refused; r != nil && (r.Reason == tx.KeyRevoked || r.Reason == tx.KeyNotValid) && n.recorded(raws[i]) {
+		if r := sighted[k].Refused; r != nil && (r.Reason == tx.KeyRevoked || r.Reason == tx.KeyNotValid) && ad.recorded(raws[i]) {
 			sighted[k].Refused = nil
 		}
 	}
@@ -137,27 +150,27 @@ func refusal(i int, err error) error {
 // enter checks a request, the cheap checks first: who sends it, whether the way is open for
 // a sender that is new, its signatures, the limit on refusals, and what is signed inside. What
 // it opens is noted until forget.
-func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
-	e := &entering{raws: raws, verified: n.cfg.Verifier.Recall(raws)}
+func (ad *admission) enter(raws [][]byte) (_ *entering, err error) {
+	e := &entering{raws: raws, verified: ad.cfg.Verifier.Recall(raws)}
 	var missing []int
 	for i := range raws {
 		if e.verified[i].Raw() == nil {
 			missing = append(missing, i)
-		} else if err := n.checkLarge(e, raws[i], e.verified[i].Signers()); err != nil {
+		} else if err := ad.checkLarge(e, raws[i], e.verified[i].Signers()); err != nil {
 			return nil, err
 		}
 	}
-	if err := n.precheck(raws, missing); err != nil {
+	if err := ad.precheck(raws, missing); err != nil {
 		return nil, err
 	}
-	glimpses, sighted, err := n.sight(raws, missing)
+	glimpses, sighted, err := ad.sight(raws, missing)
 	if err != nil {
 		return nil, err
 	}
 	defer func() {
 		if err != nil {
-			n.forget(e)
-			n.noteRefusal(e.large, err)
+			ad.forget(e)
+			ad.noteRefusal(e.large, err)
 		}
 	}()
 	next := 0 // of the request, whose openings are not noted yet
@@ -167,9 +180,9 @@ func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 			to++
 		}
 		if to == k { // by nobody, unless somebody before it has opened the way
-			n.open(e, next, missing[k])
+			ad.open(e, next, missing[k])
 			next = missing[k]
-			if n.openings.by(&glimpses[k]) == "" {
+			if ad.openings.by(&glimpses[k]) == "" {
 				return nil, &Refused{missing[k], sighted[k].Refused}
 			}
 			to = k + 1
@@ -178,8 +191,8 @@ func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 		for i := range some {
 			some[i] = raws[missing[k+i]]
 		}
-		verified, at, err := n.cfg.Verifier.Enter(some, func(i int) error {
-			return n.checkLarge(e, some[i], glimpses[k+i].Signers)
+		verified, at, err := ad.cfg.Verifier.Enter(some, func(i int) error {
+			return ad.checkLarge(e, some[i], glimpses[k+i].Signers)
 		})
 		if err != nil {
 			return nil, refusal(missing[k+at], err)
@@ -189,24 +202,24 @@ func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 		}
 		k = to
 	}
-	n.open(e, next, len(raws))
+	ad.open(e, next, len(raws))
 	return e, nil
 }
 
 // open notes what some transactions of a request open, if their senders are known: nobody
 // opens the way for himself.
-func (n *Node) open(e *entering, from, to int) {
+func (ad *admission) open(e *entering, from, to int) {
 	for i := from; i < to; i++ {
 		names := opened(e.verified[i])
 		if len(names) == 0 {
 			continue
 		}
-		_, sighted, err := n.sight(e.raws[:i+1], []int{i})
+		_, sighted, err := ad.sight(e.raws[:i+1], []int{i})
 		g := glimpseOf(e.verified[i])
-		if err != nil || sighted[0].Refused != nil && n.openings.by(&g) == "" {
+		if err != nil || sighted[0].Refused != nil && ad.openings.by(&g) == "" {
 			continue
 		}
-		n.openings.begin(g.Party, names)
+		ad.openings.begin(g.Party, names)
 		e.opened = append(e.opened, names...)
 	}
 }
@@ -216,15 +229,15 @@ func glimpseOf(v tx.Verified) tx.Glimpse {
 }
 
 // forget ends what enter noted: the request has its receipts, or none.
-func (n *Node) forget(e *entering) { n.openings.end(e.opened) }
+func (ad *admission) forget(e *entering) { ad.openings.end(e.opened) }
 
 // checkAhead verifies what a follower passes on, so that it costs nothing again when its
 // block is executed. A sender that is not known here may be known to the leader, who says
 // so: for a stranger nobody else works.
-func (n *Node) checkAhead(raws [][]byte) ([]largeTransaction, error) {
-	e, err := n.enter(raws)
+func (ad *admission) checkAhead(raws [][]byte) ([]largeTransaction, error) {
+	e, err := ad.enter(raws)
 	if err == nil {
-		n.forget(e)
+		ad.forget(e)
 		return e.large, nil
 	}
 	if r, ok := err.(*Refused); ok && unknownSender(r.Rejection.Reason) || errors.Is(err, ErrNoLeader) {
@@ -241,9 +254,9 @@ func unknownSender(r tx.Reason) bool {
 // admit keeps off every disk what the ledger has already, and what anybody can
 // make in anybody's name. It returns the first receipts of what is there, and
 // refuses what is by no party and no key, unless the way for it is open.
-func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
-	read := n.stages.reading.Begin(len(e.verified))
-	foreseen, err := n.stores.ledger().Foresee(e.verified)
+func (ad *admission) admit(e *entering) ([]state.Foreseen, error) {
+	read := ad.stages.reading.Begin(len(e.verified))
+	foreseen, err := ad.stores.ledger().Foresee(e.verified)
 	read()
 	if errors.Is(err, state.ErrClosed) {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
@@ -252,7 +265,7 @@ func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 		return nil, fmt.Errorf("consensus: pre-check transactions: %w", err)
 	}
 	for i := range foreseen {
-		if r := foreseen[i].Refused; r != nil && n.openings.by(new(glimpseOf(e.verified[i]))) == "" {
+		if r := foreseen[i].Refused; r != nil && ad.openings.by(new(glimpseOf(e.verified[i]))) == "" {
 			return nil, &Refused{i, r}
 		}
 	}
@@ -261,33 +274,33 @@ func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 
 // submitHere answers what is on the ledger with its first receipts, and puts the
 // rest into blocks: this node is the leader.
-func (n *Node) submitHere(ctx context.Context, raws [][]byte, when answerTime) (_ []Answer, err error) {
+func (sb *submitter) submitHere(ctx context.Context, raws [][]byte, when answerTime) (_ []Answer, err error) {
 	// A new leader has not executed its log yet: it would call a stranger whom that makes known.
-	if err := n.pool.refusal(); err != nil {
+	if err := sb.pool.refusal(); err != nil {
 		return nil, err
 	}
 	// Keys and protocol versions are checked at ledger time, which is still in the past.
-	if n.timekeeper.catchingUp(n.clock.now()) {
+	if sb.timekeeper.catchingUp(sb.clock.now()) {
 		return nil, errLedgerTime
 	}
-	e, err := n.enter(raws)
+	e, err := sb.admission.enter(raws)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { n.forget(e); n.noteRefusal(e.large, err) }()
-	if n.membershipTransactions(e.verified) != nil {
-		return n.submitMembership(ctx, e)
+	defer func() { sb.admission.forget(e); sb.admission.noteRefusal(e.large, err) }()
+	if sb.membership.membershipTransactions(e.verified) != nil {
+		return sb.membership.submitMembership(ctx, e, sb.submitEntered)
 	}
-	return n.submitEntered(ctx, e, when)
+	return sb.submitEntered(ctx, e, when)
 }
 
 // submitEntered is submitHere for a request that has passed enter.
-func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) ([]Answer, error) {
-	foreseen, err := n.admit(e)
+func (sb *submitter) submitEntered(ctx context.Context, e *entering, when answerTime) ([]Answer, error) {
+	foreseen, err := sb.admission.admit(e)
 	if err != nil {
 		return nil, err
 	}
-	terms, err := n.stores.ledger().Terms(e.verified)
+	terms, err := sb.stores.ledger().Terms(e.verified)
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
@@ -296,15 +309,15 @@ func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) 
 	for i, v := range e.verified {
 		if first := foreseen[i].First; first != nil {
 			// Executed here; acknowledged only once a majority executed it alike.
-			if n.agreement.waitAgreed(ctx, first.Height) != nil {
+			if sb.agreement.waitAgreed(ctx, first.Height) != nil {
 				return nil, ErrUnknownOutcome
 			}
 		} else if _, repeated := itemOf[v.ID()]; !repeated {
 			itemOf[v.ID()] = len(items)
-			items, at = append(items, n.newItem(v, terms[i], foreseen[i].Refused != nil)), append(at, i)
+			items, at = append(items, sb.admission.newItem(v, terms[i], foreseen[i].Refused != nil)), append(at, i)
 		}
 	}
-	fresh, err := n.propose(ctx, items, when)
+	fresh, err := sb.propose(ctx, items, when)
 	if later, ok := err.(*Later); ok && len(fresh) > 0 {
 		later.executed = at[len(fresh)]
 		return nil, partlyExecuted{later}
@@ -326,10 +339,10 @@ func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) 
 	return receipts, nil
 }
 
-func (n *Node) newItem(v tx.Verified, t state.Terms, newSender bool) item {
+func (ad *admission) newItem(v tx.Verified, t state.Terms, newSender bool) item {
 	payer := v.Body().Party
 	if newSender {
-		payer = cmp.Or(n.openings.by(new(glimpseOf(v))), payer)
+		payer = cmp.Or(ad.openings.by(new(glimpseOf(v))), payer)
 	}
 	return item{
 		verified: v, raw: v.Raw(), operations: v.Body().Operations, verification: t.Verification,
@@ -339,31 +352,31 @@ func (n *Node) newItem(v tx.Verified, t state.Terms, newSender bool) item {
 
 // propose puts transactions into blocks and waits for their receipts. With a *Later, it returns those of the
 // transactions that ran before the quota was used up.
-func (n *Node) propose(ctx context.Context, items []item, when answerTime) ([]Answer, error) {
+func (sb *submitter) propose(ctx context.Context, items []item, when answerTime) ([]Answer, error) {
 	if len(items) == 0 {
 		return nil, nil
 	}
 	// What would wait for another site without end is not begun: its fate is known.
-	if lacks := n.agreement.lacksSite(); lacks != nil {
+	if lacks := sb.agreement.lacksSite(); lacks != nil {
 		return nil, fmt.Errorf("%w: nothing was submitted", lacks)
 	}
-	if err := n.reserve(items); err != nil {
+	if err := sb.admission.reserve(items); err != nil {
 		return nil, err
 	}
-	r, err := n.pool.add(items)
+	r, err := sb.pool.add(items)
 	if err != nil {
 		return nil, err
 	}
 	var executed <-chan []Answer
 	if when == whenExecuted {
-		executed = n.pool.watch(r)
+		executed = sb.pool.watch(r)
 	}
 	select {
 	case receipts := <-executed:
 		return receipts, nil
 	case <-r.done:
 	case <-ctx.Done():
-		n.pool.abandon(r)
+		sb.pool.abandon(r)
 	}
 	switch r.err {
 	case nil:
@@ -371,7 +384,7 @@ func (n *Node) propose(ctx context.Context, items []item, when answerTime) ([]An
 	case errOverdrawn:
 		// The refund may have made room, and a protective request gets its allowance when it is sent again.
 		rest := items[r.answered:]
-		later := n.quotas.shortage(rest)
+		later := sb.quotas.shortage(rest)
 		if later == nil || protective(rest) {
 			later = &Later{Party: rest[0].payer, After: retryAfter}
 		}
@@ -388,7 +401,7 @@ var errSignaturesHold = errors.New("the signatures hold")
 // precheck refuses a large request whose first transaction is not signed by a known party, before the senders and
 // signatures of thousands of others are looked at. Without it, a client that has no key could make the node do that
 // work. It refuses only what enter would. missing are the positions not yet verified.
-func (n *Node) precheck(raws [][]byte, missing []int) error {
+func (ad *admission) precheck(raws [][]byte, missing []int) error {
 	size := 0
 	for _, i := range missing {
 		size += len(raws[i])
@@ -396,14 +409,14 @@ func (n *Node) precheck(raws [][]byte, missing []int) error {
 	if size <= precheckBytes || missing[0] != 0 || len(missing) == 1 {
 		return nil
 	}
-	glimpses, sighted, err := n.sight(raws, missing[:1])
+	glimpses, sighted, err := ad.sight(raws, missing[:1])
 	if err != nil {
 		return err
 	}
-	if refused := sighted[0].Refused; refused != nil && n.openings.by(&glimpses[0]) == "" {
+	if refused := sighted[0].Refused; refused != nil && ad.openings.by(&glimpses[0]) == "" {
 		return &Refused{0, refused}
 	}
-	_, _, err = n.cfg.Verifier.Enter(raws[:1], func(int) error { return errSignaturesHold })
+	_, _, err = ad.cfg.Verifier.Enter(raws[:1], func(int) error { return errSignaturesHold })
 	if errors.Is(err, errSignaturesHold) {
 		return nil
 	}

@@ -72,3 +72,21 @@ func (n *Node) HandOver(to string) error { return n.handover.planned(n.life.ctx,
 // read after it sees every earlier receipt. It goes on through changes of leader until ctx ends. While a voter runs a
 // release that cannot take part, it may return sooner.
 func (n *Node) WaitCurrent(ctx context.Context) error { return n.reads.waitCurrent(ctx) }
+
+// Submit commits transactions in the given order and returns a receipt for
+// each. It works on any node, and goes on through changes of leader until ctx
+// is done. Its errors are a *Refused or *Later (nothing happened), ErrNoLeader,
+// ErrOneSite, ErrOverloaded, ErrDiskFull and ErrStopping (nothing happened), or
+// ErrUnknownOutcome. That wraps a *Later if a quota ran out partway.
+func (n *Node) Submit(ctx context.Context, raws [][]byte) (receipts []tx.Receipt, err error) {
+	answers, err := n.submitter.submit(ctx, raws)
+	for i := range answers {
+		receipts = append(receipts, answers[i].Receipt)
+	}
+	return receipts, err
+}
+
+// SubmitDetailed is Submit, and also says whether this call booked each transaction or found it booked.
+func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) ([]Answer, error) {
+	return n.submitter.submit(ctx, raws)
+}

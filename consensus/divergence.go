@@ -93,7 +93,7 @@ func (n *Node) handOverAsDiverged(ctx context.Context) {
 
 // diverged stops this replica, and leaves a file that names the first transaction that differs.
 func (n *Node) diverged(ctx context.Context, d difference) {
-	n.stopProposing()
+	n.proposer.stopProposing()
 	n.handOverAsDiverged(ctx)
 	d.Position, d.Transaction = n.firstTransaction(ctx, d.Height, d.Peer)
 	text := fmt.Sprintf("height %d", d.Height)

@@ -24,12 +24,12 @@ const (
 )
 
 // forward sends the same bytes to the leader. With counts, this node counts the signed hashes.
-func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts bool) ([]Answer, error) {
-	conn, err := n.streamToLeader(ctx, leader, counts)
+func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, counts bool) ([]Answer, error) {
+	conn, err := sb.streamToLeader(ctx, leader, counts)
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
-	asking, cancel := n.raft.untilReplaced(ctx, leader, n.cfg.Timing.Lease/4) // one that handed over does answer
+	asking, cancel := sb.raft.untilReplaced(ctx, leader, sb.cfg.Timing.Lease/4) // one that handed over does answer
 	defer cancel()
 	keep := context.AfterFunc(asking, func() { conn.Close() })
 	code, list, err := exchange(conn, raws)
@@ -37,22 +37,22 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts
 		return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
 	}
 	if s, pooled := conn.(*streampool.Stream); pooled && keep() {
-		n.transport.forwardStreams.Put(s)
+		sb.transport.forwardStreams.Put(s)
 	}
 	receipts, err := decodeAnswer(code, list, len(raws))
 	if err == nil {
-		receipts, err = n.confirm(ctx, leader, raws, receipts)
+		receipts, err = sb.confirm(ctx, leader, raws, receipts)
 	}
-	if _, undisputed := n.agreement.agreed(); err == nil && !undisputed { // these are this replica's receipts
+	if _, undisputed := sb.agreement.agreed(); err == nil && !undisputed { // these are this replica's receipts
 		return nil, fmt.Errorf("%w (replicas differ)", ErrUnknownOutcome)
 	}
 	if err != nil || !counts {
 		return receipts, err
 	}
 	// If the reports do not come, the next attempt lets the leader count.
-	ctx, stop := context.WithTimeout(ctx, 2*n.cfg.Timing.Lease)
+	ctx, stop := context.WithTimeout(ctx, 2*sb.cfg.Timing.Lease)
 	defer stop()
-	if err := n.agreement.waitAgreed(ctx, newestHeight(receipts)); err != nil {
+	if err := sb.agreement.waitAgreed(ctx, newestHeight(receipts)); err != nil {
 		return nil, fmt.Errorf("%w (no majority has confirmed the block: %v)", ErrUnknownOutcome, err)
 	}
 	return receipts, nil
@@ -65,20 +65,20 @@ func (a *agreement) majorityReachable() bool {
 
 // streamToLeader prefers an open forward stream. A leader that has fallen silent is dialled instead: if that fails,
 // the caller knows that nothing was submitted.
-func (n *Node) streamToLeader(ctx context.Context, leader string, counts bool) (net.Conn, error) {
+func (sb *submitter) streamToLeader(ctx context.Context, leader string, counts bool) (net.Conn, error) {
 	serves := false
-	if counts && time.Since(n.raft.LastContact()) < n.cfg.Timing.Lease/2 {
+	if counts && time.Since(sb.raft.LastContact()) < sb.cfg.Timing.Lease/2 {
 		var s *streampool.Stream
-		if s, serves = n.transport.forwardStreams.Take(leader); s != nil {
+		if s, serves = sb.transport.forwardStreams.Take(leader); s != nil {
 			return s, nil
 		}
 	}
-	ctx, stop := n.raft.untilReplaced(ctx, leader, 0)
+	ctx, stop := sb.raft.untilReplaced(ctx, leader, 0)
 	defer stop()
 	if serves {
-		return n.transport.forwardStreams.Dial(ctx, leader)
+		return sb.transport.forwardStreams.Dial(ctx, leader)
 	}
-	return n.cfg.dial(ctx, leader, submitStream)
+	return sb.cfg.dial(ctx, leader, submitStream)
 }
 
 func exchange(conn net.Conn, raws [][]byte) (code byte, list [][]byte, err error) {
@@ -101,18 +101,18 @@ func newestHeight(receipts []Answer) (height uint64) {
 
 // confirm hands on a leader's receipts only as the ledger here has them: this node's word
 // is worth no less than its own. What leaves no record only says that nothing happened.
-func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receipts []Answer) ([]Answer, error) {
+func (sb *submitter) confirm(ctx context.Context, leader string, raws [][]byte, receipts []Answer) ([]Answer, error) {
 	newest := newestHeight(receipts)
-	if n.agreement.waitHeight(ctx, newest) != nil {
+	if sb.agreement.waitHeight(ctx, newest) != nil {
 		return nil, fmt.Errorf("%w (%s reports height %d, which this node has not reached)", ErrUnknownOutcome, leader, newest)
 	}
-	v, err := n.stores.ledger().LogView()
+	v, err := sb.stores.ledger().LogView()
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
 	}
 	defer v.Close()
 	for i := range receipts {
-		id, err := tx.TransactionID(n.cfg.Founding.Hash, raws[i])
+		id, err := tx.TransactionID(sb.cfg.Founding.Hash, raws[i])
 		if err != nil {
 			return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
 		}
@@ -131,17 +131,17 @@ func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receip
 }
 
 // serveSubmit answers the one request of a submit stream.
-func (n *Node) serveSubmit(ctx context.Context, conn net.Conn) {
+func (sb *submitter) serveSubmit(ctx context.Context, conn net.Conn) {
 	defer conn.Close()
-	n.answerForwarded(ctx, conn, bufio.NewReader(conn), whenAgreed)
+	sb.answerForwarded(ctx, conn, bufio.NewReader(conn), whenAgreed)
 }
 
 // serveForwards answers the requests of a forward stream, one at a time.
-func (n *Node) serveForwards(ctx context.Context, conn net.Conn) {
+func (sb *submitter) serveForwards(ctx context.Context, conn net.Conn) {
 	defer conn.Close()
 	from := bufio.NewReader(conn)
 	for _, err := from.Peek(1); err == nil; {
-		next := n.answerForwarded(ctx, conn, from, whenExecuted)
+		next := sb.answerForwarded(ctx, conn, from, whenExecuted)
 		if next == nil {
 			return
 		}
@@ -151,16 +151,16 @@ func (n *Node) serveForwards(ctx context.Context, conn net.Conn) {
 
 // answerForwarded serves one request. Unless the stream has failed, it returns a channel that receives nil when the
 // next request begins to arrive, or the error with which the stream ends.
-func (n *Node) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.Reader, when answerTime) <-chan error {
+func (sb *submitter) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.Reader, when answerTime) <-chan error {
 	var raws [][]byte
-	err := n.requests.readRequest(conn, func() (err error) {
+	err := sb.requests.readRequest(conn, func() (err error) {
 		raws, err = readList(from)
 		return err
 	})
 	if err != nil {
 		return nil
 	}
-	ctx, cancel := n.stall.untilYield(ctx)
+	ctx, cancel := sb.stall.untilYield(ctx)
 	defer cancel()
 	next := make(chan error, 1)
 	go func() {
@@ -168,7 +168,7 @@ func (n *Node) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.R
 		_, err := from.Peek(1)
 		next <- err
 	}()
-	code, list := encodeAnswer(n.submitForOther(ctx, raws, when))
+	code, list := encodeAnswer(sb.submitForOther(ctx, raws, when))
 	_ = conn.SetWriteDeadline(time.Now().Add(requestTime))
 	if sendList(conn, list, code) != nil {
 		return nil
@@ -176,12 +176,12 @@ func (n *Node) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.R
 	return next
 }
 
-func (n *Node) submitForOther(ctx context.Context, raws [][]byte, when answerTime) ([]Answer, error) {
-	if n.raft.leader() != n.cfg.Name || n.agreement.signerDown() { // it is about to hand over
+func (sb *submitter) submitForOther(ctx context.Context, raws [][]byte, when answerTime) ([]Answer, error) {
+	if sb.raft.leader() != sb.cfg.Name || sb.agreement.signerDown() { // it is about to hand over
 		return nil, ErrNoLeader
 	}
-	if full := n.fitness.diskFull(); full != nil {
+	if full := sb.fitness.diskFull(); full != nil {
 		return nil, full
 	}
-	return n.submitHere(ctx, raws, when)
+	return sb.submitHere(ctx, raws, when)
 }

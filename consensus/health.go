@@ -173,7 +173,7 @@ func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
 // refusesBlocks says why this node proposes no transactions although it leads, or would not if it led.
 func (n *Node) refusesBlocks() string {
 	switch {
-	case n.dueWorkPanics.Load() > n.stores.ledger().Head().Height:
+	case n.proposer.dueWorkPanics.Load() > n.stores.ledger().Head().Height:
 		return errDueWork.Error()
 	case !n.raft.leads():
 		return ""

@@ -19,32 +19,51 @@ import (
 // the leader moves Raft's configuration after the ledger within seconds.
 const settledBlocks = 4096
 
+// membership changes the validators safely. It refuses transactions that would leave no running majority, and moves
+// Raft's configuration towards the ledger's list.
+type membership struct {
+	cfg        *Config
+	life       *lifecycle
+	raft       *raftHandle
+	stores     *stores
+	validators *validatorSet
+	asker      *asker
+	followers  *followers
+	agreement  *agreement
+	gate       *gate
+	transport  *transport
+	handover   *handover
+
+	// turn is held by the one request that may change the validators.
+	turn chan struct{}
+}
+
 // changeMembership moves Raft's configuration one step towards the ledger's list of validators.
-func (n *Node) changeMembership() {
-	have, lease := n.raft.GetConfiguration().Configuration().Servers, n.cfg.Timing.Lease
+func (mb *membership) changeMembership() {
+	have, lease := mb.raft.GetConfiguration().Configuration().Servers, mb.cfg.Timing.Lease
 	running := func(s raft.Server) bool {
-		return s.ID == n.cfg.serverID() || n.followers.reachable(s.Address, lease)
+		return s.ID == mb.cfg.serverID() || mb.followers.reachable(s.Address, lease)
 	}
-	step, ok := nextStep(have, servers(n.validators.all()), n.cfg.serverID(), running)
+	step, ok := nextStep(have, servers(mb.validators.all()), mb.cfg.serverID(), running)
 	// A removed voter must execute its removal in order to sign it.
-	if !ok || step.action == remove && running(step.Server) && n.cfg.Keeper != nil && n.cfg.Keeper.Signing() {
+	if !ok || step.action == remove && running(step.Server) && mb.cfg.Keeper != nil && mb.cfg.Keeper.Signing() {
 		return
 	}
-	n.cfg.Logger.Info("consensus: changing Raft's configuration", "action", step.action, "id", step.ID)
+	mb.cfg.Logger.Info("consensus: changing Raft's configuration", "action", step.action, "id", step.ID)
 	if step.Suffrage == raft.Voter && (step.action == demote || step.action == remove) {
-		n.transport.demoted.Store(step.ID, true)
+		mb.transport.demoted.Store(step.ID, true)
 	}
 	switch step.action {
 	case addNonvoter:
-		n.logChange(n.raft.AddNonvoter(step.ID, step.Address, 0, lease))
+		mb.logChange(mb.raft.AddNonvoter(step.ID, step.Address, 0, lease))
 	case addVoter:
-		n.logChange(n.raft.AddVoter(step.ID, step.Address, 0, lease))
+		mb.logChange(mb.raft.AddVoter(step.ID, step.Address, 0, lease))
 	case demote:
-		n.logChange(n.raft.DemoteVoter(step.ID, 0, lease))
+		mb.logChange(mb.raft.DemoteVoter(step.ID, 0, lease))
 	case remove:
-		n.logChange(n.raft.RemoveServer(step.ID, 0, lease))
+		mb.logChange(mb.raft.RemoveServer(step.ID, 0, lease))
 	case handOver:
-		_ = n.HandOver(string(step.Address)) // upkeep tries again
+		_ = mb.handover.planned(mb.life.ctx, string(step.Address)) // upkeep tries again
 	}
 }
 
@@ -134,9 +153,9 @@ func nextStep(have, want []raft.Server, leader raft.ServerID, running func(raft.
 	return step{handOver, successors[rand.N(len(successors))]}, true // one that lags must not be tried for ever
 }
 
-func (n *Node) logChange(f raft.IndexFuture) {
-	if err := n.raft.settled(f); err != nil {
-		n.cfg.Logger.Warn("consensus: change the membership", "error", err)
+func (mb *membership) logChange(f raft.IndexFuture) {
+	if err := mb.raft.settled(f); err != nil {
+		mb.cfg.Logger.Warn("consensus: change the membership", "error", err)
 	}
 }
 

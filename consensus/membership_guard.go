@@ -28,13 +28,13 @@ const (
 
 // membershipTransactions returns, by position, the transactions of a request that concern the membership. Only the
 // ministry's count: the ledger rejects those of other parties, who must not learn which validators are down.
-func (n *Node) membershipTransactions(all []tx.Verified) (found map[int]tx.Verified) {
+func (mb *membership) membershipTransactions(all []tx.Verified) (found map[int]tx.Verified) {
 	for i := range all {
 		body := all[i].Body()
 		if !slices.ContainsFunc(body.Operations, concernsMembership) {
 			continue
 		}
-		if slices.ContainsFunc(n.cfg.Founding.Parties, func(p tx.OpenAccount) bool { return p.Role == tx.Ministry && p.Id == body.Party }) {
+		if slices.ContainsFunc(mb.cfg.Founding.Parties, func(p tx.OpenAccount) bool { return p.Role == tx.Ministry && p.Id == body.Party }) {
 			if found == nil {
 				found = map[int]tx.Verified{}
 			}
@@ -44,38 +44,41 @@ func (n *Node) membershipTransactions(all []tx.Verified) (found map[int]tx.Verif
 	return found
 }
 
+// submitFunc proposes a request that has passed admission, and waits for its receipts.
+type submitFunc func(context.Context, *entering, answerTime) ([]Answer, error)
+
 // submitMembership submits a request that concerns the membership. Such requests go one at a time, and each keeps
 // its turn until its outcome is known, also if its caller gives up: the next check must see what it did.
-func (n *Node) submitMembership(ctx context.Context, e *entering) ([]Answer, error) {
+func (mb *membership) submitMembership(ctx context.Context, e *entering, submit submitFunc) ([]Answer, error) {
 	select {
-	case n.membershipTurn <- struct{}{}:
+	case mb.turn <- struct{}{}:
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%w (another change of validators is in progress)", ErrOverloaded)
 	}
 	var receipts []Answer
 	done := make(chan error, 1)
-	begun := n.life.run(func(life context.Context) {
-		defer func() { <-n.membershipTurn }()
+	begun := mb.life.run(func(life context.Context) {
+		defer func() { <-mb.turn }()
 		// The barrier executes blocks whose outcome was reported as unknown.
-		term := n.raft.CurrentTerm()
-		if n.raft.settled(n.raft.Barrier(0)) != nil {
+		term := mb.raft.CurrentTerm()
+		if mb.raft.settled(mb.raft.Barrier(0)) != nil {
 			done <- ErrNoLeader
 			return
 		}
-		err := n.checkMembership(ctx, e.verified)
-		if n.raft.CurrentTerm() != term || ctx.Err() != nil && err == nil {
+		err := mb.checkMembership(ctx, e.verified)
+		if mb.raft.CurrentTerm() != term || ctx.Err() != nil && err == nil {
 			err = ErrNoLeader
 		}
 		if err == nil {
-			before := n.validators.listed.Load()
-			if receipts, err = n.submitEntered(life, e, whenAgreed); err == nil && n.validators.listed.Load() != before {
-				n.awaitConfiguration(ctx)
+			before := mb.validators.listed.Load()
+			if receipts, err = submit(life, e, whenAgreed); err == nil && mb.validators.listed.Load() != before {
+				mb.awaitConfiguration(ctx)
 			}
 		}
 		done <- err
 	})
 	if !begun {
-		<-n.membershipTurn
+		<-mb.turn
 		return nil, ErrStopping
 	}
 	var err error
@@ -93,44 +96,44 @@ func (n *Node) submitMembership(ctx context.Context, e *entering) ([]Answer, err
 
 // awaitConfiguration gives Raft's configuration time to follow the ledger, so that an operator who has the receipt
 // of a removal can stop the validator.
-func (n *Node) awaitConfiguration(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, guardLeases*n.cfg.Timing.Lease)
+func (mb *membership) awaitConfiguration(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, guardLeases*mb.cfg.Timing.Lease)
 	defer cancel()
-	for n.raft.leads() && len(pendingMembership(n.validators.all(), n.raft.GetConfiguration().Configuration().Servers)) > 0 {
+	for mb.raft.leads() && len(pendingMembership(mb.validators.all(), mb.raft.GetConfiguration().Configuration().Servers)) > 0 {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(retryAfter):
 		}
 	}
-	_ = n.raft.settled(n.raft.Barrier(0)) // commits the last step
+	_ = mb.raft.settled(mb.raft.Barrier(0)) // commits the last step
 }
 
 // checkForOlderLeader checks a request in place of a leader whose release may not. It cannot see other requests.
-func (n *Node) checkForOlderLeader(ctx context.Context, leader string, raws [][]byte) error {
-	if n.agreement.lookUp(leader).known.Version != 1 {
+func (sb *submitter) checkForOlderLeader(ctx context.Context, leader string, raws [][]byte) error {
+	if sb.agreement.lookUp(leader).known.Version != 1 {
 		return nil
 	}
-	e, err := n.enter(raws)
+	e, err := sb.admission.enter(raws)
 	if err != nil {
 		return nil // the leader knows better
 	}
-	defer n.forget(e)
-	if n.membershipTransactions(e.verified) == nil {
+	defer sb.admission.forget(e)
+	if sb.membership.membershipTransactions(e.verified) == nil {
 		return nil
 	}
 	// An approval may refer to a block that is not executed here yet.
-	height := n.agreement.lookUp(leader).said.Height
-	if err := n.agreement.waitHeight(ctx, height); err != nil {
+	height := sb.agreement.lookUp(leader).said.Height
+	if err := sb.agreement.waitHeight(ctx, height); err != nil {
 		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
-	return n.checkMembership(ctx, e.verified)
+	return sb.membership.checkMembership(ctx, e.verified)
 }
 
 // checkMembership refuses a request that can lead to an unsafe membership. A validator counts as running only once
 // it has reported since the check began, so one that crashed a moment ago does not.
-func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error {
-	all, err := n.outcomesOf(request)
+func (mb *membership) checkMembership(ctx context.Context, request []tx.Verified) error {
+	all, err := mb.outcomesOf(request)
 	refuse := func(position int, why error) error {
 		return &Refused{position, &tx.Rejection{Reason: tx.UnsafeValidatorChange, Subject: why.Error()}}
 	}
@@ -141,17 +144,17 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 	}
 	now := all[0]
 	for _, then := range all[1:] {
-		if err := checkIdentities(n.cfg.Founding.Validators, now, then); err != nil {
+		if err := checkIdentities(mb.cfg.Founding.Validators, now, then); err != nil {
 			return refuse(then.transaction, err)
 		}
 	}
-	began, height := time.Now(), n.stores.ledger().Head().Height
-	twoReports := n.cfg.Timing.Lease / 2
+	began, height := time.Now(), mb.stores.ledger().Head().Height
+	twoReports := mb.cfg.Timing.Lease / 2
 	waiting, cancel := context.WithTimeout(ctx, max(reportWait, twoReports))
 	defer cancel()
 	for {
 		var refusal error
-		health := n.healthSince(now.validators, began, height)
+		health := mb.healthSince(now.validators, began, height)
 		for _, then := range all[1:] {
 			if err := checkRunning(now, then, health); err != nil && refusal == nil {
 				refusal = refuse(then.transaction, err)
@@ -159,7 +162,7 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 		}
 		// A validator whose node key changes must be seen to be silent.
 		if refusal == nil && (time.Since(began) >= twoReports || !slices.ContainsFunc(all[1:], now.otherNodeKeys)) {
-			if position, err := n.checkKeys(ctx, now, all[1:]); err != nil {
+			if position, err := mb.checkKeys(ctx, now, all[1:]); err != nil {
 				return refuse(position, err)
 			}
 			return nil
@@ -178,19 +181,19 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 }
 
 // outcomesOf is outcomes for the transactions of a request that the ledger has not answered yet.
-func (n *Node) outcomesOf(request []tx.Verified) ([]clusterConfig, error) {
-	foreseen, err := n.stores.ledger().Foresee(request)
+func (mb *membership) outcomesOf(request []tx.Verified) ([]clusterConfig, error) {
+	foreseen, err := mb.stores.ledger().Foresee(request)
 	if err != nil {
 		return nil, err
 	}
-	transactions := n.membershipTransactions(request)
+	transactions := mb.membershipTransactions(request)
 	for i := range foreseen {
 		if foreseen[i].First != nil {
 			delete(transactions, i)
 		}
 	}
 	var v *state.View
-	if v, err = n.stores.ledger().View(); err != nil {
+	if v, err = mb.stores.ledger().View(); err != nil {
 		return nil, err
 	}
 	all, err := outcomes(v, transactions)
@@ -198,9 +201,9 @@ func (n *Node) outcomesOf(request []tx.Verified) ([]clusterConfig, error) {
 }
 
 // healthSince returns, by name, which validators have reported since a moment, and which of these are behind a height.
-func (n *Node) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
-	leader, distrusted := n.raft.leader(), n.gate.Distrusted()
-	view := n.agreement.view()
+func (mb *membership) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
+	leader, distrusted := mb.raft.leader(), mb.gate.Distrusted()
+	view := mb.agreement.view()
 	health := map[string]quorum.Member{}
 	for _, v := range validators {
 		p := view.peer(v.Name)
@@ -209,7 +212,7 @@ func (n *Node) healthSince(validators []tx.Validator, since time.Time, height ui
 			Behind: p.said.Height < height || p.leader != leader,
 		}
 	}
-	health[n.cfg.Name] = quorum.Member{Up: true}
+	health[mb.cfg.Name] = quorum.Member{Up: true}
 	return health
 }
 

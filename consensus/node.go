@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"carbonledger/internal/allowance"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -44,6 +43,10 @@ type Node struct {
 	watchdog    *watchdog
 	failover    *failover
 	reads       *currentReads
+	proposer    *proposer
+	admission   *admission
+	membership  *membership
+	submitter   *submitter
 	// end of parts
 
 	knows     tx.KnownVersion
@@ -56,18 +59,9 @@ type Node struct {
 	refusals  *snapshotRefusals
 	clock     *networkClock
 
-	// openings are on their way, quotas in use.
-	openings openings
-	quotas   *quotas
-	trials   trials
-	// refusedBytes counts large transactions of refused requests, by signing key.
-	refusedBytes allowance.Buckets[string]
+	quotas *quotas
 
-	// membershipTurn is held by the one request that may change the validators.
-	membershipTurn chan struct{}
-	examiner       atomic.Pointer[Examiner]
-	// dueWorkPanics is the height of the last block that this node could not propose, because its due work panicked.
-	dueWorkPanics atomic.Uint64
+	examiner atomic.Pointer[Examiner]
 	// idleLeader: this node leads, and has been refusing transactions for a lease.
 	idleLeader atomic.Bool
 	// statusMu makes Status one step, and guards the fields below it.
@@ -203,8 +197,8 @@ func (n *Node) listen() error {
 	return errors.Join(
 		serve(raftStream, func(c net.Conn) { n.gate.serveRaft(n.life.ctx, c) }),
 		serve(appendStream, func(c net.Conn) { n.gate.serveAppends(n.life.ctx, c) }),
-		serve(submitStream, func(c net.Conn) { n.serveSubmit(n.life.ctx, c) }),
-		serve(forwardStream, func(c net.Conn) { n.serveForwards(n.life.ctx, c) }),
+		serve(submitStream, func(c net.Conn) { n.submitter.serveSubmit(n.life.ctx, c) }),
+		serve(forwardStream, func(c net.Conn) { n.submitter.serveForwards(n.life.ctx, c) }),
 		serve(reportStream, n.hearReports),
 		serve(askStream, n.answerQuestions),
 	)
@@ -245,7 +239,7 @@ func (n *Node) takePart(ctx context.Context) {
 	n.gate.replay(ctx)
 	close(n.raft.started)
 	n.transport.prepareStreams()
-	n.life.run(n.followOffice)
+	n.life.run(n.proposer.followOffice)
 	n.life.run(n.upkeep)
 	n.life.run(n.arbiter.saveUnconfirmed)
 	n.life.run(n.watchdog.watchProgress)
@@ -346,7 +340,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	if n.raft.leads() && n.life.failure() == nil && ctx.Err() == nil {
 		n.succession.leave(ctx)
 	}
-	n.stopProposing()
+	n.proposer.stopProposing()
 	n.life.fail(ErrStopping)
 	// Everyone who waits for Raft ends while Raft still runs: what it finds in
 	// its queues when it ends it never answers.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/state"
@@ -36,15 +37,38 @@ type flight struct {
 	applied  *state.Applied
 }
 
+// proposer is active while this node leads. It takes blocks from the pool, proposes them to Raft, and answers their
+// requests once a majority has agreed on the outcome.
+type proposer struct {
+	cfg        *Config
+	life       *lifecycle
+	raft       *raftHandle
+	stores     *stores
+	history    *localHistory
+	validators *validatorSet
+	stages     *stages
+	clock      *networkClock
+	pace       *pace
+	pool       *pool
+	agreement  *agreement
+	timekeeper *timekeeper
+	transport  *transport
+	handover   *handover
+
+	trials trials
+	// dueWorkPanics is the height of the last block that this node could not propose, because its due work panicked.
+	dueWorkPanics atomic.Uint64
+}
+
 // followOffice works as leader whenever Raft says that this node is one.
-func (n *Node) followOffice(ctx context.Context) {
+func (pr *proposer) followOffice(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case leads := <-n.raft.LeaderCh():
+		case leads := <-pr.raft.LeaderCh():
 			for leads {
-				leads = n.holdOffice(ctx)
+				leads = pr.holdOffice(ctx)
 			}
 		}
 	}
@@ -52,106 +76,105 @@ func (n *Node) followOffice(ctx context.Context) {
 
 // holdOffice proposes blocks until Raft has news of the office. It returns
 // whether the news is a new office: Raft tells only the newest.
-func (n *Node) holdOffice(ctx context.Context) (again bool) {
+func (pr *proposer) holdOffice(ctx context.Context) (again bool) {
 	office, stop := context.WithCancel(ctx)
 	over := make(chan struct{})
-	go func() { defer close(over); n.keepLeading(office) }()
+	go func() { defer close(over); pr.keepLeading(office) }()
 	defer func() { stop(); <-over }()
 	select {
 	case <-ctx.Done():
 		return false
-	case again = <-n.raft.LeaderCh():
+	case again = <-pr.raft.LeaderCh():
 		return again
 	}
 }
 
 // keepLeading leads until the office ends. It tries again after a failed block, or while there is no network time.
-func (n *Node) keepLeading(ctx context.Context) {
-	for ctx.Err() == nil && !n.life.stoppedProposing.Load() {
-		n.lead(ctx)
+func (pr *proposer) keepLeading(ctx context.Context) {
+	for ctx.Err() == nil && !pr.life.stoppedProposing.Load() {
+		pr.lead(ctx)
 		select {
 		case <-ctx.Done():
-		case <-time.After(n.cfg.Timing.Lease / 8):
+		case <-time.After(pr.cfg.Timing.Lease / 8):
 		}
 	}
 }
 
 // takeOffice reports whether this leader can propose. It needs network time, and first executes everything that
 // earlier leaders committed, so that the head stamped into blocks is its own.
-func (n *Node) takeOffice(ctx context.Context) bool {
-	if !n.timekeeper.updateClock() {
+func (pr *proposer) takeOffice(ctx context.Context) bool {
+	if !pr.timekeeper.updateClock() {
 		return false
 	}
 	// After a handover there is usually nothing left to execute, and waiting would cost two round trips. The barrier is
 	// written anyway, because a node that has restarted can take no snapshot before such an entry.
-	barrier := n.raft.Barrier(0)
-	if !n.history.executedUpTo(n.raft.LastIndex()) && n.raft.settled(barrier) != nil {
+	barrier := pr.raft.Barrier(0)
+	if !pr.history.executedUpTo(pr.raft.LastIndex()) && pr.raft.settled(barrier) != nil {
 		return false
 	}
-	n.timekeeper.updateClock() // the executed blocks may break a tie between clocks
-	return ctx.Err() == nil && !n.life.stoppedProposing.Load()
+	pr.timekeeper.updateClock() // the executed blocks may break a tie between clocks
+	return ctx.Err() == nil && !pr.life.stoppedProposing.Load()
 }
 
 // lead proposes blocks until the office ends.
-func (n *Node) lead(ctx context.Context) {
-	if !n.takeOffice(ctx) {
+func (pr *proposer) lead(ctx context.Context) {
+	if !pr.takeOffice(ctx) {
 		return
 	}
-	n.cfg.Logger.Debug("consensus: leads", "node", n.cfg.Name, "height", n.stores.ledger().Head().Height)
-	n.pool.open()
+	pr.cfg.Logger.Debug("consensus: leads", "node", pr.cfg.Name, "height", pr.stores.ledger().Head().Height)
+	pr.pool.open()
 	ctx, cancel := context.WithCancel(ctx)
 	flights := make(chan flight, maxInFlight)
 	landed := make(chan struct{})
-	pace := n.pace
-	defer pace.clear()
-	go func() { defer close(landed); n.land(ctx, cancel, flights, pace) }()
+	defer pr.pace.clear()
+	go func() { defer close(landed); pr.land(ctx, cancel, flights) }()
 	defer func() { cancel(); close(flights); <-landed }()
-	defer n.pool.shut(ErrNoLeader)
-	idle := time.NewTicker(max(n.cfg.Timing.Idle/4, time.Millisecond))
+	defer pr.pool.shut(ErrNoLeader)
+	idle := time.NewTicker(max(pr.cfg.Timing.Idle/4, time.Millisecond))
 	defer idle.Stop()
-	last, behind := time.Now().Add(-n.cfg.Timing.Idle/4), time.Time{}
+	last, behind := time.Now().Add(-pr.cfg.Timing.Idle/4), time.Time{}
 	for {
-		if n.agreement.trailed() {
+		if pr.agreement.trailed() {
 			behind = time.Now()
 		}
 		if time.Since(behind) < caughtUp && !pause(ctx, unhurried-time.Since(last)) {
 			return
 		}
 		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
-		stamp := n.clock.now()
-		catchingUp := n.timekeeper.catchingUp(stamp)
-		if n.cautious() && !pace.idle() || !pace.begin(catchingUp) {
+		stamp := pr.clock.now()
+		catchingUp := pr.timekeeper.catchingUp(stamp)
+		if pr.cautious() && !pr.pace.idle() || !pr.pace.begin(catchingUp) {
 			select {
 			case <-ctx.Done():
 				return
-			case <-pace.landed:
+			case <-pr.pace.landed:
 			}
 			continue
 		}
 		b := new(proposal)
 		if !catchingUp {
-			b = n.pool.take()
+			b = pr.pool.take()
 		}
-		if len(b.raws) == 0 && !n.emptyBlockDue(stamp, last) {
+		if len(b.raws) == 0 && !pr.emptyBlockDue(stamp, last) {
 			// A block on its way may do the due work itself, so that is judged only once all have landed.
-			if wait := n.untilWork(pace.alone()); wait > 0 {
-				pace.release()
-				if !n.awaitBusiness(ctx, pace, idle.C, wait) {
+			if wait := pr.untilWork(pr.pace.alone()); wait > 0 {
+				pr.pace.release()
+				if !pr.awaitBusiness(ctx, idle.C, wait) {
 					return
 				}
 				continue
 			}
 		}
-		if err := n.clearBlock(ctx, stamp, b, pace.alone()); errors.Is(err, errTryAlone) {
-			pace.release()
+		if err := pr.clearBlock(ctx, stamp, b, pr.pace.alone()); errors.Is(err, errTryAlone) {
+			pr.pace.release()
 			continue
 		} else if err != nil {
 			return
 		}
 		last = time.Now()
-		f, err := n.proposeBlock(stamp, b)
+		f, err := pr.proposeBlock(stamp, b)
 		if err != nil {
-			n.pool.fail(b, err)
+			pr.pool.fail(b, err)
 			return
 		}
 		if flights <- f; ctx.Err() != nil {
@@ -164,25 +187,25 @@ func (n *Node) lead(ctx context.Context) {
 const noWork = time.Duration(math.MaxInt64)
 
 // untilWork is how long it is until time-driven work needs an empty block; 0 or less if it does now.
-func (n *Node) untilWork(ask bool) time.Duration {
-	if !ask || n.agreement.lacksSite() != nil {
+func (pr *proposer) untilWork(ask bool) time.Duration {
+	if !ask || pr.agreement.lacksSite() != nil {
 		return noWork
 	}
-	ledger := n.stores.ledger()
+	ledger := pr.stores.ledger()
 	at, ok, err := ledger.NextWork()
 	switch {
 	case err != nil || !ok: // a failing store stops the node when it applies the next block
 		return noWork
 	case at <= ledger.Head().Time:
 		return 0
-	case n.cfg.Founding.ScriptClock:
+	case pr.cfg.Founding.ScriptClock:
 		return noWork
 	}
-	return time.UnixMilli(int64(at)).Sub(n.clock.now())
+	return time.UnixMilli(int64(at)).Sub(pr.clock.now())
 }
 
 // awaitBusiness waits until there may be a reason for a block. It returns false when the office ends.
-func (n *Node) awaitBusiness(ctx context.Context, pace *pace, idle <-chan time.Time, untilWork time.Duration) bool {
+func (pr *proposer) awaitBusiness(ctx context.Context, idle <-chan time.Time, untilWork time.Duration) bool {
 	var work <-chan time.Time
 	if untilWork != noWork {
 		work = time.After(untilWork)
@@ -190,8 +213,8 @@ func (n *Node) awaitBusiness(ctx context.Context, pace *pace, idle <-chan time.T
 	select {
 	case <-ctx.Done():
 		return false
-	case <-n.pool.arrived:
-	case <-pace.landed:
+	case <-pr.pool.arrived:
+	case <-pr.pace.landed:
 	case <-idle:
 	case <-work:
 	}
@@ -211,26 +234,26 @@ func (a *agreement) trailed() bool {
 // emptyBlockDue says whether ledger time needs a block without transactions:
 // only on a wall clock, when idle for a minute or far behind. Nobody could be shown the
 // state that it leaves where a second site is asked for and does not answer.
-func (n *Node) emptyBlockDue(now, last time.Time) bool {
-	if n.cfg.Founding.ScriptClock || n.agreement.lacksSite() != nil {
+func (pr *proposer) emptyBlockDue(now, last time.Time) bool {
+	if pr.cfg.Founding.ScriptClock || pr.agreement.lacksSite() != nil {
 		return false
 	}
 	// The lag counts too, so that changes of leader do not put the next block off. It is settled only once the last
 	// block has landed.
-	idle := n.cfg.Timing.Idle
-	return time.Since(last) >= idle || n.timekeeper.ledgerLag(now) > idle && time.Since(last) >= idle/4 || n.timekeeper.catchingUp(now)
+	idle := pr.cfg.Timing.Idle
+	return time.Since(last) >= idle || pr.timekeeper.ledgerLag(now) > idle && time.Since(last) >= idle/4 || pr.timekeeper.catchingUp(now)
 }
 
 // catchingUp reports whether a block stamped now would trail its stamp. Such a block takes no transactions.
 func (tk *timekeeper) catchingUp(now time.Time) bool { return tk.ledgerLag(now) > maxGap }
 
-func (n *Node) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
-	if n.life.stoppedProposing.Load() {
+func (pr *proposer) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
+	if pr.life.stoppedProposing.Load() {
 		return flight{}, ErrNoLeader
 	}
-	head := n.stores.ledger().Head()
+	head := pr.stores.ledger().Head()
 	block := tx.Block{
-		Proposer:      n.cfg.Name,
+		Proposer:      pr.cfg.Name,
 		Stamp:         tx.Instant(stamp.UnixMilli()),
 		AppliedHeight: head.Height,
 		AppliedHash:   head.Hash,
@@ -240,49 +263,49 @@ func (n *Node) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 	if err != nil {
 		panic(fmt.Sprintf("consensus: encode a block: %v", err))
 	}
-	future := n.raft.Apply(raw, 0)
+	future := pr.raft.Apply(raw, 0)
 	f := flight{block: b, began: time.Now(), executed: make(chan error, 1), applied: new(state.Applied)}
-	go func() { f.executed <- n.awaitExecution(f, future) }()
+	go func() { f.executed <- pr.awaitExecution(f, future) }()
 	return f, nil
 }
 
 // awaitExecution runs beside land, so that forwarded requests do not wait for the agreement on earlier blocks.
-func (n *Node) awaitExecution(f flight, future raft.ApplyFuture) error {
-	if err := n.raft.settled(future); err != nil {
-		n.cfg.Logger.Warn("consensus: a block was not committed here", "error", err)
+func (pr *proposer) awaitExecution(f flight, future raft.ApplyFuture) error {
+	if err := pr.raft.settled(future); err != nil {
+		pr.cfg.Logger.Warn("consensus: a block was not committed here", "error", err)
 		return outcome(err)
 	}
 	var ok bool
 	if *f.applied, ok = future.Response().(state.Applied); !ok {
 		return ErrUnknownOutcome
 	}
-	f.block.addWithheld(f.applied, n.cfg.Founding.ScriptClock)
-	n.pool.executed(f.block, f.applied)
-	n.pace.blockExecuted()
+	f.block.addWithheld(f.applied, pr.cfg.Founding.ScriptClock)
+	pr.pool.executed(f.block, f.applied)
+	pr.pace.blockExecuted()
 	return nil
 }
 
 // land waits for the blocks in order and answers their requests: with receipts
 // only when a majority executed the block alike.
-func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-chan flight, pace *pace) {
+func (pr *proposer) land(ctx context.Context, cancel context.CancelFunc, flights <-chan flight) {
 	// After a handover, the reports on the last blocks are still on their way.
-	agreeing, giveUp := context.WithCancel(n.life.ctx)
+	agreeing, giveUp := context.WithCancel(pr.life.ctx)
 	defer giveUp()
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(n.cfg.Timing.Lease/8, giveUp) })()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(pr.cfg.Timing.Lease/8, giveUp) })()
 	for f := range flights {
 		err := <-f.executed
-		if err == nil && n.agreement.waitAgreed(agreeing, f.applied.Height) != nil {
+		if err == nil && pr.agreement.waitAgreed(agreeing, f.applied.Height) != nil {
 			err = ErrUnknownOutcome
 		}
 		if err != nil {
-			n.pool.fail(f.block, err)
+			pr.pool.fail(f.block, err)
 			cancel()
 			continue
 		}
-		n.pool.answer(f.block, f.applied) // first, so that the next block can have what this one handed back
+		pr.pool.answer(f.block, f.applied) // first, so that the next block can have what this one handed back
 		// A block goes to the others and back twice. What it took beyond that it waited for processors,
 		// and more blocks on the way would only be smaller.
-		pace.end(min(time.Since(f.began), 1+2*n.transport.roundTrip()))
+		pr.pace.end(min(time.Since(f.began), 1+2*pr.transport.roundTrip()))
 	}
 }
 
@@ -296,7 +319,7 @@ func outcome(err error) error {
 }
 
 // stopProposing makes a leader stop before it hands over.
-func (n *Node) stopProposing() {
-	n.life.stoppedProposing.Store(true)
-	n.pool.shut(ErrNoLeader)
+func (pr *proposer) stopProposing() {
+	pr.life.stoppedProposing.Store(true)
+	pr.pool.shut(ErrNoLeader)
 }

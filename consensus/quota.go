@@ -157,32 +157,32 @@ func (q *quotas) useAllowance(it *item) {
 
 // reserve pays for a request from its parties' quotas. If they have no room, a request that only reduces risk is paid
 // from the allowances.
-func (n *Node) reserve(items []item) error {
-	later := n.quotas.reserve(items)
+func (ad *admission) reserve(items []item) error {
+	later := ad.quotas.reserve(items)
 	if later == nil || !protective(items) {
 		return later
 	}
 	all := make([]tx.Verified, len(items))
 	for i := range items {
 		all[i] = items[i].verified
-		n.quotas.useAllowance(&items[i])
+		ad.quotas.useAllowance(&items[i])
 	}
-	if short := n.quotas.shortage(items); short != nil {
+	if short := ad.quotas.shortage(items); short != nil {
 		return short
 	}
-	if err := n.tryProtective(items[0].account.bucket, all); err != nil {
+	if err := ad.tryProtective(items[0].account.bucket, all); err != nil {
 		return err
 	}
-	return n.quotas.reserve(items)
+	return ad.quotas.reserve(items)
 }
 
 // tryProtective refuses transactions of which a dry run rejects most, so that a runaway program's failing withdrawals
 // leave the allowance intact. A few may fail: orders are filled while their withdrawals are on the way.
-func (n *Node) tryProtective(b bucket, all []tx.Verified) error {
-	trying, _ := n.quotas.trying.LoadOrStore(b, new(sync.Mutex))
+func (ad *admission) tryProtective(b bucket, all []tx.Verified) error {
+	trying, _ := ad.quotas.trying.LoadOrStore(b, new(sync.Mutex))
 	trying.(*sync.Mutex).Lock()
 	defer trying.(*sync.Mutex).Unlock()
-	v, err := n.stores.ledger().View()
+	v, err := ad.stores.ledger().View()
 	if err != nil {
 		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}

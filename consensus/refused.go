@@ -24,12 +24,12 @@ type largeTransaction struct {
 }
 
 // checkLarge notes a large transaction of a request, or refuses it if its first signer is beyond refusedLimit.
-func (n *Node) checkLarge(e *entering, raw []byte, signers []tx.PublicKey) error {
+func (ad *admission) checkLarge(e *entering, raw []byte, signers []tx.PublicKey) error {
 	if len(raw) <= largeBytes || len(signers) == 0 {
 		return nil
 	}
 	key := signers[0].String()
-	if n.refusedBytes.Wait(key, 0, refusedLimit) > 0 && !protection.Is(raw) && !n.recorded(raw) {
+	if ad.refusedBytes.Wait(key, 0, refusedLimit) > 0 && !protection.Is(raw) && !ad.recorded(raw) {
 		return fmt.Errorf("%w: too many large transactions of the key %s were refused: wait a minute", ErrOverloaded, key)
 	}
 	e.large = append(e.large, largeTransaction{raw, key})
@@ -38,24 +38,24 @@ func (n *Node) checkLarge(e *entering, raw []byte, signers []tx.PublicKey) error
 
 // noteRefusal counts the large transactions of a request, if err refuses it. Those with a receipt do not count,
 // because others may have their bytes.
-func (n *Node) noteRefusal(large []largeTransaction, err error) {
+func (ad *admission) noteRefusal(large []largeTransaction, err error) {
 	if err == nil || !errors.As(err, new(*Refused)) && !errors.As(err, new(*Later)) {
 		return
 	}
 	for _, t := range large {
-		if !n.recorded(t.raw) {
-			n.refusedBytes.Charge(t.key, int64(len(t.raw)), refusedLimit)
+		if !ad.recorded(t.raw) {
+			ad.refusedBytes.Charge(t.key, int64(len(t.raw)), refusedLimit)
 		}
 	}
 }
 
 // recorded reports whether a transaction is known to have a receipt.
-func (n *Node) recorded(raw []byte) bool {
-	id, err := tx.TransactionID(n.cfg.Founding.Hash, raw)
+func (ad *admission) recorded(raw []byte) bool {
+	id, err := tx.TransactionID(ad.cfg.Founding.Hash, raw)
 	if err != nil {
 		return false
 	}
-	v, err := n.stores.ledger().LogView()
+	v, err := ad.stores.ledger().LogView()
 	if err != nil {
 		return false
 	}

@@ -39,21 +39,21 @@ func (vs *validatorSet) followChain() []tx.Validator {
 
 // checkKeys refuses a key that its validators do not hold. Checkpoints would stop, and a set that cannot sign would
 // break the validator chain for good.
-func (n *Node) checkKeys(ctx context.Context, now clusterConfig, outcomes []clusterConfig) (position int, err error) {
-	if n.cfg.Keeper == nil {
+func (mb *membership) checkKeys(ctx context.Context, now clusterConfig, outcomes []clusterConfig) (position int, err error) {
+	if mb.cfg.Keeper == nil {
 		return 0, nil
 	}
-	held := sync.OnceValue(func() map[string][][]byte { return n.heldKeys(ctx, now.validators) })
+	held := sync.OnceValue(func() map[string][][]byte { return mb.heldKeys(ctx, now.validators) })
 	lacks := func(name string, key []byte) bool {
-		keys := n.cfg.Keeper.PublicKeys()
-		if name != n.cfg.Name {
+		keys := mb.cfg.Keeper.PublicKeys()
+		if name != mb.cfg.Name {
 			keys = held()[name]
 		}
 		return !slices.ContainsFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })
 	}
-	logKey := n.cfg.Keeper.Chain().Last().LogKey
+	logKey := mb.cfg.Keeper.Chain().Last().LogKey
 	publishes := func(m clusterConfig) bool {
-		if self, _ := named(m.validators, n.cfg.Name); self.Voter && !lacks(self.Name, logKey[:]) {
+		if self, _ := named(m.validators, mb.cfg.Name); self.Voter && !lacks(self.Name, logKey[:]) {
 			return true // without asking
 		}
 		return slices.ContainsFunc(votersOf(m.validators), func(v tx.Validator) bool {
@@ -62,7 +62,7 @@ func (n *Node) checkKeys(ctx context.Context, now clusterConfig, outcomes []clus
 		})
 	}
 	for _, then := range outcomes {
-		if n.stores.ledger().Head().ProtocolVersion < 3 {
+		if mb.stores.ledger().Head().ProtocolVersion < 3 {
 			then.logKey = nil // the ledger refuses it, and names the version
 		}
 		if then.logKey == nil && logKey != (voterchain.Key{}) && !publishes(then) && publishes(now) {
@@ -90,11 +90,11 @@ func (n *Node) checkKeys(ctx context.Context, now clusterConfig, outcomes []clus
 }
 
 // heldKeys has an entry for each validator that answers. That of an earlier release is nil.
-func (n *Node) heldKeys(ctx context.Context, validators []tx.Validator) map[string][][]byte {
+func (mb *membership) heldKeys(ctx context.Context, validators []tx.Validator) map[string][][]byte {
 	ctx, cancel := context.WithTimeout(ctx, reportWait/2)
 	defer cancel()
-	held := map[string][][]byte{n.cfg.Name: n.cfg.Keeper.PublicKeys()}
-	for s, a := range poll(ctx, servers(validators), n.asker.asking(ctx, question{Keys: true})) {
+	held := map[string][][]byte{mb.cfg.Name: mb.cfg.Keeper.PublicKeys()}
+	for s, a := range poll(ctx, servers(validators), mb.asker.asking(ctx, question{Keys: true})) {
 		held[string(s.Address)] = a.Keys
 	}
 	return held

@@ -22,47 +22,54 @@ const (
 	errLedgerTime = unavailable("ledger time is catching up after an outage: try again")
 )
 
-// Submit commits transactions in the given order and returns a receipt for
-// each. It works on any node, and goes on through changes of leader until ctx
-// is done. Its errors are a *Refused or *Later (nothing happened), ErrNoLeader,
-// ErrOneSite, ErrOverloaded, ErrDiskFull and ErrStopping (nothing happened), or
-// ErrUnknownOutcome. That wraps a *Later if a quota ran out partway.
-func (n *Node) Submit(ctx context.Context, raws [][]byte) (receipts []tx.Receipt, err error) {
-	answers, err := n.SubmitDetailed(ctx, raws)
-	for i := range answers {
-		receipts = append(receipts, answers[i].Receipt)
-	}
-	return receipts, err
+// submitter takes a request to the leader's pool, directly or over a stream, and retries until it has final receipts.
+type submitter struct {
+	cfg        *Config
+	life       *lifecycle
+	stall      *stall
+	raft       *raftHandle
+	stores     *stores
+	validators *validatorSet
+	requests   *requestReader
+	clock      *networkClock
+	quotas     *quotas
+	pool       *pool
+	agreement  *agreement
+	timekeeper *timekeeper
+	fitness    *fitness
+	transport  *transport
+	admission  *admission
+	membership *membership
 }
 
-// SubmitDetailed is Submit, and also says whether this call booked each transaction or found it booked.
-func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, err error) {
+// submit implements Node.SubmitDetailed.
+func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err error) {
 	if len(raws) == 0 {
 		return nil, nil
 	}
-	if err := errors.Join(n.life.over(), checkSizes(raws)); err != nil {
+	if err := errors.Join(sb.life.over(), checkSizes(raws)); err != nil {
 		return nil, err
 	}
-	if n.stall.yielded.Load() && !n.agreement.signerDown() {
+	if sb.stall.yielded.Load() && !sb.agreement.signerDown() {
 		return nil, errStalled
 	}
-	if n.validators.delisted.Load() {
+	if sb.validators.delisted.Load() {
 		return nil, errRemoved
 	}
-	ctx, cancel := n.stall.untilYield(ctx)
+	ctx, cancel := sb.stall.untilYield(ctx)
 	defer cancel()
-	if !n.raft.leads() { // which checks it when it submits
+	if !sb.raft.leads() { // which checks it when it submits
 		var large []largeTransaction
-		if large, err = n.checkAhead(raws); err != nil {
+		if large, err = sb.admission.checkAhead(raws); err != nil {
 			return nil, err
 		}
-		defer func() { n.noteRefusal(large, err) }()
+		defer func() { sb.admission.noteRefusal(large, err) }()
 	}
-	arrival, unknown := n.stores.ledger().Head().Height, false
+	arrival, unknown := sb.stores.ledger().Head().Height, false
 	var cause unavailable // it outlasts the changes of leader that it brings about
 	for {
-		newLeader := n.raft.leaderChanges.next()
-		receipts, err := n.submitOnce(ctx, raws, unknown)
+		newLeader := sb.raft.leaderChanges.next()
+		receipts, err := sb.submitOnce(ctx, raws, unknown)
 		if err == nil {
 			for i := range receipts {
 				receipts[i].settle(arrival, unknown)
@@ -77,7 +84,7 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 		if !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrOneSite) && !unknown {
 			return nil, err
 		}
-		if !unknown && n.agreement.removal() != "" {
+		if !unknown && sb.agreement.removal() != "" {
 			return nil, errRemoved
 		}
 		retry := nextAttempt(ctx)
@@ -87,15 +94,15 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 		select {
 		case <-ctx.Done():
 			if unknown {
-				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(n.agreement.lacksSite(), n.unanswered(context.Cause(ctx))))
+				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(sb.agreement.lacksSite(), sb.unanswered(context.Cause(ctx))))
 			}
 			if cause != "" {
 				err = cause
-			} else if err == ErrNoLeader && !n.agreement.majorityAgrees(func(*peer) bool { return true }) {
+			} else if err == ErrNoLeader && !sb.agreement.majorityAgrees(func(*peer) bool { return true }) {
 				err = fmt.Errorf("no majority of voters is reachable: %w", err)
 			}
 			return nil, fmt.Errorf("consensus: %w", err)
-		case <-n.life.done:
+		case <-sb.life.done:
 			if unknown {
 				return nil, fmt.Errorf("consensus: %w: the node stopped", ErrUnknownOutcome)
 			}
@@ -108,13 +115,13 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) (_ []Answer, e
 }
 
 // unanswered adds to the reason for giving up what this node was waiting for.
-func (n *Node) unanswered(reason error) error {
-	switch leader := n.raft.leader(); {
-	case !n.agreement.majorityReachable():
+func (sb *submitter) unanswered(reason error) error {
+	switch leader := sb.raft.leader(); {
+	case !sb.agreement.majorityReachable():
 		return fmt.Errorf("no majority of voters is reachable: %w", reason)
 	case leader == "":
 		return fmt.Errorf("no leader is known: %w", reason)
-	case leader != n.cfg.Name:
+	case leader != sb.cfg.Name:
 		return fmt.Errorf("no receipt through the leader %s: %w", leader, reason)
 	}
 	return reason
@@ -145,22 +152,22 @@ func nextAttempt(ctx context.Context) <-chan time.Time {
 	return time.After(retryAfter)
 }
 
-func (n *Node) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]Answer, error) {
-	if full := n.fitness.diskFull(); full != nil {
+func (sb *submitter) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]Answer, error) {
+	if full := sb.fitness.diskFull(); full != nil {
 		return nil, full
 	}
-	if n.agreement.signerDown() {
+	if sb.agreement.signerDown() {
 		return nil, errSigner
 	}
-	switch leader := n.raft.leader(); leader {
+	switch leader := sb.raft.leader(); leader {
 	case "":
 		return nil, ErrNoLeader
-	case n.cfg.Name:
-		return n.submitHere(ctx, raws, whenAgreed)
+	case sb.cfg.Name:
+		return sb.submitHere(ctx, raws, whenAgreed)
 	default:
-		if err := n.checkForOlderLeader(ctx, leader, raws); err != nil {
+		if err := sb.checkForOlderLeader(ctx, leader, raws); err != nil {
 			return nil, err
 		}
-		return n.forward(ctx, leader, raws, !repeat && n.agreement.majorityReachable())
+		return sb.forward(ctx, leader, raws, !repeat && sb.agreement.majorityReachable())
 	}
 }

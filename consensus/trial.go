@@ -43,8 +43,8 @@ type trials struct {
 
 // cautious reports whether a bug is known. The leader then tries every block, and only when none is in flight, so that
 // the trial has exactly the state on which the block will run.
-func (n *Node) cautious() bool {
-	return time.Since(n.trials.panicked) < cautionAfterPanic || n.cfg.BugKnown()
+func (pr *proposer) cautious() bool {
+	return time.Since(pr.trials.panicked) < cautionAfterPanic || pr.cfg.BugKnown()
 }
 
 // affords charges a trial to those kinds of operation in the block that have budget left, and reports whether any has.
@@ -71,25 +71,25 @@ func (t *trials) affords(b *proposal) (ok bool) {
 
 // clearBlock returns nil if a block may be proposed. After errTryAlone its requests wait again; after any other error they
 // have failed, and the caller stops leading.
-func (n *Node) clearBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
-	err := n.tryBlock(ctx, stamp, b, alone)
+func (pr *proposer) clearBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
+	err := pr.tryBlock(ctx, stamp, b, alone)
 	switch {
 	case ctx.Err() != nil:
-		n.pool.fail(b, ErrNoLeader)
+		pr.pool.fail(b, ErrNoLeader)
 		return ctx.Err()
 	case errors.Is(err, errTryAlone):
-		n.pool.fail(b, nil)
+		pr.pool.fail(b, nil)
 	case err != nil:
-		n.pool.fail(b, err)
-		n.yieldAfterPanic(ctx)
+		pr.pool.fail(b, err)
+		pr.yieldAfterPanic(ctx)
 	}
 	return err
 }
 
 // tryBlock withholds the transactions that would make a block panic. alone is set if no block is in flight. After
 // errTryAlone or errDueWork, the block must not be proposed.
-func (n *Node) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
-	if !n.cautious() && (n.cfg.NoRoutineTrials || !n.trials.affords(b)) {
+func (pr *proposer) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
+	if !pr.cautious() && (pr.cfg.NoRoutineTrials || !pr.trials.affords(b)) {
 		return nil
 	}
 	try := func(indices []int) *bug.Report {
@@ -97,7 +97,7 @@ func (n *Node) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone
 		for k, i := range indices {
 			all[k] = b.positions[i].item().verified
 		}
-		return n.runTrial(ctx, tx.Instant(stamp.UnixMilli()), all)
+		return pr.runTrial(ctx, tx.Instant(stamp.UnixMilli()), all)
 	}
 	for {
 		rest := b.proposed()
@@ -105,11 +105,11 @@ func (n *Node) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone
 		if report == nil {
 			return nil
 		}
-		if n.trials.panicked = time.Now(); !alone {
+		if pr.trials.panicked = time.Now(); !alone {
 			return errTryAlone
 		}
 		report.KeptOut = true
-		n.cfg.OnPanic(report)
+		pr.cfg.OnPanic(report)
 		if t := report.Transaction; t != nil {
 			b.withhold(rest[t.Position], t.Operation)
 			continue
@@ -117,7 +117,7 @@ func (n *Node) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone
 		// The shortest beginning of the block that panics ends with the cause.
 		count := sort.Search(len(rest), func(count int) bool { return try(rest[:count]) != nil })
 		if count == 0 {
-			n.dueWorkPanics.Store(n.stores.ledger().Head().Height + 1)
+			pr.dueWorkPanics.Store(pr.stores.ledger().Head().Height + 1)
 			return errDueWork
 		}
 		b.withhold(rest[count-1], 0)
@@ -126,15 +126,15 @@ func (n *Node) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone
 
 // runTrial returns nil unless the transactions panic. A routine trial is not awaited for long: protocol versions 1 and
 // 2 do not bound a block's work, and every leader in turn would count as stalled before it had proposed that block.
-func (n *Node) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Verified) *bug.Report {
+func (pr *proposer) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Verified) *bug.Report {
 	var giveUp <-chan time.Time
-	if n.cautious() {
-		defer n.stages.reading.Begin(1)()
+	if pr.cautious() {
+		defer pr.stages.reading.Begin(1)()
 	} else {
-		giveUp = time.After(n.cfg.stallUnit())
+		giveUp = time.After(pr.cfg.stallUnit())
 	}
 	result := make(chan error, 1)
-	go func() { result <- n.stores.ledger().Try(stamp, all) }() // closing the ledger waits for it
+	go func() { result <- pr.stores.ledger().Try(stamp, all) }() // closing the ledger waits for it
 	select {
 	case err := <-result:
 		report, _ := errors.AsType[*bug.Report](err) // any other error stops the node when it applies the block
@@ -148,15 +148,15 @@ func (n *Node) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Verified
 
 // yieldAfterPanic refuses writes for a while, and then transfers leadership: the fault may be this machine's, or
 // another validator may run a corrected program. Reads go on.
-func (n *Node) yieldAfterPanic(ctx context.Context) {
-	n.pool.shut(errDueWork)
-	n.pace.release() // the handover waits for the blocks in flight, and this is none
-	if pause(ctx, stuckLeases*n.cfg.Timing.Lease) {
+func (pr *proposer) yieldAfterPanic(ctx context.Context) {
+	pr.pool.shut(errDueWork)
+	pr.pace.release() // the handover waits for the blocks in flight, and this is none
+	if pause(ctx, stuckLeases*pr.cfg.Timing.Lease) {
 		// Raft's own choice would pass the office back and forth between two validators.
-		voters := n.validators.voters()
-		own := slices.IndexFunc(voters, func(v tx.Validator) bool { return v.Name == n.cfg.Name })
+		voters := pr.validators.voters()
+		own := slices.IndexFunc(voters, func(v tx.Validator) bool { return v.Name == pr.cfg.Name })
 		for i := 1; i < len(voters) && ctx.Err() == nil; i++ {
-			if n.HandOver(voters[(own+i)%len(voters)].Name) == nil {
+			if pr.handover.planned(pr.life.ctx, voters[(own+i)%len(voters)].Name) == nil {
 				return
 			}
 		}

@@ -53,7 +53,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		if n.timekeeper.catchingUp(n.clock.now()) {
 			n.pool.wake() // an idle leader has slept, or followed a jump
 		}
-		n.changeMembership()
+		n.membership.changeMembership()
 		if to, why := n.succession.successor(time.Since(office)); to != "" {
 			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
 			if n.HandOver(to) != nil {

@@ -98,9 +98,25 @@ func newNode(config Config, memory *memory, knows tx.KnownVersion) *Node {
 		agreement:  n.agreement,
 		unanswered: limited.Turns{Most: maxUnfinished / 2}, running: make(chan struct{}, 1),
 	}
+	n.proposer = &proposer{
+		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, history: n.history, validators: n.validators,
+		stages: n.stages, clock: n.clock, pace: n.pace, pool: n.pool, agreement: n.agreement, timekeeper: n.timekeeper,
+		transport: n.transport, handover: n.handover,
+	}
+	n.admission = &admission{cfg: cfg, stores: n.stores, stages: n.stages, quotas: n.quotas}
+	n.membership = &membership{
+		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, validators: n.validators, asker: n.asker,
+		followers: n.followers, agreement: n.agreement, gate: n.gate, transport: n.transport, handover: n.handover,
+		turn: make(chan struct{}, 1),
+	}
+	n.submitter = &submitter{
+		cfg: cfg, life: n.life, stall: n.stall, raft: n.raft, stores: n.stores, validators: n.validators,
+		requests: n.requests, clock: n.clock, quotas: n.quotas, pool: n.pool, agreement: n.agreement,
+		timekeeper: n.timekeeper, fitness: n.fitness, transport: n.transport, admission: n.admission,
+		membership: n.membership,
+	}
 	// end of parts
 	n.asker.local = n.answer
-	n.membershipTurn = make(chan struct{}, 1)
 	n.reporting = map[string]context.CancelFunc{}
 	n.arbiter = &arbiter{n: n, exchanges: limited.Turns{Most: 3}, told: map[string][]string{}}
 	n.transport.connect()
