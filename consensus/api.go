@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"context"
+	"time"
 
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -90,3 +91,15 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (receipts []tx.Receipt
 func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) ([]Answer, error) {
 	return n.submitter.submit(ctx, raws)
 }
+
+// Status of this node now.
+func (n *Node) Status() Status { return n.health.status(surveyResult{}) }
+
+// Now is network time. On a script clock, and until enough voters have been heard, it is this validator's clock.
+func (n *Node) Now() time.Time { return n.clock.now() }
+
+// SetExaminer completes the warnings from now on. See Config.AwaitExaminer for the time before.
+func (n *Node) SetExaminer(e Examiner) { n.health.setExaminer(e) }
+
+// Health examines this validator and, by depth, the others. It takes a round trip or two, and two seconds at most.
+func (n *Node) Health(ctx context.Context, depth Depth) Health { return n.health.examine(ctx, depth) }

@@ -17,7 +17,20 @@ import (
 // arbiter connects the book of disputes to the network and the disk. It exchanges testimony with the peers, keeps the
 // evidence (evidence.go), and stops a replica that is wrong by itself (divergence.go).
 type arbiter struct {
-	n *Node
+	cfg        *Config
+	life       *lifecycle
+	raft       *raftHandle
+	stores     *stores
+	memory     *memory
+	history    *localHistory
+	validators *validatorSet
+	asker      *asker
+	disputes   *disputes
+	agreement  *agreement
+	gate       *gate
+	handover   *handover
+	proposer   *proposer
+
 	// exchanges overlap, so that one that hangs on a broken link does not delay the next.
 	exchanges limited.Turns
 	judging   atomic.Bool
@@ -36,45 +49,44 @@ func (a *arbiter) connected(peer string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.told, peer)
-	nudge(a.n.disputes.nudged)
+	nudge(a.disputes.nudged)
 }
 
 func (a *arbiter) run(ctx context.Context) {
-	n := a.n
-	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
+	tick := time.NewTicker(a.cfg.Timing.Lease / 2)
 	defer tick.Stop()
-	for held := a.n.disputes.holds(); ; {
+	for held := a.disputes.holds(); ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-n.life.done:
+		case <-a.life.done:
 			return
-		case <-a.n.disputes.nudged:
-			n.agreement.wakeWaiters() // a dispute may have begun and ended since the last pass
+		case <-a.disputes.nudged:
+			a.agreement.wakeWaiters() // a dispute may have begun and ended since the last pass
 		case <-tick.C:
-			a.n.disputes.book.Expire(n.cfg.Timing.Lease)
+			a.disputes.book.Expire(a.cfg.Timing.Lease)
 		}
-		verdict := a.n.disputes.book.Verdict()
+		verdict := a.disputes.book.Verdict()
 		if held != (verdict.Height != 0) {
 			held = !held
 			a.noteSource()
 		}
 		a.startExchanges(held)
 		if held && !a.judging.Swap(true) {
-			n.life.run(func(ctx context.Context) {
+			a.life.run(func(ctx context.Context) {
 				defer a.judging.Store(false)
 				a.judge(ctx, verdict.Height)
 			})
 		}
 		if err := a.keep(verdict); err != nil {
-			n.life.fail(err)
+			a.life.fail(err)
 		}
 	}
 }
 
 // noteSource is called when a dispute has begun or ended.
 func (a *arbiter) noteSource() {
-	_, source := a.n.gate.sentBy()
+	_, source := a.gate.sentBy()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.source = source
@@ -82,18 +94,17 @@ func (a *arbiter) noteSource() {
 
 // startExchanges addresses every peer during a dispute, and otherwise opponents and those that lack a proof.
 func (a *arbiter) startExchanges(held bool) {
-	n := a.n
-	proofs := fileNames(a.n.disputes.book.Proofs())
-	for _, v := range n.validators.all() {
+	proofs := fileNames(a.disputes.book.Proofs())
+	for _, v := range a.validators.all() {
 		a.mu.Lock()
 		untold := len(proofs) > 0 && !slices.Equal(a.told[v.Name], proofs)
 		a.mu.Unlock()
-		due := held || (untold || a.n.disputes.book.Opposes(v)) && n.agreement.silence(v.Name) < 2*n.cfg.Timing.Lease
-		if !due || v.Name == n.cfg.Name {
+		due := held || (untold || a.disputes.book.Opposes(v)) && a.agreement.silence(v.Name) < 2*a.cfg.Timing.Lease
+		if !due || v.Name == a.cfg.Name {
 			continue
 		}
 		if end, ok := a.exchanges.Take(v.Name); ok {
-			n.life.run(func(ctx context.Context) {
+			a.life.run(func(ctx context.Context) {
 				defer end()
 				a.exchange(ctx, v)
 			})
@@ -102,16 +113,16 @@ func (a *arbiter) startExchanges(held bool) {
 }
 
 func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
-	ctx, cancel := context.WithTimeout(ctx, a.n.cfg.Timing.Lease)
+	ctx, cancel := context.WithTimeout(ctx, a.cfg.Timing.Lease)
 	defer cancel()
-	a.n.agreement.verifyDeferred()
-	t, height := a.n.disputes.book.Question(with)
+	a.agreement.verifyDeferred()
+	t, height := a.disputes.book.Question(with)
 	t.Ours = append(t.Ours, a.sign(height)...)
 	var reply answer
-	if a.n.asker.ask(ctx, with.Name, question{Testimony: &t}, &reply) != nil {
+	if a.asker.ask(ctx, with.Name, question{Testimony: &t}, &reply) != nil {
 		return
 	}
-	a.n.disputes.book.Hear(with.Name, reply.Testimony) // an earlier release has none
+	a.disputes.book.Hear(with.Name, reply.Testimony) // an earlier release has none
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.told[with.Name] = fileNames(t.Proofs)
@@ -119,9 +130,9 @@ func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
 
 // answer is the other side of an exchange.
 func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
-	a.n.agreement.verifyDeferred()
-	a.n.disputes.book.Hear(from, t)
-	reply := a.n.disputes.book.Answer()
+	a.agreement.verifyDeferred()
+	a.disputes.book.Hear(from, t)
+	reply := a.disputes.book.Answer()
 	for _, height := range t.Sign {
 		reply.Ours = append(reply.Ours, a.sign(height)...)
 	}
@@ -130,14 +141,13 @@ func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
 
 // sign attests a block of this replica's history, or its head if that is lower. It returns nothing if it cannot.
 func (a *arbiter) sign(height uint64) []tx.Attestation {
-	n := a.n
-	height = min(height, n.agreement.attested().Height)
-	hash, known, err := n.stores.hashAt(height)
+	height = min(height, a.agreement.attested().Height)
+	hash, known, err := a.stores.hashAt(height)
 	if height == 0 || !known || err != nil {
 		return nil
 	}
-	own := tx.Attestation{Validator: n.cfg.Name, Height: height, Hash: hash[:], Stored: n.memory.mine()}
-	if own.Signature, err = n.cfg.Key.Sign(tx.AttestMessage(n.cfg.Founding.Hash, &own)); err != nil {
+	own := tx.Attestation{Validator: a.cfg.Name, Height: height, Hash: hash[:], Stored: a.memory.mine()}
+	if own.Signature, err = a.cfg.Key.Sign(tx.AttestMessage(a.cfg.Founding.Hash, &own)); err != nil {
 		return nil
 	}
 	return []tx.Attestation{own}
@@ -145,7 +155,7 @@ func (a *arbiter) sign(height uint64) []tx.Attestation {
 
 // problem describes the dispute that withholds receipts; it is empty if there is none.
 func (a *arbiter) problem(view peerView) string {
-	height := a.n.disputes.book.Verdict().Height
+	height := a.disputes.book.Verdict().Height
 	if height == 0 {
 		return ""
 	}
@@ -156,7 +166,7 @@ func (a *arbiter) problem(view peerView) string {
 	}
 	a.mu.Unlock()
 	continuing := 0
-	for _, v := range a.n.validators.all() {
+	for _, v := range a.validators.all() {
 		p := view.peer(v.Name)
 		if p.differs != 0 {
 			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differs)
@@ -166,7 +176,7 @@ func (a *arbiter) problem(view peerView) string {
 		}
 	}
 	text += "; keep this data directory, because its blocks may have receipts"
-	if continuing > len(a.n.validators.voters())/2 {
+	if continuing > len(a.validators.voters())/2 {
 		text += `; if the majority goes on without this validator, a new one ("carbonledger init node") can join it`
 	}
 	return text
@@ -176,7 +186,7 @@ func (a *arbiter) problem(view peerView) string {
 // dispute until it notices the fork, and so may the copy on this side of a validator that runs twice.
 func (a *arbiter) continuesElsewhere(v tx.Validator, p *peer) bool {
 	reportsThisHistory := p.said.Height <= p.matched
-	return a.n.agreement.fresh(p) && !p.disputed && !reportsThisHistory && a.n.disputes.book.Opposes(v)
+	return a.agreement.fresh(p) && !p.disputed && !reportsThisHistory && a.disputes.book.Opposes(v)
 }
 
 // holds reports whether receipts are withheld.

@@ -184,15 +184,15 @@ func poll(ctx context.Context, servers []raft.Server, ask func(to string, a *ans
 }
 
 // answerQuestions serves an ask stream, one question at a time.
-func (n *Node) answerQuestions(conn net.Conn) {
+func (rs *responder) answerQuestions(conn net.Conn) {
 	defer conn.Close()
 	from := bufio.NewReader(conn)
 	for {
 		var q question
-		if n.requests.readRequest(conn, func() error { return readLine(from, maxQuestionBytes, &q) }) != nil {
+		if rs.requests.readRequest(conn, func() error { return readLine(from, maxQuestionBytes, &q) }) != nil {
 			return
 		}
-		a := n.answer(conn.RemoteAddr().String(), q)
+		a := rs.answer(conn.RemoteAddr().String(), q)
 		a.More = true
 		_ = conn.SetWriteDeadline(time.Now().Add(askTimeout))
 		if json.NewEncoder(conn).Encode(a) != nil {
@@ -204,64 +204,64 @@ func (n *Node) answerQuestions(conn net.Conn) {
 	}
 }
 
-func (n *Node) answer(from string, q question) (a answer) {
+func (rs *responder) answer(from string, q question) (a answer) {
 	switch {
 	case q.Seen != "" && !strings.HasPrefix(q.Seen, from+"#"):
 		a.Missing = "a voter's peer state is returned only to that voter"
 	case q.Seen != "":
-		n.agreement.verifyDeferred()
-		if said, ok := n.memory.of(raft.ServerID(q.Seen)); ok {
+		rs.agreement.verifyDeferred()
+		if said, ok := rs.memory.of(raft.ServerID(q.Seen)); ok {
 			a.Seen = &said
 		}
-		if v, ok := n.validators.known(from); ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && n.validators.signed(v, q.Report) {
-			n.memory.remember(server(v).ID, *q.Report)
+		if v, ok := rs.validators.known(from); ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && rs.validators.signed(v, q.Report) {
+			rs.memory.remember(server(v).ID, *q.Report)
 		}
 	case q.Vouch != nil:
 		var err error
-		if a.Signature, err = n.snapshotter.vouch(q.Vouch); err != nil {
+		if a.Signature, err = rs.snapshotter.vouch(q.Vouch); err != nil {
 			a.Missing = err.Error()
 		}
 	case q.Testimony != nil:
-		a.Testimony = n.arbiter.answer(from, *q.Testimony)
+		a.Testimony = rs.arbiter.answer(from, *q.Testimony)
 	case q.Vitals:
-		a.Vitals = n.watchdog.vitalsFor(from)
+		a.Vitals = rs.watchdog.vitalsFor(from)
 	case q.Health != Local:
-		a.Health = n.healthReport(q.Health)
+		a.Health = rs.health.healthReport(q.Health)
 	case q.Refusal:
-		a.Refusal = n.refusals.tell(from)
+		a.Refusal = rs.refusals.tell(from)
 	case q.Hash != nil:
-		hash, ok, err := n.stores.hashAt(*q.Hash)
+		hash, ok, err := rs.stores.hashAt(*q.Hash)
 		if err != nil || !ok {
 			a.Missing = fmt.Sprintf("no hash at height %d: %v", *q.Hash, err)
 			break
 		}
 		a.Hash = hash[:]
-	case q.Keys && n.cfg.Keeper != nil:
-		a.Keys = n.cfg.Keeper.PublicKeys()
+	case q.Keys && rs.cfg.Keeper != nil:
+		a.Keys = rs.cfg.Keeper.PublicKeys()
 	case q.Entry != 0:
-		a.Term, _ = n.history.termOf(q.Entry)
-		a.Holding = n.history.holdingOf(q.Entry)
-		a.Seen = n.agreement.highest(from)
+		a.Term, _ = rs.history.termOf(q.Entry)
+		a.Holding = rs.history.holdingOf(q.Entry)
+		a.Seen = rs.agreement.highest(from)
 	case q.Standing:
-		if _, banned := n.gate.banOf(from); !banned {
-			a.Standing = n.failover.standing(n.life.ctx)
+		if _, banned := rs.gate.banOf(from); !banned {
+			a.Standing = rs.failover.standing(rs.life.ctx)
 		}
 	case q.Position:
 		var err error
-		if a.Position, err = n.reads.answer(); err != nil {
+		if a.Position, err = rs.reads.answer(); err != nil {
 			a.Missing = err.Error()
 		}
 	case q.Validators:
 		var err error
-		if a.Height, a.Validators, err = n.validators.listedAt(); err != nil {
+		if a.Height, a.Validators, err = rs.validators.listedAt(); err != nil {
 			a.Missing = err.Error()
 		}
 	case q.Trace != 0:
-		t, ok, err := n.stores.ledger().Trace(q.Trace)
+		t, ok, err := rs.stores.ledger().Trace(q.Trace)
 		if a.Trace = t.Transactions; err != nil || !ok {
 			a.Missing = fmt.Sprintf("no trace of block %d: %v", q.Trace, err)
 		}
-		if a.Input = n.history.inputOf(q.Trace); a.Input == nil {
+		if a.Input = rs.history.inputOf(q.Trace); a.Input == nil {
 			a.Missing = fmt.Sprintf("cannot read block %d", q.Trace)
 		}
 	}

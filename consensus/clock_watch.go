@@ -26,9 +26,6 @@ type ClockStatus struct {
 	LedgerLag time.Duration
 }
 
-// Now is network time. On a script clock, and until enough voters have been heard, it is this validator's clock.
-func (n *Node) Now() time.Time { return n.clock.now() }
-
 // timekeeper corrects network time from the voters' reports, and judges the stamps of a leader's blocks by it.
 type timekeeper struct {
 	cfg        *Config

@@ -20,41 +20,41 @@ import (
 // judge stops this replica if a majority has signed another history, unless this one may have receipts. It is decided by
 // count, never by office. height is one at which the histories differ.
 func (a *arbiter) judge(ctx context.Context, height uint64) {
-	n, voters := a.n, a.n.validators.voters()
+	voters := a.validators.voters()
 	against := slices.DeleteFunc(slices.Clone(voters), func(v tx.Validator) bool {
-		return v.Name == n.cfg.Name || !a.n.disputes.book.Opposes(v)
+		return v.Name == a.cfg.Name || !a.disputes.book.Opposes(v)
 	})
 	if len(against) <= len(voters)/2 {
 		return
 	}
-	n.handOverAsDiverged(ctx)
-	d, err := n.firstDifference(ctx, height, against[rand.IntN(len(against))].Name) // one of them may lie, or be gone
+	a.handOverAsDiverged(ctx)
+	d, err := a.firstDifference(ctx, height, against[rand.IntN(len(against))].Name) // one of them may lie, or be gone
 	if err != nil {
-		n.cfg.Logger.Debug("consensus: look for the first difference", "error", err)
+		a.cfg.Logger.Debug("consensus: look for the first difference", "error", err)
 		return
 	}
-	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.n.disputes.book.Agreed(v) >= d.Height })
+	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.disputes.book.Agreed(v) >= d.Height })
 	// Opponents with yet another hash may have left this history earlier, at a block that has receipts.
 	united := 0
-	for _, answer := range poll(ctx, servers(against), n.asker.asking(ctx, question{Hash: &d.Height})) {
+	for _, answer := range poll(ctx, servers(against), a.asker.asking(ctx, question{Hash: &d.Height})) {
 		if hex.EncodeToString(answer.Hash) == d.Theirs {
 			united++
 		}
 	}
 	// The other voters, and one of these that cheats, could have been a majority for this history.
 	mayHaveReceipts := len(voters)-united+1 > len(voters)/2
-	if !mayHaveReceipts || n.sameInput(ctx, against, d.Height) > len(voters)/2 {
-		n.diverged(ctx, d)
+	if !mayHaveReceipts || a.sameInput(ctx, against, d.Height) > len(voters)/2 {
+		a.diverged(ctx, d)
 	}
 }
 
 // sameInput counts the validators that executed this replica's block on this replica's state. If their hashes differ
 // all the same, that is a fault of execution, and no fork: their history has the same transactions.
-func (n *Node) sameInput(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
-	own := n.history.inputOf(height)
-	for _, a := range poll(ctx, servers(validators), n.asker.asking(ctx, question{Trace: height})) {
-		earlierRelease := a.Input == nil && a.Missing == "" // which does not say
-		if earlierRelease || own != nil && bytes.Equal(a.Input, own) {
+func (a *arbiter) sameInput(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
+	own := a.history.inputOf(height)
+	for _, reply := range poll(ctx, servers(validators), a.asker.asking(ctx, question{Trace: height})) {
+		earlierRelease := reply.Input == nil && reply.Missing == "" // which does not say
+		if earlierRelease || own != nil && bytes.Equal(reply.Input, own) {
 			count++
 		}
 	}
@@ -82,36 +82,36 @@ func (lh *localHistory) blockAt(height uint64) ([]byte, bool) {
 	return record.Block, found && err == nil
 }
 
-func (n *Node) handOverAsDiverged(ctx context.Context) {
-	if !n.raft.leads() {
+func (a *arbiter) handOverAsDiverged(ctx context.Context) {
+	if !a.raft.leads() {
 		return
 	}
-	if others := n.handover.fasterMajority(ctx, math.MaxInt64, true); others != nil {
-		n.handover.urgent(others, ErrDiverged.Error())
+	if others := a.handover.fasterMajority(ctx, math.MaxInt64, true); others != nil {
+		a.handover.urgent(others, ErrDiverged.Error())
 	}
 }
 
 // diverged stops this replica, and leaves a file that names the first transaction that differs.
-func (n *Node) diverged(ctx context.Context, d difference) {
-	n.proposer.stopProposing()
-	n.handOverAsDiverged(ctx)
-	d.Position, d.Transaction = n.firstTransaction(ctx, d.Height, d.Peer)
+func (a *arbiter) diverged(ctx context.Context, d difference) {
+	a.proposer.stopProposing()
+	a.handOverAsDiverged(ctx)
+	d.Position, d.Transaction = a.firstTransaction(ctx, d.Height, d.Peer)
 	text := fmt.Sprintf("height %d", d.Height)
 	if d.Transaction != "" {
 		text += ", transaction " + d.Transaction
 	}
-	if err := n.writeDivergence(d); err != nil {
-		n.cfg.Logger.Error("consensus: write the divergence report", "error", err)
+	if err := a.writeDivergence(d); err != nil {
+		a.cfg.Logger.Error("consensus: write the divergence report", "error", err)
 	}
 	// What is not flushed would be gone with the process, and with it the evidence. A
 	// crash here leaves less of it, and the next start finds the difference again.
-	if err := n.stores.ledger().Flush(); err != nil {
-		n.cfg.Logger.Error("consensus: keep the diverged state", "error", err)
+	if err := a.stores.ledger().Flush(); err != nil {
+		a.cfg.Logger.Error("consensus: keep the diverged state", "error", err)
 	}
-	n.life.fail(fmt.Errorf("consensus: %s: %w: first at %s (%s has %s, this node has %s). Its data is kept for inspection "+
+	a.life.fail(fmt.Errorf("consensus: %s: %w: first at %s (%s has %s, this node has %s). Its data is kept for inspection "+
 		"(\"carbonledger diverge\" names the record); to rejoin, move its state directory away and start it: it replays its log. "+
 		"If it stops again, its snapshot or log differs as well: keep this directory, and make a new one (\"carbonledger init node\")",
-		n.cfg.Name, ErrDiverged, text, d.Peer, d.Theirs, d.Ours))
+		a.cfg.Name, ErrDiverged, text, d.Peer, d.Theirs, d.Ours))
 }
 
 // difference is the first thing in which two replicas differ.
@@ -126,9 +126,9 @@ type difference struct {
 
 // firstDifference bisects the heights up to one that differs: hashes are
 // chained, so they agree below the first difference and nowhere above.
-func (n *Node) firstDifference(ctx context.Context, height uint64, friend string) (d difference, err error) {
+func (a *arbiter) firstDifference(ctx context.Context, height uint64, friend string) (d difference, err error) {
 	for low, high, probe := uint64(0), height, height; low < high && probe > low; probe = low + (high-low)/2 {
-		own, theirs, err := n.hashes(ctx, probe, friend)
+		own, theirs, err := a.hashes(ctx, probe, friend)
 		if err != nil {
 			return d, err
 		}
@@ -145,33 +145,33 @@ func (n *Node) firstDifference(ctx context.Context, height uint64, friend string
 	return d, nil
 }
 
-func (n *Node) hashes(ctx context.Context, height uint64, friend string) (own, theirs tx.ID, err error) {
-	own, ok, err := n.stores.hashAt(height)
+func (a *arbiter) hashes(ctx context.Context, height uint64, friend string) (own, theirs tx.ID, err error) {
+	own, ok, err := a.stores.hashAt(height)
 	if err != nil || !ok {
 		return own, theirs, fmt.Errorf("consensus: no hash of height %d: %w", height, err)
 	}
-	var a answer
-	if err := n.asker.ask(ctx, friend, question{Hash: &height}, &a); err != nil {
+	var reply answer
+	if err := a.asker.ask(ctx, friend, question{Hash: &height}, &reply); err != nil {
 		return own, theirs, err
 	}
-	if len(a.Hash) != len(theirs) {
-		return own, theirs, errors.New("consensus: " + a.Missing)
+	if len(reply.Hash) != len(theirs) {
+		return own, theirs, errors.New("consensus: " + reply.Missing)
 	}
-	return own, tx.ID(a.Hash), nil
+	return own, tx.ID(reply.Hash), nil
 }
 
 // firstTransaction compares what each transaction of a block wrote.
-func (n *Node) firstTransaction(ctx context.Context, height uint64, friend string) (int, string) {
-	own, ok, err := n.stores.ledger().Trace(height)
-	var a answer
-	if err != nil || !ok || n.asker.ask(ctx, friend, question{Trace: height}, &a) != nil || a.Missing != "" {
+func (a *arbiter) firstTransaction(ctx context.Context, height uint64, friend string) (int, string) {
+	own, ok, err := a.stores.ledger().Trace(height)
+	var reply answer
+	if err != nil || !ok || a.asker.ask(ctx, friend, question{Trace: height}, &reply) != nil || reply.Missing != "" {
 		return -1, ""
 	}
 	for i := range own.Transactions {
-		if i < len(a.Trace) && own.Transactions[i] == a.Trace[i] {
+		if i < len(reply.Trace) && own.Transactions[i] == reply.Trace[i] {
 			continue
 		}
-		raw, _ := n.history.blockAt(height)
+		raw, _ := a.history.blockAt(height)
 		block, ok := tx.DecodeBlock(raw, height)
 		if raw == nil || !ok {
 			return i, ""
@@ -181,7 +181,7 @@ func (n *Node) firstTransaction(ctx context.Context, height uint64, friend strin
 		if k < 0 {
 			return i, ""
 		}
-		id, err := tx.TransactionID(n.cfg.Founding.Hash, block.Transactions[k])
+		id, err := tx.TransactionID(a.cfg.Founding.Hash, block.Transactions[k])
 		if err != nil {
 			return i, ""
 		}
@@ -190,8 +190,8 @@ func (n *Node) firstTransaction(ctx context.Context, height uint64, friend strin
 	return -1, ""
 }
 
-func (n *Node) writeDivergence(d difference) error {
-	return n.stores.writeJSON(fmt.Sprintf("divergence-%d.json", d.Height), d)
+func (a *arbiter) writeDivergence(d difference) error {
+	return a.stores.writeJSON(fmt.Sprintf("divergence-%d.json", d.Height), d)
 }
 
 // besideState is the path of a file in the directory that holds the state directory.

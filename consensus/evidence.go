@@ -28,41 +28,40 @@ func fileNames(proofs []doublesign.Proof) (names []string) {
 // keep stores a new verdict or proof at once. The rest of the book is saved with the node's memory, once a second.
 func (a *arbiter) keep(verdict dispute.Verdict) error {
 	filed := false
-	for _, p := range a.n.disputes.book.Proofs() {
+	for _, p := range a.disputes.book.Proofs() {
 		wrote, err := a.file(p, verdict.Height != 0)
 		if err != nil {
 			return fmt.Errorf("consensus: keep the proof that %s signed two histories: %w", p.Validator(), err)
 		}
 		filed = filed || wrote
 	}
-	summary := fmt.Sprint(verdict.Height != 0, verdict.Excluded, fileNames(a.n.disputes.book.Proofs()))
+	summary := fmt.Sprint(verdict.Height != 0, verdict.Excluded, fileNames(a.disputes.book.Proofs()))
 	if summary == a.kept && !filed {
 		return nil
 	}
 	a.kept = summary
-	return a.n.memory.saveBy(a.n.cfg.Log.Set, true)
+	return a.memory.saveBy(a.cfg.Log.Set, true)
 }
 
 // saveUnconfirmed saves early while a voter does not confirm this replica's blocks, because that voter may follow another
 // history. A replica that forgot its blocks in a crash could follow that too, and would then have signed both.
 func (a *arbiter) saveUnconfirmed(ctx context.Context) {
-	n := a.n
-	interval := n.cfg.Timing.Lease / 16
+	interval := a.cfg.Timing.Lease / 16
 	saves := rate.NewLimiter(rate.Every(interval), 8) // each delays the Raft log by a sync
 	for {
-		view := n.agreement.view()
+		view := a.agreement.view()
 		astray := func(v tx.Validator) bool {
 			p := view.peer(v.Name)
-			return v.Name != n.cfg.Name && (!n.agreement.fresh(p) || p.leader != n.raft.leader())
+			return v.Name != a.cfg.Name && (!a.agreement.fresh(p) || p.leader != a.raft.leader())
 		}
-		expected := !slices.ContainsFunc(n.validators.voters(), astray)
+		expected := !slices.ContainsFunc(a.validators.voters(), astray)
 		if expected && !pause(ctx, interval) { // the confirmations are on their way
 			return
 		}
-		unconfirmed := func(v tx.Validator) bool { return a.n.disputes.book.Agreed(v) < view.height }
-		if slices.ContainsFunc(n.validators.voters(), unconfirmed) && saves.Wait(ctx) == nil {
-			if err := n.memory.saveBy(n.cfg.Log.Set, true); err != nil {
-				n.life.fail(err)
+		unconfirmed := func(v tx.Validator) bool { return a.disputes.book.Agreed(v) < view.height }
+		if slices.ContainsFunc(a.validators.voters(), unconfirmed) && saves.Wait(ctx) == nil {
+			if err := a.memory.saveBy(a.cfg.Log.Set, true); err != nil {
+				a.life.fail(err)
 				return
 			}
 		}
@@ -76,27 +75,26 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 
 // file writes a proof's file if that is missing. An operator who moves it away outside a dispute dismisses the proof.
 func (a *arbiter) file(p doublesign.Proof, held bool) (wrote bool, err error) {
-	n := a.n
-	name := n.cfg.FS.PathJoin(evidenceDir, p.FileName())
-	if a.n.disputes.book.Filed(p.Validator()) {
-		if _, err := n.cfg.FS.Stat(n.stores.besideState(name)); !errors.Is(err, fs.ErrNotExist) {
+	name := a.cfg.FS.PathJoin(evidenceDir, p.FileName())
+	if a.disputes.book.Filed(p.Validator()) {
+		if _, err := a.cfg.FS.Stat(a.stores.besideState(name)); !errors.Is(err, fs.ErrNotExist) {
 			return false, nil
 		}
 		if !held {
-			n.cfg.Logger.Warn("consensus: a proof of double signing was dismissed", "validator", p.Validator())
-			a.n.disputes.book.Dismiss(p)
+			a.cfg.Logger.Warn("consensus: a proof of double signing was dismissed", "validator", p.Validator())
+			a.disputes.book.Dismiss(p)
 			return false, nil
 		}
 	}
-	n.cfg.Logger.Error("consensus: a validator has signed two histories",
-		"validator", p.Validator(), "height", p.Height(), "proof", n.stores.besideState(name))
-	if err := n.cfg.FS.MkdirAll(n.stores.besideState(evidenceDir), 0o700); err != nil {
+	a.cfg.Logger.Error("consensus: a validator has signed two histories",
+		"validator", p.Validator(), "height", p.Height(), "proof", a.stores.besideState(name))
+	if err := a.cfg.FS.MkdirAll(a.stores.besideState(evidenceDir), 0o700); err != nil {
 		return false, err
 	}
-	if err := errors.Join(syncDir(n.cfg.FS, n.stores.besideState("")), n.stores.writeJSON(name, p)); err != nil {
+	if err := errors.Join(syncDir(a.cfg.FS, a.stores.besideState("")), a.stores.writeJSON(name, p)); err != nil {
 		return false, err
 	}
-	a.n.disputes.book.SetFiled(p)
+	a.disputes.book.SetFiled(p)
 	return true, nil
 }
 

@@ -16,7 +16,19 @@ import (
 // fsm hands Raft's committed entries to the ledger. Its methods run on one
 // goroutine; none waits for the network.
 type fsm struct {
-	n *Node
+	cfg         *Config
+	life        *lifecycle
+	raft        *raftHandle
+	stores      *stores
+	memory      *memory
+	validators  *validatorSet
+	stages      *stages
+	disputes    *disputes
+	agreement   *agreement
+	snapshotter *snapshotter
+	transport   *transport
+	reporter    *reporter
+
 	// handed is the index of the newest entry that Raft handed over, or holds to
 	// be in the newest snapshot.
 	handed uint64
@@ -47,9 +59,9 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if len(entries) == 0 {
 		return answers
 	}
-	defer f.n.stages.executing.Begin(len(entries))()
-	if last := logs[len(logs)-1]; f.n.raft.leads() { // before executing, so that the followers execute at the same time
-		f.n.transport.commits.Committed(last.Index, last.Term)
+	defer f.stages.executing.Begin(len(entries))()
+	if last := logs[len(logs)-1]; f.raft.leads() { // before executing, so that the followers execute at the same time
+		f.transport.commits.Committed(last.Index, last.Term)
 	}
 	began := time.Now()
 	applied, err := f.apply(entries)
@@ -62,8 +74,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		}
 	}
 	if err == nil {
-		f.n.memory.executed(entries[len(entries)-1].Index)
-		f.n.afterApply(applied, time.Since(began))
+		f.memory.executed(entries[len(entries)-1].Index)
+		f.afterApply(applied, time.Since(began))
 	}
 	return answers
 }
@@ -72,20 +84,20 @@ func (f *fsm) apply(entries []state.Entry) ([]state.Applied, error) {
 	if f.failed != nil {
 		return nil, f.failed
 	}
-	f.n.stages.applying.Store(true)
-	defer f.n.stages.applying.Store(false)
-	applied, err := f.n.stores.ledger().Apply(entries)
+	f.stages.applying.Store(true)
+	defer f.stages.applying.Store(false)
+	applied, err := f.stores.ledger().Apply(entries)
 	if errors.As(err, new(*bug.Report)) {
-		f.n.cfg.OnPanic(err)
+		f.cfg.OnPanic(err)
 	}
 	if err != nil {
 		err = fmt.Errorf("consensus: apply entries %d to %d: %w", entries[0].Index, entries[len(entries)-1].Index, err)
 	} else {
-		err = f.n.checkLogHashes(entries)
+		err = f.checkLogHashes(entries)
 	}
 	if err != nil {
 		f.failed = err
-		f.n.life.fail(err)
+		f.life.fail(err)
 	}
 	return applied, err
 }
@@ -101,17 +113,16 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if f.failed != nil {
 		return nil, f.failed
 	}
-	n := f.n
-	if l := n.stores.ledger(); f.handed < l.AppliedIndex() || !l.IndexKnown() {
+	if l := f.stores.ledger(); f.handed < l.AppliedIndex() || !l.IndexKnown() {
 		return nil, errReplaying
 	}
-	defer func(began time.Time) { n.stages.stalled("snapshot", time.Since(began)) }(time.Now())
-	defer n.stages.executing.Begin(1)()
-	c, err := newCheckpoint(n.life.ctx, n.cfg.Snapshots, n.stores)
+	defer func(began time.Time) { f.stages.stalled("snapshot", time.Since(began)) }(time.Now())
+	defer f.stages.executing.Begin(1)()
+	c, err := newCheckpoint(f.life.ctx, f.cfg.Snapshots, f.stores)
 	if err != nil {
 		return nil, err
 	}
-	c.vouched = n.snapshotter.vouchers
+	c.vouched = f.snapshotter.vouchers
 	return c, nil
 }
 
@@ -121,21 +132,21 @@ func (f *fsm) Restore(from io.ReadCloser) error {
 	if f.failed != nil {
 		return f.failed
 	}
-	f.n.stages.applying.Store(true)
-	defer f.n.stages.applying.Store(false)
-	defer func(began time.Time) { f.n.stages.stalled("restore", time.Since(began)) }(time.Now())
-	err := f.n.stores.restore(from)
+	f.stages.applying.Store(true)
+	defer f.stages.applying.Store(false)
+	defer func(began time.Time) { f.stages.stalled("restore", time.Since(began)) }(time.Now())
+	err := f.stores.restore(from)
 	if err != nil {
 		// The old ledger is still the live one, but Raft will not go on with
 		// it: stop here.
 		f.failed = err
-		f.n.life.fail(err)
+		f.life.fail(err)
 		return err
 	}
-	f.handed = f.n.stores.ledger().AppliedIndex()
-	f.n.memory.executed(f.handed)
-	f.n.reloadValidators()
-	f.n.agreement.advanced()
+	f.handed = f.stores.ledger().AppliedIndex()
+	f.memory.executed(f.handed)
+	f.reloadValidators()
+	f.agreement.advanced()
 	return nil
 }
 
@@ -198,10 +209,10 @@ func (lh *localHistory) executedUpTo(entry uint64) bool {
 }
 
 // afterApply tells everyone who waits that blocks were executed.
-func (n *Node) afterApply(applied []state.Applied, took time.Duration) {
+func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 	transactions, rejected := 0, []tx.Reason(nil)
 	for i := range applied {
-		if o := n.cfg.Observer.Worked; o != nil && !applied[i].Skipped {
+		if o := f.cfg.Observer.Worked; o != nil && !applied[i].Skipped {
 			o(applied[i].Work)
 		}
 		transactions += len(applied[i].Receipts)
@@ -213,12 +224,12 @@ func (n *Node) afterApply(applied []state.Applied, took time.Duration) {
 			}
 		}
 	}
-	n.reloadValidators()
-	n.agreement.advanced()
-	if o := n.cfg.Observer.Applied; o != nil {
+	f.reloadValidators()
+	f.agreement.advanced()
+	if o := f.cfg.Observer.Applied; o != nil {
 		o(len(applied), transactions, rejected, took)
 	}
-	n.stages.stalled("apply", took)
+	f.stages.stalled("apply", took)
 }
 
 // Stalls are the words that Observer.Stalled hears for what was held up.

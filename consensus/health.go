@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"carbonledger/internal/warning"
 	"carbonledger/tx"
@@ -44,23 +46,63 @@ type Examiner interface {
 	Warnings(*Status) []warning.Warning
 }
 
-// SetExaminer completes the warnings from now on. See Config.AwaitExaminer for the time before.
-func (n *Node) SetExaminer(e Examiner) { n.examiner.Store(&e) }
+// healthMonitor builds Status and Health from the other parts. It only reads them, and no decision of consensus but
+// discovery depends on it.
+type healthMonitor struct {
+	cfg         *Config
+	knows       tx.KnownVersion
+	life        *lifecycle
+	stall       *stall
+	raft        *raftHandle
+	stores      *stores
+	memory      *memory
+	validators  *validatorSet
+	asker       *asker
+	disputes    *disputes
+	clock       *networkClock
+	pool        *pool
+	agreement   *agreement
+	timekeeper  *timekeeper
+	fitness     *fitness
+	discovery   *discovery
+	snapshotter *snapshotter
+	gate        *gate
+	proposer    *proposer
+	arbiter     *arbiter
+
+	examiner atomic.Pointer[Examiner]
+	// idleLeader is set while this node leads, and has been refusing transactions for over a lease.
+	idleLeader atomic.Bool
+
+	mu sync.Mutex
+	// leaders describes which validators follow which leader, if they differ, and since is when that began.
+	leaders string
+	since   time.Time
+	// startIndex is the last command that may have been committed before this node started, once startKnown is set.
+	startIndex uint64
+	startKnown bool
+	// served is the last value of Status.Serving. A node that is ready may lag a little, but one that is not must first
+	// catch up completely.
+	served bool
+}
+
+// setExaminer implements Node.SetExaminer.
+func (hm *healthMonitor) setExaminer(e Examiner) { hm.examiner.Store(&e) }
 
 // starting reports whether the examiner is still awaited. Read it before a probe, which does nothing without one.
-func (n *Node) starting() bool { return n.cfg.AwaitExaminer && n.examiner.Load() == nil }
+func (hm *healthMonitor) starting() bool { return hm.cfg.AwaitExaminer && hm.examiner.Load() == nil }
 
-// Health examines this validator and, by depth, the others. It takes a round trip or two, and two seconds at most.
-func (n *Node) Health(ctx context.Context, depth Depth) Health {
+// examine implements Node.Health.
+func (hm *healthMonitor) examine(ctx context.Context, depth Depth) Health {
 	var reports []warning.Report
 	var peers surveyResult
-	leader := n.raft.leader()
-	starting := n.starting()
+	leader := hm.raft.leader()
+	starting := hm.starting()
 	if depth != Local {
-		reports, peers = n.survey(ctx, depth, depth == Probe)
+		reports, peers = hm.survey(ctx, depth, depth == Probe)
 	}
-	h := Health{Status: n.status(peers)}
-	h.Own = n.warnings(&h.Status, starting)
+	h := Health{Status: hm.status(peers)}
+	h.Own = hm.warnings(&h.Status, starting)
 	if depth == Probe && h.Serving && h.Leader != leader {
 		untried := "it became the leader during the check, so its cosigners and witnesses were not tried"
 		h.Own = append(h.Own, warning.About(warning.KindUnchecked, h.Leader, untried)...)
@@ -75,8 +117,8 @@ func (n *Node) Health(ctx context.Context, depth Depth) Health {
 	return h
 }
 
-func (n *Node) probe(ctx context.Context) {
-	if e := n.examiner.Load(); e != nil && n.raft.leads() {
+func (hm *healthMonitor) probe(ctx context.Context) {
+	if e := hm.examiner.Load(); e != nil && hm.raft.leads() {
 		ctx, cancel := context.WithTimeout(ctx, probeTime)
 		defer cancel()
 		(*e).Probe(ctx)
@@ -97,22 +139,22 @@ func (r surveyResult) missed(name string) bool {
 
 // survey returns the reports of the reachable peers, and who answered. At the depth Local they answer without a report.
 // With probe, this node probes meanwhile.
-func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []warning.Report, peers surveyResult) {
+func (hm *healthMonitor) survey(ctx context.Context, depth Depth, probe bool) (reports []warning.Report, peers surveyResult) {
 	peers.surveyed = true
 	var probing sync.WaitGroup
 	defer probing.Wait()
 	if probe {
-		probing.Go(func() { n.probe(ctx) })
+		probing.Go(func() { hm.probe(ctx) })
 	}
-	for _, p := range n.Status().Peers {
+	for _, p := range hm.status(surveyResult{}).Peers {
 		if p.Reachable {
 			peers.silent = append(peers.silent, p.Name)
 		}
 	}
-	asked := slices.DeleteFunc(slices.Clone(n.validators.all()), func(v tx.Validator) bool {
+	asked := slices.DeleteFunc(slices.Clone(hm.validators.all()), func(v tx.Validator) bool {
 		return !slices.Contains(peers.silent, v.Name)
 	})
-	for s, a := range poll(ctx, servers(asked), n.asker.asking(ctx, question{Health: depth})) {
+	for s, a := range poll(ctx, servers(asked), hm.asker.asking(ctx, question{Health: depth})) {
 		name := string(s.Address)
 		peers.answered = append(peers.answered, name)
 		peers.silent = slices.DeleteFunc(peers.silent, func(other string) bool { return other == name })
@@ -130,23 +172,23 @@ func (n *Node) survey(ctx context.Context, depth Depth, probe bool) (reports []w
 }
 
 // healthReport answers a peer's survey.
-func (n *Node) healthReport(depth Depth) *warning.Report {
+func (hm *healthMonitor) healthReport(depth Depth) *warning.Report {
 	var peers surveyResult
-	starting := n.starting()
+	starting := hm.starting()
 	if depth == Probe {
-		ctx, cancel := context.WithTimeout(n.life.ctx, probeTime)
+		ctx, cancel := context.WithTimeout(hm.life.ctx, probeTime)
 		defer cancel()
-		_, peers = n.survey(ctx, Local, true)
+		_, peers = hm.survey(ctx, Local, true)
 	}
-	s := n.status(peers)
-	all := n.warnings(&s, starting)
+	s := hm.status(peers)
+	all := hm.warnings(&s, starting)
 	return &warning.Report{Ready: s.Serving && !warning.Has(all, warning.KindNotReady), Warnings: all}
 }
 
 // warnings are this validator's own, the most urgent first.
-func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
+func (hm *healthMonitor) warnings(s *Status, starting bool) []warning.Warning {
 	all := slices.Concat(warning.Stalled(s.Name, s.Stalled), warning.About(warning.KindSnapshot, s.Name, s.SnapshotProblem), s.concerns)
-	all = append(all, n.disputes.warnings()...)
+	all = append(all, hm.disputes.warnings()...)
 	switch {
 	case s.Removed:
 		all = append(all, warning.About(warning.KindRemoved, s.Name, s.Problem)...)
@@ -155,7 +197,7 @@ func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
 	case starting:
 		all = append(all, warning.About(warning.KindNotReady, s.Name, "it is still starting")...)
 	default:
-		all = append(all, warning.About(warning.KindNoReceipts, s.Name, n.refusesBlocks())...)
+		all = append(all, warning.About(warning.KindNoReceipts, s.Name, hm.refusesBlocks())...)
 		all = append(all, warning.Pending(s.Pending)...)
 	}
 	for _, p := range s.Peers {
@@ -163,7 +205,7 @@ func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
 			all = append(all, warning.Peer(s.Name, p.Name, p.Reachable, p.Agrees)...)
 		}
 	}
-	if e := n.examiner.Load(); e != nil {
+	if e := hm.examiner.Load(); e != nil {
 		all = append(all, (*e).Warnings(s)...)
 	}
 	warning.Sort(all)
@@ -171,16 +213,18 @@ func (n *Node) warnings(s *Status, starting bool) []warning.Warning {
 }
 
 // refusesBlocks says why this node proposes no transactions although it leads, or would not if it led.
-func (n *Node) refusesBlocks() string {
+func (hm *healthMonitor) refusesBlocks() string {
 	switch {
-	case n.proposer.dueWorkPanics.Load() > n.stores.ledger().Head().Height:
+	case hm.proposer.dueWorkPanics.Load() > hm.stores.ledger().Head().Height:
 		return errDueWork.Error()
-	case !n.raft.leads():
+	case !hm.raft.leads():
 		return ""
-	case n.timekeeper.catchingUp(n.clock.now()):
+	case hm.timekeeper.catchingUp(hm.clock.now()):
 		return errLedgerTime.Error()
-	case n.idleLeader.Load():
-		return fmt.Sprintf("it leads, but has accepted no transaction for over %v", n.cfg.Timing.Lease)
+	case hm.idleLeader.Load():
+		return fmt.Sprintf("it leads, but has accepted no transaction for over %v", hm.cfg.Timing.Lease)
 	}
 	return ""
 }
+
+func (hm *healthMonitor) setIdleLeader(idle bool) { hm.idleLeader.Store(idle) }

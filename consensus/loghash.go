@@ -37,29 +37,29 @@ type logMismatch struct {
 // A mismatch in a new block may be the proposer's fault, so the voters decide it by count. A mismatch in a block that
 // this replica has executed before without one means that its own execution has changed. That stops it, even if
 // every other replica has changed in the same way.
-func (n *Node) checkLogHashes(entries []state.Entry) error {
-	executed := n.memory.mine().Executed
+func (f *fsm) checkLogHashes(entries []state.Entry) error {
+	executed := f.memory.mine().Executed
 	for _, e := range entries {
 		var block tx.BlockHead
 		if block.Unmarshal(e.Block) != nil || len(block.AppliedHash) != len(tx.ID{}) {
 			continue // not a block
 		}
-		own, known, err := n.stores.ledger().HashAt(block.AppliedHeight)
+		own, known, err := f.stores.ledger().HashAt(block.AppliedHeight)
 		if err != nil {
 			return fmt.Errorf("consensus: read the hash of height %d: %w", block.AppliedHeight, err)
 		}
 		if known && bytes.Equal(own[:], block.AppliedHash) {
 			continue
 		}
-		head := n.stores.ledger().Head()
+		head := f.stores.ledger().Head()
 		m := logMismatch{
 			Entry: e.Index, Proposer: block.Proposer, AppliedHeight: block.AppliedHeight,
 			AppliedHash: hex.EncodeToString(block.AppliedHash), Height: head.Height, Hash: hex.EncodeToString(head.Hash),
 		}
 		if e.Index > executed {
-			err = n.disputeMismatch(m)
+			err = f.disputeMismatch(m)
 		} else {
-			err = n.checkReplayedMismatch(m, own)
+			err = f.checkReplayedMismatch(m, own)
 		}
 		if err != nil {
 			return err
@@ -70,33 +70,33 @@ func (n *Node) checkLogHashes(entries []state.Entry) error {
 
 // disputeMismatch starts a count. The note comes first: a replica that the majority agrees with must not stop at the
 // same block after a restart.
-func (n *Node) disputeMismatch(m logMismatch) error {
-	if err := n.stores.writeJSON(overruledFile, m); err != nil {
+func (f *fsm) disputeMismatch(m logMismatch) error {
+	if err := f.stores.writeJSON(overruledFile, m); err != nil {
 		return fmt.Errorf("consensus: write %s: %w", overruledFile, err)
 	}
-	n.disputes.doubt(fmt.Sprintf("%.64q", m.Proposer), m.Height)
+	f.disputes.doubt(fmt.Sprintf("%.64q", m.Proposer), m.Height)
 	return nil
 }
 
 // checkReplayedMismatch returns ErrDiverged unless this replica met the mismatch before, with the state that it has now.
-func (n *Node) checkReplayedMismatch(m logMismatch, own tx.ID) error {
-	overruled, err := n.readOverruled()
+func (f *fsm) checkReplayedMismatch(m logMismatch, own tx.ID) error {
+	overruled, err := f.readOverruled()
 	if err != nil {
 		return fmt.Errorf("consensus: read %s: %w", overruledFile, err)
 	}
 	if m.Entry <= overruled.Entry {
-		hash, reached, err := n.stores.ledger().HashAt(overruled.Height)
+		hash, reached, err := f.stores.ledger().HashAt(overruled.Height)
 		if err != nil || !reached || hash.String() == overruled.Hash {
 			return err
 		}
 	}
-	if err := n.stores.writeJSON(mismatchFile, m); err != nil {
-		n.cfg.Logger.Error("consensus: write "+mismatchFile, "error", err)
+	if err := f.stores.writeJSON(mismatchFile, m); err != nil {
+		f.cfg.Logger.Error("consensus: write "+mismatchFile, "error", err)
 	}
 	return divergedFromLog{fmt.Sprintf("consensus: %s: execution disagrees with the log: entry %d records hash %s for height %d, "+
 		"and this program computes %s. If the program was just upgraded, go back to the previous release. If that stops too, "+
 		"move the state directory away, so that the log is executed again; see docs/operators/upgrade.md",
-		n.cfg.Name, m.Entry, m.AppliedHash, m.AppliedHeight, own)}
+		f.cfg.Name, m.Entry, m.AppliedHash, m.AppliedHeight, own)}
 }
 
 // divergedFromLog is ErrDiverged where the reference is the log and not a majority.
@@ -105,15 +105,15 @@ type divergedFromLog struct{ text string }
 func (d divergedFromLog) Error() string        { return d.text }
 func (d divergedFromLog) Is(target error) bool { return target == ErrDiverged }
 
-func (n *Node) readOverruled() (m logMismatch, err error) {
-	f, err := n.cfg.FS.Open(n.stores.besideState(overruledFile))
+func (f *fsm) readOverruled() (m logMismatch, err error) {
+	file, err := f.cfg.FS.Open(f.stores.besideState(overruledFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return m, nil
 	}
 	if err != nil {
 		return m, err
 	}
-	defer f.Close()
+	defer file.Close()
 	const maxBytes = 4 << 20 // a proposer's name is bounded only by the size of a block
-	return m, json.NewDecoder(io.LimitReader(f, maxBytes)).Decode(&m)
+	return m, json.NewDecoder(io.LimitReader(file, maxBytes)).Decode(&m)
 }

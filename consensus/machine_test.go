@@ -133,7 +133,7 @@ func newMachine(fs vfs.FS) (*machine, error) {
 	if err := restoreAtStart(n.stores, kept); err != nil {
 		return nil, errors.Join(err, n.end(), n.stores.close())
 	}
-	n.reloadValidators()
+	n.fsm.reloadValidators()
 	_, n.fsm.handed, err = newestSnapshot(kept)
 	return &machine{n}, err
 }

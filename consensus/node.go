@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync"
-	"sync/atomic"
-	"time"
 
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -47,13 +44,16 @@ type Node struct {
 	admission   *admission
 	membership  *membership
 	submitter   *submitter
+	arbiter     *arbiter
+	reporter    *reporter
+	fsm         *fsm
+	health      *healthMonitor
+	responder   *responder
 	// end of parts
 
 	knows     tx.KnownVersion
 	pool      *pool
 	memory    *memory
-	arbiter   *arbiter
-	fsm       *fsm
 	followers *followers
 	pace      *pace
 	refusals  *snapshotRefusals
@@ -61,23 +61,7 @@ type Node struct {
 
 	quotas *quotas
 
-	examiner atomic.Pointer[Examiner]
-	// idleLeader: this node leads, and has been refusing transactions for a lease.
-	idleLeader atomic.Bool
-	// statusMu makes Status one step, and guards the fields below it.
-	statusMu sync.Mutex
-	// leaders are the names by which validators follow different leaders, since when.
-	leaders string
-	since   time.Time
-	// startIndex is the last command that may have been committed before this node started, once startKnown is set.
-	startIndex uint64
-	startKnown bool
-	// served is what Status said last: a node that serves may trail a little, one that does
-	// not must be level first.
-	served bool
-
 	listeners []net.Listener
-	reporting map[string]context.CancelFunc
 }
 
 // Start opens the ledger and begins to take part. It returns as soon as the
@@ -117,7 +101,7 @@ func (n *Node) start() error {
 	if cfg.Superseded != "" {
 		n.life.supersede(cfg.Superseded)
 	}
-	if n.reloadValidators(); n.validators.listed.Load() == nil { // the store is damaged just there
+	if n.fsm.reloadValidators(); n.validators.listed.Load() == nil { // the store is damaged just there
 		return n.life.failure()
 	}
 	n.memory.disputes = n.disputes.book.Save
@@ -199,8 +183,8 @@ func (n *Node) listen() error {
 		serve(appendStream, func(c net.Conn) { n.gate.serveAppends(n.life.ctx, c) }),
 		serve(submitStream, func(c net.Conn) { n.submitter.serveSubmit(n.life.ctx, c) }),
 		serve(forwardStream, func(c net.Conn) { n.submitter.serveForwards(n.life.ctx, c) }),
-		serve(reportStream, n.hearReports),
-		serve(askStream, n.answerQuestions),
+		serve(reportStream, n.reporter.hearReports),
+		serve(askStream, n.responder.answerQuestions),
 	)
 }
 

@@ -15,19 +15,38 @@ import (
 // maxReportBytes bounds what a peer can make this node read for one report.
 const maxReportBytes = 16 << 10
 
+// reporter runs the report streams: it sends this replica's attestations to every peer, and reads theirs.
+type reporter struct {
+	cfg        *Config
+	knows      tx.KnownVersion
+	life       *lifecycle
+	raft       *raftHandle
+	validators *validatorSet
+	stages     *stages
+	disputes   *disputes
+	clock      *networkClock
+	agreement  *agreement
+	fitness    *fitness
+	transport  *transport
+	arbiter    *arbiter
+
+	// reporting stops the sender to each peer, by name. Only followValidators uses it.
+	reporting map[string]context.CancelFunc
+}
+
 // reportTo keeps one peer informed: at once when the head moved, else four
 // times a lease.
-func (n *Node) reportTo(ctx context.Context, name string) {
+func (rp *reporter) reportTo(ctx context.Context, name string) {
 	for ctx.Err() == nil {
-		if !n.agreement.signerDown() {
-			conn, err := n.cfg.dial(ctx, name, reportStream)
-			n.agreement.setRefuses(name, notAdmitted(err))
+		if !rp.agreement.signerDown() {
+			conn, err := rp.cfg.dial(ctx, name, reportStream)
+			rp.agreement.setRefuses(name, notAdmitted(err))
 			if err == nil {
-				n.reportOver(ctx, conn)
+				rp.reportOver(ctx, conn)
 				conn.Close()
 			}
 		}
-		n.agreement.awaitReturn(ctx, name, n.cfg.Timing.Lease/4)
+		rp.agreement.awaitReturn(ctx, name, rp.cfg.Timing.Lease/4)
 	}
 }
 
@@ -53,13 +72,13 @@ func (c *Config) dial(ctx context.Context, to, name string) (net.Conn, error) {
 	return c.Network.Dial(ctx, to, name)
 }
 
-func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
+func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
 	// Nothing comes back but the end: a peer that stood still for long hangs up, and a
 	// write does not notice until the peer's window is full, a minute later.
-	n.life.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
-	to, every := bufio.NewWriter(conn), n.cfg.Timing.Lease/4
+	rp.life.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
+	to, every := bufio.NewWriter(conn), rp.cfg.Timing.Lease/4
 	tick := time.NewTimer(every)
 	defer tick.Stop()
 	for moved := true; ; {
@@ -68,21 +87,21 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 			now := time.Now()
 			tick.Reset(every - now.Sub(now.Truncate(every)))
 			// What is stored may be more than the last head says.
-			if err := n.agreement.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
-				n.life.fail(err)
+			if err := rp.agreement.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
+				rp.life.fail(err)
 				return
 			}
 		}
-		if n.agreement.signerDown() {
+		if rp.agreement.signerDown() {
 			return
 		}
-		own := n.agreement.attested()
-		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))
+		own := rp.agreement.attested()
+		_ = conn.SetWriteDeadline(time.Now().Add(4 * rp.cfg.Timing.Lease))
 		report := tx.PeerReport{
-			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.fitness.unfitToLead(),
-			Sync: int64(n.stages.syncs.usual()), Leader: n.raft.leader(), Known: n.knows, Disputed: n.disputes.holds(),
+			Attestation: own, Clock: rp.cfg.Now().UnixMilli(), Unfit: rp.fitness.unfitToLead(),
+			Sync: int64(rp.stages.syncs.usual()), Leader: rp.raft.leader(), Known: rp.knows, Disputed: rp.disputes.holds(),
 		}
-		if now, state := n.clock.read(); state == clockKept {
+		if now, state := rp.clock.read(); state == clockKept {
 			report.NetworkTime = now.UnixMilli()
 		}
 		raw, err := report.Marshal()
@@ -92,7 +111,7 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 		if writeList(to, [][]byte{raw}); to.Flush() != nil {
 			return
 		}
-		if moved = n.waitOwnMove(ctx, own.Height, tick.C); ctx.Err() != nil {
+		if moved = rp.waitOwnMove(ctx, own.Height, tick.C); ctx.Err() != nil {
 			return
 		}
 	}
@@ -100,9 +119,9 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 
 // waitOwnMove returns when this replica is above the height, which is true, or when
 // the tick is due or ctx ends.
-func (n *Node) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.Time) bool {
+func (rp *reporter) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.Time) bool {
 	for {
-		at, changed := n.agreement.watchHeight()
+		at, changed := rp.agreement.watchHeight()
 		if at > height {
 			return true
 		}
@@ -116,29 +135,29 @@ func (n *Node) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.
 	}
 }
 
-func (n *Node) hearReports(conn net.Conn) {
+func (rp *reporter) hearReports(conn net.Conn) {
 	defer conn.Close()
 	limited := &io.LimitedReader{R: conn}
 	from, name := bufio.NewReader(limited), conn.RemoteAddr().String()
 	next := func() bool {
 		limited.N = maxReportBytes
-		_ = conn.SetReadDeadline(time.Now().Add(8 * n.cfg.Timing.Lease))
+		_ = conn.SetReadDeadline(time.Now().Add(8 * rp.cfg.Timing.Lease))
 		var r tx.PeerReport
 		if list, err := readList(from); err != nil || len(list) != 1 || r.Unmarshal(list[0]) != nil {
 			return false
 		}
-		n.agreement.receiveReport(name, r)
+		rp.agreement.receiveReport(name, r)
 		return true
 	}
 	if !next() {
 		return
 	}
-	n.agreement.addStreams(name, 1)
-	defer n.agreement.addStreams(name, -1)
-	defer n.agreement.verifyDeferred()
-	n.arbiter.connected(name)
-	if n.raft.running() != nil {
-		n.transport.prepareStreams()
+	rp.agreement.addStreams(name, 1)
+	defer rp.agreement.addStreams(name, -1)
+	defer rp.agreement.verifyDeferred()
+	rp.arbiter.connected(name)
+	if rp.raft.running() != nil {
+		rp.transport.prepareStreams()
 	}
 	for next() {
 	}

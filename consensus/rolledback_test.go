@@ -162,14 +162,14 @@ func TestTellsOnlyOwners(t *testing.T) {
 	n.memory.remember(id, attest("n2", 1, make([]byte, 32), tx.Stored{Start: 1, Run: 1, EntryTerm: 1, Entry: 5, Office: 1}).Attestation)
 	next := attest("n2", 1, make([]byte, 32), tx.Stored{Start: 2, Run: 2, EntryTerm: 1, Entry: 5, Office: 1}).Attestation
 	for _, from := range []string{"n3", "n", "", "n22"} {
-		if a := n.answer(from, question{Seen: string(id), Report: &next}); a.Missing == "" || a.Seen != nil {
+		if a := n.responder.answer(from, question{Seen: string(id), Report: &next}); a.Missing == "" || a.Seen != nil {
 			t.Errorf("%q is told %+v", from, a)
 		}
 	}
 	forged := next
 	forged.Stored.Start = 1 << 40
 	for _, r := range []*tx.Attestation{&forged, &next} {
-		if a := n.answer("n2", question{Seen: string(id), Report: r}); a.Missing != "" || a.Seen == nil || a.Seen.Stored.Entry != 5 || a.Seen.Stored.Start != 1 {
+		if a := n.responder.answer("n2", question{Seen: string(id), Report: r}); a.Missing != "" || a.Seen == nil || a.Seen.Stored.Entry != 5 || a.Seen.Stored.Start != 1 {
 			t.Errorf("it is told %+v", a)
 		}
 	}

@@ -71,65 +71,62 @@ type PeerStatus struct {
 	ClockOffset time.Duration
 }
 
-// Status of this node now.
-func (n *Node) Status() Status { return n.status(surveyResult{}) }
-
 // status counts a peer that a survey missed as unreachable, even if it reported a moment ago or has just reconnected.
-func (n *Node) status(peers surveyResult) Status {
-	s := Status{Name: n.cfg.Name, Known: n.knows, Role: "Starting", LogBytes: n.cfg.Log.Bytes(), Pool: n.pool.size(), AppliedIndex: n.stores.ledger().AppliedIndex()}
-	if me, ok := n.validators.validator(n.cfg.Name); ok {
+func (hm *healthMonitor) status(peers surveyResult) Status {
+	s := Status{Name: hm.cfg.Name, Known: hm.knows, Role: "Starting", LogBytes: hm.cfg.Log.Bytes(), Pool: hm.pool.size(), AppliedIndex: hm.stores.ledger().AppliedIndex()}
+	if me, ok := hm.validators.validator(hm.cfg.Name); ok {
 		s.Site, s.Voter = me.Site, me.Voter
 	}
-	if r := n.raft.running(); r != nil {
-		s.Role, s.Leader = r.State().String(), n.raft.leader()
-		if n.stall.yielded.Load() { // Raft's main loop may hang, and not know yet
+	if r := hm.raft.running(); r != nil {
+		s.Role, s.Leader = r.State().String(), hm.raft.leader()
+		if hm.stall.yielded.Load() { // Raft's main loop may hang, and not know yet
 			s.Role = raft.Follower.String()
 		}
 		s.LastLogIndex, s.CommitIndex = r.LastIndex(), r.CommitIndex()
 		s.Term, _ = strconv.ParseUint(r.Stats()["term"], 10, 64)
 		if future := r.GetConfiguration(); future.Error() == nil {
-			s.Pending = pendingMembership(n.validators.all(), future.Configuration().Servers)
+			s.Pending = pendingMembership(hm.validators.all(), future.Configuration().Servers)
 		}
 	}
-	s.Clock, s.SnapshotProblem = n.timekeeper.clockStatus(), n.snapshotter.snapshotProblem()
-	s.DoubleSigners = n.disputes.doubleSigners()
-	excluded := n.disputes.book.Verdict().Excluded
-	if !n.agreement.signerDown() { // which has its own text and alert
-		s.Stalled = n.stall.stallCause()
+	s.Clock, s.SnapshotProblem = hm.timekeeper.clockStatus(), hm.snapshotter.snapshotProblem()
+	s.DoubleSigners = hm.disputes.doubleSigners()
+	excluded := hm.disputes.book.Verdict().Excluded
+	if !hm.agreement.signerDown() { // which has its own text and alert
+		s.Stalled = hm.stall.stallCause()
 	}
-	n.statusMu.Lock()
-	defer n.statusMu.Unlock()
-	view := n.agreement.view()
-	up := map[string]bool{n.cfg.Name: n.raft.running() != nil && !n.agreement.signerDown()}
+	hm.mu.Lock()
+	defer hm.mu.Unlock()
+	view := hm.agreement.view()
+	up := map[string]bool{hm.cfg.Name: hm.raft.running() != nil && !hm.agreement.signerDown()}
 	heard := maps.Clone(up) // readiness outlasts a short disconnection, redundancy does not
-	for _, v := range n.validators.all() {
-		if v.Name == n.cfg.Name {
+	for _, v := range hm.validators.all() {
+		if v.Name == hm.cfg.Name {
 			continue
 		}
 		p := view.peer(v.Name)
 		// A peer that was not asked may only be reconnecting. That costs redundancy, but not this node's readiness.
-		heard[v.Name] = n.agreement.fresh(p) && !slices.Contains(peers.silent, v.Name)
+		heard[v.Name] = hm.agreement.fresh(p) && !slices.Contains(peers.silent, v.Name)
 		up[v.Name] = heard[v.Name] && p.streams > 0 && !peers.missed(v.Name)
 		signedBoth := slices.Contains(s.DoubleSigners, v.Name) && slices.Contains(excluded, v.Name)
 		s.Peers = append(s.Peers, PeerStatus{
 			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height,
-			Agrees: p.differs == 0 && !signedBoth, Known: p.known, ClockOffset: n.timekeeper.peerOffset(p),
+			Agrees: p.differs == 0 && !signedBoth, Known: p.known, ClockOffset: hm.timekeeper.peerOffset(p),
 		})
 	}
-	removal := n.agreement.removal()
-	s.Removed, s.Problem = removal != "", cmp.Or(removal, n.trouble(s, view, heard))
+	removal := hm.agreement.removal()
+	s.Removed, s.Problem = removal != "", cmp.Or(removal, hm.trouble(s, view, heard))
 	s.Serving = s.Problem == ""
 	if len(peers.silent) == 0 {
-		n.served = s.Serving
+		hm.served = s.Serving
 	}
-	s.concerns = n.gate.warnings()
+	s.concerns = hm.gate.warnings()
 	if s.Serving {
-		s.concerns = append(s.concerns, warning.About(warning.KindTwoLeaders, s.Name, n.concern())...)
+		s.concerns = append(s.concerns, warning.About(warning.KindTwoLeaders, s.Name, hm.concern())...)
 	}
 	for _, w := range s.concerns {
 		s.Problem = strings.TrimPrefix(s.Problem+"; "+strings.TrimPrefix(w.String(), w.Subject+": "), "; ")
 	}
-	s.SitesAcknowledged, s.members = n.validators.askedSites.Load(), n.members(view, up)
+	s.SitesAcknowledged, s.members = hm.validators.askedSites.Load(), hm.members(view, up)
 	s.SurvivableSites, s.CriticalSites = warning.Losses(s.members, int(s.SitesAcknowledged), s.concerns)
 	return s
 }
@@ -156,16 +153,16 @@ func (a *agreement) removal() string {
 
 // members are the validators as their votes count now. A peer that is catching up, or follows no leader, could not
 // take the place of a voter that fails.
-func (n *Node) members(view peerView, up map[string]bool) (all []quorum.Member) {
+func (hm *healthMonitor) members(view peerView, up map[string]bool) (all []quorum.Member) {
 	own := view.height
-	for _, v := range n.validators.all() {
+	for _, v := range hm.validators.all() {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
-		if p := view.peer(v.Name); v.Name != n.cfg.Name {
-			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.raft.leader() != ""
+		if p := view.peer(v.Name); v.Name != hm.cfg.Name {
+			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && hm.raft.leader() != ""
 			m.CannotLead = p.unfit
 		} else {
-			m.CannotLead = n.fitness.unfitness() != ""
-			m.Behind = own+maxLag < view.reached || n.stall.yielded.Load()
+			m.CannotLead = hm.fitness.unfitness() != ""
+			m.Behind = own+maxLag < view.reached || hm.stall.yielded.Load()
 		}
 		all = append(all, m)
 	}
@@ -173,57 +170,57 @@ func (n *Node) members(view peerView, up map[string]bool) (all []quorum.Member) 
 }
 
 // trouble says why this node cannot take part; empty where it can. Callers hold mu.
-func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
-	if err := n.life.failure(); err != nil {
+func (hm *healthMonitor) trouble(s Status, view peerView, up map[string]bool) string {
+	if err := hm.life.failure(); err != nil {
 		return err.Error()
 	}
-	if p := n.life.problem.Load(); p != nil && *p != "" {
+	if p := hm.life.problem.Load(); p != nil && *p != "" {
 		return *p
 	}
-	if n.agreement.signerDown() {
+	if hm.agreement.signerDown() {
 		return errSigner.Error()
 	}
 	if s.Stalled != "" {
 		return "stalled: " + s.Stalled + " takes too long"
 	}
-	alive, voters := 0, n.validators.voters()
+	alive, voters := 0, hm.validators.voters()
 	for _, v := range voters {
 		if up[v.Name] {
 			alive++
 		}
 	}
-	_, listed := n.validators.validator(n.cfg.Name)
-	switch fork, full := n.arbiter.problem(view), n.fitness.diskFull(); {
+	_, listed := hm.validators.validator(hm.cfg.Name)
+	switch fork, full := hm.arbiter.problem(view), hm.fitness.diskFull(); {
 	case fork != "":
 		return fork
 	case alive <= len(voters)/2 && !listed:
 		return fmt.Sprintf("is not on the ledger's list of height %d: it is not admitted yet, or has not caught up", view.height)
 	case alive <= len(voters)/2:
-		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(n.discovery.whoLeads(), n.discovery.needsIntroduction(view.height)))
+		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(hm.discovery.whoLeads(), hm.discovery.needsIntroduction(view.height)))
 	case s.Leader == "":
-		return "no leader is known" + n.gate.parted() + n.discovery.whoLeads()
+		return "no leader is known" + hm.gate.parted() + hm.discovery.whoLeads()
 	case full != nil:
 		return full.Error()
-	case s.Role == raft.Follower.String() && time.Since(n.raft.LastContact()) > 2*n.cfg.Timing.Lease:
+	case s.Role == raft.Follower.String() && time.Since(hm.raft.LastContact()) > 2*hm.cfg.Timing.Lease:
 		return "no contact with the leader for two leases"
 	}
-	if _, state := n.clock.read(); state == clockDisputed {
+	if _, state := hm.clock.read(); state == clockDisputed {
 		return "the voters' clocks disagree, and no majority shows which is right: set the wrong clock, or start another voter"
 	}
-	if lacks := n.agreement.lacksSite(); lacks != nil {
+	if lacks := hm.agreement.lacksSite(); lacks != nil {
 		return lacks.Error()
 	}
 	// After a start the newest entries are executed again. The ledger is read second, because it advances first.
-	was := n.memory.mine().Executed
-	if at := n.stores.ledger().AppliedIndex(); at < was {
-		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, n.discovery.needsIntroduction(view.height))
+	was := hm.memory.mine().Executed
+	if at := hm.stores.ledger().AppliedIndex(); at < was {
+		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, hm.discovery.needsIntroduction(view.height))
 	}
 	// One that begins to serve is level: it would give the past for an answer.
-	if view.height+maxLag < view.reached || view.height < view.reached && !n.served {
-		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.reached, n.discovery.needsIntroduction(view.height))
+	if view.height+maxLag < view.reached || view.height < view.reached && !hm.served {
+		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.reached, hm.discovery.needsIntroduction(view.height))
 	}
-	if !n.appliedEarlierTerms(s) {
-		return "catching up: waiting for the entries that were committed before this start" + n.discovery.needsIntroduction(view.height)
+	if !hm.appliedEarlierTerms(s) {
+		return "catching up: waiting for the entries that were committed before this start" + hm.discovery.needsIntroduction(view.height)
 	}
 	return ""
 }
@@ -231,28 +228,28 @@ func (n *Node) trouble(s Status, view peerView, up map[string]bool) string {
 // appliedEarlierTerms reports whether this node has applied everything that was committed before it started. After a
 // power cut every replica may be equally far behind, so heights do not tell. Raft knows the true commit index only once
 // an entry of the current term is committed. Callers hold mu.
-func (n *Node) appliedEarlierTerms(s Status) bool {
-	if !n.startKnown {
+func (hm *healthMonitor) appliedEarlierTerms(s Status) bool {
+	if !hm.startKnown {
 		if s.CommitIndex == 0 {
 			return false
 		}
 		// The ledger sees only commands, so find the last one. Entries that are no longer in the log are in a snapshot.
 		for index := s.CommitIndex; index > 0; index-- {
 			var entry raft.Log
-			if n.cfg.Log.GetLog(index, &entry) != nil {
+			if hm.cfg.Log.GetLog(index, &entry) != nil {
 				break
 			}
 			if index == s.CommitIndex && entry.Term < s.Term {
 				return false
 			}
 			if entry.Type == raft.LogCommand {
-				n.startIndex = index
+				hm.startIndex = index
 				break
 			}
 		}
-		n.startKnown = true
+		hm.startKnown = true
 	}
-	return n.stores.ledger().AppliedIndex() >= n.startIndex
+	return hm.stores.ledger().AppliedIndex() >= hm.startIndex
 }
 
 // needsIntroduction names the remedy while this node is behind a snapshot that it could not verify.
@@ -264,9 +261,9 @@ func (d *discovery) needsIntroduction(height uint64) string {
 }
 
 // concern says what is wrong and does not keep this node from serving. Callers hold mu.
-func (n *Node) concern() string {
-	if n.leaders != "" && time.Since(n.since) > 4*n.cfg.Timing.Lease {
-		return "two leaders: " + n.leaders
+func (hm *healthMonitor) concern() string {
+	if hm.leaders != "" && time.Since(hm.since) > 4*hm.cfg.Timing.Lease {
+		return "two leaders: " + hm.leaders
 	}
 	return ""
 }
@@ -306,21 +303,21 @@ func (a *agreement) level() bool {
 
 // watchLeaders notes when validators that are heard follow different leaders: for a moment
 // they do after each election.
-func (n *Node) watchLeaders() {
-	by, own := map[string][]string{}, n.raft.leader()
+func (hm *healthMonitor) watchLeaders() {
+	by, own := map[string][]string{}, hm.raft.leader()
 	if own != "" {
-		by[own] = []string{n.cfg.Name}
+		by[own] = []string{hm.cfg.Name}
 	}
-	n.statusMu.Lock()
-	defer n.statusMu.Unlock()
-	view := n.agreement.view()
-	for _, v := range n.validators.all() {
-		if p := view.peer(v.Name); v.Name != n.cfg.Name && p.leader != "" && n.agreement.fresh(p) {
+	hm.mu.Lock()
+	defer hm.mu.Unlock()
+	view := hm.agreement.view()
+	for _, v := range hm.validators.all() {
+		if p := view.peer(v.Name); v.Name != hm.cfg.Name && p.leader != "" && hm.agreement.fresh(p) {
 			by[p.leader] = append(by[p.leader], v.Name)
 		}
 	}
-	was := n.leaders
-	if n.leaders = ""; len(by) < 2 {
+	was := hm.leaders
+	if hm.leaders = ""; len(by) < 2 {
 		return
 	}
 	var all []string
@@ -330,8 +327,8 @@ func (n *Node) watchLeaders() {
 		all = append(all, fmt.Sprintf("%s, according to %s", leader, strings.Join(names, " and ")))
 	}
 	slices.Sort(all)
-	if n.leaders = strings.Join(all, "; "); was == "" {
-		n.since = time.Now()
+	if hm.leaders = strings.Join(all, "; "); was == "" {
+		hm.since = time.Now()
 	}
 }
 

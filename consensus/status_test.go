@@ -81,12 +81,12 @@ func TestTwoLeaders(t *testing.T) {
 					p := n.agreement.peer(fmt.Sprint("n", i+2))
 					p.heard, p.leader = time.Now(), l
 				}
-				n.watchLeaders()
+				n.health.watchLeaders()
 				time.Sleep(n.cfg.Timing.Lease / 2)
 			}
-			n.statusMu.Lock()
-			defer n.statusMu.Unlock()
-			return n.concern()
+			n.health.mu.Lock()
+			defer n.health.mu.Unlock()
+			return n.health.concern()
 		}
 		if got := says("n2", "n2", ""); got != "" {
 			t.Errorf("one leader: %q", got)

@@ -37,12 +37,12 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.snapshotter.snapshotIfDue()
 		n.discovery.acquaint(func() bool { return n.Status().Serving })
 		n.validators.dismiss()
-		n.watchLeaders()
+		n.health.watchLeaders()
 		n.transport.prepareStreams()
 		if !n.raft.leads() || n.pool.refusal() == nil {
 			open = time.Now()
 		}
-		n.idleLeader.Store(time.Since(open) > n.cfg.Timing.Lease)
+		n.health.setIdleLeader(time.Since(open) > n.cfg.Timing.Lease)
 		if !n.raft.leads() {
 			office = time.Time{}
 			continue

@@ -15,9 +15,9 @@ import (
 )
 
 // reloadValidators reads the ledger's list of validators, and adapts the report streams to a new one.
-func (n *Node) reloadValidators() {
-	if n.validators.reload() {
-		n.followValidators()
+func (f *fsm) reloadValidators() {
+	if f.validators.reload() {
+		f.reporter.followValidators()
 	}
 }
 
@@ -68,21 +68,21 @@ func (vs *validatorSet) reload() (changed bool) {
 }
 
 // followValidators starts a sender for each listed peer that has none, and stops the senders to removed ones.
-func (n *Node) followValidators() {
+func (rp *reporter) followValidators() {
 	keep := map[string]bool{}
-	for _, v := range n.validators.all() {
+	for _, v := range rp.validators.all() {
 		keep[v.Name] = true
-		if v.Name == n.cfg.Name || n.reporting[v.Name] != nil {
+		if v.Name == rp.cfg.Name || rp.reporting[v.Name] != nil {
 			continue
 		}
-		ctx, cancel := context.WithCancel(n.life.ctx)
-		n.reporting[v.Name] = cancel
-		n.life.run(func(context.Context) { n.reportTo(ctx, v.Name) }) // false only at the end
+		ctx, cancel := context.WithCancel(rp.life.ctx)
+		rp.reporting[v.Name] = cancel
+		rp.life.run(func(context.Context) { rp.reportTo(ctx, v.Name) }) // false only at the end
 	}
-	for name, cancel := range n.reporting {
+	for name, cancel := range rp.reporting {
 		if !keep[name] {
 			cancel()
-			delete(n.reporting, name)
+			delete(rp.reporting, name)
 		}
 	}
 }

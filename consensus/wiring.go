@@ -115,11 +115,36 @@ func newNode(config Config, memory *memory, knows tx.KnownVersion) *Node {
 		timekeeper: n.timekeeper, fitness: n.fitness, transport: n.transport, admission: n.admission,
 		membership: n.membership,
 	}
+	n.arbiter = &arbiter{
+		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, memory: n.memory, history: n.history,
+		validators: n.validators, asker: n.asker, disputes: n.disputes, agreement: n.agreement, gate: n.gate,
+		handover: n.handover, proposer: n.proposer,
+		exchanges: limited.Turns{Most: 3}, told: map[string][]string{},
+	}
+	n.reporter = &reporter{
+		cfg: cfg, knows: n.knows, life: n.life, raft: n.raft, validators: n.validators, stages: n.stages,
+		disputes: n.disputes, clock: n.clock, agreement: n.agreement, fitness: n.fitness, transport: n.transport,
+		arbiter:   n.arbiter,
+		reporting: map[string]context.CancelFunc{},
+	}
+	n.fsm = &fsm{
+		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, memory: n.memory, validators: n.validators,
+		stages: n.stages, disputes: n.disputes, agreement: n.agreement, snapshotter: n.snapshotter,
+		transport: n.transport, reporter: n.reporter,
+	}
+	n.health = &healthMonitor{
+		cfg: cfg, knows: n.knows, life: n.life, stall: n.stall, raft: n.raft, stores: n.stores, memory: n.memory,
+		validators: n.validators, asker: n.asker, disputes: n.disputes, clock: n.clock, pool: n.pool,
+		agreement: n.agreement, timekeeper: n.timekeeper, fitness: n.fitness, discovery: n.discovery,
+		snapshotter: n.snapshotter, gate: n.gate, proposer: n.proposer, arbiter: n.arbiter,
+	}
+	n.responder = &responder{
+		cfg: cfg, life: n.life, stores: n.stores, memory: n.memory, history: n.history, validators: n.validators,
+		requests: n.requests, refusals: n.refusals, agreement: n.agreement, snapshotter: n.snapshotter, gate: n.gate,
+		watchdog: n.watchdog, failover: n.failover, reads: n.reads, arbiter: n.arbiter, health: n.health,
+	}
 	// end of parts
-	n.asker.local = n.answer
-	n.reporting = map[string]context.CancelFunc{}
-	n.arbiter = &arbiter{n: n, exchanges: limited.Turns{Most: 3}, told: map[string][]string{}}
+	n.asker.local = n.responder.answer
 	n.transport.connect()
-	n.fsm = &fsm{n: n}
 	return n
 }
