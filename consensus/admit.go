@@ -280,7 +280,7 @@ func (sb *submitter) submitHere(ctx context.Context, raws [][]byte, when answerT
 		return nil, err
 	}
 	// Keys and protocol versions are checked at ledger time, which is still in the past.
-	if sb.timekeeper.catchingUp(sb.clock.now()) {
+	if sb.timekeeper.catchingUp(sb.timekeeper.now()) {
 		return nil, errLedgerTime
 	}
 	e, err := sb.admission.enter(raws)

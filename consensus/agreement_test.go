@@ -53,7 +53,7 @@ func TestAgreedHeight(t *testing.T) {
 	} {
 		n := member(t, test.voters, test.others)
 		n.agreement.own.Height = test.own
-		n.disputes.book.Doubt(test.disputed)
+		n.agreement.disputes.book.Doubt(test.disputed)
 		for i, h := range test.agreed {
 			n.agreement.peer(fmt.Sprint("n", i+2)).agreed = h
 		}
@@ -224,7 +224,7 @@ func TestSuccessor(t *testing.T) {
 				p := n.agreement.peer(fmt.Sprint("n", i+2))
 				p.heard, p.agreed, p.said.Height = time.Now(), 195, 195
 				if test.offsets != nil {
-					p.wall = n.clock.originOf(time.Now().Add(test.offsets[i]))
+					p.wall = n.agreement.clock.originOf(time.Now().Add(test.offsets[i]))
 				}
 			}
 			n.timekeeper.updateClock()
@@ -261,7 +261,7 @@ func TestStalls(t *testing.T) {
 		n.memory.log, n.memory.saving = slow, make(chan struct{}, 1)
 		for _, slow.by = range []time.Duration{0, n.cfg.Timing.Lease / 2, n.cfg.Timing.Lease/2 + 1} {
 			must(t, log.StoreLog(entryOf(slow)), log.SetUint64(termKey, 3), log.Set([]byte("k"), nil), log.DeleteRange(1, 1))
-			n.stages.stalled("apply", slow.by)
+			n.agreement.stages.stalled("apply", slow.by)
 		}
 		want := "[log 200.000001ms log 200.000001ms log 200.000001ms log 200.000001ms apply 200.000001ms]"
 		if got := fmt.Sprint(stalls); got != want {

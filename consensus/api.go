@@ -96,7 +96,7 @@ func (n *Node) SubmitDetailed(ctx context.Context, raws [][]byte) ([]Answer, err
 func (n *Node) Status() Status { return n.health.status(surveyResult{}) }
 
 // Now is network time. On a script clock, and until enough voters have been heard, it is this validator's clock.
-func (n *Node) Now() time.Time { return n.clock.now() }
+func (n *Node) Now() time.Time { return n.timekeeper.now() }
 
 // SetExaminer completes the warnings from now on. See Config.AwaitExaminer for the time before.
 func (n *Node) SetExaminer(e Examiner) { n.health.setExaminer(e) }

@@ -59,7 +59,7 @@ func TestAdviceToRejoin(t *testing.T) {
 			m.agreement.hear("n3", other("n3"))
 			m.agreement.hear("n4", test.report("n4"))
 			if test.shown {
-				m.disputes.book.Hear("n2", dispute.Testimony{Ours: []tx.Attestation{other("n4").Attestation}})
+				m.agreement.disputes.book.Hear("n2", dispute.Testimony{Ours: []tx.Attestation{other("n4").Attestation}})
 			}
 			problem := m.arbiter.problem(m.agreement.view())
 			if !strings.Contains(problem, "keep this data directory") || strings.Contains(problem, "init node") != test.want {

@@ -243,7 +243,7 @@ func (rs *responder) answer(from string, q question) (a answer) {
 		a.Holding = rs.history.holdingOf(q.Entry)
 		a.Seen = rs.agreement.highest(from)
 	case q.Standing:
-		if _, banned := rs.gate.banOf(from); !banned {
+		if _, banned := rs.bans.of(from); !banned {
 			a.Standing = rs.failover.standing(rs.life.ctx)
 		}
 	case q.Position:

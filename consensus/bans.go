@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"carbonledger/internal/warning"
@@ -33,26 +34,57 @@ func (b ban) describe(name string) string {
 	return fmt.Sprintf("ignores %s for ten minutes after a protocol violation", name)
 }
 
-// banOf returns the ban that a validator is under.
-func (g *gate) banOf(name string) (ban, bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	b := g.bans[name]
+// banList holds the validators whose Raft messages are ignored.
+type banList struct {
+	cfg *Config
+
+	mu   sync.Mutex
+	bans map[string]ban
+	// logged is when a refused message of each validator was last logged.
+	logged map[string]time.Time
+}
+
+// noteRefusal bans a validator if the cause of a refusal calls for it. It logs a new ban, and otherwise once a minute.
+func (bl *banList) noteRefusal(from string, why error) {
+	bl.mu.Lock()
+	defer bl.mu.Unlock()
+	now, before := time.Now(), bl.bans[from]
+	switch why.(type) {
+	case lie:
+		bl.bans[from] = ban{since: now}
+	case conflict:
+		bl.bans[from] = ban{since: now, conflict: true}
+	case untimely:
+		if !before.holds() {
+			bl.bans[from] = ban{since: now, clock: true}
+		}
+	}
+	if banned := bl.bans[from].holds(); banned && !before.holds() || now.Sub(bl.logged[from]) >= time.Minute {
+		bl.logged[from] = now
+		bl.cfg.Logger.Warn("consensus: message refused", "from", from, "because", why, "banned", banned)
+	}
+}
+
+// of returns the ban that a validator is under.
+func (bl *banList) of(name string) (ban, bool) {
+	bl.mu.Lock()
+	defer bl.mu.Unlock()
+	b := bl.bans[name]
 	return b, b.holds()
 }
 
-// Distrusted are the validators that are ignored now.
-func (g *gate) Distrusted() []string {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(g.bans)), func(name string) bool { return !g.bans[name].holds() })
+// names are the validators that are ignored now.
+func (bl *banList) names() []string {
+	bl.mu.Lock()
+	defer bl.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(bl.bans)), func(name string) bool { return !bl.bans[name].holds() })
 }
 
 // warnings name the ignored validators.
-func (g *gate) warnings() (all []warning.Warning) {
-	for _, name := range g.Distrusted() {
-		b, _ := g.banOf(name)
-		w := warning.About(warning.KindIgnored, name, g.cfg.Name+" "+b.describe(name)+" (see its log)")[0]
+func (bl *banList) warnings() (all []warning.Warning) {
+	for _, name := range bl.names() {
+		b, _ := bl.of(name)
+		w := warning.About(warning.KindIgnored, name, bl.cfg.Name+" "+b.describe(name)+" (see its log)")[0]
 		if b.conflict {
 			w.Remedy = warning.ResolveFork
 		}
@@ -61,16 +93,11 @@ func (g *gate) warnings() (all []warning.Warning) {
 	return all
 }
 
-// reviewClocks bans a leader under which ledger time stands still, and ends the clock bans of validators whose time is
-// right again. Each ban lasts long enough for an election.
-func (g *gate) reviewClocks() {
-	if leader, err := g.timekeeper.watchLedgerTime(); err != nil {
-		g.refuse(leader, err)
-	}
-	inStep := g.timekeeper.inStep()
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	maps.DeleteFunc(g.bans, func(name string, b ban) bool {
-		return b.clock && time.Since(b.since) > 5*g.cfg.Timing.Lease && slices.Contains(inStep, name)
+// pardon ends the clock bans of the given validators. Each ban lasts long enough for an election.
+func (bl *banList) pardon(names []string) {
+	bl.mu.Lock()
+	defer bl.mu.Unlock()
+	maps.DeleteFunc(bl.bans, func(name string, b ban) bool {
+		return b.clock && time.Since(b.since) > 5*bl.cfg.Timing.Lease && slices.Contains(names, name)
 	})
 }

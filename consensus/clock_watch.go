@@ -41,6 +41,8 @@ type timekeeper struct {
 	still standstill
 }
 
+func (tk *timekeeper) now() time.Time { return tk.clock.now() }
+
 func (tk *timekeeper) clockStatus() ClockStatus {
 	if tk.cfg.Founding.ScriptClock {
 		return ClockStatus{}

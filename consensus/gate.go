@@ -34,6 +34,7 @@ type gate struct {
 	stages     *stages
 	disputes   *disputes
 	refusals   *snapshotRefusals
+	bans       *banList
 	agreement  *agreement
 	timekeeper *timekeeper
 	receiver   *snapshotReceiver
@@ -49,9 +50,6 @@ type gate struct {
 	held     held
 
 	mu sync.Mutex
-	// bans are of those who sent what no honest leader sends.
-	bans   map[string]ban
-	logged map[string]time.Time
 	// sender is who sent the newest entries and blockSender the newest block; conflict is the newest that there was.
 	sender, blockSender string
 	conflict            *conflict
@@ -193,28 +191,25 @@ func (g *gate) replay(ctx context.Context) {
 	}
 }
 
-// refuse notes why a validator is not heard, in the log once a minute. In a conflict the
-// others are asked which history is theirs.
+// refuse records why a validator's message was refused. A conflict also withholds receipts, until a majority has
+// confirmed this replica's history.
 func (g *gate) refuse(from string, why error) {
-	c, conflicts := why.(conflict)
-	if conflicts {
+	if c, conflicts := why.(conflict); conflicts {
 		g.disputes.doubt(from, g.agreement.attested().Height)
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	now, before := time.Now(), g.bans[from]
-	if _, lies := why.(lie); lies || conflicts {
-		g.bans[from] = ban{since: now, conflict: conflicts}
-	} else if _, clock := why.(untimely); clock && !g.bans[from].holds() {
-		g.bans[from] = ban{since: now, clock: true}
-	}
-	if conflicts {
+		g.mu.Lock()
 		g.conflict = &c
+		g.mu.Unlock()
 	}
-	if banned := g.bans[from].holds(); banned && !before.holds() || now.Sub(g.logged[from]) >= time.Minute {
-		g.logged[from] = now
-		g.cfg.Logger.Warn("consensus: message refused", "from", from, "because", why, "banned", banned)
+	g.bans.noteRefusal(from, why)
+}
+
+// reviewClocks bans a leader under which ledger time stands still, and ends the clock bans of validators whose time is
+// right again.
+func (g *gate) reviewClocks() {
+	if leader, err := g.timekeeper.watchLedgerTime(); err != nil {
+		g.refuse(leader, err)
 	}
+	g.bans.pardon(g.timekeeper.inStep())
 }
 
 // parted says that a leader's history is not the one here; empty if there is
@@ -258,7 +253,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 	if err := g.life.over(); err != nil {
 		return false, err
 	}
-	if b, banned := g.banOf(from); banned {
+	if b, banned := g.bans.of(from); banned {
 		return false, fmt.Errorf("%s %s", g.cfg.Name, b.describe(from))
 	}
 	if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {

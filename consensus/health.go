@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -66,13 +65,12 @@ type healthMonitor struct {
 	fitness     *fitness
 	discovery   *discovery
 	snapshotter *snapshotter
+	bans        *banList
 	gate        *gate
 	proposer    *proposer
 	arbiter     *arbiter
 
 	examiner atomic.Pointer[Examiner]
-	// idleLeader is set while this node leads, and has been refusing transactions for over a lease.
-	idleLeader atomic.Bool
 
 	mu sync.Mutex
 	// leaders describes which validators follow which leader, if they differ, and since is when that began.
@@ -197,7 +195,7 @@ func (hm *healthMonitor) warnings(s *Status, starting bool) []warning.Warning {
 	case starting:
 		all = append(all, warning.About(warning.KindNotReady, s.Name, "it is still starting")...)
 	default:
-		all = append(all, warning.About(warning.KindNoReceipts, s.Name, hm.refusesBlocks())...)
+		all = append(all, warning.About(warning.KindNoReceipts, s.Name, hm.proposer.refusesBlocks())...)
 		all = append(all, warning.Pending(s.Pending)...)
 	}
 	for _, p := range s.Peers {
@@ -211,20 +209,3 @@ func (hm *healthMonitor) warnings(s *Status, starting bool) []warning.Warning {
 	warning.Sort(all)
 	return all
 }
-
-// refusesBlocks says why this node proposes no transactions although it leads, or would not if it led.
-func (hm *healthMonitor) refusesBlocks() string {
-	switch {
-	case hm.proposer.dueWorkPanics.Load() > hm.stores.ledger().Head().Height:
-		return errDueWork.Error()
-	case !hm.raft.leads():
-		return ""
-	case hm.timekeeper.catchingUp(hm.clock.now()):
-		return errLedgerTime.Error()
-	case hm.idleLeader.Load():
-		return fmt.Sprintf("it leads, but has accepted no transaction for over %v", hm.cfg.Timing.Lease)
-	}
-	return ""
-}
-
-func (hm *healthMonitor) setIdleLeader(idle bool) { hm.idleLeader.Store(idle) }

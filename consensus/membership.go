@@ -30,7 +30,7 @@ type membership struct {
 	asker      *asker
 	followers  *followers
 	agreement  *agreement
-	gate       *gate
+	bans       *banList
 	transport  *transport
 	handover   *handover
 

@@ -202,7 +202,7 @@ func (mb *membership) outcomesOf(request []tx.Verified) ([]clusterConfig, error)
 
 // healthSince returns, by name, which validators have reported since a moment, and which of these are behind a height.
 func (mb *membership) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
-	leader, distrusted := mb.raft.leader(), mb.gate.Distrusted()
+	leader, distrusted := mb.raft.leader(), mb.bans.names()
 	view := mb.agreement.view()
 	health := map[string]quorum.Member{}
 	for _, v := range validators {

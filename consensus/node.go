@@ -12,56 +12,50 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Node is one validator's part in consensus.
+// Node is one validator's part in consensus. It builds, starts and stops the parts that do the work, which DESIGN.md
+// describes. No part refers back to Node.
 type Node struct {
-	cfg         Config
-	life        *lifecycle
-	stall       *stall
-	raft        *raftHandle
-	stores      *stores
-	history     *localHistory
-	validators  *validatorSet
-	asker       *asker
-	requests    *requestReader
-	stages      *stages
-	disputes    *disputes
+	cfg       Config
+	listeners []net.Listener
+
+	// Foundations.
+	life       *lifecycle
+	raft       *raftHandle
+	stores     *stores
+	memory     *memory
+	validators *validatorSet
+
+	// Agreement, and what builds on the peers' reports.
 	agreement   *agreement
 	timekeeper  *timekeeper
 	fitness     *fitness
 	discovery   *discovery
 	rollback    *rollbackCheck
 	snapshotter *snapshotter
-	receiver    *snapshotReceiver
-	gate        *gate
-	transport   *transport
-	log         *watchedLog
-	handover    *handover
-	succession  *succession
-	watchdog    *watchdog
-	failover    *failover
-	reads       *currentReads
-	proposer    *proposer
-	admission   *admission
-	membership  *membership
-	submitter   *submitter
-	arbiter     *arbiter
-	reporter    *reporter
-	fsm         *fsm
-	health      *healthMonitor
-	responder   *responder
-	// end of parts
 
-	knows     tx.KnownVersion
-	pool      *pool
-	memory    *memory
-	followers *followers
-	pace      *pace
-	refusals  *snapshotRefusals
-	clock     *networkClock
+	// Raft's messages and its log.
+	gate      *gate
+	transport *transport
+	log       *watchedLog
 
-	quotas *quotas
+	// Leadership.
+	handover   *handover
+	succession *succession
+	watchdog   *watchdog
+	failover   *failover
 
-	listeners []net.Listener
+	// Requests.
+	proposer   *proposer
+	membership *membership
+	submitter  *submitter
+	reads      *currentReads
+
+	// Execution and supervision.
+	arbiter   *arbiter
+	reporter  *reporter
+	fsm       *fsm
+	health    *healthMonitor
+	responder *responder
 }
 
 // Start opens the ledger and begins to take part. It returns as soon as the
@@ -104,7 +98,6 @@ func (n *Node) start() error {
 	if n.fsm.reloadValidators(); n.validators.listed.Load() == nil { // the store is damaged just there
 		return n.life.failure()
 	}
-	n.memory.disputes = n.disputes.book.Save
 	if r := cfg.Refounding; r != nil && n.stores.ledger().Head().Height <= r.Kept.Height {
 		n.validators.setIntroduced(r.Validators)
 	}

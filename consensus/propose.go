@@ -47,7 +47,6 @@ type proposer struct {
 	history    *localHistory
 	validators *validatorSet
 	stages     *stages
-	clock      *networkClock
 	pace       *pace
 	pool       *pool
 	agreement  *agreement
@@ -58,6 +57,8 @@ type proposer struct {
 	trials trials
 	// dueWorkPanics is the height of the last block that this node could not propose, because its due work panicked.
 	dueWorkPanics atomic.Uint64
+	// idleLeader is set while this node leads, and has been refusing transactions for over a lease.
+	idleLeader atomic.Bool
 }
 
 // followOffice works as leader whenever Raft says that this node is one.
@@ -141,7 +142,7 @@ func (pr *proposer) lead(ctx context.Context) {
 			return
 		}
 		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
-		stamp := pr.clock.now()
+		stamp := pr.timekeeper.now()
 		catchingUp := pr.timekeeper.catchingUp(stamp)
 		if pr.cautious() && !pr.pace.idle() || !pr.pace.begin(catchingUp) {
 			select {
@@ -201,7 +202,7 @@ func (pr *proposer) untilWork(ask bool) time.Duration {
 	case pr.cfg.Founding.ScriptClock:
 		return noWork
 	}
-	return time.UnixMilli(int64(at)).Sub(pr.clock.now())
+	return time.UnixMilli(int64(at)).Sub(pr.timekeeper.now())
 }
 
 // awaitBusiness waits until there may be a reason for a block. It returns false when the office ends.
@@ -322,4 +323,37 @@ func outcome(err error) error {
 func (pr *proposer) stopProposing() {
 	pr.life.stoppedProposing.Store(true)
 	pr.pool.shut(ErrNoLeader)
+}
+
+// watchIdle updates idleLeader. It takes and returns the last time at which this node was not a leader that refuses
+// transactions.
+func (pr *proposer) watchIdle(accepting time.Time) time.Time {
+	if !pr.raft.leads() || pr.pool.refusal() == nil {
+		accepting = time.Now()
+	}
+	pr.idleLeader.Store(time.Since(accepting) > pr.cfg.Timing.Lease)
+	return accepting
+}
+
+// wakeIfBehind makes an idle leader propose at once if ledger time is far behind, as it is after the machine has slept
+// or network time has jumped.
+func (pr *proposer) wakeIfBehind() {
+	if pr.timekeeper.catchingUp(pr.timekeeper.now()) {
+		pr.pool.wake()
+	}
+}
+
+// refusesBlocks says why this node proposes no transactions although it leads, or would not if it led.
+func (pr *proposer) refusesBlocks() string {
+	switch {
+	case pr.dueWorkPanics.Load() > pr.stores.ledger().Head().Height:
+		return errDueWork.Error()
+	case !pr.raft.leads():
+		return ""
+	case pr.timekeeper.catchingUp(pr.timekeeper.now()):
+		return errLedgerTime.Error()
+	case pr.idleLeader.Load():
+		return fmt.Sprintf("it leads, but has accepted no transaction for over %v", pr.cfg.Timing.Lease)
+	}
+	return ""
 }

@@ -153,6 +153,13 @@ func (a *agreement) signerDown() bool {
 	return a.unattested.Load() || a.cfg.SignerUp != nil && !a.cfg.SignerUp()
 }
 
+// retrySigner attests the head again if an external signer has failed to sign it.
+func (a *agreement) retrySigner() {
+	if a.signerDown() || a.attested().Height < a.stores.ledger().Head().Height && a.cfg.Key.External() {
+		a.advanced()
+	}
+}
+
 // attested is what this replica signed last.
 func (a *agreement) attested() tx.Attestation {
 	a.mu.Lock()

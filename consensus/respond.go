@@ -12,7 +12,7 @@ type responder struct {
 	refusals    *snapshotRefusals
 	agreement   *agreement
 	snapshotter *snapshotter
-	gate        *gate
+	bans        *banList
 	watchdog    *watchdog
 	failover    *failover
 	reads       *currentReads

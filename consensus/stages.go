@@ -43,7 +43,8 @@ func (c *Config) stallUnit() time.Duration { return max(c.Timing.Lease, time.Sec
 // probeText is stored and signed by probes. No verifier accepts a message with this tag.
 var probeText = []byte("carbonledger/probe/v1\x00")
 
-func (st *stages) define() {
+func newStages(cfg *Config, life *lifecycle, stores *stores) *stages {
+	st := &stages{cfg: cfg, life: life, stores: stores}
 	unit := st.cfg.stallUnit()
 	define := func(s *stage, name string, hangsAfter time.Duration, probe func()) {
 		s.Slow, s.Memory, s.name, s.hangsAfter, s.probe = unit/2, 5*unit, name, hangsAfter, probe
@@ -57,6 +58,7 @@ func (st *stages) define() {
 	define(&st.signing, "signing", 5*unit, func() { _, _ = st.cfg.Key.Sign(probeText) })
 	define(&st.reading, "reading from disk", 15*unit, func() { _, _, _ = st.stores.ledger().NextWork() })
 	define(&st.executing, "executing blocks", 15*unit, nil)
+	return st
 }
 
 // startProbe measures an idle stage in the background.

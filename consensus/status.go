@@ -119,7 +119,7 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 	if len(peers.silent) == 0 {
 		hm.served = s.Serving
 	}
-	s.concerns = hm.gate.warnings()
+	s.concerns = hm.bans.warnings()
 	if s.Serving {
 		s.concerns = append(s.concerns, warning.About(warning.KindTwoLeaders, s.Name, hm.concern())...)
 	}

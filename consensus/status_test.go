@@ -113,7 +113,7 @@ func TestSlowDisk(t *testing.T) {
 		hands := func(within, own, n2, n3 time.Duration) (to string) {
 			for began := time.Now(); to == "" && time.Since(began) < within; time.Sleep(n.cfg.Timing.Lease / 2) {
 				for range keptSyncs {
-					n.stages.syncs.took(own)
+					n.agreement.stages.syncs.took(own)
 				}
 				for name, sync := range map[string]time.Duration{"n2": n2, "n3": n3} {
 					p := n.agreement.peer(name)

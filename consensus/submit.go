@@ -31,7 +31,6 @@ type submitter struct {
 	stores     *stores
 	validators *validatorSet
 	requests   *requestReader
-	clock      *networkClock
 	quotas     *quotas
 	pool       *pool
 	agreement  *agreement

@@ -46,7 +46,7 @@ type succession struct {
 	agreement  *agreement
 	timekeeper *timekeeper
 	fitness    *fitness
-	gate       *gate
+	bans       *banList
 	handover   *handover
 
 	// slow is used only by upkeep.
@@ -152,7 +152,7 @@ func (sc *succession) fitVoter(site string, slow bool) string {
 	usual := sc.usualSync(view)
 	for _, v := range sc.validators.voters() {
 		p := view.peer(v.Name)
-		if _, banned := sc.gate.banOf(v.Name); banned || v.Name == sc.cfg.Name || site != "" && v.Site != site {
+		if _, banned := sc.bans.of(v.Name); banned || v.Name == sc.cfg.Name || site != "" && v.Site != site {
 			continue
 		}
 		// After a restart a voter replays its log, from below the height that it had agreed on.

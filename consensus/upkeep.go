@@ -12,7 +12,8 @@ import (
 func (n *Node) upkeep(ctx context.Context) {
 	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
 	defer tick.Stop()
-	office, saved, open := time.Time{}, time.Now(), time.Now()
+	var office time.Time
+	saved, accepting := time.Now(), time.Now()
 	for {
 		select {
 		case <-ctx.Done():
@@ -22,9 +23,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		case <-tick.C:
 		}
 		n.fitness.watchDisk()
-		if n.agreement.signerDown() || n.agreement.attested().Height < n.stores.ledger().Head().Height && n.cfg.Key.External() {
-			n.agreement.advanced()
-		}
+		n.agreement.retrySigner()
 		n.timekeeper.updateClock()
 		n.gate.reviewClocks()
 		if time.Since(saved) >= time.Second {
@@ -39,10 +38,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.validators.dismiss()
 		n.health.watchLeaders()
 		n.transport.prepareStreams()
-		if !n.raft.leads() || n.pool.refusal() == nil {
-			open = time.Now()
-		}
-		n.health.setIdleLeader(time.Since(open) > n.cfg.Timing.Lease)
+		accepting = n.proposer.watchIdle(accepting)
 		if !n.raft.leads() {
 			office = time.Time{}
 			continue
@@ -50,9 +46,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		if office.IsZero() {
 			office = time.Now()
 		}
-		if n.timekeeper.catchingUp(n.clock.now()) {
-			n.pool.wake() // an idle leader has slept, or followed a jump
-		}
+		n.proposer.wakeIfBehind()
 		n.membership.changeMembership()
 		if to, why := n.succession.successor(time.Since(office)); to != "" {
 			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
