@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -187,29 +186,4 @@ func (a *arbiter) problem(view peerView) string {
 func (a *arbiter) continuesElsewhere(v tx.Validator, p *peer) bool {
 	reportsThisHistory := p.said.Height <= p.matched
 	return a.agreement.fresh(p) && !p.disputed && !reportsThisHistory && a.disputes.book.Opposes(v)
-}
-
-// holds reports whether receipts are withheld.
-func (d *disputes) holds() bool { return d.book.Verdict().Height != 0 }
-
-// doubt withholds receipts after a conflict with a peer, until a majority has signed this history at the height.
-func (d *disputes) doubt(peer string, height uint64) {
-	d.cfg.Logger.Error("consensus: replicas differ", "peer", peer, "height", height)
-	d.book.Doubt(height)
-}
-
-// recoveries are those in the ledger, and the one that this replica may not have reached yet.
-func (d *disputes) recoveries() (all []tx.Refound, err error) {
-	v, err := d.stores.ledger().LogView()
-	if err != nil {
-		return nil, err
-	}
-	recorded, err := v.Refoundings()
-	for _, r := range recorded {
-		all = append(all, r.Refound)
-	}
-	if r := d.cfg.Refounding; r != nil {
-		all = append(all, *r)
-	}
-	return all, errors.Join(err, v.Close())
 }

@@ -214,6 +214,15 @@ func (c *Config) setDefaults() error {
 	return nil
 }
 
+// stallUnit is the lease, but at least a second: a shorter pause may be nothing but a busy processor.
+func (c *Config) stallUnit() time.Duration { return max(c.Timing.Lease, time.Second) }
+
+func (c *Config) dial(ctx context.Context, to, name string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.Timing.Lease)
+	defer cancel()
+	return c.Network.Dial(ctx, to, name)
+}
+
 func (c *Config) raftConfig() *raft.Config {
 	r := raft.DefaultConfig()
 	r.LocalID = c.serverID()

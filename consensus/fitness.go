@@ -1,6 +1,9 @@
 package consensus
 
-import "sync/atomic"
+import (
+	"fmt"
+	"sync/atomic"
+)
 
 // fitness decides whether this node is fit to lead.
 type fitness struct {
@@ -13,4 +16,43 @@ type fitness struct {
 	disk atomic.Pointer[error]
 	// unfit is the reason that was given to Node.SetUnfit.
 	unfit atomic.Pointer[string]
+}
+
+// watchDisk refuses submissions while the disk is nearly full; freeing space
+// heals it.
+func (ft *fitness) watchDisk() {
+	if ft.cfg.FreeDisk == nil {
+		return
+	}
+	free, err := ft.cfg.FreeDisk()
+	if err == nil && free < ft.cfg.MinFreeDisk {
+		err = fmt.Errorf("consensus: %w: the data directory of %s has %d MiB free, the minimum is %d MiB: free some space, or submit to another node",
+			ErrDiskFull, ft.cfg.Name, free>>20, ft.cfg.MinFreeDisk>>20)
+	} else if err != nil {
+		err = fmt.Errorf("consensus: %w: the free space of the data directory is not known: %v", ErrDiskFull, err)
+	}
+	ft.disk.Store(&err)
+}
+
+func (ft *fitness) diskFull() error {
+	if p := ft.disk.Load(); p != nil {
+		return *p
+	}
+	return nil
+}
+
+// setUnfit implements Node.SetUnfit.
+func (ft *fitness) setUnfit(why string) { ft.unfit.Store(&why) }
+
+func (ft *fitness) unfitness() string {
+	if why := ft.unfit.Load(); why != nil {
+		return *why
+	}
+	return ""
+}
+
+// unfitToLead is what this node reports, so that no leader hands over to it. Without a majority it would not win.
+func (ft *fitness) unfitToLead() bool {
+	return ft.diskFull() != nil || ft.unfitness() != "" || ft.stall.stalledLately() || ft.life.stoppedProposing.Load() ||
+		!ft.agreement.majorityAgrees(func(*peer) bool { return true })
 }

@@ -58,9 +58,25 @@ func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, 
 	return receipts, nil
 }
 
-// majorityReachable reports whether this node gets the reports that a receipt needs.
-func (a *agreement) majorityReachable() bool {
-	return a.majorityAgrees(func(*peer) bool { return true }) && a.lacksSite() == nil
+// checkForOlderLeader checks a request in place of a leader whose release may not. It cannot see other requests.
+func (sb *submitter) checkForOlderLeader(ctx context.Context, leader string, raws [][]byte) error {
+	if sb.agreement.lookUp(leader).known.Version != 1 {
+		return nil
+	}
+	e, err := sb.admission.enter(raws)
+	if err != nil {
+		return nil // the leader knows better
+	}
+	defer sb.admission.forget(e)
+	if sb.membership.membershipTransactions(e.verified) == nil {
+		return nil
+	}
+	// An approval may refer to a block that is not executed here yet.
+	height := sb.agreement.lookUp(leader).said.Height
+	if err := sb.agreement.waitHeight(ctx, height); err != nil {
+		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
+	}
+	return sb.membership.checkMembership(ctx, e.verified)
 }
 
 // streamToLeader prefers an open forward stream. A leader that has fallen silent is dialled instead: if that fails,

@@ -185,29 +185,6 @@ func restoreIfBehind(s *stores, snapshots raft.SnapshotStore, id string) error {
 	return s.restoreContent(head, from)
 }
 
-// lastBlock is the index of the last block in the log up to an entry, or of the last executed block if that is later.
-// The ledger sees only blocks, and not Raft's own entries.
-func (lh *localHistory) lastBlock(upTo uint64) (uint64, error) {
-	executed := lh.stores.ledger().AppliedIndex()
-	for index := upTo; index > executed; index-- {
-		var e raft.Log
-		err := lh.cfg.Log.GetLog(index, &e)
-		if errors.Is(err, raft.ErrLogNotFound) && index <= lh.raft.AppliedIndex() { // a snapshot has the rest
-			return lh.stores.ledger().AppliedIndex(), nil
-		}
-		if err != nil || e.Type == raft.LogCommand {
-			return index, err
-		}
-	}
-	return executed, nil
-}
-
-// executedUpTo reports whether the ledger has executed every block in the log up to an entry.
-func (lh *localHistory) executedUpTo(entry uint64) bool {
-	last, err := lh.lastBlock(entry)
-	return err == nil && lh.stores.ledger().IndexKnown() && last <= lh.stores.ledger().AppliedIndex()
-}
-
 // afterApply tells everyone who waits that blocks were executed.
 func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 	transactions, rejected := 0, []tx.Reason(nil)
@@ -232,17 +209,9 @@ func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 	f.stages.stalled("apply", took)
 }
 
-// Stalls are the words that Observer.Stalled hears for what was held up.
-func Stalls() []string { return []string{"apply", "log", "snapshot", "restore"} }
-
-// stalled reports what held up the loop that answers heartbeats for longer
-// than half the lease.
-func (st *stages) stalled(what string, took time.Duration) {
-	if took <= st.cfg.Timing.Lease/2 {
-		return
-	}
-	st.cfg.Logger.Warn("consensus: a stall of more than half the lease", "of", what, "took", took, "lease", st.cfg.Timing.Lease)
-	if o := st.cfg.Observer.Stalled; o != nil {
-		o(what, took)
+// reloadValidators reads the ledger's list of validators, and adapts the report streams to a new one.
+func (f *fsm) reloadValidators() {
+	if f.validators.reload() {
+		f.reporter.followValidators()
 	}
 }

@@ -116,12 +116,25 @@ func (h *handover) callElection(ctx context.Context, to raft.Server) error {
 	}
 }
 
-// waitUntil polls a condition for a limited time, and reports whether it came true.
-func waitUntil(ctx context.Context, limit time.Duration, holds func() bool) bool {
-	for began := time.Now(); !holds(); {
-		if time.Since(began) >= limit || !pause(ctx, 2*time.Millisecond) {
-			return false
+// standby is a voter that works much faster than this node.
+type standby struct {
+	raft.Server
+	vitals
+}
+
+// fasterMajority returns a majority of voters whose steps take a fraction of the given one, or nil. Leaving out those
+// that are recovering keeps leadership from circling when it is the leader's load that slows a node down.
+func (h *handover) fasterMajority(ctx context.Context, step time.Duration, withRecovering bool) (faster []standby) {
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.stallUnit())
+	defer cancel()
+	voters := h.raft.voters()
+	for s, a := range poll(ctx, h.raft.otherVoters(), h.asker.asking(ctx, question{Vitals: true})) {
+		if v := a.Vitals; !v.Unable && v.Step < step/slowTimes && (withRecovering || !v.Recovering) {
+			faster = append(faster, standby{s, v})
+		}
+		if len(faster) > len(voters)/2 {
+			return faster
 		}
 	}
-	return true
+	return nil
 }

@@ -2,8 +2,11 @@ package consensus
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // lifecycle runs the goroutines of a node, and records why the node has stopped or does not take part yet.
@@ -35,9 +38,92 @@ func newLifecycle(cfg *Config) *lifecycle {
 	return &lifecycle{cfg: cfg, ctx: ctx, cancel: cancel, done: make(chan struct{})}
 }
 
+// run starts a goroutine that ends with the node. It is false, and nothing
+// starts, when the node is ending already.
+func (lc *lifecycle) run(f func(context.Context)) bool {
+	lc.beginning.Lock()
+	defer lc.beginning.Unlock()
+	if lc.ctx.Err() != nil {
+		return false
+	}
+	lc.work.Add(1)
+	go func() { defer lc.work.Done(); f(lc.ctx) }()
+	return true
+}
+
 // stop cancels the goroutines, and makes run refuse new ones. It does not wait for them.
 func (lc *lifecycle) stop() {
 	lc.beginning.Lock()
 	defer lc.beginning.Unlock()
 	lc.cancel()
+}
+
+// fail ends the node's part for good. The first reason counts.
+func (lc *lifecycle) fail(err error) {
+	lc.failOnce.Do(func() {
+		lc.err = err
+		if errors.Is(err, ErrStopping) {
+			lc.cfg.Logger.Debug("consensus: stopping", "node", lc.cfg.Name)
+		} else {
+			lc.cfg.Logger.Error("consensus: stopping", "node", lc.cfg.Name, "error", err)
+		}
+		lc.stoppedProposing.Store(true)
+		close(lc.done)
+	})
+}
+
+// failure implements Node.Err.
+func (lc *lifecycle) failure() error {
+	select {
+	case <-lc.done:
+		return lc.err
+	default:
+		return nil
+	}
+}
+
+func (lc *lifecycle) setProblem(text string) { lc.problem.Store(&text) }
+
+var errOver = errors.New("consensus: this node no longer takes part")
+
+// supersede ends this node's part in consensus: the register goes on elsewhere.
+func (lc *lifecycle) supersede(how string) {
+	lc.superseded.Store(&how)
+	lc.setProblem(how)
+}
+
+// over is the error of whoever asks a node that was superseded for its part.
+func (lc *lifecycle) over() error {
+	if how := lc.superseded.Load(); how != nil {
+		return fmt.Errorf("%w: %s", ErrSuperseded, *how)
+	}
+	return nil
+}
+
+// pause returns false if ctx ends first.
+func pause(ctx context.Context, length time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(length):
+		return true
+	}
+}
+
+// waitUntil polls a condition for a limited time, and reports whether it came true.
+func waitUntil(ctx context.Context, limit time.Duration, holds func() bool) bool {
+	for began := time.Now(); !holds(); {
+		if time.Since(began) >= limit || !pause(ctx, 2*time.Millisecond) {
+			return false
+		}
+	}
+	return true
+}
+
+// nudge signals on a channel with a buffer of one, unless a signal is waiting there.
+func nudge(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
 }

@@ -208,17 +208,6 @@ func (vs *validatorSet) configurationFits(data []byte) (fits bool, err error) {
 	return follows(servers, lists), nil
 }
 
-// recentLists are the ledger's lists of validators of the last settledBlocks, oldest first.
-func (vs *validatorSet) recentLists() ([][]tx.Validator, error) {
-	v, err := vs.stores.ledger().View()
-	if err != nil {
-		return nil, err
-	}
-	height := v.Head().Height
-	lists, err := v.ValidatorsSince(height - min(height, settledBlocks))
-	return lists, errors.Join(err, v.Close())
-}
-
 // decodeServers is raft.DecodeConfiguration, which panics where it cannot.
 func decodeServers(data []byte) (servers []raft.Server, err error) {
 	defer func() {

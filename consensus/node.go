@@ -121,19 +121,6 @@ func (n *Node) start() error {
 	return nil
 }
 
-// run starts a goroutine that ends with the node. It is false, and nothing
-// starts, when the node is ending already.
-func (lc *lifecycle) run(f func(context.Context)) bool {
-	lc.beginning.Lock()
-	defer lc.beginning.Unlock()
-	if lc.ctx.Err() != nil {
-		return false
-	}
-	lc.work.Add(1)
-	go func() { defer lc.work.Done(); f(lc.ctx) }()
-	return true
-}
-
 // end ends everything that run started.
 func (n *Node) end() error {
 	n.life.stop()
@@ -255,62 +242,6 @@ func (n *Node) found() error {
 	return nil
 }
 
-func server(v tx.Validator) raft.Server {
-	s := raft.Server{ID: serverID(v.Name, v.IncarnationSha256), Address: raft.ServerAddress(v.Name), Suffrage: raft.Nonvoter}
-	if v.Voter {
-		s.Suffrage = raft.Voter
-	}
-	return s
-}
-
-func servers(validators []tx.Validator) (all []raft.Server) {
-	for _, v := range validators {
-		all = append(all, server(v))
-	}
-	return all
-}
-
-// waitHeight implements Node.WaitHeight.
-func (a *agreement) waitHeight(ctx context.Context, height uint64) error {
-	for {
-		at, changed := a.watchHeight()
-		if at >= height {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("consensus: wait for height %d, at height %d: %w", height, at, ctx.Err())
-		case <-a.life.done:
-			return ErrStopping
-		case <-changed:
-		}
-	}
-}
-
-// failure implements Node.Err.
-func (lc *lifecycle) failure() error {
-	select {
-	case <-lc.done:
-		return lc.err
-	default:
-		return nil
-	}
-}
-
-// fail ends the node's part for good. The first reason counts.
-func (lc *lifecycle) fail(err error) {
-	lc.failOnce.Do(func() {
-		lc.err = err
-		if errors.Is(err, ErrStopping) {
-			lc.cfg.Logger.Debug("consensus: stopping", "node", lc.cfg.Name)
-		} else {
-			lc.cfg.Logger.Error("consensus: stopping", "node", lc.cfg.Name, "error", err)
-		}
-		lc.stoppedProposing.Store(true)
-		close(lc.done)
-	})
-}
-
 // Shutdown hands over leadership, lets no more in and stops. The ledger's last
 // writes need not reach the disk: the Raft log replays them.
 func (n *Node) Shutdown(ctx context.Context) error {
@@ -328,41 +259,3 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	errs = append(errs, n.memory.save(), n.stores.close())
 	return errors.Join(errs...)
 }
-
-// leave hands over leadership, and gives up with ctx. If it fails, the followers notice the closed connections.
-func (sc *succession) leave(ctx context.Context) {
-	to := sc.fittestVoter()
-	for _, s := range sc.raft.otherVoters() {
-		if to == "" && sc.followers.reachable(s.Address, sc.cfg.Timing.Lease) {
-			to = string(s.Address)
-		}
-	}
-	if sc.followers.reachable(raft.ServerAddress(to), sc.cfg.Timing.Lease) {
-		_ = sc.handover.planned(ctx, to)
-	}
-}
-
-// settled waits for an answer of Raft's. A main loop that ended with the disk
-// gives none.
-func (rh *raftHandle) settled(f raft.Future) error {
-	answer := make(chan error, 1)
-	go func() { answer <- f.Error() }()
-	select {
-	case err := <-answer:
-		return err
-	case <-rh.halted:
-		return errHalted
-	}
-}
-
-// running is Raft once it runs, else nil.
-func (rh *raftHandle) running() *raft.Raft {
-	select {
-	case <-rh.started:
-		return rh.Raft
-	default:
-		return nil
-	}
-}
-
-func (lc *lifecycle) setProblem(text string) { lc.problem.Store(&text) }

@@ -284,11 +284,3 @@ func (p *pool) size() int {
 
 // wake makes an idle leader look for business.
 func (p *pool) wake() { nudge(p.arrived) }
-
-// nudge signals on a channel with a buffer of one, unless a signal is waiting there.
-func nudge(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}

@@ -181,31 +181,3 @@ func (s *Survivor) Seen() (height uint64, validator string, err error) {
 // LastEntry is the term and index of the last entry of Raft's log: of two survivors whose
 // newest entries differ, Raft believes the one with the greater term.
 func (s *Survivor) LastEntry() (term, index uint64) { return s.entryTerm, s.index }
-
-var errOver = errors.New("consensus: this node no longer takes part")
-
-// supersede ends this node's part in consensus: the register goes on elsewhere.
-func (lc *lifecycle) supersede(how string) {
-	lc.superseded.Store(&how)
-	lc.setProblem(how)
-}
-
-// Supersede ends this node's part at once: it hears nothing of Raft's any more, and gives no
-// receipt. Its caller then shuts it down. A node that starts again is told by its
-// configuration.
-func (n *Node) Supersede(how string) {
-	n.life.supersede(how)
-	n.life.fail(fmt.Errorf("%w: %s", errOver, how))
-	// Raft is cut off, and runs on until Shutdown. Ended here, it would leave its queues
-	// unanswered, and a second call to end it would not wait before the stores are closed.
-	n.life.cancel()
-	n.transport.hangUp()
-}
-
-// over is the error of whoever asks a node that was superseded for its part.
-func (lc *lifecycle) over() error {
-	if how := lc.superseded.Load(); how != nil {
-		return fmt.Errorf("%w: %s", ErrSuperseded, *how)
-	}
-	return nil
-}

@@ -175,40 +175,6 @@ func (sn *snapshotter) snapshotNow() error {
 	return nil
 }
 
-// skipCut leaves out the entries of a request that are in the newest snapshot and no longer in the log. They are
-// committed, so the leader has the same. Raft could not compare them, would refuse, and be sent an older snapshot. It
-// reports whether the rest follows on that snapshot, where the log cannot confirm this.
-func (lh *localHistory) skipCut(m *raft.AppendEntriesRequest) (adjoins bool, err error) {
-	first, err := lh.cfg.Log.FirstIndex()
-	if err != nil || m.PrevLogEntry == 0 && len(m.Entries) == 0 || first != 0 && m.PrevLogEntry+1 > first {
-		return false, err
-	}
-	term, cut, err := newestSnapshot(lh.cfg.Snapshots)
-	if err != nil || cut == 0 || m.PrevLogEntry > cut {
-		return false, err
-	}
-	for len(m.Entries) > 0 && m.Entries[0] != nil && m.Entries[0].Index == m.PrevLogEntry+1 && m.PrevLogEntry < cut {
-		m.PrevLogEntry, m.PrevLogTerm, m.Entries = m.Entries[0].Index, m.Entries[0].Term, m.Entries[1:]
-	}
-	if m.PrevLogEntry < cut {
-		m.LeaderCommitIndex = 0
-		return len(m.Entries) == 0, nil
-	}
-	return m.PrevLogTerm == term, nil
-}
-
-// coverStaleTail works around hashicorp/raft#697. A snapshot empties the log, but Raft still remembers its old end. If
-// that lies beyond the snapshot, Raft looks for the next entry, does not find it, and refuses every append. Until the
-// returned function is called, it finds a conflicting entry instead, which it replaces.
-func (lh *localHistory) coverStaleTail(entry uint64) (done func()) {
-	if last, err := lh.cfg.Log.LastIndex(); err == nil && last == 0 && entry <= lh.raft.LastIndex() {
-		if _, cut, err := newestSnapshot(lh.cfg.Snapshots); err == nil && entry == cut+1 {
-			lh.staleEntry.Store(entry)
-		}
-	}
-	return func() { lh.staleEntry.Store(0) }
-}
-
 // votersChanged reports whether the newest snapshot was signed by other voters than today's. A node that knows today's
 // would refuse it.
 func (sn *snapshotter) votersChanged() bool {
@@ -228,4 +194,32 @@ func (sn *snapshotter) votersChanged() bool {
 	now := sn.raft.GetConfiguration().Configuration().Servers
 	changed := !slices.Equal(voters(all[0].Configuration.Servers), voters(now)) || sn.signedByOldKeys(all[0].ID)
 	return changed && len(pendingMembership(sn.validators.all(), now)) == 0 && sn.agreement.level()
+}
+
+// voucherCheck caches the result of signedByOldKeys. Only upkeep uses it.
+type voucherCheck struct {
+	snapshot   string
+	validators *[]tx.Validator
+	stale      bool
+}
+
+// signedByOldKeys reports whether a voter has rotated its node key since it signed a snapshot.
+func (sn *snapshotter) signedByOldKeys(snapshot string) bool {
+	c := &sn.voucherCheck
+	if c.snapshot == snapshot && c.validators == sn.validators.listed.Load() {
+		return c.stale
+	}
+	*c = voucherCheck{snapshot: snapshot, validators: sn.validators.listed.Load()}
+	m, content, err := sn.cfg.Snapshots.Open(snapshot)
+	if err != nil {
+		return false // the scrub replaces a damaged snapshot
+	}
+	defer content.Close()
+	_, head, err := readSnapshotHead(content)
+	label := labelOf(m, &head)
+	c.stale = err == nil && slices.ContainsFunc(sn.validators.voters(), func(v tx.Validator) bool {
+		signature := head.Vouchers[v.Name]
+		return signature != nil && !tx.VerifySnapshot(sn.cfg.Founding.Hash, &label, signature, v.NodeKey)
+	})
+	return c.stale
 }

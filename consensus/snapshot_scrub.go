@@ -60,16 +60,6 @@ func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 	}
 }
 
-// pause returns false if ctx ends first.
-func pause(ctx context.Context, length time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(length):
-		return true
-	}
-}
-
 // replaceSnapshot acts on a finding of the scrub, and reports whether it succeeded.
 func (sn *snapshotter) replaceSnapshot(ctx context.Context, found error) bool {
 	damaged := !errors.Is(found, snapshots.ErrNoChecksums)
@@ -147,14 +137,6 @@ func (sn *snapshotter) renewSnapshot(ctx context.Context) (name string, err erro
 	name = sn.history.snapshotName()
 	sn.cfg.Logger.Info("consensus: took a new snapshot", "name", name)
 	return name, nil
-}
-
-// snapshotName is the name of the newest snapshot, or empty.
-func (lh *localHistory) snapshotName() string {
-	if all, err := lh.cfg.Snapshots.List(); err == nil && len(all) > 0 {
-		return all[0].ID
-	}
-	return ""
 }
 
 // checkBeforeCopy makes sure that the state is sound, and that a copy leaves the ledger its minimum of free space.

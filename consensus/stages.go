@@ -3,6 +3,8 @@ package consensus
 import (
 	"context"
 	"fmt"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -36,9 +38,6 @@ type stages struct {
 func (st *stages) all() []*stage {
 	return []*stage{&st.writing, &st.signing, &st.reading, &st.executing}
 }
-
-// stallUnit is the lease, but at least a second: a shorter pause may be nothing but a busy processor.
-func (c *Config) stallUnit() time.Duration { return max(c.Timing.Lease, time.Second) }
 
 // probeText is stored and signed by probes. No verifier accepts a message with this tag.
 var probeText = []byte("carbonledger/probe/v1\x00")
@@ -91,36 +90,6 @@ func (st *stages) retrySlowStages() (slow bool) {
 	return slow
 }
 
-// holdup is what keeps this node from finishing blocks in time.
-type holdup struct {
-	cause string
-	// step is how long one step takes.
-	step  time.Duration
-	hangs bool
-}
-
-// holdup returns the zero value unless a stage has been slow for two leases, and still is.
-func (w *watchdog) holdup() holdup {
-	if w.agreement.signerDown() && !w.raft.leads() { // its steps fail quickly; a leader hands over in upkeep
-		return holdup{cause: w.stages.signing.name, step: w.stages.signing.hangsAfter}
-	}
-	var h holdup
-	stalled := false
-	for _, s := range w.stages.all() {
-		r := s.Read()
-		if r.Streak > 0 && h.cause == "" {
-			h.cause = s.name
-		}
-		if r.Running > s.Slow && r.Streak > 2*w.cfg.stallUnit() {
-			stalled, h.step, h.hangs = true, max(h.step, r.Peak), h.hangs || r.Running > s.hangsAfter
-		}
-	}
-	if !stalled {
-		return holdup{}
-	}
-	return h
-}
-
 // slowestStep is the longest recent step of any stage. Idle stages are probed first, because a follower has not yet
 // tried the write that its leader hangs in. It is false if that takes too long.
 func (st *stages) slowestStep() (longest time.Duration, known bool) {
@@ -138,4 +107,44 @@ func (st *stages) slowestStep() (longest time.Duration, known bool) {
 			return longest, known
 		}
 	}
+}
+
+// Stalls are the words that Observer.Stalled hears for what was held up.
+func Stalls() []string { return []string{"apply", "log", "snapshot", "restore"} }
+
+// stalled reports what held up the loop that answers heartbeats for longer
+// than half the lease.
+func (st *stages) stalled(what string, took time.Duration) {
+	if took <= st.cfg.Timing.Lease/2 {
+		return
+	}
+	st.cfg.Logger.Warn("consensus: a stall of more than half the lease", "of", what, "took", took, "lease", st.cfg.Timing.Lease)
+	if o := st.cfg.Observer.Stalled; o != nil {
+		o(what, took)
+	}
+}
+
+// syncs are how long the newest writes of the log took.
+type syncs struct {
+	mu   sync.Mutex
+	last []time.Duration
+}
+
+const keptSyncs = 9
+
+func (s *syncs) took(d time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.last = append(s.last[max(0, len(s.last)-keptSyncs+1):], d)
+}
+
+// usual is their median, 0 where there are too few.
+func (s *syncs) usual() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.last) < keptSyncs {
+		return 0
+	}
+	sorted := slices.Sorted(slices.Values(s.last))
+	return sorted[keptSyncs/2]
 }

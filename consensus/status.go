@@ -131,26 +131,6 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 	return s
 }
 
-// removal says how this validator knows that it was removed; it is empty if it was not.
-func (a *agreement) removal() string {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.validators.delisted.Load() {
-		return "was removed from the ledger's list of validators: stop it; " + afterRemoval
-	}
-	self, listed := a.validators.validator(a.cfg.Name)
-	voters, refused := a.validators.voters(), 0
-	for _, v := range voters {
-		if a.peer(v.Name).refuses {
-			refused++
-		}
-	}
-	if listed && refused > len(voters)/2 && string(self.NodeKey) == string(a.cfg.Key.Public().Key) {
-		return fmt.Sprintf("was removed while it was down: %d of %d voters refuse it: stop it; %s", refused, len(voters), afterRemoval)
-	}
-	return ""
-}
-
 // members are the validators as their votes count now. A peer that is catching up, or follows no leader, could not
 // take the place of a voter that fails.
 func (hm *healthMonitor) members(view peerView, up map[string]bool) (all []quorum.Member) {
@@ -252,53 +232,12 @@ func (hm *healthMonitor) appliedEarlierTerms(s Status) bool {
 	return hm.stores.ledger().AppliedIndex() >= hm.startIndex
 }
 
-// needsIntroduction names the remedy while this node is behind a snapshot that it could not verify.
-func (d *discovery) needsIntroduction(height uint64) string {
-	if d.unverified.Load() <= height {
-		return ""
-	}
-	return `; too few of the voters known here signed the leader's snapshot: if this lasts, restart with --introduce (see "carbonledger introduction")`
-}
-
 // concern says what is wrong and does not keep this node from serving. Callers hold mu.
 func (hm *healthMonitor) concern() string {
 	if hm.leaders != "" && time.Since(hm.since) > 4*hm.cfg.Timing.Lease {
 		return "two leaders: " + hm.leaders
 	}
 	return ""
-}
-
-// maxLag is by how many blocks a replica that serves may trail and go on.
-const maxLag = 4 * maxInFlight
-
-// reached is the greatest height that a majority of voters may have reached. One that is
-// not heard may have reached any: a node that has heard one peer of two since its start
-// does not know yet how far behind it is. Callers hold the agreement's lock.
-func (a *agreement) reached() uint64 {
-	var heights []uint64
-	voters := a.validators.voters()
-	for _, v := range voters {
-		switch p := a.peer(v.Name); {
-		case v.Name == a.cfg.Name:
-			heights = append(heights, a.own.Height)
-		case a.fresh(p):
-			heights = append(heights, p.height)
-		}
-	}
-	slices.Sort(heights)
-	need := len(voters)/2 + 1 - (len(voters) - len(heights))
-	if need < 1 || len(heights) == 0 {
-		return a.own.Height // there is no quorum, which is worse
-	}
-	return heights[len(heights)-need]
-}
-
-// level says whether this replica is as far as a majority, to the block: its list of
-// validators is today's.
-func (a *agreement) level() bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.own.Height >= a.reached()
 }
 
 // watchLeaders notes when validators that are heard follow different leaders: for a moment
@@ -330,23 +269,4 @@ func (hm *healthMonitor) watchLeaders() {
 	if hm.leaders = strings.Join(all, "; "); was == "" {
 		hm.since = time.Now()
 	}
-}
-
-// leader is the name of the leader as Raft knows it, empty while none is.
-func (rh *raftHandle) leader() string {
-	r := rh.running()
-	if r == nil || r.State() == raft.Candidate { // Raft can leave a candidate with the name of its lost leader
-		return ""
-	}
-	address, _ := r.LeaderWithID()
-	if string(address) == rh.cfg.Name && rh.stall.yielded.Load() {
-		return ""
-	}
-	return string(address)
-}
-
-// leads implements Node.Leads.
-func (rh *raftHandle) leads() bool {
-	r := rh.running()
-	return r != nil && r.State() == raft.Leader && !rh.stall.yielded.Load()
 }

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 
 	"carbonledger/consensus/snapshots"
 	"carbonledger/state"
+	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -204,6 +206,9 @@ func (s *stores) ledger() *state.Ledger {
 	return s.live
 }
 
+// hashAt is this replica's running hash at a height.
+func (s *stores) hashAt(height uint64) (tx.ID, bool, error) { return s.ledger().HashAt(height) }
+
 // liveBytes is about the size of the live ledger's files, which come and go meanwhile.
 func (s *stores) liveBytes() (size uint64) {
 	s.mu.RLock()
@@ -366,4 +371,30 @@ func (s *stores) close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.live.Close()
+}
+
+// besideState is the path of a file in the directory that holds the state directory.
+func (s *stores) besideState(name string) string {
+	return s.fs.PathJoin(s.fs.PathDir(s.dir), name)
+}
+
+// writeJSON replaces a file beside the state directory, atomically and durably.
+func (s *stores) writeJSON(name string, v any) error {
+	b, err := json.MarshalIndent(v, "", "  ")
+	if err != nil {
+		return err
+	}
+	fs, path := s.fs, s.besideState(name)
+	f, err := fs.Create(path+".tmp", vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(append(b, '\n'))
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	if err := fs.Rename(path+".tmp", path); err != nil {
+		return err
+	}
+	return syncDir(fs, fs.PathDir(path))
 }

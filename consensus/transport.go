@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -128,19 +127,6 @@ func (t *transport) newPool(stream string) *streampool.Pool {
 		}
 		return tie(t.ctx, conn), nil
 	}, t.cfg.Timing.Lease/4)
-}
-
-// serversIn is Raft's latest configuration, or nil if the term is over.
-func (rh *raftHandle) serversIn(term uint64) []raft.Server {
-	r := rh.running()
-	if r == nil {
-		return nil
-	}
-	// The term is read second: a node enters a term before it takes a configuration from that term's leader.
-	if servers := r.GetConfiguration().Configuration().Servers; r.CurrentTerm() == term {
-		return servers
-	}
-	return nil
 }
 
 func newNetworkTransport(c *Config, s raft.StreamLayer) *raft.NetworkTransport {
@@ -314,138 +300,3 @@ func (t *transport) answered(id raft.ServerID, from raft.ServerAddress, asked, t
 	}
 	return err
 }
-
-// admitRaftStream counts a peer's stream until end is called. An honest peer has one each for its pipeline, single
-// requests, heartbeats, commits, votes and a snapshot, and three spare ones.
-func (g *gate) admitRaftStream(from string) (end func(), ok bool) {
-	if end, ok = g.streams.Take(from); !ok {
-		g.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))
-	}
-	return end, ok
-}
-
-// serveRaft hands the messages of one stream to the gate.
-func (g *gate) serveRaft(ctx context.Context, conn net.Conn) {
-	from := conn.RemoteAddr().String()
-	end, ok := g.admitRaftStream(from)
-	if !ok {
-		conn.Close()
-		return
-	}
-	defer end()
-	c := &inbound{Conn: conn, closed: make(chan struct{})}
-	t := newNetworkTransport(g.cfg, newOneStream(g.cfg.Name, c))
-	defer func() { _, _ = c.Close(), t.Close() }()
-	for {
-		select {
-		case rpc := <-t.Consumer():
-			if m, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
-				c.expect(m.Size)
-			}
-			if !g.pass(ctx, from, rpc) {
-				return
-			}
-		case <-c.closed:
-			return
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-type limitedReader struct {
-	ctx   context.Context
-	from  io.Reader
-	limit *rate.Limiter
-}
-
-func (r *limitedReader) Read(p []byte) (int, error) {
-	n, err := r.from.Read(p[:min(len(p), r.limit.Burst())])
-	if n > 0 {
-		if e := r.limit.WaitN(r.ctx, n); e != nil && err == nil {
-			err = e
-		}
-	}
-	return n, err
-}
-
-// dialer lets Raft dial peers by name. Its streams end with the transport.
-type dialer struct {
-	*oneStream
-	t *transport
-}
-
-// Dial gives up sooner than Raft asks: a dial that began while the link was down may not notice that it is back.
-func (d *dialer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error) {
-	t := d.t
-	if s, _ := t.raftStreams.Take(string(to)); s != nil {
-		return s, nil
-	}
-	ctx, cancel := context.WithTimeout(t.ctx, t.cfg.stallUnit())
-	defer cancel()
-	c, err := t.cfg.Network.Dial(ctx, string(to), raftStream)
-	if err != nil {
-		return nil, err
-	}
-	return tie(t.ctx, c), nil
-}
-
-// tie makes a stream end with a context.
-func tie(ctx context.Context, c net.Conn) net.Conn {
-	return &tiedConn{c, context.AfterFunc(ctx, func() { _ = c.Close() })}
-}
-
-type tiedConn struct {
-	net.Conn
-	untie func() bool
-}
-
-// Write gives up on a peer that reads no more, such as one that has refused a snapshot. Raft's own
-// deadline grows with the snapshot, to hours.
-func (c *tiedConn) Write(b []byte) (int, error) {
-	_ = c.SetWriteDeadline(time.Now().Add(rpcTimeout))
-	return c.Conn.Write(b)
-}
-
-func (c *tiedConn) Close() error {
-	c.untie()
-	return c.Conn.Close()
-}
-
-// oneStream gives a transport a single stream of a peer's, or none.
-type oneStream struct {
-	name   raft.ServerAddress
-	conns  chan net.Conn
-	closed chan struct{}
-	once   sync.Once
-}
-
-func newOneStream(name string, c net.Conn) *oneStream {
-	s := &oneStream{name: raft.ServerAddress(name), conns: make(chan net.Conn, 1), closed: make(chan struct{})}
-	if c != nil {
-		s.conns <- c
-	}
-	return s
-}
-
-func (s *oneStream) Accept() (net.Conn, error) {
-	select {
-	case c := <-s.conns:
-		return c, nil
-	case <-s.closed:
-		return nil, net.ErrClosed
-	}
-}
-
-func (s *oneStream) Close() error   { s.once.Do(func() { close(s.closed) }); return nil }
-func (s *oneStream) Addr() net.Addr { return nodeAddr(s.name) }
-
-func (s *oneStream) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) {
-	return nil, errors.New("consensus: this transport does not dial")
-}
-
-// nodeAddr is a validator's name as a net.Addr.
-type nodeAddr string
-
-func (a nodeAddr) Network() string { return "consensus" }
-func (a nodeAddr) String() string  { return string(a) }

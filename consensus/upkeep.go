@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	"fmt"
 	"time"
 )
 
@@ -55,27 +54,4 @@ func (n *Node) upkeep(ctx context.Context) {
 			}
 		}
 	}
-}
-
-// watchDisk refuses submissions while the disk is nearly full; freeing space
-// heals it.
-func (ft *fitness) watchDisk() {
-	if ft.cfg.FreeDisk == nil {
-		return
-	}
-	free, err := ft.cfg.FreeDisk()
-	if err == nil && free < ft.cfg.MinFreeDisk {
-		err = fmt.Errorf("consensus: %w: the data directory of %s has %d MiB free, the minimum is %d MiB: free some space, or submit to another node",
-			ErrDiskFull, ft.cfg.Name, free>>20, ft.cfg.MinFreeDisk>>20)
-	} else if err != nil {
-		err = fmt.Errorf("consensus: %w: the free space of the data directory is not known: %v", ErrDiskFull, err)
-	}
-	ft.disk.Store(&err)
-}
-
-func (ft *fitness) diskFull() error {
-	if p := ft.disk.Load(); p != nil {
-		return *p
-	}
-	return nil
 }

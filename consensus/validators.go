@@ -1,25 +1,15 @@
 package consensus
 
 import (
-	"context"
-	"errors"
-	"fmt"
+	"bytes"
 	"slices"
 	"sync"
 	"sync/atomic"
 
-	"carbonledger/state"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
 )
-
-// reloadValidators reads the ledger's list of validators, and adapts the report streams to a new one.
-func (f *fsm) reloadValidators() {
-	if f.validators.reload() {
-		f.reporter.followValidators()
-	}
-}
 
 // validatorSet knows who the validators are: those that the local ledger lists, newer ones that this node has learned
 // of in another way, and removed ones that Raft still counts. It tells the network whom to admit.
@@ -44,79 +34,6 @@ type validatorSet struct {
 	former, leaving []tx.Validator
 }
 
-// reload reads the list from the ledger, and reports whether it has changed on a node that still takes part. A new list
-// is passed to the network, and flushed to disk.
-func (vs *validatorSet) reload() (changed bool) {
-	list, sites, err := vs.listedValidators()
-	if err != nil {
-		vs.life.fail(fmt.Errorf("consensus: read the validators: %w", err))
-		return false
-	}
-	vs.askedSites.Store(int64(sites))
-	old := vs.listed.Load()
-	if old != nil && slices.EqualFunc(*old, list, func(a, b tx.Validator) bool { return a.Equal(&b) }) {
-		return false
-	}
-	vs.list(list)
-	if vs.life.superseded.Load() != nil {
-		return false // it tells nobody anything
-	}
-	if old != nil {
-		vs.life.run(func(context.Context) { vs.keepValidators() })
-	}
-	return true
-}
-
-// followValidators starts a sender for each listed peer that has none, and stops the senders to removed ones.
-func (rp *reporter) followValidators() {
-	keep := map[string]bool{}
-	for _, v := range rp.validators.all() {
-		keep[v.Name] = true
-		if v.Name == rp.cfg.Name || rp.reporting[v.Name] != nil {
-			continue
-		}
-		ctx, cancel := context.WithCancel(rp.life.ctx)
-		rp.reporting[v.Name] = cancel
-		rp.life.run(func(context.Context) { rp.reportTo(ctx, v.Name) }) // false only at the end
-	}
-	for name, cancel := range rp.reporting {
-		if !keep[name] {
-			cancel()
-			delete(rp.reporting, name)
-		}
-	}
-}
-
-// keepValidators puts the state with a new list on the disk, beside the blocks that
-// follow. Raft's log would replay it, but only once a leader is heard: a node that
-// came back with the list of weeks ago might know none of those who could lead.
-func (vs *validatorSet) keepValidators() {
-	if err := vs.stores.ledger().Flush(); err != nil && !errors.Is(err, state.ErrClosed) {
-		vs.life.fail(fmt.Errorf("consensus: keep the list of validators: %w", err))
-	}
-}
-
-// listedValidators are the ledger's list, and how many sites it asks for (sites.go).
-func (vs *validatorSet) listedValidators() (list []tx.Validator, sites int, err error) {
-	v, err := vs.stores.ledger().LogView()
-	if err != nil {
-		return nil, 0, err
-	}
-	list, e1 := v.Validators()
-	sites, e2 := v.AcknowledgedSites()
-	return list, sites, errors.Join(e1, e2, v.Close())
-}
-
-// listedAt is the ledger's list of validators, and the height of that list.
-func (vs *validatorSet) listedAt() (uint64, []tx.Validator, error) {
-	v, err := vs.stores.ledger().View()
-	if err != nil {
-		return 0, nil, err
-	}
-	list, err := v.Validators()
-	return v.Head().Height, list, errors.Join(err, v.Close())
-}
-
 // all implements Node.Validators.
 func (vs *validatorSet) all() []tx.Validator { return *vs.listed.Load() }
 
@@ -131,21 +48,6 @@ func (vs *validatorSet) validator(name string) (tx.Validator, bool) {
 
 func (vs *validatorSet) voters() []tx.Validator { return votersOf(vs.all()) }
 
-// voters are the voters in Raft's latest configuration, by which it counts majorities.
-func (rh *raftHandle) voters() []raft.Server {
-	r := rh.running()
-	if r == nil {
-		return nil
-	}
-	servers := slices.Clone(r.GetConfiguration().Configuration().Servers)
-	return slices.DeleteFunc(servers, func(s raft.Server) bool { return s.Suffrage != raft.Voter })
-}
-
-// otherVoters are raftVoters without this node.
-func (rh *raftHandle) otherVoters() []raft.Server {
-	return slices.DeleteFunc(rh.voters(), func(s raft.Server) bool { return s.ID == rh.cfg.serverID() })
-}
-
 func votersOf(all []tx.Validator) []tx.Validator {
 	return slices.DeleteFunc(slices.Clone(all), func(v tx.Validator) bool { return !v.Voter })
 }
@@ -154,4 +56,86 @@ func votersOf(all []tx.Validator) []tx.Validator {
 func (vs *validatorSet) isVoter() bool {
 	v, ok := vs.validator(vs.cfg.Name)
 	return ok && v.Voter && server(v).ID == vs.cfg.serverID()
+}
+
+// introduced are validators that the ledger here does not list, or lists with
+// other keys.
+func (vs *validatorSet) introduced() []tx.Validator {
+	if p := vs.strangers.Load(); p != nil {
+		return *p
+	}
+	return nil
+}
+
+// electors are the voters as far as this node knows: those of an introduction, which is
+// newer than its own ledger, else those of the ledger.
+func (vs *validatorSet) electors() []tx.Validator {
+	all := vs.introduced()
+	if len(all) == 0 {
+		return vs.voters()
+	}
+	return votersOf(all)
+}
+
+// known is a validator by its name, as it is introduced, else as the ledger lists it.
+func (vs *validatorSet) known(name string) (tx.Validator, bool) {
+	for _, v := range vs.introduced() {
+		if v.Name == name {
+			return v, true
+		}
+	}
+	return vs.validator(name)
+}
+
+// votes says whether a validator votes, under this id: by the ledger's list, by an
+// introduction, or by Raft's configuration, which is behind the ledger, or ahead of
+// what is executed here.
+func (vs *validatorSet) votes(name string, id raft.ServerID) bool {
+	votes := func(v tx.Validator) bool { return v.Name == name && v.Voter && server(v).ID == id }
+	if slices.ContainsFunc(vs.all(), votes) || slices.ContainsFunc(vs.introduced(), votes) {
+		return true
+	}
+	return slices.Contains(vs.raft.voters(), raft.Server{Suffrage: raft.Voter, ID: id, Address: raft.ServerAddress(name)})
+}
+
+// signed says whether a validator signed the attestation.
+func (vs *validatorSet) signed(v tx.Validator, a *tx.Attestation) bool {
+	return a.Validator == v.Name && tx.VerifyAttestation(vs.cfg.Founding.Hash, a, v.NodeKey)
+}
+
+// preference is higher for a voter that should rather lead.
+func (vs *validatorSet) preference(s raft.Server, unfit bool) int {
+	switch v, _ := vs.known(string(s.Address)); {
+	case unfit:
+		return 0
+	case v.Site != vs.cfg.PrimarySite:
+		return 1
+	}
+	return 2
+}
+
+func server(v tx.Validator) raft.Server {
+	s := raft.Server{ID: serverID(v.Name, v.IncarnationSha256), Address: raft.ServerAddress(v.Name), Suffrage: raft.Nonvoter}
+	if v.Voter {
+		s.Suffrage = raft.Voter
+	}
+	return s
+}
+
+func servers(validators []tx.Validator) (all []raft.Server) {
+	for _, v := range validators {
+		all = append(all, server(v))
+	}
+	return all
+}
+
+func named(all []tx.Validator, name string) (tx.Validator, bool) {
+	if i := slices.IndexFunc(all, func(v tx.Validator) bool { return v.Name == name }); i >= 0 {
+		return all[i], true
+	}
+	return tx.Validator{}, false
+}
+
+func sameDirectory(a, b tx.Validator) bool {
+	return bytes.Equal(a.IncarnationSha256, b.IncarnationSha256)
 }

@@ -66,6 +66,9 @@ func (tk *timekeeper) ledgerLag(now time.Time) time.Duration {
 	return now.Sub(time.UnixMilli(int64(tk.stores.ledger().Head().Time)))
 }
 
+// catchingUp reports whether a block stamped now would trail its stamp. Such a block takes no transactions.
+func (tk *timekeeper) catchingUp(now time.Time) bool { return tk.ledgerLag(now) > maxGap }
+
 // updateClock corrects network time from the voters' reports, and returns whether this node can stamp blocks.
 func (tk *timekeeper) updateClock() bool {
 	if tk.cfg.Founding.ScriptClock {
@@ -98,20 +101,6 @@ func (tk *timekeeper) timeOf(p *peer) time.Time {
 		return p.wall.Add(tk.clock.uptime())
 	}
 	return p.kept.Add(tk.clock.uptime())
-}
-
-// majorityAgrees reports whether this node and enough reachable voters for a majority satisfy a condition. The
-// caller has checked this node.
-func (a *agreement) majorityAgrees(holds func(*peer) bool) bool {
-	voters, count := a.validators.voters(), 0
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, v := range voters {
-		if p := a.peer(v.Name); v.Name == a.cfg.Name || a.fresh(p) && holds(p) {
-			count++
-		}
-	}
-	return count > len(voters)/2
 }
 
 // untimely is the fault of a leader whose blocks a majority of voters finds too early or too late.
@@ -168,17 +157,6 @@ func (l *lateBlocks) refusal(term uint64, lease time.Duration, what string) erro
 		return errors.New(what)
 	}
 	return untimely{what}
-}
-
-// executedByOthers is the newest entry that a majority has executed without this node. It is in the ledger, whatever
-// the clocks showed then.
-func (a *agreement) executedByOthers() uint64 {
-	return a.majority(func(name string, p *peer) uint64 {
-		if name == a.cfg.Name {
-			return 0
-		}
-		return p.said.Stored.Executed
-	})
 }
 
 // isNew reports whether an entry is the leader's own and not yet committed. The leader's commit index is not

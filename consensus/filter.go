@@ -405,17 +405,6 @@ func refounds(e *raft.Log) bool {
 	return head.Unmarshal(e.Data) == nil && head.Refounding
 }
 
-// votes says whether a validator votes, under this id: by the ledger's list, by an
-// introduction, or by Raft's configuration, which is behind the ledger, or ahead of
-// what is executed here.
-func (vs *validatorSet) votes(name string, id raft.ServerID) bool {
-	votes := func(v tx.Validator) bool { return v.Name == name && v.Voter && server(v).ID == id }
-	if slices.ContainsFunc(vs.all(), votes) || slices.ContainsFunc(vs.introduced(), votes) {
-		return true
-	}
-	return slices.Contains(vs.raft.voters(), raft.Server{Suffrage: raft.Voter, ID: id, Address: raft.ServerAddress(name)})
-}
-
 // termsPerSecond is how fast terms may rise. Elections need a few; a liar that calls for
 // them all the time does not reach the greatest number, behind which nobody is elected.
 const termsPerSecond = 10
@@ -428,20 +417,4 @@ func (g *gate) believes(from string, term uint64) error {
 		return fmt.Errorf("%s sent the impossible term %d", from, term)
 	}
 	return nil
-}
-
-// majority is the greatest number that a majority of voters has reached.
-func (a *agreement) majority(reached func(name string, p *peer) uint64) uint64 {
-	var all []uint64
-	voters := a.validators.electors()
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, v := range voters {
-		all = append(all, reached(v.Name, a.peer(v.Name)))
-	}
-	if len(all) == 0 {
-		return 0
-	}
-	slices.Sort(all)
-	return all[len(all)-(len(all)/2+1)]
 }

@@ -34,6 +34,26 @@ type reporter struct {
 	reporting map[string]context.CancelFunc
 }
 
+// followValidators starts a sender for each listed peer that has none, and stops the senders to removed ones.
+func (rp *reporter) followValidators() {
+	keep := map[string]bool{}
+	for _, v := range rp.validators.all() {
+		keep[v.Name] = true
+		if v.Name == rp.cfg.Name || rp.reporting[v.Name] != nil {
+			continue
+		}
+		ctx, cancel := context.WithCancel(rp.life.ctx)
+		rp.reporting[v.Name] = cancel
+		rp.life.run(func(context.Context) { rp.reportTo(ctx, v.Name) }) // false only at the end
+	}
+	for name, cancel := range rp.reporting {
+		if !keep[name] {
+			cancel()
+			delete(rp.reporting, name)
+		}
+	}
+}
+
 // reportTo keeps one peer informed: at once when the head moved, else four
 // times a lease.
 func (rp *reporter) reportTo(ctx context.Context, name string) {
@@ -48,28 +68,6 @@ func (rp *reporter) reportTo(ctx context.Context, name string) {
 		}
 		rp.agreement.awaitReturn(ctx, name, rp.cfg.Timing.Lease/4)
 	}
-}
-
-// awaitReturn pauses before another attempt to reach a peer, but not beyond the moment at which that peer connects.
-func (a *agreement) awaitReturn(ctx context.Context, name string, limit time.Duration) {
-	a.mu.Lock()
-	p := a.peer(name)
-	if p.returned == nil {
-		p.returned = make(chan struct{})
-	}
-	returned := p.returned
-	a.mu.Unlock()
-	select {
-	case <-ctx.Done():
-	case <-returned:
-	case <-time.After(limit):
-	}
-}
-
-func (c *Config) dial(ctx context.Context, to, name string) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.Timing.Lease)
-	defer cancel()
-	return c.Network.Dial(ctx, to, name)
 }
 
 func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
@@ -160,16 +158,5 @@ func (rp *reporter) hearReports(conn net.Conn) {
 		rp.transport.prepareStreams()
 	}
 	for next() {
-	}
-}
-
-func (a *agreement) addStreams(name string, delta int) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	p := a.peer(name)
-	p.streams += delta
-	if delta > 0 && p.returned != nil {
-		close(p.returned)
-		p.returned = nil
 	}
 }

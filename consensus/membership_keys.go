@@ -13,30 +13,6 @@ import (
 	"carbonledger/tx"
 )
 
-// chainKeeper maintains the signed history of the voters (docs/adr/060).
-type chainKeeper interface {
-	Chain() voterchain.Chain
-	// Newer returns verified validators that the local ledger has not reached, or nil.
-	Newer() []tx.Validator
-	// Signing reports whether signatures of the latest change are still expected.
-	Signing() bool
-	// PublicKeys returns the cosigning keys and log keys that this validator holds.
-	PublicKeys() [][]byte
-}
-
-// followChain admits the validators that the chain leads to, and returns them. It returns nil if the ledger is current.
-func (vs *validatorSet) followChain() []tx.Validator {
-	if vs.cfg.Keeper == nil {
-		return nil
-	}
-	newer := vs.cfg.Keeper.Newer()
-	if newer != nil && !slices.EqualFunc(newer, vs.introduced(), func(a, b tx.Validator) bool { return a.Equal(&b) }) {
-		vs.cfg.Logger.Info("consensus: learned the current validators from the validator chain", "validators", len(newer))
-		vs.setIntroduced(newer)
-	}
-	return newer
-}
-
 // checkKeys refuses a key that its validators do not hold. Checkpoints would stop, and a set that cannot sign would
 // break the validator chain for good.
 func (mb *membership) checkKeys(ctx context.Context, now clusterConfig, outcomes []clusterConfig) (position int, err error) {
@@ -98,40 +74,4 @@ func (mb *membership) heldKeys(ctx context.Context, validators []tx.Validator) m
 		held[string(s.Address)] = a.Keys
 	}
 	return held
-}
-
-// otherNodeKeys reports whether a validator has another node key in then.
-func (m clusterConfig) otherNodeKeys(then clusterConfig) bool {
-	return slices.ContainsFunc(then.validators, func(v tx.Validator) bool {
-		old, listed := named(m.validators, v.Name)
-		return listed && !bytes.Equal(old.NodeKey, v.NodeKey)
-	})
-}
-
-// voucherCheck caches the result of signedByOldKeys. Only upkeep uses it.
-type voucherCheck struct {
-	snapshot   string
-	validators *[]tx.Validator
-	stale      bool
-}
-
-// signedByOldKeys reports whether a voter has rotated its node key since it signed a snapshot.
-func (sn *snapshotter) signedByOldKeys(snapshot string) bool {
-	c := &sn.voucherCheck
-	if c.snapshot == snapshot && c.validators == sn.validators.listed.Load() {
-		return c.stale
-	}
-	*c = voucherCheck{snapshot: snapshot, validators: sn.validators.listed.Load()}
-	m, content, err := sn.cfg.Snapshots.Open(snapshot)
-	if err != nil {
-		return false // the scrub replaces a damaged snapshot
-	}
-	defer content.Close()
-	_, head, err := readSnapshotHead(content)
-	label := labelOf(m, &head)
-	c.stale = err == nil && slices.ContainsFunc(sn.validators.voters(), func(v tx.Validator) bool {
-		signature := head.Vouchers[v.Name]
-		return signature != nil && !tx.VerifySnapshot(sn.cfg.Founding.Hash, &label, signature, v.NodeKey)
-	})
-	return c.stale
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -222,16 +221,6 @@ func (pr *proposer) awaitBusiness(ctx context.Context, idle <-chan time.Time, un
 	return true
 }
 
-// trailed says whether a validator that is heard has yet to catch up.
-func (a *agreement) trailed() bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return slices.ContainsFunc(a.validators.all(), func(v tx.Validator) bool {
-		p := a.peer(v.Name)
-		return v.Name != a.cfg.Name && a.fresh(p) && p.height+maxLag < a.own.Height
-	})
-}
-
 // emptyBlockDue says whether ledger time needs a block without transactions:
 // only on a wall clock, when idle for a minute or far behind. Nobody could be shown the
 // state that it leaves where a second site is asked for and does not answer.
@@ -244,9 +233,6 @@ func (pr *proposer) emptyBlockDue(now, last time.Time) bool {
 	idle := pr.cfg.Timing.Idle
 	return time.Since(last) >= idle || pr.timekeeper.ledgerLag(now) > idle && time.Since(last) >= idle/4 || pr.timekeeper.catchingUp(now)
 }
-
-// catchingUp reports whether a block stamped now would trail its stamp. Such a block takes no transactions.
-func (tk *timekeeper) catchingUp(now time.Time) bool { return tk.ledgerLag(now) > maxGap }
 
 func (pr *proposer) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 	if pr.life.stoppedProposing.Load() {

@@ -2,39 +2,13 @@ package consensus
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
 )
-
-// setUnfit implements Node.SetUnfit.
-func (ft *fitness) setUnfit(why string) { ft.unfit.Store(&why) }
-
-func (ft *fitness) unfitness() string {
-	if why := ft.unfit.Load(); why != nil {
-		return *why
-	}
-	return ""
-}
-
-// unfitToLead is what this node reports, so that no leader hands over to it. Without a majority it would not win.
-func (ft *fitness) unfitToLead() bool {
-	return ft.diskFull() != nil || ft.unfitness() != "" || ft.stall.stalledLately() || ft.life.stoppedProposing.Load() ||
-		!ft.agreement.majorityAgrees(func(*peer) bool { return true })
-}
-
-// preference is higher for a voter that should rather lead.
-func (vs *validatorSet) preference(s raft.Server, unfit bool) int {
-	switch v, _ := vs.known(string(s.Address)); {
-	case unfit:
-		return 0
-	case v.Site != vs.cfg.PrimarySite:
-		return 1
-	}
-	return 2
-}
 
 // succession decides when this leader should hand over, and to which voter.
 type succession struct {
@@ -164,5 +138,15 @@ func (sc *succession) fitVoter(site string, slow bool) string {
 	return ""
 }
 
-// fresh says whether a peer was heard within two leases.
-func (a *agreement) fresh(p *peer) bool { return time.Since(p.heard) < 2*a.cfg.Timing.Lease }
+// leave hands over leadership, and gives up with ctx. If it fails, the followers notice the closed connections.
+func (sc *succession) leave(ctx context.Context) {
+	to := sc.fittestVoter()
+	for _, s := range sc.raft.otherVoters() {
+		if to == "" && sc.followers.reachable(s.Address, sc.cfg.Timing.Lease) {
+			to = string(s.Address)
+		}
+	}
+	if sc.followers.reachable(raft.ServerAddress(to), sc.cfg.Timing.Lease) {
+		_ = sc.handover.planned(ctx, to)
+	}
+}

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"sync"
@@ -272,73 +271,6 @@ func (ad *admission) admit(e *entering) ([]state.Foreseen, error) {
 	return foreseen, nil
 }
 
-// submitHere answers what is on the ledger with its first receipts, and puts the
-// rest into blocks: this node is the leader.
-func (sb *submitter) submitHere(ctx context.Context, raws [][]byte, when answerTime) (_ []Answer, err error) {
-	// A new leader has not executed its log yet: it would call a stranger whom that makes known.
-	if err := sb.pool.refusal(); err != nil {
-		return nil, err
-	}
-	// Keys and protocol versions are checked at ledger time, which is still in the past.
-	if sb.timekeeper.catchingUp(sb.timekeeper.now()) {
-		return nil, errLedgerTime
-	}
-	e, err := sb.admission.enter(raws)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { sb.admission.forget(e); sb.admission.noteRefusal(e.large, err) }()
-	if sb.membership.membershipTransactions(e.verified) != nil {
-		return sb.membership.submitMembership(ctx, e, sb.submitEntered)
-	}
-	return sb.submitEntered(ctx, e, when)
-}
-
-// submitEntered is submitHere for a request that has passed enter.
-func (sb *submitter) submitEntered(ctx context.Context, e *entering, when answerTime) ([]Answer, error) {
-	foreseen, err := sb.admission.admit(e)
-	if err != nil {
-		return nil, err
-	}
-	terms, err := sb.stores.ledger().Terms(e.verified)
-	if err != nil {
-		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
-	}
-	// A transaction that the request has twice is proposed once. itemOf finds it, and at is each item's first position.
-	items, itemOf, at := make([]item, 0, len(foreseen)), make(map[tx.ID]int, len(foreseen)), []int(nil)
-	for i, v := range e.verified {
-		if first := foreseen[i].First; first != nil {
-			// Executed here; acknowledged only once a majority executed it alike.
-			if sb.agreement.waitAgreed(ctx, first.Height) != nil {
-				return nil, ErrUnknownOutcome
-			}
-		} else if _, repeated := itemOf[v.ID()]; !repeated {
-			itemOf[v.ID()] = len(items)
-			items, at = append(items, sb.admission.newItem(v, terms[i], foreseen[i].Refused != nil)), append(at, i)
-		}
-	}
-	fresh, err := sb.propose(ctx, items, when)
-	if later, ok := err.(*Later); ok && len(fresh) > 0 {
-		later.executed = at[len(fresh)]
-		return nil, partlyExecuted{later}
-	} else if refused, ok := err.(*Refused); ok {
-		return nil, &Refused{at[refused.Transaction], refused.Rejection}
-	} else if err != nil {
-		return nil, err
-	}
-	receipts := make([]Answer, len(foreseen))
-	for i, v := range e.verified {
-		if first := foreseen[i].First; first != nil {
-			receipts[i] = Answer{*first, BookingFound}
-		} else if k := itemOf[v.ID()]; at[k] == i {
-			receipts[i] = fresh[k]
-		} else {
-			receipts[i] = Answer{fresh[k].Receipt, BookingFound}
-		}
-	}
-	return receipts, nil
-}
-
 func (ad *admission) newItem(v tx.Verified, t state.Terms, newSender bool) item {
 	payer := v.Body().Party
 	if newSender {
@@ -348,49 +280,6 @@ func (ad *admission) newItem(v tx.Verified, t state.Terms, newSender bool) item 
 		verified: v, raw: v.Raw(), operations: v.Body().Operations, verification: t.Verification,
 		payer: payer, newSender: newSender, account: account{bucket{holder: payer}, t.Quota}, protects: t.Protects,
 	}
-}
-
-// propose puts transactions into blocks and waits for their receipts. With a *Later, it returns those of the
-// transactions that ran before the quota was used up.
-func (sb *submitter) propose(ctx context.Context, items []item, when answerTime) ([]Answer, error) {
-	if len(items) == 0 {
-		return nil, nil
-	}
-	// What would wait for another site without end is not begun: its fate is known.
-	if lacks := sb.agreement.lacksSite(); lacks != nil {
-		return nil, fmt.Errorf("%w: nothing was submitted", lacks)
-	}
-	if err := sb.admission.reserve(items); err != nil {
-		return nil, err
-	}
-	r, err := sb.pool.add(items)
-	if err != nil {
-		return nil, err
-	}
-	var executed <-chan []Answer
-	if when == whenExecuted {
-		executed = sb.pool.watch(r)
-	}
-	select {
-	case receipts := <-executed:
-		return receipts, nil
-	case <-r.done:
-	case <-ctx.Done():
-		sb.pool.abandon(r)
-	}
-	switch r.err {
-	case nil:
-		return r.receipts, nil
-	case errOverdrawn:
-		// The refund may have made room, and a protective request gets its allowance when it is sent again.
-		rest := items[r.answered:]
-		later := sb.quotas.shortage(rest)
-		if later == nil || protective(rest) {
-			later = &Later{Party: rest[0].payer, After: retryAfter}
-		}
-		return r.receipts[:r.answered], later
-	}
-	return nil, r.err
 }
 
 // precheckBytes is the size of a request above which precheck is worth verifying a signature twice.

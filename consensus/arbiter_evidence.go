@@ -9,7 +9,6 @@ import (
 
 	"carbonledger/consensus/internal/dispute"
 	"carbonledger/internal/doublesign"
-	"carbonledger/internal/warning"
 	"carbonledger/tx"
 
 	"golang.org/x/time/rate"
@@ -96,27 +95,4 @@ func (a *arbiter) file(p doublesign.Proof, held bool) (wrote bool, err error) {
 	}
 	a.disputes.book.SetFiled(p)
 	return true, nil
-}
-
-// doubleSigners are the validators against which this node holds a proof.
-func (d *disputes) doubleSigners() (names []string) {
-	for _, p := range d.book.Proofs() {
-		names = append(names, p.Validator())
-	}
-	return names
-}
-
-// warnings name a validator only by a proof. A dispute without one is reported without a name.
-func (d *disputes) warnings() (all []warning.Warning) {
-	verdict, explained := d.book.Verdict(), false
-	for _, p := range d.book.Proofs() {
-		v, _ := d.validators.validator(p.Validator())
-		disputed := verdict.Height != 0 && (slices.Contains(verdict.Excluded, v.Name) || d.book.Opposes(v))
-		all = append(all, warning.DoubleSigned(p.Validator(), p.Height(), evidenceDir+"/"+p.FileName(), disputed))
-		explained = explained || disputed
-	}
-	if verdict.Height != 0 && !explained {
-		all = append(all, warning.Fork(d.cfg.Name, verdict.Height))
-	}
-	return all
 }

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,20 +47,6 @@ type agreement struct {
 	changed, moved chan struct{}
 }
 
-func (a *agreement) peer(name string) *peer {
-	p := a.peers[name]
-	if p == nil {
-		p = &peer{name: name}
-		a.peers[name] = p
-	}
-	return p
-}
-
-// silence is how long ago a peer's last report came.
-func (a *agreement) silence(name string) time.Duration {
-	return time.Since(a.lookUp(name).heard)
-}
-
 // wake tells everyone who waits that something moved. Callers hold the lock.
 func (a *agreement) wake() {
 	close(a.changed)
@@ -79,6 +64,23 @@ func (a *agreement) watchHeight() (uint64, <-chan struct{}) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.own.Height, a.moved
+}
+
+// waitHeight implements Node.WaitHeight.
+func (a *agreement) waitHeight(ctx context.Context, height uint64) error {
+	for {
+		at, changed := a.watchHeight()
+		if at >= height {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("consensus: wait for height %d, at height %d: %w", height, at, ctx.Err())
+		case <-a.life.done:
+			return ErrStopping
+		case <-changed:
+		}
+	}
 }
 
 func (a *agreement) keep(at tx.Attestation) {
@@ -186,25 +188,6 @@ func (a *agreement) compare(name string, p *peer) {
 	if !p.disputed {
 		p.agreed = max(p.agreed, p.matched)
 	}
-}
-
-// await queues a report until this replica has reached its height. The lowest are kept as well as the highest, because
-// a replica that is far behind reaches them first.
-func (p *peer) await(a tx.Attestation) {
-	at, found := slices.BinarySearchFunc(p.waiting, a, func(x, y tx.Attestation) int {
-		return cmp.Or(cmp.Compare(x.Height, y.Height), bytes.Compare(x.Hash, y.Hash))
-	})
-	if !found {
-		p.waiting = slices.Insert(p.waiting, at, a)
-	}
-	if len(p.waiting) > keptReports {
-		p.waiting = slices.Delete(p.waiting, keptReports/2, keptReports/2+1)
-	}
-}
-
-// signed says whether a validator signed the attestation.
-func (vs *validatorSet) signed(v tx.Validator, a *tx.Attestation) bool {
-	return a.Validator == v.Name && tx.VerifyAttestation(vs.cfg.Founding.Hash, a, v.NodeKey)
 }
 
 // hear takes a peer's report.

@@ -3,9 +3,7 @@ package consensus
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -13,8 +11,6 @@ import (
 	"slices"
 
 	"carbonledger/tx"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // judge stops this replica if a majority has signed another history, unless this one may have receipts. It is decided by
@@ -59,27 +55,6 @@ func (a *arbiter) sameInput(ctx context.Context, validators []tx.Validator, heig
 		}
 	}
 	return count
-}
-
-// inputOf is a digest of a block and the running hash before it. It is nil if they cannot be read.
-func (lh *localHistory) inputOf(height uint64) []byte {
-	before, _, err := lh.stores.hashAt(height - 1)
-	block, found := lh.blockAt(height)
-	if err != nil || !found {
-		return nil
-	}
-	digest := sha256.Sum256(append(before[:], block...))
-	return digest[:]
-}
-
-func (lh *localHistory) blockAt(height uint64) ([]byte, bool) {
-	v, err := lh.stores.ledger().View()
-	if err != nil {
-		return nil, false
-	}
-	defer v.Close()
-	record, found, err := v.Block(height)
-	return record.Block, found && err == nil
 }
 
 func (a *arbiter) handOverAsDiverged(ctx context.Context) {
@@ -192,30 +167,4 @@ func (a *arbiter) firstTransaction(ctx context.Context, height uint64, friend st
 
 func (a *arbiter) writeDivergence(d difference) error {
 	return a.stores.writeJSON(fmt.Sprintf("divergence-%d.json", d.Height), d)
-}
-
-// besideState is the path of a file in the directory that holds the state directory.
-func (s *stores) besideState(name string) string {
-	return s.fs.PathJoin(s.fs.PathDir(s.dir), name)
-}
-
-// writeJSON replaces a file beside the state directory, atomically and durably.
-func (s *stores) writeJSON(name string, v any) error {
-	b, err := json.MarshalIndent(v, "", "  ")
-	if err != nil {
-		return err
-	}
-	fs, path := s.fs, s.besideState(name)
-	f, err := fs.Create(path+".tmp", vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(append(b, '\n'))
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := fs.Rename(path+".tmp", path); err != nil {
-		return err
-	}
-	return syncDir(fs, fs.PathDir(path))
 }
