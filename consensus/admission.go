@@ -30,8 +30,8 @@ func (r *Refused) Unwrap() error { return r.Rejection }
 // openings are the parties and keys that transactions on their way open, each with the
 // party that opens it: what is by them already is not by nobody.
 type openings struct {
-	mu  sync.Mutex
-	way map[string]opener
+	mu      sync.Mutex
+	pending map[string]opener
 }
 
 type opener struct {
@@ -40,7 +40,7 @@ type opener struct {
 }
 
 // names of what a transaction opens.
-func opened(v tx.Verified) (names []string) {
+func openedNames(v tx.Verified) (names []string) {
 	parties, keys := state.Openings(v)
 	for _, p := range parties {
 		names = append(names, "party "+p)
@@ -54,11 +54,11 @@ func opened(v tx.Verified) (names []string) {
 func (o *openings) begin(by string, names []string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.way == nil {
-		o.way = map[string]opener{}
+	if o.pending == nil {
+		o.pending = map[string]opener{}
 	}
 	for _, n := range names {
-		o.way[n] = opener{by, o.way[n].count + 1}
+		o.pending[n] = opener{by, o.pending[n].count + 1}
 	}
 }
 
@@ -66,31 +66,31 @@ func (o *openings) end(names []string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, n := range names {
-		if w := o.way[n]; w.count > 1 {
-			o.way[n] = opener{w.by, w.count - 1}
+		if w := o.pending[n]; w.count > 1 {
+			o.pending[n] = opener{w.by, w.count - 1}
 		} else {
-			delete(o.way, n)
+			delete(o.pending, n)
 		}
 	}
 }
 
-// by is who opens the way for a sender that the ledger does not know; empty for nobody.
-func (o *openings) by(g *tx.Glimpse) string {
+// openerOf is who opens the way for a sender that the ledger does not know; empty for nobody.
+func (o *openings) openerOf(g *tx.Glimpse) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if w, ok := o.way["party "+g.Party]; ok {
+	if w, ok := o.pending["party "+g.Party]; ok {
 		return w.by
 	}
 	for i := range g.Signers {
-		if w, ok := o.way[g.Signers[i].String()]; ok {
+		if w, ok := o.pending[g.Signers[i].String()]; ok {
 			return w.by
 		}
 	}
 	return ""
 }
 
-// entering is a request on its way through the checks.
-type entering struct {
+// checkedRequest is a request on its way through the checks.
+type checkedRequest struct {
 	raws     [][]byte
 	verified []tx.Verified
 	// opened is what its transactions open.
@@ -110,9 +110,9 @@ type admission struct {
 	refusedBytes allowance.Buckets[string]
 }
 
-// sight reads who sent the transactions that are not verified yet, and what the ledger
+// lookUpSenders reads who sent the transactions that are not verified yet, and what the ledger
 // says of them.
-func (ad *admission) sight(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighted, error) {
+func (ad *admission) lookUpSenders(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighted, error) {
 	if len(missing) == 0 {
 		return nil, nil, nil
 	}
@@ -146,11 +146,11 @@ func refusal(i int, err error) error {
 	return err
 }
 
-// enter checks a request, the cheap checks first: who sends it, whether the way is open for
+// verify checks a request, the cheap checks first: who sends it, whether the way is open for
 // a sender that is new, its signatures, the limit on refusals, and what is signed inside. What
 // it opens is noted until forget.
-func (ad *admission) enter(raws [][]byte) (_ *entering, err error) {
-	e := &entering{raws: raws, verified: ad.cfg.Verifier.Recall(raws)}
+func (ad *admission) verify(raws [][]byte) (_ *checkedRequest, err error) {
+	e := &checkedRequest{raws: raws, verified: ad.cfg.Verifier.Recall(raws)}
 	var missing []int
 	for i := range raws {
 		if e.verified[i].Raw() == nil {
@@ -162,13 +162,13 @@ func (ad *admission) enter(raws [][]byte) (_ *entering, err error) {
 	if err := ad.precheck(raws, missing); err != nil {
 		return nil, err
 	}
-	glimpses, sighted, err := ad.sight(raws, missing)
+	glimpses, sighted, err := ad.lookUpSenders(raws, missing)
 	if err != nil {
 		return nil, err
 	}
 	defer func() {
 		if err != nil {
-			ad.forget(e)
+			ad.release(e)
 			ad.noteRefusal(e.large, err)
 		}
 	}()
@@ -179,9 +179,9 @@ func (ad *admission) enter(raws [][]byte) (_ *entering, err error) {
 			to++
 		}
 		if to == k { // by nobody, unless somebody before it has opened the way
-			ad.open(e, next, missing[k])
+			ad.noteOpenings(e, next, missing[k])
 			next = missing[k]
-			if ad.openings.by(&glimpses[k]) == "" {
+			if ad.openings.openerOf(&glimpses[k]) == "" {
 				return nil, &Refused{missing[k], sighted[k].Refused}
 			}
 			to = k + 1
@@ -201,21 +201,21 @@ func (ad *admission) enter(raws [][]byte) (_ *entering, err error) {
 		}
 		k = to
 	}
-	ad.open(e, next, len(raws))
+	ad.noteOpenings(e, next, len(raws))
 	return e, nil
 }
 
-// open notes what some transactions of a request open, if their senders are known: nobody
+// noteOpenings notes what some transactions of a request open, if their senders are known: nobody
 // opens the way for himself.
-func (ad *admission) open(e *entering, from, to int) {
+func (ad *admission) noteOpenings(e *checkedRequest, from, to int) {
 	for i := from; i < to; i++ {
-		names := opened(e.verified[i])
+		names := openedNames(e.verified[i])
 		if len(names) == 0 {
 			continue
 		}
-		_, sighted, err := ad.sight(e.raws[:i+1], []int{i})
+		_, sighted, err := ad.lookUpSenders(e.raws[:i+1], []int{i})
 		g := glimpseOf(e.verified[i])
-		if err != nil || sighted[0].Refused != nil && ad.openings.by(&g) == "" {
+		if err != nil || sighted[0].Refused != nil && ad.openings.openerOf(&g) == "" {
 			continue
 		}
 		ad.openings.begin(g.Party, names)
@@ -227,16 +227,16 @@ func glimpseOf(v tx.Verified) tx.Glimpse {
 	return tx.Glimpse{ChainID: v.Body().ChainId, Party: v.Body().Party, Signers: v.Signers()}
 }
 
-// forget ends what enter noted: the request has its receipts, or none.
-func (ad *admission) forget(e *entering) { ad.openings.end(e.opened) }
+// release ends what enter noted: the request has its receipts, or none.
+func (ad *admission) release(e *checkedRequest) { ad.openings.end(e.opened) }
 
-// checkAhead verifies what a follower passes on, so that it costs nothing again when its
+// verifyBeforeForwarding verifies what a follower passes on, so that it costs nothing again when its
 // block is executed. A sender that is not known here may be known to the leader, who says
 // so: for a stranger nobody else works.
-func (ad *admission) checkAhead(raws [][]byte) ([]largeTransaction, error) {
-	e, err := ad.enter(raws)
+func (ad *admission) verifyBeforeForwarding(raws [][]byte) ([]largeTransaction, error) {
+	e, err := ad.verify(raws)
 	if err == nil {
-		ad.forget(e)
+		ad.release(e)
 		return e.large, nil
 	}
 	if r, ok := err.(*Refused); ok && unknownSender(r.Rejection.Reason) || errors.Is(err, ErrNoLeader) {
@@ -250,10 +250,10 @@ func unknownSender(r tx.Reason) bool {
 	return r == tx.UnknownParty || r == tx.UnknownKey || r == tx.KeyRevoked || r == tx.KeyNotValid || r == tx.NotSignedByParty
 }
 
-// admit keeps off every disk what the ledger has already, and what anybody can
+// checkAgainstLedger keeps off every disk what the ledger has already, and what anybody can
 // make in anybody's name. It returns the first receipts of what is there, and
 // refuses what is by no party and no key, unless the way for it is open.
-func (ad *admission) admit(e *entering) ([]state.Foreseen, error) {
+func (ad *admission) checkAgainstLedger(e *checkedRequest) ([]state.Foreseen, error) {
 	read := ad.stages.reading.Begin(len(e.verified))
 	foreseen, err := ad.stores.ledger().Foresee(e.verified)
 	read()
@@ -264,7 +264,7 @@ func (ad *admission) admit(e *entering) ([]state.Foreseen, error) {
 		return nil, fmt.Errorf("consensus: pre-check transactions: %w", err)
 	}
 	for i := range foreseen {
-		if r := foreseen[i].Refused; r != nil && ad.openings.by(new(glimpseOf(e.verified[i]))) == "" {
+		if r := foreseen[i].Refused; r != nil && ad.openings.openerOf(new(glimpseOf(e.verified[i]))) == "" {
 			return nil, &Refused{i, r}
 		}
 	}
@@ -274,7 +274,7 @@ func (ad *admission) admit(e *entering) ([]state.Foreseen, error) {
 func (ad *admission) newItem(v tx.Verified, t state.Terms, newSender bool) item {
 	payer := v.Body().Party
 	if newSender {
-		payer = cmp.Or(ad.openings.by(new(glimpseOf(v))), payer)
+		payer = cmp.Or(ad.openings.openerOf(new(glimpseOf(v))), payer)
 	}
 	return item{
 		verified: v, raw: v.Raw(), operations: v.Body().Operations, verification: t.Verification,
@@ -298,11 +298,11 @@ func (ad *admission) precheck(raws [][]byte, missing []int) error {
 	if size <= precheckBytes || missing[0] != 0 || len(missing) == 1 {
 		return nil
 	}
-	glimpses, sighted, err := ad.sight(raws, missing[:1])
+	glimpses, sighted, err := ad.lookUpSenders(raws, missing[:1])
 	if err != nil {
 		return err
 	}
-	if refused := sighted[0].Refused; refused != nil && ad.openings.by(&glimpses[0]) == "" {
+	if refused := sighted[0].Refused; refused != nil && ad.openings.openerOf(&glimpses[0]) == "" {
 		return &Refused{0, refused}
 	}
 	_, _, err = ad.cfg.Verifier.Enter(raws[:1], func(int) error { return errSignaturesHold })

@@ -24,7 +24,7 @@ type largeTransaction struct {
 }
 
 // checkLarge notes a large transaction of a request, or refuses it if its first signer is beyond refusedLimit.
-func (ad *admission) checkLarge(e *entering, raw []byte, signers []tx.PublicKey) error {
+func (ad *admission) checkLarge(e *checkedRequest, raw []byte, signers []tx.PublicKey) error {
 	if len(raw) <= largeBytes || len(signers) == 0 {
 		return nil
 	}

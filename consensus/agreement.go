@@ -25,7 +25,7 @@ type agreement struct {
 	cfg        *Config
 	life       *lifecycle
 	stores     *stores
-	memory     *memory
+	persisted  *persistedState
 	validators *validatorSet
 	stages     *stages
 	disputes   *disputes
@@ -83,7 +83,7 @@ func (a *agreement) waitHeight(ctx context.Context, height uint64) error {
 	}
 }
 
-func (a *agreement) keep(at tx.Attestation) {
+func (a *agreement) keepAttestation(at tx.Attestation) {
 	all := a.attestations[at.Validator]
 	if len(all) > 0 && all[len(all)-1].Height >= at.Height {
 		return
@@ -102,8 +102,8 @@ func (a *agreement) highest(name string) *tx.Attestation {
 	return new(all[len(all)-1])
 }
 
-// advanced attests this replica's new head, and wakes those who wait for agreement.
-func (a *agreement) advanced() {
+// attestAndWake attests this replica's new head, and wakes those who wait for agreement.
+func (a *agreement) attestAndWake() {
 	if err := a.attest(); err != nil {
 		if !errors.Is(err, tx.ErrSigner) { // upkeep tries a signer again
 			a.life.fail(err)
@@ -119,7 +119,7 @@ func (a *agreement) attest() error {
 	a.attesting.Lock() // so that no older head takes the place of a newer one
 	defer a.attesting.Unlock()
 	head := a.stores.ledger().Head()
-	own := tx.Attestation{Validator: a.cfg.Name, Height: head.Height, Hash: head.Hash, Stored: a.memory.mine()}
+	own := tx.Attestation{Validator: a.cfg.Name, Height: head.Height, Hash: head.Hash, Stored: a.persisted.stored()}
 	last := a.attested()
 	if own.Signature = last.Signature; own.Equal(&last) {
 		return nil
@@ -138,7 +138,7 @@ func (a *agreement) attest() error {
 		a.moved = make(chan struct{})
 	}
 	a.own = own
-	a.keep(own)
+	a.keepAttestation(own)
 	a.disputes.book.Advance(own, a.cfg.Key.Public().Key)
 	for name, p := range a.peers {
 		a.compare(name, p)
@@ -158,7 +158,7 @@ func (a *agreement) signerDown() bool {
 // retrySigner attests the head again if an external signer has failed to sign it.
 func (a *agreement) retrySigner() {
 	if a.signerDown() || a.attested().Height < a.stores.ledger().Head().Height && a.cfg.Key.External() {
-		a.advanced()
+		a.attestAndWake()
 	}
 }
 
@@ -190,38 +190,38 @@ func (a *agreement) compare(name string, p *peer) {
 	}
 }
 
-// hear takes a peer's report.
-func (a *agreement) hear(from string, r tx.PeerReport) {
-	v, ok := a.validators.known(from)
+// handleReport takes a peer's report.
+func (a *agreement) handleReport(from string, r tx.PeerReport) {
+	v, ok := a.validators.lookUp(from)
 	if !ok {
 		return
 	}
 	a.mu.Lock()
-	last, known := a.peer(from).said, a.peer(from).known
+	last, known := a.peer(from).latest, a.peer(from).version
 	a.mu.Unlock()
 	if !r.Known.Equal(&known) && (r.Known.Validator != from || !tx.VerifyKnownVersion(a.cfg.Founding.Hash, &r.Known, v.NodeKey)) {
 		r.Known = known
 	}
 	if !r.Attestation.Equal(&last) {
-		if !a.validators.signed(v, &r.Attestation) {
+		if !a.validators.signedBy(v, &r.Attestation) {
 			a.cfg.Logger.Warn("consensus: peer report has an invalid signature", "from", from, "height", r.Attestation.Height)
 			return
 		}
-		a.memory.remember(server(v).ID, r.Attestation)
+		a.persisted.keepReport(server(v).ID, r.Attestation)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	p := a.peer(from)
-	p.known = r.Known
-	if !a.fresh(p) || p.said.Stored.Run != r.Attestation.Stored.Run {
+	p.version = r.Known
+	if !a.reachable(p) || p.latest.Stored.Run != r.Attestation.Stored.Run {
 		p.backlog = a.own.Height
 	}
-	p.heard, p.unfit = time.Now(), r.Unfit
-	p.wall, p.kept = a.clock.originOf(time.UnixMilli(r.Clock)), time.Time{}
+	p.lastReport, p.unfit = time.Now(), r.Unfit
+	p.wall, p.networkTime = a.clock.originOf(time.UnixMilli(r.Clock)), time.Time{}
 	if r.NetworkTime != 0 {
-		p.kept = a.clock.originOf(time.UnixMilli(r.NetworkTime))
+		p.networkTime = a.clock.originOf(time.UnixMilli(r.NetworkTime))
 	}
-	p.sync, p.leader, p.said = time.Duration(r.Sync), r.Leader, r.Attestation
+	p.sync, p.leader, p.latest = time.Duration(r.Sync), r.Leader, r.Attestation
 	p.key = v.NodeKey
 	repeated := r.Attestation.Height == last.Height && bytes.Equal(r.Attestation.Hash, last.Hash)
 	if repeated && r.Disputed == p.disputed && (p.matched >= last.Height || p.differs != 0) {
@@ -229,20 +229,20 @@ func (a *agreement) hear(from string, r tx.PeerReport) {
 	}
 	p.disputed = r.Disputed
 	if r.Attestation.Height > p.height {
-		a.refusals.overcome(from)
+		a.refusals.clearPeer(from)
 	}
 	p.height = max(p.height, r.Attestation.Height)
-	p.await(r.Attestation)
-	a.keep(r.Attestation)
+	p.enqueue(r.Attestation)
+	a.keepAttestation(r.Attestation)
 	a.compare(from, p)
 	a.wake()
 }
 
-// agreedHeight is the greatest height whose running hash a majority of voters,
+// agreedHeightLocked is the greatest height whose running hash a majority of voters,
 // this one among them, has reported alike, at as many sites as the ledger asks for;
 // 0 while replicas are in dispute. Callers hold the lock.
-func (a *agreement) agreedHeight() uint64 {
-	if a.disputes.holds() {
+func (a *agreement) agreedHeightLocked() uint64 {
+	if a.disputes.withholdsReceipts() {
 		return 0
 	}
 	var heights []uint64
@@ -259,14 +259,14 @@ func (a *agreement) agreedHeight() uint64 {
 	if len(heights) == 0 {
 		return 0
 	}
-	return min(heights[len(heights)-(len(voters)/2+1)], a.sitesHeight())
+	return min(heights[len(heights)-(len(voters)/2+1)], a.sitesHeightLocked())
 }
 
-// agreed implements Node.AgreedHeight.
-func (a *agreement) agreed() (uint64, bool) {
+// agreedHeight implements Node.AgreedHeight.
+func (a *agreement) agreedHeight() (uint64, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.agreedHeight(), !a.disputes.holds()
+	return a.agreedHeightLocked(), !a.disputes.withholdsReceipts()
 }
 
 // waitAgreed waits until a majority executed the height alike, at as many sites as the
@@ -275,9 +275,9 @@ func (a *agreement) waitAgreed(ctx context.Context, height uint64) error {
 	a.verifyUpTo(height)
 	for {
 		a.mu.Lock()
-		agreed, changed := a.agreedHeight(), a.changed
+		agreed, changed := a.agreedHeightLocked(), a.changed
 		a.mu.Unlock()
-		if err := a.life.over(); err != nil {
+		if err := a.life.checkSuperseded(); err != nil {
 			return err
 		}
 		if agreed >= height {
@@ -298,7 +298,7 @@ func (a *agreement) newestAttestations() []tx.Attestation {
 	a.verifyDeferred()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	need, held := len(a.validators.voters())/2+1, a.sitesHeight()
+	need, held := len(a.validators.voters())/2+1, a.sitesHeightLocked()
 	var best []tx.Attestation
 	for i := len(a.attestations[a.cfg.Name]) - 1; i >= 0; i-- {
 		own := a.attestations[a.cfg.Name][i]

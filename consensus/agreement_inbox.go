@@ -42,7 +42,7 @@ func (a *agreement) receiveReport(from string, r tx.PeerReport) {
 	in.deferred = slices.DeleteFunc(in.deferred, func(d deferredReport) bool { return d.from == from })
 	quiet := time.Since(in.arrived[from]) >= reportDelay
 	if in.arrived[from] = time.Now(); quiet || a.awaitsReports() {
-		a.hear(from, r)
+		a.handleReport(from, r)
 		return
 	}
 	if in.deferred = append(in.deferred, deferredReport{from, r}); !in.scheduled {
@@ -53,7 +53,7 @@ func (a *agreement) receiveReport(from string, r tx.PeerReport) {
 
 // awaitsReports is called with the inbox's lock held.
 func (a *agreement) awaitsReports() bool {
-	agreed, _ := a.agreed()
+	agreed, _ := a.agreedHeight()
 	return agreed < a.inbox.wanted
 }
 
@@ -64,7 +64,7 @@ func (a *agreement) verifyUpTo(height uint64) {
 	defer in.mu.Unlock()
 	in.wanted = max(in.wanted, height)
 	for last := len(in.deferred) - 1; last >= 0 && a.awaitsReports(); last-- {
-		a.hear(in.deferred[last].from, in.deferred[last].report)
+		a.handleReport(in.deferred[last].from, in.deferred[last].report)
 		in.deferred = in.deferred[:last]
 	}
 }
@@ -75,7 +75,7 @@ func (a *agreement) verifyDeferred() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for _, d := range in.deferred {
-		a.hear(d.from, d.report)
+		a.handleReport(d.from, d.report)
 	}
 	in.deferred, in.scheduled = in.deferred[:0], false
 }

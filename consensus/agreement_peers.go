@@ -13,18 +13,18 @@ import (
 
 // peer is what this node knows of another validator.
 type peer struct {
-	name    string
-	heard   time.Time
-	height  uint64
-	unfit   bool
-	sync    time.Duration
-	leader  string
-	waiting []tx.Attestation
+	name       string
+	lastReport time.Time
+	height     uint64
+	unfit      bool
+	sync       time.Duration
+	leader     string
+	waiting    []tx.Attestation
 	// wall and kept are the origins of its machine's clock and of its network time; kept is zero if it has none.
-	wall, kept time.Time
-	// said is its last report, known the rules that its program knows.
-	said  tx.Attestation
-	known tx.KnownVersion
+	wall, networkTime time.Time
+	// latest is its last report, known the rules that its program knows.
+	latest  tx.Attestation
+	version tx.KnownVersion
 	// key has signed said.
 	key []byte
 	// matched is the greatest height at which its running hash is ours. agreed follows it unless the peer is in a dispute.
@@ -36,15 +36,15 @@ type peer struct {
 	backlog uint64
 	// streams counts its open streams that have delivered a report.
 	streams int
-	// returned is closed, and reset to nil, when another such stream opens.
-	returned chan struct{}
+	// reconnected is closed, and reset to nil, when another such stream opens.
+	reconnected chan struct{}
 	// refuses: it does not admit this node.
 	refuses bool
 }
 
-// await queues a report until this replica has reached its height. The lowest are kept as well as the highest, because
+// enqueue queues a report until this replica has reached its height. The lowest are kept as well as the highest, because
 // a replica that is far behind reaches them first.
-func (p *peer) await(a tx.Attestation) {
+func (p *peer) enqueue(a tx.Attestation) {
 	at, found := slices.BinarySearchFunc(p.waiting, a, func(x, y tx.Attestation) int {
 		return cmp.Or(cmp.Compare(x.Height, y.Height), bytes.Compare(x.Hash, y.Hash))
 	})
@@ -60,7 +60,7 @@ func (p *peer) await(a tx.Attestation) {
 type peerView struct {
 	peers map[string]peer
 	// height is this replica's attested height, and reached the greatest height that a majority may have reached.
-	height, reached uint64
+	height, clusterHeight uint64
 	// changed is closed when the agreement next changes.
 	changed <-chan struct{}
 }
@@ -71,7 +71,7 @@ func (v peerView) peer(name string) *peer { return new(v.peers[name]) }
 func (a *agreement) view() peerView {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	v := peerView{peers: map[string]peer{}, height: a.own.Height, reached: a.reached(), changed: a.changed}
+	v := peerView{peers: map[string]peer{}, height: a.own.Height, clusterHeight: a.clusterHeight(), changed: a.changed}
 	for name, p := range a.peers {
 		v.peers[name] = *p
 	}
@@ -101,12 +101,12 @@ func (a *agreement) peer(name string) *peer {
 	return p
 }
 
-// fresh says whether a peer was heard within two leases.
-func (a *agreement) fresh(p *peer) bool { return time.Since(p.heard) < 2*a.cfg.Timing.Lease }
+// reachable says whether a peer was heard within two leases.
+func (a *agreement) reachable(p *peer) bool { return time.Since(p.lastReport) < 2*a.cfg.Timing.Lease }
 
 // silence is how long ago a peer's last report came.
 func (a *agreement) silence(name string) time.Duration {
-	return time.Since(a.lookUp(name).heard)
+	return time.Since(a.lookUp(name).lastReport)
 }
 
 func (a *agreement) addStreams(name string, delta int) {
@@ -114,20 +114,20 @@ func (a *agreement) addStreams(name string, delta int) {
 	defer a.mu.Unlock()
 	p := a.peer(name)
 	p.streams += delta
-	if delta > 0 && p.returned != nil {
-		close(p.returned)
-		p.returned = nil
+	if delta > 0 && p.reconnected != nil {
+		close(p.reconnected)
+		p.reconnected = nil
 	}
 }
 
-// awaitReturn pauses before another attempt to reach a peer, but not beyond the moment at which that peer connects.
-func (a *agreement) awaitReturn(ctx context.Context, name string, limit time.Duration) {
+// awaitReconnect pauses before another attempt to reach a peer, but not beyond the moment at which that peer connects.
+func (a *agreement) awaitReconnect(ctx context.Context, name string, limit time.Duration) {
 	a.mu.Lock()
 	p := a.peer(name)
-	if p.returned == nil {
-		p.returned = make(chan struct{})
+	if p.reconnected == nil {
+		p.reconnected = make(chan struct{})
 	}
-	returned := p.returned
+	returned := p.reconnected
 	a.mu.Unlock()
 	select {
 	case <-ctx.Done():
@@ -136,10 +136,10 @@ func (a *agreement) awaitReturn(ctx context.Context, name string, limit time.Dur
 	}
 }
 
-// majority is the greatest number that a majority of voters has reached.
-func (a *agreement) majority(reached func(name string, p *peer) uint64) uint64 {
+// majorityValue is the greatest number that a majority of voters has reached.
+func (a *agreement) majorityValue(reached func(name string, p *peer) uint64) uint64 {
 	var all []uint64
-	voters := a.validators.electors()
+	voters := a.validators.currentVoters()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, v := range voters {
@@ -159,7 +159,7 @@ func (a *agreement) majorityAgrees(holds func(*peer) bool) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, v := range voters {
-		if p := a.peer(v.Name); v.Name == a.cfg.Name || a.fresh(p) && holds(p) {
+		if p := a.peer(v.Name); v.Name == a.cfg.Name || a.reachable(p) && holds(p) {
 			count++
 		}
 	}
@@ -168,34 +168,34 @@ func (a *agreement) majorityAgrees(holds func(*peer) bool) bool {
 
 // majorityReachable reports whether this node gets the reports that a receipt needs.
 func (a *agreement) majorityReachable() bool {
-	return a.majorityAgrees(func(*peer) bool { return true }) && a.lacksSite() == nil
+	return a.majorityAgrees(func(*peer) bool { return true }) && a.checkSites() == nil
 }
 
 // executedByOthers is the newest entry that a majority has executed without this node. It is in the ledger, whatever
 // the clocks showed then.
 func (a *agreement) executedByOthers() uint64 {
-	return a.majority(func(name string, p *peer) uint64 {
+	return a.majorityValue(func(name string, p *peer) uint64 {
 		if name == a.cfg.Name {
 			return 0
 		}
-		return p.said.Stored.Executed
+		return p.latest.Stored.Executed
 	})
 }
 
 // maxLag is by how many blocks a replica that serves may trail and go on.
 const maxLag = 4 * maxInFlight
 
-// reached is the greatest height that a majority of voters may have reached. One that is
+// clusterHeight is the greatest height that a majority of voters may have reached. One that is
 // not heard may have reached any: a node that has heard one peer of two since its start
 // does not know yet how far behind it is. Callers hold the agreement's lock.
-func (a *agreement) reached() uint64 {
+func (a *agreement) clusterHeight() uint64 {
 	var heights []uint64
 	voters := a.validators.voters()
 	for _, v := range voters {
 		switch p := a.peer(v.Name); {
 		case v.Name == a.cfg.Name:
 			heights = append(heights, a.own.Height)
-		case a.fresh(p):
+		case a.reachable(p):
 			heights = append(heights, p.height)
 		}
 	}
@@ -207,21 +207,21 @@ func (a *agreement) reached() uint64 {
 	return heights[len(heights)-need]
 }
 
-// level says whether this replica is as far as a majority, to the block: its list of
+// caughtUp says whether this replica is as far as a majority, to the block: its list of
 // validators is today's.
-func (a *agreement) level() bool {
+func (a *agreement) caughtUp() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.own.Height >= a.reached()
+	return a.own.Height >= a.clusterHeight()
 }
 
-// trailed says whether a validator that is heard has yet to catch up.
-func (a *agreement) trailed() bool {
+// peerLags says whether a validator that is heard has yet to catch up.
+func (a *agreement) peerLags() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return slices.ContainsFunc(a.validators.all(), func(v tx.Validator) bool {
 		p := a.peer(v.Name)
-		return v.Name != a.cfg.Name && a.fresh(p) && p.height+maxLag < a.own.Height
+		return v.Name != a.cfg.Name && a.reachable(p) && p.height+maxLag < a.own.Height
 	})
 }
 
@@ -230,9 +230,9 @@ func (a *agreement) removal() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.validators.delisted.Load() {
-		return "was removed from the ledger's list of validators: stop it; " + afterRemoval
+		return "was removed from the ledger's list of validators: stop it; " + rejoinAdvice
 	}
-	self, listed := a.validators.validator(a.cfg.Name)
+	self, listed := a.validators.find(a.cfg.Name)
 	voters, refused := a.validators.voters(), 0
 	for _, v := range voters {
 		if a.peer(v.Name).refuses {
@@ -240,7 +240,7 @@ func (a *agreement) removal() string {
 		}
 	}
 	if listed && refused > len(voters)/2 && string(self.NodeKey) == string(a.cfg.Key.Public().Key) {
-		return fmt.Sprintf("was removed while it was down: %d of %d voters refuse it: stop it; %s", refused, len(voters), afterRemoval)
+		return fmt.Sprintf("was removed while it was down: %d of %d voters refuse it: stop it; %s", refused, len(voters), rejoinAdvice)
 	}
 	return ""
 }

@@ -31,7 +31,7 @@ func (vs *validatorSet) majoritySite() string {
 	}
 	at := map[string]int{}
 	for _, s := range voters {
-		v, _ := vs.known(string(s.Address))
+		v, _ := vs.lookUp(string(s.Address))
 		at[v.Site]++
 	}
 	for site, count := range at {
@@ -42,10 +42,10 @@ func (vs *validatorSet) majoritySite() string {
 	return ""
 }
 
-// elsewhere is that site, and the voters of all others, one of which must have executed what
+// otherSites is that site, and the voters of all others, one of which must have executed what
 // anybody is told; no site where nobody has to wait for another.
-func (vs *validatorSet) elsewhere() (site string, others []tx.Validator) {
-	if vs.askedSites.Load() < 2 {
+func (vs *validatorSet) otherSites() (site string, others []tx.Validator) {
+	if vs.requiredSites.Load() < 2 {
 		return "", nil
 	}
 	if site = vs.majoritySite(); site != "" {
@@ -54,10 +54,10 @@ func (vs *validatorSet) elsewhere() (site string, others []tx.Validator) {
 	return site, others
 }
 
-// sitesHeight is the greatest height that surely is at as many sites as the ledger asks for.
+// sitesHeightLocked is the greatest height that surely is at as many sites as the ledger asks for.
 // Callers hold the agreement's lock.
-func (a *agreement) sitesHeight() (height uint64) {
-	site, others := a.validators.elsewhere()
+func (a *agreement) sitesHeightLocked() (height uint64) {
+	site, others := a.validators.otherSites()
 	if site == "" {
 		return math.MaxUint64
 	}
@@ -70,16 +70,16 @@ func (a *agreement) sitesHeight() (height uint64) {
 	return height
 }
 
-// secondSite says that no second site answers, and what to do; nil where one does, or none
+// checkSitesLocked says that no second site answers, and what to do; nil where one does, or none
 // is asked for. Callers hold the agreement's lock.
-func (a *agreement) secondSite() error {
-	site, others := a.validators.elsewhere()
+func (a *agreement) checkSitesLocked() error {
+	site, others := a.validators.otherSites()
 	if site == "" {
 		return nil
 	}
 	var silent []string
 	for _, v := range others {
-		if v.Name == a.cfg.Name || a.fresh(a.peer(v.Name)) {
+		if v.Name == a.cfg.Name || a.reachable(a.peer(v.Name)) {
 			return nil
 		}
 		silent = append(silent, v.Site)
@@ -89,18 +89,18 @@ func (a *agreement) secondSite() error {
 		ErrOneSite, strings.Join(slices.Compact(silent), " or "), site)
 }
 
-// lacksSite is secondSite for callers without the lock.
-func (a *agreement) lacksSite() error {
+// checkSites is secondSite for callers without the lock.
+func (a *agreement) checkSites() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.secondSite()
+	return a.checkSitesLocked()
 }
 
 // waitSites implements Node.WaitSites.
 func (a *agreement) waitSites(ctx context.Context, height uint64) error {
 	for {
 		a.mu.Lock()
-		held, lacks, changed := a.sitesHeight(), a.secondSite(), a.changed
+		held, lacks, changed := a.sitesHeightLocked(), a.checkSitesLocked(), a.changed
 		a.mu.Unlock()
 		if held >= height {
 			return nil

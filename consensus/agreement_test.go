@@ -57,7 +57,7 @@ func TestAgreedHeight(t *testing.T) {
 		for i, h := range test.agreed {
 			n.agreement.peer(fmt.Sprint("n", i+2)).agreed = h
 		}
-		if got := n.agreement.agreedHeight(); got != test.want {
+		if got := n.agreement.agreedHeightLocked(); got != test.want {
 			t.Errorf("%+v: %d", test, got)
 		}
 	}
@@ -89,39 +89,39 @@ func TestHear(t *testing.T) {
 	at := func(entry uint64) (uint64, []byte) { return h.heads[entry].Height, h.heads[entry].Hash }
 
 	height, hash := at(10)
-	n.agreement.hear("n2", attest("n2", height, hash)) // ahead of us: it waits
-	if got := n.agreement.agreedHeight(); got != 0 {
+	n.agreement.handleReport("n2", attest("n2", height, hash)) // ahead of us: it waits
+	if got := n.agreement.agreedHeightLocked(); got != 0 {
 		t.Errorf("agreed at %d before anything was executed", got)
 	}
 	m.hand(h, 1, 10)
 	// What a machine executes outside of Raft must not be reloaded from its
 	// ledger, which has one validator.
 	n.validators.listed.Store(&all)
-	n.agreement.advanced()
-	if got := n.agreement.agreedHeight(); got != height {
+	n.agreement.attestAndWake()
+	if got := n.agreement.agreedHeightLocked(); got != height {
 		t.Errorf("agreed at %d, want %d", got, height)
 	}
 	// Forged: another's key, another's name, nobody's.
 	height, hash = at(9)
 	forged := attest("n2", height+5, hash)
 	for from, r := range map[string]tx.PeerReport{"n3": attest("n2", height, hash), "stranger": attest("stranger", height, hash)} {
-		n.agreement.hear(from, r)
+		n.agreement.handleReport(from, r)
 	}
 	forged.Attestation.Validator = "n3"
-	n.agreement.hear("n3", forged)
+	n.agreement.handleReport("n3", forged)
 	if p := n.agreement.peer("n3"); p.agreed != 0 || p.height != 0 {
 		t.Errorf("a forged report counts: %+v", p)
 	}
 	// Reports that are late do not take back what was agreed.
 	height, hash = at(5)
-	n.agreement.hear("n2", attest("n2", height, hash))
+	n.agreement.handleReport("n2", attest("n2", height, hash))
 	if got, _ := at(10); n.agreement.peer("n2").agreed != got {
 		t.Errorf("agreed went back to %d", n.agreement.peer("n2").agreed)
 	}
 	// What was stored is remembered of whoever reports it.
 	r := attest("n3", height, hash, tx.Stored{EntryTerm: 2, Entry: 7, Office: 2, Start: 1, Run: 5})
-	n.agreement.hear("n3", r)
-	if got, _ := n.memory.of(server(all[2]).ID); !got.Equal(&r.Attestation) {
+	n.agreement.handleReport("n3", r)
+	if got, _ := n.persisted.reportOf(server(all[2]).ID); !got.Equal(&r.Attestation) {
 		t.Errorf("remembered %+v", got)
 	}
 	if got := n.agreement.peer("n3").agreed; got != height {
@@ -133,7 +133,7 @@ func TestHear(t *testing.T) {
 func TestReportsAreBounded(t *testing.T) {
 	n := member(t, 3, 0)
 	for height := uint64(1); height <= 10*keptReports; height++ {
-		n.agreement.hear("n2", attest("n2", height, make([]byte, 32)))
+		n.agreement.handleReport("n2", attest("n2", height, make([]byte, 32)))
 	}
 	if p := n.agreement.peer("n2"); len(p.waiting) != keptReports || p.waiting[keptReports-1].Height != 10*keptReports {
 		t.Errorf("%d reports wait", len(p.waiting))
@@ -148,7 +148,7 @@ func TestAttestations(t *testing.T) {
 	hash := func(h uint64) []byte { return []byte{byte(h)} }
 	put := func(name string, heights ...uint64) {
 		for _, h := range heights {
-			n.agreement.keep(tx.Attestation{Validator: name, Height: h, Hash: hash(h)})
+			n.agreement.keepAttestation(tx.Attestation{Validator: name, Height: h, Hash: hash(h)})
 		}
 	}
 	clear(n.agreement.attestations)
@@ -156,7 +156,7 @@ func TestAttestations(t *testing.T) {
 	put("n2", 1, 2, 3, 4)
 	put("n3", 2, 3)
 	put("n4", 1)
-	n.agreement.keep(tx.Attestation{Validator: "n5", Height: 5, Hash: []byte("another")})
+	n.agreement.keepAttestation(tx.Attestation{Validator: "n5", Height: 5, Hash: []byte("another")})
 	got := n.Attestations()
 	names := ""
 	for _, a := range got {
@@ -199,7 +199,7 @@ func TestSuccessor(t *testing.T) {
 			}
 		}},
 		{name: "full disk, the primary site first", full: true, site: "Beijing", to: "n5", why: "no space"},
-		{name: "full disk, the primary site is down", full: true, site: "Beijing", to: "n2", why: "no space", peers: func(p map[string]*peer) { p["n5"].heard = time.Time{} }},
+		{name: "full disk, the primary site is down", full: true, site: "Beijing", to: "n2", why: "no space", peers: func(p map[string]*peer) { p["n5"].lastReport = time.Time{} }},
 		{name: "unfit, says another part of the node", unfit: "its log is damaged", to: "n2", why: "its log is damaged"},
 		{name: "clock 3 s behind", wall: true, offsets: offset(3, 3, 3, 3), to: "n2", why: "-3s off"},
 		{name: "clock 3 s ahead", wall: true, offsets: offset(-3, -3, -3, -3), to: "n2", why: "3s off"},
@@ -208,12 +208,12 @@ func TestSuccessor(t *testing.T) {
 		{name: "a script clock reads no clock", offsets: offset(30, 30, 30, 30)},
 		{name: "another's clock is wrong", wall: true, offsets: offset(0, 0, 0, 99)},
 		{name: "full disk, peers behind or silent", full: true, to: "n5", why: "no space", peers: func(p map[string]*peer) {
-			p["n2"].agreed, p["n3"].heard, p["n4"].differs = 100, time.Now().Add(-time.Minute), 7
+			p["n2"].agreed, p["n3"].lastReport, p["n4"].differs = 100, time.Now().Add(-time.Minute), 7
 		}},
 		{name: "not of the primary site", site: "Beijing", to: "n5", why: "primary site"},
 		{name: "of the primary site", site: "Wuhan"},
 		{name: "the primary site is full", site: "Beijing", peers: func(p map[string]*peer) { p["n5"].unfit = true }, why: "primary site"},
-		{name: "the primary site replays its log", site: "Beijing", peers: func(p map[string]*peer) { p["n5"].said.Height = 73 }, why: "primary site"},
+		{name: "the primary site replays its log", site: "Beijing", peers: func(p map[string]*peer) { p["n5"].latest.Height = 73 }, why: "primary site"},
 		{name: "a site that nobody has", site: "Lhasa", why: "primary site"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -222,12 +222,12 @@ func TestSuccessor(t *testing.T) {
 			n.agreement.own.Height = 200
 			for i := range 4 {
 				p := n.agreement.peer(fmt.Sprint("n", i+2))
-				p.heard, p.agreed, p.said.Height = time.Now(), 195, 195
+				p.lastReport, p.agreed, p.latest.Height = time.Now(), 195, 195
 				if test.offsets != nil {
 					p.wall = n.agreement.clock.originOf(time.Now().Add(test.offsets[i]))
 				}
 			}
-			n.timekeeper.updateClock()
+			n.timekeeper.update()
 			if test.peers != nil {
 				test.peers(n.agreement.peers)
 			}
@@ -235,12 +235,12 @@ func TestSuccessor(t *testing.T) {
 				n.fitness.disk.Store(&full)
 			}
 			n.SetUnfit(test.unfit)
-			to, why := n.succession.successor(time.Hour)
+			to, why := n.succession.choose(time.Hour)
 			if to != test.to || !strings.Contains(why, test.why) || test.why == "" && why != "" {
 				t.Errorf("%s: to %q because %q, want %q because %q", test.name, to, why, test.to, test.why)
 			}
 			if test.site != "" && !test.full {
-				if to, _ := n.succession.successor(time.Second); to != "" {
+				if to, _ := n.succession.choose(time.Second); to != "" {
 					t.Errorf("%s: hands over to %s at once", test.name, to)
 				}
 			}
@@ -258,16 +258,16 @@ func TestStalls(t *testing.T) {
 		n.cfg.Observer.Stalled = func(what string, took time.Duration) { stalls = append(stalls, fmt.Sprint(what, " ", took)) }
 		log := n.log
 		log.Log = slow
-		n.memory.log, n.memory.saving = slow, make(chan struct{}, 1)
+		n.persisted.log, n.persisted.saving = slow, make(chan struct{}, 1)
 		for _, slow.by = range []time.Duration{0, n.cfg.Timing.Lease / 2, n.cfg.Timing.Lease/2 + 1} {
 			must(t, log.StoreLog(entryOf(slow)), log.SetUint64(termKey, 3), log.Set([]byte("k"), nil), log.DeleteRange(1, 1))
-			n.agreement.stages.stalled("apply", slow.by)
+			n.agreement.stages.noteDelay("apply", slow.by)
 		}
 		want := "[log 200.000001ms log 200.000001ms log 200.000001ms log 200.000001ms apply 200.000001ms]"
 		if got := fmt.Sprint(stalls); got != want {
 			t.Errorf("counted %s, want %s", got, want)
 		}
-		if own := n.memory.mine(); own.Entry == 0 || own.Term != 3 {
+		if own := n.persisted.stored(); own.Entry == 0 || own.Term != 3 {
 			t.Errorf("stored %+v", own)
 		}
 		must(t, slow.Log.(interface{ Close() error }).Close())

@@ -50,7 +50,7 @@ func (n *Node) WaitSites(ctx context.Context, height uint64) error {
 // AgreedHeight is the greatest height that a majority of voters, this one among
 // them, executed alike, at as many sites as the ledger asks for; false while replicas
 // are in dispute.
-func (n *Node) AgreedHeight() (uint64, bool) { return n.agreement.agreed() }
+func (n *Node) AgreedHeight() (uint64, bool) { return n.agreement.agreedHeight() }
 
 // Attestations are those of the newest height that a majority of voters has
 // signed alike, or of the newest height at all where there is no such one. What too few
@@ -65,7 +65,7 @@ func (n *Node) Validators() []tx.Validator { return n.validators.all() }
 
 // HasReportFrom reports whether this node has ever had a report from a validator, also from one that was removed since.
 func (n *Node) HasReportFrom(v tx.Validator) bool {
-	_, heard := n.memory.of(server(v).ID)
+	_, heard := n.persisted.reportOf(server(v).ID)
 	return heard
 }
 
@@ -104,7 +104,7 @@ func (n *Node) RenewSnapshot(ctx context.Context) (name string, err error) {
 // configuration.
 func (n *Node) Supersede(how string) {
 	n.life.supersede(how)
-	n.life.fail(fmt.Errorf("%w: %s", errOver, how))
+	n.life.fail(fmt.Errorf("%w: %s", errRetired, how))
 	// Raft is cut off, and runs on until Shutdown. Ended here, it would leave its queues
 	// unanswered, and a second call to end it would not wait before the stores are closed.
 	n.life.cancel()

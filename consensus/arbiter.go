@@ -20,25 +20,25 @@ type arbiter struct {
 	life       *lifecycle
 	raft       *raftHandle
 	stores     *stores
-	memory     *memory
+	persisted  *persistedState
 	history    *localHistory
 	validators *validatorSet
 	asker      *asker
 	disputes   *disputes
 	agreement  *agreement
-	gate       *gate
+	filter     *messageFilter
 	handover   *handover
 	proposer   *proposer
 
 	// exchanges overlap, so that one that hangs on a broken link does not delay the next.
 	exchanges limited.Turns
 	judging   atomic.Bool
-	// kept summarizes the verdict and the proofs at their last save.
-	kept string
+	// savedSummary summarizes the verdict and the proofs at their last save.
+	savedSummary string
 
 	mu sync.Mutex
-	// told names the proofs that each peer has been shown since it connected.
-	told map[string][]string
+	// proofsSent names the proofs that each peer has been shown since it connected.
+	proofsSent map[string][]string
 	// source sent the newest block when the dispute began; it is empty if this node led.
 	source string
 }
@@ -47,20 +47,20 @@ type arbiter struct {
 func (a *arbiter) connected(peer string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	delete(a.told, peer)
-	nudge(a.disputes.nudged)
+	delete(a.proofsSent, peer)
+	nudge(a.disputes.changed)
 }
 
 func (a *arbiter) run(ctx context.Context) {
 	tick := time.NewTicker(a.cfg.Timing.Lease / 2)
 	defer tick.Stop()
-	for held := a.disputes.holds(); ; {
+	for held := a.disputes.withholdsReceipts(); ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-a.life.done:
 			return
-		case <-a.disputes.nudged:
+		case <-a.disputes.changed:
 			a.agreement.wakeWaiters() // a dispute may have begun and ended since the last pass
 		case <-tick.C:
 			a.disputes.book.Expire(a.cfg.Timing.Lease)
@@ -77,7 +77,7 @@ func (a *arbiter) run(ctx context.Context) {
 				a.judge(ctx, verdict.Height)
 			})
 		}
-		if err := a.keep(verdict); err != nil {
+		if err := a.saveVerdict(verdict); err != nil {
 			a.life.fail(err)
 		}
 	}
@@ -85,7 +85,7 @@ func (a *arbiter) run(ctx context.Context) {
 
 // noteSource is called when a dispute has begun or ended.
 func (a *arbiter) noteSource() {
-	_, source := a.gate.sentBy()
+	_, source := a.filter.lastSenders()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.source = source
@@ -96,7 +96,7 @@ func (a *arbiter) startExchanges(held bool) {
 	proofs := fileNames(a.disputes.book.Proofs())
 	for _, v := range a.validators.all() {
 		a.mu.Lock()
-		untold := len(proofs) > 0 && !slices.Equal(a.told[v.Name], proofs)
+		untold := len(proofs) > 0 && !slices.Equal(a.proofsSent[v.Name], proofs)
 		a.mu.Unlock()
 		due := held || (untold || a.disputes.book.Opposes(v)) && a.agreement.silence(v.Name) < 2*a.cfg.Timing.Lease
 		if !due || v.Name == a.cfg.Name {
@@ -124,7 +124,7 @@ func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
 	a.disputes.book.Hear(with.Name, reply.Testimony) // an earlier release has none
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.told[with.Name] = fileNames(t.Proofs)
+	a.proofsSent[with.Name] = fileNames(t.Proofs)
 }
 
 // answer is the other side of an exchange.
@@ -145,7 +145,7 @@ func (a *arbiter) sign(height uint64) []tx.Attestation {
 	if height == 0 || !known || err != nil {
 		return nil
 	}
-	own := tx.Attestation{Validator: a.cfg.Name, Height: height, Hash: hash[:], Stored: a.memory.mine()}
+	own := tx.Attestation{Validator: a.cfg.Name, Height: height, Hash: hash[:], Stored: a.persisted.stored()}
 	if own.Signature, err = a.cfg.Key.Sign(tx.AttestMessage(a.cfg.Founding.Hash, &own)); err != nil {
 		return nil
 	}
@@ -184,6 +184,6 @@ func (a *arbiter) problem(view peerView) string {
 // continuesElsewhere reports whether a peer gives receipts on another history. A peer on this history also reports no
 // dispute until it notices the fork, and so may the copy on this side of a validator that runs twice.
 func (a *arbiter) continuesElsewhere(v tx.Validator, p *peer) bool {
-	reportsThisHistory := p.said.Height <= p.matched
-	return a.agreement.fresh(p) && !p.disputed && !reportsThisHistory && a.disputes.book.Opposes(v)
+	reportsThisHistory := p.latest.Height <= p.matched
+	return a.agreement.reachable(p) && !p.disputed && !reportsThisHistory && a.disputes.book.Opposes(v)
 }

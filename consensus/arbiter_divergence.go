@@ -32,7 +32,7 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.disputes.book.Agreed(v) >= d.Height })
 	// Opponents with yet another hash may have left this history earlier, at a block that has receipts.
 	united := 0
-	for _, answer := range poll(ctx, servers(against), a.asker.asking(ctx, question{Hash: &d.Height})) {
+	for _, answer := range poll(ctx, servers(against), a.asker.askFunc(ctx, question{Hash: &d.Height})) {
 		if hex.EncodeToString(answer.Hash) == d.Theirs {
 			united++
 		}
@@ -40,7 +40,7 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 	// The other voters, and one of these that cheats, could have been a majority for this history.
 	mayHaveReceipts := len(voters)-united+1 > len(voters)/2
 	if !mayHaveReceipts || a.sameInput(ctx, against, d.Height) > len(voters)/2 {
-		a.diverged(ctx, d)
+		a.stopAsDiverged(ctx, d)
 	}
 }
 
@@ -48,7 +48,7 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 // all the same, that is a fault of execution, and no fork: their history has the same transactions.
 func (a *arbiter) sameInput(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
 	own := a.history.inputOf(height)
-	for _, reply := range poll(ctx, servers(validators), a.asker.asking(ctx, question{Trace: height})) {
+	for _, reply := range poll(ctx, servers(validators), a.asker.askFunc(ctx, question{Trace: height})) {
 		earlierRelease := reply.Input == nil && reply.Missing == "" // which does not say
 		if earlierRelease || own != nil && bytes.Equal(reply.Input, own) {
 			count++
@@ -66,8 +66,8 @@ func (a *arbiter) handOverAsDiverged(ctx context.Context) {
 	}
 }
 
-// diverged stops this replica, and leaves a file that names the first transaction that differs.
-func (a *arbiter) diverged(ctx context.Context, d difference) {
+// stopAsDiverged stops this replica, and leaves a file that names the first transaction that differs.
+func (a *arbiter) stopAsDiverged(ctx context.Context, d difference) {
 	a.proposer.stopProposing()
 	a.handOverAsDiverged(ctx)
 	d.Position, d.Transaction = a.firstTransaction(ctx, d.Height, d.Peer)

@@ -24,22 +24,22 @@ func fileNames(proofs []doublesign.Proof) (names []string) {
 	return names
 }
 
-// keep stores a new verdict or proof at once. The rest of the book is saved with the node's memory, once a second.
-func (a *arbiter) keep(verdict dispute.Verdict) error {
+// saveVerdict stores a new verdict or proof at once. The rest of the book is saved with the node's memory, once a second.
+func (a *arbiter) saveVerdict(verdict dispute.Verdict) error {
 	filed := false
 	for _, p := range a.disputes.book.Proofs() {
-		wrote, err := a.file(p, verdict.Height != 0)
+		wrote, err := a.writeProof(p, verdict.Height != 0)
 		if err != nil {
 			return fmt.Errorf("consensus: keep the proof that %s signed two histories: %w", p.Validator(), err)
 		}
 		filed = filed || wrote
 	}
 	summary := fmt.Sprint(verdict.Height != 0, verdict.Excluded, fileNames(a.disputes.book.Proofs()))
-	if summary == a.kept && !filed {
+	if summary == a.savedSummary && !filed {
 		return nil
 	}
-	a.kept = summary
-	return a.memory.saveBy(a.cfg.Log.Set, true)
+	a.savedSummary = summary
+	return a.persisted.saveWith(a.cfg.Log.Set, true)
 }
 
 // saveUnconfirmed saves early while a voter does not confirm this replica's blocks, because that voter may follow another
@@ -51,7 +51,7 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 		view := a.agreement.view()
 		astray := func(v tx.Validator) bool {
 			p := view.peer(v.Name)
-			return v.Name != a.cfg.Name && (!a.agreement.fresh(p) || p.leader != a.raft.leader())
+			return v.Name != a.cfg.Name && (!a.agreement.reachable(p) || p.leader != a.raft.leader())
 		}
 		expected := !slices.ContainsFunc(a.validators.voters(), astray)
 		if expected && !pause(ctx, interval) { // the confirmations are on their way
@@ -59,7 +59,7 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 		}
 		unconfirmed := func(v tx.Validator) bool { return a.disputes.book.Agreed(v) < view.height }
 		if slices.ContainsFunc(a.validators.voters(), unconfirmed) && saves.Wait(ctx) == nil {
-			if err := a.memory.saveBy(a.cfg.Log.Set, true); err != nil {
+			if err := a.persisted.saveWith(a.cfg.Log.Set, true); err != nil {
 				a.life.fail(err)
 				return
 			}
@@ -72,8 +72,8 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 	}
 }
 
-// file writes a proof's file if that is missing. An operator who moves it away outside a dispute dismisses the proof.
-func (a *arbiter) file(p doublesign.Proof, held bool) (wrote bool, err error) {
+// writeProof writes a proof's file if that is missing. An operator who moves it away outside a dispute dismisses the proof.
+func (a *arbiter) writeProof(p doublesign.Proof, held bool) (wrote bool, err error) {
 	name := a.cfg.FS.PathJoin(evidenceDir, p.FileName())
 	if a.disputes.book.Filed(p.Validator()) {
 		if _, err := a.cfg.FS.Stat(a.stores.besideState(name)); !errors.Is(err, fs.ErrNotExist) {

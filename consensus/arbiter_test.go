@@ -53,11 +53,11 @@ func TestAdviceToRejoin(t *testing.T) {
 				voters = append(voters, testValidator(fmt.Sprint("n", i+1), "Wuhan", true))
 			}
 			m.validators.listed.Store(&voters)
-			m.agreement.advanced()
+			m.agreement.attestAndWake()
 
-			m.agreement.hear("n2", other("n2"))
-			m.agreement.hear("n3", other("n3"))
-			m.agreement.hear("n4", test.report("n4"))
+			m.agreement.handleReport("n2", other("n2"))
+			m.agreement.handleReport("n3", other("n3"))
+			m.agreement.handleReport("n4", test.report("n4"))
 			if test.shown {
 				m.agreement.disputes.book.Hear("n2", dispute.Testimony{Ours: []tx.Attestation{other("n4").Attestation}})
 			}

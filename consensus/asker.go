@@ -57,13 +57,13 @@ type answer struct {
 	// Signature of a snapshot's label.
 	Signature []byte `json:"signature,omitempty"`
 	// Term of an entry, 0 where it is not known, and the evidence that the entry is committed.
-	Term    uint64  `json:"term,omitempty"`
-	Holding holding `json:"holding,omitzero"`
+	Term    uint64         `json:"term,omitempty"`
+	Holding commitEvidence `json:"holding,omitzero"`
 	// Validators as the ledger lists them at Height.
 	Validators []tx.Validator `json:"validators,omitempty"`
 	Height     uint64         `json:"height,omitempty"`
 	// These answer the questions of the same names.
-	Standing  *standing         `json:"standing,omitempty"`
+	Standing  *electionState    `json:"standing,omitempty"`
 	Position  *readAnswer       `json:"position,omitempty"`
 	Vitals    vitals            `json:"vitals,omitzero"`
 	Health    *warning.Report   `json:"health,omitempty"`
@@ -92,7 +92,7 @@ func newAsker(cfg *Config, life *lifecycle) *asker {
 		if err != nil {
 			return nil, err
 		}
-		return tie(life.ctx, conn), nil
+		return bindToContext(life.ctx, conn), nil
 	}
 	return &asker{cfg: cfg, streams: streampool.New(dial, 0)}
 }
@@ -142,8 +142,8 @@ func readLine(from io.Reader, limit int64, v any) error {
 	return json.Unmarshal(line, v)
 }
 
-// asking returns a function for poll that puts a question to any validator, this one included.
-func (ak *asker) asking(ctx context.Context, q question) func(to string, a *answer) error {
+// askFunc returns a function for poll that puts a question to any validator, this one included.
+func (ak *asker) askFunc(ctx context.Context, q question) func(to string, a *answer) error {
 	return func(to string, a *answer) error {
 		if to != ak.cfg.Name {
 			return ak.ask(ctx, to, q, a)

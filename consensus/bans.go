@@ -10,8 +10,8 @@ import (
 	"carbonledger/internal/warning"
 )
 
-// distrust is how long a validator is ignored after a protocol violation, and at most for its clock.
-const distrust = 10 * time.Minute
+// banDuration is how long a validator is ignored after a protocol violation, and at most for its clock.
+const banDuration = 10 * time.Minute
 
 // ban is why a validator's Raft messages are ignored.
 type ban struct {
@@ -22,7 +22,7 @@ type ban struct {
 	conflict bool
 }
 
-func (b ban) holds() bool { return time.Since(b.since) < distrust }
+func (b ban) active() bool { return time.Since(b.since) < banDuration }
 
 func (b ban) describe(name string) string {
 	if b.clock {
@@ -50,16 +50,16 @@ func (bl *banList) noteRefusal(from string, why error) {
 	defer bl.mu.Unlock()
 	now, before := time.Now(), bl.bans[from]
 	switch why.(type) {
-	case lie:
+	case violation:
 		bl.bans[from] = ban{since: now}
-	case conflict:
+	case logConflict:
 		bl.bans[from] = ban{since: now, conflict: true}
-	case untimely:
-		if !before.holds() {
+	case clockFault:
+		if !before.active() {
 			bl.bans[from] = ban{since: now, clock: true}
 		}
 	}
-	if banned := bl.bans[from].holds(); banned && !before.holds() || now.Sub(bl.logged[from]) >= time.Minute {
+	if banned := bl.bans[from].active(); banned && !before.active() || now.Sub(bl.logged[from]) >= time.Minute {
 		bl.logged[from] = now
 		bl.cfg.Logger.Warn("consensus: message refused", "from", from, "because", why, "banned", banned)
 	}
@@ -70,14 +70,14 @@ func (bl *banList) of(name string) (ban, bool) {
 	bl.mu.Lock()
 	defer bl.mu.Unlock()
 	b := bl.bans[name]
-	return b, b.holds()
+	return b, b.active()
 }
 
 // names are the validators that are ignored now.
 func (bl *banList) names() []string {
 	bl.mu.Lock()
 	defer bl.mu.Unlock()
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(bl.bans)), func(name string) bool { return !bl.bans[name].holds() })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(bl.bans)), func(name string) bool { return !bl.bans[name].active() })
 }
 
 // warnings name the ignored validators.

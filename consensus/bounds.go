@@ -48,10 +48,10 @@ func (rr *requestReader) readRequest(conn net.Conn, read func() error) error {
 	return conn.SetReadDeadline(time.Time{})
 }
 
-// values counts the values of a message to Raft while it arrives. Raft's transport decodes
+// valueCounter counts the values of a message to Raft while it arrives. Raft's transport decodes
 // messages as MessagePack, where an empty entry takes a byte on the wire and a hundred in
 // memory: a message of 4 MiB could hold four million.
-type values struct {
+type valueCounter struct {
 	// left are values to come until the message is whole, seen those that came.
 	left, seen uint64
 	// skip are bytes of a text or of bytes still to come.
@@ -60,27 +60,27 @@ type values struct {
 	// and what it counts.
 	length uint64
 	wants  int
-	counts kind
+	counts lengthKind
 }
 
-type kind int
+type lengthKind int
 
 const (
-	ofBytes   kind = iota // and the length is followed by so many
-	ofTyped               // by a type and so many
-	ofValues              // an array's
-	ofEntries             // a map's, each with a key
+	ofBytes   lengthKind = iota // and the length is followed by so many
+	ofTyped                     // by a type and so many
+	ofValues                    // an array's
+	ofEntries                   // a map's, each with a key
 )
 
 // maxValues of one message: 32 entries have some hundred.
 const maxValues = 10_000
 
 // begin is a new message of one value.
-func (v *values) begin() { *v = values{left: 1} }
+func (v *valueCounter) begin() { *v = valueCounter{left: 1} }
 
-// take reads on, and is false where the message has too many values. What follows the
+// consume reads on, and is false where the message has too many values. What follows the
 // message is a snapshot's content.
-func (v *values) take(b []byte) bool {
+func (v *valueCounter) consume(b []byte) bool {
 	for len(b) > 0 && (v.left > 0 || v.skip > 0 || v.wants > 0) {
 		switch {
 		case v.skip > 0:
@@ -90,12 +90,12 @@ func (v *values) take(b []byte) bool {
 		case v.wants > 0:
 			v.length = v.length<<8 | uint64(b[0])
 			if v.wants--; v.wants == 0 {
-				v.whole()
+				v.lengthComplete()
 			}
 		default:
 			v.left--
 			v.seen++
-			v.head(b[0])
+			v.readHeader(b[0])
 		}
 		b = b[1:]
 		if v.left > maxValues || v.seen > maxValues {
@@ -105,8 +105,8 @@ func (v *values) take(b []byte) bool {
 	return true
 }
 
-// whole acts on a length.
-func (v *values) whole() {
+// lengthComplete acts on a length.
+func (v *valueCounter) lengthComplete() {
 	switch v.counts {
 	case ofBytes:
 		v.skip = v.length
@@ -119,9 +119,9 @@ func (v *values) whole() {
 	}
 }
 
-// head reads the first byte of a value.
-func (v *values) head(b byte) {
-	long := func(bytes int, of kind) { v.length, v.wants, v.counts = 0, bytes, of }
+// readHeader reads the first byte of a value.
+func (v *valueCounter) readHeader(b byte) {
+	long := func(bytes int, of lengthKind) { v.length, v.wants, v.counts = 0, bytes, of }
 	switch {
 	case b <= 0x7f || b >= 0xe0 || b >= 0xc0 && b <= 0xc3: // a small number, nil, a truth
 	case b <= 0x8f:

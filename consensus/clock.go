@@ -57,12 +57,12 @@ const (
 	clockDisputed
 	// clockTied is the same, but all times except one are ruled out. That one is used until a majority agrees.
 	clockTied
-	// clockKept: network time is established.
-	clockKept
+	// clockEstablished: network time is established.
+	clockEstablished
 )
 
-// stamps reports whether there is a time to stamp blocks with.
-func (s clockState) stamps() bool { return s == clockTied || s == clockKept }
+// canStamp reports whether there is a time to stamp blocks with.
+func (s clockState) canStamp() bool { return s == clockTied || s == clockEstablished }
 
 // clockReadings are the origins of the clocks that a node knows at one moment.
 type clockReadings struct {
@@ -70,8 +70,8 @@ type clockReadings struct {
 	voters int
 	// walls are the machine clocks of the reachable voters.
 	walls []time.Time
-	// kept is the network time of those other voters that keep one.
-	kept []time.Time
+	// networkTimes is the network time of those other voters that keep one.
+	networkTimes []time.Time
 	// ledger is the time of the newest block.
 	ledger time.Time
 }
@@ -91,7 +91,7 @@ func (c *networkClock) originOf(t time.Time) time.Time { return t.Round(0).Add(-
 func (c *networkClock) read() (time.Time, clockState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.state.stamps() {
+	if !c.state.canStamp() {
 		return c.wall().Round(0), c.state
 	}
 	return c.origin.Add(c.uptime()), c.state
@@ -135,7 +135,7 @@ func (c *networkClock) update(r clockReadings, confirmed func(time.Time) bool) {
 	refund := (up - c.updated) / (clockStepPeriod / maxClockStep)
 	c.stepped, c.updated = c.stepped-min(max(c.stepped, -refund), refund), up
 	agreed, ok := r.agreed(own)
-	if c.state != clockKept {
+	if c.state != clockEstablished {
 		c.establish(r, own, agreed, ok)
 		return
 	}
@@ -158,7 +158,7 @@ func (c *networkClock) update(r clockReadings, confirmed func(time.Time) bool) {
 	case small:
 		c.stepped += by
 		c.step = clockStep{from: c.origin, to: agreed, until: up + 4*c.lease}
-	case by.Abs() > 2*maxClockOffset && r.keeps(agreed): // another voter has followed
+	case by.Abs() > 2*maxClockOffset && r.hasNetworkTime(agreed): // another voter has followed
 	case confirmed(agreed.Add(up)):
 	default:
 		c.jump = by
@@ -171,16 +171,16 @@ func (c *networkClock) update(r clockReadings, confirmed func(time.Time) bool) {
 // a restart does not release a jump. Callers hold the lock.
 func (c *networkClock) establish(r clockReadings, own, agreed time.Time, ok bool) {
 	if ok {
-		r.kept = r.credible(agreed)
+		r.networkTimes = r.credible(agreed)
 	}
 	switch {
-	case ok && (len(r.kept) == 0 || r.keeps(agreed)):
-		c.state, c.origin = clockKept, agreed
+	case ok && (len(r.networkTimes) == 0 || r.hasNetworkTime(agreed)):
+		c.state, c.origin = clockEstablished, agreed
 	case len(r.walls) <= r.voters/2:
 		c.quiet = c.updated
 	case len(r.walls) < r.voters && c.updated-c.quiet < 4*c.lease: // the others may yet report
-	case len(r.kept) > 0:
-		c.state, c.origin = clockKept, slices.MinFunc(r.kept, func(a, b time.Time) int {
+	case len(r.networkTimes) > 0:
+		c.state, c.origin = clockEstablished, slices.MinFunc(r.networkTimes, func(a, b time.Time) int {
 			return int(a.Sub(own).Abs().Milliseconds() - b.Sub(own).Abs().Milliseconds())
 		})
 	default:
@@ -208,17 +208,17 @@ func (r clockReadings) agreed(own time.Time) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// keeps reports whether another voter's network time agrees with origin.
-func (r clockReadings) keeps(origin time.Time) bool {
-	return slices.ContainsFunc(r.kept, func(t time.Time) bool { return clocksAgree(t, origin) })
+// hasNetworkTime reports whether another voter's network time agrees with origin.
+func (r clockReadings) hasNetworkTime(origin time.Time) bool {
+	return slices.ContainsFunc(r.networkTimes, func(t time.Time) bool { return clocksAgree(t, origin) })
 }
 
 // credible returns the network times that may overrule the majority's clocks. A single voter's word cannot move time
 // ahead of them: that needs a second voter, or the ledger.
 func (r clockReadings) credible(agreed time.Time) []time.Time {
-	return slices.DeleteFunc(slices.Clone(r.kept), func(t time.Time) bool {
+	return slices.DeleteFunc(slices.Clone(r.networkTimes), func(t time.Time) bool {
 		witnesses := 0
-		for _, other := range r.kept {
+		for _, other := range r.networkTimes {
 			if clocksAgree(t, other) {
 				witnesses++
 			}

@@ -23,7 +23,7 @@ func TestStartingValidatorWeighsNetworkTimes(t *testing.T) {
 		c := &networkClock{lease: time.Second, wall: func() time.Time { return now }, uptime: func() time.Duration { return 0 }}
 		r := clockReadings{voters: 3, walls: []time.Time{now, now, now}, ledger: now.Add(test.ledger)}
 		for _, off := range test.kept {
-			r.kept = append(r.kept, now.Add(off))
+			r.networkTimes = append(r.networkTimes, now.Add(off))
 		}
 		c.update(r, nil)
 		if got := c.now().Sub(now); got != test.want {
@@ -44,7 +44,7 @@ func TestOnlyASmallStepMakesTwoTimesValid(t *testing.T) {
 		var up time.Duration
 		own, peers := start.Add(test.own), start.Add(test.peers)
 		c := &networkClock{
-			lease: s, state: clockKept, origin: start,
+			lease: s, state: clockEstablished, origin: start,
 			wall: func() time.Time { return own.Add(up) }, uptime: func() time.Duration { return up },
 		}
 		for up = s; up < 10*s; up += s {

@@ -58,7 +58,7 @@ var errUnconfirmed = errors.New("no majority of voters has confirmed a leader")
 
 // waitCurrent implements Node.WaitCurrent.
 func (c *currentReads) waitCurrent(ctx context.Context) error {
-	if err := c.life.over(); err != nil {
+	if err := c.life.checkSuperseded(); err != nil {
 		return err
 	}
 	for {
@@ -158,7 +158,7 @@ func (c *currentReads) ask(to string, a *answer) error {
 		return ErrOverloaded
 	}
 	defer end()
-	return c.asker.asking(c.life.ctx, question{Position: true})(to, a)
+	return c.asker.askFunc(c.life.ctx, question{Position: true})(to, a)
 }
 
 func (p readAnswer) confirmedBy(all []readAnswer) bool {

@@ -30,8 +30,8 @@ type discovery struct {
 	asker      *asker
 	agreement  *agreement
 
-	// acquainting is set while a search runs.
-	acquainting atomic.Bool
+	// searching is set while a search runs.
+	searching atomic.Bool
 	// unsigned asks for a search, because too few known voters had signed a snapshot.
 	unsigned atomic.Bool
 	// unverified is the height of the last such snapshot.
@@ -40,51 +40,51 @@ type discovery struct {
 	outdated atomic.Pointer[string]
 }
 
-// acquaint asks the voters for the validators that they list, while this node hears no
+// refresh asks the voters for the validators that they list, while this node hears no
 // leader, or is sent a snapshot that others have signed, and takes those that a majority of
 // them lists alike. Once it is as far as the others, its own ledger lists them all.
-func (d *discovery) acquaint(serving func() bool) {
+func (d *discovery) refresh(serving func() bool) {
 	leader := d.raft.leader()
-	_, listed := d.validators.validator(leader)
+	_, listed := d.validators.find(leader)
 	switch {
-	case leader != "" && listed && d.raft.hears() && !d.unsigned.Load():
-		if len(d.validators.introduced()) > 0 && serving() && d.agreement.level() {
+	case leader != "" && listed && d.raft.hasLeaderContact() && !d.unsigned.Load():
+		if len(d.validators.introduced()) > 0 && serving() && d.agreement.caughtUp() {
 			d.validators.setIntroduced(nil)
 		}
 		return
-	case leader != "" && d.raft.hears() && !d.unsigned.Load() || d.acquainting.Swap(true):
+	case leader != "" && d.raft.hasLeaderContact() && !d.unsigned.Load() || d.searching.Swap(true):
 		return
 	}
 	d.unsigned.Store(false)
 	begun := d.life.run(func(ctx context.Context) {
-		defer d.acquainting.Store(false)
+		defer d.searching.Store(false)
 		if d.validators.followChain() != nil {
 			d.outdated.Store(nil)
 			return
 		}
-		found, outdated := d.askAround(ctx)
+		found, outdated := d.pollVoters(ctx)
 		d.outdated.Store(&outdated)
 		if len(found) > 0 {
 			d.validators.setIntroduced(found)
 		}
 	})
 	if !begun {
-		d.acquainting.Store(false)
+		d.searching.Store(false)
 	}
 }
 
-// whoLeads is what to add where no leader is heard: too few know better who could be.
-func (d *discovery) whoLeads() string {
+// outdatedAdvice is what to add where no leader is heard: too few know better who could be.
+func (d *discovery) outdatedAdvice() string {
 	if p := d.outdated.Load(); p != nil {
 		return *p
 	}
 	return ""
 }
 
-// askAround returns the validators that a majority of the voters lists alike, if this
+// pollVoters returns the validators that a majority of the voters lists alike, if this
 // node's ledger, at a lower height, lacks one of them; and what an operator must hear
 // where such are listed, but by too few.
-func (d *discovery) askAround(ctx context.Context) (found []tx.Validator, outdated string) {
+func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outdated string) {
 	own := d.stores.ledger().Head().Height
 	voters := d.validators.voters()
 	if r := d.cfg.Refounding; r != nil && own <= r.Kept.Height {
@@ -95,7 +95,7 @@ func (d *discovery) askAround(ctx context.Context) (found []tx.Validator, outdat
 		count     int
 	}
 	var votes []vote
-	for s, a := range poll(ctx, servers(voters), d.asker.asking(ctx, question{Validators: true})) {
+	for s, a := range poll(ctx, servers(voters), d.asker.askFunc(ctx, question{Validators: true})) {
 		if a.Height <= own || string(s.Address) == d.cfg.Name {
 			continue
 		}
@@ -138,8 +138,8 @@ func (d *discovery) snapshotUnverified(height uint64) {
 	d.unsigned.Store(true)
 }
 
-// needsIntroduction names the remedy while this node is behind a snapshot that it could not verify.
-func (d *discovery) needsIntroduction(height uint64) string {
+// introductionAdvice names the remedy while this node is behind a snapshot that it could not verify.
+func (d *discovery) introductionAdvice(height uint64) string {
 	if d.unverified.Load() <= height {
 		return ""
 	}

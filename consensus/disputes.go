@@ -17,21 +17,21 @@ type disputes struct {
 	validators *validatorSet
 
 	book *dispute.Book
-	// nudged wakes the arbiter before its next tick.
-	nudged chan struct{}
+	// changed wakes the arbiter before its next tick.
+	changed chan struct{}
 }
 
 func newDisputes(cfg *Config, stores *stores, validators *validatorSet, saved dispute.Saved) *disputes {
-	d := &disputes{cfg: cfg, stores: stores, validators: validators, nudged: make(chan struct{}, 1)}
+	d := &disputes{cfg: cfg, stores: stores, validators: validators, changed: make(chan struct{}, 1)}
 	d.book = dispute.Open(dispute.Replica{
-		Domain: cfg.Founding.Hash, HashAt: stores.hashAt, Validator: validators.validator, Voters: validators.voters,
-		Recoveries: d.recoveries, Changed: func() { nudge(d.nudged) },
+		Domain: cfg.Founding.Hash, HashAt: stores.hashAt, Validator: validators.find, Voters: validators.voters,
+		Recoveries: d.recoveries, Changed: func() { nudge(d.changed) },
 	}, saved)
 	return d
 }
 
-// holds reports whether receipts are withheld.
-func (d *disputes) holds() bool { return d.book.Verdict().Height != 0 }
+// withholdsReceipts reports whether receipts are withheld.
+func (d *disputes) withholdsReceipts() bool { return d.book.Verdict().Height != 0 }
 
 // doubt withholds receipts after a conflict with a peer, until a majority has signed this history at the height.
 func (d *disputes) doubt(peer string, height uint64) {
@@ -67,7 +67,7 @@ func (d *disputes) doubleSigners() (names []string) {
 func (d *disputes) warnings() (all []warning.Warning) {
 	verdict, explained := d.book.Verdict(), false
 	for _, p := range d.book.Proofs() {
-		v, _ := d.validators.validator(p.Validator())
+		v, _ := d.validators.find(p.Validator())
 		disputed := verdict.Height != 0 && (slices.Contains(verdict.Excluded, v.Name) || d.book.Opposes(v))
 		all = append(all, warning.DoubleSigned(p.Validator(), p.Height(), evidenceDir+"/"+p.FileName(), disputed))
 		explained = explained || disputed

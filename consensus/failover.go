@@ -24,7 +24,7 @@ type failover struct {
 	asker      *asker
 	agreement  *agreement
 	fitness    *fitness
-	gate       *gate
+	filter     *messageFilter
 
 	started time.Time
 	// reset wakes run.
@@ -37,8 +37,8 @@ type failover struct {
 	broken time.Time
 }
 
-// standing is a voter's answer to the poll. An earlier release sends none.
-type standing struct {
+// electionState is a voter's answer to the poll. An earlier release sends none.
+type electionState struct {
 	Lost bool   `json:"lost,omitempty"`
 	Term uint64 `json:"term"`
 	// Entry and EntryTerm are the end of its log.
@@ -49,7 +49,7 @@ type standing struct {
 	server raft.Server
 }
 
-func (s standing) compareLog(other standing) int {
+func (s electionState) compareLog(other electionState) int {
 	return cmp.Or(cmp.Compare(s.EntryTerm, other.EntryTerm), cmp.Compare(s.Entry, other.Entry))
 }
 
@@ -91,9 +91,9 @@ func (f *failover) untilLost() time.Duration {
 	}
 }
 
-// standing waits for a loss that is near, because the voters notice it at slightly different times. It returns nil if
+// electionState waits for a loss that is near, because the voters notice it at slightly different times. It returns nil if
 // this node cannot vote.
-func (f *failover) standing(ctx context.Context) *standing {
+func (f *failover) electionState(ctx context.Context) *electionState {
 	if f.raft.running() == nil || f.life.failure() != nil {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (f *failover) standing(ctx context.Context) *standing {
 	if err != nil {
 		return nil
 	}
-	return &standing{Lost: f.untilLost() <= 0, Term: f.raft.CurrentTerm(), Entry: entry, EntryTerm: term, Unfit: f.fitness.unfitToLead()}
+	return &electionState{Lost: f.untilLost() <= 0, Term: f.raft.CurrentTerm(), Entry: entry, EntryTerm: term, Unfit: f.fitness.unfitToLead()}
 }
 
 // run polls a quarter of a lease ahead of the loss, so that the answers are on their way when it happens.
@@ -145,7 +145,7 @@ func (f *failover) replaceLeader(ctx context.Context, contact time.Time) {
 			waited++
 			pause(ctx, lease/4)
 		default:
-			f.gate.stand(ctx, term, func() bool { return f.untilLost() <= 0 })
+			f.filter.campaign(ctx, term, func() bool { return f.untilLost() <= 0 })
 			return
 		}
 	}
@@ -165,26 +165,26 @@ func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
 	heard := slices.DeleteFunc(f.raft.otherVoters(), func(s raft.Server) bool {
 		return string(s.Address) == leader || f.agreement.silence(string(s.Address)) > lease/2
 	})
-	var all []standing
-	for s, a := range poll(ctx, append(heard, voters[own]), f.asker.asking(ctx, question{Standing: true})) {
+	var all []electionState
+	for s, a := range poll(ctx, append(heard, voters[own]), f.asker.askFunc(ctx, question{Standing: true})) {
 		if a.Standing != nil && a.Standing.Lost && a.Standing.Term <= term {
 			a.Standing.server = s
 			all = append(all, *a.Standing)
 		}
 	}
-	return slices.IndexFunc(f.ranking(all, len(voters)), func(s standing) bool { return s.server == voters[own] })
+	return slices.IndexFunc(f.ranking(all, len(voters)), func(s electionState) bool { return s.server == voters[own] })
 }
 
 // ranking lists those that a majority of the voters would elect, the best placed first.
-func (f *failover) ranking(all []standing, voters int) (electable []standing) {
-	slices.SortFunc(all, standing.compareLog)
+func (f *failover) ranking(all []electionState, voters int) (electable []electionState) {
+	slices.SortFunc(all, electionState.compareLog)
 	for _, s := range all {
 		if len(all) > voters/2 && s.compareLog(all[voters/2]) >= 0 {
 			electable = append(electable, s)
 		}
 	}
-	preference := func(s standing) int { return f.validators.preference(s.server, s.Unfit) }
-	slices.SortFunc(electable, func(a, b standing) int {
+	preference := func(s electionState) int { return f.validators.preference(s.server, s.Unfit) }
+	slices.SortFunc(electable, func(a, b electionState) int {
 		return cmp.Or(cmp.Compare(preference(b), preference(a)), b.compareLog(a), cmp.Compare(a.server.ID, b.server.ID))
 	})
 	return electable

@@ -31,17 +31,17 @@ func (t termEnds) with(last termEnd, current, executed uint64) termEnds {
 	return t
 }
 
-// holding is a validator's evidence on an entry. An earlier release sends none.
-type holding struct {
+// commitEvidence is a validator's evidence on an entry. An earlier release sends none.
+type commitEvidence struct {
 	Executed bool `json:"executed,omitempty"`
 	// During lists each term T in which it stored an entry of term T that is this one, or follows it.
 	During []uint64 `json:"during,omitempty"`
 }
 
-func (lh *localHistory) holdingOf(entry uint64) holding {
+func (lh *localHistory) commitEvidence(entry uint64) commitEvidence {
 	term, last, err := lastEntry(lh.cfg.Log, lh.cfg.Snapshots)
-	ends, executed := lh.memory.termEnds(termEnd{term, last})
-	h := holding{Executed: entry <= executed}
+	ends, executed := lh.persisted.termEnds(termEnd{term, last})
+	h := commitEvidence{Executed: entry <= executed}
 	if err != nil || h.Executed {
 		return h
 	}
@@ -59,15 +59,15 @@ func (lh *localHistory) holdingOf(entry uint64) holding {
 	return h
 }
 
-// final reports whether the voters prove that an entry is committed.
-func (g *gate) final(entry, term uint64) bool {
-	ctx, cancel := context.WithTimeout(g.life.ctx, g.cfg.Timing.Lease/2)
+// isCommitted reports whether the voters prove that an entry is committed.
+func (mf *messageFilter) isCommitted(entry, term uint64) bool {
+	ctx, cancel := context.WithTimeout(mf.life.ctx, mf.cfg.Timing.Lease/2)
 	defer cancel()
-	voters, executed, most, during := g.raft.voters(), 0, 0, map[uint64]int{}
-	for _, a := range poll(ctx, voters, g.asker.asking(ctx, question{Entry: entry})) {
-		if g.provesExecuted(a.Seen, entry) { // this node must not sign another block in its place
-			g.memory.executed(a.Seen.Stored.Executed)
-			g.replay(g.life.ctx)
+	voters, executed, most, during := mf.raft.voters(), 0, 0, map[uint64]int{}
+	for _, a := range poll(ctx, voters, mf.asker.askFunc(ctx, question{Entry: entry})) {
+		if mf.provesExecuted(a.Seen, entry) { // this node must not sign another block in its place
+			mf.persisted.noteExecuted(a.Seen.Stored.Executed)
+			mf.replay(mf.life.ctx)
 			return true
 		}
 		if a.Term != term {
@@ -86,11 +86,11 @@ func (g *gate) final(entry, term uint64) bool {
 }
 
 // provesExecuted reports whether this node signed, before a crash, that it had executed an entry of its present log.
-func (g *gate) provesExecuted(said *tx.Attestation, entry uint64) bool {
+func (mf *messageFilter) provesExecuted(said *tx.Attestation, entry uint64) bool {
 	if said == nil || said.Stored.Executed < entry {
 		return false
 	}
-	self, _ := g.validators.validator(g.cfg.Name)
-	term, err := g.history.termOf(said.Stored.Entry)
-	return err == nil && term == said.Stored.EntryTerm && g.validators.signed(self, said)
+	self, _ := mf.validators.find(mf.cfg.Name)
+	term, err := mf.history.termOf(said.Stored.Entry)
+	return err == nil && term == said.Stored.EntryTerm && mf.validators.signedBy(self, said)
 }

@@ -53,6 +53,6 @@ func (ft *fitness) unfitness() string {
 
 // unfitToLead is what this node reports, so that no leader hands over to it. Without a majority it would not win.
 func (ft *fitness) unfitToLead() bool {
-	return ft.diskFull() != nil || ft.unfitness() != "" || ft.stall.stalledLately() || ft.life.stoppedProposing.Load() ||
+	return ft.diskFull() != nil || ft.unfitness() != "" || ft.stall.recent() || ft.life.proposingStopped.Load() ||
 		!ft.agreement.majorityAgrees(func(*peer) bool { return true })
 }

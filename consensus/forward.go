@@ -41,9 +41,9 @@ func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, 
 	}
 	receipts, err := decodeAnswer(code, list, len(raws))
 	if err == nil {
-		receipts, err = sb.confirm(ctx, leader, raws, receipts)
+		receipts, err = sb.confirmReceipts(ctx, leader, raws, receipts)
 	}
-	if _, undisputed := sb.agreement.agreed(); err == nil && !undisputed { // these are this replica's receipts
+	if _, undisputed := sb.agreement.agreedHeight(); err == nil && !undisputed { // these are this replica's receipts
 		return nil, fmt.Errorf("%w (replicas differ)", ErrUnknownOutcome)
 	}
 	if err != nil || !counts {
@@ -60,23 +60,23 @@ func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, 
 
 // checkForOlderLeader checks a request in place of a leader whose release may not. It cannot see other requests.
 func (sb *submitter) checkForOlderLeader(ctx context.Context, leader string, raws [][]byte) error {
-	if sb.agreement.lookUp(leader).known.Version != 1 {
+	if sb.agreement.lookUp(leader).version.Version != 1 {
 		return nil
 	}
-	e, err := sb.admission.enter(raws)
+	e, err := sb.admission.verify(raws)
 	if err != nil {
 		return nil // the leader knows better
 	}
-	defer sb.admission.forget(e)
-	if sb.membership.membershipTransactions(e.verified) == nil {
+	defer sb.admission.release(e)
+	if sb.membership.transactions(e.verified) == nil {
 		return nil
 	}
 	// An approval may refer to a block that is not executed here yet.
-	height := sb.agreement.lookUp(leader).said.Height
+	height := sb.agreement.lookUp(leader).latest.Height
 	if err := sb.agreement.waitHeight(ctx, height); err != nil {
 		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
-	return sb.membership.checkMembership(ctx, e.verified)
+	return sb.membership.check(ctx, e.verified)
 }
 
 // streamToLeader prefers an open forward stream. A leader that has fallen silent is dialled instead: if that fails,
@@ -115,9 +115,9 @@ func newestHeight(receipts []Answer) (height uint64) {
 	return height
 }
 
-// confirm hands on a leader's receipts only as the ledger here has them: this node's word
+// confirmReceipts hands on a leader's receipts only as the ledger here has them: this node's word
 // is worth no less than its own. What leaves no record only says that nothing happened.
-func (sb *submitter) confirm(ctx context.Context, leader string, raws [][]byte, receipts []Answer) ([]Answer, error) {
+func (sb *submitter) confirmReceipts(ctx context.Context, leader string, raws [][]byte, receipts []Answer) ([]Answer, error) {
 	newest := newestHeight(receipts)
 	if sb.agreement.waitHeight(ctx, newest) != nil {
 		return nil, fmt.Errorf("%w (%s reports height %d, which this node has not reached)", ErrUnknownOutcome, leader, newest)
@@ -184,7 +184,7 @@ func (sb *submitter) answerForwarded(ctx context.Context, conn net.Conn, from *b
 		_, err := from.Peek(1)
 		next <- err
 	}()
-	code, list := encodeAnswer(sb.submitForOther(ctx, raws, when))
+	code, list := encodeAnswer(sb.submitForwarded(ctx, raws, when))
 	_ = conn.SetWriteDeadline(time.Now().Add(requestTime))
 	if sendList(conn, list, code) != nil {
 		return nil
@@ -192,12 +192,12 @@ func (sb *submitter) answerForwarded(ctx context.Context, conn net.Conn, from *b
 	return next
 }
 
-func (sb *submitter) submitForOther(ctx context.Context, raws [][]byte, when answerTime) ([]Answer, error) {
+func (sb *submitter) submitForwarded(ctx context.Context, raws [][]byte, when answerTime) ([]Answer, error) {
 	if sb.raft.leader() != sb.cfg.Name || sb.agreement.signerDown() { // it is about to hand over
 		return nil, ErrNoLeader
 	}
 	if full := sb.fitness.diskFull(); full != nil {
 		return nil, full
 	}
-	return sb.submitHere(ctx, raws, when)
+	return sb.submitAsLeader(ctx, raws, when)
 }

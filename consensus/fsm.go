@@ -20,7 +20,7 @@ type fsm struct {
 	life        *lifecycle
 	raft        *raftHandle
 	stores      *stores
-	memory      *memory
+	persisted   *persistedState
 	validators  *validatorSet
 	stages      *stages
 	disputes    *disputes
@@ -29,9 +29,9 @@ type fsm struct {
 	transport   *transport
 	reporter    *reporter
 
-	// handed is the index of the newest entry that Raft handed over, or holds to
+	// lastIndex is the index of the newest entry that Raft handed over, or holds to
 	// be in the newest snapshot.
-	handed uint64
+	lastIndex uint64
 	// failed is set for good when this machine could not apply a block: the
 	// replica executes nothing more, and replays from the log after a restart.
 	failed error
@@ -45,13 +45,13 @@ func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 // ApplyBatch executes blocks. The answer to each is a state.Applied, or an
 // error where this machine failed. Entries that are no blocks are Raft's own.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
-	if n := atOnce(logs); n < len(logs) {
+	if n := batchSize(logs); n < len(logs) {
 		return append(f.ApplyBatch(logs[:n]), f.ApplyBatch(logs[n:])...)
 	}
 	answers := make([]any, len(logs))
 	entries, at := make([]state.Entry, 0, len(logs)), make([]int, 0, len(logs))
 	for i, l := range logs {
-		f.handed = l.Index
+		f.lastIndex = l.Index
 		if l.Type == raft.LogCommand {
 			entries, at = append(entries, state.Entry{Index: l.Index, Block: l.Data}), append(at, i)
 		}
@@ -74,7 +74,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		}
 	}
 	if err == nil {
-		f.memory.executed(entries[len(entries)-1].Index)
+		f.persisted.noteExecuted(entries[len(entries)-1].Index)
 		f.afterApply(applied, time.Since(began))
 	}
 	return answers
@@ -113,16 +113,16 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if f.failed != nil {
 		return nil, f.failed
 	}
-	if l := f.stores.ledger(); f.handed < l.AppliedIndex() || !l.IndexKnown() {
+	if l := f.stores.ledger(); f.lastIndex < l.AppliedIndex() || !l.IndexKnown() {
 		return nil, errReplaying
 	}
-	defer func(began time.Time) { f.stages.stalled("snapshot", time.Since(began)) }(time.Now())
+	defer func(began time.Time) { f.stages.noteDelay("snapshot", time.Since(began)) }(time.Now())
 	defer f.stages.executing.Begin(1)()
 	c, err := newCheckpoint(f.life.ctx, f.cfg.Snapshots, f.stores)
 	if err != nil {
 		return nil, err
 	}
-	c.vouched = f.snapshotter.vouchers
+	c.collectSignatures = f.snapshotter.collectSignatures
 	return c, nil
 }
 
@@ -134,7 +134,7 @@ func (f *fsm) Restore(from io.ReadCloser) error {
 	}
 	f.stages.applying.Store(true)
 	defer f.stages.applying.Store(false)
-	defer func(began time.Time) { f.stages.stalled("restore", time.Since(began)) }(time.Now())
+	defer func(began time.Time) { f.stages.noteDelay("restore", time.Since(began)) }(time.Now())
 	err := f.stores.restore(from)
 	if err != nil {
 		// The old ledger is still the live one, but Raft will not go on with
@@ -143,10 +143,10 @@ func (f *fsm) Restore(from io.ReadCloser) error {
 		f.life.fail(err)
 		return err
 	}
-	f.handed = f.stores.ledger().AppliedIndex()
-	f.memory.executed(f.handed)
+	f.lastIndex = f.stores.ledger().AppliedIndex()
+	f.persisted.noteExecuted(f.lastIndex)
 	f.reloadValidators()
-	f.agreement.advanced()
+	f.agreement.attestAndWake()
 	return nil
 }
 
@@ -202,11 +202,11 @@ func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 		}
 	}
 	f.reloadValidators()
-	f.agreement.advanced()
+	f.agreement.attestAndWake()
 	if o := f.cfg.Observer.Applied; o != nil {
 		o(len(applied), transactions, rejected, took)
 	}
-	f.stages.stalled("apply", took)
+	f.stages.noteDelay("apply", took)
 }
 
 // reloadValidators reads the ledger's list of validators, and adapts the report streams to a new one.

@@ -128,7 +128,7 @@ func (h *handover) fasterMajority(ctx context.Context, step time.Duration, withR
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.stallUnit())
 	defer cancel()
 	voters := h.raft.voters()
-	for s, a := range poll(ctx, h.raft.otherVoters(), h.asker.asking(ctx, question{Vitals: true})) {
+	for s, a := range poll(ctx, h.raft.otherVoters(), h.asker.askFunc(ctx, question{Vitals: true})) {
 		if v := a.Vitals; !v.Unable && v.Step < step/slowTimes && (withRecovering || !v.Recovering) {
 			faster = append(faster, standby{s, v})
 		}

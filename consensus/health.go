@@ -49,12 +49,12 @@ type Examiner interface {
 // discovery depends on it.
 type healthMonitor struct {
 	cfg         *Config
-	knows       tx.KnownVersion
+	version     tx.KnownVersion
 	life        *lifecycle
 	stall       *stall
 	raft        *raftHandle
 	stores      *stores
-	memory      *memory
+	persisted   *persistedState
 	validators  *validatorSet
 	asker       *asker
 	disputes    *disputes
@@ -66,7 +66,7 @@ type healthMonitor struct {
 	discovery   *discovery
 	snapshotter *snapshotter
 	bans        *banList
-	gate        *gate
+	filter      *messageFilter
 	proposer    *proposer
 	arbiter     *arbiter
 
@@ -79,9 +79,9 @@ type healthMonitor struct {
 	// startIndex is the last command that may have been committed before this node started, once startKnown is set.
 	startIndex uint64
 	startKnown bool
-	// served is the last value of Status.Serving. A node that is ready may lag a little, but one that is not must first
+	// wasReady is the last value of Status.Serving. A node that is ready may lag a little, but one that is not must first
 	// catch up completely.
-	served bool
+	wasReady bool
 }
 
 // setExaminer implements Node.SetExaminer.
@@ -152,7 +152,7 @@ func (hm *healthMonitor) survey(ctx context.Context, depth Depth, probe bool) (r
 	asked := slices.DeleteFunc(slices.Clone(hm.validators.all()), func(v tx.Validator) bool {
 		return !slices.Contains(peers.silent, v.Name)
 	})
-	for s, a := range poll(ctx, servers(asked), hm.asker.asking(ctx, question{Health: depth})) {
+	for s, a := range poll(ctx, servers(asked), hm.asker.askFunc(ctx, question{Health: depth})) {
 		name := string(s.Address)
 		peers.answered = append(peers.answered, name)
 		peers.silent = slices.DeleteFunc(peers.silent, func(other string) bool { return other == name })

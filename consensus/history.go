@@ -12,10 +12,10 @@ import (
 
 // localHistory answers questions about this replica's entries and blocks, from its Raft log, snapshots and ledger.
 type localHistory struct {
-	cfg    *Config
-	raft   *raftHandle
-	stores *stores
-	memory *memory
+	cfg       *Config
+	raft      *raftHandle
+	stores    *stores
+	persisted *persistedState
 
 	terms terms
 	// staleEntry is the index of an entry that Raft expects in the log although a snapshot has removed it; 0 for none.
@@ -113,10 +113,10 @@ func (lh *localHistory) snapshotName() string {
 	return ""
 }
 
-// skipCut leaves out the entries of a request that are in the newest snapshot and no longer in the log. They are
+// skipCompacted leaves out the entries of a request that are in the newest snapshot and no longer in the log. They are
 // committed, so the leader has the same. Raft could not compare them, would refuse, and be sent an older snapshot. It
 // reports whether the rest follows on that snapshot, where the log cannot confirm this.
-func (lh *localHistory) skipCut(m *raft.AppendEntriesRequest) (adjoins bool, err error) {
+func (lh *localHistory) skipCompacted(m *raft.AppendEntriesRequest) (adjoins bool, err error) {
 	first, err := lh.cfg.Log.FirstIndex()
 	if err != nil || m.PrevLogEntry == 0 && len(m.Entries) == 0 || first != 0 && m.PrevLogEntry+1 > first {
 		return false, err

@@ -16,17 +16,17 @@ type lifecycle struct {
 	// ctx ends when the node shuts down or is superseded.
 	ctx    context.Context
 	cancel context.CancelFunc
-	// beginning orders run and stop, so that no goroutine starts after the stop.
-	beginning sync.Mutex
-	work      sync.WaitGroup
+	// startMu orders run and stop, so that no goroutine starts after the stop.
+	startMu sync.Mutex
+	work    sync.WaitGroup
 
 	failOnce sync.Once
 	// done is closed when the node has failed; err is the cause.
 	done chan struct{}
 	err  error
 
-	// stoppedProposing is set once this node must not propose blocks or stand for election any more.
-	stoppedProposing atomic.Bool
+	// proposingStopped is set once this node must not propose blocks or stand for election any more.
+	proposingStopped atomic.Bool
 	// superseded describes the forced recovery that replaced this validator; nil if there was none.
 	superseded atomic.Pointer[string]
 	// problem explains why Raft has not started; nil or empty once it has.
@@ -41,8 +41,8 @@ func newLifecycle(cfg *Config) *lifecycle {
 // run starts a goroutine that ends with the node. It is false, and nothing
 // starts, when the node is ending already.
 func (lc *lifecycle) run(f func(context.Context)) bool {
-	lc.beginning.Lock()
-	defer lc.beginning.Unlock()
+	lc.startMu.Lock()
+	defer lc.startMu.Unlock()
 	if lc.ctx.Err() != nil {
 		return false
 	}
@@ -53,8 +53,8 @@ func (lc *lifecycle) run(f func(context.Context)) bool {
 
 // stop cancels the goroutines, and makes run refuse new ones. It does not wait for them.
 func (lc *lifecycle) stop() {
-	lc.beginning.Lock()
-	defer lc.beginning.Unlock()
+	lc.startMu.Lock()
+	defer lc.startMu.Unlock()
 	lc.cancel()
 }
 
@@ -67,7 +67,7 @@ func (lc *lifecycle) fail(err error) {
 		} else {
 			lc.cfg.Logger.Error("consensus: stopping", "node", lc.cfg.Name, "error", err)
 		}
-		lc.stoppedProposing.Store(true)
+		lc.proposingStopped.Store(true)
 		close(lc.done)
 	})
 }
@@ -84,7 +84,7 @@ func (lc *lifecycle) failure() error {
 
 func (lc *lifecycle) setProblem(text string) { lc.problem.Store(&text) }
 
-var errOver = errors.New("consensus: this node no longer takes part")
+var errRetired = errors.New("consensus: this node no longer takes part")
 
 // supersede ends this node's part in consensus: the register goes on elsewhere.
 func (lc *lifecycle) supersede(how string) {
@@ -92,8 +92,8 @@ func (lc *lifecycle) supersede(how string) {
 	lc.setProblem(how)
 }
 
-// over is the error of whoever asks a node that was superseded for its part.
-func (lc *lifecycle) over() error {
+// checkSuperseded is the error of whoever asks a node that was superseded for its part.
+func (lc *lifecycle) checkSuperseded() error {
 	if how := lc.superseded.Load(); how != nil {
 		return fmt.Errorf("%w: %s", ErrSuperseded, *how)
 	}

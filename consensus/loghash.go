@@ -38,7 +38,7 @@ type logMismatch struct {
 // this replica has executed before without one means that its own execution has changed. That stops it, even if
 // every other replica has changed in the same way.
 func (f *fsm) checkLogHashes(entries []state.Entry) error {
-	executed := f.memory.mine().Executed
+	executed := f.persisted.stored().Executed
 	for _, e := range entries {
 		var block tx.BlockHead
 		if block.Unmarshal(e.Block) != nil || len(block.AppliedHash) != len(tx.ID{}) {

@@ -126,7 +126,7 @@ func newMachine(fs vfs.FS) (*machine, error) {
 	}
 	c.Asleep = func() time.Duration { return 0 }
 	c.Now, c.OnValidators = time.Now, func(_, _ []tx.Validator) {}
-	n := newNode(c, emptyMemory(), tx.KnownVersion{})
+	n := newNode(c, emptyPersistedState(), tx.KnownVersion{})
 	if err := n.stores.openLive(); err != nil {
 		return nil, errors.Join(err, n.end())
 	}
@@ -134,13 +134,13 @@ func newMachine(fs vfs.FS) (*machine, error) {
 		return nil, errors.Join(err, n.end(), n.stores.close())
 	}
 	n.fsm.reloadValidators()
-	_, n.fsm.handed, err = newestSnapshot(kept)
+	_, n.fsm.lastIndex, err = newestSnapshot(kept)
 	return &machine{n}, err
 }
 
-// emptyMemory has no log behind it.
-func emptyMemory() *memory {
-	return &memory{known: map[raft.ServerID]tx.Attestation{}, disputes: func() dispute.Saved { return dispute.Saved{} }}
+// emptyPersistedState has no log behind it.
+func emptyPersistedState() *persistedState {
+	return &persistedState{reports: map[raft.ServerID]tx.Attestation{}, disputes: func() dispute.Saved { return dispute.Saved{} }}
 }
 
 // hand gives the entries from..to to the ledger.
@@ -155,7 +155,7 @@ func (m *machine) hand(h *history, from, to uint64) {
 // replay does what Raft does at a start: it hands over what follows the newest
 // snapshot's label.
 func (m *machine) replay(h *history, to uint64) {
-	m.hand(h, m.fsm.handed+1, to)
+	m.hand(h, m.fsm.lastIndex+1, to)
 }
 
 // wantHead compares with what a leader has after the entry.

@@ -38,8 +38,8 @@ type membership struct {
 	turn chan struct{}
 }
 
-// changeMembership moves Raft's configuration one step towards the ledger's list of validators.
-func (mb *membership) changeMembership() {
+// reconfigure moves Raft's configuration one step towards the ledger's list of validators.
+func (mb *membership) reconfigure() {
 	have, lease := mb.raft.GetConfiguration().Configuration().Servers, mb.cfg.Timing.Lease
 	running := func(s raft.Server) bool {
 		return s.ID == mb.cfg.serverID() || mb.followers.reachable(s.Address, lease)
@@ -154,7 +154,7 @@ func nextStep(have, want []raft.Server, leader raft.ServerID, running func(raft.
 }
 
 func (mb *membership) logChange(f raft.IndexFuture) {
-	if err := mb.raft.settled(f); err != nil {
+	if err := mb.raft.await(f); err != nil {
 		mb.cfg.Logger.Warn("consensus: change the membership", "error", err)
 	}
 }
@@ -199,7 +199,7 @@ func (vs *validatorSet) configurationFits(data []byte) (fits bool, err error) {
 	}
 	servers, err := decodeServers(data)
 	if err != nil {
-		return false, lie{err.Error()}
+		return false, violation{err.Error()}
 	}
 	lists, err := vs.recentLists()
 	if err != nil {

@@ -25,9 +25,9 @@ const (
 	guardLeases = 5
 )
 
-// membershipTransactions returns, by position, the transactions of a request that concern the membership. Only the
+// transactions returns, by position, the transactions of a request that concern the membership. Only the
 // ministry's count: the ledger rejects those of other parties, who must not learn which validators are down.
-func (mb *membership) membershipTransactions(all []tx.Verified) (found map[int]tx.Verified) {
+func (mb *membership) transactions(all []tx.Verified) (found map[int]tx.Verified) {
 	for i := range all {
 		body := all[i].Body()
 		if !slices.ContainsFunc(body.Operations, concernsMembership) {
@@ -44,11 +44,11 @@ func (mb *membership) membershipTransactions(all []tx.Verified) (found map[int]t
 }
 
 // submitFunc proposes a request that has passed admission, and waits for its receipts.
-type submitFunc func(context.Context, *entering, answerTime) ([]Answer, error)
+type submitFunc func(context.Context, *checkedRequest, answerTime) ([]Answer, error)
 
-// submitMembership submits a request that concerns the membership. Such requests go one at a time, and each keeps
+// submit submits a request that concerns the membership. Such requests go one at a time, and each keeps
 // its turn until its outcome is known, also if its caller gives up: the next check must see what it did.
-func (mb *membership) submitMembership(ctx context.Context, e *entering, submit submitFunc) ([]Answer, error) {
+func (mb *membership) submit(ctx context.Context, e *checkedRequest, submit submitFunc) ([]Answer, error) {
 	select {
 	case mb.turn <- struct{}{}:
 	case <-ctx.Done():
@@ -60,11 +60,11 @@ func (mb *membership) submitMembership(ctx context.Context, e *entering, submit 
 		defer func() { <-mb.turn }()
 		// The barrier executes blocks whose outcome was reported as unknown.
 		term := mb.raft.CurrentTerm()
-		if mb.raft.settled(mb.raft.Barrier(0)) != nil {
+		if mb.raft.await(mb.raft.Barrier(0)) != nil {
 			done <- ErrNoLeader
 			return
 		}
-		err := mb.checkMembership(ctx, e.verified)
+		err := mb.check(ctx, e.verified)
 		if mb.raft.CurrentTerm() != term || ctx.Err() != nil && err == nil {
 			err = ErrNoLeader
 		}
@@ -105,12 +105,12 @@ func (mb *membership) awaitConfiguration(ctx context.Context) {
 		case <-time.After(retryAfter):
 		}
 	}
-	_ = mb.raft.settled(mb.raft.Barrier(0)) // commits the last step
+	_ = mb.raft.await(mb.raft.Barrier(0)) // commits the last step
 }
 
-// checkMembership refuses a request that can lead to an unsafe membership. A validator counts as running only once
+// check refuses a request that can lead to an unsafe membership. A validator counts as running only once
 // it has reported since the check began, so one that crashed a moment ago does not.
-func (mb *membership) checkMembership(ctx context.Context, request []tx.Verified) error {
+func (mb *membership) check(ctx context.Context, request []tx.Verified) error {
 	all, err := mb.outcomesOf(request)
 	refuse := func(position int, why error) error {
 		return &Refused{position, &tx.Rejection{Reason: tx.UnsafeValidatorChange, Subject: why.Error()}}
@@ -164,7 +164,7 @@ func (mb *membership) outcomesOf(request []tx.Verified) ([]clusterConfig, error)
 	if err != nil {
 		return nil, err
 	}
-	transactions := mb.membershipTransactions(request)
+	transactions := mb.transactions(request)
 	for i := range foreseen {
 		if foreseen[i].First != nil {
 			delete(transactions, i)
@@ -186,8 +186,8 @@ func (mb *membership) healthSince(validators []tx.Validator, since time.Time, he
 	for _, v := range validators {
 		p := view.peer(v.Name)
 		health[v.Name] = quorum.Member{
-			Up:     p.heard.After(since) && p.differs == 0 && !slices.Contains(distrusted, v.Name),
-			Behind: p.said.Height < height || p.leader != leader,
+			Up:     p.lastReport.After(since) && p.differs == 0 && !slices.Contains(distrusted, v.Name),
+			Behind: p.latest.Height < height || p.leader != leader,
 		}
 	}
 	health[mb.cfg.Name] = quorum.Member{Up: true}

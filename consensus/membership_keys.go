@@ -70,7 +70,7 @@ func (mb *membership) heldKeys(ctx context.Context, validators []tx.Validator) m
 	ctx, cancel := context.WithTimeout(ctx, reportWait/2)
 	defer cancel()
 	held := map[string][][]byte{mb.cfg.Name: mb.cfg.Keeper.PublicKeys()}
-	for s, a := range poll(ctx, servers(validators), mb.asker.asking(ctx, question{Keys: true})) {
+	for s, a := range poll(ctx, servers(validators), mb.asker.askFunc(ctx, question{Keys: true})) {
 		held[string(s.Address)] = a.Keys
 	}
 	return held

@@ -22,7 +22,7 @@ type Node struct {
 	life       *lifecycle
 	raft       *raftHandle
 	stores     *stores
-	memory     *memory
+	persisted  *persistedState
 	validators *validatorSet
 
 	// Agreement, and what builds on the peers' reports.
@@ -34,7 +34,7 @@ type Node struct {
 	snapshotter *snapshotter
 
 	// Raft's messages and its log.
-	gate      *gate
+	filter    *messageFilter
 	transport *transport
 	log       *watchedLog
 
@@ -68,15 +68,15 @@ func Start(cfg Config) (*Node, error) {
 	if cfg.Network == nil {
 		return nil, errors.New("consensus: no network is given")
 	}
-	knows, err := tx.NewKnownVersion(cfg.Founding.Hash, cfg.Name, state.ProtocolVersion, cfg.Key)
+	version, err := tx.NewKnownVersion(cfg.Founding.Hash, cfg.Name, state.ProtocolVersion, cfg.Key)
 	if err != nil {
 		return nil, err
 	}
-	memory, err := newMemory(cfg.Log)
+	persisted, err := loadPersistedState(cfg.Log)
 	if err != nil {
 		return nil, err
 	}
-	n := newNode(cfg, memory, knows)
+	n := newNode(cfg, persisted, version)
 	if err := n.stores.openLive(); err != nil {
 		return nil, errors.Join(err, n.end())
 	}
@@ -102,22 +102,22 @@ func (n *Node) start() error {
 		n.validators.setIntroduced(r.Validators)
 	}
 	if cfg.Introduce != nil {
-		all, err := cfg.Introduce(n.validators.electors())
+		all, err := cfg.Introduce(n.validators.currentVoters())
 		if err != nil {
 			return err
 		}
 		n.validators.setIntroduced(all)
 	}
 	if n.life.superseded.Load() != nil {
-		n.agreement.advanced()
+		n.agreement.attestAndWake()
 		return nil
 	}
-	if err := errors.Join(n.validators.recallFormer(), n.listen()); err != nil {
+	if err := errors.Join(n.validators.loadFormer(), n.listen()); err != nil {
 		return err
 	}
-	n.agreement.advanced()
+	n.agreement.attestAndWake()
 	n.life.run(n.arbiter.run)
-	n.life.run(n.takePart)
+	n.life.run(n.startRaft)
 	return nil
 }
 
@@ -159,25 +159,25 @@ func (n *Node) listen() error {
 		return nil
 	}
 	return errors.Join(
-		serve(raftStream, func(c net.Conn) { n.gate.serveRaft(n.life.ctx, c) }),
-		serve(appendStream, func(c net.Conn) { n.gate.serveAppends(n.life.ctx, c) }),
+		serve(raftStream, func(c net.Conn) { n.filter.serveRaft(n.life.ctx, c) }),
+		serve(appendStream, func(c net.Conn) { n.filter.serveAppends(n.life.ctx, c) }),
 		serve(submitStream, func(c net.Conn) { n.submitter.serveSubmit(n.life.ctx, c) }),
 		serve(forwardStream, func(c net.Conn) { n.submitter.serveForwards(n.life.ctx, c) }),
-		serve(reportStream, n.reporter.hearReports),
+		serve(reportStream, n.reporter.serveReports),
 		serve(askStream, n.responder.answerQuestions),
 	)
 }
 
-// takePart asks the peers what they remember of this node, then starts Raft.
-func (n *Node) takePart(ctx context.Context) {
-	if err := n.rollback.recall(ctx); err != nil {
+// startRaft asks the peers what they remember of this node, then starts Raft.
+func (n *Node) startRaft(ctx context.Context) {
+	if err := n.rollback.run(ctx); err != nil {
 		if ctx.Err() == nil {
 			n.life.fail(err)
 		}
 		return
 	}
 	n.life.setProblem("")
-	if err := n.found(); err != nil {
+	if err := n.bootstrap(); err != nil {
 		n.life.fail(err)
 		return
 	}
@@ -186,7 +186,7 @@ func (n *Node) takePart(ctx context.Context) {
 		n.life.fail(err)
 		return
 	}
-	n.fsm.handed = label
+	n.fsm.lastIndex = label
 	// Raft reads each of the newest entries several times, and each read would copy a block.
 	newest, err := raft.NewLogCache(2*maxInFlight, n.log)
 	if err != nil {
@@ -200,21 +200,21 @@ func (n *Node) takePart(ctx context.Context) {
 	}
 	r.RegisterObserver(raft.NewObserver(nil, false, n.raft.leaderChanges.observe))
 	n.raft.Raft = r
-	n.gate.replay(ctx)
+	n.filter.replay(ctx)
 	close(n.raft.started)
 	n.transport.prepareStreams()
-	n.life.run(n.proposer.followOffice)
+	n.life.run(n.proposer.run)
 	n.life.run(n.upkeep)
 	n.life.run(n.arbiter.saveUnconfirmed)
-	n.life.run(n.watchdog.watchProgress)
+	n.life.run(n.watchdog.run)
 	n.life.run(n.failover.run)
 	n.life.run(n.snapshotter.scrubSnapshots)
 }
 
-// found writes the first configuration into an empty log, alike on every
+// bootstrap writes the first configuration into an empty log, alike on every
 // founding voter. A node that genesis does not name founds nothing: the leader
 // adds it when the ledger says so.
-func (n *Node) found() error {
+func (n *Node) bootstrap() error {
 	existing, err := raft.HasExistingState(n.cfg.Log, n.cfg.Log, n.cfg.Snapshots)
 	if err != nil {
 		return fmt.Errorf("consensus: look for an existing log: %w", err)
@@ -233,7 +233,7 @@ func (n *Node) found() error {
 	if !n.stores.ledger().IndexKnown() {
 		// All founders with rebuilt ledgers would begin a second log, whose first
 		// blocks would pass for those that they have.
-		return n.rollback.lostMemory("its Raft log is empty, its state was rebuilt from an archive")
+		return n.rollback.lostError("its Raft log is empty, its state was rebuilt from an archive")
 	}
 	err = raft.BootstrapCluster(n.cfg.raftConfig(), n.cfg.Log, n.cfg.Log, n.cfg.Snapshots, n.transport, raft.Configuration{Servers: servers})
 	if err != nil {
@@ -256,6 +256,6 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	if r := n.raft.running(); r != nil {
 		errs = append(errs, r.Shutdown().Error())
 	}
-	errs = append(errs, n.memory.save(), n.stores.close())
+	errs = append(errs, n.persisted.save(), n.stores.close())
 	return errors.Join(errs...)
 }

@@ -13,48 +13,48 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// before says whether a directory's newest entry is older than this one.
-func before(s *tx.Stored, term, entry uint64) bool {
+// endsBefore says whether a directory's newest entry is older than this one.
+func endsBefore(s *tx.Stored, term, entry uint64) bool {
 	return s.EntryTerm < term || s.EntryTerm == term && s.Entry < entry
 }
 
-// memory keeps on behalf of each voter the last report in which it signed what it has
+// persistedState keeps on behalf of each voter the last report in which it signed what it has
 // stored, so that one that comes back with less, because its disk was lost or rolled
 // back, is told so before it votes. Nobody can say that of another without its
 // signature. A report goes out before a receipt does (report.go), so that nothing
 // acknowledged is missing in it.
-type memory struct {
+type persistedState struct {
 	log Log
 	// saving keeps the writes of the saved state in order.
 	saving chan struct{}
 	// disputes is saved with the rest. It returns what was read until the arbiter replaces it.
 	disputes func() dispute.Saved
 
-	mu    sync.Mutex
-	known map[raft.ServerID]tx.Attestation
-	dirty bool
+	mu      sync.Mutex
+	reports map[raft.ServerID]tx.Attestation
+	dirty   bool
 	// own is what this node itself has stored.
 	own  tx.Stored
 	ends termEnds
 	// starts are the newest that the peers let take part, and those after it: the
 	// peers may have been told of each.
-	starts []start
+	starts []startRecord
 }
 
-// start is one of this data directory's.
-type start struct {
+// startRecord is one of this data directory's.
+type startRecord struct {
 	Boot uint64 `json:"boot"`
 	Run  uint64 `json:"run"`
 }
 
-// absent says that a stable store has no such key: raft.StableStore has a text
+// isNotFound says that a stable store has no such key: raft.StableStore has a text
 // for it, and no error value.
-func absent(err error) bool { return err.Error() == "not found" }
+func isNotFound(err error) bool { return err.Error() == "not found" }
 
-var memoryKey = []byte("carbonledger/seen")
+var persistedKey = []byte("carbonledger/seen")
 
-// saved is what a memory leaves on the disk.
-type saved struct {
+// persistedRecord is what a memory leaves on the disk.
+type persistedRecord struct {
 	Known map[raft.ServerID]tx.Attestation `json:"known"`
 	// Executed is the newest entry that this node had executed.
 	Executed uint64        `json:"executed"`
@@ -62,20 +62,20 @@ type saved struct {
 	Disputes dispute.Saved `json:"disputes,omitzero"`
 }
 
-// newMemory reads what was seen before, and counts this start.
-func newMemory(log Log) (*memory, error) {
-	m := &memory{log: log, saving: make(chan struct{}, 1)}
-	b, err := log.Get(memoryKey)
-	if err != nil && !absent(err) {
+// loadPersistedState reads what was seen before, and counts this start.
+func loadPersistedState(log Log) (*persistedState, error) {
+	m := &persistedState{log: log, saving: make(chan struct{}, 1)}
+	b, err := log.Get(persistedKey)
+	if err != nil && !isNotFound(err) {
 		return nil, fmt.Errorf("consensus: read the persisted peer state: %w", err)
 	}
-	s := saved{Known: map[raft.ServerID]tx.Attestation{}}
+	s := persistedRecord{Known: map[raft.ServerID]tx.Attestation{}}
 	if err == nil {
 		if err := json.Unmarshal(b, &s); err != nil {
 			return nil, fmt.Errorf("consensus: read the persisted peer state: %w", err)
 		}
 	}
-	m.known, m.own.Executed, m.ends = s.Known, s.Executed, s.Ends
+	m.reports, m.own.Executed, m.ends = s.Known, s.Executed, s.Ends
 	m.disputes = func() dispute.Saved { return s.Disputes }
 	if m.own.Start, err = countBoot(log); err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func newMemory(log Log) (*memory, error) {
 	if m.own.Run, err = randomUint64(); err != nil {
 		return nil, err
 	}
-	if err := m.begin(); err != nil {
+	if err := m.recordStart(); err != nil {
 		return nil, err
 	}
 	m.own.Term, err = storedTerm(log)
@@ -98,94 +98,94 @@ func randomUint64() (uint64, error) {
 	return binary.BigEndian.Uint64(b[:]), nil
 }
 
-// of is the last report of a voter, false where none is known.
-func (m *memory) of(id raft.ServerID) (tx.Attestation, bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	a, ok := m.known[id]
+// reportOf is the last report of a voter, false where none is known.
+func (ps *persistedState) reportOf(id raft.ServerID) (tx.Attestation, bool) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	a, ok := ps.reports[id]
 	return a, ok
 }
 
-// remember keeps a voter's report, whose signature was verified, in the place of an
+// keepReport keeps a voter's report, whose signature was verified, in the place of an
 // older one. One that shows less than the older one is no reason to forget that.
-func (m *memory) remember(id raft.ServerID, a tx.Attestation) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	old, ok := m.known[id]
-	if ok && (old.Stored == a.Stored || a.Stored.Start < old.Stored.Start || lost(&old.Stored, &a.Stored, nil) != "") {
+func (ps *persistedState) keepReport(id raft.ServerID, a tx.Attestation) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	old, ok := ps.reports[id]
+	if ok && (old.Stored == a.Stored || a.Stored.Start < old.Stored.Start || lostData(&old.Stored, &a.Stored, nil) != "") {
 		return
 	}
-	m.known[id], m.dirty = a, true
+	ps.reports[id], ps.dirty = a, true
 }
 
-// wrote and executed note what this node stores and executes; mine is all of it. office is the term of a leader
+// noteStored and executed note what this node stores and executes; mine is all of it. office is the term of a leader
 // whose log had the entry.
-func (m *memory) wrote(term, index, office uint64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if before(&m.own, term, index) {
-		m.own.EntryTerm, m.own.Entry, m.own.Office = term, index, office
+func (ps *persistedState) noteStored(term, index, office uint64) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	if endsBefore(&ps.own, term, index) {
+		ps.own.EntryTerm, ps.own.Entry, ps.own.Office = term, index, office
 	}
 }
 
-// enter stores a new term, along with how far this node got in the old one (finality.go).
-func (m *memory) enter(term uint64, snapshots raft.SnapshotStore) error {
-	lastTerm, last, err := lastEntry(m.log, snapshots)
+// enterTerm stores a new term, along with how far this node got in the old one (finality.go).
+func (ps *persistedState) enterTerm(term uint64, snapshots raft.SnapshotStore) error {
+	lastTerm, last, err := lastEntry(ps.log, snapshots)
 	if err != nil {
 		return err
 	}
-	m.mu.Lock()
-	m.ends = m.ends.with(termEnd{lastTerm, last}, m.own.Term, m.own.Executed)
-	m.mu.Unlock()
-	withTerm := func(key, value []byte) error { return setBoth(m.log, termKey, term, key, value) }
-	if err := m.saveBy(withTerm, true); err != nil {
+	ps.mu.Lock()
+	ps.ends = ps.ends.with(termEnd{lastTerm, last}, ps.own.Term, ps.own.Executed)
+	ps.mu.Unlock()
+	withTerm := func(key, value []byte) error { return setBoth(ps.log, termKey, term, key, value) }
+	if err := ps.saveWith(withTerm, true); err != nil {
 		return err
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.own.Term = term
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	ps.own.Term = term
 	return nil
 }
 
 // termEnds includes the current term, given the end of the log.
-func (m *memory) termEnds(last termEnd) (_ termEnds, executed uint64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.ends.with(last, m.own.Term, m.own.Executed), m.own.Executed
+func (ps *persistedState) termEnds(last termEnd) (_ termEnds, executed uint64) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	return ps.ends.with(last, ps.own.Term, ps.own.Executed), ps.own.Executed
 }
 
-func (m *memory) executed(index uint64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.own.Executed < index {
-		m.own.Executed, m.dirty = index, true
+func (ps *persistedState) noteExecuted(index uint64) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	if ps.own.Executed < index {
+		ps.own.Executed, ps.dirty = index, true
 	}
 }
 
-func (m *memory) mine() tx.Stored {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.own
+func (ps *persistedState) stored() tx.Stored {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	return ps.own
 }
 
 // save writes what changed. A crash loses at most what was seen since the last
 // save: the other peers still know it.
-func (m *memory) save() error { return m.saveBy(m.log.Set, false) }
+func (ps *persistedState) save() error { return ps.saveWith(ps.log.Set, false) }
 
-func (m *memory) saveBy(set func(key, value []byte) error, evenIfUnchanged bool) error {
-	m.saving <- struct{}{}
-	defer func() { <-m.saving }()
-	disputes := m.disputes()
-	m.mu.Lock()
-	if !m.dirty && !evenIfUnchanged {
-		m.mu.Unlock()
+func (ps *persistedState) saveWith(set func(key, value []byte) error, evenIfUnchanged bool) error {
+	ps.saving <- struct{}{}
+	defer func() { <-ps.saving }()
+	disputes := ps.disputes()
+	ps.mu.Lock()
+	if !ps.dirty && !evenIfUnchanged {
+		ps.mu.Unlock()
 		return nil
 	}
-	b, err := json.Marshal(saved{m.known, m.own.Executed, m.ends, disputes})
-	m.dirty = false
-	m.mu.Unlock()
+	b, err := json.Marshal(persistedRecord{ps.reports, ps.own.Executed, ps.ends, disputes})
+	ps.dirty = false
+	ps.mu.Unlock()
 	if err == nil {
-		err = set(memoryKey, b)
+		err = set(persistedKey, b)
 	}
 	if err != nil {
 		return fmt.Errorf("consensus: save the persisted peer state: %w", err)
@@ -199,7 +199,7 @@ var bootKey = []byte("carbonledger/boot")
 // a directory restored from a backup counts too low and is found out.
 func countBoot(log Log) (uint64, error) {
 	boot, err := log.GetUint64(bootKey)
-	if err != nil && !absent(err) {
+	if err != nil && !isNotFound(err) {
 		return 0, fmt.Errorf("consensus: read the boot count: %w", err)
 	}
 	boot++
@@ -215,34 +215,34 @@ var startsKey = []byte("carbonledger/starts")
 // that, the oldest count as before.
 const maxStarts = 256
 
-// begin adds this start to the directory's own, before a peer is told of it.
-func (m *memory) begin() error {
-	b, err := m.log.Get(startsKey)
-	if err != nil && !absent(err) {
+// recordStart adds this start to the directory's own, before a peer is told of it.
+func (ps *persistedState) recordStart() error {
+	b, err := ps.log.Get(startsKey)
+	if err != nil && !isNotFound(err) {
 		return fmt.Errorf("consensus: read this directory's starts: %w", err)
 	}
 	if err == nil {
-		if err := json.Unmarshal(b, &m.starts); err != nil {
+		if err := json.Unmarshal(b, &ps.starts); err != nil {
 			return fmt.Errorf("consensus: read this directory's starts: %w", err)
 		}
 	}
-	if k := len(m.starts); k == 0 || m.starts[k-1].Boot+1 != m.own.Start {
-		m.starts = nil // one was counted and not written down
+	if k := len(ps.starts); k == 0 || ps.starts[k-1].Boot+1 != ps.own.Start {
+		ps.starts = nil // one was counted and not written down
 	}
-	m.starts = append(m.starts[max(0, len(m.starts)-maxStarts+1):], start{m.own.Start, m.own.Run})
-	return m.keepStarts()
+	ps.starts = append(ps.starts[max(0, len(ps.starts)-maxStarts+1):], startRecord{ps.own.Start, ps.own.Run})
+	return ps.saveStarts()
 }
 
-// admitted notes that the peers let this start take part: those before it are over.
-func (m *memory) admitted() error {
-	m.starts = m.starts[len(m.starts)-1:]
-	return m.keepStarts()
+// confirmStart notes that the peers let this start take part: those before it are over.
+func (ps *persistedState) confirmStart() error {
+	ps.starts = ps.starts[len(ps.starts)-1:]
+	return ps.saveStarts()
 }
 
-func (m *memory) keepStarts() error {
-	b, err := json.Marshal(m.starts)
+func (ps *persistedState) saveStarts() error {
+	b, err := json.Marshal(ps.starts)
 	if err == nil {
-		err = m.log.Set(startsKey, b)
+		err = ps.log.Set(startsKey, b)
 	}
 	if err != nil {
 		return fmt.Errorf("consensus: write this directory's starts: %w", err)
@@ -253,7 +253,7 @@ func (m *memory) keepStarts() error {
 // storedTerm is the newest term of Raft that this node has entered.
 func storedTerm(log Log) (uint64, error) {
 	term, err := log.GetUint64(termKey)
-	if err != nil && !absent(err) {
+	if err != nil && !isNotFound(err) {
 		return 0, fmt.Errorf("consensus: read Raft's term: %w", err)
 	}
 	return term, nil

@@ -77,7 +77,7 @@ func (t *transport) sendNotice(id raft.ServerID, target raft.ServerAddress, noti
 // AppendEntries sends a request. Raft reads the outcome of each part from Consumer, and ignores the returned future.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, _ *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	behind := len(args.Entries) == maxAppendEntries
-	if behind || p.t.silenced() || p.t.outlived(args) {
+	if behind || p.t.silenced() || p.t.termOver(args) {
 		return nil, raft.ErrPipelineShutdown
 	}
 	for _, part := range splitAppend(args) {

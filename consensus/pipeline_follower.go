@@ -23,10 +23,10 @@ type receivedFrames struct {
 }
 
 // serveAppends hands the frames of an append stream to the message filter. Those that arrive during a sync share the next one.
-func (g *gate) serveAppends(ctx context.Context, conn net.Conn) {
+func (mf *messageFilter) serveAppends(ctx context.Context, conn net.Conn) {
 	defer conn.Close()
 	from := conn.RemoteAddr().String()
-	end, ok := g.admitRaftStream(from)
+	end, ok := mf.admitRaftStream(from)
 	if !ok {
 		return
 	}
@@ -43,7 +43,7 @@ func (g *gate) serveAppends(ctx context.Context, conn net.Conn) {
 			}
 		}
 		if f.Append != nil {
-			if !g.accepts(ctx, from, f.Append) {
+			if !mf.deliverAppend(ctx, from, f.Append) {
 				return
 			}
 			_ = conn.SetWriteDeadline(time.Now().Add(requestTime))
@@ -51,7 +51,7 @@ func (g *gate) serveAppends(ctx context.Context, conn net.Conn) {
 				return
 			}
 		}
-		if f.Notice != nil && !g.accepts(ctx, from, f.Notice) {
+		if f.Notice != nil && !mf.deliverAppend(ctx, from, f.Notice) {
 			return
 		}
 		room.Release(f.size)
@@ -61,10 +61,10 @@ func (g *gate) serveAppends(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// accepts passes a request to Raft, and reports whether it succeeded.
-func (g *gate) accepts(ctx context.Context, from string, m *raft.AppendEntriesRequest) bool {
+// deliverAppend passes a request to Raft, and reports whether it succeeded.
+func (mf *messageFilter) deliverAppend(ctx context.Context, from string, m *raft.AppendEntriesRequest) bool {
 	answer := make(chan raft.RPCResponse, 1)
-	if !g.pass(ctx, from, raft.RPC{Command: m, RespChan: answer}) {
+	if !mf.deliver(ctx, from, raft.RPC{Command: m, RespChan: answer}) {
 		return false
 	}
 	r := <-answer
@@ -106,9 +106,9 @@ func readFrames(ctx context.Context, conn net.Conn, room *semaphore.Weighted, ar
 		_ = conn.SetReadDeadline(time.Now().Add(requestTime))
 		_, err := io.ReadFull(from, raw)
 		_ = conn.SetReadDeadline(time.Time{})
-		var parts values
+		var parts valueCounter
 		parts.begin()
-		if decoder.ResetBytes(raw); err != nil || !parts.take(raw) || decoder.Decode(&f.appendFrame) != nil {
+		if decoder.ResetBytes(raw); err != nil || !parts.consume(raw) || decoder.Decode(&f.appendFrame) != nil {
 			return
 		}
 		if f.Append != nil {

@@ -177,18 +177,18 @@ func (p *pool) answer(b *proposal, applied *state.Applied) {
 		r.receipts[at.index] = answers[i]
 		r.answered++
 	}
-	p.land(b, nil)
+	p.finishBlock(b, nil)
 }
 
 // fail ends the requests of a block that has no outcome. With a nil error, they wait for another block.
 func (p *pool) fail(b *proposal, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.land(b, err)
+	p.finishBlock(b, err)
 }
 
-// land takes a block out of flight.
-func (p *pool) land(b *proposal, err error) {
+// finishBlock takes a block out of flight.
+func (p *pool) finishBlock(b *proposal, err error) {
 	if p.inFlight[b.class] -= b.work; b.class == heavy {
 		p.next = light // what arrived meanwhile must not wait for a second heavy block
 	}

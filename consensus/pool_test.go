@@ -227,7 +227,7 @@ func TestPoolRefusedBlock(t *testing.T) {
 	if split.block != second || next.block != second {
 		t.Fatalf("parts: %v", second)
 	}
-	p.fail(second, outcome(raft.ErrNotLeader))
+	p.fail(second, outcomeOfRaftError(raft.ErrNotLeader))
 	if !errors.Is(split.err, ErrUnknownOutcome) || !errors.Is(next.err, ErrNoLeader) {
 		t.Errorf("the request over two blocks: %v; the one in the refused block: %v", split.err, next.err)
 	}
@@ -245,7 +245,7 @@ func TestOutcome(t *testing.T) {
 		raft.ErrNotLeader:      ErrNoLeader,
 		raft.ErrLeadershipLost: ErrUnknownOutcome, raft.ErrRaftShutdown: ErrUnknownOutcome, errHalted: ErrUnknownOutcome, errNotApplied: ErrUnknownOutcome,
 	} {
-		if got := outcome(err); got != want {
+		if got := outcomeOfRaftError(err); got != want {
 			t.Errorf("%v: %v, want %v", err, got, want)
 		}
 	}
@@ -337,7 +337,7 @@ func TestPace(t *testing.T) {
 			}
 		}
 		for range 3 {
-			time.Sleep(shortTrips + time.Second)
+			time.Sleep(tripWindow + time.Second)
 			trip(time.Second)
 		}
 		if n, all := fill(false), fill(true); n != maxInFlight || all != maxInFlight {

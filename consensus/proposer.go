@@ -14,14 +14,14 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// unhurried is how far apart blocks are while a validator that is heard has not caught up.
+// slowdownGap is how far apart blocks are while a validator that is heard has not caught up.
 // Raft sends it a few at a time and waits for the answer: a leader that makes many small ones
 // would keep it behind for ever. They are fewer then, and larger.
-const unhurried = 20 * time.Millisecond
+const slowdownGap = 20 * time.Millisecond
 
-// caughtUp is for how long the leader takes its time after none was seen to be behind: the
+// slowdownPeriod is for how long the leader takes its time after none was seen to be behind: the
 // newcomer needs a moment in which it has the newest block.
-const caughtUp = 2 * time.Second
+const slowdownPeriod = 2 * time.Second
 
 // maxGap is the most that one block moves ledger time (state.Ledger): a leader
 // that finds a larger gap closes it with empty blocks.
@@ -60,23 +60,23 @@ type proposer struct {
 	idleLeader atomic.Bool
 }
 
-// followOffice works as leader whenever Raft says that this node is one.
-func (pr *proposer) followOffice(ctx context.Context) {
+// run works as leader whenever Raft says that this node is one.
+func (pr *proposer) run(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case leads := <-pr.raft.LeaderCh():
 			for leads {
-				leads = pr.holdOffice(ctx)
+				leads = pr.leadUntilChange(ctx)
 			}
 		}
 	}
 }
 
-// holdOffice proposes blocks until Raft has news of the office. It returns
+// leadUntilChange proposes blocks until Raft has news of the office. It returns
 // whether the news is a new office: Raft tells only the newest.
-func (pr *proposer) holdOffice(ctx context.Context) (again bool) {
+func (pr *proposer) leadUntilChange(ctx context.Context) (again bool) {
 	office, stop := context.WithCancel(ctx)
 	over := make(chan struct{})
 	go func() { defer close(over); pr.keepLeading(office) }()
@@ -91,7 +91,7 @@ func (pr *proposer) holdOffice(ctx context.Context) (again bool) {
 
 // keepLeading leads until the office ends. It tries again after a failed block, or while there is no network time.
 func (pr *proposer) keepLeading(ctx context.Context) {
-	for ctx.Err() == nil && !pr.life.stoppedProposing.Load() {
+	for ctx.Err() == nil && !pr.life.proposingStopped.Load() {
 		pr.lead(ctx)
 		select {
 		case <-ctx.Done():
@@ -100,25 +100,25 @@ func (pr *proposer) keepLeading(ctx context.Context) {
 	}
 }
 
-// takeOffice reports whether this leader can propose. It needs network time, and first executes everything that
+// prepare reports whether this leader can propose. It needs network time, and first executes everything that
 // earlier leaders committed, so that the head stamped into blocks is its own.
-func (pr *proposer) takeOffice(ctx context.Context) bool {
-	if !pr.timekeeper.updateClock() {
+func (pr *proposer) prepare(ctx context.Context) bool {
+	if !pr.timekeeper.update() {
 		return false
 	}
 	// After a handover there is usually nothing left to execute, and waiting would cost two round trips. The barrier is
 	// written anyway, because a node that has restarted can take no snapshot before such an entry.
 	barrier := pr.raft.Barrier(0)
-	if !pr.history.executedUpTo(pr.raft.LastIndex()) && pr.raft.settled(barrier) != nil {
+	if !pr.history.executedUpTo(pr.raft.LastIndex()) && pr.raft.await(barrier) != nil {
 		return false
 	}
-	pr.timekeeper.updateClock() // the executed blocks may break a tie between clocks
-	return ctx.Err() == nil && !pr.life.stoppedProposing.Load()
+	pr.timekeeper.update() // the executed blocks may break a tie between clocks
+	return ctx.Err() == nil && !pr.life.proposingStopped.Load()
 }
 
 // lead proposes blocks until the office ends.
 func (pr *proposer) lead(ctx context.Context) {
-	if !pr.takeOffice(ctx) {
+	if !pr.prepare(ctx) {
 		return
 	}
 	pr.cfg.Logger.Debug("consensus: leads", "node", pr.cfg.Name, "height", pr.stores.ledger().Head().Height)
@@ -127,17 +127,17 @@ func (pr *proposer) lead(ctx context.Context) {
 	flights := make(chan flight, maxInFlight)
 	landed := make(chan struct{})
 	defer pr.pace.clear()
-	go func() { defer close(landed); pr.land(ctx, cancel, flights) }()
+	go func() { defer close(landed); pr.answerBlocks(ctx, cancel, flights) }()
 	defer func() { cancel(); close(flights); <-landed }()
 	defer pr.pool.shut(ErrNoLeader)
 	idle := time.NewTicker(max(pr.cfg.Timing.Idle/4, time.Millisecond))
 	defer idle.Stop()
 	last, behind := time.Now().Add(-pr.cfg.Timing.Idle/4), time.Time{}
 	for {
-		if pr.agreement.trailed() {
+		if pr.agreement.peerLags() {
 			behind = time.Now()
 		}
-		if time.Since(behind) < caughtUp && !pause(ctx, unhurried-time.Since(last)) {
+		if time.Since(behind) < slowdownPeriod && !pause(ctx, slowdownGap-time.Since(last)) {
 			return
 		}
 		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
@@ -147,7 +147,7 @@ func (pr *proposer) lead(ctx context.Context) {
 			select {
 			case <-ctx.Done():
 				return
-			case <-pr.pace.landed:
+			case <-pr.pace.freed:
 			}
 			continue
 		}
@@ -159,13 +159,13 @@ func (pr *proposer) lead(ctx context.Context) {
 			// A block on its way may do the due work itself, so that is judged only once all have landed.
 			if wait := pr.untilWork(pr.pace.alone()); wait > 0 {
 				pr.pace.release()
-				if !pr.awaitBusiness(ctx, idle.C, wait) {
+				if !pr.awaitWork(ctx, idle.C, wait) {
 					return
 				}
 				continue
 			}
 		}
-		if err := pr.clearBlock(ctx, stamp, b, pr.pace.alone()); errors.Is(err, errTryAlone) {
+		if err := pr.approveBlock(ctx, stamp, b, pr.pace.alone()); errors.Is(err, errTryAlone) {
 			pr.pace.release()
 			continue
 		} else if err != nil {
@@ -188,7 +188,7 @@ const noWork = time.Duration(math.MaxInt64)
 
 // untilWork is how long it is until time-driven work needs an empty block; 0 or less if it does now.
 func (pr *proposer) untilWork(ask bool) time.Duration {
-	if !ask || pr.agreement.lacksSite() != nil {
+	if !ask || pr.agreement.checkSites() != nil {
 		return noWork
 	}
 	ledger := pr.stores.ledger()
@@ -204,8 +204,8 @@ func (pr *proposer) untilWork(ask bool) time.Duration {
 	return time.UnixMilli(int64(at)).Sub(pr.timekeeper.now())
 }
 
-// awaitBusiness waits until there may be a reason for a block. It returns false when the office ends.
-func (pr *proposer) awaitBusiness(ctx context.Context, idle <-chan time.Time, untilWork time.Duration) bool {
+// awaitWork waits until there may be a reason for a block. It returns false when the office ends.
+func (pr *proposer) awaitWork(ctx context.Context, idle <-chan time.Time, untilWork time.Duration) bool {
 	var work <-chan time.Time
 	if untilWork != noWork {
 		work = time.After(untilWork)
@@ -214,7 +214,7 @@ func (pr *proposer) awaitBusiness(ctx context.Context, idle <-chan time.Time, un
 	case <-ctx.Done():
 		return false
 	case <-pr.pool.arrived:
-	case <-pr.pace.landed:
+	case <-pr.pace.freed:
 	case <-idle:
 	case <-work:
 	}
@@ -225,7 +225,7 @@ func (pr *proposer) awaitBusiness(ctx context.Context, idle <-chan time.Time, un
 // only on a wall clock, when idle for a minute or far behind. Nobody could be shown the
 // state that it leaves where a second site is asked for and does not answer.
 func (pr *proposer) emptyBlockDue(now, last time.Time) bool {
-	if pr.cfg.Founding.ScriptClock || pr.agreement.lacksSite() != nil {
+	if pr.cfg.Founding.ScriptClock || pr.agreement.checkSites() != nil {
 		return false
 	}
 	// The lag counts too, so that changes of leader do not put the next block off. It is settled only once the last
@@ -235,7 +235,7 @@ func (pr *proposer) emptyBlockDue(now, last time.Time) bool {
 }
 
 func (pr *proposer) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
-	if pr.life.stoppedProposing.Load() {
+	if pr.life.proposingStopped.Load() {
 		return flight{}, ErrNoLeader
 	}
 	head := pr.stores.ledger().Head()
@@ -258,9 +258,9 @@ func (pr *proposer) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 
 // awaitExecution runs beside land, so that forwarded requests do not wait for the agreement on earlier blocks.
 func (pr *proposer) awaitExecution(f flight, future raft.ApplyFuture) error {
-	if err := pr.raft.settled(future); err != nil {
+	if err := pr.raft.await(future); err != nil {
 		pr.cfg.Logger.Warn("consensus: a block was not committed here", "error", err)
-		return outcome(err)
+		return outcomeOfRaftError(err)
 	}
 	var ok bool
 	if *f.applied, ok = future.Response().(state.Applied); !ok {
@@ -272,9 +272,9 @@ func (pr *proposer) awaitExecution(f flight, future raft.ApplyFuture) error {
 	return nil
 }
 
-// land waits for the blocks in order and answers their requests: with receipts
+// answerBlocks waits for the blocks in order and answers their requests: with receipts
 // only when a majority executed the block alike.
-func (pr *proposer) land(ctx context.Context, cancel context.CancelFunc, flights <-chan flight) {
+func (pr *proposer) answerBlocks(ctx context.Context, cancel context.CancelFunc, flights <-chan flight) {
 	// After a handover, the reports on the last blocks are still on their way.
 	agreeing, giveUp := context.WithCancel(pr.life.ctx)
 	defer giveUp()
@@ -296,9 +296,9 @@ func (pr *proposer) land(ctx context.Context, cancel context.CancelFunc, flights
 	}
 }
 
-// outcome of a block that Raft answered with an error: nothing happened where
+// outcomeOfRaftError of a block that Raft answered with an error: nothing happened where
 // Raft refused it before it wrote it to its log.
-func outcome(err error) error {
+func outcomeOfRaftError(err error) error {
 	if errors.Is(err, raft.ErrNotLeader) {
 		return ErrNoLeader
 	}
@@ -307,7 +307,7 @@ func outcome(err error) error {
 
 // stopProposing makes a leader stop before it hands over.
 func (pr *proposer) stopProposing() {
-	pr.life.stoppedProposing.Store(true)
+	pr.life.proposingStopped.Store(true)
 	pr.pool.shut(ErrNoLeader)
 }
 

@@ -33,9 +33,9 @@ func (rh *raftHandle) running() *raft.Raft {
 	}
 }
 
-// settled waits for an answer of Raft's. A main loop that ended with the disk
+// await waits for an answer of Raft's. A main loop that ended with the disk
 // gives none.
-func (rh *raftHandle) settled(f raft.Future) error {
+func (rh *raftHandle) await(f raft.Future) error {
 	answer := make(chan error, 1)
 	go func() { answer <- f.Error() }()
 	select {
@@ -68,8 +68,8 @@ func (rh *raftHandle) leads() bool {
 	return r != nil && r.State() == raft.Leader && !rh.stall.yielded.Load()
 }
 
-// hears says whether this node leads, or heard the leader within two leases.
-func (rh *raftHandle) hears() bool {
+// hasLeaderContact says whether this node leads, or heard the leader within two leases.
+func (rh *raftHandle) hasLeaderContact() bool {
 	r := rh.running()
 	return r != nil && (r.State() == raft.Leader || time.Since(r.LastContact()) <= 2*rh.cfg.Timing.Lease)
 }

@@ -146,7 +146,7 @@ func (s *Survivor) Refound(raw []byte, log Log, store *snapshots.Store) error {
 		return errors.Join(err, sink.Cancel())
 	}
 	defer cp.Release()
-	cp.vouched = func(_ context.Context, label tx.Snapshot) (map[string][]byte, error) {
+	cp.collectSignatures = func(_ context.Context, label tx.Snapshot) (map[string][]byte, error) {
 		signature, err := s.c.Key.Sign(tx.SnapshotMessage(s.c.Founding.Hash, &label))
 		return map[string][]byte{s.c.Name: signature}, err
 	}
@@ -159,14 +159,14 @@ func (s *Survivor) Close() error { return s.stores.close() }
 // Seen is the greatest height that a lost validator signed to have, and which: what is above
 // the height here is lost, if nobody else has it. It proves a loss, never that there is none.
 func (s *Survivor) Seen() (height uint64, validator string, err error) {
-	b, err := s.c.Log.Get(memoryKey)
+	b, err := s.c.Log.Get(persistedKey)
 	if err != nil {
-		if absent(err) {
+		if isNotFound(err) {
 			err = nil
 		}
 		return 0, "", err
 	}
-	var all saved
+	var all persistedRecord
 	if err := json.Unmarshal(b, &all); err != nil {
 		return 0, "", fmt.Errorf("consensus: read the persisted peer state: %w", err)
 	}

@@ -18,7 +18,7 @@ const maxReportBytes = 16 << 10
 // reporter runs the report streams: it sends this replica's attestations to every peer, and reads theirs.
 type reporter struct {
 	cfg        *Config
-	knows      tx.KnownVersion
+	version    tx.KnownVersion
 	life       *lifecycle
 	raft       *raftHandle
 	validators *validatorSet
@@ -30,8 +30,8 @@ type reporter struct {
 	transport  *transport
 	arbiter    *arbiter
 
-	// reporting stops the sender to each peer, by name. Only followValidators uses it.
-	reporting map[string]context.CancelFunc
+	// senders stops the sender to each peer, by name. Only followValidators uses it.
+	senders map[string]context.CancelFunc
 }
 
 // followValidators starts a sender for each listed peer that has none, and stops the senders to removed ones.
@@ -39,17 +39,17 @@ func (rp *reporter) followValidators() {
 	keep := map[string]bool{}
 	for _, v := range rp.validators.all() {
 		keep[v.Name] = true
-		if v.Name == rp.cfg.Name || rp.reporting[v.Name] != nil {
+		if v.Name == rp.cfg.Name || rp.senders[v.Name] != nil {
 			continue
 		}
 		ctx, cancel := context.WithCancel(rp.life.ctx)
-		rp.reporting[v.Name] = cancel
+		rp.senders[v.Name] = cancel
 		rp.life.run(func(context.Context) { rp.reportTo(ctx, v.Name) }) // false only at the end
 	}
-	for name, cancel := range rp.reporting {
+	for name, cancel := range rp.senders {
 		if !keep[name] {
 			cancel()
-			delete(rp.reporting, name)
+			delete(rp.senders, name)
 		}
 	}
 }
@@ -66,7 +66,7 @@ func (rp *reporter) reportTo(ctx context.Context, name string) {
 				conn.Close()
 			}
 		}
-		rp.agreement.awaitReturn(ctx, name, rp.cfg.Timing.Lease/4)
+		rp.agreement.awaitReconnect(ctx, name, rp.cfg.Timing.Lease/4)
 	}
 }
 
@@ -97,9 +97,9 @@ func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
 		_ = conn.SetWriteDeadline(time.Now().Add(4 * rp.cfg.Timing.Lease))
 		report := tx.PeerReport{
 			Attestation: own, Clock: rp.cfg.Now().UnixMilli(), Unfit: rp.fitness.unfitToLead(),
-			Sync: int64(rp.stages.syncs.usual()), Leader: rp.raft.leader(), Known: rp.knows, Disputed: rp.disputes.holds(),
+			Sync: int64(rp.stages.syncs.median()), Leader: rp.raft.leader(), Known: rp.version, Disputed: rp.disputes.withholdsReceipts(),
 		}
-		if now, state := rp.clock.read(); state == clockKept {
+		if now, state := rp.clock.read(); state == clockEstablished {
 			report.NetworkTime = now.UnixMilli()
 		}
 		raw, err := report.Marshal()
@@ -109,15 +109,15 @@ func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
 		if writeList(to, [][]byte{raw}); to.Flush() != nil {
 			return
 		}
-		if moved = rp.waitOwnMove(ctx, own.Height, tick.C); ctx.Err() != nil {
+		if moved = rp.awaitNewHead(ctx, own.Height, tick.C); ctx.Err() != nil {
 			return
 		}
 	}
 }
 
-// waitOwnMove returns when this replica is above the height, which is true, or when
+// awaitNewHead returns when this replica is above the height, which is true, or when
 // the tick is due or ctx ends.
-func (rp *reporter) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.Time) bool {
+func (rp *reporter) awaitNewHead(ctx context.Context, height uint64, tick <-chan time.Time) bool {
 	for {
 		at, changed := rp.agreement.watchHeight()
 		if at > height {
@@ -133,7 +133,7 @@ func (rp *reporter) waitOwnMove(ctx context.Context, height uint64, tick <-chan 
 	}
 }
 
-func (rp *reporter) hearReports(conn net.Conn) {
+func (rp *reporter) serveReports(conn net.Conn) {
 	defer conn.Close()
 	limited := &io.LimitedReader{R: conn}
 	from, name := bufio.NewReader(limited), conn.RemoteAddr().String()

@@ -16,7 +16,7 @@ type responder struct {
 	cfg         *Config
 	life        *lifecycle
 	stores      *stores
-	memory      *memory
+	persisted   *persistedState
 	history     *localHistory
 	validators  *validatorSet
 	requests    *requestReader
@@ -58,15 +58,15 @@ func (rs *responder) answer(from string, q question) (a answer) {
 		a.Missing = "a voter's peer state is returned only to that voter"
 	case q.Seen != "":
 		rs.agreement.verifyDeferred()
-		if said, ok := rs.memory.of(raft.ServerID(q.Seen)); ok {
+		if said, ok := rs.persisted.reportOf(raft.ServerID(q.Seen)); ok {
 			a.Seen = &said
 		}
-		if v, ok := rs.validators.known(from); ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && rs.validators.signed(v, q.Report) {
-			rs.memory.remember(server(v).ID, *q.Report)
+		if v, ok := rs.validators.lookUp(from); ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && rs.validators.signedBy(v, q.Report) {
+			rs.persisted.keepReport(server(v).ID, *q.Report)
 		}
 	case q.Vouch != nil:
 		var err error
-		if a.Signature, err = rs.snapshotter.vouch(q.Vouch); err != nil {
+		if a.Signature, err = rs.snapshotter.signLabel(q.Vouch); err != nil {
 			a.Missing = err.Error()
 		}
 	case q.Testimony != nil:
@@ -76,7 +76,7 @@ func (rs *responder) answer(from string, q question) (a answer) {
 	case q.Health != Local:
 		a.Health = rs.health.healthReport(q.Health)
 	case q.Refusal:
-		a.Refusal = rs.refusals.tell(from)
+		a.Refusal = rs.refusals.take(from)
 	case q.Hash != nil:
 		hash, ok, err := rs.stores.hashAt(*q.Hash)
 		if err != nil || !ok {
@@ -88,11 +88,11 @@ func (rs *responder) answer(from string, q question) (a answer) {
 		a.Keys = rs.cfg.Keeper.PublicKeys()
 	case q.Entry != 0:
 		a.Term, _ = rs.history.termOf(q.Entry)
-		a.Holding = rs.history.holdingOf(q.Entry)
+		a.Holding = rs.history.commitEvidence(q.Entry)
 		a.Seen = rs.agreement.highest(from)
 	case q.Standing:
 		if _, banned := rs.bans.of(from); !banned {
-			a.Standing = rs.failover.standing(rs.life.ctx)
+			a.Standing = rs.failover.electionState(rs.life.ctx)
 		}
 	case q.Position:
 		var err error
@@ -101,7 +101,7 @@ func (rs *responder) answer(from string, q question) (a answer) {
 		}
 	case q.Validators:
 		var err error
-		if a.Height, a.Validators, err = rs.validators.listedAt(); err != nil {
+		if a.Height, a.Validators, err = rs.validators.readListAndHeight(); err != nil {
 			a.Missing = err.Error()
 		}
 	case q.Trace != 0:

@@ -29,7 +29,7 @@ func (t *transport) newRetry(id raft.ServerID, target raft.ServerAddress, header
 func (r *retry) awaitFollower() bool {
 	for {
 		r.pause = min(max(2*r.pause, 5*time.Millisecond), r.t.cfg.Timing.Lease/4)
-		r.t.agreement.awaitReturn(r.t.ctx, string(r.target), r.pause)
+		r.t.agreement.awaitReconnect(r.t.ctx, string(r.target), r.pause)
 		if r.t.ctx.Err() != nil || !r.wanted() {
 			return false
 		}
@@ -54,7 +54,7 @@ func (r *retry) send(request raft.AppendEntriesRequest, resp *raft.AppendEntries
 		}
 		// The follower's filter needs today's commit index to accept an old block, or a configuration. After a restart
 		// Raft has forgotten the commits that this node had executed.
-		request.LeaderCommitIndex = max(r.t.raft.CommitIndex(), r.t.memory.mine().Executed)
+		request.LeaderCommitIndex = max(r.t.raft.CommitIndex(), r.t.persisted.stored().Executed)
 	}
 }
 

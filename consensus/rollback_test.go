@@ -48,7 +48,7 @@ func TestLost(t *testing.T) {
 		{"replaced for a newer leader", entry(2, 9, 2, 4, 7), entry(3, 6, 3, 5, 8), 3, ""},
 	} {
 		test.own.Term = test.term
-		got := lost(&test.seen, &test.own, []start{{test.own.Start, test.own.Run}})
+		got := lostData(&test.seen, &test.own, []startRecord{{test.own.Start, test.own.Run}})
 		if test.want == "" && got != "" || !strings.Contains(got, test.want) {
 			t.Errorf("%s: lost %q, want %q", test.name, got, test.want)
 		}
@@ -60,13 +60,13 @@ func TestLost(t *testing.T) {
 // all the same; the directory itself may start as often as it likes.
 func TestStartsOfACopy(t *testing.T) {
 	longtest.Sequential(t)
-	begun := func(fs vfs.FS, admitted bool) *memory {
+	begun := func(fs vfs.FS, admitted bool) *persistedState {
 		t.Helper()
 		log := openLog(t, fs)
-		m, err := newMemory(log)
+		m, err := loadPersistedState(log)
 		must(t, err)
 		if admitted {
-			must(t, m.admitted())
+			must(t, m.confirmStart())
 		}
 		must(t, log.Close())
 		return m
@@ -76,12 +76,12 @@ func TestStartsOfACopy(t *testing.T) {
 		begun(original, true)
 		begun(original, whole)
 		fork := original.CrashClone(vfs.CrashCloneCfg{})
-		told := begun(original, false).mine()
+		told := begun(original, false).stored()
 		for _, fs := range []*vfs.MemFS{fork, original} {
 			for range 3 {
 				m := begun(fs, false)
-				own := m.mine()
-				if lost := lost(&told, &own, m.starts); (lost != "") != (fs == fork) {
+				own := m.stored()
+				if lost := lostData(&told, &own, m.starts); (lost != "") != (fs == fork) {
 					t.Errorf("start %d, a copy %v, whole %v: lost %q", own.Start, fs == fork, whole, lost)
 				}
 			}
@@ -105,10 +105,10 @@ func TestStartsOfACopy(t *testing.T) {
 func TestMemory(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	log := openLog(t, fs)
-	m, err := newMemory(log)
+	m, err := loadPersistedState(log)
 	must(t, err)
 	id := raft.ServerID("n2#12")
-	if a, ok := m.of(id); ok {
+	if a, ok := m.reportOf(id); ok {
 		t.Errorf("never seen: %+v", a)
 	}
 	said := func(start, run, term, entryTerm, entry uint64) tx.Attestation {
@@ -120,34 +120,34 @@ func TestMemory(t *testing.T) {
 		said(3, 44, 2, 2, 12), // another start with the same count must not pass for it
 		said(2, 55, 2, 2, 12), said(3, 33, 2, 2, 9), said(4, 66, 2, 1, 99),
 	} {
-		m.remember(id, a)
+		m.keepReport(id, a)
 	}
-	if got, _ := m.of(id); !got.Equal(&want) {
+	if got, _ := m.reportOf(id); !got.Equal(&want) {
 		t.Errorf("seen %+v, want %+v", got, want)
 	}
-	m.executed(40)
-	first := m.mine()
+	m.noteExecuted(40)
+	first := m.stored()
 	if first.Start != 1 || first.Run == 0 {
 		t.Errorf("the first start: %+v", first)
 	}
 	must(t, m.save(), m.save(), log.SetUint64(termKey, 6), log.Close())
 
 	log = openLog(t, fs.CrashClone(vfs.CrashCloneCfg{}))
-	m, err = newMemory(log)
+	m, err = loadPersistedState(log)
 	must(t, err)
-	if got, _ := m.of(id); !got.Equal(&want) {
+	if got, _ := m.reportOf(id); !got.Equal(&want) {
 		t.Errorf("after a restart %+v, want %+v", got, want)
 	}
 	cut := said(4, 66, 3, 2, 5) // a newer leader had less
-	m.remember(id, cut)
-	if got, _ := m.of(id); !got.Equal(&cut) {
+	m.keepReport(id, cut)
+	if got, _ := m.reportOf(id); !got.Equal(&cut) {
 		t.Errorf("seen %+v, want %+v", got, cut)
 	}
-	m.wrote(5, 50, 6)
-	must(t, m.enter(8, raft.NewInmemSnapshotStore()))
-	m.wrote(4, 70, 8) // behind what it has
-	m.executed(30)
-	if own := m.mine(); own.Start != 2 || own.Run == first.Run || own.Term != 8 || own.EntryTerm != 5 || own.Entry != 50 || own.Office != 6 || own.Executed != 40 {
+	m.noteStored(5, 50, 6)
+	must(t, m.enterTerm(8, raft.NewInmemSnapshotStore()))
+	m.noteStored(4, 70, 8) // behind what it has
+	m.noteExecuted(30)
+	if own := m.stored(); own.Start != 2 || own.Run == first.Run || own.Term != 8 || own.EntryTerm != 5 || own.Entry != 50 || own.Office != 6 || own.Executed != 40 {
 		t.Errorf("the second start: %+v", own)
 	}
 	must(t, log.Close())
@@ -157,9 +157,9 @@ func TestMemory(t *testing.T) {
 // under its own signature.
 func TestTellsOnlyOwners(t *testing.T) {
 	n := member(t, 4, 0)
-	v, _ := n.validators.validator("n2")
+	v, _ := n.validators.find("n2")
 	id := server(v).ID
-	n.memory.remember(id, attest("n2", 1, make([]byte, 32), tx.Stored{Start: 1, Run: 1, EntryTerm: 1, Entry: 5, Office: 1}).Attestation)
+	n.persisted.keepReport(id, attest("n2", 1, make([]byte, 32), tx.Stored{Start: 1, Run: 1, EntryTerm: 1, Entry: 5, Office: 1}).Attestation)
 	next := attest("n2", 1, make([]byte, 32), tx.Stored{Start: 2, Run: 2, EntryTerm: 1, Entry: 5, Office: 1}).Attestation
 	for _, from := range []string{"n3", "n", "", "n22"} {
 		if a := n.responder.answer(from, question{Seen: string(id), Report: &next}); a.Missing == "" || a.Seen != nil {
@@ -173,7 +173,7 @@ func TestTellsOnlyOwners(t *testing.T) {
 			t.Errorf("it is told %+v", a)
 		}
 	}
-	if got, _ := n.memory.of(id); got.Stored.Start != 2 {
+	if got, _ := n.persisted.reportOf(id); got.Stored.Start != 2 {
 		t.Errorf("its start is remembered as %+v", got)
 	}
 }

@@ -121,7 +121,7 @@ func (p *pool) turn(b *proposal, q *queue) {
 
 // add appends a transaction if it is of the block's class and fits. The first one always fits.
 func (b *proposal) add(it *item, work int64) bool {
-	bytes := len(it.raw) + perTransaction + mayCarryOut(it.operations)
+	bytes := len(it.raw) + perTransaction + approvalBytes(it.operations)
 	if (work > turnWork) != (b.class == heavy) || len(b.raws) > 0 && (b.work+work > blockWork || b.bytes+bytes > tx.MaxBlockBytes) {
 		return false
 	}
@@ -129,8 +129,8 @@ func (b *proposal) add(it *item, work int64) bool {
 	return true
 }
 
-// mayCarryOut is the ledger's bound on the bytes of prepared transactions that these operations carry out.
-func mayCarryOut(operations []tx.Operation) int {
+// approvalBytes is the ledger's bound on the bytes of prepared transactions that these operations carry out.
+func approvalBytes(operations []tx.Operation) int {
 	if slices.ContainsFunc(operations, func(o tx.Operation) bool { return o.GetApprove() != nil }) {
 		return tx.MaxTransactionBytes
 	}

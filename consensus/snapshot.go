@@ -51,8 +51,8 @@ type checkpoint struct {
 	*snapshots.Frozen
 	ctx  context.Context // ends Persist
 	head snapshotHead
-	// vouched asks a majority to sign the label.
-	vouched func(context.Context, tx.Snapshot) (map[string][]byte, error)
+	// collectSignatures asks a majority to sign the label.
+	collectSignatures func(context.Context, tx.Snapshot) (map[string][]byte, error)
 }
 
 // newCheckpoint must run where blocks are applied, so that no block falls
@@ -74,7 +74,7 @@ func (c *checkpoint) Persist(to raft.SnapshotSink) error {
 	if !ok {
 		return errors.Join(errors.New("consensus: a snapshot for another store"), to.Cancel())
 	}
-	err := c.vouch(&sink.Meta)
+	err := c.sign(&sink.Meta)
 	if err == nil {
 		var line []byte
 		if line, err = json.Marshal(c.head); err == nil {
@@ -87,8 +87,8 @@ func (c *checkpoint) Persist(to raft.SnapshotSink) error {
 	return sink.Close()
 }
 
-func (c *checkpoint) vouch(m *raft.SnapshotMeta) (err error) {
-	c.head.Vouchers, err = c.vouched(c.ctx, labelOf(m, &c.head))
+func (c *checkpoint) sign(m *raft.SnapshotMeta) (err error) {
+	c.head.Vouchers, err = c.collectSignatures(c.ctx, labelOf(m, &c.head))
 	return err
 }
 
@@ -114,17 +114,17 @@ type snapshotter struct {
 
 	// snapshotting is set while upkeep or a renewal takes a snapshot.
 	snapshotting atomic.Bool
-	// resigning is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.
-	resigning atomic.Bool
-	// keptLog is the size of the Raft log in bytes after it was last cut.
-	keptLog      atomic.Uint64
-	voucherCheck voucherCheck
-	scrub        snapshotScrub
+	// keepLog is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.
+	keepLog atomic.Bool
+	// bytesAfterCut is the size of the Raft log in bytes after it was last cut.
+	bytesAfterCut  atomic.Uint64
+	signatureCheck signatureCheck
+	scrub          snapshotScrub
 }
 
 // snapshotIfDue starts a snapshot in the background if the log has grown enough, or the voters have changed.
 func (sn *snapshotter) snapshotIfDue() {
-	due := sn.snapshotDue()
+	due := sn.due()
 	if (due || sn.votersChanged()) && !sn.snapshotting.Swap(true) {
 		sn.life.run(func(context.Context) {
 			defer sn.snapshotting.Store(false)
@@ -133,20 +133,20 @@ func (sn *snapshotter) snapshotIfDue() {
 	}
 }
 
-// snapshotDue says whether the log has grown enough since it was last cut. What
+// due says whether the log has grown enough since it was last cut. What
 // stays behind a snapshot may be as much as that.
-func (sn *snapshotter) snapshotDue() bool {
+func (sn *snapshotter) due() bool {
 	now := sn.cfg.Log.Bytes()
-	kept := min(sn.keptLog.Load(), now)
-	sn.keptLog.Store(kept)
+	kept := min(sn.bytesAfterCut.Load(), now)
+	sn.bytesAfterCut.Store(kept)
 	return now-kept > sn.cfg.SnapshotLogBytes
 }
 
 // takeSnapshot freezes the state and, if cut is set, lets Raft cut its log. The caller has set snapshotting.
 func (sn *snapshotter) takeSnapshot(cut bool) error {
-	sn.resigning.Store(!cut)
-	defer sn.resigning.Store(false)
-	return sn.raft.settled(sn.raft.Snapshot())
+	sn.keepLog.Store(!cut)
+	defer sn.keepLog.Store(false)
+	return sn.raft.await(sn.raft.Snapshot())
 }
 
 // snapshot is takeSnapshot for upkeep, which tries again after a failure.
@@ -154,7 +154,7 @@ func (sn *snapshotter) snapshot(cut bool) {
 	switch err := sn.takeSnapshot(cut); {
 	case err == nil:
 		if cut {
-			sn.keptLog.Store(sn.cfg.Log.Bytes())
+			sn.bytesAfterCut.Store(sn.cfg.Log.Bytes())
 		}
 	case sn.life.ctx.Err() != nil, tooEarly(err):
 		sn.cfg.Logger.Debug("consensus: no snapshot now", "because", err)
@@ -169,7 +169,7 @@ func (sn *snapshotter) snapshotNow() error {
 	if r == nil {
 		return ErrNoLeader
 	}
-	if err := sn.raft.settled(r.Snapshot()); err != nil {
+	if err := sn.raft.await(r.Snapshot()); err != nil {
 		return fmt.Errorf("consensus: take a snapshot: %w", err)
 	}
 	return nil
@@ -179,7 +179,7 @@ func (sn *snapshotter) snapshotNow() error {
 // would refuse it.
 func (sn *snapshotter) votersChanged() bool {
 	all, err := sn.cfg.Snapshots.List()
-	if err != nil || len(all) == 0 || !sn.raft.hears() {
+	if err != nil || len(all) == 0 || !sn.raft.hasLeaderContact() {
 		return false
 	}
 	voters := func(servers []raft.Server) (ids []raft.ServerID) {
@@ -193,11 +193,11 @@ func (sn *snapshotter) votersChanged() bool {
 	}
 	now := sn.raft.GetConfiguration().Configuration().Servers
 	changed := !slices.Equal(voters(all[0].Configuration.Servers), voters(now)) || sn.signedByOldKeys(all[0].ID)
-	return changed && len(pendingMembership(sn.validators.all(), now)) == 0 && sn.agreement.level()
+	return changed && len(pendingMembership(sn.validators.all(), now)) == 0 && sn.agreement.caughtUp()
 }
 
-// voucherCheck caches the result of signedByOldKeys. Only upkeep uses it.
-type voucherCheck struct {
+// signatureCheck caches the result of signedByOldKeys. Only upkeep uses it.
+type signatureCheck struct {
 	snapshot   string
 	validators *[]tx.Validator
 	stale      bool
@@ -205,11 +205,11 @@ type voucherCheck struct {
 
 // signedByOldKeys reports whether a voter has rotated its node key since it signed a snapshot.
 func (sn *snapshotter) signedByOldKeys(snapshot string) bool {
-	c := &sn.voucherCheck
+	c := &sn.signatureCheck
 	if c.snapshot == snapshot && c.validators == sn.validators.listed.Load() {
 		return c.stale
 	}
-	*c = voucherCheck{snapshot: snapshot, validators: sn.validators.listed.Load()}
+	*c = signatureCheck{snapshot: snapshot, validators: sn.validators.listed.Load()}
 	m, content, err := sn.cfg.Snapshots.Open(snapshot)
 	if err != nil {
 		return false // the scrub replaces a damaged snapshot

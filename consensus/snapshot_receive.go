@@ -22,7 +22,7 @@ type snapshotReceiver struct {
 	life       *lifecycle
 	raft       *raftHandle
 	stores     *stores
-	memory     *memory
+	persisted  *persistedState
 	history    *localHistory
 	validators *validatorSet
 	disputes   *disputes
@@ -36,16 +36,16 @@ type snapshotReceiver struct {
 // it, and refusing it would make the leader send it for ever, so the answer is success.
 var errSnapshotHeld = errors.New("consensus: the snapshot's last entry is stored here already")
 
-// vouchedFor reads a snapshot's head, and refuses one whose label a majority of voters
+// checkHead reads a snapshot's head, and refuses one whose label a majority of voters
 // has not signed, or whose history is not the one that was executed here.
-func (sr *snapshotReceiver) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line []byte, head snapshotHead, err error) {
+func (sr *snapshotReceiver) checkHead(m *raft.InstallSnapshotRequest, from io.Reader) (line []byte, head snapshotHead, err error) {
 	if line, head, err = readSnapshotHead(from); err != nil {
 		return nil, head, err
 	}
 	label := tx.Snapshot{
 		Index: m.LastLogIndex, Term: m.LastLogTerm, ConfigurationIndex: m.ConfigurationIndex, Configuration: m.Configuration, Height: head.Height, Hash: head.Hash,
 	}
-	voters, count := sr.validators.electors(), 0
+	voters, count := sr.validators.currentVoters(), 0
 	if r := sr.cfg.Refounding; r != nil && head.Height == r.Kept.Height+1 {
 		voters = votersOf(r.Validators) // nobody else was there to sign that one
 	}
@@ -82,12 +82,12 @@ func (sr *snapshotReceiver) receive(m *raft.InstallSnapshotRequest, from string,
 	if err := sr.awaitReplay(); err != nil {
 		return nil, err
 	}
-	line, head, err := sr.vouchedFor(m, content)
+	line, head, err := sr.checkHead(m, content)
 	held := errors.Is(err, errSnapshotHeld)
 	if err != nil && !held {
 		return nil, err
 	}
-	if sender, _ := sr.validators.validator(from); !held && sr.disputes.book.Opposes(sender) {
+	if sender, _ := sr.validators.find(from); !held && sr.disputes.book.Opposes(sender) {
 		return nil, errOtherHistory
 	}
 	// It is stored here, made a state of, and stored by Raft: the one that is stored already needs no room.
@@ -120,7 +120,7 @@ func (sr *snapshotReceiver) receive(m *raft.InstallSnapshotRequest, from string,
 		err = fmt.Errorf("the transfer ended after %d of %d bytes", size, m.Size)
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
-		err = s.prepare(name, head, func(l *state.Ledger) error { return sr.continuedBy(l, from) })
+		err = s.prepare(name, head, func(l *state.Ledger) error { return sr.checkContinuity(l, from) })
 	}
 	if err == nil {
 		f, err = s.fs.Open(name)
@@ -128,13 +128,13 @@ func (sr *snapshotReceiver) receive(m *raft.InstallSnapshotRequest, from string,
 	if err != nil {
 		return nil, errors.Join(err, s.fs.Remove(name))
 	}
-	return &arrived{file: f, remove: func() error { defer end(); return s.fs.Remove(name) }}, nil
+	return &receivedFile{file: f, remove: func() error { defer end(); return s.fs.Remove(name) }}, nil
 }
 
 // awaitReplay returns once the ledger has every block that was executed before this start, and that the log still has.
 func (sr *snapshotReceiver) awaitReplay() error {
 	for sr.life.ctx.Err() == nil {
-		last, err := sr.history.lastBlock(min(sr.memory.mine().Executed, sr.raft.LastIndex()))
+		last, err := sr.history.lastBlock(min(sr.persisted.stored().Executed, sr.raft.LastIndex()))
 		if err != nil || last <= sr.stores.ledger().AppliedIndex() || !sr.stores.ledger().IndexKnown() {
 			return nil // a snapshot also replaces a log that cannot be read
 		}
@@ -145,8 +145,8 @@ func (sr *snapshotReceiver) awaitReplay() error {
 
 var errOtherHistory = errors.New("the snapshot conflicts with the local history")
 
-// continuedBy refuses a snapshot's state unless it has this replica's head, whose blocks may have receipts.
-func (sr *snapshotReceiver) continuedBy(snapshot *state.Ledger, from string) error {
+// checkContinuity refuses a snapshot's state unless it has this replica's head, whose blocks may have receipts.
+func (sr *snapshotReceiver) checkContinuity(snapshot *state.Ledger, from string) error {
 	head := sr.stores.ledger().Head()
 	hash, known, err := snapshot.HashAt(head.Height)
 	if err != nil || !known || bytes.Equal(hash[:], head.Hash) {
@@ -156,8 +156,8 @@ func (sr *snapshotReceiver) continuedBy(snapshot *state.Ledger, from string) err
 	return errOtherHistory
 }
 
-// arrived is a snapshot's file, which is gone once it is closed. Raft may still be reading it when the node stops.
-type arrived struct {
+// receivedFile is a snapshot's file, which is gone once it is closed. Raft may still be reading it when the node stops.
+type receivedFile struct {
 	remove func() error
 
 	mu     sync.Mutex
@@ -165,7 +165,7 @@ type arrived struct {
 	closed bool
 }
 
-func (a *arrived) Read(p []byte) (int, error) {
+func (a *receivedFile) Read(p []byte) (int, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.closed {
@@ -174,7 +174,7 @@ func (a *arrived) Read(p []byte) (int, error) {
 	return a.file.Read(p)
 }
 
-func (a *arrived) Close() error {
+func (a *receivedFile) Close() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.closed = true

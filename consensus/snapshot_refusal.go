@@ -24,8 +24,8 @@ type snapshotRefusal struct {
 
 	at time.Time
 	// height is that of the receiver then, and told whether the sender has asked.
-	height uint64
-	told   bool
+	height  uint64
+	fetched bool
 }
 
 // refusalLife is how long the status shows a refusal that is neither repeated nor overcome.
@@ -50,20 +50,20 @@ func (r *snapshotRefusals) note(sender string, height uint64, why error) {
 	}
 }
 
-// tell returns a refusal once, so that it is not taken for the outcome of a later transfer.
-func (r *snapshotRefusals) tell(sender string) *snapshotRefusal {
+// take returns a refusal once, so that it is not taken for the outcome of a later transfer.
+func (r *snapshotRefusals) take(sender string) *snapshotRefusal {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	last := r.ours[sender]
-	if last == nil || last.told {
+	if last == nil || last.fetched {
 		return nil
 	}
-	last.told = true
+	last.fetched = true
 	return new(*last)
 }
 
-// hear notes a peer's refusal, and reports whether its reason is new.
-func (r *snapshotRefusals) hear(receiver, reason string) bool {
+// notePeer notes a peer's refusal, and reports whether its reason is new.
+func (r *snapshotRefusals) notePeer(receiver, reason string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	last := r.peers[receiver]
@@ -71,8 +71,8 @@ func (r *snapshotRefusals) hear(receiver, reason string) bool {
 	return last == nil || last.Reason != reason
 }
 
-// overcome forgets the refusal of a peer that makes progress.
-func (r *snapshotRefusals) overcome(receiver string) {
+// clearPeer forgets the refusal of a peer that makes progress.
+func (r *snapshotRefusals) clearPeer(receiver string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.peers, receiver)
@@ -117,7 +117,7 @@ func (sn *snapshotter) transferFailed(ctx context.Context, receiver, snapshot st
 		return // it is unreachable
 	}
 	if r := a.Refusal; r != nil {
-		if reason := printable(r.Reason); sn.refusals.hear(receiver, reason) {
+		if reason := printable(r.Reason); sn.refusals.notePeer(receiver, reason) {
 			sn.cfg.Logger.Warn("consensus: snapshot transfer failed", "because", refusedBy(receiver, reason))
 		}
 		if r.Damaged {

@@ -18,8 +18,8 @@ const (
 	// Between two passes the scrub rests scrubRest times as long as the last one took, within these bounds.
 	scrubRest                         = 1000
 	shortestScrubGap, longestScrubGap = time.Minute, 24 * time.Hour
-	// hearsayGap is the least time between two replacements on a peer's word alone, which a faulty peer could repeat.
-	hearsayGap = time.Hour
+	// peerReportGap is the least time between two replacements on a peer's word alone, which a faulty peer could repeat.
+	peerReportGap = time.Hour
 )
 
 // snapshotScrub is the state of scrubSnapshots.
@@ -47,7 +47,7 @@ func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 		found := sn.cfg.Snapshots.Scrub(ctx)
 		took := time.Since(began)
 		// Checksums do not show what was damaged before it was copied.
-		if name := sn.scrub.reported.Swap(nil); name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(believed) > hearsayGap {
+		if name := sn.scrub.reported.Swap(nil); name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(believed) > peerReportGap {
 			found, believed = errors.New("a peer found the snapshot damaged"), time.Now()
 		}
 		for wait := shortestScrubGap; found != nil && ctx.Err() == nil && !sn.replaceSnapshot(ctx, found); wait = min(2*wait, time.Hour) {
@@ -153,8 +153,8 @@ func (sn *snapshotter) checkBeforeCopy(ctx context.Context) error {
 	return nil
 }
 
-// snapshotProblem describes damaged and refused snapshots; it is empty if there are none.
-func (sn *snapshotter) snapshotProblem() string {
+// problem describes damaged and refused snapshots; it is empty if there are none.
+func (sn *snapshotter) problem() string {
 	all := sn.refusals.describe(sn.stores.ledger().Head().Height)
 	if p := sn.scrub.problem.Load(); p != nil {
 		all = append(all, *p)

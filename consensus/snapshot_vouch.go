@@ -16,13 +16,13 @@ import (
 // replace the ledger. A validator that makes a snapshot asks a majority of the voters to sign its
 // label. A validator that receives one refuses it without these signatures.
 
-// vouchPatience is how long a majority may take to execute what a snapshot holds, and to
+// signingTimeout is how long a majority may take to execute what a snapshot holds, and to
 // sign it. Without it there is no snapshot, and another attempt later.
-const vouchPatience = 30 * time.Second
+const signingTimeout = 30 * time.Second
 
-// vouchers asks the voters to sign a label until a majority has.
-func (sn *snapshotter) vouchers(ctx context.Context, label tx.Snapshot) (map[string][]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, vouchPatience)
+// collectSignatures asks the voters to sign a label until a majority has.
+func (sn *snapshotter) collectSignatures(ctx context.Context, label tx.Snapshot) (map[string][]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, signingTimeout)
 	defer cancel()
 	signed, why := map[string][]byte{}, error(nil)
 	for {
@@ -39,7 +39,7 @@ func (sn *snapshotter) vouchers(ctx context.Context, label tx.Snapshot) (map[str
 					votes <- vote{v.Name, signed[v.Name], nil}
 					return
 				}
-				signature, err := sn.askToVouch(ctx, v, &label)
+				signature, err := sn.requestSignature(ctx, v, &label)
 				votes <- vote{v.Name, signature, err}
 			}()
 		}
@@ -63,15 +63,15 @@ func (sn *snapshotter) vouchers(ctx context.Context, label tx.Snapshot) (map[str
 		}
 		select {
 		case <-ctx.Done():
-			return nil, fmt.Errorf("%w: %d of %d voters signed entry %d: %w", errNoVouchers, count, len(voters), label.Index, why)
+			return nil, fmt.Errorf("%w: %d of %d voters signed entry %d: %w", errTooFewSignatures, count, len(voters), label.Index, why)
 		case <-time.After(sn.cfg.Timing.Lease / 8):
 		}
 	}
 }
 
-var errNoVouchers = errors.New("consensus: no snapshot without a majority's signatures")
+var errTooFewSignatures = errors.New("consensus: no snapshot without a majority's signatures")
 
-func (sn *snapshotter) askToVouch(ctx context.Context, v tx.Validator, label *tx.Snapshot) ([]byte, error) {
+func (sn *snapshotter) requestSignature(ctx context.Context, v tx.Validator, label *tx.Snapshot) ([]byte, error) {
 	if v.Name == sn.cfg.Name {
 		return sn.cfg.Key.Sign(tx.SnapshotMessage(sn.cfg.Founding.Hash, label))
 	}
@@ -85,9 +85,9 @@ func (sn *snapshotter) askToVouch(ctx context.Context, v tx.Validator, label *tx
 	return a.Signature, nil
 }
 
-// vouch signs the label of a snapshot if it is what this replica knows: the entry and
+// signLabel signs the label of a snapshot if it is what this replica knows: the entry and
 // the configuration by its log or its own newest snapshot, the head by its ledger.
-func (sn *snapshotter) vouch(s *tx.Snapshot) ([]byte, error) {
+func (sn *snapshotter) signLabel(s *tx.Snapshot) ([]byte, error) {
 	hash, ok, err := sn.stores.hashAt(s.Height)
 	if err != nil || !ok || !bytes.Equal(hash[:], s.Hash) {
 		return nil, errors.Join(fmt.Errorf("consensus: the running hash of height %d is unknown here, or differs", s.Height), err)

@@ -112,9 +112,9 @@ func (st *stages) slowestStep() (longest time.Duration, known bool) {
 // Stalls are the words that Observer.Stalled hears for what was held up.
 func Stalls() []string { return []string{"apply", "log", "snapshot", "restore"} }
 
-// stalled reports what held up the loop that answers heartbeats for longer
+// noteDelay reports what held up the loop that answers heartbeats for longer
 // than half the lease.
-func (st *stages) stalled(what string, took time.Duration) {
+func (st *stages) noteDelay(what string, took time.Duration) {
 	if took <= st.cfg.Timing.Lease/2 {
 		return
 	}
@@ -132,14 +132,14 @@ type syncs struct {
 
 const keptSyncs = 9
 
-func (s *syncs) took(d time.Duration) {
+func (s *syncs) record(d time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.last = append(s.last[max(0, len(s.last)-keptSyncs+1):], d)
 }
 
-// usual is their median, 0 where there are too few.
-func (s *syncs) usual() time.Duration {
+// median is their median, 0 where there are too few.
+func (s *syncs) median() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.last) < keptSyncs {

@@ -31,20 +31,20 @@ func newStall(cfg *Config) *stall {
 	return &stall{cfg: cfg, active: active, yield: yield}
 }
 
-// stallCause names the work that this node is stalled in; it is empty if there is none.
-func (s *stall) stallCause() string {
+// stalledIn names the work that this node is stalled in; it is empty if there is none.
+func (s *stall) stalledIn() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.cause
 }
 
-func (s *stall) stalledLately() bool {
+func (s *stall) recent() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.cause != "" || time.Now().Before(s.avoidUntil)
 }
 
-func (s *stall) setStall(cause string, yielded bool) {
+func (s *stall) set(cause string, yielded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cause = cause

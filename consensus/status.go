@@ -73,8 +73,8 @@ type PeerStatus struct {
 
 // status counts a peer that a survey missed as unreachable, even if it reported a moment ago or has just reconnected.
 func (hm *healthMonitor) status(peers surveyResult) Status {
-	s := Status{Name: hm.cfg.Name, Known: hm.knows, Role: "Starting", LogBytes: hm.cfg.Log.Bytes(), Pool: hm.pool.size(), AppliedIndex: hm.stores.ledger().AppliedIndex()}
-	if me, ok := hm.validators.validator(hm.cfg.Name); ok {
+	s := Status{Name: hm.cfg.Name, Known: hm.version, Role: "Starting", LogBytes: hm.cfg.Log.Bytes(), Pool: hm.pool.size(), AppliedIndex: hm.stores.ledger().AppliedIndex()}
+	if me, ok := hm.validators.find(hm.cfg.Name); ok {
 		s.Site, s.Voter = me.Site, me.Voter
 	}
 	if r := hm.raft.running(); r != nil {
@@ -88,11 +88,11 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 			s.Pending = pendingMembership(hm.validators.all(), future.Configuration().Servers)
 		}
 	}
-	s.Clock, s.SnapshotProblem = hm.timekeeper.clockStatus(), hm.snapshotter.snapshotProblem()
+	s.Clock, s.SnapshotProblem = hm.timekeeper.status(), hm.snapshotter.problem()
 	s.DoubleSigners = hm.disputes.doubleSigners()
 	excluded := hm.disputes.book.Verdict().Excluded
 	if !hm.agreement.signerDown() { // which has its own text and alert
-		s.Stalled = hm.stall.stallCause()
+		s.Stalled = hm.stall.stalledIn()
 	}
 	hm.mu.Lock()
 	defer hm.mu.Unlock()
@@ -105,28 +105,28 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 		}
 		p := view.peer(v.Name)
 		// A peer that was not asked may only be reconnecting. That costs redundancy, but not this node's readiness.
-		heard[v.Name] = hm.agreement.fresh(p) && !slices.Contains(peers.silent, v.Name)
+		heard[v.Name] = hm.agreement.reachable(p) && !slices.Contains(peers.silent, v.Name)
 		up[v.Name] = heard[v.Name] && p.streams > 0 && !peers.missed(v.Name)
 		signedBoth := slices.Contains(s.DoubleSigners, v.Name) && slices.Contains(excluded, v.Name)
 		s.Peers = append(s.Peers, PeerStatus{
 			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height,
-			Agrees: p.differs == 0 && !signedBoth, Known: p.known, ClockOffset: hm.timekeeper.peerOffset(p),
+			Agrees: p.differs == 0 && !signedBoth, Known: p.version, ClockOffset: hm.timekeeper.peerOffset(p),
 		})
 	}
 	removal := hm.agreement.removal()
-	s.Removed, s.Problem = removal != "", cmp.Or(removal, hm.trouble(s, view, heard))
+	s.Removed, s.Problem = removal != "", cmp.Or(removal, hm.notReadyReason(s, view, heard))
 	s.Serving = s.Problem == ""
 	if len(peers.silent) == 0 {
-		hm.served = s.Serving
+		hm.wasReady = s.Serving
 	}
 	s.concerns = hm.bans.warnings()
 	if s.Serving {
-		s.concerns = append(s.concerns, warning.About(warning.KindTwoLeaders, s.Name, hm.concern())...)
+		s.concerns = append(s.concerns, warning.About(warning.KindTwoLeaders, s.Name, hm.twoLeaders())...)
 	}
 	for _, w := range s.concerns {
 		s.Problem = strings.TrimPrefix(s.Problem+"; "+strings.TrimPrefix(w.String(), w.Subject+": "), "; ")
 	}
-	s.SitesAcknowledged, s.members = hm.validators.askedSites.Load(), hm.members(view, up)
+	s.SitesAcknowledged, s.members = hm.validators.requiredSites.Load(), hm.members(view, up)
 	s.SurvivableSites, s.CriticalSites = warning.Losses(s.members, int(s.SitesAcknowledged), s.concerns)
 	return s
 }
@@ -138,19 +138,19 @@ func (hm *healthMonitor) members(view peerView, up map[string]bool) (all []quoru
 	for _, v := range hm.validators.all() {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
 		if p := view.peer(v.Name); v.Name != hm.cfg.Name {
-			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && hm.raft.leader() != ""
+			m.Behind = p.latest.Height < p.backlog || p.latest.Height+maxLag < own || p.differs != 0 || p.leader == "" && hm.raft.leader() != ""
 			m.CannotLead = p.unfit
 		} else {
 			m.CannotLead = hm.fitness.unfitness() != ""
-			m.Behind = own+maxLag < view.reached || hm.stall.yielded.Load()
+			m.Behind = own+maxLag < view.clusterHeight || hm.stall.yielded.Load()
 		}
 		all = append(all, m)
 	}
 	return all
 }
 
-// trouble says why this node cannot take part; empty where it can. Callers hold mu.
-func (hm *healthMonitor) trouble(s Status, view peerView, up map[string]bool) string {
+// notReadyReason says why this node cannot take part; empty where it can. Callers hold mu.
+func (hm *healthMonitor) notReadyReason(s Status, view peerView, up map[string]bool) string {
 	if err := hm.life.failure(); err != nil {
 		return err.Error()
 	}
@@ -169,16 +169,16 @@ func (hm *healthMonitor) trouble(s Status, view peerView, up map[string]bool) st
 			alive++
 		}
 	}
-	_, listed := hm.validators.validator(hm.cfg.Name)
+	_, listed := hm.validators.find(hm.cfg.Name)
 	switch fork, full := hm.arbiter.problem(view), hm.fitness.diskFull(); {
 	case fork != "":
 		return fork
 	case alive <= len(voters)/2 && !listed:
 		return fmt.Sprintf("is not on the ledger's list of height %d: it is not admitted yet, or has not caught up", view.height)
 	case alive <= len(voters)/2:
-		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(hm.discovery.whoLeads(), hm.discovery.needsIntroduction(view.height)))
+		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(hm.discovery.outdatedAdvice(), hm.discovery.introductionAdvice(view.height)))
 	case s.Leader == "":
-		return "no leader is known" + hm.gate.parted() + hm.discovery.whoLeads()
+		return "no leader is known" + hm.filter.conflictAdvice() + hm.discovery.outdatedAdvice()
 	case full != nil:
 		return full.Error()
 	case s.Role == raft.Follower.String() && time.Since(hm.raft.LastContact()) > 2*hm.cfg.Timing.Lease:
@@ -187,20 +187,20 @@ func (hm *healthMonitor) trouble(s Status, view peerView, up map[string]bool) st
 	if _, state := hm.clock.read(); state == clockDisputed {
 		return "the voters' clocks disagree, and no majority shows which is right: set the wrong clock, or start another voter"
 	}
-	if lacks := hm.agreement.lacksSite(); lacks != nil {
+	if lacks := hm.agreement.checkSites(); lacks != nil {
 		return lacks.Error()
 	}
 	// After a start the newest entries are executed again. The ledger is read second, because it advances first.
-	was := hm.memory.mine().Executed
+	was := hm.persisted.stored().Executed
 	if at := hm.stores.ledger().AppliedIndex(); at < was {
-		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, hm.discovery.needsIntroduction(view.height))
+		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, hm.discovery.introductionAdvice(view.height))
 	}
 	// One that begins to serve is level: it would give the past for an answer.
-	if view.height+maxLag < view.reached || view.height < view.reached && !hm.served {
-		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.reached, hm.discovery.needsIntroduction(view.height))
+	if view.height+maxLag < view.clusterHeight || view.height < view.clusterHeight && !hm.wasReady {
+		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.clusterHeight, hm.discovery.introductionAdvice(view.height))
 	}
 	if !hm.appliedEarlierTerms(s) {
-		return "catching up: waiting for the entries that were committed before this start" + hm.discovery.needsIntroduction(view.height)
+		return "catching up: waiting for the entries that were committed before this start" + hm.discovery.introductionAdvice(view.height)
 	}
 	return ""
 }
@@ -232,8 +232,8 @@ func (hm *healthMonitor) appliedEarlierTerms(s Status) bool {
 	return hm.stores.ledger().AppliedIndex() >= hm.startIndex
 }
 
-// concern says what is wrong and does not keep this node from serving. Callers hold mu.
-func (hm *healthMonitor) concern() string {
+// twoLeaders says what is wrong and does not keep this node from serving. Callers hold mu.
+func (hm *healthMonitor) twoLeaders() string {
 	if hm.leaders != "" && time.Since(hm.since) > 4*hm.cfg.Timing.Lease {
 		return "two leaders: " + hm.leaders
 	}
@@ -251,7 +251,7 @@ func (hm *healthMonitor) watchLeaders() {
 	defer hm.mu.Unlock()
 	view := hm.agreement.view()
 	for _, v := range hm.validators.all() {
-		if p := view.peer(v.Name); v.Name != hm.cfg.Name && p.leader != "" && hm.agreement.fresh(p) {
+		if p := view.peer(v.Name); v.Name != hm.cfg.Name && p.leader != "" && hm.agreement.reachable(p) {
 			by[p.leader] = append(by[p.leader], v.Name)
 		}
 	}

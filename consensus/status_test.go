@@ -61,10 +61,10 @@ func TestReached(t *testing.T) {
 			for i, h := range test.others {
 				if h != silent {
 					p := n.agreement.peer(fmt.Sprint("n", i+2))
-					p.heard, p.height = time.Now(), h
+					p.lastReport, p.height = time.Now(), h
 				}
 			}
-			if got := n.agreement.reached(); got != test.want {
+			if got := n.agreement.clusterHeight(); got != test.want {
 				t.Errorf("%+v: %d", test, got)
 			}
 		}
@@ -79,14 +79,14 @@ func TestTwoLeaders(t *testing.T) {
 			for range 10 {
 				for i, l := range leaders {
 					p := n.agreement.peer(fmt.Sprint("n", i+2))
-					p.heard, p.leader = time.Now(), l
+					p.lastReport, p.leader = time.Now(), l
 				}
 				n.health.watchLeaders()
 				time.Sleep(n.cfg.Timing.Lease / 2)
 			}
 			n.health.mu.Lock()
 			defer n.health.mu.Unlock()
-			return n.health.concern()
+			return n.health.twoLeaders()
 		}
 		if got := says("n2", "n2", ""); got != "" {
 			t.Errorf("one leader: %q", got)
@@ -113,13 +113,13 @@ func TestSlowDisk(t *testing.T) {
 		hands := func(within, own, n2, n3 time.Duration) (to string) {
 			for began := time.Now(); to == "" && time.Since(began) < within; time.Sleep(n.cfg.Timing.Lease / 2) {
 				for range keptSyncs {
-					n.agreement.stages.syncs.took(own)
+					n.agreement.stages.syncs.record(own)
 				}
 				for name, sync := range map[string]time.Duration{"n2": n2, "n3": n3} {
 					p := n.agreement.peer(name)
-					p.heard, p.agreed, p.said.Height, p.sync = time.Now(), 10, 10, sync
+					p.lastReport, p.agreed, p.latest.Height, p.sync = time.Now(), 10, 10, sync
 				}
-				to, _ = n.succession.successor(time.Hour)
+				to, _ = n.succession.choose(time.Hour)
 			}
 			return to
 		}

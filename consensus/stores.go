@@ -38,7 +38,7 @@ type stores struct {
 	mu         sync.RWMutex
 	live       *state.Ledger
 	generation uint64
-	ready      *ready
+	prepared   *preparedState
 }
 
 const (
@@ -241,11 +241,11 @@ func (s *stores) restoreContent(head snapshotHead, from io.Reader) error {
 		own, ok, err := l.HashAt(head.Height)
 		if err == nil && ok && bytes.Equal(own[:], head.Hash) {
 			// It was rebuilt, and has more: it knows validators that the snapshot does not.
-			s.takeReady(snapshotHead{})
+			s.takePrepared(snapshotHead{})
 			return l.CountFrom(head.Height, head.Index)
 		}
 	}
-	fresh := s.takeReady(head)
+	fresh := s.takePrepared(head)
 	if fresh == nil {
 		var err error
 		if fresh, err = s.unpack(head, from); err != nil {
@@ -302,8 +302,8 @@ func (s *stores) unpack(head snapshotHead, from io.Reader) (_ *state.Ledger, err
 	return fresh, nil
 }
 
-// ready is a state that was made of a snapshot as it arrived.
-type ready struct {
+// preparedState is a state that was made of a snapshot as it arrived.
+type preparedState struct {
 	head   snapshotHead
 	ledger *state.Ledger
 }
@@ -313,7 +313,7 @@ type ready struct {
 func (s *stores) prepare(file string, head snapshotHead, accept func(*state.Ledger) error) error {
 	s.preparing.Lock()
 	defer s.preparing.Unlock()
-	s.takeReady(snapshotHead{}) // of one that Raft did not take
+	s.takePrepared(snapshotHead{}) // of one that Raft did not take
 	f, err := s.fs.Open(file)
 	if err != nil {
 		return err
@@ -331,17 +331,17 @@ func (s *stores) prepare(file string, head snapshotHead, accept func(*state.Ledg
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.ready = &ready{head, l}
+	s.prepared = &preparedState{head, l}
 	return nil
 }
 
-// takeReady is the state that was prepared under this head, nil where there is none.
+// takePrepared is the state that was prepared under this head, nil where there is none.
 // Another one is closed.
-func (s *stores) takeReady(head snapshotHead) *state.Ledger {
+func (s *stores) takePrepared(head snapshotHead) *state.Ledger {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := s.ready
-	s.ready = nil
+	r := s.prepared
+	s.prepared = nil
 	switch {
 	case r == nil:
 		return nil
@@ -367,7 +367,7 @@ func (s *stores) retire(old *state.Ledger, dir string) {
 
 func (s *stores) close() error {
 	s.retiring.Wait()
-	s.takeReady(snapshotHead{})
+	s.takePrepared(snapshotHead{})
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.live.Close()

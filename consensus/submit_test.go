@@ -154,7 +154,7 @@ func TestUnreadSnapshot(t *testing.T) {
 		n := newNode(Config{
 			Network: deafPeers{}, Snapshots: kept, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler),
 			Asleep: func() time.Duration { return 0 },
-		}, emptyMemory(), tx.KnownVersion{})
+		}, emptyPersistedState(), tx.KnownVersion{})
 		defer n.end()
 		to := n.transport
 		began := time.Now()

@@ -46,7 +46,7 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 	if len(raws) == 0 {
 		return nil, nil
 	}
-	if err := errors.Join(sb.life.over(), checkSizes(raws)); err != nil {
+	if err := errors.Join(sb.life.checkSuperseded(), checkSizes(raws)); err != nil {
 		return nil, err
 	}
 	if sb.stall.yielded.Load() && !sb.agreement.signerDown() {
@@ -59,7 +59,7 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 	defer cancel()
 	if !sb.raft.leads() { // which checks it when it submits
 		var large []largeTransaction
-		if large, err = sb.admission.checkAhead(raws); err != nil {
+		if large, err = sb.admission.verifyBeforeForwarding(raws); err != nil {
 			return nil, err
 		}
 		defer func() { sb.admission.noteRefusal(large, err) }()
@@ -93,7 +93,7 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 		select {
 		case <-ctx.Done():
 			if unknown {
-				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(sb.agreement.lacksSite(), sb.unanswered(context.Cause(ctx))))
+				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(sb.agreement.checkSites(), sb.unanswered(context.Cause(ctx))))
 			}
 			if cause != "" {
 				err = cause
@@ -162,7 +162,7 @@ func (sb *submitter) submitOnce(ctx context.Context, raws [][]byte, repeat bool)
 	case "":
 		return nil, ErrNoLeader
 	case sb.cfg.Name:
-		return sb.submitHere(ctx, raws, whenAgreed)
+		return sb.submitAsLeader(ctx, raws, whenAgreed)
 	default:
 		if err := sb.checkForOlderLeader(ctx, leader, raws); err != nil {
 			return nil, err
@@ -171,9 +171,9 @@ func (sb *submitter) submitOnce(ctx context.Context, raws [][]byte, repeat bool)
 	}
 }
 
-// submitHere answers what is on the ledger with its first receipts, and puts the
+// submitAsLeader answers what is on the ledger with its first receipts, and puts the
 // rest into blocks: this node is the leader.
-func (sb *submitter) submitHere(ctx context.Context, raws [][]byte, when answerTime) (_ []Answer, err error) {
+func (sb *submitter) submitAsLeader(ctx context.Context, raws [][]byte, when answerTime) (_ []Answer, err error) {
 	// A new leader has not executed its log yet: it would call a stranger whom that makes known.
 	if err := sb.pool.refusal(); err != nil {
 		return nil, err
@@ -182,20 +182,20 @@ func (sb *submitter) submitHere(ctx context.Context, raws [][]byte, when answerT
 	if sb.timekeeper.catchingUp(sb.timekeeper.now()) {
 		return nil, errLedgerTime
 	}
-	e, err := sb.admission.enter(raws)
+	e, err := sb.admission.verify(raws)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { sb.admission.forget(e); sb.admission.noteRefusal(e.large, err) }()
-	if sb.membership.membershipTransactions(e.verified) != nil {
-		return sb.membership.submitMembership(ctx, e, sb.submitEntered)
+	defer func() { sb.admission.release(e); sb.admission.noteRefusal(e.large, err) }()
+	if sb.membership.transactions(e.verified) != nil {
+		return sb.membership.submit(ctx, e, sb.submitVerified)
 	}
-	return sb.submitEntered(ctx, e, when)
+	return sb.submitVerified(ctx, e, when)
 }
 
-// submitEntered is submitHere for a request that has passed enter.
-func (sb *submitter) submitEntered(ctx context.Context, e *entering, when answerTime) ([]Answer, error) {
-	foreseen, err := sb.admission.admit(e)
+// submitVerified is submitHere for a request that has passed enter.
+func (sb *submitter) submitVerified(ctx context.Context, e *checkedRequest, when answerTime) ([]Answer, error) {
+	foreseen, err := sb.admission.checkAgainstLedger(e)
 	if err != nil {
 		return nil, err
 	}
@@ -245,7 +245,7 @@ func (sb *submitter) propose(ctx context.Context, items []item, when answerTime)
 		return nil, nil
 	}
 	// What would wait for another site without end is not begun: its fate is known.
-	if lacks := sb.agreement.lacksSite(); lacks != nil {
+	if lacks := sb.agreement.checkSites(); lacks != nil {
 		return nil, fmt.Errorf("%w: nothing was submitted", lacks)
 	}
 	if err := sb.admission.reserve(items); err != nil {

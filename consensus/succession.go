@@ -24,21 +24,21 @@ type succession struct {
 	handover   *handover
 
 	// slow is used only by upkeep.
-	slow slow
+	slow slowDiskState
 }
 
-// successor names a voter that should lead instead of this leader, and why: this one's disk
+// choose names a voter that should lead instead of this leader, and why: this one's disk
 // is full or slow, its clock is wrong, its log is damaged (SetUnfit, by node/publish), or a
 // voter of the primary site can lead. A leader that differs from the others (divergence.go),
 // stalls (stall.go) or shuts down (node.go) hands over too. The name is empty where there is no reason, or
 // nobody better. Were the choice Raft's, two leaders that are both unfit would hand over to
 // each other for ever.
-func (sc *succession) successor(inOffice time.Duration) (to, why string) {
+func (sc *succession) choose(inOffice time.Duration) (to, why string) {
 	if full := sc.fitness.diskFull(); full != nil {
 		why = full.Error()
 	} else if sc.agreement.signerDown() {
 		why = "its signer failed"
-	} else if off := sc.timekeeper.clockStatus().Offset; off.Abs() > maxClockOffset {
+	} else if off := sc.timekeeper.status().Offset; off.Abs() > maxClockOffset {
 		why = fmt.Sprintf("its clock is %v off network time", off)
 	} else {
 		why = sc.fitness.unfitness()
@@ -52,15 +52,15 @@ func (sc *succession) successor(inOffice time.Duration) (to, why string) {
 		}
 		return to, why
 	}
-	me, listed := sc.validators.validator(sc.cfg.Name)
+	me, listed := sc.validators.find(sc.cfg.Name)
 	if sc.cfg.PrimarySite == "" || inOffice < 10*sc.cfg.Timing.Lease || !listed || me.Site == sc.cfg.PrimarySite {
 		return "", ""
 	}
 	return sc.fitVoter(sc.cfg.PrimarySite, false), "a voter of the primary site can lead"
 }
 
-// slow is since when this leader's disk is slow, and when it last handed over for that.
-type slow struct{ since, handedOver time.Time }
+// slowDiskState is since when this leader's disk is slow, and when it last handed over for that.
+type slowDiskState struct{ since, handedOver time.Time }
 
 const (
 	// A disk is slow if a write takes this long, and this many times as long as is usual.
@@ -73,7 +73,7 @@ const (
 // slowDisk says why this leader should hand over because of its disk, "" where it should not.
 // Each block waits for the leader's disk; of the other disks it waits for the fastest majority only.
 func (sc *succession) slowDisk() string {
-	own, usual := sc.stages.syncs.usual(), sc.usualSync(sc.agreement.view())
+	own, usual := sc.stages.syncs.median(), sc.medianSync(sc.agreement.view())
 	switch {
 	case !isSlow(own, usual):
 		sc.slow.since = time.Time{}
@@ -89,15 +89,15 @@ func isSlow(sync, usual time.Duration) bool {
 	return usual > 0 && sync > slowSync && sync > slowTimes*usual
 }
 
-// usualSync is the median of how long the voters' disks take, of the two in the middle the
+// medianSync is the median of how long the voters' disks take, of the two in the middle the
 // shorter; 0 where fewer than a majority tell.
-func (sc *succession) usualSync(view peerView) time.Duration {
+func (sc *succession) medianSync(view peerView) time.Duration {
 	var all []time.Duration
 	voters := sc.validators.voters()
 	for _, v := range voters {
-		took := sc.stages.syncs.usual()
+		took := sc.stages.syncs.median()
 		if p := view.peer(v.Name); v.Name != sc.cfg.Name {
-			if !sc.agreement.fresh(p) {
+			if !sc.agreement.reachable(p) {
 				continue
 			}
 			took = p.sync
@@ -123,15 +123,15 @@ func (sc *succession) fittestVoter() string {
 // agrees with the others'.
 func (sc *succession) fitVoter(site string, slow bool) string {
 	view := sc.agreement.view()
-	usual := sc.usualSync(view)
+	usual := sc.medianSync(view)
 	for _, v := range sc.validators.voters() {
 		p := view.peer(v.Name)
 		if _, banned := sc.bans.of(v.Name); banned || v.Name == sc.cfg.Name || site != "" && v.Site != site {
 			continue
 		}
 		// After a restart a voter replays its log, from below the height that it had agreed on.
-		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= view.height
-		if level && sc.agreement.fresh(p) && !p.unfit && sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
+		level := p.differs == 0 && min(p.agreed, p.latest.Height)+maxInFlight >= view.height
+		if level && sc.agreement.reachable(p) && !p.unfit && sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
 			return v.Name
 		}
 	}

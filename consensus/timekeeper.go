@@ -43,7 +43,7 @@ type timekeeper struct {
 
 func (tk *timekeeper) now() time.Time { return tk.clock.now() }
 
-func (tk *timekeeper) clockStatus() ClockStatus {
+func (tk *timekeeper) status() ClockStatus {
 	if tk.cfg.Founding.ScriptClock {
 		return ClockStatus{}
 	}
@@ -52,7 +52,7 @@ func (tk *timekeeper) clockStatus() ClockStatus {
 
 // peerOffset is how far a peer's clock is ahead of network time; 0 if that is unknown or of no concern.
 func (tk *timekeeper) peerOffset(p *peer) time.Duration {
-	if tk.cfg.Founding.ScriptClock || !tk.agreement.fresh(p) {
+	if tk.cfg.Founding.ScriptClock || !tk.agreement.reachable(p) {
 		return 0
 	}
 	return tk.clock.offset(p.wall)
@@ -69,8 +69,8 @@ func (tk *timekeeper) ledgerLag(now time.Time) time.Duration {
 // catchingUp reports whether a block stamped now would trail its stamp. Such a block takes no transactions.
 func (tk *timekeeper) catchingUp(now time.Time) bool { return tk.ledgerLag(now) > maxGap }
 
-// updateClock corrects network time from the voters' reports, and returns whether this node can stamp blocks.
-func (tk *timekeeper) updateClock() bool {
+// update corrects network time from the voters' reports, and returns whether this node can stamp blocks.
+func (tk *timekeeper) update() bool {
 	if tk.cfg.Founding.ScriptClock {
 		return true
 	}
@@ -80,37 +80,37 @@ func (tk *timekeeper) updateClock() bool {
 	for _, v := range voters {
 		if p := view.peer(v.Name); v.Name == tk.cfg.Name {
 			r.walls = append(r.walls, tk.clock.originOf(tk.cfg.Now()))
-		} else if tk.agreement.fresh(p) {
-			if r.walls = append(r.walls, p.wall); !p.kept.IsZero() {
-				r.kept = append(r.kept, p.kept)
+		} else if tk.agreement.reachable(p) {
+			if r.walls = append(r.walls, p.wall); !p.networkTime.IsZero() {
+				r.networkTimes = append(r.networkTimes, p.networkTime)
 			}
 		}
 	}
 	before, state := tk.clock.read()
 	tk.clock.update(r, tk.cfg.ClockConfirmed)
 	after, known := tk.clock.read()
-	if by := after.Sub(before); state.stamps() && by.Abs() > maxClockOffset {
+	if by := after.Sub(before); state.canStamp() && by.Abs() > maxClockOffset {
 		tk.cfg.Logger.Warn("consensus: network time follows the voters' clocks", "by", by.Round(time.Second))
 	}
-	return known.stamps()
+	return known.canStamp()
 }
 
 // timeOf is the time by which a peer stamps and judges blocks.
 func (tk *timekeeper) timeOf(p *peer) time.Time {
-	if p.kept.IsZero() { // it has just started, or runs an older program
+	if p.networkTime.IsZero() { // it has just started, or runs an older program
 		return p.wall.Add(tk.clock.uptime())
 	}
-	return p.kept.Add(tk.clock.uptime())
+	return p.networkTime.Add(tk.clock.uptime())
 }
 
-// untimely is the fault of a leader whose blocks a majority of voters finds too early or too late.
-type untimely struct{ what string }
+// clockFault is the fault of a leader whose blocks a majority of voters finds too early or too late.
+type clockFault struct{ what string }
 
-func (u untimely) Error() string { return u.what }
+func (u clockFault) Error() string { return u.what }
 
-// judgeStamp refuses a block that is stamped too far ahead of network time, and a new block that is stamped too far
+// checkStamp refuses a block that is stamped too far ahead of network time, and a new block that is stamped too far
 // behind it. Bytes that are no block have no time.
-func (tk *timekeeper) judgeStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
+func (tk *timekeeper) checkStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
 	var head tx.BlockHead
 	if tk.cfg.Founding.ScriptClock || head.Unmarshal(e.Data) != nil {
 		return nil
@@ -136,7 +136,7 @@ func (tk *timekeeper) judgeStamp(m *raft.AppendEntriesRequest, e *raft.Log) erro
 	}
 	what := fmt.Sprintf("its block %d is stamped %v ahead of the time here", e.Index, off.Round(time.Second))
 	if tk.agreement.majorityAgrees(func(p *peer) bool { return stamp.Sub(tk.timeOf(p)) > maxSkew }) {
-		return untimely{what}
+		return clockFault{what}
 	}
 	return fmt.Errorf("%s, and too few peers are reachable to know whose clock is wrong", what)
 }
@@ -156,7 +156,7 @@ func (l *lateBlocks) refusal(term uint64, lease time.Duration, what string) erro
 	if l.last.Sub(l.first) < lease/2 {
 		return errors.New(what)
 	}
-	return untimely{what}
+	return clockFault{what}
 }
 
 // isNew reports whether an entry is the leader's own and not yet committed. The leader's commit index is not
@@ -167,7 +167,7 @@ func (tk *timekeeper) isNew(m *raft.AppendEntriesRequest, e *raft.Log) bool {
 		return false
 	}
 	return e.Index > m.LeaderCommitIndex ||
-		e.Index > tk.raft.LastIndex() && tk.agreement.majorityAgrees(func(p *peer) bool { return p.said.Stored.Entry < e.Index })
+		e.Index > tk.raft.LastIndex() && tk.agreement.majorityAgrees(func(p *peer) bool { return p.latest.Stored.Entry < e.Index })
 }
 
 // standstill is a follower's observation that ledger time does not gain on network time under a leader.
@@ -184,24 +184,24 @@ func (tk *timekeeper) watchLedgerTime() (leader string, err error) {
 	leader = tk.raft.leader()
 	now, state := tk.clock.read()
 	lag, limit := tk.ledgerLag(now), tk.cfg.Timing.Idle*3/2
-	_, undisputed := tk.agreement.agreed()
-	excused := leader == "" || leader == tk.cfg.Name || !undisputed || !tk.validators.isVoter() || !tk.agreement.level() || tk.agreement.lacksSite() != nil
-	if excused || !state.stamps() || lag <= limit || leader != s.leader || lag < s.lag {
+	_, undisputed := tk.agreement.agreedHeight()
+	excused := leader == "" || leader == tk.cfg.Name || !undisputed || !tk.validators.isVoter() || !tk.agreement.caughtUp() || tk.agreement.checkSites() != nil
+	if excused || !state.canStamp() || lag <= limit || leader != s.leader || lag < s.lag {
 		*s = standstill{leader, time.Now(), lag}
 		return leader, nil
 	}
 	if time.Since(s.since) > max(maxSkew, 4*tk.cfg.Timing.Lease) && !tk.stages.applying.Load() &&
 		tk.agreement.majorityAgrees(func(p *peer) bool { return tk.ledgerLag(tk.timeOf(p)) > limit }) {
 		*s = standstill{}
-		return leader, untimely{fmt.Sprintf("it has not advanced ledger time for %v", lag.Round(time.Second))}
+		return leader, clockFault{fmt.Sprintf("it has not advanced ledger time for %v", lag.Round(time.Second))}
 	}
 	return leader, nil
 }
 
-// inStep lists the reachable peers whose time agrees with network time.
-func (tk *timekeeper) inStep() (names []string) {
+// synchronizedPeers lists the reachable peers whose time agrees with network time.
+func (tk *timekeeper) synchronizedPeers() (names []string) {
 	for name, p := range tk.agreement.view().peers {
-		if tk.agreement.fresh(&p) && tk.timeOf(&p).Sub(tk.clock.now()).Abs() <= maxSkew/2 {
+		if tk.agreement.reachable(&p) && tk.timeOf(&p).Sub(tk.clock.now()).Abs() <= maxSkew/2 {
 			names = append(names, name)
 		}
 	}

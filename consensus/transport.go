@@ -56,7 +56,7 @@ type transport struct {
 	life        *lifecycle
 	stall       *stall
 	raft        *raftHandle
-	memory      *memory
+	persisted   *persistedState
 	history     *localHistory
 	validators  *validatorSet
 	asker       *asker
@@ -64,7 +64,7 @@ type transport struct {
 	followers   *followers
 	agreement   *agreement
 	snapshotter *snapshotter
-	gate        *gate
+	filter      *messageFilter
 
 	limit  *rate.Limiter
 	ctx    context.Context
@@ -125,7 +125,7 @@ func (t *transport) newPool(stream string) *streampool.Pool {
 		if err != nil {
 			return nil, err
 		}
-		return tie(t.ctx, conn), nil
+		return bindToContext(t.ctx, conn), nil
 	}, t.cfg.Timing.Lease/4)
 }
 
@@ -136,7 +136,7 @@ func newNetworkTransport(c *Config, s raft.StreamLayer) *raft.NetworkTransport {
 }
 
 // Consumer is what the gate lets through.
-func (t *transport) Consumer() <-chan raft.RPC { return t.gate.passed }
+func (t *transport) Consumer() <-chan raft.RPC { return t.filter.toRaft }
 
 // SetHeartbeatHandler ignores the fast path, as raft.Transport allows.
 func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
@@ -157,7 +157,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 
 // splitAppend divides a request into one or more that each fit a message.
 func splitAppend(args *raft.AppendEntriesRequest) []*raft.AppendEntriesRequest {
-	n := atOnce(args.Entries)
+	n := batchSize(args.Entries)
 	if n == len(args.Entries) {
 		return []*raft.AppendEntriesRequest{args}
 	}
@@ -167,9 +167,9 @@ func splitAppend(args *raft.AppendEntriesRequest) []*raft.AppendEntriesRequest {
 	return append([]*raft.AppendEntriesRequest{&first}, splitAppend(&rest)...)
 }
 
-// atOnce is how many of the first entries are sent or executed together: the bytes of seven full
+// batchSize is how many of the first entries are sent or executed together: the bytes of seven full
 // blocks, which make a message below maxRequestBytes.
-func atOnce(entries []*raft.Log) int {
+func batchSize(entries []*raft.Log) int {
 	size := 0
 	for i, e := range entries {
 		if size += len(e.Data); i > 0 && size > 7*tx.MaxBlockBytes {
@@ -184,7 +184,7 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 	if t.silenced() {
 		return errStalled
 	}
-	if t.outlived(args) {
+	if t.termOver(args) {
 		return raft.ErrLeadershipLost
 	}
 	began := time.Now()
@@ -197,17 +197,17 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 		t.trips[target] = time.Since(began)
 		t.mu.Unlock()
 	}
-	return t.answered(id, target, args.Term, resp.Term)
+	return t.checkReplyTerm(id, target, args.Term, resp.Term)
 }
 
 // silenced reports whether this node has yielded (stall.go) or failed. It then sends no heartbeats, entries or requests
 // for votes, so that the others replace it even if its handover fails.
 func (t *transport) silenced() bool { return t.stall.yielded.Load() || t.life.failure() != nil }
 
-// outlived reports whether a request's term is over here. Raft's sender may then have read it from a log that another
+// termOver reports whether a request's term is over here. Raft's sender may then have read it from a log that another
 // leader has rewritten, and a follower would take that for a protocol violation.
-func (t *transport) outlived(m *raft.AppendEntriesRequest) bool {
-	return t.memory.mine().Term != m.Term
+func (t *transport) termOver(m *raft.AppendEntriesRequest) bool {
+	return t.persisted.stored().Term != m.Term
 }
 
 // appended records the outcome of a request to append entries.
@@ -235,7 +235,7 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	if err := t.NetworkTransport.RequestVote(id, target, args, resp); err != nil {
 		return err
 	}
-	return t.answered(id, target, args.Term, resp.Term)
+	return t.checkReplyTerm(id, target, args.Term, resp.Term)
 }
 
 // RequestPreVote is as appendPart.
@@ -246,7 +246,7 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 	if err := t.NetworkTransport.RequestPreVote(id, target, args, resp); err != nil {
 		return err
 	}
-	return t.answered(id, target, args.Term, resp.Term)
+	return t.checkReplyTerm(id, target, args.Term, resp.Term)
 }
 
 // InstallSnapshot sends a snapshot within the rate limit, unless the follower has its last entry already. That is so
@@ -277,26 +277,26 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		t.newRetry(id, target, args.RPCHeader, args.Term).awaitFollower() // so that Raft counts one failure
 		return err
 	}
-	t.refusals.overcome(string(target))
-	return t.answered(id, target, args.Term, resp.Term)
+	t.refusals.clearPeer(string(target))
+	return t.checkReplyTerm(id, target, args.Term, resp.Term)
 }
 
-// answered refuses an answer that would end this node's office or candidacy with a
+// checkReplyTerm refuses an answer that would end this node's office or candidacy with a
 // higher term, from whom has no vote or in a term that nobody knows.
-func (t *transport) answered(id raft.ServerID, from raft.ServerAddress, asked, term uint64) error {
+func (t *transport) checkReplyTerm(id raft.ServerID, from raft.ServerAddress, asked, term uint64) error {
 	if term <= asked {
 		return nil
 	}
-	err := t.gate.believes(string(from), term)
-	if !t.validators.votes(string(from), id) {
+	err := t.filter.checkTerm(string(from), term)
+	if !t.validators.hasVote(string(from), id) {
 		// It may have entered that term just before it lost its vote, and would never follow this one.
 		if _, ok := t.demoted.LoadAndDelete(id); ok && err == nil {
-			t.life.run(func(ctx context.Context) { t.gate.stand(ctx, term, t.raft.leads) })
+			t.life.run(func(ctx context.Context) { t.filter.campaign(ctx, term, t.raft.leads) })
 		}
 		err = fmt.Errorf("%s has no vote, and answers with the higher term %d", from, term)
 	}
 	if err != nil {
-		t.gate.refuse(string(from), err)
+		t.filter.refuse(string(from), err)
 	}
 	return err
 }

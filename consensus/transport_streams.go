@@ -46,28 +46,28 @@ func (d *dialer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error) 
 	if err != nil {
 		return nil, err
 	}
-	return tie(t.ctx, c), nil
+	return bindToContext(t.ctx, c), nil
 }
 
-// tie makes a stream end with a context.
-func tie(ctx context.Context, c net.Conn) net.Conn {
-	return &tiedConn{c, context.AfterFunc(ctx, func() { _ = c.Close() })}
+// bindToContext makes a stream end with a context.
+func bindToContext(ctx context.Context, c net.Conn) net.Conn {
+	return &boundConn{c, context.AfterFunc(ctx, func() { _ = c.Close() })}
 }
 
-type tiedConn struct {
+type boundConn struct {
 	net.Conn
-	untie func() bool
+	unbind func() bool
 }
 
 // Write gives up on a peer that reads no more, such as one that has refused a snapshot. Raft's own
 // deadline grows with the snapshot, to hours.
-func (c *tiedConn) Write(b []byte) (int, error) {
+func (c *boundConn) Write(b []byte) (int, error) {
 	_ = c.SetWriteDeadline(time.Now().Add(rpcTimeout))
 	return c.Conn.Write(b)
 }
 
-func (c *tiedConn) Close() error {
-	c.untie()
+func (c *boundConn) Close() error {
+	c.unbind()
 	return c.Conn.Close()
 }
 

@@ -69,9 +69,9 @@ func (t *trials) affords(b *proposal) (ok bool) {
 	return ok
 }
 
-// clearBlock returns nil if a block may be proposed. After errTryAlone its requests wait again; after any other error they
+// approveBlock returns nil if a block may be proposed. After errTryAlone its requests wait again; after any other error they
 // have failed, and the caller stops leading.
-func (pr *proposer) clearBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
+func (pr *proposer) approveBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
 	err := pr.tryBlock(ctx, stamp, b, alone)
 	switch {
 	case ctx.Err() != nil:

@@ -23,18 +23,18 @@ func (n *Node) upkeep(ctx context.Context) {
 		}
 		n.fitness.watchDisk()
 		n.agreement.retrySigner()
-		n.timekeeper.updateClock()
-		n.gate.reviewClocks()
+		n.timekeeper.update()
+		n.filter.reviewClocks()
 		if time.Since(saved) >= time.Second {
-			if err := n.memory.save(); err != nil {
+			if err := n.persisted.save(); err != nil {
 				n.life.fail(err)
 				return
 			}
 			saved = time.Now()
 		}
 		n.snapshotter.snapshotIfDue()
-		n.discovery.acquaint(func() bool { return n.Status().Serving })
-		n.validators.dismiss()
+		n.discovery.refresh(func() bool { return n.Status().Serving })
+		n.validators.updateLeaving()
 		n.health.watchLeaders()
 		n.transport.prepareStreams()
 		accepting = n.proposer.watchIdle(accepting)
@@ -46,8 +46,8 @@ func (n *Node) upkeep(ctx context.Context) {
 			office = time.Now()
 		}
 		n.proposer.wakeIfBehind()
-		n.membership.changeMembership()
-		if to, why := n.succession.successor(time.Since(office)); to != "" {
+		n.membership.reconfigure()
+		if to, why := n.succession.choose(time.Since(office)); to != "" {
 			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
 			if n.HandOver(to) != nil {
 				office = time.Now() // the primary site can wait, and each attempt may pause writes

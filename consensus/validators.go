@@ -21,15 +21,15 @@ type validatorSet struct {
 
 	// listed is the local ledger's list. The pointer changes exactly when the list does.
 	listed atomic.Pointer[[]tx.Validator]
-	// strangers is a verified list that is newer than the local ledger's, if this node has one.
-	strangers atomic.Pointer[[]tx.Validator]
-	// askedSites is the parameter sites.acknowledged: the number of sites that must have a block before it is acknowledged.
-	askedSites atomic.Int64
+	// newer is a verified list that is newer than the local ledger's, if this node has one.
+	newer atomic.Pointer[[]tx.Validator]
+	// requiredSites is the parameter sites.acknowledged: the number of sites that must have a block before it is acknowledged.
+	requiredSites atomic.Int64
 	// delisted is set once the local ledger has removed this validator.
 	delisted atomic.Bool
 
-	// listing orders the changes of the lists and the calls of Config.OnValidators, and guards the fields below it.
-	listing sync.Mutex
+	// mu orders the changes of the lists and the calls of Config.OnValidators, and guards the fields below it.
+	mu sync.Mutex
 	// former are the validators that the ledger removed recently; leaving are those that Raft's configuration still has.
 	former, leaving []tx.Validator
 }
@@ -37,7 +37,7 @@ type validatorSet struct {
 // all implements Node.Validators.
 func (vs *validatorSet) all() []tx.Validator { return *vs.listed.Load() }
 
-func (vs *validatorSet) validator(name string) (tx.Validator, bool) {
+func (vs *validatorSet) find(name string) (tx.Validator, bool) {
 	for _, v := range vs.all() {
 		if v.Name == name {
 			return v, true
@@ -54,22 +54,22 @@ func votersOf(all []tx.Validator) []tx.Validator {
 
 // isVoter says whether the ledger lists this very data directory as a voter.
 func (vs *validatorSet) isVoter() bool {
-	v, ok := vs.validator(vs.cfg.Name)
+	v, ok := vs.find(vs.cfg.Name)
 	return ok && v.Voter && server(v).ID == vs.cfg.serverID()
 }
 
 // introduced are validators that the ledger here does not list, or lists with
 // other keys.
 func (vs *validatorSet) introduced() []tx.Validator {
-	if p := vs.strangers.Load(); p != nil {
+	if p := vs.newer.Load(); p != nil {
 		return *p
 	}
 	return nil
 }
 
-// electors are the voters as far as this node knows: those of an introduction, which is
+// currentVoters are the voters as far as this node knows: those of an introduction, which is
 // newer than its own ledger, else those of the ledger.
-func (vs *validatorSet) electors() []tx.Validator {
+func (vs *validatorSet) currentVoters() []tx.Validator {
 	all := vs.introduced()
 	if len(all) == 0 {
 		return vs.voters()
@@ -77,20 +77,20 @@ func (vs *validatorSet) electors() []tx.Validator {
 	return votersOf(all)
 }
 
-// known is a validator by its name, as it is introduced, else as the ledger lists it.
-func (vs *validatorSet) known(name string) (tx.Validator, bool) {
+// lookUp is a validator by its name, as it is introduced, else as the ledger lists it.
+func (vs *validatorSet) lookUp(name string) (tx.Validator, bool) {
 	for _, v := range vs.introduced() {
 		if v.Name == name {
 			return v, true
 		}
 	}
-	return vs.validator(name)
+	return vs.find(name)
 }
 
-// votes says whether a validator votes, under this id: by the ledger's list, by an
+// hasVote says whether a validator votes, under this id: by the ledger's list, by an
 // introduction, or by Raft's configuration, which is behind the ledger, or ahead of
 // what is executed here.
-func (vs *validatorSet) votes(name string, id raft.ServerID) bool {
+func (vs *validatorSet) hasVote(name string, id raft.ServerID) bool {
 	votes := func(v tx.Validator) bool { return v.Name == name && v.Voter && server(v).ID == id }
 	if slices.ContainsFunc(vs.all(), votes) || slices.ContainsFunc(vs.introduced(), votes) {
 		return true
@@ -98,14 +98,14 @@ func (vs *validatorSet) votes(name string, id raft.ServerID) bool {
 	return slices.Contains(vs.raft.voters(), raft.Server{Suffrage: raft.Voter, ID: id, Address: raft.ServerAddress(name)})
 }
 
-// signed says whether a validator signed the attestation.
-func (vs *validatorSet) signed(v tx.Validator, a *tx.Attestation) bool {
+// signedBy says whether a validator signed the attestation.
+func (vs *validatorSet) signedBy(v tx.Validator, a *tx.Attestation) bool {
 	return a.Validator == v.Name && tx.VerifyAttestation(vs.cfg.Founding.Hash, a, v.NodeKey)
 }
 
 // preference is higher for a voter that should rather lead.
 func (vs *validatorSet) preference(s raft.Server, unfit bool) int {
-	switch v, _ := vs.known(string(s.Address)); {
+	switch v, _ := vs.lookUp(string(s.Address)); {
 	case unfit:
 		return 0
 	case v.Site != vs.cfg.PrimarySite:

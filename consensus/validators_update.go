@@ -16,28 +16,28 @@ import (
 // reload reads the list from the ledger, and reports whether it has changed on a node that still takes part. A new list
 // is passed to the network, and flushed to disk.
 func (vs *validatorSet) reload() (changed bool) {
-	list, sites, err := vs.listedValidators()
+	list, sites, err := vs.readList()
 	if err != nil {
 		vs.life.fail(fmt.Errorf("consensus: read the validators: %w", err))
 		return false
 	}
-	vs.askedSites.Store(int64(sites))
+	vs.requiredSites.Store(int64(sites))
 	old := vs.listed.Load()
 	if old != nil && slices.EqualFunc(*old, list, func(a, b tx.Validator) bool { return a.Equal(&b) }) {
 		return false
 	}
-	vs.list(list)
+	vs.setListed(list)
 	if vs.life.superseded.Load() != nil {
 		return false // it tells nobody anything
 	}
 	if old != nil {
-		vs.life.run(func(context.Context) { vs.keepValidators() })
+		vs.life.run(func(context.Context) { vs.flush() })
 	}
 	return true
 }
 
-// listedValidators are the ledger's list, and how many sites it asks for (sites.go).
-func (vs *validatorSet) listedValidators() (list []tx.Validator, sites int, err error) {
+// readList are the ledger's list, and how many sites it asks for (sites.go).
+func (vs *validatorSet) readList() (list []tx.Validator, sites int, err error) {
 	v, err := vs.stores.ledger().LogView()
 	if err != nil {
 		return nil, 0, err
@@ -47,8 +47,8 @@ func (vs *validatorSet) listedValidators() (list []tx.Validator, sites int, err 
 	return list, sites, errors.Join(e1, e2, v.Close())
 }
 
-// listedAt is the ledger's list of validators, and the height of that list.
-func (vs *validatorSet) listedAt() (uint64, []tx.Validator, error) {
+// readListAndHeight is the ledger's list of validators, and the height of that list.
+func (vs *validatorSet) readListAndHeight() (uint64, []tx.Validator, error) {
 	v, err := vs.stores.ledger().View()
 	if err != nil {
 		return 0, nil, err
@@ -68,27 +68,27 @@ func (vs *validatorSet) recentLists() ([][]tx.Validator, error) {
 	return lists, errors.Join(err, v.Close())
 }
 
-// keepValidators puts the state with a new list on the disk, beside the blocks that
+// flush puts the state with a new list on the disk, beside the blocks that
 // follow. Raft's log would replay it, but only once a leader is heard: a node that
 // came back with the list of weeks ago might know none of those who could lead.
-func (vs *validatorSet) keepValidators() {
+func (vs *validatorSet) flush() {
 	if err := vs.stores.ledger().Flush(); err != nil && !errors.Is(err, state.ErrClosed) {
 		vs.life.fail(fmt.Errorf("consensus: keep the list of validators: %w", err))
 	}
 }
 
-// list takes over the ledger's list of validators. Whoever is not in it any more
+// setListed takes over the ledger's list of validators. Whoever is not in it any more
 // leaves, and stays as well known as one that is introduced while Raft's configuration
 // has it.
-func (vs *validatorSet) list(all []tx.Validator) {
-	vs.listing.Lock()
-	defer vs.listing.Unlock()
+func (vs *validatorSet) setListed(all []tx.Validator) {
+	vs.mu.Lock()
+	defer vs.mu.Unlock()
 	if old := vs.listed.Load(); old != nil {
 		vs.former, vs.leaving = unlisted(append(vs.former, *old...), all), unlisted(append(vs.leaving, *old...), all)
 		vs.noteDelisted(*old, all)
 	}
 	vs.listed.Store(&all)
-	vs.tellValidators()
+	vs.notifyNetwork()
 }
 
 // unlisted returns the validators whose name and key are not in the list; of several with one name or key, the last.
@@ -102,15 +102,15 @@ func unlisted(validators, list []tx.Validator) (rest []tx.Validator) {
 	return rest
 }
 
-// recallFormer finds, at the start, the validators that the ledger listed recently. If the nodes stopped between a
+// loadFormer finds, at the start, the validators that the ledger listed recently. If the nodes stopped between a
 // removal on the ledger and the one in Raft, no leader can be elected without them.
-func (vs *validatorSet) recallFormer() error {
+func (vs *validatorSet) loadFormer() error {
 	lists, err := vs.recentLists()
 	if err != nil {
 		return fmt.Errorf("consensus: read the recent lists of validators: %w", err)
 	}
-	vs.listing.Lock()
-	defer vs.listing.Unlock()
+	vs.mu.Lock()
+	defer vs.mu.Unlock()
 	vs.former = unlisted(slices.Concat(lists...), vs.all())
 	vs.noteDelisted(slices.Concat(lists...), vs.all())
 	return nil
@@ -122,31 +122,31 @@ func (vs *validatorSet) noteDelisted(earlier, now []tx.Validator) {
 	vs.delisted.Store(!slices.ContainsFunc(now, self) && (vs.delisted.Load() || slices.ContainsFunc(earlier, self)))
 }
 
-// dismiss admits the former validators that Raft's configuration has, and no others. A configuration that a new
+// updateLeaving admits the former validators that Raft's configuration has, and no others. A configuration that a new
 // leader takes back can bring one in again.
-func (vs *validatorSet) dismiss() {
+func (vs *validatorSet) updateLeaving() {
 	r := vs.raft.running()
 	if r == nil {
 		return
 	}
-	vs.listing.Lock()
-	defer vs.listing.Unlock()
+	vs.mu.Lock()
+	defer vs.mu.Unlock()
 	servers := r.GetConfiguration().Configuration().Servers
 	leaving := slices.DeleteFunc(slices.Clone(vs.former), func(v tx.Validator) bool {
 		return !slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == server(v).ID })
 	})
 	if !slices.EqualFunc(leaving, vs.leaving, func(a, b tx.Validator) bool { return a.Equal(&b) }) {
 		vs.leaving = leaving
-		vs.tellValidators()
+		vs.notifyNetwork()
 	}
 }
 
 // setIntroduced takes over a list of validators and tells the network.
 func (vs *validatorSet) setIntroduced(all []tx.Validator) {
-	vs.listing.Lock()
-	defer vs.listing.Unlock()
-	vs.strangers.Store(&all)
-	vs.tellValidators()
+	vs.mu.Lock()
+	defer vs.mu.Unlock()
+	vs.newer.Store(&all)
+	vs.notifyNetwork()
 }
 
 // chainKeeper maintains the signed history of the voters (docs/adr/060).
@@ -173,21 +173,21 @@ func (vs *validatorSet) followChain() []tx.Validator {
 	return newer
 }
 
-// knowing is who this node asks at its start: the chain's newer list, the file's while its own
+// startupList is who this node asks at its start: the chain's newer list, the file's while its own
 // ledger does not name it, else the ledger's.
-func (vs *validatorSet) knowing() []tx.Validator {
+func (vs *validatorSet) startupList() []tx.Validator {
 	if newer := vs.followChain(); newer != nil {
 		return newer
 	}
-	if _, listed := vs.validator(vs.cfg.Name); !listed && len(vs.introduced()) > 0 {
+	if _, listed := vs.find(vs.cfg.Name); !listed && len(vs.introduced()) > 0 {
 		return vs.introduced()
 	}
 	return vs.all()
 }
 
-// tellValidators gives the network the ledger's list and who is introduced
+// notifyNetwork gives the network the ledger's list and who is introduced
 // beside it, or leaves. Callers hold listing.
-func (vs *validatorSet) tellValidators() {
+func (vs *validatorSet) notifyNetwork() {
 	listed := slices.Clone(vs.all())
 	fresh := unlisted(vs.leaving, vs.introduced())
 	for _, v := range vs.introduced() {

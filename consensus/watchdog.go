@@ -21,9 +21,9 @@ type watchdog struct {
 	handover  *handover
 }
 
-// watchProgress decides whether this node is stalled. It must never wait for a disk, the signer, Raft's main loop or the
+// run decides whether this node is stalled. It must never wait for a disk, the signer, Raft's main loop or the
 // agreement's lock, and it logs only after it has acted.
-func (w *watchdog) watchProgress(ctx context.Context) {
+func (w *watchdog) run(ctx context.Context) {
 	unit := w.cfg.stallUnit()
 	tick := time.NewTicker(unit / 4)
 	defer tick.Stop()
@@ -38,15 +38,15 @@ func (w *watchdog) watchProgress(ctx context.Context) {
 		if w.stall.submitted.Swap(false) && w.raft.leads() { // requests that hang in admission lead to no block
 			w.stages.startProbe(&w.stages.reading)
 		}
-		h, slow, yielded := w.holdup(), w.stages.retrySlowStages(), w.stall.yielded.Load()
+		h, slow, yielded := w.bottleneck(), w.stages.retrySlowStages(), w.stall.yielded.Load()
 		switch {
 		case !slow && !w.agreement.signerDown(), !yielded && h.cause == "":
-			w.stall.setStall("", false)
+			w.stall.set("", false)
 		case yielded:
 			if step = max(step, h.step); w.handover.fasterMajority(ctx, step, true) != nil {
 				dispensable = time.Now()
 			} else if time.Since(dispensable) > 2*unit && !h.hangs { // it may hold the only log that can win an election
-				w.stall.setStall("", false)
+				w.stall.set("", false)
 			}
 		default:
 			if w.tryYield(ctx, h) {
@@ -57,37 +57,37 @@ func (w *watchdog) watchProgress(ctx context.Context) {
 }
 
 // tryYield yields if the others can do better, and reports whether it did.
-func (w *watchdog) tryYield(ctx context.Context, h holdup) bool {
+func (w *watchdog) tryYield(ctx context.Context, h bottleneck) bool {
 	others := w.handover.fasterMajority(ctx, h.step, false)
-	if h = w.holdup(); others == nil || h.cause == "" {
+	if h = w.bottleneck(); others == nil || h.cause == "" {
 		if !h.hangs {
 			h.cause = ""
 		}
-		w.stall.setStall(h.cause, false)
+		w.stall.set(h.cause, false)
 		return false
 	}
 	led := w.raft.leads()
-	if w.stall.setStall(h.cause, true); led {
+	if w.stall.set(h.cause, true); led {
 		why := fmt.Sprintf("%s has taken %v", h.cause, h.step.Round(time.Millisecond))
 		w.life.run(func(context.Context) { w.handover.urgent(others, why) })
 	}
 	return true
 }
 
-// holdup is what keeps this node from finishing blocks in time.
-type holdup struct {
+// bottleneck is what keeps this node from finishing blocks in time.
+type bottleneck struct {
 	cause string
 	// step is how long one step takes.
 	step  time.Duration
 	hangs bool
 }
 
-// holdup returns the zero value unless a stage has been slow for two leases, and still is.
-func (w *watchdog) holdup() holdup {
+// bottleneck returns the zero value unless a stage has been slow for two leases, and still is.
+func (w *watchdog) bottleneck() bottleneck {
 	if w.agreement.signerDown() && !w.raft.leads() { // its steps fail quickly; a leader hands over in upkeep
-		return holdup{cause: w.stages.signing.name, step: w.stages.signing.hangsAfter}
+		return bottleneck{cause: w.stages.signing.name, step: w.stages.signing.hangsAfter}
 	}
-	var h holdup
+	var h bottleneck
 	stalled := false
 	for _, s := range w.stages.all() {
 		r := s.Read()
@@ -99,7 +99,7 @@ func (w *watchdog) holdup() holdup {
 		}
 	}
 	if !stalled {
-		return holdup{}
+		return bottleneck{}
 	}
 	return h
 }
@@ -116,10 +116,10 @@ type vitals struct {
 }
 
 func (w *watchdog) vitalsFor(asker string) vitals {
-	if w.raft.running() == nil || w.life.failure() != nil || w.agreement.signerDown() || w.stall.stallCause() != "" {
+	if w.raft.running() == nil || w.life.failure() != nil || w.agreement.signerDown() || w.stall.stalledIn() != "" {
 		return vitals{Unable: true}
 	}
 	step, known := w.stages.slowestStep()
 	connected := w.agreement.majorityAgrees(func(p *peer) bool { return p.name != asker })
-	return vitals{Step: step, Unable: !known || !connected, Unfit: w.fitness.unfitToLead(), Recovering: w.stall.stalledLately()}
+	return vitals{Step: step, Unable: !known || !connected, Unfit: w.fitness.unfitToLead(), Recovering: w.stall.recent()}
 }

@@ -19,7 +19,7 @@ type watchedLog struct {
 	cfg         *Config
 	life        *lifecycle
 	raft        *raftHandle
-	memory      *memory
+	persisted   *persistedState
 	history     *localHistory
 	stages      *stages
 	followers   *followers
@@ -40,16 +40,16 @@ func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
 	// Save the executed index first. After a power cut, a follower takes a configuration only from a leader that knows
 	// its block to be committed.
 	if slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogConfiguration }) {
-		if err := l.measured(l.memory.save); err != nil {
+		if err := l.measured(l.persisted.save); err != nil {
 			return err
 		}
 	}
 	began := time.Now()
 	err := l.measured(func() error { return l.Log.StoreLogs(entries) })
-	l.stages.syncs.took(time.Since(began))
+	l.stages.syncs.record(time.Since(began))
 	if err == nil && len(entries) > 0 {
 		last := entries[len(entries)-1]
-		l.memory.wrote(last.Term, last.Index, l.memory.mine().Term)
+		l.persisted.noteStored(last.Term, last.Index, l.persisted.stored().Term)
 		l.history.terms.stored(entries)
 	}
 	return err
@@ -79,8 +79,8 @@ func (l *watchedLog) SetUint64(key []byte, value uint64) error {
 	case bytes.Equal(key, voteTermKey):
 		l.voteTerm = value
 		return nil
-	case bytes.Equal(key, termKey) && value > l.memory.mine().Term:
-		write = func() error { return l.memory.enter(value, l.cfg.Snapshots) }
+	case bytes.Equal(key, termKey) && value > l.persisted.stored().Term:
+		write = func() error { return l.persisted.enterTerm(value, l.cfg.Snapshots) }
 	}
 	if l.measured(write) != nil {
 		l.halt()
@@ -121,7 +121,7 @@ func (l *watchedLog) measured(write func() error) error {
 	defer l.stages.writing.Begin(1)()
 	began := time.Now()
 	err := write()
-	l.stages.stalled("log", time.Since(began))
+	l.stages.noteDelay("log", time.Since(began))
 	if err != nil {
 		l.life.fail(fmt.Errorf("consensus: Raft's log: %w", err))
 	}
@@ -138,7 +138,7 @@ func (l *watchedLog) halt() {
 // cutUpTo returns up to which entry to cut the log, where Raft asks for the entries from first to last.
 func (l *watchedLog) cutUpTo(first, last uint64) uint64 {
 	// A node that missed a change of voters cannot verify the new snapshot. Only a cut leaves the log's end alone.
-	if l.snapshotter.resigning.Load() && first > 0 {
+	if l.snapshotter.keepLog.Load() && first > 0 {
 		if end, err := l.cfg.Log.LastIndex(); err == nil && last < end {
 			return first - 1
 		}

@@ -28,14 +28,14 @@ type shared struct {
 
 // newNode builds the parts, layer by layer. A part is given only parts that were built before it, so dependencies
 // have no cycle. It opens no file and no stream. The caller releases the node with end.
-func newNode(cfg Config, memory *memory, knows tx.KnownVersion) *Node {
-	n := &Node{cfg: cfg, memory: memory}
+func newNode(cfg Config, persisted *persistedState, version tx.KnownVersion) *Node {
+	n := &Node{cfg: cfg, persisted: persisted}
 	s := n.wireFoundations()
 	n.wireAgreement(s)
 	n.wireRaft(s)
 	n.wireLeadership(s)
 	n.wireRequests(s)
-	n.wireSupervision(s, knows)
+	n.wireSupervision(s, version)
 	s.asker.local = n.responder.answer // the one call upwards: a poll of the voters includes this node
 	return n
 }
@@ -53,19 +53,19 @@ func (n *Node) wireFoundations() *shared {
 	n.raft = &raftHandle{cfg: cfg, stall: s.stall, started: make(chan struct{}), halted: make(chan struct{})}
 	n.stores = newStores(cfg, n.life.fail)
 	n.validators = &validatorSet{cfg: cfg, life: n.life, raft: n.raft, stores: n.stores}
-	s.history = &localHistory{cfg: cfg, raft: n.raft, stores: n.stores, memory: n.memory}
+	s.history = &localHistory{cfg: cfg, raft: n.raft, stores: n.stores, persisted: n.persisted}
 	s.asker = newAsker(cfg, n.life)
 	s.requests = &requestReader{life: n.life, unfinished: limited.Turns{Most: maxUnfinished}}
 	s.stages = newStages(cfg, n.life, n.stores)
-	s.disputes = newDisputes(cfg, n.stores, n.validators, n.memory.disputes())
-	n.memory.disputes = s.disputes.book.Save
+	s.disputes = newDisputes(cfg, n.stores, n.validators, n.persisted.disputes())
+	n.persisted.disputes = s.disputes.book.Save
 	return s
 }
 
 func (n *Node) wireAgreement(s *shared) {
 	cfg := &n.cfg
 	n.agreement = &agreement{
-		cfg: cfg, life: n.life, stores: n.stores, memory: n.memory, validators: n.validators, stages: s.stages,
+		cfg: cfg, life: n.life, stores: n.stores, persisted: n.persisted, validators: n.validators, stages: s.stages,
 		disputes: s.disputes, clock: s.clock, refusals: s.refusals,
 		peers: map[string]*peer{}, attestations: map[string][]tx.Attestation{}, changed: make(chan struct{}),
 		moved: make(chan struct{}), inbox: inbox{arrived: map[string]time.Time{}},
@@ -80,7 +80,7 @@ func (n *Node) wireAgreement(s *shared) {
 		agreement: n.agreement,
 	}
 	n.rollback = &rollbackCheck{
-		cfg: cfg, life: n.life, stores: n.stores, memory: n.memory, validators: n.validators, asker: s.asker,
+		cfg: cfg, life: n.life, stores: n.stores, persisted: n.persisted, validators: n.validators, asker: s.asker,
 		agreement: n.agreement,
 	}
 	n.snapshotter = &snapshotter{
@@ -93,24 +93,24 @@ func (n *Node) wireAgreement(s *shared) {
 func (n *Node) wireRaft(s *shared) {
 	cfg := &n.cfg
 	receiver := &snapshotReceiver{
-		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, memory: n.memory, history: s.history,
+		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, persisted: n.persisted, history: s.history,
 		validators: n.validators, disputes: s.disputes, discovery: n.discovery,
 		arriving: limited.Turns{Most: 1},
 	}
-	n.gate = &gate{
-		cfg: cfg, life: n.life, stall: s.stall, raft: n.raft, stores: n.stores, memory: n.memory, history: s.history,
+	n.filter = &messageFilter{
+		cfg: cfg, life: n.life, stall: s.stall, raft: n.raft, stores: n.stores, persisted: n.persisted, history: s.history,
 		validators: n.validators, asker: s.asker, stages: s.stages, disputes: s.disputes, refusals: s.refusals,
 		bans: s.bans, agreement: n.agreement, timekeeper: n.timekeeper, receiver: receiver,
-		streams: limited.Turns{Most: maxUnfinished}, passed: make(chan raft.RPC), handling: make(chan struct{}, 1),
+		streams: limited.Turns{Most: maxUnfinished}, toRaft: make(chan raft.RPC), handling: make(chan struct{}, 1),
 	}
 	n.transport = &transport{
-		cfg: cfg, life: n.life, stall: s.stall, raft: n.raft, memory: n.memory, history: s.history,
+		cfg: cfg, life: n.life, stall: s.stall, raft: n.raft, persisted: n.persisted, history: s.history,
 		validators: n.validators, asker: s.asker, refusals: s.refusals, followers: s.followers, agreement: n.agreement,
-		snapshotter: n.snapshotter, gate: n.gate,
+		snapshotter: n.snapshotter, filter: n.filter,
 	}
 	n.transport.connect()
 	n.log = &watchedLog{
-		cfg: cfg, life: n.life, raft: n.raft, memory: n.memory, history: s.history, stages: s.stages,
+		cfg: cfg, life: n.life, raft: n.raft, persisted: n.persisted, history: s.history, stages: s.stages,
 		followers: s.followers, snapshotter: n.snapshotter,
 		Log: cfg.Log,
 	}
@@ -133,7 +133,7 @@ func (n *Node) wireLeadership(s *shared) {
 	}
 	n.failover = &failover{
 		cfg: cfg, life: n.life, raft: n.raft, validators: n.validators, asker: s.asker, agreement: n.agreement,
-		fitness: n.fitness, gate: n.gate,
+		fitness: n.fitness, filter: n.filter,
 		started: time.Now(), reset: make(chan struct{}, 1), streams: map[string]int{},
 	}
 }
@@ -163,33 +163,33 @@ func (n *Node) wireRequests(s *shared) {
 	}
 }
 
-func (n *Node) wireSupervision(s *shared, knows tx.KnownVersion) {
+func (n *Node) wireSupervision(s *shared, version tx.KnownVersion) {
 	cfg := &n.cfg
 	n.arbiter = &arbiter{
-		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, memory: n.memory, history: s.history,
-		validators: n.validators, asker: s.asker, disputes: s.disputes, agreement: n.agreement, gate: n.gate,
+		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, persisted: n.persisted, history: s.history,
+		validators: n.validators, asker: s.asker, disputes: s.disputes, agreement: n.agreement, filter: n.filter,
 		handover: n.handover, proposer: n.proposer,
-		exchanges: limited.Turns{Most: 3}, told: map[string][]string{},
+		exchanges: limited.Turns{Most: 3}, proofsSent: map[string][]string{},
 	}
 	n.reporter = &reporter{
-		cfg: cfg, knows: knows, life: n.life, raft: n.raft, validators: n.validators, stages: s.stages,
+		cfg: cfg, version: version, life: n.life, raft: n.raft, validators: n.validators, stages: s.stages,
 		disputes: s.disputes, clock: s.clock, agreement: n.agreement, fitness: n.fitness, transport: n.transport,
-		arbiter:   n.arbiter,
-		reporting: map[string]context.CancelFunc{},
+		arbiter: n.arbiter,
+		senders: map[string]context.CancelFunc{},
 	}
 	n.fsm = &fsm{
-		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, memory: n.memory, validators: n.validators,
+		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, persisted: n.persisted, validators: n.validators,
 		stages: s.stages, disputes: s.disputes, agreement: n.agreement, snapshotter: n.snapshotter,
 		transport: n.transport, reporter: n.reporter,
 	}
 	n.health = &healthMonitor{
-		cfg: cfg, knows: knows, life: n.life, stall: s.stall, raft: n.raft, stores: n.stores, memory: n.memory,
+		cfg: cfg, version: version, life: n.life, stall: s.stall, raft: n.raft, stores: n.stores, persisted: n.persisted,
 		validators: n.validators, asker: s.asker, disputes: s.disputes, clock: s.clock, pool: s.pool,
 		agreement: n.agreement, timekeeper: n.timekeeper, fitness: n.fitness, discovery: n.discovery,
-		snapshotter: n.snapshotter, bans: s.bans, gate: n.gate, proposer: n.proposer, arbiter: n.arbiter,
+		snapshotter: n.snapshotter, bans: s.bans, filter: n.filter, proposer: n.proposer, arbiter: n.arbiter,
 	}
 	n.responder = &responder{
-		cfg: cfg, life: n.life, stores: n.stores, memory: n.memory, history: s.history, validators: n.validators,
+		cfg: cfg, life: n.life, stores: n.stores, persisted: n.persisted, history: s.history, validators: n.validators,
 		requests: s.requests, refusals: s.refusals, agreement: n.agreement, snapshotter: n.snapshotter, bans: s.bans,
 		watchdog: n.watchdog, failover: n.failover, reads: n.reads, arbiter: n.arbiter, health: n.health,
 	}

@@ -13,24 +13,24 @@ import (
 
 // admitRaftStream counts a peer's stream until end is called. An honest peer has one each for its pipeline, single
 // requests, heartbeats, commits, votes and a snapshot, and three spare ones.
-func (g *gate) admitRaftStream(from string) (end func(), ok bool) {
-	if end, ok = g.streams.Take(from); !ok {
-		g.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))
+func (mf *messageFilter) admitRaftStream(from string) (end func(), ok bool) {
+	if end, ok = mf.streams.Take(from); !ok {
+		mf.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))
 	}
 	return end, ok
 }
 
 // serveRaft hands the messages of one stream to the gate.
-func (g *gate) serveRaft(ctx context.Context, conn net.Conn) {
+func (mf *messageFilter) serveRaft(ctx context.Context, conn net.Conn) {
 	from := conn.RemoteAddr().String()
-	end, ok := g.admitRaftStream(from)
+	end, ok := mf.admitRaftStream(from)
 	if !ok {
 		conn.Close()
 		return
 	}
 	defer end()
 	c := &inbound{Conn: conn, closed: make(chan struct{})}
-	t := newNetworkTransport(g.cfg, newOneStream(g.cfg.Name, c))
+	t := newNetworkTransport(mf.cfg, newOneStream(mf.cfg.Name, c))
 	defer func() { _, _ = c.Close(), t.Close() }()
 	for {
 		select {
@@ -38,7 +38,7 @@ func (g *gate) serveRaft(ctx context.Context, conn net.Conn) {
 			if m, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
 				c.expect(m.Size)
 			}
-			if !g.pass(ctx, from, rpc) {
+			if !mf.deliver(ctx, from, rpc) {
 				return
 			}
 		case <-c.closed:
@@ -59,7 +59,7 @@ type inbound struct {
 	mu sync.Mutex
 	// read of the request so far, of at most most.
 	read, most int64
-	values     values
+	values     valueCounter
 }
 
 var errRequestTooLong = errors.New("consensus: a message to Raft is too long, or has too many parts")
@@ -74,7 +74,7 @@ func (c *inbound) Read(p []byte) (int, error) {
 		c.values.begin()
 		message = message[1:] // its kind
 	}
-	if c.read += int64(k); c.read > max(c.most, maxRequestBytes) || !c.values.take(message) {
+	if c.read += int64(k); c.read > max(c.most, maxRequestBytes) || !c.values.consume(message) {
 		return 0, errRequestTooLong
 	}
 	return k, err
