@@ -199,7 +199,8 @@ func (a *agreement) handleReport(from string, r tx.PeerReport) {
 	a.mu.Lock()
 	last, known := a.peer(from).latest, a.peer(from).version
 	a.mu.Unlock()
-	if !r.Known.Equal(&known) && (r.Known.Validator != from || !tx.VerifyKnownVersion(a.cfg.Founding.Hash, &r.Known, v.NodeKey)) {
+	if !r.Known.Equal(&known) &&
+		(r.Known.Validator != from || !tx.VerifyKnownVersion(a.cfg.Founding.Hash, &r.Known, v.NodeKey)) {
 		r.Known = known
 	}
 	if !r.Attestation.Equal(&last) {

@@ -31,10 +31,8 @@ func (rr *requestReader) readRequest(conn net.Conn, read func() error) error {
 	from, until := conn.RemoteAddr().String(), time.Now().Add(requestTime)
 	end, ok := rr.unfinished.Take(from)
 	for ; !ok; end, ok = rr.unfinished.Take(from) {
-		select {
-		case <-rr.life.ctx.Done():
+		if !pause(rr.life.ctx, retryAfter) {
 			return ErrStopping
-		case <-time.After(retryAfter):
 		}
 		if time.Now().After(until) {
 			return fmt.Errorf("consensus: %s has %d requests unfinished", from, maxUnfinished)

@@ -106,7 +106,10 @@ func (f *failover) electionState(ctx context.Context) *electionState {
 	if err != nil {
 		return nil
 	}
-	return &electionState{Lost: f.untilLost() <= 0, Term: f.raft.CurrentTerm(), Entry: entry, EntryTerm: term, Unfit: f.fitness.unfitToLead()}
+	return &electionState{
+		Lost: f.untilLost() <= 0, Term: f.raft.CurrentTerm(), Entry: entry, EntryTerm: term,
+		Unfit: f.fitness.unfitToLead(),
+	}
 }
 
 // run polls a quarter of a lease ahead of the loss, so that the answers are on their way when it happens.

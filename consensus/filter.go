@@ -131,7 +131,8 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 			refused()
 		case ok && held:
 			// Not a no, after which a leader sends older entries: the same again, please.
-			r.Response, r.Error = nil, fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d", mf.cfg.Name, mf.deferred.entry)
+			r.Response, r.Error = nil, fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d",
+				mf.cfg.Name, mf.deferred.entry)
 		}
 		rpc.Respond(r.Response, r.Error)
 		return true
@@ -379,7 +380,8 @@ func (mf *messageFilter) checkReplacement(m *raft.AppendEntriesRequest, e *raft.
 // only if all before the configuration are executed.
 func (mf *messageFilter) deferConfiguration(m *raft.AppendEntriesRequest, from int) (bool, error) {
 	lease, executed := mf.cfg.Timing.Lease, mf.persisted.stored().Executed
-	if now := (deferredConfiguration{m.Entries[from].Index, executed, mf.deferred.since}); now != mf.deferred || mf.stages.applying.Load() {
+	now := deferredConfiguration{m.Entries[from].Index, executed, mf.deferred.since}
+	if now != mf.deferred || mf.stages.applying.Load() {
 		now.since = time.Now()
 		mf.deferred = now
 	}

@@ -43,7 +43,7 @@ var libraryHabits = []struct {
 	{
 		name:   "missing key",
 		habit:  `An error with the text "not found" means that the stable store has no such key.`,
-		usedBy: "raftlog.errNotFound; absent in rolledback.go",
+		usedBy: "raftlog.errNotFound; isNotFound in persisted.go",
 		check: func(r *raftRig) {
 			must(r.t, r.store.SetUint64([]byte("CurrentTerm"), 0)) // the rig reports 0 as missing
 			r.start()
@@ -53,7 +53,7 @@ var libraryHabits = []struct {
 	{
 		name:   "term is stored first",
 		habit:  `A new term is stored under "CurrentTerm" before CurrentTerm shows it, and before any entry of that term.`,
-		usedBy: "watchedlog.go, finality.go; storedTerm in rolledback.go",
+		usedBy: "watchedlog.go, finality.go; storedTerm in persisted.go",
 		check: func(r *raftRig) {
 			r.start()
 			release := r.hold("set CurrentTerm 2")
@@ -162,7 +162,7 @@ var libraryHabits = []struct {
 		name: "configuration is published late",
 		habit: "GetConfiguration shows a change only after its entry is stored, so the entry can be sent first. " +
 			"It shows it before the commit and before the next entry is stored, and does not wait for the main loop.",
-		usedBy: "lastCommand in raftcommit; serversIn in transport.go; handover.go",
+		usedBy: "lastCommand in raftcommit; serversIn in raft.go; handover.go",
 		check: func(r *raftRig) {
 			r.lead()
 			servers := func() int { return len(r.GetConfiguration().Configuration().Servers) }
@@ -181,7 +181,7 @@ var libraryHabits = []struct {
 	{
 		name:   "refused means unwritten",
 		habit:  "Apply returns ErrNotLeader or ErrLeadershipTransferInProgress only for an entry that it has not stored.",
-		usedBy: "outcome in propose.go",
+		usedBy: "outcomeOfRaftError in proposer.go",
 		check: func(r *raftRig) {
 			r.start()
 			err := r.Apply(nil, 0).Error()
@@ -207,7 +207,7 @@ var libraryHabits = []struct {
 		name: "heartbeats are separate",
 		habit: "A heartbeat has no entries, PrevLogEntry 0 and LeaderCommitIndex 0, and no other request has that form. " +
 			"Heartbeats go on while the leader's main loop is blocked.",
-		usedBy: "retry.go; record in raftcommit; stall.go",
+		usedBy: "retry.go; record in raftcommit; watchdog.go",
 		check: func(r *raftRig) {
 			r.lead()
 			r.hold("send") // the rig names a request by its form, so this would block heartbeats of another form
@@ -324,7 +324,7 @@ var libraryHabits = []struct {
 	{
 		name:   "heartbeats reach the main loop",
 		habit:  "Without a heartbeat handler, the network transport passes a heartbeat to Consumer. The main loop answers it.",
-		usedBy: "SetHeartbeatHandler and serveRaft in transport.go (ADR 001)",
+		usedBy: "SetHeartbeatHandler in transport.go; serveRaft in filter_streams.go (ADR 001)",
 		check: func(r *raftRig) {
 			network, conn := r.listen()
 			r.sendHeartbeat(conn)
@@ -361,7 +361,7 @@ var libraryHabits = []struct {
 	{
 		name:   "commit exceeds what was compared",
 		habit:  "A follower commits up to min(LeaderCommitIndex, its last index), also beyond what the request has compared.",
-		usedBy: "judge in gate.go, which lowers LeaderCommitIndex",
+		usedBy: "check in filter.go, which lowers LeaderCommitIndex",
 		check: func(r *raftRig) {
 			r.start()
 			r.mustAccept(rigAppend(2, 1, 1, 2))
@@ -374,7 +374,7 @@ var libraryHabits = []struct {
 	{
 		name:   "previous entry 0",
 		habit:  "PrevLogEntry 0 skips the comparison, whatever the index of the first entry.",
-		usedBy: "judge in gate.go; skipCut in snapshot.go",
+		usedBy: "check in filter.go; skipCompacted in history.go",
 		check: func(r *raftRig) {
 			r.start()
 			r.install(5, 2)
@@ -389,7 +389,7 @@ var libraryHabits = []struct {
 	{
 		name:   "only conflicts are replaced",
 		habit:  "A follower skips entries whose term matches, and deletes its log from the first one whose term differs.",
-		usedBy: "replaces in gate.go; finality.go; cutUpTo in watchedlog.go",
+		usedBy: "checkReplacement in filter.go; finality.go; cutUpTo in watchedlog.go",
 		check: func(r *raftRig) {
 			r.start()
 			r.mustAccept(rigAppend(2, 1, 1, 3))
@@ -403,7 +403,7 @@ var libraryHabits = []struct {
 		name: "stale tail after a snapshot",
 		habit: "A snapshot empties a monotonic log, but Raft remembers the old end and refuses the next entry " +
 			"(hashicorp/raft#697). It accepts that entry if it finds one of another term in its place.",
-		usedBy: "coverStaleTail in snapshot.go, which can go once this is fixed; IsMonotonic in raftlog",
+		usedBy: "coverStaleTail in history.go, which can go once this is fixed; IsMonotonic in raftlog",
 		check: func(r *raftRig) {
 			r.start()
 			r.mustAccept(rigAppend(2, 1, 1, 7))
@@ -455,7 +455,7 @@ var libraryHabits = []struct {
 		name: "TimeoutNow skips the pre-vote",
 		habit: "TimeoutNow makes a follower stand at once, without a pre-vote, and mark its requests as a transfer. " +
 			"The request needs only the protocol version: Raft checks neither its sender nor a term.",
-		usedBy: "handover.go; stand and judge in gate.go",
+		usedBy: "handover.go; campaign and check in filter.go",
 		check: func(r *raftRig) {
 			r.start()
 			r.mustAccept(rigAppend(2, 0, 0, 0))
@@ -486,7 +486,7 @@ var libraryHabits = []struct {
 		name: "TimeoutNow does not restart a candidate",
 		habit: "TimeoutNow starts no election on a candidate. After it, an append of the current term no longer makes " +
 			"that candidate a follower.",
-		usedBy: "stand in gate.go, which must send the append first",
+		usedBy: "campaign in filter.go, which must send the append first",
 		check: func(r *raftRig) {
 			r.fail("pre-vote")
 			r.start()
@@ -501,7 +501,7 @@ var libraryHabits = []struct {
 		name: "empty append ends a candidacy",
 		habit: "An empty append of the current term without a leader's address makes a pre-vote candidate a follower " +
 			"that knows no leader. TimeoutNow then starts an election.",
-		usedBy: "stand in gate.go",
+		usedBy: "campaign in filter.go",
 		check: func(r *raftRig) {
 			r.fail("pre-vote")
 			r.start()
@@ -515,7 +515,7 @@ var libraryHabits = []struct {
 	{
 		name:   "empty append and TimeoutNow depose a leader",
 		habit:  "The same append makes a leader of that term a follower. TimeoutNow makes a leader stand again.",
-		usedBy: "stand in gate.go, where a win just before these requests costs another election",
+		usedBy: "campaign in filter.go, where a win just before these requests costs another election",
 		check: func(r *raftRig) {
 			r.lead()
 			r.timeoutNow()
@@ -558,7 +558,7 @@ var libraryHabits = []struct {
 		name: "leader observations",
 		habit: "An observer's filter gets a LeaderObservation at each change of the known leader, also to none, once " +
 			"Leader shows it. The observer needs no channel.",
-		usedBy: "leader.go",
+		usedBy: "leaderChanges in raft.go",
 		check: func(r *raftRig) {
 			r.start()
 			observed := make(chan raft.ServerID, 100)
@@ -609,7 +609,7 @@ var libraryHabits = []struct {
 	{
 		name:   "LeaderCh keeps the newest",
 		habit:  "LeaderCh holds only the newest change, so two values in a row can both be true.",
-		usedBy: "holdOffice in propose.go",
+		usedBy: "leadUntilChange in proposer.go",
 		check: func(r *raftRig) {
 			r.lead()
 			r.want(<-r.LeaderCh(), "no news of the first term")
@@ -623,7 +623,7 @@ var libraryHabits = []struct {
 	{
 		name:   "wire format",
 		habit:  "The network transport sends a request as one byte for its kind and one MessagePack value.",
-		usedBy: "inbound in bounds.go",
+		usedBy: "inbound in filter_streams.go",
 		check: func(r *raftRig) {
 			near, far := net.Pipe()
 			r.sendHeartbeat(far)

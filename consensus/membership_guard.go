@@ -99,10 +99,8 @@ func (mb *membership) awaitConfiguration(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, guardLeases*mb.cfg.Timing.Lease)
 	defer cancel()
 	for mb.raft.leads() && len(pendingMembership(mb.validators.all(), mb.raft.GetConfiguration().Configuration().Servers)) > 0 {
-		select {
-		case <-ctx.Done():
+		if !pause(ctx, retryAfter) {
 			return
-		case <-time.After(retryAfter):
 		}
 	}
 	_ = mb.raft.await(mb.raft.Barrier(0)) // commits the last step

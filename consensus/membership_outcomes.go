@@ -30,7 +30,8 @@ const (
 var errTooManyOutcomes = errors.New("too many changes of validators in one request: submit them one at a time")
 
 func changesMembership(o tx.Operation) bool {
-	return o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetSetLogKey() != nil || o.GetSetParameter().GetName() == sitesParameter
+	return o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetSetLogKey() != nil ||
+		o.GetSetParameter().GetName() == sitesParameter
 }
 
 // concernsMembership reports whether an operation changes the membership, or prepares or may approve such a change.
@@ -70,9 +71,10 @@ func (m clusterConfig) votingSites() int {
 }
 
 func (m clusterConfig) equal(other clusterConfig) bool {
-	return m.sites == other.sites && bytes.Equal(m.logKey, other.logKey) && len(m.validators) == len(other.validators) && !slices.ContainsFunc(m.validators, func(v tx.Validator) bool {
-		return !slices.ContainsFunc(other.validators, func(w tx.Validator) bool { return v.Equal(&w) })
-	})
+	return m.sites == other.sites && bytes.Equal(m.logKey, other.logKey) && len(m.validators) == len(other.validators) &&
+		!slices.ContainsFunc(m.validators, func(v tx.Validator) bool {
+			return !slices.ContainsFunc(other.validators, func(w tx.Validator) bool { return v.Equal(&w) })
+		})
 }
 
 // otherNodeKeys reports whether a validator has another node key in then.

@@ -93,10 +93,7 @@ func (pr *proposer) leadUntilChange(ctx context.Context) (again bool) {
 func (pr *proposer) keepLeading(ctx context.Context) {
 	for ctx.Err() == nil && !pr.life.proposingStopped.Load() {
 		pr.lead(ctx)
-		select {
-		case <-ctx.Done():
-		case <-time.After(pr.cfg.Timing.Lease / 8):
-		}
+		pause(ctx, pr.cfg.Timing.Lease/8)
 	}
 }
 
@@ -231,7 +228,8 @@ func (pr *proposer) emptyBlockDue(now, last time.Time) bool {
 	// The lag counts too, so that changes of leader do not put the next block off. It is settled only once the last
 	// block has landed.
 	idle := pr.cfg.Timing.Idle
-	return time.Since(last) >= idle || pr.timekeeper.ledgerLag(now) > idle && time.Since(last) >= idle/4 || pr.timekeeper.catchingUp(now)
+	return time.Since(last) >= idle || pr.timekeeper.ledgerLag(now) > idle && time.Since(last) >= idle/4 ||
+		pr.timekeeper.catchingUp(now)
 }
 
 func (pr *proposer) proposeBlock(stamp time.Time, b *proposal) (flight, error) {

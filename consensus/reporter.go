@@ -97,7 +97,8 @@ func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
 		_ = conn.SetWriteDeadline(time.Now().Add(4 * rp.cfg.Timing.Lease))
 		report := tx.PeerReport{
 			Attestation: own, Clock: rp.cfg.Now().UnixMilli(), Unfit: rp.fitness.unfitToLead(),
-			Sync: int64(rp.stages.syncs.median()), Leader: rp.raft.leader(), Known: rp.version, Disputed: rp.disputes.withholdsReceipts(),
+			Sync: int64(rp.stages.syncs.median()), Leader: rp.raft.leader(), Known: rp.version,
+			Disputed: rp.disputes.withholdsReceipts(),
 		}
 		if now, state := rp.clock.read(); state == clockEstablished {
 			report.NetworkTime = now.UnixMilli()

@@ -61,7 +61,8 @@ func (rs *responder) answer(from string, q question) (a answer) {
 		if said, ok := rs.persisted.reportOf(raft.ServerID(q.Seen)); ok {
 			a.Seen = &said
 		}
-		if v, ok := rs.validators.lookUp(from); ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && rs.validators.signedBy(v, q.Report) {
+		v, ok := rs.validators.lookUp(from)
+		if ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && rs.validators.signedBy(v, q.Report) {
 			rs.persisted.keepReport(server(v).ID, *q.Report)
 		}
 	case q.Vouch != nil:

@@ -80,10 +80,8 @@ func (rc *rollbackCheck) run(ctx context.Context) error {
 			return rc.persisted.confirmStart()
 		}
 		rc.life.setProblem(rc.waitReason(need-len(answered), refused, voters, last))
-		select {
-		case <-ctx.Done():
+		if !pause(ctx, 200*time.Millisecond) {
 			return ctx.Err()
-		case <-time.After(200 * time.Millisecond):
 		}
 	}
 }
@@ -111,7 +109,8 @@ func (rc *rollbackCheck) waitReason(missing, refused, voters int, last string) s
 	case refused > 0 && listed && string(self.NodeKey) != string(rc.cfg.Key.Public().Key):
 		return `has a new node key: peers refuse it until the ministry sets its new line ("carbonledger validator set")`
 	case refused > voters/2 && !listed:
-		return fmt.Sprintf("is not admitted: %d of %d voters refuse it until the ministry lists it (\"carbonledger validator set\")%s", refused, voters, rc.departureAdvice())
+		return fmt.Sprintf("is not admitted: %d of %d voters refuse it until the ministry lists it (\"carbonledger validator set\")%s",
+			refused, voters, rc.departureAdvice())
 	}
 	validators := "validators"
 	if missing == 1 {
@@ -149,7 +148,8 @@ func (rc *rollbackCheck) fetchOwnReport(ctx context.Context, peer string) (said 
 	own := rc.agreement.attested()
 	said = own.Stored
 	var a answer
-	if err := rc.asker.ask(ctx, peer, question{Seen: string(rc.cfg.serverID()), Report: &own}, &a); err != nil || a.Missing != "" {
+	err = rc.asker.ask(ctx, peer, question{Seen: string(rc.cfg.serverID()), Report: &own}, &a)
+	if err != nil || a.Missing != "" {
 		return said, a.Missing, err
 	}
 	if a.Seen == nil {
@@ -157,7 +157,8 @@ func (rc *rollbackCheck) fetchOwnReport(ctx context.Context, peer string) (said 
 	}
 	self, listed := rc.validators.find(rc.cfg.Name) // just after a rotation, the local ledger still has the previous node key
 	if a.Seen.Validator != rc.cfg.Name ||
-		!tx.VerifyAttestation(rc.cfg.Founding.Hash, a.Seen, rc.cfg.Key.Public().Key) && (!listed || !rc.validators.signedBy(self, a.Seen)) {
+		!tx.VerifyAttestation(rc.cfg.Founding.Hash, a.Seen, rc.cfg.Key.Public().Key) &&
+			(!listed || !rc.validators.signedBy(self, a.Seen)) {
 		rc.cfg.Logger.Error("consensus: peer returned a report that this node did not sign; the peer is faulty", "peer", peer)
 		return said, "", nil
 	}

@@ -43,7 +43,8 @@ func (sr *snapshotReceiver) checkHead(m *raft.InstallSnapshotRequest, from io.Re
 		return nil, head, err
 	}
 	label := tx.Snapshot{
-		Index: m.LastLogIndex, Term: m.LastLogTerm, ConfigurationIndex: m.ConfigurationIndex, Configuration: m.Configuration, Height: head.Height, Hash: head.Hash,
+		Index: m.LastLogIndex, Term: m.LastLogTerm, ConfigurationIndex: m.ConfigurationIndex, Configuration: m.Configuration,
+		Height: head.Height, Hash: head.Hash,
 	}
 	voters, count := sr.validators.currentVoters(), 0
 	if r := sr.cfg.Refounding; r != nil && head.Height == r.Kept.Height+1 {

@@ -124,10 +124,7 @@ func (sn *snapshotter) transferFailed(ctx context.Context, receiver, snapshot st
 			sn.scrub.reported.Store(&snapshot)
 		}
 	}
-	select {
-	case sn.scrub.suspect <- struct{}{}:
-	default:
-	}
+	nudge(sn.scrub.suspect)
 }
 
 // damagedSnapshot is a fault in the content of a snapshot.

@@ -47,7 +47,8 @@ func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 		found := sn.cfg.Snapshots.Scrub(ctx)
 		took := time.Since(began)
 		// Checksums do not show what was damaged before it was copied.
-		if name := sn.scrub.reported.Swap(nil); name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(believed) > peerReportGap {
+		name := sn.scrub.reported.Swap(nil)
+		if name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(believed) > peerReportGap {
 			found, believed = errors.New("a peer found the snapshot damaged"), time.Now()
 		}
 		for wait := shortestScrubGap; found != nil && ctx.Err() == nil && !sn.replaceSnapshot(ctx, found); wait = min(2*wait, time.Hour) {

@@ -73,7 +73,10 @@ type PeerStatus struct {
 
 // status counts a peer that a survey missed as unreachable, even if it reported a moment ago or has just reconnected.
 func (hm *healthMonitor) status(peers surveyResult) Status {
-	s := Status{Name: hm.cfg.Name, Known: hm.version, Role: "Starting", LogBytes: hm.cfg.Log.Bytes(), Pool: hm.pool.size(), AppliedIndex: hm.stores.ledger().AppliedIndex()}
+	s := Status{
+		Name: hm.cfg.Name, Known: hm.version, Role: "Starting", LogBytes: hm.cfg.Log.Bytes(), Pool: hm.pool.size(),
+		AppliedIndex: hm.stores.ledger().AppliedIndex(),
+	}
 	if me, ok := hm.validators.find(hm.cfg.Name); ok {
 		s.Site, s.Voter = me.Site, me.Voter
 	}
@@ -138,7 +141,8 @@ func (hm *healthMonitor) members(view peerView, up map[string]bool) (all []quoru
 	for _, v := range hm.validators.all() {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
 		if p := view.peer(v.Name); v.Name != hm.cfg.Name {
-			m.Behind = p.latest.Height < p.backlog || p.latest.Height+maxLag < own || p.differs != 0 || p.leader == "" && hm.raft.leader() != ""
+			m.Behind = p.latest.Height < p.backlog || p.latest.Height+maxLag < own || p.differs != 0 ||
+				p.leader == "" && hm.raft.leader() != ""
 			m.CannotLead = p.unfit
 		} else {
 			m.CannotLead = hm.fitness.unfitness() != ""
@@ -170,13 +174,15 @@ func (hm *healthMonitor) notReadyReason(s Status, view peerView, up map[string]b
 		}
 	}
 	_, listed := hm.validators.find(hm.cfg.Name)
+	advice := hm.discovery.introductionAdvice(view.height)
 	switch fork, full := hm.arbiter.problem(view), hm.fitness.diskFull(); {
 	case fork != "":
 		return fork
 	case alive <= len(voters)/2 && !listed:
 		return fmt.Sprintf("is not on the ledger's list of height %d: it is not admitted yet, or has not caught up", view.height)
 	case alive <= len(voters)/2:
-		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(hm.discovery.outdatedAdvice(), hm.discovery.introductionAdvice(view.height)))
+		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters),
+			cmp.Or(hm.discovery.outdatedAdvice(), advice))
 	case s.Leader == "":
 		return "no leader is known" + hm.filter.conflictAdvice() + hm.discovery.outdatedAdvice()
 	case full != nil:
@@ -193,14 +199,14 @@ func (hm *healthMonitor) notReadyReason(s Status, view peerView, up map[string]b
 	// After a start the newest entries are executed again. The ledger is read second, because it advances first.
 	was := hm.persisted.stored().Executed
 	if at := hm.stores.ledger().AppliedIndex(); at < was {
-		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, hm.discovery.introductionAdvice(view.height))
+		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, advice)
 	}
 	// One that begins to serve is level: it would give the past for an answer.
 	if view.height+maxLag < view.clusterHeight || view.height < view.clusterHeight && !hm.wasReady {
-		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.clusterHeight, hm.discovery.introductionAdvice(view.height))
+		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.clusterHeight, advice)
 	}
 	if !hm.appliedEarlierTerms(s) {
-		return "catching up: waiting for the entries that were committed before this start" + hm.discovery.introductionAdvice(view.height)
+		return "catching up: waiting for the entries that were committed before this start" + advice
 	}
 	return ""
 }

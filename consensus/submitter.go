@@ -93,7 +93,8 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 		select {
 		case <-ctx.Done():
 			if unknown {
-				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(sb.agreement.checkSites(), sb.unanswered(context.Cause(ctx))))
+				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome,
+					cmp.Or(sb.agreement.checkSites(), sb.unanswered(context.Cause(ctx))))
 			}
 			if cause != "" {
 				err = cause

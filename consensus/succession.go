@@ -131,7 +131,8 @@ func (sc *succession) fitVoter(site string, slow bool) string {
 		}
 		// After a restart a voter replays its log, from below the height that it had agreed on.
 		level := p.differs == 0 && min(p.agreed, p.latest.Height)+maxInFlight >= view.height
-		if level && sc.agreement.reachable(p) && !p.unfit && sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
+		if level && sc.agreement.reachable(p) && !p.unfit &&
+			sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
 			return v.Name
 		}
 	}

@@ -167,7 +167,8 @@ func (tk *timekeeper) isNew(m *raft.AppendEntriesRequest, e *raft.Log) bool {
 		return false
 	}
 	return e.Index > m.LeaderCommitIndex ||
-		e.Index > tk.raft.LastIndex() && tk.agreement.majorityAgrees(func(p *peer) bool { return p.latest.Stored.Entry < e.Index })
+		e.Index > tk.raft.LastIndex() &&
+			tk.agreement.majorityAgrees(func(p *peer) bool { return p.latest.Stored.Entry < e.Index })
 }
 
 // standstill is a follower's observation that ledger time does not gain on network time under a leader.
@@ -185,7 +186,8 @@ func (tk *timekeeper) watchLedgerTime() (leader string, err error) {
 	now, state := tk.clock.read()
 	lag, limit := tk.ledgerLag(now), tk.cfg.Timing.Idle*3/2
 	_, undisputed := tk.agreement.agreedHeight()
-	excused := leader == "" || leader == tk.cfg.Name || !undisputed || !tk.validators.isVoter() || !tk.agreement.caughtUp() || tk.agreement.checkSites() != nil
+	excused := leader == "" || leader == tk.cfg.Name || !undisputed || !tk.validators.isVoter() ||
+		!tk.agreement.caughtUp() || tk.agreement.checkSites() != nil
 	if excused || !state.canStamp() || lag <= limit || leader != s.leader || lag < s.lag {
 		*s = standstill{leader, time.Now(), lag}
 		return leader, nil

@@ -262,10 +262,7 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	if t.asker.ask(t.ctx, string(target), question{Entry: args.LastLogIndex}, &has) == nil && has.Term == args.LastLogTerm {
 		*resp = raft.InstallSnapshotResponse{Term: args.Term, Success: true}
 		// Raft does not back off after a success, and would spin on a follower that goes on to refuse entries.
-		select {
-		case <-t.ctx.Done():
-		case <-time.After(t.cfg.Timing.Lease / 4):
-		}
+		pause(t.ctx, t.cfg.Timing.Lease/4)
 		return nil
 	}
 	if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, &limitedReader{t.ctx, data, t.limit}); err != nil {

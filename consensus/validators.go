@@ -37,14 +37,7 @@ type validatorSet struct {
 // all implements Node.Validators.
 func (vs *validatorSet) all() []tx.Validator { return *vs.listed.Load() }
 
-func (vs *validatorSet) find(name string) (tx.Validator, bool) {
-	for _, v := range vs.all() {
-		if v.Name == name {
-			return v, true
-		}
-	}
-	return tx.Validator{}, false
-}
+func (vs *validatorSet) find(name string) (tx.Validator, bool) { return named(vs.all(), name) }
 
 func (vs *validatorSet) voters() []tx.Validator { return votersOf(vs.all()) }
 
@@ -79,10 +72,8 @@ func (vs *validatorSet) currentVoters() []tx.Validator {
 
 // lookUp is a validator by its name, as it is introduced, else as the ledger lists it.
 func (vs *validatorSet) lookUp(name string) (tx.Validator, bool) {
-	for _, v := range vs.introduced() {
-		if v.Name == name {
-			return v, true
-		}
+	if v, ok := named(vs.introduced(), name); ok {
+		return v, true
 	}
 	return vs.find(name)
 }
