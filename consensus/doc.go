@@ -1,17 +1,14 @@
-// Package consensus puts transactions into one order on every replica.
+// Package consensus orders transactions with Raft, and gives receipts that are final. DESIGN.md describes its parts,
+// goroutines and locks, and why each mechanism around hashicorp/raft exists.
 //
-// Submit takes signed transactions on any node. A follower forwards them to
-// the leader; the leader packs what waits into blocks, stamps the time and
-// hands them to Raft, several in flight. Every replica executes every
-// committed block on its own ledger. A node answers with receipts only
-// after a majority of voters reported the same running hash for the block's
-// height, so an acknowledged transaction is not only stored but executed
-// alike by a majority.
+// [Node.Submit] takes signed transactions on any node. A follower forwards them to the leader, which batches them into
+// timestamped blocks and proposes those to Raft. Every replica executes every committed block on its own ledger, and
+// signs the resulting running hash. A node returns a receipt only after a majority of voters has signed the same hash,
+// so an acknowledged transaction is both stored and executed with the same result by a majority.
 //
-// What is promised to the caller of Submit: a receipt is final. ErrNoLeader,
-// ErrOverloaded, ErrDiskFull and a Refused mean that nothing happened. ErrUnknownOutcome means that the
-// transactions may or may not be on the ledger: sending the same bytes again
-// tells which, and is always safe.
+// [ErrNoLeader], [ErrOverloaded], [ErrDiskFull] and a [Refused] mean that nothing was submitted. After
+// [ErrUnknownOutcome] the transactions may or may not be on the ledger. Sending the same bytes again is always safe, and
+// returns the first receipt if there is one.
 //
-// A read of the ledger may trail the other replicas. After WaitCurrent, it sees every earlier receipt.
+// A read of the ledger may trail the other replicas. After [Node.WaitCurrent], it sees every earlier receipt.
 package consensus
