@@ -299,11 +299,11 @@ func (a *agreement) newestAttestations() []tx.Attestation {
 	a.verifyDeferred()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	need, held := len(a.validators.voters())/2+1, a.sitesHeightLocked()
+	need, atSites := len(a.validators.voters())/2+1, a.sitesHeightLocked()
 	var best []tx.Attestation
 	for i := len(a.attestations[a.cfg.Name]) - 1; i >= 0; i-- {
 		own := a.attestations[a.cfg.Name][i]
-		if own.Height > held {
+		if own.Height > atSites {
 			continue
 		}
 		same := []tx.Attestation{own}

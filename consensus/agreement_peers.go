@@ -127,11 +127,11 @@ func (a *agreement) awaitReconnect(ctx context.Context, name string, limit time.
 	if p.reconnected == nil {
 		p.reconnected = make(chan struct{})
 	}
-	returned := p.reconnected
+	reconnected := p.reconnected
 	a.mu.Unlock()
 	select {
 	case <-ctx.Done():
-	case <-returned:
+	case <-reconnected:
 	case <-time.After(limit):
 	}
 }

@@ -77,16 +77,16 @@ func (a *agreement) checkSitesLocked() error {
 	if site == "" {
 		return nil
 	}
-	var silent []string
+	var unreachable []string
 	for _, v := range others {
 		if v.Name == a.cfg.Name || a.reachable(a.peer(v.Name)) {
 			return nil
 		}
-		silent = append(silent, v.Site)
+		unreachable = append(unreachable, v.Site)
 	}
-	slices.Sort(silent)
+	slices.Sort(unreachable)
 	return fmt.Errorf("%w, without which nothing is acknowledged (sites.acknowledged): start the validators in %s, or repair the network link from %s",
-		ErrOneSite, strings.Join(slices.Compact(silent), " or "), site)
+		ErrOneSite, strings.Join(slices.Compact(unreachable), " or "), site)
 }
 
 // checkSites is secondSite for callers without the lock.
@@ -100,18 +100,18 @@ func (a *agreement) checkSites() error {
 func (a *agreement) waitSites(ctx context.Context, height uint64) error {
 	for {
 		a.mu.Lock()
-		held, lacks, changed := a.sitesHeightLocked(), a.checkSitesLocked(), a.changed
+		atSites, siteErr, changed := a.sitesHeightLocked(), a.checkSitesLocked(), a.changed
 		a.mu.Unlock()
-		if held >= height {
+		if atSites >= height {
 			return nil
 		}
-		if lacks != nil {
-			return lacks
+		if siteErr != nil {
+			return siteErr
 		}
 		a.verifyUpTo(height)
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("consensus: height %d is not yet at a second site, which is at %d: ask again", height, held)
+			return fmt.Errorf("consensus: height %d is not yet at a second site, which is at %d: ask again", height, atSites)
 		case <-a.life.done:
 			return ErrStopping
 		case <-changed:

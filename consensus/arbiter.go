@@ -54,7 +54,7 @@ func (a *arbiter) connected(peer string) {
 func (a *arbiter) run(ctx context.Context) {
 	tick := time.NewTicker(a.cfg.Timing.Lease / 2)
 	defer tick.Stop()
-	for held := a.disputes.withholdsReceipts(); ; {
+	for withholding := a.disputes.withholdsReceipts(); ; {
 		select {
 		case <-ctx.Done():
 			return
@@ -66,12 +66,12 @@ func (a *arbiter) run(ctx context.Context) {
 			a.disputes.book.Expire(a.cfg.Timing.Lease)
 		}
 		verdict := a.disputes.book.Verdict()
-		if held != (verdict.Height != 0) {
-			held = !held
+		if withholding != (verdict.Height != 0) {
+			withholding = !withholding
 			a.noteSource()
 		}
-		a.startExchanges(held)
-		if held && !a.judging.Swap(true) {
+		a.startExchanges(withholding)
+		if withholding && !a.judging.Swap(true) {
 			a.life.run(func(ctx context.Context) {
 				defer a.judging.Store(false)
 				a.judge(ctx, verdict.Height)
@@ -92,13 +92,13 @@ func (a *arbiter) noteSource() {
 }
 
 // startExchanges addresses every peer during a dispute, and otherwise opponents and those that lack a proof.
-func (a *arbiter) startExchanges(held bool) {
+func (a *arbiter) startExchanges(withholding bool) {
 	proofs := fileNames(a.disputes.book.Proofs())
 	for _, v := range a.validators.all() {
 		a.mu.Lock()
-		untold := len(proofs) > 0 && !slices.Equal(a.proofsSent[v.Name], proofs)
+		lacksProofs := len(proofs) > 0 && !slices.Equal(a.proofsSent[v.Name], proofs)
 		a.mu.Unlock()
-		due := held || (untold || a.disputes.book.Opposes(v)) && a.agreement.silence(v.Name) < 2*a.cfg.Timing.Lease
+		due := withholding || (lacksProofs || a.disputes.book.Opposes(v)) && a.agreement.silence(v.Name) < 2*a.cfg.Timing.Lease
 		if !due || v.Name == a.cfg.Name {
 			continue
 		}

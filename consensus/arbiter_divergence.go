@@ -17,29 +17,29 @@ import (
 // count, never by office. height is one at which the histories differ.
 func (a *arbiter) judge(ctx context.Context, height uint64) {
 	voters := a.validators.voters()
-	against := slices.DeleteFunc(slices.Clone(voters), func(v tx.Validator) bool {
+	opponents := slices.DeleteFunc(slices.Clone(voters), func(v tx.Validator) bool {
 		return v.Name == a.cfg.Name || !a.disputes.book.Opposes(v)
 	})
-	if len(against) <= len(voters)/2 {
+	if len(opponents) <= len(voters)/2 {
 		return
 	}
 	a.handOverAsDiverged(ctx)
-	d, err := a.firstDifference(ctx, height, against[rand.IntN(len(against))].Name) // one of them may lie, or be gone
+	d, err := a.firstDifference(ctx, height, opponents[rand.IntN(len(opponents))].Name) // one of them may lie, or be gone
 	if err != nil {
 		a.cfg.Logger.Debug("consensus: look for the first difference", "error", err)
 		return
 	}
-	against = slices.DeleteFunc(against, func(v tx.Validator) bool { return a.disputes.book.Agreed(v) >= d.Height })
+	opponents = slices.DeleteFunc(opponents, func(v tx.Validator) bool { return a.disputes.book.Agreed(v) >= d.Height })
 	// Opponents with yet another hash may have left this history earlier, at a block that has receipts.
-	united := 0
-	for _, answer := range poll(ctx, servers(against), a.asker.askFunc(ctx, question{Hash: &d.Height})) {
+	sameHash := 0
+	for _, answer := range poll(ctx, servers(opponents), a.asker.askFunc(ctx, question{Hash: &d.Height})) {
 		if hex.EncodeToString(answer.Hash) == d.Theirs {
-			united++
+			sameHash++
 		}
 	}
 	// The other voters, and one of these that cheats, could have been a majority for this history.
-	mayHaveReceipts := len(voters)-united+1 > len(voters)/2
-	if !mayHaveReceipts || a.sameInput(ctx, against, d.Height) > len(voters)/2 {
+	mayHaveReceipts := len(voters)-sameHash+1 > len(voters)/2
+	if !mayHaveReceipts || a.sameInput(ctx, opponents, d.Height) > len(voters)/2 {
 		a.stopAsDiverged(ctx, d)
 	}
 }
@@ -101,9 +101,9 @@ type difference struct {
 
 // firstDifference bisects the heights up to one that differs: hashes are
 // chained, so they agree below the first difference and nowhere above.
-func (a *arbiter) firstDifference(ctx context.Context, height uint64, friend string) (d difference, err error) {
+func (a *arbiter) firstDifference(ctx context.Context, height uint64, peer string) (d difference, err error) {
 	for low, high, probe := uint64(0), height, height; low < high && probe > low; probe = low + (high-low)/2 {
-		own, theirs, err := a.hashes(ctx, probe, friend)
+		own, theirs, err := a.hashes(ctx, probe, peer)
 		if err != nil {
 			return d, err
 		}
@@ -112,21 +112,21 @@ func (a *arbiter) firstDifference(ctx context.Context, height uint64, friend str
 			continue
 		}
 		high = probe
-		d = difference{Height: high, Peer: friend, Ours: own.String(), Theirs: theirs.String()}
+		d = difference{Height: high, Peer: peer, Ours: own.String(), Theirs: theirs.String()}
 	}
 	if d.Height == 0 {
-		return d, fmt.Errorf("consensus: %s has the same hash at height %d", friend, height)
+		return d, fmt.Errorf("consensus: %s has the same hash at height %d", peer, height)
 	}
 	return d, nil
 }
 
-func (a *arbiter) hashes(ctx context.Context, height uint64, friend string) (own, theirs tx.ID, err error) {
+func (a *arbiter) hashes(ctx context.Context, height uint64, peer string) (own, theirs tx.ID, err error) {
 	own, ok, err := a.stores.hashAt(height)
 	if err != nil || !ok {
 		return own, theirs, fmt.Errorf("consensus: no hash of height %d: %w", height, err)
 	}
 	var reply answer
-	if err := a.asker.ask(ctx, friend, question{Hash: &height}, &reply); err != nil {
+	if err := a.asker.ask(ctx, peer, question{Hash: &height}, &reply); err != nil {
 		return own, theirs, err
 	}
 	if len(reply.Hash) != len(theirs) {
@@ -136,10 +136,10 @@ func (a *arbiter) hashes(ctx context.Context, height uint64, friend string) (own
 }
 
 // firstTransaction compares what each transaction of a block wrote.
-func (a *arbiter) firstTransaction(ctx context.Context, height uint64, friend string) (int, string) {
+func (a *arbiter) firstTransaction(ctx context.Context, height uint64, peer string) (int, string) {
 	own, ok, err := a.stores.ledger().Trace(height)
 	var reply answer
-	if err != nil || !ok || a.asker.ask(ctx, friend, question{Trace: height}, &reply) != nil || reply.Missing != "" {
+	if err != nil || !ok || a.asker.ask(ctx, peer, question{Trace: height}, &reply) != nil || reply.Missing != "" {
 		return -1, ""
 	}
 	for i := range own.Transactions {

@@ -49,11 +49,11 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 	saves := rate.NewLimiter(rate.Every(interval), 8) // each delays the Raft log by a sync
 	for {
 		view := a.agreement.view()
-		astray := func(v tx.Validator) bool {
+		outOfTouch := func(v tx.Validator) bool {
 			p := view.peer(v.Name)
 			return v.Name != a.cfg.Name && (!a.agreement.reachable(p) || p.leader != a.raft.leader())
 		}
-		expected := !slices.ContainsFunc(a.validators.voters(), astray)
+		expected := !slices.ContainsFunc(a.validators.voters(), outOfTouch)
 		if expected && !pause(ctx, interval) { // the confirmations are on their way
 			return
 		}
@@ -73,13 +73,13 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 }
 
 // writeProof writes a proof's file if that is missing. An operator who moves it away outside a dispute dismisses the proof.
-func (a *arbiter) writeProof(p doublesign.Proof, held bool) (wrote bool, err error) {
+func (a *arbiter) writeProof(p doublesign.Proof, withholding bool) (wrote bool, err error) {
 	name := a.cfg.FS.PathJoin(evidenceDir, p.FileName())
 	if a.disputes.book.Filed(p.Validator()) {
 		if _, err := a.cfg.FS.Stat(a.stores.besideState(name)); !errors.Is(err, fs.ErrNotExist) {
 			return false, nil
 		}
-		if !held {
+		if !withholding {
 			a.cfg.Logger.Warn("consensus: a proof of double signing was dismissed", "validator", p.Validator())
 			a.disputes.book.Dismiss(p)
 			return false, nil

@@ -43,12 +43,12 @@ type discovery struct {
 // refresh asks the voters for the validators that they list, while this node hears no
 // leader, or is sent a snapshot that others have signed, and takes those that a majority of
 // them lists alike. Once it is as far as the others, its own ledger lists them all.
-func (d *discovery) refresh(serving func() bool) {
+func (d *discovery) refresh(ready func() bool) {
 	leader := d.raft.leader()
 	_, listed := d.validators.find(leader)
 	switch {
 	case leader != "" && listed && d.raft.hasLeaderContact() && !d.unsigned.Load():
-		if len(d.validators.introduced()) > 0 && serving() && d.agreement.caughtUp() {
+		if len(d.validators.introduced()) > 0 && ready() && d.agreement.caughtUp() {
 			d.validators.setIntroduced(nil)
 		}
 		return
@@ -110,7 +110,7 @@ func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outda
 			votes[at].count++
 		}
 	}
-	listed, news := d.validators.all(), false
+	listed, anyUnknown := d.validators.all(), false
 	for _, o := range votes {
 		known := slices.ContainsFunc(listed, func(w tx.Validator) bool { return w.Equal(&o.validator) })
 		switch {
@@ -118,7 +118,7 @@ func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outda
 			found = append(found, o.validator)
 			if !known {
 				d.cfg.Logger.Info("consensus: introduced", "validator", o.validator.Name, "by", o.count, "of", len(voters))
-				news = true
+				anyUnknown = true
 			}
 		case known:
 		default:
@@ -126,7 +126,7 @@ func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outda
 				"stop this node and start it with --introduce (see \"carbonledger introduction\")", o.validator.Name, o.count, len(voters))
 		}
 	}
-	if news {
+	if anyUnknown {
 		return found, ""
 	}
 	return nil, outdated

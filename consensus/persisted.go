@@ -120,11 +120,11 @@ func (ps *persistedState) keepReport(id raft.ServerID, a tx.Attestation) {
 
 // noteStored and executed note what this node stores and executes; mine is all of it. office is the term of a leader
 // whose log had the entry.
-func (ps *persistedState) noteStored(term, index, office uint64) {
+func (ps *persistedState) noteStored(term, index, leaderTerm uint64) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	if endsBefore(&ps.own, term, index) {
-		ps.own.EntryTerm, ps.own.Entry, ps.own.Office = term, index, office
+		ps.own.EntryTerm, ps.own.Entry, ps.own.Office = term, index, leaderTerm
 	}
 }
 

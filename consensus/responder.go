@@ -58,8 +58,8 @@ func (rs *responder) answer(from string, q question) (a answer) {
 		a.Missing = "a voter's peer state is returned only to that voter"
 	case q.Seen != "":
 		rs.agreement.verifyDeferred()
-		if said, ok := rs.persisted.reportOf(raft.ServerID(q.Seen)); ok {
-			a.Seen = &said
+		if last, ok := rs.persisted.reportOf(raft.ServerID(q.Seen)); ok {
+			a.Seen = &last
 		}
 		v, ok := rs.validators.lookUp(from)
 		if ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && rs.validators.signedBy(v, q.Report) {

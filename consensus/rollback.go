@@ -39,8 +39,8 @@ func (rc *rollbackCheck) run(ctx context.Context) error {
 	if err := rc.agreement.attest(); err != nil {
 		return err
 	}
-	if what, err := rc.cfg.Log.Get(lostKey); err == nil {
-		return rc.lostError(string(what))
+	if loss, err := rc.cfg.Log.Get(lostKey); err == nil {
+		return rc.lostError(string(loss))
 	} else if !isNotFound(err) {
 		return fmt.Errorf("consensus: read whether this directory lost what it acknowledged: %w", err)
 	}
@@ -58,7 +58,7 @@ func (rc *rollbackCheck) run(ctx context.Context) error {
 			if v.Name == rc.cfg.Name || answered[v.Name] || len(answered) >= need {
 				continue
 			}
-			said, missing, err := rc.fetchOwnReport(ctx, v.Name)
+			signed, missing, err := rc.fetchOwnReport(ctx, v.Name)
 			if err != nil || missing != "" {
 				rc.cfg.Logger.Debug("consensus: peer not reachable yet", "peer", v.Name, "error", err, "answer", missing)
 				if last = v.Name + " " + missing; err != nil {
@@ -70,10 +70,10 @@ func (rc *rollbackCheck) run(ctx context.Context) error {
 				continue
 			}
 			own := rc.persisted.stored()
-			if what := lostData(&said, &own, rc.persisted.starts); what != "" {
-				return rc.markLost(v.Name + " " + what)
+			if loss := lostData(&signed, &own, rc.persisted.starts); loss != "" {
+				return rc.markLost(v.Name + " " + loss)
 			}
-			rc.persisted.noteExecuted(said.Executed)
+			rc.persisted.noteExecuted(signed.Executed)
 			answered[v.Name] = true
 		}
 		if len(answered) >= need {
@@ -144,23 +144,23 @@ func notAdmitted(err error) bool {
 // fetchOwnReport asks a peer for the last report that it has of this node, and shows it
 // this start. A report counts only under our own signature: one liar could bar every
 // voter otherwise. Nothing is what an honest peer answers that never heard of us.
-func (rc *rollbackCheck) fetchOwnReport(ctx context.Context, peer string) (said tx.Stored, missing string, err error) {
+func (rc *rollbackCheck) fetchOwnReport(ctx context.Context, peer string) (signed tx.Stored, missing string, err error) {
 	own := rc.agreement.attested()
-	said = own.Stored
+	signed = own.Stored
 	var a answer
 	err = rc.asker.ask(ctx, peer, question{Seen: string(rc.cfg.serverID()), Report: &own}, &a)
 	if err != nil || a.Missing != "" {
-		return said, a.Missing, err
+		return signed, a.Missing, err
 	}
 	if a.Seen == nil {
-		return said, "", nil
+		return signed, "", nil
 	}
 	self, listed := rc.validators.find(rc.cfg.Name) // just after a rotation, the local ledger still has the previous node key
 	if a.Seen.Validator != rc.cfg.Name ||
 		!tx.VerifyAttestation(rc.cfg.Founding.Hash, a.Seen, rc.cfg.Key.Public().Key) &&
 			(!listed || !rc.validators.signedBy(self, a.Seen)) {
 		rc.cfg.Logger.Error("consensus: peer returned a report that this node did not sign; the peer is faulty", "peer", peer)
-		return said, "", nil
+		return signed, "", nil
 	}
 	return a.Seen.Stored, "", nil
 }
@@ -169,12 +169,12 @@ var lostKey = []byte("carbonledger/lost")
 
 // markLost notes, synced, that this directory must never vote again: the start
 // that found it out has counted itself, so that the next one could pass for whole.
-func (rc *rollbackCheck) markLost(what string) error {
-	return errors.Join(rc.lostError(what), rc.cfg.Log.Set(lostKey, []byte(what)))
+func (rc *rollbackCheck) markLost(loss string) error {
+	return errors.Join(rc.lostError(loss), rc.cfg.Log.Set(lostKey, []byte(loss)))
 }
 
-func (rc *rollbackCheck) lostError(what string) error {
+func (rc *rollbackCheck) lostError(loss string) error {
 	return fmt.Errorf("consensus: %s: %w: %s. It must not vote again under this identity: run \"carbonledger init node\" "+
 		"with an empty data directory and a new name, and have the ministry admit the new public line as a non-voter "+
-		"(carbonledger validator set --voter=false), then as a voter once it has caught up", rc.cfg.Name, ErrLostMemory, what)
+		"(carbonledger validator set --voter=false), then as a voter once it has caught up", rc.cfg.Name, ErrLostMemory, loss)
 }

@@ -23,8 +23,8 @@ func openLog(t *testing.T, fs vfs.FS) *raftlog.Store {
 }
 
 func TestLost(t *testing.T) {
-	entry := func(term, index, office, boot, run uint64) tx.Stored {
-		return tx.Stored{EntryTerm: term, Entry: index, Office: office, Start: boot, Run: run}
+	entry := func(term, index, leaderTerm, boot, run uint64) tx.Stored {
+		return tx.Stored{EntryTerm: term, Entry: index, Office: leaderTerm, Start: boot, Run: run}
 	}
 	for _, test := range []struct {
 		name string
@@ -71,18 +71,18 @@ func TestStartsOfACopy(t *testing.T) {
 		must(t, log.Close())
 		return m
 	}
-	for _, whole := range []bool{true, false} { // whether the copied start took part
+	for _, confirmed := range []bool{true, false} { // whether the copied start took part
 		original := vfs.NewCrashableMem()
 		begun(original, true)
-		begun(original, whole)
+		begun(original, confirmed)
 		fork := original.CrashClone(vfs.CrashCloneCfg{})
-		told := begun(original, false).stored()
+		reported := begun(original, false).stored()
 		for _, fs := range []*vfs.MemFS{fork, original} {
 			for range 3 {
 				m := begun(fs, false)
 				own := m.stored()
-				if lost := lostData(&told, &own, m.starts); (lost != "") != (fs == fork) {
-					t.Errorf("start %d, a copy %v, whole %v: lost %q", own.Start, fs == fork, whole, lost)
+				if lost := lostData(&reported, &own, m.starts); (lost != "") != (fs == fork) {
+					t.Errorf("start %d, a copy %v, whole %v: lost %q", own.Start, fs == fork, confirmed, lost)
 				}
 			}
 		}
@@ -111,14 +111,14 @@ func TestMemory(t *testing.T) {
 	if a, ok := m.reportOf(id); ok {
 		t.Errorf("never seen: %+v", a)
 	}
-	said := func(start, run, term, entryTerm, entry uint64) tx.Attestation {
+	attestation := func(start, run, term, entryTerm, entry uint64) tx.Attestation {
 		return tx.Attestation{Stored: tx.Stored{Start: start, Run: run, Term: term, EntryTerm: entryTerm, Entry: entry, Office: term}}
 	}
-	want := said(3, 33, 2, 2, 10)
+	want := attestation(3, 33, 2, 2, 10)
 	for _, a := range []tx.Attestation{
-		said(2, 22, 2, 2, 7), said(3, 33, 2, 2, 9), want,
-		said(3, 44, 2, 2, 12), // another start with the same count must not pass for it
-		said(2, 55, 2, 2, 12), said(3, 33, 2, 2, 9), said(4, 66, 2, 1, 99),
+		attestation(2, 22, 2, 2, 7), attestation(3, 33, 2, 2, 9), want,
+		attestation(3, 44, 2, 2, 12), // another start with the same count must not pass for it
+		attestation(2, 55, 2, 2, 12), attestation(3, 33, 2, 2, 9), attestation(4, 66, 2, 1, 99),
 	} {
 		m.keepReport(id, a)
 	}
@@ -138,7 +138,7 @@ func TestMemory(t *testing.T) {
 	if got, _ := m.reportOf(id); !got.Equal(&want) {
 		t.Errorf("after a restart %+v, want %+v", got, want)
 	}
-	cut := said(4, 66, 3, 2, 5) // a newer leader had less
+	cut := attestation(4, 66, 3, 2, 5) // a newer leader had less
 	m.keepReport(id, cut)
 	if got, _ := m.reportOf(id); !got.Equal(&cut) {
 		t.Errorf("seen %+v, want %+v", got, cut)

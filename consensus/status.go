@@ -101,15 +101,15 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 	defer hm.mu.Unlock()
 	view := hm.agreement.view()
 	up := map[string]bool{hm.cfg.Name: hm.raft.running() != nil && !hm.agreement.signerDown()}
-	heard := maps.Clone(up) // readiness outlasts a short disconnection, redundancy does not
+	reachable := maps.Clone(up) // readiness outlasts a short disconnection, redundancy does not
 	for _, v := range hm.validators.all() {
 		if v.Name == hm.cfg.Name {
 			continue
 		}
 		p := view.peer(v.Name)
 		// A peer that was not asked may only be reconnecting. That costs redundancy, but not this node's readiness.
-		heard[v.Name] = hm.agreement.reachable(p) && !slices.Contains(peers.silent, v.Name)
-		up[v.Name] = heard[v.Name] && p.streams > 0 && !peers.missed(v.Name)
+		reachable[v.Name] = hm.agreement.reachable(p) && !slices.Contains(peers.silent, v.Name)
+		up[v.Name] = reachable[v.Name] && p.streams > 0 && !peers.missed(v.Name)
 		signedBoth := slices.Contains(s.DoubleSigners, v.Name) && slices.Contains(excluded, v.Name)
 		s.Peers = append(s.Peers, PeerStatus{
 			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height,
@@ -117,7 +117,7 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 		})
 	}
 	removal := hm.agreement.removal()
-	s.Removed, s.Problem = removal != "", cmp.Or(removal, hm.notReadyReason(s, view, heard))
+	s.Removed, s.Problem = removal != "", cmp.Or(removal, hm.notReadyReason(s, view, reachable))
 	s.Serving = s.Problem == ""
 	if len(peers.silent) == 0 {
 		hm.wasReady = s.Serving
@@ -193,8 +193,8 @@ func (hm *healthMonitor) notReadyReason(s Status, view peerView, up map[string]b
 	if _, state := hm.clock.read(); state == clockDisputed {
 		return "the voters' clocks disagree, and no majority shows which is right: set the wrong clock, or start another voter"
 	}
-	if lacks := hm.agreement.checkSites(); lacks != nil {
-		return lacks.Error()
+	if err := hm.agreement.checkSites(); err != nil {
+		return err.Error()
 	}
 	// After a start the newest entries are executed again. The ledger is read second, because it advances first.
 	was := hm.persisted.stored().Executed

@@ -41,7 +41,7 @@ func TestPendingMembership(t *testing.T) {
 // reached anything, and a liar says anything.
 func TestReached(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const silent, liar = 0, 1 << 60
+		const silent, byzantine = 0, 1 << 60
 		for _, test := range []struct {
 			own    uint64
 			others []uint64
@@ -50,9 +50,9 @@ func TestReached(t *testing.T) {
 			{100, []uint64{300, 300}, 300},
 			{100, []uint64{300, silent}, 300}, // the third may be as far
 			{300, []uint64{300, 100}, 300},
-			{300, []uint64{100, liar}, 300},
-			{100, []uint64{300, 300, 300, liar}, 300},
-			{100, []uint64{100, 100, 300, liar}, 100},
+			{300, []uint64{100, byzantine}, 300},
+			{100, []uint64{300, 300, 300, byzantine}, 300},
+			{100, []uint64{100, 100, 300, byzantine}, 100},
 			{100, []uint64{100, 300, silent, silent}, 300},
 			{100, []uint64{silent, silent}, 100}, // no quorum, which status says first
 		} {
@@ -75,7 +75,7 @@ func TestReached(t *testing.T) {
 func TestTwoLeaders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := member(t, 4, 0)
-		says := func(leaders ...string) string {
+		afterReports := func(leaders ...string) string {
 			for range 10 {
 				for i, l := range leaders {
 					p := n.agreement.peer(fmt.Sprint("n", i+2))
@@ -88,16 +88,16 @@ func TestTwoLeaders(t *testing.T) {
 			defer n.health.mu.Unlock()
 			return n.health.twoLeaders()
 		}
-		if got := says("n2", "n2", ""); got != "" {
+		if got := afterReports("n2", "n2", ""); got != "" {
 			t.Errorf("one leader: %q", got)
 		}
-		if got, want := says("n2", "n4", "n4"), "two leaders: n2, according to n2; n4, according to n3 and n4"; got != want {
+		if got, want := afterReports("n2", "n4", "n4"), "two leaders: n2, according to n2; n4, according to n3 and n4"; got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
-		if got, want := says("n2", "n2", "\xff\n\x1b[2J"), `two leaders: \xff\n\x1b[2J, according to n4; n2, according to n2 and n3`; got != want {
+		if got, want := afterReports("n2", "n2", "\xff\n\x1b[2J"), `two leaders: \xff\n\x1b[2J, according to n4; n2, according to n2 and n3`; got != want {
 			t.Errorf("with a liar's bytes for a name: %q, want %q", got, want)
 		}
-		if got := says("n4", "n4", "n4"); got != "" {
+		if got := afterReports("n4", "n4", "n4"); got != "" {
 			t.Errorf("one leader again: %q", got)
 		}
 	})
@@ -110,7 +110,7 @@ func TestSlowDisk(t *testing.T) {
 		n := member(t, 3, 0)
 		n.agreement.own.Height = 10
 		// hands says to whom the leader hands over within the time, with these disks.
-		hands := func(within, own, n2, n3 time.Duration) (to string) {
+		successor := func(within, own, n2, n3 time.Duration) (to string) {
 			for began := time.Now(); to == "" && time.Since(began) < within; time.Sleep(n.cfg.Timing.Lease / 2) {
 				for range keptSyncs {
 					n.agreement.stages.syncs.record(own)
@@ -137,7 +137,7 @@ func TestSlowDisk(t *testing.T) {
 			{"again within a minute", 45 * time.Second, 200 * ms, 5 * ms, 5 * ms, ""},
 			{"after a minute", time.Minute, 200 * ms, 5 * ms, 5 * ms, "n2"},
 		} {
-			if got := hands(test.within, test.own, test.n2, test.n3); got != test.to {
+			if got := successor(test.within, test.own, test.n2, test.n3); got != test.to {
 				t.Errorf("%s: to %q, want %q", test.name, got, test.to)
 			}
 		}

@@ -189,7 +189,7 @@ func (vs *validatorSet) startupList() []tx.Validator {
 // beside it, or leaves. Callers hold listing.
 func (vs *validatorSet) notifyNetwork() {
 	listed := slices.Clone(vs.all())
-	fresh := unlisted(vs.leaving, vs.introduced())
+	restricted := unlisted(vs.leaving, vs.introduced())
 	for _, v := range vs.introduced() {
 		// The introduction may be the older of the two: a listed validator keeps all its streams.
 		if i := slices.IndexFunc(listed, func(w tx.Validator) bool {
@@ -197,12 +197,12 @@ func (vs *validatorSet) notifyNetwork() {
 		}); i >= 0 {
 			listed[i].Address = v.Address
 		} else {
-			fresh = append(fresh, v)
+			restricted = append(restricted, v)
 		}
 	}
 	// An introduced validator takes the place of one that lost its name or key.
 	listed = slices.DeleteFunc(listed, func(w tx.Validator) bool {
-		return slices.ContainsFunc(fresh, func(v tx.Validator) bool { return v.Name == w.Name || string(v.NodeKey) == string(w.NodeKey) })
+		return slices.ContainsFunc(restricted, func(v tx.Validator) bool { return v.Name == w.Name || string(v.NodeKey) == string(w.NodeKey) })
 	})
-	vs.cfg.OnValidators(listed, fresh)
+	vs.cfg.OnValidators(listed, restricted)
 }
