@@ -14,13 +14,15 @@ import (
 )
 
 const (
-	// keptReports of a peer wait for this replica to reach their heights.
+	// keptReports is how many of a peer's attestations are queued until this replica reaches their heights.
 	keptReports = 64
-	// keptAttestations of each validator are offered to auditors.
+	// keptAttestations is how many recent attestations of each validator are kept for Node.Attestations.
 	keptAttestations = 64
 )
 
-// agreement counts which validators executed what.
+// agreement compares this replica's attestations (signed heights and running hashes) with those in the peers' reports.
+// From them it derives the agreed height, up to which receipts may be returned (ADR 006). It also tracks which peers
+// are reachable.
 type agreement struct {
 	cfg        *Config
 	life       *lifecycle
@@ -32,27 +34,33 @@ type agreement struct {
 	clock      *networkClock
 	refusals   *snapshotRefusals
 
-	// attesting is held while the head is signed, so that an older head never replaces a newer one.
+	// attesting is held while the ledger's head is signed, so that the attestation of an older head never replaces that
+	// of a newer one.
 	attesting sync.Mutex
 	// unattested is set while the newest head is not signed because an external signer failed.
 	unattested atomic.Bool
 
 	inbox inbox
 
-	mu           sync.Mutex
-	peers        map[string]*peer
+	// mu guards the fields below it, including the records in peers.
+	mu    sync.Mutex
+	peers map[string]*peer
+	// attestations holds each validator's recent attestations, by name and in ascending order of height.
 	attestations map[string][]tx.Attestation
-	own          tx.Attestation
-	// changed is closed and replaced when anything here changes, and moved when the height of own does.
+	// own is this replica's latest attestation.
+	own tx.Attestation
+	// changed is closed and replaced whenever the agreed height may have changed. moved is closed and replaced when
+	// this replica's attested height changes.
 	changed, moved chan struct{}
 }
 
-// wake tells everyone who waits that something moved. Callers hold the lock.
+// wake wakes all goroutines that wait on a.changed. The caller must hold a.mu.
 func (a *agreement) wake() {
 	close(a.changed)
 	a.changed = make(chan struct{})
 }
 
+// wakeWaiters locks a.mu and wakes all goroutines that wait for the agreed height to change.
 func (a *agreement) wakeWaiters() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -66,7 +74,8 @@ func (a *agreement) watchHeight() (uint64, <-chan struct{}) {
 	return a.own.Height, a.moved
 }
 
-// waitHeight implements Node.WaitHeight.
+// waitHeight blocks until this replica has executed and attested the given height. It returns an error if ctx ends or
+// the node stops first.
 func (a *agreement) waitHeight(ctx context.Context, height uint64) error {
 	for {
 		at, changed := a.watchHeight()
@@ -83,6 +92,8 @@ func (a *agreement) waitHeight(ctx context.Context, height uint64) error {
 	}
 }
 
+// keepAttestation adds at to its signer's recent attestations, unless one of the same or a greater height is already
+// kept. The caller must hold a.mu.
 func (a *agreement) keepAttestation(at tx.Attestation) {
 	all := a.attestations[at.Validator]
 	if len(all) > 0 && all[len(all)-1].Height >= at.Height {
@@ -91,7 +102,8 @@ func (a *agreement) keepAttestation(at tx.Attestation) {
 	a.attestations[at.Validator] = append(all[max(0, len(all)-keptAttestations+1):], at)
 }
 
-// highest is a validator's attestation of the greatest height, or nil. After a crash its newest one can be lower.
+// highest returns the named validator's attestation with the greatest height, or nil if there is none. It need not be
+// the latest one, because a crash can set a validator back.
 func (a *agreement) highest(name string) *tx.Attestation {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -102,10 +114,11 @@ func (a *agreement) highest(name string) *tx.Attestation {
 	return new(all[len(all)-1])
 }
 
-// attestAndWake attests this replica's new head, and wakes those who wait for agreement.
+// attestAndWake signs this replica's newest block, and wakes the goroutines that wait for the agreed height. A signing
+// error stops the node, unless it comes from an external signer.
 func (a *agreement) attestAndWake() {
 	if err := a.attest(); err != nil {
-		if !errors.Is(err, tx.ErrSigner) { // upkeep tries a signer again
+		if !errors.Is(err, tx.ErrSigner) { // upkeep retries an external signer
 			a.life.fail(err)
 		}
 		return
@@ -113,10 +126,11 @@ func (a *agreement) attestAndWake() {
 	a.wakeWaiters()
 }
 
-// attest signs this replica's head and what it has stored, where either is new. It compares a new head with the peers'
-// reports before anybody sees it.
+// attest signs this replica's height, running hash and tx.Stored, unless they are unchanged. It compares the new head
+// with the peers' queued attestations before it releases a.mu, so that a known conflict withholds receipts before any
+// waiter sees the new height.
 func (a *agreement) attest() error {
-	a.attesting.Lock() // so that no older head takes the place of a newer one
+	a.attesting.Lock()
 	defer a.attesting.Unlock()
 	head := a.stores.ledger().Head()
 	own := tx.Attestation{Validator: a.cfg.Name, Height: head.Height, Hash: head.Hash, Stored: a.persisted.stored()}
@@ -146,7 +160,7 @@ func (a *agreement) attest() error {
 	return nil
 }
 
-// errSigner leaves the cause to the log, because clients see this text.
+// errSigner reports that this node cannot sign. The cause is only logged, because clients see this text.
 var errSigner = fmt.Errorf("%w: this node cannot sign with its key; see its log, and use another node meanwhile", tx.ErrSigner)
 
 // signerDown reports whether this node cannot sign. It then keeps replicating, but sends no reports and accepts no
@@ -162,14 +176,15 @@ func (a *agreement) retrySigner() {
 	}
 }
 
-// attested is what this replica signed last.
+// attested returns this replica's latest attestation (signed height and running hash).
 func (a *agreement) attested() tx.Attestation {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.own
 }
 
-// compare checks a peer's reports up to our own height. Callers hold the lock.
+// compare checks a peer's queued attestations, up to this replica's height, against the local running hashes, and
+// records the results in p. The caller must hold a.mu.
 func (a *agreement) compare(name string, p *peer) {
 	for len(p.waiting) > 0 && p.waiting[0].Height <= a.own.Height {
 		r := p.waiting[0]
@@ -177,7 +192,7 @@ func (a *agreement) compare(name string, p *peer) {
 		switch ours, known := a.disputes.book.Observe(r, p.key); {
 		case ours:
 			p.matched = max(p.matched, r.Height)
-			if r.Height >= p.differs { // it was repaired
+			if r.Height >= p.differs { // a peer that differed has been repaired
 				p.differs = 0
 			}
 		case known && p.differs == 0:
@@ -185,12 +200,14 @@ func (a *agreement) compare(name string, p *peer) {
 			a.cfg.Logger.Error("consensus: replicas differ", "peer", name, "height", r.Height)
 		}
 	}
+	// A peer that withholds receipts knows of a conflicting history, so its attestations count for no new receipt.
 	if !p.disputed {
 		p.agreed = max(p.agreed, p.matched)
 	}
 }
 
-// handleReport takes a peer's report.
+// handleReport verifies a report from the named peer, updates that peer's record, and compares the attested hash with
+// the local history. It drops a report from an unknown validator, or one whose attestation has an invalid signature.
 func (a *agreement) handleReport(from string, r tx.PeerReport) {
 	v, ok := a.validators.lookUp(from)
 	if !ok {
@@ -239,9 +256,9 @@ func (a *agreement) handleReport(from string, r tx.PeerReport) {
 	a.wake()
 }
 
-// agreedHeightLocked is the greatest height whose running hash a majority of voters,
-// this one among them, has reported alike, at as many sites as the ledger asks for;
-// 0 while replicas are in dispute. Callers hold the lock.
+// agreedHeightLocked returns the agreed height: the greatest height at which a majority of voters, at as many sites as
+// the ledger requires, has attested this replica's running hash. It returns 0 while a dispute withholds receipts. The
+// caller must hold a.mu.
 func (a *agreement) agreedHeightLocked() uint64 {
 	if a.disputes.withholdsReceipts() {
 		return 0
@@ -263,15 +280,17 @@ func (a *agreement) agreedHeightLocked() uint64 {
 	return min(heights[len(heights)-(len(voters)/2+1)], a.sitesHeightLocked())
 }
 
-// agreedHeight implements Node.AgreedHeight.
+// agreedHeight returns the greatest height at which a majority of voters, at as many sites as the ledger requires, has
+// attested this replica's running hash. It returns 0 and false while a dispute withholds receipts.
 func (a *agreement) agreedHeight() (uint64, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.agreedHeightLocked(), !a.disputes.withholdsReceipts()
 }
 
-// waitAgreed waits until a majority executed the height alike, at as many sites as the
-// ledger asks for.
+// waitAgreed blocks until a majority of voters, at as many sites as the ledger requires, has attested this replica's
+// running hash at height or above. It returns an error if ctx ends, the node stops, or a forced recovery has superseded
+// the node.
 func (a *agreement) waitAgreed(ctx context.Context, height uint64) error {
 	a.verifyUpTo(height)
 	for {
@@ -294,7 +313,9 @@ func (a *agreement) waitAgreed(ctx context.Context, height uint64) error {
 	}
 }
 
-// newestAttestations implements Node.Attestations.
+// newestAttestations returns this replica's attestation of one height and the matching ones of other validators, sorted
+// by name. It picks the newest height with as many attestations as a majority of voters, or else the height with the
+// most. It skips heights that have not reached the required number of sites.
 func (a *agreement) newestAttestations() []tx.Attestation {
 	a.verifyDeferred()
 	a.mu.Lock()

@@ -10,22 +10,24 @@ import (
 )
 
 // Every validator reports every block to every other, but few of those reports decide a receipt. Hashes are chained, so
-// a peer's newest report also covers its earlier ones. While no receipt waits, only the newest is therefore verified,
-// every reportDelay. A report that was not verified counts for nothing.
+// a peer's newest report also covers its earlier ones. While no receipt is pending, only the newest report of each peer
+// is therefore verified, once per reportDelay. An unverified report has no effect.
 
+// reportDelay is how long the verification of a peer's report is deferred while no receipt depends on it.
 const reportDelay = 20 * time.Millisecond
 
 // inbox holds each peer's newest report until it is verified.
 type inbox struct {
-	// mu is held during verification, which keeps a peer's reports in order. It is taken before the agreement's lock.
+	// mu guards the inbox. It is held during verification, which keeps a peer's reports in order. It must be locked
+	// before agreement.mu.
 	mu sync.Mutex
-	// deferred has at most one report of each peer, in the order of arrival.
+	// deferred holds the reports that await verification, at most one for each peer, in the order of arrival.
 	deferred []deferredReport
-	// arrived is when each peer's last report came.
+	// arrived is the arrival time of each peer's latest report, by peer name.
 	arrived map[string]time.Time
-	// wanted is the greatest height that anybody has waited for.
+	// wanted is the greatest height for which a caller has awaited the voters' agreement.
 	wanted uint64
-	// scheduled is set while a call of verifyDeferred is due.
+	// scheduled is set while a timer is pending that will verify the deferred reports.
 	scheduled bool
 }
 
@@ -34,7 +36,8 @@ type deferredReport struct {
 	report tx.PeerReport
 }
 
-// receiveReport verifies a report at once if a receipt may need it, or if the peer has been quiet.
+// receiveReport handles a report from the named peer. It verifies the report at once if a receipt may depend on it, or
+// if the peer has sent none for reportDelay. Otherwise it defers the report, replacing the peer's earlier deferred one.
 func (a *agreement) receiveReport(from string, r tx.PeerReport) {
 	in := &a.inbox
 	in.mu.Lock()
@@ -51,13 +54,15 @@ func (a *agreement) receiveReport(from string, r tx.PeerReport) {
 	}
 }
 
-// awaitsReports is called with the inbox's lock held.
+// awaitsReports reports whether a caller has waited for a height that a majority has not confirmed yet. The caller must
+// hold inbox.mu.
 func (a *agreement) awaitsReports() bool {
 	agreed, _ := a.agreedHeight()
 	return agreed < a.inbox.wanted
 }
 
-// verifyUpTo verifies reports, now and as they arrive, until a majority has agreed on the height.
+// verifyUpTo verifies deferred reports, newest first, until the agreed height reaches height. If they do not suffice,
+// further reports are verified as they arrive. It does not wait for them.
 func (a *agreement) verifyUpTo(height uint64) {
 	in := &a.inbox
 	in.mu.Lock()
@@ -69,7 +74,7 @@ func (a *agreement) verifyUpTo(height uint64) {
 	}
 }
 
-// verifyDeferred verifies all reports that wait.
+// verifyDeferred verifies and processes all peer reports whose verification was deferred.
 func (a *agreement) verifyDeferred() {
 	in := &a.inbox
 	in.mu.Lock()

@@ -11,39 +11,50 @@ import (
 	"carbonledger/tx"
 )
 
-// peer is what this node knows of another validator.
+// peer is this node's record of another validator, built from that validator's reports.
 type peer struct {
-	name       string
+	name string
+	// lastReport is when the peer's latest report was verified.
 	lastReport time.Time
-	height     uint64
-	unfit      bool
-	sync       time.Duration
-	leader     string
-	waiting    []tx.Attestation
-	// wall and kept are the origins of its machine's clock and of its network time; kept is zero if it has none.
+	// height is the greatest height that the peer has attested.
+	height uint64
+	// unfit is set if the peer reports that it should not lead.
+	unfit bool
+	// sync is the median duration of a write to the peer's Raft log.
+	sync time.Duration
+	// leader names the validator that the peer regards as the leader. It is empty if the peer knows none.
+	leader string
+	// waiting holds the peer's attestations of heights that this replica has not reached, in ascending order.
+	waiting []tx.Attestation
+	// wall and networkTime are the readings of the peer's system clock and of its network time, each minus this node's
+	// uptime (see networkClock.originOf). networkTime is zero if the peer has no network time yet.
 	wall, networkTime time.Time
-	// latest is its last report, known the rules that its program knows.
-	latest  tx.Attestation
+	// latest is the attestation in the peer's latest report.
+	latest tx.Attestation
+	// version is the peer's signed statement of the newest protocol version that its release supports.
 	version tx.KnownVersion
-	// key has signed said.
+	// key is the public node key that signed the peer's latest attestation.
 	key []byte
-	// matched is the greatest height at which its running hash is ours. agreed follows it unless the peer is in a dispute.
+	// matched is the greatest height at which the peer has attested this replica's running hash. agreed, which counts
+	// towards receipts, follows matched except while the peer reports a dispute.
 	matched, agreed uint64
-	disputed        bool
-	// differs is a height at which it is not; 0 while none is known.
+	// disputed is set while the peer reports that it withholds receipts because it knows of a conflicting history.
+	disputed bool
+	// differs is a height at which the peer's running hash differs from this replica's, or 0 if none is known.
 	differs uint64
-	// backlog is the height here when it last came back: it has caught up once it has executed that.
+	// backlog is this replica's height when the peer last restarted or became reachable again. The peer counts as
+	// catching up until it has executed that height.
 	backlog uint64
-	// streams counts its open streams that have delivered a report.
+	// streams counts the peer's open report streams that have delivered at least one report.
 	streams int
-	// reconnected is closed, and reset to nil, when another such stream opens.
+	// reconnected is closed, and reset to nil, when a new report stream from the peer delivers its first report.
 	reconnected chan struct{}
-	// refuses: it does not admit this node.
+	// refuses is set if the peer rejected this node's last connection attempt because it does not admit this node.
 	refuses bool
 }
 
-// enqueue queues a report until this replica has reached its height. The lowest are kept as well as the highest, because
-// a replica that is far behind reaches them first.
+// enqueue queues a peer's attestation until this replica has reached its height. A full queue drops its middle element:
+// the lowest heights are kept as well as the highest, because a replica that is far behind reaches them first.
 func (p *peer) enqueue(a tx.Attestation) {
 	at, found := slices.BinarySearchFunc(p.waiting, a, func(x, y tx.Attestation) int {
 		return cmp.Or(cmp.Compare(x.Height, y.Height), bytes.Compare(x.Hash, y.Hash))
@@ -56,12 +67,13 @@ func (p *peer) enqueue(a tx.Attestation) {
 	}
 }
 
-// peerView is a consistent copy of what the agreement knows. Other parts read it without the agreement's lock.
+// peerView is a consistent copy of the peers' records and this replica's height. It can be read without agreement.mu.
 type peerView struct {
 	peers map[string]peer
-	// height is this replica's attested height, and reached the greatest height that a majority may have reached.
+	// height is this replica's attested height. clusterHeight is the greatest height that a majority of voters may have
+	// reached.
 	height, clusterHeight uint64
-	// changed is closed when the agreement next changes.
+	// changed is closed when the agreed height may have changed since this view was taken.
 	changed <-chan struct{}
 }
 
@@ -92,6 +104,7 @@ func (a *agreement) setRefuses(name string, refuses bool) {
 	a.peer(name).refuses = refuses
 }
 
+// peer returns the named validator's record, and creates it if needed. The caller must hold a.mu.
 func (a *agreement) peer(name string) *peer {
 	p := a.peers[name]
 	if p == nil {
@@ -101,14 +114,16 @@ func (a *agreement) peer(name string) *peer {
 	return p
 }
 
-// reachable says whether a peer was heard within two leases.
+// reachable reports whether a peer has sent a valid report within the last two leases.
 func (a *agreement) reachable(p *peer) bool { return time.Since(p.lastReport) < 2*a.cfg.Timing.Lease }
 
-// silence is how long ago a peer's last report came.
+// silence returns the time since the named peer's latest valid report.
 func (a *agreement) silence(name string) time.Duration {
 	return time.Since(a.lookUp(name).lastReport)
 }
 
+// addStreams adds delta to the number of open report streams from the named peer. A positive delta wakes the callers of
+// awaitReconnect.
 func (a *agreement) addStreams(name string, delta int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -120,7 +135,8 @@ func (a *agreement) addStreams(name string, delta int) {
 	}
 }
 
-// awaitReconnect pauses before another attempt to reach a peer, but not beyond the moment at which that peer connects.
+// awaitReconnect pauses before another attempt to reach the named peer. It returns after limit, when that peer opens a
+// report stream to this node, or when ctx ends.
 func (a *agreement) awaitReconnect(ctx context.Context, name string, limit time.Duration) {
 	a.mu.Lock()
 	p := a.peer(name)
@@ -136,7 +152,8 @@ func (a *agreement) awaitReconnect(ctx context.Context, name string, limit time.
 	}
 }
 
-// majorityValue is the greatest number that a majority of voters has reached.
+// majorityValue calls reached for each voter, with a.mu held, and returns the greatest value that a majority of the
+// results equals or exceeds. It returns 0 if there are no voters.
 func (a *agreement) majorityValue(reached func(name string, p *peer) uint64) uint64 {
 	var all []uint64
 	voters := a.validators.currentVoters()
@@ -152,8 +169,8 @@ func (a *agreement) majorityValue(reached func(name string, p *peer) uint64) uin
 	return all[len(all)-(len(all)/2+1)]
 }
 
-// majorityAgrees reports whether this node and enough reachable voters for a majority satisfy a condition. The
-// caller has checked this node.
+// majorityAgrees reports whether a majority of voters is reachable and satisfies holds. If this node is a voter it
+// always counts, so the caller must check the condition for this node itself.
 func (a *agreement) majorityAgrees(holds func(*peer) bool) bool {
 	voters, count := a.validators.voters(), 0
 	a.mu.Lock()
@@ -166,13 +183,14 @@ func (a *agreement) majorityAgrees(holds func(*peer) bool) bool {
 	return count > len(voters)/2
 }
 
-// majorityReachable reports whether this node gets the reports that a receipt needs.
+// majorityReachable reports whether the voters that a receipt needs are reachable: a majority, at as many sites as the
+// ledger requires.
 func (a *agreement) majorityReachable() bool {
 	return a.majorityAgrees(func(*peer) bool { return true }) && a.checkSites() == nil
 }
 
-// executedByOthers is the newest entry that a majority has executed without this node. It is in the ledger, whatever
-// the clocks showed then.
+// executedByOthers returns the highest log index that a majority of voters, not counting this node, reports as
+// executed. A block up to that index is already in the ledger, so it must be accepted whatever its timestamp.
 func (a *agreement) executedByOthers() uint64 {
 	return a.majorityValue(func(name string, p *peer) uint64 {
 		if name == a.cfg.Name {
@@ -182,12 +200,12 @@ func (a *agreement) executedByOthers() uint64 {
 	})
 }
 
-// maxLag is by how many blocks a replica that serves may trail and go on.
+// maxLag is the number of blocks by which a replica may trail the others and still count as caught up.
 const maxLag = 4 * maxInFlight
 
-// clusterHeight is the greatest height that a majority of voters may have reached. One that is
-// not heard may have reached any: a node that has heard one peer of two since its start
-// does not know yet how far behind it is. Callers hold the agreement's lock.
+// clusterHeight returns the greatest height that a majority of voters may have reached. An unreachable voter is assumed
+// to be arbitrarily far ahead, because a node that has a report from only one of two peers cannot tell how far behind
+// it is. If a majority is unreachable, it returns this replica's height. The caller must hold a.mu.
 func (a *agreement) clusterHeight() uint64 {
 	var heights []uint64
 	voters := a.validators.voters()
@@ -202,20 +220,20 @@ func (a *agreement) clusterHeight() uint64 {
 	slices.Sort(heights)
 	need := len(voters)/2 + 1 - (len(voters) - len(heights))
 	if need < 1 || len(heights) == 0 {
-		return a.own.Height // there is no quorum, which is worse
+		return a.own.Height // the missing quorum is reported instead
 	}
 	return heights[len(heights)-need]
 }
 
-// caughtUp says whether this replica is as far as a majority, to the block: its list of
-// validators is today's.
+// caughtUp reports whether this replica has executed every block that a majority of voters may have executed. Its
+// ledger's list of validators is then current.
 func (a *agreement) caughtUp() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.own.Height >= a.clusterHeight()
 }
 
-// peerLags says whether a validator that is heard has yet to catch up.
+// peerLags reports whether a reachable validator is more than maxLag blocks behind this replica.
 func (a *agreement) peerLags() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -225,7 +243,8 @@ func (a *agreement) peerLags() bool {
 	})
 }
 
-// removal says how this validator knows that it was removed; it is empty if it was not.
+// removal returns a message for the operator if this validator was removed from the network, and "" otherwise. It was
+// removed if its own ledger has dropped it, or if that ledger still lists it but a majority of voters refuses it.
 func (a *agreement) removal() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()

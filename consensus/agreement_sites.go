@@ -12,18 +12,19 @@ import (
 	"carbonledger/tx"
 )
 
-// Where the ledger asks for it (the parameter sites.acknowledged), nobody is told what only
-// one site has: neither a receipt, nor an answer, nor a checkpoint is lost with the leader's.
+// If the ledger parameter sites.acknowledged requires two sites, no receipt, query result or checkpoint is returned for
+// a block that only one site has. None of them can then be lost with the leader's site.
 //
-// What was executed anywhere was committed, so a majority has it. All of these can be at one
-// site only where that site has a majority of the votes by itself. There a voter of another
-// site must have executed the same; everywhere else there is nothing to wait for.
+// An executed block is committed, so a majority of voters stores it. That majority can be within one site only if the
+// site has a majority of the votes by itself. In that case a voter at another site must also have executed the block.
+// In every other layout there is nothing to wait for.
 
-// ErrOneSite: no voter of a second site is heard; nothing is acknowledged, nor shown that is new.
+// ErrOneSite reports that the ledger requires blocks to reach a second site, and no voter there is reachable. Until one
+// is, no transaction is acknowledged and no new state is shown.
 var ErrOneSite = errors.New("no voter of a second site answers")
 
-// majoritySite is the site that has a majority of the votes by itself; empty for none. Raft's
-// configuration counts, by which blocks are committed: the ledger's list may be ahead of it.
+// majoritySite returns the site that has a majority of the votes by itself, or "" if there is none. Once Raft runs, it
+// counts the voters in Raft's configuration, because those commit blocks. The ledger's list may be ahead of it.
 func (vs *validatorSet) majoritySite() string {
 	voters := vs.raft.voters()
 	if vs.raft.running() == nil {
@@ -42,8 +43,9 @@ func (vs *validatorSet) majoritySite() string {
 	return ""
 }
 
-// otherSites is that site, and the voters of all others, one of which must have executed what
-// anybody is told; no site where nobody has to wait for another.
+// otherSites returns the site that has a majority of the votes by itself, and the voters at all other sites. One of
+// those voters must execute a block before it is acknowledged. site is "" if no site has a majority, or if the ledger
+// does not require a second site.
 func (vs *validatorSet) otherSites() (site string, others []tx.Validator) {
 	if vs.requiredSites.Load() < 2 {
 		return "", nil
@@ -54,8 +56,8 @@ func (vs *validatorSet) otherSites() (site string, others []tx.Validator) {
 	return site, others
 }
 
-// sitesHeightLocked is the greatest height that surely is at as many sites as the ledger asks for.
-// Callers hold the agreement's lock.
+// sitesHeightLocked returns the greatest height that is known to have reached as many sites as the ledger requires. It
+// returns math.MaxUint64 if there is no second site to wait for. The caller must hold a.mu.
 func (a *agreement) sitesHeightLocked() (height uint64) {
 	site, others := a.validators.otherSites()
 	if site == "" {
@@ -70,8 +72,8 @@ func (a *agreement) sitesHeightLocked() (height uint64) {
 	return height
 }
 
-// checkSitesLocked says that no second site answers, and what to do; nil where one does, or none
-// is asked for. Callers hold the agreement's lock.
+// checkSitesLocked returns ErrOneSite, with a remedy, if blocks must wait for a second site and no voter at such a site
+// is reachable. The caller must hold a.mu.
 func (a *agreement) checkSitesLocked() error {
 	site, others := a.validators.otherSites()
 	if site == "" {
@@ -89,14 +91,16 @@ func (a *agreement) checkSitesLocked() error {
 		ErrOneSite, strings.Join(slices.Compact(unreachable), " or "), site)
 }
 
-// checkSites is secondSite for callers without the lock.
+// checkSites returns ErrOneSite, with a remedy, if blocks must wait for a second site and no voter at such a site is
+// reachable.
 func (a *agreement) checkSites() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.checkSitesLocked()
 }
 
-// waitSites implements Node.WaitSites.
+// waitSites blocks until a height that this replica has executed has reached as many sites as the ledger requires. It
+// returns ErrOneSite if no voter at a second site is reachable, and another error if ctx ends or the node stops.
 func (a *agreement) waitSites(ctx context.Context, height uint64) error {
 	for {
 		a.mu.Lock()
@@ -115,7 +119,7 @@ func (a *agreement) waitSites(ctx context.Context, height uint64) error {
 		case <-a.life.done:
 			return ErrStopping
 		case <-changed:
-		case <-time.After(a.cfg.Timing.Lease / 2): // who falls silent changes nothing
+		case <-time.After(a.cfg.Timing.Lease / 2): // no event signals that a peer has become unreachable
 		}
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// member is a node among the validators n1, n2, …, of which it is n1, without
-// Raft and without a wire.
+// member returns node n1 of a network with the given numbers of voters and non-voters, named n1, n2, and so on. The
+// node has neither Raft nor a network.
 func member(t *testing.T, voters, others int) *Node {
 	t.Helper()
 	m, err := newMachine(vfs.NewMem())
@@ -63,7 +63,7 @@ func TestAgreedHeight(t *testing.T) {
 	}
 }
 
-// attest is what a peer reports of a height with a hash, and of what it has stored.
+// attest returns a report in which the named peer attests hash at height and, optionally, what it has stored.
 func attest(name string, height uint64, hash []byte, stored ...tx.Stored) tx.PeerReport {
 	a := tx.Attestation{Validator: name, Height: height, Hash: hash}
 	for _, s := range stored {
@@ -76,8 +76,8 @@ func attest(name string, height uint64, hash []byte, stored ...tx.Stored) tx.Pee
 	return tx.PeerReport{Attestation: a, Clock: time.Now().UnixMilli()}
 }
 
-// TestHear: a report counts at the height that this replica has reached too,
-// under the sender's own key, and only if the hashes are equal.
+// TestHear checks that a peer's report counts only once this replica has reached its height, only under the sender's
+// own key, and only if the hashes are equal.
 func TestHear(t *testing.T) {
 	h := newHistory(t, 20)
 	m, err := newMachine(vfs.NewMem())
@@ -94,14 +94,13 @@ func TestHear(t *testing.T) {
 		t.Errorf("agreed at %d before anything was executed", got)
 	}
 	m.hand(h, 1, 10)
-	// What a machine executes outside of Raft must not be reloaded from its
-	// ledger, which has one validator.
+	// Executing blocks has reloaded the list from the test ledger, which has one validator. Restore it.
 	n.validators.listed.Store(&all)
 	n.agreement.attestAndWake()
 	if got := n.agreement.agreedHeightLocked(); got != height {
 		t.Errorf("agreed at %d, want %d", got, height)
 	}
-	// Forged: another's key, another's name, nobody's.
+	// Forged reports: another validator's name, an unknown validator, and another validator's key.
 	height, hash = at(9)
 	forged := attest("n2", height+5, hash)
 	for from, r := range map[string]tx.PeerReport{"n3": attest("n2", height, hash), "stranger": attest("stranger", height, hash)} {
@@ -112,13 +111,13 @@ func TestHear(t *testing.T) {
 	if p := n.agreement.peer("n3"); p.agreed != 0 || p.height != 0 {
 		t.Errorf("a forged report counts: %+v", p)
 	}
-	// Reports that are late do not take back what was agreed.
+	// A late report does not lower the agreed height.
 	height, hash = at(5)
 	n.agreement.handleReport("n2", attest("n2", height, hash))
 	if got, _ := at(10); n.agreement.peer("n2").agreed != got {
 		t.Errorf("agreed went back to %d", n.agreement.peer("n2").agreed)
 	}
-	// What was stored is remembered of whoever reports it.
+	// A peer's statement of what it has stored is kept in the persisted state.
 	r := attest("n3", height, hash, tx.Stored{EntryTerm: 2, Entry: 7, Office: 2, Start: 1, Run: 5})
 	n.agreement.handleReport("n3", r)
 	if got, _ := n.persisted.reportOf(server(all[2]).ID); !got.Equal(&r.Attestation) {
@@ -170,7 +169,7 @@ func TestAttestations(t *testing.T) {
 	}
 }
 
-// TestSuccessor: who leads instead, and why.
+// TestSuccessor checks to which voter a leader hands over, and for what reason.
 func TestSuccessor(t *testing.T) {
 	offset := func(seconds ...int) []time.Duration {
 		all := make([]time.Duration, len(seconds))
@@ -274,14 +273,14 @@ func TestStalls(t *testing.T) {
 	})
 }
 
-// slowLog is a log on a disk that takes its time.
+// slowLog is a Log that delays every write by a set duration.
 type slowLog struct {
 	Log
 	by   time.Duration
 	next uint64
 }
 
-// entryOf is the next entry that fits.
+// entryOf returns the next consecutive entry for l.
 func entryOf(l *slowLog) *raft.Log {
 	l.next++
 	return &raft.Log{Index: l.next, Term: 1}

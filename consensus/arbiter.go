@@ -13,8 +13,9 @@ import (
 	"carbonledger/tx/limited"
 )
 
-// arbiter connects the book of disputes to the network and the disk. It exchanges testimony with the peers, keeps the
-// evidence (evidence.go), and stops a replica that is wrong by itself (divergence.go).
+// arbiter acts on conflicts between the validators' histories, which dispute.Book records. It exchanges testimony
+// (signed evidence) with the peers, saves proofs of double signing (arbiter_evidence.go), and stops this replica if it
+// has diverged from the majority (arbiter_divergence.go).
 type arbiter struct {
 	cfg        *Config
 	life       *lifecycle
@@ -30,20 +31,26 @@ type arbiter struct {
 	handover   *handover
 	proposer   *proposer
 
-	// exchanges overlap, so that one that hangs on a broken link does not delay the next.
+	// exchanges limits the concurrent exchanges of evidence with each peer. Several may overlap, so that one that hangs
+	// on a broken link does not delay the next.
 	exchanges limited.Turns
-	judging   atomic.Bool
-	// savedSummary summarizes the verdict and the proofs at their last save.
+	// judging is set while a goroutine runs judge, which decides whether this replica has diverged.
+	judging atomic.Bool
+	// savedSummary describes the dispute verdict and the proofs of double signing as last saved, so that a change can
+	// be detected.
 	savedSummary string
 
 	mu sync.Mutex
-	// proofsSent names the proofs that each peer has been shown since it connected.
+	// proofsSent holds, by peer name, the file names of the double-signing proofs that were sent to that peer since it
+	// last connected.
 	proofsSent map[string][]string
-	// source sent the newest block when the dispute began; it is empty if this node led.
+	// source names the last peer that had sent this node a block when the current dispute began. It is empty if no peer
+	// had sent one since this node started.
 	source string
 }
 
-// connected repeats at once what a peer may have missed.
+// connected is called when a peer has opened a report stream. It makes the arbiter resend at once the evidence that the
+// peer may have missed.
 func (a *arbiter) connected(peer string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -51,6 +58,8 @@ func (a *arbiter) connected(peer string) {
 	nudge(a.disputes.changed)
 }
 
+// run is the arbiter's main loop. Twice per lease, and whenever a dispute changes, it exchanges evidence with the
+// peers, checks whether this replica has diverged, and saves the verdict.
 func (a *arbiter) run(ctx context.Context) {
 	tick := time.NewTicker(a.cfg.Timing.Lease / 2)
 	defer tick.Stop()
@@ -83,7 +92,8 @@ func (a *arbiter) run(ctx context.Context) {
 	}
 }
 
-// noteSource is called when a dispute has begun or ended.
+// noteSource records which peer sent the newest block, for the description of a fork in Status. It is called when a
+// dispute has begun or ended.
 func (a *arbiter) noteSource() {
 	_, source := a.filter.lastSenders()
 	a.mu.Lock()
@@ -91,7 +101,9 @@ func (a *arbiter) noteSource() {
 	a.source = source
 }
 
-// startExchanges addresses every peer during a dispute, and otherwise opponents and those that lack a proof.
+// startExchanges starts exchanges of evidence in the background. While this node is withholding receipts, it contacts
+// every peer. Otherwise it contacts the reachable peers that are on a conflicting history, or that have not been sent
+// the current proofs of double signing.
 func (a *arbiter) startExchanges(withholding bool) {
 	proofs := fileNames(a.disputes.book.Proofs())
 	for _, v := range a.validators.all() {
@@ -111,6 +123,8 @@ func (a *arbiter) startExchanges(withholding bool) {
 	}
 }
 
+// exchange sends this node's testimony (attestations and proofs of double signing) to a peer, and records the testimony
+// in the reply. It gives up after one lease.
 func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
 	ctx, cancel := context.WithTimeout(ctx, a.cfg.Timing.Lease)
 	defer cancel()
@@ -121,13 +135,14 @@ func (a *arbiter) exchange(ctx context.Context, with tx.Validator) {
 	if a.asker.ask(ctx, with.Name, question{Testimony: &t}, &reply) != nil {
 		return
 	}
-	a.disputes.book.Hear(with.Name, reply.Testimony) // an earlier release has none
+	a.disputes.book.Hear(with.Name, reply.Testimony) // empty if the peer runs an earlier release
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.proofsSent[with.Name] = fileNames(t.Proofs)
 }
 
-// answer is the other side of an exchange.
+// answer records the testimony (signed evidence) that the peer from has sent, and returns this node's own, including
+// attestations of the heights that the peer requested.
 func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
 	a.agreement.verifyDeferred()
 	a.disputes.book.Hear(from, t)
@@ -138,7 +153,8 @@ func (a *arbiter) answer(from string, t dispute.Testimony) dispute.Testimony {
 	return reply
 }
 
-// sign attests a block of this replica's history, or its head if that is lower. It returns nothing if it cannot.
+// sign returns a new attestation of this replica's running hash at height, or at its attested height if that is lower.
+// The result has one element, or is nil if there is no such hash or signing fails.
 func (a *arbiter) sign(height uint64) []tx.Attestation {
 	height = min(height, a.agreement.attested().Height)
 	hash, known, err := a.stores.hashAt(height)
@@ -152,7 +168,8 @@ func (a *arbiter) sign(height uint64) []tx.Attestation {
 	return []tx.Attestation{own}
 }
 
-// problem describes the dispute that withholds receipts; it is empty if there is none.
+// problem describes, for the operator, the fork because of which this node withholds receipts. It returns "" if there
+// is none.
 func (a *arbiter) problem(view peerView) string {
 	height := a.disputes.book.Verdict().Height
 	if height == 0 {
@@ -181,8 +198,9 @@ func (a *arbiter) problem(view peerView) string {
 	return text
 }
 
-// continuesElsewhere reports whether a peer gives receipts on another history. A peer on this history also reports no
-// dispute until it notices the fork, and so may the copy on this side of a validator that runs twice.
+// continuesElsewhere reports whether a reachable peer is returning receipts on a conflicting history. It is not enough
+// that the peer reports no dispute. A peer on the local history does the same until it notices the fork, and so may the
+// instance on this side of a validator that runs twice.
 func (a *arbiter) continuesElsewhere(v tx.Validator, p *peer) bool {
 	reportsThisHistory := p.latest.Height <= p.matched
 	return a.agreement.reachable(p) && !p.disputed && !reportsThisHistory && a.disputes.book.Opposes(v)

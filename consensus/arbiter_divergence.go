@@ -13,8 +13,9 @@ import (
 	"carbonledger/tx"
 )
 
-// judge stops this replica if a majority has signed another history, unless this one may have receipts. It is decided by
-// count, never by office. height is one at which the histories differ.
+// judge stops this replica if a majority of voters has signed a conflicting history, unless the local history may
+// contain transactions with receipts that the other one lacks. Only the number of voters decides, and the leader has no
+// special weight (ADR 006). height is any height at which the histories differ.
 func (a *arbiter) judge(ctx context.Context, height uint64) {
 	voters := a.validators.voters()
 	opponents := slices.DeleteFunc(slices.Clone(voters), func(v tx.Validator) bool {
@@ -24,32 +25,36 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 		return
 	}
 	a.handOverAsDiverged(ctx)
-	d, err := a.firstDifference(ctx, height, opponents[rand.IntN(len(opponents))].Name) // one of them may lie, or be gone
+	// Pick an opponent at random, because any fixed one may be Byzantine or unreachable.
+	d, err := a.firstDifference(ctx, height, opponents[rand.IntN(len(opponents))].Name)
 	if err != nil {
 		a.cfg.Logger.Debug("consensus: look for the first difference", "error", err)
 		return
 	}
+	// A voter that also signed the local history at or above the first difference counts for neither side.
 	opponents = slices.DeleteFunc(opponents, func(v tx.Validator) bool { return a.disputes.book.Agreed(v) >= d.Height })
-	// Opponents with yet another hash may have left this history earlier, at a block that has receipts.
+	// Count only the opponents that share one hash. Those with a third hash may have left the local history earlier, at
+	// a block that has receipts.
 	sameHash := 0
 	for _, answer := range poll(ctx, servers(opponents), a.asker.askFunc(ctx, question{Hash: &d.Height})) {
 		if hex.EncodeToString(answer.Hash) == d.Theirs {
 			sameHash++
 		}
 	}
-	// The other voters, and one of these that cheats, could have been a majority for this history.
+	// The remaining voters, plus one Byzantine opponent, could have formed a majority for the local history.
 	mayHaveReceipts := len(voters)-sameHash+1 > len(voters)/2
 	if !mayHaveReceipts || a.sameInput(ctx, opponents, d.Height) > len(voters)/2 {
 		a.stopAsDiverged(ctx, d)
 	}
 }
 
-// sameInput counts the validators that executed this replica's block on this replica's state. If their hashes differ
-// all the same, that is a fault of execution, and no fork: their history has the same transactions.
+// sameInput counts the validators that executed, at height, the same block on the same prior state as this replica. If
+// their hashes still differ from this replica's, the cause is faulty execution and not a fork: both histories have the
+// same transactions. A validator of an earlier release does not report its input, and is counted.
 func (a *arbiter) sameInput(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
 	own := a.history.inputOf(height)
 	for _, reply := range poll(ctx, servers(validators), a.asker.askFunc(ctx, question{Trace: height})) {
-		earlierRelease := reply.Input == nil && reply.Missing == "" // which does not say
+		earlierRelease := reply.Input == nil && reply.Missing == ""
 		if earlierRelease || own != nil && bytes.Equal(reply.Input, own) {
 			count++
 		}
@@ -57,6 +62,8 @@ func (a *arbiter) sameInput(ctx context.Context, validators []tx.Validator, heig
 	return count
 }
 
+// handOverAsDiverged transfers leadership away from this node because a majority has another history. It does nothing
+// if this node is not the leader, or if no majority of other voters can take over.
 func (a *arbiter) handOverAsDiverged(ctx context.Context) {
 	if !a.raft.leads() {
 		return
@@ -66,7 +73,8 @@ func (a *arbiter) handOverAsDiverged(ctx context.Context) {
 	}
 }
 
-// stopAsDiverged stops this replica, and leaves a file that names the first transaction that differs.
+// stopAsDiverged stops this replica with ErrDiverged. Before that, it writes a report that names the first transaction
+// with a different result, and flushes the state for inspection.
 func (a *arbiter) stopAsDiverged(ctx context.Context, d difference) {
 	a.proposer.stopProposing()
 	a.handOverAsDiverged(ctx)
@@ -78,8 +86,8 @@ func (a *arbiter) stopAsDiverged(ctx context.Context, d difference) {
 	if err := a.writeDivergence(d); err != nil {
 		a.cfg.Logger.Error("consensus: write the divergence report", "error", err)
 	}
-	// What is not flushed would be gone with the process, and with it the evidence. A
-	// crash here leaves less of it, and the next start finds the difference again.
+	// Unflushed state would be lost when the process exits, and the evidence with it. A crash at this point leaves less
+	// evidence, but the next start finds the difference again.
 	if err := a.stores.ledger().Flush(); err != nil {
 		a.cfg.Logger.Error("consensus: keep the diverged state", "error", err)
 	}
@@ -89,18 +97,23 @@ func (a *arbiter) stopAsDiverged(ctx context.Context, d difference) {
 		a.cfg.Name, ErrDiverged, text, d.Peer, d.Theirs, d.Ours))
 }
 
-// difference is the first thing in which two replicas differ.
+// difference locates the first block at which this replica and a peer have different running hashes. It is the content
+// of the file divergence-HEIGHT.json.
 type difference struct {
-	Height      uint64 `json:"height"`
-	Peer        string `json:"peer"`
-	Ours        string `json:"ours"`
-	Theirs      string `json:"theirs"`
+	Height uint64 `json:"height"`
+	Peer   string `json:"peer"`
+	// Ours and Theirs are this replica's and the peer's running hash at Height, in hexadecimal.
+	Ours   string `json:"ours"`
+	Theirs string `json:"theirs"`
+	// Position is the index of the first differing entry in the block's trace (its digests of writes), or -1 if it is
+	// unknown. Transaction is the ID of that entry's transaction, if there is one.
 	Position    int    `json:"position"`
 	Transaction string `json:"transaction,omitempty"`
 }
 
-// firstDifference bisects the heights up to one that differs: hashes are
-// chained, so they agree below the first difference and nowhere above.
+// firstDifference finds, by binary search, the lowest height at which this replica's running hash differs from the
+// peer's. It returns an error unless they differ at the given height. Hashes are chained, so they match at every height
+// below the first difference and at none above it.
 func (a *arbiter) firstDifference(ctx context.Context, height uint64, peer string) (d difference, err error) {
 	for low, high, probe := uint64(0), height, height; low < high && probe > low; probe = low + (high-low)/2 {
 		own, theirs, err := a.hashes(ctx, probe, peer)
@@ -120,6 +133,7 @@ func (a *arbiter) firstDifference(ctx context.Context, height uint64, peer strin
 	return d, nil
 }
 
+// hashes returns this replica's and the peer's running hash at height.
 func (a *arbiter) hashes(ctx context.Context, height uint64, peer string) (own, theirs tx.ID, err error) {
 	own, ok, err := a.stores.hashAt(height)
 	if err != nil || !ok {
@@ -135,7 +149,9 @@ func (a *arbiter) hashes(ctx context.Context, height uint64, peer string) (own, 
 	return own, tx.ID(reply.Hash), nil
 }
 
-// firstTransaction compares what each transaction of a block wrote.
+// firstTransaction compares the local trace of the block at height (a digest of each transaction's writes) with the
+// peer's. It returns the index of the first entry that differs, or -1 if none is found, and the ID of that entry's
+// transaction, or "" if it has none or the ID is unknown.
 func (a *arbiter) firstTransaction(ctx context.Context, height uint64, peer string) (int, string) {
 	own, ok, err := a.stores.ledger().Trace(height)
 	var reply answer

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// evidenceDir is beside the state directory. It has a file for each proof of double signing.
+// evidenceDir names the directory, beside the state directory, that has a file for each proof of double signing.
 const evidenceDir = "evidence"
 
 func fileNames(proofs []doublesign.Proof) (names []string) {
@@ -24,7 +24,8 @@ func fileNames(proofs []doublesign.Proof) (names []string) {
 	return names
 }
 
-// saveVerdict stores a new verdict or proof at once. The rest of the book is saved with the node's memory, once a second.
+// saveVerdict writes new proofs of double signing to their files, and saves the persisted state at once if the verdict
+// or the proofs have changed. Other changes of the dispute book wait for the periodic save, once a second.
 func (a *arbiter) saveVerdict(verdict dispute.Verdict) error {
 	filed := false
 	for _, p := range a.disputes.book.Proofs() {
@@ -42,11 +43,12 @@ func (a *arbiter) saveVerdict(verdict dispute.Verdict) error {
 	return a.persisted.saveWith(a.cfg.Log.Set, true)
 }
 
-// saveUnconfirmed saves early while a voter does not confirm this replica's blocks, because that voter may follow another
-// history. A replica that forgot its blocks in a crash could follow that too, and would then have signed both.
+// saveUnconfirmed is a loop that saves the persisted state early while some voter has not attested this replica's
+// newest block, because that voter may follow another history. If this replica forgot its blocks in a crash, it could
+// follow that history too, and would then have signed both.
 func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 	interval := a.cfg.Timing.Lease / 16
-	saves := rate.NewLimiter(rate.Every(interval), 8) // each delays the Raft log by a sync
+	saves := rate.NewLimiter(rate.Every(interval), 8) // each save delays the Raft log by a sync
 	for {
 		view := a.agreement.view()
 		outOfTouch := func(v tx.Validator) bool {
@@ -54,7 +56,7 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 			return v.Name != a.cfg.Name && (!a.agreement.reachable(p) || p.leader != a.raft.leader())
 		}
 		expected := !slices.ContainsFunc(a.validators.voters(), outOfTouch)
-		if expected && !pause(ctx, interval) { // the confirmations are on their way
+		if expected && !pause(ctx, interval) { // give the attestations time to arrive
 			return
 		}
 		unconfirmed := func(v tx.Validator) bool { return a.disputes.book.Agreed(v) < view.height }
@@ -67,12 +69,14 @@ func (a *arbiter) saveUnconfirmed(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-view.changed: // also by a report, which is saved as evidence
+		case <-view.changed: // a peer's report also closes it, and is saved as evidence
 		}
 	}
 }
 
-// writeProof writes a proof's file if that is missing. An operator who moves it away outside a dispute dismisses the proof.
+// writeProof writes a proof of double signing to its file in the evidence directory, and reports whether it did. It
+// does not write the same proof twice. If an operator has removed the file, the proof is dismissed, unless this node is
+// withholding receipts: then the file is written again.
 func (a *arbiter) writeProof(p doublesign.Proof, withholding bool) (wrote bool, err error) {
 	name := a.cfg.FS.PathJoin(evidenceDir, p.FileName())
 	if a.disputes.book.Filed(p.Validator()) {

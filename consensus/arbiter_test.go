@@ -29,7 +29,7 @@ func TestAdviceToRejoin(t *testing.T) {
 	}
 	for _, test := range []struct {
 		name string
-		// report is what n4 says, while n2 and n3 report another history and no dispute.
+		// report builds n4's report. n2 and n3 always report another history and no dispute.
 		report func(string) tx.PeerReport
 		// shown is set if n2 shows n4's attestation of the other history.
 		shown bool

@@ -16,9 +16,10 @@ import (
 // currentReads makes reads linearizable with one round trip to the voters, and without trusting a clock.
 //
 // In a round, the leader of some term names the last block in its log, and a majority of its voters report no later
-// term. All answer after the read began, so no later leader existed when it began. Whatever any validator had executed
-// by then is therefore in that leader's log, and the read waits until the block is executed here. The leader's commit
-// index would be too low, because a follower may execute an entry, and give its receipt, first (package raftcommit).
+// term. All answer after the read began, so no later leader existed when it began. Every block that any validator had
+// executed by then is therefore in that leader's log, and the read waits until this replica has executed the named
+// block. The leader's commit index would be too low, because a follower may execute an entry, and return its receipt,
+// first (package raftcommit).
 type currentReads struct {
 	cfg       *Config
 	life      *lifecycle
@@ -28,35 +29,40 @@ type currentReads struct {
 	asker     *asker
 	agreement *agreement
 
-	// unanswered bounds the questions that a slow voter still owes from earlier rounds.
+	// unanswered limits, for each voter, the queries from this and earlier rounds that it has not answered yet.
 	unanswered limited.Turns
-	// running is held during a round.
+	// running is a semaphore that lets only one round of leader confirmation run at a time.
 	running chan struct{}
 
 	mu sync.Mutex
-	// next is the round that has not begun yet, which new reads share.
+	// next is the round of leader confirmation that has not begun yet, or nil. New reads share it.
 	next *readRound
 }
 
+// readRound is one poll of the voters that confirms the leader for a batch of linearizable reads. done is closed once
+// leader and err are set.
 type readRound struct {
 	done chan struct{}
-	// leader is the confirmed answer. It is zero if the leader runs an earlier release.
+	// leader is the leader's answer, which a majority has confirmed. It is zero if the leader runs an earlier release.
 	leader readAnswer
 	err    error
 }
 
-// readAnswer is a voter's answer in a round. An earlier release sends none.
+// readAnswer is a voter's reply to the poll that confirms the leader for a linearizable read. An earlier release sends
+// none.
 type readAnswer struct {
 	ID   raft.ServerID `json:"id"`
 	Term uint64        `json:"term"`
-	// Only a leader sends its Voters, and the index of its last Block.
+	// Voters are the voters in the leader's Raft configuration, and Block is the log index of its last block. Only a
+	// leader sets them.
 	Voters []raft.ServerID `json:"voters,omitempty"`
 	Block  uint64          `json:"block,omitempty"`
 }
 
 var errUnconfirmed = errors.New("no majority of voters has confirmed a leader")
 
-// waitCurrent implements Node.WaitCurrent.
+// waitCurrent blocks until this replica has executed every block that any validator had executed when the call began.
+// It retries across leader changes until ctx ends or the node stops.
 func (c *currentReads) waitCurrent(ctx context.Context) error {
 	if err := c.life.checkSuperseded(); err != nil {
 		return err
@@ -75,7 +81,8 @@ func (c *currentReads) waitCurrent(ctx context.Context) error {
 	}
 }
 
-// try takes part in one round, and waits for its block. A later leader may drop that block.
+// try joins one round of leader confirmation, and waits until this replica has executed that leader's last block. It
+// returns an error if a later term begins first, because the new leader may drop that block.
 func (c *currentReads) try(ctx context.Context) error {
 	round := c.join()
 	select {
@@ -100,7 +107,8 @@ func (c *currentReads) try(ctx context.Context) error {
 	return round.err
 }
 
-// join returns a round that begins after this call.
+// join returns a round of leader confirmation that begins after this call. A round that is already running will not do,
+// because its answers may predate the read.
 func (c *currentReads) join() *readRound {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -111,6 +119,7 @@ func (c *currentReads) join() *readRound {
 	return c.next
 }
 
+// run waits for the previous round to end, and then polls the voters and stores the result in round.
 func (c *currentReads) run(round *readRound) {
 	defer close(round.done)
 	c.running <- struct{}{}
@@ -121,7 +130,9 @@ func (c *currentReads) run(round *readRound) {
 	round.leader, round.err = c.confirmLeader()
 }
 
-// confirmLeader believes only the leader that this node follows: any other voter could claim to lead.
+// confirmLeader polls the voters, and returns the leader's answer once a majority has reported no later term. It trusts
+// only the leader that this node follows, because any other voter could falsely claim to lead. If that leader runs an
+// earlier release, it returns the zero value and no error.
 func (c *currentReads) confirmLeader() (readAnswer, error) {
 	name := c.raft.leader()
 	if name == "" {
@@ -137,7 +148,7 @@ func (c *currentReads) confirmLeader() (readAnswer, error) {
 		case older && leads:
 			return readAnswer{}, nil
 		case older:
-			all = append(all, readAnswer{ID: s.ID}) // it does not object
+			all = append(all, readAnswer{ID: s.ID}) // an earlier release counts as agreeing
 		case a.Position != nil && a.Position.ID == s.ID:
 			all = append(all, *a.Position)
 			if leads {
@@ -151,7 +162,8 @@ func (c *currentReads) confirmLeader() (readAnswer, error) {
 	return readAnswer{}, errUnconfirmed
 }
 
-// ask outlasts the round, so that the stream to a slower voter stays usable.
+// ask requests a voter's readAnswer. The request is not cancelled when the round ends, so that the stream to a slower
+// voter stays usable. It returns ErrOverloaded if that voter has too many unanswered requests.
 func (c *currentReads) ask(to string, a *answer) error {
 	end, ok := c.unanswered.Take(to)
 	if !ok {
@@ -161,6 +173,7 @@ func (c *currentReads) ask(to string, a *answer) error {
 	return c.asker.askFunc(c.life.ctx, question{Position: true})(to, a)
 }
 
+// confirmedBy reports whether, among the answers in all, a majority of the leader p's voters has no later term than p.
 func (p readAnswer) confirmedBy(all []readAnswer) bool {
 	count := 0
 	for _, other := range all {
@@ -171,7 +184,8 @@ func (p readAnswer) confirmedBy(all []readAnswer) bool {
 	return count > len(p.Voters)/2
 }
 
-// answer is this voter's part in a round.
+// answer returns this node's reply to a poll for a linearizable read: its term and, if it is the leader, its voters and
+// last block. It fails if Raft is not running, or if the term changes meanwhile.
 func (c *currentReads) answer() (*readAnswer, error) {
 	if c.raft.running() == nil || c.life.failure() != nil {
 		return nil, errors.New("it takes no part in consensus")

@@ -9,16 +9,15 @@ import (
 	"carbonledger/tx"
 )
 
-// IntroducedStreams are the names of the streams that a validator may open here
-// which this node knows by introduction alone: those of blocks and snapshots, and of the questions
-// without whose answers it cannot start.
+// IntroducedStreams returns the names of the streams that a validator may open to this node although the local ledger
+// does not list it, for example because it is known only from an introduction (a signed validator-set update). They
+// carry Raft's entries and snapshots, and the queries that the validator needs in order to start.
 func IntroducedStreams() []string { return []string{raftStream, askStream} }
 
-// A node knows the other validators from its own ledger. That list is too old
-// after it was down for long, or, in a new node, is that of genesis: when a
-// validator that it lacks leads, it could never learn of it. So validators are
-// introduced: by a majority of the voters that the node does know, each asked
-// over its own authenticated stream, by the validator chain, or by a file that they signed.
+// A node knows the other validators from its own ledger. That list is outdated after a long downtime, and in a new node
+// it is the list of genesis. If the leader is not on it, the node could never catch up. So a node also learns of
+// validators ("introduces" them) from three other sources: a majority of the voters that it does know, each queried
+// over its own authenticated stream; the validator chain; or a file that those voters signed.
 
 // discovery learns the current validators while the local ledger's list is too old to follow the leader.
 type discovery struct {
@@ -30,19 +29,21 @@ type discovery struct {
 	asker      *asker
 	agreement  *agreement
 
-	// searching is set while a search runs.
+	// searching is set while a background search for the current validators runs.
 	searching atomic.Bool
-	// unsigned asks for a search, because too few known voters had signed a snapshot.
+	// unsigned requests a search for the current validators, because too few known voters had signed a received
+	// snapshot.
 	unsigned atomic.Bool
-	// unverified is the height of the last such snapshot.
+	// unverified is the height of the last received snapshot that too few known voters had signed, or 0.
 	unverified atomic.Uint64
 	// outdated is advice for the operator if a minority of voters lists unknown validators; otherwise nil or empty.
 	outdated atomic.Pointer[string]
 }
 
-// refresh asks the voters for the validators that they list, while this node hears no
-// leader, or is sent a snapshot that others have signed, and takes those that a majority of
-// them lists alike. Once it is as far as the others, its own ledger lists them all.
+// refresh starts a background search for the current validators if this node has no contact with a leader, or has
+// received a snapshot that too few known voters had signed. The search tries the validator chain, and then polls the
+// known voters. Once the node is ready and has caught up, its own ledger is current, and refresh drops the learned
+// list.
 func (d *discovery) refresh(ready func() bool) {
 	leader := d.raft.leader()
 	_, listed := d.validators.find(leader)
@@ -73,7 +74,8 @@ func (d *discovery) refresh(ready func() bool) {
 	}
 }
 
-// outdatedAdvice is what to add where no leader is heard: too few know better who could be.
+// outdatedAdvice returns advice to append to the report of a missing leader or quorum, if some voters list a validator
+// that this node does not know, but too few to be trusted. Otherwise it returns "".
 func (d *discovery) outdatedAdvice() string {
 	if p := d.outdated.Load(); p != nil {
 		return *p
@@ -81,14 +83,14 @@ func (d *discovery) outdatedAdvice() string {
 	return ""
 }
 
-// pollVoters returns the validators that a majority of the voters lists alike, if this
-// node's ledger, at a lower height, lacks one of them; and what an operator must hear
-// where such are listed, but by too few.
+// pollVoters queries the known voters for their lists of validators, and ignores the voters that are not ahead of this
+// replica. found holds the validators that a majority lists identically, or is nil if the local ledger already has them
+// all. In that case outdated holds advice for the operator if a minority lists an unknown validator.
 func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outdated string) {
 	own := d.stores.ledger().Head().Height
 	voters := d.validators.voters()
 	if r := d.cfg.Refounding; r != nil && own <= r.Kept.Height {
-		voters = votersOf(r.Validators) // the ledger here lists those that were lost
+		voters = votersOf(r.Validators) // the local ledger still lists the voters from before the forced recovery
 	}
 	type vote struct {
 		validator tx.Validator
@@ -101,7 +103,7 @@ func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outda
 		}
 		for i, v := range a.Validators {
 			if slices.ContainsFunc(a.Validators[:i], func(o tx.Validator) bool { return o.Name == v.Name }) {
-				continue // one voice, however often
+				continue // a voter counts once for a name, even if it repeats the name
 			}
 			at := slices.IndexFunc(votes, func(o vote) bool { return o.validator.Equal(&v) })
 			if at < 0 {
@@ -132,13 +134,15 @@ func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outda
 	return nil, outdated
 }
 
-// snapshotUnverified records that too few known voters had signed a snapshot. The voters may have changed since.
+// snapshotUnverified records that too few known voters had signed the received snapshot of the given height. It
+// requests a search for the current validators, because the voters may have changed.
 func (d *discovery) snapshotUnverified(height uint64) {
 	d.unverified.Store(height)
 	d.unsigned.Store(true)
 }
 
-// introductionAdvice names the remedy while this node is behind a snapshot that it could not verify.
+// introductionAdvice returns advice to restart with a signed validator-set update if height, this replica's, is below
+// that of a snapshot whose signers it could not verify. Otherwise it returns "".
 func (d *discovery) introductionAdvice(height uint64) string {
 	if d.unverified.Load() <= height {
 		return ""

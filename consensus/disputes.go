@@ -9,15 +9,15 @@ import (
 	"carbonledger/tx"
 )
 
-// disputes holds the record of who signed which history, and with it the decision to withhold receipts. Package dispute
-// has the rules and the safety argument.
+// disputes holds the record of which validator signed which history, and the resulting decision whether to withhold
+// receipts. Package dispute has the rules and the safety argument.
 type disputes struct {
 	cfg        *Config
 	stores     *stores
 	validators *validatorSet
 
 	book *dispute.Book
-	// changed wakes the arbiter before its next tick.
+	// changed is signalled when a dispute changes. It wakes the arbiter's loop before its next tick.
 	changed chan struct{}
 }
 
@@ -30,16 +30,19 @@ func newDisputes(cfg *Config, stores *stores, validators *validatorSet, saved di
 	return d
 }
 
-// withholdsReceipts reports whether receipts are withheld.
+// withholdsReceipts reports whether this node must not return receipts, because a conflict between the validators'
+// histories is unresolved.
 func (d *disputes) withholdsReceipts() bool { return d.book.Verdict().Height != 0 }
 
-// doubt withholds receipts after a conflict with a peer, until a majority has signed this history at the height.
+// doubt logs a conflict with a peer's history, and withholds receipts until a majority of voters has attested the local
+// history at height or above.
 func (d *disputes) doubt(peer string, height uint64) {
 	d.cfg.Logger.Error("consensus: replicas differ", "peer", peer, "height", height)
 	d.book.Doubt(height)
 }
 
-// recoveries are those in the ledger, and the one that this replica may not have reached yet.
+// recoveries returns the forced recoveries (refoundings) that the local ledger records, and Config.Refounding, whose
+// block this replica may not have executed yet.
 func (d *disputes) recoveries() (all []tx.Refound, err error) {
 	v, err := d.stores.ledger().LogView()
 	if err != nil {
@@ -55,7 +58,7 @@ func (d *disputes) recoveries() (all []tx.Refound, err error) {
 	return all, errors.Join(err, v.Close())
 }
 
-// doubleSigners are the validators against which this node holds a proof.
+// doubleSigners returns the names of the validators for which this node holds a proof that they signed two histories.
 func (d *disputes) doubleSigners() (names []string) {
 	for _, p := range d.book.Proofs() {
 		names = append(names, p.Validator())
@@ -63,7 +66,8 @@ func (d *disputes) doubleSigners() (names []string) {
 	return names
 }
 
-// warnings name a validator only by a proof. A dispute without one is reported without a name.
+// warnings returns a warning for each proof of double signing, and a fork warning if receipts are withheld and no proof
+// explains why. The fork warning accuses no validator, because that requires a proof.
 func (d *disputes) warnings() (all []warning.Warning) {
 	verdict, explained := d.book.Verdict(), false
 	for _, p := range d.book.Proofs() {

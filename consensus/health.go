@@ -12,41 +12,45 @@ import (
 	"carbonledger/tx"
 )
 
-// Health is a node's status with everything that is known to be wrong. Its sites count proven receipts, not only votes.
+// Health is a node's Status together with all known warnings. Its SurvivableSites and CriticalSites consider whether
+// clients would still get receipts with Merkle proofs, not only whether a majority of votes would remain.
 type Health struct {
 	Status
-	// Own are this validator's warnings, and All those of every validator that was asked.
+	// Own holds this validator's warnings. All merges them with the warnings of every peer that was queried.
 	Own, All []warning.Warning
 }
 
-// Depth says how much Health examines.
+// Depth selects how much of the network Node.Health examines.
 type Depth int
 
 const (
-	// Local asks nobody.
+	// Local examines only this node, and queries no peer.
 	Local Depth = iota
-	// Survey asks every reachable validator for its warnings. One without an answer counts as unreachable.
+	// Survey also queries every reachable validator for its warnings. A validator that does not answer counts as
+	// unreachable.
 	Survey
-	// Probe is a Survey before which each validator tries its links, and the leader publishes a checkpoint.
+	// Probe is a Survey in which each validator first tests its links, and the leader tries to publish a checkpoint.
 	Probe
 )
 
 const (
-	// probeTime leaves a peer the time to answer within askTimeout.
+	// probeTime bounds a validator's active checks at the depth Probe, so that it can still answer within askTimeout.
 	probeTime = askTimeout * 3 / 4
-	// A peer's report is cut to these limits.
+	// maxPeerWarnings is the most warnings accepted from one peer, and maxWarningBytes the largest size of each.
+	// Warnings beyond these limits are dropped.
 	maxPeerWarnings, maxWarningBytes = 64, 2 << 10
 )
 
-// Examiner adds what consensus does not see to a validator's Health.
+// Examiner contributes to a validator's Health the warnings that arise outside package consensus.
 type Examiner interface {
 	// Probe returns when the leader has tried to publish a checkpoint, or ctx ends.
 	Probe(ctx context.Context)
+	// Warnings returns the examiner's warnings for a node with the given status.
 	Warnings(*Status) []warning.Warning
 }
 
-// healthMonitor builds Status and Health from the other parts. It only reads them, and no decision of consensus but
-// discovery depends on it.
+// healthMonitor builds Status and Health from the node's other components, which it only reads. No decision in this
+// package depends on it, except when discovery drops its list of newer validators.
 type healthMonitor struct {
 	cfg         *Config
 	version     tx.KnownVersion
@@ -73,10 +77,12 @@ type healthMonitor struct {
 	examiner atomic.Pointer[Examiner]
 
 	mu sync.Mutex
-	// leaders describes which validators follow which leader, if they differ, and since is when that began.
+	// leaders describes which validators follow which leader while they disagree, and is empty otherwise. since is when
+	// the disagreement began.
 	leaders string
 	since   time.Time
-	// startIndex is the last command that may have been committed before this node started, once startKnown is set.
+	// startIndex is the log index of the last block that may have been committed before this node started. It is valid
+	// once startKnown is set.
 	startIndex uint64
 	startKnown bool
 	// wasReady is the last value of Status.Serving. A node that is ready may lag a little, but one that is not must first
@@ -84,13 +90,15 @@ type healthMonitor struct {
 	wasReady bool
 }
 
-// setExaminer implements Node.SetExaminer.
+// setExaminer installs e as the source of the warnings that arise outside this package.
 func (hm *healthMonitor) setExaminer(e Examiner) { hm.examiner.Store(&e) }
 
-// starting reports whether the examiner is still awaited. Read it before a probe, which does nothing without one.
+// starting reports whether Config.AwaitExaminer is set and no Examiner has been installed yet. Call it before a probe,
+// not after: a probe that ran without an Examiner has checked nothing.
 func (hm *healthMonitor) starting() bool { return hm.cfg.AwaitExaminer && hm.examiner.Load() == nil }
 
-// examine implements Node.Health.
+// examine returns this node's status and warnings. Unless depth is Local, it also queries the reachable peers and
+// merges their warnings.
 func (hm *healthMonitor) examine(ctx context.Context, depth Depth) Health {
 	var reports []warning.Report
 	var peers surveyResult
@@ -115,6 +123,8 @@ func (hm *healthMonitor) examine(ctx context.Context, depth Depth) Health {
 	return h
 }
 
+// probe makes the Examiner try to publish a checkpoint, for at most probeTime. It does nothing unless this node is the
+// leader and has an Examiner.
 func (hm *healthMonitor) probe(ctx context.Context) {
 	if e := hm.examiner.Load(); e != nil && hm.raft.leads() {
 		ctx, cancel := context.WithTimeout(ctx, probeTime)
@@ -123,20 +133,23 @@ func (hm *healthMonitor) probe(ctx context.Context) {
 	}
 }
 
-// surveyResult says how the peers took part in a survey. The zero value stands for no survey.
+// surveyResult records which peers answered a survey (a health query to all reachable peers). The zero value means that
+// no survey ran.
 type surveyResult struct {
 	surveyed bool
-	// answered and silent were asked. A peer in neither list was unreachable when the survey began.
+	// answered and silent name the queried peers that did and did not reply. A peer in neither list was unreachable
+	// when the survey began.
 	answered, silent []string
 }
 
-// missed reports whether a survey ran, and a peer did not answer or was not asked.
+// missed reports whether a health survey ran and got no answer from the named peer, whether or not it was queried.
 func (r surveyResult) missed(name string) bool {
 	return r.surveyed && !slices.Contains(r.answered, name)
 }
 
-// survey returns the reports of the reachable peers, and who answered. At the depth Local they answer without a report.
-// With probe, this node probes meanwhile.
+// survey queries all reachable peers for their warnings, and returns their reports and which of them answered. At the
+// depth Local the peers answer without a report, which only tests the links. If probe is set, this node runs its own
+// probe concurrently.
 func (hm *healthMonitor) survey(ctx context.Context, depth Depth, probe bool) (reports []warning.Report, peers surveyResult) {
 	peers.surveyed = true
 	var probing sync.WaitGroup
@@ -159,7 +172,7 @@ func (hm *healthMonitor) survey(ctx context.Context, depth Depth, probe bool) (r
 		if r := a.Health; r != nil { // an earlier release sends none
 			r.Validator, r.Warnings = name, r.Warnings[:min(len(r.Warnings), maxPeerWarnings)]
 			r.Warnings = slices.DeleteFunc(r.Warnings, func(w warning.Warning) bool {
-				accuses := w.Kind == warning.KindFork && w.Subject != "" && w.Subject != name // that takes a proof
+				accuses := w.Kind == warning.KindFork && w.Subject != "" && w.Subject != name // an accusation needs a proof
 				return accuses || len(w.Kind)+len(w.Subject)+len(w.Text)+len(w.Remedy) > maxWarningBytes
 			})
 			reports = append(reports, *r)
@@ -169,7 +182,8 @@ func (hm *healthMonitor) survey(ctx context.Context, depth Depth, probe bool) (r
 	return reports, peers
 }
 
-// healthReport answers a peer's survey.
+// healthReport returns this node's readiness and warnings in reply to a peer's health query. At the depth Probe, it
+// first tests the links to its peers and runs its own probe.
 func (hm *healthMonitor) healthReport(depth Depth) *warning.Report {
 	var peers surveyResult
 	starting := hm.starting()
@@ -183,7 +197,8 @@ func (hm *healthMonitor) healthReport(depth Depth) *warning.Report {
 	return &warning.Report{Ready: s.Serving && !warning.Has(all, warning.KindNotReady), Warnings: all}
 }
 
-// warnings are this validator's own, the most urgent first.
+// warnings returns this validator's own warnings for the status s, the most urgent first. If starting is set, the node
+// counts as not ready.
 func (hm *healthMonitor) warnings(s *Status, starting bool) []warning.Warning {
 	all := slices.Concat(warning.Stalled(s.Name, s.Stalled), warning.About(warning.KindSnapshot, s.Name, s.SnapshotProblem), s.concerns)
 	all = append(all, hm.disputes.warnings()...)
@@ -199,7 +214,7 @@ func (hm *healthMonitor) warnings(s *Status, starting bool) []warning.Warning {
 		all = append(all, warning.Pending(s.Pending)...)
 	}
 	for _, p := range s.Peers {
-		if !s.Removed { // its peers refuse it
+		if !s.Removed { // all peers refuse a removed validator
 			all = append(all, warning.Peer(s.Name, p.Name, p.Reachable, p.Agrees)...)
 		}
 	}

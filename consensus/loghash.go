@@ -13,15 +13,18 @@ import (
 	"carbonledger/tx"
 )
 
-// Files beside the state directory. Each holds a logMismatch.
+// These files are beside the state directory. Each holds a logMismatch as JSON.
 const (
-	// mismatchFile describes the mismatch at which this replica stopped.
+	// mismatchFile records the mismatch between a block's hash field and the local running hash that stopped this
+	// replica.
 	mismatchFile = "hash-mismatch.json"
-	// overruledFile describes the newest mismatch that this replica does not stop at when it replays its log.
+	// overruledFile records the newest hash mismatch that was left to the voters to decide. When this replica replays
+	// its log, it does not stop at that mismatch or an earlier one (ADR 024).
 	overruledFile = "hash-mismatch-overruled.json"
 )
 
-// logMismatch describes a block whose proposer had another running hash than this replica.
+// logMismatch describes a block in which the proposer recorded a running hash that differs from this replica's hash for
+// the same height.
 type logMismatch struct {
 	Entry         uint64 `json:"entry"`
 	Proposer      string `json:"proposer"`
@@ -32,11 +35,11 @@ type logMismatch struct {
 	Hash   string `json:"hash"`
 }
 
-// checkLogHashes compares the hash that each block's proposer wrote into it with this replica's own (ADR 024).
+// checkLogHashes compares the running hash that the proposer recorded in each block with this replica's own (ADR 024).
 //
-// A mismatch in a new block may be the proposer's fault, so the voters decide it by count. A mismatch in a block that
-// this replica has executed before without one means that its own execution has changed. That stops it, even if
-// every other replica has changed in the same way.
+// A mismatch in a new block may be the proposer's fault, so the majority of voters decides. A mismatch in a replayed
+// block that had none before means that this replica's execution has changed. That returns ErrDiverged, even if every
+// other replica has changed in the same way.
 func (f *fsm) checkLogHashes(entries []state.Entry) error {
 	executed := f.persisted.stored().Executed
 	for _, e := range entries {
@@ -68,8 +71,9 @@ func (f *fsm) checkLogHashes(entries []state.Entry) error {
 	return nil
 }
 
-// disputeMismatch starts a count. The note comes first: a replica that the majority agrees with must not stop at the
-// same block after a restart.
+// disputeMismatch handles a hash mismatch in a new block: it withholds receipts until a majority has attested the local
+// history. It writes overruledFile first, because a replica that the majority agrees with must not stop at the same
+// block when it replays the log after a restart.
 func (f *fsm) disputeMismatch(m logMismatch) error {
 	if err := f.stores.writeJSON(overruledFile, m); err != nil {
 		return fmt.Errorf("consensus: write %s: %w", overruledFile, err)
@@ -78,7 +82,8 @@ func (f *fsm) disputeMismatch(m logMismatch) error {
 	return nil
 }
 
-// checkReplayedMismatch returns ErrDiverged unless this replica met the mismatch before, with the state that it has now.
+// checkReplayedMismatch handles a hash mismatch in a replayed block; own is the local hash. It returns ErrDiverged,
+// unless overruledFile covers the block and this replica's history does not contradict the hash saved in that file.
 func (f *fsm) checkReplayedMismatch(m logMismatch, own tx.ID) error {
 	overruled, err := f.readOverruled()
 	if err != nil {
@@ -99,12 +104,14 @@ func (f *fsm) checkReplayedMismatch(m logMismatch, own tx.ID) error {
 		f.cfg.Name, m.Entry, m.AppliedHash, m.AppliedHeight, own)}
 }
 
-// divergedFromLog is ErrDiverged where the reference is the log and not a majority.
+// divergedFromLog is an error that matches ErrDiverged. It reports that execution contradicts a hash recorded in the
+// Raft log, rather than the hashes of a majority.
 type divergedFromLog struct{ text string }
 
 func (d divergedFromLog) Error() string        { return d.text }
 func (d divergedFromLog) Is(target error) bool { return target == ErrDiverged }
 
+// readOverruled returns the mismatch that is saved in overruledFile, or the zero value if there is no such file.
 func (f *fsm) readOverruled() (m logMismatch, err error) {
 	file, err := f.cfg.FS.Open(f.stores.besideState(overruledFile))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -13,56 +13,65 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// endsBefore says whether a directory's newest entry is older than this one.
+// endsBefore reports whether the log that s describes ends before the entry with the given term and index. As in Raft,
+// terms are compared first.
 func endsBefore(s *tx.Stored, term, entry uint64) bool {
 	return s.EntryTerm < term || s.EntryTerm == term && s.Entry < entry
 }
 
-// persistedState keeps on behalf of each voter the last report in which it signed what it has
-// stored, so that one that comes back with less, because its disk was lost or rolled
-// back, is told so before it votes. Nobody can say that of another without its
-// signature. A report goes out before a receipt does (report.go), so that nothing
-// acknowledged is missing in it.
+// persistedState is the state that this node keeps in Raft's stable store, beside Raft's own: its start count, its
+// progress, the dispute book, and each peer's latest signed statement of what that peer has stored.
+//
+// A voter whose disk was lost or rolled back is shown its own statement before it votes again (see rollbackCheck). The
+// signature keeps a peer from making a false claim about another. A receipt waits for a majority's reports, which are
+// signed after the entries are stored, so the statements cover everything that was acknowledged (ADR 010).
 type persistedState struct {
 	log Log
-	// saving keeps the writes of the saved state in order.
+	// saving is a semaphore that is held during a save, so that an older record never overwrites a newer one.
 	saving chan struct{}
-	// disputes is saved with the rest. It returns what was read until the arbiter replaces it.
+	// disputes returns the state of the dispute book, to be saved with the rest. Until newNode has opened the book, it
+	// returns the state that was loaded from disk.
 	disputes func() dispute.Saved
 
-	mu      sync.Mutex
+	// mu guards reports, dirty, own and ends.
+	mu sync.Mutex
+	// reports holds the attestation that is kept for each peer, as evidence of what that peer had stored.
 	reports map[raft.ServerID]tx.Attestation
-	dirty   bool
-	// own is what this node itself has stored.
-	own  tx.Stored
+	// dirty is set if a peer's attestation or the executed index has changed since the last save.
+	dirty bool
+	// own describes this node's data directory: its start count, term, last log entry and last executed entry.
+	own tx.Stored
+	// ends records the last entry that this node stored during each past term, as evidence of commits (finality.go).
 	ends termEnds
-	// starts are the newest that the peers let take part, and those after it: the
-	// peers may have been told of each.
+	// starts lists this directory's last start that passed the rollback check, and all later ones. A peer may hold an
+	// attestation from any of them. Only loading and the rollback check use it, so it needs no lock.
 	starts []startRecord
 }
 
-// startRecord is one of this data directory's.
+// startRecord identifies one start of a node on this data directory. Boot is the start count, and Run is a random
+// number that distinguishes the start from one of a copied directory with the same count.
 type startRecord struct {
 	Boot uint64 `json:"boot"`
 	Run  uint64 `json:"run"`
 }
 
-// isNotFound says that a stable store has no such key: raft.StableStore has a text
-// for it, and no error value.
+// isNotFound reports whether a non-nil error from a stable store means that the key does not exist. raft.StableStore
+// signals that by the error's text, and has no error value for it.
 func isNotFound(err error) bool { return err.Error() == "not found" }
 
 var persistedKey = []byte("carbonledger/seen")
 
-// persistedRecord is what a memory leaves on the disk.
+// persistedRecord is the JSON form in which persistedState is saved in Raft's stable store.
 type persistedRecord struct {
+	// Known holds the attestation that is kept for each peer, as evidence of what that peer had stored.
 	Known map[raft.ServerID]tx.Attestation `json:"known"`
-	// Executed is the newest entry that this node had executed.
+	// Executed is the index of the last log entry that this node had executed.
 	Executed uint64        `json:"executed"`
 	Ends     termEnds      `json:"term_ends,omitempty"`
 	Disputes dispute.Saved `json:"disputes,omitzero"`
 }
 
-// loadPersistedState reads what was seen before, and counts this start.
+// loadPersistedState reads the persisted state from Raft's stable store, and durably records this start of the node.
 func loadPersistedState(log Log) (*persistedState, error) {
 	m := &persistedState{log: log, saving: make(chan struct{}, 1)}
 	b, err := log.Get(persistedKey)
@@ -98,7 +107,7 @@ func randomUint64() (uint64, error) {
 	return binary.BigEndian.Uint64(b[:]), nil
 }
 
-// reportOf is the last report of a voter, false where none is known.
+// reportOf returns the attestation that is kept for the validator with the given server ID, or false if there is none.
 func (ps *persistedState) reportOf(id raft.ServerID) (tx.Attestation, bool) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -106,8 +115,8 @@ func (ps *persistedState) reportOf(id raft.ServerID) (tx.Attestation, bool) {
 	return a, ok
 }
 
-// keepReport keeps a voter's report, whose signature was verified, in the place of an
-// older one. One that shows less than the older one is no reason to forget that.
+// keepReport replaces the attestation that is kept for a validator with a, whose signature the caller has verified. It
+// ignores an attestation that shows lost data, because the kept one is the evidence of that rollback.
 func (ps *persistedState) keepReport(id raft.ServerID, a tx.Attestation) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -118,8 +127,8 @@ func (ps *persistedState) keepReport(id raft.ServerID, a tx.Attestation) {
 	ps.reports[id], ps.dirty = a, true
 }
 
-// noteStored and executed note what this node stores and executes; mine is all of it. office is the term of a leader
-// whose log had the entry.
+// noteStored records that this node's log has reached the entry with the given term and index, unless a later entry is
+// already recorded. leaderTerm is the term of a leader whose log had the entry.
 func (ps *persistedState) noteStored(term, index, leaderTerm uint64) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -128,7 +137,8 @@ func (ps *persistedState) noteStored(term, index, leaderTerm uint64) {
 	}
 }
 
-// enterTerm stores a new term, along with how far this node got in the old one (finality.go).
+// enterTerm durably stores a new Raft term. With it, it saves the last entry that this node stored during the old term,
+// which is evidence of commits after a power cut (finality.go).
 func (ps *persistedState) enterTerm(term uint64, snapshots raft.SnapshotStore) error {
 	lastTerm, last, err := lastEntry(ps.log, snapshots)
 	if err != nil {
@@ -147,13 +157,15 @@ func (ps *persistedState) enterTerm(term uint64, snapshots raft.SnapshotStore) e
 	return nil
 }
 
-// termEnds includes the current term, given the end of the log.
+// termEnds returns the last entry that this node stored during each term that still has unexecuted entries, and the
+// index of the last executed entry. last is the end of the log, which supplies the entry for the current term.
 func (ps *persistedState) termEnds(last termEnd) (_ termEnds, executed uint64) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	return ps.ends.with(last, ps.own.Term, ps.own.Executed), ps.own.Executed
 }
 
+// noteExecuted records that this node has executed the log up to index. The recorded index never decreases.
 func (ps *persistedState) noteExecuted(index uint64) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -162,16 +174,19 @@ func (ps *persistedState) noteExecuted(index uint64) {
 	}
 }
 
+// stored returns the description of this node's data directory that its attestations carry.
 func (ps *persistedState) stored() tx.Stored {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	return ps.own
 }
 
-// save writes what changed. A crash loses at most what was seen since the last
-// save: the other peers still know it.
+// save writes the persisted state to the stable store if it has changed. A crash loses at most the reports that arrived
+// since the last save, and the other peers still have those.
 func (ps *persistedState) save() error { return ps.saveWith(ps.log.Set, false) }
 
+// saveWith encodes the persisted state and writes it by calling set. It skips the write if nothing is marked as
+// changed, unless evenIfUnchanged is true.
 func (ps *persistedState) saveWith(set func(key, value []byte) error, evenIfUnchanged bool) error {
 	ps.saving <- struct{}{}
 	defer func() { <-ps.saving }()
@@ -195,8 +210,8 @@ func (ps *persistedState) saveWith(set func(key, value []byte) error, evenIfUnch
 
 var bootKey = []byte("carbonledger/boot")
 
-// countBoot adds one to the number of starts of this data directory, synced:
-// a directory restored from a backup counts too low and is found out.
+// countBoot durably increments this data directory's start count, and returns the new value. A directory that was
+// restored from a backup has a lower count than its peers have seen, which reveals the rollback.
 func countBoot(log Log) (uint64, error) {
 	boot, err := log.GetUint64(bootKey)
 	if err != nil && !isNotFound(err) {
@@ -211,11 +226,12 @@ func countBoot(log Log) (uint64, error) {
 
 var startsKey = []byte("carbonledger/starts")
 
-// maxStarts are remembered at most: of one that nobody let take part more often than
-// that, the oldest count as before.
+// maxStarts is the maximum number of start records that a data directory keeps. If more starts in a row end before the
+// rollback check passes, the oldest records are dropped, and those starts are compared by their count alone.
 const maxStarts = 256
 
-// recordStart adds this start to the directory's own, before a peer is told of it.
+// recordStart durably appends the current start to this directory's list of starts. It must run before any peer learns
+// of this start, or a later rollback check would take the start for that of a copy.
 func (ps *persistedState) recordStart() error {
 	b, err := ps.log.Get(startsKey)
 	if err != nil && !isNotFound(err) {
@@ -227,13 +243,13 @@ func (ps *persistedState) recordStart() error {
 		}
 	}
 	if k := len(ps.starts); k == 0 || ps.starts[k-1].Boot+1 != ps.own.Start {
-		ps.starts = nil // one was counted and not written down
+		ps.starts = nil // a start was counted but not recorded, and the list must have no gap
 	}
 	ps.starts = append(ps.starts[max(0, len(ps.starts)-maxStarts+1):], startRecord{ps.own.Start, ps.own.Run})
 	return ps.saveStarts()
 }
 
-// confirmStart notes that the peers let this start take part: those before it are over.
+// confirmStart records that the current start has passed the rollback check, by dropping the records of earlier starts.
 func (ps *persistedState) confirmStart() error {
 	ps.starts = ps.starts[len(ps.starts)-1:]
 	return ps.saveStarts()
@@ -250,7 +266,7 @@ func (ps *persistedState) saveStarts() error {
 	return nil
 }
 
-// storedTerm is the newest term of Raft that this node has entered.
+// storedTerm returns Raft's current term from the stable store, or 0 if none is stored.
 func storedTerm(log Log) (uint64, error) {
 	term, err := log.GetUint64(termKey)
 	if err != nil && !isNotFound(err) {

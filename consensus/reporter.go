@@ -17,7 +17,8 @@ const maxReportBytes = 16 << 10
 
 // reporter runs the report streams: it sends this replica's attestations to every peer, and reads theirs.
 type reporter struct {
-	cfg        *Config
+	cfg *Config
+	// version is this node's signed statement of the newest protocol version that it supports. Every report carries it.
 	version    tx.KnownVersion
 	life       *lifecycle
 	raft       *raftHandle
@@ -30,11 +31,13 @@ type reporter struct {
 	transport  *transport
 	arbiter    *arbiter
 
-	// senders stops the sender to each peer, by name. Only followValidators uses it.
+	// senders holds, by peer name, the function that stops the goroutine that sends reports to that peer. Only
+	// followValidators uses it.
 	senders map[string]context.CancelFunc
 }
 
-// followValidators starts a sender for each listed peer that has none, and stops the senders to removed ones.
+// followValidators starts a goroutine that sends reports to each peer on the ledger's list that has none yet, and stops
+// the goroutines of removed peers.
 func (rp *reporter) followValidators() {
 	keep := map[string]bool{}
 	for _, v := range rp.validators.all() {
@@ -44,7 +47,7 @@ func (rp *reporter) followValidators() {
 		}
 		ctx, cancel := context.WithCancel(rp.life.ctx)
 		rp.senders[v.Name] = cancel
-		rp.life.run(func(context.Context) { rp.reportTo(ctx, v.Name) }) // false only at the end
+		rp.life.run(func(context.Context) { rp.reportTo(ctx, v.Name) }) // refused only during shutdown
 	}
 	for name, cancel := range rp.senders {
 		if !keep[name] {
@@ -54,8 +57,8 @@ func (rp *reporter) followValidators() {
 	}
 }
 
-// reportTo keeps one peer informed: at once when the head moved, else four
-// times a lease.
+// reportTo sends reports to the named peer until ctx ends, and reconnects after a failure. It sends none while this
+// node cannot sign.
 func (rp *reporter) reportTo(ctx context.Context, name string) {
 	for ctx.Err() == nil {
 		if !rp.agreement.signerDown() {
@@ -70,21 +73,23 @@ func (rp *reporter) reportTo(ctx context.Context, name string) {
 	}
 }
 
+// reportOver sends a report on conn whenever this replica's height rises, and otherwise four times per lease. It
+// returns when a write fails, this node cannot sign, or ctx ends.
 func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
-	// Nothing comes back but the end: a peer that stood still for long hangs up, and a
-	// write does not notice until the peer's window is full, a minute later.
+	// The peer sends nothing, so this read only detects a closed stream. A peer that was paused for long closes it, and
+	// writes would not notice until the peer's window is full, a minute later.
 	rp.life.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
 	to, every := bufio.NewWriter(conn), rp.cfg.Timing.Lease/4
 	tick := time.NewTimer(every)
 	defer tick.Stop()
 	for moved := true; ; {
 		if !moved {
-			// All peers are due at the same moments: to wake up costs more than a report.
+			// Align the timers of all peers, because a wake-up costs more than a report.
 			now := time.Now()
 			tick.Reset(every - now.Sub(now.Truncate(every)))
-			// What is stored may be more than the last head says.
+			// Attest again: the log may have grown since the head was signed.
 			if err := rp.agreement.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
 				rp.life.fail(err)
 				return
@@ -116,8 +121,8 @@ func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// awaitNewHead returns when this replica is above the height, which is true, or when
-// the tick is due or ctx ends.
+// awaitNewHead blocks until this replica has attested a height above the given one, and returns true. It returns false
+// if tick fires or ctx ends first.
 func (rp *reporter) awaitNewHead(ctx context.Context, height uint64, tick <-chan time.Time) bool {
 	for {
 		at, changed := rp.agreement.watchHeight()
@@ -134,6 +139,8 @@ func (rp *reporter) awaitNewHead(ctx context.Context, height uint64, tick <-chan
 	}
 }
 
+// serveReports reads a peer's reports from an incoming stream and passes them to the agreement, until the stream fails,
+// carries a malformed report, or is idle for eight leases.
 func (rp *reporter) serveReports(conn net.Conn) {
 	defer conn.Close()
 	limited := &io.LimitedReader{R: conn}

@@ -11,7 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// responder serves the ask streams. It passes each of a peer's questions to the part that can answer it.
+// responder is the server side of the request-reply protocol between validators. It passes each question from a peer to
+// the component that can answer it.
 type responder struct {
 	cfg         *Config
 	life        *lifecycle
@@ -31,7 +32,8 @@ type responder struct {
 	health      *healthMonitor
 }
 
-// answerQuestions serves an ask stream, one question at a time.
+// answerQuestions reads a peer's requests from an incoming stream and replies to them one at a time, until the stream
+// ends or fails.
 func (rs *responder) answerQuestions(conn net.Conn) {
 	defer conn.Close()
 	from := bufio.NewReader(conn)
@@ -52,11 +54,15 @@ func (rs *responder) answerQuestions(conn net.Conn) {
 	}
 }
 
+// answer returns the reply to q, which the authenticated validator named from has sent. An unknown question gets an
+// empty answer.
 func (rs *responder) answer(from string, q question) (a answer) {
 	switch {
 	case q.Seen != "" && !strings.HasPrefix(q.Seen, from+"#"):
 		a.Missing = "a voter's peer state is returned only to that voter"
 	case q.Seen != "":
+		// Look up the kept attestation before the new one can replace it: the sender compares its data directory with
+		// what it signed before this start.
 		rs.agreement.verifyDeferred()
 		if last, ok := rs.persisted.reportOf(raft.ServerID(q.Seen)); ok {
 			a.Seen = &last

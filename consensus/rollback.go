@@ -11,7 +11,7 @@ import (
 	"carbonledger/tx"
 )
 
-// rollbackCheck runs before Raft starts. It stops a voter whose data directory has less than the voter once signed for,
+// rollbackCheck runs before Raft starts. It stops a voter whose data directory holds less than the voter once attested,
 // because such a voter could vote twice in a term, or elect a leader that lacks committed entries.
 type rollbackCheck struct {
 	cfg        *Config
@@ -23,9 +23,9 @@ type rollbackCheck struct {
 	agreement  *agreement
 }
 
-// run asks the peers what they have seen of this voter until so many
-// answered that the ones asked and this node make a majority, and compares it
-// with what this node's log holds.
+// run fetches this node's last attestation from its peers, and returns ErrLostMemory if the data directory holds less
+// than one of them shows. It retries until as many peers have answered as make a majority of voters, counting this node
+// if it is a voter, or until ctx ends.
 func (rc *rollbackCheck) run(ctx context.Context) error {
 	term, index, err := lastEntry(rc.cfg.Log, rc.cfg.Snapshots)
 	if err != nil {
@@ -86,11 +86,12 @@ func (rc *rollbackCheck) run(ctx context.Context) error {
 	}
 }
 
-// lostData says in words what a voter has lost of what it once signed to have; empty for
-// nothing. Its log may end before only if it has entered a later term since, whose
-// leader had another end: both are synced in order. starts are its own: a copy that was
-// started several times counts as far as the directory that it was made of, but not by
-// the same starts.
+// lostData compares had, which a voter once signed, with has, the present state of its data directory. It describes the
+// loss, or returns "" if there is none.
+//
+// A shorter log is legitimate only if the voter has since entered a later term, whose leader may have truncated it: the
+// term is synced before the log changes. starts lists the directory's recent starts, and may be nil. It exposes a copy
+// that was restarted until its start count caught up with the original's, because their random run numbers differ.
 func lostData(had, has *tx.Stored, starts []startRecord) string {
 	copied := len(starts) > 0 && had.Start >= starts[0].Boot && !slices.Contains(starts, startRecord{had.Start, had.Run})
 	switch {
@@ -102,8 +103,8 @@ func lostData(had, has *tx.Stored, starts []startRecord) string {
 	return ""
 }
 
-// waitReason says why this node does not take part yet: so many validators are missing, and so
-// many voters refused it.
+// waitReason explains to the operator why the rollback check has not finished. missing is the number of answers still
+// needed, refused is how many of the voters do not admit this node, and last describes the last failed request.
 func (rc *rollbackCheck) waitReason(missing, refused, voters int, last string) string {
 	switch self, listed := rc.validators.find(rc.cfg.Name); {
 	case refused > 0 && listed && string(self.NodeKey) != string(rc.cfg.Key.Public().Key):
@@ -119,8 +120,9 @@ func (rc *rollbackCheck) waitReason(missing, refused, voters int, last string) s
 	return fmt.Sprintf("waits for %d more %s before it takes part: %s%s", missing, validators, last, rc.departureAdvice())
 }
 
-// departureAdvice is what to add while this node waits for voters: one that is new knows
-// those of genesis, of the newest refounding or of an introduction, who may have left for good.
+// departureAdvice returns advice to append while a new node waits for voters at startup, or "" if this node is a voter.
+// A new node knows only the voters of genesis, of the latest forced recovery or of a signed validator-set update, and
+// those may have left permanently.
 func (rc *rollbackCheck) departureAdvice() string {
 	switch {
 	case rc.validators.isVoter():
@@ -132,18 +134,20 @@ func (rc *rollbackCheck) departureAdvice() string {
 		"if \"query voters\" shows an unverified change, start with --introduce or use \"carbonledger rebuild\""
 }
 
-// rejoinAdvice is what a removed validator's operator does.
+// rejoinAdvice tells the operator of a removed validator how to join the network again.
 const rejoinAdvice = "to rejoin, make a new data directory under a new name (\"carbonledger init node\") and have it admitted"
 
-// notAdmitted says whether a peer refused this node because its ledger does not list it.
+// notAdmitted reports whether err means that a peer refused the connection because its ledger does not list this node.
 func notAdmitted(err error) bool {
 	var refusal interface{ NotAdmitted() bool }
 	return errors.As(err, &refusal) && refusal.NotAdmitted()
 }
 
-// fetchOwnReport asks a peer for the last report that it has of this node, and shows it
-// this start. A report counts only under our own signature: one liar could bar every
-// voter otherwise. Nothing is what an honest peer answers that never heard of us.
+// fetchOwnReport sends this node's current attestation to a peer, and returns the tx.Stored from the earlier
+// attestation that the peer has kept. missing is the peer's reason if it declines to answer.
+//
+// If the peer has none, as when it has never seen this node, the result is the current state, which shows no loss. An
+// attestation that this node did not sign is treated the same way: otherwise one Byzantine peer could bar every voter.
 func (rc *rollbackCheck) fetchOwnReport(ctx context.Context, peer string) (signed tx.Stored, missing string, err error) {
 	own := rc.agreement.attested()
 	signed = own.Stored
@@ -165,14 +169,16 @@ func (rc *rollbackCheck) fetchOwnReport(ctx context.Context, peer string) (signe
 	return a.Seen.Stored, "", nil
 }
 
+// lostKey is the stable-store key that marks a data directory as rolled back. Its value describes the loss.
 var lostKey = []byte("carbonledger/lost")
 
-// markLost notes, synced, that this directory must never vote again: the start
-// that found it out has counted itself, so that the next one could pass for whole.
+// markLost durably records that this data directory must never vote again, and returns ErrLostMemory. The mark is
+// needed because the start that detected the rollback has raised the start count, so the next one might pass the check.
 func (rc *rollbackCheck) markLost(loss string) error {
 	return errors.Join(rc.lostError(loss), rc.cfg.Log.Set(lostKey, []byte(loss)))
 }
 
+// lostError returns ErrLostMemory with a description of the loss and the steps to rejoin under a new identity.
 func (rc *rollbackCheck) lostError(loss string) error {
 	return fmt.Errorf("consensus: %s: %w: %s. It must not vote again under this identity: run \"carbonledger init node\" "+
 		"with an empty data directory and a new name, and have the ministry admit the new public line as a non-voter "+

@@ -30,8 +30,8 @@ func TestLost(t *testing.T) {
 		name string
 		seen tx.Stored
 		own  tx.Stored
-		term uint64 // that it has entered
-		want string // part of what it has lost
+		term uint64 // the voter's current term
+		want string // a substring of the description of the loss
 	}{
 		{"never seen", tx.Stored{}, entry(0, 0, 0, 1, 7), 0, ""},
 		{"the same start, asked twice", entry(0, 0, 0, 1, 7), entry(0, 0, 0, 1, 7), 0, ""},
@@ -43,7 +43,7 @@ func TestLost(t *testing.T) {
 		{"a backup of the running node", entry(2, 9, 2, 4, 7), entry(2, 8, 2, 5, 8), 2, "entry 9 of term 2"},
 		{"a backup from before the last election", entry(3, 9, 3, 4, 7), entry(2, 40, 2, 5, 8), 2, "entry 9 of term 3"},
 		{"entries of an old term stored for a newer leader", entry(2, 9, 5, 4, 7), entry(2, 8, 2, 5, 8), 5, "entry 9 of term 2"},
-		// A crash between cutting off what a new leader does not have and storing what it has.
+		// A crash after truncating the entries that a new leader lacks, and before storing that leader's entries.
 		{"cut off for a newer leader", entry(2, 9, 2, 4, 7), entry(2, 5, 2, 5, 8), 3, ""},
 		{"replaced for a newer leader", entry(2, 9, 2, 4, 7), entry(3, 6, 3, 5, 8), 3, ""},
 	} {
@@ -55,9 +55,8 @@ func TestLost(t *testing.T) {
 	}
 }
 
-// TestStartsOfACopy: a copy of a data directory whose starts the peers did not let take
-// part at first counts further than the directory that it was made of, and is found out
-// all the same; the directory itself may start as often as it likes.
+// TestStartsOfACopy checks that a copied data directory is detected even after unconfirmed restarts have raised its
+// start count above the original's. The original may restart any number of times.
 func TestStartsOfACopy(t *testing.T) {
 	longtest.Sequential(t)
 	begun := func(fs vfs.FS, admitted bool) *persistedState {
@@ -71,7 +70,7 @@ func TestStartsOfACopy(t *testing.T) {
 		must(t, log.Close())
 		return m
 	}
-	for _, confirmed := range []bool{true, false} { // whether the copied start took part
+	for _, confirmed := range []bool{true, false} { // whether the last start before the copy passed the rollback check
 		original := vfs.NewCrashableMem()
 		begun(original, true)
 		begun(original, confirmed)
@@ -100,8 +99,8 @@ func TestStartsOfACopy(t *testing.T) {
 	}
 }
 
-// TestMemory: the newest report of a voter is kept over a restart, unless it shows less
-// than an older one; and each start counts.
+// TestMemory checks that a voter's newest attestation survives a restart, that one which shows lost data does not
+// replace it, and that every start is counted.
 func TestMemory(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	log := openLog(t, fs)
@@ -138,14 +137,14 @@ func TestMemory(t *testing.T) {
 	if got, _ := m.reportOf(id); !got.Equal(&want) {
 		t.Errorf("after a restart %+v, want %+v", got, want)
 	}
-	cut := attestation(4, 66, 3, 2, 5) // a newer leader had less
+	cut := attestation(4, 66, 3, 2, 5) // a newer leader truncated the log
 	m.keepReport(id, cut)
 	if got, _ := m.reportOf(id); !got.Equal(&cut) {
 		t.Errorf("seen %+v, want %+v", got, cut)
 	}
 	m.noteStored(5, 50, 6)
 	must(t, m.enterTerm(8, raft.NewInmemSnapshotStore()))
-	m.noteStored(4, 70, 8) // behind what it has
+	m.noteStored(4, 70, 8) // older than the recorded entry
 	m.noteExecuted(30)
 	if own := m.stored(); own.Start != 2 || own.Run == first.Run || own.Term != 8 || own.EntryTerm != 5 || own.Entry != 50 || own.Office != 6 || own.Executed != 40 {
 		t.Errorf("the second start: %+v", own)
@@ -153,8 +152,8 @@ func TestMemory(t *testing.T) {
 	must(t, log.Close())
 }
 
-// TestTellsOnlyOwners: a peer learns, and changes, only what is kept of itself, and only
-// under its own signature.
+// TestTellsOnlyOwners checks that a peer can read and replace only its own persisted attestation, and can replace it
+// only with a validly signed one.
 func TestTellsOnlyOwners(t *testing.T) {
 	n := member(t, 4, 0)
 	v, _ := n.validators.find("n2")
@@ -178,7 +177,7 @@ func TestTellsOnlyOwners(t *testing.T) {
 	}
 }
 
-// TestJoinLog: log and snapshot are one history at a start.
+// TestJoinLog checks that, at startup, the log is made to continue the newest snapshot, and that a gap is an error.
 func TestJoinLog(t *testing.T) {
 	for _, test := range []struct {
 		name               string

@@ -16,62 +16,65 @@ import (
 	"carbonledger/tx/quorum"
 )
 
-// Status is what an operator asks of a node.
+// Status is a node's view of itself and its peers, for operators and monitoring.
 type Status struct {
 	Name, Site   string
-	Voter        bool   // by the ledger's list
-	Role         string // Raft's word: Leader, Follower, Candidate, Shutdown
-	Leader       string // empty while none is known
+	Voter        bool   // whether the ledger lists this node as a voter
+	Role         string // Raft's state (Leader, Follower, Candidate, Shutdown), or Starting before Raft runs
+	Leader       string // the leader's name; empty while none is known
 	Term         uint64
 	LastLogIndex uint64
 	CommitIndex  uint64
 	AppliedIndex uint64
 	LogBytes     uint64
-	Pool         int
+	Pool         int // the number of transactions that wait for a block
 	Peers        []PeerStatus
-	// Serving: this node can take part now, and is as far as a majority. Problem says
-	// why not, or what operators have to look at.
+	// Serving reports whether this node is ready: it reaches a quorum and a leader, and has caught up with a majority.
+	// Problem gives the reason if it is not, followed by any other condition that needs an operator's attention.
 	Serving bool
 	Problem string
-	// SurvivableSites can be lost now without stopping the network, CriticalSites
-	// cannot.
+	// SurvivableSites are the sites of which any one could fail now without stopping the network. The failure of one of
+	// the CriticalSites would stop it.
 	SurvivableSites, CriticalSites []string
-	// SitesAcknowledged is at how many sites a majority must be.
+	// SitesAcknowledged is the number of sites that must have a block before it is acknowledged.
 	SitesAcknowledged int64
 	Known             tx.KnownVersion
-	// Pending is what the ledger's list asks of Raft's configuration, as this node
-	// knows it, and is not done yet: until then votes are counted as before.
+	// Pending describes the membership changes that the ledger lists and that Raft's configuration on this node does
+	// not have yet. Until it has them, votes are counted as before.
 	Pending []string
 	Clock   ClockStatus
 	// Stalled names the local work that is too slow for this node to be ready; it is empty if there is none.
 	Stalled string
 	// SnapshotProblem describes a damaged snapshot, or one that this node or a peer refused; it is empty if there is none.
 	SnapshotProblem string
-	// Removed: this validator was one of the network, and is not any more.
+	// Removed reports whether this validator has been removed from the network.
 	Removed bool
 	// DoubleSigners are the validators against which this node holds a proof that they signed two histories.
 	DoubleSigners []string
 
+	// members describes all validators for the computation of which sites may fail.
 	members []quorum.Member
-	// concerns do not keep this node from serving.
+	// concerns are the warnings that do not affect this node's readiness, such as banned peers.
 	concerns []warning.Warning
 }
 
-// PeerStatus is what a node knows of another validator.
+// PeerStatus is a node's view of another validator.
 type PeerStatus struct {
 	Name, Site string
 	Voter      bool
 	Reachable  bool
 	Height     uint64
-	// Agrees: no height is known at which its running hash differs from ours.
+	// Agrees is false if the peer's running hash is known to differ from this node's at some height, or if the peer is
+	// excluded from a current dispute for proven double signing.
 	Agrees bool
-	// Known is up to which version its program says that it knows the rules of the ledger.
+	// Known is the peer's signed statement of the newest protocol version that its release supports.
 	Known tx.KnownVersion
-	// ClockOffset is how far its clock is ahead of network time; 0 while it is unreachable.
+	// ClockOffset is how far the peer's clock is ahead of network time. It is 0 while the peer is unreachable.
 	ClockOffset time.Duration
 }
 
-// status counts a peer that a survey missed as unreachable, even if it reported a moment ago or has just reconnected.
+// status returns this node's current Status. peers is the result of a health survey, or the zero value. A peer that did
+// not answer the survey counts as unreachable, even if it reported a moment ago or has just reconnected.
 func (hm *healthMonitor) status(peers surveyResult) Status {
 	s := Status{
 		Name: hm.cfg.Name, Known: hm.version, Role: "Starting", LogBytes: hm.cfg.Log.Bytes(), Pool: hm.pool.size(),
@@ -82,7 +85,7 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 	}
 	if r := hm.raft.running(); r != nil {
 		s.Role, s.Leader = r.State().String(), hm.raft.leader()
-		if hm.stall.yielded.Load() { // Raft's main loop may hang, and not know yet
+		if hm.stall.yielded.Load() { // a stalled leader has given up leadership, but Raft's main loop may be blocked
 			s.Role = raft.Follower.String()
 		}
 		s.LastLogIndex, s.CommitIndex = r.LastIndex(), r.CommitIndex()
@@ -94,7 +97,7 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 	s.Clock, s.SnapshotProblem = hm.timekeeper.status(), hm.snapshotter.problem()
 	s.DoubleSigners = hm.disputes.doubleSigners()
 	excluded := hm.disputes.book.Verdict().Excluded
-	if !hm.agreement.signerDown() { // which has its own text and alert
+	if !hm.agreement.signerDown() { // a failed signer has its own message and alert
 		s.Stalled = hm.stall.stalledIn()
 	}
 	hm.mu.Lock()
@@ -134,8 +137,9 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 	return s
 }
 
-// members are the validators as their votes count now. A peer that is catching up, or follows no leader, could not
-// take the place of a voter that fails.
+// members describes all validators for the computation of which failures the network can survive. up tells which are
+// reachable. A peer that is catching up, has diverged or follows no leader is marked as behind, because it could not
+// replace a voter that fails.
 func (hm *healthMonitor) members(view peerView, up map[string]bool) (all []quorum.Member) {
 	own := view.height
 	for _, v := range hm.validators.all() {
@@ -153,7 +157,8 @@ func (hm *healthMonitor) members(view peerView, up map[string]bool) (all []quoru
 	return all
 }
 
-// notReadyReason says why this node cannot take part; empty where it can. Callers hold mu.
+// notReadyReason returns the reason why this node is not ready, or "" if it is ready. up tells which validators are
+// reachable. The caller must hold hm.mu.
 func (hm *healthMonitor) notReadyReason(s Status, view peerView, up map[string]bool) string {
 	if err := hm.life.failure(); err != nil {
 		return err.Error()
@@ -196,12 +201,14 @@ func (hm *healthMonitor) notReadyReason(s Status, view peerView, up map[string]b
 	if err := hm.agreement.checkSites(); err != nil {
 		return err.Error()
 	}
-	// After a start the newest entries are executed again. The ledger is read second, because it advances first.
+	// After a restart, the newest entries are executed again. The ledger's index is read second because it advances
+	// first: in the other order, a block executed in between would look like a replay.
 	was := hm.persisted.stored().Executed
 	if at := hm.stores.ledger().AppliedIndex(); at < was {
 		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, advice)
 	}
-	// One that begins to serve is level: it would give the past for an answer.
+	// A node must catch up completely before it becomes ready, or it would answer with stale data. Once ready, it may
+	// lag by maxLag.
 	if view.height+maxLag < view.clusterHeight || view.height < view.clusterHeight && !hm.wasReady {
 		return fmt.Sprintf("catching up: at height %d of %d%s", view.height, view.clusterHeight, advice)
 	}
@@ -238,7 +245,8 @@ func (hm *healthMonitor) appliedEarlierTerms(s Status) bool {
 	return hm.stores.ledger().AppliedIndex() >= hm.startIndex
 }
 
-// twoLeaders says what is wrong and does not keep this node from serving. Callers hold mu.
+// twoLeaders returns a warning text if the reachable validators have followed different leaders for more than four
+// leases, and "" otherwise. The caller must hold hm.mu.
 func (hm *healthMonitor) twoLeaders() string {
 	if hm.leaders != "" && time.Since(hm.since) > 4*hm.cfg.Timing.Lease {
 		return "two leaders: " + hm.leaders
@@ -246,8 +254,8 @@ func (hm *healthMonitor) twoLeaders() string {
 	return ""
 }
 
-// watchLeaders notes when validators that are heard follow different leaders: for a moment
-// they do after each election.
+// watchLeaders records whether the reachable validators follow different leaders, and since when. The duration matters
+// because they do so briefly after every election.
 func (hm *healthMonitor) watchLeaders() {
 	by, own := map[string][]string{}, hm.raft.leader()
 	if own != "" {

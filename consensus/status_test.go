@@ -37,8 +37,8 @@ func TestPendingMembership(t *testing.T) {
 	}
 }
 
-// TestReached: what a majority may have reached, where those that are not heard may have
-// reached anything, and a liar says anything.
+// TestReached checks the height that a majority may have reached, given that an unreachable voter may be at any height
+// and a Byzantine one may report any.
 func TestReached(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const silent, byzantine = 0, 1 << 60
@@ -48,13 +48,13 @@ func TestReached(t *testing.T) {
 			want   uint64
 		}{
 			{100, []uint64{300, 300}, 300},
-			{100, []uint64{300, silent}, 300}, // the third may be as far
+			{100, []uint64{300, silent}, 300}, // the unreachable voter may be at 300 too
 			{300, []uint64{300, 100}, 300},
 			{300, []uint64{100, byzantine}, 300},
 			{100, []uint64{300, 300, 300, byzantine}, 300},
 			{100, []uint64{100, 100, 300, byzantine}, 100},
 			{100, []uint64{100, 300, silent, silent}, 300},
-			{100, []uint64{silent, silent}, 100}, // no quorum, which status says first
+			{100, []uint64{silent, silent}, 100}, // no quorum, which Status reports instead
 		} {
 			n := member(t, len(test.others)+1, 0)
 			n.agreement.own.Height = test.own
@@ -71,7 +71,7 @@ func TestReached(t *testing.T) {
 	})
 }
 
-// TestTwoLeaders: validators that go on following different leaders are named.
+// TestTwoLeaders checks that the warning names the validators that keep following different leaders.
 func TestTwoLeaders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := member(t, 4, 0)
@@ -103,13 +103,14 @@ func TestTwoLeaders(t *testing.T) {
 	})
 }
 
-// TestSlowDisk: a leader hands over for its disk when that is slow for some time, not for
-// one long write, and not again within a minute.
+// TestSlowDisk checks that a leader hands over when its disk stays slower than its peers' disks, but not after a short
+// delay, and not twice within a minute.
 func TestSlowDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := member(t, 3, 0)
 		n.agreement.own.Height = 10
-		// hands says to whom the leader hands over within the time, with these disks.
+		// successor returns the voter that the leader picks within the given time, or "". own, n2 and n3 are sync
+		// times.
 		successor := func(within, own, n2, n3 time.Duration) (to string) {
 			for began := time.Now(); to == "" && time.Since(began) < within; time.Sleep(n.cfg.Timing.Lease / 2) {
 				for range keptSyncs {

@@ -13,8 +13,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// reload reads the list from the ledger, and reports whether it has changed on a node that still takes part. A new list
-// is passed to the network, and flushed to disk.
+// reload reads the list of validators from the ledger. A new list is passed to the network layer and flushed to disk.
+// It reports whether the list has changed, but always returns false on a node that a forced recovery has superseded.
 func (vs *validatorSet) reload() (changed bool) {
 	list, sites, err := vs.readList()
 	if err != nil {
@@ -28,7 +28,7 @@ func (vs *validatorSet) reload() (changed bool) {
 	}
 	vs.setListed(list)
 	if vs.life.superseded.Load() != nil {
-		return false // it tells nobody anything
+		return false // a superseded node must send no reports
 	}
 	if old != nil {
 		vs.life.run(func(context.Context) { vs.flush() })
@@ -36,7 +36,8 @@ func (vs *validatorSet) reload() (changed bool) {
 	return true
 }
 
-// readList are the ledger's list, and how many sites it asks for (sites.go).
+// readList reads from the ledger the list of validators, and the number of sites that must have a block before it is
+// acknowledged (agreement_sites.go).
 func (vs *validatorSet) readList() (list []tx.Validator, sites int, err error) {
 	v, err := vs.stores.ledger().LogView()
 	if err != nil {
@@ -47,7 +48,7 @@ func (vs *validatorSet) readList() (list []tx.Validator, sites int, err error) {
 	return list, sites, errors.Join(e1, e2, v.Close())
 }
 
-// readListAndHeight is the ledger's list of validators, and the height of that list.
+// readListAndHeight returns the ledger's current height and its list of validators at that height.
 func (vs *validatorSet) readListAndHeight() (uint64, []tx.Validator, error) {
 	v, err := vs.stores.ledger().View()
 	if err != nil {
@@ -57,7 +58,7 @@ func (vs *validatorSet) readListAndHeight() (uint64, []tx.Validator, error) {
 	return v.Head().Height, list, errors.Join(err, v.Close())
 }
 
-// recentLists are the ledger's lists of validators of the last settledBlocks, oldest first.
+// recentLists returns every list of validators that the ledger had during the last settledBlocks blocks, oldest first.
 func (vs *validatorSet) recentLists() ([][]tx.Validator, error) {
 	v, err := vs.stores.ledger().View()
 	if err != nil {
@@ -68,18 +69,17 @@ func (vs *validatorSet) recentLists() ([][]tx.Validator, error) {
 	return lists, errors.Join(err, v.Close())
 }
 
-// flush puts the state with a new list on the disk, beside the blocks that
-// follow. Raft's log would replay it, but only once a leader is heard: a node that
-// came back with the list of weeks ago might know none of those who could lead.
+// flush writes the ledger's state to disk after the list of validators has changed, while later blocks execute. After a
+// crash Raft would replay the change, but only once a leader is reachable, and a node that restarted with an old list
+// might know none of the validators that can lead.
 func (vs *validatorSet) flush() {
 	if err := vs.stores.ledger().Flush(); err != nil && !errors.Is(err, state.ErrClosed) {
 		vs.life.fail(fmt.Errorf("consensus: keep the list of validators: %w", err))
 	}
 }
 
-// setListed takes over the ledger's list of validators. Whoever is not in it any more
-// leaves, and stays as well known as one that is introduced while Raft's configuration
-// has it.
+// setListed installs all as the ledger's list of validators, and notifies the network layer. A validator that is no
+// longer listed keeps access to IntroducedStreams while it is in Raft's configuration.
 func (vs *validatorSet) setListed(all []tx.Validator) {
 	vs.mu.Lock()
 	defer vs.mu.Unlock()
@@ -91,7 +91,8 @@ func (vs *validatorSet) setListed(all []tx.Validator) {
 	vs.notifyNetwork()
 }
 
-// unlisted returns the validators whose name and key are not in the list; of several with one name or key, the last.
+// unlisted returns the validators that share neither their name nor their node key with a member of list. Of several
+// that share a name or key with each other, it keeps the last.
 func unlisted(validators, list []tx.Validator) (rest []tx.Validator) {
 	for i, v := range validators {
 		same := func(w tx.Validator) bool { return v.Name == w.Name || string(v.NodeKey) == string(w.NodeKey) }
@@ -102,8 +103,8 @@ func unlisted(validators, list []tx.Validator) (rest []tx.Validator) {
 	return rest
 }
 
-// loadFormer finds, at the start, the validators that the ledger listed recently. If the nodes stopped between a
-// removal on the ledger and the one in Raft, no leader can be elected without them.
+// loadFormer loads, at startup, the validators that the ledger has removed recently. If the nodes stopped after a
+// removal on the ledger but before the one in Raft, no leader can be elected without those validators.
 func (vs *validatorSet) loadFormer() error {
 	lists, err := vs.recentLists()
 	if err != nil {
@@ -116,14 +117,15 @@ func (vs *validatorSet) loadFormer() error {
 	return nil
 }
 
-// noteDelisted tells a validator that was removed from one that is not admitted yet. Callers hold listing.
+// noteDelisted updates vs.delisted from the earlier and the present list of validators. It distinguishes a node that
+// was removed from one that has not been admitted yet. The caller must hold vs.mu.
 func (vs *validatorSet) noteDelisted(earlier, now []tx.Validator) {
 	self := func(v tx.Validator) bool { return server(v).ID == vs.cfg.serverID() }
 	vs.delisted.Store(!slices.ContainsFunc(now, self) && (vs.delisted.Load() || slices.ContainsFunc(earlier, self)))
 }
 
-// updateLeaving admits the former validators that Raft's configuration has, and no others. A configuration that a new
-// leader takes back can bring one in again.
+// updateLeaving makes the network layer admit exactly those removed validators that are still in Raft's configuration.
+// A validator can be admitted again if a new leader discards the configuration entry that removed it.
 func (vs *validatorSet) updateLeaving() {
 	r := vs.raft.running()
 	if r == nil {
@@ -141,7 +143,8 @@ func (vs *validatorSet) updateLeaving() {
 	}
 }
 
-// setIntroduced takes over a list of validators and tells the network.
+// setIntroduced installs a verified list of validators that was learned from outside the local ledger, and notifies the
+// network layer. A nil list clears it.
 func (vs *validatorSet) setIntroduced(all []tx.Validator) {
 	vs.mu.Lock()
 	defer vs.mu.Unlock()
@@ -149,18 +152,20 @@ func (vs *validatorSet) setIntroduced(all []tx.Validator) {
 	vs.notifyNetwork()
 }
 
-// chainKeeper maintains the signed history of the voters (docs/adr/060).
+// chainKeeper maintains the validator chain: the history of voter sets, each signed by a majority of the one before
+// (ADR 060).
 type chainKeeper interface {
 	Chain() voterchain.Chain
 	// Newer returns verified validators that the local ledger has not reached, or nil.
 	Newer() []tx.Validator
-	// Signing reports whether signatures of the latest change are still expected.
+	// Signing reports whether signatures of the latest change of validators are still expected.
 	Signing() bool
 	// PublicKeys returns the cosigning keys and log keys that this validator holds.
 	PublicKeys() [][]byte
 }
 
-// followChain admits the validators that the chain leads to, and returns them. It returns nil if the ledger is current.
+// followChain admits and returns the current validators according to the validator chain (the signed history of voter
+// sets). It returns nil if there is no chain, or if the chain is not ahead of the local ledger.
 func (vs *validatorSet) followChain() []tx.Validator {
 	if vs.cfg.Keeper == nil {
 		return nil
@@ -173,8 +178,9 @@ func (vs *validatorSet) followChain() []tx.Validator {
 	return newer
 }
 
-// startupList is who this node asks at its start: the chain's newer list, the file's while its own
-// ledger does not name it, else the ledger's.
+// startupList returns the validators that the rollback check queries at startup. They come from the validator chain if
+// that is ahead of the local ledger, else from the introduced list (such as a signed validator-set update) if the
+// ledger does not list this node, and otherwise from the ledger.
 func (vs *validatorSet) startupList() []tx.Validator {
 	if newer := vs.followChain(); newer != nil {
 		return newer
@@ -185,8 +191,8 @@ func (vs *validatorSet) startupList() []tx.Validator {
 	return vs.all()
 }
 
-// notifyNetwork gives the network the ledger's list and who is introduced
-// beside it, or leaves. Callers hold listing.
+// notifyNetwork calls Config.OnValidators with two lists: the ledger's validators, and those that may open only
+// IntroducedStreams because they were learned from another source or are being removed. The caller must hold vs.mu.
 func (vs *validatorSet) notifyNetwork() {
 	listed := slices.Clone(vs.all())
 	restricted := unlisted(vs.leaving, vs.introduced())
