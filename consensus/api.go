@@ -65,8 +65,8 @@ func (n *Node) Validators() []tx.Validator { return n.validators.all() }
 
 // HasReportFrom reports whether this node has ever had a report from a validator, also from one that was removed since.
 func (n *Node) HasReportFrom(v tx.Validator) bool {
-	_, heard := n.persisted.reportOf(server(v).ID)
-	return heard
+	_, found := n.persisted.reportOf(server(v).ID)
+	return found
 }
 
 // Leads says whether this node leads, as Status does, and asks nothing else for it.

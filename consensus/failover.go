@@ -165,11 +165,11 @@ func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
 		return -1
 	}
 	// Those that failed along with the leader would hold up the poll.
-	heard := slices.DeleteFunc(f.raft.otherVoters(), func(s raft.Server) bool {
+	reachable := slices.DeleteFunc(f.raft.otherVoters(), func(s raft.Server) bool {
 		return string(s.Address) == leader || f.agreement.silence(string(s.Address)) > lease/2
 	})
 	var all []electionState
-	for s, a := range poll(ctx, append(heard, voters[own]), f.asker.askFunc(ctx, question{Standing: true})) {
+	for s, a := range poll(ctx, append(reachable, voters[own]), f.asker.askFunc(ctx, question{Standing: true})) {
 		if a.Standing != nil && a.Standing.Lost && a.Standing.Term <= term {
 			a.Standing.server = s
 			all = append(all, *a.Standing)

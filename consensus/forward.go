@@ -24,8 +24,8 @@ const (
 )
 
 // forward sends the same bytes to the leader. With counts, this node counts the signed hashes.
-func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, counts bool) ([]Answer, error) {
-	conn, err := sb.streamToLeader(ctx, leader, counts)
+func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, countReports bool) ([]Answer, error) {
+	conn, err := sb.streamToLeader(ctx, leader, countReports)
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
@@ -46,7 +46,7 @@ func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, 
 	if _, undisputed := sb.agreement.agreedHeight(); err == nil && !undisputed { // these are this replica's receipts
 		return nil, fmt.Errorf("%w (replicas differ)", ErrUnknownOutcome)
 	}
-	if err != nil || !counts {
+	if err != nil || !countReports {
 		return receipts, err
 	}
 	// If the reports do not come, the next attempt lets the leader count.
@@ -81,9 +81,9 @@ func (sb *submitter) checkForOlderLeader(ctx context.Context, leader string, raw
 
 // streamToLeader prefers an open forward stream. A leader that has fallen silent is dialled instead: if that fails,
 // the caller knows that nothing was submitted.
-func (sb *submitter) streamToLeader(ctx context.Context, leader string, counts bool) (net.Conn, error) {
+func (sb *submitter) streamToLeader(ctx context.Context, leader string, countReports bool) (net.Conn, error) {
 	serves := false
-	if counts && time.Since(sb.raft.LastContact()) < sb.cfg.Timing.Lease/2 {
+	if countReports && time.Since(sb.raft.LastContact()) < sb.cfg.Timing.Lease/2 {
 		var s *streampool.Stream
 		if s, serves = sb.transport.forwardStreams.Take(leader); s != nil {
 			return s, nil

@@ -178,13 +178,13 @@ func (mb *membership) outcomesOf(request []tx.Verified) ([]clusterConfig, error)
 
 // healthSince returns, by name, which validators have reported since a moment, and which of these are behind a height.
 func (mb *membership) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
-	leader, distrusted := mb.raft.leader(), mb.bans.names()
+	leader, banned := mb.raft.leader(), mb.bans.names()
 	view := mb.agreement.view()
 	health := map[string]quorum.Member{}
 	for _, v := range validators {
 		p := view.peer(v.Name)
 		health[v.Name] = quorum.Member{
-			Up:     p.lastReport.After(since) && p.differs == 0 && !slices.Contains(distrusted, v.Name),
+			Up:     p.lastReport.After(since) && p.differs == 0 && !slices.Contains(banned, v.Name),
 			Behind: p.latest.Height < height || p.leader != leader,
 		}
 	}

@@ -181,19 +181,19 @@ func (n *Node) startRaft(ctx context.Context) {
 		n.life.fail(err)
 		return
 	}
-	_, label, err := newestSnapshot(n.cfg.Snapshots)
+	_, snapshotIndex, err := newestSnapshot(n.cfg.Snapshots)
 	if err != nil {
 		n.life.fail(err)
 		return
 	}
-	n.fsm.lastIndex = label
+	n.fsm.lastIndex = snapshotIndex
 	// Raft reads each of the newest entries several times, and each read would copy a block.
-	newest, err := raft.NewLogCache(2*maxInFlight, n.log)
+	cachedLog, err := raft.NewLogCache(2*maxInFlight, n.log)
 	if err != nil {
 		n.life.fail(err)
 		return
 	}
-	r, err := raft.NewRaft(n.cfg.raftConfig(), n.fsm, newest, n.log, n.cfg.Snapshots, n.transport)
+	r, err := raft.NewRaft(n.cfg.raftConfig(), n.fsm, cachedLog, n.log, n.cfg.Snapshots, n.transport)
 	if err != nil {
 		n.life.fail(fmt.Errorf("consensus: start Raft: %w", err))
 		return

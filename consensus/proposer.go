@@ -77,9 +77,9 @@ func (pr *proposer) run(ctx context.Context) {
 // leadUntilChange proposes blocks until Raft has news of the office. It returns
 // whether the news is a new office: Raft tells only the newest.
 func (pr *proposer) leadUntilChange(ctx context.Context) (again bool) {
-	office, stop := context.WithCancel(ctx)
+	leading, stop := context.WithCancel(ctx)
 	over := make(chan struct{})
-	go func() { defer close(over); pr.keepLeading(office) }()
+	go func() { defer close(over); pr.keepLeading(leading) }()
 	defer func() { stop(); <-over }()
 	select {
 	case <-ctx.Done():
@@ -122,10 +122,10 @@ func (pr *proposer) lead(ctx context.Context) {
 	pr.pool.open()
 	ctx, cancel := context.WithCancel(ctx)
 	flights := make(chan flight, maxInFlight)
-	landed := make(chan struct{})
+	answered := make(chan struct{})
 	defer pr.pace.clear()
-	go func() { defer close(landed); pr.answerBlocks(ctx, cancel, flights) }()
-	defer func() { cancel(); close(flights); <-landed }()
+	go func() { defer close(answered); pr.answerBlocks(ctx, cancel, flights) }()
+	defer func() { cancel(); close(flights); <-answered }()
 	defer pr.pool.shut(ErrNoLeader)
 	idle := time.NewTicker(max(pr.cfg.Timing.Idle/4, time.Millisecond))
 	defer idle.Stop()
@@ -184,8 +184,8 @@ func (pr *proposer) lead(ctx context.Context) {
 const noWork = time.Duration(math.MaxInt64)
 
 // untilWork is how long it is until time-driven work needs an empty block; 0 or less if it does now.
-func (pr *proposer) untilWork(ask bool) time.Duration {
-	if !ask || pr.agreement.checkSites() != nil {
+func (pr *proposer) untilWork(alone bool) time.Duration {
+	if !alone || pr.agreement.checkSites() != nil {
 		return noWork
 	}
 	ledger := pr.stores.ledger()

@@ -33,7 +33,7 @@ type succession struct {
 // stalls (stall.go) or shuts down (node.go) hands over too. The name is empty where there is no reason, or
 // nobody better. Were the choice Raft's, two leaders that are both unfit would hand over to
 // each other for ever.
-func (sc *succession) choose(inOffice time.Duration) (to, why string) {
+func (sc *succession) choose(tenure time.Duration) (to, why string) {
 	if full := sc.fitness.diskFull(); full != nil {
 		why = full.Error()
 	} else if sc.agreement.signerDown() {
@@ -53,7 +53,7 @@ func (sc *succession) choose(inOffice time.Duration) (to, why string) {
 		return to, why
 	}
 	me, listed := sc.validators.find(sc.cfg.Name)
-	if sc.cfg.PrimarySite == "" || inOffice < 10*sc.cfg.Timing.Lease || !listed || me.Site == sc.cfg.PrimarySite {
+	if sc.cfg.PrimarySite == "" || tenure < 10*sc.cfg.Timing.Lease || !listed || me.Site == sc.cfg.PrimarySite {
 		return "", ""
 	}
 	return sc.fitVoter(sc.cfg.PrimarySite, false), "a voter of the primary site can lead"
@@ -121,7 +121,7 @@ func (sc *succession) fittestVoter() string {
 // fitVoter is a voter, of the given site if one is given, that could lead: it is heard
 // and level, its disk has room and is not slow, unless that is allowed, and its clock
 // agrees with the others'.
-func (sc *succession) fitVoter(site string, slow bool) string {
+func (sc *succession) fitVoter(site string, allowSlow bool) string {
 	view := sc.agreement.view()
 	usual := sc.medianSync(view)
 	for _, v := range sc.validators.voters() {
@@ -130,9 +130,9 @@ func (sc *succession) fitVoter(site string, slow bool) string {
 			continue
 		}
 		// After a restart a voter replays its log, from below the height that it had agreed on.
-		level := p.differs == 0 && min(p.agreed, p.latest.Height)+maxInFlight >= view.height
-		if level && sc.agreement.reachable(p) && !p.unfit &&
-			sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
+		caughtUp := p.differs == 0 && min(p.agreed, p.latest.Height)+maxInFlight >= view.height
+		if caughtUp && sc.agreement.reachable(p) && !p.unfit &&
+			sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (allowSlow || !isSlow(p.sync, usual)) {
 			return v.Name
 		}
 	}

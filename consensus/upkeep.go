@@ -11,7 +11,7 @@ import (
 func (n *Node) upkeep(ctx context.Context) {
 	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
 	defer tick.Stop()
-	var office time.Time
+	var leaderSince time.Time
 	saved, accepting := time.Now(), time.Now()
 	for {
 		select {
@@ -39,18 +39,18 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.transport.prepareStreams()
 		accepting = n.proposer.watchIdle(accepting)
 		if !n.raft.leads() {
-			office = time.Time{}
+			leaderSince = time.Time{}
 			continue
 		}
-		if office.IsZero() {
-			office = time.Now()
+		if leaderSince.IsZero() {
+			leaderSince = time.Now()
 		}
 		n.proposer.wakeIfBehind()
 		n.membership.reconfigure()
-		if to, why := n.succession.choose(time.Since(office)); to != "" {
+		if to, why := n.succession.choose(time.Since(leaderSince)); to != "" {
 			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
 			if n.HandOver(to) != nil {
-				office = time.Now() // the primary site can wait, and each attempt may pause writes
+				leaderSince = time.Now() // the primary site can wait, and each attempt may pause writes
 			}
 		}
 	}
