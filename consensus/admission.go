@@ -11,35 +11,36 @@ import (
 	"carbonledger/tx"
 )
 
-// Refused is the error of a request with a transaction that no honest leader
-// puts into a block. Nothing of the request happened.
+// Refused is the error of a request that contains a transaction which no correct leader would put into a block. None of
+// the request's transactions was submitted.
 type Refused struct {
-	// Transaction is its position in the request, from 0.
+	// Transaction is the index of the refused transaction in the request, from 0.
 	Transaction int
 	Rejection   *tx.Rejection
 }
 
-// Error names the transaction and why.
+// Error names the refused transaction and the reason.
 func (r *Refused) Error() string {
 	return fmt.Sprintf("transaction %d of the request: %v", r.Transaction, r.Rejection)
 }
 
-// Unwrap is the *tx.Rejection.
+// Unwrap returns the *tx.Rejection.
 func (r *Refused) Unwrap() error { return r.Rejection }
 
-// openings are the parties and keys that transactions on their way open, each with the
-// party that opens it: what is by them already is not by nobody.
+// openings tracks the accounts and keys that admitted transactions are about to create. A transaction from such an
+// account or key is admitted although the ledger does not know its sender yet (ADR 011).
 type openings struct {
 	mu      sync.Mutex
 	pending map[string]opener
 }
 
+// opener is the party that is creating an account or key, with the number of pending transactions that create it.
 type opener struct {
 	by    string
 	count int
 }
 
-// names of what a transaction opens.
+// openedNames returns the accounts and keys that a transaction creates, as keys of openings.pending.
 func openedNames(v tx.Verified) (names []string) {
 	parties, keys := state.Openings(v)
 	for _, p := range parties {
@@ -51,6 +52,7 @@ func openedNames(v tx.Verified) (names []string) {
 	return names
 }
 
+// begin records that a transaction of the party by is about to create the named accounts and keys. end undoes it.
 func (o *openings) begin(by string, names []string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -74,7 +76,8 @@ func (o *openings) end(names []string) {
 	}
 }
 
-// openerOf is who opens the way for a sender that the ledger does not know; empty for nobody.
+// openerOf returns the party whose pending transaction creates g's account or one of its signing keys, or "" if there
+// is none.
 func (o *openings) openerOf(g *tx.Glimpse) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -89,11 +92,11 @@ func (o *openings) openerOf(g *tx.Glimpse) string {
 	return ""
 }
 
-// checkedRequest is a request on its way through the checks.
+// checkedRequest holds a request's encoded transactions and the results of their admission checks.
 type checkedRequest struct {
 	raws     [][]byte
 	verified []tx.Verified
-	// opened is what its transactions open.
+	// opened names the accounts and keys that the request has registered in admission.openings.
 	opened []string
 	large  []largeTransaction
 }
@@ -110,8 +113,8 @@ type admission struct {
 	refusedBytes allowance.Buckets[string]
 }
 
-// lookUpSenders reads who sent the transactions that are not verified yet, and what the ledger
-// says of them.
+// lookUpSenders reads the claimed sender and keys of the transactions at the indexes in missing, and pre-checks them
+// against the ledger without verifying signatures. Both results are parallel to missing.
 func (ad *admission) lookUpSenders(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighted, error) {
 	if len(missing) == 0 {
 		return nil, nil, nil
@@ -130,7 +133,7 @@ func (ad *admission) lookUpSenders(raws [][]byte, missing []int) ([]tx.Glimpse, 
 	if err != nil {
 		return nil, nil, fmt.Errorf("consensus: check the senders of transactions: %w", err)
 	}
-	for k, i := range missing { // a repeat gets its first receipt, even if a key has ended since
+	for k, i := range missing { // a duplicate gets its first receipt, even if its key is no longer valid
 		if r := sighted[k].Refused; r != nil && (r.Reason == tx.KeyRevoked || r.Reason == tx.KeyNotValid) && ad.recorded(raws[i]) {
 			sighted[k].Refused = nil
 		}
@@ -138,7 +141,7 @@ func (ad *admission) lookUpSenders(raws [][]byte, missing []int) ([]tx.Glimpse, 
 	return glimpses, sighted, nil
 }
 
-// refusal is the error of a transaction that failed a check.
+// refusal wraps a *tx.Rejection in a *Refused for the transaction at index i. It returns other errors unchanged.
 func refusal(i int, err error) error {
 	if r, ok := err.(*tx.Rejection); ok {
 		return &Refused{i, r}
@@ -146,9 +149,9 @@ func refusal(i int, err error) error {
 	return err
 }
 
-// verify checks a request, the cheap checks first: who sends it, whether the way is open for
-// a sender that is new, its signatures, the limit on refusals, and what is signed inside. What
-// it opens is noted until forget.
+// verify checks a request's transactions, cheapest checks first: the sender, which must be on the ledger or about to be
+// created, the signatures, the limit on refused bytes, and the nested signatures. On success, the accounts and keys
+// that the request creates stay registered until the caller calls release.
 func (ad *admission) verify(raws [][]byte) (_ *checkedRequest, err error) {
 	e := &checkedRequest{raws: raws, verified: ad.cfg.Verifier.Recall(raws)}
 	var missing []int
@@ -172,13 +175,13 @@ func (ad *admission) verify(raws [][]byte) (_ *checkedRequest, err error) {
 			ad.noteRefusal(e.large, err)
 		}
 	}()
-	next := 0 // of the request, whose openings are not noted yet
+	next := 0 // the first transaction whose openings are not registered yet
 	for k := 0; k < len(missing); {
 		to := k
 		for to < len(missing) && sighted[to].Refused == nil {
 			to++
 		}
-		if to == k { // by nobody, unless somebody before it has opened the way
+		if to == k { // an unknown sender is refused, unless an earlier transaction creates it
 			ad.noteOpenings(e, next, missing[k])
 			next = missing[k]
 			if ad.openings.openerOf(&glimpses[k]) == "" {
@@ -205,8 +208,9 @@ func (ad *admission) verify(raws [][]byte) (_ *checkedRequest, err error) {
 	return e, nil
 }
 
-// noteOpenings notes what some transactions of a request open, if their senders are known: nobody
-// opens the way for himself.
+// noteOpenings registers the accounts and keys that the request's transactions in [from, to) create. It skips a
+// transaction whose sender is neither on the ledger nor about to be created, so that an unknown sender cannot admit
+// itself.
 func (ad *admission) noteOpenings(e *checkedRequest, from, to int) {
 	for i := from; i < to; i++ {
 		names := openedNames(e.verified[i])
@@ -227,12 +231,13 @@ func glimpseOf(v tx.Verified) tx.Glimpse {
 	return tx.Glimpse{ChainID: v.Body().ChainId, Party: v.Body().Party, Signers: v.Signers()}
 }
 
-// release ends what enter noted: the request has its receipts, or none.
+// release unregisters the accounts and keys that verify registered for a request. Call it when the request has its
+// receipts or has failed.
 func (ad *admission) release(e *checkedRequest) { ad.openings.end(e.opened) }
 
-// verifyBeforeForwarding verifies what a follower passes on, so that it costs nothing again when its
-// block is executed. A sender that is not known here may be known to the leader, who says
-// so: for a stranger nobody else works.
+// verifyBeforeForwarding verifies a request on a follower, which caches the results for when the block is executed. It
+// returns the request's large transactions, for noteRefusal. A request whose sender is unknown locally passes
+// unverified, because the leader's ledger may be newer: only the leader spends work on such a sender.
 func (ad *admission) verifyBeforeForwarding(raws [][]byte) ([]largeTransaction, error) {
 	e, err := ad.verify(raws)
 	if err == nil {
@@ -245,14 +250,15 @@ func (ad *admission) verifyBeforeForwarding(raws [][]byte) ([]largeTransaction, 
 	return nil, err
 }
 
-// unknownSender: a ledger that is a block further may say something else.
+// unknownSender reports whether a rejection concerns the sender's account or keys, and so may not apply on a ledger
+// that has executed more blocks.
 func unknownSender(r tx.Reason) bool {
 	return r == tx.UnknownParty || r == tx.UnknownKey || r == tx.KeyRevoked || r == tx.KeyNotValid || r == tx.NotSignedByParty
 }
 
-// checkAgainstLedger keeps off every disk what the ledger has already, and what anybody can
-// make in anybody's name. It returns the first receipts of what is there, and
-// refuses what is by no party and no key, unless the way for it is open.
+// checkAgainstLedger pre-checks a verified request, to keep duplicates and unauthorized transactions out of blocks, and
+// so off every disk. It returns one result for each transaction, with the first receipt of a duplicate. It refuses a
+// transaction that the ledger would reject without a record, unless its account or key is about to be created.
 func (ad *admission) checkAgainstLedger(e *checkedRequest) ([]state.Foreseen, error) {
 	read := ad.stages.reading.Begin(len(e.verified))
 	foreseen, err := ad.stores.ledger().Foresee(e.verified)
@@ -271,6 +277,8 @@ func (ad *admission) checkAgainstLedger(e *checkedRequest) ([]state.Foreseen, er
 	return foreseen, nil
 }
 
+// newItem returns the pool item for a transaction. If its sender is not on the ledger yet (newSender), the party that
+// creates the sender's account or key pays for it.
 func (ad *admission) newItem(v tx.Verified, t state.Terms, newSender bool) item {
 	payer := v.Body().Party
 	if newSender {
@@ -285,11 +293,12 @@ func (ad *admission) newItem(v tx.Verified, t state.Terms, newSender bool) item 
 // precheckBytes is the size of a request above which precheck is worth verifying a signature twice.
 const precheckBytes = 48 << 10
 
+// errSignaturesHold lets precheck stop verification as soon as a transaction's own signatures are found valid.
 var errSignaturesHold = errors.New("the signatures hold")
 
 // precheck refuses a large request whose first transaction is not signed by a known party, before the senders and
 // signatures of thousands of others are looked at. Without it, a client that has no key could make the node do that
-// work. It refuses only what enter would. missing are the positions not yet verified.
+// work. It refuses only what verify would. missing lists the indexes of the transactions not yet verified.
 func (ad *admission) precheck(raws [][]byte, missing []int) error {
 	size := 0
 	for _, i := range missing {

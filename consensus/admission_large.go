@@ -10,20 +10,22 @@ import (
 	"carbonledger/tx"
 )
 
-// A refused request costs no quota, but a large transaction is expensive to check: it can hold hundreds of signatures.
-// Each validator therefore limits the bytes of large transactions that one key signs in vain. Small and protective ones
-// always pass.
+// largeBytes is the size above which a refused transaction counts against refusedLimit. A refused request costs no
+// quota, but a large transaction is expensive to check: it can hold hundreds of signatures. Small transactions and
+// protective (risk-reducing) ones are never limited.
 const largeBytes = 1 << 10
 
+// refusedLimit limits, at each validator, the bytes of large transactions that one key may sign and have refused.
 var refusedLimit = allowance.Limit{Amount: 4 << 20, Period: time.Minute}
 
-// largeTransaction is a transaction above largeBytes whose own signatures hold.
+// largeTransaction is a transaction above largeBytes whose own signatures are valid. key is its first signer.
 type largeTransaction struct {
 	raw []byte
 	key string
 }
 
-// checkLarge notes a large transaction of a request, or refuses it if its first signer is beyond refusedLimit.
+// checkLarge adds raw to e.large if it exceeds largeBytes. It returns ErrOverloaded instead if the first signer has
+// exceeded refusedLimit, unless the transaction is protective or already has a receipt.
 func (ad *admission) checkLarge(e *checkedRequest, raw []byte, signers []tx.PublicKey) error {
 	if len(raw) <= largeBytes || len(signers) == 0 {
 		return nil
@@ -36,8 +38,8 @@ func (ad *admission) checkLarge(e *checkedRequest, raw []byte, signers []tx.Publ
 	return nil
 }
 
-// noteRefusal counts the large transactions of a request, if err refuses it. Those with a receipt do not count,
-// because others may have their bytes.
+// noteRefusal charges a request's large transactions to their signers' refusedLimit, if err is a *Refused or a *Later.
+// Transactions that already have a receipt are not charged, because others may have their bytes and replay them.
 func (ad *admission) noteRefusal(large []largeTransaction, err error) {
 	if err == nil || !errors.As(err, new(*Refused)) && !errors.As(err, new(*Later)) {
 		return

@@ -5,24 +5,28 @@ import (
 	"carbonledger/tx"
 )
 
-// Booking says which request put a transaction on the ledger. Its numbers are those of the API and of the peer protocol.
+// Booking tells a request whether it put a transaction on the ledger or found it already there. The numeric values are
+// part of the API and of the peer protocol.
 type Booking uint8
 
 const (
-	// BookingUnknown also stands for a rejection that left no record.
+	// BookingUnknown means that the node cannot tell which request recorded the transaction, or that the transaction
+	// was rejected without a record.
 	BookingUnknown Booking = iota
-	// BookingNew is reported to at most one request for each transaction.
+	// BookingNew means that this request recorded the transaction. At most one request gets it for each transaction.
 	BookingNew
+	// BookingFound means that the transaction was already recorded.
 	BookingFound
 )
 
-// Answer is a receipt, and whether the request that gets it booked the transaction.
+// Answer is a transaction's receipt, together with whether this request recorded the transaction or found it recorded.
 type Answer struct {
 	tx.Receipt
 	Booking Booking
 }
 
-// answersOf classifies a block's receipts. New records have rising indexes, and a repetition has its first receipt.
+// answersOf returns an executed block's receipts, each marked as newly recorded or as a duplicate. New records have
+// increasing log indexes, while a duplicate carries the receipt of its first execution.
 func answersOf(applied *state.Applied) []Answer {
 	answers := make([]Answer, len(applied.Receipts))
 	var newest uint64
@@ -37,8 +41,9 @@ func answersOf(applied *state.Applied) []Answer {
 	return answers
 }
 
-// settle corrects the leader's answer with what this node knows: the ledger's height when the request arrived, and
-// whether an earlier attempt of the request may have been booked.
+// settle corrects the Booking that the leader reported, using what the submitting node knows. arrival is the ledger's
+// height when the request arrived. retried means that an earlier attempt of the request had an unknown outcome, and so
+// may itself have recorded the transaction.
 func (a *Answer) settle(arrival uint64, retried bool) {
 	switch {
 	case a.Index == 0:

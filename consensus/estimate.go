@@ -13,15 +13,16 @@ const (
 	// unmeasuredWork is assumed for a kind of operation that this leader has not seen accepted. It also caps the average
 	// of a kind, so that one party's costly operations cannot make those of others look costly.
 	unmeasuredWork = 500
-	// costlyWork is the work of one operation from which it is remembered for its party. Those of a heavy
-	// transaction always are.
+	// costlyWork is the work from which an operation counts as costly, and is remembered for its party's estimates. The
+	// operations of a heavy transaction are always remembered.
 	costlyWork = 200
-	// halfLife is how fast a costly operation is forgotten.
+	// halfLife is the time after which the remembered work of a party's costly operation is halved.
 	halfLife = time.Minute
 )
 
-// estimator predicts a transaction's work from the receipts of earlier ones: the leader fills a block before anybody
-// has executed it. An operation counts as the average of its kind, or as the party's costliest recent one of that kind.
+// estimator predicts a transaction's work from the receipts of earlier ones, because the leader fills a block before
+// executing it. An operation is estimated as the average of its kind or, if that is more, as the party's costliest
+// recent operation of that kind.
 type estimator struct {
 	average map[reflect.Type]int64
 	costly  map[partyKind]int64
@@ -44,7 +45,7 @@ func (e *estimator) averageOf(kind reflect.Type) int64 {
 	return unmeasuredWork
 }
 
-// kinds calls f for each run of operations of one kind.
+// kinds calls f for each run of consecutive operations of the same type, with the length of the run.
 func kinds(operations []tx.Operation, f func(kind reflect.Type, count int64)) {
 	for len(operations) > 0 {
 		kind, n := reflect.TypeOf(operations[0].Operation), 1
@@ -64,7 +65,7 @@ func (e *estimator) estimate(it *item) int64 {
 	return min(max(work, it.least), state.MaxTransactionWork)
 }
 
-// learn spreads a receipt's work evenly over the operations that ran.
+// learn updates the estimates from a transaction's receipt, dividing its work evenly among the operations that ran.
 func (e *estimator) learn(it *item, r *tx.Receipt) {
 	ran := it.operations
 	if r.Reason != tx.Accepted {
@@ -75,13 +76,13 @@ func (e *estimator) learn(it *item, r *tx.Receipt) {
 		if key := (partyKind{it.payer, kind}); each >= costlyWork || r.Work > turnWork {
 			e.costly[key] = max(e.costly[key], each)
 		}
-		if r.Reason == tx.Accepted { // a refusal may have come before the expensive part
+		if r.Reason == tx.Accepted { // a rejection may have come before the expensive part
 			e.average[kind] = (3*e.averageOf(kind) + min(each, unmeasuredWork) + 3) / 4
 		}
 	})
 }
 
-// age forgets costly operations.
+// age halves the remembered work of costly operations once for each halfLife that has passed.
 func (e *estimator) age() {
 	if halvings := time.Since(e.halved) / halfLife; halvings > 0 {
 		e.halved = time.Now()

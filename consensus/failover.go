@@ -13,9 +13,9 @@ import (
 // failover starts an election as soon as a majority has lost the leader: after one lease of silence, or at once if
 // its connections were reset. Raft's own timers take one to three leases, and remain as the fallback.
 //
-// It only makes Raft stand sooner, so safety does not depend on it. But such an election has no pre-vote, and would
-// depose a live leader. The poll takes the pre-vote's place: a majority must have lost the leader, and have no longer
-// log. A voter stands this way once a lease at most.
+// It only makes Raft campaign sooner, so safety does not depend on it. But such an election has no pre-vote, and would
+// depose a live leader. A poll of the voters replaces the pre-vote: a majority must have lost the leader, and have logs
+// no more up to date than the candidate's. A voter campaigns this way at most once a lease.
 type failover struct {
 	cfg        *Config
 	life       *lifecycle
@@ -27,21 +27,23 @@ type failover struct {
 	filter     *messageFilter
 
 	started time.Time
-	// reset wakes run.
+	// reset is signalled when the last stream from the leader closes, to wake run.
 	reset chan struct{}
 
 	mu sync.Mutex
 	// streams counts the open streams from each peer.
 	streams map[string]int
-	// broken is the last contact with a leader whose streams have all ended since.
+	// broken is what contact returned when the last stream from the leader closed. The leader counts as lost until
+	// there is a newer contact.
 	broken time.Time
 }
 
-// electionState is a voter's answer to the poll. An earlier release sends none.
+// electionState is a voter's reply to the poll that precedes a failover election: whether it has lost the leader, its
+// term, the end of its log, and whether it is unfit to lead. An earlier release sends none.
 type electionState struct {
 	Lost bool   `json:"lost,omitempty"`
 	Term uint64 `json:"term"`
-	// Entry and EntryTerm are the end of its log.
+	// Entry and EntryTerm are the index and term of the voter's last log entry.
 	Entry     uint64 `json:"entry"`
 	EntryTerm uint64 `json:"entry_term"`
 	Unfit     bool   `json:"unfit,omitempty"`
@@ -49,11 +51,13 @@ type electionState struct {
 	server raft.Server
 }
 
+// compareLog compares two voters' logs by Raft's rule. The result is positive if the log of s is more up to date.
 func (s electionState) compareLog(other electionState) int {
 	return cmp.Or(cmp.Compare(s.EntryTerm, other.EntryTerm), cmp.Compare(s.Entry, other.Entry))
 }
 
-// opened counts a peer's stream until the returned function is called.
+// opened counts a stream from peer as open until the returned function is called. When the leader's last stream closes,
+// the leader counts as lost.
 func (f *failover) opened(peer string) (closed func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -69,7 +73,8 @@ func (f *failover) opened(peer string) (closed func()) {
 	}
 }
 
-// contact is when this node last accepted a leader's request, granted a vote, or led.
+// contact returns when this node last accepted a leader's request, granted a vote, or led. Before any of these, it
+// returns the node's start time.
 func (f *failover) contact() time.Time {
 	if last := f.raft.LastContact(); last.After(f.started) {
 		return last
@@ -77,7 +82,7 @@ func (f *failover) contact() time.Time {
 	return f.started
 }
 
-// untilLost is the time until the leader counts as lost here; 0 or less if it does.
+// untilLost returns the time until this node regards the leader as lost, or 0 or less if it already does.
 func (f *failover) untilLost() time.Duration {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -91,15 +96,15 @@ func (f *failover) untilLost() time.Duration {
 	}
 }
 
-// electionState waits for a loss that is near, because the voters notice it at slightly different times. It returns nil if
-// this node cannot vote.
+// electionState returns this node's reply to a failover poll, or nil if it cannot vote. If it is about to regard the
+// leader as lost, it waits for that first, because the voters notice the loss at slightly different times.
 func (f *failover) electionState(ctx context.Context) *electionState {
 	if f.raft.running() == nil || f.life.failure() != nil {
 		return nil
 	}
 	wait := f.untilLost()
 	if wait > f.cfg.Timing.Lease/2 {
-		wait = f.cfg.Timing.Lease / 20 // a reset may be on its way
+		wait = f.cfg.Timing.Lease / 20 // the leader's streams may be about to close
 	}
 	pause(ctx, wait)
 	term, entry, err := lastEntry(f.cfg.Log, f.cfg.Snapshots)
@@ -112,7 +117,8 @@ func (f *failover) electionState(ctx context.Context) *electionState {
 	}
 }
 
-// run polls a quarter of a lease ahead of the loss, so that the answers are on their way when it happens.
+// run watches for the loss of the leader until ctx ends. It starts to poll the voters a quarter of a lease before the
+// leader would count as lost, so that their replies are already in transit by then.
 func (f *failover) run(ctx context.Context) {
 	lease := f.cfg.Timing.Lease
 	for tried := (time.Time{}); ctx.Err() == nil; {
@@ -133,8 +139,8 @@ func (f *failover) run(ctx context.Context) {
 	}
 }
 
-// replaceLeader polls until this node stands, or has contact again, or Raft's timers have taken over. Each voter that
-// is better placed gets a quarter of a lease to stand first.
+// replaceLeader polls the voters until this node campaigns, has a newer contact with a leader than the given one, or
+// Raft's own timers have taken over. Each better-ranked voter gets a quarter of a lease to campaign first.
 func (f *failover) replaceLeader(ctx context.Context, contact time.Time) {
 	lease := f.cfg.Timing.Lease
 	ctx, cancel := context.WithTimeout(ctx, 3*lease)
@@ -154,7 +160,8 @@ func (f *failover) replaceLeader(ctx context.Context, contact time.Time) {
 	}
 }
 
-// poll returns how many voters are better placed than this one, or -1 if it must not stand.
+// poll asks the voters whether they have lost the leader, and returns how many of them rank above this node as a
+// candidate. It returns -1 if this node must not campaign, because a majority would not elect it.
 func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
 	lease := f.cfg.Timing.Lease
 	ctx, cancel := context.WithTimeout(ctx, 3*lease/4)
@@ -164,7 +171,7 @@ func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
 	if own < 0 {
 		return -1
 	}
-	// Those that failed along with the leader would hold up the poll.
+	// Skip the leader and silent voters, which may have failed with it and would delay the poll.
 	reachable := slices.DeleteFunc(f.raft.otherVoters(), func(s raft.Server) bool {
 		return string(s.Address) == leader || f.agreement.silence(string(s.Address)) > lease/2
 	})
@@ -178,7 +185,8 @@ func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
 	return slices.IndexFunc(f.ranking(all, len(voters)), func(s electionState) bool { return s.server == voters[own] })
 }
 
-// ranking lists those that a majority of the voters would elect, the best placed first.
+// ranking returns the voters in all whose log is up to date enough to win an election, best candidate first. voters is
+// the size of the whole voter set. Fit voters come first, then those at the primary site, then the longest logs.
 func (f *failover) ranking(all []electionState, voters int) (electable []electionState) {
 	slices.SortFunc(all, electionState.compareLog)
 	for _, s := range all {

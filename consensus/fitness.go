@@ -18,8 +18,8 @@ type fitness struct {
 	unfit atomic.Pointer[string]
 }
 
-// watchDisk refuses submissions while the disk is nearly full; freeing space
-// heals it.
+// watchDisk checks the free disk space and stores the result for diskFull. The node refuses submissions while the disk
+// is nearly full, and accepts them again once space is freed.
 func (ft *fitness) watchDisk() {
 	if ft.cfg.FreeDisk == nil {
 		return
@@ -41,9 +41,10 @@ func (ft *fitness) diskFull() error {
 	return nil
 }
 
-// setUnfit implements Node.SetUnfit.
+// setUnfit records an external reason why this node should not lead. An empty reason clears it.
 func (ft *fitness) setUnfit(why string) { ft.unfit.Store(&why) }
 
+// unfitness returns the reason that was last given to setUnfit, or "" if there is none.
 func (ft *fitness) unfitness() string {
 	if why := ft.unfit.Load(); why != nil {
 		return *why
@@ -51,7 +52,8 @@ func (ft *fitness) unfitness() string {
 	return ""
 }
 
-// unfitToLead is what this node reports, so that no leader hands over to it. Without a majority it would not win.
+// unfitToLead reports whether this node should not become leader. Its reports carry the result, so that no leader hands
+// over to it. A node that reaches no majority is unfit too, because it would lose the election.
 func (ft *fitness) unfitToLead() bool {
 	return ft.diskFull() != nil || ft.unfitness() != "" || ft.stall.recent() || ft.life.proposingStopped.Load() ||
 		!ft.agreement.majorityAgrees(func(*peer) bool { return true })

@@ -11,25 +11,31 @@ import (
 	"carbonledger/tx"
 )
 
-// A follower forwards requests over forward streams, which stay open. The leader answers there as soon as it has
-// executed a request, and the follower counts the signed hashes itself. A submit stream carries one request, and is
-// answered when the leader has counted them. It serves earlier releases, and followers that lack a majority's reports.
+// A follower forwards requests over forward streams, which stay open. The leader replies there as soon as it has
+// executed a request, and the follower itself waits for a majority's attestations. A submit stream carries one request,
+// and the leader replies only once it has those attestations. It serves earlier releases, and followers that lack a
+// majority's reports. See ADR 071.
 
-// answerTime says when the leader hands out a request's receipts.
+// answerTime selects when the leader returns a request's receipts.
 type answerTime int
 
 const (
+	// whenAgreed returns receipts once a majority has attested to their block, which makes them final.
 	whenAgreed answerTime = iota
+	// whenExecuted returns receipts once the leader has executed their block. The follower that forwarded the request
+	// must then wait for a majority's attestations.
 	whenExecuted
 )
 
-// forward sends the same bytes to the leader. With counts, this node counts the signed hashes.
+// forward sends a request to the leader, and returns its receipts as the local ledger has them. If countReports is set,
+// this node waits for a majority's attestations itself. Otherwise the leader does so before it replies.
 func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, countReports bool) ([]Answer, error) {
 	conn, err := sb.streamToLeader(ctx, leader, countReports)
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
-	asking, cancel := sb.raft.untilReplaced(ctx, leader, sb.cfg.Timing.Lease/4) // one that handed over does answer
+	// The grace period is for a leader that has handed over, which still replies.
+	asking, cancel := sb.raft.untilReplaced(ctx, leader, sb.cfg.Timing.Lease/4)
 	defer cancel()
 	keep := context.AfterFunc(asking, func() { conn.Close() })
 	code, list, err := exchange(conn, raws)
@@ -43,13 +49,14 @@ func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, 
 	if err == nil {
 		receipts, err = sb.confirmReceipts(ctx, leader, raws, receipts)
 	}
-	if _, undisputed := sb.agreement.agreedHeight(); err == nil && !undisputed { // these are this replica's receipts
+	// The receipts come from the local ledger, which cannot be relied on during a dispute.
+	if _, undisputed := sb.agreement.agreedHeight(); err == nil && !undisputed {
 		return nil, fmt.Errorf("%w (replicas differ)", ErrUnknownOutcome)
 	}
 	if err != nil || !countReports {
 		return receipts, err
 	}
-	// If the reports do not come, the next attempt lets the leader count.
+	// If the reports do not arrive in time, the next attempt leaves the counting to the leader.
 	ctx, stop := context.WithTimeout(ctx, 2*sb.cfg.Timing.Lease)
 	defer stop()
 	if err := sb.agreement.waitAgreed(ctx, newestHeight(receipts)); err != nil {
@@ -58,14 +65,15 @@ func (sb *submitter) forward(ctx context.Context, leader string, raws [][]byte, 
 	return receipts, nil
 }
 
-// checkForOlderLeader checks a request in place of a leader whose release may not. It cannot see other requests.
+// checkForOlderLeader runs the safety check for membership changes on behalf of a leader that knows only protocol
+// version 1, whose release may lack the check. Unlike a leader, it cannot see concurrent requests.
 func (sb *submitter) checkForOlderLeader(ctx context.Context, leader string, raws [][]byte) error {
 	if sb.agreement.lookUp(leader).version.Version != 1 {
 		return nil
 	}
 	e, err := sb.admission.verify(raws)
 	if err != nil {
-		return nil // the leader knows better
+		return nil // left to the leader, whose ledger may be newer
 	}
 	defer sb.admission.release(e)
 	if sb.membership.transactions(e.verified) == nil {
@@ -79,8 +87,9 @@ func (sb *submitter) checkForOlderLeader(ctx context.Context, leader string, raw
 	return sb.membership.check(ctx, e.verified)
 }
 
-// streamToLeader prefers an open forward stream. A leader that has fallen silent is dialled instead: if that fails,
-// the caller knows that nothing was submitted.
+// streamToLeader returns a stream for one request: a forward stream if countReports is set and the leader serves them,
+// otherwise a submit stream. It reuses no open stream to a leader that has been silent for half a lease, because a
+// failed dial proves that nothing was submitted, and a failed write does not.
 func (sb *submitter) streamToLeader(ctx context.Context, leader string, countReports bool) (net.Conn, error) {
 	serves := false
 	if countReports && time.Since(sb.raft.LastContact()) < sb.cfg.Timing.Lease/2 {
@@ -97,6 +106,7 @@ func (sb *submitter) streamToLeader(ctx context.Context, leader string, countRep
 	return sb.cfg.dial(ctx, leader, submitStream)
 }
 
+// exchange sends a request's transactions over conn, and reads the code and the list of the leader's reply.
 func exchange(conn net.Conn, raws [][]byte) (code byte, list [][]byte, err error) {
 	if err := sendList(conn, raws); err != nil {
 		return 0, nil, err
@@ -115,8 +125,9 @@ func newestHeight(receipts []Answer) (height uint64) {
 	return height
 }
 
-// confirmReceipts hands on a leader's receipts only as the ledger here has them: this node's word
-// is worth no less than its own. What leaves no record only says that nothing happened.
+// confirmReceipts replaces the leader's receipts with those of the local ledger, once it has executed their blocks, so
+// that a Byzantine leader cannot pass a false receipt through this node. A rejection without a record is kept as it is:
+// it claims only that nothing happened.
 func (sb *submitter) confirmReceipts(ctx context.Context, leader string, raws [][]byte, receipts []Answer) ([]Answer, error) {
 	newest := newestHeight(receipts)
 	if sb.agreement.waitHeight(ctx, newest) != nil {
@@ -137,7 +148,7 @@ func (sb *submitter) confirmReceipts(ctx context.Context, leader string, raws []
 			return nil, fmt.Errorf("%w (%s answers %s with a receipt that is not here: %v)", ErrUnknownOutcome, leader, id, err)
 		}
 		if recorded {
-			if own.Work == 0 { // the quick look-up leaves the usage out
+			if own.Work == 0 { // a look-up by index omits the usage figures
 				own.Work, own.Stored, own.Orders = receipts[i].Work, receipts[i].Stored, receipts[i].Orders
 			}
 			receipts[i].Receipt = own
@@ -192,8 +203,10 @@ func (sb *submitter) answerForwarded(ctx context.Context, conn net.Conn, from *b
 	return next
 }
 
+// submitForwarded submits a request that a follower has forwarded. It never forwards it again: if this node does not
+// lead, it returns ErrNoLeader.
 func (sb *submitter) submitForwarded(ctx context.Context, raws [][]byte, when answerTime) ([]Answer, error) {
-	if sb.raft.leader() != sb.cfg.Name || sb.agreement.signerDown() { // it is about to hand over
+	if sb.raft.leader() != sb.cfg.Name || sb.agreement.signerDown() { // without a signer, it is about to hand over
 		return nil, ErrNoLeader
 	}
 	if full := sb.fitness.diskFull(); full != nil {

@@ -14,9 +14,9 @@ import (
 	"carbonledger/tx"
 )
 
-// A forwarded request is a list of transactions. Its answer is a code and a list.
+// A forwarded request is a list of encoded transactions. The leader's reply is a one-byte code and a list.
 
-// Codes of an answer to forwarded transactions.
+// These codes begin the leader's reply to a forwarded request. They stand for its receipts or for the kind of error.
 const (
 	codeReceipts = iota
 	codeNoLeader
@@ -33,6 +33,7 @@ const (
 // which earlier releases skip and do not send.
 var bookingTag = []byte{0xf8, 0x7f}
 
+// encodeAnswer encodes the result of a forwarded request as a reply code and a list of byte strings.
 func encodeAnswer(receipts []Answer, err error) (code byte, list [][]byte) {
 	var refused *Refused
 	var later *Later
@@ -78,6 +79,8 @@ func encodeAnswer(receipts []Answer, err error) (code byte, list [][]byte) {
 	return code, list
 }
 
+// decodeAnswer decodes the leader's reply to a request of want transactions. A malformed reply or an unknown code
+// yields ErrUnknownOutcome, because the leader may have committed the request.
 func decodeAnswer(code byte, list [][]byte, want int) ([]Answer, error) {
 	switch {
 	case code == codeReceipts && len(list) == want:
@@ -96,7 +99,7 @@ func decodeAnswer(code byte, list [][]byte, want int) ([]Answer, error) {
 	case code == codeNoLeader:
 		return nil, ErrNoLeader
 	case code == codeDiskFull:
-		// It hands over as soon as a voter can lead that has room.
+		// The caller retries: the leader hands over as soon as a voter with free space can lead.
 		return nil, fmt.Errorf("%w (the leader's disk is nearly full)", ErrNoLeader)
 	case code == codeOneSite && len(list) == 1:
 		return nil, fmt.Errorf("%w%s", ErrOneSite, list[0])
@@ -116,7 +119,7 @@ func decodeAnswer(code byte, list [][]byte, want int) ([]Answer, error) {
 	return nil, ErrUnknownOutcome
 }
 
-// sendList writes a prefix and a list, in one write unless they are large.
+// sendList writes the prefix bytes and then the list in writeList's format, in a single write unless they are large.
 func sendList(w io.Writer, list [][]byte, prefix ...byte) error {
 	size := len(prefix) + 4
 	for _, b := range list {
@@ -128,8 +131,8 @@ func sendList(w io.Writer, list [][]byte, prefix ...byte) error {
 	return to.Flush()
 }
 
-// writeList writes a count and that many pieces, each after its length. The
-// first error stays in the writer until Flush.
+// writeList writes the number of elements, and then each element preceded by its length. The numbers are 32-bit
+// big-endian. The writer keeps the first error until Flush.
 func writeList(to *bufio.Writer, list [][]byte) {
 	var n [4]byte
 	binary.BigEndian.PutUint32(n[:], uint32(len(list)))
@@ -143,6 +146,7 @@ func writeList(to *bufio.Writer, list [][]byte) {
 
 var errTooMuch = errors.New("consensus: a peer's message is too large")
 
+// readList reads a list that writeList wrote. It returns errTooMuch if the list exceeds the size limits of a request.
 func readList(from *bufio.Reader) ([][]byte, error) {
 	var n [4]byte
 	if _, err := io.ReadFull(from, n[:]); err != nil {

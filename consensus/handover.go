@@ -11,11 +11,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// handover moves the leadership to another voter, for every reason. Raft's own transfer is not used: it refuses writes
-// while the target catches up, needs the main loop, and can stay "in progress" for good (hashicorp/raft#696).
+// handover transfers leadership to another voter. It replaces Raft's own transfer, which refuses writes while the
+// target catches up, needs the main loop, and can stay "in progress" permanently (hashicorp/raft#696).
 //
-// All it sends is TimeoutNow, which starts an ordinary election, so safety does not depend on it. Each wait is bounded,
-// and the only state is the hold on new blocks, which ends with the call.
+// It sends only TimeoutNow, which starts an ordinary election, so safety does not depend on it. Each wait is bounded,
+// and its only state is the hold on new blocks, which ends with the call.
 type handover struct {
 	cfg        *Config
 	life       *lifecycle
@@ -26,11 +26,12 @@ type handover struct {
 	pace       *pace
 	transport  *transport
 
-	// turn is held by the one planned handover that is under way.
+	// turn is a semaphore that admits one planned handover at a time.
 	turn chan struct{}
 }
 
-// planned hands over once the target has the whole log, and logs a failure. It takes four leases at most.
+// planned transfers leadership to the named voter once that voter has the whole log, and logs a failure. The transfer
+// takes four leases at most.
 func (h *handover) planned(ctx context.Context, name string) error {
 	select {
 	case h.turn <- struct{}{}:
@@ -45,6 +46,8 @@ func (h *handover) planned(ctx context.Context, name string) error {
 	return nil
 }
 
+// transfer performs the steps of a planned handover (ADR 076): it waits until the named voter nearly has the whole log,
+// pauses new blocks, waits until it has the last entry, and makes it start an election.
 func (h *handover) transfer(ctx context.Context, name string) error {
 	if !h.raft.leads() {
 		return raft.ErrNotLeader
@@ -65,7 +68,7 @@ func (h *handover) transfer(ctx context.Context, name string) error {
 	}
 
 	defer h.pace.hold()()
-	waitUntil(ctx, lease, h.pace.allExecuted) // otherwise their outcome would be unknown here
+	waitUntil(ctx, lease, h.pace.allExecuted) // otherwise the blocks in flight would end with an unknown outcome
 	if !waitUntil(ctx, lease/2, func() bool { return deposed() || within(0) }) {
 		return errors.New("it has not stored the last entry")
 	}
@@ -83,10 +86,11 @@ func (h *handover) transfer(ctx context.Context, name string) error {
 	return nil
 }
 
-// urgent hands over to the standby with the longest log. It waits neither for that log nor for Raft's main loop, which
-// may hang. The caller has stopped proposing; if this fails, the followers replace the leader.
+// urgent transfers leadership at once to the voter in among that has the longest log; why is logged. It waits neither
+// for that voter to catch up nor for Raft's main loop, which may hang. The caller must have stopped proposing. If the
+// transfer fails, the followers replace the leader by an ordinary election.
 func (h *handover) urgent(among []standby, why string) {
-	pause(h.life.ctx, h.cfg.stallUnit()/10) // entries on their way may still change who has the longest log
+	pause(h.life.ctx, h.cfg.stallUnit()/10) // entries in transit may still change which log is longest
 	stored := h.followers.stored
 	to := slices.MaxFunc(among, func(a, b standby) int {
 		return cmp.Or(cmp.Compare(stored(a.Address), stored(b.Address)),
@@ -101,11 +105,11 @@ func (h *handover) urgent(among []standby, why string) {
 	}
 }
 
-// callElection makes a voter stand at once.
+// callElection sends TimeoutNow to a voter, which makes it start an election at once.
 func (h *handover) callElection(ctx context.Context, to raft.Server) error {
 	sent := make(chan error, 1)
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(h.cfg.serverID()), Addr: []byte(h.cfg.Name)}
-	go func() { // it ends with the transport
+	go func() { // ends at the latest when the transport is closed
 		sent <- h.transport.TimeoutNow(to.ID, to.Address, &raft.TimeoutNowRequest{RPCHeader: header}, new(raft.TimeoutNowResponse))
 	}()
 	select {
@@ -116,14 +120,16 @@ func (h *handover) callElection(ctx context.Context, to raft.Server) error {
 	}
 }
 
-// standby is a voter that works much faster than this node.
+// standby is a voter that could take over from this node because it works much faster, with the vitals that it
+// reported.
 type standby struct {
 	raft.Server
 	vitals
 }
 
-// fasterMajority returns a majority of voters whose steps take a fraction of the given one, or nil. Leaving out those
-// that are recovering keeps leadership from circling when it is the leader's load that slows a node down.
+// fasterMajority polls the other voters, and returns a majority of voters whose steps of work take less than
+// step/slowTimes, or nil if there is none. Voters that were stalled recently count only if withRecovering is set.
+// Excluding them keeps leadership from circling when it is the leader's load that slows a node down.
 func (h *handover) fasterMajority(ctx context.Context, step time.Duration, withRecovering bool) (faster []standby) {
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.stallUnit())
 	defer cancel()

@@ -21,7 +21,7 @@ type lifecycle struct {
 	work    sync.WaitGroup
 
 	failOnce sync.Once
-	// done is closed when the node has failed; err is the cause.
+	// done is closed when the node has failed or is shutting down; err is the cause.
 	done chan struct{}
 	err  error
 
@@ -38,8 +38,8 @@ func newLifecycle(cfg *Config) *lifecycle {
 	return &lifecycle{cfg: cfg, ctx: ctx, cancel: cancel, done: make(chan struct{})}
 }
 
-// run starts a goroutine that ends with the node. It is false, and nothing
-// starts, when the node is ending already.
+// run calls f in a new goroutine, with a context that is cancelled when the node stops. It returns false, without
+// calling f, if the node is already stopping.
 func (lc *lifecycle) run(f func(context.Context)) bool {
 	lc.startMu.Lock()
 	defer lc.startMu.Unlock()
@@ -58,7 +58,7 @@ func (lc *lifecycle) stop() {
 	lc.cancel()
 }
 
-// fail ends the node's part for good. The first reason counts.
+// fail marks the node as permanently stopped, with err as the cause. Only the first call has an effect.
 func (lc *lifecycle) fail(err error) {
 	lc.failOnce.Do(func() {
 		lc.err = err
@@ -72,7 +72,7 @@ func (lc *lifecycle) fail(err error) {
 	})
 }
 
-// failure implements Node.Err.
+// failure returns the error with which the node stopped, or nil if it has not stopped.
 func (lc *lifecycle) failure() error {
 	select {
 	case <-lc.done:
@@ -86,13 +86,13 @@ func (lc *lifecycle) setProblem(text string) { lc.problem.Store(&text) }
 
 var errRetired = errors.New("consensus: this node no longer takes part")
 
-// supersede ends this node's part in consensus: the register goes on elsewhere.
+// supersede records that a forced recovery, described by how, has replaced this validator.
 func (lc *lifecycle) supersede(how string) {
 	lc.superseded.Store(&how)
 	lc.setProblem(how)
 }
 
-// checkSuperseded is the error of whoever asks a node that was superseded for its part.
+// checkSuperseded returns an ErrSuperseded if a forced recovery has replaced this validator, and nil otherwise.
 func (lc *lifecycle) checkSuperseded() error {
 	if how := lc.superseded.Load(); how != nil {
 		return fmt.Errorf("%w: %s", ErrSuperseded, *how)
@@ -100,7 +100,7 @@ func (lc *lifecycle) checkSuperseded() error {
 	return nil
 }
 
-// pause returns false if ctx ends first.
+// pause sleeps for length and returns true, or returns false as soon as ctx ends.
 func pause(ctx context.Context, length time.Duration) bool {
 	select {
 	case <-ctx.Done():
@@ -120,7 +120,7 @@ func waitUntil(ctx context.Context, limit time.Duration, holds func() bool) bool
 	return true
 }
 
-// nudge signals on a channel with a buffer of one, unless a signal is waiting there.
+// nudge sends a wake-up signal on c, which has a buffer of one. It does not block if a signal is already pending.
 func nudge(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:

@@ -12,11 +12,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The ledger lists the validators. Raft's configuration follows the list: the leader moves
-// it, and the others take only what follows.
+// The ledger lists the validators, and Raft's configuration follows that list. The leader changes the configuration,
+// and followers accept only a configuration that follows from the list.
 
-// settledBlocks is after how many blocks the voters that the ledger lists have their votes:
-// the leader moves Raft's configuration after the ledger within seconds.
+// settledBlocks is the number of blocks after which Raft's configuration is assumed to reflect a change in the ledger's
+// list of validators. The leader normally applies such a change within seconds.
 const settledBlocks = 4096
 
 // membership changes the validators safely. It refuses transactions that would leave no running majority, and moves
@@ -34,7 +34,7 @@ type membership struct {
 	transport  *transport
 	handover   *handover
 
-	// turn is held by the one request that may change the validators.
+	// turn is a semaphore that admits one request at a time that may change the validators.
 	turn chan struct{}
 }
 
@@ -45,7 +45,8 @@ func (mb *membership) reconfigure() {
 		return s.ID == mb.cfg.serverID() || mb.followers.reachable(s.Address, lease)
 	}
 	step, ok := nextStep(have, servers(mb.validators.all()), mb.cfg.serverID(), running)
-	// A removed voter must execute its removal in order to sign it.
+	// A running voter stays in Raft while signatures for the validator chain are pending: it must execute its own
+	// removal in order to sign it.
 	if !ok || step.action == remove && running(step.Server) && mb.cfg.Keeper != nil && mb.cfg.Keeper.Signing() {
 		return
 	}
@@ -83,7 +84,7 @@ const (
 	handOver    action = "hand over"
 )
 
-// steps returns the changes from one configuration to another that Raft can make now.
+// steps returns the single-server changes that Raft can make now to move the configuration have towards want.
 func steps(have, want []raft.Server) (all []step) {
 	for _, h := range have {
 		if !slices.ContainsFunc(want, func(w raft.Server) bool { return w.ID == h.ID }) {
@@ -93,7 +94,7 @@ func steps(have, want []raft.Server) (all []step) {
 	for _, w := range want {
 		i := slices.IndexFunc(have, func(h raft.Server) bool { return h.Address == w.Address })
 		switch {
-		case i >= 0 && (have[i] == w || have[i].ID != w.ID): // done, or another directory has to give up the name first
+		case i >= 0 && (have[i] == w || have[i].ID != w.ID): // done, or the name's old incarnation must be removed first
 		case w.Suffrage == raft.Voter:
 			all = append(all, step{addVoter, w})
 		case i >= 0:
@@ -105,8 +106,8 @@ func steps(have, want []raft.Server) (all []step) {
 	return all
 }
 
-// nextStep chooses a step after which a majority of the voters is running, and false if there is none. If the wanted
-// configuration has such a majority, there always is one.
+// nextStep chooses a change from have towards want after which a majority of the voters is running, and returns false
+// if there is none. As long as want differs from have and has such a majority, there always is one.
 //
 // A leader hands over before it loses its vote. If it crashed with that change in its log alone, it would neither
 // stand for election nor vote for a node with a shorter log.
@@ -120,7 +121,7 @@ func nextStep(have, want []raft.Server, leader raft.ServerID, running func(raft.
 		}
 		return -1
 	}
-	margin := 0 // running voters less the others
+	margin := 0 // running voters minus stopped voters
 	for _, s := range have {
 		margin += weight(s)
 	}
@@ -150,17 +151,19 @@ func nextStep(have, want []raft.Server, leader raft.ServerID, running func(raft.
 	if len(successors) == 0 {
 		return step{}, false
 	}
-	return step{handOver, successors[rand.N(len(successors))]}, true // one that lags must not be tried for ever
+	// The choice is random, so that a successor that lags is not retried indefinitely.
+	return step{handOver, successors[rand.N(len(successors))]}, true
 }
 
+// logChange waits for a change of Raft's configuration to complete, and logs a failure.
 func (mb *membership) logChange(f raft.IndexFuture) {
 	if err := mb.raft.await(f); err != nil {
 		mb.cfg.Logger.Warn("consensus: change the membership", "error", err)
 	}
 }
 
-// pendingMembership compares the ledger's list with Raft's configuration, which
-// is empty where this node has not heard of any yet.
+// pendingMembership describes each difference between the ledger's list of validators and Raft's configuration,
+// servers. It returns nil if they match, or if this node has not received a configuration yet.
 func pendingMembership(listed []tx.Validator, servers []raft.Server) (pending []string) {
 	have := map[raft.ServerID]raft.ServerSuffrage{}
 	for _, s := range servers {
@@ -190,12 +193,12 @@ func pendingMembership(listed []tx.Validator, servers []raft.Server) (pending []
 	return pending
 }
 
-// configurationFits says whether a configuration follows from the validators that the
-// ledger lists, or has listed a short time ago: it names nobody else, and leaves nobody
-// out who is long a voter.
+// configurationFits reports whether an encoded Raft configuration follows from the ledger's lists of validators in the
+// last settledBlocks blocks: it has no server that they lack, and omits no voter that all of them have. A malformed
+// configuration is a protocol violation.
 func (vs *validatorSet) configurationFits(data []byte) (fits bool, err error) {
 	if !vs.stores.ledger().IndexKnown() {
-		return true, nil // it hears entries of long ago, and votes nowhere
+		return true, nil // a rebuilt ledger is sent old entries, and its node has no vote
 	}
 	servers, err := decodeServers(data)
 	if err != nil {
@@ -208,7 +211,8 @@ func (vs *validatorSet) configurationFits(data []byte) (fits bool, err error) {
 	return follows(servers, lists), nil
 }
 
-// decodeServers is raft.DecodeConfiguration, which panics where it cannot.
+// decodeServers decodes a Raft configuration. It returns an error where raft.DecodeConfiguration would panic, and for a
+// non-canonical encoding.
 func decodeServers(data []byte) (servers []raft.Server, err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -222,6 +226,8 @@ func decodeServers(data []byte) (servers []raft.Server, err error) {
 	return c.Servers, nil
 }
 
+// follows reports whether a Raft configuration is consistent with the given lists of validators: its servers are
+// distinct, each appears in some list, and it has every voter that appears in all lists.
 func follows(servers []raft.Server, lists [][]tx.Validator) bool {
 	listed := func(list []tx.Validator, s raft.Server) bool {
 		return slices.ContainsFunc(list, func(v tx.Validator) bool { return server(v) == s })

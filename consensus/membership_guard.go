@@ -21,12 +21,13 @@ const (
 	// reportWait is how long a change waits for validators to report. It is shorter than a client's first attempt,
 	// because a follower that gives up before the leader's refusal must report an unknown outcome.
 	reportWait = 2 * time.Second
-	// guardLeases is for how many leases a change waits for Raft to follow it.
+	// guardLeases is how many leases the receipt of a change of validators waits for Raft's configuration to follow it.
 	guardLeases = 5
 )
 
-// transactions returns, by position, the transactions of a request that concern the membership. Only the
-// ministry's count: the ledger rejects those of other parties, who must not learn which validators are down.
+// transactions returns the transactions of a request that may change the membership, by index, or nil if there are
+// none. Only the ministry's count: the ledger rejects those of other parties, who must not learn which validators are
+// down.
 func (mb *membership) transactions(all []tx.Verified) (found map[int]tx.Verified) {
 	for i := range all {
 		body := all[i].Body()
@@ -46,8 +47,9 @@ func (mb *membership) transactions(all []tx.Verified) (found map[int]tx.Verified
 // submitFunc proposes a request that has passed admission, and waits for its receipts.
 type submitFunc func(context.Context, *checkedRequest, answerTime) ([]Answer, error)
 
-// submit submits a request that concerns the membership. Such requests go one at a time, and each keeps
-// its turn until its outcome is known, also if its caller gives up: the next check must see what it did.
+// submit checks a request that may change the membership, and proposes it with the given function if it is safe. Such
+// requests run one at a time. Each blocks the next until its outcome is known, even if its caller gives up, because the
+// next check must see its effect.
 func (mb *membership) submit(ctx context.Context, e *checkedRequest, submit submitFunc) ([]Answer, error) {
 	select {
 	case mb.turn <- struct{}{}:
@@ -58,13 +60,14 @@ func (mb *membership) submit(ctx context.Context, e *checkedRequest, submit subm
 	done := make(chan error, 1)
 	begun := mb.life.run(func(life context.Context) {
 		defer func() { <-mb.turn }()
-		// The barrier executes blocks whose outcome was reported as unknown.
+		// The barrier waits for blocks whose outcome was reported as unknown, so that the check sees their effect.
 		term := mb.raft.CurrentTerm()
 		if mb.raft.await(mb.raft.Barrier(0)) != nil {
 			done <- ErrNoLeader
 			return
 		}
 		err := mb.check(ctx, e.verified)
+		// The check is void in a new term: another leader may have changed the validators meanwhile.
 		if mb.raft.CurrentTerm() != term || ctx.Err() != nil && err == nil {
 			err = ErrNoLeader
 		}
@@ -106,8 +109,8 @@ func (mb *membership) awaitConfiguration(ctx context.Context) {
 	_ = mb.raft.await(mb.raft.Barrier(0)) // commits the last step
 }
 
-// check refuses a request that can lead to an unsafe membership. A validator counts as running only once
-// it has reported since the check began, so one that crashed a moment ago does not.
+// check returns a *Refused if a request can lead to an unsafe membership, such as one without a running majority. A
+// validator counts as running only if it has reported since the check began, so one that crashed a moment ago does not.
 func (mb *membership) check(ctx context.Context, request []tx.Verified) error {
 	all, err := mb.outcomesOf(request)
 	refuse := func(position int, why error) error {
@@ -136,7 +139,7 @@ func (mb *membership) check(ctx context.Context, request []tx.Verified) error {
 				refusal = refuse(then.transaction, err)
 			}
 		}
-		// A validator whose node key changes must be seen to be silent.
+		// A change of node key needs the full wait, to establish that the validator no longer runs with its old key.
 		if refusal == nil && (time.Since(began) >= twoReports || !slices.ContainsFunc(all[1:], now.otherNodeKeys)) {
 			if position, err := mb.checkKeys(ctx, now, all[1:]); err != nil {
 				return refuse(position, err)
@@ -156,7 +159,8 @@ func (mb *membership) check(ctx context.Context, request []tx.Verified) error {
 	}
 }
 
-// outcomesOf is outcomes for the transactions of a request that the ledger has not answered yet.
+// outcomesOf returns the current membership, followed by every other that a request can lead to. It ignores
+// transactions that the ledger has already answered.
 func (mb *membership) outcomesOf(request []tx.Verified) ([]clusterConfig, error) {
 	foreseen, err := mb.stores.ledger().Foresee(request)
 	if err != nil {
@@ -176,7 +180,8 @@ func (mb *membership) outcomesOf(request []tx.Verified) ([]clusterConfig, error)
 	return all, errors.Join(err, v.Close())
 }
 
-// healthSince returns, by name, which validators have reported since a moment, and which of these are behind a height.
+// healthSince returns the health of each validator, by name. A peer is up if it has reported after since, and is
+// neither diverged nor banned. It is behind if it has not executed height, or follows another leader.
 func (mb *membership) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
 	leader, banned := mb.raft.leader(), mb.bans.names()
 	view := mb.agreement.view()
@@ -192,8 +197,8 @@ func (mb *membership) healthSince(validators []tx.Validator, since time.Time, he
 	return health
 }
 
-// checkIdentities refuses a new data directory under the name of a voter or of a validator of genesis, with which it
-// cannot start, and a vote for a validator that has not followed the ledger without one.
+// checkIdentities refuses two kinds of change from now to then: giving the name of a voter or of a genesis validator to
+// a new data directory, whose node could not start, and adding a voter that has not been a non-voter first.
 func checkIdentities(genesis []tx.Validator, now, then clusterConfig) error {
 	for _, v := range then.validators {
 		old, listed := named(now.validators, v.Name)
@@ -210,7 +215,8 @@ func checkIdentities(genesis []tx.Validator, now, then clusterConfig) error {
 	return nil
 }
 
-// checkRunning refuses a vote for a validator that is not running, and a membership whose running voters cannot commit.
+// checkRunning refuses a change from now to then that gives a vote to a validator that is down or behind, replaces the
+// node key of a running voter, or leaves too few running voters to acknowledge transactions.
 func checkRunning(now, then clusterConfig, health map[string]quorum.Member) error {
 	var members []quorum.Member
 	var missing, moved []string
@@ -228,7 +234,8 @@ func checkRunning(now, then clusterConfig, health map[string]quorum.Member) erro
 		case !m.Up || m.Behind:
 			missing = append(missing, v.Name)
 		case old.Address != v.Address:
-			// One wrong address does no harm, because its node still dials the others.
+			// One wrong address does no harm, because that node still dials the others. Further moved voters count as
+			// down.
 			moved = append(moved, v.Name)
 			m.Up = len(moved) == 1
 		}

@@ -13,8 +13,9 @@ import (
 	"carbonledger/tx"
 )
 
-// checkKeys refuses a key that its validators do not hold. Checkpoints would stop, and a set that cannot sign would
-// break the validator chain for good.
+// checkKeys refuses a change that relies on a cosigning key or log key which the validators do not hold. Checkpoints
+// would stop, and a voter set that cannot sign would break the validator chain permanently. With an error, it returns
+// the index of the offending transaction in its request.
 func (mb *membership) checkKeys(ctx context.Context, now clusterConfig, outcomes []clusterConfig) (position int, err error) {
 	if mb.cfg.Keeper == nil {
 		return 0, nil
@@ -28,9 +29,10 @@ func (mb *membership) checkKeys(ctx context.Context, now clusterConfig, outcomes
 		return !slices.ContainsFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })
 	}
 	logKey := mb.cfg.Keeper.Chain().Last().LogKey
+	// publishes reports whether a running voter of m holds the current log key. An earlier release is assumed to.
 	publishes := func(m clusterConfig) bool {
 		if self, _ := named(m.validators, mb.cfg.Name); self.Voter && !lacks(self.Name, logKey[:]) {
-			return true // without asking
+			return true // no need to poll the peers
 		}
 		return slices.ContainsFunc(votersOf(m.validators), func(v tx.Validator) bool {
 			keys, answered := held()[v.Name]
@@ -39,7 +41,7 @@ func (mb *membership) checkKeys(ctx context.Context, now clusterConfig, outcomes
 	}
 	for _, then := range outcomes {
 		if mb.stores.ledger().Head().ProtocolVersion < 3 {
-			then.logKey = nil // the ledger refuses it, and names the version
+			then.logKey = nil // the ledger rejects it, with a reason that names the version
 		}
 		if then.logKey == nil && logKey != (voterchain.Key{}) && !publishes(then) && publishes(now) {
 			return then.transaction, errors.New(`no running voter would hold the log's key: first install it with "carbonledger init log-key"`)
@@ -65,7 +67,8 @@ func (mb *membership) checkKeys(ctx context.Context, now clusterConfig, outcomes
 	return 0, nil
 }
 
-// heldKeys has an entry for each validator that answers. That of an earlier release is nil.
+// heldKeys polls the validators for the public cosigning keys and log keys that they hold, and returns them by name. A
+// validator that does not reply has no entry, and the entry of one that runs an earlier release is nil.
 func (mb *membership) heldKeys(ctx context.Context, validators []tx.Validator) map[string][][]byte {
 	ctx, cancel := context.WithTimeout(ctx, reportWait/2)
 	defer cancel()

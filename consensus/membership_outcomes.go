@@ -10,18 +10,19 @@ import (
 	"carbonledger/tx"
 )
 
-// clusterConfig is what decides whether the ledger can commit: the validators, and at how many sites voters must run.
+// clusterConfig is a current or possible membership. It holds the settings that decide whether the ledger can
+// acknowledge transactions: the validators, and the number of sites at which voters must be running.
 type clusterConfig struct {
 	validators []tx.Validator
 	sites      int
-	// logKey is nil unless the request sets it.
+	// logKey is the new key of the transparency log, or nil unless the request sets one.
 	logKey []byte
-	// transaction is the position in its request of the last transaction that led here.
+	// transaction is the index, in its request, of the last transaction that led to this membership.
 	transaction int
 }
 
 const (
-	// sitesParameter is the ledger's parameter behind membership.sites.
+	// sitesParameter names the ledger parameter that sets how many sites must have a block before it is acknowledged.
 	sitesParameter = "sites.acknowledged"
 	// maxOutcomes bounds the memberships that one request can lead to. Eight independent changes always fit.
 	maxOutcomes = 256
@@ -39,7 +40,8 @@ func concernsMembership(o tx.Operation) bool {
 	return changesMembership(o) || o.GetApprove() != nil || slices.ContainsFunc(o.GetPrepare().GetOperations(), changesMembership)
 }
 
-// after applies operations as the ledger would. It returns false where the ledger is sure to reject them.
+// after returns the membership that results if the ledger applies the operations to m. It returns false if the ledger
+// is certain to reject them.
 func (m clusterConfig) after(operations ...tx.Operation) (clusterConfig, bool) {
 	without := func(name string) []tx.Validator {
 		return slices.DeleteFunc(slices.Clone(m.validators), func(v tx.Validator) bool { return v.Name == name })
@@ -77,7 +79,7 @@ func (m clusterConfig) equal(other clusterConfig) bool {
 		})
 }
 
-// otherNodeKeys reports whether a validator has another node key in then.
+// otherNodeKeys reports whether any validator of m has a different node key in the membership then.
 func (m clusterConfig) otherNodeKeys(then clusterConfig) bool {
 	return slices.ContainsFunc(then.validators, func(v tx.Validator) bool {
 		old, listed := named(m.validators, v.Name)
@@ -85,7 +87,7 @@ func (m clusterConfig) otherNodeKeys(then clusterConfig) bool {
 	})
 }
 
-// merge adds to a set of memberships those that it lacks.
+// merge appends to set each membership in more that it does not contain yet, and returns the result.
 func merge(set []clusterConfig, more ...clusterConfig) []clusterConfig {
 	for _, m := range more {
 		if !slices.ContainsFunc(set, m.equal) {
@@ -95,9 +97,9 @@ func merge(set []clusterConfig, more ...clusterConfig) []clusterConfig {
 	return set
 }
 
-// outcomes returns today's membership, followed by every other that the transactions can lead to. Any of them may be
-// rejected or lost with its leader, and an approval may or may not be the last one needed, so no change may rely on an
-// earlier transaction. The map has the transactions by their position in the request.
+// outcomes returns the current membership, followed by every other that the transactions can lead to. Any transaction
+// may be rejected or lost with its leader, and an approval may or may not be the last one needed, so no change may rely
+// on an earlier transaction. transactions is keyed by index in the request.
 func outcomes(v *state.View, transactions map[int]tx.Verified) ([]clusterConfig, error) {
 	validators, err1 := v.Validators()
 	sites, err2 := v.AcknowledgedSites()
@@ -141,7 +143,8 @@ func outcomes(v *state.View, transactions map[int]tx.Verified) ([]clusterConfig,
 	return all, nil
 }
 
-// preparedOperations returns what an approval may carry out: it waits on the ledger, or earlier in the same request.
+// preparedOperations returns the operations that approving the prepared transaction id may execute, or nil if no such
+// transaction is waiting. It looks among those prepared earlier in the same request (inRequest), then on the ledger.
 func preparedOperations(v *state.View, inRequest map[string][]tx.Operation, id []byte) ([]tx.Operation, error) {
 	if operations, ok := inRequest[string(id)]; ok || len(id) != len(tx.ID{}) {
 		return operations, nil

@@ -58,9 +58,9 @@ type Node struct {
 	responder *responder
 }
 
-// Start opens the ledger and begins to take part. It returns as soon as the
-// ledger can be read; that the node may not take part, for example because its
-// peers remember more than it does, is the error of Err after Done.
+// Start opens the ledger and starts the node. It returns as soon as the ledger can be read, and joins consensus in the
+// background. If the node may not join, for example because its peers' records show that it has lost data, Done is
+// closed and Err returns the reason.
 func Start(cfg Config) (*Node, error) {
 	if err := cfg.setDefaults(); err != nil {
 		return nil, err
@@ -86,7 +86,8 @@ func Start(cfg Config) (*Node, error) {
 	return n, nil
 }
 
-// start brings the opened ledger up to the newest snapshot, learns the validators, and begins to serve the peers.
+// start restores the newest snapshot if the opened ledger is behind it, loads the validators, and starts to serve
+// peers.
 func (n *Node) start() error {
 	cfg := &n.cfg
 	if err := errors.Join(restoreAtStart(n.stores, cfg.Snapshots), joinLog(cfg.Log, cfg.Snapshots)); err != nil {
@@ -95,7 +96,7 @@ func (n *Node) start() error {
 	if cfg.Superseded != "" {
 		n.life.supersede(cfg.Superseded)
 	}
-	if n.fsm.reloadValidators(); n.validators.listed.Load() == nil { // the store is damaged just there
+	if n.fsm.reloadValidators(); n.validators.listed.Load() == nil { // the list of validators could not be read
 		return n.life.failure()
 	}
 	if r := cfg.Refounding; r != nil && n.stores.ledger().Head().Height <= r.Kept.Height {
@@ -121,7 +122,8 @@ func (n *Node) start() error {
 	return nil
 }
 
-// end ends everything that run started.
+// end stops the node's goroutines and waits for them, and closes the listeners and the transport. It stops neither Raft
+// nor the stores.
 func (n *Node) end() error {
 	n.life.stop()
 	for _, l := range n.listeners {
@@ -132,6 +134,7 @@ func (n *Node) end() error {
 	return n.transport.Close()
 }
 
+// listen accepts each kind of stream that peers open, and serves every stream on its own goroutine.
 func (n *Node) listen() error {
 	serve := func(name string, handle func(net.Conn)) error {
 		l, err := n.cfg.Network.Listen(name)
@@ -168,7 +171,8 @@ func (n *Node) listen() error {
 	)
 }
 
-// startRaft asks the peers what they remember of this node, then starts Raft.
+// startRaft checks with the peers that this node has lost no data, and then starts Raft and the background loops. The
+// check comes first, because a voter that has forgotten a vote or an entry must not take part in an election.
 func (n *Node) startRaft(ctx context.Context) {
 	if err := n.rollback.run(ctx); err != nil {
 		if ctx.Err() == nil {
@@ -200,6 +204,8 @@ func (n *Node) startRaft(ctx context.Context) {
 	}
 	r.RegisterObserver(raft.NewObserver(nil, false, n.raft.leaderChanges.observe))
 	n.raft.Raft = r
+	// Replay before the filter lets peers' messages in, so that none can replace an entry that was executed before a
+	// crash.
 	n.filter.replay(ctx)
 	close(n.raft.started)
 	n.transport.prepareStreams()
@@ -211,9 +217,8 @@ func (n *Node) startRaft(ctx context.Context) {
 	n.life.run(n.snapshotter.scrubSnapshots)
 }
 
-// bootstrap writes the first configuration into an empty log, alike on every
-// founding voter. A node that genesis does not name founds nothing: the leader
-// adds it when the ledger says so.
+// bootstrap writes the initial Raft configuration into an empty log, identically on every voter of the genesis
+// document. It does nothing on other nodes, which the leader adds once the ledger lists them.
 func (n *Node) bootstrap() error {
 	existing, err := raft.HasExistingState(n.cfg.Log, n.cfg.Log, n.cfg.Snapshots)
 	if err != nil {
@@ -231,8 +236,8 @@ func (n *Node) bootstrap() error {
 		return nil
 	}
 	if !n.stores.ledger().IndexKnown() {
-		// All founders with rebuilt ledgers would begin a second log, whose first
-		// blocks would pass for those that they have.
+		// If all founding voters had rebuilt ledgers, they would start a second Raft log, whose first blocks would be
+		// mistaken for those already executed.
 		return n.rollback.lostError("its Raft log is empty, its state was rebuilt from an archive")
 	}
 	err = raft.BootstrapCluster(n.cfg.raftConfig(), n.cfg.Log, n.cfg.Log, n.cfg.Snapshots, n.transport, raft.Configuration{Servers: servers})
@@ -242,16 +247,16 @@ func (n *Node) bootstrap() error {
 	return nil
 }
 
-// Shutdown hands over leadership, lets no more in and stops. The ledger's last
-// writes need not reach the disk: the Raft log replays them.
+// Shutdown hands over leadership, refuses further requests and stops the node. ctx limits only the handover. The
+// ledger's last writes need not reach the disk, because the Raft log replays them.
 func (n *Node) Shutdown(ctx context.Context) error {
 	if n.raft.leads() && n.life.failure() == nil && ctx.Err() == nil {
 		n.succession.leave(ctx)
 	}
 	n.proposer.stopProposing()
 	n.life.fail(ErrStopping)
-	// Everyone who waits for Raft ends while Raft still runs: what it finds in
-	// its queues when it ends it never answers.
+	// The goroutines that wait for Raft must end while it still runs: Raft never answers the futures that are queued
+	// when it shuts down.
 	errs := []error{n.end()}
 	if r := n.raft.running(); r != nil {
 		errs = append(errs, r.Shutdown().Error())

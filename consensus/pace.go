@@ -6,38 +6,37 @@ import (
 )
 
 const (
-	// maxInFlight blocks, at most, are proposed and not yet executed alike by a
-	// majority. It is also what makes a leader wait for the slowest member of its
-	// quorum.
+	// maxInFlight limits the blocks that are proposed but not yet agreed on by a majority. It also provides
+	// back-pressure: a leader cannot run ahead of the slowest member of its quorum.
 	maxInFlight = 12
-	// timePerBlock is the time for which one block in flight is enough.
+	// timePerBlock is the round-trip time for which the leader allows one more block in flight.
 	timePerBlock = 5 * time.Millisecond
-	// tripWindow are compared for so long: a network may change.
+	// tripWindow is the period over which the shortest round trip is measured. Older samples expire, because the
+	// network may change.
 	tripWindow = 10 * time.Second
 )
 
-// pace says how many blocks may be on their way: enough to fill the round trip between the
-// validators. What waits then goes into one block, which costs everybody less than many
-// small ones.
+// pace limits the leader's blocks in flight to the number that fills the round trip between the validators.
+// Transactions that arrive meanwhile share one block, which costs every validator less than many small ones.
 type pace struct {
 	mu       sync.Mutex
 	inFlight int
-	// executed are those of them that this node has executed.
+	// executed is the number of blocks in flight that this node has executed.
 	executed int
 	// held is set while a handover allows no new block.
 	held bool
-	// trip is the shortest time lately in which a majority executed a block alike, and next
-	// the shortest since a moment: it takes the place of trip.
+	// trip is the shortest recent time from proposing a block to a majority's agreement on it. next is the shortest in
+	// the current tripWindow, which began at since, and replaces trip when that window ends.
 	trip, next time.Duration
 	since      time.Time
-	// freed tells that one has arrived.
+	// freed is signalled when a block leaves flight or a hold ends, so that the leader may propose again.
 	freed chan struct{}
 }
 
 func newPace() *pace { return &pace{freed: make(chan struct{}, 1), since: time.Now()} }
 
-// begin takes a place for a block, if there is one. While many are due, as they are where
-// ledger time is far behind, all places may be taken.
+// begin reserves a slot for a block in flight, and reports whether one was free. With manyDue, which is set while
+// ledger time is catching up, all maxInFlight slots may be used, whatever the round trip.
 func (p *pace) begin(manyDue bool) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -48,7 +47,7 @@ func (p *pace) begin(manyDue bool) bool {
 	return true
 }
 
-// hold gives out no place until the returned function is called.
+// hold prevents new blocks from being proposed until the returned function is called.
 func (p *pace) hold() (resume func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -61,7 +60,7 @@ func (p *pace) hold() (resume func()) {
 	}
 }
 
-// clear gives back the places of the blocks that failed.
+// clear frees all slots, including those of failed blocks, when the leader stops proposing.
 func (p *pace) clear() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -74,35 +73,37 @@ func (p *pace) blockExecuted() {
 	p.executed++
 }
 
-// allExecuted reports whether the blocks in flight wait only for the others' reports.
+// allExecuted reports whether this node has executed every block in flight, so that only the peers' reports are
+// missing.
 func (p *pace) allExecuted() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.executed == p.inFlight
 }
 
-// idle reports whether no place is taken.
+// idle reports whether no block is in flight or being prepared.
 func (p *pace) idle() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.inFlight == 0
 }
 
-// alone reports whether the caller's place is the only one that is taken.
+// alone reports whether the slot that the caller reserved is the only one in use, so that no other block is in flight.
 func (p *pace) alone() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.inFlight == 1
 }
 
-// release gives back a place that was not used.
+// release frees a slot that begin reserved, but for which no block was proposed.
 func (p *pace) release() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.inFlight--
 }
 
-// end gives the place of a block back; took is how long the block was on its way.
+// end frees the slot of a block on which a majority has agreed. took, the block's time in flight, updates the estimate
+// of the round trip unless it is 0.
 func (p *pace) end(took time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

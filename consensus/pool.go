@@ -9,23 +9,25 @@ import (
 	"carbonledger/tx"
 )
 
-// item is an admitted transaction.
+// item is a transaction that has passed admission, with the data needed to schedule it and charge its quota.
 type item struct {
 	verified   tx.Verified
 	raw        []byte
 	operations []tx.Operation
-	// payer is the sender, or for a sender that is not on the ledger yet, the party that opens its account or key.
+	// payer is the party that is charged for the transaction: its sender or, if the sender is not on the ledger yet
+	// (newSender), the party that creates its account or key.
 	payer     string
 	newSender bool
 	account   account
 	protects  protection.Kind
-	// verification is the work of its signatures, and least a lower bound for the estimate of all its work.
+	// verification is the work of verifying the transaction's signatures. least is a lower bound for the estimate of
+	// its total work, raised when it does not fit into a block.
 	verification, least int64
 }
 
 func (it *item) size() int64 { return int64(len(it.raw)) }
 
-// protective reports whether transactions only reduce risk.
+// protective reports whether all the transactions only reduce risk, for example by withdrawing orders or revoking keys.
 func protective(items []item) bool {
 	return !slices.ContainsFunc(items, func(it item) bool { return it.protects == protection.None })
 }
@@ -37,32 +39,34 @@ func bytesOf(items []item) (size int) {
 	return size
 }
 
-// request is what one caller submitted. Its transactions are executed in the caller's order. A full block hands some
-// back, so a request is in at most one block in flight.
+// request holds the transactions of one submission, which are executed in the caller's order. A block that reaches its
+// work limit returns some of them to the pool, so to keep that order a request is in at most one block in flight.
 type request struct {
 	items    []item
 	receipts []Answer
 	queue    *queue
-	// The items before answered have receipts, and those from there to taken are in block.
+	// items[:answered] have their receipts, items[answered:taken] are in the block in flight, and the rest wait.
 	taken, answered int
 	block           *proposal
 	err             error
 	done            chan struct{}
-	// executed is nil unless the request is watched.
+	// executed receives the receipts as soon as the leader has executed the request. It is nil unless pool.watch was
+	// called.
 	executed chan []Answer
 }
 
-// lane names a queue. A party's protective requests have their own, so that they do not wait behind its others.
+// lane identifies a queue in the pool. A party's protective (risk-reducing) requests have their own lane, so that they
+// do not wait behind its other requests.
 type lane struct {
 	party      string
 	protective bool
 }
 
-// queue holds the requests of a lane until they end, oldest first.
+// queue holds the unfinished requests of one lane, oldest first.
 type queue struct {
 	lane     lane
 	requests []*request
-	// bytes of transactions that are in no block.
+	// bytes is the total size of the queue's transactions that still wait for a block.
 	bytes int
 }
 
@@ -72,11 +76,11 @@ type pool struct {
 	quotas *quotas
 
 	mu sync.Mutex
-	// turns are the queues, the next one to be served first.
+	// turns lists the queues in round-robin order, starting with the next one to be served.
 	turns   []*queue
 	waiting map[lane]*queue
 	bytes   int
-	// inFlight is the estimated work of each class in blocks that have not landed, and next the class whose turn it is.
+	// inFlight is the estimated work of the blocks in flight, by class. next is the class of the next block.
 	inFlight  [classes]int64
 	next      class
 	estimator estimator
@@ -88,9 +92,9 @@ func newPool(most int, q *quotas) *pool {
 	return &pool{most: most, quotas: q, waiting: map[lane]*queue{}, estimator: newEstimator(), arrived: make(chan struct{}, 1)}
 }
 
-// add queues a request in the shortest lane of its payers, and takes over its reservation. It fails with ErrOverloaded
-// when too much waits, although each lane always has a little room, and with the reason of shut when this node does not
-// lead.
+// add queues a request in the shortest lane of its payers. It takes over the quota reserved for the items, and refunds
+// it on failure. It returns the error given to shut if the pool is shut, and ErrOverloaded if it is full. Even in a
+// full pool, each lane may hold 1/64 of the capacity.
 func (p *pool) add(items []item) (*request, error) {
 	size, l := bytesOf(items), lane{items[0].payer, protective(items)}
 	p.mu.Lock()
@@ -123,9 +127,11 @@ func (p *pool) add(items []item) (*request, error) {
 	return r, nil
 }
 
+// count adds bytes, which may be negative, to the waiting bytes of q and of the pool. The caller holds p.mu.
 func (p *pool) count(q *queue, bytes int) { q.bytes, p.bytes = q.bytes+bytes, p.bytes+bytes }
 
-// watch returns a channel for a request's receipts, before a majority has confirmed them.
+// watch returns a channel that receives a request's receipts as soon as this node has executed it, before a majority
+// has agreed on them.
 func (p *pool) watch(r *request) <-chan []Answer {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -133,7 +139,8 @@ func (p *pool) watch(r *request) <-chan []Answer {
 	return r.executed
 }
 
-// executed tells the watchers of the requests that a block completes. The block stays in flight until answer or fail.
+// executed sends their receipts to the watched requests that an executed block completes. The block stays in flight
+// until answer or fail is called.
 func (p *pool) executed(b *proposal, applied *state.Applied) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -153,7 +160,8 @@ func (p *pool) executed(b *proposal, applied *state.Applied) {
 	}
 }
 
-// answer hands out a block's receipts and charges their work. What the block had no work left for waits again.
+// answer gives an agreed block's receipts to its requests, and charges their work to the quotas. Transactions that
+// exceeded the block's work limit return to their queues.
 func (p *pool) answer(b *proposal, applied *state.Applied) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -165,7 +173,7 @@ func (p *pool) answer(b *proposal, applied *state.Applied) {
 			it.least = max(it.least, 2*receipt.Work)
 			p.estimator.learn(it, receipt)
 			continue
-		case at.index != r.answered: // a repetition behind a transaction that waits again
+		case at.index != r.answered: // a duplicate that follows a requeued transaction
 			continue
 		case receipt.Index == 0: // it left no record, and costs its size
 		case answers[i].Booking == BookingNew:
@@ -180,14 +188,15 @@ func (p *pool) answer(b *proposal, applied *state.Applied) {
 	p.finishBlock(b, nil)
 }
 
-// fail ends the requests of a block that has no outcome. With a nil error, they wait for another block.
+// fail ends, with err, the requests of a block that produced no receipts. If err is nil, they wait for another block.
 func (p *pool) fail(b *proposal, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.finishBlock(b, err)
 }
 
-// finishBlock takes a block out of flight.
+// finishBlock takes a block out of flight. Each of its requests ends if it is complete, fails if err is set or the pool
+// is shut, and otherwise waits for another block. The caller holds p.mu.
 func (p *pool) finishBlock(b *proposal, err error) {
 	if p.inFlight[b.class] -= b.work; b.class == heavy {
 		p.next = light // what arrived meanwhile must not wait for a second heavy block
@@ -210,7 +219,8 @@ func (p *pool) finishBlock(b *proposal, err error) {
 	}
 }
 
-// interrupt ends a request with an error that means "nothing happened", if that is true.
+// interrupt ends a request with err, which may claim that nothing was submitted. If part of the request is already
+// executed or in flight, it uses ErrUnknownOutcome instead. The caller holds p.mu.
 func (p *pool) interrupt(r *request, err error) {
 	if r.taken > 0 {
 		err = ErrUnknownOutcome
@@ -218,8 +228,8 @@ func (p *pool) interrupt(r *request, err error) {
 	p.end(r, err)
 }
 
-// end answers a request, unless it has failed before. Once it is in no block, it leaves the pool, and what was reserved
-// for its unanswered transactions is refunded.
+// end completes a request with err, or nil for success, unless it has already failed. Once the request is in no block,
+// it leaves the pool, and the quota reserved for its unanswered transactions is refunded. The caller holds p.mu.
 func (p *pool) end(r *request, err error) {
 	if r.block == nil {
 		p.quotas.refund(r.items[r.answered:])
@@ -232,7 +242,7 @@ func (p *pool) end(r *request, err error) {
 	}
 }
 
-// abandon proposes no more of a request whose caller has left.
+// abandon ends a request whose caller has given up, with ErrUnknownOutcome. No more of its transactions are proposed.
 func (p *pool) abandon(r *request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -241,14 +251,15 @@ func (p *pool) abandon(r *request) {
 	}
 }
 
-// open lets requests in.
+// open makes the pool accept requests, until shut is called.
 func (p *pool) open() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = nil
 }
 
-// shut refuses requests with err, and ends those that wait. One whose rest is in a block gets its outcome from there.
+// shut makes the pool refuse new requests with err, and ends those that wait for a block. A request whose remaining
+// transactions are all in flight gets the outcome of that block.
 func (p *pool) shut(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -262,14 +273,14 @@ func (p *pool) shut(err error) {
 	}
 }
 
-// refusal is why no request is let in, nil while a leader works here.
+// refusal returns the error with which the pool refuses requests, or nil while it is open.
 func (p *pool) refusal() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.closed
 }
 
-// size is how many transactions wait.
+// size returns the number of transactions that wait for a block.
 func (p *pool) size() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -282,5 +293,5 @@ func (p *pool) size() int {
 	return n
 }
 
-// wake makes an idle leader look for business.
+// wake makes an idle leader check whether it should propose a block.
 func (p *pool) wake() { nudge(p.arrived) }

@@ -30,10 +30,10 @@ func itemsOf(party string, raws [][]byte, operations ...tx.Operation) (items []i
 	return items
 }
 
-// put adds transactions that need no work.
+// put adds a request to the pool whose transactions have no operations, and so no estimated work.
 func put(p *pool, raws [][]byte) (*request, error) { return p.add(itemsOf("", raws)) }
 
-// accept answers a block with receipts of a height.
+// accept answers a block as if all its transactions had been accepted at the given height.
 func accept(p *pool, b *proposal, height uint64) {
 	receipts := make([]tx.Receipt, len(b.raws))
 	for k := range receipts {
@@ -51,8 +51,8 @@ func (r *request) ended() bool {
 	}
 }
 
-// TestPoolBlocks: whatever is submitted leaves in its order, in blocks that are
-// no larger than a block may be, each as full as the next piece allows.
+// TestPoolBlocks checks that transactions leave the pool in the order of submission, in blocks that respect the size
+// limit and are as full as the next transaction allows.
 func TestPoolBlocks(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	p := newPool(1<<30, new(quotas))
@@ -104,7 +104,7 @@ func TestPoolBlocks(t *testing.T) {
 
 func TestPoolLimits(t *testing.T) {
 	p := newPool(1000, new(quotas))
-	first, err := put(p, pieces(1, 5000)) // alone, a request of any size is taken
+	first, err := put(p, pieces(1, 5000)) // an empty pool accepts a request of any size
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,8 +126,8 @@ func TestPoolLimits(t *testing.T) {
 	}
 }
 
-// TestPoolCarried: what approvals may carry out counts as if it were in the block, so
-// that small ones do not add up to a block that takes seconds.
+// TestPoolCarried checks that the prepared transactions which approvals may execute count towards a block's size, so
+// that many small approvals cannot form a block that takes seconds.
 func TestPoolCarried(t *testing.T) {
 	p := newPool(1<<30, new(quotas))
 	approve := tx.Operation{Operation: &tx.Operation_Approve{Approve: &tx.Approve{}}}
@@ -149,8 +149,7 @@ func TestPoolCarried(t *testing.T) {
 	}
 }
 
-// TestPoolAnswers: a request over several blocks is answered once, with its
-// receipts in its order.
+// TestPoolAnswers checks that a request that spans several blocks is answered once, with its receipts in order.
 func TestPoolAnswers(t *testing.T) {
 	p := newPool(1<<30, new(quotas))
 	small, _ := put(p, pieces(3, 10))
@@ -180,8 +179,8 @@ func TestPoolAnswers(t *testing.T) {
 	}
 }
 
-// TestPoolEnds: what an end of office means to each request depends on where
-// its transactions are.
+// TestPoolEnds checks each request's outcome when leadership ends, depending on whether all, some or none of its
+// transactions are in flight.
 func TestPoolEnds(t *testing.T) {
 	p := newPool(1<<30, new(quotas))
 	inBlock, _ := put(p, pieces(1, 400_000))
@@ -216,8 +215,8 @@ func TestPoolEnds(t *testing.T) {
 	}
 }
 
-// TestPoolRefusedBlock: that Raft refused the second block of a request says
-// nothing about the first.
+// TestPoolRefusedBlock checks that a request has an unknown outcome if Raft refuses its second block, because its first
+// block was executed.
 func TestPoolRefusedBlock(t *testing.T) {
 	p := newPool(1<<30, new(quotas))
 	split, _ := put(p, pieces(12, 50_000))
@@ -251,8 +250,8 @@ func TestOutcome(t *testing.T) {
 	}
 }
 
-// TestPoolTurns: however much one party has waiting, another's transaction is in the next
-// block or the one after it; and each has room for a little, however full the pool is.
+// TestPoolTurns checks that a party's transaction gets into one of the next two blocks, however much other parties have
+// queued, and that a full pool still accepts its small request.
 func TestPoolTurns(t *testing.T) {
 	for _, greedy := range []int{1, 4} {
 		p := newPool(8<<20, new(quotas))
@@ -276,7 +275,8 @@ func TestPoolTurns(t *testing.T) {
 	}
 }
 
-// TestQuota: an hour's worth at once, then as it refills; each party has its own.
+// TestQuota checks that a party can spend an hour's quota at once and then at the refill rate, independently of other
+// parties.
 func TestQuota(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var q quotas
@@ -310,8 +310,8 @@ func TestQuota(t *testing.T) {
 	})
 }
 
-// TestPace: as many blocks are on their way as fill the round trip, two at least and twelve
-// at most; a longer round trip counts once the shorter ones are of long ago.
+// TestPace checks that the limit on blocks in flight follows the round trip, between two and twelve, and that a longer
+// round trip counts only once the shorter samples have expired.
 func TestPace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPace()

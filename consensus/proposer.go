@@ -14,24 +14,25 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// slowdownGap is how far apart blocks are while a validator that is heard has not caught up.
-// Raft sends it a few at a time and waits for the answer: a leader that makes many small ones
-// would keep it behind for ever. They are fewer then, and larger.
+// slowdownGap is the minimum interval between blocks while a reachable validator is catching up. Raft sends such a
+// follower a few entries per round trip, so it would never catch up with a leader that makes many small blocks. The
+// interval makes blocks fewer and larger.
 const slowdownGap = 20 * time.Millisecond
 
-// slowdownPeriod is for how long the leader takes its time after none was seen to be behind: the
-// newcomer needs a moment in which it has the newest block.
+// slowdownPeriod is how long the leader keeps spacing its blocks by slowdownGap after it last saw a validator lag. That
+// validator needs a moment in which it has the newest block.
 const slowdownPeriod = 2 * time.Second
 
-// maxGap is the most that one block moves ledger time (state.Ledger): a leader
-// that finds a larger gap closes it with empty blocks.
+// maxGap is the most by which one block advances ledger time, as state.Ledger enforces. A leader closes a larger gap
+// with empty blocks.
 const maxGap = 10 * time.Minute
 
-// flight is a proposed block.
+// flight is a block in flight: it was proposed to Raft, and its requests are not answered yet.
 type flight struct {
 	block *proposal
 	began time.Time
-	// executed receives one value. If that is nil, applied is the outcome here.
+	// executed receives one value: nil once this node has executed the block and applied holds the outcome, or the
+	// error that prevented it.
 	executed chan error
 	applied  *state.Applied
 }
@@ -54,13 +55,14 @@ type proposer struct {
 	handover   *handover
 
 	trials trials
-	// dueWorkPanics is the height of the last block that this node could not propose, because its due work panicked.
+	// dueWorkPanics is the height of the last block that this node could not propose, because its due (time-driven)
+	// work panicked in a dry run.
 	dueWorkPanics atomic.Uint64
 	// idleLeader is set while this node leads, and has been refusing transactions for over a lease.
 	idleLeader atomic.Bool
 }
 
-// run works as leader whenever Raft says that this node is one.
+// run proposes blocks whenever Raft makes this node the leader, until ctx ends.
 func (pr *proposer) run(ctx context.Context) {
 	for {
 		select {
@@ -74,8 +76,8 @@ func (pr *proposer) run(ctx context.Context) {
 	}
 }
 
-// leadUntilChange proposes blocks until Raft has news of the office. It returns
-// whether the news is a new office: Raft tells only the newest.
+// leadUntilChange proposes blocks until Raft signals a change of leadership, and reports whether this node is the
+// leader again. That can happen because Raft's channel keeps only the latest signal.
 func (pr *proposer) leadUntilChange(ctx context.Context) (again bool) {
 	leading, stop := context.WithCancel(ctx)
 	over := make(chan struct{})
@@ -89,7 +91,8 @@ func (pr *proposer) leadUntilChange(ctx context.Context) (again bool) {
 	}
 }
 
-// keepLeading leads until the office ends. It tries again after a failed block, or while there is no network time.
+// keepLeading proposes blocks until ctx ends or proposing is stopped permanently. It starts over after a failed block,
+// and while network time is not established.
 func (pr *proposer) keepLeading(ctx context.Context) {
 	for ctx.Err() == nil && !pr.life.proposingStopped.Load() {
 		pr.lead(ctx)
@@ -97,8 +100,8 @@ func (pr *proposer) keepLeading(ctx context.Context) {
 	}
 }
 
-// prepare reports whether this leader can propose. It needs network time, and first executes everything that
-// earlier leaders committed, so that the head stamped into blocks is its own.
+// prepare readies a new leader, and reports whether it can propose. It needs network time, and first waits until the
+// entries of earlier leaders are executed, so that the height and hash that it records in new blocks include them.
 func (pr *proposer) prepare(ctx context.Context) bool {
 	if !pr.timekeeper.update() {
 		return false
@@ -113,7 +116,7 @@ func (pr *proposer) prepare(ctx context.Context) bool {
 	return ctx.Err() == nil && !pr.life.proposingStopped.Load()
 }
 
-// lead proposes blocks until the office ends.
+// lead opens the pool and proposes blocks from it until ctx ends or a block fails.
 func (pr *proposer) lead(ctx context.Context) {
 	if !pr.prepare(ctx) {
 		return
@@ -137,7 +140,8 @@ func (pr *proposer) lead(ctx context.Context) {
 		if time.Since(behind) < slowdownPeriod && !pause(ctx, slowdownGap-time.Since(last)) {
 			return
 		}
-		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
+		// One clock reading decides both the block's stamp and whether it may hold transactions. Blocks in flight can
+		// only narrow the gap between ledger time and that reading.
 		stamp := pr.timekeeper.now()
 		catchingUp := pr.timekeeper.catchingUp(stamp)
 		if pr.cautious() && !pr.pace.idle() || !pr.pace.begin(catchingUp) {
@@ -153,7 +157,7 @@ func (pr *proposer) lead(ctx context.Context) {
 			b = pr.pool.take()
 		}
 		if len(b.raws) == 0 && !pr.emptyBlockDue(stamp, last) {
-			// A block on its way may do the due work itself, so that is judged only once all have landed.
+			// A block in flight may do the due work itself, so untilWork checks for it only when none is in flight.
 			if wait := pr.untilWork(pr.pace.alone()); wait > 0 {
 				pr.pace.release()
 				if !pr.awaitWork(ctx, idle.C, wait) {
@@ -180,10 +184,11 @@ func (pr *proposer) lead(ctx context.Context) {
 	}
 }
 
-// noWork is the wait when no time-driven work is in sight.
+// noWork is the result of untilWork when the leader need not wake up for time-driven work.
 const noWork = time.Duration(math.MaxInt64)
 
-// untilWork is how long it is until time-driven work needs an empty block; 0 or less if it does now.
+// untilWork returns the time until time-driven work needs an empty block: 0 or less if it does now, and noWork if there
+// is nothing to wait for. alone means that no other block is in flight; without it the result is noWork.
 func (pr *proposer) untilWork(alone bool) time.Duration {
 	if !alone || pr.agreement.checkSites() != nil {
 		return noWork
@@ -201,7 +206,8 @@ func (pr *proposer) untilWork(alone bool) time.Duration {
 	return time.UnixMilli(int64(at)).Sub(pr.timekeeper.now())
 }
 
-// awaitWork waits until there may be a reason for a block. It returns false when the office ends.
+// awaitWork waits until there may be a reason to propose a block: a request, a freed slot, a tick of idle, or the end
+// of untilWork. It returns false if ctx ends first.
 func (pr *proposer) awaitWork(ctx context.Context, idle <-chan time.Time, untilWork time.Duration) bool {
 	var work <-chan time.Time
 	if untilWork != noWork {
@@ -218,20 +224,21 @@ func (pr *proposer) awaitWork(ctx context.Context, idle <-chan time.Time, untilW
 	return true
 }
 
-// emptyBlockDue says whether ledger time needs a block without transactions:
-// only on a wall clock, when idle for a minute or far behind. Nobody could be shown the
-// state that it leaves where a second site is asked for and does not answer.
+// emptyBlockDue reports whether an empty block is needed to advance ledger time, because the last block is Timing.Idle
+// old or ledger time is far behind. None is due on a script clock, or while a required second site is unreachable: the
+// resulting state could not be shown to clients.
 func (pr *proposer) emptyBlockDue(now, last time.Time) bool {
 	if pr.cfg.Founding.ScriptClock || pr.agreement.checkSites() != nil {
 		return false
 	}
-	// The lag counts too, so that changes of leader do not put the next block off. It is settled only once the last
-	// block has landed.
+	// The lag of ledger time counts too, so that changes of leader do not postpone the block. The lag shrinks only once
+	// the last block is executed, so that block gets a quarter of the idle time.
 	idle := pr.cfg.Timing.Idle
 	return time.Since(last) >= idle || pr.timekeeper.ledgerLag(now) > idle && time.Since(last) >= idle/4 ||
 		pr.timekeeper.catchingUp(now)
 }
 
+// proposeBlock encodes b as a block with the given time stamp, and hands it to Raft without waiting for the commit.
 func (pr *proposer) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 	if pr.life.proposingStopped.Load() {
 		return flight{}, ErrNoLeader
@@ -254,7 +261,8 @@ func (pr *proposer) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 	return f, nil
 }
 
-// awaitExecution runs beside land, so that forwarded requests do not wait for the agreement on earlier blocks.
+// awaitExecution waits until this node has executed a proposed block, and passes the receipts to the forwarded requests
+// that it completes. It runs concurrently with answerBlocks, so that they do not wait for agreement on earlier blocks.
 func (pr *proposer) awaitExecution(f flight, future raft.ApplyFuture) error {
 	if err := pr.raft.await(future); err != nil {
 		pr.cfg.Logger.Warn("consensus: a block was not committed here", "error", err)
@@ -270,10 +278,11 @@ func (pr *proposer) awaitExecution(f flight, future raft.ApplyFuture) error {
 	return nil
 }
 
-// answerBlocks waits for the blocks in order and answers their requests: with receipts
-// only when a majority executed the block alike.
+// answerBlocks waits for each block in flight, in order, and answers its requests. They get receipts only once a
+// majority has executed the block with the same running hash. If a block fails, it calls cancel to stop the proposing.
 func (pr *proposer) answerBlocks(ctx context.Context, cancel context.CancelFunc, flights <-chan flight) {
-	// After a handover, the reports on the last blocks are still on their way.
+	// The wait for agreement outlasts ctx briefly: after a handover, the reports on the last blocks are still in
+	// transit.
 	agreeing, giveUp := context.WithCancel(pr.life.ctx)
 	defer giveUp()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(pr.cfg.Timing.Lease/8, giveUp) })()
@@ -287,15 +296,15 @@ func (pr *proposer) answerBlocks(ctx context.Context, cancel context.CancelFunc,
 			cancel()
 			continue
 		}
-		pr.pool.answer(f.block, f.applied) // first, so that the next block can have what this one handed back
-		// A block goes to the others and back twice. What it took beyond that it waited for processors,
-		// and more blocks on the way would only be smaller.
+		pr.pool.answer(f.block, f.applied) // before pace.end, so that the next block can take requeued transactions
+		// A block needs two round trips. Any time beyond that was spent waiting for CPUs, and more blocks in flight
+		// would only be smaller.
 		pr.pace.end(min(time.Since(f.began), 1+2*pr.transport.roundTrip()))
 	}
 }
 
-// outcomeOfRaftError of a block that Raft answered with an error: nothing happened where
-// Raft refused it before it wrote it to its log.
+// outcomeOfRaftError maps Raft's error for a proposed block to the error for its requests. Only raft.ErrNotLeader
+// proves that the block was never appended to the log. After any other error, it may still be committed.
 func outcomeOfRaftError(err error) error {
 	if errors.Is(err, raft.ErrNotLeader) {
 		return ErrNoLeader
@@ -303,14 +312,14 @@ func outcomeOfRaftError(err error) error {
 	return ErrUnknownOutcome
 }
 
-// stopProposing makes a leader stop before it hands over.
+// stopProposing permanently stops this node from proposing blocks, and fails the requests that wait in the pool.
 func (pr *proposer) stopProposing() {
 	pr.life.proposingStopped.Store(true)
 	pr.pool.shut(ErrNoLeader)
 }
 
-// watchIdle updates idleLeader. It takes and returns the last time at which this node was not a leader that refuses
-// transactions.
+// watchIdle updates idleLeader, which flags a leader that has refused transactions for over a lease. It takes and
+// returns the last time at which this node either accepted transactions or did not lead.
 func (pr *proposer) watchIdle(accepting time.Time) time.Time {
 	if !pr.raft.leads() || pr.pool.refusal() == nil {
 		accepting = time.Now()
@@ -327,7 +336,8 @@ func (pr *proposer) wakeIfBehind() {
 	}
 }
 
-// refusesBlocks says why this node proposes no transactions although it leads, or would not if it led.
+// refusesBlocks returns the reason why this node proposes no transactions although it leads, or would propose none if
+// it led. It returns "" if there is no such reason.
 func (pr *proposer) refusesBlocks() string {
 	switch {
 	case pr.dueWorkPanics.Load() > pr.stores.ledger().Head().Height:

@@ -11,16 +11,16 @@ import (
 	"carbonledger/tx"
 )
 
-// Later is the error of a request for which a party's quota has no room. Nothing happened, unless the error that
-// wraps it is also ErrUnknownOutcome: then the quota ran out after the first transactions.
+// Later is the error of a request that exceeds a party's hourly quota. Nothing was submitted, unless the error that
+// wraps it also matches ErrUnknownOutcome: then the quota ran out after the first transactions were executed.
 type Later struct {
 	Party string
-	// After is when there is room again.
+	// After is the time until the quota has room for the request.
 	After    time.Duration
 	executed int
 }
 
-// Error names the party and the time.
+// Error names the party, and says when to retry.
 func (l *Later) Error() string {
 	const quota = "its hourly quota of bytes and work (the parameters quota.entity and quota.office)"
 	after := (l.After + time.Second - 1).Truncate(time.Second)
@@ -34,10 +34,10 @@ func (l *Later) Error() string {
 	return fmt.Sprintf("%s has used up %s: nothing was submitted; send it again in %v", l.Party, quota, after)
 }
 
-// RetryAfter is the time after which a retry can succeed.
+// RetryAfter returns the time after which a retry can succeed.
 func (l *Later) RetryAfter() time.Duration { return l.After }
 
-// Executed is how many transactions at the start of the request have receipts.
+// Executed returns how many transactions at the start of the request were executed before the quota ran out.
 func (l *Later) Executed() int { return l.executed }
 
 // partlyExecuted is the error of a request that ran out of quota after its first transactions. To a client, the remedy
@@ -46,28 +46,34 @@ type partlyExecuted struct{ *Later }
 
 func (p partlyExecuted) Unwrap() []error { return []error{ErrUnknownOutcome, p.Later} }
 
-// beyondQuota is Later.After of a request that no wait helps. Earlier releases can pass on only a duration.
+// beyondQuota is the value of Later.After for a request that exceeds the whole quota, so that waiting cannot help. It
+// is a special duration because earlier releases can relay nothing else.
 const beyondQuota = 24 * time.Hour
 
 const (
-	// A transaction costs the largest of its size, its work and its stored bytes, at these rates for a byte of quota.
+	// workPerByte units of work, or storedPerByte stored bytes, cost one byte of quota. A transaction is charged the
+	// largest of its size, its work and its storage.
 	workPerByte, storedPerByte = 4, 4
-	// Admitted transactions stop once the party has overdrawn its quota by one part in overdraft.
+	// overdraft limits a party's debt: its admitted transactions are no longer proposed once it has exceeded its hourly
+	// quota by 1/overdraft.
 	overdraft = 8
-	// The hourly allowances for transactions that only reduce risk. That for trading is a party's, and grows with its
-	// quota. That for keys is each signing key's, so that a thief cannot use up what revokes the stolen key.
+	// These are the extra bytes per hour for protective (risk-reducing) transactions. The trading allowance belongs to
+	// a party, and grows with its quota. The key allowance belongs to each signing key, so that a thief cannot use up
+	// the allowance needed to revoke the stolen key.
 	tradingAllowance, keyAllowance = 1 << 20, 16 << 10
-	// trialWork bounds the free dry run of a request for an allowance.
+	// trialWork limits the work of the free dry run that a protective request must pass before it may use an allowance.
 	trialWork = 3_000
 )
 
-// account is the quota or allowance that pays for a transaction.
+// account is the hourly quota, or the extra allowance for protective transactions, to which a transaction is charged.
+// perHour is its size in bytes; 0 means unlimited.
 type account struct {
 	bucket
 	perHour int64
 }
 
-// bucket belongs to a party, or for protection.Keys to a key.
+// bucket identifies a token bucket: a party's quota if protects is protection.None, and otherwise an allowance for
+// protective transactions. holder is a party, or a signing key for protection.Keys.
 type bucket struct {
 	holder   string
 	protects protection.Kind
@@ -77,13 +83,13 @@ func (a account) limit() allowance.Limit {
 	return allowance.Limit{Amount: a.perHour, Period: time.Hour}
 }
 
-// quotas is the leader's count. It reserves a transaction's size at admission, and charges the rest of its cost once it
-// is executed.
+// quotas tracks, on the leader, how much of each quota is used. It reserves a transaction's size at admission, and
+// charges the rest of its cost after execution.
 type quotas struct {
-	// reserving makes checking and charging a request one step.
+	// reserving makes checking and charging a request's quotas atomic.
 	reserving sync.Mutex
 	buckets   allowance.Buckets[bucket]
-	// trying has a *sync.Mutex for each allowance, which lets one of its dry runs run at a time.
+	// trying maps each allowance's bucket to a *sync.Mutex, which serializes the dry runs for that allowance.
 	trying sync.Map
 }
 
@@ -93,7 +99,8 @@ func (q *quotas) wait(a account, bytes int64) time.Duration {
 
 func (q *quotas) charge(a account, bytes int64) { q.buckets.Charge(a.bucket, bytes, a.limit()) }
 
-// reserve charges the sizes of all transactions, or of none.
+// reserve charges the size of every transaction to its account. If an account lacks room, it charges nothing and
+// returns a *Later.
 func (q *quotas) reserve(items []item) error {
 	q.reserving.Lock()
 	defer q.reserving.Unlock()
@@ -106,7 +113,8 @@ func (q *quotas) reserve(items []item) error {
 	return nil
 }
 
-// shortage is the longest wait until the transactions' accounts have room for their sizes, or nil if they have.
+// shortage returns nil if the transactions' accounts have room for their sizes, and otherwise a *Later with the longest
+// wait.
 func (q *quotas) shortage(items []item) (longest *Later) {
 	sums := make(map[bucket]int64, len(items))
 	for i := range items {
@@ -123,10 +131,11 @@ func (q *quotas) shortage(items []item) (longest *Later) {
 	return longest
 }
 
-// errOverdrawn ends a request in the pool at a transaction whose account is overdrawn.
+// errOverdrawn ends a request in the pool when the quota that pays for its next transaction is overdrawn.
 var errOverdrawn = errors.New("consensus: the quota is overdrawn")
 
-// overdrawn reports whether the work of earlier transactions has used up what was reserved for this one.
+// overdrawn reports whether the work of earlier transactions has put the item's account beyond the allowed overdraft,
+// so that the item must not be proposed although its size was reserved.
 func (q *quotas) overdrawn(it *item) bool {
 	return q.wait(it.account, -it.size()) > time.Hour/overdraft
 }
@@ -142,7 +151,8 @@ func (q *quotas) refund(items []item) {
 	}
 }
 
-// useAllowance moves a protective transaction from its party's quota to its allowance.
+// useAllowance makes a protective (risk-reducing) transaction pay from the extra allowance for its kind, instead of its
+// party's quota. For a key allowance, it picks the first signer that has room.
 func (q *quotas) useAllowance(it *item) {
 	if it.protects == protection.Trading {
 		it.account = account{bucket{it.payer, it.protects}, max(it.account.perHour, tradingAllowance)}
@@ -155,8 +165,8 @@ func (q *quotas) useAllowance(it *item) {
 	}
 }
 
-// reserve pays for a request from its parties' quotas. If they have no room, a request that only reduces risk is paid
-// from the allowances.
+// reserve charges a request to its parties' quotas. If they lack room and the request only reduces risk, it is charged
+// to the extra allowances for such requests, provided that it passes a dry run.
 func (ad *admission) reserve(items []item) error {
 	later := ad.quotas.reserve(items)
 	if later == nil || !protective(items) {
@@ -176,8 +186,9 @@ func (ad *admission) reserve(items []item) error {
 	return ad.quotas.reserve(items)
 }
 
-// tryProtective refuses transactions of which a dry run rejects most, so that a runaway program's failing withdrawals
-// leave the allowance intact. A few may fail: orders are filled while their withdrawals are on the way.
+// tryProtective dry-runs a request that would use the allowance b, and refuses it if most of its transactions are
+// rejected. A runaway program's failing withdrawals therefore leave the allowance intact. A few may fail, because
+// orders can be filled while their withdrawals are in transit.
 func (ad *admission) tryProtective(b bucket, all []tx.Verified) error {
 	trying, _ := ad.quotas.trying.LoadOrStore(b, new(sync.Mutex))
 	trying.(*sync.Mutex).Lock()
@@ -190,7 +201,7 @@ func (ad *admission) tryProtective(b bucket, all []tx.Verified) error {
 	outcomes, err := v.Try(all, trialWork)
 	var rejected []*Refused
 	for i, no := range outcomes {
-		if no != nil { // without the figures, which need a right to read
+		if no != nil { // omit Have and Want, which require read access
 			rejected = append(rejected, &Refused{i, &tx.Rejection{Reason: no.Reason, Operation: no.Operation, Subject: no.Subject}})
 		}
 	}

@@ -7,22 +7,24 @@ import (
 	"carbonledger/tx"
 )
 
-// Lanes take turns in a block, by estimated work and by bytes. A transaction that needs more than a turn is heavy.
-// Blocks of heavy and of light transactions alternate, so that however many heavy ones wait, a light one is behind
-// about one block of them. See docs/adr/046-metered-work.md.
+// Lanes take turns filling a block, and turnWork and turnBytes limit one turn. A transaction whose estimated work
+// exceeds a turn is heavy. Blocks of heavy and of light transactions alternate, so that a light transaction waits for
+// about one block of heavy ones, however many are queued. See docs/adr/046-metered-work.md.
 const (
 	turnWork  = 8_000
 	turnBytes = 128 << 10
-	// blockWork leaves a margin below the ledger's limit for estimates that are too low.
+	// blockWork is the estimated work up to which a block is filled. It leaves a margin below the ledger's limit, for
+	// estimates that are too low.
 	blockWork = state.MaxBlockWork * 3 / 4
 )
 
-// These bound the bytes that a block adds to a transaction, and to itself.
+// These are upper bounds on a block's encoding overhead in bytes, for each transaction and for the block itself.
 const (
 	perTransaction = 8
 	perBlock       = 256
 )
 
+// class separates light transactions from heavy ones, whose estimated work exceeds turnWork. A block has one class.
 type class uint8
 
 const (
@@ -31,28 +33,30 @@ const (
 	classes
 )
 
-// mostInFlight is the estimated work in flight from which a class gets no further block.
+// mostInFlight is, for each class, the estimated work in flight at which the leader proposes no further block of it.
 var mostInFlight = [classes]int64{light: 3 * blockWork, heavy: blockWork / 2}
 
-// proposal is the content of a block.
+// proposal holds the transactions selected for one block, and the requests that they came from.
 type proposal struct {
 	class     class
 	raws      [][]byte
 	positions []position
-	// withheld has the answers, by index of positions, of transactions that a trial took out of raws.
+	// withheld holds the receipts of the transactions that a trial (dry run) removed from raws, by index in positions.
 	withheld map[int]*tx.Receipt
-	// work is estimated. bytes includes what approvals may carry out, which is recorded with the block.
+	// work is the block's estimated work. bytes is its size, including the prepared transactions that its approvals may
+	// execute, because they are recorded with the block.
 	work  int64
 	bytes int
 }
 
-// position is where a transaction is in its request.
+// position identifies a transaction by its request and its index in that request.
 type position struct {
 	request *request
 	index   int
 }
 
-// take fills the next block, which may stay empty. The caller passes it to answer or fail.
+// take selects the transactions of the next block, which may be empty. The caller must pass a block that is not empty
+// to answer or fail.
 func (p *pool) take() *proposal {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -71,7 +75,8 @@ func (p *pool) take() *proposal {
 	return b
 }
 
-// round gives each queue a turn, and reports whether any used it. Those that did go to the back.
+// round gives each queue one turn to add transactions to b, and reports whether any did. Those queues move to the back
+// of the order. The caller holds p.mu.
 func (p *pool) round(b *proposal) bool {
 	var served []*queue
 	p.turns = slices.DeleteFunc(p.turns, func(q *queue) bool {
@@ -89,7 +94,8 @@ func (p *pool) round(b *proposal) bool {
 	return len(served) > 0
 }
 
-// turn adds a queue's next transactions to a block. It passes over requests that are in another block.
+// turn adds a queue's next transactions to b, until they reach turnWork or turnBytes. It skips requests that are in
+// another block. The caller holds p.mu.
 func (p *pool) turn(b *proposal, q *queue) {
 	endWork, endBytes := b.work+turnWork, b.bytes+turnBytes
 	for i := 0; i < len(q.requests) && b.work < endWork && b.bytes < endBytes; {
@@ -129,7 +135,8 @@ func (b *proposal) add(it *item, work int64) bool {
 	return true
 }
 
-// approvalBytes is the ledger's bound on the bytes of prepared transactions that these operations carry out.
+// approvalBytes returns the ledger's upper bound on the size of the prepared transactions that approvals among the
+// operations can execute, or 0 if there is no approval.
 func approvalBytes(operations []tx.Operation) int {
 	if slices.ContainsFunc(operations, func(o tx.Operation) bool { return o.GetApprove() != nil }) {
 		return tx.MaxTransactionBytes

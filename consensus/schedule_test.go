@@ -14,7 +14,8 @@ import (
 	"carbonledger/tx"
 )
 
-// modelLedger executes blocks as version 3 does. A transaction's bytes are its work.
+// modelLedger is a pool with a simulated ledger, which limits a block's work as protocol version 3 does. Each
+// transaction is a big-endian integer that states its work.
 type modelLedger struct {
 	*pool
 	flights       []*proposal
@@ -24,6 +25,7 @@ type modelLedger struct {
 
 func newModelLedger() *modelLedger { return &modelLedger{pool: newPool(1<<30, new(quotas))} }
 
+// costing returns one transaction of party for each given amount of work.
 func costing(party string, work ...int64) []item {
 	var raws [][]byte
 	for _, w := range work {
@@ -74,7 +76,7 @@ func (m *modelLedger) step() bool {
 	return true
 }
 
-// waitFor returns the work that is executed until a request ends.
+// waitFor executes blocks until r ends, and returns their total work.
 func (m *modelLedger) waitFor(r *request) int64 {
 	before := m.work
 	for !r.ended() && m.step() {

@@ -11,18 +11,19 @@ import (
 	"carbonledger/consensus/internal/progress"
 )
 
-// stage is one kind of local work that a block waits for.
+// stage times one kind of local work that a block waits for, such as writing the Raft log or signing.
 type stage struct {
 	progress.Meter
 	name string
 	// hangsAfter is how long one step may run before the node is not ready, even if no other voter can take over.
 	hangsAfter time.Duration
-	// probe does a step that has no effect. It is nil where there is none.
+	// probe performs a harmless step of this work, so that an idle stage can be timed. It is nil if there is no such
+	// step.
 	probe   func()
 	probing atomic.Bool
 }
 
-// stages are what watchProgress measures.
+// stages times the local work on the path of a block, so that the watchdog can detect a stall (ADR 061).
 type stages struct {
 	cfg    *Config
 	life   *lifecycle
@@ -34,12 +35,14 @@ type stages struct {
 	syncs    syncs
 }
 
-// all lists the stages. Execution comes last, because it also waits for the others.
+// all returns the stages in the order in which a stall is attributed to them. Execution comes last, because it also
+// waits for the other stages.
 func (st *stages) all() []*stage {
 	return []*stage{&st.writing, &st.signing, &st.reading, &st.executing}
 }
 
-// probeText is stored and signed by probes. No verifier accepts a message with this tag.
+// probeText is the dummy value that probes write and sign in order to time the disk and the signer. No verifier accepts
+// a message with this tag.
 var probeText = []byte("carbonledger/probe/v1\x00")
 
 func newStages(cfg *Config, life *lifecycle, stores *stores) *stages {
@@ -60,7 +63,8 @@ func newStages(cfg *Config, life *lifecycle, stores *stores) *stages {
 	return st
 }
 
-// startProbe measures an idle stage in the background.
+// startProbe times a harmless step of stage s in the background. It does nothing if the stage is busy, is already being
+// probed, or has no probe.
 func (st *stages) startProbe(s *stage) {
 	if s.probe == nil || s.Read().Busy || s.probing.Swap(true) {
 		return
@@ -72,8 +76,8 @@ func (st *stages) startProbe(s *stage) {
 	})
 }
 
-// retrySlowStages measures again the stages whose last step was slow, and reports whether there are any. A stage
-// without a probe counts as recovered once it has been idle for a while.
+// retrySlowStages reports whether the last step of any stage was slow, and probes such a stage again once it has been
+// idle for two stall units. A stage without a probe then counts as recovered.
 func (st *stages) retrySlowStages() (slow bool) {
 	for _, s := range st.all() {
 		r := s.Read()
@@ -90,8 +94,9 @@ func (st *stages) retrySlowStages() (slow bool) {
 	return slow
 }
 
-// slowestStep is the longest recent step of any stage. Idle stages are probed first, because a follower has not yet
-// tried the write that its leader hangs in. It is false if that takes too long.
+// slowestStep returns the duration of the longest recent step of any stage. It probes idle stages first, because a
+// follower has not yet attempted the write in which its leader hangs. known is false if the probes do not finish within
+// half a stall unit.
 func (st *stages) slowestStep() (longest time.Duration, known bool) {
 	unit := st.cfg.stallUnit()
 	for began := time.Now(); ; time.Sleep(unit / 50) {
@@ -109,11 +114,11 @@ func (st *stages) slowestStep() (longest time.Duration, known bool) {
 	}
 }
 
-// Stalls are the words that Observer.Stalled hears for what was held up.
+// Stalls returns the values that Observer.Stalled can receive as the name of the work that caused a delay.
 func Stalls() []string { return []string{"apply", "log", "snapshot", "restore"} }
 
-// noteDelay reports what held up the loop that answers heartbeats for longer
-// than half the lease.
+// noteDelay logs the named work and passes it to Observer.Stalled, if it took more than half a lease. Such work delays
+// Raft's main loop, which answers heartbeats.
 func (st *stages) noteDelay(what string, took time.Duration) {
 	if took <= st.cfg.Timing.Lease/2 {
 		return
@@ -124,7 +129,7 @@ func (st *stages) noteDelay(what string, took time.Duration) {
 	}
 }
 
-// syncs are how long the newest writes of the log took.
+// syncs holds the durations of the last keptSyncs writes to the Raft log.
 type syncs struct {
 	mu   sync.Mutex
 	last []time.Duration
@@ -138,7 +143,7 @@ func (s *syncs) record(d time.Duration) {
 	s.last = append(s.last[max(0, len(s.last)-keptSyncs+1):], d)
 }
 
-// median is their median, 0 where there are too few.
+// median returns the median duration of the recent log writes, or 0 until keptSyncs writes have been recorded.
 func (s *syncs) median() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -7,21 +7,22 @@ import (
 	"time"
 )
 
-// stall is the verdict of watchProgress.
+// stall holds the watchdog's verdict on this node: whether its local work is stalled, and whether it has yielded, that
+// is, stopped leading and campaigning so that faster voters can take over.
 type stall struct {
 	cfg *Config
 
 	// yielded is set while this node neither leads nor stands for election. It still votes and replicates if it can.
 	yielded atomic.Bool
-	// submitted is set by each submission.
+	// submitted is set by each submission and cleared by the watchdog, which then probes the leader's disk reads.
 	submitted atomic.Bool
 
 	mu sync.Mutex
-	// cause is why this node is not ready, or empty.
+	// cause names the stalled work that makes this node not ready. It is empty if there is no stall.
 	cause string
-	// avoidUntil is when leadership may be handed to this node again.
+	// avoidUntil is the time until which this node, having recovered from a stall, still reports itself unfit to lead.
 	avoidUntil time.Time
-	// active ends when this node yields, and is replaced when it returns.
+	// active is cancelled when this node yields because of a stall, and is replaced when it recovers.
 	active context.Context
 	yield  context.CancelFunc
 }
@@ -31,19 +32,22 @@ func newStall(cfg *Config) *stall {
 	return &stall{cfg: cfg, active: active, yield: yield}
 }
 
-// stalledIn names the work that this node is stalled in; it is empty if there is none.
+// stalledIn returns the name of the work in which this node is stalled, such as "signing", or "" if it is not stalled.
 func (s *stall) stalledIn() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.cause
 }
 
+// recent reports whether this node is stalled, or stopped yielding less than ten leases ago.
 func (s *stall) recent() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.cause != "" || time.Now().Before(s.avoidUntil)
 }
 
+// set records the watchdog's verdict: the stalled work, or "" for none, and whether this node yields (neither leads nor
+// campaigns). Yielding cancels the submissions in progress.
 func (s *stall) set(cause string, yielded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -56,7 +60,8 @@ func (s *stall) set(cause string, yielded bool) {
 	}
 }
 
-// untilYield returns a context for a submission, which also ends when this node yields.
+// untilYield notes a submission, and returns a context for it that is also cancelled, with errStalled, when this node
+// yields because of a stall.
 func (s *stall) untilYield(ctx context.Context) (context.Context, context.CancelFunc) {
 	s.submitted.Store(true)
 	s.mu.Lock()

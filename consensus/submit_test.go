@@ -38,7 +38,7 @@ func TestList(t *testing.T) {
 				t.Errorf("piece %d is another", i)
 			}
 		}
-		// Cut anywhere it is an error, never a shorter list.
+		// Truncated input must give an error, never a shorter list.
 		for at := 0; at < len(whole); at += max(1, len(whole)/97) {
 			if _, err := readList(bufio.NewReader(bytes.NewReader(whole[:at]))); !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
 				t.Errorf("%d of %d bytes: %v", at, len(whole), err)
@@ -47,7 +47,7 @@ func TestList(t *testing.T) {
 	}
 }
 
-// endless gives zeros, and counts them.
+// endless is a reader that returns zeros without end, and counts the bytes read.
 type endless struct{ n int }
 
 func (e *endless) Read(p []byte) (int, error) {
@@ -56,8 +56,7 @@ func (e *endless) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestListLimits: a peer cannot make this node read, or make room for, more
-// than a request may hold.
+// TestListLimits checks that a peer cannot make this node read or allocate more than a request may hold.
 func TestListLimits(t *testing.T) {
 	number := func(n uint32) []byte { return binary.BigEndian.AppendUint32(nil, n) }
 	for name, head := range map[string][]byte{
@@ -138,7 +137,7 @@ func TestCheckSizes(t *testing.T) {
 	}
 }
 
-// deafPeers take streams and read nothing, as one does that has refused a snapshot.
+// deafPeers is a Network whose peers accept streams and never read from them, like a peer that has refused a snapshot.
 type deafPeers struct{ Network }
 
 func (deafPeers) Dial(context.Context, string, string) (net.Conn, error) {
@@ -146,7 +145,8 @@ func (deafPeers) Dial(context.Context, string, string) (net.Conn, error) {
 	return ours, nil
 }
 
-// TestUnreadSnapshot: Raft gives a gigabyte eleven hours, and sends that peer nothing else meanwhile.
+// TestUnreadSnapshot checks that sending a snapshot fails soon if the peer does not read it. Raft's own timeout for a
+// gigabyte is eleven hours, during which it sends that peer nothing else.
 func TestUnreadSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		kept, err := snapshots.Open(vfs.NewMem(), "snapshots")
@@ -165,7 +165,8 @@ func TestUnreadSnapshot(t *testing.T) {
 	})
 }
 
-// Release 0e068f1e sends plain receipts, and decodes each piece of an answer as one.
+// TestBookingOnTheWire checks that replies stay compatible with release 0e068f1e, which sends receipts without a
+// Booking, and decodes each element of a reply as a plain receipt.
 func TestBookingOnTheWire(t *testing.T) {
 	receipt := tx.Receipt{Height: 7, Index: 9, Party: "bank"}
 	plain, err := receipt.Marshal()

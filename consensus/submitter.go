@@ -10,7 +10,8 @@ import (
 	"carbonledger/tx"
 )
 
-// unavailable is a cause for which a node takes no transactions. Like ErrNoLeader, it means that nothing happened.
+// unavailable is an error that gives the reason why a node accepts no transactions. It matches ErrNoLeader, and
+// likewise means that nothing was submitted.
 type unavailable string
 
 func (u unavailable) Error() string      { return string(u) }
@@ -41,7 +42,8 @@ type submitter struct {
 	membership *membership
 }
 
-// submit implements Node.SubmitDetailed.
+// submit sends transactions to the leader, and retries until it has their receipts, the request is refused, or ctx
+// ends. Node.Submit describes the errors.
 func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err error) {
 	if len(raws) == 0 {
 		return nil, nil
@@ -57,7 +59,7 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 	}
 	ctx, cancel := sb.stall.untilYield(ctx)
 	defer cancel()
-	if !sb.raft.leads() { // which checks it when it submits
+	if !sb.raft.leads() { // the leader verifies in submitAsLeader
 		var large []largeTransaction
 		if large, err = sb.admission.verifyBeforeForwarding(raws); err != nil {
 			return nil, err
@@ -65,7 +67,7 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 		defer func() { sb.admission.noteRefusal(large, err) }()
 	}
 	arrival, unknown := sb.stores.ledger().Head().Height, false
-	var cause unavailable // it outlasts the changes of leader that it brings about
+	var cause unavailable // kept across attempts, because it may itself cause a change of leader
 	for {
 		newLeader := sb.raft.leaderChanges.next()
 		receipts, err := sb.submitOnce(ctx, raws, unknown)
@@ -79,6 +81,8 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 			return nil, err
 		}
 		errors.As(err, &cause)
+		// Once an attempt may have committed, no later error may claim that nothing was submitted. Only receipts or
+		// ErrUnknownOutcome can end the request then.
 		unknown = unknown || errors.Is(err, ErrUnknownOutcome)
 		if !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrOneSite) && !unknown {
 			return nil, err
@@ -109,12 +113,13 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 			return nil, ErrStopping
 		case <-newLeader:
 		case <-retry:
-			// The same bytes again are always safe: the first receipt answers.
+			// Resubmitting is always safe: a duplicate gets its first receipt.
 		}
 	}
 }
 
-// unanswered adds to the reason for giving up what this node was waiting for.
+// unanswered wraps the reason for giving up on a request with what this node was waiting for: a majority, a leader, or
+// the leader's reply.
 func (sb *submitter) unanswered(reason error) error {
 	switch leader := sb.raft.leader(); {
 	case !sb.agreement.majorityReachable():
@@ -127,7 +132,8 @@ func (sb *submitter) unanswered(reason error) error {
 	return reason
 }
 
-// checkSizes refuses what the leader would not read.
+// checkSizes refuses a transaction or a request that exceeds the size limits with which the leader reads forwarded
+// requests.
 func checkSizes(raws [][]byte) error {
 	total := 0
 	for i, raw := range raws {
@@ -144,7 +150,8 @@ func checkSizes(raws [][]byte) error {
 
 const retryAfter = 25 * time.Millisecond
 
-// nextAttempt does not fire just before the deadline: an attempt that is cut short would make a known outcome unknown.
+// nextAttempt returns a channel that fires when a submission should be retried, or nil if ctx's deadline is too near:
+// an attempt that is cut short would turn a known outcome into an unknown one.
 func nextAttempt(ctx context.Context) <-chan time.Time {
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < 2*retryAfter {
 		return nil
@@ -152,6 +159,8 @@ func nextAttempt(ctx context.Context) <-chan time.Time {
 	return time.After(retryAfter)
 }
 
+// submitOnce makes one attempt to submit a request, locally if this node leads and otherwise by forwarding it. repeat
+// means that an earlier attempt had an unknown outcome.
 func (sb *submitter) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]Answer, error) {
 	if full := sb.fitness.diskFull(); full != nil {
 		return nil, full
@@ -172,10 +181,11 @@ func (sb *submitter) submitOnce(ctx context.Context, raws [][]byte, repeat bool)
 	}
 }
 
-// submitAsLeader answers what is on the ledger with its first receipts, and puts the
-// rest into blocks: this node is the leader.
+// submitAsLeader admits a request on the leader and waits for its receipts. Transactions that are already on the ledger
+// get their first receipts, and the others are put into blocks.
 func (sb *submitter) submitAsLeader(ctx context.Context, raws [][]byte, when answerTime) (_ []Answer, err error) {
-	// A new leader has not executed its log yet: it would call a stranger whom that makes known.
+	// The pool is shut until a new leader has executed its log. Before that, it could wrongly refuse a sender that
+	// those entries create.
 	if err := sb.pool.refusal(); err != nil {
 		return nil, err
 	}
@@ -194,7 +204,8 @@ func (sb *submitter) submitAsLeader(ctx context.Context, raws [][]byte, when ans
 	return sb.submitVerified(ctx, e, when)
 }
 
-// submitVerified is submitHere for a request that has passed enter.
+// submitVerified answers the duplicates in a request that has passed admission.verify, proposes the other transactions,
+// and returns all receipts in the request's order. It runs on the leader.
 func (sb *submitter) submitVerified(ctx context.Context, e *checkedRequest, when answerTime) ([]Answer, error) {
 	foreseen, err := sb.admission.checkAgainstLedger(e)
 	if err != nil {
@@ -204,11 +215,12 @@ func (sb *submitter) submitVerified(ctx context.Context, e *checkedRequest, when
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
-	// A transaction that the request has twice is proposed once. itemOf finds it, and at is each item's first position.
+	// A transaction that occurs twice in the request is proposed once. itemOf maps its ID to its item, and at maps each
+	// item to its first index in the request.
 	items, itemOf, at := make([]item, 0, len(foreseen)), make(map[tx.ID]int, len(foreseen)), []int(nil)
 	for i, v := range e.verified {
 		if first := foreseen[i].First; first != nil {
-			// Executed here; acknowledged only once a majority executed it alike.
+			// A receipt is final, so even that of a duplicate waits until a majority has agreed on its block.
 			if sb.agreement.waitAgreed(ctx, first.Height) != nil {
 				return nil, ErrUnknownOutcome
 			}
@@ -239,13 +251,13 @@ func (sb *submitter) submitVerified(ctx context.Context, e *checkedRequest, when
 	return receipts, nil
 }
 
-// propose puts transactions into blocks and waits for their receipts. With a *Later, it returns those of the
-// transactions that ran before the quota was used up.
+// propose charges the transactions to their quotas, adds them to the pool and waits for their receipts. If a quota runs
+// out partway, it returns a *Later together with the receipts of the transactions that were executed.
 func (sb *submitter) propose(ctx context.Context, items []item, when answerTime) ([]Answer, error) {
 	if len(items) == 0 {
 		return nil, nil
 	}
-	// What would wait for another site without end is not begun: its fate is known.
+	// Without a required second site, the receipts would wait indefinitely. Refusing now keeps the outcome known.
 	if lacks := sb.agreement.checkSites(); lacks != nil {
 		return nil, fmt.Errorf("%w: nothing was submitted", lacks)
 	}

@@ -23,16 +23,16 @@ type succession struct {
 	bans       *banList
 	handover   *handover
 
-	// slow is used only by upkeep.
+	// slow needs no lock, because only the upkeep goroutine uses it.
 	slow slowDiskState
 }
 
-// choose names a voter that should lead instead of this leader, and why: this one's disk
-// is full or slow, its clock is wrong, its log is damaged (SetUnfit, by node/publish), or a
-// voter of the primary site can lead. A leader that differs from the others (divergence.go),
-// stalls (stall.go) or shuts down (node.go) hands over too. The name is empty where there is no reason, or
-// nobody better. Were the choice Raft's, two leaders that are both unfit would hand over to
-// each other for ever.
+// choose returns the voter to which this leader should hand over, and the reason. to is empty if there is no reason or
+// no suitable voter. The reasons are a full or slow disk, a failed signer, a wrong clock, Node.SetUnfit (a damaged
+// transparency log), and a fit voter at the primary site once tenure, the time as leader, reaches ten leases. If Raft
+// chose the target, two unfit leaders could hand over to each other indefinitely.
+//
+// A leader also hands over when it diverges (arbiter_divergence.go), stalls (watchdog.go) or shuts down (leave).
 func (sc *succession) choose(tenure time.Duration) (to, why string) {
 	if full := sc.fitness.diskFull(); full != nil {
 		why = full.Error()
@@ -59,19 +59,20 @@ func (sc *succession) choose(tenure time.Duration) (to, why string) {
 	return sc.fitVoter(sc.cfg.PrimarySite, false), "a voter of the primary site can lead"
 }
 
-// slowDiskState is since when this leader's disk is slow, and when it last handed over for that.
+// slowDiskState records since when this leader's disk has been slow, and when it last handed over for that reason.
 type slowDiskState struct{ since, handedOver time.Time }
 
 const (
-	// A disk is slow if a write takes this long, and this many times as long as is usual.
+	// A disk is slow if a log write takes longer than slowSync, and more than slowTimes as long as on the median voter.
 	slowSync, slowTimes = 40 * time.Millisecond, 4
-	// slowPatience is how long a leader looks at its slow disk, slowPause how long it
-	// stays in office after it has handed over for one.
+	// slowPatience is how long a leader's disk must stay slow before it hands over. slowPause is the minimum time
+	// between two such handovers by one node.
 	slowPatience, slowPause = 3 * time.Second, time.Minute
 )
 
-// slowDisk says why this leader should hand over because of its disk, "" where it should not.
-// Each block waits for the leader's disk; of the other disks it waits for the fastest majority only.
+// slowDisk returns the reason for a handover if this leader's disk has been slow for slowPatience and slowPause has
+// passed, and "" otherwise. Every block waits for the leader's disk, but of the other disks only for the fastest that
+// complete a majority.
 func (sc *succession) slowDisk() string {
 	own, usual := sc.stages.syncs.median(), sc.medianSync(sc.agreement.view())
 	switch {
@@ -89,8 +90,8 @@ func isSlow(sync, usual time.Duration) bool {
 	return usual > 0 && sync > slowSync && sync > slowTimes*usual
 }
 
-// medianSync is the median of how long the voters' disks take, of the two in the middle the
-// shorter; 0 where fewer than a majority tell.
+// medianSync returns the median time that the voters take for a log write, using the lower of two middle values. It
+// returns 0 unless that time is known for a majority.
 func (sc *succession) medianSync(view peerView) time.Duration {
 	var all []time.Duration
 	voters := sc.validators.voters()
@@ -113,14 +114,15 @@ func (sc *succession) medianSync(view peerView) time.Duration {
 	return all[(len(all)-1)/2]
 }
 
-// fittestVoter is the voter that should follow a leader that must go; empty if none is fit.
+// fittestVoter returns the best successor for a leader that must step down, or "" if no voter is fit. It prefers the
+// primary site, and accepts a slow disk as a last resort.
 func (sc *succession) fittestVoter() string {
 	return cmp.Or(sc.fitVoter(sc.cfg.PrimarySite, false), sc.fitVoter("", false), sc.fitVoter("", true))
 }
 
-// fitVoter is a voter, of the given site if one is given, that could lead: it is heard
-// and level, its disk has room and is not slow, unless that is allowed, and its clock
-// agrees with the others'.
+// fitVoter returns another voter that is fit to lead, or "" if there is none. The voter must be reachable, caught up
+// and not banned, must not report itself unfit, and its clock must agree with network time. It must be at site, unless
+// that is empty, and its disk must not be slow, unless allowSlow is set.
 func (sc *succession) fitVoter(site string, allowSlow bool) string {
 	view := sc.agreement.view()
 	usual := sc.medianSync(view)
@@ -129,7 +131,7 @@ func (sc *succession) fitVoter(site string, allowSlow bool) string {
 		if _, banned := sc.bans.of(v.Name); banned || v.Name == sc.cfg.Name || site != "" && v.Site != site {
 			continue
 		}
-		// After a restart a voter replays its log, from below the height that it had agreed on.
+		// Both heights count: a restarted voter replays its log from below the height that it had agreed on.
 		caughtUp := p.differs == 0 && min(p.agreed, p.latest.Height)+maxInFlight >= view.height
 		if caughtUp && sc.agreement.reachable(p) && !p.unfit &&
 			sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (allowSlow || !isSlow(p.sync, usual)) {
@@ -139,7 +141,8 @@ func (sc *succession) fitVoter(site string, allowSlow bool) string {
 	return ""
 }
 
-// leave hands over leadership, and gives up with ctx. If it fails, the followers notice the closed connections.
+// leave tries to hand over leadership before a shutdown, until ctx ends. If it fails, the followers notice the closed
+// connections and elect another leader.
 func (sc *succession) leave(ctx context.Context) {
 	to := sc.fittestVoter()
 	for _, s := range sc.raft.otherVoters() {

@@ -14,19 +14,20 @@ import (
 	"carbonledger/tx"
 )
 
-// A committed block that panics stops every validator, so the leader tries a block before it proposes it. See
-// docs/adr/062-panics-in-execution.md.
+// A committed block that panics stops every validator, so the leader runs a trial (a dry run) of a block before it
+// proposes it. See docs/adr/062-panics-in-execution.md.
 
-// trialBudget is the estimated work that trials may take, for each kind of operation. A flood of one kind therefore
-// does not leave the others untried.
+// trialBudget limits the estimated work that the leader spends on dry runs of blocks. Each kind of operation has its
+// own budget, so that a flood of one kind does not leave the others untested.
 var trialBudget = allowance.Limit{Amount: 600_000, Period: 30 * time.Second}
 
 const (
-	// trialOverhead is the work of opening a view.
+	// trialOverhead is the fixed work charged for each dry run, for opening a view of the ledger.
 	trialOverhead = 200
-	// cautionAfterPanic is how long a leader stays cautious by itself.
+	// cautionAfterPanic is how long a leader dry-runs every block after one of its own dry runs has panicked.
 	cautionAfterPanic = time.Hour
-	// stuckLeases is how long a leader whose due work panics waits before it lets another validator try.
+	// stuckLeases is how many leases a leader whose due (time-driven) work panics waits before it hands over, so that
+	// another validator can try.
 	stuckLeases = 10
 )
 
@@ -35,19 +36,20 @@ var (
 	errDueWork  = unavailable("due work panics, so the ledger waits for a corrected program")
 )
 
-// trials belongs to the goroutine that proposes blocks.
+// trials holds the budgets for the leader's dry runs of blocks, and the time of the last panic in one. Only the
+// goroutine that proposes blocks uses it.
 type trials struct {
 	budgets  allowance.Buckets[reflect.Type]
 	panicked time.Time
 }
 
-// cautious reports whether a bug is known. The leader then tries every block, and only when none is in flight, so that
-// the trial has exactly the state on which the block will run.
+// cautious reports whether a bug that panics is known. The leader then dry-runs every block, and only when none is in
+// flight, so that the dry run sees exactly the state on which the block will be executed.
 func (pr *proposer) cautious() bool {
 	return time.Since(pr.trials.panicked) < cautionAfterPanic || pr.cfg.BugKnown()
 }
 
-// affords charges a trial to those kinds of operation in the block that have budget left, and reports whether any has.
+// affords reports whether any kind of operation in b has budget left for a dry run, and charges each kind that has.
 func (t *trials) affords(b *proposal) (ok bool) {
 	var all []reflect.Type
 	for _, at := range b.positions {
@@ -69,8 +71,9 @@ func (t *trials) affords(b *proposal) (ok bool) {
 	return ok
 }
 
-// approveBlock returns nil if a block may be proposed. After errTryAlone its requests wait again; after any other error they
-// have failed, and the caller stops leading.
+// approveBlock dry-runs b if necessary, and returns nil if it may be proposed. alone means that no other block is in
+// flight. After errTryAlone, the block's requests are back in the pool. After any other error they have failed, and the
+// caller must stop proposing.
 func (pr *proposer) approveBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
 	err := pr.tryBlock(ctx, stamp, b, alone)
 	switch {
@@ -86,8 +89,8 @@ func (pr *proposer) approveBlock(ctx context.Context, stamp time.Time, b *propos
 	return err
 }
 
-// tryBlock withholds the transactions that would make a block panic. alone is set if no block is in flight. After
-// errTryAlone or errDueWork, the block must not be proposed.
+// tryBlock dry-runs b, if a bug is known or the budget allows, and removes the transactions that panic. alone means
+// that no other block is in flight. After errTryAlone or errDueWork, the block must not be proposed.
 func (pr *proposer) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
 	if !pr.cautious() && (pr.cfg.NoRoutineTrials || !pr.trials.affords(b)) {
 		return nil
@@ -114,7 +117,8 @@ func (pr *proposer) tryBlock(ctx context.Context, stamp time.Time, b *proposal, 
 			b.withhold(rest[t.Position], t.Operation)
 			continue
 		}
-		// The shortest beginning of the block that panics ends with the cause.
+		// The last transaction of the shortest prefix that panics is the cause. If the empty prefix panics, the due
+		// work is.
 		count := sort.Search(len(rest), func(count int) bool { return try(rest[:count]) != nil })
 		if count == 0 {
 			pr.dueWorkPanics.Store(pr.stores.ledger().Head().Height + 1)
@@ -124,8 +128,9 @@ func (pr *proposer) tryBlock(ctx context.Context, stamp time.Time, b *proposal, 
 	}
 }
 
-// runTrial returns nil unless the transactions panic. A routine trial is not awaited for long: protocol versions 1 and
-// 2 do not bound a block's work, and every leader in turn would count as stalled before it had proposed that block.
+// runTrial dry-runs the transactions as the next block, and returns the report of a panic, or nil. Unless a bug is
+// known, it gives up after a stall unit and returns nil: protocol versions 1 and 2 do not bound a block's work, so
+// every leader in turn could count as stalled before it had proposed that block.
 func (pr *proposer) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Verified) *bug.Report {
 	var giveUp <-chan time.Time
 	if pr.cautious() {
@@ -139,20 +144,20 @@ func (pr *proposer) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Ver
 	case err := <-result:
 		report, _ := errors.AsType[*bug.Report](err) // any other error stops the node when it applies the block
 		return report
-	case <-ctx.Done(): // clearBlock then fails the block
+	case <-ctx.Done(): // approveBlock then fails the block
 		return nil
 	case <-giveUp:
 		return nil
 	}
 }
 
-// yieldAfterPanic refuses writes for a while, and then transfers leadership: the fault may be this machine's, or
-// another validator may run a corrected program. Reads go on.
+// yieldAfterPanic handles a panic in due (time-driven) work. It refuses writes for stuckLeases, and then transfers
+// leadership: the fault may be this machine's, or another validator may run a corrected program. Reads continue.
 func (pr *proposer) yieldAfterPanic(ctx context.Context) {
 	pr.pool.shut(errDueWork)
-	pr.pace.release() // the handover waits for the blocks in flight, and this is none
+	pr.pace.release() // this block was never proposed, so the handover must not wait for it
 	if pause(ctx, stuckLeases*pr.cfg.Timing.Lease) {
-		// Raft's own choice would pass the office back and forth between two validators.
+		// Try the voters in order. Raft's own choice would pass leadership back and forth between two validators.
 		voters := pr.validators.voters()
 		own := slices.IndexFunc(voters, func(v tx.Validator) bool { return v.Name == pr.cfg.Name })
 		for i := 1; i < len(voters) && ctx.Err() == nil; i++ {
@@ -165,7 +170,7 @@ func (pr *proposer) yieldAfterPanic(ctx context.Context) {
 
 func (at position) item() *item { return &at.request.items[at.index] }
 
-// proposed lists the indices of the positions that are not withheld.
+// proposed returns the indexes in b.positions of the transactions that no dry run has removed from the block.
 func (b *proposal) proposed() (indices []int) {
 	for i := range b.positions {
 		if b.withheld[i] == nil {
@@ -175,8 +180,9 @@ func (b *proposal) proposed() (indices []int) {
 	return indices
 }
 
-// withhold refuses the transaction at an index of positions. What follows it from the same payer waits for the next
-// block, so that one party costs a block only one more trial. So does the rest of those requests, to keep their order.
+// withhold removes the transaction at b.positions[index], which panicked in the given operation, and rejects it with
+// tx.RuleFailed. The payer's later transactions are deferred to the next block, so that one party costs a block only
+// one more dry run. So are the remaining transactions of their requests, to keep each request in order.
 func (b *proposal) withhold(index, operation int) {
 	if b.withheld == nil {
 		b.withheld = map[int]*tx.Receipt{}
@@ -198,7 +204,8 @@ func (b *proposal) withhold(index, operation int) {
 	}
 }
 
-// addWithheld completes a block's outcome, so that it has a receipt for each position.
+// addWithheld inserts into applied the receipts of the transactions that a dry run removed from the block, so that it
+// has one receipt for each element of b.positions.
 func (b *proposal) addWithheld(applied *state.Applied, scriptClock bool) {
 	if len(b.withheld) == 0 {
 		return

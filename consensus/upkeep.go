@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// upkeep does what is due from time to time: snapshots by the size of the
-// log, hints to disk, membership as the ledger lists it, and the leader's
-// fitness for office.
+// upkeep runs the node's periodic tasks twice a lease. It checks the disk, the signer and the clocks, saves the
+// persisted state, and takes a snapshot when one is due. On the leader, it also moves Raft's configuration towards the
+// ledger's list of validators, and hands over if another voter should lead.
 func (n *Node) upkeep(ctx context.Context) {
 	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
 	defer tick.Stop()
@@ -50,7 +50,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		if to, why := n.succession.choose(time.Since(leaderSince)); to != "" {
 			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
 			if n.HandOver(to) != nil {
-				leaderSince = time.Now() // the primary site can wait, and each attempt may pause writes
+				leaderSince = time.Now() // delays a move to the primary site: each attempt may pause writes
 			}
 		}
 	}

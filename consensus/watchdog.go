@@ -6,10 +6,11 @@ import (
 	"time"
 )
 
-// Raft sends heartbeats from goroutines of their own, so a leader whose disk, signer or execution hangs would keep its
-// office. A validator therefore watches its own progress, and yields if a majority does better without it (ADR 061).
+// Raft sends heartbeats from separate goroutines, so a leader whose disk, signer or execution hangs would remain
+// leader. A validator therefore watches its own progress, and yields if a majority does better without it (ADR 061).
 
-// watchdog watches this node's own progress, and makes it yield if a majority of voters does better without it.
+// watchdog detects when this node's disk, signer or execution stalls. If a majority of voters is much faster, it makes
+// the node yield: stop leading and campaigning until it recovers.
 type watchdog struct {
 	cfg       *Config
 	life      *lifecycle
@@ -21,21 +22,22 @@ type watchdog struct {
 	handover  *handover
 }
 
-// run decides whether this node is stalled. It must never wait for a disk, the signer, Raft's main loop or the
-// agreement's lock, and it logs only after it has acted.
+// run periodically decides whether this node is stalled, and whether it should yield or resume. Because any of them may
+// hang, it must never wait for a disk, the signer, Raft's main loop or the agreement's lock, and it logs only after it
+// has acted.
 func (w *watchdog) run(ctx context.Context) {
 	unit := w.cfg.stallUnit()
 	tick := time.NewTicker(unit / 4)
 	defer tick.Stop()
-	var step time.Duration // of the holdup for which this node yielded
-	var dispensable time.Time
+	var step time.Duration    // the duration of the slow step for which this node yielded
+	var dispensable time.Time // when a faster majority was last seen
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
-		if w.stall.submitted.Swap(false) && w.raft.leads() { // requests that hang in admission lead to no block
+		if w.stall.submitted.Swap(false) && w.raft.leads() { // a request that hangs in admission produces no block
 			w.stages.startProbe(&w.stages.reading)
 		}
 		h, slow, yielded := w.bottleneck(), w.stages.retrySlowStages(), w.stall.yielded.Load()
@@ -45,7 +47,7 @@ func (w *watchdog) run(ctx context.Context) {
 		case yielded:
 			if step = max(step, h.step); w.handover.fasterMajority(ctx, step, true) != nil {
 				dispensable = time.Now()
-			} else if time.Since(dispensable) > 2*unit && !h.hangs { // it may hold the only log that can win an election
+			} else if time.Since(dispensable) > 2*unit && !h.hangs { // resume: its log may be the only electable one
 				w.stall.set("", false)
 			}
 		default:
@@ -56,7 +58,9 @@ func (w *watchdog) run(ctx context.Context) {
 	}
 }
 
-// tryYield yields if the others can do better, and reports whether it did.
+// tryYield makes this stalled node yield (stop leading and campaigning) if a majority of voters is much faster, and
+// reports whether it did. A leader also hands over. Otherwise it marks the node as not ready, but only if the work
+// hangs.
 func (w *watchdog) tryYield(ctx context.Context, h bottleneck) bool {
 	others := w.handover.fasterMajority(ctx, h.step, false)
 	if h = w.bottleneck(); others == nil || h.cause == "" {
@@ -74,17 +78,19 @@ func (w *watchdog) tryYield(ctx context.Context, h bottleneck) bool {
 	return true
 }
 
-// bottleneck is what keeps this node from finishing blocks in time.
+// bottleneck describes the stalled work that keeps this node from finishing blocks in time. The zero value means none.
 type bottleneck struct {
 	cause string
-	// step is how long one step takes.
-	step  time.Duration
+	// step is the duration of the slowest recent step of the stalled work.
+	step time.Duration
+	// hangs is set if a running step has exceeded its stage's hangsAfter.
 	hangs bool
 }
 
-// bottleneck returns the zero value unless a stage has been slow for two leases, and still is.
+// bottleneck returns the work in which this node is stalled: a stage that has been slow for two stall units and still
+// is, or a follower's failed signer. It returns the zero value if there is none.
 func (w *watchdog) bottleneck() bottleneck {
-	if w.agreement.signerDown() && !w.raft.leads() { // its steps fail quickly; a leader hands over in upkeep
+	if w.agreement.signerDown() && !w.raft.leads() { // a failed signer is not slow; a leader hands over in upkeep
 		return bottleneck{cause: w.stages.signing.name, step: w.stages.signing.hangsAfter}
 	}
 	var h bottleneck
@@ -104,17 +110,20 @@ func (w *watchdog) bottleneck() bottleneck {
 	return h
 }
 
-// vitals are a validator's answer to a stalled peer. An earlier release sends none, and counts as sound.
+// vitals is a validator's reply to a stalled or diverged peer that asks whether the others can continue without it. An
+// earlier release sends none, and the zero value counts as healthy.
 type vitals struct {
-	// Step is its longest recent step of work.
+	// Step is the duration of the validator's longest recent step of local work, such as a log write.
 	Step time.Duration `json:"step,omitempty"`
-	// Unable: it cannot be part of a majority without the peer that asks.
+	// Unable means that the validator cannot be part of a majority that excludes the asking peer.
 	Unable bool `json:"unable,omitempty"`
-	// Unfit: it should not lead. Recovering: it was stalled itself a moment ago.
+	// Unfit means that the validator should not lead. Recovering means that it was recently stalled itself.
 	Unfit      bool `json:"unfit,omitempty"`
 	Recovering bool `json:"recovering,omitempty"`
 }
 
+// vitalsFor returns this node's vitals for the peer named asker, which wants to know whether a majority can continue
+// without it.
 func (w *watchdog) vitalsFor(asker string) vitals {
 	if w.raft.running() == nil || w.life.failure() != nil || w.agreement.signerDown() || w.stall.stalledIn() != "" {
 		return vitals{Unable: true}
