@@ -64,7 +64,7 @@ type deferredConfiguration struct {
 // violation is what only a validator sends that does not run this program as it is.
 type violation struct{ what string }
 
-func (l violation) Error() string { return l.what }
+func (v violation) Error() string { return v.what }
 
 // logConflict is a leader's history that is not the one that was executed here: it lies, or
 // another has lied to this replica before.
@@ -108,15 +108,15 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 	case <-ctx.Done():
 		return false
 	}
-	held, err := mf.check(from, &rpc)
+	deferred, err := mf.check(from, &rpc)
 	if err != nil {
 		mf.refuse(from, err)
 		rpc.Respond(nil, err)
 		return true
 	}
-	answer, refused := make(chan raft.RPCResponse, 1), func() {}
+	answer, undoSender := make(chan raft.RPCResponse, 1), func() {}
 	if m, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && len(m.Entries) > 0 {
-		refused = mf.recordSender(from, m.Entries)
+		undoSender = mf.recordSender(from, m.Entries)
 		defer mf.history.coverStaleTail(m.Entries[0].Index)()
 	}
 	select {
@@ -128,8 +128,8 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 	case r := <-answer:
 		switch a, ok := r.Response.(*raft.AppendEntriesResponse); {
 		case ok && !a.Success:
-			refused()
-		case ok && held:
+			undoSender()
+		case ok && deferred:
 			// Not a no, after which a leader sends older entries: the same again, please.
 			r.Response, r.Error = nil, fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d",
 				mf.cfg.Name, mf.deferred.entry)
@@ -153,14 +153,14 @@ func (mf *messageFilter) mayCampaign() error {
 }
 
 // campaign makes Raft stand for election in the term after the given one, without a pre-vote, if the condition still holds.
-func (mf *messageFilter) campaign(ctx context.Context, term uint64, still func() bool) {
+func (mf *messageFilter) campaign(ctx context.Context, term uint64, stillNeeded func() bool) {
 	select {
 	case mf.handling <- struct{}{}:
 		defer func() { <-mf.handling }()
 	case <-ctx.Done():
 		return
 	}
-	if mf.mayCampaign() != nil || mf.raft.CurrentTerm() > term || !still() {
+	if mf.mayCampaign() != nil || mf.raft.CurrentTerm() > term || !stillNeeded() {
 		return
 	}
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
@@ -226,7 +226,7 @@ func (mf *messageFilter) conflictAdvice() string {
 
 // recordSender notes who sent the newest entries, before Raft stores them; the function returned
 // takes it back.
-func (mf *messageFilter) recordSender(from string, entries []*raft.Log) (refused func()) {
+func (mf *messageFilter) recordSender(from string, entries []*raft.Log) (undo func()) {
 	mf.mu.Lock()
 	defer mf.mu.Unlock()
 	sender, blockSender, conflict := mf.sender, mf.blockSender, mf.conflict
@@ -250,7 +250,7 @@ func (mf *messageFilter) lastSenders() (entries, block string) {
 
 // check says why a message is not to be heard. It may hold back the end of the entries,
 // where this replica cannot judge them yet.
-func (mf *messageFilter) check(from string, rpc *raft.RPC) (held bool, err error) {
+func (mf *messageFilter) check(from string, rpc *raft.RPC) (deferred bool, err error) {
 	if err := mf.life.checkSuperseded(); err != nil {
 		return false, err
 	}
@@ -293,13 +293,13 @@ func (mf *messageFilter) check(from string, rpc *raft.RPC) (held bool, err error
 		if err != nil {
 			return false, err
 		}
-		held, err := mf.checkEntries(m)
+		deferred, err := mf.checkEntries(m)
 		// Raft would commit up to the end of the log here, also what this message has not compared.
 		m.LeaderCommitIndex = min(m.LeaderCommitIndex, m.PrevLogEntry+uint64(len(m.Entries)))
 		if adjoins { // Raft cannot look that entry up, and skips the comparison for 0
 			m.PrevLogEntry, m.PrevLogTerm = 0, 0
 		}
-		return held, err
+		return deferred, err
 	}
 	return false, fmt.Errorf("%T is not a Raft request", rpc.Command)
 }
@@ -307,7 +307,7 @@ func (mf *messageFilter) check(from string, rpc *raft.RPC) (held bool, err error
 // checkEntries judges what a leader wants in the log: entries that follow each other, blocks
 // of the right time, configurations that the ledger has brought about, and
 // nothing in the place of what was executed here.
-func (mf *messageFilter) checkEntries(m *raft.AppendEntriesRequest) (held bool, err error) {
+func (mf *messageFilter) checkEntries(m *raft.AppendEntriesRequest) (deferred bool, err error) {
 	executed, term := max(mf.persisted.stored().Executed, mf.raft.CommitIndex()), m.PrevLogTerm
 	replacing := false // if one entry may be replaced, so may those after it
 	for i, e := range m.Entries {
@@ -378,25 +378,25 @@ func (mf *messageFilter) checkReplacement(m *raft.AppendEntriesRequest, e *raft.
 // deferConfiguration lets through only the entries before a configuration that the ledger here does
 // not account for: the block that does may be among them, and not be executed yet. There is no such block
 // only if all before the configuration are executed.
-func (mf *messageFilter) deferConfiguration(m *raft.AppendEntriesRequest, from int) (bool, error) {
+func (mf *messageFilter) deferConfiguration(m *raft.AppendEntriesRequest, i int) (bool, error) {
 	lease, executed := mf.cfg.Timing.Lease, mf.persisted.stored().Executed
-	now := deferredConfiguration{m.Entries[from].Index, executed, mf.deferred.since}
-	if now != mf.deferred || mf.stages.applying.Load() {
-		now.since = time.Now()
-		mf.deferred = now
+	current := deferredConfiguration{m.Entries[i].Index, executed, mf.deferred.since}
+	if current != mf.deferred || mf.stages.applying.Load() {
+		current.since = time.Now()
+		mf.deferred = current
 	}
 	previous := m.PrevLogTerm
-	if from > 0 {
-		previous = m.Entries[from-1].Term
+	if i > 0 {
+		previous = m.Entries[i-1].Term
 	}
 	ours, _ := mf.history.termOf(mf.deferred.entry - 1)
 	if time.Since(mf.deferred.since) > 10*lease && ours == previous && mf.history.executedUpTo(mf.deferred.entry-1) {
 		return false, violation{fmt.Sprintf("the configuration of voters in entry %d does not follow from the ledger", mf.deferred.entry)}
 	}
-	if from == 0 {
+	if i == 0 {
 		time.Sleep(lease / 16)
 	}
-	m.Entries = m.Entries[:from]
+	m.Entries = m.Entries[:i]
 	return true, nil
 }
 

@@ -41,9 +41,9 @@ type commitEvidence struct {
 func (lh *localHistory) commitEvidence(entry uint64) commitEvidence {
 	term, last, err := lastEntry(lh.cfg.Log, lh.cfg.Snapshots)
 	ends, executed := lh.persisted.termEnds(termEnd{term, last})
-	h := commitEvidence{Executed: entry <= executed}
-	if err != nil || h.Executed {
-		return h
+	evidence := commitEvidence{Executed: entry <= executed}
+	if err != nil || evidence.Executed {
+		return evidence
 	}
 	for _, end := range ends {
 		// The log may have lost some or all entries of that term since. Its terms never decrease.
@@ -53,10 +53,10 @@ func (lh *localHistory) commitEvidence(entry uint64) commitEvidence {
 			return int(end.Term - at)
 		})
 		if found {
-			h.During = append(h.During, end.Term)
+			evidence.During = append(evidence.During, end.Term)
 		}
 	}
-	return h
+	return evidence
 }
 
 // isCommitted reports whether the voters prove that an entry is committed.
@@ -86,11 +86,11 @@ func (mf *messageFilter) isCommitted(entry, term uint64) bool {
 }
 
 // provesExecuted reports whether this node signed, before a crash, that it had executed an entry of its present log.
-func (mf *messageFilter) provesExecuted(said *tx.Attestation, entry uint64) bool {
-	if said == nil || said.Stored.Executed < entry {
+func (mf *messageFilter) provesExecuted(own *tx.Attestation, entry uint64) bool {
+	if own == nil || own.Stored.Executed < entry {
 		return false
 	}
 	self, _ := mf.validators.find(mf.cfg.Name)
-	term, err := mf.history.termOf(said.Stored.Entry)
-	return err == nil && term == said.Stored.EntryTerm && mf.validators.signedBy(self, said)
+	term, err := mf.history.termOf(own.Stored.Entry)
+	return err == nil && term == own.Stored.EntryTerm && mf.validators.signedBy(self, own)
 }

@@ -37,30 +37,30 @@ func (f *followers) update(name raft.ServerAddress, change func(*follower)) {
 	if f.all == nil {
 		f.all = map[raft.ServerAddress]follower{}
 	}
-	one := f.all[name]
-	change(&one)
-	f.all[name] = one
+	fl := f.all[name]
+	change(&fl)
+	f.all[name] = fl
 }
 
 // appended notes the outcome of a request to append entries, or of a heartbeat.
 func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse, err error) {
-	f.update(name, func(one *follower) {
-		if one.replied = (time.Time{}); err != nil {
+	f.update(name, func(fl *follower) {
+		if fl.replied = (time.Time{}); err != nil {
 			return
 		}
-		one.replied = time.Now()
+		fl.replied = time.Now()
 		if last := m.PrevLogEntry + uint64(len(m.Entries)); reply.Success && last > 0 {
-			one.has, one.term = last, m.Term
+			fl.has, fl.term = last, m.Term
 		}
 	})
 }
 
 // sending notes that a snapshot is on its way, until the returned function is called.
 func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequest) (done func()) {
-	f.update(name, func(one *follower) {
-		one.has, one.term, one.receiving, one.snapshotBytes = m.LastLogIndex, 0, true, uint64(m.Size)
+	f.update(name, func(fl *follower) {
+		fl.has, fl.term, fl.receiving, fl.snapshotBytes = m.LastLogIndex, 0, true, uint64(m.Size)
 	})
-	return func() { f.update(name, func(one *follower) { one.receiving = false }) }
+	return func() { f.update(name, func(fl *follower) { fl.receiving = false }) }
 }
 
 // stored is the last entry that a follower is known to have.
@@ -74,8 +74,8 @@ func (f *followers) stored(name raft.ServerAddress) uint64 {
 func (f *followers) storedIn(name raft.ServerAddress, term uint64) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if one := f.all[name]; one.term == term {
-		return one.has
+	if fl := f.all[name]; fl.term == term {
+		return fl.has
 	}
 	return 0
 }
@@ -93,10 +93,10 @@ func (f *followers) needed(first uint64) (oldest, snapshotBytes uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	oldest = math.MaxUint64
-	for _, one := range f.all {
+	for _, fl := range f.all {
 		// A follower does not answer heartbeats while it installs a snapshot.
-		if one.has > 0 && one.has+1 >= first && (one.receiving || time.Since(one.replied) < rpcTimeout) {
-			oldest, snapshotBytes = min(oldest, one.has), max(snapshotBytes, one.snapshotBytes)
+		if fl.has > 0 && fl.has+1 >= first && (fl.receiving || time.Since(fl.replied) < rpcTimeout) {
+			oldest, snapshotBytes = min(oldest, fl.has), max(snapshotBytes, fl.snapshotBytes)
 		}
 	}
 	return oldest, snapshotBytes

@@ -121,14 +121,15 @@ func (lh *localHistory) skipCompacted(m *raft.AppendEntriesRequest) (adjoins boo
 	if err != nil || m.PrevLogEntry == 0 && len(m.Entries) == 0 || first != 0 && m.PrevLogEntry+1 > first {
 		return false, err
 	}
-	term, cut, err := newestSnapshot(lh.cfg.Snapshots)
-	if err != nil || cut == 0 || m.PrevLogEntry > cut {
+	term, snapshotIndex, err := newestSnapshot(lh.cfg.Snapshots)
+	if err != nil || snapshotIndex == 0 || m.PrevLogEntry > snapshotIndex {
 		return false, err
 	}
-	for len(m.Entries) > 0 && m.Entries[0] != nil && m.Entries[0].Index == m.PrevLogEntry+1 && m.PrevLogEntry < cut {
+	for len(m.Entries) > 0 && m.Entries[0] != nil && m.Entries[0].Index == m.PrevLogEntry+1 &&
+		m.PrevLogEntry < snapshotIndex {
 		m.PrevLogEntry, m.PrevLogTerm, m.Entries = m.Entries[0].Index, m.Entries[0].Term, m.Entries[1:]
 	}
-	if m.PrevLogEntry < cut {
+	if m.PrevLogEntry < snapshotIndex {
 		m.LeaderCommitIndex = 0
 		return len(m.Entries) == 0, nil
 	}
@@ -140,7 +141,7 @@ func (lh *localHistory) skipCompacted(m *raft.AppendEntriesRequest) (adjoins boo
 // returned function is called, it finds a conflicting entry instead, which it replaces.
 func (lh *localHistory) coverStaleTail(entry uint64) (done func()) {
 	if last, err := lh.cfg.Log.LastIndex(); err == nil && last == 0 && entry <= lh.raft.LastIndex() {
-		if _, cut, err := newestSnapshot(lh.cfg.Snapshots); err == nil && entry == cut+1 {
+		if _, snapshotIndex, err := newestSnapshot(lh.cfg.Snapshots); err == nil && entry == snapshotIndex+1 {
 			lh.staleEntry.Store(entry)
 		}
 	}
@@ -193,7 +194,7 @@ func (t *terms) of(entry uint64) (term uint64) {
 // before the snapshot is what a crash left of the installation of that
 // snapshot, before Raft emptied the log: Raft could append nothing to it.
 func joinLog(log Log, snapshots raft.SnapshotStore) error {
-	_, label, err := newestSnapshot(snapshots)
+	_, snapshotIndex, err := newestSnapshot(snapshots)
 	if err != nil {
 		return err
 	}
@@ -205,11 +206,11 @@ func joinLog(log Log, snapshots raft.SnapshotStore) error {
 	switch {
 	case last == 0:
 		return nil
-	case last < label:
+	case last < snapshotIndex:
 		return log.DeleteRange(first, last)
-	case first > label+1:
+	case first > snapshotIndex+1:
 		return fmt.Errorf("consensus: the Raft log begins at entry %d, the newest readable snapshot ends at entry %d: put the node's snapshots back, "+
-			"or rejoin as a new validator with an empty data directory (\"carbonledger init node\")", first, label)
+			"or rejoin as a new validator with an empty data directory (\"carbonledger init node\")", first, snapshotIndex)
 	}
 	return nil
 }
@@ -240,12 +241,12 @@ func lastEntry(log Log, snapshots raft.SnapshotStore) (term, index uint64, err e
 		}
 		term = last.Term
 	}
-	snapshotTerm, label, err := newestSnapshot(snapshots)
+	snapshotTerm, snapshotIndex, err := newestSnapshot(snapshots)
 	if err != nil {
 		return 0, 0, err
 	}
-	if label > index {
-		return snapshotTerm, label, nil
+	if snapshotIndex > index {
+		return snapshotTerm, snapshotIndex, nil
 	}
 	return term, index, nil
 }

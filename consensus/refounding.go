@@ -128,8 +128,8 @@ func (s *Survivor) Refound(raw []byte, log Log, store *snapshots.Store) error {
 	if err != nil {
 		return err
 	}
-	if no := r.Rejection(); no != nil {
-		return fmt.Errorf("consensus: the ledger refuses the refounding: %w", no)
+	if rejection := r.Rejection(); rejection != nil {
+		return fmt.Errorf("consensus: the ledger refuses the refounding: %w", rejection)
 	}
 	s.term++
 	if err := log.SetUint64(termKey, s.term); err != nil {

@@ -57,9 +57,9 @@ type checkpoint struct {
 
 // newCheckpoint must run where blocks are applied, so that no block falls
 // between the head and the files.
-func newCheckpoint(ctx context.Context, s *snapshots.Store, of *stores) (*checkpoint, error) {
-	l := of.ledger()
-	files, err := s.FreezeAt(of.fs.PathJoin(of.dir, frozenDir), of.path(of.generation), l.Checkpoint)
+func newCheckpoint(ctx context.Context, s *snapshots.Store, source *stores) (*checkpoint, error) {
+	l := source.ledger()
+	files, err := s.FreezeAt(source.fs.PathJoin(source.dir, frozenDir), source.path(source.generation), l.Checkpoint)
 	if err != nil {
 		return nil, err
 	}
@@ -143,17 +143,17 @@ func (sn *snapshotter) due() bool {
 }
 
 // takeSnapshot freezes the state and, if cut is set, lets Raft cut its log. The caller has set snapshotting.
-func (sn *snapshotter) takeSnapshot(cut bool) error {
-	sn.keepLog.Store(!cut)
+func (sn *snapshotter) takeSnapshot(compact bool) error {
+	sn.keepLog.Store(!compact)
 	defer sn.keepLog.Store(false)
 	return sn.raft.await(sn.raft.Snapshot())
 }
 
 // snapshot is takeSnapshot for upkeep, which tries again after a failure.
-func (sn *snapshotter) snapshot(cut bool) {
-	switch err := sn.takeSnapshot(cut); {
+func (sn *snapshotter) snapshot(compact bool) {
+	switch err := sn.takeSnapshot(compact); {
 	case err == nil:
-		if cut {
+		if compact {
 			sn.bytesAfterCut.Store(sn.cfg.Log.Bytes())
 		}
 	case sn.life.ctx.Err() != nil, tooEarly(err):

@@ -166,18 +166,18 @@ type receivedFile struct {
 	closed bool
 }
 
-func (a *receivedFile) Read(p []byte) (int, error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.closed {
+func (f *receivedFile) Read(p []byte) (int, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.closed {
 		return 0, ErrStopping
 	}
-	return a.file.Read(p)
+	return f.file.Read(p)
 }
 
-func (a *receivedFile) Close() error {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.closed = true
-	return errors.Join(a.file.Close(), a.remove())
+func (f *receivedFile) Close() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.closed = true
+	return errors.Join(f.file.Close(), f.remove())
 }

@@ -35,7 +35,7 @@ type snapshotScrub struct {
 // scrubSnapshots checks the snapshots after the start, from time to time and after a failed transfer, and replaces a bad
 // one.
 func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
-	var believed time.Time
+	var lastPeerReport time.Time
 	for gap := 10 * sn.cfg.Timing.Lease; ; {
 		select {
 		case <-ctx.Done():
@@ -48,8 +48,8 @@ func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 		took := time.Since(began)
 		// Checksums do not show what was damaged before it was copied.
 		name := sn.scrub.reported.Swap(nil)
-		if name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(believed) > peerReportGap {
-			found, believed = errors.New("a peer found the snapshot damaged"), time.Now()
+		if name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(lastPeerReport) > peerReportGap {
+			found, lastPeerReport = errors.New("a peer found the snapshot damaged"), time.Now()
 		}
 		for wait := shortestScrubGap; found != nil && ctx.Err() == nil && !sn.replaceSnapshot(ctx, found); wait = min(2*wait, time.Hour) {
 			pause(ctx, wait)

@@ -86,13 +86,13 @@ func (tk *timekeeper) update() bool {
 			}
 		}
 	}
-	before, state := tk.clock.read()
+	before, stateBefore := tk.clock.read()
 	tk.clock.update(r, tk.cfg.ClockConfirmed)
-	after, known := tk.clock.read()
-	if by := after.Sub(before); state.canStamp() && by.Abs() > maxClockOffset {
+	after, stateAfter := tk.clock.read()
+	if by := after.Sub(before); stateBefore.canStamp() && by.Abs() > maxClockOffset {
 		tk.cfg.Logger.Warn("consensus: network time follows the voters' clocks", "by", by.Round(time.Second))
 	}
-	return known.canStamp()
+	return stateAfter.canStamp()
 }
 
 // timeOf is the time by which a peer stamps and judges blocks.
@@ -106,7 +106,7 @@ func (tk *timekeeper) timeOf(p *peer) time.Time {
 // clockFault is the fault of a leader whose blocks a majority of voters finds too early or too late.
 type clockFault struct{ what string }
 
-func (u clockFault) Error() string { return u.what }
+func (f clockFault) Error() string { return f.what }
 
 // checkStamp refuses a block that is stamped too far ahead of network time, and a new block that is stamped too far
 // behind it. Bytes that are no block have no time.

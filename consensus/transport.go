@@ -280,17 +280,17 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 
 // checkReplyTerm refuses an answer that would end this node's office or candidacy with a
 // higher term, from whom has no vote or in a term that nobody knows.
-func (t *transport) checkReplyTerm(id raft.ServerID, from raft.ServerAddress, asked, term uint64) error {
-	if term <= asked {
+func (t *transport) checkReplyTerm(id raft.ServerID, from raft.ServerAddress, requestTerm, replyTerm uint64) error {
+	if replyTerm <= requestTerm {
 		return nil
 	}
-	err := t.filter.checkTerm(string(from), term)
+	err := t.filter.checkTerm(string(from), replyTerm)
 	if !t.validators.hasVote(string(from), id) {
 		// It may have entered that term just before it lost its vote, and would never follow this one.
 		if _, ok := t.demoted.LoadAndDelete(id); ok && err == nil {
-			t.life.run(func(ctx context.Context) { t.filter.campaign(ctx, term, t.raft.leads) })
+			t.life.run(func(ctx context.Context) { t.filter.campaign(ctx, replyTerm, t.raft.leads) })
 		}
-		err = fmt.Errorf("%s has no vote, and answers with the higher term %d", from, term)
+		err = fmt.Errorf("%s has no vote, and answers with the higher term %d", from, replyTerm)
 	}
 	if err != nil {
 		t.filter.refuse(string(from), err)

@@ -91,10 +91,10 @@ func (l *watchedLog) SetUint64(key []byte, value uint64) error {
 // setBoth stores a number and a value in one write. A log that cannot do so gets the value first, which is harmless
 // without its number.
 func setBoth(log Log, numberKey []byte, number uint64, key, value []byte) error {
-	if atOnce, ok := log.(interface {
+	if combined, ok := log.(interface {
 		SetBoth(numberKey []byte, number uint64, key, value []byte) error
 	}); ok {
-		return atOnce.SetBoth(numberKey, number, key, value)
+		return combined.SetBoth(numberKey, number, key, value)
 	}
 	if err := log.Set(key, value); err != nil {
 		return err
