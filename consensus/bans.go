@@ -10,15 +10,18 @@ import (
 	"carbonledger/internal/warning"
 )
 
-// banDuration is how long a validator is ignored after a protocol violation, and at most for its clock.
+// banDuration is how long a validator's Raft messages are ignored after a protocol violation or a log conflict. A ban
+// for a wrong clock can end sooner.
 const banDuration = 10 * time.Minute
 
-// ban is why a validator's Raft messages are ignored.
+// ban records since when and why a validator's Raft messages are ignored. If neither flag is set, the cause is a
+// protocol violation.
 type ban struct {
 	since time.Time
-	// clock: its blocks had the wrong time. Such a ban ends early once the clocks agree.
+	// clock is set if the validator did not keep ledger time as the leader. Such a ban ends early once its clock agrees
+	// with network time.
 	clock bool
-	// conflict: its history is not the one here. Both may be honest.
+	// conflict is set if the validator's log conflicts with the local history. It and this node may both be honest.
 	conflict bool
 }
 
@@ -44,7 +47,8 @@ type banList struct {
 	logged map[string]time.Time
 }
 
-// noteRefusal bans a validator if the cause of a refusal calls for it. It logs a new ban, and otherwise once a minute.
+// noteRefusal bans the sender of a refused message if why is a violation, a logConflict or a clockFault. It logs each
+// new ban, and other refusals at most once a minute for each sender.
 func (bl *banList) noteRefusal(from string, why error) {
 	bl.mu.Lock()
 	defer bl.mu.Unlock()
@@ -65,7 +69,7 @@ func (bl *banList) noteRefusal(from string, why error) {
 	}
 }
 
-// of returns the ban that a validator is under.
+// of returns the named validator's latest ban, and whether that ban is still in force.
 func (bl *banList) of(name string) (ban, bool) {
 	bl.mu.Lock()
 	defer bl.mu.Unlock()
@@ -73,14 +77,14 @@ func (bl *banList) of(name string) (ban, bool) {
 	return b, b.active()
 }
 
-// names are the validators that are ignored now.
+// names returns the sorted names of the validators that are currently banned.
 func (bl *banList) names() []string {
 	bl.mu.Lock()
 	defer bl.mu.Unlock()
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(bl.bans)), func(name string) bool { return !bl.bans[name].active() })
 }
 
-// warnings name the ignored validators.
+// warnings returns a health warning for each validator that is currently banned.
 func (bl *banList) warnings() (all []warning.Warning) {
 	for _, name := range bl.names() {
 		b, _ := bl.of(name)
@@ -93,7 +97,8 @@ func (bl *banList) warnings() (all []warning.Warning) {
 	return all
 }
 
-// pardon ends the clock bans of the given validators. Each ban lasts long enough for an election.
+// pardon lifts the bans that the named validators got for a wrong clock. It keeps a ban for at least five leases, so
+// that another leader can be elected meanwhile.
 func (bl *banList) pardon(names []string) {
 	bl.mu.Lock()
 	defer bl.mu.Unlock()

@@ -8,13 +8,15 @@ import (
 	"carbonledger/tx/limited"
 )
 
-// What one validator may have in the air here: a liar with a key of the network must
-// not fill the memory of the others.
+// Limits on what one peer can make this node read, so that an authenticated but Byzantine validator cannot exhaust the
+// memory of the others.
 const (
-	// maxUnfinished requests of a peer are read at a time, for requestTime each.
+	// maxUnfinished is how many requests of one peer are read at a time, and how many streams it may have open to Raft.
 	maxUnfinished = 16
-	requestTime   = 10 * time.Second
-	// maxRequestBytes of one request, which is also what a node forwards at once.
+	// requestTime is how long a peer may take to send one request, or to read the response.
+	requestTime = 10 * time.Second
+	// maxRequestBytes is the maximum size of one Raft request, not counting a snapshot's content. It also bounds the
+	// transactions that a node forwards to the leader at once.
 	maxRequestBytes = 4 << 20
 )
 
@@ -25,8 +27,9 @@ type requestReader struct {
 	unfinished limited.Turns
 }
 
-// readRequest lets read take a request off a stream, as soon as its peer has few others
-// unfinished, and not for long. One that waits is held up where it is: with its sender.
+// readRequest calls read to read one request from conn, with a deadline of requestTime. If the peer has too many
+// requests being read, it first waits up to requestTime for one to finish. A waiting request stays unread, so flow
+// control holds it back at the sender.
 func (rr *requestReader) readRequest(conn net.Conn, read func() error) error {
 	from, until := conn.RemoteAddr().String(), time.Now().Add(requestTime)
 	end, ok := rr.unfinished.Take(from)
@@ -46,38 +49,40 @@ func (rr *requestReader) readRequest(conn net.Conn, read func() error) error {
 	return conn.SetReadDeadline(time.Time{})
 }
 
-// valueCounter counts the values of a message to Raft while it arrives. Raft's transport decodes
-// messages as MessagePack, where an empty entry takes a byte on the wire and a hundred in
-// memory: a message of 4 MiB could hold four million.
+// valueCounter counts the MessagePack values of a Raft message as it arrives, so that a message with too many is
+// refused before it is decoded. An empty log entry takes one byte on the wire and a hundred in memory, so a message of
+// 4 MiB could hold four million.
 type valueCounter struct {
-	// left are values to come until the message is whole, seen those that came.
+	// left is the number of values still needed to complete the message, and seen the number read so far.
 	left, seen uint64
-	// skip are bytes of a text or of bytes still to come.
+	// skip is the number of payload bytes of the current value, such as a string, that are still to come.
 	skip uint64
-	// Of a length that is not whole yet: its beginning, how many bytes it still wants,
-	// and what it counts.
+	// length, wants and counts describe a length prefix that is partly read: its value so far, the number of its bytes
+	// that are missing, and what it counts.
 	length uint64
 	wants  int
 	counts lengthKind
 }
 
+// lengthKind says what a MessagePack length prefix counts.
 type lengthKind int
 
 const (
-	ofBytes   lengthKind = iota // and the length is followed by so many
-	ofTyped                     // by a type and so many
-	ofValues                    // an array's
-	ofEntries                   // a map's, each with a key
+	ofBytes   lengthKind = iota // the bytes of a string or binary value
+	ofTyped                     // the bytes of an extension value, which follow a type byte
+	ofValues                    // the elements of an array
+	ofEntries                   // the key-value pairs of a map
 )
 
-// maxValues of one message: 32 entries have some hundred.
+// maxValues is the maximum number of MessagePack values in one Raft message. A request with 32 entries has a few
+// hundred.
 const maxValues = 10_000
 
-// begin is a new message of one value.
+// begin resets the counter for a new message, which is one top-level value.
 func (v *valueCounter) begin() { *v = valueCounter{left: 1} }
 
-// consume reads on, and is false where the message has too many values. What follows the
-// message is a snapshot's content.
+// consume scans the next bytes of the message, and returns false if the message has more than maxValues values. It
+// ignores bytes after the end of the message, which are a snapshot's content.
 func (v *valueCounter) consume(b []byte) bool {
 	for len(b) > 0 && (v.left > 0 || v.skip > 0 || v.wants > 0) {
 		switch {
@@ -103,7 +108,7 @@ func (v *valueCounter) consume(b []byte) bool {
 	return true
 }
 
-// lengthComplete acts on a length.
+// lengthComplete turns a fully read length prefix into the number of bytes to skip, or of values to expect.
 func (v *valueCounter) lengthComplete() {
 	switch v.counts {
 	case ofBytes:
@@ -117,11 +122,12 @@ func (v *valueCounter) lengthComplete() {
 	}
 }
 
-// readHeader reads the first byte of a value.
+// readHeader interprets b as the first byte of a MessagePack value, and records what follows it: a length prefix,
+// payload bytes or nested values.
 func (v *valueCounter) readHeader(b byte) {
 	long := func(bytes int, of lengthKind) { v.length, v.wants, v.counts = 0, bytes, of }
 	switch {
-	case b <= 0x7f || b >= 0xe0 || b >= 0xc0 && b <= 0xc3: // a small number, nil, a truth
+	case b <= 0x7f || b >= 0xe0 || b >= 0xc0 && b <= 0xc3: // fixint, nil or bool
 	case b <= 0x8f:
 		v.left += 2 * uint64(b&0x0f)
 	case b <= 0x9f:
@@ -138,7 +144,7 @@ func (v *valueCounter) readHeader(b byte) {
 		v.skip = 1 << (b - 0xcc)
 	case b <= 0xd3: // signed
 		v.skip = 1 << (b - 0xd0)
-	case b <= 0xd8: // of a type, 1 to 16 bytes
+	case b <= 0xd8: // fixext: a type byte and 1 to 16 bytes
 		v.skip = 1 + 1<<(b-0xd4)
 	case b <= 0xdb:
 		long(1<<(b-0xd9), ofBytes)

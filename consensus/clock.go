@@ -9,70 +9,81 @@ import (
 const (
 	// maxClockOffset is how far apart two clocks may be and still agree.
 	maxClockOffset = 2 * time.Second
-	// maxClockStep is how far network time follows the voters' clocks without an operator's confirmation. The
-	// allowance returns over an hour, so many small steps, or clocks that stand still, count as one large step.
+	// maxClockStep is how far network time follows the voters' clocks without an operator's confirmation. This
+	// allowance is replenished over clockStepPeriod, so many small steps, or clocks that stand still, count as one
+	// large step.
 	maxClockStep, clockStepPeriod = time.Minute, time.Hour
-	// implausibleLead is how far ahead of another a clock must be to count as the wrong one in a tie. Were it right,
-	// the network would have been down for longer than that.
+	// implausibleLead is how far a clock must be ahead of another to be ruled out when no majority of clocks agrees. If
+	// it were right, the network would have been down for longer than that.
 	implausibleLead = 7 * 24 * time.Hour
 )
 
-// networkClock keeps network time, with which a validator stamps and judges blocks. It advances with the node's
-// uptime, and is corrected to the clocks on which a majority of voters agrees. ADR 044 has the design.
+// networkClock keeps network time, with which a validator stamps its blocks and checks the stamps of others. It
+// advances with the node's uptime, and is corrected to the clocks on which a majority of voters agrees. ADR 044 has the
+// design.
 //
-// Times of other clocks are held as origins: what the clock would have shown at uptime zero. An origin stays
-// constant while its clock runs properly, so readings of different ages can be compared.
+// A clock's time is held as its origin: what the clock would have shown at uptime zero. An origin stays constant while
+// its clock runs properly, so readings of different ages can be compared.
 type networkClock struct {
 	lease  time.Duration
 	wall   func() time.Time
 	uptime func() time.Duration
 
-	mu     sync.Mutex
-	state  clockState
+	// mu guards the fields below it.
+	mu    sync.Mutex
+	state clockState
+	// origin is network time at uptime zero. It is valid only if state.canStamp().
 	origin time.Time
-	// stepped is the part of maxClockStep that is in use, with its sign.
+	// stepped is the signed sum of the recent corrections to network time, which counts against maxClockStep. It decays
+	// to zero by maxClockStep in each clockStepPeriod.
 	stepped time.Duration
-	// jump is how far the voters' clocks are ahead of network time while it does not follow them.
+	// jump is how far the majority's clocks are ahead of network time, while network time refuses to follow them
+	// without an operator's confirmation. It is 0 otherwise.
 	jump time.Duration
-	// updated is the uptime of the last update, and quiet that of the last one that had nothing to wait for.
+	// updated is the uptime at the last update. quiet is the uptime at the last update that had no correction pending,
+	// or, before network time is established, that lacked a majority's clocks. Waits are measured from quiet.
 	updated, quiet time.Duration
-	// step is the latest small step, pending or taken.
+	// step is the latest correction of network time within maxClockStep, whether pending or already applied.
 	step clockStep
 }
 
-// clockStep is a step of network time between two origins. Voters take it at different moments, so both are valid for
-// stamps until the given uptime.
+// clockStep is a correction of network time, given as its values at uptime zero before and after. Voters apply it at
+// different moments, so block stamps are checked against both times until the given uptime.
 type clockStep struct {
 	from, to time.Time
 	until    time.Duration
 }
 
+// clockState says whether and how a node has established network time since it started.
 type clockState int
 
 const (
-	// clockUnset: too few voters have been heard since the start. The machine's clock is used.
+	// clockUnset means that too few voters have reported their clocks since the start. The machine's clock is used.
 	clockUnset clockState = iota
-	// clockDisputed: the voters' clocks have disagreed since the start, none of them keeps network time, and more than
-	// one clock may be right. The machine's clock is used.
+	// clockDisputed means that no majority of the voters' clocks has agreed since the start, no voter has network time,
+	// and more than one clock may be right. The machine's clock is used, and the node stamps no blocks.
 	clockDisputed
-	// clockTied is the same, but all times except one are ruled out. That one is used until a majority agrees.
+	// clockTied means that no majority of the voters' clocks has agreed since the start, but all times except one are
+	// ruled out as implausible. That time is used until a majority agrees.
 	clockTied
-	// clockEstablished: network time is established.
+	// clockEstablished means that the node has taken network time from a majority's clocks, or from voters that already
+	// had it.
 	clockEstablished
 )
 
-// canStamp reports whether there is a time to stamp blocks with.
+// canStamp reports whether a node in this state knows network time well enough to put a timestamp on a block.
 func (s clockState) canStamp() bool { return s == clockTied || s == clockEstablished }
 
-// clockReadings are the origins of the clocks that a node knows at one moment.
+// clockReadings is the input for one update of network time. Each time in it is an origin: what that clock would have
+// shown when this node's uptime was zero.
 type clockReadings struct {
-	// voters counts all of them, reachable or not.
+	// voters is the number of all voters, reachable or not.
 	voters int
-	// walls are the machine clocks of the reachable voters.
+	// walls are the machine clocks of the reachable voters, including this node if it is a voter.
 	walls []time.Time
-	// networkTimes is the network time of those other voters that keep one.
+	// networkTimes are the network times of the other reachable voters that have established one.
 	networkTimes []time.Time
-	// ledger is the time of the newest block.
+	// ledger is the time of the ledger's newest block.
 	ledger time.Time
 }
 
@@ -84,10 +95,11 @@ func newNetworkClock(cfg *Config) *networkClock {
 	}
 }
 
-// originOf is the origin of a clock that shows t now.
+// originOf returns the origin of a clock that shows t now: what it would have shown when this node's uptime was zero.
 func (c *networkClock) originOf(t time.Time) time.Time { return t.Round(0).Add(-c.uptime()) }
 
-// read returns network time.
+// read returns network time and the clock's state. While the state does not allow stamping blocks, it returns the
+// machine's time instead.
 func (c *networkClock) read() (time.Time, clockState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -102,7 +114,8 @@ func (c *networkClock) now() time.Time {
 	return now
 }
 
-// acrossStep returns the times before and after a small step, if one is under way.
+// acrossStep returns the current network time both without and with a small correction that the voters are applying. A
+// block's stamp may match either. It returns nil if no correction is under way.
 func (c *networkClock) acrossStep() []time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,21 +126,25 @@ func (c *networkClock) acrossStep() []time.Time {
 	return []time.Time{c.step.from.Add(up), c.step.to.Add(up)}
 }
 
-// offset is how far the clock with the given origin is ahead of network time.
+// offset returns how far a clock is ahead of network time, given what it would have shown at uptime zero.
 func (c *networkClock) offset(origin time.Time) time.Duration {
 	return origin.Add(c.uptime()).Sub(c.now()).Round(time.Millisecond)
 }
 
-// ownOffset is how far the machine's clock is ahead of network time.
+// ownOffset returns how far this machine's clock is ahead of network time.
 func (c *networkClock) ownOffset() time.Duration { return c.offset(c.originOf(c.wall())) }
 
+// heldJump returns how far the majority's clocks have jumped ahead of network time without its following them, or 0 if
+// no jump awaits confirmation.
 func (c *networkClock) heldJump() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.jump
 }
 
-// update corrects network time. confirmed is Config.ClockConfirmed.
+// update corrects network time to the time on which a majority of the voters' clocks agrees. It follows a jump beyond
+// the maxClockStep allowance only if another voter has followed it, or if confirmed reports that an operator has
+// confirmed the new time.
 func (c *networkClock) update(r clockReadings, confirmed func(time.Time) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -152,7 +169,7 @@ func (c *networkClock) update(r clockReadings, confirmed func(time.Time) bool) {
 		c.step = clockStep{from: c.origin, to: agreed, until: up + c.lease}
 	}
 	if up-c.quiet < 2*c.lease {
-		return // reports that were held up on their way look like clocks that are behind
+		return // wait, because delayed reports look like clocks that are behind
 	}
 	switch {
 	case small:
@@ -167,8 +184,9 @@ func (c *networkClock) update(r clockReadings, confirmed func(time.Time) bool) {
 	c.origin, c.jump, c.quiet = agreed, 0, up
 }
 
-// establish finds network time after a start. Voters that keep it take precedence over the machines' clocks, so that
-// a restart does not release a jump. Callers hold the lock.
+// establish tries to find network time after a start. own is this machine's clock, and agreed the majority's time if ok
+// is set, both at uptime zero. Voters that already have network time take precedence over the machines' clocks, so that
+// a restart does not accept an unconfirmed jump. The caller must hold c.mu.
 func (c *networkClock) establish(r clockReadings, own, agreed time.Time, ok bool) {
 	if ok {
 		r.networkTimes = r.credible(agreed)
@@ -192,8 +210,8 @@ func (c *networkClock) establish(r clockReadings, own, agreed time.Time, ok bool
 	}
 }
 
-// agreed returns the time on which the clocks of a majority of all voters agree. It prefers own, which was read
-// without a network delay.
+// agreed returns the time on which the clocks of a majority of all voters agree, and false if there is none. It returns
+// own, this machine's clock, if that agrees with them, because own was read without a network delay.
 func (r clockReadings) agreed(own time.Time) (time.Time, bool) {
 	walls, majority := slices.SortedFunc(slices.Values(r.walls), time.Time.Compare), r.voters/2+1
 	for i := 0; i+majority <= len(walls); i++ {
@@ -208,13 +226,13 @@ func (r clockReadings) agreed(own time.Time) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// hasNetworkTime reports whether another voter's network time agrees with origin.
+// hasNetworkTime reports whether another voter's network time agrees with origin, a clock's time at uptime zero.
 func (r clockReadings) hasNetworkTime(origin time.Time) bool {
 	return slices.ContainsFunc(r.networkTimes, func(t time.Time) bool { return clocksAgree(t, origin) })
 }
 
-// credible returns the network times that may overrule the majority's clocks. A single voter's word cannot move time
-// ahead of them: that needs a second voter, or the ledger.
+// credible returns the other voters' network times that may overrule agreed, the time of the majority's clocks. A
+// single voter cannot move time ahead of agreed: a later time counts only if a second voter or the ledger supports it.
 func (r clockReadings) credible(agreed time.Time) []time.Time {
 	return slices.DeleteFunc(slices.Clone(r.networkTimes), func(t time.Time) bool {
 		witnesses := 0
@@ -227,12 +245,13 @@ func (r clockReadings) credible(agreed time.Time) []time.Time {
 	})
 }
 
-// plausible breaks a tie: it rules out the clocks that the ledger has passed, and those far ahead of the rest. It
-// fails if those that remain differ too much, because a guess would date transactions wrongly for good.
+// plausible picks a time when no majority of clocks agrees. It rules out the clocks that are behind ledger time, and
+// those at least implausibleLead ahead of the rest, and returns the earliest remaining one. It returns false if the
+// remaining clocks differ by more than maxSkew, because a wrong guess would misdate transactions permanently.
 func (r clockReadings) plausible() (time.Time, bool) {
 	walls := slices.SortedFunc(slices.Values(r.walls), time.Time.Compare)
 	i := slices.IndexFunc(walls, func(t time.Time) bool { return r.ledger.Sub(t) <= maxClockOffset })
-	if i < 0 { // ledger time stands still by any of them
+	if i < 0 { // all clocks are behind the ledger, so ledger time stands still with any of them
 		return walls[len(walls)-1], true
 	}
 	return walls[i], !slices.ContainsFunc(walls[i:], func(t time.Time) bool {

@@ -15,12 +15,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// messageFilter stands in front of Raft, which believes whoever speaks to it. The gate knows
-// which validator sent a message, and lets through what an honest one could have sent
-// (docs/adr/010): requests here, answers in transport.go.
+// messageFilter checks every incoming Raft request before Raft sees it, because hashicorp/raft trusts all peers. The
+// filter knows which validator sent a request, and passes only what a correct validator could have sent (docs/adr/010).
+// The transport checks the replies to this node's own requests.
 //
-// Raft handles one message at a time, and so does the gate: what it found true is still
-// true when Raft acts on it.
+// Like Raft, the filter handles one message at a time, so whatever it has checked still holds when Raft acts on the
+// message.
 type messageFilter struct {
 	cfg        *Config
 	life       *lifecycle
@@ -39,49 +39,59 @@ type messageFilter struct {
 	timekeeper *timekeeper
 	receiver   *snapshotReceiver
 
-	// streams counts each peer's open streams to Raft.
+	// streams limits the number of streams that each peer has open to Raft.
 	streams limited.Turns
 
-	// toRaft is what Raft reads.
+	// toRaft carries the accepted requests to Raft's main loop. It is the transport's Consumer channel.
 	toRaft chan raft.RPC
 
-	// handling has room for the message that is being handled.
+	// handling is a semaphore of capacity one. It is held from the check of a message until Raft has answered it, and
+	// guards deferred.
 	handling chan struct{}
 	deferred deferredConfiguration
 
+	// mu guards the fields below it.
 	mu sync.Mutex
-	// sender is who sent the newest entries and blockSender the newest block; conflict is the newest that there was.
+	// sender is the validator that sent the newest log entries, and blockSender the one that sent the newest block.
 	sender, blockSender string
-	conflict            *logConflict
+	// conflict is the latest conflict with a leader's log. It is reset to nil when Raft next accepts entries.
+	conflict *logConflict
 }
 
-// deferredConfiguration is a configuration that waits for the ledger here to account for it.
+// deferredConfiguration tracks a Raft configuration entry that the filter holds back, because the local ledger has not
+// yet executed the validator change behind it.
 type deferredConfiguration struct {
+	// entry is the index of the configuration entry, and executed the index that this node had executed when the entry
+	// was last held back.
 	entry, executed uint64
-	since           time.Time
+	// since is when the entry was first held back, or when execution last made progress after that.
+	since time.Time
 }
 
-// violation is what only a validator sends that does not run this program as it is.
+// violation is the error for a message that no correct validator sends. The sender is banned for it.
 type violation struct{ what string }
 
 func (v violation) Error() string { return v.what }
 
-// logConflict is a leader's history that is not the one that was executed here: it lies, or
-// another has lied to this replica before.
+// logConflict is the error for a leader's entry that would replace a local entry that must not be replaced, such as a
+// committed one. Either this leader is Byzantine, or the validator that sent the local entry was. entry is the index,
+// theirs the term of the leader's entry, and ours the term of the local one.
 type logConflict struct{ entry, theirs, ours uint64 }
 
 func (c logConflict) Error() string {
 	return fmt.Sprintf("entry %d of term %d would replace what was executed or promised here, of term %d", c.entry, c.theirs, c.ours)
 }
 
-// deliver hands a message to Raft, or refuses it, and answers. It returns false where the
-// stream is of no more use.
+// deliver checks a request from the named peer, passes it to Raft or refuses it, and sends the response. It returns
+// false if the caller must close the stream: ctx has ended, or a refused snapshot may have left unread bytes.
 func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC) bool {
 	select {
 	case <-mf.raft.started:
 	case <-ctx.Done():
 		return false
 	}
+	// A snapshot is received before handling is taken, so that a slow transfer delays no other message. The request is
+	// checked again afterwards.
 	if m, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
 		_, err := mf.check(from, &rpc)
 		var file io.ReadCloser
@@ -97,7 +107,7 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 		if err != nil {
 			mf.refuse(from, err)
 			rpc.Respond(nil, err)
-			return false // its content follows
+			return false // the rest of the snapshot may still be in the stream
 		}
 		defer file.Close()
 		rpc.Reader = file
@@ -130,7 +140,8 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 		case ok && !a.Success:
 			undoSender()
 		case ok && deferred:
-			// Not a no, after which a leader sends older entries: the same again, please.
+			// Success would acknowledge entries that were not stored, and a refusal would make the leader send older
+			// ones. After an error it repeats the request.
 			r.Response, r.Error = nil, fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d",
 				mf.cfg.Name, mf.deferred.entry)
 		}
@@ -141,7 +152,8 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 	}
 }
 
-// mayCampaign says why this node must not stand for election.
+// mayCampaign returns nil if this node may stand for election. It returns an error if the node has yielded (it is
+// stalled, and neither leads nor campaigns) or is stopping.
 func (mf *messageFilter) mayCampaign() error {
 	if mf.stall.yielded.Load() {
 		return errStalled
@@ -152,7 +164,9 @@ func (mf *messageFilter) mayCampaign() error {
 	return nil
 }
 
-// campaign makes Raft stand for election in the term after the given one, without a pre-vote, if the condition still holds.
+// campaign makes Raft stand for election in term+1, without a pre-vote. It does nothing if this node may not campaign,
+// if Raft is already past term, or if stillNeeded returns false. No peer's message is handled between these checks and
+// the election's start.
 func (mf *messageFilter) campaign(ctx context.Context, term uint64, stillNeeded func() bool) {
 	select {
 	case mf.handling <- struct{}{}:
@@ -177,8 +191,9 @@ func (mf *messageFilter) campaign(ctx context.Context, term uint64, stillNeeded 
 	}
 }
 
-// replay makes Raft hand over the entries that were executed before this start, without waiting for a leader. Their
-// blocks may have receipts, and a leader of another history would never confirm them. It precedes all other messages.
+// replay makes Raft commit and apply the entries that this node had executed before it restarted, without waiting for a
+// leader. Their blocks may have receipts, and the leader of a fork would never confirm them. At startup, replay runs
+// before any peer's message is delivered.
 func (mf *messageFilter) replay(ctx context.Context) {
 	own := mf.persisted.stored()
 	if mf.stores.ledger().AppliedIndex() >= own.Executed {
@@ -192,8 +207,8 @@ func (mf *messageFilter) replay(ctx context.Context) {
 	}
 }
 
-// refuse records why a validator's message was refused. A conflict also withholds receipts, until a majority has
-// confirmed this replica's history.
+// refuse records why a validator's message was refused, and bans the validator if the cause calls for it. A logConflict
+// also makes this node withhold receipts until a majority has confirmed its history.
 func (mf *messageFilter) refuse(from string, why error) {
 	if c, conflicts := why.(logConflict); conflicts {
 		mf.disputes.doubt(from, mf.agreement.attested().Height)
@@ -204,8 +219,8 @@ func (mf *messageFilter) refuse(from string, why error) {
 	mf.bans.noteRefusal(from, why)
 }
 
-// reviewClocks bans a leader under which ledger time stands still, and ends the clock bans of validators whose time is
-// right again.
+// reviewClocks bans a leader that does not advance ledger time, and lifts the clock bans of validators whose time
+// agrees with network time again.
 func (mf *messageFilter) reviewClocks() {
 	if leader, err := mf.timekeeper.watchLedgerTime(); err != nil {
 		mf.refuse(leader, err)
@@ -213,8 +228,8 @@ func (mf *messageFilter) reviewClocks() {
 	mf.bans.pardon(mf.timekeeper.synchronizedPeers())
 }
 
-// conflictAdvice says that a leader's history is not the one here; empty if there is
-// no such leader.
+// conflictAdvice returns a suffix for a status message, which tells the operator that a leader's log conflicts with the
+// local history. It returns "" if there is no such conflict.
 func (mf *messageFilter) conflictAdvice() string {
 	mf.mu.Lock()
 	defer mf.mu.Unlock()
@@ -224,8 +239,8 @@ func (mf *messageFilter) conflictAdvice() string {
 	return fmt.Sprintf("; a leader's entry %d conflicts with the local history: keep this data directory", mf.conflict.entry)
 }
 
-// recordSender notes who sent the newest entries, before Raft stores them; the function returned
-// takes it back.
+// recordSender records from as the sender of the newest entries, and clears the last log conflict. It is called before
+// Raft stores the entries. The caller calls undo if Raft then refuses them.
 func (mf *messageFilter) recordSender(from string, entries []*raft.Log) (undo func()) {
 	mf.mu.Lock()
 	defer mf.mu.Unlock()
@@ -241,15 +256,17 @@ func (mf *messageFilter) recordSender(from string, entries []*raft.Log) (undo fu
 	}
 }
 
-// lastSenders is who sent the newest entries, and the newest block, that this node did not make itself.
+// lastSenders returns the names of the peers that sent this node its newest log entries and its newest block. Entries
+// that this node appended as the leader do not count. A name is "" if no peer has sent any since the start.
 func (mf *messageFilter) lastSenders() (entries, block string) {
 	mf.mu.Lock()
 	defer mf.mu.Unlock()
 	return mf.sender, mf.blockSender
 }
 
-// check says why a message is not to be heard. It may hold back the end of the entries,
-// where this replica cannot judge them yet.
+// check returns an error if a request from the named peer must not reach Raft. It may modify an AppendEntries request
+// that it accepts. deferred reports that it removed the entries from a configuration onwards, because this node cannot
+// validate that configuration yet.
 func (mf *messageFilter) check(from string, rpc *raft.RPC) (deferred bool, err error) {
 	if err := mf.life.checkSuperseded(); err != nil {
 		return false, err
@@ -285,7 +302,7 @@ func (mf *messageFilter) check(from string, rpc *raft.RPC) (deferred bool, err e
 		if err := mf.checkTerm(from, m.Term); err != nil {
 			return false, err
 		}
-		if m.Term < mf.persisted.stored().Term { // Raft says so, and does nothing else
+		if m.Term < mf.persisted.stored().Term { // Raft only rejects a stale term
 			m.Entries = nil // they were not checked
 			return false, nil
 		}
@@ -294,9 +311,9 @@ func (mf *messageFilter) check(from string, rpc *raft.RPC) (deferred bool, err e
 			return false, err
 		}
 		deferred, err := mf.checkEntries(m)
-		// Raft would commit up to the end of the log here, also what this message has not compared.
+		// Raft would commit up to the end of its log, including entries that this request has not matched.
 		m.LeaderCommitIndex = min(m.LeaderCommitIndex, m.PrevLogEntry+uint64(len(m.Entries)))
-		if adjoins { // Raft cannot look that entry up, and skips the comparison for 0
+		if adjoins { // the previous entry may be compacted, and Raft skips its consistency check for index 0
 			m.PrevLogEntry, m.PrevLogTerm = 0, 0
 		}
 		return deferred, err
@@ -304,9 +321,9 @@ func (mf *messageFilter) check(from string, rpc *raft.RPC) (deferred bool, err e
 	return false, fmt.Errorf("%T is not a Raft request", rpc.Command)
 }
 
-// checkEntries judges what a leader wants in the log: entries that follow each other, blocks
-// of the right time, configurations that the ledger has brought about, and
-// nothing in the place of what was executed here.
+// checkEntries validates the entries of an AppendEntries request. They must be consecutive and replace nothing that is
+// committed, blocks must have a timely stamp, and configurations must follow from the ledger's validator lists.
+// deferred reports that it cut m.Entries short before a configuration that it cannot validate yet.
 func (mf *messageFilter) checkEntries(m *raft.AppendEntriesRequest) (deferred bool, err error) {
 	executed, term := max(mf.persisted.stored().Executed, mf.raft.CommitIndex()), m.PrevLogTerm
 	replacing := false // if one entry may be replaced, so may those after it
@@ -314,7 +331,7 @@ func (mf *messageFilter) checkEntries(m *raft.AppendEntriesRequest) (deferred bo
 		if e == nil || e.Index != m.PrevLogEntry+1+uint64(i) || e.Term < term {
 			return false, violation{fmt.Sprintf("its entries do not follow entry %d of term %d", m.PrevLogEntry, m.PrevLogTerm)}
 		}
-		if e.Term > m.Term { // no ban: Raft's sender can outlive its term, and then reads newer entries from the log
+		if e.Term > m.Term { // no ban: a replication goroutine can outlive its term, and then reads newer entries
 			return false, fmt.Errorf("its message of term %d has an entry of term %d", m.Term, e.Term)
 		}
 		term = e.Term
@@ -337,7 +354,7 @@ func (mf *messageFilter) checkEntries(m *raft.AppendEntriesRequest) (deferred bo
 			}
 		case raft.LogConfiguration:
 			if e.Index <= executed {
-				break // it stands here already
+				break // it is committed, and in the local log already
 			}
 			fits, err := mf.validators.configurationFits(e.Data)
 			if err != nil {
@@ -353,8 +370,9 @@ func (mf *messageFilter) checkEntries(m *raft.AppendEntriesRequest) (deferred bo
 	return false, nil
 }
 
-// checkReplacement reports whether an entry takes the place of another. It refuses that if the other is known to be committed,
-// or came from this term's leader. Where it was another who sent it, one of the two lies, and the others know which.
+// checkReplacement reports whether the leader's entry e would replace an entry of the local log. It returns an error if
+// the local entry is known to be committed, as all up to the index executed are, or was received in the request's own
+// term.
 func (mf *messageFilter) checkReplacement(m *raft.AppendEntriesRequest, e *raft.Log, executed uint64) (bool, error) {
 	if e.Index > mf.raft.LastIndex() {
 		return false, nil
@@ -363,6 +381,8 @@ func (mf *messageFilter) checkReplacement(m *raft.AppendEntriesRequest, e *raft.
 	if mf.cfg.Log.GetLog(e.Index, &ours) != nil || ours.Term == e.Term {
 		return false, nil // Raft skips it, or cannot compare it
 	}
+	// A term has one leader, which never rewrites its log. If two validators sent these entries, one of them is
+	// Byzantine, and only the other voters can tell which.
 	if own := mf.persisted.stored(); own.Office == m.Term && own.Entry >= e.Index {
 		if sender, _ := mf.lastSenders(); sender == string(m.Addr) {
 			return true, violation{fmt.Sprintf("it retracts its own entry %d", e.Index)}
@@ -375,9 +395,10 @@ func (mf *messageFilter) checkReplacement(m *raft.AppendEntriesRequest, e *raft.
 	return true, nil
 }
 
-// deferConfiguration lets through only the entries before a configuration that the ledger here does
-// not account for: the block that does may be among them, and not be executed yet. There is no such block
-// only if all before the configuration are executed.
+// deferConfiguration removes m.Entries[i] and all later entries from the request, and returns true. That entry is a
+// configuration that does not follow from the local ledger, perhaps because the block that changes the validators is
+// not executed yet. It returns a violation instead once all earlier blocks are executed and ten leases have passed
+// without progress.
 func (mf *messageFilter) deferConfiguration(m *raft.AppendEntriesRequest, i int) (bool, error) {
 	lease, executed := mf.cfg.Timing.Lease, mf.persisted.stored().Executed
 	current := deferredConfiguration{m.Entries[i].Index, executed, mf.deferred.since}
@@ -393,6 +414,7 @@ func (mf *messageFilter) deferConfiguration(m *raft.AppendEntriesRequest, i int)
 	if time.Since(mf.deferred.since) > 10*lease && ours == previous && mf.history.executedUpTo(mf.deferred.entry-1) {
 		return false, violation{fmt.Sprintf("the configuration of voters in entry %d does not follow from the ledger", mf.deferred.entry)}
 	}
+	// Nothing is left to store, so slow down the leader's repetitions.
 	if i == 0 {
 		time.Sleep(lease / 16)
 	}
@@ -400,20 +422,21 @@ func (mf *messageFilter) deferConfiguration(m *raft.AppendEntriesRequest, i int)
 	return true, nil
 }
 
-// isRefounding says whether a block claims to be a refounding: the ledger takes one in such a
-// block alone.
+// isRefounding reports whether an entry's block is marked as a refounding (forced recovery). The ledger accepts a
+// Refound transaction only in such a block.
 func isRefounding(e *raft.Log) bool {
 	var head tx.BlockHead
 	return head.Unmarshal(e.Data) == nil && head.Refounding
 }
 
-// termsPerSecond is how fast terms may rise. Elections need a few; a liar that calls for
-// them all the time does not reach the greatest number, behind which nobody is elected.
+// termsPerSecond bounds the growth of Raft terms: a valid term is at most this many times the seconds since 1970, which
+// count as at least 2^31. Elections need far fewer. The bound keeps a Byzantine voter from reaching the maximum term,
+// after which no leader could be elected.
 const termsPerSecond = 10
 
-// checkTerm refuses a term that no honest validator can have reached since Raft exists. Every
-// other one counts, however far ahead it is: who refused it would part from those who have
-// entered it (docs/adr/010).
+// checkTerm returns an error if a peer's term is higher than elections since 1970 could have reached, unless it is at
+// most one above the local term. Any other term is accepted, however far ahead: a node that refused it would be cut off
+// from the voters that have entered it (docs/adr/010).
 func (mf *messageFilter) checkTerm(from string, term uint64) error {
 	if most := termsPerSecond * uint64(max(mf.cfg.Now().Unix(), 1<<31)); term > max(most, mf.persisted.stored().Term+1) {
 		return fmt.Errorf("%s sent the impossible term %d", from, term)

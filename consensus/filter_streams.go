@@ -11,8 +11,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// admitRaftStream counts a peer's stream until end is called. An honest peer has one each for its pipeline, single
-// requests, heartbeats, commits, votes and a snapshot, and three spare ones.
+// admitRaftStream counts a peer's stream to Raft as open until end is called. ok is false if the peer has too many open
+// already. A correct peer has one each for its pipeline, single requests, heartbeats, commit notices, votes and a
+// snapshot, and three spare ones.
 func (mf *messageFilter) admitRaftStream(from string) (end func(), ok bool) {
 	if end, ok = mf.streams.Take(from); !ok {
 		mf.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))
@@ -20,7 +21,8 @@ func (mf *messageFilter) admitRaftStream(from string) (end func(), ok bool) {
 	return end, ok
 }
 
-// serveRaft hands the messages of one stream to the gate.
+// serveRaft decodes the Raft requests on a peer's stream and passes them through the message filter, until the stream
+// ends. Each stream gets its own raft.NetworkTransport, so that the sender of every request is known.
 func (mf *messageFilter) serveRaft(ctx context.Context, conn net.Conn) {
 	from := conn.RemoteAddr().String()
 	end, ok := mf.admitRaftStream(from)
@@ -49,15 +51,17 @@ func (mf *messageFilter) serveRaft(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// inbound is a stream that a peer opened to Raft: requests one after the other, each
-// followed by its answer.
+// inbound wraps a stream that a peer opened to Raft, and limits the size, the number of values and the reading time of
+// each request. The stream carries one request at a time, each followed by its response.
 type inbound struct {
 	net.Conn
 	closed chan struct{}
 	once   sync.Once
 
+	// mu guards the fields below it.
 	mu sync.Mutex
-	// read of the request so far, of at most most.
+	// read counts the bytes of the current request that have been read. most raises their limit above maxRequestBytes
+	// when a snapshot follows the request, and is 0 otherwise.
 	read, most int64
 	values     valueCounter
 }
@@ -72,7 +76,7 @@ func (c *inbound) Read(p []byte) (int, error) {
 	if c.read == 0 && k > 0 {
 		_ = c.SetReadDeadline(time.Now().Add(requestTime))
 		c.values.begin()
-		message = message[1:] // its kind
+		message = message[1:] // the first byte is the RPC type, and not MessagePack
 	}
 	if c.read += int64(k); c.read > max(c.most, maxRequestBytes) || !c.values.consume(message) {
 		return 0, errRequestTooLong
@@ -80,7 +84,8 @@ func (c *inbound) Read(p []byte) (int, error) {
 	return k, err
 }
 
-// expect lets a snapshot of this size follow, which takes its time.
+// expect allows size more bytes for the snapshot that follows the current request. It removes the read deadline,
+// because the transfer can take long.
 func (c *inbound) expect(size int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -88,7 +93,8 @@ func (c *inbound) expect(size int64) {
 	_ = c.SetReadDeadline(time.Time{})
 }
 
-// Write begins the answer, after which another request may take its time to come.
+// Write sends a response. That ends the current request, so it resets the byte count, and removes the read deadline
+// until the next request begins.
 func (c *inbound) Write(p []byte) (int, error) {
 	c.mu.Lock()
 	c.read, c.most = 0, 0

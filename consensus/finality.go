@@ -8,21 +8,24 @@ import (
 	"carbonledger/tx"
 )
 
-// After a power cut no validator may remember that the last entries were committed, and a Byzantine one could speak
-// first and replace them. Yet an honest leader may replace even an entry that a majority has (Raft paper, Figure 8).
-// Only Raft's commit rule tells the two apart: an entry is final if a majority stored it, or an entry after it, during
-// the term of that entry. So each validator records how far it got in each term, and the message filter asks them.
+// After a power cut, possibly no validator remembers that the last entries were committed, and a Byzantine voter could
+// then replace them. Yet a correct leader may replace even an entry that a majority has stored (Raft paper, Figure 8).
+// Only Raft's commit rule tells the two cases apart: an entry is committed if a majority stored it, or a later entry,
+// during that entry's own term. So each validator records how far its log got in each term, and the message filter
+// polls the voters before it lets a leader replace an entry.
 
-// termEnd is the last entry of a term that this node stored during that term.
+// termEnd identifies the last log entry of a term that this node stored while that term was its current term.
 type termEnd struct {
 	Term  uint64 `json:"term"`
 	Entry uint64 `json:"entry"`
 }
 
-// termEnds are those of the terms that are over, and whose entries were not all executed then.
+// termEnds records how far this node's log got in each past term, for the terms whose last entry it had not executed
+// yet. It is evidence of which entries are committed.
 type termEnds []termEnd
 
-// with adds the end of the log, if that is of the current term.
+// with returns a copy of t that also has last, the end of the log, if that entry is of the current term. The copy omits
+// entries at or below the executed index.
 func (t termEnds) with(last termEnd, current, executed uint64) termEnds {
 	t = slices.DeleteFunc(slices.Clone(t), func(e termEnd) bool { return e.Entry <= executed })
 	if last.Term == current && last.Entry > executed {
@@ -31,13 +34,16 @@ func (t termEnds) with(last termEnd, current, executed uint64) termEnds {
 	return t
 }
 
-// commitEvidence is a validator's evidence on an entry. An earlier release sends none.
+// commitEvidence is one validator's evidence that a log entry is committed. A validator of an earlier release sends
+// none.
 type commitEvidence struct {
+	// Executed is set if the validator has executed the entry.
 	Executed bool `json:"executed,omitempty"`
-	// During lists each term T in which it stored an entry of term T that is this one, or follows it.
+	// During lists each term T during which the validator stored an entry of term T at or after the entry's index.
 	During []uint64 `json:"during,omitempty"`
 }
 
+// commitEvidence returns this node's evidence that its log entry at the given index is committed.
 func (lh *localHistory) commitEvidence(entry uint64) commitEvidence {
 	term, last, err := lastEntry(lh.cfg.Log, lh.cfg.Snapshots)
 	ends, executed := lh.persisted.termEnds(termEnd{term, last})
@@ -59,7 +65,9 @@ func (lh *localHistory) commitEvidence(entry uint64) commitEvidence {
 	return evidence
 }
 
-// isCommitted reports whether the voters prove that an entry is committed.
+// isCommitted polls the voters for up to half a lease, and reports whether their answers prove that the local entry
+// with this index and term is committed. False means only that there is no proof. If an answer shows that this node
+// executed the entry before a crash, isCommitted also has Raft replay it.
 func (mf *messageFilter) isCommitted(entry, term uint64) bool {
 	ctx, cancel := context.WithTimeout(mf.life.ctx, mf.cfg.Timing.Lease/2)
 	defer cancel()
@@ -73,7 +81,7 @@ func (mf *messageFilter) isCommitted(entry, term uint64) bool {
 		if a.Term != term {
 			continue
 		}
-		if a.Holding.Executed { // one voter's word is no proof, but it counts for every term
+		if a.Holding.Executed { // one voter's claim is not proof, but it counts as one copy in every term
 			executed++
 			continue
 		}
@@ -85,7 +93,9 @@ func (mf *messageFilter) isCommitted(entry, term uint64) bool {
 	return executed+most > len(voters)/2
 }
 
-// provesExecuted reports whether this node signed, before a crash, that it had executed an entry of its present log.
+// provesExecuted reports whether own, an attestation that a peer has kept, proves that this node executed the given
+// entry of its current log before a crash. It must bear this node's signature, and the last entry that it names must
+// match the log. own may be nil.
 func (mf *messageFilter) provesExecuted(own *tx.Attestation, entry uint64) bool {
 	if own == nil || own.Stored.Executed < entry {
 		return false

@@ -8,26 +8,30 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Raft cuts its log after every snapshot, whatever its followers still need. A follower whose snapshot takes longer to
-// arrive than the leader takes to make the next one would never catch up, so the leader keeps the entries that its
-// reachable followers need, within a disk budget (docs/adr/028).
+// Raft compacts its log after every snapshot, regardless of what its followers still need. A follower whose snapshot
+// takes longer to arrive than the leader takes to make the next one would never catch up, so the leader keeps the
+// entries that its reachable followers need, within a disk budget (docs/adr/028).
 
-// followers is what the leader has learned of each follower from Raft's replies.
+// followers tracks each follower's replication progress on the leader, from the replies that pass through the
+// transport.
 type followers struct {
 	mu  sync.Mutex
 	all map[raft.ServerAddress]follower
 }
 
+// follower is the replication progress of one follower.
 type follower struct {
-	// has is the last entry that it has stored, or will have once a snapshot has arrived; 0 while that is not known.
+	// has is the index of the last entry that the follower has stored, or will have once a snapshot has arrived. It is
+	// 0 if that is unknown.
 	has uint64
-	// term is that of the request that showed it; 0 for a snapshot.
+	// term is the term of the request with which the follower acknowledged its last entry, or 0 if that entry comes
+	// from a snapshot.
 	term uint64
-	// replied is the time of its last reply; zero after a request that failed.
+	// replied is the time of the follower's last reply. It is zero if the last request got no reply.
 	replied time.Time
-	// receiving is set while a snapshot is on its way.
+	// receiving is set while a snapshot is being sent to the follower.
 	receiving bool
-	// snapshotBytes is the size of the last snapshot that it was sent.
+	// snapshotBytes is the size of the last snapshot that was sent to the follower.
 	snapshotBytes uint64
 }
 
@@ -42,7 +46,7 @@ func (f *followers) update(name raft.ServerAddress, change func(*follower)) {
 	f.all[name] = fl
 }
 
-// appended notes the outcome of a request to append entries, or of a heartbeat.
+// appended updates a follower's progress with the outcome of an AppendEntries request or a heartbeat.
 func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse, err error) {
 	f.update(name, func(fl *follower) {
 		if fl.replied = (time.Time{}); err != nil {
@@ -55,7 +59,8 @@ func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesReque
 	})
 }
 
-// sending notes that a snapshot is on its way, until the returned function is called.
+// sending records that the snapshot m is being sent to a follower, so that the leader keeps the entries after it. The
+// caller calls done when the transfer ends.
 func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequest) (done func()) {
 	f.update(name, func(fl *follower) {
 		fl.has, fl.term, fl.receiving, fl.snapshotBytes = m.LastLogIndex, 0, true, uint64(m.Size)
@@ -63,14 +68,16 @@ func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequ
 	return func() { f.update(name, func(fl *follower) { fl.receiving = false }) }
 }
 
-// stored is the last entry that a follower is known to have.
+// stored returns the index of the last entry that a follower has acknowledged, or that a snapshot sent to it ends with.
+// It returns 0 if that is unknown.
 func (f *followers) stored(name raft.ServerAddress) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.all[name].has
 }
 
-// storedIn is the last entry that a follower has acknowledged to the leader of a term.
+// storedIn returns the index of the last entry that a follower has acknowledged in the given term. It returns 0 if the
+// follower's latest progress is from another term, or from a snapshot.
 func (f *followers) storedIn(name raft.ServerAddress, term uint64) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -80,15 +87,16 @@ func (f *followers) storedIn(name raft.ServerAddress, term uint64) uint64 {
 	return 0
 }
 
-// reachable reports whether a follower's last request succeeded, within the given time.
+// reachable reports whether a follower replied to its last request, and did so less than within ago.
 func (f *followers) reachable(name raft.ServerAddress, within time.Duration) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return time.Since(f.all[name].replied) < within
 }
 
-// needed returns the oldest entry that a reachable follower needs, and the largest snapshot sent to such a follower.
-// One that is before first needs a snapshot anyway.
+// needed returns the index of the oldest entry that a reachable follower still needs, or math.MaxUint64 if there is
+// none, and the size of the largest snapshot sent to such a follower. first is the first index of the log: a follower
+// that needs earlier entries is ignored, because it needs a snapshot anyway.
 func (f *followers) needed(first uint64) (oldest, snapshotBytes uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -13,8 +13,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// fsm hands Raft's committed entries to the ledger. Its methods run on one
-// goroutine; none waits for the network.
+// fsm is Raft's state machine: it executes committed blocks on the ledger. Raft calls its methods on one goroutine, and
+// none of them waits for the network.
 type fsm struct {
 	cfg         *Config
 	life        *lifecycle
@@ -29,21 +29,21 @@ type fsm struct {
 	transport   *transport
 	reporter    *reporter
 
-	// lastIndex is the index of the newest entry that Raft handed over, or holds to
-	// be in the newest snapshot.
+	// lastIndex is the index of the newest entry that Raft has passed to the state machine, or that a snapshot covers.
+	// While the log is replayed after a restart, it can be below the ledger's applied index.
 	lastIndex uint64
-	// failed is set for good when this machine could not apply a block: the
-	// replica executes nothing more, and replays from the log after a restart.
+	// failed is set permanently when this node could not execute a block or restore a snapshot. The node then executes
+	// nothing more, and replays the log after a restart.
 	failed error
 }
 
 var errNotApplied = errors.New("consensus: this replica failed before it applied the block")
 
-// Apply is never called: Raft prefers ApplyBatch.
+// Apply satisfies raft.FSM. Raft never calls it, because it prefers ApplyBatch.
 func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch executes blocks. The answer to each is a state.Applied, or an
-// error where this machine failed. Entries that are no blocks are Raft's own.
+// ApplyBatch executes the blocks among the committed entries. The result for a block is a state.Applied, or
+// errNotApplied if this node has failed. The result for any other entry, such as a configuration, is nil.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if n := batchSize(logs); n < len(logs) {
 		return append(f.ApplyBatch(logs[:n]), f.ApplyBatch(logs[n:])...)
@@ -80,6 +80,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	return answers
 }
 
+// apply executes blocks on the ledger, and checks the running hash that the proposer wrote into each. Any error makes
+// the node fail permanently, so that no later block is executed on a state that lacks an earlier one.
 func (f *fsm) apply(entries []state.Entry) ([]state.Applied, error) {
 	if f.failed != nil {
 		return nil, f.failed
@@ -102,13 +104,13 @@ func (f *fsm) apply(entries []state.Entry) ([]state.Applied, error) {
 	return applied, err
 }
 
-// errReplaying: after a restart Raft hands over what the ledger has executed
-// already. Its label on a snapshot would lie before the content, and a rebuilt
-// ledger does not know its own yet.
+// errReplaying refuses a snapshot while Raft replays, after a restart, entries that the ledger has already executed.
+// Raft would label the snapshot with an index below that of its content. It is also returned while a ledger that was
+// rebuilt from an archive does not know its Raft index yet.
 var errReplaying = errors.New("consensus: no snapshot before the log is replayed")
 
-// Snapshot freezes the ledger. It runs between two batches, so the files and
-// the head that they claim are of one height; Persist runs beside the next.
+// Snapshot takes a checkpoint of the ledger. It runs between two batches, so the files and the recorded head are of the
+// same height. The checkpoint's Persist then runs concurrently with later batches.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if f.failed != nil {
 		return nil, f.failed
@@ -137,8 +139,7 @@ func (f *fsm) Restore(from io.ReadCloser) error {
 	defer func(began time.Time) { f.stages.noteDelay("restore", time.Since(began)) }(time.Now())
 	err := f.stores.restore(from)
 	if err != nil {
-		// The old ledger is still the live one, but Raft will not go on with
-		// it: stop here.
+		// The old ledger is still the live one, but Raft will not continue from it, so the node must stop.
 		f.failed = err
 		f.life.fail(err)
 		return err
@@ -150,9 +151,8 @@ func (f *fsm) Restore(from io.ReadCloser) error {
 	return nil
 }
 
-// restoreAtStart brings the state up to the newest snapshot if it is behind
-// it. Without this Raft would skip, in silence, the entries between the two,
-// although its log may still hold them.
+// restoreAtStart restores the newest snapshot if the ledger is behind it. Otherwise Raft would silently skip the
+// entries between the two, even if its log still holds them.
 func restoreAtStart(s *stores, snapshots raft.SnapshotStore) error {
 	list, err := snapshots.List()
 	if err != nil {
@@ -168,6 +168,7 @@ func restoreAtStart(s *stores, snapshots raft.SnapshotStore) error {
 	return nil
 }
 
+// restoreIfBehind restores the snapshot with the given ID, unless the ledger has already executed every block in it.
 func restoreIfBehind(s *stores, snapshots raft.SnapshotStore, id string) error {
 	_, from, err := snapshots.Open(id)
 	if err != nil {
@@ -178,14 +179,15 @@ func restoreIfBehind(s *stores, snapshots raft.SnapshotStore, id string) error {
 	if err != nil {
 		return err
 	}
-	// Raft's label counts entries of its own, too; the head inside does not.
+	// Raft's snapshot index also counts no-ops and configurations, which the ledger's applied index does not.
 	if s.ledger().AppliedIndex() >= head.Index {
 		return nil
 	}
 	return s.restoreContent(head, from)
 }
 
-// afterApply tells everyone who waits that blocks were executed.
+// afterApply runs after a batch of blocks was executed. It reloads the validators, attests the new head, wakes the
+// goroutines that wait for it, and reports metrics. took is the execution time.
 func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 	transactions, rejected := 0, []tx.Reason(nil)
 	for i := range applied {
@@ -195,7 +197,7 @@ func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 		transactions += len(applied[i].Receipts)
 		for k := range applied[i].Receipts {
 			if r := applied[i].Receipts[k].Reason; r == tx.BlockFull {
-				transactions-- // a later block has it
+				transactions-- // it is counted with the later block that executes it
 			} else if r != tx.Accepted {
 				rejected = append(rejected, r)
 			}
@@ -209,7 +211,8 @@ func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 	f.stages.noteDelay("apply", took)
 }
 
-// reloadValidators reads the ledger's list of validators, and adapts the report streams to a new one.
+// reloadValidators reads the validator list from the ledger. If the list has changed, it updates the set of peers that
+// this node sends its reports to.
 func (f *fsm) reloadValidators() {
 	if f.validators.reload() {
 		f.reporter.followValidators()

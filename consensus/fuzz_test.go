@@ -66,7 +66,8 @@ func FuzzAppendFrames(f *testing.F) {
 	})
 }
 
-// FuzzForwardedAnswer: a list has one encoding, and an answer has a receipt for each transaction or an error.
+// FuzzForwardedAnswer checks the decoding of the leader's answer to forwarded transactions: an accepted list has only
+// one encoding, and the answer has either a receipt for each transaction or an error.
 func FuzzForwardedAnswer(f *testing.F) {
 	receipts := []Answer{{Receipt: tx.Receipt{Height: 7}, Booking: BookingFound}}
 	for _, err := range []error{
@@ -96,8 +97,8 @@ func FuzzForwardedAnswer(f *testing.F) {
 	})
 }
 
-// FuzzSnapshotLabel: of what a leader sends before a snapshot's files, no more is read than its head, and its
-// configuration has one encoding.
+// FuzzSnapshotLabel checks the decoding of what a leader sends before a snapshot's files: readSnapshotHead reads
+// nothing beyond the first line, and an accepted Raft configuration has only one encoding.
 func FuzzSnapshotLabel(f *testing.F) {
 	servers := []raft.Server{{ID: "n1", Address: "wuhan-1"}, {Suffrage: raft.Nonvoter, ID: "n2", Address: "beijing-1"}}
 	f.Add(raft.EncodeConfiguration(raft.Configuration{Servers: servers}))

@@ -23,7 +23,8 @@ type localHistory struct {
 	staleEntry atomic.Uint64
 }
 
-// termOf is the term of an entry, 0 where it is not known any more, or not yet.
+// termOf returns the term of the entry at the given index, or 0 if this node does not have the entry yet or no longer
+// knows its term. For a compacted entry it consults the newest snapshot and the terms kept in memory.
 func (lh *localHistory) termOf(entry uint64) (uint64, error) {
 	var e raft.Log
 	switch err := lh.cfg.Log.GetLog(entry, &e); {
@@ -38,8 +39,9 @@ func (lh *localHistory) termOf(entry uint64) (uint64, error) {
 	return lh.terms.of(entry), nil
 }
 
-// heightAfter is the height that an entry left, counted back from the newest that was
-// executed: each block has one.
+// heightAfter returns the ledger's height after the given log entry was executed. It counts the blocks back from the
+// newest executed entry, so the entries in between must still be in the log. For an entry that is not executed yet, it
+// returns the current height.
 func (lh *localHistory) heightAfter(entry uint64) (height uint64, err error) {
 	v, err := lh.stores.ledger().View()
 	if err != nil {
@@ -61,14 +63,14 @@ func (lh *localHistory) heightAfter(entry uint64) (height uint64, err error) {
 	return height, nil
 }
 
-// lastBlock is the index of the last block in the log up to an entry, or of the last executed block if that is later.
-// The ledger sees only blocks, and not Raft's own entries.
+// lastBlock returns the index of the last block entry in the log at or below upTo, or that of the last executed block
+// if that is later. Only blocks advance the ledger's applied index; no-ops and configurations do not.
 func (lh *localHistory) lastBlock(upTo uint64) (uint64, error) {
 	executed := lh.stores.ledger().AppliedIndex()
 	for index := upTo; index > executed; index-- {
 		var e raft.Log
 		err := lh.cfg.Log.GetLog(index, &e)
-		if errors.Is(err, raft.ErrLogNotFound) && index <= lh.raft.AppliedIndex() { // a snapshot has the rest
+		if errors.Is(err, raft.ErrLogNotFound) && index <= lh.raft.AppliedIndex() { // the rest is compacted
 			return lh.stores.ledger().AppliedIndex(), nil
 		}
 		if err != nil || e.Type == raft.LogCommand {
@@ -78,12 +80,13 @@ func (lh *localHistory) lastBlock(upTo uint64) (uint64, error) {
 	return executed, nil
 }
 
-// executedUpTo reports whether the ledger has executed every block in the log up to an entry.
+// executedUpTo reports whether the ledger has executed every block in the log up to the given index.
 func (lh *localHistory) executedUpTo(entry uint64) bool {
 	last, err := lh.lastBlock(entry)
 	return err == nil && lh.stores.ledger().IndexKnown() && last <= lh.stores.ledger().AppliedIndex()
 }
 
+// blockAt returns the encoded block at a height of the ledger, and false if it is missing or cannot be read.
 func (lh *localHistory) blockAt(height uint64) ([]byte, bool) {
 	v, err := lh.stores.ledger().View()
 	if err != nil {
@@ -94,7 +97,8 @@ func (lh *localHistory) blockAt(height uint64) ([]byte, bool) {
 	return record.Block, found && err == nil
 }
 
-// inputOf is a digest of a block and the running hash before it. It is nil if they cannot be read.
+// inputOf returns a digest of the inputs of executing the block at a height: the previous running hash and the block
+// itself. It returns nil if they cannot be read.
 func (lh *localHistory) inputOf(height uint64) []byte {
 	before, _, err := lh.stores.hashAt(height - 1)
 	block, found := lh.blockAt(height)
@@ -105,7 +109,7 @@ func (lh *localHistory) inputOf(height uint64) []byte {
 	return digest[:]
 }
 
-// snapshotName is the name of the newest snapshot, or empty.
+// snapshotName returns the ID of the newest snapshot, or "" if there is none or the snapshots cannot be listed.
 func (lh *localHistory) snapshotName() string {
 	if all, err := lh.cfg.Snapshots.List(); err == nil && len(all) > 0 {
 		return all[0].ID
@@ -113,9 +117,10 @@ func (lh *localHistory) snapshotName() string {
 	return ""
 }
 
-// skipCompacted leaves out the entries of a request that are in the newest snapshot and no longer in the log. They are
-// committed, so the leader has the same. Raft could not compare them, would refuse, and be sent an older snapshot. It
-// reports whether the rest follows on that snapshot, where the log cannot confirm this.
+// skipCompacted removes from a request the leading entries that the newest local snapshot covers, if the request's
+// previous entry is no longer in the log. They are committed, so the leader's are the same. Raft could not compare
+// them, would refuse the request, and would be sent an older snapshot. adjoins reports that the caller must turn off
+// Raft's check of the previous entry, because the remaining entries directly follow the snapshot or none remain.
 func (lh *localHistory) skipCompacted(m *raft.AppendEntriesRequest) (adjoins bool, err error) {
 	first, err := lh.cfg.Log.FirstIndex()
 	if err != nil || m.PrevLogEntry == 0 && len(m.Entries) == 0 || first != 0 && m.PrevLogEntry+1 > first {
@@ -136,9 +141,10 @@ func (lh *localHistory) skipCompacted(m *raft.AppendEntriesRequest) (adjoins boo
 	return m.PrevLogTerm == term, nil
 }
 
-// coverStaleTail works around hashicorp/raft#697. A snapshot empties the log, but Raft still remembers its old end. If
-// that lies beyond the snapshot, Raft looks for the next entry, does not find it, and refuses every append. Until the
-// returned function is called, it finds a conflicting entry instead, which it replaces.
+// coverStaleTail works around hashicorp/raft#697 for an append that begins at the given index. Installing a snapshot
+// empties the log, but Raft still remembers its old last index. If that lies beyond the snapshot, Raft looks up the
+// first appended entry, does not find it, and refuses every append. Until done is called, that lookup returns a
+// conflicting placeholder instead, which Raft replaces.
 func (lh *localHistory) coverStaleTail(entry uint64) (done func()) {
 	if last, err := lh.cfg.Log.LastIndex(); err == nil && last == 0 && entry <= lh.raft.LastIndex() {
 		if _, snapshotIndex, err := newestSnapshot(lh.cfg.Snapshots); err == nil && entry == snapshotIndex+1 {
@@ -148,25 +154,26 @@ func (lh *localHistory) coverStaleTail(entry uint64) (done func()) {
 	return func() { lh.staleEntry.Store(0) }
 }
 
-// terms are those of the log's entries, also of those that have been cut off since this
-// node started.
+// terms remembers the terms of the log entries that this node has stored since it started, including entries that have
+// since been compacted.
 type terms struct {
 	mu sync.Mutex
-	// begun are the first entries of each term, from the first that was stored; last is the
-	// newest.
+	// begun holds the first stored index of each term, in ascending order.
 	begun []struct{ entry, term uint64 }
-	last  uint64
+	// last is the index of the last stored entry.
+	last uint64
 }
 
-// keptTerms bounds what is remembered.
+// keptTerms bounds the number of past terms whose first log index is kept in memory.
 const keptTerms = 1000
 
+// stored records the terms of entries that were just written to the log, and forgets the entries that they replace.
 func (t *terms) stored(entries []*raft.Log) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, e := range entries {
 		if e.Index > t.last+1 {
-			t.begun = nil // behind a gap, which a snapshot leaves
+			t.begun = nil // a snapshot left a gap, whose terms are unknown
 		}
 		for len(t.begun) > 0 && t.begun[len(t.begun)-1].entry >= e.Index {
 			t.begun = t.begun[:len(t.begun)-1]
@@ -178,7 +185,7 @@ func (t *terms) stored(entries []*raft.Log) {
 	}
 }
 
-// of is the term of an entry, 0 where it is not known.
+// of returns the term of the entry at the given index, or 0 if it is not known.
 func (t *terms) of(entry uint64) (term uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -190,9 +197,9 @@ func (t *terms) of(entry uint64) (term uint64) {
 	return term
 }
 
-// joinLog makes Raft's log and its newest snapshot one history. A log that ends
-// before the snapshot is what a crash left of the installation of that
-// snapshot, before Raft emptied the log: Raft could append nothing to it.
+// joinLog makes sure at startup that Raft's log continues the newest snapshot. It empties a log that ends before the
+// snapshot, because Raft could append nothing to it; a crash during the snapshot's installation leaves such a log. It
+// returns an error if entries are missing between the snapshot and the log.
 func joinLog(log Log, snapshots raft.SnapshotStore) error {
 	_, snapshotIndex, err := newestSnapshot(snapshots)
 	if err != nil {
@@ -215,7 +222,8 @@ func joinLog(log Log, snapshots raft.SnapshotStore) error {
 	return nil
 }
 
-// newestSnapshot is the term and index on the label of the newest snapshot.
+// newestSnapshot returns the term and index of the last entry that the newest snapshot covers, or zeros if there is no
+// snapshot.
 func newestSnapshot(snapshots raft.SnapshotStore) (term, index uint64, err error) {
 	list, err := snapshots.List()
 	if err != nil {
@@ -227,8 +235,7 @@ func newestSnapshot(snapshots raft.SnapshotStore) (term, index uint64, err error
 	return list[0].Term, list[0].Index, nil
 }
 
-// lastEntry is the end of the log, or of the newest snapshot where the log is
-// empty.
+// lastEntry returns the term and index of the last entry in the log, or of the newest snapshot if that ends later.
 func lastEntry(log Log, snapshots raft.SnapshotStore) (term, index uint64, err error) {
 	index, err = log.LastIndex()
 	if err != nil {

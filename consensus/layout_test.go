@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// linkFS refuses the hard links that its function names.
+// linkFS is a file system that fails each hard link for which refuses returns true.
 type linkFS struct {
 	vfs.FS
 	refuses func(from, to string) bool
@@ -51,7 +51,8 @@ func TestSnapshotsWithoutHardLinks(t *testing.T) {
 	}
 }
 
-// TestForeignNamesBesideTheState are left alone: on a mount point, lost+found belongs to root.
+// TestForeignNamesBesideTheState checks that a start removes unused generations from the state directory, and leaves
+// other names alone: on a mount point, lost+found belongs to root.
 func TestForeignNamesBesideTheState(t *testing.T) {
 	fs := vfs.NewMem()
 	must(t, fs.MkdirAll("data/state/lost+found", 0o700))

@@ -49,9 +49,9 @@ type raftRig struct {
 type rigEvent struct {
 	text string
 	at   time.Time
-	// request is a copy of what was sent, for appends and votes.
+	// request is a copy of the AppendEntries or vote request that Raft sent, and nil for other events.
 	request any
-	// lastIndex is what LastIndex returned at that moment.
+	// lastIndex is what Raft's LastIndex returned when the event happened.
 	lastIndex uint64
 }
 
@@ -201,7 +201,7 @@ func (r *raftRig) seen(prefixes ...string) []rigEvent {
 	})
 }
 
-// wantEvents compares the events that have one of the prefixes, joined by commas.
+// wantEvents fails the test unless the recorded events that have one of the prefixes, joined by commas, equal want.
 func (r *raftRig) wantEvents(want string, prefixes ...string) {
 	r.t.Helper()
 	var texts []string
@@ -252,7 +252,8 @@ func rigHeader(from string) raft.RPCHeader {
 	return raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from), Addr: []byte(from)}
 }
 
-// rigAppend is a request of leader "b" with count commands of its term. Without a previous entry it is a heartbeat.
+// rigAppend returns an AppendEntries request from leader "b" with count commands of its term. If prevIndex and count
+// are 0, it is a heartbeat.
 func rigAppend(term, prevIndex, prevTerm uint64, count int) *raft.AppendEntriesRequest {
 	m := &raft.AppendEntriesRequest{RPCHeader: rigHeader("b"), Term: term, PrevLogEntry: prevIndex, PrevLogTerm: prevTerm}
 	for i := range uint64(count) {

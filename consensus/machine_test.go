@@ -43,10 +43,10 @@ func testValidator(name, site string, voter bool) tx.Validator {
 	}
 }
 
-// testUSCC belongs to nobody.
+// testUSCC is a unified social credit code that belongs to no real company.
 const testUSCC = "91420000000000001R"
 
-// The registry issues with the signatures of two persons each, its own and the province's.
+// issuers are the keys that must sign an issue of allowances: two persons of the registry, and two of the province.
 var issuers = []tx.PrivateKey{testKey("registry"), testKey("registry/2"), testKey("hubei"), testKey("hubei/2")}
 
 var testFounding = func() tx.Founding {
@@ -71,11 +71,11 @@ var testFounding = func() tx.Founding {
 
 var testVerifier = tx.NewVerifier(testFounding.Hash)
 
-// history is what a leader's log holds: mostly blocks, each an issue of one
-// tonne, and now and then an entry of Raft's own.
+// history is a leader's log for tests. Most entries are blocks that each issue one tonne, and every seventh is a
+// configuration entry.
 type history struct {
 	logs []*raft.Log // logs[i] has index i+1
-	// heads[i] is the head after entry i: the hash that every replica must have.
+	// heads[i] is the ledger's head after entry i, which every replica must reach.
 	heads []tx.Head
 }
 
@@ -108,13 +108,12 @@ func newHistory(t *testing.T, n int) *history {
 	return h
 }
 
-// machine is a replica without its Raft: the test hands over entries as Raft
-// does, in batches.
+// machine is a node without a running Raft. The test passes entries to its state machine in batches, as Raft does.
 type machine struct {
 	*Node
 }
 
-// newMachine starts on a disk as a node does.
+// newMachine opens the ledger and the snapshots in fs, and restores the newest snapshot if needed, as Start does.
 func newMachine(fs vfs.FS) (*machine, error) {
 	kept, err := snapshots.Open(fs, "data/snapshots")
 	if err != nil {
@@ -138,12 +137,12 @@ func newMachine(fs vfs.FS) (*machine, error) {
 	return &machine{n}, err
 }
 
-// emptyPersistedState has no log behind it.
+// emptyPersistedState returns a persistedState without a Raft log, which therefore cannot be saved.
 func emptyPersistedState() *persistedState {
 	return &persistedState{reports: map[raft.ServerID]tx.Attestation{}, disputes: func() dispute.Saved { return dispute.Saved{} }}
 }
 
-// hand gives the entries from..to to the ledger.
+// hand passes the state machine the entries of h in the inclusive index range, in batches of four.
 func (m *machine) hand(h *history, from, to uint64) {
 	for from <= to {
 		next := min(from+4, to+1)
@@ -152,13 +151,13 @@ func (m *machine) hand(h *history, from, to uint64) {
 	}
 }
 
-// replay does what Raft does at a start: it hands over what follows the newest
-// snapshot's label.
+// replay does what Raft does after a start: it passes the entries after the newest snapshot to the state machine, up to
+// the given index.
 func (m *machine) replay(h *history, to uint64) {
 	m.hand(h, m.fsm.lastIndex+1, to)
 }
 
-// wantHead compares with what a leader has after the entry.
+// wantHead returns an error unless the ledger's height and running hash are those of h after the given entry.
 func (m *machine) wantHead(h *history, entry uint64) error {
 	got, want := m.Ledger().Head(), h.heads[entry]
 	if got.Height != want.Height || !bytes.Equal(got.Hash, want.Hash) {
@@ -167,7 +166,7 @@ func (m *machine) wantHead(h *history, entry uint64) error {
 	return nil
 }
 
-// snapshot freezes and persists, as Raft does, under a label.
+// snapshot takes and persists a snapshot as Raft does, with label as the index in its metadata.
 func (m *machine) snapshot(label uint64) error {
 	s, err := m.fsm.Snapshot()
 	if err != nil {
@@ -183,14 +182,14 @@ func (m *machine) snapshot(label uint64) error {
 
 func (m *machine) close() error { return errors.Join(m.end(), m.stores.close()) }
 
-// sent is a leader's snapshot on its way.
+// sent is a snapshot as a leader sends it: Raft's metadata and the content.
 type sent struct {
 	label   *raft.SnapshotMeta
 	content []byte
 }
 
-// leaders is the snapshot of a leader that has handed over the entries up to one. Where that
-// entry is Raft's own, the label is later than the content.
+// leaders returns the snapshot of a leader that has applied h up to the given entry. If that entry is not a block, the
+// index in the metadata is later than that of the content.
 func leaders(t *testing.T, h *history, entry uint64) sent {
 	t.Helper()
 	m, err := newMachine(vfs.NewMem())
@@ -211,7 +210,7 @@ func leaders(t *testing.T, h *history, entry uint64) sent {
 
 func (s sent) open() io.ReadCloser { return io.NopCloser(bytes.NewReader(s.content)) }
 
-// storeIn does what Raft does with a snapshot before the state is restored.
+// storeIn writes the snapshot into a snapshot store, as Raft does before it restores the state.
 func (s sent) storeIn(to *snapshots.Store) error {
 	sink, err := to.Create(1, s.label.Index, s.label.Term, s.label.Configuration, s.label.ConfigurationIndex, nil)
 	if err != nil {

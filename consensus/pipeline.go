@@ -15,39 +15,47 @@ import (
 // for one reply before it sends the next frame. Any refusal or failure ends the stream, and Raft goes back to single
 // requests, which find the cause. See docs/adr/071-one-round-trip.md.
 
-// appendFrame is sent as MessagePack after its length in four bytes. Either field may be nil.
+// appendFrame is one message on the stream that pipelines entries to a follower. It is sent as MessagePack, after its
+// length in four big-endian bytes. Either field may be nil.
 type appendFrame struct {
-	// Append is answered with the byte appendAccepted. Notice is handled after it, and is not answered.
+	// Append carries entries, and the follower acknowledges it with the byte appendAccepted. Notice is a commit notice,
+	// which the follower handles after Append and does not answer.
 	Append, Notice *raft.AppendEntriesRequest
 }
 
 const (
+	// appendAccepted is the byte with which a follower acknowledges a pipelined request.
 	appendAccepted = 1
-	// appendWindow bounds the requests that await a reply.
+	// appendWindow bounds the pipelined requests to one follower that await a reply.
 	appendWindow = maxInFlight + 4
 )
 
 var frameFormat = &codec.MsgpackHandle{WriteExt: true}
 
-// pipeline is the leader's end of an append stream.
+// pipeline is the leader's end of an append stream, which sends entries to one follower without waiting for each reply.
+// It implements raft.AppendPipeline.
 type pipeline struct {
 	t      *transport
 	id     raft.ServerID
 	target raft.ServerAddress
 	conn   net.Conn
 
-	// writing orders the frames.
+	// writing guards encoder and the writes to conn, so that frames go out in the order in which the commit notifier
+	// saw them.
 	writing sync.Mutex
 	encoder *codec.Encoder
 
-	awaited  chan *appendCall
+	// awaited queues the requests that await a reply, in the order in which they were sent.
+	awaited chan *appendCall
+	// answered passes the acknowledged requests to Raft.
 	answered chan raft.AppendFuture
-	// closed is closed when Raft has left the pipeline, and ended when the stream has ended.
+	// closed is closed when Raft calls Close, and ended when the stream has ended and no more replies are read.
 	closed, ended chan struct{}
 }
 
-// AppendEntriesPipeline returns a pipeline if the follower has caught up and a stream is ready. Raft asks again after
-// each single request. In a pipeline it sends one batch for each new entry, which is too slow for catching up.
+// AppendEntriesPipeline returns a pipeline if the follower has caught up and a stream to it is open. Otherwise it
+// returns ErrPipelineReplicationNotSupported, and Raft asks again after its next single request. In a pipeline Raft
+// sends one batch for each new entry, which is too slow for catching up.
 func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
 	if r := t.raft.running(); r == nil || t.followers.stored(target)+maxAppendEntries <= r.LastIndex() {
 		return nil, raft.ErrPipelineReplicationNotSupported
@@ -67,14 +75,17 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	return p, nil
 }
 
-// sendNotice ignores failures: Raft's own requests find them, and newer terms too.
+// sendNotice sends a commit notice through the follower's pipeline, or else as a single request. It ignores errors and
+// the reply: Raft's own requests detect a failed follower and a newer term.
 func (t *transport) sendNotice(id raft.ServerID, target raft.ServerAddress, notice *raft.AppendEntriesRequest) {
 	if p, ok := t.pipelines.Load(target); !ok || p.(*pipeline).write(appendFrame{Notice: notice}) != nil {
 		_ = t.NetworkTransport.AppendEntries(id, target, notice, new(raft.AppendEntriesResponse))
 	}
 }
 
-// AppendEntries sends a request. Raft reads the outcome of each part from Consumer, and ignores the returned future.
+// AppendEntries sends a request, split by size, without waiting for the reply. It returns a nil future, because Raft
+// reads each outcome from Consumer. It ends the pipeline if the follower lags by a full batch, the term is over, or
+// this node has failed or has yielded because it is stalled.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, _ *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	behind := len(args.Entries) == maxAppendEntries
 	if behind || p.t.silenced() || p.t.termOver(args) {
@@ -93,6 +104,8 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, _ *raft.Append
 	return nil, nil
 }
 
+// write sends one frame. To a frame with a request it adds the commit notice that may accompany it. After an error the
+// stream is closed.
 func (p *pipeline) write(f appendFrame) error {
 	p.writing.Lock()
 	defer p.writing.Unlock()
@@ -117,7 +130,9 @@ func (p *pipeline) write(f appendFrame) error {
 	return err
 }
 
-// readReplies goes on after Close until all replies are in, so that a removed follower gets its last entries.
+// readReplies matches the follower's replies to the pipelined requests, and passes the successes to Raft. It closes the
+// stream at the first failure. After Close it continues until all replies are in, so that a removed follower gets its
+// last entries.
 func (p *pipeline) readReplies() {
 	defer close(p.ended)
 	defer p.conn.Close()
@@ -127,7 +142,7 @@ func (p *pipeline) readReplies() {
 		_, err := io.ReadFull(p.conn, reply)
 		call.response = raft.AppendEntriesResponse{Term: call.request.Term, Success: err == nil && reply[0] == appendAccepted}
 		if p.t.appended(p.id, p.target, call.request, &call.response, err); !call.response.Success {
-			return // not through Consumer, where Raft would count it as contact with the follower
+			return // Raft would count a failure that came through Consumer as contact with the follower
 		}
 		select {
 		case p.answered <- call:
@@ -138,7 +153,8 @@ func (p *pipeline) readReplies() {
 
 func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.answered }
 
-// Close is called once, by the goroutine that calls AppendEntries.
+// Close ends Raft's use of the pipeline. The stream stays open until the outstanding replies are in. Raft calls Close
+// once, on the goroutine that calls AppendEntries.
 func (p *pipeline) Close() error {
 	p.t.pipelines.CompareAndDelete(p.target, p)
 	close(p.closed)
@@ -146,7 +162,8 @@ func (p *pipeline) Close() error {
 	return nil
 }
 
-// appendCall is a request. Raft sees it only if it succeeded.
+// appendCall is a pipelined request and its response. It implements raft.AppendFuture, and is passed to Raft only if it
+// succeeded.
 type appendCall struct {
 	began    time.Time
 	request  *raft.AppendEntriesRequest

@@ -14,15 +14,18 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// receivedFrames is one frame of an append stream, or several that were merged.
+// receivedFrames is one frame that a follower has read from the leader's pipeline, or several consecutive frames merged
+// into one.
 type receivedFrames struct {
 	appendFrame
-	// replies are owed for them, and size is their bytes.
+	// replies is the number of acknowledgements that the leader expects for the frames.
 	replies int
-	size    int64
+	// size is the frames' encoded length in bytes, which counts against the read-ahead limit.
+	size int64
 }
 
-// serveAppends hands the frames of an append stream to the message filter. Those that arrive during a sync share the next one.
+// serveAppends is the follower's end of a pipeline. It passes each frame through the message filter to Raft, and closes
+// the stream at the first refusal. Frames that arrive during a log sync are merged, so that they share the next sync.
 func (mf *messageFilter) serveAppends(ctx context.Context, conn net.Conn) {
 	defer conn.Close()
 	from := conn.RemoteAddr().String()
@@ -61,7 +64,7 @@ func (mf *messageFilter) serveAppends(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// deliverAppend passes a request to Raft, and reports whether it succeeded.
+// deliverAppend passes a request through the message filter to Raft, and reports whether both accepted all of it.
 func (mf *messageFilter) deliverAppend(ctx context.Context, from string, m *raft.AppendEntriesRequest) bool {
 	answer := make(chan raft.RPCResponse, 1)
 	if !mf.deliver(ctx, from, raft.RPC{Command: m, RespChan: answer}) {
@@ -72,7 +75,8 @@ func (mf *messageFilter) deliverAppend(ctx context.Context, from string, m *raft
 	return ok && r.Error == nil && reply.Success
 }
 
-// merge adds the next frame, unless its entries do not continue these.
+// merge appends next to f and keeps the later of their commit notices. It returns false, and changes nothing, if next's
+// entries do not directly follow f's in the same term, or the total would exceed maxAppendEntries.
 func (f *receivedFrames) merge(next *receivedFrames) bool {
 	if a, b := f.Append, next.Append; b != nil {
 		if a == nil || len(a.Entries) == 0 || a.Term != b.Term || len(a.Entries)+len(b.Entries) > maxAppendEntries {
@@ -90,7 +94,8 @@ func (f *receivedFrames) merge(next *receivedFrames) bool {
 	return true
 }
 
-// readFrames reads ahead as far as there is room, until the stream ends or a frame is invalid.
+// readFrames decodes pipeline frames from conn and sends them to arrived. It acquires each frame's size from room,
+// which limits the read-ahead; the receiver releases it. It closes arrived when the stream ends or a frame is invalid.
 func readFrames(ctx context.Context, conn net.Conn, room *semaphore.Weighted, arrived chan<- *receivedFrames) {
 	defer close(arrived)
 	from, decoder := bufio.NewReader(conn), codec.NewDecoderBytes(nil, frameFormat)

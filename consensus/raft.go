@@ -16,14 +16,15 @@ type raftHandle struct {
 	stall *stall
 
 	*raft.Raft
+	// started is closed once the embedded Raft is set and running.
 	started chan struct{}
-	// halted is closed when Raft's main loop has ended because the disk failed.
+	// halted is closed when a disk error has ended Raft's main loop, or another of its goroutines.
 	halted        chan struct{}
 	haltOnce      sync.Once
 	leaderChanges leaderChanges
 }
 
-// running is Raft once it runs, else nil.
+// running returns the Raft instance, or nil if it has not started yet.
 func (rh *raftHandle) running() *raft.Raft {
 	select {
 	case <-rh.started:
@@ -33,8 +34,8 @@ func (rh *raftHandle) running() *raft.Raft {
 	}
 }
 
-// await waits for an answer of Raft's. A main loop that ended with the disk
-// gives none.
+// await waits for a Raft future and returns its error. It returns errHalted if a disk error has halted Raft, which may
+// then never complete the future.
 func (rh *raftHandle) await(f raft.Future) error {
 	answer := make(chan error, 1)
 	go func() { answer <- f.Error() }()
@@ -46,10 +47,11 @@ func (rh *raftHandle) await(f raft.Future) error {
 	}
 }
 
-// halt releases everyone who waits for an answer from Raft's main loop, which has ended.
+// halt records that a disk error has halted Raft, which makes all current and later calls of await return.
 func (rh *raftHandle) halt() { rh.haltOnce.Do(func() { close(rh.halted) }) }
 
-// leader is the name of the leader as Raft knows it, empty while none is.
+// leader returns the name of the current leader, or "" if none is known. A stalled leader that has yielded (stopped
+// leading) does not name itself.
 func (rh *raftHandle) leader() string {
 	r := rh.running()
 	if r == nil || r.State() == raft.Candidate { // Raft can leave a candidate with the name of its lost leader
@@ -62,19 +64,20 @@ func (rh *raftHandle) leader() string {
 	return string(address)
 }
 
-// leads implements Node.Leads.
+// leads reports whether this node is Raft's leader, and has not yielded (stopped leading) because it is stalled.
 func (rh *raftHandle) leads() bool {
 	r := rh.running()
 	return r != nil && r.State() == raft.Leader && !rh.stall.yielded.Load()
 }
 
-// hasLeaderContact says whether this node leads, or heard the leader within two leases.
+// hasLeaderContact reports whether this node is the leader, or had contact with one within the last two leases.
 func (rh *raftHandle) hasLeaderContact() bool {
 	r := rh.running()
 	return r != nil && (r.State() == raft.Leader || time.Since(r.LastContact()) <= 2*rh.cfg.Timing.Lease)
 }
 
-// voters are the voters in Raft's latest configuration, by which it counts majorities.
+// voters returns the voters in Raft's latest configuration, by which Raft counts majorities. It returns nil before Raft
+// has started.
 func (rh *raftHandle) voters() []raft.Server {
 	r := rh.running()
 	if r == nil {
@@ -84,12 +87,12 @@ func (rh *raftHandle) voters() []raft.Server {
 	return slices.DeleteFunc(servers, func(s raft.Server) bool { return s.Suffrage != raft.Voter })
 }
 
-// otherVoters are raftVoters without this node.
+// otherVoters returns the voters in Raft's latest configuration, except this node.
 func (rh *raftHandle) otherVoters() []raft.Server {
 	return slices.DeleteFunc(rh.voters(), func(s raft.Server) bool { return s.ID == rh.cfg.serverID() })
 }
 
-// serversIn is Raft's latest configuration, or nil if the term is over.
+// serversIn returns the servers in Raft's latest configuration if term is the current term, and nil otherwise.
 func (rh *raftHandle) serversIn(term uint64) []raft.Server {
 	r := rh.running()
 	if r == nil {
@@ -102,8 +105,9 @@ func (rh *raftHandle) serversIn(term uint64) []raft.Server {
 	return nil
 }
 
-// untilReplaced returns a context that ends once another validator has taken a leader's place, but not before the
-// grace period is over. A leader that hangs never answers.
+// untilReplaced returns a context for a request to the named leader. It is cancelled once another validator is known to
+// lead, but not before grace has passed, so that the caller does not wait for a leader that hangs. The caller must call
+// stop.
 func (rh *raftHandle) untilReplaced(ctx context.Context, leader string, grace time.Duration) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	late := time.AfterFunc(grace, func() {
@@ -124,7 +128,7 @@ func (rh *raftHandle) untilReplaced(ctx context.Context, leader string, grace ti
 	}
 }
 
-// leaderChanges wakes those who wait for another leader.
+// leaderChanges notifies waiting goroutines each time Raft learns of a leader.
 type leaderChanges struct {
 	mu      sync.Mutex
 	changed chan struct{}
@@ -140,7 +144,8 @@ func (l *leaderChanges) next() <-chan struct{} {
 	return l.changed
 }
 
-// observe is the filter of a Raft observer, and lets nothing through.
+// observe wakes the waiters if the observation names a leader. It is used as the filter function of a raft.Observer,
+// and always returns false, so the observer needs no channel.
 func (l *leaderChanges) observe(o *raft.Observation) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -14,29 +14,32 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Survivor is what a validator that does not run has: the blocks that it executed, and
-// those in its Raft log of which nobody can tell any more whether a majority had them.
-// All of them are executed: of a transaction without a receipt either outcome is right.
+// Survivor is the data of a stopped validator, opened for a refounding (forced recovery). It consists of the blocks
+// that the validator executed, and the later blocks in its Raft log, which may or may not have been committed. By
+// default all of them are executed: for a transaction without a receipt, either outcome is correct.
 //
-// It works in the directories of its configuration, which are to be copies.
+// A Survivor modifies the directories that its Config names, so they must be copies.
 type Survivor struct {
 	c      Config
 	stores *stores
-	// index and entryTerm of the last entry, term the newest one that was entered.
+	// index and entryTerm identify the last entry of the Raft log, and term is the highest term that the validator had
+	// entered.
 	index, entryTerm, term uint64
-	// executed is the height up to which its validator had executed, for certain.
+	// executed is the height of the ledger before any block of the Raft log was replayed. The validator had certainly
+	// executed the blocks up to it.
 	executed uint64
 }
 
-// survivorBatch is how many blocks are executed at once.
+// survivorBatch is the number of blocks that a Survivor executes in one batch when it replays the Raft log.
 const survivorBatch = 64
 
-// OpenSurvivor executes all that the log holds. The caller closes it.
+// OpenSurvivor opens a stopped validator's data for a forced recovery, and executes every block in its Raft log. The
+// caller must close the Survivor.
 func OpenSurvivor(c Config) (s *Survivor, err error) { return OpenSurvivorWhile(c, nil) }
 
-// OpenSurvivorWhile is OpenSurvivor that asks before it executes a block. wanted gets the ledger's head and each block
-// of the Raft log that the stored state lacks, in order. After its first false it still gets the remaining blocks, and
-// none of them is executed. If wanted is nil, all are.
+// OpenSurvivorWhile is like OpenSurvivor, but lets wanted decide how far to execute. wanted is called with the ledger's
+// head and each block of the Raft log that the stored state lacks, in order. Once it has returned false it is still
+// called for the remaining blocks, but none of them is executed. If wanted is nil, all blocks are executed.
 func OpenSurvivorWhile(c Config, wanted func(head tx.Head, block []byte) bool) (s *Survivor, err error) {
 	if err := c.setDefaults(); err != nil {
 		return nil, err
@@ -66,14 +69,16 @@ func OpenSurvivorWhile(c Config, wanted func(head tx.Head, block []byte) bool) (
 	if err := s.ExecuteWhile(wanted); err != nil {
 		return nil, err
 	}
-	if l := s.Ledger(); !l.IndexKnown() { // made from an archive: no Raft log knows its blocks
+	if l := s.Ledger(); !l.IndexKnown() { // rebuilt from an archive: its blocks have no Raft index
 		s.index = max(s.index, l.Head().Height)
 		err = l.StandAt(s.index)
 	}
 	return s, errors.Join(err, failed)
 }
 
-// ExecuteWhile executes the blocks of the Raft log that the ledger lacks. See OpenSurvivorWhile for wanted.
+// ExecuteWhile executes the blocks of the Raft log that the ledger lacks, until wanted returns false for one. wanted is
+// called with the ledger's head and each such block, even after it has returned false. If wanted is nil, all blocks are
+// executed.
 func (s *Survivor) ExecuteWhile(wanted func(tx.Head, []byte) bool) error {
 	first, err1 := s.c.Log.FirstIndex()
 	last, err2 := s.c.Log.LastIndex()
@@ -88,7 +93,7 @@ func (s *Survivor) ExecuteWhile(wanted func(tx.Head, []byte) bool) error {
 		if err := s.c.Log.GetLog(i, &e); err != nil {
 			return fmt.Errorf("consensus: read entry %d of the Raft log: %w", i, err)
 		}
-		// A rebuilt ledger only counts the entries whose blocks it has.
+		// A rebuilt ledger already has these blocks and only counts their entries, so wanted is not asked.
 		if e.Type == raft.LogCommand && wanted != nil && l.IndexKnown() && !wanted(l.Head(), e.Data) {
 			stopped = true
 		}
@@ -110,17 +115,17 @@ func (s *Survivor) ExecuteWhile(wanted func(tx.Head, []byte) bool) error {
 	return nil
 }
 
-// Executed is the height that the validator had executed itself, at least. What is above it was
-// in its Raft log alone.
+// Executed returns the height up to which the validator is known to have executed blocks before it stopped. Later
+// blocks were found only in its Raft log, and may never have been committed.
 func (s *Survivor) Executed() uint64 { return s.executed }
 
-// Ledger with everything executed.
+// Ledger returns the survivor's ledger, including the blocks of the Raft log that have been executed so far.
 func (s *Survivor) Ledger() *state.Ledger { return s.stores.ledger() }
 
-// Refound writes the refounding behind what was executed, and leaves an empty log and one
-// snapshot in which this validator alone votes: a node that starts there leads at once, and
-// gives the snapshot to those whom the refounding admits. A crash leaves a copy that is to
-// be made anew.
+// Refound executes the forced-recovery transaction raw as the ledger's next block, and initializes the new, empty log
+// and store. log gets a new term and no entries. store gets one snapshot in which this validator is the only voter. A
+// node that starts from them leads at once, and sends the snapshot to the other validators that the transaction names.
+// After a crash, start again from a fresh copy.
 func (s *Survivor) Refound(raw []byte, log Log, store *snapshots.Store) error {
 	l := s.Ledger()
 	s.index = max(s.index, l.AppliedIndex()) + 1 // blocks from a copy of the log have no Raft entry
@@ -153,11 +158,12 @@ func (s *Survivor) Refound(raw []byte, log Log, store *snapshots.Store) error {
 	return errors.Join(cp.Persist(sink), l.Flush())
 }
 
-// Close ends the work in the copies.
+// Close closes the survivor's ledger. The log and the snapshot store of its Config stay open.
 func (s *Survivor) Close() error { return s.stores.close() }
 
-// Seen is the greatest height that a lost validator signed to have, and which: what is above
-// the height here is lost, if nobody else has it. It proves a loss, never that there is none.
+// Seen returns the greatest height that a peer had attested to this validator, and that peer's name. It returns 0 and
+// "" if there is no such attestation. Blocks between the survivor's height and that one are lost, unless another source
+// has them. The result can prove a loss, but never that there is none.
 func (s *Survivor) Seen() (height uint64, validator string, err error) {
 	b, err := s.c.Log.Get(persistedKey)
 	if err != nil {
@@ -178,6 +184,6 @@ func (s *Survivor) Seen() (height uint64, validator string, err error) {
 	return height, validator, nil
 }
 
-// LastEntry is the term and index of the last entry of Raft's log: of two survivors whose
-// newest entries differ, Raft believes the one with the greater term.
+// LastEntry returns the term and index of the last entry in the Raft log. If the logs of two survivors end differently,
+// Raft's election rule prefers the one with the greater term.
 func (s *Survivor) LastEntry() (term, index uint64) { return s.entryTerm, s.index }

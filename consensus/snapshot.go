@@ -15,21 +15,24 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A snapshot is one line of JSON, the head of the ledger that it holds and who vouches
-// for its label, and a tar archive of a Pebble checkpoint. Package snapshots keeps it. The head's own index counts,
-// not the one that Raft writes on the label, which may be later.
+// snapshotHead is the line of JSON with which a snapshot begins. It identifies the ledger state in the snapshot, and
+// carries the voters' signatures. A tar archive of a Pebble checkpoint follows it. Package snapshots stores both.
 type snapshotHead struct {
+	// Index is the log index of the last block in the snapshot. The index in Raft's snapshot metadata may be later,
+	// because it also counts entries that are not blocks.
 	Index  uint64 `json:"index"`
 	Height uint64 `json:"height"`
 	Hash   []byte `json:"hash"`
-	// Vouchers are the signatures of validators, by name, under the label.
+	// Vouchers maps the names of voters to their signatures of the snapshot's label: its Raft metadata, height and
+	// running hash.
 	Vouchers map[string][]byte `json:"vouchers,omitempty"`
 }
 
-// maxSnapshotHead bounds the first line.
+// maxSnapshotHead is the maximum length in bytes of the JSON line with which a snapshot begins.
 const maxSnapshotHead = 64 << 10
 
-// readSnapshotHead reads the first line, and nothing of what follows.
+// readSnapshotHead reads the JSON line with which a snapshot begins, and returns it both raw and decoded. It reads
+// nothing beyond the newline, so the caller can go on to read the archive.
 func readSnapshotHead(from io.Reader) (line []byte, h snapshotHead, err error) {
 	for next := make([]byte, 1); len(line) == 0 || line[len(line)-1] != '\n'; line = append(line, next[0]) {
 		if len(line) == maxSnapshotHead {
@@ -45,18 +48,18 @@ func readSnapshotHead(from io.Reader) (line []byte, h snapshotHead, err error) {
 	return line, h, nil
 }
 
-// checkpoint is a ledger frozen on disk, waiting to be kept by a snapshot while
-// the live one goes on.
+// checkpoint is a point-in-time copy of the ledger's files, from which Persist makes a snapshot while the live ledger
+// keeps executing blocks. It implements raft.FSMSnapshot.
 type checkpoint struct {
 	*snapshots.Frozen
-	ctx  context.Context // ends Persist
+	ctx  context.Context // cancels Persist
 	head snapshotHead
-	// collectSignatures asks a majority to sign the label.
+	// collectSignatures returns the signatures of a majority of voters on a snapshot's label, by voter name.
 	collectSignatures func(context.Context, tx.Snapshot) (map[string][]byte, error)
 }
 
-// newCheckpoint must run where blocks are applied, so that no block falls
-// between the head and the files.
+// newCheckpoint takes a checkpoint of the live ledger in source, for a snapshot in s. It must run on the goroutine that
+// executes blocks, so that the files and the recorded head are of the same height.
 func newCheckpoint(ctx context.Context, s *snapshots.Store, source *stores) (*checkpoint, error) {
 	l := source.ledger()
 	files, err := s.FreezeAt(source.fs.PathJoin(source.dir, frozenDir), source.path(source.generation), l.Checkpoint)
@@ -67,8 +70,8 @@ func newCheckpoint(ctx context.Context, s *snapshots.Store, source *stores) (*ch
 	return &checkpoint{Frozen: files, ctx: ctx, head: snapshotHead{Index: l.AppliedIndex(), Height: h.Height, Hash: h.Hash}}, nil
 }
 
-// Persist makes the checkpoint a snapshot, beside the running ledger, once a majority
-// has signed its label.
+// Persist collects a majority's signatures for the snapshot, and then copies the checkpoint into the sink. It runs
+// while the ledger executes further blocks.
 func (c *checkpoint) Persist(to raft.SnapshotSink) error {
 	sink, ok := to.(*snapshots.Sink)
 	if !ok {
@@ -92,7 +95,8 @@ func (c *checkpoint) sign(m *raft.SnapshotMeta) (err error) {
 	return err
 }
 
-// labelOf returns what voters sign for a snapshot.
+// labelOf returns a snapshot's label, which is what voters sign: Raft's index, term and configuration, and the ledger's
+// height and running hash.
 func labelOf(m *raft.SnapshotMeta, head *snapshotHead) tx.Snapshot {
 	return tx.Snapshot{
 		Index: m.Index, Term: m.Term, ConfigurationIndex: m.ConfigurationIndex, Configuration: raft.EncodeConfiguration(m.Configuration),
@@ -112,11 +116,12 @@ type snapshotter struct {
 	refusals   *snapshotRefusals
 	agreement  *agreement
 
-	// snapshotting is set while upkeep or a renewal takes a snapshot.
+	// snapshotting is set while a periodic snapshot or a renewal is being taken, so that only one runs at a time.
 	snapshotting atomic.Bool
-	// keepLog is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.
+	// keepLog is set during a snapshot that must not compact the Raft log: one that is taken to get the signatures of
+	// changed voters, or to replace a damaged snapshot.
 	keepLog atomic.Bool
-	// bytesAfterCut is the size of the Raft log in bytes after it was last cut.
+	// bytesAfterCut is the size of the Raft log in bytes after its last compaction.
 	bytesAfterCut  atomic.Uint64
 	signatureCheck signatureCheck
 	scrub          snapshotScrub
@@ -133,8 +138,8 @@ func (sn *snapshotter) snapshotIfDue() {
 	}
 }
 
-// due says whether the log has grown enough since it was last cut. What
-// stays behind a snapshot may be as much as that.
+// due reports whether the Raft log has grown by more than SnapshotLogBytes since its last compaction. It measures
+// growth and not size, because the entries that a compaction leaves can be that large by themselves.
 func (sn *snapshotter) due() bool {
 	now := sn.cfg.Log.Bytes()
 	kept := min(sn.bytesAfterCut.Load(), now)
@@ -142,14 +147,16 @@ func (sn *snapshotter) due() bool {
 	return now-kept > sn.cfg.SnapshotLogBytes
 }
 
-// takeSnapshot freezes the state and, if cut is set, lets Raft cut its log. The caller has set snapshotting.
+// takeSnapshot has Raft take a snapshot, and waits for the result. Raft then compacts its log only if compact is set.
+// The caller must have set sn.snapshotting.
 func (sn *snapshotter) takeSnapshot(compact bool) error {
 	sn.keepLog.Store(!compact)
 	defer sn.keepLog.Store(false)
 	return sn.raft.await(sn.raft.Snapshot())
 }
 
-// snapshot is takeSnapshot for upkeep, which tries again after a failure.
+// snapshot takes a periodic snapshot, and compacts the log if compact is set. It only logs a failure, because the
+// node's upkeep loop tries again.
 func (sn *snapshotter) snapshot(compact bool) {
 	switch err := sn.takeSnapshot(compact); {
 	case err == nil:
@@ -163,7 +170,7 @@ func (sn *snapshotter) snapshot(compact bool) {
 	}
 }
 
-// snapshotNow implements Node.Snapshot.
+// snapshotNow takes a snapshot at once and lets Raft compact its log. It returns ErrNoLeader if Raft has not started.
 func (sn *snapshotter) snapshotNow() error {
 	r := sn.raft.running()
 	if r == nil {
@@ -175,8 +182,9 @@ func (sn *snapshotter) snapshotNow() error {
 	return nil
 }
 
-// votersChanged reports whether the newest snapshot was signed by other voters than today's. A node that knows today's
-// would refuse it.
+// votersChanged reports whether the newest snapshot should be replaced because the voters or their keys have changed
+// since it was signed. A node that knows the current voters could refuse it. The result is false until the membership
+// change is complete, and this node has a leader and has caught up.
 func (sn *snapshotter) votersChanged() bool {
 	all, err := sn.cfg.Snapshots.List()
 	if err != nil || len(all) == 0 || !sn.raft.hasLeaderContact() {
@@ -196,14 +204,15 @@ func (sn *snapshotter) votersChanged() bool {
 	return changed && len(pendingMembership(sn.validators.all(), now)) == 0 && sn.agreement.caughtUp()
 }
 
-// signatureCheck caches the result of signedByOldKeys. Only upkeep uses it.
+// signatureCheck caches the result of signedByOldKeys for one snapshot and one validator list. Only the node's upkeep
+// goroutine uses it, so it needs no lock.
 type signatureCheck struct {
 	snapshot   string
 	validators *[]tx.Validator
 	stale      bool
 }
 
-// signedByOldKeys reports whether a voter has rotated its node key since it signed a snapshot.
+// signedByOldKeys reports whether a voter has rotated its node key since it signed the snapshot with the given ID.
 func (sn *snapshotter) signedByOldKeys(snapshot string) bool {
 	c := &sn.signatureCheck
 	if c.snapshot == snapshot && c.validators == sn.validators.listed.Load() {

@@ -28,16 +28,17 @@ type snapshotReceiver struct {
 	disputes   *disputes
 	discovery  *discovery
 
-	// arriving allows one transfer at a time from each peer.
+	// arriving allows one snapshot transfer at a time from each peer.
 	arriving limited.Turns
 }
 
-// errSnapshotHeld: this node has the snapshot's last entry already. Installing the snapshot would drop the entries after
-// it, and refusing it would make the leader send it for ever, so the answer is success.
+// errSnapshotHeld means that this node already has everything in a leader's snapshot. Installing the snapshot would
+// drop the entries after it, and refusing it would make the leader resend it indefinitely, so the reply is success.
 var errSnapshotHeld = errors.New("consensus: the snapshot's last entry is stored here already")
 
-// checkHead reads a snapshot's head, and refuses one whose label a majority of voters
-// has not signed, or whose history is not the one that was executed here.
+// checkHead reads the JSON line with which an incoming snapshot begins, and returns it both raw and decoded. It refuses
+// a snapshot that a majority of voters has not signed, or whose running hash conflicts with the local history. It
+// returns errSnapshotHeld if this node does not need the snapshot.
 func (sr *snapshotReceiver) checkHead(m *raft.InstallSnapshotRequest, from io.Reader) (line []byte, head snapshotHead, err error) {
 	if line, head, err = readSnapshotHead(from); err != nil {
 		return nil, head, err
@@ -48,7 +49,7 @@ func (sr *snapshotReceiver) checkHead(m *raft.InstallSnapshotRequest, from io.Re
 	}
 	voters, count := sr.validators.currentVoters(), 0
 	if r := sr.cfg.Refounding; r != nil && head.Height == r.Kept.Height+1 {
-		voters = votersOf(r.Validators) // nobody else was there to sign that one
+		voters = votersOf(r.Validators) // only the survivor could sign the first snapshot of a forced recovery
 	}
 	for _, v := range voters {
 		if s := head.Vouchers[v.Name]; s != nil && tx.VerifySnapshot(sr.cfg.Founding.Hash, &label, s, v.NodeKey) {
@@ -76,9 +77,10 @@ func (sr *snapshotReceiver) checkHead(m *raft.InstallSnapshotRequest, from io.Re
 	return line, head, nil
 }
 
-// receive takes a snapshot in before Raft hears of it: Raft would wait for a slow sender,
-// and restore what it has stored at each start, whole or not. Once the file is given out
-// the state is made of it and checked; a crash before leaves what the next start sweeps.
+// receive copies a snapshot from the named peer into a temporary file, unpacks and verifies its state, and returns the
+// file for Raft to read. This happens before Raft sees the request, because Raft would block on a slow sender, and a
+// snapshot that it has stored is restored at the next start even if it is incomplete. receive returns errSnapshotHeld
+// if this node does not need the snapshot. The next start removes whatever a crash leaves.
 func (sr *snapshotReceiver) receive(m *raft.InstallSnapshotRequest, from string, content io.Reader) (file io.ReadCloser, err error) {
 	if err := sr.awaitReplay(); err != nil {
 		return nil, err
@@ -91,7 +93,8 @@ func (sr *snapshotReceiver) receive(m *raft.InstallSnapshotRequest, from string,
 	if sender, _ := sr.validators.find(from); !held && sr.disputes.book.Opposes(sender) {
 		return nil, errOtherHistory
 	}
-	// It is stored here, made a state of, and stored by Raft: the one that is stored already needs no room.
+	// A snapshot takes three times its size: the temporary file, the unpacked state and Raft's copy. One that is stored
+	// already needs no space.
 	if stored, _, _ := sr.cfg.Snapshots.Newest(); sr.cfg.FreeDisk != nil && (!held || m.Size != stored) {
 		if room, err := sr.cfg.FreeDisk(); err != nil || m.Size < 0 || uint64(m.Size) > room/3 {
 			return nil, errors.Join(fmt.Errorf("not enough disk space for a snapshot of %d MiB", m.Size>>20), err)
@@ -132,7 +135,9 @@ func (sr *snapshotReceiver) receive(m *raft.InstallSnapshotRequest, from string,
 	return &receivedFile{file: f, remove: func() error { defer end(); return s.fs.Remove(name) }}, nil
 }
 
-// awaitReplay returns once the ledger has every block that was executed before this start, and that the log still has.
+// awaitReplay waits until the ledger has replayed the blocks that this node executed before it restarted, as far as the
+// log still has them. A snapshot must be compared with those blocks too, because they may have receipts. It returns
+// ErrStopping if the node stops first.
 func (sr *snapshotReceiver) awaitReplay() error {
 	for sr.life.ctx.Err() == nil {
 		last, err := sr.history.lastBlock(min(sr.persisted.stored().Executed, sr.raft.LastIndex()))
@@ -146,7 +151,9 @@ func (sr *snapshotReceiver) awaitReplay() error {
 
 var errOtherHistory = errors.New("the snapshot conflicts with the local history")
 
-// checkContinuity refuses a snapshot's state unless it has this replica's head, whose blocks may have receipts.
+// checkContinuity returns an error if the unpacked snapshot has a different running hash at the height of the local
+// head, because the local blocks may have receipts. This node then also withholds receipts until a majority confirms
+// its history. from is the snapshot's sender.
 func (sr *snapshotReceiver) checkContinuity(snapshot *state.Ledger, from string) error {
 	head := sr.stores.ledger().Head()
 	hash, known, err := snapshot.HashAt(head.Height)
@@ -157,10 +164,11 @@ func (sr *snapshotReceiver) checkContinuity(snapshot *state.Ledger, from string)
 	return errOtherHistory
 }
 
-// receivedFile is a snapshot's file, which is gone once it is closed. Raft may still be reading it when the node stops.
+// receivedFile is the temporary file of a received snapshot, which Close removes.
 type receivedFile struct {
 	remove func() error
 
+	// mu guards file and closed, because Raft may still be reading when the node stops and closes the file.
 	mu     sync.Mutex
 	file   vfs.File
 	closed bool

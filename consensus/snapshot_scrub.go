@@ -15,25 +15,28 @@ import (
 )
 
 const (
-	// Between two passes the scrub rests scrubRest times as long as the last one took, within these bounds.
-	scrubRest                         = 1000
+	// scrubRest sets the pause between two checksum passes over the snapshots, as a multiple of the last pass's
+	// duration.
+	scrubRest = 1000
+	// shortestScrubGap and longestScrubGap bound the pause between two scheduled checksum passes.
 	shortestScrubGap, longestScrubGap = time.Minute, 24 * time.Hour
-	// peerReportGap is the least time between two replacements on a peer's word alone, which a faulty peer could repeat.
+	// peerReportGap is the minimum time between two snapshot replacements that rest only on a peer's claim of damage,
+	// which a faulty peer could repeat.
 	peerReportGap = time.Hour
 )
 
-// snapshotScrub is the state of scrubSnapshots.
+// snapshotScrub is the state that the background check of the snapshots (scrubSnapshots) shares with other goroutines.
 type snapshotScrub struct {
-	// suspect asks for an early pass.
+	// suspect is signalled after a failed transfer, to have the snapshots checked ahead of schedule.
 	suspect chan struct{}
-	// reported names a snapshot of this node that a peer has found damaged.
+	// reported is the ID of a local snapshot that a peer has found damaged, or nil.
 	reported atomic.Pointer[string]
-	// problem describes damage until it is repaired.
+	// problem describes a damaged snapshot for the node's status until it is replaced, and is nil otherwise.
 	problem atomic.Pointer[string]
 }
 
-// scrubSnapshots checks the snapshots after the start, from time to time and after a failed transfer, and replaces a bad
-// one.
+// scrubSnapshots verifies the checksums of the stored snapshots shortly after the start, periodically, and after a
+// failed transfer. It replaces a damaged snapshot, and runs until ctx ends.
 func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 	var lastPeerReport time.Time
 	for gap := 10 * sn.cfg.Timing.Lease; ; {
@@ -46,7 +49,7 @@ func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 		began := time.Now()
 		found := sn.cfg.Snapshots.Scrub(ctx)
 		took := time.Since(began)
-		// Checksums do not show what was damaged before it was copied.
+		// A peer's report counts too, because checksums do not reveal a file that was damaged before it was copied.
 		name := sn.scrub.reported.Swap(nil)
 		if name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(lastPeerReport) > peerReportGap {
 			found, lastPeerReport = errors.New("a peer found the snapshot damaged"), time.Now()
@@ -61,7 +64,8 @@ func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 	}
 }
 
-// replaceSnapshot acts on a finding of the scrub, and reports whether it succeeded.
+// replaceSnapshot takes a new snapshot in place of one that is damaged or has no checksums, and reports whether it
+// succeeded. found is the error that describes the defect.
 func (sn *snapshotter) replaceSnapshot(ctx context.Context, found error) bool {
 	damaged := !errors.Is(found, snapshots.ErrNoChecksums)
 	if damaged {
@@ -80,13 +84,14 @@ func (sn *snapshotter) replaceSnapshot(ctx context.Context, found error) bool {
 
 var errTooEarly = errors.New("consensus: no snapshot before this node has caught up and received a new entry: try again after the next block")
 
-// tooEarly reports whether Raft could not take a snapshot only because the node has just started. Raft passes on the
-// text of the state machine's errors, and not the errors.
+// tooEarly reports whether Raft could not take a snapshot only because the node has just started. It matches
+// errReplaying by its text, because Raft does not wrap the state machine's errors.
 func tooEarly(err error) bool {
 	return errors.Is(err, raft.ErrNothingNewToSnapshot) || err != nil && strings.Contains(err.Error(), errReplaying.Error())
 }
 
-// renew implements Node.RenewSnapshot.
+// renew runs renewSnapshot as one of the node's goroutines, waits for it, and returns the new snapshot's name. It gives
+// up when ctx ends or the node stops.
 func (sn *snapshotter) renew(ctx context.Context) (name string, err error) {
 	if sn.raft.running() == nil {
 		return "", errTooEarly
@@ -106,6 +111,8 @@ func (sn *snapshotter) renew(ctx context.Context) (name string, err error) {
 	return name, err
 }
 
+// renewSnapshot verifies the ledger, takes a snapshot that shares no file with an earlier one, verifies that too, and
+// returns its name. It does not compact the log.
 func (sn *snapshotter) renewSnapshot(ctx context.Context) (name string, err error) {
 	if err := sn.checkBeforeCopy(ctx); err != nil {
 		return "", err
@@ -129,7 +136,7 @@ func (sn *snapshotter) renewSnapshot(ctx context.Context) (name string, err erro
 	}
 	if err = sn.cfg.Snapshots.Scrub(ctx); err != nil && ctx.Err() == nil {
 		sn.cfg.Logger.Warn("consensus: a snapshot is damaged", "error", err)
-		err = sn.cfg.Snapshots.Scrub(ctx) // if it was the one before, it is gone now
+		err = sn.cfg.Snapshots.Scrub(ctx) // the first pass has removed the damaged snapshot, if it was an older one
 	}
 	if err != nil {
 		return "", fmt.Errorf("consensus: read the new snapshot back: %w", err)
@@ -140,7 +147,8 @@ func (sn *snapshotter) renewSnapshot(ctx context.Context) (name string, err erro
 	return name, nil
 }
 
-// checkBeforeCopy makes sure that the state is sound, and that a copy leaves the ledger its minimum of free space.
+// checkBeforeCopy returns an error if a full copy of the ledger would leave less than MinFreeDisk free, or if the
+// ledger fails its checksums.
 func (sn *snapshotter) checkBeforeCopy(ctx context.Context) error {
 	if sn.cfg.FreeDisk != nil {
 		free, err := sn.cfg.FreeDisk()
@@ -154,7 +162,7 @@ func (sn *snapshotter) checkBeforeCopy(ctx context.Context) error {
 	return nil
 }
 
-// problem describes damaged and refused snapshots; it is empty if there are none.
+// problem describes damaged and refused snapshots for the node's status. It returns "" if there are none.
 func (sn *snapshotter) problem() string {
 	all := sn.refusals.describe(sn.stores.ledger().Head().Height)
 	if p := sn.scrub.problem.Load(); p != nil {

@@ -11,8 +11,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// checkTables verifies the tables of an unpacked snapshot before a store is opened on them. A store that meets damage
-// cannot be closed, and would keep its memory and files until the process ends.
+// checkTables verifies the checksums of the Pebble tables in dir, an unpacked snapshot, before a store is opened on
+// them. A store that encounters corruption cannot be closed, and would hold its memory and files until the process
+// ends.
 func checkTables(fs vfs.FS, dir string) error {
 	names, err := fs.List(dir)
 	for _, name := range names {

@@ -17,9 +17,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 )
 
-// life is a replica's life on one disk: it executes, takes a snapshot, goes on,
-// falls behind, gets the leader's snapshot and goes on. at is told the newest
-// entry that its log holds before each step that adds some.
+// life runs a replica through a scenario on one disk: it executes blocks, takes a snapshot, executes more, falls
+// behind, restores the leader's snapshot other, and continues. Before each step that adds entries, it calls at with the
+// index of the newest entry in the replica's log.
 func life(fs vfs.FS, h *history, other sent, at func(logged uint64)) error {
 	at(20)
 	m, err := newMachine(fs)
@@ -41,13 +41,12 @@ func life(fs vfs.FS, h *history, other sent, at func(logged uint64)) error {
 	}
 	at(60)
 	m.hand(h, 51, 60)
-	// A replaced state is closed beside the rest: the end waits for it, and for its error.
+	// A replaced state is closed in the background. close waits for that, so its error is known only afterwards.
 	return errors.Join(m.snapshot(60), m.wantHead(h, 60), m.close(), m.Err())
 }
 
-// comeBack starts from what a crash left and replays the log, which holds
-// entries up to logged. The log may have lost nothing; where it ends before
-// the newest snapshot, joinLog empties it.
+// comeBack restarts a replica from what a crash left, and replays its log, which holds the entries up to logged. The
+// log is assumed to have lost nothing; if it ends before the newest snapshot, joinLog empties it.
 func comeBack(fs vfs.FS, h *history, logged uint64) error {
 	m, err := newMachine(fs)
 	if err != nil {
@@ -59,13 +58,13 @@ func comeBack(fs vfs.FS, h *history, logged uint64) error {
 	}
 	m.replay(h, max(logged, label))
 	err = errors.Join(m.wantHead(h, max(logged, label)), m.Err())
-	// It is a whole replica: it goes on, and its snapshots are good.
+	// The replica must be fully functional: it executes further blocks, and takes valid snapshots.
 	m.hand(h, max(logged, label)+1, 64)
 	return errors.Join(err, m.snapshot(64), m.wantHead(h, 64), m.close())
 }
 
-// TestCrashAnywhere crashes before every write of a life, and compares height
-// and running hash after the replay.
+// TestCrashAnywhere simulates a crash before each write of the scenario in life, and checks the height and the running
+// hash after the replay.
 func TestCrashAnywhere(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
@@ -77,7 +76,7 @@ func TestCrashAnywhere(t *testing.T) {
 		fs     vfs.FS
 		logged uint64
 	}
-	var mu sync.Mutex // Pebble also writes beside the test
+	var mu sync.Mutex // Pebble also writes on its own goroutines
 	var crashes []crash
 	var logged uint64
 	fs := errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -104,8 +103,8 @@ func TestCrashAnywhere(t *testing.T) {
 	}
 }
 
-// TestFailAnywhere fails every write of a life in turn: the replica stops with
-// that error, and what is on the disk is good for the next start.
+// TestFailAnywhere fails each write of the scenario in life in turn. The replica must stop with that error, and leave a
+// disk from which the next start succeeds.
 func TestFailAnywhere(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
@@ -119,7 +118,7 @@ func TestFailAnywhere(t *testing.T) {
 		count, failed := 0, ""
 		fs := errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
 			switch op.Kind {
-			case errorfs.OpRemove, errorfs.OpRemoveAll, errorfs.OpLink: // Pebble does without
+			case errorfs.OpRemove, errorfs.OpRemoveAll, errorfs.OpLink: // Pebble tolerates these failures
 				return nil
 			}
 			if op.Kind.ReadOrWrite() != errorfs.OpIsWrite {
@@ -153,12 +152,11 @@ func TestFailAnywhere(t *testing.T) {
 	}
 }
 
-// TestRestoreAtStart: Raft skips what lies between an old state and its newest
-// snapshot, in silence. The snapshot is restored exactly where the state is
-// behind its content.
+// TestRestoreAtStart checks that a start restores the newest snapshot exactly if the state is behind the snapshot's
+// content. Raft would silently skip the entries between the two.
 func TestRestoreAtStart(t *testing.T) {
 	h := newHistory(t, 64)
-	// Entry 17 is Raft's own: a snapshot labelled 17 has the content of entry 16.
+	// Entry 17 is a configuration: a snapshot labelled 17 has the content of entry 16.
 	other := leaders(t, h, 17)
 	for _, test := range []struct {
 		name     string
@@ -190,8 +188,8 @@ func TestRestoreAtStart(t *testing.T) {
 	}
 }
 
-// TestNoSnapshotWhileReplaying: the label would be of an entry before the
-// content, and a node restored from it would seem to have lost its log.
+// TestNoSnapshotWhileReplaying checks that no snapshot is taken during the replay after a restart. Its index would be
+// below that of its content, and a node restored from it would seem to have lost its log.
 func TestNoSnapshotWhileReplaying(t *testing.T) {
 	h, fs := newHistory(t, 30), vfs.NewMem()
 	m, err := newMachine(fs)
@@ -210,9 +208,9 @@ func TestNoSnapshotWhileReplaying(t *testing.T) {
 	must(t, m.snapshot(30), m.wantHead(h, 30), m.close())
 }
 
-// TestRebuiltState: a state that was made from an archive takes no snapshot until
-// Raft has handed over the last entry of which it has the block; then it is as any
-// other. A leader's snapshot replaces it, be it newer or older.
+// TestRebuiltState checks that a state that was rebuilt from an archive takes no snapshot until Raft has applied the
+// entry of its last block, and then behaves like any other. It must also reach the right head after it gets a leader's
+// snapshot, whether that is newer or older.
 func TestRebuiltState(t *testing.T) {
 	h := newHistory(t, 60)
 	rebuilt := func() (*machine, vfs.FS) {
@@ -251,7 +249,8 @@ func TestRebuiltState(t *testing.T) {
 	}
 }
 
-// TestBadSnapshots: a snapshot that is not what it says leaves the old state.
+// TestBadSnapshots checks that restoring a malformed snapshot, or one whose content does not match its head, leaves the
+// old state in place.
 func TestBadSnapshots(t *testing.T) {
 	h := newHistory(t, 64)
 	good := leaders(t, h, 50).content
@@ -300,7 +299,7 @@ func TestBadSnapshots(t *testing.T) {
 		if m.Err() == nil {
 			t.Errorf("%s: the node goes on", name)
 		}
-		// Raft goes on for a moment; the ledger does not.
+		// Raft may still apply a few entries, but the ledger must not execute them.
 		m.hand(h, 21, 25)
 		must(t, m.wantHead(h, 20))
 		if g, err := m.stores.readCurrent(); g != 1 || err != nil {
@@ -316,8 +315,8 @@ func TestBadSnapshots(t *testing.T) {
 	}
 }
 
-// TestFlippedSnapshot: a byte that changes on the way or on the disk, below
-// Raft's own checksum, makes no other ledger.
+// TestFlippedSnapshot checks that a snapshot with a flipped byte, which Raft's own checksum did not catch, never yields
+// a different ledger.
 func TestFlippedSnapshot(t *testing.T) {
 	longtest.Sequential(t)
 	h := newHistory(t, 64)
@@ -343,7 +342,7 @@ func TestFlippedSnapshot(t *testing.T) {
 	}
 }
 
-// TestBadCurrent: what CURRENT says is a generation, or an error with a remedy.
+// TestBadCurrent checks that a CURRENT file that names no generation gives an error with a remedy.
 func TestBadCurrent(t *testing.T) {
 	for _, text := range []string{"", "one\n", "-1\n", "1 2\n"} {
 		fs := vfs.NewMem()

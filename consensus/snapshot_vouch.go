@@ -12,15 +12,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A snapshot replaces a replica's state, its log and Raft's configuration, so a false one would
-// replace the ledger. A validator that makes a snapshot asks a majority of the voters to sign its
-// label. A validator that receives one refuses it without these signatures.
+// A snapshot replaces a replica's state, its log and Raft's configuration, so a forged one would replace the ledger. A
+// validator that takes a snapshot asks a majority of the voters to sign its label (see labelOf). A validator that
+// receives one refuses it without these signatures.
 
-// signingTimeout is how long a majority may take to execute what a snapshot holds, and to
-// sign it. Without it there is no snapshot, and another attempt later.
+// signingTimeout is how long a majority of voters may take to execute the blocks in a new snapshot and sign it. After
+// that the snapshot is abandoned, and attempted again later.
 const signingTimeout = 30 * time.Second
 
-// collectSignatures asks the voters to sign a label until a majority has.
+// collectSignatures asks the voters to sign a snapshot's label, repeatedly, until a majority has signed. It returns the
+// signatures by voter name, or errTooFewSignatures after signingTimeout.
 func (sn *snapshotter) collectSignatures(ctx context.Context, label tx.Snapshot) (map[string][]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, signingTimeout)
 	defer cancel()
@@ -71,6 +72,7 @@ func (sn *snapshotter) collectSignatures(ctx context.Context, label tx.Snapshot)
 
 var errTooFewSignatures = errors.New("consensus: no snapshot without a majority's signatures")
 
+// requestSignature returns v's verified signature of a snapshot's label. If v is this node, it signs the label itself.
 func (sn *snapshotter) requestSignature(ctx context.Context, v tx.Validator, label *tx.Snapshot) ([]byte, error) {
 	if v.Name == sn.cfg.Name {
 		return sn.cfg.Key.Sign(tx.SnapshotMessage(sn.cfg.Founding.Hash, label))
@@ -85,8 +87,9 @@ func (sn *snapshotter) requestSignature(ctx context.Context, v tx.Validator, lab
 	return a.Signature, nil
 }
 
-// signLabel signs the label of a snapshot if it is what this replica knows: the entry and
-// the configuration by its log or its own newest snapshot, the head by its ledger.
+// signLabel signs the label of a peer's snapshot if it matches this node's own history. It checks the height and the
+// running hash against the ledger, and the last entry and the configuration against the log or the newest local
+// snapshot.
 func (sn *snapshotter) signLabel(s *tx.Snapshot) ([]byte, error) {
 	hash, ok, err := sn.stores.hashAt(s.Height)
 	if err != nil || !ok || !bytes.Equal(hash[:], s.Hash) {

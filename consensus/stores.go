@@ -18,23 +18,24 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// stores is the place of the ledger's stores on disk: one directory for each
-// generation, and the file CURRENT that names the live one. Restoring a
-// snapshot unpacks the next generation beside the live one and switches by one
-// rename.
+// stores manages the ledger's state directory. That has a subdirectory for each generation of the state, and the file
+// CURRENT, which names the live one. Restoring a snapshot unpacks the next generation beside the live one, and switches
+// to it with one atomic rename.
 type stores struct {
 	fs   vfs.FS
 	dir  string
 	open func(dir string) (*state.Ledger, error)
 	fail func(error)
 
+	// retiring counts the goroutines that are closing and removing replaced generations.
 	retiring sync.WaitGroup
-	// preparing is held while the next generation is made.
+	// preparing is held while a snapshot is unpacked into the next generation, or made the live one.
 	preparing sync.Mutex
-	// abandoned counts the generations after the live one that could not be made. A failed store keeps the lock on its
-	// path, so no number is tried twice. preparing guards it.
+	// abandoned counts the generation numbers after the live one that failed attempts to unpack a snapshot have used
+	// up. A failed store keeps the lock on its path, so no number is tried twice. preparing guards it.
 	abandoned uint64
 
+	// mu guards the fields below it. A restore changes live and generation with both mu and preparing held.
 	mu         sync.RWMutex
 	live       *state.Ledger
 	generation uint64
@@ -43,13 +44,16 @@ type stores struct {
 
 const (
 	currentFile = "CURRENT"
-	// frozenDir holds the checkpoint that a snapshot is copying. It is beside the state, so that it can be hard links.
+	// frozenDir holds the checkpoint that is being copied into a snapshot. It is in the state directory, so that the
+	// checkpoint can consist of hard links.
 	frozenDir = "frozen.tmp"
-	// arrivingPrefix begins the name of a snapshot that is being received.
+	// arrivingPrefix begins the name of the temporary file of a snapshot that is being received. The sender's name
+	// follows.
 	arrivingPrefix = "arriving-"
 )
 
-// sweepable reports whether a name in the state directory is a generation or one of our temporary files.
+// sweepable reports whether a name in the state directory is a generation of the state or one of this package's
+// temporary files. Only those may be removed at startup.
 func sweepable(name string) bool {
 	generation := len(name) >= 8 && strings.Trim(name, "0123456789") == ""
 	return generation || name == currentFile+".new" || name == frozenDir || strings.HasPrefix(name, arrivingPrefix)
@@ -60,7 +64,7 @@ func newStores(c *Config, fail func(error)) *stores {
 	s.open = func(dir string) (*state.Ledger, error) {
 		return state.Open(dir, c.Founding, c.Verifier, state.Options{
 			FS: c.FS, CheckConservation: c.CheckConservation, OnFailure: func(err error) {
-				if s.isLive(dir) { // a snapshot that is damaged is its sender's trouble
+				if s.isLive(dir) { // a damaged snapshot from a peer must not stop this node
 					fail(err)
 				}
 			},
@@ -69,16 +73,17 @@ func newStores(c *Config, fail func(error)) *stores {
 	return s
 }
 
-// openLive opens the live generation, or founds the first.
+// openLive opens the ledger that CURRENT names, or creates the first generation if there is none. It removes all other
+// generations and temporary files.
 func (s *stores) openLive() error {
-	// Its name is on the disk as well: else a crash would take all that was flushed.
+	// Sync the parent too. Otherwise a crash could lose the directory, with everything that was flushed into it.
 	if err := errors.Join(s.fs.MkdirAll(s.dir, 0o700), syncDir(s.fs, s.fs.PathDir(s.dir))); err != nil {
 		return fmt.Errorf("consensus: make %s: %w", s.dir, err)
 	}
 	generation, err := s.readCurrent()
 	if errors.Is(err, os.ErrNotExist) {
-		// Never started here, or it crashed before CURRENT was written: what a
-		// generation holds then was never acknowledged to anyone.
+		// This is the first start, or an earlier one crashed before it wrote CURRENT. Nothing has been acknowledged
+		// from this directory in either case.
 		generation, err = 1, s.writeCurrent(1)
 	}
 	if err != nil {
@@ -120,8 +125,8 @@ func (s *stores) readCurrent() (uint64, error) {
 	return n, nil
 }
 
-// writeCurrent switches to a generation. A crash before the rename leaves the
-// old one, after it the new one; the directory's sync makes it last.
+// writeCurrent atomically and durably makes the file CURRENT name the given generation of the state. A crash leaves
+// either the old generation live or the new one.
 func (s *stores) writeCurrent(generation uint64) error {
 	name := s.fs.PathJoin(s.dir, currentFile)
 	err := func() error {
@@ -146,9 +151,9 @@ func (s *stores) writeCurrent(generation uint64) error {
 	return nil
 }
 
-// InstallState makes a store the live generation of a state directory that holds
-// none. Moved, it is there for good: a crash before CURRENT is written leaves what a
-// start takes for the first generation.
+// InstallState moves the ledger directory store into the state directory dir, which must hold no state yet, and makes
+// it the live generation. The move is the commit point: after a crash before CURRENT is written, the next start adopts
+// the moved ledger as the first generation.
 func InstallState(dir, store string) error {
 	s := &stores{fs: vfs.Default, dir: dir}
 	if err := s.fs.MkdirAll(dir, 0o700); err != nil {
@@ -163,8 +168,8 @@ func InstallState(dir, store string) error {
 	return s.writeCurrent(1)
 }
 
-// LiveState is the store of the live generation in a node's state directory, for
-// those who read it while no node runs.
+// LiveState returns the path of the live ledger within a node's state directory dir. It is for tools that read the
+// ledger while the node is stopped.
 func LiveState(dir string) (string, error) {
 	s := &stores{fs: vfs.Default, dir: dir}
 	generation, err := s.readCurrent()
@@ -179,8 +184,8 @@ func syncDir(fs vfs.FS, dir string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// sweep removes generations that are not live: left by a crash between
-// unpacking and switching, or between switching and removing.
+// sweep removes the temporary files and every generation of the state except live. A crash leaves such a generation
+// between unpacking and switching, or between switching and removing.
 func (s *stores) sweep(live uint64) error {
 	names, err := s.fs.List(s.dir)
 	if err != nil {
@@ -198,18 +203,20 @@ func (s *stores) sweep(live uint64) error {
 	return nil
 }
 
-// ledger is the live one. It may be closed under its user by a restore, which
-// then asks again.
+// ledger returns the live ledger. A snapshot restore may close it while the caller uses it; the caller then calls
+// ledger again.
 func (s *stores) ledger() *state.Ledger {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.live
 }
 
-// hashAt is this replica's running hash at a height.
+// hashAt returns the live ledger's running hash at a height. The bool is false if the ledger has not reached that
+// height.
 func (s *stores) hashAt(height uint64) (tx.ID, bool, error) { return s.ledger().HashAt(height) }
 
-// liveBytes is about the size of the live ledger's files, which come and go meanwhile.
+// liveBytes returns the total size of the live ledger's files. It is approximate, because files are created and removed
+// meanwhile.
 func (s *stores) liveBytes() (size uint64) {
 	s.mu.RLock()
 	dir := s.path(s.generation)
@@ -223,8 +230,8 @@ func (s *stores) liveBytes() (size uint64) {
 	return size
 }
 
-// restore makes a snapshot's content the live ledger. It returns only after
-// the switch is durable, because Raft cuts its log next.
+// restore reads a snapshot and makes its content the live ledger. It returns only after the switch is durable, because
+// Raft truncates its log next.
 func (s *stores) restore(from io.Reader) error {
 	_, head, err := readSnapshotHead(from)
 	if err != nil {
@@ -233,14 +240,16 @@ func (s *stores) restore(from io.Reader) error {
 	return s.restoreContent(head, from)
 }
 
-// restoreContent is restore once the snapshot's head is read.
+// restoreContent durably replaces the live ledger with the snapshot whose head has been read, and whose archive follows
+// in from. It uses the state that prepare has unpacked, if there is one. A ledger that was rebuilt from an archive and
+// already has the snapshot's blocks is kept instead.
 func (s *stores) restoreContent(head snapshotHead, from io.Reader) error {
 	s.preparing.Lock()
 	defer s.preparing.Unlock()
 	if l := s.ledger(); !l.IndexKnown() && l.Head().Height >= head.Height {
 		own, ok, err := l.HashAt(head.Height)
 		if err == nil && ok && bytes.Equal(own[:], head.Hash) {
-			// It was rebuilt, and has more: it knows validators that the snapshot does not.
+			// Keep the rebuilt ledger: it may have later blocks, and know validators that the snapshot does not.
 			s.takePrepared(snapshotHead{})
 			return l.CountFrom(head.Height, head.Index)
 		}
@@ -253,7 +262,7 @@ func (s *stores) restoreContent(head snapshotHead, from io.Reader) error {
 		}
 	}
 	next := s.generation + 1 + s.abandoned
-	// The new generation is on the disk before CURRENT names it.
+	// The new generation must be durable before CURRENT names it.
 	if err := syncDir(s.fs, s.dir); err != nil {
 		return errors.Join(fmt.Errorf("consensus: sync %s: %w", s.dir, err), fresh.Close())
 	}
@@ -268,8 +277,9 @@ func (s *stores) restoreContent(head snapshotHead, from io.Reader) error {
 	return nil
 }
 
-// unpack makes the next generation of a snapshot's content, and reads all of it. It is
-// not the live one: a crash here leaves what the next start sweeps.
+// unpack extracts a snapshot's archive into the next generation's directory, and returns it as an open ledger. It
+// verifies that the ledger matches head, and reads every record. The ledger is not live yet, so the next start removes
+// it after a crash. The caller must hold s.preparing.
 func (s *stores) unpack(head snapshotHead, from io.Reader) (_ *state.Ledger, err error) {
 	dir := s.path(s.generation + 1 + s.abandoned)
 	defer func() {
@@ -278,7 +288,7 @@ func (s *stores) unpack(head snapshotHead, from io.Reader) (_ *state.Ledger, err
 			err = errors.Join(err, s.fs.RemoveAll(dir))
 		}
 	}()
-	// What a crashed attempt left is of no use.
+	// Remove what an earlier attempt has left.
 	if err := s.fs.RemoveAll(dir); err != nil {
 		return nil, fmt.Errorf("consensus: remove %s: %w", dir, err)
 	}
@@ -302,18 +312,19 @@ func (s *stores) unpack(head snapshotHead, from io.Reader) (_ *state.Ledger, err
 	return fresh, nil
 }
 
-// preparedState is a state that was made of a snapshot as it arrived.
+// preparedState is a received snapshot that has been unpacked and verified, and waits for Raft to restore it.
 type preparedState struct {
 	head   snapshotHead
 	ledger *state.Ledger
 }
 
-// prepare makes a state of a snapshot's file before Raft stores it: the newest stored one
-// is what the next start restores, so that it must be whole.
+// prepare unpacks and verifies the received snapshot in file, and keeps the resulting ledger for the restore if accept
+// returns nil. It runs before Raft stores the snapshot, because the next start restores the newest stored snapshot,
+// which must therefore be intact.
 func (s *stores) prepare(file string, head snapshotHead, accept func(*state.Ledger) error) error {
 	s.preparing.Lock()
 	defer s.preparing.Unlock()
-	s.takePrepared(snapshotHead{}) // of one that Raft did not take
+	s.takePrepared(snapshotHead{}) // discards an earlier snapshot that Raft did not restore
 	f, err := s.fs.Open(file)
 	if err != nil {
 		return err
@@ -335,8 +346,8 @@ func (s *stores) prepare(file string, head snapshotHead, accept func(*state.Ledg
 	return nil
 }
 
-// takePrepared is the state that was prepared under this head, nil where there is none.
-// Another one is closed.
+// takePrepared removes and returns the ledger that prepare has unpacked for the snapshot with this head, or nil if
+// there is none. It closes a ledger that was prepared for any other snapshot, so the zero head just discards it.
 func (s *stores) takePrepared(head snapshotHead) *state.Ledger {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -354,9 +365,8 @@ func (s *stores) takePrepared(head snapshotHead) *state.Ledger {
 	return nil
 }
 
-// retire closes a ledger that is not live any more and removes its files. It
-// does not wait for those who still read it. What it leaves the next start
-// sweeps.
+// retire closes a replaced ledger and removes its directory in the background, so that the caller does not wait for the
+// ledger's readers. The next start removes any files that remain.
 func (s *stores) retire(old *state.Ledger, dir string) {
 	s.retiring.Go(func() {
 		if err := errors.Join(old.Close(), s.fs.RemoveAll(dir)); err != nil {
@@ -373,12 +383,12 @@ func (s *stores) close() error {
 	return s.live.Close()
 }
 
-// besideState is the path of a file in the directory that holds the state directory.
+// besideState returns the path of the named file in the parent of the state directory.
 func (s *stores) besideState(name string) string {
 	return s.fs.PathJoin(s.fs.PathDir(s.dir), name)
 }
 
-// writeJSON replaces a file beside the state directory, atomically and durably.
+// writeJSON atomically and durably replaces the named file in the parent of the state directory with v as JSON.
 func (s *stores) writeJSON(name string, v any) error {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {

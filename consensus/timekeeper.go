@@ -11,22 +11,24 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// maxSkew is how far a new block's stamp may be from network time.
+// maxSkew is how far a block's timestamp may be ahead of network time. A new block may be behind by as much, or by four
+// leases if that is longer.
 const maxSkew = 10 * time.Second
 
 // ClockStatus compares a validator's clocks with network time, which is the time that the voters keep together. It is
-// zero on a script clock.
+// zero on a network with a script clock, whose ledger time is set by transactions.
 type ClockStatus struct {
 	// Offset is how far this machine's clock is ahead of network time.
 	Offset time.Duration
-	// Jump is how far the clocks of a majority of voters have jumped ahead, while network time does not follow them.
-	// It waits for the clocks to return, or for Config.ClockConfirmed.
+	// Jump is how far the clocks of a majority of voters have jumped ahead of network time, or 0. Network time does not
+	// follow such a jump unless Config.ClockConfirmed confirms it.
 	Jump time.Duration
 	// LedgerLag is how far ledger time is behind network time. It reaches 5/4 of Timing.Idle on an idle network.
 	LedgerLag time.Duration
 }
 
-// timekeeper corrects network time from the voters' reports, and judges the stamps of a leader's blocks by it.
+// timekeeper corrects network time from the clocks in the voters' reports, and checks the timestamps of the leader's
+// blocks against it.
 type timekeeper struct {
 	cfg        *Config
 	raft       *raftHandle
@@ -36,7 +38,8 @@ type timekeeper struct {
 	clock      *networkClock
 	agreement  *agreement
 
-	// late is used only while the message filter handles a message, and still only by upkeep.
+	// late and still need no lock: late is used only while the message filter handles a message, and still only by the
+	// upkeep goroutine.
 	late  lateBlocks
 	still standstill
 }
@@ -50,7 +53,8 @@ func (tk *timekeeper) status() ClockStatus {
 	return ClockStatus{Offset: tk.clock.ownOffset(), Jump: tk.clock.heldJump(), LedgerLag: tk.ledgerLag(tk.clock.now())}
 }
 
-// peerOffset is how far a peer's clock is ahead of network time; 0 if that is unknown or of no concern.
+// peerOffset returns how far a peer's machine clock is ahead of network time. It returns 0 if the peer is unreachable,
+// or if ledger time is set by a script.
 func (tk *timekeeper) peerOffset(p *peer) time.Duration {
 	if tk.cfg.Founding.ScriptClock || !tk.agreement.reachable(p) {
 		return 0
@@ -58,7 +62,7 @@ func (tk *timekeeper) peerOffset(p *peer) time.Duration {
 	return tk.clock.offset(p.wall)
 }
 
-// ledgerLag is how far ledger time is behind now; 0 on a script clock.
+// ledgerLag returns how far the time of the newest block is behind now. It returns 0 if ledger time is set by a script.
 func (tk *timekeeper) ledgerLag(now time.Time) time.Duration {
 	if tk.cfg.Founding.ScriptClock {
 		return 0
@@ -66,10 +70,12 @@ func (tk *timekeeper) ledgerLag(now time.Time) time.Duration {
 	return now.Sub(time.UnixMilli(int64(tk.stores.ledger().Head().Time)))
 }
 
-// catchingUp reports whether a block stamped now would trail its stamp. Such a block takes no transactions.
+// catchingUp reports whether ledger time is further behind now than one block can advance it, as after an outage. The
+// leader then proposes only empty blocks, so that no transaction is dated in the past.
 func (tk *timekeeper) catchingUp(now time.Time) bool { return tk.ledgerLag(now) > maxGap }
 
-// update corrects network time from the voters' reports, and returns whether this node can stamp blocks.
+// update corrects network time from the voters' reports, and reports whether this node knows the time well enough to
+// stamp blocks.
 func (tk *timekeeper) update() bool {
 	if tk.cfg.Founding.ScriptClock {
 		return true
@@ -95,21 +101,24 @@ func (tk *timekeeper) update() bool {
 	return stateAfter.canStamp()
 }
 
-// timeOf is the time by which a peer stamps and judges blocks.
+// timeOf estimates the current time by which a peer stamps and checks blocks: its network time, or its machine's clock
+// if it reports none.
 func (tk *timekeeper) timeOf(p *peer) time.Time {
-	if p.networkTime.IsZero() { // it has just started, or runs an older program
+	if p.networkTime.IsZero() { // it has just started, or runs an earlier release
 		return p.wall.Add(tk.clock.uptime())
 	}
 	return p.networkTime.Add(tk.clock.uptime())
 }
 
-// clockFault is the fault of a leader whose blocks a majority of voters finds too early or too late.
+// clockFault is the error for a leader that does not keep ledger time by the clocks of a majority of voters: it stamps
+// blocks too early or too late, or lets ledger time stand still. The leader is banned for it.
 type clockFault struct{ what string }
 
 func (f clockFault) Error() string { return f.what }
 
-// checkStamp refuses a block that is stamped too far ahead of network time, and a new block that is stamped too far
-// behind it. Bytes that are no block have no time.
+// checkStamp returns an error if the block in e is stamped too far ahead of network time, or is new and stamped too far
+// behind it. The error is a clockFault only if a majority of voters finds the stamp wrong. It accepts a block that a
+// majority has already executed, and an entry that does not decode as a block.
 func (tk *timekeeper) checkStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
 	var head tx.BlockHead
 	if tk.cfg.Founding.ScriptClock || head.Unmarshal(e.Data) != nil {
@@ -132,7 +141,7 @@ func (tk *timekeeper) checkStamp(m *raft.AppendEntriesRequest, e *raft.Log) erro
 		return nil
 	}
 	if (state == clockTied || state == clockDisputed) && e.Term < m.Term {
-		return nil // it is from before this start, and may show that the clock here is behind
+		return nil // a block of an earlier term may show that the local clock is behind
 	}
 	what := fmt.Sprintf("its block %d is stamped %v ahead of the time here", e.Index, off.Round(time.Second))
 	if tk.agreement.majorityAgrees(func(p *peer) bool { return stamp.Sub(tk.timeOf(p)) > maxSkew }) {
@@ -141,13 +150,15 @@ func (tk *timekeeper) checkStamp(m *raft.AppendEntriesRequest, e *raft.Log) erro
 	return fmt.Errorf("%s, and too few peers are reachable to know whose clock is wrong", what)
 }
 
-// lateBlocks tells a leader that keeps sending old blocks from a request that waited in a broken link.
+// lateBlocks tracks a run of blocks that arrive with too old a stamp. It distinguishes a leader that keeps sending such
+// blocks from a single request that was delayed in a broken link.
 type lateBlocks struct {
 	term        uint64
 	first, last time.Time
 }
 
-// refusal blames the leader's clock only once such blocks have come for half a lease.
+// refusal returns the error, with the text what, for a block whose stamp is too old. It is a clockFault, which bans the
+// leader, only once such blocks have kept arriving in one term for half a lease.
 func (l *lateBlocks) refusal(term uint64, lease time.Duration, what string) error {
 	if term != l.term || time.Since(l.last) > 2*lease {
 		l.term, l.first = term, time.Now()
@@ -159,9 +170,9 @@ func (l *lateBlocks) refusal(term uint64, lease time.Duration, what string) erro
 	return clockFault{what}
 }
 
-// isNew reports whether an entry is the leader's own and not yet committed. The leader's commit index is not
-// trusted against a majority that lacks the entry. Entries of earlier terms may have been acknowledged, so they are
-// always replicated.
+// isNew reports whether e is an uncommitted entry of the leader's own term, and so may be refused for its age. The
+// leader's commit index is not trusted if a majority reports that it lacks the entry. Entries of earlier terms may have
+// been acknowledged, so they are always replicated. On a non-voter no entry is new.
 func (tk *timekeeper) isNew(m *raft.AppendEntriesRequest, e *raft.Log) bool {
 	if e.Term != m.Term || !tk.validators.isVoter() {
 		return false
@@ -171,15 +182,17 @@ func (tk *timekeeper) isNew(m *raft.AppendEntriesRequest, e *raft.Log) bool {
 			tk.agreement.majorityAgrees(func(p *peer) bool { return p.latest.Stored.Entry < e.Index })
 }
 
-// standstill is a follower's observation that ledger time does not gain on network time under a leader.
+// standstill records since when a follower has seen ledger time fail to catch up with network time under one leader,
+// and the lag at that moment.
 type standstill struct {
 	leader string
 	since  time.Time
 	lag    time.Duration
 }
 
-// watchLedgerTime returns an untimely error for a leader under which ledger time stands still. That covers a leader
-// that sends no block, or passes off its blocks as those of an earlier term.
+// watchLedgerTime returns the leader's name, and a clockFault if ledger time has stood still under that leader for too
+// long by the clocks of a majority. This catches a leader that proposes no blocks, or passes its blocks off as those of
+// an earlier term.
 func (tk *timekeeper) watchLedgerTime() (leader string, err error) {
 	s := &tk.still
 	leader = tk.raft.leader()

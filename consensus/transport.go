@@ -22,34 +22,30 @@ const (
 	submitStream = "submit"
 	reportStream = "report"
 	askStream    = "ask"
-	// Earlier releases do not serve these two.
+	// appendStream carries pipelined entries, and forwardStream forwarded transactions. Earlier releases serve neither.
 	appendStream  = "append"
 	forwardStream = "forward"
 )
 
-// maxAppendEntries bounds the entries of one request. atOnce bounds their bytes.
+// maxAppendEntries is the maximum number of entries in one AppendEntries request. batchSize bounds their bytes.
 const maxAppendEntries = 32
 
-// rpcTimeout bounds one message of Raft; for snapshots Raft multiplies it by
-// their size.
+// rpcTimeout is the I/O timeout of one Raft request. For a snapshot, Raft scales it by the size.
 const rpcTimeout = 10 * time.Second
 
-// transport is Raft's own transport over our streams, with these changes.
+// transport is the raft.Transport of a node. It wraps the library's NetworkTransport, runs it over the streams between
+// validators, and changes the following.
 //
-// What others send passes the gate (gate.go), which knows from whom it is: each of
-// their streams has a transport of its own. An answer counts as the gate would count it.
+// Incoming requests pass the message filter (filter.go). The terms in replies are checked by the same rules.
 //
-// Heartbeats are answered on Raft's main loop like every other message:
-// SetHeartbeatHandler, whose fast path lets replicas commit different values
-// (hashicorp/raft#695), does nothing. Snapshots are sent no faster than
-// the limit, because heartbeats share the connection.
+// Heartbeats are answered on Raft's main loop like every other message, because the library's fast path lets replicas
+// commit different values (hashicorp/raft#695). Snapshots are rate-limited, because heartbeats share the connection.
 //
-// A failed request for entries is repeated here (retry.go).
+// A failed AppendEntries request is repeated without Raft noticing (retry.go).
 //
 // Entries for a follower that keeps up go through our own pipeline (pipeline.go), whose frames are filtered too.
 //
-// Its streams end with hangUp; Raft would wait at its end for those that carry a
-// snapshot.
+// hangUp closes all outgoing streams. Otherwise Raft's shutdown would wait for a snapshot transfer to end.
 type transport struct {
 	*raft.NetworkTransport
 	cfg         *Config
@@ -66,24 +62,29 @@ type transport struct {
 	snapshotter *snapshotter
 	filter      *messageFilter
 
-	limit  *rate.Limiter
+	// limit bounds the bytes per second of all outgoing snapshots together.
+	limit *rate.Limiter
+	// ctx is cancelled by hangUp, which closes the outgoing streams.
 	ctx    context.Context
 	hangUp context.CancelFunc
 
 	commits *raftcommit.Notifier
-	// pipelines has the current *pipeline of each raft.ServerAddress.
+	// pipelines maps a follower's raft.ServerAddress to its open *pipeline.
 	pipelines sync.Map
-	// demoted has the raft.ServerID of each voter whose vote this node has taken, until its higher term is believed once.
+	// demoted is the set of the raft.ServerIDs that this node has demoted or removed as the leader. The first higher
+	// term in a reply from such a former voter makes this node campaign above that term, and deletes the ID.
 	demoted sync.Map
 
 	raftStreams, appendStreams, forwardStreams *streampool.Pool
 
+	// mu guards trips.
 	mu sync.Mutex
-	// trips are how long the last heartbeat to each peer took.
+	// trips holds, for each peer, the round-trip time of the last heartbeat or other request without entries.
 	trips map[raft.ServerAddress]time.Duration
 }
 
-// connect creates the library's transport and the pools of streams. It completes a transport whose parts are set.
+// connect creates the library's NetworkTransport, the commit notifier and the stream pools. It must be called once,
+// after the fields that point to other parts are set. It opens no stream.
 func (t *transport) connect() {
 	t.ctx, t.hangUp = context.WithCancel(context.Background())
 	t.trips = map[raft.ServerAddress]time.Duration{}
@@ -95,12 +96,12 @@ func (t *transport) connect() {
 	t.forwardStreams = t.newPool(forwardStream)
 }
 
-// spareStreams for forwarding are opened ahead of need.
+// spareStreams is the number of idle streams for forwarding transactions that are kept open to each reachable voter.
 const spareStreams = 4
 
-// prepareStreams opens the streams that the next election and its winner need, because each takes a round trip. On a
-// follower it closes Raft's own spare streams: Raft would not notice that a peer has restarted since, and does not
-// repeat a request for a vote.
+// prepareStreams opens in advance the streams that the next election and its winner need, because opening one takes a
+// round trip. On a follower it also closes the library's pooled streams: Raft would not notice that a peer has
+// restarted since it used them, and does not repeat a failed vote request.
 func (t *transport) prepareStreams() {
 	follows := t.raft.State() == raft.Follower
 	if follows {
@@ -135,14 +136,16 @@ func newNetworkTransport(c *Config, s raft.StreamLayer) *raft.NetworkTransport {
 	})
 }
 
-// Consumer is what the gate lets through.
+// Consumer returns the channel from which Raft reads the requests that have passed the message filter.
 func (t *transport) Consumer() <-chan raft.RPC { return t.filter.toRaft }
 
-// SetHeartbeatHandler ignores the fast path, as raft.Transport allows.
+// SetHeartbeatHandler does nothing, as raft.Transport allows, so heartbeats go through Raft's main loop. The library's
+// fast path lets replicas commit different values (hashicorp/raft#695).
 func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// AppendEntries sends entries in as many messages as their bytes need. Raft bounds only their
-// number: were that small enough for full blocks, a validator would catch up slowly with small ones.
+// AppendEntries sends a request to a follower, split into as many messages as its size requires, and retries each
+// message except a heartbeat. Raft bounds only the number of entries: a bound low enough for full blocks would make
+// catching up on small blocks slow.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if isHeartbeat(args) {
 		return t.appendPart(id, target, args, resp)
@@ -155,7 +158,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	return nil
 }
 
-// splitAppend divides a request into one or more that each fit a message.
+// splitAppend divides an AppendEntries request into consecutive requests that each stay below maxRequestBytes.
 func splitAppend(args *raft.AppendEntriesRequest) []*raft.AppendEntriesRequest {
 	n := batchSize(args.Entries)
 	if n == len(args.Entries) {
@@ -167,8 +170,8 @@ func splitAppend(args *raft.AppendEntriesRequest) []*raft.AppendEntriesRequest {
 	return append([]*raft.AppendEntriesRequest{&first}, splitAppend(&rest)...)
 }
 
-// batchSize is how many of the first entries are sent or executed together: the bytes of seven full
-// blocks, which make a message below maxRequestBytes.
+// batchSize returns how many of the leading entries are sent or executed together. Their data totals at most seven full
+// blocks, which keeps a message below maxRequestBytes. The first entry always counts.
 func batchSize(entries []*raft.Log) int {
 	size := 0
 	for i, e := range entries {
@@ -179,7 +182,9 @@ func batchSize(entries []*raft.Log) int {
 	return len(entries)
 }
 
-// appendPart counts an answer only as far as its sender may say it.
+// appendPart sends one AppendEntries message, without retrying, and records the outcome. It sends nothing if the
+// request's term is over, or if this node has failed or has yielded because it is stalled. It also returns an error if
+// the reply has a higher term that Raft must not act on.
 func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if t.silenced() {
 		return errStalled
@@ -200,24 +205,26 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 	return t.checkReplyTerm(id, target, args.Term, resp.Term)
 }
 
-// silenced reports whether this node has yielded (stall.go) or failed. It then sends no heartbeats, entries or requests
-// for votes, so that the others replace it even if its handover fails.
+// silenced reports whether this node has failed, or has yielded because it is stalled (stall.go). It then sends no
+// heartbeats, entries or vote requests, so that the others replace it even if its leadership transfer fails.
 func (t *transport) silenced() bool { return t.stall.yielded.Load() || t.life.failure() != nil }
 
-// termOver reports whether a request's term is over here. Raft's sender may then have read it from a log that another
-// leader has rewritten, and a follower would take that for a protocol violation.
+// termOver reports whether this node has left the term of its own outgoing request. Raft may then have read the
+// request's entries from a log that another leader has rewritten, and a follower would treat them as a protocol
+// violation.
 func (t *transport) termOver(m *raft.AppendEntriesRequest) bool {
 	return t.persisted.stored().Term != m.Term
 }
 
-// appended records the outcome of a request to append entries.
+// appended records the outcome of an AppendEntries request in the follower's progress, and passes an acknowledgement on
+// to the commit notifier.
 func (t *transport) appended(id raft.ServerID, to raft.ServerAddress, m *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse, err error) {
 	if t.followers.appended(to, m, r, err); err == nil && r.Success && r.Term <= m.Term {
 		t.commits.Acknowledged(id, to, m)
 	}
 }
 
-// roundTrip is the time to the farthest voter and back.
+// roundTrip returns the longest of the voters' latest heartbeat round-trip times, or 0 if none has been measured.
 func (t *transport) roundTrip() (longest time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -227,7 +234,8 @@ func (t *transport) roundTrip() (longest time.Duration) {
 	return longest
 }
 
-// RequestVote is as appendPart.
+// RequestVote sends a vote request, unless this node has failed or has yielded because it is stalled. It returns an
+// error if the reply has a higher term that Raft must not act on.
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	if t.silenced() {
 		return errStalled
@@ -238,7 +246,8 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	return t.checkReplyTerm(id, target, args.Term, resp.Term)
 }
 
-// RequestPreVote is as appendPart.
+// RequestPreVote sends a pre-vote request, unless this node has failed or has yielded because it is stalled. It returns
+// an error if the reply has a higher term that Raft must not act on.
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	if t.silenced() {
 		return errStalled
@@ -249,8 +258,9 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 	return t.checkReplyTerm(id, target, args.Term, resp.Term)
 }
 
-// InstallSnapshot sends a snapshot within the rate limit, unless the follower has its last entry already. That is so
-// after a lost reply, and a follower of an earlier release would refuse the snapshot for ever.
+// InstallSnapshot sends a snapshot within the rate limit. If the follower already has the snapshot's last entry, as
+// after a lost reply, it sends nothing and reports success: a follower of an earlier release would refuse that snapshot
+// every time. After a failed transfer it blocks until the follower answers again, or Raft no longer replicates to it.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	if t.silenced() {
 		return errStalled
@@ -271,22 +281,23 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		if snapshot, ok := data.(io.Closer); ok {
 			_ = snapshot.Close() // Raft closes it again
 		}
-		t.newRetry(id, target, args.RPCHeader, args.Term).awaitFollower() // so that Raft counts one failure
+		t.newRetry(id, target, args.RPCHeader, args.Term).awaitFollower() // so that Raft backs off for only one failure
 		return err
 	}
 	t.refusals.clearPeer(string(target))
 	return t.checkReplyTerm(id, target, args.Term, resp.Term)
 }
 
-// checkReplyTerm refuses an answer that would end this node's office or candidacy with a
-// higher term, from whom has no vote or in a term that nobody knows.
+// checkReplyTerm returns an error if a reply's term is higher than the request's and must not end this node's
+// leadership or candidacy. That is the case if the peer is not a voter, or the term is impossibly high.
 func (t *transport) checkReplyTerm(id raft.ServerID, from raft.ServerAddress, requestTerm, replyTerm uint64) error {
 	if replyTerm <= requestTerm {
 		return nil
 	}
 	err := t.filter.checkTerm(string(from), replyTerm)
 	if !t.validators.hasVote(string(from), id) {
-		// It may have entered that term just before it lost its vote, and would never follow this one.
+		// A former voter may have entered that term just before it lost its vote, and would never follow a leader of a
+		// lower term. So this node campaigns above that term, once.
 		if _, ok := t.demoted.LoadAndDelete(id); ok && err == nil {
 			t.life.run(func(ctx context.Context) { t.filter.campaign(ctx, replyTerm, t.raft.leads) })
 		}

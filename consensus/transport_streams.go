@@ -28,13 +28,15 @@ func (r *limitedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// dialer lets Raft dial peers by name. Its streams end with the transport.
+// dialer is the raft.StreamLayer for outgoing requests. It dials peers by validator name, and its streams are closed
+// when the transport hangs up.
 type dialer struct {
 	*oneStream
 	t *transport
 }
 
-// Dial gives up sooner than Raft asks: a dial that began while the link was down may not notice that it is back.
+// Dial returns a pooled stream to the peer, or opens a new one. It uses a shorter timeout than Raft asks for, because a
+// dial that began while the link was down may not notice that the link is back.
 func (d *dialer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error) {
 	t := d.t
 	if s, _ := t.raftStreams.Take(string(to)); s != nil {
@@ -49,7 +51,7 @@ func (d *dialer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error) 
 	return bindToContext(t.ctx, c), nil
 }
 
-// bindToContext makes a stream end with a context.
+// bindToContext wraps c so that it is closed when ctx ends, and so that each write times out after rpcTimeout.
 func bindToContext(ctx context.Context, c net.Conn) net.Conn {
 	return &boundConn{c, context.AfterFunc(ctx, func() { _ = c.Close() })}
 }
@@ -59,8 +61,8 @@ type boundConn struct {
 	unbind func() bool
 }
 
-// Write gives up on a peer that reads no more, such as one that has refused a snapshot. Raft's own
-// deadline grows with the snapshot, to hours.
+// Write fails after rpcTimeout if the peer has stopped reading, as it does when it refuses a snapshot. Raft's own
+// deadline grows with the size of the snapshot, and can be hours.
 func (c *boundConn) Write(b []byte) (int, error) {
 	_ = c.SetWriteDeadline(time.Now().Add(rpcTimeout))
 	return c.Conn.Write(b)
@@ -71,7 +73,8 @@ func (c *boundConn) Close() error {
 	return c.Conn.Close()
 }
 
-// oneStream gives a transport a single stream of a peer's, or none.
+// oneStream is a raft.StreamLayer whose Accept returns at most one connection, given in advance, and then blocks until
+// Close. It cannot dial.
 type oneStream struct {
 	name   raft.ServerAddress
 	conns  chan net.Conn

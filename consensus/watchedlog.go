@@ -11,9 +11,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// watchedLog is Raft's log as Raft sees it: writes that hold up its main loop
-// are measured, what is stored is remembered, and a failed disk ends the main
-// loop, where Raft itself would panic or go on.
+// watchedLog wraps the log and stable store that Raft uses. It times the writes, which block Raft's main loop, and
+// records the last stored entry for this node's attestations. A disk error makes the node fail. Where Raft would panic
+// on the error, watchedLog ends the calling goroutine instead.
 type watchedLog struct {
 	Log
 	cfg         *Config
@@ -25,7 +25,8 @@ type watchedLog struct {
 	followers   *followers
 	snapshotter *snapshotter
 
-	// voteTerm waits for the second half of a vote. Only Raft's main loop uses it.
+	// voteTerm holds the term of a vote until Raft sets the candidate, so that both are stored in one write. Only
+	// Raft's main loop uses it.
 	voteTerm uint64
 }
 
@@ -36,9 +37,10 @@ var termKey, voteTermKey, voteKey = []byte("CurrentTerm"), []byte("LastVoteTerm"
 
 func (l *watchedLog) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
+// StoreLogs appends entries to the log, and then records the last of them for this node's attestations.
 func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
-	// Save the executed index first. After a power cut, a follower takes a configuration only from a leader that knows
-	// its block to be committed.
+	// Save the executed index before a configuration. After a power cut, a follower accepts the configuration only from
+	// a leader that knows that the block behind it is committed.
 	if slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogConfiguration }) {
 		if err := l.measured(l.persisted.save); err != nil {
 			return err
@@ -55,7 +57,8 @@ func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
 	return err
 }
 
-// DeleteRange keeps what lagging followers need: see cutUpTo.
+// DeleteRange deletes the entries in the inclusive range, except those that a lagging follower may still need. See
+// cutUpTo.
 func (l *watchedLog) DeleteRange(from, to uint64) error {
 	if to = l.cutUpTo(from, to); to < from {
 		return nil
@@ -63,8 +66,9 @@ func (l *watchedLog) DeleteRange(from, to uint64) error {
 	return l.measured(func() error { return l.Log.DeleteRange(from, to) })
 }
 
-// Set stores both halves of a vote in one write. After a crash between two, this node would seem to have voted for the
-// previous candidate in the new term, and would confirm that without comparing logs (hashicorp/raft#661).
+// Set stores a value. It stores the candidate of a vote together with the vote's term, in one write. After a crash
+// between two writes, this node would seem to have voted for the previous candidate in the new term, and would grant
+// that candidate its vote without comparing logs (hashicorp/raft#661).
 func (l *watchedLog) Set(key, value []byte) error {
 	if bytes.Equal(key, voteKey) {
 		return l.measured(func() error { return setBoth(l.Log, voteTermKey, l.voteTerm, key, value) })
@@ -72,7 +76,9 @@ func (l *watchedLog) Set(key, value []byte) error {
 	return l.measured(func() error { return l.Log.Set(key, value) })
 }
 
-// SetUint64 does not return where it fails: Raft would panic.
+// SetUint64 stores a number. The term of a vote is held back until Set gets the candidate, and a new current term is
+// stored together with the persisted state. If the write fails, SetUint64 ends the calling goroutine, because Raft
+// would panic on an error.
 func (l *watchedLog) SetUint64(key []byte, value uint64) error {
 	write := func() error { return l.Log.SetUint64(key, value) }
 	switch {
@@ -88,8 +94,8 @@ func (l *watchedLog) SetUint64(key []byte, value uint64) error {
 	return nil
 }
 
-// setBoth stores a number and a value in one write. A log that cannot do so gets the value first, which is harmless
-// without its number.
+// setBoth stores number under numberKey and value under key, atomically if the log supports that. Otherwise it writes
+// the value first, which is harmless if a crash then loses the number.
 func setBoth(log Log, numberKey []byte, number uint64, key, value []byte) error {
 	if combined, ok := log.(interface {
 		SetBoth(numberKey []byte, number uint64, key, value []byte) error
@@ -102,7 +108,8 @@ func setBoth(log Log, numberKey []byte, number uint64, key, value []byte) error 
 	return log.SetUint64(numberKey, number)
 }
 
-// GetLog does not return where the disk fails: Raft would panic.
+// GetLog reads an entry. On a disk error it makes the node fail and ends the calling goroutine, because Raft would
+// panic. For the missing entry that coverStaleTail has marked, it returns a placeholder of term 0, once.
 func (l *watchedLog) GetLog(index uint64, e *raft.Log) error {
 	defer l.stages.reading.Begin(1)()
 	err := l.Log.GetLog(index, e)
@@ -117,6 +124,7 @@ func (l *watchedLog) GetLog(index uint64, e *raft.Log) error {
 	return err
 }
 
+// measured runs and times a write to the log. An error makes the node fail, and is returned.
 func (l *watchedLog) measured(write func() error) error {
 	defer l.stages.writing.Begin(1)()
 	began := time.Now()
@@ -128,22 +136,24 @@ func (l *watchedLog) measured(write func() error) error {
 	return err
 }
 
-// halt ends the goroutine that called Raft's log, its deferred calls included:
-// the main loop, or one that sends to a peer. The node has failed before.
+// halt releases all callers that wait for Raft, and ends the calling goroutine after running its deferred calls. That
+// goroutine is Raft's main loop, or one that replicates to a peer. The caller has already made the node fail.
 func (l *watchedLog) halt() {
 	l.raft.halt()
 	runtime.Goexit()
 }
 
-// cutUpTo returns up to which entry to cut the log, where Raft asks for the entries from first to last.
+// cutUpTo returns the last index to delete when Raft asks to delete the entries from first to last. A leader keeps the
+// entries that reachable followers need, within a disk budget. A result below first means that nothing is deleted.
 func (l *watchedLog) cutUpTo(first, last uint64) uint64 {
-	// A node that missed a change of voters cannot verify the new snapshot. Only a cut leaves the log's end alone.
+	// A node that missed a change of voters cannot verify the new snapshot, and needs the log. Only compaction is
+	// skipped: a deletion that reaches the end of the log is a truncation, which must happen.
 	if l.snapshotter.keepLog.Load() && first > 0 {
 		if end, err := l.cfg.Log.LastIndex(); err == nil && last < end {
 			return first - 1
 		}
 	}
-	if !l.raft.leads() { // a follower deletes entries that it must not keep
+	if !l.raft.leads() { // on a follower this may be a truncation of conflicting entries
 		return last
 	}
 	needed, snapshotBytes := l.followers.needed(first)
@@ -151,7 +161,7 @@ func (l *watchedLog) cutUpTo(first, last uint64) uint64 {
 		return last
 	}
 	size, fits := l.cfg.Log.Bytes(), true
-	if l.cfg.FreeDisk != nil { // the log grows by SnapshotLogBytes before it is cut again
+	if l.cfg.FreeDisk != nil { // the log grows by SnapshotLogBytes before the next compaction
 		free, err := l.cfg.FreeDisk()
 		fits = err == nil && free >= l.cfg.MinFreeDisk+2*l.cfg.SnapshotLogBytes
 	}
