@@ -293,8 +293,8 @@ func (ad *admission) newItem(v tx.Verified, t state.Terms, newSender bool) item 
 // precheckBytes is the size of a request above which precheck is worth verifying a signature twice.
 const precheckBytes = 48 << 10
 
-// errSignaturesHold lets precheck stop verification as soon as a transaction's own signatures are found valid.
-var errSignaturesHold = errors.New("the signatures hold")
+// errSignaturesValid lets precheck stop verification as soon as a transaction's own signatures are found valid.
+var errSignaturesValid = errors.New("the signatures hold")
 
 // precheck refuses a large request whose first transaction is not signed by a known party, before the senders and
 // signatures of thousands of others are looked at. Without it, a client that has no key could make the node do that
@@ -314,8 +314,8 @@ func (ad *admission) precheck(raws [][]byte, missing []int) error {
 	if refused := sighted[0].Refused; refused != nil && ad.openings.openerOf(&glimpses[0]) == "" {
 		return &Refused{0, refused}
 	}
-	_, _, err = ad.cfg.Verifier.Enter(raws[:1], func(int) error { return errSignaturesHold })
-	if errors.Is(err, errSignaturesHold) {
+	_, _, err = ad.cfg.Verifier.Enter(raws[:1], func(int) error { return errSignaturesValid })
+	if errors.Is(err, errSignaturesValid) {
 		return nil
 	}
 	return refusal(0, err)

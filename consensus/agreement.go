@@ -102,9 +102,9 @@ func (a *agreement) keepAttestation(at tx.Attestation) {
 	a.attestations[at.Validator] = append(all[max(0, len(all)-keptAttestations+1):], at)
 }
 
-// highest returns the named validator's attestation with the greatest height, or nil if there is none. It need not be
+// highestAttestation returns the named validator's attestation with the greatest height, or nil if there is none. It need not be
 // the latest one, because a crash can set a validator back.
-func (a *agreement) highest(name string) *tx.Attestation {
+func (a *agreement) highestAttestation(name string) *tx.Attestation {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	all := a.attestations[name]
@@ -192,11 +192,11 @@ func (a *agreement) compare(name string, p *peer) {
 		switch ours, known := a.disputes.book.Observe(r, p.key); {
 		case ours:
 			p.matched = max(p.matched, r.Height)
-			if r.Height >= p.differs { // a peer that differed has been repaired
-				p.differs = 0
+			if r.Height >= p.differsAt { // a peer that differed has been repaired
+				p.differsAt = 0
 			}
-		case known && p.differs == 0:
-			p.differs = r.Height
+		case known && p.differsAt == 0:
+			p.differsAt = r.Height
 			a.cfg.Logger.Error("consensus: replicas differ", "peer", name, "height", r.Height)
 		}
 	}
@@ -225,24 +225,24 @@ func (a *agreement) handleReport(from string, r tx.PeerReport) {
 			a.cfg.Logger.Warn("consensus: peer report has an invalid signature", "from", from, "height", r.Attestation.Height)
 			return
 		}
-		a.persisted.keepReport(server(v).ID, r.Attestation)
+		a.persisted.keepAttestation(server(v).ID, r.Attestation)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	p := a.peer(from)
 	p.version = r.Known
 	if !a.reachable(p) || p.latest.Stored.Run != r.Attestation.Stored.Run {
-		p.backlog = a.own.Height
+		p.catchUpHeight = a.own.Height
 	}
 	p.lastReport, p.unfit = time.Now(), r.Unfit
 	p.wall, p.networkTime = a.clock.originOf(time.UnixMilli(r.Clock)), time.Time{}
 	if r.NetworkTime != 0 {
 		p.networkTime = a.clock.originOf(time.UnixMilli(r.NetworkTime))
 	}
-	p.sync, p.leader, p.latest = time.Duration(r.Sync), r.Leader, r.Attestation
+	p.syncTime, p.leader, p.latest = time.Duration(r.Sync), r.Leader, r.Attestation
 	p.key = v.NodeKey
 	repeated := r.Attestation.Height == last.Height && bytes.Equal(r.Attestation.Hash, last.Hash)
-	if repeated && r.Disputed == p.disputed && (p.matched >= last.Height || p.differs != 0) {
+	if repeated && r.Disputed == p.disputed && (p.matched >= last.Height || p.differsAt != 0) {
 		return
 	}
 	p.disputed = r.Disputed

@@ -20,8 +20,8 @@ type peer struct {
 	height uint64
 	// unfit is set if the peer reports that it should not lead.
 	unfit bool
-	// sync is the median duration of a write to the peer's Raft log.
-	sync time.Duration
+	// syncTime is the median duration of a write to the peer's Raft log.
+	syncTime time.Duration
 	// leader names the validator that the peer regards as the leader. It is empty if the peer knows none.
 	leader string
 	// waiting holds the peer's attestations of heights that this replica has not reached, in ascending order.
@@ -40,11 +40,11 @@ type peer struct {
 	matched, agreed uint64
 	// disputed is set while the peer reports that it withholds receipts because it knows of a conflicting history.
 	disputed bool
-	// differs is a height at which the peer's running hash differs from this replica's, or 0 if none is known.
-	differs uint64
-	// backlog is this replica's height when the peer last restarted or became reachable again. The peer counts as
+	// differsAt is a height at which the peer's running hash differs from this replica's, or 0 if none is known.
+	differsAt uint64
+	// catchUpHeight is this replica's height when the peer last restarted or became reachable again. The peer counts as
 	// catching up until it has executed that height.
-	backlog uint64
+	catchUpHeight uint64
 	// streams counts the peer's open report streams that have delivered at least one report.
 	streams int
 	// reconnected is closed, and reset to nil, when a new report stream from the peer delivers its first report.
@@ -117,8 +117,8 @@ func (a *agreement) peer(name string) *peer {
 // reachable reports whether a peer has sent a valid report within the last two leases.
 func (a *agreement) reachable(p *peer) bool { return time.Since(p.lastReport) < 2*a.cfg.Timing.Lease }
 
-// silence returns the time since the named peer's latest valid report.
-func (a *agreement) silence(name string) time.Duration {
+// sinceLastReport returns the time since the named peer's latest valid report.
+func (a *agreement) sinceLastReport(name string) time.Duration {
 	return time.Since(a.lookUp(name).lastReport)
 }
 
@@ -243,9 +243,9 @@ func (a *agreement) peerLags() bool {
 	})
 }
 
-// removal returns a message for the operator if this validator was removed from the network, and "" otherwise. It was
+// removalNotice returns a message for the operator if this validator was removed from the network, and "" otherwise. It was
 // removed if its own ledger has dropped it, or if that ledger still lists it but a majority of voters refuses it.
-func (a *agreement) removal() string {
+func (a *agreement) removalNotice() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.validators.delisted.Load() {

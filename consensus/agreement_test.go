@@ -120,7 +120,7 @@ func TestHear(t *testing.T) {
 	// A peer's statement of what it has stored is kept in the persisted state.
 	r := attest("n3", height, hash, tx.Stored{EntryTerm: 2, Entry: 7, Office: 2, Start: 1, Run: 5})
 	n.agreement.handleReport("n3", r)
-	if got, _ := n.persisted.reportOf(server(all[2]).ID); !got.Equal(&r.Attestation) {
+	if got, _ := n.persisted.attestationOf(server(all[2]).ID); !got.Equal(&r.Attestation) {
 		t.Errorf("remembered %+v", got)
 	}
 	if got := n.agreement.peer("n3").agreed; got != height {
@@ -207,7 +207,7 @@ func TestSuccessor(t *testing.T) {
 		{name: "a script clock reads no clock", offsets: offset(30, 30, 30, 30)},
 		{name: "another's clock is wrong", wall: true, offsets: offset(0, 0, 0, 99)},
 		{name: "full disk, peers behind or silent", full: true, to: "n5", why: "no space", peers: func(p map[string]*peer) {
-			p["n2"].agreed, p["n3"].lastReport, p["n4"].differs = 100, time.Now().Add(-time.Minute), 7
+			p["n2"].agreed, p["n3"].lastReport, p["n4"].differsAt = 100, time.Now().Add(-time.Minute), 7
 		}},
 		{name: "not of the primary site", site: "Beijing", to: "n5", why: "primary site"},
 		{name: "of the primary site", site: "Wuhan"},

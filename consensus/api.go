@@ -67,7 +67,7 @@ func (n *Node) Validators() []tx.Validator { return n.validators.all() }
 
 // HasReportFrom reports whether this node has ever received a report from v, even if v has since been removed.
 func (n *Node) HasReportFrom(v tx.Validator) bool {
-	_, found := n.persisted.reportOf(server(v).ID)
+	_, found := n.persisted.attestationOf(server(v).ID)
 	return found
 }
 
@@ -112,7 +112,7 @@ func (n *Node) Supersede(how string) {
 	// Raft is only disconnected, and runs until Shutdown. Stopping it here would leave its queued futures unanswered,
 	// and Shutdown's second attempt to stop it would return without waiting, before the stores are closed.
 	n.life.cancel()
-	n.transport.hangUp()
+	n.transport.closeOutgoing()
 }
 
 // Done returns a channel that is closed when the node has failed or is shutting down. Err then returns the cause.

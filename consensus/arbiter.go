@@ -83,7 +83,7 @@ func (a *arbiter) run(ctx context.Context) {
 		if withholding && !a.judging.Swap(true) {
 			a.life.run(func(ctx context.Context) {
 				defer a.judging.Store(false)
-				a.judge(ctx, verdict.Height)
+				a.checkDivergence(ctx, verdict.Height)
 			})
 		}
 		if err := a.saveVerdict(verdict); err != nil {
@@ -110,7 +110,7 @@ func (a *arbiter) startExchanges(withholding bool) {
 		a.mu.Lock()
 		lacksProofs := len(proofs) > 0 && !slices.Equal(a.proofsSent[v.Name], proofs)
 		a.mu.Unlock()
-		due := withholding || (lacksProofs || a.disputes.book.Opposes(v)) && a.agreement.silence(v.Name) < 2*a.cfg.Timing.Lease
+		due := withholding || (lacksProofs || a.disputes.book.Opposes(v)) && a.agreement.sinceLastReport(v.Name) < 2*a.cfg.Timing.Lease
 		if !due || v.Name == a.cfg.Name {
 			continue
 		}
@@ -184,8 +184,8 @@ func (a *arbiter) problem(view peerView) string {
 	continuing := 0
 	for _, v := range a.validators.all() {
 		p := view.peer(v.Name)
-		if p.differs != 0 {
-			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differs)
+		if p.differsAt != 0 {
+			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differsAt)
 		}
 		if v.Voter && a.continuesElsewhere(v, p) {
 			continuing++

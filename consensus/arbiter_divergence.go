@@ -13,10 +13,10 @@ import (
 	"carbonledger/tx"
 )
 
-// judge stops this replica if a majority of voters has signed a conflicting history, unless the local history may
+// checkDivergence stops this replica if a majority of voters has signed a conflicting history, unless the local history may
 // contain transactions with receipts that the other one lacks. Only the number of voters decides, and the leader has no
 // special weight (ADR 006). height is any height at which the histories differ.
-func (a *arbiter) judge(ctx context.Context, height uint64) {
+func (a *arbiter) checkDivergence(ctx context.Context, height uint64) {
 	voters := a.validators.voters()
 	opponents := slices.DeleteFunc(slices.Clone(voters), func(v tx.Validator) bool {
 		return v.Name == a.cfg.Name || !a.disputes.book.Opposes(v)
@@ -52,7 +52,7 @@ func (a *arbiter) judge(ctx context.Context, height uint64) {
 // their hashes still differ from this replica's, the cause is faulty execution and not a fork: both histories have the
 // same transactions. A validator of an earlier release does not report its input, and is counted.
 func (a *arbiter) sameInput(ctx context.Context, validators []tx.Validator, height uint64) (count int) {
-	own := a.history.inputOf(height)
+	own := a.history.inputDigest(height)
 	for _, reply := range poll(ctx, servers(validators), a.asker.askFunc(ctx, question{Trace: height})) {
 		earlierRelease := reply.Input == nil && reply.Missing == ""
 		if earlierRelease || own != nil && bytes.Equal(reply.Input, own) {

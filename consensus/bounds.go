@@ -59,9 +59,9 @@ type valueCounter struct {
 	skip uint64
 	// length, wants and counts describe a length prefix that is partly read: its value so far, the number of its bytes
 	// that are missing, and what it counts.
-	length uint64
-	wants  int
-	counts lengthKind
+	length          uint64
+	lengthBytesLeft int
+	counts          lengthKind
 }
 
 // lengthKind says what a MessagePack length prefix counts.
@@ -84,15 +84,15 @@ func (v *valueCounter) begin() { *v = valueCounter{left: 1} }
 // consume scans the next bytes of the message, and returns false if the message has more than maxValues values. It
 // ignores bytes after the end of the message, which are a snapshot's content.
 func (v *valueCounter) consume(b []byte) bool {
-	for len(b) > 0 && (v.left > 0 || v.skip > 0 || v.wants > 0) {
+	for len(b) > 0 && (v.left > 0 || v.skip > 0 || v.lengthBytesLeft > 0) {
 		switch {
 		case v.skip > 0:
 			k := min(v.skip, uint64(len(b)))
 			v.skip, b = v.skip-k, b[k:]
 			continue
-		case v.wants > 0:
+		case v.lengthBytesLeft > 0:
 			v.length = v.length<<8 | uint64(b[0])
-			if v.wants--; v.wants == 0 {
+			if v.lengthBytesLeft--; v.lengthBytesLeft == 0 {
 				v.lengthComplete()
 			}
 		default:
@@ -125,7 +125,7 @@ func (v *valueCounter) lengthComplete() {
 // readHeader interprets b as the first byte of a MessagePack value, and records what follows it: a length prefix,
 // payload bytes or nested values.
 func (v *valueCounter) readHeader(b byte) {
-	long := func(bytes int, of lengthKind) { v.length, v.wants, v.counts = 0, bytes, of }
+	long := func(bytes int, of lengthKind) { v.length, v.lengthBytesLeft, v.counts = 0, bytes, of }
 	switch {
 	case b <= 0x7f || b >= 0xe0 || b >= 0xc0 && b <= 0xc3: // fixint, nil or bool
 	case b <= 0x8f:

@@ -269,7 +269,7 @@ type slogWriter struct{ to *slog.Logger }
 // Write logs one line in hclog's text format, such as "[ERROR] text: k=v".
 func (w slogWriter) Write(line []byte) (int, error) {
 	text, level := strings.TrimSpace(string(line)), slog.LevelDebug
-	if rest, failed := strings.CutPrefix(text, "[ERROR]"); failed && !aboutPeer(rest) && !handled(rest) {
+	if rest, failed := strings.CutPrefix(text, "[ERROR]"); failed && !aboutPeer(rest) && !handledElsewhere(rest) {
 		level = slog.LevelError
 	}
 	if _, rest, ok := strings.Cut(text, "]"); ok && strings.HasPrefix(text, "[") {
@@ -279,9 +279,9 @@ func (w slogWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// handled reports whether a line of Raft's log output describes an error that is handled elsewhere. A failed snapshot
+// handledElsewhere reports whether a line of Raft's log output describes an error that is handled elsewhere. A failed snapshot
 // is returned to the caller that requested it, and a follower that needs a compacted entry is sent a snapshot.
-func handled(line string) bool {
+func handledElsewhere(line string) bool {
 	return strings.Contains(line, "failed to take snapshot") ||
 		strings.Contains(line, "failed to get log") && strings.Contains(line, raft.ErrLogNotFound.Error())
 }

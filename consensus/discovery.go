@@ -31,11 +31,11 @@ type discovery struct {
 
 	// searching is set while a background search for the current validators runs.
 	searching atomic.Bool
-	// unsigned requests a search for the current validators, because too few known voters had signed a received
+	// searchRequested requests a search for the current validators, because too few known voters had signed a received
 	// snapshot.
-	unsigned atomic.Bool
-	// unverified is the height of the last received snapshot that too few known voters had signed, or 0.
-	unverified atomic.Uint64
+	searchRequested atomic.Bool
+	// unverifiedHeight is the height of the last received snapshot that too few known voters had signed, or 0.
+	unverifiedHeight atomic.Uint64
 	// outdated is advice for the operator if a minority of voters lists unknown validators; otherwise nil or empty.
 	outdated atomic.Pointer[string]
 }
@@ -48,15 +48,15 @@ func (d *discovery) refresh(ready func() bool) {
 	leader := d.raft.leader()
 	_, listed := d.validators.find(leader)
 	switch {
-	case leader != "" && listed && d.raft.hasLeaderContact() && !d.unsigned.Load():
+	case leader != "" && listed && d.raft.hasLeaderContact() && !d.searchRequested.Load():
 		if len(d.validators.introduced()) > 0 && ready() && d.agreement.caughtUp() {
 			d.validators.setIntroduced(nil)
 		}
 		return
-	case leader != "" && d.raft.hasLeaderContact() && !d.unsigned.Load() || d.searching.Swap(true):
+	case leader != "" && d.raft.hasLeaderContact() && !d.searchRequested.Load() || d.searching.Swap(true):
 		return
 	}
-	d.unsigned.Store(false)
+	d.searchRequested.Store(false)
 	begun := d.life.run(func(ctx context.Context) {
 		defer d.searching.Store(false)
 		if d.validators.followChain() != nil {
@@ -137,14 +137,14 @@ func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outda
 // snapshotUnverified records that too few known voters had signed the received snapshot of the given height. It
 // requests a search for the current validators, because the voters may have changed.
 func (d *discovery) snapshotUnverified(height uint64) {
-	d.unverified.Store(height)
-	d.unsigned.Store(true)
+	d.unverifiedHeight.Store(height)
+	d.searchRequested.Store(true)
 }
 
 // introductionAdvice returns advice to restart with a signed validator-set update if height, this replica's, is below
 // that of a snapshot whose signers it could not verify. Otherwise it returns "".
 func (d *discovery) introductionAdvice(height uint64) string {
-	if d.unverified.Load() <= height {
+	if d.unverifiedHeight.Load() <= height {
 		return ""
 	}
 	return `; too few of the voters known here signed the leader's snapshot: if this lasts, restart with --introduce (see "carbonledger introduction")`

@@ -173,7 +173,7 @@ func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
 	}
 	// Skip the leader and silent voters, which may have failed with it and would delay the poll.
 	reachable := slices.DeleteFunc(f.raft.otherVoters(), func(s raft.Server) bool {
-		return string(s.Address) == leader || f.agreement.silence(string(s.Address)) > lease/2
+		return string(s.Address) == leader || f.agreement.sinceLastReport(string(s.Address)) > lease/2
 	})
 	var all []electionState
 	for s, a := range poll(ctx, append(reachable, voters[own]), f.asker.askFunc(ctx, question{Standing: true})) {

@@ -62,8 +62,8 @@ type inbound struct {
 	mu sync.Mutex
 	// read counts the bytes of the current request that have been read. most raises their limit above maxRequestBytes
 	// when a snapshot follows the request, and is 0 otherwise.
-	read, most int64
-	values     valueCounter
+	read, limit int64
+	values      valueCounter
 }
 
 var errRequestTooLong = errors.New("consensus: a message to Raft is too long, or has too many parts")
@@ -78,7 +78,7 @@ func (c *inbound) Read(p []byte) (int, error) {
 		c.values.begin()
 		message = message[1:] // the first byte is the RPC type, and not MessagePack
 	}
-	if c.read += int64(k); c.read > max(c.most, maxRequestBytes) || !c.values.consume(message) {
+	if c.read += int64(k); c.read > max(c.limit, maxRequestBytes) || !c.values.consume(message) {
 		return 0, errRequestTooLong
 	}
 	return k, err
@@ -89,7 +89,7 @@ func (c *inbound) Read(p []byte) (int, error) {
 func (c *inbound) expect(size int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.most = c.read + size
+	c.limit = c.read + size
 	_ = c.SetReadDeadline(time.Time{})
 }
 
@@ -97,7 +97,7 @@ func (c *inbound) expect(size int64) {
 // until the next request begins.
 func (c *inbound) Write(p []byte) (int, error) {
 	c.mu.Lock()
-	c.read, c.most = 0, 0
+	c.read, c.limit = 0, 0
 	_ = c.SetReadDeadline(time.Time{})
 	c.mu.Unlock()
 	_ = c.SetWriteDeadline(time.Now().Add(requestTime))

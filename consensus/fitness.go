@@ -44,8 +44,8 @@ func (ft *fitness) diskFull() error {
 // setUnfit records an external reason why this node should not lead. An empty reason clears it.
 func (ft *fitness) setUnfit(why string) { ft.unfit.Store(&why) }
 
-// unfitness returns the reason that was last given to setUnfit, or "" if there is none.
-func (ft *fitness) unfitness() string {
+// unfitReason returns the reason that was last given to setUnfit, or "" if there is none.
+func (ft *fitness) unfitReason() string {
 	if why := ft.unfit.Load(); why != nil {
 		return *why
 	}
@@ -55,6 +55,6 @@ func (ft *fitness) unfitness() string {
 // unfitToLead reports whether this node should not become leader. Its reports carry the result, so that no leader hands
 // over to it. A node that reaches no majority is unfit too, because it would lose the election.
 func (ft *fitness) unfitToLead() bool {
-	return ft.diskFull() != nil || ft.unfitness() != "" || ft.stall.recent() || ft.life.proposingStopped.Load() ||
+	return ft.diskFull() != nil || ft.unfitReason() != "" || ft.stall.recent() || ft.life.proposingStopped.Load() ||
 		!ft.agreement.majorityAgrees(func(*peer) bool { return true })
 }

@@ -21,9 +21,9 @@ type followers struct {
 
 // follower is the replication progress of one follower.
 type follower struct {
-	// has is the index of the last entry that the follower has stored, or will have once a snapshot has arrived. It is
+	// matchIndex is the index of the last entry that the follower has stored, or will have once a snapshot has arrived. It is
 	// 0 if that is unknown.
-	has uint64
+	matchIndex uint64
 	// term is the term of the request with which the follower acknowledged its last entry, or 0 if that entry comes
 	// from a snapshot.
 	term uint64
@@ -54,7 +54,7 @@ func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesReque
 		}
 		fl.replied = time.Now()
 		if last := m.PrevLogEntry + uint64(len(m.Entries)); reply.Success && last > 0 {
-			fl.has, fl.term = last, m.Term
+			fl.matchIndex, fl.term = last, m.Term
 		}
 	})
 }
@@ -63,7 +63,7 @@ func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesReque
 // caller calls done when the transfer ends.
 func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequest) (done func()) {
 	f.update(name, func(fl *follower) {
-		fl.has, fl.term, fl.receiving, fl.snapshotBytes = m.LastLogIndex, 0, true, uint64(m.Size)
+		fl.matchIndex, fl.term, fl.receiving, fl.snapshotBytes = m.LastLogIndex, 0, true, uint64(m.Size)
 	})
 	return func() { f.update(name, func(fl *follower) { fl.receiving = false }) }
 }
@@ -73,7 +73,7 @@ func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequ
 func (f *followers) stored(name raft.ServerAddress) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.all[name].has
+	return f.all[name].matchIndex
 }
 
 // storedIn returns the index of the last entry that a follower has acknowledged in the given term. It returns 0 if the
@@ -82,7 +82,7 @@ func (f *followers) storedIn(name raft.ServerAddress, term uint64) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if fl := f.all[name]; fl.term == term {
-		return fl.has
+		return fl.matchIndex
 	}
 	return 0
 }
@@ -94,17 +94,17 @@ func (f *followers) reachable(name raft.ServerAddress, within time.Duration) boo
 	return time.Since(f.all[name].replied) < within
 }
 
-// needed returns the index of the oldest entry that a reachable follower still needs, or math.MaxUint64 if there is
+// oldestNeeded returns the index of the oldest entry that a reachable follower still needs, or math.MaxUint64 if there is
 // none, and the size of the largest snapshot sent to such a follower. first is the first index of the log: a follower
 // that needs earlier entries is ignored, because it needs a snapshot anyway.
-func (f *followers) needed(first uint64) (oldest, snapshotBytes uint64) {
+func (f *followers) oldestNeeded(first uint64) (oldest, snapshotBytes uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	oldest = math.MaxUint64
 	for _, fl := range f.all {
 		// A follower does not answer heartbeats while it installs a snapshot.
-		if fl.has > 0 && fl.has+1 >= first && (fl.receiving || time.Since(fl.replied) < rpcTimeout) {
-			oldest, snapshotBytes = min(oldest, fl.has), max(snapshotBytes, fl.snapshotBytes)
+		if fl.matchIndex > 0 && fl.matchIndex+1 >= first && (fl.receiving || time.Since(fl.replied) < rpcTimeout) {
+			oldest, snapshotBytes = min(oldest, fl.matchIndex), max(snapshotBytes, fl.snapshotBytes)
 		}
 	}
 	return oldest, snapshotBytes

@@ -144,9 +144,9 @@ func writeList(to *bufio.Writer, list [][]byte) {
 	}
 }
 
-var errTooMuch = errors.New("consensus: a peer's message is too large")
+var errMessageTooLarge = errors.New("consensus: a peer's message is too large")
 
-// readList reads a list that writeList wrote. It returns errTooMuch if the list exceeds the size limits of a request.
+// readList reads a list that writeList wrote. It returns errMessageTooLarge if the list exceeds the size limits of a request.
 func readList(from *bufio.Reader) ([][]byte, error) {
 	var n [4]byte
 	if _, err := io.ReadFull(from, n[:]); err != nil {
@@ -154,7 +154,7 @@ func readList(from *bufio.Reader) ([][]byte, error) {
 	}
 	count, total := int(binary.BigEndian.Uint32(n[:])), 0
 	if count > maxRequestBytes/8 {
-		return nil, errTooMuch
+		return nil, errMessageTooLarge
 	}
 	list := make([][]byte, 0, min(count, 10_000))
 	for range count {
@@ -163,7 +163,7 @@ func readList(from *bufio.Reader) ([][]byte, error) {
 		}
 		size := int(binary.BigEndian.Uint32(n[:]))
 		if total += size; size > tx.MaxTransactionBytes || total > maxRequestBytes {
-			return nil, errTooMuch
+			return nil, errMessageTooLarge
 		}
 		b := make([]byte, size)
 		if _, err := io.ReadFull(from, b); err != nil {

@@ -79,8 +79,8 @@ type healthMonitor struct {
 	mu sync.Mutex
 	// leaders describes which validators follow which leader while they disagree, and is empty otherwise. since is when
 	// the disagreement began.
-	leaders string
-	since   time.Time
+	leaders      string
+	leadersSince time.Time
 	// startIndex is the log index of the last block that may have been committed before this node started. It is valid
 	// once startKnown is set.
 	startIndex uint64
@@ -210,7 +210,7 @@ func (hm *healthMonitor) warnings(s *Status, starting bool) []warning.Warning {
 	case starting:
 		all = append(all, warning.About(warning.KindNotReady, s.Name, "it is still starting")...)
 	default:
-		all = append(all, warning.About(warning.KindNoReceipts, s.Name, hm.proposer.refusesBlocks())...)
+		all = append(all, warning.About(warning.KindNoReceipts, s.Name, hm.proposer.refusalReason())...)
 		all = append(all, warning.Pending(s.Pending)...)
 	}
 	for _, p := range s.Peers {

@@ -97,9 +97,9 @@ func (lh *localHistory) blockAt(height uint64) ([]byte, bool) {
 	return record.Block, found && err == nil
 }
 
-// inputOf returns a digest of the inputs of executing the block at a height: the previous running hash and the block
+// inputDigest returns a digest of the inputs of executing the block at a height: the previous running hash and the block
 // itself. It returns nil if they cannot be read.
-func (lh *localHistory) inputOf(height uint64) []byte {
+func (lh *localHistory) inputDigest(height uint64) []byte {
 	before, _, err := lh.stores.hashAt(height - 1)
 	block, found := lh.blockAt(height)
 	if err != nil || !found {

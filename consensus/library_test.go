@@ -306,7 +306,7 @@ var libraryHabits = []struct {
 	{
 		name:   "missing entry means snapshot",
 		habit:  "A leader sends its snapshot when the log lacks a follower's next entry, and goes on after it without a pause.",
-		usedBy: "InstallSnapshot in transport.go; cutUpTo in watchedlog.go; handled in config.go",
+		usedBy: "InstallSnapshot in transport.go; deletableUpTo in watchedlog.go; handledElsewhere in config.go",
 		check: func(r *raftRig) {
 			r.lead()
 			release := r.hold("send b")
@@ -389,7 +389,7 @@ var libraryHabits = []struct {
 	{
 		name:   "only conflicts are replaced",
 		habit:  "A follower skips entries whose term matches, and deletes its log from the first one whose term differs.",
-		usedBy: "checkReplacement in filter.go; finality.go; cutUpTo in watchedlog.go",
+		usedBy: "checkReplacement in filter.go; finality.go; deletableUpTo in watchedlog.go",
 		check: func(r *raftRig) {
 			r.start()
 			r.mustAccept(rigAppend(2, 1, 1, 3))
@@ -591,7 +591,7 @@ var libraryHabits = []struct {
 	{
 		name:   "leadership ends before the term",
 		habit:  "State stops showing Leader before a later term is stored, and so before CurrentTerm shows that term.",
-		usedBy: "answer in current.go; wanted in retry.go",
+		usedBy: "answer in current.go; stillReplicating in retry.go",
 		check: func(r *raftRig) {
 			vote := rigVote(5)
 			vote.LeadershipTransfer = true
@@ -639,7 +639,7 @@ var libraryHabits = []struct {
 	{
 		name:   "snapshot errors",
 		habit:  "Snapshot returns ErrNothingNewToSnapshot after a start, and passes on the text of the state machine's error.",
-		usedBy: "tooEarly in snapshot_scrub.go; handled in config.go",
+		usedBy: "tooEarly in snapshot_scrub.go; handledElsewhere in config.go",
 		check: func(r *raftRig) {
 			r.start()
 			err := r.Snapshot().Error()

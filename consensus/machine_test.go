@@ -139,7 +139,7 @@ func newMachine(fs vfs.FS) (*machine, error) {
 
 // emptyPersistedState returns a persistedState without a Raft log, which therefore cannot be saved.
 func emptyPersistedState() *persistedState {
-	return &persistedState{reports: map[raft.ServerID]tx.Attestation{}, disputes: func() dispute.Saved { return dispute.Saved{} }}
+	return &persistedState{attestations: map[raft.ServerID]tx.Attestation{}, disputes: func() dispute.Saved { return dispute.Saved{} }}
 }
 
 // hand passes the state machine the entries of h in the inclusive index range, in batches of four.

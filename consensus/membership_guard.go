@@ -189,7 +189,7 @@ func (mb *membership) healthSince(validators []tx.Validator, since time.Time, he
 	for _, v := range validators {
 		p := view.peer(v.Name)
 		health[v.Name] = quorum.Member{
-			Up:     p.lastReport.After(since) && p.differs == 0 && !slices.Contains(banned, v.Name),
+			Up:     p.lastReport.After(since) && p.differsAt == 0 && !slices.Contains(banned, v.Name),
 			Behind: p.latest.Height < height || p.leader != leader,
 		}
 	}

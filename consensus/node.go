@@ -130,7 +130,7 @@ func (n *Node) end() error {
 		_ = l.Close()
 	}
 	n.life.work.Wait()
-	n.transport.hangUp()
+	n.transport.closeOutgoing()
 	return n.transport.Close()
 }
 

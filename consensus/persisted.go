@@ -35,8 +35,8 @@ type persistedState struct {
 
 	// mu guards reports, dirty, own and ends.
 	mu sync.Mutex
-	// reports holds the attestation that is kept for each peer, as evidence of what that peer had stored.
-	reports map[raft.ServerID]tx.Attestation
+	// attestations holds the attestation that is kept for each peer, as evidence of what that peer had stored.
+	attestations map[raft.ServerID]tx.Attestation
 	// dirty is set if a peer's attestation or the executed index has changed since the last save.
 	dirty bool
 	// own describes this node's data directory: its start count, term, last log entry and last executed entry.
@@ -84,7 +84,7 @@ func loadPersistedState(log Log) (*persistedState, error) {
 			return nil, fmt.Errorf("consensus: read the persisted peer state: %w", err)
 		}
 	}
-	m.reports, m.own.Executed, m.ends = s.Known, s.Executed, s.Ends
+	m.attestations, m.own.Executed, m.ends = s.Known, s.Executed, s.Ends
 	m.disputes = func() dispute.Saved { return s.Disputes }
 	if m.own.Start, err = countBoot(log); err != nil {
 		return nil, err
@@ -107,24 +107,24 @@ func randomUint64() (uint64, error) {
 	return binary.BigEndian.Uint64(b[:]), nil
 }
 
-// reportOf returns the attestation that is kept for the validator with the given server ID, or false if there is none.
-func (ps *persistedState) reportOf(id raft.ServerID) (tx.Attestation, bool) {
+// attestationOf returns the attestation that is kept for the validator with the given server ID, or false if there is none.
+func (ps *persistedState) attestationOf(id raft.ServerID) (tx.Attestation, bool) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	a, ok := ps.reports[id]
+	a, ok := ps.attestations[id]
 	return a, ok
 }
 
-// keepReport replaces the attestation that is kept for a validator with a, whose signature the caller has verified. It
+// keepAttestation replaces the attestation that is kept for a validator with a, whose signature the caller has verified. It
 // ignores an attestation that shows lost data, because the kept one is the evidence of that rollback.
-func (ps *persistedState) keepReport(id raft.ServerID, a tx.Attestation) {
+func (ps *persistedState) keepAttestation(id raft.ServerID, a tx.Attestation) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	old, ok := ps.reports[id]
+	old, ok := ps.attestations[id]
 	if ok && (old.Stored == a.Stored || a.Stored.Start < old.Stored.Start || lostData(&old.Stored, &a.Stored, nil) != "") {
 		return
 	}
-	ps.reports[id], ps.dirty = a, true
+	ps.attestations[id], ps.dirty = a, true
 }
 
 // noteStored records that this node's log has reached the entry with the given term and index, unless a later entry is
@@ -196,7 +196,7 @@ func (ps *persistedState) saveWith(set func(key, value []byte) error, evenIfUnch
 		ps.mu.Unlock()
 		return nil
 	}
-	b, err := json.Marshal(persistedRecord{ps.reports, ps.own.Executed, ps.ends, disputes})
+	b, err := json.Marshal(persistedRecord{ps.attestations, ps.own.Executed, ps.ends, disputes})
 	ps.dirty = false
 	ps.mu.Unlock()
 	if err == nil {

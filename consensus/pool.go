@@ -72,8 +72,8 @@ type queue struct {
 
 // pool holds the leader's requests until they are answered. schedule.go fills blocks from it.
 type pool struct {
-	most   int
-	quotas *quotas
+	maxBytes int
+	quotas   *quotas
 
 	mu sync.Mutex
 	// turns lists the queues in round-robin order, starting with the next one to be served.
@@ -89,7 +89,7 @@ type pool struct {
 }
 
 func newPool(most int, q *quotas) *pool {
-	return &pool{most: most, quotas: q, waiting: map[lane]*queue{}, estimator: newEstimator(), arrived: make(chan struct{}, 1)}
+	return &pool{maxBytes: most, quotas: q, waiting: map[lane]*queue{}, estimator: newEstimator(), arrived: make(chan struct{}, 1)}
 }
 
 // add queues a request in the shortest lane of its payers. It takes over the quota reserved for the items, and refunds
@@ -110,7 +110,7 @@ func (p *pool) add(items []item) (*request, error) {
 		q = &queue{lane: l}
 	}
 	err := p.closed
-	if err == nil && p.bytes > 0 && p.bytes+size > p.most && q.bytes+size > p.most/64 {
+	if err == nil && p.bytes > 0 && p.bytes+size > p.maxBytes && q.bytes+size > p.maxBytes/64 {
 		err = ErrOverloaded
 	}
 	if err != nil {
@@ -178,7 +178,7 @@ func (p *pool) answer(b *proposal, applied *state.Applied) {
 		case receipt.Index == 0: // it left no record, and costs its size
 		case answers[i].Booking == BookingNew:
 			p.estimator.learn(it, receipt)
-			p.quotas.settle(it, receipt)
+			p.quotas.chargeRest(it, receipt)
 		default: // another request had the same transaction
 			p.quotas.refund(r.items[at.index : at.index+1])
 		}

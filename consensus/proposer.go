@@ -336,9 +336,9 @@ func (pr *proposer) wakeIfBehind() {
 	}
 }
 
-// refusesBlocks returns the reason why this node proposes no transactions although it leads, or would propose none if
+// refusalReason returns the reason why this node proposes no transactions although it leads, or would propose none if
 // it led. It returns "" if there is no such reason.
-func (pr *proposer) refusesBlocks() string {
+func (pr *proposer) refusalReason() string {
 	switch {
 	case pr.dueWorkPanics.Load() > pr.stores.ledger().Head().Height:
 		return errDueWork.Error()

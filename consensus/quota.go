@@ -140,8 +140,8 @@ func (q *quotas) overdrawn(it *item) bool {
 	return q.wait(it.account, -it.size()) > time.Hour/overdraft
 }
 
-// settle charges what an executed transaction cost beyond its size.
-func (q *quotas) settle(it *item, r *tx.Receipt) {
+// chargeRest charges what an executed transaction cost beyond its size.
+func (q *quotas) chargeRest(it *item, r *tx.Receipt) {
 	q.charge(it.account, max(it.size(), r.Work/workPerByte, r.Stored/storedPerByte)-it.size())
 }
 

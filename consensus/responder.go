@@ -64,12 +64,12 @@ func (rs *responder) answer(from string, q question) (a answer) {
 		// Look up the kept attestation before the new one can replace it: the sender compares its data directory with
 		// what it signed before this start.
 		rs.agreement.verifyDeferred()
-		if last, ok := rs.persisted.reportOf(raft.ServerID(q.Seen)); ok {
+		if last, ok := rs.persisted.attestationOf(raft.ServerID(q.Seen)); ok {
 			a.Seen = &last
 		}
 		v, ok := rs.validators.lookUp(from)
 		if ok && q.Report != nil && server(v).ID == raft.ServerID(q.Seen) && rs.validators.signedBy(v, q.Report) {
-			rs.persisted.keepReport(server(v).ID, *q.Report)
+			rs.persisted.keepAttestation(server(v).ID, *q.Report)
 		}
 	case q.Vouch != nil:
 		var err error
@@ -96,7 +96,7 @@ func (rs *responder) answer(from string, q question) (a answer) {
 	case q.Entry != 0:
 		a.Term, _ = rs.history.termOf(q.Entry)
 		a.Holding = rs.history.commitEvidence(q.Entry)
-		a.Seen = rs.agreement.highest(from)
+		a.Seen = rs.agreement.highestAttestation(from)
 	case q.Standing:
 		if _, banned := rs.bans.of(from); !banned {
 			a.Standing = rs.failover.electionState(rs.life.ctx)
@@ -116,7 +116,7 @@ func (rs *responder) answer(from string, q question) (a answer) {
 		if a.Trace = t.Transactions; err != nil || !ok {
 			a.Missing = fmt.Sprintf("no trace of block %d: %v", q.Trace, err)
 		}
-		if a.Input = rs.history.inputOf(q.Trace); a.Input == nil {
+		if a.Input = rs.history.inputDigest(q.Trace); a.Input == nil {
 			a.Missing = fmt.Sprintf("cannot read block %d", q.Trace)
 		}
 	}

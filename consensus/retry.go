@@ -32,7 +32,7 @@ func (r *retry) awaitFollower() bool {
 	for {
 		r.pause = min(max(2*r.pause, 5*time.Millisecond), r.t.cfg.Timing.Lease/4)
 		r.t.agreement.awaitReconnect(r.t.ctx, string(r.target), r.pause)
-		if r.t.ctx.Err() != nil || !r.wanted() {
+		if r.t.ctx.Err() != nil || !r.stillReplicating() {
 			return false
 		}
 		if r.t.appendPart(r.id, r.target, &r.heartbeat, new(raft.AppendEntriesResponse)) == nil {
@@ -41,9 +41,9 @@ func (r *retry) awaitFollower() bool {
 	}
 }
 
-// wanted reports whether Raft still replicates to the follower: this node leads in the request's term, and the follower
+// stillReplicating reports whether Raft still replicates to the follower: this node leads in the request's term, and the follower
 // is in its configuration.
-func (r *retry) wanted() bool {
+func (r *retry) stillReplicating() bool {
 	member := slices.ContainsFunc(r.t.raft.serversIn(r.heartbeat.Term), func(s raft.Server) bool { return s.ID == r.id })
 	return member && r.t.raft.State() == raft.Leader
 }

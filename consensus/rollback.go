@@ -58,7 +58,7 @@ func (rc *rollbackCheck) run(ctx context.Context) error {
 			if v.Name == rc.cfg.Name || answered[v.Name] || len(answered) >= need {
 				continue
 			}
-			signed, missing, err := rc.fetchOwnReport(ctx, v.Name)
+			signed, missing, err := rc.fetchOwnAttestation(ctx, v.Name)
 			if err != nil || missing != "" {
 				rc.cfg.Logger.Debug("consensus: peer not reachable yet", "peer", v.Name, "error", err, "answer", missing)
 				if last = v.Name + " " + missing; err != nil {
@@ -143,12 +143,12 @@ func notAdmitted(err error) bool {
 	return errors.As(err, &refusal) && refusal.NotAdmitted()
 }
 
-// fetchOwnReport sends this node's current attestation to a peer, and returns the tx.Stored from the earlier
+// fetchOwnAttestation sends this node's current attestation to a peer, and returns the tx.Stored from the earlier
 // attestation that the peer has kept. missing is the peer's reason if it declines to answer.
 //
 // If the peer has none, as when it has never seen this node, the result is the current state, which shows no loss. An
 // attestation that this node did not sign is treated the same way: otherwise one Byzantine peer could bar every voter.
-func (rc *rollbackCheck) fetchOwnReport(ctx context.Context, peer string) (signed tx.Stored, missing string, err error) {
+func (rc *rollbackCheck) fetchOwnAttestation(ctx context.Context, peer string) (signed tx.Stored, missing string, err error) {
 	own := rc.agreement.attested()
 	signed = own.Stored
 	var a answer

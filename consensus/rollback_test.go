@@ -107,7 +107,7 @@ func TestMemory(t *testing.T) {
 	m, err := loadPersistedState(log)
 	must(t, err)
 	id := raft.ServerID("n2#12")
-	if a, ok := m.reportOf(id); ok {
+	if a, ok := m.attestationOf(id); ok {
 		t.Errorf("never seen: %+v", a)
 	}
 	attestation := func(start, run, term, entryTerm, entry uint64) tx.Attestation {
@@ -119,9 +119,9 @@ func TestMemory(t *testing.T) {
 		attestation(3, 44, 2, 2, 12), // another start with the same count must not pass for it
 		attestation(2, 55, 2, 2, 12), attestation(3, 33, 2, 2, 9), attestation(4, 66, 2, 1, 99),
 	} {
-		m.keepReport(id, a)
+		m.keepAttestation(id, a)
 	}
-	if got, _ := m.reportOf(id); !got.Equal(&want) {
+	if got, _ := m.attestationOf(id); !got.Equal(&want) {
 		t.Errorf("seen %+v, want %+v", got, want)
 	}
 	m.noteExecuted(40)
@@ -134,12 +134,12 @@ func TestMemory(t *testing.T) {
 	log = openLog(t, fs.CrashClone(vfs.CrashCloneCfg{}))
 	m, err = loadPersistedState(log)
 	must(t, err)
-	if got, _ := m.reportOf(id); !got.Equal(&want) {
+	if got, _ := m.attestationOf(id); !got.Equal(&want) {
 		t.Errorf("after a restart %+v, want %+v", got, want)
 	}
 	cut := attestation(4, 66, 3, 2, 5) // a newer leader truncated the log
-	m.keepReport(id, cut)
-	if got, _ := m.reportOf(id); !got.Equal(&cut) {
+	m.keepAttestation(id, cut)
+	if got, _ := m.attestationOf(id); !got.Equal(&cut) {
 		t.Errorf("seen %+v, want %+v", got, cut)
 	}
 	m.noteStored(5, 50, 6)
@@ -158,7 +158,7 @@ func TestTellsOnlyOwners(t *testing.T) {
 	n := member(t, 4, 0)
 	v, _ := n.validators.find("n2")
 	id := server(v).ID
-	n.persisted.keepReport(id, attest("n2", 1, make([]byte, 32), tx.Stored{Start: 1, Run: 1, EntryTerm: 1, Entry: 5, Office: 1}).Attestation)
+	n.persisted.keepAttestation(id, attest("n2", 1, make([]byte, 32), tx.Stored{Start: 1, Run: 1, EntryTerm: 1, Entry: 5, Office: 1}).Attestation)
 	next := attest("n2", 1, make([]byte, 32), tx.Stored{Start: 2, Run: 2, EntryTerm: 1, Entry: 5, Office: 1}).Attestation
 	for _, from := range []string{"n3", "n", "", "n22"} {
 		if a := n.responder.answer(from, question{Seen: string(id), Report: &next}); a.Missing == "" || a.Seen != nil {
@@ -172,7 +172,7 @@ func TestTellsOnlyOwners(t *testing.T) {
 			t.Errorf("it is told %+v", a)
 		}
 	}
-	if got, _ := n.persisted.reportOf(id); got.Stored.Start != 2 {
+	if got, _ := n.persisted.attestationOf(id); got.Stored.Start != 2 {
 		t.Errorf("its start is remembered as %+v", got)
 	}
 }

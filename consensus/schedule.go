@@ -33,8 +33,8 @@ const (
 	classes
 )
 
-// mostInFlight is, for each class, the estimated work in flight at which the leader proposes no further block of it.
-var mostInFlight = [classes]int64{light: 3 * blockWork, heavy: blockWork / 2}
+// maxWorkInFlight is, for each class, the estimated work in flight at which the leader proposes no further block of it.
+var maxWorkInFlight = [classes]int64{light: 3 * blockWork, heavy: blockWork / 2}
 
 // proposal holds the transactions selected for one block, and the requests that they came from.
 type proposal struct {
@@ -64,7 +64,7 @@ func (p *pool) take() *proposal {
 	b := &proposal{bytes: perBlock}
 	for range classes {
 		b.class, p.next = p.next, (p.next+1)%classes
-		for more := p.inFlight[b.class] < mostInFlight[b.class]; more; {
+		for more := p.inFlight[b.class] < maxWorkInFlight[b.class]; more; {
 			more = p.round(b)
 		}
 		if len(b.raws) > 0 {

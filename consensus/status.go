@@ -116,10 +116,10 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 		signedBoth := slices.Contains(s.DoubleSigners, v.Name) && slices.Contains(excluded, v.Name)
 		s.Peers = append(s.Peers, PeerStatus{
 			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height,
-			Agrees: p.differs == 0 && !signedBoth, Known: p.version, ClockOffset: hm.timekeeper.peerOffset(p),
+			Agrees: p.differsAt == 0 && !signedBoth, Known: p.version, ClockOffset: hm.timekeeper.peerOffset(p),
 		})
 	}
-	removal := hm.agreement.removal()
+	removal := hm.agreement.removalNotice()
 	s.Removed, s.Problem = removal != "", cmp.Or(removal, hm.notReadyReason(s, view, reachable))
 	s.Serving = s.Problem == ""
 	if len(peers.silent) == 0 {
@@ -145,11 +145,11 @@ func (hm *healthMonitor) members(view peerView, up map[string]bool) (all []quoru
 	for _, v := range hm.validators.all() {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
 		if p := view.peer(v.Name); v.Name != hm.cfg.Name {
-			m.Behind = p.latest.Height < p.backlog || p.latest.Height+maxLag < own || p.differs != 0 ||
+			m.Behind = p.latest.Height < p.catchUpHeight || p.latest.Height+maxLag < own || p.differsAt != 0 ||
 				p.leader == "" && hm.raft.leader() != ""
 			m.CannotLead = p.unfit
 		} else {
-			m.CannotLead = hm.fitness.unfitness() != ""
+			m.CannotLead = hm.fitness.unfitReason() != ""
 			m.Behind = own+maxLag < view.clusterHeight || hm.stall.yielded.Load()
 		}
 		all = append(all, m)
@@ -248,7 +248,7 @@ func (hm *healthMonitor) appliedEarlierTerms(s Status) bool {
 // twoLeaders returns a warning text if the reachable validators have followed different leaders for more than four
 // leases, and "" otherwise. The caller must hold hm.mu.
 func (hm *healthMonitor) twoLeaders() string {
-	if hm.leaders != "" && time.Since(hm.since) > 4*hm.cfg.Timing.Lease {
+	if hm.leaders != "" && time.Since(hm.leadersSince) > 4*hm.cfg.Timing.Lease {
 		return "two leaders: " + hm.leaders
 	}
 	return ""
@@ -281,6 +281,6 @@ func (hm *healthMonitor) watchLeaders() {
 	}
 	slices.Sort(all)
 	if hm.leaders = strings.Join(all, "; "); was == "" {
-		hm.since = time.Now()
+		hm.leadersSince = time.Now()
 	}
 }

@@ -118,7 +118,7 @@ func TestSlowDisk(t *testing.T) {
 				}
 				for name, sync := range map[string]time.Duration{"n2": n2, "n3": n3} {
 					p := n.agreement.peer(name)
-					p.lastReport, p.agreed, p.latest.Height, p.sync = time.Now(), 10, 10, sync
+					p.lastReport, p.agreed, p.latest.Height, p.syncTime = time.Now(), 10, 10, sync
 				}
 				to, _ = n.succession.choose(time.Hour)
 			}

@@ -63,7 +63,7 @@ func TestListLimits(t *testing.T) {
 		"count": number(math.MaxUint32), "one piece": append(number(1), number(tx.MaxTransactionBytes+1)...), "a huge piece": append(number(1), number(math.MaxUint32)...),
 	} {
 		tail := &endless{}
-		if _, err := readList(bufio.NewReader(io.MultiReader(bytes.NewReader(head), tail))); !errors.Is(err, errTooMuch) || tail.n > 1<<20 {
+		if _, err := readList(bufio.NewReader(io.MultiReader(bytes.NewReader(head), tail))); !errors.Is(err, errMessageTooLarge) || tail.n > 1<<20 {
 			t.Errorf("%s: %v after %d bytes", name, err, tail.n)
 		}
 	}
@@ -73,7 +73,7 @@ func TestListLimits(t *testing.T) {
 		b.Write(number(tx.MaxTransactionBytes))
 		b.Write(make([]byte, tx.MaxTransactionBytes))
 	}
-	if _, err := readList(bufio.NewReader(&b)); !errors.Is(err, errTooMuch) {
+	if _, err := readList(bufio.NewReader(&b)); !errors.Is(err, errMessageTooLarge) {
 		t.Errorf("more than a request may hold: %v", err)
 	}
 }
@@ -185,7 +185,7 @@ func TestBookingOnTheWire(t *testing.T) {
 		}
 	}
 	fromOlderLeader := Answer{Receipt: receipt}
-	fromOlderLeader.settle(7, false)
+	fromOlderLeader.correctBooking(7, false)
 	if fromOlderLeader.Booking != BookingFound {
 		t.Errorf("a receipt that the follower had already: %v", fromOlderLeader.Booking)
 	}

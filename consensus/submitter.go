@@ -73,7 +73,7 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 		receipts, err := sb.submitOnce(ctx, raws, unknown)
 		if err == nil {
 			for i := range receipts {
-				receipts[i].settle(arrival, unknown)
+				receipts[i].correctBooking(arrival, unknown)
 			}
 			return receipts, nil
 		}
@@ -87,7 +87,7 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 		if !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrOneSite) && !unknown {
 			return nil, err
 		}
-		if !unknown && sb.agreement.removal() != "" {
+		if !unknown && sb.agreement.removalNotice() != "" {
 			return nil, errRemoved
 		}
 		retry := nextAttempt(ctx)
@@ -98,7 +98,7 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 		case <-ctx.Done():
 			if unknown {
 				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome,
-					cmp.Or(sb.agreement.checkSites(), sb.unanswered(context.Cause(ctx))))
+					cmp.Or(sb.agreement.checkSites(), sb.explainTimeout(context.Cause(ctx))))
 			}
 			if cause != "" {
 				err = cause
@@ -118,9 +118,9 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 	}
 }
 
-// unanswered wraps the reason for giving up on a request with what this node was waiting for: a majority, a leader, or
+// explainTimeout wraps the reason for giving up on a request with what this node was waiting for: a majority, a leader, or
 // the leader's reply.
-func (sb *submitter) unanswered(reason error) error {
+func (sb *submitter) explainTimeout(reason error) error {
 	switch leader := sb.raft.leader(); {
 	case !sb.agreement.majorityReachable():
 		return fmt.Errorf("no majority of voters is reachable: %w", reason)

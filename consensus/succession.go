@@ -41,7 +41,7 @@ func (sc *succession) choose(tenure time.Duration) (to, why string) {
 	} else if off := sc.timekeeper.status().Offset; off.Abs() > maxClockOffset {
 		why = fmt.Sprintf("its clock is %v off network time", off)
 	} else {
-		why = sc.fitness.unfitness()
+		why = sc.fitness.unfitReason()
 	}
 	if why != "" {
 		return sc.fittestVoter(), why
@@ -101,7 +101,7 @@ func (sc *succession) medianSync(view peerView) time.Duration {
 			if !sc.agreement.reachable(p) {
 				continue
 			}
-			took = p.sync
+			took = p.syncTime
 		}
 		if took > 0 {
 			all = append(all, took)
@@ -132,9 +132,9 @@ func (sc *succession) fitVoter(site string, allowSlow bool) string {
 			continue
 		}
 		// Both heights count: a restarted voter replays its log from below the height that it had agreed on.
-		caughtUp := p.differs == 0 && min(p.agreed, p.latest.Height)+maxInFlight >= view.height
+		caughtUp := p.differsAt == 0 && min(p.agreed, p.latest.Height)+maxInFlight >= view.height
 		if caughtUp && sc.agreement.reachable(p) && !p.unfit &&
-			sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (allowSlow || !isSlow(p.sync, usual)) {
+			sc.timekeeper.peerOffset(p).Abs() <= maxClockOffset && (allowSlow || !isSlow(p.syncTime, usual)) {
 			return v.Name
 		}
 	}

@@ -38,10 +38,10 @@ type timekeeper struct {
 	clock      *networkClock
 	agreement  *agreement
 
-	// late and still need no lock: late is used only while the message filter handles a message, and still only by the
+	// late and standstill need no lock: late is used only while the message filter handles a message, and standstill only by the
 	// upkeep goroutine.
-	late  lateBlocks
-	still standstill
+	late       lateBlocks
+	standstill standstill
 }
 
 func (tk *timekeeper) now() time.Time { return tk.clock.now() }
@@ -194,7 +194,7 @@ type standstill struct {
 // long by the clocks of a majority. This catches a leader that proposes no blocks, or passes its blocks off as those of
 // an earlier term.
 func (tk *timekeeper) watchLedgerTime() (leader string, err error) {
-	s := &tk.still
+	s := &tk.standstill
 	leader = tk.raft.leader()
 	now, state := tk.clock.read()
 	lag, limit := tk.ledgerLag(now), tk.cfg.Timing.Idle*3/2

@@ -45,7 +45,7 @@ const rpcTimeout = 10 * time.Second
 //
 // Entries for a follower that keeps up go through our own pipeline (pipeline.go), whose frames are filtered too.
 //
-// hangUp closes all outgoing streams. Otherwise Raft's shutdown would wait for a snapshot transfer to end.
+// closeOutgoing closes all outgoing streams. Otherwise Raft's shutdown would wait for a snapshot transfer to end.
 type transport struct {
 	*raft.NetworkTransport
 	cfg         *Config
@@ -64,9 +64,9 @@ type transport struct {
 
 	// limit bounds the bytes per second of all outgoing snapshots together.
 	limit *rate.Limiter
-	// ctx is cancelled by hangUp, which closes the outgoing streams.
-	ctx    context.Context
-	hangUp context.CancelFunc
+	// ctx is cancelled by closeOutgoing, which closes the outgoing streams.
+	ctx           context.Context
+	closeOutgoing context.CancelFunc
 
 	commits *raftcommit.Notifier
 	// pipelines maps a follower's raft.ServerAddress to its open *pipeline.
@@ -77,17 +77,17 @@ type transport struct {
 
 	raftStreams, appendStreams, forwardStreams *streampool.Pool
 
-	// mu guards trips.
+	// mu guards roundTrips.
 	mu sync.Mutex
-	// trips holds, for each peer, the round-trip time of the last heartbeat or other request without entries.
-	trips map[raft.ServerAddress]time.Duration
+	// roundTrips holds, for each peer, the round-trip time of the last heartbeat or other request without entries.
+	roundTrips map[raft.ServerAddress]time.Duration
 }
 
 // connect creates the library's NetworkTransport, the commit notifier and the stream pools. It must be called once,
 // after the fields that point to other parts are set. It opens no stream.
 func (t *transport) connect() {
-	t.ctx, t.hangUp = context.WithCancel(context.Background())
-	t.trips = map[raft.ServerAddress]time.Duration{}
+	t.ctx, t.closeOutgoing = context.WithCancel(context.Background())
+	t.roundTrips = map[raft.ServerAddress]time.Duration{}
 	t.limit = rate.NewLimiter(rate.Limit(t.cfg.SnapshotBytesPerSecond), 256<<10)
 	t.NetworkTransport = newNetworkTransport(t.cfg, &dialer{newOneStream(t.cfg.Name, nil), t})
 	t.commits = raftcommit.New(t.sendNotice, t.raft.serversIn)
@@ -109,7 +109,7 @@ func (t *transport) prepareStreams() {
 	}
 	for _, s := range t.raft.otherVoters() {
 		peer := string(s.Address)
-		if peer != t.raft.leader() && t.agreement.silence(peer) > t.cfg.Timing.Lease {
+		if peer != t.raft.leader() && t.agreement.sinceLastReport(peer) > t.cfg.Timing.Lease {
 			continue
 		}
 		t.forwardStreams.Fill(t.ctx, peer, spareStreams)
@@ -199,7 +199,7 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 	}
 	if len(args.Entries) == 0 {
 		t.mu.Lock()
-		t.trips[target] = time.Since(began)
+		t.roundTrips[target] = time.Since(began)
 		t.mu.Unlock()
 	}
 	return t.checkReplyTerm(id, target, args.Term, resp.Term)
@@ -229,7 +229,7 @@ func (t *transport) roundTrip() (longest time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, v := range t.validators.voters() {
-		longest = max(longest, t.trips[raft.ServerAddress(v.Name)])
+		longest = max(longest, t.roundTrips[raft.ServerAddress(v.Name)])
 	}
 	return longest
 }

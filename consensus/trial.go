@@ -49,8 +49,8 @@ func (pr *proposer) cautious() bool {
 	return time.Since(pr.trials.panicked) < cautionAfterPanic || pr.cfg.BugKnown()
 }
 
-// affords reports whether any kind of operation in b has budget left for a dry run, and charges each kind that has.
-func (t *trials) affords(b *proposal) (ok bool) {
+// chargeBudget reports whether any kind of operation in b has budget left for a dry run, and charges each kind that has.
+func (t *trials) chargeBudget(b *proposal) (ok bool) {
 	var all []reflect.Type
 	for _, at := range b.positions {
 		kinds(at.item().operations, func(kind reflect.Type, _ int64) {
@@ -84,7 +84,7 @@ func (pr *proposer) approveBlock(ctx context.Context, stamp time.Time, b *propos
 		pr.pool.fail(b, nil)
 	case err != nil:
 		pr.pool.fail(b, err)
-		pr.yieldAfterPanic(ctx)
+		pr.handOverAfterPanic(ctx)
 	}
 	return err
 }
@@ -92,7 +92,7 @@ func (pr *proposer) approveBlock(ctx context.Context, stamp time.Time, b *propos
 // tryBlock dry-runs b, if a bug is known or the budget allows, and removes the transactions that panic. alone means
 // that no other block is in flight. After errTryAlone or errDueWork, the block must not be proposed.
 func (pr *proposer) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
-	if !pr.cautious() && (pr.cfg.NoRoutineTrials || !pr.trials.affords(b)) {
+	if !pr.cautious() && (pr.cfg.NoRoutineTrials || !pr.trials.chargeBudget(b)) {
 		return nil
 	}
 	try := func(indices []int) *bug.Report {
@@ -151,9 +151,9 @@ func (pr *proposer) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Ver
 	}
 }
 
-// yieldAfterPanic handles a panic in due (time-driven) work. It refuses writes for stuckLeases, and then transfers
+// handOverAfterPanic handles a panic in due (time-driven) work. It refuses writes for stuckLeases, and then transfers
 // leadership: the fault may be this machine's, or another validator may run a corrected program. Reads continue.
-func (pr *proposer) yieldAfterPanic(ctx context.Context) {
+func (pr *proposer) handOverAfterPanic(ctx context.Context) {
 	pr.pool.shut(errDueWork)
 	pr.pace.release() // this block was never proposed, so the handover must not wait for it
 	if pause(ctx, stuckLeases*pr.cfg.Timing.Lease) {

@@ -58,9 +58,9 @@ func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
 }
 
 // DeleteRange deletes the entries in the inclusive range, except those that a lagging follower may still need. See
-// cutUpTo.
+// deletableUpTo.
 func (l *watchedLog) DeleteRange(from, to uint64) error {
-	if to = l.cutUpTo(from, to); to < from {
+	if to = l.deletableUpTo(from, to); to < from {
 		return nil
 	}
 	return l.measured(func() error { return l.Log.DeleteRange(from, to) })
@@ -143,9 +143,9 @@ func (l *watchedLog) halt() {
 	runtime.Goexit()
 }
 
-// cutUpTo returns the last index to delete when Raft asks to delete the entries from first to last. A leader keeps the
+// deletableUpTo returns the last index to delete when Raft asks to delete the entries from first to last. A leader keeps the
 // entries that reachable followers need, within a disk budget. A result below first means that nothing is deleted.
-func (l *watchedLog) cutUpTo(first, last uint64) uint64 {
+func (l *watchedLog) deletableUpTo(first, last uint64) uint64 {
 	// A node that missed a change of voters cannot verify the new snapshot, and needs the log. Only compaction is
 	// skipped: a deletion that reaches the end of the log is a truncation, which must happen.
 	if l.snapshotter.keepLog.Load() && first > 0 {
@@ -156,7 +156,7 @@ func (l *watchedLog) cutUpTo(first, last uint64) uint64 {
 	if !l.raft.leads() { // on a follower this may be a truncation of conflicting entries
 		return last
 	}
-	needed, snapshotBytes := l.followers.needed(first)
+	needed, snapshotBytes := l.followers.oldestNeeded(first)
 	if needed > last {
 		return last
 	}
