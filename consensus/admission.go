@@ -111,6 +111,8 @@ type admission struct {
 	openings openings
 	// refusedBytes counts large transactions of refused requests, by signing key.
 	refusedBytes allowance.Buckets[string]
+	// trying maps each allowance's bucket to a *sync.Mutex, which serializes the dry runs for that allowance.
+	trying sync.Map
 }
 
 // lookUpSenders reads the claimed sender and keys of the transactions at the indexes in missing, and pre-checks them

@@ -89,8 +89,6 @@ type quotas struct {
 	// reserving makes checking and charging a request's quotas atomic.
 	reserving sync.Mutex
 	buckets   allowance.Buckets[bucket]
-	// trying maps each allowance's bucket to a *sync.Mutex, which serializes the dry runs for that allowance.
-	trying sync.Map
 }
 
 func (q *quotas) wait(a account, bytes int64) time.Duration {
@@ -190,7 +188,7 @@ func (ad *admission) reserve(items []item) error {
 // rejected. A runaway program's failing withdrawals therefore leave the allowance intact. A few may fail, because
 // orders can be filled while their withdrawals are in transit.
 func (ad *admission) tryProtective(b bucket, all []tx.Verified) error {
-	trying, _ := ad.quotas.trying.LoadOrStore(b, new(sync.Mutex))
+	trying, _ := ad.trying.LoadOrStore(b, new(sync.Mutex))
 	trying.(*sync.Mutex).Lock()
 	defer trying.(*sync.Mutex).Unlock()
 	v, err := ad.stores.ledger().View()

@@ -66,6 +66,12 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 		}
 		defer func() { sb.admission.noteRefusal(large, err) }()
 	}
+	return sb.submitWithRetries(ctx, raws)
+}
+
+// submitWithRetries repeats submitOnce through changes of leader, until the request has receipts or a final refusal,
+// ctx ends, or the node stops.
+func (sb *submitter) submitWithRetries(ctx context.Context, raws [][]byte) ([]Answer, error) {
 	arrival, unknown := sb.stores.ledger().Head().Height, false
 	var cause unavailable // kept across attempts, because it may itself cause a change of leader
 	for {
