@@ -102,8 +102,8 @@ func (a *agreement) keepAttestation(at tx.Attestation) {
 	a.attestations[at.Validator] = append(all[max(0, len(all)-keptAttestations+1):], at)
 }
 
-// highestAttestation returns the named validator's attestation with the greatest height, or nil if there is none. It need not be
-// the latest one, because a crash can set a validator back.
+// highestAttestation returns the named validator's attestation with the greatest height, or nil if there is none. It
+// need not be the latest one, because a crash can set a validator back.
 func (a *agreement) highestAttestation(name string) *tx.Attestation {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -80,6 +80,7 @@ type peerView struct {
 // peer returns a validator's record, which is empty if it has sent no report.
 func (v peerView) peer(name string) *peer { return new(v.peers[name]) }
 
+// view copies the peers' records and this replica's height at one moment.
 func (a *agreement) view() peerView {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -243,8 +244,8 @@ func (a *agreement) peerLags() bool {
 	})
 }
 
-// removalNotice returns a message for the operator if this validator was removed from the network, and "" otherwise. It was
-// removed if its own ledger has dropped it, or if that ledger still lists it but a majority of voters refuses it.
+// removalNotice returns a message for the operator if this validator was removed from the network, and "" otherwise. It
+// was removed if its own ledger has dropped it, or if that ledger still lists it but a majority of voters refuses it.
 func (a *agreement) removalNotice() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -97,8 +97,8 @@ func (n *Node) SetExaminer(e Examiner) { n.health.setExaminer(e) }
 func (n *Node) Snapshot() error { return n.snapshotter.snapshotNow() }
 
 // RenewSnapshot checks the state, copies all of it into a new snapshot, and reads that back. It returns the snapshot's
-// name. Unlike Snapshot it shares no file with an earlier one, and does not compact the log. A majority of voters must be
-// reachable to sign it.
+// name. Unlike Snapshot it shares no file with an earlier one, and does not compact the log. A majority of voters must
+// be reachable to sign it.
 func (n *Node) RenewSnapshot(ctx context.Context) (name string, err error) {
 	return n.snapshotter.renew(ctx)
 }

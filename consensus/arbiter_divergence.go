@@ -13,9 +13,9 @@ import (
 	"carbonledger/tx"
 )
 
-// checkDivergence stops this replica if a majority of voters has signed a conflicting history, unless the local history may
-// contain transactions with receipts that the other one lacks. Only the number of voters decides, and the leader has no
-// special weight (ADR 006). height is any height at which the histories differ.
+// checkDivergence stops this replica if a majority of voters has signed a conflicting history, unless the local history
+// may contain transactions with receipts that the other one lacks. Only the number of voters decides, and the leader
+// has no special weight (ADR 006). height is any height at which the histories differ.
 func (a *arbiter) checkDivergence(ctx context.Context, height uint64) {
 	voters := a.validators.voters()
 	opponents := slices.DeleteFunc(slices.Clone(voters), func(v tx.Validator) bool {

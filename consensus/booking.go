@@ -41,9 +41,9 @@ func answersOf(applied *state.Applied) []Answer {
 	return answers
 }
 
-// correctBooking corrects the Booking that the leader reported, using what the submitting node knows. arrival is the ledger's
-// height when the request arrived. retried means that an earlier attempt of the request had an unknown outcome, and so
-// may itself have recorded the transaction.
+// correctBooking corrects the Booking that the leader reported, using what the submitting node knows. arrival is the
+// ledger's height when the request arrived. retried means that an earlier attempt of the request had an unknown
+// outcome, and so may itself have recorded the transaction.
 func (a *Answer) correctBooking(arrival uint64, retried bool) {
 	switch {
 	case a.Index == 0:

@@ -279,8 +279,8 @@ func (w slogWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// handledElsewhere reports whether a line of Raft's log output describes an error that is handled elsewhere. A failed snapshot
-// is returned to the caller that requested it, and a follower that needs a compacted entry is sent a snapshot.
+// handledElsewhere reports whether a line of Raft's log output describes an error that is handled elsewhere. A failed
+// snapshot is returned to the caller that requested it, and a follower that needs a compacted entry is sent a snapshot.
 func handledElsewhere(line string) bool {
 	return strings.Contains(line, "failed to take snapshot") ||
 		strings.Contains(line, "failed to get log") && strings.Contains(line, raft.ErrLogNotFound.Error())

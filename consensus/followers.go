@@ -21,8 +21,8 @@ type followers struct {
 
 // follower is the replication progress of one follower.
 type follower struct {
-	// matchIndex is the index of the last entry that the follower has stored, or will have once a snapshot has arrived. It is
-	// 0 if that is unknown.
+	// matchIndex is the index of the last entry that the follower has stored, or will have once a snapshot has arrived.
+	// It is 0 if that is unknown.
 	matchIndex uint64
 	// term is the term of the request with which the follower acknowledged its last entry, or 0 if that entry comes
 	// from a snapshot.
@@ -94,9 +94,9 @@ func (f *followers) reachable(name raft.ServerAddress, within time.Duration) boo
 	return time.Since(f.all[name].replied) < within
 }
 
-// oldestNeeded returns the index of the oldest entry that a reachable follower still needs, or math.MaxUint64 if there is
-// none, and the size of the largest snapshot sent to such a follower. first is the first index of the log: a follower
-// that needs earlier entries is ignored, because it needs a snapshot anyway.
+// oldestNeeded returns the index of the oldest entry that a reachable follower still needs, or math.MaxUint64 if there
+// is none, and the size of the largest snapshot sent to such a follower. first is the first index of the log: a
+// follower that needs earlier entries is ignored, because it needs a snapshot anyway.
 func (f *followers) oldestNeeded(first uint64) (oldest, snapshotBytes uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

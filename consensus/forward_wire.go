@@ -146,7 +146,8 @@ func writeList(to *bufio.Writer, list [][]byte) {
 
 var errMessageTooLarge = errors.New("consensus: a peer's message is too large")
 
-// readList reads a list that writeList wrote. It returns errMessageTooLarge if the list exceeds the size limits of a request.
+// readList reads a list that writeList wrote. It returns errMessageTooLarge if the list exceeds the size limits of a
+// request.
 func readList(from *bufio.Reader) ([][]byte, error) {
 	var n [4]byte
 	if _, err := io.ReadFull(from, n[:]); err != nil {

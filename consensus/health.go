@@ -85,8 +85,8 @@ type healthMonitor struct {
 	// once startKnown is set.
 	startIndex uint64
 	startKnown bool
-	// wasReady is the last value of Status.Serving. A node that is ready may lag a little, but one that is not must first
-	// catch up completely.
+	// wasReady is the last value of Status.Serving. A node that is ready may lag a little, but one that is not must
+	// first catch up completely.
 	wasReady bool
 }
 

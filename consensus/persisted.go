@@ -107,7 +107,8 @@ func randomUint64() (uint64, error) {
 	return binary.BigEndian.Uint64(b[:]), nil
 }
 
-// attestationOf returns the attestation that is kept for the validator with the given server ID, or false if there is none.
+// attestationOf returns the attestation that is kept for the validator with the given server ID, or false if there is
+// none.
 func (ps *persistedState) attestationOf(id raft.ServerID) (tx.Attestation, bool) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -115,8 +116,8 @@ func (ps *persistedState) attestationOf(id raft.ServerID) (tx.Attestation, bool)
 	return a, ok
 }
 
-// keepAttestation replaces the attestation that is kept for a validator with a, whose signature the caller has verified. It
-// ignores an attestation that shows lost data, because the kept one is the evidence of that rollback.
+// keepAttestation replaces the attestation that is kept for a validator with a, whose signature the caller has
+// verified. It ignores an attestation that shows lost data, because the kept one is the evidence of that rollback.
 func (ps *persistedState) keepAttestation(id raft.ServerID, a tx.Attestation) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()

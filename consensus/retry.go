@@ -41,8 +41,8 @@ func (r *retry) awaitFollower() bool {
 	}
 }
 
-// stillReplicating reports whether Raft still replicates to the follower: this node leads in the request's term, and the follower
-// is in its configuration.
+// stillReplicating reports whether Raft still replicates to the follower: this node leads in the request's term, and
+// the follower is in its configuration.
 func (r *retry) stillReplicating() bool {
 	member := slices.ContainsFunc(r.t.raft.serversIn(r.heartbeat.Term), func(s raft.Server) bool { return s.ID == r.id })
 	return member && r.t.raft.State() == raft.Leader

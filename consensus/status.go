@@ -45,7 +45,8 @@ type Status struct {
 	Clock   ClockStatus
 	// Stalled names the local work that is too slow for this node to be ready; it is empty if there is none.
 	Stalled string
-	// SnapshotProblem describes a damaged snapshot, or one that this node or a peer refused; it is empty if there is none.
+	// SnapshotProblem describes a damaged snapshot, or one that this node or a peer refused; it is empty if there is
+	// none.
 	SnapshotProblem string
 	// Removed reports whether this validator has been removed from the network.
 	Removed bool

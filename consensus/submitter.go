@@ -124,8 +124,8 @@ func (sb *submitter) submitWithRetries(ctx context.Context, raws [][]byte) ([]An
 	}
 }
 
-// explainTimeout wraps the reason for giving up on a request with what this node was waiting for: a majority, a leader, or
-// the leader's reply.
+// explainTimeout wraps the reason for giving up on a request with what this node was waiting for: a majority, a leader,
+// or the leader's reply.
 func (sb *submitter) explainTimeout(reason error) error {
 	switch leader := sb.raft.leader(); {
 	case !sb.agreement.majorityReachable():

@@ -38,8 +38,8 @@ type timekeeper struct {
 	clock      *networkClock
 	agreement  *agreement
 
-	// late and standstill need no lock: late is used only while the message filter handles a message, and standstill only by the
-	// upkeep goroutine.
+	// late and standstill need no lock: late is used only while the message filter handles a message, and standstill
+	// only by the upkeep goroutine.
 	late       lateBlocks
 	standstill standstill
 }

@@ -23,7 +23,8 @@ type validatorSet struct {
 	listed atomic.Pointer[[]tx.Validator]
 	// newer holds a verified list of validators that is newer than the local ledger's, if this node has one.
 	newer atomic.Pointer[[]tx.Validator]
-	// requiredSites is the parameter sites.acknowledged: the number of sites that must have a block before it is acknowledged.
+	// requiredSites is the parameter sites.acknowledged: the number of sites that must have a block before it is
+	// acknowledged.
 	requiredSites atomic.Int64
 	// delisted is set once the local ledger has removed this validator.
 	delisted atomic.Bool

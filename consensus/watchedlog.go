@@ -143,8 +143,9 @@ func (l *watchedLog) halt() {
 	runtime.Goexit()
 }
 
-// deletableUpTo returns the last index to delete when Raft asks to delete the entries from first to last. A leader keeps the
-// entries that reachable followers need, within a disk budget. A result below first means that nothing is deleted.
+// deletableUpTo returns the last index to delete when Raft asks to delete the entries from first to last. A leader
+// keeps the entries that reachable followers need, within a disk budget. A result below first means that nothing is
+// deleted.
 func (l *watchedLog) deletableUpTo(first, last uint64) uint64 {
 	// A node that missed a change of voters cannot verify the new snapshot, and needs the log. Only compaction is
 	// skipped: a deletion that reaches the end of the log is a truncation, which must happen.
