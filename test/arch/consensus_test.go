@@ -119,8 +119,8 @@ func TestConsensusDesignNamesExistingCode(t *testing.T) {
 		known[f.path] = true
 		known[filepath.Base(f.path)] = true
 		for _, d := range f.tree.Decls {
-			if fn, ok := d.(*ast.FuncDecl); ok {
-				known[fn.Name.Name] = true
+			for _, name := range exported(d) {
+				known[name] = true
 			}
 		}
 	}
