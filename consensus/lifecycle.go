@@ -46,8 +46,7 @@ func (lc *lifecycle) run(f func(context.Context)) bool {
 	if lc.ctx.Err() != nil {
 		return false
 	}
-	lc.work.Add(1)
-	go func() { defer lc.work.Done(); f(lc.ctx) }()
+	lc.work.Go(func() { f(lc.ctx) })
 	return true
 }
 

@@ -25,9 +25,8 @@ type stage struct {
 
 // stages times the local work on the path of a block, so that the watchdog can detect a stall (ADR 061).
 type stages struct {
-	cfg    *Config
-	life   *lifecycle
-	stores *stores
+	cfg  *Config
+	life *lifecycle
 
 	writing, signing, reading, executing stage
 	// applying is set while the ledger executes blocks or restores a snapshot.
@@ -46,7 +45,7 @@ func (st *stages) all() []*stage {
 var probeText = []byte("carbonledger/probe/v1\x00")
 
 func newStages(cfg *Config, life *lifecycle, stores *stores) *stages {
-	st := &stages{cfg: cfg, life: life, stores: stores}
+	st := &stages{cfg: cfg, life: life}
 	unit := st.cfg.stallUnit()
 	define := func(s *stage, name string, hangsAfter time.Duration, probe func()) {
 		s.Slow, s.Memory, s.name, s.hangsAfter, s.probe = unit/2, 5*unit, name, hangsAfter, probe
@@ -58,7 +57,7 @@ func newStages(cfg *Config, life *lifecycle, stores *stores) *stages {
 	})
 	// The signer and the state report their own failures.
 	define(&st.signing, "signing", 5*unit, func() { _, _ = st.cfg.Key.Sign(probeText) })
-	define(&st.reading, "reading from disk", 15*unit, func() { _, _, _ = st.stores.ledger().NextWork() })
+	define(&st.reading, "reading from disk", 15*unit, func() { _, _, _ = stores.ledger().NextWork() })
 	define(&st.executing, "executing blocks", 15*unit, nil)
 	return st
 }
