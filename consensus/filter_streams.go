@@ -60,7 +60,7 @@ type inbound struct {
 
 	// mu guards the fields below it.
 	mu sync.Mutex
-	// read counts the bytes of the current request that have been read. most raises their limit above maxRequestBytes
+	// read counts the bytes of the current request that have been read. limit raises their limit above maxRequestBytes
 	// when a snapshot follows the request, and is 0 otherwise.
 	read, limit int64
 	values      valueCounter

@@ -14,7 +14,7 @@ import (
 )
 
 // fsm is Raft's state machine: it executes committed blocks on the ledger. Raft calls its methods on one goroutine, and
-// none of them waits for the network.
+// none of them waits for a peer.
 type fsm struct {
 	cfg         *Config
 	life        *lifecycle

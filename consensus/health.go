@@ -77,7 +77,7 @@ type healthMonitor struct {
 	examiner atomic.Pointer[Examiner]
 
 	mu sync.Mutex
-	// leaders describes which validators follow which leader while they disagree, and is empty otherwise. since is when
+	// leaders describes which validators follow which leader while they disagree, and is empty otherwise. leadersSince is when
 	// the disagreement began.
 	leaders      string
 	leadersSince time.Time

@@ -33,7 +33,7 @@ type persistedState struct {
 	// returns the state that was loaded from disk.
 	disputes func() dispute.Saved
 
-	// mu guards reports, dirty, own and ends.
+	// mu guards attestations, dirty, own and ends.
 	mu sync.Mutex
 	// attestations holds the attestation that is kept for each peer, as evidence of what that peer had stored.
 	attestations map[raft.ServerID]tx.Attestation
@@ -227,8 +227,9 @@ func countBoot(log Log) (uint64, error) {
 
 var startsKey = []byte("carbonledger/starts")
 
-// maxStarts is the maximum number of start records that a data directory keeps. If more starts in a row end before the
-// rollback check passes, the oldest records are dropped, and those starts are compared by their count alone.
+// maxStarts limits how many of its own process starts a data directory records. The records let a node tell whether an
+// attestation that a peer shows it was made by this directory or by a copy. If the attestation is older than all
+// records, only its start counter is checked, and not its random run number.
 const maxStarts = 256
 
 // recordStart durably appends the current start to this directory's list of starts. It must run before any peer learns

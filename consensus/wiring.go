@@ -36,7 +36,7 @@ func newNode(cfg Config, persisted *persistedState, version tx.KnownVersion) *No
 	n.wireLeadership(s)
 	n.wireRequests(s)
 	n.wireSupervision(s, version)
-	s.asker.local = n.responder.answer // the one call upwards: a poll of the voters includes this node
+	s.asker.local = n.responder.answer // a call upwards: a poll of the voters includes this node
 	return n
 }
 

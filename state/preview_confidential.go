@@ -19,8 +19,9 @@ func (s *series) conceal(a *attempt) {
 	}
 }
 
-// restricts reports whether an attempt must be limited to the records that the reader may read. That is so if it
-// assumes a signature of another party, or of the reader's party although none of its persons has signed t.
+// restricts reports whether the dry run a of the partly signed transaction t may use only the records that the
+// requester of the preview may read. That is so if the run simulates a missing signature of another party, or one of
+// the requester's own party although none of its persons has signed t.
 func (s *series) restricts(a *attempt, t partial) bool {
 	reader := s.viewer.Reader.Party()
 	return !s.viewer.ReadsAll() && slices.ContainsFunc(a.standIns, func(k standIn) bool {

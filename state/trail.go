@@ -33,7 +33,7 @@ type node struct {
 	next uint64
 }
 
-// number returns the node's position among the nodes of its record, counting from 1.
+// number returns which version of its ledger record this history node holds. The record's oldest version is number 1.
 func (n *node) number() uint64 { return n.before.Nodes + 1 }
 
 // addNode appends a node to the block's pending history, x.History, and makes it the newest node of the record's trail
