@@ -79,7 +79,8 @@ func TestConsensusTypesAreSmall(t *testing.T) {
 	}
 }
 
-// TestConsensusPartsStandAlone refuses a type that holds Node, and a method that takes another type's lock.
+// TestConsensusPartsStandAlone refuses a type that holds Node, and a method that locks another part's mutex
+// through a field. It does not follow local variables.
 func TestConsensusPartsStandAlone(t *testing.T) {
 	all := consensusTypes(t)
 	holdsNode := regexp.MustCompile(`\bNode\b`)
@@ -128,6 +129,7 @@ func TestConsensusDesignNamesExistingCode(t *testing.T) {
 	for _, quoted := range regexp.MustCompile("`([\\w./]+)`").FindAllStringSubmatch(string(page), -1) {
 		name := quoted[1]
 		owner, member, _ := strings.Cut(name, ".")
+		member, _, _ = strings.Cut(member, ".")
 		exists := true
 		if strings.HasSuffix(name, ".go") || strings.HasPrefix(name, "Test") {
 			exists = known[name]
