@@ -60,8 +60,8 @@ type inbound struct {
 
 	// mu guards the fields below it.
 	mu sync.Mutex
-	// read counts the bytes of the current request that have been read. limit raises their limit above maxRequestBytes
-	// when a snapshot follows the request, and is 0 otherwise.
+	// read counts the bytes of the current request that have been read. limit replaces maxRequestBytes as their bound
+	// when a larger snapshot follows the request, and is 0 if no snapshot follows.
 	read, limit int64
 	values      valueCounter
 }

@@ -77,8 +77,8 @@ type healthMonitor struct {
 	examiner atomic.Pointer[Examiner]
 
 	mu sync.Mutex
-	// leaders describes which validators follow which leader while they disagree, and is empty otherwise. leadersSince is when
-	// the disagreement began.
+	// leaders describes which validators follow which leader while they disagree, and is empty otherwise.
+	// leadersSince is when the disagreement began.
 	leaders      string
 	leadersSince time.Time
 	// startIndex is the log index of the last block that may have been committed before this node started. It is valid
