@@ -104,8 +104,8 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, _ *raft.Append
 	return nil, nil
 }
 
-// write sends one frame. To a frame with a request it adds the commit notice that may accompany it. After an error the
-// stream is closed.
+// write sends one frame to the follower. If the frame has an AppendEntries request, write adds a commit notice (a
+// message that raises the follower's commit index) when one is already safe. After an error the stream is closed.
 func (p *pipeline) write(f appendFrame) error {
 	p.writing.Lock()
 	defer p.writing.Unlock()

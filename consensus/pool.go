@@ -92,8 +92,9 @@ func newPool(most int, q *quotas) *pool {
 	return &pool{maxBytes: most, quotas: q, waiting: map[lane]*queue{}, estimator: newEstimator(), arrived: make(chan struct{}, 1)}
 }
 
-// add queues a request in the shortest lane of its payers. It takes over the quota reserved for the items, and refunds
-// it on failure. It returns the error given to shut if the pool is shut, and ErrOverloaded if it is full. Even in a
+// add queues transactions as one request. Each paying party has its own queue (a lane), and a request with several
+// payers joins the shortest. The caller has charged the transactions to their parties' hourly quotas, and add refunds
+// that if it fails. It returns the error given to shut if the pool is shut, and ErrOverloaded if it is full. Even in a
 // full pool, each lane may hold 1/64 of the capacity.
 func (p *pool) add(items []item) (*request, error) {
 	size, l := bytesOf(items), lane{items[0].payer, protective(items)}
