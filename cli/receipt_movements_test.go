@@ -160,7 +160,7 @@ func TestChangedLineFailsVerification(t *testing.T) {
 		"balance":      {func(f *proof.StatementFile) { f.Entries[1].Puts[len(f.Entries[1].Puts)-17]++ }, "do not lead to the head"},
 		"other period": {func(f *proof.StatementFile) { f.Annexes = later.Annexes }, "belongs to another statement"},
 		"annex twice":  {func(f *proof.StatementFile) { f.Annexes = append(f.Annexes, f.Annexes[0]) }, "out of order"},
-		"as a record":  {func(f *proof.StatementFile) { f.Entries[0].Record = f.Annexes[0] }, "expected a record"},
+		"as a record":  {func(f *proof.StatementFile) { f.Entries[0].Record = f.Annexes[0] }, "in the place of a record"},
 	} {
 		t.Run(what, func(t *testing.T) {
 			f := parse(whole)

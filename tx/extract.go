@@ -15,7 +15,7 @@ func DecodeExtract(raw []byte) (*Extract, error) {
 	r, root := e.Receipt, e.StateRoot
 	switch {
 	case e.Annex != nil:
-		return nil, errors.New("tx: expected a record, but found the annex of a statement")
+		return nil, errors.New("tx: the annex of a statement stands in the place of a record")
 	case len(e.Leaf) != 32:
 		return nil, fmt.Errorf("tx: an extract with a leaf hash of %d bytes", len(e.Leaf))
 	case e.Party == "" && (root == nil || r != nil || len(e.Operations) > 0), e.Party != "" && (r == nil || root != nil):
