@@ -101,7 +101,7 @@ func TestStrangersCannotKeepPeersOut(t *testing.T) {
 		s.SetPeers([]Peer{a.asPeer()})
 		s.connect(t.Context(), s.gate.member("a"))
 	}
-	until(t, "all places for strangers are taken", func() bool { return a.Stats().Strangers == maxUnlisted })
+	until(t, "all places for unlisted peers are taken", func() bool { return a.Stats().Strangers == maxUnlisted })
 	dial(t, b, "a", "raft")
 	late := node(t, "late")
 	late.SetPeers([]Peer{a.asPeer()})

@@ -13,9 +13,9 @@ import (
 	"carbonledger/tx"
 )
 
-// TestStrangersMakeNoBlocks: what anybody can make in anybody's name, and what the
+// TestUnauthenticatedClientsMakeNoBlocks: what anybody can make in anybody's name, and what the
 // ledger has already, reaches no disk, whichever node is asked.
-func TestStrangersMakeNoBlocks(t *testing.T) {
+func TestUnauthenticatedClientsMakeNoBlocks(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})

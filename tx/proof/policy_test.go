@@ -217,8 +217,8 @@ func TestQuorums(t *testing.T) {
 	}
 }
 
-// TestOpenIgnoresStrangers checks that Open ignores signatures by unknown keys, up to the size limit of a checkpoint.
-func TestOpenIgnoresStrangers(t *testing.T) {
+// TestOpenIgnoresUnknownKeys checks that Open ignores signatures by unknown keys, up to the size limit of a checkpoint.
+func TestOpenIgnoresUnknownKeys(t *testing.T) {
 	c, p := testCheckpoint(), testPolicy(t, 2, a, b)
 	var strangers [][]byte
 	for i := range 60 {
